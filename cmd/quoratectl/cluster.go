@@ -121,6 +121,7 @@ func askNode(ctx context.Context, t *tool, endpoint string) health.Node {
 	if secure, ok := from.AuthInfo.(credentials.TLSInfo); ok {
 		n.Certificates = secure.State.PeerCertificates
 	}
+	n.Revocations = a.GetRevocations()
 	n.Webhook = a.GetWebhook()
 	n.CrowdedRules = a.GetCrowdedRules()
 	n.Reachable, n.Ready, n.RulesProblem = true, a.GetReady(), a.GetRulesProblem()

@@ -2,6 +2,7 @@ package main
 
 import (
 	"fmt"
+	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -11,6 +12,7 @@ import (
 
 func (t *tool) consoleCommand() *cobra.Command {
 	var address string
+	var hosts []string
 	c := &cobra.Command{
 		Use: "console", Short: "Serve the web console", Args: cobra.NoArgs,
 		Long: "Serves a read-only web UI until Ctrl-C. It shows how the regions share each limit, what is\n" +
@@ -21,7 +23,12 @@ func (t *tool) consoleCommand() *cobra.Command {
 			if err := t.load(); err != nil {
 				return err
 			}
-			page, err := console.Start(address, console.Config{Cluster: console.NewCluster(t.creds, t.Endpoints...)})
+			names, err := hostNames(hosts)
+			if err != nil {
+				return err
+			}
+			cluster := console.NewCluster(t.creds, t.Endpoints...)
+			page, err := console.Start(address, console.Config{Cluster: cluster, Hosts: names})
 			if err != nil {
 				return cli.Fail(cli.Usage, err, "Give --listen HOST:PORT.")
 			}
@@ -33,5 +40,18 @@ func (t *tool) consoleCommand() *cobra.Command {
 	}
 	c.Flags().StringVar(&address, "listen", "127.0.0.1:7690",
 		"listen `ADDRESS`; falls back to a free port if it is in use")
+	c.Flags().StringSliceVar(&hosts, "host", nil, "further host `NAME` to answer to, like that of a single sign-on proxy")
 	return c
+}
+
+// hostNames returns the values of --host as the console compares them: in lower case, and without ports.
+func hostNames(hosts []string) (names []string, err error) {
+	for _, host := range hosts {
+		if strings.ContainsAny(host, "/*") {
+			return nil, cli.Usagef("--host: %q is not a host name; use one like quorate.example.com", host)
+		}
+		name, _, _ := strings.Cut(strings.TrimSpace(host), ":")
+		names = append(names, strings.TrimSuffix(strings.ToLower(name), "."))
+	}
+	return names, nil
 }

@@ -35,6 +35,7 @@ func (t *tool) doctorCommand() *cobra.Command {
 func (t *tool) gatherFacts(ctx context.Context) doctor.Facts {
 	f := doctor.Facts{
 		Now: time.Now(), Endpoints: t.Endpoints, HasTLS: t.TLS.CA != "", Expiry: t.expiry, Status: t.askMembers(ctx),
+		CAFile: t.TLS.CA,
 	}
 	f.Regions, f.RegionsError = ask(ctx, t, reads, quoratev1.AdminClient.ListRegions, &quoratev1.ListRegionsRequest{})
 	if f.RegionsError == nil {

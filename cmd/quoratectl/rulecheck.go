@@ -16,7 +16,7 @@ import (
 
 func (t *tool) rulesDiff() *cobra.Command {
 	var flags ruleFlags
-	var prune bool
+	var target ruleTarget
 	c := &cobra.Command{
 		Use: "diff FILE|DIR...", Short: "Show what rules apply would change",
 		Long: "Shows what `rules apply` would change with the same arguments. It compares the parsed rules, not\n" +
@@ -25,26 +25,29 @@ func (t *tool) rulesDiff() *cobra.Command {
 			if err := t.load(); err != nil {
 				return err
 			}
-			docs, given, err := flags.readValid(c, args)
-			if err != nil {
-				return err
-			}
-			e, err := t.editRules(c.Context(), docs, given, prune)
+			docs, given, err := target.read(c, &flags, args)
 			if err != nil {
 				return err
 			}
 			if err := t.warnOfRegions(c, given); err != nil {
 				return err
 			}
-			a, err := t.preview(c.Context(), e)
-			if err != nil {
-				return err
-			}
-			return t.printDiff(c, e, a)
+			return retryConflicts(c.Context(), func() error {
+				e, err := t.editRules(c.Context(), docs, given, target)
+				if err != nil {
+					return err
+				}
+				a, err := t.preview(c.Context(), e)
+				if err != nil {
+					return err
+				}
+				e.printWarnings(c, map[string]bool{})
+				return t.printDiff(c, e, a)
+			})
 		},
 	}
 	flags.add(c)
-	addPrune(c, &prune)
+	target.addFlags(c)
 	return c
 }
 

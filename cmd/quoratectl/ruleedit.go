@@ -36,6 +36,10 @@ type ruleEdit struct {
 	mayStrand bool
 	// shortages are the strict rate limits that admit too little for a long time after the edit.
 	shortages rules.Problems
+	// rebases is true if the edit concerns only some domains, so that it keeps concurrent edits of others.
+	rebases bool
+	// warnings are printed before the edit is confirmed.
+	warnings []string
 }
 
 func newRuleEdit(current *quoratev1.GetRulesResponse, sources []quota.Source, old, new *rules.Set) ruleEdit {
@@ -55,30 +59,32 @@ func newRuleEdit(current *quoratev1.GetRulesResponse, sources []quota.Source, ol
 	}
 }
 
-// editRules reads the rules in force and replaces the documents with the same domains by docs, or
-// with prune all documents. given are the parsed docs.
-func (t *tool) editRules(ctx context.Context, docs []quota.Source, given *rules.Set, prune bool) (ruleEdit, error) {
+// editRules reads the rules in force and replaces the target's documents by docs. given are the parsed docs.
+func (t *tool) editRules(ctx context.Context, docs []quota.Source, given *rules.Set, o ruleTarget) (ruleEdit, error) {
 	inForce, old, err := t.currentRules(ctx)
 	if err != nil {
 		return ruleEdit{}, err
 	}
-	var current []quota.Source
-	if !prune {
-		current = quoratev1.ToSources(inForce.GetSources())
-	}
-	sources, err := rules.Merge(current, docs)
+	domain, err := o.confinedTo(inForce, given.Domains()...)
 	if err != nil {
-		return ruleEdit{}, cli.Fail(cli.Usage, fmt.Errorf("merge the documents with the rules of the cluster: %w", err),
-			"Give all documents, and --prune to replace all.")
+		return ruleEdit{}, err
+	}
+	sources, warnings, err := o.merge(inForce, docs, domain)
+	if err != nil {
+		return ruleEdit{}, err
 	}
 	new, err := rules.Accepted(sources)
 	if err != nil {
 		return ruleEdit{}, cli.Fail(cli.Usage, fmt.Errorf("together with the other rules of the cluster, the documents are not valid:\n%w", err),
-			"Correct them, or give all documents, and --prune to replace all.")
+			"Correct them. To replace a part that the cluster has under another name, give that name with --name.")
 	}
 	e := newRuleEdit(inForce, sources, old, new)
-	e.kept = slices.DeleteFunc(new.Domains(), given.HasDomain)
-	return e, nil
+	e.warnings = warnings
+	e.rebases = domain != "" || !o.prune
+	if domain == "" {
+		e.kept = slices.DeleteFunc(new.Domains(), given.HasDomain)
+	}
+	return e, checkDomainEdit(domain, old, new)
 }
 
 // currentRules returns the rules in force.
@@ -173,8 +179,11 @@ func (t *tool) patientWith(e ruleEdit) *tool {
 
 // preview lets the cluster check an edit. Nothing changes.
 func (t *tool) preview(ctx context.Context, e ruleEdit) (*quoratev1.ApplyRulesResponse, error) {
-	return ask(ctx, t.patientWith(e), reads, quoratev1.AdminClient.PreviewRules,
-		&quoratev1.PreviewRulesRequest{Sources: quoratev1.FromSources(e.sources)})
+	q := &quoratev1.PreviewRulesRequest{Sources: quoratev1.FromSources(e.sources)}
+	if e.rebases {
+		q.RebaseFrom = &e.version
+	}
+	return ask(ctx, t.patientWith(e), reads, quoratev1.AdminClient.PreviewRules, q)
 }
 
 // confirm asks before something is lost. Without a terminal it refuses. It returns the preview of a dry run.
@@ -207,11 +216,21 @@ func (t *tool) confirm(c *cobra.Command, o applyOptions, e ruleEdit) (*quoratev1
 	return nil, cli.Fail(cli.No, errors.New("nothing has changed"), "")
 }
 
+// printWarnings prints those that an earlier attempt has not printed.
+func (e ruleEdit) printWarnings(c *cobra.Command, printed map[string]bool) {
+	for _, text := range e.warnings {
+		if !printed[text] {
+			printed[text] = true
+			fmt.Fprintln(c.ErrOrStderr(), "warning:", output.Line(text))
+		}
+	}
+}
+
 // printKept prints the domains that an edit does not change, so that it is plain that apply
 // does not delete them.
 func (e ruleEdit) printKept(w io.Writer) {
 	if len(e.kept) == 0 {
 		return
 	}
-	fmt.Fprintf(w, "not in these documents, so not touched: %s (--prune removes them)\n", show.Some(e.kept))
+	fmt.Fprintf(w, "not in these documents, so not touched: %s\n", show.Some(e.kept))
 }

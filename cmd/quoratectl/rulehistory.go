@@ -1,14 +1,18 @@
 package main
 
 import (
+	"context"
 	"fmt"
 	"io"
+	"slices"
 	"strconv"
 
 	"github.com/spf13/cobra"
 
 	"github.com/quorate/quorate/cmd/internal/cli"
 	"github.com/quorate/quorate/cmd/quoratectl/internal/rulesview"
+	"github.com/quorate/quorate/cmd/quoratectl/internal/show"
+	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/coordinator/rules"
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
@@ -59,31 +63,63 @@ func (t *tool) rulesShow() *cobra.Command {
 
 func (t *tool) rulesRollback() *cobra.Command {
 	var o applyOptions
+	var target ruleTarget
 	c := &cobra.Command{
-		Use: "rollback VERSION", Short: "Roll all rules back to an earlier version", Args: oneVersion,
+		Use: "rollback VERSION", Short: "Roll one domain or all rules back to an earlier version", Args: oneVersion,
 		Long: "Restores the rules of an earlier version as a new version, and prints the changes. Changes to\n" +
-			"regions are not rolled back.",
+			"regions are not rolled back. Without --domain or a scoped certificate, it restores all domains.",
+		Example: "  quoratectl rules rollback 7 --domain shop",
 		RunE: func(c *cobra.Command, args []string) error {
+			if err := target.validate(c); err != nil {
+				return err
+			}
 			a, err := t.earlierRules(c, args)
 			if err != nil {
 				return err
 			}
 			sources := quoratev1.ToSources(a.GetSources())
-			set, err := rules.Parse(sources)
-			if err != nil {
-				return cli.Fail(cli.Usage, fmt.Errorf("the documents are not valid any more:\n%w", err), "")
-			}
 			if o.message == "" {
 				o.message = "rollback to version " + args[0]
 			}
-			return t.applyEdit(c, o, func() (ruleEdit, error) {
-				inForce, old, err := t.currentRules(c.Context())
-				return newRuleEdit(inForce, sources, old, set), err
-			})
+			return t.applyEdit(c, o, func() (ruleEdit, error) { return t.rollbackEdit(c.Context(), sources, target) })
 		},
 	}
+	target.addDomainFlag(c)
 	o.addFlags(c)
 	return c
+}
+
+// rollbackEdit returns the edit that restores the target from earlier sources.
+func (t *tool) rollbackEdit(ctx context.Context, sources []quota.Source, target ruleTarget) (ruleEdit, error) {
+	inForce, old, err := t.currentRules(ctx)
+	if err != nil {
+		return ruleEdit{}, err
+	}
+	domain, err := target.confinedTo(inForce)
+	if err != nil {
+		return ruleEdit{}, err
+	}
+	stored := quoratev1.ToSources(inForce.GetSources())
+	changed, unknown := rules.ChangedDomains(stored, sources)
+	switch {
+	case domain == "":
+	case unknown == nil && !slices.Contains(changed, domain):
+		sources = stored
+	default:
+		if sources, err = rules.ReplaceDomains(stored, sources, domain); err != nil {
+			return ruleEdit{}, cannotMerge(err)
+		}
+	}
+	set, _, err := rules.Input{InForce: old}.Parse(sources)
+	if err != nil {
+		return ruleEdit{}, cli.Fail(cli.Usage, fmt.Errorf("the documents are not valid any more:\n%w", err), "")
+	}
+	e := newRuleEdit(inForce, sources, old, set)
+	e.rebases = domain != ""
+	if domain == "" && len(changed) > 1 {
+		e.warnings = []string{"this rolls back the domains " + show.Some(changed) + "; --domain rolls back only one"}
+	}
+	return e, checkDomainEdit(domain, old, set)
 }
 
 // oneVersion checks that the only argument is a version of the rules.

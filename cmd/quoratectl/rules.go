@@ -1,11 +1,14 @@
 package main
 
 import (
+	"context"
 	"fmt"
 	"io"
+	"math/rand/v2"
 	"os"
 	"path/filepath"
 	"strings"
+	"time"
 
 	"github.com/spf13/cobra"
 
@@ -21,24 +24,18 @@ func (t *tool) rulesCommand() *cobra.Command {
 		t.rulesApply(), t.rulesDiff(), t.rulesGet(), t.rulesValidate(), t.rulesHistory(), t.rulesShow(), t.rulesRollback())
 }
 
-// addPrune adds the flag that removes all other documents.
-func addPrune(c *cobra.Command, prune *bool) {
-	c.Flags().BoolVar(prune, "prune", false, "remove all other documents")
-}
-
-// maxMerges bounds how often rules apply tries again after a conflict with another edit.
-const maxMerges = 5
-
 func (t *tool) rulesApply() *cobra.Command {
 	var flags ruleFlags
 	var o applyOptions
-	var prune bool
+	var target ruleTarget
 	c := &cobra.Command{
 		Use: "apply FILE|DIR...", Short: "Apply rule documents; each replaces the one with the same domain",
 		Long: "Applies rule documents atomically and prints the changes. If one is invalid, nothing changes.\n" +
 			"Each replaces the document with the same domain, regardless of file names; other domains are\n" +
 			"kept unless you pass --prune. A document with merge: true replaces only the part of its domain\n" +
-			"that came from a file of the same name.\n\n" +
+			"that has the same name: that of its file, or --name.\n\n" +
+			"With --domain, documents of other domains are refused, and --prune removes only that domain's\n" +
+			"other documents. Without any file, the two together remove the domain.\n\n" +
 			"The command asks for confirmation before it removes a limit, or lowers a leased token bucket\n" +
 			"that takes a day or more to refill. In scripts, pass --yes.\n\n" +
 			"From cluster version 3 on, a budget (a usage quota of a day or more) keeps its usage when its\n" +
@@ -47,23 +44,24 @@ func (t *tool) rulesApply() *cobra.Command {
 			"--strand-accounts.\n\n" +
 			"Coordinators started with --rules load all rules from a directory or xDS, and reject this\n" +
 			"command. diff --prune DIR shows what a directory would change.",
-		Example: "  quoratectl rules apply shop.yaml\n  quoratectl rules apply --prune rules/",
+		Example: "  quoratectl rules apply shop.yaml\n  quoratectl rules apply --domain shop --prune rules/\n" +
+			"  quoratectl rules apply --domain edge --name search limits.yaml",
 		RunE: func(c *cobra.Command, args []string) error {
 			if err := t.load(); err != nil {
 				return err
 			}
-			docs, given, err := flags.readValid(c, args)
+			docs, given, err := target.read(c, &flags, args)
 			if err != nil {
 				return err
 			}
 			if err := t.warnOfRegions(c, given); err != nil {
 				return err
 			}
-			return t.applyEdit(c, o, func() (ruleEdit, error) { return t.editRules(c.Context(), docs, given, prune) })
+			return t.applyEdit(c, o, func() (ruleEdit, error) { return t.editRules(c.Context(), docs, given, target) })
 		},
 	}
 	flags.add(c)
-	addPrune(c, &prune)
+	target.addFlags(c)
 	o.addFlags(c)
 	return c
 }
@@ -87,27 +85,49 @@ func (o *applyOptions) addFlags(c *cobra.Command) {
 	messageFlag(c, &o.message)
 }
 
+// maxAttempts bounds the attempts at one edit. The leader rebases edits of different domains, so conflicts are left
+// within one domain, and with leaders up to 0.7.0. Each conflict means that another edit has succeeded.
+const maxAttempts = 50
+
+// retryConflicts repeats an attempt that has lost against a concurrent edit, after a random pause.
+func retryConflicts(ctx context.Context, attempt func() error) error {
+	for n := 1; ; n++ {
+		err := attempt()
+		if cli.CodeOf(err) != cli.Conflict || n == maxAttempts || !sleep(ctx, rand.N(50*time.Millisecond)) {
+			return err
+		}
+	}
+}
+
 // applyEdit makes an edit and prints it. If another edit comes in between, it prepares the edit again.
 func (t *tool) applyEdit(c *cobra.Command, o applyOptions, prepare func() (ruleEdit, error)) error {
 	var e ruleEdit
 	var a *quoratev1.ApplyRulesResponse
-	var err error
-	for range maxMerges {
+	pinned := c.Flags().Changed("if-version")
+	warned := map[string]bool{}
+	attempt := func() (err error) {
 		if e, err = prepare(); err != nil {
 			return err
 		}
-		if c.Flags().Changed("if-version") && o.version != e.version {
+		if pinned && o.version != e.version {
 			return cli.Fail(cli.Conflict, fmt.Errorf("the rules are at version %d, not %d", e.version, o.version), conflictHint)
 		}
-		if a, err = t.confirm(c, o, e); err == nil && !o.dryRun {
-			a, err = ask(c.Context(), t.patientWith(e), changes, quoratev1.AdminClient.ApplyRules,
-				&quoratev1.ApplyRulesRequest{
-					Sources: quoratev1.FromSources(e.sources), IfVersion: &e.version, Message: o.message, StrandAccounts: o.strand,
-				})
+		e.printWarnings(c, warned)
+		if a, err = t.confirm(c, o, e); err != nil || o.dryRun {
+			return err
 		}
-		if cli.CodeOf(err) != cli.Conflict {
-			break
-		}
+		a, err = ask(c.Context(), t.patientWith(e), changes, quoratev1.AdminClient.ApplyRules,
+			&quoratev1.ApplyRulesRequest{
+				Sources: quoratev1.FromSources(e.sources), IfVersion: &e.version, Rebase: e.rebases && !pinned,
+				Message: o.message, StrandAccounts: o.strand,
+			})
+		return err
+	}
+	var err error
+	if pinned {
+		err = attempt()
+	} else {
+		err = retryConflicts(c.Context(), attempt)
 	}
 	if err != nil {
 		return err

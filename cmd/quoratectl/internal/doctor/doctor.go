@@ -22,6 +22,8 @@ type Facts struct {
 	HasTLS    bool
 	// Expiry has the ends of the certificates on this machine, by file.
 	Expiry map[string]time.Time
+	// CAFile is the one of those files that has the CA.
+	CAFile string
 	Status health.Status
 	// Regions is nil if the leader has not answered, and RegionsError says why.
 	Regions      *quoratev1.ListRegionsResponse
@@ -75,7 +77,8 @@ func Examine(f Facts) Report {
 	all = append(all, askedOfLeader(f)...)
 	all = append(all, checkCrowds(s.Nodes)...)
 	all = append(all, checkWebhook(s.Nodes)...)
-	all = append(all, checkTLS(f), checkCertificates(f.Now, f.Expiry, s.Nodes, f.Regions.GetCertificates()))
+	all = append(all, checkTLS(f), checkExpiry(f))
+	all = append(all, checkRevocations(s.Nodes)...)
 	return Report{Healthy: !slices.ContainsFunc(all, func(c check) bool { return !c.OK }), Checks: all}
 }
 

@@ -33,6 +33,16 @@ func checkTLS(f Facts) check {
 // soon is how long before its end a certificate should be renewed, as in the alerts.
 const soon = 14 * 24 * time.Hour
 
+// checkExpiry is checkCertificates with other advice if the CA expires, because no certificate outlives its CA.
+func checkExpiry(f Facts) check {
+	c := checkCertificates(f.Now, f.Expiry, f.Status.Nodes, f.Regions.GetCertificates())
+	if end, ok := f.Expiry[f.CAFile]; ok && end.Before(f.Now.Add(soon)) {
+		c.Advice = "Replace the CA, beginning with quoratectl certs init --dir next: " +
+			"see docs/security.md#certificate-rotation"
+	}
+	return c
+}
+
 // checkCertificates checks those in files of this machine, and those that nodes and agents have shown.
 func checkCertificates(
 	now time.Time, files map[string]time.Time, nodes []health.Node, agents []*quoratev1.AgentCertificate,

@@ -48,6 +48,8 @@ type Node struct {
 	Webhook      *quoratev1.WebhookStatus `json:"-"` // nil unless the node leads, and has a webhook
 	CrowdedRules []string                 `json:"-"` // only a leader has any
 	StuckRegions []string                 `json:"-"` // they reach this follower, but not the leader
+
+	Revocations *quoratev1.RevocationStatus `json:"-"` // nil unless the node has a revoked_file
 }
 
 // Member is a node with its data directory.

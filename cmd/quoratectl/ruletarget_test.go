@@ -1,0 +1,37 @@
+package main
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"github.com/quorate/quorate/coordinator/quota"
+)
+
+func TestPartsThatClash(t *testing.T) {
+	part := func(name, descriptors string) quota.Source {
+		return quota.Source{Name: name, Text: "{domain: edge, merge: true, descriptors: [" + descriptors + "]}"}
+	}
+	type files = []quota.Source
+	const pay, search = "{key: path, value: /pay}", "{key: path, value: /search}"
+	for _, tt := range []struct {
+		reason, name string
+		cluster      quota.ClusterVersion
+		given        files
+		want         string // in the warnings and the error
+	}{
+		{"an update", "", quota.TeamsVersion, files{part("a", pay+","+search)}, "[] <nil>"},
+		{"a new part", "", quota.TeamsVersion, files{part("b", search)}, "[] <nil>"},
+		{"a descriptor moves", "", quota.TeamsVersion, files{part("a", search), part("b", pay)}, "[] <nil>"},
+		{"the same name", "", quota.TeamsVersion, files{part("a", search)}, "[] nothing has changed"},
+		{"the same name, in an older cluster", "", quota.FleetVersion, files{part("a", search)}, `--name "a".] <nil>`},
+		{"the same name, on purpose", "a", quota.TeamsVersion, files{part("a", search)}, "(path=/pay)] <nil>"},
+		{"merge is forgotten", "", quota.TeamsVersion, files{{Name: "a", Text: "domain: edge"}}, "nothing has changed"},
+		{"another name", "", quota.TeamsVersion, files{part("b", pay)}, "already has path=/pay"},
+	} {
+		have := fmt.Sprint(ruleTarget{name: tt.name}.checkParts(files{part("a", pay)}, tt.given, tt.cluster))
+		if !strings.Contains(have, tt.want) {
+			t.Errorf("%s: have %s, want %s", tt.reason, have, tt.want)
+		}
+	}
+}
