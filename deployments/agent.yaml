@@ -16,6 +16,8 @@ coordinators:
 tls_cert: /etc/quorate/agent-us-us-1.crt
 tls_key: /etc/quorate/agent-us-us-1.key
 tls_ca: /etc/quorate/ca.crt
+# Revoked identities or serial numbers, one per line. The file must exist, and is reread without a restart.
+# revoked_file: /etc/quorate/revoked
 
 # `quorate-agent check-redis --config agent.yaml` tests the server.
 # The region's Redis, of version 7 or later. Give it `maxmemory-policy noeviction`:

@@ -49,6 +49,8 @@ admin_addr: 127.0.0.1:7680
 tls_cert: /etc/quorate/coordinator-n1.crt
 tls_key: /etc/quorate/coordinator-n1.key
 tls_ca: /etc/quorate/ca.crt
+# Revoked identities or serial numbers, one per line. The file must exist, and is reread without a restart.
+# revoked_file: /etc/quorate/revoked
 
 # For billing systems, see docs/billing.md: the HTTP API, and the webhook for billing events.
 # Clients of the API check the host name, so issue the certificate with --host.

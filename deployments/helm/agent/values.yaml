@@ -17,6 +17,9 @@ builtInRedis:
 # The secret with the certificate for the coordinators: tls.crt, tls.key and ca.crt. Without it (""), the
 # coordinators must have none either.
 certificates: quorate-agent
+# Revoked identities or serial numbers, like [operator/ann, serial=4F1C9A]. Setting it for the first time restarts the
+# pods, and later changes do not, so begin with [].
+revoked: null
 
 replicas: 2
 # true ignores `replicas`, and leaves their number to your HorizontalPodAutoscaler or to `kubectl scale`.

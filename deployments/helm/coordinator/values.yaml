@@ -30,6 +30,9 @@ certificates: quorate-certificates
 tlsSecrets:
   nodes: []      # one for each pod, in order, like [quorate-0-tls, quorate-1-tls, quorate-2-tls]
   operator: ""   # for quoratectl, backups and the upgrade check. The coordinators trust its ca.crt
+# Revoked identities or serial numbers, like [operator/ann, serial=4F1C9A]. Setting it for the first time restarts the
+# pods, and later changes do not, so begin with [].
+revoked: null
 
 # To expose the coordinators outside this Kubernetes cluster: their DNS domain. Each
 # gets a load balancer, which must have the name POD.DOMAIN in DNS. External-dns reads that from an annotation.

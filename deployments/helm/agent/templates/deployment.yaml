@@ -69,12 +69,18 @@ spec:
             {{- if .Values.certificates }}
             - {name: certificates, mountPath: /certificates, readOnly: true}
             {{- end }}
+            {{- if kindIs "slice" .Values.revoked }}
+            - {name: quorate-revoked, mountPath: /quorate-revoked, readOnly: true}
+            {{- end }}
             {{- range .Values.extraVolumeMounts }}
             - {{ toJson . }}
             {{- end }}
       volumes:
         {{- if .Values.certificates }}
         - {name: certificates, secret: {secretName: {{ quote .Values.certificates }}, defaultMode: 0440}}
+        {{- end }}
+        {{- if kindIs "slice" .Values.revoked }}
+        - {name: quorate-revoked, configMap: {name: {{ .Release.Name }}-revoked}}
         {{- end }}
         {{- range .Values.extraVolumes }}
         - {{ toJson . }}
@@ -86,6 +92,9 @@ spec:
 - {name: QUORATE_REDIS, value: {{ eq .Values.redis "built-in" | ternary (printf "redis://%s-redis:6379" .Release.Name) .Values.redis | quote }}}
 - {name: QUORATE_ADMIN_ADDR, value: ":6070"}   # for the probes and Prometheus
 {{- include "quorate-agent.memoryLimit" . }}
+{{- if kindIs "slice" .Values.revoked }}
+- {name: QUORATE_REVOKED_FILE, value: /quorate-revoked/revoked}
+{{- end }}
 {{- if .Values.certificates }}
 - {name: QUORATE_TLS_CA, value: /certificates/ca.crt}
 - {name: QUORATE_TLS_CERT, value: /certificates/tls.crt}

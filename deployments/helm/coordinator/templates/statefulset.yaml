@@ -118,6 +118,9 @@ spec:
             {{- if include "quorate-coordinator.tls" . }}
             - {name: certificates, mountPath: /certificates, readOnly: true}
             {{- end }}
+            {{- if kindIs "slice" .Values.revoked }}
+            - {name: quorate-revoked, mountPath: /quorate-revoked, readOnly: true}
+            {{- end }}
             {{- range .Values.extraVolumeMounts }}
             - {{ toJson . }}
             {{- end }}
@@ -131,6 +134,9 @@ spec:
         - {name: xds-{{ $i }}, secret: {secretName: {{ quote .certificates }}, defaultMode: 0440}}
         {{- end }}{{ end }}
         {{- include "quorate-coordinator.certificates" . | trim | nindent 8 }}
+        {{- if kindIs "slice" .Values.revoked }}
+        - {name: quorate-revoked, configMap: {name: {{ .Release.Name }}-revoked}}
+        {{- end }}
         {{- range .Values.extraVolumes }}
         - {{ toJson . }}
         {{- end }}
@@ -151,6 +157,9 @@ spec:
 - {name: QUORATE_REGIONS, value: {{ quote .regions }}}
 - {name: QUORATE_ADMIN_ADDR, value: ":7680"}   # for the probes and Prometheus
 {{- include "quorate-coordinator.memoryLimit" . }}
+{{- if kindIs "slice" .Values.revoked }}
+- {name: QUORATE_REVOKED_FILE, value: /quorate-revoked/revoked}
+{{- end }}
 {{- if .Values.restore }}
 - {name: QUORATE_RESTORE, value: /var/lib/quorate/restore}
 - {name: QUORATE_RESTORE_WAIT, value: "true"}

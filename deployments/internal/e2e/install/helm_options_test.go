@@ -58,6 +58,14 @@ func TestOptionsOfTheCharts(t *testing.T) {
 			"Job/q-check has validate - /rules - --merge-domains=$(QUORATE_MERGE_DOMAINS)",
 		}},
 		{"coordinator", "rules.a=b,skipUpgradeCheck=true", facts{"Job/q-check is absent"}},
+		{"agent", "revoked={client/app,serial=4F}", facts{
+			"ConfigMap/q-revoked has client/app serial=4F", "Deployment/q has configMap: name: q-revoked",
+			"Deployment/q has QUORATE_REVOKED_FILE value: /quorate-revoked/revoked",
+		}},
+		{"coordinator", "revoked={operator/shop/ann}", facts{
+			"ConfigMap/q-revoked has operator/shop/ann", "StatefulSet/q has mountPath: /quorate-revoked",
+			"StatefulSet/q lacks operator/shop/ann", "Job/q-check has name: q-revoked optional: true",
+		}},
 		{"coordinator", "restore=true", facts{"Job/q-check is absent"}},
 		{"coordinator", "recover.node=q-1,recover.lost={a,b}", facts{
 			"Job/q-check is absent", "StatefulSet/q has replicas: 0", "Job/q-recover has claimName: data-q-1",

@@ -1,0 +1,10 @@
+{{- if kindIs "slice" .Values.revoked }}
+{{- if not (include "quorate-coordinator.tls" .) }}{{ fail "revoked: it needs certificates or tlsSecrets" }}{{ end }}
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  name: {{ .Release.Name }}-revoked
+  labels: {app.kubernetes.io/name: quorate-coordinator, app.kubernetes.io/instance: {{ quote .Release.Name }}}
+data:
+  revoked: {{ join "\n" .Values.revoked | toJson }}
+{{- end }}
