@@ -172,6 +172,3 @@ func (t *accountTable) hadOwn(k quota.Key) bool {
 	_, all := t.splits.branch(k, nil)
 	return slices.ContainsFunc(all, func(e counted) bool { return e.rule != nil && e.rule.Only != "" })
 }
-
-// keepsSampleKeys reports whether an account of unseen keys keeps its key for as long as its limit counts that.
-func keepsSampleKeys(v quota.ClusterVersion) bool { return v >= quota.TeamsVersion }

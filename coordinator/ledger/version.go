@@ -33,3 +33,6 @@ func countsExcessInWindows(v quota.ClusterVersion) bool { return v >= quota.Fail
 
 // hasGenerations reports whether rates get generations.
 func hasGenerations(v quota.ClusterVersion) bool { return v >= quota.EnforcementVersion }
+
+// keepsSampleKeys reports whether an account of unseen keys keeps its key for as long as its limit counts that.
+func keepsSampleKeys(v quota.ClusterVersion) bool { return v >= quota.TeamsVersion }

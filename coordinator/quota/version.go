@@ -128,6 +128,7 @@ var versionChanges = [...][]string{
 		"While Redis is down, the coordinators get a copy of a reservation's settlement after a second.",
 		"A cost that a settlement adds to its reservation survives a Redis failover, as refunds do.",
 		"Meters may use `counts: final`, which counts the actual costs of reservations and never their estimates.",
+		"`rules apply` needs `--name` to replace a part of a domain with which it shares no descriptor.",
 	},
 }
 

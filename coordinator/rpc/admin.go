@@ -316,6 +316,7 @@ func (a adminService) ListRegions(ctx context.Context, _ *quoratev1.ListRegionsR
 	split := a.streams.splitRegions()
 	foreign := a.streams.foreignClaims()
 	uncounted := a.streams.uncounted()
+	caller, _ := a.scopeOf(ctx)
 	err := a.read(ctx, func(v View) {
 		leases := map[string]int64{}
 		v.Ledger.Accounts(func(a *ledger.Account) bool {
@@ -339,6 +340,7 @@ func (a adminService) ListRegions(ctx context.Context, _ *quoratev1.ListRegionsR
 				Eviction: evictions[r.Name], UncountedPpm: uncounted[r.Name], Overloads: overloads[r.Name],
 				RedisServers: split[r.Name], ForeignRedis: foreign[r.Name],
 			}
+			m.WaitingRule, m.WaitingKey = waitsFor(v.Ledger, r, caller.Scope)
 			if err := v.Ledger.Drained(r); err != nil {
 				m.NotDrained = err.Error()
 			}
@@ -360,6 +362,18 @@ func (a adminService) ListRegions(ctx context.Context, _ *quoratev1.ListRegionsR
 		}
 	})
 	return resp, err
+}
+
+// waitsFor returns what keeps a connected region from the newest configuration. It hides a key outside the scope.
+func waitsFor(l *ledger.Ledger, r *ledger.Region, scope string) (rule, key string) {
+	if r.Session == nil || r.Session.Silent {
+		return "", ""
+	}
+	rule, k := l.WaitsFor(r.Name)
+	if scope != "" && !rules.IsInDomain(rule, scope) {
+		return rule, ""
+	}
+	return rule, rules.EntriesOf(k)
 }
 
 // unspentKeys returns of how many keys a region holds unspent tokens, of rate limits and budgets, by rule.

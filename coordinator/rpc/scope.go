@@ -56,7 +56,6 @@ var scopeRules = map[string]scopeRule{
 	v1.Cluster_PreviewUpgrade_FullMethodName:   clusterWide,
 
 	v1.Admin_ListEdits_FullMethodName:    sharedByAll,
-	v1.Admin_ListRegions_FullMethodName:  sharedByAll,
 	v1.Admin_NodeStatus_FullMethodName:   sharedByAll,
 	healthv1.Health_Check_FullMethodName: sharedByAll,
 	healthv1.Health_List_FullMethodName:  sharedByAll,
@@ -90,6 +89,7 @@ var scopeRules = map[string]scopeRule{
 	v1.Admin_GetRules_FullMethodName:     confinedByHandler,
 	v1.Admin_ApplyRules_FullMethodName:   confinedByHandler,
 	v1.Admin_PreviewRules_FullMethodName: confinedByHandler,
+	v1.Admin_ListRegions_FullMethodName:  confinedByHandler,
 	v1.Admin_Activity_FullMethodName:     confinedByHandler,
 }
 

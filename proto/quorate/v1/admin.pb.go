@@ -1441,7 +1441,13 @@ type Region struct {
 	// that has most of it.
 	UncountedPpm uint32 `protobuf:"varint,40,opt,name=uncounted_ppm,json=uncountedPpm,proto3" json:"uncounted_ppm,omitempty"`
 	// unspent_keys is of how many keys a drained region still holds unspent tokens, by the ID of their rule.
-	UnspentKeys   map[string]int64 `protobuf:"bytes,50,rep,name=unspent_keys,json=unspentKeys,proto3" json:"unspent_keys,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"varint,2,opt,name=value"`
+	UnspentKeys map[string]int64 `protobuf:"bytes,50,rep,name=unspent_keys,json=unspentKeys,proto3" json:"unspent_keys,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"varint,2,opt,name=value"`
+	// waiting_rule is set while the region cannot get the newest configuration, because other regions still hold the
+	// capacity that its standing share of this rule needs.
+	WaitingRule string `protobuf:"bytes,90,opt,name=waiting_rule,json=waitingRule,proto3" json:"waiting_rule,omitempty"`
+	// waiting_key is the key of which they hold it. It is empty if that is all keys of the rule, or if the caller is
+	// scoped to another domain.
+	WaitingKey    string `protobuf:"bytes,91,opt,name=waiting_key,json=waitingKey,proto3" json:"waiting_key,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1614,6 +1620,20 @@ func (x *Region) GetUnspentKeys() map[string]int64 {
 		return x.UnspentKeys
 	}
 	return nil
+}
+
+func (x *Region) GetWaitingRule() string {
+	if x != nil {
+		return x.WaitingRule
+	}
+	return ""
+}
+
+func (x *Region) GetWaitingKey() string {
+	if x != nil {
+		return x.WaitingKey
+	}
+	return ""
 }
 
 // AgentCertificate tells when the certificate expires that an agent has shown the leader.
@@ -5026,7 +5046,7 @@ const file_quorate_v1_admin_proto_rawDesc = "" +
 	"\x06domain\x18\x01 \x01(\tR\x06domain\"H\n" +
 	"\x12ListLimitsResponse\x122\n" +
 	"\x06limits\x18\x01 \x03(\v2\x1a.quorate.v1.TemporaryLimitR\x06limits\"\x14\n" +
-	"\x12ListRegionsRequest\"\x81\b\n" +
+	"\x12ListRegionsRequest\"\xc5\b\n" +
 	"\x06Region\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12\x16\n" +
 	"\x06weight\x18\x02 \x01(\x03R\x06weight\x12\x18\n" +
@@ -5049,7 +5069,10 @@ const file_quorate_v1_admin_proto_rawDesc = "" +
 	"\rredis_servers\x18< \x03(\v2$.quorate.v1.Region.RedisServersEntryR\fredisServers\x12I\n" +
 	"\rforeign_redis\x18= \x03(\v2$.quorate.v1.Region.ForeignRedisEntryR\fforeignRedis\x12#\n" +
 	"\runcounted_ppm\x18( \x01(\rR\funcountedPpm\x12F\n" +
-	"\funspent_keys\x182 \x03(\v2#.quorate.v1.Region.UnspentKeysEntryR\vunspentKeys\x1a<\n" +
+	"\funspent_keys\x182 \x03(\v2#.quorate.v1.Region.UnspentKeysEntryR\vunspentKeys\x12!\n" +
+	"\fwaiting_rule\x18Z \x01(\tR\vwaitingRule\x12\x1f\n" +
+	"\vwaiting_key\x18[ \x01(\tR\n" +
+	"waitingKey\x1a<\n" +
 	"\x0eOverloadsEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
 	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01\x1a?\n" +

@@ -1,6 +1,7 @@
 package clusterview
 
 import (
+	"cmp"
 	"fmt"
 	"io"
 	"strconv"
@@ -28,6 +29,9 @@ type region struct {
 	ConfigOffered   uint64   `json:"config_offered"`
 	Leases          int64    `json:"leases"`
 	Draining        bool     `json:"draining"`
+	// WaitingRule and WaitingKey say what keeps the region from getting the newest configuration.
+	WaitingRule string `json:"waiting_rule,omitempty"`
+	WaitingKey  string `json:"waiting_key,omitempty"`
 }
 
 func toRegion(r *quoratev1.Region) region {
@@ -55,7 +59,7 @@ func toRegion(r *quoratev1.Region) region {
 		Name: r.GetName(), Weight: r.GetWeight(), State: state, Session: r.GetSession(), Incarnation: r.GetIncarnation(),
 		HeardMS: show.Milliseconds(r.GetHeardUs()), Agents: append([]string{}, r.GetAgents()...),
 		ConfigConfirmed: r.GetConfigConfirmed(), ConfigOffered: r.GetConfigOffered(), Leases: r.GetLeases(),
-		Draining: r.GetDraining(),
+		Draining: r.GetDraining(), WaitingRule: r.GetWaitingRule(), WaitingKey: r.GetWaitingKey(),
 	}
 }
 
@@ -79,6 +83,9 @@ func (result RegionList) Draw(w io.Writer) error {
 		config := strconv.FormatUint(r.ConfigConfirmed, 10)
 		if r.ConfigOffered > r.ConfigConfirmed {
 			config += " (offered " + strconv.FormatUint(r.ConfigOffered, 10) + ")"
+		}
+		if r.WaitingRule != "" {
+			config += " (waits for " + cmp.Or(r.WaitingKey, r.WaitingRule) + ")"
 		}
 		rows = append(rows, []string{
 			r.Name, strconv.FormatInt(r.Weight, 10), r.State, show.Number(r.Session), show.Ago(r.HeardMS),

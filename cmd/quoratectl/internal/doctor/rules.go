@@ -1,6 +1,7 @@
 package doctor
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 	"strings"
@@ -31,12 +32,19 @@ func checkRules(nodes []health.Node, regions *quoratev1.ListRegionsResponse) che
 
 func checkConfig(a *quoratev1.ListRegionsResponse) check {
 	var problems []string
+	advice := "Wait for a minute, then check the logs of the agents"
 	for _, r := range a.GetRegions() {
-		if r.GetConfigConfirmed() != a.GetConfigVersion() && !r.GetWithoutRedis() {
+		switch {
+		case r.GetWaitingRule() != "":
+			held := cmp.Or(r.GetWaitingKey(), "the rule "+r.GetWaitingRule())
+			problems = append(problems, r.GetName()+" has old rules until other regions free its share of "+held)
+			advice = "That takes seconds, or the length of a sliding window, while all regions are connected. " +
+				"quoratectl explain shows who holds a key"
+		case r.GetConfigConfirmed() != a.GetConfigVersion() && !r.GetWithoutRedis():
 			problems = append(problems, r.GetName()+" has old rules")
 		}
 	}
-	return result("rules", "the same in all regions", problems, "Wait for a minute, then check the logs of the agents")
+	return result("rules", "the same in all regions", problems, advice)
 }
 
 // checkStranded finds records that no rule counts. It returns no check while all are counted.
