@@ -196,17 +196,5 @@ func (p *Posting) needsInvoices() bool {
 		slices.ContainsFunc(p.Bookings, func(bk Booking) bool { return len(bk.Denied) > 0 })
 }
 
-// hasChargeLog reports whether plain checks of local-first budgets may use the charge log.
-func hasChargeLog(v quota.ClusterVersion) bool { return v >= quota.FleetVersion }
-
-// acceptsHandovers reports whether the books accept the in-memory usage of an agent that stops.
-func acceptsHandovers(v quota.ClusterVersion) bool { return v >= quota.InvoiceVersion }
-
-// hasTickets reports whether the books can recover a lost write from an agent's copy.
-func hasTickets(v quota.ClusterVersion) bool { return v >= quota.FleetVersion }
-
 // recordsLosses reports whether the books record when a region's store has lost usage.
 func recordsLosses(v quota.ClusterVersion) bool { return v >= quota.ResilienceVersion }
-
-// ticketsSettledCosts reports whether a cost that the settlement of a reservation adds gets a ticket, as refunds do.
-func ticketsSettledCosts(v quota.ClusterVersion) bool { return v >= quota.TeamsVersion }

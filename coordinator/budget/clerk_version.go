@@ -1,0 +1,17 @@
+package budget
+
+import "github.com/quorate/quorate/coordinator/quota"
+
+// This file is version.go for the clerk, which must compile without the books.
+
+// hasChargeLog reports whether plain checks of local-first budgets may use the charge log.
+func hasChargeLog(v quota.ClusterVersion) bool { return v >= quota.FleetVersion }
+
+// acceptsHandovers reports whether the books accept the in-memory usage of an agent that stops.
+func acceptsHandovers(v quota.ClusterVersion) bool { return v >= quota.InvoiceVersion }
+
+// hasTickets reports whether the books can recover a lost write from an agent's copy.
+func hasTickets(v quota.ClusterVersion) bool { return v >= quota.FleetVersion }
+
+// ticketsSettledCosts reports whether a cost that the settlement of a reservation adds gets a ticket, as refunds do.
+func ticketsSettledCosts(v quota.ClusterVersion) bool { return v >= quota.TeamsVersion }
