@@ -300,18 +300,18 @@ $(APIDIFF) $(BUF) $(GOLANGCI_LINT):
 	mv $@.part/bin/$(tool) $@
 	rm -r $@.part
 
-PROMTOOL := $(if $(shell command -v promtool),,$(TOOLS)/promtool)
-test-alerts: $(PROMTOOL) ## System tests: check alerts and dashboard with promtool (unpacks it into .cache/ if it is missing)
-	PATH="$$PATH:$(CURDIR)/$(TOOLS)" $(TEST) -tags promtool -run '^TestPromtool' $(E2E)/samples
+PROMTOOL := $(foreach program,promtool prometheus,$(if $(shell command -v $(program)),,$(TOOLS)/$(program)))
+test-alerts: $(PROMTOOL) ## System tests: run alerts and dashboard in Prometheus (unpacks it into .cache/ if it is missing)
+	PATH="$$PATH:$(CURDIR)/$(TOOLS)" $(TEST) -tags promtool -run '^TestProm(tool|etheus)' $(E2E)/samples
 
-# Debian 12 has promtool only in the package of the server, which would enable a service. So it is unpacked, not installed.
-$(TOOLS)/promtool:
-	@command -v apt-get >/dev/null || { echo "promtool is missing. It comes with Prometheus, for example: brew install prometheus"; exit 1; }
-	@echo "Unpacking promtool from Debian's package into $@. Nothing is installed."
+# The server's package would enable a service, so it is unpacked, not installed. In Debian 12 it also has promtool.
+$(TOOLS)/promtool $(TOOLS)/prometheus:
+	@command -v apt-get >/dev/null || { echo "$(@F) is missing. It comes with Prometheus, for example: brew install prometheus"; exit 1; }
+	@echo "Unpacking $(@F) from Debian's package into $@. Nothing is installed."
 	rm -rf $@.part && mkdir -p $@.part
-	cd $@.part && get() { apt-get download -q promtool 2>/dev/null || apt-get download -q prometheus; } && { get || { apt-get update -q && get; }; }
+	cd $@.part && get() { apt-get download -q $(@F) 2>/dev/null || apt-get download -q prometheus; } && { get || { apt-get update -q && get; }; }
 	dpkg-deb -x $@.part/*.deb $@.part
-	mv $@.part/usr/bin/promtool $@ && rm -r $@.part
+	mv $@.part/usr/bin/$(@F) $@ && rm -r $@.part
 
 demo: ## Start: a page with three regions on this machine, under load and with faults (DEMO_FLAGS)
 	@echo "Compiling, which can take minutes the first time. The demo then prints the address of its page, and runs until Ctrl-C." >&2

@@ -126,6 +126,8 @@ var (
 
 	descLocalFirst = desc("quorate_local_first_keys", "Keys of local-first rates that the leader remembers. "+
 		"Near the setting local_first_keys, it forgets use before it is repaid.")
+	descWithoutRedis = desc("quorate_region_without_redis", "1 while an agent of the region reports that its Redis "+
+		"is unavailable; at the leader only. Such a region still serves requests, even if its silence grows.", "region")
 )
 
 // Describe implements prometheus.Collector.
@@ -134,7 +136,7 @@ func (s state) Describe(ch chan<- *prometheus.Desc) {
 		descReady, descDisk, descLeading, descTerm, descCommit, descApplied, descVoters, descAnswering, descTolerance, descClock, descRegions,
 		descSessions, descSilent, descAccounts, descUsed, descOverdrawn, descConfig, descRules, descOutstanding, descRulesOK,
 		descSilence, descAgents, descFlights, descLeased, descAsleep, descRate, descKeys, descHeadroom,
-		descLocalFirst,
+		descLocalFirst, descWithoutRedis,
 	} {
 		ch <- d
 	}
@@ -187,6 +189,7 @@ func (s state) Collect(ch chan<- prometheus.Metric) {
 	for _, c := range contacts {
 		gauge(descSilence, c.Silence.Duration().Seconds(), c.Region)
 		gauge(descAgents, float64(len(c.Agents)), c.Region)
+		gauge(descWithoutRedis, one(c.StoreAway), c.Region)
 		gauge(descFlights, float64(c.Flights), c.Region)
 	}
 }

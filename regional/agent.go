@@ -135,6 +135,7 @@ func (a *Agent) assemble() error {
 	clerk.serve(&decisions, a.capabilities)
 	a.enforcer = enforce.New(decisions)
 	a.metrics = newMetrics(a.registry, cfg.Version, func() float64 { return float64(a.enforcer.Owing()) })
+	registerAgentInfo(a.registry, cfg.Region)
 	registerUncounted(a.registry, a.enforcer)
 	if cfg.EnvoyproxyMetrics {
 		a.metrics.envoyproxy = newEnvoyproxyMetrics(a.registry, &a.metrics.values, *cfg.NearLimitRatio)

@@ -14,7 +14,7 @@ import (
 )
 
 // forceHint says when --force is right, and what it costs.
-const forceHint = "If the region is lost, or all its agents have stopped, remove it with quoratectl regions rm %s --force.\n" +
+const forceHint = "Once all agents of the region have stopped, remove it with quoratectl regions rm %s --force.\n" +
 	"An agent that still runs then, and reaches no coordinator, goes on admitting the region's part of every limit."
 
 func (t *tool) regionsRm() *cobra.Command {

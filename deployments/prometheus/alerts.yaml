@@ -33,19 +33,27 @@ groups:
         annotations:
           summary: "The leader has changed {{ $value | humanize }} times in an hour. No leases are granted during an election, so customers can be denied below their strict limits."
           runbook_url: https://github.com/quorate/quorate/blob/main/coordinator/runbook.md#quoratemanyleaderchanges
+      # A region's silence also grows while its agents reach the leader, but not their Redis.
       - alert: QuorateRegionCutOff
-        expr: max by (region) (quorate_region_silence_seconds) > 30
+        expr: max by (region) (quorate_region_silence_seconds) > 30 unless on (region) quorate_region_without_redis == 1
         for: 30s
         labels: {severity: critical}
         annotations:
-          summary: "Region {{ $labels.region }} is down or partitioned. Unless it was drained, it keeps its share of every strict limit, so customers in healthy regions are being denied when they need that share. To end that, move its traffic away and run `quoratectl regions rm {{ $labels.region }} --force`."
+          summary: "Region {{ $labels.region }} is down or partitioned. Unless it was drained, it keeps its share of every strict limit, so customers in healthy regions are being denied when they need that share. If you cannot restore it, move its traffic away, stop all its agents, and only then run `quoratectl regions rm {{ $labels.region }} --force`."
           runbook_url: https://github.com/quorate/quorate/blob/main/coordinator/runbook.md#quorateregioncutoff
+      - alert: QuorateRegionWithoutRedis
+        expr: max by (region) (quorate_region_silence_seconds) > 30 and on (region) quorate_region_without_redis == 1
+        for: 30s
+        labels: {severity: critical}
+        annotations:
+          summary: "Redis is unavailable in region {{ $labels.region }}. Its agents still serve requests from memory, and customers in all regions can be denied below their strict limits. Restore Redis, and do not remove the region."
+          runbook_url: https://github.com/quorate/quorate/blob/main/coordinator/runbook.md#quorateregionwithoutredis
       - alert: QuorateHealthyRegionsDeny
         expr: sum(rate(quorate_decisions_total{decision="over",reason="region_unreachable"}[1m])) > 0
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: "Customers in healthy regions are being denied below their limits, {{ $value | humanize }} times a second, because an unreachable region holds the quota. `quoratectl doctor` names it. If it is down, run `quoratectl regions rm REGION --force`."
+          summary: "Customers in healthy regions are being denied below their limits, {{ $value | humanize }} times a second, because a region that is unreachable or without Redis holds the quota. `quoratectl doctor` names it, and says what to do."
           runbook_url: https://github.com/quorate/quorate/blob/main/coordinator/runbook.md#quoratehealthyregionsdeny
       - alert: QuorateAgentCutOff
         expr: quorate_session_connected == 0 unless on (job, instance) quorate_store_breaker_open == 1

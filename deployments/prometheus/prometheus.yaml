@@ -1,6 +1,7 @@
 # What Prometheus needs to watch quorate. The alerts and the dashboard know the processes by these two job names.
 # By default only the machine itself can read metrics: set admin_addr of coordinators and agents, and keep
 # others away from that port.
+# Some metrics have the label region. If your targets have that label too, set honor_labels: true.
 rule_files: [alerts.yaml]
 
 scrape_configs:

@@ -28,7 +28,8 @@ function lostRegions(news) {
   if (!lost.length || lost.length === joined.length) return null
   return {
     says: `Under strict limits, customers in healthy regions are being denied when they need quota held by ${list(lost)}. ` +
-      'Unless this is a planned drain or will be over soon, move the traffic away and run:',
+      'If only Redis is down there, restore it. Otherwise, unless this is a planned drain or will be over soon, ' +
+      'move the traffic away, stop all agents there, and only then run:',
     command: lost.map(name => `quoratectl regions rm ${name} --force`).join('; '),
   }
 }

@@ -33,7 +33,8 @@ func checkLostRegions(regions []*quoratev1.Region, limits []strictLimit, nodes [
 	found := fmt.Sprintf("customers in healthy regions (%s) are being denied when they need the quota held by %s, "+
 		"under %s", strings.Join(healthy, ", "), names, show.Plural(len(limits), "strict limit"))
 	return []check{result("denials", "", []string{found},
-		"To end that, restore "+names+", or move the traffic away and run: "+strings.Join(commands, "; "))}
+		"To end that, restore "+names+", or move the traffic away, stop all agents there, and only then run: "+
+			strings.Join(commands, "; "))}
 }
 
 // checkLostQuorum says what a cluster without a leader costs its customers, and how to end that.

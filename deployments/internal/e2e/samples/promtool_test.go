@@ -3,7 +3,6 @@
 package samples
 
 import (
-	"encoding/json"
 	"fmt"
 	"os"
 	"os/exec"
@@ -12,7 +11,8 @@ import (
 	"testing"
 )
 
-// healthy has the metrics of a cluster without problems, for two hours, with a value every 15 seconds.
+// healthy has the metrics of a cluster without problems, for two hours, with a value every 15 seconds. One agent of
+// us lacks Redis, which is no problem of the region while another agent is heard.
 const healthy = `
 up{job="quorate-coordinator",instance="c1"}                    1x480
 up{job="quorate-coordinator",instance="c2"}                    1x480
@@ -30,6 +30,8 @@ quorate_terms_led_total{instance="c1"}                         1x480
 quorate_terms_led_total{instance="c2"}                         0x200 1x279
 quorate_region_silence_seconds{instance="c1",region="us"}      4x480
 quorate_region_silence_seconds{instance="c1",region="eu"}      2x480
+quorate_region_without_redis{instance="c1",region="us"}        1x480
+quorate_region_without_redis{instance="c1",region="eu"}        0x480
 quorate_session_connected{instance="us-1"}                     1x480
 quorate_decisions_total{decision="over",reason="global_exhausted"}   0+9x480
 quorate_decisions_total{decision="over",reason="region_unreachable"} 9x480
@@ -90,6 +92,7 @@ func TestPromtoolAlertsFire(t *testing.T) {
 		{"QuorateNoSpareNode", `quorate_raft_failure_tolerance{instance="c1"}`, "0x480"},
 		{"QuorateManyLeaderChanges", `quorate_terms_led_total{instance="c2"}`, "0+0.1x480"},
 		{"QuorateRegionCutOff", `quorate_region_silence_seconds{instance="c1",region="eu"}`, "0+15x480"},
+		{"QuorateRegionWithoutRedis", `quorate_region_silence_seconds{instance="c1",region="us"}`, "0+15x480"},
 		{"QuorateHealthyRegionsDeny", `quorate_decisions_total{decision="over",reason="region_unreachable"}`, "0+9x480"},
 		{"QuorateAgentCutOff", `quorate_session_connected{instance="us-1"}`, "0x480"},
 		{"QuorateRedisAway", `quorate_store_breaker_open{instance="us-1"}`, "1x480"},
@@ -146,36 +149,6 @@ func TestPromtoolAlertsFire(t *testing.T) {
 		t.Fatal(err)
 	}
 	if out, err := exec.Command("promtool", "test", "rules", test).CombinedOutput(); err != nil {
-		t.Errorf("%v\n%s", err, out)
-	}
-}
-
-// Prometheus can read every expression of the dashboard.
-func TestPromtoolDashboardLoads(t *testing.T) {
-	text, err := os.ReadFile("grafana/quorate.json")
-	if err != nil {
-		t.Fatal(err)
-	}
-	var board struct {
-		Panels []struct {
-			Title   string
-			Targets []struct{ Expr string }
-		}
-	}
-	if err := json.Unmarshal(text, &board); err != nil || len(board.Panels) == 0 {
-		t.Fatalf("%d panels: %v", len(board.Panels), err)
-	}
-	file := "groups:\n- name: dashboard\n  rules:\n"
-	for _, p := range board.Panels {
-		for _, target := range p.Targets {
-			file += fmt.Sprintf("  - {record: r, labels: {n: %q}, expr: %q}\n", p.Title+target.Expr, target.Expr)
-		}
-	}
-	rules := filepath.Join(t.TempDir(), "rules.yaml")
-	if err := os.WriteFile(rules, []byte(file), 0o600); err != nil {
-		t.Fatal(err)
-	}
-	if out, err := exec.Command("promtool", "check", "rules", rules).CombinedOutput(); err != nil {
 		t.Errorf("%v\n%s", err, out)
 	}
 }
