@@ -53,6 +53,7 @@ func TestFormats(t *testing.T) {
 		{"compose", "web-1  | /docker-entrypoint.sh: ready\nweb-1  | 2027/05/19 08:00:00 [notice] 1#1: start\nweb-1  | " + combined, want, "[] []"},
 		{"kubectl", "[pod/web-6d/nginx] 2027-05-19T08:15:31.123456789Z " + combined, want, "nginx;"},
 		{"syslog", "May 19 08:15:31 gw.internal nginx: " + combined, want, "nginx;"},
+		{"an array", "[" + object + "]", want, "JSON; time from ts"},
 		{"a prefix before JSON", "web-1  | " + object, want, "JSON; time from ts, remote_address from ip, path from path"},
 		{"Envoy with a last column more", envoy + envoyEnd + ` "pool"`, host, "Envoy; time from start_time, remote_address from x-forwarded-for"},
 		{"Envoy's start", "[2027-05-19 08:00:00.000][1][info][main] plugins: a, time, b\nlisted, date\n" + envoy + envoyEnd, host, "[] []"},
@@ -87,7 +88,6 @@ func TestFormats(t *testing.T) {
 		{"an unknown name of the time", "when,ip\n2027-05-19 08:15:30,::1", "", "--map time=FIELD: when, ip"},
 		{"the same in JSON", `{"when":1810714530,"ip":"::1"}`, "", "its fields are when, ip"},
 		{"a comma too many", "time,agent,ip\n2027-05-19 08:15:30,a, b,::1", "", "4 columns and the header 3"},
-		{"an array", "[" + object + "]", "", "jq -c '.[]'"},
 	} {
 		if have, said := summary(t, c.text); have != c.want || !strings.Contains(said, c.said) {
 			t.Errorf("%s: have %q and %s; want %q and %s", c.reason, have, said, c.want, c.said)

@@ -39,6 +39,8 @@ type lines struct {
 	text   *bufio.Reader
 	end    byte // of a line
 	number int  // of the last line
+	// array is set for a JSON array, whose elements count as lines.
+	array *array
 }
 
 // newLines recognizes compression, encoding and line ends by the first bytes.
@@ -60,7 +62,19 @@ func newLines(r io.Reader) (*lines, error) {
 	if begin, _ = text.Peek(4096); bytes.Count(begin, []byte("\r")) > 1 && !bytes.Contains(begin, []byte("\n")) {
 		l.end = '\r'
 	}
+	if start := arrayStart.FindSubmatch(begin); start != nil {
+		_, _ = text.Discard(len(start[1])) // the byte order mark is in the buffer
+		l.array = newArray(text)
+	}
 	return l, nil
+}
+
+// position names the last line in messages.
+func (l *lines) position() string {
+	if l.array != nil {
+		return fmt.Sprint("element ", l.number)
+	}
+	return fmt.Sprint("line ", l.number)
 }
 
 func decompress(r *bufio.Reader) (*bufio.Reader, error) {
@@ -85,6 +99,9 @@ func decompress(r *bufio.Reader) (*bufio.Reader, error) {
 // anywhere. A last line can come with io.EOF. Of a line above maxLine it returns only the begin, which is still above.
 func (l *lines) next() (string, error) {
 	l.number++
+	if l.array != nil {
+		return l.array.next()
+	}
 	line, err := l.text.ReadSlice(l.end)
 	if errors.Is(err, bufio.ErrBufferFull) {
 		line = bytes.Clone(line)

@@ -41,6 +41,8 @@ type Log struct {
 	objects *objects
 	text    *text
 	table   *table // nil until there is a header
+	// indented says that the log has JSON over several lines, none of which is a header of CSV.
+	indented bool
 
 	clock    clock
 	previous quota.Micros // the time of the last request
@@ -106,7 +108,7 @@ func (l *Log) Next() (Request, error) {
 	for !l.ended && !l.order.ready() {
 		line, err := l.line()
 		if err != nil && !errors.Is(err, io.EOF) {
-			return Request{}, fmt.Errorf("read %s, line %d: %w", l.name, l.lines.number, err)
+			return Request{}, fmt.Errorf("read %s, %s: %w", l.name, l.lines.position(), err)
 		}
 		if l.ended = err != nil; line.text == "" {
 			continue
@@ -160,13 +162,13 @@ func (l *Log) request(line unwrapped) error {
 		l.Other++
 		return nil
 	case errors.Is(err, errOrder):
-		return fmt.Errorf("%s %w: line %d: %w", l.name, ErrUnreadable, l.lines.number, err)
+		return fmt.Errorf("%s %w: %s: %w", l.name, ErrUnreadable, l.lines.position(), err)
 	}
 	if l.Unreadable++; l.taken.requests == 0 && errors.Is(err, errNoFormat) {
 		l.banner++
 	}
 	if len(l.Problems) < maxProblems {
-		l.Problems = append(l.Problems, fmt.Sprintf("%s, line %d: %v", l.name, l.lines.number, err))
+		l.Problems = append(l.Problems, fmt.Sprintf("%s, %s: %v", l.name, l.lines.position(), err))
 	}
 	if l.Lines-l.Other >= judgeFrom && l.mostlyUnreadable() {
 		return l.unreadable()

@@ -48,6 +48,8 @@ func (l *Log) parse(line unwrapped) (Request, error) {
 	}
 	switch {
 	case errors.Is(err, errOrder):
+	case errors.Is(err, errArray):
+		l.indented = true
 	case format != "" && l.table == nil && format != formatJSON:
 	case (l.table != nil || format == "" && l.taken.requests == 0) && l.header(line.text):
 		return Request{}, errOther
@@ -78,7 +80,7 @@ func (l *Log) read(line string) (format string, err error) {
 // header reports whether a line begins a table. What is above the first one is a title.
 func (l *Log) header(line string) bool {
 	t := tableOf(line, l.times)
-	if t == nil || l.taken.requests > 0 && t.comma != l.table.comma {
+	if t == nil || l.indented || l.taken.requests > 0 && t.comma != l.table.comma {
 		return false
 	}
 	if l.table = t; l.taken.requests == 0 {
