@@ -146,7 +146,7 @@ func (c *collection) stream(d document, r io.Reader) error {
 		}
 	}
 	switch {
-	case d.role == optional && !hasRules(d.text):
+	case (d.role == optional || isKustomization(d)) && !hasRules(d.text):
 		c.skip(d.path, 0, notRules)
 		return nil
 	case len(text) > rules.MaxBytes:

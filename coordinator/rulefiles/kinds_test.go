@@ -83,6 +83,13 @@ func TestEachFileIsReadOrNamed(t *testing.T) {
 			},
 			"a in a.yaml:3, not a.yaml.bak:0, not broken.json:0, not empty.json:0, not kustomization.yaml:2, not old:0, not site.json:0",
 		},
+		{
+			"a kustomization without kind", map[string]string{
+				"a.yaml": asYAML("a"), "kustomization.yaml": "configMapGenerator:\n- {name: rules, files: [a.yaml]}\n",
+			},
+			"a in a.yaml:3, not kustomization.yaml:0",
+		},
+		{"rules under that name", map[string]string{"kustomization.yml": asYAML("a")}, "a in kustomization.yml:3"},
 		{"a copy as JSON", map[string]string{"a.json": asJSON("a"), "a.yaml": asYAML("a")}, "a in a.yaml:3, not a.json:0"},
 		{"rules in JSON with a misspelt key", map[string]string{"a.json": `{"Domain": "a", "descriptors": []}`}, "a.json:1:1: `domain` is missing"},
 		{"rules in JSON that end too early", map[string]string{"a.json": asJSON("a")[:50], "b.yaml": asYAML("b")}, "a.json:3: not valid YAML"},

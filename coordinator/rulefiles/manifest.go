@@ -49,6 +49,12 @@ func (c *collection) manifest(d document) (isManifest bool, err error) {
 	return true, nil
 }
 
+// isKustomization reports whether a file of a folder belongs to Kustomize, which needs no `kind` in it.
+func isKustomization(d document) bool {
+	name := path.Base(d.name)
+	return d.role == expected && (name == "kustomization.yaml" || name == "kustomization.yml")
+}
+
 // kindOf returns the kind of a Kubernetes object, or nothing for another document.
 func kindOf(object strictyaml.Fields) string {
 	kind := object.Get("kind")
