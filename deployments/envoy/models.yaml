@@ -50,6 +50,7 @@ static_resources:
                       timeout: 1s
                       failure_mode_deny: false
                       enable_x_ratelimit_headers: DRAFT_VERSION_03
+                      enable_retry_after_header: true # on denials, since Envoy 1.40
                       rate_limited_as_resource_exhausted: true # for gRPC clients; the default is UNAVAILABLE
                       rate_limit_service:
                         transport_api_version: V3
@@ -178,7 +179,8 @@ static_resources:
                             for chunk in answer:bodyChunks() do
                               local new = chunk:getBytes(0, chunk:length())
                               text = text:sub(-50) .. new -- the number may be in two chunks
-                              for number in text:gmatch('"total_tokens"%s*:%s*(%d+)') do tokens, known = tonumber(number), true end
+                              -- Some servers send a total of 0 with every event but the last.
+                              for number in text:gmatch('"total_tokens"%s*:%s*([1-9]%d*)') do tokens, known = tonumber(number), true end
                               if not known then tokens = tokens + select(2, new:gsub("data:", "")) end
                               note(answer, "tokens", tokens)
                             end

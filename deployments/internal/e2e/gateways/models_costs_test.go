@@ -38,7 +38,7 @@ func callModel(t *testing.T, url, team, route, body string) (status, left int) {
 	return resp.StatusCode, left
 }
 
-// storingModel has the same usage in each answer, also in a stored one. Its streams never end.
+// storingModel has the same usage in each answer, also in a stored one. Its streams never end, and report 0.
 func storingModel(w http.ResponseWriter, r *http.Request) {
 	body, _ := io.ReadAll(r.Body)
 	if !strings.Contains(string(body), "stream") {
@@ -46,7 +46,7 @@ func storingModel(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	w.Header().Set("Content-Type", "text/event-stream")
-	fmt.Fprint(w, "data: {}\n\n")
+	fmt.Fprint(w, `data: {"usage": {"total_tokens":0}}`, "\n\n")
 	_ = http.NewResponseController(w).Flush()
 	<-r.Context().Done()
 }
