@@ -116,5 +116,8 @@ func (t *task) denyLate(ctx context.Context) error {
 			it.prospect = t.prospectOf(it, false, false)
 		}
 	}
+	if t.over() {
+		t.probeOtherWaits(ctx)
+	}
 	return nil
 }

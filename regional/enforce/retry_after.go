@@ -1,6 +1,7 @@
 package enforce
 
 import (
+	"context"
 	"time"
 
 	"github.com/quorate/quorate/coordinator/quota"
@@ -91,4 +92,31 @@ func (it *item) waitForWholeLimit() (wait time.Duration, ok bool) {
 	}
 	in, ok := it.limit.TimeTo(left, need)
 	return in.Duration(), ok
+}
+
+// probeOtherWaits reads the other limits of a request that a full queue has denied before they were asked. One that is
+// spent denies the request too, and may have a longer wait. It ignores errors, because the denial stands.
+func (t *task) probeOtherWaits(ctx context.Context) {
+	var s step
+	for _, it := range t.enforced.items {
+		if !it.over() && it.count.early == "" && need(&it.ask) > 0 && it.mayWaitLongerThan(0) {
+			s.addProbe(it)
+		}
+	}
+	if len(s.items) == 0 {
+		return
+	}
+	res, err := t.send(ctx, &s)
+	if err != nil {
+		return
+	}
+	for i, it := range s.items {
+		probed := *it
+		probed.recordProbe(&res.Verdicts[i], res.Now, t.e.basisAt(res.Now))
+		t.e.elsewhere.set(t.now, &probed)
+		if !probed.v.Admitted && probed.leftOfLimit() < need(&it.ask) {
+			probed.state = short
+			*it = probed
+		}
+	}
 }

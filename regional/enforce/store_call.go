@@ -54,7 +54,7 @@ func (t *task) send(ctx context.Context, s *step) (TakeResult, error) {
 	}
 	q := cache.Query{At: t.now, Asks: s.asks, Handles: s.handles}
 	t.verdicts = slices.Grow(t.verdicts[:0], len(s.items))[:len(s.handles)]
-	if a := t.e.cache.Answer(&q, t.verdicts); a != cache.Miss {
+	if a := t.askCache(s, &q); a != cache.Miss {
 		if a == cache.Paid {
 			t.recordStepUsage(s, t.verdicts)
 		}
@@ -70,7 +70,7 @@ func (t *task) send(ctx context.Context, s *step) (TakeResult, error) {
 		res, err = t.e.callStore(ctx, take)
 	}
 	t.unanswered = res.Unanswered
-	t.e.cache.Learn(&q, res.Verdicts, err == nil)
+	t.updateCache(s, &q, &res, err == nil)
 	if err == nil && res.Admitted {
 		t.recordStepUsage(s, res.Verdicts)
 	}

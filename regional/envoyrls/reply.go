@@ -20,7 +20,7 @@ func write(m []byte, d *enforce.Decision, style headers.Style, of *enforce.Reque
 	at := 0
 	for i := range d.Statuses {
 		m, at = begin(m, responseStatuses)
-		m = end(writeStatus(m, &d.Statuses[i]), at)
+		m = end(writeStatus(m, d, &d.Statuses[i]), at)
 	}
 	if style != (headers.Style{}) {
 		var now time.Time
@@ -43,7 +43,7 @@ func write(m []byte, d *enforce.Decision, style headers.Style, of *enforce.Reque
 	return m, nil
 }
 
-func writeStatus(m []byte, s *enforce.Status) []byte {
+func writeStatus(m []byte, d *enforce.Decision, s *enforce.Status) []byte {
 	m = appendNumber(m, statusCode, codeOf(s.Over))
 	switch {
 	case s.Reason == enforce.Unlimited:
@@ -70,9 +70,18 @@ func writeStatus(m []byte, s *enforce.Status) []byte {
 		}
 		// In whole seconds, rounded up, because Envoy drops the rest.
 		m, at = begin(m, statusDurationUntilReset)
-		return end(appendNumber(m, durationSeconds, uint64(headers.Seconds(s.Reset))), at)
+		return end(appendNumber(m, durationSeconds, uint64(headers.Seconds(resetOf(d, s)))), at)
 	}
 	return m
+}
+
+// resetOf returns the duration_until_reset of a status. Envoy's Retry-After is the longest of all statuses that are
+// over their limit. So in a denial, an alternative that the client need not wait for says at most the request's wait.
+func resetOf(d *enforce.Decision, s *enforce.Status) time.Duration {
+	if d.Over && s.Spared {
+		return min(s.Reset, d.Retry)
+	}
+	return s.Reset
 }
 
 func codeOf(over bool) uint64 {

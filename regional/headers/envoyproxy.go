@@ -19,7 +19,7 @@ func appendEnvoyproxy(out []Header, d enforce.Decision) []Header {
 	d.Over = d.Over || d.Shadowed
 	bind := Binding(d)
 	for i := range d.Statuses {
-		if s := &d.Statuses[i]; !d.Over && s.Shadowed && s.Limit != nil {
+		if s := &d.Statuses[i]; !d.Over && s.Shadowed && s.Limit != nil && !isHidden(&d, s) {
 			bind = s
 			break
 		}

@@ -155,12 +155,13 @@ func unmatched(d enforce.Decision) bool {
 
 // Binding returns the status that a client has to respect: on a denial the one with the longest wait,
 // otherwise the one with the least remaining. If two have the same, it is the one that takes longer to
-// refill. Shadow rules do not bind. It returns nil if no limit counted the request.
+// refill. A shadow rule does not bind once it is exceeded, nor does a shadow rate limit beside an enforced limit.
+// It returns nil if no limit counted the request.
 func Binding(d enforce.Decision) *enforce.Status {
 	var bind *enforce.Status
 	for i := range d.Statuses {
 		s := &d.Statuses[i]
-		if s.Limit == nil || s.Shadowed || s.Over != d.Over || s.Spared {
+		if s.Limit == nil || s.Shadowed || s.Over != d.Over || s.Spared || isHidden(&d, s) {
 			continue
 		}
 		if bind == nil || !d.Over && s.Remaining < bind.Remaining ||

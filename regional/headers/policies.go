@@ -28,7 +28,7 @@ func policiesOf(d enforce.Decision) policies {
 				all.add(&d.Limits[j])
 			}
 		}
-		if s.Limit != nil && !s.Shadowed {
+		if s.Limit != nil && !s.Shadowed && !isHidden(&d, s) {
 			all.add(s)
 		}
 	}

@@ -73,6 +73,8 @@ type Query struct {
 	At      time.Duration // when the request came
 	Asks    []bucket.Ask
 	Handles []Handle // for each ask. If it is empty, the cache learns only of refunds
+	// Checked is set before Learn if the store has denied a request with several limits.
+	Checked Combination
 
 	invalidations uint64 // of the cache, before the store was asked
 }
@@ -92,6 +94,7 @@ func (c *Cache) Answer(q *Query, verdicts []bucket.Verdict) Answer {
 	case len(q.Handles) == 0:
 		return Miss
 	case q.deny(verdicts):
+		q.invalidations = c.invalidations.Load() // the caller may still ask the store: see combination.go
 		return Denied
 	case q.pay(verdicts):
 		return Paid
@@ -103,6 +106,7 @@ func (c *Cache) Answer(q *Query, verdicts []bucket.Verdict) Answer {
 // Learn updates the cache with the store's verdicts on a query: it keeps prefetched tokens and new denials, and drops
 // outdated ones. It must also be called after a store error, with answered false, to end a prefetch in flight.
 func (c *Cache) Learn(q *Query, verdicts []bucket.Verdict, answered bool) {
+	keepsDenials := answered && q.IsWorthKeeping(verdicts)
 	for i := range q.Asks {
 		a, found := &q.Asks[i], Handle{}
 		if len(q.Handles) > 0 {
@@ -119,12 +123,26 @@ func (c *Cache) Learn(q *Query, verdicts []bucket.Verdict, answered bool) {
 		case a.Cost < 0:
 			c.Forget(a.Key) // even after an error, because the refund may have been applied
 		case v == nil:
-		case !v.Admitted && found.asked:
-			c.keep(a.Key, &denial{at: q.At, cost: a.Cost, bucket: BalanceOf(v)}, q.invalidations)
+		case !v.Admitted && keepsDenials:
+			d := &denial{at: q.At, cost: a.Cost, bucket: BalanceOf(v)}
+			if q.Checked.Denials > 0 {
+				d.checks = []check{{q.Checked, q.At}}
+			}
+			c.keep(a.Key, d, q.invalidations)
 		case found.entry != nil:
 			found.entry.denial.Store(nil) // the bucket has fewer tokens now than its snapshot
 		}
 	}
+}
+
+// IsWorthKeeping reports whether the store has denied a key that was also requested a moment before.
+func (q *Query) IsWorthKeeping(verdicts []bucket.Verdict) bool {
+	for i, h := range q.Handles {
+		if h.asked && !verdicts[i].Admitted {
+			return true
+		}
+	}
+	return false
 }
 
 // BalanceOf reconstructs the state of a bucket from a verdict on it.

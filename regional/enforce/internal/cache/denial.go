@@ -1,8 +1,10 @@
 package cache
 
 import (
+	"slices"
 	"time"
 
+	"github.com/quorate/quorate/coordinator/budget"
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/regional/bucket"
 )
@@ -24,6 +26,8 @@ type denial struct {
 	at     time.Duration // before the store was asked
 	cost   quota.Tokens
 	bucket bucket.Balance
+	budget *budget.Outcome // in place of bucket, for the key of a budget
+	checks []check         // oldest first
 }
 
 // denialLife is how long a copy of a bucket that denied is used.
@@ -34,11 +38,16 @@ func (d *denial) holds(now time.Duration) bool { return d != nil && now-d.at < d
 
 // keep keeps a copy of a bucket that denied. before is what c.invalidations was when the store was asked.
 func (c *Cache) keep(k quota.Key, d *denial, before uint64) {
+	if len(k) > MaxKey {
+		return
+	}
 	s := &c.shards[hash(k)%shards]
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if c.invalidations.Load() == before && (len(s.entries) < maxDenials/shards || s.entries[k] != nil) {
-		s.entryOf(k).denial.Store(d)
+		e := s.entryOf(k)
+		d.checks = slices.Concat(e.denial.Load().recentChecks(d.at), d.checks)
+		e.denial.Store(d)
 	}
 }
 
@@ -59,16 +68,26 @@ func (q *Query) deny(verdicts []bucket.Verdict) (denied bool) {
 	return denied
 }
 
+// mayAdmit is the verdict of a copy that leaves the decision to the store.
+var mayAdmit = bucket.Verdict{Admitted: true}
+
 // verdict denies an ask if the store would certainly deny it. If it admits the ask, the store must be
 // asked.
 func (d *denial) verdict(now time.Duration, a *bucket.Ask) bucket.Verdict {
-	mayAdmit := bucket.Verdict{Admitted: true}
-	if !d.holds(now) || now < d.at {
+	if !d.holds(now) || now < d.at || d.budget != nil {
 		return mayAdmit
 	}
-	// The copy is refilled for a longer time than has passed.
-	b, elapsed := d.bucket, quota.MicrosOf(now-d.at)
-	elapsed += elapsed/ClockError + 1
+	// The denial must hold even if the store's clock is fast. But the wait must not be too short if it is not.
+	elapsed := quota.MicrosOf(now - d.at)
+	if d.after(elapsed+elapsed/ClockError+1, a).Admitted {
+		return mayAdmit
+	}
+	return d.after(elapsed, a)
+}
+
+// after judges an ask by the copy, refilled for some time.
+func (d *denial) after(elapsed quota.Micros, a *bucket.Ask) bucket.Verdict {
+	b := d.bucket
 	if b.Fresh > 0 {
 		// A sliding window does not refill: the denied cost waits for its slots. For a smaller
 		// cost, ask the store.
