@@ -30,7 +30,7 @@ func (s *Service) RenewCustomer(
 		c.Anchor = new(rules.DateOf(now))
 		c.AnchorTime = rules.TimeOfDayOf(now)
 	}
-	resp, err := s.changeOne(ctx, found, req.GetReason(), always(c))
+	resp, err := s.commitRenewal(ctx, found, req.GetReason(), c)
 	if resp.GetChanged() {
 		_ = s.leader.Flush(ctx, found.line()) // the regions learn of the new period, which has begun even if this fails
 	}

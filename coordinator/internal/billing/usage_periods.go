@@ -144,13 +144,15 @@ type chosenPeriod struct {
 	closed bool
 }
 
+// hasAmounts reports whether a period of a customer has anything to invoice or to credit.
+func hasAmounts(p budget.Period, c *budget.Customer) bool {
+	return p.Charged != 0 || p.Unplaced != 0 || len(c.CorrectionsIn(p)) > 0
+}
+
 // of returns the periods of an account that are asked for, the oldest first.
 func (p *periods) of(u budget.Usage) (all []chosenPeriod) {
-	hasAmounts := func(p budget.Period) bool {
-		return p.Charged != 0 || p.Unplaced != 0 || len(u.Customer.CorrectionsIn(p)) > 0
-	}
 	closed := u.Customer.Closed
-	open := u.Counted != nil || u.Running != budget.Running{} && hasAmounts(u.Period())
+	open := u.Counted != nil || u.Running != budget.Running{} && hasAmounts(u.Period(), &u.Customer)
 	chosen := func(rules.Window) bool { return true }
 	switch p.kind {
 	case currentPeriod:
@@ -170,7 +172,7 @@ func (p *periods) of(u budget.Usage) (all []chosenPeriod) {
 		}
 	}
 	for _, c := range closed {
-		if chosen(c.Window) && (hasAmounts(c) || u.Customer.Record != nil) {
+		if chosen(c.Window) && (hasAmounts(c, &u.Customer) || u.Customer.Record != nil) {
 			all = append(all, chosenPeriod{c, true})
 		}
 	}

@@ -742,9 +742,11 @@ type CustomerChange struct {
 	// Why the change may not do what was meant.
 	Warnings []string `protobuf:"bytes,3,rep,name=warnings,proto3" json:"warnings,omitempty"`
 	// The part of a top-up below 0 that the balance did not have.
-	Missing       float64 `protobuf:"fixed64,4,opt,name=missing,proto3" json:"missing,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	Missing float64 `protobuf:"fixed64,4,opt,name=missing,proto3" json:"missing,omitempty"`
+	// The periods with usage that a renewal has evicted within 35 days of their end. Exports no longer have them.
+	EvictedPeriods []*CustomerPeriod `protobuf:"bytes,5,rep,name=evicted_periods,json=evictedPeriods,proto3" json:"evicted_periods,omitempty"`
+	unknownFields  protoimpl.UnknownFields
+	sizeCache      protoimpl.SizeCache
 }
 
 func (x *CustomerChange) Reset() {
@@ -803,6 +805,13 @@ func (x *CustomerChange) GetMissing() float64 {
 		return x.Missing
 	}
 	return 0
+}
+
+func (x *CustomerChange) GetEvictedPeriods() []*CustomerPeriod {
+	if x != nil {
+		return x.EvictedPeriods
+	}
+	return nil
 }
 
 type ImportCustomersRequest struct {
@@ -2427,12 +2436,13 @@ const file_quorate_v1_customers_proto_rawDesc = "" +
 	"\tKeysEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
 	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01B\r\n" +
-	"\v_if_version\"\x92\x01\n" +
+	"\v_if_version\"\xd7\x01\n" +
 	"\x0eCustomerChange\x120\n" +
 	"\bcustomer\x18\x01 \x01(\v2\x14.quorate.v1.CustomerR\bcustomer\x12\x18\n" +
 	"\achanged\x18\x02 \x01(\bR\achanged\x12\x1a\n" +
 	"\bwarnings\x18\x03 \x03(\tR\bwarnings\x12\x18\n" +
-	"\amissing\x18\x04 \x01(\x01R\amissing\"\x8e\x01\n" +
+	"\amissing\x18\x04 \x01(\x01R\amissing\x12C\n" +
+	"\x0fevicted_periods\x18\x05 \x03(\v2\x1a.quorate.v1.CustomerPeriodR\x0eevictedPeriods\"\x8e\x01\n" +
 	"\x16ImportCustomersRequest\x12\x16\n" +
 	"\x06domain\x18\x01 \x01(\tR\x06domain\x12+\n" +
 	"\x04rows\x18\x02 \x03(\v2\x17.quorate.v1.CustomerRowR\x04rows\x12\x17\n" +
@@ -2678,53 +2688,54 @@ var file_quorate_v1_customers_proto_depIdxs = []int32{
 	27, // 9: quorate.v1.RemoveCustomerRequest.keys:type_name -> quorate.v1.RemoveCustomerRequest.KeysEntry
 	28, // 10: quorate.v1.TopUpCustomerRequest.keys:type_name -> quorate.v1.TopUpCustomerRequest.KeysEntry
 	13, // 11: quorate.v1.CustomerChange.customer:type_name -> quorate.v1.Customer
-	10, // 12: quorate.v1.ImportCustomersRequest.rows:type_name -> quorate.v1.CustomerRow
-	29, // 13: quorate.v1.CustomerRow.keys:type_name -> quorate.v1.CustomerRow.KeysEntry
-	12, // 14: quorate.v1.ImportCustomersResponse.problems:type_name -> quorate.v1.RowProblem
-	12, // 15: quorate.v1.ImportCustomersResponse.warnings:type_name -> quorate.v1.RowProblem
-	30, // 16: quorate.v1.Customer.keys:type_name -> quorate.v1.Customer.KeysEntry
-	14, // 17: quorate.v1.Customer.period:type_name -> quorate.v1.CustomerPeriod
-	31, // 18: quorate.v1.Customer.rate_keys:type_name -> quorate.v1.Customer.RateKeysEntry
-	35, // 19: quorate.v1.CustomerPeriod.start:type_name -> google.protobuf.Timestamp
-	35, // 20: quorate.v1.CustomerPeriod.end:type_name -> google.protobuf.Timestamp
-	15, // 21: quorate.v1.CustomerPeriod.corrections:type_name -> quorate.v1.Correction
-	35, // 22: quorate.v1.Correction.period_start:type_name -> google.protobuf.Timestamp
-	35, // 23: quorate.v1.Correction.period_end:type_name -> google.protobuf.Timestamp
-	35, // 24: quorate.v1.CustomerRegion.away_since:type_name -> google.protobuf.Timestamp
-	35, // 25: quorate.v1.CustomerEdit.time:type_name -> google.protobuf.Timestamp
-	32, // 26: quorate.v1.ExportUsageRequest.keys:type_name -> quorate.v1.ExportUsageRequest.KeysEntry
-	20, // 27: quorate.v1.ExportUsageResponse.rows:type_name -> quorate.v1.UsageRow
-	35, // 28: quorate.v1.ExportUsageResponse.as_of:type_name -> google.protobuf.Timestamp
-	33, // 29: quorate.v1.UsageRow.keys:type_name -> quorate.v1.UsageRow.KeysEntry
-	14, // 30: quorate.v1.UsageRow.period:type_name -> quorate.v1.CustomerPeriod
-	23, // 31: quorate.v1.ListEventsResponse.events:type_name -> quorate.v1.CustomerEvent
-	35, // 32: quorate.v1.CustomerEvent.time:type_name -> google.protobuf.Timestamp
-	34, // 33: quorate.v1.CustomerEvent.keys:type_name -> quorate.v1.CustomerEvent.KeysEntry
-	35, // 34: quorate.v1.CustomerEvent.period_start:type_name -> google.protobuf.Timestamp
-	35, // 35: quorate.v1.CustomerEvent.period_end:type_name -> google.protobuf.Timestamp
-	1,  // 36: quorate.v1.Customers.SetCustomer:input_type -> quorate.v1.SetCustomerRequest
-	2,  // 37: quorate.v1.Customers.GetCustomer:input_type -> quorate.v1.GetCustomerRequest
-	4,  // 38: quorate.v1.Customers.ListCustomers:input_type -> quorate.v1.ListCustomersRequest
-	6,  // 39: quorate.v1.Customers.RemoveCustomer:input_type -> quorate.v1.RemoveCustomerRequest
-	7,  // 40: quorate.v1.Customers.TopUpCustomer:input_type -> quorate.v1.TopUpCustomerRequest
-	9,  // 41: quorate.v1.Customers.ImportCustomers:input_type -> quorate.v1.ImportCustomersRequest
-	18, // 42: quorate.v1.Customers.ExportUsage:input_type -> quorate.v1.ExportUsageRequest
-	21, // 43: quorate.v1.Customers.ListEvents:input_type -> quorate.v1.ListEventsRequest
-	0,  // 44: quorate.v1.Periods.RenewCustomer:input_type -> quorate.v1.RenewCustomerRequest
-	8,  // 45: quorate.v1.Customers.SetCustomer:output_type -> quorate.v1.CustomerChange
-	3,  // 46: quorate.v1.Customers.GetCustomer:output_type -> quorate.v1.GetCustomerResponse
-	5,  // 47: quorate.v1.Customers.ListCustomers:output_type -> quorate.v1.ListCustomersResponse
-	8,  // 48: quorate.v1.Customers.RemoveCustomer:output_type -> quorate.v1.CustomerChange
-	8,  // 49: quorate.v1.Customers.TopUpCustomer:output_type -> quorate.v1.CustomerChange
-	11, // 50: quorate.v1.Customers.ImportCustomers:output_type -> quorate.v1.ImportCustomersResponse
-	19, // 51: quorate.v1.Customers.ExportUsage:output_type -> quorate.v1.ExportUsageResponse
-	22, // 52: quorate.v1.Customers.ListEvents:output_type -> quorate.v1.ListEventsResponse
-	8,  // 53: quorate.v1.Periods.RenewCustomer:output_type -> quorate.v1.CustomerChange
-	45, // [45:54] is the sub-list for method output_type
-	36, // [36:45] is the sub-list for method input_type
-	36, // [36:36] is the sub-list for extension type_name
-	36, // [36:36] is the sub-list for extension extendee
-	0,  // [0:36] is the sub-list for field type_name
+	14, // 12: quorate.v1.CustomerChange.evicted_periods:type_name -> quorate.v1.CustomerPeriod
+	10, // 13: quorate.v1.ImportCustomersRequest.rows:type_name -> quorate.v1.CustomerRow
+	29, // 14: quorate.v1.CustomerRow.keys:type_name -> quorate.v1.CustomerRow.KeysEntry
+	12, // 15: quorate.v1.ImportCustomersResponse.problems:type_name -> quorate.v1.RowProblem
+	12, // 16: quorate.v1.ImportCustomersResponse.warnings:type_name -> quorate.v1.RowProblem
+	30, // 17: quorate.v1.Customer.keys:type_name -> quorate.v1.Customer.KeysEntry
+	14, // 18: quorate.v1.Customer.period:type_name -> quorate.v1.CustomerPeriod
+	31, // 19: quorate.v1.Customer.rate_keys:type_name -> quorate.v1.Customer.RateKeysEntry
+	35, // 20: quorate.v1.CustomerPeriod.start:type_name -> google.protobuf.Timestamp
+	35, // 21: quorate.v1.CustomerPeriod.end:type_name -> google.protobuf.Timestamp
+	15, // 22: quorate.v1.CustomerPeriod.corrections:type_name -> quorate.v1.Correction
+	35, // 23: quorate.v1.Correction.period_start:type_name -> google.protobuf.Timestamp
+	35, // 24: quorate.v1.Correction.period_end:type_name -> google.protobuf.Timestamp
+	35, // 25: quorate.v1.CustomerRegion.away_since:type_name -> google.protobuf.Timestamp
+	35, // 26: quorate.v1.CustomerEdit.time:type_name -> google.protobuf.Timestamp
+	32, // 27: quorate.v1.ExportUsageRequest.keys:type_name -> quorate.v1.ExportUsageRequest.KeysEntry
+	20, // 28: quorate.v1.ExportUsageResponse.rows:type_name -> quorate.v1.UsageRow
+	35, // 29: quorate.v1.ExportUsageResponse.as_of:type_name -> google.protobuf.Timestamp
+	33, // 30: quorate.v1.UsageRow.keys:type_name -> quorate.v1.UsageRow.KeysEntry
+	14, // 31: quorate.v1.UsageRow.period:type_name -> quorate.v1.CustomerPeriod
+	23, // 32: quorate.v1.ListEventsResponse.events:type_name -> quorate.v1.CustomerEvent
+	35, // 33: quorate.v1.CustomerEvent.time:type_name -> google.protobuf.Timestamp
+	34, // 34: quorate.v1.CustomerEvent.keys:type_name -> quorate.v1.CustomerEvent.KeysEntry
+	35, // 35: quorate.v1.CustomerEvent.period_start:type_name -> google.protobuf.Timestamp
+	35, // 36: quorate.v1.CustomerEvent.period_end:type_name -> google.protobuf.Timestamp
+	1,  // 37: quorate.v1.Customers.SetCustomer:input_type -> quorate.v1.SetCustomerRequest
+	2,  // 38: quorate.v1.Customers.GetCustomer:input_type -> quorate.v1.GetCustomerRequest
+	4,  // 39: quorate.v1.Customers.ListCustomers:input_type -> quorate.v1.ListCustomersRequest
+	6,  // 40: quorate.v1.Customers.RemoveCustomer:input_type -> quorate.v1.RemoveCustomerRequest
+	7,  // 41: quorate.v1.Customers.TopUpCustomer:input_type -> quorate.v1.TopUpCustomerRequest
+	9,  // 42: quorate.v1.Customers.ImportCustomers:input_type -> quorate.v1.ImportCustomersRequest
+	18, // 43: quorate.v1.Customers.ExportUsage:input_type -> quorate.v1.ExportUsageRequest
+	21, // 44: quorate.v1.Customers.ListEvents:input_type -> quorate.v1.ListEventsRequest
+	0,  // 45: quorate.v1.Periods.RenewCustomer:input_type -> quorate.v1.RenewCustomerRequest
+	8,  // 46: quorate.v1.Customers.SetCustomer:output_type -> quorate.v1.CustomerChange
+	3,  // 47: quorate.v1.Customers.GetCustomer:output_type -> quorate.v1.GetCustomerResponse
+	5,  // 48: quorate.v1.Customers.ListCustomers:output_type -> quorate.v1.ListCustomersResponse
+	8,  // 49: quorate.v1.Customers.RemoveCustomer:output_type -> quorate.v1.CustomerChange
+	8,  // 50: quorate.v1.Customers.TopUpCustomer:output_type -> quorate.v1.CustomerChange
+	11, // 51: quorate.v1.Customers.ImportCustomers:output_type -> quorate.v1.ImportCustomersResponse
+	19, // 52: quorate.v1.Customers.ExportUsage:output_type -> quorate.v1.ExportUsageResponse
+	22, // 53: quorate.v1.Customers.ListEvents:output_type -> quorate.v1.ListEventsResponse
+	8,  // 54: quorate.v1.Periods.RenewCustomer:output_type -> quorate.v1.CustomerChange
+	46, // [46:55] is the sub-list for method output_type
+	37, // [37:46] is the sub-list for method input_type
+	37, // [37:37] is the sub-list for extension type_name
+	37, // [37:37] is the sub-list for extension extendee
+	0,  // [0:37] is the sub-list for field type_name
 }
 
 func init() { file_quorate_v1_customers_proto_init() }

@@ -153,11 +153,17 @@ type CustomerChange struct {
 	Warnings []string `json:"warnings"`
 	// Missing is the part of a top-up below 0 that the balance did not have.
 	Missing show.Tokens `json:"missing"`
+	// EvictedPeriods are the recent periods with usage that a renewal has removed from the exports.
+	EvictedPeriods []*customerPeriod `json:"evicted_periods,omitempty"`
 }
 
 func ToCustomerChange(a *quoratev1.CustomerChange) CustomerChange {
+	var evicted []*customerPeriod
+	for _, p := range a.GetEvictedPeriods() {
+		evicted = append(evicted, toCustomerPeriod(p))
+	}
 	return CustomerChange{
-		a.GetChanged(), ToCustomer(a.GetCustomer()), show.NotNull(a.GetWarnings()), fromRequests(a.GetMissing()),
+		a.GetChanged(), ToCustomer(a.GetCustomer()), show.NotNull(a.GetWarnings()), fromRequests(a.GetMissing()), evicted,
 	}
 }
 

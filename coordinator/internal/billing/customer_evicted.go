@@ -1,0 +1,62 @@
+package billing
+
+import (
+	"context"
+	"fmt"
+	"slices"
+
+	"github.com/quorate/quorate/coordinator/budget"
+	"github.com/quorate/quorate/coordinator/quota"
+	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
+)
+
+// invoicedWithin is how long a closed period may still wait for its invoice, if usage is exported once a month.
+const invoicedWithin = 35 * 24 * 3600 * quota.Second
+
+// commitRenewal is changeOne for a renewal. An account keeps only a few closed periods, so the answer and the log also
+// get those that the renewal has evicted, if they may not be invoiced yet.
+func (s *Service) commitRenewal(
+	ctx context.Context, found foundCustomer, reason string, c budget.Change,
+) (*quoratev1.CustomerChange, error) {
+	var before budget.Usage
+	var away budget.Absences
+	err := s.leader.Peek(func(v View) {
+		before = found.Usage(v)
+		away = slices.Clone(v.Ledger.Books().Absences())
+	})
+	if err != nil {
+		return nil, err
+	}
+	resp, err := s.changeOne(ctx, found, reason, always(c))
+	if !resp.GetChanged() {
+		return resp, err
+	}
+
+	now := unixTime()
+	running := before.Period() // concurrent renewals can evict this one too
+	running.End = now
+	known := append(slices.Clone(before.Customer.Closed), running)
+	var kept []budget.Period
+	if err := s.leader.Peek(func(v View) { kept = found.Usage(v).Customer.Closed }); err != nil {
+		kept = known[max(0, len(known)-budget.KeptPeriods):] // the leader has changed since the commit
+	}
+	for _, p := range known {
+		evicted := len(kept) == budget.KeptPeriods && p.Start < kept[0].Start
+		if !evicted || !mayAwaitInvoice(p, &before.Customer, now) {
+			continue
+		}
+		p.End = min(p.End, kept[0].Start)
+		what := fmt.Sprintf("the period from %s to %s (charged %s, from the balance %s)",
+			inUTC(p.Start), inUTC(p.End), p.Charged, p.Paid)
+		s.leader.Log(ctx, string(found.Key)+": evict "+what, "done", nil)
+		resp.EvictedPeriods = append(resp.EvictedPeriods, customerPeriod(p, &before.Customer, away))
+		resp.Warnings = append(resp.Warnings, fmt.Sprintf("exports no longer have %s, because a customer keeps only %d "+
+			"closed periods; invoice it now, unless you have exported it", what, budget.KeptPeriods))
+	}
+	return resp, nil
+}
+
+// mayAwaitInvoice reports whether a period has closed recently, with something to invoice.
+func mayAwaitInvoice(p budget.Period, c *budget.Customer, now quota.Micros) bool {
+	return now-p.End <= invoicedWithin && hasAmounts(p, c)
+}
