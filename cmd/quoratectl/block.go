@@ -10,6 +10,7 @@ import (
 	"google.golang.org/protobuf/types/known/timestamppb"
 
 	"github.com/quorate/quorate/cmd/internal/cli"
+	"github.com/quorate/quorate/cmd/internal/output"
 	"github.com/quorate/quorate/cmd/quoratectl/internal/blocklist"
 	"github.com/quorate/quorate/cmd/quoratectl/internal/limitview"
 	"github.com/quorate/quorate/cmd/quoratectl/internal/show"
@@ -159,7 +160,7 @@ func (t *tool) printBlocksChange(c *cobra.Command, f *blockFlags, a *quoratev1.B
 		Rule: f.rule, LiftedBans: a.GetLiftedBans(), RemainingBans: a.GetRemainingBans(),
 	}
 	for _, w := range result.Warnings {
-		fmt.Fprintln(c.ErrOrStderr(), "warning:", w)
+		fmt.Fprintln(c.ErrOrStderr(), "warning:", output.Line(w))
 	}
 	return t.print(c, result, func(w io.Writer) error {
 		_, err := fmt.Fprintln(w, result.Text(c.Name()))

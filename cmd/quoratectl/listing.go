@@ -6,6 +6,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/quorate/quorate/cmd/internal/cli"
+	"github.com/quorate/quorate/cmd/internal/logging"
 	"github.com/quorate/quorate/cmd/internal/output"
 	"github.com/quorate/quorate/cmd/quoratectl/internal/listing"
 	"github.com/quorate/quorate/cmd/quoratectl/internal/sheet"
@@ -31,8 +32,9 @@ func (formatOrCSV) Type() string { return "table|csv|json|yaml" }
 func (t *tool) allowCSV(c *cobra.Command) {
 	c.Flags().VarP(formatOrCSV{&t.format}, "output", "o", "output format")
 	c.Flags().Var(&t.csv.Audience, "for",
-		"who reads the CSV: a program gets all keys unchanged, and a spreadsheet gets keys like 007 marked as text")
-	c.PreRunE = func(*cobra.Command, []string) error {
+		"who reads the CSV: a program gets keys without marks, and a spreadsheet gets keys like 007 marked as text")
+	c.PreRunE = func(c *cobra.Command, _ []string) error {
+		t.csv.Terminal = logging.Terminal(c.OutOrStdout())
 		if t.csv.Audience != sheet.Anybody && t.format != listing.CSV {
 			return cli.Usagef("--for needs -o csv")
 		}

@@ -6,7 +6,6 @@ package output
 
 import (
 	"bytes"
-	"encoding/json"
 	"fmt"
 	"io"
 	"strings"
@@ -56,13 +55,7 @@ func AddFlag(c *cobra.Command, flags *pflag.FlagSet, f *Format) {
 func Write(w io.Writer, f Format, v any, table func(io.Writer) error) error {
 	switch f {
 	case JSON:
-		e := json.NewEncoder(w)
-		e.SetIndent("", "  ")
-		e.SetEscapeHTML(false)
-		if err := e.Encode(v); err != nil {
-			return fmt.Errorf("write JSON: %w", err)
-		}
-		return nil
+		return WriteJSON(w, v, "  ")
 	case YAML:
 		return writeYAML(w, v)
 	}
@@ -76,9 +69,7 @@ func Write(w io.Writer, f Format, v any, table func(io.Writer) error) error {
 // names, numbers and order of keys.
 func writeYAML(w io.Writer, v any) error {
 	var b bytes.Buffer
-	e := json.NewEncoder(&b)
-	e.SetEscapeHTML(false)
-	if err := e.Encode(v); err != nil {
+	if err := WriteJSON(&b, v, ""); err != nil {
 		return fmt.Errorf("write YAML: %w", err)
 	}
 	var n yaml.Node
@@ -86,12 +77,16 @@ func writeYAML(w io.Writer, v any) error {
 		return fmt.Errorf("write YAML: %w", err)
 	}
 	unflow(&n)
-	y := yaml.NewEncoder(w)
+	b.Reset()
+	y := yaml.NewEncoder(&b)
 	y.SetIndent(2)
 	if err := y.Encode(&n); err != nil {
 		return fmt.Errorf("write YAML: %w", err)
 	}
 	if err := y.Close(); err != nil {
+		return fmt.Errorf("write YAML: %w", err)
+	}
+	if _, err := w.Write(escapeControls(b.Bytes())); err != nil {
 		return fmt.Errorf("write YAML: %w", err)
 	}
 	return nil
@@ -100,9 +95,15 @@ func writeYAML(w io.Writer, v any) error {
 // unflow removes the JSON style (braces and quotes) from the nodes. The encoder adds the quotes that
 // YAML needs.
 func unflow(n *yaml.Node) {
-	if n.Kind == yaml.ScalarNode && n.Tag == "!!str" && strings.Contains(n.Value, "\n") {
+	multiline := strings.Contains(n.Value, "\n")
+	switch {
+	case strings.ContainsFunc(n.Value, needsEscape):
+		n.Style = yaml.DoubleQuotedStyle
+	case multiline && strings.ContainsAny(n.Value[:1], " \t\n"): // the encoder garbles such a block
+		n.Style = yaml.DoubleQuotedStyle
+	case multiline:
 		n.Style = yaml.LiteralStyle
-	} else {
+	default:
 		n.Style = 0
 	}
 	for _, c := range n.Content {

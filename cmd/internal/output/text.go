@@ -10,10 +10,18 @@ import (
 // printable replaces the characters that control a terminal, end a line or turn text around. Names and values come from
 // customers and from the cluster.
 func printable(r rune) rune {
-	if unicode.In(r, unicode.Cc, unicode.Bidi_Control, unicode.Zl, unicode.Zp) {
+	if IsControl(r) {
 		return '?'
 	}
 	return r
+}
+
+// IsControl reports whether a character controls a terminal, ends a line or reverses text.
+func IsControl(r rune) bool {
+	if r <= unicode.MaxLatin1 {
+		return unicode.IsControl(r)
+	}
+	return unicode.In(r, unicode.Bidi_Control, unicode.Zl, unicode.Zp)
 }
 
 // Line returns a name or a value as it can be printed within a line.

@@ -76,7 +76,7 @@ type EventsEnd struct {
 // PrintEvent prints one event of a list without an end.
 func PrintEvent(w io.Writer, format output.Format, e Event) error {
 	if format == output.JSON {
-		return listing.PrintLine(w, e)
+		return output.WriteJSON(w, e, "")
 	}
 	return output.Write(w, format, []Event{e}, func(w io.Writer) error {
 		what := e.cells()[:slices.Index(eventHeader, "CHARGED")]

@@ -11,6 +11,7 @@ import (
 	"github.com/quorate/quorate/cmd/internal/cli"
 	"github.com/quorate/quorate/cmd/quoratectl/internal/sheet"
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/rules"
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
 
@@ -82,11 +83,15 @@ func (r *cellReader) observe(meaning string, c sheet.Cell) {
 // row returns the record in some cells, as far as they are right. An empty cell leaves the record as it is.
 func (r *cellReader) row(cells []sheet.Cell) (*quoratev1.CustomerRow, error) {
 	row := &quoratev1.CustomerRow{Keys: map[string]string{}, Account: r.account(cells)}
+	escaped := escapedKeys(row.GetAccount())
 	var problems []string
 	for _, c := range cells {
 		var err error
 		meaning := r.meanings[c.Name]
-		switch key, isKey := strings.CutPrefix(meaning, sheet.KeyPrefix); {
+		key, isKey := strings.CutPrefix(meaning, sheet.KeyPrefix)
+		switch {
+		case isKey && c.IsExportOf(escaped[key]):
+			row.Keys[key] = escaped[key]
 		case isKey && !c.Blank():
 			row.Keys[key], err = r.key(meaning, c, row.GetAccount())
 		case !isKey && !c.Missing():
@@ -121,6 +126,25 @@ func (r *cellReader) account(cells []sheet.Cell) string {
 		}
 	}
 	return ""
+}
+
+// escapedKeys returns the keys and values of an account that has escapes. Only these can have control characters.
+func escapedKeys(account string) map[string]string {
+	if !strings.Contains(account, "%") {
+		return nil
+	}
+	id, err := rules.DecodeBudgetKey(quota.Key(account))
+	if err != nil {
+		return nil
+	}
+	keys := map[string]string{}
+	for _, p := range id.Parts {
+		keys[p.Key] = p.Value
+		if p.Digest != "" {
+			keys[p.Key] += "=" + p.Digest
+		}
+	}
+	return keys
 }
 
 // key returns the value of a key. One that the row's account has just so is beyond doubt, even if it is "Total".

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"io"
 	"slices"
+	"strings"
 
 	"github.com/quorate/quorate/cmd/internal/output"
 	"github.com/quorate/quorate/cmd/quoratectl/internal/customerlist"
@@ -14,19 +15,32 @@ import (
 // Guard marks the cells of text in a list, so that they stay text for its audience.
 type Guard struct {
 	Audience sheet.Audience
-	// marked counts the keys that it has changed.
-	marked int
+	// Terminal says that the list goes to a terminal, which gets no control character at all.
+	Terminal bool
+	// marked and encoded count the keys that it has changed.
+	marked, encoded int
 }
 
 // Text returns a value for a cell of text.
-func (g *Guard) Text(value string) string { return g.Audience.Text(value) }
+func (g *Guard) Text(value string) string { return g.Audience.Text(g.encode(value)) }
+
+func (g *Guard) encode(value string) string {
+	if g.Audience.NeedsEncoding(value) || g.Terminal && strings.ContainsFunc(value, output.IsControl) {
+		return sheet.EncodeControls(value)
+	}
+	return value
+}
 
 // KeyCells returns the first cells of a row: a value for each name.
 func (g *Guard) KeyCells(names []string, keys map[string]string) []string {
 	cells := make([]string, len(names))
 	for i, name := range names {
-		cells[i] = g.Text(keys[name])
-		if cells[i] != keys[name] {
+		value := g.encode(keys[name])
+		if value != keys[name] {
+			g.encoded++
+		}
+		cells[i] = g.Audience.Text(value)
+		if cells[i] != value {
 			g.marked++
 		}
 	}
@@ -52,6 +66,10 @@ func (g *Guard) Header(keys, others []string) (header []string) {
 
 // Warn says that keys were changed, unless that was asked for.
 func (g *Guard) Warn(w io.Writer) {
+	if g.encoded > 0 {
+		fmt.Fprintf(w, "warning: control characters are percent-encoded in %s; "+
+			"the column account identifies each customer exactly\n", show.Plural(g.encoded, "key"))
+	}
 	if g.Audience == sheet.Anybody && g.marked > 0 {
 		fmt.Fprintf(w, "warning: %s got a ' so that no spreadsheet runs a formula; "+
 			"--for program leaves keys unchanged\n", show.Plural(g.marked, "key"))

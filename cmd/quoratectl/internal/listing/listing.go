@@ -3,7 +3,6 @@ package listing
 
 import (
 	"bytes"
-	"encoding/json"
 	"fmt"
 	"io"
 	"slices"
@@ -143,16 +142,6 @@ func (l *List[T]) End(tail any) error {
 	}
 	if _, err := l.W.Write(append(before, text...)); err != nil {
 		return fmt.Errorf("write the list: %w", err)
-	}
-	return nil
-}
-
-// PrintLine prints a value as one line of JSON.
-func PrintLine(w io.Writer, v any) error {
-	e := json.NewEncoder(w)
-	e.SetEscapeHTML(false)
-	if err := e.Encode(v); err != nil {
-		return fmt.Errorf("write JSON: %w", err)
 	}
 	return nil
 }

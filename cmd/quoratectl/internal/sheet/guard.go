@@ -15,7 +15,7 @@ type Audience string
 const (
 	// Anybody gets values unchanged, unless a spreadsheet would run them as a formula or lose their spaces.
 	Anybody Audience = ""
-	// Program gets all values unchanged.
+	// Program gets all values without marks.
 	Program Audience = "program"
 	// Spreadsheet gets a mark also on the values that it would take for a number, a date or an error.
 	Spreadsheet Audience = "spreadsheet"

@@ -17,7 +17,7 @@ import (
 )
 
 // threeDays is the use that the page tells of. A renewal ends the period. Beside acme there is a customer whose name
-// needs quotes in CSV, and a spreadsheet would take it for a formula.
+// needs quotes in CSV, and a spreadsheet would take it for a formula. Two more have names that would break the load.
 const threeDays = `use() {
   curl -sf -o /dev/null localhost:8080/v1/check -H 'Authorization: Bearer test' -H 'Content-Type: application/json' \
     -d '{"domain": "api", "hits": '$2', "reserve": '${4:-false}',
@@ -29,6 +29,8 @@ quoratectl customers set --domain api tokens=pro org=acme --limit 4300
 quoratectl customers top-up --domain api org=acme 5000 --id order-1
 use acme 3000 small
 use '=a, \"b\"' 77 small
+use 'nul\u0000' 78 small
+use 'end\n\\.\nof data' 79 small
 bash load-usage.sh 2026-03-16
 use acme 2000 large
 use acme 500 large true
@@ -51,8 +53,10 @@ small|3500
 $ psql -Atc "SELECT sum(used) FROM usage_history WHERE account ~ 'acme.*billed' GROUP BY period_start ORDER BY 1"
 900
 5000
-$ psql -Atc "SELECT DISTINCT day, org, used FROM usage_history WHERE org <> 'acme'"
+$ psql -Atc "SELECT DISTINCT day, org, used FROM usage_history WHERE org <> 'acme' ORDER BY used"
 2026-03-16|=a, "b"|77
+2026-03-16|nul%00|78
+2026-03-16|end%0A\.%0Aof data|79
 `
 
 // The page's files load the exports of the company of "Selling plans" into a real PostgreSQL.
