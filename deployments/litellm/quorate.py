@@ -10,9 +10,10 @@ import hashlib
 import json
 import os
 import re
+import sys
 import time
 import uuid
-from collections.abc import AsyncGenerator, AsyncIterator, Mapping
+from collections.abc import AsyncGenerator, AsyncIterator, Awaitable, Callable, Mapping
 from contextvars import ContextVar
 from dataclasses import dataclass, field
 from typing import Any
@@ -31,6 +32,10 @@ GRACE = 2  # seconds that LiteLLM gets for booking a stream that has ended
 JOBS = 100_000  # how many finished batches and background responses are remembered as paid
 TIMEOUT = 5  # seconds for an answer of the agent
 IN_FLIGHT = 512  # checks that await their answers; further calls get 503, so that a flood does not pass uncounted
+RETRY_FOR = 60  # seconds for which an unanswered settlement is retried in the background
+BACKLOG = 10_000  # how many of them can wait
+SENDERS = 8  # how many of them are sent at once
+DRAIN = 5  # seconds that they get when the proxy stops
 LEVELS = ("organisation", "team", "user")
 HEADERS = ("X-RateLimit-Limit", "X-RateLimit-Remaining", "X-RateLimit-Reset")  # of a check, for the client
 
@@ -164,6 +169,43 @@ class Connector(aiohttp.TCPConnector):
             super().__del__(*args)
 
 
+class Backlog:
+    """Retries the unanswered settlements of one event loop in the background."""
+
+    def __init__(self) -> None:
+        self.pending: set[asyncio.Task[None]] = set()
+        self.senders = asyncio.Semaphore(SENDERS)
+
+    def add(self, send: Callable[[], Awaitable[bool]], tokens: int) -> None:
+        """Calls send until it returns True."""
+
+        def finish(task: asyncio.Task[None]) -> None:
+            self.pending.discard(task)
+            if task.cancelled() or task.exception():
+                log.error("quorate: a call of %d tokens is not settled", tokens)
+
+        if len(self.pending) >= BACKLOG:
+            log.error("quorate: a call of %d tokens is not settled: too many are waiting for an agent", tokens)
+            return
+        task = asyncio.create_task(self.deliver(send))
+        asyncio.get_running_loop().call_later(RETRY_FOR, task.cancel)
+        self.pending.add(task)
+        task.add_done_callback(finish)
+
+    async def deliver(self, send: Callable[[], Awaitable[bool]]) -> None:
+        async with self.senders:
+            while not await send():  # noqa: ASYNC110
+                await asyncio.sleep(1)
+
+    async def drain(self, seconds: float) -> None:
+        if not self.pending:
+            return
+        _, late = await asyncio.wait(self.pending, timeout=seconds)
+        for task in late:
+            task.cancel()
+        await asyncio.gather(*late, return_exceptions=True)
+
+
 class Link:
     """The connections of one event loop in one process. Whoever shared them would read the answers of others."""
 
@@ -173,6 +215,7 @@ class Link:
         self.session = aiohttp.ClientSession(connector=self.connector, headers=headers, timeout=timeout)  # no proxy
         self.keeper = self.keep()
         self.checks = 0  # in flight
+        self.backlog = Backlog()
 
     async def keep(self) -> AsyncGenerator[None, None]:
         """Closes the session with its event loop: before a loop ends, it closes the generators that it has started."""
@@ -300,7 +343,7 @@ class _PROXY_Quorate(CustomLogger):  # with _PROXY_ in its name, clients cannot 
         self.paid: dict[str, None] = {}  # jobs, the oldest first
         self.tasks: set[asyncio.Task[None]] = set()
 
-    async def settle(self, call: Call, actual: int, key: str | None = None) -> bool:
+    async def settle(self, call: Call, actual: int, job: str | None = None) -> None:
         """Replaces what the call was charged so far. It counts once, however often it is sent."""
         reservation, estimate = call.reservation, call.guessed
         call.reservation, call.guessed = None, 0 if call.booked else actual
@@ -310,20 +353,37 @@ class _PROXY_Quorate(CustomLogger):  # with _PROXY_ in its name, clients cannot 
         elif call.who and actual != estimate:
             body = {"domain": DOMAIN, "descriptors": call.who, "estimate": estimate, "actual": actual}
         else:
-            return True
-        headers = {"Idempotency-Key": key or uuid.uuid4().hex}
-        for pause in (0, 0.2, 2):
-            await asyncio.sleep(pause)
-            if await self.agent.ask("/v1/settle", body, headers) is not None:
-                return True
-        log.error("quorate: a call of %d tokens is not settled", actual)
-        return False
+            return
+        headers = {"Idempotency-Key": "litellm-" + job if job else uuid.uuid4().hex}
 
-    async def book(self, call: Call, tokens: int, key: str | None = None) -> bool:
+        async def send() -> bool:
+            answered = await self.agent.ask("/v1/settle", body, headers) is not None
+            if answered and job:
+                self.mark_paid(job)
+            return answered
+
+        backlog = (await self.agent.link()).backlog
+        answered = False
+        try:
+            answered = await send()
+        finally:  # LiteLLM cancels a callback that takes too long
+            if not answered:
+                backlog.add(send, actual)
+
+    def mark_paid(self, job: str) -> None:
+        self.paid[job] = None
+        if len(self.paid) > JOBS:
+            del self.paid[next(iter(self.paid))]
+
+    async def close(self, seconds: float = DRAIN) -> None:
+        """Waits for the settlements that this event loop is retrying, and gives up the rest after some seconds."""
+        await (await self.agent.link()).backlog.drain(seconds)
+
+    async def book(self, call: Call, tokens: int, job: str | None = None) -> None:
         call.booked = True
         if call.expiry:
             call.expiry.cancel()
-        return await self.settle(call, tokens, key)
+        await self.settle(call, tokens, job)
 
     def guess_after(self, seconds: float, call: Call) -> None:
         """Unless LiteLLM books the call by then, it costs nothing; a stream costs its prompt and a token an event."""
@@ -352,10 +412,8 @@ class _PROXY_Quorate(CustomLogger):  # with _PROXY_ in its name, clients cannot 
             return
         if holder := self.running.pop(job, None):
             await self.book(holder, 0)
-        if job not in self.paid and await self.book(call, tokens, key="litellm-" + job):
-            self.paid[job] = None
-            if len(self.paid) > JOBS:
-                del self.paid[next(iter(self.paid))]
+        if job not in self.paid:
+            await self.book(call, tokens, job)
 
     async def async_pre_call_hook(
         self, user_api_key_dict: UserAPIKeyAuth, cache: object, data: Fields, call_type: str
@@ -438,4 +496,19 @@ class _PROXY_Quorate(CustomLogger):  # with _PROXY_ in its name, clients cannot 
             self.guess_after(GRACE, call)
 
 
+def close_with_proxy(hook: _PROXY_Quorate) -> None:
+    """LiteLLM tells no callback that it stops, so this wraps its own shutdown function."""
+    server: Any = sys.modules.get("litellm.proxy.proxy_server")
+    shutdown = getattr(server, "proxy_shutdown_event", None)
+    if shutdown is None:
+        return
+
+    async def close_first(*args: object, **kwargs: object) -> None:
+        await hook.close()
+        await shutdown(*args, **kwargs)
+
+    server.proxy_shutdown_event = close_first
+
+
 hook = _PROXY_Quorate()
+close_with_proxy(hook)

@@ -54,8 +54,8 @@ type Config struct {
 	Timeout time.Duration
 	// Transport is for certificates or tracing. The default uses no proxy.
 	Transport http.RoundTripper
-	// Log gets a line when the agent stops answering, one when it answers again, and the errors of
-	// middleware. Default: that of package log.
+	// Log gets a line when the agent stops answering, one when it answers again, one for each lost
+	// settlement, and the errors of middleware. Default: that of package log.
 	Log *log.Logger
 }
 
@@ -63,6 +63,8 @@ type Config struct {
 type Client struct {
 	cfg  Config
 	away atomic.Bool // the last exchange failed
+
+	backlog *backlog
 }
 
 // New checks the configuration, and does not connect. The error is ErrInvalid and has all problems.
@@ -93,7 +95,7 @@ func New(cfg Config) (*Client, error) {
 	if cfg.Transport == nil {
 		cfg.Transport = &http.Transport{MaxIdleConnsPerHost: 100, IdleConnTimeout: time.Minute}
 	}
-	return &Client{cfg: cfg}, nil
+	return &Client{cfg: cfg, backlog: newBacklog(cfg.Log)}, nil
 }
 
 // maxReply bounds what is read of an answer.

@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
+	"slices"
 	"time"
 )
 
@@ -20,34 +21,47 @@ type Settlement struct {
 // Settle replaces the estimate of a Decision.Reservation by the actual cost; 0 gives everything back.
 // A request that was denied, or that no agent saw, has no reservation and is skipped.
 //
-// Settle tries three times, and then returns ErrNoAgent. Calls within 10 minutes count once, at any
-// agent of the region. In a handler, pass context.WithoutCancel: the cost is spent even if the
-// customer has left.
+// Settle tries three times, and then returns ErrNoAgent. After that, or if ctx ends first, the client
+// retries in the background for a minute: see Close. Calls within 10 minutes count once, at any agent
+// of the region.
 func (c *Client) Settle(ctx context.Context, reservation string, actual uint64) (Settlement, error) {
 	return c.settle(ctx, reservation, actual)
 }
 
 // SettleEach is Settle with one cost for each descriptor. The Settlement has the largest charge and the largest refund.
 func (c *Client) SettleEach(ctx context.Context, reservation string, actual ...uint64) (Settlement, error) {
-	return c.settle(ctx, reservation, actual)
+	return c.settle(ctx, reservation, slices.Clone(actual))
 }
+
+// Close waits for the settlements that are being retried in the background, and gives them up when ctx ends. The error
+// says how many are lost. Call it before the process exits, after the last Settle has returned.
+func (c *Client) Close(ctx context.Context) error { return c.backlog.drain(ctx) }
 
 func (c *Client) settle(ctx context.Context, reservation string, actual any) (Settlement, error) {
 	if reservation == "" {
 		return Settlement{Outcome: "skipped"}, nil
 	}
-	var (
-		r   reply
-		err error
-	)
+	question := map[string]any{"reservation": reservation, "actual": actual}
+	var err error
 	for _, pause := range []time.Duration{0, 100 * time.Millisecond, 500 * time.Millisecond} {
-		if err = sleep(ctx, pause); err == nil {
-			r, err = c.post(ctx, "/v1/settle", map[string]any{"reservation": reservation, "actual": actual}, 0)
-		}
-		if !errors.Is(err, ErrNoAgent) {
+		if err = sleep(ctx, pause); err != nil {
 			break
 		}
+		var s Settlement
+		s, err = c.settleOnce(ctx, question)
+		if err == nil || errors.Is(err, ErrInvalid) {
+			return s, err
+		}
 	}
+	c.backlog.add(ctx, func(ctx context.Context) error {
+		_, err := c.settleOnce(ctx, question)
+		return err
+	})
+	return Settlement{}, err
+}
+
+func (c *Client) settleOnce(ctx context.Context, question map[string]any) (Settlement, error) {
+	r, err := c.post(ctx, "/v1/settle", question, 0)
 	if err != nil {
 		return Settlement{}, err
 	}

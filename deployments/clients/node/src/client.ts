@@ -1,3 +1,4 @@
+import { Backlog } from "./backlog.js";
 import { Flight, patiently, silence, type Silence } from "./flight.js";
 import * as wire from "./wire.js";
 import { InvalidError } from "./wire.js";
@@ -39,6 +40,7 @@ export interface Options {
 export class Client {
   readonly #config: Required<Config>;
   readonly #flight: Flight;
+  readonly #backlog: Backlog;
 
   /** Checks the settings, and does not connect. */
   constructor(config: Config) {
@@ -58,6 +60,7 @@ export class Client {
     const log = config.log ?? console.warn;
     this.#config = { url: url.replace(/\/+$/, ""), domain, onFailure, token, timeoutMs, maxInFlight, fetch, log };
     this.#flight = new Flight(maxInFlight, log);
+    this.#backlog = new Backlog(log);
   }
 
   /** Decides a request now. It is sent once, because a second try could count twice. */
@@ -87,19 +90,30 @@ export class Client {
     return this.#decide({ ...question, reserve: true });
   }
 
-  /** Replaces the estimate by the actual cost, in up to three tries. Calls within 10 minutes count once. */
+  /**
+   * Replaces the estimate by the actual cost. Calls within 10 minutes count once. After three unanswered tries it
+   * returns "no_agent", and the client retries in the background for a minute.
+   */
   async settle(reservation: string | undefined, actual: Costs): Promise<Settlement> {
     const nothing = { charged: 0, refunded: 0, uncharged: 0 };
     if (!reservation) return { outcome: "skipped", ...nothing };
+    const question = { reservation, actual: wire.amounts("actual", actual) };
+    const send = () => this.#post("/v1/settle", question, 0);
     let failure = "";
     for (const pause of SETTLE_PAUSES_MS) {
       await sleep(pause);
-      const reply = await this.#post("/v1/settle", { reservation, actual: wire.amounts("actual", actual) }, 0);
+      const reply = await send();
       if (!("cause" in reply)) return wire.settlement(reply);
       failure = reply.cause;
     }
-    this.#config.log(`quorate: a reservation is not settled: ${failure}`);
+    this.#backlog.add(send);
     return { outcome: "no_agent", ...nothing, failure };
+  }
+
+  /** Waits up to timeoutMs for the settlements that are being retried, and returns how many are lost. */
+  async close(timeoutMs = 5000): Promise<number> {
+    if (!(timeoutMs >= 0)) throw new InvalidError(`quorate: timeoutMs must be a number from 0, not ${timeoutMs}`);
+    return this.#backlog.drain(timeoutMs);
   }
 
   async #decide(question: object, holdMs = 0): Promise<Decision> {

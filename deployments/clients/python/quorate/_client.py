@@ -14,13 +14,15 @@ from urllib3.exceptions import LocationParseError
 from urllib3.util import Url, parse_url
 
 from . import _wire
-from ._flight import Flight, log
+from ._backlog import Backlog
+from ._flight import Flight
 from ._process import PerProcess
 from ._transport import Awaited, Blocking, Silence
 from ._wire import Answer, Decision, Descriptors, Fields, Hits, InvalidError, Override, Settlement
 
 MAX_HOLD = 30  # the most seconds that an agent holds one request
 SETTLE_PAUSES = (0, 0.1, 0.5)  # seconds before each try
+CLOSE_TIMEOUT = 5  # seconds
 
 Reply = Answer | Silence
 
@@ -76,6 +78,8 @@ class _Base(ABC):
             self._headers["Authorization"] = "Basic " + base64.b64encode(login.encode()).decode()
         elif token:
             self._headers["Authorization"] = "Bearer " + token
+        self._retry_http = Blocking(tls)
+        self._backlogs = PerProcess(lambda: Backlog(self._retry))
         self._open(tls)
 
     @property
@@ -91,6 +95,9 @@ class _Base(ABC):
         timeout = self._timeout + hold_ms / 1000
         headers = self._headers | {"X-Envoy-Expected-Rq-Timeout-Ms": str(int(timeout * 1000))}
         return self._url + path, headers, json.dumps(body | {"wait_ms": hold_ms} if hold_ms else body).encode(), timeout
+
+    def _retry(self, body: Fields) -> Reply:
+        return self._retry_http.post(*self._request("/v1/settle", body, 0))
 
     def _decision(self, reply: Reply) -> Decision:
         if isinstance(reply, Answer):
@@ -122,7 +129,6 @@ class _Wait:
 
 def _settlement(reply: Reply) -> Settlement:
     if isinstance(reply, Silence):
-        log.error("quorate: a reservation is not settled: %s", reply.cause)
         return Settlement("no_agent", failure=reply.cause)
     return _wire.settlement(reply)
 
@@ -153,18 +159,28 @@ class Client(_Base):
         return self._decide(body)
 
     def settle(self, reservation: str | None, actual: Hits) -> Settlement:
-        """Replaces the estimate by the actual cost, in up to three tries. Calls within 10 minutes count once."""
+        """Replaces the estimate by the actual cost. Calls within 10 minutes count once.
+
+        After three unanswered tries it returns "no_agent", and the client retries in the background for a minute.
+        """
         if not reservation:
             return Settlement("skipped")
+        body = {"reservation": reservation, "actual": _wire.amounts(actual)}
         for pause in SETTLE_PAUSES:
             time.sleep(pause)
-            reply = self._post("/v1/settle", {"reservation": reservation, "actual": _wire.amounts(actual)})
+            reply = self._post("/v1/settle", body)
             if isinstance(reply, Answer):
                 break
+        else:
+            self._backlogs.get().add(body)
         return _settlement(reply)
 
-    def close(self) -> None:
+    def close(self, timeout: float = CLOSE_TIMEOUT) -> int:
+        """Waits up to timeout seconds for the settlements that are being retried, and returns how many are lost."""
+        lost = self._backlogs.get().drain(timeout)
+        self._retry_http.close()
         self._http.close()
+        return lost
 
     def __enter__(self) -> "Client":
         return self
@@ -218,16 +234,28 @@ class AsyncClient(_Base):
         """See Client.settle. It also works in the `finally` of a stream whose customer has left."""
         if not reservation:
             return Settlement("skipped")
-        with anyio.CancelScope(shield=True):
-            for pause in SETTLE_PAUSES:
-                await anyio.sleep(pause)
-                reply = await self._post("/v1/settle", {"reservation": reservation, "actual": _wire.amounts(actual)})
-                if isinstance(reply, Answer):
-                    break
+        body = {"reservation": reservation, "actual": _wire.amounts(actual)}
+        json.dumps(body)  # a cost of the wrong type must fail here, and not in the background
+        reply: Reply = Silence("cancelled")
+        try:
+            with anyio.CancelScope(shield=True):
+                for pause in SETTLE_PAUSES:
+                    await anyio.sleep(pause)
+                    reply = await self._post("/v1/settle", body)
+                    if isinstance(reply, Answer):
+                        break
+        finally:  # the shield does not stop asyncio's Task.cancel()
+            if isinstance(reply, Silence):
+                self._backlogs.get().add(body)
         return _settlement(reply)
 
-    async def aclose(self) -> None:
+    async def aclose(self, timeout: float = CLOSE_TIMEOUT) -> int:  # noqa: ASYNC109
+        """See Client.close."""
+        backlog = self._backlogs.get()
+        lost = await anyio.to_thread.run_sync(backlog.drain, timeout) if backlog else 0
+        self._retry_http.close()
         await self._http.close()
+        return lost
 
     async def __aenter__(self) -> "AsyncClient":
         return self

@@ -86,6 +86,7 @@ func testCalls(t *testing.T, c caller) {
 	t.Run("check", c.check)
 	t.Run("wait", c.wait)
 	t.Run("settle", c.settle)
+	t.Run("settle later", c.settleLater)
 	t.Run("lists", c.lists)
 	t.Run("secrets", c.secrets)
 	t.Run("no agent", c.noAgent)

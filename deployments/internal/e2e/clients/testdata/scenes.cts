@@ -88,6 +88,24 @@ async function handlersThatReturnNothing(): Promise<void> {
   assert.equal((await quorate.limitFetch(client, describe, () => undefined)(request))?.status, 429);
 }
 
+async function closingDrainsTheBacklog(): Promise<void> {
+  let down = true;
+  let settled = 0;
+  const agent = async () => {
+    if (down) throw new Error("refused");
+    settled++;
+    return Response.json({ outcome: "settled" });
+  };
+  const client = new quorate.Client({ ...settings, fetch: agent, log: () => {} });
+  const settleMany = () => Promise.all(Array.from({ length: 20 }, () => client.settle("id", 1)));
+  await settleMany();
+  assert.equal(await client.close(50), 20);
+  await settleMany();
+  down = false;
+  assert.equal(await client.close(60_000), 0);
+  assert.equal(settled, 20);
+}
+
 assert.match(require.resolve("quorate-client"), /cjs/); // newer versions of Node could also require the other build
 assert.throws(() => new quorate.Client({ ...settings, url: "http://ann:hush@127.0.0.1" }), /no user or password$/);
 void stalledLoop()
@@ -95,5 +113,6 @@ void stalledLoop()
   .then(hangingAgent)
   .then(lateAnswers)
   .then(cachingFetch)
+  .then(closingDrainsTheBacklog)
   .then(handlersThatReturnNothing)
   .then(() => process.exit(0));

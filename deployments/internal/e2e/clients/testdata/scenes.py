@@ -72,6 +72,18 @@ async def behind_a_root_path() -> None:
     assert have == want, have
 
 
+async def closing_reports_lost_settlements() -> None:
+    with socket.socket() as unused:
+        unused.bind(("127.0.0.1", 0))
+        client = quorate.AsyncClient(f"http://127.0.0.1:{unused.getsockname()[1]}", domain="tests", on_failure="allow")
+        cancelled = asyncio.create_task(client.settle("first", 1))
+        await asyncio.sleep(0)
+        cancelled.cancel()
+        assert (await client.settle("second", 1)).outcome == "no_agent"
+        assert await client.aclose(0.1) == 2
+        assert await client.aclose() == 0
+
+
 def a_loop_for_each_request() -> None:
     app = FastAPI()
     client = quorate.AsyncClient(AGENT, domain="tests", on_failure="allow", timeout=60)
@@ -82,4 +94,5 @@ def a_loop_for_each_request() -> None:
 
 for scene in (flood, stalled_loop, hanging_agent, no_descriptors_left, behind_a_root_path):
     asyncio.run(scene())
+asyncio.run(closing_reports_lost_settlements())
 a_loop_for_each_request()

@@ -2,6 +2,7 @@
 
 import asyncio
 import os
+import socket
 
 import quorate
 from litellm.proxy._types import UserAPIKeyAuth
@@ -71,7 +72,26 @@ def attachments_cost_a_flat_estimate() -> None:
         assert quorate.prompt_tokens({"messages": [{"content": text}]}) > 2000, "the model reads this as text"
 
 
+async def settlements_outlast_an_outage() -> None:
+    """The second estimate fits only if the first is refunded."""
+    assert await status(quorate.hook, "kim") == 200
+    url = quorate.hook.agent.url
+    with socket.socket() as unused:
+        unused.bind(("127.0.0.1", 0))
+        quorate.hook.agent.url = f"http://127.0.0.1:{unused.getsockname()[1]}"
+        await quorate.hook.book_job("lost", quorate.Call([{"user": "kim"}]), 900)
+        await quorate.hook.close(0.1)
+        await quorate.hook.book(quorate.calls.get()["1"], 10)
+        await quorate.hook.book_job("late", quorate.Call([{"user": "kim"}]), 10)
+        await asyncio.sleep(0.1)
+    quorate.hook.agent.url = url
+    await quorate.hook.close(60)
+    assert list(quorate.hook.paid) == ["late"], quorate.hook.paid
+    assert await ask_after_refund("kim") is None
+
+
 async def main() -> None:
+    await settlements_outlast_an_outage()
     await tokens_are_refunded_and_calls_are_not()
     have = [await status(quorate.hook, "bob") for _ in range(2)]
     assert have == [200, 429], have
