@@ -38,7 +38,7 @@ func (o *ruleTarget) addFlags(c *cobra.Command) {
 
 // validate also refuses empty values, because an unset variable in a script must not widen the edit.
 func (o ruleTarget) validate(c *cobra.Command) error {
-	isHidden := strings.HasPrefix(o.name, ".") || strings.Contains(o.name, "/.")
+	isHidden := slices.ContainsFunc(strings.Split(o.name, "/"), func(s string) bool { return strings.HasPrefix(s, ".") })
 	switch {
 	case c.Flags().Changed("domain") && o.domain == "":
 		return cli.Usagef("--domain is empty; name a domain")
