@@ -28,8 +28,8 @@ func TestTheExportWarnsOfDroppedCharges(t *testing.T) {
 		ago     time.Duration
 		want    int
 	}{
-		{"in the period", quota.ResilienceVersion, time.Millisecond, 1},
-		{"in an earlier period", quota.ResilienceVersion, 40 * 24 * time.Hour, 0},
+		{"in the period", quota.NewestVersion, time.Millisecond, 1},
+		{"in an earlier period", quota.NewestVersion, 40 * 24 * time.Hour, 0},
 		{"before the upgrade", quota.FailoverVersion, time.Millisecond, 0},
 	} {
 		test := func(t *testing.T) {

@@ -311,8 +311,10 @@ func TestARoundVisitsFewShardsAsAWhole(t *testing.T) {
 	}
 }
 
-func TestNoDefaultGrowsWhileAccountsMayMove(t *testing.T) {
-	w := withRecords(t, 100, 1)
+func TestNoDefaultGrowsWhileAccountsMayMove(t *testing.T) { renameASpentBudget(t, quota.NewestVersion) }
+
+func renameASpentBudget(t *testing.T, cluster quota.ClusterVersion) {
+	w := withRecordsAt(t, cluster, 100, 1)
 	w.site("eu").spend(1000, 100, user("ann"))
 	w.pass(quota.Second)
 	w.cfg.Older = []*rules.Set{w.cfg.Rules}

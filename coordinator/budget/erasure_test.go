@@ -17,8 +17,8 @@ func eraseLeaver() Posting {
 }
 
 // withTwoOrgs returns a world in which two organisations have a record, use in both regions, and events.
-func withTwoOrgs(t *testing.T, seed uint64) *world {
-	w := newWorld(t, seed, orgsAndKeys, "eu", "us")
+func withTwoOrgs(t *testing.T, cluster quota.ClusterVersion, seed uint64) *world {
+	w := newWorldAt(t, cluster, seed, orgsAndKeys, "eu", "us")
 	w.pass(quota.Second)
 	for _, org := range []string{"leaver", "leaver2"} {
 		if err := w.amend(Change{Key: quota.Key("shop|org=" + org + "|user=ann"), Limit: new(tokens(5000))}); err != nil {
@@ -56,8 +56,12 @@ func (w *world) traces(text string) (places []string) {
 }
 
 func TestAnUnavailableRegionBringsNoErasedNameBack(t *testing.T) {
+	eraseDuringAPartition(t, quota.NewestVersion)
+}
+
+func eraseDuringAPartition(t *testing.T, cluster quota.ClusterVersion) {
 	for seed := range uint64(8) {
-		w := withTwoOrgs(t, seed)
+		w := withTwoOrgs(t, cluster, seed)
 		us := w.site("us")
 		us.cut = true
 		for _, name := range []string{"ann", "new"} {
@@ -96,7 +100,7 @@ func TestAnUnavailableRegionBringsNoErasedNameBack(t *testing.T) {
 }
 
 func TestAnErasedCustomerWhoComesBackIsNoticed(t *testing.T) {
-	w := withTwoOrgs(t, 1)
+	w := withTwoOrgs(t, quota.NewestVersion, 1)
 	var dropped, reopened int
 	w.tamper = func(p *Posting) {
 		d, r := w.books.ErasedIn(p)
@@ -141,7 +145,7 @@ func TestOnlyALaterRequestThatWaitsBringsAnErasedKeyBack(t *testing.T) {
 }
 
 func TestAnErasureKeepsThePlacesOfEvents(t *testing.T) {
-	w := withTwoOrgs(t, 1)
+	w := withTwoOrgs(t, quota.NewestVersion, 1)
 	before := w.books.Queue()
 	w.post(eraseLeaver())
 	after := w.books.Snapshot().Queue

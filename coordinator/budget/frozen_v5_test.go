@@ -46,3 +46,7 @@ func TestStoriesAtVersion5(t *testing.T) {
 func TestAnEditThatLowersNothingVisitsNoAccountAtVersion5(t *testing.T) {
 	checkVisits(t, quota.InvoiceVersion)
 }
+
+func TestAnUnavailableRegionBringsNoErasedNameBackAtVersion5(t *testing.T) {
+	eraseDuringAPartition(t, quota.InvoiceVersion)
+}

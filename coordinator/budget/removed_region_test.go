@@ -13,7 +13,7 @@ import (
 // by force. 10 of these are in a sealed batch.
 func withPartitionedEU(t *testing.T) *world {
 	t.Helper()
-	w := withTwoOrgs(t, 1)
+	w := withTwoOrgs(t, quota.NewestVersion, 1)
 	w.pass(quota.Second)
 	w.site("eu").cut = true
 	for range 3 {
