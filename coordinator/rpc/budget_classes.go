@@ -18,7 +18,7 @@ const (
 	maxClassLists = 256
 )
 
-// classLists caches the lists of classes that this node has sent in marks, so that both sides can send a digest instead.
+// classLists caches the lists of classes that this node has sent in marks, so that both sides can send digests instead.
 // Every batch and answer has such a list, with four bytes for each local-first budget of the rules, used or not.
 //
 // The cache may lose a list at any time. The agent then repeats its request with full lists.

@@ -75,7 +75,8 @@ func compare(ctx context.Context, o options, e experiment) (c comparison, err er
 }
 
 func (c comparison) write(w io.Writer, name string) {
-	fmt.Fprintf(w, "\n%-68s %10s %10s %6s\n", fmt.Sprintf("%s, runs: %d", name, len(c.current)), "now", "baseline", "ratio")
+	title := fmt.Sprintf("%s, runs: %d", name, len(c.current))
+	fmt.Fprintf(w, "\n%-68s %10s %10s %6s\n", title, "now", "baseline", "ratio")
 	for row, f := range c.current[0] {
 		now := c.current.median(row)
 		fmt.Fprintf(w, "  %-66s %10.2f", f.Name, now)

@@ -54,6 +54,9 @@ func newCore(regions int, sources []quota.Source) *core {
 	for _, name := range c.regions {
 		for c.round(name, nil) {
 		}
+		if len(c.ledger.Current().Rules().Budgets()) > 0 && !c.ledger.Books().Holds(name) {
+			c.fail(fmt.Errorf("%s has got no default allowances", name))
+		}
 	}
 	c.sweep()
 	return c
@@ -102,7 +105,7 @@ func (c *core) sweep() {
 }
 
 // round books a batch of each of a region's lines, with one token for each key. It reports whether the answers had any
-// hints or allowances.
+// hints or allowances, or have reset a line.
 func (c *core) round(region string, keys []quota.Key, wants ...budget.Want) (hasNews bool) {
 	last := c.lastBatch[region]
 	req := &budget.Request{Wall: epoch + c.now, Wants: wants}
@@ -120,7 +123,7 @@ func (c *core) round(region string, keys []quota.Key, wants ...budget.Want) (has
 		}
 		for _, a := range answers {
 			last[a.Shard] = a.Last
-			hasNews = hasNews || len(a.Hints)+len(a.Table.Defaults)+len(a.Table.Exceptions) > 0
+			hasNews = hasNews || a.Last != a.To || len(a.Hints)+len(a.Table.Defaults)+len(a.Table.Exceptions) > 0
 		}
 		req.Batches = slices.DeleteFunc(req.Batches, func(b budget.Batch) bool { return b.Prev != last[b.Shard] })
 	}
