@@ -200,10 +200,15 @@ func (s *spender) spend(now time.Time) (behind bool) {
 	for range min(n, most) {
 		key := s.key(s.spent%s.count*len(names) + s.first)
 		l := &s.lines[budget.ShardOf(quota.Key(key))]
-		l.open = append(l.open, &quoratev1.Spent{Key: key, NetMicrotokens: int64(quota.Token)})
+		l.open = append(l.open, entryAt(now, key, quota.Token))
 		s.spent++
 	}
 	return n > most
+}
+
+// entryAt returns an entry with its time, as agents send it. Without one, it would be booked as in cluster version 6.
+func entryAt(now time.Time, key []byte, net quota.Tokens) *quoratev1.Spent {
+	return &quoratev1.Spent{Key: key, NetMicrotokens: int64(net), MadeUs: now.UnixMicro(), LatestUs: now.UnixMicro()}
 }
 
 // seal returns the batches of a round.
@@ -213,7 +218,7 @@ func (s *spender) seal() (batches []*quoratev1.Batch) {
 		l := &s.lines[shard]
 		if l.sealed == nil && (len(l.open) > 0 || l.last == 0 || due.Has(shard) || ballast > 0) {
 			if ballast > 0 {
-				l.open = append(l.open, &quoratev1.Spent{Key: longKey(shard, ballast)})
+				l.open = append(l.open, entryAt(time.Now(), longKey(shard, ballast), 0))
 			}
 			l.sealed = &quoratev1.Batch{Shard: uint32(shard), Id: max(1, l.last+1), Prev: l.last, First: l.first, Entries: l.open}
 			l.open = nil

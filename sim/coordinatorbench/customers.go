@@ -52,12 +52,13 @@ type CustomerResult struct {
 
 const (
 	// customerRules is budgetRules with a name, a number, a time zone, and the time of day at which periods begin.
+	// Only in rate_limits is the name a part of the keys, so that a rename moves the accounts.
 	customerRules = `
 domain: bench
 descriptors:
 - key: user
-  rate_limit:
-    name: %s
+  rate_limits:
+  - name: %s
     unit: month
     requests_per_unit: %d
     quota: {algorithm: fixed_window, align: calendar, time_zone: %s, starts: "%s", notify_at: [80%%, 100%%]}

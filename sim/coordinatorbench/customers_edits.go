@@ -104,8 +104,20 @@ func (b *customerBench) lower(ctx context.Context) error {
 }
 
 func (b *customerBench) rename(ctx context.Context) error {
+	before, err := b.billing.get(ctx, b.Records-1)
+	if err != nil {
+		return err
+	}
 	b.name = "monthly"
-	return b.edit(ctx, "the budget is renamed")
+	if err := b.edit(ctx, "the budget is renamed"); err != nil {
+		return err
+	}
+	after, err := b.billing.get(ctx, b.Records-1)
+	was, now := before.GetCustomer(), after.GetCustomer()
+	if err == nil && (now.GetId() == was.GetId() || now.GetLimit() != was.GetLimit()) {
+		return fmt.Errorf("the rename has not moved the record of %s", was.GetId())
+	}
+	return err
 }
 
 // edit has a phase until an edit is applied, and one in which accounts and allowances follow.
@@ -114,8 +126,19 @@ func (b *customerBench) edit(ctx context.Context, name string) error {
 		return err
 	}
 	_, err := b.during(ctx, "and allowances follow", func(ctx context.Context) error {
-		sleep(ctx, b.Time, nil)
-		return nil
+		for before := int64(-1); before != b.allowances() && ctx.Err() == nil; {
+			before = b.allowances()
+			sleep(ctx, b.Time, nil)
+		}
+		return ctx.Err()
 	})
 	return err
+}
+
+// allowances returns the number of per-key allowances in all regions. It changes for as long as a rename goes on.
+func (b *customerBench) allowances() (n int64) {
+	for _, s := range b.spenders {
+		n += s.exceptions.Load()
+	}
+	return n
 }

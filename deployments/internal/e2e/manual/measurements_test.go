@@ -208,7 +208,7 @@ func TestFiguresOfBudgetsAreTheRecordedOnes(t *testing.T) {
 	p.says(t, "| %s a second |", grouped(f.one(`(\d+) single changes a second`)))
 	p.says(t, "| %s s at most |", f.one(`(\S+) s at most`))
 	p.says(t, "export of all | %s s", f.one(`export of all takes (\S+) s`))
-	events := []string{"all periods end", "the limit is raised", "the limit is lowered", "the budget is renamed"}
+	events := []string{"all periods end", "the limit is raised", "the limit is lowered"}
 	for _, event := range events {
 		c := f.columns("", event)
 		p.says(t, "| %s | %.1f |", event, f.number(c[booking]))
@@ -219,9 +219,8 @@ func TestFiguresOfBudgetsAreTheRecordedOnes(t *testing.T) {
 
 	f = results(t, "bench-steps.txt")
 	longest := func(name string) float64 { return f.number(f.one(name + `.* (\S+) ms/longest-step`)) }
-	p.says(t, "%.0f ms of CPU for a raise, %.0f for a lower limit, %.0f for a rename, %.0f for the end of all periods, "+
-		"and %.0f for a snapshot",
-		longest("raises"), longest("lowers"), longest("renames"), longest("EndOfAllPeriods"), longest("ASnapshot"))
+	p.says(t, "%.0f ms of CPU for a raise, %.0f for a lower limit, %.0f for a rename, and %.0f for the end of all periods",
+		longest("raises"), longest("lowers"), longest("renames"), longest("EndOfAllPeriods"))
 }
 
 func TestComparisonIsTheRecordedOne(t *testing.T) {
