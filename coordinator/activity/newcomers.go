@@ -10,7 +10,7 @@ import "github.com/quorate/quorate/coordinator/quota"
 func estimate(u *quota.Usage, window quota.Micros) (scores [3]float64) {
 	seconds := 1.1 * max(window.Duration().Seconds(), 1)
 	if u.Burst > 0 {
-		scores[Used] = min(1, 1-tokens(u.Level)/tokens(u.Burst))
+		scores[Used] = min(1, tokens(u.Burst-u.Level)/tokens(u.Burst)) // rounded as in score, or ties would pass the bar
 	}
 	scores[Denied] = tokens(u.Denied) / seconds
 	scores[Asked] = tokens(u.Admitted+u.Denied) / seconds

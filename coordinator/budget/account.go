@@ -20,6 +20,9 @@ import (
 
 // account is the booked usage of one key, summed over all regions.
 type account struct {
+	place
+	// sum is the digest with which it counts in the state hash.
+	sum uint64
 	// limit is the budget that applies to the key, or nil if no rule matches it any more ("uncounted"). Nothing refills
 	// while it is nil, so a rule that is put back finds the old usage. Reported charges are still booked, and the period
 	// still ends.
@@ -153,4 +156,12 @@ func (a *account) digest(k quota.Key) uint64 {
 		h = mix(a.period.digest(h), int64(a.period.Calendar))
 	}
 	return h
+}
+
+// place says where the books keep a key (books_rows.go). Its row is 0 if it has no account. A copy is valid until the
+// key gets or loses its account.
+type place struct {
+	key   quota.Key
+	row   uint32
+	shard uint8
 }

@@ -186,8 +186,10 @@ func (c *Customer) digest(h uint64) uint64 {
 	for _, x := range c.Corrections {
 		h = digest("correction", int64(h), int64(x.Of.Start), int64(x.In), int64(x.Refunded), int64(x.ToBalance))
 	}
-	for _, p := range slices.Concat(c.Waiting, c.Missing) {
-		h = digest("pending", int64(h), int64(p.Made), int64(p.Tokens), int64(p.Until))
+	for _, list := range [][]Pending{c.Waiting, c.Missing} {
+		for _, p := range list {
+			h = digest("pending", int64(h), int64(p.Made), int64(p.Tokens), int64(p.Until))
+		}
 	}
 	h = mixUnlessZero(h, int64(c.Unplaced))
 	return mixUnlessZero(h, int64(len(c.Former)), int64(c.Funding), int64(c.Round), int64(c.Refused))

@@ -134,11 +134,11 @@ func (a *account) periodWindow(t *accountContext) (w rules.Window, byCalendar bo
 
 // periodHasEnded reports whether the running period is over, and waits to be closed.
 func (a *account) periodHasEnded(t *accountContext) bool {
-	w, byCalendar := a.periodWindow(t)
-	if a.needsEnd() && !byCalendar { // the end of another calendar does not count
-		return false
+	if !a.needsEnd() {
+		return a.period.End != 0 && a.period.End <= t.now
 	}
-	return w.End != 0 && w.End <= t.now
+	w, byCalendar := a.periodWindow(t) // the end of another calendar does not count
+	return byCalendar && w.End != 0 && w.End <= t.now
 }
 
 // runningPeriod returns the running period of an account that has rolled over.

@@ -101,9 +101,11 @@ func (a *account) costOfJoining(earlier, later Stretch) quota.Micros {
 
 // indexOfMin returns the first index below n at which length is smallest.
 func indexOfMin(n int, length func(int) quota.Micros) (first int) {
+	least := never
 	for i := range n {
-		if length(i) < length(first) {
+		if l := length(i); l < least {
 			first = i
+			least = l
 		}
 	}
 	return first

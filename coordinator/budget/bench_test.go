@@ -70,6 +70,9 @@ func BenchmarkAnEditOfTheRules(b *testing.B) {
 				steps.of(func() { w.edit(edit(i)) })
 				w.rollOverAll(&steps)
 				steps.of(w.checkAShard)
+				if moved := len(w.books.Moves()) > 0; moved != (name == "renames") {
+					b.Fatalf("the edit has moved accounts: %v", moved)
+				}
 			}
 			steps.report(b)
 		})
@@ -108,6 +111,15 @@ func BenchmarkTheEndOfAllPeriods(b *testing.B) {
 
 func BenchmarkASnapshot(b *testing.B) {
 	w := withClosedPeriods(b, 28)
+	for _, a := range w.books.Accounts() {
+		for _, r := range w.books.regions {
+			w.books.allow(r, a.Key, w.books.account(a.Key), tokens(150))
+			r.lines[ShardOf(a.Key)].perKey.confirm()
+		}
+		if !w.books.hasPerKey(a.Key) {
+			b.Fatalf("%s has no allowance of its own", a.Key)
+		}
+	}
 	var steps longestStep
 	for b.Loop() {
 		var c *Copy

@@ -261,7 +261,7 @@ func (b *Books) setWindows(windows []Window) (ended map[rules.Calendar]rules.Win
 // years since 1970.
 func (b *Books) begin(now quota.Micros) {
 	for i := range b.shards {
-		for k, a := range b.shards[i].accounts {
+		for k, a := range b.shards[i].accounts.all {
 			if a.at == 0 {
 				b.change(k, a, func() { a.startAt(&b.accountContext, now) })
 			}
@@ -282,11 +282,12 @@ func (b *Books) close(k quota.Key) {
 
 // hasPerKey reports whether any region holds a per-key allowance for k, including one whose removal it has not
 // confirmed.
-func (b *Books) hasPerKey(k quota.Key) bool {
-	shard := ShardOf(k)
+func (b *Books) hasPerKey(k quota.Key) bool { return b.hasPerKeyAt(b.placeOf(k)) }
+
+func (b *Books) hasPerKeyAt(k place) bool {
 	return slices.ContainsFunc(b.regions, func(r *region) bool {
-		as := &r.lines[shard].perKey
-		return as.get(string(k), present) != None || as.get(string(k), before) != None
+		as := &r.lines[k.shard].perKey
+		return as.get(k, present) != None || as.get(k, before) != None
 	})
 }
 
@@ -299,6 +300,7 @@ func (b *Books) book(r *region, bk *Booking) {
 		return
 	}
 	bk = b.behaviour.withoutErased(b, booked, *bk)
+	b.prefetch(bk.Entries)
 	first := booked.at == 0
 	charged := b.behaviourFor(bk).chargeAll(b, r, bk)
 	for _, e := range bk.Denied {
@@ -323,7 +325,7 @@ func (b *Books) book(r *region, bk *Booking) {
 		b.openSuccessorOf(k)
 		b.allow(r, k, a, w.Tokens)
 	}
-	recheck := func(k quota.Key, a *account) { b.allow(r, k, a, booked.perKey.get(string(k), present)) }
+	recheck := func(k quota.Key, a *account) { b.allow(r, k, a, booked.perKey.get(a.place, present)) }
 	if grows || booked.stale && !bk.StaysStale {
 		for k, a := range b.inOrderOfChecks(bk.Shard) {
 			if b.behaviour.rechecks(booked, a) {
@@ -379,7 +381,7 @@ func (b *Books) setDefaults(r *region, bk *Booking) (grows bool) {
 
 // allow stores the result of grant as the region's per-key allowance.
 func (b *Books) allow(r *region, k quota.Key, a *account, proposed quota.Tokens) {
-	r.lines[ShardOf(k)].perKey.set(string(k), b.grant(r, k, a, proposed))
+	r.lines[a.shard].perKey.set(a.place, b.grant(r, k, a, proposed))
 	if a.limit == nil {
 		b.renames.perKey |= Only(ShardOf(k))
 	}
@@ -388,17 +390,24 @@ func (b *Books) allow(r *region, k quota.Key, a *account, proposed quota.Tokens)
 // grant caps a proposed allowance at what is left of the key, less what other regions hold. With 500 left and 350 held
 // elsewhere, a proposal of 200 is cut to 150. It returns None if the default gives the same result.
 func (b *Books) grant(r *region, k quota.Key, a *account, proposed quota.Tokens) quota.Tokens {
-	booked := &r.lines[ShardOf(k)]
+	return b.grantBeside(b.reservedByOldKeys(k, a), r, k, a, proposed)
+}
+
+// grantBeside is grant for a caller who knows reservedByOldKeys.
+func (b *Books) grantBeside(
+	reserved quota.Tokens, r *region, k quota.Key, a *account, proposed quota.Tokens,
+) quota.Tokens {
+	booked := &r.lines[a.shard]
 	if a.limit == nil {
 		return b.behaviour.grantUncounted(b, r, k, a, proposed)
 	}
 	classes := b.classesOf(make([]string, 0, 4), k, a)
 	usual := max(0, booked.defaults.get(classes[0], present))
-	largest := b.behaviour.largestDefault(b, booked, classes)
+	largest := b.behaviour.largestDefault(b, booked, a.limit.Class(), max(usual, booked.largestDefault(classes[1:])))
 	if proposed == None {
 		proposed = usual
 	}
-	headroom := max(0, b.headroom(r, k, a))
+	headroom := max(0, b.headroomBeside(reserved, r, a, classes))
 	if n := min(proposed, headroom); n != usual || largest > headroom {
 		return n
 	}
@@ -407,10 +416,9 @@ func (b *Books) grant(r *region, k quota.Key, a *account, proposed quota.Tokens)
 
 // largestDefault returns the most that a line may admit of a key without a per-key allowance. For a key with a
 // dedicated rule, every default counts: it joins another class when that rule is removed, and a region can learn of
-// that before its next batch.
-func (newestVersion) largestDefault(b *Books, booked *bookedLine, classes []string) quota.Tokens {
-	largest := booked.largestDefault(classes)
-	if b.classes[classes[0]].Only != "" {
+// that before its next batch. largest is the largest default among the key's own classes.
+func (newestVersion) largestDefault(b *Books, booked *bookedLine, class string, largest quota.Tokens) quota.Tokens {
+	if b.classes[class].Only != "" {
 		for _, n := range booked.defaults.now {
 			largest = max(largest, n)
 		}

@@ -16,6 +16,7 @@ import (
 type Books struct {
 	accountContext
 	shards  [Shards]shard
+	byKey   keyIndex
 	regions []*region // sorted by name
 	removed []*region // by force, and not yet given up; the oldest first
 	sum     uint64    // of the digests of all accounts
@@ -51,8 +52,8 @@ type Books struct {
 }
 
 type shard struct {
-	accounts map[quota.Key]*account
-	// directory indexes the keys of accounts by their descriptor values.
+	accounts rows
+	// directory indexes the rows of accounts by their descriptor values.
 	directory directory
 	// edits is a change counter. When it moves, the planner rescans the shard.
 	edits uint64
@@ -90,11 +91,11 @@ type Config struct {
 
 // NewBooks returns empty books.
 func NewBooks() *Books {
-	b := &Books{cells: newCells()}
+	b := &Books{cells: newCells(), byKey: newKeyIndex()}
 	b.chooseBehaviour()
 	b.calendars.windows = map[rules.Calendar]Window{}
 	for i := range b.shards {
-		b.shards[i] = shard{accounts: map[quota.Key]*account{}, due: never}
+		b.shards[i].due = never
 	}
 	return b
 }
@@ -177,17 +178,26 @@ func (b *Books) appendOlderClasses(dst []string, k quota.Key) []string {
 // less what any region holds under the key's old names. If but is nil, all regions count, and a negative result means
 // that they hold too much.
 func (b *Books) headroom(but *region, k quota.Key, a *account) quota.Tokens {
-	held := b.heldByOthers(but, k, b.classesOf(make([]string, 0, 4), k, a))
-	held += b.oldKeysOf(k, a).reserved(b.heldOfOldKey)
+	return b.headroomBeside(b.reservedByOldKeys(k, a), but, a, b.classesOf(make([]string, 0, 4), k, a))
+}
+
+// reservedByOldKeys returns what the regions hold of an account under its old names.
+func (b *Books) reservedByOldKeys(k quota.Key, a *account) quota.Tokens {
+	return b.oldKeysOf(k, a).reserved(b.heldOfOldKey)
+}
+
+// headroomBeside is headroom for a caller who knows reservedByOldKeys and classesOf.
+func (b *Books) headroomBeside(reserved quota.Tokens, but *region, a *account, classes []string) quota.Tokens {
+	held := b.heldByOthers(but, a.place, classes)
+	held += reserved
 	return add(a.leftAt(&b.accountContext), -held)
 }
 
 // heldByOthers returns what all regions but one hold of a key. but may be nil.
-func (b *Books) heldByOthers(but *region, k quota.Key, classes []string) (sum quota.Tokens) {
-	shard := ShardOf(k)
+func (b *Books) heldByOthers(but *region, k place, classes []string) (sum quota.Tokens) {
 	for _, r := range b.regions {
 		if r != but {
-			sum += r.lines[shard].held(k, classes)
+			sum += r.lines[k.shard].held(k, classes)
 		}
 	}
 	return sum

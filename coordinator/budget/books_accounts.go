@@ -24,13 +24,10 @@ type tally struct {
 }
 
 // count adds an account with sign 1, and takes it away with -1.
-func (t *tally) count(k quota.Key, a *account, sign int) {
+func (t *tally) count(a *account, sign int) {
 	c := a.customerOrZero()
 	if c.Record != nil {
 		t.records += sign
-	}
-	if rules.IsOverrideAccount(k) {
-		t.overrides += sign
 	}
 	// never is the largest time, so this includes the refunds that still wait for their charge. The result must not
 	// depend on the clock, or leave would not subtract what enter has added.
@@ -61,16 +58,16 @@ func (b *Books) Stranded() (accounts int, balance quota.Tokens) {
 // Unplaced returns how many accounts have refunds without a charge in their running period.
 func (b *Books) Unplaced() int { return b.tally.unplaced }
 
-// account returns the account of a key, nil if there is none.
-func (b *Books) account(k quota.Key) *account { return b.shards[ShardOf(k)].accounts[k] }
-
 // peek returns a copy of the account of a key, or what a new one would be. Its slots and its customer must not be
 // changed.
-func (b *Books) peek(k quota.Key) account {
+func (b *Books) peek(k quota.Key) account { return *b.view(k) }
+
+// view is peek without the copy. Read only.
+func (b *Books) view(k quota.Key) *account {
 	if a := b.account(k); a != nil {
-		return *a
+		return a
 	}
-	return account{limit: b.limitOf(k), at: b.now, edition: b.edition}
+	return &account{place: placeWithoutRow(k), limit: b.limitOf(k), at: b.now, edition: b.edition}
 }
 
 // open returns the account of a key, creating it if necessary. It first applies a pending edit of the rules to it.
@@ -91,8 +88,16 @@ func (b *Books) open(k quota.Key) *account {
 func (b *Books) insert(k quota.Key, a *account) {
 	b.keepForCopies(k, nil)
 	a.edition = b.edition
-	b.shards[ShardOf(k)].accounts[k] = a
-	b.shards[ShardOf(k)].directory.add(k)
+	a.place = placeWithoutRow(k)
+	b.shards[a.shard].accounts.add(a)
+	b.shards[a.shard].directory.add(a.place)
+	b.byKey.add(a.place)
+	for _, r := range b.regions {
+		r.lines[a.shard].perKey.move(place{key: k}, a.place)
+	}
+	if rules.IsOverrideAccount(k) {
+		b.tally.overrides++
+	}
 	b.enter(k, a)
 }
 
@@ -100,8 +105,15 @@ func (b *Books) insert(k quota.Key, a *account) {
 func (b *Books) remove(k quota.Key) {
 	if a := b.account(k); a != nil {
 		b.leave(k, a)
-		delete(b.shards[ShardOf(k)].accounts, k)
-		b.shards[ShardOf(k)].directory.remove(k)
+		if rules.IsOverrideAccount(k) {
+			b.tally.overrides--
+		}
+		for _, r := range b.regions {
+			r.lines[a.shard].perKey.move(a.place, place{key: a.key})
+		}
+		b.byKey.remove(a.place)
+		b.shards[a.shard].directory.remove(a.place)
+		b.shards[a.shard].accounts.remove(a)
 	}
 }
 
@@ -137,18 +149,19 @@ func (b *Books) keepForCopies(k quota.Key, a *account) {
 // accounts' part of the state hash: the sum of their digests, which may wrap around.
 func (b *Books) leave(k quota.Key, a *account) {
 	b.keepForCopies(k, a)
-	b.sum -= a.digest(k)
-	b.tally.count(k, a, -1)
+	b.sum -= a.sum
+	b.tally.count(a, -1)
 }
 
 // enter adds an account to the derived state. due is when it next needs a rollover, usually the end of its period, or
 // never. The shard keeps the earliest such time. leave does not raise that again: one that is too early only costs a
 // scan, in which rollOverShard recomputes it.
 func (b *Books) enter(k quota.Key, a *account) {
-	b.sum += a.digest(k)
-	b.tally.count(k, a, 1)
+	a.sum = a.digest(k)
+	b.sum += a.sum
+	b.tally.count(a, 1)
 	if due := a.dueAt(&b.accountContext); due != never {
-		s := &b.shards[ShardOf(k)]
+		s := &b.shards[a.shard]
 		s.due = min(s.due, due)
 	}
 }
@@ -158,7 +171,7 @@ func (b *Books) Uncounted(shard int) (keys []quota.Key) {
 	if b.tally.uncounted == 0 {
 		return nil
 	}
-	for k, a := range b.shards[shard].accounts {
+	for k, a := range b.shards[shard].accounts.all {
 		if a.limit == nil && (a.used > 0 || a.matters()) {
 			keys = append(keys, k)
 		}

@@ -36,7 +36,7 @@ func (b *Books) Behind() Set { return b.lag.Shards }
 func (b *Books) fallBehind(was Config, moves bool) {
 	var shards Set
 	for i := range b.shards {
-		if len(b.shards[i].accounts) > 0 {
+		if b.shards[i].accounts.len() > 0 {
 			shards |= Only(i)
 		}
 	}
@@ -70,7 +70,7 @@ func (b *Books) catchUp(k quota.Key) {
 	if b.account(k) == a { // a merge leaves its periods behind
 		b.asOfEdit(a, func() { b.recount(k, a) })
 	}
-	if b.lag.Moves && b.account(k) == a && b.hasPerKey(k) { // it had nothing to move
+	if b.lag.Moves && b.account(k) == a && b.hasPerKeyAt(a.place) { // it had nothing to move
 		b.asOfEdit(nil, func() { b.openSuccessorOf(k) })
 	}
 }
@@ -113,7 +113,7 @@ func (b *Books) catchUpShard(i int) {
 		return
 	}
 	var behind []quota.Key
-	for k, a := range b.shards[i].accounts {
+	for k, a := range b.shards[i].accounts.all {
 		if b.isBehind(a) {
 			behind = append(behind, k)
 		}

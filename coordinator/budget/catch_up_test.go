@@ -291,7 +291,7 @@ func TestARoundVisitsFewShardsAsAWhole(t *testing.T) {
 				t.Fatalf("the batch of line %d is left out", bk.Shard)
 			}
 			if line.stale && !bk.StaysStale || len(bk.Wishes.Defaults) > 0 {
-				visits += len(w.books.shards[bk.Shard].accounts)
+				visits += w.books.shards[bk.Shard].accounts.len()
 			}
 		}
 		if visits > sweepAccounts {
@@ -352,7 +352,7 @@ func TestACopyHasTheAccountsThatWereBehindAtItsBegin(t *testing.T) {
 		t.Fatalf("the restored books differ: %v", err)
 	}
 	for shard := range Shards {
-		for k, a := range restored.shards[shard].accounts {
+		for k, a := range restored.shards[shard].accounts.all {
 			if hasOldLimit := a.limit.Burst == tokens(1000); hasOldLimit != restored.Behind().Has(shard) {
 				t.Fatalf("%s of shard %d has the limit %s", k, shard, a.limit.Burst)
 			}

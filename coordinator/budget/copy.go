@@ -14,42 +14,92 @@ type Copy struct {
 	state State
 	// edition is that of the books when the copy began.
 	edition uint64
-	// next is the first shard that is not in accounts.
+	// next is the first shard that is not copied.
 	next     int
 	accounts [Shards][]Account
+	// columns has the per-key allowances of each of state.Lines. They get their keys when their shard is copied.
+	columns []column
 	// saved has the accounts that have changed since the copy began, as they were then: nil if there was none.
-	saved [Shards]map[quota.Key]*Account
+	saved [Shards]map[quota.Key]*savedAccount
+}
+
+type savedAccount struct {
+	Account
+	row uint32
 }
 
 // BeginCopy starts a snapshot of the current state, without visiting any account. Call Step until it returns false,
 // then End and State.
 func (b *Books) BeginCopy() *Copy {
-	c := &Copy{books: b, state: b.withoutAccounts(), edition: b.edition}
+	c := b.newCopy()
 	b.copies = append(b.copies, c)
+	return c
+}
+
+func (b *Books) newCopy() *Copy {
+	c := &Copy{books: b, state: b.withoutAccounts(), edition: b.edition}
+	for _, r := range b.knownRegions() {
+		for i := range r.lines {
+			c.columns = append(c.columns, slices.Clone(r.lines[i].perKey.byRow))
+		}
+	}
 	return c
 }
 
 // Step copies one shard, and reports whether there are more.
 func (c *Copy) Step() (more bool) {
-	if c.next == Shards {
+	shard := c.next
+	accounts, lines, ok := c.NextShard()
+	if !ok {
 		return false
 	}
-	saved := c.saved[c.next]
-	all := make([]Account, 0, len(c.books.shards[c.next].accounts))
-	for k, a := range c.books.shards[c.next].accounts {
-		if _, changed := saved[k]; !changed {
-			all = append(all, a.stored(k, c.edition))
-		}
+	c.accounts[shard] = accounts
+	for region, l := range lines {
+		c.state.Lines[region*Shards+shard] = l
 	}
-	for _, a := range saved {
-		if a != nil {
-			all = append(all, *a)
-		}
+	return c.next < Shards
+}
+
+// NextShard is Step for a caller who writes each shard out at once, so that only one is in memory. The accounts and
+// lines that it returns take the place of those in State. ok is false if no shard is left.
+func (c *Copy) NextShard() (accounts []Account, lines []Line, ok bool) {
+	if c.next == Shards {
+		return nil, nil, false
 	}
-	c.accounts[c.next] = all
+	accounts, rows := c.copyAccounts(c.next)
+	for i := c.next; i < len(c.state.Lines); i += Shards {
+		l := c.state.Lines[i]
+		for j, row := range rows {
+			if n := c.columns[i].get(row); n != None {
+				l.Now.Exceptions = append(l.Now.Exceptions, Allowance{string(accounts[j].Key), n})
+			}
+		}
+		c.columns[i] = nil
+		lines = append(lines, l)
+	}
 	c.saved[c.next] = nil
 	c.next++
-	return c.next < Shards
+	return accounts, lines, true
+}
+
+// copyAccounts returns the accounts that a shard had when the copy began, and the rows that they had then.
+func (c *Copy) copyAccounts(shard int) (accounts []Account, rows []uint32) {
+	current := &c.books.shards[shard].accounts
+	accounts = make([]Account, 0, current.len())
+	rows = make([]uint32, 0, current.len())
+	for k, a := range current.all {
+		if _, changed := c.saved[shard][k]; !changed {
+			accounts = append(accounts, a.stored(k, c.edition))
+			rows = append(rows, a.row)
+		}
+	}
+	for _, a := range c.saved[shard] {
+		if a != nil {
+			accounts = append(accounts, a.Account)
+			rows = append(rows, a.row)
+		}
+	}
+	return accounts, rows
 }
 
 // End stops the books from saving accounts for this snapshot. It may be called more than once.
@@ -72,10 +122,10 @@ func (c *Copy) save(k quota.Key, a *account) {
 		return
 	}
 	if c.saved[shard] == nil {
-		c.saved[shard] = map[quota.Key]*Account{}
+		c.saved[shard] = map[quota.Key]*savedAccount{}
 	}
 	c.saved[shard][k] = nil
 	if a != nil {
-		c.saved[shard][k] = new(a.stored(k, c.edition))
+		c.saved[shard][k] = &savedAccount{a.stored(k, c.edition), a.row}
 	}
 }

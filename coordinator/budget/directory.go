@@ -8,15 +8,17 @@ import (
 )
 
 // directory is an inverted index from descriptor values to the keys of a shard's accounts. It finds all accounts with
-// org=acme, to list or erase them, without a scan. It is derived from the accounts, and shares their key strings. A key
+// org=acme, to list or erase them, without a scan. It is derived from the accounts. A key's row
 // is listed once under the label of each of its values, in either few or many.
 type directory struct {
 	// few holds up to slotsPerLabel keys per label. Most labels have one or two keys in a shard, and a set for each would
 	// waste memory.
-	few map[slot]quota.Key
+	few map[slot]uint32
 	// many holds the overflow. No set is empty.
-	many map[label]keys
+	many map[label]rowSet
 }
+
+type rowSet map[uint32]struct{}
 
 // label is a hash of a domain and a value. Hashes can collide, so readers verify the keys that they find.
 type label uint32
@@ -42,57 +44,57 @@ func appendLabels(dst []label, k quota.Key) []label {
 }
 
 // add lists a key that is not listed.
-func (d *directory) add(k quota.Key) {
+func (d *directory) add(at place) {
 	if d.few == nil {
-		d.few = map[slot]quota.Key{}
-		d.many = map[label]keys{}
+		d.few = map[slot]uint32{}
+		d.many = map[label]rowSet{}
 	}
-	for _, l := range appendLabels(make([]label, 0, 8), k) {
+	for _, l := range appendLabels(make([]label, 0, 8), at.key) {
 		if set := d.many[l]; set != nil {
-			set.add(k)
-		} else if free, ok := d.slotOf(l, ""); ok {
-			d.few[free] = k
+			set[at.row] = struct{}{}
+		} else if free, ok := d.slotOf(l, 0); ok {
+			d.few[free] = at.row
 		} else {
-			d.many[l] = keys{k: {}}
+			d.many[l] = rowSet{at.row: {}}
 		}
 	}
 }
 
-// slotOf returns the slot of a label that holds k, or the first free slot if k is "".
-func (d *directory) slotOf(l label, k quota.Key) (p slot, ok bool) {
+// slotOf returns the slot of a label that holds a row, or the first free slot for row 0.
+func (d *directory) slotOf(l label, row uint32) (p slot, ok bool) {
 	for p = (slot{label: l}); p.n < slotsPerLabel; p.n++ {
-		if d.few[p] == k {
+		if d.few[p] == row {
 			return p, true
 		}
 	}
 	return p, false
 }
 
-func (d *directory) remove(k quota.Key) {
-	for _, l := range appendLabels(make([]label, 0, 8), k) {
-		if p, ok := d.slotOf(l, k); ok {
+func (d *directory) remove(at place) {
+	for _, l := range appendLabels(make([]label, 0, 8), at.key) {
+		if p, ok := d.slotOf(l, at.row); ok {
 			delete(d.few, p)
 			continue
 		}
-		delete(d.many[l], k)
+		delete(d.many[l], at.row)
 		if len(d.many[l]) == 0 {
 			delete(d.many, l)
 		}
 	}
 }
 
-// appendListed appends the keys of a label.
-func (d *directory) appendListed(dst []quota.Key, l label) []quota.Key {
+// appendListed appends the rows of a label.
+func (d *directory) appendListed(dst []uint32, l label) []uint32 {
 	for n := range uint32(slotsPerLabel) {
-		if k, ok := d.few[slot{l, n}]; ok {
-			dst = append(dst, k)
+		if row, ok := d.few[slot{l, n}]; ok {
+			dst = append(dst, row)
 		}
 	}
 	return slices.AppendSeq(dst, maps.Keys(d.many[l]))
 }
 
-// candidates returns the keys that are listed for the rarest term of a selector, each once.
-func (d *directory) candidates(s Selector) []quota.Key {
+// candidates returns the rows that are listed for the rarest term of a selector, each once.
+func (d *directory) candidates(s Selector) []uint32 {
 	if len(s.Terms) == 0 {
 		return nil
 	}
@@ -110,6 +112,11 @@ func (d *directory) candidates(s Selector) []quota.Key {
 // selector's rarest value, and visited is their number.
 func (b *Books) Below(shard int, s Selector) (found []quota.Key, visited int) {
 	all := b.shards[shard].directory.candidates(s)
-	visited = len(all)
-	return slices.DeleteFunc(all, func(k quota.Key) bool { return !s.Includes(k) }), visited
+	for _, row := range all {
+		if k := b.shards[shard].accounts.list[row].key; s.Includes(k) {
+			found = append(found, k)
+		}
+	}
+	slices.Sort(found)
+	return found, len(all)
 }

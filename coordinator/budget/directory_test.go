@@ -132,8 +132,8 @@ func BenchmarkTheDirectoryOfAMillionAccounts(b *testing.B) {
 	var shards [Shards]directory
 	for b.Loop() {
 		shards = [Shards]directory{}
-		for _, k := range all {
-			shards[ShardOf(k)].add(k)
+		for i, k := range all {
+			shards[ShardOf(k)].add(place{key: k, row: uint32(1 + i)})
 		}
 	}
 	b.ReportMetric((heap()-empty)/MaxAccounts, "B/account")

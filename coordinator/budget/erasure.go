@@ -211,9 +211,9 @@ func (b *Books) confirmErasures(booked *bookedLine, first bool) {
 		booked.erasure.Told = b.erasures.last
 	}
 	if booked.erasure.Confirmed < b.erasures.last {
-		for name := range booked.perKey.now {
+		for name := range booked.perKey.withoutRow { // an erased key has no account
 			if b.IsErased(quota.Key(name)) {
-				booked.perKey.set(name, None)
+				booked.perKey.set(place{key: quota.Key(name)}, None)
 			}
 		}
 	}

@@ -38,7 +38,7 @@ func (b *Books) closeWindows(ended map[rules.Calendar]rules.Window) {
 		}
 	}
 	for i := range b.shards {
-		for k, a := range b.shards[i].accounts {
+		for k, a := range b.shards[i].accounts.all {
 			if a.limit == nil || a.used == 0 && a.customer == nil {
 				continue
 			}
@@ -53,7 +53,7 @@ func (b *Books) closeWindows(ended map[rules.Calendar]rules.Window) {
 // givePeriods makes the shared period of each account its own, when the cluster is upgraded.
 func (b *Books) givePeriods() {
 	for i := range b.shards {
-		for k, a := range b.shards[i].accounts {
+		for k, a := range b.shards[i].accounts.all {
 			if !b.behaviour.needsPeriod(a) {
 				continue
 			}

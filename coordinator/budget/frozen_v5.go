@@ -19,7 +19,7 @@ func (version5) recountAll(b *Books, _ Config, moved bool, single map[quota.Key]
 	}
 	b.recountSingles(single)
 	for i := range b.shards {
-		for k, a := range b.shards[i].accounts {
+		for k, a := range b.shards[i].accounts.all {
 			b.recount(k, a)
 		}
 	}
@@ -30,7 +30,7 @@ func (version5) recountAll(b *Books, _ Config, moved bool, single map[quota.Key]
 func (b *Books) moveAccounts() {
 	for i := range b.shards {
 		var leaving []quota.Key
-		for k, a := range b.shards[i].accounts {
+		for k, a := range b.shards[i].accounts.all {
 			if b.mayMove(a) {
 				leaving = append(leaving, k)
 			}
@@ -46,8 +46,8 @@ func (b *Books) moveAccounts() {
 
 func (version5) rechecks(*bookedLine, *account) bool { return true }
 
-func (version5) largestDefault(_ *Books, booked *bookedLine, classes []string) quota.Tokens {
-	return booked.largestDefault(classes)
+func (version5) largestDefault(_ *Books, _ *bookedLine, _ string, largest quota.Tokens) quota.Tokens {
+	return largest
 }
 
 func (version5) awaitsDefaults(*Books, *region) bool { return false }

@@ -19,11 +19,11 @@ func (version8) grantUncounted(b *Books, r *region, k quota.Key, a *account, pro
 	if to := b.successorOf(k); to != "" && len(b.cfg.Older) > 0 {
 		successor := b.peek(to)
 		left := max(0, successor.leftAt(&b.accountContext))
-		if left < booked.allowance(k, b.classesOf(nil, k, a), present) {
+		if left < booked.allowance(b.placeOf(k), b.classesOf(nil, k, a), present) {
 			return left
 		}
 	}
-	return min(proposed, booked.perKey.get(string(k), present))
+	return min(proposed, booked.perKey.get(b.placeOf(k), present))
 }
 
 func (v version8) chargedSuccessor(b *Books, successor quota.Key, a *account) {

@@ -51,11 +51,11 @@ func (b *Books) checkAgain(shard int) {
 func (b *Books) tableToRead(r *region, shard int) Table {
 	booked := &r.lines[shard]
 	if !booked.stale {
-		return booked.table()
+		return booked.table(&b.shards[shard])
 	}
 	var checked allowances
-	for k, a := range b.shards[shard].accounts {
-		checked.set(string(k), b.grant(r, k, a, booked.perKey.get(string(k), present)))
+	for k, a := range b.shards[shard].accounts.all {
+		checked.set(string(k), b.grant(r, k, a, booked.perKey.get(a.place, present)))
 	}
 	return Table{Defaults: listOf(booked.defaults.now), Exceptions: listOf(checked.now)}
 }

@@ -18,9 +18,13 @@ type Planner struct {
 	regions map[string]*peer
 	// pending has the unmet wants of each key, oldest first. No list is empty.
 	pending map[quota.Key][]pendingWant
+	// wanted has the keys of pending, by shard.
+	wanted  [Shards]wantedKeys
 	clock   clock
 	sweeper sweeper
-	local   localClasses
+	// participants is the buffer of the one projection that is in use.
+	participants []participant
+	local        localClasses
 }
 
 // peer is a region as the planner knows it.
@@ -246,18 +250,18 @@ func (p *Planner) answerBatch(now quota.Micros, b *Books, r *region, batch *Batc
 	a := Answer{Shard: batch.Shard, To: batch.ID, Last: booked.last}
 	switch {
 	case booked.last != batch.ID: // a break: the store has lost track of what is booked, and starts again
-		a.Table = booked.table()
+		a.Table = booked.table(&b.shards[batch.Shard])
 		a.Hints = hintsOf(b, p.overdrawn(b, r, batch.Shard))
 		p.keepMark(b, r, batch, &a)
 		planned.mark.broke = true
 	case booked.owes > 0: // the store may have a table from before the region was removed
 		a.Replaces = true
-		a.Table = booked.table()
+		a.Table = booked.table(&b.shards[batch.Shard])
 		a.Hints = p.booked(now, b, r, batch, wanted)
 		planned.mark.broke = true
 		planned.urgent = true
 	default:
-		a.Table = Table{booked.defaults.changes(), booked.perKey.changes()}
+		a.Table = Table{booked.defaults.changes(), booked.perKey.changes(b)}
 		a.Hints = p.booked(now, b, r, batch, wanted)
 		a.Mark = p.markToSend(b, r, batch.Shard)
 	}
@@ -278,6 +282,7 @@ func (p *Planner) booked(now quota.Micros, b *Books, r *region, batch *Batch, wa
 			planned.sentHints = planned.unsentHints.take(maxHintBytes)
 		}
 		p.chooseMark(now, b, r, batch)
+		b.prefetch(batch.Entries)
 		p.spread(now, b, r, batch)
 		for _, e := range planned.recovered {
 			planned.sentHints = append(planned.sentHints, e.Key)
@@ -293,15 +298,17 @@ func (p *Planner) booked(now quota.Micros, b *Books, r *region, batch *Batch, wa
 		for name := range r.lines[batch.Shard].perKey.before {
 			changed.add(quota.Key(name))
 		}
-		for _, k := range slices.Concat(wanted, p.wantedKeys(batch.Shard)) {
+		for _, k := range wanted {
 			changed.add(k)
 		}
 		for k := range changed {
 			p.review(now, b, k)
 		}
+		p.reviewWants(now, b, batch.Shard, changed)
 		p.reviewDefaults(now, b, batch.Shard)
 	}
 	all := slices.Concat(planned.sentHints, wanted, b.erasedHints(r, batch.Shard))
+	all = slices.Grow(all, len(batch.Entries))
 	for _, e := range batch.Entries {
 		all = append(all, e.Key)
 	}
@@ -310,6 +317,7 @@ func (p *Planner) booked(now quota.Micros, b *Books, r *region, batch *Batch, wa
 }
 
 func hintsOf(b *Books, of []quota.Key) (hints []Hint) {
+	hints = slices.Grow(hints, len(of))
 	for _, k := range of {
 		a := b.account(k)
 		if b.renames.inUse { // regions with the old rules need the customer's usage and terms, too
@@ -322,7 +330,8 @@ func hintsOf(b *Books, of []quota.Key) (hints []Hint) {
 
 // take removes and returns keys in sorted order, until their hints reach about the given size.
 func (ks *keys) take(bytes int) []quota.Key {
-	all := slices.Sorted(maps.Keys(*ks))
+	all := slices.AppendSeq(slices.Grow([]quota.Key(nil), len(*ks)), maps.Keys(*ks))
+	slices.Sort(all)
 	n := 0
 	for ; n < len(all) && bytes > 0; n++ {
 		bytes -= keyBytes(all[n])

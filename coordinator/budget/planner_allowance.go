@@ -20,26 +20,31 @@ func (p *Planner) plan(now quota.Micros, b *Books, r *region, bk *Booking, entri
 	planned := &p.peer(r).lines[bk.Shard]
 	bk.Entries = slices.Clip(entries)
 
-	// concerned has each key whose allowance may change, with its entry if it has one.
-	concerned := map[quota.Key]Entry{}
+	// concerned has each key that was charged or is wanted, with its entry.
+	concerned := map[quota.Key]*Entry{}
+	none := new(Entry)
 	isSteady := len(wants) == 0 && p.isSteady(b, r, bk.Shard)
-	for _, e := range summed(entries) {
+	entries = summed(entries)
+	for i, e := range entries {
 		if isSteady && p.isRoutine(b, r, e) {
 			continue
 		}
-		concerned[e.Key] = e
+		if len(concerned) == 0 { // if one entry is no routine, most are not
+			concerned = make(map[quota.Key]*Entry, len(entries)-i)
+		}
+		concerned[e.Key] = &entries[i]
 		if e.Net > 0 {
 			p.spent(now, b, r, e)
 			p.noteDrainedUsage(now, b, r, e.Key)
 		}
 	}
 	for _, w := range wants {
-		e := concerned[w.Key]
+		e := *cmp.Or(concerned[w.Key], none)
 		if bringsAnotherLimit(b, w, e) || followsErasure(b, w) {
 			bk.Entries = append(bk.Entries, w.entry(0))
 			e = w.entry(e.Net)
 		}
-		concerned[w.Key] = e
+		concerned[w.Key] = &e
 		if w.Least > 0 {
 			p.addPendingWant(w.Key, pendingWant{region: r.name, minCost: w.Least, total: w.Total, until: now + keepWants})
 		}
@@ -47,21 +52,23 @@ func (p *Planner) plan(now quota.Micros, b *Books, r *region, bk *Booking, entri
 			p.review(now, b, w.Key)
 		}
 	}
-	for k := range p.keysToReplan(planned, bk.Shard) {
-		if _, ok := concerned[k]; !ok {
-			concerned[k] = Entry{}
-		}
-	}
 
 	perKey := &r.lines[bk.Shard].perKey
-	participants := make([]participant, 0, usualRegions)
-	for k, e := range concerned {
-		o := p.project(now, b, k, b.peek(k), e, participants)
-		if proposed := p.propose(b, r, &o); proposed != perKey.get(string(k), present) {
+	consider := func(k quota.Key, e *Entry) {
+		o := p.project(now, b, k, b.peek(k), *e)
+		if proposed := p.propose(b, r, &o); proposed != perKey.get(o.account.place, present) {
 			bk.Wishes.Exceptions = append(bk.Wishes.Exceptions, Allowance{string(k), proposed})
 		}
 	}
-	slices.SortFunc(bk.Wishes.Exceptions, func(x, y Allowance) int { return cmp.Compare(x.Name, y.Name) })
+	for k, e := range concerned {
+		consider(k, e)
+	}
+	for k := range p.keysToReplan(planned, bk.Shard) {
+		if concerned[k] == nil {
+			consider(k, none)
+		}
+	}
+	sortByName(bk.Wishes.Exceptions)
 	if planned.defaultsVersion != b.cfg.Version {
 		bk.Wishes.Defaults = slices.Clone(p.peer(r).proposeDefaults(b, r, bk.Shard))
 		proposeLoneKeys(b, bk)
@@ -91,7 +98,7 @@ func followsErasure(b *Books, w Want) bool {
 
 // propose returns the per-key allowance that a region should have, or None for the default.
 func (p *Planner) propose(b *Books, r *region, o *projection) quota.Tokens {
-	shard := ShardOf(o.key)
+	shard := int(o.account.shard)
 	booked := &r.lines[shard]
 	if o.account.limit == nil {
 		return p.proposeUncounted(b, r, o)
@@ -123,7 +130,7 @@ func (p *Planner) allowanceFor(b *Books, r *region, o *projection) quota.Tokens 
 		return None
 	}
 
-	proposed := r.lines[ShardOf(o.key)].perKey.get(string(o.key), present)
+	proposed := r.lines[o.account.shard].perKey.get(o.account.place, present)
 	if proposed == None {
 		// Near the end of a budget, shares are rounded down to 0. A region that has had the default until now keeps
 		// headroom for one request, so that its next one need not wait for a round.
@@ -173,9 +180,9 @@ func (p *Planner) proposeUncounted(b *Books, r *region, o *projection) quota.Tok
 	}
 	proposed := None
 	if len(b.cfg.Older) > 0 {
-		proposed = r.lines[ShardOf(o.key)].perKey.get(string(o.key), present)
+		proposed = r.lines[o.account.shard].perKey.get(o.account.place, present)
 	}
-	return b.grant(r, o.key, &o.account, proposed)
+	return b.grant(r, o.key, new(o.account), proposed) // a copy keeps o on the stack
 }
 
 // closing reports whether a region should give up all allowances: it was removed, or it is drained and its agents stop.

@@ -113,7 +113,7 @@ func TestDefaultsFollowEditsWhileARegionIsDown(t *testing.T) {
 		t.Helper()
 		l.settle("r0", "r1")
 		for shard := range Shards {
-			have := l.books.region("r0").lines[shard].table().Defaults
+			have := listOf(l.books.region("r0").lines[shard].defaults.now)
 			if len(have) != classes || have[0].Tokens != quota.Whole(share) {
 				t.Fatalf("%s: shard %d has %v, want %d defaults and first %d", when, shard, have, classes, share)
 			}

@@ -63,9 +63,6 @@ type participant struct {
 	want pendingWant
 }
 
-// usualRegions is how many participants fit into a buffer on the stack.
-const usualRegions = 8
-
 // projection is the state that a key will have once an entry is booked. The planner needs it because allowances are
 // proposed in the same posting as the entry. It is the same for all regions.
 type projection struct {
@@ -80,19 +77,17 @@ type projection struct {
 	participants []participant
 }
 
-// project returns the projection of account a after entry e. Its last argument is an empty buffer.
-func (p *Planner) project(
-	now quota.Micros, b *Books, k quota.Key, a account, e Entry, participants []participant,
-) projection {
+// project returns the projection of account a after entry e. It is valid until the next call.
+func (p *Planner) project(now quota.Micros, b *Books, k quota.Key, a account, e Entry) projection {
 	if a.limit == nil {
-		return projection{now: now, key: k, entry: e}
+		return projection{now: now, key: k, entry: e, account: account{place: a.place}}
 	}
 	used := a.usedAt(&b.accountContext)
 	a.choosePlan(&b.accountContext, e)
 	used, left := a.after(used, e.Net)
 	left = p.leftForSuccessor(now, b, b.oldKeysOf(k, &a), left)
-	participants = p.divide(now, b, k, &a, left, participants)
-	return projection{now: now, key: k, entry: e, account: a, used: used, left: left, participants: participants}
+	p.participants = p.divide(now, b, k, &a, left, p.participants[:0])
+	return projection{now: now, key: k, entry: e, account: a, used: used, left: left, participants: p.participants}
 }
 
 // divide splits left among the regions, and appends a participant for each to all.
@@ -104,15 +99,21 @@ func (p *Planner) divide(
 	if c, ok := b.classes[limit.Class()]; ok {
 		limit = c.Limit // a temporary limit has another standing_share
 	}
-	shard := ShardOf(k)
+	shard := a.shard
+	var share quota.Tokens
+	weight := int64(-1) // for which share was computed; most regions have the same
 	for _, r := range b.regions {
 		pt := participant{region: r, silent: p.peer(r).silent(now)}
 		if pt.silent {
-			pt.has = r.lines[shard].held(k, classes)
+			pt.has = r.lines[shard].held(a.place, classes)
 			left -= pt.has
 		} else {
-			pt.has = r.lines[shard].allowance(k, classes, present)
-			pt.share = shareOf(limit, a.funded(), r.name, b.cfg.Shares)
+			pt.has = r.lines[shard].allowance(a.place, classes, present)
+			if own, _ := limit.WeightOf(r.name, b.cfg.Shares); own != weight {
+				weight = own
+				share = shareOf(limit, a.funded(), r.name, b.cfg.Shares)
+			}
+			pt.share = share
 		}
 		all = append(all, pt)
 	}
@@ -166,10 +167,10 @@ func meetWants(all []participant, pending []pendingWant, left quota.Tokens) {
 func (o *projection) seenBy(r *region) (me participant, floor, free quota.Tokens) {
 	floor = o.left
 	free = o.left
-	for _, pt := range o.participants {
-		switch {
+	for i := range o.participants {
+		switch pt := &o.participants[i]; {
 		case pt.region == r:
-			me = pt
+			me = *pt
 		case pt.silent:
 			floor -= pt.has
 			free -= pt.has

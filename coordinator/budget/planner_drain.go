@@ -53,13 +53,13 @@ func (b *Books) Unspent(region string) map[string]int64 {
 	r := b.region(region)
 	for shard := 0; r != nil && shard < Shards; shard++ {
 		perKey := &r.lines[shard].perKey
-		for name, n := range perKey.now {
+		for name, n := range perKey.all(&b.shards[shard]) {
 			if n > 0 {
 				byRule[ruleName(b, quota.Key(name))]++
 			}
 		}
 		for name, n := range perKey.before {
-			if n > 0 && perKey.now[name] == 0 { // the region has yet to confirm the recall
+			if n > 0 && perKey.get(b.placeOf(quota.Key(name)), present) <= 0 { // the region has yet to confirm the recall
 				byRule[ruleName(b, quota.Key(name))]++
 			}
 		}

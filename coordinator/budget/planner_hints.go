@@ -8,9 +8,10 @@ import "github.com/quorate/quorate/coordinator/quota"
 
 // queueHintForAll queues the hint of a key for all reachable regions. The others catch up when they call again.
 func (p *Planner) queueHintForAll(now quota.Micros, b *Books, k quota.Key) {
+	at := b.placeOf(k)
 	for _, r := range b.regions {
 		if pr := p.peer(r); !pr.silent(now) {
-			pr.lines[ShardOf(k)].unsentHints.add(k)
+			pr.lines[at.shard].unsentHints.add(at.key)
 		}
 	}
 }

@@ -1,7 +1,6 @@
 package budget
 
 import (
-	"maps"
 	"slices"
 
 	"github.com/quorate/quorate/coordinator/quota"
@@ -64,14 +63,14 @@ func (p *Planner) keepMark(b *Books, r *region, batch *Batch, a *Answer) {
 	}
 	wasUnmarked := func(class uint32) bool { return !slices.Contains(batch.Mark.Classes, class) }
 	classes := slices.DeleteFunc(slices.Clone(p.local.of(b.cfg.Rules, batch.Shard)), wasUnmarked)
-	accounts := b.shards[batch.Shard].accounts
+	accounts := &b.shards[batch.Shard].accounts
 	bytes := 0
-	for k := range accounts {
+	for k := range accounts.keys {
 		bytes += keyBytes(k)
 	}
 	if len(classes) == 0 || bytes > maxHintBytes {
 		return
 	}
-	a.Hints = hintsOf(b, slices.Sorted(maps.Keys(accounts)))
+	a.Hints = hintsOf(b, slices.Sorted(accounts.keys))
 	a.Mark = Mark{At: b.now, Classes: classes}
 }

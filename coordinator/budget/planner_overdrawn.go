@@ -21,7 +21,7 @@ func isOverdrawn(b *Books, r *region, k quota.Key, a *account) bool {
 	if a == nil || !a.limit.IsLocalFirstBudget() {
 		return false
 	}
-	allowance := r.lines[ShardOf(k)].allowance(k, []string{a.limit.Class()}, present)
+	allowance := r.lines[ShardOf(k)].allowance(a.place, []string{a.limit.Class()}, present)
 	return allowance > max(0, a.leftAt(&b.accountContext))
 }
 
@@ -33,7 +33,7 @@ func (p *Planner) overdrawn(b *Books, r *region, shard int) (all []quota.Key) {
 	}
 	candidates := maps.Keys(p.peer(r).lines[shard].toReplan)
 	if p.sweeper.at[shard] == 0 {
-		candidates = maps.Keys(b.shards[shard].accounts)
+		candidates = b.shards[shard].accounts.keys
 	}
 	for k := range candidates {
 		if isOverdrawn(b, r, k, b.account(k)) {

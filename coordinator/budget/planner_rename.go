@@ -33,9 +33,9 @@ func (p *Planner) allowedOfOldKey(now quota.Micros, b *Books, f oldKey) (sum quo
 	for _, r := range b.regions {
 		booked := &r.lines[ShardOf(f.key)]
 		if p.peer(r).silent(now) {
-			sum = add(sum, booked.held(f.key, f.classes))
+			sum = add(sum, booked.held(b.placeOf(f.key), f.classes))
 		} else {
-			sum = add(sum, booked.allowance(f.key, f.classes, present))
+			sum = add(sum, booked.allowance(b.placeOf(f.key), f.classes, present))
 		}
 	}
 	return sum
@@ -46,7 +46,7 @@ func (p *Planner) allowedOfOldKey(now quota.Micros, b *Books, f oldKey) (sum quo
 func (p *Planner) shortfallOfOldKey(b *Books, f oldKey, left quota.Tokens) (sum quota.Tokens) {
 	for _, c := range p.pending[f.key] {
 		if r := b.region(c.region); r != nil && c.minCost <= left {
-			has := r.lines[ShardOf(f.key)].allowance(f.key, f.classes, present)
+			has := r.lines[ShardOf(f.key)].allowance(b.placeOf(f.key), f.classes, present)
 			sum = add(sum, max(0, c.minCost-has))
 		}
 	}
@@ -65,7 +65,7 @@ func (p *Planner) leftForSuccessor(now quota.Micros, b *Books, old oldKeys, left
 // planned.
 func (p *Planner) proposeOldKey(now quota.Micros, b *Books, r *region, s *renamedKey, spent quota.Tokens) quota.Tokens {
 	booked := &r.lines[ShardOf(s.key)]
-	has := booked.allowance(s.key, s.classes, present)
+	has := booked.allowance(b.placeOf(s.key), s.classes, present)
 	left := s.account.leftAt(&b.accountContext) - spent
 	leftOfPlan := left + s.surplus()
 	for _, c := range p.pending[s.key] {
@@ -79,7 +79,7 @@ func (p *Planner) proposeOldKey(now quota.Micros, b *Books, r *region, s *rename
 	allowed := func(f oldKey) quota.Tokens { return p.allowedOfOldKey(now, b, f) }
 	free := left - s.siblings.reservedBeside(s.oldKey, allowed)
 	proposed := has
-	if booked.perKey.get(string(s.key), present) != None {
+	if booked.perKey.get(b.placeOf(s.key), present) != None {
 		proposed = besideShares(b, r, &s.account, has, free)
 	}
 	if waiting := p.waitingFor(b, s, left); waiting > 0 {
@@ -133,9 +133,9 @@ func (p *Planner) reviewOldKeys(now quota.Micros, b *Books, successor quota.Key,
 				continue
 			}
 			booked := &r.lines[ShardOf(f.key)]
-			perKey := booked.perKey.get(string(f.key), present)
+			perKey := booked.perKey.get(b.placeOf(f.key), present)
 			changes := b.grantOldKey(r, &s, p.proposeOldKey(now, b, r, &s, 0)) != perKey
-			if changes || booked.perKey.get(string(f.key), before) != perKey {
+			if changes || booked.perKey.get(b.placeOf(f.key), before) != perKey {
 				planned := &p.peer(r).lines[ShardOf(f.key)]
 				planned.toReplan.add(f.key)
 				planned.urgent = true
@@ -172,12 +172,12 @@ func (b *Books) AwaitsRename(region string) bool {
 // lacksSuccessorShares reports whether a line lacks its share of a renamed account that has enough left for the shares
 // under both names.
 func lacksSuccessorShares(b *Books, r *region, shard int) bool {
-	for k, a := range b.shards[shard].accounts {
+	for k, a := range b.shards[shard].accounts.all {
 		class := a.limit.Class()
 		if b.renames.lineages[class] == nil || a.used == 0 && !keepsShare(b, k, a) {
 			continue
 		}
-		has := r.lines[shard].allowance(k, []string{class}, present)
+		has := r.lines[shard].allowance(b.placeOf(k), []string{class}, present)
 		if has < shareIn(b, r, a) && 2*allShares(b, a) <= a.leftAt(&b.accountContext) {
 			return true
 		}

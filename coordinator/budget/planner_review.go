@@ -11,55 +11,60 @@ import (
 // such lines and flags them for Planner.Due. It does not change the books.
 
 // review flags k in each line whose next batch would change its allowance. If a pending want depends on that change, or
-// on the confirmation of an earlier cut, the line becomes urgent.
-func (p *Planner) review(now quota.Micros, b *Books, k quota.Key) {
+// on the confirmation of an earlier cut, the line becomes urgent. It reports whether it has flagged a line for k.
+func (p *Planner) review(now quota.Micros, b *Books, k quota.Key) (flagged bool) {
 	if s := b.renamedKeyOf(k); s != nil && b.account(s.successor) != nil {
 		k = s.successor
 	}
 	a := b.account(k)
 	if a == nil {
-		return
+		return false
 	}
 	old := b.oldKeysOf(k, a)
 	oldKeyWaits := slices.ContainsFunc(old.keys, func(f oldKey) bool { return len(p.pending[f.key]) > 0 })
 	if !oldKeyWaits && !b.anyHasPerKey(old) && p.defaultsServe(b, k, a) {
-		return
+		return false
 	}
 	p.reviewOldKeys(now, b, k, a, old)
-	shard := ShardOf(k)
+	shard := a.shard
 	classes := b.classesOf(make([]string, 0, 4), k, a)
 	requestWaits := oldKeyWaits || slices.ContainsFunc(p.pending[k], func(c pendingWant) bool {
 		r := b.region(c.region)
-		return r != nil && r.lines[shard].allowance(k, classes[:1], present) < max(c.minCost, c.ahead)
+		return r != nil && r.lines[shard].allowance(a.place, classes[:1], present) < max(c.minCost, c.ahead)
 	})
-	o := p.project(now, b, k, *a, Entry{}, make([]participant, 0, usualRegions))
+	o := p.project(now, b, k, *a, Entry{})
+	reserved := old.reserved(b.heldOfOldKey)
 	for _, r := range b.regions {
 		pr := p.peer(r)
 		// An unreachable region keeps its allowance. If that exceeds what is left, flag it for when the region returns.
 		if pr.silent(now) {
 			if isOverdrawn(b, r, k, a) {
 				pr.lines[shard].toReplan.add(k)
+				flagged = true
 			}
 			continue
 		}
 		booked := &r.lines[shard]
-		changes := b.grant(r, k, a, p.propose(b, r, &o)) != booked.perKey.get(string(k), present)
+		changes := b.grantBeside(reserved, r, k, a, p.propose(b, r, &o)) != booked.perKey.get(a.place, present)
 		if changes {
 			pr.lines[shard].toReplan.add(k)
+			flagged = true
 		}
 		if !requestWaits {
 			continue
 		}
-		confirmsLess := booked.held(k, classes) > booked.allowance(k, classes, present)
+		confirmsLess := booked.held(a.place, classes) > booked.allowance(a.place, classes, present)
 		if changes || confirmsLess {
 			pr.lines[shard].urgent = true
+			flagged = true
 		}
 	}
+	return flagged
 }
 
 // defaultsServe reports whether a key has no per-key allowance, and needs none.
 func (p *Planner) defaultsServe(b *Books, k quota.Key, a *account) bool {
-	if len(p.pending[k]) > 0 || outgrowsDefault(b, k, a) || b.hasPerKey(k) {
+	if len(p.pending[k]) > 0 || outgrowsDefault(b, k, a) || b.hasPerKeyAt(a.place) {
 		return false
 	}
 	return b.headroom(nil, k, a) >= 0

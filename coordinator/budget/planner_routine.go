@@ -22,16 +22,16 @@ func (p *Planner) isRoutine(b *Books, r *region, e Entry) bool {
 	if e.Net <= 0 || e.Chosen != 0 {
 		return false
 	}
-	if len(p.pending[e.Key]) > 0 || b.hasPerKey(e.Key) {
+	a := b.view(e.Key)
+	if len(p.pending[e.Key]) > 0 || b.hasPerKeyAt(a.place) {
 		return false
 	}
-	a := b.peek(e.Key)
-	if a.limit == nil || a.customerOrZero().Record != nil || outgrowsDefault(b, e.Key, &a) {
+	if a.limit == nil || a.customerOrZero().Record != nil || outgrowsDefault(b, e.Key, a) {
 		return false
 	}
-	byDefault := r.lines[ShardOf(e.Key)].defaults.get(a.limit.Class(), present)
+	byDefault := r.lines[a.shard].defaults.get(a.limit.Class(), present)
 	if ahead(e.Net) > byDefault {
 		return false
 	}
-	return b.headroom(nil, e.Key, &a)/routineDefaults >= byDefault
+	return b.headroom(nil, e.Key, a)/routineDefaults >= byDefault
 }

@@ -53,7 +53,7 @@ func (w *world) planOf(region string, e Entry) (isRoutine, changes bool) {
 		return false, false
 	}
 	isRoutine = p.isSteady(b, r, ShardOf(e.Key)) && p.isRoutine(b, r, e)
-	o := p.project(now, b, e.Key, b.peek(e.Key), e, nil)
+	o := p.project(now, b, e.Key, b.peek(e.Key), e)
 	return isRoutine, isAboutToUseUp(b, r, e) || p.propose(b, r, &o) != None
 }
 

@@ -94,7 +94,7 @@ func (p *Planner) sweepNext(now quota.Micros, b *Books) {
 	s.opened = 0
 	seen := 0
 	for n := 0; n < Shards && seen < enough; n++ {
-		accounts := len(b.shards[s.next].accounts)
+		accounts := b.shards[s.next].accounts.len()
 		seen += accounts
 		if accounts > 0 || s.next == evenIfEmpty {
 			p.sweep(now, b, s.next)
@@ -165,7 +165,7 @@ func (p *Planner) sweep(now quota.Micros, b *Books, shard int) {
 
 	var idle []quota.Key
 	counts := map[string]int{} // of the accounts that could be forgotten, by class
-	for k, a := range b.shards[shard].accounts {
+	for k, a := range b.shards[shard].accounts.all {
 		changedAt := hintChangedAt(b, k, a)
 		for _, planned := range lines {
 			if changedAt >= planned.resendFrom {
@@ -175,7 +175,7 @@ func (p *Planner) sweep(now quota.Micros, b *Books, shard int) {
 		p.review(now, b, k)
 		switch {
 		case hasExpired(b, a):
-			if !b.hasKeyLimit[k] && !b.hasPerKey(k) {
+			if !b.hasKeyLimit[k] && !b.hasPerKeyAt(a.place) {
 				idle = append(idle, k)
 			}
 		case mayForget(b, a):

@@ -2,6 +2,8 @@ package budget
 
 import (
 	"cmp"
+	"iter"
+	"maps"
 	"slices"
 
 	"github.com/quorate/quorate/coordinator/quota"
@@ -79,7 +81,7 @@ func (p *Planner) takeBatch(now quota.Micros, b *Books, r *region, bk *Booking, 
 	work := &p.peer(r).work
 	planned := &p.peer(r).lines[batch.Shard]
 	booked := &r.lines[batch.Shard]
-	accounts := len(b.shards[batch.Shard].accounts)
+	accounts := b.shards[batch.Shard].accounts.len()
 	if batch.First { // the line has no hints
 		planned.resendFrom = 0
 		p.sweeper.due |= Only(batch.Shard)
@@ -89,6 +91,7 @@ func (p *Planner) takeBatch(now quota.Micros, b *Books, r *region, bk *Booking, 
 	if p.sweeper.isDue(b, batch.Shard) && !p.sweepsWait(now, b) && work.mayPlan(batch.Shard, accounts) {
 		p.sweep(now, b, batch.Shard)
 	}
+	b.prefetch(batch.Entries)
 	p.sweeper.countOpened(b, batch.Entries)
 	planned.postponed = !work.mayPlan(batch.Shard, len(planned.toReplan))
 
@@ -140,13 +143,9 @@ func (newestVersion) awaitsDefaults(b *Books, r *region) bool {
 
 // keysToReplan returns the keys to replan with a line's batch: all flagged ones or, if those are postponed, only the
 // keys with pending wants.
-func (p *Planner) keysToReplan(planned *plannedLine, shard int) keys {
+func (p *Planner) keysToReplan(planned *plannedLine, shard int) iter.Seq[quota.Key] {
 	if !planned.postponed {
-		return planned.toReplan
+		return maps.Keys(planned.toReplan)
 	}
-	var urgent keys
-	for _, k := range p.wantedKeys(shard) {
-		urgent.add(k)
-	}
-	return urgent
+	return maps.Keys(p.wanted[shard])
 }

@@ -71,7 +71,8 @@ func isAboutToUseUp(b *Books, r *region, e Entry) bool {
 // quota. Their next request will probably reach the same region.
 func (p *Planner) wantOneMore(now quota.Micros, b *Books, r *region, e Entry) {
 	one := min(e.Net, quota.Token)
-	has := r.lines[ShardOf(e.Key)].perKey.get(string(e.Key), present)
+	at := b.placeOf(e.Key)
+	has := r.lines[at.shard].perKey.get(at, present)
 	if has == None || has >= one || len(p.pending[e.Key]) > 0 {
 		return
 	}
@@ -87,6 +88,7 @@ func (p *Planner) addPendingWant(k quota.Key, c pendingWant) {
 	i := slices.IndexFunc(all, func(o pendingWant) bool { return o.region == c.region })
 	if i < 0 {
 		p.pending[k] = append(all, c)
+		p.wanted[ShardOf(k)].add(k)
 		return
 	}
 	c.ahead = max(c.ahead, all[i].ahead)
@@ -103,20 +105,11 @@ func (p *Planner) dropPendingWants(k quota.Key, drop func(pendingWant) bool) boo
 	rest := slices.DeleteFunc(had, drop)
 	if len(rest) == 0 {
 		delete(p.pending, k)
+		delete(p.wanted[ShardOf(k)], k)
 	} else {
 		p.pending[k] = rest
 	}
 	return len(rest) < len(had)
-}
-
-// wantedKeys returns the keys of a shard that have pending wants.
-func (p *Planner) wantedKeys(shard int) (all []quota.Key) {
-	for k := range p.pending {
-		if ShardOf(k) == shard {
-			all = append(all, k)
-		}
-	}
-	return all
 }
 
 // refuseUnmet adds a want that cannot be met to Response.Refused, so that its requests stop waiting. If only the
@@ -152,7 +145,7 @@ func (p *Planner) headroomFor(now quota.Micros, b *Books, r *region, w Want) (le
 func (p *Planner) heldBySilent(now quota.Micros, b *Books, k quota.Key, classes []string) (sum quota.Tokens) {
 	for _, r := range b.regions {
 		if p.peer(r).silent(now) {
-			sum += r.lines[ShardOf(k)].held(k, classes)
+			sum += r.lines[ShardOf(k)].held(b.placeOf(k), classes)
 		}
 	}
 	return sum

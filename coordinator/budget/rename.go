@@ -105,7 +105,7 @@ func (newestVersion) grantUncounted(b *Books, r *region, k quota.Key, _ *account
 	if s := b.renamedKeyOf(k); s != nil {
 		return b.grantOldKey(r, s, proposed)
 	}
-	return min(proposed, r.lines[ShardOf(k)].perKey.get(string(k), present))
+	return min(proposed, r.lines[ShardOf(k)].perKey.get(b.placeOf(k), present))
 }
 
 // chargedSuccessor makes the planner rescan the shard of a successor that was charged under its old key.

@@ -121,9 +121,9 @@ func (b *Books) reservedByOldDefaults(l *rules.Limit) quota.Tokens {
 func (b *Books) hasUncountedPerKey(shard int) bool {
 	for _, r := range b.regions {
 		perKey := &r.lines[shard].perKey
-		for _, table := range []map[string]quota.Tokens{perKey.now, perKey.before} {
+		for _, table := range []iter.Seq2[string, quota.Tokens]{perKey.all(&b.shards[shard]), maps.All(perKey.before)} {
 			for name := range table {
-				if a := b.shards[shard].accounts[quota.Key(name)]; a == nil || a.limit == nil {
+				if a := b.account(quota.Key(name)); a == nil || a.limit == nil {
 					return true
 				}
 			}
@@ -136,15 +136,15 @@ func (b *Books) hasUncountedPerKey(shard int) bool {
 // customer's old and new keys affect each other, so all nodes need the same order. New keys come first, so that a new
 // default does not cut an old key's allowance, which is in use.
 func (b *Books) inOrderOfChecks(shard int) iter.Seq2[quota.Key, *account] {
-	accounts := b.shards[shard].accounts
+	accounts := &b.shards[shard].accounts
 	if !b.renames.mayBeHeld() {
-		return maps.All(accounts)
+		return accounts.all
 	}
-	sorted := slices.Sorted(maps.Keys(accounts))
+	sorted := accounts.byKey()
 	return func(yield func(quota.Key, *account) bool) {
 		for _, counted := range []bool{true, false} {
-			for _, k := range sorted {
-				if a := accounts[k]; (a.limit != nil) == counted && !yield(k, a) {
+			for _, row := range sorted {
+				if a := accounts.list[row]; (a.limit != nil) == counted && !yield(a.key, a) {
 					return
 				}
 			}

@@ -113,7 +113,9 @@ func (old oldKeys) reservedBeside(f oldKey, amount func(oldKey) quota.Tokens) qu
 }
 
 // heldOfOldKey returns what all regions hold of an old key.
-func (b *Books) heldOfOldKey(f oldKey) quota.Tokens { return b.heldByOthers(nil, f.key, f.classes) }
+func (b *Books) heldOfOldKey(f oldKey) quota.Tokens {
+	return b.heldByOthers(nil, b.placeOf(f.key), f.classes)
+}
 
 // renamedKey is an old key together with its successor.
 type renamedKey struct {
@@ -152,10 +154,10 @@ func (b *Books) renamedKeyOf(k quota.Key) *renamedKey {
 // grantOldKey caps a proposed allowance for an old key at what the successor has left, less all other allowances under
 // any name. It returns None if the default gives the same result.
 func (b *Books) grantOldKey(r *region, s *renamedKey, proposed quota.Tokens) quota.Tokens {
-	underSuccessor := b.heldByOthers(nil, s.successor, b.classesOf(nil, s.successor, &s.account))
+	underSuccessor := b.heldByOthers(nil, b.placeOf(s.successor), b.classesOf(nil, s.successor, &s.account))
 	underOldKeys := s.siblings.reservedBeside(s.oldKey, func(f oldKey) quota.Tokens {
 		if f.key == s.key {
-			return b.heldByOthers(r, f.key, f.classes)
+			return b.heldByOthers(r, b.placeOf(f.key), f.classes)
 		}
 		return b.heldOfOldKey(f)
 	})

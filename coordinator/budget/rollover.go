@@ -22,7 +22,7 @@ func (b *Books) rollOverShard(i int) {
 	}
 	s := &b.shards[i]
 	s.due = never
-	for k, a := range s.accounts {
+	for k, a := range s.accounts.all {
 		due := a.dueAt(&b.accountContext)
 		if due > b.now {
 			s.due = min(s.due, due)
@@ -72,7 +72,7 @@ func (b *Books) nextRollover(among Set, first int, at quota.Micros) (due Set, ne
 		if !among.Has(shard) || !b.needsRollover(shard, at) {
 			continue
 		}
-		accounts += len(b.shards[shard].accounts)
+		accounts += b.shards[shard].accounts.len()
 		if due != 0 && accounts > sweepAccounts {
 			return due, shard
 		}

@@ -33,7 +33,7 @@ func withRecordsAt(t testing.TB, cluster quota.ClusterVersion, records, anchors 
 func limitsOf(b *Books) map[quota.Key]*rules.Limit {
 	all := map[quota.Key]*rules.Limit{}
 	for i := range b.shards {
-		for k, a := range b.shards[i].accounts {
+		for k, a := range b.shards[i].accounts.all {
 			all[k] = a.limit
 		}
 	}

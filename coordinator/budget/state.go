@@ -107,7 +107,7 @@ type Line struct {
 func (b *Books) Accounts() []Account {
 	all := make([]Account, 0, b.Len())
 	for i := range b.shards {
-		for k, a := range b.shards[i].accounts {
+		for k, a := range b.shards[i].accounts.all {
 			all = append(all, a.stored(k, b.edition))
 		}
 	}
@@ -117,7 +117,7 @@ func (b *Books) Accounts() []Account {
 // AppendAccounts appends the accounts of a shard for a backup, in no particular order. It sets Shortened on running
 // periods that overlap a gap. Roll the shard over first, or later periods lack that flag.
 func (b *Books) AppendAccounts(dst []Account, shard int) []Account {
-	for k, a := range b.shards[shard].accounts {
+	for k, a := range b.shards[shard].accounts.all {
 		stored := a.stored(k, b.edition)
 		stored.Running.Shortened = a.hasPeriod() && a.runningPeriod(&b.accountContext).Shortened
 		dst = append(dst, stored)
@@ -144,14 +144,14 @@ func validGaps(all []rules.Window) bool {
 
 // Snapshot returns a copy of the state. BeginCopy takes the same in steps.
 func (b *Books) Snapshot() State {
-	s := b.withoutAccounts()
-	s.Queue = s.Queue.forSnapshot()
-	s.Accounts = b.Accounts()
-	return s
+	c := b.newCopy()
+	for c.Step() {
+	}
+	return c.State()
 }
 
-// withoutAccounts returns the state except for the accounts. It sorts only small lists, so that it is quick enough to
-// run between two log entries.
+// withoutAccounts returns the state except for the accounts and their allowances. It sorts only small lists, so that it
+// is quick enough to run between two log entries.
 func (b *Books) withoutAccounts() State {
 	s := State{
 		Now: b.now, Windows: b.Windows(), Absences: b.absences, Queue: b.Events(),
@@ -173,7 +173,7 @@ func (b *Books) withoutAccounts() State {
 			booked := &r.lines[i]
 			s.Lines = append(s.Lines, Line{
 				Region: r.name, Shard: i, Last: booked.last, At: booked.at, Stale: booked.stale, Erasure: booked.erasure,
-				Now:       Table{list(booked.defaults.now), list(booked.perKey.now)},
+				Now:       Table{list(booked.defaults.now), list(booked.perKey.withoutRow)},
 				Before:    Table{list(booked.defaults.before), list(booked.perKey.before)},
 				KeptUntil: r.keptUntil, Owes: booked.owes,
 			})
@@ -245,7 +245,15 @@ func (b *Books) restoreLine(l Line) error {
 	}
 	booked := bookedLine{last: l.Last, at: l.At, stale: l.Stale, erasure: l.Erasure, owes: l.Owes}
 	booked.defaults.restore(l.Now.Defaults, l.Before.Defaults)
-	booked.perKey.restore(l.Now.Exceptions, l.Before.Exceptions)
+	booked.perKey.restoreBefore(l.Before.Exceptions)
+	for _, e := range l.Now.Exceptions {
+		at := b.placeOf(quota.Key(e.Name))
+		if int(at.shard) != l.Shard || r.keptUntil > 0 {
+			return fmt.Errorf("restore books: line %d of region %q cannot have an allowance for %q", l.Shard, l.Region, e.Name)
+		}
+		booked.perKey.store(at, e.Tokens)
+		booked.perKey.sum += digestOfPresent(e.Name, e.Tokens)
+	}
 	r.lines[l.Shard] = booked
 	return nil
 }
@@ -271,6 +279,9 @@ func (b *Books) restoreAccounts(all []Account) error {
 	return nil
 }
 
+// Valid reports whether the books accept the account in a posting.
+func (a Account) Valid() bool { return !a.invalid() }
+
 // opened converts a stored account to a live one. The caller must set its limit.
 func (a Account) opened() *account {
 	return &account{
@@ -290,8 +301,13 @@ func (a *account) stored(k quota.Key, edition uint64) Account {
 
 func (as *allowances) restore(now, before []Allowance) {
 	for _, e := range now {
-		as.setNow(e.Name, e.Tokens)
+		storeIn(&as.now, e.Name, e.Tokens)
+		as.sum += digestOfPresent(e.Name, e.Tokens)
 	}
+	as.restoreBefore(before)
+}
+
+func (as *changeLog) restoreBefore(before []Allowance) {
 	for _, e := range before {
 		as.setBefore(e.Name, e.Tokens)
 	}

@@ -1,8 +1,8 @@
 package budget
 
 import (
-	"maps"
 	"slices"
+	"strings"
 
 	"github.com/quorate/quorate/coordinator/quota"
 )
@@ -17,9 +17,10 @@ type bookedLine struct {
 	at   quota.Micros // when that was
 	// stale is true if some allowance may exceed what its account has left, as after an edit. A coming batch then rechecks
 	// the whole shard.
-	stale            bool
-	defaults, perKey allowances
-	erasure          ErasureProgress
+	stale    bool
+	defaults allowances
+	perKey   keyAllowances
+	erasure  ErasureProgress
 	// owes counts down the batches that follow a removal by force. Until it is 0, the store may have a revoked table.
 	owes uint32
 }
@@ -29,12 +30,17 @@ type bookedLine struct {
 // unbooked usage.
 const localPermit = "##local_first"
 
-// allowances holds a line's defaults (by class) or its per-key allowances (by key), now and before its last batch.
+// allowances holds a line's defaults by class, now and before its last batch.
 type allowances struct {
+	changeLog
 	now map[string]quota.Tokens
+}
+
+// changeLog is what defaults and per-key allowances keep besides their present values.
+type changeLog struct {
 	// before has the previous values of those that the last batch changed, with None for one that it added.
 	before map[string]quota.Tokens
-	sum    uint64 // of the digests of both
+	sum    uint64 // of the digests of the present and the previous values
 }
 
 // epoch selects the current table, or the one before the last batch.
@@ -47,7 +53,7 @@ const (
 
 // get returns an allowance, None if there is none.
 func (as *allowances) get(name string, e epoch) quota.Tokens {
-	if e == before {
+	if e == before && as.before != nil {
 		if n, ok := as.before[name]; ok {
 			return n
 		}
@@ -59,7 +65,7 @@ func (as *allowances) get(name string, e epoch) quota.Tokens {
 }
 
 // confirm is called when a batch is booked. That confirms the present allowances, so the previous ones no longer count.
-func (as *allowances) confirm() {
+func (as *changeLog) confirm() {
 	for name, n := range as.before {
 		as.sum -= digest(name, 0, int64(n))
 	}
@@ -68,23 +74,27 @@ func (as *allowances) confirm() {
 
 // set changes an allowance, or removes it with None.
 func (as *allowances) set(name string, n quota.Tokens) {
-	old := as.get(name, present)
-	if old == n {
-		return
-	}
-	if _, ok := as.before[name]; !ok {
-		as.setBefore(name, old)
-	}
-	if old != None {
-		as.sum -= digest(name, 1, int64(old))
-		delete(as.now, name)
-	}
-	if n != None {
-		as.setNow(name, n)
+	if old := as.get(name, present); old != n {
+		as.noteChange(name, old, n)
+		storeIn(&as.now, name, n)
 	}
 }
 
-func (as *allowances) setBefore(name string, n quota.Tokens) {
+func (as *changeLog) noteChange(name string, old, n quota.Tokens) {
+	if _, ok := as.before[name]; !ok {
+		as.setBefore(name, old)
+	}
+	as.sum += digestOfPresent(name, n) - digestOfPresent(name, old)
+}
+
+func digestOfPresent(name string, n quota.Tokens) uint64 {
+	if n == None {
+		return 0
+	}
+	return digest(name, 1, int64(n))
+}
+
+func (as *changeLog) setBefore(name string, n quota.Tokens) {
 	if as.before == nil {
 		as.before = map[string]quota.Tokens{}
 	}
@@ -92,12 +102,16 @@ func (as *allowances) setBefore(name string, n quota.Tokens) {
 	as.sum += digest(name, 0, int64(n))
 }
 
-func (as *allowances) setNow(name string, n quota.Tokens) {
-	if as.now == nil {
-		as.now = map[string]quota.Tokens{}
+// storeIn sets an allowance in a map that may be nil, or removes it with None.
+func storeIn(m *map[string]quota.Tokens, name string, n quota.Tokens) {
+	switch {
+	case n == None:
+		delete(*m, name)
+	case *m == nil:
+		*m = map[string]quota.Tokens{name: n}
+	default:
+		(*m)[name] = n
 	}
-	as.now[name] = n
-	as.sum += digest(name, 1, int64(n))
 }
 
 // changes returns the new values of the allowances that the last batch changed.
@@ -110,21 +124,27 @@ func (as *allowances) changes() []Allowance {
 }
 
 func listOf(m map[string]quota.Tokens) (all []Allowance) {
-	for _, name := range slices.Sorted(maps.Keys(m)) {
-		all = append(all, Allowance{name, m[name]})
+	all = slices.Grow(all, len(m))
+	for name, n := range m {
+		all = append(all, Allowance{name, n})
 	}
+	sortByName(all)
 	return all
 }
 
+func sortByName(all []Allowance) {
+	slices.SortFunc(all, func(x, y Allowance) int { return strings.Compare(x.Name, y.Name) })
+}
+
 // table returns the whole present table.
-func (booked *bookedLine) table() Table {
-	return Table{listOf(booked.defaults.now), listOf(booked.perKey.now)}
+func (booked *bookedLine) table(s *shard) Table {
+	return Table{listOf(booked.defaults.now), booked.perKey.list(s)}
 }
 
 // allowance returns the per-key allowance of k if there is one, and otherwise the largest default among the classes
 // under which the region may count it.
-func (booked *bookedLine) allowance(k quota.Key, classes []string, e epoch) (n quota.Tokens) {
-	if n := booked.perKey.get(string(k), e); n != None {
+func (booked *bookedLine) allowance(k place, classes []string, e epoch) (n quota.Tokens) {
+	if n := booked.perKey.get(k, e); n != None {
 		return n
 	}
 	for _, c := range classes {
@@ -134,7 +154,10 @@ func (booked *bookedLine) allowance(k quota.Key, classes []string, e epoch) (n q
 }
 
 // held returns the most that the region may be using of a key.
-func (booked *bookedLine) held(k quota.Key, classes []string) quota.Tokens {
+func (booked *bookedLine) held(k place, classes []string) quota.Tokens {
+	if !booked.unconfirmed() {
+		return booked.allowance(k, classes, present)
+	}
 	return max(booked.allowance(k, classes, present), booked.allowance(k, classes, before))
 }
 

@@ -2,6 +2,7 @@ package budget
 
 import (
 	"iter"
+	"maps"
 
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/coordinator/rules"
@@ -61,24 +62,33 @@ func (u Usage) Left() quota.Tokens { return max(0, leftOf(u.Limit, u.Used, u.Cus
 func (b *Books) Now() quota.Micros { return b.now }
 
 // Len returns the number of accounts.
-func (b *Books) Len() (n int) {
-	for i := range b.shards {
-		n += len(b.shards[i].accounts)
-	}
-	return n
-}
+func (b *Books) Len() (n int) { return b.byKey.used }
 
 // Usage returns what is booked of a key, which need not have an account.
-func (b *Books) Usage(k quota.Key) Usage {
-	a := b.peek(k)
-	return b.usage(k, &a)
-}
+func (b *Books) Usage(k quota.Key) Usage { return b.usage(k, b.view(k)) }
 
 // Usages returns what is booked of the accounts of a shard, in no particular order.
 func (b *Books) Usages(shard int) iter.Seq[Usage] {
 	return func(yield func(Usage) bool) {
-		for k, a := range b.shards[shard].accounts {
+		for k, a := range b.shards[shard].accounts.all {
 			if !yield(b.usage(k, a)) {
+				return
+			}
+		}
+	}
+}
+
+// UsagesAfter is Usages for the keys after one, in their order.
+func (b *Books) UsagesAfter(shard int, after quota.Key) iter.Seq[Usage] {
+	return func(yield func(Usage) bool) {
+		accounts := &b.shards[shard].accounts
+		sorted := accounts.byKey()
+		first, found := accounts.search(sorted, after)
+		if found {
+			first++
+		}
+		for _, row := range sorted[first:] {
+			if a := accounts.list[row]; !yield(b.usage(a.key, a)) {
 				return
 			}
 		}
@@ -108,7 +118,7 @@ func (b *Books) Allowance(region string, k quota.Key) (now, held quota.Tokens) {
 	}
 	booked := &r.lines[ShardOf(k)]
 	classes := b.classesOf(nil, k, &a)
-	return booked.allowance(k, classes[:1], present), booked.held(k, classes)
+	return booked.allowance(a.place, classes[:1], present), booked.held(a.place, classes)
 }
 
 // HasDeferred reports whether the books keep settlements that wait for the store of a region.
@@ -129,8 +139,9 @@ func (b *Books) Holds(region string) bool {
 			return true
 		}
 		booked := &r.lines[i]
-		tables := []map[string]quota.Tokens{
-			booked.defaults.now, booked.defaults.before, booked.perKey.now, booked.perKey.before,
+		tables := []iter.Seq2[string, quota.Tokens]{
+			maps.All(booked.defaults.now), maps.All(booked.defaults.before),
+			booked.perKey.all(&b.shards[i]), maps.All(booked.perKey.before),
 		}
 		for _, m := range tables {
 			for _, n := range m {

@@ -31,7 +31,7 @@ type postingBehaviour interface {
 	earlyRefunds(entries []Entry) (early, rest []Entry)
 	amend(b *Books, m *Amendment)
 	openLoneKeys(b *Books, shard int)
-	largestDefault(b *Books, booked *bookedLine, classes []string) quota.Tokens
+	largestDefault(b *Books, booked *bookedLine, class string, largest quota.Tokens) quota.Tokens
 	rechecks(booked *bookedLine, a *account) bool
 	grantUncounted(b *Books, r *region, k quota.Key, a *account, proposed quota.Tokens) quota.Tokens
 	chargedSuccessor(b *Books, successor quota.Key, a *account)

@@ -58,6 +58,7 @@ type Round struct {
 
 	region string
 	req    *budget.Request
+	wants  [budget.Shards][]budget.Want
 	// planned is how many batches of req Posting has.
 	planned int
 	// bytes is about how large Posting is.
@@ -73,7 +74,12 @@ func (Bookkeeper) Open(l *ledger.Ledger, from Sender, req *budget.Request) (*Rou
 	if err := from.refusal(l, len(req.Batches) > 0); err != nil {
 		return nil, err
 	}
-	return &Round{region: from.Region, req: req}, nil
+	r := &Round{region: from.Region, req: req}
+	for _, w := range req.Wants {
+		shard := budget.ShardOf(w.Key)
+		r.wants[shard] = append(r.wants[shard], w)
+	}
+	return r, nil
 }
 
 // Plan plans the next batch of a round, and reports whether to call it again. Batches that it leaves out get no answer
@@ -84,6 +90,9 @@ func (k Bookkeeper) Plan(now, wall quota.Micros, b *budget.Books, r *Round) (mor
 	}
 	one := *r.req
 	one.Batches = r.req.Batches[r.planned:min(r.planned+1, len(r.req.Batches))]
+	if len(one.Batches) > 0 {
+		one.Wants = r.wants[one.Batches[0].Shard]
+	}
 	earlier := r.Posting
 	if r.planned > 0 { // the first step has chosen among them
 		one.Copies = nil

@@ -3,6 +3,7 @@ package rpc
 import (
 	"cmp"
 	"fmt"
+	"slices"
 
 	"github.com/quorate/quorate/coordinator/budget"
 	"github.com/quorate/quorate/coordinator/quota"
@@ -138,6 +139,7 @@ func toBatch(m *quoratev1.Batch, seen keySet) (budget.Batch, error) {
 	for _, s := range m.GetTickets() { // the books check them
 		b.Tickets = append(b.Tickets, budget.TicketSet{Series: s.GetSeries(), Bounds: s.GetBounds()})
 	}
+	b.Entries = slices.Grow(b.Entries, len(m.GetEntries()))
 	bytes := 0
 	for i, e := range m.GetEntries() {
 		made, latest, netted := e.GetMadeUs(), e.GetLatestUs(), e.GetNettedUs()
@@ -224,10 +226,13 @@ func fromAnswers(all []budget.Answer) (out []*quoratev1.LineAnswer) {
 		if a.Mark.At > 0 || len(a.Mark.Classes) > 0 {
 			m.Mark = &quoratev1.HintMark{AtUs: int64(a.Mark.At), Classes: a.Mark.Classes}
 		}
-		for _, h := range a.Hints {
-			m.Hints = append(m.Hints, &quoratev1.UsageHint{
+		hints := make([]quoratev1.UsageHint, len(a.Hints)) // one allocation for all
+		m.Hints = slices.Grow(m.Hints, len(hints))
+		for i, h := range a.Hints {
+			hints[i] = quoratev1.UsageHint{
 				Key: []byte(h.Key), UsedMicrotokens: int64(h.Used), LastsUs: int64(h.Lasts), NextUs: int64(h.Next), Terms: fromTerms(h.Terms),
-			})
+			}
+			m.Hints = append(m.Hints, &hints[i])
 		}
 		out = append(out, m)
 	}
