@@ -359,7 +359,10 @@ func decodeKey(text string, dst []Part) (domain string, parts []Part, limit stri
 func ResetOf(k quota.Key) uint64 {
 	_, limit, _ := strings.Cut(string(k), "#")
 	limit, _, _ = strings.Cut(limit, "#")
-	_, number, _ := strings.Cut(limit, "*")
+	_, number, reset := strings.Cut(limit, "*")
+	if !reset {
+		return 0
+	}
 	n, _ := parseReset(number)
 	return n
 }

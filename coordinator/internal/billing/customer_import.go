@@ -92,6 +92,7 @@ func (s *Service) prepareImport(
 	if err != nil {
 		return nil, err
 	}
+	m.Changes = make([]budget.Change, 0, len(rows))
 	resp.KeyNames = keyNames(c.Rules(), req.GetDomain())
 	resp.RateKeyNames = c.Rules().RateKeyNames(req.GetDomain())
 	resp.RateRoom = uint32(max(0, ledger.MaxOwnRates-c.OwnRateCount()))
@@ -160,6 +161,7 @@ func readRows(
 		return nil, wrongf("the import has %d rows; send at most %d at a time", n, maxRows)
 	}
 	seen := make(map[quota.Key]bool, len(req.GetRows()))
+	rows = make([]importRow, 0, len(req.GetRows()))
 	bytes := 0
 	resp.Ids = make([]string, len(req.GetRows()))
 	for i, row := range req.GetRows() {

@@ -112,7 +112,7 @@ func (s *Service) ListCustomers(
 	var away []budget.Absence
 	ours := inDomain(req.GetDomain())
 	if err := s.leader.Read(ctx, func(v View) {
-		shards = copyAccounts(v.Ledger.Books(), from.shard, func(u budget.Usage) bool {
+		shards = copyAccounts(v.Ledger.Books(), from, pageSize(req.GetPageSize()), func(u budget.Usage) bool {
 			return u.Customer.Record != nil && ours(u)
 		})
 		addLooseRates(v, shards, from.shard, ours)
@@ -123,7 +123,7 @@ func (s *Service) ListCustomers(
 	page, next := cutPage(from, shards, pageSize(req.GetPageSize()), 1)
 	resp := &quoratev1.ListCustomersResponse{NextPage: pageText(next.bytes())}
 	for _, u := range page {
-		m := customerMessage(u, away)
+		m := customerMessage(*u, away)
 		showRate(m, &c, c.Rules().DescriptorsOf(u.Key))
 		resp.Customers = append(resp.Customers, m)
 	}

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"math"
 	"strings"
 
 	"github.com/quorate/quorate/coordinator/budget"
@@ -51,7 +52,8 @@ func (s *Service) EffectOf(ctx context.Context, old, next *rules.Set, cluster qu
 	inUse := func(u budget.Usage) bool { return u.Counted != nil && (u.Used > 0 || hasBought(u)) }
 	for shard := 0; shard < budget.Shards; {
 		var shards [][]budget.Usage
-		if err := s.leader.Read(ctx, func(v View) { shards = copyAccounts(v.Ledger.Books(), shard, inUse) }); err != nil {
+		read := func(v View) { shards = copyAccounts(v.Ledger.Books(), bookmark{shard: shard}, math.MaxInt, inUse) }
+		if err := s.leader.Read(ctx, read); err != nil {
 			return Effect{}, err
 		}
 		for _, all := range shards {

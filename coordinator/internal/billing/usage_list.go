@@ -76,7 +76,7 @@ func (s *Service) listUsage(ctx context.Context, q usageQuestion) (*quoratev1.Li
 		return nil, err
 	}
 	if len(q.entries) == 0 {
-		q.copy = func(b *budget.Books) [][]budget.Usage { return copyAccounts(b, q.from.shard, inDomain(q.domain)) }
+		q.copy = func(b *budget.Books) [][]budget.Usage { return copyAccounts(b, q.from, q.most, inDomain(q.domain)) }
 		err = s.usageOfDomain(ctx, c.Rules(), q, chosen, resp)
 	} else {
 		err = s.usageOfCustomer(ctx, c, q, chosen, resp)
@@ -157,7 +157,7 @@ func (s *Service) usageOfDomain(
 	}
 	page, next := cutPage(q.from, shards, q.most, rows)
 	for _, u := range page {
-		resp.Budgets = appendPeriods(resp.Budgets, ruleOf(set, u.Key), u, chosen, away)
+		resp.Budgets = appendPeriods(resp.Budgets, ruleOf(set, u.Key), *u, chosen, away)
 	}
 	resp.NextPage = next.bytes()
 	return nil

@@ -87,23 +87,30 @@ func inDomain(domain string) func(budget.Usage) bool {
 	}
 }
 
-// copyAccounts returns some of the accounts of a shard, and of the next shards while these are small.
-func copyAccounts(b *budget.Books, shard int, wanted func(budget.Usage) bool) (shards [][]budget.Usage) {
-	for seen := 0; shard < budget.Shards && seen < pageAccounts; shard++ {
-		var all []budget.Usage
-		for u := range b.Usages(shard) {
+// copyAccounts returns at most so many of the accounts after a bookmark: of its shard, and of the next shards while
+// these are small.
+func copyAccounts(b *budget.Books, from bookmark, most int, wanted func(budget.Usage) bool) (shards [][]budget.Usage) {
+	seen := 0
+	for from.shard < budget.Shards && seen < pageAccounts && most > 0 {
+		all := make([]budget.Usage, 0, min(most, b.Len()/budget.Shards))
+		for u := range b.UsagesAfter(from.shard, from.after) {
 			if seen++; wanted(u) {
 				all = append(all, u)
 			}
+			if len(all) == most {
+				break
+			}
 		}
 		shards = append(shards, all)
+		most -= len(all)
+		from = bookmark{shard: from.shard + 1}
 	}
 	return shards
 }
 
 // cutPage returns as many of the copied accounts as fit a page, if each has so many rows, and where the next one
 // begins.
-func cutPage(from bookmark, shards [][]budget.Usage, most, rows int) (page []budget.Usage, next bookmark) {
+func cutPage(from bookmark, shards [][]budget.Usage, most, rows int) (page []*budget.Usage, next bookmark) {
 	room := pageBytes
 	for i, all := range shards {
 		order := make([]*budget.Usage, 0, len(all)) // these are faster to sort
@@ -114,7 +121,7 @@ func cutPage(from bookmark, shards [][]budget.Usage, most, rows int) (page []bud
 		}
 		slices.SortFunc(order, func(a, b *budget.Usage) int { return cmp.Compare(a.Key, b.Key) })
 		for _, u := range order {
-			if page, room = append(page, *u), room-rows*rowBytes(u.Key); room < 0 || len(page) == most {
+			if page, room = append(page, u), room-rows*rowBytes(u.Key); room < 0 || len(page) == most {
 				return page, bookmark{from.shard + i, u.Key, from.asOf}
 			}
 		}

@@ -58,10 +58,10 @@ func TestPagesHaveEachAccountOnce(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		accounts, next := cutPage(from, copyAccounts(books, from.shard, inDomain("shop")), maxPage, 1)
+		accounts, next := cutPage(from, copyAccounts(books, from, maxPage, inDomain("shop")), maxPage, 1)
 		var all []*quoratev1.BudgetUsage
 		for _, u := range accounts {
-			all = appendPeriods(all, ruleOf(set, u.Key), u, &periods{}, nil)
+			all = appendPeriods(all, ruleOf(set, u.Key), *u, &periods{}, nil)
 		}
 		if size := proto.Size(&quoratev1.ListUsageResponse{Budgets: all}); size > pageBytes+1000 {
 			t.Errorf("page %d has %d bytes", pages, size)
@@ -90,6 +90,6 @@ func BenchmarkCopyAccounts(b *testing.B) {
 	}
 	books, _ := booksWith(b, post)
 	for shard := 0; b.Loop(); shard = (shard + 1) % budget.Shards {
-		copyAccounts(books, shard, inDomain("shop"))
+		copyAccounts(books, bookmark{shard: shard}, maxPage, inDomain("shop"))
 	}
 }

@@ -21,7 +21,10 @@ func Guess(key, value string) Form {
 	if _, ok := ParseNetwork(value); ok && !strings.Contains(strings.ToLower(key), "host") {
 		return Address
 	}
-	if hostKey.MatchString(key) && !strings.ContainsAny(value, "/=@ ") && (strings.ContainsAny(value, ".:") || strings.EqualFold(key, "host")) ||
+	if !strings.ContainsAny(value, ".:") && !strings.EqualFold(key, "host") {
+		return 0
+	}
+	if hostKey.MatchString(key) && !strings.ContainsAny(value, "/=@ ") ||
 		hostName.MatchString(value) && plainlyHost.MatchString(value) {
 		return Host
 	}

@@ -15,6 +15,11 @@ var moment = regexp.MustCompile(`^(\d{4}-\d\d-\d\d)(?:[Tt ] *(\d?\d:\d\d)(:\d\d(
 // 18:00 +01:00. Without a zone it is in local. The name of a zone must be UTC, GMT or that of local, because others
 // have several meanings.
 func Time(text string, local *time.Location) (time.Time, error) {
+	if len(text) == len(time.DateOnly) { // as in most rows of an import
+		if t, err := time.ParseInLocation(time.DateOnly, text, local); err == nil {
+			return t, nil
+		}
+	}
 	m := moment.FindStringSubmatch(strings.TrimSpace(text))
 	if m == nil {
 		return time.Time{}, fmt.Errorf("%s is no date: write it like 2027-01-01, 2027-01-01T18:00 or 2027-01-01T18:00:00Z", quote(text))
