@@ -22,31 +22,33 @@ import (
 // snapshot is an immutable copy of a ledger's state. Raft writes it while more entries are
 // applied.
 type snapshot struct {
-	// state lacks the books until Persist has copied them.
+	// state lacks the accounts and lines of the books, which Persist streams.
 	state ledger.State
 	// books is nil if the ledger has none. mu is the lock of the FSM, which guards it.
 	books *budget.Copy
 	mu    *sync.RWMutex
 }
 
-// copyBooks completes the state. It holds the lock for one shard at a time.
-func (s *snapshot) copyBooks() {
-	if s.books == nil {
-		return
-	}
-	for more := true; more; {
+// shards copies and yields one shard of the books after the other. It holds the lock only while it copies.
+func (s *snapshot) shards(yield func([]budget.Account, []budget.Line) bool) {
+	for {
 		s.mu.RLock()
-		more = s.books.Step()
+		accounts, lines, ok := s.books.NextShard()
 		s.mu.RUnlock()
+		if !ok || !yield(accounts, lines) {
+			return
+		}
 	}
-	s.state.Books = new(s.books.State())
-	s.Release()
 }
 
-// Persist writes the snapshot. After an error, raft keeps using the older ones.
+// Persist writes the snapshot, and can be called once. After an error, raft keeps using the older ones.
 func (s *snapshot) Persist(sink raft.SnapshotSink) error {
-	s.copyBooks()
-	if err := WriteSnapshot(sink, s.state); err != nil {
+	defer s.Release()
+	if s.books != nil {
+		s.state.Books = new(s.books.State())
+	}
+	books := func(out *frameWriter) error { return writeBooksFrom(out, s.state.Books, s.shards) }
+	if err := writeSnapshot(sink, s.state, books); err != nil {
 		return fmt.Errorf("persist snapshot: %w", errors.Join(err, sink.Cancel()))
 	}
 	if err := sink.Close(); err != nil {
@@ -69,6 +71,10 @@ func (s *snapshot) Release() {
 // WriteSnapshot writes a state as a stream of records, each with its length. The last record has
 // their number and their hash.
 func WriteSnapshot(w io.Writer, s ledger.State) error {
+	return writeSnapshot(w, s, func(out *frameWriter) error { return writeBooks(out, s.Books) })
+}
+
+func writeSnapshot(w io.Writer, s ledger.State, books func(*frameWriter) error) error {
 	buf := bufio.NewWriterSize(w, 1<<16)
 	out := frameWriter{w: buf, sum: sha256.New()}
 	if err := out.write(fromHeader(s)); err != nil {
@@ -99,7 +105,7 @@ func WriteSnapshot(w io.Writer, s ledger.State) error {
 			return err
 		}
 	}
-	if err := writeBooks(&out, s.Books); err != nil {
+	if err := books(&out); err != nil {
 		return err
 	}
 	end := &ledgerv1.End{Records: out.records, Sha256: out.sum.Sum(nil)}

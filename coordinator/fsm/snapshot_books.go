@@ -1,6 +1,8 @@
 package fsm
 
 import (
+	"iter"
+
 	"github.com/quorate/quorate/coordinator/budget"
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/coordinator/rules"
@@ -16,6 +18,11 @@ const (
 
 // writeBooks writes the books in parts, and nothing for nil.
 func writeBooks(out *frameWriter, s *budget.State) error {
+	return writeBooksFrom(out, s, func(yield func([]budget.Account, []budget.Line) bool) { yield(s.Accounts, s.Lines) })
+}
+
+// writeBooksFrom is writeBooks with other accounts and lines than those of s. Readers take them in any order.
+func writeBooksFrom(out *frameWriter, s *budget.State, shards iter.Seq2[[]budget.Account, []budget.Line]) error {
 	if s == nil {
 		return nil
 	}
@@ -26,12 +33,14 @@ func writeBooks(out *frameWriter, s *budget.State) error {
 		EarlierGaps: each(s.EarlierGaps, fromGap),
 		Moves:       each(s.Moves, fromMove), Handovers: s.Handovers, Erased: s.Erased, Lag: fromLag(s.Lag),
 	}}
-	for _, a := range s.Accounts {
-		w.makeRoom(len(a.Key) + numberBytes*(1+len(a.Slots)+len(a.Timeline)) + a.Customer.Bytes())
-		w.part.Accounts = append(w.part.Accounts, fromBudgetAccount(a))
-	}
-	for i := range s.Lines {
-		w.line(&s.Lines[i])
+	for accounts, lines := range shards {
+		for _, a := range accounts {
+			w.makeRoom(len(a.Key) + numberBytes*(1+len(a.Slots)+len(a.Timeline)) + a.Customer.Bytes())
+			w.part.Accounts = append(w.part.Accounts, fromBudgetAccount(a))
+		}
+		for i := range lines {
+			w.line(&lines[i])
+		}
 	}
 	for _, e := range s.Queue.Events {
 		w.makeRoom(len(e.Key) + 2*numberBytes)
