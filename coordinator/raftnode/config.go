@@ -62,7 +62,8 @@ type Config struct {
 	// state. A node whose protocol is below the version takes no part. Zero and nil mean 1.
 	Protocol uint32
 	Version  func() uint32
-	// SnapshotThreshold is the number of entries after which a snapshot is taken. Default 4096.
+	// SnapshotThreshold is the number of entries after which a snapshot is taken. By default it takes 4096, which
+	// must also be as large as the last snapshot, unless that is an hour old.
 	SnapshotThreshold uint64
 	// SnapshotInterval is how often the node checks this. Default 1 min.
 	SnapshotInterval time.Duration

@@ -20,8 +20,10 @@ import (
 type meteredLog struct {
 	raft.LogStore
 	most  int64
-	bytes atomic.Int64  // since the last snapshot that they have caused
-	full  chan struct{} // holds a token when bytes has reached most
+	bytes atomic.Int64 // since the last snapshot that they have caused
+	// appended counts all bytes since the node started.
+	appended atomic.Int64
+	full     chan struct{} // holds a token when bytes has reached most
 }
 
 // newMeteredLog begins with the size of the file, which is at least that of its entries.
@@ -38,6 +40,7 @@ func (m *meteredLog) StoreLog(l *raft.Log) error { return m.StoreLogs([]*raft.Lo
 func (m *meteredLog) StoreLogs(all []*raft.Log) error {
 	err := m.LogStore.StoreLogs(all)
 	for _, l := range all {
+		m.appended.Add(int64(len(l.Data)))
 		if m.bytes.Add(int64(len(l.Data))) >= m.most {
 			select {
 			case m.full <- struct{}{}:

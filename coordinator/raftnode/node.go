@@ -50,6 +50,7 @@ type Node struct {
 // started.
 func Open(ctx context.Context, cfg Config) (_ *Node, err error) {
 	usesDNS := cfg.Dial == nil // another dialer resolves names its own way
+	pacesSnapshots := cfg.SnapshotThreshold == 0
 	cfg, err = cfg.withDefaults()
 	if err != nil {
 		return nil, fmt.Errorf("open raft node: %w", err)
@@ -145,6 +146,9 @@ func Open(ctx context.Context, cfg Config) (_ *Node, err error) {
 		n.wg.Go(func() { dns.System().KeepFresh(running, n.memberAddresses) })
 	}
 	n.wg.Go(func() { n.boundLog(running, logs) })
+	if pacesSnapshots {
+		n.wg.Go(func() { n.paceSnapshots(running, snaps, logs) })
+	}
 	return n, nil
 }
 
