@@ -27,6 +27,7 @@ type Node struct {
 	rules   *ruleSync // nil if operators apply the rules
 	metrics *metrics
 	reach   reach
+	restore pendingRestore
 
 	opened     atomic.Bool  // raft is set
 	missing    atomic.Value // []string: the nodes without which a new cluster does not start
@@ -45,6 +46,7 @@ func New(cfg Config) (*Node, error) {
 	n := &Node{cfg: cfg.withDefaults(), health: make(chan struct{}, 1), unreadable: make(chan error, 1)}
 	n.fsm = fsm.NewStopping(func(err error) { n.unreadable <- err })
 	n.log = n.cfg.Logger
+	n.restore.takeFrom(&n.cfg)
 	n.reach.visits = map[visitor]visit{}
 	n.metrics = newMetrics(n.cfg.Registerer, n)
 	server := rpc.Config{
@@ -121,6 +123,7 @@ func (n *Node) Run(ctx context.Context) error {
 	raft := p.start("raft", func() error { return n.adviseOnDamage(n.raft.Run(raftCtx)) })
 	others := []<-chan struct{}{
 		p.start("leader", func() error { return n.lead(background) }),
+		p.start("restore", func() error { return n.freeBackup(background) }),
 		p.start("log", func() error { return n.watchLog(background) }),
 		p.start("reach", func() error { return n.watchReach(background) }),
 		p.start("health", func() error { return n.watchHealth(background) }),
@@ -196,7 +199,8 @@ func (n *Node) raftConfig() raftnode.Config {
 	servers, _ := raftnode.ParseCluster(n.cfg.InitialCluster) // checked by Validate
 	return n.cfg.withAnonymousTLS(raftnode.Config{
 		Node: n.cfg.Node, DataDir: n.cfg.DataDir, Bind: n.cfg.RaftAddr, Advertise: n.cfg.RaftAdvertise,
-		InitialCluster: servers, Founding: n.cfg.foundingText(), Missing: func(nodes []string) { n.missing.Store(nodes) }, Timeouts: n.cfg.RaftTimeouts,
+		InitialCluster: servers, Founding: n.restore.foundingText,
+		Missing: func(nodes []string) { n.missing.Store(nodes) }, Timeouts: n.cfg.RaftTimeouts,
 		ServerTLS: n.cfg.ServerTLS, ClientTLS: n.cfg.ClientTLS, Dial: n.cfg.DialRaft, Listen: n.cfg.Listen,
 		FSM: n.fsm, CheckEntry: fsm.Check, Cluster: n.cluster, Priority: n.priority, Logger: n.log, Revoked: n.cfg.Revoked,
 		Protocol: uint32(quota.NewestVersion), Version: func() uint32 { return uint32(versions{n}.Cluster()) },

@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"log/slog"
 	"slices"
+	"sync/atomic"
 	"time"
 
 	"golang.org/x/time/rate"
@@ -18,11 +19,42 @@ import (
 	"github.com/quorate/quorate/coordinator/rpc"
 )
 
+// pendingRestore holds Config.Restore for as long as its accounts may be needed. They would double the node's heap.
+type pendingRestore struct {
+	backup atomic.Pointer[backup.Backup]
+	// foundingText is that of the whole configuration, which includes a checksum of the accounts.
+	foundingText string
+}
+
+// takeFrom leaves cfg with a copy of its backup that has no accounts.
+func (r *pendingRestore) takeFrom(cfg *Config) {
+	r.foundingText = cfg.foundingText()
+	if cfg.Restore == nil {
+		return
+	}
+	r.backup.Store(cfg.Restore)
+	cfg.Restore = new(*cfg.Restore)
+	cfg.Restore.Accounts = nil
+}
+
+// freeBackup drops the backup once a leader has named itself in the ledger, which follows the last account.
+func (n *Node) freeBackup(ctx context.Context) error { //nolint:unparam // a component returns an error
+	for ctx.Err() == nil && n.restore.backup.Load() != nil {
+		pause(ctx, retryDelay)
+		n.fsm.View(func(l *ledger.Ledger) {
+			if l.Cluster() != "" && l.Leader().Node != "" {
+				n.restore.backup.Store(nil)
+			}
+		})
+	}
+	return nil
+}
+
 // restoreAccounts founds a new cluster whose backup has accounts, which can need many entries. No leader names itself in the ledger
 // before the last one, and none serves before it has. So the next leader sees that a restore is not finished, and repeats it.
 // Operations that were applied change nothing then.
 func (t *term) restoreAccounts(ctx context.Context) error {
-	n, b := t.node, t.node.cfg.Restore
+	n, b := t.node, t.node.restore.backup.Load()
 	var cluster string
 	var finished bool
 	n.fsm.View(func(l *ledger.Ledger) { cluster, finished = l.Cluster(), l.Leader().Node != "" || l.Books() == nil })

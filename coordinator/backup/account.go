@@ -22,15 +22,22 @@ import (
 //
 // Amounts are micro-tokens, and times are Unix times in microseconds. The pairs are the slots of a sliding window. The
 // key is in single quotes, with the escapes of a Go string: it need not be UTF-8. The customer is JSON. The running
-// period, from cluster version 5 on, is periodForm.
+// period, from cluster version 5 on, begins with periodPrefix.
 type Account budget.Account
 
-// periodForm has START, END, LIMIT, CHARGED, PAID, whether it is shortened, and the digest of the period's calendar.
-const periodForm = "period=%d,%d,%d,%d,%d,%t,%x"
+// periodPrefix is followed by START,END,LIMIT,CHARGED,PAID, whether the period is shortened, and the digest of its
+// calendar in hexadecimal.
+const periodPrefix = "period="
 
 // MarshalText implements encoding.TextMarshaler.
 func (a Account) MarshalText() ([]byte, error) {
-	text := make([]byte, 0, len(a.Key)+48)
+	var customer []byte
+	var err error
+	if a.Customer != nil {
+		customer, err = json.Marshal(a.Customer)
+	}
+	const usualNumbers = 160
+	text := make([]byte, 0, usualNumbers+len(a.Key)+len(customer))
 	for _, n := range []int64{int64(a.Used), int64(a.At), int64(a.Chosen)} {
 		text = append(strconv.AppendInt(text, n, 10), ' ')
 	}
@@ -38,8 +45,7 @@ func (a Account) MarshalText() ([]byte, error) {
 		text = fmt.Appendf(text, "%d:%d ", s.At, s.Tokens)
 	}
 	if p := a.Running; p != (budget.Running{}) {
-		text = fmt.Appendf(text, periodForm+" ", int64(p.Start), int64(p.End), int64(p.Limit), int64(p.Charged),
-			int64(p.Paid), p.Shortened, p.Calendar)
+		text = append(appendPeriod(text, p), ' ')
 	}
 	open := len(text)
 	text = strconv.AppendQuote(text, string(a.Key))
@@ -47,7 +53,6 @@ func (a Account) MarshalText() ([]byte, error) {
 	if a.Customer == nil {
 		return text, nil
 	}
-	customer, err := json.Marshal(a.Customer)
 	return append(append(text, '\t'), customer...), err
 }
 
@@ -66,7 +71,7 @@ func (a *Account) UnmarshalText(text []byte) error {
 	if f := strings.Fields(numbers); len(f) >= 3 {
 		*a = Account{Key: quota.Key(strings.Clone(key)), Used: quota.Tokens(number(f[0])), At: quota.Micros(number(f[1])), Chosen: quota.Tokens(number(f[2]))}
 		for _, slot := range f[3:] {
-			if strings.HasPrefix(slot, "period=") {
+			if strings.HasPrefix(slot, periodPrefix) {
 				ok = ok && a.readPeriod(slot)
 				continue
 			}
@@ -82,11 +87,31 @@ func (a *Account) UnmarshalText(text []byte) error {
 	return fmt.Errorf("the account %.200q is not USED AT CHOSEN 'KEY'", text)
 }
 
+func numbersOf(p *budget.Running) [5]*int64 {
+	return [...]*int64{(*int64)(&p.Start), (*int64)(&p.End), (*int64)(&p.Limit), (*int64)(&p.Charged), (*int64)(&p.Paid)}
+}
+
+func appendPeriod(text []byte, p budget.Running) []byte {
+	text = append(text, periodPrefix...)
+	for _, n := range numbersOf(&p) {
+		text = append(strconv.AppendInt(text, *n, 10), ',')
+	}
+	text = append(strconv.AppendBool(text, p.Shortened), ',')
+	return strconv.AppendUint(text, p.Calendar, 16)
+}
+
 func (a *Account) readPeriod(text string) bool {
-	p := &a.Running
-	_, err := fmt.Sscanf(text+"\n", periodForm+"\n",
-		&p.Start, &p.End, &p.Limit, &p.Charged, &p.Paid, &p.Shortened, &p.Calendar)
-	return err == nil
+	var errs [7]error
+	fields := strings.Split(strings.TrimPrefix(text, periodPrefix), ",")
+	if len(fields) != len(errs) {
+		return false
+	}
+	for i, n := range numbersOf(&a.Running) {
+		*n, errs[i] = strconv.ParseInt(fields[i], 10, 64)
+	}
+	a.Running.Shortened, errs[5] = strconv.ParseBool(fields[5])
+	a.Running.Calendar, errs[6] = strconv.ParseUint(fields[6], 16, 64)
+	return errors.Join(errs[:]...) == nil
 }
 
 func (a *Account) readCustomer(text []byte) error {
@@ -121,7 +146,8 @@ func (b *Backup) Postings() iter.Seq[budget.Posting] {
 			if !yield(part) {
 				return
 			}
-			part, size = budget.Posting{Now: b.BookedAt}, 0
+			part = budget.Posting{Now: b.BookedAt, Accounts: make([]budget.Account, 0, len(part.Accounts))}
+			size = 0
 		}
 	}
 }
@@ -133,20 +159,20 @@ func (b *Backup) checkAccounts() error {
 			return fmt.Errorf(`its accounts need cluster version %d. Correct "cluster_version", or use another copy`, part.Needs())
 		}
 	}
-	books := budget.NewBooks()
+	seen := make(map[quota.Key]bool, len(b.Accounts))
 	for _, a := range b.Accounts {
-		had := books.Len()
-		err := books.Post(budget.Posting{Accounts: []budget.Account{budget.Account(a)}})
+		var err error
 		switch {
 		case a.Key == "":
 			err = errors.New("has no key")
-		case err != nil:
+		case !budget.Account(a).Valid():
 			err = errors.New("has a number out of range, or slots that do not add up to what is used")
-		case books.Len() == had:
+		case seen[a.Key]:
 			err = errors.New("is there twice")
 		case a.At > b.BookedAt:
 			err = errors.New(`has a time after "booked_at_us"`)
 		default:
+			seen[a.Key] = true
 			continue
 		}
 		return fmt.Errorf("the account of %.200q %w. Correct it, or use another copy", a.Key, err)

@@ -8,6 +8,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"slices"
 
 	"github.com/klauspost/compress/s2"
 )
@@ -92,6 +93,9 @@ func (s *stream) readAccounts(in *json.Decoder) (json.RawMessage, error) {
 		if text != nil {
 			s.unreadable = cmp.Or(s.unreadable, a.UnmarshalText([]byte(*text)))
 			_, _ = texts.Write(appendText(nil, *text)) // into memory
+		}
+		if len(s.accounts) == cap(s.accounts) { // append would copy a long list four times as often
+			s.accounts = slices.Grow(s.accounts, len(s.accounts))
 		}
 		s.accounts = append(s.accounts, a)
 	}

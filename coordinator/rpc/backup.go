@@ -123,10 +123,15 @@ func (s *Server) tryBackup(ctx context.Context) (b *backup.Backup, whole bool, e
 	b = &backup.Backup{Format: backup.Format, Regions: map[string]int64{}}
 	var rulesVersion uint64
 	var inSteps bool
+	var size int
 	err = s.node.Read(ctx, func(v View) {
 		rulesVersion = v.Ledger.Current().RulesVersion
 		inSteps = backsUpByShard(v.Ledger.Version()) && s.cfg.Books != nil
+		if inSteps {
+			size = v.Ledger.Books().Len()
+		}
 	})
+	b.Accounts = make([]backup.Account, 0, size+size/64) // some are opened meanwhile
 	var accounts []budget.Account
 	for shard := 0; err == nil && inSteps && shard < budget.Shards; shard++ {
 		err = s.cfg.Books.Peek(func(v View) { accounts = v.Ledger.Books().AppendAccounts(accounts[:0], shard) })
