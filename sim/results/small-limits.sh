@@ -19,12 +19,15 @@ END
 }
 
 quorate-sim --version
-echo "sim/results/small-limits.sh: wrong denials in two, three and five regions"
+echo "sim/results/small-limits.sh: wrong denials in 2, 3, 5, 12 and 30 regions"
 echo "with a round trip of 160 ms to the coordinators, and commits of 80 ms"
-for limit in "2 second 10m" "5 second 10m" "10 second 10m" "20 second 10m" "5 minute 2h" "60 minute 1h" "300 minute 10m"; do
+for limit in "2 second 10m" "5 second 10m" "10 second 10m" "20 second 10m" "100 second 2m" \
+  "5 minute 2h" "60 minute 1h" "300 minute 10m"; do
   read -r rate unit duration <<<"$limit"
   two=$(denied "$rate" "$unit" a,b 2 "$duration")
   three=$(denied "$rate" "$unit" a,b,c 3 "$duration")
   five=$(denied "$rate" "$unit" a,b,c,d,e 5 "$duration")
-  echo "$rate a $unit | $two | $three | $five"
+  twelve=$(denied "$rate" "$unit" "$(seq -s, -f r%g 12)" 12 "$duration")
+  thirty=$(denied "$rate" "$unit" "$(seq -s, -f r%g 30)" 30 "$duration")
+  echo "$rate a $unit | $two | $three | $five | $twelve | $thirty"
 done
