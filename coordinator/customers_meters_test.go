@@ -1,8 +1,11 @@
 package coordinator
 
 import (
+	"fmt"
 	"slices"
+	"strings"
 	"testing"
+	"time"
 
 	"github.com/quorate/quorate/coordinator/budget"
 	"github.com/quorate/quorate/coordinator/ledger"
@@ -20,7 +23,13 @@ func TestAFinalMeterFollowsThePeriodsOfItsBudget(t *testing.T) {
 	t.Parallel()
 	c := newCluster(t, 1)
 	c.rules(meteredPlan)
-	c.book(c.spending(1)) // the books have no time before a region reports
+	const meterKey = "api|user=ann#billed"
+	shard := budget.ShardOf(meterKey)
+	last := c.book(&quoratev1.BookRequest{Sender: fromEU(), Read: uint64(budget.Only(shard))}).GetTables()[0].GetLast()
+	c.book(&quoratev1.BookRequest{Sender: fromEU(), WallUs: time.Now().UnixMicro(), Batches: []*quoratev1.Batch{{
+		Shard: uint32(shard), Id: last + 1, Prev: last,
+		Entries: []*quoratev1.Spent{{Key: []byte(meterKey), NetMicrotokens: int64(quota.Whole(77))}},
+	}}})
 	ctx, conn := t.Context(), dial(t, c.leader())
 	customers, periods := quoratev1.NewCustomersClient(conn), quoratev1.NewPeriodsClient(conn)
 	ann := map[string]string{"user": "ann"}
@@ -49,8 +58,13 @@ func TestAFinalMeterFollowsThePeriodsOfItsBudget(t *testing.T) {
 	importRows := func(rows ...*quoratev1.CustomerRow) {
 		must(customers.ImportCustomers(ctx, &quoratev1.ImportCustomersRequest{Domain: "api", Rows: rows}))
 	}
-	renew := func(name, id string) {
-		must(periods.RenewCustomer(ctx, &quoratev1.RenewCustomerRequest{Domain: "api", Keys: ann, Budget: name, Id: id}))
+	var evicted []*quoratev1.MeterPeriod
+	renew := func(name, id string) (warnings string) {
+		req := &quoratev1.RenewCustomerRequest{Domain: "api", Keys: ann, Budget: name, Id: id}
+		resp, err := periods.RenewCustomer(ctx, req)
+		must(resp, err)
+		evicted = append(evicted, resp.GetEvictedMeterPeriods()...)
+		return strings.Join(resp.GetWarnings(), "\n")
 	}
 
 	must(customers.SetCustomer(ctx, &quoratev1.SetCustomerRequest{
@@ -73,6 +87,18 @@ func TestAFinalMeterFollowsThePeriodsOfItsBudget(t *testing.T) {
 	renew("plan", "second")
 	if have := usage("plan").Customer.Record.Version; have != plan.Customer.Record.Version+1 {
 		t.Error("the budget is not renewed, because its meter was renewed first")
+	}
+
+	var warnings string
+	for i := range budget.KeptPeriods {
+		time.Sleep(time.Second) // periods begin at whole seconds
+		warnings += renew("", fmt.Sprint(i))
+	}
+	if !strings.Contains(warnings, "(charged 77, from the balance 0) of the meter billed") {
+		t.Errorf("have the warnings %q, and the meter keeps %+v", warnings, usage("billed").Customer.Closed)
+	}
+	if len(evicted) != 1 || evicted[0].GetBudget() != "billed" || evicted[0].GetPeriod().GetCharged() != 77 {
+		t.Errorf("the renewals have returned %v, want the meter's period with 77", evicted)
 	}
 
 	must(customers.RemoveCustomer(ctx, &quoratev1.RemoveCustomerRequest{Domain: "api", Keys: ann}))

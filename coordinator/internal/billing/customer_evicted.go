@@ -18,10 +18,13 @@ const invoicedWithin = 35 * 24 * 3600 * quota.Second
 func (s *Service) commitRenewal(
 	ctx context.Context, found foundCustomer, reason string, c budget.Change,
 ) (*quoratev1.CustomerChange, error) {
-	var before budget.Usage
+	accounts := append([]Budget{found.Budget}, found.meters...)
+	before := make([]budget.Usage, len(accounts))
 	var away budget.Absences
 	err := s.leader.Peek(func(v View) {
-		before = found.Usage(v)
+		for i, account := range accounts {
+			before[i] = account.Usage(v)
+		}
 		away = slices.Clone(v.Ledger.Books().Absences())
 	})
 	if err != nil {
@@ -32,12 +35,34 @@ func (s *Service) commitRenewal(
 		return resp, err
 	}
 
+	for i, account := range accounts {
+		for _, p := range s.evictedPeriods(account, &before[i]) {
+			what := fmt.Sprintf("the period from %s to %s (charged %s, from the balance %s)",
+				inUTC(p.Start), inUTC(p.End), p.Charged, p.Paid)
+			s.leader.Log(ctx, string(account.Key)+": evict "+what, "done", nil)
+			period := customerPeriod(p, &before[i].Customer, away)
+			if account.Key == found.Key {
+				resp.EvictedPeriods = append(resp.EvictedPeriods, period)
+			} else {
+				meter := whose(account.Key).budget
+				what += " of the meter " + meter
+				resp.EvictedMeterPeriods = append(resp.EvictedMeterPeriods, &quoratev1.MeterPeriod{Budget: meter, Period: period})
+			}
+			resp.Warnings = append(resp.Warnings, fmt.Sprintf("exports no longer have %s, because a customer keeps only %d "+
+				"closed periods; invoice it now, unless you have exported it", what, budget.KeptPeriods))
+		}
+	}
+	return resp, nil
+}
+
+// evictedPeriods returns the periods that an account has lost since before, and that may not be invoiced yet.
+func (s *Service) evictedPeriods(account Budget, before *budget.Usage) (all []budget.Period) {
 	now := unixTime()
 	running := before.Period() // concurrent renewals can evict this one too
 	running.End = now
 	known := append(slices.Clone(before.Customer.Closed), running)
 	var kept []budget.Period
-	if err := s.leader.Peek(func(v View) { kept = found.Usage(v).Customer.Closed }); err != nil {
+	if err := s.leader.Peek(func(v View) { kept = account.Usage(v).Customer.Closed }); err != nil {
 		kept = known[max(0, len(known)-budget.KeptPeriods):] // the leader has changed since the commit
 	}
 	for _, p := range known {
@@ -46,14 +71,9 @@ func (s *Service) commitRenewal(
 			continue
 		}
 		p.End = min(p.End, kept[0].Start)
-		what := fmt.Sprintf("the period from %s to %s (charged %s, from the balance %s)",
-			inUTC(p.Start), inUTC(p.End), p.Charged, p.Paid)
-		s.leader.Log(ctx, string(found.Key)+": evict "+what, "done", nil)
-		resp.EvictedPeriods = append(resp.EvictedPeriods, customerPeriod(p, &before.Customer, away))
-		resp.Warnings = append(resp.Warnings, fmt.Sprintf("exports no longer have %s, because a customer keeps only %d "+
-			"closed periods; invoice it now, unless you have exported it", what, budget.KeptPeriods))
+		all = append(all, p)
 	}
-	return resp, nil
+	return all
 }
 
 // mayAwaitInvoice reports whether a period has closed recently, with something to invoice.

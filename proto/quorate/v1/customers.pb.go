@@ -745,8 +745,10 @@ type CustomerChange struct {
 	Missing float64 `protobuf:"fixed64,4,opt,name=missing,proto3" json:"missing,omitempty"`
 	// The periods with usage that a renewal has evicted within 35 days of their end. Exports no longer have them.
 	EvictedPeriods []*CustomerPeriod `protobuf:"bytes,5,rep,name=evicted_periods,json=evictedPeriods,proto3" json:"evicted_periods,omitempty"`
-	unknownFields  protoimpl.UnknownFields
-	sizeCache      protoimpl.SizeCache
+	// The same of the meters that were renewed with the budget.
+	EvictedMeterPeriods []*MeterPeriod `protobuf:"bytes,6,rep,name=evicted_meter_periods,json=evictedMeterPeriods,proto3" json:"evicted_meter_periods,omitempty"`
+	unknownFields       protoimpl.UnknownFields
+	sizeCache           protoimpl.SizeCache
 }
 
 func (x *CustomerChange) Reset() {
@@ -814,6 +816,66 @@ func (x *CustomerChange) GetEvictedPeriods() []*CustomerPeriod {
 	return nil
 }
 
+func (x *CustomerChange) GetEvictedMeterPeriods() []*MeterPeriod {
+	if x != nil {
+		return x.EvictedMeterPeriods
+	}
+	return nil
+}
+
+type MeterPeriod struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The name of the meter.
+	Budget        string          `protobuf:"bytes,1,opt,name=budget,proto3" json:"budget,omitempty"`
+	Period        *CustomerPeriod `protobuf:"bytes,2,opt,name=period,proto3" json:"period,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *MeterPeriod) Reset() {
+	*x = MeterPeriod{}
+	mi := &file_quorate_v1_customers_proto_msgTypes[9]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *MeterPeriod) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*MeterPeriod) ProtoMessage() {}
+
+func (x *MeterPeriod) ProtoReflect() protoreflect.Message {
+	mi := &file_quorate_v1_customers_proto_msgTypes[9]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use MeterPeriod.ProtoReflect.Descriptor instead.
+func (*MeterPeriod) Descriptor() ([]byte, []int) {
+	return file_quorate_v1_customers_proto_rawDescGZIP(), []int{9}
+}
+
+func (x *MeterPeriod) GetBudget() string {
+	if x != nil {
+		return x.Budget
+	}
+	return ""
+}
+
+func (x *MeterPeriod) GetPeriod() *CustomerPeriod {
+	if x != nil {
+		return x.Period
+	}
+	return nil
+}
+
 type ImportCustomersRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// The domain of the rules.
@@ -830,7 +892,7 @@ type ImportCustomersRequest struct {
 
 func (x *ImportCustomersRequest) Reset() {
 	*x = ImportCustomersRequest{}
-	mi := &file_quorate_v1_customers_proto_msgTypes[9]
+	mi := &file_quorate_v1_customers_proto_msgTypes[10]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -842,7 +904,7 @@ func (x *ImportCustomersRequest) String() string {
 func (*ImportCustomersRequest) ProtoMessage() {}
 
 func (x *ImportCustomersRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_v1_customers_proto_msgTypes[9]
+	mi := &file_quorate_v1_customers_proto_msgTypes[10]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -855,7 +917,7 @@ func (x *ImportCustomersRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ImportCustomersRequest.ProtoReflect.Descriptor instead.
 func (*ImportCustomersRequest) Descriptor() ([]byte, []int) {
-	return file_quorate_v1_customers_proto_rawDescGZIP(), []int{9}
+	return file_quorate_v1_customers_proto_rawDescGZIP(), []int{10}
 }
 
 func (x *ImportCustomersRequest) GetDomain() string {
@@ -909,7 +971,7 @@ type CustomerRow struct {
 
 func (x *CustomerRow) Reset() {
 	*x = CustomerRow{}
-	mi := &file_quorate_v1_customers_proto_msgTypes[10]
+	mi := &file_quorate_v1_customers_proto_msgTypes[11]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -921,7 +983,7 @@ func (x *CustomerRow) String() string {
 func (*CustomerRow) ProtoMessage() {}
 
 func (x *CustomerRow) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_v1_customers_proto_msgTypes[10]
+	mi := &file_quorate_v1_customers_proto_msgTypes[11]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -934,7 +996,7 @@ func (x *CustomerRow) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CustomerRow.ProtoReflect.Descriptor instead.
 func (*CustomerRow) Descriptor() ([]byte, []int) {
-	return file_quorate_v1_customers_proto_rawDescGZIP(), []int{10}
+	return file_quorate_v1_customers_proto_rawDescGZIP(), []int{11}
 }
 
 func (x *CustomerRow) GetKeys() map[string]string {
@@ -1031,7 +1093,7 @@ type ImportCustomersResponse struct {
 
 func (x *ImportCustomersResponse) Reset() {
 	*x = ImportCustomersResponse{}
-	mi := &file_quorate_v1_customers_proto_msgTypes[11]
+	mi := &file_quorate_v1_customers_proto_msgTypes[12]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1043,7 +1105,7 @@ func (x *ImportCustomersResponse) String() string {
 func (*ImportCustomersResponse) ProtoMessage() {}
 
 func (x *ImportCustomersResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_v1_customers_proto_msgTypes[11]
+	mi := &file_quorate_v1_customers_proto_msgTypes[12]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1056,7 +1118,7 @@ func (x *ImportCustomersResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ImportCustomersResponse.ProtoReflect.Descriptor instead.
 func (*ImportCustomersResponse) Descriptor() ([]byte, []int) {
-	return file_quorate_v1_customers_proto_rawDescGZIP(), []int{11}
+	return file_quorate_v1_customers_proto_rawDescGZIP(), []int{12}
 }
 
 func (x *ImportCustomersResponse) GetCreated() uint32 {
@@ -1148,7 +1210,7 @@ type RowProblem struct {
 
 func (x *RowProblem) Reset() {
 	*x = RowProblem{}
-	mi := &file_quorate_v1_customers_proto_msgTypes[12]
+	mi := &file_quorate_v1_customers_proto_msgTypes[13]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1160,7 +1222,7 @@ func (x *RowProblem) String() string {
 func (*RowProblem) ProtoMessage() {}
 
 func (x *RowProblem) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_v1_customers_proto_msgTypes[12]
+	mi := &file_quorate_v1_customers_proto_msgTypes[13]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1173,7 +1235,7 @@ func (x *RowProblem) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RowProblem.ProtoReflect.Descriptor instead.
 func (*RowProblem) Descriptor() ([]byte, []int) {
-	return file_quorate_v1_customers_proto_rawDescGZIP(), []int{12}
+	return file_quorate_v1_customers_proto_rawDescGZIP(), []int{13}
 }
 
 func (x *RowProblem) GetRow() uint32 {
@@ -1233,7 +1295,7 @@ type Customer struct {
 
 func (x *Customer) Reset() {
 	*x = Customer{}
-	mi := &file_quorate_v1_customers_proto_msgTypes[13]
+	mi := &file_quorate_v1_customers_proto_msgTypes[14]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1245,7 +1307,7 @@ func (x *Customer) String() string {
 func (*Customer) ProtoMessage() {}
 
 func (x *Customer) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_v1_customers_proto_msgTypes[13]
+	mi := &file_quorate_v1_customers_proto_msgTypes[14]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1258,7 +1320,7 @@ func (x *Customer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Customer.ProtoReflect.Descriptor instead.
 func (*Customer) Descriptor() ([]byte, []int) {
-	return file_quorate_v1_customers_proto_rawDescGZIP(), []int{13}
+	return file_quorate_v1_customers_proto_rawDescGZIP(), []int{14}
 }
 
 func (x *Customer) GetId() string {
@@ -1410,7 +1472,7 @@ type CustomerPeriod struct {
 
 func (x *CustomerPeriod) Reset() {
 	*x = CustomerPeriod{}
-	mi := &file_quorate_v1_customers_proto_msgTypes[14]
+	mi := &file_quorate_v1_customers_proto_msgTypes[15]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1422,7 +1484,7 @@ func (x *CustomerPeriod) String() string {
 func (*CustomerPeriod) ProtoMessage() {}
 
 func (x *CustomerPeriod) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_v1_customers_proto_msgTypes[14]
+	mi := &file_quorate_v1_customers_proto_msgTypes[15]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1435,7 +1497,7 @@ func (x *CustomerPeriod) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CustomerPeriod.ProtoReflect.Descriptor instead.
 func (*CustomerPeriod) Descriptor() ([]byte, []int) {
-	return file_quorate_v1_customers_proto_rawDescGZIP(), []int{14}
+	return file_quorate_v1_customers_proto_rawDescGZIP(), []int{15}
 }
 
 func (x *CustomerPeriod) GetStart() *timestamppb.Timestamp {
@@ -1531,7 +1593,7 @@ type Correction struct {
 
 func (x *Correction) Reset() {
 	*x = Correction{}
-	mi := &file_quorate_v1_customers_proto_msgTypes[15]
+	mi := &file_quorate_v1_customers_proto_msgTypes[16]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1543,7 +1605,7 @@ func (x *Correction) String() string {
 func (*Correction) ProtoMessage() {}
 
 func (x *Correction) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_v1_customers_proto_msgTypes[15]
+	mi := &file_quorate_v1_customers_proto_msgTypes[16]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1556,7 +1618,7 @@ func (x *Correction) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Correction.ProtoReflect.Descriptor instead.
 func (*Correction) Descriptor() ([]byte, []int) {
-	return file_quorate_v1_customers_proto_rawDescGZIP(), []int{15}
+	return file_quorate_v1_customers_proto_rawDescGZIP(), []int{16}
 }
 
 func (x *Correction) GetPeriodStart() *timestamppb.Timestamp {
@@ -1600,7 +1662,7 @@ type CustomerRegion struct {
 
 func (x *CustomerRegion) Reset() {
 	*x = CustomerRegion{}
-	mi := &file_quorate_v1_customers_proto_msgTypes[16]
+	mi := &file_quorate_v1_customers_proto_msgTypes[17]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1612,7 +1674,7 @@ func (x *CustomerRegion) String() string {
 func (*CustomerRegion) ProtoMessage() {}
 
 func (x *CustomerRegion) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_v1_customers_proto_msgTypes[16]
+	mi := &file_quorate_v1_customers_proto_msgTypes[17]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1625,7 +1687,7 @@ func (x *CustomerRegion) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CustomerRegion.ProtoReflect.Descriptor instead.
 func (*CustomerRegion) Descriptor() ([]byte, []int) {
-	return file_quorate_v1_customers_proto_rawDescGZIP(), []int{16}
+	return file_quorate_v1_customers_proto_rawDescGZIP(), []int{17}
 }
 
 func (x *CustomerRegion) GetRegion() string {
@@ -1670,7 +1732,7 @@ type CustomerEdit struct {
 
 func (x *CustomerEdit) Reset() {
 	*x = CustomerEdit{}
-	mi := &file_quorate_v1_customers_proto_msgTypes[17]
+	mi := &file_quorate_v1_customers_proto_msgTypes[18]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1682,7 +1744,7 @@ func (x *CustomerEdit) String() string {
 func (*CustomerEdit) ProtoMessage() {}
 
 func (x *CustomerEdit) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_v1_customers_proto_msgTypes[17]
+	mi := &file_quorate_v1_customers_proto_msgTypes[18]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1695,7 +1757,7 @@ func (x *CustomerEdit) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CustomerEdit.ProtoReflect.Descriptor instead.
 func (*CustomerEdit) Descriptor() ([]byte, []int) {
-	return file_quorate_v1_customers_proto_rawDescGZIP(), []int{17}
+	return file_quorate_v1_customers_proto_rawDescGZIP(), []int{18}
 }
 
 func (x *CustomerEdit) GetTime() *timestamppb.Timestamp {
@@ -1777,7 +1839,7 @@ type ExportUsageRequest struct {
 
 func (x *ExportUsageRequest) Reset() {
 	*x = ExportUsageRequest{}
-	mi := &file_quorate_v1_customers_proto_msgTypes[18]
+	mi := &file_quorate_v1_customers_proto_msgTypes[19]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1789,7 +1851,7 @@ func (x *ExportUsageRequest) String() string {
 func (*ExportUsageRequest) ProtoMessage() {}
 
 func (x *ExportUsageRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_v1_customers_proto_msgTypes[18]
+	mi := &file_quorate_v1_customers_proto_msgTypes[19]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1802,7 +1864,7 @@ func (x *ExportUsageRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ExportUsageRequest.ProtoReflect.Descriptor instead.
 func (*ExportUsageRequest) Descriptor() ([]byte, []int) {
-	return file_quorate_v1_customers_proto_rawDescGZIP(), []int{18}
+	return file_quorate_v1_customers_proto_rawDescGZIP(), []int{19}
 }
 
 func (x *ExportUsageRequest) GetDomain() string {
@@ -1867,7 +1929,7 @@ type ExportUsageResponse struct {
 
 func (x *ExportUsageResponse) Reset() {
 	*x = ExportUsageResponse{}
-	mi := &file_quorate_v1_customers_proto_msgTypes[19]
+	mi := &file_quorate_v1_customers_proto_msgTypes[20]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1879,7 +1941,7 @@ func (x *ExportUsageResponse) String() string {
 func (*ExportUsageResponse) ProtoMessage() {}
 
 func (x *ExportUsageResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_v1_customers_proto_msgTypes[19]
+	mi := &file_quorate_v1_customers_proto_msgTypes[20]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1892,7 +1954,7 @@ func (x *ExportUsageResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ExportUsageResponse.ProtoReflect.Descriptor instead.
 func (*ExportUsageResponse) Descriptor() ([]byte, []int) {
-	return file_quorate_v1_customers_proto_rawDescGZIP(), []int{19}
+	return file_quorate_v1_customers_proto_rawDescGZIP(), []int{20}
 }
 
 func (x *ExportUsageResponse) GetRows() []*UsageRow {
@@ -1957,7 +2019,7 @@ type UsageRow struct {
 
 func (x *UsageRow) Reset() {
 	*x = UsageRow{}
-	mi := &file_quorate_v1_customers_proto_msgTypes[20]
+	mi := &file_quorate_v1_customers_proto_msgTypes[21]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1969,7 +2031,7 @@ func (x *UsageRow) String() string {
 func (*UsageRow) ProtoMessage() {}
 
 func (x *UsageRow) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_v1_customers_proto_msgTypes[20]
+	mi := &file_quorate_v1_customers_proto_msgTypes[21]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1982,7 +2044,7 @@ func (x *UsageRow) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use UsageRow.ProtoReflect.Descriptor instead.
 func (*UsageRow) Descriptor() ([]byte, []int) {
-	return file_quorate_v1_customers_proto_rawDescGZIP(), []int{20}
+	return file_quorate_v1_customers_proto_rawDescGZIP(), []int{21}
 }
 
 func (x *UsageRow) GetId() string {
@@ -2042,7 +2104,7 @@ type ListEventsRequest struct {
 
 func (x *ListEventsRequest) Reset() {
 	*x = ListEventsRequest{}
-	mi := &file_quorate_v1_customers_proto_msgTypes[21]
+	mi := &file_quorate_v1_customers_proto_msgTypes[22]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2054,7 +2116,7 @@ func (x *ListEventsRequest) String() string {
 func (*ListEventsRequest) ProtoMessage() {}
 
 func (x *ListEventsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_v1_customers_proto_msgTypes[21]
+	mi := &file_quorate_v1_customers_proto_msgTypes[22]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2067,7 +2129,7 @@ func (x *ListEventsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListEventsRequest.ProtoReflect.Descriptor instead.
 func (*ListEventsRequest) Descriptor() ([]byte, []int) {
-	return file_quorate_v1_customers_proto_rawDescGZIP(), []int{21}
+	return file_quorate_v1_customers_proto_rawDescGZIP(), []int{22}
 }
 
 func (x *ListEventsRequest) GetAfter() string {
@@ -2106,7 +2168,7 @@ type ListEventsResponse struct {
 
 func (x *ListEventsResponse) Reset() {
 	*x = ListEventsResponse{}
-	mi := &file_quorate_v1_customers_proto_msgTypes[22]
+	mi := &file_quorate_v1_customers_proto_msgTypes[23]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2118,7 +2180,7 @@ func (x *ListEventsResponse) String() string {
 func (*ListEventsResponse) ProtoMessage() {}
 
 func (x *ListEventsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_v1_customers_proto_msgTypes[22]
+	mi := &file_quorate_v1_customers_proto_msgTypes[23]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2131,7 +2193,7 @@ func (x *ListEventsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListEventsResponse.ProtoReflect.Descriptor instead.
 func (*ListEventsResponse) Descriptor() ([]byte, []int) {
-	return file_quorate_v1_customers_proto_rawDescGZIP(), []int{22}
+	return file_quorate_v1_customers_proto_rawDescGZIP(), []int{23}
 }
 
 func (x *ListEventsResponse) GetEvents() []*CustomerEvent {
@@ -2201,7 +2263,7 @@ type CustomerEvent struct {
 
 func (x *CustomerEvent) Reset() {
 	*x = CustomerEvent{}
-	mi := &file_quorate_v1_customers_proto_msgTypes[23]
+	mi := &file_quorate_v1_customers_proto_msgTypes[24]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2213,7 +2275,7 @@ func (x *CustomerEvent) String() string {
 func (*CustomerEvent) ProtoMessage() {}
 
 func (x *CustomerEvent) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_v1_customers_proto_msgTypes[23]
+	mi := &file_quorate_v1_customers_proto_msgTypes[24]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2226,7 +2288,7 @@ func (x *CustomerEvent) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CustomerEvent.ProtoReflect.Descriptor instead.
 func (*CustomerEvent) Descriptor() ([]byte, []int) {
-	return file_quorate_v1_customers_proto_rawDescGZIP(), []int{23}
+	return file_quorate_v1_customers_proto_rawDescGZIP(), []int{24}
 }
 
 func (x *CustomerEvent) GetType() string {
@@ -2436,13 +2498,17 @@ const file_quorate_v1_customers_proto_rawDesc = "" +
 	"\tKeysEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
 	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01B\r\n" +
-	"\v_if_version\"\xd7\x01\n" +
+	"\v_if_version\"\xa4\x02\n" +
 	"\x0eCustomerChange\x120\n" +
 	"\bcustomer\x18\x01 \x01(\v2\x14.quorate.v1.CustomerR\bcustomer\x12\x18\n" +
 	"\achanged\x18\x02 \x01(\bR\achanged\x12\x1a\n" +
 	"\bwarnings\x18\x03 \x03(\tR\bwarnings\x12\x18\n" +
 	"\amissing\x18\x04 \x01(\x01R\amissing\x12C\n" +
-	"\x0fevicted_periods\x18\x05 \x03(\v2\x1a.quorate.v1.CustomerPeriodR\x0eevictedPeriods\"\x8e\x01\n" +
+	"\x0fevicted_periods\x18\x05 \x03(\v2\x1a.quorate.v1.CustomerPeriodR\x0eevictedPeriods\x12K\n" +
+	"\x15evicted_meter_periods\x18\x06 \x03(\v2\x17.quorate.v1.MeterPeriodR\x13evictedMeterPeriods\"Y\n" +
+	"\vMeterPeriod\x12\x16\n" +
+	"\x06budget\x18\x01 \x01(\tR\x06budget\x122\n" +
+	"\x06period\x18\x02 \x01(\v2\x1a.quorate.v1.CustomerPeriodR\x06period\"\x8e\x01\n" +
 	"\x16ImportCustomersRequest\x12\x16\n" +
 	"\x06domain\x18\x01 \x01(\tR\x06domain\x12+\n" +
 	"\x04rows\x18\x02 \x03(\v2\x17.quorate.v1.CustomerRowR\x04rows\x12\x17\n" +
@@ -2636,7 +2702,7 @@ func file_quorate_v1_customers_proto_rawDescGZIP() []byte {
 	return file_quorate_v1_customers_proto_rawDescData
 }
 
-var file_quorate_v1_customers_proto_msgTypes = make([]protoimpl.MessageInfo, 35)
+var file_quorate_v1_customers_proto_msgTypes = make([]protoimpl.MessageInfo, 36)
 var file_quorate_v1_customers_proto_goTypes = []any{
 	(*RenewCustomerRequest)(nil),    // 0: quorate.v1.RenewCustomerRequest
 	(*SetCustomerRequest)(nil),      // 1: quorate.v1.SetCustomerRequest
@@ -2647,95 +2713,98 @@ var file_quorate_v1_customers_proto_goTypes = []any{
 	(*RemoveCustomerRequest)(nil),   // 6: quorate.v1.RemoveCustomerRequest
 	(*TopUpCustomerRequest)(nil),    // 7: quorate.v1.TopUpCustomerRequest
 	(*CustomerChange)(nil),          // 8: quorate.v1.CustomerChange
-	(*ImportCustomersRequest)(nil),  // 9: quorate.v1.ImportCustomersRequest
-	(*CustomerRow)(nil),             // 10: quorate.v1.CustomerRow
-	(*ImportCustomersResponse)(nil), // 11: quorate.v1.ImportCustomersResponse
-	(*RowProblem)(nil),              // 12: quorate.v1.RowProblem
-	(*Customer)(nil),                // 13: quorate.v1.Customer
-	(*CustomerPeriod)(nil),          // 14: quorate.v1.CustomerPeriod
-	(*Correction)(nil),              // 15: quorate.v1.Correction
-	(*CustomerRegion)(nil),          // 16: quorate.v1.CustomerRegion
-	(*CustomerEdit)(nil),            // 17: quorate.v1.CustomerEdit
-	(*ExportUsageRequest)(nil),      // 18: quorate.v1.ExportUsageRequest
-	(*ExportUsageResponse)(nil),     // 19: quorate.v1.ExportUsageResponse
-	(*UsageRow)(nil),                // 20: quorate.v1.UsageRow
-	(*ListEventsRequest)(nil),       // 21: quorate.v1.ListEventsRequest
-	(*ListEventsResponse)(nil),      // 22: quorate.v1.ListEventsResponse
-	(*CustomerEvent)(nil),           // 23: quorate.v1.CustomerEvent
-	nil,                             // 24: quorate.v1.RenewCustomerRequest.KeysEntry
-	nil,                             // 25: quorate.v1.SetCustomerRequest.KeysEntry
-	nil,                             // 26: quorate.v1.GetCustomerRequest.KeysEntry
-	nil,                             // 27: quorate.v1.RemoveCustomerRequest.KeysEntry
-	nil,                             // 28: quorate.v1.TopUpCustomerRequest.KeysEntry
-	nil,                             // 29: quorate.v1.CustomerRow.KeysEntry
-	nil,                             // 30: quorate.v1.Customer.KeysEntry
-	nil,                             // 31: quorate.v1.Customer.RateKeysEntry
-	nil,                             // 32: quorate.v1.ExportUsageRequest.KeysEntry
-	nil,                             // 33: quorate.v1.UsageRow.KeysEntry
-	nil,                             // 34: quorate.v1.CustomerEvent.KeysEntry
-	(*timestamppb.Timestamp)(nil),   // 35: google.protobuf.Timestamp
+	(*MeterPeriod)(nil),             // 9: quorate.v1.MeterPeriod
+	(*ImportCustomersRequest)(nil),  // 10: quorate.v1.ImportCustomersRequest
+	(*CustomerRow)(nil),             // 11: quorate.v1.CustomerRow
+	(*ImportCustomersResponse)(nil), // 12: quorate.v1.ImportCustomersResponse
+	(*RowProblem)(nil),              // 13: quorate.v1.RowProblem
+	(*Customer)(nil),                // 14: quorate.v1.Customer
+	(*CustomerPeriod)(nil),          // 15: quorate.v1.CustomerPeriod
+	(*Correction)(nil),              // 16: quorate.v1.Correction
+	(*CustomerRegion)(nil),          // 17: quorate.v1.CustomerRegion
+	(*CustomerEdit)(nil),            // 18: quorate.v1.CustomerEdit
+	(*ExportUsageRequest)(nil),      // 19: quorate.v1.ExportUsageRequest
+	(*ExportUsageResponse)(nil),     // 20: quorate.v1.ExportUsageResponse
+	(*UsageRow)(nil),                // 21: quorate.v1.UsageRow
+	(*ListEventsRequest)(nil),       // 22: quorate.v1.ListEventsRequest
+	(*ListEventsResponse)(nil),      // 23: quorate.v1.ListEventsResponse
+	(*CustomerEvent)(nil),           // 24: quorate.v1.CustomerEvent
+	nil,                             // 25: quorate.v1.RenewCustomerRequest.KeysEntry
+	nil,                             // 26: quorate.v1.SetCustomerRequest.KeysEntry
+	nil,                             // 27: quorate.v1.GetCustomerRequest.KeysEntry
+	nil,                             // 28: quorate.v1.RemoveCustomerRequest.KeysEntry
+	nil,                             // 29: quorate.v1.TopUpCustomerRequest.KeysEntry
+	nil,                             // 30: quorate.v1.CustomerRow.KeysEntry
+	nil,                             // 31: quorate.v1.Customer.KeysEntry
+	nil,                             // 32: quorate.v1.Customer.RateKeysEntry
+	nil,                             // 33: quorate.v1.ExportUsageRequest.KeysEntry
+	nil,                             // 34: quorate.v1.UsageRow.KeysEntry
+	nil,                             // 35: quorate.v1.CustomerEvent.KeysEntry
+	(*timestamppb.Timestamp)(nil),   // 36: google.protobuf.Timestamp
 }
 var file_quorate_v1_customers_proto_depIdxs = []int32{
-	24, // 0: quorate.v1.RenewCustomerRequest.keys:type_name -> quorate.v1.RenewCustomerRequest.KeysEntry
-	25, // 1: quorate.v1.SetCustomerRequest.keys:type_name -> quorate.v1.SetCustomerRequest.KeysEntry
-	26, // 2: quorate.v1.GetCustomerRequest.keys:type_name -> quorate.v1.GetCustomerRequest.KeysEntry
-	13, // 3: quorate.v1.GetCustomerResponse.customer:type_name -> quorate.v1.Customer
-	35, // 4: quorate.v1.GetCustomerResponse.as_of:type_name -> google.protobuf.Timestamp
-	16, // 5: quorate.v1.GetCustomerResponse.regions:type_name -> quorate.v1.CustomerRegion
-	14, // 6: quorate.v1.GetCustomerResponse.closed_periods:type_name -> quorate.v1.CustomerPeriod
-	17, // 7: quorate.v1.GetCustomerResponse.edits:type_name -> quorate.v1.CustomerEdit
-	13, // 8: quorate.v1.ListCustomersResponse.customers:type_name -> quorate.v1.Customer
-	27, // 9: quorate.v1.RemoveCustomerRequest.keys:type_name -> quorate.v1.RemoveCustomerRequest.KeysEntry
-	28, // 10: quorate.v1.TopUpCustomerRequest.keys:type_name -> quorate.v1.TopUpCustomerRequest.KeysEntry
-	13, // 11: quorate.v1.CustomerChange.customer:type_name -> quorate.v1.Customer
-	14, // 12: quorate.v1.CustomerChange.evicted_periods:type_name -> quorate.v1.CustomerPeriod
-	10, // 13: quorate.v1.ImportCustomersRequest.rows:type_name -> quorate.v1.CustomerRow
-	29, // 14: quorate.v1.CustomerRow.keys:type_name -> quorate.v1.CustomerRow.KeysEntry
-	12, // 15: quorate.v1.ImportCustomersResponse.problems:type_name -> quorate.v1.RowProblem
-	12, // 16: quorate.v1.ImportCustomersResponse.warnings:type_name -> quorate.v1.RowProblem
-	30, // 17: quorate.v1.Customer.keys:type_name -> quorate.v1.Customer.KeysEntry
-	14, // 18: quorate.v1.Customer.period:type_name -> quorate.v1.CustomerPeriod
-	31, // 19: quorate.v1.Customer.rate_keys:type_name -> quorate.v1.Customer.RateKeysEntry
-	35, // 20: quorate.v1.CustomerPeriod.start:type_name -> google.protobuf.Timestamp
-	35, // 21: quorate.v1.CustomerPeriod.end:type_name -> google.protobuf.Timestamp
-	15, // 22: quorate.v1.CustomerPeriod.corrections:type_name -> quorate.v1.Correction
-	35, // 23: quorate.v1.Correction.period_start:type_name -> google.protobuf.Timestamp
-	35, // 24: quorate.v1.Correction.period_end:type_name -> google.protobuf.Timestamp
-	35, // 25: quorate.v1.CustomerRegion.away_since:type_name -> google.protobuf.Timestamp
-	35, // 26: quorate.v1.CustomerEdit.time:type_name -> google.protobuf.Timestamp
-	32, // 27: quorate.v1.ExportUsageRequest.keys:type_name -> quorate.v1.ExportUsageRequest.KeysEntry
-	20, // 28: quorate.v1.ExportUsageResponse.rows:type_name -> quorate.v1.UsageRow
-	35, // 29: quorate.v1.ExportUsageResponse.as_of:type_name -> google.protobuf.Timestamp
-	33, // 30: quorate.v1.UsageRow.keys:type_name -> quorate.v1.UsageRow.KeysEntry
-	14, // 31: quorate.v1.UsageRow.period:type_name -> quorate.v1.CustomerPeriod
-	23, // 32: quorate.v1.ListEventsResponse.events:type_name -> quorate.v1.CustomerEvent
-	35, // 33: quorate.v1.CustomerEvent.time:type_name -> google.protobuf.Timestamp
-	34, // 34: quorate.v1.CustomerEvent.keys:type_name -> quorate.v1.CustomerEvent.KeysEntry
-	35, // 35: quorate.v1.CustomerEvent.period_start:type_name -> google.protobuf.Timestamp
-	35, // 36: quorate.v1.CustomerEvent.period_end:type_name -> google.protobuf.Timestamp
-	1,  // 37: quorate.v1.Customers.SetCustomer:input_type -> quorate.v1.SetCustomerRequest
-	2,  // 38: quorate.v1.Customers.GetCustomer:input_type -> quorate.v1.GetCustomerRequest
-	4,  // 39: quorate.v1.Customers.ListCustomers:input_type -> quorate.v1.ListCustomersRequest
-	6,  // 40: quorate.v1.Customers.RemoveCustomer:input_type -> quorate.v1.RemoveCustomerRequest
-	7,  // 41: quorate.v1.Customers.TopUpCustomer:input_type -> quorate.v1.TopUpCustomerRequest
-	9,  // 42: quorate.v1.Customers.ImportCustomers:input_type -> quorate.v1.ImportCustomersRequest
-	18, // 43: quorate.v1.Customers.ExportUsage:input_type -> quorate.v1.ExportUsageRequest
-	21, // 44: quorate.v1.Customers.ListEvents:input_type -> quorate.v1.ListEventsRequest
-	0,  // 45: quorate.v1.Periods.RenewCustomer:input_type -> quorate.v1.RenewCustomerRequest
-	8,  // 46: quorate.v1.Customers.SetCustomer:output_type -> quorate.v1.CustomerChange
-	3,  // 47: quorate.v1.Customers.GetCustomer:output_type -> quorate.v1.GetCustomerResponse
-	5,  // 48: quorate.v1.Customers.ListCustomers:output_type -> quorate.v1.ListCustomersResponse
-	8,  // 49: quorate.v1.Customers.RemoveCustomer:output_type -> quorate.v1.CustomerChange
-	8,  // 50: quorate.v1.Customers.TopUpCustomer:output_type -> quorate.v1.CustomerChange
-	11, // 51: quorate.v1.Customers.ImportCustomers:output_type -> quorate.v1.ImportCustomersResponse
-	19, // 52: quorate.v1.Customers.ExportUsage:output_type -> quorate.v1.ExportUsageResponse
-	22, // 53: quorate.v1.Customers.ListEvents:output_type -> quorate.v1.ListEventsResponse
-	8,  // 54: quorate.v1.Periods.RenewCustomer:output_type -> quorate.v1.CustomerChange
-	46, // [46:55] is the sub-list for method output_type
-	37, // [37:46] is the sub-list for method input_type
-	37, // [37:37] is the sub-list for extension type_name
-	37, // [37:37] is the sub-list for extension extendee
-	0,  // [0:37] is the sub-list for field type_name
+	25, // 0: quorate.v1.RenewCustomerRequest.keys:type_name -> quorate.v1.RenewCustomerRequest.KeysEntry
+	26, // 1: quorate.v1.SetCustomerRequest.keys:type_name -> quorate.v1.SetCustomerRequest.KeysEntry
+	27, // 2: quorate.v1.GetCustomerRequest.keys:type_name -> quorate.v1.GetCustomerRequest.KeysEntry
+	14, // 3: quorate.v1.GetCustomerResponse.customer:type_name -> quorate.v1.Customer
+	36, // 4: quorate.v1.GetCustomerResponse.as_of:type_name -> google.protobuf.Timestamp
+	17, // 5: quorate.v1.GetCustomerResponse.regions:type_name -> quorate.v1.CustomerRegion
+	15, // 6: quorate.v1.GetCustomerResponse.closed_periods:type_name -> quorate.v1.CustomerPeriod
+	18, // 7: quorate.v1.GetCustomerResponse.edits:type_name -> quorate.v1.CustomerEdit
+	14, // 8: quorate.v1.ListCustomersResponse.customers:type_name -> quorate.v1.Customer
+	28, // 9: quorate.v1.RemoveCustomerRequest.keys:type_name -> quorate.v1.RemoveCustomerRequest.KeysEntry
+	29, // 10: quorate.v1.TopUpCustomerRequest.keys:type_name -> quorate.v1.TopUpCustomerRequest.KeysEntry
+	14, // 11: quorate.v1.CustomerChange.customer:type_name -> quorate.v1.Customer
+	15, // 12: quorate.v1.CustomerChange.evicted_periods:type_name -> quorate.v1.CustomerPeriod
+	9,  // 13: quorate.v1.CustomerChange.evicted_meter_periods:type_name -> quorate.v1.MeterPeriod
+	15, // 14: quorate.v1.MeterPeriod.period:type_name -> quorate.v1.CustomerPeriod
+	11, // 15: quorate.v1.ImportCustomersRequest.rows:type_name -> quorate.v1.CustomerRow
+	30, // 16: quorate.v1.CustomerRow.keys:type_name -> quorate.v1.CustomerRow.KeysEntry
+	13, // 17: quorate.v1.ImportCustomersResponse.problems:type_name -> quorate.v1.RowProblem
+	13, // 18: quorate.v1.ImportCustomersResponse.warnings:type_name -> quorate.v1.RowProblem
+	31, // 19: quorate.v1.Customer.keys:type_name -> quorate.v1.Customer.KeysEntry
+	15, // 20: quorate.v1.Customer.period:type_name -> quorate.v1.CustomerPeriod
+	32, // 21: quorate.v1.Customer.rate_keys:type_name -> quorate.v1.Customer.RateKeysEntry
+	36, // 22: quorate.v1.CustomerPeriod.start:type_name -> google.protobuf.Timestamp
+	36, // 23: quorate.v1.CustomerPeriod.end:type_name -> google.protobuf.Timestamp
+	16, // 24: quorate.v1.CustomerPeriod.corrections:type_name -> quorate.v1.Correction
+	36, // 25: quorate.v1.Correction.period_start:type_name -> google.protobuf.Timestamp
+	36, // 26: quorate.v1.Correction.period_end:type_name -> google.protobuf.Timestamp
+	36, // 27: quorate.v1.CustomerRegion.away_since:type_name -> google.protobuf.Timestamp
+	36, // 28: quorate.v1.CustomerEdit.time:type_name -> google.protobuf.Timestamp
+	33, // 29: quorate.v1.ExportUsageRequest.keys:type_name -> quorate.v1.ExportUsageRequest.KeysEntry
+	21, // 30: quorate.v1.ExportUsageResponse.rows:type_name -> quorate.v1.UsageRow
+	36, // 31: quorate.v1.ExportUsageResponse.as_of:type_name -> google.protobuf.Timestamp
+	34, // 32: quorate.v1.UsageRow.keys:type_name -> quorate.v1.UsageRow.KeysEntry
+	15, // 33: quorate.v1.UsageRow.period:type_name -> quorate.v1.CustomerPeriod
+	24, // 34: quorate.v1.ListEventsResponse.events:type_name -> quorate.v1.CustomerEvent
+	36, // 35: quorate.v1.CustomerEvent.time:type_name -> google.protobuf.Timestamp
+	35, // 36: quorate.v1.CustomerEvent.keys:type_name -> quorate.v1.CustomerEvent.KeysEntry
+	36, // 37: quorate.v1.CustomerEvent.period_start:type_name -> google.protobuf.Timestamp
+	36, // 38: quorate.v1.CustomerEvent.period_end:type_name -> google.protobuf.Timestamp
+	1,  // 39: quorate.v1.Customers.SetCustomer:input_type -> quorate.v1.SetCustomerRequest
+	2,  // 40: quorate.v1.Customers.GetCustomer:input_type -> quorate.v1.GetCustomerRequest
+	4,  // 41: quorate.v1.Customers.ListCustomers:input_type -> quorate.v1.ListCustomersRequest
+	6,  // 42: quorate.v1.Customers.RemoveCustomer:input_type -> quorate.v1.RemoveCustomerRequest
+	7,  // 43: quorate.v1.Customers.TopUpCustomer:input_type -> quorate.v1.TopUpCustomerRequest
+	10, // 44: quorate.v1.Customers.ImportCustomers:input_type -> quorate.v1.ImportCustomersRequest
+	19, // 45: quorate.v1.Customers.ExportUsage:input_type -> quorate.v1.ExportUsageRequest
+	22, // 46: quorate.v1.Customers.ListEvents:input_type -> quorate.v1.ListEventsRequest
+	0,  // 47: quorate.v1.Periods.RenewCustomer:input_type -> quorate.v1.RenewCustomerRequest
+	8,  // 48: quorate.v1.Customers.SetCustomer:output_type -> quorate.v1.CustomerChange
+	3,  // 49: quorate.v1.Customers.GetCustomer:output_type -> quorate.v1.GetCustomerResponse
+	5,  // 50: quorate.v1.Customers.ListCustomers:output_type -> quorate.v1.ListCustomersResponse
+	8,  // 51: quorate.v1.Customers.RemoveCustomer:output_type -> quorate.v1.CustomerChange
+	8,  // 52: quorate.v1.Customers.TopUpCustomer:output_type -> quorate.v1.CustomerChange
+	12, // 53: quorate.v1.Customers.ImportCustomers:output_type -> quorate.v1.ImportCustomersResponse
+	20, // 54: quorate.v1.Customers.ExportUsage:output_type -> quorate.v1.ExportUsageResponse
+	23, // 55: quorate.v1.Customers.ListEvents:output_type -> quorate.v1.ListEventsResponse
+	8,  // 56: quorate.v1.Periods.RenewCustomer:output_type -> quorate.v1.CustomerChange
+	48, // [48:57] is the sub-list for method output_type
+	39, // [39:48] is the sub-list for method input_type
+	39, // [39:39] is the sub-list for extension type_name
+	39, // [39:39] is the sub-list for extension extendee
+	0,  // [0:39] is the sub-list for field type_name
 }
 
 func init() { file_quorate_v1_customers_proto_init() }
@@ -2747,16 +2816,16 @@ func file_quorate_v1_customers_proto_init() {
 	file_quorate_v1_customers_proto_msgTypes[1].OneofWrappers = []any{}
 	file_quorate_v1_customers_proto_msgTypes[6].OneofWrappers = []any{}
 	file_quorate_v1_customers_proto_msgTypes[7].OneofWrappers = []any{}
-	file_quorate_v1_customers_proto_msgTypes[10].OneofWrappers = []any{}
-	file_quorate_v1_customers_proto_msgTypes[13].OneofWrappers = []any{}
-	file_quorate_v1_customers_proto_msgTypes[17].OneofWrappers = []any{}
+	file_quorate_v1_customers_proto_msgTypes[11].OneofWrappers = []any{}
+	file_quorate_v1_customers_proto_msgTypes[14].OneofWrappers = []any{}
+	file_quorate_v1_customers_proto_msgTypes[18].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_quorate_v1_customers_proto_rawDesc), len(file_quorate_v1_customers_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   35,
+			NumMessages:   36,
 			NumExtensions: 0,
 			NumServices:   2,
 		},

@@ -155,6 +155,13 @@ type CustomerChange struct {
 	Missing show.Tokens `json:"missing"`
 	// EvictedPeriods are the recent periods with usage that a renewal has removed from the exports.
 	EvictedPeriods []*customerPeriod `json:"evicted_periods,omitempty"`
+	// EvictedMeterPeriods are those of the meters that were renewed with the budget.
+	EvictedMeterPeriods []meterPeriod `json:"evicted_meter_periods,omitempty"`
+}
+
+type meterPeriod struct {
+	Budget string          `json:"budget"`
+	Period *customerPeriod `json:"period"`
 }
 
 func ToCustomerChange(a *quoratev1.CustomerChange) CustomerChange {
@@ -162,8 +169,13 @@ func ToCustomerChange(a *quoratev1.CustomerChange) CustomerChange {
 	for _, p := range a.GetEvictedPeriods() {
 		evicted = append(evicted, toCustomerPeriod(p))
 	}
+	var ofMeters []meterPeriod
+	for _, p := range a.GetEvictedMeterPeriods() {
+		ofMeters = append(ofMeters, meterPeriod{p.GetBudget(), toCustomerPeriod(p.GetPeriod())})
+	}
 	return CustomerChange{
-		a.GetChanged(), ToCustomer(a.GetCustomer()), show.NotNull(a.GetWarnings()), fromRequests(a.GetMissing()), evicted,
+		a.GetChanged(), ToCustomer(a.GetCustomer()), show.NotNull(a.GetWarnings()), fromRequests(a.GetMissing()),
+		evicted, ofMeters,
 	}
 }
 
