@@ -13,7 +13,7 @@ const prefetchAtOnce = 64
 // prefetch loads the accounts and allowances of some entries into the processor's cache.
 //
 //go:noinline
-func (b *Books) prefetch(entries []Entry) (sum int) {
+func (b *Books) prefetch(entries []Entry) (sum int) { //nolint:unparam // The result keeps the reads.
 	for part := range slices.Chunk(entries, prefetchAtOnce) {
 		var hashes [prefetchAtOnce]uint32
 		for i := range part {

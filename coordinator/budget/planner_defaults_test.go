@@ -62,7 +62,7 @@ func (l *bareLeader) settle(regions ...string) {
 }
 
 // round books a batch of each line, with one token for each key.
-func (l *bareLeader) round(region string, spent []quota.Key, wants ...Want) (Posting, Response) {
+func (l *bareLeader) round(region string, spent []quota.Key, wants ...Want) Posting {
 	req := &Request{Wall: began + l.now, Wants: wants}
 	for shard := range Shards {
 		last := l.books.region(region).lines[shard].last
@@ -74,7 +74,8 @@ func (l *bareLeader) round(region string, spent []quota.Key, wants ...Want) (Pos
 	}
 	posting := l.planner.Receive(l.now, req.Wall, l.books, region, req)
 	l.post(posting)
-	return posting, l.planner.Answer(l.now, l.books, region, req)
+	l.planner.Answer(l.now, l.books, region, req)
+	return posting
 }
 
 func monthlyBudgets(n, requests int) string {
@@ -99,7 +100,7 @@ func TestARoundCostsNoMoreWhileARegionMissesAnEdit(t *testing.T) {
 	if have := testing.AllocsPerRun(3, round); have > 1.1*usual {
 		t.Errorf("a round takes %.0f allocations, and usually %.0f", have, usual)
 	}
-	posting, _ := l.round("r0", customers)
+	posting := l.round("r0", customers)
 	for _, bk := range posting.Bookings {
 		if len(bk.Wishes.Defaults)+len(bk.Wishes.Exceptions) > 0 {
 			t.Fatalf("the log gets proposals that change nothing: %+v", bk.Wishes)

@@ -76,9 +76,9 @@ func (r *editedRegion) standing(tenant, user string) (k quota.Key, share, tokens
 	return k, st.Burst.Floor(), st.Base.Floor()
 }
 
-func (r *editedRegion) wantTokens(tenant, user string, want int64) {
+func (r *editedRegion) wantTokens(tenant string, want int64) {
 	r.t.Helper()
-	if k, _, have := r.standing(tenant, user); have != want {
+	if k, _, have := r.standing(tenant, "ann"); have != want {
 		r.t.Errorf("under version %d, %s has %d tokens, want %d", r.version, k, have, want)
 	}
 }
@@ -113,8 +113,8 @@ func TestARemovedRuleAffectsOnlyItsKeys(t *testing.T) {
 				r.edit(r.tenant(c.match, 20), r.tenant("", 100))
 				for range 4 {
 					r.edit(r.tenant("", 100))
-					r.wantTokens("globex", "ann", 25)
-					r.wantTokens(c.moved, "ann", 5)
+					r.wantTokens("globex", 25)
+					r.wantTokens(c.moved, 5)
 					r.publish(r.tenant("", 100))
 				}
 			})
@@ -132,7 +132,7 @@ func TestGroupsExpire(t *testing.T) {
 		}
 		r.now += anHour
 	}
-	r.wantTokens("acme", "ann", 25)
+	r.wantTokens("acme", 25)
 }
 
 func TestTooManyGroupsEmptyOnlyTheirLimit(t *testing.T) {
@@ -145,10 +145,10 @@ func TestTooManyGroupsEmptyOnlyTheirLimit(t *testing.T) {
 	r.edit(append(removed, kept...)...)
 	r.edit(kept...)
 	r.edit(kept...)
-	r.wantTokens("t7", "ann", 0)
-	r.wantTokens("globex", "ann", 0)
-	r.wantTokens("acme", "ann", 5)
-	r.wantTokens("apex", "ann", 25)
+	r.wantTokens("t7", 0)
+	r.wantTokens("globex", 0)
+	r.wantTokens("acme", 5)
+	r.wantTokens("apex", 25)
 }
 
 // drawRules draws two levels of descriptors. The general rule is always there, and always the same.
