@@ -11,7 +11,9 @@ import (
 func TestARemovedWildcardLeavesThePoolsOfOtherKeysFull(t *testing.T) {
 	const rule = "- {key: user, %s rate_limit: {unit: hour, requests_per_unit: %d, quota: {algorithm: %s}}}\n"
 	for algorithm, key := range map[string]quota.Key{
-		"token_bucket": "api|user=bob", "fixed_window": "api|user=bob##0+3600", "sliding_window_log": "api|user=bob##log+3600",
+		"token_bucket":       "api|user=bob",
+		"fixed_window":       "api|user=bob##0+3600",
+		"sliding_window_log": "api|user=bob##log+3600",
 	} {
 		for _, requests := range []int{10, 1000} {
 			general := "domain: api\ndescriptors:\n" + fmt.Sprintf(rule, "", 100, algorithm)
