@@ -15,9 +15,9 @@ func TestVersion10SparesOnlyDisjointRules(t *testing.T) {
 		r.edit(append(kept, r.tenant("value: 'a*',", 20))...)
 		r.edit(kept...)
 		r.edit(kept...)
-		r.wantTokens("base", "ann", 25)
-		r.wantTokens("acme", "ann", 0)
-		r.wantTokens("globex", "ann", 0)
+		r.wantTokens("base", 25)
+		r.wantTokens("acme", 0)
+		r.wantTokens("globex", 0)
 		if groups := r.cur.history.Groups; groups != nil {
 			t.Errorf("the record has groups, which older agents ignore: %v", groups)
 		}
