@@ -86,8 +86,8 @@ func newBooksMetrics(reg prometheus.Registerer, n *Node) booksMetrics {
 			"It is above 0 for a moment when a refund overtakes its charge.",
 	}, (*budget.Books).Unplaced), gauge(prometheus.GaugeOpts{
 		Name: "quorate_settlements_kept",
-		Help: "Settlements that agents have left with the coordinators when they stopped while their Redis was away. " +
-			"They are made when it is back, and dropped after a day: alert if it stays above 0.",
+		Help: "Settlements that agents have handed over to the coordinators because their Redis was unavailable. " +
+			"They are applied when it recovers, and dropped after a day: alert if it stays above 0.",
 	}, (*budget.Books).DeferredSettlements))
 	registerWebhookGauges(reg, n)
 	return m
