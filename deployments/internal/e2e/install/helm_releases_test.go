@@ -5,7 +5,6 @@ package install
 import (
 	"maps"
 	"path/filepath"
-	"strings"
 	"testing"
 
 	"github.com/quorate/quorate/deployments/internal/e2e/harness"
@@ -41,8 +40,7 @@ func TestUnchangedValuesKeepTheObjectsOfTheLastRelease(t *testing.T) {
 		flags := []string{"--values", podValues, "--set", values + ",image=pinned"}
 		now := objects(t, chart, flags...)
 		for name, want := range objectsAt(t, filepath.Join(old, chart), flags...) {
-			have := strings.Replace(now[name], "minReadySeconds: 40 ", "", 1) // it restarts nothing
-			if have != want {
+			if have := now[name]; have != want {
 				t.Errorf("%s: have\n%s\nwant\n%s", name, have, want)
 			}
 		}
