@@ -39,6 +39,7 @@ func decideByTokens(div *division) (short bool) {
 	div.divideRate(left[rate])
 	if p.keepsReserve() {
 		p.limitRatesAtRest()
+		p.limitBurstsAtRest()
 	}
 	lack := div.shortage()
 	if lacksTokens {
