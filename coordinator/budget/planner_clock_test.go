@@ -92,3 +92,18 @@ func TestAJumpBehindAnEditChangesNoClosedPeriodThatEndsPastTheHour(t *testing.T)
 		t.Errorf("%+v have become %+v", seen, closed)
 	}
 }
+
+func TestAfterARestoreNothingIsBookedUntilTheTimeIsConfirmed(t *testing.T) {
+	w := newWorld(t, 1, limit(100, "day", "algorithm: fixed_window"), "ap", "eu", "sa", "us")
+	w.post(Posting{Now: began + w.now, Restored: true})
+	wall := began + w.now + 20*quota.Second
+	var c clock
+	c.observe(0, "eu", wall)
+	if _, doubtful := c.posting(0, wall, w.books); !doubtful {
+		t.Error("one region of four can end the gap at the backup's time")
+	}
+	c.observe(0, "us", wall)
+	if post, doubtful := c.posting(0, wall, w.books); doubtful || post.Now != wall {
+		t.Errorf("with two regions: have time %d, doubtful %v; want %d", post.Now, doubtful, wall)
+	}
+}

@@ -129,6 +129,7 @@ type Round struct {
 // unknown outcome.
 func (r *Rounds) Begin(ctx context.Context) *Round {
 	round := new(Round)
+	wall := r.cfg.Wall() // before the store call, because the ages of copies are measured from here
 	round.err = r.timed(ctx, "seal what was spent", func(ctx context.Context) (err error) {
 		round.sealed, err = r.cfg.Clerk.Begin(ctx, r.cfg.Now())
 		return err
@@ -136,6 +137,7 @@ func (r *Rounds) Begin(ctx context.Context) *Round {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if r.departure != nil && r.connected {
+		wall = r.cfg.Wall()
 		r.cfg.Clerk.HandOver(r.cfg.Now(), &round.sealed)
 	}
 	switch {
@@ -144,7 +146,7 @@ func (r *Rounds) Begin(ctx context.Context) *Round {
 		r.disconnectedUntil = r.cfg.Mono() + disconnectedPause
 		round.err = errors.Join(errNoLeader, round.err)
 	default:
-		round.sealed.Wall = r.cfg.Wall()
+		round.sealed.Wall = wall
 		round.sealed.Leaving = r.departure != nil
 		round.Request = r.departure.trim(&round.sealed.Request)
 	}
