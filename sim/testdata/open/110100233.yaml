@@ -1,5 +1,5 @@
 name: "random world"
-about: "requests are denied while denied requests hold part of a local-first budget, with a slow Redis; not diagnosed"
+about: "with an empty Redis, retryWithFallback charges a budget in memory; a rate limit then denies, and the charge denies others until it is undone"
 seed: 110100233
 rules: |
   domain: api
