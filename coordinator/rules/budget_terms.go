@@ -17,7 +17,7 @@ const maxThresholds, maxPercent = 8, 1000
 // prepaidKeys are those of the block `quota` that have a meaning without a period.
 var prepaidKeys = []string{
 	"prepaid", "notify_at", "max_debt", "settle", "hits_per_request", "standing_share", "weights", "on_disconnect",
-	"on_store_failure", "cold_start_wait", "was", "enforcement",
+	"on_store_failure", "cold_start_wait", "was", "enforcement", "costs",
 }
 
 // Prepaid reports whether the budget has no period and no number: customers spend only their balances. It is a bucket without

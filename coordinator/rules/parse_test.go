@@ -95,7 +95,7 @@ func TestSampleSaysWhatItSays(t *testing.T) {
 		{ID: "shop/metered_model", Domain: "shop", Limits: []Limit{{
 			Limit: quota.Limit{Capacity: quota.Capacity{Rate: quota.Rate{Per: UnitMonth.Period()}}},
 			Unit:  UnitMonth, Multiplier: 1, ColdStartWait: DefaultColdStartWait, Algorithm: FixedWindow,
-			TimeZone: "UTC", meter: true, final: true,
+			TimeZone: "UTC", meter: true, final: true, costs: costsAfter,
 		}}},
 		{ID: "shop/login", Domain: "shop", Limits: []Limit{{
 			Limit: quota.Limit{

@@ -12,12 +12,12 @@ import (
 )
 
 // policy has the keys of `quota` that a server's URL sets for all of its limits, because xDS has no fields for them.
-type policy struct{ algorithm, onDisconnect, onStoreFailure, enforcement string }
+type policy struct{ algorithm, onDisconnect, onStoreFailure, enforcement, costs string }
 
 // field returns where a parameter of the URL is kept, nil if it is none of a policy.
 func (p *policy) field(key string) *string {
 	return map[string]*string{
-		"algorithm": &p.algorithm, "enforcement": &p.enforcement,
+		"algorithm": &p.algorithm, "enforcement": &p.enforcement, "costs": &p.costs,
 		"on_disconnect": &p.onDisconnect, "on_store_failure": &p.onStoreFailure,
 	}[key]
 }
@@ -36,6 +36,9 @@ func (p policy) of(unit configv3.RateLimitUnit) map[string]string {
 		delete(keys, "algorithm")
 	default:
 		keys["align"] = "epoch" // as in envoyproxy/ratelimit
+	}
+	if p.costs != "" {
+		keys["costs"] = p.costs
 	}
 	p.addEnforcement(keys, unit)
 	return keys

@@ -29,7 +29,8 @@ type Server struct {
 }
 
 // ParseServer reads the URL of a server: xds://HOST:PORT?certs=DIR&server_name=NAME&node=ID. It sets all fields but TLS.
-// The parameters algorithm, enforcement, on_disconnect and on_store_failure are those of `quota`, for all its limits.
+// The parameters algorithm, costs, enforcement, on_disconnect and on_store_failure are those of `quota`, for all its
+// limits.
 func ParseServer(text string) (Server, error) {
 	bad := func(why string) (Server, error) {
 		return Server{}, fmt.Errorf("%q %s; write xds://HOST:PORT, or xds://HOST:PORT?certs=DIR for TLS", text, why)
@@ -59,7 +60,7 @@ func ParseServer(text string) (Server, error) {
 			*s.policy.field(key) = values[0]
 		default:
 			return bad("has the unknown parameter " + key +
-				" (there are certs, server_name, node, algorithm, enforcement, on_disconnect and on_store_failure)")
+				" (there are certs, server_name, node, algorithm, costs, enforcement, on_disconnect and on_store_failure)")
 		}
 	}
 	if s.Name != "" && s.Certs == "" {

@@ -21,7 +21,7 @@ import (
 // So Billed is not set for an ordinary charge to a budget, although that is invoiced too.
 func (t *task) answer(into *Decision) {
 	settles := t.restoreCosts() || t.plan.settles
-	if t.req.LooksFirst {
+	if t.req.LooksFirst || t.plan.reportsOnly {
 		t.denyOverdrawn()
 	}
 	for i := range t.items {

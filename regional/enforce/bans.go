@@ -25,7 +25,7 @@ func (t *task) isOffence(it *item) bool {
 	if it.state != short || it.reason() != GlobalExhausted {
 		return false
 	}
-	if t.req.Waits || it.limit.Override || it.count.isSpent() {
+	if t.req.Waits || it.limit.Override || it.after || it.count.isProbed() {
 		return false
 	}
 	return it.count.rule.Shadow || t.over()

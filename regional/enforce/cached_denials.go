@@ -113,7 +113,7 @@ func (it *item) mayWaitLongerThan(wait quota.Micros) bool {
 		return false
 	}
 	isWindow := it.limit.Window > 0 || it.limit.InFixedWindows()
-	expectsDebt := it.ask.Debt > 0 || it.count.countsDenied(it.limit)
+	expectsDebt := it.ask.Debt > 0 || it.countsDenied()
 	if it.budget || isWindow || expectsDebt {
 		return true
 	}

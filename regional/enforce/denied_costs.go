@@ -2,6 +2,7 @@ package enforce
 
 import (
 	"context"
+	"maps"
 	"slices"
 
 	"github.com/quorate/quorate/coordinator/quota"
@@ -9,26 +10,21 @@ import (
 	"github.com/quorate/quorate/regional/enforce/internal/outage"
 )
 
-// Some costs are charged even if their request is denied, because the work may be done already: costs above 1 under a
-// limit with CountsDenied, and those that a gateway reports after a probe (afterwards.go). Such a request is first
-// checked like any other, so an admitted one needs no extra call. If it is denied, a second take charges it at once as
-// debt, so that the next request sees it.
+// Some costs are charged even if their request is denied, because the work may be done already: spent.go says which.
+// Such a request is first checked like any other, so an admitted one needs no extra call. If it is denied, a second
+// take charges it at once as debt, so that the next request sees it.
 //
 // The denial may not be final, because other regions may have the tokens. So the second take holds back the smallest
 // possible amount, and the request continues with this remainder as its cost. Say a bucket has 100, and the cost is
 // 300. The second take leaves it at about -200. The request waits for a lease as any other, and its remainder fits only
-// if that lease repays the debt. So nothing is admitted without tokens, and nothing is charged twice.
-
-// countsDenied reports whether the cost of a count is charged to one of its limits even if it is denied.
-func (c *count) countsDenied(l *rules.Limit) bool {
-	return c.isSpent() && !l.AsksFirst || l.CountsDenied && c.cost > quota.Token
-}
+// if that lease repays the debt. So nothing is admitted without tokens, and nothing is charged twice. If the
+// denial stands, chargeOwed adds the remainder to budgets, because they are invoiced.
 
 // deniedCosts returns the items of a group that must still be charged.
 func deniedCosts(g *group) (all []*item) {
 	for _, it := range g.items {
 		c := it.count
-		if !c.charged && c.early != ZeroLimit && c.early != UnknownRegion && c.countsDenied(it.limit) &&
+		if !c.charged && c.early != ZeroLimit && c.early != UnknownRegion && it.countsDenied() &&
 			it.question == it.planned && it.ask.Cost > it.smallestCost() {
 			all = append(all, it)
 		}
@@ -36,8 +32,12 @@ func deniedCosts(g *group) (all []*item) {
 	return all
 }
 
-// smallestCost returns the smallest cost above 0: one fixed-point unit, or a whole token in a sliding window.
+// smallestCost returns the smallest cost above 0: one fixed-point unit, or a whole token in a sliding window. For a
+// budget it is one hit, so that an export never shows a fraction of one.
 func (q *question) smallestCost() quota.Tokens {
+	if q.budget {
+		return q.limit.Cost(quota.Token)
+	}
 	if q.limit.Window > 0 {
 		return quota.Token
 	}
@@ -53,12 +53,39 @@ func asSpent(it *item) *item {
 }
 
 // keepRemainder lowers an item's cost to what the second take has not charged. spent is its copy from asSpent.
-func keepRemainder(it, spent *item) {
+func (t *task) keepRemainder(it, spent *item) {
 	rest := *it.planned
 	rest.ask.Cost = rest.smallestCost() + spent.v.Uncharged
+	rest.isRemainder = true
 	it.question, it.waited = &rest, false
 	it.recordProbe(&spent.v, spent.answeredAt, it.basis)
 	it.v.Admitted = !it.over()
+	if !it.budget {
+		return
+	}
+	if t.chargedDenied == nil {
+		t.chargedDenied = map[quota.Key]quota.Tokens{}
+	}
+	t.chargedDenied[it.ask.Key] += it.planned.ask.Cost - rest.ask.Cost
+}
+
+// deductCharged lowers the costs of a new plan by what budgets were charged under an earlier one. Otherwise a request
+// would pay twice if the rules change while it waits.
+func (t *task) deductCharged() {
+	if t.chargedDenied == nil {
+		return
+	}
+	charged := maps.Clone(t.chargedDenied)
+	for i := range t.items {
+		it := &t.items[i]
+		if paid := min(charged[it.ask.Key], it.ask.Cost); paid > 0 {
+			charged[it.ask.Key] -= paid
+			rest := *it.planned
+			rest.ask.Cost -= paid
+			rest.isRemainder = true
+			it.question = &rest
+		}
+	}
 }
 
 // chargeDenied makes the second take for a group, if any of its denied costs must be charged.
@@ -89,7 +116,7 @@ func (t *task) chargeDenied(ctx context.Context, g *group) error {
 	for i, spent := range s.items {
 		spent.v, spent.answeredAt = res.Verdicts[i], res.Now
 		observeCharge(&t.e.cfg, spent, nil)
-		keepRemainder(denied[i], spent)
+		t.keepRemainder(denied[i], spent)
 		t.e.cache.Drop(spent.ask.Key) // it has the level before the charge
 	}
 	return nil
@@ -101,7 +128,7 @@ func (t *task) chargeDeniedLocally() {
 		if p := t.policyFor(it); p == rules.OnStoreFailureLocal || p == rules.OnStoreFailureLocalFull {
 			spent := asSpent(it)
 			t.e.outage.Step(t.now, t.e.agents(), func(b outage.Buckets) { t.chargeLocally(b, spent) })
-			keepRemainder(it, spent)
+			t.keepRemainder(it, spent)
 		}
 	}
 }
@@ -116,6 +143,9 @@ func (t *task) restoreCosts() (chargedDenied bool) {
 			continue
 		}
 		uncharged := it.ask.Cost - it.smallestCost()
+		if it.budget {
+			uncharged = it.v.Uncharged // from chargeOwed
+		}
 		if it.question = it.planned; !it.count.charged {
 			it.v = rejudge(&it.ask, &it.v)
 			it.v.Uncharged, chargedDenied = uncharged, true

@@ -65,5 +65,9 @@ func (s *snapshot) budgetsSurviveSlowStore() bool { return s.Cluster >= quota.Re
 // reportsTimeouts reports whether decisions can have Decision.TimedOut.
 func (s *snapshot) reportsTimeouts() bool { return s.Cluster >= quota.ResilienceVersion }
 
+// billsAllSpentCosts reports whether only max_debt caps what a settlement charges to a budget, and whether meters and
+// shadow budgets count every denied cost that follows a probe.
+func (s *snapshot) billsAllSpentCosts() bool { return s.Cluster >= quota.TeamsVersion }
+
 // concealsSettlements reports whether all agents understand Descriptor.Digests in a settlement that is handed over.
 func concealsSettlements(v quota.ClusterVersion) bool { return v >= quota.TeamsVersion }

@@ -137,7 +137,10 @@ descriptors:
   - key: metered_model
     rate_limit:
       unit: month
-      quota: {meter: true, counts: final}   # final: skip the estimates of reservations
+      quota:
+        meter: true
+        counts: final           # skip the estimates of reservations
+        costs: after            # a cost above 1 counts even if denied; before: it never does. Also next to `domain`
 
   # At most 100 in any minute.
   - key: login

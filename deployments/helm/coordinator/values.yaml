@@ -19,7 +19,7 @@ xds: []
 #    certificates: envoy-rate-limit-eu             # a secret with tls.crt, tls.key and ca.crt: a copy of envoy-rate-limit from there
 #  - address: ai-gateway-controller.envoy-ai-gateway-system:18002
 #    node: envoy-ai-gateway-ratelimit
-#    quota: {on_store_failure: allow}              # for all its limits; also algorithm, enforcement and on_disconnect
+#    quota: {on_store_failure: allow}              # for all its limits; also algorithm, costs, enforcement and on_disconnect
 # The enforcement of the limits from Envoy Gateway, and from each xDS server whose `quota` names none: strict (the
 # default), local_first or per_region. Take local_first if they limit your own clients, so that a failover denies nobody.
 enforcement: ""

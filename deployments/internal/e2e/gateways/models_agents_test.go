@@ -43,7 +43,7 @@ func TestGatewayEnvoyLimitsModelsWithTwoAgents(t *testing.T) {
 		edit  []string
 	}{
 		"the samples":                         {folderWith(t, sampleRules), nil},
-		"looks, and a rule that says nothing": {folderWith(t, strings.Replace(sampleRules, "dialect: envoyproxy", "", 1)), nil},
+		"looks, and a rule that says nothing": {folderWith(t, strings.Replace(sampleRules, "costs: after", "", 1)), nil},
 		"1 hit before, and the sample's rule": {folderWith(t, sampleRules), oneHitBefore},
 		"Envoy AI Gateway":                    {xds.New(xds.Server{Address: aiGateway.Address, Node: xds.DefaultNode}), oneHitBefore},
 	} {

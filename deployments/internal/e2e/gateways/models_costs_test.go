@@ -14,6 +14,9 @@ import (
 	"github.com/quorate/quorate/deployments/internal/e2e/harness"
 )
 
+// withoutRefill replaces the unit of the sample's limit.
+const withoutRefill = "unit: year\n      quota: {algorithm: fixed_window}"
+
 // callModel sends a request for a team, and returns the status and what the team had left. It abandons a stream.
 func callModel(t *testing.T, url, team, route, body string) (status, left int) {
 	t.Helper()
@@ -54,7 +57,7 @@ func storingModel(w http.ResponseWriter, r *http.Request) {
 // Attachments have a flat estimate, and stored answers are free. Two of the region's three agents are down.
 func TestGatewayEnvoyChargesOnlyWhatModelsDo(t *testing.T) {
 	const chat, responses, attachment = "POST /v1/chat/completions", "POST /v1/responses", 1000
-	rules := strings.Replace(textOf(t, "rules/models.yaml"), "unit: minute", "unit: year", 1)
+	rules := strings.Replace(textOf(t, "rules/models.yaml"), "unit: minute", withoutRefill, 1)
 	agent := startAgents(t, folderWith(t, rules), 1, net.Listen)[0]
 	down := func() string { return strings.Replace(secondAgent, "8080", harness.FreePort(t), 1) }
 	envoy := samples[0]

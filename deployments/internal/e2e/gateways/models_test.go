@@ -22,7 +22,7 @@ func TestGatewayEnvoyCountsTokensOfModels(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	us := cluster(t, strings.Replace(string(text), "unit: minute", "unit: day", 1)).Regions[0] // nothing is refilled during the test
+	us := cluster(t, strings.Replace(string(text), "unit: minute", withoutRefill, 1)).Regions[0]
 	const words, cost = 200, 4321
 	read := make(chan struct{})
 	envoy := samples[0]

@@ -1,0 +1,76 @@
+package rules
+
+import (
+	"fmt"
+
+	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/rules/strictyaml"
+)
+
+// costTiming is the key `costs` of a document or a limit: whether requests state their costs before the work or after
+// it. It is empty without the key.
+type costTiming string
+
+const (
+	costsBefore costTiming = "before"
+	costsAfter  costTiming = "after"
+)
+
+var costsNames = []string{string(costsBefore), string(costsAfter)}
+
+// CostsAfter reports whether the limit has `costs: after`: a cost above one hit is for work that is already done, and
+// is charged even if its request is denied. `costs: before` sets AsksFirst.
+func (l *Limit) CostsAfter() bool { return l.costs == costsAfter }
+
+// costs reads the key `costs`.
+func (b *builder) costs(fields strictyaml.Fields) costTiming {
+	if i, ok := b.since(quota.TeamsVersion, fields.Get("costs")).Word(costsNames, false); ok {
+		return costTiming(costsNames[i])
+	}
+	return ""
+}
+
+// chooseCosts gives a limit its own `costs`, or else that of the document, unless its `settle` says the opposite. q is
+// the block `quota`.
+func (b *builder) chooseCosts(l *Limit, q strictyaml.Fields) {
+	switch own := b.costs(q); {
+	case l.contradicts(own):
+		f := q.Get("costs")
+		f.Problem("`costs: %s` contradicts `settle: %t`; remove one of them", own, l.Settle)
+	case own != "":
+		l.setCosts(own)
+	case !l.contradicts(b.documentCosts):
+		l.setCosts(b.documentCosts)
+	}
+}
+
+func (l *Limit) contradicts(c costTiming) bool {
+	return c == costsBefore && l.Settle || c == costsAfter && l.AsksFirst
+}
+
+func (l *Limit) setCosts(c costTiming) {
+	l.costs = c
+	l.AsksFirst = l.AsksFirst || c == costsBefore
+}
+
+// UndeclaredCosts returns a warning for each budget, meter and prepaid balance in the envoyproxy dialect that does not
+// say when its costs arrive. Doubts includes them.
+func (s *Set) UndeclaredCosts() (all Problems) {
+	for _, r := range s.Rules() {
+		for i := range r.Limits {
+			l := &r.Limits[i]
+			if !l.IsBudget() || !r.dialect.countsDenied(l) || len(all) == strictyaml.MaxProblems {
+				continue
+			}
+			risk := "it charges denied requests that cost more than 1"
+			if l.meter || l.prepaid || r.Shadow {
+				risk = "it can miss costs that Envoy reports after the response"
+			}
+			text := fmt.Sprintf("%s does not say when its costs arrive, so %s. Next to `domain` or in its `quota`, write "+
+				"`costs: before` (the same as `settle: false`) if requests state their cost up front, or `costs: after` "+
+				"if it follows the response", quoted(limitID(r, *l)), risk)
+			all = append(all, Problem{File: r.File, Line: r.Line, Message: text})
+		}
+	}
+	return all
+}

@@ -1,0 +1,169 @@
+package enforce
+
+import (
+	"fmt"
+	"testing"
+
+	"github.com/quorate/quorate/coordinator/budget"
+	"github.com/quorate/quorate/coordinator/quota"
+)
+
+const accountRules = `
+domain: api
+dialect: envoyproxy
+descriptors:
+  - {key: calls, rate_limit: {unit: hour, requests_per_unit: 3, quota: {enforcement: per_region}}}
+  - {key: rate, rate_limit: {unit: hour, requests_per_unit: 1000, quota: {enforcement: per_region}}}
+  - {key: closed, rate_limit: {unit: hour, requests_per_unit: 0}}
+  - {key: strict, rate_limit: {unit: month, requests_per_unit: 1000}}
+  - {key: local, rate_limit: {unit: month, requests_per_unit: 1000, quota: {enforcement: local_first}}}
+  - {key: open, rate_limit: {unit: month, requests_per_unit: 1000, quota: {on_store_failure: allow}}}
+  - {key: bucket, rate_limit: {unit: month, requests_per_unit: 1000, quota: {algorithm: token_bucket}}}
+  - {key: sliding, rate_limit: {unit: month, requests_per_unit: 1000, quota: {algorithm: sliding_window_log}}}
+  - {key: soft, shadow_mode: true, rate_limit: {unit: month, requests_per_unit: 1000}}
+  - {key: meter, rate_limit: {unit: month, quota: {meter: true}}}
+  - {key: credit, rate_limit: {quota: {prepaid: true}}}
+  - {key: localcredit, rate_limit: {quota: {prepaid: true, enforcement: local_first}}}
+  - {key: capped, rate_limit: {unit: month, requests_per_unit: 1000, quota: {max_debt: 200}}}
+  - {key: early, rate_limit: {unit: month, requests_per_unit: 100000, quota: {costs: before}}}
+  - {key: late, rate_limit: {unit: month, requests_per_unit: 1000, quota: {costs: after}}}
+`
+
+var accountKinds = []string{"strict", "local", "open", "bucket", "sliding", "soft", "meter"}
+
+func newAccountWorld(t *testing.T, head string) *budgetWorld {
+	return newWorldOf(t, quota.NewestVersion, head+accountRules)
+}
+
+func keyOfKind(kind string) quota.Key { return quota.Key("api|" + kind + "=a") }
+
+func TestCostsDecideWhetherADenialIsCharged(t *testing.T) {
+	for _, kind := range accountKinds {
+		for _, storeErr := range []error{nil, ErrStoreDown} {
+			for costs, want := range map[string]int64{"before": 0, "after": 5600} {
+				t.Run(fmt.Sprint(kind, " ", costs, " ", storeErr), func(t *testing.T) {
+					w := newAccountWorld(t, "costs: "+costs)
+					w.fail = storeErr
+					for range 8 {
+						w.gateway(1, d("closed=a"), d(kind+"=a"))
+						w.gateway(1, d("closed=a"), d(kind+"=a", 700))
+					}
+					w.fail = nil
+					w.book()
+					w.wantCounted(keyOfKind(kind), want)
+				})
+			}
+		}
+	}
+}
+
+func TestLateCostsAreChargedInFullWithoutAWait(t *testing.T) {
+	for _, kind := range accountKinds {
+		w := newAccountWorld(t, "costs: after")
+		for i := range 8 {
+			if dec := w.decide(700, d("rate=a"), d(kind+"=a")); dec.Over != (i > 0) || dec.Waited {
+				t.Errorf("%s, cost %d: have %+v", kind, i, dec)
+			}
+		}
+		w.wantCounted(keyOfKind(kind), 5600)
+	}
+}
+
+func TestLateCostsEmptyABalance(t *testing.T) {
+	for _, kind := range []string{"credit", "localcredit"} {
+		w := newAccountWorld(t, "costs: after")
+		w.amend(budget.Change{Key: keyOfKind(kind), ID: "order", TopUp: quota.Whole(1000)})
+		served := 0
+		for ; served < 10 && !w.gateway(1, d(kind+"=a")).Over; served++ {
+			if dec := w.gateway(700, d(kind+"=a")); dec.Retry > topUpGuess {
+				t.Errorf("%s: have a wait of %v", kind, dec.Retry)
+			}
+			w.book()
+		}
+		if served != 2 {
+			t.Errorf("%s: a balance of 1000 serves %d calls of 700, want 2", kind, served)
+		}
+	}
+}
+
+func TestAReservationOrAWaitIsNeverALateCost(t *testing.T) {
+	w := newAccountWorld(t, "costs: after")
+	for _, kind := range accountKinds {
+		for _, req := range []Request{{Reserves: true}, {Waits: true}} {
+			req.Domain = "api"
+			req.Descriptors = []Descriptor{d("calls=a", 5), d(kind+"=a", 5)}
+			if dec, err := w.e.Decide(t.Context(), w.now, req); err != nil || !dec.Over {
+				t.Errorf("have %+v, %v", dec, err)
+			}
+		}
+		w.wantCounted(keyOfKind(kind), 0)
+	}
+}
+
+func TestLimitsOfOneRequestKeepTheirOwnCosts(t *testing.T) {
+	w := newAccountWorld(t, "")
+	for range 3 {
+		w.gateway(700, d("late=a"), d("early=a"), d("meter=a"), d("soft=a"))
+	}
+	for kind, want := range map[string]int64{"late": 2100, "early": 700, "meter": 2100, "soft": 2100} {
+		w.wantCounted(keyOfKind(kind), want)
+	}
+}
+
+func TestMaxDebtCapsALateCost(t *testing.T) {
+	for _, ds := range [][]Descriptor{{d("capped=a", 5000)}, {d("capped=a", 5000), d("closed=a")}} {
+		w := newAccountWorld(t, "costs: after")
+		if have := w.gateway(1, ds...).Statuses[0].Uncharged; have != quota.Whole(3800) {
+			t.Errorf("have %v uncharged, want 3800", have)
+		}
+		w.wantCounted("api|capped=a", 1200)
+	}
+}
+
+func TestOnlyMaxDebtCapsASettlement(t *testing.T) {
+	w := newAccountWorld(t, "")
+	for kind, want := range map[string]int64{"strict": 5000, "bucket": 5000, "sliding": 5000, "capped": 1200} {
+		w.settleReserved(kind+"=a", 0, 0, 5000)
+		w.wantCounted(keyOfKind(kind), want)
+	}
+	old := newBudgetWorldAt(t, quota.TeamsVersion-1)
+	old.settleReserved("model=a", 0, 0, 50_000)
+	old.wantCounted("api|model=a", 20_000)
+}
+
+func TestDeniedCostsAddUpToWholeHits(t *testing.T) {
+	for _, kind := range []string{"strict", "local"} {
+		w := newAccountWorld(t, "")
+		for _, step := range []struct{ hits, want uint64 }{{1, 1}, {700, 701}, {1, 702}, {700, 1402}, {700, 2000}} {
+			w.gateway(0, d(kind+"=a", step.hits))
+			w.clerk.Nudge(budget.All)
+			w.book()
+			if have := w.books.Usage(keyOfKind(kind)).Used; have != quota.Whole(step.want) {
+				t.Errorf("%s has used %v, want %d", kind, have, step.want)
+			}
+		}
+	}
+}
+
+func TestADeniedCostCountsOnceIfTheRulesChangeDuringItsWait(t *testing.T) {
+	w := newAccountWorld(t, "")
+	w.onAwait = func(quota.Key) error {
+		w.onAwait = nil
+		w.book()
+		w.version = w.e.Adoption().Version
+		w.adopt(accountRules + "  - {key: new}\n")
+		return nil
+	}
+	if dec := w.gateway(1, d("calls=a"), d("late=a", 700)); !dec.Waited {
+		t.Errorf("have %+v", dec)
+	}
+	w.wantCounted("api|late=a", 700)
+}
+
+func TestACostAfterAProbeReachesMetersAndShadowBudgets(t *testing.T) {
+	w := newAccountWorld(t, "")
+	w.gateway(0, d("rate=a", 0))
+	w.gateway(700, d("rate=a"), d("closed=a"), d("meter=a"), d("soft=a"))
+	w.wantCounted("api|meter=a", 700)
+	w.wantCounted("api|soft=a", 700)
+}
