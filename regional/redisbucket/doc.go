@@ -73,7 +73,8 @@
 //	                        order of their first charge; #count; #places, against budget.MaxOpen. From cluster
 //	                        version 7 on, " requestTime first latest netted" follows. A refund can have an entry
 //	                        under budget.LateKey. "#r<start> <key>" is what such refunds free in the period with
-//	                        that start, and #refunds says that there are such fields. "#t<series>" has the
+//	                        that start, "#rb<start> <key>" what they may return to a balance,
+//	                        and #refunds says that there are such fields. "#t<series>" has the
 //	                        numbers of a series' tickets (budget.Ticket), and is numbered like a key. #log is
 //	                        the charge log of a sealed batch
 //	<line>:log              string: the charge log of the open batch, see budget_log.go
