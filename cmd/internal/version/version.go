@@ -8,6 +8,9 @@ package version
 
 import "runtime/debug"
 
+// release is the number of the newest section of the changelog. It is in the source because a clone may have no tags.
+const release = "0.8.0"
+
 // The linker sets these: -ldflags "-X …/version.stamp=v1.2.3". The Makefile does it.
 var (
 	stamp  string
@@ -15,12 +18,12 @@ var (
 	date   string // of the commit, as 2026-12-23
 )
 
-// Long returns the version with the commit and its date, if they are known.
+// Long returns the version with the commit and its date, if they are known, and then the number of the release.
 func Long() string {
 	if commit == "" {
-		return String()
+		return String() + " release " + release
 	}
-	return String() + " (commit " + commit + " of " + date + ")"
+	return String() + " (commit " + commit + " of " + date + ") release " + release
 }
 
 // String returns the version of this binary.

@@ -1,6 +1,8 @@
 package version
 
 import (
+	"os"
+	"regexp"
 	"runtime/debug"
 	"testing"
 )
@@ -29,7 +31,21 @@ func TestVersionIsNeverEmpty(t *testing.T) {
 func TestCommitAndDateOfARelease(t *testing.T) {
 	defer func() { stamp, commit, date = "", "", "" }()
 	stamp, commit, date = "v1.2.3", "0123456", "2026-12-23"
-	if have, want := Long(), "v1.2.3 (commit 0123456 of 2026-12-23)"; have != want {
+	if have, want := Long(), "v1.2.3 (commit 0123456 of 2026-12-23) release "+release; have != want {
 		t.Errorf("have %q, want %q", have, want)
+	}
+}
+
+func TestABuildWithoutACommitNamesTheNewestReleaseOfTheChangelog(t *testing.T) {
+	changelog, err := os.ReadFile("../../../CHANGELOG.md")
+	if err != nil {
+		t.Fatal(err)
+	}
+	newest := regexp.MustCompile(`(?m)^## (\S+)`).FindSubmatch(changelog)
+	if newest == nil {
+		t.Fatal("the changelog has no release")
+	}
+	if have, want := Long(), String()+" release "+string(newest[1]); have != want {
+		t.Errorf("have %q, want %q; update the constant release", have, want)
 	}
 }
