@@ -53,7 +53,8 @@ type terminal struct {
 	ports *strings.Replacer
 }
 
-// openTerminal returns a shell as the first commands of the page leave it. Its agents are far from the coordinator.
+// openTerminal returns a shell in a copy of the sample, with the functions of partner.sh.
+// Its agents are far from the coordinator.
 func openTerminal(t *testing.T) terminal {
 	t.Helper()
 	dir := t.TempDir()
@@ -71,7 +72,8 @@ func openTerminal(t *testing.T) terminal {
 	must(t, err)
 	out, err := shell.StdoutPipe()
 	must(t, err)
-	ports := otherPorts(t)
+	setup := harness.Read(t, harness.Testdata("partner.sh"))
+	ports := otherPorts(t, setup)
 	must(t, shell.Start())
 	t.Cleanup(func() {
 		_ = syscall.Kill(-shell.Process.Pid, syscall.SIGKILL)
@@ -80,14 +82,16 @@ func openTerminal(t *testing.T) terminal {
 			showLogs(t, dir)
 		}
 	})
-	return terminal{t, in, bufio.NewReader(out), ports}
+	term := terminal{t, in, bufio.NewReader(out), ports}
+	term.run(setup)
+	return term
 }
 
-// otherPorts replaces the ports of the page by free ones.
-func otherPorts(t *testing.T) *strings.Replacer {
+// otherPorts replaces the ports of a script by free ones.
+func otherPorts(t *testing.T, script string) *strings.Replacer {
 	t.Helper()
 	var pairs []string
-	for _, m := range regexp.MustCompile(`127\.0\.0\.1:(\d+)`).FindAllStringSubmatch(harness.Read(t, partnerPage), -1) {
+	for _, m := range regexp.MustCompile(`127\.0\.0\.1:(\d+)`).FindAllStringSubmatch(script, -1) {
 		_, port, err := net.SplitHostPort(harness.Address(t))
 		must(t, err)
 		pairs = append(pairs, m[1], port) // the first pair for a port counts
@@ -150,17 +154,19 @@ func (term terminal) awaitUse(refusals int, isGood func(partnerUse) bool) {
 func TestPartnerPageDoesWhatItShows(t *testing.T) {
 	t.Parallel()
 	commands := blocksOfPartnerPage(t, "sh")
-	if len(commands) != 6 {
+	if len(commands) != 2 {
 		t.Fatalf("the page has %d blocks of commands", len(commands))
 	}
-	startCluster, startWorkers, restart, refuse, stop := commands[1], commands[2], commands[3], commands[4], commands[5]
+	applyRules, runWorker := commands[0], commands[1]
 	term := openTerminal(t)
-	term.run(startCluster)
-	term.run(startWorkers)
+	term.run("start_coordinator; start_regions")
+	term.run(applyRules)
+	term.run("await_rules")
+	term.run("python_worker() {\n" + runWorker + "}; start_workers")
 	term.awaitUse(0, func(use partnerUse) bool { return use.Tokens > 0 })
 	time.Sleep(8 * time.Second) // the first burst must not count as use
 
-	term.run(restart)
+	term.run("reset_statistics; restart_agent")
 	time.Sleep(25 * time.Second)
 	// If the machine has stalled, the use needs longer to show.
 	term.awaitUse(0, func(use partnerUse) bool { return use.Tokens > 90 })
@@ -172,8 +178,6 @@ func TestPartnerPageDoesWhatItShows(t *testing.T) {
 	}))
 
 	// One worker gets the 429, for 8 seconds. A pause counts when the next call has come.
-	term.run("curl -s -X POST 127.0.0.1:9000/count")
-	term.run(refuse)
+	term.run("reset_statistics; refuse_one_call")
 	term.awaitUse(1, func(use partnerUse) bool { return use.Refused == 1 && use.Pause >= 3 })
-	term.run(stop)
 }
