@@ -19,5 +19,5 @@ func TestBillingDoesWhatItShows(t *testing.T) {
 		"bin/quorate-dev shop.yaml\n", strings.Replace(development, "--ready-file", "--api-port 7690 --ready-file", 1),
 		"algorithm: fixed_window,", "algorithm: fixed_window, cold_start_wait: 3s,",
 	).Replace(p.text)
-	play(t, dir, p, "", 300)
+	play(t, dir, p, 300)
 }

@@ -70,7 +70,7 @@ func TestUseByDayDoesWhatItShows(t *testing.T) {
 	p = p.edited(t, "\n## The query", fence("sh", threeDays)+"\n## The query")
 	variables := fmt.Sprintf("export PATH=$PWD/bin:$PATH PGHOST='%s' PGUSER=test PGDATABASE=postgres\n", postgres(t))
 	p.text = rules + fence("sh", variables) + p.text + fence("console", otherQueries)
-	play(t, dir, p, "", 900)
+	play(t, dir, p, 900)
 }
 
 // postgres runs an empty PostgreSQL until the test ends. It opens no port, and returns the folder of its socket.

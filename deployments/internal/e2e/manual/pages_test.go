@@ -189,11 +189,14 @@ func TestPagesThatTheCodeNamesExist(t *testing.T) {
 	}
 }
 
-// The index is the only way to some pages.
+// The index is the only way to some pages. Those about upgrading from one old version belong to the upgrade page.
 func TestTheIndexHasEveryPage(t *testing.T) {
-	index := readPage(t, "../docs/README.md")
 	for _, p := range pages(t) {
 		name, inManual := strings.CutPrefix(p.path, "../docs/")
+		index := readPage(t, "../docs/README.md")
+		if strings.HasPrefix(name, "upgrade-") {
+			index = readPage(t, "../docs/upgrade.md")
+		}
 		if inManual && p.path != index.path && !strings.Contains(index.text, "]("+name+")") {
 			t.Errorf("add %s to %s", name, index.path)
 		}

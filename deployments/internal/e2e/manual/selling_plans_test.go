@@ -70,7 +70,7 @@ export PYTHONPATH='`+client+`' '`+harness.PythonCache+`'
 sed -i.page 's|http://localhost:[0-9]*|http://localhost:8080|; s|domain="api",|& timeout=60,|' app.py`)
 	const followed = `until curl -si 'localhost:8080/v1/check?domain=api&requests=pro&org=acme' | grep -q 'q=5000;'`
 	p = p.edited(t, "$ sleep 2;", "$ "+followed+"; do sleep 0.1; done;")
-	play(t, dir, p, "", 300)
+	play(t, dir, p, 300)
 }
 
 // checkPython lints a program of a page, and checks its types against the client.

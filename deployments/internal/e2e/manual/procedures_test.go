@@ -1,0 +1,86 @@
+package manual
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/quorate/quorate/deployments/internal/e2e/harness"
+	"github.com/quorate/quorate/regional/redisbucket/redistest"
+)
+
+// machinePaths keeps a page's commands inside the directory that stands in for a machine.
+var machinePaths = strings.NewReplacer("/etc/quorate", "./etc", "/var/lib/quorate", "./data")
+
+// playProcedures sets up the cluster of docs/install.md, and runs the commands of the named pages on it, under load.
+// The processes, their settings, mTLS and Redis are real. testdata/procedures/machines.sh stands in for the machines,
+// ssh and systemd. Clusters that run at the same time need different numbers, from 0 to 9.
+func playProcedures(t *testing.T, number int, names []string) {
+	redistest.SkipIfMissing(t)
+	blocks := withHiddenSteps(t, "install")
+	for _, name := range names {
+		blocks = append(blocks, withHiddenSteps(t, name)...)
+	}
+	dir := t.TempDir()
+	script, shown := scriptOf(t, dir, blocks)
+	network := fmt.Sprintf("127.%d.%d", 1+os.Getpid()>>8&0x7f, os.Getpid()&0xff)
+	prelude := fmt.Sprintf("PATH=%q:$PATH network=%s first_address=%d\nsource %q\nsource %q\n",
+		harness.Binaries(t), network, 1+20*number,
+		harness.Testdata("procedures/machines.sh"), harness.Testdata("procedures/checks.sh"))
+	runScript(t, dir, prelude+machinePaths.Replace(script))
+	checkOutputs(t, dir, shown)
+	checkAudit(t, dir)
+}
+
+// withHiddenSteps returns the blocks of docs/NAME.md, and between them the set-up, faults and checks of
+// testdata/procedures/NAME.sh. There, a line "#@ TEXT" begins a step that runs where the page's prose says TEXT.
+// The step "#@ END" runs last.
+func withHiddenSteps(t *testing.T, name string) []harness.Block {
+	t.Helper()
+	p := readPage(t, "../docs/"+name+".md")
+	blocks := p.blocks()
+	steps := harness.Read(t, harness.Testdata("procedures/"+name+".sh"))
+	for _, step := range strings.Split("\n"+steps, "\n#@ ")[1:] {
+		place, commands, _ := strings.Cut(step, "\n")
+		before := p.text
+		if place != "END" {
+			if n := strings.Count(p.text, place); n != 1 {
+				t.Fatalf("%s.sh has a step at %q, which %s says %d times; want once", name, place, p.path, n)
+			}
+			before, _, _ = strings.Cut(p.text, place)
+		}
+		line := 1 + strings.Count(before, "\n")
+		blocks = append(blocks, harness.Block{Language: "sh", Text: commands + "\n", Path: p.path, Line: line})
+	}
+	slices.SortStableFunc(blocks, func(a, b harness.Block) int { return a.Line - b.Line })
+	return blocks
+}
+
+// checkAudit checks that every request of the background load got a decision, and that its limit of 100 a minute held.
+func checkAudit(t *testing.T, dir string) {
+	t.Helper()
+	var admitted, denied int
+	var seconds float64
+	for line := range strings.Lines(harness.Read(t, filepath.Join(dir, "audit"))) {
+		var host, status string
+		_, err := fmt.Sscan(line, &seconds, &host, &status)
+		harness.Must(t, err)
+		switch status {
+		case "200":
+			admitted += 4
+		case "429":
+			denied++
+		default:
+			t.Errorf("after %.0f s of load, %s answered with %s", seconds, host, status)
+		}
+	}
+	limit := 100 + 100*(seconds+1)/60
+	deniedTooEarly := denied > 0 && admitted < 50
+	if admitted == 0 || deniedTooEarly || float64(admitted) > limit {
+		t.Errorf("%d tokens were admitted in %.0f s, and the limit is %.0f", admitted, seconds, limit)
+	}
+	t.Logf("in %.0f s %d tokens were admitted, and %d requests denied", seconds, admitted, denied)
+}

@@ -1,0 +1,43 @@
+#@ In the copy of `agent.yaml`
+start_redis ap
+sed -i 's/\bus\b/ap/g' cluster/ap-1.example.com/agent.yaml
+
+#@ ### Remove a region
+await_ready ap-1
+
+#@ In each copy of `coordinator.yaml`
+for i in 4 5; do
+  config=cluster/c$i.example.com/coordinator.yaml
+  sed -i -E "/^(node|grpc_advertise|tls_cert|tls_key):/s/1/$i/" $config
+  echo "raft_advertise: c$i.example.com:7601" >>$config
+done
+
+#@ A removed node exits
+says '5 voters, 2 more may fail' quoratectl cluster status --wait 1m
+for name in c4 c5; do on $name touch removed; done
+
+#@ To move a node
+says '3 voters, 1 more may fail' quoratectl cluster remove n4
+await on c4 test -s status
+quoratectl cluster status --wait 1m
+old_pid=$(on c3 cat pid)
+
+#@ Restart agents one at a time
+test "$(on c3 cat pid)" != "$old_pid" # the loop has not ended early
+quoratectl cluster status --wait 1m
+
+#@ If all nodes are lost
+touch stop-load # after a restore, recent usage can be spent again
+wait $load
+for name in c1 c2 c3; do on $name lose_disk; done
+
+#@ Remove the `restore` setting
+await_rules
+says api_key quoratectl rules get
+sed -i '/^restore:/d' "$machines"/c{1,2,3}/etc/coordinator.yaml
+
+#@ **Without a backup**
+for name in c1 c2 c3; do on $name lose_disk; done
+
+#@ END
+await_rules
