@@ -241,10 +241,7 @@ func TestEditAfterQuoratectl(t *testing.T) {
 
 func TestReadyFileAndQuoratectl(t *testing.T) {
 	t.Setenv("QUORATE_ENDPOINTS", "") // as on a laptop without settings
-	bin := t.TempDir()
-	if out, err := exec.Command("go", "build", "-ldflags=-s", "-o", bin, "../quoratectl").CombinedOutput(); err != nil {
-		t.Fatalf("build quoratectl: %v\n%s", err, out)
-	}
+	bin := buildQuoratectl(t)
 	dir := t.TempDir()
 	write(t, dir, "shop.yaml", oncePerDay)
 	p := start(t, dir, "--regions", "eu", "--ready-file", "ready.json", "shop.yaml")

@@ -26,9 +26,7 @@ descriptors:
 
 func TestQuoratectlKnowsEachEnforcement(t *testing.T) {
 	dir := t.TempDir()
-	if out, err := exec.Command("go", "build", "-ldflags=-s", "-o", dir, "../quoratectl").CombinedOutput(); err != nil {
-		t.Fatalf("build quoratectl: %v\n%s", err, out)
-	}
+	bin := buildQuoratectl(t)
 	write(t, dir, "shop.yaml", allKinds)
 	p := start(t, dir, "--ready-file", "ready.json", "shop.yaml")
 	p.says(t, "(?s)shop/server allows 10 per hour, in each region.*Ctrl-C")
@@ -47,7 +45,7 @@ func TestQuoratectlKnowsEachEnforcement(t *testing.T) {
 		args = append(args, "--endpoints", r.Coordinator)
 		deadline := time.Now().Add(time.Minute)
 		for {
-			out, _ := exec.Command(filepath.Join(dir, "quoratectl"), args...).CombinedOutput() // doctor wants three nodes
+			out, _ := exec.Command(filepath.Join(bin, "quoratectl"), args...).CombinedOutput() // doctor wants three nodes
 			if regexp.MustCompile(pattern).Match(out) {
 				return
 			}
