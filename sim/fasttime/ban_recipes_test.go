@@ -45,6 +45,7 @@ func (w *world) bansPool(regions []string, workers int, pause time.Duration) (ba
 }
 
 func TestWhomTheBanForAnAPIHits(t *testing.T) {
+	t.Parallel()
 	const shortestRetryAfter = time.Second
 	recipe, _ := bansOfTheManual(t)
 	for ban, spared := range map[string]int{recipe: 8, "ban: {after: 10s, within: 1m, for: 10m}": 2} {
@@ -63,6 +64,7 @@ func TestWhomTheBanForAnAPIHits(t *testing.T) {
 }
 
 func TestWhomTheBanForLoginsHits(t *testing.T) {
+	t.Parallel()
 	doc := localFirstLogins(t)
 	if _, recipe := bansOfTheManual(t); !strings.Contains(doc, recipe) {
 		t.Fatalf("logins.yaml lacks the manual's %s", recipe)

@@ -9,6 +9,7 @@ import (
 )
 
 func TestALocalFirstBudgetSurvivesALostLeaderAnEmptyStoreAndAPartition(t *testing.T) {
+	t.Parallel()
 	rules := "{domain: api, descriptors: [{key: ip, rate_limit: " +
 		"{unit: month, requests_per_unit: 100, quota: {algorithm: fixed_window, enforcement: local_first}}}]}"
 	run(t, rules, func(w *world) {
@@ -45,6 +46,7 @@ func TestALocalFirstBudgetSurvivesALostLeaderAnEmptyStoreAndAPartition(t *testin
 }
 
 func TestWithoutRedisTheLeaderSaysWhatIsLeftOfALocalFirstBudget(t *testing.T) {
+	t.Parallel()
 	rules := "{domain: api, descriptors: [{key: ip, rate_limit: " +
 		"{unit: month, requests_per_unit: 100, quota: {algorithm: fixed_window, enforcement: local_first}}}]}"
 	run(t, rules, func(w *world) {

@@ -181,6 +181,7 @@ func (w *world) applied() uint64 {
 // Renewals are not logged, whatever number of leases they renew: in a steady
 // state the log grows by the leader's clock alone.
 func TestLogOfASteadyStateDoesNotGrowWithLeases(t *testing.T) {
+	t.Parallel()
 	doc := document(100, "standing")
 	set, err := rules.Parse([]quota.Source{{Name: "api.yaml", Text: doc}})
 	if err != nil {

@@ -26,6 +26,7 @@ func centralCounterRules(t *testing.T) string {
 
 // The region with all the weight decides every request as one token bucket would, and never waits for the leader.
 func TestTheCentralCounterRecipeDecidesLikeOneBucket(t *testing.T) {
+	t.Parallel()
 	runFar(t, ledFromEU, centralCounterRules(t), func(w *world) {
 		w.wantCentralDecisions("with coordinators")
 		for _, n := range w.nodes {

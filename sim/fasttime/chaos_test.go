@@ -9,6 +9,7 @@ import (
 // Five minutes of everything at once, chosen at random, and then liveness: what is
 // healed serves again. FASTTIME_FOR=1h gives it another length.
 func TestRandomFaults(t *testing.T) {
+	t.Parallel()
 	length := length(t, "FASTTIME_FOR", 5*time.Minute)
 	run(t, document(100, "standing"), func(w *world) {
 		w.loads()

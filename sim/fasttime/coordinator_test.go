@@ -41,6 +41,7 @@ func (w *world) agree() {
 }
 
 func TestK79LeaderIsolationCostsNoLease(t *testing.T) {
+	t.Parallel()
 	run(t, document(100, "standing"), func(w *world) {
 		w.loads()
 		time.Sleep(20 * time.Second)
@@ -62,6 +63,7 @@ func TestK79LeaderIsolationCostsNoLease(t *testing.T) {
 }
 
 func TestFollowerKillIsNotNoticed(t *testing.T) {
+	t.Parallel()
 	run(t, document(100, "standing"), func(w *world) {
 		w.loads()
 		time.Sleep(20 * time.Second)
@@ -85,6 +87,7 @@ func TestFollowerKillIsNotNoticed(t *testing.T) {
 }
 
 func TestMajorityLossLeavesStandingSharesAndRecovers(t *testing.T) {
+	t.Parallel()
 	run(t, document(100, "standing"), func(w *world) {
 		w.loads()
 		time.Sleep(20 * time.Second)
@@ -111,6 +114,7 @@ func TestMajorityLossLeavesStandingSharesAndRecovers(t *testing.T) {
 // see its session expire: silent time counts across terms. It counts while
 // somebody leads, so the time it takes depends on how long elections are.
 func TestK70RepeatedElectionsDoNotKeepADeadRegionsQuota(t *testing.T) {
+	t.Parallel()
 	timing := quota.DefaultTiming()
 	for _, c := range []struct {
 		name     string

@@ -12,6 +12,7 @@ import (
 //
 // FASTTIME_FOR=1h plays more crashes.
 func TestLeasesOutlastACrashOfTheLeader(t *testing.T) {
+	t.Parallel()
 	for _, tt := range []struct {
 		reason    string
 		perSecond float64

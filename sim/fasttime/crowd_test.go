@@ -13,6 +13,7 @@ import (
 // Each address of the crowd exceeds its share, which costs some ten operations. With a commit of 240 ms the leader
 // makes 17,000 a second.
 func TestACrowdDoesNotStarveTheCustomersOfAnotherRule(t *testing.T) {
+	t.Parallel()
 	const doc = `
 domain: api
 descriptors:

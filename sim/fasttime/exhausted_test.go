@@ -7,6 +7,7 @@ import (
 )
 
 func TestCallersAboveAStrictLimitInAllRegionsAreDeniedAtOnce(t *testing.T) {
+	t.Parallel()
 	const doc = `
 domain: api
 descriptors:

@@ -165,6 +165,7 @@ func (p *plan) way() isolation {
 //
 // FASTTIME_SEED chooses another plan and FASTTIME_FOR=10h another length.
 func TestRandomLeaderIsolation(t *testing.T) {
+	t.Parallel()
 	lasts, p, limit := length(t, "FASTTIME_FOR", 20*time.Minute), newPlan(t), capacity(10, 10)
 	started := time.Now() // outside of the bubble, where time is real
 	run(t, document(10, "standing"), func(w *world) {

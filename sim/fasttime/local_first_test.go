@@ -15,6 +15,7 @@ import (
 )
 
 func TestAPageUnderALocalFirstRateCostsNoEntry(t *testing.T) {
+	t.Parallel()
 	for _, regions := range []int{3, 12, 30} {
 		runVisitors(t, regions, visitorRules("local_first", tenPerMinute), func(w *world, names []string) {
 			const span = 20 * time.Second
@@ -31,6 +32,7 @@ func TestAPageUnderALocalFirstRateCostsNoEntry(t *testing.T) {
 }
 
 func TestLocalFirstDeniesNobodyBelowTheLimit(t *testing.T) {
+	t.Parallel()
 	runVisitors(t, 5, visitorRules("local_first", fivePerSecond), func(w *world, names []string) {
 		const gap = time.Second / 4
 		every(gap, time.Minute, func(i int) { w.wantVisits("in five regions", 1, 1, names[i%5], "a") })
@@ -64,6 +66,7 @@ func (w *world) takeAll(regions []string, perSecond float64, gap, lasts time.Dur
 }
 
 func TestAClientWhoTakesAllInEveryRegionRepaysIt(t *testing.T) {
+	t.Parallel()
 	for _, c := range []struct {
 		limit   string
 		burst   float64
@@ -100,6 +103,7 @@ func (w *world) exhaust(address string) {
 }
 
 func TestADebtIsShownAndRepaid(t *testing.T) {
+	t.Parallel()
 	runVisitors(t, 3, visitorRules("local_first", tenPerMinute), func(w *world, _ []string) {
 		w.exhaust("a")
 		if have := w.visit("ap", "a").Retry; have < 116*time.Second || have > 120*time.Second {
@@ -119,6 +123,7 @@ func TestADebtIsShownAndRepaid(t *testing.T) {
 }
 
 func TestAResetEndsADebtAndOutlastsIt(t *testing.T) {
+	t.Parallel()
 	runVisitors(t, 3, visitorRules("local_first", tenPerMinute), func(w *world, _ []string) {
 		w.exhaust("a")
 		w.atLeader(func(ctx context.Context, conn *grpc.ClientConn) (any, error) {
@@ -144,6 +149,7 @@ func TestAResetEndsADebtAndOutlastsIt(t *testing.T) {
 }
 
 func TestAHigherLimitRepaysADebtSooner(t *testing.T) {
+	t.Parallel()
 	for how, raise := range map[string]func(w *world){
 		"an edit": func(w *world) { w.apply(visitorRules("local_first", "unit: hour, requests_per_unit: 1000")) },
 		"a temporary limit": func(w *world) {
@@ -168,6 +174,7 @@ func TestAHigherLimitRepaysADebtSooner(t *testing.T) {
 }
 
 func TestUseInTwoRegionsByTurns(t *testing.T) {
+	t.Parallel()
 	runVisitors(t, 3, visitorRules("local_first", tenPerHour), func(w *world, names []string) {
 		every(3*time.Second, 36*time.Second, func(i int) {
 			if over := w.visit(names[i%2], "a").Over; i < 10 && over || i == 11 && !over {
@@ -178,6 +185,7 @@ func TestUseInTwoRegionsByTurns(t *testing.T) {
 }
 
 func TestAClientInOneRegionGetsExactlyTheLimit(t *testing.T) {
+	t.Parallel()
 	for _, enforcement := range []string{"local_first", "per_region"} {
 		runVisitors(t, 3, visitorRules(enforcement, tenPerHour), func(w *world, _ []string) {
 			w.addAgent("us")
@@ -193,6 +201,7 @@ func TestAClientInOneRegionGetsExactlyTheLimit(t *testing.T) {
 }
 
 func TestRegionsThatCountByThemselves(t *testing.T) {
+	t.Parallel()
 	runVisitors(t, 3, visitorRules("per_region", tenPerHour), func(w *world, names []string) {
 		every(5*time.Second, 50*time.Second, func(int) {
 			for _, name := range names {
@@ -204,6 +213,7 @@ func TestRegionsThatCountByThemselves(t *testing.T) {
 }
 
 func TestKindsMixInOneRequest(t *testing.T) {
+	t.Parallel()
 	runVisitors(t, 3, visitorRules("local_first", tenPerHour), func(w *world, _ []string) {
 		admitted := 0
 		every(time.Second, 20*time.Second, func(int) {
@@ -220,6 +230,7 @@ func TestKindsMixInOneRequest(t *testing.T) {
 }
 
 func TestLocalFirstAfterANewLeaderAndRestartsAmidACrowd(t *testing.T) {
+	t.Parallel()
 	runVisitors(t, 3, visitorRules("local_first", tenPerMinute), func(w *world, names []string) {
 		w.kill(w.leader())
 		w.leave(w.regions["eu"].agents[0])
@@ -240,6 +251,7 @@ func TestLocalFirstAfterANewLeaderAndRestartsAmidACrowd(t *testing.T) {
 }
 
 func TestARegionThatIsCutOffGoesOnAndIsSeenAsUncounted(t *testing.T) {
+	t.Parallel()
 	runVisitors(t, 3, visitorRules("local_first", tenPerMinute), func(w *world, _ []string) {
 		w.cut("eu", true)
 		every(time.Second, 90*time.Second, func(i int) { w.wantVisits("cut off", 10, 12, "eu", i) })
@@ -257,6 +269,7 @@ func TestARegionThatIsCutOffGoesOnAndIsSeenAsUncounted(t *testing.T) {
 }
 
 func TestLocalFirstBucketsBeginFullAfterALossOfData(t *testing.T) {
+	t.Parallel()
 	runVisitors(t, 3, visitorRules("local_first", tenPerHour), func(w *world, _ []string) {
 		w.regions["eu"].redis.restart()
 		every(100*time.Millisecond, 10*time.Second, func(i int) { w.wantVisits("a page", 8, 8, "eu", i) })
@@ -265,6 +278,7 @@ func TestLocalFirstBucketsBeginFullAfterALossOfData(t *testing.T) {
 
 // By the leader's clock, the client takes 36 seconds of refill too many in that hour.
 func TestAFastClockPilesUpNoDebt(t *testing.T) {
+	t.Parallel()
 	runVisitors(t, 3, visitorRules("local_first", fivePerSecond), func(w *world, names []string) {
 		w.regions["us"].redis.runFast()
 		every(time.Second/2, time.Hour, func(int) { w.visits(4, "us", "a") })
@@ -278,6 +292,7 @@ func TestAFastClockPilesUpNoDebt(t *testing.T) {
 }
 
 func TestAnotherEnforcementBeginsAnew(t *testing.T) {
+	t.Parallel()
 	runVisitors(t, 3, visitorRules("local_first", tenPerHour), func(w *world, _ []string) {
 		w.visits(10, "eu", "a")
 		for _, enforcement := range []string{"per_region", "local_first", "strict", "per_region"} {

@@ -6,6 +6,7 @@ import (
 )
 
 func TestAnOutageOfTheStoreDeniesNoVisitor(t *testing.T) {
+	t.Parallel()
 	for _, enforcement := range []string{"strict", "local_first", "per_region"} {
 		runVisitors(t, 3, visitorRules(enforcement, "unit: minute, requests_per_unit: 60"), func(w *world, _ []string) {
 			w.addAgent("eu")
@@ -25,6 +26,7 @@ func TestAnOutageOfTheStoreDeniesNoVisitor(t *testing.T) {
 
 // By default, an outage adds the agent's part to the Bound: here a burst of 30, however often the store goes away.
 func TestAStoreThatComesAndGoesAddsOnePartToTheBound(t *testing.T) {
+	t.Parallel()
 	const doc = `
 domain: api
 descriptors:

@@ -82,6 +82,7 @@ func (w *world) guesses(region, login string) (n int) {
 }
 
 func TestLocalFirstDeniesNoCorrectLogin(t *testing.T) {
+	t.Parallel()
 	runVisitors(t, 5, localFirstLogins(t), func(w *world, names []string) {
 		// In each phase, regular users and offices have more logins than their limits.
 		phase := func(when string) {

@@ -9,6 +9,7 @@ import (
 
 // This is a cost of local_first that docs/rules.md names.
 func TestAProbeOfALocalFirstRateLimitKnowsOnlyItsRegion(t *testing.T) {
+	t.Parallel()
 	runVisitors(t, 3, visitorRules("local_first", tenPerHour), func(w *world, _ []string) {
 		w.wantVisits("at first", 6, 6, "eu", "a")
 		probe := descriptor("ip", "a")

@@ -11,6 +11,7 @@ import (
 
 // The cut is longer than a session: the other regions get what the region held.
 func TestRegionCutOff(t *testing.T) {
+	t.Parallel()
 	for _, c := range []struct {
 		policy      string
 		least, most float64 // what the region admits while it is cut off, of 100/s offered
@@ -71,6 +72,7 @@ func (w *world) forget(name string) {
 }
 
 func TestShortCutIsNotNoticed(t *testing.T) {
+	t.Parallel()
 	run(t, document(100, "standing"), func(w *world) {
 		w.loads()
 		time.Sleep(30 * time.Second)
@@ -87,6 +89,7 @@ func TestShortCutIsNotNoticed(t *testing.T) {
 }
 
 func TestK68AgentKilledWithoutGoodbye(t *testing.T) {
+	t.Parallel()
 	timing := quota.DefaultTiming()
 	run(t, document(100, "standing"), func(w *world) {
 		w.load("eu", 300)
@@ -109,6 +112,7 @@ func TestK68AgentKilledWithoutGoodbye(t *testing.T) {
 }
 
 func TestOneOfTwoAgentsKilled(t *testing.T) {
+	t.Parallel()
 	run(t, document(100, "standing"), func(w *world) {
 		w.addAgent("eu")
 		w.within(10*time.Second, "both agents are connected", w.connected)
@@ -123,6 +127,7 @@ func TestOneOfTwoAgentsKilled(t *testing.T) {
 }
 
 func TestStoreRestartedEmpty(t *testing.T) {
+	t.Parallel()
 	for _, c := range []struct {
 		name string
 		away time.Duration
@@ -155,6 +160,7 @@ func TestStoreRestartedEmpty(t *testing.T) {
 // Missing buckets are not full ones: with large standing shares, a store that
 // forgets everything every few seconds would soon admit far too much.
 func TestStoreEmptiedAgainAndAgain(t *testing.T) {
+	t.Parallel()
 	doc := strings.Replace(document(100, "standing"), "standing_share: 0.12", "standing_share: 0.9", 1)
 	run(t, doc, func(w *world) {
 		w.loads()
@@ -170,6 +176,7 @@ func TestStoreEmptiedAgainAndAgain(t *testing.T) {
 // A region of the first share table whose first agent starts when the others have
 // long used its part of the limit.
 func TestRegionThatStartsLate(t *testing.T) {
+	t.Parallel()
 	doc := strings.Replace(document(100, "standing"), "standing_share: 0.12", "standing_share: 0.9", 1)
 	runWith(t, doc, coordinator.RaftTimeouts{}, []string{"eu", "us"}, func(w *world) {
 		w.load("eu", 300)
@@ -188,6 +195,7 @@ func TestRegionThatStartsLate(t *testing.T) {
 
 // A region that reaches followers only is sent to a leader that it cannot reach.
 func TestRegionThatReachesOnlyFollowers(t *testing.T) {
+	t.Parallel()
 	run(t, document(100, "standing"), func(w *world) {
 		w.loads()
 		time.Sleep(30 * time.Second)
@@ -205,6 +213,7 @@ func TestRegionThatReachesOnlyFollowers(t *testing.T) {
 // Answers arrive after 2.4 s, which is later than they are believed: the region
 // lives as if it were cut off, and the many late ones do no harm.
 func TestLateAnswersAreNotBelieved(t *testing.T) {
+	t.Parallel()
 	run(t, document(100, "standing"), func(w *world) {
 		w.loads()
 		time.Sleep(30 * time.Second)

@@ -37,6 +37,7 @@ func (c *callers) openPages(rule string, requests int, gap time.Duration) {
 }
 
 func TestAdmitOnColdStartAdmitsAtOnce(t *testing.T) {
+	t.Parallel()
 	everywhere(t, smallLimits, func(w *world) {
 		for _, gap := range []time.Duration{0, 20 * ms, 60 * ms, 150 * ms} {
 			c := &callers{w: w, patience: 500 * ms}
@@ -50,6 +51,7 @@ func TestAdmitOnColdStartAdmitsAtOnce(t *testing.T) {
 }
 
 func TestAPageBelowAStrictLimitIsServed(t *testing.T) {
+	t.Parallel()
 	everywhere(t, smallLimits, func(w *world) {
 		for _, page := range []struct {
 			rule     string
@@ -71,6 +73,7 @@ func TestAPageBelowAStrictLimitIsServed(t *testing.T) {
 
 // The requests in eu draw the tokens of a key there, but a second limit keeps them from being spent.
 func TestUnspentTokensFollowTheNextRequest(t *testing.T) {
+	t.Parallel()
 	everywhere(t, smallLimits, func(w *world) {
 		first := &callers{w: w, patience: time.Second}
 		last := &callers{w: w, patience: time.Second}
@@ -91,6 +94,7 @@ func TestUnspentTokensFollowTheNextRequest(t *testing.T) {
 }
 
 func TestAVisitorWithinTheShareCostsOtherRegionsNothing(t *testing.T) {
+	t.Parallel()
 	runFar(t, ledFromUS, smallLimits, func(w *world) {
 		const visitors = 20
 		c := &callers{w: w, patience: time.Second}

@@ -72,6 +72,7 @@ func (w *world) reaches(limit time.Duration, name string, perSecond float64) tim
 }
 
 func TestThreeTimesTheLimit(t *testing.T) {
+	t.Parallel()
 	for _, c := range []struct {
 		name  string
 		loads map[string]float64
@@ -96,6 +97,7 @@ func TestThreeTimesTheLimit(t *testing.T) {
 
 // If the last agent of a region leaves, it may come back at once, so its leases stay until the session ends.
 func TestOthersHaveTheQuotaOfARegionThatHasLeft(t *testing.T) {
+	t.Parallel()
 	run(t, document(100, "standing"), func(w *world) {
 		w.load("eu", 300)
 		w.load("us", 300)
@@ -111,6 +113,7 @@ func TestOthersHaveTheQuotaOfARegionThatHasLeft(t *testing.T) {
 }
 
 func TestRuleEditsUnderLoad(t *testing.T) {
+	t.Parallel()
 	run(t, document(100, "standing"), func(w *world) {
 		w.loads()
 		time.Sleep(30 * time.Second)

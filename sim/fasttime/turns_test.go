@@ -37,6 +37,7 @@ func (w *world) work(span time.Duration, partner string, regions []string) map[s
 }
 
 func TestRegionsTakeTurnsAtASmallBurst(t *testing.T) {
+	t.Parallel()
 	const turns = 40
 	for _, tt := range []struct {
 		limit string
