@@ -59,6 +59,7 @@ func apart(n int) (keys []quota.Key) {
 }
 
 func TestCluster(t *testing.T) {
+	t.Parallel()
 	c := redistest.RunCluster(t, 3, false)
 	for _, tc := range []struct {
 		name string

@@ -31,10 +31,12 @@ type frozenBudgets struct {
 
 // This test knows nothing of the layout: whatever a later one is, it must answer the same.
 func TestFrozenSamplesOfBudgets(t *testing.T) {
+	t.Parallel()
 	archives, err := filepath.Glob("../../deployments/upgrade/testdata/*.zip")
 	if err != nil || len(archives) < 2 {
 		t.Fatalf("the samples are %v: %v", archives, err)
 	}
+	c := redistest.RunCluster(t, 3, false)
 	for _, path := range archives {
 		if filepath.Base(path) == "2816024.zip" { // it has no budgets
 			continue
@@ -45,7 +47,7 @@ func TestFrozenSamplesOfBudgets(t *testing.T) {
 		})
 		t.Run(filepath.Base(path)+"/cluster", func(t *testing.T) {
 			f := readFrozenBudgets(t, path, "redis/cluster.json")
-			f.check(t, f.open(t, redistest.RunCluster(t, 3, false).URL()))
+			f.check(t, f.open(t, emptied(t, c).URL()))
 		})
 	}
 }

@@ -40,18 +40,33 @@ type frozenRegion struct {
 }
 
 func TestFrozenSamples(t *testing.T) {
+	t.Parallel()
 	archives, err := filepath.Glob("../../deployments/upgrade/testdata/*.zip")
 	if err != nil || len(archives) == 0 {
 		t.Fatalf("there are no samples: %v", err)
 	}
+	c := redistest.RunCluster(t, 3, false)
 	for _, path := range archives {
 		t.Run(filepath.Base(path)+"/single", func(t *testing.T) {
 			testFrozen(t, redistest.Run(t).URL(), readFrozen(t, path, "redis/single.json"), "prefetched")
 		})
 		t.Run(filepath.Base(path)+"/cluster", func(t *testing.T) {
-			testFrozen(t, redistest.RunCluster(t, 3, false).URL(), readFrozen(t, path, "redis/cluster.json"), "refunded", "given")
+			testFrozen(t, emptied(t, c).URL(), readFrozen(t, path, "redis/cluster.json"), "refunded", "given")
 		})
 	}
+}
+
+// emptied deletes the keys and scripts of a cluster, and returns it. Starting a new one would take seconds.
+func emptied(t *testing.T, c *redistest.Cluster) *redistest.Cluster {
+	t.Helper()
+	for _, node := range c.Nodes {
+		for _, command := range [][]string{{"FLUSHALL"}, {"SCRIPT", "FLUSH"}} {
+			if _, err := node.Do(command...); err != nil {
+				t.Fatal(err)
+			}
+		}
+	}
+	return c
 }
 
 func readFrozen(t *testing.T, path, name string) (f frozenRegion) {
