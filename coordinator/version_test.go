@@ -84,7 +84,7 @@ func testAnUpgradeWaitsForAllAndThenRefusesOldAgents(t *testing.T) {
 	})
 
 	eventually(t, "the old agent is refused", func() bool { return old.sync() == nil && old.refused != nil })
-	if r := old.refused; r.Code != quota.RefusedTooOld || !strings.Contains(r.Message, "it knows cluster version 1") {
+	if r := old.refused; r.Code != quota.RefusedTooOld || !strings.Contains(r.Message, "it supports cluster version 1") {
 		t.Errorf("have the refusal %+v", r)
 	}
 	eu.must()

@@ -46,7 +46,7 @@ func checkCoordinatorsCommand(s *settings.Settings, o *options) *cobra.Command {
 
 func checkCoordinators(c *cobra.Command, o options, wait time.Duration) error {
 	if len(o.Coordinators) == 0 {
-		return cli.Fail(cli.Usage, errors.New("coordinators: give the addresses to try"), whatToDo)
+		return cli.Fail(cli.Usage, errors.New("coordinators: specify the addresses to check"), whatToDo)
 	}
 	client, err := o.coordinatorTLS(tlsfiles.New(slog.New(slog.DiscardHandler)))
 	if err != nil {
@@ -74,7 +74,7 @@ func checkCoordinators(c *cobra.Command, o options, wait time.Duration) error {
 		fmt.Fprintf(c.OutOrStdout(), "%s: %s\n", address, result)
 	}
 	if !slices.Contains(failures, nil) {
-		return cli.Fail(cli.Unavailable, errors.New("no coordinator answers"),
+		return cli.Fail(cli.Unavailable, errors.New("no coordinator answered"),
 			"Check the addresses in `coordinators`, the firewall, and the certificate.")
 	}
 	return nil

@@ -15,7 +15,7 @@ import (
 func checkReadyCommand(s *settings.Settings, o *options) *cobra.Command {
 	return &cobra.Command{
 		Use: "check-ready", Short: "Check whether the agent on this machine is ready", Args: cobra.NoArgs,
-		Long: "check-ready asks /readyz at admin_addr. It is for Docker's health checks, because the image\n" +
+		Long: "check-ready queries /readyz on admin_addr. It is for Docker's health checks, because the image\n" +
 			"has no curl.\n\n" +
 			"Exit codes: 0 the agent is ready, 1 it is not.",
 		RunE: func(*cobra.Command, []string) error {
@@ -23,7 +23,7 @@ func checkReadyCommand(s *settings.Settings, o *options) *cobra.Command {
 				return cli.Fail(cli.Usage, err, whatToDo)
 			}
 			if o.AdminAddr == "" {
-				return cli.Usagef("admin_addr: it is empty, so the agent has no /readyz")
+				return cli.Usagef("admin_addr is empty, so the agent has no /readyz")
 			}
 			if err := checkReady(o.AdminAddr); err != nil {
 				return cli.Fail(cli.No, err, "")

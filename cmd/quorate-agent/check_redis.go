@@ -37,7 +37,7 @@ func attachRedis(root *cobra.Command, s *settings.Settings, o *options) {
 
 func checkRedis(c *cobra.Command, o options, warnings []string) error {
 	if o.Redis.URL == "" || o.Redis.URL == regional.Embedded {
-		return cli.Fail(cli.Usage, errors.New("redis: give the server to try, as "+redisbucket.Schemes), whatToDo)
+		return cli.Fail(cli.Usage, errors.New("redis: specify the server to check, as "+redisbucket.Schemes), whatToDo)
 	}
 	log, err := logging.New(c.ErrOrStderr(), logging.Options{Level: "warn", Format: o.Log.Format})
 	if err != nil {
@@ -56,7 +56,8 @@ func checkRedis(c *cobra.Command, o options, warnings []string) error {
 	about, err := redisbucket.Check(c.Context(), cfg)
 	switch {
 	case errors.As(err, new(net.Error)):
-		return cli.Fail(cli.Unavailable, err, "Check the address, the firewall, and whether the server wants TLS (rediss://).")
+		return cli.Fail(cli.Unavailable, err,
+			"Check the address, the firewall, and whether the server requires TLS (rediss://).")
 	case err != nil:
 		return cli.Fail(cli.No, err, "")
 	}

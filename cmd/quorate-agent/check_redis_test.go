@@ -37,7 +37,7 @@ func TestCheckRedis(t *testing.T) {
 		{"no such database", "--redis " + r.URL() + "/99", cli.No, "DB index is out of range"},
 		{"no cluster", "--redis redis+cluster://" + r.Addr(), cli.No, "take +cluster out"},
 		{"nobody is there", "--redis " + gone.URL(), cli.Unavailable, "Check the address"},
-		{"no server is named", "", cli.Usage, "give the server"},
+		{"no server is named", "", cli.Usage, "specify the server"},
 		{"no URL", "--redis " + r.Addr(), cli.Usage, "write redis:// before it"},
 	} {
 		code, stdout, stderr := run(t.Context(), strings.Fields("check-redis "+tc.args)...)

@@ -52,8 +52,8 @@ func TestChecksOfCoordinatorsAndReadiness(t *testing.T) {
 	}{
 		{"one coordinator is enough", reach + stranger + "," + follower, cli.OK, follower + ": ok"},
 		{"another gRPC server", reach + stranger, cli.Unavailable, "unknown service"},
-		{"the wrong port", reach + ready + " --wait 100ms", cli.Unavailable, "no coordinator answers"},
-		{"no address", "check-coordinators", cli.Usage, "give the addresses"},
+		{"the wrong port", reach + ready + " --wait 100ms", cli.Unavailable, "no coordinator answered"},
+		{"no address", "check-coordinators", cli.Usage, "specify the addresses"},
 		{"ready", "check-ready --admin-addr " + strings.TrimPrefix(ready, "127.0.0.1"), cli.OK, ""},
 		{"not ready", "check-ready --admin-addr " + starting, cli.No, "the reason"},
 		{"no admin port", "check-ready --admin-addr=", cli.Usage, "has no /readyz"},

@@ -114,8 +114,11 @@ func TestTheCertificateMustBeThatOfTheAgent(t *testing.T) {
 	}{
 		{"its own", "agent/eu/eu-1", nil, cli.OK, "agent=eu-1-"},
 		{"its own, with the name", "agent/eu/eu-1", []string{"--agent", "eu-1"}, cli.OK, "agent=eu-1 "},
-		{"another name", "agent/eu/eu-1", []string{"--agent", "eu-2"}, cli.Usage, "is the certificate of agent eu-1 of region eu, and this is agent eu-2 of region eu"},
-		{"another region", "agent/us/us-1", nil, cli.Usage, "is the certificate of agent us-1 of region us, and this is agent us-1-"},
+		{"another name", "agent/eu/eu-1", []string{"--agent", "eu-2"}, cli.Usage, "is the certificate of agent eu-1 of region eu, but this is agent eu-2 of region eu"},
+		{
+			"another region", "agent/us/us-1", nil, cli.Usage,
+			"is the certificate of agent us-1 of region us, but this is agent us-1-",
+		},
 		{"another role", "operator/ann", nil, cli.Usage, "is the certificate of operator ann"},
 	} {
 		ctx, cancel := context.WithCancel(t.Context())
@@ -211,7 +214,7 @@ func TestPortsWithoutTLSAreNamed(t *testing.T) {
 		ctx, cancel := context.WithCancel(t.Context())
 		cancel()
 		_, _, stderr := run(ctx, append(tt.args, "--region", "eu", "--coordinators", "127.0.0.1:1", "--redis", "embedded", "--admin-addr", "", "--log-format", "text")...)
-		if strings.Contains(stderr, "there is no TLS") != (tt.want != "") || !strings.Contains(stderr, tt.want) {
+		if strings.Contains(stderr, "TLS is disabled") != (tt.want != "") || !strings.Contains(stderr, tt.want) {
 			t.Errorf("%s: have\n%s", tt.reason, stderr)
 		}
 	}

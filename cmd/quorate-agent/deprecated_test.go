@@ -54,7 +54,7 @@ func TestDeprecatedTLSChecksAnIdentityIfThereIsOne(t *testing.T) {
 	old := tlsfilestest.Flags("--coordinator-tls", files)
 	for want, args := range map[string][]string{
 		"is the certificate of agent us-1 of region us": old,
-		"both set, keep tls_*":                          slices.Concat(old, tlsfilestest.Flags("--tls", files)),
+		"both be set; remove coordinator_tls_*":         slices.Concat(old, tlsfilestest.Flags("--tls", files)),
 	} {
 		if code, _, stderr := run(t.Context(), slices.Concat(withoutPorts, args)...); code != cli.Usage || !strings.Contains(stderr, want) {
 			t.Errorf("have %d %s, want it to say %q", code, stderr, want)

@@ -14,17 +14,17 @@ import (
 // ignored are variables of envoyproxy/ratelimit about its store that have no effect here, each
 // with the reason.
 var ignored = map[string]string{
-	"REDIS_PIPELINE_WINDOW":                   "requests for the same key share calls without a waiting time",
-	"REDIS_PIPELINE_LIMIT":                    "requests for the same key share calls without a waiting time",
-	"REDIS_CLUSTER_PIPELINE_PARALLELISM":      "requests for the same key share calls without a waiting time",
-	"REDIS_HEALTH_CHECK_ACTIVE_CONNECTION":    "an agent without Redis stays healthy and decides by on_store_failure",
+	"REDIS_PIPELINE_WINDOW":                   "requests for the same key are batched without a delay",
+	"REDIS_PIPELINE_LIMIT":                    "requests for the same key are batched without a delay",
+	"REDIS_CLUSTER_PIPELINE_PARALLELISM":      "requests for the same key are batched without a delay",
+	"REDIS_HEALTH_CHECK_ACTIVE_CONNECTION":    "an agent without Redis stays healthy and applies on_store_failure",
 	"REDIS_STARTUP_INITIAL_INTERVAL":          "an agent starts without Redis and keeps trying",
 	"REDIS_STARTUP_MAX_INTERVAL":              "an agent starts without Redis and keeps trying",
 	"REDIS_STARTUP_MAX_ELAPSED_TIME":          "an agent starts without Redis and keeps trying",
-	"REDIS_POOL_ON_EMPTY_BEHAVIOR":            "a request waits for a connection within redis_timeout",
-	"REDIS_POOL_ON_EMPTY_WAIT_DURATION":       "a request waits for a connection within redis_timeout",
+	"REDIS_POOL_ON_EMPTY_BEHAVIOR":            "a request waits up to redis_timeout for a connection",
+	"REDIS_POOL_ON_EMPTY_WAIT_DURATION":       "a request waits up to redis_timeout for a connection",
 	"EXPIRATION_JITTER_MAX_SECONDS":           "records expire when their buckets are full",
-	"LOCAL_CACHE_SIZE_IN_BYTES":               "the memory of denials has a fixed size",
+	"LOCAL_CACHE_SIZE_IN_BYTES":               "the denial cache has a fixed size",
 	"STOP_CACHE_KEY_INCREMENT_WHEN_OVERLIMIT": "a denied request is never counted",
 }
 
@@ -57,7 +57,7 @@ func envoyproxy(env map[string]string, own func(key string) string) (f settings.
 	r.metrics(own)
 	r.commonNames()
 	if b := env["BACKEND_TYPE"]; b != "" && !strings.EqualFold(b, "redis") {
-		r.bad("BACKEND_TYPE", fmt.Sprintf("%q: buckets can only be kept in Redis; set redis and unset this", b))
+		r.bad("BACKEND_TYPE", fmt.Sprintf("%q: buckets can only be stored in Redis; set redis and unset this variable", b))
 	}
 	slices.Sort(f.Warnings)
 	return f
@@ -88,7 +88,7 @@ func (r *envReader) flag(name string) bool {
 	}
 	b, err := strconv.ParseBool(r.env[name])
 	if err != nil {
-		r.bad(name, fmt.Sprintf("want true or false, have %q", r.env[name]))
+		r.bad(name, fmt.Sprintf("expected true or false, got %q", r.env[name]))
 	}
 	return b
 }
@@ -147,7 +147,8 @@ func (r *envReader) connection() {
 	}
 	if d, err := time.ParseDuration(r.env["REDIS_TIMEOUT"]); err == nil && d > time.Second {
 		r.f.Warnings = append(r.f.Warnings, fmt.Sprintf(
-			"environment variable REDIS_TIMEOUT lets a request wait %s for a Redis that does not answer; redis_timeout is 25ms without it", d))
+			"environment variable REDIS_TIMEOUT lets a request wait %s for an unresponsive Redis; without it, "+
+				"redis_timeout is 25ms", d))
 	}
 }
 
@@ -171,12 +172,12 @@ func (r *envReader) url(withTLS bool) string {
 		return scheme + "+cluster://" + strings.Join(hosts, ",")
 	case "SENTINEL":
 		if len(hosts) < 2 {
-			r.bad("REDIS_URL", "for sentinels, give the name of the primary and then them: NAME,HOST:26379,HOST:26379")
+			r.bad("REDIS_URL", "for Sentinel, list the primary's name and then the Sentinels: NAME,HOST:26379,HOST:26379")
 			return ""
 		}
 		return scheme + "+sentinel://" + strings.Join(hosts[1:], ",") + "/" + url.PathEscape(hosts[0])
 	default:
-		r.bad("REDIS_TYPE", fmt.Sprintf("%q is none of SINGLE, SENTINEL, CLUSTER", kind))
+		r.bad("REDIS_TYPE", fmt.Sprintf("%q is not one of SINGLE, SENTINEL, CLUSTER", kind))
 		return ""
 	}
 	// The default of REDIS_SOCKET_TYPE is unix in envoyproxy/ratelimit. Here only a path is a
@@ -189,7 +190,7 @@ func (r *envReader) url(withTLS bool) string {
 		r.bad("REDIS_SOCKET_TYPE", fmt.Sprintf("%q is neither tcp nor unix", socket))
 	case socket == "unix" || socket == "" && strings.HasPrefix(text, "/"):
 		if withTLS {
-			r.bad("REDIS_TLS", "a unix socket has no TLS")
+			r.bad("REDIS_TLS", "TLS is not supported on a Unix socket")
 			return ""
 		}
 		return "unix://" + (&url.URL{Path: text}).EscapedPath()
@@ -202,26 +203,27 @@ func (r *envReader) url(withTLS bool) string {
 // compareScheme warns of the variables that the scheme of REDIS_URL contradicts.
 func (r *envReader) compareScheme(scheme string, withTLS bool) {
 	if withTLS && !strings.HasPrefix(scheme, "rediss") {
-		r.warn("REDIS_TLS", "the scheme of REDIS_URL decides; write rediss://")
+		r.warn("REDIS_TLS", "the scheme of REDIS_URL takes precedence; use rediss://")
 	}
 	kind := strings.ToLower(r.env["REDIS_TYPE"])
 	if kind != "" && kind != "single" && !strings.HasSuffix(scheme, "+"+kind) {
-		r.warn("REDIS_TYPE", "the scheme of REDIS_URL decides; write redis+cluster:// or redis+sentinel://")
+		r.warn("REDIS_TYPE", "the scheme of REDIS_URL takes precedence; use redis+cluster:// or redis+sentinel://")
 	}
 }
 
 // perSecond refuses the second Redis that envoyproxy/ratelimit can have.
 func (r *envReader) perSecond() {
 	if r.flag("REDIS_PERSECOND") {
-		r.bad("REDIS_PERSECOND", "a second Redis for limits per second is not supported: a region has one Redis, and all its limits are in it; unset this and all REDIS_PERSECOND_ variables")
+		r.bad("REDIS_PERSECOND", "a second Redis for per-second limits is not supported: "+
+			"a region stores all its limits in one Redis; unset this and all other REDIS_PERSECOND_ variables")
 		return
 	}
 	for name, value := range r.env {
 		if value != "" && strings.HasPrefix(name, "REDIS_PERSECOND_") {
-			r.warn(name, "a region has one Redis, and all its limits are in it")
+			r.warn(name, "a region stores all its limits in one Redis")
 		}
 		if value != "" && strings.HasPrefix(name, "MEMCACHE_") {
-			r.warn(name, "buckets are kept in Redis")
+			r.warn(name, "buckets are stored in Redis")
 		}
 	}
 }

@@ -110,7 +110,7 @@ func TestVariablesOfEnvoyproxyRatelimit(t *testing.T) {
 		},
 		{
 			"metrics", map[string]string{"USE_PROMETHEUS": "true", "NEAR_LIMIT_RATIO": "0.5"}, nil,
-			map[string]any{"envoyproxy_metrics": true, "near_limit_ratio": 0.5}, []string{"not at port 9090"},
+			map[string]any{"envoyproxy_metrics": true, "near_limit_ratio": 0.5}, []string{"not on port 9090"},
 		},
 		{
 			"a URL against other variables",
@@ -147,18 +147,30 @@ func TestVariablesOfEnvoyproxyRatelimitThatCannotBe(t *testing.T) {
 	}{
 		{"a second Redis", map[string]string{"REDIS_URL": "r:1", "REDIS_PERSECOND": "true"}, "REDIS_PERSECOND: a second Redis"},
 		{"another kind of store", map[string]string{"BACKEND_TYPE": "memcache"}, "BACKEND_TYPE"},
-		{"an unknown type", map[string]string{"REDIS_URL": "r:1", "REDIS_TYPE": "RING"}, `"RING" is none of SINGLE, SENTINEL, CLUSTER`},
+		{
+			"an unknown type", map[string]string{"REDIS_URL": "r:1", "REDIS_TYPE": "RING"},
+			`"RING" is not one of SINGLE, SENTINEL, CLUSTER`,
+		},
 		{"an unknown socket", map[string]string{"REDIS_URL": "r:1", "REDIS_SOCKET_TYPE": "udp"}, `"udp" is neither`},
 		{"sentinels without sentinels", map[string]string{"REDIS_URL": "mymaster", "REDIS_TYPE": "SENTINEL"}, "NAME,HOST"},
 		{"many addresses of one server", map[string]string{"REDIS_URL": "a:1,b:2"}, "SENTINEL or CLUSTER"},
-		{"TLS on a socket", map[string]string{"REDIS_URL": "/s", "REDIS_TLS": "true"}, "no TLS"},
-		{"a flag that is none", map[string]string{"REDIS_URL": "r:1", "REDIS_TLS": "yes"}, `want true or false, have "yes"`},
+		{"TLS on a socket", map[string]string{"REDIS_URL": "/s", "REDIS_TLS": "true"}, "TLS is not supported"},
+		{
+			"a flag that is none", map[string]string{"REDIS_URL": "r:1", "REDIS_TLS": "yes"},
+			`expected true or false, got "yes"`,
+		},
 		{"TLS without a certificate", map[string]string{"GRPC_SERVER_USE_TLS": "true"}, "needs GRPC_SERVER_TLS_CERT"},
 		{"names of clients", map[string]string{"GRPC_SERVER_USE_TLS": "true", "GRPC_SERVER_TLS_CERT": "/c", "GRPC_SERVER_TLS_KEY": "/k", "GRPC_CLIENT_TLS_SAN": "x"}, "GRPC_CLIENT_TLS_SAN"},
 		{"a Unix socket", map[string]string{"GRPC_UDS": "/s"}, "GRPC_UDS: a Unix socket"},
 		{"other names of header fields", map[string]string{"LIMIT_RESPONSE_HEADERS_ENABLED": "true", "LIMIT_LIMIT_HEADER": "My-Limit"}, "always called X-RateLimit-Limit"},
-		{"a ratio that is none", map[string]string{"USE_PROMETHEUS": "1", "NEAR_LIMIT_RATIO": "80%"}, "RATIO: want a number"},
-		{"a pool that is none", map[string]string{"REDIS_URL": "r:1", "REDIS_POOL_SIZE": "many"}, "environment variable REDIS_POOL_SIZE: want a whole number"},
+		{
+			"a ratio that is none", map[string]string{"USE_PROMETHEUS": "1", "NEAR_LIMIT_RATIO": "80%"},
+			"RATIO: expected a number",
+		},
+		{
+			"a pool that is none", map[string]string{"REDIS_URL": "r:1", "REDIS_POOL_SIZE": "many"},
+			"environment variable REDIS_POOL_SIZE: expected an integer",
+		},
 	} {
 		t.Run(tc.reason, func(t *testing.T) {
 			if _, stderr, code := shown(t, tc.env); code != cli.Usage || !strings.Contains(stderr, tc.want) {
@@ -201,8 +213,8 @@ func TestRedisAccess(t *testing.T) {
 		{"a name", redisOptions{ServerName: "redis.test"}, "", true},
 		{"any host", redisOptions{AnyHost: true}, "", true},
 		{"anyone", redisOptions{Anyone: true}, "", true},
-		{"both", redisOptions{AnyHost: true, Anyone: true}, "keep one", false},
-		{"any host of this name", redisOptions{AnyHost: true, ServerName: "x"}, "keep one", false},
+		{"both", redisOptions{AnyHost: true, Anyone: true}, "remove one", false},
+		{"any host of this name", redisOptions{AnyHost: true, ServerName: "x"}, "remove one", false},
 		{"a file that is not there", redisOptions{CA: "/no/such/ca"}, "/no/such/ca", false},
 	} {
 		a, err := tc.o.access(tlsfiles.New(slog.New(slog.DiscardHandler)))
@@ -212,7 +224,7 @@ func TestRedisAccess(t *testing.T) {
 	}
 	_, _, stderr := run(t.Context(), "--region", "eu", "--coordinators", "127.0.0.1:1", "--redis", "rediss://127.0.0.1:1",
 		"--redis-tls-insecure-skip-verify", "--grpc-addr", "192.0.2.1:1", "--http-addr", "", "--admin-addr", "")
-	if !strings.Contains(stderr, "certificate of Redis is not checked") {
+	if !strings.Contains(stderr, "certificate is not verified") {
 		t.Errorf("not loud:\n%s", stderr)
 	}
 }

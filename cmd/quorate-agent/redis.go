@@ -46,9 +46,10 @@ func (o redisOptions) access(files *tlsfiles.Store) (redisbucket.Access, error) 
 	case err != nil:
 		return a, fmt.Errorf("redis: %w", err)
 	case o.AnyHost && o.Anyone:
-		return a, errors.New("redis: redis_tls_skip_hostname and redis_tls_insecure_skip_verify are both set, keep one")
+		return a, errors.New("redis: redis_tls_skip_hostname and redis_tls_insecure_skip_verify cannot both be " +
+			"set; remove one")
 	case o.AnyHost && o.ServerName != "":
-		return a, errors.New("redis: redis_tls_skip_hostname makes redis_tls_server_name meaningless, keep one")
+		return a, errors.New("redis: redis_tls_server_name has no effect with redis_tls_skip_hostname; remove one")
 	case next == nil && o.ServerName == "" && !o.AnyHost && !o.Anyone:
 		return a, nil
 	case next == nil:
@@ -68,14 +69,14 @@ func (o redisOptions) access(files *tlsfiles.Store) (redisbucket.Access, error) 
 // verifyChain verifies a certificate, but not its host name.
 func verifyChain(state tls.ConnectionState, roots *x509.CertPool) error {
 	if len(state.PeerCertificates) == 0 {
-		return errors.New("redis has shown no certificate")
+		return errors.New("redis presented no certificate")
 	}
 	opts := x509.VerifyOptions{Roots: roots, Intermediates: x509.NewCertPool()}
 	for _, c := range state.PeerCertificates[1:] {
 		opts.Intermediates.AddCert(c)
 	}
 	if _, err := state.PeerCertificates[0].Verify(opts); err != nil {
-		return fmt.Errorf("verify the certificate of redis: %w", err)
+		return fmt.Errorf("verify the redis certificate: %w", err)
 	}
 	return nil
 }

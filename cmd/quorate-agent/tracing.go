@@ -36,13 +36,15 @@ func startTracing(ctx context.Context, cfg *regional.Config) (stop func()) {
 	}
 	// The SDK reports only through these globals.
 	seldom := &rate.Sometimes{First: 3, Interval: time.Minute}
-	failed := func(err error) { seldom.Do(func() { log.Warn("traces may be lost; decisions go on", "err", err) }) }
+	failed := func(err error) {
+		seldom.Do(func() { log.Warn("traces may be lost; decisions are unaffected", "err", err) })
+	}
 	otel.SetErrorHandler(otel.ErrorHandlerFunc(failed))
 	otel.SetLogger(logr.FromSlogHandler(withoutValues{log.Handler()}))
 
 	exporter, err := otlptrace.New(ctx, env.client())
 	if err != nil {
-		log.Warn("there are no traces, because their exporter does not start", "err", err)
+		log.Warn("tracing is disabled, because the exporter failed to start", "err", err)
 		return func() {}
 	}
 	options := []sdktrace.TracerProviderOption{sdktrace.WithBatcher(exporter), sdktrace.WithResource(env.resource(cfg))}
@@ -51,7 +53,7 @@ func startTracing(ctx context.Context, cfg *regional.Config) (stop func()) {
 	}
 	provider := sdktrace.NewTracerProvider(options...)
 	cfg.Tracing = &regional.Tracing{Provider: provider, Propagator: env.propagator()}
-	log.Info("traces are sent by OTLP", "over_grpc", env.overGRPC)
+	log.Info("exporting traces over OTLP", "over_grpc", env.overGRPC)
 	return func() {
 		ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), flushWithin)
 		defer cancel()
@@ -82,7 +84,7 @@ func (t tracingEnv) resource(cfg *regional.Config) *resource.Resource {
 	}
 	r, err := resource.New(context.Background(), resource.WithTelemetrySDK(), resource.WithAttributes(about...), resource.WithFromEnv())
 	if err != nil {
-		cfg.Logger.Warn("some attributes of traces are left out", "err", err)
+		cfg.Logger.Warn("some trace attributes are omitted", "err", err)
 	}
 	return r
 }

@@ -45,18 +45,18 @@ func readTracingEnv(env func(string) string) (t tracingEnv) {
 	}
 	if name, endpoint := endpointIn(env); endpoint != "" {
 		if u, err := url.Parse(endpoint); err != nil || u.Scheme != "unix" && u.Host == "" {
-			t.warn(name, "want a URL, like http://collector:4318; there are no traces")
+			t.warn(name, "expected a URL like http://collector:4318; tracing is disabled")
 			t.on = false
 		}
 	}
 	if text := env("TRACING_SAMPLING_RATE"); text != "" {
 		switch rate, err := strconv.ParseFloat(text, 64); {
 		case env("OTEL_TRACES_SAMPLER") != "":
-			t.warn("TRACING_SAMPLING_RATE", "it is not used, because OTEL_TRACES_SAMPLER is set")
+			t.warn("TRACING_SAMPLING_RATE", "ignored because OTEL_TRACES_SAMPLER is set")
 		case err == nil && rate >= 0 && rate <= 1:
 			t.sampled = &rate
 		default:
-			t.warn("TRACING_SAMPLING_RATE", "want a number from 0 to 1, have %q; all requests are sampled", text)
+			t.warn("TRACING_SAMPLING_RATE", "expected a number from 0 to 1, got %q; all requests are sampled", text)
 		}
 	}
 	t.readPropagators(cmp.Or(env("OTEL_PROPAGATORS"), "b3,tracecontext"))
@@ -71,7 +71,7 @@ func readTracingEnv(env func(string) string) (t tracingEnv) {
 func (t *tracingEnv) wanted(env func(string) string) bool {
 	enabled, err := strconv.ParseBool(env("TRACING_ENABLED"))
 	if err != nil && env("TRACING_ENABLED") != "" {
-		t.warn("TRACING_ENABLED", "want true or false, have %q; it is not used", env("TRACING_ENABLED"))
+		t.warn("TRACING_ENABLED", "expected true or false, got %q; ignoring it", env("TRACING_ENABLED"))
 	}
 	exporters := words(env("OTEL_TRACES_EXPORTER"))
 	switch _, endpoint := endpointIn(env); {
@@ -81,7 +81,8 @@ func (t *tracingEnv) wanted(env func(string) string) bool {
 		return enabled || endpoint != ""
 	}
 	if slices.ContainsFunc(exporters, func(e string) bool { return e != "otlp" }) {
-		t.warn("OTEL_TRACES_EXPORTER", "only otlp is supported, have %q; a collector can pass traces on", env("OTEL_TRACES_EXPORTER"))
+		t.warn("OTEL_TRACES_EXPORTER", "only otlp is supported, got %q; use a collector to forward traces",
+			env("OTEL_TRACES_EXPORTER"))
 	}
 	return slices.Contains(exporters, "otlp")
 }
@@ -95,7 +96,7 @@ func (t *tracingEnv) readPropagators(text string) {
 			t.propagators = append(t.propagators, "b3")
 		case "baggage", "none": // baggage may have values of customers, and the agent calls nobody
 		default:
-			t.warn("OTEL_PROPAGATORS", "%q is none of tracecontext, b3, b3multi; it is not used", name)
+			t.warn("OTEL_PROPAGATORS", "%q is not one of tracecontext, b3, b3multi; ignoring it", name)
 		}
 	}
 }

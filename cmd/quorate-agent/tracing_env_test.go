@@ -18,13 +18,13 @@ func TestWhatTheEnvironmentSaysAboutTraces(t *testing.T) {
 		{endpoint + "TRACING_ENABLED=false", "off", ""},
 		{endpoint + "OTEL_TRACES_EXPORTER=none", "off", ""},
 		{"TRACING_ENABLED=true OTEL_SDK_DISABLED=TRUE", "off", ""},
-		{"TRACING_ENABLED=yes", "off", "TRACING_ENABLED: want true or false"},
+		{"TRACING_ENABLED=yes", "off", "TRACING_ENABLED: expected true or false"},
 		{endpoint + "OTEL_TRACES_EXPORTER=zipkin", "off", "only otlp"},
-		{"OTEL_EXPORTER_OTLP_TRACES_ENDPOINT=localhost:4317", "off", "OTEL_EXPORTER_OTLP_TRACES_ENDPOINT: want a URL"},
+		{"OTEL_EXPORTER_OTLP_TRACES_ENDPOINT=localhost:4317", "off", "OTEL_EXPORTER_OTLP_TRACES_ENDPOINT: expected a URL"},
 		{endpoint + "OTEL_EXPORTER_OTLP_PROTOCOL=http/json", "http [b3 tracecontext]", "sent as http/protobuf"},
 		{endpoint + "TRACING_SAMPLING_RATE=10%", "http [b3 tracecontext]", "from 0 to 1"},
 		{endpoint + "TRACING_SAMPLING_RATE=0 OTEL_TRACES_SAMPLER=always_on", "http [b3 tracecontext]", "OTEL_TRACES_SAMPLER is set"},
-		{endpoint + "OTEL_PROPAGATORS=xray,b3multi", "http [b3]", `"xray" is none of`},
+		{endpoint + "OTEL_PROPAGATORS=xray,b3multi", "http [b3]", `"xray" is not one of`},
 	} {
 		env := map[string]string{}
 		for pair := range strings.FieldsSeq(c.env) {

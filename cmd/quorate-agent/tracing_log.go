@@ -10,7 +10,7 @@ import (
 type withoutValues struct{ slog.Handler }
 
 func (h withoutValues) Handle(ctx context.Context, r slog.Record) error {
-	message := "OpenTelemetry says: " + r.Message + "; check the OTEL_ variables"
+	message := "OpenTelemetry: " + r.Message + "; check the OTEL_ variables"
 	return h.Handler.Handle(ctx, slog.NewRecord(r.Time, r.Level, message, r.PC))
 }
 

@@ -30,7 +30,8 @@ import (
 )
 
 // whatToDo follows each error in the settings.
-const whatToDo = "See quorate-coordinator --help. `quorate-coordinator config show --origin` says where each setting comes from."
+const whatToDo = "See quorate-coordinator --help. `quorate-coordinator config show --origin` shows where each " +
+	"setting comes from."
 
 // options are the settings of a node. defaults returns their default values.
 type options struct {
@@ -145,7 +146,7 @@ func (o options) node(log *slog.Logger, revoked *identity.Revocations) (*coordin
 		return nil, cli.Fail(cli.Usage, err, whatToDo)
 	}
 	if open := tlsfiles.Exposed(o.Deprecated.uncovered(o.RaftAddr, o.GRPCAddr)...); cfg.ServerTLS == nil && len(open) > 0 {
-		log.Warn("there is no TLS: whoever reaches these addresses can change all limits. "+
+		log.Warn("TLS is disabled: anyone who can reach these addresses can change all limits. "+
 			"Use certificates (quoratectl certs init), or listen on 127.0.0.1 only", "addresses", open)
 	}
 	registry := prometheus.NewRegistry()
@@ -174,7 +175,8 @@ func (o options) config(files *tlsfiles.Store, log *slog.Logger) (coordinator.Co
 		WebhookEvents: o.WebhookEvents, LocalFirstKeys: o.LocalFirstKeys,
 	}
 	if o.ClusterVersion < 0 || o.ClusterVersion > int(quota.NewestVersion) {
-		err = errors.Join(err, fmt.Errorf("cluster-version: %d is unknown, give one from %d to %d", o.ClusterVersion, quota.FirstVersion, quota.NewestVersion))
+		err = errors.Join(err, fmt.Errorf("cluster-version: %d is unknown; use a version from %d to %d", o.ClusterVersion,
+			quota.FirstVersion, quota.NewestVersion))
 	} else {
 		cfg.ClusterVersion = quota.ClusterVersion(o.ClusterVersion)
 	}
@@ -192,7 +194,8 @@ func (o options) ruleSource(files *tlsfiles.Store) (coordinator.RuleSource, erro
 	case o.Rules != "" && !strings.HasPrefix(o.Rules, xds.Scheme):
 		return rulefiles.Dir{Path: o.Rules, Shared: o.RulesShared, MergeDomains: o.MergeDomains}, nil
 	case o.MergeDomains:
-		return nil, errors.New("merge-domains: it is for a directory in the setting `rules`; remove it, or give it to `quoratectl rules apply`")
+		return nil, errors.New("merge-domains: applies only when `rules` is a directory; remove it, " +
+			"or pass it to `quoratectl rules apply`")
 	case o.Rules == "":
 		return nil, nil
 	}

@@ -67,7 +67,10 @@ func TestPortsWithoutTLSAreNamed(t *testing.T) {
 		want               string
 	}{
 		{"on this machine only", "127.0.0.1:0", "localhost:0", nil, cli.OK, ""},
-		{"for everybody", "127.0.0.1:0", ":0", nil, cli.OK, "there is no TLS: whoever reaches these addresses can change all limits"},
+		{
+			"for everybody", "127.0.0.1:0", ":0", nil, cli.OK,
+			"TLS is disabled: anyone who can reach these addresses can change all limits",
+		},
 		{"with TLS", ":0", ":0", secure, cli.OK, ""},
 		{"with the certificate of another node", ":0", ":0", append(secure, "--node", "n2"), cli.Usage, "tls-cert: the certificate is that of coordinator n1, and this is coordinator n2"},
 	} {

@@ -11,10 +11,10 @@ import (
 // deprecatedTLS are settings that secure each port on its own. Their certificates need no identity:
 // clients check host names, and whoever passes the handshake may do everything.
 type deprecatedTLS struct {
-	RaftCert string `key:"raft_tls_cert" deprecated:"tls_cert" usage:"PEM file with this node's certificate for the other nodes; turns mutual TLS on"`
+	RaftCert string `key:"raft_tls_cert" deprecated:"tls_cert" usage:"PEM file with this node's certificate for the other nodes; enables mTLS"`
 	RaftKey  string `key:"raft_tls_key" deprecated:"tls_key" usage:"PEM file with the key of that certificate"`
 	RaftCA   string `key:"raft_tls_ca" deprecated:"tls_ca" usage:"PEM file with the CA of all nodes' certificates"`
-	GRPCCert string `key:"grpc_tls_cert" deprecated:"tls_cert" usage:"PEM file with the certificate for agents and quoratectl; turns TLS on"`
+	GRPCCert string `key:"grpc_tls_cert" deprecated:"tls_cert" usage:"PEM file with the certificate for agents and quoratectl; enables TLS"`
 	GRPCKey  string `key:"grpc_tls_key" deprecated:"tls_key" usage:"PEM file with the key of that certificate"`
 	GRPCCA   string `key:"grpc_tls_ca" deprecated:"tls_ca" usage:"PEM file with the CA that must have signed the certificates of agents and quoratectl"`
 }
@@ -28,12 +28,12 @@ func (d deprecatedTLS) secure(cfg *coordinator.Config, files *tlsfiles.Store) (e
 	case d == deprecatedTLS{}:
 		return nil
 	case cfg.ServerTLS != nil:
-		return errors.New("tls_* is set beside raft_tls_* or grpc_tls_*, keep tls_*")
+		return errors.New("tls_* cannot be combined with raft_tls_* or grpc_tls_*; keep only tls_*")
 	case raft == grpc && files.Identifies(raft):
 		cfg.ServerTLS, cfg.ClientTLS, err = files.Mutual(raft)
 		return err
 	case raft != tlsfiles.Files{} && raft.CA == "":
-		return errors.New("raft_tls_ca: missing, TLS between nodes needs a CA beside certificate and key")
+		return errors.New("raft_tls_ca: missing; TLS between nodes requires a CA as well as a certificate and key")
 	}
 	server, err := files.Server(raft)
 	if err != nil {

@@ -127,9 +127,9 @@ func TestMistakesInDeprecatedTLS(t *testing.T) {
 	ca, plain := identitytest.New(t), tlsfilestest.Anonymous(t, "127.0.0.1")
 	cert, key := ca.Files("coordinator/n1")
 	for want, args := range map[string][]string{
-		"keep tls_*":           {"--tls-cert", cert, "--tls-key", key, "--tls-ca", ca.Cert, "--grpc-tls-cert", plain.Cert},
+		"keep only tls_*":      {"--tls-cert", cert, "--tls-key", key, "--tls-ca", ca.Cert, "--grpc-tls-cert", plain.Cert},
 		"raft_tls_ca: missing": {"--raft-tls-cert", plain.Cert, "--raft-tls-key", plain.Key},
-		"grpc_tls_*: TLS certificate and key must both be named": {"--grpc-tls-cert", plain.Cert},
+		"grpc_tls_*: TLS certificate and key must both be set": {"--grpc-tls-cert", plain.Cert},
 	} {
 		if code, _, stderr := run(t.Context(), args...); code != cli.Usage || !strings.Contains(stderr, want) {
 			t.Errorf("have %d %s, want it to say %q", code, stderr, want)

@@ -20,7 +20,7 @@ func TestAHugeFileIsRefusedUnread(t *testing.T) {
 	ca := identitytest.New(t)
 	cert, key := ca.Files("coordinator/n1")
 	for flag, want := range map[string]string{
-		"--config": "at most 1 MiB", "--restore": "at most 2048 MiB; check that it is the right one, and if it is, raise --restore-max-mib",
+		"--config": "at most 1 MiB", "--restore": "at most 2048 MiB; check that it is the right file, and if it is, raise --restore-max-mib",
 		"--tls-cert": "at most 4 MiB", "--tls-key": "at most 4 MiB", "--tls-ca": "at most 4 MiB",
 	} {
 		var before, after runtime.MemStats

@@ -33,15 +33,15 @@ func receiveCommand(o *options, s *settings.Settings) *cobra.Command {
 				return cli.Fail(cli.Usage, err, "")
 			}
 			if o.Restore == "" {
-				return cli.Fail(cli.Usage, errors.New("the setting `restore` names no file"), help)
+				return cli.Fail(cli.Usage, errors.New("`restore` is not set to a file"), help)
 			}
 			if o.startedBefore() {
-				return cli.Fail(cli.No, fmt.Errorf("the node in %s has started, and takes no backup", o.DataDir),
-					"To restore another one, begin again with empty data directories on all nodes.")
+				return cli.Fail(cli.No, fmt.Errorf("the node in %s has already started, and cannot accept a backup", o.DataDir),
+					"To restore another backup, start over with empty data directories on all nodes.")
 			}
 			b, err := o.receive(c.InOrStdin(), log)
 			if err != nil {
-				return cli.Fail(cli.Usage, fmt.Errorf("receive the backup: %w", err), "Nothing was kept.")
+				return cli.Fail(cli.Usage, fmt.Errorf("receive the backup: %w", err), "Nothing was saved.")
 			}
 			_, err = fmt.Fprintf(c.OutOrStdout(), "%s: a backup of cluster %s with %d accounts\n",
 				o.Restore, b.Cluster, len(b.Accounts))

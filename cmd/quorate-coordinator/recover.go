@@ -46,11 +46,13 @@ func recoverCommand(o *options, s *settings.Settings) *cobra.Command {
 			}
 			others := strings.Join(r.Members, ", ")
 			if !yes {
-				fmt.Fprintf(c.OutOrStdout(), "%s has the log up to entry %d. It would go on alone instead of %s.\nAdd --yes to do it.\n", o.Node, r.Index, others)
+				fmt.Fprintf(c.OutOrStdout(), "%s has the log up to entry %d. It would become the only member, "+
+					"instead of %s.\nAdd --yes to proceed.\n", o.Node, r.Index, others)
 				return cli.Answer(cli.No)
 			}
-			_, err = fmt.Fprintf(c.OutOrStdout(), "%s is the only member of the cluster now, instead of %s.\n"+
-				"Next: start it, start the others with empty data directories, and admit each with `quoratectl cluster add`.\n", o.Node, others)
+			_, err = fmt.Fprintf(c.OutOrStdout(), "%s is now the only member of the cluster, instead of %s.\n"+
+				"Next: start it, start the others with empty data directories, and add each with `quoratectl cluster add`.\n",
+				o.Node, others)
 			return err
 		},
 	}

@@ -47,18 +47,17 @@ func (o options) awaitBackup(ctx context.Context, log *slog.Logger) bool {
 func (o options) backup(log *slog.Logger) (*backup.Backup, error) {
 	if o.Restore == "" {
 		if o.RestoreWait {
-			return nil, errors.New("restore-wait: name the file to wait for in the setting `restore`")
+			return nil, errors.New("restore-wait: set `restore` to the file to wait for")
 		}
 		return nil, nil
 	}
 	b, err := o.openBackup(log)
 	switch {
 	case o.startedBefore() && err == nil:
-		log.Info("the data directory is not empty. " +
-			"If it has a cluster, the backup in the setting `restore` is not used")
+		log.Info("the data directory is not empty; if it contains a cluster, the backup in `restore` is ignored")
 	case o.startedBefore():
-		log.Warn("the backup in the setting `restore` cannot be read. Only a new cluster needs it: "+
-			"otherwise remove the setting", slog.Any("error", err))
+		log.Warn("the backup in `restore` cannot be read; remove the setting unless this is a new cluster",
+			slog.Any("error", err))
 	case err != nil:
 		return nil, fmt.Errorf("restore %s: %w", o.Restore, err)
 	}
@@ -88,7 +87,7 @@ func (o options) readBackup(r io.Reader, log *slog.Logger) (*backup.Backup, erro
 		var err error
 		text.in, err = gzip.NewReader(buffered)
 		if err != nil {
-			return nil, fmt.Errorf("its compression is damaged: %w. Use another copy", err)
+			return nil, fmt.Errorf("the gzip data is corrupt: %w. Use another copy", err)
 		}
 	}
 	b, err := backup.Decode(text)
@@ -99,7 +98,7 @@ func (o options) readBackup(r io.Reader, log *slog.Logger) (*backup.Backup, erro
 }
 
 func tooLarge(mostMiB int) error {
-	return fmt.Errorf("the file is too large: a backup can have at most %d MiB; check that it is the right one, "+
+	return fmt.Errorf("the file is too large: a backup must be at most %d MiB; check that it is the right file, "+
 		"and if it is, raise --restore-max-mib", mostMiB)
 }
 

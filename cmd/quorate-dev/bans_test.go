@@ -35,7 +35,7 @@ func TestEachBanIsPrintedOnce(t *testing.T) {
 		p.says(t, user+` is banned for 1h .*rule shop/user.*\n.*quoratectl unblock .*--domain shop `+user)
 	}
 	write(t, dir, "shop.yaml", banningRules+"- {key: user, value: mal, rate_limit: {unlimited: true}}\n")
-	p.says(t, `New rules lift no ban \(2 in effect\)`)
+	p.says(t, `New rules do not lift bans \(2 in effect\)`)
 	if have := strings.Count(p.said(), " is banned "); have != 2 {
 		t.Errorf("have %d lines for two bans", have)
 	}

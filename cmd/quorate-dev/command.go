@@ -45,21 +45,21 @@ func command() *cobra.Command {
 	o := options{}
 	c := cli.Root("quorate-dev", "Try rate limits for several regions on your laptop",
 		`quorate-dev runs two regions in one process, without Redis, and enforces the limits
-of your rule documents over both. From a directory it takes *.yaml, *.yml and *.json files.
+in your rule documents across both. From a directory it loads *.yaml, *.yml and *.json files.
 
 The rules are reloaded when you save them. If they are invalid, quorate-dev prints the
 file and line, and the old rules stay in effect. All state is in memory, so a restart
 resets every limit.
 
 A web console shows how the regions share each limit. Its buttons partition a region, and
-stop the coordinator for some seconds. To partition a region from a terminal, run this
+stop the coordinator for a few seconds. To partition a region from a terminal, run this
 (off=false reconnects it):
 
   curl -X POST -H 'Sec-Fetch-Site: none' 'localhost:7680/console/cut?region=eu&off=true'
 
 /v1/settle needs the header "Authorization: Bearer test".
 
-quoratectl works without settings. If it changes the rules, that holds until you edit a
+quoratectl works without configuration. Its changes to the rules last until you edit a
 document. In production, use quorate-coordinator and quorate-agent.`)
 	c.Use = "quorate-dev FILE|DIR..."
 	c.Example = `  quorate-dev shop.yaml
@@ -79,19 +79,25 @@ document. In production, use quorate-coordinator and quorate-agent.`)
 	f := c.Flags()
 	f.SortFlags = false
 	f.StringSliceVar(&o.regions, "regions", []string{"us", "eu"}, "`NAMES` of the regions")
-	f.Var(&o.input.Dialect, "dialect", "for documents that name none: quorate (default), or envoyproxy to count as envoyproxy/ratelimit does")
+	f.Var(&o.input.Dialect, "dialect",
+		"dialect of documents that declare none: quorate (default), or envoyproxy to count as envoyproxy/ratelimit does")
 	f.BoolVar(&o.input.MergeDomains, "merge-domains", false,
 		"merge documents with the same domain, as if each had merge: true")
-	f.Uint16Var(&o.port, "port", 8080, "HTTP `PORT` of the first region; Envoy's rate limit service (gRPC) has the next port,\nand the ports of each further region are 10 higher; 0 takes free ports")
-	f.Uint16Var(&o.coordinatorPort, "coordinator-port", defaultCoordinatorPort, "`PORT` for quoratectl; 0 takes a free port")
+	f.Uint16Var(&o.port, "port", 8080, "HTTP `PORT` of the first region; "+
+		"Envoy's rate limit service (gRPC) uses the next port,\nand the ports of each additional region are 10 "+
+		"higher; 0 picks free ports")
+	f.Uint16Var(&o.coordinatorPort, "coordinator-port", defaultCoordinatorPort,
+		"`PORT` for quoratectl; 0 picks a free port")
 	f.Uint16Var(&o.consolePort, "console-port", 7680,
 		"`PORT` of the web console; falls back to a free port if it is in use")
 	f.Uint16Var(&o.apiPort, "api-port", defaultAPIPort, "`PORT` of the HTTP API for billing systems, on 127.0.0.1; if it is in use, or only --coordinator-port is changed,\nthe API gets a free one")
 	f.StringVar(&o.webhookURL, "webhook-url", "",
 		"send billing events to this `URL`, signed with the secret "+webhookSecret)
 	f.StringSliceVar(&o.webhookEvents, "webhook-events", nil, "send only events of these `TYPES`, like period.ended")
-	f.StringVar(&o.host, "host", "127.0.0.1", "`ADDRESS` to listen on; 0.0.0.0 also accepts other machines and containers")
-	f.StringVar(&o.readyFile, "ready-file", "", "write the addresses as JSON to this `FILE` when the regions are ready, and remove it at the end")
+	f.StringVar(&o.host, "host", "127.0.0.1",
+		"`ADDRESS` to listen on; 0.0.0.0 also accepts connections from other machines and containers")
+	f.StringVar(&o.readyFile, "ready-file", "",
+		"write the addresses as JSON to this `FILE` when the regions are ready, and remove it on exit")
 	f.StringVar(&o.logLevel, "log-level", "warn", "minimum log `LEVEL`: debug, info, warn or error")
 	return c
 }
@@ -119,7 +125,7 @@ func untilSignal(ctx context.Context) (context.Context, context.CancelFunc) {
 func (o options) run(ctx context.Context, paths []string, stdout, stderr io.Writer) (err error) {
 	log, err := logging.New(stderr, logging.Options{Level: o.logLevel})
 	if err != nil {
-		return cli.Fail(cli.Usage, fmt.Errorf("--log-level: %q is none of debug, info, warn, error", o.logLevel), "")
+		return cli.Fail(cli.Usage, fmt.Errorf("--log-level: %q is not one of debug, info, warn, error", o.logLevel), "")
 	}
 	for _, path := range paths {
 		if _, err := os.Stat(path); err != nil {
@@ -143,7 +149,8 @@ func (o options) run(ctx context.Context, paths []string, stdout, stderr io.Writ
 	case cluster == nil && ctx.Err() != nil:
 		return nil //nolint:nilerr // ctx ended during the start
 	case errors.Is(err, syscall.EADDRINUSE):
-		return cli.Fail(cli.Unavailable, err, "Does another quorate-dev run? Choose other ports with --port and --coordinator-port; 0 takes free ones.")
+		return cli.Fail(cli.Unavailable, err,
+			"Is another quorate-dev running? Choose other ports with --port and --coordinator-port; 0 picks free ones.")
 	case errors.Is(err, coordinator.ErrConfig):
 		return cli.Fail(cli.Usage, err, "")
 	case err != nil:
@@ -176,14 +183,14 @@ func (o options) config() (cfg quoratetest.Config, err error) {
 		cfg.WebhookEvents = o.webhookEvents
 	}
 	if len(o.regions) == 0 {
-		return cfg, errors.New("--regions: give at least one name, as us,eu")
+		return cfg, errors.New("--regions: specify at least one name, like us,eu")
 	}
 	for i, name := range o.regions {
 		r := quoratetest.RegionConfig{Name: name, HTTPAddr: address(0), GRPCAddr: address(0)}
 		if o.port > 0 {
 			port := int(o.port) + i*portStep
 			if port+1 > 65535 {
-				return cfg, fmt.Errorf("--port: %d leaves no ports for %d regions", o.port, len(o.regions))
+				return cfg, fmt.Errorf("--port: %d leaves too few ports for %d regions", o.port, len(o.regions))
 			}
 			r.HTTPAddr, r.GRPCAddr = address(port), address(port+1)
 		}

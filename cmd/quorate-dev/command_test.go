@@ -24,11 +24,14 @@ func TestBadUsage(t *testing.T) {
 		{"no document", nil, "run: quorate-dev shop.yaml"},
 		{"a document that is not there", []string{"shpo.yaml"}, "shpo.yaml: no such file"},
 		{"an unknown flag", []string{"--prot", "1", "shop.yaml"}, "--prot"},
-		{"an unknown level", []string{"--log-level", "loud", "shop.yaml"}, `"loud" is none of debug`},
+		{"an unknown level", []string{"--log-level", "loud", "shop.yaml"}, `"loud" is not one of debug`},
 		{"no region", []string{"--regions", "", "shop.yaml"}, "at least one name"},
 		{"a region twice", []string{"--port", "0", "--coordinator-port", "0", "--regions", "eu,eu", "shop.yaml"}, `"eu" is there twice`},
-		{"no ports left", []string{"--port", "65530", "shop.yaml"}, "65530 leaves no ports for 2 regions"},
-		{"a ready file that is something else", []string{"--ready-file", "shop.yaml", "shop.yaml"}, "shop.yaml exists and is no ready file"},
+		{"no ports left", []string{"--port", "65530", "shop.yaml"}, "65530 leaves too few ports for 2 regions"},
+		{
+			"a ready file that is something else", []string{"--ready-file", "shop.yaml", "shop.yaml"},
+			"shop.yaml exists and is not a ready file",
+		},
 	} {
 		var out, talk bytes.Buffer
 		code := cli.Run(t.Context(), command(), c.args, &out, &talk)
@@ -77,7 +80,7 @@ func TestSummary(t *testing.T) {
 		changes []rules.Change
 		want    string
 	}{
-		{nil, "the edit changes no rule"},
+		{nil, "the edit does not change any rule"},
 		{changes, "a added (1 per day), b removed (2 per day)"},
 		{slices.Concat(changes, changes, changes), "a added (1 per day), b removed (2 per day), a added (1 per day), and 3 more"},
 	} {

@@ -31,7 +31,7 @@ func (f faults) region(name string) *quoratetest.Region {
 func (f faults) Cut(region string, off bool) error {
 	r := f.region(region)
 	if r == nil {
-		return fmt.Errorf("there is no region %q", region)
+		return fmt.Errorf("unknown region %q", region)
 	}
 	r.Cut(off)
 	return nil

@@ -150,13 +150,13 @@ func TestRulesAreFollowedFromTheFirstMistakeToCtrlC(t *testing.T) {
 	dir := t.TempDir()
 	write(t, dir, "shop.yaml", strings.Replace(oncePerDay, "rate_limit", "rate_limt", 1))
 	p := start(t, dir, "--ready-file", "ready.json", "shop.yaml")
-	p.says(t, "(?s)no rules yet:\n  shop.yaml:4:5: unknown key `rate_limt`; did you mean `rate_limit`\\?\nCorrect it and save")
+	p.says(t, "(?s)no rules yet:\n  shop.yaml:4:5: unknown key `rate_limt`; did you mean `rate_limit`\\?\nFix the file and save")
 	if _, err := os.Stat(filepath.Join(dir, "ready.json")); err == nil {
 		t.Error("the ready file is there before the rules are")
 	}
 
 	write(t, dir, "shop.yaml", oncePerDay)
-	p.says(t, `(?s)shop/api_key allows 1 per day, in all regions together\. Try it:.*Ctrl-C`)
+	p.says(t, `(?s)shop/api_key allows 1 per day, across all regions\. Try it:.*Ctrl-C`)
 	pasted := regexp.MustCompile(`curl -i '(.+)'`).FindAllStringSubmatch(p.said(), -1)
 	if len(pasted) != 2 {
 		t.Fatalf("want a request for each region, have %q", pasted)
@@ -166,7 +166,7 @@ func TestRulesAreFollowedFromTheFirstMistakeToCtrlC(t *testing.T) {
 	}
 
 	write(t, dir, "shop.yaml", oncePerDay+"    limit: 3\n")
-	p.says(t, "(?s)not applied:\n  shop.yaml:5:5: unknown key `limit`.*\nThe rules before this edit stay in force")
+	p.says(t, "(?s)not applied:\n  shop.yaml:5:5: unknown key `limit`.*\nThe previous rules stay in effect")
 	if us := status(t, "http://"+pasted[0][1]); us != http.StatusTooManyRequests {
 		t.Errorf("after a wrong edit: want 429, have %d", us)
 	}
@@ -203,7 +203,8 @@ func TestEditWhileARegionIsCutOff(t *testing.T) {
 		if err := s.update(t.Context()); err != nil {
 			t.Fatal(err)
 		}
-		if text := says.String(); !strings.HasPrefix(text, "applied: ") || !strings.Contains(text, "Region eu is cut off") || refuses.Len() > 0 {
+		if text := says.String(); !strings.HasPrefix(text, "applied: ") ||
+			!strings.Contains(text, "Region eu is partitioned") || refuses.Len() > 0 {
 			t.Errorf("%s a day: have %q, %q", n, text, refuses.String())
 		}
 	}

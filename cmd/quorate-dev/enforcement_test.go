@@ -69,7 +69,7 @@ func TestQuoratectlKnowsEachEnforcement(t *testing.T) {
 			t.Fatalf("the whole limit of one %s: have %d, want 200", key, have)
 		}
 	}
-	prints(`(?s)per_region: each region counts by itself.*eu +10 .*us +0\b`, "explain", "--domain", "shop", "server=a")
+	prints(`(?s)per_region: each region counts independently.*eu +10 .*us +0\b`, "explain", "--domain", "shop", "server=a")
 	prints(`(?s)local_first: .*us +0\b.*global_exhausted`, "explain", "--domain", "shop", "address=a")
 	prints("shares +warning +`shop/user` leaves .*enforcement: local_first", "doctor")
 }

@@ -33,12 +33,12 @@ func TestRequestsWaitForTheFirstRulesInTheirDialect(t *testing.T) {
 	check := "http://127.0.0.1:" + port + "/v1/check?domain=shop&user=kim"
 	write(t, dir, "shop.yaml", strings.Replace(rules, "hour", "huor", 1))
 	p := start(t, dir, "--regions", "us", "--port", port, "--console-port", "0", "--dialect", "envoyproxy", "shop.yaml")
-	p.says(t, "Until then requests get the status 503")
+	p.says(t, "Until then, requests get status 503")
 	if have := status(t, check); have != http.StatusServiceUnavailable {
 		t.Errorf("with a mistake in the first rules: have %d, want 503", have)
 	}
 	write(t, dir, "shop.yaml", rules)
-	p.says(t, "Ctrl-C ends everything")
+	p.says(t, "Ctrl-C to stop")
 	for _, c := range []struct {
 		hits string
 		want int

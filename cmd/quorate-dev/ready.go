@@ -74,7 +74,7 @@ func removeReady(path string) error {
 	}
 	var old ready
 	if json.Unmarshal(text, &old) != nil || old.Coordinator == "" {
-		return fmt.Errorf("--ready-file: %s exists and is no ready file; remove it or name another", path)
+		return fmt.Errorf("--ready-file: %s exists and is not a ready file; remove it or choose another path", path)
 	}
 	for _, r := range old.Regions {
 		if conn, err := net.DialTimeout("tcp", r.GRPC, time.Second); err == nil {

@@ -27,7 +27,7 @@ const (
 )
 
 // errStopped means that the coordinator did not take an edit in time.
-var errStopped = errors.New("the coordinator does not answer. The edit is applied when it does")
+var errStopped = errors.New("the coordinator is not responding. The edit will be applied when it recovers")
 
 // session applies the documents to a cluster whenever they change, and prints the results.
 type session struct {
@@ -135,11 +135,11 @@ func (s *session) update(ctx context.Context) error {
 	}
 	s.advise()
 	if len(s.bans) > 0 {
-		fmt.Fprintf(s.stdout, "New rules lift no ban (%d in effect). quoratectl unblock does.\n", len(s.bans))
+		fmt.Fprintf(s.stdout, "New rules do not lift bans (%d in effect); use quoratectl unblock.\n", len(s.bans))
 	}
 	for _, r := range s.cluster.Regions {
 		if r.IsCut() {
-			fmt.Fprintf(s.stdout, "Region %s is cut off, and follows when it is connected again.\n", r.Name)
+			fmt.Fprintf(s.stdout, "Region %s is partitioned, and will catch up when it reconnects.\n", r.Name)
 			late = false
 		}
 	}
@@ -193,9 +193,9 @@ func (s *session) inForce(ctx context.Context) *rules.Set {
 
 // refuse prints why the documents are not applied, and which rules are in force.
 func (s *session) refuse(err error) {
-	what, instead := "not applied", "The rules before this edit stay in force."
+	what, instead := "not applied", "The previous rules stay in effect."
 	if s.set == nil {
-		what, instead = "no rules yet", "Correct it and save. Until then requests get the status 503."
+		what, instead = "no rules yet", "Fix the file and save it. Until then, requests get status 503."
 	}
 	fmt.Fprintf(s.stderr, "%s:\n  %s\n%s\n", what, strings.ReplaceAll(output.Lines(strings.TrimSpace(err.Error())), "\n", "\n  "), instead)
 }
@@ -206,7 +206,7 @@ const maxListed = 3
 // summary lists the changes in one line.
 func summary(changes []rules.Change) string {
 	if len(changes) == 0 {
-		return "the edit changes no rule"
+		return "the edit does not change any rule"
 	}
 	var all []string
 	for _, c := range changes[:min(maxListed, len(changes))] {

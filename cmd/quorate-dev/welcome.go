@@ -26,18 +26,19 @@ func (s *session) welcome() {
 		for _, r := range s.cluster.Regions {
 			fmt.Fprintf(s.stdout, "region %s:\n  %s\n", r.Name, s.example(r))
 		}
-		fmt.Fprintf(s.stdout, "who has used what:\n  %s\n", s.command("explain", domain, entries))
+		fmt.Fprintf(s.stdout, "usage by customer:\n  %s\n", s.command("explain", domain, entries))
 	}
-	fmt.Fprintf(s.stdout, "\nSee it, and cut a region off: %s\n", s.console)
+	fmt.Fprintf(s.stdout, "\nWatch it live, or partition a region: %s\n", s.console)
 	var envoy []string
 	for _, r := range s.cluster.Regions {
 		envoy = append(envoy, fmt.Sprintf("%s (%s)", shown(r.GRPCAddr), r.Name))
 	}
 	fmt.Fprintf(s.stdout, "Envoy's rate limit service (gRPC): %s\n", strings.Join(envoy, ", "))
 	if len(s.set.Budgets()) > 0 {
-		fmt.Fprintf(s.stdout, "The HTTP API for billing systems: %s/openapi.json\n", shown(s.cluster.APIURL))
+		fmt.Fprintf(s.stdout, "Billing HTTP API: %s/openapi.json\n", shown(s.cluster.APIURL))
 	}
-	fmt.Fprintf(s.stdout, "Edit %s and save: it applies at once. Ctrl-C ends everything.\n", strings.Join(s.paths, ", "))
+	fmt.Fprintf(s.stdout, "Edit %s and save to apply changes immediately. Press Ctrl-C to stop.\n",
+		strings.Join(s.paths, ", "))
 }
 
 // limits describes a rule, for example "shop/api_key allows 100 per minute, in all regions
@@ -53,7 +54,7 @@ func limits(r *rules.Rule, regions int) string {
 	case regions <= 1:
 		return text
 	case !slices.ContainsFunc(r.Limits, perRegion):
-		return text + ", in all regions together"
+		return text + ", across all regions"
 	case len(r.Limits) == 1:
 		return text + ", in each region"
 	}

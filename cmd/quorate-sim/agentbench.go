@@ -53,10 +53,10 @@ capacity.
 "plan" and "plan with skewed customers" are the real job with local_first. These show how one
 region scales: "rate on 3 primaries", "plan with 2 agents" and the same with 6 and 20,
 "plan with 20 agents on 6 primaries" and "20 idle agents on 6 primaries".
-A summary has their ratios to --peer and --baseline.
+A summary shows their ratios to --peer and --baseline.
 
 A round with a denied request or a decision without Redis is marked NOT CLEAN.
-Give --binaries for figures that you publish: this program's own coordinators log more.
+Use --binaries for figures that you publish: this program's own coordinators log more.
 
 Then it sends requests over gRPC and HTTP to one real agent with a real redis-server or
 Redis Cluster, with and without prefetched tokens, and with budgets that a real coordinator
@@ -69,9 +69,9 @@ the rounds. A round takes about 2 minutes.
 Without --workload, only "hot key" and "10k keys" are measured in full. The others get the
 median of --concurrency and fewer systems, and some only full load.
 
-The command of --peer gets its Redis in $REDIS (host:port, with commas for a cluster), single
+The --peer command gets its Redis in $REDIS (host:port, with commas for a cluster), single
 or cluster in $REDIS_TYPE, the gRPC port to open in $PORT, and that of /json in $HTTP_PORT.
-It is left out of the workloads that it does not serve. sim/agentbench/ratelimit.sh runs
+It is skipped for workloads that it does not support. sim/agentbench/ratelimit.sh runs
 envoyproxy/ratelimit with its cheapest settings, and with the rules in $PEER_RULES.
 
 On a busy machine, use only the ratios.`,
@@ -83,15 +83,17 @@ On a busy machine, use only the ratios.`,
 		RunE: func(c *cobra.Command, _ []string) error { return runAgentBench(c, o) },
 	}
 	f := c.Flags()
-	f.StringArrayVar(&o.workloads, "workload", nil, "only the job or workload of this `NAME`; may be repeated")
-	f.StringArrayVar(&o.systems, "system", nil, "only the system of this `NAME`, and nothing in process; may be repeated")
-	f.BoolVar(&o.fullLoad, "full-load-only", false, "do not measure at half and at a tenth of the best rate")
+	f.StringArrayVar(&o.workloads, "workload", nil, "run only the job or workload with this `NAME`; may be repeated")
+	f.StringArrayVar(&o.systems, "system", nil,
+		"measure only the system with this `NAME`, and skip in-process measurements; may be repeated")
+	f.BoolVar(&o.fullLoad, "full-load-only", false, "skip the measurements at half and a tenth of peak throughput")
 	f.IntSliceVar(&o.concurrency, "concurrency", []int{1, 50, 200}, "numbers of concurrent callers")
 	f.IntVar(&o.rounds, "rounds", 3, "number of times to repeat each measurement")
 	f.DurationVar(&o.time, "time", time.Second, "duration of one measurement of a workload")
-	f.StringVar(&o.peer, "peer", "", "also measure the RLS server of this shell `COMMAND`; it gets its Redis in $REDIS and the port to open in $PORT")
-	f.StringVar(&o.profile, "cpuprofile", "", "also write a CPU profile of the agent into `FILE`, for go tool pprof; "+
-		"with --system, of the agent that is last in the table; workloads then ignore --binaries")
+	f.StringVar(&o.peer, "peer", "", "also measure the RLS server started by this shell `COMMAND`; "+
+		"it gets its Redis in $REDIS and the port to open in $PORT")
+	f.StringVar(&o.profile, "cpuprofile", "", "also write a CPU profile of the agent to `FILE`, for go tool pprof; "+
+		"with --system, of the last agent in the table; workloads then ignore --binaries")
 	f.StringVar(&o.binaries, "binaries", "", "run the quorate-agent and quorate-coordinator in this `DIR`")
 	o.jobs.addFlags(f)
 	output.AddFlag(c, f, &o.format)
@@ -123,23 +125,24 @@ func (o agentBenchOptions) validate(flags *pflag.FlagSet) error {
 	}{{"workload", o.workloads, agentWorkloadNames()}, {"system", o.systems, agentSystemNames()}} {
 		for _, name := range choice.given {
 			if !slices.Contains(choice.known, name) {
-				return cli.Fail(cli.Usage, fmt.Errorf("there is no %s %q", choice.what, name), "There are: "+strings.Join(choice.known, "; ")+".")
+				return cli.Fail(cli.Usage, fmt.Errorf("unknown %s %q", choice.what, name),
+					"Available: "+strings.Join(choice.known, "; ")+".")
 			}
 		}
 	}
 	switch {
 	case o.peer == "" && slices.Contains(o.systems, agentbench.Peer):
-		return usage("--system %s: give its command with --peer", agentbench.Peer)
+		return usage("--system %s: specify its command with --peer", agentbench.Peer)
 	case o.rounds < 1:
-		return usage("--rounds %d: at least one is needed", o.rounds)
+		return usage("--rounds %d: must be at least 1", o.rounds)
 	case o.time < 10*time.Millisecond:
-		return usage("--time %s: at least 10ms are needed", o.time)
+		return usage("--time %s: must be at least 10ms", o.time)
 	case len(o.concurrency) == 0 || slices.Min(o.concurrency) < 1:
-		return usage("--concurrency: give one or more numbers above 0")
+		return usage("--concurrency: specify one or more positive numbers")
 	case o.jobs.time < 10*time.Millisecond:
-		return usage("--job-time %s: at least 10ms are needed", o.jobs.time)
+		return usage("--job-time %s: must be at least 10ms", o.jobs.time)
 	case o.jobs.customers < 1:
-		return usage("--customers %d: at least one is needed", o.jobs.customers)
+		return usage("--customers %d: must be at least 1", o.jobs.customers)
 	case o.jobs.profiles != "" && len(o.jobNames()) == 0:
 		return usage("--profiles is for jobs; a workload takes --cpuprofile")
 	case o.profile != "" && o.onlyJobs():
@@ -150,7 +153,7 @@ func (o agentBenchOptions) validate(flags *pflag.FlagSet) error {
 		return usage("--concurrency is for workloads; a job has its own number of callers")
 	}
 	if err := checkBinaries(o.binaries); err != nil {
-		return usage("--binaries %s: %w; make build puts the programs into bin", o.binaries, err)
+		return usage("--binaries %s: %w; make build puts the binaries in bin", o.binaries, err)
 	}
 	if err := checkBinaries(o.jobs.baseline); err != nil {
 		return usage("--baseline %s: %w; run make build in a checkout of that release", o.jobs.baseline, err)
@@ -179,7 +182,10 @@ func runAgentBench(c *cobra.Command, o agentBenchOptions) error {
 		cfg.Workloads = slices.DeleteFunc(cfg.Workloads, func(w agentbench.Workload) bool { return !slices.Contains(o.workloads, w.Name) })
 	}
 	stderr := c.ErrOrStderr()
-	cfg.PeerLeftOut = func(workload, why string) { fmt.Fprintf(stderr, "The peer is left out of %q: %s.\n", workload, why) }
+	cfg.PeerLeftOut = func(workload,
+		why string) {
+		fmt.Fprintf(stderr, "The peer is skipped for %q: %s.\n", workload, why)
+	}
 	jobs := o.jobConfig()
 	jobs.PeerLeftOut = cfg.PeerLeftOut
 	if logging.Terminal(stderr) {

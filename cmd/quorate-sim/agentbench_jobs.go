@@ -28,7 +28,7 @@ func (o *jobOptions) addFlags(f *pflag.FlagSet) {
 	f.StringVar(&o.baseline, "baseline", "",
 		"compare some jobs with the quorate-agent and quorate-coordinator of another release in this `DIR`")
 	f.StringVar(&o.profiles, "profiles", "",
-		"write CPU profiles of an agent and of the leading coordinator into `DIR`, from one more round of each job")
+		"write CPU profiles of an agent and of the leader to `DIR`, from an extra round of each job")
 }
 
 // jobNames returns the jobs that --workload has chosen.

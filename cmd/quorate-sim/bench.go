@@ -46,7 +46,7 @@ design it prints how many requests are denied that one central bucket would admi
 denials), and how much is admitted beyond the limit (overshoot). All values are medians
 over the seeds.
 
-Ctrl-C ends it early and prints the finished workloads. Files are written only if all
+Ctrl-C stops it early and prints the finished workloads. Files are written only if all
 workloads are finished.
 
 Exit code 1 means that a guarantee was violated. A missed goal is marked, but is not a
@@ -57,7 +57,7 @@ failure.`,
 		Args: cobra.NoArgs,
 		RunE: func(c *cobra.Command, _ []string) error {
 			if o.seeds < 1 {
-				return cli.Fail(cli.Usage, fmt.Errorf("--seeds %d: a bench needs at least one", o.seeds), "See quorate-sim bench --help.")
+				return cli.Fail(cli.Usage, fmt.Errorf("--seeds %d: must be at least 1", o.seeds), "See quorate-sim bench --help.")
 			}
 			chosen, err := chooseWorkloads(o.workloads)
 			if err != nil {
@@ -73,10 +73,10 @@ failure.`,
 		},
 	}
 	f := c.Flags()
-	f.StringArrayVar(&o.workloads, "workload", nil, "only the workload of this `NAME`; may be repeated")
-	f.IntVar(&o.seeds, "seeds", 3, "how many seeds each workload runs with, from 1")
-	f.StringVar(&o.chart, "chart", "", "also draw the result into `FILE`, as SVG")
-	f.StringVar(&o.dir, "out", "", "also write bench.json, bench.txt and bench.svg into `DIR`")
+	f.StringArrayVar(&o.workloads, "workload", nil, "run only the workload with this `NAME`; may be repeated")
+	f.IntVar(&o.seeds, "seeds", 3, "number of seeds per workload, starting at 1")
+	f.StringVar(&o.chart, "chart", "", "also write a chart of the result to `FILE`, as SVG")
+	f.StringVar(&o.dir, "out", "", "also write bench.json, bench.txt and bench.svg to `DIR`")
 	output.AddFlag(c, f, &o.format)
 	// It fails only if the flag has a completion already.
 	_ = c.RegisterFlagCompletionFunc("workload", func(*cobra.Command, []string, string) ([]cobra.Completion, cobra.ShellCompDirective) {
@@ -99,7 +99,7 @@ func chooseWorkloads(names []string) ([]bench.Workload, error) {
 	known := workloadNames(all)
 	for _, name := range names {
 		if !slices.Contains(known, name) {
-			return nil, cli.Fail(cli.Usage, fmt.Errorf("there is no workload %q", name), "There are: "+strings.Join(known, "; ")+".")
+			return nil, cli.Fail(cli.Usage, fmt.Errorf("unknown workload %q", name), "Available: "+strings.Join(known, "; ")+".")
 		}
 	}
 	if len(names) == 0 {
@@ -133,11 +133,13 @@ func runBench(c *cobra.Command, o benchOptions, chosen []bench.Workload) error {
 	}
 	p.clear()
 	if len(all.Workloads) == 0 {
-		return cli.Fail(cli.Unavailable, errors.New("ended before the first workload was done: nothing was measured"), "")
+		return cli.Fail(cli.Unavailable,
+			errors.New("interrupted before the first workload finished: nothing was measured"), "")
 	}
 	partial := len(all.Workloads) < len(chosen)
 	if partial {
-		fmt.Fprintf(c.ErrOrStderr(), "ended early, with %d of %d workloads; no file was written\n", len(all.Workloads), len(chosen))
+		fmt.Fprintf(c.ErrOrStderr(), "stopped early, after %d of %d workloads; no file was written\n", len(all.Workloads),
+			len(chosen))
 	} else if err := writeBench(c.ErrOrStderr(), o, all); err != nil {
 		return err
 	}
@@ -192,7 +194,8 @@ func writeBench(stderr io.Writer, o benchOptions, all bench.Comparison) error {
 		}
 	}
 	if len(files) > 0 && (all.Commit == "devel" || strings.HasSuffix(all.Commit, "dirty")) {
-		fmt.Fprintf(stderr, "the files name commit %s: nobody can make them again. Use go run -buildvcs=true in a clean tree.\n", all.Commit)
+		fmt.Fprintf(stderr, "the files record commit %s, so they are not reproducible. "+
+			"Use go run -buildvcs=true in a clean tree.\n", all.Commit)
 	}
 	return nil
 }

@@ -82,7 +82,7 @@ func TestBenchWritesFiles(t *testing.T) {
 		t.Errorf("have %d results, %v", len(results), err)
 	}
 	// A test has no commit, so nobody could make these files again.
-	if !strings.Contains(stderr, "nobody can make them again") {
+	if !strings.Contains(stderr, "not reproducible") {
 		t.Errorf("have stderr %q", stderr)
 	}
 }

@@ -32,12 +32,12 @@ For rate limits, each key has traffic in one region, above its standing share (w
 region may use without coordination). It prints the leader's throughput in reports and
 lease changes per second, its CPU time, and the memory per account.
 
-For budgets, it opens accounts and keeps some of them active, also during a snapshot and
+For budgets, it opens accounts and keeps some of them active, including during a snapshot and
 after the leader is killed. It prints the memory of an account, the CPU time of the leader,
-the bytes of the log, the longest pauses, and the sessions that ended.
+the log size, the longest pauses, and the sessions that ended.
 
 With --only customers, it imports a record for each account, changes records, ends all their
-periods at once and exports them, while the regions go on booking. It prints how long that
+periods at once and exports them, while the regions keep reporting usage. It prints how long that
 takes, the memory of a record, and the same figures as for budgets.
 
 On a busy machine, use only CPU time, bytes and ratios.`,
@@ -45,7 +45,8 @@ On a busy machine, use only CPU time, bytes and ratios.`,
 		Args:    cobra.NoArgs,
 		RunE: func(c *cobra.Command, _ []string) error {
 			if cfg.Keys < 3 || cfg.Keys > coordinatorbench.MaxKeys || cfg.Time < time.Second {
-				return cli.Fail(cli.Usage, fmt.Errorf("--keys %d --time %s: give 3 to %d keys, and at least 1s", cfg.Keys, cfg.Time, coordinatorbench.MaxKeys),
+				return cli.Fail(cli.Usage, fmt.Errorf("--keys %d --time %s: specify 3 to %d keys, and at least 1s", cfg.Keys,
+					cfg.Time, coordinatorbench.MaxKeys),
 					"See quorate-sim bench-coordinator --help.")
 			}
 			if only == "customers" && !c.Flags().Changed("active") {
@@ -65,11 +66,14 @@ On a busy machine, use only CPU time, bytes and ratios.`,
 		},
 	}
 	c.Flags().IntVar(&cfg.Keys, "keys", 100_000, "number of active rate limit keys")
-	c.Flags().IntVar(&budgets.Accounts, "accounts", 1_000_000, "how many keys of a budget have an account, or a record")
-	c.Flags().IntVar(&budgets.Active, "active", 20_000, fmt.Sprintf("how many keys of a budget spend something each second; with --only customers %d unless it is set", activeCustomers))
+	c.Flags().IntVar(&budgets.Accounts, "accounts", 1_000_000, "number of budget keys with an account or a record")
+	c.Flags().IntVar(&budgets.Active, "active", 20_000, fmt.Sprintf("number of budget keys that are charged each "+
+		"second; defaults to %d with --only customers", activeCustomers))
 	c.Flags().BoolVar(&budgets.Snapshot, "snapshot", true, "measure a snapshot of the budgets, for which each node writes 256 MiB of log")
-	c.Flags().StringVar(&only, "only", "", "measure only this `KIND` of limit: rates, budgets, or customers, which are measured only in this way")
-	c.Flags().DurationVar(&cfg.Time, "time", 15*time.Second, "how long a steady phase takes, and each phase of rates at most")
+	c.Flags().StringVar(&only, "only", "",
+		"measure only this `KIND` of limit: rates, budgets, or customers (which are skipped otherwise)")
+	c.Flags().DurationVar(&cfg.Time, "time", 15*time.Second,
+		"duration of a steady phase, and maximum duration of each rate limit phase")
 	output.AddFlag(c, c.Flags(), &format)
 	return c
 }
@@ -83,17 +87,18 @@ func chooseLimits(cfg *coordinatorbench.Config, only string, budgets coordinator
 		cfg.Keys = 0
 	case "":
 	default:
-		return fmt.Errorf("--only %s: give rates, budgets or customers", only)
+		return fmt.Errorf("--only %s: use rates, budgets or customers", only)
 	}
 	if budgets.Active < 3 || budgets.Accounts < budgets.Active {
-		return fmt.Errorf("--accounts %d --active %d: give at least 3 active keys, and at least as many accounts", budgets.Accounts, budgets.Active)
+		return fmt.Errorf("--accounts %d --active %d: specify at least 3 active keys, and at least as many accounts",
+			budgets.Accounts, budgets.Active)
 	}
 	if only != "customers" {
 		cfg.Budgets = &budgets
 		return nil
 	}
 	if budgets.Accounts > budget.MaxRecords {
-		return fmt.Errorf("--accounts %d: a cluster has at most %d records", budgets.Accounts, budget.MaxRecords)
+		return fmt.Errorf("--accounts %d: a cluster holds at most %d records", budgets.Accounts, budget.MaxRecords)
 	}
 	cfg.Customers = &coordinatorbench.CustomerConfig{Records: budgets.Accounts, Active: budgets.Active}
 	return nil

@@ -49,7 +49,7 @@ scenario on the same processes, and reports their memory usage.
 
 Without a scenario, live shows a live view on a terminal, and elsewhere one line a second.
 It runs until Ctrl-C, and then prints the results. All processes listen on 127.0.0.1 and
-end with live.`,
+exit with live.`,
 		Example: `  quorate-sim live
   quorate-sim live --duration 20s --seed 7 --json result.json
   quorate-sim live --json - 2>/dev/null | jq .utilization
@@ -59,7 +59,8 @@ end with live.`,
   quorate-sim live sim/testdata/live/soak.yaml --repeat 30m`,
 		Args: func(_ *cobra.Command, args []string) error {
 			if len(args) > 1 {
-				return cli.Fail(cli.Usage, fmt.Errorf("%d arguments: name one scenario file, or none for the demo", len(args)), "See quorate-sim live --help.")
+				return cli.Fail(cli.Usage, fmt.Errorf("%d arguments: specify one scenario file, or none for the demo",
+					len(args)), "See quorate-sim live --help.")
 			}
 			return nil
 		},
@@ -91,16 +92,17 @@ end with live.`,
 		},
 	}
 	f := c.Flags()
-	f.DurationVar(&o.Duration, "duration", 0, "how long the load runs; default is until Ctrl-C, or the scenario's, whose times shrink or grow with it")
+	f.DurationVar(&o.Duration, "duration", 0,
+		"duration of the load; a scenario's times are scaled to fit (default: the scenario's, or until Ctrl-C)")
 	f.Uint64Var(&o.Seed, "seed", 1, "seed of the requests and faults; default is the scenario's, or 1")
-	f.Uint32Var(&o.Rate, "rate", 1000, "the limit, in requests a second")
+	f.Uint32Var(&o.Rate, "rate", 1000, "the limit, in requests per second")
 	f.Uint32Var(&o.Burst, "burst", 1000, "burst size of the limit, in requests")
 	f.StringVar(&o.Console, "console-addr", "127.0.0.1:7680",
 		"listen address of the web console; falls back to a free port if it is in use")
 	f.StringVar(&report, "json", "", "write the result as JSON to `FILE`, - for standard output")
 	f.StringVar(&store, "store", "auto", "the regions' stores: auto, redis or embedded")
 	f.StringVar(&o.Keep, "keep", "", "keep stores and logs in this `DIR`, which must be empty")
-	f.BoolVar(&plain, "plain", false, "print one line a second, also on a terminal")
+	f.BoolVar(&plain, "plain", false, "print one line per second, even on a terminal")
 	f.IntVar(&s.options.Coordinators, "coordinators", 0, "with a scenario: 3 or 5 nodes; default is the scenario's, or 3")
 	f.BoolVar(&s.options.Sentinel, "sentinel", false,
 		"with a scenario: run a Redis primary, a replica and Sentinels in each region")
@@ -113,7 +115,7 @@ func runLive(ctx context.Context, o demo.Options, report string, stdout io.Write
 	summary, err := demo.Run(ctx, o)
 	if summary.Regions == 0 {
 		if errors.Is(err, context.Canceled) {
-			err = errors.New("ended before the load began: nothing was measured")
+			err = errors.New("interrupted before the load started: nothing was measured")
 		}
 		return cli.Fail(cli.Unavailable, err, "")
 	}
@@ -125,9 +127,9 @@ func runLive(ctx context.Context, o demo.Options, report string, stdout io.Write
 	}
 	switch {
 	case summary.Broken():
-		return cli.Fail(cli.No, fmt.Errorf("the bound was broken by %g tokens", summary.OvershootTokens), "")
+		return cli.Fail(cli.No, fmt.Errorf("the overshoot bound was exceeded by %g tokens", summary.OvershootTokens), "")
 	case summary.Budget != nil && !summary.Budget.Exact():
-		return cli.Fail(cli.No, errors.New("the monthly budget is wrong"), "")
+		return cli.Fail(cli.No, errors.New("the monthly budget was miscounted"), "")
 	case err != nil:
 		return cli.Fail(cli.Unavailable, err, "")
 	}

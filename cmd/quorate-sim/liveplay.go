@@ -80,7 +80,7 @@ func (l *livePlay) run(c *cobra.Command, file string) error {
 		return cli.Fail(cli.Usage, err, "See quorate-sim live --help.")
 	case len(result.Keys) == 0:
 		if errors.Is(err, context.Canceled) {
-			err = errors.New("ended before the load began: nothing was measured")
+			err = errors.New("interrupted before the load started: nothing was measured")
 		}
 		return cli.Fail(cli.Unavailable, err, "")
 	}
@@ -90,7 +90,8 @@ func (l *livePlay) run(c *cobra.Command, file string) error {
 	}
 	switch {
 	case result.Broken():
-		return cli.Fail(cli.No, fmt.Errorf("a promise was broken: %s, seed %d", result.Violations[0].Promise, o.Seed), "Run it with --keep DIR to have the logs of all processes.")
+		return cli.Fail(cli.No, fmt.Errorf("a guarantee was violated: %s, seed %d", result.Violations[0].Promise, o.Seed),
+			"Run it with --keep DIR to keep the logs of all processes.")
 	case err != nil:
 		return cli.Fail(cli.Unavailable, err, "")
 	}

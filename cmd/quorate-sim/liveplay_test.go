@@ -21,7 +21,7 @@ func TestBadUsageOfLiveScenarios(t *testing.T) {
 		want   string
 	}{
 		{"a scenario that is not there", []string{"nowhere.yaml"}, "no such file"},
-		{"two scenarios", []string{file, file}, "name one scenario file"},
+		{"two scenarios", []string{file, file}, "specify one scenario file"},
 		{"a flag of the demo", []string{file, "--rate", "7"}, "--rate is for the demo"},
 		{"a flag of a scenario", []string{"--sentinel"}, "--sentinel is for a scenario"},
 		{"a demo that repeats", []string{"--repeat", "1m"}, "--repeat is for a scenario"},

@@ -26,7 +26,7 @@ func root() *cobra.Command {
 		`quorate-sim runs quorate in a simulator or on real processes. It compares the
 admitted requests with those that one central token bucket would admit.
 
-Exit codes: 0 all guarantees held, 1 one was violated, 2 bad usage, 3 a part failed.`)
+Exit codes: 0 all guarantees held, 1 one was violated, 2 bad usage, 3 a component failed.`)
 	c.AddCommand(liveCommand(), mutantsCommand())
 	c.AddCommand(runCommand(), replayCommand(), sweepCommand(), reportCommand())
 	c.AddCommand(benchCommand(), agentBenchCommand(), coordinatorBenchCommand(), trafficCommand())

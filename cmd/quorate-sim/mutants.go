@@ -41,7 +41,7 @@ Exit codes: 0 all were detected, 1 one survived, 2 bad usage, 3 the run failed.`
 		},
 		RunE: func(c *cobra.Command, names []string) error {
 			if seeds < 1 {
-				return cli.Usagef("--seeds %d: at least one", seeds)
+				return cli.Usagef("--seeds %d: must be at least 1", seeds)
 			}
 			chosen, err := choose(names)
 			if err != nil {
@@ -76,7 +76,7 @@ func choose(names []string) ([]mutants.Mutant, error) {
 	for _, name := range names {
 		m, ok := mutants.Find(name)
 		if !ok {
-			return nil, cli.Fail(cli.Usage, fmt.Errorf("there is no mutant %q", name), "quorate-sim mutants --list names them.")
+			return nil, cli.Fail(cli.Usage, fmt.Errorf("unknown mutant %q", name), "quorate-sim mutants --list lists them.")
 		}
 		chosen = append(chosen, m)
 	}
@@ -128,7 +128,7 @@ func huntMutants(ctx context.Context, w, stderr io.Writer, format output.Format,
 		f, err := h.Mutant(ctx, m)
 		if err != nil {
 			if ctx.Err() != nil {
-				err = errors.New("interrupted: the other mutants were not hunted")
+				err = errors.New("interrupted: the remaining mutants were not tested")
 			}
 			fmt.Fprintln(stderr, "no answer")
 			failed = cli.Fail(cli.Unavailable, err, "")
@@ -138,7 +138,7 @@ func huntMutants(ctx context.Context, w, stderr io.Writer, format output.Format,
 		missed = missed || !f.Found
 		fmt.Fprintf(stderr, "%s (%v)\n", verdict(f), time.Since(start).Round(time.Second/10))
 	}
-	fmt.Fprintf(stderr, "%d of %d hunted in %v\n", len(findings), len(chosen), time.Since(began).Round(time.Second))
+	fmt.Fprintf(stderr, "%d of %d tested in %v\n", len(findings), len(chosen), time.Since(began).Round(time.Second))
 	if err := output.Write(w, format, findings, func(w io.Writer) error { return drawFindings(w, findings) }); err != nil {
 		return err
 	}
@@ -146,7 +146,7 @@ func huntMutants(ctx context.Context, w, stderr io.Writer, format output.Format,
 	case failed != nil:
 		return failed
 	case missed:
-		return cli.Fail(cli.No, errors.New("a mutant was not found: a fault or a checker is missing"), "")
+		return cli.Fail(cli.No, errors.New("a mutant survived: a fault or a checker is missing"), "")
 	}
 	return nil
 }

@@ -31,7 +31,7 @@ func TestMutantsBadUsage(t *testing.T) {
 		want   string
 	}{
 		{"no such mutant", []string{"mutants", "perfect"}, "--list"},
-		{"no seeds", []string{"mutants", "--seeds", "0"}, "at least one"},
+		{"no seeds", []string{"mutants", "--seeds", "0"}, "at least 1"},
 		{"no such format", []string{"mutants", "-o", "xml"}, "xml"},
 	} {
 		if code, _, stderr := run(t.Context(), tt.args...); code != cli.Usage || !strings.Contains(stderr, tt.want) {

@@ -30,7 +30,7 @@ Exit code 1 means that a guarantee was violated.`,
   quorate-sim report part-1.json part-2.json -o json > sweep.json`,
 		Args: func(c *cobra.Command, args []string) error {
 			if len(args) == 0 {
-				return cli.Fail(cli.Usage, errors.New("name a file, the JSON of a sweep"), "See quorate-sim report --help.")
+				return cli.Fail(cli.Usage, errors.New("specify the JSON file of a sweep"), "See quorate-sim report --help.")
 			}
 			return nil
 		},
@@ -39,13 +39,13 @@ Exit code 1 means that a guarantee was violated.`,
 			for _, file := range args {
 				part, err := readSweep(file, c.InOrStdin())
 				if err != nil {
-					return cli.Fail(cli.Usage, err, "Make the file with quorate-sim sweep -o json.")
+					return cli.Fail(cli.Usage, err, "Create the file with quorate-sim sweep -o json.")
 				}
 				parts = append(parts, part)
 			}
 			s, err := report.Merge(parts)
 			if err != nil {
-				return cli.Fail(cli.Usage, err, "Each part names its first_seed and its number of seeds.")
+				return cli.Fail(cli.Usage, err, "Check the first_seed and the number of seeds of each part.")
 			}
 			if err := output.Write(c.OutOrStdout(), format, s, s.Write); err != nil {
 				return err

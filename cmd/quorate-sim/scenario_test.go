@@ -83,7 +83,8 @@ func TestRunAsJSON(t *testing.T) {
 // What a seed draws comes first; replay and run are the same.
 func TestReplay(t *testing.T) {
 	code, stdout, _ := run(t.Context(), "replay", "3")
-	if code != cli.OK || !strings.HasPrefix(stdout, "# drawn by seed 3 at commit ") || !strings.Contains(stdout, "\nevery promise kept\n") {
+	if code != cli.OK || !strings.HasPrefix(stdout, "# generated from seed 3 at commit ") ||
+		!strings.Contains(stdout, "\nevery promise kept\n") {
 		t.Errorf("have code %d, %s", code, stdout)
 	}
 	if _, other, _ := run(t.Context(), "run", "swarm", "--seed", "3"); other != stdout {
@@ -199,7 +200,7 @@ func TestBadUsageOfScenarios(t *testing.T) {
 		args   []string
 		want   string
 	}{
-		{"no scenario", []string{"run"}, "name one scenario file"},
+		{"no scenario", []string{"run"}, "specify one scenario file"},
 		{"a scenario that is not there", []string{"run", "nowhere.yaml"}, "no such file"},
 		{"a scenario that is wrong", []string{"run", write(t, "bad.yaml", short+"durration: 3s\n")}, "bad.yaml:6:1: unknown key `durration`"},
 		{"a seed that is none", []string{"run", "swarm", "--seed", "x"}, "--seed"},
@@ -208,7 +209,7 @@ func TestBadUsageOfScenarios(t *testing.T) {
 		{"a sweep of nothing", []string{"sweep", "--seeds", "0"}, "--seeds 0"},
 		{"a sweep for no time", []string{"sweep", "--for", "0s"}, "--for 0s"},
 		{"a sweep into nowhere", []string{"sweep", "-o", "xml"}, "xml"},
-		{"a report of nothing", []string{"report"}, "name a file"},
+		{"a report of nothing", []string{"report"}, "specify the JSON file"},
 		{"a report of what is not there", []string{"report", "nowhere.json"}, "no such file"},
 		{"a report of something else", []string{"report", write(t, "x.json", `{"seed": 3}`)}, "unknown field"},
 		{"a report of no runs", []string{"report", write(t, "x.json", `{"seeds": 0}`)}, "no seeds"},
@@ -226,10 +227,13 @@ func TestSweepSaysWhenItWillEnd(t *testing.T) {
 		o      sweepOptions
 		want   string
 	}{
-		{"by the number of runs", sweepOptions{seeds: 100}, "20 of 100 runs, 2 a second, ends in about 40s"},
-		{"by time", sweepOptions{seeds: 1<<63 - 1, length: time.Minute}, "20 runs, 2 a second, ends in about 50s"},
-		{"by what comes first", sweepOptions{seeds: 24, length: time.Minute}, "20 of 24 runs, 2 a second, ends in about 2s"},
-		{"runs under way when the time is over", sweepOptions{seeds: 1<<63 - 1, length: time.Second}, "20 runs, 2 a second, ends in about 0s"},
+		{"by the number of runs", sweepOptions{seeds: 100}, "20 of 100 runs, 2 per second, about 40s left"},
+		{"by time", sweepOptions{seeds: 1<<63 - 1, length: time.Minute}, "20 runs, 2 per second, about 50s left"},
+		{"by what comes first", sweepOptions{seeds: 24, length: time.Minute}, "20 of 24 runs, 2 per second, about 2s left"},
+		{
+			"runs under way when the time is over", sweepOptions{seeds: 1<<63 - 1, length: time.Second},
+			"20 runs, 2 per second, about 0s left",
+		},
 	} {
 		if have := tt.o.status(20, 0, 10*time.Second); have != tt.want {
 			t.Errorf("%s: have %q, want %q", tt.reason, have, tt.want)
@@ -243,7 +247,8 @@ func TestProgressIsALineEveryTenSeconds(t *testing.T) {
 	p.done(10, 7)
 	p.done(11, 8)
 	p.clear()
-	if have := b.String(); strings.Count(have, "\n") != 1 || !strings.HasPrefix(have, "10 of 100 runs, 0 a second, 7 simulated hours, ends in") {
+	if have := b.String(); strings.Count(have, "\n") != 1 ||
+		!strings.HasPrefix(have, "10 of 100 runs, 0 per second, 7 simulated hours, about") {
 		t.Errorf("have %q", have)
 	}
 	b.Reset()

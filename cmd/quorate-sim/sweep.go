@@ -38,11 +38,11 @@ func sweepCommand() *cobra.Command {
 		Short: "Run randomized simulations and check every guarantee",
 		Long: `sweep runs randomized simulations on all cores. A run's seed switches each feature
 and fault on or off. Most runs last one or two minutes, and every twentieth lasts 1 to
-30 hours, with minutes between load and faults. sweep says how often each feature was
-drawn, how much the checkers have tolerated, and which states were reached.
+30 hours, with minutes between load and faults. sweep reports how often each feature was
+enabled, how much the checkers tolerated, and which states were reached.
 
-Ctrl-C ends it early and prints the results so far. The summary says with which --first
-to continue, and quorate-sim report makes one summary of several parts. Exit code 1
+Ctrl-C stops it early and prints the results so far. The summary shows the value of --first
+to resume with, and quorate-sim report merges several parts. Exit code 1
 means that a guarantee was violated. Run such a seed again with quorate-sim replay.`,
 		Example: `  quorate-sim sweep --seeds 2000
   quorate-sim sweep --for 10m --first 100000 -o json > sweep.json
@@ -52,9 +52,9 @@ means that a guarantee was violated. Run such a seed again with quorate-sim repl
 			timed, counted := c.Flags().Changed("for"), c.Flags().Changed("seeds")
 			switch {
 			case timed && o.length <= 0:
-				return cli.Fail(cli.Usage, fmt.Errorf("--for %v: a sweep needs some time", o.length), "See quorate-sim sweep --help.")
+				return cli.Fail(cli.Usage, fmt.Errorf("--for %v: must be positive", o.length), "See quorate-sim sweep --help.")
 			case o.seeds == 0 || o.seeds > math.MaxInt:
-				return cli.Fail(cli.Usage, fmt.Errorf("--seeds %d: a sweep needs at least one", o.seeds), "See quorate-sim sweep --help.")
+				return cli.Fail(cli.Usage, fmt.Errorf("--seeds %d: must be at least 1", o.seeds), "See quorate-sim sweep --help.")
 			case timed && !counted:
 				o.seeds = math.MaxInt
 			}
@@ -112,8 +112,9 @@ func sweep(c *cobra.Command, o sweepOptions) error {
 	if s.Violations > len(s.Failed) {
 		more = ", …"
 	}
-	return cli.Fail(cli.No, fmt.Errorf("%d of %d runs broke a promise: seeds %s%s", s.Violations, s.Seeds, strings.Join(seeds, ", "), more),
-		fmt.Sprintf("See how with quorate-sim replay %s --trace.", seeds[0]))
+	return cli.Fail(cli.No, fmt.Errorf("%d of %d runs violated a guarantee: seeds %s%s", s.Violations, s.Seeds,
+		strings.Join(seeds, ", "), more),
+		fmt.Sprintf("Reproduce it with quorate-sim replay %s --trace.", seeds[0]))
 }
 
 // collectLess lets the heap grow by 400 % between two garbage collections, until the result is
@@ -127,7 +128,7 @@ func collectLess() (restore func()) {
 }
 
 func nothingChecked() error {
-	return cli.Fail(cli.Unavailable, errors.New("ended before the first run: nothing was checked"), "")
+	return cli.Fail(cli.Unavailable, errors.New("interrupted before the first run: nothing was checked"), "")
 }
 
 func writeJSON(file string, s report.Sweep) error {
@@ -203,9 +204,9 @@ func (o sweepOptions) status(runs int, hours float64, took time.Duration) string
 	if o.length > 0 {
 		left = min(left, o.length-took)
 	}
-	text += fmt.Sprintf(", %.0f a second", rate)
+	text += fmt.Sprintf(", %.0f per second", rate)
 	if hours > 0 {
 		text += fmt.Sprintf(", %.0f simulated hours", hours)
 	}
-	return text + fmt.Sprintf(", ends in about %v", max(left, 0).Round(time.Second))
+	return text + fmt.Sprintf(", about %v left", max(left, 0).Round(time.Second))
 }

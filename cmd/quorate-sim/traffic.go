@@ -54,7 +54,7 @@ func (p *percentage) Set(text string) error {
 	number, ok := strings.CutSuffix(text, "%")
 	n, err := strconv.ParseFloat(strings.TrimSpace(number), 64)
 	if !ok || err != nil || !(n >= 0 && n <= 100) {
-		return fmt.Errorf("%q is no percentage; write for example 0.5%%", text)
+		return fmt.Errorf("%q is not a percentage; use a value like 0.5%%", text)
 	}
 	p.share, p.set = n/100, true
 	return nil
@@ -86,7 +86,7 @@ normalized as in /v1/check; if your gateway is Envoy, add --as-written. Name any
 balancers with --trusted-proxies, so that the client is the last untrusted address in
 X-Forwarded-For.
 
-Ctrl-C ends it early and prints the result so far. Exit code 1 means that more requests
+Ctrl-C stops it early and prints the result so far. Exit code 1 means that more requests
 would be denied than --max-denied allows.`,
 		Example: `  quorate-sim traffic --rules new/ eu=eu.log.gz us=us.log.gz
   quorate-sim traffic --rules shop.yaml 'eu=logs/eu/access.log*' --chart week.html
@@ -96,7 +96,8 @@ would be denied than --max-denied allows.`,
 	}
 	f := c.Flags()
 	f.StringSliceVar(&o.rules, "rules", nil, "the rule documents: a `FILE` or a directory; may be repeated")
-	f.Var(&o.dialect, "dialect", "for documents that name none: quorate (default), or envoyproxy to count as envoyproxy/ratelimit does")
+	f.Var(&o.dialect, "dialect",
+		"dialect of documents that declare none: quorate (default), or envoyproxy to count as envoyproxy/ratelimit does")
 	f.StringVar(&o.domain, "domain", "", "the domain of the requests, if the rules have several")
 	f.StringArrayVar(&o.fields, "map", nil, "map a descriptor key to a log field, as `KEY=FIELD`; may be repeated")
 	f.BoolVar(&o.asWritten, "as-written", false,
@@ -107,18 +108,18 @@ would be denied than --max-denied allows.`,
 		"IP addresses or `NETWORKS` of proxies in front of the gateway, like 10.0.0.0/8, as in the agents")
 	f.StringVar(&o.dates, "date-order", "", "how to read a date like 3/4/2026: dmy or mdy")
 	f.Var(&o.maxDenied, "max-denied", "exit with code 1 if a larger share would be denied, for example 0.5%")
-	f.StringVar(&o.chart, "chart", "", "also draw the result into `FILE`, as HTML")
+	f.StringVar(&o.chart, "chart", "", "also write a chart of the result to `FILE`, as HTML")
 	output.AddFlag(c, f, &o.format)
 	return c
 }
 
 func playTraffic(c *cobra.Command, o trafficOptions, args []string) error {
 	if len(o.rules) == 0 {
-		return cli.Fail(cli.Usage, errors.New("no rules"), "Name them with --rules FILE or --rules DIR.")
+		return cli.Fail(cli.Usage, errors.New("no rules"), "Specify them with --rules FILE or --rules DIR.")
 	}
 	dates := accesslog.DateOrder(strings.ToLower(o.dates))
 	if dates != "" && dates != accesslog.DayFirst && dates != accesslog.MonthFirst {
-		return cli.Usagef("--date-order %q: write dmy if the day is first, or mdy if the month is", o.dates)
+		return cli.Usagef("--date-order %q: use dmy (day first) or mdy (month first)", o.dates)
 	}
 	found, err := rulefiles.Reader{}.Read(o.rules...)
 	if err != nil {
@@ -127,7 +128,7 @@ func playTraffic(c *cobra.Command, o trafficOptions, args []string) error {
 	output.Warnings(c.ErrOrStderr(), found.Skipped)
 	inputs, err := traffic.Inputs(args)
 	if err != nil {
-		return cli.Fail(cli.Usage, err, "Name the logs by region, for example eu=eu.log.gz us=us.log.gz.")
+		return cli.Fail(cli.Usage, err, "Specify the logs by region, for example eu=eu.log.gz us=us.log.gz.")
 	}
 	defer collectLess()()
 	began := time.Now()
@@ -158,11 +159,13 @@ func playTraffic(c *cobra.Command, o trafficOptions, args []string) error {
 		return err
 	}
 	if o.maxDenied.set && r.DeniedShare > o.maxDenied.share {
-		err := fmt.Errorf("%.3g%% of the requests would be denied, and --max-denied allows %s", 100*r.DeniedShare, &o.maxDenied)
+		err := fmt.Errorf("%.3g%% of the requests would be denied, but --max-denied allows %s", 100*r.DeniedShare,
+			&o.maxDenied)
 		if os.Getenv("GITHUB_ACTIONS") == "true" && len(r.Rules) > 0 {
 			// GitHub shows this beside the rule in the pull request. It reads %25 as a percent sign.
 			text := strings.ReplaceAll(err.Error(), "%", "%25")
-			fmt.Fprintf(c.ErrOrStderr(), "::error file=%s,line=%d::%s. Most by this rule.\n", r.Rules[0].File, r.Rules[0].Line, text)
+			fmt.Fprintf(c.ErrOrStderr(), "::error file=%s,line=%d::%s. This rule denies the most.\n", r.Rules[0].File,
+				r.Rules[0].Line, text)
 		}
 		return cli.Fail(cli.No, err, "")
 	}
@@ -173,11 +176,11 @@ func playTraffic(c *cobra.Command, o trafficOptions, args []string) error {
 func trafficHint(err error) string {
 	switch {
 	case errors.Is(err, traffic.ErrDomain):
-		return "Name the domain of the requests with --domain."
+		return "Specify the domain of the requests with --domain."
 	case errors.Is(err, traffic.ErrUncounted):
-		return "Name the fields with --map KEY=FIELD."
+		return "Specify the fields with --map KEY=FIELD."
 	case errors.Is(err, traffic.ErrMap):
-		return "Write --map KEY=FIELD, with a key of the rules and a field of the log."
+		return "Use --map KEY=FIELD, with a descriptor key from the rules and a field from the log."
 	}
 	return ""
 }
@@ -185,12 +188,12 @@ func trafficHint(err error) string {
 // trafficStatus is a line of progress.
 func trafficStatus(at traffic.Progress, took time.Duration) string {
 	if at.Requests == 0 {
-		return fmt.Sprintf("looking for busy keys, in %.0f %% of the logs so far", 100*at.Part)
+		return fmt.Sprintf("scanning for hot keys, %.0f %% of the logs read", 100*at.Part)
 	}
-	text := fmt.Sprintf("%d requests, %.0f a second", at.Requests, float64(at.Requests)/took.Seconds())
+	text := fmt.Sprintf("%d requests, %.0f per second", at.Requests, float64(at.Requests)/took.Seconds())
 	if at.Part > 0 {
 		left := time.Duration(float64(took) * (1 - at.Part) / at.Part)
-		text += fmt.Sprintf(", %.0f %% of the logs, ends in about %v", 100*at.Part, left.Round(time.Second))
+		text += fmt.Sprintf(", %.0f %% of the logs, about %v left", 100*at.Part, left.Round(time.Second))
 	}
 	return text
 }

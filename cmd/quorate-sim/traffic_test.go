@@ -46,7 +46,7 @@ func TestTraffic(t *testing.T) {
 	if code != cli.No || r.Requests != 36 || r.Denied != 17 {
 		t.Errorf("have code %d, %d of %d denied", code, r.Denied, r.Requests)
 	}
-	want := "::error file=" + trafficRules + ",line=8::47.2%25 of the requests would be denied, and --max-denied allows 40%25. Most by this rule.\n"
+	want := "::error file=" + trafficRules + ",line=8::47.2%25 of the requests would be denied, but --max-denied allows 40%25. This rule denies the most.\n"
 	if !strings.HasPrefix(stderr, want) {
 		t.Errorf("have %s\nwant %s", stderr, want)
 	}
@@ -74,7 +74,10 @@ func TestTrafficSaysWhatIsWrong(t *testing.T) {
 		{"no logs", []string{"--rules", trafficRules}, "eu=eu.log.gz"},
 		{"no such log", []string{"--rules", trafficRules, "eu=eu.log"}, "there is no file eu.log"},
 		{"a log that is none", []string{"--rules", trafficRules, "eu=go.mod"}, "go.mod cannot be read as an access log"},
-		{"a share without a sign", []string{"--rules", trafficRules, "--max-denied", "1", trafficLog}, "write for example 0.5%"},
+		{
+			"a share without a sign", []string{"--rules", trafficRules, "--max-denied", "1", trafficLog},
+			"use a value like 0.5%",
+		},
 		{"a key that the log lacks", []string{"--rules", plan, trafficLog}, "the rules need plan, and the log has remote_addr, remote_user, time_local"},
 		{"the hint for it", []string{"--rules", plan, trafficLog}, "--map KEY=FIELD"},
 		{"a domain that the rules lack", []string{"--rules", trafficRules, "--domain", "x", trafficLog}, "the rules have shop"},

@@ -31,7 +31,7 @@ func (t *tool) clusterBackup() *cobra.Command {
 			path := args[0]
 			inFolder := path != "-" && isFolder(path)
 			if c.Flags().Changed("keep") && (keep < 1 || !inFolder) {
-				return cli.Fail(cli.Usage, errors.New("--keep needs a number above 0, and a folder that exists"),
+				return cli.Fail(cli.Usage, errors.New("--keep requires a positive number and an existing directory"),
 					"See "+c.CommandPath()+" --help.")
 			}
 			if err := t.load(); err != nil {
@@ -49,7 +49,7 @@ func (t *tool) clusterBackup() *cobra.Command {
 			}
 			if keep > 0 {
 				if err := removeOldBackups(path, keep); err != nil {
-					return cli.Fail(cli.Usage, fmt.Errorf("remove old backups: %w", err), path+" is written.")
+					return cli.Fail(cli.Usage, fmt.Errorf("remove old backups: %w", err), path+" was written.")
 				}
 			}
 			return t.printBackup(c, path, whole)
@@ -97,7 +97,7 @@ func (t *tool) printBackup(c *cobra.Command, path string, whole *fetched) error 
 
 func oneFile(c *cobra.Command, args []string) error {
 	if len(args) != 1 || args[0] == "" {
-		return cli.Fail(cli.Usage, fmt.Errorf("want the name of one file, have %s", plural(len(args), "argument")),
+		return cli.Fail(cli.Usage, fmt.Errorf("expected one file name, got %s", plural(len(args), "argument")),
 			"See "+c.CommandPath()+" --help.")
 	}
 	return nil

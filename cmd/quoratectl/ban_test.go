@@ -60,7 +60,7 @@ func TestABannedAddressIsLiftedOrNamedHoweverItIsTyped(t *testing.T) {
 	}
 	s := startBanningShop(t, queries...)
 	s.says("unblock --domain shop ip=203.0.113.1", 1, "not blocked")
-	s.says("unblock --domain shop ip=0.0.0.0/0", 0, "only in part (9 bans still in effect)", "ip=192.0.2.8")
+	s.says("unblock --domain shop ip=0.0.0.0/0", 0, "only partly lifted (9 bans still in effect)", "ip=192.0.2.8")
 	s.says("explain --domain shop ip=198.51.100.7", 0, "BLOCKED", "::ffff:198.51.100.7")
 	s.says("unblock --domain shop ip=198.51.100.7", 0, "unblocked (1 ban lifted)")
 	s.says("unblock --domain shop ip=2001:db8:0:7ff::9", 0, "unblocked (1 ban lifted)")
@@ -101,7 +101,7 @@ func TestABanWithFurtherKeysIsNamedUntilTheBansOfItsRuleAreLifted(t *testing.T) 
 	if err := os.WriteFile(file, []byte(banRules+exemption), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	s.says("rules apply --yes "+file, 0, "new rules lift no ban", "ip=192.0.2.1", `--rule "shop/ip"`)
+	s.says("rules apply --yes "+file, 0, "new rules do not lift bans", "ip=192.0.2.1", `--rule "shop/ip"`)
 
 	s.says("block --domain shop requests=free org=mal", 0, "blocked")
 	s.says("unblock --domain shop --rule shop/ip ip=192.0.2.1", 2, "without keys")

@@ -5,7 +5,8 @@ import "testing"
 func TestAListOfAddressesBlocksThemOrIsRefused(t *testing.T) {
 	s := startBlockingShop(t)
 	eu := s.Region("eu").Agent
-	s.says("block --domain shop --key ip -f "+s.file("deny 10.1.1.1;\ndeny all;"), 2, ":2: `deny all;` is no address")
+	s.says("block --domain shop --key ip -f "+s.file("deny 10.1.1.1;\ndeny all;"), 2,
+		":2: `deny all;` is not an IP address")
 	s.says("blocks -o json", 0, `"blocks": []`)
 
 	s.says("block --domain shop --key ip -f "+s.file("deny 10.1.1.1;"), 0, "ip=10.1.1.1: blocked")
@@ -25,7 +26,7 @@ func TestAFeedBlocksWhatItNamesAndNoMore(t *testing.T) {
 	eu := s.Region("eu").Agent
 	s.says("block --domain shop ip=198.51.100.4 --reason chargeback", 0, "blocked")
 	for _, feed := range []string{"198.51.100.4", "198.51.100.4\n198.51.100.5"} {
-		s.says("block --domain shop --key ip --for 1h --reason feed -f "+s.file(feed), 0, "stay so: ip=198.51.100.4\n")
+		s.says("block --domain shop --key ip --for 1h --reason feed -f "+s.file(feed), 0, "are unchanged: ip=198.51.100.4\n")
 		s.says("blocks --domain shop ip=198.51.100.4 -o json", 0, `"until": null`, `"reason": "chargeback"`)
 	}
 

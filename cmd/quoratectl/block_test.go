@@ -97,7 +97,7 @@ func TestABlockBeatsEveryLimitAndLeavesThemAlone(t *testing.T) {
 	}
 	s.says("explain --domain shop user=mal", 0, "BLOCKED", "has blocked user=mal: chargeback")
 	s.says("blocks --domain shop", 0, "user=mal", "chargeback")
-	s.says("block --domain shop user=mal", 0, "it was blocked already")
+	s.says("block --domain shop user=mal", 0, "it was already blocked")
 	s.says("unblock --domain shop plan=gold user=mal", 1, "not blocked", "still denied by the block of user=mal")
 	s.says("unblock --domain shop user=mal", 0, "user=mal: unblocked, ")
 	s.await("its end", func() bool { return !s.blocked(eu.Agent, "user", "mal") })
@@ -109,7 +109,7 @@ func TestABlockBeatsEveryLimitAndLeavesThemAlone(t *testing.T) {
 	}
 	s.says("block --domain shop usr=mal", 0, "warning: no rule of the domain has the key `usr`")
 	s.says("block --domain shops user=mal", 2, "no document defines the domain")
-	s.says("block --domain shop user=mal --reason "+strings.Repeat("x", 201), 2, "may have 200")
+	s.says("block --domain shop user=mal --reason "+strings.Repeat("x", 201), 2, "the maximum is 200")
 }
 
 // agentOn starts an agent of the region ap. Without a coordinator it is cut off.

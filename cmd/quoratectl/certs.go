@@ -62,7 +62,8 @@ func (t *tool) certsInit() *cobra.Command {
 				return err
 			}
 			return t.print(c, made, func(w io.Writer) error {
-				_, err := fmt.Fprintf(w, "%s  copy it to all machines\n%s  keep it secret, and on no server: whoever has it can make any certificate\n\nNow make certificates: quoratectl certs issue --help\n",
+				_, err := fmt.Fprintf(w, "%s  copy it to all machines\n%s  keep it secret and off your servers: "+
+					"anyone who has it can issue any certificate\n\nNext, issue certificates: quoratectl certs issue --help\n",
 					made.Cert, made.Key)
 				return err
 			})
@@ -126,7 +127,7 @@ func (t *tool) certsIssue() *cobra.Command {
 		Example: "  quoratectl certs issue coordinator/n1 agent/us/us-1 operator/ann",
 		RunE: func(c *cobra.Command, args []string) error {
 			if len(args) == 0 {
-				return cli.Fail(cli.Usage, errors.New("want at least one identity, like operator/ann or agent/us/us-1"),
+				return cli.Fail(cli.Usage, errors.New("expected at least one identity, like operator/ann or agent/us/us-1"),
 					"See "+c.CommandPath()+" --help.")
 			}
 			if err := o.valid(); err != nil {
@@ -162,7 +163,8 @@ func (t *tool) certsIssue() *cobra.Command {
 					}
 					fmt.Fprintf(w, "  serial: %s\n", m.Serial)
 				}
-				_, err := fmt.Fprintln(w, "\nCopy the files of each one to its machine. Only its own user may read the key.")
+				_, err := fmt.Fprintln(w,
+					"\nCopy each identity's files to its machine. The key must be readable only by its owner.")
 				return err
 			})
 		},
@@ -181,14 +183,15 @@ func (o *certs) issue(ca *identity.Authority, text string, hosts []string) (issu
 	}
 	life := min(time.Duration(o.days)*day, time.Until(ca.Expires))
 	if life <= 0 {
-		return issued{}, cli.Fail(cli.No, fmt.Errorf("the CA %s expired on %s", o.path("ca.crt"), ca.Expires.Format(time.DateOnly)), "Make another one: quoratectl certs init --dir DIRECTORY.")
+		return issued{}, cli.Fail(cli.No, fmt.Errorf("the CA %s expired on %s", o.path("ca.crt"),
+			ca.Expires.Format(time.DateOnly)), "Create a new one: quoratectl certs init --dir DIRECTORY.")
 	}
 	name := o.path(strings.ReplaceAll(id.Path(), "/", "-"))
 	existing, _ := smallfile.Read(name+".crt", smallfile.PEM) // usually there is none
 	if old := parseCertificate(existing); old != nil {
 		// operator/shop/ci and operator/shop-ci have the same file name.
 		if owner, err := identity.Of(old); err == nil && owner.Path() != id.Path() {
-			err := fmt.Errorf("%s.crt belongs to %s, not to %s, and nothing was written", name, owner.Path(), id.Path())
+			err := fmt.Errorf("%s.crt belongs to %s, not to %s; nothing was written", name, owner.Path(), id.Path())
 			return issued{}, cli.Fail(cli.Usage, err, "Choose another name, or move that certificate and its key.")
 		}
 		if len(hosts) == 0 {
@@ -238,7 +241,7 @@ func hostsOf(old *x509.Certificate) []string {
 
 func (o *certs) valid() error {
 	if o.days < 1 || o.days > 36500 {
-		return cli.Usagef("--days: want 1 to 36500, have %d", o.days)
+		return cli.Usagef("--days: expected 1 to 36500, got %d", o.days)
 	}
 	return nil
 }
@@ -250,7 +253,8 @@ func (o *certs) authority() (*identity.Authority, error) {
 	cert, err1 := smallfile.Read(o.path("ca.crt"), smallfile.PEM)
 	key, err2 := smallfile.Read(o.path("ca.key"), smallfile.PEM)
 	if err := errors.Join(err1, err2); err != nil {
-		return nil, cli.Fail(cli.Usage, fmt.Errorf("read CA: %w", err), "Make a CA with quoratectl certs init, or name its directory with --dir.")
+		return nil, cli.Fail(cli.Usage, fmt.Errorf("read CA: %w", err),
+			"Create a CA with quoratectl certs init, or specify its directory with --dir.")
 	}
 	ca, err := identity.ReadAuthority(identity.PEM{Cert: cert, Key: key})
 	if err != nil {
@@ -264,17 +268,18 @@ func (o *certs) write(pairs []pair) error {
 	seen := map[string]bool{}
 	for _, p := range pairs {
 		if seen[p.Cert] {
-			return cli.Usagef("two certificates would be in the file %s", p.Cert)
+			return cli.Usagef("two certificates would be written to %s", p.Cert)
 		}
 		seen[p.Cert] = true
 		for _, name := range []string{p.Cert, p.Key} {
 			if _, err := os.Lstat(name); !errors.Is(err, fs.ErrNotExist) && !o.force {
-				return cli.Fail(cli.Usage, fmt.Errorf("%s exists, and nothing was written", name), "Replace it with --force, or choose another directory with --dir.")
+				return cli.Fail(cli.Usage, fmt.Errorf("%s already exists; nothing was written", name),
+					"Replace it with --force, or choose another directory with --dir.")
 			}
 		}
 	}
 	if err := os.MkdirAll(o.dir, 0o700); err != nil {
-		return fmt.Errorf("make directory: %w", err)
+		return fmt.Errorf("create directory: %w", err)
 	}
 	var files []file
 	for _, p := range pairs {

@@ -20,11 +20,11 @@ import (
 )
 
 var (
-	errNoEndpoints = errors.New("no endpoint to ask")
-	errNoLeader    = errors.New("the cluster has no leader at the moment")
-	errFollower    = errors.New("it does not lead") // and has said who does
+	errNoEndpoints = errors.New("no endpoints configured")
+	errNoLeader    = errors.New("the cluster currently has no leader")
+	errFollower    = errors.New("not the leader") // and has said who does
 
-	errUnknownRequest = errors.New("the server does not know this request")
+	errUnknownRequest = errors.New("the server does not support this request")
 )
 
 // maxMessage bounds the bytes of a message. A list of many leases is large.
@@ -86,7 +86,7 @@ func askService[C, Q, A any](
 			return none, refusal(err)
 		case e == changes:
 			return none, cli.Fail(cli.Unavailable, fmt.Errorf("%s: %s", target, status.Convert(err).Message()),
-				"It is not known whether the change was made. Check before you try again.")
+				"The change may or may not have been applied. Check before you retry.")
 		default:
 			search.failed(target, errors.New(status.Convert(err).Message()))
 		}
@@ -129,7 +129,7 @@ func (t *tool) connect(ctx context.Context, target string, timeout time.Duration
 		grpc.WithDefaultCallOptions(grpc.MaxCallRecvMsgSize(maxMessage), grpc.MaxCallSendMsgSize(maxMessage)),
 		grpc.WithUserAgent("quoratectl"))
 	if err != nil {
-		return nil, fmt.Errorf("not an address: %w", err)
+		return nil, fmt.Errorf("invalid address: %w", err)
 	}
 	conn.Connect()
 	for state := conn.GetState(); state != connectivity.Ready; state = conn.GetState() {
@@ -184,8 +184,8 @@ func sleep(ctx context.Context, pause time.Duration) bool {
 	}
 }
 
-const reachLeaderHint = "This machine must reach the leader at that address, also if it uses a tunnel to another " +
-	"coordinator. Or run quoratectl on the machine of a coordinator."
+const reachLeaderHint = "This machine must be able to reach the leader at that address, " +
+	"even if it uses a tunnel to another coordinator. Alternatively, run quoratectl on a coordinator's machine."
 
 // leaderUnreached is the error if followers name a leader to which this machine gets no connection.
 func leaderUnreached(node string, why error) error {
@@ -198,18 +198,19 @@ func (t *tool) unreachable(failures ...error) error {
 	reasons := strings.ReplaceAll(all.Error(), "\n", "; ")
 	switch {
 	case errors.Is(all, errFollower):
-		return cli.Fail(cli.Unavailable, errors.New("the leader was not reached: "+reasons), reachLeaderHint)
+		return cli.Fail(cli.Unavailable, errors.New("cannot reach the leader: "+reasons), reachLeaderHint)
 	case errors.Is(all, errNoLeader):
-		return cli.Fail(cli.Unavailable, errNoLeader, "Most of the coordinators must run with their data. See quoratectl cluster status.")
+		return cli.Fail(cli.Unavailable, errNoLeader,
+			"A majority of the coordinators must be running with their data. See quoratectl cluster status.")
 	}
 	return cli.Fail(cli.Unavailable, errors.New("no coordinator answered: "+reasons), t.howToReach())
 }
 
 // howToReach says what to do if no coordinator answers.
 func (t *tool) howToReach() string {
-	hint := "Give the addresses with --endpoints or QUORATE_ENDPOINTS."
+	hint := "Specify the addresses with --endpoints or QUORATE_ENDPOINTS."
 	if t.TLS.Cert == "" {
-		hint += " If the coordinators have TLS, also give your certificate: --tls-cert, --tls-key and --tls-ca."
+		hint += " If the coordinators use TLS, also pass your certificate: --tls-cert, --tls-key and --tls-ca."
 	}
 	return hint
 }
@@ -219,7 +220,7 @@ type notFound string
 
 func (text notFound) Error() string { return string(text) }
 
-const conflictHint = "Somebody else has changed it. Get the new version, merge and try again."
+const conflictHint = "It was changed concurrently. Get the new version, merge and try again."
 
 // refusal gives an error of the server its exit code.
 func refusal(err error) error {
@@ -237,7 +238,8 @@ func refusal(err error) error {
 	case codes.PermissionDenied, codes.Unauthenticated:
 		return cli.Fail(cli.NotPermitted, text, "")
 	case codes.Unimplemented:
-		return cli.Fail(cli.Unavailable, errUnknownRequest, "Is it a coordinator, and of this version?")
+		return cli.Fail(cli.Unavailable, errUnknownRequest,
+			"Check that the endpoint is a coordinator, and runs this release.")
 	}
 	return cli.Fail(cli.Unavailable, fmt.Errorf("server error (%s): %w", s.Code(), text), "")
 }

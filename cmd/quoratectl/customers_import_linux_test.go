@@ -37,7 +37,7 @@ func TestALineOfAGigabyteIsRefusedUnderACapOnMemory(t *testing.T) {
 		cmd.Env = append(os.Environ(), "QUORATE_ENDPOINTS="+strings.Join(c.endpoints(), ","))
 		cmd.Stdin = io.MultiReader(strings.NewReader(start), io.LimitReader(letters{}, 1<<30))
 		out, _ := cmd.CombinedOutput()
-		if cmd.ProcessState.ExitCode() != cli.Usage || !strings.Contains(string(out), "the row has more than 1 MiB") {
+		if cmd.ProcessState.ExitCode() != cli.Usage || !strings.Contains(string(out), "the row is larger than 1 MiB") {
 			t.Errorf("after %q: have %v and\n%.500s", start, cmd.ProcessState, out)
 		}
 	}

@@ -49,7 +49,7 @@ func TestAnImportStoresWhatTheFileMeansOrNothing(t *testing.T) {
 		},
 		{"a filter", billing, mapped + "--where state!=cancelled,unpaid", `no row has "unpaid"`, "o1 9000"},
 		{"a filter on no column", billing, mapped + "--where status=active", `--where names the column "status"`, ""},
-		{"a filter that leaves nothing", billing, mapped + "--where state=aktiv", "leaves out all rows", ""},
+		{"a filter that leaves nothing", billing, mapped + "--where state=aktiv", "excludes all rows", ""},
 		{
 			"an unknown plan", billing, "--column org=org_id --column limit=plan --plan team=9",
 			"--plan 'Free=LIMIT'", "",
@@ -87,12 +87,15 @@ func TestAnImportStoresWhatTheFileMeansOrNothing(t *testing.T) {
 			"the zone that was asked for", "org,anchor\no1,2025-03-31 10:00 (GMT-5)\no2,2025-03-31 11:00 (EDT)\n",
 			"--time-zone America/New_York", "2 new", "o1  2025-04-01 / o2  2025-04-01",
 		},
-		{"placeholders", "org,limit\no1,4\nn/a,5\n", "", ":3: org: `n/a` stands for a missing value", ""},
-		{"a space in JSON", `{"org":"o1 ","limit":4}`, "", `the org "o1 " is imported with a space`, "o1  4"},
+		{"placeholders", "org,limit\no1,4\nn/a,5\n", "", ":3: org: `n/a` is a placeholder for a missing value", ""},
+		{
+			"a space in JSON", `{"org":"o1 ","limit":4}`, "",
+			`the org "o1 " is imported with leading or trailing white space`, "o1  4",
+		},
 		{"aligned columns", "org  limit\n---  -----\no1   4,000\n", "", "1 new", "o1 4000"},
 		{"another format", "- org: o1\n  limit: 4\n", "", "export the list as CSV", ""},
-		{"equal rows", "org,limit,item\no1,4000,a\no1,\"4,000\",b\n", "", "repeat an earlier one: 1", "o1 4000"},
-		{"rows that differ", "org,limit\no1,4\no1,5\n", "", "line 2 has the same customer, with other values", ""},
+		{"equal rows", "org,limit,item\no1,4000,a\no1,\"4,000\",b\n", "", "duplicate rows: 1", "o1 4000"},
+		{"rows that differ", "org,limit\no1,4\no1,5\n", "", "line 2 has the same customer with different values", ""},
 		{
 			"mysql", "+-----+-------+\n| org | limit |\n+-----+-------+\n| o1  |  NULL |\n| o2  |     8 " +
 				"|\n+-----+-------+\n", "", "2 new", "o1 / o2 8",
@@ -139,11 +142,11 @@ func TestEachAudienceGetsItsKeys(t *testing.T) {
 				have = append(have, row[0])
 			}
 			slices.Sort(have)
-			warns := strings.Contains(problems, "3 keys got a '")
+			warns := strings.Contains(problems, "added a ' to 3 keys")
 			if err != nil || !slices.Equal(have, slices.Sorted(slices.Values(want))) || warns != (audience == "") {
 				t.Errorf("%s: have %q, %v\n%s", line, have, err, problems)
 			}
-			s.expect(cli.OK, "customers import", "0 new, 0 changed, 6 as before", s.file(out))
+			s.expect(cli.OK, "customers import", "0 new, 0 changed, 6 unchanged", s.file(out))
 		}
 	}
 	s.expect(cli.Usage, "usage --for program", "--for needs -o csv")
@@ -157,10 +160,10 @@ func TestAccountsMoveWithBalanceAndUse(t *testing.T) {
 	s := startShopWith(t, decimal("shop", "user")+"---\n"+decimal("csv", "org")+"---\n"+decimal("json", "org"))
 	all := []string{"limit", "anchor", "used", "balance"}
 	const brought = "user;limit;anchor;used;balance\nada;900;31.01.2025 15:30;120;1.000,125\nbo;;;0;2,125\n"
-	s.expect(cli.OK, "customers import", "balances of 1002.25 requests", s.file(brought))
+	s.expect(cli.OK, "customers import", "adds balances of 1002.25 requests", s.file(brought))
 	s.admits("us", "user=ada&hits=30000")
 	s.expect(cli.OK, "usage user=ada", "150")
-	s.expect(cli.OK, "customers import", "0 new, 0 changed, 2 as before", s.file(brought))
+	s.expect(cli.OK, "customers import", "0 new, 0 changed, 2 unchanged", s.file(brought))
 	const want = "900 2025-01-31T15:30:00 150 1000.125 / 0 2.125"
 	if have := s.recordsOf("shop", all...); have != want {
 		t.Fatalf("have %s, want %s", have, want)
@@ -168,7 +171,7 @@ func TestAccountsMoveWithBalanceAndUse(t *testing.T) {
 	for _, format := range []string{"csv", "json"} {
 		_, out, _ := s.run("customers", "ls", "--domain", "shop", "-o", format)
 		list := s.file(out)
-		s.expect(cli.OK, "customers import", "0 new, 0 changed, 2 as before", list)
+		s.expect(cli.OK, "customers import", "0 new, 0 changed, 2 unchanged", list)
 		for _, result := range []string{"2 new, 0 changed", "0 new, 0 changed"} {
 			_, out, problems := s.run("customers", "import", "--domain", format, "--column", "org=user", list)
 			if have := s.recordsOf(format, all...); have != want || !strings.Contains(out, result) {

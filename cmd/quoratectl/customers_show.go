@@ -55,7 +55,7 @@ func (t *tool) customersLs() *cobra.Command {
 				return err
 			}
 			if q.GetDomain() == "" {
-				return cli.Fail(cli.Usage, errors.New("want --domain"), "For example: quoratectl customers ls --domain shop")
+				return cli.Fail(cli.Usage, errors.New("--domain is required"), "For example: quoratectl customers ls --domain shop")
 			}
 			return t.listCustomers(c, q)
 		},
@@ -82,7 +82,7 @@ func (t *tool) listCustomers(c *cobra.Command, q *quoratev1.ListCustomersRequest
 		}
 	}
 	if list.Len() == 0 && t.format == output.Table {
-		fmt.Fprintln(c.OutOrStdout(), "no customer of this domain has a record")
+		fmt.Fprintln(c.OutOrStdout(), "no customer in this domain has a record")
 	}
 	return list.End(struct {
 		Count int `json:"count"`

@@ -72,10 +72,10 @@ func TestACustomerFromSignupToRemoval(t *testing.T) {
 	t.Parallel()
 	s := startShopWith(t, planRules)
 	s.expect(cli.OK, "customers set customer=ann --limit 2,000 --anchor 2024-02-28T20:00:00Z --if-version 0 --reason signup", "2000 per year, anchor 2024-02-29T05:00:00, version 1")
-	s.expect(cli.OK, "customers set customer=ann --limit 2000", "had this already")
+	s.expect(cli.OK, "customers set customer=ann --limit 2000", "is already up to date")
 	s.expect(cli.Conflict, "customers set customer=ann --limit 5 --if-version 0", "it is 1, not 0")
-	s.expect(cli.OK, "customers top-up customer=ann 500 --id order-1", "order-1 is counted")
-	s.expect(cli.OK, "customers top-up customer=ann 500 --id order-1", "order-1 was counted already; 2000 per year, anchor 2024-02-29T05:00:00, balance 500, version 2")
+	s.expect(cli.OK, "customers top-up customer=ann 500 --id order-1", "order-1 was applied")
+	s.expect(cli.OK, "customers top-up customer=ann 500 --id order-1", "order-1 was already applied; 2000 per year, anchor 2024-02-29T05:00:00, balance 500, version 2")
 	s.expect(cli.Usage, "customers top-up customer=ann 50 --id order-1", "the id belongs to another top-up, of 500")
 	s.admits("us", "customer=ann&hits=2100")
 
@@ -90,7 +90,7 @@ func TestACustomerFromSignupToRemoval(t *testing.T) {
 		t.Errorf("have %+v", ann)
 	}
 	s.expect(cli.OK, "usage customer=ann", "2000 (own)  2000 + 100 from the balance  400 (balance 400)")
-	s.expect(cli.OK, "explain customer=ann", "2000 per year, fixed_window, by the customer's record")
+	s.expect(cli.OK, "explain customer=ann", "2000 per year, fixed_window, from the customer's record")
 	s.eventually("top", "[{2000 per year}]", func() string {
 		var top struct{ Keys []struct{ Limit string } }
 		s.read(&top, "top", "--find", "ann")
@@ -103,8 +103,8 @@ func TestACustomerFromSignupToRemoval(t *testing.T) {
 	s.expect(cli.OK, "limits rm customer=ann", "")
 
 	s.expect(cli.No, "customers rm customer=ann", "has a balance of 400")
-	s.expect(cli.OK, "customers set customer=ann --limit rule --anchor rule", "1000 per year, by the rule, balance 400")
-	s.expect(cli.OK, "customers rm customer=ann --force", "the record is removed")
+	s.expect(cli.OK, "customers set customer=ann --limit rule --anchor rule", "1000 per year, from the rule, balance 400")
+	s.expect(cli.OK, "customers rm customer=ann --force", "the record was removed")
 	s.expect(cli.OK, "customers rm customer=ann", "has no record")
 	s.expect(cli.OK, "usage --period all -o csv", ",false,1000,2100,")
 
@@ -160,7 +160,7 @@ func TestWhatARecordCanBeFor(t *testing.T) {
 	} {
 		s.expect(cli.Usage, "customers "+line, want)
 	}
-	s.expect(cli.OK, "customers ls", "no customer of this domain has a record")
+	s.expect(cli.OK, "customers ls", "no customer in this domain has a record")
 
 	s.expect(cli.OK, "customers set team=a --budget daily --limit 7", "team=a (daily): the record is set; 7 per day")
 	s.expect(cli.OK, "customers set user=zoe --limit 300", "version 1")
@@ -183,7 +183,7 @@ func TestWhatARecordCanBeFor(t *testing.T) {
 		t.Fatalf("have the exit code %d\n%s%s", code, out, problems)
 	}
 	s.expect(cli.OK, "customers ls", "no rule counts this budget; the record is kept for a rule that comes back (account shop|team=a#daily)")
-	s.expect(cli.OK, "customers rm --account shop|team=a#daily", "the record is removed")
+	s.expect(cli.OK, "customers rm --account shop|team=a#daily", "the record was removed")
 }
 
 func TestAnImportChangesAllOrNothing(t *testing.T) {
@@ -197,16 +197,17 @@ func TestAnImportChangesAllOrNothing(t *testing.T) {
 	good := s.file(rows.String())
 	bad := s.file(rows.String() + "03/04/2026;;x;1\r\n;;c0;1\r\n;;1.2E+11;1\r\n1950-01-01;;y;\r\n")
 	_, _, problems := s.run("customers", "import", "--domain", "shop", bad)
-	for _, want := range []string{"4 wrong rows", ":2003: Anchor: `03/04/2026` can be", ":2004: line 2 has the same customer", ":2005: CUSTOMER: `1.2E+11`", ":2006: the anchor", "ignored: Region"} {
+	for _, want := range []string{"4 invalid rows", ":2003: Anchor: `03/04/2026` could be",
+		":2004: line 2 has the same customer", ":2005: CUSTOMER: `1.2E+11`", ":2006: the anchor", "ignored columns: Region"} {
 		if !strings.Contains(problems, want) {
 			t.Errorf("want %q in\n%s", want, problems)
 		}
 	}
-	s.expect(cli.OK, "customers import --dry-run", "2001 new, 0 changed, 0 as before; a dry run", good)
+	s.expect(cli.OK, "customers import --dry-run", "2001 new, 0 changed, 0 unchanged; dry run", good)
 	s.expect(cli.OK, "customers ls", "no customer")
 	s.expect(cli.OK, "customers set customer=c7 --limit 1", "version 1")
-	s.expect(cli.OK, "customers import", "2001 customers: 2000 new, 1 changed, 0 as before", good)
-	s.expect(cli.OK, "customers import", "0 new, 0 changed, 2001 as before", good)
+	s.expect(cli.OK, "customers import", "2001 customers: 2000 new, 1 changed, 0 unchanged", good)
+	s.expect(cli.OK, "customers import", "0 new, 0 changed, 2001 unchanged", good)
 	s.expect(cli.OK, "customers get customer=c2000", "2000 per year")
 }
 
@@ -230,7 +231,7 @@ func TestExportsAreTextAndComeBack(t *testing.T) {
 				t.Errorf("%s: a spreadsheet takes %q for a formula", command, cell)
 			}
 		}
-		s.expect(cli.OK, "customers import", "0 new, 0 changed, 10 as before", s.file(out))
+		s.expect(cli.OK, "customers import", "0 new, 0 changed, 10 unchanged", s.file(out))
 	}
 	s.expect(cli.OK, "usage -o csv", ",false,10,3,0,")
 	s.expect(cli.OK, "usage --period previous", "warning: no customer has a period")

@@ -35,7 +35,7 @@ func (t *tool) eventsCommand() *cobra.Command {
 			return t.listEvents(c, q)
 		},
 	}
-	c.Flags().StringVar(&q.Domain, "domain", "", "only the events of this domain")
+	c.Flags().StringVar(&q.Domain, "domain", "", "only events in this domain")
 	c.Flags().StringVar(&q.After, "after", "", "only the events after this id or next_cursor, or after \"now\"")
 	c.Flags().BoolVarP(&follow, "follow", "f", false, "wait for more events, until Ctrl-C")
 	return c
@@ -48,7 +48,8 @@ func (t *tool) nextEvents(c *cobra.Command, q *quoratev1.ListEventsRequest) (*qu
 		return nil, err
 	}
 	if a.GetMissed() {
-		fmt.Fprintf(c.ErrOrStderr(), "warning: some events after %s are not kept any more; quoratectl usage --period all has the closed periods\n", q.GetAfter())
+		fmt.Fprintf(c.ErrOrStderr(), "warning: some events after %s are no longer retained; "+
+			"quoratectl usage --period all lists the closed periods\n", q.GetAfter())
 	}
 	q.After = a.GetNextCursor()
 	return a, nil
@@ -70,7 +71,7 @@ func (t *tool) listEvents(c *cobra.Command, q *quoratev1.ListEventsRequest) erro
 		}
 	}
 	if list.Len() == 0 && t.format == output.Table {
-		fmt.Fprintln(c.OutOrStdout(), "no events; the next ones come --after", end.NextCursor)
+		fmt.Fprintln(c.OutOrStdout(), "no events; to get later ones, use --after", end.NextCursor)
 	}
 	return list.End(end)
 }
@@ -89,7 +90,7 @@ func (t *tool) followEvents(c *cobra.Command, q *quoratev1.ListEventsRequest) er
 			return err
 		default:
 			if failures++; failures == 1 {
-				fmt.Fprintf(c.ErrOrStderr(), "warning: %v; trying again\n", err)
+				fmt.Fprintf(c.ErrOrStderr(), "warning: %v; retrying\n", err)
 			}
 		}
 		for _, m := range a.GetEvents() {

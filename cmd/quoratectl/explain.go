@@ -52,7 +52,8 @@ func (t *tool) explainCommand() *cobra.Command {
 		},
 	}
 	c.Flags().StringVar(&domain, "domain", "", "domain of the request")
-	c.Flags().StringArrayVar(&more, "descriptor", nil, "one more descriptor of the request, like team=search or country=de&city=ulm; may be repeated")
+	c.Flags().StringArrayVar(&more, "descriptor", nil,
+		"additional descriptor of the request, like team=search or country=de&city=ulm; may be repeated")
 	c.Flags().StringVar(&override, "override", "", "the request's override of the limit, like 10/minute")
 	c.Flags().BoolVar(&trace, "trace", false, "also print how the rule was matched")
 	return c
@@ -100,7 +101,7 @@ func toEntries(args []string) (all []*quoratev1.Entry, err error) {
 			return nil, cli.Usagef("%q is not key=value", a)
 		}
 		if k, v, colon := strings.Cut(a, ":"); colon && !valued {
-			return nil, cli.Usagef("%q is not key=value: write %s=%s, or %s= for a key without value", a, k, v, a)
+			return nil, cli.Usagef("%q is not key=value: use %s=%s, or %s= for a key without a value", a, k, v, a)
 		}
 		all = append(all, &quoratev1.Entry{Key: key, Value: value})
 	}
@@ -116,7 +117,7 @@ func (t *tool) printExplanation(c *cobra.Command, result limitview.Explanation, 
 }
 
 const explainFields = `Fields:
-  left                    the remainder over all regions; for a rate limit, unknown while one is unavailable
+  left                    the remainder across all regions; for a rate limit, unknown while one is unavailable
   pool                    the part that no region holds, and its tokens (level)
   LEASE, STANDING SHARE   the region's share: the lease, unless that is "-". "none": it has lent out everything
   IN FLIGHT               a pending lease change
@@ -125,5 +126,5 @@ const explainFields = `Fields:
   DENIES/S                otherwise denied tokens can show as admitted
   REPORTED                the age of these figures
   DENIES BECAUSE          the reason (docs/reference.md#reasons)
-  LAST DENIED             the customer's latest denials, also under other plans and with further keys. The leader
-                          keeps them for up to a day, and a new leader begins without them`
+  LAST DENIED             the customer's latest denials, even under other plans or with additional keys. The leader
+                          keeps them for up to a day, and a new leader starts without them`

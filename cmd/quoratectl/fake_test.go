@@ -258,7 +258,7 @@ func (n *fakeNode) GetRules(ctx context.Context, q *quoratev1.GetRulesRequest) (
 	c := n.cluster
 	if v := q.GetRulesVersion(); v > 0 {
 		if c.past[v] == nil {
-			return nil, status.Errorf(codes.NotFound, "there are no documents of this version: %d", v)
+			return nil, status.Errorf(codes.NotFound, "there are no documents for this version: %d", v)
 		}
 		return &quoratev1.GetRulesResponse{RulesVersion: v, Sources: c.past[v]}, nil
 	}

@@ -35,7 +35,7 @@ func (f fakeUpgrades) PreviewUpgrade(ctx context.Context, _ *quoratev1.PreviewUp
 		a.Changes = []*quoratev1.VersionChange{{Version: 2, Text: "One thing changes."}, {Version: 2, Text: "So does another."}}
 	}
 	for _, name := range v.old {
-		o := &quoratev1.UpgradeObstacle{Kind: "coordinator", Name: name, Protocol: 1, Reason: "knows only version 1"}
+		o := &quoratev1.UpgradeObstacle{Kind: "coordinator", Name: name, Protocol: 1, Reason: "supports only version 1"}
 		if name == "e1" {
 			o.Kind, o.Region = "agent", "eu"
 		}

@@ -14,7 +14,8 @@ import (
 	"github.com/quorate/quorate/cmd/internal/version"
 )
 
-const skipCheckHint = "No pod was changed. If this upgrade is the repair, repeat it with --set skipUpgradeCheck=true."
+const skipCheckHint = "No pod was changed. If this upgrade is meant to fix the problem, " +
+	"rerun it with --set skipUpgradeCheck=true."
 
 // hostResolver is the part of a [net.Resolver] that finds a Service.
 type hostResolver interface {
@@ -28,7 +29,7 @@ type hostResolver interface {
 func helmHookCommand(names hostResolver) *cobra.Command {
 	var printVersion bool
 	c := &cobra.Command{
-		Use: "helm-hook SERVICE -- COMMAND...", Short: "Run a check of a Helm chart, if its Service exists",
+		Use: "helm-hook SERVICE -- COMMAND...", Short: "Run a Helm chart's check, if its Service exists",
 		Args: cobra.MinimumNArgs(2), Hidden: true,
 		RunE: func(c *cobra.Command, args []string) error {
 			if printVersion {
@@ -53,7 +54,7 @@ func runUpgradeCheck(c *cobra.Command, words []string) error {
 	check.Stdout = c.ErrOrStderr()
 	check.Stderr = c.ErrOrStderr()
 	if err := check.Run(); err != nil {
-		err = fmt.Errorf("the upgrade stops, because `%s` failed: %w", strings.Join(words, " "), err)
+		err = fmt.Errorf("the upgrade was aborted because `%s` failed: %w", strings.Join(words, " "), err)
 		return cli.Fail(cli.No, err, skipCheckHint)
 	}
 	return nil

@@ -24,7 +24,7 @@ func TestAHelmHookChecksUnlessItsServiceIsMissing(t *testing.T) {
 		{"the check passes", nil, "echo healthy", cli.OK, "healthy"},
 		{"it fails", nil, "exit 3", cli.No, "--set skipUpgradeCheck=true"},
 		{"the first sync", &net.DNSError{IsNotFound: true}, "exit 3", cli.OK, "nothing to check"},
-		{"DNS fails", &net.DNSError{IsTemporary: true}, "exit 3", cli.No, "the upgrade stops"},
+		{"DNS fails", &net.DNSError{IsTemporary: true}, "exit 3", cli.No, "the upgrade was aborted"},
 	} {
 		root := cli.Root("quoratectl", "", "")
 		root.AddCommand(helmHookCommand(fixedResolver{tt.lookup}))

@@ -18,12 +18,12 @@ const initHelp = `Writes a directory for each machine, with its settings and cer
 the billing system and the applications. Then it prints what to copy and start. It only writes files,
 into a new or empty --dir.
 
-Name each machine as the others reach it. One machine can have a coordinator and an agent. For two of
+Use host names that all machines can reach. A machine can run a coordinator and an agent. For two of
 a kind on one machine, add a port. A coordinator at HOST:7700 uses 7700, 7701, 7780 and 7790; an agent
 at HOST:8100 uses 8100 to 8102.
 
-Put the coordinators into three regions. With two regions, put the third coordinator at a third site,
-or else two into the busier region and one into the other: see docs/failover.md.
+Put the coordinators in three regions. With two regions, put the third coordinator at a third site,
+or else two in the busier region and one in the other: see docs/failover.md.
 
 If all machines are localhost, the cluster runs where the files are written.`
 
@@ -61,7 +61,7 @@ func (t *tool) initCommand() *cobra.Command {
 				return cli.Fail(cli.Usage, err, "")
 			}
 			if err := writeSite(dir, files); err != nil {
-				return cli.Fail(cli.Usage, err, "Nothing was written. Choose another folder with --dir.")
+				return cli.Fail(cli.Usage, err, "Nothing was written. Choose another directory with --dir.")
 			}
 			result := struct {
 				Folders []site.Folder `json:"folders"`
@@ -131,6 +131,7 @@ func printFolders(w io.Writer, s *site.Site, folders []site.Folder) error {
 	if len(s.Regions) == 2 && !s.Local {
 		fmt.Fprint(w, twoRegionAdvice)
 	}
-	_, err := fmt.Fprintln(w, "\nThe certificates last a year. Doctor warns two weeks before their end.")
+	_, err := fmt.Fprintln(w,
+		"\nThe certificates are valid for one year. quoratectl doctor warns two weeks before they expire.")
 	return err
 }

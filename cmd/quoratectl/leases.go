@@ -11,13 +11,13 @@ import (
 )
 
 func (t *tool) leasesCommand() *cobra.Command {
-	return cli.Group("leases", "List the leases of the regions", t.leasesLs())
+	return cli.Group("leases", "List the regions' leases", t.leasesLs())
 }
 
 func (t *tool) leasesLs() *cobra.Command {
 	q := &quoratev1.ListLeasesRequest{}
 	c := &cobra.Command{
-		Use: "ls", Short: "List the accounts with the leases of each region", Args: cobra.NoArgs,
+		Use: "ls", Short: "List accounts and each region's leases", Args: cobra.NoArgs,
 		Long: "Lists the keys that hold leases, because their demand exceeded a standing share (what a region\n" +
 			"may use without coordination). Regions serve all other keys locally, so these are not listed.",
 		RunE: func(c *cobra.Command, _ []string) error {
@@ -33,8 +33,8 @@ func (t *tool) leasesLs() *cobra.Command {
 			return t.print(c, result, result.Draw)
 		},
 	}
-	c.Flags().StringVar(&q.Domain, "domain", "", "only accounts of this domain")
-	c.Flags().StringVar(&q.Region, "region", "", "only accounts with a lease of this region")
+	c.Flags().StringVar(&q.Domain, "domain", "", "only accounts in this domain")
+	c.Flags().StringVar(&q.Region, "region", "", "only accounts with a lease in this region")
 	c.Flags().Int32Var(&q.Limit, "limit", 1000, "list at most this many accounts")
 	// It fails only if the flag does not exist.
 	_ = c.RegisterFlagCompletionFunc("region", t.completeRegions)

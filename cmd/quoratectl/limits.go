@@ -37,7 +37,8 @@ func (k *keyFlags) add(c *cobra.Command) {
 // name returns the key that the flags and arguments name.
 func (k *keyFlags) name(c *cobra.Command, args []string) (*quoratev1.KeyName, error) {
 	if k.domain == "" || len(args) == 0 {
-		return nil, cli.Fail(cli.Usage, errors.New("want --domain and at least one key=value"), "See "+c.CommandPath()+" --help.")
+		return nil, cli.Fail(cli.Usage, errors.New("expected --domain and at least one key=value"),
+			"See "+c.CommandPath()+" --help.")
 	}
 	entries, err := toEntries(args)
 	return &quoratev1.KeyName{Domain: k.domain, Entries: entries, LimitName: k.limit}, err
@@ -79,7 +80,8 @@ func (t *tool) limitsSet() *cobra.Command {
 				return err
 			}
 			if len(args) < 2 || time.Duration(lasts) < time.Second {
-				return cli.Fail(cli.Usage, errors.New("want key=value, a limit like 200/minute, and --for with a time like 3d or 90m, or --until"), "See "+c.CommandPath()+" --help.")
+				return cli.Fail(cli.Usage, errors.New("expected key=value, a limit like 200/minute, "+
+					"and either --for with a duration like 3d or 90m, or --until"), "See "+c.CommandPath()+" --help.")
 			}
 			last := len(args) - 1
 			name, err := k.name(c, args[:last])
@@ -87,7 +89,7 @@ func (t *tool) limitsSet() *cobra.Command {
 				return err
 			}
 			if end := c.Flag("until"); end.Changed {
-				fmt.Fprintf(c.ErrOrStderr(), "--until is %s, in the time zone of this machine\n", end.Value)
+				fmt.Fprintf(c.ErrOrStderr(), "--until is %s, in this machine's time zone\n", end.Value)
 			}
 			return changeLimit(t, c, quoratev1.AdminClient.SetLimit,
 				&quoratev1.SetLimitRequest{Key: name, Limit: args[last], ForS: int64(math.Ceil(time.Duration(lasts).Seconds())), Reason: k.reason})
@@ -142,7 +144,7 @@ func (m *moment) Set(text string) (err error) {
 	m.at = m.at.Local()
 	left := time.Until(m.at)
 	if left <= 0 {
-		return fmt.Errorf("%s is over", m)
+		return fmt.Errorf("%s is in the past", m)
 	}
 	*m.lasts = lasting(left)
 	return nil
@@ -237,6 +239,6 @@ func (t *tool) limitsLs() *cobra.Command {
 			return t.print(c, result, result.Draw)
 		},
 	}
-	c.Flags().StringVar(&q.Domain, "domain", "", "only limits of this domain")
+	c.Flags().StringVar(&q.Domain, "domain", "", "only limits in this domain")
 	return c
 }

@@ -20,7 +20,7 @@ func (f formatOrCSV) Set(text string) error {
 	if text == string(listing.CSV) {
 		*f.Format = listing.CSV
 	} else if f.Format.Set(text) != nil {
-		return fmt.Errorf("%q is none of table, csv, json, yaml", text)
+		return fmt.Errorf("%q is not one of table, csv, json, yaml", text)
 	}
 	return nil
 }
@@ -32,7 +32,7 @@ func (formatOrCSV) Type() string { return "table|csv|json|yaml" }
 func (t *tool) allowCSV(c *cobra.Command) {
 	c.Flags().VarP(formatOrCSV{&t.format}, "output", "o", "output format")
 	c.Flags().Var(&t.csv.Audience, "for",
-		"who reads the CSV: a program gets keys without marks, and a spreadsheet gets keys like 007 marked as text")
+		"consumer of the CSV: program leaves keys unescaped, and spreadsheet marks keys like 007 as text")
 	c.PreRunE = func(c *cobra.Command, _ []string) error {
 		t.csv.Terminal = logging.Terminal(c.OutOrStdout())
 		if t.csv.Audience != sheet.Anybody && t.format != listing.CSV {

@@ -15,7 +15,7 @@ import (
 
 // forceHint says when --force is right, and what it costs.
 const forceHint = "Once all agents of the region have stopped, remove it with quoratectl regions rm %s --force.\n" +
-	"An agent that still runs then, and reaches no coordinator, goes on admitting the region's part of every limit."
+	"An agent that is still running and cannot reach a coordinator keeps admitting the region's share of every limit."
 
 func (t *tool) regionsRm() *cobra.Command {
 	var wait time.Duration
@@ -35,7 +35,7 @@ func (t *tool) regionsRm() *cobra.Command {
 			if cli.CodeOf(err) == cli.No {
 				hint := fmt.Sprintf(forceHint, name)
 				if r, err := t.findRegion(c.Context(), name); err != nil || r.GetSession() != 0 { // else it cannot be drained
-					hint = fmt.Sprintf("First use quoratectl regions drain %s.\n", name) + hint
+					hint = fmt.Sprintf("First run quoratectl regions drain %s.\n", name) + hint
 				}
 				return cli.Fail(cli.No, err, hint)
 			}
@@ -47,7 +47,7 @@ func (t *tool) regionsRm() *cobra.Command {
 					return ""
 				}
 				if health.AwaitsBooking(r) {
-					return "region " + name + " may have spent budgets that are not booked: one of its agents must run"
+					return "region " + name + " may have unreported budget usage: one of its agents must be running"
 				}
 				return "region " + name + " can use its leases until its session ends"
 			}); err != nil {
@@ -62,7 +62,8 @@ func (t *tool) regionsRm() *cobra.Command {
 	}
 	waitFlag(c, &wait)
 	messageFlag(c, &message)
-	c.Flags().BoolVar(&force, "force", false, "remove a region that is not drained, because it is lost or all its agents have stopped; agents that still run deny all requests")
+	c.Flags().BoolVar(&force, "force", false, "remove a region that is not drained, "+
+		"because it is lost or all its agents have stopped; agents that are still running deny all requests")
 	return c
 }
 
@@ -100,7 +101,8 @@ func (t *tool) awaitRegion(c *cobra.Command, name string, wait time.Duration, mi
 			last, printed = what, time.Now()
 		}
 		if !sleep(ctx, 200*time.Millisecond) {
-			return nil, cli.Fail(cli.No, errors.New(what), "It goes on by itself: see quoratectl regions ls.\n"+fmt.Sprintf(forceHint, name))
+			return nil, cli.Fail(cli.No, errors.New(what),
+				"It continues in the background; see quoratectl regions ls.\n"+fmt.Sprintf(forceHint, name))
 		}
 	}
 }

@@ -80,7 +80,7 @@ func messageFlag(c *cobra.Command, message *string) {
 // oneRegion checks that the only argument is the name of a region.
 func oneRegion(c *cobra.Command, args []string) error {
 	if len(args) != 1 || args[0] == "" {
-		return cli.Fail(cli.Usage, fmt.Errorf("want the name of one region, have %s", plural(len(args), "argument")),
+		return cli.Fail(cli.Usage, fmt.Errorf("expected one region name, got %s", plural(len(args), "argument")),
 			"See "+c.CommandPath()+" --help.")
 	}
 	return nil

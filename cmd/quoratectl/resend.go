@@ -24,7 +24,7 @@ func askIdempotent[C, Q, A any](
 	answer, err = askService(ctx, t, reads, client, try, q)
 	if err != nil && resent {
 		err = cli.Fail(cli.CodeOf(err), err,
-			"It is not known whether the change was made. It is safe to repeat the command, perhaps with a longer --timeout.")
+			"The change may or may not have been applied. It is safe to repeat the command, perhaps with a longer --timeout.")
 	}
 	return answer, resent, err
 }

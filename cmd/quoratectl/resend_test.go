@@ -76,23 +76,23 @@ func TestResentChangesSayWhatHasHappened(t *testing.T) {
 	t.Parallel()
 	s := startShop(t)
 	rows := s.file("customer,limit\nbob,5\ncat,6\n")
-	const unknown = "It is not known whether the change was made"
+	const unknown = "The change may or may not have been applied"
 	for _, c := range []struct {
 		line        string
 		first, last int32
 		code        int
 		want, wrong string
 	}{
-		{"top-up customer=ann 500 --id a", 1, 1, cli.OK, "the top-up a is counted;", "already"},
-		{"top-up customer=ann 500 --id a", 0, 0, cli.OK, "was counted already", "balance 1000"},
+		{"top-up customer=ann 500 --id a", 1, 1, cli.OK, "the top-up a was applied;", "already"},
+		{"top-up customer=ann 500 --id a", 0, 0, cli.OK, "was already applied", "balance 1000"},
 		{"top-up customer=ann 500 --id b", 1, 1000, cli.Unavailable, unknown, "--endpoints"},
-		{"renew customer=ann --id c", 1, 1, cli.OK, "the renewal c is made;", "already"},
-		{"import " + rows, 3, 3, cli.OK, "2 new, 0 changed, 0 as before", "warning"}, // after two dry runs
-		{"erase customer=ann --dry-run", 1, 1, cli.OK, "would erase: accounts 1", "sent again"},
-		{"erase customer=ann --yes", 1, 1, cli.OK, "erased: all that had these keys", "have nothing"},
-		{"erase customer=ann --yes", 0, 0, cli.OK, "have nothing with these keys", "sent again"},
-		{"erase customer=bob --yes -o json", 1, 1, cli.OK, `"resent": true`, "have nothing"},
-		{"erase customer=cat --yes", 1, 1000, cli.Unavailable, unknown, "have nothing"},
+		{"renew customer=ann --id c", 1, 1, cli.OK, "the renewal c was applied;", "already"},
+		{"import " + rows, 3, 3, cli.OK, "2 new, 0 changed, 0 unchanged", "warning"}, // after two dry runs
+		{"erase customer=ann --dry-run", 1, 1, cli.OK, "would erase: accounts 1", "retried"},
+		{"erase customer=ann --yes", 1, 1, cli.OK, "erased: all data with these keys", "have no data"},
+		{"erase customer=ann --yes", 0, 0, cli.OK, "have no data with these keys", "retried"},
+		{"erase customer=bob --yes -o json", 1, 1, cli.OK, `"resent": true`, "have no data"},
+		{"erase customer=cat --yes", 1, 1000, cli.Unavailable, unknown, "have no data"},
 	} {
 		code, have := s.through(loseAnswers(c.first, c.last), "customers "+c.line)
 		if code != c.code || !strings.Contains(have, c.want) || strings.Contains(have, c.wrong) {

@@ -51,18 +51,18 @@ func (t *tool) load() error {
 		return cli.Fail(cli.Usage, err, "")
 	}
 	if len(t.Endpoints) == 0 {
-		return cli.Fail(cli.Usage, errNoEndpoints, "Give --endpoints HOST:PORT,… or set QUORATE_ENDPOINTS.")
+		return cli.Fail(cli.Usage, errNoEndpoints, "Pass --endpoints HOST:PORT,… or set QUORATE_ENDPOINTS.")
 	}
 	if t.Timeout <= 0 {
-		return cli.Usagef("--timeout: want more than 0, have %s", t.Timeout)
+		return cli.Usagef("--timeout: must be positive, got %s", t.Timeout)
 	}
 	var err error
 	if t.creds, t.expiry, err = t.TLS.credentials(); err != nil {
 		return err
 	}
 	if end, ok := t.expiry[t.TLS.Cert]; ok && end.Before(time.Now()) {
-		return cli.Fail(cli.Usage, fmt.Errorf("the certificate %s has expired on %s", t.TLS.Cert, end.Format(time.DateOnly)),
-			"Issue it again: quoratectl certs issue ROLE/NAME --force")
+		return cli.Fail(cli.Usage, fmt.Errorf("the certificate %s expired on %s", t.TLS.Cert, end.Format(time.DateOnly)),
+			"Reissue it: quoratectl certs issue ROLE/NAME --force")
 	}
 	return nil
 }

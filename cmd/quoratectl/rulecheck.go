@@ -60,7 +60,7 @@ func (t *tool) printDiff(c *cobra.Command, e ruleEdit, a *quoratev1.ApplyRulesRe
 	e.printKept(c.ErrOrStderr())
 	e.warnOfShortages(c)
 	if len(e.changes) == 0 {
-		fmt.Fprintf(c.ErrOrStderr(), "no difference to rules version %d\n", e.version)
+		fmt.Fprintf(c.ErrOrStderr(), "no difference from rules version %d\n", e.version)
 		return nil
 	}
 	if e.loses() {

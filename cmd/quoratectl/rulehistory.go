@@ -112,7 +112,7 @@ func (t *tool) rollbackEdit(ctx context.Context, sources []quota.Source, target 
 	}
 	set, _, err := rules.Input{InForce: old}.Parse(sources)
 	if err != nil {
-		return ruleEdit{}, cli.Fail(cli.Usage, fmt.Errorf("the documents are not valid any more:\n%w", err), "")
+		return ruleEdit{}, cli.Fail(cli.Usage, fmt.Errorf("the documents are no longer valid:\n%w", err), "")
 	}
 	e := newRuleEdit(inForce, sources, old, set)
 	e.rebases = domain != ""
@@ -129,7 +129,8 @@ func oneVersion(c *cobra.Command, args []string) error {
 			return nil
 		}
 	}
-	return cli.Fail(cli.Usage, fmt.Errorf("want one version of the rules, have %q", args), "quoratectl rules history lists the versions.")
+	return cli.Fail(cli.Usage, fmt.Errorf("expected one rules version, got %q", args),
+		"quoratectl rules history lists the versions.")
 }
 
 // earlierRules reads the version of the rules that args names.

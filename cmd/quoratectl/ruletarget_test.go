@@ -23,10 +23,10 @@ func TestPartsThatClash(t *testing.T) {
 		{"an update", "", quota.TeamsVersion, files{part("a", pay+","+search)}, "[] <nil>"},
 		{"a new part", "", quota.TeamsVersion, files{part("b", search)}, "[] <nil>"},
 		{"a descriptor moves", "", quota.TeamsVersion, files{part("a", search), part("b", pay)}, "[] <nil>"},
-		{"the same name", "", quota.TeamsVersion, files{part("a", search)}, "[] nothing has changed"},
+		{"the same name", "", quota.TeamsVersion, files{part("a", search)}, "[] nothing was changed"},
 		{"the same name, in an older cluster", "", quota.FleetVersion, files{part("a", search)}, `--name "a".] <nil>`},
 		{"the same name, on purpose", "a", quota.TeamsVersion, files{part("a", search)}, "(path=/pay)] <nil>"},
-		{"merge is forgotten", "", quota.TeamsVersion, files{{Name: "a", Text: "domain: edge"}}, "nothing has changed"},
+		{"merge is forgotten", "", quota.TeamsVersion, files{{Name: "a", Text: "domain: edge"}}, "nothing was changed"},
 		{"another name", "", quota.TeamsVersion, files{part("b", pay)}, "already has path=/pay"},
 	} {
 		have := fmt.Sprint(ruleTarget{name: tt.name}.checkParts(files{part("a", pay)}, tt.given, tt.cluster))

@@ -101,6 +101,6 @@ func (s *leaderSearch) redirected(target string, answer error) {
 		s.failed(target, errNoLeader)
 		return
 	}
-	s.failed(target, fmt.Errorf("%w, but %s", errFollower, address))
+	s.failed(target, fmt.Errorf("%w (redirected to %s)", errFollower, address))
 	s.queue = append([]string{address}, s.queue...)
 }

@@ -22,7 +22,8 @@ type ruleFlags struct {
 func (f *ruleFlags) add(c *cobra.Command) {
 	c.Flags().StringArrayVarP(&f.files, "file", "f", nil, "rule document or ConfigMap, or a directory with *.yaml, "+
 		"*.yml and *.json, or - for standard input (repeatable)")
-	c.Flags().Var(&f.input.Dialect, "dialect", "for documents that name none: quorate (default), or envoyproxy to count as envoyproxy/ratelimit does; apply stores it with them")
+	c.Flags().Var(&f.input.Dialect, "dialect", "dialect of documents that declare none: quorate (default), "+
+		"or envoyproxy to count as envoyproxy/ratelimit does; apply stores it with them")
 	c.Flags().BoolVar(&f.input.MergeDomains, "merge-domains", false,
 		"merge documents with the same domain, as if each had merge: true; apply stores this with them")
 }
@@ -31,7 +32,8 @@ func (f *ruleFlags) add(c *cobra.Command) {
 func (f *ruleFlags) read(c *cobra.Command, args []string) (rulefiles.Found, error) {
 	paths := append(f.files, args...)
 	if len(paths) == 0 {
-		return rulefiles.Found{}, cli.Fail(cli.Usage, errors.New("no rule document given"), "Give files or folders, or - for standard input.")
+		return rulefiles.Found{},
+			cli.Fail(cli.Usage, errors.New("no rule document given"), "Specify files or directories, or - for standard input.")
 	}
 	found, err := rulefiles.Reader{Subfolders: true, Stdin: c.InOrStdin(), MergeDomains: f.input.MergeDomains}.Read(paths...)
 	if err != nil {

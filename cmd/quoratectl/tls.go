@@ -24,7 +24,8 @@ func (f tlsFiles) credentials() (credentials.TransportCredentials, map[string]ti
 	files := tlsfiles.New(slog.New(slog.DiscardHandler))
 	client, err := f.client(files)
 	if err != nil {
-		return nil, nil, cli.Fail(cli.Usage, err, "Give --tls-cert, --tls-key and --tls-ca, or set QUORATE_TLS_CERT, QUORATE_TLS_KEY and QUORATE_TLS_CA.")
+		return nil, nil, cli.Fail(cli.Usage, err,
+			"Pass --tls-cert, --tls-key and --tls-ca, or set QUORATE_TLS_CERT, QUORATE_TLS_KEY and QUORATE_TLS_CA.")
 	}
 	if client == nil {
 		return insecure.NewCredentials(), nil, nil

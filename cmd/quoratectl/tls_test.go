@@ -40,13 +40,19 @@ func TestTLS(t *testing.T) {
 	}{
 		{"both sides known to each other", []string{"--tls-ca", ca.Cert, "--tls-cert", cert, "--tls-key", key}, cli.OK, "rules version 3"},
 		{"a server of another CA", []string{"--tls-ca", foreign.Cert, "--tls-cert", cert, "--tls-key", key}, cli.Unavailable, "authentication handshake failed"},
-		{"no TLS", nil, cli.Unavailable, "also give your certificate"},
-		{"no client certificate", []string{"--tls-ca", ca.Cert}, cli.Unavailable, "also give your certificate"},
+		{"no TLS", nil, cli.Unavailable, "also pass your certificate"},
+		{"no client certificate", []string{"--tls-ca", ca.Cert}, cli.Unavailable, "also pass your certificate"},
 		{"no CA", []string{"--tls-cert", cert, "--tls-key", key}, cli.Usage, "all three or none"},
 		{"half a pair", []string{"--tls-ca", ca.Cert, "--tls-cert", cert}, cli.Usage, "all three or none"},
-		{"a CA that is none", []string{"--tls-ca", key, "--tls-cert", cert, "--tls-key", key}, cli.Usage, "no PEM certificate in"},
+		{
+			"a CA that is none", []string{"--tls-ca", key, "--tls-cert", cert, "--tls-key", key}, cli.Usage,
+			"no PEM certificate found",
+		},
 		{"a file that is not there", []string{"--tls-ca", "/no/such", "--tls-cert", cert, "--tls-key", key}, cli.Usage, "read CA: open /no/such"},
-		{"a certificate that has expired", []string{"--tls-ca", ca.Cert, "--tls-cert", expired + ".crt", "--tls-key", expired + ".key"}, cli.Usage, "expired.crt has expired on 20"},
+		{
+			"a certificate that has expired", []string{"--tls-ca", ca.Cert, "--tls-cert", expired + ".crt", "--tls-key",
+				expired + ".key"}, cli.Usage, "expired.crt expired on 20",
+		},
 		{"a certificate without a role", []string{"--tls-ca", ca.Cert, "--tls-cert", ca.Cert, "--tls-key", ca.Key}, cli.OK, "rules version 3"}, // this server asks for none
 	} {
 		var out, stderr bytes.Buffer

@@ -21,17 +21,17 @@ func (t *tool) topCommand() *cobra.Command {
 	var watch bool
 	c := &cobra.Command{
 		Use: "top", Short: "List the keys that are used most, denied most, or nearest to their limits", Args: cobra.NoArgs,
-		Long: "Lists the keys that are nearest to their limits, over all regions, as far as they were used in the last\n" +
-			"two minutes. The list resets when the leader changes. `quoratectl console` has the same with a chart.\n" +
+		Long: "Lists the keys that are nearest to their limits across all regions, among those used in the last\n" +
+			"two minutes. The list resets when the leader changes. `quoratectl console` shows the same with a chart.\n" +
 			"For local_first and per_region limits, agents report only their heavy hitters, so counts can be too low.\n" +
-			"`quoratectl usage` lists all customers of budgets, also those without requests.",
+			"`quoratectl usage` lists all customers with a budget, including idle ones.",
 		Example: "  quoratectl top --sort denied\n  quoratectl top --watch --find api_key=acme",
 		RunE: func(c *cobra.Command, _ []string) error {
 			if err := t.load(); err != nil {
 				return err
 			}
 			if q.GetLimit() < 1 || q.GetLimit() > 200 {
-				return cli.Usagef("--limit: want 1 to 200, have %d", q.GetLimit())
+				return cli.Usagef("--limit: expected 1 to 200, got %d", q.GetLimit())
 			}
 			for {
 				if err := t.top(c, q, watch); err != nil || !watch {
@@ -63,7 +63,8 @@ func (t *tool) top(c *cobra.Command, q *quoratev1.ActivityRequest, watch bool) e
 	}
 	for _, r := range a.GetRegions() {
 		if away := r.GetAwayUs(); away > 0 {
-			fmt.Fprintf(c.ErrOrStderr(), "%s has reported nothing for %s: its requests are missing here\n", r.GetRegion(), (time.Duration(away) * time.Microsecond).Round(time.Second))
+			fmt.Fprintf(c.ErrOrStderr(), "%s has not reported for %s: its requests are not included\n", r.GetRegion(),
+				(time.Duration(away) * time.Microsecond).Round(time.Second))
 		}
 	}
 	return t.print(c, result, result.Draw)

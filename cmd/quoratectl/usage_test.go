@@ -306,7 +306,7 @@ func TestEditsSayWhichRatesBeginAnew(t *testing.T) {
 		{[]string{"apply", local}, true},
 	} {
 		code, stdout, stderr := s.run(append([]string{"rules"}, step.args...)...)
-		says := strings.Contains(stdout+stderr, "rates that begin anew, so that no earlier use counts: shop/ip\n")
+		says := strings.Contains(stdout+stderr, "rate limits that reset, so earlier usage no longer counts: shop/ip\n")
 		if says != step.says || code > int(cli.No) {
 			t.Errorf("rules %s has the exit code %d and prints\n%s%s", step.args, code, stdout, stderr)
 		}

@@ -184,7 +184,7 @@ func (s shop) searchAndMarkup() {
 	s.says("problem", `No rule has the key "client"`)
 	s.Do(chromedp.Navigate(s.server.URL + "/console/customer"))
 	s.Do(chromedp.SendKeys("#find", "shop customer=bob"+kb.Enter), chromedp.WaitVisible("#problem"))
-	s.says("problem", "Nobody has customer=bob", "A new customer would get this: 1,000 a day")
+	s.says("problem", "No customer has customer=bob", "A new customer would get this: 1,000 a day")
 	s.spend("us", "customer=bob")
 	s.says("says", "1,000 a day, set by the rules.")
 	s.says("edits-say", "This customer has no record")

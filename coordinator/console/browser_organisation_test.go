@@ -122,7 +122,7 @@ func (s shop) readOrganisation() {
 	s.says("title", "org=acme")
 	s.says("figures", "Used 12,500 of 50,000 (25 %)")
 	s.says("budgets", "images=all 500 a year Used 40 Left 460")
-	s.says("meters", "model=large counts by the year Used 9,000 model=small counts by the year Used 3,500")
+	s.says("meters", "model=large metered per year Used 9,000 model=small metered per year Used 3,500")
 	s.says("keys", "api_key=production 20,000 a year Used 11,000 Left 9,000 api_key="+longKey)
 	s.says("keys-pages", "1 to 10 of 12")
 	s.says("rates", "requests=pro custom 5,000 a minute, instead of 600 a minute", "requests=free 60 a minute no recent")
@@ -189,11 +189,11 @@ func (s shop) explainDenials() {
 
 func (s shop) findNobody() {
 	s.Do(s.find("acmee"))
-	s.says("problem", `Nobody has the value "acmee"`)
+	s.says("problem", `No customer has the value "acmee"`)
 	s.Do(s.find("customer=acme"))
 	s.says("problem", `No rule has the key "customer"`)
 	s.Do(s.find("org=acmee"), chromedp.WaitVisible("#problem"))
-	s.says("problem", "Nobody has org=acmee")
+	s.says("problem", "No customer has org=acmee")
 	if s.Is(`document.body.innerText.includes('Not blocked')`) {
 		s.t.Error("a typo gets a healthy page")
 	}

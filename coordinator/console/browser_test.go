@@ -106,7 +106,7 @@ func testKeyboard(t *testing.T, browser context.Context) {
 	v := browsertest.Open(t, browser, serve(t, s, Config{}))
 	v.Await("the page is complete", complete)
 	v.Do(chromedp.KeyEvent("/"), chromedp.KeyEvent("acme"))
-	v.Await("the leader is asked for the text", `document.getElementById('found').textContent.startsWith('Keys with this text')`)
+	v.Await("the leader is asked for the text", `document.getElementById('found').textContent.startsWith('Matching keys')`)
 	v.Await("the health is not read aloud in place of the answer", `document.getElementById('spoken').textContent === 'All regions connected'`)
 	asked := "" // an older poll can come last, until the next one
 	for end := time.Now().Add(time.Minute); asked != "acme"; time.Sleep(20 * time.Millisecond) {

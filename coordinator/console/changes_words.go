@@ -17,7 +17,7 @@ var (
 func sayEdit(text string) (lines []string) {
 	if m := ofRegion.FindStringSubmatch(text); m != nil {
 		if strings.HasPrefix(m[2], "weight") {
-			return []string{"Region " + m[1] + " has the " + m[2]}
+			return []string{"Region " + m[1] + " now has " + m[2]}
 		}
 		return []string{"Region " + m[1] + " was " + m[2]}
 	}
@@ -26,7 +26,7 @@ func sayEdit(text string) (lines []string) {
 	}
 	switch text {
 	case "text only":
-		return []string{"The rule files were edited, and no limit has changed"}
+		return []string{"The rule files were edited, but no limit changed"}
 	case "all rules":
 		return []string{"All rules were set"}
 	}

@@ -92,7 +92,7 @@ func (s *Server) account(w http.ResponseWriter, r *http.Request) {
 	c := customerIn(r.URL.Query())
 	has, err := s.getCustomer(r.Context(), c)
 	if err == nil && isOnlyRate(has.GetCustomer()) {
-		err = refusal{"no budget counts this customer"}
+		err = refusal{"no budget applies to this customer"}
 	}
 	// An organisation can have several budgets, or only what is below it.
 	mayBeOrganisation := isRefusal(err) && c.budget == "" && len(c.keys) > 0
@@ -127,7 +127,7 @@ func (s *Server) account(w http.ResponseWriter, r *http.Request) {
 		out.BlocksProblem = sayBlocksProblem(blocksErr)
 	}
 	if !seen && !hasTraces(has) && belongs.complete && blocksErr == nil {
-		out.Nobody = "Nobody has " + out.Text + ": there is no record, usage or block with it. Check the spelling. " +
+		out.Nobody = "No customer has " + out.Text + ": there is no record, usage or block for it. Check the spelling. " +
 			"A new customer would get this: " + out.Says
 	}
 	answer(w, out)

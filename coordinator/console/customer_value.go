@@ -118,6 +118,6 @@ func (h holder) listed() listed {
 
 // nobodyHas is the answer to a search without a result.
 func nobodyHas(value string) string {
-	return "Nobody has the value " + strconv.Quote(value) + ": there is no record, usage or block with it. " +
+	return "No customer has the value " + strconv.Quote(value) + ": there is no record, usage or block for it. " +
 		"The search needs the whole value, and is case-sensitive."
 }

@@ -104,7 +104,7 @@ func sayAccount(has *quoratev1.GetCustomerResponse) account {
 		out.Used = new(round(usedOf(b)))
 	}
 	if why := c.GetNoEffect(); why != "" {
-		out.Doubts = append(out.Doubts, "Not all of the record counts: "+why+".")
+		out.Doubts = append(out.Doubts, "Part of the record has no effect: "+why+".")
 	}
 	for _, r := range has.GetRegions() {
 		one := share{Name: r.GetRegion(), May: number(math.Floor(r.GetAllowance()))}
@@ -129,7 +129,7 @@ func sayPlan(c *quoratev1.Customer) string {
 	says := every(c.GetLimit(), c.GetPer()) + ", set by the rules."
 	switch {
 	case c.GetPer() == "":
-		return "No rule counts this customer."
+		return "No rule applies to this customer."
 	case b.GetPrepaid():
 		return "Prepaid: requests are paid from the balance, which does not renew automatically."
 	case b.GetMeter():
@@ -145,15 +145,15 @@ func sayPlan(c *quoratev1.Customer) string {
 
 func figures(c *quoratev1.Customer) []figure {
 	b := usageOf(c)
-	has := figure{"Balance", number(balance(b)), "pays beyond the limit, and carries over"}
-	rest := figure{"Left", number(left(b)), "in all regions together"}
+	has := figure{"Balance", number(balance(b)), "covers usage beyond the limit, and carries over"}
+	rest := figure{"Left", number(left(b)), "across all regions"}
 	switch {
 	case balance(b) < 0:
 		has.Note = "overdrawn by late charges"
 	case b.GetPrepaid():
 		has.Note = "remaining prepaid credit"
 	case balance(b) > 0 && left(b) > 0:
-		rest.Note = "of limit and balance together"
+		rest.Note = "limit and balance combined"
 	}
 	if b.GetPrepaid() {
 		return []figure{has}

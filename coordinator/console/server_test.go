@@ -149,19 +149,19 @@ func TestIsThisDenied(t *testing.T) {
 		a     *quoratev1.ActivityResponse
 		want  string
 	}{
-		{"all is used", because("global_exhausted"), chart(key(1, 4, 5)), "Yes: its limit is exhausted. It may make 5 requests a minute in all regions together, and its demand is 9 in the last minute: 8 in eu, 1 in us." + passed},
+		{"all is used", because("global_exhausted"), chart(key(1, 4, 5)), "Yes: its limit is exhausted. It may make 5 requests a minute across all regions, and its demand is 9 in the last minute: 8 in eu, 1 in us." + passed},
 		{"nothing is denied", because(""), chart(key(0.4, 0, 5)), "No. Nothing was denied in the last minute. 40 % of the limit is used."},
 		{"nothing is denied, and a region is cut off", because(""), away(chart(key(0.4, 0, 5)), "us"), "Possibly in us. Elsewhere: no. Nothing was denied in the last minute. 40 % of the limit is used." + lacks("us")},
-		{"not counted yet", because(""), &quoratev1.ActivityResponse{}, "It is not known yet."},
+		{"not counted yet", because(""), &quoratev1.ActivityResponse{}, "Not known yet."},
 		{"counted for 12 s", left, since(12, chart(key(0, 0, 5))), "Not in the last 12 s. It is not known whether it was denied before. All regions together have 3 left."},
 		{"denied just before it was counted", because("global_exhausted"), since(1, chart(key(0, 0, 5))), "Yes, in eu, a moment ago."},
-		{"a new leader", because("global_exhausted"), since(20, chart(key(1, 4, 5))), "Yes: its limit is exhausted. It may make 5 requests a minute in all regions together, and its demand is 9 in the last 20 s: 8 in eu, 1 in us. In the last 20 s 5 passed, and in the last minute at least 4 were denied."},
+		{"a new leader", because("global_exhausted"), since(20, chart(key(1, 4, 5))), "Yes: its limit is exhausted. It may make 5 requests a minute across all regions, and its demand is 9 in the last 20 s: 8 in eu, 1 in us. In the last 20 s 5 passed, and in the last minute at least 4 were denied."},
 		{"the region that denies is cut off", because("coordinator_unreachable"), away(chart(key(0.4, 4, 5)), "eu"), "Yes, in eu, which is partitioned. It may admit only its own share of the limit until it reconnects. The other regions share the rest." + passed + lacks("eu")},
 		{"another region is cut off", because("global_exhausted"), away(chart(key(0.7, 4, 5)), "us"), "Yes, in eu, which has used its share. 30 % of the limit belongs to us, partitioned from the coordinators. The other regions share the rest." + passed + lacks("us")},
 		{"another region is cut off and keeps the old limit", because("global_exhausted"), lowered, "Yes, in eu, which has used its share. The limit was lowered, and us, partitioned from the coordinators, may still use a share of the old one. The other regions share the new one." + passed + lacks("us")},
 		{"the limit is 0", because("zero_limit"), chart(key(0, 4, 0)), "Yes: the limit is 0."},
-		{"the part of a region", because("lease_empty"), chart(key(0.5, 4, 1)), "Yes, in eu, which had used its share. The other regions had some left, and eu asks for it. It may make 1 request a minute in all regions together." + passed},
-		{"not any more", because(""), chart(key(0.5, 4, 1)), "No, not any more. It may make 1 request a minute in all regions together, and its demand is 9 in the last minute: 8 in eu, 1 in us." + passed},
+		{"the part of a region", because("lease_empty"), chart(key(0.5, 4, 1)), "Yes, in eu, which had used its share. The other regions had some left, and eu is requesting it. It may make 1 request a minute across all regions." + passed},
+		{"not any more", because(""), chart(key(0.5, 4, 1)), "No, not any more. It may make 1 request a minute across all regions, and its demand is 9 in the last minute: 8 in eu, 1 in us." + passed},
 		{"the limit was raised a moment ago", raised, chart(key(0.1, 4, 50)),
 			"Yes: its limit was raised, and part of the increase is not in effect yet. " +
 				"It applies by 26 Dec 2026, 16:00 UTC, when one window has passed. " +

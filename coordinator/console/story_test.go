@@ -275,7 +275,7 @@ func (s *story) StopLeader() error {
 }
 
 func noLeader() error {
-	st, err := status.New(codes.FailedPrecondition, "this node does not lead").WithDetails(&quoratev1.LeaderHint{})
+	st, err := status.New(codes.FailedPrecondition, "this node is not the leader").WithDetails(&quoratev1.LeaderHint{})
 	if err != nil {
 		return err
 	}

@@ -68,7 +68,7 @@ func sayTerms(b *quoratev1.BudgetUsage) string {
 		return "prepaid, " + number(balance(b)) + " balance"
 	}
 	if b.GetMeter() {
-		return "counts by the " + periodName(b.GetPeriod())
+		return "metered per " + periodName(b.GetPeriod())
 	}
 	says := every(tokens(b.GetLimitMicrotokens()), b.GetPeriod())
 	if b.GetOwnLimit() {

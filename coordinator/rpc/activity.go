@@ -23,7 +23,7 @@ var orders = map[string]activity.Order{"": activity.Used, "used": activity.Used,
 func (a adminService) Activity(ctx context.Context, req *quoratev1.ActivityRequest) (*quoratev1.ActivityResponse, error) {
 	by, ok := orders[req.GetSort()]
 	if !ok {
-		return nil, a.toStatus(fmt.Errorf("%w: sort %q is none of used, denied, asked", ledger.ErrInvalid, req.GetSort()))
+		return nil, a.toStatus(fmt.Errorf("%w: sort %q is not one of used, denied, asked", ledger.ErrInvalid, req.GetSort()))
 	}
 	limit := int(req.GetLimit())
 	if limit <= 0 {

@@ -57,7 +57,7 @@ func (s *Server) banDue(ctx context.Context) {
 	s.dismiss(plan.refused)
 	if n := len(plan.refused); n > 0 {
 		s.metrics.bansRefused.Add(float64(n))
-		s.cfg.Logger.Warn("there is no room for more bans; the rate limits still apply", "clients", n, "bans", maxBans)
+		s.cfg.Logger.Warn("the maximum number of bans is reached; the rate limits still apply", "clients", n, "bans", maxBans)
 	}
 	var commits sync.WaitGroup
 	for _, batch := range plan.batches {
@@ -140,7 +140,7 @@ func (s *Server) ban(ctx context.Context, batch []strikes.Verdict) {
 	s.feed.announce() // also after an error: the outcome may be unknown
 	if err != nil {
 		s.dismiss(batch)
-		log.Warn("clients may not have been banned; their count begins again", "keys", firstKeys(op.Add), "error", err)
+		log.Warn("clients may not have been banned; their strikes are reset", "keys", firstKeys(op.Add), "error", err)
 		return
 	}
 	s.metrics.bans.WithLabelValues(rule, "enforced").Add(float64(len(batch)))

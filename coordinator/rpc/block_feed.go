@@ -116,7 +116,7 @@ func (s blockFeedService) Follow(ctx context.Context, req *quoratev1.FollowReque
 		return nil, err
 	}
 	if n := len(req.GetSums()); n != quota.BlockShards {
-		return nil, s.toStatus(malformed("sums", "has %d numbers instead of %d", n, quota.BlockShards))
+		return nil, s.toStatus(malformed("sums", "has %d elements instead of %d", n, quota.BlockShards))
 	}
 	defer s.feed.forget(id)
 	over := time.NewTimer(followFor)
@@ -151,7 +151,8 @@ func (s blockFeedService) missing(ctx context.Context, req *quoratev1.FollowRequ
 		return nil, err
 	}
 	if theirs := req.GetSender().GetCluster(); theirs != cluster {
-		return nil, fmt.Errorf("%w: this is cluster %s and the agent belongs to cluster %q; check its coordinator addresses", ErrSender, cluster, theirs)
+		return nil, fmt.Errorf("%w: this is cluster %s but the agent belongs to cluster %q; "+
+			"check its coordinator addresses", ErrSender, cluster, theirs)
 	}
 	for i, room := 0, followBytes; i < quota.BlockShards && room > 0; i++ {
 		shard, differs := blocks.Unless(i, req.GetSums()[i])

@@ -25,8 +25,8 @@ func (e *blocksEdit) extendOnly() {
 		}
 	}
 	e.op.Add = add
-	e.warnOfKeys("these keys are blocked for longer already, and stay so", later)
-	e.warnOfKeys("these keys are blocked for another reason, and keep their earlier end; "+
+	e.warnOfKeys("these keys are already blocked for longer, and are unchanged", later)
+	e.warnOfKeys("these keys are blocked for another reason, and keep their earlier expiry; "+
 		"a list can extend them after `quoratectl cluster upgrade`", earlier)
 }
 

@@ -23,7 +23,7 @@ func (s blocksService) RemoveBlocks(
 	}
 	return s.change(ctx, "lift the bans of "+req.GetRule(), req, func(e *blocksEdit, all [][]rules.Entry) error {
 		if len(all) > 0 {
-			return malformed("rule", "lifts all bans of a rule; leave out the keys, or the rule")
+			return malformed("rule", "lifts all bans of a rule; specify either keys or a rule")
 		}
 		return e.liftBansOfRule(req.GetDomain(), req.GetRule())
 	})
@@ -61,9 +61,9 @@ func (e *blocksEdit) unblock(domain string, all [][]rules.Entry) error {
 	slices.Sort(e.op.Remove)
 	e.op.Remove = slices.Compact(e.op.Remove)
 	err := e.warnOfOthers(domain, all)
-	e.warnOfBans("these bans stay; give exactly the keys of one to lift it", found)
+	e.warnOfBans("these bans remain; to lift one, specify its exact keys", found)
 	hidden := hiddenBans(bans, unresolved, found)
-	e.warnOfBans("these bans stay, and may be in the network, because their addresses are hashed; "+
+	e.warnOfBans("these bans remain because their addresses are hashed, although they may be in the network; "+
 		"lift them by address, by digest or by rule", hidden)
 	return err
 }
@@ -104,7 +104,7 @@ func (e *blocksEdit) liftBansOfRule(domain, rule string) error {
 	e.pardon(e.op.Remove)
 	if len(e.op.Remove) == 0 && len(others) > 0 {
 		names := strings.Join(slices.Sorted(maps.Keys(others)), "; ")
-		e.resp.Warnings = append(e.resp.Warnings, "the bans of this domain are by: "+names)
+		e.resp.Warnings = append(e.resp.Warnings, "the bans in this domain were issued by: "+names)
 	}
 	for _, l := range banningLimits(e.set) {
 		if !l.rule.Shadow && slices.Contains(authors, banAuthor(l.rule.ID)) {

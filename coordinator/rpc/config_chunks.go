@@ -146,7 +146,7 @@ func (s *configChunks) FetchChunks(
 	for _, digest := range req.GetDigests() {
 		gzipped, ok := s.find(digest)
 		if !ok {
-			return nil, status.Error(codes.NotFound, "these rules have been replaced, or another node has offered them")
+			return nil, status.Error(codes.NotFound, "these rules have been replaced, or were offered by another node")
 		}
 		resp.Chunks = append(resp.Chunks, gzipped())
 		if proto.Size(resp) >= fetchBytes {

@@ -12,7 +12,7 @@ func (s keySet) checkIfVersion6(e *quoratev1.Spent, shard int) error {
 		return nil
 	}
 	if max(e.GetLatestUs(), e.GetNettedUs()) != 0 {
-		return malformed("made_us", "latest_us and netted_us need it")
+		return malformed("made_us", "is required with latest_us or netted_us")
 	}
 	_, err := s.add(e.GetKey(), budget.Only(shard))
 	return err

@@ -85,7 +85,8 @@ func TestEditsWithoutTLSNameWhatTheClientSays(t *testing.T) {
 		}
 	}
 	_, err := c.ApplyRules(t.Context(), &quoratev1.ApplyRulesRequest{Message: strings.Repeat("ä", maxMessage+1)})
-	if status.Code(err) != codes.InvalidArgument || !strings.Contains(err.Error(), "the message has 501 characters, and may have 500") {
+	if status.Code(err) != codes.InvalidArgument ||
+		!strings.Contains(err.Error(), "the message has 501 characters; the maximum is 500") {
 		t.Errorf("a long message: have %v", err)
 	}
 }

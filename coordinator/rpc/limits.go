@@ -32,7 +32,8 @@ func (a adminService) setLimit(ctx context.Context, key *quoratev1.KeyName, req 
 	what := fmt.Sprintf("temporary limit %s for %v", req.GetLimit(), lasts)
 	return a.changeLimits(ctx, key, what, req.GetReason(), counted(key, func(k foundKey) (op ledger.SetLimits, err error) {
 		if lasts <= 0 || req.GetForS() > int64(maxLimitTime/time.Second) {
-			return op, fmt.Errorf("%w: a temporary limit lasts from 1 second to %d days", ledger.ErrInvalid, maxLimitTime/24/time.Hour)
+			return op, fmt.Errorf("%w: a temporary limit must last from 1 second to %d days", ledger.ErrInvalid,
+				maxLimitTime/24/time.Hour)
 		}
 		i, err := k.limitWith(key.GetLimitName(), req.GetLimit())
 		if err != nil {
@@ -183,7 +184,8 @@ func (k foundKey) limit(name string) (int, error) {
 	if len(names) == 1 && names[0] == "" {
 		return 0, fmt.Errorf("%w: the rule %s has a single limit, which has no name", rules.ErrKeyLimit, k.rule.ID)
 	}
-	return 0, fmt.Errorf("%w: name a limit of the rule %s with --limit: %s", rules.ErrKeyLimit, k.rule.ID, strings.Join(names, ", "))
+	return 0, fmt.Errorf("%w: select a limit of rule %s with --limit: %s", rules.ErrKeyLimit, k.rule.ID,
+		strings.Join(names, ", "))
 }
 
 // named returns the indexes of the limit with a name, or of all limits without one.

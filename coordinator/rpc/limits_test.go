@@ -136,11 +136,11 @@ func TestLimitsThatCannotBeSet(t *testing.T) {
 		{shopKey("", "plan=paid"), "200/minute", 60, "no rule counts it: `plan` has no limit of its own; its rules need another entry with `user`"},
 		{&quoratev1.KeyName{Domain: "shp"}, "200/minute", 60, "no document defines the domain `shp`"},
 		{shopKey("", "free=x"), "200/minute", 60, "the rule shop/free is unlimited"},
-		{shopKey("", "user=bob"), "200/minute", 60, "name a limit of the rule shop/user with --limit: s, d"},
+		{shopKey("", "user=bob"), "200/minute", 60, "select a limit of rule shop/user with --limit: s, d"},
 		{shopKey("d", "plan=paid", "user=bob"), "200/minute", 60, "has a single limit, which has no name"},
 		{shopKey("", "plan=paid", "user=bob"), "200/hour", 60, "no limit that can be changed to `200/hour`: the rule allows 100 per minute, so give a whole number and the same period, like 200/minute"},
 		{shopKey("", "token=x"), "200/minute", 60, "like 200/5minutes"},
-		{shopKey("", "plan=paid", "user=bob"), "200/minute", 0, "a temporary limit lasts from 1 second to 3660 days"},
+		{shopKey("", "plan=paid", "user=bob"), "200/minute", 0, "a temporary limit must last from 1 second to 3660 days"},
 	} {
 		_, err := c.SetLimit(t.Context(), &quoratev1.SetLimitRequest{Key: tt.key, Limit: tt.limit, ForS: tt.forS})
 		if status.Code(err) != codes.InvalidArgument || !strings.Contains(err.Error(), tt.want) {
@@ -167,7 +167,8 @@ func TestAMistakeInOneAnswer(t *testing.T) {
 	c := quoratev1.NewAdminClient(conn)
 	n.before = func() { panic("a mistake") }
 	reset := &quoratev1.ResetLimitRequest{Key: shopKey("", "user=bob")}
-	if _, err := c.ResetLimit(t.Context(), reset); status.Code(err) != codes.Internal || !strings.Contains(err.Error(), "ResetLimit failed because of a mistake in quorate") {
+	if _, err := c.ResetLimit(t.Context(), reset); status.Code(err) != codes.Internal ||
+		!strings.Contains(err.Error(), "ResetLimit failed because of a bug in quorate") {
 		t.Errorf("have %v", err)
 	}
 	n.before = func() {}

@@ -15,7 +15,10 @@ func newMetrics(reg prometheus.Registerer, open func() float64) metrics {
 	m := metrics{
 		syncs: prometheus.NewCounterVec(prometheus.CounterOpts{
 			Name: "quorate_syncs_total",
-			Help: "Sync requests of agents by outcome: answered, refused (the agent was told why it gets no session), late (no answer in time), failed (the stream ended) or reported (beside one that waits, which wants no answer). Late ones mean that the log or the network between coordinators is slow.",
+			Help: "Sync requests from agents by outcome: answered, refused (the agent was denied a session, " +
+				"with a reason), late (not answered in time), failed (the stream ended) or reported (sent while " +
+				"another is pending, and needs no answer). Late requests mean that the Raft log or the network " +
+				"between coordinators is slow.",
 		}, []string{"outcome"}),
 		syncSeconds: prometheus.NewHistogram(prometheus.HistogramOpts{
 			Name:    "quorate_sync_duration_seconds",
@@ -24,24 +27,26 @@ func newMetrics(reg prometheus.Registerer, open func() float64) metrics {
 		}),
 		dropped: prometheus.NewCounter(prometheus.CounterOpts{
 			Name: "quorate_pushes_dropped_total",
-			Help: "Assignments dropped because an agent did not read fast enough. They are repeated with the next answer, so a rising count means late leases, not lost ones.",
+			Help: "Assignments dropped because an agent did not read fast enough. " +
+				"They are resent with the next answer, so a rising count means late leases, not lost ones.",
 		}),
 		bans: prometheus.NewCounterVec(prometheus.CounterOpts{
 			Name: "quorate_bans_total",
-			Help: "Bans that this node has begun as the leader, by rule and mode: enforced, or shadow (only logged).",
+			Help: "Bans issued by this node as the leader, by rule and mode: enforced, or shadow (only logged).",
 		}, []string{"rule", "mode"}),
 		bansRefused: prometheus.NewCounter(prometheus.CounterOpts{
 			Name: "quorate_bans_refused_total",
-			Help: "Bans that have not begun because all places for bans were taken. The rate limits still apply.",
+			Help: "Bans not issued because the maximum number of bans was reached. The rate limits still apply.",
 		}),
 		backup: prometheus.NewGauge(prometheus.GaugeOpts{
 			Name: "quorate_backup_timestamp_seconds",
-			Help: "When somebody last took a backup from this node, as a Unix time; 0 if nobody has since the node started. The largest value of all nodes counts.",
+			Help: "Unix timestamp of the last backup taken from this node; 0 if there was none since it started. " +
+				"Use the maximum across all nodes.",
 		}),
 	}
 	streams := prometheus.NewGaugeFunc(prometheus.GaugeOpts{
 		Name: "quorate_agent_streams",
-		Help: "Agents connected to this node. On a follower about zero: agents stay at the leader.",
+		Help: "Agents connected to this node. Near zero on a follower, because agents connect to the leader.",
 	}, open)
 	for _, o := range []string{"answered", "refused", "late", "failed", "reported"} {
 		m.syncs.WithLabelValues(o)

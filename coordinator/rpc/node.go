@@ -102,7 +102,7 @@ type Member struct {
 
 var (
 	// ErrNotLeader means that this node does not lead, or cannot prove that it does.
-	ErrNotLeader = errors.New("this node does not lead")
+	ErrNotLeader = errors.New("this node is not the leader")
 	// ErrNotReady means that this node has just been elected and does not serve yet.
 	ErrNotReady = errors.New("this node has just been elected and is catching up; try again")
 	// ErrNotApplied means that a proposal was not and will not be applied.

@@ -43,7 +43,8 @@ func wallTime(text string) *timestamppb.Timestamp {
 // origin says who makes an edit now, and why.
 func (s *Server) origin(ctx context.Context, change, message string) (ledger.Origin, error) {
 	if n := len([]rune(message)); n > maxMessage {
-		return ledger.Origin{}, fmt.Errorf("%w: the message has %d characters, and may have %d", ledger.ErrInvalid, n, maxMessage)
+		return ledger.Origin{},
+			fmt.Errorf("%w: the message has %d characters; the maximum is %d", ledger.ErrInvalid, n, maxMessage)
 	}
 	who, proven := s.who(ctx)
 	return ledger.Origin{Time: WallClock(), Who: who, Proven: proven, Message: oneLine(message), Change: change}, nil

@@ -45,7 +45,8 @@ func TestATypedValueNamesTheKeysOfEnvoyAndOfSources(t *testing.T) {
 	change, err = c.ResetLimit(t.Context(), &quoratev1.ResetLimitRequest{Key: key})
 	want("reset", change.GetNotes(), err, "two keys", both)
 	change, err = c.SetLimit(t.Context(), &quoratev1.SetLimitRequest{Key: shopKey("", "ip=172.16.0.1"), Limit: "0/m", ForS: 60})
-	want("only one has a limit", change.GetNotes(), err, "nothing has changed for ip=172.16.0.0/12", "[ip=172.16.0.1 "+both[1:])
+	want("only one has a limit", change.GetNotes(), err, "nothing was changed for ip=172.16.0.0/12",
+		"[ip=172.16.0.1 "+both[1:])
 	x, err = c.Explain(t.Context(), &quoratev1.ExplainRequest{Domain: "shop", Entries: shopKey("", "secret=/hidden/").GetEntries()})
 	if err != nil || len(x.GetNotes()) != 1 || strings.Contains(x.String(), "hidden") {
 		t.Errorf("a hidden value: have %v, %v", x, err)

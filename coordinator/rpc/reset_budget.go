@@ -102,7 +102,7 @@ func resetNames(l *ledger.Ledger, name *quoratev1.KeyName, r budgetReset) (all [
 	}
 	for _, key := range r.keys {
 		if u := l.Books().Usage(key); u.Counted != nil && u.Counted.Override && u.Used > 0 {
-			all = append(all, "the override by the "+u.Counted.Unit.String())
+			all = append(all, "the override per "+u.Counted.Unit.String())
 		}
 	}
 	return all
@@ -114,7 +114,7 @@ func resetName(l *rules.Limit, hasBooks bool) string {
 		text = l.Name + ", " + text
 	}
 	if hasBooks && l.IsBudget() && l.InFixedWindows() {
-		text += " (for good; the export still has its charges)"
+		text += " (permanent; exports still include its charges)"
 	}
 	return text
 }

@@ -90,8 +90,8 @@ func TestRolesOverTLS(t *testing.T) {
 	}{
 		{"operator/ann", "apply", apply, ""},
 		{"operator/ann", "list", list, ""},
-		{"operator/ann", "sync", syncAs("us", "ann"), "operator ann may not call Sync: this needs a certificate with the role agent. `quoratectl certs issue agent/REGION/NAME` makes one"},
-		{"reader/bob", "apply", apply, "reader bob may not call ApplyRules: this needs a certificate with the role operator. `quoratectl certs issue operator/NAME` makes one"},
+		{"operator/ann", "sync", syncAs("us", "ann"), "operator ann may not call Sync: this needs a certificate with the role agent. Create one with `quoratectl certs issue agent/REGION/NAME`"},
+		{"reader/bob", "apply", apply, "reader bob may not call ApplyRules: this needs a certificate with the role operator. Create one with `quoratectl certs issue operator/NAME`"},
 		{"reader/bob", "list", list, ""},
 		{"coordinator/n2", "list", list, ""},
 		{"coordinator/n2", "apply", apply, "coordinator n2 may not call ApplyRules"},
@@ -100,7 +100,7 @@ func TestRolesOverTLS(t *testing.T) {
 		{"agent/us/us-1", "apply", apply, "agent us-1 of region us may not call ApplyRules"},
 		{"agent/us/us-1", "sync", syncAs("us", "us-1"), ""},
 		{"agent/us/us-1", "sync of a process with a name of its own", syncAs("us", "us-1-x7k2"), ""},
-		{"agent/us/us-1", "sync of another region", syncAs("eu", "us-1"), "agent us-1 of region eu uses the certificate of agent us-1 of region us. `quoratectl certs issue agent/eu/us-1` makes its own"},
+		{"agent/us/us-1", "sync of another region", syncAs("eu", "us-1"), "agent us-1 of region eu uses the certificate of agent us-1 of region us. Create its own with `quoratectl certs issue agent/eu/us-1`"},
 		{"agent/us/us-1", "sync of another agent", syncAs("us", "us-2"), "agent us-2 of region us uses the certificate of agent us-1 of region us"},
 	} {
 		err := tt.call(as(t, address, ca, tt.who))

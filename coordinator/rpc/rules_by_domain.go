@@ -92,7 +92,7 @@ func (e rulesEdit) rebasedOnto(current ledger.Config, history []ledger.Edit) (ru
 }
 
 func (e rulesEdit) conflictWith(current ledger.Config) error {
-	return fmt.Errorf("%w: rules are at version %d, the edit was made from %d",
+	return fmt.Errorf("%w: rules are at version %d, but the edit is based on %d",
 		ledger.ErrVersion, current.RulesVersion, *e.ifVersion)
 }
 
@@ -127,7 +127,7 @@ func (e rulesEdit) checkScope(id identity.ID, current ledger.Config) error {
 	for _, file := range e.sources {
 		hasName := func(stored quota.Source) bool { return stored.Name == file.Name }
 		if !filepath.IsLocal(file.Name) && !slices.ContainsFunc(current.Sources, hasName) {
-			return outOfScope(id, fmt.Sprintf("the file name %q would break `rules get --dir` for all", file.Name))
+			return outOfScope(id, fmt.Sprintf("the file name %q would break `rules get --dir` for everyone", file.Name))
 		}
 	}
 	return nil
@@ -145,7 +145,7 @@ func (a adminService) awaitTurn(ctx context.Context, e rulesEdit) (done func(), 
 	defer cancel()
 	done, err = a.node.Turn(queued)
 	if err != nil && queued.Err() != nil && ctx.Err() == nil {
-		err = status.Error(codes.Aborted, "nothing has changed, because too many other edits are waiting")
+		err = status.Error(codes.Aborted, "nothing was changed because too many other edits are waiting")
 	}
 	return done, err
 }

@@ -282,11 +282,14 @@ func TestErrorsEndTheStreamWithTheirCode(t *testing.T) {
 		code   codes.Code
 		text   string
 	}{
-		{"a follower", ErrNotLeader, []*quoratev1.SyncRequest{request(1, "a")}, codes.FailedPrecondition, "does not lead"},
+		{"a follower", ErrNotLeader, []*quoratev1.SyncRequest{request(1, "a")}, codes.FailedPrecondition, "not the leader"},
 		{"a leader that is not ready", ErrNotReady, []*quoratev1.SyncRequest{request(1, "a")}, codes.Unavailable, "catching up"},
 		{"a report that wants an answer", nil, []*quoratev1.SyncRequest{leaving(request(0, "a"))}, codes.InvalidArgument, "wants an answer"},
 		{"an amount out of range", nil, []*quoratev1.SyncRequest{{Seq: 1, Region: "eu", Agent: "a", Usage: []*quoratev1.Usage{{Key: []byte("k"), AdmittedMicrotokens: -1}}}}, codes.InvalidArgument, "admitted_microtokens"},
-		{"another agent on the same stream", nil, []*quoratev1.SyncRequest{request(1, "a"), request(2, "b")}, codes.InvalidArgument, "carries a request of agent b"},
+		{
+			"another agent on the same stream", nil, []*quoratev1.SyncRequest{request(1, "a"), request(2, "b")},
+			codes.InvalidArgument, "carries a request from agent b",
+		},
 	} {
 		n.answer(func(ctx context.Context, req quota.SyncRequest, f bool) (quota.SyncResponse, error) {
 			if tt.err != nil {

@@ -18,10 +18,10 @@ func changedRules(set *rules.Set, v quota.ClusterVersion) []string {
 	case quota.InvoiceVersion:
 		minute, _ := rules.NewOverride(1, rules.UnitMinute) // which fails only for other units
 		day, _ := rules.NewOverride(1, rules.UnitDay)
-		const counts = "of these rules now count, and can deny, beside an override"
+		const counts = "of these rules now apply, and can deny requests, alongside an override"
 		return slices.Concat(
-			naming("The budgets "+counts+" below a day", set.KeepingLimits(minute, v)),
-			naming("The rates "+counts+" of a day or more", set.KeepingLimits(day, v)),
+			naming("The budgets "+counts+" of less than a day", set.KeepingLimits(minute, v)),
+			naming("The rate limits "+counts+" of a day or more", set.KeepingLimits(day, v)),
 		)
 	case quota.EnforcementVersion:
 		return naming("These rules get `on_store_failure: local_full`", withNewStoreFailure(set, v))

@@ -28,7 +28,7 @@ func Default() Options { return Options{Level: "info", Format: "auto"} }
 func New(w io.Writer, o Options) (*slog.Logger, error) {
 	var level slog.Level
 	if err := level.UnmarshalText([]byte(o.Level)); err != nil {
-		return nil, fmt.Errorf("log_level: %q is none of debug, info, warn, error", o.Level)
+		return nil, fmt.Errorf("log_level: %q is not one of debug, info, warn, error", o.Level)
 	}
 	plain := &slog.HandlerOptions{Level: level}
 	switch strings.ToLower(o.Format) {
@@ -44,7 +44,7 @@ func New(w io.Writer, o Options) (*slog.Logger, error) {
 			Level: level, TimeFormat: time.TimeOnly, NoColor: !Colour(w),
 		})), nil
 	}
-	return nil, fmt.Errorf("log_format: %q is none of auto, text, json", o.Format)
+	return nil, fmt.Errorf("log_format: %q is not one of auto, text, json", o.Format)
 }
 
 // Terminal reports whether w is a terminal.

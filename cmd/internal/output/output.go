@@ -36,7 +36,7 @@ func (f *Format) Set(s string) error {
 		*f = Format(s)
 		return nil
 	}
-	return fmt.Errorf("%q is none of table, json, yaml", s)
+	return fmt.Errorf("%q is not one of table, json, yaml", s)
 }
 
 // Type names the value in help texts.

@@ -36,7 +36,7 @@ func TestADeprecatedSettingWorksAndIsHidden(t *testing.T) {
 		var out bytes.Buffer
 		cli.Run(t.Context(), root, strings.Fields(tt.args), &out, &out)
 		named := strings.Contains(strings.ReplaceAll(out.String(), "-", "_"), "old_name")
-		warned := strings.Contains(out.String(), "is deprecated: it keeps working, and name replaces it")
+		warned := strings.Contains(out.String(), "is deprecated: it still works, but use name instead")
 		if set := tt.want != ""; o.Old != tt.want || named != set || warned != set {
 			t.Errorf("%s: have the value %q and\n%s", tt.reason, o.Old, &out)
 		}

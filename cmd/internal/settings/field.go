@@ -58,7 +58,7 @@ func fieldsOf(v reflect.Value) []*field {
 				panic(fmt.Sprintf("settings: field %s: secret tag %q is neither true nor url", t.Name, s))
 			}
 			if f.typeName() == "" {
-				panic(fmt.Sprintf("settings: field %s has the unsupported type %s", t.Name, t.Type))
+				panic(fmt.Sprintf("settings: field %s has unsupported type %s", t.Name, t.Type))
 			}
 			all = append(all, f)
 		case t.Type.Kind() == reflect.Struct:
@@ -100,25 +100,25 @@ func (f *field) set(texts ...string) error {
 	case bool:
 		b, err := strconv.ParseBool(text)
 		if err != nil {
-			return fmt.Errorf("want true or false, have %q", text)
+			return fmt.Errorf("expected true or false, got %q", text)
 		}
 		f.value.SetBool(b)
 	case int, int64:
 		n, err := strconv.ParseInt(text, 10, f.value.Type().Bits())
 		if err != nil {
-			return fmt.Errorf("want a whole number, have %q", text)
+			return fmt.Errorf("expected an integer, got %q", text)
 		}
 		f.value.SetInt(n)
 	case float64:
 		n, err := strconv.ParseFloat(text, 64)
 		if err != nil || math.IsNaN(n) || math.IsInf(n, 0) {
-			return fmt.Errorf("want a number like 0.5, have %q", text)
+			return fmt.Errorf("expected a number like 0.5, got %q", text)
 		}
 		f.value.SetFloat(n)
 	case time.Duration:
 		d, err := typed.Duration(text)
 		if err != nil {
-			return fmt.Errorf("want a duration like 250ms, 10s or 5m, have %q", text)
+			return fmt.Errorf("expected a duration like 250ms, 10s or 5m, got %q", text)
 		}
 		f.value.SetInt(int64(d))
 	case []string:
@@ -130,10 +130,10 @@ func (f *field) set(texts ...string) error {
 			n, err := strconv.ParseInt(strings.TrimSpace(number), 10, 64)
 			name = strings.TrimSpace(name)
 			if !ok || err != nil || name == "" {
-				return fmt.Errorf("want name=number, have %q", e)
+				return fmt.Errorf("expected name=number, got %q", e)
 			}
 			if _, twice := m[name]; twice {
-				return fmt.Errorf("%q is given twice", name)
+				return fmt.Errorf("%q is specified twice", name)
 			}
 			m[name] = n
 		}

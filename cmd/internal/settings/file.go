@@ -26,7 +26,7 @@ func (s *Settings) applyFile(path string) Problems {
 	case errors.Is(err, io.EOF): // empty, or comments only
 		return nil
 	case err != nil && strings.Contains(err.Error(), "unknown anchor"): // it would show the value, which may be a secret
-		return Problems{{path, "a value begins with *, which YAML reads as a reference: put it in quotes"}}
+		return Problems{{path, "a value starts with *, which YAML treats as an alias; put it in quotes"}}
 	case err != nil:
 		return Problems{{path, err.Error()}}
 	}
@@ -35,14 +35,14 @@ func (s *Settings) applyFile(path string) Problems {
 	}
 	var second yaml.Node
 	if err := d.Decode(&second); !errors.Is(err, io.EOF) {
-		return Problems{{path, "more than one YAML document in the file, keep one"}}
+		return Problems{{path, "the file contains more than one YAML document; keep only one"}}
 	}
 	root := resolve(doc.Content[0])
 	if root.Tag == "!!null" {
 		return nil
 	}
 	if root.Kind != yaml.MappingNode {
-		return Problems{at(root, "want settings as `key: value` lines")}
+		return Problems{at(root, "expected settings as `key: value` lines")}
 	}
 	byKey := map[string]*field{}
 	var known []string
@@ -57,7 +57,7 @@ func (s *Settings) applyFile(path string) Problems {
 	for i := 0; i+1 < len(root.Content); i += 2 {
 		k, v := root.Content[i], resolve(root.Content[i+1])
 		if line, twice := first[k.Value]; twice {
-			all = append(all, at(k, "key %q is already in line %d, keep one", k.Value, line))
+			all = append(all, at(k, "key %q is already set on line %d; remove one", k.Value, line))
 			continue
 		}
 		first[k.Value] = k.Line
@@ -67,13 +67,13 @@ func (s *Settings) applyFile(path string) Problems {
 			continue
 		}
 		if f.secret != open && first[f.key] > 0 && first[f.key+"_file"] > 0 {
-			all = append(all, at(k, "%s and %s_file are both set, keep one", f.key, f.key))
+			all = append(all, at(k, "%s and %s_file cannot both be set; remove one", f.key, f.key))
 			continue
 		}
 		origin := fmt.Sprintf("%s:%d", path, k.Line)
 		if k.Value != f.key { // key_file
 			if v.Kind != yaml.ScalarNode || v.Tag == "!!null" {
-				all = append(all, at(v, "key %s: want the path of a file", k.Value))
+				all = append(all, at(v, "key %s: expected a file path", k.Value))
 				continue
 			}
 			all = append(all, f.setFromFile(v.Value, origin, fmt.Sprintf("%s:%d:%d: key %s", path, v.Line, v.Column, k.Value))...)
@@ -99,10 +99,10 @@ func (f *field) textsOf(v *yaml.Node) (texts []string, wrong string) {
 	if v.Tag == "!!null" {
 		return nil, "has no value; remove the key to use the default"
 	}
-	want := "want a single value"
+	want := "expected a single value"
 	switch f.value.Interface().(type) {
 	case []string:
-		want = "want a list like [a, b]"
+		want = "expected a list like [a, b]"
 		if v.Kind == yaml.SequenceNode {
 			texts = []string{""} // an empty list is a value
 			for _, e := range v.Content {
@@ -115,7 +115,7 @@ func (f *field) textsOf(v *yaml.Node) (texts []string, wrong string) {
 			return texts, ""
 		}
 	case map[string]int64:
-		want = "want names with numbers like {eu: 1, us: 2}"
+		want = "expected a map of names to numbers, like {eu: 1, us: 2}"
 		if v.Kind == yaml.MappingNode {
 			texts = []string{""}
 			for i := 0; i+1 < len(v.Content); i += 2 {

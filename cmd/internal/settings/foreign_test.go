@@ -18,7 +18,10 @@ func TestForeignVariablesRankBelowTheFile(t *testing.T) {
 		{"nobody else", "THEIR_TTL=3s", "", 3 * time.Second, "env THEIR_TTL", "", ""},
 		{"empty is not set", "THEIR_TTL=", "", 10 * time.Second, "default", "", ""},
 		{"a flag wins and is told", "THEIR_TTL=3s", "--ttl=4s", 4 * time.Second, "flag --ttl", "THEIR_TTL is not used: ttl comes from flag --ttl", ""},
-		{"a wrong value is a problem of the variable", "THEIR_TTL=x", "", 10 * time.Second, "default", "", "environment variable THEIR_TTL: want a duration"},
+		{
+			"a wrong value is a problem of the variable", "THEIR_TTL=x", "", 10 * time.Second, "default", "",
+			"environment variable THEIR_TTL: expected a duration",
+		},
 	} {
 		o := defaults()
 		s := New(&o)

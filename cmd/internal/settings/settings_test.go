@@ -140,21 +140,21 @@ func TestK39MistakesInTheFileAreNamedWithTheirPlace(t *testing.T) {
 	for _, c := range []struct{ name, file, want string }{
 		{"an unknown key with one nearby", "ttl: 1s\ngrpc_adr: x", `:2:1: unknown key "grpc_adr"; did you mean "grpc_addr"?`},
 		{"an unknown key like no other", "colour: red", `:1:1: unknown key "colour"`},
-		{"a repeated key", "ttl: 1s\nttl: 2s", `:2:1: key "ttl" is already in line 1, keep one`},
-		{"a number is no duration", "ttl: 10", `:1:6: key ttl: want a duration like 250ms, 10s or 5m, have "10"`},
-		{"a word is no number", "retries: 3O", `:1:10: key retries: want a whole number, have "3O"`},
-		{"a fraction is no whole number", "retries: 1.5", `want a whole number, have "1.5"`},
-		{"too large for the type", "burst: 9223372036854775808", `want a whole number`},
-		{"yes is not true", "quiet: yes", `:1:8: key quiet: want true or false, have "yes"`},
-		{"a list where one value belongs", "grpc_addr: [a]", `:1:12: key grpc_addr: want a single value`},
-		{"a mapping where a list belongs", "peers: {a: b}", `:1:8: key peers: want a list like [a, b]`},
-		{"a nested list", "peers: [[a]]", `:1:8: key peers: want a list like [a, b]`},
-		{"a weight that is no number", "regions: {eu: heavy}", `:1:10: key regions: want name=number, have "eu=heavy"`},
+		{"a repeated key", "ttl: 1s\nttl: 2s", `:2:1: key "ttl" is already set on line 1; remove one`},
+		{"a number is no duration", "ttl: 10", `:1:6: key ttl: expected a duration like 250ms, 10s or 5m, got "10"`},
+		{"a word is no number", "retries: 3O", `:1:10: key retries: expected an integer, got "3O"`},
+		{"a fraction is no whole number", "retries: 1.5", `expected an integer, got "1.5"`},
+		{"too large for the type", "burst: 9223372036854775808", `expected an integer`},
+		{"yes is not true", "quiet: yes", `:1:8: key quiet: expected true or false, got "yes"`},
+		{"a list where one value belongs", "grpc_addr: [a]", `:1:12: key grpc_addr: expected a single value`},
+		{"a mapping where a list belongs", "peers: {a: b}", `:1:8: key peers: expected a list like [a, b]`},
+		{"a nested list", "peers: [[a]]", `:1:8: key peers: expected a list like [a, b]`},
+		{"a weight that is no number", "regions: {eu: heavy}", `:1:10: key regions: expected name=number, got "eu=heavy"`},
 		{"a key without a value", "grpc_addr:", `:1:11: key grpc_addr: has no value; remove the key to use the default`},
-		{"not a mapping", "- a\n- b", `:1:1: want settings as`},
+		{"not a mapping", "- a\n- b", `:1:1: expected settings as`},
 		{"two documents", "ttl: 1s\n---\nttl: 2s", `more than one YAML document`},
 		{"broken YAML", "ttl: [", `conf.yaml: yaml: `},
-		{"a secret twice over", "token: x\ntoken_file: y", `:2:1: token and token_file are both set, keep one`},
+		{"a secret twice over", "token: x\ntoken_file: y", `:2:1: token and token_file cannot both be set; remove one`},
 		{"a secret file that is not there", "token_file: /no/such/file", `:1:13: key token_file: open /no/such/file: no such file`},
 	} {
 		_, _, err := load(t, c.file, nil)
@@ -186,10 +186,19 @@ func TestMistakesInFlagsAndEnvironment(t *testing.T) {
 		args []string
 		want string
 	}{
-		{"a flag of the wrong type", nil, []string{"--ttl=10"}, `--ttl" flag: want a duration`},
-		{"a name twice over two flags", nil, []string{"--regions=eu=1", "--regions=eu=2"}, `--regions: "eu" is given twice`},
-		{"a variable of the wrong type", map[string]string{"QUORATE_TTL": "10"}, nil, "environment variable QUORATE_TTL: want a duration"},
-		{"a secret twice over", map[string]string{"QUORATE_TOKEN": "s3cret", "QUORATE_TOKEN_FILE": "/f"}, nil, "QUORATE_TOKEN and QUORATE_TOKEN_FILE are both set"},
+		{"a flag of the wrong type", nil, []string{"--ttl=10"}, `--ttl" flag: expected a duration`},
+		{
+			"a name twice over two flags", nil, []string{"--regions=eu=1", "--regions=eu=2"},
+			`--regions: "eu" is specified twice`,
+		},
+		{
+			"a variable of the wrong type", map[string]string{"QUORATE_TTL": "10"}, nil,
+			"environment variable QUORATE_TTL: expected a duration",
+		},
+		{
+			"a secret twice over", map[string]string{"QUORATE_TOKEN": "s3cret", "QUORATE_TOKEN_FILE": "/f"}, nil,
+			"QUORATE_TOKEN and QUORATE_TOKEN_FILE cannot both be set",
+		},
 		{"a secret is no flag", nil, []string{"--token=s3cret"}, "unknown flag: --token"},
 		{"a file that is not there", map[string]string{"QUORATE_CONFIG": "/no/such/conf"}, nil, "/no/such/conf"},
 	} {

@@ -64,5 +64,5 @@ func readInto(text *bytes.Buffer, r io.Reader, name string, most Limit) ([]byte,
 }
 
 func tooLarge(name string, most Limit) error {
-	return fmt.Errorf("%s %w: such a file can have at most %s; check that it is the right one", name, ErrTooLarge, most)
+	return fmt.Errorf("%s %w: it must be at most %s; check that it is the right file", name, ErrTooLarge, most)
 }

@@ -35,13 +35,15 @@ func New(log *slog.Logger) *Store {
 		log: log, certs: map[Files]*file[*tls.Certificate]{}, cas: map[string]*file[*x509.CertPool]{},
 		failures: prometheus.NewCounter(prometheus.CounterOpts{
 			Name: "quorate_tls_handshake_failures_total",
-			Help: "Connections that clients have begun and that failed before anything was asked, for example because a certificate has expired. The log says why, at most once a minute.",
+			Help: "Incoming connections that failed before their first request, " +
+				"for example because a certificate has expired. The cause is logged at most once a minute.",
 		}),
 	}
 }
 
 var expiry = prometheus.NewDesc("quorate_certificate_expiry_timestamp_seconds",
-	"When a certificate in this file expires, as a Unix time. Of several certificates in a file it is the first one to expire. Alert two weeks before.",
+	"Expiry of the certificate in this file, as a Unix timestamp; the earliest, if the file has several. "+
+		"Alert two weeks ahead.",
 	[]string{"file"}, nil)
 
 // Describe implements prometheus.Collector.
@@ -118,7 +120,7 @@ func (s *Store) open(f Files) (cert *file[*tls.Certificate], ca *file[*x509.Cert
 
 func (f Files) certificate() (*tls.Certificate, time.Time, error) {
 	if f.Cert == "" || f.Key == "" {
-		return nil, time.Time{}, errors.New("TLS certificate and key must both be named")
+		return nil, time.Time{}, errors.New("TLS certificate and key must both be set")
 	}
 	pair, err := f.pair()
 	if err != nil {
@@ -166,7 +168,7 @@ func pool(name string) (*x509.CertPool, time.Time, error) {
 		}
 	}
 	if end.IsZero() {
-		return nil, time.Time{}, fmt.Errorf("read CA %s: no PEM certificate in it", name)
+		return nil, time.Time{}, fmt.Errorf("read CA %s: no PEM certificate found", name)
 	}
 	return all, end, nil
 }
@@ -202,7 +204,8 @@ func (f *file[T]) logExpired() {
 		return
 	}
 	f.expired = f.ends
-	f.log.Error("a certificate in this file has expired: replace the file, no restart is needed", "file", f.name, "expired", f.ends)
+	f.log.Error("a certificate in this file has expired; replace the file (no restart needed)", "file", f.name,
+		"expired", f.ends)
 }
 
 // now reads the file again, and returns its content or the last good one.
@@ -217,7 +220,7 @@ func (f *file[T]) now() T {
 	}
 	if f.problem != err.Error() {
 		f.problem = err.Error()
-		f.log.Error("a TLS file cannot be read; the last good certificate stays in use", "err", err)
+		f.log.Error("cannot read a TLS file; the last good certificate stays in use", "err", err)
 	}
 	return f.content
 }

@@ -33,14 +33,14 @@ func (s *Store) Mutual(f Files) (server, client *tls.Config, err error) {
 		return nil, nil, nil
 	}
 	if f.Cert == "" || f.Key == "" || f.CA == "" {
-		return nil, nil, errors.New("TLS needs a certificate, its key and the CA: all three or none")
+		return nil, nil, errors.New("TLS requires a certificate, its key and the CA; set all three or none")
 	}
 	if server, err = s.server(f, explaining); err != nil {
 		return nil, nil, err
 	}
 	own, err := identity.Own(server)
 	if err != nil {
-		return nil, nil, fmt.Errorf("%s: %w. `quoratectl certs issue` makes certificates", f.Cert, err)
+		return nil, nil, fmt.Errorf("%s: %w. Create certificates with `quoratectl certs issue`", f.Cert, err)
 	}
 	cert, ca, err := s.open(f)
 	if err != nil {
@@ -56,7 +56,7 @@ func (s *Store) Mutual(f Files) (server, client *tls.Config, err error) {
 			}
 			id, err := identity.Peer(state, own.Domain)
 			if err == nil && id.Role != identity.Coordinator {
-				err = fmt.Errorf("the server is %s, and not a coordinator", id)
+				err = fmt.Errorf("the server is %s, not a coordinator", id)
 			}
 			return err
 		},
@@ -83,7 +83,7 @@ func (s *Store) server(f Files, way tls.ClientAuthType) (*tls.Config, error) {
 		return nil, err
 	}
 	if cert == nil {
-		return nil, errors.New("TLS certificate and key must both be named")
+		return nil, errors.New("TLS certificate and key must both be set")
 	}
 	c := &tls.Config{
 		MinVersion:     tls.VersionTLS12,
@@ -124,11 +124,11 @@ func (s *Store) server(f Files, way tls.ClientAuthType) (*tls.Config, error) {
 }
 
 // errUnfinished is why a handshake has failed if the certificate of the client is not the reason.
-var errUnfinished = errors.New("the client has sent no certificate, or refuses that of this server; the client's log says more")
+var errUnfinished = errors.New("the client sent no certificate, or rejected this server's; see the client's log")
 
 // errUnproven is why a handshake has failed that package tls has verified.
-var errUnproven = errors.New("the client has sent no certificate, or one that has expired, is not for clients, or is of another CA; " +
-	"or it refuses that of this server. The client's log says more")
+var errUnproven = errors.New("the client's certificate is missing, expired, " +
+	"not a client certificate or signed by another CA, or the client rejected this server's; see the client's log")
 
 // Client returns what makes the configuration of the next connection, or nil if no file is named. It is
 // for servers that are not part of quorate, so their host names count. The client trusts only CA;
@@ -156,7 +156,7 @@ func (s *Store) Client(f Files) (func() *tls.Config, error) {
 // verify checks that one of the CAs has signed the certificate of the other side, for this use.
 func verify(state tls.ConnectionState, roots *x509.CertPool, use x509.ExtKeyUsage) error {
 	if len(state.PeerCertificates) == 0 {
-		return errors.New("the other side has shown no certificate")
+		return errors.New("the peer presented no certificate")
 	}
 	opts := x509.VerifyOptions{Roots: roots, Intermediates: x509.NewCertPool(), KeyUsages: []x509.ExtKeyUsage{use}}
 	for _, c := range state.PeerCertificates[1:] {
@@ -164,7 +164,7 @@ func verify(state tls.ConnectionState, roots *x509.CertPool, use x509.ExtKeyUsag
 	}
 	leaf := state.PeerCertificates[0]
 	if _, err := leaf.Verify(opts); err != nil {
-		return fmt.Errorf("the certificate %q of the other side: %w", leaf.Subject, err)
+		return fmt.Errorf("peer certificate %q: %w", leaf.Subject, err)
 	}
 	return nil
 }

@@ -149,7 +149,7 @@ func TestOnlyCoordinatorsAreServers(t *testing.T) {
 		want   string
 	}{
 		{"a coordinator", ca.Server("coordinator/n1"), ""},
-		{"an agent", ca.Server("agent/us/us-1"), "agent us-1 of region us, and not a coordinator"},
+		{"an agent", ca.Server("agent/us/us-1"), "agent us-1 of region us, not a coordinator"},
 		{"an operator", ca.Server("operator/bob"), "incompatible key usage"},
 		{"another CA", identitytest.New(t).Server("coordinator/n1"), "unknown authority"},
 	} {
@@ -318,9 +318,9 @@ func TestProblemsNameTheFile(t *testing.T) {
 		{"a certificate without an identity", Files{Cert: ca.Cert, Key: ca.Key, CA: ca.Cert}, both, ca.Cert + ": no quorate identity"},
 		{"no CA for clients is fine", Files{Cert: f.Cert, Key: f.Key}, server, ""},
 		{"no certificate of a client is fine", Files{CA: f.Cert}, client, ""},
-		{"a server without a key", Files{Cert: f.Cert}, server, "must both be named"},
-		{"a client without a key", Files{Cert: f.Cert}, client, "must both be named"},
-		{"a server with a CA alone", Files{CA: f.Cert}, server, "must both be named"},
+		{"a server without a key", Files{Cert: f.Cert}, server, "must both be set"},
+		{"a client without a key", Files{Cert: f.Cert}, client, "must both be set"},
+		{"a server with a CA alone", Files{CA: f.Cert}, server, "must both be set"},
 		{"a key that is none", Files{Cert: f.Cert, Key: junk}, server, junk},
 		{"a certificate that is not there", Files{Cert: "nope", Key: "nope"}, client, "nope"},
 		{"a CA that is none", Files{Cert: f.Cert, Key: f.Key, CA: junk}, server, "no PEM certificate"},

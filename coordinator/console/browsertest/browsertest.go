@@ -27,7 +27,8 @@ func chromium(t testing.TB) string {
 			return path
 		}
 	}
-	t.Fatal("there is no Chromium. `make test-console` installs it on Debian. Elsewhere install it, and set CHROMIUM to its path")
+	t.Fatal("cannot find Chromium. `make test-console` installs it on Debian. Elsewhere install it, " +
+		"and set CHROMIUM to its path")
 	return ""
 }
 
@@ -125,7 +126,7 @@ func (v *View) Await(what, expression string) {
 	for end := time.Now().Add(time.Minute); !v.Is(expression); {
 		if time.Now().After(end) {
 			text, _ := chromedp.Run(v, chromedp.Text("body")) // for the message
-			v.t.Fatalf("waited until %s; the page says\n%s\n%s", what, text, strings.Join(v.Complaints(), "\n"))
+			v.t.Fatalf("timed out waiting until %s; the page says\n%s\n%s", what, text, strings.Join(v.Complaints(), "\n"))
 		}
 		time.Sleep(50 * time.Millisecond)
 	}
@@ -169,7 +170,7 @@ func (v *View) Save(file string) {
 		v.t.Fatal(err)
 	}
 	if small.Len() > 150_000 {
-		v.t.Errorf("the picture has %d bytes, want at most 150000", small.Len())
+		v.t.Errorf("the screenshot is %d bytes, want at most 150000", small.Len())
 	}
 	if err := os.WriteFile(file, small.Bytes(), 0o644); err != nil {
 		v.t.Fatal(err)

@@ -54,5 +54,5 @@ function draw({ total, found, first, bans }) {
   })
   const last = first + bans.length - 1
   showPages({ first, last, more: last < found, total: found })
-  say($('bans-say'), found ? 'quoratectl unblock lifts a ban, or with --rule all bans of a rule.' : 'No ban has the text of the search.')
+  say($('bans-say'), found ? 'quoratectl unblock lifts a ban, or with --rule all bans of a rule.' : 'No ban matches the search.')
 }

@@ -75,7 +75,7 @@ export function drawList(state, now) {
   if (!byHand && firstDenied && !rows.find(k => k.id === chosen)?.denied) chosen = firstDenied.id
   chosen ??= rows[0]?.id ?? null
   fill($('keys'), rows, k => 'key ' + k.id, k => {
-    const open = html('a', { class: 'link', 'aria-label': `Open the page of ${k.text}` }, 'Open')
+    const open = html('a', { class: 'link', 'aria-label': `Open the customer page for ${k.text}` }, 'Open')
     linkTo(open, k.customer)
     const row = html('tr', {}, html('td', {}, html('div', { class: 'key' }, html('button', {}, ...breakable(k.text)), open), html('small', { class: 'soft' })), html('td', { class: 'soft' }),
       html('td', {}, html('i', { class: 'used' }), html('span')), html('td', { class: 'n' }, html('span')))
@@ -97,11 +97,11 @@ export function drawList(state, now) {
     denied.firstChild.className = k.denied ? '' : 'zero'
   })
   const below = rows.some(k => k.denied && k.used <= .97 && !banOf(k.id))
-    ? ' A key below 100 % has denials if it was full earlier, if a region had used its share, or if a request was too large: choose it to see which.' : ''
-  say($('found'), (rows.length ? find ? 'Keys with this text that were used in the last two minutes.'
+    ? ' A key below 100 % has denials if it was full earlier, if a region had used its share, or if a request was too large: select it to see which.' : ''
+  say($('found'), (rows.length ? find ? 'Matching keys that were used in the last two minutes.'
     : 'The busiest of the keys that were used in the last two minutes.'
-    : state.asked.page ? 'The list has become shorter.'
-    : find ? 'The list has no key with this text. Press Enter to see which limit it has.'
+    : state.asked.page ? 'There are no more keys on this page.'
+    : find ? 'No key in the list matches. Press Enter to see which limit applies.'
     : 'Keys appear here with their first request.') + lacks + below)
 }
 
@@ -112,7 +112,7 @@ function drawRules(rules, lacks) {
     say(row.cells[2].firstChild, number(r.denied))
     row.cells[2].firstChild.className = r.denied ? '' : 'zero'
   })
-  say($('found'), 'Requests in all regions together.' + lacks)
+  say($('found'), 'Requests across all regions.' + lacks)
 }
 
 let changed = () => {}

@@ -14,7 +14,7 @@ const graceSeconds = 10
 /** @type {Notice} */
 const noQuorum = {
   says: "Customers in healthy regions are being denied beyond their region's standing share of strict limits. " +
-    'Restart the missing coordinators. If they are lost for good, stop a surviving one, and run there:',
+    'Restart the missing coordinators. If they are lost for good, stop a surviving one, and run this on it:',
   command: 'quorate-coordinator recover --config FILE',
 }
 

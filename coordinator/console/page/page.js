@@ -137,14 +137,14 @@ function blocked(sentence) {
 
 // slow shows a limit by the hour or day. It changes too slowly for a chart of two minutes.
 function slow(limit, away) {
-  blank('slow', `${Math.round(limit.used * 100)} % is used`, `About ${number(limit.burst * (1 - limit.used))} of ${number(limit.burst)} are left, for all regions together.`, '', limit.used)
+  blank('slow', `${Math.round(limit.used * 100)} % is used`, `About ${number(limit.burst * (1 - limit.used))} of ${number(limit.burst)} are left across all regions.`, '', limit.used)
   say($('happens'), 'Each region has a share, and enforces it locally.' + (away.length ? ` Usage in ${list(away)} is unknown.` : ''))
 }
 
 // budget shows a limit that the coordinators count.
 function budget(limit, regions) {
   const { says, left } = limit.budget, away = regions.filter(r => r.away).map(r => r.name)
-  blank('slow', `${Math.round(limit.used * 100)} % is used`, `${says}, for all regions together.`, '', limit.used)
+  blank('slow', `${Math.round(limit.used * 100)} % is used`, `${says} across all regions.`, '', limit.used)
   const may = limit.enforcement ? 'Each region may spend all that is left, as far as it knows.'
     : `Without coordination, ${list(regions.map((r, i) => `${r.name} ${i ? '' : 'may spend '}${number(r.may)}`))}.`
   say($('happens'), (left ? may : 'The quota is exhausted, so every region denies requests.')
@@ -154,7 +154,7 @@ function budget(limit, regions) {
 function meter(limit) {
   say($('title'), 'Global usage meter')
   say($('happens'), 'A meter never denies.')
-  blank('slow', limit.budget.says, 'in this period, in all regions together.')
+  blank('slow', limit.budget.says, 'in this period, across all regions.')
 }
 
 // lost says why there are no new figures. The last ones stay, in grey, and the page says how old they are.
@@ -183,10 +183,10 @@ let explaining = 0, answered = 0
 async function why(aloud, query = { key: chosen ?? '' }) {
   if (!query.key && !query.find) {
     const denied = state.rules.some(r => r.denied)
-    return say($('why'), denied ? 'Type a key into the search, and press Enter.' : 'Nothing was denied yet.')
+    return say($('why'), denied ? 'Type a key in the search box, and press Enter.' : 'Nothing has been denied yet.')
   }
   const turn = ++explaining
-  const reason = await get('why', query).catch(() => ({ text: query.find ?? '', says: ['It is not known at the moment.', 'No leader has answered.'] }))
+  const reason = await get('why', query).catch(() => ({ text: query.find ?? '', says: ['Currently unknown.', 'No leader has answered.'] }))
   if (turn !== explaining) return
   answered = turn
   agreeWith(reason.row)

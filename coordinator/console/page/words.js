@@ -14,7 +14,7 @@ export const leaderless = coordinators => coordinators.some(c => c.state === 'fo
 
 // missing says why there are no new figures, and what the regions do meanwhile.
 export const missing = news => leaderless(news.coordinators)
-  ? ['The coordinators have no leader', 'After some seconds without a leader, each region falls back to its standing share of each strict limit.']
+  ? ['The coordinators have no leader', 'After a few seconds without a leader, each region falls back to its standing share of each strict limit.']
   : ['No current data', `${news.cause} The regions keep enforcing limits locally.`]
 
 // health says in one sentence how the cluster is.
@@ -56,7 +56,7 @@ function sentence(state, { names, seconds }, unit) {
   if (cut.length) {
     const [r] = cut
     // Together the regions have more than the limit only if this one still has a part of a higher one. Parts are rounded.
-    if (sum(state.regions.map(r => r.part)) > state.limit.rate * 1.01 + .001 * state.regions.length) return ['failed', `${r.name} does not know the new limit, and may admit ${per(r.part)} until it reconnects.`]
+    if (sum(state.regions.map(r => r.part)) > state.limit.rate * 1.01 + .001 * state.regions.length) return ['failed', `${r.name} has not received the new limit, and may admit ${per(r.part)} until it reconnects.`]
     return ['failed', r.keeps > 0.5 && r.part > r.own * 1.05
       ? `${r.name} keeps its ${per(r.part)} for ${time(r.keeps)} more, then it has ${per(r.own)} until it reconnects.`
       : `${r.name} may admit ${per(r.part)} until it reconnects. The others share the rest.`]

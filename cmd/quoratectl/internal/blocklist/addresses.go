@@ -95,7 +95,7 @@ func addressReader(key string, items []item) func(item) ([]string, error) {
 		case rules.DigestIn(text) != "":
 			return []string{text}, nil
 		case strings.HasPrefix(text, key+"="):
-			return nil, fmt.Errorf("it begins with %s=, so leave out --key", key)
+			return nil, fmt.Errorf("the line starts with %s=, so omit --key", key)
 		}
 		networks, err := addressesIn(it.cell, list)
 		return textsOf(networks), err
@@ -121,7 +121,7 @@ func addressesIn(c sheet.Cell, list listForm) ([]normal.Network, error) {
 	}
 	text = strings.TrimRight(text, ",; \t")
 	if permits.MatchString(text) {
-		return nil, fmt.Errorf("%s lets addresses in, and a block has no exceptions; remove the line", c)
+		return nil, fmt.Errorf("%s is an allow rule, and blocks have no exceptions; remove the line", c)
 	}
 	for _, denial := range denials {
 		if m := denial.FindStringSubmatch(text); m != nil {
@@ -176,8 +176,9 @@ func clientInLog(c sheet.Cell, text string) (client []normal.Network, isLog bool
 		address = m[1]
 		for _, field := range quotedField.FindAllStringSubmatch(m[2], -1) {
 			if _, isAddress := normal.ParseAddress(field[1]); isAddress && field[1] != address {
-				return nil, true, fmt.Errorf("it has the client %s, and %s as forwarded; one may be your proxy, "+
-					"so keep only the address to block", address, field[1])
+				return nil, true,
+					fmt.Errorf("the line has both the client %s and the forwarded address %s; one may be your proxy, "+
+						"so keep only the address to block", address, field[1])
 			}
 		}
 	} else {
@@ -192,11 +193,11 @@ func clientInLog(c sheet.Cell, text string) (client []normal.Network, isLog bool
 
 func noAddress(c sheet.Cell) error {
 	if hasAddress(c.Raw()) {
-		return fmt.Errorf("%s has more than an address; keep one address, network or range like "+
-			"203.0.113.1-203.0.113.20 in each line, and put # before the rest", c)
+		return fmt.Errorf("%s contains more than an address; keep one address, network or range like "+
+			"203.0.113.1-203.0.113.20 per line, and put # before the rest", c)
 	}
-	return fmt.Errorf("%s is no address; write it like 203.0.113.7, 203.0.113.0/24 or 203.0.113.1-203.0.113.20, "+
-		"or as %s if it is another kind of value", c, c.Exactly())
+	return fmt.Errorf("%s is not an IP address; use a value like 203.0.113.7, "+
+		"203.0.113.0/24 or 203.0.113.1-203.0.113.20, or write %s if it is another kind of value", c, c.Exactly())
 }
 
 func textsOf(networks []normal.Network) (all []string) {

@@ -21,7 +21,7 @@ func counted(c sheet.Cell, address, number string, list listForm) ([]normal.Netw
 		isDoubtful = isDoubtful && isUsualSize(network, n)
 	}
 	if n == 0 || isDoubtful {
-		return nil, fmt.Errorf("the number in %s may be no count; keep only the address, "+
+		return nil, fmt.Errorf("the number in %s may not be a count; keep only the address, "+
 			"or write a network like 203.0.113.0/24", c)
 	}
 	return []normal.Network{network}, nil

@@ -112,7 +112,7 @@ func cellOf(row sheet.Row, key string) (found sheet.Cell, problem error) {
 	for _, c := range row.Cells {
 		switch isWanted := isHeading(c.Name, key); {
 		case isWanted && found.Name != "":
-			return found, fmt.Errorf("the columns %q and %q can both be meant; remove one", found.Name, c.Name)
+			return found, fmt.Errorf("the columns %q and %q both match the key; remove one", found.Name, c.Name)
 		case isWanted:
 			found = c
 		case normal.IsAddressKey(key) && extentHeading.MatchString(squeezed(c.Name)):
@@ -123,7 +123,7 @@ func cellOf(row sheet.Row, key string) (found sheet.Cell, problem error) {
 		}
 	}
 	if found.Name == "" {
-		return found, fmt.Errorf("nothing in it is called %s; export the values as one column of CSV", key)
+		return found, fmt.Errorf("no field is named %s; export the values as a single CSV column", key)
 	}
 	return found, nil
 }

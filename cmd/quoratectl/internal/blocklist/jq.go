@@ -46,8 +46,8 @@ func refuseOtherJSON(text, key string) error {
 	if len(search.paths) > 0 {
 		filter = strings.Join(search.paths, ", ") + " | values"
 	}
-	return fmt.Errorf("this JSON is neither a list of values, nor rows that have %q. Take the values out, "+
-		"check that you mean all of them, and pass them with --file -:\n  jq -r '%s' FILE", key, filter)
+	return fmt.Errorf("this JSON is neither a list of values nor rows that have %q. Extract the values, "+
+		"check that you want all of them, and pass them with --file -:\n  jq -r '%s' FILE", key, filter)
 }
 
 // hasColumn reports whether a row, or one in a list, has a single value for a key.

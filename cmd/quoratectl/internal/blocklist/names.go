@@ -20,8 +20,8 @@ var (
 	// furtherColumn begins a column or a comment after a value.
 	furtherColumn = regexp.MustCompile(`[,;\t]|  | [#|(]| // | - | -- |^[|│]`)
 
-	errColumns = errors.New("it has several columns or a comment. Keep only the values, or put a header above " +
-		"them that has the key. A value with a comma, a semicolon or a bracket needs double quotes")
+	errColumns = errors.New("the line has several columns or a comment. Keep only the values, " +
+		"or add a header that names the key. A value with a comma, a semicolon or a bracket needs double quotes")
 )
 
 // names reads a list of values that are no addresses: users, API keys, paths.
@@ -59,7 +59,7 @@ func (l *List) nameReader(key string, items []item) func(item) ([]string, error)
 		value, err := n.read(it)
 		if err == nil && !warned && it.whole && strings.Contains(value, " ") && !strings.Contains(it.text(), `"`) {
 			warned = true
-			l.Warnings.Add(it.line, fmt.Sprintf("%s is one value, with its spaces; so are other lines like it",
+			l.Warnings.Add(it.line, fmt.Sprintf("%s is read as one value, including its spaces, as are similar lines",
 				sheet.Typed(value)))
 		}
 		return []string{value}, err
@@ -73,7 +73,7 @@ func (n *names) read(it item) (string, error) {
 	}
 	for _, sign := range []string{"=", ": "} {
 		if strings.HasPrefix(c.Plain(), n.key+sign) && !isGuarded(c.Raw()) {
-			return "", fmt.Errorf("it begins with %s%s; remove that, or write %[1]s=VALUE and leave out --key", n.key,
+			return "", fmt.Errorf("the line starts with %s%s; remove that, or write %[1]s=VALUE and omit --key", n.key,
 				strings.TrimSpace(sign))
 		}
 	}
@@ -111,10 +111,10 @@ func (n *names) cellOf(it item) (sheet.Cell, error) {
 	case furtherColumn.MatchString(text):
 		return c, errColumns
 	case strings.Contains(text, " ") && hasAddress(text):
-		return c, fmt.Errorf("%s has an address, but few other lines do; keep only the value, "+
+		return c, fmt.Errorf("%s contains an IP address, but few other lines do; keep only the value, "+
 			"or put the line in double quotes", c)
 	case len(text) > 1 && text[0] == '\'' && strings.HasSuffix(text, "'"), strings.Trim(text, "[]{}()") == "":
-		return c, fmt.Errorf("%s is a part of a program's list; keep only the values, without quotes", c)
+		return c, fmt.Errorf("%s looks like part of a list in source code; keep only the values, without quotes", c)
 	}
 	return c, nil
 }
@@ -127,7 +127,7 @@ func isGuarded(text string) bool {
 // valueOf reads a cell as an import reads a customer's key. It takes no other encoding, because no flag could name it.
 func valueOf(keys *sheet.Keys, c sheet.Cell) (string, error) {
 	if !c.InUTF8() || !utf8.ValidString(c.Raw()) {
-		return "", errors.New("it is not in UTF-8; save the file as plain text in UTF-8")
+		return "", errors.New("the line is not valid UTF-8; save the file as UTF-8 plain text")
 	}
 	return keys.Value(c)
 }

@@ -29,8 +29,8 @@ func pairsIn(line string) ([][]rules.Entry, error) {
 		}
 		key, text, ok := strings.Cut(pair, "=")
 		if !ok || !plainKey.MatchString(key) || sheet.Unseen(key) != "" {
-			return nil, errors.New("want key=value, like customer=ann. " +
-				"For a file of values, or for values with spaces, give --key")
+			return nil, errors.New("expected key=value, like customer=ann. " +
+				"For a file of values, or for values with spaces, use --key")
 		}
 		value, err := pairValue(key, sheet.Typed(text))
 		if err != nil {

@@ -105,13 +105,13 @@ func (c Customer) limit() string {
 	case c.hasNoBudget():
 		return ""
 	case c.Meter:
-		return "meter by the " + c.Per
+		return "metered per " + c.Per
 	case c.Per == "":
 		return "no rule"
 	case c.Per == Prepaid:
 		return Prepaid
 	case c.OwnLimit == nil:
-		return fmt.Sprintf("%s per %s, by the rule", c.Limit, c.Per)
+		return fmt.Sprintf("%s per %s, from the rule", c.Limit, c.Per)
 	}
 	return fmt.Sprintf("%s per %s", c.Limit, c.Per)
 }
@@ -119,7 +119,7 @@ func (c Customer) limit() string {
 // Summary says in a line what the record has.
 func (c Customer) Summary() string {
 	if c.hasNoBudget() {
-		return "rate " + cmp.Or(c.rate(), "by the rule")
+		return "rate " + cmp.Or(c.rate(), "from the rule")
 	}
 	parts := []string{c.limit()}
 	if c.Rate != "" {

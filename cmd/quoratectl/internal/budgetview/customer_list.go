@@ -34,9 +34,9 @@ func (r *ImportResult) Count(a *quoratev1.ImportCustomersResponse) {
 func (r ImportResult) Draw(w io.Writer) error {
 	end := ""
 	if r.DryRun {
-		end = "; a dry run changes nothing"
+		end = "; dry run, nothing was changed"
 	}
-	fmt.Fprintf(w, "%s: %d new, %d changed, %d as before%s\n", show.Plural(r.Rows, "customer"), r.Created, r.Updated,
+	fmt.Fprintf(w, "%s: %d new, %d changed, %d unchanged%s\n", show.Plural(r.Rows, "customer"), r.Created, r.Updated,
 		r.Unchanged, end)
 	return nil
 }

@@ -34,16 +34,17 @@ func (e Erasure) Warn(w io.Writer) {
 		fmt.Fprintln(w, "warning:", output.Line(text))
 	}
 	for _, region := range e.PendingRegions {
-		fmt.Fprintf(w, "warning: %s has an erasure to confirm; its Redis follows when it is back\n", output.Line(region))
+		fmt.Fprintf(w, "warning: %s has not confirmed an erasure yet; its Redis is purged when it reconnects\n",
+			output.Line(region))
 	}
 }
 
 func (e Erasure) Text() string {
 	if e.Resent {
-		return "erased: all that had these keys; the request was sent again, so it is not known how much that was\n"
+		return "erased: all data with these keys; the request was retried, so the counts are unknown\n"
 	}
 	if e.Accounts+e.Events+e.Limits+e.Blocks == 0 {
-		return "the coordinators have nothing with these keys\n"
+		return "the coordinators have no data with these keys\n"
 	}
 	var b strings.Builder
 	verb := "erased"

@@ -63,7 +63,7 @@ func (l *UsageList) Add(page *quoratev1.ListUsageResponse) error {
 	}
 	for _, m := range page.GetBudgets() {
 		for _, region := range m.GetAwayAtEnd() {
-			l.warn(region + " was away when periods ended: some of its use in them is charged in the next ones; " +
+			l.warn(region + " was unavailable when periods ended: some of its usage in them is charged to the next ones; " +
 				"see away_at_end")
 		}
 		if err := l.rows.Add(toBudgetUse(m)); err != nil {
@@ -77,7 +77,7 @@ func (l *UsageList) Add(page *quoratev1.ListUsageResponse) error {
 func (l *UsageList) End() error {
 	if l.rows.Len() == 0 && l.period != CurrentPeriod {
 		l.warn(fmt.Sprintf("no customer has a period for --period %s; "+
-			"periods are kept once they have ended in a cluster of version 4", l.period))
+			"closed periods are kept only from cluster version 4 on", l.period))
 	}
 	if err := l.rows.End(l.end); err != nil {
 		return err
@@ -97,7 +97,7 @@ func (l *UsageList) footer() string {
 	case l.below:
 		return "no account has these keys, " + asOf
 	}
-	return "nobody has used a budget of this domain, " + asOf
+	return "nobody has used a budget in this domain, " + asOf
 }
 
 // warn prints a warning once, and keeps it for the end of JSON and YAML.

@@ -61,9 +61,9 @@ func (u Upgrade) Draw(w io.Writer) error {
 	case u.Changed:
 		fmt.Fprintf(&b, "%scluster version %d: upgraded\n", u.List(), u.To)
 	case len(u.Obstacles) == 0:
-		fmt.Fprintf(&b, "%sall coordinators and agents know version %d; dry run, nothing has changed\n", u.List(), u.To)
+		fmt.Fprintf(&b, "%sall coordinators and agents support version %d; dry run, nothing was changed\n", u.List(), u.To)
 	default:
-		fmt.Fprintf(&b, "%snot possible yet, nothing has changed:\n", u.List())
+		fmt.Fprintf(&b, "%snot possible yet, nothing was changed:\n", u.List())
 	}
 	for _, o := range u.Obstacles {
 		if o.Region != "" {

@@ -72,11 +72,11 @@ func newColumns(keys, rateKeys, renamed, ignore []string) (*columns, error) {
 		meaning := cs.byName(strings.TrimSpace(name), []string{rateColumn})
 		if header == "" || meaning == "" {
 			names := slices.Concat(keys, TermColumns, []string{balanceColumn, usedColumn, rateColumn})
-			return nil, cli.Usagef("--column %s: write NAME=HEADER, where NAME is one of %s", text,
+			return nil, cli.Usagef("--column %s: expected NAME=HEADER, where NAME is one of %s", text,
 				strings.Join(names, ", "))
 		}
 		if other, twice := given[PlainName(header)]; twice && other != meaning {
-			return nil, cli.Usagef("--column %s: another --column reads that column already", text)
+			return nil, cli.Usagef("--column %s: another --column already maps that column", text)
 		}
 		given[PlainName(header)] = meaning
 		cs.expect("--column", header)
@@ -237,7 +237,7 @@ func (cs *columns) check(b binding) error {
 	for _, meaning := range b.meanings {
 		key, isKey := strings.CutPrefix(meaning, sheet.KeyPrefix)
 		if meaning != "" && has[meaning] {
-			return fmt.Errorf("two columns mean %s; remove or rename one", key)
+			return fmt.Errorf("two columns map to %s; remove or rename one", key)
 		}
 		has[meaning] = true
 		hasKey = hasKey || isKey
@@ -286,7 +286,7 @@ func (cs *columns) warnings() (all []string) {
 	unflagged := slices.DeleteFunc(slices.Clone(cs.ignored), isFlagged)
 	for _, meaning := range []string{limitColumn, anchorColumn} {
 		if near := nearestColumn(meaning, unflagged); near != "" && cs.nameOf(meaning) == "" {
-			const text = "no column is read as %s; if %q is it, give --column '%[1]s=%[2]s'"
+			const text = "no column is read as %s; to use %q, pass --column '%[1]s=%[2]s'"
 			all = append(all, fmt.Sprintf(text, meaning, near))
 		}
 	}
@@ -314,7 +314,7 @@ func (cs *columns) hint() string {
 	if slices.Sort(keys); len(keys) < 2 {
 		return ""
 	}
-	return fmt.Sprintf("The columns %.200q are read as keys; --ignore HEADER leaves one out.", keys)
+	return fmt.Sprintf("The columns %.200q are read as keys; --ignore HEADER skips one.", keys)
 }
 
 // nearestColumn returns the name that is most like a wanted one, or else the first that contains it, or "".
@@ -331,19 +331,19 @@ func nearestColumn(wanted string, names []string) string {
 }
 
 func listColumns(names []string) string {
-	return fmt.Sprintf("there are %.200q", names[:min(len(names), 12)])
+	return fmt.Sprintf("the columns are %.200q", names[:min(len(names), 12)])
 }
 
 func missingColumn(wanted, names []string) error {
 	if len(names) < 2 {
-		return fmt.Errorf("it has no header with columns like %s, but %.80q; export the list as CSV", wanted[0],
+		return fmt.Errorf("expected a header with columns like %s, got %.80q; export the list as CSV", wanted[0],
 			strings.Join(names, ""))
 	}
 	like := "HEADER"
 	if near := nearestColumn(wanted[0], names); near != "" {
 		like = near
 	}
-	return fmt.Errorf("no column is called %s; %s. Rename one, or give --column '%s=%.200s'; "+
-		"if the file is no table, export it as CSV",
+	return fmt.Errorf("no column is named %s; %s. Rename one, or pass --column '%s=%.200s'; "+
+		"if the file is not a table, export it as CSV",
 		strings.Join(wanted, " or "), listColumns(names), wanted[0], like)
 }

@@ -37,7 +37,7 @@ func setLimit(row *quoratev1.CustomerRow, c sheet.Cell) error {
 	}
 	n, err := c.Number(math.MaxUint32)
 	if err != nil && c.Is("unlimited", "none", "default", "inf", "-1") {
-		return fmt.Errorf("%s is no number; write `%s` for the rule's limit, or up to %d",
+		return fmt.Errorf("%s is not a number; use `%s` for the rule's limit, or a number up to %d",
 			c, byRule, uint32(math.MaxUint32))
 	}
 	row.Limit = new(uint32(n))
@@ -85,7 +85,7 @@ func setRate(row *quoratev1.CustomerRow, c sheet.Cell, numbers sheet.Numbers) er
 			_, _, err = typed.Rate(rate)
 		}
 		if err != nil {
-			return fmt.Errorf("%w; `%s` removes an own rate", err, byRule)
+			return fmt.Errorf("%w; `%s` removes a custom rate limit", err, byRule)
 		}
 		rates = append(rates, rate)
 	}

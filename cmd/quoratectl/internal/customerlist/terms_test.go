@@ -13,7 +13,7 @@ func TestTheRequestsOfARateAreReadLikeALimit(t *testing.T) {
 		"org,rate\na,\"12,000/hour, 1 200 per minute\"": "12000/hour, 1200 per minute",
 		"org;rate\na;12.000/h\nb;2.000.000/h":           "12000/h; 2000000/h",
 		"org;rate\na;12.000/h":                          "--decimal-mark ,",
-		"org,rate\na,12.5/h":                            "no whole number",
+		"org,rate\na,12.5/h":                            "not a non-negative integer",
 		"org,rate\na,120":                               "has no period",
 		"org,rate\na,120/fortnight":                     "is no unit",
 	} {

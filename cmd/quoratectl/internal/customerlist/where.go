@@ -29,7 +29,7 @@ func newRowFilter(flags []string) (f rowFilter, err error) {
 		c := condition{met: map[string]bool{}}
 		c.header, c.negated = strings.CutSuffix(strings.TrimSpace(header), "!")
 		if !ok || c.header == "" {
-			return nil, cli.Usagef("--where %s: write HEADER=VALUE or HEADER!=VALUE, with commas between several "+
+			return nil, cli.Usagef("--where %s: expected HEADER=VALUE or HEADER!=VALUE, with commas between several "+
 				"values", text)
 		}
 		for value := range strings.SplitSeq(strings.ToLower(values), ",") {

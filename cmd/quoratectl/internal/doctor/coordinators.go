@@ -10,14 +10,14 @@ import (
 	"github.com/quorate/quorate/cmd/quoratectl/internal/show"
 )
 
-const reachAdvice = "Check the firewall, DNS and certificates on the way, or run quoratectl on another machine"
+const reachAdvice = "Check the firewall, DNS and certificates, or run quoratectl on another machine"
 
 func checkCoordinators(s health.Status) check {
 	advice := "Start the missing nodes, or check their logs"
 	if len(s.Unreached) == len(s.Problems) {
 		advice = reachAdvice
 	}
-	good := fmt.Sprintf("%s, %s leads", show.Plural(s.Voters, "voter"), s.Leader)
+	good := fmt.Sprintf("%s, %s is the leader", show.Plural(s.Voters, "voter"), s.Leader)
 	return result("coordinators", good, s.Problems, advice)
 }
 
@@ -27,7 +27,7 @@ func checkTolerance(s health.Status) check {
 	}
 	var problems []string
 	if s.FailureTolerance < 1 {
-		problems = []string{"no coordinator may fail without a loss of quorum"}
+		problems = []string{"no coordinator can fail without losing quorum"}
 	}
 	return result("failures", fmt.Sprintf("%d more may fail", s.FailureTolerance), problems,
 		"Start the missing nodes, or add one: quoratectl cluster add NODE")

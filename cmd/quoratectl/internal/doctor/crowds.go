@@ -12,12 +12,12 @@ func checkCrowds(nodes []health.Node) []check {
 	for _, n := range nodes {
 		for _, id := range n.CrowdedRules {
 			problems = append(problems, fmt.Sprintf(
-				"the keys of rule %s ask for more leases than the leader can make, so some are denied below their limit", id))
+				"the keys of rule %s request more leases than the leader can grant, so some are denied below their limit", id))
 		}
 	}
 	if len(problems) == 0 {
 		return nil
 	}
-	const advice = "If the rule limits IP addresses or free API keys, write `enforcement: local_first` in its `quota`"
+	const advice = "If the rule limits IP addresses or free API keys, set `enforcement: local_first` in its `quota`"
 	return []check{result("leases", "", problems, advice)}
 }

@@ -85,7 +85,7 @@ func Examine(f Facts) Report {
 // askedOfLeader makes the checks that need an answer of the leader.
 func askedOfLeader(f Facts) []check {
 	if f.RegionsError != nil {
-		problems := []string{"unknown yet: " + f.RegionsError.Error()}
+		problems := []string{"not known yet: " + f.RegionsError.Error()}
 		if f.Status.LeaderUnreached() {
 			return []check{result("regions", "", problems, reachAdvice)}
 		}

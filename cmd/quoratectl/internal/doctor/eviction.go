@@ -8,13 +8,13 @@ func checkEviction(regions []*quoratev1.Region) []check {
 	var problems []string
 	for _, r := range regions {
 		if policy := r.GetEviction(); policy != "" {
-			problems = append(problems, "the Redis of "+r.GetName()+" has maxmemory-policy "+policy)
+			problems = append(problems, "Redis in "+r.GetName()+" has maxmemory-policy "+policy)
 		}
 	}
 	if len(problems) == 0 {
 		return nil
 	}
 	return []check{result("eviction", "", problems,
-		"When it is full, it drops keys: limits admit too much, and charges are lost before they are billed. "+
-			"Set maxmemory-policy noeviction on all its servers, also in their configuration files")}
+		"When it is full, it evicts keys: limits admit too much, and charges are lost before they are billed. "+
+			"Set maxmemory-policy noeviction on all its servers, and in their configuration files")}
 }

@@ -125,7 +125,7 @@ func TestDoctorAdvisesRecoveryOnlyWithoutAQuorum(t *testing.T) {
 	members := []health.Member{{Node: "n1", Voter: true}, {Node: "n2", Voter: true}, {Node: "n3", Voter: true}}
 	up := func(name string) health.Node { return health.Node{Node: name, Reachable: true, Members: members} }
 	for want, nodes := range map[string][]health.Node{
-		"stop n3 and run there: quorate-coordinator recover --config FILE --lost n1,n2": {{}, {}, up("n3")},
+		"stop n3 and run this on it: quorate-coordinator recover --config FILE --lost n1,n2": {{}, {}, up("n3")},
 
 		"docs/kubernetes.md":  {{}, {}, up("n3")},
 		"A quorum is running": {{}, up("n2"), up("n3")},

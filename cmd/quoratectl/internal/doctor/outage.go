@@ -33,7 +33,7 @@ func checkLostRegions(regions []*quoratev1.Region, limits []strictLimit, nodes [
 	found := fmt.Sprintf("customers in healthy regions (%s) are being denied when they need the quota held by %s, "+
 		"under %s", strings.Join(healthy, ", "), names, show.Plural(len(limits), "strict limit"))
 	return []check{result("denials", "", []string{found},
-		"To end that, restore "+names+", or move the traffic away, stop all agents there, and only then run: "+
+		"To fix this, restore "+names+", or move the traffic away, stop all agents there, and only then run: "+
 			strings.Join(commands, "; "))}
 }
 
@@ -42,7 +42,7 @@ func checkLostQuorum(nodes []health.Node) []check {
 	const harm = "customers in healthy regions are being denied beyond their region's standing share of strict limits"
 	answering := slices.DeleteFunc(slices.Clone(nodes), func(n health.Node) bool { return !n.Reachable })
 	if len(answering) == 0 {
-		return []check{result("denials", "", []string{"if the agents reach no coordinator either, " + harm},
+		return []check{result("denials", "", []string{"if the agents cannot reach a coordinator either, " + harm},
 			"Restart the coordinators. If all their data is lost, start new ones with --restore BACKUP")}
 	}
 	survivor := answering[0]
@@ -75,9 +75,9 @@ func quorumAdvice(survivor health.Node, answering []health.Node) string {
 		}
 	}
 	if voters-len(lost) > voters/2 {
-		return "A quorum is running. If it elects no leader within seconds, check the network between the nodes"
+		return "A quorum is running. If it does not elect a leader within seconds, check the network between the nodes"
 	}
-	return fmt.Sprintf("To end that, restart %s. If they are lost for good, stop %s and run there: "+
+	return fmt.Sprintf("To fix this, restart %s. If they are lost for good, stop %s and run this on it: "+
 		"quorate-coordinator recover --config FILE --lost %s (see docs/failover.md#quorum-is-lost). "+
 		"On Kubernetes, follow docs/kubernetes.md#quorum-is-lost instead",
 		strings.Join(lost, ", "), survivor.Node, strings.Join(lost, ","))

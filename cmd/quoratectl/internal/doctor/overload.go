@@ -13,12 +13,12 @@ func checkOverload(regions []*quoratev1.Region) (all []check) {
 	for _, kind := range []struct{ check, bottleneck, cause, advice string }{
 		{"agent load", "agent", "agents lack CPU", "Add agents or CPU, or limit floods at the gateway"},
 		{"redis load", "redis", "Redis cannot keep up",
-			"Give Redis a core of its own, or use Redis Cluster. More agents do not help"},
+			"Give Redis a dedicated core, or use Redis Cluster. More agents will not help"},
 	} {
 		var problems []string
 		for _, r := range regions {
 			if agents := sheddingAgents(r, kind.bottleneck); agents != "" {
-				problems = append(problems, r.GetName()+" sheds requests because its "+kind.cause+" ("+agents+")")
+				problems = append(problems, r.GetName()+" is shedding requests because its "+kind.cause+" ("+agents+")")
 			}
 		}
 		if len(problems) > 0 {

@@ -17,8 +17,8 @@ func TestAnOverloadNamesItsBottleneck(t *testing.T) {
 		have = append(have, c.Found)
 	}
 	want := []string{
-		"us sheds requests because its agents lack CPU (us-1)",
-		"eu sheds requests because its Redis cannot keep up (eu-1, eu-2)",
+		"us is shedding requests because its agents lack CPU (us-1)",
+		"eu is shedding requests because its Redis cannot keep up (eu-1, eu-2)",
 	}
 	if !slices.Equal(have, want) {
 		t.Errorf("want %q, have %q", want, have)

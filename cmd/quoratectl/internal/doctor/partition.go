@@ -23,7 +23,7 @@ func checkPartialPartitions(s health.Status, regions []*quoratev1.Region) []chec
 		return nil
 	}
 	return []check{result("network", "", problems,
-		"Repair that link, or let another node lead: quoratectl cluster step-down")}
+		"Repair that link, or transfer leadership: quoratectl cluster step-down")}
 }
 
 // followersReachedBy returns the nodes to which a region's agents keep coming back instead of the leader.

@@ -23,14 +23,14 @@ func checkSplitRedis(regions []*quoratev1.Region) []check {
 		return nil
 	}
 	return []check{result("split", "", problems,
-		"Stop or demote the old primary, and check that the setting `redis` leads all these agents to one server")}
+		"Stop or demote the old primary, and check that the `redis` setting points all these agents to one server")}
 }
 
 // checkForeignRedis finds agents whose Redis another cluster has claimed.
 func checkForeignRedis(regions []*quoratev1.Region) []check {
 	var problems []string
 	for _, r := range regions {
-		for _, claim := range describeAgents(r.GetForeignRedis(), "the Redis of %s belongs to another cluster, %s") {
+		for _, claim := range describeAgents(r.GetForeignRedis(), "the Redis used by %s belongs to another cluster, %s") {
 			problems = append(problems, "in "+r.GetName()+", "+claim)
 		}
 	}
@@ -38,7 +38,7 @@ func checkForeignRedis(regions []*quoratev1.Region) []check {
 		return nil
 	}
 	return []check{result("claim", "", problems,
-		"These agents decide from memory. Give each cluster its own Redis or redis_prefix. "+
+		"These agents are using their in-memory fallback. Give each cluster its own Redis or redis_prefix. "+
 			"A claim lapses 30 seconds after the other cluster's agents have stopped")}
 }
 

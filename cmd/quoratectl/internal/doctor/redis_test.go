@@ -16,7 +16,7 @@ func TestDoctorNamesAgentsAtTheWrongRedis(t *testing.T) {
 	all := askedOfLeader(Facts{Regions: &quoratev1.ListRegionsResponse{Regions: regions}})
 	for _, want := range []string{
 		"the agents of eu use 2 Redis servers, and lose usage (eu-1, eu-3 at 01234567; eu-2 at abcdef01)",
-		"in us, the Redis of us-1 belongs to another cluster, STAGING",
+		"in us, the Redis used by us-1 belongs to another cluster, STAGING",
 	} {
 		if !slices.ContainsFunc(all, func(c check) bool { return !c.OK && c.Found == want }) {
 			t.Errorf("want %q, have %+v", want, all)

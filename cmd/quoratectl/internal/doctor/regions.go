@@ -47,13 +47,13 @@ func checkRegions(regions []*quoratev1.Region) check {
 		switch stateOf(r) {
 		case connected, drained:
 		case unbooked:
-			away = append(away, r.GetName()+" is removed, and may have charges that are not booked")
+			away = append(away, r.GetName()+" was removed, and may have unreported usage")
 		case withoutRedis:
-			away = append(away, "agents of "+r.GetName()+" do not reach its Redis")
+			away = append(away, "agents of "+r.GetName()+" cannot reach its Redis")
 		case unheard:
-			unknown = append(unknown, r.GetName()+" is unknown yet, because the leader is new")
+			unknown = append(unknown, r.GetName()+" has not reported yet, because the leader is new")
 		case unreachable:
-			away = append(away, r.GetName()+" has no agent that is connected")
+			away = append(away, r.GetName()+" has no connected agent")
 		}
 	}
 	if len(away) == 0 {
@@ -84,5 +84,5 @@ func checkAgents(a *quoratev1.ListRegionsResponse) check {
 		problems = append(problems, fmt.Sprintf("the coordinators refuse %s of region %s: %s",
 			strings.Join(names, ", "), first.GetRegion(), first.GetReason()))
 	}
-	return result("agents", show.Plural(agents, "agent"), problems, "Stop agents that nobody needs any more")
+	return result("agents", show.Plural(agents, "agent"), problems, "Stop any agents that are no longer needed")
 }

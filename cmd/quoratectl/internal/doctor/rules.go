@@ -32,7 +32,7 @@ func checkRules(nodes []health.Node, regions *quoratev1.ListRegionsResponse) che
 
 func checkConfig(a *quoratev1.ListRegionsResponse) check {
 	var problems []string
-	advice := "Wait for a minute, then check the logs of the agents"
+	advice := "Wait a minute, then check the agents' logs"
 	for _, r := range a.GetRegions() {
 		switch {
 		case r.GetWaitingRule() != "":
@@ -53,6 +53,6 @@ func checkStranded(a *quoratev1.GetRulesResponse) []check {
 	if s == nil {
 		return nil
 	}
-	return []check{result("customers", "", []string{"no rule counts " + s.Sum()},
-		"Bring their rule back, or give its former name as `was`. Otherwise "+show.MoveHint+"; then remove them")}
+	return []check{result("customers", "", []string{"no rule applies to " + s.Sum()},
+		"Restore their rule, or set `was` to its former name. Otherwise "+show.MoveHint+"; then remove them")}
 }

@@ -18,7 +18,7 @@ const (
 )
 
 const sizeAdvice = "Edits can then stall the leader, so that strict limits deny requests. " +
-	"Let one rule cover many values, or divide the cluster; see docs/capacity.md#supported-sizes"
+	"Let one rule cover many values, or split the cluster; see docs/capacity.md#supported-sizes"
 
 // SizeWarning says how a cluster exceeds the supported sizes. It returns "" if it does not.
 func SizeWarning(set *rules.Set, regions []*quoratev1.Region) string {

@@ -25,7 +25,7 @@ func checkTLS(f Facts) check {
 	slices.Sort(addresses)
 	var problems []string
 	for _, a := range tlsfiles.Exposed(slices.Compact(addresses)...) {
-		problems = append(problems, "everybody who reaches "+a+" can change all limits")
+		problems = append(problems, "anyone who can reach "+a+" can change all limits")
 	}
 	return result("TLS", "off, on this machine only", problems, "Enable mTLS: quoratectl certs init")
 }

@@ -29,7 +29,7 @@ func checkWebhook(nodes []health.Node) []check {
 func judgeWebhook(s *quoratev1.WebhookStatus) check {
 	const name = "webhook"
 	if s.GetWaiting() == 0 {
-		return result(name, "no event waits", nil, "")
+		return result(name, "no pending events", nil, "")
 	}
 	age := time.Duration(s.GetOldestAgeUs()) * time.Microsecond
 	paused := time.Duration(s.GetPausedUs()) * time.Microsecond
@@ -40,14 +40,14 @@ func judgeWebhook(s *quoratev1.WebhookStatus) check {
 		found += "; " + s.GetProblem()
 	}
 	if paused >= time.Second {
-		found += fmt.Sprintf("; nothing is sent for %v", paused.Round(time.Second))
+		found += fmt.Sprintf("; delivery is paused for %v", paused.Round(time.Second))
 	}
 	switch {
 	case failing && age+paused > failingFor:
 		return result(name, "", []string{found},
-			"Fix the receiver: it must answer 2xx, also to events that it ignores")
+			"Fix the receiver: it must return 2xx, even for events that it ignores")
 	case age > lateAfter:
-		return result(name, "", []string{found}, "Let the receiver answer faster, or choose fewer webhook_events")
+		return result(name, "", []string{found}, "Make the receiver respond faster, or choose fewer webhook_events")
 	}
 	return result(name, found, nil, "")
 }

@@ -21,10 +21,10 @@ func TestDoctorWatchesTheOldestEvent(t *testing.T) {
 		ok          bool
 		want        string
 	}{
-		{"all is delivered", 0, 0, 0, "", true, "no event waits"},
+		{"all is delivered", 0, 0, 0, "", true, "no pending events"},
 		{"the receiver restarts", 2, 5 * time.Second, 0, "refused", true, "2 events not delivered, the oldest for 5s"},
 		{"it refuses an event", 1, time.Minute, 0, "404", false, "the oldest for 1m0s; 404"},
-		{"it is gone", 1, time.Second, time.Hour, "410", false, "nothing is sent for 1h0m0s"},
+		{"it is gone", 1, time.Second, time.Hour, "410", false, "delivery is paused for 1h0m0s"},
 		{"many periods have ended", 9000, time.Minute, 0, "", true, "9000 events"},
 		{"it is too slow", 9000, time.Hour, 0, "", false, "the oldest for 1h0m0s"},
 	} {

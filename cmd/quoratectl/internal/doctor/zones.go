@@ -39,8 +39,8 @@ func checkZones(nodes []health.Node) []check {
 		zones := strings.Join(slices.Sorted(maps.Keys(disputed)), ", ")
 		problems = []string{"the nodes disagree about the time in " + zones, found}
 	case len(by) > 1:
-		found += "; they differ, but in no zone that the rules use"
+		found += "; they differ, but not in any zone that the rules use"
 	}
 	return []check{result("time zones", found, problems,
-		"Give all nodes the newest data, and restart them: see docs/install.md#time-zones")}
+		"Update the time zone data on all nodes, and restart them: see docs/install.md#time-zones")}
 }

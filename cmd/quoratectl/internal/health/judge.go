@@ -32,8 +32,8 @@ func Judge(nodes []Node) Status {
 			s.compareWith(newest)
 		}
 		if i := slices.IndexFunc(nodes, func(n Node) bool { return len(n.Members) > 0 && split(n, *newest) }); i >= 0 {
-			s.bad("%s and %s have other members: one of them was recovered while the other one ran. "+
-				"Stop the wrong one, empty its data directory, and admit it again", newest.Node, nodes[i].Node)
+			s.bad("%s and %s have different members: one of them was recovered while the other was running. "+
+				"Stop the wrong one, empty its data directory, and add it again", newest.Node, nodes[i].Node)
 		}
 	}
 	s.compareStates()
@@ -49,18 +49,18 @@ func (s *Status) bad(format string, args ...any) {
 func (s *Status) judgeNode(n *Node) {
 	switch {
 	case len(n.Missing) > 0:
-		s.bad("%s waits for %s: a new cluster starts when all its nodes run and reach each other. "+
-			"The log of %s says more", n.Node, strings.Join(n.Missing, ", "), n.Node)
+		s.bad("%s is waiting for %s: a new cluster starts once all its nodes are running and can reach each other. "+
+			"See the log of %s", n.Node, strings.Join(n.Missing, ", "), n.Node)
 	case n.Role == "starting":
 		s.bad("%s is starting", n.Node)
 	case len(n.Members) == 0:
-		s.bad("%s waits to be admitted: quoratectl cluster replace %s if its disk was lost, "+
+		s.bad("%s is waiting to join: quoratectl cluster replace %s if its disk was lost, "+
 			"or cluster add %s if it is new", n.Node, n.Node, n.Node)
 	case !n.Ready:
 		s.bad("%s is not ready", n.Node)
 	}
 	if n.WorstHeadroom != nil && *n.WorstHeadroom < 0 {
-		s.bad("%s has seen the bound broken by %s tokens", n.Node, -*n.WorstHeadroom)
+		s.bad("%s saw the overshoot bound exceeded by %s tokens", n.Node, -*n.WorstHeadroom)
 	}
 }
 
@@ -72,12 +72,12 @@ func (s *Status) judgeMembers(newest *Node) {
 	for _, m := range newest.Members {
 		switch {
 		case !m.Voter:
-			s.bad("%s catches up, and has no vote yet", m.Node)
+			s.bad("%s is catching up, and is not a voter yet", m.Node)
 			continue
 		case m.Answers, hearsay && s.follows(m):
 			answer++
 		case newest.Role == "leader":
-			s.bad("%s (%s) does not answer the leader", m.Node, m.RaftAddress)
+			s.bad("%s (%s) is not responding to the leader", m.Node, m.RaftAddress)
 		}
 		s.Voters++
 	}
@@ -85,8 +85,8 @@ func (s *Status) judgeMembers(newest *Node) {
 	switch {
 	case newest.Role == "starting": // which is a problem already
 	case s.Leader == "":
-		s.bad("there is no leader in term %d: most of the voters must run with their data. "+
-			"If it is lost for good, see quorate-coordinator recover --help", newest.Term)
+		s.bad("there is no leader in term %d: a majority of the voters must be running with their data. "+
+			"If the data is lost for good, see quorate-coordinator recover --help", newest.Term)
 	case hearsay && !s.LeaderUnreached(): // it is not among the endpoints
 		s.Unreached = append(s.Unreached, s.Leader)
 		s.bad("this machine cannot reach %s, the leader, at %s", s.Leader, newest.LeaderAddress)
@@ -129,12 +129,12 @@ func (s *Status) compareWith(leader *Node) {
 	for _, n := range s.Nodes {
 		switch {
 		case n.Reachable && n.Role == "follower" && n.AppliedIndex+behindBy < leader.AppliedIndex:
-			s.bad("%s lacks %d entries of the log: its own log says why. "+
+			s.bad("%s is %d Raft entries behind; see its log for the cause. "+
 				"If it does not catch up, replace it: quoratectl cluster replace %s",
 				n.Node, leader.AppliedIndex-n.AppliedIndex, n.Node)
 		case !n.Reachable && all:
-			s.bad("all members answer at other addresses, so %s may be the address of a node that was removed: "+
-				"take it out of --endpoints", n.Endpoint)
+			s.bad("all members respond at other addresses, so %s may be the address of a node that was removed: "+
+				"remove it from --endpoints", n.Endpoint)
 		}
 	}
 }

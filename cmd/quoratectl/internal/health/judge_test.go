@@ -18,7 +18,7 @@ func TestClusterProblemsThatOnlyTheLeaderShows(t *testing.T) {
 		{"a follower that is a moment behind", Node{Endpoint: "b", Reachable: true, Ready: true, Node: "n2",
 			Role: "follower", AppliedIndex: 4990, Members: members}, ""},
 		{"a follower that cannot restore a snapshot", Node{Endpoint: "b", Reachable: true, Ready: true, Node: "n2",
-			Role: "follower", AppliedIndex: 12, Members: members}, "n2 lacks 4988 entries"},
+			Role: "follower", AppliedIndex: 12, Members: members}, "n2 is 4988 Raft entries behind"},
 	} {
 		s := Judge([]Node{leader, tt.other})
 		if have := strings.Join(s.Problems, "\n"); (have == "") != (tt.want == "") || !strings.Contains(have, tt.want) {
@@ -47,9 +47,9 @@ func TestSilentEndpoints(t *testing.T) {
 		{"a follower", []Node{n1, silent("n2"), n3}, "this machine cannot reach n2,", "removed"},
 		{"by another name", []Node{n1, silent("tunnel"), n3}, "this machine cannot reach n2,", "removed"},
 		{"two followers", []Node{n1, silent("n2"), silent("n3")}, "this machine cannot reach n3,", "removed"},
-		{"the leader", []Node{silent("n1"), n2, n3}, "this machine cannot reach n1,", "does not answer"},
-		{"a leader that is no endpoint", []Node{n2}, "this machine cannot reach n1,", "does not answer"},
-		{"a node that is down", []Node{up("n1", "leader", "n1 n2"), n2, silent("n3")}, "does not answer", "machine"},
+		{"the leader", []Node{silent("n1"), n2, n3}, "this machine cannot reach n1,", "is not responding"},
+		{"a leader that is no endpoint", []Node{n2}, "this machine cannot reach n1,", "is not responding"},
+		{"a node that is down", []Node{up("n1", "leader", "n1 n2"), n2, silent("n3")}, "is not responding", "machine"},
 		{"a removed node", []Node{n1, n2, n3, silent("n4")}, "n4:7600 may be the address of a node that was", "machine"},
 	} {
 		have := strings.Join(Judge(tt.nodes).Problems, "\n")

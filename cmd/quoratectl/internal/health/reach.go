@@ -10,11 +10,11 @@ import (
 func (s *Status) judgeSilence(n, newest *Node) {
 	name := s.runningAt(n.Endpoint, newest)
 	if name == "" {
-		s.bad("%s does not answer: %s", n.Endpoint, n.Error)
+		s.bad("%s is not responding: %s", n.Endpoint, n.Error)
 		return
 	}
 	s.Unreached = append(s.Unreached, name)
-	s.bad("this machine cannot reach %s, although other coordinators hear it: %s: %s", name, n.Endpoint, n.Error)
+	s.bad("this machine cannot reach %s, although other coordinators can: %s: %s", name, n.Endpoint, n.Error)
 }
 
 // runningAt returns the node at a silent endpoint if newest hears it, and "" otherwise. It returns the endpoint itself

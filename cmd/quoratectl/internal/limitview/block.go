@@ -37,13 +37,13 @@ func (b Block) Stays() string {
 	if b.Until != nil {
 		text += " until " + *b.Until
 	}
-	return text + ", whatever its limits say; quoratectl unblock lifts that"
+	return text + ", regardless of its limits; use quoratectl unblock to lift it"
 }
 
 // drawBlocks prints the lines with which an explanation begins.
 func drawBlocks(w io.Writer, all []Block) {
 	for _, b := range all {
-		line := "BLOCKED: the request is denied whatever its limits say, because " + b.who() + " has blocked " + b.Descriptor
+		line := "BLOCKED: the request is denied regardless of its limits, because " + b.who() + " has blocked " + b.Descriptor
 		if b.Until != nil {
 			line += " until " + *b.Until
 		}
@@ -109,7 +109,7 @@ func (r BlocksChange) Text(command string) string {
 		who = "rule " + strings.TrimPrefix(r.Rule, "rule ")
 	}
 	who = r.Domain + ", " + who + ": "
-	what, others := command+"ed", "blocked already"
+	what, others := command+"ed", "already blocked"
 	if command == "unblock" {
 		others = "not blocked"
 	}
@@ -124,7 +124,7 @@ func (r BlocksChange) Text(command string) string {
 	case r.RemainingBans > 0 && r.Changed == 0:
 		return who + "nothing was lifted; see the warning for " + bans(r.RemainingBans) + " still in effect"
 	case r.RemainingBans > 0:
-		what = fmt.Sprintf("lifted only in part (%s still in effect)", bans(r.RemainingBans))
+		what = fmt.Sprintf("only partly lifted (%s still in effect)", bans(r.RemainingBans))
 	case command == "unblock" && r.Changed == 0:
 		return who + others
 	case r.LiftedBans > 0:
@@ -139,7 +139,7 @@ func (r BlocksChange) Text(command string) string {
 		return who + "would be " + what + "; nothing was changed"
 	case len(r.PendingRegions) > 0:
 		return who + what + ", not yet in force in " + strings.Join(r.PendingRegions,
-			", ") + ". You need not do anything: a region follows when it reaches the coordinators"
+			", ") + ". No action is needed: a region catches up when it reaches the coordinators"
 	}
 	return who + what + ", in force in all regions"
 }

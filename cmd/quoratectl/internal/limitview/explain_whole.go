@@ -12,9 +12,9 @@ import (
 
 // drawWhole prints a limit that each region has whole, and what each has left of it. head has the first lines.
 func (e explained) drawWhole(w io.Writer, head [][]string) error {
-	counts := "each region counts by itself"
+	counts := "each region counts independently"
 	if e.Enforcement == rules.EnforcementLocalFirst.String() {
-		counts = "a region learns of the use in others a second after its own"
+		counts = "a region learns of other regions' usage a second after its own"
 	}
 	head = append(head,
 		[]string{"key", e.Account.Key},
@@ -37,7 +37,7 @@ func (e explained) leftIn(d demand) string {
 	limit := e.Account.Limit
 	switch {
 	case d.ReportedMS == nil:
-		return "unknown: it has not answered"
+		return "unknown: no response"
 	case level >= 0 || limit.Rate <= 0:
 		return fmt.Sprint(max(0, level.Floor()))
 	}

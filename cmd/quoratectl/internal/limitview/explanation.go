@@ -57,7 +57,7 @@ func NoteKeyOrder(w io.Writer, entries []*quoratev1.Entry, a *quoratev1.ExplainR
 		return
 	}
 	order := strings.Join(a.GetKeys(), ", ")
-	fmt.Fprintf(w, "the rule takes the keys in the order %s; Envoy must send them in this order\n", order)
+	fmt.Fprintf(w, "the rule expects the keys in the order %s; Envoy must send them in this order\n", order)
 }
 
 // Draw prints the blocks and the limits. With trace, it also says how the rules were found.
@@ -166,7 +166,7 @@ func (e explained) algorithm() string {
 func (e explained) temporaryLines() (lines [][]string) {
 	for _, l := range e.Temporary {
 		if l.OwnRate {
-			lines = append(lines, []string{"own rate", l.Limit + ", by the customer's record; the rule has " + l.RuleLimit})
+			lines = append(lines, []string{"own rate", l.Limit + ", from the customer's record; the rule allows " + l.RuleLimit})
 			continue
 		}
 		text := fmt.Sprintf("%s, by %s", l.what(), l.who())
@@ -203,7 +203,7 @@ func (e explained) draw(w io.Writer, version uint64) error {
 	if !e.AccountOpen {
 		pool += " (no leases: every region serves its standing share)"
 	}
-	left := "unknown: some region has not answered; try again in a few seconds"
+	left := "unknown: a region has not responded; try again in a few seconds"
 	if e.Left != nil {
 		left = fmt.Sprintf("%s of %s", e.Left, a.Limit.Burst)
 	}

@@ -45,7 +45,7 @@ func toTemporaryLimit(m *quoratev1.TemporaryLimit) temporaryLimit {
 func (l temporaryLimit) what() string {
 	switch {
 	case l.Reset:
-		return "what was spent is forgiven"
+		return "usage was reset"
 	case l.Until == nil || l.NoEffect != "":
 		return "no effect: " + l.NoEffect
 	}
@@ -77,7 +77,7 @@ func (result LimitChange) Draw(w io.Writer) error {
 	l := result.Limit
 	what := l.what()
 	if result.Removed {
-		what = "the rule counts again"
+		what = "the rule applies again"
 	}
 	if l.RuleLimit != "" && len(result.ResetLimits) < 2 {
 		what += " (the rule allows " + l.RuleLimit + ")"
@@ -88,8 +88,8 @@ func (result LimitChange) Draw(w io.Writer) error {
 		fmt.Fprintln(w, "  reset:", output.Line(name))
 	}
 	if err == nil && l.MoreFrom != nil && !result.Removed {
-		_, err = fmt.Fprintf(w, "All additional requests are there by %s, one window after the change. `limits reset` "+
-			"gives them now.\n", *l.MoreFrom)
+		_, err = fmt.Fprintf(w, "The increase takes full effect by %s, one window after the change. `limits reset` "+
+			"applies it now.\n", *l.MoreFrom)
 	}
 	return err
 }

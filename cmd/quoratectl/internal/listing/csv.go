@@ -68,10 +68,10 @@ func (g *Guard) Header(keys, others []string) (header []string) {
 func (g *Guard) Warn(w io.Writer) {
 	if g.encoded > 0 {
 		fmt.Fprintf(w, "warning: control characters are percent-encoded in %s; "+
-			"the column account identifies each customer exactly\n", show.Plural(g.encoded, "key"))
+			"the account column identifies each customer exactly\n", show.Plural(g.encoded, "key"))
 	}
 	if g.Audience == sheet.Anybody && g.marked > 0 {
-		fmt.Fprintf(w, "warning: %s got a ' so that no spreadsheet runs a formula; "+
+		fmt.Fprintf(w, "warning: added a ' to %s to prevent formula injection in spreadsheets; "+
 			"--for program leaves keys unchanged\n", show.Plural(g.marked, "key"))
 	}
 }

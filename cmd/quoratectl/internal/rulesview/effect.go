@@ -46,7 +46,7 @@ func (e KeysEffect) Draw(w io.Writer) {
 		fmt.Fprintf(w, "keys with an account whose limit changes: %d\n", e.ChangedKeys)
 	}
 	if len(e.BegunAnew) > 0 {
-		fmt.Fprintln(w, "rates that begin anew, so that no earlier use counts:", show.Some(e.BegunAnew))
+		fmt.Fprintln(w, "rate limits that reset, so earlier usage no longer counts:", show.Some(e.BegunAnew))
 	}
 	if e.Stranded != nil {
 		fmt.Fprintln(w, e.Stranded)
@@ -62,7 +62,7 @@ func (e KeysEffect) Draw(w io.Writer) {
 		if len(more) == 0 {
 			more = []string{"decided about the same"}
 		}
-		fmt.Fprintf(w, "in the last 2 minutes it would have %s: an estimate from %s in use, without limits by the hour or "+
+		fmt.Fprintf(w, "in the last 2 minutes it would have %s: an estimate from %s in use, excluding limits of an hour or "+
 			"longer\n",
 			strings.Join(more, " and "), show.Plural(int(one.Keys), "key"))
 	}

@@ -52,7 +52,7 @@ func inZone(wall time.Time, zone *time.Location) time.Time {
 func (d *Dates) moment(c Cell, date string, at clock) (string, error) {
 	wall, err := at.on(date)
 	if err != nil {
-		return "", fmt.Errorf("%s has a time of day that no clock shows", c)
+		return "", fmt.Errorf("%s has an invalid time of day", c)
 	}
 	header, seen := d.headers[c.Name]
 	if !seen {
@@ -85,7 +85,7 @@ func (d *Dates) inZoneOfCell(c Cell, wall time.Time, rest string) (time.Time, er
 		if len(names) == 1 || names[1].agrees(t) {
 			return t, nil
 		}
-		return t, fmt.Errorf("%s has %s, which is not the zone %s; keep one zone, and nothing else", c,
+		return t, fmt.Errorf("%s has %s, which does not match the time zone %s; keep one zone, and nothing else", c,
 			Typed(names[1].name), names[0].name)
 	}
 	if ok {
@@ -96,7 +96,7 @@ func (d *Dates) inZoneOfCell(c Cell, wall time.Time, rest string) (time.Time, er
 			return inZone(wall, d.Zone), nil
 		}
 	}
-	return wall, fmt.Errorf("%s ends in %s, which is not known as a zone; remove that, "+
+	return wall, fmt.Errorf("%s ends in %s, which is not a known time zone; remove it, "+
 		"or write the zone like UTC, +01:00 or Europe/Rome", c, Typed(rest))
 }
 
@@ -111,7 +111,7 @@ func (d *Dates) inAbbreviated(c Cell, wall time.Time, name string, a abbreviatio
 			return t, nil
 		}
 	}
-	return wall, fmt.Errorf("%s is in %s, but %s has the offset %s at that time; write the offset that is meant", c,
+	return wall, fmt.Errorf("%s is in %s, but %s has the offset %s at that time; specify the intended offset", c,
 		name, d.Zone, inZone(wall, d.Zone).Format("-07:00"))
 }
 
@@ -125,7 +125,7 @@ func (d *Dates) inZoneOfHeader(c Cell, wall time.Time, header namedZone) (time.T
 	a, known := abbreviationOf(header.name)
 	fitsAfter := func(months int) bool { return a.fits(t.AddDate(0, months, 0)) }
 	if known && !slices.ContainsFunc([]int{0, 3, 6, 9}, fitsAfter) {
-		return t, fmt.Errorf("the header says %s, which is not the time of %s; name a zone like %s", header.name, zone,
+		return t, fmt.Errorf("the header says %s, which does not match %s; specify a time zone like %s", header.name, zone,
 			a.place)
 	}
 	return t, nil

@@ -18,10 +18,10 @@ func TestTablesOfDatabases(t *testing.T) {
 		{"psql -A", "org|limit\na|5\n(1 row)\n", "2: org=a limit=5"},
 		{
 			"a table that has lost a row", " org | limit\n-----+------\n a   | 5\n(2 rows)\n",
-			"3: org=a limit=5 / line 4: the table says",
+			"3: org=a limit=5 / line 4: the footer says",
 		},
-		{"a cell of two lines", " org | limit\n-----+------\n a  +| 5\n b   |\n", "3: a cell goes on / 4: org=b"},
-		{"psql -x", "-[ RECORD 1 ]\norg   | a\nlimit | 5\n", "it has a line for each cell"},
+		{"a cell of two lines", " org | limit\n-----+------\n a  +| 5\n b   |\n", "3: a cell continues / 4: org=b"},
+		{"psql -x", "-[ RECORD 1 ]\norg   | a\nlimit | 5\n", "the table has one line per cell"},
 		{
 			"mysql",
 			"mysql> select org, `limit` from plans;\n+-----+-------+\n| org | limit |\n+-----+-------+\n" +
@@ -44,10 +44,10 @@ func TestTablesOfDatabases(t *testing.T) {
 		{"a backslash before the closing quote", `org,note,limit` + "\n" + `a,"C:\",5`, `2: org=a note=C:\ limit=5`},
 		{"Windows-1252", "org;limit;gr\xf6\xdfe\nk\xf6ln;5;\x80\n", "2: org=köln limit=5 größe=€"},
 		{"a block of Markdown", "```csv\norg,limit\na,5\n```\n", "3: org=a limit=5"},
-		{"a comment above JSON", "// plans\n{\"org\": \"a\"}\n", "it has other text above its JSON"},
+		{"a comment above JSON", "// plans\n{\"org\": \"a\"}\n", "the file has other text before the JSON"},
 		{"a path", `{"org":"a","plan":{"limit":"5"}}`, `1: org=a plan={"limit":"5"} plan.limit=5`},
 		{"a listing", "{\"customers\": [\n{\"keys\": {\"org\": \"a\"}}\n], \"count\": 1}", "2: key:org=a"},
-		{"a listing that is cut off", "{\"customers\": [\n{\"org\": \"a\"}\n]", "2: org=a / line 3: it is no JSON"},
+		{"a listing that is cut off", "{\"customers\": [\n{\"org\": \"a\"}\n]", "2: org=a / line 3: invalid JSON"},
 	} {
 		want := strings.Split(tt.want, " / ")
 		have := strings.Split(read(tt.file), " / ")
@@ -99,7 +99,7 @@ func TestALongRowIsRefusedBeforeItsEnd(t *testing.T) {
 		for _, err := range Rows(io.MultiReader(strings.NewReader(start), io.LimitReader(rest, 1<<30)), options) {
 			last = err
 		}
-		if last == nil || !strings.Contains(last.Error(), "more than 1 MiB") || rest.read > 4*maxRow {
+		if last == nil || !strings.Contains(last.Error(), "larger than 1 MiB") || rest.read > 4*maxRow {
 			t.Errorf("%q: have %v after %d bytes", start, last, rest.read)
 		}
 	}
@@ -146,9 +146,9 @@ func TestAColumnOfDatesIsJudgedAsAWhole(t *testing.T) {
 		"05.06.25 | 28.02.25":                "2025-06-05 | 2025-02-28",
 		"5.6.2025 | 2.28.2025":               "2025-05-06 | 2025-02-28",
 		"5/6/2025 | 7/8/2025":                "! 2025-05-06 or 2025-06-05",
-		"5/6/2025 | 28.02.2025":              "! can be",
+		"5/6/2025 | 28.02.2025":              "! could be",
 		"5/6/2025 | 2/28/2025 | 28/2/2025":   "! several orders | 2025-02-28 | 2025-02-28",
-		"5/6/2025 | 2/28/2025 | 31/31/2025":  "2025-05-06 | 2025-02-28 | ! not in the calendar",
+		"5/6/2025 | 2/28/2025 | 31/31/2025":  "2025-05-06 | 2025-02-28 | ! not a valid date",
 		"28-Feb-25 | 28. März 2025":          "2025-02-28 | 2025-03-28",
 		"3-févr.-25 | 3 de enero de 2025":    "2025-02-03 | 2025-01-03",
 		"June 3rd, 2025 | 2025年6月3日":         "2025-06-03 | 2025-06-03",
@@ -157,8 +157,8 @@ func TestAColumnOfDatesIsJudgedAsAWhole(t *testing.T) {
 		"Tue, 03 Jun 2025 09:30:00 GMT":      "2025-06-03T09:30:00Z",
 		"6/30/2025 12:30 AM -0700":           "2025-06-30T07:30:00Z",
 		"2025-06-03 09:30:00 +0200 CEST":     "2025-06-03T07:30:00Z",
-		"2025-06-03 09:30 CST":               "! no sure meaning",
-		"2025-06-03 25:00 | Jun 2025 | soon": "! no clock | ! no date | ! no date",
+		"2025-06-03 09:30 CST":               "! is ambiguous",
+		"2025-06-03 25:00 | Jun 2025 | soon": "! invalid time of day | ! not a date | ! not a date",
 	}, dateColumn("anchor", Dates{}))
 	checkColumns(t, map[string]string{
 		"5/6/2025 | 2/28/2025 | 2025-02-03 | 05/06/25": "2025-06-05 | ! in the order dmy | 2025-02-03 | 2025-06-05",
@@ -194,15 +194,15 @@ func TestAColumnOfNumbersIsJudgedAsAWhole(t *testing.T) {
 	}
 	checkColumns(t, map[string]string{
 		"35.000 | 2.000.000": "35000 | 2000000", "35,000 | 2,000,000": "35000", "35.000 | 750": "35000 | 750",
-		"35.000 | 7000.000": "35 | 7000", "35,000 | 7,00": "35 | 7", "35.000 | 7000": "! can be 35000, or 35",
-		"35.000 | 2.000.000 | 2,000,000": "! can be | 2000000", "35\xa0000 | =\"70\"": "35000 | 70",
+		"35.000 | 7000.000": "35 | 7000", "35,000 | 7,00": "35 | 7", "35.000 | 7000": "! could be 35000, or 35",
+		"35.000 | 2.000.000 | 2,000,000": "! could be | 2000000", "35\xa0000 | =\"70\"": "35000 | 70",
 	}, column(decimalComma, true, ""))
-	checkColumns(t, map[string]string{"35.000 | 35,000 | 2,000,000": "35000 | 35 | ! no whole"},
+	checkColumns(t, map[string]string{"35.000 | 35,000 | 2,000,000": "35000 | 35 | ! non-negative integer"},
 		column(typedText, true, ","))
 	checkColumns(t, map[string]string{
 		"1.125 | 12.5 | -0.25": "1.125 | 12.5 | -0.25", "1.125 | 12,5": "1125 | 12.5",
-		"1,125 | 750":            "! can be 1125, or 1.125",
-		"$5 | 1e3 | 99999999999": "! no number | ! no number | ! too large",
+		"1,125 | 750":            "! could be 1125, or 1.125",
+		"$5 | 1e3 | 99999999999": "! not a number | ! not a number | ! too large",
 	}, column(betweenTabs, false, ""))
 }
 
@@ -211,7 +211,7 @@ func TestAColumnOfKeysIsJudgedAsAWhole(t *testing.T) {
 		`="0042" | ="a""b" | ="Total" | '0042 | x`: `0042 | a"b | Total | 0042`,
 		"'ada | 'bo":                    "ada | bo",
 		"'tis | bo":                     "'tis | bo",
-		"'ada":                          "! mark for text",
+		"'ada":                          "! text prefix",
 		"'ada' | 'bo'":                  "! single quotes",
 		"j\xf6rg | o\x92neil | mÃ¼ller": "jörg | o’neil | ! garbled",
 		"\xe8\xe2\xe0\xed | k\x9aln":    "! --encoding | ! --encoding",

@@ -119,8 +119,7 @@ func (d *Dates) Date(c Cell) (string, error) {
 	text := c.Plain()
 	if m := unixTime.FindStringSubmatch(text); m != nil {
 		if isPackedTime(m[1]) {
-			return "", fmt.Errorf("%s can be a Unix time, or a date with its hour; "+
-				"write it like 2026-01-17T09:30:00Z", c)
+			return "", fmt.Errorf("%s could be a Unix timestamp or a date and time; use a value like 2026-01-17T09:30:00Z", c)
 		}
 		n, _ := strconv.ParseInt(m[1], 10, 64) // the pattern has digits only
 		if len(m[1]) > 10 {
@@ -159,12 +158,12 @@ func (d *Dates) day(c Cell, text string) (string, error) {
 	case hasName:
 		date = calendarDate(year, month, day)
 	case len(serial) == 5 && isDigits(serial):
-		return "", fmt.Errorf("%s is a spreadsheet's number for a date; format the column as dates like 2026-01-17", c)
+		return "", fmt.Errorf("%s is a spreadsheet serial date; format the column as dates like 2026-01-17", c)
 	default:
-		return "", fmt.Errorf("%s is no date; write it like 2026-01-17, 2026-01-17T09:30:00Z or as a Unix time", c)
+		return "", fmt.Errorf("%s is not a date; use a value like 2026-01-17, 2026-01-17T09:30:00Z or a Unix timestamp", c)
 	}
 	if date == "" {
-		return "", fmt.Errorf("%s is not in the calendar", c)
+		return "", fmt.Errorf("%s is not a valid date", c)
 	}
 	return date, nil
 }
@@ -175,7 +174,7 @@ func (d *Dates) settle(c Cell, n numericDate) (string, error) {
 		if date := n.in(d.Order); date != "" {
 			return date, nil
 		}
-		return "", fmt.Errorf("%s is not in the calendar in the order %s", c, d.Order)
+		return "", fmt.Errorf("%s is not a valid date in the order %s", c, d.Order)
 	}
 	possible, observed := d.possible[n.form()]
 	isMixed := observed && len(possible) == 0
@@ -194,7 +193,7 @@ func (d *Dates) settle(c Cell, n numericDate) (string, error) {
 	}
 	switch len(meanings) {
 	case 0:
-		return "", fmt.Errorf("%s is not in the calendar", c)
+		return "", fmt.Errorf("%s is not a valid date", c)
 	case 1:
 		return meanings[0], nil
 	}
@@ -216,5 +215,5 @@ func (e *OrderError) Error() string {
 	case e.shortYear:
 		why = ", because its year has two digits"
 	}
-	return fmt.Sprintf("%s can be %s%s; write it in that form", e.cell, strings.Join(e.meanings, " or "), why)
+	return fmt.Sprintf("%s could be %s%s; write it in that form", e.cell, strings.Join(e.meanings, " or "), why)
 }

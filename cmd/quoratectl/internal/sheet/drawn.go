@@ -19,8 +19,8 @@ var (
 )
 
 var (
-	errVertical = errors.New(`it has a line for each cell; print it without \x in psql, or without \G in mysql`)
-	errWrapped  = errors.New("a cell goes on in the next line; print the table with psql --csv")
+	errVertical = errors.New(`the table has one line per cell; print it without \x in psql, or without \G in mysql`)
+	errWrapped  = errors.New("a cell continues on the next line; print the table with psql --csv")
 )
 
 // IsRule reports whether a line is one that tables have around their header.

@@ -62,7 +62,7 @@ func jsonRows(text io.Reader, head []byte, paths []string, yield func(Row) bool)
 			return tooLong(lines.lineAt(d.InputOffset() + 1))
 		}
 		rest, _ := io.ReadAll(d.Buffered()) // it is in memory
-		return fmt.Errorf("line %d: it is no JSON: %w", lines.lineAt(d.InputOffset()+int64(skipSpace(rest))), err)
+		return fmt.Errorf("line %d: invalid JSON: %w", lines.lineAt(d.InputOffset()+int64(skipSpace(rest))), err)
 	}
 	if isListing {
 		_, _ = d.Token() // the head has the brace, the name and the bracket
@@ -87,7 +87,7 @@ func jsonRows(text io.Reader, head []byte, paths []string, yield func(Row) bool)
 		return broken(io.ErrUnexpectedEOF)
 	}
 	if _, err := d.Token(); !errors.Is(err, io.EOF) {
-		return broken(errors.Join(err, errors.New("the rows end before the file does")))
+		return broken(errors.Join(err, errors.New("unexpected data after the last row")))
 	}
 	return nil
 }
@@ -133,7 +133,7 @@ func jsonCell(name string, value []byte) Cell {
 // appendMembers appends the members of an object that is valid JSON, and those of its member `keys`.
 func appendMembers(cells []Cell, object []byte) ([]Cell, error) {
 	if object[0] != '{' {
-		return nil, errors.New(`want an object, like {"customer": "ann", "limit": 20000}`)
+		return nil, errors.New(`expected an object, like {"customer": "ann", "limit": 20000}`)
 	}
 	d := json.NewDecoder(bytes.NewReader(object))
 	_, _ = d.Token() // valid JSON has no errors, here and below

@@ -110,7 +110,7 @@ func (n Numbers) unsigned(c Cell, text string, whole bool) (string, error) {
 	if point == grouped {
 		fraction = comma
 	}
-	return "", fmt.Errorf("%s can be %s, or %s with decimals; write it without a mark for thousands, "+
+	return "", fmt.Errorf("%s could be %s, or %s with decimals; write it without a thousands separator, "+
 		"and with more or fewer than three decimals", c, grouped, fraction)
 }
 
@@ -133,11 +133,11 @@ func (n Numbers) Whole(c Cell, most uint64) (uint64, error) {
 		return 0, err
 	}
 	if !isDigits(text) {
-		return 0, fmt.Errorf("%s is no whole number from 0 on; write it like 20000", c)
+		return 0, fmt.Errorf("%s is not a non-negative integer; use a value like 20000", c)
 	}
 	number, err := strconv.ParseUint(text, 10, 64)
 	if err != nil || number > most {
-		return 0, fmt.Errorf("%s is too large: the most is %d", c, most)
+		return 0, fmt.Errorf("%s is too large: the maximum is %d", c, most)
 	}
 	return number, nil
 }
@@ -149,11 +149,11 @@ func (n Numbers) Amount(c Cell, most uint64) (float64, error) {
 		return 0, err
 	}
 	if text == "" {
-		return 0, fmt.Errorf("%s is no number; write it like 20000 or 12.5, without a unit", c)
+		return 0, fmt.Errorf("%s is not a number; use a value like 20000 or 12.5, without a unit", c)
 	}
 	number, err := strconv.ParseFloat(text, 64)
 	if err != nil || math.Abs(number) > float64(most) {
-		return 0, fmt.Errorf("%s is too large: the most is %d", c, most)
+		return 0, fmt.Errorf("%s is too large: the maximum is %d", c, most)
 	}
 	return number, nil
 }

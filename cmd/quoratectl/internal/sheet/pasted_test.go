@@ -19,20 +19,20 @@ func TestEveryPartOfATimeIsUnderstood(t *testing.T) {
 		"Mon Feb 03 2025 13:00:00 GMT+0100 (Mitteleuropäische Zeit)": noon,
 		"segunda-feira, 3 de fevereiro de 2025 12:00 (GMT)":          noon,
 		"mar, 4 mar 2025":                                            "2025-03-04",
-		"2025-02-03 12:00 (EST)":                                     "! no sure meaning",
-		"2025-02-03 12:00 Eastern Standard Time":                     "! no sure meaning",
-		"2025-02-03 12:00 (local)":                                   "! not known as a zone",
-		"2025-02-03 12:00 (PM)":                                      "! not known as a zone",
-		"2025-02-03 12:00 Europe/Roma":                               "! not known as a zone",
-		"2025-02-03 09:00-17:00":                                     "! not known as a zone",
-		"2025-02-03 12:00.5":                                         "! not known as a zone",
+		"2025-02-03 12:00 (EST)":                                     "! is ambiguous",
+		"2025-02-03 12:00 Eastern Standard Time":                     "! is ambiguous",
+		"2025-02-03 12:00 (local)":                                   "! not a known time zone",
+		"2025-02-03 12:00 (PM)":                                      "! not a known time zone",
+		"2025-02-03 12:00 Europe/Roma":                               "! not a known time zone",
+		"2025-02-03 09:00-17:00":                                     "! not a known time zone",
+		"2025-02-03 12:00.5":                                         "! not a known time zone",
 		"2025-02-03 12:00 UTC (GMT+2)":                               "! keep one zone",
 		"2025-02-03 12:00 +01:00 (estimated)":                        "! keep one zone",
 		"2025-02-03 12:00 +0100 JST":                                 "! keep one zone",
-		"before 3 Feb 2025":                                          "! no date",
-		"3 Feb 2025?":                                                "! no date",
-		"Jan-Feb 3, 2025":                                            "! no date",
-		"202502031200":                                               "! can be a Unix time",
+		"before 3 Feb 2025":                                          "! not a date",
+		"3 Feb 2025?":                                                "! not a date",
+		"Jan-Feb 3, 2025":                                            "! not a date",
+		"202502031200":                                               "! could be a Unix timestamp",
 	})
 }
 
@@ -45,13 +45,13 @@ func TestTheGivenZoneMustFitAnAbbreviation(t *testing.T) {
 		"2025-02-03 07:00 (EST) | 2025-07-03 08:00 ET":  "2025-02-03T12:00:00Z | 2025-07-03T12:00:00Z",
 		"2025-11-02 01:30 EDT | 2025-11-02 01:30 EST":   "2025-11-02T05:30:00Z | 2025-11-02T06:30:00Z",
 		"2025-02-03 07:00 PST | 2025-07-03 08:00 EST":   "! has the offset -05:00 | ! has the offset -04:00",
-		"2025-02-03 07:00 maybe | 2025-02-03 07:00 UTC": "! not known | 2025-02-03T07:00:00Z",
+		"2025-02-03 07:00 maybe | 2025-02-03 07:00 UTC": "! not a known | 2025-02-03T07:00:00Z",
 	}, dateColumn("anchor", Dates{Zone: newYork}))
 	for header, want := range map[string]string{"Start (EST)": "2025-07-03T12:00:00Z", "Start (JST)": "! header says"} {
 		checkColumns(t, map[string]string{"2025-07-03 08:00": want}, dateColumn(header, Dates{Zone: newYork}))
 	}
 	for _, header := range []string{"Start (Berlin time)", "Start (New York)", "Start [local]", "start_cet"} {
-		checkColumns(t, map[string]string{"2025-07-03 08:00": "! no sure meaning"}, dateColumn(header, Dates{}))
+		checkColumns(t, map[string]string{"2025-07-03 08:00": "! is ambiguous"}, dateColumn(header, Dates{}))
 	}
 }
 
@@ -63,7 +63,7 @@ func TestWhatACopyBringsIsNoPartOfAKey(t *testing.T) {
 		"`one`": "! Markdown", "**one** (new)": "! Markdown", "__one__": "! Markdown", "~~one~~": "! Markdown",
 		"[one](http://shop.test)": "! Markdown", `o\_ne`: "! Markdown", "A&amp;B": "! HTML", "“one”": "! quotes",
 		"N/A": "! missing", "<NA>": "! missing", "(none)": "! missing", "—": "! missing", "undefined": "! missing",
-		"# one": "! commented out", "${ORG}": "! variable", "0a1b2c…": "! cut short",
+		"# one": "! commented out", "${ORG}": "! variable", "0a1b2c…": "! truncated",
 		`="NA"`: "NA", "=\"o\u200cne\"": "o\u200cne", "nadia": "nadia", "_one": "_one", "a_b_c": "a_b_c", "C#": "C#",
 		"AT&T": "AT&T", "/a/**/b/**": "/a/**/b/**", "株式会社": "株式会社", "-17": "-17",
 	})

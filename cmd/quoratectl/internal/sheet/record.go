@@ -15,7 +15,7 @@ const (
 	unquoted                // quotes mean nothing
 )
 
-var errQuote = errors.New(`a quote is not closed; put a cell that has quotes into quotes, and double them: "5"" disk"`)
+var errQuote = errors.New(`a quote is not closed; enclose the cell in quotes, and double those inside it: "5"" disk"`)
 
 // record is the cells of one row.
 type record struct {

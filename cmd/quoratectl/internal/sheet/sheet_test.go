@@ -57,13 +57,16 @@ func TestFilesAsTheyAreSaved(t *testing.T) {
 		{"thousands without quotes", "org,limit\na,20,000\n", "2: the row has 3 cells"},
 		{"the same before an empty cell", "org,limit,note\na,20,000,\n", "2: the row has 4 cells"},
 		{"an open quote", "org,limit\nb,2\n\"a,1\n", "2: org=b limit=2 / 3: a quote is not closed"},
-		{"JSON lines", "{\"org\":\"a\",\"limit\":5}\r\n\r\n{\"keys\":{\"org\":7},\"limit\":null}\n3", "1: org=a limit=5 / 3: key:org=7 limit= / 4: want an object"},
+		{
+			"JSON lines", "{\"org\":\"a\",\"limit\":5}\r\n\r\n{\"keys\":{\"org\":7},\"limit\":null}\n3",
+			"1: org=a limit=5 / 3: key:org=7 limit= / 4: expected an object",
+		},
 		{"a JSON list", "[\n {\n  \"org\": \"a\"\n },\n {\"org\": \"b\"}\n]\n", "2: org=a / 5: org=b"},
-		{"a list that is cut off", "[{\"org\":\"a\"}\n", "1: org=a / line 2: it is no JSON"},
-		{"broken JSON", "{\"org\":\"a\"}\n{\"org\":}\n", "1: org=a / line 2: it is no JSON"},
-		{"a stray brace", "{\"org\":\"a\"}}\n{\"org\":\"b\"}\n", "1: org=a / line 1: it is no JSON"},
-		{"a workbook", "PK\x03\x04...", "it is a workbook"},
-		{"nothing", "\ufeff\n", "it is empty"},
+		{"a list that is cut off", "[{\"org\":\"a\"}\n", "1: org=a / line 2: invalid JSON"},
+		{"broken JSON", "{\"org\":\"a\"}\n{\"org\":}\n", "1: org=a / line 2: invalid JSON"},
+		{"a stray brace", "{\"org\":\"a\"}}\n{\"org\":\"b\"}\n", "1: org=a / line 1: invalid JSON"},
+		{"a workbook", "PK\x03\x04...", "the file is a workbook"},
+		{"nothing", "\ufeff\n", "the file is empty"},
 	} {
 		if have := read(tt.file); !strings.HasPrefix(have, tt.want) || strings.Count(have, " / ") != strings.Count(tt.want, " / ") {
 			t.Errorf("%s: have %q, want %q", tt.reason, have, tt.want)
@@ -95,11 +98,13 @@ func TestNumbers(t *testing.T) {
 	checkCells(t, typedText, number, map[string]string{
 		"0": "0", " 35,000 ": "35000", "35000.0": "35000", "35000,00": "35000", "1,350,000.00": "1350000", "1.350.000": "1350000", "35.000,00": "35000",
 		"35\u202f000": "35000", "35'000": "35000", "35_000": "35000", "13,50,000": "1350000", "0.000": "0", "1350.000": "1350",
-		"35.000": "! can be 35000, or 35", "35.5": "! no whole", "3,50": "! no whole", "0,500": "! no whole", "-1": "! no whole", "35k": "! no whole",
+		"35.000": "! could be 35000, or 35", "35.5": "! non-negative integer", "3,50": "! non-negative integer",
+		"0,500": "! non-negative integer", "-1": "! non-negative integer", "35k": "! non-negative integer",
 		"3.5E+07": "! rounded", "99999999999": "! too large",
 	})
-	checkCells(t, decimalComma, number, map[string]string{"35,000": "! can be 35000, or 35", "35000,0": "35000"})
-	checkCells(t, jsonNumber, number, map[string]string{"35.000": "35", "1e6": "1000000", "1E+6": "1000000", "1.500": "! no whole"})
+	checkCells(t, decimalComma, number, map[string]string{"35,000": "! could be 35000, or 35", "35000,0": "35000"})
+	checkCells(t, jsonNumber, number,
+		map[string]string{"35.000": "35", "1e6": "1000000", "1E+6": "1000000", "1.500": "! non-negative integer"})
 }
 
 func TestDates(t *testing.T) {
@@ -110,9 +115,10 @@ func TestDates(t *testing.T) {
 		"Mar 25, 2027": day, "25-MAR-2027": day, "25 March 2027": day, "05.06.2027": "2027-06-05", "5/5/2027": "2027-05-05",
 		"2027-03-25T01:00:00+09:00": "2027-03-24T16:00:00Z", "2027-03-25 01:00:00+00": "2027-03-25T01:00:00Z", "2027-03-25 01:00:00 UTC": "2027-03-25T01:00:00Z",
 		"1800000000": "2027-01-15T08:00:00Z", "1800000000123": "2027-01-15T08:00:00Z",
-		"05/06/2027": "! can be 2027-05-06 or 2027-06-05", "2027-02-29": "! not in the calendar", "31/31/2027": "! not in the calendar",
-		"46471": "! spreadsheet's number", "25/03/21": "! its year has two digits", "17": "! no date",
-		"1.8E+09": "! no date",
+		"05/06/2027": "! could be 2027-05-06 or 2027-06-05", "2027-02-29": "! not a valid date",
+		"31/31/2027": "! not a valid date",
+		"46471":      "! spreadsheet serial", "25/03/21": "! its year has two digits", "17": "! not a date",
+		"1.8E+09": "! not a date",
 	})
 }
 

@@ -34,7 +34,7 @@ func (s *Spool) Add(row Row) error {
 	}
 	s.bytes += len(s.page) - before
 	if s.bytes > maxSpool {
-		return fmt.Errorf("line %d: the columns that are read have more than %d MiB; split the file", row.Line,
+		return fmt.Errorf("line %d: the imported columns exceed %d MiB; split the file", row.Line,
 			maxSpool>>20)
 	}
 	if len(s.page) >= spoolPage {

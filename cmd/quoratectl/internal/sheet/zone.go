@@ -117,7 +117,7 @@ func zoneOf(text string) *time.Location {
 func Zone(name string) (*time.Location, error) {
 	zone := zoneOf(name)
 	if zone == nil && name != "" {
-		return nil, fmt.Errorf("%q is no time zone; write it like UTC, +02:00 or Europe/Rome", name)
+		return nil, fmt.Errorf("%q is not a time zone; use a value like UTC, +02:00 or Europe/Rome", name)
 	}
 	return zone, nil
 }
@@ -192,7 +192,7 @@ type ZoneError struct {
 }
 
 func (e *ZoneError) Error() string {
-	return fmt.Sprintf("%s is in the zone %s, which has no sure meaning; write UTC, or an offset like +01:00",
+	return fmt.Sprintf("%s is in the zone %s, which is ambiguous; use UTC, or an offset like +01:00",
 		e.cell, e.name)
 }
 

@@ -54,9 +54,9 @@ func (o Outstanding) Where() string {
 	switch {
 	case len(o.Regions) > 0:
 		return "not yet in force in " + strings.Join(o.Regions,
-			", ") + ". You need not do anything: a region follows when it reaches the coordinators and its Redis"
+			", ") + ". No action is needed: a region catches up when it reaches the coordinators and its Redis"
 	case o.OverdrawnAccounts > 0:
-		return "in force in a moment. You need not do anything: regions still give back what they had"
+		return "in force in a moment. No action is needed: regions are still returning their old leases"
 	}
 	return "in force in all regions"
 }

@@ -28,12 +28,12 @@ func ToStranded(m *quoratev1.Stranded) *Stranded {
 
 // Sum says how many there are.
 func (s *Stranded) Sum() string {
-	return fmt.Sprintf("%s of customers, with balances of %s in all", Plural(int(s.Accounts), "record"), s.Balance)
+	return fmt.Sprintf("%s with a total balance of %s", Plural(int(s.Accounts), "record"), s.Balance)
 }
 
 // String says what an edit strands.
 func (s *Stranded) String() string {
-	lines := []string{"the edit strands " + s.Sum() + ": no rule counts them afterwards"}
+	lines := []string{"the edit strands " + s.Sum() + ": no rule applies to them afterwards"}
 	for _, text := range s.Advice {
 		lines = append(lines, output.Line(text))
 	}
@@ -41,11 +41,11 @@ func (s *Stranded) String() string {
 }
 
 // MoveHint says what to do with stranded records.
-const MoveHint = "`quoratectl customers ls -o csv` lists them, and `quoratectl customers import` brings them " +
+const MoveHint = "`quoratectl customers ls -o csv` lists them, and `quoratectl customers import` moves them " +
 	"to other keys"
 
 // Refusal is the error of an edit that would strand them.
 func (s *Stranded) Refusal() error {
-	return cli.Fail(cli.No, errors.New("nothing has changed; "+s.String()),
+	return cli.Fail(cli.No, errors.New("nothing was changed; "+s.String()),
 		"To apply it anyway, add --strand-accounts. The records are kept: "+MoveHint+".")
 }

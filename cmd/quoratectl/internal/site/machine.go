@@ -41,7 +41,7 @@ var hostName = regexp.MustCompile(`^(?i)[a-z0-9][a-z0-9-]{0,62}(\.[a-z0-9][a-z0-
 func checkHost(host string) error {
 	ip := net.ParseIP(host)
 	if ip == nil && !hostName.MatchString(host) || ip.IsUnspecified() {
-		return fmt.Errorf("%q is no host; write a DNS name or an IP address, like c1.example.com or 10.0.0.1", host)
+		return fmt.Errorf("%q is not a valid host; use a DNS name or an IP address, like c1.example.com or 10.0.0.1", host)
 	}
 	return nil
 }

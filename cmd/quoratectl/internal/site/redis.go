@@ -24,13 +24,13 @@ func (s *Site) addRedis(texts []string) error {
 		region, url, _ := strings.Cut(text, "=")
 		switch {
 		case strings.Contains(text, "@") || strings.Contains(text, "password="):
-			return errors.New("--redis: leave the user and the password out; agent.yaml gets the lines for them")
+			return errors.New("--redis: omit the user and password; set them in agent.yaml instead")
 		case !redisURL.MatchString(url):
-			return fmt.Errorf("--redis %s: write REGION=URL, like us=redis://redis-us.example.com:6379", text)
+			return fmt.Errorf("--redis %s: expected REGION=URL, like us=redis://redis-us.example.com:6379", text)
 		case !slices.Contains(s.Regions, region):
 			return fmt.Errorf("--redis %s: --agents has no such region, only %s", text, strings.Join(s.Regions, ", "))
 		case urls[region] != "":
-			return fmt.Errorf("--redis: the region %s is there twice, and has one Redis", region)
+			return fmt.Errorf("--redis: region %s is specified twice, but can have only one Redis", region)
 		}
 		urls[region] = url
 	}
@@ -55,10 +55,10 @@ func (s *Site) checkRedis(a, b Agent) error {
 	shared := a.Redis == b.Redis && a.Redis != "embedded" && (neighbours || !onOwnMachine.MatchString(a.Redis))
 	switch {
 	case a.Region == b.Region && !shared:
-		return fmt.Errorf("the agents of %s need one Redis that all of them reach; name it with --redis %[1]s=URL",
+		return fmt.Errorf("the agents of %s need one Redis that all of them can reach; specify it with --redis %[1]s=URL",
 			a.Region)
 	case a.Region != b.Region && shared:
-		return fmt.Errorf("%s and %s would share %s, and each region needs its own; name it with --redis %[2]s=URL",
+		return fmt.Errorf("%s and %s would share %s, but each region needs its own; specify it with --redis %[2]s=URL",
 			a.Region, b.Region, a.Redis)
 	}
 	return nil

@@ -79,7 +79,8 @@ func New(r Request) (*Site, error) {
 
 func (s *Site) addCoordinators(texts []string) error {
 	if len(texts)%2 == 0 {
-		return fmt.Errorf("--coordinators: name 3 or 5 machines, or 1 for a trial, not %d; a majority of them must run",
+		return fmt.Errorf("--coordinators: specify 3 or 5 machines, or 1 for a trial, not %d; "+
+			"a majority of them must be running",
 			len(texts))
 	}
 	var problems []error
@@ -91,7 +92,7 @@ func (s *Site) addCoordinators(texts []string) error {
 		}
 		m, port, err := parseAddress(address, coordinatorPort)
 		if slices.ContainsFunc(s.Coordinators, func(c Coordinator) bool { return c.Node == node }) {
-			err = fmt.Errorf("the node %s is there twice", node)
+			err = fmt.Errorf("node %s is specified twice", node)
 		}
 		if err != nil {
 			problems = append(problems, fmt.Errorf("--coordinators %s: %w", text, err))
@@ -104,14 +105,14 @@ func (s *Site) addCoordinators(texts []string) error {
 
 func (s *Site) addAgents(texts []string) error {
 	if len(texts) == 0 {
-		return errors.New("--agents: name the machines of each region, like us=us-1.example.com,eu=eu-1.example.com")
+		return errors.New("--agents: specify the machines of each region, like us=us-1.example.com,eu=eu-1.example.com")
 	}
 	var problems []error
 	count := map[string]int{}
 	for _, text := range texts {
 		region, address, named := strings.Cut(text, "=")
 		if !named {
-			problems = append(problems, fmt.Errorf("--agents %s: write its region before it, like us=%[1]s", text))
+			problems = append(problems, fmt.Errorf("--agents %s: prefix the host with its region, like us=%[1]s", text))
 			continue
 		}
 		m, port, err := parseAddress(address, agentPort)
@@ -162,7 +163,7 @@ func (s *Site) checkBilling() error {
 	u, err := url.Parse(s.WebhookURL)
 	isWeb := err == nil && u.Host != "" && (u.Scheme == "https" || u.Scheme == "http")
 	if s.WebhookURL != "" && !isWeb {
-		problems = append(problems, errors.New("--webhook-url: write an address like https://example.com/quorate"))
+		problems = append(problems, errors.New("--webhook-url: expected a URL like https://example.com/quorate"))
 	}
 	return errors.Join(problems...)
 }
@@ -188,8 +189,8 @@ func (s *Site) checkLocal() error {
 	s.Local = isLoopback(all[0].Host)
 	for _, m := range all {
 		if isLoopback(m.Host) != s.Local {
-			return fmt.Errorf("%s and %s cannot reach each other, because one is the loopback; "+
-				"name all machines as the others reach them", all[0].Host, m.Host)
+			return fmt.Errorf("%s and %s cannot reach each other, because one is a loopback address; "+
+				"use host names that all machines can reach", all[0].Host, m.Host)
 		}
 	}
 	return nil

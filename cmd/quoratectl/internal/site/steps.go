@@ -42,7 +42,7 @@ func (s *Site) Folders(dir string) (all []Folder) {
 			Commands: []string{},
 		},
 		Folder{
-			Path: path.Join(dir, CAFolder), For: "a safe place, and no server: its key can make any certificate",
+			Path: path.Join(dir, CAFolder), For: "safekeeping, off your servers: its key can issue any certificate",
 			Commands: []string{},
 		})
 }
@@ -57,7 +57,7 @@ func (s *Site) machineFolder(dir string, m Machine) Folder {
 	}
 	for _, a := range s.Agents {
 		if a.Machine == m {
-			processes = append(processes, fmt.Sprintf("agent %s, with the Redis %s", a.Name, a.Redis))
+			processes = append(processes, fmt.Sprintf("agent %s, with Redis at %s", a.Name, a.Redis))
 			programs = append(programs, "agent")
 		}
 	}

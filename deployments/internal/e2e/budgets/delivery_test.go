@@ -109,7 +109,7 @@ func TestEventsArriveOnceBesideRefusedOnes(t *testing.T) {
 		}
 		r.await(t, prefix, customers)
 	}
-	c.doctorSays(t, "ok", "no event waits")
+	c.doctorSays(t, "ok", "no pending events")
 
 	reach("unknown", unknown)
 	reach("known", known)
@@ -135,5 +135,5 @@ func TestEventsArriveOnceBesideRefusedOnes(t *testing.T) {
 	}
 
 	reach("gone", 1)
-	c.doctorSays(t, "WRONG", "nothing is sent for")
+	c.doctorSays(t, "WRONG", "delivery is paused for")
 }

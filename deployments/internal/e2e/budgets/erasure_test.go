@@ -91,7 +91,7 @@ func TestErasure(t *testing.T) {
 	}))
 	c.showsOnlyTheNeighbour(t)
 	if stdout, stderr, err := c.ctl("customers", "erase", "--domain", "api", "org="+leaver, "--yes"); err != nil ||
-		!bytes.Contains(stdout, []byte("have nothing with these keys")) || len(stderr) > 0 {
+		!bytes.Contains(stdout, []byte("have no data with these keys")) || len(stderr) > 0 {
 		t.Errorf("a second erasure says %s%s, %v", stdout, stderr, err)
 	}
 }
@@ -176,7 +176,7 @@ func (c *cluster) refusesToErase(t *testing.T, says string, flags ...string) {
 	cmd := exec.Command(harness.Binary(t, "quoratectl"), append(args, flags...)...)
 	cmd.Env = []string{}
 	said, err := cmd.CombinedOutput()
-	if err == nil || !bytes.Contains(said, []byte(says)) || !bytes.Contains(said, []byte("nothing is erased")) {
+	if err == nil || !bytes.Contains(said, []byte(says)) || !bytes.Contains(said, []byte("nothing was erased")) {
 		t.Fatalf("erase %v: %v, and it says %s", flags, err, said)
 	}
 }

@@ -152,7 +152,7 @@ func usualEdits(f firm) {
 		f.serves("customer=ann", 10)
 		f.charged("ann", float64(3010+10*i))
 	}
-	f.run("customers top-up customer=ann 700 --id order-1", "was counted already")
+	f.run("customers top-up customer=ann 700 --id order-1", "was already applied")
 	f.serves("customer=ann", 2660)
 	f.denies("customer=ann", 1)
 }
@@ -169,7 +169,7 @@ func strandingEdits(f firm) {
 		f.refuses([]string{"rules", "apply", "--yes", f.document(edit)}, "1 record", "700", "--strand-accounts")
 	}
 	f.sell(fmt.Sprintf(two, ""), "--yes", "--strand-accounts")
-	f.refuses([]string{"doctor"}, "no rule counts 1 record of customers, with balances of 700")
+	f.refuses([]string{"doctor"}, "no rule applies to 1 record with a total balance of 700")
 	f.charged("ann", 3000)
 	f.run("usage", "customer=ann")
 	f.sell(fmt.Sprintf(two, `, was: ""`))
@@ -226,7 +226,7 @@ func balances(f firm) {
 	f.run("customers top-up wallet=w 3 --id order-2")
 	f.run("customers rm wallet=w --force")
 	f.charged("w", 0.5)
-	f.run("customers top-up wallet=w 3 --id order-2", "was counted already")
+	f.run("customers top-up wallet=w 3 --id order-2", "was already applied")
 	f.run("customers get wallet=w", "balance     0")
 	f.refuses([]string{"customers", "top-up", "--domain", f.domain, "customer=ann", "0.5", "--id", "1"},
 		"hits_per_request")
@@ -237,7 +237,7 @@ func repeatedChanges(f firm) {
 		"{name: year, unit: year, requests_per_unit: %d, quota: {algorithm: fixed_window, counter: calls}}]}]}"
 	f.sell(fmt.Sprintf(plan+", "+plan, "free", 1000, "pro", 100000))
 	f.run("customers set plan=pro org=acme --anchor 2026-01-10 --if-version 0", "the record is set")
-	f.run("customers set plan=pro org=acme --anchor 2026-01-10 --if-version 0", "had this already")
+	f.run("customers set plan=pro org=acme --anchor 2026-01-10 --if-version 0", "is already up to date")
 	if r := f.charged("acme", 0)[0]; r.Limit != 100000 {
 		f.t.Errorf("before their first request, the export has %+v", r)
 	}

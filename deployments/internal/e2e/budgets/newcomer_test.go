@@ -81,7 +81,7 @@ func (c *cluster) checkEviction(t *testing.T) {
 	must(t, harness.Retry(func() error {
 		stdout, _ := exec.Command(harness.Binary(t, "quoratectl"), "doctor", "--endpoints", c.Endpoints).Output()
 		_, rest, _ := strings.Cut(string(stdout), "\neviction ")
-		if !strings.Contains(rest, "the Redis of eu has maxmemory-policy allkeys-lru. When it is full") {
+		if !strings.Contains(rest, "Redis in eu has maxmemory-policy allkeys-lru. When it is full") {
 			return errors.New("doctor does not name the policy:\n" + string(stdout))
 		}
 		return nil

@@ -69,7 +69,7 @@ func overridesAndUpgrade(f firm) {
 
 	stdout, _, err := f.ctl("cluster", "upgrade", "--yes")
 	must(f.t, err)
-	f.says("the upgrade", string(stdout), "below a day: shop/plan=free|org, shop/plan=pro|org.")
+	f.says("the upgrade", string(stdout), "of less than a day: shop/plan=free|org, shop/plan=pro|org.")
 	f.sell(twoPlans + "," + meters)
 	f.denies("plan=free&org=late&override=5000/hour", 2000)
 	f.passes("plan=free&org=late&override=5000/hour", 700)
@@ -83,7 +83,7 @@ func boughtRate(f firm) {
 	f.refuses(f.args("customers set org=acme --rate 5000/hour"), "give all its keys")
 	f.refuses(f.args("customers set plan=pro org=acme --rate 5000/minute"), "give the period of 100 per hour")
 	f.run("customers set plan=pro org=acme --rate 5000/hour --if-version 0", "rate 5000/hour with plan=pro", "version 1")
-	f.run("customers set plan=pro org=acme --rate 5000/hour --if-version 0", "had this already")
+	f.run("customers set plan=pro org=acme --rate 5000/hour --if-version 0", "is already up to date")
 	f.refuses(f.args("customers set plan=pro org=acme --rate 7/hour --if-version 0"), "another version")
 	f.passes("plan=pro&org=acme", 3000)
 	f.denies("plan=pro&org=other", 3000)
@@ -102,9 +102,9 @@ func boughtRate(f firm) {
 		f.t.Fatalf("the API answers %d: %s", status, body)
 	}
 	f.says("the API", body, `"rate":"9000/hour"`, `"changed":true`)
-	f.roundTrip("1 customer: 0 new, 0 changed, 1 as before")
+	f.roundTrip("1 customer: 0 new, 0 changed, 1 unchanged")
 
-	f.run("customers rm org=acme", "the record is removed")
+	f.run("customers rm org=acme", "the record was removed")
 	f.awaitRules(f.t)
 	f.denies("plan=pro&org=acme", 101)
 }
@@ -125,7 +125,7 @@ func rateWithoutBudget(f firm) {
 	f.denies("ip=office", 3)
 	f.run("customers get ip=office", "2/second")
 	f.run("customers ls", "ip=office", "2/second")
-	f.roundTrip("1 as before")
+	f.roundTrip("1 unchanged")
 	f.run("customers rm ip=office", "removed")
 	f.run("customers ls", "no customer")
 	f.passes("ip=office", 3)
@@ -199,10 +199,10 @@ func manyRates(f firm) {
 	args := f.Coordinators[0].Args
 	f.Coordinators[0].Args = args[:len(args)-1] // without the first cluster version
 	f.Coordinators[0].Start(f.t, "--restore", backup)
-	f.roundTrip("10001 customers: 0 new, 0 changed, 10001 as before")
+	f.roundTrip("10001 customers: 0 new, 0 changed, 10001 unchanged")
 	f.run("customers get org=o77", "1077/hour")
 	f.run("customers erase org=o77 --yes")
-	f.roundTrip("10000 customers: 0 new, 0 changed, 10000 as before")
+	f.roundTrip("10000 customers: 0 new, 0 changed, 10000 unchanged")
 }
 
 // steadyCaller asks far less than its limit.

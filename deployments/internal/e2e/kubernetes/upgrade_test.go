@@ -68,7 +68,7 @@ func stopHarmfulUpgrades(n *namespace) {
 		n.run(changeCoordinators + rules + "valid.yaml")
 
 		wrong := "missing." + n.name + ".svc:7600"
-		n.fails(changeAgents+"--set 'coordinators={"+wrong+"}'", wrong, "no coordinator answers", skip)
+		n.fails(changeAgents+"--set 'coordinators={"+wrong+"}'", wrong, "no coordinator answered", skip)
 	})
 
 	n.loseVolumes("quorate-1")

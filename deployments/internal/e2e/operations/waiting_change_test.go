@@ -25,7 +25,7 @@ func TestAChangeThatWaitsNamesItsKey(t *testing.T) {
 	d.Ctl(t, "regions", "add", "eu", "--weight", "100")
 
 	for command, want := range map[string]string{
-		"regions ls": "(waits for shop|partner=acme)",
+		"regions ls": "(waiting for shop|partner=acme)",
 		"doctor":     "eu has old rules until other regions free its share of shop|partner=acme",
 	} {
 		harness.Await(t, command+" names the key", func() error {

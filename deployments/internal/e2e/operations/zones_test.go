@@ -48,7 +48,7 @@ func TestDoctorFindsNodesThatDisagreeAboutATimeZone(t *testing.T) {
 		return strings.Join(strings.Fields(string(out)), " "), err
 	}
 	for _, tt := range []struct{ zone, state, want string }{
-		{"Asia/Tokyo", "ok", "in no zone that the rules use"},
+		{"Asia/Tokyo", "ok", "in any zone that the rules use"},
 		{"Europe/Berlin", "WRONG", "disagree about the time in Europe/Berlin"},
 	} {
 		rules := "domain: shop\ndescriptors: [{key: user, rate_limit: {unit: month, requests_per_unit: 5, " +

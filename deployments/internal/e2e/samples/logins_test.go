@@ -165,5 +165,5 @@ func TestTheRecipeForLogins(t *testing.T) {
 	s.awaitLogin("ZOË@example.com", false)
 	s.prints("would erase", "customers", "erase", "--dry-run", "--domain", "logins", "login=zoë@example.com")
 	s.prints("", "customers", "erase", "--yes", "--domain", "logins", "login=zOë@example.com")
-	s.prints("have nothing", "customers", "erase", "--dry-run", "--domain", "logins", "login=zoë@example.com")
+	s.prints("have no data", "customers", "erase", "--dry-run", "--domain", "logins", "login=zoë@example.com")
 }
