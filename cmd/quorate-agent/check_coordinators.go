@@ -22,7 +22,7 @@ import (
 	"github.com/quorate/quorate/coordinator/dns"
 )
 
-// leaseService is a gRPC service that only a coordinator's health check knows.
+// leaseService is registered only with a coordinator's health server, which tells it apart from other gRPC servers.
 const leaseService = "quorate.v1.Lease"
 
 func checkCoordinatorsCommand(s *settings.Settings, o *options) *cobra.Command {
@@ -80,7 +80,7 @@ func checkCoordinators(c *cobra.Command, o options, wait time.Duration) error {
 	return nil
 }
 
-// probeCoordinator succeeds if a coordinator answers at the address, whether or not it leads.
+// probeCoordinator succeeds if a coordinator responds at address, whether or not it is the leader.
 func probeCoordinator(ctx context.Context, address string, creds credentials.TransportCredentials) error {
 	conn, err := grpc.NewClient(address, grpc.WithTransportCredentials(creds), dns.System().GRPC())
 	if err != nil {

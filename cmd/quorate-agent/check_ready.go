@@ -38,14 +38,14 @@ func checkReady(address string) error {
 		address = "127.0.0.1" + address
 	}
 	withoutProxy := http.Client{Transport: &http.Transport{DisableKeepAlives: true}, Timeout: 20 * time.Second}
-	answer, err := withoutProxy.Get("http://" + address + "/readyz")
+	response, err := withoutProxy.Get("http://" + address + "/readyz")
 	if err != nil {
 		return err
 	}
-	defer answer.Body.Close()
-	if answer.StatusCode != http.StatusOK {
-		reason, _ := io.ReadAll(io.LimitReader(answer.Body, 1024)) // the status alone is answer enough
-		return fmt.Errorf("%s: %s", answer.Status, reason)
+	defer response.Body.Close()
+	if response.StatusCode != http.StatusOK {
+		reason, _ := io.ReadAll(io.LimitReader(response.Body, 1024)) // on error, the status alone is enough
+		return fmt.Errorf("%s: %s", response.Status, reason)
 	}
 	return nil
 }

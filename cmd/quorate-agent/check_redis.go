@@ -15,7 +15,7 @@ import (
 	"github.com/quorate/quorate/regional/redisbucket"
 )
 
-// attachRedis adds the command check-redis to root, and lets o read the files of passwords again.
+// attachRedis adds the check-redis command to root, and enables rereading of the password files.
 func attachRedis(root *cobra.Command, s *settings.Settings, o *options) {
 	o.Redis.reread = s.Reread
 	root.AddCommand(&cobra.Command{
@@ -53,7 +53,7 @@ func checkRedis(c *cobra.Command, o options, warnings []string) error {
 	if err := errors.Join(err, cfg.Validate()); err != nil {
 		return cli.Fail(cli.Usage, err, whatToDo)
 	}
-	about, err := redisbucket.Check(c.Context(), cfg)
+	description, err := redisbucket.Check(c.Context(), cfg)
 	switch {
 	case errors.As(err, new(net.Error)):
 		return cli.Fail(cli.Unavailable, err,
@@ -61,6 +61,6 @@ func checkRedis(c *cobra.Command, o options, warnings []string) error {
 	case err != nil:
 		return cli.Fail(cli.No, err, "")
 	}
-	_, err = fmt.Fprintf(c.OutOrStdout(), "Agents can use this server: %s.\n", about)
+	_, err = fmt.Fprintf(c.OutOrStdout(), "Agents can use this server: %s.\n", description)
 	return err
 }

@@ -15,13 +15,14 @@ import (
 )
 
 func TestCheckRedis(t *testing.T) {
-	r, gone := redistest.Run(t), redistest.Run(t)
+	r := redistest.Run(t)
+	stopped := redistest.Run(t)
 	for _, words := range []string{"ACL SETUSER few on >pw ~* +@all -zadd", "HSET taken:state region us", "CONFIG SET maxmemory-policy volatile-lru"} {
 		if _, err := r.Do(strings.Fields(words)...); err != nil {
 			t.Fatal(err)
 		}
 	}
-	if err := gone.Kill(); err != nil {
+	if err := stopped.Kill(); err != nil {
 		t.Fatal(err)
 	}
 	for _, tc := range []struct {
@@ -36,7 +37,7 @@ func TestCheckRedis(t *testing.T) {
 		{"another region is there", "--region eu --redis-prefix taken: --redis " + r.URL(), cli.No, "us"},
 		{"no such database", "--redis " + r.URL() + "/99", cli.No, "DB index is out of range"},
 		{"no cluster", "--redis redis+cluster://" + r.Addr(), cli.No, "take +cluster out"},
-		{"nobody is there", "--redis " + gone.URL(), cli.Unavailable, "Check the address"},
+		{"nobody is there", "--redis " + stopped.URL(), cli.Unavailable, "Check the address"},
 		{"no server is named", "", cli.Usage, "specify the server"},
 		{"no URL", "--redis " + r.Addr(), cli.Usage, "write redis:// before it"},
 	} {

@@ -14,7 +14,7 @@ import (
 	"github.com/quorate/quorate/cmd/internal/cli"
 )
 
-// serveHealth returns the address of a gRPC server whose health check knows one service.
+// serveHealth starts a gRPC health server with one registered service, and returns its address.
 func serveHealth(t *testing.T, service string) string {
 	t.Helper()
 	listener, err := net.Listen("tcp", "127.0.0.1:0")
@@ -30,7 +30,7 @@ func serveHealth(t *testing.T, service string) string {
 	return listener.Addr().String()
 }
 
-// serveStatus returns the address of an HTTP server that always answers with a status.
+// serveStatus starts an HTTP server that always responds with status, and returns its address.
 func serveStatus(t *testing.T, status int) string {
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
 		http.Error(w, "the reason", status)
@@ -41,7 +41,7 @@ func serveStatus(t *testing.T, status int) string {
 
 func TestChecksOfCoordinatorsAndReadiness(t *testing.T) {
 	follower := serveHealth(t, leaseService)
-	stranger := serveHealth(t, "other")
+	otherServer := serveHealth(t, "other")
 	ready := serveStatus(t, http.StatusOK)
 	starting := serveStatus(t, http.StatusServiceUnavailable)
 	const reach = "check-coordinators --coordinators "
@@ -50,8 +50,8 @@ func TestChecksOfCoordinatorsAndReadiness(t *testing.T) {
 		code         int
 		want         string
 	}{
-		{"one coordinator is enough", reach + stranger + "," + follower, cli.OK, follower + ": ok"},
-		{"another gRPC server", reach + stranger, cli.Unavailable, "unknown service"},
+		{"one coordinator is enough", reach + otherServer + "," + follower, cli.OK, follower + ": ok"},
+		{"another gRPC server", reach + otherServer, cli.Unavailable, "unknown service"},
 		{"the wrong port", reach + ready + " --wait 100ms", cli.Unavailable, "no coordinator answered"},
 		{"no address", "check-coordinators", cli.Usage, "specify the addresses"},
 		{"ready", "check-ready --admin-addr " + strings.TrimPrefix(ready, "127.0.0.1"), cli.OK, ""},

@@ -21,26 +21,27 @@ import (
 	"github.com/quorate/quorate/regional"
 )
 
-// flushWithin is how long a shutdown waits for the receiver of the last spans.
-const flushWithin = 2 * time.Second
+// flushTimeout is how long a shutdown waits to export the remaining spans.
+const flushTimeout = 2 * time.Second
 
-// startTracing sets cfg.Tracing if the environment asks for traces. It needs cfg.Logger and cfg.Version. Spans are sent in the
-// background, and dropped if the receiver does not keep up. stop sends the last ones.
+// startTracing sets cfg.Tracing if the environment enables tracing. It needs cfg.Logger and cfg.Version. Spans are
+// exported in the background, and dropped if the collector cannot keep up. stop flushes the remaining spans.
 func startTracing(ctx context.Context, cfg *regional.Config) (stop func()) {
-	env, log := readTracingEnv(os.Getenv), cfg.Logger
+	env := readTracingEnv(os.Getenv)
+	log := cfg.Logger
 	for _, w := range env.warnings {
 		log.Warn(w)
 	}
-	if !env.on {
+	if !env.enabled {
 		return func() {}
 	}
 	// The SDK reports only through these globals.
-	seldom := &rate.Sometimes{First: 3, Interval: time.Minute}
-	failed := func(err error) {
-		seldom.Do(func() { log.Warn("traces may be lost; decisions are unaffected", "err", err) })
+	throttle := &rate.Sometimes{First: 3, Interval: time.Minute}
+	logFailure := func(err error) {
+		throttle.Do(func() { log.Warn("traces may be lost; decisions are unaffected", "err", err) })
 	}
-	otel.SetErrorHandler(otel.ErrorHandlerFunc(failed))
-	otel.SetLogger(logr.FromSlogHandler(withoutValues{log.Handler()}))
+	otel.SetErrorHandler(otel.ErrorHandlerFunc(logFailure))
+	otel.SetLogger(logr.FromSlogHandler(messageOnlyHandler{log.Handler()}))
 
 	exporter, err := otlptrace.New(ctx, env.client())
 	if err != nil {
@@ -48,17 +49,17 @@ func startTracing(ctx context.Context, cfg *regional.Config) (stop func()) {
 		return func() {}
 	}
 	options := []sdktrace.TracerProviderOption{sdktrace.WithBatcher(exporter), sdktrace.WithResource(env.resource(cfg))}
-	if env.sampled != nil {
-		options = append(options, sdktrace.WithSampler(sdktrace.ParentBased(sdktrace.TraceIDRatioBased(*env.sampled))))
+	if env.sampleRatio != nil {
+		options = append(options, sdktrace.WithSampler(sdktrace.ParentBased(sdktrace.TraceIDRatioBased(*env.sampleRatio))))
 	}
 	provider := sdktrace.NewTracerProvider(options...)
 	cfg.Tracing = &regional.Tracing{Provider: provider, Propagator: env.propagator()}
 	log.Info("exporting traces over OTLP", "over_grpc", env.overGRPC)
 	return func() {
-		ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), flushWithin)
+		ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), flushTimeout)
 		defer cancel()
 		if err := provider.Shutdown(ctx); err != nil {
-			failed(err)
+			logFailure(err)
 		}
 	}
 }
@@ -70,19 +71,20 @@ func (t tracingEnv) client() otlptrace.Client {
 	return otlptracehttp.NewClient()
 }
 
-// resource says who sends the spans. OTEL_SERVICE_NAME and OTEL_RESOURCE_ATTRIBUTES have precedence.
+// resource identifies this agent in its spans. OTEL_SERVICE_NAME and OTEL_RESOURCE_ATTRIBUTES take precedence.
 func (t tracingEnv) resource(cfg *regional.Config) *resource.Resource {
-	host, _ := os.Hostname() // without one the attribute is left out
-	about := []attribute.KeyValue{attribute.String("service.version", cfg.Version)}
+	host, _ := os.Hostname() // on error, the attribute is omitted
+	attributes := []attribute.KeyValue{attribute.String("service.version", cfg.Version)}
 	for key, value := range t.service {
 		if key == "service.instance.id" {
 			value = cmp.Or(value, cfg.Agent, host)
 		}
 		if value != "" {
-			about = append(about, attribute.String(key, value))
+			attributes = append(attributes, attribute.String(key, value))
 		}
 	}
-	r, err := resource.New(context.Background(), resource.WithTelemetrySDK(), resource.WithAttributes(about...), resource.WithFromEnv())
+	r, err := resource.New(context.Background(), resource.WithTelemetrySDK(), resource.WithAttributes(attributes...),
+		resource.WithFromEnv())
 	if err != nil {
 		cfg.Logger.Warn("some trace attributes are omitted", "err", err)
 	}

@@ -9,18 +9,20 @@ import (
 	"strings"
 )
 
-// tracingEnv is what the environment says about traces, apart from what the OpenTelemetry SDK reads itself: the receiver's address,
-// header fields and certificates, the sampler, the resource, and the size of batches.
+// tracingEnv is the tracing configuration from the environment. It excludes what the OpenTelemetry SDK reads itself:
+// the collector's address, headers and certificates, the sampler, the resource, and the batch size.
 //
-// A value that makes no sense is a warning, as OpenTelemetry asks. Traces are no reason to leave a region without its limits.
+// An invalid value only causes a warning, as OpenTelemetry specifies. A tracing mistake must not leave a region without
+// rate limiting.
 type tracingEnv struct {
-	on       bool
+	enabled  bool
 	overGRPC bool
-	// sampled is the part of the requests without a caller's span that get one. It is nil if the SDK chooses the sampler.
-	sampled *float64
+	// sampleRatio is the fraction of requests without a parent span that are traced. It is nil if the SDK chooses the
+	// sampler.
+	sampleRatio *float64
 	// propagators are tracecontext, b3 or both.
 	propagators []string
-	// service has attributes of the resource, from the variables of envoyproxy/ratelimit.
+	// service holds resource attributes from the envoyproxy/ratelimit variables.
 	service  map[string]string
 	warnings []string
 }
@@ -29,10 +31,11 @@ func (t *tracingEnv) warn(name, format string, args ...any) {
 	t.warnings = append(t.warnings, "environment variable "+name+": "+fmt.Sprintf(format, args...))
 }
 
-// readTracingEnv reads the standard variables and those of envoyproxy/ratelimit. The standard ones have precedence, except
-// that either kind can turn traces off.
+// readTracingEnv reads the standard variables and those of envoyproxy/ratelimit. The standard ones take precedence,
+// except that either kind can disable tracing.
 func readTracingEnv(env func(string) string) (t tracingEnv) {
-	if t.on = t.wanted(env); !t.on {
+	t.enabled = t.isRequested(env)
+	if !t.enabled {
 		return t
 	}
 	name, protocol := firstSet(env, "OTEL_EXPORTER_OTLP_TRACES_PROTOCOL", "OTEL_EXPORTER_OTLP_PROTOCOL", "TRACING_EXPORTER_PROTOCOL")
@@ -46,7 +49,7 @@ func readTracingEnv(env func(string) string) (t tracingEnv) {
 	if name, endpoint := endpointIn(env); endpoint != "" {
 		if u, err := url.Parse(endpoint); err != nil || u.Scheme != "unix" && u.Host == "" {
 			t.warn(name, "expected a URL like http://collector:4318; tracing is disabled")
-			t.on = false
+			t.enabled = false
 		}
 	}
 	if text := env("TRACING_SAMPLING_RATE"); text != "" {
@@ -54,7 +57,7 @@ func readTracingEnv(env func(string) string) (t tracingEnv) {
 		case env("OTEL_TRACES_SAMPLER") != "":
 			t.warn("TRACING_SAMPLING_RATE", "ignored because OTEL_TRACES_SAMPLER is set")
 		case err == nil && rate >= 0 && rate <= 1:
-			t.sampled = &rate
+			t.sampleRatio = &rate
 		default:
 			t.warn("TRACING_SAMPLING_RATE", "expected a number from 0 to 1, got %q; all requests are sampled", text)
 		}
@@ -67,13 +70,13 @@ func readTracingEnv(env func(string) string) (t tracingEnv) {
 	return t
 }
 
-// wanted reports whether some variable asks for traces, and none forbids them.
-func (t *tracingEnv) wanted(env func(string) string) bool {
+// isRequested reports whether some variable enables tracing, and none disables it.
+func (t *tracingEnv) isRequested(env func(string) string) bool {
 	enabled, err := strconv.ParseBool(env("TRACING_ENABLED"))
 	if err != nil && env("TRACING_ENABLED") != "" {
 		t.warn("TRACING_ENABLED", "expected true or false, got %q; ignoring it", env("TRACING_ENABLED"))
 	}
-	exporters := words(env("OTEL_TRACES_EXPORTER"))
+	exporters := splitList(env("OTEL_TRACES_EXPORTER"))
 	switch _, endpoint := endpointIn(env); {
 	case err == nil && !enabled, strings.EqualFold(env("OTEL_SDK_DISABLED"), "true"), slices.Contains(exporters, "none"):
 		return false
@@ -88,13 +91,13 @@ func (t *tracingEnv) wanted(env func(string) string) bool {
 }
 
 func (t *tracingEnv) readPropagators(text string) {
-	for _, name := range words(text) {
+	for _, name := range splitList(text) {
 		switch name {
 		case "tracecontext":
 			t.propagators = append(t.propagators, name)
-		case "b3", "b3multi": // they differ only in what they write
+		case "b3", "b3multi": // they differ only in the headers that they inject
 			t.propagators = append(t.propagators, "b3")
-		case "baggage", "none": // baggage may have values of customers, and the agent calls nobody
+		case "baggage", "none": // baggage may contain customer data, and the agent has nowhere to forward it
 		default:
 			t.warn("OTEL_PROPAGATORS", "%q is not one of tracecontext, b3, b3multi; ignoring it", name)
 		}
@@ -105,7 +108,7 @@ func endpointIn(env func(string) string) (name, value string) {
 	return firstSet(env, "OTEL_EXPORTER_OTLP_TRACES_ENDPOINT", "OTEL_EXPORTER_OTLP_ENDPOINT")
 }
 
-// firstSet returns the first of some variables that has a value.
+// firstSet returns the first of the named variables that is not empty.
 func firstSet(env func(string) string, names ...string) (name, value string) {
 	for _, name := range names {
 		if value := strings.TrimSpace(env(name)); value != "" {
@@ -115,7 +118,7 @@ func firstSet(env func(string) string, names ...string) (name, value string) {
 	return "", ""
 }
 
-// words splits a list like "a, B".
-func words(list string) []string {
+// splitList splits a list like "a, B".
+func splitList(list string) []string {
 	return strings.Fields(strings.ReplaceAll(strings.ToLower(list), ",", " "))
 }

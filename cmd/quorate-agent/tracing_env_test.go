@@ -31,12 +31,13 @@ func TestWhatTheEnvironmentSaysAboutTraces(t *testing.T) {
 			name, value, _ := strings.Cut(pair, "=")
 			env[name] = value
 		}
-		read, have := readTracingEnv(func(name string) string { return env[name] }), "off"
-		if read.on {
+		read := readTracingEnv(func(name string) string { return env[name] })
+		have := "off"
+		if read.enabled {
 			have = fmt.Sprint(map[bool]string{false: "http ", true: "grpc "}[read.overGRPC], read.propagators)
 		}
-		if read.sampled != nil {
-			have += fmt.Sprint(" ", *read.sampled)
+		if read.sampleRatio != nil {
+			have += fmt.Sprint(" ", *read.sampleRatio)
 		}
 		if warned := strings.Join(read.warnings, "\n"); have != c.want || !strings.Contains(warned, c.warning) || c.warning == "" && warned != "" {
 			t.Errorf("%s: have %s and %q, want %s and %q", c.env, have, warned, c.want, c.warning)

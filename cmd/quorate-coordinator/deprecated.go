@@ -8,8 +8,8 @@ import (
 	"github.com/quorate/quorate/coordinator"
 )
 
-// deprecatedTLS are settings that secure each port on its own. Their certificates need no identity:
-// clients check host names, and whoever passes the handshake may do everything.
+// deprecatedTLS holds the settings that secure each port separately. Their certificates need no identity: clients
+// verify host names, and any peer that completes the handshake has full access.
 type deprecatedTLS struct {
 	RaftCert string `key:"raft_tls_cert" deprecated:"tls_cert" usage:"PEM file with this node's certificate for the other nodes; enables mTLS"`
 	RaftKey  string `key:"raft_tls_key" deprecated:"tls_key" usage:"PEM file with the key of that certificate"`
@@ -19,8 +19,8 @@ type deprecatedTLS struct {
 	GRPCCA   string `key:"grpc_tls_ca" deprecated:"tls_ca" usage:"PEM file with the CA that must have signed the certificates of agents and quoratectl"`
 }
 
-// secure reads the files and puts them into cfg. One certificate with an identity for both ports is
-// what the settings tls_* say, and then roles count.
+// secure loads the TLS files into cfg. Using one certificate with an identity on both ports is equivalent to the tls_*
+// settings, so roles are enforced in that case.
 func (d deprecatedTLS) secure(cfg *coordinator.Config, files *tlsfiles.Store) (err error) {
 	raft := tlsfiles.Files{Cert: d.RaftCert, Key: d.RaftKey, CA: d.RaftCA}
 	grpc := tlsfiles.Files{Cert: d.GRPCCert, Key: d.GRPCKey, CA: d.GRPCCA}
@@ -51,7 +51,7 @@ func (d deprecatedTLS) secure(cfg *coordinator.Config, files *tlsfiles.Store) (e
 	return nil
 }
 
-// uncovered returns those of the two addresses that these settings leave without TLS.
+// uncovered returns the addresses that these settings leave without TLS.
 func (d deprecatedTLS) uncovered(raft, grpc string) (addresses []string) {
 	if d.RaftCert == "" {
 		addresses = append(addresses, raft)

@@ -25,12 +25,12 @@ import (
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
 
-// hostOf returns an address that no other test process uses.
-func hostOf(last int) string {
-	return fmt.Sprintf("127.%d.%d.%d", 1+os.Getpid()>>8&0x7f, os.Getpid()&0xff, last)
+// loopbackHost returns an address that no other test process uses.
+func loopbackHost(lastOctet int) string {
+	return fmt.Sprintf("127.%d.%d.%d", 1+os.Getpid()>>8&0x7f, os.Getpid()&0xff, lastOctet)
 }
 
-// startNodes runs a cluster until the test ends. Node i serves gRPC on the port 7600 + 2i of host.
+// startNodes runs a cluster until the test ends. Node i serves gRPC on port 7600 + 2i of host.
 func startNodes(t *testing.T, host string, nodes int, flags []string) *buffer {
 	var members []string
 	for i := range nodes {
@@ -50,7 +50,7 @@ func startNodes(t *testing.T, host string, nodes int, flags []string) *buffer {
 	return log
 }
 
-// addRegion asks a node for a change that only operators may make, and that needs a majority.
+// addRegion requests a change that requires both the operator role and a quorum.
 func addRegion(t *testing.T, address string, creds credentials.TransportCredentials) codes.Code {
 	conn, err := grpc.NewClient(address, grpc.WithTransportCredentials(creds))
 	if err != nil {
@@ -74,8 +74,9 @@ func await(t *testing.T, log *buffer, ok func() bool) {
 
 func TestDeprecatedTLSSecuresEachPortWithCertificatesWithoutIdentity(t *testing.T) {
 	t.Parallel()
-	host := hostOf(52)
-	raft, agents := tlsfilestest.Anonymous(t, host), tlsfilestest.Anonymous(t, host)
+	host := loopbackHost(52)
+	raft := tlsfilestest.Anonymous(t, host)
+	agents := tlsfilestest.Anonymous(t, host)
 	client := func(f tlsfiles.Files) *tls.Config {
 		c, err := tlsfiles.New(slog.New(slog.DiscardHandler)).Anonymous(f)
 		if err != nil {
@@ -112,7 +113,8 @@ func TestDeprecatedTLSSecuresEachPortWithCertificatesWithoutIdentity(t *testing.
 
 func TestDeprecatedTLSKeepsTheRolesOfCertificatesWithIdentity(t *testing.T) {
 	t.Parallel()
-	host, ca := hostOf(53), identitytest.New(t)
+	host := loopbackHost(53)
+	ca := identitytest.New(t)
 	own := tlsfiles.Files{CA: ca.Cert}
 	own.Cert, own.Key = ca.Files("coordinator/n0")
 	log := startNodes(t, host, 1, slices.Concat(tlsfilestest.Flags("--raft-tls", own), tlsfilestest.Flags("--grpc-tls", own)))
@@ -124,7 +126,8 @@ func TestDeprecatedTLSKeepsTheRolesOfCertificatesWithIdentity(t *testing.T) {
 }
 
 func TestMistakesInDeprecatedTLS(t *testing.T) {
-	ca, plain := identitytest.New(t), tlsfilestest.Anonymous(t, "127.0.0.1")
+	ca := identitytest.New(t)
+	plain := tlsfilestest.Anonymous(t, "127.0.0.1")
 	cert, key := ca.Files("coordinator/n1")
 	for want, args := range map[string][]string{
 		"keep only tls_*":      {"--tls-cert", cert, "--tls-key", key, "--tls-ca", ca.Cert, "--grpc-tls-cert", plain.Cert},

@@ -50,7 +50,7 @@ func receiveCommand(o *options, s *settings.Settings) *cobra.Command {
 	}
 }
 
-// receive writes the file of the setting restore. It has that name only when it is whole and valid.
+// receive saves a backup as the restore file. It renames the file into place only once it is complete and valid.
 func (o options) receive(in io.Reader, log *slog.Logger) (*backup.Backup, error) {
 	temp, err := os.CreateTemp(filepath.Dir(o.Restore), ".receive-*")
 	if err != nil {

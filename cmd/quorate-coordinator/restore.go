@@ -23,7 +23,8 @@ func (o options) startedBefore() bool {
 	return err == nil
 }
 
-// awaitBackup waits for the file in the setting restore, if a new node is to do so. It returns false if ctx ends first.
+// awaitBackup waits for the restore file if the node is new and restore_wait is set. It returns false if ctx is done
+// first.
 func (o options) awaitBackup(ctx context.Context, log *slog.Logger) bool {
 	missing := func() bool {
 		_, err := os.Stat(o.Restore)
@@ -43,7 +44,7 @@ func (o options) awaitBackup(ctx context.Context, log *slog.Logger) bool {
 	return true
 }
 
-// backup returns the backup in the setting restore, and nil without one. Only a new node must be able to read it.
+// backup loads the restore file, or returns nil if none is set. An unreadable file is an error only on a new node.
 func (o options) backup(log *slog.Logger) (*backup.Backup, error) {
 	if o.Restore == "" {
 		if o.RestoreWait {
@@ -70,19 +71,19 @@ func (o options) openBackup(log *slog.Logger) (*backup.Backup, error) {
 		return nil, err
 	}
 	defer f.Close()
-	if about, err := f.Stat(); err == nil && about.Size() > int64(o.RestoreMaxMiB)<<20 {
+	if info, err := f.Stat(); err == nil && info.Size() > int64(o.RestoreMaxMiB)<<20 {
 		return nil, tooLarge(o.RestoreMaxMiB)
 	}
 	return o.readBackup(f, log)
 }
 
-// gzipMagic begins every file of gzip, and no JSON.
+// gzipMagic starts every gzip file, and cannot start a JSON document.
 const gzipMagic = "\x1f\x8b"
 
-// readBackup reads and checks a backup, which may be compressed.
+// readBackup decodes and validates a backup, which may be compressed.
 func (o options) readBackup(r io.Reader, log *slog.Logger) (*backup.Backup, error) {
 	buffered := bufio.NewReader(r)
-	text := &meter{in: buffered, mostMiB: o.RestoreMaxMiB, log: log, told: time.Now()}
+	text := &progressReader{in: buffered, maxMiB: o.RestoreMaxMiB, log: log, lastLog: time.Now()}
 	if start, _ := buffered.Peek(len(gzipMagic)); string(start) == gzipMagic {
 		var err error
 		text.in, err = gzip.NewReader(buffered)
@@ -91,35 +92,35 @@ func (o options) readBackup(r io.Reader, log *slog.Logger) (*backup.Backup, erro
 		}
 	}
 	b, err := backup.Decode(text)
-	if text.isOver() {
+	if text.exceedsLimit() {
 		return nil, tooLarge(o.RestoreMaxMiB)
 	}
 	return b, err
 }
 
-func tooLarge(mostMiB int) error {
+func tooLarge(maxMiB int) error {
 	return fmt.Errorf("the file is too large: a backup must be at most %d MiB; check that it is the right file, "+
-		"and if it is, raise --restore-max-mib", mostMiB)
+		"and if it is, raise --restore-max-mib", maxMiB)
 }
 
-// meter bounds how much of a backup is read, and logs the progress of a large one.
-type meter struct {
-	in      io.Reader
-	mostMiB int
-	log     *slog.Logger
-	read    int64
-	// told is when reading began, or the last line was logged.
-	told time.Time
+// progressReader limits how much of a backup is read, and logs the progress of a large one.
+type progressReader struct {
+	in     io.Reader
+	maxMiB int
+	log    *slog.Logger
+	read   int64
+	// lastLog is when progress was last logged, or when reading started.
+	lastLog time.Time
 }
 
-func (m *meter) isOver() bool { return m.read > int64(m.mostMiB)<<20 }
+func (m *progressReader) exceedsLimit() bool { return m.read > int64(m.maxMiB)<<20 }
 
-func (m *meter) Read(p []byte) (int, error) {
-	if m.isOver() {
-		return 0, tooLarge(m.mostMiB)
+func (m *progressReader) Read(p []byte) (int, error) {
+	if m.exceedsLimit() {
+		return 0, tooLarge(m.maxMiB)
 	}
-	if time.Since(m.told) > 5*time.Second {
-		m.told = time.Now()
+	if time.Since(m.lastLog) > 5*time.Second {
+		m.lastLog = time.Now()
 		m.log.Info("reading the backup", "mib", m.read>>20)
 	}
 	n, err := m.in.Read(p)

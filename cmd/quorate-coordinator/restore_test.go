@@ -18,7 +18,7 @@ import (
 	"github.com/quorate/quorate/coordinator/raftnode"
 )
 
-var silent = slog.New(slog.DiscardHandler)
+var discardLogger = slog.New(slog.DiscardHandler)
 
 // compressedBackup returns a backup with one account, followed by white space.
 func compressedBackup(t *testing.T, spaces int) []byte {
@@ -28,13 +28,13 @@ func compressedBackup(t *testing.T, spaces int) []byte {
 		Accounts: []backup.Account{{Key: "shop|user=ann", Used: 5, At: 2}},
 	}
 	text, err := b.Encode("test")
-	var packed bytes.Buffer
-	w := gzip.NewWriter(&packed)
-	_, unwritten := w.Write(append(text, bytes.Repeat([]byte(" "), spaces)...))
-	if err := errors.Join(err, unwritten, w.Close()); err != nil {
+	var compressed bytes.Buffer
+	w := gzip.NewWriter(&compressed)
+	_, writeErr := w.Write(append(text, bytes.Repeat([]byte(" "), spaces)...))
+	if err := errors.Join(err, writeErr, w.Close()); err != nil {
 		t.Fatal(err)
 	}
-	return packed.Bytes()
+	return compressed.Bytes()
 }
 
 func send(ctx context.Context, o options, text []byte) (code int, output string) {
@@ -52,11 +52,11 @@ func TestANewNodeWaitsUntilItHasReceivedAWholeBackup(t *testing.T) {
 		o.Restore = filepath.Join(o.DataDir, "restore")
 		o.RestoreWait = true
 		arrived := make(chan bool, 1)
-		go func() { arrived <- o.awaitBackup(t.Context(), silent) }()
+		go func() { arrived <- o.awaitBackup(t.Context(), discardLogger) }()
 
-		whole := compressedBackup(t, 0)
+		complete := compressedBackup(t, 0)
 		for want, text := range map[string][]byte{
-			"unexpected EOF":    whole[:len(whole)-4],
+			"unexpected EOF":    complete[:len(complete)-4],
 			"no JSON object":    []byte("[]"),
 			"Give a whole file": nil,
 			"at most 1 MiB":     compressedBackup(t, 2<<20),
@@ -72,10 +72,10 @@ func TestANewNodeWaitsUntilItHasReceivedAWholeBackup(t *testing.T) {
 			t.Fatal("the node does not wait")
 		}
 
-		if code, output := send(t.Context(), o, whole); code != cli.OK || !<-arrived {
+		if code, output := send(t.Context(), o, complete); code != cli.OK || !<-arrived {
 			t.Fatalf("have exit code %d: %s", code, output)
 		}
-		if b, err := o.backup(silent); err != nil || b.Accounts[0].Used != 5 {
+		if b, err := o.backup(discardLogger); err != nil || b.Accounts[0].Used != 5 {
 			t.Errorf("have %+v, %v", b, err)
 		}
 	})
@@ -89,9 +89,9 @@ func TestANodeThatHasStartedNeitherWaitsNorReceives(t *testing.T) {
 	if err := os.WriteFile(filepath.Join(o.DataDir, raftnode.LogFile), nil, 0o600); err != nil {
 		t.Fatal(err)
 	}
-	ended, cancel := context.WithCancel(t.Context())
+	canceled, cancel := context.WithCancel(t.Context())
 	cancel()
-	if !o.awaitBackup(ended, silent) {
+	if !o.awaitBackup(canceled, discardLogger) {
 		t.Error("it waits")
 	}
 	if code, output := send(t.Context(), o, compressedBackup(t, 0)); code != cli.No {

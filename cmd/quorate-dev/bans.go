@@ -12,10 +12,10 @@ import (
 	"github.com/quorate/quorate/coordinator/rules"
 )
 
-// bansEvery is how often the coordinator is asked for its bans, and how long it has to answer.
+// bansEvery is the interval and the timeout for polling the coordinator's bans.
 const bansEvery = time.Second
 
-// printNewBans prints the bans that have begun since its last call.
+// printNewBans prints the bans issued since the previous call.
 func (s *session) printNewBans(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(ctx, bansEvery)
 	defer cancel()
@@ -33,13 +33,14 @@ func (s *session) printNewBans(ctx context.Context) {
 	}
 }
 
-// printBan says who is banned and why, and how to lift the ban.
+// printBan prints who is banned and why, and how to lift the ban.
 func (s *session) printBan(ban ledger.Block) {
-	domain, entries, _ := rules.BlockedBy(ban.Key) // the coordinator has checked it
+	domain, entries, _ := rules.BlockedBy(ban.Key) // already validated by the coordinator
 	var pairs []string
 	for _, e := range entries {
 		pairs = append(pairs, e.String())
 	}
-	what := fmt.Sprintf("%s is %s (%s)", strings.Join(pairs, ", "), ban.Origin.Message, ban.Origin.Who)
-	fmt.Fprintf(s.stdout, "%s. To lift it:\n  %s\n", output.Line(what), output.Line(s.command("unblock", domain, entries)))
+	summary := fmt.Sprintf("%s is %s (%s)", strings.Join(pairs, ", "), ban.Origin.Message, ban.Origin.Who)
+	fmt.Fprintf(s.stdout, "%s. To lift it:\n  %s\n", output.Line(summary),
+		output.Line(s.command("unblock", domain, entries)))
 }

@@ -14,7 +14,7 @@ descriptors:
   rate_limit: {unit: hour, requests_per_unit: 1, quota: {ban: {denials_per_second: 1, after: 1s, within: 1m, for: 1h}}}
 `
 
-// firstAgent waits for the welcome, and returns the URL of the first agent in it.
+// firstAgent waits for the welcome message, and returns the first agent URL in it.
 func (p *program) firstAgent(t *testing.T) string {
 	t.Helper()
 	p.says(t, "Ctrl-C")

@@ -8,8 +8,9 @@ import (
 // webhookSecret is "quorate-dev is for tests" in base64.
 const webhookSecret = "whsec_cXVvcmF0ZS1kZXYgaXMgZm9yIHRlc3Rz"
 
-// apiAddress returns the address of the HTTP API. It is empty, for a free port, if the wanted one is in use. Only the quorate-dev with
-// the default port of the coordinator takes that of the API, because others may start at the same moment.
+// apiAddress returns the listen address of the HTTP API, or "" to pick a free port if the requested one is in use. Only
+// the instance on the default coordinator port takes the default API port, because instances that start concurrently
+// would race for it.
 func (o options) apiAddress() string {
 	address := net.JoinHostPort("127.0.0.1", strconv.Itoa(int(o.apiPort)))
 	if o.apiPort == defaultAPIPort && o.coordinatorPort != defaultCoordinatorPort {
@@ -19,6 +20,6 @@ func (o options) apiAddress() string {
 	if err != nil {
 		return ""
 	}
-	_ = l.Close() // nobody has used it
+	_ = l.Close() // the listener only probed the port
 	return address
 }

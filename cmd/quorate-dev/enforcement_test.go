@@ -39,13 +39,13 @@ func TestQuoratectlKnowsEachEnforcement(t *testing.T) {
 	if err := json.Unmarshal(text, &r); err != nil {
 		t.Fatalf("%v in %s", err, text)
 	}
-	// prints runs a command until it prints something. A region's answer can be late on a busy machine.
-	prints := func(pattern string, args ...string) {
+	// awaitOutput retries a command until its output matches, because a region can respond late on a busy machine.
+	awaitOutput := func(pattern string, args ...string) {
 		t.Helper()
 		args = append(args, "--endpoints", r.Coordinator)
 		deadline := time.Now().Add(time.Minute)
 		for {
-			out, _ := exec.Command(filepath.Join(bin, "quoratectl"), args...).CombinedOutput() // doctor wants three nodes
+			out, _ := exec.Command(filepath.Join(bin, "quoratectl"), args...).CombinedOutput() // doctor fails on one node
 			if regexp.MustCompile(pattern).Match(out) {
 				return
 			}
@@ -55,21 +55,22 @@ func TestQuoratectlKnowsEachEnforcement(t *testing.T) {
 		}
 	}
 
-	// An operator leaves out the prefix length that Envoy sends.
+	// Operators tend to omit the prefix length that Envoy sends.
 	const typed = "masked_remote_address=198.51.100.7"
 	if have := status(t, r.Regions["us"].HTTP+"/v1/check?domain=shop&hits=10&"+typed+"/32"); have != http.StatusOK {
 		t.Fatalf("the whole limit of one masked address: have %d, want 200", have)
 	}
-	prints(`(?s)us +0\b.*us +10\b`, "explain", "--domain", "shop", typed)
-	prints(`/32`, "limits", "reset", "--domain", "shop", typed)
-	prints(`(?s)us +10\b.*us +10\b`, "explain", "--domain", "shop", typed+"/32")
+	awaitOutput(`(?s)us +0\b.*us +10\b`, "explain", "--domain", "shop", typed)
+	awaitOutput(`/32`, "limits", "reset", "--domain", "shop", typed)
+	awaitOutput(`(?s)us +10\b.*us +10\b`, "explain", "--domain", "shop", typed+"/32")
 
 	for _, key := range []string{"server", "address"} {
 		if have := status(t, r.Regions["us"].HTTP+"/v1/check?domain=shop&hits=10&"+key+"=a"); have != http.StatusOK {
 			t.Fatalf("the whole limit of one %s: have %d, want 200", key, have)
 		}
 	}
-	prints(`(?s)per_region: each region counts independently.*eu +10 .*us +0\b`, "explain", "--domain", "shop", "server=a")
-	prints(`(?s)local_first: .*us +0\b.*global_exhausted`, "explain", "--domain", "shop", "address=a")
-	prints("shares +warning +`shop/user` leaves .*enforcement: local_first", "doctor")
+	awaitOutput(`(?s)per_region: each region counts independently.*eu +10 .*us +0\b`, "explain", "--domain", "shop",
+		"server=a")
+	awaitOutput(`(?s)local_first: .*us +0\b.*global_exhausted`, "explain", "--domain", "shop", "address=a")
+	awaitOutput("shares +warning +`shop/user` leaves .*enforcement: local_first", "doctor")
 }

@@ -8,7 +8,7 @@ import (
 	"testing"
 )
 
-// twoFreePorts returns a port that is free, as is the next one.
+// twoFreePorts returns the first of two consecutive free ports.
 func twoFreePorts(t *testing.T) string {
 	t.Helper()
 	for {
@@ -29,7 +29,8 @@ func twoFreePorts(t *testing.T) string {
 func TestRequestsWaitForTheFirstRulesInTheirDialect(t *testing.T) {
 	t.Parallel()
 	const rules = "domain: shop\ndescriptors:\n  - {key: user, rate_limit: {unit: hour, requests_per_unit: 10, quota: {standing_share: 1}}}\n"
-	dir, port := t.TempDir(), twoFreePorts(t)
+	dir := t.TempDir()
+	port := twoFreePorts(t)
 	check := "http://127.0.0.1:" + port + "/v1/check?domain=shop&user=kim"
 	write(t, dir, "shop.yaml", strings.Replace(rules, "hour", "huor", 1))
 	p := start(t, dir, "--regions", "us", "--port", port, "--console-port", "0", "--dialect", "envoyproxy", "shop.yaml")

@@ -9,7 +9,7 @@ import (
 	"github.com/quorate/quorate/deployments/quoratetest"
 )
 
-func TestASettlementWithoutTheTokenIsToldIt(t *testing.T) {
+func TestUnauthorizedSettlementNamesTheDevToken(t *testing.T) {
 	dir := t.TempDir()
 	write(t, dir, "shop.yaml", allKinds)
 	agent := start(t, dir, "shop.yaml").firstAgent(t)

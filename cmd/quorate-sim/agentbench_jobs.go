@@ -11,7 +11,7 @@ import (
 	"github.com/quorate/quorate/sim/agentbench"
 )
 
-// jobOptions are the flags of `bench-agent` that only jobs have.
+// jobOptions are the `bench-agent` flags that apply only to jobs.
 type jobOptions struct {
 	customers int
 	time      time.Duration
@@ -31,7 +31,7 @@ func (o *jobOptions) addFlags(f *pflag.FlagSet) {
 		"write CPU profiles of an agent and of the leader to `DIR`, from an extra round of each job")
 }
 
-// jobNames returns the jobs that --workload has chosen.
+// jobNames returns the jobs selected by --workload.
 func (o agentBenchOptions) jobNames() []string {
 	if len(o.workloads) == 0 {
 		return agentbench.Jobs()
@@ -53,7 +53,7 @@ func (o agentBenchOptions) jobConfig() agentbench.JobConfig {
 	}
 }
 
-// checkBinaries returns an error if dir is set, and lacks one of the two programs.
+// checkBinaries returns an error if dir is set but lacks the agent or coordinator binary.
 func checkBinaries(dir string) error {
 	if dir == "" {
 		return nil

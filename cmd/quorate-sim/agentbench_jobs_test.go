@@ -12,7 +12,8 @@ import (
 	"github.com/quorate/quorate/sim/agentbench"
 )
 
-// A short round on the nine real processes: each kind costs something, and the parts make the whole.
+// Runs a short round on nine real processes. Each kind of process must use some CPU, and the parts must add up to the
+// total.
 func TestBenchAgentRealJob(t *testing.T) {
 	redistest.SkipIfMissing(t)
 	t.Parallel()
@@ -42,7 +43,7 @@ func TestBenchAgentRealJob(t *testing.T) {
 	}
 }
 
-// It is not parallel, because a flood takes a core from this process.
+// Not parallel, because the flood saturates a core.
 func TestBenchAgentFlood(t *testing.T) {
 	redistest.SkipIfMissing(t)
 	code, stdout, stderr := run(t.Context(), "bench-agent", "--workload", "flood of addresses", "--job-time", "50ms",
@@ -51,13 +52,14 @@ func TestBenchAgentFlood(t *testing.T) {
 	if err := json.Unmarshal([]byte(stdout), &have); code != cli.OK || err != nil || len(have.Floods) != 3 {
 		t.Fatalf("have code %d, stdout %q, stderr %q, %v", code, stdout, stderr, err)
 	}
-	half, twice := have.Floods[0], have.Floods[2]
+	half := have.Floods[0]
+	twice := have.Floods[2]
 	if twice.Offered <= 3*half.Offered || twice.PeakMB == 0 {
 		t.Errorf("want four times the load, and the agent's memory, have %+v and %+v", half, twice)
 	}
 }
 
-// The times have only lower bounds here, which hold on any machine.
+// Only lower bounds on latency are asserted, because those hold on any machine.
 func TestBenchAgentOnVisitors(t *testing.T) {
 	redistest.SkipIfMissing(t)
 	t.Parallel()

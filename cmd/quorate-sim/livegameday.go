@@ -15,10 +15,10 @@ import (
 	"github.com/quorate/quorate/sim/report"
 )
 
-// gameDay is the name of the built-in scenario. A file of that name is played as ./game-day.
+// gameDay is the name of the built-in scenario. To run a file with that name, pass ./game-day.
 const gameDay = "game-day"
 
-// gameDayResult is the JSON of a game day.
+// gameDayResult is the JSON output of a game day.
 type gameDayResult struct {
 	gameday.Report
 	report.Origin

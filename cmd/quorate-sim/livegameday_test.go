@@ -25,7 +25,8 @@ func TestGameDay(t *testing.T) {
 	for _, l := range have.Limits {
 		for _, c := range slices.Concat(l.Moved, l.Bystanders) {
 			admitted[l.Enforcement] += c.Admitted
-			// On a busy machine, a stalled agent gets seconds of requests at once, which exceed a limit per second.
+			// On a busy machine, a stalled agent receives several seconds of requests at once, which exceeds a
+			// per-second limit.
 			if l.Enforcement == "strict" || !strings.Contains(l.Name, "/s ") {
 				denied[l.Enforcement] += c.WrongDenials
 			}

@@ -21,7 +21,7 @@ func TestOneSignalEndsAReplay(t *testing.T) {
 	if err := cmd.Start(); err != nil {
 		t.Fatal(err)
 	}
-	// The trace of a long world fills the pipe, so the run cannot end by itself.
+	// The trace of a long run fills the pipe, so the process blocks and cannot exit on its own.
 	if _, err := trace.Read(make([]byte, 1)); err != nil {
 		t.Fatal(err)
 	}

@@ -11,13 +11,13 @@ import (
 	"github.com/quorate/quorate/sim/traffic"
 )
 
-// A user has 6 requests a day. envoyproxy/ratelimit counts them from midnight to midnight.
+// The limit is 6 requests per day, which envoyproxy/ratelimit counts from midnight to midnight.
 func TestTrafficInTheDialect(t *testing.T) {
 	t.Chdir(t.TempDir())
 	const rules = "domain: maps\ndescriptors:\n  - {key: user, rate_limit: {unit: day, requests_per_unit: 6}}\n"
 	for reason, c := range map[string]struct {
-		hours          []int // since a midnight; the user sends 3 requests in each
-		bucket, window int   // denied
+		hours          []int // hours since midnight; the user sends 3 requests in each
+		bucket, window int   // expected denials
 	}{
 		"a used quota stays used":     {[]int{0, 1, 14}, 0, 3},
 		"midnight brings a new quota": {[]int{22, 23, 24, 25}, 6, 0},

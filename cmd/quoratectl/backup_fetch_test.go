@@ -16,7 +16,7 @@ import (
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
 
-// partsServer sends a backup with two accounts. If it hangs, it does so before the second one.
+// partsServer streams a backup with two accounts. If hangs is set, it blocks before the second.
 type partsServer struct {
 	quoratev1.UnimplementedBackupsServer
 	hangs bool
@@ -51,11 +51,11 @@ func fetchFrom(t *testing.T, s partsServer, timeout time.Duration) (*fetched, er
 }
 
 func TestABackupInPartsBecomesOneFile(t *testing.T) {
-	whole, err := fetchFrom(t, partsServer{}, time.Minute)
+	result, err := fetchFrom(t, partsServer{}, time.Minute)
 	if err != nil {
 		t.Fatal(err)
 	}
-	content, err := whole.content(false)
+	content, err := result.content(false)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -64,14 +64,14 @@ func TestABackupInPartsBecomesOneFile(t *testing.T) {
 		t.Fatal(err)
 	}
 	b, err := backup.Read(text)
-	named := strings.Contains(string(text), `"release": "test"`)
-	if err != nil || len(b.Accounts) != 2 || b.Accounts[1].Used != 3 || !named {
+	hasRelease := strings.Contains(string(text), `"release": "test"`)
+	if err != nil || len(b.Accounts) != 2 || b.Accounts[1].Used != 3 || !hasRelease {
 		t.Errorf("have %v:\n%s", err, text)
 	}
 }
 
-func TestHalfABackupIsNone(t *testing.T) {
-	if whole, err := fetchFrom(t, partsServer{hangs: true}, 300*time.Millisecond); err == nil {
-		t.Errorf("have %v", whole)
+func TestIncompleteBackupIsAnError(t *testing.T) {
+	if result, err := fetchFrom(t, partsServer{hangs: true}, 300*time.Millisecond); err == nil {
+		t.Errorf("have %v", result)
 	}
 }

@@ -6,31 +6,31 @@ import (
 	"time"
 )
 
-// datedName is the name of a backup in a folder, as a layout of a time in UTC. The names sort by age.
+// datedName is the time layout (in UTC) for the names of backups in a directory. The names sort chronologically.
 const datedName = "quorate-20060102T150405Z.json.gz"
 
 func isFolder(path string) bool {
-	about, err := os.Stat(path)
-	return err == nil && about.IsDir()
+	info, err := os.Stat(path)
+	return err == nil && info.IsDir()
 }
 
-// removeOldBackups removes the oldest files with a datedName until keep are left, and no others. It spares the one that
-// was just written, also if the clock is behind the names of the others.
+// removeOldBackups deletes the oldest files that match datedName until keep are left. It never deletes the file just
+// written, even if clock skew makes it look older than the others.
 func removeOldBackups(written string, keep int) error {
-	folder, own := filepath.Split(written)
-	files, err := os.ReadDir(filepath.Clean(folder))
+	dir, newest := filepath.Split(written)
+	files, err := os.ReadDir(filepath.Clean(dir))
 	if err != nil {
 		return err
 	}
 	var others []string
 	for _, f := range files {
 		_, err := time.Parse(datedName, f.Name())
-		if err == nil && f.Type().IsRegular() && f.Name() != own {
+		if err == nil && f.Type().IsRegular() && f.Name() != newest {
 			others = append(others, f.Name())
 		}
 	}
 	for _, name := range others[:max(0, len(others)-(keep-1))] {
-		if err := os.Remove(filepath.Join(folder, name)); err != nil {
+		if err := os.Remove(filepath.Join(dir, name)); err != nil {
 			return err
 		}
 	}

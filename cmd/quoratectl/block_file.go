@@ -13,7 +13,7 @@ import (
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
 
-// openList opens a file, or standard input for "-". It also returns what messages call it.
+// openList opens a file, or standard input for "-". It also returns a name to use in messages.
 func openList(c *cobra.Command, path string) (file io.ReadCloser, name string, err error) {
 	if path == "-" {
 		return io.NopCloser(c.InOrStdin()), "standard input", nil
@@ -25,7 +25,7 @@ func openList(c *cobra.Command, path string) (file io.ReadCloser, name string, e
 	return f, path, nil
 }
 
-// readBlockFile reads the keys in a file. With a key, it has the values of that.
+// readBlockFile reads the keys to block from a file. If key is set, the file contains only values of that key.
 func readBlockFile(c *cobra.Command, path, key string) ([]*quoratev1.BlockKey, error) {
 	file, name, err := openList(c, path)
 	if err != nil {
@@ -44,7 +44,7 @@ func readBlockFile(c *cobra.Command, path, key string) ([]*quoratev1.BlockKey, e
 	return toBlockKeys(list.Keys...), nil
 }
 
-// blockEntries reads arguments like user=mallory.
+// blockEntries parses arguments like user=mallory.
 func blockEntries(pairs []string) (all []rules.Entry, err error) {
 	entries, err := toEntries(pairs)
 	if err != nil {

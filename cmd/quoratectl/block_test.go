@@ -38,28 +38,28 @@ func startBlockingShop(t *testing.T) shop {
 	return shop{c, t}
 }
 
-// says runs a command line that must end with a code, and print all these texts.
-func (s shop) says(line string, code int, want ...string) string {
+// expectOutput runs a command line, and fails unless it exits with code and prints every string in want.
+func (s shop) expectOutput(line string, code int, want ...string) string {
 	s.t.Helper()
-	have, out, problems := s.run(strings.Fields(line)...)
+	have, out, stderr := s.run(strings.Fields(line)...)
 	for _, text := range want {
-		if have != code || !strings.Contains(out+problems, text) {
-			s.t.Fatalf("%s: want exit code %d and %q, have %d:\n%.2000s%s", line, code, text, have, out, problems)
+		if have != code || !strings.Contains(out+stderr, text) {
+			s.t.Fatalf("%s: want exit code %d and %q, have %d:\n%.2000s%s", line, code, text, have, out, stderr)
 		}
 	}
-	return out + problems
+	return out + stderr
 }
 
 func (s shop) await(what string, ok func() bool) {
 	s.t.Helper()
-	for end := time.Now().Add(2 * time.Minute); !ok(); time.Sleep(10 * time.Millisecond) {
-		if time.Now().After(end) {
+	for deadline := time.Now().Add(2 * time.Minute); !ok(); time.Sleep(10 * time.Millisecond) {
+		if time.Now().After(deadline) {
 			s.t.Fatalf("%s: not within two minutes", what)
 		}
 	}
 }
 
-// get returns the header fields and the body of an answer, as one text.
+// get returns the status, headers and body of a response as one string.
 func (s shop) get(url string) string {
 	s.t.Helper()
 	resp, err := http.Get(url)
@@ -83,37 +83,37 @@ func (s shop) blocked(a *regional.Agent, key, value string) bool {
 func TestABlockBeatsEveryLimitAndLeavesThemAlone(t *testing.T) {
 	s := startBlockingShop(t)
 	eu := s.Region("eu")
-	s.says("limits set --domain shop user=mal 5000/month --for 1h", 0, "5000")
+	s.expectOutput("limits set --domain shop user=mal 5000/month --for 1h", 0, "5000")
 	s.await("the first request", func() bool { return strings.HasPrefix(s.get(eu.URL+"/v1/check?domain=shop&user=mal&hits=70"), "200") })
 
-	s.says("block --domain shop user=mal --dry-run", 0, "user=mal: would be blocked")
-	s.says("blocks -o json", 0, `"blocks": []`)
-	s.says("block --domain shop user=mal --reason chargeback", 0, "shop, user=mal: blocked, ")
+	s.expectOutput("block --domain shop user=mal --dry-run", 0, "user=mal: would be blocked")
+	s.expectOutput("blocks -o json", 0, `"blocks": []`)
+	s.expectOutput("block --domain shop user=mal --reason chargeback", 0, "shop, user=mal: blocked, ")
 	s.await("the block", func() bool { return s.blocked(eu.Agent, "user", "mal") })
 	for _, query := range []string{"user=mal", "user=mal&override=100/hour", "plan=gold&user=mal", "user=mal&wait=20s"} {
 		if have := s.get(eu.URL + "/v1/check?domain=shop&" + query); !strings.HasPrefix(have, "429") || !strings.Contains(have, "Reason:[blocked]") || strings.Contains(have, "chargeback") {
 			t.Errorf("%s: have %s", query, have)
 		}
 	}
-	s.says("explain --domain shop user=mal", 0, "BLOCKED", "has blocked user=mal: chargeback")
-	s.says("blocks --domain shop", 0, "user=mal", "chargeback")
-	s.says("block --domain shop user=mal", 0, "it was already blocked")
-	s.says("unblock --domain shop plan=gold user=mal", 1, "not blocked", "still denied by the block of user=mal")
-	s.says("unblock --domain shop user=mal", 0, "user=mal: unblocked, ")
+	s.expectOutput("explain --domain shop user=mal", 0, "BLOCKED", "has blocked user=mal: chargeback")
+	s.expectOutput("blocks --domain shop", 0, "user=mal", "chargeback")
+	s.expectOutput("block --domain shop user=mal", 0, "it was already blocked")
+	s.expectOutput("unblock --domain shop plan=gold user=mal", 1, "not blocked", "still denied by the block of user=mal")
+	s.expectOutput("unblock --domain shop user=mal", 0, "user=mal: unblocked, ")
 	s.await("its end", func() bool { return !s.blocked(eu.Agent, "user", "mal") })
-	s.says("usage --domain shop user=mal -o json", 0, ": 70,", ": 5000,")
+	s.expectOutput("usage --domain shop user=mal -o json", 0, ": 70,", ": 5000,")
 
-	s.says("block --domain shop token=s3cret", 0, "token==")
-	if have := s.says("blocks -o json", 0, "token=="); strings.Contains(have, "s3cret") {
+	s.expectOutput("block --domain shop token=s3cret", 0, "token==")
+	if have := s.expectOutput("blocks -o json", 0, "token=="); strings.Contains(have, "s3cret") {
 		t.Errorf("the list shows a secret:\n%s", have)
 	}
-	s.says("block --domain shop usr=mal", 0, "warning: no rule of the domain has the key `usr`")
-	s.says("block --domain shops user=mal", 2, "no document defines the domain")
-	s.says("block --domain shop user=mal --reason "+strings.Repeat("x", 201), 2, "the maximum is 200")
+	s.expectOutput("block --domain shop usr=mal", 0, "warning: no rule of the domain has the key `usr`")
+	s.expectOutput("block --domain shops user=mal", 2, "no document defines the domain")
+	s.expectOutput("block --domain shop user=mal --reason "+strings.Repeat("x", 201), 2, "the maximum is 200")
 }
 
-// agentOn starts an agent of the region ap. Without a coordinator it is cut off.
-func (s shop) agentOn(redis *redistest.Server, name, coordinator string) *regional.Agent {
+// startAgent starts an agent in region ap. Pass a dead address as the coordinator to simulate a partition.
+func (s shop) startAgent(redis *redistest.Server, name, coordinator string) *regional.Agent {
 	s.t.Helper()
 	ctx, cancel := context.WithTimeout(s.t.Context(), 2*time.Minute)
 	defer cancel()
@@ -131,13 +131,13 @@ func (s shop) agentOn(redis *redistest.Server, name, coordinator string) *region
 func TestTenThousandBlocksHoldWhateverIsAway(t *testing.T) {
 	s := startBlockingShop(t)
 	redis := redistest.Run(t)
-	nobody, err := redistest.HoldPort()
+	deadPort, err := redistest.HoldPort()
 	if err != nil {
 		t.Fatal(err)
 	}
-	defer nobody.Release()
-	s.says("regions add ap", 0, "ap")
-	connected := s.agentOn(redis, "connected", s.CoordinatorAddr)
+	defer deadPort.Release()
+	s.expectOutput("regions add ap", 0, "ap")
+	connected := s.startAgent(redis, "connected", s.CoordinatorAddr)
 	var list strings.Builder
 	for i := range 10_000 {
 		fmt.Fprintf(&list, "2001:db8:%x::1\n", i)
@@ -148,18 +148,18 @@ func TestTenThousandBlocksHoldWhateverIsAway(t *testing.T) {
 	}
 	const last = "2001:db8:270f::/64"
 	stored := func() bool { n, _ := redis.Do("HLEN", "quorate:blocks"); return strings.TrimPrefix(n, ":") == "65" }
-	s.says("block --domain shop --key ip --for 3d -f "+file, 0, "ip=2001:db8::1 and 9999 more: blocked until")
+	s.expectOutput("block --domain shop --key ip --for 3d -f "+file, 0, "ip=2001:db8::1 and 9999 more: blocked until")
 	s.await("the blocks", func() bool { return s.blocked(connected, "ip", last) })
-	if have := strings.Count(s.says("blocks", 0, "KEY"), "2001:db8:"); have != 10_000 {
+	if have := strings.Count(s.expectOutput("blocks", 0, "KEY"), "2001:db8:"); have != 10_000 {
 		t.Errorf("the list has %d blocks", have)
 	}
 
 	s.await("the copy", stored)
-	cutOff := s.agentOn(redis, "cut-off", nobody.Addr())
-	if !s.blocked(cutOff, "ip", last) {
+	partitioned := s.startAgent(redis, "cut-off", deadPort.Addr())
+	if !s.blocked(partitioned, "ip", last) {
 		t.Error("an agent that starts without a coordinator admits its first request")
 	}
-	_, _, admin := cutOff.Addrs()
+	_, _, admin := partitioned.Addrs()
 	for path, want := range map[string]string{
 		"/metrics": `reason="blocked",rule="shop#block"`, "/v1/explain?domain=shop&ip=2001:db8:7::1": `"blocked"`,
 	} {
@@ -172,9 +172,9 @@ func TestTenThousandBlocksHoldWhateverIsAway(t *testing.T) {
 		t.Fatal(err)
 	}
 	s.Region("eu").Cut(true)
-	s.says("block --domain shop user=late", 0, "not yet in force in ", "eu")
+	s.expectOutput("block --domain shop user=late", 0, "not yet in force in ", "eu")
 	s.await("a block without Redis", func() bool { return s.blocked(connected, "user", "late") })
-	if !s.blocked(connected, "ip", last) || !s.blocked(cutOff, "ip", last) {
+	if !s.blocked(connected, "ip", last) || !s.blocked(partitioned, "ip", last) {
 		t.Error("the blocks do not hold without Redis")
 	}
 	if err := redis.Restart(false); err != nil {
@@ -182,11 +182,11 @@ func TestTenThousandBlocksHoldWhateverIsAway(t *testing.T) {
 	}
 	s.Region("eu").Cut(false)
 	s.await("a block through an empty Redis", func() bool {
-		return s.blocked(cutOff, "user", "late") && s.blocked(s.Region("eu").Agent, "user", "late")
+		return s.blocked(partitioned, "user", "late") && s.blocked(s.Region("eu").Agent, "user", "late")
 	})
-	s.says("unblock --domain shop --key ip -f "+file, 0, "ip=2001:db8::1 and 9999 more: unblocked")
-	s.await("their end", func() bool { return !s.blocked(cutOff, "ip", last) })
+	s.expectOutput("unblock --domain shop --key ip -f "+file, 0, "ip=2001:db8::1 and 9999 more: unblocked")
+	s.await("their end", func() bool { return !s.blocked(partitioned, "ip", last) })
 	s.await("a change that all regions confirm", func() bool {
-		return strings.Contains(s.says("block --domain shop user=late", 0, "blocked"), "in force in all regions")
+		return strings.Contains(s.expectOutput("block --domain shop user=late", 0, "blocked"), "in force in all regions")
 	})
 }

@@ -26,11 +26,12 @@ func startForBenchmark(b *testing.B) string {
 }
 
 func mustRun(b *testing.B, address string, stdin io.Reader, args ...string) {
-	var problems bytes.Buffer
+	var stderr bytes.Buffer
 	root := newRoot()
 	root.SetIn(stdin)
-	if cli.Run(b.Context(), root, append(args, "--domain", "shop", "--endpoints", address, "--timeout", "1m"), io.Discard, &problems) != cli.OK {
-		b.Fatal(&problems)
+	args = append(args, "--domain", "shop", "--endpoints", address, "--timeout", "1m")
+	if cli.Run(b.Context(), root, args, io.Discard, &stderr) != cli.OK {
+		b.Fatal(&stderr)
 	}
 }
 
@@ -61,7 +62,7 @@ func BenchmarkExportOf1000000(b *testing.B) {
 	}
 }
 
-// 32 callers for each core.
+// Measures the throughput of individual record updates, with 32 concurrent callers per core.
 func BenchmarkSingleChanges(b *testing.B) {
 	conn, err := grpc.NewClient(startForBenchmark(b), grpc.WithTransportCredentials(insecure.NewCredentials()))
 	if err != nil {

@@ -10,13 +10,13 @@ import (
 	"github.com/quorate/quorate/cmd/internal/cli"
 )
 
-// recordsOf returns the rows of customers ls for a program, by the column of each name, with spaces between.
+// recordsOf returns the named columns of `customers ls`, with spaces between cells and " / " between rows.
 func (s shop) recordsOf(domain string, names ...string) string {
 	s.t.Helper()
-	_, out, problems := s.run("customers", "ls", "--domain", domain, "-o", "csv", "--for", "program")
+	_, out, stderr := s.run("customers", "ls", "--domain", domain, "-o", "csv", "--for", "program")
 	rows, err := csv.NewReader(strings.NewReader(out)).ReadAll()
 	if err != nil || len(rows) == 0 {
-		s.t.Fatalf("%v\n%s", err, problems)
+		s.t.Fatalf("%v\n%s", err, stderr)
 	}
 	var all []string
 	for _, row := range rows[1:] {
@@ -29,8 +29,8 @@ func (s shop) recordsOf(domain string, names ...string) string {
 	return strings.Join(all, " / ")
 }
 
-// monthlyIn returns the rules of a domain with a monthly budget for a key, in the time of Tokyo.
-func monthlyIn(domain, key string) string {
+// monthlyRules returns a rule document with a monthly budget for key, in the Asia/Tokyo time zone.
+func monthlyRules(domain, key string) string {
 	return fmt.Sprintf("domain: %s\ndescriptors:\n- key: %s\n  rate_limit: {unit: month, requests_per_unit: 100, "+
 		"quota: {algorithm: fixed_window, time_zone: Asia/Tokyo, cold_start_wait: 5s}}\n", domain, key)
 }
@@ -40,7 +40,7 @@ func TestAnImportStoresWhatTheFileMeansOrNothing(t *testing.T) {
 	const billing = "Org ID,State,Plan,Since (UTC)\no1,active,Team,2025-03-31 15:00\n" +
 		"o2,Cancelled,Free,2025-01-01 15:00\n"
 	mapped := "--column org=org_id --column limit=plan --plan team=9000 --plan free=rule "
-	cases := []struct{ reason, file, flags, says, stored string }{
+	cases := []struct{ reason, file, flags, wantOutput, stored string }{
 		{"a column that the file lacks", billing, mapped + "--column anchor=Since", `did you mean "Since (UTC)"?`, ""},
 		{
 			"a header in UTC, and a cancelled subscription", billing, mapped + "--column anchor=since_utc",
@@ -103,24 +103,24 @@ func TestAnImportStoresWhatTheFileMeansOrNothing(t *testing.T) {
 	}
 	var rules []string
 	for i := range cases {
-		rules = append(rules, monthlyIn(fmt.Sprint("d", i), "org"))
+		rules = append(rules, monthlyRules(fmt.Sprint("d", i), "org"))
 	}
 	s := startShopWith(t, strings.Join(rules, "---\n"))
 	for i, tt := range cases {
 		domain := fmt.Sprint("d", i)
 		args := append(strings.Fields(tt.flags), "customers", "import", "--domain", domain, s.file(tt.file))
-		code, out, problems := s.run(args...)
+		code, out, stderr := s.run(args...)
 		stored := s.recordsOf(domain, "org", "limit", "anchor")
-		if stored != tt.stored || (code == cli.OK) != (stored != "") || !strings.Contains(out+problems, tt.says) {
+		if stored != tt.stored || (code == cli.OK) != (stored != "") || !strings.Contains(out+stderr, tt.wantOutput) {
 			t.Errorf("%s: have %q, the exit code %d and\n%s%s\nwant %q and %q", tt.reason, stored, code, out,
-				problems, tt.stored, tt.says)
+				stderr, tt.stored, tt.wantOutput)
 		}
 	}
 }
 
 func TestEachAudienceGetsItsKeys(t *testing.T) {
 	t.Parallel()
-	s := startShopWith(t, monthlyIn("shop", "account"))
+	s := startShopWith(t, monthlyRules("shop", "account"))
 	keys := []string{"'07", "+4930123", "007", "Total", "a;=2*3;", "zoë"}
 	for _, key := range keys {
 		s.expect(cli.OK, "customers set --limit 5", "version 1", "account="+key)
@@ -135,16 +135,16 @@ func TestEachAudienceGetsItsKeys(t *testing.T) {
 			if audience != "" {
 				line += " --for " + audience
 			}
-			_, out, problems := s.run(strings.Fields(line)...)
+			_, out, stderr := s.run(strings.Fields(line)...)
 			rows, err := csv.NewReader(strings.NewReader(out)).ReadAll()
 			var have []string
 			for _, row := range rows {
 				have = append(have, row[0])
 			}
 			slices.Sort(have)
-			warns := strings.Contains(problems, "added a ' to 3 keys")
+			warns := strings.Contains(stderr, "added a ' to 3 keys")
 			if err != nil || !slices.Equal(have, slices.Sorted(slices.Values(want))) || warns != (audience == "") {
-				t.Errorf("%s: have %q, %v\n%s", line, have, err, problems)
+				t.Errorf("%s: have %q, %v\n%s", line, have, err, stderr)
 			}
 			s.expect(cli.OK, "customers import", "0 new, 0 changed, 6 unchanged", s.file(out))
 		}
@@ -155,15 +155,15 @@ func TestEachAudienceGetsItsKeys(t *testing.T) {
 func TestAccountsMoveWithBalanceAndUse(t *testing.T) {
 	t.Parallel()
 	decimal := func(domain, key string) string {
-		return strings.Replace(monthlyIn(domain, key), "cold_start_wait", "hits_per_request: 1000, cold_start_wait", 1)
+		return strings.Replace(monthlyRules(domain, key), "cold_start_wait", "hits_per_request: 1000, cold_start_wait", 1)
 	}
 	s := startShopWith(t, decimal("shop", "user")+"---\n"+decimal("csv", "org")+"---\n"+decimal("json", "org"))
 	all := []string{"limit", "anchor", "used", "balance"}
-	const brought = "user;limit;anchor;used;balance\nada;900;31.01.2025 15:30;120;1.000,125\nbo;;;0;2,125\n"
-	s.expect(cli.OK, "customers import", "adds balances of 1002.25 requests", s.file(brought))
-	s.admits("us", "user=ada&hits=30000")
+	const imported = "user;limit;anchor;used;balance\nada;900;31.01.2025 15:30;120;1.000,125\nbo;;;0;2,125\n"
+	s.expect(cli.OK, "customers import", "adds balances of 1002.25 requests", s.file(imported))
+	s.awaitAdmitted("us", "user=ada&hits=30000")
 	s.expect(cli.OK, "usage user=ada", "150")
-	s.expect(cli.OK, "customers import", "0 new, 0 changed, 2 unchanged", s.file(brought))
+	s.expect(cli.OK, "customers import", "0 new, 0 changed, 2 unchanged", s.file(imported))
 	const want = "900 2025-01-31T15:30:00 150 1000.125 / 0 2.125"
 	if have := s.recordsOf("shop", all...); have != want {
 		t.Fatalf("have %s, want %s", have, want)
@@ -173,9 +173,9 @@ func TestAccountsMoveWithBalanceAndUse(t *testing.T) {
 		list := s.file(out)
 		s.expect(cli.OK, "customers import", "0 new, 0 changed, 2 unchanged", list)
 		for _, result := range []string{"2 new, 0 changed", "0 new, 0 changed"} {
-			_, out, problems := s.run("customers", "import", "--domain", format, "--column", "org=user", list)
+			_, out, stderr := s.run("customers", "import", "--domain", format, "--column", "org=user", list)
 			if have := s.recordsOf(format, all...); have != want || !strings.Contains(out, result) {
-				t.Errorf("%s: have %s and\n%s%s\nwant %s", format, have, out, problems, want)
+				t.Errorf("%s: have %s and\n%s%s\nwant %s", format, have, out, stderr, want)
 			}
 		}
 	}

@@ -72,7 +72,8 @@ func (t *tool) listCustomers(c *cobra.Command, q *quoratev1.ListCustomersRequest
 		if err != nil {
 			return err
 		}
-		if q.Page = a.GetNextPage(); list == nil {
+		q.Page = a.GetNextPage()
+		if list == nil {
 			list = budgetview.CustomerListing(c.OutOrStdout(), t.format, &t.csv, a.GetKeyNames())
 		}
 		for _, m := range a.GetCustomers() {

@@ -37,12 +37,13 @@ descriptors:
   descriptors: [{key: user, rate_limit: {unit: year, requests_per_unit: 100, quota: {algorithm: fixed_window, counter: plan}}}]
 `
 
-// expect runs a command for the domain, which must have an exit code and print a text.
+// expect runs a command in the shop domain, and checks its exit code and that it prints want.
 func (s shop) expect(code int, line, want string, more ...string) {
 	s.t.Helper()
 	words := strings.Fields(line)
-	if have, out, problems := s.run(slices.Concat(words, more, []string{"--domain", "shop"})...); have != code || !strings.Contains(out+problems, want) {
-		s.t.Errorf("%s: have the exit code %d and\n%s%s\nwant %d and %q", line, have, out, problems, code, want)
+	have, out, stderr := s.run(slices.Concat(words, more, []string{"--domain", "shop"})...)
+	if have != code || !strings.Contains(out+stderr, want) {
+		s.t.Errorf("%s: have the exit code %d and\n%s%s\nwant %d and %q", line, have, out, stderr, code, want)
 	}
 }
 
@@ -55,8 +56,8 @@ func (s shop) file(text string) string {
 	return path
 }
 
-// admits waits until a region admits a request. Denied ones cost nothing.
-func (s shop) admits(region, query string) {
+// awaitAdmitted retries a request until the region admits it. Denied attempts are not charged.
+func (s shop) awaitAdmitted(region, query string) {
 	s.t.Helper()
 	s.eventually(query, "200 OK", func() string {
 		resp, err := http.Get(s.Region(region).URL + "/v1/check?domain=shop&" + query)
@@ -77,7 +78,7 @@ func TestACustomerFromSignupToRemoval(t *testing.T) {
 	s.expect(cli.OK, "customers top-up customer=ann 500 --id order-1", "order-1 was applied")
 	s.expect(cli.OK, "customers top-up customer=ann 500 --id order-1", "order-1 was already applied; 2000 per year, anchor 2024-02-29T05:00:00, balance 500, version 2")
 	s.expect(cli.Usage, "customers top-up customer=ann 50 --id order-1", "the id belongs to another top-up, of 500")
-	s.admits("us", "customer=ann&hits=2100")
+	s.awaitAdmitted("us", "customer=ann&hits=2100")
 
 	var ann struct {
 		Limit, Used, Balance, Left float64
@@ -112,18 +113,19 @@ func TestACustomerFromSignupToRemoval(t *testing.T) {
 		Events []struct{ ID, Type string }
 		Cursor string `json:"next_cursor"`
 	}
-	if s.read(&events, "events"); len(events.Events) == 0 || events.Events[0].Type != "threshold.reached" {
+	s.read(&events, "events")
+	if len(events.Events) == 0 || events.Events[0].Type != "threshold.reached" {
 		t.Fatalf("have %+v", events)
 	}
 	s.expect(cli.OK, "events --after "+events.Cursor, "no events")
 	s.expect(cli.Usage, "events --after 17", "is no cursor")
-	s.admits("eu", "customer=bob&hits=800")
+	s.awaitAdmitted("eu", "customer=bob&hits=800")
 	if have := s.firstEvent("--after", events.Cursor); have != "customer=bob at 80" {
 		t.Errorf("--follow: have %s", have)
 	}
 }
 
-// firstEvent follows the events until there is one.
+// firstEvent runs `events --follow`, and returns the first event.
 func (s shop) firstEvent(args ...string) string {
 	ctx, stop := context.WithCancel(s.t.Context())
 	r, w := io.Pipe()
@@ -137,7 +139,8 @@ func (s shop) firstEvent(args ...string) string {
 		Threshold int
 	}
 	err := json.NewDecoder(r).Decode(&e)
-	if stop(); err != nil || <-code != cli.OK {
+	stop()
+	if err != nil || <-code != cli.OK {
 		return fmt.Sprint("a failure: ", err)
 	}
 	return fmt.Sprint(budgetview.KeysText(e.Keys), " at ", e.Threshold)
@@ -168,10 +171,10 @@ func TestWhatARecordCanBeFor(t *testing.T) {
 	s.expect(cli.OK, "usage plan=free user=zoe", "400 (own)")
 	s.expect(cli.OK, "customers set host=Shop.Example --limit 9", "they are host=shop.example, which has a record of its own")
 	s.expect(cli.OK, "customers top-up wallet=w 100 --id a", "prepaid, balance 100")
-	s.admits("us", "wallet=w&hits=30")
-	_, out, problems := s.run("customers", "top-up", "--domain", "shop", "wallet=w", "--id", "b", "--", "-100")
-	if !strings.Contains(out, "balance 0") || !strings.Contains(problems, "30 are missing") {
-		t.Errorf("taking back more than is left: have\n%s%s", out, problems)
+	s.awaitAdmitted("us", "wallet=w&hits=30")
+	_, out, stderr := s.run("customers", "top-up", "--domain", "shop", "wallet=w", "--id", "b", "--", "-100")
+	if !strings.Contains(out, "balance 0") || !strings.Contains(stderr, "30 are missing") {
+		t.Errorf("taking back more than is left: have\n%s%s", out, stderr)
 	}
 	s.expect(cli.OK, "explain wallet=w", "the customer spends their balance")
 
@@ -179,8 +182,8 @@ func TestWhatARecordCanBeFor(t *testing.T) {
 	if err := os.WriteFile(otherKey, []byte(strings.Replace(planRules, "key: team", "key: crew", 1)), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	if code, out, problems := s.run("rules", "apply", "--yes", "--strand-accounts", otherKey); code != cli.OK {
-		t.Fatalf("have the exit code %d\n%s%s", code, out, problems)
+	if code, out, stderr := s.run("rules", "apply", "--yes", "--strand-accounts", otherKey); code != cli.OK {
+		t.Fatalf("have the exit code %d\n%s%s", code, out, stderr)
 	}
 	s.expect(cli.OK, "customers ls", "no rule counts this budget; the record is kept for a rule that comes back (account shop|team=a#daily)")
 	s.expect(cli.OK, "customers rm --account shop|team=a#daily", "the record was removed")
@@ -196,11 +199,11 @@ func TestAnImportChangesAllOrNothing(t *testing.T) {
 	}
 	good := s.file(rows.String())
 	bad := s.file(rows.String() + "03/04/2026;;x;1\r\n;;c0;1\r\n;;1.2E+11;1\r\n1950-01-01;;y;\r\n")
-	_, _, problems := s.run("customers", "import", "--domain", "shop", bad)
+	_, _, stderr := s.run("customers", "import", "--domain", "shop", bad)
 	for _, want := range []string{"4 invalid rows", ":2003: Anchor: `03/04/2026` could be",
 		":2004: line 2 has the same customer", ":2005: CUSTOMER: `1.2E+11`", ":2006: the anchor", "ignored columns: Region"} {
-		if !strings.Contains(problems, want) {
-			t.Errorf("want %q in\n%s", want, problems)
+		if !strings.Contains(stderr, want) {
+			t.Errorf("want %q in\n%s", want, stderr)
 		}
 	}
 	s.expect(cli.OK, "customers import --dry-run", "2001 new, 0 changed, 0 unchanged; dry run", good)
@@ -211,7 +214,7 @@ func TestAnImportChangesAllOrNothing(t *testing.T) {
 	s.expect(cli.OK, "customers get customer=c2000", "2000 per year")
 }
 
-func TestExportsAreTextAndComeBack(t *testing.T) {
+func TestExportsEscapeFormulasAndRoundTrip(t *testing.T) {
 	t.Parallel()
 	s := startShopWith(t, planRules)
 	names := []string{"=1+1", "+49 30", "-x", "@sum", "\ttab", "'=quoted", "'plain", "a,\"b\"\nc", "ann "}
@@ -219,7 +222,7 @@ func TestExportsAreTextAndComeBack(t *testing.T) {
 		s.expect(cli.OK, fmt.Sprint("customers set --limit ", 10+i), "version 1", "customer="+name)
 	}
 	s.expect(cli.OK, "customers set token=secret --limit 9", "version 1")
-	s.admits("us", "hits=3&customer="+url.QueryEscape(names[0]))
+	s.awaitAdmitted("us", "hits=3&customer="+url.QueryEscape(names[0]))
 	for _, command := range [][]string{{"usage"}, {"customers", "ls"}} {
 		_, out, _ := s.run(append(command, "--domain", "shop", "-o", "csv")...)
 		rows, err := csv.NewReader(strings.NewReader(out)).ReadAll()

@@ -12,8 +12,8 @@ import (
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
 
-// followEvery is how often `events --follow` asks.
-const followEvery = time.Second
+// followInterval is the polling interval of `events --follow`.
+const followInterval = time.Second
 
 func (t *tool) eventsCommand() *cobra.Command {
 	q := &quoratev1.ListEventsRequest{PageSize: 10_000}
@@ -41,7 +41,7 @@ func (t *tool) eventsCommand() *cobra.Command {
 	return c
 }
 
-// nextEvents returns a page, and moves the cursor of the request behind it.
+// nextEvents fetches one page, and advances the request's cursor past it.
 func (t *tool) nextEvents(c *cobra.Command, q *quoratev1.ListEventsRequest) (*quoratev1.ListEventsResponse, error) {
 	a, err := askCustomers(c.Context(), t, reads, quoratev1.CustomersClient.ListEvents, q)
 	if err != nil {
@@ -63,7 +63,9 @@ func (t *tool) listEvents(c *cobra.Command, q *quoratev1.ListEventsRequest) erro
 		if err != nil {
 			return err
 		}
-		more, end = a.GetMore(), budgetview.EventsEnd{NextCursor: a.GetNextCursor(), Missed: end.Missed || a.GetMissed()}
+		more = a.GetMore()
+		end.NextCursor = a.GetNextCursor()
+		end.Missed = end.Missed || a.GetMissed()
 		for _, m := range a.GetEvents() {
 			if err := list.Add(budgetview.ToEvent(m)); err != nil {
 				return err
@@ -76,20 +78,24 @@ func (t *tool) listEvents(c *cobra.Command, q *quoratev1.ListEventsRequest) erro
 	return list.End(end)
 }
 
-// followEvents prints events until it is stopped. Once it has had an answer, it waits for a cluster that has none.
+// followEvents prints events until it is interrupted. After the first successful call, it retries while the cluster is
+// unavailable.
 func (t *tool) followEvents(c *cobra.Command, q *quoratev1.ListEventsRequest) error {
-	answered, failures := false, 0
+	connected := false
+	failures := 0
 	for {
 		a, err := t.nextEvents(c, q)
 		switch {
 		case c.Context().Err() != nil:
-			return nil //nolint:nilerr // Ctrl-C is how it ends
+			return nil //nolint:nilerr // Ctrl-C is the normal way to exit
 		case err == nil:
-			answered, failures = true, 0
-		case !answered || cli.CodeOf(err) != cli.Unavailable:
+			connected = true
+			failures = 0
+		case !connected || cli.CodeOf(err) != cli.Unavailable:
 			return err
 		default:
-			if failures++; failures == 1 {
+			failures++
+			if failures == 1 {
 				fmt.Fprintf(c.ErrOrStderr(), "warning: %v; retrying\n", err)
 			}
 		}
@@ -98,7 +104,7 @@ func (t *tool) followEvents(c *cobra.Command, q *quoratev1.ListEventsRequest) er
 				return err
 			}
 		}
-		if !a.GetMore() && !sleep(c.Context(), followEvery) {
+		if !a.GetMore() && !sleep(c.Context(), followInterval) {
 			return nil
 		}
 	}

@@ -6,7 +6,7 @@ import (
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
 
-// fakeBlocks has no blocks, and keeps none. The tests of blocks use a real coordinator.
+// fakeBlocks is a stub that stores nothing. The block tests use a real coordinator.
 type fakeBlocks struct {
 	quoratev1.UnimplementedBlocksServer
 }

@@ -9,7 +9,8 @@ import (
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
 
-// fakeCustomers has what a real cluster does not show at will: little room, a failure halfway, and events that are gone.
+// fakeCustomers simulates conditions that are hard to produce in a real cluster: nearly exhausted capacity, a failure
+// in the middle of an import, and expired events.
 type fakeCustomers struct {
 	quoratev1.UnimplementedCustomersServer
 	quoratev1.UnimplementedPeriodsServer
@@ -41,7 +42,7 @@ func (fakeCustomers) TopUpCustomer(context.Context, *quoratev1.TopUpCustomerRequ
 	return &quoratev1.CustomerChange{}, nil
 }
 
-// ImportCustomers has room for two records, and fails to apply those of the domain broken.
+// ImportCustomers reports capacity for two records, and fails to apply any in the domain "broken".
 func (fakeCustomers) ImportCustomers(_ context.Context, q *quoratev1.ImportCustomersRequest) (*quoratev1.ImportCustomersResponse, error) {
 	if q.GetDomain() == "broken" && !q.GetDryRun() {
 		return nil, status.Error(codes.Internal, "the disk is full")

@@ -6,7 +6,7 @@ import (
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
 
-// fakeErasures knows no customer.
+// fakeErasures is a stub that never finds anything to erase.
 type fakeErasures struct {
 	quoratev1.UnimplementedErasuresServer
 }

@@ -10,7 +10,7 @@ import (
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
 
-// fakeVersions are the versions of a fakeCluster. All that is not old knows version 2.
+// fakeVersions is the version state of a fakeCluster. Nodes and agents not listed in old support version 2.
 type fakeVersions struct {
 	cluster uint32
 	old     []string
@@ -37,7 +37,8 @@ func (f fakeUpgrades) PreviewUpgrade(ctx context.Context, _ *quoratev1.PreviewUp
 	for _, name := range v.old {
 		o := &quoratev1.UpgradeObstacle{Kind: "coordinator", Name: name, Protocol: 1, Reason: "supports only version 1"}
 		if name == "e1" {
-			o.Kind, o.Region = "agent", "eu"
+			o.Kind = "agent"
+			o.Region = "eu"
 		}
 		a.Obstacles = append(a.Obstacles, o)
 	}
@@ -51,6 +52,7 @@ func (f fakeUpgrades) Upgrade(ctx context.Context, q *quoratev1.UpgradeRequest) 
 	}
 	f.node.cluster.mu.Lock()
 	defer f.node.cluster.mu.Unlock()
-	f.node.cluster.versions.cluster, a.Changed = q.GetVersion(), true
+	f.node.cluster.versions.cluster = q.GetVersion()
+	a.Changed = true
 	return a, nil
 }

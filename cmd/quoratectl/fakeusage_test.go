@@ -32,15 +32,17 @@ func fakeAway() []*quoratev1.AwayRegion {
 	return []*quoratev1.AwayRegion{{Region: "eu", SinceUs: 1_796_720_100e6}}
 }
 
-// ListUsage has a page for each budget, and an empty one at the end.
+// ListUsage returns one page per budget, followed by an empty page.
 func (f fakeUsage) ListUsage(ctx context.Context, q *quoratev1.ListUsageRequest) (*quoratev1.ListUsageResponse, error) {
 	if err := f.node.lead(ctx); err != nil {
 		return nil, err
 	}
 	defer f.node.cluster.mu.Unlock()
-	all, a := fakeBudgets(), &quoratev1.ListUsageResponse{}
+	all := fakeBudgets()
+	a := &quoratev1.ListUsageResponse{}
 	if len(q.GetPage()) == 0 {
-		a.AsOfUs, a.Away = 1_796_720_400_300_000, fakeAway()
+		a.AsOfUs = 1_796_720_400_300_000
+		a.Away = fakeAway()
 	}
 	switch n := len(q.GetPage()); {
 	case slices.Contains(f.node.cluster.versions.old, f.node.name):
@@ -49,7 +51,8 @@ func (f fakeUsage) ListUsage(ctx context.Context, q *quoratev1.ListUsageRequest)
 	case len(q.GetEntries()) > 0:
 		a.Budgets = all[1:]
 	case n < len(all):
-		a.Budgets, a.NextPage = all[n:n+1], make([]byte, n+1)
+		a.Budgets = all[n : n+1]
+		a.NextPage = make([]byte, n+1)
 	}
 	return a, nil
 }

@@ -17,16 +17,16 @@ import (
 const skipCheckHint = "No pod was changed. If this upgrade is meant to fix the problem, " +
 	"rerun it with --set skipUpgradeCheck=true."
 
-// hostResolver is the part of a [net.Resolver] that finds a Service.
+// hostResolver is the subset of [net.Resolver] needed to look up a Kubernetes Service.
 type hostResolver interface {
 	LookupHost(ctx context.Context, host string) ([]string, error)
 }
 
-// helmHookCommand wraps the checks of the charts' pre-upgrade hooks, because the image has no shell.
+// helmHookCommand wraps the checks in the charts' pre-upgrade hooks, because the image has no shell.
 //
-// A values file may pin an image that predates this command. The charts therefore pass --version, with which such a
-// quoratectl ignores its arguments and succeeds. It would refuse any other flag, so this command must not get one.
-func helmHookCommand(names hostResolver) *cobra.Command {
+// A values file may pin an image that predates this command. The charts therefore pass --version, which makes an older
+// quoratectl ignore its arguments and succeed. It would reject any other flag, so do not add one.
+func helmHookCommand(resolver hostResolver) *cobra.Command {
 	var printVersion bool
 	c := &cobra.Command{
 		Use: "helm-hook SERVICE -- COMMAND...", Short: "Run a Helm chart's check, if its Service exists",
@@ -36,8 +36,8 @@ func helmHookCommand(names hostResolver) *cobra.Command {
 				fmt.Fprintln(c.OutOrStdout(), "quoratectl", version.Long())
 			}
 			// Argo CD runs upgrade hooks at the first sync, too.
-			_, err := names.LookupHost(c.Context(), args[0])
-			if failure, ok := errors.AsType[*net.DNSError](err); ok && failure.IsNotFound {
+			_, err := resolver.LookupHost(c.Context(), args[0])
+			if dnsErr, ok := errors.AsType[*net.DNSError](err); ok && dnsErr.IsNotFound {
 				fmt.Fprintf(c.OutOrStdout(), "%s does not exist yet, so there is nothing to check.\n", args[0])
 				return nil
 			}
@@ -48,13 +48,13 @@ func helmHookCommand(names hostResolver) *cobra.Command {
 	return c
 }
 
-func runUpgradeCheck(c *cobra.Command, words []string) error {
-	check := exec.CommandContext(c.Context(), words[0], words[1:]...)
+func runUpgradeCheck(c *cobra.Command, argv []string) error {
+	check := exec.CommandContext(c.Context(), argv[0], argv[1:]...)
 	// One stream keeps the lines in order in the pod's log.
 	check.Stdout = c.ErrOrStderr()
 	check.Stderr = c.ErrOrStderr()
 	if err := check.Run(); err != nil {
-		err = fmt.Errorf("the upgrade was aborted because `%s` failed: %w", strings.Join(words, " "), err)
+		err = fmt.Errorf("the upgrade was aborted because `%s` failed: %w", strings.Join(argv, " "), err)
 		return cli.Fail(cli.No, err, skipCheckHint)
 	}
 	return nil

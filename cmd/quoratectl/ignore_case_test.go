@@ -20,16 +20,16 @@ func TestCommandsFindACustomerWhoseKeyIgnoresCase(t *testing.T) {
 		}
 		return file
 	}
-	says := func(want string, args ...string) {
+	expectOutput := func(want string, args ...string) {
 		t.Helper()
 		if _, stdout, stderr := s.run(args...); !strings.Contains(stdout+stderr, want) {
 			t.Errorf("%s: want %q in\n%s%s", args, want, stdout, stderr)
 		}
 	}
-	says("version 1", "customers", "set", "--domain", "shop", "customer=Ann", "--limit", "70")
+	expectOutput("version 1", "customers", "set", "--domain", "shop", "customer=Ann", "--limit", "70")
 	edited := write("shop.yaml", strings.Replace(budgetRules, "{key: customer,", caseless, 1))
-	says("the edit strands 1 record", "rules", "apply", edited)
-	says("ignore_case none → customer", "rules", "apply", "--strand-accounts", edited)
+	expectOutput("the edit strands 1 record", "rules", "apply", edited)
+	expectOutput("ignore_case none → customer", "rules", "apply", "--strand-accounts", edited)
 	s.eventually("the rules are in force", "true", func() string {
 		if _, _, stderr := s.run("rules", "get"); strings.Contains(stderr, "in force now") {
 			return "true"
@@ -37,9 +37,9 @@ func TestCommandsFindACustomerWhoseKeyIgnoresCase(t *testing.T) {
 		return "false"
 	})
 
-	twice := write("twice.csv", "customer,limit\nANN,50\nann,60\n")
-	says("the same customer", "customers", "import", "--domain", "shop", twice)
-	says("1 new", "customers", "import", "--domain", "shop", write("once.csv", "customer,limit\nANN,50\n"))
+	duplicates := write("twice.csv", "customer,limit\nANN,50\nann,60\n")
+	expectOutput("the same customer", "customers", "import", "--domain", "shop", duplicates)
+	expectOutput("1 new", "customers", "import", "--domain", "shop", write("once.csv", "customer,limit\nANN,50\n"))
 	s.check("us", "customer=aNN%20&hits=3", http.StatusOK)
 	s.check("eu", "customer=Ann&hits=4", http.StatusOK)
 	want := []string{"customer=ann: 7 of 50 a year, 43 left"}
@@ -48,5 +48,5 @@ func TestCommandsFindACustomerWhoseKeyIgnoresCase(t *testing.T) {
 			t.Errorf("usage %s: have %q, want %q", args, have, want)
 		}
 	}
-	says("erased: accounts 2, records 2", "customers", "erase", "--yes", "--domain", "shop", "customer=Ann")
+	expectOutput("erased: accounts 2, records 2", "customers", "erase", "--yes", "--domain", "shop", "customer=Ann")
 }

@@ -27,7 +27,7 @@ or else two in the busier region and one in the other: see docs/failover.md.
 
 If all machines are localhost, the cluster runs where the files are written.`
 
-// twoRegionAdvice is printed because init cannot see in which regions the coordinators are.
+// twoRegionAdvice is printed for any two-region cluster, because init does not know where the coordinators run.
 const twoRegionAdvice = `
 With two regions, run one coordinator in each and one at a third site, so that a quorum survives the loss
 of either region. Without a third site, run two in the busier region and one in the other, which can take
@@ -84,10 +84,10 @@ func (t *tool) initCommand() *cobra.Command {
 	return c
 }
 
-// writeSite writes all files into a folder that is new or empty, or none.
+// writeSite writes the files into a new or empty directory. On error, it removes what it has written.
 func writeSite(dir string, files map[string]site.File) (err error) {
-	switch there, err := os.ReadDir(dir); {
-	case len(there) > 0:
+	switch entries, err := os.ReadDir(dir); {
+	case len(entries) > 0:
 		return fmt.Errorf("%s is not empty", dir)
 	case err != nil && !errors.Is(err, fs.ErrNotExist):
 		return err
@@ -95,22 +95,22 @@ func writeSite(dir string, files map[string]site.File) (err error) {
 	if err := os.MkdirAll(dir, 0o700); err != nil {
 		return err
 	}
-	made := map[string]bool{}
+	created := map[string]bool{}
 	defer func() {
-		for folder := range made {
+		for parent := range created {
 			if err != nil {
-				err = errors.Join(err, os.RemoveAll(folder))
+				err = errors.Join(err, os.RemoveAll(parent))
 			}
 		}
 	}()
 	var all []file
 	for _, f := range files {
 		path := filepath.Join(dir, f.Path)
-		if folder := filepath.Dir(path); !made[folder] {
-			if err := os.Mkdir(folder, 0o700); err != nil { // it fails if another init is at work
+		if parent := filepath.Dir(path); !created[parent] {
+			if err := os.Mkdir(parent, 0o700); err != nil { // fails if another init is running concurrently
 				return err
 			}
-			made[folder] = true
+			created[parent] = true
 		}
 		all = append(all, file{path: path, text: f.Text, mode: f.Mode})
 	}

@@ -12,7 +12,7 @@ import (
 	"github.com/quorate/quorate/cmd/quoratectl/internal/sheet"
 )
 
-// formatOrCSV is the flag --output of such a command.
+// formatOrCSV is the --output flag of a command that also supports CSV.
 type formatOrCSV struct{ *output.Format }
 
 // Set implements pflag.Value.
@@ -28,7 +28,7 @@ func (f formatOrCSV) Set(text string) error {
 // Type implements pflag.Value.
 func (formatOrCSV) Type() string { return "table|csv|json|yaml" }
 
-// allowCSV lets a command take -o csv.
+// allowCSV adds support for -o csv to a command.
 func (t *tool) allowCSV(c *cobra.Command) {
 	c.Flags().VarP(formatOrCSV{&t.format}, "output", "o", "output format")
 	c.Flags().Var(&t.csv.Audience, "for",
@@ -41,7 +41,7 @@ func (t *tool) allowCSV(c *cobra.Command) {
 		return nil
 	}
 	c.PostRun = func(c *cobra.Command, _ []string) { t.csv.Warn(c.ErrOrStderr()) }
-	// It fails only if the flag has a completion already, but the flag is new.
+	// Registration fails only for a flag that already has a completion, and this flag is new.
 	formats := []cobra.Completion{"table", "csv", "json", "yaml"}
 	_ = c.RegisterFlagCompletionFunc("output", cobra.FixedCompletions(formats, cobra.ShellCompDirectiveNoFileComp))
 }

@@ -7,12 +7,12 @@ import (
 	"github.com/spf13/cobra"
 )
 
-// saysYes waits for the answer to a question. Ctrl-C and an empty line are a no.
+// saysYes reads the reply to a confirmation prompt. Ctrl-C and an empty line mean no.
 func saysYes(c *cobra.Command) bool {
 	answer := make(chan string, 1)
-	go func() { // until there is an answer, or the process ends
+	go func() { // runs until the user replies or the process exits
 		var text string
-		_, _ = fmt.Fscanln(c.InOrStdin(), &text) // without an answer it is empty
+		_, _ = fmt.Fscanln(c.InOrStdin(), &text) // on error, text stays empty
 		answer <- strings.ToLower(text)
 	}()
 	select {

@@ -11,8 +11,9 @@ import (
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
 
-// recallStall is how long a drain waits for a recall that makes no progress. The region still has requests then.
-const recallStall = 10 * time.Second
+// recallStallTimeout is how long a drain waits for a recall that makes no progress. A stall means that the region is
+// still receiving traffic.
+const recallStallTimeout = 10 * time.Second
 
 func (t *tool) regionsDrain() *cobra.Command {
 	var wait time.Duration
@@ -67,7 +68,7 @@ func (t *tool) awaitRecall(c *cobra.Command, r *quoratev1.Region, deadline time.
 			fewest = keys
 			progressAt = time.Now()
 		}
-		if time.Since(progressAt) >= recallStall || !sleep(c.Context(), min(time.Second, time.Until(deadline))) {
+		if time.Since(progressAt) >= recallStallTimeout || !sleep(c.Context(), min(time.Second, time.Until(deadline))) {
 			return r, c.Context().Err()
 		}
 		next, err := t.findRegion(c.Context(), r.GetName())

@@ -17,20 +17,21 @@ import (
 	"github.com/quorate/quorate/cmd/internal/cli"
 )
 
-// relay returns an endpoint that passes calls on to the coordinator. An error of after replaces the answer.
-func (s shop) relay(after func(context.Context) error) string {
+// startProxy starts a gRPC proxy to the coordinator, and returns its address. If after returns an error, that replaces
+// the response.
+func (s shop) startProxy(after func(context.Context) error) string {
 	s.t.Helper()
 	conn, err := grpc.NewClient(s.CoordinatorAddr, grpc.WithTransportCredentials(insecure.NewCredentials()))
 	if err != nil {
 		s.t.Fatal(err)
 	}
 	server := grpc.NewServer(grpc.UnknownServiceHandler(func(_ any, stream grpc.ServerStream) error {
-		var question, answer emptypb.Empty // they keep the fields that they do not know
-		if err := stream.RecvMsg(&question); err != nil {
+		var request, response emptypb.Empty // unknown fields are preserved
+		if err := stream.RecvMsg(&request); err != nil {
 			return err
 		}
 		method, _ := grpc.MethodFromServerStream(stream)
-		if err := conn.Invoke(stream.Context(), method, &question, &answer); err != nil {
+		if err := conn.Invoke(stream.Context(), method, &request, &response); err != nil {
 			return err
 		}
 		if strings.Contains(method, "Customer") {
@@ -38,7 +39,7 @@ func (s shop) relay(after func(context.Context) error) string {
 				return err
 			}
 		}
-		return stream.SendMsg(&answer)
+		return stream.SendMsg(&response)
 	}))
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
@@ -52,20 +53,20 @@ func (s shop) relay(after func(context.Context) error) string {
 	return l.Addr().String()
 }
 
-// through runs a command at two relays, and returns its exit code and all that it prints.
-func (s shop) through(after func(context.Context) error, line string) (code int, printed string) {
+// runViaProxies runs a command with two proxies as its endpoints, and returns its exit code and output.
+func (s shop) runViaProxies(after func(context.Context) error, line string) (code int, printed string) {
 	var out strings.Builder
-	endpoints := s.relay(after) + "," + s.relay(after)
+	endpoints := s.startProxy(after) + "," + s.startProxy(after)
 	args := append(strings.Fields(line), "--domain", "shop", "--timeout", "1m", "--endpoints", endpoints)
 	code = cli.Run(s.t.Context(), newRoot(), args, &out, &out)
 	return code, out.String()
 }
 
-// loseAnswers loses the answers from first to last, counted from 1.
-func loseAnswers(first, last int32) func(context.Context) error {
-	var answers atomic.Int32
+// dropResponses drops the responses numbered first to last, counting from 1.
+func dropResponses(first, last int32) func(context.Context) error {
+	var responses atomic.Int32
 	return func(context.Context) error {
-		if n := answers.Add(1); first <= n && n <= last {
+		if n := responses.Add(1); first <= n && n <= last {
 			return status.Error(codes.DeadlineExceeded, "the answer is late")
 		}
 		return nil
@@ -78,10 +79,10 @@ func TestResentChangesSayWhatHasHappened(t *testing.T) {
 	rows := s.file("customer,limit\nbob,5\ncat,6\n")
 	const unknown = "The change may or may not have been applied"
 	for _, c := range []struct {
-		line        string
-		first, last int32
-		code        int
-		want, wrong string
+		line           string
+		first, last    int32
+		code           int
+		want, unwanted string
 	}{
 		{"top-up customer=ann 500 --id a", 1, 1, cli.OK, "the top-up a was applied;", "already"},
 		{"top-up customer=ann 500 --id a", 0, 0, cli.OK, "was already applied", "balance 1000"},
@@ -94,17 +95,17 @@ func TestResentChangesSayWhatHasHappened(t *testing.T) {
 		{"erase customer=bob --yes -o json", 1, 1, cli.OK, `"resent": true`, "have no data"},
 		{"erase customer=cat --yes", 1, 1000, cli.Unavailable, unknown, "have no data"},
 	} {
-		code, have := s.through(loseAnswers(c.first, c.last), "customers "+c.line)
-		if code != c.code || !strings.Contains(have, c.want) || strings.Contains(have, c.wrong) {
+		code, have := s.runViaProxies(dropResponses(c.first, c.last), "customers "+c.line)
+		if code != c.code || !strings.Contains(have, c.want) || strings.Contains(have, c.unwanted) {
 			t.Errorf("%s, without the answers %d to %d: have the exit code %d and\n%swant %d and %q, without %q",
-				c.line, c.first, c.last, code, have, c.code, c.want, c.wrong)
+				c.line, c.first, c.last, code, have, c.code, c.want, c.unwanted)
 		}
 	}
 }
 
 func TestAnErasureMayTakeLongerThanTheTimeout(t *testing.T) {
 	t.Parallel()
-	code, printed := startShop(t).through(func(ctx context.Context) error {
+	code, printed := startShop(t).runViaProxies(func(ctx context.Context) error {
 		if deadline, _ := ctx.Deadline(); time.Until(deadline) < time.Minute {
 			return status.Error(codes.DeadlineExceeded, "this erasure needs a minute")
 		}

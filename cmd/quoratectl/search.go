@@ -12,17 +12,17 @@ import (
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
 
-// leaderSearch chooses the endpoints for one request, and remembers why they have failed.
+// leaderSearch picks the endpoints to try for one request, and records why each one failed.
 type leaderSearch struct {
 	tool *tool
-	// deadline is the end of --timeout. The time that DNS takes is added to it.
+	// deadline is when --timeout expires, extended by the time spent on DNS lookups.
 	deadline time.Time
-	pause    time.Duration // before the next round
+	backoff  time.Duration // before the next round
 
-	queue, tried []string // of this round
-	// failures are those of this round, and earlier those of the one before.
-	failures, earlier []error
-	// leader is what a follower has said last. connectErrors says for each address why the last connection failed.
+	queue, tried []string // in the current round
+	// failures holds the errors of the current round, and previousFailures those of the round before.
+	failures, previousFailures []error
+	// leader is the latest hint from a follower. connectErrors holds the last dial error for each address.
 	leader        *quoratev1.LeaderHint
 	connectErrors map[string]error
 }
@@ -30,15 +30,15 @@ type leaderSearch struct {
 func (t *tool) searchLeader() *leaderSearch {
 	t.names.Prefetch(t.Endpoints...)
 	return &leaderSearch{
-		tool: t, deadline: time.Now().Add(t.Timeout), pause: 50 * time.Millisecond,
+		tool: t, deadline: time.Now().Add(t.Timeout), backoff: 50 * time.Millisecond,
 		queue: t.Endpoints, connectErrors: map[string]error{},
 	}
 }
 
-// left returns the time until the deadline, 0 after it.
+// left returns the time until the deadline, or 0 if it has passed.
 func (s *leaderSearch) left() time.Duration { return max(0, time.Until(s.deadline)) }
 
-// next returns the address to ask now, or the error with which the search ends.
+// next returns the next address to try, or the error that ends the search.
 func (s *leaderSearch) next(ctx context.Context) (string, error) {
 	for len(s.queue) > 0 || s.beginRound(ctx) {
 		target := s.queue[0]
@@ -53,31 +53,34 @@ func (s *leaderSearch) next(ctx context.Context) (string, error) {
 	if err := s.connectErrors[s.leader.GetAddress()]; err != nil {
 		return "", leaderUnreached(s.leader.GetNode(), err)
 	}
-	if s.left() == 0 && s.earlier != nil { // the last round was cut short
-		return "", s.tool.unreachable(s.earlier...)
+	if s.left() == 0 && s.previousFailures != nil { // the last round was cut short
+		return "", s.tool.unreachable(s.previousFailures...)
 	}
 	return "", s.tool.unreachable(s.failures...)
 }
 
-// beginRound waits before all endpoints are asked again. It returns false unless there may be an election.
+// beginRound backs off, and then queues all endpoints again. It returns false unless an election may be in progress.
 func (s *leaderSearch) beginRound(ctx context.Context) bool {
 	ctx, cancel := context.WithDeadline(ctx, s.deadline)
 	defer cancel()
 	all := errors.Join(s.failures...)
-	if !errors.Is(all, errNoLeader) && !errors.Is(all, errFollower) || !sleep(ctx, s.pause) {
+	mayBeElecting := errors.Is(all, errNoLeader) || errors.Is(all, errFollower)
+	if !mayBeElecting || !sleep(ctx, s.backoff) {
 		return false
 	}
-	s.pause = min(2*s.pause, time.Second)
-	s.queue, s.tried = s.tool.Endpoints, nil
-	s.earlier, s.failures = s.failures, nil
+	s.backoff = min(2*s.backoff, time.Second)
+	s.queue = s.tool.Endpoints
+	s.tried = nil
+	s.previousFailures = s.failures
+	s.failures = nil
 	return true
 }
 
-func (s *leaderSearch) failed(target string, why error) {
-	s.failures = append(s.failures, fmt.Errorf("%s: %w", target, why))
+func (s *leaderSearch) failed(target string, cause error) {
+	s.failures = append(s.failures, fmt.Errorf("%s: %w", target, cause))
 }
 
-// dialed notes the outcome of an attempt to connect. One that the deadline has cut short says nothing about the node.
+// dialed records the result of a dial. A dial interrupted by the deadline says nothing about the node.
 func (s *leaderSearch) dialed(target string, err error) {
 	if err == nil {
 		delete(s.connectErrors, target)
@@ -89,9 +92,9 @@ func (s *leaderSearch) dialed(target string, err error) {
 	}
 }
 
-// redirected takes the answer of a follower. The leader that it names is asked next.
-func (s *leaderSearch) redirected(target string, answer error) {
-	for _, detail := range status.Convert(answer).Details() {
+// redirected handles a follower's redirect. The leader that it names is tried next.
+func (s *leaderSearch) redirected(target string, redirect error) {
+	for _, detail := range status.Convert(redirect).Details() {
 		if hint, ok := detail.(*quoratev1.LeaderHint); ok {
 			s.leader = hint
 		}

@@ -15,7 +15,7 @@ import (
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
 
-// Each lookup takes all of the timeout, and the leader's port drops packets.
+// Each DNS lookup takes the whole timeout, and the leader's port drops packets.
 func TestSearchOutlastsSlowDNSAndNamesTheSilentLeader(t *testing.T) {
 	hint := &quoratev1.LeaderHint{Node: "n1", Address: "c1:1"}
 	redirect, err := status.New(codes.FailedPrecondition, "").WithDetails(hint)
@@ -28,7 +28,7 @@ func TestSearchOutlastsSlowDNSAndNamesTheSilentLeader(t *testing.T) {
 			time.Sleep(ctl.Timeout)
 			return []string{"127.0.0.1"}, nil
 		})
-		began := time.Now()
+		start := time.Now()
 		search := ctl.searchLeader()
 		target, err := search.next(t.Context())
 		for ; err == nil; target, err = search.next(t.Context()) {
@@ -42,7 +42,7 @@ func TestSearchOutlastsSlowDNSAndNamesTheSilentLeader(t *testing.T) {
 		if !strings.Contains(err.Error(), "this machine cannot reach n1") {
 			t.Errorf("have %v", err)
 		}
-		if have := time.Since(began); have != 3*ctl.Timeout {
+		if have := time.Since(start); have != 3*ctl.Timeout {
 			t.Errorf("have searched for %s, want the timeout and two lookups", have)
 		}
 	})

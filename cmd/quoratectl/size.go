@@ -11,7 +11,7 @@ import (
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
 
-// These warnings follow a change that has succeeded. So they are left out on any error, and never fail the command.
+// These warnings follow a successful change, so they are skipped on any error, and never fail the command.
 
 // warnOfSizeWith warns if the cluster exceeds the supported sizes with these rules.
 func (t *tool) warnOfSizeWith(c *cobra.Command, sources []quota.Source) {

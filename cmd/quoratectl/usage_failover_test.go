@@ -8,8 +8,8 @@ import (
 	"testing"
 )
 
-// askUntil repeats a request until its outcome is the wanted one: "admitted", or the reason of a denial.
-func (s shop) askUntil(want, region, query string) {
+// awaitOutcome repeats a request until its outcome is want: "admitted", or a denial reason.
+func (s shop) awaitOutcome(want, region, query string) {
 	s.t.Helper()
 	s.eventually(query+" in "+region, want, func() string {
 		resp, err := http.Get(s.Region(region).URL + "/v1/check?domain=shop&" + query)
@@ -40,19 +40,19 @@ func TestABudgetThroughTheLossAndReturnOfARegion(t *testing.T) {
 		}
 		return fmt.Sprintf("used %v, absent %v", u.Budgets[0].Used, absent)
 	}
-	s.askUntil("admitted", "eu", "customer=acme&hits=1")
+	s.awaitOutcome("admitted", "eu", "customer=acme&hits=1")
 	s.usage()
 	s.Region("eu").Cut(true)
-	s.askUntil("admitted", "eu", "customer=acme&hits=20")
-	s.askUntil("region_unreachable", "us", "customer=acme&hits=9990")
-	s.askUntil("admitted", "us", "customer=bob&hits=9500")
+	s.awaitOutcome("admitted", "eu", "customer=acme&hits=20")
+	s.awaitOutcome("region_unreachable", "us", "customer=acme&hits=9990")
+	s.awaitOutcome("admitted", "us", "customer=bob&hits=9500")
 	_, explained, _ := s.run("explain", "--domain", "shop", "customer=bob")
 	if !strings.Contains(explained, "region_unreachable") {
 		t.Errorf("eu holds all that bob has left, and explain says:\n%s", explained)
 	}
 
 	s.read(new(any), "regions", "rm", "eu", "--force")
-	s.askUntil("admitted", "eu", "customer=acme&hits=30")
+	s.awaitOutcome("admitted", "eu", "customer=acme&hits=30")
 	s.eventually("the export after the removal", "used 1, absent [eu]", export)
 
 	s.Region("eu").Cut(false)
@@ -63,8 +63,8 @@ func TestABudgetThroughTheLossAndReturnOfARegion(t *testing.T) {
 func TestDrainRecallsTheAllowancesOfBudgets(t *testing.T) {
 	t.Parallel()
 	s := startShop(t)
-	s.askUntil("admitted", "eu", "customer=acme&hits=2000")
+	s.awaitOutcome("admitted", "eu", "customer=acme&hits=2000")
 	s.read(new(any), "regions", "drain", "eu")
 	s.Region("eu").Cut(true)
-	s.askUntil("admitted", "us", "customer=acme&hits=8000")
+	s.awaitOutcome("admitted", "us", "customer=acme&hits=8000")
 }

@@ -55,14 +55,14 @@ func startShopWith(t *testing.T, rules string) shop {
 	return shop{c, t}
 }
 
-// shopPatience bounds each wait. Only a test that fails needs it.
-const shopPatience = 2 * time.Minute
+// shopTimeout bounds each wait. Only a failing test reaches it.
+const shopTimeout = 2 * time.Minute
 
-// check makes a request that must get a status, and returns X-RateLimit-Remaining. A request that should pass is
-// repeated while it is denied: on a busy machine, its allowance can come too late for it.
+// check sends a request, asserts its status, and returns X-RateLimit-Remaining. A request that should be admitted is
+// retried while it is denied, because its allowance can arrive late on a busy machine.
 func (s shop) check(region, query string, want int) float64 {
 	s.t.Helper()
-	for deadline := time.Now().Add(shopPatience); ; time.Sleep(100 * time.Millisecond) {
+	for deadline := time.Now().Add(shopTimeout); ; time.Sleep(100 * time.Millisecond) {
 		resp, err := http.Get(s.Region(region).URL + "/v1/check?domain=shop&" + query)
 		if err != nil {
 			s.t.Fatal(err)
@@ -79,23 +79,24 @@ func (s shop) check(region, query string, want int) float64 {
 	}
 }
 
-// run returns the exit code of quoratectl, and what it prints.
+// run runs quoratectl, and returns its exit code and output.
 func (s shop) run(args ...string) (code int, stdout, stderr string) {
-	var out, problems bytes.Buffer
-	code = cli.Run(s.t.Context(), newRoot(), append([]string{"--endpoints", s.CoordinatorAddr, "--timeout", "30s"}, args...), &out, &problems)
-	return code, out.String(), problems.String()
+	var out, errOut bytes.Buffer
+	args = append([]string{"--endpoints", s.CoordinatorAddr, "--timeout", "30s"}, args...)
+	code = cli.Run(s.t.Context(), newRoot(), args, &out, &errOut)
+	return code, out.String(), errOut.String()
 }
 
 // read decodes the JSON of a command that must succeed.
 func (s shop) read(v any, args ...string) {
 	s.t.Helper()
-	code, out, problems := s.run(append(args, "-o", "json")...)
+	code, out, errOut := s.run(append(args, "-o", "json")...)
 	if err := json.Unmarshal([]byte(out), v); code != 0 || err != nil {
-		s.t.Fatalf("%s: exit code %d, %v\n%s%s", args, code, err, out, problems)
+		s.t.Fatalf("%s: exit code %d, %v\n%s%s", args, code, err, out, errOut)
 	}
 }
 
-// usageJSON is what a script reads of `usage`.
+// usageJSON is the part of the output of `usage` that the tests read.
 type usageJSON struct {
 	AsOf time.Time `json:"as_of"`
 	Away []struct {
@@ -110,10 +111,10 @@ type usageJSON struct {
 	}
 }
 
-// usage asks until all regions that are not cut off have answered in time.
+// usage retries `quoratectl usage` until every region that is not partitioned has responded in time.
 func (s shop) usage(entries ...string) usageJSON {
 	s.t.Helper()
-	for deadline := time.Now().Add(shopPatience); ; {
+	for deadline := time.Now().Add(shopTimeout); ; {
 		var u usageJSON
 		s.read(&u, append([]string{"usage", "--domain", "shop"}, entries...)...)
 		isLate := false
@@ -144,7 +145,8 @@ func TestUsageInARealCluster(t *testing.T) {
 	s.check("us", "plan=paid&user=ann&hits=70", http.StatusOK)
 	s.check("eu", "customer=bob&override=50/day&hits=20", http.StatusOK)
 
-	acme, ann := "customer=acme: 7400 of 10000 a year, 2600 left", "user=ann: 130 of 1000 a year, 870 left"
+	acme := "customer=acme: 7400 of 10000 a year, 2600 left"
+	ann := "user=ann: 130 of 1000 a year, 870 left"
 	hidden := "token==" + rules.Digest("secret")
 	token := hidden + ": 5 of 500 a year, 495 left"
 	for entries, want := range map[string][]string{
@@ -182,7 +184,7 @@ func TestUsageInARealCluster(t *testing.T) {
 		}
 	}
 
-	heard := time.Now().Truncate(time.Second)
+	lastContact := time.Now().Truncate(time.Second)
 	s.usage()
 	s.Region("eu").Cut(true)
 	s.check("us", "customer=acme&hits=10", http.StatusOK)
@@ -190,16 +192,16 @@ func TestUsageInARealCluster(t *testing.T) {
 	if u.Budgets[0].Used != 7410 || len(u.Away) != 1 || u.Away[0].Region != "eu" {
 		t.Fatalf("while eu is cut off: have %+v", u)
 	}
-	if since := u.Away[0].Since; since.Before(heard) || since.After(time.Now()) {
-		t.Errorf("eu is away since %v, and has answered after %v", since, heard)
+	if since := u.Away[0].Since; since.Before(lastContact) || since.After(time.Now()) {
+		t.Errorf("eu is away since %v, and has answered after %v", since, lastContact)
 	}
 }
 
-// eventually fails unless have returns want in the end.
+// eventually polls have until it returns want, and fails the test on timeout.
 func (s shop) eventually(what, want string, have func() string) {
 	s.t.Helper()
 	got := have()
-	for deadline := time.Now().Add(shopPatience); got != want && time.Now().Before(deadline); got = have() {
+	for deadline := time.Now().Add(shopTimeout); got != want && time.Now().Before(deadline); got = have() {
 		time.Sleep(100 * time.Millisecond)
 	}
 	if got != want {
@@ -219,11 +221,12 @@ func TestAllPlacesShowTheSameUse(t *testing.T) {
 		{"customer=acme", "customer=acme", 7000, 399, 2600, numbers{"10000", "7400", "2600"}},
 		{"plan=paid user=ann", "user=ann", 700, 39, 260, numbers{"1000", "740", "260"}},
 	} {
-		query, want := strings.ReplaceAll(c.entries, " ", "&"), fmt.Sprint(c.want)
+		query := strings.ReplaceAll(c.entries, " ", "&")
+		want := fmt.Sprint(c.want)
 		s.check("us", fmt.Sprintf("%s&hits=%d", query, c.first), http.StatusOK)
 		s.check("eu", fmt.Sprintf("%s&hits=%d", query, c.second), http.StatusOK)
 		s.eventually("what eu knows", fmt.Sprint(c.left+1), func() string {
-			s.usage(strings.Fields(c.entries)...) // both are booked then
+			s.usage(strings.Fields(c.entries)...) // forces both charges to be committed
 			return fmt.Sprint(s.check("eu", query+"&hits=0", http.StatusOK))
 		})
 		if have := s.check("eu", query, http.StatusOK); fmt.Sprint(have) != c.want.Left.String() {
@@ -245,7 +248,8 @@ func TestAllPlacesShowTheSameUse(t *testing.T) {
 			t.Errorf("%s: explain says %+v, want %s", c.entries, l, want)
 		}
 		var u struct{ Budgets []numbers }
-		if s.read(&u, append([]string{"usage", "--domain", "shop"}, strings.Fields(c.entries)...)...); u.Budgets[0] != c.want {
+		s.read(&u, append([]string{"usage", "--domain", "shop"}, strings.Fields(c.entries)...)...)
+		if u.Budgets[0] != c.want {
 			t.Errorf("%s: usage says %v, want %s", c.entries, u, want)
 		}
 		s.eventually("top", "[{0.74 "+want+"}]", func() string {
@@ -260,7 +264,7 @@ func TestAllPlacesShowTheSameUse(t *testing.T) {
 		})
 	}
 
-	// Denials are shown only for a time, so each try has one.
+	// Denials expire from the view, so each attempt causes a new one.
 	s.eventually("3000 are denied in top", "true", func() string {
 		s.check("eu", "customer=acme&hits=3000", http.StatusTooManyRequests)
 		var top struct {
@@ -279,7 +283,7 @@ func TestAllPlacesShowTheSameUse(t *testing.T) {
 	})
 }
 
-func TestEditsSayWhichRatesBeginAnew(t *testing.T) {
+func TestEditsReportWhichRateLimitsReset(t *testing.T) {
 	t.Parallel()
 	const rate = "domain: shop\ndescriptors: [{key: ip, rate_limit: {unit: hour, requests_per_unit: 90, quota: {%s}}}]\n"
 	s := startShopWith(t, fmt.Sprintf(rate, ""))
@@ -290,11 +294,13 @@ func TestEditsSayWhichRatesBeginAnew(t *testing.T) {
 		}
 		return file
 	}
-	gone, same := write("domain: shop\n"), write(fmt.Sprintf(rate, ""))
-	smaller, local := write(fmt.Sprintf(rate, "burst: 60")), write(fmt.Sprintf(rate, "enforcement: per_region"))
+	gone := write("domain: shop\n")
+	same := write(fmt.Sprintf(rate, ""))
+	smaller := write(fmt.Sprintf(rate, "burst: 60"))
+	local := write(fmt.Sprintf(rate, "enforcement: per_region"))
 	for _, step := range []struct {
-		args []string
-		says bool
+		args  []string
+		warns bool
 	}{
 		{[]string{"diff", smaller}, false},
 		{[]string{"diff", local}, true},
@@ -306,14 +312,14 @@ func TestEditsSayWhichRatesBeginAnew(t *testing.T) {
 		{[]string{"apply", local}, true},
 	} {
 		code, stdout, stderr := s.run(append([]string{"rules"}, step.args...)...)
-		says := strings.Contains(stdout+stderr, "rate limits that reset, so earlier usage no longer counts: shop/ip\n")
-		if says != step.says || code > int(cli.No) {
+		warns := strings.Contains(stdout+stderr, "rate limits that reset, so earlier usage no longer counts: shop/ip\n")
+		if warns != step.warns || code > int(cli.No) {
 			t.Errorf("rules %s has the exit code %d and prints\n%s%s", step.args, code, stdout, stderr)
 		}
 	}
 }
 
-// An edit counts the customers of budgets that it concerns.
+// A rule edit reports how many budget accounts it affects.
 func TestAnEditCountsBudgetsInUse(t *testing.T) {
 	t.Parallel()
 	s := startShop(t)
@@ -331,7 +337,8 @@ func TestAnEditCountsBudgetsInUse(t *testing.T) {
 		LostKeys    int `json:"lost_keys"`
 		ChangedKeys int `json:"changed_keys"`
 	}
-	if s.read(&have, "rules", "apply", "--dry-run", file); have.LostKeys != 1 || have.ChangedKeys != 2 {
+	s.read(&have, "rules", "apply", "--dry-run", file)
+	if have.LostKeys != 1 || have.ChangedKeys != 2 {
 		t.Errorf("have %+v, want 1 lost and 2 changed", have)
 	}
 }

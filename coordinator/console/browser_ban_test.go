@@ -13,7 +13,8 @@ import (
 	"github.com/quorate/quorate/coordinator/console/browsertest"
 )
 
-// addressIsOnOneLine is true if the first row does not break the 15 characters at the end of its key.
+// addressIsOnOneLine is a JavaScript expression that is true if the IP address (the last 15 characters) in the first
+// row does not wrap.
 const addressIsOnOneLine = `(() => {
 	const text = document.querySelector('#keys button').lastChild, address = new Range()
 	address.setStart(text, text.length - 15)
@@ -22,7 +23,7 @@ const addressIsOnOneLine = `(() => {
 })()`
 
 func TestABanNamesItsRuleAndItsAddressIsNotBroken(t *testing.T) {
-	w := watch(t, `
+	w := startLiveConsole(t, `
 domain: shop
 enforcement: local_first
 descriptors:
@@ -39,7 +40,7 @@ descriptors:
 		w.Await(fmt.Sprint("the page fits ", width), browsertest.NothingIsCutOff)
 		w.Picture(fmt.Sprint("ban-", width))
 	}
-	w.checkComplaints()
+	w.checkBrowserErrors()
 }
 
 const banningPlans = `
@@ -59,7 +60,7 @@ descriptors:
     rate_limit: {unit: month, requests_per_unit: 100, quota: {algorithm: fixed_window, enforcement: local_first}}
 `
 
-func (w watched) looksRight(name string) {
+func (w liveConsole) checkLayouts(name string) {
 	w.t.Helper()
 	for _, width := range []int64{390, 1280} {
 		for _, scheme := range []string{"light", "dark"} {
@@ -71,11 +72,11 @@ func (w watched) looksRight(name string) {
 }
 
 func TestBansAreListedAndMarkedAndOnTheCustomersPage(t *testing.T) {
-	w := watch(t, banningPlans)
-	w.ask("us", "requests=free&org=polite")
+	w := startLiveConsole(t, banningPlans)
+	w.check("us", "requests=free&org=polite")
 	w.Await("the chart says that it sums a minute",
 		`(document.querySelector('#show').click(), document.querySelector('#legend-sum').checkVisibility())`)
-	w.ask("us", "tokens=free&org=acme0")
+	w.check("us", "tokens=free&org=acme0")
 	defer w.load("us", 30, func(n int) string { return fmt.Sprint("requests=free&org=acme", n%6) })()
 	w.shows("#bans-title", "Bans (6)")
 	w.Await("just the banned keys are marked", `document.querySelectorAll('#keys .banned').length === 6`)
@@ -84,7 +85,7 @@ func TestBansAreListedAndMarkedAndOnTheCustomersPage(t *testing.T) {
 	w.Await("the chart draws nothing as admitted",
 		`(document.querySelector('#show').click(), !document.querySelector('#chart').checkVisibility())`)
 	w.shows("#blank-says", "Every request is denied")
-	w.looksRight("bans")
+	w.checkLayouts("bans")
 	w.Do(chromedp.Click("#bans-pages .next"))
 	w.shows("#bans-pages", "6 to 6 of 6")
 
@@ -92,18 +93,18 @@ func TestBansAreListedAndMarkedAndOnTheCustomersPage(t *testing.T) {
 	w.Do(chromedp.SendKeys("#find", "org=acme0"+kb.Enter))
 	w.shows("#why", "Some requests are: "+banned)
 	w.shows("#bans li:only-child", "acme0")
-	ofTheBan, err := chromedp.Run(w, chromedp.Evaluate[string](`document.querySelector('#bans a').href`))
+	banURL, err := chromedp.Run(w, chromedp.Evaluate[string](`document.querySelector('#bans a').href`))
 	if err != nil {
 		t.Fatal(err)
 	}
-	page, _, _ := strings.Cut(ofTheBan, "?")
-	ofTheOrganisation := page + "?domain=shop&key.org=acme0"
-	for _, address := range []string{ofTheBan, ofTheOrganisation, ofTheOrganisation + "&key.tokens=free"} {
+	page, _, _ := strings.Cut(banURL, "?")
+	organisationURL := page + "?domain=shop&key.org=acme0"
+	for _, address := range []string{banURL, organisationURL, organisationURL + "&key.tokens=free"} {
 		w.Do(chromedp.Navigate(address))
 		w.shows("#standing", "Blocked")
 		w.shows("#blocks", banned)
 		w.shows("#denials", "The rate limit was exceeded.")
 	}
-	w.looksRight("banned-customer")
-	w.checkComplaints()
+	w.checkLayouts("banned-customer")
+	w.checkBrowserErrors()
 }

@@ -34,7 +34,8 @@ descriptors:
 		if err != nil {
 			t.Fatal(err)
 		}
-		if resp.Body.Close(); resp.StatusCode != want {
+		resp.Body.Close()
+		if resp.StatusCode != want {
 			t.Fatalf("%s: have %d, want %d", query, resp.StatusCode, want)
 		}
 	}

@@ -25,7 +25,7 @@ import (
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
 
-// plans has a day that begins at the time in its gap.
+// plans is a format string. Its argument is the time of day at which the daily budget resets.
 const plans = `
 domain: shop
 descriptors:
@@ -49,28 +49,29 @@ func must[A any](a A, err error) A {
 	return a
 }
 
-// says waits until an element has all these texts.
-func (s shop) says(id string, texts ...string) {
+// awaitText waits until an element contains all the texts.
+func (s shop) awaitText(id string, texts ...string) {
 	s.t.Helper()
 	for _, text := range texts {
 		s.Await(id+" says "+text, `document.getElementById('`+id+`')?.innerText.replace(/\s+/g, ' ').includes(`+strconv.Quote(text)+`)`)
 	}
 }
 
-// spend repeats a request until it is admitted: a region takes a moment to follow a record.
+// spend retries a request until it is admitted, because a changed record takes a moment to reach a region.
 func (s shop) spend(region, query string) {
 	s.t.Helper()
-	for end := time.Now().Add(time.Minute); ; time.Sleep(100 * time.Millisecond) {
+	for deadline := time.Now().Add(time.Minute); ; time.Sleep(100 * time.Millisecond) {
 		resp := must(http.Get(s.cluster.Region(region).URL + "/v1/check?domain=shop&" + query))
-		if resp.Body.Close(); resp.StatusCode == http.StatusOK {
+		resp.Body.Close()
+		if resp.StatusCode == http.StatusOK {
 			return
-		} else if time.Now().After(end) {
+		} else if time.Now().After(deadline) {
 			s.t.Fatalf("%s: have %s", query, resp.Status)
 		}
 	}
 }
 
-func (s shop) pictures(name string) {
+func (s shop) checkLayouts(name string) {
 	s.t.Helper()
 	schemes := []string{"light"}
 	if os.Getenv("PICTURES") != "" {
@@ -86,8 +87,8 @@ func (s shop) pictures(name string) {
 	}
 }
 
-// follow does what leads to a customer's page, and waits for that page.
-func (s shop) follow(action chromedp.Action[chromedp.Void]) {
+// openCustomerPage performs an action that navigates to a customer's page, and waits for it to load.
+func (s shop) openCustomerPage(action chromedp.Action[chromedp.Void]) {
 	s.t.Helper()
 	s.Do(action, chromedp.WaitVisible("#figures b"))
 }
@@ -98,15 +99,16 @@ func (s shop) asBilling() context.Context {
 	return metadata.AppendToOutgoingContext(s.t.Context(), quoratev1.UserHeader, "billing")
 }
 
-// openShop starts a cluster in which ann has spent more than their limit on a day that ends after some time. If a busy machine
-// has missed that day, it begins again with more time.
+// openShop starts a cluster in which ann has exceeded their limit, in a daily period that ends after the given
+// duration. If a busy machine misses that period, it retries with twice the time.
 func openShop(t *testing.T, day time.Duration) shop {
 	ends := time.Now().Add(day).UTC()
 	s := shop{t: t, cluster: must(quoratetest.Start(t.Context(), quoratetest.Config{Rules: fmt.Sprintf(plans, ends.Format(time.TimeOnly))}))}
 	t.Cleanup(func() { s.cluster.Close() })
 	s.conn = must(grpc.NewClient(s.cluster.CoordinatorAddr, grpc.WithTransportCredentials(insecure.NewCredentials())))
 	t.Cleanup(func() { s.conn.Close() })
-	ctx, customers := s.asBilling(), quoratev1.NewCustomersClient(s.conn)
+	ctx := s.asBilling()
+	customers := quoratev1.NewCustomersClient(s.conn)
 	must(customers.SetCustomer(ctx, &quoratev1.SetCustomerRequest{Domain: "shop", Keys: ann, Limit: new(uint32(4000)), Reason: "signed up"}))
 	must(customers.TopUpCustomer(ctx, &quoratev1.TopUpCustomerRequest{Domain: "shop", Keys: ann, Amount: 2500, Id: "order-17"}))
 	s.spend("us", "customer=ann&hits=4500")
@@ -123,15 +125,17 @@ func TestCustomerInARealCluster(t *testing.T) {
 	defer cluster.Close()
 	s.server = httptest.NewServer(console.New(console.Config{Cluster: cluster}))
 	defer s.server.Close()
-	ctx, customers := s.asBilling(), quoratev1.NewCustomersClient(s.conn)
+	ctx := s.asBilling()
+	customers := quoratev1.NewCustomersClient(s.conn)
 	s.View = browsertest.Open(t, browsertest.Start(t), s.server.URL+"/console/customer?domain=shop&key.customer=ann")
-	s.says("periods", "closed Charged 4,500 From balance 500 Limit 4,000")
+	s.awaitText("periods", "closed Charged 4,500 From balance 500 Limit 4,000")
 	must(customers.SetCustomer(ctx, &quoratev1.SetCustomerRequest{Domain: "shop", Keys: ann, Limit: new(uint32(20_000)), Reason: "upgraded"}))
 	s.spend("eu", "customer=ann&hits=7400")
-	s.says("figures", "Used 7,400 of 20,000 (37 %)", "Balance 2,000", "Left 14,600")
-	s.says("edits", "Changed the limit from 4,000 to 20,000", "Topped up 2,500 (order-17)", "By billing (name not verified).")
-	s.says("standing", "Not blocked")
-	s.pictures("customer")
+	s.awaitText("figures", "Used 7,400 of 20,000 (37 %)", "Balance 2,000", "Left 14,600")
+	s.awaitText("edits", "Changed the limit from 4,000 to 20,000", "Topped up 2,500 (order-17)",
+		"By billing (name not verified).")
+	s.awaitText("standing", "Not blocked")
+	s.checkLayouts("customer")
 
 	s.reachFromTheList()
 	s.searchAndMarkup()
@@ -140,52 +144,52 @@ func TestCustomerInARealCluster(t *testing.T) {
 		Domain: "shop", Keys: []*quoratev1.BlockKey{{Entries: []*quoratev1.Entry{{Key: "customer", Value: "ann"}}}}, Reason: "unpaid",
 	}))
 	s.Do(chromedp.Navigate(s.server.URL+"/"), chromedp.SendKeys("#find", "shop customer=ann"+kb.Enter))
-	s.says("why", "Yes: customer=ann is blocked, with no expiry.")
+	s.awaitText("why", "Yes: customer=ann is blocked, with no expiry.")
 	s.cluster.Region("eu").Cut(true)
-	s.follow(chromedp.Click("#customer"))
-	s.says("blocks", "customer=ann is blocked", "unpaid")
-	s.says("regions", "eu unreachable since")
-	s.says("doubts", "eu is unreachable")
-	s.pictures("customer-blocked")
+	s.openCustomerPage(chromedp.Click("#customer"))
+	s.awaitText("blocks", "customer=ann is blocked", "unpaid")
+	s.awaitText("regions", "eu unreachable since")
+	s.awaitText("doubts", "eu is unreachable")
+	s.checkLayouts("customer-blocked")
 	if all := s.Complaints(); len(all) > 0 {
 		t.Errorf("the browser complains: %s", strings.Join(all, "\n"))
 	}
 	s.server.Close()
-	s.says("problem", "Showing data from")
-	s.says("figures", "Used 7,400")
+	s.awaitText("problem", "Showing data from")
+	s.awaitText("figures", "Used 7,400")
 }
 
 func (s shop) reachFromTheList() {
 	s.Do(chromedp.Navigate(s.server.URL + "/"))
-	s.says("keys", "custom 20,000 a day + 2,000 balance")
-	s.says("why", "7,400 of 20,000 are used (37 %), and 14,600 are left with the balance of 2,000")
-	s.pictures("customer-in-list")
-	s.follow(chromedp.Click("#keys a"))
-	s.says("title", "customer=ann")
+	s.awaitText("keys", "custom 20,000 a day + 2,000 balance")
+	s.awaitText("why", "7,400 of 20,000 are used (37 %), and 14,600 are left with the balance of 2,000")
+	s.checkLayouts("customer-in-list")
+	s.openCustomerPage(chromedp.Click("#keys a"))
+	s.awaitText("title", "customer=ann")
 }
 
 func (s shop) searchAndMarkup() {
-	const evil = `<img src=x onerror=hacked=1>"'&amp;#?+%`
+	const xssPayload = `<img src=x onerror=hacked=1>"'&amp;#?+%`
 	must(quoratev1.NewCustomersClient(s.conn).TopUpCustomer(s.t.Context(), &quoratev1.TopUpCustomerRequest{
-		Domain: "shop", Keys: map[string]string{"wallet": evil}, Amount: 300, Id: evil, Reason: evil,
+		Domain: "shop", Keys: map[string]string{"wallet": xssPayload}, Amount: 300, Id: xssPayload, Reason: xssPayload,
 	}))
 	s.Do(chromedp.Navigate(s.server.URL + "/console/customer"))
-	s.says("accounts", "custom 20,000 a day", "prepaid, 300 balance")
+	s.awaitText("accounts", "custom 20,000 a day", "prepaid, 300 balance")
 	s.Picture("customers")
-	s.follow(chromedp.Click(`#accounts a[href*="wallet"]`))
-	s.says("title", "wallet="+evil)
-	s.says("edits", "Topped up 300 ("+evil+")")
-	s.says("periods", "now Charged 0 From balance 0 Limit none")
+	s.openCustomerPage(chromedp.Click(`#accounts a[href*="wallet"]`))
+	s.awaitText("title", "wallet="+xssPayload)
+	s.awaitText("edits", "Topped up 300 ("+xssPayload+")")
+	s.awaitText("periods", "now Charged 0 From balance 0 Limit none")
 	s.Picture("customer-prepaid")
 	if s.Is(`window.hacked || document.querySelector('main img')`) {
 		s.t.Error("a value has become a part of the page")
 	}
 	s.Do(chromedp.SendKeys("#find", "client=bob"+kb.Enter))
-	s.says("problem", `No rule has the key "client"`)
+	s.awaitText("problem", `No rule has the key "client"`)
 	s.Do(chromedp.Navigate(s.server.URL + "/console/customer"))
 	s.Do(chromedp.SendKeys("#find", "shop customer=bob"+kb.Enter), chromedp.WaitVisible("#problem"))
-	s.says("problem", "No customer has customer=bob", "A new customer would get this: 1,000 a day")
+	s.awaitText("problem", "No customer has customer=bob", "A new customer would get this: 1,000 a day")
 	s.spend("us", "customer=bob")
-	s.says("says", "1,000 a day, set by the rules.")
-	s.says("edits-say", "This customer has no record")
+	s.awaitText("says", "1,000 a day, set by the rules.")
+	s.awaitText("edits-say", "This customer has no record")
 }

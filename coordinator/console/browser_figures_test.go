@@ -12,25 +12,25 @@ import (
 // text is a JavaScript expression for the text of an element.
 func text(id string) string { return `document.getElementById('` + id + `').textContent` }
 
-// Every count of denials says that it lacks the region that is cut off, and only as long as it does.
+// Every denial count must note that it excludes a partitioned region, but only while the partition lasts.
 func testUnknown(t *testing.T, browser context.Context) {
 	s := startStory(t, 90+55)
 	v := browsertest.Open(t, browser, serve(t, s, Config{}))
-	doubts := map[string]string{
+	caveats := map[string]string{
 		"denied-is": "at least", "happens": "Denials in Frankfurt are unknown", "parts": "denials unknown",
 		"fourth": "at least", "found": "Requests in Frankfurt are missing",
 		"why": "exclude what Frankfurt admitted and denied",
 	}
-	for id, doubt := range doubts {
-		v.Await(id+" says "+doubt, text(id)+`.includes('`+doubt+`')`)
+	for id, caveat := range caveats {
+		v.Await(id+" says "+caveat, text(id)+`.includes('`+caveat+`')`)
 	}
 	s.set(func(s *story) { s.second = 90 + 66 })
-	for id, doubt := range doubts {
-		v.Await(id+" is sure again", `!`+text(id)+`.includes('`+doubt+`')`)
+	for id, caveat := range caveats {
+		v.Await(id+" is sure again", `!`+text(id)+`.includes('`+caveat+`')`)
 	}
 }
 
-// The crowd in Tokyo uses the whole limit. So what is admitted reaches the line, and the denials begin where it ends.
+// The spike in Tokyo uses the whole limit, so admitted traffic reaches the limit line, and denials are stacked on top.
 func testDenialsInTheChart(t *testing.T, browser context.Context) {
 	v := browsertest.Open(t, browser, serve(t, startStory(t, 90+79), Config{}))
 	v.Await("the page is complete", complete)

@@ -20,14 +20,14 @@ import (
 	"github.com/quorate/quorate/deployments/quoratetest"
 )
 
-// watched is a real cluster, with its console in a browser.
-type watched struct {
+// liveConsole is a real cluster, with its console in a browser.
+type liveConsole struct {
 	*browsertest.View
 	t       *testing.T
 	cluster *quoratetest.Cluster
 }
 
-func watch(t *testing.T, rules string) watched {
+func startLiveConsole(t *testing.T, rules string) liveConsole {
 	c, err := quoratetest.Start(t.Context(), quoratetest.Config{Rules: rules})
 	if err != nil {
 		t.Fatal(err)
@@ -37,10 +37,10 @@ func watch(t *testing.T, rules string) watched {
 	t.Cleanup(func() { cluster.Close() })
 	server := httptest.NewServer(console.New(console.Config{Cluster: cluster}))
 	t.Cleanup(server.Close)
-	return watched{browsertest.Open(t, browsertest.Start(t), server.URL), t, c}
+	return liveConsole{browsertest.Open(t, browsertest.Start(t), server.URL), t, c}
 }
 
-func (w watched) ask(region, query string) (status int) {
+func (w liveConsole) check(region, query string) (status int) {
 	resp, err := http.Get(w.cluster.Region(region).URL + "/v1/check?domain=shop&" + query)
 	if err != nil {
 		w.t.Error(err)
@@ -51,13 +51,13 @@ func (w watched) ask(region, query string) (status int) {
 }
 
 // load sends requests until it is stopped.
-func (w watched) load(region string, perSecond time.Duration, query func(n int) string) (stop func()) {
+func (w liveConsole) load(region string, perSecond time.Duration, query func(n int) string) (stop func()) {
 	ctx, cancel := context.WithCancel(w)
 	var running sync.WaitGroup
 	running.Go(func() {
 		tick := time.Tick(time.Second / perSecond)
 		for n := 0; ctx.Err() == nil; n++ {
-			w.ask(region, query(n))
+			w.check(region, query(n))
 			<-tick
 		}
 	})
@@ -67,19 +67,19 @@ func (w watched) load(region string, perSecond time.Duration, query func(n int) 
 	}
 }
 
-func (w watched) shows(selector, text string) {
+func (w liveConsole) shows(selector, text string) {
 	w.t.Helper()
 	w.Await(selector+" has "+text, fmt.Sprintf("document.querySelector(%q)?.innerText.includes(%q)", selector, text))
 }
 
-func (w watched) checkComplaints() {
+func (w liveConsole) checkBrowserErrors() {
 	if all := w.Complaints(); len(all) > 0 {
 		w.t.Errorf("the browser complains: %s", strings.Join(all, "\n"))
 	}
 }
 
 func TestAFloodUnderALocalFirstRateIsOnTheFirstPage(t *testing.T) {
-	w := watch(t, `
+	w := startLiveConsole(t, `
 domain: shop
 enforcement: local_first
 descriptors:
@@ -105,11 +105,11 @@ descriptors:
 	w.Show(390, 1400, "dark")
 	w.Await("the page fits a phone", browsertest.NothingIsCutOff)
 	w.Picture("local-first-phone-dark")
-	w.checkComplaints()
+	w.checkBrowserErrors()
 }
 
 func TestDeniedKeysOfEveryKindOfLimitAreListed(t *testing.T) {
-	w := watch(t, `
+	w := startLiveConsole(t, `
 domain: shop
 descriptors:
 - {key: strict, rate_limit: {unit: hour, requests_per_unit: 4}}
@@ -134,11 +134,11 @@ descriptors:
 	}
 	w.Picture("every-kind-desk-light")
 
-	for w.ask("eu", "strict=locked&hits=4") != http.StatusOK && !t.Failed() && w.Err() == nil {
+	for w.check("eu", "strict=locked&hits=4") != http.StatusOK && !t.Failed() && w.Err() == nil {
 		t.Log("the lease has not come in time")
 	}
 	w.Do(chromedp.SendKeys("#find", "strict=locked"+kb.Enter))
 	w.shows("#why-for", "strict=locked")
 	w.shows("#why", "Yes: its limit is exhausted.")
-	w.checkComplaints()
+	w.checkBrowserErrors()
 }

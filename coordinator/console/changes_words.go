@@ -8,14 +8,15 @@ import (
 )
 
 var (
-	// nextPart finds where a rules.Summary goes on with another rule, or with the number of those that it leaves out.
-	nextPart = regexp.MustCompile(`, ([-+~] |\d+ more$)`)
-	ofRegion = regexp.MustCompile(`^region (.+): (drained|removed|weight \d+)$`)
+	// nextPart matches the separator before the next rule in a rules.Summary, or before its count of omitted rules.
+	nextPart   = regexp.MustCompile(`, ([-+~] |\d+ more$)`)
+	regionEdit = regexp.MustCompile(`^region (.+): (drained|removed|weight \d+)$`)
 )
 
-// sayEdit words the short text that the history keeps of an edit, one line for each rule. A text that it does not know stays.
+// sayEdit expands the history's summary of an edit into sentences, one per rule. Unrecognized text is returned
+// unchanged.
 func sayEdit(text string) (lines []string) {
-	if m := ofRegion.FindStringSubmatch(text); m != nil {
+	if m := regionEdit.FindStringSubmatch(text); m != nil {
 		if strings.HasPrefix(m[2], "weight") {
 			return []string{"Region " + m[1] + " now has " + m[2]}
 		}
@@ -33,12 +34,12 @@ func sayEdit(text string) (lines []string) {
 	for part := range strings.SplitSeq(nextPart.ReplaceAllString(text, "\n$1"), "\n") {
 		switch sign, rest, _ := strings.Cut(part, " "); {
 		case sign == "+":
-			part = "Added the rule for " + sayRule(rest)
+			part = "Added the rule for " + describeRule(rest)
 		case sign == "-":
-			part = "Removed the rule for " + sayRule(rest)
+			part = "Removed the rule for " + describeRule(rest)
 		case sign == "~":
-			id, how, _ := strings.Cut(rest, ": ")
-			part = "Changed the rule for " + sayRule(id) + ": " + how
+			id, detail, _ := strings.Cut(rest, ": ")
+			part = "Changed the rule for " + describeRule(id) + ": " + detail
 		case rest == "more":
 			part = "… and " + part
 		}
@@ -47,8 +48,8 @@ func sayEdit(text string) (lines []string) {
 	return lines
 }
 
-// sayRule words the id of a rule: shop/user|path=/cart is "user, path=/cart in shop".
-func sayRule(id string) string {
+// describeRule formats a rule id: shop/user|path=/cart becomes "user, path=/cart in shop".
+func describeRule(id string) string {
 	domain, path, ok := strings.Cut(id, "/")
 	if !ok {
 		return "the domain " + domain
@@ -56,21 +57,21 @@ func sayRule(id string) string {
 	return strings.ReplaceAll(path, "|", ", ") + " in " + domain
 }
 
-// sayLimit words a temporary limit, or a reset.
+// sayLimit describes a temporary limit or a reset.
 func sayLimit(l *quoratev1.TemporaryLimit) string {
-	whose := l.GetDescriptor_() + " in " + l.GetDomain()
+	subject := l.GetDescriptor_() + " in " + l.GetDomain()
 	switch {
 	case l.GetUntilS() == 0:
-		return whose + " had its usage reset"
+		return subject + " had its usage reset"
 	case strings.HasPrefix(l.GetLimit(), "0 "):
-		return whose + " is blocked until " + clock(l.GetUntilS())
+		return subject + " is blocked until " + clock(l.GetUntilS())
 	case l.GetRuleLimit() == "":
-		return whose + " has " + l.GetLimit() + " until " + clock(l.GetUntilS())
+		return subject + " has " + l.GetLimit() + " until " + clock(l.GetUntilS())
 	}
-	return whose + " has " + l.GetLimit() + " instead of " + l.GetRuleLimit() + ", until " + clock(l.GetUntilS())
+	return subject + " has " + l.GetLimit() + " instead of " + l.GetRuleLimit() + ", until " + clock(l.GetUntilS())
 }
 
-// sayWho says who has made a change. A name that a certificate proves is a role and a name.
+// sayWho describes the author of a change. A name authenticated by a certificate has the form ROLE/NAME.
 func sayWho(who string, proven bool) string {
 	if who == "" || who == "unknown" {
 		return ""

@@ -12,7 +12,7 @@ import (
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
 
-// customer names one budget of one customer. People share the address of their page, so its query must stay readable:
+// customer identifies one budget of one customer. Users share links to its page, so the query format must not change:
 //
 //	console/customer?domain=shop&key.customer=ann&budget=monthly
 type customer struct {
@@ -22,7 +22,7 @@ type customer struct {
 
 const keyPrefix = "key."
 
-// customerOf returns whose budget b is. A rate (nil) and a limit that requests bring belong to no customer.
+// customerOf returns the customer that owns b. It has no keys for a rate limit (nil) or a per-request override.
 func customerOf(domain string, b *quoratev1.BudgetUsage) customer {
 	if b.GetOverride() {
 		return customer{}
@@ -30,7 +30,7 @@ func customerOf(domain string, b *quoratev1.BudgetUsage) customer {
 	return customer{domain, b.GetName(), b.GetKeys()}
 }
 
-func customerIn(query url.Values) customer {
+func customerFromQuery(query url.Values) customer {
 	c := customer{query.Get("domain"), query.Get("budget"), map[string]string{}}
 	for name := range query {
 		if key, ok := strings.CutPrefix(name, keyPrefix); ok {
@@ -40,7 +40,7 @@ func customerIn(query url.Values) customer {
 	return c
 }
 
-// query is what customerIn reads, "" for no customer.
+// query is the inverse of customerFromQuery. It returns "" if there are no keys.
 func (c customer) query() string {
 	if len(c.keys) == 0 {
 		return ""
@@ -55,11 +55,11 @@ func (c customer) query() string {
 	return query.Encode()
 }
 
-// entries returns the keys as a descriptor has them, sorted.
+// entries returns the keys as descriptor entries, sorted.
 func (c customer) entries() (all []*quoratev1.Entry) {
 	for _, key := range slices.Sorted(maps.Keys(c.keys)) {
 		e := &quoratev1.Entry{Key: key, Value: c.keys[key]}
-		first, _, _ := strings.Cut(key, "#") // the second of two equal keys is key#2
+		first, _, _ := strings.Cut(key, "#") // a repeated key is stored as key#2
 		if _, repeated := c.keys[first]; repeated {
 			e.Key = first
 		}
@@ -68,7 +68,7 @@ func (c customer) entries() (all []*quoratev1.Entry) {
 	return all
 }
 
-// String escapes characters that do not print, as the list of keys does. Otherwise one customer could look like another.
+// String formats the keys with unprintable characters escaped, so that one customer cannot be mistaken for another.
 func (c customer) String() string {
 	var parts []string
 	for _, e := range c.entries() {
@@ -87,60 +87,60 @@ func (s *Server) getCustomer(ctx context.Context, c customer) (*quoratev1.GetCus
 		&quoratev1.GetCustomerRequest{Domain: c.domain, Keys: c.keys, Budget: c.budget})
 }
 
-// account answers with all that a customer's page shows.
+// account serves all the data for a customer's page.
 func (s *Server) account(w http.ResponseWriter, r *http.Request) {
-	c := customerIn(r.URL.Query())
-	has, err := s.getCustomer(r.Context(), c)
-	if err == nil && isOnlyRate(has.GetCustomer()) {
+	c := customerFromQuery(r.URL.Query())
+	resp, err := s.getCustomer(r.Context(), c)
+	if err == nil && isOnlyRate(resp.GetCustomer()) {
 		err = refusal{"no budget applies to this customer"}
 	}
-	// An organisation can have several budgets, or only what is below it.
+	// An organisation may have several budgets, or only the accounts below it.
 	mayBeOrganisation := isRefusal(err) && c.budget == "" && len(c.keys) > 0
 	if err != nil && !mayBeOrganisation {
 		answer(w, troubleOf(err))
 		return
 	}
-	belongs := s.organisationOf(r.Context(), c)
+	org := s.organisationOf(r.Context(), c)
 	blocks, blocksErr := s.blocks(r.Context(), c.domain, c.entries())
 	denials, denialsErr := s.denials(r.Context(), c)
-	seen := belongs.seen || len(blocks)+len(denials) > 0
+	seen := org.seen || len(blocks)+len(denials) > 0
 	if err != nil && !seen {
 		answer(w, troubleOf(err))
 		return
 	}
 	out := account{Text: c.String(), Where: c.domain, Doubts: []string{}}
 	if err == nil {
-		out = sayAccount(has)
-		shown := customerOf(c.domain, usageOf(has.GetCustomer())).query()
-		isShown := func(one row) bool { return one.Customer == shown }
-		belongs.Budgets = slices.DeleteFunc(belongs.Budgets, isShown)
-		belongs.Meters = slices.DeleteFunc(belongs.Meters, isShown)
+		out = describeAccount(resp)
+		shown := customerOf(c.domain, usageOf(resp.GetCustomer())).query()
+		isShown := func(candidate row) bool { return candidate.Customer == shown }
+		org.Budgets = slices.DeleteFunc(org.Budgets, isShown)
+		org.Meters = slices.DeleteFunc(org.Meters, isShown)
 	}
-	out.Organisation = belongs
-	out.UsedUp = belongs.sayUsedUp(denials)
-	out.Denials = s.sayDenials(r.Context(), denials)
+	out.Organisation = org
+	out.UsedUp = org.describeExhausted(denials)
+	out.Denials = s.describeDenials(r.Context(), denials)
 	if denialsErr != nil {
 		out.Doubts = append(out.Doubts, "The latest denials are unavailable. "+sayCause(denialsErr))
 	}
 	out.Blocks = blocks
 	if blocksErr != nil {
-		out.BlocksProblem = sayBlocksProblem(blocksErr)
+		out.BlocksProblem = describeBlocksError(blocksErr)
 	}
-	if !seen && !hasTraces(has) && belongs.complete && blocksErr == nil {
+	if !seen && !hasRecordOrUsage(resp) && org.complete && blocksErr == nil {
 		out.Nobody = "No customer has " + out.Text + ": there is no record, usage or block for it. Check the spelling. " +
 			"A new customer would get this: " + out.Says
 	}
 	answer(w, out)
 }
 
-// isOnlyRate reports whether a customer has an own rate, and neither a budget nor the record of one.
+// isOnlyRate reports whether a customer has a custom rate limit, but neither a budget nor a budget record.
 func isOnlyRate(c *quoratev1.Customer) bool {
 	return c.GetRate() != "" && c.GetPer() == "" && c.GetVersion() == 0
 }
 
-// hasTraces reports whether a customer has a record, or has used their budget. GetCustomer also answers for others.
-func hasTraces(has *quoratev1.GetCustomerResponse) bool {
-	c := has.GetCustomer()
-	hasUse := c.GetUsed() > 0 || c.GetPeriod().GetCharged() > 0 || len(has.GetClosedPeriods()) > 0
-	return c.GetVersion() > 0 || hasUse
+// hasRecordOrUsage reports whether a customer exists. GetCustomer also succeeds for keys that were never used.
+func hasRecordOrUsage(resp *quoratev1.GetCustomerResponse) bool {
+	c := resp.GetCustomer()
+	hasUsage := c.GetUsed() > 0 || c.GetPeriod().GetCharged() > 0 || len(resp.GetClosedPeriods()) > 0
+	return c.GetVersion() > 0 || hasUsage
 }

@@ -14,10 +14,10 @@ import (
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
 
-func TestTheAddressOfACustomerNamesThem(t *testing.T) {
+func TestCustomerQueryRoundTrips(t *testing.T) {
 	want := customer{"my shop", "per month", map[string]string{"domain": "a&b=c#d", "budget": "+%", "tag": "x", "tag#2": "=9f", "empty": ""}}
 	query, err := url.ParseQuery(want.query())
-	if have := customerIn(query); err != nil || !reflect.DeepEqual(have, want) {
+	if have := customerFromQuery(query); err != nil || !reflect.DeepEqual(have, want) {
 		t.Errorf("have %#v, %v", have, err)
 	}
 	if have := want.String(); have != "budget=+%, domain=a&b=c#d, empty=, tag=x, tag==9f" {
@@ -83,7 +83,7 @@ func TestEditsSayWhatHasChanged(t *testing.T) {
 		{OwnLimit: new(uint32(9000)), Anchor: "2026-01-31", TopUpId: "refund-2", TopUp: -400, Who: "unknown (not proven)"},
 		{},
 	}
-	words := func() (lines []string) {
+	describe := func() (lines []string) {
 		all, _ := edits(kept)
 		for _, c := range all {
 			lines = append(lines, strings.Join(c.Lines, "; ")+". "+c.By)
@@ -96,13 +96,13 @@ func TestEditsSayWhatHasChanged(t *testing.T) {
 		"Changed the limit from 0 to 9,000. By eve (name not verified).",
 		"Set a custom limit of 0; Set the billing anchor to 31 Jan 2026. By stripe (billing).",
 	}
-	if have := words(); !reflect.DeepEqual(have, want) {
+	if have := describe(); !reflect.DeepEqual(have, want) {
 		t.Errorf("have %q", have)
 	}
 	for len(kept) < keptEdits {
 		kept = append(kept, &quoratev1.CustomerEdit{TopUpId: "a", TopUp: 1})
 	}
-	if have := words()[keptEdits-1]; have != "Changed the record. By stripe (billing)." {
+	if have := describe()[keptEdits-1]; have != "Changed the record. By stripe (billing)." {
 		t.Errorf("the oldest of ten, before which nothing is known: have %q", have)
 	}
 }
@@ -111,7 +111,8 @@ func TestAPeriodNamesTheRegionsThatWereAway(t *testing.T) {
 	day := func(month time.Month, date int) *timestamppb.Timestamp {
 		return timestamppb.New(time.Date(2026, month, date, 0, 0, 0, 0, time.UTC))
 	}
-	have := sayPeriod(&quoratev1.CustomerPeriod{Start: day(1, 31), End: day(2, 28), Limit: 1000, Charged: 1250, FromBalance: 250, AwayAtEnd: []string{"eu"}})
+	have := describePeriod(&quoratev1.CustomerPeriod{Start: day(1, 31), End: day(2, 28), Limit: 1000, Charged: 1250,
+		FromBalance: 250, AwayAtEnd: []string{"eu"}})
 	want := period{
 		When: "31 Jan – 28 Feb 2026", Limit: "1,000", Charged: "1,250", FromBalance: "250", Used: 1,
 		Note: "Unreachable when it ended: eu. Some usage from there is charged in a later period.",

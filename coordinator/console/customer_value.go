@@ -11,31 +11,32 @@ import (
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
 
-// holder is a key of a domain that has the value of a search, like org=acme for acme.
+// holder is a key that has the searched value, like org=acme for "acme".
 type holder struct {
 	customer
-	// accounts are those of its budgets and meters that were found. It has none if it is only blocked, or only has rates.
+	// accounts are the matching budgets and meters. There are none if the customer only has blocks or rate limits.
 	accounts []*quoratev1.BudgetUsage
 }
 
-// holdersOf returns who has a value in these domains.
+// holdersOf returns the keys that have value in any of the domains.
 func (s *Server) holdersOf(ctx context.Context, set *rules.Set, domains []string, value string) ([]holder, error) {
 	found, err := askEach(domains, func(domain string) ([]holder, error) {
 		for _, spelled := range spellingsOf(set, domain, value) {
-			accounts, _, err := s.below(ctx, domain, []*quoratev1.Entry{{Value: spelled}})
+			accounts, _, err := s.accountsBelow(ctx, domain, []*quoratev1.Entry{{Value: spelled}})
 			if err != nil && !isRefusal(err) { // a domain without budgets has no accounts
 				return nil, err
 			}
-			if holders := holdersAmong(domain, accounts, spelled); len(holders) > 0 {
-				return holders, nil
+			if matches := groupByKey(domain, accounts, spelled); len(matches) > 0 {
+				return matches, nil
 			}
 		}
-		return s.holdersWithoutAccounts(ctx, set, domain, value)
+		return s.findWithoutAccounts(ctx, set, domain, value)
 	})
 	return slices.Concat(found...), err
 }
 
-// spellingsOf returns a value, after its folded form if some key of the domain ignores case.
+// spellingsOf returns the forms of value to search for. The case-folded form comes first, if any key of the domain
+// ignores case.
 func spellingsOf(set *rules.Set, domain, value string) []string {
 	for key := range variableKeys(set, domain) {
 		if folded := foldedValue(set, domain, key, value); folded != value {
@@ -49,8 +50,8 @@ func foldedValue(set *rules.Set, domain, key, value string) string {
 	return set.Folded(domain, []rules.Entry{{Key: key, Value: value}})[0].Value
 }
 
-// holdersAmong groups accounts by the key that has the value. A hidden value stays a digest.
-func holdersAmong(domain string, accounts []*quoratev1.BudgetUsage, value string) (all []holder) {
+// groupByKey groups accounts by the key that has value. A hashed value remains a digest.
+func groupByKey(domain string, accounts []*quoratev1.BudgetUsage, value string) (all []holder) {
 	for _, b := range accounts {
 		for _, key := range slices.Sorted(maps.Keys(b.GetKeys())) {
 			have := b.GetKeys()[key]
@@ -68,9 +69,8 @@ func holdersAmong(domain string, accounts []*quoratev1.BudgetUsage, value string
 	return all
 }
 
-// holdersWithoutAccounts finds those who have the value in a block, in an own rate, or in a recent request or
-// denial.
-func (s *Server) holdersWithoutAccounts(ctx context.Context, set *rules.Set, domain, value string) ([]holder, error) {
+// findWithoutAccounts searches for value in blocks, custom rate limits, and recent requests and denials.
+func (s *Server) findWithoutAccounts(ctx context.Context, set *rules.Set, domain, value string) ([]holder, error) {
 	keys := slices.Sorted(maps.Keys(variableKeys(set, domain)))
 	found, err := askEach(keys, func(key string) ([]holder, error) {
 		c := customer{domain: domain, keys: map[string]string{key: shownValue(set, domain, key, value)}}
@@ -78,10 +78,10 @@ func (s *Server) holdersWithoutAccounts(ctx context.Context, set *rules.Set, dom
 		if err != nil && !isRefusal(err) {
 			return nil, err
 		}
-		// The leader follows only a few searches at a time, so all keys share one.
+		// The leader tracks only a few searches at a time, so all keys share one.
 		rates, err := s.ratesOf(ctx, set, c, c.keys[key])
-		denials, _ := s.denials(ctx, c) // the page says if they are not known
-		if len(blocks)+len(denials) > 0 || slices.ContainsFunc(rates, rate.isSeen) {
+		denials, _ := s.denials(ctx, c) // the customer's page reports this error
+		if len(blocks)+len(denials) > 0 || slices.ContainsFunc(rates, rateLimit.isSeen) {
 			return []holder{{customer: c}}, nil
 		}
 		return nil, err
@@ -89,7 +89,7 @@ func (s *Server) holdersWithoutAccounts(ctx context.Context, set *rules.Set, dom
 	return slices.Concat(found...), err
 }
 
-// shownValue returns the digest of a value that a rule hides under this key, so that no address of a page has it.
+// shownValue returns value, or its digest if a rule hashes this key, so that secrets never appear in a URL.
 func shownValue(set *rules.Set, domain, key, value string) string {
 	value = foldedValue(set, domain, key, value)
 	for _, rule := range set.Rules() {
@@ -102,7 +102,7 @@ func shownValue(set *rules.Set, domain, key, value string) string {
 	return value
 }
 
-// listed leads to the holder's only account, or else to the page that has them all.
+// listed returns a search result that links to the only account, or else to the page that lists them all.
 func (h holder) listed() listed {
 	out := listed{Customer: h.query(), Text: h.String(), Where: h.domain}
 	switch {
@@ -116,7 +116,7 @@ func (h holder) listed() listed {
 	return out
 }
 
-// nobodyHas is the answer to a search without a result.
+// nobodyHas returns the message for a search without results.
 func nobodyHas(value string) string {
 	return "No customer has the value " + strconv.Quote(value) + ": there is no record, usage or block for it. " +
 		"The search needs the whole value, and is case-sensitive."

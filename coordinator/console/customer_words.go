@@ -11,47 +11,47 @@ import (
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
 
-// keptEdits is how many changes a record remembers.
+// keptEdits is how many changes a record retains.
 const keptEdits = 10
 
-// account is a customer's page in words. Only the page reads it, so the names may change.
+// account is the view model of a customer's page. Only the page reads it, so the names may change.
 type account struct {
 	Text  string `json:"text"`
 	Where string `json:"where"`
-	// Nobody is set if the coordinators know nothing of the customer. The page then shows it in place of all else.
+	// Nobody is set if the coordinators have no data on the customer. The page then shows only this message.
 	Nobody string `json:"nobody,omitempty"`
-	// Kind is "budget" or "meter". It is empty if the keys name no single one.
-	// Then only Organisation and Blocks are known.
+	// Kind is "budget" or "meter". It is empty if the keys do not identify a single one, and the fields that describe a
+	// budget are then unset.
 	Kind         string       `json:"kind"`
 	Organisation organisation `json:"organisation"`
 	Says         string       `json:"says"`
-	// Used is the part of the limit that is used, null without a limit.
+	// Used is the fraction of the limit in use, or null if there is no limit.
 	Used    *float64 `json:"used"`
 	Spent   bool     `json:"spent"` // nothing is left
 	Figures []figure `json:"figures"`
-	// Doubts say what the figures lack, and what has no effect.
+	// Doubts are warnings about incomplete figures, and about settings that have no effect.
 	Doubts  []string `json:"doubts"`
 	AsOf    string   `json:"as_of"`
 	Regions []share  `json:"regions"`
-	// LocalFirst says that each region may spend all that is left.
+	// LocalFirst is set if each region may spend the whole remainder.
 	LocalFirst bool `json:"local_first,omitempty"`
-	// Periods has the present one first. PeriodsSay and EditsSay go below their lists.
+	// Periods starts with the current period. PeriodsSay and EditsSay are the footers of their lists.
 	Periods    []period `json:"periods"`
 	PeriodsSay string   `json:"periods_say"`
 	Edits      []edit   `json:"edits"`
 	EditsSay   string   `json:"edits_say"`
-	// UsedUp names the keys that are, and is empty if none is. Denials are the latest ones, the newest first.
+	// UsedUp lists the exhausted keys, if any. Denials are the latest denials, newest first.
 	UsedUp  string `json:"used_up"`
 	Denials []edit `json:"denials"`
-	// Blocks is empty if the customer is not blocked, or if BlocksProblem says why that is not known.
+	// Blocks is empty if the customer is not blocked, or if the lookup failed with BlocksProblem.
 	Blocks        []edit `json:"blocks"`
 	BlocksProblem string `json:"blocks_problem,omitempty"`
 }
 
-// edit is a change of a record, or the making of a block.
+// edit is a history entry: a change to a record, a block, or a denial.
 type edit struct {
 	Lines   []string `json:"lines"`
-	By      string   `json:"by"` // a sentence, empty if it is not known
+	By      string   `json:"by"` // a sentence, or empty if the author is unknown
 	When    string   `json:"when"`
 	Message string   `json:"message,omitempty"`
 }
@@ -62,11 +62,11 @@ type figure struct {
 	Note  string `json:"note"`
 }
 
-// share is what a region may spend without asking.
+// share is a region's allowance: what it may spend without coordination.
 type share struct {
 	Name string `json:"name"`
 	May  string `json:"may"`
-	Away string `json:"away,omitempty"` // since when
+	Away string `json:"away,omitempty"` // when the region became unreachable
 }
 
 type period struct {
@@ -86,14 +86,14 @@ func where(c customer) string {
 	return c.domain + " · " + c.budget
 }
 
-func sayAccount(has *quoratev1.GetCustomerResponse) account {
-	c := has.GetCustomer()
+func describeAccount(resp *quoratev1.GetCustomerResponse) account {
+	c := resp.GetCustomer()
 	b := usageOf(c)
 	who := customerOf(c.GetDomain(), b)
 	out := account{
-		Text: who.String(), Where: where(who), Says: sayPlan(c), Figures: figures(c),
-		AsOf: has.GetAsOf().AsTime().Format("15:04:05 UTC"), Doubts: []string{}, Regions: []share{},
-		LocalFirst: has.GetLocalFirst(),
+		Text: who.String(), Where: where(who), Says: describePlan(c), Figures: figures(c),
+		AsOf: resp.GetAsOf().AsTime().Format("15:04:05 UTC"), Doubts: []string{}, Regions: []share{},
+		LocalFirst: resp.GetLocalFirst(),
 	}
 	out.Kind = "meter"
 	if !c.GetMeter() {
@@ -106,59 +106,59 @@ func sayAccount(has *quoratev1.GetCustomerResponse) account {
 	if why := c.GetNoEffect(); why != "" {
 		out.Doubts = append(out.Doubts, "Part of the record has no effect: "+why+".")
 	}
-	for _, r := range has.GetRegions() {
-		one := share{Name: r.GetRegion(), May: number(math.Floor(r.GetAllowance()))}
+	for _, r := range resp.GetRegions() {
+		region := share{Name: r.GetRegion(), May: number(math.Floor(r.GetAllowance()))}
 		if out.LocalFirst {
-			one.May = number(left(b))
+			region.May = number(left(b))
 		}
 		if r.GetAwaySince() != nil {
-			one.Away = moment(r.GetAwaySince())
+			region.Away = formatTimestamp(r.GetAwaySince())
 			out.Doubts = append(out.Doubts,
-				one.Name+" is unreachable. Its latest usage is missing here, and is added when it reconnects.")
+				region.Name+" is unreachable. Its latest usage is missing here, and is added when it reconnects.")
 		}
-		out.Regions = append(out.Regions, one)
+		out.Regions = append(out.Regions, region)
 	}
-	out.Periods, out.PeriodsSay = periods(has)
-	out.Edits, out.EditsSay = edits(has.GetEdits())
+	out.Periods, out.PeriodsSay = periods(resp)
+	out.Edits, out.EditsSay = edits(resp.GetEdits())
 	return out
 }
 
-// sayPlan says what the customer has, and where that comes from.
-func sayPlan(c *quoratev1.Customer) string {
+// describePlan describes the customer's limit, and where it is defined.
+func describePlan(c *quoratev1.Customer) string {
 	b := usageOf(c)
-	says := every(c.GetLimit(), c.GetPer()) + ", set by the rules."
+	text := formatLimit(c.GetLimit(), c.GetPer()) + ", set by the rules."
 	switch {
 	case c.GetPer() == "":
 		return "No rule applies to this customer."
 	case b.GetPrepaid():
 		return "Prepaid: requests are paid from the balance, which does not renew automatically."
 	case b.GetMeter():
-		says = "A meter: it tracks usage per " + periodName(c.GetPer()) + ", and never denies."
+		text = "A meter: it tracks usage per " + periodName(c.GetPer()) + ", and never denies."
 	case b.GetOwnLimit():
-		says = every(c.GetLimit(), c.GetPer()) + ", a custom limit."
+		text = formatLimit(c.GetLimit(), c.GetPer()) + ", a custom limit."
 	}
 	if c.GetAnchor() != "" && c.GetNoEffect() == "" {
-		says += " Periods are counted from " + sayAnchor(c.GetAnchor()) + "."
+		text += " Periods are counted from " + formatAnchor(c.GetAnchor()) + "."
 	}
-	return says
+	return text
 }
 
 func figures(c *quoratev1.Customer) []figure {
 	b := usageOf(c)
-	has := figure{"Balance", number(balance(b)), "covers usage beyond the limit, and carries over"}
-	rest := figure{"Left", number(left(b)), "across all regions"}
+	credit := figure{"Balance", number(balance(b)), "covers usage beyond the limit, and carries over"}
+	remaining := figure{"Left", number(left(b)), "across all regions"}
 	switch {
 	case balance(b) < 0:
-		has.Note = "overdrawn by late charges"
+		credit.Note = "overdrawn by late charges"
 	case b.GetPrepaid():
-		has.Note = "remaining prepaid credit"
+		credit.Note = "remaining prepaid credit"
 	case balance(b) > 0 && left(b) > 0:
-		rest.Note = "limit and balance combined"
+		remaining.Note = "limit and balance combined"
 	}
 	if b.GetPrepaid() {
-		return []figure{has}
+		return []figure{credit}
 	}
-	all := []figure{{"Used", number(spent(b)), "of " + number(c.GetLimit())}, has, rest}
+	all := []figure{{"Used", number(spent(b)), "of " + number(c.GetLimit())}, credit, remaining}
 	if c.GetLimit() > 0 {
 		all[0].Note += " (" + percent(usedOf(b)) + ")"
 	}
@@ -171,18 +171,18 @@ func figures(c *quoratev1.Customer) []figure {
 	return all
 }
 
-// periods returns the present period and the closed ones, the newest first.
-func periods(has *quoratev1.GetCustomerResponse) (all []period, says string) {
+// periods returns the current and closed periods, newest first, and a footer.
+func periods(resp *quoratev1.GetCustomerResponse) (all []period, text string) {
 	all = []period{}
-	now := has.GetCustomer().GetPeriod()
-	if now != nil {
-		all = append(all, sayPeriod(now))
+	current := resp.GetCustomer().GetPeriod()
+	if current != nil {
+		all = append(all, describePeriod(current))
 		all[0].Open = true
 	}
-	for _, p := range slices.Backward(has.GetClosedPeriods()) {
-		all = append(all, sayPeriod(p))
+	for _, p := range slices.Backward(resp.GetClosedPeriods()) {
+		all = append(all, describePeriod(p))
 	}
-	if usageOf(has.GetCustomer()).GetPrepaid() {
+	if usageOf(resp.GetCustomer()).GetPrepaid() {
 		for i := range all {
 			all[i].Limit = "none"
 		}
@@ -190,18 +190,20 @@ func periods(has *quoratev1.GetCustomerResponse) (all []period, says string) {
 	switch {
 	case len(all) == 0:
 		return all, "No period is known. Only fixed windows and prepaid budgets have them, once a region has connected."
-	case len(has.GetClosedPeriods()) == 0:
+	case len(resp.GetClosedPeriods()) == 0:
 		return all, "No earlier period is known. Times are in UTC."
 	}
 	return all, "Up to three closed periods are kept, and one without usage may be missing. Times are in UTC."
 }
 
-func sayPeriod(p *quoratev1.CustomerPeriod) period {
-	start, end, layout := p.GetStart().AsTime(), p.GetEnd().AsTime(), "2 Jan"
+func describePeriod(p *quoratev1.CustomerPeriod) period {
+	start := p.GetStart().AsTime()
+	end := p.GetEnd().AsTime()
+	layout := "2 Jan"
 	const day = 24 * time.Hour
-	at := ""
+	timeLayout := ""
 	if !start.Truncate(day).Equal(start) || !end.Truncate(day).Equal(end) {
-		at = " 15:04"
+		timeLayout = " 15:04"
 	}
 	var notes []string
 	if away := p.GetAwayAtStart(); len(away) > 0 {
@@ -225,7 +227,7 @@ func sayPeriod(p *quoratev1.CustomerPeriod) period {
 	if end.Year() != start.Year() {
 		layout += " 2006"
 	}
-	when := start.Format(layout+at) + " – " + end.Format("2 Jan 2006"+at)
+	when := start.Format(layout+timeLayout) + " – " + end.Format("2 Jan 2006"+timeLayout)
 	if p.GetEnd() == nil {
 		when = "since " + start.Format("2 Jan 2006")
 	} else if p.GetStart() == nil {
@@ -238,61 +240,63 @@ func sayPeriod(p *quoratev1.CustomerPeriod) period {
 	}
 }
 
-// edits words the changes of a record, the newest first.
-func edits(kept []*quoratev1.CustomerEdit) (all []edit, says string) {
+// edits describes the changes to a record, newest first, and returns a footer.
+func edits(history []*quoratev1.CustomerEdit) (all []edit, text string) {
 	all = []edit{}
 	before := &quoratev1.CustomerEdit{}
-	for i, e := range kept {
-		what := sayTermsChange(before, e)
-		if i == 0 && len(kept) >= keptEdits { // nobody knows what was before
-			what = []string{"Changed the record"}
+	for i, e := range history {
+		lines := describeTermsChange(before, e)
+		if i == 0 && len(history) >= keptEdits { // the previous state is no longer retained
+			lines = []string{"Changed the record"}
 		}
 		switch {
 		case e.GetRenewalId() != "":
-			what = append([]string{"Began a new period (" + e.GetRenewalId() + ")"}, what...)
+			lines = append([]string{"Began a new period (" + e.GetRenewalId() + ")"}, lines...)
 		case e.GetTopUp() > 0:
-			what = []string{"Topped up " + number(e.GetTopUp()) + " (" + e.GetTopUpId() + ")"}
+			lines = []string{"Topped up " + number(e.GetTopUp()) + " (" + e.GetTopUpId() + ")"}
 		case e.GetTopUpId() != "":
-			what = []string{"Deducted " + number(math.Abs(e.GetTopUp())) + " from the balance (" + e.GetTopUpId() + ")"}
-		case len(what) == 0 && i == 0:
-			what = []string{"Created the record"}
-		case len(what) == 0:
-			what = []string{"Saved the record unchanged"}
+			lines = []string{"Deducted " + number(math.Abs(e.GetTopUp())) + " from the balance (" + e.GetTopUpId() + ")"}
+		case len(lines) == 0 && i == 0:
+			lines = []string{"Created the record"}
+		case len(lines) == 0:
+			lines = []string{"Saved the record unchanged"}
 		}
-		who, said := strings.CutSuffix(e.GetWho(), " (not proven)")
-		all, before = append(all, edit{what, sayWho(who, !said), moment(e.GetTime()), e.GetReason()}), e
+		who, unverified := strings.CutSuffix(e.GetWho(), " (not proven)")
+		all = append(all, edit{lines, sayWho(who, !unverified), formatTimestamp(e.GetTime()), e.GetReason()})
+		before = e
 	}
 	slices.Reverse(all)
 	switch {
 	case len(all) == 0:
-		says = "This customer has no record for this budget, so the rule applies."
+		text = "This customer has no record for this budget, so the rule applies."
 	case len(all) >= keptEdits:
-		says = "A record keeps its last ten changes."
+		text = "A record keeps its last ten changes."
 	}
-	return all, says
+	return all, text
 }
 
-func sayTermsChange(before, e *quoratev1.CustomerEdit) (lines []string) {
-	was, is := number(float64(before.GetOwnLimit())), number(float64(e.GetOwnLimit()))
+func describeTermsChange(before, e *quoratev1.CustomerEdit) (lines []string) {
+	oldLimit := number(float64(before.GetOwnLimit()))
+	newLimit := number(float64(e.GetOwnLimit()))
 	switch {
 	case before.OwnLimit == nil && e.OwnLimit != nil:
-		lines = append(lines, "Set a custom limit of "+is)
+		lines = append(lines, "Set a custom limit of "+newLimit)
 	case before.OwnLimit != nil && e.OwnLimit == nil:
-		lines = append(lines, "Removed the custom limit of "+was)
-	case was != is:
-		lines = append(lines, "Changed the limit from "+was+" to "+is)
+		lines = append(lines, "Removed the custom limit of "+oldLimit)
+	case oldLimit != newLimit:
+		lines = append(lines, "Changed the limit from "+oldLimit+" to "+newLimit)
 	}
 	switch {
 	case before.GetAnchor() == e.GetAnchor():
 	case e.GetAnchor() == "":
 		lines = append(lines, "Removed the billing anchor")
 	default:
-		lines = append(lines, "Set the billing anchor to "+sayAnchor(e.GetAnchor()))
+		lines = append(lines, "Set the billing anchor to "+formatAnchor(e.GetAnchor()))
 	}
 	return lines
 }
 
-func sayAnchor(date string) string {
+func formatAnchor(date string) string {
 	if t, err := time.Parse(time.DateOnly, date); err == nil {
 		return t.Format("2 Jan 2006")
 	}
@@ -302,5 +306,5 @@ func sayAnchor(date string) string {
 	return date
 }
 
-// moment is clock for the time of a message.
-func moment(t *timestamppb.Timestamp) string { return t.AsTime().Format(momentLayout) }
+// formatTimestamp is like clock, for a protobuf timestamp.
+func formatTimestamp(t *timestamppb.Timestamp) string { return t.AsTime().Format(momentLayout) }

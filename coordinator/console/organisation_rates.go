@@ -11,34 +11,34 @@ import (
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
 
-// maxPlans is for how many rules with rates the page asks what they give a customer.
+// maxPlans caps how many rate limit rules are queried for one customer.
 const maxPlans = 12
 
-// rate is a limit below a day that counts a customer, or that would if their requests named its plan.
-type rate struct {
-	// keys has those of the limit's keys that the customer lacks, like the plan.
+// rateLimit is a rate limit that applies to a customer, or would if their requests named its plan.
+type rateLimit struct {
+	// keys holds the limit's keys beyond the customer's, such as the plan.
 	keys  customer
 	terms string
-	// own is true if the number is the customer's and not the rule's.
-	own bool
-	// activity is nil if the leader knows no request of the last two minutes.
+	// isCustom is set if the limit is specific to the customer, rather than the rule's.
+	isCustom bool
+	// activity is nil if the leader has seen no request in the last two minutes.
 	activity *quoratev1.KeyActivity
 }
 
-func (r rate) isSeen() bool { return r.own || r.activity != nil }
+func (r rateLimit) isSeen() bool { return r.isCustom || r.activity != nil }
 
-// rank puts rates with requests first, and then those that the customer has bought.
-func (r rate) rank() int {
+// rank orders active rate limits first, and custom ones next.
+func (r rateLimit) rank() int {
 	switch {
 	case r.activity != nil:
 		return 0
-	case r.own:
+	case r.isCustom:
 		return 1
 	}
 	return 2
 }
 
-func (r rate) row() row {
+func (r rateLimit) row() row {
 	out := row{Text: cmp.Or(r.keys.String(), "All requests"), Terms: r.terms, Figures: []figure{}}
 	if k := r.activity; k != nil {
 		out.Used = new(round(k.GetUsed()))
@@ -49,10 +49,10 @@ func (r rate) row() row {
 	return out
 }
 
-// ratesOf returns the rates of a customer. Only their requests say which plan they have, so it has those of each plan.
-// Rates with a further key, like those of API keys, are known only from recent requests.
-// The leader looks for those among the keys that have the text find.
-func (s *Server) ratesOf(ctx context.Context, set *rules.Set, owner customer, find string) ([]rate, error) {
+// ratesOf returns a customer's rate limits. Only requests carry the plan, so it returns those of every plan. Limits
+// with an additional key, such as an API key, are known only from recent requests, which the leader searches for keys
+// that contain find.
+func (s *Server) ratesOf(ctx context.Context, set *rules.Set, owner customer, find string) ([]rateLimit, error) {
 	recent, err := s.recentRates(ctx, owner, find)
 	if err != nil {
 		return nil, err
@@ -66,28 +66,28 @@ func (s *Server) ratesOf(ctx context.Context, set *rules.Set, owner customer, fi
 		return nil, err
 	}
 
-	var all []rate
+	var all []rateLimit
 	for i, plan := range plans {
 		for _, l := range explained[i].GetLimits() {
-			one, ok := explainedRate(set, l)
+			limit, ok := explainedRate(set, l)
 			if !ok {
 				continue
 			}
-			one.keys = owner.beyond(plan.keys)
-			one.activity, recent = takeActivity(recent, plan, l.GetLimitName())
-			all = append(all, one)
+			limit.keys = owner.extraKeys(plan.keys)
+			limit.activity, recent = takeActivity(recent, plan, l.GetLimitName())
+			all = append(all, limit)
 		}
 	}
 	for _, r := range recent {
 		k := r.activity
-		terms := every(float64(k.GetRequestsPerUnit()), periodOf(k.GetUnit(), k.GetMultiplier()))
-		all = append(all, rate{keys: owner.beyond(r.keys), terms: terms, activity: k})
+		terms := formatLimit(float64(k.GetRequestsPerUnit()), periodOf(k.GetUnit(), k.GetMultiplier()))
+		all = append(all, rateLimit{keys: owner.extraKeys(r.keys), terms: terms, activity: k})
 	}
-	slices.SortStableFunc(all, func(a, b rate) int { return cmp.Compare(a.rank(), b.rank()) })
+	slices.SortStableFunc(all, func(a, b rateLimit) int { return cmp.Compare(a.rank(), b.rank()) })
 	return all, nil
 }
 
-// plansOf returns the descriptors with a rate that consist of the owner's keys and of fixed values.
+// plansOf returns the rate-limited descriptors that consist of the owner's keys plus fixed values.
 func plansOf(set *rules.Set, owner customer) (all []customer) {
 	for _, rule := range set.Rules() {
 		hasRate := slices.ContainsFunc(rule.Limits, func(l rules.Limit) bool { return !l.IsBudget() })
@@ -103,7 +103,7 @@ func plansOf(set *rules.Set, owner customer) (all []customer) {
 	return all
 }
 
-// descriptorFor fills the path of a rule with the owner's values. It fails if a value is missing, or one is left over.
+// descriptorFor fills a rule's path with the owner's values. It returns false if a value is missing or left over.
 func descriptorFor(rule *rules.Rule, owner customer) (customer, bool) {
 	out := customer{domain: owner.domain, keys: map[string]string{}}
 	for _, e := range rule.Path() {
@@ -119,47 +119,47 @@ func descriptorFor(rule *rules.Rule, owner customer) (customer, bool) {
 			return customer{}, false
 		}
 	}
-	return out, len(out.beyond(owner.keys).keys) == 0
+	return out, len(out.extraKeys(owner.keys).keys) == 0
 }
 
-// explainedRate words a limit of Explain. It fails for one that is no rate.
-func explainedRate(set *rules.Set, l *quoratev1.ExplainedLimit) (rate, bool) {
+// explainedRate converts a limit from Explain. It returns false if it is not a rate limit.
+func explainedRate(set *rules.Set, l *quoratev1.ExplainedLimit) (rateLimit, bool) {
 	i := slices.IndexFunc(set.Rules(), func(rule *rules.Rule) bool { return rule.ID == l.GetRule() })
 	if i < 0 || l.GetBudget() != nil {
-		return rate{}, false
+		return rateLimit{}, false
 	}
 	limits := set.Rules()[i].Limits
 	i = slices.IndexFunc(limits, func(limit rules.Limit) bool { return limit.Name == l.GetLimitName() })
 	if i < 0 {
-		return rate{}, false
+		return rateLimit{}, false
 	}
 	limit := limits[i]
 	period := periodOf(limit.Unit.String(), limit.Multiplier)
-	out := rate{terms: every(float64(limit.RequestsPerUnit), period)}
-	ofRule := out.terms
+	out := rateLimit{terms: formatLimit(float64(limit.RequestsPerUnit), period)}
+	ruleTerms := out.terms
 	for _, t := range l.GetTemporary() {
 		if t.GetLimit() == "" || t.GetNoEffect() != "" { // a reset has no limit
 			continue
 		}
-		out.own = true
-		amount := every(float64(t.GetKeyLimit().GetRequests()), period)
+		out.isCustom = true
+		amount := formatLimit(float64(t.GetKeyLimit().GetRequests()), period)
 		if t.GetUntilS() > 0 {
-			out.terms = amount + " until " + clock(t.GetUntilS()) + ", instead of " + ofRule
+			out.terms = amount + " until " + clock(t.GetUntilS()) + ", instead of " + ruleTerms
 			break
 		}
-		out.terms = "custom " + amount + ", instead of " + ofRule
+		out.terms = "custom " + amount + ", instead of " + ruleTerms
 	}
 	return out, true
 }
 
-// recentRate is a rate that has had requests in the last two minutes.
+// recentRate is a rate limit with requests in the last two minutes.
 type recentRate struct {
 	keys     map[string]string
 	limit    string
 	activity *quoratev1.KeyActivity
 }
 
-// recentRates returns those whose keys include the owner's, sorted by their keys.
+// recentRates returns the recently active rate limits whose keys include the owner's, sorted by key.
 func (s *Server) recentRates(ctx context.Context, owner customer, find string) (all []recentRate, err error) {
 	q := &quoratev1.ActivityRequest{Find: find, Sort: "asked", Limit: maxKeys}
 	a, err := ask(ctx, s.cfg.Cluster, quoratev1.AdminClient.Activity, q)
@@ -185,7 +185,7 @@ func (s *Server) recentRates(ctx context.Context, owner customer, find string) (
 	return all, nil
 }
 
-// takeActivity returns the activity of one limit of a plan, or nil, and the other rates.
+// takeActivity removes one limit of a plan from recent. It returns its activity, or nil, and the remaining elements.
 func takeActivity(recent []recentRate, plan customer, limit string) (*quoratev1.KeyActivity, []recentRate) {
 	for i, r := range recent {
 		if r.limit == limit && len(r.keys) == len(plan.keys) && includes(r.keys, plan.keys) {
@@ -195,7 +195,7 @@ func takeActivity(recent []recentRate, plan customer, limit string) (*quoratev1.
 	return nil, recent
 }
 
-// valueOf returns the value of a part as a customer's keys have it.
+// valueOf returns a part's value in the form used by customer.keys.
 func valueOf(p rules.Part) string {
 	if p.Digest != "" {
 		return p.Value + "=" + p.Digest
@@ -203,9 +203,9 @@ func valueOf(p rules.Part) string {
 	return p.Value
 }
 
-// includes reports whether all has each of some keys, with the same value.
-func includes(all, some map[string]string) bool {
-	for key, want := range some {
+// includes reports whether all contains every key of subset, with the same value.
+func includes(all, subset map[string]string) bool {
+	for key, want := range subset {
 		if have, ok := all[key]; !ok || have != want {
 			return false
 		}

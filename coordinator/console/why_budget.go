@@ -10,8 +10,8 @@ import (
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
 
-// sayOfBudget answers for a budget: whether it denies, what is used, and what each region may spend. c is nil if the leader does not
-// count the key's requests.
+// sayOfBudget explains a budget: whether it denies requests, its usage, and each region's allowance. c is nil if the
+// leader is not tracking the key's requests.
 func sayOfBudget(l *quoratev1.ExplainedLimit, c *quoratev1.Chart) []string {
 	b := l.GetBudget()
 	if b.GetMeter() {
@@ -23,9 +23,9 @@ func sayOfBudget(l *quoratev1.ExplainedLimit, c *quoratev1.Chart) []string {
 	} else if end > 0 {
 		used += " until " + clock(end/int64(quota.Second))
 	}
-	says := append(verdictOnBudget(l, c), used+".")
+	text := append(budgetVerdict(l, c), used+".")
 	if b.GetOwnLimit() {
-		says = append(says, "The customer has a custom limit.")
+		text = append(text, "The customer has a custom limit.")
 	}
 	var parts []string
 	for _, d := range l.GetDemand() {
@@ -34,35 +34,35 @@ func sayOfBudget(l *quoratev1.ExplainedLimit, c *quoratev1.Chart) []string {
 	switch {
 	case left(b) <= 0:
 	case l.GetEnforcement() != "":
-		says = append(says, "It is local-first: each region may spend all that is left, as far as it knows.")
+		text = append(text, "It is local-first: each region may spend all that is left, as far as it knows.")
 	case len(parts) > 0:
-		says = append(says, "Each region may spend this much without coordination: "+strings.Join(parts, ", ")+".")
+		text = append(text, "Each region may spend this much without coordination: "+strings.Join(parts, ", ")+".")
 	}
 	for _, a := range l.GetAway() {
-		says = append(says, a.GetRegion()+" is unreachable. Its usage is added when it reconnects.")
+		text = append(text, a.GetRegion()+" is unreachable. Its usage is added when it reconnects.")
 	}
 	if c.GetKey().GetDenied() >= 0.5 {
-		says = append(says, passes(c))
+		text = append(text, passes(c))
 	}
-	return says
+	return text
 }
 
-// sayUse says what is used and left of a budget, without a full stop. part follows what is used.
-func sayUse(b *quoratev1.BudgetUsage, part string) string {
+// sayUse describes a budget's usage and remainder, without a full stop. suffix is inserted after the usage.
+func sayUse(b *quoratev1.BudgetUsage, suffix string) string {
 	if b.GetPrepaid() {
 		return "The balance is " + number(balance(b))
 	}
 	if b.GetMeter() {
 		return number(spent(b)) + " are counted"
 	}
-	used := fmt.Sprintf("%s of %s are used%s", number(spent(b)), number(tokens(b.GetLimitMicrotokens())), part)
+	used := fmt.Sprintf("%s of %s are used%s", number(spent(b)), number(tokens(b.GetLimitMicrotokens())), suffix)
 	if balance(b) > 0 && left(b) > 0 {
 		return fmt.Sprintf("%s, and %s are left with the balance of %s", used, number(left(b)), number(balance(b)))
 	}
 	return used + ", and " + number(left(b)) + " are left"
 }
 
-// sayTerms says what a customer has: "own 20,000 a month + 5,000 balance".
+// sayTerms summarizes a customer's quota, like "custom 20,000 a month + 5,000 balance".
 func sayTerms(b *quoratev1.BudgetUsage) string {
 	if b.GetPrepaid() {
 		return "prepaid, " + number(balance(b)) + " balance"
@@ -70,18 +70,18 @@ func sayTerms(b *quoratev1.BudgetUsage) string {
 	if b.GetMeter() {
 		return "metered per " + periodName(b.GetPeriod())
 	}
-	says := every(tokens(b.GetLimitMicrotokens()), b.GetPeriod())
+	text := formatLimit(tokens(b.GetLimitMicrotokens()), b.GetPeriod())
 	if b.GetOwnLimit() {
-		says = "custom " + says
+		text = "custom " + text
 	}
 	if balance(b) > 0 {
-		says += " + " + number(balance(b)) + " balance"
+		text += " + " + number(balance(b)) + " balance"
 	}
-	return says
+	return text
 }
 
-// every words a limit by its period, which is like "month" or "2 weeks".
-func every(amount float64, period string) string {
+// formatLimit formats an amount per period, where period is like "month" or "2 weeks".
+func formatLimit(amount float64, period string) string {
 	switch {
 	case strings.Contains(period, " "):
 		return number(amount) + " in " + period
@@ -107,13 +107,13 @@ func periodOf(unit string, multiplier uint32) string {
 	return unit
 }
 
-// isSpent reports whether nothing is left of a budget. It is false for a meter, and for a rate (nil).
+// isSpent reports whether a budget is exhausted. It is false for a meter, and for a rate limit (nil).
 func isSpent(b *quoratev1.BudgetUsage) bool { return b != nil && !b.GetMeter() && left(b) == 0 }
 
 func balance(b *quoratev1.BudgetUsage) float64 { return math.Floor(tokens(b.GetBalanceMicrotokens())) }
 
-// verdictOnBudget says whether a budget denies, and why.
-func verdictOnBudget(l *quoratev1.ExplainedLimit, c *quoratev1.Chart) []string {
+// budgetVerdict states whether a budget denies requests, and why.
+func budgetVerdict(l *quoratev1.ExplainedLimit, c *quoratev1.Chart) []string {
 	switch b := l.GetBudget(); {
 	case c.GetKey().GetShadow():
 		return []string{"No: this rule is in shadow mode (dry run)."}
@@ -145,8 +145,8 @@ func verdictOnBudget(l *quoratev1.ExplainedLimit, c *quoratev1.Chart) []string {
 	return []string{"No."}
 }
 
-// mayDenyUnseen returns an unreachable region that may be denying requests for a budget, "" if there is none. One that
-// goes on with a local-first budget has no reason to deny.
+// mayDenyUnseen returns an unreachable region that may be denying requests for a budget, or "". A region that keeps
+// serving a local-first budget does not count.
 func mayDenyUnseen(l *quoratev1.ExplainedLimit) string {
 	for _, a := range l.GetAway() {
 		hasReason := func(d *quoratev1.RegionDemand) bool { return d.GetRegion() == a.GetRegion() && d.GetReason() != "" }
@@ -157,10 +157,10 @@ func mayDenyUnseen(l *quoratev1.ExplainedLimit) string {
 	return ""
 }
 
-// left returns the whole tokens that are left of a budget, as X-RateLimit-Remaining does.
+// left returns a budget's remaining tokens, rounded down like X-RateLimit-Remaining.
 func left(b *quoratev1.BudgetUsage) float64 { return math.Floor(tokens(b.GetLeftMicrotokens())) }
 
-// usedOf returns the part of a budget that is used.
+// usedOf returns the fraction of a budget that is used.
 func usedOf(b *quoratev1.BudgetUsage) float64 {
 	if b.GetMeter() {
 		return 0
@@ -168,7 +168,7 @@ func usedOf(b *quoratev1.BudgetUsage) float64 {
 	return tokens(b.GetUsedMicrotokens()) / max(tokens(b.GetLimitMicrotokens()), 1)
 }
 
-// spent is rounded up, so that it makes the limit together with left.
+// spent returns a budget's usage, rounded up so that spent and left add up to the limit.
 func spent(b *quoratev1.BudgetUsage) float64 { return math.Ceil(tokens(b.GetUsedMicrotokens())) }
 
 func tokens(microtokens int64) float64 { return float64(microtokens) / float64(quota.Token) }

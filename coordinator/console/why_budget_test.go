@@ -44,7 +44,8 @@ func TestWhyOfABudget(t *testing.T) {
 			Demand: []*quoratev1.RegionDemand{{Region: "eu", AllowanceMicrotokens: 333.3e6, Reason: c.reason}, {Region: "us", AllowanceMicrotokens: 500e6}},
 		}
 		if c.overdrawn {
-			l.Budget.UsedMicrotokens, l.Budget.LeftMicrotokens = 12_000e6, 0
+			l.Budget.UsedMicrotokens = 12_000e6
+			l.Budget.LeftMicrotokens = 0
 		}
 		if c.reason == "coordinator_unreachable" {
 			l.Away = []*quoratev1.AwayRegion{{Region: "eu"}}

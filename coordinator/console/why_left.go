@@ -7,10 +7,10 @@ import (
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
 
-// "Is this denied?" is about the next request, so it goes by what is left. Only denials of the last few seconds can
-// overrule that: a fast limit refills between two requests, and a request can cost more than is left.
+// "Is this denied?" is about the next request, so the answer is based on the remaining tokens. Only denials in the last
+// few seconds override that: a fast limit refills between requests, and a request can cost more than is left.
 
-// recentSeconds is for how long a denial says that a key is being denied.
+// recentSeconds is how long after a denial a key still counts as being denied.
 const recentSeconds = 3
 
 // denyingNow returns the regions that have denied the key of a chart within recentSeconds.
@@ -24,7 +24,7 @@ func denyingNow(c *quoratev1.Chart) (regions []string) {
 	return regions
 }
 
-// hasNothingLeft reports whether all regions have answered, and have less than one request of a rate limit left.
+// hasNothingLeft reports whether all regions have responded, and a rate limit has less than one request left.
 func hasNothingLeft(l *quoratev1.ExplainedLimit) bool {
 	return l.GetBudget() == nil && l.LeftMicrotokens != nil && l.GetLeftMicrotokens() < int64(quota.Token)
 }
@@ -34,25 +34,25 @@ func hasRecovered(l *quoratev1.ExplainedLimit, c *quoratev1.Chart) bool {
 	return l.GetLeftMicrotokens() >= int64(quota.Token) && len(denyingNow(c)) == 0
 }
 
-// sayLeft says what is left of a strict rate limit.
+// sayLeft describes what is left of a strict rate limit.
 func sayLeft(l *quoratev1.ExplainedLimit) string {
 	left := max(0, quota.Tokens(l.GetLeftMicrotokens()).Floor())
 	return "All regions together have " + number(float64(left)) + " left."
 }
 
-// decisive returns the limit that denies: one that is used up, and otherwise the one with the most denials.
+// decisive returns the limit most likely to deny: an exhausted one, or else the one with the most denials.
 func decisive(all []*quoratev1.ExplainedLimit) *quoratev1.ExplainedLimit {
-	usedUp := slices.DeleteFunc(slices.Clone(all), func(l *quoratev1.ExplainedLimit) bool {
+	exhausted := slices.DeleteFunc(slices.Clone(all), func(l *quoratev1.ExplainedLimit) bool {
 		return !hasNothingLeft(l) && !isSpent(l.GetBudget()) && !isWholeAndSpent(l)
 	})
-	if len(usedUp) > 0 {
-		all = usedUp
+	if len(exhausted) > 0 {
+		all = exhausted
 	}
-	most := all[0]
+	mostDenied := all[0]
 	for _, l := range all {
-		if denials(l) > denials(most) {
-			most = l
+		if denials(l) > denials(mostDenied) {
+			mostDenied = l
 		}
 	}
-	return most
+	return mostDenied
 }

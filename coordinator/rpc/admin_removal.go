@@ -6,7 +6,7 @@ import (
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
 
-// checkRemoval refuses to remove a region without force if that could lose refunds. The error is a gRPC status.
+// checkRemoval rejects the unforced removal of a region if that could lose refunds. The error is a gRPC status.
 func (a adminService) checkRemoval(ctx context.Context, req *quoratev1.RemoveRegionRequest) error {
 	if req.GetForce() {
 		return nil

@@ -12,12 +12,12 @@ import (
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
 
-// offenders has the strikes that this node has counted as the leader.
+// offenders counts strikes (denials that lead to a ban) while this node is the leader.
 type offenders struct {
 	started time.Time
 
 	mu      sync.Mutex
-	term    uint64 // of counter
+	term    uint64 // the Raft term that counter belongs to
 	counter *strikes.Counter
 }
 
@@ -25,15 +25,15 @@ func newOffenders() *offenders { return &offenders{started: time.Now(), counter:
 
 func (o *offenders) now() time.Duration { return time.Since(o.started) }
 
-// with calls use while nobody else uses the counter.
-func (o *offenders) with(use func(now time.Duration, c *strikes.Counter)) {
+// withCounter calls fn with the lock held.
+func (o *offenders) withCounter(fn func(now time.Duration, c *strikes.Counter)) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
-	use(o.now(), o.counter)
+	fn(o.now(), o.counter)
 }
 
-// enter forgets the strikes of earlier terms, because another leader may have pardoned them.
-func (o *offenders) enter(term uint64) {
+// advanceTerm discards the strikes of earlier terms, because another leader may have pardoned them.
+func (o *offenders) advanceTerm(term uint64) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	if term > o.term {
@@ -42,9 +42,9 @@ func (o *offenders) enter(term uint64) {
 	}
 }
 
-// pardon restarts the count of some keys.
+// pardon resets the strikes of the matching keys.
 func (o *offenders) pardon(includes func(quota.Key) bool) {
-	o.with(func(now time.Duration, c *strikes.Counter) { c.Pardon(now, includes) })
+	o.withCounter(func(now time.Duration, c *strikes.Counter) { c.Pardon(now, includes) })
 }
 
 type bansService struct {
@@ -81,32 +81,32 @@ func (s bansService) ReportOffenders(
 	if sender.GetCluster() != cluster {
 		return nil, s.toStatus(fmt.Errorf("%w: this is cluster %s, not %q", ErrSender, cluster, sender.GetCluster()))
 	}
-	s.offenders.enter(term)
+	s.offenders.advanceTerm(term)
 	limits := banningLimits(set)
 	for _, m := range req.GetOffenders() {
-		// The agent may have other rules than the leader, whose rules count.
-		if l, bans := limits[limitName{string(m.GetRule()), string(m.GetLimit())}]; bans {
+		// The agent's rules may differ from the leader's, which are authoritative.
+		if l, canBan := limits[limitName{string(m.GetRule()), string(m.GetLimit())}]; canBan {
 			s.count(l, m)
 		}
 	}
 	return &quoratev1.ReportOffendersResponse{}, nil
 }
 
-// count counts the denials of an offender, unless the limit cannot have denied that key.
+// count records an offender's denials. It ignores a key that the limit could not have denied.
 func (s bansService) count(l banningLimit, m *quoratev1.Offender) {
 	key := quota.Key(m.GetKey())
 	if !l.rule.CanBan(key) {
 		return
 	}
 	o := quota.Offender{Key: key, Rule: l.rule.ID, Limit: l.Name, Shadow: m.GetShadow() || l.rule.Shadow}
-	s.offenders.with(func(now time.Duration, c *strikes.Counter) {
+	s.offenders.withCounter(func(now time.Duration, c *strikes.Counter) {
 		for _, ms := range m.GetDeniedAtMs() {
 			c.Add(now, o, *l.Ban, time.Duration(ms)*time.Millisecond)
 		}
 	})
 }
 
-// limitName is the ID of a rule, and the name of one of its limits.
+// limitName identifies a limit by its rule's ID and its own name.
 type limitName struct{ rule, limit string }
 
 // banningLimit is a limit that has `ban`.

@@ -16,18 +16,19 @@ import (
 const (
 	// maxBans is how many bans can be in effect. They do not count towards ledger.MaxBlocks.
 	maxBans = 10_000
-	// banEvery is how often bans are committed. Each change makes every agent rebuild its index of blocks.
-	banEvery = time.Second
-	// banTimeout bounds one such commit.
+	// banInterval is how often bans are committed. They are batched because every change makes each agent rebuild its
+	// block index.
+	banInterval = time.Second
+	// banTimeout is the timeout for committing one round of bans.
 	banTimeout = 5 * time.Second
 )
 
-// startBanning commits the bans that become due. stop returns when that has ended.
+// startBanning starts a loop that commits bans as they become due. stop waits for the loop to exit.
 func (s *Server) startBanning() (stop func()) {
 	ctx, cancel := context.WithCancel(context.Background())
 	var loop sync.WaitGroup
 	loop.Go(func() {
-		tick := time.NewTicker(banEvery)
+		tick := time.NewTicker(banInterval)
 		defer tick.Stop()
 		for {
 			select {
@@ -44,7 +45,7 @@ func (s *Server) startBanning() (stop func()) {
 	}
 }
 
-// banDue carries out the verdicts that are due, with one log entry for each limit.
+// banDue commits the bans that are due, with one Raft log entry per limit.
 func (s *Server) banDue(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(ctx, banTimeout)
 	defer cancel()
@@ -53,7 +54,7 @@ func (s *Server) banDue(ctx context.Context) {
 		return
 	}
 	plan := planBans(due, blocks, UnixTime())
-	s.dismiss(plan.bannedAlready)
+	s.dismiss(plan.alreadyBanned)
 	s.dismiss(plan.refused)
 	if n := len(plan.refused); n > 0 {
 		s.metrics.bansRefused.Add(float64(n))
@@ -66,40 +67,40 @@ func (s *Server) banDue(ctx context.Context) {
 	commits.Wait()
 }
 
-// takeDue returns the verdicts that are due, and the present blocks. It takes the verdicts after the leadership check,
-// so that a pardon during the check holds.
+// takeDue returns the verdicts that are due, and the current blocks. It takes the verdicts after the leadership check,
+// so that a pardon during the check is honoured.
 func (s *Server) takeDue(ctx context.Context) (due []strikes.Verdict, blocks ledger.Blocks) {
 	var hasDue bool
-	s.offenders.with(func(_ time.Duration, c *strikes.Counter) { hasDue = c.HasDue() })
+	s.offenders.withCounter(func(_ time.Duration, c *strikes.Counter) { hasDue = c.HasDue() })
 	if !hasDue {
 		return nil, blocks
 	}
 	err := s.node.Read(ctx, func(v View) { blocks = v.Ledger.Blocks() })
-	s.offenders.with(func(_ time.Duration, c *strikes.Counter) { due = c.TakeDue() })
-	if err != nil { // this node does not lead any more
+	s.offenders.withCounter(func(_ time.Duration, c *strikes.Counter) { due = c.TakeDue() })
+	if err != nil { // this node is no longer the leader
 		s.dismiss(due)
 		return nil, blocks
 	}
 	return due, blocks
 }
 
-// dismiss lets the count begin again for verdicts that are not carried out.
+// dismiss resets the strikes for verdicts that are not committed.
 func (s *Server) dismiss(verdicts []strikes.Verdict) {
-	s.offenders.with(func(now time.Duration, c *strikes.Counter) {
+	s.offenders.withCounter(func(now time.Duration, c *strikes.Counter) {
 		for _, v := range verdicts {
 			c.Restart(now, v.Offender)
 		}
 	})
 }
 
-// banPlan says what becomes of each verdict.
+// banPlan sorts verdicts by outcome.
 type banPlan struct {
-	// batches are by a verdict without its key.
+	// batches groups the verdicts to commit by all their fields except Key.
 	batches                map[strikes.Verdict][]strikes.Verdict
-	bannedAlready, refused []strikes.Verdict
+	alreadyBanned, refused []strikes.Verdict
 }
 
-// planBans never changes a ban that is in effect. Of several verdicts for one key, the first counts.
+// planBans decides which verdicts to commit. It never changes an active ban, and the first verdict for a key wins.
 func planBans(due []strikes.Verdict, blocks ledger.Blocks, now quota.Micros) banPlan {
 	banned := map[quota.Key]bool{}
 	for b := range blocks.At(now) {
@@ -109,24 +110,24 @@ func planBans(due []strikes.Verdict, blocks ledger.Blocks, now quota.Micros) ban
 	}
 	plan := banPlan{batches: map[strikes.Verdict][]strikes.Verdict{}}
 	for _, v := range due {
-		kind := v
-		kind.Key = ""
+		group := v
+		group.Key = ""
 		switch {
 		case v.Shadow:
-			plan.batches[kind] = append(plan.batches[kind], v)
+			plan.batches[group] = append(plan.batches[group], v)
 		case banned[v.Key]:
-			plan.bannedAlready = append(plan.bannedAlready, v)
+			plan.alreadyBanned = append(plan.alreadyBanned, v)
 		case len(banned) >= maxBans:
 			plan.refused = append(plan.refused, v)
 		default:
 			banned[v.Key] = true
-			plan.batches[kind] = append(plan.batches[kind], v)
+			plan.batches[group] = append(plan.batches[group], v)
 		}
 	}
 	return plan
 }
 
-// ban carries out verdicts that differ only in their keys.
+// ban commits a batch of verdicts that differ only in their keys. In shadow mode it only logs them.
 func (s *Server) ban(ctx context.Context, batch []strikes.Verdict) {
 	op := banOp(batch)
 	rule := oneLine(batch[0].Rule)
@@ -137,7 +138,7 @@ func (s *Server) ban(ctx context.Context, batch []strikes.Verdict) {
 		return
 	}
 	err := s.node.Edit(ctx, op, func(View, ledger.Result) {})
-	s.feed.announce() // also after an error: the outcome may be unknown
+	s.feed.announce() // even after an error, because the edit may have been committed
 	if err != nil {
 		s.dismiss(batch)
 		log.Warn("clients may not have been banned; their strikes are reset", "keys", firstKeys(op.Add), "error", err)
@@ -147,10 +148,10 @@ func (s *Server) ban(ctx context.Context, batch []strikes.Verdict) {
 	logEach(log, "clients are banned", op.Add)
 }
 
-// logEach names all keys, in as many lines as that takes. In shadow mode the log is the only list of them.
+// logEach logs all keys, over as many lines as needed. In shadow mode the log is the only record of them.
 func logEach(log *slog.Logger, message string, keys []quota.Key) {
-	for some := range slices.Chunk(keys, loggedBlocks) {
-		log.Info(message, "keys", firstKeys(some))
+	for chunk := range slices.Chunk(keys, loggedBlocks) {
+		log.Info(message, "keys", firstKeys(chunk))
 	}
 }
 

@@ -13,7 +13,7 @@ import (
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
 
-// isForBilling reports whether a method is about customers. The role billing may call these and no others.
+// isForBilling reports whether a method concerns customers. The billing role may call only these.
 func isForBilling(method string) bool {
 	return slices.Contains([]string{
 		quoratev1.Customers_ServiceDesc.ServiceName, quoratev1.Blocks_ServiceDesc.ServiceName, quoratev1.Accounts_ServiceDesc.ServiceName,
@@ -21,10 +21,12 @@ func isForBilling(method string) bool {
 	}, path.Base(path.Dir(method)))
 }
 
-// inWhoseName returns the caller of the HTTP API if a coordinator passes on its call, and otherwise the holder of the certificate.
+// inWhoseName returns the effective caller: the HTTP API's client if a coordinator is forwarding its call, and
+// otherwise the certificate's holder.
 func inWhoseName(ctx context.Context, holder identity.ID) (identity.ID, error) {
 	method, _ := grpc.Method(ctx)
-	if names := metadata.ValueFromIncomingContext(ctx, webapi.ForHeader); holder.Role == identity.Coordinator && len(names) > 0 && isForBilling(method) {
+	names := metadata.ValueFromIncomingContext(ctx, webapi.ForHeader)
+	if holder.Role == identity.Coordinator && len(names) > 0 && isForBilling(method) {
 		return identity.Parse(holder.Domain, names[len(names)-1])
 	}
 	return holder, nil

@@ -14,28 +14,31 @@ import (
 )
 
 const (
-	// followFor is how long an agent that has all blocks waits for a change.
-	followFor = 5 * time.Second
-	// followBytes is the size from which an answer takes no more shards. The agent asks for the others at once.
-	followBytes = 4 << 20
-	// confirmWithin is how long a change of blocks waits for the regions.
-	confirmWithin = 2 * time.Second
+	// longPollTimeout is how long an up-to-date agent's Follow call waits for a change.
+	longPollTimeout = 5 * time.Second
+	// maxFollowBytes is a soft limit on a response. The agent immediately requests any remaining shards.
+	maxFollowBytes = 4 << 20
+	// confirmTimeout is how long a change to the blocks waits for the regions to confirm it.
+	confirmTimeout = 2 * time.Second
 )
 
-// blockFeed wakes the agents that wait for a change of blocks, and the changes that wait for agents.
+// blockFeed notifies long-polling agents when the blocks change, and notifies editors when agents confirm a change.
 type blockFeed struct {
 	stopped chan struct{}
 	stop    func()
 
 	mu sync.Mutex
-	// changed is closed and replaced after each change, and confirmed whenever has grows.
+	// changed is closed and replaced after each change, and confirmed after each confirmation.
 	changed, confirmed chan struct{}
-	// has is the log index as of which each agent has all blocks.
-	has map[agentID]uint64
+	// confirmedIndex is the Raft log index as of which each agent has all blocks.
+	confirmedIndex map[agentID]uint64
 }
 
 func newBlockFeed() *blockFeed {
-	f := &blockFeed{stopped: make(chan struct{}), changed: make(chan struct{}), confirmed: make(chan struct{}), has: map[agentID]uint64{}}
+	f := &blockFeed{
+		stopped: make(chan struct{}), changed: make(chan struct{}), confirmed: make(chan struct{}),
+		confirmedIndex: map[agentID]uint64{},
+	}
 	f.stop = sync.OnceFunc(func() { close(f.stopped) })
 	return f
 }
@@ -47,7 +50,7 @@ func (f *blockFeed) next() <-chan struct{} {
 	return f.changed
 }
 
-// announce says that the blocks may have changed.
+// announce signals that the blocks may have changed.
 func (f *blockFeed) announce() {
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -55,11 +58,11 @@ func (f *blockFeed) announce() {
 	f.changed = make(chan struct{})
 }
 
-// confirm notes that an agent has the blocks of a log index, until forget is called.
+// confirm records that an agent has the blocks as of index. The record lasts until forget is called.
 func (f *blockFeed) confirm(id agentID, index uint64) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	f.has[id] = index
+	f.confirmedIndex[id] = index
 	close(f.confirmed)
 	f.confirmed = make(chan struct{})
 }
@@ -67,32 +70,38 @@ func (f *blockFeed) confirm(id agentID, index uint64) {
 func (f *blockFeed) forget(id agentID) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	delete(f.has, id)
+	delete(f.confirmedIndex, id)
 }
 
-// sift removes the agents that have the blocks of a log index. It returns a channel that is closed when more may have them.
-func (f *blockFeed) sift(agents map[agentID]quota.ClusterVersion, index uint64) <-chan struct{} {
+// dropConfirmed deletes from agents those that have confirmed index. It returns a channel that is closed at the next
+// confirmation.
+func (f *blockFeed) dropConfirmed(agents map[agentID]quota.ClusterVersion, index uint64) <-chan struct{} {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	maps.DeleteFunc(agents, func(id agentID, _ quota.ClusterVersion) bool { return f.has[id] >= index })
+	maps.DeleteFunc(agents, func(id agentID, _ quota.ClusterVersion) bool { return f.confirmedIndex[id] >= index })
 	return f.confirmed
 }
 
-// awaitBlocks waits until all connected agents have the blocks of a log index, or for confirmWithin. It returns those of the
-// regions that have no agent, or one without these blocks.
+// awaitBlocks waits up to confirmTimeout for all connected agents to confirm index. It returns the pending regions:
+// those with no agent, or with one that has not confirmed.
 func (s *Server) awaitBlocks(ctx context.Context, regions []string, index uint64) []string {
-	within := confirmWithin
-	if deadline, ok := ctx.Deadline(); ok { // the caller must learn that the change is made
-		within = min(within, time.Until(deadline)/2)
+	timeout := confirmTimeout
+	if deadline, ok := ctx.Deadline(); ok { // leave time to tell the caller that the change was committed
+		timeout = min(timeout, time.Until(deadline)/2)
 	}
-	ctx, cancel := context.WithTimeout(ctx, within)
+	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
-	agents, done := s.streams.protocols(), map[string]bool{}
+	agents := s.streams.protocols()
+	done := map[string]bool{}
 	maps.DeleteFunc(agents, func(id agentID, _ quota.ClusterVersion) bool { return !slices.Contains(regions, id.region) })
 	for id := range agents {
 		done[id.region] = true
 	}
-	for more := s.feed.sift(agents, index); len(agents) > 0 && ctx.Err() == nil; more = s.feed.sift(agents, index) {
+	for {
+		more := s.feed.dropConfirmed(agents, index)
+		if len(agents) == 0 || ctx.Err() != nil {
+			break
+		}
 		select {
 		case <-more:
 		case <-ctx.Done():
@@ -119,18 +128,18 @@ func (s blockFeedService) Follow(ctx context.Context, req *quoratev1.FollowReque
 		return nil, s.toStatus(malformed("sums", "has %d elements instead of %d", n, quota.BlockShards))
 	}
 	defer s.feed.forget(id)
-	over := time.NewTimer(followFor)
-	defer over.Stop()
+	timer := time.NewTimer(longPollTimeout)
+	defer timer.Stop()
 	for {
-		changed := s.feed.next() // before the reading, so that no change falls between the two
-		resp, err := s.missing(ctx, req)
+		changed := s.feed.next() // subscribe before reading, so that no change is missed
+		resp, err := s.missingShards(ctx, req)
 		if err != nil || len(resp.GetShards()) > 0 {
 			return resp, s.toStatus(err)
 		}
 		s.feed.confirm(id, resp.GetIndex())
 		select {
 		case <-changed:
-		case <-over.C:
+		case <-timer.C:
 			return resp, nil
 		case <-s.feed.stopped:
 			return nil, s.toStatus(ErrNotLeader)
@@ -140,28 +149,36 @@ func (s blockFeedService) Follow(ctx context.Context, req *quoratev1.FollowReque
 	}
 }
 
-// missing returns the shards that an agent does not have.
-func (s blockFeedService) missing(ctx context.Context, req *quoratev1.FollowRequest) (*quoratev1.FollowResponse, error) {
+// missingShards returns the shards that an agent does not have.
+func (s blockFeedService) missingShards(
+	ctx context.Context, req *quoratev1.FollowRequest,
+) (*quoratev1.FollowResponse, error) {
 	resp := &quoratev1.FollowResponse{}
 	var blocks ledger.Blocks
 	var cluster string
-	if err := s.node.Read(ctx, func(v View) {
-		blocks, cluster, resp.Config, resp.Index = v.Ledger.Blocks(), v.Ledger.Cluster(), v.Ledger.Current().Version, v.Ledger.Index()
-	}); err != nil {
+	err := s.node.Read(ctx, func(v View) {
+		blocks = v.Ledger.Blocks()
+		cluster = v.Ledger.Cluster()
+		resp.Config = v.Ledger.Current().Version
+		resp.Index = v.Ledger.Index()
+	})
+	if err != nil {
 		return nil, err
 	}
-	if theirs := req.GetSender().GetCluster(); theirs != cluster {
+	if agentCluster := req.GetSender().GetCluster(); agentCluster != cluster {
 		return nil, fmt.Errorf("%w: this is cluster %s but the agent belongs to cluster %q; "+
-			"check its coordinator addresses", ErrSender, cluster, theirs)
+			"check its coordinator addresses", ErrSender, cluster, agentCluster)
 	}
-	for i, room := 0, followBytes; i < quota.BlockShards && room > 0; i++ {
+	remaining := maxFollowBytes
+	for i := 0; i < quota.BlockShards && remaining > 0; i++ {
 		shard, differs := blocks.Unless(i, req.GetSums()[i])
 		if !differs {
 			continue
 		}
 		m := &quoratev1.BlockShard{Number: uint32(i), Sum: shard.Sum}
 		for _, b := range shard.Blocks {
-			m.Blocks, room = append(m.Blocks, &quoratev1.BlockedKey{Key: []byte(b.Key), UntilS: b.Until}), room-len(b.Key)
+			m.Blocks = append(m.Blocks, &quoratev1.BlockedKey{Key: []byte(b.Key), UntilS: b.Until})
+			remaining = remaining - len(b.Key)
 		}
 		resp.Shards = append(resp.Shards, m)
 	}

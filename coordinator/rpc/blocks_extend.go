@@ -8,19 +8,19 @@ import (
 	"github.com/quorate/quorate/coordinator/quota"
 )
 
-// extendOnly keeps an edit from shortening blocks or replacing their reasons, and warns of those that keep another end
-// than it asks for. Before quota.FailoverVersion the ledger replaces a block as a whole, so these keys are left out.
+// extendOnly prevents an edit from shortening blocks or replacing their reasons, and warns about blocks that keep a
+// different expiry. Before quota.FailoverVersion the ledger can only replace a whole block, so such keys are skipped.
 func (e *blocksEdit) extendOnly() {
 	e.op.ExtendOnly = extendsBlocks(e.version)
 	var add, later, earlier []quota.Key
 	for _, k := range e.op.Add {
-		was, isBlocked := e.before.Get(k, e.op.Now)
+		existing, isBlocked := e.before.Get(k, e.op.Now)
 		switch {
-		case isBlocked && was.Outlasts(e.op.Until):
+		case isBlocked && existing.Outlasts(e.op.Until):
 			later = append(later, k)
-		case !isBlocked, e.op.ExtendOnly, was.Origin.Message == e.op.Origin.Message:
+		case !isBlocked, e.op.ExtendOnly, existing.Origin.Message == e.op.Origin.Message:
 			add = append(add, k)
-		case was.Until != e.op.Until:
+		case existing.Until != e.op.Until:
 			earlier = append(earlier, k)
 		}
 	}
@@ -30,7 +30,7 @@ func (e *blocksEdit) extendOnly() {
 		"a list can extend them after `quoratectl cluster upgrade`", earlier)
 }
 
-// warnOfKeys adds a warning that names the first of some keys, if there are any.
+// warnOfKeys adds a warning that lists the first few keys, if there are any.
 func (e *blocksEdit) warnOfKeys(warning string, keys []quota.Key) {
 	if len(keys) == 0 {
 		return
@@ -39,7 +39,7 @@ func (e *blocksEdit) warnOfKeys(warning string, keys []quota.Key) {
 	e.resp.Warnings = append(e.resp.Warnings, warning+": "+firstKeys(slices.Compact(keys)))
 }
 
-// firstKeys names the first of some keys, and says how many more there are.
+// firstKeys lists the first few keys, followed by the number of the rest.
 func firstKeys(keys []quota.Key) string {
 	var names []string
 	for _, k := range keys[:min(len(keys), loggedBlocks)] {

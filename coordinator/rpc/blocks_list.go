@@ -15,10 +15,10 @@ import (
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
 
-// pageBlocks is how many blocks a page has. They fit a message of 4 MiB.
-const pageBlocks = 1000
+// blocksPerPage is small enough that a page fits in a 4 MiB message.
+const blocksPerPage = 1000
 
-// ListBlocks implements quoratev1.BlocksServer. A page is named by the last key before it.
+// ListBlocks implements quoratev1.BlocksServer. The page token is the last key of the previous page.
 func (s blocksService) ListBlocks(ctx context.Context, req *quoratev1.ListBlocksRequest) (*quoratev1.ListBlocksResponse, error) {
 	if req.GetDomain() == "" && len(req.GetEntries()) > 0 {
 		return nil, s.toStatus(malformed("entries", "needs a domain"))
@@ -36,10 +36,11 @@ func (s blocksService) ListBlocks(ctx context.Context, req *quoratev1.ListBlocks
 		return nil, s.toStatus(err)
 	}
 	now := UnixTime()
-	all := firstBlocks(blocks.At(now), quota.Key(req.GetPage()), wantedBlocks(req, set, blocks, now))
+	all := firstBlocks(blocks.At(now), quota.Key(req.GetPage()), blockFilter(req, set, blocks, now))
 	resp := &quoratev1.ListBlocksResponse{}
-	if len(all) > pageBlocks {
-		all, resp.NextPage = all[:pageBlocks], string(all[pageBlocks-1].Key)
+	if len(all) > blocksPerPage {
+		resp.NextPage = string(all[blocksPerPage-1].Key)
+		all = all[:blocksPerPage]
 	}
 	for _, b := range all {
 		resp.Blocks = append(resp.Blocks, fromBlock(b))
@@ -47,28 +48,31 @@ func (s blocksService) ListBlocks(ctx context.Context, req *quoratev1.ListBlocks
 	return resp, nil
 }
 
-// firstBlocks returns the wanted blocks after a key, sorted: a page and one more, if there are so many. It does not sort the others.
+// firstBlocks returns, in order, up to blocksPerPage+1 wanted blocks after the given key. It avoids sorting the whole
+// set.
 func firstBlocks(blocks iter.Seq[ledger.Block], after quota.Key, wanted func(quota.Key) bool) (first []ledger.Block) {
-	var beyond quota.Key // no block from this key on is among them; empty until that is known
-	cut := func() {
+	var upperBound quota.Key // keys from here on cannot be in the result; empty until known
+	trim := func() {
 		slices.SortFunc(first, func(a, b ledger.Block) int { return cmp.Compare(a.Key, b.Key) })
-		if len(first) > pageBlocks+1 {
-			first, beyond = first[:pageBlocks+1], first[pageBlocks+1].Key
+		if len(first) > blocksPerPage+1 {
+			upperBound = first[blocksPerPage+1].Key
+			first = first[:blocksPerPage+1]
 		}
 	}
 	for b := range blocks {
-		if b.Key > after && (beyond == "" || b.Key < beyond) && wanted(b.Key) {
-			if first = append(first, b); len(first) == 2*pageBlocks {
-				cut()
+		if b.Key > after && (upperBound == "" || b.Key < upperBound) && wanted(b.Key) {
+			first = append(first, b)
+			if len(first) == 2*blocksPerPage {
+				trim()
 			}
 		}
 	}
-	cut()
+	trim()
 	return first
 }
 
-// wantedBlocks returns a test for the keys that a request asks for.
-func wantedBlocks(
+// blockFilter returns a predicate for the keys that a request selects.
+func blockFilter(
 	req *quoratev1.ListBlocksRequest, set *rules.Set, blocks ledger.Blocks, now quota.Micros,
 ) func(quota.Key) bool {
 	isOfKind := func(k quota.Key) bool { return !req.GetOnlyBans() || rules.IsBan(k) }
@@ -83,7 +87,7 @@ func wantedBlocks(
 	return func(k quota.Key) bool { return strings.HasPrefix(string(k), prefix) && isOfKind(k) }
 }
 
-// blocksOfClient returns the keys of the blocks and bans that the entries and the keys of a request ask for.
+// blocksOfClient returns the keys of the blocks and bans that match a request's entries or keys.
 func blocksOfClient(
 	req *quoratev1.ListBlocksRequest, set *rules.Set, blocks ledger.Blocks, now quota.Micros,
 ) map[quota.Key]bool {
@@ -99,7 +103,7 @@ func blocksOfClient(
 			found[b.Key] = true
 			return true
 		})
-		// These are of digests and of sources. There are none if no block can have just these entries.
+		// Also match the hashed and normalized forms. There are none if these entries cannot form a block.
 		spellings, _ := unblockKeys(set, req.GetDomain(), entries)
 		for _, k := range spellings {
 			found[k] = true
@@ -117,10 +121,10 @@ func blocksOfClient(
 	return found
 }
 
-// blockPrefix begins the keys of all blocks of a domain.
+// blockPrefix returns the common prefix of a domain's block keys.
 func blockPrefix(domain string) string { return string(rules.Identity{Domain: domain}.Key()) + "|" }
 
-// bansIn returns the bans of a domain that have not ended.
+// bansIn returns the unexpired bans of a domain.
 func bansIn(domain string, blocks ledger.Blocks, now quota.Micros) iter.Seq[ledger.Block] {
 	prefix := blockPrefix(domain)
 	return func(yield func(ledger.Block) bool) {
@@ -132,17 +136,17 @@ func bansIn(domain string, blocks ledger.Blocks, now quota.Micros) iter.Seq[ledg
 	}
 }
 
-// searchableBans returns those bans as people look them up.
+// searchableBans indexes a domain's unexpired bans for operators' searches.
 func searchableBans(set *rules.Set, domain string, blocks ledger.Blocks, now quota.Micros) *bansearch.Index[quota.Key] {
 	index := bansearch.New[quota.Key](set, domain)
 	for b := range bansIn(domain, blocks, now) {
-		_, entries, _ := rules.BlockedBy(b.Key) // the leader has checked it
+		_, entries, _ := rules.BlockedBy(b.Key) // validated when it was stored
 		index.Add(b.Key, entries)
 	}
 	return index
 }
 
-// indexOf returns the blocks that have not ended, as agents look them up.
+// indexOf indexes the unexpired blocks in the same way as agents do.
 func indexOf(blocks ledger.Blocks, now quota.Micros) *rules.Blocks {
 	return new(rules.Blocks).With(func(yield func(quota.Block) bool) {
 		for b := range blocks.At(now) {
@@ -157,10 +161,11 @@ func fromBlock(b ledger.Block) *quoratev1.Block {
 	name := nameOf(b.Key)
 	m := &quoratev1.Block{Domain: name.GetDomain(), Descriptor_: oneLine(name.GetDescriptor_()), Who: b.Origin.Who, Proven: b.Origin.Proven, Reason: b.Origin.Message}
 	m.Ban = rules.IsBan(b.Key)
-	_, entries, _ := rules.BlockedBy(b.Key) // the leader has made or checked it
+	_, entries, _ := rules.BlockedBy(b.Key) // validated when it was stored
 	for _, e := range entries {
 		m.Entries = append(m.Entries, &quoratev1.Entry{Key: strings.ToValidUTF8(e.Key, "�"), Value: strings.ToValidUTF8(e.Value, "�")})
 	}
-	m.Until, m.Time = billing.Timestamp(quota.Micros(b.Until)*quota.Second), wallTime(b.Origin.Time)
+	m.Until = billing.Timestamp(quota.Micros(b.Until) * quota.Second)
+	m.Time = wallTime(b.Origin.Time)
 	return m
 }

@@ -12,7 +12,8 @@ import (
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
 
-// RemoveBlocks implements quoratev1.BlocksServer. Each ban of the named clients is either lifted or in a warning.
+// RemoveBlocks implements quoratev1.BlocksServer. Every ban of the given clients is either lifted or reported in a
+// warning.
 func (s blocksService) RemoveBlocks(
 	ctx context.Context, req *quoratev1.RemoveBlocksRequest,
 ) (*quoratev1.BlocksChange, error) {
@@ -29,14 +30,14 @@ func (s blocksService) RemoveBlocks(
 	})
 }
 
-// unblock removes the blocks and the bans of some clients.
+// unblock removes the blocks and bans of the given clients.
 func (e *blocksEdit) unblock(domain string, all [][]rules.Entry) error {
 	if len(all) == 0 {
 		return errNoBlockKeys
 	}
 	bans := searchableBans(e.set, domain, e.before, e.op.Now)
 	found := map[quota.Key]bool{}
-	var unresolved []rules.Entry // of the keys that are not themselves banned
+	var unresolved []rules.Entry // entries of the keys that no ban denies
 	for i, entries := range all {
 		keys, err := unblockKeys(e.set, domain, entries)
 		if err != nil {
@@ -52,24 +53,24 @@ func (e *blocksEdit) unblock(domain string, all [][]rules.Entry) error {
 		keys = append(keys, bansToLift(matches)...)
 		e.pardon(keys)
 		keys = slices.DeleteFunc(keys, func(k quota.Key) bool { return !e.blocked(k) })
-		shown, err := e.set.BlockKeys(domain, entries) // it hides what the rules hide today
+		shown, err := e.set.BlockKeys(domain, entries) // hashes the values that the current rules hash
 		if err != nil && len(keys) == 0 {
 			return keyError(i, len(all), err)
 		}
-		e.op.Remove = e.note(e.op.Remove, keys, append(shown, keys...)[0], len(keys) > 0)
+		e.op.Remove = e.addKey(e.op.Remove, keys, append(shown, keys...)[0], len(keys) > 0)
 	}
 	slices.Sort(e.op.Remove)
 	e.op.Remove = slices.Compact(e.op.Remove)
-	err := e.warnOfOthers(domain, all)
+	err := e.warnIfStillBlocked(domain, all)
 	e.warnOfBans("these bans remain; to lift one, specify its exact keys", found)
-	hidden := hiddenBans(bans, unresolved, found)
+	hashed := hashedBans(bans, unresolved, found)
 	e.warnOfBans("these bans remain because their addresses are hashed, although they may be in the network; "+
-		"lift them by address, by digest or by rule", hidden)
+		"lift them by address, by digest or by rule", hashed)
 	return err
 }
 
-// bansToLift returns the bans with just the keys that were typed. A network that is itself banned stands only for that
-// ban: if a client has sent 0.0.0.0/0 as their name, lifting their ban must not lift everybody's.
+// bansToLift returns the bans with exactly the requested keys. If a network is itself banned, only that ban is lifted:
+// a client may have sent 0.0.0.0/0 as their name, and lifting their ban must not lift everyone's.
 func bansToLift(matches []bansearch.Match[quota.Key]) []quota.Key {
 	var same, inside []quota.Key
 	for _, m := range matches {
@@ -87,16 +88,16 @@ func bansToLift(matches []bansearch.Match[quota.Key]) []quota.Key {
 	return inside
 }
 
-// liftBansOfRule takes the ID of a rule, with or without its domain.
+// liftBansOfRule lifts all bans issued by a rule. The rule's ID may omit its domain.
 func (e *blocksEdit) liftBansOfRule(domain, rule string) error {
 	if domain == "" {
 		return malformed("rule", "needs a domain")
 	}
-	authors := []string{banAuthor(rule), banAuthor(domain + "/" + rule), rule} // the last is as lists show it
+	authors := []string{banAuthor(rule), banAuthor(domain + "/" + rule), rule} // the last is the form shown in listings
 	others := map[string]bool{}
 	for b := range bansIn(domain, e.before, e.op.Now) {
 		if slices.Contains(authors, b.Origin.Who) {
-			e.op.Remove = e.note(e.op.Remove, []quota.Key{b.Key}, b.Key, true)
+			e.op.Remove = e.addKey(e.op.Remove, []quota.Key{b.Key}, b.Key, true)
 		} else {
 			others[b.Origin.Who] = true
 		}
@@ -115,7 +116,7 @@ func (e *blocksEdit) liftBansOfRule(domain, rule string) error {
 	return nil
 }
 
-// pardon notes those of some keys that a ban can have, and counts the bans among them.
+// pardon marks the ban keys among keys as pardoned, and counts those that are currently banned.
 func (e *blocksEdit) pardon(keys []quota.Key) {
 	for _, k := range keys {
 		if !rules.IsBan(k) || e.pardoned[k] {
@@ -128,7 +129,7 @@ func (e *blocksEdit) pardon(keys []quota.Key) {
 	}
 }
 
-// warnOfBans names those of some bans that the edit does not lift.
+// warnOfBans adds a warning for the bans that the edit does not lift.
 func (e *blocksEdit) warnOfBans(warning string, bans map[quota.Key]bool) {
 	var remaining []quota.Key
 	for k := range bans {
@@ -140,21 +141,21 @@ func (e *blocksEdit) warnOfBans(warning string, bans map[quota.Key]bool) {
 	e.warnOfKeys(warning, remaining)
 }
 
-// hiddenBans returns the bans, beyond those found, that have a digest where one of the entries has a network.
-func hiddenBans(bans *bansearch.Index[quota.Key], entries []rules.Entry, found map[quota.Key]bool) map[quota.Key]bool {
+// hashedBans returns the bans not in found that have a digest where one of the entries has a network.
+func hashedBans(bans *bansearch.Index[quota.Key], entries []rules.Entry, found map[quota.Key]bool) map[quota.Key]bool {
 	networkKeys := map[string]bool{}
 	for _, e := range entries {
 		if bansearch.IsNetwork(e.Value) {
 			networkKeys[e.Key] = true
 		}
 	}
-	hidden := map[quota.Key]bool{}
+	hashed := map[quota.Key]bool{}
 	for key := range networkKeys {
 		for _, k := range bans.Hidden(key) {
 			if !found[k] {
-				hidden[k] = true
+				hashed[k] = true
 			}
 		}
 	}
-	return hidden
+	return hashed
 }

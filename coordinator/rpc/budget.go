@@ -10,30 +10,30 @@ import (
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
 
-// Books is what the services need from the node for budgets. All methods are called concurrently, and have the
-// errors of Node.Sync. Book and Due return ledger.ErrNeedsUpgrade in a cluster without budgets, and
-// ledger.ErrUnknownRegion or ErrSender if they refuse the sender.
+// Books is the node's budget state machine, as used by the services. Its methods are called concurrently, and return
+// the errors of Node.Sync. Book and Due return ledger.ErrNeedsUpgrade in a cluster without budgets, and
+// ledger.ErrUnknownRegion or ErrSender if they reject the sender.
 type Books interface {
-	// Book answers one round, from a committed entry or after a leadership check. After an error the
-	// batches may be booked or not.
+	// Book handles one round of usage reports. It responds after a commit or a leadership check. After an error, the
+	// batches may or may not have been committed.
 	Book(ctx context.Context, from Sender, req *budget.Request) (budget.Response, error)
-	// Due waits until some lines of the sender's region should send a batch, for at most budget.PollFor.
+	// Due waits up to budget.PollFor until some lines (shards) of the sender's region should send a batch.
 	Due(ctx context.Context, from Sender) (budget.Set, error)
-	// Collect asks the regions for a batch of some lines, and waits until those that are not silent have had one
-	// booked, or ctx ends. In a cluster without budgets it does nothing.
+	// Collect requests a batch for the given lines from every region. It waits until each reachable region's batch is
+	// committed, or ctx is done. In a cluster without budgets it does nothing.
 	Collect(ctx context.Context, lines budget.Set) error
-	// Amend changes records of customers, and has the regions told. It has the errors of Node.Edit and of budget.Books.Check, and
-	// ledger.ErrNeedsUpgrade in a cluster without records.
+	// Amend updates customer records, and notifies the regions. It returns the errors of Node.Edit and
+	// budget.Books.Check, and ledger.ErrNeedsUpgrade in a cluster without records.
 	Amend(ctx context.Context, m *budget.Amendment) error
-	// Peek is Node.Read without the leadership check, for a change whose commit is one. It waits until
-	// all accounts have caught up with the last edit of the rules.
+	// Peek is like Node.Read without the leadership check, for changes whose commit proves leadership. It waits until
+	// the last rule edit has been applied to all accounts.
 	Peek(read func(View)) error
 }
 
-// Sender is where an agent says that it belongs. Incarnation is that of its store.
+// Sender is the cluster and region that an agent claims to belong to. Incarnation is the epoch of its store.
 type Sender struct{ Cluster, Region, Incarnation string }
 
-// ErrSender means that an agent belongs to another cluster, or uses another store than its region.
+// ErrSender means that an agent belongs to another cluster, or uses a different store from the rest of its region.
 var ErrSender = planner.ErrSender
 
 type budgetService struct {
@@ -59,9 +59,9 @@ func (b budgetService) Book(ctx context.Context, m *quoratev1.BookRequest) (*quo
 	if err != nil {
 		return nil, b.toStatus(err)
 	}
-	answer := fromRound(resp)
-	b.classLists.shorten(m, answer)
-	return answer, nil
+	reply := fromRound(resp)
+	b.classLists.shorten(m, reply)
+	return reply, nil
 }
 
 // Due implements quoratev1.BudgetServer.
@@ -77,7 +77,8 @@ func (b budgetService) Due(ctx context.Context, m *quoratev1.DueRequest) (*quora
 	return &quoratev1.DueResponse{Lines: uint64(lines)}, nil
 }
 
-// sender returns who calls, if the certificate agrees. forStore says that the call speaks for the region's store.
+// sender validates the caller against its certificate. forStore is set if the call acts on behalf of the region's
+// store.
 func (b budgetService) sender(ctx context.Context, m *quoratev1.Sender, forStore bool) (Sender, error) {
 	switch {
 	case m.GetRegion() == "" || m.GetAgent() == "":
@@ -87,19 +88,20 @@ func (b budgetService) sender(ctx context.Context, m *quoratev1.Sender, forStore
 	case b.cfg.Books == nil:
 		return Sender{}, ledger.ErrNeedsUpgrade
 	}
-	return Sender{m.GetCluster(), m.GetRegion(), m.GetIncarnation()}, b.isAgent(ctx, agentID{m.GetRegion(), m.GetAgent()})
+	err := b.isAgent(ctx, agentID{m.GetRegion(), m.GetAgent()})
+	return Sender{m.GetCluster(), m.GetRegion(), m.GetIncarnation()}, err
 }
 
-// flush has booked what the regions have spent of some lines until now. It gives up on regions that are slow or away.
-// The error is a gRPC status.
+// flush commits the regions' outstanding usage for the given lines. It gives up on slow or unavailable regions. The
+// error is a gRPC status.
 func (s *Server) flush(ctx context.Context, lines budget.Set) error {
 	if s.cfg.Books == nil {
 		return nil
 	}
-	wait, cancel := context.WithTimeout(ctx, billing.FlushWithin)
+	waitCtx, cancel := context.WithTimeout(ctx, billing.FlushWithin)
 	defer cancel()
 	for range 2 { // the first batch may have been sealed before the call
-		if err := s.cfg.Books.Collect(wait, lines); err != nil && wait.Err() == nil {
+		if err := s.cfg.Books.Collect(waitCtx, lines); err != nil && waitCtx.Err() == nil {
 			return s.toStatus(err)
 		}
 	}

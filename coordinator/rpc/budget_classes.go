@@ -14,21 +14,21 @@ const (
 	shortClassList = 2
 	// maxCachedClasses bounds classLists to 8 MiB. That holds a different list of 20,000 classes for each shard.
 	maxCachedClasses = 2 << 20
-	// maxClassLists bounds the lists themselves, so that those of old rules go away.
+	// maxClassLists bounds the number of lists, so that those of old rules are eventually evicted.
 	maxClassLists = 256
 )
 
-// classLists caches the lists of classes that this node has sent in marks, so that both sides can send digests instead.
-// Every batch and answer has such a list, with four bytes for each local-first budget of the rules, used or not.
+// classLists caches the lists of classes (budget ids) that this node has sent in marks, so that both sides can send
+// digests instead. Every batch and answer carries such a list, with four bytes per local-first budget, used or not.
 //
-// The cache may lose a list at any time. The agent then repeats its request with full lists.
+// A list may be evicted at any time. The agent then retries its request with full lists.
 type classLists struct {
 	mu       sync.Mutex
 	byDigest map[uint64][]uint32
-	classes  int // the sum of their lengths
+	classes  int // total length of the cached lists
 }
 
-// expand fills in the lists that the batches of a request name by digest. It reports whether it knows all of them.
+// expand replaces the digests in a request's batches with their lists. It returns false on a cache miss.
 func (c *classLists) expand(req *quoratev1.BookRequest) bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -46,7 +46,7 @@ func (c *classLists) expand(req *quoratev1.BookRequest) bool {
 	return true
 }
 
-// shorten adds digests to the marks of a response, and removes the lists that the agent has named in its request.
+// shorten adds digests to the marks of a response, and omits the lists whose digests the agent sent.
 func (c *classLists) shorten(req *quoratev1.BookRequest, resp *quoratev1.BookResponse) {
 	known := slices.Clip(req.GetKnownClassesDigests())
 	for _, b := range req.GetBatches() {
@@ -88,7 +88,8 @@ func (c *classLists) add(classes []uint32) uint64 {
 	return digest
 }
 
-// digestOfClasses never returns 0. It is cryptographic because an answer can echo a list that an agent has chosen.
+// digestOfClasses returns a non-zero digest. The hash is cryptographic, because a response can echo a list chosen by an
+// agent.
 func digestOfClasses(classes []uint32) uint64 {
 	encoded := make([]byte, 0, 4*len(classes))
 	for _, id := range classes {

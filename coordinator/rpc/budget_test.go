@@ -21,25 +21,25 @@ import (
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
 
-// anyBooks answers everything. Collect takes as long as collecting says.
-type anyBooks struct {
-	collecting time.Duration
-	collected  atomic.Int32
+// stubBooks accepts all reports and changes. Collect takes collectDelay.
+type stubBooks struct {
+	collectDelay time.Duration
+	collected    atomic.Int32
 }
 
-func (*anyBooks) Book(context.Context, Sender, *budget.Request) (budget.Response, error) {
+func (*stubBooks) Book(context.Context, Sender, *budget.Request) (budget.Response, error) {
 	return budget.Response{}, nil
 }
 
-func (*anyBooks) Due(context.Context, Sender) (budget.Set, error) { return 0, nil }
+func (*stubBooks) Due(context.Context, Sender) (budget.Set, error) { return 0, nil }
 
-func (*anyBooks) Peek(func(View)) error { return ErrNotLeader }
+func (*stubBooks) Peek(func(View)) error { return ErrNotLeader }
 
-func (*anyBooks) Amend(context.Context, *budget.Amendment) error { return nil }
+func (*stubBooks) Amend(context.Context, *budget.Amendment) error { return nil }
 
-func (b *anyBooks) Collect(ctx context.Context, _ budget.Set) error {
+func (b *stubBooks) Collect(ctx context.Context, _ budget.Set) error {
 	select {
-	case <-time.After(b.collecting):
+	case <-time.After(b.collectDelay):
 		b.collected.Add(1)
 		return nil
 	case <-ctx.Done():
@@ -47,39 +47,45 @@ func (b *anyBooks) Collect(ctx context.Context, _ budget.Set) error {
 	}
 }
 
-const spender = "api|user=ann"
+const testKey = "api|user=ann"
 
-func wholeRound() *quoratev1.BookRequest {
+func fullRound() *quoratev1.BookRequest {
 	return &quoratev1.BookRequest{
 		Sender: &quoratev1.Sender{Cluster: "c", Region: "eu", Agent: "a1", Incarnation: "i"}, Read: 6, WallUs: 7, Leaving: true,
 		Batches: []*quoratev1.Batch{{
-			Shard: uint32(budget.ShardOf(spender)), Id: 2, Prev: 1, First: true,
-			Entries: []*quoratev1.Spent{{Key: []byte(spender), NetMicrotokens: -3, ChosenMicrotokens: 4}},
+			Shard: uint32(budget.ShardOf(testKey)), Id: 2, Prev: 1, First: true,
+			Entries: []*quoratev1.Spent{{Key: []byte(testKey), NetMicrotokens: -3, ChosenMicrotokens: 4}},
 		}},
-		Wants: []*quoratev1.Want{{Key: []byte(spender), LeastMicrotokens: 5, TotalMicrotokens: 8, ChosenMicrotokens: 9}},
+		Wants: []*quoratev1.Want{{Key: []byte(testKey), LeastMicrotokens: 5, TotalMicrotokens: 8, ChosenMicrotokens: 9}},
 
-		Lookups: [][]byte{[]byte(spender)},
-		Doubts:  []*quoratev1.Spent{{Key: []byte(spender), NetMicrotokens: 10, MadeUs: 11}},
+		Lookups: [][]byte{[]byte(testKey)},
+		Doubts:  []*quoratev1.Spent{{Key: []byte(testKey), NetMicrotokens: 10, MadeUs: 11}},
 	}
 }
 
 func TestEveryFieldOfARoundArrives(t *testing.T) {
 	want := budget.Request{
-		Batches: []budget.Batch{{Shard: budget.ShardOf(spender), ID: 2, Prev: 1, First: true, Entries: []budget.Entry{{Key: spender, Net: -3, Chosen: 4}}}},
-		Wants:   []budget.Want{{Key: spender, Least: 5, Total: 8, Chosen: 9}}, Read: 6, Wall: 7, Leaving: true,
-		Lookups: []quota.Key{spender}, Doubts: []budget.Entry{{Key: spender, Net: 10, Made: 11}},
+		Batches: []budget.Batch{
+			{
+				Shard: budget.ShardOf(testKey), ID: 2, Prev: 1, First: true,
+				Entries: []budget.Entry{{Key: testKey, Net: -3, Chosen: 4}},
+			},
+		},
+		Wants: []budget.Want{{Key: testKey, Least: 5, Total: 8, Chosen: 9}}, Read: 6, Wall: 7, Leaving: true,
+		Lookups: []quota.Key{testKey}, Doubts: []budget.Entry{{Key: testKey, Net: 10, Made: 11}},
 	}
-	if have, err := toRound(wholeRound()); err != nil || !reflect.DeepEqual(have, want) {
+	if have, err := toRound(fullRound()); err != nil || !reflect.DeepEqual(have, want) {
 		t.Errorf("have %+v, %v\nwant %+v", have, err, want)
 	}
 }
 
 func TestMalformedRoundsAreRefused(t *testing.T) {
-	_, _, conn := serve(t, func(cfg *Config) { cfg.Books = new(anyBooks) })
+	_, _, conn := serve(t, func(cfg *Config) { cfg.Books = new(stubBooks) })
 	type round = *quoratev1.BookRequest
 	long := func(m round) {
-		for i := range maxBatchBytes/60_000 + 1 { // what follows # does not change the shard
-			m.Batches[0].Entries = append(m.Batches[0].Entries, &quoratev1.Spent{Key: fmt.Appendf(nil, "%s#%060000d", spender, i)})
+		for i := range maxBatchBytes/60_000 + 1 { // the suffix after # does not affect the shard
+			m.Batches[0].Entries = append(m.Batches[0].Entries,
+				&quoratev1.Spent{Key: fmt.Appendf(nil, "%s#%060000d", testKey, i)})
 		}
 	}
 	for want, change := range map[string]func(round){
@@ -104,7 +110,7 @@ func TestMalformedRoundsAreRefused(t *testing.T) {
 		"field least_microtokens":  func(m round) { m.Wants[0].LeastMicrotokens = -1 },
 		"field total_microtokens:": func(m round) { m.Wants[0].TotalMicrotokens = int64(quota.MaxTokens + 1) },
 	} {
-		m := wholeRound()
+		m := fullRound()
 		change(m)
 		if _, err := quoratev1.NewBudgetClient(conn).Book(t.Context(), m); status.Code(err) != codes.InvalidArgument || !strings.Contains(err.Error(), want) {
 			t.Errorf("have %v, want %q", err, want)
@@ -114,32 +120,33 @@ func TestMalformedRoundsAreRefused(t *testing.T) {
 
 func TestAnAgentBooksForItsOwnRegionOnly(t *testing.T) {
 	ca := identitytest.New(t)
-	_, _, plain := serve(t, func(cfg *Config) { cfg.TLS, cfg.Books = ca.Server("coordinator/n1"), new(anyBooks) })
+	_, _, plain := serve(t, func(cfg *Config) { cfg.TLS, cfg.Books = ca.Server("coordinator/n1"), new(stubBooks) })
 	for who, want := range map[string]codes.Code{"agent/eu/a1": codes.OK, "agent/us/a1": codes.PermissionDenied, "operator/ann": codes.PermissionDenied} {
 		client := quoratev1.NewBudgetClient(as(t, plain.Target(), ca, who))
-		_, booked := client.Book(t.Context(), wholeRound())
-		_, polled := client.Due(t.Context(), &quoratev1.DueRequest{Sender: wholeRound().GetSender()})
-		if status.Code(booked) != want || status.Code(polled) != want {
-			t.Errorf("%s: have %v and %v, want %v", who, booked, polled, want)
+		_, bookErr := client.Book(t.Context(), fullRound())
+		_, dueErr := client.Due(t.Context(), &quoratev1.DueRequest{Sender: fullRound().GetSender()})
+		if status.Code(bookErr) != want || status.Code(dueErr) != want {
+			t.Errorf("%s: have %v and %v, want %v", who, bookErr, dueErr, want)
 		}
 	}
 }
 
 func TestFlushCollectsTwiceAndGivesUpOnSlowRegions(t *testing.T) {
-	for collecting, want := range map[time.Duration]int32{100 * time.Millisecond: 2, time.Hour: 0} {
+	for collectDelay, want := range map[time.Duration]int32{100 * time.Millisecond: 2, time.Hour: 0} {
 		synctest.Test(t, func(t *testing.T) {
-			books, began := &anyBooks{collecting: collecting}, time.Now()
+			books := &stubBooks{collectDelay: collectDelay}
+			start := time.Now()
 			err := (&Server{cfg: Config{Books: books}}).flush(t.Context(), budget.All)
-			if have := books.collected.Load(); err != nil || have != want || time.Since(began) > billing.FlushWithin {
-				t.Errorf("have %v and %d batches after %v, want %d", err, have, time.Since(began), want)
+			if have := books.collected.Load(); err != nil || have != want || time.Since(start) > billing.FlushWithin {
+				t.Errorf("have %v and %d batches after %v, want %d", err, have, time.Since(start), want)
 			}
 		})
 	}
 }
 
-// The books accept every batch that the service does, and no request makes the planner panic.
+// Every batch that passes validation must be accepted by the books, and no request may make the planner panic.
 func FuzzRound(f *testing.F) {
-	seed, err := proto.Marshal(wholeRound())
+	seed, err := proto.Marshal(fullRound())
 	if err != nil {
 		f.Fatal(err)
 	}
@@ -153,7 +160,8 @@ func FuzzRound(f *testing.F) {
 		if err != nil {
 			return
 		}
-		books, planner := budget.NewBooks(), budget.NewPlanner()
+		books := budget.NewBooks()
+		planner := budget.NewPlanner()
 		books.Follow(budget.Config{Cluster: quota.NewestVersion, Version: 1, Regions: []string{"eu"}})
 		lines := books.Snapshot().Lines
 		for i := range req.Batches {

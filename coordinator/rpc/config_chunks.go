@@ -16,26 +16,27 @@ import (
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
 
-// The answer to a sync must arrive within two seconds, and large rules on a lossy link take longer. So the answer only
-// lists their chunks, and the agent fetches those that it lacks. Chunks end where their content says, so an edit
-// changes only the chunks around it.
+// A sync response must arrive within two seconds, but large rules take longer on a lossy link. The response therefore
+// only lists their chunks, and the agent fetches those it lacks. Chunking is content-defined, so an edit changes only
+// the chunks around it.
 
 const (
-	// minChunk and maxChunk bound the bytes of a chunk. What fits the smallest one stays in the answer.
-	minChunk, maxChunk = 16 << 10, 64 << 10
-	// cutBits makes one in 2^cutBits positions the possible end of a chunk.
+	// minChunk and maxChunk bound a chunk's size in bytes. A configuration up to minChunk is sent inline.
+	minChunk = 16 << 10
+	maxChunk = 64 << 10
+	// cutBits makes one in 2^cutBits positions a candidate chunk boundary.
 	cutBits = 14
-	// fetchBytes is the size from which an answer takes no more chunks. More would delay syncs on a slow link.
-	fetchBytes = 32 << 10
-	// keptConfigs is how many configurations can be fetched. Regions may have been offered different ones.
-	keptConfigs = 4
+	// maxFetchBytes is a soft limit on a response. Larger ones would delay syncs on a slow link.
+	maxFetchBytes = 32 << 10
+	// maxCachedConfigs is how many configurations can be fetched. Regions may have been offered different ones.
+	maxCachedConfigs = 4
 )
 
 // chunkedConfig is the sources, limits and generations of a configuration, in chunks.
 type chunkedConfig struct {
 	config  quota.Config
 	digests [][]byte
-	// gzipped has each chunk by its digest, and compresses it at its first use.
+	// gzipped holds the chunks by digest. Each is compressed on first use.
 	gzipped map[string]func() []byte
 }
 
@@ -68,7 +69,7 @@ func chunkLength(data []byte) int {
 func gzipChunk(chunk []byte) []byte {
 	var out bytes.Buffer
 	w := gzip.NewWriter(&out)
-	_, _ = w.Write(chunk) // a buffer does not fail
+	_, _ = w.Write(chunk) // writes to a bytes.Buffer cannot fail
 	_ = w.Close()
 	return out.Bytes()
 }
@@ -79,7 +80,7 @@ func (c *chunkedConfig) matches(other *quota.Config) bool {
 		slices.Equal(c.config.Generations, other.Generations)
 }
 
-// configChunks has the large configurations that were sent lately, and serves their chunks.
+// configChunks caches the large configurations sent recently, and serves their chunks.
 type configChunks struct {
 	quoratev1.UnimplementedConfigChunksServer
 
@@ -103,7 +104,7 @@ func (s *configChunks) encode(r quota.SyncResponse) *quoratev1.SyncResponse {
 	return m
 }
 
-// digests returns those of a configuration's chunks, nil if it is to be sent whole.
+// digests returns the digests of a configuration's chunks, or nil if it should be sent inline.
 func (s *configChunks) digests(c *quota.Config) [][]byte {
 	if c == nil {
 		return nil
@@ -117,11 +118,11 @@ func (s *configChunks) digests(c *quota.Config) [][]byte {
 	}
 	large := quota.Config{Sources: c.Sources, Limits: c.Limits, Generations: c.Generations}
 	encoded, err := proto.Marshal(quoratev1.FromConfig(large))
-	if err != nil || len(encoded) <= minChunk { // sending it reports the error
+	if err != nil || len(encoded) <= minChunk { // an encoding error resurfaces when it is sent
 		return nil
 	}
-	if len(s.recent) == keptConfigs {
-		s.recent = s.recent[:keptConfigs-1]
+	if len(s.recent) == maxCachedConfigs {
+		s.recent = s.recent[:maxCachedConfigs-1]
 	}
 	s.recent = slices.Insert(s.recent, 0, newChunkedConfig(large, encoded))
 	return s.recent[0].digests
@@ -149,7 +150,7 @@ func (s *configChunks) FetchChunks(
 			return nil, status.Error(codes.NotFound, "these rules have been replaced, or were offered by another node")
 		}
 		resp.Chunks = append(resp.Chunks, gzipped())
-		if proto.Size(resp) >= fetchBytes {
+		if proto.Size(resp) >= maxFetchBytes {
 			break
 		}
 	}

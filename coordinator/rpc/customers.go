@@ -10,10 +10,10 @@ import (
 	v1 "github.com/quorate/quorate/proto/quorate/v1"
 )
 
-// EventMessage returns an event as ListEvents answers it, and as a webhook sends it.
+// EventMessage converts an event to the form that ListEvents returns and webhooks send.
 func EventMessage(e budget.Event) *v1.CustomerEvent { return billing.EventMessage(e) }
 
-// customersService passes the calls about customers to package billing, and turns its errors into statuses.
+// customersService forwards customer RPCs to package billing.
 type customersService struct {
 	v1.UnimplementedCustomersServer
 	v1.UnimplementedAccountsServer
@@ -21,8 +21,8 @@ type customersService struct {
 	*Server
 }
 
-// translate makes a call of package billing.
-func translate[Q, A any](
+// callBilling calls a method of package billing, and converts its error to a gRPC status.
+func callBilling[Q, A any](
 	ctx context.Context, s customersService, call func(context.Context, Q) (*A, error), q Q,
 ) (*A, error) {
 	a, err := call(ctx, q)
@@ -33,47 +33,47 @@ func translate[Q, A any](
 }
 
 func (s customersService) SetCustomer(ctx context.Context, q *v1.SetCustomerRequest) (*v1.CustomerChange, error) {
-	return translate(ctx, s, s.billing.SetCustomer, q)
+	return callBilling(ctx, s, s.billing.SetCustomer, q)
 }
 
 func (s customersService) GetCustomer(ctx context.Context, q *v1.GetCustomerRequest) (*v1.GetCustomerResponse, error) {
-	return translate(ctx, s, s.billing.GetCustomer, q)
+	return callBilling(ctx, s, s.billing.GetCustomer, q)
 }
 
 func (s customersService) ListCustomers(
 	ctx context.Context, q *v1.ListCustomersRequest,
 ) (*v1.ListCustomersResponse, error) {
-	return translate(ctx, s, s.billing.ListCustomers, q)
+	return callBilling(ctx, s, s.billing.ListCustomers, q)
 }
 
 func (s customersService) RemoveCustomer(ctx context.Context, q *v1.RemoveCustomerRequest) (*v1.CustomerChange, error) {
-	return translate(ctx, s, s.billing.RemoveCustomer, q)
+	return callBilling(ctx, s, s.billing.RemoveCustomer, q)
 }
 
 func (s customersService) TopUpCustomer(ctx context.Context, q *v1.TopUpCustomerRequest) (*v1.CustomerChange, error) {
-	return translate(ctx, s, s.billing.TopUpCustomer, q)
+	return callBilling(ctx, s, s.billing.TopUpCustomer, q)
 }
 
 func (s customersService) ImportCustomers(
 	ctx context.Context, q *v1.ImportCustomersRequest,
 ) (*v1.ImportCustomersResponse, error) {
-	return translate(ctx, s, s.billing.ImportCustomers, q)
+	return callBilling(ctx, s, s.billing.ImportCustomers, q)
 }
 
 func (s customersService) ExportUsage(ctx context.Context, q *v1.ExportUsageRequest) (*v1.ExportUsageResponse, error) {
-	return translate(ctx, s, s.billing.ExportUsage, q)
+	return callBilling(ctx, s, s.billing.ExportUsage, q)
 }
 
 func (s customersService) ListEvents(ctx context.Context, q *v1.ListEventsRequest) (*v1.ListEventsResponse, error) {
-	return translate(ctx, s, s.billing.ListEvents, q)
+	return callBilling(ctx, s, s.billing.ListEvents, q)
 }
 
 func (s customersService) ListUsage(ctx context.Context, q *v1.ListUsageRequest) (*v1.ListUsageResponse, error) {
-	return translate(ctx, s, s.billing.ListUsage, q)
+	return callBilling(ctx, s, s.billing.ListUsage, q)
 }
 
 func (s customersService) RenewCustomer(ctx context.Context, q *v1.RenewCustomerRequest) (*v1.CustomerChange, error) {
-	return translate(ctx, s, s.billing.RenewCustomer, q)
+	return callBilling(ctx, s, s.billing.RenewCustomer, q)
 }
 
 // billingLeader implements billing.Leader.
@@ -83,7 +83,8 @@ func (v View) forBilling() billing.View {
 	return billing.View{Ledger: v.Ledger, Budgets: v.Budgets, Now: v.Now}
 }
 
-// Read waits while accounts are behind, because the key of a customer may not have its account yet.
+// Read waits until the last rule edit has been applied to all accounts, because until then a customer's key may not map
+// to its account.
 func (l billingLeader) Read(ctx context.Context, read func(billing.View)) error {
 	for {
 		behind := false
@@ -96,7 +97,7 @@ func (l billingLeader) Read(ctx context.Context, read func(billing.View)) error 
 		if !behind || err != nil {
 			return err
 		}
-		if err := l.Peek(func(billing.View) {}); err != nil { // which does the waiting
+		if err := l.Peek(func(billing.View) {}); err != nil { // Peek blocks until they have caught up
 			return err
 		}
 	}
@@ -116,7 +117,7 @@ func (l billingLeader) Amend(ctx context.Context, m *budget.Amendment) error {
 func (l billingLeader) EditLimits(ctx context.Context, edit func(*ledger.Config) ledger.SetLimits) error {
 	done, err := l.node.Turn(ctx)
 	defer done()
-	for again := err == nil; again; again = errors.Is(err, ledger.ErrVersion) {
+	for retry := err == nil; retry; retry = errors.Is(err, ledger.ErrVersion) {
 		var c ledger.Config
 		if err := l.node.Read(ctx, func(v View) { c = *v.Ledger.Current() }); err != nil {
 			return err

@@ -11,18 +11,18 @@ import (
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
 
-// booksOfNode shows the ledger of a node.
-type booksOfNode struct {
-	anyBooks
+// nodeBooks implements Peek with a test node's ledger.
+type nodeBooks struct {
+	stubBooks
 	node *node
 }
 
-func (b *booksOfNode) Peek(read func(View)) error {
+func (b *nodeBooks) Peek(read func(View)) error {
 	read(b.node.view())
 	return nil
 }
 
-// A caller who is sent to the next leader believes that nothing has changed, and would find nothing to erase there.
+// A redirected caller would assume that nothing was changed, and then find nothing to erase on the new leader.
 func TestAnErasureThatHasBegunDoesNotRedirect(t *testing.T) {
 	for reason, c := range map[string]struct {
 		blocked bool
@@ -31,7 +31,7 @@ func TestAnErasureThatHasBegunDoesNotRedirect(t *testing.T) {
 		"deposed after the last entry":      {false, codes.OK},
 		"deposed before it removes a block": {true, codes.Unavailable},
 	} {
-		books := new(booksOfNode)
+		books := new(nodeBooks)
 		n, s, _ := serve(t, func(cfg *Config) { cfg.Books = books })
 		books.node = n
 		n.apply(ledger.SetRules{Sources: []quota.Source{{Name: "api.yaml", Text: rulesOf("api")}}})

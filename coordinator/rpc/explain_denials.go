@@ -9,11 +9,11 @@ import (
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
 
-// shownDenials is how many denials an explanation has.
-const shownDenials = 10
+// maxDenials is how many denials an explanation includes.
+const maxDenials = 10
 
-// denialsOf returns the latest denials of the customer whom some entries name. It leaves out the entries that only
-// choose a rule, like a plan: the customer may have sent another one. It does not need the lock of its view.
+// denialsOf returns the latest denials of the customer identified by entries. It ignores entries that only select a
+// rule, such as a plan, because the customer may have sent a different one. It does not need the view's lock.
 func denialsOf(v View, set *rules.Set, domain string, entries []rules.Entry) (all []*quoratev1.Denial) {
 	keys := set.EntryKeys(domain)
 	owner := slices.DeleteFunc(slices.Clone(entries), func(e rules.Entry) bool { return !keys[e.Key] })
@@ -21,7 +21,7 @@ func denialsOf(v View, set *rules.Set, domain string, entries []rules.Entry) (al
 		owner = entries
 	}
 	now := UnixTime()
-	for _, d := range v.Activity.Denials(v.Now, budget.Select(domain, owner).Includes, shownDenials) {
+	for _, d := range v.Activity.Denials(v.Now, budget.Select(domain, owner).Includes, maxDenials) {
 		descriptor, values := billing.Describe(d.Key)
 		all = append(all, &quoratev1.Denial{
 			Descriptor_: descriptor, Keys: values, Rule: d.Rule, LimitName: d.Limit, Reason: d.Reason, Region: d.Region,

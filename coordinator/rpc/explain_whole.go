@@ -6,31 +6,33 @@ import (
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
 
-// explainWhole completes an explained limit that each region has whole. The ledger knows nothing of it.
+// explainWhole fills in a local_first or per_region limit. It is not divided among the regions, so the ledger has no
+// account for it.
 func explainWhole(v View, m *quoratev1.ExplainedLimit, l *rules.Limit, k quota.Key) {
-	whole := quoratev1.FromCapacity(l.Capacity)
+	capacity := quoratev1.FromCapacity(l.Capacity)
 	m.Enforcement = l.Enforcement.String()
 	m.Account = nameOf(k)
-	m.Account.Limit = whole
+	m.Account.Limit = capacity
 	for _, r := range v.Ledger.Regions() {
-		holder := &quoratev1.LeaseHolder{Region: r.Name, StandingShare: whole, Lease: whole}
+		holder := &quoratev1.LeaseHolder{Region: r.Name, StandingShare: capacity, Lease: capacity}
 		m.Account.Holders = append(m.Account.Holders, holder)
 		m.Demand = append(m.Demand, &quoratev1.RegionDemand{Region: r.Name, ReportedUs: -1})
 	}
 }
 
-// countLeftOfWhole is countLeft for such a limit. A region hears of the others only after a request of its own, so the
-// one that has least knows most.
+// countLeftOfWhole is like countLeft for an undivided limit. A region learns of the others' usage only after a request
+// of its own, so the lowest level is the most up to date.
 func countLeftOfWhole(m *quoratev1.ExplainedLimit, k quota.Key, left map[string]map[quota.Key]quota.Tokens) {
 	burst := m.GetAccount().GetLimit().GetBurstMicrotokens()
-	least, all := burst, true
+	lowest := burst
+	allKnown := true
 	for _, d := range m.GetDemand() {
 		level, known := left[d.GetRegion()][k]
 		if !known {
-			all = false
+			allKnown = false
 			continue
 		}
-		least = min(least, int64(level))
+		lowest = min(lowest, int64(level))
 		d.LevelMicrotokens = int64(level)
 		d.ReportedUs = 0
 		switch {
@@ -40,7 +42,7 @@ func countLeftOfWhole(m *quoratev1.ExplainedLimit, k quota.Key, left map[string]
 			d.Reason = reasonExhausted
 		}
 	}
-	if all && m.GetEnforcement() == rules.EnforcementLocalFirst.String() {
-		m.LeftMicrotokens = &least
+	if allKnown && m.GetEnforcement() == rules.EnforcementLocalFirst.String() {
+		m.LeftMicrotokens = &lowest
 	}
 }

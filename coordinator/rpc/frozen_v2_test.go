@@ -10,10 +10,10 @@ import (
 )
 
 func TestAResetRenamesAllKeysOfTheRule(t *testing.T) {
-	n, _, conn := serveAt(t, quota.DialectVersion) // later, the daily limit is a budget
+	n, _, conn := serveAt(t, quota.DialectVersion) // in later versions, the daily limit is a budget
 	n.apply(ledger.SetRules{Sources: []quota.Source{{Name: "shop.yaml", Text: shopRules}}})
 	c := quoratev1.NewAdminClient(conn)
-	// Another edit comes in between. Then the server begins again.
+	// A concurrent edit forces the server to retry.
 	n.before = func() {
 		n.before = func() {}
 		n.apply(ledger.AddRegion{Region: "sa", Weight: 4})

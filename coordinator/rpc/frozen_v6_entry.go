@@ -5,8 +5,8 @@ import (
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
 
-// checkIfVersion6 refuses only entries in the form of cluster version 6 and older, which lack made_us. Such an entry
-// has no other time either, and is the only one of its key.
+// checkIfVersion6 validates entries in the format of cluster version 6 and older, which lack made_us. Such an entry
+// must have no other timestamp, and must be the only one for its key.
 func (s keySet) checkIfVersion6(e *quoratev1.Spent, shard int) error {
 	if e.GetMadeUs() != 0 {
 		return nil

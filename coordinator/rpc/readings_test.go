@@ -16,7 +16,8 @@ func TestATypedValueNamesTheKeysOfEnvoyAndOfSources(t *testing.T) {
   {key: ip, rate_limit: {unit: minute, requests_per_unit: 9}},
   {key: ip, value: 172.16.0.0/12, rate_limit: {unlimited: true}},
   {key: secret, hash_value: true, rate_limit: {unit: minute, requests_per_unit: 9}}]}`}}})
-	c, key := quoratev1.NewAdminClient(conn), shopKey("", "ip=2001:db8:3::7")
+	c := quoratev1.NewAdminClient(conn)
+	key := shopKey("", "ip=2001:db8:3::7")
 	want := func(what string, notes []string, err error, note, limits string) {
 		t.Helper()
 		all, _ := c.ListLimits(t.Context(), &quoratev1.ListLimitsRequest{})

@@ -12,17 +12,19 @@ import (
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
 
-// budgetReset is the part of a reset that the books do. It is stored nowhere, so it takes none of the places of temporary limits.
+// budgetReset is the part of a reset that applies to budgets. It is not stored, so it does not count towards the
+// maximum number of temporary limits.
 type budgetReset struct {
 	keys []quota.Key
-	// shown is the key in the answer and in the log.
+	// shown is the key for the response and the audit log.
 	shown quota.Key
-	// whole says that the reset has no part for rates.
+	// whole is set if no rate limit needs to be reset as well.
 	whole bool
 }
 
-// findBudgetReset returns the budgets that a reset concerns: those of the rule, and those that the key's requests have brought. If a
-// limit is named, only those of its period. It finds none if the name is wrong, or if there is neither a rule nor anything to forgive.
+// findBudgetReset returns the budgets that a reset affects: those of the rule, and those created by per-request
+// overrides. If a limit is named, it returns only those with that period. It finds none if the name is invalid, or if
+// there is neither a rule nor any usage.
 func findBudgetReset(l *ledger.Ledger, name *quoratev1.KeyName) (r budgetReset) {
 	if l.Books() == nil {
 		return r
@@ -39,7 +41,8 @@ func findBudgetReset(l *ledger.Ledger, name *quoratev1.KeyName) (r budgetReset) 
 	if err != nil {
 		return r
 	}
-	r.whole, r.shown = true, k.rule.SingleKey(k.domain, k.entries, last)
+	r.whole = true
+	r.shown = k.rule.SingleKey(k.domain, k.entries, last)
 	for i := first; i <= last; i++ {
 		if k.rule.Limits[i].IsBudget() {
 			r.keys = append(r.keys, quota.Key(k.rule.AppendBudgetKey(nil, k.domain, k.entries, i)))
@@ -55,12 +58,13 @@ func findBudgetReset(l *ledger.Ledger, name *quoratev1.KeyName) (r budgetReset) 
 	return r
 }
 
-// overrides is billing.Descriptor.Overrides.
+// overrides calls billing.Descriptor.Overrides for k.
 func (k foundKey) overrides(period quota.Micros) []quota.Key {
 	return billing.Descriptor{Config: k.config, Domain: k.domain, Entries: k.entries, Rule: k.rule}.Overrides(period)
 }
 
-// forgive resets budgets, and logs it. What the regions have spent is booked first, or it would count afterwards.
+// forgive resets budgets, and logs that. It first commits the regions' outstanding usage, which would otherwise be
+// charged after the reset.
 func (a adminService) forgive(ctx context.Context, r budgetReset, reason string) (*quoratev1.LimitChange, error) {
 	var lines budget.Set
 	for _, k := range r.keys {
@@ -73,8 +77,10 @@ func (a adminService) forgive(ctx context.Context, r budgetReset, reason string)
 	}
 	if err == nil {
 		err = a.node.Edit(ctx, ledger.Post{Posting: budget.Posting{Forgive: r.keys}}, func(v View, res ledger.Result) {
-			resp.ConfigVersion, resp.Outstanding = res.Config, outstanding(v)
-			resp.Limit = temporaryLimit(v.Ledger, ledger.KeyLimit{KeyLimit: quota.KeyLimit{Key: r.shown, Reset: res.Config}, Origin: origin})
+			resp.ConfigVersion = res.Config
+			resp.Outstanding = outstanding(v)
+			reset := ledger.KeyLimit{KeyLimit: quota.KeyLimit{Key: r.shown, Reset: res.Config}, Origin: origin}
+			resp.Limit = temporaryLimit(v.Ledger, reset)
 			resp.Limit.NoEffect = ""
 			if _, l := v.Ledger.Current().Rules().BudgetOf(r.shown); l != nil {
 				resp.Limit.RuleLimit = l.String()
@@ -82,16 +88,16 @@ func (a adminService) forgive(ctx context.Context, r budgetReset, reason string)
 		})
 	}
 	err = a.toStatus(err)
-	what := billing.Because("forgive what was spent of budgets", reason)
-	a.logChange(ctx, oneLine(rules.EntriesOf(r.shown)+": "+what), "done", err)
+	action := billing.Because("forgive what was spent of budgets", reason)
+	a.logChange(ctx, oneLine(rules.EntriesOf(r.shown)+": "+action), "done", err)
 	if err != nil {
 		return nil, err
 	}
-	_ = a.flush(ctx, lines) // the regions get their allowances back; the reset is made even if this fails
+	_ = a.flush(ctx, lines) // restores the regions' allowances; the reset stands even if this fails
 	return resp, nil
 }
 
-// resetNames returns for people the limits that a reset concerns.
+// resetNames returns the display names of the limits that a reset affects.
 func resetNames(l *ledger.Ledger, name *quoratev1.KeyName, r budgetReset) (all []string) {
 	if k, err := findKey(*l.Current(), name); err == nil {
 		for _, limit := range k.rule.Limits {

@@ -20,9 +20,9 @@ descriptors:
 - {key: user, rate_limits: [{name: s, unit: second, requests_per_unit: 3}, {name: d, unit: day, requests_per_unit: 30}]}
 `
 
-// lateBooks has accounts booked when they are first collected.
+// lateBooks commits additional usage at the first call of Collect.
 type lateBooks struct {
-	anyBooks
+	stubBooks
 	book func()
 }
 
@@ -33,17 +33,22 @@ func (b *lateBooks) Collect(context.Context, budget.Set) error {
 }
 
 func TestAResetForgivesBudgetsAndTakesNoPlaceForThem(t *testing.T) {
-	const daily, brought, broughtMonthly, counter, noRule = "shop|user=bob#d", "shop|user=bob##budget+86400", "shop|user=bob##budget+2592000",
-		"shop|user=bob##counter+calls", "shop|team=a##budget+86400"
-	all := []quota.Key{daily, brought, broughtMonthly, counter, noRule, "shop|user=ann#d"}
+	const (
+		daily           = "shop|user=bob#d"
+		override        = "shop|user=bob##budget+86400"
+		monthlyOverride = "shop|user=bob##budget+2592000"
+		counter         = "shop|user=bob##counter+calls"
+		noRule          = "shop|team=a##budget+86400"
+	)
+	all := []quota.Key{daily, override, monthlyOverride, counter, noRule, "shop|user=ann#d"}
 	for _, tt := range []struct {
-		reason   string
-		key      *quoratev1.KeyName
-		forgiven []quota.Key
-		places   int
+		reason string
+		key    *quoratev1.KeyName
+		reset  []quota.Key
+		slots  int
 	}{
-		{"all limits of the rule", shopKey("", "user=bob"), []quota.Key{daily, brought, broughtMonthly}, 1},
-		{"one budget", shopKey("d", "user=bob"), []quota.Key{daily, brought}, 0},
+		{"all limits of the rule", shopKey("", "user=bob"), []quota.Key{daily, override, monthlyOverride}, 1},
+		{"one budget", shopKey("d", "user=bob"), []quota.Key{daily, override}, 0},
 		{"one rate", shopKey("s", "user=bob"), nil, 1},
 		{"a counter", shopKey("", "user=bob", "plan=free"), []quota.Key{counter}, 0},
 		{"a limit that only requests bring", shopKey("", "team=a"), []quota.Key{noRule}, 0},
@@ -59,15 +64,15 @@ func TestAResetForgivesBudgetsAndTakesNoPlaceForThem(t *testing.T) {
 			}
 		}
 		book(all[1:]...)
-		books.book = func() { book(daily) } // which a region has not reported yet
+		books.book = func() { book(daily) } // usage that a region has not reported yet
 		resp, err := quoratev1.NewAdminClient(conn).ResetLimit(t.Context(), &quoratev1.ResetLimitRequest{Key: tt.key, Reason: "why"})
 		if l := resp.GetLimit(); err != nil || l.GetKeyLimit().GetResetNumber() == 0 || l.GetDomain() != "shop" || l.GetNoEffect() != "" || l.GetReason() != "why" {
 			t.Errorf("%s: have %v, %v", tt.reason, resp, status.Convert(err).Message())
 		}
 		books.book()
 		have := slices.DeleteFunc(slices.Clone(all), func(k quota.Key) bool { return n.ledger.Books().Usage(k).Used > 0 })
-		if places := len(n.ledger.Current().Limits); !slices.Equal(have, tt.forgiven) || places != tt.places {
-			t.Errorf("%s: %q are forgiven with %d places, want %q with %d", tt.reason, have, places, tt.forgiven, tt.places)
+		if slots := len(n.ledger.Current().Limits); !slices.Equal(have, tt.reset) || slots != tt.slots {
+			t.Errorf("%s: %q are forgiven with %d places, want %q with %d", tt.reason, have, slots, tt.reset, tt.slots)
 		}
 	}
 }

@@ -27,7 +27,7 @@ func (s *Server) revocable(stream grpc.ServerStream) grpc.ServerStream {
 	if s.cfg.Revoked == nil {
 		return stream
 	}
-	id, _ := s.caller(stream.Context()) // permit has refused callers without an identity
+	id, _ := s.caller(stream.Context()) // permit has already rejected callers without an identity
 	return revocableStream{stream, func() error { return s.checkRevoked(stream.Context(), id) }}
 }
 

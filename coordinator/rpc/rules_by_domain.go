@@ -20,17 +20,17 @@ import (
 // A client sends all rule files of the cluster, even if it edits one domain. This file keeps teams apart: it rebases an
 // edit onto concurrent edits of other domains, and confines a scoped caller to its own.
 
-// plannedEdit is an edit that may be committed while the rules are still those of old.
+// plannedEdit is an edit that may be committed as long as the current rules are those in old.
 type plannedEdit struct {
 	rulesEdit
 	old  ledger.Config
 	resp *quoratev1.ApplyRulesResponse
 }
 
-// plan fits an edit to the current rules, and works out its effect.
+// plan adapts an edit to the current rules, and computes its effect.
 func (a adminService) plan(ctx context.Context, e rulesEdit) (p plannedEdit, err error) {
 	for {
-		p.rulesEdit, err = a.fit(ctx, e)
+		p.rulesEdit, err = a.rebaseAndConfine(ctx, e)
 		if err != nil {
 			return p, err
 		}
@@ -44,8 +44,9 @@ func (a adminService) plan(ctx context.Context, e rulesEdit) (p plannedEdit, err
 // isPinned reports whether every concurrent edit is a conflict.
 func (e rulesEdit) isPinned() bool { return e.ifVersion != nil && !e.rebase }
 
-// fit rebases and confines an edit. The result is pinned to the version that it was checked against.
-func (a adminService) fit(ctx context.Context, e rulesEdit) (rulesEdit, error) {
+// rebaseAndConfine rebases an edit, and checks the caller's scope. The result is pinned to the version that it was
+// checked against.
+func (a adminService) rebaseAndConfine(ctx context.Context, e rulesEdit) (rulesEdit, error) {
 	id, scoped := a.scopeOf(ctx)
 	if !scoped && !e.rebase {
 		return e, nil
@@ -66,7 +67,7 @@ func (a adminService) fit(ctx context.Context, e rulesEdit) (rulesEdit, error) {
 	return e, a.toStatus(err)
 }
 
-// rebasedOnto is a three-way merge by domain. In any doubt it reports a conflict, and the client merges again.
+// rebasedOnto performs a three-way merge by domain. When in doubt it reports a conflict, and the client merges again.
 func (e rulesEdit) rebasedOnto(current ledger.Config, history []ledger.Edit) (rulesEdit, error) {
 	conflict := e.conflictWith(current)
 	base, known := sourcesAt(history, *e.ifVersion)
@@ -84,7 +85,8 @@ func (e rulesEdit) rebasedOnto(current ledger.Config, history []ledger.Edit) (ru
 	if len(ours) == 0 && !slices.Equal(base, e.sources) { // it changes only comments between documents
 		return e, conflict
 	}
-	if e.sources, err = rules.ReplaceDomains(current.Sources, e.sources, ours...); err != nil {
+	e.sources, err = rules.ReplaceDomains(current.Sources, e.sources, ours...)
+	if err != nil {
 		return e, conflict
 	}
 	e.set, _, err = rules.Input{InForce: current.Rules()}.Parse(e.sources)
@@ -133,18 +135,18 @@ func (e rulesEdit) checkScope(id identity.ID, current ledger.Config) error {
 	return nil
 }
 
-// awaitTurn waits until an edit may begin. One that can be rebased leaves a long queue well before its deadline: its
-// client retries after a conflict, but after a timeout it cannot know whether the edit was made.
+// awaitTurn waits until an edit may start. A rebasable edit gives up on a long queue well before its deadline, because
+// its client can retry after a conflict, but after a timeout cannot know whether the edit was applied.
 func (a adminService) awaitTurn(ctx context.Context, e rulesEdit) (done func(), err error) {
 	deadline, hasDeadline := ctx.Deadline()
 	if !e.rebase || !hasDeadline {
 		return a.node.Turn(ctx)
 	}
-	const atLeast = 3 * time.Second // even the first in the queue can wait two seconds for a rollout
-	queued, cancel := context.WithTimeout(ctx, max(time.Until(deadline)/2, atLeast))
+	const minWait = 3 * time.Second // even the first in the queue can wait two seconds for a rollout
+	queueCtx, cancel := context.WithTimeout(ctx, max(time.Until(deadline)/2, minWait))
 	defer cancel()
-	done, err = a.node.Turn(queued)
-	if err != nil && queued.Err() != nil && ctx.Err() == nil {
+	done, err = a.node.Turn(queueCtx)
+	if err != nil && queueCtx.Err() != nil && ctx.Err() == nil {
 		err = status.Error(codes.Aborted, "nothing was changed because too many other edits are waiting")
 	}
 	return done, err

@@ -32,7 +32,7 @@ func serveTLS(t *testing.T, revoked *identity.Revocations) (*Server, func(who st
 	return s, func(who string) *grpc.ClientConn { return as(t, plain.Target(), ca, who) }
 }
 
-// requestIn returns a request of a method, and whether it has a field for the domain.
+// requestIn builds a request for method in domain, and reports whether it has a domain field.
 func requestIn(t *testing.T, method, domain string) (req proto.Message, hasDomain bool) {
 	name := protoreflect.FullName(strings.ReplaceAll(method[1:], "/", "."))
 	d, err := protoregistry.GlobalFiles.FindDescriptorByName(name)
@@ -62,7 +62,8 @@ func wantDenied(t *testing.T, what string, err error, text string) {
 // Whoever adds an RPC must decide what a scoped caller may do with it.
 func TestEveryMethodHasARuleForScopedCallers(t *testing.T) {
 	s, connect := serveTLS(t, nil)
-	team, app := connect("operator/shop/ci"), connect("client/app")
+	team := connect("operator/shop/ci")
+	app := connect("client/app")
 	id := identity.ID{Role: identity.Operator, Scope: "shop", Name: "ci"}
 	for service, info := range s.grpc.GetServiceInfo() {
 		for _, m := range info.Methods {
@@ -103,7 +104,7 @@ func TestRawKeysDoNotEscapeAScope(t *testing.T) {
 	wantDenied(t, "activity", err, `"pay"`)
 }
 
-// ruleFiles takes names and texts in turn.
+// ruleFiles builds sources from alternating names and contents.
 func ruleFiles(pairs ...string) (all []*v1.Source) {
 	for i := 0; i < len(pairs); i += 2 {
 		all = append(all, &v1.Source{Name: pairs[i], Text: pairs[i+1]})
@@ -113,7 +114,8 @@ func ruleFiles(pairs ...string) (all []*v1.Source) {
 
 func TestAScopedEditTouchesNoOtherDomain(t *testing.T) {
 	_, connect := serveTLS(t, nil)
-	pay, shop := rulesOf("pay"), rulesOf("shop")
+	pay := rulesOf("pay")
+	shop := rulesOf("shop")
 	first := &v1.ApplyRulesRequest{Sources: ruleFiles("a", pay+"\n---\n"+shop)}
 	if _, err := v1.NewAdminClient(connect("operator/ann")).ApplyRules(t.Context(), first); err != nil {
 		t.Fatal(err)

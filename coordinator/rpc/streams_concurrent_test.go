@@ -5,14 +5,14 @@ import (
 	"testing"
 )
 
-// A report passes while a sync of the same stream is answered, and both carry the agent's warnings.
+// A report can be handled concurrently with a sync on the same stream, and both carry the agent's warnings.
 func TestConcurrentRequestsOfAStreamNoteItsWarnings(t *testing.T) {
 	st := new(stream)
 	s := &streams{byAgent: map[agentID]*stream{{region: "eu", agent: "eu-1"}: st}}
 	for _, tt := range []struct {
 		text  string
 		set   func(*stream, string)
-		noted *string
+		field *string
 	}{
 		{"Redis is away", s.setObstacle, &st.obstacle},
 		{"allkeys-lru", s.setEviction, &st.eviction},
@@ -24,8 +24,8 @@ func TestConcurrentRequestsOfAStreamNoteItsWarnings(t *testing.T) {
 				requests.Go(func() { tt.set(st, tt.text) })
 			}
 			requests.Wait()
-			if *tt.noted != tt.text {
-				t.Errorf("have %q, want %q", *tt.noted, tt.text)
+			if *tt.field != tt.text {
+				t.Errorf("have %q, want %q", *tt.field, tt.text)
 			}
 		})
 	}

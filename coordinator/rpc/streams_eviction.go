@@ -1,17 +1,17 @@
 package rpc
 
-// maxPolicy is longer than the name of any maxmemory-policy.
-const maxPolicy = 64
+// maxPolicyLength is longer than the name of any maxmemory-policy.
+const maxPolicyLength = 64
 
-// setEviction notes by which policy the agent of a stream says that its region's Redis may evict keys, "" for none.
+// setEviction records the Redis eviction policy that an agent reports, or "" if keys are never evicted.
 func (s *streams) setEviction(st *stream, policy string) {
-	policy = printable(policy[:min(len(policy), maxPolicy)])
+	policy = printable(policy[:min(len(policy), maxPolicyLength)])
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	st.eviction = policy
 }
 
-// evictions returns such a policy for each region in which some agent has seen one.
+// evictions returns, by region, an eviction policy reported by any of its agents.
 func (s *streams) evictions() map[string]string {
 	s.mu.Lock()
 	defer s.mu.Unlock()

@@ -1,6 +1,6 @@
 package rpc
 
-// setOverload notes for which bottleneck the agent of a stream says that it sheds requests, "" for none.
+// setOverload records the bottleneck that makes an agent shed load, or "" if there is none.
 func (s *streams) setOverload(st *stream, bottleneck string) {
 	if bottleneck != "" && bottleneck != "redis" {
 		bottleneck = "agent"
@@ -10,7 +10,7 @@ func (s *streams) setOverload(st *stream, bottleneck string) {
 	st.overload = bottleneck
 }
 
-// overloads returns these bottlenecks, by region and agent.
+// overloads returns the bottlenecks of overloaded agents, by region and agent.
 func (s *streams) overloads() map[string]map[string]string {
 	s.mu.Lock()
 	defer s.mu.Unlock()

@@ -9,33 +9,33 @@ import (
 )
 
 const (
-	// maxID is longer than the id of any Redis server or cluster.
-	maxID = 64
-	// reportLife is how long an agent's report counts. The stream of a dead machine stays open for longer.
-	reportLife = 5 * time.Second
-	// meetWithin is how long the agents of a region may need to follow a failover of their Redis.
-	meetWithin = 10 * time.Second
+	// maxIDLength is longer than the id of any Redis server or cluster.
+	maxIDLength = 64
+	// reportTTL is how long an agent's report stays valid. A dead machine's stream stays open longer than that.
+	reportTTL = 5 * time.Second
+	// failoverGrace is how long a region's agents may take to converge on a new Redis primary.
+	failoverGrace = 10 * time.Second
 )
 
-// redisUse is what the agent of a stream has last reported of its Redis.
+// redisUse is an agent's latest report about its Redis.
 type redisUse struct {
-	// server is empty while the agent does not use one. foreign is as in quota.StoreReport.
+	// server is empty while the agent has no Redis. foreign is as in quota.StoreReport.
 	server, foreign string
-	// since is the first report of this server, and heard the last one.
-	since, heard time.Time
+	// since and lastReport are when this server was first and last reported.
+	since, lastReport time.Time
 }
 
-func (u redisUse) isCurrent() bool { return u.server != "" && time.Since(u.heard) <= reportLife }
+func (u redisUse) isCurrent() bool { return u.server != "" && time.Since(u.lastReport) <= reportTTL }
 
-func (u redisUse) isLasting() bool { return u.isCurrent() && time.Since(u.since) >= meetWithin }
+func (u redisUse) isStable() bool { return u.isCurrent() && time.Since(u.since) >= failoverGrace }
 
-// setRedis takes the report of a sync. If the agent goes on serving from a second Redis, whose batches the leader
-// refuses, it adds to the report that charges are being dropped.
+// setRedis records the Redis report in a sync. If the agent keeps serving from a second Redis, whose batches the leader
+// rejects, it marks the request as dropping charges.
 func (s *streams) setRedis(st *stream, req *quota.SyncRequest) {
-	clean := func(id string) string { return printable(id[:min(len(id), maxID)]) }
-	use := redisUse{foreign: clean(req.Store.Foreign), since: time.Now(), heard: time.Now()}
+	sanitize := func(id string) string { return printable(id[:min(len(id), maxIDLength)]) }
+	use := redisUse{foreign: sanitize(req.Store.Foreign), since: time.Now(), lastReport: time.Now()}
 	if !req.StoreAway {
-		use.server = clean(req.Store.Server)
+		use.server = sanitize(req.Store.Server)
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -43,23 +43,23 @@ func (s *streams) setRedis(st *stream, req *quota.SyncRequest) {
 		use.since = st.redis.since
 	}
 	st.redis = use
-	if st.refused != "" && req.Config > 0 && s.staysApart(st) {
+	if st.refused != "" && req.Config > 0 && s.isSplit(st) {
 		req.Store.Dropped = time.Microsecond
 	}
 }
 
-// staysApart reports whether an agent and another one of its region have used two servers for meetWithin. The caller
-// holds the lock.
-func (s *streams) staysApart(st *stream) bool {
+// isSplit reports whether an agent and another in its region have used different servers for failoverGrace. The caller
+// must hold s.mu.
+func (s *streams) isSplit(st *stream) bool {
 	for id, other := range s.byAgent {
-		if id.region == st.id.region && other.redis.isLasting() && other.redis.server != st.redis.server {
-			return st.redis.isLasting()
+		if id.region == st.id.region && other.redis.isStable() && other.redis.server != st.redis.server {
+			return st.redis.isStable()
 		}
 	}
 	return false
 }
 
-// agentTexts has a text for some agents, by region and agent.
+// agentTexts maps a region and an agent to a string.
 type agentTexts map[string]map[string]string
 
 func (all agentTexts) set(id agentID, text string) {
@@ -73,8 +73,9 @@ func (all agentTexts) set(id agentID, text string) {
 func (s *streams) splitRegions() agentTexts {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	all, split := agentTexts{}, agentTexts{}
-	last := map[string]string{} // a server of each region
+	all := agentTexts{}
+	split := agentTexts{}
+	last := map[string]string{} // the last server seen in each region
 	for id, st := range s.byAgent {
 		if !st.redis.isCurrent() {
 			continue
@@ -88,7 +89,7 @@ func (s *streams) splitRegions() agentTexts {
 	return split
 }
 
-// foreignClaims returns the other cluster for each agent whose Redis one has claimed.
+// foreignClaims returns, for each agent whose Redis is claimed by another cluster, that cluster's id.
 func (s *streams) foreignClaims() agentTexts {
 	s.mu.Lock()
 	defer s.mu.Unlock()

@@ -1,7 +1,7 @@
 package rpc
 
-// uncounted returns for each region how much of its use of local-first rates the leader has not counted, in parts per
-// million. That is the most that one of its agents has said.
+// uncounted returns the fraction of each region's local-first rate limit usage that the leader has not counted, in
+// parts per million. It is the maximum over the region's agents.
 func (s *streams) uncounted() map[string]uint32 {
 	s.mu.Lock()
 	defer s.mu.Unlock()

@@ -7,7 +7,7 @@ import (
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
 
-// syncAnswer is what has become of a request. A report has no response.
+// syncAnswer is the outcome of a sync request. resp is nil for a report, which needs no response.
 type syncAnswer struct {
 	resp *quota.SyncResponse
 	err  error
@@ -21,34 +21,34 @@ func (a syncAnswer) deliver(send func(quota.SyncResponse) error) error {
 	return send(*a.resp)
 }
 
-// openSync is the sync of a stream that is being answered, by a goroutine of its own.
+// openSync tracks a stream's in-flight sync, which is handled in its own goroutine.
 type openSync struct {
-	done chan syncAnswer // nil if no sync is open
+	done chan syncAnswer // nil if no sync is in flight
 }
 
-// take handles a report at once, and also the first request of a stream, which names its agent. Any other sync becomes
-// the open one, after the one before it has been answered.
+// take dispatches a request. Reports and the stream's first request, which identifies the agent, are handled inline.
+// Any other sync runs in the background, once the previous one has been answered.
 func (o *openSync) take(
 	m *quoratev1.SyncRequest, first bool,
-	answer func(*quoratev1.SyncRequest) syncAnswer, send func(quota.SyncResponse) error,
+	handle func(*quoratev1.SyncRequest) syncAnswer, send func(quota.SyncResponse) error,
 ) error {
 	if first || m.GetSeq() == 0 {
-		return answer(m).deliver(send)
+		return handle(m).deliver(send)
 	}
 	if o.done != nil {
-		last := <-o.done
+		previous := <-o.done
 		o.done = nil
-		if err := last.deliver(send); err != nil {
+		if err := previous.deliver(send); err != nil {
 			return err
 		}
 	}
 	done := make(chan syncAnswer, 1)
 	o.done = done
-	go func() { done <- answer(m) }()
+	go func() { done <- handle(m) }()
 	return nil
 }
 
-// abandon ends the context of the open sync, and waits for its goroutine.
+// abandon cancels the in-flight sync, and waits for its goroutine.
 func (o *openSync) abandon(cancel context.CancelFunc) {
 	cancel()
 	if o.done != nil {

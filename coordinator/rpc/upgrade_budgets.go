@@ -9,7 +9,7 @@ import (
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
 
-// setObstacle notes what the agent of a stream says is in the way of budgets.
+// setObstacle records an agent's reason why the cluster cannot be upgraded to budgets yet.
 func (s *streams) setObstacle(st *stream, text string) {
 	text = printable(text)
 	s.mu.Lock()
@@ -17,18 +17,18 @@ func (s *streams) setObstacle(st *stream, text string) {
 	st.obstacle = text
 }
 
-// printable shortens an agent's text, and leaves out what a terminal would not show.
+// printable truncates text from an agent, and removes unprintable characters.
 func printable(text string) string {
-	const most = 500
+	const maxLength = 500
 	return strings.Map(func(r rune) rune {
 		if !unicode.IsPrint(r) {
 			return -1
 		}
 		return r
-	}, text[:min(len(text), most)])
+	}, text[:min(len(text), maxLength)])
 }
 
-// obstacles returns the agents that could not keep the counts of customers if the cluster got budgets now.
+// obstacles returns the agents that would lose customers' usage if the cluster were upgraded to budgets now.
 func (s *streams) obstacles() (all []*quoratev1.UpgradeObstacle) {
 	s.mu.Lock()
 	defer s.mu.Unlock()

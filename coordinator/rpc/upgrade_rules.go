@@ -9,28 +9,28 @@ import (
 	"github.com/quorate/quorate/coordinator/rules"
 )
 
-// namedRules is how many rules a change of a version names.
-const namedRules = 200
+// maxListedRules is how many rules the description of a version change lists.
+const maxListedRules = 200
 
-// changedRules says which rules mean something else from a version on, in the form of ClusterVersion.Changes.
+// changedRules describes the rules whose meaning changes in version v, in the format of ClusterVersion.Changes.
 func changedRules(set *rules.Set, v quota.ClusterVersion) []string {
 	switch v {
 	case quota.InvoiceVersion:
-		minute, _ := rules.NewOverride(1, rules.UnitMinute) // which fails only for other units
+		minute, _ := rules.NewOverride(1, rules.UnitMinute) // cannot fail for these units
 		day, _ := rules.NewOverride(1, rules.UnitDay)
 		const counts = "of these rules now apply, and can deny requests, alongside an override"
 		return slices.Concat(
-			naming("The budgets "+counts+" of less than a day", set.KeepingLimits(minute, v)),
-			naming("The rate limits "+counts+" of a day or more", set.KeepingLimits(day, v)),
+			listRules("The budgets "+counts+" of less than a day", set.KeepingLimits(minute, v)),
+			listRules("The rate limits "+counts+" of a day or more", set.KeepingLimits(day, v)),
 		)
 	case quota.EnforcementVersion:
-		return naming("These rules get `on_store_failure: local_full`", withNewStoreFailure(set, v))
+		return listRules("These rules get `on_store_failure: local_full`", withNewStoreFailure(set, v))
 	default:
 		return nil
 	}
 }
 
-// withNewStoreFailure returns the IDs of the rules that have another on_store_failure from a version on.
+// withNewStoreFailure returns the IDs of the rules whose on_store_failure changes in version v.
 func withNewStoreFailure(set *rules.Set, v quota.ClusterVersion) (ids []string) {
 	changes := func(l rules.Limit) bool { return l.StoreFailureAt(v-1) != l.StoreFailureAt(v) }
 	for _, r := range set.Rules() {
@@ -41,13 +41,13 @@ func withNewStoreFailure(set *rules.Set, v quota.ClusterVersion) (ids []string) 
 	return ids
 }
 
-// naming returns a sentence that names some rules, and none without rules.
-func naming(text string, ids []string) []string {
+// listRules returns a sentence that lists the rules, or nil if there are none.
+func listRules(text string, ids []string) []string {
 	if len(ids) == 0 {
 		return nil
 	}
-	if more := len(ids) - namedRules; more > 0 {
-		ids = append(ids[:namedRules], fmt.Sprintf("and %d more", more))
+	if more := len(ids) - maxListedRules; more > 0 {
+		ids = append(ids[:maxListedRules], fmt.Sprintf("and %d more", more))
 	}
 	return []string{text + ": " + strings.Join(ids, ", ") + "."}
 }

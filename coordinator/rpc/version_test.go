@@ -18,9 +18,9 @@ func TestRulesOfALaterVersionWaitForTheUpgrade(t *testing.T) {
 	c := quoratev1.NewAdminClient(conn)
 	sources := []*quoratev1.Source{{Name: "api.yaml", Text: rulesOf("api") + "dialect: envoyproxy\n"}}
 	before := n.ledger.Index()
-	_, previewed := c.PreviewRules(t.Context(), &quoratev1.PreviewRulesRequest{Sources: sources})
-	_, applied := c.ApplyRules(t.Context(), &quoratev1.ApplyRulesRequest{Sources: sources})
-	for _, err := range []error{previewed, applied} {
+	_, previewErr := c.PreviewRules(t.Context(), &quoratev1.PreviewRulesRequest{Sources: sources})
+	_, applyErr := c.ApplyRules(t.Context(), &quoratev1.ApplyRulesRequest{Sources: sources})
+	for _, err := range []error{previewErr, applyErr} {
 		if status.Code(err) != codes.FailedPrecondition || !strings.Contains(err.Error(), "quoratectl cluster upgrade") {
 			t.Errorf("have %v, want it to name the upgrade", err)
 		}
@@ -44,7 +44,7 @@ func TestADryRunOf271c4cdChangesNothing(t *testing.T) {
 	}
 }
 
-// Agents need some time to find a new leader. Until then an old one may be missing in its list.
+// Agents take some time to find a new leader. Until then, it may not know about an outdated agent.
 func TestANewLeaderUpgradesNothing(t *testing.T) {
 	n, _, conn := serveAt(t, quota.FirstVersion, func(cfg *Config) { cfg.Versions = noMembers{} })
 	a, err := quoratev1.NewClusterClient(conn).Upgrade(t.Context(), &quoratev1.UpgradeRequest{})

@@ -6,14 +6,14 @@ import (
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
 
-// WebhookStatus says how far a leader is with sending events.
+// WebhookStatus describes the leader's backlog of webhook events.
 type WebhookStatus struct {
-	// Waiting counts the events that are not delivered yet. OldestAge is 0 without any.
+	// Waiting counts the undelivered events. OldestAge is 0 if there are none.
 	Waiting   int
 	OldestAge time.Duration
-	// Problem is the last failure, and empty once no event waits.
+	// Problem is the last delivery error. It is cleared when the backlog is empty.
 	Problem string
-	// Paused is how much longer nothing is sent.
+	// Paused is the time until delivery resumes.
 	Paused time.Duration
 }
 

@@ -1,7 +1,7 @@
 package arch
 
-// public lists the packages that other modules can import and that export something. Every exported
-// name must stay for ever, so new code goes into a folder internal below its user.
+// public lists the importable packages that export something. An exported name can never be removed, so new code
+// belongs in an internal directory below the package that uses it.
 var public = append([]string{
 	// Packages that were made public on purpose since 2816024.
 	"coordinator/budget", "coordinator/rules/normal", "coordinator/rules/typed", "regional/client",
@@ -13,7 +13,7 @@ var public = append([]string{
 	"coordinator/strikes", // log replay runs it, and cannot import coordinator/internal
 }, publicIn2816024...)
 
-// publicIn2816024 does not grow.
+// publicIn2816024 lists the packages that were already public at that commit. Do not add to it.
 var publicIn2816024 = []string{
 	"coordinator", "coordinator/activity", "coordinator/backup", "coordinator/console",
 	"coordinator/console/browsertest", "coordinator/fairshare", "coordinator/fsm", "coordinator/identity",

@@ -13,9 +13,9 @@ import (
 	"testing/fstest"
 )
 
-// exporting returns the packages of a module that others can import and that export something. It
-// reads the files itself, because `go list` leaves out those behind a build tag.
-func exporting(t *testing.T, module fs.FS) (found []string) {
+// publicPackages returns a module's importable packages that export something. It parses the files itself, because `go
+// list` omits those behind a build tag.
+func publicPackages(t *testing.T, module fs.FS) (found []string) {
 	t.Helper()
 	err := fs.WalkDir(module, ".", func(file string, d fs.DirEntry, err error) error {
 		switch {
@@ -43,7 +43,7 @@ func exporting(t *testing.T, module fs.FS) (found []string) {
 }
 
 func TestNoNewPublicPackage(t *testing.T) {
-	for _, name := range exporting(t, os.DirFS("../../..")) {
+	for _, name := range publicPackages(t, os.DirFS("../../..")) {
 		if !slices.Contains(public, name) {
 			t.Errorf("%s is a new public package, and its names would have to stay for ever. Move it to %s, or add it to public.go",
 				name, path.Join(path.Dir(name), "internal", path.Base(name)))
@@ -52,7 +52,7 @@ func TestNoNewPublicPackage(t *testing.T) {
 }
 
 func TestPublicPackagesAreFound(t *testing.T) {
-	have := exporting(t, fstest.MapFS{
+	have := publicPackages(t, fstest.MapFS{
 		"a/a.go":            {Data: []byte("package a; func F() {}")},
 		"a/internal/b/b.go": {Data: []byte("package b; func F() {}")},
 		"main/main.go":      {Data: []byte("package main; func F() {}")},

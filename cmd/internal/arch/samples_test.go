@@ -9,16 +9,16 @@ import (
 	"testing/fstest"
 )
 
-// notSamples are the directories of deployments that may have tests or their data.
-var notSamples = []string{systemTests, "deployments/pack", "deployments/quoratetest", "deployments/upgrade/testdata"}
+// testDirs are the directories under deployments that may contain tests or test data.
+var testDirs = []string{systemTests, "deployments/pack", "deployments/quoratetest", "deployments/upgrade/testdata"}
 
-func testsBesideSamples(t *testing.T, module fs.FS) (found []string) {
+func testsAmongSamples(t *testing.T, module fs.FS) (found []string) {
 	t.Helper()
 	err := fs.WalkDir(module, "deployments", func(file string, d fs.DirEntry, err error) error {
 		switch {
 		case err != nil:
 			return err
-		case slices.Contains(notSamples, file), d.Name() == "node_modules":
+		case slices.Contains(testDirs, file), d.Name() == "node_modules":
 			return fs.SkipDir
 		case strings.HasSuffix(file, "_test.go"), d.Name() == "testdata":
 			found = append(found, file)
@@ -32,13 +32,13 @@ func testsBesideSamples(t *testing.T, module fs.FS) (found []string) {
 }
 
 func TestNoTestIsBesideASample(t *testing.T) {
-	for _, file := range testsBesideSamples(t, os.DirFS("../../..")) {
+	for _, file := range testsAmongSamples(t, os.DirFS("../../..")) {
 		t.Errorf("%s is among the files that users copy. Move it to %s", file, systemTests)
 	}
 }
 
 func TestTestsBesideSamplesAreFound(t *testing.T) {
-	have := testsBesideSamples(t, fstest.MapFS{
+	have := testsAmongSamples(t, fstest.MapFS{
 		"deployments/a_test.go":             {},
 		"deployments/nginx/nginx.conf":      {},
 		"deployments/nginx/testdata/a.txt":  {},

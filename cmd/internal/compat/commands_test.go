@@ -11,7 +11,7 @@ import (
 	"testing"
 )
 
-// command returns a command line, like "quoratectl rules apply --help", of a binary. It has an empty environment.
+// command prepares a command line like "quoratectl rules apply --help" to run with an empty environment.
 func command(t *testing.T, line string) *exec.Cmd {
 	words := strings.Fields(line)
 	c := exec.CommandContext(t.Context(), filepath.Join(*binDir, words[0]), words[1:]...)
@@ -19,12 +19,12 @@ func command(t *testing.T, line string) *exec.Cmd {
 	return c
 }
 
-// outputs has the results of output, because each list needs the help of all commands.
-var outputs = map[string]string{}
+// outputCache memoizes output, because several lists need the help text of every command.
+var outputCache = map[string]string{}
 
-// output returns what a command line prints, also if its exit code is not 0.
+// output returns what a command line prints, regardless of its exit code.
 func output(t *testing.T, line string) string {
-	if out, ok := outputs[line]; ok {
+	if out, ok := outputCache[line]; ok {
 		return out
 	}
 	c := command(t, line)
@@ -32,7 +32,7 @@ func output(t *testing.T, line string) string {
 	if c.ProcessState == nil {
 		t.Fatalf("%v: run `make build`", err)
 	}
-	outputs[line] = string(out)
+	outputCache[line] = string(out)
 	return string(out)
 }
 
@@ -43,26 +43,26 @@ func section(help, heading string) string {
 	return lines
 }
 
-// helps returns the help text of each command, by a line like "quoratectl rules apply".
-func helps(t *testing.T) map[string]string {
-	todo := must(listOf("commands").released(*release))(t).sorted()
+// helpTexts returns the help text of every command, keyed by a line like "quoratectl rules apply".
+func helpTexts(t *testing.T) map[string]string {
+	queue := must(listOf("commands").released(*release))(t).sorted()
 	for _, dir := range must(filepath.Glob(root + "/cmd/quorate*"))(t) {
-		todo = append(todo, filepath.Base(dir))
+		queue = append(queue, filepath.Base(dir))
 	}
 	all := map[string]string{}
-	for ; len(todo) > 0; todo = todo[1:] {
-		line := todo[0]
+	for ; len(queue) > 0; queue = queue[1:] {
+		line := queue[0]
 		if all[line] != "" {
 			continue
 		}
 		help := output(t, line+" --help")
 		if !strings.HasPrefix(section(help, "Usage")+" ", "  "+line+" ") {
-			continue // it is unknown, and this is the help of its parent
+			continue // unknown command: cobra printed the parent's help
 		}
 		all[line] = help
 		for entry := range strings.Lines(section(help, "Available Commands")) {
 			if name := strings.Fields(entry)[0]; name != "help" && name != "completion" {
-				todo = append(todo, line+" "+name)
+				queue = append(queue, line+" "+name)
 			}
 		}
 	}
@@ -71,7 +71,7 @@ func helps(t *testing.T) map[string]string {
 
 func findCommands(t *testing.T, _ names) names {
 	found := names{}
-	for line := range helps(t) {
+	for line := range helpTexts(t) {
 		found.add(line)
 	}
 	return found
@@ -88,7 +88,8 @@ var (
 
 // findFlags returns lines like "quoratectl rules apply --file" and "quoratectl rules apply -f".
 func findFlags(t *testing.T, released names) names {
-	found, all := names{}, helps(t)
+	found := names{}
+	all := helpTexts(t)
 	for line, help := range all {
 		for _, m := range flagLine.FindAllStringSubmatch(flagsIn(help), -1) {
 			if m[2] != "--help" {
@@ -105,7 +106,11 @@ func findFlags(t *testing.T, released names) names {
 	}
 	for _, line := range hidden {
 		// With --help the command does not run, but its flags are parsed.
-		if of, name, _ := strings.Cut(line, " -"); !found[line] && all[of] != "" && !unknownFlag.MatchString(output(t, of+" --help -"+name+"=1")) {
+		commandLine, name, _ := strings.Cut(line, " -")
+		if found[line] || all[commandLine] == "" {
+			continue
+		}
+		if !unknownFlag.MatchString(output(t, commandLine+" --help -"+name+"=1")) {
 			found.add(line)
 		}
 	}
@@ -114,10 +119,10 @@ func findFlags(t *testing.T, released names) names {
 
 var unknownFlag = regexp.MustCompile(`unknown (shorthand )?flag`)
 
-// shownSettings returns what `config show` lists, as "BINARY KEY", with the name of its variable.
+// shownSettings maps each setting that `config show` lists, as "BINARY KEY", to its environment variable.
 func shownSettings(t *testing.T) map[string]string {
 	all := map[string]string{}
-	for line := range helps(t) {
+	for line := range helpTexts(t) {
 		binary, ok := strings.CutSuffix(line, " config show")
 		if !ok {
 			continue
@@ -135,7 +140,8 @@ func shownSettings(t *testing.T) map[string]string {
 
 // findSettings returns lines like "quorate-agent redis_prefix".
 func findSettings(t *testing.T, _ names) names {
-	found, variables := names{}, findVariables(t, nil)
+	found := names{}
+	variables := findVariables(t, nil)
 	for setting, env := range shownSettings(t) {
 		found.add(setting)
 		if binary, _, _ := strings.Cut(setting, " "); variables[binary+" "+env+"_FILE"] {
@@ -145,14 +151,14 @@ func findSettings(t *testing.T, _ names) names {
 	return found
 }
 
-// findVariables returns lines like "quorate-agent QUORATE_REDIS". The agent's variables of
-// envoyproxy/ratelimit are in no help text, so they come from its code.
+// findVariables returns lines like "quorate-agent QUORATE_REDIS". The envoyproxy/ratelimit variables appear in no help
+// text, so they are extracted from the agent's source.
 func findVariables(t *testing.T, _ names) names {
 	found := names{}
 	for setting, env := range shownSettings(t) {
 		found.add(strings.Fields(setting)[0], env)
 	}
-	for line, help := range helps(t) {
+	for line, help := range helpTexts(t) {
 		for _, name := range variable.FindAllString(flagsIn(help), -1) {
 			found.add(strings.Fields(line)[0], name)
 		}

@@ -1,12 +1,12 @@
-// Package compat checks that the names which operators and their scripts use stay: commands, flags,
-// environment variables, settings, rule keys, routes, JSON fields and metrics.
+// Package compat checks the backward compatibility of the names that operators and their scripts rely on: commands,
+// flags, environment variables, settings, rule keys, routes, JSON fields and metrics.
 //
-// Each kind has a file in lists/, with one name a line. `make compatible` finds today's names in
-// the binaries and the code, and fails if one is lost or not yet recorded. `make record-names` adds
-// the new ones, and never removes any.
+// Each kind has a file in lists/, with one name per line. `make compatible` extracts the current names from the
+// binaries and the source, and fails if one was removed or is not recorded yet. `make record-names` adds new names, and
+// never removes any.
 //
-// A name counts as released if any commit since the first release had it in a list. So deleting its line
-// does not help: hide or deprecate the name, and keep it working.
+// A name counts as released if any commit since the first release listed it, so deleting its line does not help. Hide
+// or deprecate the name instead, and keep it working.
 //
-// Exported Go names and protobuf messages are not here: apidiff and buf compare them.
+// Exported Go names and protobuf messages are checked separately, by apidiff and buf.
 package compat

@@ -12,8 +12,8 @@ import (
 	"testing"
 )
 
-// addJSONFields adds "PACKAGE.OWNER FIELD" for each struct with JSON tags in the files of a package. The
-// owner is the type, or the function that the struct is in, and then the names of the fields that lead to it.
+// addJSONFields adds "PACKAGE.OWNER FIELD" for each struct with JSON tags in a package. The owner is the enclosing type
+// or function, followed by the path of field names to the struct.
 func addJSONFields(found names, pkg string, files []*ast.File) {
 	types := map[string]*ast.StructType{}
 	owners := map[*ast.StructType]string{}
@@ -45,7 +45,7 @@ func addJSONFields(found names, pkg string, files []*ast.File) {
 	}
 }
 
-// declared returns the name and the content of a type, a function or a field, and nil for other nodes.
+// declared returns the name and body of a type, function or field declaration, and nil for other nodes.
 func declared(n ast.Node) (name string, inner ast.Node) {
 	switch n := n.(type) {
 	case *ast.TypeSpec:
@@ -91,10 +91,11 @@ func jsonFields(s *ast.StructType, types map[string]*ast.StructType) (fields []s
 	return fields, tagged
 }
 
-// lostJSONFields returns the released fields that are not there. Readers of JSON do not see Go's names: a
-// type may be renamed or moved, and then some type must have all its fields.
-func lostJSONFields(released, have names) []string {
-	before, now := fieldsByOwner(released), fieldsByOwner(have)
+// removedJSONFields returns the released fields that no longer exist. JSON consumers do not see Go names, so a type may
+// be renamed or moved as long as some type still has all its fields.
+func removedJSONFields(released, have names) []string {
+	before := fieldsByOwner(released)
+	now := fieldsByOwner(have)
 	return slices.DeleteFunc(released.without(have), func(line string) bool {
 		owner, _, _ := strings.Cut(line, " ")
 		if now[owner] != nil {
@@ -147,7 +148,7 @@ func TestJSONFieldsStayWhateverTheirTypeIsCalled(t *testing.T) {
 		{"a field that only another type has", `type row struct { A int 'json:"a"' }; type line struct { A int 'json:"a"'; B int }`, 1},
 		{"another type name and a field less", `type line struct { A int 'json:"a"' }`, 2},
 	} {
-		if have := lostJSONFields(released, fieldsIn(tt.src)); len(have) != tt.lost {
+		if have := removedJSONFields(released, fieldsIn(tt.src)); len(have) != tt.lost {
 			t.Errorf("%s: have %q, want %d lost", tt.reason, have, tt.lost)
 		}
 	}

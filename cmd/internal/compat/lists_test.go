@@ -13,7 +13,7 @@ import (
 	"testing"
 )
 
-// names is a set of lines of a list. The words of a line go from the general to the particular.
+// names is the set of lines in a list. A line's words go from general to specific, like "BINARY COMMAND FLAG".
 type names map[string]bool
 
 func namesOf(lines ...string) names {
@@ -32,12 +32,12 @@ func (n names) add(words ...string) {
 
 func (n names) sorted() []string { return slices.Sorted(maps.Keys(n)) }
 
-// without returns the names that other does not have, in order.
+// without returns the names that are not in other, sorted.
 func (n names) without(other names) []string {
 	return slices.DeleteFunc(n.sorted(), func(name string) bool { return other[name] })
 }
 
-// list is the path of a file with names, in a Git repository.
+// list is the path of a file of names in a Git repository.
 type list string
 
 func (l list) read() (names, error) {
@@ -52,8 +52,8 @@ func (l list) write(n names) error {
 	return os.WriteFile(string(l), []byte(strings.Join(n.sorted(), "\n")+"\n"), 0o644)
 }
 
-// released returns the names in the file, and all that it has had since a commit: those are the lines
-// that a later commit, or the working tree, has deleted.
+// released returns every name that the file has contained since a commit: its current lines, plus those deleted by a
+// later commit or in the working tree.
 func (l list) released(since string) (names, error) {
 	all, err := l.read()
 	if err != nil {

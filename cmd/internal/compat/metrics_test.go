@@ -18,30 +18,33 @@ import (
 // /metrics would show only those that have a value at the moment.
 func findMetrics(t *testing.T, _ names) names {
 	found := names{}
-	ofAgent, ofNode := recorder{"quorate-agent", found}, recorder{"quorate-coordinator", found}
+	agentMetrics := recorder{"quorate-agent", found}
+	nodeMetrics := recorder{"quorate-coordinator", found}
 	agent := must(regional.New(regional.Config{
-		Region: "eu", Coordinators: []string{"127.0.0.1:1"}, Redis: regional.Embedded, EnvoyproxyMetrics: true, Registerer: ofAgent,
+		Region: "eu", Coordinators: []string{"127.0.0.1:1"}, Redis: regional.Embedded, EnvoyproxyMetrics: true,
+		Registerer: agentMetrics,
 	}))(t)
 	defer agent.Close()
 	must(coordinator.New(coordinator.Config{
-		Node: "n1", DataDir: t.TempDir(), RaftAddr: "127.0.0.1:1", GRPCAddr: "127.0.0.1:2", InitialCluster: "n1=127.0.0.1:1", Registerer: ofNode,
+		Node: "n1", DataDir: t.TempDir(), RaftAddr: "127.0.0.1:1", GRPCAddr: "127.0.0.1:2",
+		InitialCluster: "n1=127.0.0.1:1", Registerer: nodeMetrics,
 	}))(t)
 	files := tlsfiles.New(slog.New(slog.DiscardHandler))
-	ofAgent.MustRegister(files)
-	ofNode.MustRegister(files)
+	agentMetrics.MustRegister(files)
+	nodeMetrics.MustRegister(files)
 	return found
 }
 
-// recorder is a prometheus.Registerer that only notes names.
+// recorder is a prometheus.Registerer that only records metric and label names.
 type recorder struct {
 	binary string
 	found  names
 }
 
 var (
-	// described reads the text of a prometheus.Desc, which has no other way to its content.
-	described = regexp.MustCompile(`^Desc\{fqName: "(\w+)".*constLabels: \{(.*)\}, variableLabels: \{(.*)\}\}$`)
-	label     = regexp.MustCompile(`(\w+)(?:="[^"]*")?`)
+	// descPattern parses the string form of a prometheus.Desc, which has no accessors.
+	descPattern  = regexp.MustCompile(`^Desc\{fqName: "(\w+)".*constLabels: \{(.*)\}, variableLabels: \{(.*)\}\}$`)
+	labelPattern = regexp.MustCompile(`(\w+)(?:="[^"]*")?`)
 )
 
 func (r recorder) MustRegister(collectors ...prometheus.Collector) {
@@ -53,12 +56,12 @@ func (r recorder) MustRegister(collectors ...prometheus.Collector) {
 		}
 	}()
 	for d := range descs {
-		m := described.FindStringSubmatch(d.String())
+		m := descPattern.FindStringSubmatch(d.String())
 		if m == nil {
 			panic("cannot read " + d.String())
 		}
 		r.found.add(r.binary, m[1])
-		for _, l := range label.FindAllStringSubmatch(m[2]+","+m[3], -1) {
+		for _, l := range labelPattern.FindAllStringSubmatch(m[2]+","+m[3], -1) {
 			r.found.add(r.binary, m[1], l[1])
 		}
 	}

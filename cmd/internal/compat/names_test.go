@@ -24,9 +24,9 @@ func TestReleasedNamesStay(t *testing.T) {
 	}
 	for _, kind := range []struct {
 		name string
-		// find returns today's names. It tries the released ones too, if help may hide them.
-		find func(t *testing.T, released names) names
-		lost func(released, have names) []string
+		// find returns the current names. It also probes the released ones, which may be hidden from the help.
+		find    func(t *testing.T, released names) names
+		removed func(released, have names) []string
 	}{
 		{"commands", findCommands, names.without},
 		{"flags", findFlags, names.without},
@@ -34,15 +34,16 @@ func TestReleasedNamesStay(t *testing.T) {
 		{"settings", findSettings, names.without},
 		{"rules", findRuleKeys, names.without},
 		{"routes", findRoutes, names.without},
-		{"json", findJSONFields, lostJSONFields},
+		{"json", findJSONFields, removedJSONFields},
 		{"metrics", findMetrics, names.without},
 	} {
 		t.Run(kind.name, func(t *testing.T) {
 			l := listOf(kind.name)
-			recorded, released := must(l.read())(t), must(l.released(*release))(t)
+			recorded := must(l.read())(t)
+			released := must(l.released(*release))(t)
 			have := kind.find(t, released)
-			if lost := kind.lost(released, have); len(lost) > 0 {
-				t.Fatalf("released, and gone. Bring them back; they may be hidden or deprecated:\n%s", strings.Join(lost, "\n"))
+			if removed := kind.removed(released, have); len(removed) > 0 {
+				t.Fatalf("released, and gone. Bring them back; they may be hidden or deprecated:\n%s", strings.Join(removed, "\n"))
 			}
 			maps.Copy(released, have)
 			if added := released.without(recorded); len(added) > 0 && !*update {
@@ -58,7 +59,7 @@ func TestReleasedNamesStay(t *testing.T) {
 
 func listOf(kind string) list { return list("lists/" + kind + ".txt") }
 
-// must returns a function that returns v, or ends the test with err.
+// must returns a function that returns v, or fails the test if err is not nil.
 func must[T any](v T, err error) func(*testing.T) T {
 	return func(t *testing.T) T {
 		t.Helper()

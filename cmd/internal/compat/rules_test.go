@@ -11,8 +11,8 @@ import (
 	"github.com/quorate/quorate/coordinator/rules"
 )
 
-// places are the mappings of a rule document. Each has a document with a gap for one key.
-var places = map[string]string{
+// templates has a document for each YAML mapping of the rule format, with a placeholder for one key.
+var templates = map[string]string{
 	"document":    `{%s}`,
 	"descriptor":  `{domain: d, descriptors: [{%s}]}`,
 	"rate_limit":  `{domain: d, descriptors: [{key: k, rate_limit: {%s}}]}`,
@@ -22,23 +22,24 @@ var places = map[string]string{
 	"ban":         `{domain: d, descriptors: [{key: k, rate_limit: {unit: hour, requests_per_unit: 9, quota: {ban: {%s}}}}]}`,
 }
 
-// nonsense is neither a key nor a value with a meaning.
+// nonsense is neither a valid key nor a valid enum value.
 const nonsense = "xyzzy"
 
-// findRuleKeys offers the parser every word of its own code, in every place. It returns lines like "quota burst",
-// and for a key that takes one of several words also lines like "quota algorithm fixed_window".
+// findRuleKeys tries every string literal of the parser as a key in every mapping. It returns lines like "quota burst"
+// and, for enum keys, lines like "quota algorithm fixed_window".
 func findRuleKeys(t *testing.T, _ names) names {
-	found, words := names{}, literals(t, `^[a-z][a-z0-9_]*$`, "coordinator/rules")
-	for place, document := range places {
-		known := func(key string) bool { return !strings.Contains(problems(document, key, nonsense), "unknown key") }
+	found := names{}
+	words := literals(t, `^[a-z][a-z0-9_]*$`, "coordinator/rules")
+	for mapping, document := range templates {
+		known := func(key string) bool { return !strings.Contains(parseErrors(document, key, nonsense), "unknown key") }
 		if known(nonsense) {
-			t.Fatalf("the parser does not call %s in %s an unknown key, so its keys cannot be found", nonsense, place)
+			t.Fatalf("the parser does not call %s in %s an unknown key, so its keys cannot be found", nonsense, mapping)
 		}
 		for key := range words {
 			if known(key) {
-				found.add(place, key)
+				found.add(mapping, key)
 				for _, value := range choices(document, key, words) {
-					found.add(place, key, value)
+					found.add(mapping, key, value)
 				}
 			}
 		}
@@ -46,21 +47,21 @@ func findRuleKeys(t *testing.T, _ names) names {
 	return found
 }
 
-// choices returns the words that a key takes, or nothing if it takes any.
-func choices(document, key string, words names) (taken []string) {
-	takes := func(word string) bool { return !strings.Contains(problems(document, key, word), `"`+word+`"`) }
-	if takes(nonsense) {
+// choices returns the values that an enum key accepts, or nil if the key is not an enum.
+func choices(document, key string, words names) (accepted []string) {
+	accepts := func(word string) bool { return !strings.Contains(parseErrors(document, key, word), `"`+word+`"`) }
+	if accepts(nonsense) {
 		return nil
 	}
 	for word := range words {
-		if takes(word) {
-			taken = append(taken, word)
+		if accepts(word) {
+			accepted = append(accepted, word)
 		}
 	}
-	return taken
+	return accepted
 }
 
-func problems(document, key, value string) string {
+func parseErrors(document, key, value string) string {
 	_, err := rules.Parse([]quota.Source{{Name: "rules.yaml", Text: fmt.Sprintf(document, fmt.Sprintf("%q: %q", key, value))}})
 	return fmt.Sprint(err)
 }

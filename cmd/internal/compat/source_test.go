@@ -15,8 +15,8 @@ import (
 	"testing"
 )
 
-// source returns the files below some folders by the folder of their package, without tests.
-func source(t *testing.T, dirs ...string) map[string][]*ast.File {
+// parseSource parses the non-test files under dirs, grouped by package directory.
+func parseSource(t *testing.T, dirs ...string) map[string][]*ast.File {
 	packages := map[string][]*ast.File{}
 	for _, dir := range dirs {
 		err := fs.WalkDir(os.DirFS(root), dir, func(file string, _ fs.DirEntry, err error) error {
@@ -34,10 +34,11 @@ func source(t *testing.T, dirs ...string) map[string][]*ast.File {
 	return packages
 }
 
-// literals returns the string literals below some folders that match a pattern. If the pattern has a group,
-// only that part is returned.
+// literals returns the string literals under dirs that match pattern. If the pattern has a capture group, only that
+// part is returned.
 func literals(t *testing.T, pattern string, dirs ...string) names {
-	found, wanted := names{}, regexp.MustCompile(pattern)
+	found := names{}
+	wanted := regexp.MustCompile(pattern)
 	visit := func(n ast.Node) bool {
 		if l, ok := n.(*ast.BasicLit); ok && l.Kind == token.STRING {
 			if m := wanted.FindStringSubmatch(must(strconv.Unquote(l.Value))(t)); m != nil {
@@ -46,7 +47,7 @@ func literals(t *testing.T, pattern string, dirs ...string) names {
 		}
 		return true
 	}
-	for _, files := range source(t, dirs...) {
+	for _, files := range parseSource(t, dirs...) {
 		for _, f := range files {
 			ast.Inspect(f, visit)
 		}
@@ -56,7 +57,7 @@ func literals(t *testing.T, pattern string, dirs ...string) names {
 
 func findJSONFields(t *testing.T, _ names) names {
 	found := names{}
-	for pkg, files := range source(t, "cmd", "coordinator", "regional", "sim") {
+	for pkg, files := range parseSource(t, "cmd", "coordinator", "regional", "sim") {
 		addJSONFields(found, pkg, files)
 	}
 	return found

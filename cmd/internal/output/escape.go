@@ -13,8 +13,8 @@ func needsEscape(r rune) bool {
 	return r != '\n' && r != '\t' && IsControl(r) || r == 0xfeff || r == 0xfffe || r == 0xffff
 }
 
-// escapeControls writes such characters like \u007f. That keeps the meaning of JSON, and of YAML that has them only
-// between double quotes.
+// escapeControls escapes the characters selected by needsEscape, as in \u007f. This preserves the meaning of JSON, and
+// of YAML in which they occur only in double-quoted strings.
 func escapeControls(document []byte) []byte {
 	if !bytes.ContainsFunc(document, needsEscape) {
 		return document
@@ -30,7 +30,7 @@ func escapeControls(document []byte) []byte {
 	return b.Bytes()
 }
 
-// WriteJSON prints v without raw control characters. With an empty indent, it takes one line.
+// WriteJSON prints v with control characters escaped. An empty indent prints it on one line.
 func WriteJSON(w io.Writer, v any, indent string) error {
 	var b bytes.Buffer
 	e := json.NewEncoder(&b)

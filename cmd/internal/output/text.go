@@ -7,8 +7,8 @@ import (
 	"unicode"
 )
 
-// printable replaces the characters that control a terminal, end a line or turn text around. Names and values come from
-// customers and from the cluster.
+// printable replaces a control character with '?'. Names and values come from customers and from the cluster, and must
+// not be able to inject terminal escape sequences.
 func printable(r rune) rune {
 	if IsControl(r) {
 		return '?'
@@ -16,7 +16,7 @@ func printable(r rune) rune {
 	return r
 }
 
-// IsControl reports whether a character controls a terminal, ends a line or reverses text.
+// IsControl reports whether r is a control character, a line separator or a bidirectional control.
 func IsControl(r rune) bool {
 	if r <= unicode.MaxLatin1 {
 		return unicode.IsControl(r)
@@ -24,10 +24,10 @@ func IsControl(r rune) bool {
 	return unicode.In(r, unicode.Bidi_Control, unicode.Zl, unicode.Zp)
 }
 
-// Line returns a name or a value as it can be printed within a line.
+// Line sanitizes a name or value for printing on a single line.
 func Line(text string) string { return strings.Map(printable, text) }
 
-// Lines is Line for a text that has line feeds and tabs of its own.
+// Lines is like Line, but keeps line feeds and tabs.
 func Lines(text string) string {
 	return strings.Map(func(r rune) rune {
 		if r == '\n' || r == '\t' {
@@ -37,7 +37,7 @@ func Lines(text string) string {
 	}, text)
 }
 
-// forPeople passes text through Lines. Each write has whole characters.
+// forPeople is a writer that sanitizes its text with Lines. A write must not split a UTF-8 sequence.
 type forPeople struct{ io.Writer }
 
 func (w forPeople) Write(text []byte) (int, error) {
@@ -50,6 +50,6 @@ func (w forPeople) Write(text []byte) (int, error) {
 // Warnings prints one line for each warning.
 func Warnings[T fmt.Stringer](w io.Writer, warnings []T) {
 	for _, warning := range warnings {
-		_, _ = fmt.Fprintln(w, "warning:", Line(warning.String())) // nobody could be told
+		_, _ = fmt.Fprintln(w, "warning:", Line(warning.String())) // there is nowhere to report the error
 	}
 }

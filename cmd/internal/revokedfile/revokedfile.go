@@ -1,4 +1,4 @@
-// Package revokedfile keeps a revocation list up to date with the file in the setting revoked_file.
+// Package revokedfile keeps a revocation list in sync with the file named by the revoked_file setting.
 package revokedfile
 
 import (
@@ -17,7 +17,7 @@ import (
 
 const pollInterval = time.Second
 
-// Watch reads a file, and rereads it until ctx ends. Only the first reading must succeed. Without a path it returns
+// Watch loads a file, and polls it until ctx is done. Only the first read must succeed. For an empty path it returns
 // nil, which revokes nothing.
 func Watch(ctx context.Context, path string, log *slog.Logger) (*identity.Revocations, error) {
 	if path == "" {
@@ -35,20 +35,20 @@ type watcher struct {
 	path   string
 	log    *slog.Logger
 	list   *identity.Revocations
-	loaded reading
+	loaded readResult
 }
 
-// reading is the file's text, or why it is unreadable.
-type reading struct {
+// readResult is the file's content, or the error from reading it.
+type readResult struct {
 	text string
 	err  error
 }
 
-func (r reading) equal(other reading) bool {
+func (r readResult) equal(other readResult) bool {
 	return r.text == other.text && fmt.Sprint(r.err) == fmt.Sprint(other.err)
 }
 
-// run loads a change once it has read it twice, because a file that is being rewritten is empty for a moment.
+// run loads a change only after two polls agree, because a file is briefly empty while it is being rewritten.
 func (w *watcher) run(ctx context.Context) {
 	ticker := time.NewTicker(pollInterval)
 	defer ticker.Stop()
@@ -71,18 +71,18 @@ func (w *watcher) run(ctx context.Context) {
 	}
 }
 
-func (w *watcher) read() reading {
+func (w *watcher) read() readResult {
 	if info, err := os.Stat(w.path); err == nil && !info.Mode().IsRegular() { // a pipe would be empty the second time
-		return reading{err: fmt.Errorf("%s is not a regular file", w.path)}
+		return readResult{err: fmt.Errorf("%s is not a regular file", w.path)}
 	}
 	text, err := smallfile.Read(w.path, smallfile.PEM)
 	if err == nil { // Windows PowerShell writes UTF-16
 		text, _, err = transform.Bytes(unicode.BOMOverride(transform.Nop), text)
 	}
-	return reading{string(text), err}
+	return readResult{string(text), err}
 }
 
-func (w *watcher) load(r reading) error {
+func (w *watcher) load(r readResult) error {
 	w.loaded = r
 	if err := w.list.Load(func() (string, error) { return r.text, r.err }); err != nil {
 		return err

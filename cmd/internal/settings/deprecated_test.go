@@ -18,7 +18,7 @@ func TestADeprecatedSettingWorksAndIsHidden(t *testing.T) {
 	for _, tt := range []struct {
 		reason, args string
 		env          []string
-		want         string // its value; if it has one, the output names the setting
+		want         string // the setting's value; if not empty, the output must mention the setting
 	}{
 		{"help", "--help", nil, ""},
 		{"a misspelt flag", "--old-nam", nil, ""},
@@ -30,7 +30,8 @@ func TestADeprecatedSettingWorksAndIsHidden(t *testing.T) {
 		var o struct {
 			Old string `key:"old_name" deprecated:"name" usage:"a name"`
 		}
-		root, s := cli.Root("tool", "A tool", ""), New(&o)
+		root := cli.Root("tool", "A tool", "")
+		s := New(&o)
 		s.env = func() []string { return tt.env }
 		s.Attach(root)
 		var out bytes.Buffer

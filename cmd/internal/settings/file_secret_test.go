@@ -13,8 +13,8 @@ func TestASecretThatLooksLikeAReferenceIsNotShown(t *testing.T) {
 	if err := os.WriteFile(path, []byte("token: *hush\n"), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	said := fmt.Sprint(new(Settings).applyFile(path))
-	if strings.Contains(said, "hush") || !strings.Contains(said, "quotes") {
-		t.Errorf("have %s", said)
+	message := fmt.Sprint(new(Settings).applyFile(path))
+	if strings.Contains(message, "hush") || !strings.Contains(message, "quotes") {
+		t.Errorf("have %s", message)
 	}
 }

@@ -1,5 +1,5 @@
-// Package smallfile reads a file that has to fit into memory. A wrong path, like that of a disk image or a device, gets a
-// refusal that names the limit.
+// Package smallfile reads files into memory with a size limit, so that a wrong path, such as a disk image or a device,
+// causes a clear error instead of exhausting memory.
 package smallfile
 
 import (
@@ -10,14 +10,14 @@ import (
 	"os"
 )
 
-// Limit is how many bytes a file can have: a multiple of 1 KiB.
+// Limit is a maximum file size in bytes. It is a multiple of 1 KiB.
 type Limit int64
 
-// The limits, by what a file has.
+// The limits for each kind of file.
 const (
 	Secret   Limit = 64 << 10 // a password or a token
 	Settings Limit = 1 << 20
-	PEM      Limit = 4 << 20 // certificates or a key; a bundle of all public CAs has 250 KiB
+	PEM      Limit = 4 << 20 // certificates or a key; a bundle of all public CAs is 250 KiB
 )
 
 func (l Limit) String() string {
@@ -27,42 +27,42 @@ func (l Limit) String() string {
 	return fmt.Sprintf("%d KiB", l>>10)
 }
 
-// ErrTooLarge means that a file has more bytes than its limit.
+// ErrTooLarge means that a file exceeds its limit.
 var ErrTooLarge = errors.New("is too large")
 
-// Read returns the content of a file. It refuses a regular file that is too large without reading it.
-func Read(path string, most Limit) ([]byte, error) {
+// Read returns the content of a file. An oversized regular file is rejected without being read.
+func Read(path string, limit Limit) ([]byte, error) {
 	f, err := os.Open(path)
 	if err != nil {
 		return nil, err //nolint:wrapcheck // it names the file
 	}
 	defer func() { _ = f.Close() }() // nothing was written
 	var text bytes.Buffer
-	if about, err := f.Stat(); err == nil && about.Mode().IsRegular() {
-		if about.Size() > int64(most) {
-			return nil, tooLarge(path, most)
+	if info, err := f.Stat(); err == nil && info.Mode().IsRegular() {
+		if info.Size() > int64(limit) {
+			return nil, tooLarge(path, limit)
 		}
-		text.Grow(int(about.Size()) + bytes.MinRead)
+		text.Grow(int(info.Size()) + bytes.MinRead)
 	}
-	return readInto(&text, f, path, most)
+	return readInto(&text, f, path, limit)
 }
 
-// ReadAll is Read for a stream. The name is for messages.
-func ReadAll(r io.Reader, name string, most Limit) ([]byte, error) {
-	return readInto(new(bytes.Buffer), r, name, most)
+// ReadAll is like Read for a stream. The name is used in error messages.
+func ReadAll(r io.Reader, name string, limit Limit) ([]byte, error) {
+	return readInto(new(bytes.Buffer), r, name, limit)
 }
 
-func readInto(text *bytes.Buffer, r io.Reader, name string, most Limit) ([]byte, error) {
-	n, err := text.ReadFrom(io.LimitReader(r, int64(most)+1))
+func readInto(text *bytes.Buffer, r io.Reader, name string, limit Limit) ([]byte, error) {
+	n, err := text.ReadFrom(io.LimitReader(r, int64(limit)+1))
 	switch {
 	case err != nil:
 		return nil, err //nolint:wrapcheck // it names the file
-	case n > int64(most):
-		return nil, tooLarge(name, most)
+	case n > int64(limit):
+		return nil, tooLarge(name, limit)
 	}
 	return text.Bytes(), nil
 }
 
-func tooLarge(name string, most Limit) error {
-	return fmt.Errorf("%s %w: it must be at most %s; check that it is the right file", name, ErrTooLarge, most)
+func tooLarge(name string, limit Limit) error {
+	return fmt.Errorf("%s %w: it must be at most %s; check that it is the right file", name, ErrTooLarge, limit)
 }

@@ -6,7 +6,7 @@ import (
 	"github.com/quorate/quorate/coordinator/identity"
 )
 
-// Identifies reports whether f has all that Mutual needs: a CA, and a certificate with an identity.
+// Identifies reports whether f has everything that Mutual needs: a CA, and a certificate with an identity.
 func (s *Store) Identifies(f Files) bool {
 	cert, ca, err := s.open(f)
 	if err != nil || cert == nil || ca == nil {
@@ -16,8 +16,8 @@ func (s *Store) Identifies(f Files) bool {
 	return err == nil
 }
 
-// Anonymous returns the configuration of a client of coordinators whose certificates have no identity, or nil
-// if no file is named. It checks their host names instead, like Client. It reads the CA only once.
+// Anonymous returns a client configuration for coordinators whose certificates carry no identity, or nil if f is empty.
+// Like Client, it verifies their host names instead. The CA is read only once.
 func (s *Store) Anonymous(f Files) (*tls.Config, error) {
 	next, err := s.Client(f)
 	if next == nil {

@@ -1,11 +1,11 @@
-// The card "Bans", and which keys on the screen are banned.
+// The "Bans" card, and the ban markers for the displayed keys.
 import { $, failed, get, html, lines, linkTo, number, say } from './dom.js'
 import { pager } from './pager.js'
 
-// Each answer costs the leader a list of all bans, so the page asks less often than for its figures.
-const askEvery = 3000
-let askedAt = -Infinity, waiting = false
-let question = { keys: '', find: '', page: 0 }
+// Each request makes the leader list all bans, so they are polled less often than the statistics.
+const pollIntervalMs = 3000
+let lastPollAt = -Infinity, inFlight = false
+let query = { keys: '', find: '', page: 0 }
 /** @type {Record<string, string>} */
 let banned = {}
 
@@ -20,28 +20,28 @@ export const banOf = id => banned[id] ?? ''
  * @type {(ids: string[], find: string) => void}
  */
 export function followBans(ids, find) {
-  const isNewSearch = find !== question.find
-  question = { keys: ids.join(' '), find, page: isNewSearch ? 0 : question.page }
-  if (!waiting && (isNewSearch || performance.now() - askedAt >= askEvery)) ask()
+  const isNewSearch = find !== query.find
+  query = { keys: ids.join(' '), find, page: isNewSearch ? 0 : query.page }
+  if (!inFlight && (isNewSearch || performance.now() - lastPollAt >= pollIntervalMs)) poll()
 }
 
 const showPages = pager($('bans-pages'), by => {
-  question.page += by
-  ask()
+  query.page += by
+  poll()
 })
 
-let turns = 0
-async function ask() {
-  const turn = ++turns
-  waiting = true
-  const news = await get('bans', question).catch(failed)
-  if (turn !== turns) return
-  waiting = false
-  askedAt = performance.now()
-  if (news.problem) return say($('bans-say'), 'This list may be out of date: no leader has answered.')
-  banned = news.keys
-  question.page = news.page
-  draw(news)
+let latestRequest = 0
+async function poll() {
+  const request = ++latestRequest
+  inFlight = true
+  const response = await get('bans', query).catch(failed)
+  if (request !== latestRequest) return
+  inFlight = false
+  lastPollAt = performance.now()
+  if (response.problem) return say($('bans-say'), 'This list may be out of date: no leader has answered.')
+  banned = response.keys
+  query.page = response.page
+  draw(response)
 }
 
 function draw({ total, found, first, bans }) {

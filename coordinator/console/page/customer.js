@@ -3,17 +3,18 @@ import { bar, drawOrganisation, labelled } from './organisation.js'
 import { pager } from './pager.js'
 import { time } from './words.js'
 
-// The address names a customer, or at most a domain. Hidden values are in it only as digests, so a search stays out of it.
-const address = new URLSearchParams(location.search)
-const keys = [...address].filter(([name]) => name.startsWith('key.')).map(([name, value]) => `${name.slice(4)}=${value}`)
+// The URL identifies a customer, or just a domain. Hashed values may appear in it only as digests, so search text is
+// never put into the URL.
+const params = new URLSearchParams(location.search)
+const keys = [...params].filter(([name]) => name.startsWith('key.')).map(([name, value]) => `${name.slice(4)}=${value}`)
 
 const ask = (path, query) => get(path, query).catch(failed)
 const sentence = text => text[0].toUpperCase() + text.slice(1).trim().replace(/\.?$/, '.')
-const unknown = news => news.refused ? sentence(news.problem) : `${news.cause} No data is available.`
+const unknown = response => response.refused ? sentence(response.problem) : `${response.cause} No data is available.`
 
-// warn shows a problem. news is the answer that has led to it.
-function warn(text, news = {}) {
-  showError(news.refused ? '' : news.problem)
+// warn shows a problem, with the details from the response that caused it.
+function warn(text, response = {}) {
+  showError(response.refused ? '' : response.problem)
   $('waiting').hidden = true
   $('problem').hidden = !text
   say($('problem'), text)
@@ -71,60 +72,62 @@ function drawBudget(a) {
   say($('edits-say'), a.edits_say)
 }
 
-let timer, heard = null, following = keys.length > 0
-async function follow() {
+let timer, lastSuccessAt = null, polling = keys.length > 0
+async function poll() {
   clearTimeout(timer)
-  if (!following) return
-  const news = await ask('account', address)
-  if (!following) return
-  document.body.classList.toggle('lost', !!news.problem)
-  if (!news.problem) {
-    heard = performance.now()
-    draw(news)
-  } else if (heard !== null) {
-    warn(`Showing data from ${time((performance.now() - heard) / 1000)} ago. ${news.cause || sentence(news.problem)}`, news)
-  } else if (news.refused && !address.has('budget')) {
-    return search(keys.join(', '), address.get('domain') ?? '', news)        // the address may lack the domain or the budget
+  if (!polling) return
+  const response = await ask('account', params)
+  if (!polling) return
+  document.body.classList.toggle('lost', !!response.problem)
+  if (!response.problem) {
+    lastSuccessAt = performance.now()
+    draw(response)
+  } else if (lastSuccessAt !== null) {
+    warn(`Showing data from ${time((performance.now() - lastSuccessAt) / 1000)} ago. ${response.cause || sentence(response.problem)}`, response)
+  } else if (response.refused && !params.has('budget')) {
+    return search(keys.join(', '), params.get('domain') ?? '', response)        // the URL may lack the domain or the budget
   } else {
-    warn(unknown(news), news)
+    warn(unknown(response), response)
   }
   clearTimeout(timer)
-  if (!document.hidden) timer = setTimeout(follow, 2000)
+  if (!document.hidden) timer = setTimeout(poll, 2000)
 }
-document.onvisibilitychange = () => { if (!document.hidden) follow() }
+document.onvisibilitychange = () => { if (!document.hidden) poll() }
 
-// search lists the budgets of a customer, and opens the only one. Without a text it lists records.
-// refusal is why the address has led to no customer. pages has the start of each page, up to the one to show.
+// search lists a customer's budgets, and opens the budget if there is only one. Without search text it lists records.
+// refusal explains why the URL matched no customer. pages holds the cursor of each page, up to the one to show.
 let searches = 0, turnPage
 const showPages = pager($('accounts-pages'), by => turnPage(by))
 async function search(find, domain, refusal, pages = [{ page: '', first: 1 }]) {
   const { page, first } = pages.at(-1)
-  const turn = ++searches, news = await ask('accounts', { find, domain, page }), accounts = news.accounts ?? []
-  if (turn !== searches) return
-  if (news.problem && !news.refused) { // as during an election
-    setTimeout(() => turn === searches && search(find, domain, refusal, pages), 2000)
+  const searchId = ++searches
+  const response = await ask('accounts', { find, domain, page })
+  const accounts = response.accounts ?? []
+  if (searchId !== searches) return
+  if (response.problem && !response.refused) { // for example during an election
+    setTimeout(() => searchId === searches && search(find, domain, refusal, pages), 2000)
   }
-  const next = { page: news.next, first: first + accounts.length }
+  const next = { page: response.next, first: first + accounts.length }
   turnPage = by => search(find, domain, refusal, by > 0 ? [...pages, next] : pages.slice(0, -1))
-  showPages({ first, last: next.first - 1, more: !!news.next })
+  showPages({ first, last: next.first - 1, more: !!response.next })
   const only = find && accounts.length === 1 && !(refusal && domain)
   if (only) return location[refusal ? 'replace' : 'assign']('customer?' + accounts[0].customer)
-  following = false
-  offer(news.domains ?? [], news.domain || domain)
-  warn(news.problem ? unknown(news) : refusal && accounts.length < 2 ? unknown(refusal) : '', news)
+  polling = false
+  showDomains(response.domains ?? [], response.domain || domain)
+  warn(response.problem ? unknown(response) : refusal && accounts.length < 2 ? unknown(refusal) : '', response)
   $('account').hidden = true
-  $('found').hidden = !!news.problem
+  $('found').hidden = !!response.problem
   lines('accounts', accounts, a => {
     const link = html('a', {}, html('div', {}, html('b', {}, a.text), ' ', html('small', {}, a.where)), html('span', {}, a.terms))
     if (a.left) link.append(labelled('Left', a.left))
     linkTo(link, a.customer)
     return html('li', {}, link)
   })
-  say($('found-says'), news.says ?? '')
+  say($('found-says'), response.says ?? '')
 }
 
-// offer lets people choose among several domains.
-function offer(domains, chosen) {
+// showDomains fills the domain selector, which is hidden unless there are several.
+function showDomains(domains, chosen) {
   $('domain').hidden = domains.length < 2
   lines('domain', ['', ...domains], d => html('option', { value: d }, d || 'Any domain'))
   $('domain').value = domains.includes(chosen) ? chosen : ''
@@ -134,5 +137,5 @@ const searchTyped = () => search($('find').value.trim(), $('domain').value)
 $('search').onsubmit = e => { e.preventDefault(); searchTyped() }
 $('domain').onchange = searchTyped
 
-if (following) follow()
-else search('', address.get('domain') ?? '')
+if (polling) poll()
+else search('', params.get('domain') ?? '')

@@ -20,7 +20,8 @@ function line(row) {
   return html('li', {}, what, ...figures.length ? figures : [html('small', { class: 'idle' }, 'no recent requests')])
 }
 
-// section returns the function that draws one list. The server sends all its rows, and the page stays as they change.
+// section returns a function that renders one list. The server sends all rows, and the current page is kept when they
+// change.
 function section(id) {
   let rows = [], page = 0
   const showPages = pager($(id + '-pages'), by => {
@@ -40,7 +41,7 @@ function section(id) {
 
 const sections = Object.fromEntries(['rates', 'budgets', 'keys', 'meters'].map(id => [id, section(id)]))
 
-// drawOrganisation shows what belongs to a customer.
+// drawOrganisation renders a customer's rate limits, budgets, keys and meters.
 export function drawOrganisation(organisation) {
   for (const [id, draw] of Object.entries(sections)) draw(organisation[id])
   $('organisation').hidden = Object.keys(sections).every(id => !organisation[id].length)

@@ -1,14 +1,14 @@
-// The notice that says what an outage costs the customers of healthy regions, and which command ends that.
+// The banner that explains how an outage affects customers in healthy regions, and which command resolves it.
 
 import { $, list, say } from './dom.js'
 import { leaderless } from './words.js'
 
 /**
- * @typedef {{ regions?: { name: string, joined: boolean, away: number }[], coordinators: { state: string }[] }} News
+ * @typedef {{ regions?: { name: string, joined: boolean, away: number }[], coordinators: { state: string }[] }} ClusterState
  * @typedef {{ says: string, command: string }} Notice
  */
 
-// An election or the restart of an agent is over sooner, and needs no command.
+// An election or an agent restart takes less time than this, and needs no action.
 const graceSeconds = 10
 
 /** @type {Notice} */
@@ -19,11 +19,11 @@ const noQuorum = {
 }
 
 /**
- * @param {News} news
+ * @param {ClusterState} cluster
  * @returns {Notice | null}
  */
-function lostRegions(news) {
-  const joined = (news.regions ?? []).filter(r => r.joined)
+function lostRegions(cluster) {
+  const joined = (cluster.regions ?? []).filter(r => r.joined)
   const lost = joined.filter(r => r.away >= graceSeconds).map(r => r.name)
   if (!lost.length || lost.length === joined.length) return null
   return {
@@ -36,12 +36,12 @@ function lostRegions(news) {
 
 /**
  * showOutage shows or hides the notice.
- * @param {News} news
- * @param {number} silentSeconds how long no leader has answered
+ * @param {ClusterState} cluster
+ * @param {number} silentSeconds time since the last response from a leader
  * @returns {void}
  */
-export function showOutage(news, silentSeconds) {
-  const notice = leaderless(news.coordinators) && silentSeconds >= graceSeconds ? noQuorum : lostRegions(news)
+export function showOutage(cluster, silentSeconds) {
+  const notice = leaderless(cluster.coordinators) && silentSeconds >= graceSeconds ? noQuorum : lostRegions(cluster)
   $('outage').hidden = !notice
   if (!notice) return
   say($('outage-says'), notice.says)

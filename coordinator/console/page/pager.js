@@ -1,7 +1,7 @@
 import { html, number, say } from './dom.js'
 
-// pager fills an element with the buttons for the pages of a list. They call turn with -1 or 1.
-// It returns a function that shows which rows are listed, counted from 1, and whether more follow.
+// pager adds Previous and Next buttons to an element, which call turn with -1 or 1. It returns a function that displays
+// the current row range (1-based), and whether more rows follow.
 export function pager(element, turn) {
   const previous = html('button', { class: 'do previous' }, 'Previous')
   const next = html('button', { class: 'do next' }, 'Next')

@@ -9,7 +9,7 @@ import { absent } from './words.js'
  * @property {number} seconds the period of the limit
  * @property {number} rate the limit per second, 0 if the chart has no line for it
  * @property {string} [enforcement]
- * @property {boolean} [traffic] whether the regions have no parts of it
+ * @property {boolean} [traffic] whether the chart shows traffic instead of regional shares
  */
 /** @typedef {{ name: string, admitted: number[], denied: number[] }} Region */
 
@@ -17,7 +17,7 @@ import { absent } from './words.js'
 export const trafficOfRule = rule => ({ id: 'rule ' + rule, seconds: 1, rate: 0, traffic: true })
 
 /**
- * A limit gets its line only if it is about the sum of all regions, and its period fits into the chart.
+ * The limit line is drawn only if the limit applies to the sum of all regions, and its period fits in the chart.
  * @type {(limit: Subject) => Subject}
  */
 export function trafficOfKey(limit) {
@@ -32,7 +32,7 @@ export const perSecond = (counts, seconds) => sum(counts.slice(-seconds)) / seco
 export const requestRate = (region, seconds) => perSecond(region.admitted, seconds) + perSecond(region.denied, seconds)
 
 /**
- * sayTraffic is the sentence above such a chart.
+ * sayTraffic returns the caption of a traffic chart.
  * @type {(regions: Region[], shadow?: boolean) => string}
  */
 export function sayTraffic(regions, shadow) {

@@ -1,4 +1,4 @@
-// Package tlsfilestest makes certificates without an identity, as any other CA than quoratectl does.
+// Package tlsfilestest creates certificates without a quorate identity, like those of a third-party CA.
 package tlsfilestest
 
 import (
@@ -16,7 +16,7 @@ import (
 	"github.com/quorate/quorate/cmd/internal/tlsfiles"
 )
 
-// Anonymous writes a certificate for an IP address that is its own CA.
+// Anonymous writes a self-signed certificate for an IP address.
 func Anonymous(t testing.TB, ip string) tlsfiles.Files {
 	t.Helper()
 	public, private, err := ed25519.GenerateKey(nil)

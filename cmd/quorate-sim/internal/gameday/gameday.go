@@ -1,9 +1,9 @@
-// Package gameday plays failures on real processes, and counts the wrong denials of each kind of limit.
+// Package gameday injects failures into real processes, and counts the wrong denials of each kind of limit.
 //
-// Three regions, 80 to 240 ms apart, have a coordinator, an agent and a Redis each, with the timing of production. All
+// Three regions, 80 to 240 ms apart, each run a coordinator, an agent and a Redis, with production timings. All
 // customers stay below their limits, so one central counter would admit every request, and every denial is wrong.
 //
-//	phases ──► live.World ◄── traffic of the kinds ──► Report
+//	phases ──► live.World ◄── traffic for each kind of limit ──► Report
 package gameday
 
 import (
@@ -18,40 +18,41 @@ import (
 
 // The default and the bounds of Options.Duration.
 const (
-	usual    = 3 * time.Minute
-	shortest = 6 * time.Second
-	longest  = time.Hour
+	defaultDuration = 3 * time.Minute
+	minDuration     = 6 * time.Second
+	maxDuration     = time.Hour
 )
 
-// Options of a game day.
+// Options configures a game day.
 type Options struct {
-	// Duration is that of all phases together. Zero means three minutes. Elections and leases keep their usual times.
+	// Duration is the total length of all phases. Zero means three minutes. Election and lease timeouts are not scaled.
 	Duration time.Duration
-	// Seed selects when each customer begins.
+	// Seed determines when each customer sends their first request.
 	Seed uint64
-	// Keep is a directory for data and logs that is not removed. Default: a temporary one.
+	// Keep is a directory in which data and logs are kept after the run. The default is a temporary directory.
 	Keep string
-	// Out gets a line when a phase begins.
+	// Out receives a line at the start of each phase.
 	Out io.Writer
 }
 
 // ErrOptions means that a game day cannot run with these options.
 var ErrOptions = errors.New("invalid game day")
 
-// Run plays the game day. If ctx ends early, the report has the phases that have begun.
+// Run runs the game day. If ctx is canceled, the report covers the phases that have started.
 func Run(ctx context.Context, o Options) (Report, error) {
 	if o.Duration == 0 {
-		o.Duration = usual
+		o.Duration = defaultDuration
 	}
-	if o.Duration < shortest || o.Duration > longest {
-		return Report{}, fmt.Errorf("%w: duration %v is not between %v and %v", ErrOptions, o.Duration, shortest, longest)
+	if o.Duration < minDuration || o.Duration > maxDuration {
+		return Report{}, fmt.Errorf("%w: duration %v is not between %v and %v", ErrOptions, o.Duration, minDuration,
+			maxDuration)
 	}
 	fmt.Fprintln(o.Out, "starting 3 coordinators and 3 regions …")
 	var regions []live.RegionSpec
 	for _, name := range []string{lost, survivor, bystander} {
 		regions = append(regions, live.RegionSpec{Name: name, Store: live.StoreRedis})
 	}
-	world, err := live.Start(ctx, live.Options{Seed: o.Seed, Dir: o.Keep, Regions: regions, Rules: document()})
+	world, err := live.Start(ctx, live.Options{Seed: o.Seed, Dir: o.Keep, Regions: regions, Rules: ruleDocument()})
 	if err != nil {
 		return Report{}, err
 	}
@@ -64,11 +65,11 @@ func play(ctx context.Context, world *live.World, o Options) (Report, error) {
 	if err != nil {
 		return Report{}, err
 	}
-	began := time.Now()
+	start := time.Now()
 	s.traffic.start(ctx, o.Seed)
 	played := 0
 	for i, p := range phases {
-		fmt.Fprintf(o.Out, "%4.0f s  %s: %s\n", time.Since(began).Seconds(), p.name, p.story)
+		fmt.Fprintf(o.Out, "%4.0f s  %s: %s\n", time.Since(start).Seconds(), p.name, p.description)
 		played++
 		err = s.play(ctx, i)
 		if err != nil {
@@ -76,7 +77,7 @@ func play(ctx context.Context, world *live.World, o Options) (Report, error) {
 			break
 		}
 	}
-	return newReport(s.traffic.stop(), played, s.length), err
+	return newReport(s.traffic.stop(), played, s.phaseLength), err
 }
 
 func pause(ctx context.Context, d time.Duration) error {

@@ -7,20 +7,22 @@ import (
 	"time"
 )
 
-// Otherwise a denial would not be wrong.
+// The report counts every denial as wrong, which is valid only if no customer exceeds their limit.
 func TestEveryCustomerStaysBelowTheLimit(t *testing.T) {
-	periods := map[string]time.Duration{"second": time.Second, "minute": time.Minute, "hour": time.Hour, "month": longest}
+	periods := map[string]time.Duration{
+		"second": time.Second, "minute": time.Minute, "hour": time.Hour, "month": maxDuration,
+	}
 	for _, k := range kinds {
 		recent := map[int][]time.Duration{}
-		for n := range int(longest / k.every) {
-			now := time.Duration(n) * k.every
-			who := k.customer(n)
-			recent[who] = append(recent[who], now)
-			for now-recent[who][0] > periods[k.unit] {
-				recent[who] = recent[who][1:]
+		for n := range int(maxDuration / k.interval) {
+			now := time.Duration(n) * k.interval
+			customer := k.customer(n)
+			recent[customer] = append(recent[customer], now)
+			for now-recent[customer][0] > periods[k.unit] {
+				recent[customer] = recent[customer][1:]
 			}
-			if len(recent[who]) > k.limit {
-				t.Fatalf("%s: %d requests in a %s", k.name, len(recent[who]), k.unit)
+			if len(recent[customer]) > k.limit {
+				t.Fatalf("%s: %d requests in a %s", k.name, len(recent[customer]), k.unit)
 			}
 		}
 	}

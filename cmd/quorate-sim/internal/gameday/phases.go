@@ -10,23 +10,23 @@ import (
 	"github.com/quorate/quorate/sim/netproxy"
 )
 
-// The regions by their roles. The customers of the lost one move to the survivor. Those of the bystander never move.
+// The regions, by role. The lost region's customers fail over to the survivor. The bystander's never move.
 const lost, survivor, bystander = "us", "eu", "ap"
 
-// fromLost is the round trip from the lost region. The route between the two others leads through it.
-var fromLost = map[string]time.Duration{survivor: 80 * ms, bystander: 160 * ms}
+// rttFromLost is the round-trip time from the lost region. The other two regions are routed through its location.
+var rttFromLost = map[string]time.Duration{survivor: 80 * ms, bystander: 160 * ms}
 
 const (
-	// moveAfter is how long a load balancer needs to notice that a region is down.
-	moveAfter = 5 * time.Second
-	// warmUp is how long new regions need until they share.
+	// failoverDelay is how long a load balancer takes to detect that a region is down.
+	failoverDelay = 5 * time.Second
+	// warmUp is how long new regions take to start sharing quota.
 	warmUp = 3 * time.Second
 )
 
-// phase is a column of the report.
+// phase is one step of the game day, and one column of the report.
 type phase struct {
-	name, story string
-	begin       func(*stage, context.Context) error // nil if nothing happens
+	name, description string
+	begin             func(*stage, context.Context) error // nil if nothing happens
 }
 
 var phases = []phase{
@@ -38,21 +38,21 @@ var phases = []phase{
 	{"no quorum", "all coordinators are killed", (*stage).loseCoordinators},
 }
 
-// stage is the World with a place for each coordinator.
+// stage is a live.World in which each coordinator is assigned to a region.
 type stage struct {
-	world   *live.World
-	nodes   map[string]*live.Coordinator // by region
-	traffic *traffic
-	length  time.Duration // of a phase
+	world       *live.World
+	nodes       map[string]*live.Coordinator // by region
+	traffic     *traffic
+	phaseLength time.Duration
 }
 
 // newStage puts the leader into the region that will be lost, which is the worst case.
-func newStage(ctx context.Context, world *live.World, length time.Duration) (*stage, error) {
+func newStage(ctx context.Context, world *live.World, phaseLength time.Duration) (*stage, error) {
 	leader, err := world.AwaitLeader(ctx)
 	if err != nil {
 		return nil, err
 	}
-	s := &stage{world: world, length: length, nodes: map[string]*live.Coordinator{lost: leader}}
+	s := &stage{world: world, phaseLength: phaseLength, nodes: map[string]*live.Coordinator{lost: leader}}
 	free := []string{survivor, bystander}
 	for _, c := range world.Coordinators() {
 		if c != leader {
@@ -66,15 +66,15 @@ func newStage(ctx context.Context, world *live.World, length time.Duration) (*st
 }
 
 func (s *stage) delayLinks() {
-	for from, near := range s.nodes {
-		for to, far := range s.nodes {
+	for from, source := range s.nodes {
+		for to, target := range s.nodes {
 			if from == to {
 				continue
 			}
-			oneWay := (fromLost[from] + fromLost[to]) / 2
+			oneWay := (rttFromLost[from] + rttFromLost[to]) / 2
 			delay := netproxy.Delay{Min: oneWay, Max: oneWay}
-			near.Link(far.Name).SetDelay(delay)
-			s.agent(from).Link(far.Name).SetDelay(delay)
+			source.Link(target.Name).SetDelay(delay)
+			s.agent(from).Link(target.Name).SetDelay(delay)
 		}
 	}
 }
@@ -83,10 +83,10 @@ func (s *stage) agent(region string) *live.Agent { return s.world.Region(region)
 
 func (s *stage) address(region string) string { return s.agent(region).HTTPAddr() }
 
-// play plays phase i. It lasts longer than usual if its event does.
+// play runs phase i. The phase is extended if its event takes longer than phaseLength.
 func (s *stage) play(ctx context.Context, i int) error {
-	end := time.Now().Add(s.length)
-	s.traffic.enter(i)
+	end := time.Now().Add(s.phaseLength)
+	s.traffic.setPhase(i)
 	if begin := phases[i].begin; begin != nil {
 		if err := begin(s, ctx); err != nil {
 			return err
@@ -95,20 +95,21 @@ func (s *stage) play(ctx context.Context, i int) error {
 	return pause(ctx, time.Until(end))
 }
 
-// loseRegion cuts the links first, so that the others meet silence, and no connection is reset.
+// loseRegion partitions the region before killing its processes, so that peers see timeouts rather than connection
+// resets.
 func (s *stage) loseRegion(ctx context.Context) error {
 	s.traffic.route("")
 	s.world.Region(lost).Cut()
 	s.world.Isolate(s.nodes[lost], true)
 	s.agent(lost).Kill()
 	s.nodes[lost].Kill()
-	err := pause(ctx, min(moveAfter, s.length/2))
+	err := pause(ctx, min(failoverDelay, s.phaseLength/2))
 	s.traffic.route(s.address(survivor))
 	return err
 }
 
 func (s *stage) removeRegion(ctx context.Context) error {
-	return s.operate(ctx, func(ctx context.Context, admin quoratev1.AdminClient) error {
+	return s.retryAdminCall(ctx, func(ctx context.Context, admin quoratev1.AdminClient) error {
 		_, err := admin.RemoveRegion(ctx, &quoratev1.RemoveRegionRequest{Name: lost, Force: true})
 		return err
 	})
@@ -122,7 +123,7 @@ func (s *stage) returnRegion(ctx context.Context) error {
 		return err
 	}
 	var version uint64
-	err := s.operate(ctx, func(ctx context.Context, admin quoratev1.AdminClient) error {
+	err := s.retryAdminCall(ctx, func(ctx context.Context, admin quoratev1.AdminClient) error {
 		added, err := admin.AddRegion(ctx, &quoratev1.AddRegionRequest{Name: lost, Weight: 1})
 		version = added.GetConfigVersion()
 		return err
@@ -145,8 +146,8 @@ func (s *stage) loseCoordinators(context.Context) error {
 	return nil
 }
 
-// operate repeats an operator's call until a leader takes it, for up to a minute.
-func (s *stage) operate(ctx context.Context, call func(context.Context, quoratev1.AdminClient) error) error {
+// retryAdminCall retries call for up to a minute, until a leader accepts it.
+func (s *stage) retryAdminCall(ctx context.Context, call func(context.Context, quoratev1.AdminClient) error) error {
 	ctx, cancel := context.WithTimeout(ctx, time.Minute)
 	defer cancel()
 	for {

@@ -19,7 +19,7 @@ type Report struct {
 	Limits []Limit  `json:"limits"`
 }
 
-// Limit has the counts of one kind of limit, with an element for each phase.
+// Limit holds the counts for one kind of limit, indexed by phase.
 type Limit struct {
 	Name        string `json:"name"`
 	Enforcement string `json:"enforcement"`
@@ -28,7 +28,7 @@ type Limit struct {
 	Bystanders []Counts `json:"bystanders"`
 }
 
-// Counts are requests by their outcome. One has failed if the agent gave no decision.
+// Counts counts requests by outcome. A request has failed if the agent returned no decision.
 type Counts struct {
 	Admitted     int            `json:"admitted"`
 	WrongDenials int            `json:"wrong_denials"`
@@ -52,7 +52,7 @@ func newReport(counts map[cell]Counts, played int, length time.Duration) Report 
 	return r
 }
 
-// percent rounds up, so that 0 means no denial at all.
+// percent returns the wrong denials as a percentage. It rounds up, so that 0 means none at all.
 func (c Counts) percent() string {
 	decided := c.Admitted + c.WrongDenials
 	if decided == 0 {
@@ -61,7 +61,7 @@ func (c Counts) percent() string {
 	return fmt.Sprint(math.Ceil(float64(100*c.WrongDenials) / float64(decided)))
 }
 
-// Write prints the report for people.
+// Write prints the report as a table.
 func (r Report) Write(w io.Writer) error {
 	fmt.Fprintf(w, "Wrong denials in percent, in phases of %.3g s: customers of the lost region / of a healthy one.\n\n",
 		r.PhaseS)
@@ -80,7 +80,7 @@ func (r Report) Write(w io.Writer) error {
 	return err
 }
 
-// total sums up all limits with an enforcement.
+// total summarizes all limits with the given enforcement mode.
 func (r Report) total(enforcement string) string {
 	sum := Counts{Reasons: map[string]int{}}
 	for _, l := range r.Limits {

@@ -10,16 +10,16 @@ import (
 	"time"
 )
 
-// answerWithin is how long a customer waits. An agent holds a request for less than a second.
-const answerWithin = 3 * time.Second
+// requestTimeout is how long a customer waits. An agent holds a request for less than a second.
+const requestTimeout = 3 * time.Second
 
-// cell names the requests of one kind, from the customers of one region, in one phase.
+// cell identifies a counter by kind of limit, phase and the customers' home region.
 type cell struct {
 	kind, phase int
 	home        string
 }
 
-// traffic sends the requests of all kinds, and counts the answers. It is safe for concurrent use.
+// traffic generates requests for all kinds, and counts the responses. It is safe for concurrent use.
 type traffic struct {
 	client  *http.Client
 	cancel  context.CancelFunc
@@ -27,31 +27,31 @@ type traffic struct {
 
 	mu     sync.Mutex
 	phase  int
-	agents map[string]string // the address for the customers of each home; empty while their requests reach nobody
+	agents map[string]string // agent address by home region; empty while that region's traffic is dropped
 	counts map[cell]Counts
 }
 
 func newTraffic(lostAgent, bystanderAgent string) *traffic {
 	return &traffic{
-		client: &http.Client{Timeout: answerWithin, Transport: &http.Transport{MaxIdleConnsPerHost: 64}},
+		client: &http.Client{Timeout: requestTimeout, Transport: &http.Transport{MaxIdleConnsPerHost: 64}},
 		agents: map[string]string{lost: lostAgent, bystander: bystanderAgent},
 		counts: map[cell]Counts{},
 	}
 }
 
-// start sends until stop.
+// start generates traffic until stop is called.
 func (t *traffic) start(ctx context.Context, seed uint64) {
 	ctx, t.cancel = context.WithCancel(ctx)
 	random := rand.New(rand.NewPCG(seed, 0))
 	for i, k := range kinds {
 		for _, home := range []string{lost, bystander} {
-			first := time.Duration(random.Int64N(int64(k.every)))
-			t.running.Go(func() { t.send(ctx, i, home, first) })
+			offset := time.Duration(random.Int64N(int64(k.interval)))
+			t.running.Go(func() { t.send(ctx, i, home, offset) })
 		}
 	}
 }
 
-// stop waits for the open requests, and returns the counts.
+// stop waits for in-flight requests, and returns the counts.
 func (t *traffic) stop() map[cell]Counts {
 	t.cancel()
 	t.running.Wait()
@@ -59,24 +59,25 @@ func (t *traffic) stop() map[cell]Counts {
 	return t.counts
 }
 
-func (t *traffic) enter(phase int) {
+func (t *traffic) setPhase(phase int) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	t.phase = phase
 }
 
-// route sends the customers of the lost region to an agent.
+// route directs the lost region's customers to the agent at address.
 func (t *traffic) route(address string) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	t.agents[lost] = address
 }
 
-// send never catches up after a stall of this process, because a heap of late requests could exceed the limit.
+// send generates the requests of one kind and region. It does not catch up after a stall, because a burst of late
+// requests could exceed the limit.
 func (t *traffic) send(ctx context.Context, kind int, home string, wait time.Duration) {
 	k := kinds[kind]
 	for n := 0; pause(ctx, wait) == nil; n++ {
-		wait = k.every
+		wait = k.interval
 		t.mu.Lock()
 		at := cell{kind: kind, phase: t.phase, home: home}
 		agent := t.agents[home]
@@ -86,14 +87,14 @@ func (t *traffic) send(ctx context.Context, kind int, home string, wait time.Dur
 		}
 		url := fmt.Sprintf("http://%s/v1/check?domain=%s&%s=%s-%d", agent, domain, keyOf(kind), home, k.customer(n))
 		t.running.Go(func() {
-			status, reason := t.ask(context.WithoutCancel(ctx), url)
+			status, reason := t.check(context.WithoutCancel(ctx), url)
 			t.count(at, status, reason)
 		})
 	}
 }
 
-// ask returns the status 0 if there is no answer.
-func (t *traffic) ask(ctx context.Context, url string) (status int, reason string) {
+// check sends one request. It returns status 0 if there is no response.
+func (t *traffic) check(ctx context.Context, url string) (status int, reason string) {
 	req, err := http.NewRequestWithContext(ctx, http.MethodGet, url, nil)
 	if err != nil {
 		return 0, ""
@@ -103,7 +104,7 @@ func (t *traffic) ask(ctx context.Context, url string) (status int, reason strin
 		return 0, ""
 	}
 	defer resp.Body.Close()
-	_, _ = io.Copy(io.Discard, resp.Body) // so that the connection is used again
+	_, _ = io.Copy(io.Discard, resp.Body) // so that the connection is reused
 	return resp.StatusCode, resp.Header.Get("X-RateLimit-Reason")
 }
 

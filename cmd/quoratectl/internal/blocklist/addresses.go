@@ -12,21 +12,22 @@ import (
 )
 
 var (
-	// permission is a word by which a line or a row lets somebody in.
-	permission = regexp.MustCompile(`(?i)^(?:allow(?:ed)?|permit(?:ted)?|accept|(?:allow|white)list(?:ed)?)$`)
-	permits    = regexp.MustCompile(`(?i)^(?:ufw )?(?:allow|permit|require +ip)\b|-j ACCEPT`)
+	// allowWord and allowDirective match allowlist entries, which must not be turned into blocks.
+	allowWord      = regexp.MustCompile(`(?i)^(?:allow(?:ed)?|permit(?:ted)?|accept|(?:allow|white)list(?:ed)?)$`)
+	allowDirective = regexp.MustCompile(`(?i)^(?:ufw )?(?:allow|permit|require +ip)\b|-j ACCEPT`)
 
-	// denials have the addresses in their first group.
-	denials = []*regexp.Regexp{
+	// denyDirectives match the deny rules of web servers and firewalls. Group 1 captures the addresses.
+	denyDirectives = []*regexp.Regexp{
 		regexp.MustCompile(`(?i)^(?:deny +from|require +not +ip|deny|ALL *:) +(.+)$`), // Apache, nginx, hosts.deny
 		regexp.MustCompile(`^(?:sudo )?ufw (?:deny|reject) from (\S+)(?: to any)?$`),
 		regexp.MustCompile(`^(?:sudo )?(?:ip6?tables )?-[AI] \S+(?: \d+)? (?:-s|--source) (\S+) ` +
 			`-j (?:DROP|REJECT(?: --reject-with \S+)?)$`),
 		regexp.MustCompile("^[`|\\s-]*Banned IP list:\\s+(.+)$"), // fail2ban
 	}
-	// accessLog is the common log format. Its groups are the client, and what follows the request.
+	// accessLog matches the Common Log Format. It captures the client, and everything after the request.
 	accessLog = regexp.MustCompile(`^(\S+) \S+ \S+ \[[^\]]+\] "(?:[^"\\]|\\.)*"(.*)$`)
-	// errorLog is that of nginx or of Apache. The first client is the server's own word; later ones may be the request's.
+	// errorLog matches an nginx or Apache error log. It captures only the first client field, because later ones may
+	// come from the request and be forged.
 	errorLog = regexp.MustCompile(`^(?:\d{4}/\d\d/\d\d [\d:]+ \[\w+\] [^"]*(?:"\w+")?, client: ([^ ,]+),|` +
 		`(?:\[[^\]]*\] )+?\[client ([^ \]]+):\d+\])`)
 	quotedField = regexp.MustCompile(`"([^" ,]+)[^"]*"`)
@@ -34,22 +35,22 @@ var (
 	comment       = regexp.MustCompile(`(?:^|\s)(?:#|//|;\s*\S).*$|;\s*#.*$`)
 	leadingCount  = regexp.MustCompile(`^\d+[ \t]+`)
 	trailingCount = regexp.MustCompile(`^(\S+?)(?:\s*[,;]\s*|:?\s+)(\d+)$`)
-	// undefanged reads 203.0.113[.]7, as reports write it so that nobody can click on it.
-	undefanged = strings.NewReplacer("[.]", ".", "(.)", ".", "[:]", ":")
+	// refanger restores defanged addresses like 203.0.113[.]7, which are common in threat reports.
+	refanger = strings.NewReplacer("[.]", ".", "(.)", ".", "[:]", ":")
 )
 
 func isSeparator(r rune) bool { return strings.ContainsRune(" \t,;|\"'`", r) }
 
-// hasAddress reports whether some word of a text is an address or a range.
+// hasAddress reports whether any word in text is an IP address or range.
 func hasAddress(text string) bool {
-	return slices.ContainsFunc(strings.FieldsFunc(cleaned(text), isSeparator), func(word string) bool {
+	return slices.ContainsFunc(strings.FieldsFunc(sanitize(text), isSeparator), func(word string) bool {
 		_, ok := normal.ParseRange(word)
 		return ok && !strings.Contains(word, "*")
 	})
 }
 
-// cleaned returns a text without what a copy adds, and no address can have.
-func cleaned(text string) string {
+// sanitize removes copy-and-paste artifacts: ANSI colours, invisible characters and defanging.
+func sanitize(text string) string {
 	visible := strings.Map(func(r rune) rune {
 		switch {
 		case r == '\u00a0':
@@ -59,53 +60,53 @@ func cleaned(text string) string {
 		}
 		return r
 	}, sheet.WithoutColours(text))
-	return strings.TrimSpace(undefanged.Replace(visible))
+	return strings.TrimSpace(refanger.Replace(visible))
 }
 
-// isAddressList reports whether the key or half of the items say that a list is one of addresses. A host counts as it
-// is written, even if it is an address.
+// isAddressList reports whether the items are IP addresses, judging by the key's name or by at least half of the items.
+// Values of a host key are matched literally, even if they look like addresses.
 func isAddressList(key string, items []item) bool {
 	if normal.IsAddressKey(key) {
 		return true
 	}
-	with := 0
+	withAddress := 0
 	for _, it := range items {
 		if hasAddress(it.text()) {
-			with++
+			withAddress++
 		}
 	}
-	return 2*with >= len(items) && !strings.Contains(strings.ToLower(key), "host")
+	return 2*withAddress >= len(items) && !strings.Contains(strings.ToLower(key), "host")
 }
 
-// listForm is what a list as a whole says about each of its lines.
-type listForm struct {
-	alone     bool // it has no other line
-	hasCounts bool // the number after each address is a count
+// listFormat holds properties of the whole list that affect how each line is parsed.
+type listFormat struct {
+	singleLine bool // the list has only one line
+	hasCounts  bool // the number after each address is a count
 }
 
-// addressReader returns the function that reads each of some items.
+// addressReader detects the format of the items, and returns a function that parses one of them.
 func addressReader(key string, items []item) func(item) ([]string, error) {
-	list := listForm{alone: len(items) == 1, hasCounts: hasCounts(items)}
+	list := listFormat{singleLine: len(items) == 1, hasCounts: hasCounts(items)}
 	return func(it item) ([]string, error) {
 		text := strings.TrimRight(it.text(), ",;")
 		switch {
 		case isGuarded(text):
-			value, err := valueOf(new(sheet.Keys), it.cell.With(text))
+			value, err := parseValue(new(sheet.Keys), it.cell.With(text))
 			return []string{value}, err
 		case rules.DigestIn(text) != "":
 			return []string{text}, nil
 		case strings.HasPrefix(text, key+"="):
 			return nil, fmt.Errorf("the line starts with %s=, so omit --key", key)
 		}
-		networks, err := addressesIn(it.cell, list)
-		return textsOf(networks), err
+		networks, err := parseAddressLine(it.cell, list)
+		return formatNetworks(networks), err
 	}
 }
 
-// addressesIn returns the networks in a line, and none for a comment. Several addresses need a word like deny before
-// them, or a file to themselves. Otherwise they may be the ends of a range, or a client and a server.
-func addressesIn(c sheet.Cell, list listForm) ([]normal.Network, error) {
-	text := cleaned(c.Raw())
+// parseAddressLine returns the networks in a line, or nil for a comment. Several addresses are accepted only after a
+// directive like deny, or in a single-line file. Elsewhere they could be the ends of a range, or a client and a server.
+func parseAddressLine(c sheet.Cell, list listFormat) ([]normal.Network, error) {
+	text := sanitize(c.Raw())
 	if networks, ok := normal.ParseRange(text); ok {
 		return networks, nil
 	}
@@ -116,49 +117,50 @@ func addressesIn(c sheet.Cell, list listForm) ([]normal.Network, error) {
 	if client, isLog, err := clientInLog(c, text); isLog {
 		return client, err
 	}
-	if text = strings.TrimSpace(comment.ReplaceAllString(text, "")); text == "" && !c.Blank() {
+	text = strings.TrimSpace(comment.ReplaceAllString(text, ""))
+	if text == "" && !c.Blank() {
 		return nil, nil
 	}
 	text = strings.TrimRight(text, ",; \t")
-	if permits.MatchString(text) {
+	if allowDirective.MatchString(text) {
 		return nil, fmt.Errorf("%s is an allow rule, and blocks have no exceptions; remove the line", c)
 	}
-	for _, denial := range denials {
-		if m := denial.FindStringSubmatch(text); m != nil {
-			return several(c, m[1])
+	for _, directive := range denyDirectives {
+		if m := directive.FindStringSubmatch(text); m != nil {
+			return parseRanges(c, m[1])
 		}
 	}
-	if networks, ok := normal.ParseRange(unwrapped(text)); ok {
+	if networks, ok := normal.ParseRange(stripMarkup(text)); ok {
 		return networks, nil
 	}
 	if m := trailingCount.FindStringSubmatch(text); m != nil {
-		return counted(c, m[1], m[2], list)
+		return parseWithCount(c, m[1], m[2], list)
 	}
-	if list.alone {
-		return several(c, strings.TrimSuffix(strings.TrimPrefix(text, "["), "]"))
+	if list.singleLine {
+		return parseRanges(c, strings.TrimSuffix(strings.TrimPrefix(text, "["), "]"))
 	}
-	return nil, noAddress(c)
+	return nil, invalidAddressError(c)
 }
 
-// unwrapped returns a text without the quotes or the marks of Markdown around it.
-func unwrapped(text string) string {
+// stripMarkup removes surrounding quotes and Markdown formatting.
+func stripMarkup(text string) string {
 	return strings.Trim(sheet.Rendered(text), "\"'“”‘’")
 }
 
-// several reads a range, or a list of them.
-func several(c sheet.Cell, text string) (all []normal.Network, err error) {
+// parseRanges parses one IP range, or a list of them.
+func parseRanges(c sheet.Cell, text string) (all []normal.Network, err error) {
 	if networks, ok := normal.ParseRange(text); ok {
 		return networks, nil
 	}
 	for word := range strings.FieldsFuncSeq(text, isSeparator) {
 		networks, ok := normal.ParseRange(word)
 		if !ok || isMask(word) {
-			return nil, noAddress(c)
+			return nil, invalidAddressError(c)
 		}
 		all = append(all, networks...)
 	}
 	if all == nil {
-		return nil, noAddress(c)
+		return nil, invalidAddressError(c)
 	}
 	return all, nil
 }
@@ -167,7 +169,7 @@ func isMask(word string) bool {
 	return strings.HasPrefix(word, "255.") || strings.HasPrefix(word, "0.")
 }
 
-// clientInLog returns the client in a line of a web server's log.
+// clientInLog extracts the client's IP address from a web server log line.
 func clientInLog(c sheet.Cell, text string) (client []normal.Network, isLog bool, err error) {
 	var address string
 	if m := errorLog.FindStringSubmatch(text); m != nil {
@@ -186,12 +188,12 @@ func clientInLog(c sheet.Cell, text string) (client []normal.Network, isLog bool
 	}
 	network, ok := normal.ParseNetwork(address)
 	if !ok {
-		return nil, true, noAddress(c)
+		return nil, true, invalidAddressError(c)
 	}
 	return []normal.Network{network}, true, nil
 }
 
-func noAddress(c sheet.Cell) error {
+func invalidAddressError(c sheet.Cell) error {
 	if hasAddress(c.Raw()) {
 		return fmt.Errorf("%s contains more than an address; keep one address, network or range like "+
 			"203.0.113.1-203.0.113.20 per line, and put # before the rest", c)
@@ -200,7 +202,7 @@ func noAddress(c sheet.Cell) error {
 		"203.0.113.0/24 or 203.0.113.1-203.0.113.20, or write %s if it is another kind of value", c, c.Exactly())
 }
 
-func textsOf(networks []normal.Network) (all []string) {
+func formatNetworks(networks []normal.Network) (all []string) {
 	for _, network := range networks {
 		if network.IsSingleIP() {
 			all = append(all, network.Addr().String())

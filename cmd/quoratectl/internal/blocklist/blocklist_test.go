@@ -7,7 +7,7 @@ import (
 	"github.com/quorate/quorate/coordinator/rules/normal"
 )
 
-// outcome returns the blocks in a text with "; " between and then its warnings, or "! " and its problems.
+// outcome parses text, and returns its blocks joined by "; " followed by any warnings, or "! " and the errors.
 func outcome(text, key string) string {
 	l, err := Read(strings.NewReader(text), key)
 	switch {
@@ -27,7 +27,8 @@ func outcome(text, key string) string {
 	return strings.Join(blocks, "; ") + strings.TrimSpace(l.Warnings.Text(" ~"))
 }
 
-// check wants the blocks of each text, with the beginning of a warning after "~", or for "! text" a problem.
+// check maps each input to its expected blocks. In an expectation, "~" introduces the start of a warning, and "! " a
+// substring of an error.
 func check(t *testing.T, key string, cases map[string]string) {
 	t.Helper()
 	for text, want := range cases {
@@ -147,7 +148,7 @@ func TestListsOfNames(t *testing.T) {
 		"a\nNone\n4.1E+12":                             "! :2: `None` is a placeholder for a missing value",
 		"user\n":                                       "! the file has no keys",
 		"PK\x03\x04":                                   "! workbook",
-		strings.Repeat("#", maxFile+1):                 "! larger than 4 MiB",
+		strings.Repeat("#", maxFileSize+1):             "! larger than 4 MiB",
 	})
 	check(t, "host", map[string]string{"10.1.1.1:8080": "10.1.1.1:8080"})
 }

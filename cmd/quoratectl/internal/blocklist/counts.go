@@ -9,30 +9,32 @@ import (
 	"github.com/quorate/quorate/coordinator/rules/normal"
 )
 
-// counted reads an address with a number after it, unless that can be the size of a network, or say no.
-func counted(c sheet.Cell, address, number string, list listForm) ([]normal.Network, error) {
-	network, ok := normal.ParseNetwork(unwrapped(address))
+// parseWithCount parses an IP address followed by a hit count. It rejects a number that could be a prefix length or a
+// network size, and 0, which could mean "do not block".
+func parseWithCount(c sheet.Cell, address, number string, list listFormat) ([]normal.Network, error) {
+	network, ok := normal.ParseNetwork(stripMarkup(address))
 	if !ok {
-		return nil, noAddress(c)
+		return nil, invalidAddressError(c)
 	}
-	n, _ := strconv.Atoi(number) // too large is as good as large
-	isDoubtful := mayBeSize(network, n)
+	n, _ := strconv.Atoi(number) // an overflow saturates, which is fine here
+	isAmbiguous := mayBeSize(network, n)
 	if list.hasCounts {
-		isDoubtful = isDoubtful && isUsualSize(network, n)
+		isAmbiguous = isAmbiguous && isUsualSize(network, n)
 	}
-	if n == 0 || isDoubtful {
+	if n == 0 || isAmbiguous {
 		return nil, fmt.Errorf("the number in %s may not be a count; keep only the address, "+
 			"or write a network like 203.0.113.0/24", c)
 	}
 	return []normal.Network{network}, nil
 }
 
-// hasCounts reports whether each address of a list has a number, and at least half of these cannot be sizes.
+// hasCounts reports whether every address is followed by a number, and at least half of those numbers cannot be network
+// sizes.
 func hasCounts(items []item) bool {
 	addresses := 0
 	counts := 0
 	for _, it := range items {
-		text := strings.TrimRight(comment.ReplaceAllString(cleaned(it.text()), ""), ",; \t")
+		text := strings.TrimRight(comment.ReplaceAllString(sanitize(it.text()), ""), ",; \t")
 		if text == "" {
 			continue
 		}
@@ -41,7 +43,7 @@ func hasCounts(items []item) bool {
 			return false
 		}
 		addresses++
-		network, ok := normal.ParseNetwork(unwrapped(m[1]))
+		network, ok := normal.ParseNetwork(stripMarkup(m[1]))
 		n, _ := strconv.Atoi(m[2])
 		if ok && n != network.Bits() && !mayBeSize(network, n) {
 			counts++
@@ -50,7 +52,7 @@ func hasCounts(items []item) bool {
 	return 2*counts >= addresses
 }
 
-// mayBeSize reports whether an address may be the first of a network, and n its prefix length or its size.
+// mayBeSize reports whether address could be the base address of a network, with n as its prefix length or size.
 func mayBeSize(address normal.Network, n int) bool {
 	return address.IsSingleIP() && (isPrefixLength(address, n) || strings.HasSuffix(address.Addr().String(), ".0"))
 }

@@ -13,38 +13,37 @@ import (
 )
 
 var (
-	// These match the name of a column in lower case, without spaces, dashes and underscores.
+	// addressHeading matches the name of an IP address column, after normalizeHeading.
 	addressHeading = regexp.MustCompile(`^(?:client|source|src|remote|blocked|banned)?` +
 		`(?:ip(?:v[46])?s?(?:addr(?:ess|esses|esse)?)?|addr(?:ess|esses)?|cidrs?|networks?)$`)
-	// extentHeading is a column that says how far an address reaches.
+	// extentHeading matches a column that extends an address to a range, such as a netmask.
 	extentHeading = regexp.MustCompile(`mask|^prefix|^bits$|^cidr$|^(?:end|last|to)(?:ip|addr(?:ess)?)?$`)
-	// otherHeading is a first line that is more likely a heading than a value.
+	// otherHeading matches a first line that is more likely a heading than a value.
 	otherHeading = regexp.MustCompile(`(?i)^(?:id|name|key|value|e-?mail|login|(?:user|customer|account|tenant|client|` +
 		`org|api)[ _-]?(?:id|name|key)?)s?$|^\w+:$`)
 )
 
-func squeezed(name string) string {
+func normalizeHeading(name string) string {
 	return strings.NewReplacer(" ", "", "-", "", "_", "").Replace(strings.ToLower(name))
 }
 
-// isHeading reports whether a name is that of the column with the values of a key.
+// isHeading reports whether the column with this name holds the values of key.
 func isHeading(name, key string) bool {
-	name = squeezed(strings.TrimPrefix(name, sheet.KeyPrefix))
-	return name == squeezed(key) || normal.IsAddressKey(key) && addressHeading.MatchString(name)
+	name = normalizeHeading(strings.TrimPrefix(name, sheet.KeyPrefix))
+	return name == normalizeHeading(key) || normal.IsAddressKey(key) && addressHeading.MatchString(name)
 }
 
-// itemsOf finds the values in a file: in the column of a table that is called like the key, in a list of JSON, or one
-// in each line.
-func (l *List) itemsOf(lines []string, key string) ([]item, error) {
+// extractItems finds the values in a file: in the table column named after the key, in a JSON array, or one per line.
+func (l *List) extractItems(lines []string, key string) ([]item, error) {
 	text := strings.Join(lines, "\n")
-	if items, ok := listOfJSON(text); ok {
+	if items, ok := parseJSONArray(text); ok {
 		return items, nil
 	}
 	options := sheet.Options{Known: func(name string) bool { return isHeading(name, key) }}
 	if sheet.IsJSON(text) || hasHeader(text, lines, options) {
 		return l.column(text, lines, key, options)
 	}
-	items := slices.DeleteFunc(wholeLines(lines), func(it item) bool { return it.text() == "---" }) // of YAML
+	items := slices.DeleteFunc(lineItems(lines), func(it item) bool { return it.text() == "---" }) // YAML document marker
 	if len(items) > 0 && isHeading(strings.Trim(items[0].text(), `":,;`), key) {
 		return items[1:], nil
 	}
@@ -57,11 +56,12 @@ func (l *List) itemsOf(lines []string, key string) ([]item, error) {
 	return items, nil
 }
 
-// hasHeader reports whether a text is a table with the wanted column, and with others or a rule below.
+// hasHeader reports whether text is a table whose header has the wanted column, and either other columns or a
+// horizontal rule below it.
 func hasHeader(text string, lines []string, o sheet.Options) bool {
 	for row, err := range sheet.Rows(strings.NewReader(text), o) {
 		if err != nil {
-			break // it is no table
+			break // not a table
 		}
 		isWanted := func(c sheet.Cell) bool { return o.Known(c.Name) }
 		isRuled := row.Line < len(lines) && sheet.IsRule(lines[row.Line])
@@ -70,7 +70,7 @@ func hasHeader(text string, lines []string, o sheet.Options) bool {
 	return false
 }
 
-// column returns the cells of a table in the column of the key.
+// column returns the cells in the key's column of a table.
 func (l *List) column(text string, lines []string, key string, o sheet.Options) (items []item, err error) {
 	isFirst := true
 	for row, err := range sheet.Rows(strings.NewReader(text), o) {
@@ -80,7 +80,7 @@ func (l *List) column(text string, lines []string, key string, o sheet.Options) 
 		if isMetadata(row, key) {
 			continue
 		}
-		c, problem := cellOf(row, key)
+		c, problem := keyCell(row, key)
 		switch {
 		case problem != nil && row.Header:
 			return nil, fmt.Errorf("line %d: %w", row.Line, problem)
@@ -91,21 +91,22 @@ func (l *List) column(text string, lines []string, key string, o sheet.Options) 
 		}
 		if isFirst && problem == nil {
 			isFirst = false
-			l.warnOfTheRest(row, c.Name, lines)
+			l.warnIgnored(row, c.Name, lines)
 		}
 	}
 	return items, nil
 }
 
-// isMetadata reports whether a row is about the list itself, like the last line of Spamhaus's lists in JSON.
+// isMetadata reports whether a row describes the list itself, like the last line of Spamhaus's JSON lists.
 func isMetadata(row sheet.Row, key string) bool {
-	saysSo := func(c sheet.Cell) bool { return c.Name == "type" && c.Plain() == "metadata" }
+	isMetadataType := func(c sheet.Cell) bool { return c.Name == "type" && c.Plain() == "metadata" }
 	isWanted := func(c sheet.Cell) bool { return isHeading(c.Name, key) }
-	return slices.ContainsFunc(row.Cells, saysSo) && !slices.ContainsFunc(row.Cells, isWanted)
+	return slices.ContainsFunc(row.Cells, isMetadataType) && !slices.ContainsFunc(row.Cells, isWanted)
 }
 
-// cellOf returns the cell with the value of a key. The other cells must not change what it means.
-func cellOf(row sheet.Row, key string) (found sheet.Cell, problem error) {
+// keyCell returns the cell that holds the key's value. It fails if another cell could change the value's meaning, as a
+// netmask or an "allow" action would.
+func keyCell(row sheet.Row, key string) (found sheet.Cell, problem error) {
 	if row.Problem != nil {
 		return found, row.Problem
 	}
@@ -115,10 +116,10 @@ func cellOf(row sheet.Row, key string) (found sheet.Cell, problem error) {
 			return found, fmt.Errorf("the columns %q and %q both match the key; remove one", found.Name, c.Name)
 		case isWanted:
 			found = c
-		case normal.IsAddressKey(key) && extentHeading.MatchString(squeezed(c.Name)):
+		case normal.IsAddressKey(key) && extentHeading.MatchString(normalizeHeading(c.Name)):
 			return found, fmt.Errorf("the column %q may belong to the address; "+
 				"write both in one cell, like 203.0.113.0/24", c.Name)
-		case !row.Header && permission.MatchString(c.Plain()):
+		case !row.Header && allowWord.MatchString(c.Plain()):
 			return found, fmt.Errorf("its %s is %s; remove the rows that must not be blocked", c.Name, c)
 		}
 	}
@@ -128,8 +129,8 @@ func cellOf(row sheet.Row, key string) (found sheet.Cell, problem error) {
 	return found, nil
 }
 
-// warnOfTheRest names what of a table is not read, by its first row.
-func (l *List) warnOfTheRest(first sheet.Row, name string, lines []string) {
+// warnIgnored warns about the ignored columns of a table, and about any lines above its header.
+func (l *List) warnIgnored(first sheet.Row, name string, lines []string) {
 	var others []string
 	for _, c := range first.Cells {
 		if c.Name != name && c.Name != "" {
@@ -139,15 +140,15 @@ func (l *List) warnOfTheRest(first sheet.Row, name string, lines []string) {
 	if len(others) > 0 {
 		l.Warnings.Add(first.Line, fmt.Sprintf("only the column %q is read, not %.200q", name, others))
 	}
-	for _, it := range wholeLines(lines[:first.Line-1]) {
+	for _, it := range lineItems(lines[:first.Line-1]) {
 		if first.Header && !sheet.IsRule(it.text()) {
 			l.Warnings.Add(it.line, fmt.Sprintf("%s is above the header, and is skipped", it.cell))
 		}
 	}
 }
 
-// listOfJSON returns the items of a text like ["a", "b"]. ok is false if it is none.
-func listOfJSON(text string) (items []item, ok bool) {
+// parseJSONArray parses a flat array like ["a", "b"]. ok is false for any other text.
+func parseJSONArray(text string) (items []item, ok bool) {
 	var raw []json.RawMessage
 	if !strings.HasPrefix(strings.TrimSpace(text), "[") || json.Unmarshal([]byte(text), &raw) != nil {
 		return nil, false
@@ -161,7 +162,7 @@ func listOfJSON(text string) (items []item, ok bool) {
 		line += strings.Count(before, "\n")
 		text = after
 		plain := string(value)
-		_ = json.Unmarshal(value, &plain) // a number stays as it is written
+		_ = json.Unmarshal(value, &plain) // on error, a number keeps its literal form
 		items = append(items, item{line: line, cell: sheet.Typed(plain)})
 	}
 	return items, true

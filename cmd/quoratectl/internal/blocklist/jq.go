@@ -15,18 +15,18 @@ import (
 	"github.com/quorate/quorate/coordinator/rules/normal"
 )
 
-// maxPaths bounds the paths in a jq line, and maxNesting how deep they go.
+// maxPaths and maxNesting limit the number and depth of the paths in a suggested jq filter.
 const maxPaths, maxNesting = 6, 16
 
 var (
-	// jq takes a bareName after a dot, and a quotableName in double quotes. A shell changes neither of them.
+	// jq accepts a bareName after a dot, and a quotableName in double quotes. Both are safe to paste into a shell.
 	bareName     = regexp.MustCompile(`^[A-Za-z_]\w{0,63}$`)
 	quotableName = regexp.MustCompile(`^[\w @:./-]{1,64}$`)
 )
 
-// refuseOtherJSON returns an error with a jq line that takes the values of a key out of a text. It returns nil if the
-// text is no JSON, or if its rows have the key, so that their own problems say more.
-func refuseOtherJSON(text, key string) error {
+// unsupportedJSONError returns an error that suggests a jq command to extract the key's values. It returns nil if text
+// is not JSON, or if its rows have the key, in which case the per-row errors are more useful.
+func unsupportedJSONError(text, key string) error {
 	if key == "" || !sheet.IsJSON(text) {
 		return nil
 	}
@@ -38,7 +38,7 @@ func refuseOtherJSON(text, key string) error {
 			break
 		}
 		if err != nil || hasColumn(value, key) {
-			return nil //nolint:nilerr // the reader of rows has reported it, with its line
+			return nil //nolint:nilerr // the row parser has already reported it, with a line number
 		}
 		search.visit(value, "", "", 0)
 	}
@@ -50,7 +50,7 @@ func refuseOtherJSON(text, key string) error {
 		"check that you want all of them, and pass them with --file -:\n  jq -r '%s' FILE", key, filter)
 }
 
-// hasColumn reports whether a row, or one in a list, has a single value for a key.
+// hasColumn reports whether an object, or any object in an array, has a scalar value for key.
 func hasColumn(value any, key string) bool {
 	if rows, ok := value.([]any); ok {
 		return slices.ContainsFunc(rows, func(row any) bool { return hasColumn(row, key) })
@@ -68,21 +68,21 @@ func hasColumn(value any, key string) bool {
 	return false
 }
 
-// pathSearch finds the paths, as jq writes them, at which JSON has values of a key.
+// pathSearch collects the jq paths at which a JSON document has values of a key.
 type pathSearch struct {
 	key   string
 	paths []string
 }
 
-// visit searches the value at a path. name is that of the last member on the way.
+// visit searches the value at path. name is the innermost member name on that path.
 func (s *pathSearch) visit(value any, path, name string, depth int) {
 	if depth > maxNesting || len(s.paths) == maxPaths {
 		return
 	}
 	switch value := value.(type) {
 	case []any:
-		for _, each := range value {
-			s.visit(each, cmp.Or(path, ".")+"[]?", name, depth+1)
+		for _, element := range value {
+			s.visit(element, cmp.Or(path, ".")+"[]?", name, depth+1)
 		}
 	case map[string]any:
 		for _, member := range slices.Sorted(maps.Keys(value)) {

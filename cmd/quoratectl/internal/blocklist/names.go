@@ -14,50 +14,50 @@ import (
 
 var (
 	bullet = regexp.MustCompile(`^\s*(?:[-*•·‣◦–]|\d+[.)])[ \t\x{a0}]+(?:\[ \] +)?`)
-	// count is what uniq -c puts before a line, and bareCount the same without its padding.
+	// count matches the prefix that uniq -c adds to a line, and bareCount the same without padding.
 	count     = regexp.MustCompile(`^ +\d+ `)
 	bareCount = regexp.MustCompile(`^\d+ `)
-	// furtherColumn begins a column or a comment after a value.
-	furtherColumn = regexp.MustCompile(`[,;\t]|  | [#|(]| // | - | -- |^[|│]`)
+	// extraColumn matches the start of another column or a comment after a value.
+	extraColumn = regexp.MustCompile(`[,;\t]|  | [#|(]| // | - | -- |^[|│]`)
 
 	errColumns = errors.New("the line has several columns or a comment. Keep only the values, " +
 		"or add a header that names the key. A value with a comma, a semicolon or a bracket needs double quotes")
 )
 
-// names reads a list of values that are no addresses: users, API keys, paths.
-type names struct {
+// nameParser parses values other than IP addresses, such as user names, API keys and paths.
+type nameParser struct {
 	key string
-	// prefix is what all lines begin with, like a bullet. It is nil if they have none in common.
+	// prefix matches what all lines start with, such as a bullet. It is nil if there is no common prefix.
 	prefix *regexp.Regexp
-	// mayBeCounted says that all lines begin with a number.
+	// mayBeCounted is set if all lines start with a number.
 	mayBeCounted bool
 	keys         sheet.Keys
 }
 
-// nameReader judges some items, and returns the function that reads each.
+// nameReader detects the format of the items, and returns a function that parses one of them.
 func (l *List) nameReader(key string, items []item) func(item) ([]string, error) {
-	allBegin := func(prefix *regexp.Regexp) bool {
+	allStartWith := func(prefix *regexp.Regexp) bool {
 		for _, it := range items {
-			if !it.whole || !prefix.MatchString(it.cell.Raw()) {
+			if !it.isLine || !prefix.MatchString(it.cell.Raw()) {
 				return false
 			}
 		}
 		return true
 	}
-	n := &names{key: key, mayBeCounted: allBegin(bareCount)}
-	if allBegin(bullet) {
+	n := &nameParser{key: key, mayBeCounted: allStartWith(bareCount)}
+	if allStartWith(bullet) {
 		n.prefix = bullet
-	} else if allBegin(count) {
+	} else if allStartWith(count) {
 		n.prefix = count
 	}
 	for _, it := range items {
-		c, _ := n.cellOf(it) // reading it finds the error again
+		c, _ := n.cellOf(it) // read reports the error later
 		n.keys.Observe(c)
 	}
 	warned := false
 	return func(it item) ([]string, error) {
 		value, err := n.read(it)
-		if err == nil && !warned && it.whole && strings.Contains(value, " ") && !strings.Contains(it.text(), `"`) {
+		if err == nil && !warned && it.isLine && strings.Contains(value, " ") && !strings.Contains(it.text(), `"`) {
 			warned = true
 			l.Warnings.Add(it.line, fmt.Sprintf("%s is read as one value, including its spaces, as are similar lines",
 				sheet.Typed(value)))
@@ -66,26 +66,26 @@ func (l *List) nameReader(key string, items []item) func(item) ([]string, error)
 	}
 }
 
-func (n *names) read(it item) (string, error) {
+func (n *nameParser) read(it item) (string, error) {
 	c, err := n.cellOf(it)
 	if err != nil {
 		return "", err
 	}
-	for _, sign := range []string{"=", ": "} {
-		if strings.HasPrefix(c.Plain(), n.key+sign) && !isGuarded(c.Raw()) {
+	for _, separator := range []string{"=", ": "} {
+		if strings.HasPrefix(c.Plain(), n.key+separator) && !isGuarded(c.Raw()) {
 			return "", fmt.Errorf("the line starts with %s%s; remove that, or write %[1]s=VALUE and omit --key", n.key,
-				strings.TrimSpace(sign))
+				strings.TrimSpace(separator))
 		}
 	}
 	if rules.DigestIn(c.Plain()) != "" {
 		return c.Plain(), nil
 	}
-	return valueOf(&n.keys, c)
+	return parseValue(&n.keys, c)
 }
 
-// cellOf returns the value in an item, without what its line has around it.
-func (n *names) cellOf(it item) (sheet.Cell, error) {
-	if !it.whole {
+// cellOf returns an item's value, without the line's prefix, quotes and trailing separators.
+func (n *nameParser) cellOf(it item) (sheet.Cell, error) {
+	if !it.isLine {
 		return it.cell, nil
 	}
 	text := it.cell.Raw()
@@ -96,8 +96,9 @@ func (n *names) cellOf(it item) (sheet.Cell, error) {
 		text = sheet.Rendered(text)
 	}
 	isMarked := n.prefix == nil && (bullet.MatchString(text) || count.MatchString(text) || n.mayBeCounted)
-	c := sheet.Typed(strings.TrimSpace(strings.TrimRight(text, ",; \t"))) // without empty columns
-	switch text = c.Raw(); {
+	c := sheet.Typed(strings.TrimSpace(strings.TrimRight(text, ",; \t"))) // drop empty columns
+	text = c.Raw()
+	switch {
 	case isGuarded(text):
 		return c, nil
 	case strings.HasPrefix(text, `"`):
@@ -108,7 +109,7 @@ func (n *names) cellOf(it item) (sheet.Cell, error) {
 	case isMarked:
 		return c, fmt.Errorf("%s begins with a bullet or a number; remove that, "+
 			"or put the line in double quotes if it is the value", c)
-	case furtherColumn.MatchString(text):
+	case extraColumn.MatchString(text):
 		return c, errColumns
 	case strings.Contains(text, " ") && hasAddress(text):
 		return c, fmt.Errorf("%s contains an IP address, but few other lines do; keep only the value, "+
@@ -124,8 +125,9 @@ func isGuarded(text string) bool {
 	return len(text) > 2 && strings.HasPrefix(text, `="`) && strings.HasSuffix(text, `"`)
 }
 
-// valueOf reads a cell as an import reads a customer's key. It takes no other encoding, because no flag could name it.
-func valueOf(keys *sheet.Keys, c sheet.Cell) (string, error) {
+// parseValue parses a cell the way an import parses a customer's key. It accepts only UTF-8, because these commands
+// have no --encoding flag.
+func parseValue(keys *sheet.Keys, c sheet.Cell) (string, error) {
 	if !c.InUTF8() || !utf8.ValidString(c.Raw()) {
 		return "", errors.New("the line is not valid UTF-8; save the file as UTF-8 plain text")
 	}

@@ -15,12 +15,12 @@ import (
 
 var (
 	plainKey = regexp.MustCompile(`^[\pL\d_:][^"'\x60,;]*$`)
-	// punctuated is a value with the quotes or the separators of another notation.
+	// punctuated matches a value that contains the quotes or separators of another syntax.
 	punctuated = regexp.MustCompile(`^["']|[,;]$|[,;&]\w+=`)
 )
 
-// pairsIn reads a line like `plan=free, user=mallory`.
-func pairsIn(line string) ([][]rules.Entry, error) {
+// parsePairs parses a line like `plan=free, user=mallory`.
+func parsePairs(line string) ([][]rules.Entry, error) {
 	var entries []rules.Entry
 	pairs := strings.Fields(line)
 	for i, pair := range pairs {
@@ -50,34 +50,34 @@ func pairValue(key string, c sheet.Cell) (string, error) {
 	case isGuarded(text):
 		return c.Value()
 	case normal.IsAddressKey(key):
-		return "", noAddress(c)
+		return "", invalidAddressError(c)
 	case punctuated.MatchString(text):
 		return "", fmt.Errorf("%s has quotes or a separator; put only spaces between pairs, "+
 			"or write %s=%s if that is the value", c, key, c.Exactly())
 	}
-	return valueOf(new(sheet.Keys), c)
+	return parseValue(new(sheet.Keys), c)
 }
 
-// Expand returns the blocks that some entries stand for: a range of addresses becomes its networks.
+// Expand returns the blocks that entries stand for. An IP range expands to the CIDR networks that cover it.
 func Expand(entries []rules.Entry) (keys [][]rules.Entry) {
 	for _, e := range entries {
 		values := []string{e.Value}
-		if networks := rangeIn(e); networks != nil {
-			values = textsOf(networks)
+		if networks := rangeNetworks(e); networks != nil {
+			values = formatNetworks(networks)
 		}
-		keys = withEach(keys, e.Key, values)
+		keys = crossProduct(keys, e.Key, values)
 	}
 	return keys
 }
 
-// HasRange reports whether Expand changes some entries.
+// HasRange reports whether any entry has an IP range that Expand would replace.
 func HasRange(entries []rules.Entry) bool {
-	return slices.ContainsFunc(entries, func(e rules.Entry) bool { return rangeIn(e) != nil })
+	return slices.ContainsFunc(entries, func(e rules.Entry) bool { return rangeNetworks(e) != nil })
 }
 
-// rangeIn returns the networks of a value that a block would take for a text, and otherwise nil. Something like 2.1.*
-// can be a version, so it needs a key that is about addresses.
-func rangeIn(e rules.Entry) []normal.Network {
+// rangeNetworks returns the networks of an IP range that a block would otherwise match as literal text, or nil. A
+// wildcard like 2.1.* could be a version, so it counts only under an IP address key.
+func rangeNetworks(e rules.Entry) []normal.Network {
 	if _, ok := normal.ParseNetwork(e.Value); ok || strings.Contains(e.Value, "*") && !normal.IsAddressKey(e.Key) {
 		return nil
 	}
@@ -85,8 +85,9 @@ func rangeIn(e rules.Entry) []normal.Network {
 	return networks
 }
 
-// withEach returns each of some blocks with each value of one more key. It stops beyond the most blocks there can be.
-func withEach(keys [][]rules.Entry, key string, values []string) (all [][]rules.Entry) {
+// crossProduct extends every block in keys with every value of one more key. It stops once the result exceeds
+// ledger.MaxBlocks.
+func crossProduct(keys [][]rules.Entry, key string, values []string) (all [][]rules.Entry) {
 	if keys == nil {
 		keys = [][]rules.Entry{nil}
 	}

@@ -9,17 +9,17 @@ import (
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
 
-// correction is what was given back of a period's charges after it had closed. Scripts depend on the JSON names.
+// correction is a refund of charges in a period that had already closed. Scripts depend on the JSON names.
 type correction struct {
-	// Start and End are those of the closed period.
+	// Start and End identify the closed period.
 	Start    *time.Time  `json:"period_start"`
 	End      *time.Time  `json:"period_end"`
 	Refunded show.Tokens `json:"refunded"`
-	// ToBalance is the part of Refunded that has gone back to the balance.
+	// ToBalance is the part of Refunded that was credited to the prepaid balance.
 	ToBalance show.Tokens `json:"to_balance"`
 }
 
-// corrections are those that came in one period.
+// corrections are the corrections recorded during one period.
 type corrections []correction
 
 func toCorrections(all []*quoratev1.Correction) corrections {
@@ -44,10 +44,10 @@ func toBudgetCorrections(all []*quoratev1.BudgetCorrection) corrections {
 	return out
 }
 
-// correctionColumns are those of cells.
+// correctionColumns are the CSV headers for corrections.cells.
 var correctionColumns = []string{"corrected", "corrected_to_balance", "corrects"}
 
-// cells returns the sums for the CSV, and the starts of the periods that are corrected.
+// cells returns the CSV cells: the two totals, and the start times of the corrected periods.
 func (all corrections) cells() []string {
 	var refunded, toBalance show.Tokens
 	var starts []string
@@ -59,7 +59,7 @@ func (all corrections) cells() []string {
 	return []string{refunded.String(), toBalance.String(), strings.Join(starts, " ")}
 }
 
-// withRemarks adds to a row of a table what else a reader must know of a period, if there is anything.
+// withRemarks appends a cell with notes about the period to a table row, if there are any.
 func withRemarks(cells []string, shortened bool, all corrections, remarks ...string) []string {
 	if shortened {
 		remarks = append(remarks, "shortened by a restore")

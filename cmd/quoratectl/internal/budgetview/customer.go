@@ -14,30 +14,31 @@ import (
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
 
-// Customer is one customer of one budget. Scripts depend on the JSON names, also of the types below.
+// Customer is a customer's state in one budget. Scripts depend on the JSON names, including those of nested types.
 type Customer struct {
 	Account string            `json:"account"`
 	Domain  string            `json:"domain"`
 	Keys    map[string]string `json:"keys"`
 	Budget  string            `json:"budget"`
-	// Version is 0 without a record.
+	// Version is 0 if the customer has no record.
 	Version uint64 `json:"version"`
-	// OwnLimit is null, and Anchor empty, if the rule decides.
+	// OwnLimit is null, and Anchor is empty, if the rule's value applies.
 	OwnLimit *uint32     `json:"own_limit"`
 	Anchor   string      `json:"anchor"`
 	Balance  show.Tokens `json:"balance"`
-	// Limit is the one in force. Used is without what the balance has paid, and Left with the balance.
+	// Limit is the effective limit. Used excludes what the prepaid balance covered, and Left includes the balance.
 	Limit show.Tokens `json:"limit"`
 	Used  show.Tokens `json:"used"`
 	Left  show.Tokens `json:"left"`
 	Per   string      `json:"per"`
-	// Period is null without fixed windows.
+	// Period is null unless the budget uses fixed windows.
 	Period   *customerPeriod `json:"period"`
 	NoEffect string          `json:"no_effect"`
-	// Rate is empty if the rule decides. RateKeys are those of its descriptor: with a counter they also name the plan.
+	// Rate is the custom rate limit, or empty if the rule's applies. RateKeys is its descriptor, which includes the
+	// plan if the budget is a shared counter.
 	Rate     string            `json:"rate"`
 	RateKeys map[string]string `json:"rate_keys,omitempty"`
-	// Meter says that the budget only counts. Limit and Left are 0.
+	// Meter is set if the budget counts usage without limiting it. Limit and Left are then 0.
 	Meter bool `json:"meter,omitempty"`
 }
 
@@ -49,12 +50,12 @@ type customerPeriod struct {
 	FromBalance show.Tokens `json:"from_balance"`
 	AwayAtStart []string    `json:"away_at_start"`
 	AwayAtEnd   []string    `json:"away_at_end"`
-	// Shortened says that a restore has lost a part of the period's use.
+	// Shortened is set if a restore lost part of the period's usage.
 	Shortened   bool        `json:"shortened"`
 	Corrections corrections `json:"corrections"`
 }
 
-// fromRequests returns an amount of the service Customers.
+// fromRequests converts an amount in requests, the unit of the Customers service, to tokens.
 func fromRequests(n float64) show.Tokens { return show.Tokens(math.Round(n * float64(quota.Token))) }
 
 func ToCustomer(m *quoratev1.Customer) Customer {
@@ -83,7 +84,7 @@ func toCustomerPeriod(m *quoratev1.CustomerPeriod) *customerPeriod {
 	}
 }
 
-// KeysText returns keys for people.
+// KeysText formats keys as a sorted list, like "org=acme, user=ann".
 func KeysText(keys map[string]string) string {
 	var parts []string
 	for _, key := range slices.Sorted(maps.Keys(keys)) {
@@ -99,7 +100,7 @@ func (c Customer) Name() string {
 	return KeysText(c.Keys) + " (" + c.Budget + ")"
 }
 
-// limit says what the customer may use besides their balance.
+// limit describes the customer's quota, excluding their prepaid balance.
 func (c Customer) limit() string {
 	switch {
 	case c.hasNoBudget():
@@ -116,7 +117,7 @@ func (c Customer) limit() string {
 	return fmt.Sprintf("%s per %s", c.Limit, c.Per)
 }
 
-// Summary says in a line what the record has.
+// Summary describes the record in one line.
 func (c Customer) Summary() string {
 	if c.hasNoBudget() {
 		return "rate " + cmp.Or(c.rate(), "from the rule")
@@ -137,25 +138,25 @@ func (c Customer) Summary() string {
 	return strings.Join(parts, ", ")
 }
 
-// limitText returns the limit of a record, "" for none.
-func limitText(own *uint32) string {
-	if own == nil {
+// limitText formats a custom limit, or returns "" if there is none.
+func limitText(custom *uint32) string {
+	if custom == nil {
 		return ""
 	}
-	return fmt.Sprint(*own)
+	return fmt.Sprint(*custom)
 }
 
-// CustomerChange is the answer to a change of a record. Scripts depend on the JSON names.
+// CustomerChange is the result of changing a record. Scripts depend on the JSON names.
 type CustomerChange struct {
 	// Changed is false if there was nothing to do.
 	Changed  bool     `json:"changed"`
 	Customer Customer `json:"customer"`
 	Warnings []string `json:"warnings"`
-	// Missing is the part of a top-up below 0 that the balance did not have.
+	// Missing is the shortfall of a negative top-up that exceeded the balance.
 	Missing show.Tokens `json:"missing"`
 	// EvictedPeriods are the recent periods with usage that a renewal has removed from the exports.
 	EvictedPeriods []*customerPeriod `json:"evicted_periods,omitempty"`
-	// EvictedMeterPeriods are those of the meters that were renewed with the budget.
+	// EvictedMeterPeriods is the same for the meters that were renewed with the budget.
 	EvictedMeterPeriods []meterPeriod `json:"evicted_meter_periods,omitempty"`
 }
 
@@ -169,20 +170,20 @@ func ToCustomerChange(a *quoratev1.CustomerChange) CustomerChange {
 	for _, p := range a.GetEvictedPeriods() {
 		evicted = append(evicted, toCustomerPeriod(p))
 	}
-	var ofMeters []meterPeriod
+	var evictedMeters []meterPeriod
 	for _, p := range a.GetEvictedMeterPeriods() {
-		ofMeters = append(ofMeters, meterPeriod{p.GetBudget(), toCustomerPeriod(p.GetPeriod())})
+		evictedMeters = append(evictedMeters, meterPeriod{p.GetBudget(), toCustomerPeriod(p.GetPeriod())})
 	}
 	return CustomerChange{
 		a.GetChanged(), ToCustomer(a.GetCustomer()), show.NotNull(a.GetWarnings()), fromRequests(a.GetMissing()),
-		evicted, ofMeters,
+		evicted, evictedMeters,
 	}
 }
 
-// hasNoBudget reports whether an own rate is all that the customer can have.
+// hasNoBudget reports whether no budget applies to the customer, so that they can only have a custom rate limit.
 func (c Customer) hasNoBudget() bool { return c.Per == "" && c.Version == 0 }
 
-// rate returns the own rate, and the plan that it is for if the customer's keys do not name that.
+// rate formats the custom rate limit, followed by its plan unless the customer's keys include that.
 func (c Customer) rate() string {
 	plan := maps.Clone(c.RateKeys)
 	maps.DeleteFunc(plan, func(key, value string) bool { return c.Keys[key] == value })
@@ -192,7 +193,7 @@ func (c Customer) rate() string {
 	return c.Rate + " with " + KeysText(plan)
 }
 
-// allKeys returns the keys that name both the record and the own rate.
+// allKeys returns keys that identify both the record and the custom rate limit.
 func (c Customer) allKeys() map[string]string {
 	if len(c.RateKeys) > 0 {
 		return c.RateKeys
@@ -200,7 +201,7 @@ func (c Customer) allKeys() map[string]string {
 	return c.Keys
 }
 
-// left is empty for a customer whom no budget limits.
+// left formats the remaining quota, or returns "" if no budget limits the customer.
 func (c Customer) left() string {
 	if c.Meter || c.hasNoBudget() {
 		return ""

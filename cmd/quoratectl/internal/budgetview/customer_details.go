@@ -13,7 +13,7 @@ import (
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
 
-// drawRate is draw for a customer without a budget.
+// drawRate implements Draw for a customer without a budget.
 func (d CustomerDetails) drawRate(w io.Writer) error {
 	lines := [][]string{{"customer", d.Name()}, {"rate", d.rate()}}
 	if d.NoEffect != "" {
@@ -22,7 +22,7 @@ func (d CustomerDetails) drawRate(w io.Writer) error {
 	return output.Columns(w, nil, lines)
 }
 
-// CustomerDetails is the answer of `customers get`.
+// CustomerDetails is the output of `customers get`.
 type CustomerDetails struct {
 	Customer
 	AsOf          *time.Time        `json:"as_of"`
@@ -75,9 +75,10 @@ func (d CustomerDetails) Draw(w io.Writer) error {
 	if d.Version > 0 {
 		record = fmt.Sprint("version ", d.Version)
 	}
-	used, period := d.Used.String(), ""
+	used := d.Used.String()
+	period := ""
 	if p := d.Period; p != nil {
-		used = withPaid(d.Used, p.FromBalance)
+		used = formatUsed(d.Used, p.FromBalance)
 		span := show.TimeText(p.Start) + " to " + cmp.Or(show.TimeText(p.End), "no end")
 		period = strings.Join(withRemarks([]string{span}, p.Shortened, p.Corrections), "; ")
 	}

@@ -12,7 +12,7 @@ import (
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
 
-// ImportResult is the answer of `customers import`. Scripts depend on the JSON names.
+// ImportResult is the output of `customers import`. Scripts depend on the JSON names.
 type ImportResult struct {
 	DryRun         bool     `json:"dry_run"`
 	Rows           int      `json:"rows"`
@@ -20,7 +20,7 @@ type ImportResult struct {
 	Updated        int      `json:"updated"`
 	Unchanged      int      `json:"unchanged"`
 	IgnoredColumns []string `json:"ignored_columns"`
-	// Filtered rows are left out by --where, and Repeated ones equal an earlier row. Rows counts neither.
+	// Filtered counts the rows excluded by --where, and Repeated the duplicate rows. Rows includes neither.
 	Filtered int `json:"filtered"`
 	Repeated int `json:"repeated"`
 }
@@ -32,12 +32,12 @@ func (r *ImportResult) Count(a *quoratev1.ImportCustomersResponse) {
 }
 
 func (r ImportResult) Draw(w io.Writer) error {
-	end := ""
+	suffix := ""
 	if r.DryRun {
-		end = "; dry run, nothing was changed"
+		suffix = "; dry run, nothing was changed"
 	}
 	fmt.Fprintf(w, "%s: %d new, %d changed, %d unchanged%s\n", show.Plural(r.Rows, "customer"), r.Created, r.Updated,
-		r.Unchanged, end)
+		r.Unchanged, suffix)
 	return nil
 }
 

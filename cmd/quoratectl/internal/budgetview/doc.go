@@ -1,5 +1,5 @@
-// Package budgetview has what quoratectl prints of budgets: use, customers, events and erasures.
+// Package budgetview formats quoratectl's output for budgets: usage, customers, events and erasures.
 //
-// A function ToX turns an answer of the cluster into the type X. Its JSON and YAML are for scripts, and its method Draw
-// prints it for people.
+// Each function ToX converts an RPC response to the type X, which is marshaled as JSON or YAML for scripts. Its Draw
+// method prints the human-readable form.
 package budgetview

@@ -10,7 +10,7 @@ import (
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
 
-// Erasure is the answer of `customers erase`. Scripts depend on the JSON names.
+// Erasure is the output of `customers erase`. Scripts depend on the JSON names.
 type Erasure struct {
 	DryRun        bool        `json:"dry_run"`
 	Accounts      uint32      `json:"accounts"`
@@ -20,12 +20,12 @@ type Erasure struct {
 	Limits        uint32      `json:"limits"`
 	Blocks        uint32      `json:"blocks"`
 	Balance       show.Tokens `json:"balance"`
-	// Descriptors are the first 20.
+	// Descriptors lists the first 20 matches.
 	Descriptors []string `json:"descriptors"`
 	// PendingRegions have not confirmed all erasures.
 	PendingRegions []string `json:"pending_regions"`
 	Warnings       []string `json:"warnings"`
-	// Resent says that the numbers leave out what an earlier try has erased.
+	// Resent is set if the request was retried. The counts then exclude what an earlier attempt erased.
 	Resent bool `json:"resent,omitempty"`
 }
 

@@ -13,8 +13,8 @@ import (
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
 
-// Event is a threshold that a customer has reached, their refusal, or the end of a period.
-// Scripts depend on the JSON names.
+// Event is a billing event: a customer reached a threshold, was denied, or their period ended. Scripts depend on the
+// JSON names.
 type Event struct {
 	Type   string            `json:"type"`
 	ID     string            `json:"id"`
@@ -30,9 +30,9 @@ type Event struct {
 	Charged     show.Tokens `json:"charged"`
 	FromBalance show.Tokens `json:"from_balance"`
 	Balance     show.Tokens `json:"balance"`
-	// Needed is what a refused request needed.
+	// Needed is the amount that a denied request required.
 	Needed show.Tokens `json:"needed"`
-	// These three are for the end of a period, as in the export.
+	// The remaining fields are set when a period ends, and match the usage export.
 	Shortened          bool        `json:"shortened"`
 	Corrected          show.Tokens `json:"corrected"`
 	CorrectedToBalance show.Tokens `json:"corrected_to_balance"`
@@ -52,35 +52,35 @@ func ToEvent(m *quoratev1.CustomerEvent) Event {
 var eventHeader = []string{"ID", "TIME", "DOMAIN", "KEY", "EVENT", "CHARGED", "LIMIT", "BALANCE"}
 
 func (e Event) cells() []string {
-	what := "period ended"
+	summary := "period ended"
 	switch {
 	case e.Threshold > 0:
-		what = fmt.Sprintf("reached %d %%", e.Threshold)
+		summary = fmt.Sprintf("reached %d %%", e.Threshold)
 	case e.Needed > 0:
-		what = "refused " + e.Needed.String()
+		summary = "refused " + e.Needed.String()
 	case e.Shortened:
-		what += ", shortened"
+		summary += ", shortened"
 	}
-	return []string{e.ID, show.TimeText(e.Time), e.Domain, Customer{Keys: e.Keys, Budget: e.Budget}.Name(), what,
+	return []string{e.ID, show.TimeText(e.Time), e.Domain, Customer{Keys: e.Keys, Budget: e.Budget}.Name(), summary,
 		e.Charged.String(), e.Limit.String(), e.Balance.String()}
 }
 
 // EventsEnd follows the events in JSON and YAML.
 type EventsEnd struct {
-	// NextCursor is for --after, the next time.
+	// NextCursor is the value of --after for the next call.
 	NextCursor string `json:"next_cursor"`
-	// Missed says that some events after the cursor are not kept any more.
+	// Missed is set if some events after the cursor are no longer retained.
 	Missed bool `json:"missed"`
 }
 
-// PrintEvent prints one event of a list without an end.
+// PrintEvent prints one event of a stream, for --follow.
 func PrintEvent(w io.Writer, format output.Format, e Event) error {
 	if format == output.JSON {
 		return output.WriteJSON(w, e, "")
 	}
 	return output.Write(w, format, []Event{e}, func(w io.Writer) error {
-		what := e.cells()[:slices.Index(eventHeader, "CHARGED")]
-		_, err := fmt.Fprintln(w, output.Line(fmt.Sprintf("%s: charged %s of %s, balance %s", strings.Join(what, "  "),
+		summary := e.cells()[:slices.Index(eventHeader, "CHARGED")]
+		_, err := fmt.Fprintln(w, output.Line(fmt.Sprintf("%s: charged %s of %s, balance %s", strings.Join(summary, "  "),
 			e.Charged, e.Limit, e.Balance)))
 		return err
 	})

@@ -14,7 +14,7 @@ import (
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
 
-// UsageList prints the answer of `usage` page by page.
+// UsageList prints the output of `usage` page by page.
 type UsageList struct {
 	rows   *listing.List[BudgetUse]
 	stderr io.Writer
@@ -24,14 +24,14 @@ type UsageList struct {
 	end    UsageEnd
 }
 
-// UsageEnd follows the budgets in the answer of `usage`.
+// UsageEnd holds the fields that follow the budgets in the output of `usage`.
 type UsageEnd struct {
-	// Warnings say why rows may be missing, or be charged in another period.
+	// Warnings explain why rows may be missing, or charged to another period.
 	Warnings []string `json:"warnings"`
 }
 
-// BeginUsage names the regions that are away, and returns an empty list. It takes the head from the first page;
-// pass that page to Add like the others.
+// BeginUsage reports the unavailable regions, and returns an empty list. It reads only the header fields of the first
+// page, so pass that page to Add as well.
 func BeginUsage(
 	stdout, stderr io.Writer, format output.Format, csv *listing.Guard,
 	q *quoratev1.ListUsageRequest, first *quoratev1.ListUsageResponse,
@@ -45,7 +45,7 @@ func BeginUsage(
 	}
 	period := cmp.Or(first.GetPeriod(), CurrentPeriod)
 	rows := usageListing(stdout, format, csv, head, period, first.GetKeyNames())
-	if len(q.GetEntries()) == 0 || q.GetBelow() { // the budgets of one customer stay in the order of the rule
+	if len(q.GetEntries()) == 0 || q.GetBelow() { // a single customer's budgets keep the rule's order
 		rows.Order = func(a, b BudgetUse) int {
 			return cmp.Or(strings.Compare(a.Descriptor, b.Descriptor), strings.Compare(a.Key, b.Key))
 		}
@@ -56,7 +56,7 @@ func BeginUsage(
 	}
 }
 
-// Add takes the budgets of a page, and prints its warnings.
+// Add appends the budgets of a page, and prints its warnings.
 func (l *UsageList) Add(page *quoratev1.ListUsageResponse) error {
 	for _, text := range page.GetWarnings() {
 		l.warn(text)
@@ -100,7 +100,7 @@ func (l *UsageList) footer() string {
 	return "nobody has used a budget in this domain, " + asOf
 }
 
-// warn prints a warning once, and keeps it for the end of JSON and YAML.
+// warn prints a warning once, and records it for the JSON and YAML output.
 func (l *UsageList) warn(text string) {
 	if !slices.Contains(l.end.Warnings, text) {
 		l.end.Warnings = append(l.end.Warnings, text)

@@ -1,5 +1,5 @@
-// Package clusterview has what quoratectl prints of regions and upgrades.
+// Package clusterview formats quoratectl's output for regions and upgrades.
 //
-// A function ToX turns an answer of the cluster into the type X. Its JSON and YAML are for scripts, and its method Draw
-// prints it for people.
+// Each function ToX converts an RPC response to the type X, which is marshaled as JSON or YAML for scripts. Its Draw
+// method prints the human-readable form.
 package clusterview

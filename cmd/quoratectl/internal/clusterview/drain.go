@@ -11,19 +11,19 @@ import (
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
 
-// Drain is the answer of `regions drain`.
+// Drain is the output of `regions drain`.
 type Drain struct {
 	RegionChange
-	// UnspentKeys is of how many keys the region still holds unspent tokens, by the ID of their rule.
+	// UnspentKeys maps a rule ID to the number of keys for which the region still holds unspent tokens.
 	UnspentKeys map[string]int64 `json:"unspent_keys,omitempty"`
 }
 
-// ToDrain returns the answer for a region that has given up its standing shares.
+// ToDrain returns the output for a region that has released its standing shares.
 func ToDrain(name string, a *quoratev1.RegionChange, r *quoratev1.Region) Drain {
 	return Drain{ToRegionChange(name, "drained", a), r.GetUnspentKeys()}
 }
 
-// UnspentKeys returns of how many keys a drained region still holds unspent tokens.
+// UnspentKeys returns the number of keys for which a drained region still holds unspent tokens.
 func UnspentKeys(r *quoratev1.Region) (keys int) {
 	for _, n := range r.GetUnspentKeys() {
 		keys += int(n)

@@ -23,11 +23,11 @@ type versionChange struct {
 	Text    string `json:"text"`
 }
 
-// Obstacle is a part of the cluster that does not know the new version, or cannot be asked.
+// Obstacle is a component that blocks an upgrade, because it does not support the new version or is unreachable.
 type Obstacle struct {
 	Kind     string `json:"kind"` // coordinator, agent, region or leader
 	Name     string `json:"name"`
-	Region   string `json:"region"`   // of an agent
+	Region   string `json:"region"`   // set for agents
 	Protocol uint32 `json:"protocol"` // 0 if it is unknown
 	Reason   string `json:"reason"`
 }

@@ -13,7 +13,7 @@ import (
 	"github.com/quorate/quorate/coordinator/rules"
 )
 
-// The columns of an import besides the keys.
+// The non-key columns of an import.
 const (
 	limitColumn   = "limit"
 	anchorColumn  = "anchor"
@@ -22,34 +22,35 @@ const (
 	usedColumn    = "used"
 	accountColumn = "account"
 	rateColumn    = "rate"
-	// ownLimitColumn is the limit in the JSON of customers ls, whose `limit` may be that of the rule.
+	// ownLimitColumn is the custom limit in the JSON of `customers ls`, where `limit` may be the rule's.
 	ownLimitColumn = "own_limit"
 )
 
 var (
-	// TermColumns have their meaning even if a key has their name. broughtColumns then leave it to the key.
-	TermColumns    = []string{limitColumn, anchorColumn, budgetColumn}
-	broughtColumns = []string{balanceColumn, usedColumn, accountColumn, rateColumn}
-	// settingColumns are those of which a file needs one.
+	// TermColumns take precedence over a descriptor key with the same name. secondaryColumns do not.
+	TermColumns      = []string{limitColumn, anchorColumn, budgetColumn}
+	secondaryColumns = []string{balanceColumn, usedColumn, accountColumn, rateColumn}
+	// A file must have at least one of settingColumns.
 	settingColumns = []string{limitColumn, anchorColumn, balanceColumn, usedColumn, rateColumn}
 )
 
-// maxIgnored bounds the names that are kept of the columns that an import ignores: each line of JSON can have others.
+// maxIgnored caps how many ignored column names are remembered, because every JSON line can introduce new ones.
 const maxIgnored = 50
 
-// columns says what the columns of an import mean: one of the constants above, or a key with sheet.KeyPrefix.
+// columns assigns a role to each column of an import: one of the constants above, or a descriptor key prefixed with
+// sheet.KeyPrefix.
 type columns struct {
 	keys []string
-	// rateKeys are those of the domain's rates. They are keys only in a file with a column for the rate.
+	// rateKeys are the keys of the domain's rate limits. They count as keys only if the file has a rate column.
 	rateKeys []string
-	// given has the meanings that flags give, by PlainName. That of a column to ignore is "".
-	given map[string]string
-	// unseen has the flags that name a column which the file has not shown yet, by the column's PlainName.
+	// overrides holds the roles set by flags, by PlainName. An ignored column maps to "".
+	overrides map[string]string
+	// unseen holds the flags whose column has not appeared in the file yet, by the column's PlainName.
 	unseen map[string]columnFlag
-	// meanings has those of the columns that the file has shown, and ignored the names of the others.
-	meanings map[string]string
-	ignored  []string
-	// last is the answer of bind for the names that it was asked for last, which most rows share.
+	// roles maps each recognized column seen so far to its role. ignored lists the other columns.
+	roles   map[string]string
+	ignored []string
+	// last caches the latest result of bind, because most rows have the same columns.
 	last binding
 }
 
@@ -57,44 +58,44 @@ type columns struct {
 type columnFlag struct{ name, header string }
 
 type binding struct {
-	names, meanings []string
-	problem         error
+	names, roles []string
+	problem      error
 }
 
-// newColumns takes the keys of the domain's budgets and of its rates, and the flags --column and --ignore.
+// newColumns takes the keys of the domain's budgets and rate limits, and the values of --column and --ignore.
 func newColumns(keys, rateKeys, renamed, ignore []string) (*columns, error) {
 	cs := &columns{
-		keys: keys, rateKeys: rateKeys, unseen: map[string]columnFlag{}, meanings: map[string]string{}, ignored: []string{},
+		keys: keys, rateKeys: rateKeys, unseen: map[string]columnFlag{}, roles: map[string]string{}, ignored: []string{},
 	}
-	given := map[string]string{}
+	overrides := map[string]string{}
 	for _, text := range renamed {
 		name, header, _ := strings.Cut(text, "=")
-		meaning := cs.byName(strings.TrimSpace(name), []string{rateColumn})
-		if header == "" || meaning == "" {
+		role := cs.byName(strings.TrimSpace(name), []string{rateColumn})
+		if header == "" || role == "" {
 			names := slices.Concat(keys, TermColumns, []string{balanceColumn, usedColumn, rateColumn})
 			return nil, cli.Usagef("--column %s: expected NAME=HEADER, where NAME is one of %s", text,
 				strings.Join(names, ", "))
 		}
-		if other, twice := given[PlainName(header)]; twice && other != meaning {
+		if other, exists := overrides[PlainName(header)]; exists && other != role {
 			return nil, cli.Usagef("--column %s: another --column already maps that column", text)
 		}
-		given[PlainName(header)] = meaning
+		overrides[PlainName(header)] = role
 		cs.expect("--column", header)
 	}
 	for _, header := range ignore {
-		given[PlainName(header)] = ""
+		overrides[PlainName(header)] = ""
 		cs.expect("--ignore", header)
 	}
-	cs.given = given
+	cs.overrides = overrides
 	return cs, nil
 }
 
-// expect notes that a flag names a column.
+// expect records that a flag refers to a column.
 func (cs *columns) expect(flag, header string) {
 	cs.unseen[PlainName(header)] = columnFlag{flag, header}
 }
 
-// paths returns the headers of flags that lead into objects, if the file is JSON.
+// paths returns the dotted headers named by flags, which select nested fields in JSON input.
 func (cs *columns) paths() (all []string) {
 	for _, f := range cs.unseen {
 		if strings.Contains(f.header, ".") {
@@ -105,8 +106,8 @@ func (cs *columns) paths() (all []string) {
 	return all
 }
 
-// PlainName returns the name of a column without case, space and punctuation: "Customer ID" and customer_id are the
-// same.
+// PlainName normalizes a column name by dropping case, spaces and punctuation, so that "Customer ID" equals
+// customer_id.
 func PlainName(name string) string {
 	plain := strings.Map(func(r rune) rune {
 		if unicode.IsLetter(r) || unicode.IsDigit(r) {
@@ -115,41 +116,41 @@ func PlainName(name string) string {
 		return -1
 	}, name)
 	if plain == "" {
-		return strings.TrimSpace(name) // like #
+		return strings.TrimSpace(name) // only punctuation, like #
 	}
 	return plain
 }
 
-// flagName returns the PlainName by which flags know a column. They may leave out the prefix of a key.
+// flagName returns the PlainName by which flags refer to a column. Flags may omit sheet.KeyPrefix.
 func flagName(name string, flags func(plain string) bool) string {
 	key, prefixed := strings.CutPrefix(name, sheet.KeyPrefix)
-	isOwnName := slices.Contains(TermColumns, key) || slices.Contains(broughtColumns, key)
-	if prefixed && !isOwnName && !flags(PlainName(name)) {
+	isReserved := slices.Contains(TermColumns, key) || slices.Contains(secondaryColumns, key)
+	if prefixed && !isReserved && !flags(PlainName(name)) {
 		return PlainName(key)
 	}
 	return PlainName(name)
 }
 
-func (cs *columns) isGiven(plain string) bool {
-	_, ok := cs.given[plain]
+func (cs *columns) hasOverride(plain string) bool {
+	_, ok := cs.overrides[plain]
 	return ok
 }
 
-// lookUp returns the meaning of a column among others, "" for none.
+// lookUp returns a column's role, or "" if it has none. The role can depend on the other columns.
 func (cs *columns) lookUp(name string, others []string) string {
-	if meaning, ok := cs.given[flagName(name, cs.isGiven)]; ok {
-		return meaning
+	if role, ok := cs.overrides[flagName(name, cs.hasOverride)]; ok {
+		return role
 	}
-	meaning := cs.byName(name, others)
-	for _, taken := range cs.given {
-		if taken == meaning { // --column has given it to another one
+	role := cs.byName(name, others)
+	for _, taken := range cs.overrides {
+		if taken == role { // --column assigned this role to another column
 			return ""
 		}
 	}
-	return meaning
+	return role
 }
 
-// byName is lookUp without the flags.
+// byName is like lookUp, but ignores the flags.
 func (cs *columns) byName(name string, others []string) string {
 	if strings.HasPrefix(name, sheet.KeyPrefix) {
 		return name
@@ -170,7 +171,7 @@ func (cs *columns) byName(name string, others []string) string {
 		return plain
 	case key >= 0 && !slices.Contains(others, sheet.KeyPrefix+keys[key]):
 		return sheet.KeyPrefix + keys[key]
-	case slices.Contains(broughtColumns, plain):
+	case slices.Contains(secondaryColumns, plain):
 		return plain
 	case name == ownLimitColumn:
 		return limitColumn
@@ -188,14 +189,14 @@ func isAnchorWithZone(name string) bool {
 
 func (cs *columns) known(name string) bool { return cs.lookUp(name, nil) != "" }
 
-// bind returns the meaning of each cell of a header or an object, and why it cannot be that of an import.
-func (cs *columns) bind(cells []sheet.Cell) (meanings []string, problem error) {
+// bind returns the role of each cell in a header or JSON object, and an error if the columns cannot be imported.
+func (cs *columns) bind(cells []sheet.Cell) (roles []string, problem error) {
 	isSame := slices.EqualFunc(cells, cs.last.names, func(c sheet.Cell, name string) bool { return c.Name == name })
 	if isSame && len(cells) > 0 {
-		return cs.last.meanings, cs.last.problem
+		return cs.last.roles, cs.last.problem
 	}
 	var b binding
-	var special []string // the names that change the meaning of others
+	var special []string // columns that affect the roles of others
 	for _, c := range cells {
 		b.names = append(b.names, c.Name)
 		if c.Name == ownLimitColumn || cs.isPrefixedKey(c.Name) && !slices.Contains(special, c.Name) {
@@ -206,13 +207,13 @@ func (cs *columns) bind(cells []sheet.Cell) (meanings []string, problem error) {
 		}
 	}
 	for _, name := range b.names {
-		meaning := cs.lookUp(name, special)
-		b.meanings = append(b.meanings, meaning)
-		cs.note(name, meaning)
+		role := cs.lookUp(name, special)
+		b.roles = append(b.roles, role)
+		cs.record(name, role)
 	}
 	b.problem = cs.check(b)
 	cs.last = b
-	return b.meanings, b.problem
+	return b.roles, b.problem
 }
 
 func (cs *columns) isPrefixedKey(name string) bool {
@@ -220,12 +221,12 @@ func (cs *columns) isPrefixedKey(name string) bool {
 	return prefixed && slices.Contains(cs.keys, key)
 }
 
-// note remembers a column that the file has.
-func (cs *columns) note(name, meaning string) {
+// record marks a column as seen in the file.
+func (cs *columns) record(name, role string) {
 	delete(cs.unseen, flagName(name, func(plain string) bool { return cs.unseen[plain] != columnFlag{} }))
 	switch {
-	case meaning != "":
-		cs.meanings[name] = meaning
+	case role != "":
+		cs.roles[name] = role
 	case name != "" && len(cs.ignored) < maxIgnored && !slices.Contains(cs.ignored, name):
 		cs.ignored = append(cs.ignored, name)
 	}
@@ -234,24 +235,24 @@ func (cs *columns) note(name, meaning string) {
 func (cs *columns) check(b binding) error {
 	has := map[string]bool{}
 	hasKey := false
-	for _, meaning := range b.meanings {
-		key, isKey := strings.CutPrefix(meaning, sheet.KeyPrefix)
-		if meaning != "" && has[meaning] {
+	for _, role := range b.roles {
+		key, isKey := strings.CutPrefix(role, sheet.KeyPrefix)
+		if role != "" && has[role] {
 			return fmt.Errorf("two columns map to %s; remove or rename one", key)
 		}
-		has[meaning] = true
+		has[role] = true
 		hasKey = hasKey || isKey
 	}
 	switch {
 	case !hasKey:
 		return missingColumn(cs.wantedKeys(), b.names)
-	case !slices.ContainsFunc(settingColumns, func(meaning string) bool { return has[meaning] }):
+	case !slices.ContainsFunc(settingColumns, func(role string) bool { return has[role] }):
 		return missingColumn(settingColumns, b.names)
 	}
 	return nil
 }
 
-// wantedKeys returns the keys of which a file needs one.
+// wantedKeys returns the keys of which a file must have at least one.
 func (cs *columns) wantedKeys() []string {
 	if len(cs.keys) == 0 {
 		return cs.rateKeys
@@ -259,9 +260,9 @@ func (cs *columns) wantedKeys() []string {
 	return cs.keys
 }
 
-// checkFlags returns an error if the file has not shown a column that --column or --where names.
+// checkFlags returns an error if --column or --where refers to a column that is not in the file.
 func (cs *columns) checkFlags() error {
-	names := slices.Concat(slices.Sorted(maps.Keys(cs.meanings)), cs.ignored)
+	names := slices.Concat(slices.Sorted(maps.Keys(cs.roles)), cs.ignored)
 	for _, plain := range slices.Sorted(maps.Keys(cs.unseen)) {
 		f := cs.unseen[plain]
 		if f.name == "--ignore" {
@@ -276,48 +277,49 @@ func (cs *columns) checkFlags() error {
 	return nil
 }
 
-// warnings says where the columns may not be read as they were meant.
+// warnings reports likely mistakes in the column mapping.
 func (cs *columns) warnings() (all []string) {
 	for _, plain := range slices.Sorted(maps.Keys(cs.unseen)) {
 		header := cs.unseen[plain].header
 		all = append(all, fmt.Sprintf("--ignore names the column %q, which the file does not have", header))
 	}
-	isFlagged := func(name string) bool { return cs.isGiven(PlainName(name)) }
+	isFlagged := func(name string) bool { return cs.hasOverride(PlainName(name)) }
 	unflagged := slices.DeleteFunc(slices.Clone(cs.ignored), isFlagged)
-	for _, meaning := range []string{limitColumn, anchorColumn} {
-		if near := nearestColumn(meaning, unflagged); near != "" && cs.nameOf(meaning) == "" {
+	for _, role := range []string{limitColumn, anchorColumn} {
+		if near := nearestColumn(role, unflagged); near != "" && cs.nameOf(role) == "" {
 			const text = "no column is read as %s; to use %q, pass --column '%[1]s=%[2]s'"
-			all = append(all, fmt.Sprintf(text, meaning, near))
+			all = append(all, fmt.Sprintf(text, role, near))
 		}
 	}
 	return all
 }
 
-// nameOf returns the name of a column with a meaning, "" if the file has shown none.
-func (cs *columns) nameOf(meaning string) string {
-	for name, has := range cs.meanings {
-		if has == meaning {
+// nameOf returns the name of a column with the given role, or "" if there is none.
+func (cs *columns) nameOf(role string) string {
+	for name, columnRole := range cs.roles {
+		if columnRole == role {
 			return name
 		}
 	}
 	return ""
 }
 
-// hint says what to do if the rows are wrong because a column has the name of a key by chance.
+// hint suggests --ignore, in case rows are invalid because a column happens to be named like a key.
 func (cs *columns) hint() string {
 	var keys []string
-	for name, meaning := range cs.meanings {
-		if strings.HasPrefix(meaning, sheet.KeyPrefix) {
+	for name, role := range cs.roles {
+		if strings.HasPrefix(role, sheet.KeyPrefix) {
 			keys = append(keys, name)
 		}
 	}
-	if slices.Sort(keys); len(keys) < 2 {
+	slices.Sort(keys)
+	if len(keys) < 2 {
 		return ""
 	}
 	return fmt.Sprintf("The columns %.200q are read as keys; --ignore HEADER skips one.", keys)
 }
 
-// nearestColumn returns the name that is most like a wanted one, or else the first that contains it, or "".
+// nearestColumn returns the name most similar to wanted, or else the first that contains it, or "".
 func nearestColumn(wanted string, names []string) string {
 	if near := rules.Nearest(wanted, names); near != "" {
 		return near
@@ -339,11 +341,11 @@ func missingColumn(wanted, names []string) error {
 		return fmt.Errorf("expected a header with columns like %s, got %.80q; export the list as CSV", wanted[0],
 			strings.Join(names, ""))
 	}
-	like := "HEADER"
+	suggestion := "HEADER"
 	if near := nearestColumn(wanted[0], names); near != "" {
-		like = near
+		suggestion = near
 	}
 	return fmt.Errorf("no column is named %s; %s. Rename one, or pass --column '%s=%.200s'; "+
 		"if the file is not a table, export it as CSV",
-		strings.Join(wanted, " or "), listColumns(names), wanted[0], like)
+		strings.Join(wanted, " or "), listColumns(names), wanted[0], suggestion)
 }

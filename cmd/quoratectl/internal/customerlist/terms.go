@@ -12,7 +12,7 @@ import (
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
 
-// SetTerm gives a row the value of a cell in the column for the limit, the anchor or the rate.
+// SetTerm parses a cell of the limit, anchor, rate or budget column into row.
 func SetTerm(row *quoratev1.CustomerRow, column string, c sheet.Cell) (err error) {
 	switch column {
 	case limitColumn:
@@ -26,19 +26,19 @@ func SetTerm(row *quoratev1.CustomerRow, column string, c sheet.Cell) (err error
 	return err
 }
 
-// byRule is the word for a limit or an anchor that the rule decides.
-const byRule = "rule"
+// ruleKeyword reverts a field to the rule's value.
+const ruleKeyword = "rule"
 
-// setLimit and setAnchor give a row the value of a cell.
+// setLimit parses a custom limit into row.
 func setLimit(row *quoratev1.CustomerRow, c sheet.Cell) error {
-	row.ClearLimit = c.Is(byRule)
+	row.ClearLimit = c.Is(ruleKeyword)
 	if row.GetClearLimit() {
 		return nil
 	}
 	n, err := c.Number(math.MaxUint32)
 	if err != nil && c.Is("unlimited", "none", "default", "inf", "-1") {
 		return fmt.Errorf("%s is not a number; use `%s` for the rule's limit, or a number up to %d",
-			c, byRule, uint32(math.MaxUint32))
+			c, ruleKeyword, uint32(math.MaxUint32))
 	}
 	row.Limit = new(uint32(n))
 	return err
@@ -46,46 +46,46 @@ func setLimit(row *quoratev1.CustomerRow, c sheet.Cell) error {
 
 func setAnchor(row *quoratev1.CustomerRow, c sheet.Cell) (err error) {
 	row.Anchor = new("")
-	if !c.Is(byRule) {
+	if !c.Is(ruleKeyword) {
 		*row.Anchor, err = c.Date()
 	}
 	return err
 }
 
-// ratePeriod begins the period of a rate like 5,000/minute.
+// ratePeriod matches the separator before the period in a rate limit like 5,000/minute.
 var ratePeriod = regexp.MustCompile(`/|(?i: per )`)
 
-// ratesIn returns the requests of each rate in a cell, and their periods as they are written.
-func ratesIn(c sheet.Cell) (requests []sheet.Cell, periods []string) {
-	for one := range strings.SplitSeq(c.Plain(), ", ") {
-		at := len(one)
-		if m := ratePeriod.FindStringIndex(one); m != nil {
+// splitRates splits each rate limit in a cell into its request count and its unparsed period.
+func splitRates(c sheet.Cell) (requests []sheet.Cell, periods []string) {
+	for rate := range strings.SplitSeq(c.Plain(), ", ") {
+		at := len(rate)
+		if m := ratePeriod.FindStringIndex(rate); m != nil {
 			at = m[0]
 		}
-		requests = append(requests, c.With(one[:at]))
-		periods = append(periods, one[at:])
+		requests = append(requests, c.With(rate[:at]))
+		periods = append(periods, rate[at:])
 	}
 	return requests, periods
 }
 
-// setRate gives a row the rate in a cell. Only the leader knows whether the rule has one with its period.
+// setRate parses custom rate limits into row. Only the leader can check that the rule has a limit with that period.
 func setRate(row *quoratev1.CustomerRow, c sheet.Cell, numbers sheet.Numbers) error {
-	if c.Is(byRule, "none") {
+	if c.Is(ruleKeyword, "none") {
 		row.Rate = new("")
 		return nil
 	}
 	var rates []string
-	requests, periods := ratesIn(c)
+	requests, periods := splitRates(c)
 	for i, period := range periods {
 		n, err := numbers.Whole(requests[i], math.MaxUint32)
 		rate := strconv.FormatUint(n, 10) + period
 		if period == "" {
-			_, _, err = typed.Rate(requests[i].Raw()) // which says how to write one
+			_, _, err = typed.Rate(requests[i].Raw()) // its error explains the syntax
 		} else if err == nil {
 			_, _, err = typed.Rate(rate)
 		}
 		if err != nil {
-			return fmt.Errorf("%w; `%s` removes a custom rate limit", err, byRule)
+			return fmt.Errorf("%w; `%s` removes a custom rate limit", err, ruleKeyword)
 		}
 		rates = append(rates, rate)
 	}

@@ -10,23 +10,23 @@ import (
 	"github.com/quorate/quorate/cmd/quoratectl/internal/sheet"
 )
 
-// condition is one --where.
+// condition is one --where flag.
 type condition struct {
 	header string
-	// values are in lower case. negated says that a row must have none of them.
+	// values are in lower case. If negated is set, a row must match none of them.
 	values  []string
 	negated bool
-	// met has those of the values that some row has had.
-	met map[string]bool
+	// seen records which values occurred in some row.
+	seen map[string]bool
 }
 
-// rowFilter lets the rows pass that meet all its conditions.
+// rowFilter selects the rows that meet all its conditions.
 type rowFilter []condition
 
 func newRowFilter(flags []string) (f rowFilter, err error) {
 	for _, text := range flags {
 		header, values, ok := strings.Cut(text, "=")
-		c := condition{met: map[string]bool{}}
+		c := condition{seen: map[string]bool{}}
 		c.header, c.negated = strings.CutSuffix(strings.TrimSpace(header), "!")
 		if !ok || c.header == "" {
 			return nil, cli.Usagef("--where %s: expected HEADER=VALUE or HEADER!=VALUE, with commas between several "+
@@ -40,39 +40,39 @@ func newRowFilter(flags []string) (f rowFilter, err error) {
 	return f, nil
 }
 
-func (c condition) reads(name string) bool {
+func (c condition) usesColumn(name string) bool {
 	plain := PlainName(c.header)
 	return flagName(name, func(p string) bool { return p == plain }) == plain
 }
 
-// reads reports whether a condition is about a column.
-func (f rowFilter) reads(name string) bool {
-	return slices.ContainsFunc(f, func(c condition) bool { return c.reads(name) })
+// usesColumn reports whether any condition refers to the column.
+func (f rowFilter) usesColumn(name string) bool {
+	return slices.ContainsFunc(f, func(c condition) bool { return c.usesColumn(name) })
 }
 
-// passes reports whether a row is wanted. A cell that it lacks counts as empty, and so does NULL.
+// passes reports whether a row meets all conditions. Missing cells and NULL count as empty.
 func (f rowFilter) passes(cells []sheet.Cell) bool {
 	passes := true
 	for _, c := range f {
 		value := ""
-		i := slices.IndexFunc(cells, func(cell sheet.Cell) bool { return c.reads(cell.Name) })
+		i := slices.IndexFunc(cells, func(cell sheet.Cell) bool { return c.usesColumn(cell.Name) })
 		if i >= 0 && !cells[i].Missing() {
 			value = strings.ToLower(cells[i].Plain())
 		}
-		has := slices.Contains(c.values, value)
-		if has {
-			c.met[value] = true
+		matches := slices.Contains(c.values, value)
+		if matches {
+			c.seen[value] = true
 		}
-		passes = passes && has != c.negated
+		passes = passes && matches != c.negated
 	}
 	return passes
 }
 
-// warnings names the values that no row has had, which may be misspelt.
+// warnings lists the values that matched no row, which may be typos.
 func (f rowFilter) warnings() (all []string) {
 	for _, c := range f {
 		for _, value := range c.values {
-			if !c.met[value] {
+			if !c.seen[value] {
 				all = append(all, fmt.Sprintf("--where: no row has %q in the column %s", value, c.header))
 			}
 		}
@@ -81,7 +81,7 @@ func (f rowFilter) warnings() (all []string) {
 }
 
 var (
-	// These match the PlainName of a column that says whether a subscription has ended.
+	// These match the PlainName of a column that indicates whether a subscription has ended.
 	statusColumn = regexp.MustCompile(`status|statut|state$|estado|stato$|zustand`)
 	activeColumn = regexp.MustCompile(`^(?:is)?(?:active|aktiv|enabled)$`)
 	endedColumn  = regexp.MustCompile(`^(?:is)?(?:cancell?ed|ended|deleted|churned)(?:at|on|date)?(?:utc)?$`)
@@ -91,14 +91,15 @@ var (
 	falseWords = []string{"false", "f", "no", "n", "0", "nein", "non", "falsch", "faux"}
 )
 
-// tellsEnd reports whether a column may say that a subscription has ended.
-func tellsEnd(name string) bool {
+// isStatusColumn reports whether a column may indicate that a subscription has ended.
+func isStatusColumn(name string) bool {
 	plain := PlainName(name)
 	return statusColumn.MatchString(plain) || activeColumn.MatchString(plain) || endedColumn.MatchString(plain)
 }
 
-// endedBy returns the flag that leaves out a row whose cell says that its subscription has ended, and otherwise "".
-func endedBy(c sheet.Cell) string {
+// filterForEnded returns a --where flag that would exclude the row, if c marks its subscription as ended. Otherwise it
+// returns "".
+func filterForEnded(c sheet.Cell) string {
 	plain := PlainName(c.Name)
 	switch {
 	case c.Missing():
@@ -113,7 +114,7 @@ func endedBy(c sheet.Cell) string {
 	return ""
 }
 
-// asksFor reports whether a condition wants the rows with the value of a cell.
-func (f rowFilter) asksFor(cell sheet.Cell) bool {
-	return slices.ContainsFunc(f, func(c condition) bool { return !c.negated && c.reads(cell.Name) })
+// selects reports whether a positive condition tests the cell's column, so that its value was requested explicitly.
+func (f rowFilter) selects(cell sheet.Cell) bool {
+	return slices.ContainsFunc(f, func(c condition) bool { return !c.negated && c.usesColumn(cell.Name) })
 }

@@ -17,8 +17,8 @@ func checkCoordinators(s health.Status) check {
 	if len(s.Unreached) == len(s.Problems) {
 		advice = reachAdvice
 	}
-	good := fmt.Sprintf("%s, %s is the leader", show.Plural(s.Voters, "voter"), s.Leader)
-	return result("coordinators", good, s.Problems, advice)
+	summary := fmt.Sprintf("%s, %s is the leader", show.Plural(s.Voters, "voter"), s.Leader)
+	return result("coordinators", summary, s.Problems, advice)
 }
 
 func checkTolerance(s health.Status) check {
@@ -34,17 +34,17 @@ func checkTolerance(s health.Status) check {
 }
 
 func checkVersions(nodes []health.Node) check {
-	by := map[string][]string{}
+	byVersion := map[string][]string{}
 	for _, n := range nodes {
 		if n.Reachable {
-			by[n.Version] = append(by[n.Version], n.Node)
+			byVersion[n.Version] = append(byVersion[n.Version], n.Node)
 		}
 	}
 	var found []string
-	for _, v := range slices.Sorted(maps.Keys(by)) {
-		found = append(found, strings.Join(by[v], ", ")+": "+v)
+	for _, v := range slices.Sorted(maps.Keys(byVersion)) {
+		found = append(found, strings.Join(byVersion[v], ", ")+": "+v)
 	}
-	if len(by) < 2 {
+	if len(byVersion) < 2 {
 		return result("versions", strings.Join(found, ""), nil, "")
 	}
 	return result("versions", "", found, "Finish the upgrade")

@@ -6,8 +6,8 @@ import (
 	"github.com/quorate/quorate/cmd/quoratectl/internal/health"
 )
 
-// checkCrowds returns a check if the keys of some rule ask for more leases than the leader can make.
-func checkCrowds(nodes []health.Node) []check {
+// checkLeaseOverload reports rules whose keys request leases faster than the leader can grant them.
+func checkLeaseOverload(nodes []health.Node) []check {
 	var problems []string
 	for _, n := range nodes {
 		for _, id := range n.CrowdedRules {

@@ -1,6 +1,6 @@
-// Package doctor has the checks of `quoratectl doctor`. They only look at Facts, and ask nobody.
+// Package doctor implements the checks of `quoratectl doctor`. They are functions of Facts, and perform no I/O.
 //
-// A new check is a function that returns a check through result, and a line in Examine.
+// To add a check, write a function that builds it with result, and call it from Examine.
 package doctor
 
 import (
@@ -15,20 +15,20 @@ import (
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
 
-// Facts are what quoratectl has found out about a deployment.
+// Facts is the state that quoratectl has collected from a deployment.
 type Facts struct {
 	Now       time.Time
 	Endpoints []string
 	HasTLS    bool
-	// Expiry has the ends of the certificates on this machine, by file.
+	// Expiry holds the expiry times of the local certificates, by file.
 	Expiry map[string]time.Time
-	// CAFile is the one of those files that has the CA.
+	// CAFile is the key in Expiry that belongs to the CA.
 	CAFile string
 	Status health.Status
-	// Regions is nil if the leader has not answered, and RegionsError says why.
+	// Regions is nil if the request to the leader failed with RegionsError.
 	Regions      *quoratev1.ListRegionsResponse
 	RegionsError error
-	// Rules is nil if the leader has not answered.
+	// Rules is nil if the request to the leader failed.
 	Rules *quoratev1.GetRulesResponse
 }
 
@@ -43,30 +43,30 @@ type check struct {
 	Check  string `json:"check"`
 	OK     bool   `json:"ok"`
 	Found  string `json:"found"`
-	Advice string `json:"advice"` // empty if all is well
-	// Details has a line for each limit that the check is about.
+	Advice string `json:"advice"` // empty if no action is needed
+	// Details has one line per affected limit.
 	Details []string `json:"details,omitempty"`
 }
 
-// firstDetails returns as many details as a table has room for.
+// firstDetails truncates the details for the table output.
 func (c check) firstDetails() []string {
-	const most = 3
-	if len(c.Details) <= most+1 {
+	const maxDetails = 3
+	if len(c.Details) <= maxDetails+1 {
 		return c.Details
 	}
-	rest := fmt.Sprintf("and %d more, which `quoratectl doctor -o json` lists", len(c.Details)-most)
-	return append(slices.Clone(c.Details[:most]), rest)
+	rest := fmt.Sprintf("and %d more, which `quoratectl doctor -o json` lists", len(c.Details)-maxDetails)
+	return append(slices.Clone(c.Details[:maxDetails]), rest)
 }
 
-// result returns a check that is OK if there are no problems. Then good says what was found.
-func result(name, good string, problems []string, advice string) check {
+// result builds a check. If there are no problems, it passes and reports summary.
+func result(name, summary string, problems []string, advice string) check {
 	if len(problems) == 0 {
-		return check{Check: name, OK: true, Found: good}
+		return check{Check: name, OK: true, Found: summary}
 	}
 	return check{Check: name, Found: strings.Join(problems, "; "), Advice: advice}
 }
 
-// Examine makes all checks.
+// Examine runs all checks.
 func Examine(f Facts) Report {
 	s := f.Status
 	all := []check{checkCoordinators(s), checkTolerance(s), checkVersions(s.Nodes)}
@@ -74,16 +74,16 @@ func Examine(f Facts) Report {
 	if s.ClusterVersion > 0 {
 		all = append(all, result("cluster", s.Describe(), nil, ""))
 	}
-	all = append(all, askedOfLeader(f)...)
-	all = append(all, checkCrowds(s.Nodes)...)
+	all = append(all, leaderChecks(f)...)
+	all = append(all, checkLeaseOverload(s.Nodes)...)
 	all = append(all, checkWebhook(s.Nodes)...)
 	all = append(all, checkTLS(f), checkExpiry(f))
 	all = append(all, checkRevocations(s.Nodes)...)
 	return Report{Healthy: !slices.ContainsFunc(all, func(c check) bool { return !c.OK }), Checks: all}
 }
 
-// askedOfLeader makes the checks that need an answer of the leader.
-func askedOfLeader(f Facts) []check {
+// leaderChecks runs the checks that depend on the leader's responses.
+func leaderChecks(f Facts) []check {
 	if f.RegionsError != nil {
 		problems := []string{"not known yet: " + f.RegionsError.Error()}
 		if f.Status.LeaderUnreached() {
@@ -91,8 +91,9 @@ func askedOfLeader(f Facts) []check {
 		}
 		return append(checkLostQuorum(f.Status.Nodes), result("regions", "", problems, "Fix the coordinators first"))
 	}
-	regions, nodes := f.Regions, f.Status.Nodes
-	// Nothing is wrong with agents that wait for the first rules.
+	regions := f.Regions
+	nodes := f.Status.Nodes
+	// Agents that are only waiting for the first rules are not at fault.
 	regions.Refused = slices.DeleteFunc(regions.GetRefused(), func(a *quoratev1.RefusedAgent) bool {
 		return slices.ContainsFunc(nodes, func(n health.Node) bool { return n.RulesProblem == a.GetReason() })
 	})

@@ -2,8 +2,8 @@ package doctor
 
 import quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 
-// checkEviction finds regions whose Redis may evict keys. There is no line without one, because a server can hide its
-// policy, and agents up to release 0.2.0 do not report it.
+// checkEviction reports regions whose Redis may evict keys. It never reports success, because a server can hide its
+// policy, and agents up to 0.2.0 do not report it.
 func checkEviction(regions []*quoratev1.Region) []check {
 	var problems []string
 	for _, r := range regions {

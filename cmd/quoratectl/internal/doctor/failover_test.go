@@ -17,7 +17,7 @@ const (
 	monthly   = "unit: month, requests_per_unit: 100000"
 )
 
-// threeRegions returns the facts of connected regions, with a rule for each limit.
+// threeRegions returns the facts for three connected regions, with one rule per limit.
 func threeRegions(limits ...string) Facts {
 	text := "domain: shop\ndescriptors:\n"
 	for i, l := range limits {
@@ -33,7 +33,7 @@ func threeRegions(limits ...string) Facts {
 	return f
 }
 
-// wantCheck fails unless the named check says want. With an empty want, there must be no such check.
+// wantCheck fails unless the named check contains want. If want is empty, the check must be absent.
 func wantCheck(t *testing.T, f Facts, name, want string) {
 	t.Helper()
 	have := ""

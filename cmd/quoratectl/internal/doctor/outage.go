@@ -10,7 +10,7 @@ import (
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
 
-// checkLostRegions says what unreachable regions cost the customers of the others, and how to end that.
+// checkLostRegions reports how unreachable regions affect customers in the healthy ones, and how to recover.
 func checkLostRegions(regions []*quoratev1.Region, limits []strictLimit, nodes []health.Node) []check {
 	var lost, healthy, commands []string
 	for _, r := range regions {
@@ -19,7 +19,7 @@ func checkLostRegions(regions []*quoratev1.Region, limits []strictLimit, nodes [
 			healthy = append(healthy, r.GetName())
 		case unreachable:
 			if len(followersReachedBy(r, nodes)) > 0 {
-				continue // it is not lost: see checkPartialPartitions
+				continue // reported by checkPartialPartitions instead
 			}
 			lost = append(lost, r.GetName())
 			commands = append(commands, "quoratectl regions rm "+r.GetName()+" --force")
@@ -37,16 +37,16 @@ func checkLostRegions(regions []*quoratev1.Region, limits []strictLimit, nodes [
 			strings.Join(commands, "; "))}
 }
 
-// checkLostQuorum says what a cluster without a leader costs its customers, and how to end that.
+// checkLostQuorum reports how the lack of a leader affects customers, and how to recover.
 func checkLostQuorum(nodes []health.Node) []check {
-	const harm = "customers in healthy regions are being denied beyond their region's standing share of strict limits"
-	answering := slices.DeleteFunc(slices.Clone(nodes), func(n health.Node) bool { return !n.Reachable })
-	if len(answering) == 0 {
-		return []check{result("denials", "", []string{"if the agents cannot reach a coordinator either, " + harm},
+	const impact = "customers in healthy regions are being denied beyond their region's standing share of strict limits"
+	reachable := slices.DeleteFunc(slices.Clone(nodes), func(n health.Node) bool { return !n.Reachable })
+	if len(reachable) == 0 {
+		return []check{result("denials", "", []string{"if the agents cannot reach a coordinator either, " + impact},
 			"Restart the coordinators. If all their data is lost, start new ones with --restore BACKUP")}
 	}
-	survivor := answering[0]
-	for _, n := range answering {
+	survivor := reachable[0]
+	for _, n := range reachable {
 		if n.Leader != "" {
 			return nil
 		}
@@ -57,11 +57,11 @@ func checkLostQuorum(nodes []health.Node) []check {
 	if len(survivor.Members) == 0 { // the cluster has not started yet
 		return nil
 	}
-	return []check{result("denials", "", []string{"without a leader, " + harm}, quorumAdvice(survivor, answering))}
+	return []check{result("denials", "", []string{"without a leader, " + impact}, quorumAdvice(survivor, reachable))}
 }
 
-// quorumAdvice names the recovery only if the nodes that answer are no quorum.
-func quorumAdvice(survivor health.Node, answering []health.Node) string {
+// quorumAdvice recommends a forced recovery only if the reachable nodes do not form a quorum.
+func quorumAdvice(survivor health.Node, reachable []health.Node) string {
 	var lost []string
 	voters := 0
 	for _, m := range survivor.Members {
@@ -70,7 +70,7 @@ func quorumAdvice(survivor health.Node, answering []health.Node) string {
 		}
 		voters++
 		hasData := func(n health.Node) bool { return n.Node == m.Node && len(n.Members) > 0 }
-		if !slices.ContainsFunc(answering, hasData) {
+		if !slices.ContainsFunc(reachable, hasData) {
 			lost = append(lost, m.Node)
 		}
 	}

@@ -7,8 +7,8 @@ import (
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
 
-// checkOverload finds agents that shed requests. There is no line without one, because agents up to release 0.5.0 do
-// not report an overload.
+// checkOverload reports agents that are shedding load. It never reports success, because agents up to 0.5.0 do not
+// report overload.
 func checkOverload(regions []*quoratev1.Region) (all []check) {
 	for _, kind := range []struct{ check, bottleneck, cause, advice string }{
 		{"agent load", "agent", "agents lack CPU", "Add agents or CPU, or limit floods at the gateway"},

@@ -26,7 +26,7 @@ func checkPartialPartitions(s health.Status, regions []*quoratev1.Region) []chec
 		"Repair that link, or transfer leadership: quoratectl cluster step-down")}
 }
 
-// followersReachedBy returns the nodes to which a region's agents keep coming back instead of the leader.
+// followersReachedBy returns the followers that a region's agents keep reconnecting to instead of the leader.
 func followersReachedBy(r *quoratev1.Region, nodes []health.Node) (names []string) {
 	for _, n := range nodes {
 		if slices.Contains(n.StuckRegions, r.GetName()) {

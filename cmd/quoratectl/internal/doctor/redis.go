@@ -9,8 +9,8 @@ import (
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
 
-// checkSplitRedis finds regions whose agents use more than one Redis server. There is no line without one, because
-// agents up to release 0.5.0 do not report theirs.
+// checkSplitRedis reports regions whose agents use more than one Redis server (split brain). It never reports success,
+// because agents up to 0.5.0 do not report their server.
 func checkSplitRedis(regions []*quoratev1.Region) []check {
 	var problems []string
 	for _, r := range regions {
@@ -42,7 +42,7 @@ func checkForeignRedis(regions []*quoratev1.Region) []check {
 			"A claim lapses 30 seconds after the other cluster's agents have stopped")}
 }
 
-// describeAgents groups agents by their values, and formats the names and the value of each group.
+// describeAgents groups agents by value, and formats each group's names and value.
 func describeAgents(values map[string]string, format string) (groups []string) {
 	agents := map[string][]string{}
 	for _, agent := range slices.Sorted(maps.Keys(values)) {

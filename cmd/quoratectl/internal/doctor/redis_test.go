@@ -13,7 +13,7 @@ func TestDoctorNamesAgentsAtTheWrongRedis(t *testing.T) {
 		{Name: "eu", RedisServers: map[string]string{"eu-1": "0123456789", "eu-2": "abcdef0123", "eu-3": "0123456789"}},
 		{Name: "us", ForeignRedis: map[string]string{"us-1": "STAGING"}},
 	}
-	all := askedOfLeader(Facts{Regions: &quoratev1.ListRegionsResponse{Regions: regions}})
+	all := leaderChecks(Facts{Regions: &quoratev1.ListRegionsResponse{Regions: regions}})
 	for _, want := range []string{
 		"the agents of eu use 2 Redis servers, and lose usage (eu-1, eu-3 at 01234567; eu-2 at abcdef01)",
 		"in us, the Redis used by us-1 belongs to another cluster, STAGING",

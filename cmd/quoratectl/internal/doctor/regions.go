@@ -10,15 +10,15 @@ import (
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
 
-// regionState is what the leader knows of a region.
+// regionState is a region's state as seen by the leader.
 type regionState int
 
 const (
 	connected regionState = iota
 	drained
-	unbooked // removed, with charges that may not be booked
+	unbooked // removed, but may have unreported usage
 	withoutRedis
-	unheard // by a leader that is new
+	unheard // has not synced with a newly elected leader yet
 	unreachable
 )
 
@@ -42,28 +42,27 @@ func checkRegions(regions []*quoratev1.Region) check {
 	if len(regions) == 0 {
 		return result("regions", "", []string{"there are no regions"}, "Add them: quoratectl regions add NAME")
 	}
-	var away, unknown []string
+	var unavailable, unknown []string
 	for _, r := range regions {
 		switch stateOf(r) {
 		case connected, drained:
 		case unbooked:
-			away = append(away, r.GetName()+" was removed, and may have unreported usage")
+			unavailable = append(unavailable, r.GetName()+" was removed, and may have unreported usage")
 		case withoutRedis:
-			away = append(away, "agents of "+r.GetName()+" cannot reach its Redis")
+			unavailable = append(unavailable, "agents of "+r.GetName()+" cannot reach its Redis")
 		case unheard:
 			unknown = append(unknown, r.GetName()+" has not reported yet, because the leader is new")
 		case unreachable:
-			away = append(away, r.GetName()+" has no connected agent")
+			unavailable = append(unavailable, r.GetName()+" has no connected agent")
 		}
 	}
-	if len(away) == 0 {
+	if len(unavailable) == 0 {
 		return result("regions", show.Plural(len(regions), "region"), unknown, "Retry in 15 seconds")
 	}
-	return result("regions", "", append(away, unknown...), "Check the logs of its agents, and its Redis")
+	return result("regions", "", append(unavailable, unknown...), "Check the logs of its agents, and its Redis")
 }
 
-// checkAgents finds agents that are connected and refused. Agents of a region that are refused for the same reason are
-// one problem.
+// checkAgents reports agents that connect but are rejected, grouped by region and reason.
 func checkAgents(a *quoratev1.ListRegionsResponse) check {
 	agents := 0
 	for _, r := range a.GetRegions() {

@@ -9,8 +9,8 @@ import (
 	"github.com/quorate/quorate/cmd/quoratectl/internal/health"
 )
 
-// checkRevocations finds coordinators that would admit somebody whom others refuse. A cluster without any revoked_file
-// gets no check.
+// checkRevocations reports coordinators whose revocation lists differ or cannot be loaded. It returns nil if no node
+// has a revoked_file.
 func checkRevocations(nodes []health.Node) []check {
 	if !slices.ContainsFunc(nodes, func(n health.Node) bool { return n.Revocations != nil }) {
 		return nil

@@ -11,21 +11,21 @@ import (
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
 
-// checkRules finds sources of rules that are not in force, and else regions with old rules. Nodes with the same problem
-// are named together.
+// checkRules reports rule sources that failed to load, grouping nodes with the same problem. If there are none, it
+// checks for regions with outdated rules.
 func checkRules(nodes []health.Node, regions *quoratev1.ListRegionsResponse) check {
-	by := map[string][]string{}
+	byProblem := map[string][]string{}
 	for _, n := range nodes {
 		if n.RulesProblem != "" {
-			by[n.RulesProblem] = append(by[n.RulesProblem], n.Node)
+			byProblem[n.RulesProblem] = append(byProblem[n.RulesProblem], n.Node)
 		}
 	}
-	if len(by) == 0 {
+	if len(byProblem) == 0 {
 		return checkConfig(regions)
 	}
 	var problems []string
-	for _, p := range slices.Sorted(maps.Keys(by)) {
-		problems = append(problems, strings.Join(by[p], ", ")+": "+strings.ReplaceAll(p, "\n", "; "))
+	for _, p := range slices.Sorted(maps.Keys(byProblem)) {
+		problems = append(problems, strings.Join(byProblem[p], ", ")+": "+strings.ReplaceAll(p, "\n", "; "))
 	}
 	return result("rules", "", problems, "Fix that; the coordinators reload their --rules automatically")
 }
@@ -47,7 +47,7 @@ func checkConfig(a *quoratev1.ListRegionsResponse) check {
 	return result("rules", "the same in all regions", problems, advice)
 }
 
-// checkStranded finds records that no rule counts. It returns no check while all are counted.
+// checkStranded reports customer records that no rule applies to. It returns nil if there are none.
 func checkStranded(a *quoratev1.GetRulesResponse) []check {
 	s := show.ToStranded(a.GetStranded())
 	if s == nil {

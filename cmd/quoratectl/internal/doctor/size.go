@@ -8,7 +8,7 @@ import (
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
 
-// The sizes that docs/capacity.md supports. A larger cluster is accepted, with a warning.
+// The supported sizes, as documented in docs/capacity.md. A larger cluster only gets a warning.
 const (
 	supportedRegions = 30
 	supportedLimits  = 5000
@@ -20,7 +20,7 @@ const (
 const sizeAdvice = "Edits can then stall the leader, so that strict limits deny requests. " +
 	"Let one rule cover many values, or split the cluster; see docs/capacity.md#supported-sizes"
 
-// SizeWarning says how a cluster exceeds the supported sizes. It returns "" if it does not.
+// SizeWarning describes how a cluster exceeds the supported sizes, or returns "" if it does not.
 func SizeWarning(set *rules.Set, regions []*quoratev1.Region) string {
 	checks := checkSize(set, regions)
 	if len(checks) == 0 {
@@ -29,7 +29,7 @@ func SizeWarning(set *rules.Set, regions []*quoratev1.Region) string {
 	return checks[0].Found + ". " + checks[0].Advice
 }
 
-// checkSize warns of a cluster beyond the supported sizes. It works, so it stays healthy.
+// checkSize warns if the cluster exceeds the supported sizes. The check still passes.
 func checkSize(set *rules.Set, regions []*quoratev1.Region) []check {
 	limits := 0
 	for _, r := range set.Rules() {
@@ -37,7 +37,7 @@ func checkSize(set *rules.Set, regions []*quoratev1.Region) []check {
 	}
 	budgets := len(set.Budgets())
 	regionCount := len(weightsOf(regions))
-	mostBudgets := min(supportedBudgets, supportedBudgetRegions/max(1, regionCount))
+	maxBudgets := min(supportedBudgets, supportedBudgetRegions/max(1, regionCount))
 
 	var found []string
 	if regionCount > supportedRegions {
@@ -46,9 +46,9 @@ func checkSize(set *rules.Set, regions []*quoratev1.Region) []check {
 	if limits > supportedLimits {
 		found = append(found, fmt.Sprintf("%d limits exceed the supported %d", limits, supportedLimits))
 	}
-	if budgets > mostBudgets {
-		text := fmt.Sprintf("%d budgets exceed the supported %d", budgets, mostBudgets)
-		if mostBudgets < supportedBudgets {
+	if budgets > maxBudgets {
+		text := fmt.Sprintf("%d budgets exceed the supported %d", budgets, maxBudgets)
+		if maxBudgets < supportedBudgets {
 			text += fmt.Sprintf(" for %d regions", regionCount)
 		}
 		found = append(found, text)

@@ -11,7 +11,7 @@ import (
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
 
-// checkTLS finds coordinators that others than this machine can reach without TLS.
+// checkTLS reports coordinators that other machines can reach without TLS.
 func checkTLS(f Facts) check {
 	if f.HasTLS {
 		return result("TLS", "on", nil, "")
@@ -30,39 +30,40 @@ func checkTLS(f Facts) check {
 	return result("TLS", "off, on this machine only", problems, "Enable mTLS: quoratectl certs init")
 }
 
-// soon is how long before its end a certificate should be renewed, as in the alerts.
-const soon = 14 * 24 * time.Hour
+// renewBefore is how long before expiry a certificate should be renewed. It matches the alert rules.
+const renewBefore = 14 * 24 * time.Hour
 
-// checkExpiry is checkCertificates with other advice if the CA expires, because no certificate outlives its CA.
+// checkExpiry wraps checkCertificates. If the CA is expiring, it advises replacing the CA instead, because no
+// certificate outlives its CA.
 func checkExpiry(f Facts) check {
 	c := checkCertificates(f.Now, f.Expiry, f.Status.Nodes, f.Regions.GetCertificates())
-	if end, ok := f.Expiry[f.CAFile]; ok && end.Before(f.Now.Add(soon)) {
+	if expiry, ok := f.Expiry[f.CAFile]; ok && expiry.Before(f.Now.Add(renewBefore)) {
 		c.Advice = "Replace the CA, beginning with quoratectl certs init --dir next: " +
 			"see docs/security.md#certificate-rotation"
 	}
 	return c
 }
 
-// checkCertificates checks those in files of this machine, and those that nodes and agents have shown.
+// checkCertificates checks the expiry of local certificates, and of those that nodes and agents have presented.
 func checkCertificates(
 	now time.Time, files map[string]time.Time, nodes []health.Node, agents []*quoratev1.AgentCertificate,
 ) check {
-	ends := map[string]time.Time{}
-	maps.Copy(ends, files)
+	expiries := map[string]time.Time{}
+	maps.Copy(expiries, files)
 	for _, n := range nodes {
 		for _, c := range n.Certificates {
-			ends["the certificate of "+n.Node] = c.NotAfter
+			expiries["the certificate of "+n.Node] = c.NotAfter
 		}
 	}
 	for _, a := range agents {
-		ends["the certificate of agent "+a.GetAgent()+" of region "+a.GetRegion()] = time.Unix(a.GetExpiresS(), 0).UTC()
+		expiries["the certificate of agent "+a.GetAgent()+" of region "+a.GetRegion()] = time.Unix(a.GetExpiresS(), 0).UTC()
 	}
 	var problems []string
-	for _, name := range slices.Sorted(maps.Keys(ends)) {
-		if ends[name].Before(now.Add(soon)) {
-			problems = append(problems, name+" expires on "+ends[name].Format(time.DateOnly))
+	for _, name := range slices.Sorted(maps.Keys(expiries)) {
+		if expiries[name].Before(now.Add(renewBefore)) {
+			problems = append(problems, name+" expires on "+expiries[name].Format(time.DateOnly))
 		}
 	}
-	return result("certificates", show.Plural(len(ends), "certificate"), problems,
+	return result("certificates", show.Plural(len(expiries), "certificate"), problems,
 		"Renew it: quoratectl certs issue ROLE/NAME --force")
 }

@@ -10,23 +10,23 @@ import (
 )
 
 const (
-	// failingFor is how long an event may wait while tries fail: a receiver's restart is nothing wrong.
-	failingFor = 30 * time.Second
-	// lateAfter is how long it may wait behind others, as in the alerts.
-	lateAfter = 15 * time.Minute
+	// maxFailingAge is how long an event may be pending while deliveries fail. It allows for a receiver restart.
+	maxFailingAge = 30 * time.Second
+	// maxBacklogAge is how long an event may be queued behind others. It matches the alert rules.
+	maxBacklogAge = 15 * time.Minute
 )
 
-// checkWebhook returns a check if the leader has a webhook.
+// checkWebhook checks event delivery. It returns nil unless the leader has a webhook.
 func checkWebhook(nodes []health.Node) []check {
 	for _, n := range nodes {
 		if n.Webhook != nil {
-			return []check{judgeWebhook(n.Webhook)}
+			return []check{checkWebhookStatus(n.Webhook)}
 		}
 	}
 	return nil
 }
 
-func judgeWebhook(s *quoratev1.WebhookStatus) check {
+func checkWebhookStatus(s *quoratev1.WebhookStatus) check {
 	const name = "webhook"
 	if s.GetWaiting() == 0 {
 		return result(name, "no pending events", nil, "")
@@ -43,10 +43,10 @@ func judgeWebhook(s *quoratev1.WebhookStatus) check {
 		found += fmt.Sprintf("; delivery is paused for %v", paused.Round(time.Second))
 	}
 	switch {
-	case failing && age+paused > failingFor:
+	case failing && age+paused > maxFailingAge:
 		return result(name, "", []string{found},
 			"Fix the receiver: it must return 2xx, even for events that it ignores")
-	case age > lateAfter:
+	case age > maxBacklogAge:
 		return result(name, "", []string{found}, "Make the receiver respond faster, or choose fewer webhook_events")
 	}
 	return result(name, found, nil, "")

@@ -8,37 +8,38 @@ import (
 	"github.com/quorate/quorate/cmd/quoratectl/internal/health"
 )
 
-// checkZones says which time zone data the nodes have. Different data is wrong if it gives a zone of the rules other
-// clocks, because periods would then end as the leader of the day thinks. Releases up to 0.2.0 get no check.
+// checkZones compares the nodes' time zone databases. A difference is a problem only if it affects a zone in the rules,
+// because period boundaries would then depend on which node is the leader. Releases up to 0.2.0 do not report their
+// data.
 func checkZones(nodes []health.Node) []check {
-	by := map[string][]string{}
+	byData := map[string][]string{}
 	digests := map[string]string{}
-	disputed := map[string]bool{}
+	conflicting := map[string]bool{}
 	for _, n := range nodes {
 		if n.TimeZoneData != "" {
-			by[n.TimeZoneData] = append(by[n.TimeZoneData], n.Node)
+			byData[n.TimeZoneData] = append(byData[n.TimeZoneData], n.Node)
 		}
 		for zone, digest := range n.Zones {
 			if other, seen := digests[zone]; seen && other != digest {
-				disputed[zone] = true
+				conflicting[zone] = true
 			}
 			digests[zone] = digest
 		}
 	}
-	if len(by) == 0 {
+	if len(byData) == 0 {
 		return nil
 	}
 	var sources []string
-	for _, data := range slices.Sorted(maps.Keys(by)) {
-		sources = append(sources, strings.Join(by[data], ", ")+": "+data)
+	for _, data := range slices.Sorted(maps.Keys(byData)) {
+		sources = append(sources, strings.Join(byData[data], ", ")+": "+data)
 	}
 	found := strings.Join(sources, "; ")
 	var problems []string
 	switch {
-	case len(disputed) > 0:
-		zones := strings.Join(slices.Sorted(maps.Keys(disputed)), ", ")
+	case len(conflicting) > 0:
+		zones := strings.Join(slices.Sorted(maps.Keys(conflicting)), ", ")
 		problems = []string{"the nodes disagree about the time in " + zones, found}
-	case len(by) > 1:
+	case len(byData) > 1:
 		found += "; they differ, but not in any zone that the rules use"
 	}
 	return []check{result("time zones", found, problems,

@@ -18,7 +18,8 @@ func (s Status) Draw(w io.Writer) error {
 			rows = append(rows, []string{n.Endpoint, "", "unreachable", "", "", "", "", "", "", ""})
 			continue
 		}
-		ready, headroom := "no", ""
+		ready := "no"
+		headroom := ""
 		if n.Ready {
 			ready = "yes"
 		}
@@ -26,7 +27,7 @@ func (s Status) Draw(w io.Writer) error {
 			headroom = n.WorstHeadroom.String()
 		}
 		hash := n.StateHash
-		if len(hash) > 12 { // enough to compare by eye; JSON has it whole
+		if len(hash) > 12 { // enough to compare by eye; JSON has the full hash
 			hash = hash[:12]
 		}
 		rows = append(rows, []string{

@@ -13,7 +13,7 @@ func TestClusterProblemsThatOnlyTheLeaderShows(t *testing.T) {
 	for _, tt := range []struct {
 		reason string
 		other  Node
-		want   string // a part of the only problem, or of the last one
+		want   string // a substring of the problems; empty if there must be none
 	}{
 		{"a follower that is a moment behind", Node{Endpoint: "b", Reachable: true, Ready: true, Node: "n2",
 			Role: "follower", AppliedIndex: 4990, Members: members}, ""},
@@ -28,7 +28,7 @@ func TestClusterProblemsThatOnlyTheLeaderShows(t *testing.T) {
 }
 
 func TestSilentEndpoints(t *testing.T) {
-	// up returns a node that answers. n1 leads, and hears the members in heard.
+	// up returns a reachable node. n1 is the leader, and is in contact with the members in heard.
 	up := func(name, role, heard string) Node {
 		n := Node{Reachable: true, Ready: true, Node: name, Role: role, Leader: "n1", LeaderAddress: "n1:7600"}
 		for _, m := range []string{"n1", "n2", "n3"} {
@@ -38,11 +38,13 @@ func TestSilentEndpoints(t *testing.T) {
 		return n
 	}
 	silent := func(host string) Node { return Node{Endpoint: host + ":7600", Error: "timeout"} }
-	n1, n2, n3 := up("n1", "leader", "n1 n2 n3"), up("n2", "follower", ""), up("n3", "follower", "")
+	n1 := up("n1", "leader", "n1 n2 n3")
+	n2 := up("n2", "follower", "")
+	n3 := up("n3", "follower", "")
 	for _, tt := range []struct {
-		reason    string
-		nodes     []Node
-		want, not string
+		reason         string
+		nodes          []Node
+		want, unwanted string
 	}{
 		{"a follower", []Node{n1, silent("n2"), n3}, "this machine cannot reach n2,", "removed"},
 		{"by another name", []Node{n1, silent("tunnel"), n3}, "this machine cannot reach n2,", "removed"},
@@ -53,8 +55,8 @@ func TestSilentEndpoints(t *testing.T) {
 		{"a removed node", []Node{n1, n2, n3, silent("n4")}, "n4:7600 may be the address of a node that was", "machine"},
 	} {
 		have := strings.Join(Judge(tt.nodes).Problems, "\n")
-		if !strings.Contains(have, tt.want) || strings.Contains(have, tt.not) {
-			t.Errorf("%s: have %q, want %q without %q", tt.reason, have, tt.want, tt.not)
+		if !strings.Contains(have, tt.want) || strings.Contains(have, tt.unwanted) {
+			t.Errorf("%s: have %q, want %q without %q", tt.reason, have, tt.want, tt.unwanted)
 		}
 	}
 }

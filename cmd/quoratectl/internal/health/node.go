@@ -1,4 +1,4 @@
-// Package health compares what the coordinators say about themselves, and finds the problems of the cluster.
+// Package health compares the statuses that the coordinators report, and diagnoses problems in the cluster.
 package health
 
 import (
@@ -27,42 +27,42 @@ type Node struct {
 	Accounts      int64    `json:"accounts"`
 	Version       string   `json:"version"`
 	Members       []Member `json:"members"`
-	// ClusterVersion is the version of the cluster as the node has it, and Protocol the newest one that the node
-	// knows. Both are 0 if it does not answer.
+	// ClusterVersion is the cluster version as seen by this node, and Protocol the newest version it supports. Both are
+	// 0 if it is unreachable.
 	ClusterVersion uint32 `json:"cluster_version"`
 	Protocol       uint32 `json:"protocol"`
-	// Waiting are the nodes that ask this leader to be admitted.
+	// Waiting lists the nodes that have asked this leader to join.
 	Waiting []Waiting `json:"waiting"`
-	// Missing are the nodes without which a new cluster does not start.
+	// Missing lists the nodes that a new cluster still needs in order to bootstrap.
 	Missing []string `json:"missing"`
-	// RulesProblem says why the rules of the node's --rules are not in force, or is empty.
+	// RulesProblem explains why the node's --rules are not in effect, or is empty.
 	RulesProblem string `json:"rules_problem"`
-	// WorstHeadroom is the smallest distance to the Bound in all usage reports, or null if
-	// there were none. If it is negative, the Bound was broken.
+	// WorstHeadroom is the smallest margin to the overshoot bound in any usage report, or null if there were none. A
+	// negative value means that the bound was exceeded.
 	WorstHeadroom *show.Tokens `json:"worst_headroom_tokens"`
-	// TimeZoneData says where the node's time zones come from. Releases up to 0.2.0 do not say.
+	// TimeZoneData is the source of the node's time zone database. It is empty for releases up to 0.2.0.
 	TimeZoneData string `json:"time_zone_data,omitempty"`
 
 	Zones        map[string]string        `json:"-"` // digests of the zones in the rules
-	Certificates []*x509.Certificate      `json:"-"` // that the node has shown
-	Webhook      *quoratev1.WebhookStatus `json:"-"` // nil unless the node leads, and has a webhook
-	CrowdedRules []string                 `json:"-"` // only a leader has any
+	Certificates []*x509.Certificate      `json:"-"` // presented by the node
+	Webhook      *quoratev1.WebhookStatus `json:"-"` // nil unless the node is the leader and has a webhook
+	CrowdedRules []string                 `json:"-"` // set only on the leader
 	StuckRegions []string                 `json:"-"` // they reach this follower, but not the leader
 
 	Revocations *quoratev1.RevocationStatus `json:"-"` // nil unless the node has a revoked_file
 }
 
-// Member is a node with its data directory.
+// Member is a Raft member. A node that restarts with an empty data directory is a new member.
 type Member struct {
 	ID          string `json:"id"`
 	Node        string `json:"node"`
 	RaftAddress string `json:"raft_address"`
 	Voter       bool   `json:"voter"`
-	// Answers is set at a leader that the member has answered lately.
+	// Answers is set if the member has recently responded to the leader. Only the leader reports it.
 	Answers bool `json:"answers"`
 }
 
-// Waiting is a node that asks to be admitted.
+// Waiting is a node that has asked to join the cluster.
 type Waiting struct {
 	Node        string `json:"node"`
 	RaftAddress string `json:"raft_address"`
@@ -74,16 +74,16 @@ type Status struct {
 	Problems []string `json:"problems"`
 	Leader   string   `json:"leader"`
 	Voters   int      `json:"voters"`
-	// FailureTolerance is how many of the voters that answer the leader may fail. It is negative
-	// without a leader.
+	// FailureTolerance is how many more voters can fail without a loss of quorum. It is negative without a leader.
 	FailureTolerance int    `json:"failure_tolerance"`
 	Nodes            []Node `json:"nodes"`
-	// Unreached are the nodes that other coordinators hear, but this machine does not. Each is one of Problems.
+	// Unreached lists the nodes that other coordinators can reach, but this machine cannot. Each has an entry in
+	// Problems.
 	Unreached []string `json:"-"`
 	Version
 }
 
-// MembersCalled returns the members with the name of a node, or with an id.
+// MembersCalled returns the members whose node name or id equals name.
 func (n Node) MembersCalled(name string) []Member {
 	return slices.DeleteFunc(slices.Clone(n.Members), func(m Member) bool { return m.Node != name && m.ID != name })
 }

@@ -5,20 +5,20 @@ import (
 	"slices"
 )
 
-// judgeSilence adds the problem of an endpoint that does not answer. If the other nodes hear its node, the fault lies
-// between this machine and that node. newest is nil if no endpoint answers.
-func (s *Status) judgeSilence(n, newest *Node) {
+// checkUnreachable adds the problem for an unresponsive endpoint. If the other nodes can reach its node, the fault lies
+// between this machine and that node. newest is nil if no endpoint responded.
+func (s *Status) checkUnreachable(n, newest *Node) {
 	name := s.runningAt(n.Endpoint, newest)
 	if name == "" {
-		s.bad("%s is not responding: %s", n.Endpoint, n.Error)
+		s.addProblem("%s is not responding: %s", n.Endpoint, n.Error)
 		return
 	}
 	s.Unreached = append(s.Unreached, name)
-	s.bad("this machine cannot reach %s, although other coordinators can: %s: %s", name, n.Endpoint, n.Error)
+	s.addProblem("this machine cannot reach %s, although other coordinators can: %s: %s", name, n.Endpoint, n.Error)
 }
 
-// runningAt returns the node at a silent endpoint if newest hears it, and "" otherwise. It returns the endpoint itself
-// if several such nodes could be there.
+// runningAt returns the name of the node behind an unresponsive endpoint if newest is in contact with it, and ""
+// otherwise. If several nodes qualify, it returns the endpoint itself.
 func (s *Status) runningAt(endpoint string, newest *Node) string {
 	if newest == nil {
 		return ""
@@ -42,17 +42,17 @@ func (s *Status) runningAt(endpoint string, newest *Node) string {
 	return endpoint
 }
 
-// unseen returns the members of a node's cluster that have not answered this machine.
-func (s *Status) unseen(of *Node) []Member {
-	return slices.DeleteFunc(slices.Clone(of.Members), func(m Member) bool {
+// unseen returns the members of a node's cluster that have not responded to this machine.
+func (s *Status) unseen(node *Node) []Member {
+	return slices.DeleteFunc(slices.Clone(node.Members), func(m Member) bool {
 		return slices.ContainsFunc(s.Nodes, func(n Node) bool { return n.Reachable && n.Node == m.Node })
 	})
 }
 
-// follows reports whether a member is the leader, or has told this machine that it follows the leader.
+// follows reports whether a member is the leader, or has reported the same leader to this machine.
 func (s *Status) follows(m Member) bool {
-	saysSo := func(n Node) bool { return n.Node == m.Node && n.Leader == s.Leader }
-	return m.Node == s.Leader || slices.ContainsFunc(s.Nodes, saysSo)
+	reportsLeader := func(n Node) bool { return n.Node == m.Node && n.Leader == s.Leader }
+	return m.Node == s.Leader || slices.ContainsFunc(s.Nodes, reportsLeader)
 }
 
 // LeaderUnreached reports whether the cluster has a leader that this machine cannot reach. Then FailureTolerance is

@@ -11,7 +11,7 @@ import (
 // The cluster knows only their Raft addresses. If the leader serves gRPC on the host of its Raft address, as it does by
 // default, the others probably do so too, on the same port.
 func (s Status) Unlisted() (endpoints []string) {
-	leader := s.leading()
+	leader := s.leaderNode()
 	if leader == nil {
 		return nil
 	}
@@ -21,18 +21,18 @@ func (s Status) Unlisted() (endpoints []string) {
 	}
 	for _, m := range s.unseen(leader) {
 		host := hostOf(m.RaftAddress)
-		wasAsked := slices.ContainsFunc(s.Nodes, func(n Node) bool { return hostOf(n.Endpoint) == host })
-		if m.Answers && !wasAsked {
+		wasQueried := slices.ContainsFunc(s.Nodes, func(n Node) bool { return hostOf(n.Endpoint) == host })
+		if m.Answers && !wasQueried {
 			endpoints = append(endpoints, net.JoinHostPort(host, port))
 		}
 	}
 	return endpoints
 }
 
-// With adds an answer from an address of Unlisted. That address was a guess, so it is no problem if it is silent, or
-// belongs to somebody else.
+// With adds the response from an address returned by Unlisted. That address was a guess, so it is ignored if it is
+// unreachable or belongs to some other node.
 func (s Status) With(n Node) Status {
-	leader := s.leading()
+	leader := s.leaderNode()
 	if leader == nil || n.Cluster != leader.Cluster {
 		return s
 	}
@@ -42,8 +42,8 @@ func (s Status) With(n Node) Status {
 	return Judge(append(slices.Clone(s.Nodes), n))
 }
 
-// leading returns the leader's answer, or nil.
-func (s Status) leading() *Node {
+// leaderNode returns the leader's status, or nil.
+func (s Status) leaderNode() *Node {
 	for i, n := range s.Nodes {
 		if n.Role == "leader" && n.Node == s.Leader {
 			return &s.Nodes[i]

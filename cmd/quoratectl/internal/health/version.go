@@ -5,11 +5,11 @@ import (
 	"slices"
 )
 
-// Version is what `cluster status` and `doctor` say about the version. Scripts depend on the JSON names.
+// Version is the version information in `cluster status` and `doctor`. Scripts depend on the JSON names.
 type Version struct {
-	// ClusterVersion is 0 if no node with a cluster answers.
+	// ClusterVersion is 0 if no cluster member responded.
 	ClusterVersion uint32 `json:"cluster_version"`
-	// UpgradeTo is a later version that all nodes which answer know, 0 if there is none.
+	// UpgradeTo is a newer version that all reachable nodes support, or 0 if there is none.
 	UpgradeTo uint32 `json:"upgrade_to"`
 }
 
@@ -17,7 +17,8 @@ func versionOf(nodes []Node) (v Version) {
 	var protocols []uint32
 	for _, n := range nodes {
 		if n.Cluster != "" {
-			v.ClusterVersion, protocols = max(v.ClusterVersion, n.ClusterVersion), append(protocols, n.Protocol)
+			v.ClusterVersion = max(v.ClusterVersion, n.ClusterVersion)
+			protocols = append(protocols, n.Protocol)
 		}
 	}
 	if len(protocols) > 0 && slices.Min(protocols) > v.ClusterVersion {
@@ -26,7 +27,7 @@ func versionOf(nodes []Node) (v Version) {
 	return v
 }
 
-// Describe names the version, and a later one that is available.
+// Describe formats the current version, and any available upgrade.
 func (v Version) Describe() string {
 	if v.UpgradeTo == 0 {
 		return fmt.Sprintf("version %d", v.ClusterVersion)

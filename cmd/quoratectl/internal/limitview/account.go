@@ -9,20 +9,20 @@ import (
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
 
-// account is the account of a key. Scripts depend on the JSON names.
+// account shows how one key's limit is divided among the regions. Scripts depend on the JSON names.
 type account struct {
 	Key        string        `json:"key"`
 	Domain     string        `json:"domain"`
 	Descriptor string        `json:"descriptor"`
 	Limit      show.Capacity `json:"limit"`
-	LimitUntil *string       `json:"limit_until"` // null if the limit is that of the rule
+	LimitUntil *string       `json:"limit_until"` // null if the rule's limit applies
 	Pool       show.Capacity `json:"pool"`
 	PoolLevel  show.Tokens   `json:"pool_level_tokens"`
 	Overflow   show.Tokens   `json:"overflow_tokens,omitempty"`
 	Holders    []holder      `json:"holders"`
 }
 
-// holder is the part of an account that one region has.
+// holder is one region's part of an account.
 type holder struct {
 	Region        string        `json:"region"`
 	HoldsLease    bool          `json:"holds_lease"`
@@ -31,13 +31,13 @@ type holder struct {
 	Session       uint64        `json:"session"`
 	Epoch         uint64        `json:"epoch"`
 	InFlight      *inFlight     `json:"in_flight"` // null if nothing is in flight
-	Asleep        bool          `json:"asleep"`    // the standing share sleeps: the lease is smaller
-	// OldShare is what the region may be using in the place of its standing share, because the limit was lowered while it
-	// was away. Else it is null.
+	Asleep        bool          `json:"asleep"`    // the standing share is lent out, so the lease is smaller
+	// OldShare is what the region may still be using instead of its standing share, if the limit was lowered while it
+	// was unreachable. Otherwise it is null.
 	OldShare *show.Capacity `json:"old_share"`
 }
 
-// inFlight is an assignment that the region has not confirmed yet.
+// inFlight is a lease change that the region has not confirmed yet.
 type inFlight struct {
 	Epoch   uint64        `json:"epoch"`
 	Lease   show.Capacity `json:"lease"`
@@ -53,20 +53,20 @@ func toAccount(a *quoratev1.Account) account {
 		Overflow: show.Tokens(a.GetOverflowMicrotokens()), Holders: []holder{},
 	}
 	for _, h := range a.GetHolders() {
-		to := holder{
+		converted := holder{
 			Region: h.GetRegion(), HoldsLease: h.GetHoldsLease(), Lease: show.ToCapacity(h.GetLease()),
 			StandingShare: show.ToCapacity(h.GetStandingShare()), Session: h.GetSession(), Epoch: h.GetEpoch(),
 			Asleep: h.GetAsleep(),
 		}
 		if h.GetOldShare() != nil {
 			old := show.ToCapacity(h.GetOldShare())
-			to.OldShare = &old
+			converted.OldShare = &old
 		}
 		if f := h.GetInFlight(); f != nil {
-			to.InFlight = &inFlight{f.GetEpoch(), show.ToCapacity(f.GetLease()), show.Tokens(f.GetCreditMicrotokens()),
+			converted.InFlight = &inFlight{f.GetEpoch(), show.ToCapacity(f.GetLease()), show.Tokens(f.GetCreditMicrotokens()),
 				f.GetRelease()}
 		}
-		out.Holders = append(out.Holders, to)
+		out.Holders = append(out.Holders, converted)
 	}
 	return out
 }
@@ -79,7 +79,7 @@ func (h holder) lease(limit show.Capacity) string {
 	return h.Lease.Of(limit)
 }
 
-// inFlight returns the assignment in flight as text. It is empty if there is none.
+// inFlight returns the pending lease change as text, or "" if there is none.
 func (h holder) inFlight(limit show.Capacity) string {
 	switch f := h.InFlight; {
 	case f == nil:
@@ -93,7 +93,7 @@ func (h holder) inFlight(limit show.Capacity) string {
 	}
 }
 
-// AccountList is the answer of `leases ls`.
+// AccountList is the output of `leases ls`.
 type AccountList struct {
 	TotalAccounts int64     `json:"total_accounts"`
 	Accounts      []account `json:"accounts"`
@@ -101,26 +101,26 @@ type AccountList struct {
 
 func ToAccountList(a *quoratev1.ListLeasesResponse) AccountList {
 	result := AccountList{a.GetTotalAccounts(), []account{}}
-	for _, one := range a.GetAccounts() {
-		result.Accounts = append(result.Accounts, toAccount(one))
+	for _, acct := range a.GetAccounts() {
+		result.Accounts = append(result.Accounts, toAccount(acct))
 	}
 	return result
 }
 
 func (result AccountList) Draw(w io.Writer) error {
 	var rows [][]string
-	for _, one := range result.Accounts {
-		limit := one.Limit.String()
-		if one.LimitUntil != nil {
-			limit += " until " + *one.LimitUntil
+	for _, acct := range result.Accounts {
+		limit := acct.Limit.String()
+		if acct.LimitUntil != nil {
+			limit += " until " + *acct.LimitUntil
 		}
-		head := []string{one.Key, limit, one.Pool.Of(one.Limit), one.PoolLevel.String()}
-		if len(one.Holders) == 0 {
+		head := []string{acct.Key, limit, acct.Pool.Of(acct.Limit), acct.PoolLevel.String()}
+		if len(acct.Holders) == 0 {
 			rows = append(rows, append(head, "", "", "", ""))
 		}
-		for _, h := range one.Holders {
-			rows = append(rows, append(head[:4:4], h.Region, h.lease(one.Limit), strconv.FormatUint(h.Epoch, 10),
-				h.inFlight(one.Limit)))
+		for _, h := range acct.Holders {
+			rows = append(rows, append(head[:4:4], h.Region, h.lease(acct.Limit), strconv.FormatUint(h.Epoch, 10),
+				h.inFlight(acct.Limit)))
 		}
 	}
 	return output.Columns(w, []string{"KEY", "LIMIT", "POOL", "LEVEL", "REGION", "LEASE", "EPOCH", "IN FLIGHT"}, rows)

@@ -10,25 +10,25 @@ import (
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
 
-// Block is a key that is blocked. Scripts depend on the JSON names.
+// Block is a blocked or banned key. Scripts depend on the JSON names.
 type Block struct {
 	Domain     string            `json:"domain"`
 	Descriptor string            `json:"descriptor"`
 	Entries    map[string]string `json:"entries"`
-	Until      *string           `json:"until"` // null without an end
+	Until      *string           `json:"until"` // null if it never expires
 	Time       *string           `json:"time"`
 	Who        string            `json:"who"`
-	Proven     bool              `json:"proven"` // by a certificate
+	Proven     bool              `json:"proven"` // Who was authenticated by a certificate
 	Reason     string            `json:"reason"`
 	Ban        bool              `json:"ban,omitempty"` // Who names the rule
 }
 
 func (b Block) who() string { return temporaryLimit{Who: b.Who, Proven: b.Proven}.who() }
 
-// Rule returns the ID of the rule that has set a ban.
+// Rule returns the ID of the rule that issued a ban.
 func (b Block) Rule() string { return strings.TrimPrefix(b.Who, "rule ") }
 
-// Stays is the warning that the block still denies requests.
+// Stays returns a warning that the block still denies requests.
 func (b Block) Stays() string {
 	text := b.Descriptor + " stays blocked"
 	if b.Ban {
@@ -40,7 +40,7 @@ func (b Block) Stays() string {
 	return text + ", regardless of its limits; use quoratectl unblock to lift it"
 }
 
-// drawBlocks prints the lines with which an explanation begins.
+// drawBlocks prints the blocks at the top of an explanation.
 func drawBlocks(w io.Writer, all []Block) {
 	for _, b := range all {
 		line := "BLOCKED: the request is denied regardless of its limits, because " + b.who() + " has blocked " + b.Descriptor
@@ -67,7 +67,7 @@ func ToBlock(m *quoratev1.Block) Block {
 	return b
 }
 
-// BlockList is the answer of `blocks`.
+// BlockList is the output of `blocks`.
 type BlockList struct {
 	Blocks []Block `json:"blocks"`
 }
@@ -83,68 +83,69 @@ func (result BlockList) Draw(w io.Writer) error {
 // BlocksChange is the result of block and unblock. Scripts depend on the JSON names.
 type BlocksChange struct {
 	Domain string `json:"domain"`
-	// Changed is how many keys are blocked now and were not, or the other way round. Unchanged are the others.
+	// Changed counts the keys that were newly blocked or unblocked, and Unchanged the rest.
 	Changed   int32 `json:"changed"`
 	Unchanged int32 `json:"unchanged"`
 	// Descriptors are the first 100 keys.
 	Descriptors    []string `json:"descriptors"`
-	Until          *string  `json:"until"` // null without an end
+	Until          *string  `json:"until"` // null if the block never expires
 	DryRun         bool     `json:"dry_run"`
 	Warnings       []string `json:"warnings"`
 	PendingRegions []string `json:"pending_regions"`
 	// Rule is the rule whose bans were to be lifted.
 	Rule string `json:"rule,omitempty"`
-	// LiftedBans have ended, and RemainingBans can still deny these clients.
+	// LiftedBans counts the bans that were lifted, and RemainingBans those that can still deny these clients.
 	LiftedBans    int32 `json:"lifted_bans,omitempty"`
 	RemainingBans int32 `json:"remaining_bans,omitempty"`
 }
 
-// Text says what a command has done, block or unblock.
+// Text describes the outcome. command is "block" or "unblock".
 func (r BlocksChange) Text(command string) string {
-	who := strings.Join(r.Descriptors[:min(1, len(r.Descriptors))], "")
-	if more := r.Changed + r.Unchanged - 1; more > 0 { // the first key shows whether a file was read as it was meant
-		who += fmt.Sprintf(" and %d more", more)
+	subject := strings.Join(r.Descriptors[:min(1, len(r.Descriptors))], "")
+	if more := r.Changed + r.Unchanged - 1; more > 0 { // the first key shows whether a file was parsed correctly
+		subject += fmt.Sprintf(" and %d more", more)
 	}
 	if r.Rule != "" {
-		who = "rule " + strings.TrimPrefix(r.Rule, "rule ")
+		subject = "rule " + strings.TrimPrefix(r.Rule, "rule ")
 	}
-	who = r.Domain + ", " + who + ": "
-	what, others := command+"ed", "already blocked"
+	subject = r.Domain + ", " + subject + ": "
+	outcome := command + "ed"
+	unchanged := "already blocked"
 	if command == "unblock" {
-		others = "not blocked"
+		unchanged = "not blocked"
 	}
 	if r.Until != nil {
-		what += " until " + *r.Until
+		outcome += " until " + *r.Until
 	}
 	switch {
 	case r.Rule != "" && r.Changed == 0:
-		return who + "has no bans"
+		return subject + "has no bans"
 	case r.Rule != "":
-		what = fmt.Sprintf("lifted (%s)", bans(r.LiftedBans))
+		outcome = fmt.Sprintf("lifted (%s)", formatBans(r.LiftedBans))
 	case r.RemainingBans > 0 && r.Changed == 0:
-		return who + "nothing was lifted; see the warning for " + bans(r.RemainingBans) + " still in effect"
+		return subject + "nothing was lifted; see the warning for " + formatBans(r.RemainingBans) + " still in effect"
 	case r.RemainingBans > 0:
-		what = fmt.Sprintf("only partly lifted (%s still in effect)", bans(r.RemainingBans))
+		outcome = fmt.Sprintf("only partly lifted (%s still in effect)", formatBans(r.RemainingBans))
 	case command == "unblock" && r.Changed == 0:
-		return who + others
+		return subject + unchanged
 	case r.LiftedBans > 0:
-		what += fmt.Sprintf(" (%s lifted)", bans(r.LiftedBans))
+		outcome += fmt.Sprintf(" (%s lifted)", formatBans(r.LiftedBans))
 	case r.Unchanged > 0 && len(r.Descriptors) == 1:
-		what += " (it was " + others + ")"
+		outcome += " (it was " + unchanged + ")"
 	case r.Unchanged > 0:
-		what += fmt.Sprintf(" (%d repeated or %s)", r.Unchanged, others)
+		outcome += fmt.Sprintf(" (%d repeated or %s)", r.Unchanged, unchanged)
 	}
 	switch {
 	case r.DryRun:
-		return who + "would be " + what + "; nothing was changed"
+		return subject + "would be " + outcome + "; nothing was changed"
 	case len(r.PendingRegions) > 0:
-		return who + what + ", not yet in force in " + strings.Join(r.PendingRegions,
+		return subject + outcome + ", not yet in force in " + strings.Join(r.PendingRegions,
 			", ") + ". No action is needed: a region catches up when it reaches the coordinators"
 	}
-	return who + what + ", in force in all regions"
+	return subject + outcome + ", in force in all regions"
 }
 
-func bans(n int32) string {
+func formatBans(n int32) string {
 	if n == 1 {
 		return "1 ban"
 	}

@@ -1,5 +1,6 @@
-// Package limitview has what quoratectl prints of single keys: leases, temporary limits, blocks, `explain` and `top`.
+// Package limitview formats quoratectl's output for individual keys: leases, temporary limits, blocks, `explain` and
+// `top`.
 //
-// A function ToX turns an answer of the cluster into the type X. Its JSON and YAML are for scripts, and its method Draw
-// prints it for people.
+// Each function ToX converts an RPC response to the type X, which is marshaled as JSON or YAML for scripts. Its Draw
+// method prints the human-readable form.
 package limitview

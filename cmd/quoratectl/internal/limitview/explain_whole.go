@@ -10,16 +10,17 @@ import (
 	"github.com/quorate/quorate/coordinator/rules"
 )
 
-// drawWhole prints a limit that each region has whole, and what each has left of it. head has the first lines.
-func (e explained) drawWhole(w io.Writer, head [][]string) error {
-	counts := "each region counts independently"
+// drawUndivided implements draw for a local_first or per_region limit, which is not divided among the regions. head
+// holds the leading rows.
+func (e explained) drawUndivided(w io.Writer, head [][]string) error {
+	meaning := "each region counts independently"
 	if e.Enforcement == rules.EnforcementLocalFirst.String() {
-		counts = "a region learns of other regions' usage a second after its own"
+		meaning = "a region learns of other regions' usage a second after its own"
 	}
 	head = append(head,
 		[]string{"key", e.Account.Key},
 		[]string{"limit", e.Account.Limit.String() + e.algorithm()},
-		[]string{"enforcement", e.Enforcement + ": " + counts})
+		[]string{"enforcement", e.Enforcement + ": " + meaning})
 	if err := output.Columns(w, nil, append(head, e.temporaryLines()...)); err != nil {
 		return err
 	}
@@ -31,7 +32,7 @@ func (e explained) drawWhole(w io.Writer, head [][]string) error {
 	return output.Columns(w, []string{"REGION", "LEFT", "DENIES BECAUSE"}, rows)
 }
 
-// leftIn says what a region has left of such a limit, or what it has to repay.
+// leftIn describes a region's remaining tokens, or its debt.
 func (e explained) leftIn(d demand) string {
 	level := quota.Tokens(d.Level)
 	limit := e.Account.Limit

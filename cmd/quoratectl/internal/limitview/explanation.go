@@ -14,27 +14,28 @@ import (
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
 
-// Explanation is the answer of `explain`.
+// Explanation is the output of `explain`.
 type Explanation struct {
 	Matched      bool   `json:"matched"`
 	RulesVersion uint64 `json:"rules_version"`
-	// Keys has the keys of the request in the order of the rule.
+	// Keys lists the request's keys in the rule's order.
 	Keys       []string    `json:"keys"`
 	Limits     []explained `json:"limits"`
 	Considered []string    `json:"considered"`
-	// Blocks deny the request whatever its limits say.
+	// Blocks deny the request regardless of its limits.
 	Blocks []Block `json:"blocks,omitempty"`
-	// Denials are the latest ones of the customer.
+	// Denials are the customer's most recent denials.
 	Denials []denial `json:"denials,omitempty"`
 }
 
-// ToExplanation joins the answers for the descriptors of one request. It is matched if a rule matches each of them.
-func ToExplanation(answers []*quoratev1.ExplainResponse, blocks []Block) Explanation {
+// ToExplanation merges the responses for the descriptors of one request. Matched is set if every descriptor matches a
+// rule.
+func ToExplanation(responses []*quoratev1.ExplainResponse, blocks []Block) Explanation {
 	result := Explanation{
 		Matched: true, Keys: []string{}, Limits: []explained{}, Considered: []string{}, Blocks: blocks,
 	}
 	var denials []*quoratev1.Denial
-	for _, a := range answers {
+	for _, a := range responses {
 		if len(a.GetLimits()) == 0 {
 			result.Matched = false
 		}
@@ -50,7 +51,7 @@ func ToExplanation(answers []*quoratev1.ExplainResponse, blocks []Block) Explana
 	return result
 }
 
-// NoteKeyOrder says so if the rule that matches takes the keys in another order than that of the entries.
+// NoteKeyOrder prints a note if the matching rule expects the keys in a different order.
 func NoteKeyOrder(w io.Writer, entries []*quoratev1.Entry, a *quoratev1.ExplainResponse) {
 	hasKey := func(e *quoratev1.Entry, key string) bool { return e.GetKey() == key }
 	if len(a.GetLimits()) == 0 || slices.EqualFunc(entries, a.GetKeys(), hasKey) {
@@ -60,7 +61,7 @@ func NoteKeyOrder(w io.Writer, entries []*quoratev1.Entry, a *quoratev1.ExplainR
 	fmt.Fprintf(w, "the rule expects the keys in the order %s; Envoy must send them in this order\n", order)
 }
 
-// Draw prints the blocks and the limits. With trace, it also says how the rules were found.
+// Draw prints the blocks and the limits. With trace, it also shows how the rules were matched.
 func (result Explanation) Draw(w io.Writer, trace bool) error {
 	drawBlocks(w, result.Blocks)
 	if !result.Matched {
@@ -82,7 +83,7 @@ func (result Explanation) Draw(w io.Writer, trace bool) error {
 	return drawDenials(w, result.Denials)
 }
 
-// explained is the answer for one limit. Scripts depend on the JSON names.
+// explained is the explanation of one limit. Scripts depend on the JSON names.
 type explained struct {
 	Rule      string `json:"rule"`
 	LimitName string `json:"limit_name"`
@@ -92,16 +93,16 @@ type explained struct {
 	Shape     bool   `json:"shape"`
 	// Enforcement is absent for a strict limit.
 	Enforcement string `json:"enforcement,omitempty"`
-	// AccountOpen says that the key has an account: the standing shares were not enough.
+	// AccountOpen is set if the key has an account, because its demand exceeded the standing shares.
 	AccountOpen bool     `json:"account_open"`
 	Account     *account `json:"account"` // null when unlimited
 	Demand      []demand `json:"demand"`
-	// Left is what all regions together have left, null if some region does not say it.
+	// Left is the remainder across all regions, or null if any region has not reported.
 	Left *show.Tokens `json:"left_tokens"`
-	// Temporary has the temporary limit of the key, and its reset.
+	// Temporary lists the key's temporary limit and its reset, if any.
 	Temporary []temporaryLimit `json:"temporary"`
-	// Budget is what `usage` shows, and absent for a limit on leases. With it, the leases of Account are the
-	// allowances, and Left does not know what the regions in Away have spent.
+	// Budget is the same as in `usage`, and is omitted for a rate limit. If it is set, the leases in Account are
+	// allowances, and Left ignores the unreported usage of the regions in Away.
 	Budget *budgetview.BudgetUse   `json:"budget,omitempty"`
 	Away   []budgetview.AwayRegion `json:"away,omitempty"`
 }
@@ -113,12 +114,12 @@ type demand struct {
 	Admitted float64     `json:"admitted_per_s"`
 	Denied   float64     `json:"denied_per_s"`
 	Level    show.Tokens `json:"level_tokens"`
-	// BeforeLease says that the level is older than the region's lease.
+	// BeforeLease is set if Level predates the region's current lease.
 	BeforeLease bool   `json:"level_before_lease"`
 	ReportedMS  *int64 `json:"reported_ms"` // age; null when there is no report
-	// Reason says why the region denies requests now. It is empty if it admits them.
+	// Reason is why the region is currently denying requests, or empty if it admits them.
 	Reason string `json:"reason"`
-	// Allowance is what the region may spend of a budget without asking the coordinators.
+	// Allowance is how much of a budget the region may spend without contacting the coordinators.
 	Allowance show.Tokens `json:"allowance_tokens,omitempty"`
 }
 
@@ -130,16 +131,16 @@ func toExplained(l *quoratev1.ExplainedLimit) explained {
 	}
 	e.Budget = budgetview.ToBudget(l.GetBudget())
 	e.Enforcement = l.GetEnforcement()
-	for _, one := range l.GetTemporary() {
-		e.Temporary = append(e.Temporary, toTemporaryLimit(one))
+	for _, temporary := range l.GetTemporary() {
+		e.Temporary = append(e.Temporary, toTemporaryLimit(temporary))
 	}
 	if l.LeftMicrotokens != nil {
 		left := show.Tokens(l.GetLeftMicrotokens())
 		e.Left = &left
 	}
 	if a := l.GetAccount(); a != nil {
-		to := toAccount(a)
-		e.Account = &to
+		acct := toAccount(a)
+		e.Account = &acct
 	}
 	for _, d := range l.GetDemand() {
 		e.Demand = append(e.Demand, demand{
@@ -169,7 +170,7 @@ func (e explained) temporaryLines() (lines [][]string) {
 			lines = append(lines, []string{"own rate", l.Limit + ", from the customer's record; the rule allows " + l.RuleLimit})
 			continue
 		}
-		text := fmt.Sprintf("%s, by %s", l.what(), l.who())
+		text := fmt.Sprintf("%s, by %s", l.summary(), l.who())
 		if l.Reason != "" {
 			text += ": " + l.Reason
 		}
@@ -193,7 +194,7 @@ func (e explained) draw(w io.Writer, version uint64) error {
 		return e.drawBudget(w, head)
 	}
 	if e.Enforcement != "" {
-		return e.drawWhole(w, head)
+		return e.drawUndivided(w, head)
 	}
 	a := e.Account
 	pool := a.Pool.Of(a.Limit) + ", level " + a.PoolLevel.String()
@@ -209,7 +210,8 @@ func (e explained) draw(w io.Writer, version uint64) error {
 	}
 	head = append(head, []string{"key", a.Key}, []string{"limit", a.Limit.String() + e.algorithm()},
 		[]string{"left", left})
-	head = append(append(head, e.temporaryLines()...), []string{"pool", pool})
+	head = append(head, e.temporaryLines()...)
+	head = append(head, []string{"pool", pool})
 	if err := output.Columns(w, nil, head); err != nil {
 		return err
 	}

@@ -9,7 +9,7 @@ import (
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
 
-// temporaryLimit is the limit of a single key for a time, or a reset. Scripts depend on the JSON names.
+// temporaryLimit is a time-limited override for one key, or a usage reset. Scripts depend on the JSON names.
 type temporaryLimit struct {
 	Domain     string  `json:"domain"`
 	Descriptor string  `json:"descriptor"`
@@ -20,13 +20,13 @@ type temporaryLimit struct {
 	Until      *string `json:"until"` // null for a reset
 	Time       string  `json:"time"`
 	Who        string  `json:"who"`
-	Proven     bool    `json:"proven"` // by a certificate
+	Proven     bool    `json:"proven"` // Who was authenticated by a certificate
 	Reason     string  `json:"reason"`
-	// NoEffect says why it has no effect now. It is empty if it has one.
+	// NoEffect explains why the limit currently has no effect, or is empty.
 	NoEffect string `json:"no_effect"`
-	// MoreFrom is the time by which a sliding window has all additional requests of a higher limit, null if it has them.
+	// MoreFrom is when a raised sliding window limit takes full effect, or null if it already has.
 	MoreFrom *string `json:"more_from"`
-	// OwnRate says that it is a customer's own rate, which has no end. Only explain shows these.
+	// OwnRate marks a customer's custom rate limit, which never expires. Only explain shows these.
 	OwnRate bool `json:"own_rate,omitempty"`
 }
 
@@ -41,8 +41,8 @@ func toTemporaryLimit(m *quoratev1.TemporaryLimit) temporaryLimit {
 	}
 }
 
-// what says what counts instead of the rule, and until when.
-func (l temporaryLimit) what() string {
+// summary describes what applies instead of the rule, and until when.
+func (l temporaryLimit) summary() string {
 	switch {
 	case l.Reset:
 		return "usage was reset"
@@ -59,13 +59,13 @@ func (l temporaryLimit) who() string {
 	return l.Who
 }
 
-// LimitChange is the answer to a change of a temporary limit.
+// LimitChange is the result of changing a temporary limit.
 type LimitChange struct {
 	Limit         temporaryLimit   `json:"limit"`
 	Removed       bool             `json:"removed"`
 	ConfigVersion uint64           `json:"config_version"`
 	Outstanding   show.Outstanding `json:"outstanding"`
-	// ResetLimits names each limit that a reset has reset.
+	// ResetLimits names the limits that were reset.
 	ResetLimits []string `json:"reset_limits,omitempty"`
 }
 
@@ -75,14 +75,14 @@ func ToLimitChange(a *quoratev1.LimitChange, o show.Outstanding) LimitChange {
 
 func (result LimitChange) Draw(w io.Writer) error {
 	l := result.Limit
-	what := l.what()
+	summary := l.summary()
 	if result.Removed {
-		what = "the rule applies again"
+		summary = "the rule applies again"
 	}
 	if l.RuleLimit != "" && len(result.ResetLimits) < 2 {
-		what += " (the rule allows " + l.RuleLimit + ")"
+		summary += " (the rule allows " + l.RuleLimit + ")"
 	}
-	_, err := fmt.Fprintf(w, "%s, %s: %s, %s\n", output.Line(l.Domain), output.Line(l.Descriptor), what,
+	_, err := fmt.Fprintf(w, "%s, %s: %s, %s\n", output.Line(l.Domain), output.Line(l.Descriptor), summary,
 		result.Outstanding.Where())
 	for _, name := range result.ResetLimits {
 		fmt.Fprintln(w, "  reset:", output.Line(name))
@@ -94,7 +94,7 @@ func (result LimitChange) Draw(w io.Writer) error {
 	return err
 }
 
-// LimitList is the answer of `limits ls`.
+// LimitList is the output of `limits ls`.
 type LimitList struct {
 	Limits []temporaryLimit `json:"limits"`
 }
@@ -110,7 +110,7 @@ func ToLimitList(a *quoratev1.ListLimitsResponse) LimitList {
 func (result LimitList) Draw(w io.Writer) error {
 	var rows [][]string
 	for _, l := range result.Limits {
-		rows = append(rows, []string{l.Domain, l.Descriptor, l.LimitName, l.what(), l.RuleLimit, l.who(), l.Reason})
+		rows = append(rows, []string{l.Domain, l.Descriptor, l.LimitName, l.summary(), l.RuleLimit, l.who(), l.Reason})
 	}
 	return output.Columns(w, []string{"DOMAIN", "KEY", "LIMIT", "NOW", "RULE", "WHO", "REASON"}, rows)
 }

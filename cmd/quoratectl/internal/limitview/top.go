@@ -16,25 +16,25 @@ import (
 // topKey is one line of `top`. Scripts depend on the JSON names.
 type topKey struct {
 	Domain string `json:"domain"`
-	// Descriptor is the key for people. Hidden values are digests.
+	// Descriptor is the human-readable key. Hashed values appear as digests.
 	Descriptor string `json:"descriptor"`
 	Rule       string `json:"rule"`
 	Limit      string `json:"limit"`
-	// Used is the part of the limit that is used, from 0 to 1.
+	// Used is the fraction of the limit in use, from 0 to 1.
 	Used float64 `json:"used"`
-	// Asked are the tokens a second that requests ask for, admitted or not.
+	// Asked is the demand in tokens per second, whether admitted or not.
 	Asked float64 `json:"asked_per_s"`
-	// Denied are the tokens that were denied in the last minute.
+	// Denied is the number of tokens denied in the last minute.
 	Denied float64 `json:"denied_last_minute"`
-	// Shadow says that the rule only counts: what is denied here has passed.
+	// Shadow is set if the rule is in shadow mode (dry run), so that the denied requests were in fact admitted.
 	Shadow bool `json:"shadow"`
-	// Budget is what `usage` shows, and absent for a limit on leases.
+	// Budget is the same as in `usage`, and is omitted for a rate limit.
 	Budget *budgetview.BudgetUse `json:"budget,omitempty"`
-	// Regions had requests for the key in the last minute. The busiest is first.
+	// Regions lists the regions with requests for the key in the last minute, busiest first.
 	Regions []string `json:"regions,omitempty"`
 }
 
-// TopList is the answer of `top`.
+// TopList is the output of `top`.
 type TopList struct {
 	Keys []topKey `json:"keys"`
 }

@@ -12,16 +12,16 @@ import (
 	"github.com/quorate/quorate/cmd/quoratectl/internal/show"
 )
 
-// Guard marks the cells of text in a list, so that they stay text for its audience.
+// Guard escapes the text cells of a CSV export, so that its audience does not interpret them as formulas or numbers.
 type Guard struct {
 	Audience sheet.Audience
-	// Terminal says that the list goes to a terminal, which gets no control character at all.
+	// Terminal is set if the output is a terminal. All control characters are then encoded.
 	Terminal bool
-	// marked and encoded count the keys that it has changed.
+	// marked and encoded count the keys that were prefixed with an apostrophe, and percent-encoded.
 	marked, encoded int
 }
 
-// Text returns a value for a cell of text.
+// Text escapes a value for a text cell.
 func (g *Guard) Text(value string) string { return g.Audience.Text(g.encode(value)) }
 
 func (g *Guard) encode(value string) string {
@@ -47,24 +47,24 @@ func (g *Guard) KeyCells(names []string, keys map[string]string) []string {
 	return cells
 }
 
-// Header returns a column for each key, and then the others. A key that could be taken for one of these, or for one
-// that an import reads, gets a prefix.
+// Header returns a column for each key, followed by others. A key is prefixed if its name collides with one of those,
+// or with a column that an import reads.
 func (g *Guard) Header(keys, others []string) (header []string) {
-	taken := slices.Concat(others, customerlist.TermColumns)
+	reserved := slices.Concat(others, customerlist.TermColumns)
 	for _, key := range keys {
-		if name := customerlist.PlainName(key); slices.Contains(taken, name) || slices.Contains(taken, key) {
+		if name := customerlist.PlainName(key); slices.Contains(reserved, name) || slices.Contains(reserved, key) {
 			key = sheet.KeyPrefix + key
 		}
 		header = append(header, g.Text(key))
 	}
 	header = append(header, others...)
 	if g.Audience == sheet.Spreadsheet {
-		header[0] = "\ufeff" + header[0] // without this mark, Excel does not take CSV for UTF-8
+		header[0] = "\ufeff" + header[0] // Excel needs a byte order mark to detect UTF-8
 	}
 	return header
 }
 
-// Warn says that keys were changed, unless that was asked for.
+// Warn reports keys that were escaped, unless the user asked for that.
 func (g *Guard) Warn(w io.Writer) {
 	if g.encoded > 0 {
 		fmt.Fprintf(w, "warning: control characters are percent-encoded in %s; "+
@@ -76,5 +76,5 @@ func (g *Guard) Warn(w io.Writer) {
 	}
 }
 
-// CSV is the format of the commands that list customers for other systems.
+// CSV is the additional output format of the commands that export customers.
 const CSV output.Format = "csv"

@@ -12,66 +12,67 @@ import (
 )
 
 const (
-	// heldItems is how many items a listing holds. So a list up to this length is sorted, and its table is aligned.
-	heldItems = 50_000
-	// encodedItems is how many items are encoded at once. The encoder of YAML needs many kilobytes for each.
-	encodedItems = 1000
+	// maxBuffered is how many items a List buffers. Lists up to this length are sorted, and their tables are aligned.
+	maxBuffered = 50_000
+	// encodeBatchSize is how many items are encoded at once. The YAML encoder needs many kilobytes for each.
+	encodeBatchSize = 1000
 )
 
-// List prints a list of any length with little memory. A listing that is not ended is no valid JSON.
+// List streams a list of any length in bounded memory. The output is not valid JSON until End is called.
 type List[T any] struct {
 	W      io.Writer
 	Format output.Format
-	// Head is the object of JSON and YAML. Its last field is the list, empty.
+	// Head is the enclosing object in JSON and YAML. Its last field must be the list, left empty.
 	Head any
-	// Header and cells are those of the table or the CSV.
+	// Header and Cells define the columns of the table or CSV.
 	Header []string
 	Cells  func(T) []string
-	// Order may be nil.
+	// Order sorts the items. It may be nil.
 	Order func(a, b T) int
 
-	held    []T
-	printed int
+	buffered []T
+	printed  int
 }
 
 func (l *List[T]) Add(item T) error {
-	if l.held = append(l.held, item); len(l.held) <= heldItems {
+	l.buffered = append(l.buffered, item)
+	if len(l.buffered) <= maxBuffered {
 		return nil
 	}
 	l.Order = nil
 	return l.flush()
 }
 
-func (l *List[T]) Len() int { return l.printed + len(l.held) }
+func (l *List[T]) Len() int { return l.printed + len(l.buffered) }
 
-// flush prints the items that are held.
+// flush prints the buffered items.
 func (l *List[T]) flush() error {
 	if l.Order != nil {
-		slices.SortStableFunc(l.held, l.Order)
+		slices.SortStableFunc(l.buffered, l.Order)
 	}
-	size := encodedItems
+	size := encodeBatchSize
 	if l.Format == output.Table {
-		size = heldItems + 1
+		size = maxBuffered + 1
 	}
-	for part := range slices.Chunk(l.held, size) {
-		if err := l.print(part); err != nil {
+	for batch := range slices.Chunk(l.buffered, size) {
+		if err := l.print(batch); err != nil {
 			return fmt.Errorf("write the list: %w", err)
 		}
-		l.printed += len(part)
+		l.printed += len(batch)
 	}
-	l.held = l.held[:0]
+	l.buffered = l.buffered[:0]
 	return nil
 }
 
-func (l *List[T]) print(part []T) error {
+func (l *List[T]) print(batch []T) error {
 	if l.Format == output.JSON || l.Format == output.YAML {
-		return l.encode(part)
+		return l.encode(batch)
 	}
 	var rows [][]string
 	if l.printed == 0 {
 		rows = append(rows, slices.Clone(l.Header))
 	}
-	for _, item := range part {
+	for _, item := range batch {
 		rows = append(rows, l.Cells(item))
 	}
 	if l.Format == CSV {
@@ -80,44 +81,47 @@ func (l *List[T]) print(part []T) error {
 	return output.Columns(l.W, nil, rows)
 }
 
-// encode continues the list in the head with some items.
-func (l *List[T]) encode(part []T) error {
-	empty, opened := " []\n", ":\n"
+// encode appends a batch to the JSON or YAML list. Before the first batch it writes Head, with the list left open.
+func (l *List[T]) encode(batch []T) error {
+	emptyListEnd := " []\n"
+	listStart := ":\n"
 	if l.Format == output.JSON {
-		empty, opened = "]\n}\n", "["
+		emptyListEnd = "]\n}\n"
+		listStart = "["
 	}
-	before := []byte(nil)
+	prefix := []byte(nil)
 	if l.printed == 0 {
-		head, err := l.encoded(l.Head)
+		head, err := l.marshal(l.Head)
 		if err != nil {
 			return err
 		}
-		if before = bytes.TrimSuffix(head, []byte(empty)); l.Format == output.YAML {
-			before = append(before, '\n')
+		prefix = bytes.TrimSuffix(head, []byte(emptyListEnd))
+		if l.Format == output.YAML {
+			prefix = append(prefix, '\n')
 		}
 	} else if l.Format == output.JSON {
-		before = []byte(",")
+		prefix = []byte(",")
 	}
-	text, err := l.encoded(map[string][]T{"list": part})
+	text, err := l.marshal(map[string][]T{"list": batch})
 	if err != nil {
 		return err
 	}
-	_, text, _ = bytes.Cut(text, []byte(opened))
+	_, text, _ = bytes.Cut(text, []byte(listStart))
 	if l.Format == output.JSON {
 		text = bytes.TrimSuffix(text, []byte("\n  ]\n}\n"))
 	}
-	_, err = l.W.Write(append(before, text...))
+	_, err = l.W.Write(append(prefix, text...))
 	return err //nolint:wrapcheck // flush wraps it
 }
 
-func (l *List[T]) encoded(v any) ([]byte, error) {
+func (l *List[T]) marshal(v any) ([]byte, error) {
 	var b bytes.Buffer
 	err := output.Write(&b, l.Format, v, nil)
 	return b.Bytes(), err
 }
 
-// End prints the rest. tail has the fields that follow the list in JSON and YAML, at least one. An empty table is
-// not printed.
+// End flushes and closes the list. tail holds the fields that follow it in JSON and YAML, and must have at least one.
+// An empty table is not printed.
 func (l *List[T]) End(tail any) error {
 	if err := l.flush(); err != nil || l.Format == output.Table {
 		return err
@@ -125,22 +129,24 @@ func (l *List[T]) End(tail any) error {
 	if l.Format == CSV {
 		return l.print(nil)
 	}
-	text, err := l.encoded(tail)
+	text, err := l.marshal(tail)
 	if err != nil {
 		return err
 	}
-	before := []byte("\n  ]\n}\n")
+	prefix := []byte("\n  ]\n}\n")
 	if l.printed == 0 {
-		if before, err = l.encoded(l.Head); err != nil {
+		prefix, err = l.marshal(l.Head)
+		if err != nil {
 			return err
 		}
 	} else if l.Format == output.YAML {
-		before = nil
+		prefix = nil
 	}
 	if l.Format == output.JSON {
-		before, text = append(bytes.TrimSuffix(before, []byte("\n}\n")), ','), text[1:]
+		prefix = append(bytes.TrimSuffix(prefix, []byte("\n}\n")), ',')
+		text = text[1:]
 	}
-	if _, err := l.W.Write(append(before, text...)); err != nil {
+	if _, err := l.W.Write(append(prefix, text...)); err != nil {
 		return fmt.Errorf("write the list: %w", err)
 	}
 	return nil

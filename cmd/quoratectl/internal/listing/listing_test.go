@@ -20,8 +20,9 @@ func TestAListingIsOneDocument(t *testing.T) {
 		Items []int  `json:"items"`
 	}
 	for format, lengths := range map[output.Format][]int{
-		output.JSON: {0, 1, encodedItems, heldItems, heldItems + 2}, output.YAML: {0, 1, 2*encodedItems + 1},
-		CSV: {0, 1, heldItems + 2},
+		output.JSON: {0, 1, encodeBatchSize, maxBuffered, maxBuffered + 2},
+		output.YAML: {0, 1, 2*encodeBatchSize + 1},
+		CSV:         {0, 1, maxBuffered + 2},
 	} {
 		for _, n := range lengths {
 			var out bytes.Buffer
@@ -31,11 +32,12 @@ func TestAListingIsOneDocument(t *testing.T) {
 			}
 			var want []int
 			for i := n; i > 0; i-- {
-				if want = append(want, i); list.Add(i) != nil || len(list.held) > heldItems {
-					t.Fatalf("%s: cannot add %d, or it holds %d", format, i, len(list.held))
+				want = append(want, i)
+				if list.Add(i) != nil || len(list.buffered) > maxBuffered {
+					t.Fatalf("%s: cannot add %d, or it holds %d", format, i, len(list.buffered))
 				}
 			}
-			if n <= heldItems {
+			if n <= maxBuffered {
 				slices.Sort(want)
 			}
 			if err := list.End(map[string]int{"count": n}); err != nil {
@@ -67,7 +69,7 @@ func decodeListing(format output.Format, text []byte) (l decodedListing, err err
 	default:
 		rows, err := csv.NewReader(bytes.NewReader(text)).ReadAll()
 		for _, row := range rows {
-			if n, notNumber := strconv.Atoi(row[0]); notNumber == nil {
+			if n, parseErr := strconv.Atoi(row[0]); parseErr == nil {
 				l.Items = append(l.Items, n)
 			} else {
 				l.Name = row[0]

@@ -1,7 +1,8 @@
-// Package parts finds the mistakes that teams make when they share a domain with `merge: true`.
+// Package parts detects conflicts between teams that share a domain with `merge: true`.
 //
-// The cluster knows a part by its file name, but two teams can both have a limits.yaml, and one team's file can have
-// been stored as pay/limits.yaml. No top-level descriptor may be in two parts, so descriptors tell whose part it is.
+// The cluster identifies a part by its file name, but two teams can both have a limits.yaml, and one team's file may
+// have been stored as pay/limits.yaml. A top-level descriptor can be in only one part, so the descriptors show who owns
+// it.
 package parts
 
 import (
@@ -26,14 +27,14 @@ func FileName(name string, stored []quota.Source) string {
 	return name + ".yaml"
 }
 
-// Clash is a stored document that is in the way of the given ones.
+// Clash is a stored document that conflicts with the given ones.
 type Clash struct {
 	Domain, File string
 	// Descriptors are the top-level descriptors concerned, like user or path=/pay.
 	Descriptors []string
 }
 
-// Clashes are all that Compare has found.
+// Clashes is the result of Compare.
 type Clashes struct {
 	// Overwritten would be replaced because of their file name, although they share no descriptor with the given ones.
 	Overwritten []Clash
@@ -51,7 +52,8 @@ func Compare(stored, given []quota.Source) (found Clashes, err error) {
 	for _, p := range ours {
 		domains = append(domains, p.Domain)
 	}
-	if stored, err = rules.OnlyDomains(stored, domains...); err != nil {
+	stored, err = rules.OnlyDomains(stored, domains...)
+	if err != nil {
 		return found, err
 	}
 	theirs, err := read(stored)
@@ -82,7 +84,7 @@ func Compare(stored, given []quota.Source) (found Clashes, err error) {
 	return found, nil
 }
 
-// part is all that one file has of one domain.
+// part combines the documents of one domain in one file.
 type part struct {
 	Clash
 	// isMain is true for the domain's document without `merge: true`, which is replaced regardless of file names.

@@ -10,7 +10,7 @@ import (
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
 
-// Difference is the answer of `rules diff`.
+// Difference is the output of `rules diff`.
 type Difference struct {
 	RulesVersion uint64   `json:"rules_version"`
 	Changes      []Change `json:"changes"`
@@ -48,7 +48,7 @@ func DrawChanges(w io.Writer, changes []Change) error {
 	return output.Columns(w, nil, rows)
 }
 
-// Applied is the answer of `rules apply` and `rules rollback`.
+// Applied is the output of `rules apply` and `rules rollback`.
 type Applied struct {
 	RulesVersion  uint64   `json:"rules_version"`
 	ConfigVersion uint64   `json:"config_version"`
@@ -57,7 +57,7 @@ type Applied struct {
 	Changes       []Change `json:"changes"`
 	KeysEffect
 	Outstanding show.Outstanding `json:"outstanding"`
-	// loss says what is lost, and is empty if nothing is.
+	// loss describes the limits and tokens that the edit removes, or is empty.
 	loss string
 }
 
@@ -76,19 +76,19 @@ func (result Applied) Draw(w io.Writer) error {
 		fmt.Fprintln(w, result.loss)
 	}
 	result.KeysEffect.Draw(w)
-	what := "no change"
+	outcome := "no change"
 	switch {
 	case result.Changed && result.DryRun:
-		what = "would change"
+		outcome = "would change"
 	case result.Changed:
-		what = "applied"
+		outcome = "applied"
 	}
 	if result.Changed && len(result.Changes) == 0 {
-		what += " in text only"
+		outcome += " in text only"
 	}
 	if !result.DryRun {
-		what += ", " + result.Outstanding.String()
+		outcome += ", " + result.Outstanding.String()
 	}
-	_, err := fmt.Fprintf(w, "rules version %d: %s\n", result.RulesVersion, what)
+	_, err := fmt.Fprintf(w, "rules version %d: %s\n", result.RulesVersion, outcome)
 	return err
 }

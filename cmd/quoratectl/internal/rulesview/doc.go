@@ -1,5 +1,5 @@
-// Package rulesview has what quoratectl prints of rules: their problems, their history, and what an edit changes.
+// Package rulesview formats quoratectl's output for rules: validation errors, history, and the effect of an edit.
 //
-// A function ToX turns an answer of the cluster into the type X. Its JSON and YAML are for scripts, and its method Draw
-// prints it for people.
+// Each function ToX converts an RPC response to the type X, which is marshaled as JSON or YAML for scripts. Its Draw
+// method prints the human-readable form.
 package rulesview

@@ -11,14 +11,14 @@ import (
 
 // edit is one line of `rules history`. Scripts depend on the JSON names.
 type edit struct {
-	RulesVersion  *uint64 `json:"rules_version"` // null for an edit of a region
+	RulesVersion  *uint64 `json:"rules_version"` // null for a region change
 	ConfigVersion uint64  `json:"config_version"`
 	Time          string  `json:"time"`
 	Who           string  `json:"who"`
-	Proven        bool    `json:"proven"` // by a certificate
+	Proven        bool    `json:"proven"` // Who was authenticated by a certificate
 	Change        string  `json:"change"`
 	Message       string  `json:"message"`
-	Kept          bool    `json:"kept"` // rules show and rules rollback have the documents
+	Kept          bool    `json:"kept"` // still available to rules show and rules rollback
 }
 
 func toEdit(e *quoratev1.Edit) edit {
@@ -32,7 +32,7 @@ func toEdit(e *quoratev1.Edit) edit {
 	return out
 }
 
-// History is the answer of `rules history`, the newest edit first.
+// History is the output of `rules history`, newest edit first.
 type History struct {
 	Edits []edit `json:"edits"`
 }
@@ -48,7 +48,8 @@ func ToHistory(a *quoratev1.ListEditsResponse) History {
 func (result History) Draw(w io.Writer) error {
 	var rows [][]string
 	for _, e := range result.Edits {
-		version, who := "", e.Who
+		version := ""
+		who := e.Who
 		if e.RulesVersion != nil {
 			version = show.Number(*e.RulesVersion)
 		}

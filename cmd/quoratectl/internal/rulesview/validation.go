@@ -24,7 +24,7 @@ func toProblems(all rules.Problems) []problem {
 	return out
 }
 
-// Validation is the answer of `rules validate`.
+// Validation is the output of `rules validate`.
 type Validation struct {
 	Valid    bool      `json:"valid"`
 	Rules    int       `json:"rules"`

@@ -9,14 +9,14 @@ import (
 	"time"
 )
 
-// timeOfDay ends a text. Its groups are hours and minutes, seconds, the half of the day, and all the rest.
+// timeOfDay matches a time at the end of a string. It captures hours and minutes, seconds, AM or PM, and the remainder.
 var timeOfDay = regexp.MustCompile(`(?i)(?:T|,? +(?:at +)?)(\d?\d:\d\d)(?:(:\d\d)(?:[.,]\d+)?)?` +
 	`(?:[ \x{a0}\x{202f}]?([AP])\.?M\b\.?)? *(.*)$`)
 
-// clock is a time of day as it is written. The zero value is none.
+// clock is an unparsed time of day. The zero value means that there is none.
 type clock struct {
-	minutes, seconds, half string
-	// rest must be understood as a zone.
+	minutes, seconds, meridiem string
+	// rest is the text after the time. It must parse as a time zone.
 	rest string
 }
 
@@ -29,27 +29,29 @@ func cutClock(text string) (day string, at clock) {
 	if m == nil {
 		return text, clock{}
 	}
-	at = clock{minutes: m[1], seconds: cmp.Or(m[2], ":00"), half: strings.ToUpper(m[3]), rest: m[4]}
+	at = clock{minutes: m[1], seconds: cmp.Or(m[2], ":00"), meridiem: strings.ToUpper(m[3]), rest: m[4]}
 	return text[:len(text)-len(m[0])], at
 }
 
-// on returns the time on a date, as if it were in UTC.
+// on combines the time with a date, as a wall clock time in UTC.
 func (at clock) on(date string) (time.Time, error) {
-	layout, text := time.DateTime, date+" "+at.minutes+at.seconds
-	if at.half != "" {
-		layout, text = "2006-01-02 3:04:05 PM", text+" "+at.half+"M"
+	layout := time.DateTime
+	text := date + " " + at.minutes + at.seconds
+	if at.meridiem != "" {
+		layout = "2006-01-02 3:04:05 PM"
+		text = text + " " + at.meridiem + "M"
 	}
-	return time.Parse(layout, text) //nolint:wrapcheck // the caller has its own words
+	return time.Parse(layout, text) //nolint:wrapcheck // the caller replaces the error
 }
 
-// inZone returns the time at which the clocks of a zone show what those of UTC show at wall.
+// inZone reinterprets a wall clock time in the given zone.
 func inZone(wall time.Time, zone *time.Location) time.Time {
 	return time.Date(wall.Year(), wall.Month(), wall.Day(), wall.Hour(), wall.Minute(), wall.Second(), 0, zone)
 }
 
-// moment returns a date with a time of day. Midnight without a zone is how databases and spreadsheets write a plain
-// date, so it counts only in the form of ISO 8601.
-func (d *Dates) moment(c Cell, date string, at clock) (string, error) {
+// timestamp formats a date with a time of day. Databases and spreadsheets write a plain date as midnight without a
+// zone, so that counts as a time only in ISO 8601 form.
+func (d *Dates) timestamp(c Cell, date string, at clock) (string, error) {
 	wall, err := at.on(date)
 	if err != nil {
 		return "", fmt.Errorf("%s has an invalid time of day", c)
@@ -77,7 +79,7 @@ func (d *Dates) moment(c Cell, date string, at clock) (string, error) {
 	return t.UTC().Format(time.RFC3339), nil
 }
 
-// inZoneOfCell reads a time in the zone that the rest of its cell names. All of the rest must be about that zone.
+// inZoneOfCell interprets a time in the zone named by the rest of its cell, which must contain nothing else.
 func (d *Dates) inZoneOfCell(c Cell, wall time.Time, rest string) (time.Time, error) {
 	names, ok := zonesInCell(rest)
 	if ok && names[0].zone != nil {
@@ -100,7 +102,7 @@ func (d *Dates) inZoneOfCell(c Cell, wall time.Time, rest string) (time.Time, er
 		"or write the zone like UTC, +01:00 or Europe/Rome", c, Typed(rest))
 }
 
-// inAbbreviated reads a time like 1:30 PST. Dates.Zone must say which meaning the name has.
+// inAbbreviated interprets a time like 1:30 PST. Abbreviations are ambiguous, so Dates.Zone must be set.
 func (d *Dates) inAbbreviated(c Cell, wall time.Time, name string, a abbreviation) (time.Time, error) {
 	if d.Zone == nil {
 		return wall, &ZoneError{cell: c, name: name}
@@ -115,7 +117,8 @@ func (d *Dates) inAbbreviated(c Cell, wall time.Time, name string, a abbreviatio
 		name, d.Zone, inZone(wall, d.Zone).Format("-07:00"))
 }
 
-// inZoneOfHeader reads a time in the zone of its column. There a name like PST stands for all seasons.
+// inZoneOfHeader interprets a time in the zone named by its column header. There, a name like PST also covers daylight
+// saving time.
 func (d *Dates) inZoneOfHeader(c Cell, wall time.Time, header namedZone) (time.Time, error) {
 	zone := cmp.Or(header.zone, d.Zone)
 	if zone == nil {

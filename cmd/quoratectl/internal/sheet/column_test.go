@@ -76,13 +76,13 @@ func TestRowsCrossTheWindow(t *testing.T) {
 	}
 }
 
-// endless repeats a byte, and counts how often.
-type endless struct {
+// endlessReader repeats a byte forever, and counts the bytes read.
+type endlessReader struct {
 	b    byte
 	read int
 }
 
-func (e *endless) Read(p []byte) (int, error) {
+func (e *endlessReader) Read(p []byte) (int, error) {
 	for i := range p {
 		p[i] = e.b
 	}
@@ -94,7 +94,7 @@ func TestALongRowIsRefusedBeforeItsEnd(t *testing.T) {
 	for start, b := range map[string]byte{
 		"": 'x', "org,limit\n": ',', "org,limit\na,\"": 'x', `{"org": "`: 'x', `[{"org": "a"},`: ' ', `{"org": `: '1',
 	} {
-		rest := &endless{b: b}
+		rest := &endlessReader{b: b}
 		var last error
 		for _, err := range Rows(io.MultiReader(strings.NewReader(start), io.LimitReader(rest, 1<<30)), options) {
 			last = err
@@ -105,11 +105,12 @@ func TestALongRowIsRefusedBeforeItsEnd(t *testing.T) {
 	}
 }
 
-// checkColumns has columns as cells with " | " between, and wants their results likewise. "! text" is an error.
-func checkColumns(t *testing.T, cases map[string]string, judge func(texts []string) []string) {
+// checkColumns maps each column to its expected results, both separated by " | ". "! text" expects an error that
+// contains text.
+func checkColumns(t *testing.T, cases map[string]string, parse func(texts []string) []string) {
 	t.Helper()
 	for column, results := range cases {
-		have := judge(strings.Split(column, " | "))
+		have := parse(strings.Split(column, " | "))
 		for i, want := range strings.Split(results, " | ") {
 			part, fails := strings.CutPrefix(want, "! ")
 			if have[i] != want && !(fails && strings.HasPrefix(have[i], "!") && strings.Contains(have[i], part)) {
@@ -119,8 +120,8 @@ func checkColumns(t *testing.T, cases map[string]string, judge func(texts []stri
 	}
 }
 
-// judged observes all cells of a column, and then reads them.
-func judged(name string, k kind, texts []string, observe func(Cell), read func(Cell) string) (results []string) {
+// parseColumn observes all cells of a column, and then parses them.
+func parseColumn(name string, k kind, texts []string, observe func(Cell), read func(Cell) string) (results []string) {
 	for _, text := range texts {
 		observe(newCell(name, text, k))
 	}
@@ -133,7 +134,7 @@ func judged(name string, k kind, texts []string, observe func(Cell), read func(C
 func dateColumn(name string, flags Dates) func([]string) []string {
 	return func(texts []string) []string {
 		d := flags
-		return judged(name, typedText, texts, d.Observe, func(c Cell) string { return outcome(d.Date(c)) })
+		return parseColumn(name, typedText, texts, d.Observe, func(c Cell) string { return outcome(d.Date(c)) })
 	}
 }
 
@@ -184,7 +185,7 @@ func TestAColumnOfNumbersIsJudgedAsAWhole(t *testing.T) {
 	column := func(k kind, whole bool, mark string) func([]string) []string {
 		return func(texts []string) []string {
 			n := Numbers{Mark: mark}
-			return judged("", k, texts, func(c Cell) { n.Observe(c, whole) }, func(c Cell) string {
+			return parseColumn("", k, texts, func(c Cell) { n.Observe(c, whole) }, func(c Cell) string {
 				if whole {
 					return outcome(n.Whole(c, 1<<32))
 				}
@@ -203,7 +204,7 @@ func TestAColumnOfNumbersIsJudgedAsAWhole(t *testing.T) {
 		"1.125 | 12.5 | -0.25": "1.125 | 12.5 | -0.25", "1.125 | 12,5": "1125 | 12.5",
 		"1,125 | 750":            "! could be 1125, or 1.125",
 		"$5 | 1e3 | 99999999999": "! not a number | ! not a number | ! too large",
-	}, column(betweenTabs, false, ""))
+	}, column(tabSeparated, false, ""))
 }
 
 func TestAColumnOfKeysIsJudgedAsAWhole(t *testing.T) {
@@ -217,7 +218,7 @@ func TestAColumnOfKeysIsJudgedAsAWhole(t *testing.T) {
 		"\xe8\xe2\xe0\xed | k\x9aln":    "! --encoding | ! --encoding",
 	}, func(texts []string) []string {
 		var k Keys
-		return judged("", typedText, texts, k.Observe, func(c Cell) string { return outcome(k.Value(c)) })
+		return parseColumn("", typedText, texts, k.Observe, func(c Cell) string { return outcome(k.Value(c)) })
 	})
 	named := Options{Known: isKnown, Encoding: charmap.Windows1251}
 	for row := range Rows(strings.NewReader("org,limit\n\xe8\xe2\xe0\xed,5"), named) {

@@ -7,10 +7,10 @@ import (
 	"github.com/quorate/quorate/cmd/internal/output"
 )
 
-// CSV has no escapes, so an export percent-encodes a key whose control characters would do harm: a NUL between a and b
-// gives a%00b. A key that really is a%00b stays as it is. The row's account tells the two apart.
+// CSV has no escape sequences, so an export percent-encodes keys with unsafe control characters: a NUL between a and b
+// becomes a%00b. A key that is literally a%00b is left unchanged. The row's account id tells the two apart.
 
-// NeedsEncoding reports whether a file for the audience cannot have a value as it is.
+// NeedsEncoding reports whether value is unsafe to write unencoded for this audience.
 func (a Audience) NeedsEncoding(value string) bool {
 	if breaksCopy(value) {
 		return true
@@ -19,8 +19,8 @@ func (a Audience) NeedsEncoding(value string) bool {
 	return a != Program && strings.ContainsFunc(value, harmful)
 }
 
-// breaksCopy reports whether PostgreSQL cannot load a value. Its text has no NUL, and psql takes a line with only \.
-// for the end of the data, even between quotes.
+// breaksCopy reports whether value would break PostgreSQL's COPY. Its text type cannot hold NUL, and psql treats a line
+// with only \. as the end of the data, even inside quotes.
 func breaksCopy(value string) bool {
 	return strings.Contains(value, "\x00") || strings.Contains(value, "\n\\.\n") || strings.Contains(value, "\n\\.\r\n")
 }
@@ -38,7 +38,7 @@ func EncodeControls(value string) string {
 	return b.String()
 }
 
-// IsExportOf reports whether the cell is how some export writes a value with control characters.
+// IsExportOf reports whether value contains control characters, and the cell is one of its exported forms.
 func (c Cell) IsExportOf(value string) bool {
 	if !strings.ContainsFunc(value, output.IsControl) {
 		return false
@@ -48,5 +48,5 @@ func (c Cell) IsExportOf(value string) bool {
 			return true
 		}
 	}
-	return c.text == value || c.text == strings.ReplaceAll(value, "\r\n", "\n") // readers of CSV unify line ends
+	return c.text == value || c.text == strings.ReplaceAll(value, "\r\n", "\n") // CSV readers normalize line endings
 }

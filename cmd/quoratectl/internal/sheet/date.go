@@ -9,10 +9,10 @@ import (
 	"time"
 )
 
-// Order is that of day, month and year in a date like 3/4/26.
+// Order is the order of day, month and year in a date like 3/4/26.
 type Order string
 
-// The orders.
+// The supported orders.
 const (
 	DayFirst   Order = "dmy"
 	MonthFirst Order = "mdy"
@@ -23,22 +23,22 @@ var orders = []Order{MonthFirst, DayFirst, YearFirst}
 
 var (
 	yearFirst = regexp.MustCompile(`^(\d{4}) ?[-/.年년] ?(\d\d?) ?[-/.月월] ?(\d\d?)[.日일]?$`)
-	// numeric is a date whose order its form does not tell.
+	// numeric matches an all-numeric date, whose order is ambiguous.
 	numeric  = regexp.MustCompile(`^(\d\d?)([-/.]) ?(\d\d?)[-/.] ?(\d{4}|\d\d)\.?$`)
 	unixTime = regexp.MustCompile(`^(\d{9,10}|\d{12,13})(?:[.,]\d+)?$`)
 )
 
-// Dates judges a column of dates as a whole: 1/17/2026 says that 3/4/2026 is in March. Observe all its cells before you
-// read any. The zero value judges each alone.
+// Dates parses dates, inferring their format from the whole column: 1/17/2026 implies that 3/4/2026 is in March. Call
+// Observe on every cell before parsing any. The zero value parses each cell in isolation.
 type Dates struct {
-	// Order is empty if the cells decide.
+	// Order is inferred from the cells if it is empty.
 	Order Order
-	// Zone is that of the times for which neither the cell nor the header names one. With nil they stay without.
+	// Zone is the default for times whose cell and header specify none. If it is nil, they are returned without a zone.
 	Zone *time.Location
 
-	// possible has the orders that fit all numeric dates of a form, by its separator and the length of its last part.
+	// possible holds the orders consistent with all observed dates, keyed by numericDate.form.
 	possible map[string][]Order
-	// headers has what the name of each column says about the zone.
+	// headers caches the time zone found in each column name.
 	headers map[string]namedZone
 }
 
@@ -55,8 +55,8 @@ func toNumeric(text string) (numericDate, bool) {
 
 func (n numericDate) form() string { return n.separator + strconv.Itoa(len(n.third)) }
 
-// in returns the date in an order, "" if the calendar does not have it.
-func (n numericDate) in(o Order) string {
+// inOrder interprets the date in the given order. It returns "" if the result is not a valid date.
+func (n numericDate) inOrder(o Order) string {
 	switch {
 	case o == DayFirst:
 		return calendarDate(n.third, n.second, n.first)
@@ -68,15 +68,16 @@ func (n numericDate) in(o Order) string {
 	return ""
 }
 
-// fitting returns those of some orders in which the date exists. A day is not taken for a year that is far ahead.
-func (n numericDate) fitting(some []Order) []Order {
-	return slices.DeleteFunc(slices.Clone(some), func(o Order) bool {
-		date := n.in(o)
+// validOrders returns the candidates in which the date is valid. It rules out YearFirst if that would put the date far
+// in the future.
+func (n numericDate) validOrders(candidates []Order) []Order {
+	return slices.DeleteFunc(slices.Clone(candidates), func(o Order) bool {
+		date := n.inOrder(o)
 		return date == "" || o == YearFirst && date > strconv.Itoa(time.Now().Year()+2)
 	})
 }
 
-// calendarDate returns a date like 2026-01-17, "" if there is none. Years of two digits are from 1969 to 2068.
+// calendarDate returns a date like 2026-01-17, or "" if it is invalid. Two-digit years range from 1969 to 2068.
 func calendarDate(year, month, day string) string {
 	layout := "2006 1 2"
 	if len(year) == 2 {
@@ -89,7 +90,7 @@ func calendarDate(year, month, day string) string {
 	return date.Format(time.DateOnly)
 }
 
-// Observe takes note of a cell.
+// Observe narrows down the column's format with one cell.
 func (d *Dates) Observe(c Cell) {
 	if d.possible == nil {
 		d.possible = map[string][]Order{}
@@ -100,17 +101,17 @@ func (d *Dates) Observe(c Cell) {
 	}
 	day, _ := cutClock(c.Plain())
 	n, ok := toNumeric(day)
-	if !ok || len(n.fitting(orders)) == 0 {
+	if !ok || len(n.validOrders(orders)) == 0 {
 		return
 	}
 	before, seen := d.possible[n.form()]
 	if !seen {
 		before = orders
 	}
-	d.possible[n.form()] = n.fitting(before)
+	d.possible[n.form()] = n.validOrders(before)
 }
 
-// Date is Dates.Date for a cell by itself.
+// Date is like Dates.Date for a single cell.
 func (c Cell) Date() (string, error) { return new(Dates).Date(c) }
 
 // Date returns a cell as a date like 2026-01-17, or as a time like 2026-01-17T09:30:00. A time whose zone is known, or
@@ -121,7 +122,7 @@ func (d *Dates) Date(c Cell) (string, error) {
 		if isPackedTime(m[1]) {
 			return "", fmt.Errorf("%s could be a Unix timestamp or a date and time; use a value like 2026-01-17T09:30:00Z", c)
 		}
-		n, _ := strconv.ParseInt(m[1], 10, 64) // the pattern has digits only
+		n, _ := strconv.ParseInt(m[1], 10, 64) // the pattern matches only digits
 		if len(m[1]) > 10 {
 			n /= 1000
 		}
@@ -132,19 +133,19 @@ func (d *Dates) Date(c Cell) (string, error) {
 	if err != nil || at == (clock{}) {
 		return date, err
 	}
-	return d.moment(c, date, at)
+	return d.timestamp(c, date, at)
 }
 
-// isPackedTime reports whether digits are like 202601170930, or like that without the minutes.
+// isPackedTime reports whether digits could be YYYYMMDDhhmm or YYYYMMDDhh.
 func isPackedTime(digits string) bool {
 	_, err := time.Parse("200601021504"[:min(len(digits), 12)], digits)
 	return err == nil && strings.HasPrefix(digits, "20")
 }
 
-// day returns the date of a cell's text without its time.
+// day parses the date part of a cell.
 func (d *Dates) day(c Cell, text string) (string, error) {
 	if n, ok := toNumeric(text); ok {
-		return d.settle(c, n)
+		return d.resolve(c, n)
 	}
 	var date string
 	m := yearFirst.FindStringSubmatch(text)
@@ -168,10 +169,11 @@ func (d *Dates) day(c Cell, text string) (string, error) {
 	return date, nil
 }
 
-// settle returns the one meaning that a numeric date has in its column. With dots the day is first, if it can be.
-func (d *Dates) settle(c Cell, n numericDate) (string, error) {
+// resolve returns the only reading of a numeric date that is consistent with its column. Dotted dates default to day
+// first.
+func (d *Dates) resolve(c Cell, n numericDate) (string, error) {
 	if d.Order != "" {
-		if date := n.in(d.Order); date != "" {
+		if date := n.inOrder(d.Order); date != "" {
 			return date, nil
 		}
 		return "", fmt.Errorf("%s is not a valid date in the order %s", c, d.Order)
@@ -181,29 +183,29 @@ func (d *Dates) settle(c Cell, n numericDate) (string, error) {
 	if len(possible) == 0 {
 		possible = orders
 	}
-	possible = n.fitting(possible)
+	possible = n.validOrders(possible)
 	if n.separator == "." && !isMixed && slices.Contains(possible, DayFirst) {
-		return n.in(DayFirst), nil
+		return n.inOrder(DayFirst), nil
 	}
-	var meanings []string
+	var readings []string
 	for _, o := range possible {
-		if date := n.in(o); !slices.Contains(meanings, date) {
-			meanings = append(meanings, date)
+		if date := n.inOrder(o); !slices.Contains(readings, date) {
+			readings = append(readings, date)
 		}
 	}
-	switch len(meanings) {
+	switch len(readings) {
 	case 0:
 		return "", fmt.Errorf("%s is not a valid date", c)
 	case 1:
-		return meanings[0], nil
+		return readings[0], nil
 	}
-	return "", &OrderError{cell: c, meanings: meanings, isMixed: isMixed, shortYear: len(n.third) == 2}
+	return "", &OrderError{cell: c, readings: readings, isMixed: isMixed, shortYear: len(n.third) == 2}
 }
 
-// OrderError means that a date has several meanings, of which an Order would choose one.
+// OrderError means that a date is ambiguous without an explicit Order.
 type OrderError struct {
 	cell               Cell
-	meanings           []string
+	readings           []string
 	isMixed, shortYear bool
 }
 
@@ -215,5 +217,5 @@ func (e *OrderError) Error() string {
 	case e.shortYear:
 		why = ", because its year has two digits"
 	}
-	return fmt.Sprintf("%s could be %s%s; write it in that form", e.cell, strings.Join(e.meanings, " or "), why)
+	return fmt.Sprintf("%s could be %s%s; write it in that form", e.cell, strings.Join(e.readings, " or "), why)
 }

@@ -8,13 +8,13 @@ import (
 )
 
 var (
-	// rule is a line that a database or Markdown draws around the header and the rows.
-	rule = regexp.MustCompile(`^[ \t+|:,;\x{2500}-\x{257f}]*[-=─═━]{2}[-= \t+|:,;\x{2500}-\x{257f}]*$`)
-	// footer ends the table of psql in any language, or of mysql. One of its groups has the number of rows.
+	// horizontalRule matches a table border drawn by a database shell or in Markdown.
+	horizontalRule = regexp.MustCompile(`^[ \t+|:,;\x{2500}-\x{257f}]*[-=─═━]{2}[-= \t+|:,;\x{2500}-\x{257f}]*$`)
+	// footer matches the row count that psql (in any language) or mysql prints after a table. One group captures it.
 	footer = regexp.MustCompile(`^(?:\((\d+) ?[\pL ]+\)|(\d+) rows? (?:in set|selected).*)$`)
-	// chatter is what else these programs print after a table, or the end of a block of code in Markdown.
-	chatter = regexp.MustCompile(`^(?:Time: [\d.,]+ ms.*|Bye|` + "```" + `|\w+(?:=\*?[#>]| \[.*\]>|>) *)$`)
-	// vertical begins a record that has a line for each column.
+	// shellOutput matches other lines that follow a table: timings, prompts, or a Markdown code fence.
+	shellOutput = regexp.MustCompile(`^(?:Time: [\d.,]+ ms.*|Bye|` + "```" + `|\w+(?:=\*?[#>]| \[.*\]>|>) *)$`)
+	// vertical matches the start of expanded output, which has one line per column.
 	vertical = regexp.MustCompile(`(?m)^(?:-\[ RECORD 1 \]|\*+ 1\. row \*+)`)
 )
 
@@ -23,16 +23,16 @@ var (
 	errWrapped  = errors.New("a cell continues on the next line; print the table with psql --csv")
 )
 
-// IsRule reports whether a line is one that tables have around their header.
-func IsRule(line string) bool { return rule.MatchString(line) }
+// IsRule reports whether a line is a horizontal table border.
+func IsRule(line string) bool { return horizontalRule.MatchString(line) }
 
-// splitDrawn returns the first record of a text in a drawn table, which has no quotes. A cell may have a bar, because
-// the real ones stand below those of the header.
+// splitDrawn parses the first record of a table with borders, which has no quoting. A cell may contain a pipe, because
+// the real separators line up with the header's.
 func splitDrawn(text, header, separator string) (record, error) {
 	r, _ := split(text, separator, unquoted)
 	line, _ := firstLine(text)
 	if len(r.texts) > 1+strings.Count(header, separator) {
-		if texts, ok := cutBelow(line, header, separator); ok {
+		if texts, ok := splitAtHeader(line, header, separator); ok {
 			r.texts = texts
 		}
 	}
@@ -43,19 +43,19 @@ func splitDrawn(text, header, separator string) (record, error) {
 	return r, nil
 }
 
-// cutBelow cuts a line where the header has its separators. ok says that it has one at each of these places.
-func cutBelow(line, header, separator string) (texts []string, ok bool) {
-	letters := []rune(line)
+// splitAtHeader splits a line at the positions of the header's separators. ok is false if the line lacks one of them.
+func splitAtHeader(line, header, separator string) (texts []string, ok bool) {
+	runes := []rune(line)
 	from := 0
 	for i, r := range []rune(header) {
 		if string(r) != separator {
 			continue
 		}
-		if i >= len(letters) || letters[i] != r {
+		if i >= len(runes) || runes[i] != r {
 			return nil, false
 		}
-		texts = append(texts, string(letters[from:i]))
+		texts = append(texts, string(runes[from:i]))
 		from = i + 1
 	}
-	return append(texts, string(letters[from:])), true
+	return append(texts, string(runes[from:])), true
 }

@@ -8,16 +8,16 @@ import (
 	"strings"
 )
 
-// Audience is who reads a CSV file. It is a flag.
+// Audience is the intended consumer of a CSV file. It implements pflag.Value.
 type Audience string
 
-// The audiences.
+// The supported audiences.
 const (
 	// Anybody gets values unchanged, unless a spreadsheet would run them as a formula or lose their spaces.
 	Anybody Audience = ""
-	// Program gets all values without marks.
+	// Program gets all values without text guards.
 	Program Audience = "program"
-	// Spreadsheet gets a mark also on the values that it would take for a number, a date or an error.
+	// Spreadsheet also gets a text guard on values that it would convert to a number, a date or an error.
 	Spreadsheet Audience = "spreadsheet"
 )
 
@@ -37,25 +37,25 @@ func (a *Audience) String() string { return string(*a) }
 func (*Audience) Type() string { return "program|spreadsheet" }
 
 const (
-	numberSigns = `[\d\s.,:/()%$€£¥+-]`
+	numberChars = `[\d\s.,:/()%$€£¥+-]`
 	monthWord   = `(?:jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec|mär|mai|okt|dez)[a-z]*`
 )
 
 var (
-	// converted is what a spreadsheet takes for a number, a date, a time or a truth value.
-	converted = regexp.MustCompile(`^(?i:true|false|wahr|falsch|vrai|faux|` +
-		numberSigns + `*(?:` + monthWord + `)?` + numberSigns + `*\d` + numberSigns + `*` +
+	// autoConverted matches values that a spreadsheet converts to a number, date, time or boolean.
+	autoConverted = regexp.MustCompile(`^(?i:true|false|wahr|falsch|vrai|faux|` +
+		numberChars + `*(?:` + monthWord + `)?` + numberChars + `*\d` + numberChars + `*` +
 		`(?:e[+-]?\d+|[ap]m?|` + monthWord + `)?)$`)
-	// A spreadsheet that expects semicolons or tabs does not see the quotes of a cell that follows a comma. For it, a
-	// new cell begins after each of these signs.
+	// A spreadsheet that splits at semicolons or tabs ignores the quotes of a cell that follows a comma. A formula can
+	// therefore start after any of these characters.
 	formulaInside = regexp.MustCompile(`([;\t\r\n])([ "']*[=+@-])`)
-	markedInside  = regexp.MustCompile(`([;\t\r\n])'([ "']*[=+@-])`)
+	guardedInside = regexp.MustCompile(`([;\t\r\n])'([ "']*[=+@-])`)
 	// textFormula is a text guard that many exports write: ="007".
 	textFormula = regexp.MustCompile(`^= ?"((?:[^"]|"")*)"$`)
 )
 
-// Text returns a value for a cell of text. It marks with an apostrophe what would not stay text for the audience, and
-// Keys.Value removes these marks again.
+// Text escapes a value for a text cell. It adds an apostrophe (a text guard) wherever the audience would not treat the
+// value as text. Keys.Value reverses this.
 func (a Audience) Text(value string) string {
 	if a == Program {
 		return value
@@ -64,16 +64,17 @@ func (a Audience) Text(value string) string {
 	if strings.ContainsAny(value, ";\t\r\n") {
 		text = formulaInside.ReplaceAllString(value, "$1'$2")
 	}
-	looksMarked := strings.HasPrefix(value, "'") && mayBeMarked(value)
-	isConverted := a == Spreadsheet && (converted.MatchString(value) || doubtful.MatchString(value))
-	if needsMark(value) || looksMarked || isConverted {
+	looksGuarded := strings.HasPrefix(value, "'") && mayBeGuarded(value)
+	isConverted := a == Spreadsheet && (autoConverted.MatchString(value) || spreadsheetArtifact.MatchString(value))
+	if needsGuard(value) || looksGuarded || isConverted {
 		return "'" + text
 	}
 	return text
 }
 
-// needsMark reports whether a value, after any apostrophes, is a formula, has spaces around it, or looks rounded.
-func needsMark(value string) bool {
+// needsGuard reports whether value, ignoring leading apostrophes, is a formula, has surrounding white space, or looks
+// like scientific notation.
+func needsGuard(value string) bool {
 	bare := strings.TrimLeft(value, "'")
 	switch {
 	case bare == "":
@@ -84,20 +85,21 @@ func needsMark(value string) bool {
 	return strings.Contains(bare, "+") && rounded.MatchString(bare)
 }
 
-// mayBeMarked reports whether an apostrophe before a value is a text guard.
-func mayBeMarked(value string) bool {
+// mayBeGuarded reports whether an apostrophe before value would be read as a text guard.
+func mayBeGuarded(value string) bool {
 	bare := strings.TrimLeft(value, "'")
 	if bare == "" {
 		return false
 	}
-	return needsMark(bare) || isDigits(bare[:1]) || converted.MatchString(bare) || doubtful.MatchString(bare)
+	return needsGuard(bare) || isDigits(bare[:1]) || autoConverted.MatchString(bare) ||
+		spreadsheetArtifact.MatchString(bare)
 }
 
-func unmarkInside(text string) string {
+func removeInnerGuards(text string) string {
 	if !strings.Contains(text, "'") {
 		return text
 	}
-	return markedInside.ReplaceAllString(text, "$1$2")
+	return guardedInside.ReplaceAllString(text, "$1$2")
 }
 
 // cutFormula returns the text in a textFormula.
@@ -112,8 +114,8 @@ func cutFormula(text string) (inner string, ok bool) {
 	return strings.ReplaceAll(m[1], `""`, `"`), true
 }
 
-// Write writes rows as CSV. Unlike encoding/csv, it also puts quotes around cells with a semicolon or a tab, at which
-// spreadsheets split, too.
+// Write writes rows as CSV. Unlike encoding/csv, it also quotes cells that contain a semicolon or tab, because
+// spreadsheets may split at those.
 func Write(w io.Writer, rows [][]string) error {
 	out := bufio.NewWriter(w)
 	for _, row := range rows {
@@ -124,9 +126,9 @@ func Write(w io.Writer, rows [][]string) error {
 			if strings.ContainsAny(cell, ",;\t\"\r\n") || strings.HasPrefix(cell, " ") || cell == `\.` {
 				cell = `"` + strings.ReplaceAll(cell, `"`, `""`) + `"`
 			}
-			_, _ = out.WriteString(cell) // Flush has the error
+			_, _ = out.WriteString(cell) // Flush reports any error
 		}
 		fmt.Fprintln(out)
 	}
-	return out.Flush() //nolint:wrapcheck // the callers know what they write
+	return out.Flush() //nolint:wrapcheck // the callers add the context
 }

@@ -6,18 +6,18 @@ import (
 )
 
 var (
-	// markdownRule is the line below the header of a table in Markdown. Databases draw theirs with other signs.
+	// markdownRule matches the delimiter row of a Markdown table. Database shells use other characters.
 	markdownRule = regexp.MustCompile(`^[ \t|:-]*\|[ \t|:-]*$`)
-	code         = regexp.MustCompile("^`([^`]+)`$")
-	// emphasis is a whole text in bold or italics, or a link. Its first group that is not empty has the text.
+	inlineCode   = regexp.MustCompile("^`([^`]+)`$")
+	// emphasis matches text that is entirely bold, italic or a link. Its only non-empty group is the inner text.
 	emphasis = regexp.MustCompile(`^(?:\*{1,3}([^*]+)\*{1,3}|\[([^\]]+)\]\([^()]*\)|<([^<> ]+@[^<> ]+)>)$`)
 	escape   = regexp.MustCompile(`\\([_*#.|\[\]-])`)
 )
 
-// Rendered returns a text in Markdown as a reader sees it. Marks that do not enclose all of it stay.
+// Rendered strips the Markdown formatting around text, and unescapes it. Partial formatting is kept.
 func Rendered(text string) string {
 	bare := strings.TrimSpace(text)
-	if m := code.FindStringSubmatch(bare); m != nil {
+	if m := inlineCode.FindStringSubmatch(bare); m != nil {
 		return m[1]
 	}
 	if m := emphasis.FindStringSubmatch(bare); m != nil {

@@ -7,7 +7,7 @@ import (
 	"strings"
 )
 
-// monthNames are those of English, German, French, Spanish, Italian, Portuguese and Dutch.
+// monthNames lists each month in English, German, French, Spanish, Italian, Portuguese and Dutch.
 var monthNames = [12]string{
 	"january januar jänner janvier enero gennaio janeiro januari",
 	"february februar février fevrier febrero febbraio fevereiro februari",
@@ -23,20 +23,19 @@ var monthNames = [12]string{
 	"december dezember décembre diciembre dicembre dezembro",
 }
 
-// monthOf has the number of the month for each beginning of a name from three letters on, and "" for a beginning that
-// several months share.
-var monthOf = func() map[string]string {
+// monthByPrefix maps every prefix of three or more letters to its month number, or to "" if it is ambiguous.
+var monthByPrefix = func() map[string]string {
 	all := map[string]string{}
 	for i, names := range monthNames {
 		month := strconv.Itoa(i + 1)
 		for name := range strings.FieldsSeq(names) {
 			letters := []rune(name)
 			for n := 3; n <= len(letters); n++ {
-				start := string(letters[:n])
-				if other, taken := all[start]; taken && other != month {
-					all[start] = ""
+				prefix := string(letters[:n])
+				if other, taken := all[prefix]; taken && other != month {
+					all[prefix] = ""
 				} else {
-					all[start] = month
+					all[prefix] = month
 				}
 			}
 		}
@@ -45,9 +44,9 @@ var monthOf = func() map[string]string {
 }()
 
 var (
-	// datePart is a word, a number, or a sign that does not separate the parts of a date.
+	// datePart matches a word, a number, or any symbol other than a date separator.
 	datePart = regexp.MustCompile(`\pL+|\d+|[^\s\x{a0}\x{202f},./'’-]`)
-	// fillers can stand between the parts of a date: 17th of January, 17 de enero.
+	// fillers are ignored between the parts of a date: 17th of January, 17 de enero.
 	fillers  = strings.Fields("st nd rd th of de del er º the feira")
 	weekdays = strings.Fields("monday tuesday wednesday thursday friday saturday sunday " +
 		"montag dienstag mittwoch donnerstag freitag samstag sonnabend sonntag " +
@@ -56,17 +55,17 @@ var (
 		"maandag dinsdag woensdag donderdag vrijdag zaterdag zondag")
 )
 
-// isWeekday reports whether a word is the name of one, or two or more of its first letters.
+// isWeekday reports whether word is a weekday, or an abbreviation of two or more letters.
 func isWeekday(word string) bool {
 	return len(word) > 1 && slices.ContainsFunc(weekdays, func(name string) bool { return strings.HasPrefix(name, word) })
 }
 
-// namedDate returns the parts of a date that has the name of its month, and may begin with a weekday. Of two short
-// numbers the day is the first, unless the order says otherwise.
+// namedDate parses a date with a month name and an optional leading weekday. Of two short numbers, the first is the day
+// unless the order is YearFirst.
 func namedDate(text string, o Order) (year, month, day string, ok bool) {
 	var numbers []string
 	words := datePart.FindAllString(strings.ToLower(text), -1)
-	isMonth := func(word string) bool { return monthOf[word] != "" }
+	isMonth := func(word string) bool { return monthByPrefix[word] != "" }
 	if len(words) > 0 && isWeekday(words[0]) && slices.ContainsFunc(words[1:], isMonth) { // "mar" is both
 		words = words[1:]
 	}
@@ -75,7 +74,7 @@ func namedDate(text string, o Order) (year, month, day string, ok bool) {
 		case isDigits(word):
 			numbers = append(numbers, word)
 		case isMonth(word) && month == "":
-			month = monthOf[word]
+			month = monthByPrefix[word]
 		case !slices.Contains(fillers, word):
 			return "", "", "", false
 		}

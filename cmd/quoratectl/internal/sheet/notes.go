@@ -9,10 +9,10 @@ import (
 	"github.com/quorate/quorate/cmd/internal/output"
 )
 
-// namedLines is how many lines Notes name.
-const namedLines = 100
+// maxNotes is how many notes are kept and printed.
+const maxNotes = 100
 
-// Notes are what a command says about lines of its file.
+// Notes collects diagnostics about the lines of an input file.
 type Notes struct {
 	first []note
 	count int
@@ -23,15 +23,15 @@ type note struct {
 	text string
 }
 
-// Add keeps the notes on the first lines, in whichever order they come.
+// Add records a note. Notes may arrive in any order, and those with the lowest line numbers are kept.
 func (n *Notes) Add(line int, text string) {
 	n.count++
 	i, _ := slices.BinarySearchFunc(n.first, line+1, func(x note, line int) int { return cmp.Compare(x.line, line) })
 	n.first = slices.Insert(n.first, i, note{line, text})
-	n.first = n.first[:min(len(n.first), namedLines)]
+	n.first = n.first[:min(len(n.first), maxNotes)]
 }
 
-// Len counts all notes, also those that are not kept.
+// Len returns the number of notes added, including those that were dropped.
 func (n *Notes) Len() int { return n.count }
 
 // Text returns a line like FILE:3: TEXT for each note.

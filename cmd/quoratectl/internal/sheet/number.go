@@ -14,35 +14,37 @@ const (
 	periodGroups = `[1-9]\d{0,2}(?:\.\d{3})+`
 )
 
-// forms has the ways to write a number, by its decimal mark. The groups have the whole part and the decimals.
-var forms = map[string]*regexp.Regexp{
+// numberPatterns matches a number, by decimal separator. The groups capture the integer and fractional parts.
+var numberPatterns = map[string]*regexp.Regexp{
 	".": regexp.MustCompile(`^(\d+|` + spaceGroups + `|` + commaGroups + `)(?:\.(\d+))?$`),
 	",": regexp.MustCompile(`^(\d+|` + spaceGroups + `|` + periodGroups + `)(?:,(\d+))?$`),
 }
 
-// Numbers judges the numbers of a file as a whole: 1.500.000 says that 20.000 has no decimals. Observe all cells before
-// you read any. The zero value judges each alone.
+// Numbers parses numbers, inferring their format from the whole file: 1.500.000 implies that 20.000 is an integer. Call
+// Observe on every cell before parsing any. The zero value parses each cell in isolation.
 type Numbers struct {
-	// Mark is the decimal mark, "." or ",". If it is empty, the cells decide.
+	// Mark is the decimal separator, "." or ",". If it is empty, it is inferred from the cells.
 	Mark string
 
-	// point and comma say that some cell can have only this decimal mark.
+	// point and comma are set if some cell is valid only with that decimal separator.
 	point, comma bool
-	// bare says that a column of whole numbers has one like 500, so they are not written with three decimals.
-	bare bool
+	// hasShortInteger is set if an integer column contains a value like 500, which shows that integers are not padded
+	// to three decimals.
+	hasShortInteger bool
 }
 
-// Observe takes note of a cell. whole says that its column can have no decimals.
-func (n *Numbers) Observe(c Cell, whole bool) {
+// Observe narrows down the format with one cell. isInteger is set if its column allows only integers.
+func (n *Numbers) Observe(c Cell, isInteger bool) {
 	if c.kind == jsonNumber {
 		return
 	}
 	text, _ := cutSign(c.Plain())
 	if isDigits(text) {
-		n.bare = n.bare || whole && len(text) <= 3 && text[0] != '0'
+		n.hasShortInteger = n.hasShortInteger || isInteger && len(text) <= 3 && text[0] != '0'
 		return
 	}
-	point, comma := decimal(text, "."), decimal(text, ",")
+	point := normalizeDecimal(text, ".")
+	comma := normalizeDecimal(text, ",")
 	n.point = n.point || point != "" && comma == ""
 	n.comma = n.comma || comma != "" && point == ""
 }
@@ -51,9 +53,10 @@ func cutSign(text string) (rest string, negative bool) {
 	return strings.CutPrefix(strings.TrimPrefix(text, "+"), "-")
 }
 
-// decimal returns a number with a decimal mark like 1234.5, and "" if it is none.
-func decimal(text, mark string) string {
-	m := forms[mark].FindStringSubmatch(text)
+// normalizeDecimal converts a number with the given decimal separator to the form 1234.5, or returns "" if it is
+// invalid.
+func normalizeDecimal(text, mark string) string {
+	m := numberPatterns[mark].FindStringSubmatch(text)
 	if m == nil {
 		return ""
 	}
@@ -67,31 +70,32 @@ func keepDigit(r rune) rune {
 	return r
 }
 
-// read returns a cell like -1234.5, and "" if it is no number.
-func (n Numbers) read(c Cell, whole bool) (string, error) {
+// read normalizes a cell to the form -1234.5, or returns "" if it is not a number.
+func (n Numbers) read(c Cell, isInteger bool) (string, error) {
 	if c.kind == jsonNumber {
-		f, _ := strconv.ParseFloat(c.text, 64) // a number that is too large is infinite
+		f, _ := strconv.ParseFloat(c.text, 64) // an overflow yields infinity, which is clamped below
 		return strconv.FormatFloat(max(min(f, math.MaxFloat64), -math.MaxFloat64), 'f', -1, 64), nil
 	}
 	text, negative := cutSign(c.Plain())
 	if rounded.MatchString(text) {
 		return "", fmt.Errorf("%s is a number that a spreadsheet may have rounded; write all its digits", c)
 	}
-	number, err := n.unsigned(c, text, whole)
+	number, err := n.unsigned(c, text, isInteger)
 	if negative && number != "" {
 		number = "-" + number
 	}
 	return number, err
 }
 
-func (n Numbers) unsigned(c Cell, text string, whole bool) (string, error) {
+func (n Numbers) unsigned(c Cell, text string, isInteger bool) (string, error) {
 	if isDigits(text) {
 		return text, nil
 	}
 	if n.Mark != "" {
-		return decimal(text, n.Mark), nil
+		return normalizeDecimal(text, n.Mark), nil
 	}
-	point, comma := decimal(text, "."), decimal(text, ",")
+	point := normalizeDecimal(text, ".")
+	comma := normalizeDecimal(text, ",")
 	grouped := strings.Map(keepDigit, text)
 	switch {
 	case comma == "", point == comma:
@@ -103,7 +107,7 @@ func (n Numbers) unsigned(c Cell, text string, whole bool) (string, error) {
 		return point, nil
 	case n.comma:
 		return comma, nil
-	case whole && n.bare, point == grouped && c.groupsByCommas(whole):
+	case isInteger && n.hasShortInteger, point == grouped && c.groupsByCommas(isInteger):
 		return grouped, nil
 	}
 	fraction := point
@@ -114,20 +118,20 @@ func (n Numbers) unsigned(c Cell, text string, whole bool) (string, error) {
 		"and with more or fewer than three decimals", c, grouped, fraction)
 }
 
-// groupsByCommas reports whether 20,000 is twenty thousand if nothing else decides.
-func (c Cell) groupsByCommas(whole bool) bool {
-	return c.kind == typedText || whole && c.kind != decimalComma
+// groupsByCommas reports whether 20,000 means twenty thousand in the absence of other evidence.
+func (c Cell) groupsByCommas(isInteger bool) bool {
+	return c.kind == typedText || isInteger && c.kind != decimalComma
 }
 
-// Ambiguous reports whether a cell is a number that only a Mark would settle.
-func (n Numbers) Ambiguous(c Cell, whole bool) bool {
+// Ambiguous reports whether a cell is a number that cannot be parsed without an explicit Mark.
+func (n Numbers) Ambiguous(c Cell, isInteger bool) bool {
 	text, _ := cutSign(c.Plain())
-	_, err := n.unsigned(c, text, whole)
+	_, err := n.unsigned(c, text, isInteger)
 	return err != nil
 }
 
-// Whole returns a cell as a whole number up to most: 20000, 20,000, 20 000 or 20000.0.
-func (n Numbers) Whole(c Cell, most uint64) (uint64, error) {
+// Whole parses a cell as an integer from 0 to limit: 20000, 20,000, 20 000 or 20000.0.
+func (n Numbers) Whole(c Cell, limit uint64) (uint64, error) {
 	text, err := n.read(c, true)
 	if err != nil {
 		return 0, err
@@ -136,14 +140,14 @@ func (n Numbers) Whole(c Cell, most uint64) (uint64, error) {
 		return 0, fmt.Errorf("%s is not a non-negative integer; use a value like 20000", c)
 	}
 	number, err := strconv.ParseUint(text, 10, 64)
-	if err != nil || number > most {
-		return 0, fmt.Errorf("%s is too large: the maximum is %d", c, most)
+	if err != nil || number > limit {
+		return 0, fmt.Errorf("%s is too large: the maximum is %d", c, limit)
 	}
 	return number, nil
 }
 
-// Amount returns a cell as a number from -most to most, which may have decimals: 12.5 or 12,5.
-func (n Numbers) Amount(c Cell, most uint64) (float64, error) {
+// Amount parses a cell as a decimal number from -limit to limit: 12.5 or 12,5.
+func (n Numbers) Amount(c Cell, limit uint64) (float64, error) {
 	text, err := n.read(c, false)
 	if err != nil {
 		return 0, err
@@ -152,14 +156,14 @@ func (n Numbers) Amount(c Cell, most uint64) (float64, error) {
 		return 0, fmt.Errorf("%s is not a number; use a value like 20000 or 12.5, without a unit", c)
 	}
 	number, err := strconv.ParseFloat(text, 64)
-	if err != nil || math.Abs(number) > float64(most) {
-		return 0, fmt.Errorf("%s is too large: the maximum is %d", c, most)
+	if err != nil || math.Abs(number) > float64(limit) {
+		return 0, fmt.Errorf("%s is too large: the maximum is %d", c, limit)
 	}
 	return number, nil
 }
 
-// Number is Numbers.Whole for a cell by itself.
-func (c Cell) Number(most uint64) (uint64, error) { return Numbers{}.Whole(c, most) }
+// Number is like Numbers.Whole for a single cell.
+func (c Cell) Number(limit uint64) (uint64, error) { return Numbers{}.Whole(c, limit) }
 
-// Amount is Numbers.Amount for a cell by itself.
-func (c Cell) Amount(most uint64) (float64, error) { return Numbers{}.Amount(c, most) }
+// Amount is like Numbers.Amount for a single cell.
+func (c Cell) Amount(limit uint64) (float64, error) { return Numbers{}.Amount(c, limit) }

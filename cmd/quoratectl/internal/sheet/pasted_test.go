@@ -55,7 +55,7 @@ func TestTheGivenZoneMustFitAnAbbreviation(t *testing.T) {
 	}
 }
 
-func TestWhatACopyBringsIsNoPartOfAKey(t *testing.T) {
+func TestKeysWithPasteArtifactsAreRejected(t *testing.T) {
 	value := func(c Cell) string { return outcome(c.Value()) }
 	checkCells(t, typedText, value, map[string]string{
 		"o\u2060ne": "! U+2060", "'\u202aone": "! U+202A", "o\u00a0ne": "! U+00A0", "one\ufe0f": "! U+FE0F",
@@ -67,7 +67,7 @@ func TestWhatACopyBringsIsNoPartOfAKey(t *testing.T) {
 		`="NA"`: "NA", "=\"o\u200cne\"": "o\u200cne", "nadia": "nadia", "_one": "_one", "a_b_c": "a_b_c", "C#": "C#",
 		"AT&T": "AT&T", "/a/**/b/**": "/a/**/b/**", "株式会社": "株式会社", "-17": "-17",
 	})
-	checkCells(t, exactText, value, map[string]string{
+	checkCells(t, jsonString, value, map[string]string{
 		"one\u200e": "! U+200E", "None": "! missing", `="None"`: "None", `="one"`: `="one"`,
 	})
 }

@@ -5,34 +5,34 @@ import (
 	"strings"
 )
 
-// quoting is a way to write a quote in a cell.
+// quoting is a CSV dialect's way of escaping quotes.
 type quoting uint8
 
 const (
-	doubled  quoting = iota // as RFC 4180 has it; a quote inside a cell without quotes is just a quote
-	escaped                 // by a backslash, as in MySQL's INTO OUTFILE
-	sloppy                  // doubled, but a cell whose quotes do not enclose it within its line is as it stands
-	unquoted                // quotes mean nothing
+	doubled  quoting = iota // RFC 4180; a quote inside an unquoted cell is literal
+	escaped                 // with a backslash, as in MySQL's INTO OUTFILE
+	lenient                 // like doubled, but a cell that is not properly quoted within its line is literal
+	unquoted                // quotes are ordinary characters
 )
 
 var errQuote = errors.New(`a quote is not closed; enclose the cell in quotes, and double those inside it: "5"" disk"`)
 
-// record is the cells of one row.
+// record holds the raw fields of one row.
 type record struct {
 	texts []string
 	// misquoted are the indexes of the cells that begin with a quote that does not enclose them.
 	misquoted []int
-	// bytes and lines are what it takes of the file, with the end of its last line.
+	// bytes and lines are the record's size in the file, including the final line ending.
 	bytes, lines int
 }
 
-// firstLine returns the first line of a text without its end, and how many bytes it has with that.
+// firstLine returns the first line of text without its line ending, and its length including the ending.
 func firstLine(text string) (line string, bytes int) {
 	line, rest, _ := strings.Cut(text, "\n")
 	return strings.TrimRight(line, "\r"), len(text) - len(rest)
 }
 
-// split returns the first record of a text. ok is false if its quotes are not of this kind.
+// split parses the first record of text. ok is false if it is not valid in the given quoting.
 func split(text, separator string, q quoting) (r record, ok bool) {
 	line, end := firstLine(text)
 	lineEnd := len(line)
@@ -41,14 +41,15 @@ func split(text, separator string, q quoting) (r record, ok bool) {
 		n := len(cell)
 		if q != unquoted && strings.HasPrefix(strings.TrimLeft(cell, " "), `"`) {
 			within := text
-			if q == sloppy {
+			if q == lenient {
 				within = text[:lineEnd]
 			}
 			content, size, closed := unquote(within[at:], separator, q)
 			switch {
 			case closed:
-				cell, n = content, size
-			case q != sloppy:
+				cell = content
+				n = size
+			case q != lenient:
 				return record{}, false
 			default:
 				r.misquoted = append(r.misquoted, len(r.texts))
@@ -56,9 +57,10 @@ func split(text, separator string, q quoting) (r record, ok bool) {
 		}
 		r.texts = append(r.texts, cell)
 		at += n
-		if at > lineEnd { // the cell has gone on in further lines
+		if at > lineEnd { // the cell spans several lines
 			rest, bytes := firstLine(text[at:])
-			lineEnd, end = at+len(rest), at+bytes
+			lineEnd = at + len(rest)
+			end = at + bytes
 		}
 		if at == lineEnd {
 			r.bytes = end
@@ -68,8 +70,8 @@ func split(text, separator string, q quoting) (r record, ok bool) {
 	}
 }
 
-// unquote returns the content of the quotes with which a text begins, and their size with the spaces around them. ok
-// says that they close at the end of a cell.
+// unquote parses the quoted cell at the start of text. size includes the quotes and surrounding spaces. ok is false
+// unless the closing quote ends the cell.
 func unquote(text, separator string, q quoting) (content string, size int, ok bool) {
 	special := `"`
 	if q == escaped {
@@ -83,24 +85,25 @@ func unquote(text, separator string, q quoting) (content string, size int, ok bo
 			return "", 0, false
 		}
 		b.WriteString(rest[:i])
-		mark, after := rest[i], rest[i+1:]
-		protectsNext := after != "" && (mark == '\\' || after[0] == '"')
-		if !protectsNext {
+		mark := rest[i]
+		after := rest[i+1:]
+		escapesNext := after != "" && (mark == '\\' || after[0] == '"')
+		if !escapesNext {
 			after = strings.TrimLeft(after, " ")
-			return b.String(), len(text) - len(after), mark == '"' && beginsWithEnd(after, separator)
+			return b.String(), len(text) - len(after), mark == '"' && atCellEnd(after, separator)
 		}
 		b.WriteByte(after[0])
 		rest = after[1:]
 	}
 }
 
-// beginsWithEnd reports whether a cell ends where a text begins.
-func beginsWithEnd(text, separator string) bool {
+// atCellEnd reports whether text is empty, or starts with a separator or a line ending.
+func atCellEnd(text, separator string) bool {
 	bare := strings.TrimLeft(text, "\r")
 	return bare == "" || bare[0] == '\n' || strings.HasPrefix(text, separator)
 }
 
-// nextRecord returns the first record of a text, in the quoting that gives it the number of cells that the header has.
+// nextRecord parses the first record of text, choosing the quoting that yields as many cells as the header has.
 func nextRecord(text, separator string, cells int) (record, error) {
 	fits := func(r record) bool { return len(r.texts) == cells }
 	standard, isStandard := split(text, separator, doubled)
@@ -111,13 +114,13 @@ func nextRecord(text, separator string, cells int) (record, error) {
 	if isMySQL && mysql.lines == 1 && fits(mysql) {
 		return mysql, nil
 	}
-	// Databases put no quotes around cells between tabs and bars. There a quote at the start of a cell must not
-	// swallow the rows up to the next one.
-	asItStands, _ := split(text, separator, sloppy)
+	// Databases do not quote tab- or pipe-separated cells, so a leading quote there must not swallow all rows up to the
+	// next quote.
+	literal, _ := split(text, separator, lenient)
 	isDump := separator == "\t" || separator == "|"
-	if isDump && fits(asItStands) {
-		if next, _ := split(text[asItStands.bytes:], separator, unquoted); fits(next) {
-			return asItStands, nil
+	if isDump && fits(literal) {
+		if next, _ := split(text[literal.bytes:], separator, unquoted); fits(next) {
+			return literal, nil
 		}
 	}
 	switch {
@@ -125,10 +128,10 @@ func nextRecord(text, separator string, cells int) (record, error) {
 		return standard, nil
 	case isMySQL:
 		return mysql, nil
-	case isDump || asItStands.hasPairsOfQuotes():
-		return asItStands, nil
+	case isDump || literal.hasPairsOfQuotes():
+		return literal, nil
 	}
-	return asItStands, errQuote
+	return literal, errQuote
 }
 
 // hasPairsOfQuotes reports whether each misquoted cell closes its quotes, like "Big" One.

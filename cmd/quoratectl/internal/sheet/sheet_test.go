@@ -82,7 +82,7 @@ func outcome[T any](v T, err error) string {
 	return fmt.Sprint(v)
 }
 
-// checkCells wants a result, or for "! text" an error with this text.
+// checkCells maps each input to its expected result. "! text" expects an error that contains text.
 func checkCells(t *testing.T, k kind, parse func(Cell) string, cases map[string]string) {
 	t.Helper()
 	for text, want := range cases {
@@ -129,11 +129,11 @@ func TestValues(t *testing.T) {
 		"4.1E+12": "! rounded", "4,1E+12": "! rounded", "#NAME?": "! an error", "Total": "! a sum",
 		"4711.0": "! rewritten", "',07\t'+": ",07\t+", "m\xfcller": "müller",
 	})
-	checkCells(t, exactText, value, map[string]string{" Total": " Total", "'=A1": "'=A1"})
+	checkCells(t, jsonString, value, map[string]string{" Total": " Total", "'=A1": "'=A1"})
 	checkCells(t, jsonNumber, value, map[string]string{"12345678901234567890": "12345678901234567890", "1.5": "! in quotes"})
 }
 
-func TestTextIsNoFormulaAndComesBack(t *testing.T) {
+func TestTextEscapesFormulasAndRoundTrips(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		value := strings.Join(rapid.SliceOfN(rapid.SampledFrom([]string{"=", "+", "-", "@", "\t", " ", "'", "\"",
 			",", "\n", "a", "1E+5", ";", "07"}), 1, 5).Draw(t, "pieces"), "")
@@ -144,7 +144,9 @@ func TestTextIsNoFormulaAndComesBack(t *testing.T) {
 		}
 		for _, separator := range ",;\t" {
 			r := csv.NewReader(bytes.NewReader(file.Bytes()))
-			r.Comma, r.FieldsPerRecord, r.LazyQuotes = separator, -1, true
+			r.Comma = separator
+			r.FieldsPerRecord = -1
+			r.LazyQuotes = true
 			rows, _ := r.ReadAll()
 			for _, cell := range slices.Concat(rows...) {
 				if strings.IndexAny(strings.TrimLeft(cell, " "), "=+-@") == 0 {

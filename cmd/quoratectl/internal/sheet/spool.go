@@ -7,27 +7,27 @@ import (
 )
 
 const (
-	// spoolPage is the size from which a page takes no more rows, and maxSpool bounds all pages.
+	// spoolPage is the size at which a page is sealed, and maxSpool the maximum total size.
 	spoolPage = 1 << 20
 	maxSpool  = 256 << 20
 )
 
-// Spool keeps rows for a second reading, in a few bytes more than their texts have.
+// Spool buffers rows in memory for a second pass, with only a few bytes of overhead per cell.
 type Spool struct {
 	names   []string
-	numbers map[string]uint64 // the index of each name
+	indexes map[string]uint64 // position of each name in names
 	pages   []string
-	page    []byte // the last one
+	page    []byte // the page being written
 	bytes   int
 }
 
-// Add keeps the line and the cells of a row.
+// Add stores a row's line number and cells.
 func (s *Spool) Add(row Row) error {
 	before := len(s.page)
 	s.page = binary.AppendUvarint(s.page, uint64(row.Line))
 	s.page = binary.AppendUvarint(s.page, uint64(len(row.Cells)))
 	for _, c := range row.Cells {
-		for _, n := range []uint64{s.number(c.Name), uint64(c.kind), uint64(c.flaw), uint64(len(c.text))} {
+		for _, n := range []uint64{s.intern(c.Name), uint64(c.kind), uint64(c.flaw), uint64(len(c.text))} {
 			s.page = binary.AppendUvarint(s.page, n)
 		}
 		s.page = append(s.page, c.text...)
@@ -38,34 +38,34 @@ func (s *Spool) Add(row Row) error {
 			maxSpool>>20)
 	}
 	if len(s.page) >= spoolPage {
-		s.turn()
+		s.sealPage()
 	}
 	return nil
 }
 
-func (s *Spool) number(name string) uint64 {
-	n, ok := s.numbers[name]
+func (s *Spool) intern(name string) uint64 {
+	n, ok := s.indexes[name]
 	if ok {
 		return n
 	}
-	if s.numbers == nil {
-		s.numbers = map[string]uint64{}
+	if s.indexes == nil {
+		s.indexes = map[string]uint64{}
 	}
-	s.numbers[name] = uint64(len(s.names))
+	s.indexes[name] = uint64(len(s.names))
 	s.names = append(s.names, name)
 	s.bytes += len(name)
-	return s.numbers[name]
+	return s.indexes[name]
 }
 
-func (s *Spool) turn() {
+func (s *Spool) sealPage() {
 	s.pages = append(s.pages, string(s.page))
 	s.page = s.page[:0]
 }
 
-// Drain returns the rows in their order, and forgets them as it goes.
+// Drain iterates over the rows in order, and releases each page as it goes.
 func (s *Spool) Drain() iter.Seq[Row] {
 	return func(yield func(Row) bool) {
-		s.turn()
+		s.sealPage()
 		for i, text := range s.pages {
 			s.pages[i] = ""
 			for p := page(text); p != ""; {
@@ -78,22 +78,22 @@ func (s *Spool) Drain() iter.Seq[Row] {
 }
 
 func (s *Spool) next(p *page) Row {
-	row := Row{Line: p.number()}
-	row.Cells = make([]Cell, p.number())
+	row := Row{Line: p.uvarint()}
+	row.Cells = make([]Cell, p.uvarint())
 	for i := range row.Cells {
 		c := &row.Cells[i]
-		c.Name = s.names[p.number()]
-		c.kind = kind(p.number())
-		c.flaw = flaw(p.number())
-		c.text = p.take(p.number())
+		c.Name = s.names[p.uvarint()]
+		c.kind = kind(p.uvarint())
+		c.flaw = flaw(p.uvarint())
+		c.text = p.take(p.uvarint())
 	}
 	return row
 }
 
-// page is what is left to read of one.
+// page is the unread remainder of a sealed page.
 type page string
 
-func (p *page) number() int {
+func (p *page) uvarint() int {
 	n, size := binary.Uvarint([]byte((*p)[:min(len(*p), binary.MaxVarintLen64)]))
 	p.take(size)
 	return int(n)

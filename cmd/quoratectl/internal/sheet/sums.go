@@ -7,7 +7,7 @@ import (
 	"unicode"
 )
 
-// sumLabels are what spreadsheets and people write before a sum.
+// sumLabels are common labels of a totals row, in many languages.
 var sumLabels = func() map[string]bool {
 	all := map[string]bool{}
 	for label := range strings.SplitSeq(
@@ -26,21 +26,21 @@ var sumLabels = func() map[string]bool {
 	return all
 }()
 
-// Entry is what Sums needs of a row.
+// Entry is the part of a row that Sums needs.
 type Entry struct {
 	Line int
-	// Key is the first cell that names the customer.
+	// Key is the row's first key cell.
 	Key Cell
 	// Amounts have the same columns in all rows, and 0 for an empty cell.
 	Amounts []float64
-	// Empty says that the row sets nothing.
+	// Empty is set if the row sets no field.
 	Empty bool
-	// Exempt says that the row counts towards a sum, but is not reported as one.
+	// Exempt is set if the row counts towards the totals, but must not be reported as a totals row.
 	Exempt bool
 }
 
-// Sums finds the rows of a file that are no customers, but the sums of others. It knows them by their label, and in
-// any language by their amounts: the first or the last row has the sum of all others, and does not look like them.
+// Sums detects totals rows, which must not be imported as customers. It recognizes them by their label or, in any
+// language, by their amounts: the first or last row equals the sum of the others, and its key looks different.
 type Sums struct {
 	rows, empty int
 	first, last Entry
@@ -49,10 +49,10 @@ type Sums struct {
 	labelled    []Entry
 }
 
-// maxLabelled bounds the rows that are kept for their labels.
+// maxLabelled caps how many rows with a totals label are remembered.
 const maxLabelled = 1000
 
-// Add takes the next row.
+// Add processes the next row.
 func (s *Sums) Add(e Entry) {
 	if s.rows == 0 {
 		s.first = e
@@ -68,13 +68,13 @@ func (s *Sums) Add(e Entry) {
 	for i, amount := range e.Amounts {
 		s.totals[i] += amount
 	}
-	// Some of the labels are also names of users, which are in lower case.
+	// Some labels are also user names, which are usually in lower case.
 	if hasSumLabel(e.Key) && shapeOf(e.Key)&lowerFirst == 0 && len(s.labelled) < maxLabelled {
 		s.labelled = append(s.labelled, e)
 	}
 }
 
-// Found returns the rows that are sums, after all were added.
+// Found returns the totals rows. Call it after all rows have been added.
 func (s *Sums) Found() []Entry {
 	found := slices.Clone(s.labelled)
 	add := func(e Entry) {
@@ -82,39 +82,39 @@ func (s *Sums) Found() []Entry {
 			found = append(found, e)
 		}
 	}
-	const least = 3 // two customers and their sum
+	const minRows = 3 // two customers and their sum
 	if s.rows > 1 && hasSumLabel(s.last.Key) {
 		add(s.last)
 	}
-	if s.rows >= least && s.isSum(s.first, false) {
+	if s.rows >= minRows && s.isSum(s.first, false) {
 		add(s.first)
 	}
-	if s.rows >= least && s.isSum(s.last, true) {
+	if s.rows >= minRows && s.isSum(s.last, true) {
 		add(s.last)
 	}
 	return slices.DeleteFunc(found, func(e Entry) bool { return e.Exempt || e.Key.isExplicit() })
 }
 
 func (s *Sums) isSum(e Entry, isLast bool) bool {
-	own := shapeOf(e.Key)
-	standsOut := s.shapes[own] == 1
-	isWord := own&hasDigit == 0
+	keyShape := shapeOf(e.Key)
+	standsOut := s.shapes[keyShape] == 1
+	isWord := keyShape&hasDigit == 0
 	// Among a few customers with round limits, one can have the sum of the others by chance.
-	const beyondChance = 6
+	const minRowsForConfidence = 6
 	switch {
-	case own&lowerFirst != 0: // like most names of users, and few labels
-		return standsOut && isWord && s.rows >= beyondChance && s.addsUp(e, 1)
+	case keyShape&lowerFirst != 0: // typical of user names, and rare in labels
+		return standsOut && isWord && s.rows >= minRowsForConfidence && s.addsUp(e, 1)
 	case standsOut && isWord && isLast && e.Empty && s.empty == 1:
 		return true // the sum is in a column that is not read
 	case standsOut && (isLast || isWord):
 		return s.addsUp(e, 1)
-	case isWord && s.rows >= beyondChance:
-		return s.addsUp(e, 1) || isLast && s.addsUp(e, 2) // with subtotals the others have it twice
+	case isWord && s.rows >= minRowsForConfidence:
+		return s.addsUp(e, 1) || isLast && s.addsUp(e, 2) // subtotals double the sum of the other rows
 	}
 	return false
 }
 
-// addsUp reports whether the other rows together have so many times an amount of one.
+// addsUp reports whether, in some column, the other rows sum to the given multiple of e's amount.
 func (s *Sums) addsUp(e Entry, times float64) bool {
 	for i, amount := range e.Amounts {
 		others := s.totals[i] - amount
@@ -131,22 +131,22 @@ func hasSumLabel(c Cell) bool {
 	return sumLabels[strings.Trim(label, " \t\u00a0:：.*=")]
 }
 
-// isExplicit reports whether a cell says that its text is meant as it is.
+// isExplicit reports whether a cell is marked as literal, by a text guard or as a JSON string.
 func (c Cell) isExplicit() bool {
 	_, ok := cutFormula(strings.TrimSpace(c.text))
-	return ok || c.kind == exactText
+	return ok || c.kind == jsonString
 }
 
-// shape has the traits of a key.
+// shape is a bit set of the character classes in a key.
 type shape uint8
 
 const (
 	hasDigit shape = 1 << iota
 	hasLetter
 	hasSpace
-	hasSign
+	hasSymbol
 	lowerFirst
-	beyondLatin
+	nonLatin
 )
 
 func shapeOf(c Cell) (s shape) {
@@ -157,14 +157,14 @@ func shapeOf(c Cell) (s shape) {
 		case unicode.IsSpace(r):
 			s |= hasSpace
 		case !unicode.IsLetter(r):
-			s |= hasSign
+			s |= hasSymbol
 		case i == 0 && unicode.IsLower(r):
 			s |= hasLetter | lowerFirst
 		default:
 			s |= hasLetter
 		}
 		if unicode.IsLetter(r) && !unicode.Is(unicode.Latin, r) {
-			s |= beyondLatin
+			s |= nonLatin
 		}
 	}
 	return s

@@ -16,26 +16,26 @@ const (
 
 var (
 	zoneOffset = regexp.MustCompile(`^(?i:UTC|GMT)? ?([+-])(\d\d?)(?::?(\d\d))?$`)
-	// zoneParts is one or two ways to name a zone: +0200, (PST), +0200 CEST, +09:00[Asia/Tokyo], Pacific Time (UTC-8).
+	// zoneParts matches one or two zone names: +0200, (PST), +0200 CEST, +09:00[Asia/Tokyo], Pacific Time (UTC-8).
 	zoneParts = regexp.MustCompile(`^(` + zoneName + `)?(?: *\(([^()]+)\)| *\[([^\[\]]+)\]| +(` + zoneName + `))?$`)
-	// zoneGloss is how programs explain an offset, in their language: CEST, Mitteleuropäische Sommerzeit.
-	zoneGloss = regexp.MustCompile(`^[A-Z]{1,4}T$|(?i:time|zeit|heure|hora|\bora\b|tijd|czas|время|時|时|표준시)`)
+	// zoneDescription matches a localized name that follows an offset: CEST, Mitteleuropäische Sommerzeit.
+	zoneDescription = regexp.MustCompile(`^[A-Z]{1,4}T$|(?i:time|zeit|heure|hora|\bora\b|tijd|czas|время|時|时|표준시)`)
 
 	// These find a zone in a header: Start (UTC), start_utc, StartUTC, Start (GMT+2), Start (Europe/Rome), Start (PST).
 	utcInHeader = regexp.MustCompile(
 		`(?:(?:^|[^\pL])(?i:utc|gmt)|\p{Ll}(?:UTC|Utc|GMT))( ?` + offset + `)?(?:$|[^\p{Ll}])`)
 	placeInHeader = regexp.MustCompile(`[A-Z][a-z]+(?:/[A-Z][\w-]+)+|[+-]\d\d:?\d\d`)
 	lastInHeader  = regexp.MustCompile(`[(\[]([^()\[\]]+)[)\]]$|[ _]((?i:[a-z]+ time)|[A-Za-z]+)$`)
-	// unknownZone is a bracket in a header that is about the zone.
+	// unknownZone matches bracketed text in a header that appears to name a time zone.
 	unknownZone = regexp.MustCompile(`^[A-Z]{2,4}T$|^\p{Lu}\pL+(?: \p{Lu}\pL+)* [Tt]ime$|(?i:^local|ortszeit)`)
 )
 
-// abbreviation is a short name of a zone. None has a sure meaning: several places share some, and people write the
-// name of the winter all year.
+// abbreviation is a time zone abbreviation. All are treated as ambiguous, because some are shared by several zones, and
+// people use the standard time name all year.
 type abbreviation struct {
-	// place is the usual one.
+	// place is the most likely IANA zone.
 	place string
-	// hours are the offsets that it can stand for.
+	// hours are the UTC offsets that it can stand for.
 	hours []float64
 }
 
@@ -56,7 +56,7 @@ var abbreviations = func() map[string]abbreviation {
 			name, offsets, _ := strings.Cut(entry, "=")
 			a := abbreviation{place: place}
 			for text := range strings.SplitSeq(offsets, ",") {
-				hours, _ := strconv.ParseFloat(text, 64) // they are above
+				hours, _ := strconv.ParseFloat(text, 64) // the literals above are valid
 				a.hours = append(a.hours, hours)
 			}
 			all[name] = a
@@ -78,7 +78,7 @@ func abbreviationOf(name string) (abbreviation, bool) {
 	return a, ok
 }
 
-// spelledZones begin the long names whose initials are their abbreviation.
+// spelledZones are the first words of zone names whose initials form their abbreviation.
 var spelledZones = strings.Fields(
 	"PACIFIC MOUNTAIN CENTRAL EASTERN ATLANTIC BRITISH INDIA JAPAN KOREA CHINA AUSTRALIAN")
 
@@ -88,14 +88,14 @@ func (a abbreviation) fits(t time.Time) bool {
 	return slices.Contains(a.hours, float64(seconds)/3600)
 }
 
-// zoneOf returns the zone that a text names, nil if that is none or can be several.
+// zoneOf returns the zone that text names, or nil if it is unknown or ambiguous.
 func zoneOf(text string) *time.Location {
 	switch strings.ToUpper(text) {
 	case "Z", "UTC", "GMT", "COORDINATED UNIVERSAL TIME":
 		return time.UTC
 	}
 	if m := zoneOffset.FindStringSubmatch(text); m != nil {
-		hours, _ := strconv.Atoi(m[2]) // the pattern has two digits
+		hours, _ := strconv.Atoi(m[2]) // the pattern matches at most two digits
 		minutes, _ := strconv.Atoi(m[3])
 		if hours > 14 || minutes > 59 {
 			return nil
@@ -113,7 +113,7 @@ func zoneOf(text string) *time.Location {
 	return zone
 }
 
-// Zone returns the zone of a name like UTC, +02:00 or Europe/Rome, and nil for "".
+// Zone parses a time zone like UTC, +02:00 or Europe/Rome. It returns nil for "".
 func Zone(name string) (*time.Location, error) {
 	zone := zoneOf(name)
 	if zone == nil && name != "" {
@@ -122,20 +122,22 @@ func Zone(name string) (*time.Location, error) {
 	return zone, nil
 }
 
-// namedZone is a name in a cell or a header. Without a zone it has no sure meaning.
+// namedZone is a zone name found in a cell or header. zone is nil if the name is ambiguous.
 type namedZone struct {
 	name string
 	zone *time.Location
 }
 
-// zonesInCell returns the names in what follows a time of day, a sure one first. ok says that nothing else is there.
+// zonesInCell parses the zone names after a time of day, with an unambiguous one first. ok is false if the text
+// contains anything else.
 func zonesInCell(text string) (all []namedZone, ok bool) {
 	m := zoneParts.FindStringSubmatch(strings.ReplaceAll(text, "−", "-"))
 	if m == nil {
 		return nil, false
 	}
 	for _, name := range m[1:] {
-		if name = strings.TrimSpace(name); name != "" {
+		name = strings.TrimSpace(name)
+		if name != "" {
 			all = append(all, namedZone{name, zoneOf(name)})
 		}
 	}
@@ -145,17 +147,17 @@ func zonesInCell(text string) (all []namedZone, ok bool) {
 	return all, len(all) == 1 || len(all) == 2 && all[0].zone != nil
 }
 
-// agrees reports whether the second name in a cell says the same as the first, which has given a time.
+// agrees reports whether z, the second zone name in a cell, is consistent with t, which was parsed with the first.
 func (z namedZone) agrees(t time.Time) bool {
 	_, seconds := t.Zone()
 	if z.zone != nil {
-		_, own := t.In(z.zone).Zone()
-		return own == seconds
+		_, ownSeconds := t.In(z.zone).Zone()
+		return ownSeconds == seconds
 	}
 	if a, known := abbreviationOf(z.name); known {
 		return a.fits(t)
 	}
-	return zoneOffset.MatchString(t.Location().String()) && zoneGloss.MatchString(z.name)
+	return zoneOffset.MatchString(t.Location().String()) && zoneDescription.MatchString(z.name)
 }
 
 func zoneInHeader(header string) namedZone {
@@ -176,16 +178,16 @@ func zoneInHeader(header string) namedZone {
 	return namedZone{}
 }
 
-// isCity reports whether a zone is called after a name like New York.
+// isCity reports whether an IANA zone is named after a city like New York.
 func isCity(name string) bool {
 	return name != "" && slices.ContainsFunc([]string{"Africa", "America", "Asia", "Australia", "Europe", "Pacific"},
 		func(area string) bool { return zoneOf(area+"/"+strings.ReplaceAll(name, " ", "_")) != nil })
 }
 
-// NamesZone reports whether a header says in which zone its times are.
+// NamesZone reports whether a column header specifies a time zone.
 func NamesZone(header string) bool { return zoneInHeader(header).name != "" }
 
-// ZoneError means that the zone of a time has a name with several meanings, like CST.
+// ZoneError means that a time has an ambiguous zone name, like CST.
 type ZoneError struct {
 	cell Cell
 	name string

@@ -1,5 +1,5 @@
-// Package show has what the answers of all commands of quoratectl share: amounts, times and names, for people and as
-// JSON.
+// Package show formats the values common to all quoratectl commands, such as amounts, times and names, both as text and
+// as JSON.
 package show
 
 import (
@@ -40,8 +40,7 @@ func Period(ms int64) string {
 	return d.String()
 }
 
-// Milliseconds converts microseconds. It returns nil, which JSON shows as null, for negative values:
-// they mean unknown.
+// Milliseconds converts microseconds to milliseconds. A negative value means unknown, and yields nil (null in JSON).
 func Milliseconds(us int64) *int64 {
 	if us < 0 {
 		return nil
@@ -50,7 +49,7 @@ func Milliseconds(us int64) *int64 {
 	return &ms
 }
 
-// Ago returns an age as text, or an empty text if it is unknown.
+// Ago formats an age, or returns "" if it is unknown.
 func Ago(ms *int64) string {
 	if ms == nil {
 		return ""
@@ -84,5 +83,5 @@ func Plural(n int, noun string) string {
 	return strconv.Itoa(n) + " " + noun + "s"
 }
 
-// NotNull returns a list that JSON shows as [] if it is empty.
+// NotNull returns a non-nil copy of list, so that JSON shows [] rather than null.
 func NotNull(list []string) []string { return append([]string{}, list...) }

@@ -30,7 +30,7 @@ func (c Capacity) String() string {
 	return c.Rate.String() + "/" + Period(c.PeriodMS) + " burst " + c.Burst.String()
 }
 
-// Of returns c as text, where c is a part of limit. A part of a bucket can have a burst and no rate.
+// Of formats c as a share of limit. A share of a token bucket can have a burst but no rate.
 func (c Capacity) Of(limit Capacity) string {
 	if c.Rate == 0 && c.Burst > 0 && limit.Rate > 0 {
 		return "burst " + c.Burst.String()

@@ -7,16 +7,15 @@ import (
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
 
-// Outstanding says what an edit still waits for. Scripts depend on the JSON names.
+// Outstanding describes what an edit is still waiting for. Scripts depend on the JSON names.
 type Outstanding struct {
 	// Regions have not confirmed the newest configuration.
 	Regions []string `json:"regions"`
-	// WithoutRedis are those of them whose agents use it all the same, because only their Redis is away.
+	// WithoutRedis is the subset of Regions whose agents already use it, because only their Redis is unavailable.
 	WithoutRedis []string `json:"without_redis"`
-	// OverdrawnAccounts is how many accounts have leases beyond the new limit. The regions have
-	// to give some of that back.
+	// OverdrawnAccounts counts the accounts whose leases exceed the new limit, and must be partly recalled.
 	OverdrawnAccounts int64 `json:"overdrawn_accounts"`
-	// AccountsToUpdate is about how many accounts of budgets must still follow the edit, before regions get it.
+	// AccountsToUpdate estimates how many budget accounts must still be migrated before the regions receive the edit.
 	AccountsToUpdate int64 `json:"accounts_to_update,omitempty"`
 }
 
@@ -28,28 +27,28 @@ func ToOutstanding(o *quoratev1.Outstanding) Outstanding {
 }
 
 func (o Outstanding) String() string {
-	var waits []string
+	var pending []string
 	if o.AccountsToUpdate > 0 {
-		waits = append(waits, "the coordinators have about "+Plural(int(o.AccountsToUpdate), "account")+" left to update")
+		pending = append(pending, "the coordinators have about "+Plural(int(o.AccountsToUpdate), "account")+" left to update")
 	}
 	old := slices.DeleteFunc(slices.Clone(o.Regions), func(r string) bool { return slices.Contains(o.WithoutRedis, r) })
 	if len(old) > 0 {
-		waits = append(waits, "not yet in force in "+strings.Join(old, ", "))
+		pending = append(pending, "not yet in force in "+strings.Join(old, ", "))
 	}
 	if len(o.WithoutRedis) > 0 {
-		waits = append(waits, strings.Join(o.WithoutRedis,
+		pending = append(pending, strings.Join(o.WithoutRedis,
 			", ")+" without Redis: lower limits are in force there, higher ones are not")
 	}
 	if o.OverdrawnAccounts > 0 {
-		waits = append(waits, "waiting for the leases of "+Plural(int(o.OverdrawnAccounts), "account")+" to be recalled")
+		pending = append(pending, "waiting for the leases of "+Plural(int(o.OverdrawnAccounts), "account")+" to be recalled")
 	}
-	if len(waits) == 0 {
-		return "in force now"
+	if len(pending) == 0 {
+		return "in force now" // documented scripts match this phrase
 	}
-	return strings.Join(waits, "; ")
+	return strings.Join(pending, "; ")
 }
 
-// Where says in which regions a changed limit is in force.
+// Where describes in which regions a changed limit has taken effect.
 func (o Outstanding) Where() string {
 	switch {
 	case len(o.Regions) > 0:

@@ -10,15 +10,15 @@ import (
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
 
-// Stranded are records and balances that no rule counts. Scripts depend on the JSON names.
+// Stranded summarizes the customer records and balances that no rule applies to. Scripts depend on the JSON names.
 type Stranded struct {
 	Accounts int64  `json:"accounts"`
 	Balance  Tokens `json:"balance"`
-	// Advice says how the rules can keep some of them.
+	// Advice suggests rule changes that would keep some of them in use.
 	Advice []string `json:"advice"`
 }
 
-// ToStranded returns nil if there are none.
+// ToStranded converts m. It returns nil if no records are stranded.
 func ToStranded(m *quoratev1.Stranded) *Stranded {
 	if m.GetAccounts() == 0 {
 		return nil
@@ -26,12 +26,12 @@ func ToStranded(m *quoratev1.Stranded) *Stranded {
 	return &Stranded{m.GetAccounts(), Tokens(m.GetBalanceMicrotokens()), NotNull(m.GetAdvice())}
 }
 
-// Sum says how many there are.
+// Sum describes the number of records and their total balance.
 func (s *Stranded) Sum() string {
 	return fmt.Sprintf("%s with a total balance of %s", Plural(int(s.Accounts), "record"), s.Balance)
 }
 
-// String says what an edit strands.
+// String describes what an edit would strand.
 func (s *Stranded) String() string {
 	lines := []string{"the edit strands " + s.Sum() + ": no rule applies to them afterwards"}
 	for _, text := range s.Advice {
@@ -40,11 +40,11 @@ func (s *Stranded) String() string {
 	return strings.Join(lines, "\n")
 }
 
-// MoveHint says what to do with stranded records.
+// MoveHint explains how to migrate stranded records.
 const MoveHint = "`quoratectl customers ls -o csv` lists them, and `quoratectl customers import` moves them " +
 	"to other keys"
 
-// Refusal is the error of an edit that would strand them.
+// Refusal returns the error for an edit that would strand records.
 func (s *Stranded) Refusal() error {
 	return cli.Fail(cli.No, errors.New("nothing was changed; "+s.String()),
 		"To apply it anyway, add --strand-accounts. The records are kept: "+MoveHint+".")

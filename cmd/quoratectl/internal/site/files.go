@@ -16,7 +16,7 @@ import (
 	"github.com/quorate/quorate/coordinator/identity"
 )
 
-// The folders that belong to no machine.
+// The output directories that do not belong to a machine.
 const (
 	CAFolder       = "ca"
 	OperatorFolder = "operator"
@@ -24,7 +24,7 @@ const (
 	ClientsFolder  = "clients"
 )
 
-// File is one file, with a path below the site's folder.
+// File is a generated file. Its path is relative to the output directory.
 type File struct {
 	Path string
 	Text []byte
@@ -32,9 +32,9 @@ type File struct {
 }
 
 const (
-	public  fs.FileMode = 0o644
-	secret  fs.FileMode = 0o600
-	program fs.FileMode = 0o755
+	publicMode     fs.FileMode = 0o644
+	secretMode     fs.FileMode = 0o600
+	executableMode fs.FileMode = 0o755
 )
 
 // Lifetimes of certificates, as in quoratectl certs.
@@ -50,26 +50,26 @@ var templates = template.Must(template.New("").Funcs(template.FuncMap{
 	"quote": strconv.Quote, "path": path.Join, "join": strings.Join,
 }).ParseFS(templateFiles, "templates/*"))
 
-// maker collects the files of a site, and the errors in making them.
-type maker struct {
+// builder collects a site's files, and any errors from generating them.
+type builder struct {
 	*Site
 	ca     *identity.Authority
 	caCert []byte
-	// files has each path once.
+	// files is keyed by path.
 	files    map[string]File
 	problems []error
 }
 
-// Files makes a new CA and new secrets, and returns all files by their paths. operator is the name in the
-// operator's certificate.
+// Files generates a new CA and new secrets, and returns all files by path. operator is the name in the operator's
+// certificate.
 func (s *Site) Files(trustDomain, operator string) (map[string]File, error) {
 	ca, pem, err := identity.NewAuthority(trustDomain, caLifetime)
 	if err != nil {
 		return nil, err
 	}
-	m := &maker{Site: s, ca: ca, caCert: pem.Cert, files: map[string]File{}}
-	m.add(CAFolder, "ca.crt", pem.Cert, public)
-	m.add(CAFolder, "ca.key", pem.Key, secret)
+	b := &builder{Site: s, ca: ca, caCert: pem.Cert, files: map[string]File{}}
+	b.add(CAFolder, "ca.crt", pem.Cert, publicMode)
+	b.add(CAFolder, "ca.key", pem.Key, secretMode)
 
 	key := make([]byte, 32)
 	_, _ = rand.Read(key) // it never fails
@@ -77,49 +77,49 @@ func (s *Site) Files(trustDomain, operator string) (map[string]File, error) {
 	clientToken := []byte(rand.Text() + rand.Text())
 
 	for _, c := range s.Coordinators {
-		name := m.certify(c.Folder(), "coordinator/"+c.Node, append([]string{c.Host}, s.APINames...)...)
-		m.render(c.Folder(), "coordinator.yaml", secret, name, c)
-		m.add(c.Folder(), "webhook.secret", webhookSecret, secret)
+		name := b.issueCertificate(c.Folder(), "coordinator/"+c.Node, append([]string{c.Host}, s.APINames...)...)
+		b.render(c.Folder(), "coordinator.yaml", secretMode, name, c)
+		b.add(c.Folder(), "webhook.secret", webhookSecret, secretMode)
 	}
 	for _, a := range s.Agents {
-		name := m.certify(a.Folder(), "agent/"+a.Region+"/"+a.Name, a.Host)
-		m.render(a.Folder(), "agent.yaml", secret, name, a)
-		m.add(a.Folder(), "client-token", clientToken, secret)
+		name := b.issueCertificate(a.Folder(), "agent/"+a.Region+"/"+a.Name, a.Host)
+		b.render(a.Folder(), "agent.yaml", secretMode, name, a)
+		b.add(a.Folder(), "client-token", clientToken, secretMode)
 	}
-	m.render(OperatorFolder, "ctl", program, m.certify(OperatorFolder, "operator/"+operator), nil)
-	m.certify(BillingFolder, "billing/system")
-	m.add(BillingFolder, "webhook.secret", webhookSecret, secret)
-	m.add(ClientsFolder, "client-token", clientToken, secret)
-	return m.files, errors.Join(m.problems...)
+	b.render(OperatorFolder, "ctl", executableMode, b.issueCertificate(OperatorFolder, "operator/"+operator), nil)
+	b.issueCertificate(BillingFolder, "billing/system")
+	b.add(BillingFolder, "webhook.secret", webhookSecret, secretMode)
+	b.add(ClientsFolder, "client-token", clientToken, secretMode)
+	return b.files, errors.Join(b.problems...)
 }
 
-func (m *maker) add(folder, name string, text []byte, mode fs.FileMode) {
-	f := File{Path: path.Join(folder, name), Text: text, Mode: mode}
-	m.files[f.Path] = f
+func (b *builder) add(dir, name string, text []byte, mode fs.FileMode) {
+	f := File{Path: path.Join(dir, name), Text: text, Mode: mode}
+	b.files[f.Path] = f
 }
 
-// certify adds a certificate, its key and that of the CA to a folder, and returns their name without the extension.
-// The CA's folder gets the certificate too, because a renewal takes the hosts from it.
-func (m *maker) certify(folder, who string, hosts ...string) string {
-	id, err := identity.Parse(m.ca.Domain, who)
+// issueCertificate adds a certificate, its key and the CA certificate to dir, and returns the base name of the first
+// two. The CA directory also gets the certificate, because a renewal copies the hosts from it.
+func (b *builder) issueCertificate(dir, subject string, hosts ...string) string {
+	id, err := identity.Parse(b.ca.Domain, subject)
 	if err != nil {
-		m.problems = append(m.problems, err)
+		b.problems = append(b.problems, err)
 		return ""
 	}
-	pem, err := m.ca.Issue(id, hosts, year)
-	m.problems = append(m.problems, err)
+	pem, err := b.ca.Issue(id, hosts, year)
+	b.problems = append(b.problems, err)
 	name := strings.ReplaceAll(id.Path(), "/", "-")
-	m.add(folder, name+".crt", pem.Cert, public)
-	m.add(folder, name+".key", pem.Key, secret)
-	m.add(folder, "ca.crt", m.caCert, public)
-	m.add(CAFolder, name+".crt", pem.Cert, public)
+	b.add(dir, name+".crt", pem.Cert, publicMode)
+	b.add(dir, name+".key", pem.Key, secretMode)
+	b.add(dir, "ca.crt", b.caCert, publicMode)
+	b.add(CAFolder, name+".crt", pem.Cert, publicMode)
 	return name
 }
 
-// render adds the file of a template, for a process with a certificate.
-func (m *maker) render(folder, name string, mode fs.FileMode, certificate string, process any) {
+// render executes a template for one process, and adds the result to dir.
+func (b *builder) render(dir, name string, mode fs.FileMode, certificate string, process any) {
 	var text bytes.Buffer
-	data := map[string]any{"Site": m.Site, "Certificate": certificate, "Process": process}
-	m.problems = append(m.problems, templates.ExecuteTemplate(&text, name, data))
-	m.add(folder, name, text.Bytes(), mode)
+	data := map[string]any{"Site": b.Site, "Certificate": certificate, "Process": process}
+	b.problems = append(b.problems, templates.ExecuteTemplate(&text, name, data))
+	b.add(dir, name, text.Bytes(), mode)
 }

@@ -9,19 +9,19 @@ import (
 	"strings"
 )
 
-// Machine is where a process runs. Each gets one folder.
+// Machine is where a process runs. Each gets its own output directory.
 type Machine struct {
 	// Host is a name in lower case, or an IP address without brackets.
 	Host string
-	// port is 0, unless the host has several processes of one kind. Then each counts as a machine of its own, and this
-	// is its first port.
+	// port is 0 unless the host runs several processes of one kind. Each then counts as a separate machine, identified
+	// by its base port.
 	port int
 }
 
-// highestPort leaves room for the ports that follow from the first one.
-const highestPort = 65535 - 90
+// maxBasePort leaves space for the ports derived from the base port.
+const maxBasePort = 65535 - 90
 
-// parseAddress reads HOST or HOST:PORT.
+// parseAddress parses HOST or HOST:PORT.
 func parseAddress(address string, defaultPort int) (m Machine, port int, err error) {
 	address = strings.ToLower(strings.TrimSpace(address))
 	host, number, err := net.SplitHostPort(address)
@@ -30,8 +30,9 @@ func parseAddress(address string, defaultPort int) (m Machine, port int, err err
 		number = strconv.Itoa(defaultPort)
 	}
 	m.Host = strings.TrimSuffix(host, ".")
-	if port, err = strconv.Atoi(number); err != nil || port < 1 || port > highestPort {
-		return m, 0, fmt.Errorf("the port must be a number from 1 to %d", highestPort)
+	port, err = strconv.Atoi(number)
+	if err != nil || port < 1 || port > maxBasePort {
+		return m, 0, fmt.Errorf("the port must be a number from 1 to %d", maxBasePort)
 	}
 	return m, port, checkHost(m.Host)
 }
@@ -51,7 +52,7 @@ func isLoopback(host string) bool { return host == "localhost" || net.ParseIP(ho
 // Address returns HOST:PORT.
 func (m Machine) Address(port int) string { return net.JoinHostPort(m.Host, strconv.Itoa(port)) }
 
-// Folder returns the name of the machine's folder. No host has an underscore, so no two machines share a name.
+// Folder returns the name of the machine's directory. Host names cannot contain underscores, so it is unique.
 func (m Machine) Folder() string {
 	name := strings.ReplaceAll(m.Host, ":", "_")
 	if m.port != 0 {

@@ -8,27 +8,27 @@ import (
 	"strings"
 )
 
-// ownRedis is the Redis of a region that has one host, and for which the request names none.
-const ownRedis = "redis://127.0.0.1:6379"
+// defaultRedis is used for a single-host region that specifies no Redis.
+const defaultRedis = "redis://127.0.0.1:6379"
 
 var (
 	redisURL = regexp.MustCompile(`^(embedded$|(rediss?(\+sentinel|\+cluster)?|unix)://.)`)
-	// onOwnMachine matches a Redis that agents on two hosts cannot share.
-	onOwnMachine = regexp.MustCompile(`^(embedded|unix:|\w+://(localhost|127\.[\d.]+|\[::1\])([:/?]|$))`)
+	// hostLocalRedis matches a Redis that agents on two hosts cannot share.
+	hostLocalRedis = regexp.MustCompile(`^(embedded|unix:|\w+://(localhost|127\.[\d.]+|\[::1\])([:/?]|$))`)
 )
 
 // addRedis gives each agent the Redis of its region.
-func (s *Site) addRedis(texts []string) error {
+func (s *Site) addRedis(specs []string) error {
 	urls := map[string]string{}
-	for _, text := range texts {
-		region, url, _ := strings.Cut(text, "=")
+	for _, spec := range specs {
+		region, url, _ := strings.Cut(spec, "=")
 		switch {
-		case strings.Contains(text, "@") || strings.Contains(text, "password="):
+		case strings.Contains(spec, "@") || strings.Contains(spec, "password="):
 			return errors.New("--redis: omit the user and password; set them in agent.yaml instead")
 		case !redisURL.MatchString(url):
-			return fmt.Errorf("--redis %s: expected REGION=URL, like us=redis://redis-us.example.com:6379", text)
+			return fmt.Errorf("--redis %s: expected REGION=URL, like us=redis://redis-us.example.com:6379", spec)
 		case !slices.Contains(s.Regions, region):
-			return fmt.Errorf("--redis %s: --agents has no such region, only %s", text, strings.Join(s.Regions, ", "))
+			return fmt.Errorf("--redis %s: --agents has no such region, only %s", spec, strings.Join(s.Regions, ", "))
 		case urls[region] != "":
 			return fmt.Errorf("--redis: region %s is specified twice, but can have only one Redis", region)
 		}
@@ -38,7 +38,7 @@ func (s *Site) addRedis(texts []string) error {
 		a := &s.Agents[i]
 		a.Redis = urls[a.Region]
 		if a.Redis == "" {
-			a.Redis = ownRedis
+			a.Redis = defaultRedis
 		}
 		for _, earlier := range s.Agents[:i] {
 			if err := s.checkRedis(earlier, *a); err != nil {
@@ -49,10 +49,10 @@ func (s *Site) addRedis(texts []string) error {
 	return nil
 }
 
-// checkRedis checks that two agents have the same Redis exactly if they have the same region.
+// checkRedis checks that two agents share a Redis if and only if they are in the same region.
 func (s *Site) checkRedis(a, b Agent) error {
-	neighbours := s.Local || a.Host == b.Host
-	shared := a.Redis == b.Redis && a.Redis != "embedded" && (neighbours || !onOwnMachine.MatchString(a.Redis))
+	sameHost := s.Local || a.Host == b.Host
+	shared := a.Redis == b.Redis && a.Redis != "embedded" && (sameHost || !hostLocalRedis.MatchString(a.Redis))
 	switch {
 	case a.Region == b.Region && !shared:
 		return fmt.Errorf("the agents of %s need one Redis that all of them can reach; specify it with --redis %[1]s=URL",

@@ -1,7 +1,8 @@
-// Package site makes the files that the machines of a new cluster need, for quoratectl init. It writes none of them.
+// Package site generates the files for the machines of a new cluster, for quoratectl init. It does not write them to
+// disk.
 //
-// A Request is what the operator has typed. New checks it and returns a Site, whose Files fit each other: every address
-// in the settings is a name in the certificate of the process behind it.
+// A Request is the operator's input. New validates it and returns a Site, whose Files are consistent: every address in
+// the settings is covered by the certificate of the process that serves it.
 package site
 
 import (
@@ -18,39 +19,39 @@ import (
 	"github.com/quorate/quorate/coordinator/quota"
 )
 
-// Request has the flags of quoratectl init.
+// Request holds the flags of quoratectl init.
 type Request struct {
 	// Coordinators are [NODE=]HOST[:PORT], Agents REGION=HOST[:PORT], and Redis REGION=URL.
 	Coordinators, Agents, Redis []string
-	// APINames are more names by which the billing API is reached.
+	// APINames are additional host names of the billing API.
 	APINames   []string
 	WebhookURL string
-	// Dir is the absolute path of the folder that gets the files.
+	// Dir is the absolute path of the output directory.
 	Dir string
 }
 
-// Site is a cluster that can start: no two of its processes have the same name or port.
+// Site is a validated cluster layout: no two processes have the same name or listen address.
 type Site struct {
 	Coordinators []Coordinator
 	Agents       []Agent
-	// Regions are those of the agents, sorted.
+	// Regions lists the agents' regions, sorted.
 	Regions    []string
 	APINames   []string
 	WebhookURL string
-	// Local says that all hosts are the loopback. Then the files are used where they are written.
+	// Local is set if all hosts are loopback addresses. The files are then used in place.
 	Local bool
 	dir   string
 }
 
-// Coordinator is one node.
+// Coordinator is the configuration of one coordinator node.
 type Coordinator struct {
 	Machine
 	Node string
-	// The ports. The first is that of the request, and the others keep the distance that their defaults have.
+	// GRPC is the requested port. The others have the same offsets from it as their defaults.
 	GRPC, Raft, Admin, API int
 }
 
-// Agent is one agent.
+// Agent is the configuration of one agent.
 type Agent struct {
 	Machine
 	Region, Name, Redis string
@@ -64,38 +65,38 @@ const (
 	agentAdminPort  = 6070
 )
 
-// New returns the site of a request, or all its mistakes.
+// New validates a request, and returns its site or the validation errors.
 func New(r Request) (*Site, error) {
 	s := &Site{APINames: r.APINames, WebhookURL: r.WebhookURL, dir: r.Dir}
 	if err := errors.Join(s.addCoordinators(r.Coordinators), s.addAgents(r.Agents), s.checkBilling()); err != nil {
 		return nil, err
 	}
-	s.separate()
+	s.splitSharedHosts()
 	if err := errors.Join(s.checkLocal(), s.checkPorts(), s.addRedis(r.Redis)); err != nil {
 		return nil, err
 	}
 	return s, nil
 }
 
-func (s *Site) addCoordinators(texts []string) error {
-	if len(texts)%2 == 0 {
+func (s *Site) addCoordinators(specs []string) error {
+	if len(specs)%2 == 0 {
 		return fmt.Errorf("--coordinators: specify 3 or 5 machines, or 1 for a trial, not %d; "+
 			"a majority of them must be running",
-			len(texts))
+			len(specs))
 	}
 	var problems []error
-	for i, text := range texts {
-		node, address, named := strings.Cut(text, "=")
+	for i, spec := range specs {
+		node, address, named := strings.Cut(spec, "=")
 		if !named {
 			node = fmt.Sprint("n", i+1)
-			address = text
+			address = spec
 		}
 		m, port, err := parseAddress(address, coordinatorPort)
 		if slices.ContainsFunc(s.Coordinators, func(c Coordinator) bool { return c.Node == node }) {
 			err = fmt.Errorf("node %s is specified twice", node)
 		}
 		if err != nil {
-			problems = append(problems, fmt.Errorf("--coordinators %s: %w", text, err))
+			problems = append(problems, fmt.Errorf("--coordinators %s: %w", spec, err))
 		}
 		c := Coordinator{Machine: m, Node: node, GRPC: port, Raft: port + 1, Admin: port + 80, API: port + 90}
 		s.Coordinators = append(s.Coordinators, c)
@@ -103,21 +104,21 @@ func (s *Site) addCoordinators(texts []string) error {
 	return errors.Join(problems...)
 }
 
-func (s *Site) addAgents(texts []string) error {
-	if len(texts) == 0 {
+func (s *Site) addAgents(specs []string) error {
+	if len(specs) == 0 {
 		return errors.New("--agents: specify the machines of each region, like us=us-1.example.com,eu=eu-1.example.com")
 	}
 	var problems []error
 	count := map[string]int{}
-	for _, text := range texts {
-		region, address, named := strings.Cut(text, "=")
+	for _, spec := range specs {
+		region, address, named := strings.Cut(spec, "=")
 		if !named {
-			problems = append(problems, fmt.Errorf("--agents %s: prefix the host with its region, like us=%[1]s", text))
+			problems = append(problems, fmt.Errorf("--agents %s: prefix the host with its region, like us=%[1]s", spec))
 			continue
 		}
 		m, port, err := parseAddress(address, agentPort)
 		if err := errors.Join(err, quota.CheckRegion(region)); err != nil {
-			problems = append(problems, fmt.Errorf("--agents %s: %w", text, err))
+			problems = append(problems, fmt.Errorf("--agents %s: %w", spec, err))
 		}
 		count[region]++
 		a := Agent{Machine: m, Region: region, HTTP: port, GRPC: port + 1, Admin: agentAdminPort}
@@ -131,8 +132,8 @@ func (s *Site) addAgents(texts []string) error {
 	return errors.Join(problems...)
 }
 
-// separate gives processes of one kind that share a host a folder each, because their files have the same names.
-func (s *Site) separate() {
+// splitSharedHosts gives processes of the same kind on one host separate directories, because their file names collide.
+func (s *Site) splitSharedHosts() {
 	coordinators := map[string]int{}
 	for _, c := range s.Coordinators {
 		coordinators[c.Host]++
@@ -161,14 +162,14 @@ func (s *Site) checkBilling() error {
 		}
 	}
 	u, err := url.Parse(s.WebhookURL)
-	isWeb := err == nil && u.Host != "" && (u.Scheme == "https" || u.Scheme == "http")
-	if s.WebhookURL != "" && !isWeb {
+	isHTTP := err == nil && u.Host != "" && (u.Scheme == "https" || u.Scheme == "http")
+	if s.WebhookURL != "" && !isHTTP {
 		problems = append(problems, errors.New("--webhook-url: expected a URL like https://example.com/quorate"))
 	}
 	return errors.Join(problems...)
 }
 
-// Machines returns the machines in the order of the request. One that has a coordinator and an agent is there once.
+// Machines returns the distinct machines, in the order of the request.
 func (s *Site) Machines() (all []Machine) {
 	add := func(m Machine) {
 		if !slices.Contains(all, m) {
@@ -226,7 +227,7 @@ const (
 	packageDataDir   = "/var/lib/quorate"
 )
 
-// ConfigDir returns the folder in which a machine has its files when it runs.
+// ConfigDir returns the directory from which a machine reads its files at run time.
 func (s *Site) ConfigDir(m Machine) string {
 	if s.Local {
 		return path.Join(s.dir, m.Folder())
@@ -245,10 +246,10 @@ func (s *Site) DataDir(m Machine) string {
 	return strings.Replace(s.ConfigDir(m), packageConfigDir, packageDataDir, 1)
 }
 
-// Packaged reports whether the units of the Debian package start the processes of a machine.
+// Packaged reports whether a machine's processes are started by the Debian package's systemd units.
 func (s *Site) Packaged(m Machine) bool { return s.ConfigDir(m) == packageConfigDir }
 
-// Listen returns the address on which a process listens for other machines.
+// Listen returns the listen address for a port that other machines connect to.
 func (s *Site) Listen(m Machine, port int) string {
 	if s.Local {
 		return m.Address(port)
@@ -256,7 +257,7 @@ func (s *Site) Listen(m Machine, port int) string {
 	return fmt.Sprint(":", port)
 }
 
-// ListenLocally returns the address on which a process listens for its own machine.
+// ListenLocally returns the listen address for a loopback-only port.
 func (s *Site) ListenLocally(m Machine, port int) string {
 	if s.Local {
 		return m.Address(port)
@@ -264,7 +265,7 @@ func (s *Site) ListenLocally(m Machine, port int) string {
 	return fmt.Sprint("127.0.0.1:", port)
 }
 
-// InitialCluster returns the setting of that name.
+// InitialCluster returns the value of the initial_cluster setting.
 func (s *Site) InitialCluster() string {
 	var nodes []string
 	for _, c := range s.Coordinators {

@@ -7,16 +7,15 @@ import (
 	"strings"
 )
 
-// Folder is one folder of a site, and what to do with it.
+// Folder is one output directory, with instructions for using it.
 type Folder struct {
 	Path string `json:"path"`
 	For  string `json:"for"`
-	// Commands are for a shell, in the directory where quoratectl init has run.
+	// Commands are shell commands, relative to the directory in which quoratectl init ran.
 	Commands []string `json:"commands"`
 }
 
-// Folders returns the folders in the order in which they are used. dir is the site's folder as the operator has
-// typed it.
+// Folders returns the output directories in the order in which they are needed. dir is the value of --dir, as typed.
 func (s *Site) Folders(dir string) (all []Folder) {
 	for _, m := range s.Machines() {
 		all = append(all, s.machineFolder(dir, m))
@@ -24,14 +23,14 @@ func (s *Site) Folders(dir string) (all []Folder) {
 	billing := path.Join(dir, BillingFolder)
 	first := s.Coordinators[0]
 	call := fmt.Sprintf("curl --cacert %s --cert %s --key %s %s",
-		word(path.Join(billing, "ca.crt")),
-		word(path.Join(billing, "billing-system.crt")),
-		word(path.Join(billing, "billing-system.key")),
-		word("https://"+first.Address(first.API)+"/v1/events"))
+		shellQuote(path.Join(billing, "ca.crt")),
+		shellQuote(path.Join(billing, "billing-system.crt")),
+		shellQuote(path.Join(billing, "billing-system.key")),
+		shellQuote("https://"+first.Address(first.API)+"/v1/events"))
 	return append(all,
 		Folder{
 			Path: path.Join(dir, OperatorFolder), For: "you; its ctl is quoratectl for this cluster",
-			Commands: []string{word(path.Join(dir, OperatorFolder, "ctl")) + " doctor"},
+			Commands: []string{shellQuote(path.Join(dir, OperatorFolder, "ctl")) + " doctor"},
 		},
 		Folder{
 			Path: billing, For: "your billing system: its certificate, and the secret that signs webhooks",
@@ -68,33 +67,33 @@ func (s *Site) machineFolder(dir string, m Machine) Folder {
 		if strings.Contains(m.Host, ":") {
 			target = "root@[" + m.Host + "]"
 		}
-		files := word(f.Path)
-		if s.Packaged(m) { // the folder exists there
+		files := shellQuote(f.Path)
+		if s.Packaged(m) { // the package has already created the directory
 			files += "/*"
 		}
-		f.Commands = append(f.Commands, "scp -rp "+files+" "+word(target+":"+s.ConfigDir(m)))
+		f.Commands = append(f.Commands, "scp -rp "+files+" "+shellQuote(target+":"+s.ConfigDir(m)))
 	}
 	if s.Packaged(m) {
 		start := fmt.Sprintf("chown -R quorate %s && systemctl enable --now quorate-%s",
 			s.ConfigDir(m), strings.Join(programs, " quorate-"))
-		f.Commands = append(f.Commands, "ssh "+remote+" "+word(start))
+		f.Commands = append(f.Commands, "ssh "+remote+" "+shellQuote(start))
 		return f
 	}
 	for _, p := range programs {
-		start := fmt.Sprintf("quorate-%s --config %s", p, word(path.Join(s.ConfigDir(m), p+".yaml")))
+		start := fmt.Sprintf("quorate-%s --config %s", p, shellQuote(path.Join(s.ConfigDir(m), p+".yaml")))
 		if !s.Local {
-			start = "ssh " + remote + " " + word(start)
+			start = "ssh " + remote + " " + shellQuote(start)
 		}
 		f.Commands = append(f.Commands, start+" &")
 	}
 	return f
 }
 
-var plainWord = regexp.MustCompile(`^[\w@:./-]+$`)
+var shellSafe = regexp.MustCompile(`^[\w@:./-]+$`)
 
-// word quotes a text for a shell, if it needs that.
-func word(text string) string {
-	if plainWord.MatchString(text) {
+// shellQuote quotes text for a shell, if necessary.
+func shellQuote(text string) string {
+	if shellSafe.MatchString(text) {
 		return text
 	}
 	return "'" + strings.ReplaceAll(text, "'", `'\''`) + "'"
