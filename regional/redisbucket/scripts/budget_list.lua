@@ -6,11 +6,19 @@
 
 local fields = {} -- caches the names of index fields, for all lines of a call
 
--- Returns the keys and the stored entries numbered from..to. The caller asks for at most CHUNK.
+-- Returns the keys and the stored entries numbered from..to. The caller asks for at most CHUNK. An entry with larger
+-- plans (budget_plans.lua) is followed by '|' and their text.
 local function list(hash, from, to)
   if from > to then return {}, {} end
   for i = from, to do fields[i] = fields[i] or '#' .. int(i) end
   local keys = call('HMGET', hash, unpack(fields, from, to))
   for i = 1, to - from + 1 do keys[i] = keys[i] or '' end
-  return keys, call('HMGET', hash, unpack(keys))
+  local entries = call('HMGET', hash, '#plans', unpack(keys))
+  local hasPlans = table.remove(entries, 1)
+  if not hasPlans then return keys, entries end
+  for i, key in ipairs(keys) do
+    local plans = entries[i] and call('HGET', hash, '#plans ' .. key)
+    if plans then entries[i] = entries[i] .. '|' .. plans end
+  end
+  return keys, entries
 end

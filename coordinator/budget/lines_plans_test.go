@@ -1,0 +1,102 @@
+package budget
+
+import (
+	"slices"
+	"testing"
+
+	"github.com/quorate/quorate/coordinator/quota"
+)
+
+// creditWorld returns a world with the plans free (1,000) and pro (50,000), in which ann has a balance of 5,000.
+func creditWorld(t *testing.T, settings string) (*world, *site) {
+	w := newWorld(t, 1, twoPlans("a", settings, settings), "eu")
+	w.pass(quota.Second)
+	if err := w.amend(Change{Key: w.askUnder("pro", 0).Key, ID: "order", TopUp: tokens(5000)}); err != nil {
+		t.Fatal(err)
+	}
+	w.site("eu").spend(100, 100, customer("plan=pro,user=ann")...)
+	w.pass(2 * quota.Second)
+	return w, w.site("eu")
+}
+
+func (w *world) askUnder(plan string, cost int) Ask {
+	return w.ask(cost, customer("plan="+plan+",user=ann")...)
+}
+
+func TestADowngradeTakesNoCreditForEarlierUsage(t *testing.T) {
+	inMemory := func(s *site, a Ask) Outcome {
+		a.Need = 0
+		return s.clerk.Alone(s.w.now, []Ask{a}, true)[0]
+	}
+	loseData := func(s *site) { s.lines = new(Lines) }
+	for name, path := range map[string]struct {
+		settings string
+		decide   func(*site, Ask) Outcome
+		then     func(*site)
+	}{
+		"strict":           {"counter: c", (*site).decide, func(*site) {}},
+		"local-first":      {localPlans, (*site).decide, func(*site) {}},
+		"recovered copies": {localPlans, (*site).decide, loseData},
+		"flushed":          {localPlans, inMemory, func(*site) {}},
+		"recovered flush": {localPlans, inMemory, func(s *site) {
+			_ = s.clerk.SaveToStore(t.Context(), s.w.now)
+			loseData(s)
+		}},
+		"handed over": {localPlans, inMemory, func(s *site) {
+			s.storeDown = true
+			s.restartAgent()
+		}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			w, eu := creditWorld(t, path.settings)
+			large := w.askUnder("pro", 3000)
+			large.Reserves = true
+			refund := w.askUnder("pro", -500)
+			refund.Settles = true
+			w.pass(step)
+			small := w.askUnder("free", 7)
+			small.Reserves = true
+			for _, a := range []Ask{large, small, refund} {
+				if o := path.decide(eu, a); !o.Fits {
+					t.Fatalf("%v is denied: %+v", a.Cost, o)
+				}
+			}
+			path.then(eu)
+			w.pass(6 * quota.Second)
+			a := w.books.account(small.Key)
+			if a.period.Charged != tokens(2607) || a.period.Paid != tokens(7) || a.chosen != small.Chosen {
+				t.Errorf("have %+v under the plan %v, want 2607 charged and 7 paid under free", a.period, a.chosen)
+			}
+		})
+	}
+}
+
+func TestAnEntryIsSplitByPlan(t *testing.T) {
+	type usage struct{ plan, net quota.Tokens }
+	for name, tc := range map[string]struct{ added, want []usage }{
+		"an upgrade":        {[]usage{{10, 1}, {20, 2}}, []usage{{20, 3}}},
+		"two downgrades":    {[]usage{{30, 1}, {20, 2}, {10, 4}, {10, 4}}, []usage{{30, 1}, {20, 2}, {10, 8}}},
+		"back and forth":    {[]usage{{20, 1}, {10, 2}, {20, 4}, {10, 8}}, []usage{{20, 7}, {10, 8}}},
+		"a whole refund":    {[]usage{{20, 5}, {10, 2}, {20, -5}}, []usage{{10, 2}}},
+		"a misnamed refund": {[]usage{{20, 5}, {10, 2}, {10, -4}}, []usage{{20, 3}, {10, 0}}},
+		"too many plans": {
+			[]usage{{50, 1}, {40, 1}, {30, 1}, {20, 1}, {10, 1}}, []usage{{50, 1}, {40, 1}, {30, 2}, {10, 1}},
+		},
+	} {
+		var es entries
+		for _, u := range tc.added {
+			a := Ask{Key: "ann", Chosen: u.plan, Made: 1}
+			es.add(0, a.Entry(u.net), 0)
+		}
+		var have []usage
+		for _, e := range es.list() {
+			have = append(have, usage{e.Chosen, e.Net})
+		}
+		if !slices.Equal(have, tc.want) || es.slots != len(tc.want) {
+			t.Errorf("%s: have %v in %d slots, want %v", name, have, es.slots, tc.want)
+		}
+		if sums := summed(es.list()); len(sums) != 1 || sums[0].Chosen != es.byKey["ann"].chosen {
+			t.Errorf("%s: the planner sees %v", name, sums)
+		}
+	}
+}
