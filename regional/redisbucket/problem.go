@@ -115,8 +115,10 @@ func says(err error, words ...string) bool {
 
 // unsupported reports whether err says that the server does not offer a command at all. Proxies have many words for that, so it is
 // every answer that is not about the login, the keys or the server's present state.
-func unsupported(err error) bool {
-	return answered(err) && !redirected(err) &&
-		!says(err, "NOAUTH", "WRONGPASS", "NOPERM", "OOM", "LOADING", "BUSY", "MASTERDOWN", "MISCONF", "NOREPLICAS", "READONLY",
-			"LAYOUT", "max number of clients")
+func unsupported(err error) bool { return answered(err) && !isKnownRefusal(err) }
+
+// isKnownRefusal reports whether err is one of the replies by which Redis declines to run a command that it offers.
+func isKnownRefusal(err error) bool {
+	return redirected(err) || says(err, "NOAUTH", "WRONGPASS", "NOPERM", "OOM", "LOADING", "BUSY", "MASTERDOWN",
+		"MISCONF", "NOREPLICAS", "READONLY", "LAYOUT", "max number of clients")
 }
