@@ -91,19 +91,57 @@ func (s *Store) trySpread(ctx context.Context) error {
 // them, even behind a sharding proxy.
 const removeKeys = "for i = ARGV[1] + 0, #KEYS do redis.call('PEXPIRE', KEYS[i], '0') end return 1"
 
-// tryBudget charges a late cost, and finds it in the next batch.
+// tryBudget charges a late cost and then a plain check, and finds each in the next batch.
 func (s *Store) tryBudget(ctx context.Context) error {
 	if _, err := s.budgets.Take(ctx, []budget.Ask{{Key: trialKey, Cost: quota.Token, Most: quota.Token}}); err != nil {
 		return fmt.Errorf("try a budget: %w", err)
 	}
-	batches, _, err := s.budgets.Seal(ctx, budget.Only(budget.ShardOf(trialKey)), 0, 1)
+	sealed, err := s.sealTrialCharge(ctx, 1)
 	if err != nil {
 		return fmt.Errorf("try a budget: %w", err)
 	}
-	if len(batches) != 1 || len(batches[0].Entries) != 1 || batches[0].Entries[0].Net != quota.Token {
-		return unusable("it does not keep the charge of a budget")
+	if err := s.tryPlainCheck(ctx, sealed); err != nil {
+		return fmt.Errorf("try a local-first budget: %w", err)
 	}
 	return nil
+}
+
+// tryPlainCheck answers a sealed batch, and then charges a local-first budget through the charge log. It warns if the
+// server or the user's permissions rule that out.
+func (s *Store) tryPlainCheck(ctx context.Context, sealed budget.Batch) error {
+	const class, window = "check", 3600 * quota.Second
+	answer := budget.Answer{Shard: sealed.Shard, To: sealed.ID, Last: sealed.ID}
+	answer.Mark.Classes = []uint32{budget.ClassID(class)}
+	if err := s.budgets.Apply(ctx, []budget.Answer{answer}); err != nil {
+		return err
+	}
+	verdicts, err := s.budgets.Take(ctx, []budget.Ask{{
+		Key: trialKey, Class: class, Cost: quota.Token, Need: quota.Token, Limit: 100 * quota.Token, Made: 1,
+		Expires: window, LocalFirst: true, MayLog: true, Fallback: budget.Fallback{WindowEnd: window},
+	}})
+	if err != nil {
+		return err
+	}
+	if _, err := s.sealTrialCharge(ctx, sealed.ID+1); err != nil {
+		return err
+	}
+	if !verdicts[0].Logged {
+		s.log.Warn("local-first budgets will use a slower script: grant the Redis user +mget +append; " +
+			"if it has them, the server does not support the charge log")
+	}
+	return nil
+}
+
+// sealTrialCharge seals a batch, which must have one charge of a token.
+func (s *Store) sealTrialCharge(ctx context.Context, id uint64) (budget.Batch, error) {
+	batches, _, err := s.budgets.Seal(ctx, budget.Only(budget.ShardOf(trialKey)), 0, id)
+	if err != nil {
+		return budget.Batch{}, err
+	}
+	if len(batches) != 1 || len(batches[0].Entries) != 1 || batches[0].Entries[0].Net != quota.Token {
+		return budget.Batch{}, unusable("it does not keep the charge of a budget")
+	}
+	return batches[0], nil
 }
 
 // commands returns the client for commands with one key.
@@ -140,6 +178,7 @@ func (s *Store) removeTrial(ctx context.Context) error {
 	counted := &parts[shard%len(parts)]
 	// tryBudget has left a receipt (abandoned_call.go), under the name for a store's first call.
 	*counted = append(*counted, s.recordKey(trialKey), string(s.appendReceiptName(nil, shard%len(parts), 1, 0)))
+	*counted = append(*counted, s.budgets.line(shard).hint(trialKey))
 	for _, name := range s.budgets.line(shard).own {
 		*counted = append(*counted, name.(string))
 	}
