@@ -15,3 +15,6 @@ func hasTickets(v quota.ClusterVersion) bool { return v >= quota.FleetVersion }
 
 // ticketsSettledCosts reports whether a cost that the settlement of a reservation adds gets a ticket, as refunds do.
 func ticketsSettledCosts(v quota.ClusterVersion) bool { return v >= quota.TeamsVersion }
+
+// chunksTickets reports whether all agents can read tickets that Redis keeps in chunks.
+func chunksTickets(v quota.ClusterVersion) bool { return v >= quota.TeamsVersion }

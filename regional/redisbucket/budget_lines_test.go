@@ -288,12 +288,12 @@ func TestLinesRefuseANewerLayout(t *testing.T) {
 	s := openAt(t, shared.URL(), nil)
 	lines, ctx := s.Budgets(), t.Context()
 	giveTables(t, lines, 10)
-	do(t, s, "HSET", s.names().state, "layout", "3")
+	do(t, s, "HSET", s.names().state, "layout", "4")
 	_, takeErr := lines.Take(ctx, []budget.Ask{spend("a#day", 1)})
 	_, reached, sealErr := lines.Seal(ctx, budget.All, budget.All, 1)
 	_, addErr := lines.Add(ctx, budget.Batch{ID: 1})
 	for op, err := range map[string]error{"take": takeErr, "seal": sealErr, "add": addErr, "apply": lines.Apply(ctx, []budget.Answer{{To: 1}})} {
-		if !errors.Is(err, bucket.UnknownLayout("3")) || !errors.Is(err, enforce.ErrStoreDown) || reached != 0 {
+		if !errors.Is(err, bucket.UnknownLayout("4")) || !errors.Is(err, enforce.ErrStoreDown) || reached != 0 {
 			t.Errorf("%s: have %v", op, err)
 		}
 	}

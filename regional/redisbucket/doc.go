@@ -29,7 +29,7 @@
 // Behind one address that shards, <prefix> is followed by the hash tag {quorate}, and no name has
 // other braces: see names.go.
 //
-// This is layout 2: see layout.go. A record that does not have this form harms no other key: see
+// This is layout 3: see layout.go. A record that does not have this form harms no other key: see
 // unreadable.go.
 //
 // A region's Redis is a single server, a primary that sentinels watch, or a

@@ -22,6 +22,9 @@ import (
 // batch without them, so the copies would be billed too, and the log not at all. A script raises the number before it
 // writes either, so no replica or snapshot has one without the other. Data of layout 1 is valid in layout 2.
 //
+// Layout 3 adds chunks of tickets (budget_tickets.go), for cluster version 11. An older agent would discard their batch
+// as corrupt. The first chunk raises the number, and all earlier data stays valid.
+//
 // Release 271c4cd is older than layout 1. Its state names no region, and its records are hashes. Its
 // configuration is kept. Its incarnation ends, as if the server had lost the buckets.
 
