@@ -50,7 +50,8 @@ var plannedOperations = []plannedOperation{
 }
 
 // TestRedisFailuresNeverOverbill plays each failure of Redis with each planned operation, under load. Only the clients'
-// own count judges the invoices: nobody pays too much, and only what incident.mayLose names goes unbilled.
+// own count judges the budgets and their final meters: nobody pays too much, and only what incident.mayLose names goes
+// unbilled.
 //
 // A cell takes half a minute. To run some, also on other binaries:
 //
@@ -76,7 +77,7 @@ func TestRedisFailuresNeverOverbill(t *testing.T) {
 // playCell sleeps only to let traffic flow. The verdict goes by the times that it records.
 func playCell(t *testing.T, failure redisFailure, operation plannedOperation) {
 	redis := failure.start(t)
-	s := startSite(t, redis.url, redis.agentFlags, nil)
+	s := startSite(t, meteredRules, redis.url, redis.agentFlags, nil)
 	load := s.startTraffic()
 	time.Sleep(4 * time.Second)
 	if redis.prepare != nil {

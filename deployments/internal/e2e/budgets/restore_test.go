@@ -6,6 +6,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -18,7 +19,8 @@ import (
 // after the restore, also through a second upgrade.
 func TestABackupFromBeforeAnUpgradeRestores(t *testing.T) {
 	t.Parallel()
-	s := startSite(t, redistest.Run(t).URL(), []string{harness.PatientRedis}, []string{"--cluster-version", "9"})
+	rules := strings.ReplaceAll(meteredRules, finalMeter, "") // version 9 has none
+	s := startSite(t, rules, redistest.Run(t).URL(), []string{harness.PatientRedis}, []string{"--cluster-version", "9"})
 	upgrade := func() { s.do(t, "cluster", "upgrade", "--yes") }
 	backedUp := s.serveDuring(func() {})
 	s.awaitReports()

@@ -78,6 +78,7 @@ type exportRow struct {
 	ID     string
 	Keys   entries
 	Closed bool
+	Meter  bool
 	Period struct {
 		Start, End               string
 		Limit, Charged, Unplaced float64

@@ -33,21 +33,19 @@ type incident struct {
 	stopped              map[*agent]bool
 }
 
-// mayLose returns by how much a call may lower its customer's invoice:
+// mayLose returns by how much a call may lower an account to which it adds an amount:
 //
 //	Redis has lost nothing   calls that were in doubt when their agent stopped
 //	it has lost data         calls in doubt, and plain checks from bookedWithin before the incident until its end
-//
-// What a settlement costs above its estimate is a plain check in this respect.
-func (in incident) mayLose(c clientCall) int {
+func (in incident) mayLose(c clientCall, amount int) int {
 	if c.answered.Before(in.began.Add(-bookedWithin)) || c.sent.After(in.ended) {
 		return 0
 	}
 	if in.leavesInDoubt(c) {
-		return max(c.amount, -c.amount)
+		return max(amount, -amount)
 	}
-	if in.effect == losesData && c.accepted && c.kind != reservation {
-		return max(0, c.amount)
+	if in.effect == losesData && c.accepted && c.kind == plainCheck {
+		return amount
 	}
 	return 0
 }
@@ -71,29 +69,42 @@ func (in incident) leavesInDoubt(c clientCall) bool {
 	}
 }
 
-// statement is the clients' count for one customer.
+// statement is the clients' count for one account.
 type statement struct {
-	owed, mayLose int
-	calls         strings.Builder
+	owed, mayLose, mayRepeat int
+	calls                    strings.Builder
 }
 
 func (st *statement) allows(billed int) bool {
-	return st.owed-st.mayLose <= billed && billed <= st.owed
+	return st.owed-st.mayLose <= billed && billed <= st.owed+st.mayRepeat
 }
 
-func statementsOf(calls []clientCall, in incident) map[string]*statement {
-	all := map[string]*statement{}
+// statements are listed by the names that site.invoices uses.
+type statements map[string]*statement
+
+func (all statements) of(account string) *statement {
+	if all[account] == nil {
+		all[account] = new(statement)
+	}
+	return all[account]
+}
+
+func (st *statement) add(c clientCall, amount int, in incident) {
+	if c.accepted {
+		st.owed += amount
+	}
+	st.mayLose += in.mayLose(c, amount)
+	fmt.Fprintf(&st.calls, "\n  %s %s %s of %d in %v: accepted %t %s %s", clockOf(c.sent), c.agent.name, c.kind,
+		amount, c.answered.Sub(c.sent).Round(time.Millisecond), c.accepted, c.answer.Reason, c.answer.Outcome)
+}
+
+func (s *site) statementsOf(calls []clientCall, in incident) statements {
+	all := statements{}
 	for _, c := range calls {
-		if all[c.customer] == nil {
-			all[c.customer] = new(statement)
+		all.of(c.customer).add(c, c.budget, in)
+		if s.hasMeters && !strings.HasPrefix(c.customer, "unmetered=") {
+			all.of(c.customer+meterSuffix).add(c, c.meter, in)
 		}
-		st := all[c.customer]
-		if c.accepted {
-			st.owed += c.amount
-		}
-		st.mayLose += in.mayLose(c)
-		fmt.Fprintf(&st.calls, "\n  %s %s %s of %d in %v: accepted %t %s %s", clockOf(c.sent), c.agent.name, c.kind,
-			c.amount, c.answered.Sub(c.sent).Round(time.Millisecond), c.accepted, c.answer.Reason, c.answer.Outcome)
 	}
 	return all
 }
@@ -110,22 +121,27 @@ func (s *site) audit(calls []clientCall, in incident) {
 			s.t.Errorf("no request of %s was admitted", prefix)
 		}
 	}
-	statements := statementsOf(calls, in)
+	s.compare(s.statementsOf(calls, in))
+	if s.t.Failed() && !in.began.IsZero() {
+		s.t.Logf("Redis failed from %s to %s; reports by %s", clockOf(in.began), clockOf(in.failed), clockOf(in.ended))
+	}
+}
+
+// compare checks the final invoices against some statements.
+func (s *site) compare(statements statements) {
+	s.t.Helper()
 	billed, wrong := s.finalInvoices(statements)
 	var owed, over, under, exact int
 	for customer, st := range statements {
 		owed += st.owed
 		over += max(0, billed[customer]-st.owed)
 		under += max(0, st.owed-billed[customer])
-		if st.mayLose == 0 {
+		if st.mayLose+st.mayRepeat == 0 {
 			exact++
 		}
 	}
 	s.t.Logf("%s: %d owed, %d overbilled, %d unbilled; of %d invoices, %d must be exact and %d are wrong",
 		s.t.Name(), owed, over, under, len(statements), exact, len(wrong))
-	if len(wrong) > 0 && !in.began.IsZero() {
-		s.t.Logf("Redis failed from %s to %s; reports by %s", clockOf(in.began), clockOf(in.failed), clockOf(in.ended))
-	}
 	for _, customer := range wrong[:min(len(wrong), 5)] {
 		st := statements[customer]
 		s.t.Errorf("%s is billed %d, owes %d, and at most %d may be lost:%s",
@@ -134,7 +150,7 @@ func (s *site) audit(calls []clientCall, in incident) {
 }
 
 // finalInvoices waits until the invoices no longer change. It also returns the customers whose invoice is wrong.
-func (s *site) finalInvoices(statements map[string]*statement) (billed map[string]int, wrong []string) {
+func (s *site) finalInvoices(statements statements) (billed map[string]int, wrong []string) {
 	s.t.Helper()
 	changed := time.Now()
 	harness.Await(s.t, "the invoices are final", func() error {

@@ -13,14 +13,30 @@ import (
 	"github.com/quorate/quorate/deployments/internal/e2e/harness"
 )
 
-// siteRules are far from spent by any test.
-const siteRules = `domain: site
+// meteredRules are far from spent by any test. One budget has no meter, because its checks then use the charge log.
+const meteredRules = `domain: site
 descriptors:
 - key: local
-  rate_limit: {unit: month, requests_per_unit: 1000000000, quota: {algorithm: fixed_window, enforcement: local_first}}
-- {key: strict, rate_limit: {unit: month, requests_per_unit: 1000000000, quota: {algorithm: fixed_window}}}
-- {key: prepaid, rate_limit: {quota: {prepaid: true}}}
+  rate_limits:
+  - &local
+    {name: plan, unit: month, requests_per_unit: 1000000000, quota: {algorithm: fixed_window, enforcement: local_first}}
+` + finalMeter + `
+- key: strict
+  rate_limits:
+  - {name: plan, unit: month, requests_per_unit: 1000000000, quota: {algorithm: fixed_window}}
+` + finalMeter + `
+- key: prepaid
+  rate_limits:
+  - {name: plan, quota: {prepaid: true}}
+` + finalMeter + `
+- {key: unmetered, rate_limits: [*local]}
 `
+
+const (
+	finalMeter = "  - {name: billed, unit: month, quota: {meter: true, counts: final}}"
+	// meterSuffix follows a customer's name in the name of their meter.
+	meterSuffix = "#billed"
+)
 
 // site is one region behind a load balancer, 80 ms from its coordinator. Its agents have default settings.
 type site struct {
@@ -28,6 +44,7 @@ type site struct {
 	t                  *testing.T
 	redis, coordinator string
 	agentFlags         []string
+	hasMeters          bool
 	processes          map[*agent]*harness.Process
 	stopped            map[*agent]bool
 	// routing guards cluster.agents. Each request holds it for reading, so an agent is drained before it stops.
@@ -36,13 +53,13 @@ type site struct {
 }
 
 // startSite starts the agents us-1 and us-2, and returns when they report usage.
-func startSite(t *testing.T, redis string, agentFlags, coordinatorFlags []string) *site {
+func startSite(t *testing.T, rules, redis string, agentFlags, coordinatorFlags []string) *site {
 	t.Helper()
 	c := newCluster(t, harness.Config{
-		Regions: []string{"us"}, Rules: []string{siteRules}, Flags: func(int) []string { return coordinatorFlags },
+		Regions: []string{"us"}, Rules: []string{rules}, Flags: func(int) []string { return coordinatorFlags },
 	})
 	s := &site{
-		cluster: c, t: t, redis: redis, agentFlags: agentFlags,
+		cluster: c, t: t, redis: redis, agentFlags: agentFlags, hasMeters: rules == meteredRules,
 		coordinator: harness.Link(t, c.Endpoints, 80*time.Millisecond).Addr(),
 		processes:   map[*agent]*harness.Process{},
 		stopped:     map[*agent]bool{},
@@ -113,12 +130,16 @@ func (s *site) probe(a *agent) (customer string) {
 	return customer
 }
 
-// invoices returns what each customer pays: by invoice, or from a prepaid balance.
+// invoices returns what each customer pays: by invoice, or from a prepaid balance. Their meters are listed apart.
 func (s *site) invoices() (map[string]int, error) {
 	rows, err := s.rows("site")
 	billed := map[string]int{}
 	for _, row := range rows {
 		charged, paid := row.net()
+		if row.Meter {
+			billed[nameOf(row.Keys)+meterSuffix] += charged
+			continue
+		}
 		if row.Keys["prepaid"] != "" && paid != charged {
 			s.t.Fatalf("%s is charged %d, but their balance has paid %d", nameOf(row.Keys), charged, paid)
 		}

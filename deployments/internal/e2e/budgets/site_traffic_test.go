@@ -24,7 +24,7 @@ type workload struct {
 var (
 	prepaidWorkload = workload{"prepaid", "refund", 4000}
 	workloads       = []workload{
-		{"local", "plain", 0}, {"strict", "plain", 0},
+		{"local", "plain", 0}, {"strict", "plain", 0}, {"unmetered", "plain", 0},
 		{"local", "refund", 4000}, {"strict", "refund", 4000}, prepaidWorkload,
 		{"local", "surplus", 30}, {"strict", "surplus", 30},
 	}
@@ -49,16 +49,18 @@ const (
 	settlement  callKind = "settlement"
 )
 
+// amounts are what a call asks to add to the customer's accounts. A refund is negative.
+type amounts struct{ budget, meter int }
+
 // clientCall is what a client knows of one call to an agent.
 type clientCall struct {
 	kind     callKind
 	customer string
-	// amount is what the call asks to add to the invoice. It is negative for a refund.
-	amount         int
+	amounts
 	agent          *agent
 	sent, answered time.Time
 	answer         answer
-	// accepted says that the customer owes the amount.
+	// accepted says that the customer owes the amounts.
 	accepted bool
 }
 
@@ -103,11 +105,12 @@ func (tr *traffic) request(w workload, n int) {
 	customer := nameOf(w.customer(n))
 	cost := 100 + rand.N(100) // unequal, so that a lost call does not cancel a doubled one
 	if w.estimate == 0 {
-		tr.call(plainCheck, customer, cost, func(a *agent) (answer, error) { return a.check("domain=site&"+customer, cost) })
+		check := func(a *agent) (answer, error) { return a.check("domain=site&"+customer, cost) }
+		tr.call(plainCheck, customer, amounts{cost, cost}, check)
 		return
 	}
 	reserve := func(a *agent) (answer, error) { return a.reserve("site", w.estimate, w.customer(n)) }
-	held := tr.call(reservation, customer, w.estimate, reserve)
+	held := tr.call(reservation, customer, amounts{w.estimate, 0}, reserve)
 	if !held.accepted {
 		return
 	}
@@ -115,7 +118,7 @@ func (tr *traffic) request(w workload, n int) {
 	tr.running.Go(func() {
 		time.Sleep(settleAfter)
 		err := harness.Retry(func() error {
-			if tr.site.t.Failed() || tr.call(settlement, customer, cost-w.estimate, settle).accepted {
+			if tr.site.t.Failed() || tr.call(settlement, customer, amounts{cost - w.estimate, cost}, settle).accepted {
 				return nil
 			}
 			return fmt.Errorf("no agent takes a settlement of %s", customer)
@@ -127,11 +130,11 @@ func (tr *traffic) request(w workload, n int) {
 }
 
 // call sends a call to any agent, and records it. An agent may shed it, but must answer.
-func (tr *traffic) call(kind callKind, customer string, amount int, send func(*agent) (answer, error)) clientCall {
+func (tr *traffic) call(kind callKind, customer string, adds amounts, send func(*agent) (answer, error)) clientCall {
 	s := tr.site
 	s.routing.RLock()
 	defer s.routing.RUnlock()
-	c := clientCall{kind: kind, customer: customer, amount: amount, sent: time.Now()}
+	c := clientCall{kind: kind, customer: customer, amounts: adds, sent: time.Now()}
 	c.agent = s.agents[rand.N(len(s.agents))]
 	ans, err := send(c.agent)
 	c.answered = time.Now()
