@@ -46,11 +46,26 @@ func TestDialectChoosesDefaults(t *testing.T) {
 		{"one of several", envoyproxy, "rate_limits: [{name: m, unit: month, requests_per_unit: 50}]", window, 1},
 		{"the rule says it", "", "dialect: envoyproxy, " + limit("unit: month"), window, 1},
 		{"the rule says otherwise", envoyproxy, "dialect: quorate, " + limit("unit: month"), "token_bucket", 1},
-		{"its own algorithm", envoyproxy, limit("unit: day, quota: {algorithm: token_bucket}"), "token_bucket, counts denied to -50", 1},
-		{"a named window keeps its keys", envoyproxy, limit("unit: day, quota: {algorithm: fixed_window}"), "fixed_window calendar, standing 100000, counts denied to -50", 1},
-		{"its own alignment", envoyproxy, limit("unit: day, quota: {align: calendar, standing_share: 1}"), "fixed_window calendar, standing 1000000, counts denied to -50", 1},
-		{"only buckets have a burst", envoyproxy, limit("unit: day, quota: {burst: 5}"), "token_bucket, counts denied to -50", 1},
-		{"only buckets have advances", envoyproxy, limit("unit: day, quota: {on_cold_start: admit}"), "token_bucket, counts denied to -50", 1},
+		{
+			"its own algorithm", envoyproxy, limit("unit: day, quota: {algorithm: token_bucket}"),
+			"token_bucket, counts denied to -50", 1,
+		},
+		{
+			"a named window keeps its keys", envoyproxy, limit("unit: day, quota: {algorithm: fixed_window}"),
+			"fixed_window calendar, standing 100000, counts denied to -50", 1,
+		},
+		{
+			"its own alignment", envoyproxy, limit("unit: day, quota: {align: calendar, standing_share: 1}"),
+			"fixed_window calendar, standing 1000000, counts denied to -50", 1,
+		},
+		{
+			"only buckets have a burst", envoyproxy, limit("unit: day, quota: {burst: 5}"),
+			"token_bucket, counts denied to -50", 1,
+		},
+		{
+			"only buckets have advances", envoyproxy, limit("unit: day, quota: {on_cold_start: admit}"),
+			"token_bucket, counts denied to -50", 1,
+		},
 		{"its own debt", envoyproxy, limit("unit: day, quota: {max_debt: 7}"), "token_bucket, counts denied to -7", 1},
 		{"costs are not spent yet", envoyproxy, limit("unit: hour, quota: {settle: false}"), "token_bucket", 0},
 		{"costs are never denied", envoyproxy, limit("unit: day, quota: {settle: true, max_debt: 7}"), "token_bucket", 0},
