@@ -6,7 +6,3 @@ import "github.com/quorate/quorate/coordinator/quota"
 
 // keepsSettlements reports whether the coordinators keep the settlements that an agent hands over.
 func keepsSettlements(v quota.ClusterVersion) bool { return v >= quota.EnforcementVersion }
-
-// copiesSettlements reports whether the coordinators get early copies of deferred settlements. Older versions would
-// store their secrets in plain text.
-func copiesSettlements(v quota.ClusterVersion) bool { return v >= quota.TeamsVersion }
