@@ -14,6 +14,8 @@ type Part struct {
 	keys    map[quota.Key]*told
 	// allowances has the highest one that the leader has named, for each key and class.
 	allowances map[string]quota.Tokens
+	// credits has the refunds that wait at the agent for the store. A local-first budget may spend them.
+	credits map[quota.Key]quota.Tokens
 }
 
 // told is what an agent knows of a key.
@@ -34,7 +36,10 @@ type datedHint struct {
 
 // NewPart returns the checker of an agent that starts.
 func NewPart(violate func(promise, format string, args ...any)) *Part {
-	return &Part{violate: violate, keys: map[quota.Key]*told{}, allowances: map[string]quota.Tokens{}}
+	return &Part{
+		violate: violate, keys: map[quota.Key]*told{}, allowances: map[string]quota.Tokens{},
+		credits: map[quota.Key]quota.Tokens{},
+	}
 }
 
 // Asked tells that the agent has decided an ask.
@@ -91,6 +96,11 @@ func (p *Part) Reported(lines budget.Set) {
 	}
 }
 
+// Credit tells that a refund waits at the agent. A negative amount withdraws it.
+func (p *Part) Credit(k quota.Key, amount quota.Tokens) {
+	p.credits[k] += amount
+}
+
 // Took checks an amount that one of some agents has counted in its memory.
 func (p *Part) Took(now quota.Micros, a *budget.Ask, net quota.Tokens, agents int) {
 	p.Asked(a)
@@ -104,6 +114,7 @@ func (p *Part) Took(now quota.Micros, a *budget.Ask, net quota.Tokens, agents in
 	if a.Fallback.LocalFirst {
 		whole = t.remainder(now, a, whole)
 		part = max(whole/quota.Tokens(agents), min(whole, quota.Token))
+		part += min(p.credits[a.Key], t.spent)
 	}
 	if a.Need > 0 && t.spent+a.Need > part {
 		p.violate("Part", "one of %d agents admits %v of %s from memory after %v, and its region has %v",

@@ -15,13 +15,14 @@
 //
 // A Till is told each request and each settlement as well, and so checks the whole way from an agent to the export:
 //
-//	Cost    A customer's invoices, less their corrections, add up to what their requests have really cost.
 //	Plan    No request chooses the limit that is older than one which is booked.
 //	Erase   Nothing that was served before an erasure brings the customer back.
 //	Bound   In a period, stores admit no more than the limit and the balance, plus what was refunded, under all names
 //	        of the budget. A lower limit or balance holds in a region from when it has heard of that.
 //
-// A fault excuses only the amounts that it may have hit: see Buyer.Lose.
+// It also checks that a customer's invoices, less their corrections, add up to what their requests have really cost.
+// Otherwise they are Overbilled or Underbilled. A fault excuses only the amounts that it may have hit, and only in its
+// own direction: see Buyer.Lose. On a meter of final costs, only Buyer.Repeat excuses too much.
 //
 // Amounts are micro-tokens, and times are Unix times in microseconds.
 package invoicecheck

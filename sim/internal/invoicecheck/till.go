@@ -2,7 +2,6 @@ package invoicecheck
 
 import (
 	"fmt"
-	"maps"
 	"slices"
 )
 
@@ -22,6 +21,10 @@ type Buyer struct {
 	till      *Till
 	name      string
 	abandoned bool
+	// Final says that this is a meter which has always counted final costs. No loss excuses too much on it.
+	Final bool
+	// owed is what their requests have cost, whatever faults excuse.
+	owed int64
 	// least and most bound what their requests have cost. unplaceable is the refunds that need not find their charges.
 	// The manual has the cause of each difference.
 	least, most, unplaceable int64
@@ -80,6 +83,7 @@ func (b *Buyer) fail(promise, format string, args ...any) {
 
 // Owe adds to what the customer has to pay. It is below 0 for a refund.
 func (b *Buyer) Owe(amount int64) {
+	b.owed += amount
 	b.least += amount
 	b.most += amount
 }
@@ -203,35 +207,4 @@ func (b *Buyer) invoiced() int64 {
 		sum += s.sheet().owed()
 	}
 	return sum
-}
-
-// Finish checks that each customer is invoiced what their requests have cost. Call it when all is booked. It returns
-// how many customers it has checked to the token.
-func (t *Till) Finish() (exact int) {
-	for _, name := range slices.Sorted(maps.Keys(t.buyers)) {
-		b := t.buyers[name]
-		if b.erasedAt != 0 {
-			continue
-		}
-		if booked := b.bookedCosts + b.bookedRefunds; booked < b.least || booked > b.most {
-			b.fail("Cost", "%d are booked, and the requests have cost %d to %d", booked, b.least, b.most)
-		}
-		if t.Undated {
-			continue
-		}
-		for _, refund := range b.unnamedRefunds {
-			if b.missesItsCharge(refund) {
-				b.unplaceable += refund.Amount
-			}
-		}
-		if invoiced := b.invoiced(); invoiced < b.least || invoiced > b.most+b.unplaceable {
-			b.fail("Cost", "the invoices have %d, and the requests have cost %d to %d, with %d that may be unplaced: %+v",
-				invoiced, b.least, b.most, b.unplaceable, b.accounts)
-		}
-		b.checkPrepaid()
-		if b.IsChecked() && b.least == b.most+b.unplaceable {
-			exact++
-		}
-	}
-	return exact
 }

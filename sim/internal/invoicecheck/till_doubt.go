@@ -6,14 +6,24 @@ import (
 )
 
 // Lose says that a fault may keep an amount from the books. It is below 0 for a refund. All other amounts are still
-// checked.
+// checked. A meter of final costs must not depend on a refund, so the loss of one excuses nothing there.
 func (b *Buyer) Lose(amount int64) {
-	if amount < 0 {
+	switch {
+	case amount >= 0:
+		b.least -= amount
+		b.lost += amount
+	case !b.Final:
 		b.most -= amount
+	}
+}
+
+// Repeat says that a settlement may add an amount again, because its mark is lost. It is below 0 for a refund.
+func (b *Buyer) Repeat(amount int64) {
+	if amount < 0 {
+		b.Lose(-amount)
 		return
 	}
-	b.least -= amount
-	b.lost += amount
+	b.most += amount
 }
 
 // Revoke says that the books no longer reserve room for a cost. It can be spent again, and must still be billed.

@@ -36,6 +36,8 @@ const (
 	OldVersion
 	// UndatedVersion is one before 7, whose entries have no times, and whose agents hand nothing over when they stop.
 	UndatedVersion
+	// ClientFailure is a client that crashes, or stops retrying.
+	ClientFailure
 
 	// StoreFailure makes an agent decide without its store.
 	StoreFailure = StoreOutage | StoreTimeout | StoreLoss
@@ -63,6 +65,7 @@ var faultNames = map[Fault]string{
 	Restore:        "a restore",
 	OldVersion:     "an older cluster version",
 	UndatedVersion: "a cluster version before 7",
+	ClientFailure:  "a failed client",
 }
 
 func (f Fault) String() string {

@@ -359,7 +359,17 @@ func (c *company) finish() {
 		r.lines.loseRemains()
 	}
 	c.countAbandoned()
-	if exact := c.till.Finish(); exact > 0 {
-		c.w.counts["customers whose invoices are checked to the token"] += exact
+	estimated, final := c.till.Finish()
+	for what, n := range map[string]int{
+		"customers whose invoices are checked to the token": estimated.Exact,
+		"accounts with estimates that are too high":         estimated.TooMuch,
+		"accounts with estimates that are too low":          estimated.TooLittle,
+		"final meters that are checked to the token":        final.Exact,
+		"final meters that are too high":                    final.TooMuch,
+		"final meters that are too low":                     final.TooLittle,
+	} {
+		if n > 0 {
+			c.w.counts[what] += n
+		}
 	}
 }

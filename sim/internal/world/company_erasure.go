@@ -49,6 +49,9 @@ func (c *company) erased(op *budget.Erase) {
 			at := max(op.At, c.w.truth.Books().Now())
 			now := max(c.w.wall(), c.w.truth.Books().Now())
 			b.Erase(int64(min(at, now))) // a leader's clock that is ahead does not make the books remember it longer
+			if b.meter != nil {
+				b.meter.Erase(int64(min(at, now)))
+			}
 			switch {
 			case c.till.Undated:
 				b.abandon(tolerance.OlderInvoice)

@@ -33,6 +33,8 @@ type tariff struct {
 	prepaid, lines, merged bool
 	// localFirst is the enforcement of all budgets. No edit changes it.
 	localFirst bool
+	// metered adds a meter to the rule of the plans, and final gives it `counts: final`.
+	metered, final bool
 }
 
 const (
@@ -61,6 +63,11 @@ func firstTariff(p *Plan, seed uint64) tariff {
 		t.free = "free"
 		t.counter = "calls"
 		t.counters = true
+	}
+	if has(draw.FinalMeter) {
+		t.name = "plan" // a rule with several limits names them
+		t.metered = true
+		t.final = !has(draw.OlderVersion)
 	}
 	return t
 }
@@ -146,7 +153,7 @@ func (t tariff) rule(requests int) string {
 	limits := "rate_limit: {" + limit + "}"
 	if t.name != "" {
 		rate := only(t.beside, ", {name: fast, unit: second, requests_per_unit: 200}")
-		limits = fmt.Sprintf("rate_limits: [{name: %s, %s}%s]", t.name, limit, rate)
+		limits = fmt.Sprintf("rate_limits: [{name: %s, %s}%s]", t.name, limit, rate+only(t.metered, ", "+t.meter()))
 	}
 	return fmt.Sprintf("{key: customer, shadow_mode: %t, %s}", t.shadow, limits)
 }
@@ -180,6 +187,8 @@ func (t tariff) limitOf(b *buyer) quota.Tokens {
 // accounts returns the keys under which the export can have a customer.
 func (t tariff) accounts(b *buyer) []quota.Key {
 	switch b.kind {
+	case meter:
+		return []quota.Key{t.meterAccount(b.name)}
 	case prepaid:
 		return []quota.Key{prepaidAccount}
 	case merged:

@@ -23,7 +23,6 @@ import (
 var notDrawn = map[string]string{
 	"algorithm: sliding_window_counter": "another name of sliding_window_log",
 	"hits_per_request":                  "another way to write the number of a limit",
-	"counts":                            "a gap: the invoice checker has no model of final costs; see the known issues",
 	"ledger.Lead":                       "the leader's address, for redirects",
 	"ban":                               "it only sets blocks",
 	"ledger.SetBlocks":                  "a block denies before any limit is asked",

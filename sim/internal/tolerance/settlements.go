@@ -1,0 +1,19 @@
+package tolerance
+
+var (
+	// RepeatedSettlement is the only tolerance that lets a meter of final costs be too high. The manual's other
+	// exceptions, half a script and two primaries, do not happen to a simulated store.
+	RepeatedSettlement = add(Tolerance{
+		Name:   "a settlement is repeated without its mark",
+		Needs:  allOf(StoreLoss),
+		Within: anyTime, // once for each time that a mark of that very settlement is lost
+		Amount: "that settlement once more: its difference on a budget, and its whole cost on a meter of final costs",
+		Row:    "| Redis loses its data before a settlement is repeated |",
+	})
+	AbandonedSettlement = add(Tolerance{
+		Name:   "a client has given up a settlement",
+		Needs:  allOf(ClientFailure),
+		Amount: "that settlement: a budget keeps the estimate, and a meter of final costs lacks the cost",
+		Row:    "If a client crashes or gives up before it has settled",
+	})
+)

@@ -1,0 +1,163 @@
+package world
+
+import (
+	"fmt"
+	"math"
+
+	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/regional/enforce"
+	"github.com/quorate/quorate/sim/internal/draw"
+	"github.com/quorate/quorate/sim/internal/invoicecheck"
+	"github.com/quorate/quorate/sim/internal/tolerance"
+)
+
+// settlement is the end of a sale, which its client sends with the id of the reservation.
+type settlement struct {
+	sale
+	id   string
+	req  enforce.Request
+	adds amounts
+	call *openCall
+	// giveUpAt is when its client stops retrying.
+	giveUpAt quota.Micros
+	// applied counts how often an agent has begun to apply it, and lostMarks how often the store has forgotten it.
+	applied, lostMarks int
+}
+
+var _ = selling(draw.FailingClients, (*company).crashClient, 12)
+
+// crashClient makes the client in some region forget its reservations, and the settlements that it retries.
+func (c *company) crashClient() {
+	c.w.count("clients crashed")
+	c.crashes[draw.OneOf(c.rand, c.w.regions...)]++
+}
+
+func (c *company) isForgotten(s *sale) bool { return c.crashes[s.region] != s.crashes }
+
+// end settles a sale. Most cost less than their estimate.
+func (c *company) end(s sale) {
+	if c.isForgotten(&s) {
+		s.buyer.open--
+		return
+	}
+	actual := c.rand.Uint64N(s.estimate)
+	if c.maySettleByDescriptors(s.buyer) && c.rand.IntN(4) == 0 {
+		c.refundUnnamed(s, actual)
+		return
+	}
+	if c.rand.IntN(8) == 0 {
+		actual += s.estimate
+	}
+	st := c.newSettlement(s, actual)
+	repeatWithin := 2 * quota.Second
+	if c.w.has(draw.FailingClients) {
+		st.giveUpAt = c.w.loop.Now() + draw.OneOf(c.rand, 0, quota.Second, 60*quota.Second)
+		repeatWithin = 10 * quota.Second
+	}
+	c.send(st, func(accepted bool) {
+		s.buyer.open--
+		if !accepted {
+			c.giveUp(st)
+		}
+	})
+	if c.rand.IntN(5) == 0 { // its caller has missed the answer
+		c.w.loop.After(c.w.between(0, repeatWithin), func() { c.send(st, func(bool) {}) })
+	}
+}
+
+// maySettleByDescriptors follows the manual, which asks for the reservation's id across an edit of `counts`.
+func (c *company) maySettleByDescriptors(b *buyer) bool {
+	return c.w.has(draw.UnnamedRefunds) && b.kind != guest && (b.meter == nil || b.meter.Final)
+}
+
+// newSettlement returns the settlement of a sale, and tells the till to expect it.
+func (c *company) newSettlement(s sale, actual uint64) *settlement {
+	c.settlements++
+	st := &settlement{sale: s, id: fmt.Sprint("reservation ", c.settlements), giveUpAt: math.MaxInt64}
+	st.req, _ = enforce.Settlement(s.asked, s.estimate, actual) // asked has no costs
+	s.reservation.Complete(&st.req)
+	st.req.ChargedBy = s.chargedBy
+	st.adds = s.settled(actual)
+	st.call = c.beginCall(&s, st.adds)
+	s.buyer.owe(st.adds)
+	s.buyer.Refund(int64(max(0, -st.adds.budget)), true)
+	if s.buyer.meter != nil && s.isFinal != c.tariff.final {
+		c.w.count("settlements across an edit of counts")
+	}
+	if s.buyer.meter != nil && s.version < c.w.truth.Version() {
+		c.w.count("settlements of a meter across an upgrade")
+	}
+	return st
+}
+
+// send sends a settlement to the agents of its region, until one accepts it or the client fails.
+func (c *company) send(st *settlement, done func(accepted bool)) {
+	st.region.anyAgent(c.rand).rounds.settler.settle(st, func(accepted bool) {
+		if accepted || c.w.loop.Now() >= st.giveUpAt || c.isForgotten(&st.sale) {
+			done(accepted)
+			return
+		}
+		c.w.loop.After(quota.Second/2, func() { c.send(st, done) })
+	})
+}
+
+func (c *company) giveUp(st *settlement) {
+	c.w.count("settlements given up")
+	c.w.tolerances.Happen(tolerance.ClientFailure)
+	c.doubtCall(st.call, tolerance.AbandonedSettlement)
+}
+
+// settling is told that an agent begins to apply a settlement. Only the loss of a mark lets that happen again.
+func (c *company) settling(st *settlement) {
+	b := st.buyer
+	c.w.note("%s applies %s of %s, made at %d: %v", st.region.name, st.id, b.name, st.req.Reserved, st.adds)
+	st.applied++
+	switch {
+	case st.applied == 1:
+	case st.applied > 1+st.lostMarks:
+		c.w.violate("Once", "%s of %s is applied again, although the store has not lost its mark", st.id, b.name)
+	default:
+		c.w.count("settlements repeated without their mark")
+		c.w.tolerances.Apply(tolerance.RepeatedSettlement, b.key())
+		b.Repeat(int64(st.adds.budget))
+		if b.meter != nil {
+			b.meter.Repeat(int64(st.adds.meter))
+		}
+	}
+}
+
+// settled is told the decision of each settlement with an id.
+func (c *company) settled(st *settlement, d enforce.Decision) {
+	c.endCall(st.call)
+	switch {
+	case d.Statuses[0].Rule == nil && c.wasStranded:
+		c.loseAmounts(st.buyer, st.adds, tolerance.StrandedInvoice)
+	case st.adds.budget >= 0:
+		st.buyer.Waive(int64(d.Statuses[0].Uncharged))
+	}
+}
+
+// refundUnnamed settles a sale without its reservation, and once. So the present rules and the present time count.
+func (c *company) refundUnnamed(s sale, actual uint64) {
+	req, _ := enforce.Settlement(s.asked, s.estimate, actual) // asked has no costs
+	req.AfterReserve = s.isFinal
+	a, b, adds := s.region.anyAgent(c.rand), s.buyer, s.settled(actual)
+	unnamed := invoicecheck.Unnamed{
+		Amount: int64(-adds.budget), Start: s.start, Charged: int64(s.reservation.At), Made: int64(a.wall()),
+	}
+	b.Refund(unnamed.Amount, false)
+	// The till expects the cost at once, and the refund after its answer. So a fault only excuses too little.
+	b.owe(amounts{meter: adds.meter})
+	call := c.beginCall(&s, amounts{budget: -adds.budget, meter: adds.meter})
+	life := a.lives
+	a.decide(req, func(d enforce.Decision, ok bool) {
+		b.open--
+		c.endCall(call)
+		switch {
+		case ok && d.Statuses[0].Rule != nil:
+			b.RefundUnnamed(unnamed)
+		case a.lives == life: // it was refused, or no rule counts it
+			b.owe(amounts{meter: -adds.meter})
+		}
+	})
+}
