@@ -34,6 +34,8 @@ type Log struct {
 	term    uint64         // the newest
 	serving uint64         // the newest term that has begun
 	stalled quota.Micros   // until then nothing is committed
+	// faultsSetAt is the time of the last SetFaults.
+	faultsSetAt quota.Micros
 
 	// Committed is called after each commit, before the proposer gets the result.
 	Committed func(index uint64, b ledger.Batch)
@@ -47,7 +49,16 @@ func New(loop *vclock.Loop, r *rand.Rand, f Faults) *Log {
 }
 
 // SetFaults changes the faults for new proposals.
-func (l *Log) SetFaults(f Faults) { l.faults = f }
+func (l *Log) SetFaults(f Faults) {
+	l.faults = f
+	l.faultsSetAt = l.loop.Now()
+}
+
+// hasHealed reports whether no stall may begin any more. A proposal draws its faults when it is made, so a backlog
+// would otherwise go on stalling the disk long after the faults have ended.
+func (l *Log) hasHealed() bool {
+	return l.faults.Unknown == 0 && l.loop.Now() > l.faultsSetAt+LongestStall
+}
 
 // Len returns the index of the last entry; the first has index 1.
 func (l *Log) Len() uint64 { return l.forgot + uint64(len(l.entries)) }
@@ -130,7 +141,7 @@ func (l *Log) Propose(b ledger.Batch, done func(index uint64)) {
 			return
 		}
 		l.UnknownOnes++
-		if l.rand.IntN(4) > 0 {
+		if l.rand.IntN(4) > 0 || l.hasHealed() {
 			l.Append(b)
 			done(0)
 			return

@@ -1,5 +1,5 @@
 name: "random world"
-about: "Redis loses its data repeatedly in partitioned regions, and more usage goes unbilled than the checker excuses; not diagnosed"
+about: "the simulated log went on stalling for 20 s after the healing, so the run ended before its usage was booked"
 seed: 110100357
 rules: |
   domain: api
