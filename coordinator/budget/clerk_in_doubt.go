@@ -96,6 +96,10 @@ func (c *Clerk) resolveInDoubt(now quota.Micros, r *Round, unbooked []bool) {
 func (c *Clerk) refundInDoubt(now quota.Micros, asks []Ask, unbooked []bool) {
 	net := make([]quota.Tokens, len(asks))
 	for i, a := range asks {
+		if a.Final {
+			c.waiveFinalCost(&a)
+			continue
+		}
 		if c.copies.reverse(&a) {
 			continue
 		}

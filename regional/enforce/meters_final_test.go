@@ -78,6 +78,47 @@ func TestAFinalMeterCountsTheActualCostOnce(t *testing.T) {
 	}
 }
 
+// timedOutStore gives no answer to a call, which it may execute. outcome is what it says when it is asked about that.
+type timedOutStore struct {
+	Store
+	executes bool
+	outcome  error
+}
+
+func (s timedOutStore) Take(ctx context.Context, t Take) (TakeResult, error) {
+	if s.executes {
+		_, _ = s.Store.Take(ctx, t)
+	}
+	charged := func(context.Context) ([]quota.Tokens, error) { return nil, s.outcome }
+	return TakeResult{Strays: []budget.Stray{{Asks: slices.Clone(t.Budgets), Charged: charged}}}, ErrStoreDown
+}
+
+// The agent can be killed after any round, so the meter must never be too high, not even until a refund follows.
+func TestAFinalCostWithoutAnAnswerIsNeverBookedTwice(t *testing.T) {
+	for name, store := range map[string]timedOutStore{
+		"it ran, and its answer is pending":   {executes: true, outcome: budget.ErrPending},
+		"it ran, and the store has forgotten": {executes: true, outcome: budget.ErrUnknown},
+		"it never ran":                        {},
+		"it never ran, and nobody knows":      {outcome: budget.ErrUnknown},
+	} {
+		t.Run(name, func(t *testing.T) {
+			w := newWorldOf(t, quota.NewestVersion, finalRules)
+			settlement := w.reserve(400, 100, d("org=a"))
+			store.Store = w.e.cfg.Store
+			w.e.cfg.Store = store
+			w.mustAdmit(settlement)
+			for range 4 {
+				w.clerk.Nudge(budget.All)
+				w.book()
+				if have := w.books.Usage("api|org=a#billed").Used; have > quota.Whole(100) {
+					t.Fatalf("the meter has %v, and the call has cost 100", have)
+				}
+			}
+			w.wantCounted("api|org=a#billed", 100)
+		})
+	}
+}
+
 func TestAnEditOfCountsBeforeTheSettlementBillsNothingTwice(t *testing.T) {
 	plain := strings.ReplaceAll(finalRules, ", counts: final", "")
 	for _, edit := range [][2]string{{plain, finalRules}, {finalRules, plain}, {finalRules, "domain: api"}} {

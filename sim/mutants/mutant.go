@@ -67,7 +67,7 @@ func All() []Mutant {
 		capacityMutants, overflowMutants, sessionMutants, regionMutants, shareMutants, sleepMutants, prefetchMutants,
 		debtMutants, windowMutants, slidingMutants, budgetMutants, stepMutants, invoiceMutants, adapterMutants,
 		localFirstMutants, localFullMutants, generationMutants, refundMutants, stallMutants, localBudgetMutants,
-		ticketMutants,
+		ticketMutants, meterMutants,
 	} {
 		all = append(all, some...)
 	}

@@ -15,7 +15,8 @@ var costly = []*draw.Feature{draw.Long, draw.Company, draw.Budgets}
 // groupNeeds has the mutants that all need a feature.
 var groupNeeds = map[*draw.Feature][]Mutant{
 	draw.Budgets:        slices.Concat(budgetMutants, stepMutants, localBudgetMutants),
-	draw.Company:        slices.Concat(invoiceMutants, refundMutants, stallMutants, ticketMutants),
+	draw.Company:        slices.Concat(invoiceMutants, refundMutants, stallMutants, ticketMutants, meterMutants),
+	draw.FinalMeter:     meterMutants,
 	draw.Stalls:         stallMutants,
 	draw.LocalFirst:     localFirstMutants,
 	draw.Outages:        localFullMutants,
@@ -73,6 +74,13 @@ var ownNeeds = map[string][]string{
 	"entries-of-buckets-expire":       {"partitions"},
 	"handover-is-dropped":             {"agents that stop as planned", "store outages", "lost proposals"},
 	"refund-waits-for-no-charge":      {"no faults that lose charges"},
+
+	"settlement-follows-the-edit":     {"edits of what a meter counts"},
+	"final-cost-charged-and-refunded": {"slow stores"},
+	"late-final-cost-is-refunded":     {"slow stores"},
+	"final-cost-has-no-ticket":        {"stores that lose data"},
+	"handover-drops-the-estimate":     {"agents that stop as planned", "stalls of stores with two agents"},
+	"settlement-races-its-copy":       {"stalls of stores with two agents"},
 
 	"new-key-opened-before-its-account-moves": {"edits of a tariff"},
 }

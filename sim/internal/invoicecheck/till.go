@@ -131,6 +131,7 @@ func (b *Buyer) Book(now int64, charge Charge) {
 	b.bookedRefunds += min(0, charge.Net)
 	b.newest = max(b.newest, min(charge.Latest, now))
 	b.noteEntry(now, charge)
+	b.checkFinal(charge)
 	if charge.Net > 0 && (now != b.chargedAt || charge.Made < b.chargedFrom) {
 		b.chargedAt = now
 		b.chargedFrom = charge.Made
@@ -138,6 +139,18 @@ func (b *Buyer) Book(now int64, charge Charge) {
 	if charge.Net > 0 && charge.Made <= b.expiredAt { // it has come too late for its refund
 		b.unplaceable += b.expired
 		b.expired = 0
+	}
+}
+
+// checkFinal checks each entry of a meter of final costs. The sums at the end would miss a cost that is billed twice if
+// a fault loses as much later, or if a refund happens to arrive.
+func (b *Buyer) checkFinal(charge Charge) {
+	switch {
+	case !b.Final:
+	case charge.Net < 0:
+		b.fail("Overbilled", "it has needed the refund %+v, which a fault could have lost", charge)
+	case b.bookedCosts > b.most:
+		b.fail("Overbilled", "%d are booked, and the settlements so far allow %d", b.bookedCosts, b.most)
 	}
 }
 

@@ -10,6 +10,12 @@ var (
 		Amount: "that settlement once more: its difference on a budget, and its whole cost on a meter of final costs",
 		Row:    "| Redis loses its data before a settlement is repeated |",
 	})
+	WaivedFinalCost = add(Tolerance{
+		Name:   "an agent has stopped before its store answered a final cost",
+		Needs:  allOf(AgentStop, StoreFailure),
+		Amount: "that cost, which the meter may lack",
+		Row:    "final costs whose Redis call had no answer when their agent stopped",
+	})
 	AbandonedSettlement = add(Tolerance{
 		Name:   "a client has given up a settlement",
 		Needs:  allOf(ClientFailure),

@@ -19,7 +19,7 @@ type ticketedWrite struct {
 	entries []budget.Entry
 	// isAtRisk says that the store may not have it, and isOrphan that its agent has ended before the copy was parked.
 	isAtRisk, isOrphan bool
-	// isUnacked says that it is a flush without an answer.
+	// isUnacked says that it is a flush or a final cost without an answer.
 	isUnacked bool
 	// isReversed says that its agent has abandoned the call. It is then the reversal that must not get lost.
 	isReversed, isReversalBooked  bool
@@ -98,6 +98,17 @@ func (l *lines) noteReversal(by *rounds, a *budget.Ask) {
 	charged := t.entries[0].Net
 	if charged != a.Cost { // a cost that the store has cut short is given back whole
 		l.r.w.company.undoneInDoubt(a.Key, a.Cost-charged)
+	}
+}
+
+// noteLeftToBooks says that an agent leaves it to the books to charge a final cost, unless they have it already.
+func (l *lines) noteLeftToBooks(by *rounds, a *budget.Ask) {
+	l.r.w.count("final costs that are left to the books")
+	t := l.noteWrite(by, a.Ticket, a.Entry(a.Cost))
+	t.isUnacked = true
+	l.endanger(t)
+	if l.forgotAt >= by.issuedAt[a.Ticket] {
+		l.excuse(t, tolerance.ForgottenLine)
 	}
 }
 

@@ -82,6 +82,9 @@ func (l *lines) causeOfLostRefund(k quota.Key) *tolerance.Tolerance {
 }
 
 func (l *lines) loseEntry(e budget.Entry, cause *tolerance.Tolerance) {
+	if b := l.r.w.company.ownerOf(e.Key); b != nil && b.Final {
+		return // its costs must have tickets
+	}
 	if e.Net != 0 {
 		l.r.w.tolerances.Apply(cause, e.Key)
 		l.r.w.company.loseEntries([]budget.Entry{e}, cause)

@@ -1,5 +1,5 @@
 name: "random world"
-about: "Redis pauses while the cluster is lost: after the restore, two charges are booked, and their refunds are not; not diagnosed"
+about: "after a restore, a leader whose clock was a minute ahead ignored the copy of two refunds as too old"
 seed: 110100029
 rules: |
   domain: api

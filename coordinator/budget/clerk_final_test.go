@@ -1,0 +1,34 @@
+package budget
+
+import (
+	"context"
+	"testing"
+
+	"github.com/quorate/quorate/coordinator/quota"
+)
+
+func TestAStoppingAgentWaivesAFinalCostThatMayYetRun(t *testing.T) {
+	w, eu := ticketWorld(t, quota.NewestVersion)
+	waived := 0
+	eu.clerk.cfg.Waived = func(entries int) { waived += entries }
+	cost := w.ask(100, user("ann"))
+	cost.Settles = true
+	cost.Reserved = true
+	cost.Final = true
+	asks := []Ask{cost}
+	eu.clerk.Prepare(w.now, asks)
+	pending := func(context.Context) ([]quota.Tokens, error) { return nil, ErrPending }
+	eu.clerk.Undo(w.now, Stray{Asks: asks, Charged: pending})
+	eu.clerk.GiveUp(asks)
+	eu.storeDown = true
+	eu.restartAgent()
+	eu.storeDown = false
+	w.wantBilled(500)
+	if waived != 1 {
+		t.Errorf("%d costs are counted as waived, want 1", waived)
+	}
+
+	eu.lines.Take(w.now, asks)
+	eu.clerk.Nudge(All)
+	w.wantBilled(600)
+}
