@@ -33,6 +33,17 @@ func (b *Books) prefetch(entries []Entry) (sum int) { //nolint:unparam // The re
 	return sum
 }
 
+// prefetchInShard is prefetch for some rows of a shard.
+//
+//go:noinline
+func (b *Books) prefetchInShard(shard int, rows []uint32) int { //nolint:unparam // The result keeps the reads.
+	addresses := make([]uint32, 0, prefetchAtOnce)
+	for _, row := range rows {
+		addresses = append(addresses, row*Shards+uint32(shard))
+	}
+	return b.prefetchRows(addresses)
+}
+
 // likelyAddress returns the address of the first key with a hash, or 0.
 func (x *keyIndex) likelyAddress(hash uint32) uint32 {
 	i := hash
