@@ -82,7 +82,7 @@ func (s *Set) formerClass(k quota.Key) (class string, customer []Part) {
 
 // keyFor returns the key of a customer's account, "" if the budget names its customers by other keys.
 func (b Budget) keyFor(customer []Part) quota.Key {
-	id := Identity{Domain: b.Rule.Domain}
+	id := Identity{Domain: b.Rule.Domain, Parts: make([]Part, 0, 4)}
 	shared := b.Limit.Counter != ""
 	for _, n := range b.Rule.node.path() {
 		if !n.namesCustomer() {
