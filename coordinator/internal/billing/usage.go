@@ -141,15 +141,10 @@ func ruleOf(set *rules.Set, k quota.Key) *rules.Rule {
 
 // BudgetUsage returns the message for the present period of a usage. rule may be nil.
 func BudgetUsage(rule *rules.Rule, u budget.Usage) *quoratev1.BudgetUsage {
-	o, period := whose(u.Key), u.Period()
-	limit, left := inForce(u)
-	m := &quoratev1.BudgetUsage{
-		Key: Escaped(string(u.Key)), Descriptor_: o.descriptor, Keys: o.keys, Name: o.budget, Period: per(u.Counted),
-		LimitMicrotokens: int64(limit), UsedMicrotokens: int64(u.Used), LeftMicrotokens: int64(left),
-		WindowStartUs: int64(u.Window.Start), WindowEndUs: int64(u.Window.End),
-		BalanceMicrotokens: int64(u.Customer.Balance), ChargedMicrotokens: int64(period.Charged),
-		FromBalanceMicrotokens: int64(period.Paid),
-	}
+	o := whose(u.Key)
+	m := briefUsage(o, u)
+	m.Descriptor_ = o.descriptor()
+	m.Period = per(u.Counted)
 	l := u.Counted
 	if l == nil {
 		return m
@@ -157,13 +152,7 @@ func BudgetUsage(rule *rules.Rule, u budget.Usage) *quoratev1.BudgetUsage {
 	m.Counter = l.Counter
 	m.Override = l.Override
 	m.Algorithm = l.Algorithm.String()
-	m.Prepaid = l.Prepaid()
-	if l.Prepaid() { // its months only divide the export
-		m.WindowStartUs = 0
-		m.WindowEndUs = 0
-	}
 	m.OwnLimit = u.HasOwnLimit() && !IsBan(l)
-	m.Meter = l.IsMeter()
 	if r := u.Customer.Record; r != nil && l.TakesAnchor() {
 		m.Anchor = r.Anchored().String()
 	}
@@ -173,10 +162,34 @@ func BudgetUsage(rule *rules.Rule, u budget.Usage) *quoratev1.BudgetUsage {
 	return m
 }
 
+// briefUsage is BudgetUsage without the descriptions, which an export does not have.
+func briefUsage(o owner, u budget.Usage) *quoratev1.BudgetUsage {
+	period := u.Period()
+	limit, left := inForce(u)
+	m := &quoratev1.BudgetUsage{
+		Key: Escaped(string(u.Key)), Keys: o.keys, Name: o.budget,
+		LimitMicrotokens: int64(limit), UsedMicrotokens: int64(u.Used), LeftMicrotokens: int64(left),
+		WindowStartUs: int64(u.Window.Start), WindowEndUs: int64(u.Window.End),
+		BalanceMicrotokens: int64(u.Customer.Balance), ChargedMicrotokens: int64(period.Charged),
+		FromBalanceMicrotokens: int64(period.Paid),
+	}
+	l := u.Counted
+	if l == nil {
+		return m
+	}
+	m.Prepaid = l.Prepaid()
+	if l.Prepaid() { // its months only divide the export
+		m.WindowStartUs = 0
+		m.WindowEndUs = 0
+	}
+	m.Meter = l.IsMeter()
+	return m
+}
+
 // Describe returns the entries of a key for people, and as the keys of a customer.
 func Describe(k quota.Key) (descriptor string, keys map[string]string) {
 	o := whose(k)
-	return o.descriptor, o.keys
+	return o.descriptor(), o.keys
 }
 
 // Escaped returns a text that clients have chosen, as in a Go string if some of it does not print.
