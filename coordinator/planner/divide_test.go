@@ -93,7 +93,8 @@ func dividing(t *testing.T, first, limit quota.Capacity, standing float64, regio
 		must(ledger.Assign{Region: m.region, Session: session, Key: key, Lease: m.lease}, ledger.Confirm{Region: m.region, Session: session, Key: key, Epoch: 1})
 	}
 	setRules("third", limit)
-	div := newDivision(storeAwayAge, d.l, NewTerm(2, d.l, quota.DefaultTiming()).regions, &entry{key: key})
+	term := NewTerm(2, d.l, quota.DefaultTiming())
+	div := new(workspace).newDivision(storeAwayAge, d.l, term.regions, &entry{key: key})
 	div.inReach = div.allocations
 	for _, s := range div.allocations {
 		if s.reachable = true; s.leased() {
