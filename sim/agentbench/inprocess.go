@@ -162,8 +162,8 @@ func allower() (func(string) error, error) {
 
 // enforcer returns an enforcer with Rules and a store in memory.
 func enforcer(ctx context.Context, cfg enforce.Config) (*enforce.Enforcer, error) {
-	m, err := memory.WithRules("here", Rules)
-	if err != nil {
+	m := memory.New()
+	if err := adoptIn(ctx, m); err != nil {
 		return nil, err
 	}
 	st, err := m.State(ctx)

@@ -16,6 +16,7 @@ import (
 
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/regional"
+	"github.com/quorate/quorate/regional/bucket"
 	"github.com/quorate/quorate/regional/lease"
 	"github.com/quorate/quorate/regional/redisbucket"
 	"github.com/quorate/quorate/sim/live"
@@ -175,6 +176,17 @@ func adopt(ctx context.Context, url string) (err error) {
 		return err
 	}
 	defer func() { err = errors.Join(err, store.Close()) }()
+	return adoptIn(ctx, store)
+}
+
+// configStore is a region's store, in Redis or in memory.
+type configStore interface {
+	State(context.Context) (bucket.State, error)
+	MarkFirst(ctx context.Context, incarnation string) error
+	Adopt(ctx context.Context, incarnation string, version uint64, blob []byte) error
+}
+
+func adoptIn(ctx context.Context, store configStore) error {
 	st, err := store.State(ctx)
 	if err != nil {
 		return err
@@ -194,6 +206,6 @@ func adopt(ctx context.Context, url string) (err error) {
 func configuration() ([]byte, error) {
 	return lease.Encode(quota.Config{
 		Version: 1, Sources: []quota.Source{{Name: "bench.yaml", Text: Rules}},
-		Shares: quota.Shares{{Region: "here", Weight: 1}},
+		Shares: quota.Shares{{Region: "here", Weight: 1}}, Cluster: quota.NewestVersion,
 	}, "here", nil)
 }
