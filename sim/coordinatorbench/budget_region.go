@@ -72,6 +72,8 @@ type spender struct {
 
 	booked, hints, exceptions, lostSessions atomic.Int64
 	bookings                                pauses
+	// underFirstName counts those of the exceptions that a rename of the budget has yet to recall.
+	underFirstName atomic.Int64
 	// awaited is the change of a record that the region looks for in its hints, nil for none.
 	awaited atomic.Pointer[awaitedChange]
 
@@ -242,7 +244,9 @@ func longKey(shard, bytes int) []byte {
 func (s *spender) apply(a *quoratev1.LineAnswer) {
 	l := &s.lines[a.GetShard()]
 	if l.first = a.GetLast() != a.GetTo(); l.first {
-		s.exceptions.Add(-int64(len(l.exceptions)))
+		for name := range l.exceptions {
+			s.countException(name, -1)
+		}
 		l.exceptions = map[string]bool{}
 	} else {
 		s.bookings.end(time.Now())
@@ -251,16 +255,26 @@ func (s *spender) apply(a *quoratev1.LineAnswer) {
 		}
 	}
 	l.last, l.sealed = a.GetLast(), nil
-	had := len(l.exceptions)
 	for _, e := range a.GetExceptions() {
-		if l.exceptions[string(e.GetName())] = true; e.GetMicrotokens() == int64(budget.None) {
-			delete(l.exceptions, string(e.GetName()))
+		name := string(e.GetName())
+		had := len(l.exceptions)
+		if e.GetMicrotokens() == int64(budget.None) {
+			delete(l.exceptions, name)
+		} else {
+			l.exceptions[name] = true
 		}
+		s.countException(name, len(l.exceptions)-had)
 	}
-	s.exceptions.Add(int64(len(l.exceptions) - had))
 	s.hints.Add(int64(len(a.GetHints())))
 	if c := s.awaited.Load(); c != nil && slices.ContainsFunc(a.GetHints(), c.isIn) && s.awaited.CompareAndSwap(c, nil) {
 		c.arrived <- time.Now()
+	}
+}
+
+func (s *spender) countException(name string, change int) {
+	s.exceptions.Add(int64(change))
+	if strings.HasSuffix(name, "#"+firstName) {
+		s.underFirstName.Add(int64(change))
 	}
 }
 

@@ -62,7 +62,7 @@ const (
 	// afterSnapshot is for deleting the old log.
 	afterSnapshot = 2 * time.Second
 	// patience bounds a phase that waits for something.
-	patience = 15 * time.Minute
+	patience = 30 * time.Minute
 )
 
 // budgetBench is a running benchmark of budgets.

@@ -63,6 +63,8 @@ descriptors:
     requests_per_unit: %d
     quota: {algorithm: fixed_window, align: calendar, time_zone: %s, starts: "%s", notify_at: [80%%, 100%%]}
 `
+	// firstName is the name of the budget until it is renamed.
+	firstName = "plan"
 	// callers is how many single changes are under way at a time.
 	callers = 64
 )
@@ -91,7 +93,7 @@ func runCustomers(ctx context.Context, cfg Config) (result *CustomerResult, err 
 		return nil, err
 	}
 	b := &customerBench{budgetBench: budgetBench{bench: bench{Config: cfg}}, CustomerConfig: *cfg.Customers, end: time.Now().In(noon).Add(2 * time.Hour)}
-	b.name = "plan"
+	b.name = firstName
 	b.requests = 100_000
 	if err := customers.decideBy(b.document()); err != nil {
 		return nil, err

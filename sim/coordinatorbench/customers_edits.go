@@ -3,6 +3,7 @@ package coordinatorbench
 import (
 	"context"
 	"fmt"
+	"slices"
 	"time"
 
 	"google.golang.org/grpc"
@@ -126,7 +127,7 @@ func (b *customerBench) edit(ctx context.Context, name string) error {
 		return err
 	}
 	_, err := b.during(ctx, "and allowances follow", func(ctx context.Context) error {
-		for before := int64(-1); before != b.allowances() && ctx.Err() == nil; {
+		for before := int64(-1); (before != b.allowances() || b.isRenaming()) && ctx.Err() == nil; {
 			before = b.allowances()
 			sleep(ctx, b.Time, nil)
 		}
@@ -135,7 +136,13 @@ func (b *customerBench) edit(ctx context.Context, name string) error {
 	return err
 }
 
-// allowances returns the number of per-key allowances in all regions. It changes for as long as a rename goes on.
+// isRenaming reports whether a region still has per-key allowances under the budget's old name.
+func (b *customerBench) isRenaming() bool {
+	hasOld := func(s *spender) bool { return s.underFirstName.Load() > 0 }
+	return b.name != firstName && slices.ContainsFunc(b.spenders, hasOld)
+}
+
+// allowances returns the number of per-key allowances in all regions.
 func (b *customerBench) allowances() (n int64) {
 	for _, s := range b.spenders {
 		n += s.exceptions.Load()
