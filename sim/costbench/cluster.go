@@ -37,23 +37,40 @@ type region struct {
 	isReset   [budget.Shards]bool
 }
 
+func newCluster(ctx context.Context, customers int) *cluster {
+	c := &cluster{ctx: ctx, customers: customers}
+	for _, name := range []string{"ap", "eu", "us"} {
+		c.regions = append(c.regions, &region{sender: &quoratev1.Sender{Region: name, Agent: "a", Incarnation: name}})
+	}
+	return c
+}
+
 // withCluster starts a cluster, calls use, and ends the cluster.
 func withCluster(ctx context.Context, o options, use func(*cluster)) (err error) {
-	c := &cluster{ctx: ctx, customers: o.customers}
+	c := newCluster(ctx, o.customers)
 	spec := live.Options{Coordinators: o.nodes, Rules: usualPlan.document()}
-	for _, name := range []string{"ap", "eu", "us"} {
-		spec.Regions = append(spec.Regions, live.RegionSpec{Name: name, Store: live.StoreNone})
-		c.regions = append(c.regions, &region{sender: &quoratev1.Sender{Region: name, Agent: "a", Incarnation: name}})
+	for _, r := range c.regions {
+		spec.Regions = append(spec.Regions, live.RegionSpec{Name: r.sender.GetRegion(), Store: live.StoreNone})
 	}
 	world, err := live.Start(ctx, spec)
 	if err != nil {
 		return err
 	}
-	defer func() { err = errors.Join(err, world.Close()) }()
+	defer func() {
+		for _, node := range world.Coordinators() {
+			node.Kill() // one that is writing a large snapshot cannot stop in time
+		}
+		err = errors.Join(err, world.Close())
+	}()
 	if c.leader, err = world.AwaitLeader(ctx); err != nil {
 		return err
 	}
-	c.conn, err = grpc.NewClient(c.leader.GRPCAddr(), grpc.WithTransportCredentials(insecure.NewCredentials()),
+	return c.withRegions(c.leader.GRPCAddr(), use)
+}
+
+// withRegions connects the regions to the leader, and calls use once they have their hints and allowances.
+func (c *cluster) withRegions(leaderAddr string, use func(*cluster)) (err error) {
+	c.conn, err = grpc.NewClient(leaderAddr, grpc.WithTransportCredentials(insecure.NewCredentials()),
 		grpc.WithDefaultCallOptions(grpc.MaxCallRecvMsgSize(64<<20)))
 	if err != nil {
 		return err

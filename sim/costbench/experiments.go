@@ -24,6 +24,7 @@ var experiments = []experiment{
 	{name: "traffic", run: measureTraffic, once: true},
 	{name: "books-records", run: measureRecords},
 	{name: "books-accounts", run: measureAccounts},
+	{name: "books-snapshot", run: measureSnapshot},
 	{name: "books-upkeep", run: measureUpkeep},
 	{name: "leases", run: measureLeases},
 }

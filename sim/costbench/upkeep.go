@@ -10,22 +10,30 @@ import (
 	"github.com/quorate/quorate/coordinator/rules"
 )
 
-// measureUpkeep measures a snapshot, pending wants and a rename, with a tenth of the customers.
-func measureUpkeep(_ context.Context, o options) ([]figure, error) {
-	customers := max(1, o.customers/10)
+// measureSnapshot measures a snapshot of customers with records and allowances.
+func measureSnapshot(_ context.Context, o options) ([]figure, error) {
 	c := newCore(3, usualPlan.sources())
 	empty := ownHeap()
-	c.addRecords(customers)
+	c.addRecords(o.customers)
 	full := ownHeap()
-	each := 1000 / float64(customers)
 
 	var counting snapshotSink
 	writing := cpuMillis(func() { c.snapshot(&counting) })
 	weighing := snapshotSink{weighEvery: 1 + counting.bytes/8}
 	c.snapshot(&weighing)
-	figures := []figure{
-		{"snapshot, CPU µs", writing * each},
+	return []figure{
+		{"snapshot, CPU µs", 1000 * writing / float64(o.customers)},
 		{"extra live heap during a snapshot, %", 100 * (weighing.peak - full) / (full - empty)},
+	}, c.err
+}
+
+// measureUpkeep measures a rename and pending wants, with a tenth of the customers.
+func measureUpkeep(_ context.Context, o options) ([]figure, error) {
+	customers := max(1, o.customers/10)
+	c := newCore(3, usualPlan.sources())
+	c.addRecords(customers)
+	each := 1000 / float64(customers)
+	figures := []figure{
 		{"rename, until all allowances have followed, CPU µs", cpuMillis(func() { c.rename(customers) }) * each},
 	}
 	c.wantTooMuch(min(customers, 8000))
