@@ -9,6 +9,7 @@
 // on, customers with records and balances are in the middle of their months, and their export must not change.
 // From 0.3.0 on, they have open reservations, which must settle rightly. From 0.6.0 on, one region has a Redis
 // Cluster, and customers who spend during all steps must be billed exactly.
+// In TestRollingUpgradeWithSnapshots, old and new nodes also catch up from each other's snapshots.
 //
 // # Frozen samples
 //
