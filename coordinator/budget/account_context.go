@@ -32,6 +32,7 @@ type accountBehaviour interface {
 	beginTimeline(a *account, charged quota.Tokens)
 	movePeriod(t *accountContext, a *account, w rules.Window)
 	needsMonth(a *account) bool
+	keepsIdlePeriod(a *account) bool
 	overdrawnAtEnd(a *account) quota.Tokens
 	closeIdle(t *accountContext, a *account) []Event
 	forgive(t *accountContext, a *account) []Event

@@ -31,6 +31,23 @@ func TestAPeriodShowsWhatItHasOverdrawn(t *testing.T) {
 	want("in the closed month", x.books.Usage(k).Customer.Closed[0], 500)
 }
 
+func TestPrepaidUsageWithoutARecordIsBilledOnce(t *testing.T) {
+	const doc = "{domain: shop, descriptors: [{key: user, rate_limit: {quota: {prepaid: true}}}]}"
+	for version, billedAgain := range map[quota.ClusterVersion]int{quota.NewestVersion: 0, quota.FleetVersion: 70} {
+		w := newWorldAt(t, version, 1, doc, "eu")
+		w.pass(quota.Second)
+		lateCost := w.ask(70, user("ann"))
+		lateCost.Need = 0
+		w.site("eu").decide(lateCost)
+		w.wantBilled(70)
+		w.skip((KeptPeriods + 1) * 31 * day)
+		w.pass(3 * quota.Second)
+		if have := w.books.Usage(lateCost.Key).Period(); have.Charged != tokens(billedAgain) {
+			t.Errorf("version %d: four months later the period is %+v, want %d charged", version, have, billedAgain)
+		}
+	}
+}
+
 func TestTheBooksRememberTheGapOfEachRestore(t *testing.T) {
 	x := newRollout(t, 1, twoPlans("a", "", ""))
 	for range 3 { // each loses one day, and the day after it is whole
