@@ -19,8 +19,8 @@ type bound struct {
 	unnamed int64
 	// lost is the costs that faults may have kept from the books in this span. They can be spent again.
 	lost int64
-	// stranded is the costs that no rule has counted.
-	stranded int64
+	// unpaid is the costs that were booked without a rule or a record, so that no balance has paid them.
+	unpaid int64
 	// peak is the highest limit so far, and funds all top-ups, also those that a restore has lost.
 	peak, funds int64
 	// ceilings is the history that a Moment indexes: see till_lowered.go.
@@ -121,7 +121,7 @@ func (b *Buyer) checkPrepaid() {
 	}
 	for _, s := range b.accounts {
 		want := b.bought - b.takenBack + s.Missing - b.invoiced()
-		if s.Balance < want || s.Balance > want+b.stranded {
+		if s.Balance < want || s.Balance > want+b.unpaid {
 			b.fail("Fund", "the balance is %d, and should be %d: %+v", s.Balance, want, s)
 		}
 	}

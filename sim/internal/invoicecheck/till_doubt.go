@@ -34,8 +34,11 @@ func (b *Buyer) Revoke(cost int64) { b.lost += max(0, cost) }
 func (b *Buyer) Strand(amount int64) {
 	b.Lose(amount)
 	b.ForgetPlan()
-	b.stranded += max(0, amount)
+	b.SkipBalance(amount)
 }
+
+// SkipBalance says that a cost is billed, but need not be paid from a balance.
+func (b *Buyer) SkipBalance(cost int64) { b.unpaid += max(0, cost) }
 
 // Abandon ends the checks of the customer.
 func (b *Buyer) Abandon() { b.abandoned = true }

@@ -10,6 +10,12 @@ var (
 		Amount: "that settlement once more: its difference on a budget, and its whole cost on a meter of final costs",
 		Row:    "| Redis loses its data before a settlement is repeated |",
 	})
+	LateAnswer = add(Tolerance{
+		Name:   "a reservation is admitted after its caller's deadline",
+		Needs:  allOf(ClientFailure),
+		Amount: "its estimate, which a meter may lack",
+		Row:    "a request that timed out at the gateway is billed only if",
+	})
 	WaivedFinalCost = add(Tolerance{
 		Name:   "an agent has stopped before its store answered a final cost",
 		Needs:  allOf(AgentStop, StoreFailure),

@@ -276,6 +276,9 @@ func (c *company) readCharges(entries []budget.Entry, steps map[string]*invoicec
 			if cause := c.strandedBy(b, key); cause != nil {
 				c.w.tolerances.Apply(cause, b.key())
 				b.Strand(charge.Net)
+			} else if b.Prepaid && charge.Net > 0 && c.hasLostRecord(key) {
+				c.w.tolerances.Apply(tolerance.LostRecord, b.key())
+				b.SkipBalance(charge.Net)
 			}
 		}
 	}

@@ -9,6 +9,7 @@ import (
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/coordinator/rules"
 	"github.com/quorate/quorate/sim/internal/draw"
+	"github.com/quorate/quorate/sim/internal/tolerance"
 )
 
 // A customer's meter is a second account, so the till audits it as a buyer of its own. If edits let it count estimates
@@ -66,6 +67,13 @@ func (c *company) exportMeter(books *budget.Books, m *buyer) {
 	s.ByPlan = false // all plans have the same meter
 	c.traceExport(key, s)
 	m.Export(int64(books.Now()), meterName, s)
+}
+
+// missAnswer is for a sale that is admitted after its caller's deadline. A meter counts no estimate for a caller who
+// has left, and that caller has no reservation to settle.
+func (c *company) missAnswer(s *sale) {
+	c.w.tolerances.Happen(tolerance.ClientFailure)
+	c.lose(s.buyer.meter, s.reserved().meter, tolerance.LateAnswer)
 }
 
 // amounts is what a call adds to a customer's budget and to their meter. A refund is below 0.
