@@ -49,6 +49,7 @@ var meterMutants = []Mutant{{
 		Old:  "out.Estimate = d.Estimate\n\t\tfor _, e := range d.Entries {\n\t\t\tout.Entries = append(out.Entries, [2]",
 		New:  "for _, e := range d.Entries {\n\t\t\tout.Entries = append(out.Entries, [2]",
 	}},
+	Test: Test{"regional/settle", "TestAHandoverKeepsTheEstimate"},
 }, {
 	Name:   "settlement-races-its-copy",
 	Breaks: "An agent applies a deferred settlement without the second mark, so the adopter of its copy does too.",

@@ -79,7 +79,6 @@ var ownNeeds = map[string][]string{
 	"final-cost-charged-and-refunded": {"slow stores"},
 	"late-final-cost-is-refunded":     {"slow stores"},
 	"final-cost-has-no-ticket":        {"stores that lose data"},
-	"handover-drops-the-estimate":     {"agents that stop as planned", "stalls of stores with two agents"},
 	"settlement-races-its-copy":       {"stalls of stores with two agents"},
 
 	"new-key-opened-before-its-account-moves": {"edits of a tariff"},
