@@ -38,7 +38,7 @@ var (
 	// ErrNoRule: no rule matches, and the limiter is strict.
 	ErrNoRule = errors.New("no rate limit rule matches")
 	// ErrArgument: the limiter has a wrong argument, or the cost is negative; the text says which.
-	ErrArgument = errors.New("rate limiter cannot work like this")
+	ErrArgument = errors.New("invalid rate limiter usage")
 )
 
 // ParseOverride reads an override as "10/minute": a whole number of requests, and second,
@@ -126,7 +126,7 @@ func valid(domain string, entries []Entry) error {
 		return fmt.Errorf("%w: %w", ErrArgument, enforce.ErrEmptyDomain)
 	}
 	if len(entries) == 0 {
-		return fmt.Errorf("%w: no entries; give at least one key and value", ErrArgument)
+		return fmt.Errorf("%w: no entries; provide at least one key and value", ErrArgument)
 	}
 	for i, e := range entries {
 		if e.Key == "" {

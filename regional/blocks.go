@@ -26,7 +26,9 @@ type blocks struct {
 func (a *Agent) newBlocks() *blocks {
 	count := prometheus.NewGauge(prometheus.GaugeOpts{
 		Name: "quorate_blocks",
-		Help: "Blocks that this agent knows, also some that have ended. An agent that differs from the others for long reaches neither the coordinators nor a Redis that has them.",
+		Help: "Number of blocks known to this agent, including some expired ones. " +
+			"If it differs from other agents for long, this agent can reach neither the coordinators nor a Redis " +
+			"that has the blocks.",
 	})
 	a.registry.MustRegister(count)
 	b := &blocks{log: a.log, timeout: a.cfg.storeTimeout(), List: blocklist.New(func(index *rules.Blocks, n int) {
@@ -47,7 +49,7 @@ func (b *blocks) sync(ctx context.Context) error {
 		return err
 	}
 	if more, ok := b.sampler.sample(time.Now()); ok {
-		b.log.Warn("the blocks in the region's Redis cannot all be used", "err", err, "more_since_last_line", more)
+		b.log.Warn("cannot load some of the blocks in the region's Redis", "err", err, "more_since_last_line", more)
 	}
 	return nil
 }
@@ -80,6 +82,7 @@ func (a *Agent) explainBlock(ctx context.Context, x *Explanation, d enforce.Desc
 	}
 	s := looked.Statuses[0]
 	x.Rule, x.Over, x.Reason, x.Scope, x.Never, x.RetryUS = s.Rule.ID, true, s.Reason, s.Reason.Scope(), s.Never, s.Retry.Microseconds()
-	x.Considered = append(x.Considered, "a block denies it before any rule counts; `quoratectl blocks` says who has set it, and why")
+	x.Considered = append(x.Considered,
+		"a block denies it before any rule applies; `quoratectl blocks` shows who set it and why")
 	return true
 }

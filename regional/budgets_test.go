@@ -182,7 +182,8 @@ func TestWhatIsSpentWithoutTheStoreIsBookedWhenItIsBack(t *testing.T) {
 	eventually(t, "10 are booked", func() bool { return l.used(t) == 10 })
 	spend(t, 290, us)
 	l.exhausted(t, eu, us)
-	if have := strings.Count(eu.log.String(), "budgets cannot be booked") + strings.Count(eu.log.String(), "budgets are booked again"); have != 2 {
+	if have := strings.Count(eu.log.String(), "budgets cannot be booked") +
+		strings.Count(eu.log.String(), "budget booking has resumed"); have != 2 {
 		t.Errorf("have %d lines about budgets, want 2", have)
 	}
 }

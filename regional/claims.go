@@ -21,7 +21,7 @@ const (
 	maxClaims = 64
 )
 
-var errManyClaims = errors.New("too many claims are under way")
+var errManyClaims = errors.New("too many claims in progress")
 
 // claims are an agent's dealings with other agents about the order of waits.
 type claims struct {

@@ -153,18 +153,18 @@ func (c Config) Validate() error {
 	for _, n := range []struct{ field, value string }{{"region", c.Region}, {"agent", c.Agent}} {
 		switch {
 		case n.value == "" && n.field == "region":
-			bad("region: missing, give the region's name as the coordinator knows it")
+			bad("region: missing; set it to the region's name as configured on the coordinators")
 		case len(n.value) > 128:
 			bad("%s: %d bytes long, at most 128 are allowed", n.field, len(n.value))
 		case !printable(n.value):
-			bad("%s: %q has characters that cannot be printed", n.field, n.value)
+			bad("%s: %q contains non-printable characters", n.field, n.value)
 		}
 	}
 	switch {
 	case c.Alone && len(c.Coordinators) > 0:
-		bad("coordinators: not used by an agent that is alone, leave one of them out")
+		bad("coordinators: not used by a standalone agent; remove one of the two settings")
 	case !c.Alone && len(c.Coordinators) == 0:
-		bad("coordinators: missing, give host:port of every coordinator node")
+		bad("coordinators: missing; list the host:port of every coordinator node")
 	}
 	for _, a := range c.Coordinators {
 		if host, _, err := net.SplitHostPort(a); err != nil || host == "" {
@@ -174,11 +174,11 @@ func (c Config) Validate() error {
 	switch {
 	case c.Store != nil && c.Redis == "":
 	case c.Store != nil:
-		bad("redis: %q is not used when the store is given, leave one of them out", c.Redis)
+		bad("redis: %q is not used when a custom store is set; remove one of them", c.Redis)
 	case c.Redis == "":
-		bad("redis: missing, give %s, or %s", redisbucket.Schemes, Embedded)
+		bad("redis: missing; expected %s, or %s", redisbucket.Schemes, Embedded)
 	case c.Redis == Embedded && !c.RedisAccess.IsZero():
-		bad("redis: %s needs no user, password or TLS, leave them out", Embedded)
+		bad("redis: %s needs no user, password or TLS; remove those settings", Embedded)
 	case c.Redis == Embedded:
 	default:
 		if err := c.redis().Validate(); err != nil {
@@ -186,7 +186,7 @@ func (c Config) Validate() error {
 		}
 	}
 	if strings.ContainsAny(c.RedisPrefix, "{}") {
-		bad("redis-prefix: %q has braces, which would decide the cluster slot of every key", c.RedisPrefix)
+		bad("redis-prefix: %q contains braces, which would determine the cluster slot of every key", c.RedisPrefix)
 	}
 	for _, a := range []struct{ field, addr string }{
 		{"grpc-addr", c.GRPCAddr}, {"http-addr", c.HTTPAddr}, {"admin-addr", c.AdminAddr},
@@ -202,10 +202,10 @@ func (c Config) Validate() error {
 		bad("trusted-proxies: %w", err)
 	}
 	if c.NearLimitRatio != nil && *c.NearLimitRatio < 0 {
-		bad("near-limit-ratio: %v is negative, give a part of the limit, like 0.8", *c.NearLimitRatio)
+		bad("near-limit-ratio: %v is negative; expected a fraction of the limit, like 0.8", *c.NearLimitRatio)
 	}
 	if c.DenialLog < 0 || c.DenialLog > MaxDenialLog {
-		bad("denial-log: %d lines a second: must be 0 (none) to %d", c.DenialLog, MaxDenialLog)
+		bad("denial-log: %d lines per second: must be 0 (none) to %d", c.DenialLog, MaxDenialLog)
 	}
 	if c.Drain < 0 || c.DrainDelay < 0 {
 		bad("drain, drain-delay: %s, %s: must not be negative", c.Drain, c.DrainDelay)

@@ -53,7 +53,8 @@ func (a *Agent) notice(req *enforce.Request, d *enforce.Decision, i int) {
 	}
 	a.metrics.unbounded.WithLabelValues(escapeControls(s.Rule.ID), p).Inc()
 	if more, ok := a.unboundedLog.sample(time.Now()); ok {
-		a.log.Warn("admitting outside the global bound, as the rule's policy asks", "rule", s.Rule.ID, "policy", p, "more_since_last_line", more)
+		a.log.Warn("admitting outside the global bound, as the rule's policy allows", "rule", s.Rule.ID, "policy", p,
+			"more_since_last_line", more)
 	}
 }
 
@@ -63,15 +64,17 @@ func (a *Agent) storeFailed(err error) {
 		return
 	}
 	if more, ok := a.failureLog.sample(time.Now()); ok {
-		a.log.Warn("a call to the region's Redis failed; each rule's on_store_failure decides", "err", err, "more_since_last_line", more)
+		a.log.Warn("a call to the region's Redis failed; each rule's on_store_failure applies", "err", err,
+			"more_since_last_line", more)
 	}
 }
 
 // escapedSource logs that a query has a source as plain text, but not each time.
 func (a *Agent) escapedSource(domain, key string) {
 	if more, ok := a.escapedLog.sample(time.Now()); ok {
-		a.log.Warn("a query has a value like header%3AX-User: with its colon escaped it is plain text, so all such requests share one bucket; "+
-			"leave the colon as it is, or POST the value itself as JSON",
+		a.log.Warn("a query has a value like header%3AX-User: the escaped colon makes it a literal, "+
+			"so all such requests share one bucket; "+
+			"leave the colon unescaped, or POST the value itself as JSON",
 			"domain", fmt.Sprintf("%.128s", domain), "key", fmt.Sprintf("%.128s", key), "more_since_last_line", more)
 	}
 }

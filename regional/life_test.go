@@ -300,7 +300,7 @@ func TestABusyEmbeddedStoreIsNoOutage(t *testing.T) {
 	if err := client.Eval(t.Context(), busyForSeconds, nil).Err(); err != nil {
 		t.Fatal(err)
 	}
-	if strings.Contains(a.log.String(), "Redis does not answer") {
+	if strings.Contains(a.log.String(), "Redis is not responding") {
 		t.Error("the circuit breaker has opened")
 	}
 }

@@ -168,7 +168,7 @@ func (a *asker) ask(ctx context.Context, req Request, d *Decision) error {
 	err := a.agent.DecideInto(ctx, req, d)
 	if err == nil && a.strict && d.Statuses[0].Reason == enforce.NoRule {
 		*d = Decision{}
-		return fmt.Errorf("%w: domain %q; ask /v1/explain on the admin port why", ErrNoRule, req.Domain)
+		return fmt.Errorf("%w: domain %q; see /v1/explain on the admin port for details", ErrNoRule, req.Domain)
 	}
 	return err
 }

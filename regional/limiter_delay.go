@@ -21,7 +21,7 @@ func hold(ctx context.Context, delay time.Duration) error {
 		return nil
 	}
 	if deadline, ok := ctx.Deadline(); ok && time.Until(deadline) < delay {
-		return fmt.Errorf("rate limit: admitted behind others, and charged: %w", ErrDeadline)
+		return fmt.Errorf("rate limit: admitted with a delay and already charged: %w", ErrDeadline)
 	}
 	turn := time.Now().Add(delay)
 	timer := time.NewTimer(delay)

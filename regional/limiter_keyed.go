@@ -39,7 +39,7 @@ type call struct {
 // domain, or no function.
 func NewKeyed[K any](agent *Agent, domain string, entries func(to []Entry, k K) []Entry) (*Keyed[K], error) {
 	if agent == nil || entries == nil {
-		return nil, fmt.Errorf("%w: no agent, or no function from keys to entries", ErrArgument)
+		return nil, fmt.Errorf("%w: an agent and a function that maps keys to entries are required", ErrArgument)
 	}
 	if domain == "" {
 		return nil, fmt.Errorf("%w: %w", ErrArgument, enforce.ErrEmptyDomain)

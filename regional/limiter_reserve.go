@@ -92,7 +92,7 @@ func (r Reservation) Settle(ctx context.Context, actual int) (Decision, error) {
 	case r.settling == nil:
 		return Decision{}, fmt.Errorf("%w: nothing was reserved", ErrArgument)
 	case !r.settling.done.CompareAndSwap(false, true):
-		return Decision{}, fmt.Errorf("%w: the reservation was settled before", ErrArgument)
+		return Decision{}, fmt.Errorf("%w: the reservation was already settled", ErrArgument)
 	}
 	if !r.decision.Statuses[0].Charged() {
 		return r.decision, nil

@@ -47,9 +47,9 @@ func (u *unmatchedLog) saw(domain string, entries []rules.Entry, unknownDomain b
 	u.seen[shape] = true
 	u.full.Store(len(u.seen) >= maxShapes)
 	if unknownDomain {
-		u.log.Warn("no rule document has this domain; its requests are admitted", "domain", domain)
+		u.log.Warn("no rule document defines this domain; its requests are admitted", "domain", domain)
 		return
 	}
 	u.log.Warn("no rule matches descriptors with these keys; they are admitted, unless the domain is strict. "+
-		"`quoratectl explain` says why", "domain_and_keys", shape)
+		"`quoratectl explain` shows why", "domain_and_keys", shape)
 }

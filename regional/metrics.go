@@ -67,63 +67,85 @@ func newMetrics(reg prometheus.Registerer, version string, owing func() float64)
 		ruleMetrics: ruleMetrics{
 			decisions: prometheus.NewCounterVec(prometheus.CounterOpts{
 				Name: "quorate_decisions_total",
-				Help: "Decisions by rule (none: no rule matched), decision (ok, over, shadow: a shadow rule would have denied) and reason. One for each descriptor. value is empty unless the rule has detailed_metric or value_to_metric; of a rule it has at most 100 values, of all rules 10,000, and other for all further ones. over with lease_empty while other regions are idle means that leases follow demand too slowly.",
+				Help: "Decisions, one per descriptor, by rule (none: no rule matched), decision (ok, over, shadow: " +
+					"a shadow rule would have denied) and reason. The value label is empty unless the rule sets " +
+					"detailed_metric or value_to_metric; values beyond 100 per rule or 10,000 in total are " +
+					"reported as other. Denials with lease_empty while other regions are idle mean that leases " +
+					"follow demand too slowly.",
 			}, []string{"rule", "value", "decision", "reason"}),
 			unbounded: prometheus.NewCounterVec(prometheus.CounterOpts{
 				Name: "quorate_unbounded_admissions_total",
-				Help: "Admissions outside the global bound, by rule and the policy that asked for them (on_disconnect_hold, on_disconnect_allow, on_store_failure_allow, on_cold_start_admit). Anything but a flat line means that a limit may be overspent right now.",
+				Help: "Admissions outside the global bound, by rule and the policy that allowed them " +
+					"(on_disconnect_hold, on_disconnect_allow, on_store_failure_allow, on_cold_start_admit). " +
+					"Any increase means that a limit may be exceeded.",
 			}, []string{"rule", "policy"}),
 			limit: prometheus.NewGaugeVec(prometheus.GaugeOpts{
 				Name: "quorate_limit_tokens_per_second",
-				Help: "Rate of the whole limit of one key, by rule and limit name (empty for a single limit). Beyond the first 1,000 limits, a rule has it when a request has met it.",
+				Help: "Global rate limit per key, by rule and limit name (empty for a single limit). " +
+					"Beyond the first 1,000 limits, a rule is reported only after a request matches it.",
 			}, []string{"rule", "limit"}),
 			standing: prometheus.NewGaugeVec(prometheus.GaugeOpts{
 				Name: "quorate_standing_share_tokens_per_second",
-				Help: "Rate of the part of the limit that this region owns without asking, by rule and limit name. 0 means that already the first request of a key waits for a lease.",
+				Help: "Rate of this region's standing share of the limit, by rule and limit name. " +
+					"0 means that even the first request for a key waits for a lease.",
 			}, []string{"rule", "limit"}),
 			used: map[string][][4]string{},
 		},
 		requests: prometheus.NewCounterVec(prometheus.CounterOpts{
 			Name: "quorate_requests_total",
-			Help: "Requests by result (ok, over, error). error is a request that makes no sense, or one before the first rules; a store that is away is no error.",
+			Help: "Requests by result (ok, over, error). Errors are invalid requests and requests received before " +
+				"any rules were loaded; store outages do not count as errors.",
 		}, []string{"result"}),
 		duration: prometheus.NewHistogram(prometheus.HistogramOpts{
-			Name:    "quorate_decision_duration_seconds",
-			Help:    "Time of one decision without the transport to the caller; those in quorate_prefetched_decisions_total, which take about a microsecond, are not in it. Most of it is the call to the region's Redis; what is above cold_start_wait or the Redis timeout points at a busy machine.",
+			Name: "quorate_decision_duration_seconds",
+			Help: "Decision latency, excluding transport and the decisions in " +
+				"quorate_prefetched_decisions_total, which take about a microsecond. " +
+				"It is dominated by the Redis call; values above cold_start_wait or the Redis timeout indicate an overloaded host.",
 			Buckets: []float64{.0001, .00025, .0005, .001, .0025, .005, .01, .025, .05, .1, .25, .5, 1},
 		}),
 		delay: prometheus.NewHistogram(prometheus.HistogramOpts{
-			Name:    "quorate_delay_seconds",
-			Help:    "For how long admitted requests of shaped limits are told to be held back, those that leave at once not counted. Near burst/rate of a limit its queue is full, and what comes next is denied.",
+			Name: "quorate_delay_seconds",
+			Help: "Delay assigned to requests admitted by shaped limits, excluding those with no delay. " +
+				"A value near burst/rate means that the limit's queue is full and further requests are denied.",
 			Buckets: []float64{.001, .0025, .005, .01, .025, .05, .1, .25, .5, 1, 2.5, 5, 10, 60},
 		}),
 		settled: prometheus.NewCounterVec(prometheus.CounterOpts{
 			Name: "quorate_settlements_total",
-			Help: "Requests settled after the fact, by what became of the difference to their estimate (charged, refunded, none; lost if Redis was away and it could not be given back). They are not in quorate_requests_total and quorate_decisions_total. Almost only charged or almost only refunded means that the estimates are off.",
+			Help: "Settlements, by how the difference from the estimate was handled (charged, refunded, none; " +
+				"lost if Redis was unavailable for a refund). Not included in quorate_requests_total or " +
+				"quorate_decisions_total. If nearly all are charged, or nearly all refunded, the estimates are inaccurate.",
 		}, []string{"difference"}),
 		uncharged: prometheus.NewCounter(prometheus.CounterOpts{
 			Name: "quorate_uncharged_tokens_total",
-			Help: "Tokens of settled requests that no limit was charged, as max_debt had no room for them. When it grows, more is used than the limits know of: raise the estimates or max_debt.",
+			Help: "Settled tokens that were not charged because they exceeded max_debt. " +
+				"An increase means that limits undercount usage: raise the estimates or max_debt.",
 		}),
 		prefetched: prometheus.NewCounter(prometheus.CounterOpts{
 			Name: "quorate_prefetched_decisions_total",
-			Help: "Requests admitted by tokens that this agent prefetched, without a call to the region's Redis. Its part of quorate_requests_total is the work that Redis is spared.",
+			Help: "Requests admitted from prefetched tokens, without a Redis call. " +
+				"Divide by quorate_requests_total for the fraction of Redis calls saved.",
 		}),
 		waited: prometheus.NewCounter(prometheus.CounterOpts{
 			Name: "quorate_cold_start_waits_total",
-			Help: "Requests that waited for a larger lease, as what the region had of their limit was spent. It grows when demand moves between regions, and with the number of new keys where limits are so small that the region has no standing share.",
+			Help: "Requests that waited for a larger lease because the region's share of the limit was exhausted. " +
+				"Increases when demand moves between regions, and with the number of new keys where limits are so " +
+				"small that the region has no standing share.",
 		}),
 		unknown: prometheus.NewCounter(prometheus.CounterOpts{
 			Name: "quorate_unknown_domain_total",
-			Help: "Requests for a domain that no rule document has; they are admitted. The log names such domains once.",
+			Help: "Requests admitted because no rule document defines their domain. Each such domain is logged once.",
 		}),
-		config:   gauge("quorate_config_version", "Version of the rules and share table in force. Agents that stay behind the coordinator's version cannot reach it."),
-		first:    gauge("quorate_first_incarnation", "1 while the region's Redis has never lost its data. At 0 its buckets began empty when the present incarnation began."),
-		deadline: gauge("quorate_lease_deadline_seconds", "Time until all leases of the region end unless they are renewed, when it was last read. It saws between about half the session's TTL and the TTL; at 0 each rule's on_disconnect decides."),
-		ready:    gauge("quorate_ready", "1 while /readyz says yes."),
+		config: gauge("quorate_config_version", "Version of the rules and share table in effect. "+
+			"Agents that stay behind the coordinator's version cannot reach it."),
+		first: gauge("quorate_first_incarnation",
+			"1 if the region's Redis has never lost its data; 0 if its buckets started empty in the current incarnation."),
+		deadline: gauge("quorate_lease_deadline_seconds", "Time until the region's leases expire unless renewed, "+
+			"as of the last read. Normally between about half the session TTL and the full TTL; at 0, "+
+			"each rule's on_disconnect applies."),
+		ready: gauge("quorate_ready", "1 if /readyz reports ready, 0 otherwise."),
 	}
 	build := prometheus.NewGauge(prometheus.GaugeOpts{
-		Name: "quorate_build_info", Help: "1, with the version of this agent.",
+		Name: "quorate_build_info", Help: "Always 1, labelled with this agent's version.",
 		ConstLabels: prometheus.Labels{"version": version},
 	})
 	build.Set(1)
@@ -131,10 +153,12 @@ func newMetrics(reg prometheus.Registerer, version string, owing func() float64)
 	reg.MustRegister(m.decisions, m.unbounded, m.requests, m.duration, m.delay, m.settled, m.uncharged, m.prefetched, m.waited, m.unknown, m.config, m.first, m.deadline, m.ready,
 		m.limit, m.standing, build, prometheus.NewGaugeFunc(prometheus.GaugeOpts{
 			Name: "quorate_debt_keys",
-			Help: "Keys admitted while the region's Redis was away and not charged to it yet. It falls to 0 within seconds after Redis is back.",
+			Help: "Keys admitted during a Redis outage and not yet charged to Redis. " +
+				"Drops to 0 within seconds after Redis recovers.",
 		}, owing), prometheus.NewGaugeFunc(prometheus.GaugeOpts{
 			Name: "quorate_clock_timestamp_seconds",
-			Help: "The clock of this agent, as a Unix time. It selects the fixed windows. Compare it with timestamp() of the same metric, which is the clock of Prometheus.",
+			Help: "This agent's clock in Unix time, which determines the current fixed window. " +
+				"Compare it with timestamp() of this metric to measure the skew from Prometheus.",
 		}, func() float64 { return wall().Duration().Seconds() }))
 	m.unmatched = newUnmatchedCounter(reg)
 	m.admissions.Store(new(map[*rules.Rule]*admissionCounters))

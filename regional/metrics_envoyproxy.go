@@ -29,9 +29,9 @@ func newEnvoyproxyMetrics(reg prometheus.Registerer, shown *values, nearRatio fl
 	counter := func(name, help string, labels ...string) *prometheus.CounterVec {
 		return promauto.With(reg).NewCounterVec(prometheus.CounterOpts{Name: "ratelimit_service_" + name, Help: help}, labels)
 	}
-	requests := counter("total_requests", "Checks over gRPC.", "grpc_method")
+	requests := counter("total_requests", "Total gRPC checks.", "grpc_method")
 	responseTime := promauto.With(reg).NewHistogramVec(prometheus.HistogramOpts{
-		Name: "ratelimit_service_response_time_seconds", Help: "Time to decide a check over gRPC.",
+		Name: "ratelimit_service_response_time_seconds", Help: "Latency of gRPC checks.",
 	}, []string{"grpc_method"})
 	failures := counter("should_rate_limit_error",
 		"Checks that failed (service_error), or that on_store_failure decided without Redis (redis_error).", "err_type")
@@ -44,7 +44,7 @@ func newEnvoyproxyMetrics(reg prometheus.Registerer, shown *values, nearRatio fl
 		redisErrors:   failures.WithLabelValues("redis_error"),
 		shadowed:      counter("global_shadow_mode", "Checks that passed only because of shadow_mode.").WithLabelValues(),
 		loads:         counter("config_load_success", "Configurations that this agent has adopted.").WithLabelValues(),
-		loadErrors:    counter("config_load_error", "Times that rules could not be loaded.").WithLabelValues(),
+		loadErrors:    counter("config_load_error", "Failed attempts to load rules.").WithLabelValues(),
 	}
 }
 

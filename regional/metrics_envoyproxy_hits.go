@@ -25,11 +25,11 @@ func newEnvoyproxyHits(reg prometheus.Registerer, shown *values, nearRatio float
 		return promauto.With(reg).NewCounterVec(opts, []string{"domain", "key1", "key2"})
 	}
 	return &envoyproxyHits{
-		total:     counter("total_hits", "Hits of a rule."),
+		total:     counter("total_hits", "Total hits per rule."),
 		within:    counter("within_limit", "Hits that the rule did not deny."),
 		near:      counter("near_limit", "Hits between near_limit_ratio of the limit and the limit."),
-		over:      counter("over_limit", "Hits beyond the limit, also of a shadow rule."),
-		shadow:    counter("shadow_mode", "Hits beyond the limit of a shadow rule."),
+		over:      counter("over_limit", "Hits over the limit, including those of shadow rules."),
+		shadow:    counter("shadow_mode", "Hits over the limit of a shadow rule."),
 		labels:    envoyproxyLabels{shown: shown},
 		nearRatio: float32(nearRatio),
 	}

@@ -6,7 +6,7 @@ import "github.com/prometheus/client_golang/prometheus"
 func registerAgentInfo(reg prometheus.Registerer, region string) {
 	info := prometheus.NewGauge(prometheus.GaugeOpts{
 		Name:        "quorate_agent_info",
-		Help:        "Always 1, with the region of this agent. Join it on job and instance to select a region.",
+		Help:        "Always 1, labelled with this agent's region. Join it on job and instance to select a region.",
 		ConstLabels: prometheus.Labels{"region": region},
 	})
 	info.Set(1)

@@ -11,8 +11,9 @@ func registerUncounted(reg prometheus.Registerer, e *enforce.Enforcer) {
 	localFirst := func(counted string, requests func() int64) prometheus.Collector {
 		return prometheus.NewCounterFunc(prometheus.CounterOpts{
 			Name: "quorate_local_first_requests_total", ConstLabels: prometheus.Labels{"counted": counted},
-			Help: "Admitted requests under local-first rates, by where they are counted: everywhere, or in this region only. " +
-				"While most are counted in the region only, each region has the whole limit for itself.",
+			Help: "Requests admitted under local-first rate limits, by where they are counted: everywhere, " +
+				"or in this region only. " +
+				"While most are counted in the region only, each region can admit the full limit.",
 		}, func() float64 { return float64(requests()) })
 	}
 	reg.MustRegister(
@@ -26,8 +27,8 @@ func registerUncounted(reg prometheus.Registerer, e *enforce.Enforcer) {
 		}),
 		prometheus.NewCounterFunc(prometheus.CounterOpts{
 			Name: "quorate_fallback_untracked_total",
-			Help: "Requests that on_store_failure: local_full has admitted without counting them, " +
-				"because the agent had no room for another key while Redis was away.",
+			Help: "Requests admitted uncounted by on_store_failure: local_full because the agent's key table was " +
+				"full during a Redis outage.",
 		}, func() float64 { return float64(e.Untracked()) }),
 	)
 }

@@ -9,8 +9,8 @@ import (
 func newUnmatchedCounter(reg prometheus.Registerer) *prometheus.CounterVec {
 	counter := prometheus.NewCounterVec(prometheus.CounterOpts{
 		Name: "quorate_unmatched_descriptors_total",
-		Help: "Descriptors of checks that no rule matches, by domain. Nothing limits or bills them, unless the " +
-			"domain is strict and denies them. If it grows, look for a typo: the log has their keys.",
+		Help: "Descriptors that matched no rule, by domain. They are neither limited nor billed, " +
+			"unless the domain is strict and denies them. If this increases, check the logged keys for typos.",
 	}, []string{"domain"})
 	reg.MustRegister(counter)
 	return counter

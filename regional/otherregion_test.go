@@ -54,7 +54,7 @@ func TestTheRedisOfAnotherRegion(t *testing.T) {
 		t.Helper()
 		eventually(t, "the agent says whose data it is", func() bool {
 			_, _, body := a.get(t, a.http+"/readyz")
-			return strings.Contains(body, `has the data of region "`+owner+`"`)
+			return strings.Contains(body, `holds the data of region "`+owner+`"`)
 		})
 	}
 	foreign(us, "eu")

@@ -131,7 +131,7 @@ func TestOverridesOnTheWire(t *testing.T) {
 
 	for query, want := range map[string]string{
 		"override=4/fortnight": "write second, minute", "override=4": "like 200/minute",
-		"override=5000000000/day": "4294967295", "override=1/day&override=1/day": "give it once",
+		"override=5000000000/day": "4294967295", "override=1/day&override=1/day": "specify it once",
 	} {
 		for _, path := range []string{a.http + "/v1/check?domain=api&user=a&", a.admin + "/v1/explain?domain=api&user=a&"} {
 			if code, _, body := a.get(t, path+query); code != http.StatusBadRequest || !strings.Contains(body, want) {

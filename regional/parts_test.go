@@ -21,7 +21,8 @@ func TestValidateNamesEveryProblem(t *testing.T) {
 	if !errors.Is(err, ErrConfig) {
 		t.Fatalf("want ErrConfig, have %v", err)
 	}
-	for _, want := range []string{"region:", `"c1"`, `":7600"`, "redis URL is none of", "grpc-addr", "redis-prefix", "drain", "denial-log: -1"} {
+	for _, want := range []string{"region:", `"c1"`, `":7600"`, "redis URL is not one of", "grpc-addr", "redis-prefix",
+		"drain", "denial-log: -1"} {
 		if !strings.Contains(err.Error(), want) {
 			t.Errorf("no %q in:\n%v", want, err)
 		}

@@ -33,13 +33,13 @@ func TestCheckRedis(t *testing.T) {
 		{"it works", "--redis " + r.URL(), cli.OK, ", one server."},
 		{"a warning is no failure", "--redis " + r.URL(), cli.OK, "set maxmemory-policy noeviction"},
 		{"a right is missing", "--redis redis://few:pw@" + r.Addr(), cli.No, "ACL SETUSER few +zadd"},
-		{"a wrong password", "--redis redis://few:other@" + r.Addr(), cli.No, "refuses the login"},
+		{"a wrong password", "--redis redis://few:other@" + r.Addr(), cli.No, "authentication failed"},
 		{"another region is there", "--region eu --redis-prefix taken: --redis " + r.URL(), cli.No, "us"},
 		{"no such database", "--redis " + r.URL() + "/99", cli.No, "DB index is out of range"},
-		{"no cluster", "--redis redis+cluster://" + r.Addr(), cli.No, "take +cluster out"},
+		{"no cluster", "--redis redis+cluster://" + r.Addr(), cli.No, "remove +cluster"},
 		{"nobody is there", "--redis " + stopped.URL(), cli.Unavailable, "Check the address"},
 		{"no server is named", "", cli.Usage, "specify the server"},
-		{"no URL", "--redis " + r.Addr(), cli.Usage, "write redis:// before it"},
+		{"no URL", "--redis " + r.Addr(), cli.Usage, "add redis:// before it"},
 	} {
 		code, stdout, stderr := run(t.Context(), strings.Fields("check-redis "+tc.args)...)
 		if code != tc.code || !strings.Contains(stdout+stderr, tc.want) {

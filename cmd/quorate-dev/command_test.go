@@ -26,7 +26,10 @@ func TestBadUsage(t *testing.T) {
 		{"an unknown flag", []string{"--prot", "1", "shop.yaml"}, "--prot"},
 		{"an unknown level", []string{"--log-level", "loud", "shop.yaml"}, `"loud" is not one of debug`},
 		{"no region", []string{"--regions", "", "shop.yaml"}, "at least one name"},
-		{"a region twice", []string{"--port", "0", "--coordinator-port", "0", "--regions", "eu,eu", "shop.yaml"}, `"eu" is there twice`},
+		{
+			"a region twice", []string{"--port", "0", "--coordinator-port", "0", "--regions", "eu,eu", "shop.yaml"},
+			`"eu" is listed twice`,
+		},
 		{"no ports left", []string{"--port", "65530", "shop.yaml"}, "65530 leaves too few ports for 2 regions"},
 		{
 			"a ready file that is something else", []string{"--ready-file", "shop.yaml", "shop.yaml"},

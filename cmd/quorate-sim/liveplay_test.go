@@ -25,7 +25,7 @@ func TestBadUsageOfLiveScenarios(t *testing.T) {
 		{"a flag of the demo", []string{file, "--rate", "7"}, "--rate is for the demo"},
 		{"a flag of a scenario", []string{"--sentinel"}, "--sentinel is for a scenario"},
 		{"a demo that repeats", []string{"--repeat", "1m"}, "--repeat is for a scenario"},
-		{"four nodes", []string{file, "--coordinators", "4"}, "4 coordinators; give 3 or 5"},
+		{"four nodes", []string{file, "--coordinators", "4"}, "4 coordinators; use 3 or 5"},
 		{"too short", []string{file, "--duration", "10ms"}, "10ms"},
 		{"a clock that stands still", []string{write(t, "frozen.yaml", short+"faults: {outages: 5s, frozen: 0.5}\n")}, "frozen.yaml:6:23: not possible with real processes"},
 		{"no Redis to fail over to", []string{write(t, "alone.yaml", short+"live: {events: [{at: 1s, do: failover, region: eu}]}\n")}, "--sentinel"},

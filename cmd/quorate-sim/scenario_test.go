@@ -150,7 +150,7 @@ func TestSweepInParts(t *testing.T) {
 	}
 	for _, files := range [][]string{{early, part("45", "1")}, {early, whole}} {
 		code, stdout, stderr := run(t.Context(), append([]string{"report"}, files...)...)
-		if code != cli.Usage || stdout != "" || !strings.Contains(stderr, "no parts of one sweep") {
+		if code != cli.Usage || stdout != "" || !strings.Contains(stderr, "not parts of the same sweep") {
 			t.Errorf("%q: have code %d, %q, %q", files, code, stdout, stderr)
 		}
 	}

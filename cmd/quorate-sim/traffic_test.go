@@ -78,7 +78,10 @@ func TestTrafficSaysWhatIsWrong(t *testing.T) {
 			"a share without a sign", []string{"--rules", trafficRules, "--max-denied", "1", trafficLog},
 			"use a value like 0.5%",
 		},
-		{"a key that the log lacks", []string{"--rules", plan, trafficLog}, "the rules need plan, and the log has remote_addr, remote_user, time_local"},
+		{
+			"a key that the log lacks", []string{"--rules", plan, trafficLog},
+			"the rules need plan, but the log has remote_addr, remote_user, time_local",
+		},
 		{"the hint for it", []string{"--rules", plan, trafficLog}, "--map KEY=FIELD"},
 		{"a domain that the rules lack", []string{"--rules", trafficRules, "--domain", "x", trafficLog}, "the rules have shop"},
 	} {

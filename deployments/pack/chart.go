@@ -34,7 +34,7 @@ func (r release) chart(name string) ([]byte, error) {
 	about := "quorate-" + name + "/Chart.yaml"
 	text := files[about].text
 	if !bytes.Contains(text, []byte(unreleased)) {
-		return nil, fmt.Errorf("%s has no lines %q", about, unreleased)
+		return nil, fmt.Errorf("%s does not contain %q", about, unreleased)
 	}
 	files[about] = entry{text: []byte(strings.Replace(string(text), unreleased, fmt.Sprintf("version: %s\nappVersion: %s\n", number, r.version), 1))}
 	return r.gzip(files)

@@ -51,7 +51,7 @@ Priority: optional
 Homepage: https://github.com/quorate/quorate
 Description: one rate limit for all your regions
  Coordinators divide each limit among the regions, and agents decide in their
- region. Nothing starts before you enable quorate-coordinator or quorate-agent.
+ region. Nothing starts until you enable quorate-coordinator or quorate-agent.
 `, debianVersion(r.version), p.arch, size/1024)
 	forDpkg := tree{"control": {text: []byte(about)}, "conffiles": {text: []byte(configuration.String())}}
 	for _, script := range []string{"postinst", "prerm", "postrm"} {

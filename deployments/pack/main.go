@@ -70,7 +70,7 @@ func (r release) pack() error {
 		}
 	}
 	if len(files) == 0 {
-		return fmt.Errorf("there are no binaries in %s", filepath.Join(r.dir, "OS", "ARCH"))
+		return fmt.Errorf("no binaries found in %s", filepath.Join(r.dir, "OS", "ARCH"))
 	}
 	for _, chart := range []string{"coordinator", "agent"} {
 		if files[r.name(chart+"_chart.tgz")], err = r.chart(chart); err != nil {
@@ -114,7 +114,7 @@ func (p platform) install(files tree, names ...string) error {
 	for _, name := range names {
 		text := p.binaries[name]
 		if text == nil {
-			return fmt.Errorf("there is no %s", name)
+			return fmt.Errorf("%s not found", name)
 		}
 		files["usr/bin/"+name] = entry{text: text, mode: 0o755}
 	}

@@ -177,7 +177,7 @@ func (c *Cluster) start(ctx context.Context, cfg Config) error {
 	weights := map[string]int64{}
 	for i, r := range cfg.Regions {
 		if weights[r.Name] > 0 {
-			return fmt.Errorf("%w: regions: %q is there twice", coordinator.ErrConfig, r.Name)
+			return fmt.Errorf("%w: regions: %q is listed twice", coordinator.ErrConfig, r.Name)
 		}
 		weights[r.Name] = 1
 		lines[i], stores[i] = newLine(), memory.New()
@@ -207,7 +207,7 @@ func (c *Cluster) start(ctx context.Context, cfg Config) error {
 	}
 	// Start the agents later, so that they find the leader and the rules at once.
 	leads := func() (bool, error) { return c.node.Load().Read(ctx, func(rpc.View) {}) == nil, nil }
-	if err := c.until(ctx, "the coordinator leads", leads); err != nil {
+	if err := c.until(ctx, "the coordinator is the leader", leads); err != nil {
 		return err
 	}
 	var version uint64
@@ -236,7 +236,7 @@ func (c *Cluster) awaitService(ctx context.Context, version uint64) error {
 	if err := c.awaitAdoption(ctx, version); err != nil || len(c.Regions) == 1 {
 		return err
 	}
-	return c.until(ctx, "the regions share their parts", func() (shares bool, err error) {
+	return c.until(ctx, "the regions have their shares", func() (shares bool, err error) {
 		err = c.node.Load().Read(ctx, func(v rpc.View) {
 			shares = !slices.ContainsFunc(v.Term.Contacts(v.Now), func(c planner.Contact) bool { return !c.Shares })
 		})
@@ -252,7 +252,7 @@ func document(text string) []quota.Source {
 // startCoordinator runs the coordinator in a goroutine. end stops it.
 func (c *Cluster) startCoordinator(cfg coordinator.Config) (err error) {
 	if c.dir, err = os.MkdirTemp("", "quoratetest-"); err != nil {
-		return fmt.Errorf("make a directory for the coordinator's log: %w", err)
+		return fmt.Errorf("create a directory for the coordinator's log: %w", err)
 	}
 	cfg.DataDir = c.dir
 	node, err := coordinator.New(cfg)
@@ -319,7 +319,7 @@ func (c *Cluster) Region(name string) *Region {
 			return r
 		}
 	}
-	panic(fmt.Sprintf("quoratetest: there is no region %q", name))
+	panic(fmt.Sprintf("quoratetest: unknown region %q", name))
 }
 
 // SetRules replaces the rules by one document and returns when all regions use it. A region that is cut off
@@ -358,7 +358,7 @@ func (c *Cluster) Documents(ctx context.Context) (documents []quota.Source, err 
 
 // edit replaces the documents and returns the version of the configuration.
 func (c *Cluster) edit(ctx context.Context, documents []quota.Source) (version uint64, err error) {
-	err = c.until(ctx, "the coordinator takes the rules", func() (bool, error) {
+	err = c.until(ctx, "the coordinator accepts the rules", func() (bool, error) {
 		err := c.node.Load().Edit(ctx, ledger.SetRules{Sources: documents}, func(_ rpc.View, r ledger.Result) { version = r.Config })
 		for _, again := range []error{rpc.ErrNotLeader, rpc.ErrNotReady, rpc.ErrNotApplied, rpc.ErrUnknown} {
 			if errors.Is(err, again) { // it is safe to set the same documents twice
@@ -372,7 +372,7 @@ func (c *Cluster) edit(ctx context.Context, documents []quota.Source) (version u
 
 // awaitAdoption waits until all regions that are not cut off use a version of the configuration.
 func (c *Cluster) awaitAdoption(ctx context.Context, version uint64) error {
-	return c.until(ctx, "all regions decide by the rules", func() (bool, error) {
+	return c.until(ctx, "all regions enforce the rules", func() (bool, error) {
 		behind := false
 		err := c.node.Load().Read(ctx, func(v rpc.View) {
 			for _, r := range c.Regions {

@@ -185,7 +185,11 @@ func TestStartFailsAndLeavesNothing(t *testing.T) {
 		{"ports that are taken are all named", quoratetest.Config{CoordinatorAddr: addr, Regions: []quoratetest.RegionConfig{{Name: "eu", HTTPAddr: addr, GRPCAddr: addr}}}, t.Context(),
 			[]string{"coordinator: listen tcp " + addr, "region eu, HTTP: ", "region eu, gRPC: ", "address already in use"}},
 		{"a mistake in the rules", quoratetest.Config{Rules: "domain: shop\nbroken: true"}, t.Context(), []string{"rules.yaml:2:1: "}},
-		{"a region twice", quoratetest.Config{Regions: []quoratetest.RegionConfig{{Name: "eu"}, {Name: "eu"}}}, t.Context(), []string{`regions: "eu" is there twice`}},
+		{
+			"a region twice", quoratetest.Config{
+				Regions: []quoratetest.RegionConfig{
+					{Name: "eu"}, {Name: "eu"}}}, t.Context(), []string{`regions: "eu" is listed twice`},
+		},
 		{"a region without a name", quoratetest.Config{Regions: []quoratetest.RegionConfig{{}}}, t.Context(), []string{"regions: "}},
 		{"no time", quoratetest.Config{Rules: oneOf("user")}, canceled(), []string{"context canceled"}},
 	} {

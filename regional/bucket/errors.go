@@ -35,15 +35,17 @@ var (
 type OtherRegion string
 
 func (name OtherRegion) Error() string {
-	return fmt.Sprintf("the region's Redis has the data of region %q: give each region a Redis or a redis_prefix of its own", string(name))
+	return fmt.Sprintf("the region's Redis holds the data of region %q: give each region its own Redis or redis_prefix",
+		string(name))
 }
 
 // OtherCluster is the error of a store that another cluster has claimed, which it names.
 type OtherCluster string
 
 func (id OtherCluster) Error() string {
-	return fmt.Sprintf("the region's Redis belongs to another cluster, %s: give each cluster a Redis or a redis_prefix "+
-		"of its own. The claim lapses when no agent has heard from that cluster for 30 seconds", string(id))
+	return fmt.Sprintf("the region's Redis belongs to another cluster, %s: "+
+		"give each cluster its own Redis or redis_prefix. The claim expires when no agent has heard from that "+
+		"cluster for 30 seconds", string(id))
 }
 
 // Valid returns ErrRange unless the scripts can compute with s exactly.

@@ -12,7 +12,8 @@ type UnknownLayout string
 
 func (number UnknownLayout) Error() string {
 	if count, ok := strings.CutSuffix(string(number), " partitions"); ok {
-		return fmt.Sprintf("the region's Redis has %.20s partitions, and this agent has another number: restart it with "+
+		return fmt.Sprintf("the region's Redis has %.20s partitions, "+
+			"but this agent is configured for a different number: restart it with "+
 			"?partitions=%.20s in its Redis URL, or see docs/redis.md for how to change the number", count, count)
 	}
 	return fmt.Sprintf("the region's Redis has layout %.20q, which a newer release of quorate wrote and this agent cannot read: upgrade this agent", string(number))

@@ -38,7 +38,7 @@ var (
 	// ErrNoAddress: the address of the client is unknown, because the peer has none.
 	ErrNoAddress = errors.New("the caller has no address")
 	// ErrForwarded: a trusted proxy has sent an invalid address.
-	ErrForwarded = errors.New("a trusted proxy names no address of the caller")
+	ErrForwarded = errors.New("a trusted proxy did not forward the caller's address")
 )
 
 // maxHops bounds how many proxies are followed.
@@ -94,7 +94,7 @@ func prefix(text string) (netip.Prefix, error) {
 	case p.Addr().Is4In6():
 		return p, errors.New("write it as an IPv4 network")
 	case p != p.Masked():
-		return p, fmt.Errorf("there are bits after the prefix; the network is %s", p.Masked())
+		return p, fmt.Errorf("host bits are set; the network is %s", p.Masked())
 	}
 	return p, nil
 }

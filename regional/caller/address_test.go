@@ -104,7 +104,9 @@ func TestAddressConfigNamesEveryProblem(t *testing.T) {
 	if !errors.Is(err, ErrConfig) {
 		t.Fatalf("have %v", err)
 	}
-	for _, want := range []string{`"10.0.0.1/8": there are bits after the prefix; the network is 10.0.0.0/8`, `"::ffff:10.0.0.0/104": write it as`, `"proxy"`, `"1.2.3.4/33"`, `"fe80::1%eth0"`, "33 bits of an IPv4", "-1 bits of an IPv6"} {
+	for _, want := range []string{`"10.0.0.1/8": host bits are set; the network is 10.0.0.0/8`,
+		`"::ffff:10.0.0.0/104": write it as`, `"proxy"`, `"1.2.3.4/33"`, `"fe80::1%eth0"`, "33 bits of an IPv4",
+		"-1 bits of an IPv6"} {
 		if !strings.Contains(err.Error(), want) {
 			t.Errorf("no %q in:\n%v", want, err)
 		}

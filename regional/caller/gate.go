@@ -67,13 +67,13 @@ func New[T any](cfg Config[T]) (*Gate[T], error) {
 		problems = append(problems, fmt.Errorf("%w: "+format, append([]any{ErrConfig}, args...)...))
 	}
 	if cfg.Decide == nil {
-		bad("nothing decides; give Decide, of an agent")
+		bad("Decide is required; use an agent's Decide method")
 	}
 	if cfg.Domain == "" {
-		bad("no domain; give that of the rules")
+		bad("no domain; set the domain that the rules use")
 	}
 	if len(cfg.Descriptors) == 0 {
-		bad("no descriptors; give at least one list of keys")
+		bad("no descriptors; provide at least one list of keys")
 	}
 	for i, keys := range cfg.Descriptors {
 		if len(keys) == 0 {
@@ -86,15 +86,15 @@ func New[T any](cfg Config[T]) (*Gate[T], error) {
 			case k.Value == nil:
 				bad("key %q of descriptor %d has no Value", k.Name, i+1)
 			case k.Missing < Refuse || k.Missing > Share:
-				bad("key %q of descriptor %d: say what happens when its value is missing: Refuse, Skip or Share", k.Name, i+1)
+				bad("key %q of descriptor %d: specify what happens when its value is missing: Refuse, Skip or Share", k.Name, i+1)
 			}
 		}
 	}
 	if cfg.OnFailure != Deny && cfg.OnFailure != Admit {
-		bad("say what happens when nothing was decided: Deny or Admit")
+		bad("specify what happens when a check fails: Deny or Admit")
 	}
 	if cfg.MaxDelay < 0 {
-		bad("a MaxDelay of %v; leave it out for %v", cfg.MaxDelay, DefaultMaxDelay)
+		bad("invalid MaxDelay of %v; omit it to use %v", cfg.MaxDelay, DefaultMaxDelay)
 	}
 	if cfg.MaxDelay == 0 {
 		cfg.MaxDelay = DefaultMaxDelay
@@ -121,7 +121,7 @@ func sourcesOf[T any](descriptors [][]Key[T]) [][]rules.Source {
 }
 
 // ErrUndecided means that nothing was decided, and that OnFailure is Deny.
-var ErrUndecided = errors.New("the rate limit cannot be asked")
+var ErrUndecided = errors.New("cannot check the rate limit")
 
 // Ask decides about a call. If it is admitted, Ask returns when it may be served: at once, or when
 // its turn in a shaped limit has come. A call whose turn would come after MaxDelay, or after the
@@ -139,7 +139,7 @@ func (g *Gate[T]) Ask(ctx context.Context, call T) (enforce.Decision, error) {
 	d, err := g.cfg.Decide(ctx, req)
 	if err == nil {
 		if g.undecided.Load() && g.undecided.CompareAndSwap(true, false) {
-			g.cfg.Logger.Info("calls are limited again", "domain", g.cfg.Domain)
+			g.cfg.Logger.Info("rate limiting has resumed", "domain", g.cfg.Domain)
 		}
 		return hold(ctx, d)
 	}
@@ -148,7 +148,7 @@ func (g *Gate[T]) Ask(ctx context.Context, call T) (enforce.Decision, error) {
 	}
 	admits := g.cfg.OnFailure == Admit
 	if g.undecided.CompareAndSwap(false, true) {
-		g.cfg.Logger.Warn("the rate limit cannot be asked", "domain", g.cfg.Domain, "calls_are_admitted", admits, "err", err)
+		g.cfg.Logger.Warn("cannot check the rate limit", "domain", g.cfg.Domain, "calls_are_admitted", admits, "err", err)
 	}
 	if admits {
 		return enforce.Decision{}, nil

@@ -161,7 +161,9 @@ func TestConfigNamesEveryProblem(t *testing.T) {
 	if !errors.Is(err, ErrConfig) {
 		t.Fatalf("have %v", err)
 	}
-	for _, want := range []string{"nothing decides", "no domain", "descriptor 1 has no keys", `key "a" of descriptor 2 has no Value`, "key 2 of descriptor 2 has no name", `key "b" of descriptor 2: say what`, "Deny or Admit"} {
+	for _, want := range []string{"Decide is required", "no domain", "descriptor 1 has no keys",
+		`key "a" of descriptor 2 has no Value`, "key 2 of descriptor 2 has no name",
+		`key "b" of descriptor 2: specify what`, "Deny or Admit"} {
 		if !strings.Contains(err.Error(), want) {
 			t.Errorf("no %q in:\n%v", want, err)
 		}

@@ -44,7 +44,7 @@ func (b *backlog) add(ctx context.Context, send func(context.Context) error) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	if len(b.pending) >= maxBacklog {
-		b.log.Print("quorate: a reservation is not settled: too many are waiting for an agent")
+		b.log.Print("quorate: a reservation was not settled: too many are waiting for an agent")
 		return
 	}
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), retryFor)
@@ -54,7 +54,7 @@ func (b *backlog) add(ctx context.Context, send func(context.Context) error) {
 		defer cancel()
 		r.err = b.deliver(ctx, send)
 		if r.err != nil {
-			b.log.Print("quorate: a reservation is not settled: ", r.err)
+			b.log.Print("quorate: a reservation was not settled: ", r.err)
 		}
 		b.mu.Lock()
 		defer b.mu.Unlock()

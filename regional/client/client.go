@@ -26,7 +26,7 @@ var (
 	// ErrInvalid means that a Config or a call is wrong, so that trying again does not help.
 	ErrInvalid = errors.New("quorate: invalid")
 	// ErrNoAgent means that no agent answered in time, or that it cannot decide now.
-	ErrNoAgent = errors.New("quorate: no agent answers")
+	ErrNoAgent = errors.New("quorate: no agent is responding")
 )
 
 // OnFailure says what happens to a request if no agent answers. There is no default.
@@ -71,7 +71,7 @@ type Client struct {
 func New(cfg Config) (*Client, error) {
 	var problems []string
 	if u, err := url.Parse(cfg.URL); err != nil || u.Scheme != "http" && u.Scheme != "https" || u.Host == "" {
-		problems = append(problems, "URL must be like http://127.0.0.1:8080")
+		problems = append(problems, "URL must look like http://127.0.0.1:8080")
 	}
 	if cfg.Domain == "" {
 		problems = append(problems, "Domain is empty")
@@ -118,7 +118,7 @@ func (r reply) wasShed() bool {
 func (r reply) invalid() error {
 	var problem struct{ Detail string }
 	if json.Unmarshal(r.body, &problem) != nil || problem.Detail == "" {
-		problem.Detail = "this is no answer of an agent; check the URL"
+		problem.Detail = "the response is not from an agent; check the URL"
 	}
 	return fmt.Errorf("%w: status %d: %s", ErrInvalid, r.status, problem.Detail)
 }
@@ -129,7 +129,7 @@ func (c *Client) post(ctx context.Context, path string, question map[string]any,
 	switch {
 	case err == nil:
 		if c.away.Swap(false) {
-			c.cfg.Log.Print("quorate: the agent answers again")
+			c.cfg.Log.Print("quorate: the agent has recovered")
 		}
 		return r, nil
 	case ctx.Err() != nil:

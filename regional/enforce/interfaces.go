@@ -29,12 +29,13 @@ var (
 	ErrEmptyDomain   = errors.New("rate limit domain must not be empty")
 	ErrNoDescriptors = errors.New("rate limit descriptor list must not be empty")
 	// ErrTooManyDescriptors: the request has more than MaxDescriptors.
-	ErrTooManyDescriptors = fmt.Errorf("rate limit descriptor list is too long: at most %d are allowed, send more requests", MaxDescriptors)
+	ErrTooManyDescriptors = fmt.Errorf("rate limit descriptor list is too long: at most %d are allowed; "+
+		"split the request", MaxDescriptors)
 	// ErrNoConfig: no rules were adopted yet, neither from the coordinator nor
 	// from the region's store.
 	ErrNoConfig = errors.New("no rate limit configuration loaded yet")
 	// ErrGiveBack: a client wants to give tokens back, and has not proven who it is.
-	ErrGiveBack = errors.New("only clients with a certificate or the token of this agent can settle costs and give tokens back: " +
+	ErrGiveBack = errors.New("only clients with a certificate or this agent's token can settle costs and refund tokens: " +
 		"send it as Authorization: Bearer TOKEN. quorate-dev's token is `test`; quorate-agent needs client_token_file")
 )
 

@@ -70,7 +70,7 @@ func service() *grpc.ServiceDesc {
 }
 
 // errTimedOut leaves a request to the gateway's failure mode. A denial would tell its client they are over a limit.
-var errTimedOut = status.Error(codes.DeadlineExceeded, "the region's Redis has not answered in time for this check")
+var errTimedOut = status.Error(codes.DeadlineExceeded, "the region's Redis did not respond in time for this check")
 
 // handle answers one request of an Envoy.
 func handle(srv any, ctx context.Context, read func(any) error, _ grpc.UnaryServerInterceptor) (any, error) {

@@ -37,7 +37,7 @@ func toRequest(m *rls.RateLimitRequest) (enforce.Request, error) {
 		if l := d.GetLimit(); l != nil {
 			var err error
 			if to.Override, err = toOverride(l); err != nil {
-				return enforce.Request{}, fmt.Errorf("descriptors[%d].limit: %w; without `limit` the rule's own counts", i, err)
+				return enforce.Request{}, fmt.Errorf("descriptors[%d].limit: %w; omit `limit` to use the rule's limit", i, err)
 			}
 		}
 		r.Descriptors = append(r.Descriptors, to)

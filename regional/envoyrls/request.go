@@ -73,7 +73,8 @@ func (c *call) readDescriptor(m []byte) (err error) {
 	if d.Entries = c.entries[first:len(c.entries):len(c.entries)]; o.given && err == nil {
 		var bad error
 		if d.Override, bad = o.limit(); bad != nil && c.bad == nil {
-			c.bad = fmt.Errorf("descriptors[%d].limit: %w; without `limit` the rule's own counts", len(c.request.Descriptors), bad)
+			c.bad = fmt.Errorf("descriptors[%d].limit: %w; omit `limit` to use the rule's limit", len(c.request.Descriptors),
+				bad)
 		}
 	}
 	c.request.Descriptors = append(c.request.Descriptors, d)

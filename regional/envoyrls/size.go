@@ -33,7 +33,8 @@ func (p parts) check() error {
 type entriesError int
 
 func (e entriesError) Error() string {
-	return fmt.Sprintf("rate limit descriptors have too many entries: at most %d are allowed in one request, and no rule matches more than %d in one descriptor: they have %d",
+	return fmt.Sprintf("rate limit descriptors have too many entries: at most %d are allowed in one request, "+
+		"and no rule matches more than %d in one descriptor; got %d",
 		maxEntries, rules.MaxDepth, int(e))
 }
 

@@ -89,10 +89,12 @@ func TestTheLargestRequestIsDecidedAndALargerOneRefused(t *testing.T) {
 		m    []byte
 		want string
 	}{
-		"the largest":           {slices.Concat(full, in(2, bytes.Repeat(in(1), 32)...)), ""},
-		"one entry more":        {slices.Concat(full, in(2, bytes.Repeat(in(1), 33)...)), "at most 8192 are allowed in one request, and no rule matches more than 32 in one descriptor: they have 8193"},
-		"one descriptor more":   {slices.Concat(full, in(2), in(2)), "at most 256 are allowed, send more requests: it has 257"},
-		"many descriptors more": {bytes.Repeat(in(2), 1000), "at most 256 are allowed, send more requests: it has 1000"},
+		"the largest":    {slices.Concat(full, in(2, bytes.Repeat(in(1), 32)...)), ""},
+		"one entry more": {slices.Concat(full, in(2, bytes.Repeat(in(1), 33)...)), "at most 8192 are allowed in one request, and no rule matches more than 32 in one descriptor; got 8193"},
+		"one descriptor more": {
+			slices.Concat(full, in(2), in(2)), "at most 256 are allowed; split the request: it has 257",
+		},
+		"many descriptors more": {bytes.Repeat(in(2), 1000), "at most 256 are allowed; split the request: it has 1000"},
 	} {
 		m := slices.Concat(in(1, 'd'), c.m)
 		err := conn.Invoke(t.Context(), rls.RateLimitService_ShouldRateLimit_FullMethodName, raw(m), new(rls.RateLimitResponse), grpc.ForceCodecV2(rawCodec{encoding.GetCodecV2("proto")}))

@@ -133,5 +133,5 @@ func fail(err error) error {
 	case errors.Is(err, context.Canceled), errors.Is(err, context.DeadlineExceeded):
 		return status.FromContextError(err).Err()
 	}
-	return status.Error(codes.Unavailable, "the rate limit cannot be asked now")
+	return status.Error(codes.Unavailable, "the rate limit cannot be checked now")
 }

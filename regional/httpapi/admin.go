@@ -49,10 +49,11 @@ func Admin(cfg AdminConfig) http.Handler {
 func (cfg *AdminConfig) explain(w http.ResponseWriter, r *http.Request) {
 	req, err := parse("/v1/explain", r.URL.RawQuery, nil)
 	if err == nil && len(req.Descriptors) != 1 {
-		err = fmt.Errorf("%w: explain takes one descriptor, have %d", ErrBadRequest, len(req.Descriptors))
+		err = fmt.Errorf("%w: explain takes one descriptor, got %d", ErrBadRequest, len(req.Descriptors))
 	}
 	if err == nil && slices.ContainsFunc(req.Descriptors[0].Entries, func(e rules.Entry) bool { return rules.DigestIn(e.Value) != "" }) {
-		err = fmt.Errorf("%w: an agent needs the value itself, and not its digest; ask `quoratectl explain`, which takes both", ErrBadRequest)
+		err = fmt.Errorf("%w: an agent needs the value itself, not its digest; use `quoratectl explain`, "+
+			"which accepts both", ErrBadRequest)
 	}
 	if err != nil {
 		fail(w, err)
@@ -70,7 +71,7 @@ func index(w http.ResponseWriter, _ *http.Request) {
 	w.Header().Set("Content-Type", "text/html; charset=utf-8")
 	_, _ = io.WriteString(w, `<!doctype html><title>quorate agent</title><h1>quorate agent</h1><ul>
 <li><a href="/metrics">/metrics</a>
-<li><a href="/rlconfig">/rlconfig</a> the rules in force
+<li><a href="/rlconfig">/rlconfig</a> the rules in effect
 <li>/v1/explain?domain=DOMAIN&amp;KEY=VALUE what would be decided, and why
 <li><a href="/readyz">/readyz</a> <a href="/livez">/livez</a>
 <li><a href="/debug/pprof/">/debug/pprof/</a></ul>

@@ -35,7 +35,7 @@ func readBody(r *http.Request) (body []byte, kind string, err error) {
 	case err != nil:
 		return nil, "", fmt.Errorf("%w: read body: %w", ErrBadRequest, err)
 	case len(body) > maxBodyBytes:
-		return nil, "", fmt.Errorf("%w: the body has more than %d bytes", ErrBadRequest, maxBodyBytes)
+		return nil, "", fmt.Errorf("%w: the body exceeds %d bytes", ErrBadRequest, maxBodyBytes)
 	}
 	kind, _, _ = mime.ParseMediaType(r.Header.Get("Content-Type")) // what cannot be read is no type
 	return body, kind, nil
@@ -90,7 +90,7 @@ func readObject(body []byte, known []string) *object {
 	o.fields = o.members("the body", raw)
 	for _, name := range slices.Sorted(maps.Keys(o.fields)) {
 		if !slices.Contains(known, name) {
-			o.fail("the body has the unknown field %.64q; it can have %s", name, strings.Join(known, ", "))
+			o.fail("the body has an unknown field %.64q; valid fields are %s", name, strings.Join(known, ", "))
 		}
 	}
 	return o
@@ -112,7 +112,7 @@ func (o *object) failWith(err error) {
 func (o *object) members(where string, raw json.RawMessage) map[string]json.RawMessage {
 	d := json.NewDecoder(bytes.NewReader(raw))
 	if open, err := d.Token(); err != nil || open != json.Delim('{') {
-		o.fail("%s is %s: give an object", where, kindOf(raw))
+		o.fail("%s is %s: expected an object", where, kindOf(raw))
 		return nil
 	}
 	all := map[string]json.RawMessage{}
@@ -125,7 +125,7 @@ func (o *object) members(where string, raw json.RawMessage) map[string]json.RawM
 		}
 		name, _ := token.(string)
 		if all[name] != nil {
-			o.fail("%s has %.64q twice", where, name)
+			o.fail("%s contains %.64q twice", where, name)
 			return nil
 		}
 		all[name] = value
@@ -153,7 +153,7 @@ func kindOf(raw json.RawMessage) string {
 // text returns raw as a string, empty if it is absent.
 func (o *object) text(where string, raw json.RawMessage) (s string) {
 	if raw != nil && (raw[0] != '"' || json.Unmarshal(raw, &s) != nil) {
-		o.fail("%s is %s: give a string", where, kindOf(raw))
+		o.fail("%s is %s: expected a string", where, kindOf(raw))
 	}
 	return s
 }
@@ -174,7 +174,7 @@ func (o *object) whole(where string, raw json.RawMessage, most uint64) uint64 {
 		n, err = uint64(f), nil // like 500.0, which many languages write
 	}
 	if err != nil || n > most {
-		o.fail("%s: give a whole number from 0 to %d", where, most)
+		o.fail("%s: expected an integer from 0 to %d", where, most)
 	}
 	return n
 }
@@ -182,7 +182,7 @@ func (o *object) whole(where string, raw json.RawMessage, most uint64) uint64 {
 func (o *object) flag(name string) bool {
 	raw := o.fields[name]
 	if raw != nil && raw[0] != 't' && raw[0] != 'f' {
-		o.fail("%s is %s: give true or false", name, kindOf(raw))
+		o.fail("%s is %s: expected true or false", name, kindOf(raw))
 	}
 	return string(raw) == "true"
 }
@@ -191,11 +191,11 @@ func (o *object) flag(name string) bool {
 func (o *object) request() enforce.Request {
 	req := enforce.Request{Domain: o.text("domain", o.fields["domain"]), AnyOrder: true}
 	if req.Domain == "" {
-		o.fail(`domain is missing, give "domain": "DOMAIN"`)
+		o.fail(`domain is missing; add "domain": "DOMAIN"`)
 	}
 	var list []json.RawMessage
 	if json.Unmarshal(o.fields["descriptors"], &list) != nil || len(list) == 0 {
-		o.fail(`descriptors: give a list of at least one object, like [{"user": "42"}]`)
+		o.fail(`descriptors: expected a list of at least one object, like [{"user": "42"}]`)
 	}
 	entries := 0
 	overrides := o.overrides(len(list))
@@ -213,7 +213,7 @@ func (o *object) request() enforce.Request {
 func (o *object) entries(where string, raw json.RawMessage) (entries []rules.Entry) {
 	members := o.members(where, raw)
 	if len(members) == 0 || members[""] != nil {
-		o.fail(`%s is empty or has an empty key: give keys and values, like {"user": "42"}`, where)
+		o.fail(`%s is empty or has an empty key: expected keys and values, like {"user": "42"}`, where)
 	}
 	for _, key := range slices.Sorted(maps.Keys(members)) {
 		entries = append(entries, rules.Entry{Key: key, Value: o.text(fmt.Sprintf("%s: the value of %.64q", where, key), members[key])})

@@ -46,7 +46,7 @@ func (c costs) check(name string, descriptors int) error {
 }
 
 func wrongLength(name string, length, descriptors int) error {
-	return fmt.Errorf("%w: %s is a list of %d, and descriptors is a list of %d: give one for each descriptor",
+	return fmt.Errorf("%w: %s is a list of %d, but descriptors is a list of %d: provide one per descriptor",
 		ErrBadRequest, name, length, descriptors)
 }
 

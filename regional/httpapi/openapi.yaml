@@ -4,18 +4,18 @@ info:
   title: quorate agent
   version: "1"
   description: >-
-    The HTTP port of an agent. Later releases add fields, reasons and routes, and remove none, so ignore what you do not know.
-    URL and header fields together can have 64 KiB; beyond that the answer is 431.
+    The agent's HTTP API. Later releases may add fields, reasons and routes but never remove them; ignore unknown ones.
+    The URL and headers are limited to 64 KiB in total; larger requests get a 431.
 security: [{}, {clientToken: []}]
 
 paths:
   /v1/check:
     post:
       operationId: check
-      summary: May this request pass?
+      summary: Check a request
       description: >-
         Charges all descriptors or none. A check that is sent twice counts twice. The body is read only if the URL has no query, because
-        gateways may forward the body of their client; with a query this is the same as GET.
+        gateways may forward their client's body; with a query this is the same as GET.
       parameters:
         - $ref: "#/components/parameters/Timeout"
         - $ref: "#/components/parameters/Explain"
@@ -31,7 +31,7 @@ paths:
               costs: {value: {domain: shop, descriptors: [{api_key: k1}, {team: a}], hits: [1, 2000]}}
       responses:
         "200":
-          description: Admitted, and charged.
+          description: Admitted and charged.
           headers: &admitted
             X-RateLimit-Limit: {$ref: "#/components/headers/Limit"}
             X-RateLimit-Remaining: {$ref: "#/components/headers/Remaining"}
@@ -52,7 +52,7 @@ paths:
         default: {$ref: "#/components/responses/Failed"}
     get:
       operationId: checkQuery
-      summary: May this request pass? For gateways
+      summary: Check a request from a gateway
       description: >-
         Any method works. A value is literal, or one of the sources header:NAME, client:ip, request:method, request:host, request:path and
         request:bearer. With its colon escaped, as most libraries write it, a source is literal text. Programs should use POST.
@@ -62,24 +62,24 @@ paths:
         - {name: domain, in: query, required: true, schema: {$ref: "#/components/schemas/Domain"}, example: shop}
         - name: entries
           in: query
-          description: Each other parameter is an entry of one descriptor. There must be an entry or a descriptor.
+          description: All other parameters form one descriptor. At least one entry or descriptor is required.
           style: form
           explode: true
           schema: {$ref: "#/components/schemas/Descriptor"}
           example: {api_key: k1}
         - name: descriptor
           in: query
-          description: A further descriptor, as a query that is encoded once more. In it, the names of these parameters are ordinary keys.
+          description: An additional descriptor, as a URL-encoded query string. Inside it, reserved parameter names are ordinary keys.
           schema: {type: array, items: {type: string, minLength: 1}}
-        - {name: hits, in: query, description: "It needs the client token, or trust_query.", schema: {$ref: "#/components/schemas/Hits"}}
+        - {name: hits, in: query, description: "Requires the client token or trust_query.", schema: {$ref: "#/components/schemas/Hits"}}
         - {name: override, in: query, schema: {$ref: "#/components/schemas/Override"}}
-        - {name: wait, in: query, description: "As wait_ms, but with a unit.", schema: {type: string, examples: [2s]}}
-        - {name: body, in: query, description: Answer a 200 with a body., schema: {type: string, enum: ["true"]}}
+        - {name: wait, in: query, description: "Like wait_ms, but with a unit.", schema: {type: string, examples: [2s]}}
+        - {name: body, in: query, description: Include a body in a 200 response., schema: {type: string, enum: ["true"]}}
         - $ref: "#/components/parameters/Timeout"
         - $ref: "#/components/parameters/Explain"
       responses:
         "200":
-          description: Admitted, and charged. Only with body=true it has a body, which is Allowed.
+          description: Admitted and charged. The body (Allowed) is sent only with body=true.
           headers: *admitted
         "429": {$ref: "#/components/responses/Denied"}
         "400": {$ref: "#/components/responses/BadRequest"}
@@ -91,14 +91,14 @@ paths:
       operationId: settle
       summary: Correct an estimate
       description: >-
-        Charges or gives back the difference to the actual cost. With a reservation or an Idempotency-Key it counts once at all agents of
+        Charges or refunds the difference from the actual cost. With a reservation or an Idempotency-Key it counts once at all agents of
         the region, for 24 hours and as long as it is among the region's latest 300,000. In place of JSON, the query or a form can have
         reservation and actual, or the parameters of GET /v1/check with estimate and actual for hits, wait and body.
       security: [{clientToken: []}, {clientCertificate: []}]
       parameters:
         - name: Idempotency-Key
           in: header
-          description: Names a settlement within its domain. A reservation has a name of its own, which comes first.
+          description: Identifies a settlement within its domain. A reservation's own ID takes precedence.
           schema: {type: string, minLength: 1, maxLength: 255}
         - $ref: "#/components/parameters/Timeout"
         - $ref: "#/components/parameters/Explain"
@@ -112,18 +112,18 @@ paths:
             example: {domain: shop, descriptors: [{team: a}], estimate: 500, actual: 742}
       responses:
         "200":
-          description: Settled, now or before.
+          description: Settled by this request or an earlier one.
           headers: *admitted
           content: &settled
             application/json:
               schema: {$ref: "#/components/schemas/Settled"}
         "202":
-          description: Deferred. Redis is away; it is settled if Redis is back within a day. The coordinators get it after about a second if it settles a reserved budget, and otherwise after 10 minutes or when the agent stops. A refund acts at once on rate limits that this agent has charged in memory.
+          description: Deferred because Redis is unavailable; it is settled if Redis recovers within a day. The coordinators get it after about a second if it settles a reserved budget, and otherwise after 10 minutes or when the agent stops. A refund applies immediately to rate limits that this agent has charged in memory.
           content: *settled
         "400": {$ref: "#/components/responses/BadRequest"}
         "403": {$ref: "#/components/responses/Forbidden"}
         "422":
-          description: The reservation or key was settled with other numbers or values, or the reservation is of another region.
+          description: The reservation or key was already settled with different numbers or values, or the reservation belongs to another region.
           content: &error
             application/problem+json:
               schema: {$ref: "#/components/schemas/Error"}
@@ -152,33 +152,33 @@ paths:
         "429": {description: Denied., content: *envoy}
         "400": {$ref: "#/components/responses/BadRequest"}
         "403": {$ref: "#/components/responses/Forbidden"}
-        "413": {description: The body has more than 1 MiB., content: *error}
+        "413": {description: The body exceeds 1 MiB., content: *error}
         "503": {$ref: "#/components/responses/Unavailable"}
         default: {$ref: "#/components/responses/Failed"}
 
   /healthz:
     get:
       operationId: alive
-      summary: Does the process live?
+      summary: Liveness probe
       responses:
         "200": &ok
-          description: It does.
+          description: The process is alive.
           content: &text
             text/plain: {schema: {type: string}}
   /readyz:
     get:
       operationId: ready
-      summary: Can the agent decide?
+      summary: Readiness probe
       responses:
         "200": {description: It can., content: *text}
-        "503": {description: Not yet or no longer. The body says what is missing., content: *text}
+        "503": {description: Not ready. The body gives the reason., content: *text}
   /healthcheck:
     get:
       operationId: healthcheck
-      summary: Does the agent go on? For the probes of envoyproxy/ratelimit
+      summary: Health check compatible with envoyproxy/ratelimit
       responses:
         "200": *ok
-        "500": {description: A shutdown has begun., content: *text}
+        "500": {description: The agent is shutting down., content: *text}
   /openapi.json:
     get:
       operationId: openapi
@@ -192,34 +192,34 @@ paths:
 components:
   securitySchemes:
     clientToken: {type: http, scheme: bearer, description: The agent's client_token.}
-    clientCertificate: {type: mutualTLS, description: "A certificate that the port verifies; of the cluster's own, only an operator's."}
+    clientCertificate: {type: mutualTLS, description: "A certificate that the listener trusts. Among the cluster's own certificates, only an operator's is accepted."}
 
   parameters:
     Timeout:
       name: X-Envoy-Expected-Rq-Timeout-Ms
       in: header
-      description: The milliseconds that the caller waits, so that the agent answers in time. Other text is ignored.
+      description: The caller's timeout in milliseconds, so that the agent responds in time. Invalid values are ignored.
       schema: {type: string, examples: ["250"]}
     Explain:
       name: X-RateLimit-Explain
       in: header
-      description: Any value but 0 and false asks for the same field in the answer.
+      description: Any value other than 0 or false adds this header to the response.
       schema: {type: string}
 
   headers:
-    Limit: {description: requests_per_unit of the limit that binds., schema: &count {type: integer, format: int64, minimum: 0}}
-    Remaining: {description: What is left of it in all regions. Absent if this region cannot know., schema: *count}
-    Reset: {description: "The seconds until more is left, or a Unix time if the agent is set up so.", schema: *count}
-    RateLimit: {description: "What is left of every limit, as in draft-ietf-httpapi-ratelimit-headers-11.", schema: &string {type: string}}
+    Limit: {description: requests_per_unit of the most restrictive limit., schema: &count {type: integer, format: int64, minimum: 0}}
+    Remaining: {description: Remaining quota across all regions. Absent if unknown in this region., schema: *count}
+    Reset: {description: "Seconds until more quota is available, or a Unix time if so configured.", schema: *count}
+    RateLimit: {description: "Remaining quota of every limit, as in draft-ietf-httpapi-ratelimit-headers-11.", schema: &string {type: string}}
     Policy: {description: "Every limit, as in the same draft.", schema: *string}
-    RetryAfter: {description: The seconds until the request may pass. Absent if its cost is above the whole limit., schema: {type: integer, format: int64, minimum: 1}}
-    XRetryAfter: {description: As Retry-After., schema: *count}
-    Rule: {description: The rule that denies., schema: *string}
-    Reason: {description: "Why it denies. In a 200, only no_rule.", schema: {$ref: "#/components/schemas/Reason"}}
+    RetryAfter: {description: Seconds to wait before retrying. Absent if the cost exceeds the whole limit., schema: {type: integer, format: int64, minimum: 1}}
+    XRetryAfter: {description: Same as Retry-After., schema: *count}
+    Rule: {description: The rule that denied the request., schema: *string}
+    Reason: {description: "The reason for the denial. In a 200, only no_rule.", schema: {$ref: "#/components/schemas/Reason"}}
     Delay: {description: As delay_ms., schema: *count}
     Explain: {description: "The outcome of each descriptor, if the request asks for it.", schema: *string}
-    Unmatched: {description: "As unmatched, separated by commas.", schema: *string}
-    Warning: {description: "What looks like a mistake in the query: escaped_source, and the key.", schema: *string}
+    Unmatched: {description: "The unmatched field as a comma-separated list.", schema: *string}
+    Warning: {description: "A likely mistake in the query: escaped_source, and the key.", schema: *string}
 
   responses:
     Denied:
@@ -240,10 +240,10 @@ components:
       content:
         application/problem+json:
           schema: {$ref: "#/components/schemas/Denial"}
-    BadRequest: {description: The request has a mistake. Nothing was charged., content: *error}
-    Forbidden: {description: Only clients with the token or a certificate can settle and give back., content: *error}
+    BadRequest: {description: Invalid request. Nothing was charged., content: *error}
+    Forbidden: {description: Only clients with the token or a certificate can settle and refund., content: *error}
     Unavailable: {description: "The agent has no rules yet, or no room to defer a settlement. Nothing was charged.", content: *error}
-    Failed: {description: "504 if the caller's time has run out or the check was shed, 500 for a fault of the agent.", content: *error}
+    Failed: {description: "504 if the caller's deadline has passed or the check was shed, 500 for an internal error.", content: *error}
 
   schemas:
     Domain: {type: string, minLength: 1, description: The domain of the rules.}
@@ -256,7 +256,7 @@ components:
       additionalProperties: {type: string}
     Descriptors:
       type: array
-      description: What is counted. All together can have 64 entries. A value is always only a value.
+      description: The descriptors to count, with at most 64 entries in total. Values are always literal.
       minItems: 1
       maxItems: 64
       items: {$ref: "#/components/schemas/Descriptor"}
@@ -265,10 +265,10 @@ components:
       format: int64
       minimum: 0
       maximum: 18446744073709551615
-      description: A cost. 0 only probes.
+      description: A cost. Use 0 to check without charging.
     Override:
       type: string
-      description: The request's own limit, in place of the rule's. It needs the client token, or trust_query.
+      description: A per-request limit that replaces the rule's. Requires the client token or trust_query.
       pattern: &override ^(0|[1-9][0-9]{0,8})/(second|minute|hour|day|week|month|year)$
       examples: [10/minute]
     Costs:
@@ -291,7 +291,7 @@ components:
         descriptors: {$ref: "#/components/schemas/Descriptors"}
         hits:
           $ref: "#/components/schemas/Costs"
-          description: The cost, 1 if it is absent. Any other needs the client token, or trust_query.
+          description: The cost, 1 by default. Other values require the client token or trust_query.
         override: {$ref: "#/components/schemas/Overrides"}
         wait_ms:
           type: integer
@@ -299,7 +299,7 @@ components:
           maximum: 30000
           description: >-
             How long the agent may hold the request until it can pass. It denies at once if the limit cannot serve the request in that
-            time, or if 4096 requests wait already.
+            time, or if 4096 requests are already waiting.
         reserve: {type: boolean, description: Return a reservation.}
     SettleReservation:
       type: object
@@ -309,7 +309,7 @@ components:
         reservation: {$ref: "#/components/schemas/Reservation"}
         actual: &actual
           $ref: "#/components/schemas/Costs"
-          description: The real cost. 0 gives everything back. If the estimates differ, any other must be a list.
+          description: The actual cost. 0 refunds everything. If the estimates differ, any other value must be a list.
     SettleEstimate:
       type: object
       required: [domain, descriptors, estimate, actual]
@@ -328,22 +328,22 @@ components:
       minLength: 1
       maxLength: 32768
       description: >-
-        The id of a reservation, for any agent of the same region. It does not expire, and knows which descriptors were charged.
-        It contains the values of the request and is not signed: do not log it, and never take one from a customer.
+        A reservation ID, valid at any agent in the same region. It does not expire, and records which descriptors were charged.
+        It contains the values of the request and is not signed: do not log it, and never accept one from a customer.
 
     Allowed:
       type: object
       required: [allowed, reason]
       properties:
         allowed: {type: boolean, description: Always true.}
-        rule: &rule {type: string, description: The rule that binds.}
+        rule: &rule {type: string, description: The most restrictive rule.}
         reason: {$ref: "#/components/schemas/Reason"}
-        remaining: &remaining {type: integer, format: int64, minimum: 0, description: What is left of its limit in all regions. Absent if this region cannot know.}
-        delay_ms: {type: integer, format: int64, minimum: 1, description: "How long the caller must hold the work back, for a shaped limit."}
+        remaining: &remaining {type: integer, format: int64, minimum: 0, description: Remaining quota across all regions. Absent if unknown in this region.}
+        delay_ms: {type: integer, format: int64, minimum: 1, description: "How long the caller must delay the request, for a shaped limit."}
         unmatched: &unmatched
           type: array
           items: {type: integer}
-          description: The positions of the descriptors that no rule matches, from 0. Absent if there are none.
+          description: Zero-based indexes of the descriptors that match no rule. Absent if there are none.
         reservation: {$ref: "#/components/schemas/Reservation"}
     Settled:
       type: object
@@ -352,9 +352,9 @@ components:
         outcome:
           type: string
           examples: [settled, repeated, deferred]
-          description: Only settled has changed anything now. Otherwise the numbers are 0, and the other fields are absent.
+          description: Only settled means that this call took effect. Otherwise the numbers are 0 and other fields are absent.
         charged: {type: integer, format: int64, minimum: 0, description: The hits that were charged beyond the estimate.}
-        refunded: {type: integer, format: int64, minimum: 0, description: The hits that were given back of it.}
+        refunded: {type: integer, format: int64, minimum: 0, description: The hits that were refunded.}
         uncharged: {type: integer, format: int64, minimum: 0, description: "The hits that could not be charged, because of max_debt."}
         rule: *rule
         reason: {$ref: "#/components/schemas/Reason"}
@@ -367,25 +367,25 @@ components:
       properties:
         type:
           type: string
-          description: The second if a failure causes the denial.
+          description: The second type is used when a failure caused the denial.
           examples:
             - https://iana.org/assignments/http-problem-types#quota-exceeded
             - https://iana.org/assignments/http-problem-types#temporary-reduced-capacity
         title: {type: string, description: A summary.}
         status: {type: integer, description: Always 429.}
         detail: {type: string, description: The reason as a sentence.}
-        violated-policies: {type: array, items: {type: string}, description: "The limits that deny, named as in RateLimit-Policy."}
+        violated-policies: {type: array, items: {type: string}, description: "The limits that denied the request, named as in RateLimit-Policy."}
         rule: {type: string, description: The rule with the longest wait.}
         reason: {$ref: "#/components/schemas/Reason"}
         source:
           type: string
           examples: [lease, standing_share, held_lease, fallback, policy, none]
-          description: Whose tokens fell short.
+          description: Which token source was insufficient.
         scope:
           type: string
           examples: [world, region, limit]
-          description: Who has none left. limit means that the limit itself is too small.
-        retry_after_s: {type: integer, format: int64, minimum: 1, description: As Retry-After.}
+          description: Where the quota is exhausted. limit means that the limit itself is too small.
+        retry_after_s: {type: integer, format: int64, minimum: 1, description: Same as Retry-After.}
         never: {type: boolean, description: True if waiting cannot help.}
         unmatched: *unmatched
     Error:
@@ -393,15 +393,15 @@ components:
       description: RFC 9457.
       required: [title, status, detail]
       properties:
-        title: {type: string, description: The name of the status.}
+        title: {type: string, description: The HTTP status text.}
         status: {type: integer, minimum: 400, maximum: 599, description: The status.}
         detail: {type: string, description: "What is wrong, and what to do."}
         type: {type: string, description: "The problem type, if the check was shed."}
         reason: {type: string, description: "overloaded, if the agent has shed the check. Nothing was charged. Do not retry at another agent."}
-        retry_after_s: {type: integer, format: int64, minimum: 1, description: "As Retry-After, if the check was shed."}
+        retry_after_s: {type: integer, format: int64, minimum: 1, description: "Same as Retry-After, if the check was shed."}
     Reason:
       type: string
-      description: Why the answer is what it is. The reference in the manual explains each, and later releases add more.
+      description: The reason for the decision. The reference in the manual explains each, and later releases add more.
       examples:
         - within_lease
         - standing_share
@@ -436,12 +436,12 @@ components:
               code: *code
               currentLimit:
                 type: object
-                description: The limit that binds.
+                description: The most restrictive limit.
                 properties: {name: *string, requestsPerUnit: *count, unit: *string}
-              limitRemaining: {type: integer, format: int64, minimum: 1, description: What is left of it. Absent for 0.}
-              durationUntilReset: {type: string, description: "When to come back, like 3s."}
+              limitRemaining: {type: integer, format: int64, minimum: 1, description: Remaining quota. Omitted if 0.}
+              durationUntilReset: {type: string, description: "Time until the limit resets, like 3s."}
         responseHeadersToAdd:
           type: array
-          description: "The header fields for the client, if the agent is set up to send them."
+          description: "The header fields for the client, if the agent is configured to send them."
           items: {type: object, properties: {key: *string, value: *string}}
-        dynamicMetadata: {type: object, description: "The deciding rules, if the agent is set up to send them."}
+        dynamicMetadata: {type: object, description: "The deciding rules, if the agent is configured to send them."}

@@ -51,9 +51,9 @@ const (
 )
 
 // errOtherRegion means that a reservation is not of this agent's region, which has none of its tokens and cannot know whether it is settled.
-var errOtherRegion = errors.New("the reservation is of another region")
+var errOtherRegion = errors.New("the reservation belongs to another region")
 
-var errChanged = fmt.Errorf("%w: reservation: it is cut off or changed; send it exactly as /v1/check has returned it",
+var errChanged = fmt.Errorf("%w: reservation: truncated or modified; send it exactly as /v1/check returned it",
 	ErrBadRequest)
 
 func wall() quota.Micros { return quota.Micros(time.Now().UnixMicro()) }
@@ -84,7 +84,8 @@ func newReservation(region string, req *enforce.Request) (*reservation, error) {
 		r.Estimates = estimates.values
 	}
 	if n := len(r.id()); n > maxReservation {
-		return nil, fmt.Errorf("%w: the reservation would have %d bytes, at most %d are allowed: send shorter values, or settle with an Idempotency-Key",
+		return nil, fmt.Errorf("%w: the reservation would be %d bytes, at most %d are allowed: "+
+			"send shorter values, or settle with an Idempotency-Key",
 			ErrBadRequest, n, maxReservation)
 	}
 	return r, nil

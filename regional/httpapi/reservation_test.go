@@ -69,15 +69,15 @@ func TestSettleSaysWhatIsWrongWithAnID(t *testing.T) {
 		status           int
 		want             string
 	}{
-		{"", of(firstReservation[:len(firstReservation)-4]), "k", 400, "cut off or changed"},
-		{"", of(strings.Replace(firstReservation, "ZSI6NDAs", "ZSI6NTAs", 1)), "k", 400, "cut off or changed"},
-		{"", of(""), "k", 400, "cut off or changed"},
+		{"", of(firstReservation[:len(firstReservation)-4]), "k", 400, "truncated or modified"},
+		{"", of(strings.Replace(firstReservation, "ZSI6NDAs", "ZSI6NTAs", 1)), "k", 400, "truncated or modified"},
+		{"", of(""), "k", 400, "truncated or modified"},
 		{"", of((&reservation{Region: "north"}).id()), "k", 400, "reservation: "},
-		{"", of((&reservation{Region: "south"}).id()), "k", 422, `settle it at an agent of "south"`},
+		{"", of((&reservation{Region: "south"}).id()), "k", 422, `settle it at an agent in "south"`},
 		{"", `{"reservation":"` + firstReservation + `"}`, "k", 400, "actual is missing"},
 		{"", `{"reservation":"` + firstReservation + `","actual":1,"estimate":9}`, "k", 400, "only reservation and actual"},
-		{"", `{"actual":1}`, "k", 400, "give reservation, or domain"},
-		{"?actual=1&actual=2&reservation=" + firstReservation, "", "k", 400, "nothing else"},
+		{"", `{"actual":1}`, "k", 400, "either reservation, or domain"},
+		{"?actual=1&actual=2&reservation=" + firstReservation, "", "k", 400, "expected only"},
 		{"", numbers, "", 400, "1 to 255 bytes"},
 		{"", numbers, strings.Repeat("k", 256), 400, "1 to 255 bytes"},
 	} {

@@ -32,7 +32,7 @@ func (cfg *Config) readSettlement(r *http.Request) (s settlement, err error) {
 	case len(body) == 0:
 		s, err = cfg.parseSettleQuery(r.URL.RawQuery, cfg.sources(r))
 	case r.URL.RawQuery != "":
-		err = fmt.Errorf("%w: give the parameters in the URL or in the body, not in both", ErrBadRequest)
+		err = fmt.Errorf("%w: send the parameters in the URL or in the body, not in both", ErrBadRequest)
 	case kind == formType:
 		s, err = cfg.parseSettleQuery(strings.TrimRight(string(body), "\r\n"), cfg.sources(r))
 	case kind == jsonType:
@@ -49,7 +49,7 @@ func (cfg *Config) readSettlement(r *http.Request) (s settlement, err error) {
 		key = key[1 : len(key)-1]
 	}
 	if len(keys) > 1 || key == "" || len(key) > maxKeyBytes {
-		return s, fmt.Errorf("%w: %s: give one, of 1 to %d bytes", ErrBadRequest, idempotencyKey, maxKeyBytes)
+		return s, fmt.Errorf("%w: %s: expected a single value of 1 to %d bytes", ErrBadRequest, idempotencyKey, maxKeyBytes)
 	}
 	s.id = cmp.Or(s.id, fmt.Sprintf("key %q %q", s.Domain, key)) // a reservation comes first
 	return s, nil
@@ -60,12 +60,12 @@ func (cfg *Config) parseSettleBody(body []byte) (s settlement, err error) {
 	o := readObject(body, settleFields)
 	actual := o.costs("actual")
 	if !actual.given() {
-		o.fail("actual is missing, give what the request has cost")
+		o.fail("actual is missing; set it to the actual cost of the request")
 	}
 	if raw := o.fields["reservation"]; raw != nil {
 		id := o.text("reservation", raw)
 		if len(o.fields) > 2 {
-			o.fail("a reservation says what was asked for: give only reservation and actual")
+			o.fail("a reservation already identifies the request: send only reservation and actual")
 		}
 		if o.err != nil {
 			return s, o.err
@@ -74,7 +74,7 @@ func (cfg *Config) parseSettleBody(body []byte) (s settlement, err error) {
 	}
 	estimate := o.costs("estimate")
 	if !estimate.given() {
-		o.fail("give reservation, or domain, descriptors and estimate, the hits that were asked for")
+		o.fail("send either reservation, or domain, descriptors and estimate (the hits originally requested)")
 	}
 	req := o.request()
 	reserved := o.flag("reserved")
@@ -94,8 +94,8 @@ func settlementOf(req enforce.Request, estimate, actual costs) (enforce.Request,
 	}
 	// One number would charge the tokens of an answer to the limit of requests, too. Only 0 is the same in all units.
 	if !actual.isList && actual.of(0) > 0 && estimate.differ() {
-		return req, fmt.Errorf("%w: the descriptors have different estimates: give actual as a list of %d in JSON, "+
-			"or 0 to give everything back", ErrBadRequest, n)
+		return req, fmt.Errorf("%w: the descriptors have different estimates: send actual as a list of %d in JSON, "+
+			"or 0 to refund everything", ErrBadRequest, n)
 	}
 	all := enforce.Request{Domain: req.Domain, AnyOrder: req.AnyOrder, Settle: true}
 	for i := range n {
@@ -119,7 +119,8 @@ func (cfg *Config) parseSettleQuery(raw string, from *sources) (s settlement, er
 	}
 	actual, err := strconv.ParseUint(values.Get("actual"), 10, 64)
 	if err != nil || len(values) != 2 || len(values["reservation"])+len(values["actual"]) != 2 {
-		return s, fmt.Errorf("%w: give reservation=ID&actual=N, with a whole number from 0 to 2^64-1, and nothing else", ErrBadRequest)
+		return s, fmt.Errorf("%w: expected only reservation=ID&actual=N, where N is an integer from 0 to 2^64-1",
+			ErrBadRequest)
 	}
 	return cfg.reserved(values.Get("reservation"), oneCost(actual))
 }
@@ -131,7 +132,7 @@ func (cfg *Config) reserved(id string, actual costs) (s settlement, err error) {
 		return s, err
 	}
 	if r.Region != cfg.Region {
-		return s, fmt.Errorf("%w: settle it at an agent of %.128q, this one is in %q", errOtherRegion, r.Region, cfg.Region)
+		return s, fmt.Errorf("%w: settle it at an agent in %.128q; this one is in %q", errOtherRegion, r.Region, cfg.Region)
 	}
 	s.Request, err = r.settlement(actual)
 	s.id = "reservation " + r.Nonce
@@ -159,7 +160,7 @@ func parseSettle(raw string, from *sources) (enforce.Request, error) {
 		}
 		n, err := strconv.ParseUint(v, 10, 64)
 		if err != nil || *amount != nil {
-			return enforce.Request{}, fmt.Errorf("%w: %q: give one whole number from 0 to 2^64-1", ErrBadRequest, part)
+			return enforce.Request{}, fmt.Errorf("%w: %q: expected a single integer from 0 to 2^64-1", ErrBadRequest, part)
 		}
 		*amount = &n
 	}
@@ -168,11 +169,12 @@ func parseSettle(raw string, from *sources) (enforce.Request, error) {
 	case err != nil:
 		return enforce.Request{}, err
 	case estimate == nil || actual == nil:
-		return enforce.Request{}, fmt.Errorf("%w: give estimate=N, the hits that were asked for, and actual=N, what it has cost", ErrBadRequest)
+		return enforce.Request{},
+			fmt.Errorf("%w: expected estimate=N (the hits originally requested) and actual=N (the actual cost)", ErrBadRequest)
 	case q.Descriptors[0].Hits != nil:
-		return enforce.Request{}, fmt.Errorf("%w: hits has no meaning here, give estimate and actual", ErrBadRequest)
+		return enforce.Request{}, fmt.Errorf("%w: hits is not supported here; use estimate and actual", ErrBadRequest)
 	case q.wait > 0 || q.body:
-		return enforce.Request{}, fmt.Errorf("%w: wait and body have no meaning here", ErrBadRequest)
+		return enforce.Request{}, fmt.Errorf("%w: wait and body are not supported here", ErrBadRequest)
 	}
 	return enforce.Settlement(q.Request, *estimate, *actual)
 }

@@ -91,15 +91,15 @@ func TestSettleTakesAForm(t *testing.T) {
 
 func TestParseSettleSaysWhatIsWrong(t *testing.T) {
 	for query, want := range map[string]string{
-		"":                                        "domain is missing, ask /v1/settle?domain=DOMAIN&KEY=VALUE",
-		"domain=d&estimate=1&actual=1":            "no descriptor, ask /v1/settle?domain=d&KEY=VALUE",
+		"":                                        "domain is missing; use /v1/settle?domain=DOMAIN&KEY=VALUE",
+		"domain=d&estimate=1&actual=1":            "no descriptor; use /v1/settle?domain=d&KEY=VALUE",
 		"domain=d&a=b&estimate=1":                 "actual=N",
 		"domain=d&a=b&actual=1":                   "estimate=N",
-		"domain=d&a=b&estimate=1&actual=-1":       `"actual=-1": give one whole number`,
-		"domain=d&a=b&estimate=1.5&actual=1":      `"estimate=1.5": give one whole number`,
-		"domain=d&a=b&estimate=&actual=1":         `"estimate=": give one whole number`,
-		"domain=d&a=b&actual=1&actual=1":          "give one whole number",
-		"domain=d&a=b&estimate=1&actual=1&hits=1": "hits has no meaning here",
+		"domain=d&a=b&estimate=1&actual=-1":       `"actual=-1": expected a single integer`,
+		"domain=d&a=b&estimate=1.5&actual=1":      `"estimate=1.5": expected a single integer`,
+		"domain=d&a=b&estimate=&actual=1":         `"estimate=": expected a single integer`,
+		"domain=d&a=b&actual=1&actual=1":          "expected a single integer",
+		"domain=d&a=b&estimate=1&actual=1&hits=1": "hits is not supported here",
 		"domain=d&a=%zz&estimate=1&actual=1":      "value of",
 	} {
 		if _, err := parseSettle(query, nil); !errors.Is(err, ErrBadRequest) || !strings.Contains(err.Error(), want) {

@@ -78,13 +78,13 @@ func TestValuesFromWhatGatewaysSend(t *testing.T) {
 		want   string
 	}{
 		"ip=client:ip":         {nil, "no header field X-Forwarded-For"},
-		"ip=client:ip&why=bad": {[]string{"X-Forwarded-For", "unknown"}, "names no address"},
+		"ip=client:ip&why=bad": {[]string{"X-Forwarded-For", "unknown"}, "did not forward"},
 		"p=request:path":       {nil, "no header field X-Forwarded-Uri"},
 		"p=request:path&why=2": {[]string{"X-Forwarded-Uri", "no path"}, "X-Forwarded-Uri"},
 		"h=request:host":       {nil, "no header field X-Forwarded-Host"},
 		"m=request:method":     {nil, "no header field X-Forwarded-Method"},
 		"u=header:":            {nil, "header:X-User"},
-		"h=header:host":        {nil, "take request:host"},
+		"h=header:host":        {nil, "use request:host"},
 		"u=header:X-User":      {[]string{"X-User", "a", "X-User", "b"}, "given more than once"},
 	} {
 		if code, have, detail := ask(query, c.fields...); code != 400 || have != "" || !strings.Contains(detail, c.want) {

@@ -71,27 +71,27 @@ func detail(reason enforce.Reason, retry int64) string {
 	after := ", retry after " + strconv.FormatInt(retry, 10) + " s"
 	switch reason {
 	case enforce.LeaseEmpty:
-		return "what this region holds of the limit is used up" + after
+		return "this region's share of the limit is used up" + after
 	case enforce.GlobalExhausted:
 		return "the limit is used up" + after
 	case enforce.RegionUnreachable:
 		return "an unreachable region holds what is left of the limit" + after
 	case enforce.CoordinatorUnreachable:
-		return "this region is cut off from the coordinator and its part of the limit is used up" + after
+		return "this region is cut off from the coordinator and its share of the limit is used up" + after
 	case enforce.UnknownRegion:
-		return "the coordinators do not know this region, so it has no part of the limit" + after
+		return "the coordinators do not know this region, so it has no share of the limit" + after
 	case enforce.StoreDegraded:
-		return "the store of this region is away and what may be served without it is used up" + after
+		return "this region's store is unavailable and the fallback allowance is used up" + after
 	case enforce.DelayTooLong:
-		return "the requests before this one take longer to leave than it can wait" + after
+		return "the queueing delay would exceed the request's maximum wait" + after
 	case enforce.BurstExceeded:
-		return "the request costs more than the limit ever holds; it is never served"
+		return "the request costs more than the limit's capacity; retrying will not help"
 	case enforce.Blocked:
 		return "the caller is blocked"
 	case enforce.Unmatched:
-		return "no rule matches the request; it is never served"
+		return "no rule matches the request; retrying will not help"
 	case enforce.ZeroLimit:
-		return "the limit is zero; it is never served"
+		return "the limit is zero; retrying will not help"
 	}
 	return "denied" + after
 }

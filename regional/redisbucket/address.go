@@ -35,7 +35,7 @@ type address struct {
 	urlOptions
 }
 
-var errURL = errors.New("is none of " + Schemes)
+var errURL = errors.New("is not one of " + Schemes)
 
 // parseURL reads a URL. Its errors never repeat the text, which may hold a password.
 func parseURL(text string) (address, error) {
@@ -45,9 +45,9 @@ func parseURL(text string) (address, error) {
 		case text == "":
 			return address{}, errURL
 		case text[0] == '/':
-			return address{}, errors.New("has no scheme: write unix:// before the path")
+			return address{}, errors.New("has no scheme: add unix:// before the path")
 		}
-		return address{}, errors.New("has no scheme: write redis:// before it, or rediss:// for TLS")
+		return address{}, errors.New("has no scheme: add redis:// before it, or rediss:// for TLS")
 	}
 	switch base, form, _ := strings.Cut(scheme, "+"); {
 	case base != "redis" && base != "rediss" && scheme != "unix":
@@ -71,9 +71,10 @@ func parseSingle(text string) (address, error) {
 			err = cause.Err
 		}
 		if strings.Contains(err.Error(), "port") {
-			return address{}, errors.New("has a port that is no number")
+			return address{}, errors.New("has a non-numeric port")
 		}
-		return address{}, errors.New("is no URL: write characters like %, /, @ and # of user and password as %25, %2F, %40 and %23")
+		return address{}, errors.New("is malformed: escape characters like %, /, " +
+			"@ and # in the user and password as %25, %2F, %40 and %23")
 	}
 	query := u.RawQuery
 	u.RawQuery = ""
@@ -99,7 +100,7 @@ func parseMany(a address, rest, port string) (address, error) {
 		a.username, err1 = url.PathUnescape(user)
 		a.password, err2 = url.PathUnescape(password)
 		if err1 != nil || err2 != nil {
-			return a, errors.New("has a user or password with a % that is none: write it as %25")
+			return a, errors.New("has an unescaped % in the user or password: write it as %25")
 		}
 		hosts = hosts[at+1:]
 	}
@@ -113,7 +114,7 @@ func parseMany(a address, rest, port string) (address, error) {
 	path = strings.TrimSuffix(path, "/")
 	if a.kind == cluster {
 		if path != "" && path != "0" {
-			return a, fmt.Errorf("ends in /%s, and a cluster has no databases", path)
+			return a, fmt.Errorf("ends in /%s, but a cluster has no databases", path)
 		}
 		return a, nil
 	}
@@ -124,7 +125,7 @@ func parseMany(a address, rest, port string) (address, error) {
 	}
 	if db != "" {
 		if a.db, err = strconv.Atoi(db); err != nil || a.db < 0 {
-			return a, fmt.Errorf("has the database %q, which is no number", db)
+			return a, fmt.Errorf("has the database %q, which is not a number", db)
 		}
 	}
 	return a, nil
@@ -134,13 +135,13 @@ func parseMany(a address, rest, port string) (address, error) {
 func hostPort(host, port string) (string, error) {
 	if h, p, err := net.SplitHostPort(host); err == nil {
 		if n, err := strconv.Atoi(p); err != nil || n < 1 || n > 65535 || h == "" {
-			return "", fmt.Errorf("names %q, which is no HOST:PORT", host)
+			return "", fmt.Errorf("names %q, which is not HOST:PORT", host)
 		}
 		return host, nil
 	}
 	bare := strings.TrimSuffix(strings.TrimPrefix(host, "["), "]")
 	if bare == "" || strings.ContainsAny(bare, "[] ") || strings.Contains(bare, ":") && net.ParseIP(bare) == nil {
-		return "", fmt.Errorf("names %q, which is no HOST:PORT", host)
+		return "", fmt.Errorf("names %q, which is not HOST:PORT", host)
 	}
 	return net.JoinHostPort(bare, port), nil
 }

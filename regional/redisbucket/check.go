@@ -58,7 +58,7 @@ func (s *Store) tryRate(ctx context.Context, st bucket.State) error {
 	for _, want := range []bool{true, false} {
 		res, err := s.Take(ctx, enforce.Take{Incarnation: st.Incarnation, Config: st.Config, Asks: []bucket.Ask{ask}})
 		if err != nil {
-			return fmt.Errorf("try a rate: %w", err)
+			return fmt.Errorf("test a rate limit: %w", err)
 		}
 		if res.Admitted != want {
 			return unusable("a bucket with one token does not admit exactly one request")
@@ -94,14 +94,14 @@ const removeKeys = "for i = ARGV[1] + 0, #KEYS do redis.call('PEXPIRE', KEYS[i],
 // tryBudget charges a late cost and then a plain check, and finds each in the next batch.
 func (s *Store) tryBudget(ctx context.Context) error {
 	if _, err := s.budgets.Take(ctx, []budget.Ask{{Key: trialKey, Cost: quota.Token, Most: quota.Token}}); err != nil {
-		return fmt.Errorf("try a budget: %w", err)
+		return fmt.Errorf("test a budget: %w", err)
 	}
 	sealed, err := s.sealTrialCharge(ctx, 1)
 	if err != nil {
-		return fmt.Errorf("try a budget: %w", err)
+		return fmt.Errorf("test a budget: %w", err)
 	}
 	if err := s.tryPlainCheck(ctx, sealed); err != nil {
-		return fmt.Errorf("try a local-first budget: %w", err)
+		return fmt.Errorf("test a local-first budget: %w", err)
 	}
 	return nil
 }
@@ -139,7 +139,7 @@ func (s *Store) sealTrialCharge(ctx context.Context, id uint64) (budget.Batch, e
 		return budget.Batch{}, err
 	}
 	if len(batches) != 1 || len(batches[0].Entries) != 1 || batches[0].Entries[0].Net != quota.Token {
-		return budget.Batch{}, unusable("it does not keep the charge of a budget")
+		return budget.Batch{}, unusable("it did not store a budget charge")
 	}
 	return batches[0], nil
 }
@@ -209,7 +209,7 @@ func (s *Store) describe(ctx context.Context) string {
 	case s.cluster != nil:
 		return name + ", a cluster"
 	case s.address.kind == sentinel:
-		return name + ", a primary that sentinels watch"
+		return name + ", a primary monitored by sentinels"
 	case s.sharded():
 		return name + ", sharded behind one address"
 	}

@@ -239,7 +239,8 @@ func TestOneGaugeForAllBreakers(t *testing.T) {
 			t.Fatal(err)
 		}
 		gauge(0)
-		if have := fmt.Sprint(strings.Count(log.String(), "does not answer"), strings.Count(log.String(), "answers again")); have != "1 1" {
+		if have := fmt.Sprint(strings.Count(log.String(), "is not responding"),
+			strings.Count(log.String(), "has recovered")); have != "1 1" {
 			t.Errorf("lines: have %s\n%s", have, &log)
 		}
 	})

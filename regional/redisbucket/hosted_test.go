@@ -66,7 +66,8 @@ func TestAHostedServerDoesEverything(t *testing.T) {
 			s := openAt(t, url, log.attach)
 			everything(t, s)
 			testOddKeys(t, s)
-			if have := log.String(); strings.Count(have, "does not say who it is") != 1 || !strings.Contains(have, service.missing) {
+			if have := log.String(); strings.Count(have, "does not report its identity") != 1 ||
+				!strings.Contains(have, service.missing) {
 				t.Errorf("want one warning with %q, have:\n%s", service.missing, have)
 			}
 			if want := s.cfg.Prefix + map[bool]string{true: "{quorate}"}[service.Shards] + "state"; do(t, s, "EXISTS", want) != int64(1) {
@@ -245,7 +246,8 @@ func testRefusal(t *testing.T, url, want string) {
 		t.Errorf("problem: want %q, have %v", want, err)
 	}
 	first, _, _ := strings.Cut(log.String(), "\n")
-	if all := log.String(); !strings.Contains(first, want) || strings.Count(all, "level=ERROR") != 1 || strings.Contains(all, "does not answer") {
+	if all := log.String(); !strings.Contains(first, want) || strings.Count(all, "level=ERROR") != 1 ||
+		strings.Contains(all, "is not responding") {
 		t.Errorf("want %q once and at once, have:\n%s", want, all)
 	}
 	if _, err := Check(t.Context(), Config{URL: url, Timeout: patient}); err == nil || !strings.Contains(err.Error(), want) {
@@ -258,10 +260,10 @@ func TestWhatAServerLacksIsSaidAtOnce(t *testing.T) {
 	succeed(t, second(locked.Do("CONFIG", "SET", "requirepass", "pw")))
 	for _, tc := range []struct{ reason, url, want string }{
 		{"no scripts", hostedtest.Service{Refuses: []string{"eval", "evalsha", "script"}}.Run(t, shared.Addr()), "does not run Lua scripts"},
-		{"no cluster", "redis+cluster://" + shared.Addr(), "take +cluster out"},
+		{"no cluster", "redis+cluster://" + shared.Addr(), "remove +cluster"},
 		{"full", filled.URL(), "redis is full"},
-		{"no password", locked.URL(), "refuses the login"},
-		{"a wrong password", "redis://:other@" + locked.Addr(), "refuses the login"},
+		{"no password", locked.URL(), "authentication failed"},
+		{"a wrong password", "redis://:other@" + locked.Addr(), "authentication failed"},
 	} {
 		t.Run(tc.reason, func(t *testing.T) { testRefusal(t, tc.url, tc.want) })
 	}
@@ -289,7 +291,7 @@ func TestAServerThatFillsUpIsCalledFull(t *testing.T) {
 		}
 		return strings.Contains(log.String(), "decides from memory")
 	})
-	if all := log.String(); strings.Count(all, "redis is full") != 2 || strings.Contains(all, "does not answer") {
+	if all := log.String(); strings.Count(all, "redis is full") != 2 || strings.Contains(all, "is not responding") {
 		t.Errorf("have:\n%s", all)
 	}
 	succeed(t, second(r.Do("CONFIG", "SET", "maxmemory", "0")))

@@ -33,7 +33,8 @@ import (
 func (s *Store) replacedOldData(reply []any) bool {
 	replaced := reply[1] == int64(2)
 	if replaced {
-		s.log.Warn("Redis has the data of release 271c4cd: its rules are kept, and leases and buckets begin anew, once; stop all agents of that release in this region",
+		s.log.Warn("Redis holds data from release 271c4cd: its rules are kept, "+
+			"and leases and buckets are reset once; stop all agents of that release in this region",
 			"incarnation", reply[0], "before", reply[2])
 	}
 	return replaced

@@ -21,24 +21,26 @@ func newMetrics(reg prometheus.Registerer) metrics {
 	m := metrics{
 		seconds: prometheus.NewHistogramVec(prometheus.HistogramOpts{
 			Name:    "quorate_store_call_seconds",
-			Help:    "Time of the regional store's answers, by operation; failures are not in it.",
+			Help:    "Latency of successful calls to the regional store, by operation.",
 			Buckets: []float64{.0001, .0002, .0005, .001, .002, .005, .01, .02, .05, .1, .2},
 		}, []string{"op"}),
 		errors: prometheus.NewCounterVec(prometheus.CounterOpts{
 			Name: "quorate_store_call_errors_total",
-			Help: "Calls to the regional store without an answer, by operation and reason. Their outcome counts as spent.",
+			Help: "Failed calls to the regional store, by operation and reason. Their tokens count as spent.",
 		}, []string{"op", "reason"}),
 		takes: prometheus.NewCounter(prometheus.CounterOpts{
 			Name: "quorate_store_takes_total",
-			Help: "Requests on buckets that were sent to the regional store.",
+			Help: "Bucket requests sent to the regional store.",
 		}),
 		calls: prometheus.NewCounter(prometheus.CounterOpts{
 			Name: "quorate_store_take_calls_total",
-			Help: "Script calls that carried them. quorate_store_takes_total divided by this is how many requests share a call: 1 on a quiet agent, more the busier it is.",
+			Help: "Script calls that carried bucket requests. quorate_store_takes_total divided by this is the " +
+				"average batch size: 1 on a quiet agent, higher under load.",
 		}),
 		open: prometheus.NewGauge(prometheus.GaugeOpts{
 			Name: "quorate_store_breaker_open",
-			Help: "1 while calls to the regional store, in a cluster to some of its partitions, fail fast because it did not answer.",
+			Help: "1 while calls to the regional store (or to some of its partitions, " +
+				"in a cluster) fail fast because it stopped responding.",
 		}),
 		memory: prometheus.NewGauge(prometheus.GaugeOpts{
 			Name: "quorate_store_memory_used_ratio",
@@ -47,20 +49,22 @@ func newMetrics(reg prometheus.Registerer) metrics {
 		}),
 		foreign: prometheus.NewGauge(prometheus.GaugeOpts{
 			Name: "quorate_store_foreign",
-			Help: "1 while another quorate cluster has claimed this agent's Redis. The agent leaves it alone, and decides " +
+			Help: "1 while another quorate cluster has claimed this agent's Redis. The agent does not use it and decides " +
 				"from memory: give each cluster its own Redis or redis_prefix.",
 		}),
 		incarnations: prometheus.NewCounter(prometheus.CounterOpts{
 			Name: "quorate_store_incarnations_total",
-			Help: "New incarnations of the regional store seen by this agent: each one voids all leases of the region.",
+			Help: "New incarnations of the regional store seen by this agent: each one invalidates all of the region's leases.",
 		}),
 		clockSteps: prometheus.NewCounter(prometheus.CounterOpts{
 			Name: "quorate_store_clock_steps_total",
-			Help: "How often this agent found the clock of the regional store more than a second behind what the region had seen. Each time all leases are void and buckets begin empty: check the time synchronisation of that machine.",
+			Help: "Times the regional store's clock went backwards by more than a second. " +
+				"Each invalidates all leases and empties the buckets: check time synchronisation on that host.",
 		}),
 		unreadable: prometheus.NewCounter(prometheus.CounterOpts{
 			Name: "quorate_store_unreadable_records_total",
-			Help: "How often this agent met a record in the regional store that it cannot read. What the region held of that key is lost, and other keys are not affected. The log names the key: find out what else writes to this Redis.",
+			Help: "Unreadable records found in the regional store. The region's tokens for that key are lost; " +
+				"other keys are unaffected. The key is logged: check what else writes to this Redis.",
 		}),
 	}
 	if reg != nil {

@@ -17,12 +17,12 @@ import (
 // Each of these errors says what is wrong with a server that answers, and what to do.
 var (
 	errNotUsable = errors.New("this redis server cannot hold the region's buckets")
-	errReplica   = unusable("its role is replica: give the address of the primary")
-	errCluster   = unusable("it is a node of a cluster: begin the URL with redis+cluster://, or with rediss+cluster:// for TLS")
-	errNoCluster = unusable("it is no cluster: take +cluster out of the URL")
-	errFull      = errors.New("redis is full: raise its maxmemory, or remove data of others")
-	errLogin     = errors.New("redis refuses the login: check redis_username and redis_password_file")
-	errDistrust  = errors.New("the certificate of redis is not trusted: set redis_tls_ca, or redis_tls_server_name")
+	errReplica   = unusable("its role is replica: use the address of the primary")
+	errCluster   = unusable("it is a cluster node: start the URL with redis+cluster://, or with rediss+cluster:// for TLS")
+	errNoCluster = unusable("it is not a cluster: remove +cluster from the URL")
+	errFull      = errors.New("redis is full: raise its maxmemory, or remove unrelated data")
+	errLogin     = errors.New("redis authentication failed: check redis_username and redis_password_file")
+	errDistrust  = errors.New("the redis certificate is not trusted: set redis_tls_ca, or redis_tls_server_name")
 )
 
 // actionableError marks an error whose text already says what to do. advise strips whatever callers have wrapped around

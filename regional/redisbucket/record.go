@@ -21,7 +21,7 @@ func (s *Store) Read(ctx context.Context, key quota.Key) (rec bucket.Record, ok 
 		case errors.Is(err, redis.Nil):
 			return nil
 		case redis.HasErrorPrefix(err, "WRONGTYPE"): // the server works, so the breaker must not count it
-			text = "a value that is no string"
+			text = "a non-string value"
 			return nil
 		}
 		return err

@@ -50,7 +50,7 @@ func (s *Store) noteDropped(entries int) {
 	}
 	now := time.Now()
 	if last := s.dropped.Swap(&now); last == nil || now.Sub(*last) >= droppedPause {
-		s.log.Warn("charges of budgets were dropped, because Redis was replaced, split or out of date, " +
+		s.log.Warn("budget charges were dropped because Redis was replaced, split or out of date, " +
 			"so some usage may not be billed; quorate_budget_doubtful_total counts them")
 	}
 	s.cfg.Dropped(entries)

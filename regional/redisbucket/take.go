@@ -32,7 +32,7 @@ func (s *Store) Take(ctx context.Context, t enforce.Take) (res enforce.TakeResul
 		}
 	}
 	if n := len(t.Budgets); n > maxBudgetAsks {
-		return res, fmt.Errorf("take in regional store: a request has %d budgets, and at most %d are possible", n,
+		return res, fmt.Errorf("take in regional store: a request has %d budgets, but at most %d are allowed", n,
 			maxBudgetAsks)
 	}
 	if err := ctx.Err(); err != nil {

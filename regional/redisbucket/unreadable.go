@@ -48,8 +48,9 @@ func (d *corruptKeys) shouldLog(now time.Time, key quota.Key) bool {
 func (s *Store) noteUnreadable(key quota.Key) {
 	s.metrics.unreadable.Inc()
 	if s.corruptKeys.shouldLog(time.Now(), key) {
-		s.log.Error("a record in Redis cannot be read: what this region held of the key is lost, and it denies the key until it gets a new lease; "+
-			"find out what else writes to this Redis, and give the customer their limit again with quoratectl limits reset",
+		s.log.Error("a record in Redis cannot be read: this region has lost its tokens for the key and denies the "+
+			"key until it gets a new lease; "+
+			"find out what else writes to this Redis, and restore the customer's limit with quoratectl limits reset",
 			"key", key, "redis_key", s.recordKey(key))
 	}
 }

@@ -132,7 +132,8 @@ func testUnreadable(t *testing.T, url string, share bucket.Standing, command []s
 	if res := take(t, s, of(st, ask("good", 1, share))); !res.Admitted || res.Verdicts[0].Level/quota.Token != 6 {
 		t.Errorf("another key: have %+v, want 6 left", res)
 	}
-	if text := log.String(); strings.Count(text, "cannot be read") != 1 || !strings.Contains(text, s.recordKey("bad")) || strings.Contains(text, "does not answer") {
+	if text := log.String(); strings.Count(text, "cannot be read") != 1 ||
+		!strings.Contains(text, s.recordKey("bad")) || strings.Contains(text, "is not responding") {
 		t.Errorf("the log is:\n%s", text)
 	}
 }

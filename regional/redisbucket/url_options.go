@@ -41,7 +41,7 @@ func (a *address) parseOptions(query string) error {
 	if text := q.Get("sharded"); q.Has("sharded") {
 		var err error
 		if a.sharded, err = strconv.ParseBool(text); err != nil || a.kind != single {
-			return errors.New("has the option sharded, which is true or false, and only for a single address")
+			return errors.New("has an invalid sharded option: it must be true or false, and requires a single address")
 		}
 		q.Del("sharded")
 	}
@@ -49,7 +49,7 @@ func (a *address) parseOptions(query string) error {
 		return err
 	}
 	if a.kind != single && q.Has("db") {
-		return errors.New("has the option db: give the database after the name of the primary; a cluster has none")
+		return errors.New("has the option db: put the database after the primary's name instead; a cluster has none")
 	}
 	scheme := "redis"
 	if a.tls {
@@ -82,7 +82,8 @@ func (a *address) takePartitions(q url.Values) error {
 	}
 	count, err := strconv.Atoi(given[0])
 	if err != nil || count < 1 || count > maxPartitions || len(given) > 1 || a.kind != cluster {
-		const format = "has the option partitions, which is one number from 1 to %d, and only for redis+cluster://"
+		const format = "has an invalid partitions option: it must be a single number from 1 to %d, " +
+			"and requires redis+cluster://"
 		return fmt.Errorf(format, maxPartitions)
 	}
 	a.partitions = count
@@ -108,18 +109,18 @@ func refuseOption(name string, o *redis.Options) (why string) {
 	}
 	switch timeout, count := timeouts[name], counts[name]; {
 	case name == "max_retries" && o.MaxRetries >= 0, strings.HasSuffix(name, "_retry_backoff"):
-		return "a call is never sent again, because it could be charged twice"
+		return "calls are never retried because they could be charged twice"
 	case strings.HasPrefix(name, "pipeline_"):
 		return "the store sizes its pipelines itself"
 	case name == "protocol" && o.Protocol != 2 && o.Protocol != 3:
 		o.Protocol = 0
-		return "it is 2 or 3"
+		return "must be 2 or 3"
 	case timeout != nil && *timeout < 0:
 		*timeout = 0
-		return "without a timeout, one call could hold up all requests for ever"
+		return "without a timeout, one call could block all requests indefinitely"
 	case count != nil && (*count < 0 || *count > maxConnections):
 		*count = 0
-		return fmt.Sprintf("it is 0 to %d", maxConnections)
+		return fmt.Sprintf("must be 0 to %d", maxConnections)
 	}
 	return ""
 }
@@ -135,19 +136,20 @@ func (c Config) withOptions(o urlOptions) Config {
 	return c
 }
 
-const refusedOption = "an option of the Redis URL is refused, so take it out"
+const refusedOption = "remove the unsupported option from the Redis URL"
 
 // warnOfOptions logs the options that are not used, and the one that is dangerous.
 func (s *Store) warnOfOptions() {
 	o := s.address.urlOptions
 	refused := o.refused
 	if o.client != nil && o.client.PoolSize != 0 && o.client.PoolSize != s.cfg.PoolSize {
-		refused = append(refused, "pool_size: redis_pool_size is set, too")
+		refused = append(refused, "pool_size: redis_pool_size is also set")
 	}
 	for _, why := range refused {
 		s.log.Warn(refusedOption, "option", why)
 	}
 	if o.skipVerify {
-		s.log.Warn("the Redis URL has skip_verify: the certificate of Redis is not checked, so an attacker in the network can read and change all limits")
+		s.log.Warn("the Redis URL has skip_verify: the Redis certificate is not verified, " +
+			"so an attacker on the network can read and change all limits")
 	}
 }

@@ -47,7 +47,7 @@ func TestAnOptionThatIsNotUsedIsNamed(t *testing.T) {
 	} {
 		var log journal
 		state(t, openAt(t, shared.URL()+"?"+option, func(c *Config) { c.PoolSize = 2; log.attach(c) }))
-		if name, _, _ := strings.Cut(option, "="); !strings.Contains(log.String(), `refused, so take it out" option="`+name+": ") {
+		if name, _, _ := strings.Cut(option, "="); !strings.Contains(log.String(), `from the Redis URL" option="`+name+": ") {
 			t.Errorf("%s: have\n%s", option, &log)
 		}
 	}

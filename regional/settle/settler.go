@@ -15,15 +15,15 @@ import (
 // The reasons why Settle has settled nothing.
 var (
 	// ErrRepeated: another attempt has settled the same.
-	ErrRepeated = errors.New("it was settled before")
+	ErrRepeated = errors.New("already settled")
 	// ErrDifferent: another attempt has settled something else under the same id.
-	ErrDifferent = errors.New("this reservation or Idempotency-Key was settled before, with other numbers or values; " +
-		"nothing has changed")
+	ErrDifferent = errors.New("this reservation or Idempotency-Key was already settled with different numbers or " +
+		"values; nothing has changed")
 	// ErrDeferred: the store does not answer. Retry goes on trying.
-	ErrDeferred = errors.New("it is settled when Redis is back")
+	ErrDeferred = errors.New("settlement is deferred until Redis recovers")
 	// ErrFull: the store does not answer, and the queue of deferred settlements is full.
-	ErrFull = fmt.Errorf("the region's Redis is away, and %d MiB of settlements wait for it at this agent already: "+
-		"send it again later", maxDeferredBytes>>20)
+	ErrFull = fmt.Errorf("the region's Redis is unavailable and this agent has already queued %d MiB of "+
+		"settlements: retry later", maxDeferredBytes>>20)
 )
 
 // The outcomes of an attempt. A deferred one has a second outcome when it ends, and refused is ErrFull.

@@ -75,7 +75,7 @@ func readBanClock(ctx context.Context, client quoratev1.BansClient) (zero time.T
 	}
 	answered := time.Now()
 	if took := answered.Sub(asked); took > maxClockError {
-		return zero, fmt.Errorf("read the leader's clock: it took %v, and may take %v", took, maxClockError)
+		return zero, fmt.Errorf("read the leader's clock: it took %v, but the maximum is %v", took, maxClockError)
 	}
 	return answered.Add(-time.Duration(clock.GetNowMs()) * time.Millisecond), nil
 }

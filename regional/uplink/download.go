@@ -85,7 +85,7 @@ func (d *download) add(digest, gzipped []byte) error {
 		return err
 	}
 	if have := sha256.Sum256(chunk); !bytes.Equal(have[:], digest) {
-		return errors.New("it has another digest")
+		return errors.New("digest mismatch")
 	}
 	d.mu.Lock()
 	defer d.mu.Unlock()

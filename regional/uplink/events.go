@@ -24,7 +24,7 @@ func (u *Uplink) events() agentloop.Events {
 		Applied:  u.metrics.applied,
 		Assigned: u.Notify,
 		LookFailed: func(err error) {
-			u.cfg.Logger.Debug("somebody asks how much is left of some keys, and gets no answer", "err", err)
+			u.cfg.Logger.Debug("cannot answer a query for the remaining quota of some keys", "err", err)
 		},
 	}
 }
@@ -72,6 +72,7 @@ func (p *problemLog) add(err error, phase lease.Phase) {
 		}
 		return
 	}
-	p.log.Warn("cannot renew the session of the region", "err", err, "phase", string(phase), "more_since_last_line", p.unlogged, "among_them", p.others)
+	p.log.Warn("cannot renew the region's session", "err", err, "phase", string(phase),
+		"more_since_last_line", p.unlogged, "among_them", p.others)
 	p.loggedAt, p.unlogged, p.others = time.Now(), 0, nil
 }

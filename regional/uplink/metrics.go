@@ -22,24 +22,30 @@ func newMetrics(r prometheus.Registerer) *metrics {
 	m := &metrics{
 		connected: prometheus.NewGauge(prometheus.GaugeOpts{
 			Name: "quorate_session_connected",
-			Help: "1 while this agent keeps the region's session alive at the coordinator. At 0 for longer than the session's TTL each rule's on_disconnect decides; alert when every agent of a region is at 0.",
+			Help: "1 while this agent keeps the region's session alive at the coordinator. " +
+				"If 0 for longer than the session TTL, each rule's on_disconnect applies; " +
+				"alert when every agent of a region is at 0.",
 		}),
 		session: prometheus.NewGauge(prometheus.GaugeOpts{
 			Name: "quorate_session_number",
-			Help: "Number of the region's session. Each step means that all leases of the region ended; steps without an outage point at clocks or at two stores.",
+			Help: "The region's session number. Each increase means that all of its leases ended; " +
+				"increases without an outage indicate clock problems or two stores in one region.",
 		}),
 		syncs: prometheus.NewCounterVec(prometheus.CounterOpts{
 			Name: "quorate_syncs_total",
-			Help: "Syncs with the coordinator by result. redirected is ordinary during a leader change; failed that grows steadily means that the coordinator or the region's store cannot be reached.",
+			Help: "Syncs with the coordinator by result. redirected is normal during a leader change; " +
+				"a steady increase in failed means that the coordinator or the region's store cannot be reached.",
 		}, []string{"result"}),
 		duration: prometheus.NewHistogram(prometheus.HistogramOpts{
-			Name:    "quorate_sync_duration_seconds",
-			Help:    "Time from deciding to sync to having done what the answer allows. No request waits for it; it bounds how fast a lease follows demand.",
+			Name: "quorate_sync_duration_seconds",
+			Help: "Duration of a sync, including applying the response. No request waits for it; " +
+				"it bounds how fast a lease follows demand.",
 			Buckets: prometheus.ExponentialBuckets(0.001, 2, 13),
 		}),
 		assignments: prometheus.NewCounterVec(prometheus.CounterOpts{
 			Name: "quorate_assignments_total",
-			Help: "Lease changes that arrived, by result. refused is ordinary for repeats and after a session ended; failed means that the store did not answer, the change is repeated.",
+			Help: "Lease changes received, by result. refused is normal for duplicates and after a session ends; " +
+				"failed means that the store did not respond and the change will be retried.",
 		}, []string{"result"}),
 	}
 	if r != nil {

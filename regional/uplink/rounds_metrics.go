@@ -14,13 +14,15 @@ type roundMetrics struct {
 func newRoundMetrics(r prometheus.Registerer) roundMetrics {
 	rounds := prometheus.NewCounterVec(prometheus.CounterOpts{
 		Name: "quorate_budget_rounds_total",
-		Help: "Rounds in which this agent had budgets booked, by result: ok or failed. While they fail, the region has only its allowances; what it spends is booked later.",
+		Help: "Budget booking rounds run by this agent, by result (ok, failed). While they fail, " +
+			"the region is limited to its allowances, and its usage is booked later.",
 	}, []string{"result"})
 	m := roundMetrics{
 		ok: rounds.WithLabelValues("ok"), failed: rounds.WithLabelValues("failed"),
 		duration: prometheus.NewHistogram(prometheus.HistogramOpts{
-			Name:    "quorate_budget_round_duration_seconds",
-			Help:    "Time of a round of budgets, from sealing what was spent to storing the new allowances. A request above the region's allowance waits for it.",
+			Name: "quorate_budget_round_duration_seconds",
+			Help: "Duration of a budget booking round, from sealing usage to storing the new allowances. " +
+				"A request above the region's allowance waits for it.",
 			Buckets: prometheus.ExponentialBuckets(0.001, 2, 13),
 		}),
 	}
@@ -45,7 +47,7 @@ func (r *rounds) observe(took time.Duration, err error) {
 		r.metrics.ok.Inc()
 		r.metrics.duration.Observe(took.Seconds())
 		if r.trouble.logged {
-			r.u.cfg.Logger.Info("budgets are booked again", "after", time.Since(r.trouble.since).Round(time.Second).String())
+			r.u.cfg.Logger.Info("budget booking has resumed", "after", time.Since(r.trouble.since).Round(time.Second).String())
 		}
 		r.trouble = trouble{}
 		return
@@ -56,7 +58,8 @@ func (r *rounds) observe(took time.Duration, err error) {
 		r.trouble.since = time.Now()
 	case !r.trouble.logged && time.Since(r.trouble.since) >= warnAfter:
 		r.trouble.logged = true
-		r.u.cfg.Logger.Warn("budgets cannot be booked; the region has only its allowances until they can", "err", err)
+		r.u.cfg.Logger.Warn("budgets cannot be booked; the region is limited to its allowances until booking resumes",
+			"err", err)
 	}
 }
 
@@ -70,11 +73,11 @@ func (r *rounds) logLoss() {
 		return
 	}
 	log := r.u.cfg.Logger
-	log.Error("charges are lost: neither the region's Redis nor the coordinators have taken them; "+
-		"the coordinators do so from cluster version 5 on", "keys", len(lost), "calls_not_undone", strays)
+	log.Error("charges were lost: neither the region's Redis nor the coordinators accepted them; "+
+		"the coordinators require cluster version 5 or later to do so", "keys", len(lost), "calls_not_undone", strays)
 	for _, e := range lost[:min(len(lost), loggedLosses)] {
 		if e.Net != 0 {
-			log.Error("a charge is lost", "key", e.Key, "hits", e.Net.String())
+			log.Error("a charge was lost", "key", e.Key, "hits", e.Net.String())
 		}
 	}
 }

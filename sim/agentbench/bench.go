@@ -72,7 +72,7 @@ func (r Result) PerCPUSecond() float64 { return 1e6 / (r.ServerUS + r.RedisUS) }
 // Run measures everything and returns the medians.
 func Run(ctx context.Context, cfg Config) (results []Result, err error) {
 	if cfg.Profile != "" && cfg.Binaries != "" {
-		return nil, errors.New("write profile: a workload has one only of this program's own agent, not of binaries")
+		return nil, errors.New("write profile: workloads can only profile the built-in agent, not external binaries")
 	}
 	var plan []rows
 	for _, w := range cfg.Workloads {
@@ -121,7 +121,7 @@ func (b *bench) leaveOutPeer(r *rows) {
 		return
 	}
 	r.systems = slices.Delete(r.systems, i, i+1)
-	why := "it does not open $HTTP_PORT"
+	why := "it does not listen on $HTTP_PORT"
 	if peer.server == nil {
 		why = "it does not start with REDIS_TYPE=cluster"
 	}

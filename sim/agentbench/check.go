@@ -17,7 +17,7 @@ func checkAnswers(system string, w Workload, got load.Answers) error {
 	case system == Empty:
 		return nil
 	case got.Count[load.Unlimited] > 0:
-		return fmt.Errorf("%.1f %% of the requests met no limit", percent(load.Unlimited))
+		return fmt.Errorf("%.1f %% of the requests matched no limit", percent(load.Unlimited))
 	case w.Denied && denied < 99, !w.Denied && denied > 0:
 		return fmt.Errorf("%.1f %% of the requests were denied", denied)
 	}
@@ -52,12 +52,12 @@ func checkDecisions(ctx context.Context, admin string) error {
 		degraded := decision && strings.Contains(line, `reason="`+string(enforce.StoreDegraded)+`"`)
 		unbounded := strings.HasPrefix(line, "quorate_unbounded_admissions_total{")
 		if (degraded || unbounded) && !strings.HasSuffix(line, " 0\n") {
-			return fmt.Errorf("the agent has decided by a fallback (%s)", strings.TrimSpace(line))
+			return fmt.Errorf("the agent used a fallback (%s)", strings.TrimSpace(line))
 		}
 		decided = decided || decision
 	}
 	if !decided {
-		return errors.New("the agent has counted no decision")
+		return errors.New("the agent recorded no decisions")
 	}
 	return nil
 }
@@ -73,7 +73,7 @@ func checkBooked(ctx context.Context, all systems) error {
 			return err
 		}
 		if _, booked, _ := strings.Cut(text, "\nquorate_budget_entries_booked_total "); booked == "" || booked[0] == '0' {
-			return errors.New("the coordinator has booked nothing, so the figures of budgets would mean something else")
+			return errors.New("the coordinator has booked nothing, so the budget results are invalid")
 		}
 	}
 	return nil

@@ -27,7 +27,7 @@ func TestUnexpectedAnswersEndARun(t *testing.T) {
 	wantProblem(t, "one is denied", checkAnswers(Quorate, admits, of(99, 1, 0)), "1.0 % of the requests were denied")
 	wantProblem(t, "the first spends the limit", checkAnswers(Quorate, denies, of(1, 99, 0)), "")
 	wantProblem(t, "the limit is not spent", checkAnswers(Quorate, denies, of(50, 50, 0)), "50.0 % of the requests were denied")
-	wantProblem(t, "the peer lacks the rules", checkAnswers(Peer, admits, of(0, 0, 100)), "met no limit")
+	wantProblem(t, "the peer lacks the rules", checkAnswers(Peer, admits, of(0, 0, 100)), "matched no limit")
 	wantProblem(t, "the empty handler has none", checkAnswers(Empty, denies, of(0, 0, 100)), "")
 
 	wantProblem(t, "the peer works", checkUsage(Peer, admits, usage{server: 1, redis: work{commands: 2}}), "")

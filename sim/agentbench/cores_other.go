@@ -6,7 +6,7 @@ import "errors"
 
 type reservedCore struct{}
 
-func reserveCore() (*reservedCore, error) { return nil, errors.New("reserving a core takes Linux") }
+func reserveCore() (*reservedCore, error) { return nil, errors.New("reserving a core requires Linux") }
 
 func (*reservedCore) run(start func() error) error { return start() }
 

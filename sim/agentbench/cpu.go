@@ -17,7 +17,7 @@ func CPUTime(pid int) (time.Duration, error) {
 	const scheduler = 2
 	var t unix.Timespec
 	if err := unix.ClockGettime(int32(^pid<<3|scheduler), &t); err != nil {
-		return 0, fmt.Errorf("read CPU time of %d, which takes Linux: %w", pid, err)
+		return 0, fmt.Errorf("read CPU time of %d, which requires Linux: %w", pid, err)
 	}
 	return time.Duration(t.Nano()), nil
 }

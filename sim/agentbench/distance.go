@@ -92,7 +92,7 @@ func (d *deployment) checkDistances(ctx context.Context) error {
 	}
 	leader, err := d.world.AwaitLeader(ctx)
 	if err == nil && leader != d.leader {
-		return errors.New("the leader has changed, so the distances were not those of the job: run it again")
+		return errors.New("the leader changed, so the latencies did not match the job: run it again")
 	}
 	return err
 }

@@ -221,7 +221,7 @@ func (b *jobBench) finish(ctx context.Context, j job, served []*deployment) erro
 			return err
 		}
 		if books.booked == 0 {
-			return errors.New("the coordinators have booked nothing, so the figures would mean something else")
+			return errors.New("the coordinators have booked nothing, so the results are invalid")
 		}
 	}
 	if b.cfg.Profiles == "" || len(served) == 0 || served[0].system == Peer || j.callers == 0 {

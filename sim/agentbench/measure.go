@@ -62,7 +62,7 @@ func (s *system) measure(ctx context.Context, w Workload, plan load.Plan) (Resul
 	}
 	used := after.since(before)
 	if err := errors.Join(checkAnswers(s.name, w, got), checkUsage(s.name, w, used), checkDecisions(ctx, s.server.admin)); err != nil {
-		return Result{}, fmt.Errorf("%w, so the figures would mean something else", err)
+		return Result{}, fmt.Errorf("%w, so the results are invalid", err)
 	}
 	n := float64(len(got.Took))
 	us := func(t time.Duration) float64 { return t.Seconds() * 1e6 / n }

@@ -15,7 +15,7 @@ import (
 	"github.com/quorate/quorate/regional/redisbucket/redistest"
 )
 
-var errPeerSilent = errors.New("start peer: nothing listens")
+var errPeerSilent = errors.New("start peer: nothing is listening")
 
 // startPeer runs the shell command of another RLS server, with these variables:
 //
@@ -58,7 +58,7 @@ func startPeer(command string, redis nodes) (*process, error) {
 		return nil, fmt.Errorf("start peer: %w", err)
 	}
 	if !opens(p.grpc, 10*time.Second) {
-		return nil, errors.Join(fmt.Errorf("%w at %s: does %q open $PORT?", errPeerSilent, p.grpc, command), p.stop())
+		return nil, errors.Join(fmt.Errorf("%w at %s: does %q listen on $PORT?", errPeerSilent, p.grpc, command), p.stop())
 	}
 	if opens(httpPort.Addr(), time.Second) {
 		p.http = httpPort.Addr()

@@ -53,7 +53,7 @@ func start(r role) (*process, error) {
 	p := &process{cmd: cmd, stdin: stdin, ends: true}
 	line, err := bufio.NewReader(stdout).ReadString('\n')
 	if err != nil {
-		return nil, errors.Join(fmt.Errorf("start %s: it ended before it was ready: %w", r.system, err), p.stop())
+		return nil, errors.Join(fmt.Errorf("start %s: exited before it was ready: %w", r.system, err), p.stop())
 	}
 	addrs := strings.Split(strings.TrimSuffix(line, "\n"), ",")
 	if len(addrs) != 3 {

@@ -35,7 +35,7 @@ func importRecords(ctx context.Context, world *live.World, customers int) error 
 			return fmt.Errorf("import customers: %w", err)
 		}
 		if created := int(answer.GetCreated()); created != len(req.Rows) {
-			return fmt.Errorf("import customers: %d rows have made %d records", len(req.Rows), created)
+			return fmt.Errorf("import customers: %d rows produced %d records", len(req.Rows), created)
 		}
 	}
 	return nil

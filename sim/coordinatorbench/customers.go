@@ -295,7 +295,7 @@ func (b *customerBench) overfill(ctx context.Context) error {
 	err := b.billing.setLimit(ctx, budget.MaxRecords, 1)
 	var refusal interface{ GRPCStatus() *status.Status }
 	if !errors.As(err, &refusal) || refusal.GRPCStatus().Code() != codes.FailedPrecondition {
-		return errors.Join(fmt.Errorf("record %d is not refused as one too many", budget.MaxRecords+1), err)
+		return errors.Join(fmt.Errorf("record %d exceeds the maximum but was not rejected", budget.MaxRecords+1), err)
 	}
 	b.figures.Refusal = refusal.GRPCStatus().Message()
 	return nil

@@ -196,7 +196,7 @@ func (r *region) requests(now quota.Micros, after time.Duration) (all []quota.Us
 func (r *region) take(now quota.Micros, resp quota.SyncResponse) error {
 	if resp.Seq != 0 && resp.Refusal == nil {
 		if r.req.Session != 0 && resp.Session != r.req.Session {
-			return fmt.Errorf("region %s %w, so the figures would mean something else", r.req.Region, errSessionLost)
+			return fmt.Errorf("region %s %w, so the results are invalid", r.req.Region, errSessionLost)
 		}
 		r.renewals.end(time.Now())
 		r.req.Session, r.req.Stored, r.req.Cluster = resp.Session, resp.Receipt, resp.Cluster

@@ -68,7 +68,7 @@ func compare(ctx context.Context, o options, e experiment) (c comparison, err er
 			return c, err
 		}
 		if !slices.EqualFunc(c.current[0], c.baseline[0], func(a, b figure) bool { return a.Name == b.Name }) {
-			return c, fmt.Errorf("%s measures other figures; build it from the same sim/costbench", o.baseline)
+			return c, fmt.Errorf("%s measures different figures; build it from the same sim/costbench", o.baseline)
 		}
 	}
 	return c, nil

@@ -34,7 +34,7 @@ func measureLeases(_ context.Context, o options) ([]figure, error) {
 	}
 	millis := cpuMillis(func() { l.play(syncs, keys) })
 	if l.changes < len(keys) {
-		l.fail(fmt.Errorf("%d busy keys have got only %d leases", len(keys), l.changes))
+		l.fail(fmt.Errorf("%d busy keys received only %d leases", len(keys), l.changes))
 	}
 	requests := float64(len(keys) * syncs / syncsPerRequest)
 	return []figure{

@@ -45,12 +45,12 @@ func main() {
 	live.Main()
 	var o options
 	flag.StringVar(&o.only, "only", "", "run the experiments whose names match this regular expression")
-	flag.StringVar(&o.baseline, "baseline", "", "path of this program, built in the tree of another release")
-	flag.IntVar(&o.rounds, "rounds", 3, "how often to repeat the quick experiments; the median counts")
-	flag.Float64Var(&o.scale, "scale", 1, "factor for the numbers of rules and seconds")
-	flag.IntVar(&o.edits, "edits", 1000, "edits over which the heap is measured; a tenth of it for the baseline")
-	flag.IntVar(&o.customers, "customers", 200_000, "customers in the experiments on the books")
-	flag.IntVar(&o.nodes, "nodes", 3, "coordinators in the experiments on the books")
+	flag.StringVar(&o.baseline, "baseline", "", "path to a costbench binary built from another release")
+	flag.IntVar(&o.rounds, "rounds", 3, "number of runs of each quick experiment; the median is reported")
+	flag.Float64Var(&o.scale, "scale", 1, "scale factor for rule counts and durations")
+	flag.IntVar(&o.edits, "edits", 1000, "number of edits in the heap experiment; the baseline runs a tenth as many")
+	flag.IntVar(&o.customers, "customers", 200_000, "number of customers in the billing experiments")
+	flag.IntVar(&o.nodes, "nodes", 3, "number of coordinators in the billing experiments")
 	child := flag.String("child", "", "run this one experiment, and print its figures as JSON")
 	flag.Parse()
 
@@ -71,7 +71,7 @@ func main() {
 func runChild(ctx context.Context, o options, name string) error {
 	i := slices.IndexFunc(experiments, func(e experiment) bool { return e.name == name })
 	if i < 0 {
-		return fmt.Errorf("there is no experiment %q", name)
+		return fmt.Errorf("unknown experiment %q", name)
 	}
 	figures, err := experiments[i].run(ctx, o)
 	if err != nil {
@@ -86,7 +86,7 @@ func runAll(ctx context.Context, o options) error {
 		return fmt.Errorf("-only: %w", err)
 	}
 	if min(o.rounds, o.customers, o.nodes) < 1 || o.scale <= 0 || o.edits < 10 {
-		return errors.New("give at least 1 for -rounds, -customers and -nodes, at least 10 for -edits, and a -scale above 0")
+		return errors.New("-rounds, -customers and -nodes must be at least 1, -edits at least 10, and -scale positive")
 	}
 	chosen := slices.DeleteFunc(slices.Clone(experiments), func(e experiment) bool { return !only.MatchString(e.name) })
 	if len(chosen) == 0 {

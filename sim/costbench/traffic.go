@@ -111,7 +111,7 @@ func (c *byteCounter) awaitQuiet(ctx context.Context) error {
 			return nil
 		}
 	}
-	return errors.New("the regions have not got their allowances")
+	return errors.New("the regions have not received their allowances")
 }
 
 // relay forwards connections until the listener is closed. Each ends when one of its sides does.

@@ -136,7 +136,7 @@ func (w *World) AwaitLeader(ctx context.Context) (*Coordinator, error) {
 			return err
 		}
 		if !status.GetReady() {
-			return fmt.Errorf("%s leads but is not ready", c.Name)
+			return fmt.Errorf("%s is the leader but is not ready", c.Name)
 		}
 		leader = c
 		return nil
@@ -148,7 +148,7 @@ func (w *World) AwaitLeader(ctx context.Context) (*Coordinator, error) {
 // adopted it, or ctx ends.
 func (w *World) ApplyRules(ctx context.Context, text string) error {
 	var version uint64
-	err := w.await(ctx, "a leader that takes the rules", func(ctx context.Context) error {
+	err := w.await(ctx, "a leader that accepts the rules", func(ctx context.Context) error {
 		c, err := w.Leader(ctx)
 		if err != nil {
 			return err

@@ -23,7 +23,7 @@ const filler = "filler"
 func CanMount() error {
 	dir, err := os.MkdirTemp("", "quorate-live-disk-")
 	if err != nil {
-		return fmt.Errorf("make a directory: %w", err)
+		return fmt.Errorf("create a directory: %w", err)
 	}
 	err = mountDisk(dir, diskSize)
 	if err == nil {
@@ -39,7 +39,7 @@ func (w *World) buildDisk(c *Coordinator) error {
 	}
 	disk := filepath.Join(w.dir, "disk-"+c.Name)
 	if err := os.MkdirAll(disk, 0o755); err != nil {
-		return fmt.Errorf("make a place for the disk of %s: %w", c.Name, err)
+		return fmt.Errorf("create a mount point for the disk of %s: %w", c.Name, err)
 	}
 	// Tell the reaper first: this process may die right after the mount.
 	if err := w.reaper.tell(mounted{Path: disk}); err != nil {
@@ -59,7 +59,7 @@ func (w *World) buildDisk(c *Coordinator) error {
 // fails. The node may end by itself. Died does not report that until FreeDisk has started it again.
 func (c *Coordinator) FillDisk() error {
 	if c.disk == "" {
-		return fmt.Errorf("fill the disk of %s: %w: it has none of its own", c.Name, ErrOptions)
+		return fmt.Errorf("fill the disk of %s: %w: it has no dedicated disk", c.Name, ErrOptions)
 	}
 	c.process.mayEnd(true)
 	f, err := os.OpenFile(filepath.Join(c.disk, filler), os.O_CREATE|os.O_WRONLY|os.O_APPEND, 0o600)

@@ -91,7 +91,7 @@ const (
 )
 
 // ErrOptions means that a World cannot be built as described.
-var ErrOptions = errors.New("invalid options of a live world")
+var ErrOptions = errors.New("invalid live cluster options")
 
 // Validate returns all problems of o, joined.
 func (o Options) Validate() error {
@@ -108,7 +108,7 @@ func (o Options) Validate() error {
 		case r.Name == "":
 			bad("region %d has no name", i)
 		case seen[r.Name]:
-			bad("region %s is there twice", r.Name)
+			bad("region %s is listed twice", r.Name)
 		}
 		seen[r.Name] = true
 		if r.Agents < 0 || r.Weight < 0 {
@@ -117,14 +117,14 @@ func (o Options) Validate() error {
 		switch r.Store {
 		case StoreAny, StoreRedis, StoreSentinel, StoreEmbedded, StoreNone:
 		default:
-			bad("region %s: store %q is none of redis, sentinel, embedded, none", r.Name, r.Store)
+			bad("region %s: store %q is not one of redis, sentinel, embedded, none", r.Name, r.Store)
 		}
 	}
 	if o.DriftPPM < 0 {
 		bad("drift: %d ppm is negative", o.DriftPPM)
 	}
 	if o.Binaries != "" && o.beyondFlags() {
-		bad("binaries: they have no flags for delays, drift or another timing")
+		bad("binaries: external binaries do not support delays, drift or custom timing")
 	}
 	for _, name := range o.SmallDisks {
 		if !slices.Contains(coordinatorNames(o.withDefaults().Coordinators), name) {
@@ -133,7 +133,7 @@ func (o Options) Validate() error {
 	}
 	for name, d := range map[string]netproxy.Delay{"delay": o.Delay, "raft delay": o.RaftDelay} {
 		if d.Min < 0 || d.Max < d.Min {
-			bad("%s: %v … %v is not a range from 0 up", name, d.Min, d.Max)
+			bad("%s: %v … %v is not a valid non-negative range", name, d.Min, d.Max)
 		}
 	}
 	return errors.Join(problems...)

@@ -16,12 +16,12 @@ func TestInvalidOptionsNameTheProblem(t *testing.T) {
 		want   string
 	}{
 		{"a region without a name", Options{Regions: []RegionSpec{{}}}, "region 0 has no name"},
-		{"a region twice", Options{Regions: []RegionSpec{{Name: "eu"}, {Name: "eu"}}}, "region eu is there twice"},
+		{"a region twice", Options{Regions: []RegionSpec{{Name: "eu"}, {Name: "eu"}}}, "region eu is listed twice"},
 		{"a negative weight", Options{Regions: []RegionSpec{{Name: "eu", Weight: -1}}}, "weight -1"},
 		{"an unknown store", Options{Regions: []RegionSpec{{Name: "eu", Store: "disk"}}}, `store "disk"`},
 		{"too few coordinators", Options{Coordinators: -1}, "coordinators: -1"},
 		{"a delay the wrong way round", Options{Delay: netproxy.Delay{Min: time.Second}}, "delay: 1s … 0s"},
-		{"drift for released binaries", Options{Binaries: "bin", DriftPPM: 1}, "binaries: they have no flags"},
+		{"drift for released binaries", Options{Binaries: "bin", DriftPPM: 1}, "binaries: external binaries"},
 	} {
 		err := tt.opts.Validate()
 		if !errors.Is(err, ErrOptions) || !strings.Contains(err.Error(), tt.want) {

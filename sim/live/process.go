@@ -35,7 +35,7 @@ type process struct {
 }
 
 // ErrDied means that a node has ended by itself.
-var ErrDied = errors.New("node has ended by itself")
+var ErrDied = errors.New("node exited unexpectedly")
 
 var (
 	errRunning    = errors.New("process is already running")
@@ -176,7 +176,7 @@ func (p *process) stop(grace time.Duration) error {
 	case <-p.done:
 	case <-timer.C:
 		p.kill()
-		return fmt.Errorf("stop %s: did not end within %v, killed", p.name, grace)
+		return fmt.Errorf("stop %s: did not exit within %v, killed", p.name, grace)
 	}
 	if p.err != nil && !p.terminated() {
 		return fmt.Errorf("stop %s: %w\n%s", p.name, p.err, p.tail())

@@ -44,7 +44,7 @@ func reap(in io.Reader, log *slog.Logger) error {
 		}
 	}
 	if own, group := os.Getpid(), syscall.Getpgrp(); own != group {
-		return fmt.Errorf("process %d is in the group %d, which is not its own, and kills nobody", own, group)
+		return fmt.Errorf("process %d is not the leader of process group %d; refusing to kill the group", own, group)
 	}
 	if err := syscall.Kill(0, syscall.SIGKILL); err != nil {
 		return fmt.Errorf("kill the process group: %w", err)

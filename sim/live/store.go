@@ -80,7 +80,7 @@ func (w *World) openStore(kind Store, region string) (*store, error) {
 func (w *World) openRedis(name string) (*redistest.Server, error) {
 	dir := filepath.Join(w.dir, name)
 	if err := os.MkdirAll(dir, 0o755); err != nil {
-		return nil, fmt.Errorf("make its directory: %w", err)
+		return nil, fmt.Errorf("create its directory: %w", err)
 	}
 	return redistest.Start(redistest.Options{Dir: dir, Group: w.group()})
 }

@@ -58,7 +58,7 @@ func (w *World) build(ctx context.Context) error {
 	if w.dir == "" {
 		dir, err := os.MkdirTemp("", "quorate-live-")
 		if err != nil {
-			return fmt.Errorf("make a directory: %w", err)
+			return fmt.Errorf("create a directory: %w", err)
 		}
 		w.dir, w.ownsDir = dir, true
 	}
@@ -69,7 +69,7 @@ func (w *World) build(ctx context.Context) error {
 	}
 	w.dir = dir
 	if err := os.MkdirAll(w.dir, 0o755); err != nil {
-		return fmt.Errorf("make the directory: %w", err)
+		return fmt.Errorf("create the directory: %w", err)
 	}
 	// Data of an earlier World would contain its addresses.
 	if left, err := os.ReadDir(w.dir); err != nil || len(left) > 0 {

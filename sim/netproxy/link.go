@@ -35,7 +35,7 @@ func (c Config) Validate() error {
 		problems = append(problems, errors.New("target: no address given"))
 	}
 	if c.Delay.Min < 0 || c.Delay.Max < c.Delay.Min {
-		problems = append(problems, fmt.Errorf("delay: %v … %v is not a range from 0 up", c.Delay.Min, c.Delay.Max))
+		problems = append(problems, fmt.Errorf("delay: %v … %v is not a valid non-negative range", c.Delay.Min, c.Delay.Max))
 	}
 	if c.Buffer < 0 {
 		problems = append(problems, fmt.Errorf("buffer: %d bytes is negative", c.Buffer))

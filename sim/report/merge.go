@@ -8,7 +8,7 @@ import (
 )
 
 // ErrApart means that sweeps cannot be merged, because their seeds or commits do not fit together.
-var ErrApart = errors.New("these are no parts of one sweep")
+var ErrApart = errors.New("the reports are not parts of the same sweep")
 
 // Merge joins the parts of a sweep, in any order. They must come from one commit, and their seeds
 // must follow each other without gap and overlap.

@@ -45,7 +45,7 @@ func (r *reader) keys(f field, set *rules.Set, p *sim.Plan) (groups []group) {
 			g.name = keyName(one.Entries)
 		}
 		if taken[g.name] {
-			item.Problem("there are two keys `%s`; give one of them another `name`", g.name)
+			item.Problem("there are two keys `%s`; give one a different `name`", g.name)
 		}
 		taken[g.name] = true
 		for i := range g.count {
@@ -57,7 +57,8 @@ func (r *reader) keys(f field, set *rules.Set, p *sim.Plan) (groups []group) {
 			switch {
 			case i > 0 || set == nil || limitOf(set, k) != nil:
 			case !k.Override.IsZero():
-				item.Problem("the limit of %s of the domain %s cannot be overridden; say `allow_override: true` in the rules", keyName(k.Entries), k.Domain)
+				item.Problem("the limit of %s of the domain %s cannot be overridden; set `allow_override: true` in the rules",
+					keyName(k.Entries), k.Domain)
 			default:
 				item.Problem("no rule limits %s of the domain %s", keyName(k.Entries), k.Domain)
 			}

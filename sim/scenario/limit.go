@@ -34,7 +34,7 @@ func (r *reader) limits(f field, there map[string]field, p *sim.Plan) []group {
 	text, long := there["rules"]
 	switch {
 	case short && long:
-		text.KeyProblem("`limit` and `rules` say the same in two ways; leave one of them out")
+		text.KeyProblem("`limit` and `rules` are mutually exclusive; remove one")
 		return nil
 	case short:
 		if k, ok := there["keys"]; ok {
@@ -49,7 +49,7 @@ func (r *reader) limits(f field, there map[string]field, p *sim.Plan) []group {
 		if k, ok := there["keys"]; ok {
 			groups = r.keys(k, set, p)
 		} else {
-			text.KeyProblem("`rules` need `keys`: whom requests are for")
+			text.KeyProblem("`rules` requires `keys`, the keys to send requests for")
 		}
 		r.edits(there["edits"], set, p)
 		if lower, ok := there["begins_with"]; ok {

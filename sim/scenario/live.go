@@ -93,7 +93,7 @@ func (r *reader) live(f field, s *Scenario) {
 		"coordinators": func(f field) {
 			n := whole(f, 3, MostCoordinators)
 			if n%2 == 0 {
-				f.Want("3 or 5: an even number survives no more failures than one less")
+				f.Want("3 or 5: an even number adds no fault tolerance")
 			}
 			l.Coordinators = int(n)
 		},
@@ -146,7 +146,7 @@ func (r *reader) liveEvent(f field, p *sim.Plan) (LiveEvent, bool) {
 		end = p.Heal - p.Start
 	}
 	if at, ok := there["at"]; ok && e.At >= end {
-		at.Problem("the event is at %s, and nothing happens after %v", at.Value.Value, end.Duration())
+		at.Problem("the event is at %s, but nothing happens after %v", at.Value.Value, end.Duration())
 	}
 	r.whom(there, e)
 	return e, known
@@ -162,11 +162,11 @@ func (r *reader) whom(there map[string]field, e LiveEvent) {
 	switch e.Kind {
 	case Isolate, DiskFull, LoseDisk:
 		if agent {
-			on.Problem("`%s` happens to a coordinator: %s, %s or its name like n1, not to %s", e.Kind, Leader, Follower, e.On)
+			on.Problem("`%s` applies to a coordinator: %s, %s or its name like n1, not to %s", e.Kind, Leader, Follower, e.On)
 		}
 	case SetClock, Suspend:
 		if !agent {
-			on.Problem("`%s` happens to an agent like eu-1: coordinators have no clock of their own", e.Kind)
+			on.Problem("`%s` applies to an agent like eu-1: coordinators have no clock of their own", e.Kind)
 		}
 	}
 }

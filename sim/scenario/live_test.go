@@ -61,8 +61,8 @@ func TestLiveProblemsAreNamed(t *testing.T) {
 		{"no end", "  events: [{at: 1s, do: freeze, on: eu-1}]\n", "`for` of the event is missing"},
 		{"a key of another kind", "  events: [{at: 1s, do: failover, region: eu, way: in}]\n", "`failover` has no `way`"},
 		{"after everything has healed", "  events: [{at: 10s, do: failover, region: eu}]\n", "nothing happens after 10s"},
-		{"the disk of an agent", "  events: [{at: 1s, do: disk_full, on: eu-1, for: 1s}]\n", "happens to a coordinator"},
-		{"the clock of a coordinator", "  events: [{at: 1s, do: suspend, on: n1, by: 1s}]\n", "happens to an agent"},
+		{"the disk of an agent", "  events: [{at: 1s, do: disk_full, on: eu-1, for: 1s}]\n", "applies to a coordinator"},
+		{"the clock of a coordinator", "  events: [{at: 1s, do: suspend, on: n1, by: 1s}]\n", "applies to an agent"},
 		{"a clock that is set by nothing", "  events: [{at: 1s, do: set_clock, on: eu-1, by: 0s}]\n", "either way"},
 	} {
 		_, err := Parse("x.yaml", liveHead+tt.text)

@@ -75,10 +75,10 @@ func (r *reader) load(f field, p *sim.Plan, groups []group) (all []sim.Load) {
 		}
 	}
 	if there != nil && said != 1 {
-		f.Problem("a load needs exactly one of steady, step, flash, burst, follow_the_sun and points; here are %d", said)
+		f.Problem("a load needs exactly one of steady, step, flash, burst, follow_the_sun and points; got %d", said)
 	}
 	if pause, ok := there["pause"]; ok && one.InARow < 2 {
-		pause.KeyProblem("`pause` is the time between two requests of one caller: give `in_a_row` of 2 or more")
+		pause.KeyProblem("`pause` is the time between two requests of one caller: set `in_a_row` to 2 or more")
 	}
 	if curve == nil {
 		return nil
@@ -125,7 +125,7 @@ func (r *reader) cost(f field) (least, most uint32) {
 	}
 	items := f.List()
 	if len(items) != 2 {
-		f.Want("one number, or [least, most]")
+		f.Want("one number, or [min, max]")
 		return 1, 0
 	}
 	least = uint32(whole(items[0], 1, limit))
@@ -195,7 +195,7 @@ func (r *reader) burst(f field) func(int) []workload.Curve {
 		"at":       r.micros(&at),
 		"for": func(f field) {
 			if length = duration(f); length == 0 {
-				f.Want("longer than nothing")
+				f.Want("greater than zero")
 				length = 1
 			}
 		},
@@ -208,7 +208,7 @@ func (r *reader) sun(f field) func(int) []workload.Curve {
 	var day quota.Micros
 	there := r.parts(f, keys{"night": r.rate(&night), "noon": r.rate(&noon), "day": r.micros(&day)})
 	if there && day == 0 {
-		f.Problem("`day` must be longer than nothing")
+		f.Problem("`day` must be greater than zero")
 		day = 1
 	}
 	return func(regions int) []workload.Curve { return workload.FollowTheSun(regions, night, noon, day.Duration()) }

@@ -68,7 +68,8 @@ func perSecond(f field) float64 {
 	v, err := strconv.ParseFloat(strings.TrimSpace(number), 64)
 	v /= seconds
 	if f.Value.Kind != yaml.ScalarNode || err != nil || !(v >= 0 && v <= mostDemand) || math.IsInf(seconds, 0) {
-		f.Want(fmt.Sprintf("requests a second like 0.5, or for another unit like 12/minute, from 0 to %.0f a second", mostDemand))
+		f.Want(fmt.Sprintf("requests per second like 0.5, or for another unit like 12/minute, from 0 to %.0f per second",
+			mostDemand))
 		return 0
 	}
 	return v

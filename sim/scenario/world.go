@@ -57,7 +57,7 @@ func (r *reader) faults(f field, p *sim.Plan) {
 		"kills": r.micros(&all.Kills), "steps": r.micros(&all.Steps), "edits": r.micros(&all.Edits), "limits": r.micros(&all.Limits), "nonsense": r.part(&all.Nonsense),
 	})
 	if frozen, ok := there["frozen"]; ok && all.Outages == 0 && all.Frozen > 0 {
-		frozen.KeyProblem("`frozen` is the part of `outages` in which the clock stands, and there are none")
+		frozen.KeyProblem("`frozen` requires `outages`: it is the fraction of them in which the clock stops")
 	}
 }
 
@@ -92,13 +92,13 @@ func (r *reader) events(f field, p *sim.Plan) {
 		case !timed:
 			item.Problem("`at` of the event is missing")
 		case e.At >= end:
-			at.Problem("the event is at %s, and nothing happens after %v", at.Value.Value, (end - p.Start).Duration())
+			at.Problem("the event is at %s, but nothing happens after %v", at.Value.Value, (end - p.Start).Duration())
 		case !named:
 			item.Problem("`do` of the event is missing")
 		case e.Kind != "" && kinds[e.Kind] && !placed:
-			item.Problem("`region` is missing: where to %s", e.Kind)
+			item.Problem("`region` is missing; it is required for %s", e.Kind)
 		case e.Kind != "" && !kinds[e.Kind] && placed:
-			region.KeyProblem("`%s` happens to no region", e.Kind)
+			region.KeyProblem("`%s` does not take a region", e.Kind)
 		}
 		p.Events = append(p.Events, e)
 	}

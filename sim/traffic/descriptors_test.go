@@ -38,7 +38,7 @@ func TestALogWithoutRequestsNamesWhatIsMissing(t *testing.T) {
 		Rules:  document("- {key: user, rate_limit: {unit: hour, requests_per_unit: 1}}"),
 		Inputs: []Input{{"eu", "-"}}, Stdin: strings.NewReader(`{"time":1810714530,"who":"ann"}`),
 	})
-	if err == nil || !strings.Contains(err.Error(), "the rules need user, and the log has time, who") {
+	if err == nil || !strings.Contains(err.Error(), "the rules need user, but the log has time, who") {
 		t.Errorf("have %v", err)
 	}
 }

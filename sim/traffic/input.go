@@ -45,7 +45,8 @@ func Inputs(args []string) (all []Input, err error) {
 		}
 		for _, f := range files {
 			if info, err := os.Stat(f); err == nil && info.IsDir() {
-				return nil, fmt.Errorf("%w: %s is a folder; name the files in it, for example '%s=%s/*'", ErrInput, f, region, strings.TrimSuffix(f, "/"))
+				return nil, fmt.Errorf("%w: %s is a directory; specify the files in it, for example '%s=%s/*'", ErrInput, f,
+					region, strings.TrimSuffix(f, "/"))
 			}
 			all = append(all, Input{region, f})
 		}

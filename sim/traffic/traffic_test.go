@@ -54,7 +54,7 @@ func TestInputs(t *testing.T) {
 		{"no region, and a file with =", "DIR/a=b.log", "[{region DIR/a=b.log}]"},
 		{"standard input", "us=-", "[{us -}]"},
 		{"no such file", "eu=DIR/us.log", "no access log: there is no file DIR/us.log"},
-		{"a folder", "eu=DIR", "no access log: DIR is a folder; name the files in it, for example 'eu=DIR/*'"},
+		{"a folder", "eu=DIR", "no access log: DIR is a directory; specify the files in it, for example 'eu=DIR/*'"},
 	} {
 		all, err := Inputs([]string{strings.ReplaceAll(tt.arg, "DIR", dir)})
 		have := fmt.Sprint(all)
@@ -115,7 +115,7 @@ func TestDescriptors(t *testing.T) {
 		{"the only generic key", "- {key: generic_key, value: all, " + limit + "}", nil, "[[generic_key=all]]"},
 		{"several generic keys", "- {key: generic_key, value: a, " + limit + "}\n- {key: generic_key, value: b, " + limit + "}", nil, "[]"},
 		{"the time", "- {key: user, " + limit + "}", []string{"time=time"}, "[[user=ann]]"},
-		{"a map for an unknown key", "- {key: user, " + limit + "}", []string{"usr=user"}, `wrong map: no rule of the domain shop has the key "usr"; they have user`},
+		{"a map for an unknown key", "- {key: user, " + limit + "}", []string{"usr=user"}, `wrong map: no rule of the domain shop has the key "usr"; available keys are user`},
 		{"a map without a field", "- {key: user, " + limit + "}", []string{"user"}, `wrong map: "user" has no field`},
 	} {
 		set, err := rules.Parse(document(tt.descriptors))
@@ -244,9 +244,12 @@ func TestWhatCannotBePlayed(t *testing.T) {
 	}{
 		{"two domains", append(document(user), quota.Source{Name: "b", Text: "domain: b"}), "", one, ErrDomain, "the rules have b, shop"},
 		{"another domain", document(user), "web", one, ErrDomain, "the rules have shop"},
-		{"no field for any rule", document(plan), "", one, ErrUncounted, "the rules need plan, and the log has time, method, user"},
+		{
+			"no field for any rule", document(plan), "", one, ErrUncounted,
+			"the rules need plan, but the log has time, method, user",
+		},
 		{"an empty log", document(user), "", "", ErrInput, "no requests"},
-		{"no log", document(user), "", "hello\n", accesslog.ErrUnreadable, "line 1: it has no known format"},
+		{"no log", document(user), "", "hello\n", accesslog.ErrUnreadable, "line 1: unknown format"},
 	} {
 		_, err := Play(t.Context(), Options{Rules: tt.rules, Domain: tt.domain, Inputs: []Input{{"eu", "-"}}, Stdin: strings.NewReader(tt.log)})
 		if !errors.Is(err, tt.want) || !strings.Contains(err.Error(), tt.text) {

@@ -20,7 +20,7 @@ import (
 	"time"
 )
 
-var update = flag.Bool("update", false, "rewrite the stories in testdata with what happens now")
+var update = flag.Bool("update", false, "rewrite the transcripts in testdata with the current output")
 
 // Story is what a command can use.
 type Story struct {
@@ -44,7 +44,7 @@ type Command struct {
 func Test(t *testing.T, pattern string, begin func(*Story) func(Command)) {
 	files, err := filepath.Glob(pattern)
 	if err != nil || len(files) == 0 {
-		t.Fatalf("no stories in %s: %v", pattern, err)
+		t.Fatalf("no transcripts in %s: %v", pattern, err)
 	}
 	for _, file := range files {
 		t.Run(strings.TrimSuffix(filepath.Base(file), ".txt"), func(t *testing.T) {
@@ -60,7 +60,7 @@ func Test(t *testing.T, pattern string, begin func(*Story) func(Command)) {
 				return
 			}
 			if have != string(text) {
-				t.Errorf("%s tells something else than what happens now. Review the difference and run with -update. Have:\n%s", file, have)
+				t.Errorf("%s does not match the current output. Review the difference and run with -update. Have:\n%s", file, have)
 			}
 		})
 	}

@@ -31,11 +31,11 @@ func (c Curve) Validate() error {
 	for i, p := range c.Points {
 		switch {
 		case p.PerSecond < 0 || math.IsNaN(p.PerSecond) || math.IsInf(p.PerSecond, 0):
-			return fmt.Errorf("demand of %g requests a second at %v is not a finite number from 0 up", p.PerSecond, p.At)
+			return fmt.Errorf("demand of %g requests per second at %v is not a finite non-negative number", p.PerSecond, p.At)
 		case p.At < 0:
 			return fmt.Errorf("demand at %v: times start at 0", p.At)
 		case i > 0 && p.At < c.Points[i-1].At:
-			return fmt.Errorf("demand at %v follows %v: points must be in the order of time", p.At, c.Points[i-1].At)
+			return fmt.Errorf("demand at %v follows %v: points must be in chronological order", p.At, c.Points[i-1].At)
 		}
 	}
 	if n := len(c.Points); c.Period != 0 && n > 0 && c.Period < c.Points[n-1].At {
@@ -43,7 +43,7 @@ func (c Curve) Validate() error {
 	}
 	switch n := len(c.Points); {
 	case c.Requests < 0:
-		return fmt.Errorf("%d requests are fewer than none", c.Requests)
+		return fmt.Errorf("request count %d is negative", c.Requests)
 	case c.Requests > 0 && (c.Period != 0 || n == 0 || c.Points[n-1].PerSecond != 0 || c.area() == 0):
 		return fmt.Errorf("%d requests need a demand that begins and ends, and does not repeat", c.Requests)
 	}

@@ -23,7 +23,7 @@ const (
 
 func main() {
 	if len(os.Args) != 3 {
-		log.Fatal("give the URLs of an agent and of the partner")
+		log.Fatal("expected two arguments: the agent URL and the partner URL")
 	}
 	quorate, err := client.New(client.Config{
 		URL: os.Args[1], Domain: "partner", OnFailure: client.Deny, Token: os.Getenv("QUORATE_CLIENT_TOKEN"),
@@ -46,7 +46,7 @@ func awaitTurn(ctx context.Context, quorate *client.Client, tokens uint64) error
 			return err
 		}
 		if decision.Never {
-			return fmt.Errorf("a job of %d tokens can never go: %s", tokens, decision.Reason)
+			return fmt.Errorf("a job of %d tokens can never be admitted: %s", tokens, decision.Reason)
 		}
 		time.Sleep(decision.RetryAfter)
 	}
@@ -84,7 +84,7 @@ func pauseOf(retryAfter string) time.Duration {
 func pauseAll(ctx context.Context, pause time.Duration) {
 	block := []string{"block", "--domain", "partner", "requests=acme", "--for", pause.String()}
 	if out, err := exec.CommandContext(ctx, "quoratectl", block...).CombinedOutput(); err != nil {
-		log.Printf("the other workers go on: %v: %s", err, out)
+		log.Printf("cannot pause the other workers: %v: %s", err, out)
 	}
 	time.Sleep(pause)
 }

@@ -22,7 +22,7 @@ def await_turn(tokens: int) -> None:
     limits = [{"requests": "acme"}, {"tokens": "acme"}]
     while not (decision := quorate.wait(limits, 60, hits=[1, tokens])):
         if decision.never:
-            raise ValueError(f"a job of {tokens} tokens can never go: {decision.reason}")
+            raise ValueError(f"a job of {tokens} tokens can never be admitted: {decision.reason}")
         time.sleep(decision.retry_after)
 
 

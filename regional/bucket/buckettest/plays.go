@@ -116,7 +116,7 @@ func Run(t *testing.T, fresh Fresh) {
 			for i, s := range p.steps {
 				v := take(s.at, quota.Tokens(s.cost)*quota.Token)
 				if v.Admitted != s.want || v.Level.String() != s.level || v.Retry != s.retry {
-					t.Fatalf("step %d: have %v with %v left, to be tried again in %d us, want %v with %s, %d us",
+					t.Fatalf("step %d: have %v with %v left, retry in %d us, want %v with %s, %d us",
 						i, v.Admitted, v.Level, v.Retry, s.want, s.level, s.retry)
 				}
 			}
@@ -128,7 +128,7 @@ func Run(t *testing.T, fresh Fresh) {
 	t.Run("K11CostAboveBurstIsNeverSatisfiable", func(t *testing.T) {
 		v := fresh(t, Per(5, second, 5))(0, quota.Whole(10))
 		if v.Admitted || !v.Never || v.Retry != bucket.Forever || v.Level != quota.Whole(5) {
-			t.Errorf("have %+v, want denied for ever with 5 left", v)
+			t.Errorf("have %+v, want denied permanently with 5 left", v)
 		}
 	})
 }

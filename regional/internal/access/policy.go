@@ -133,7 +133,7 @@ func (p *Policy) checkCertificate(c client, domain string, refunds bool) error {
 	case !ok: // a foreign certificate, for which the port's CA vouches
 		return nil
 	case id.Scope != "" && id.Scope != domain:
-		return fmt.Errorf("%s may only use the domain %s, but the request concerns the domain %.100q",
+		return fmt.Errorf("%s may only use the domain %s, but the request is for the domain %.100q",
 			id.Path(), id.Scope, domain)
 	case !refunds:
 		return nil

@@ -121,7 +121,8 @@ func (l *List) load(ctx context.Context, store Store, mine state, was string, th
 		return nil
 	}
 	_ = store.SwapBlocks(ctx, headName, was, map[string]string{headName: ""}) // the next call tries again
-	return fmt.Errorf("read blocks: %d of %d parts are damaged, and are missing until an agent that has them writes them again", len(numbers)-len(shards), quota.BlockShards)
+	return fmt.Errorf("read blocks: %d of %d parts are damaged and unavailable until an agent with a copy rewrites "+
+		"them", len(numbers)-len(shards), quota.BlockShards)
 }
 
 // decode reads a shard. ok is false unless it has this sum.

@@ -42,8 +42,8 @@ type Tally struct {
 func New(reg prometheus.Registerer) *Tally {
 	t := &Tally{dropped: prometheus.NewCounter(prometheus.CounterOpts{
 		Name: "quorate_ban_denials_dropped_total",
-		Help: "Denials that do not count towards a ban, because this agent has denied too many clients at once. " +
-			"Bans then begin later, and the rate limits still apply.",
+		Help: "Denials not counted towards a ban because this agent was tracking too many clients. " +
+			"Bans are delayed, but rate limits still apply.",
 	})}
 	reg.MustRegister(t.dropped)
 	return t

@@ -16,10 +16,10 @@ const (
 )
 
 var warnings = map[string]string{
-	agent: "this agent is overloaded, and sheds requests: add agents or CPU, remove its CPU limit, " +
+	agent: "this agent is overloaded and is shedding requests: add agents or CPU, remove its CPU limit, " +
 		"or limit floods at the gateway",
-	redis: "the region's Redis is overloaded, so this agent sheds requests: give Redis a core of its own, " +
-		"or use Redis Cluster; more agents do not help",
+	redis: "the region's Redis is overloaded, so this agent is shedding requests: give Redis a dedicated core, " +
+		"or use Redis Cluster; more agents will not help",
 }
 
 const (

@@ -18,7 +18,8 @@ const (
 )
 
 // ErrFull means that a request may not wait, because the Room has no slot for it.
-var ErrFull = fmt.Errorf("it was not held, because too many requests wait at this agent (at most %d, and a third of that for the same descriptors): "+
+var ErrFull = fmt.Errorf("not queued because too many requests are waiting at this agent (at most %d, "+
+	"and a third of that for the same descriptors): "+
 	"wait in the client, or add agents", Places)
 
 // ErrHandedBack means that the agent has ended a wait without a decision. Nothing was charged, and the client should
@@ -27,8 +28,8 @@ var ErrHandedBack = errors.New("ask again")
 
 // The reasons for ErrHandedBack.
 var (
-	ErrStopping = fmt.Errorf("this agent is stopping, and holds no request: %w", ErrHandedBack)
-	ErrBehind   = fmt.Errorf("older requests wait for the same descriptors: %w", ErrHandedBack)
+	ErrStopping = fmt.Errorf("this agent is stopping and cannot queue requests: %w", ErrHandedBack)
+	ErrBehind   = fmt.Errorf("older requests are waiting for the same descriptors: %w", ErrHandedBack)
 )
 
 // Room is a waiting room: a non-blocking semaphore that keeps waiting requests from exhausting the agent's memory. It
@@ -44,7 +45,8 @@ type Room struct {
 func NewRoom(reg prometheus.Registerer) *Room {
 	r := &Room{byName: map[string]int{}, refused: prometheus.NewCounter(prometheus.CounterOpts{
 		Name: "quorate_waits_refused_total",
-		Help: "Requests with wait that were answered at once, because too many waited at this agent. When it grows, let clients wait themselves, or add agents.",
+		Help: "Requests with wait that were answered immediately because this agent's queue was full. " +
+			"If this increases, wait in the clients or add agents.",
 	})}
 	reg.MustRegister(r.refused)
 	return r

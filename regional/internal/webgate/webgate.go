@@ -22,7 +22,7 @@ type Paths []string
 func (all Paths) Check() error {
 	for _, p := range all {
 		if !strings.HasPrefix(p, "/") || strings.Contains(strings.TrimSuffix(p, "/*"), "*") {
-			return fmt.Errorf("cannot exclude %q: write a path like /healthz, or /static/*", p)
+			return fmt.Errorf("cannot exclude %q: use a path like /healthz, or /static/*", p)
 		}
 	}
 	return nil

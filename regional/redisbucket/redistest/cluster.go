@@ -78,7 +78,7 @@ func StartCluster(primaries int, replicas bool) (c *Cluster, err error) {
 			info, err := c.Nodes[i].Do("INFO", "replication")
 			return strings.Contains(info, "master_link_status:up"), err
 		}); err != nil {
-			return c, fmt.Errorf("replica %s does not follow: %w", c.Nodes[i].Addr(), err)
+			return c, fmt.Errorf("replica %s is not replicating: %w", c.Nodes[i].Addr(), err)
 		}
 	}
 	return c, c.Settle(total)
@@ -170,7 +170,7 @@ func (c *Cluster) Move(slot int, from, to *Server) error {
 		}
 	}
 	if err := until(func() (bool, error) { return knowsEpoch(to, from) }); err != nil {
-		return fmt.Errorf("%s does not learn the epoch of %s: %w", to.Addr(), from.Addr(), err)
+		return fmt.Errorf("%s did not learn the epoch of %s: %w", to.Addr(), from.Addr(), err)
 	}
 	for _, s := range append([]*Server{to, from}, c.Nodes...) {
 		if s.PID() == 0 {
@@ -201,7 +201,7 @@ func knowsEpoch(s, other *Server) (bool, error) {
 				return node, nil
 			}
 		}
-		return nil, errors.Join(fmt.Errorf("%s knows no node %s", s.Addr(), word), err)
+		return nil, errors.Join(fmt.Errorf("%s does not know node %s", s.Addr(), word), err)
 	}
 	theirs, err := find(other, flags, "myself")
 	if err != nil {

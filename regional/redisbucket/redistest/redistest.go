@@ -77,7 +77,7 @@ func Start(opts Options) (*Server, error) {
 	if s.dir == "" {
 		dir, err := os.MkdirTemp("", "quorate-redis-")
 		if err != nil {
-			return nil, fmt.Errorf("make redis directory: %w", err)
+			return nil, fmt.Errorf("create redis directory: %w", err)
 		}
 		s.dir, s.ownsDir = dir, true
 	}
@@ -258,11 +258,12 @@ func (s *Server) launch() error {
 			if strings.Contains(info, "process_id:"+strconv.Itoa(proc.Pid)+"\r") {
 				return nil
 			}
-			err = errors.New("another process answers there")
+			err = errors.New("another process is listening on that address")
 		}
 		if time.Now().After(deadline) || exited(proc) {
 			tail, _ := os.ReadFile(logName)
-			return errors.Join(fmt.Errorf("redis-server at %s does not answer (%w); its log: %s", s.Addr(), err, tail), s.Kill())
+			return errors.Join(fmt.Errorf("redis-server at %s is not responding (%w); its log: %s", s.Addr(), err, tail),
+				s.Kill())
 		}
 	}
 }

@@ -38,7 +38,7 @@ func StartWatched(opts Options, replicas, sentinels int) (w *Watched, err error)
 		}
 		opts.Dir = filepath.Join(dir, fmt.Sprintf("%s-%d", name, i+1))
 		if err := os.MkdirAll(opts.Dir, 0o755); err != nil {
-			return fmt.Errorf("make directory of %s %d: %w", name, i+1, err)
+			return fmt.Errorf("create directory for %s %d: %w", name, i+1, err)
 		}
 		return nil
 	}
@@ -129,7 +129,7 @@ func (w *Watched) Primary() (*Server, error) {
 			return s, nil
 		}
 	}
-	return nil, fmt.Errorf("the sentinels name %s, which is none of the servers", at)
+	return nil, fmt.Errorf("the sentinels report %s, which is not one of the servers", at)
 }
 
 // Stop ends all processes.
@@ -149,7 +149,7 @@ func until(ok func() (bool, error)) error {
 			return nil
 		}
 		if time.Now().After(deadline) {
-			return errors.Join(fmt.Errorf("not within %v", ready), err)
+			return errors.Join(fmt.Errorf("timed out after %v", ready), err)
 		}
 	}
 }

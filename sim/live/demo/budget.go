@@ -59,7 +59,7 @@ func (c *customer) tell(ctx context.Context) *BudgetSummary {
 	for _, step := range []func(context.Context) error{c.spend, c.wipe, c.mistype} {
 		if err := step(told); err != nil {
 			if ctx.Err() == nil {
-				c.note("the story of the monthly budget ends early: " + err.Error())
+				c.note("the monthly budget demo ended early: " + err.Error())
 			}
 			return nil
 		}

@@ -33,7 +33,7 @@ func enrol(ctx context.Context, world *live.World) (err error) {
 			return nil
 		}
 	}
-	return fmt.Errorf("make the customers: %w", err)
+	return fmt.Errorf("create the customers: %w", err)
 }
 
 // enrolAt may be repeated.

@@ -126,7 +126,7 @@ func (f *faults) stopLeader(pressed bool) error {
 		defer f.mu.Unlock()
 		f.stopped = false
 		if err := leader.Restart(); err != nil {
-			f.note(fmt.Sprintf("%s does not start: %v", leader.Name, err))
+			f.note(fmt.Sprintf("%s failed to start: %v", leader.Name, err))
 			return
 		}
 		f.note(leader.Name + " started again")

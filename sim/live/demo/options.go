@@ -48,15 +48,15 @@ func (o Options) Validate() error {
 		bad("duration %v is not between 1s and %v", o.Duration, longest)
 	}
 	if o.Rate == 0 || o.Rate > 100_000 {
-		bad("rate %d is not between 1 and 100000 requests a second", o.Rate)
+		bad("rate %d is not between 1 and 100000 requests per second", o.Rate)
 	}
 	if o.Burst == 0 {
-		bad("burst 0 admits nothing, give at least 1")
+		bad("burst 0 admits nothing; use at least 1")
 	}
 	switch o.Store {
 	case live.StoreAny, live.StoreRedis, live.StoreEmbedded:
 	default:
-		bad("store %q is none of redis, embedded", o.Store)
+		bad("store %q is not one of redis, embedded", o.Store)
 	}
 	return errors.Join(problems...)
 }

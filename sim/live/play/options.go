@@ -42,7 +42,7 @@ func (o Options) Validate() error {
 		problems = append(problems, fmt.Errorf("%w: repeat %v is not between 0s and %v", ErrOptions, o.Repeat, longest))
 	}
 	if n := o.Coordinators; n != 0 && n != 3 && n != 5 {
-		problems = append(problems, fmt.Errorf("%w: %d coordinators; give 3 or 5", ErrOptions, n))
+		problems = append(problems, fmt.Errorf("%w: %d coordinators; use 3 or 5", ErrOptions, n))
 	}
 	return errors.Join(problems...)
 }

@@ -275,7 +275,7 @@ func TestScenariosCanBePlayed(t *testing.T) {
 				}
 				continue
 			}
-			if d == 0 && err != nil && strings.Contains(err.Error(), "give it a shorter duration") {
+			if d == 0 && err != nil && strings.Contains(err.Error(), "use a shorter duration") {
 				continue // it is about hours
 			}
 			if err != nil {

@@ -60,13 +60,16 @@ func prepare(o Options) (*stage, error) {
 	}
 	s.scale(o.Duration)
 	if s.span.Duration() > longest {
-		return nil, fmt.Errorf("%w: it would take %v, more than %v; give it a shorter duration", ErrOptions, s.span.Duration(), longest)
+		return nil, fmt.Errorf("%w: it would take %v, more than %v; use a shorter duration", ErrOptions, s.span.Duration(),
+			longest)
 	}
 	if n := s.requests() * max(1, math.Ceil(float64(quota.MicrosOf(o.Repeat))/float64(s.span))); n > mostRequests {
-		return nil, fmt.Errorf("%w: it would make about %.0f requests, more than the %d that one machine can audit; give it a shorter duration", ErrOptions, n, mostRequests)
+		return nil, fmt.Errorf("%w: it would make about %.0f requests, "+
+			"more than the %d that one machine can audit; use a shorter duration", ErrOptions, n, mostRequests)
 	}
 	if left := s.span - s.measureFrom(); left < quota.Second {
-		return nil, rules.Problems{s.Problem("heal", "the load goes on for %v after it, and fair shares are judged after three TTLs of %v: let `duration` end later",
+		return nil, rules.Problems{s.Problem("heal",
+			"the load continues for %v after it, but fair shares are checked after three TTLs of %v: increase `duration`",
 			(s.span - s.faults).Duration(), s.timing.TTL)}
 	}
 	var err error

@@ -101,8 +101,9 @@ const (
 )
 
 var (
-	errNoFormat = errors.New("it has no known format: JSON, the text of nginx, Apache, Envoy, HAProxy, AWS load balancers or CloudFront, or CSV with a line of names that has a time")
-	errArray    = errors.New("it is JSON, but neither an array nor one object a line; convert it with jq -c")
+	errNoFormat = errors.New("unknown format; expected JSON, the text format of nginx, Apache, Envoy, HAProxy, " +
+		"AWS load balancers or CloudFront, or CSV with a header row and a time column")
+	errArray = errors.New("it is JSON, but neither an array nor one object per line; convert it with jq -c")
 )
 
 // readLine reads a line that needs no header, and returns its format. Each format is found by a part that only it

@@ -45,7 +45,10 @@ func TestFormats(t *testing.T) {
 		{"a virtual host first", "www.books.test " + combined, host, "with a virtual host first"},
 		{"a name with a space", strings.Replace(combined, "- -", "- Ann Lee", 1), want, "remote_address from remote_addr"},
 		{"Traefik's text", combined + ` 17 "web@docker" "http://10.1.0.3:80" 6ms`, want, "[] []"},
-		{"its banner", "\x1b[32mINF\x1b[0m up\nHelp us\nto improve\n" + combined, want, "[] [test.log, line 2: it has no known format"},
+		{
+			"its banner", "\x1b[32mINF\x1b[0m up\nHelp us\nto improve\n" + combined, want,
+			"[] [test.log, line 2: unknown format",
+		},
 		{"ingress-nginx", combined + ` 40 0.006 [shop-80] [] 10.1.0.3:80 90 0.006 200 r9`, want, "[] []"},
 		{"behind a balancer", combined + ` "198.51.100.1"`, want, "add --map remote_address=http_x_forwarded_for"},
 		{"Kubernetes", "2027-05-19T08:15:31.1Z stderr F starting\n2027-05-19T08:15:31.1Z stdout P " + combined[:30] + "\n2027-05-19T08:15:31.1Z stdout F " + combined[30:], want, "[] []"},
@@ -76,18 +79,21 @@ func TestFormats(t *testing.T) {
 		{"UTF-16 with tabs", asUTF16("time\tip\tpath\r\n5/19/2027 8:15:30 AM\t192.0.2.44\t/books\r\n"), want, "CSV"},
 		{"old line ends", "time,ip,path\r19/05/27 08:15:30,192.0.2.44,/books\r", want, "CSV"},
 		{"only spaces", "time ip path\n2027-05-19T08:15:30Z 192.0.2.44 /books", want, "CSV"},
-		{"the days of a spreadsheet", "time;ip;path\n46526,34410;192.0.2.44;/books", want, "days of a spreadsheet"},
+		{"the days of a spreadsheet", "time;ip;path\n46526,34410;192.0.2.44;/books", want, "spreadsheet dates"},
 		{"two exports, the newest first", "time,ip\n2027-05-19 09:00:00,::2\n\ufeffip,time\n::1,2027-05-19 08:00:00", "2027-05-19 08:00:00 ::1; 2027-05-19 09:00:00 ::2", "[] []"},
 		{"no seconds", "time,ip\n2027-05-19 08:15,::1\n2027-05-19 08:15,::2", "2027-05-19 08:15:00 ::1; 2027-05-19 08:15:30 ::2", "bursts are lost"},
-		{"no addresses", "time,ip\n2027-05-19 08:15:30,web", "2027-05-19 08:15:30 web", "Most values of ip are no addresses"},
+		{
+			"no addresses", "time,ip\n2027-05-19 08:15:30,web", "2027-05-19 08:15:30 web",
+			"Most values of ip are not IP addresses",
+		},
 		{"seconds from a start", "time,ip\n12.5,::1", "1970-01-01 00:00:12 ::1", "too small for Unix times"},
 
-		{"a date with two meanings", "time,ip\n5/6/2027 08:15:30,::1", "", "line 2: its date can have the day or the month first"},
+		{"a date with two meanings", "time,ip\n5/6/2027 08:15:30,::1", "", "line 2: its date is ambiguous"},
 		{"only a date", "date,ip\n2027-05-19,::1", "", "no time of day"},
 		{"a rounded time", "time,ip\n1.81071E+09,::1", "", "a spreadsheet has rounded it"},
 		{"an unknown name of the time", "when,ip\n2027-05-19 08:15:30,::1", "", "--map time=FIELD: when, ip"},
 		{"the same in JSON", `{"when":1810714530,"ip":"::1"}`, "", "its fields are when, ip"},
-		{"a comma too many", "time,agent,ip\n2027-05-19 08:15:30,a, b,::1", "", "4 columns and the header 3"},
+		{"a comma too many", "time,agent,ip\n2027-05-19 08:15:30,a, b,::1", "", "4 columns but the header has 3"},
 	} {
 		if have, said := summary(t, c.text); have != c.want || !strings.Contains(said, c.said) {
 			t.Errorf("%s: have %q and %s; want %q and %s", c.reason, have, said, c.want, c.said)

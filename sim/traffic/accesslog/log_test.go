@@ -161,7 +161,7 @@ func TestUnreadableLines(t *testing.T) {
 		requests, unreadable, other int
 		want                        string // in a problem, or in the error if there are no requests
 	}{
-		{"cut off at the beginning", "00 +0000] GET\n" + good + good, 2, 1, 0, "test.log, line 1: it has no known format"},
+		{"cut off at the beginning", "00 +0000] GET\n" + good + good, 2, 1, 0, "test.log, line 1: unknown format"},
 		{"cut off at the end", good + good + `1.2.3.4 - - [15/Dec/2025:10:00:00 +0000] "GET`, 2, 1, 0, "line 3: it ends in the middle of a field"},
 		{"a wrong time", good + good + strings.Replace(good, "Dec", "Foo", 1), 2, 1, 0, `line 3: its time cannot be read: "15/Foo`},
 		{"a time from another year", good + good + strings.Replace(good, "2025", "1970", 1), 2, 1, 0, "more than 31 days"},

@@ -55,7 +55,7 @@ func areNames(cells []string) bool {
 func withoutTime(line string) error {
 	for _, comma := range []byte{',', ';', '\t'} {
 		if names, err := splitCells(nil, line, comma); err == nil && len(names) > 1 && areNames(names) {
-			return fmt.Errorf("none of its columns is known as the time; name one with --map time=FIELD: %.300s", strings.Join(names, ", "))
+			return fmt.Errorf("no time column found; specify one with --map time=FIELD: %.300s", strings.Join(names, ", "))
 		}
 	}
 	return nil
@@ -91,7 +91,8 @@ func (t *table) read(line string, r *record) (err error) {
 	case filled == 0:
 		return errOther
 	case filled > len(t.names) && t.format == formatCSV:
-		return fmt.Errorf("it has %d columns and the header %d; put values with %q into quotes", filled, len(t.names), t.comma)
+		return fmt.Errorf("it has %d columns but the header has %d; quote values that contain %q", filled, len(t.names),
+			t.comma)
 	}
 	for i, cell := range t.cells[:min(filled, len(t.names))] {
 		r.set(t.names[i], cell)

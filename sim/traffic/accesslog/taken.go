@@ -55,7 +55,8 @@ func (l *Log) Doubts() (all []string) {
 	for i, o := range l.taken.fields {
 		key, from := l.fields[i].Key, l.spelled(o.names)
 		if o.noAddress > l.taken.requests/2 {
-			all = append(all, fmt.Sprintf("Most values of %s are no addresses. If %s is in another field, name it with --map %s=FIELD.", from, key, key))
+			all = append(all, fmt.Sprintf("Most values of %s are not IP addresses. If %s is in another field, "+
+				"name it with --map %s=FIELD.", from, key, key))
 		}
 		if doubt := l.proxyDoubt(o.clientSigns, key, from); doubt != "" {
 			all = append(all, doubt)
@@ -65,10 +66,12 @@ func (l *Log) Doubts() (all []string) {
 		all = append(all, "Some times have no seconds, so the requests of a minute are spread evenly over it, and bursts are lost.")
 	}
 	if l.clock.days {
-		all = append(all, "The times are numbers like 46000.5. They are taken as the days of a spreadsheet, counted from 30 December 1899.")
+		all = append(all, "The times are numbers like 46000.5. They are interpreted as spreadsheet dates, "+
+			"counted from 30 December 1899.")
 	}
 	if l.clock.small {
-		all = append(all, "The times are too small for Unix times. They are taken as seconds from some start, so the dates here mean nothing.")
+		all = append(all, "The times are too small for Unix times. They are interpreted as relative seconds, "+
+			"so the dates shown are arbitrary.")
 	}
 	return all
 }

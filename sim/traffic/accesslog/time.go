@@ -54,7 +54,7 @@ type clock struct {
 var (
 	errTime = errors.New("its time cannot be read")
 	// errOrder ends the reading: the lines that can be read would be only some days of each month.
-	errOrder = errors.New("its date can have the day or the month first; say which with --date-order dmy or mdy")
+	errOrder = errors.New("its date is ambiguous; specify --date-order dmy or mdy")
 )
 
 // read returns a Unix time and its grain. A time without a zone is taken as UTC.

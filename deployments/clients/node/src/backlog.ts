@@ -75,7 +75,7 @@ export class Backlog {
     const wasPending = this.#pending.delete(retry);
     if (wasPending && failure) {
       this.#lost++;
-      this.#log(`quorate: a reservation is not settled: ${failure}`);
+      this.#log(`quorate: a reservation was not settled: ${failure}`);
     }
   }
 }

@@ -48,8 +48,8 @@ export class Client {
     const { maxInFlight = 512 } = config;
     const token = (config.token ?? "").trim(); // it often comes from a file
     const problems = Object.entries({
-      "url must be like http://127.0.0.1:8080": /^https?:\/\/[^/]/.test(url) && URL.canParse(url),
-      "url must have no user or password": !/^\w+:\/\/[^/]*@/.test(url), // fetch refuses it, and prints it
+      "url must look like http://127.0.0.1:8080": /^https?:\/\/[^/]/.test(url) && URL.canParse(url),
+      "url must not contain a user or password": !/^\w+:\/\/[^/]*@/.test(url), // fetch refuses it, and prints it
       "domain is empty": domain,
       'onFailure must be "allow" or "deny"': ["allow", "deny"].includes(onFailure),
       "timeoutMs must be a positive number": Number.isFinite(timeoutMs) && timeoutMs > 0 && timeoutMs <= MAX_TIMER_MS,
@@ -70,7 +70,7 @@ export class Client {
 
   /** Resolves when the request may go, or denies it as soon as that would take longer than mostMs. */
   async wait(descriptors: Descriptors, mostMs: number, { hits, override }: Options = {}): Promise<Decision> {
-    if (!(mostMs >= 0)) throw new InvalidError(`quorate: mostMs must be a number from 0, not ${mostMs}`);
+    if (!(mostMs >= 0)) throw new InvalidError(`quorate: mostMs must be a non-negative number, not ${mostMs}`);
     const question = wire.question(this.#config.domain, descriptors, hits, override);
     const deadline = performance.now() + mostMs;
     for (let again = false; ; again = true) {
@@ -112,7 +112,7 @@ export class Client {
 
   /** Waits up to timeoutMs for the settlements that are being retried, and returns how many are lost. */
   async close(timeoutMs = 5000): Promise<number> {
-    if (!(timeoutMs >= 0)) throw new InvalidError(`quorate: timeoutMs must be a number from 0, not ${timeoutMs}`);
+    if (!(timeoutMs >= 0)) throw new InvalidError(`quorate: timeoutMs must be a non-negative number, not ${timeoutMs}`);
     return this.#backlog.drain(timeoutMs);
   }
 

@@ -45,14 +45,14 @@ export class Flight {
   /** Notes the end of a call that began at a time of performance.now(). */
   heard(reply: Reply | Silence, began: number): Reply | Silence {
     if (!("cause" in reply)) {
-      if (this.#loggedOutage) this.#log("quorate: the agent answers again");
+      if (this.#loggedOutage) this.#log("quorate: the agent has recovered");
       this.#loggedOutage = false;
       this.#away = false;
       this.#answeredAt = performance.now();
       return reply;
     }
     if (reply.ours) return this.#refuse(reply);
-    if (!this.#loggedOutage) this.#log(`quorate: no agent answers: ${reply.cause}`);
+    if (!this.#loggedOutage) this.#log(`quorate: no agent is responding: ${reply.cause}`);
     this.#loggedOutage = true;
     this.#away = this.#answeredAt < began;
     return reply;
@@ -61,7 +61,7 @@ export class Flight {
   #refuse(why: Silence): Silence {
     if (why.ours && performance.now() >= this.#quietUntil) {
       this.#quietUntil = performance.now() + QUIET_MS;
-      this.#log(`quorate: this process is overloaded, and refuses requests: ${why.cause}`);
+      this.#log(`quorate: this process is overloaded and is rejecting requests: ${why.cause}`);
     }
     return why;
   }

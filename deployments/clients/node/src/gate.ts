@@ -54,7 +54,7 @@ function isLimiting<R>(settings: Settings<R>): settings is Limiting<R> {
 function matcher(exclude: readonly string[]): (path: string) => boolean {
   const bad = exclude.find((path) => !path.startsWith("/") || path.replace(/\/\*$/, "").includes("*"));
   if (bad !== undefined) {
-    throw new InvalidError(`quorate: exclude has "${bad}"; write a path like /healthz, or /static/*`);
+    throw new InvalidError(`quorate: exclude has "${bad}"; use a path like /healthz, or /static/*`);
   }
   const folders = exclude.filter((path) => path.endsWith("*")).map((path) => path.slice(0, -1));
   return (path) => {

@@ -86,7 +86,7 @@ export function question(domain: string, descriptors: Descriptors, hits: Costs =
 
 function entry([key, value]: [string, unknown]): [string, string] {
   if (typeof value !== "string" && !Number.isSafeInteger(value)) {
-    throw new InvalidError(`quorate: the value of ${key} must be a string or a whole number, not ${typeof value}`);
+    throw new InvalidError(`quorate: the value of ${key} must be a string or an integer, not ${typeof value}`);
   }
   return [key, String(value)];
 }
@@ -98,7 +98,7 @@ export function amounts(name: string, costs: Costs): Costs {
 /** JSON would drop undefined, and turn NaN into null. */
 function amount(name: string, value: number): number {
   if (!Number.isSafeInteger(value) || value < 0) {
-    throw new InvalidError(`quorate: ${name} must be a whole number from 0, not ${value}`);
+    throw new InvalidError(`quorate: ${name} must be a non-negative integer, not ${value}`);
   }
   return value;
 }
@@ -156,6 +156,6 @@ function fields(reply: Reply): Body {
 }
 
 function invalid(reply: Reply): InvalidError {
-  const detail = fields(reply).detail ?? "this is no answer of an agent; check the URL";
+  const detail = fields(reply).detail ?? "the response is not from an agent; check the URL";
   return new InvalidError(`quorate: status ${reply.status}: ${detail}`);
 }

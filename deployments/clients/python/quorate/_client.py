@@ -57,7 +57,7 @@ class _Base(ABC):
         token = (token or "").strip()  # it often comes from a file
         address = _parsed(url)
         rules = {
-            "url must be like http://127.0.0.1:8080": address.scheme in ("http", "https") and address.host,
+            "url must look like http://127.0.0.1:8080": address.scheme in ("http", "https") and address.host,
             "domain is empty": domain,
             'on_failure must be "allow" or "deny"': on_failure in ("allow", "deny"),
             "timeout must be a positive number of seconds": 0 < timeout < math.inf,

@@ -37,7 +37,7 @@ class Flight:
         """Notes the end of a call that began at a time of time.monotonic()."""
         if isinstance(reply, Answer):
             if self._logged_outage:
-                log.warning("quorate: the agent answers again")
+                log.warning("quorate: the agent has recovered")
             self._logged_outage = False
             self._away = False
             self._answered_at = time.monotonic()
@@ -45,7 +45,7 @@ class Flight:
         if reply.ours:
             return self._refuse(reply)
         if not self._logged_outage:
-            log.warning("quorate: no agent answers: %s", reply.cause)
+            log.warning("quorate: no agent is responding: %s", reply.cause)
         self._logged_outage = True
         self._away = self._answered_at < began
         return reply
@@ -53,5 +53,5 @@ class Flight:
     def _refuse(self, why: Silence) -> Silence:
         if why.ours and time.monotonic() >= self._quiet_until:
             self._quiet_until = time.monotonic() + QUIET
-            log.warning("quorate: this process is overloaded, and refuses requests: %s", why.cause)
+            log.warning("quorate: this process is overloaded and is rejecting requests: %s", why.cause)
         return why

@@ -21,7 +21,7 @@ class Gate(Generic[R]):
         paths = [exclude] if isinstance(exclude, str) else list(exclude)
         for path in paths:
             if not path.startswith("/") or "*" in path.removesuffix("/*"):
-                raise InvalidError(f"quorate: exclude has {path!r}; write a path like /healthz, or /static/*")
+                raise InvalidError(f"quorate: exclude has {path!r}; use a path like /healthz, or /static/*")
         self._client = client
         self._describe = describe
         self._hits = hits

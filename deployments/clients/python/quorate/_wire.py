@@ -166,5 +166,5 @@ def _fields(reply: Answer) -> Fields:
 
 
 def _invalid(reply: Answer) -> InvalidError:
-    detail = _fields(reply).get("detail", "this is no answer of an agent; check the URL")
+    detail = _fields(reply).get("detail", "the response is not from an agent; check the URL")
     return InvalidError(f"quorate: status {reply.status}: {detail}")

@@ -1,5 +1,5 @@
 {{- $settings := .Values.settings | default dict }}
-{{- if not (or .Values.redis $settings.redis $settings.redis_file) }}{{ fail "redis: name the URL of the region's Redis, or `built-in`" }}{{ end }}
+{{- if not (or .Values.redis $settings.redis $settings.redis_file) }}{{ fail "redis: set it to the URL of the region's Redis, or `built-in`" }}{{ end }}
 apiVersion: apps/v1
 kind: Deployment
 metadata:

@@ -13,14 +13,14 @@
 {{- $secrets := .Values.tlsSecrets | default dict }}
 {{- if or $secrets.operator $secrets.nodes }}
 {{- if lt (len ($secrets.nodes | default list)) (int .Values.replicas) }}
-  {{- fail (printf "tlsSecrets.nodes: name a Secret for each of the %v replicas" .Values.replicas) }}
+  {{- fail (printf "tlsSecrets.nodes: specify a Secret for each of the %v replicas" .Values.replicas) }}
 {{- end }}
 - name: certificates
   projected:
     defaultMode: 0440
     sources:
       - secret:
-          name: {{ required "tlsSecrets.operator: name the Secret with an operator's certificate" $secrets.operator | quote }}
+          name: {{ required "tlsSecrets.operator: specify the Secret with an operator's certificate" $secrets.operator | quote }}
           items: {{ include "quorate-coordinator.operatorItems" . }}
       {{- range $i, $name := $secrets.nodes }}
       {{- $file := printf "coordinator-%s-%d" $.Release.Name $i }}

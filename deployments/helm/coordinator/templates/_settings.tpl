@@ -35,7 +35,7 @@ YAML 1.1, where `no` is false and every number has a fraction. What that may hav
 {{- /* A text as it is, or a whole number with all its digits. It takes the key and the value. */}}
 {{- define "quorate-coordinator.text" }}
 {{- if kindIs "bool" .value }}
-  {{- fail (printf "%s: YAML reads a word like no, on or y as %v, and this is no switch; put it in quotes" .key .value) }}
+  {{- fail (printf "%s: YAML reads a word like no, on or y as %v, but this setting is not a boolean; put it in quotes" .key .value) }}
 {{- else if kindIs "float64" .value }}
   {{- if or (ne .value (floor .value)) (ge .value 9007199254740992.0) }}
     {{- fail (printf "%s: YAML reads it as a number, and may have changed its digits; put it in quotes" .key) }}

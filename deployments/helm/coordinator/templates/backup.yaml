@@ -1,6 +1,6 @@
 {{- $backup := .Values.backup | default dict }}
 {{- if $backup.schedule }}
-{{- if not (or $backup.claim $backup.upload) }}{{ fail "backup: name a claim that keeps the backups, or a container that uploads them" }}{{ end }}
+{{- if not (or $backup.claim $backup.upload) }}{{ fail "backup: specify a claim that stores the backups, or a container that uploads them" }}{{ end }}
 {{- $labels := dict "app.kubernetes.io/name" "quorate-backup" "app.kubernetes.io/instance" .Release.Name }}
 {{- $locked := dict "allowPrivilegeEscalation" false "readOnlyRootFilesystem" true "capabilities" (dict "drop" (list "ALL")) }}
 {{- $backups := dict "name" "backups" "mountPath" "/backups" }}

@@ -4,7 +4,7 @@
 {{- $names := list }}
 {{- range until (int .Values.replicas) }}{{ $names = append $names (printf "%s-%d" $.Release.Name .) }}{{ end }}
 {{- if not (has $node $names) }}
-  {{- fail (printf "recover.node: %s is no pod of this release; name one of %s" $node (join ", " $names)) }}
+  {{- fail (printf "recover.node: %s is not a pod of this release; choose one of %s" $node (join ", " $names)) }}
 {{- end }}
 {{- /* The command cannot see a quorum among stopped pods, so look before they stop. A ready pod knows a leader. */}}
 {{- $live := lookup "apps/v1" "StatefulSet" .Release.Namespace .Release.Name }}

@@ -1,5 +1,5 @@
 {{- if kindIs "slice" .Values.revoked }}
-{{- if not (include "quorate-coordinator.tls" .) }}{{ fail "revoked: it needs certificates or tlsSecrets" }}{{ end }}
+{{- if not (include "quorate-coordinator.tls" .) }}{{ fail "revoked: requires certificates or tlsSecrets" }}{{ end }}
 apiVersion: v1
 kind: ConfigMap
 metadata:

@@ -5,10 +5,10 @@
   {{- $cluster = append $cluster (printf "%s=%s.%s:7601" . . $domain) }}
 {{- end }}
 {{- $regions := include "quorate-coordinator.setting" (dict "key" "regions" "value" .Values.regions) }}
-{{- if and .Values.domain (not (include "quorate-coordinator.tls" .)) }}{{ fail "certificates: missing, and domain lets others than this Kubernetes cluster reach the coordinators" }}{{ end }}
-{{- if and .Values.envoyGateway .Values.rules }}{{ fail "rules: leave them out, because the rules come from Envoy Gateway (envoyGateway)" }}{{ end }}
-{{- if and .Values.xds .Values.rules }}{{ fail "rules: leave them out, because the rules come from xDS servers (xds)" }}{{ end }}
-{{- if and .Values.enforcement (not (or .Values.envoyGateway .Values.xds)) }}{{ fail "enforcement: it is for rules from xDS; in a rule document, write it beside `domain`" }}{{ end }}
+{{- if and .Values.domain (not (include "quorate-coordinator.tls" .)) }}{{ fail "certificates: missing, but required because domain exposes the coordinators outside this Kubernetes cluster" }}{{ end }}
+{{- if and .Values.envoyGateway .Values.rules }}{{ fail "rules: must not be set when the rules come from Envoy Gateway (envoyGateway)" }}{{ end }}
+{{- if and .Values.xds .Values.rules }}{{ fail "rules: must not be set when the rules come from xDS servers (xds)" }}{{ end }}
+{{- if and .Values.enforcement (not (or .Values.envoyGateway .Values.xds)) }}{{ fail "enforcement: applies only to rules from xDS; in a rule document, set it next to `domain`" }}{{ end }}
 {{- $servers := list }}
 {{- if .Values.envoyGateway }}
   {{- $url := "xds://envoy-gateway:18001?certs=/certs" }}

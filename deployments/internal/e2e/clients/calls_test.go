@@ -207,7 +207,7 @@ func (c caller) lists(t *testing.T) {
 	hasBoth := strings.Contains(policies, "q=70;") && strings.Contains(policies, "q=1000;")
 	expect(t, "one override", r, r.Allowed && hasBoth)
 	r = c.do(t, call{Word: "check", Descriptors: both, Each: []int{1}})
-	expect(t, "too few costs", r, strings.Contains(r.Invalid, "one for each descriptor"))
+	expect(t, "too few costs", r, strings.Contains(r.Invalid, "one per descriptor"))
 	r = c.do(t, call{Word: "check", Descriptors: append(both, mine(t, "misspelt")...), Hits: 1})
 	expect(t, "a typo", r, slices.Equal(r.Unmatched, []int{2}) && r.Headers["x-ratelimit-unmatched"] == "")
 }
@@ -290,7 +290,7 @@ func (c caller) mistakes(t *testing.T) {
 		want string
 	}{
 		{call{Word: "check", Descriptors: few, OnFailure: "maybe"}, "ailure must be"},
-		{call{Word: "check", Descriptors: few, URL: "localhost:8080"}, "must be like http://"},
+		{call{Word: "check", Descriptors: few, URL: "localhost:8080"}, "must look like http://"},
 		{call{Word: "check", Descriptors: few, TimeoutMS: -1}, "imeout"},
 		{call{Word: "check", Descriptors: few, Token: "two\nlines"}, "printable"},
 		{call{Word: "check", Descriptors: few, Token: "wrong", Hits: 2}, "token"},

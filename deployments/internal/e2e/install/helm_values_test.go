@@ -110,12 +110,12 @@ func TestThePodsAskForWhatThePlanSays(t *testing.T) {
 func TestValuesThatCannotWorkAreRefused(t *testing.T) {
 	t.Parallel()
 	for _, tt := range []struct{ chart, values, want string }{
-		{"coordinator", "regions.us=1,backup.schedule=@hourly", "name a claim"},
+		{"coordinator", "regions.us=1,backup.schedule=@hourly", "specify a claim"},
 		{"coordinator", "regions.us=1,settings.webhook_secret.name=hook", "key"},
-		{"agent", "region=us,coordinators={a:7600}", "name the URL"},
+		{"agent", "region=us,coordinators={a:7600}", "set it to the URL"},
 		{"coordinator", tlsSecrets + ",replicas=5", "each of the 5 replicas"},
 		{"coordinator", tlsSecrets + ",tlsSecrets.operator=", "an operator's certificate"},
-		{"coordinator", "regions.us=1,recover.node=other-0", "no pod of this release"},
+		{"coordinator", "regions.us=1,recover.node=other-0", "not a pod of this release"},
 		{"coordinator", "regions.false=1", "put it in quotes"},
 		{"coordinator", "regions.us=1,settings.node=false", "put it in quotes"},
 		{"agent", "region=us,coordinators={a:7600},redis=built-in,settings.admin_hosts={a,true}", "put it in quotes"},

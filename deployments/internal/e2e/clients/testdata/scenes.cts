@@ -107,7 +107,7 @@ async function closingDrainsTheBacklog(): Promise<void> {
 }
 
 assert.match(require.resolve("quorate-client"), /cjs/); // newer versions of Node could also require the other build
-assert.throws(() => new quorate.Client({ ...settings, url: "http://ann:hush@127.0.0.1" }), /no user or password$/);
+assert.throws(() => new quorate.Client({ ...settings, url: "http://ann:hush@127.0.0.1" }), /not contain a user or password$/);
 void stalledLoop()
   .then(flood)
   .then(hangingAgent)
