@@ -98,7 +98,8 @@ func TestLargestRulesAreAppliedAndReadBack(t *testing.T) {
 
 	sources[1].Text += "#"
 	_, err := admin(t, c.leader()).ApplyRules(ctx, &quoratev1.ApplyRulesRequest{Sources: sources})
-	if status.Code(err) != codes.InvalidArgument || !strings.Contains(err.Error(), "b.yaml") || !strings.Contains(err.Error(), "larger than 4 MiB") {
+	if status.Code(err) != codes.InvalidArgument || !strings.Contains(err.Error(), "b.yaml") ||
+		!strings.Contains(err.Error(), "over 4 MiB") {
 		t.Errorf("one byte more: have %v, want INVALID_ARGUMENT that names the document and the limit", err)
 	}
 }
@@ -299,8 +300,11 @@ func TestOverridesAreExplained(t *testing.T) {
 		"  - {key: fixed, allow_override: false, rate_limit: {unit: day, requests_per_unit: 100}}\n")
 	client, ctx := admin(t, c.members[0]), context.Background()
 	for _, tt := range []struct{ entry, rule, key, why string }{
-		{"user", "api/user", "api|user=ada##override+60+7", "takes the place of the rule's: 7 per minute"},
-		{"guest", "api#override", "api|guest=ada##override+60+7", "no rule matches, so the request's own limit counts: 7 per minute"},
+		{"user", "api/user", "api|user=ada##override+60+7", "replaces the rule's: 7 per minute"},
+		{
+			"guest", "api#override", "api|guest=ada##override+60+7",
+			"no rule matches, so the request's own limit applies: 7 per minute",
+		},
 		{"fixed", "api/fixed", "api|fixed=ada", "is ignored: the rule `api/fixed` has `allow_override: false`"},
 	} {
 		resp, err := client.Explain(ctx, &quoratev1.ExplainRequest{Domain: "api", Entries: []*quoratev1.Entry{{Key: tt.entry, Value: "ada"}}, Override: "7/minute"})
@@ -316,7 +320,7 @@ func TestOverridesAreExplained(t *testing.T) {
 		}
 	}
 	_, err := client.Explain(ctx, &quoratev1.ExplainRequest{Domain: "api", Entries: []*quoratev1.Entry{{Key: "user", Value: "ada"}}, Override: "7/fortnight"})
-	if status.Code(err) != codes.InvalidArgument || !strings.Contains(err.Error(), "write second, minute") {
+	if status.Code(err) != codes.InvalidArgument || !strings.Contains(err.Error(), "use second, minute") {
 		t.Errorf("have %v", err)
 	}
 }

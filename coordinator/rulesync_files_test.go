@@ -57,7 +57,8 @@ func TestStoredRulesPastABoundDoNotBlockOtherEdits(t *testing.T) {
 		})
 		return err
 	}
-	if err := apply(long + "y"); status.Code(err) != codes.InvalidArgument || !strings.Contains(err.Error(), "at most 1024") {
+	if err := apply(long + "y"); status.Code(err) != codes.InvalidArgument ||
+		!strings.Contains(err.Error(), "but the maximum is 1024") {
 		t.Errorf("another long domain: have %v", err)
 	}
 	if err := apply("short"); err != nil {

@@ -130,7 +130,7 @@ func TestOverridesOnTheWire(t *testing.T) {
 	}
 
 	for query, want := range map[string]string{
-		"override=4/fortnight": "write second, minute", "override=4": "like 200/minute",
+		"override=4/fortnight": "use second, minute", "override=4": "like 200/minute",
 		"override=5000000000/day": "4294967295", "override=1/day&override=1/day": "specify it once",
 	} {
 		for _, path := range []string{a.http + "/v1/check?domain=api&user=a&", a.admin + "/v1/explain?domain=api&user=a&"} {
@@ -154,8 +154,11 @@ func TestOverridesAreExplained(t *testing.T) {
 	a.ready(t)
 	a.askOverride(t, 4, typev3.RateLimitUnit_DAY, "user=a")
 	for _, tt := range []struct{ query, rule, limits, why string }{
-		{"user=a&override=4/day", "api/user", "api|user=a##override+86400+4", "takes the place of the rule's: 4 per day"},
-		{"nobody=a&override=4/day", "api#override", "api|nobody=a##override+86400+4", "no rule matches, so the request's own limit counts: 4 per day"},
+		{"user=a&override=4/day", "api/user", "api|user=a##override+86400+4", "replaces the rule's: 4 per day"},
+		{
+			"nobody=a&override=4/day", "api#override", "api|nobody=a##override+86400+4",
+			"no rule matches, so the request's own limit applies: 4 per day",
+		},
 		{"fixed=a&override=4/day", "api/fixed", "api|fixed=a", "allow_override: false"},
 	} {
 		_, _, body := a.get(t, a.admin+"/v1/explain?domain=api&"+tt.query)

@@ -107,7 +107,7 @@ func TestABlockBeatsEveryLimitAndLeavesThemAlone(t *testing.T) {
 	if have := s.expectOutput("blocks -o json", 0, "token=="); strings.Contains(have, "s3cret") {
 		t.Errorf("the list shows a secret:\n%s", have)
 	}
-	s.expectOutput("block --domain shop usr=mal", 0, "warning: no rule of the domain has the key `usr`")
+	s.expectOutput("block --domain shop usr=mal", 0, "warning: no rule in the domain has the key `usr`")
 	s.expectOutput("block --domain shops user=mal", 2, "no document defines the domain")
 	s.expectOutput("block --domain shop user=mal --reason "+strings.Repeat("x", 201), 2, "the maximum is 200")
 }

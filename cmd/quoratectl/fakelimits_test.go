@@ -23,7 +23,8 @@ func firstLimits() []*quoratev1.TemporaryLimit {
 		},
 		{
 			KeyLimit: &quoratev1.KeyLimit{Key: []byte("api|group=x#hour"), Requests: 5, PerUs: 3_600_000_000}, Domain: "api", Descriptor_: "group=x", LimitName: "hour",
-			UntilS: 1_796_720_400, Time: "2026-12-04T09:00:00Z", Who: "support/sue", Proven: true, NoEffect: "no rule counts this key",
+			UntilS: 1_796_720_400, Time: "2026-12-04T09:00:00Z", Who: "support/sue", Proven: true,
+			NoEffect: "no rule matches this key",
 		},
 	}
 }

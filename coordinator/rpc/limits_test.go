@@ -138,7 +138,7 @@ func TestLimitsThatCannotBeSet(t *testing.T) {
 		{shopKey("", "free=x"), "200/minute", 60, "the rule shop/free is unlimited"},
 		{shopKey("", "user=bob"), "200/minute", 60, "select a limit of rule shop/user with --limit: s, d"},
 		{shopKey("d", "plan=paid", "user=bob"), "200/minute", 60, "has a single limit, which has no name"},
-		{shopKey("", "plan=paid", "user=bob"), "200/hour", 60, "no limit that can be changed to `200/hour`: the rule allows 100 per minute, so give a whole number and the same period, like 200/minute"},
+		{shopKey("", "plan=paid", "user=bob"), "200/hour", 60, "no limit that can be changed to `200/hour`: the rule allows 100 per minute, so use a whole number and the same period, like 200/minute"},
 		{shopKey("", "token=x"), "200/minute", 60, "like 200/5minutes"},
 		{shopKey("", "plan=paid", "user=bob"), "200/minute", 0, "a temporary limit must last from 1 second to 3660 days"},
 	} {

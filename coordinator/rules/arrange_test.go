@@ -82,7 +82,7 @@ descriptors:
 
 func TestExplainAnyOrderSaysWhatEnvoyHasToSend(t *testing.T) {
 	set := load(t, "domain: shop\ndescriptors:\n- key: user\n  descriptors:\n  - {key: path, rate_limit: {unit: second, requests_per_unit: 1}}\n")
-	const line = "the rule takes the keys in the order `user`, `path`; Envoy must send them in this order"
+	const line = "the rule expects the keys in the order `user`, `path`; Envoy must send them in this order"
 	for entries, want := range map[string]bool{"path=/ user=a": true, "user=a path=/": false, "zone=eu path=/": false} {
 		rule, lines := set.ExplainAnyOrder("shop", entriesOf(entries))
 		if have := lines[0] == line; have != want || (rule != nil) != strings.Contains(entries, "user") {

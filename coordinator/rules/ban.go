@@ -82,7 +82,7 @@ func (b *builder) ban(rule *Rule, l *Limit, f field) {
 	fields := f.Mapping(banKeys...)
 	for _, key := range requiredBanKeys {
 		if !fields.Get(key).Exists() {
-			f.Problem("`%s` is missing; write `ban: %s`", key, banExample)
+			f.Problem("`%s` is missing; use `ban: %s`", key, banExample)
 		}
 	}
 	after := fields.Get("after")
@@ -97,7 +97,8 @@ func (b *builder) ban(rule *Rule, l *Limit, f field) {
 	switch {
 	case l.Ban.After == 0 || l.Ban.Within == 0: // reported already
 	case l.Ban.After > l.Ban.Within:
-		after.Problem("`after` is longer than `within`, so nobody would be banned; write at most %s", shortest(l.Ban.Within))
+		after.Problem("`after` is longer than `within`, so no client would ever be banned; use at most %s",
+			shortest(l.Ban.Within))
 	case l.Ban.After <= oneBurst:
 		b.doubt(rule.node, "with `after: %s`, one burst of requests, like a page load, can ban a client; 10s is safer",
 			shortest(l.Ban.After))
@@ -112,9 +113,9 @@ func wholeSeconds(f field, most time.Duration, example string) time.Duration {
 	d, err := typed.Duration(f.Value.Value)
 	switch {
 	case err != nil:
-		f.Want("a duration with its unit like " + example)
+		f.Want("a duration with a unit, like " + example)
 	case d < time.Second || d > most || d%time.Second != 0:
-		f.Want("whole seconds from 1s to " + shortest(most))
+		f.Want("a whole number of seconds from 1s to " + shortest(most))
 	default:
 		return d
 	}
@@ -126,14 +127,14 @@ func (l *Limit) obstacleToBan() string {
 	const deniesEarly = "with a strict limit, which can deny a client who is below it; "
 	switch {
 	case l.Rate.Per >= quota.MicrosOf(day):
-		return "with a budget: a customer who has used it up is no abuser; " +
-			"put `ban` on a limit by the second, minute or hour, beside the budget in `rate_limits`"
+		return "with a budget: exhausting a budget is not abuse; " +
+			"put `ban` on a limit per second, minute or hour, next to the budget in `rate_limits`"
 	case !l.Whole && l.obstacleTo(EnforcementLocalFirst) != "":
-		return deniesEarly + "write `enforcement: per_region` beside it"
+		return deniesEarly + "set `enforcement: per_region` on the limit"
 	case !l.Whole:
-		return deniesEarly + "write `enforcement: local_first` or `per_region` beside it"
+		return deniesEarly + "set `enforcement: local_first` or `per_region` on the limit"
 	case l.RequestsPerUnit == 0:
-		return "with a limit of 0, which denies everything already; leave it out, or write a `requests_per_unit` above 0"
+		return "with a limit of 0, which already denies everything; remove it, or set `requests_per_unit` above 0"
 	}
 	return ""
 }
@@ -149,7 +150,7 @@ func (r *Rule) obstacleToBan() string {
 			return "with `share_threshold`, which counts many values together; " + instead
 		}
 		if seen[n.key] {
-			return "with the key " + quoted(n.key) + " on two levels, because a block has each key once; rename one of them"
+			return "with the key " + quoted(n.key) + " on two levels, because a block cannot repeat a key; rename one of them"
 		}
 		seen[n.key] = true
 		separates = separates || n.value == "" || n.pieces != nil
@@ -161,7 +162,7 @@ func (r *Rule) obstacleToBan() string {
 		return fmt.Sprintf("on a rule with %d levels, because a block has at most %d keys; put it on a rule with fewer",
 			len(path), maxBlockEntries)
 	case r.QuotaMode:
-		return "with `quota_mode`, where a request may exceed this limit and pass; leave one of them out"
+		return "with `quota_mode`, where a request may exceed this limit and still be allowed; remove one of them"
 	}
 	return ""
 }

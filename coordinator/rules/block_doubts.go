@@ -45,15 +45,15 @@ func (s *Set) BlockDoubts(domain string, blocks [][]Entry) (doubts []string) {
 func (root *node) doubtKeys(keys []string) string {
 	for _, key := range keys {
 		if !root.hasKeys([]string{key}) {
-			return fmt.Sprintf("no rule of the domain has the key %s, so requests may not have it either%s",
+			return fmt.Sprintf("no rule in the domain has the key %s, so requests may not have it either%s",
 				quoted(key), didYouMean(key, root.keys()))
 		}
 	}
 	if root.hasKeys(keys) {
 		return ""
 	}
-	return fmt.Sprintf("no rule of the domain has the keys %s together, and the block denies only a descriptor with "+
-		"all of them. To deny each, block one after the other", someOf(keys))
+	return fmt.Sprintf("no rule in the domain has the keys %s together, and the block denies only a descriptor with "+
+		"all of them. To deny each, block them separately", someOf(keys))
 }
 
 // hasKeys reports whether some path of descriptors below n has all these keys.
@@ -72,14 +72,14 @@ func doubtBlockValue(e Entry) (reason, text string) {
 		return "", ""
 	}
 	look := lookOf(e.Key, e.Value)
-	advice := "block each value by itself"
+	advice := "block each value separately"
 	switch {
 	case strings.Contains(e.Value, "*"):
-		return "*", "a `*` in a block is no pattern, and matches only itself. " +
+		return "*", "a `*` in a block is not a wildcard, and matches only itself. " +
 			"To deny a pattern, use a rule with a limit of 0"
 	case look.notation == plainText && normal.IsAddressKey(e.Key):
-		return "address", fmt.Sprintf("%s is no address or network, so it blocks none; "+
-			"write it like 203.0.113.7 or 203.0.113.0/24", quoted(e.Value))
+		return "address", fmt.Sprintf("%s is not an IP address or network, so it blocks no client; "+
+			"use a value like 203.0.113.7 or 203.0.113.0/24", quoted(e.Value))
 	case look.notation == plainText:
 		return "", ""
 	case look.notation == unexpanded:
@@ -89,6 +89,6 @@ func doubtBlockValue(e Entry) (reason, text string) {
 	case len(look.meant) > 0:
 		advice = "block " + someOf(look.meant)
 	}
-	return look.notation.String(), fmt.Sprintf("%s looks like %s, but blocks only this very text; %s",
+	return look.notation.String(), fmt.Sprintf("%s looks like %s, but blocks only this exact string; %s",
 		quoted(e.Value), look.notation, advice)
 }

@@ -12,10 +12,10 @@ var riskyNetworks = []struct {
 	has     func(normal.Network) bool
 	warning string
 }{
-	{partOf("127.0.0.0/8", "::1"), "loopback addresses, which a local proxy or a health check may have"},
+	{partOf("127.0.0.0/8", "::1"), "loopback addresses, which a local proxy or a health check may use"},
 	{
 		partOf("10.0.0.0/8", "172.16.0.0/12", "192.168.0.0/16", "100.64.0.0/10", "169.254.0.0/16", "fc00::/7", "fe80::/10"),
-		"private addresses, which your own machines or proxies may have",
+		"private addresses, which your own machines or proxies may use",
 	},
 	{isVeryWide, "very wide networks"},
 }
@@ -59,7 +59,7 @@ func doubtNetworks(blocks [][]Entry) (doubts []string) {
 			}
 		}
 		if len(names) > 0 {
-			doubts = append(doubts, "this blocks "+kind.warning+": "+someOf(names)+". Unblock those that you did not mean")
+			doubts = append(doubts, "this blocks "+kind.warning+": "+someOf(names)+". Unblock any that were unintended")
 		}
 	}
 	return doubts

@@ -26,16 +26,19 @@ var ErrBlock = errors.New("cannot be blocked")
 // CheckBlock returns an ErrBlock unless a block can have these entries.
 func CheckBlock(entries []Entry) error {
 	if len(entries) == 0 || len(entries) > maxBlockEntries {
-		return fmt.Errorf("%w: it has %d entries; give 1 to %d, like customer=ann", ErrBlock, len(entries), maxBlockEntries)
+		return fmt.Errorf("%w: it has %d entries; specify 1 to %d, like customer=ann", ErrBlock, len(entries),
+			maxBlockEntries)
 	}
 	for i, e := range entries {
 		switch {
 		case e.Key == "":
-			return fmt.Errorf("%w: entry %d has no key; give one like customer=ann", ErrBlock, i+1)
+			return fmt.Errorf("%w: entry %d has no key; use an entry like customer=ann", ErrBlock, i+1)
 		case e.Value == "":
-			return fmt.Errorf("%w: %s has no value; give one like customer=ann. To deny all values, use a rule with a limit of 0", ErrBlock, quoted(e.Key))
+			return fmt.Errorf("%w: %s has no value; use an entry like customer=ann. To deny all values, "+
+				"use a rule with a limit of 0", ErrBlock, quoted(e.Key))
 		case slices.ContainsFunc(entries[:i], func(before Entry) bool { return before.Key == e.Key }):
-			return fmt.Errorf("%w: it has %s twice, and would deny only requests with both values; block one after the other", ErrBlock, quoted(e.Key))
+			return fmt.Errorf("%w: it has %s twice, and would deny only requests with both values; block them separately",
+				ErrBlock, quoted(e.Key))
 		}
 	}
 	return nil
@@ -54,7 +57,8 @@ func (s *Set) BlockKeys(domain string, entries []Entry) ([]quota.Key, error) {
 	}
 	keys := blockKeys(domain, entries, func(i int) bool { return s.domains[domain].hides[entries[i].Key] })
 	if i := slices.IndexFunc(keys, func(k quota.Key) bool { return len(k) > maxBlockKey }); i >= 0 {
-		return nil, fmt.Errorf("%w: it takes %d bytes, and may take %d; give fewer entries", ErrBlock, len(keys[i]), maxBlockKey)
+		return nil, fmt.Errorf("%w: it is %d bytes long, but the maximum is %d; use fewer entries", ErrBlock, len(keys[i]),
+			maxBlockKey)
 	}
 	return keys, nil
 }

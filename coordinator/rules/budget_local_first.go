@@ -36,12 +36,13 @@ func (l *Limit) budgetObstacleTo(e Enforcement) string {
 	case e == EnforcementStrict:
 		return ""
 	case e == EnforcementPerRegion:
-		return "with a budget, which all regions count together; write strict or local_first, or limit by the hour"
+		return "with a budget, which is shared by all regions; use strict or local_first, or an hourly limit"
 	case !l.prepaid && !l.InFixedWindows():
 		return "with a budget that has `algorithm: " + l.Algorithm.String() + "`: a region cannot tell exactly what " +
-			"is left of it; write `algorithm: fixed_window`, or `enforcement: strict`"
+			"remains; use `algorithm: fixed_window`, or `enforcement: strict`"
 	case l.OnDisconnect == OnDisconnectHold:
-		return "with `on_disconnect: hold`; leave that out: a partitioned region goes on with what the customer has left"
+		return "with `on_disconnect: hold`; remove it, because a partitioned region already keeps serving the " +
+			"customer's remaining quota"
 	}
 	return ""
 }

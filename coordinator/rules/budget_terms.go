@@ -49,12 +49,14 @@ func (l *Limit) prepay(q strictyaml.Fields, unwanted ...field) {
 	}
 	for _, f := range unwanted {
 		if f.Exists() {
-			f.KeyProblem("%s has no meaning with `prepaid: true`; leave one of them out. A budget with a period can have balances, too", f)
+			f.KeyProblem("%s cannot be used with `prepaid: true`; remove one of them. "+
+				"A budget with a period can also have balances", f)
 		}
 	}
 	l.Unit, l.Rate.Per, l.prepaid = UnitYear, UnitYear.Period(), true
 	if l.OnDisconnect == OnDisconnectHold {
-		q.Get("on_disconnect").Problem("`on_disconnect: hold` does not work with `prepaid: true`; write standing, deny or allow")
+		q.Get("on_disconnect").Problem("`on_disconnect: hold` does not work with `prepaid: true`; use standing, " +
+			"deny or allow")
 	}
 	l.check(q)
 }
@@ -65,7 +67,7 @@ func (b *builder) notify(f field, l *Limit) {
 		return
 	}
 	if !l.IsBudget() {
-		f.KeyProblem("`notify_at` works only for a limit by the day or longer, without `shape` and `on_disconnect: hold`; leave it out")
+		f.KeyProblem("`notify_at` requires a period of a day or longer, without `shape` or `on_disconnect: hold`; remove it")
 		return
 	}
 	items := []field{f}
@@ -73,7 +75,7 @@ func (b *builder) notify(f field, l *Limit) {
 		items = f.List()
 	}
 	if len(items) > maxThresholds {
-		f.Problem("`notify_at` has %d thresholds, and may have %d", len(items), maxThresholds)
+		f.Problem("`notify_at` has %d thresholds, but the maximum is %d", len(items), maxThresholds)
 		return
 	}
 	for _, item := range items {

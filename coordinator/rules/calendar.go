@@ -69,7 +69,7 @@ func (l *Limit) WindowHere(unix quota.Micros) (Window, error) {
 	}
 	zone, err := time.LoadLocation(l.TimeZone)
 	if err != nil {
-		return Window{}, fmt.Errorf("find the present window: %w", err)
+		return Window{}, fmt.Errorf("find the current window: %w", err)
 	}
 	return l.calendarWindow(unix, zone), nil
 }

@@ -88,9 +88,9 @@ func TestMistakesInTheTermsOfABudget(t *testing.T) {
 		"unit: hour" + window + `starts: "00:30"}`:                  "a unit of a day or longer",
 		"unit: month, requests_per_unit: 9, quota: {starts: 3}":     "needs `algorithm: fixed_window`",
 		"unit: month" + window + "notify_at: [0.8]}":                "like 80%",
-		"unit: minute, requests_per_unit: 9, quota: {notify_at: 8}": "by the day or longer",
-		"unit: month, quota: {prepaid: true}":                       "no meaning with `prepaid: true`",
-		"quota: {prepaid: true, burst: 5}":                          "no meaning with `prepaid: true`",
+		"unit: minute, requests_per_unit: 9, quota: {notify_at: 8}": "period of a day or longer",
+		"unit: month, quota: {prepaid: true}":                       "cannot be used with `prepaid: true`",
+		"quota: {prepaid: true, burst: 5}":                          "cannot be used with `prepaid: true`",
 	} {
 		if _, err := parseBudget(limit); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%s: have %v, want %q", limit, err, want)

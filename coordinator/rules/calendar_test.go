@@ -185,7 +185,8 @@ descriptors:
 func TestZonesAreAskedOnceOnly(t *testing.T) {
 	text := "domain: d\ndescriptors: [{key: k, rate_limit: {unit: month, requests_per_unit: 5, quota: {algorithm: fixed_window, time_zone: Europe/Nowhere}}}]"
 	sources := []quota.Source{{Name: "a.yaml", Text: text}}
-	if _, err := Parse(sources); err == nil || !strings.Contains(err.Error(), "a.yaml:2:") || !strings.Contains(err.Error(), "not known here") {
+	if _, err := Parse(sources); err == nil || !strings.Contains(err.Error(), "a.yaml:2:") ||
+		!strings.Contains(err.Error(), "unknown on this machine") {
 		t.Errorf("a new document: have %v", err)
 	}
 	set, err := Accepted(sources)

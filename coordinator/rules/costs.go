@@ -66,7 +66,7 @@ func (s *Set) UndeclaredCosts() (all Problems) {
 			if l.meter || l.prepaid || r.Shadow {
 				risk = "it can miss costs that Envoy reports after the response"
 			}
-			text := fmt.Sprintf("%s does not say when its costs arrive, so %s. Next to `domain` or in its `quota`, write "+
+			text := fmt.Sprintf("%s does not say when its costs arrive, so %s. Next to `domain` or in its `quota`, set "+
 				"`costs: before` (the same as `settle: false`) if requests state their cost up front, or `costs: after` "+
 				"if it follows the response", quoted(limitID(r, *l)), risk)
 			all = append(all, Problem{File: r.File, Line: r.Line, Message: text})

@@ -62,13 +62,16 @@ func (b *builder) descriptor(item field, domain string, parent *node, depth int)
 		share.KeyProblem("`share_threshold` needs a `value` with a `*`: it makes all values of a pattern share one limit")
 	}
 	if n.share && n.hash {
-		hash.KeyProblem("`hash_value` and `share_threshold` exclude each other; with `share_threshold` the pattern is counted, and no value is kept")
+		hash.KeyProblem("`hash_value` and `share_threshold` are mutually exclusive; " +
+			"with `share_threshold` the pattern is counted, and no value is kept")
 	}
 	if override.Exists() && !limit.Exists() && !limits.Exists() {
-		override.KeyProblem("`allow_override` needs a limit beside it; put it beside `domain` for requests that no rule matches")
+		override.KeyProblem("`allow_override` requires a limit in the same descriptor; " +
+			"set it next to `domain` for requests that match no rule")
 	}
 	if dialect := fields.Get("dialect"); dialect.Exists() && !limit.Exists() && !limits.Exists() {
-		dialect.KeyProblem("`dialect` needs a limit beside it; put it beside `domain` for all rules of the document")
+		dialect.KeyProblem("`dialect` requires a limit in the same descriptor; " +
+			"set it next to `domain` to apply it to the whole document")
 	}
 	if sound && n.key != "" && (n.value != "" || !misspelt(item, "value")) {
 		if first := parent.exact[Entry{n.key, n.value}]; first != nil {
@@ -81,7 +84,8 @@ func (b *builder) descriptor(item field, domain string, parent *node, depth int)
 		b.limits(rule, limit, limits)
 	}
 	if !limit.Exists() && !limits.Exists() && (rule.Shadow || rule.QuotaMode) {
-		b.doubt(n, "`shadow_mode` and `quota_mode` count only beside a limit. For the limits below this descriptor, write them there")
+		b.doubt(n, "`shadow_mode` and `quota_mode` have no effect on a descriptor without a limit; "+
+			"set them on the nested descriptors that have limits")
 	}
 	if nested := fields.Get("descriptors"); b.admit(n) && nested.Exists() {
 		b.descriptors(nested, domain, n, depth+1)
@@ -93,7 +97,7 @@ func (b *builder) descriptor(item field, domain string, parent *node, depth int)
 func (b *builder) limits(rule *Rule, single, several field) {
 	switch {
 	case single.Exists() && several.Exists():
-		several.KeyProblem("`rate_limit` and `rate_limits` exclude each other; put all limits into `rate_limits`")
+		several.KeyProblem("`rate_limit` and `rate_limits` are mutually exclusive; put all limits into `rate_limits`")
 		return
 	case single.Exists():
 		b.singleLimit(rule, single)

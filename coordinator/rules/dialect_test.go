@@ -105,7 +105,7 @@ func TestDiffShowsTheDialect(t *testing.T) {
 	for unit, want := range map[string]string{
 		"hour": "dialect none → envoyproxy",
 		"day": "dialect none → envoyproxy; standing_share 0.9 → 0.1; algorithm token_bucket → fixed_window; align none → epoch; time_zone none → UTC; " +
-			"what was used still counts",
+			"existing usage still counts",
 	} {
 		sources := oneRule("", "rate_limit: {requests_per_unit: 5, unit: "+unit+"}")
 		old, _ := Parse(sources)
@@ -161,7 +161,8 @@ func TestDialectFitsEveryFormOfDocument(t *testing.T) {
 
 func TestDialectIsNotStoredWhereItWouldChangeAValue(t *testing.T) {
 	text := "domain: a\ndescriptors:\n  - key: k\n    rate_limit: {unlimited: true}\n    value: |\n      without a line end"
-	if _, stored, err := DialectEnvoyproxy.Parse([]quota.Source{{Text: text}}); err == nil || !strings.Contains(err.Error(), "beside each `domain`") {
+	if _, stored, err := DialectEnvoyproxy.Parse([]quota.Source{{Text: text}}); err == nil ||
+		!strings.Contains(err.Error(), "next to each `domain`") {
 		t.Errorf("have %q and %v", stored, err)
 	}
 }

@@ -61,12 +61,13 @@ func (s *swaps) among(domain string, old, new []*node) {
 		for _, place := range later[i:] {
 			if s.compared++; s.compared > maxCompared || len(s.changes) >= maxSwaps {
 				s.changes = append(s.changes, Change{RuleID: first.id(domain), Kind: Changed,
-					Detail: fmt.Sprintf("has moved, as have too many patterns of %s to compare all: where two overlap, another one may be found first now", quoted(first.key))})
+					Detail: fmt.Sprintf("has moved, but too many patterns of %s were reordered to compare them "+
+						"all: where two overlap, a different one may now match first", quoted(first.key))})
 				return
 			}
 			if second := old[place]; overlap(first.pieces, second.pieces) {
 				s.changes = append(s.changes, Change{RuleID: first.id(domain), Kind: Changed,
-					Detail: "is now found before " + first.parent.exact[Entry{second.key, second.value}].id(domain)})
+					Detail: "is now matched before " + first.parent.exact[Entry{second.key, second.value}].id(domain)})
 			}
 		}
 		later = slices.Insert(later, i, was)

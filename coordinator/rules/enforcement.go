@@ -69,10 +69,10 @@ func (l *Limit) obstacleTo(e Enforcement) string {
 	case e != EnforcementLocalFirst:
 		return ""
 	case l.windowed():
-		return "with `algorithm: " + l.Algorithm.String() + "`: a window has no refill that could repay an excess; " +
-			"write `algorithm: token_bucket`, or a window for each region and a bucket for all: " + l.windowWithBucket()
+		return "with `algorithm: " + l.Algorithm.String() + "`: a window has no refill to repay an excess; " +
+			"use `algorithm: token_bucket`, or a per-region window plus a global bucket: " + l.windowWithBucket()
 	case l.Shape:
-		return "with `shape: true`: each region would send at the whole pace; write strict or per_region"
+		return "with `shape: true`: each region would send at the full rate; use strict or per_region"
 	}
 	return ""
 }
@@ -93,12 +93,12 @@ func (l *Limit) refuseLeaseKeys(q strictyaml.Fields) {
 	const why = "each region has the whole limit, and no lease"
 	for _, key := range leaseKeys {
 		if f := q.Get(key); f.Exists() {
-			f.KeyProblem("%s has no meaning with `enforcement: %s`: %s; leave it out, or write `enforcement: strict`",
+			f.KeyProblem("%s cannot be used with `enforcement: %s`: %s; remove it, or set `enforcement: strict`",
 				f, l.Enforcement, why)
 		}
 	}
 	if l.OnDisconnect == OnDisconnectHold {
-		q.Get("on_disconnect").Problem("`on_disconnect: hold` has no meaning with `enforcement: %s`: %s; leave it out",
+		q.Get("on_disconnect").Problem("`on_disconnect: hold` cannot be used with `enforcement: %s`: %s; remove it",
 			l.Enforcement, why)
 	}
 }

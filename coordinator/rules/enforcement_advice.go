@@ -35,7 +35,7 @@ func (s *Set) enforcementDoubts() (all Problems) {
 		}
 		if obstacle := l.obstacleTo(r.enforcement); obstacle != "" {
 			text := fmt.Sprintf("%s stays strict, because the document's `enforcement: %s` does not work %s. "+
-				"To keep it strict, write `enforcement: strict` in its `quota`", quoted(limitID(r, *l)), r.enforcement, obstacle)
+				"To keep it strict, set `enforcement: strict` in its `quota`", quoted(limitID(r, *l)), r.enforcement, obstacle)
 			all = append(all, Problem{File: r.File, Line: r.Line, Message: text})
 		}
 	}
@@ -54,7 +54,7 @@ func (s *Set) strictBudgetDoubts() (all Problems) {
 				continue
 			}
 			text := fmt.Sprintf("%s stays strict, because the document's `enforcement: local_first` does not apply to "+
-				"budgets: a partitioned region can deny customers who have quota left. In its `quota`, write %s, "+
+				"budgets: a partitioned region can deny customers who have quota left. In its `quota`, set %s, "+
 				"or `enforcement: strict` to keep it strict", quoted(limitID(r, *l)), l.localFirstBudgetAdvice())
 			all = append(all, Problem{File: r.File, Line: r.Line, Message: text})
 		}

@@ -56,7 +56,7 @@ func TestLimitsThatAreStrictOnPurposeGetNoWarning(t *testing.T) {
 }
 
 func TestABudgetThatStaysStrictGetsAWarningWhoseAdviceSilencesIt(t *testing.T) {
-	advice := regexp.MustCompile("stays strict.* write `(.*?)`, or `(.*?)`")
+	advice := regexp.MustCompile("stays strict.* set `(.*?)`, or `(.*?)`")
 	adviceFor := func(document, limit string) []string {
 		for _, warning := range ruleUnder(t, document, limit).Doubts() {
 			if found := advice.FindStringSubmatch(warning.Message); found != nil {

@@ -49,7 +49,7 @@ func (s *Set) Explain(domain string, entries []Entry) (*Rule, []string) {
 		t.say("rule %s: %s", quoted(n.rule.ID), n.rule.facts().summary())
 		rule := n.rule.withDigests(entries)
 		if own := s.single[n.rule][string(appendEntries(nil, domain, entries, rule.encodings))]; own != nil {
-			t.say("the key has a temporary limit or an own rate: %s", own.facts().summary())
+			t.say("the key has a temporary limit or a custom rate limit: %s", own.facts().summary())
 			rule = own.withDigests(entries)
 		}
 		return rule, t
@@ -74,7 +74,8 @@ func (s *Set) ExplainAnyOrder(domain string, entries []Entry) (*Rule, []string) 
 		for i, e := range entries {
 			keys[i] = quoted(e.Key)
 		}
-		t = append([]string{"the rule takes the keys in the order " + strings.Join(keys, ", ") + "; Envoy must send them in this order"}, t...)
+		t = append([]string{"the rule expects the keys in the order " + strings.Join(keys, ", ") +
+			"; Envoy must send them in this order"}, t...)
 	}
 	return rule, t
 }
@@ -87,9 +88,9 @@ func (s *Set) ExplainOverride(domain string, entries []Entry, o Override) (rule 
 	switch {
 	case o.IsZero() || !s.HasDomain(domain) || len(entries) == 0:
 	case limit != nil && matched != nil:
-		line = fmt.Sprintf("the request's own limit takes the place of the rule's: %s", limit)
+		line = fmt.Sprintf("the request's own limit replaces the rule's: %s", limit)
 	case limit != nil:
-		line = fmt.Sprintf("no rule matches, so the request's own limit counts: %s", limit)
+		line = fmt.Sprintf("no rule matches, so the request's own limit applies: %s", limit)
 	case matched != nil:
 		line = fmt.Sprintf("the request's own limit is ignored: the rule %s has `allow_override: false`", quoted(matched.ID))
 	default:
@@ -121,7 +122,7 @@ func (root *node) shownEntries(entries []Entry) []string {
 func (t *trace) hit(at, found *node, e Entry, shown string) {
 	where := fmt.Sprintf("%s:%d", found.file, found.line)
 	if found.caseless {
-		where = "without case and surrounding space, " + where
+		where = "ignoring case and surrounding whitespace, " + where
 	}
 	switch {
 	case found.value == "":
@@ -132,16 +133,16 @@ func (t *trace) hit(at, found *node, e Entry, shown string) {
 			}
 		}
 		if len(passed) > 0 {
-			t.say("entry %s: no value or pattern fits%s; key only, %s", shown, listed("", passed), where)
+			t.say("entry %s: no value or pattern matches%s; key only, %s", shown, listed("", passed), where)
 			return
 		}
 		t.say("entry %s: key only, %s", shown, where)
 	case found.value == e.Value:
 		t.say("entry %s: exact value, %s", shown, where)
 	case found.ranged:
-		t.say("entry %s: the smallest range that has the address, %s", shown, where)
+		t.say("entry %s: the smallest range that contains the address, %s", shown, where)
 	default:
-		t.say("entry %s: first pattern that fits is %s, %s", shown, quoted(found.value), where)
+		t.say("entry %s: first matching pattern is %s, %s", shown, quoted(found.value), where)
 	}
 }
 
@@ -163,7 +164,7 @@ func (t *trace) miss(at *node, e Entry, shown string, depth int) {
 	case len(at.children) == 0:
 		t.say("entry %s: the domain has no descriptors", shown)
 	case len(values) > 0:
-		t.say("entry %s: %s wants another value%s", shown, what, listed("", values))
+		t.say("entry %s: %s expects a different value%s", shown, what, listed("", values))
 	default:
 		t.say("entry %s: %s has no descriptor with the key %s, only with %s%s", shown, what, quoted(e.Key), keysOf(at), didYouMean(e.Key, at.keys()))
 	}
@@ -186,7 +187,8 @@ func (t *trace) backtrack(root *node, entries []Entry, shown []string, failed in
 				}
 			}
 			if m != nil && m.rule != nil {
-				t.say("rule %s would have matched, but entry %s is taken by %s, and the lookup does not go back", quoted(m.rule.ID), shown[i], quoted(taken.label()))
+				t.say("rule %s would have matched, but entry %s is taken by %s, and the lookup does not backtrack",
+					quoted(m.rule.ID), shown[i], quoted(taken.label()))
 				return
 			}
 		}

@@ -46,9 +46,11 @@ func (b *builder) quota(f field, l *Limit) strictyaml.Fields {
 	switch algorithm := q.Get("algorithm"); {
 	case !l.Shape || l.Algorithm == LeakyBucket:
 	case !algorithm.Exists():
-		q.Get("shape").Problem("`shape` needs `algorithm: leaky_bucket` beside it; without one the algorithm is token_bucket, which lets a burst through at once")
+		q.Get("shape").Problem("`shape` requires `algorithm: leaky_bucket`; the default algorithm is token_bucket, " +
+			"which lets a burst through at once")
 	case slices.Contains(algorithmNames, algorithm.Value.Value): // a misspelt one is reported already
-		q.Get("shape").Problem("`shape` needs `algorithm: leaky_bucket`; %s has no queue to delay requests in", quoted(l.Algorithm.String()))
+		q.Get("shape").Problem("`shape` requires `algorithm: leaky_bucket`; %s has no queue to delay requests in",
+			quoted(l.Algorithm.String()))
 	}
 	return q
 }
@@ -78,7 +80,7 @@ func millionths(f field) int64 {
 	decimals = strings.TrimRight(decimals, "0")
 	number := (tag == "!!float" || tag == "!!int") && fraction.MatchString(n.Value)
 	if number && len(decimals) > 6 {
-		f.Problem("%s is %s; at most 6 decimals count", f, quoted(n.Value))
+		f.Problem("%s is %s; at most 6 decimal places are allowed", f, quoted(n.Value))
 		return 0
 	}
 	if number {
@@ -98,7 +100,7 @@ func coldStartWait(f field) time.Duration {
 	d, err := time.ParseDuration(f.Value.Value)
 	switch {
 	case err != nil || f.Value.Kind != yaml.ScalarNode:
-		f.Want("a duration with its unit like 250ms")
+		f.Want("a duration with a unit, like 250ms")
 	case d < 0 || d > MaxColdStartWait:
 		f.Problem("%s must be from 0s to %v, not %s", f, MaxColdStartWait, quoted(f.Value.Value))
 	}
@@ -112,7 +114,7 @@ func weights(f field) map[string]int64 {
 	for _, f := range f.Mapping() {
 		switch {
 		case f.KeyNode.ShortTag() != "!!str":
-			f.KeyProblem("the key %s is not text; put it in quotes", quoted(f.Key))
+			f.KeyProblem("the key %s is not a string; put it in quotes", quoted(f.Key))
 			continue
 		case f.Key == "":
 			f.KeyProblem("`weights` has an empty region name")
@@ -190,6 +192,6 @@ func datum(f field) any {
 			return v
 		}
 	}
-	f.Problem("%s cannot be written as JSON; put it in quotes to make it text", strictyaml.Describe(n))
+	f.Problem("%s cannot be written as JSON; put it in quotes to make it a string", strictyaml.Describe(n))
 	return nil
 }

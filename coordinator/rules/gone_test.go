@@ -75,7 +75,7 @@ descriptors:
 	for _, d := range set.Doubts() {
 		have = append(have, d.String())
 	}
-	for i, want := range []string{"7: `shadow_mode` and `quota_mode` count only beside a limit", "replaces `hour`, which is one of several limits", "replaces `iq`, and no rule of this domain has that name"} {
+	for i, want := range []string{"7: `shadow_mode` and `quota_mode` have no effect on a descriptor without a limit", "replaces `hour`, which is one of several limits", "replaces `iq`, and no rule of this domain has that name"} {
 		if len(have) != 3 || !strings.Contains(have[i], want) {
 			t.Fatalf("have %q, want %q", have, want)
 		}
@@ -86,7 +86,8 @@ func TestUnitsStay(t *testing.T) {
 	limit := func(quota string) *Set {
 		return load(t, "domain: a\ndescriptors: [{key: team, rate_limits: [{name: m, unit: month, requests_per_unit: 9, quota: {algorithm: fixed_window"+quota+"}}]}]\n")
 	}
-	if err := SameUnits(limit(""), limit(", hits_per_request: 1000")); !errors.Is(err, ErrUnits) || !strings.Contains(err.Error(), "a/team (m) had 1 and has 1000") {
+	if err := SameUnits(limit(""), limit(", hits_per_request: 1000")); !errors.Is(err, ErrUnits) ||
+		!strings.Contains(err.Error(), "a/team (m) changed from 1 to 1000") {
 		t.Errorf("another unit: have %v", err)
 	}
 	if err := SameUnits(limit(""), limit(", hits_per_request: 1")); err != nil {

@@ -105,7 +105,7 @@ func (b *builder) ignoreCase(n *node, domain string, f, value field) {
 	n.caseless = true
 	n.asksCaseless = asks
 	if f.Exists() && !asks {
-		f.Problem("`ignore_case` is true for %s %s, and that holds in the whole domain; give one of them another key",
+		f.Problem("`ignore_case` is true for %s %s, which applies to the whole domain; rename one of the keys",
 			quoted(n.key), b.place(first))
 	}
 	if n.value == "" {
@@ -114,9 +114,9 @@ func (b *builder) ignoreCase(n *node, domain string, f, value field) {
 	spelled, ok := caseless.Pattern(n.value)
 	switch {
 	case !ok:
-		value.Problem("`value` has a character that `ignore_case` reads as `*`; write `*` for a pattern")
+		value.Problem("`value` has a character that `ignore_case` reads as `*`; use `*` for a pattern")
 	case spelled == "":
-		value.Problem("`value` has only space, which `ignore_case` removes; leave it out to match all values")
+		value.Problem("`value` contains only whitespace, which `ignore_case` removes; omit it to match all values")
 	default:
 		n.value = spelled
 	}
@@ -142,8 +142,8 @@ func (b *builder) doubtCaseless(domain string, n *node) {
 			continue
 		}
 		first := b.set.caseless[domain][c.key]
-		b.doubt(c, "%s ignores case here too, because it does at %s:%d. If that is meant, write `ignore_case: true` "+
-			"here; otherwise give one of them another key", quoted(c.key), first.file, first.line)
+		b.doubt(c, "%s ignores case here too, because it does at %s:%d. If that is intended, set `ignore_case: true` "+
+			"here; otherwise rename one of the keys", quoted(c.key), first.file, first.line)
 	}
 }
 

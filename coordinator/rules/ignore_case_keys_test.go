@@ -96,9 +96,9 @@ func TestOnlyAValueThatChangesCostsMemory(t *testing.T) {
 func TestMistakesWithIgnoreCase(t *testing.T) {
 	for descriptor, want := range map[string]string{
 		"{key: login, value: root@example.COM}": "appears twice",
-		"{key: login, value: ' '}":              "has only space",
+		"{key: login, value: ' '}":              "contains only whitespace",
 		"{key: login, value: a＊}":               "reads as `*`",
-		"{key: user, ignore_case: false}":       "holds in the whole domain",
+		"{key: user, ignore_case: false}":       "which applies to the whole domain",
 	} {
 		_, err := Parse([]quota.Source{{Name: "a.yaml", Text: caselessRules + "  - " + descriptor}})
 		if err == nil || !strings.Contains(err.Error(), want) {

@@ -39,7 +39,12 @@ func (in Input) Parse(sources []quota.Source) (set *Set, stored []quota.Source, 
 	// YAML has more forms than withKeys knows.
 	b = &builder{anywhere: true, outer: in.Dialect, mergeDomains: in.MergeDomains}
 	if again, err := b.read(stored); err != nil || len(b.implied) > 0 || len(Diff(set, again)) > 0 {
-		return nil, nil, Problems{{Message: "the " + last.key + " cannot be added to these documents as they are written; write `" + last.key + ": " + last.value + "` beside each `domain`"}}
+		return nil, nil, Problems{
+			{
+				Message: "the " + last.key + " cannot be added to these documents automatically; add `" + last.key + ": " +
+					last.value + "` next to each `domain`",
+			},
+		}
 	}
 	return set, stored, nil
 }

@@ -30,7 +30,7 @@ const (
 
 func (n notation) String() string {
 	return [...]string{
-		"text", "a variable that nothing has expanded", "a text with a space at its end or an invisible character",
+		"text", "an unexpanded variable", "a string with surrounding whitespace or an invisible character",
 		"a range of addresses", "a range of numbers", "a route template", "a regular expression", "a list", "a negation",
 	}[n]
 }

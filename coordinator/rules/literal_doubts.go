@@ -34,11 +34,11 @@ func (n *node) literalDoubt() string {
 		return ""
 	}
 	if network, ok := normal.ParseNetwork(n.value); ok && n.key == "remote_address" && !network.IsSingleIP() {
-		return fmt.Sprintf("Envoy sends single addresses as `remote_address`, and none equals %s; write `range: %s`, "+
+		return fmt.Sprintf("Envoy sends single addresses as `remote_address`, and none equals %s; use `range: %s`, "+
 			"with `share_threshold: true` if they all share one count", quoted(n.value), network)
 	}
 	if sent := withPrefixLength(Entry{n.key, n.value}); sent.Value != n.value {
-		return fmt.Sprintf("Envoy sends `%s` with a prefix length, and never as %s; write `value: %s`",
+		return fmt.Sprintf("Envoy sends `%s` with a prefix length, and never as %s; use `value: %s`",
 			n.key, quoted(n.value), sent.Value)
 	}
 	look, subject := lookOf(n.key, n.value), quoted(n.value)
@@ -48,25 +48,25 @@ func (n *node) literalDoubt() string {
 	if n.hash && look.notation != unexpanded { // it may be a secret
 		look.meant, subject = nil, "the value"
 	}
-	return fmt.Sprintf("%s looks like %s, but is compared as text; %s", subject, look.notation, look.adviceForRule())
+	return fmt.Sprintf("%s looks like %s, but is matched literally; %s", subject, look.notation, look.adviceForRule())
 }
 
-const expandIt = "write what it stands for, or fill it in first, for example with envsubst"
+const expandIt = "replace it with its value, or expand it first, for example with envsubst"
 
 func (l lookalike) adviceForRule() string {
 	switch {
 	case l.notation == unexpanded:
 		return expandIt
 	case l.notation == negation:
-		return "leave out `value`, and exempt the exception by a descriptor of its own with `unlimited: true`"
+		return "omit `value`, and add a separate descriptor with `unlimited: true` for the exception"
 	case l.notation == addressSpan && len(l.meant) > 0:
-		return "write " + descriptorsWith("range", l.meant)
+		return "use " + descriptorsWith("range", l.meant)
 	case len(l.meant) > 0:
-		return "write " + descriptorsWith("value", l.meant) + l.aboutCounts()
+		return "use " + descriptorsWith("value", l.meant) + l.aboutCounts()
 	case l.notation == strayCharacter:
 		return "remove it"
 	}
-	return "write one descriptor for each value, or a pattern with `*`"
+	return "use one descriptor for each value, or a pattern with `*`"
 }
 
 // aboutCounts says how a pattern counts: who writes a route mostly wants one count for it.

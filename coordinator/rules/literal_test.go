@@ -19,7 +19,7 @@ func setWith(t testing.TB, descriptors string) *Set {
 
 func TestAValueThatMatchesNothingGetsAWarning(t *testing.T) {
 	for entry, want := range map[string]string{
-		`path=/v2/.*`:                       "a regular expression, but is compared as text; write `value: \"/v2/*\"`",
+		`path=/v2/.*`:                       "a regular expression, but is matched literally; use `value: \"/v2/*\"`",
 		`path=/v2.*`:                        `"/v2*"`,
 		`path=^/sign-?in$`:                  `"/signin", "/sign-in"`,
 		`path=/orders/\d+/items`:            `"/orders/*/items"`,
@@ -28,10 +28,10 @@ func TestAValueThatMatchesNothingGetsAWarning(t *testing.T) {
 		`agent=(?i).*crawler.*`:             `"*crawler*"`,
 		`host=.+\.shop\.test`:               `"*.shop.test"`,
 		`path=^/broken(`:                    "or a pattern with `*`",
-		`path=/orders/{order_id}/pay`:       "a route template, but is compared as text; write `value: \"/orders/*/pay\"`",
+		`path=/orders/{order_id}/pay`:       "a route template, but is matched literally; use `value: \"/orders/*/pay\"`",
 		`path=/orders/{id:[0-9]{4}}`:        `"/orders/*"`,
 		`path=/a/:team/b/<int:id>/[...all]`: `"/a/*/b/*/*"`,
-		`method=PATCH, DELETE`:              "as text; write one descriptor for each `value`: \"PATCH\"",
+		`method=PATCH, DELETE`:              "literally; use one descriptor for each `value`: \"PATCH\"",
 		`method=GET|HEAD`:                   `"GET", "HEAD"`,
 		`method=GET HEAD`:                   `"GET", "HEAD"`,
 		`plan=["gold", "team"]`:             `"gold", "team"`,
@@ -85,17 +85,17 @@ func TestABlockThatDeniesNothingGetsAWarning(t *testing.T) {
 	set := setWith(t, "- {key: ip}\n- {key: plan, descriptors: [{key: user}]}")
 	for blocks, want := range map[string]string{
 		"user=a plan=b; ip=198.51.0.0/16; ip=2001:db8::1": "",
-		"ip=10.3.3.3; ip=fd00::/8; ip=172.16.0.0/12":      `proxies may have: "fd00::/8", "172.16.0.0/12", "10.3.3.3".`,
-		"ip=::ffff:192.168.1.0/120":                       `proxies may have: "192.168.1.0/24".`,
-		"ip=127.0.0.0/8; ip=::1":                          `check may have: "127.0.0.0/8", "::1".`,
+		"ip=10.3.3.3; ip=fd00::/8; ip=172.16.0.0/12":      `proxies may use: "fd00::/8", "172.16.0.0/12", "10.3.3.3".`,
+		"ip=::ffff:192.168.1.0/120":                       `proxies may use: "192.168.1.0/24".`,
+		"ip=127.0.0.0/8; ip=::1":                          `check may use: "127.0.0.0/8", "::1".`,
 		"ip=0.0.0.0/0; ip=198.51.100.9/2; ip=2000::/3":    `wide networks: "0.0.0.0/0", "192.0.0.0/2", "2000::/3".`,
 		"user=a; usr=b; usr=c":                            "has the key `usr`",
 		"user=a ip=192.0.2.1":                             `the keys "user", "ip" together`,
-		"ip=10.0.0.256; ip=nobody":                        "`10.0.0.256` is no address",
+		"ip=10.0.0.256; ip=nobody":                        "`10.0.0.256` is not an IP address",
 		"ip=10.0.0.4-7":                                   `block "10.0.0.4/30"`,
 		"user=a,b":                                        `block "a", "b"`,
 		"user=${NAME}":                                    "envsubst",
-		"user=bot-*":                                      "no pattern",
+		"user=bot-*":                                      "not a wildcard",
 	} {
 		var all [][]Entry
 		for block := range strings.SplitSeq(blocks, "; ") {

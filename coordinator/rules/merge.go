@@ -133,7 +133,7 @@ type head struct {
 
 func headOf(text string) (h head, err error) {
 	if err := yaml.Unmarshal([]byte(text), &h); err != nil {
-		return h, fmt.Errorf("a document cannot be read without the others of its file: %w", err)
+		return h, fmt.Errorf("a document cannot be read without the rest of its file: %w", err)
 	}
 	return h, nil
 }

@@ -67,7 +67,7 @@ func TestMerge(t *testing.T) {
 func TestMergeRefusesWhatItCannotDivide(t *testing.T) {
 	current := []quota.Source{{Name: "all.yaml", Text: "domain: &name api\n---\ndomain: shop\ndescriptors: [{key: *name}]\n"}}
 	_, err := Merge(current, []quota.Source{{Name: "a.yaml", Text: "domain: api"}})
-	if err == nil || !strings.Contains(err.Error(), "all.yaml: a document cannot be read without the others") {
+	if err == nil || !strings.Contains(err.Error(), "all.yaml: a document cannot be read without the rest") {
 		t.Errorf("have %v", err)
 	}
 }

@@ -41,7 +41,7 @@ func ruleSets(doc field) []field {
 		if key := content[i]; seen[keyName(key)] && seen["domain"] && seen["descriptors"] {
 			second := doc
 			second.Value = key
-			second.Problem("another rule set begins here; put a line `---` before line %d", key.Line)
+			second.Problem("another rule set begins here; add a `---` line before line %d", key.Line)
 			sets, from, seen = append(sets, withContent(doc, content[from:i])), i, map[string]bool{}
 		}
 		seen[keyName(content[i])] = true
@@ -76,15 +76,16 @@ func reportForeign(doc field) (foreign bool) {
 		return false
 	}
 	if kind := keyed(n, "kind"); kind != nil && keyed(n, "apiVersion") != nil {
-		doc.Problem("this is a Kubernetes %s, not a rule document; rules begin with `domain`, also in the `data` of a ConfigMap", quoted(kind.Value))
+		doc.Problem("this is a Kubernetes %s, not a rule document; rules begin with `domain`, "+
+			"even in the `data` of a ConfigMap", quoted(kind.Value))
 		return true
 	}
 	path, line := nestedRules(n, 0)
 	if path == nil {
 		return false
 	}
-	doc.Problem("this is no rule document, but has one below %s on line %d, as the values of a Helm chart do; "+
-		"put that into a file of its own, or give the ConfigMap that `helm template` prints", quoted(strings.Join(path, ".")), line)
+	doc.Problem("this is not a rule document, but it contains one under %s on line %d, like a Helm values file; "+
+		"move that to its own file, or pass the ConfigMap that `helm template` prints", quoted(strings.Join(path, ".")), line)
 	return true
 }
 

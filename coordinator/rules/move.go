@@ -189,8 +189,7 @@ func (b *builder) was(f field, l *Limit) {
 		return
 	}
 	if !l.IsBudget() {
-		f.KeyProblem("`was` works only for a limit by the day or longer, without `shape` and `on_disconnect: hold`; " +
-			"leave it out")
+		f.KeyProblem("`was` requires a period of a day or longer, without `shape` or `on_disconnect: hold`; remove it")
 		return
 	}
 	l.was, l.renamed = f.Text()
@@ -202,8 +201,8 @@ func checkFormerNames(r *Rule, limits field) {
 	for _, l := range all {
 		keeps := func(o *Limit) bool { return o != l && o.Counter == "" && o.Name == l.was }
 		if l.renamed && slices.ContainsFunc(all, keeps) {
-			limits.Problem("the limit %s was called %s, but another limit has that name now, and so its accounts; "+
-				"give the other one a new name", quoted(l.Name), quoted(l.was))
+			limits.Problem("the limit %s was named %s, but another limit now has that name and its accounts; "+
+				"rename the other limit", quoted(l.Name), quoted(l.was))
 		}
 	}
 }

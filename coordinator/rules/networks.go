@@ -24,13 +24,14 @@ func (b *builder) addressRange(n *node, f, value field) bool {
 	first, _ := normal.ParseNetwork(address)
 	switch {
 	case value.Exists():
-		f.KeyProblem("`range` and `value` exclude each other; leave one of them out")
+		f.KeyProblem("`range` and `value` are mutually exclusive; remove one of them")
 	case !ok:
 		f.Want("a network like 10.9.0.0/16 or 2001:db8::/32")
 	case first.Addr().Is4() != network.Addr().Is4():
-		f.Problem("`range` is %s, whose clients count by their IPv4 addresses; write it as an IPv4 network", quoted(text))
+		f.Problem("`range` is %s, whose clients are identified by their IPv4 addresses; write it as an IPv4 network",
+			quoted(text))
 	case first.Addr() != network.Addr():
-		f.Problem("`range` is %s, which has bits after the prefix; the network is %s", quoted(text), network)
+		f.Problem("`range` is %s, which has host bits set; the network is %s", quoted(text), network)
 	default:
 		n.value, n.ranged = "*"+inRange+network.String(), true
 		n.parent.hasRanges, b.set.ranges = true, true
@@ -135,7 +136,8 @@ func (b *builder) doubtNeighbours(n *node) {
 		if other := first[client]; other == nil {
 			first[client] = c
 		} else if other.rule.facts().summary() != c.rule.facts().summary() {
-			b.doubt(c, "%s and %s are one client to `client:ip`, %s, and only the rule of the lower address applies to it. To tell them apart, give the agents `ipv6_prefix_length: 128`",
+			b.doubt(c, "%s and %s are one client to `client:ip`, %s, and only the rule of the lower address "+
+				"applies to it. To tell them apart, configure the agents with `ipv6_prefix_length: 128`",
 				quoted(other.value), quoted(c.value), client.Value)
 		}
 	}

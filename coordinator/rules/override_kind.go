@@ -52,7 +52,9 @@ func (o Override) ExplainKept(r *Rule, cluster quota.ClusterVersion) (lines []st
 	if len(kept) == 0 {
 		return nil
 	}
-	return []string{fmt.Sprintf("it replaces only its own kind, so this still counts: %s", strings.Join(kept, "; "))}
+	return []string{
+		fmt.Sprintf("it replaces only limits of the same kind, so this still applies: %s", strings.Join(kept, "; ")),
+	}
 }
 
 // KeepingLimits returns the IDs of the rules that take an override like o, and keep a limit beside it.

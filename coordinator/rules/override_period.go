@@ -14,7 +14,8 @@ func (o Override) Times(n uint32) (Override, error) {
 		return o, nil
 	}
 	if most := quota.MicrosOf(MaxPeriod) / o.per; quota.Micros(n) > most {
-		return Override{}, fmt.Errorf("%w: unit_multiplier %d: give at most %d, because a period ends after 10 years", ErrOverride, n, most)
+		return Override{},
+			fmt.Errorf("%w: unit_multiplier %d: use at most %d, because a period cannot exceed 10 years", ErrOverride, n, most)
 	}
 	return Override{o.requests, o.per * quota.Micros(n)}, nil
 }
@@ -24,7 +25,8 @@ func (o Override) Check(cluster quota.ClusterVersion) error {
 	if overridesHaveMultipliers(cluster) || o.IsZero() || o.unit() != UnitUnknown {
 		return nil
 	}
-	return fmt.Errorf("%w: %s: a period of several units needs cluster version %d; give one unit, or run `quoratectl cluster upgrade`", ErrOverride, o, quota.CustomerVersion)
+	return fmt.Errorf("%w: %s: a period of several units needs cluster version %d; use a single unit, "+
+		"or run `quoratectl cluster upgrade`", ErrOverride, o, quota.CustomerVersion)
 }
 
 // units returns the period in the longest unit that divides it. Keys have only its length, so it must not depend on how it was

@@ -37,13 +37,13 @@ func (r *Rule) ParseRate(descriptor, text string) (quota.KeyLimit, error) {
 	}
 	switch {
 	case len(rates) == 0:
-		err = fmt.Errorf("the rule %s has no rate that %s could replace; give it one, or set `limit` for a budget",
+		err = fmt.Errorf("the rule %s has no rate limit that %s could replace; add one, or set `limit` for a budget",
 			quoted(r.ID), quoted(text))
 	case len(found) == 0:
-		err = fmt.Errorf("the rule %s has no rate with the period of %s; give the period of %s",
+		err = fmt.Errorf("the rule %s has no rate limit with the period of %s; use the period of %s",
 			quoted(r.ID), quoted(text), strings.Join(rates, " or "))
 	case len(found) > 1:
-		err = fmt.Errorf("the rule %s has several rates with the period of %s; give this customer a rule instead",
+		err = fmt.Errorf("the rule %s has several rate limits with the period of %s; give this customer a rule instead",
 			quoted(r.ID), quoted(text))
 	default:
 		return found[0], nil

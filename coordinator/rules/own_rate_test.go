@@ -53,7 +53,7 @@ func TestParseRate(t *testing.T) {
 	rule := parseSoldRules(t).Match("api", []Entry{{"plan", "pro"}, {"token", "t"}})
 	for text, want := range map[string]string{
 		"5000/minute": "5000/minute", "5_000 per 60s": "5000/minute", "5000": "has no period",
-		"5/second": "give the period of 600 per minute", "5/month": "give the period of 600 per minute",
+		"5/second": "use the period of 600 per minute", "5/month": "use the period of 600 per minute",
 	} {
 		kl, err := rule.ParseRate("api|x", text)
 		have := RateText(kl)

@@ -301,11 +301,11 @@ func TestWhatIsTooMuchIsRefused(t *testing.T) {
 	}
 	load(t, nested(MaxDepth))
 	for _, tt := range []struct{ reason, text, want string }{
-		{"more than the log wants to carry", "domain: d\n#" + strings.Repeat("x", MaxBytes), "larger than 4 MiB"},
+		{"more than the log wants to carry", "domain: d\n#" + strings.Repeat("x", MaxBytes), "over 4 MiB"},
 		{"descriptors nested too deep", nested(MaxDepth + 1), "nested deeper than 32"},
 		{"metadata nested too deep", "domain: d\ndescriptors: [{key: k, metadata: {a: " + strings.Repeat("[", 100) + strings.Repeat("]", 100) + "}}]", "nested deeper than 32"},
 		{"nested deeper than the YAML parser goes", "domain: " + strings.Repeat("[", 1<<20), "not valid YAML"},
-		{"a few aliases that expand to 10^21 values", laughs, "aliases of this file expand"},
+		{"a few aliases that expand to 10^21 values", laughs, "aliases in this file expand"},
 		{"more limits than a request should pay for", many + "]}]", "at most 16"},
 		{"bytes that are no UTF-8", "domain: d\n# ok\n  # é\xff", "rules.yaml:3:6: the text is not valid UTF-8"},
 		{"UTF-16", "\xff\xfed\x00", "not valid UTF-8"},
@@ -317,10 +317,12 @@ func TestWhatIsTooMuchIsRefused(t *testing.T) {
 		}
 	}
 	half := strings.Repeat("#", MaxBytes/2) + "\n"
-	if _, err := Parse([]quota.Source{{Name: "a", Text: half}, {Name: "b", Text: half}}); err == nil || !strings.HasPrefix(err.Error(), "b: with this document") {
+	if _, err := Parse([]quota.Source{{Name: "a", Text: half}, {Name: "b", Text: half}}); err == nil ||
+		!strings.HasPrefix(err.Error(), "b: this document") {
 		t.Errorf("two halves and a bit: have %v, want an error about b", err)
 	}
-	if _, err := Parse([]quota.Source{{Name: "a", Text: "domain: a"}, {Name: "a", Text: "domain: b"}}); err == nil || !strings.Contains(err.Error(), "two documents are called") {
+	if _, err := Parse([]quota.Source{{Name: "a", Text: "domain: a"}, {Name: "a", Text: "domain: b"}}); err == nil ||
+		!strings.Contains(err.Error(), "two documents are named") {
 		t.Errorf("two documents of one name: have %v", err)
 	}
 }

@@ -26,7 +26,7 @@ func (b *builder) root(own *node, domain field, part bool) *node {
 	if !part {
 		if first := b.whole[own.key]; first != nil {
 			domain.Problem("the domain %s is already defined %s; put its descriptors into one document, or merge them: "+
-				"write `merge: true` beside `domain`, or give --merge-domains", quoted(own.key), b.place(first))
+				"set `merge: true` next to `domain`, or pass --merge-domains", quoted(own.key), b.place(first))
 			return own
 		}
 		b.whole[own.key] = own

@@ -32,20 +32,28 @@ const (
 	valueBytes = 16
 )
 
-const fewerRules = "Let a key without value, or a pattern, stand for many values, and let requests name a plan or bring their limit"
+const fewerRules = "Match many values with a pattern or a key without a value, " +
+	"and have requests specify a plan or a limit override"
 
 var bounds = [measures]struct {
 	most    int
 	refusal string
 }{
 	separators: {strictyaml.MaxSeparators, "with this file the rules have more than 500,000 list items and keys, counted by their commas, colons, dashes and brackets; " +
-		"that is room for the 20,000 limits that rules can have. " + fewerRules},
-	expandedBytes:   {32 << 20, "with this document the rules are larger than 32 MiB when their aliases are written out. Use fewer aliases, or shorten what they stand for"},
-	descriptorCount: {50_000, "the rules have more than 50,000 domains and descriptors from here on. " + fewerRules},
-	limitCount:      {20_000, "the rules have more than 20,000 limits from here on. " + fewerRules},
-	idBytes:         {16 << 20, "from here on the full names of all descriptors and limits, each with its domain and the descriptors above it, have more than 16 MiB. Shorten domains, keys and values, or nest less"},
-	patternPairs: {2000 * 2000, "too many patterns are alike here. A pattern is found by its rarest part between stars; 2,000 patterns can share that part, " +
-		"or 200 in each of 100 groups. Give each pattern a part of its own, or split the value into nested descriptors"},
+		"that is enough for the maximum of 20,000 limits. " + fewerRules},
+	expandedBytes: {
+		32 << 20, "with this document the rules are larger than 32 MiB when their aliases are expanded. " +
+			"Use fewer aliases, or shorten what they refer to",
+	},
+	descriptorCount: {50_000, "the rules have more than 50,000 domains and descriptors at this point. " + fewerRules},
+	limitCount:      {20_000, "the rules have more than 20,000 limits at this point. " + fewerRules},
+	idBytes: {
+		16 << 20, "at this point the fully qualified names of all descriptors and limits total more than 16 MiB. " +
+			"Shorten domains, keys and values, or reduce nesting",
+	},
+	patternPairs: {2000 * 2000, "too many similar patterns. A pattern is indexed by its rarest part between " +
+		"wildcards; 2,000 patterns can share that part, " +
+		"or 200 in each of 100 groups. Give each pattern a unique part, or split the value into nested descriptors"},
 }
 
 // size has every measure of a set.
@@ -125,7 +133,8 @@ func tooLong(what, name string, most int) string {
 	if len(name) <= most {
 		return ""
 	}
-	return fmt.Sprintf("the %s %s has %d bytes, and can have at most %d; shorten it", what, quoted(name), len(name), most)
+	return fmt.Sprintf("the %s %s is %d bytes long, but the maximum is %d; shorten it", what, quoted(name), len(name),
+		most)
 }
 
 // longNames returns the problems of the domain of a root, or of the key and value of a descriptor.
@@ -139,7 +148,8 @@ func (n *node) longNames() (problems Problems) {
 	}
 	if len(n.value) > maxRuleValue { // it is not quoted, because it may be a secret
 		problems = append(problems, Problem{File: n.file, Line: n.line, Message: fmt.Sprintf(
-			"the value of %s has %d bytes, and can have at most %d; write a part of it as a pattern with `*`", quoted(n.key), len(n.value), maxRuleValue)})
+			"the value of %s is %d bytes long, but the maximum is %d; replace part of it with `*`", quoted(n.key),
+			len(n.value), maxRuleValue)})
 	}
 	return problems
 }

@@ -49,7 +49,10 @@ func TestPastABoundComesARefusalWithItsNumber(t *testing.T) {
 		want    string
 		mostMiB uint64
 	}{
-		{"a long domain above many rules", oneFile("domain: " + long + "\ndescriptors:\n" + numbered(3000, "- {key: k%d, rate_limit: "+oneAnHour+"}")), "has 200000 bytes, and can have at most 1024", 150},
+		{
+			"a long domain above many rules", oneFile("domain: " + long + "\ndescriptors:\n" +
+				numbered(3000, "- {key: k%d, rate_limit: "+oneAnHour+"}")), "is 200000 bytes long, but the maximum is 1024", 150,
+		},
 		{"aliases of a long key", oneFile("domain: d\ndescriptors:\n- key: &k " + long + "\n" + numbered(3000, "- {key: *k, value: v%d}")), "32 MiB when their aliases", 20},
 		{"aliases of long metadata", oneFile("domain: d\ndescriptors:\n- {key: k, metadata: &m {a: " + long + "}}\n" + numbered(3000, "- {key: k%d, metadata: *m}")), "32 MiB when their aliases", 20},
 		{"aliases that are harmless in each file", bombs, "32 MiB when their aliases", 20},
@@ -78,7 +81,7 @@ func TestANameCanHaveExactlyItsBound(t *testing.T) {
 	} {
 		load(t, fmt.Sprintf(format, strings.Repeat("n", most)))
 		sources := oneFile(fmt.Sprintf(format, strings.Repeat("n", most+1)))
-		if _, err := Parse(sources); err == nil || !strings.Contains(err.Error(), fmt.Sprint("at most ", most)) {
+		if _, err := Parse(sources); err == nil || !strings.Contains(err.Error(), fmt.Sprint("but the maximum is ", most)) {
 			t.Errorf("%q: have %v, want a refusal with %d", format, err, most)
 		}
 		stored, err := Accepted(sources)

@@ -54,5 +54,5 @@ func (l *Limit) smallShare(regions quota.Shares) string {
 	}
 	return fmt.Sprintf("leaves the region %s %d of %s; a client that sends more at once waits for another region, "+
 		"and is denied if the gateway's timeout is too short for that. "+
-		"Write %s, or `enforcement: strict` if the limit must never be exceeded", where, least.Floor(), l, line)
+		"Set %s, or `enforcement: strict` if the limit must never be exceeded", where, least.Floor(), l, line)
 }

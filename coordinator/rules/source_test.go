@@ -139,7 +139,7 @@ func TestRangesAndSpellingsOfUnitsNeedANewerCluster(t *testing.T) {
 		{"range: 10.1.0.0/8", "minute", 0, "the network is 10.0.0.0/8"},
 		{"range: 10.0.0.1-10.0.0.9", "minute", 0, "must be a network like"},
 		{"range: '64:ff9b::/96'", "minute", 0, "write it as an IPv4 network"},
-		{"range: 10.0.0.0/8, value: a", "minute", 0, "exclude each other"},
+		{"range: 10.0.0.0/8, value: a", "minute", 0, "are mutually exclusive"},
 	} {
 		text := fmt.Sprintf("{domain: d, descriptors: [{key: ip, %s, rate_limit: {unit: %s, requests_per_unit: 1}}]}", c.descriptor, c.unit)
 		set, err := Parse([]quota.Source{{Name: "d.yaml", Text: text}})

@@ -111,7 +111,7 @@ func (l Limit) ParseRequests(text string) (uint32, error) {
 		if l.Multiplier > 1 {
 			want = fmt.Sprintf("%d%ss", l.Multiplier, l.Unit)
 		}
-		return 0, fmt.Errorf("%w to %s: the rule allows %s, so give a whole number and the same period, like %d/%s",
+		return 0, fmt.Errorf("%w to %s: the rule allows %s, so use a whole number and the same period, like %d/%s",
 			ErrKeyLimit, quoted(text), l, 2*uint64(l.RequestsPerUnit), want)
 	}
 	return n, nil
@@ -125,7 +125,7 @@ func (s *Set) limitFor(kl quota.KeyLimit) (*Rule, int, error) {
 	}
 	rule := s.counting(d.Domain, d.Parts)
 	if rule == nil {
-		return nil, 0, fmt.Errorf("%w: no rule counts this key", ErrKeyLimit)
+		return nil, 0, fmt.Errorf("%w: no rule matches this key", ErrKeyLimit)
 	}
 	for i, n := range rule.node.path() {
 		if d.Parts[i].Digest != "" && !n.hash { // hash_value was removed, or the value is long, and nobody knows which
@@ -133,7 +133,7 @@ func (s *Set) limitFor(kl quota.KeyLimit) (*Rule, int, error) {
 				ErrKeyLimit, quoted(rule.ID), maxValue)
 		}
 		if n.caseless && s.caselessIn(d.Domain).misses(d.Parts[i]) {
-			return nil, 0, fmt.Errorf("%w: the rule %s has got `ignore_case` since; set it again", ErrKeyLimit, quoted(rule.ID))
+			return nil, 0, fmt.Errorf("%w: the rule %s now has `ignore_case`; set it again", ErrKeyLimit, quoted(rule.ID))
 		}
 	}
 	i := slices.IndexFunc(rule.Limits, func(l Limit) bool { return l.Name == d.Limit })
@@ -141,13 +141,14 @@ func (s *Set) limitFor(kl quota.KeyLimit) (*Rule, int, error) {
 	case i < 0 && len(rule.Limits) == 0:
 		return nil, 0, fmt.Errorf("%w: the rule %s is unlimited", ErrKeyLimit, quoted(rule.ID))
 	case i < 0:
-		return nil, 0, fmt.Errorf("%w: the rule %s has no limit with the name %s", ErrKeyLimit, quoted(rule.ID), quoted(d.Limit))
+		return nil, 0, fmt.Errorf("%w: the rule %s has no limit named %s", ErrKeyLimit, quoted(rule.ID), quoted(d.Limit))
 	case kl.Reset == 0 && rule.Limits[i].meter:
-		return nil, 0, fmt.Errorf("%w: the rule %s has a meter there, which denies nothing", ErrKeyLimit, quoted(rule.ID))
+		return nil, 0, fmt.Errorf("%w: the rule %s defines it as a meter, which never denies requests", ErrKeyLimit,
+			quoted(rule.ID))
 	case kl.Reset > 0 && (rule.Limits[i].Window != d.Sliding || !rule.Limits[i].canHave(d.Window)):
-		return nil, 0, fmt.Errorf("%w: the rule %s counts in other windows now", ErrKeyLimit, quoted(rule.ID))
+		return nil, 0, fmt.Errorf("%w: the rule %s now uses different windows", ErrKeyLimit, quoted(rule.ID))
 	case kl.Reset > 0 && d.Generation != rule.Limits[i].generation.of(EntriesOf(kl.Key)):
-		return nil, 0, fmt.Errorf("%w: the rule %s has begun anew since", ErrKeyLimit, quoted(rule.ID))
+		return nil, 0, fmt.Errorf("%w: the rule %s has since been reset", ErrKeyLimit, quoted(rule.ID))
 	case kl.Reset == 0 && rule.Limits[i].Rate.Per != kl.Per:
 		return nil, 0, fmt.Errorf("%w: the rule %s allows %s", ErrKeyLimit, quoted(rule.ID), rule.Limits[i])
 	}

@@ -56,14 +56,20 @@ func TestALimitForASingleKey(t *testing.T) {
 func TestLimitsForSingleKeysThatHaveNoEffect(t *testing.T) {
 	set := load(t, limitedRules)
 	for want, kl := range map[string]quota.KeyLimit{
-		"no rule counts this key":                                  {Key: "d|group=x", Requests: 7, Per: quota.Second},
-		"the rule `d/user` allows 100 per minute":                  {Key: "d|user=bob", Requests: 7, Per: quota.Second},
-		"the rule `d/plan|user` has no limit with the name `m`":    {Key: "d|plan=x|user=bob#m", Requests: 7, Per: quota.Second},
-		"the rule `d/free` is unlimited":                           {Key: "d|free=bob", Requests: 7, Per: quota.Second},
-		"the rule `d/login` counts in other windows now":           {Key: "d|login=bob##log+60", Reset: 3},
-		"the rule `d/plan|user` counts in other windows now":       {Key: "d|plan=x|user=bob#d##log+60", Reset: 3},
-		"the rule `d/user` has no `hash_value`":                    {Key: "d|user==" + quota.Key(Digest("x")), Requests: 7, Per: 60 * quota.Second},
-		"no rule counts this key, because its value is not hidden": {Key: "d|token=secret", Requests: 7, Per: 60 * quota.Second},
+		"no rule matches this key":                {Key: "d|group=x", Requests: 7, Per: quota.Second},
+		"the rule `d/user` allows 100 per minute": {Key: "d|user=bob", Requests: 7, Per: quota.Second},
+		"the rule `d/plan|user` has no limit named `m`": {
+			Key: "d|plan=x|user=bob#m", Requests: 7, Per: quota.Second,
+		},
+		"the rule `d/free` is unlimited":                    {Key: "d|free=bob", Requests: 7, Per: quota.Second},
+		"the rule `d/login` now uses different windows":     {Key: "d|login=bob##log+60", Reset: 3},
+		"the rule `d/plan|user` now uses different windows": {Key: "d|plan=x|user=bob#d##log+60", Reset: 3},
+		"the rule `d/user` has no `hash_value`": {
+			Key: "d|user==" + quota.Key(Digest("x")), Requests: 7, Per: 60 * quota.Second,
+		},
+		"no rule matches this key, because its value is not hidden": {
+			Key: "d|token=secret", Requests: 7, Per: 60 * quota.Second,
+		},
 	} {
 		want, _, _ = strings.Cut(want, ", because")
 		if _, _, err := set.Replaced(kl); err == nil || !errors.Is(err, ErrKeyLimit) && !errors.Is(err, ErrKey) || errors.Is(err, ErrKeyLimit) && !strings.Contains(err.Error(), want) {

@@ -20,7 +20,8 @@ func (b *builder) unit(f field) (Unit, bool) {
 		switch length, err := typed.Period(f.Value.Value); {
 		case err != nil || length < time.Second:
 		case unitOf(length) == UnitUnknown:
-			f.Problem("`unit` is %s, which is more than a unit; write for example `unit: minute` and `unit_multiplier: 5`", quoted(f.Value.Value))
+			f.Problem("`unit` is %s, which is not a single unit; use a multiplier, like `unit: "+
+				"minute` and `unit_multiplier: 5`", quoted(f.Value.Value))
 			return UnitSecond, false
 		default:
 			b.since(quota.CustomerVersion, f)

@@ -22,7 +22,7 @@ var keyPlaces = []struct {
 	text string
 }{
 	{documentKeys, "at the top of the document"},
-	{descriptorKeys, "in the descriptor, beside `key`"},
+	{descriptorKeys, "in the descriptor, next to `key`"},
 	{limitKeys, "under `rate_limit`"},
 	{quotaKeys, "under `quota` of a `rate_limit`"},
 }

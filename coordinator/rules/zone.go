@@ -26,7 +26,7 @@ func (b *builder) zone(f field, l *Limit) {
 	case !ok || !f.Exists():
 		return
 	case len(name) > 64 || name == "Local" || !zoneName.MatchString(name):
-		f.Problem("%s must be a name of the time zone database like Europe/Berlin, or UTC, not %s", f, quoted(name))
+		f.Problem("%s must be an IANA time zone name like Europe/Berlin, or UTC, not %s", f, quoted(name))
 		return
 	}
 	l.TimeZone = name
@@ -35,7 +35,8 @@ func (b *builder) zone(f field, l *Limit) {
 	}
 	zone, err := time.LoadLocation(name)
 	if err != nil {
-		f.Problem("the time zone %s is not known here; write a name of the time zone database like Europe/Berlin, or UTC", quoted(name))
+		f.Problem("the time zone %s is unknown on this machine; use an IANA time zone name like Europe/Berlin, or UTC",
+			quoted(name))
 		return
 	}
 	l.windows = &windows{zone: zone}
@@ -58,11 +59,14 @@ func (b *builder) fixedWindow(zone, length field, l *Limit) {
 	case l.Rate.Per < quota.MicrosOf(minWindow):
 		length.Problem("a fixed window must be a minute or longer; use `algorithm: token_bucket` for shorter periods")
 	case zone.Exists() && !(long && l.Align == AlignCalendar):
-		zone.KeyProblem("`time_zone` has a meaning with `align: calendar` and units of a day or longer only: other windows are counted from the Unix epoch, in UTC")
+		zone.KeyProblem("`time_zone` requires `align: calendar` and a unit of a day or longer: " +
+			"other windows are counted from the Unix epoch, in UTC")
 	case !l.byDate() || l.Multiplier == 1:
 	case l.Unit != UnitMonth:
-		length.Problem("a calendar has no windows of %d %ss; leave `unit_multiplier` out, or write `align: epoch` for blocks since the Unix epoch", l.Multiplier, l.Unit)
+		length.Problem("calendar windows cannot span %d %ss; remove `unit_multiplier`, or set `align: "+
+			"epoch` to count windows from the Unix epoch", l.Multiplier, l.Unit)
 	case 12%l.Multiplier != 0:
-		length.Problem("a year is not divided into windows of %d months; write 2, 3, 4, 6 or 12, or `align: epoch` for blocks of 30 days since the Unix epoch", l.Multiplier)
+		length.Problem("a year cannot be divided into windows of %d months; use 2, 3, 4, 6 or 12, or set `align: "+
+			"epoch` to count 30-day months from the Unix epoch", l.Multiplier)
 	}
 }

@@ -257,7 +257,8 @@ func TestOverridesThatAreNone(t *testing.T) {
 		_, err := rls.NewRateLimitServiceClient(conn).ShouldRateLimit(t.Context(), &rls.RateLimitRequest{
 			Domain: "d", Descriptors: []*common.RateLimitDescriptor{descriptor("a", "1"), overridden(7, unit, "a", "1")},
 		})
-		if st := status.Convert(err); st.Code() != codes.InvalidArgument || !strings.HasPrefix(st.Message(), "descriptors[1].limit: ") || !strings.Contains(st.Message(), "give one of second, minute") {
+		if st := status.Convert(err); st.Code() != codes.InvalidArgument || !strings.HasPrefix(st.Message(),
+			"descriptors[1].limit: ") || !strings.Contains(st.Message(), "use one of second, minute") {
 			t.Errorf("%d: want InvalidArgument that says where, what and what to do, have %v", unit, err)
 		}
 	}

@@ -225,7 +225,10 @@ func TestProblems(t *testing.T) {
 		{"a load without a value", without("load") + "load:\n", "f.yaml:4:6: `load` must be a list of loads, not empty"},
 		{"no time", without("duration") + "duration: 0s\n", "f.yaml:4:11: `duration` must be greater"},
 		{"an unknown key", base + "duraton: 1s\n", "f.yaml:5:1: unknown key `duraton`; did you mean `duration`?"},
-		{"an unknown key below", base + "network: {speed: 3}\n", "unknown key `speed`; known here: delay, duplicate, held, jitter, late, loss"},
+		{
+			"an unknown key below", base + "network: {speed: 3}\n",
+			"unknown key `speed`; valid keys: delay, duplicate, held, jitter, late, loss",
+		},
 		{"a key twice", base + "seed: 1\nseed: 2\n", "f.yaml:6:1: the key `seed` appears twice; it is already on line 5"},
 		{"a time without a unit", base + "network: {delay: 75}\n", "`network.delay` must be a duration with its unit"},
 		{"a probability above 1", base + "network: {loss: 2}\n", "`network.loss` must be a fraction from 0 to 1"},
@@ -241,8 +244,14 @@ func TestProblems(t *testing.T) {
 		{"limit and keys", base + "keys: [{descriptor: {k: v}}]\n", "`keys` belong to `rules`"},
 		{"rules without keys", without("limit") + document, "`rules` requires `keys`"},
 		{"a key that no rule limits", without("limit") + document + "keys: [{descriptor: {x: y}}]\n", "no rule limits x=y of the domain d"},
-		{"an override that is none", without("limit") + document + "keys: [{descriptor: {k: v}, override: 5/fortnight}]\n", "`fortnight` is no unit"},
-		{"an override of nothing", without("limit") + document + "keys: [{descriptor: {k: v}, override: }]\n", "`keys[0].override` must be text"},
+		{
+			"an override that is none", without("limit") + document + "keys: [{descriptor: {k: v}, override: 5/fortnight}]\n",
+			"`fortnight` is not a unit",
+		},
+		{
+			"an override of nothing", without("limit") + document + "keys: [{descriptor: {k: v}, override: }]\n",
+			"`keys[0].override` must be text",
+		},
 		{"an override that does not count", without("limit") + "rules: |\n  domain: d\n  allow_override: false\n  descriptors: []\nkeys: [{descriptor: {k: v}, override: 5/hour}]\n", "set `allow_override: true` in the rules"},
 		{"an edit that takes an override away", without("limit") + document + "keys: [{descriptor: {k: v}, override: 5/hour}]\nedits:\n  - |\n    domain: d\n    allow_override: false\n    descriptors: [{key: k, rate_limit: {unit: second, requests_per_unit: 5}}]\n", "an edit can lower the limit"},
 		{"a key without descriptor", without("limit") + document + "keys: [{domain: d}]\n", "`descriptor` of the key is missing"},

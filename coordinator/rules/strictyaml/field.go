@@ -92,7 +92,7 @@ func (f Field) with(n *yaml.Node) Field {
 	}
 	f.Value = n
 	if f.r.budget--; f.r.budget == -1 {
-		f.Problem("the aliases of this file expand to more than %d values; write them out or use fewer", MaxAliased)
+		f.Problem("the aliases in this file expand to more than %d values; inline them or use fewer", MaxAliased)
 	}
 	return f
 }
@@ -130,10 +130,10 @@ func (f Field) merged(known []string, seen map[string]bool, depth int) (fields F
 			merges = append(merges, f.Value.Content[i+1])
 			continue
 		case key.Kind != yaml.ScalarNode:
-			at.Problem("a key must be text, not %s", Describe(key))
+			at.Problem("a key must be a string, not %s", Describe(key))
 			continue
 		case key.ShortTag() != "!!str" && known != nil:
-			at.Problem("the key %s is not text; put it in quotes", Describe(key))
+			at.Problem("the key %s is not a string; put it in quotes", Describe(key))
 			continue
 		}
 		g := Field{Key: key.Value, KeyNode: key, r: f.r, up: &f}
@@ -211,7 +211,7 @@ func Describe(n *yaml.Node) string {
 	case n.Style&yaml.TaggedStyle != 0:
 		return Quote(n.Value) + " with the tag " + n.ShortTag()
 	case n.ShortTag() == "!!str" && n.Style&(yaml.SingleQuotedStyle|yaml.DoubleQuotedStyle) != 0:
-		return "the text " + strconv.Quote(shorten(n.Value))
+		return "the string " + strconv.Quote(shorten(n.Value))
 	}
 	return Quote(n.Value)
 }
@@ -240,5 +240,5 @@ func UnknownKey(name string, known []string) string {
 	if near := DidYouMean(name, known); near != "" {
 		return "unknown key " + Quote(name) + near
 	}
-	return "unknown key " + Quote(name) + "; known here: " + strings.Join(known, ", ")
+	return "unknown key " + Quote(name) + "; valid keys: " + strings.Join(known, ", ")
 }

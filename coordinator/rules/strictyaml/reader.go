@@ -83,7 +83,7 @@ func (r *Reader) report(p Problem) {
 func decode(dec *yaml.Decoder) (doc *yaml.Node, err error) {
 	defer func() {
 		if p := recover(); p != nil {
-			err = fmt.Errorf("the YAML parser gave up: %v", p)
+			err = fmt.Errorf("the YAML parser failed: %v", p)
 		}
 	}()
 	doc = new(yaml.Node)
@@ -105,7 +105,7 @@ func (r *Reader) syntax(err error, text string) {
 		msg += " (YAML is indented with spaces, not tabs)"
 	}
 	if strings.Contains(msg, "did not find expected <document start>") {
-		msg += " (two documents need a line `---` between them)"
+		msg += " (two documents need a `---` line between them)"
 	}
 	// The parser does not say where the alias is.
 	if name, ok := strings.CutPrefix(msg, "unknown anchor '"); ok {

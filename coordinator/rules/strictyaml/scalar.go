@@ -23,14 +23,14 @@ func (f Field) Text() (text string, ok bool) {
 		case "!!str", "!!int", "!!bool", "!!timestamp":
 			return n.Value, true
 		case "!!null":
-			f.Problem("%s is %s, which is nothing to YAML; put it in quotes if it is meant as text, or leave it out", f, Quote(n.Value))
+			f.Problem("%s is %s, which YAML reads as null; put it in quotes if it is a string, or remove it", f, Quote(n.Value))
 			return "", false
 		case "!!float":
-			f.Problem("%s is the number %s; put it in quotes if it is meant as text", f, Quote(n.Value))
+			f.Problem("%s is the number %s; put it in quotes if it is meant to be a string", f, Quote(n.Value))
 			return "", false
 		}
 	}
-	f.Want("text")
+	f.Want("a string")
 	return "", false
 }
 

@@ -22,11 +22,11 @@ var digits = regexp.MustCompile(`^[0-9]+(_[0-9]+)*$`)
 func Number(text string, most uint64) (uint64, error) {
 	bare := strings.TrimSpace(text)
 	if !digits.MatchString(bare) {
-		return 0, fmt.Errorf("%s is no whole number: write it like 1000 or 1_000", quote(text))
+		return 0, fmt.Errorf("%s is not a whole number; use a value like 1000 or 1_000", quote(text))
 	}
 	n, err := strconv.ParseUint(strings.ReplaceAll(bare, "_", ""), 10, 64)
 	if err != nil || n > most {
-		return 0, fmt.Errorf("%s is too large: the most is %d", quote(text), most)
+		return 0, fmt.Errorf("%s is too large: the maximum is %d", quote(text), most)
 	}
 	return n, nil
 }
@@ -50,7 +50,7 @@ var units = []struct {
 
 func unit(word string) (time.Duration, error) {
 	if word == "M" {
-		return 0, errors.New("the unit `M` can be a minute or a month: write min or month")
+		return 0, errors.New("the unit `M` could mean a minute or a month; use min or month")
 	}
 	name := strings.ToLower(word)
 	if len(name) > 2 {
@@ -61,7 +61,7 @@ func unit(word string) (time.Duration, error) {
 			return u.length, nil
 		}
 	}
-	return 0, fmt.Errorf("%s is no unit: write second, minute, hour, day, week, month or year", quote(word))
+	return 0, fmt.Errorf("%s is not a unit; use second, minute, hour, day, week, month or year", quote(word))
 }
 
 var term = regexp.MustCompile(`^([0-9]+)(\.[0-9]+)? *(\pL+) *`)
@@ -76,7 +76,7 @@ func Duration(text string) (time.Duration, error) {
 	for first := true; first || rest != ""; first = false {
 		m := term.FindStringSubmatch(rest)
 		if m == nil {
-			return 0, fmt.Errorf("%s is no duration: write a number and its unit, like 250ms, 90m, 24h or 3d", quote(text))
+			return 0, fmt.Errorf("%s is not a duration; use a number with a unit, like 250ms, 90m, 24h or 3d", quote(text))
 		}
 		length, err := unit(m[3])
 		if err != nil {
@@ -84,7 +84,7 @@ func Duration(text string) (time.Duration, error) {
 		}
 		whole, err := strconv.ParseInt(m[1], 10, 64)
 		if err != nil || whole >= int64((math.MaxInt64-sum)/length) {
-			return 0, fmt.Errorf("%s is too long: the most is 290 years", quote(text))
+			return 0, fmt.Errorf("%s is too long: the maximum is 290 years", quote(text))
 		}
 		fraction, _ := strconv.ParseFloat("0"+m[2], 64) // term has checked it
 		sum += time.Duration(whole)*length + time.Duration(math.Round(fraction*float64(length)))
@@ -101,7 +101,7 @@ func Period(text string) (time.Duration, error) {
 	}
 	d, err := Duration(bare)
 	if err == nil && d <= 0 {
-		return 0, fmt.Errorf("%s is no period: it must be longer than zero", quote(text))
+		return 0, fmt.Errorf("%s is not a valid period: it must be longer than zero", quote(text))
 	}
 	return d, err
 }
@@ -112,7 +112,7 @@ var per = regexp.MustCompile(`/|(?i: per )`)
 func Rate(text string) (requests uint32, period time.Duration, err error) {
 	parts := per.Split(text, 2)
 	if len(parts) < 2 {
-		return 0, 0, fmt.Errorf("%s has no period: write REQUESTS/UNIT, like 200/minute", quote(text))
+		return 0, 0, fmt.Errorf("%s has no period; use REQUESTS/UNIT, like 200/minute", quote(text))
 	}
 	n, err := Number(parts[0], math.MaxUint32)
 	if err != nil {

@@ -20,9 +20,12 @@ func TestRate(t *testing.T) {
 		"7/minute": "7 1m0s", "7/m": "7 1m0s", "7/MINUTE": "7 1m0s", "7/minutes": "7 1m0s", "7/Mins": "7 1m0s", "7/60s": "7 1m0s",
 		"7/S": "7 1s", "7/1d": "7 24h0m0s", " 1_500 / hr ": "1500 1h0m0s", "7 per 5 minutes": "7 5m0s", "0/week": "0 168h0m0s",
 		"7/month": "7 720h0m0s", "4294967295/y": "4294967295 8760h0m0s", "7/ms": "7 1ms",
-		"7": "! has no period", "7/": "! is no unit", "7/fortnight": "! `fortnight` is no unit", "7/M": "! minute or a month",
-		"1,500/h": "! `1,500` is no whole number", "1.500/h": "! no whole number", "-1/h": "! no whole number", "/h": "! no whole number",
-		"4294967296/h": "! the most is 4294967295", "7/0s": "! longer than zero", "7/-1m": "! longer than zero", "7/5": "! no duration",
+		"7": "! has no period", "7/": "! is not a unit", "7/fortnight": "! `fortnight` is not a unit",
+		"7/M":     "! minute or a month",
+		"1,500/h": "! `1,500` is not a whole number", "1.500/h": "! not a whole number", "-1/h": "! not a whole number",
+		"/h":           "! not a whole number",
+		"4294967296/h": "! the maximum is 4294967295", "7/0s": "! longer than zero", "7/-1m": "! longer than zero",
+		"7/5": "! not a duration",
 	} {
 		n, period, err := Rate(text)
 		check(t, text, want, fmt.Sprint(n, period), err)
@@ -32,8 +35,10 @@ func TestRate(t *testing.T) {
 func TestDuration(t *testing.T) {
 	for text, want := range map[string]string{
 		"250ms": "250ms", "0": "0s", "-1s": "-1s", "3d": "72h0m0s", "1d12h": "36h0m0s", "1.5d": "36h0m0s", "2 weeks": "336h0m0s",
-		"1 Hour 30 MIN": "1h30m0s", "": "! no duration", "3": "! no duration", "d": "! no duration", "1d2": "! no duration",
-		"300y": "! too long", "200y200y": "! too long", "99999999999999999999d": "! too long", "3 dayz": "! `dayz` is no unit",
+		"1 Hour 30 MIN": "1h30m0s", "": "! not a duration", "3": "! not a duration", "d": "! not a duration",
+		"1d2":  "! not a duration",
+		"300y": "! too long", "200y200y": "! too long", "99999999999999999999d": "! too long",
+		"3 dayz": "! `dayz` is not a unit",
 	} {
 		d, err := Duration(text)
 		check(t, text, want, d.String(), err)
@@ -46,7 +51,8 @@ func TestTime(t *testing.T) {
 		"2029-06-02T09:30:15Z": "06-02 09:30:15", "2029-06-02t09:30:15.5z": "06-02 09:30:15", "2029-06-02 09:30 UTC": "06-02 09:30:00",
 		"2029-06-02 09:30 EET": "06-02 07:30:00", "2029-06-02T09:30:00-05:00": "06-02 14:30:00", "2029-06-02 09:30 +04": "06-02 05:30:00",
 		"2029-06-02 09:30:00 +0530 IST": "06-02 04:00:00",
-		"2029-06-02 09:30 CST":          "! this machine's zone", "2029-02-30": "! not in the calendar", "02/06/2029": "! is no date", "": "! is no date",
+		"2029-06-02 09:30 CST":          "! this machine's zone", "2029-02-30": "! not a valid date",
+		"02/06/2029": "! is not a date", "": "! is not a date",
 	} {
 		at, err := Time(text, time.FixedZone("EET", 2*3600))
 		check(t, text, want, at.UTC().Format("01-02 15:04:05"), err)

@@ -15,7 +15,7 @@ func TestTheRequestsOfARateAreReadLikeALimit(t *testing.T) {
 		"org;rate\na;12.000/h":                          "--decimal-mark ,",
 		"org,rate\na,12.5/h":                            "not a non-negative integer",
 		"org,rate\na,120":                               "has no period",
-		"org,rate\na,120/fortnight":                     "is no unit",
+		"org,rate\na,120/fortnight":                     "is not a unit",
 	} {
 		f, err := New(Flags{}, nil, []string{"org"})
 		if err != nil {

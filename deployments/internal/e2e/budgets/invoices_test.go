@@ -124,7 +124,7 @@ func newAnchor(f firm) {
 		return err
 	}))
 	printed := f.sell(strings.Replace(yearly(""), zone, "America/Denver", 1))
-	f.says("another time zone", printed, "what was used still counts")
+	f.says("another time zone", printed, "existing usage still counts")
 	if now := f.charged("ann", 900)[0]; !now.Start.Equal(was.Start) {
 		f.t.Errorf("%+v has become %+v in another time zone", was, now)
 	}
@@ -148,7 +148,7 @@ func usualEdits(f firm) {
 	for i, edit := range []string{
 		withRate("plan", ""), withRate("annual", ""), withRate("annual", ", counter: calls"), yearly(", counter: hits"),
 	} {
-		f.says(edit, f.sell(edit, "--yes="+strconv.FormatBool(i == 3)), "use, records and balances are kept")
+		f.says(edit, f.sell(edit, "--yes="+strconv.FormatBool(i == 3)), "usage, records and balances are kept")
 		f.serves("customer=ann", 10)
 		f.charged("ann", float64(3010+10*i))
 	}
