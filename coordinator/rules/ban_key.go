@@ -11,20 +11,21 @@ import (
 	"github.com/quorate/quorate/coordinator/rules/normal"
 )
 
-// A ban is a block whose key ends with banSuffix: api|remote_address=203.0.113.9#ban. So it never takes the place of an
-// operator's block. A client has chosen its values, so they match only as they are: 0.0.0.0/0 is no network here.
+// A ban is a block whose key ends with banSuffix, like api|remote_address=203.0.113.9#ban, so it never overwrites an
+// operator's block. Its values are client-controlled and therefore match literally: 0.0.0.0/0 is not treated as a
+// network.
 
 const (
 	banSuffix = "#ban"
-	// longBanKey is the length above which a key has digests for all its values. The leader keeps many such keys.
-	longBanKey = 256
+	// maxPlainBanKey is the key length above which all values are hashed, to bound memory use on the leader.
+	maxPlainBanKey = 256
 )
 
-// IsBan reports whether the key of a block is that of a ban.
+// IsBan reports whether a block key belongs to a ban.
 func IsBan(k quota.Key) bool { return strings.HasSuffix(string(k), banSuffix) }
 
-// BanKey returns the key that bans a descriptor. The entries are as the request has them. ok is false if no block can
-// have them, as with an empty value.
+// BanKey returns the key that bans a descriptor, given the request's raw entries. ok is false if they cannot be
+// blocked, for example because a value is empty.
 func (s *Set) BanKey(domain string, entries []Entry) (k quota.Key, ok bool) {
 	entries = s.Folded(domain, entries)
 	if !s.HasDomain(domain) || CheckBlock(entries) != nil {
@@ -33,21 +34,21 @@ func (s *Set) BanKey(domain string, entries []Entry) (k quota.Key, ok bool) {
 	parts := make([]Part, len(entries))
 	for i, e := range entries {
 		parts[i] = Part{Key: e.Key, Value: e.Value}
-		if s.domains[domain].hides[e.Key] || !canBeTyped(e.Value) {
-			parts[i] = hiddenPart(e)
+		if s.domains[domain].hides[e.Key] || !isCopyable(e.Value) {
+			parts[i] = hashedPart(e)
 		}
 	}
 	k = banKey(domain, parts)
-	if len(k) > longBanKey {
+	if len(k) > maxPlainBanKey {
 		for i, e := range entries {
-			parts[i] = hiddenPart(e)
+			parts[i] = hashedPart(e)
 		}
 		k = banKey(domain, parts)
 	}
 	return k, len(k) <= maxBlockKey
 }
 
-// CanBan reports whether a key is that of a ban, with the domain and the keys of this rule.
+// CanBan reports whether k is a ban key with this rule's domain and descriptor keys.
 func (r *Rule) CanBan(k quota.Key) bool {
 	if !IsBan(k) || len(k) > maxBlockKey {
 		return false
@@ -60,8 +61,8 @@ func (r *Rule) CanBan(k quota.Key) bool {
 	return ok && domain == r.Domain && len(parts) == len(path) && !slices.ContainsFunc(path, isMissing)
 }
 
-// canBeTyped reports whether an operator can copy a value from a list into a command, and mean the same.
-func canBeTyped(value string) bool {
+// isCopyable reports whether a value survives being copied from a listing into a command.
+func isCopyable(value string) bool {
 	unprintable := func(r rune) bool { return r == utf8.RuneError || !unicode.IsPrint(r) }
 	if len(value) > maxValue || strings.ContainsFunc(value, unprintable) {
 		return false
@@ -69,7 +70,7 @@ func canBeTyped(value string) bool {
 	return DigestIn(value) == "" && value == strings.TrimSpace(value)
 }
 
-func hiddenPart(e Entry) Part { return Part{Key: e.Key, Digest: Digest(e.Value)} }
+func hashedPart(e Entry) Part { return Part{Key: e.Key, Digest: Digest(e.Value)} }
 
 // banKey sorts parts, and returns their key.
 func banKey(domain string, parts []Part) quota.Key {
@@ -77,28 +78,29 @@ func banKey(domain string, parts []Part) quota.Key {
 	return Identity{Domain: domain, Parts: parts}.Key() + banSuffix
 }
 
-// typedBanKeys returns the keys of all bans that somebody can mean who has typed these entries.
-func typedBanKeys(domain string, entries []Entry) (keys []quota.Key) {
-	readings := [][]Part{nil}
+// candidateBanKeys returns every ban key that an operator's entries could refer to.
+func candidateBanKeys(domain string, entries []Entry) (keys []quota.Key) {
+	candidates := [][]Part{nil}
 	for _, e := range entries {
-		var longer [][]Part
-		for _, part := range typedBanParts(e) {
-			for _, before := range readings {
-				longer = append(longer, append(slices.Clone(before), part))
+		var extended [][]Part
+		for _, part := range candidateBanParts(e) {
+			for _, prefix := range candidates {
+				extended = append(extended, append(slices.Clone(prefix), part))
 			}
 		}
-		readings = longer
+		candidates = extended
 	}
-	for _, parts := range readings {
+	for _, parts := range candidates {
 		keys = append(keys, banKey(domain, parts))
 	}
 	return keys
 }
 
-// typedBanParts returns an entry as it is typed, as a source gives it and as Envoy sends it, each plain and hidden.
-func typedBanParts(e Entry) (parts []Part) {
+// candidateBanParts returns the variants of an entry: as typed, normalized, and as Envoy sends it, each both plain and
+// hashed.
+func candidateBanParts(e Entry) (parts []Part) {
 	if digest := DigestIn(e.Value); digest != "" {
-		return []Part{{Key: e.Key, Digest: digest}, hiddenPart(e)}
+		return []Part{{Key: e.Key, Digest: digest}, hashedPart(e)}
 	}
 	form := normal.Guess(e.Key, e.Value)
 	values := []string{
@@ -106,14 +108,14 @@ func typedBanParts(e Entry) (parts []Part) {
 	}
 	slices.Sort(values)
 	for _, value := range slices.Compact(values) {
-		parts = append(parts, Part{Key: e.Key, Value: value}, hiddenPart(Entry{e.Key, value}))
+		parts = append(parts, Part{Key: e.Key, Value: value}, hashedPart(Entry{e.Key, value}))
 	}
 	return parts
 }
 
-// withoutRange returns the client of a value like 10.9.1.1@10.9.0.0/16, and any other value as it is.
+// withoutRange strips the range from a value like 10.9.1.1@10.9.0.0/16. Other values are returned unchanged.
 func withoutRange(value string) string {
-	client, network, _ := strings.Cut(value, inRange)
+	client, network, _ := strings.Cut(value, rangeSeparator)
 	_, isClient := normal.ParseNetwork(client)
 	_, isRange := normal.ParseNetwork(network)
 	if isClient && isRange {

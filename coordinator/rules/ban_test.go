@@ -17,7 +17,7 @@ descriptors:
 - {key: login, ignore_case: true, rate_limit: {unit: minute, requests_per_unit: 1}}
 `
 
-func banOf(t *testing.T, set *Set, entries ...Entry) quota.Key {
+func mustBanKey(t *testing.T, set *Set, entries ...Entry) quota.Key {
 	t.Helper()
 	k, ok := set.BanKey("shop", entries)
 	if !ok {
@@ -45,7 +45,7 @@ func TestABanDeniesOnlyItsOwnValueAndCanBeLiftedAsItIsListed(t *testing.T) {
 		{"user", strings.Repeat("ü", 100), "ü"},
 		{"user", strings.Repeat("x", 5000), strings.Repeat("x", 5001)},
 	} {
-		k := banOf(t, set, Entry{row.key, row.offender})
+		k := mustBanKey(t, set, Entry{row.key, row.offender})
 		blocks := new(Blocks).With(slices.Values([]quota.Block{{Key: k}}))
 		if !denies(blocks, "shop", []Entry{{row.key, row.offender}}) {
 			t.Errorf("%s does not deny %q", k, row.offender)
@@ -70,7 +70,7 @@ func TestABanIsLiftedAsOperatorsTypeIt(t *testing.T) {
 		{"ip", "10.9.1.1", "10.9.1.1@10.9.0.0/16"},
 		{"masked_remote_address", "203.0.113.9/32", "203.0.113.9"},
 	} {
-		k := banOf(t, set, Entry{"path", "/login"}, Entry{row.key, row.sent})
+		k := mustBanKey(t, set, Entry{"path", "/login"}, Entry{row.key, row.sent})
 		keys, err := UnblockKeys("shop", []Entry{{row.key, row.typed}, {"path", "/login"}})
 		if !slices.Contains(keys, k) || strings.Contains(string(k), "s3cret") {
 			t.Errorf("%s shows a secret, or is not lifted by %q: %v", k, row.typed, err)
@@ -83,13 +83,13 @@ func TestABanNeedsItsClusterVersionAndShowsInADiff(t *testing.T) {
 	if have := set.Needs(); have != quota.ResilienceVersion {
 		t.Errorf("have version %d", have)
 	}
-	hasty := load(t, strings.Replace(banDocument, "10s", "2s", 1))
+	aggressive := load(t, strings.Replace(banDocument, "10s", "2s", 1))
 	const want = "ban for 10m after 10s of denials within 1m → for 10m after 2s of denials within 1m"
-	if have := Diff(set, hasty); len(have) != 1 || have[0].Detail != want {
+	if have := Diff(set, aggressive); len(have) != 1 || have[0].Detail != want {
 		t.Errorf("have %v, want %s", have, want)
 	}
-	if len(set.Doubts()) != 0 || len(hasty.Doubts()) != 1 {
-		t.Errorf("have the doubts %v and %v, want one about 2s", set.Doubts(), hasty.Doubts())
+	if len(set.Doubts()) != 0 || len(aggressive.Doubts()) != 1 {
+		t.Errorf("have the doubts %v and %v, want one about 2s", set.Doubts(), aggressive.Doubts())
 	}
 }
 

@@ -2,19 +2,20 @@ package rules
 
 import "slices"
 
-// BegunAnew names the rates of which keys have a new generation, if these rules replace old. They have come back, have
-// another enforcement, or have moved to a rule with a higher generation. Nobody remembers which rates there once were,
-// so a new rate is among them too, if any was removed before. Both sets must be stamped.
+// BegunAnew lists the rate limits whose keys get a new generation, and so reset, when s replaces old. This happens when
+// a limit is re-added, changes enforcement, or moves to a rule with a higher generation. Removed limits are not
+// tracked, so once any has been removed, new limits are listed too. Both sets must be stamped.
 func (s *Set) BegunAnew(old *Set) (names []string) {
-	anew, kept := map[*Limit]bool{}, map[*Limit]bool{}
-	complete := traceKeys(s, old, func(r, before *Rule, keys tracedKeys) {
+	reset := map[*Limit]bool{}
+	kept := map[*Limit]bool{}
+	complete := traceKeys(s, old, func(r, oldRule *Rule, keys tracedKeys) {
 		for l := range r.rates {
-			var had uint64
-			if was := before.rateLike(l); was != nil {
-				had = was.generation.of(keys.pattern)
+			var oldGeneration uint64
+			if oldLimit := oldRule.equivalentRate(l); oldLimit != nil {
+				oldGeneration = oldLimit.generation.of(keys.pattern)
 			}
-			if l.generation.of(keys.pattern) > had {
-				anew[l] = true
+			if l.generation.of(keys.pattern) > oldGeneration {
+				reset[l] = true
 			} else {
 				kept[l] = true
 			}
@@ -22,9 +23,9 @@ func (s *Set) BegunAnew(old *Set) (names []string) {
 	})
 	for r, l := range s.rates {
 		switch {
-		case !complete || anew[l] && !kept[l]:
+		case !complete || reset[l] && !kept[l]:
 			names = append(names, limitID(r, *l))
-		case anew[l]:
+		case reset[l]:
 			names = append(names, "some keys of "+limitID(r, *l))
 		}
 	}

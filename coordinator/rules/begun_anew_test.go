@@ -28,7 +28,7 @@ func TestWhichRatesBeginAnew(t *testing.T) {
 		"and other numbers after":   {[]string{all, exempt, all, faster}, ""},
 		"a budget keeps its counts": {[]string{budget, "", budget}, ""},
 	} {
-		var e edited
+		var e ruleEditor
 		var old *Set
 		for _, descriptors := range c.edits {
 			old = e.set

@@ -8,23 +8,23 @@ import (
 	"github.com/quorate/quorate/coordinator/rules/normal"
 )
 
-// maxBlockDoubts bounds the doubts about one change of blocks.
-const maxBlockDoubts = 10
+// maxBlockWarnings caps the number of warnings per block update.
+const maxBlockWarnings = 10
 
-// BlockDoubts says why blocks with these lists of entries may not do what was meant, each reason once.
-func (s *Set) BlockDoubts(domain string, blocks [][]Entry) (doubts []string) {
+// BlockDoubts returns deduplicated warnings about blocks that may not work as intended.
+func (s *Set) BlockDoubts(domain string, blocks [][]Entry) (warnings []string) {
 	if !s.HasDomain(domain) {
 		return nil
 	}
-	doubts = doubtNetworks(blocks)
+	warnings = networkWarnings(blocks)
 	seen := map[string]bool{}
-	once := func(reason string, doubt func() string) {
-		if seen[reason] || len(doubts) == maxBlockDoubts {
+	warnOnce := func(reason string, warning func() string) {
+		if seen[reason] || len(warnings) == maxBlockWarnings {
 			return
 		}
 		seen[reason] = true
-		if text := doubt(); text != "" && !slices.Contains(doubts, text) {
-			doubts = append(doubts, text)
+		if text := warning(); text != "" && !slices.Contains(warnings, text) {
+			warnings = append(warnings, text)
 		}
 	}
 	for _, entries := range blocks {
@@ -32,17 +32,17 @@ func (s *Set) BlockDoubts(domain string, blocks [][]Entry) (doubts []string) {
 		for _, e := range entries {
 			keys = append(keys, e.Key)
 		}
-		once(fmt.Sprintf("%q", keys), func() string { return s.domains[domain].doubtKeys(keys) })
+		warnOnce(fmt.Sprintf("%q", keys), func() string { return s.domains[domain].blockKeysWarning(keys) })
 		for _, e := range entries {
-			reason, text := doubtBlockValue(e)
-			once(reason, func() string { return text })
+			reason, text := blockValueWarning(e)
+			warnOnce(reason, func() string { return text })
 		}
 	}
-	return doubts
+	return warnings
 }
 
-// doubtKeys says why the requests of a domain may not have all keys of a block.
-func (root *node) doubtKeys(keys []string) string {
+// blockKeysWarning returns a warning if the domain's requests are unlikely to carry all the keys of a block.
+func (root *node) blockKeysWarning(keys []string) string {
 	for _, key := range keys {
 		if !root.hasKeys([]string{key}) {
 			return fmt.Sprintf("no rule in the domain has the key %s, so requests may not have it either%s",
@@ -53,10 +53,10 @@ func (root *node) doubtKeys(keys []string) string {
 		return ""
 	}
 	return fmt.Sprintf("no rule in the domain has the keys %s together, and the block denies only a descriptor with "+
-		"all of them. To deny each, block them separately", someOf(keys))
+		"all of them. To deny each, block them separately", formatList(keys))
 }
 
-// hasKeys reports whether some path of descriptors below n has all these keys.
+// hasKeys reports whether some descriptor path below n contains all the keys.
 func (n *node) hasKeys(keys []string) bool {
 	return len(keys) == 0 || slices.ContainsFunc(n.children, func(c *node) bool {
 		if i := slices.Index(keys, c.key); i >= 0 {
@@ -66,29 +66,29 @@ func (n *node) hasKeys(keys []string) bool {
 	})
 }
 
-// doubtBlockValue says why a value may deny no request. Values with the same mistake have the same reason.
-func doubtBlockValue(e Entry) (reason, text string) {
+// blockValueWarning returns a warning if a value is unlikely to match any request. reason is its deduplication key.
+func blockValueWarning(e Entry) (reason, text string) {
 	if _, isNetwork := normal.ParseNetwork(e.Value); isNetwork || DigestIn(e.Value) != "" {
 		return "", ""
 	}
-	look := lookOf(e.Key, e.Value)
+	guess := guessNotation(e.Key, e.Value)
 	advice := "block each value separately"
 	switch {
 	case strings.Contains(e.Value, "*"):
 		return "*", "a `*` in a block is not a wildcard, and matches only itself. " +
 			"To deny a pattern, use a rule with a limit of 0"
-	case look.notation == plainText && normal.IsAddressKey(e.Key):
+	case guess.notation == plainText && normal.IsAddressKey(e.Key):
 		return "address", fmt.Sprintf("%s is not an IP address or network, so it blocks no client; "+
 			"use a value like 203.0.113.7 or 203.0.113.0/24", quoted(e.Value))
-	case look.notation == plainText:
+	case guess.notation == plainText:
 		return "", ""
-	case look.notation == unexpanded:
-		advice = expandIt
-	case look.notation == routeTemplate, look.notation == regularExpression, look.notation == negation:
+	case guess.notation == unexpanded:
+		advice = expandAdvice
+	case guess.notation == routeTemplate, guess.notation == regularExpression, guess.notation == negation:
 		advice = "to deny a pattern, use a rule with a limit of 0"
-	case len(look.meant) > 0:
-		advice = "block " + someOf(look.meant)
+	case len(guess.suggestions) > 0:
+		advice = "block " + formatList(guess.suggestions)
 	}
-	return look.notation.String(), fmt.Sprintf("%s looks like %s, but blocks only this exact string; %s",
-		quoted(e.Value), look.notation, advice)
+	return guess.notation.String(), fmt.Sprintf("%s looks like %s, but blocks only this exact string; %s",
+		quoted(e.Value), guess.notation, advice)
 }

@@ -11,19 +11,19 @@ import (
 	"github.com/quorate/quorate/coordinator/rules/normal"
 )
 
-// A block names a domain and some entries, and no rule. So it survives every edit of the rules, and one block of a customer
-// is enough for all descriptors that have them. The rules only say which values its key must hide,
-// and which ignore case.
+// A block identifies a domain and a set of entries rather than a rule. It therefore survives rule changes, and a single
+// block covers every descriptor that contains the customer. The rules only determine which values are hashed in its key
+// and which are case-insensitive.
 
 const (
 	maxBlockEntries = 4
 	maxBlockKey     = 1024 // bytes
 )
 
-// ErrBlock means that some entries cannot be blocked. The text says why.
+// ErrBlock is returned, wrapped with the reason, for entries that cannot be blocked.
 var ErrBlock = errors.New("cannot be blocked")
 
-// CheckBlock returns an ErrBlock unless a block can have these entries.
+// CheckBlock returns an ErrBlock if the entries do not form a valid block.
 func CheckBlock(entries []Entry) error {
 	if len(entries) == 0 || len(entries) > maxBlockEntries {
 		return fmt.Errorf("%w: it has %d entries; specify 1 to %d, like customer=ann", ErrBlock, len(entries),
@@ -44,8 +44,8 @@ func CheckBlock(entries []Entry) error {
 	return nil
 }
 
-// BlockKeys returns the keys that block entries which somebody has typed: with the values as they are, and as a source
-// gives them if the first key would not match those. Values can be digests: see DigestIn. The error is ErrBlock.
+// BlockKeys returns the block keys for an operator's entries: one with the literal values, and one with the normalized
+// values if the first would not match those. Values may be digests (see DigestIn). Errors wrap ErrBlock.
 func (s *Set) BlockKeys(domain string, entries []Entry) ([]quota.Key, error) {
 	if !s.HasDomain(domain) {
 		names := s.Domains()
@@ -63,59 +63,61 @@ func (s *Set) BlockKeys(domain string, entries []Entry) ([]quota.Key, error) {
 	return keys, nil
 }
 
-// UnblockKeys returns all that BlockKeys may have returned, whichever values the rules hid then, and the keys that
-// a ban of these entries can have. The error is ErrBlock.
+// UnblockKeys returns every key that BlockKeys could have returned under any hash_value settings, plus the possible ban
+// keys for the entries. Errors wrap ErrBlock.
 func UnblockKeys(domain string, entries []Entry) (keys []quota.Key, err error) {
 	if err := CheckBlock(entries); err != nil {
 		return nil, err
 	}
-	// Release 0.4.0 and older have stored mapped networks as they were typed.
-	for _, spelled := range slices.CompactFunc([][]Entry{withUnmapped(entries), entries}, slices.Equal) {
-		for hidden := range 1 << len(spelled) {
-			keys = append(keys, blockKeys(domain, spelled, func(i int) bool { return hidden>>i&1 == 1 })...)
+	// Releases up to 0.4.0 stored IPv4-mapped networks as typed.
+	for _, variant := range slices.CompactFunc([][]Entry{withUnmapped(entries), entries}, slices.Equal) {
+		for hashed := range 1 << len(variant) {
+			keys = append(keys, blockKeys(domain, variant, func(i int) bool { return hashed>>i&1 == 1 })...)
 		}
 	}
-	return append(keys, typedBanKeys(domain, entries)...), nil
+	return append(keys, candidateBanKeys(domain, entries)...), nil
 }
 
-func blockKeys(domain string, entries []Entry, hidden func(i int) bool) (keys []quota.Key) {
-	var readings [2][]Part
+func blockKeys(domain string, entries []Entry, hashed func(i int) bool) (keys []quota.Key) {
+	var variants [2][]Part
 	for i, e := range entries {
-		typed, sourced := blockParts(e, hidden(i))
-		readings[0], readings[1] = append(readings[0], typed), append(readings[1], sourced)
+		raw, normalized := blockParts(e, hashed(i))
+		variants[0] = append(variants[0], raw)
+		variants[1] = append(variants[1], normalized)
 	}
-	for _, parts := range readings {
+	for _, parts := range variants {
 		slices.SortFunc(parts, func(a, b Part) int { return cmp.Compare(a.Key, b.Key) })
 		keys = append(keys, Identity{Domain: domain, Parts: parts}.Key())
 	}
 	return slices.Compact(keys)
 }
 
-// blockParts returns the part for an entry as it is typed, and as a source gives it. An address that is not hidden needs no
-// second one, because Blocks compares networks. A network is nobody's secret.
-func blockParts(e Entry, hidden bool) (typed, sourced Part) {
+// blockParts returns the literal and normalized key parts for an entry. They are equal for an unhashed IP address,
+// because Blocks compares those as networks. Networks are not secret and are never hashed.
+func blockParts(e Entry, hashed bool) (raw, normalized Part) {
 	part := func(value string) Part {
-		if hidden || len(value) > maxValue {
+		if hashed || len(value) > maxValue {
 			return Part{Key: e.Key, Digest: Digest(value)}
 		}
 		return Part{Key: e.Key, Value: value}
 	}
 	if digest := DigestIn(e.Value); digest != "" {
-		typed = Part{Key: e.Key, Digest: digest}
-		return typed, typed
+		raw = Part{Key: e.Key, Digest: digest}
+		return raw, raw
 	}
 	form := normal.Guess(e.Key, e.Value)
 	if form == normal.Address {
 		e.Value = form.Of(e.Value, 128)
-		if !hidden || strings.Contains(e.Value, "/") {
-			typed = Part{Key: e.Key, Value: e.Value}
-			return typed, typed
+		if !hashed || strings.Contains(e.Value, "/") {
+			raw = Part{Key: e.Key, Value: e.Value}
+			return raw, raw
 		}
 	}
 	return part(e.Value), part(cmp.Or(form.Of(e.Value, normal.IPv6Bits), e.Value))
 }
 
-// BlockedBy returns the domain and the entries in the key of a block. A hidden value is as DigestIn reads it. The error is ErrKey.
+// BlockedBy decodes a block key into its domain and entries. Hashed values use the format that DigestIn parses. Errors
+// wrap ErrKey.
 func BlockedBy(k quota.Key) (domain string, entries []Entry, err error) {
 	var buf [maxBlockEntries]Part
 	domain, parts, ok := decodeBlock(k, buf[:0])
@@ -134,5 +136,9 @@ func BlockedBy(k quota.Key) (domain string, entries []Entry, err error) {
 func decodeBlock(k quota.Key, dst []Part) (domain string, parts []Part, ok bool) {
 	k = quota.Key(strings.TrimSuffix(string(k), banSuffix))
 	domain, parts, _, _, ok = decodeKey(string(k), dst)
-	return domain, parts, ok && len(parts) > 0 && EntriesOf(k) == string(k) && !slices.ContainsFunc(parts, func(p Part) bool { return p.Pattern })
+	if !ok || len(parts) == 0 || EntriesOf(k) != string(k) {
+		return domain, parts, false
+	}
+	hasPattern := slices.ContainsFunc(parts, func(p Part) bool { return p.Pattern })
+	return domain, parts, !hasPattern
 }

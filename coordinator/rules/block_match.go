@@ -12,11 +12,11 @@ import (
 	"github.com/quorate/quorate/coordinator/rules/normal"
 )
 
-// Blocks finds the blocks that deny a descriptor: those whose entries it has all, in any order and beside any others.
-// A block can be a network, and denies all addresses in it. The block of one address also denies the network as which
-// its client counts, but not one that selects many clients: see block_networks.go.
+// Blocks is an index of blocks. A block denies any descriptor that contains all its entries, in any order. Blocking a
+// network denies every IP address in it. Blocking an IP address also denies a network that identifies that client, but
+// not one that selects many clients (see block_networks.go).
 //
-// Blocks is immutable and safe for concurrent use. A nil one has none.
+// Blocks is immutable and safe for concurrent use. A nil *Blocks is empty.
 type Blocks struct{ domains map[string]*blockedDomain }
 
 type blockedDomain struct {
@@ -24,25 +24,25 @@ type blockedDomain struct {
 	rule *Rule
 }
 
-// blockNode stands for the first entries of some blocks.
+// blockNode is a trie node. The path to it is a prefix of the entries of one or more blocks.
 type blockNode struct {
-	block  quota.Block               // has just these entries; its key is empty if there is none
+	block  quota.Block               // the block that ends here; its key is empty if there is none
 	values map[string]*blockedValues // by the key of the next entry
 }
 
-// blockedValues are the values of one key with which blocks go on.
+// blockedValues holds the children of a blockNode for one entry key, indexed by value.
 type blockedValues struct {
 	plain, digests map[string]*blockNode
 	networks       map[normal.Network]*blockNode
-	sorted         []normal.Network // those of networks, by their first address
-	lengths        []int            // of their prefixes, each once
-	// unfolded has the values of plain that folding changes, by their folded form. It is built when a key that ignores
-	// case first needs it.
+	sorted         []normal.Network // the keys of networks, sorted by first address
+	lengths        []int            // distinct prefix lengths
+	// unfolded indexes, by folded form, the values in plain that case folding changes. It is built lazily on the first
+	// case-insensitive lookup.
 	unfolded     map[string][]*blockNode
-	findUnfolded sync.Once
+	unfoldedOnce sync.Once
 }
 
-// With returns other blocks in the place of b. It leaves out keys that it cannot read.
+// With builds a new index to replace b. It skips malformed keys.
 func (b *Blocks) With(blocks iter.Seq[quota.Block]) *Blocks {
 	next := &Blocks{domains: map[string]*blockedDomain{}}
 	var all []*blockedValues
@@ -62,8 +62,9 @@ func (b *Blocks) With(blocks iter.Seq[quota.Block]) *Blocks {
 			}
 			n = n.values[p.Key].child(p, IsBan(block.Key))
 		}
-		if was := n.block; was.Key == "" || was.Until != 0 && (block.Until == 0 || block.Until > was.Until) {
-			n.block = block // two spellings of an address have one node
+		expiresLater := n.block.Until != 0 && (block.Until == 0 || block.Until > n.block.Until)
+		if n.block.Key == "" || expiresLater {
+			n.block = block // equivalent forms of an IP address share a node
 		}
 	}
 	if len(next.domains) == 0 {
@@ -83,14 +84,14 @@ func (n *blockNode) addKey(key string) *blockedValues {
 	return n.values[key]
 }
 
-// child returns the node after a part, which it adds if there is none. A literal value is never a network.
+// child returns the node for a part, creating it if needed. A literal value is never parsed as a network.
 func (v *blockedValues) child(p Part, literal bool) *blockNode {
 	if p.Digest != "" {
-		return nodeIn(&v.digests, p.Digest)
+		return ensureNode(&v.digests, p.Digest)
 	}
 	network, ok := normal.ParseNetwork(p.Value)
 	if !ok || literal {
-		return nodeIn(&v.plain, p.Value)
+		return ensureNode(&v.plain, p.Value)
 	}
 	if v.networks[network] == nil {
 		v.sorted = append(v.sorted, network)
@@ -98,10 +99,10 @@ func (v *blockedValues) child(p Part, literal bool) *blockNode {
 	if !slices.Contains(v.lengths, network.Bits()) {
 		v.lengths = append(v.lengths, network.Bits())
 	}
-	return nodeIn(&v.networks, network)
+	return ensureNode(&v.networks, network)
 }
 
-func nodeIn[K comparable](m *map[K]*blockNode, key K) *blockNode {
+func ensureNode[K comparable](m *map[K]*blockNode, key K) *blockNode {
 	if *m == nil {
 		*m = map[K]*blockNode{}
 	}
@@ -113,32 +114,32 @@ func nodeIn[K comparable](m *map[K]*blockNode, key K) *blockNode {
 	return n
 }
 
-// Rule returns what stands in the place of a rule in answers to blocked requests. Its ID is "domain#block", its limit is 0, and it
-// shows no value. It stays the same from With to With.
+// Rule returns the placeholder rule used in responses to blocked requests. Its ID is "domain#block", its limit is 0,
+// and it hashes all values. The pointer is stable across calls to With.
 func (b *Blocks) Rule(domain string) *Rule {
 	if b != nil && b.domains[domain] != nil {
 		return b.domains[domain].rule
 	}
-	return standIn(domain, "#block")
+	return placeholderRule(domain, "#block")
 }
 
-// standIn returns a rule that no document has, for a denial that no limit causes. Its limit is 0.
-func standIn(domain, suffix string) *Rule {
-	none := Limit{Unit: UnitMinute, Multiplier: 1}
-	none.Rate.Per = none.Unit.Period()
+// placeholderRule returns a synthetic rule with a limit of 0, for denials that are not caused by a limit.
+func placeholderRule(domain, suffix string) *Rule {
+	zero := Limit{Unit: UnitMinute, Multiplier: 1}
+	zero.Rate.Per = zero.Unit.Period()
 	return &Rule{
-		ID: escapeLabel(domain, "/") + suffix, Domain: domain, Limits: []Limit{none},
+		ID: escapeLabel(domain, "/") + suffix, Domain: domain, Limits: []Limit{zero},
 		node: &node{}, encodings: slices.Repeat([]encoding{{hash: true}}, MaxDepth),
 	}
 }
 
-// Each calls found for the blocks that deny a descriptor, also for those that have ended, until it returns false. It may
-// call it more than once for a block.
+// Each calls found for every block that matches a descriptor, including expired ones, until found returns false. A
+// block may be reported more than once.
 func (b *Blocks) Each(domain string, entries []Entry, found func(quota.Block) bool) {
 	b.EachUnder(nil, domain, entries, found)
 }
 
-// EachUnder is Each under rules that may have `ignore_case`. The entries are as the request has them.
+// EachUnder is like Each, but honours the `ignore_case` settings of s. It takes the request's raw entries.
 func (b *Blocks) EachUnder(s *Set, domain string, entries []Entry, found func(quota.Block) bool) {
 	if b != nil && b.domains[domain] != nil {
 		search := blockSearch{entries: entries, folded: s.Folded(domain, entries), caseless: s.caselessIn(domain)}
@@ -149,14 +150,14 @@ func (b *Blocks) EachUnder(s *Set, domain string, entries []Entry, found func(qu
 	}
 }
 
-// blockSearch is a descriptor whose blocks are wanted.
+// blockSearch holds the inputs of one block lookup.
 type blockSearch struct {
 	entries, folded []Entry
 	caseless        caselessKeys
-	root            *node // of the domain's rules, nil without any
+	root            *node // the root of the domain's rules, or nil
 }
 
-// each reports whether to go on. So do the functions that it calls.
+// each visits the matching blocks at and below n. Like the other each methods, it returns false to stop the search.
 func (n *blockNode) each(s *blockSearch, found func(quota.Block) bool) bool {
 	if n == nil {
 		return true
@@ -165,28 +166,29 @@ func (n *blockNode) each(s *blockSearch, found func(quota.Block) bool) bool {
 		return false
 	}
 	for i := 0; i < len(s.entries) && n.values != nil; i++ {
-		// Without the second test, an entry that is repeated would multiply the work at every level.
+		// Skip duplicate entries, which would multiply the work at every level.
 		v := n.values[s.folded[i].Key]
-		if v != nil && !slices.Contains(s.folded[:i], s.folded[i]) && !v.eachSpelling(i, s, found) {
+		if v != nil && !slices.Contains(s.folded[:i], s.folded[i]) && !v.eachCaseVariant(i, s, found) {
 			return false
 		}
 	}
 	return true
 }
 
-// eachSpelling goes on with entry i. If its key ignores case, blocks from before that can have other spellings.
-func (v *blockedValues) eachSpelling(i int, s *blockSearch, found func(quota.Block) bool) bool {
+// eachCaseVariant descends by entry i. For a case-insensitive key it also tries unfolded values, because blocks may
+// predate `ignore_case`.
+func (v *blockedValues) eachCaseVariant(i int, s *blockSearch, found func(quota.Block) bool) bool {
 	e := s.folded[i]
 	if s.caseless[e.Key] == nil {
 		return v.each(e, s, found)
 	}
-	v.findUnfolded.Do(v.indexUnfolded)
+	v.unfoldedOnce.Do(v.indexUnfolded)
 	for _, n := range v.unfolded[e.Value] {
 		if !n.each(s, found) {
 			return false
 		}
 	}
-	if s.entries[i] != e && !v.eachHidden(s.entries[i].Value, s, found) {
+	if s.entries[i] != e && !v.eachHashed(s.entries[i].Value, s, found) {
 		return false
 	}
 	return v.each(e, s, found)
@@ -195,19 +197,19 @@ func (v *blockedValues) eachSpelling(i int, s *blockSearch, found func(quota.Blo
 func (v *blockedValues) indexUnfolded() {
 	v.unfolded = map[string][]*blockNode{}
 	for _, value := range slices.Sorted(maps.Keys(v.plain)) {
-		if spelled := caseless.Value(value); spelled != value {
-			v.unfolded[spelled] = append(v.unfolded[spelled], v.plain[value])
+		if folded := caseless.Value(value); folded != value {
+			v.unfolded[folded] = append(v.unfolded[folded], v.plain[value])
 		}
 	}
 }
 
-func (v *blockedValues) eachHidden(value string, s *blockSearch, found func(quota.Block) bool) bool {
+func (v *blockedValues) eachHashed(value string, s *blockSearch, found func(quota.Block) bool) bool {
 	var digest [2 * digestBytes]byte
 	return v.digests == nil || v.digests[string(appendDigest(digest[:0], value))].each(s, found)
 }
 
 func (v *blockedValues) each(e Entry, s *blockSearch, found func(quota.Block) bool) bool {
-	if !v.plain[e.Value].each(s, found) || !v.eachHidden(e.Value, s, found) {
+	if !v.plain[e.Value].each(s, found) || !v.eachHashed(e.Value, s, found) {
 		return false
 	}
 	if v.networks == nil {
@@ -218,27 +220,27 @@ func (v *blockedValues) each(e Entry, s *blockSearch, found func(quota.Block) bo
 		return true
 	}
 	client := s.clientIn(e, unmapped(network))
-	if client != network && !v.eachAround(network, s, found) {
+	if client != network && !v.eachSupernet(network, s, found) {
 		return false
 	}
-	return v.eachAround(client, s, found) && v.eachWithin(e, client, s, found)
+	return v.eachSupernet(client, s, found) && v.eachSubnet(e, client, s, found)
 }
 
-// eachAround goes on with the blocks that have all of a network.
-func (v *blockedValues) eachAround(network normal.Network, s *blockSearch, found func(quota.Block) bool) bool {
+// eachSupernet descends into the blocked networks that contain network.
+func (v *blockedValues) eachSupernet(network normal.Network, s *blockSearch, found func(quota.Block) bool) bool {
 	for _, bits := range v.lengths {
 		if bits > network.Bits() {
 			continue
 		}
-		if around, _ := network.Addr().Prefix(bits); !v.networks[around].each(s, found) {
+		if supernet, _ := network.Addr().Prefix(bits); !v.networks[supernet].each(s, found) {
 			return false
 		}
 	}
 	return true
 }
 
-// eachWithin goes on with the blocks that have a part of an entry's network, if that is one client.
-func (v *blockedValues) eachWithin(e Entry, network normal.Network, s *blockSearch, found func(quota.Block) bool) bool {
+// eachSubnet descends into the blocked subnets of network, provided that it identifies a single client.
+func (v *blockedValues) eachSubnet(e Entry, network normal.Network, s *blockSearch, found func(quota.Block) bool) bool {
 	if network.IsSingleIP() || s.isSelector(e, network) {
 		return true
 	}

@@ -37,7 +37,7 @@ descriptors:
 	} {
 		const key = "masked_remote_address="
 		have := false
-		blocking(t, set, entriesOf(key+c.block)).EachUnder(set, "shop", entriesOf(key+c.request), func(quota.Block) bool {
+		newBlocks(t, set, entriesOf(key+c.block)).EachUnder(set, "shop", entriesOf(key+c.request), func(quota.Block) bool {
 			have = true
 			return false
 		})

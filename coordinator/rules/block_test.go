@@ -21,7 +21,7 @@ descriptors:
 - {key: peer, hash_value: true, rate_limit: {unit: second, requests_per_unit: 1}}
 `
 
-func blocking(t fataler, set *Set, all ...[]Entry) *Blocks {
+func newBlocks(t fataler, set *Set, all ...[]Entry) *Blocks {
 	var blocks []quota.Block
 	for _, entries := range all {
 		keys, err := set.BlockKeys("shop", entries)
@@ -41,7 +41,8 @@ func denies(b *Blocks, domain string, entries []Entry) (found bool) {
 }
 
 func TestWhatABlockDenies(t *testing.T) {
-	set, long := load(t, blockDocument), strings.Repeat("x", maxValue+1)
+	set := load(t, blockDocument)
+	long := strings.Repeat("x", maxValue+1)
 	for _, c := range []struct {
 		why, block, request string
 		want                bool
@@ -72,7 +73,7 @@ func TestWhatABlockDenies(t *testing.T) {
 		{"a path from Envoy", "path=/old//feed/", "path=/old//feed/", true},
 		{"a host from a source", "host=Evil.Example.ORG", "host=evil.example.org", true},
 	} {
-		b := blocking(t, set, entriesOf(c.block))
+		b := newBlocks(t, set, entriesOf(c.block))
 		if have := denies(b, "shop", entriesOf(c.request)); have != c.want || denies(b, "other", entriesOf(c.request)) {
 			t.Errorf("%s: have %t, want %t, and only in its domain", c.why, have, c.want)
 		}
@@ -85,18 +86,18 @@ func TestBlocksDenyWhatALoopOverAllWould(t *testing.T) {
 	entry := rapid.Custom(func(t *rapid.T) Entry {
 		return Entry{rapid.SampledFrom([]string{"user", "ip", "team"}).Draw(t, "key"), values.Draw(t, "value")}
 	})
-	same := func(a, b Entry) bool {
+	matches := func(a, b Entry) bool {
 		x, ok := normal.ParseNetwork(a.Value)
-		y, too := normal.ParseNetwork(b.Value)
+		y, otherOK := normal.ParseNetwork(b.Value)
 		isClient := b.Value == "10.0.0.0/25" || b.Value == "fd00::/64"
-		return a == b || a.Key == b.Key && ok && too && x.Overlaps(y) && (x.Bits() <= y.Bits() || isClient)
+		return a == b || a.Key == b.Key && ok && otherOK && x.Overlaps(y) && (x.Bits() <= y.Bits() || isClient)
 	}
 	rapid.Check(t, func(t *rapid.T) {
 		blocks := rapid.SliceOfN(rapid.SliceOfNDistinct(entry, 1, 3, func(e Entry) string { return e.Key }), 0, 8).Draw(t, "blocks")
 		request := rapid.SliceOfN(entry, 0, 5).Draw(t, "request")
-		lacks := func(e Entry) bool { return !slices.ContainsFunc(request, func(r Entry) bool { return same(e, r) }) }
+		lacks := func(e Entry) bool { return !slices.ContainsFunc(request, func(r Entry) bool { return matches(e, r) }) }
 		want := slices.ContainsFunc(blocks, func(b []Entry) bool { return !slices.ContainsFunc(b, lacks) })
-		if have := denies(blocking(t, set, blocks...), "shop", request); have != want {
+		if have := denies(newBlocks(t, set, blocks...), "shop", request); have != want {
 			t.Fatalf("have %t, want %t", have, want)
 		}
 	})

@@ -6,8 +6,8 @@ import (
 	"github.com/quorate/quorate/coordinator/quota"
 )
 
-// CounterKeys returns the keys of a domain's counters that count for each customer with just these entries: those without a fixed
-// value, in any order. Values can be digests: see DigestIn.
+// CounterKeys returns a customer's key for each counter in the domain that is keyed by exactly these entries. customer
+// holds the entries without a fixed value, in any order. Values may be digests (see DigestIn).
 func (s *Set) CounterKeys(domain string, customer []Entry) (keys []quota.Key) {
 	for _, b := range s.Budgets() {
 		if b.Rule.Domain != domain || b.Limit.Counter == "" {
@@ -21,12 +21,13 @@ func (s *Set) CounterKeys(domain string, customer []Entry) (keys []quota.Key) {
 	return keys
 }
 
-// entriesFor returns the entries of a customer's request for the rule. ok is false if the rule names customers by other keys.
+// entriesFor returns the entries of a customer's request to the rule. ok is false if the rule identifies customers by
+// different keys.
 func (r *Rule) entriesFor(customer []Entry) (entries []Entry, ok bool) {
 	rest := slices.Clone(customer)
 	for _, n := range r.node.path() {
 		e := Entry{n.key, n.value}
-		if n.namesCustomer() {
+		if n.identifiesCustomer() {
 			i := slices.IndexFunc(rest, func(e Entry) bool { return e.Key == n.key })
 			if i < 0 {
 				return nil, false

@@ -4,8 +4,8 @@ import (
 	"github.com/quorate/quorate/coordinator/quota"
 )
 
-// BudgetAfter returns the key of the budget that takes over from a key of the leases, and the number that its requests have chosen, if
-// any. The key is empty if the limit is no budget, or if a reset has renamed k. Which window k is of does not matter.
+// BudgetAfter maps a lease key to the budget key that replaces it, and returns the override's limit, if any. The key is
+// empty if the limit is not a budget, or if a reset has superseded k. All windows map to the same budget key.
 func (s *Set) BudgetAfter(k quota.Key) (key quota.Key, chosen quota.Tokens) {
 	r, l := s.LimitOf(k)
 	if l == nil || !l.IsBudget() {

@@ -7,20 +7,21 @@ import (
 	"github.com/quorate/quorate/coordinator/rules/strictyaml"
 )
 
-// A local-first budget keeps its allowances, so it never sets Whole. Regions also admit what the customer has left as
-// far as they know. That needs an algorithm whose usage does not fall between two reports.
+// A local-first budget still uses allowances, so it never sets Whole. In addition, each region admits requests up to
+// its estimate of the customer's remaining quota. This requires an algorithm whose usage never decreases between
+// reports.
 
 // IsLocalFirstBudget reports whether the limit is a budget with `enforcement: local_first`. It is false for nil.
 func (l *Limit) IsLocalFirstBudget() bool {
 	return l != nil && l.Enforcement == EnforcementLocalFirst && !l.Whole
 }
 
-// chooseBudgetEnforcement is chooseEnforcement for a limit of a day or more. The document's key does not apply to it.
+// chooseBudgetEnforcement is chooseEnforcement for periods of a day or more, which ignore the document's default.
 func (b *builder) chooseBudgetEnforcement(l *Limit, q strictyaml.Fields) {
 	f := q.Get("enforcement")
 	choice := b.enforcement(q)
-	if obstacle := l.budgetObstacleTo(choice.Enforcement); obstacle != "" {
-		f.Problem("`enforcement: %s` does not work %s", choice, obstacle)
+	if conflict := l.budgetEnforcementConflict(choice.Enforcement); conflict != "" {
+		f.Problem("`enforcement: %s` does not work %s", choice, conflict)
 		return
 	}
 	if l.prepaid || choice.Enforcement != EnforcementStrict {
@@ -30,8 +31,8 @@ func (b *builder) chooseBudgetEnforcement(l *Limit, q strictyaml.Fields) {
 	l.enforcementWritten = choice.written
 }
 
-// budgetObstacleTo is obstacleTo for a limit of a day or more.
-func (l *Limit) budgetObstacleTo(e Enforcement) string {
+// budgetEnforcementConflict is enforcementConflict for periods of a day or more.
+func (l *Limit) budgetEnforcementConflict(e Enforcement) string {
 	switch {
 	case e == EnforcementStrict:
 		return ""
@@ -47,8 +48,8 @@ func (l *Limit) budgetObstacleTo(e Enforcement) string {
 	return ""
 }
 
-// LocalFirstClasses yields the classes of all local-first budgets, including those that requests can bring. If a class
-// has a single descriptor, only is a key with its entries, and otherwise empty.
+// LocalFirstClasses yields the classes of all local-first budgets, including possible overrides. If a class has a
+// single descriptor, only is a key with its entries; otherwise it is empty.
 func (s *Set) LocalFirstClasses(yield func(class string, only quota.Key) bool) {
 	for _, c := range s.Budgets() {
 		if !c.Limit.IsLocalFirstBudget() {
@@ -71,7 +72,7 @@ func (s *Set) LocalFirstClasses(yield func(class string, only quota.Key) bool) {
 	}
 }
 
-// overrideSuffix ends the class and the keys of the budgets that requests bring, if they have the period of l.
+// overrideSuffix returns the class and key suffix of override budgets with the same period as l.
 func overrideSuffix(l *Limit) string {
-	return overrideSpan + strconv.FormatInt(int64(l.Rate.Per/quota.Second), 10)
+	return overrideMarker + strconv.FormatInt(int64(l.Rate.Per/quota.Second), 10)
 }

@@ -9,38 +9,40 @@ import (
 	"github.com/quorate/quorate/coordinator/rules/strictyaml"
 )
 
-// What a rule says about the customers who pay for a budget.
+// This file handles the billing settings of a budget: prepaid balances and notification thresholds.
 
-// maxThresholds bounds the list of notify_at, and maxPercent each of its numbers.
+// maxThresholds caps the length of notify_at, and maxPercent caps each threshold.
 const maxThresholds, maxPercent = 8, 1000
 
-// prepaidKeys are those of the block `quota` that have a meaning without a period.
+// prepaidKeys are the `quota` fields that are valid for a prepaid budget.
 var prepaidKeys = []string{
 	"prepaid", "notify_at", "max_debt", "settle", "hits_per_request", "standing_share", "weights", "on_disconnect",
 	"on_store_failure", "cold_start_wait", "was", "enforcement", "costs",
 }
 
-// Prepaid reports whether the budget has no period and no number: customers spend only their balances. It is a bucket without
-// a refill otherwise.
+// Prepaid reports whether customers spend only from their balances, with no period or limit. In other respects a
+// prepaid budget is a bucket that never refills.
 func (l *Limit) Prepaid() bool { return l.prepaid }
 
-// NotifyAt returns the percentages of a budget at which a customer's use is an event, in ascending order. Read only.
+// NotifyAt returns the usage percentages that trigger an event, in ascending order. The caller must not modify the
+// slice.
 func (l *Limit) NotifyAt() []uint32 { return l.notifyAt }
 
-// ForCustomer returns the budget with a customer's own number of requests. The burst stays the same multiple of it.
+// ForCustomer returns the budget with a customer's custom limit. The burst scales proportionally.
 func (l *Limit) ForCustomer(requests quota.Tokens) Limit {
-	own := l.allowing(uint32(requests / quota.Token))
-	own.MaxDebt, own.Settle = l.MaxDebt, l.Settle
-	return own
+	custom := l.allowing(uint32(requests / quota.Token))
+	custom.MaxDebt = l.MaxDebt
+	custom.Settle = l.Settle
+	return custom
 }
 
-// IsFinal reports whether no record of a customer raises the number of a budget: an override has an account of its own, and 0 bans
-// one of a counter's plans, or a single key.
+// IsFinal reports whether a customer record cannot raise the budget's limit. This holds for an override, which has a
+// separate account, and for a limit of 0 that disables a plan or a single key.
 func (l *Limit) IsFinal() bool {
 	return l.Override || l.Burst <= 0 && !l.meter && (l.Counter != "" || l.temporary)
 }
 
-// prepay completes a limit with `prepaid: true`. unwanted are the keys that give it a period.
+// prepay finishes parsing a limit with `prepaid: true`. It rejects the unwanted fields, which would set a period.
 func (l *Limit) prepay(q strictyaml.Fields, unwanted ...field) {
 	for _, f := range q {
 		if !slices.Contains(prepaidKeys, f.Key) {
@@ -53,7 +55,9 @@ func (l *Limit) prepay(q strictyaml.Fields, unwanted ...field) {
 				"A budget with a period can also have balances", f)
 		}
 	}
-	l.Unit, l.Rate.Per, l.prepaid = UnitYear, UnitYear.Period(), true
+	l.Unit = UnitYear
+	l.Rate.Per = UnitYear.Period()
+	l.prepaid = true
 	if l.OnDisconnect == OnDisconnectHold {
 		q.Get("on_disconnect").Problem("`on_disconnect: hold` does not work with `prepaid: true`; use standing, " +
 			"deny or allow")
@@ -61,9 +65,10 @@ func (l *Limit) prepay(q strictyaml.Fields, unwanted ...field) {
 	l.check(q)
 }
 
-// notify reads the key `notify_at` of a limit that is complete otherwise.
+// notify parses the `notify_at` field. The rest of the limit must already be parsed.
 func (b *builder) notify(f field, l *Limit) {
-	if f = b.since(quota.CustomerVersion, f); !f.Exists() || l.Rate.Per == 0 {
+	f = b.since(quota.CustomerVersion, f)
+	if !f.Exists() || l.Rate.Per == 0 {
 		return
 	}
 	if !l.IsBudget() {
@@ -71,7 +76,7 @@ func (b *builder) notify(f field, l *Limit) {
 		return
 	}
 	items := []field{f}
-	if f.Value.Value == "" { // no single number
+	if f.Value.Value == "" { // not a scalar
 		items = f.List()
 	}
 	if len(items) > maxThresholds {

@@ -26,7 +26,7 @@ descriptors:
 {domain: envoy, dialect: envoyproxy}
 `
 
-// The books and the region's store have these keys and classes, so they never change.
+// These keys and classes are persisted by the coordinators and in Redis, so they must never change.
 func TestTheCoordinatorFindsTheBudgetOfARequest(t *testing.T) {
 	set, err := Parse([]quota.Source{{Text: budgetRules}})
 	if err != nil {
@@ -49,18 +49,20 @@ func TestTheCoordinatorFindsTheBudgetOfARequest(t *testing.T) {
 		{"or those of the dialect", "envoy", "7/day", []Entry{{"a", "b"}}, "envoy|a=b##budget+86400", "envoy#override##budget+86400", "86400 second epoch", 0},
 	} {
 		var key quota.Key
-		var asked *Limit
+		var requested *Limit
 		if o, err := ParseOverride(c.override); err == nil {
 			rule, l, k := set.Overridden(c.domain, c.entries, o)
-			asked, key = rule.AsBudget(l, k)
+			requested, key = rule.AsBudget(l, k)
 		} else {
 			rule := set.Match(c.domain, c.entries)
 			last := len(rule.Limits) - 1
-			asked, key = &rule.Limits[last], quota.Key(rule.AppendBudgetKey(nil, c.domain, c.entries, last))
+			requested = &rule.Limits[last]
+			key = quota.Key(rule.AppendBudgetKey(nil, c.domain, c.entries, last))
 		}
 		_, l := set.BudgetOf(key)
-		if string(key) != c.key || l == nil || l.Class() != c.class || asked.Class() != c.class || l.Calendar() != c.calendar || l.RequestsPerUnit != c.requests {
-			t.Errorf("%s: have the key %q, the class %q and the limit %v", c.reason, key, asked.Class(), l)
+		if string(key) != c.key || l == nil || l.Class() != c.class || requested.Class() != c.class ||
+			l.Calendar() != c.calendar || l.RequestsPerUnit != c.requests {
+			t.Errorf("%s: have the key %q, the class %q and the limit %v", c.reason, key, requested.Class(), l)
 		}
 		if d, err := DecodeBudgetKey(key); err != nil || d.Domain != c.domain {
 			t.Errorf("%s: decoded %+v, %v", c.reason, d, err)

@@ -10,7 +10,7 @@ import (
 	"github.com/quorate/quorate/coordinator/quota"
 )
 
-// parseBudget returns the limit of a rule with this rate_limit, or what is wrong with it.
+// parseBudget parses the body of a rate_limit mapping.
 func parseBudget(limit string) (*Limit, error) {
 	set, err := Parse([]quota.Source{{Name: "a.yaml", Text: "{domain: d, descriptors: [{key: k, rate_limit: {" + limit + "}}]}"}})
 	if err != nil {
@@ -19,9 +19,10 @@ func parseBudget(limit string) (*Limit, error) {
 	return set.Budgets()[0].Limit, nil
 }
 
-func windowLimit(t *testing.T, unit, more string) *Limit {
+func windowLimit(t *testing.T, unit, settings string) *Limit {
 	t.Helper()
-	l, err := parseBudget(fmt.Sprintf("unit: %s, requests_per_unit: 9, quota: {algorithm: fixed_window, %s}", unit, more))
+	l, err := parseBudget(fmt.Sprintf("unit: %s, requests_per_unit: 9, quota: {algorithm: fixed_window, %s}", unit,
+		settings))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -30,9 +31,9 @@ func windowLimit(t *testing.T, unit, more string) *Limit {
 
 func TestWindowsBeginAsContractsSay(t *testing.T) {
 	for _, c := range []struct {
-		unit, more string
-		anchor     Date
-		starts     string // in UTC
+		unit, settings string
+		anchor         Date
+		starts         string // in UTC
 	}{
 		{"day", `starts: "06:00"`, 0, "2027-02-09T06:00 2027-02-10T06:00 2027-02-11T06:00"},
 		{"day", `starts: "2:30", time_zone: Europe/Berlin`, 0, "2027-03-27T01:30 2027-03-28T01:30 2027-03-29T00:30"},
@@ -45,7 +46,7 @@ func TestWindowsBeginAsContractsSay(t *testing.T) {
 		{"year", `starts: April 6`, 0, "2026-04-06T00:00 2027-04-06T00:00"},
 		{"year", ``, 20240229, "2027-02-28T00:00 2028-02-29T00:00 2029-02-28T00:00"},
 	} {
-		l := windowLimit(t, c.unit, c.more).AnchoredAt(c.anchor)
+		l := windowLimit(t, c.unit, c.settings).AnchoredAt(c.anchor)
 		var starts []quota.Micros
 		for _, text := range strings.Fields(c.starts) {
 			at, _ := time.Parse("2006-01-02T15:04", text)
@@ -54,14 +55,14 @@ func TestWindowsBeginAsContractsSay(t *testing.T) {
 		for i, end := range starts[1:] {
 			for _, at := range []quota.Micros{starts[i], end - 1} {
 				if have, want := l.WindowAt(at), (Window{starts[i], end}); have != want {
-					t.Errorf("%s, %s, anchor %s: have %v, want %v", c.unit, c.more, c.anchor, have, want)
+					t.Errorf("%s, %s, anchor %s: have %v, want %v", c.unit, c.settings, c.anchor, have, want)
 				}
 			}
 		}
 	}
 }
 
-// The leader knows a calendar only by its name, and an agent only by its limit.
+// The leader computes windows from the calendar's name and agents from the limit, so the two must agree.
 func TestNamedCalendarsHaveTheWindowsOfTheirLimits(t *testing.T) {
 	r := rand.New(rand.NewPCG(1, 2))
 	zones := []string{"UTC", "America/Santiago", "Australia/Lord_Howe", "Europe/Berlin"}

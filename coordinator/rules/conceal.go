@@ -21,7 +21,7 @@ import (
 func (s *Set) Conceal(domain string, entries []Entry, o Override) (concealed []Entry, digests []string) {
 	hasRule := s.Match(domain, entries) != nil
 	_, override, _ := s.Overridden(domain, entries, o)
-	encodings := s.encodingsAlong(domain, entries)
+	encodings := s.entryEncodings(domain, entries)
 	concealed = slices.Clone(entries)
 	for i, e := range entries {
 		isUncounted := !hasRule && override == nil
@@ -38,9 +38,9 @@ func (s *Set) Conceal(domain string, entries []Entry, o Override) (concealed []E
 	return concealed, digests
 }
 
-// encodingsAlong returns the encoding of each entry by the descriptor that it matches. An entry that matches none is
-// hashed if its key is hashed anywhere in the domain, as in the key of an override.
-func (s *Set) encodingsAlong(domain string, entries []Entry) []encoding {
+// entryEncodings returns, for each entry, the encoding of the descriptor that it matches. As in override keys, an
+// unmatched entry is hashed if its key is hashed anywhere in the domain.
+func (s *Set) entryEncodings(domain string, entries []Entry) []encoding {
 	all := make([]encoding, len(entries))
 	if !s.HasDomain(domain) {
 		return all
@@ -70,14 +70,14 @@ type ConcealedMatch struct {
 	OverrideKey  quota.Key
 }
 
-// MatchConcealed matches the results of Conceal. Nothing matches if the rules have changed since, so that their keys
-// would need a value that is gone. It is for quorate's own use.
+// MatchConcealed matches the results of Conceal. Nothing matches if the rules have since changed to require a value
+// that was removed. It is for quorate's own use.
 func (s *Set) MatchConcealed(domain string, entries []Entry, digests []string, o Override) (m ConcealedMatch) {
 	if !s.HasDomain(domain) || len(digests) != len(entries) {
 		return m
 	}
 	entries, rule := s.domains[domain].followDigests(entries, digests)
-	for i, c := range s.encodingsAlong(domain, entries) {
+	for i, c := range s.entryEncodings(domain, entries) {
 		needsValue := !c.hash && (!c.share || rule == nil)
 		if digests[i] != "" && (needsValue || !isDigest(digests[i])) {
 			return m
@@ -94,13 +94,13 @@ func (s *Set) MatchConcealed(domain string, entries []Entry, digests []string, o
 	return m
 }
 
-// followDigests returns the rule that concealed entries match, or nil, and a copy of the entries that leads to it. In
-// that copy, a secret that has a descriptor of its own is restored from the rules.
+// followDigests returns a copy of the concealed entries and the rule that they match, or nil. Secrets that appear
+// literally in the rules are restored in the copy.
 func (n *node) followDigests(concealed []Entry, digests []string) ([]Entry, *Rule) {
 	entries := slices.Clone(concealed)
 	for i := range entries {
-		if own := n.digests[Entry{entries[i].Key, digests[i]}]; own != nil {
-			entries[i].Value = own.value
+		if exact := n.digests[Entry{entries[i].Key, digests[i]}]; exact != nil {
+			entries[i].Value = exact.value
 		}
 		n = n.child(entries[i])
 		if n == nil {

@@ -7,8 +7,8 @@ import (
 	"github.com/quorate/quorate/coordinator/rules/strictyaml"
 )
 
-// costTiming is the key `costs` of a document or a limit: whether requests state their costs before the work or after
-// it. It is empty without the key.
+// costTiming is the `costs` setting of a document or limit: whether requests report their cost before or after the work
+// is done. It is empty if unset.
 type costTiming string
 
 const (
@@ -22,7 +22,7 @@ var costsNames = []string{string(costsBefore), string(costsAfter)}
 // is charged even if its request is denied. `costs: before` sets AsksFirst.
 func (l *Limit) CostsAfter() bool { return l.costs == costsAfter }
 
-// costs reads the key `costs`.
+// costs parses the `costs` field.
 func (b *builder) costs(fields strictyaml.Fields) costTiming {
 	if i, ok := b.since(quota.TeamsVersion, fields.Get("costs")).Word(costsNames, false); ok {
 		return costTiming(costsNames[i])
@@ -30,15 +30,15 @@ func (b *builder) costs(fields strictyaml.Fields) costTiming {
 	return ""
 }
 
-// chooseCosts gives a limit its own `costs`, or else that of the document, unless its `settle` says the opposite. q is
-// the block `quota`.
+// chooseCosts applies the limit's `costs` setting. It falls back to the document's, unless that contradicts `settle`. q
+// is the limit's `quota` block.
 func (b *builder) chooseCosts(l *Limit, q strictyaml.Fields) {
-	switch own := b.costs(q); {
-	case l.contradicts(own):
+	switch explicit := b.costs(q); {
+	case l.contradicts(explicit):
 		f := q.Get("costs")
-		f.Problem("`costs: %s` contradicts `settle: %t`; remove one of them", own, l.Settle)
-	case own != "":
-		l.setCosts(own)
+		f.Problem("`costs: %s` contradicts `settle: %t`; remove one of them", explicit, l.Settle)
+	case explicit != "":
+		l.setCosts(explicit)
 	case !l.contradicts(b.documentCosts):
 		l.setCosts(b.documentCosts)
 	}

@@ -36,7 +36,8 @@ func TestALimitHasItsOwnCostsOrThoseOfItsDocument(t *testing.T) {
 		{"before", "costs: after", "after"},
 		{"before", "settle: true, max_debt: 5", ""},
 	} {
-		head, unmatched := "dialect: envoyproxy\n", "dialect"
+		head := "dialect: envoyproxy\n"
+		unmatched := "dialect"
 		if c.document != "" {
 			head += "costs: " + c.document + "\n"
 			unmatched = c.document

@@ -8,8 +8,8 @@ import (
 	"github.com/quorate/quorate/coordinator/quota"
 )
 
-// EntryKeys returns the keys that the rules of a domain have. A key is true if it says who a request is from, and false
-// if it has only fixed values, like the name of a plan.
+// EntryKeys returns the descriptor keys used in a domain. A key maps to true if it identifies the caller, and to false
+// if it has only fixed values, like plan names.
 func (s *Set) EntryKeys(domain string) map[string]bool {
 	keys := map[string]bool{}
 	for _, rule := range s.Rules() {
@@ -23,9 +23,8 @@ func (s *Set) EntryKeys(domain string) map[string]bool {
 	return keys
 }
 
-// DescriptorKey returns a key that shows a descriptor to people, whether or not a rule matches it. known is
-// EntryKeys(domain). The key hides the values that some rule hides, and those of keys that no rule has: a misspelt key
-// can have a secret.
+// DescriptorKey returns a display key for a descriptor, whether or not a rule matches it. known is EntryKeys(domain). A
+// value is hashed if any rule hashes it, or if its key is unknown, because a misspelt key may carry a secret.
 func (s *Set) DescriptorKey(domain string, entries []Entry, known map[string]bool) quota.Key {
 	id := Identity{Domain: domain}
 	root := s.domains[domain]

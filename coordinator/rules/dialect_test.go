@@ -10,13 +10,13 @@ import (
 	"github.com/quorate/quorate/coordinator/quota"
 )
 
-// oneRule returns a document with these lines before its only descriptor, which has these keys.
+// oneRule returns a document with the top-level lines in head and a single descriptor with the given fields.
 func oneRule(head, descriptor string) []quota.Source {
 	return []quota.Source{{Name: "a.yaml", Text: "domain: a\n" + head + "descriptors:\n  - {key: user, " + descriptor + "}\n"}}
 }
 
-// counting says what the dialect can change of a limit.
-func counting(l *Limit) string {
+// describeCounting summarizes the settings of a limit that depend on the dialect.
+func describeCounting(l *Limit) string {
 	text := l.Algorithm.String()
 	if l.InFixedWindows() {
 		text += fmt.Sprintf(" %s, standing %d", l.Align, l.Standing)
@@ -29,7 +29,7 @@ func counting(l *Limit) string {
 
 func TestDialectChoosesDefaults(t *testing.T) {
 	const envoyproxy, window = "dialect: envoyproxy\n", "fixed_window epoch, standing 100000, counts denied to -50"
-	limit := func(more string) string { return "rate_limit: {requests_per_unit: 50, " + more + "}" }
+	limit := func(settings string) string { return "rate_limit: {requests_per_unit: 50, " + settings + "}" }
 	for _, c := range []struct {
 		reason, head, descriptor, want string
 		doubts                         int
@@ -75,7 +75,7 @@ func TestDialectChoosesDefaults(t *testing.T) {
 			t.Errorf("%s: %v", c.reason, err)
 			continue
 		}
-		if have := counting(&set.Rules()[0].Limits[0]); have != c.want || len(set.Doubts()) != c.doubts {
+		if have := describeCounting(&set.Rules()[0].Limits[0]); have != c.want || len(set.Doubts()) != c.doubts {
 			t.Errorf("%s: have %q and doubts %v, want %q and %d", c.reason, have, set.Doubts(), c.want, c.doubts)
 		}
 		want := quota.FirstVersion
@@ -95,8 +95,8 @@ func TestDialectOfLimitsThatRequestsBring(t *testing.T) {
 	}
 	o, _ := ParseOverride("9/hour")
 	for key, want := range map[string]string{"user": "token_bucket", "no rule": "token_bucket, counts denied to -9"} {
-		if _, l, _ := set.Overridden("a", []Entry{{key, "ann"}}, o); counting(l) != want {
-			t.Errorf("%s: have %q, want %q", key, counting(l), want)
+		if _, l, _ := set.Overridden("a", []Entry{{key, "ann"}}, o); describeCounting(l) != want {
+			t.Errorf("%s: have %q, want %q", key, describeCounting(l), want)
 		}
 	}
 }
@@ -148,8 +148,8 @@ func TestDialectFitsEveryFormOfDocument(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	set, again, err := DialectEnvoyproxy.Parse(stored)
-	if err != nil || !slices.Equal(again, stored) {
+	set, reparsed, err := DialectEnvoyproxy.Parse(stored)
+	if err != nil || !slices.Equal(reparsed, stored) {
 		t.Fatalf("the stored documents change a second time: %v", err)
 	}
 	for _, r := range append(set.Unmatched(), set.Rules()...) {
@@ -174,12 +174,13 @@ func TestDialectKeepsTheLines(t *testing.T) {
 		t.Errorf("have %+v and %v, want a rule on line 5", set.Rules(), err)
 	}
 	var problems Problems
-	if _, _, err = DialectEnvoyproxy.Parse([]quota.Source{{Text: fmt.Sprintf(text, "dais")}}); !errors.As(err, &problems) || problems[0].Line != 5 {
+	_, _, err = DialectEnvoyproxy.Parse([]quota.Source{{Text: fmt.Sprintf(text, "dais")}})
+	if !errors.As(err, &problems) || problems[0].Line != 5 {
 		t.Errorf("have %v, want a problem on line 5", err)
 	}
 }
 
-// Whatever the text is, the stored documents have the dialect, or there is an error.
+// For any input, Parse either fails or returns documents that preserve the dialect.
 func FuzzDialect(f *testing.F) {
 	for _, text := range []string{"domain: a", "--- &a\n? domain\n: a\n...\n", "{domain: a}\n---\n <<: {domain: b}\r\n", "# \u2028\u0085\ndomain: a\n---\ndomain: b"} {
 		f.Add(text)
@@ -189,11 +190,11 @@ func FuzzDialect(f *testing.F) {
 		if err != nil {
 			return
 		}
-		again, err := Accepted(stored)
+		reparsed, err := Accepted(stored)
 		if err != nil {
 			t.Fatal(err)
 		}
-		for i, r := range again.Unmatched() {
+		for i, r := range reparsed.Unmatched() {
 			if want := set.Unmatched()[i].dialect; r.dialect != want {
 				t.Errorf("%s has the dialect %q in %q, want %q", r.Domain, r.dialect, stored[0].Text, want)
 			}

@@ -25,7 +25,7 @@ type Document struct {
 	IsPart bool
 }
 
-// SplitDocuments returns the documents of a file. Their texts add up to the file's text.
+// SplitDocuments splits a file into documents. Concatenating their texts reproduces the file.
 func SplitDocuments(file quota.Source) ([]Document, error) {
 	var all []Document
 	for _, text := range documents(file.Text) {
@@ -136,8 +136,8 @@ func documentsByDomain(files, skip []quota.Source) (map[string][]Document, error
 	return byDomain, nil
 }
 
-// hidesDocument reports whether YAML finds a second document where SplitDocuments sees only one. YAML also ends lines
-// at a lone CR, and at three characters of Unicode.
+// hidesDocument reports whether the YAML parser finds a second document where SplitDocuments sees only one. YAML also
+// treats a lone CR, NEL, LS and PS as line breaks.
 func hidesDocument(text string) bool {
 	decoder := yaml.NewDecoder(strings.NewReader(text))
 	var first, second yaml.Node

@@ -10,7 +10,7 @@ import (
 	"github.com/quorate/quorate/coordinator/quota"
 )
 
-// However teams name and format their files, an edit of one domain is seen to change only that one.
+// An edit to one domain must not show up as a change to another, however the files are named and formatted.
 func TestEditsOfOneDomainLeaveTheOthers(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		pick := func(all ...string) string { return rapid.SampledFrom(all).Draw(t, "choice") }

@@ -5,14 +5,16 @@ import (
 	"github.com/quorate/quorate/coordinator/rules/strictyaml"
 )
 
-// Enforcement is how the regions together keep to a limit.
+// Enforcement is how a limit is enforced across regions.
 type Enforcement uint8
 
 const (
-	// EnforcementStrict divides the limit among the regions. A request beyond its region's part waits for a lease.
+	// EnforcementStrict divides the limit among the regions. A request that exceeds its region's share waits for a
+	// lease.
 	EnforcementStrict Enforcement = iota
-	// EnforcementLocalFirst gives each region the whole limit. Regions report their use in the background, and a client
-	// who uses several of them repays the excess. Of a budget, each region admits what is left as far as it knows.
+	// EnforcementLocalFirst gives each region the whole limit. Regions report usage asynchronously, and a client that
+	// uses several regions repays the overshoot. For a budget, each region admits up to its estimate of the remaining
+	// quota.
 	EnforcementLocalFirst
 	// EnforcementPerRegion gives each region the whole limit, and nothing is reported.
 	EnforcementPerRegion
@@ -20,65 +22,65 @@ const (
 
 var enforcementNames = []string{"strict", "local_first", "per_region"}
 
-// String returns the enforcement as the document writes it.
+// String returns the mode's name in rule files.
 func (e Enforcement) String() string { return nameOf(enforcementNames, int(e)) }
 
-// leaseKeys are the keys of the block `quota` that concern only a limit which is divided among the regions.
+// leaseKeys are the `quota` fields that apply only to limits divided among the regions.
 var leaseKeys = []string{"standing_share", "weights", "cold_start_wait", "on_cold_start"}
 
-// enforcementChoice is the key `enforcement` of a document or a limit.
+// enforcementChoice is the `enforcement` setting of a document or limit.
 type enforcementChoice struct {
 	Enforcement
 	written bool
 }
 
-// enforcement reads the key `enforcement`.
+// enforcement parses the `enforcement` field.
 func (b *builder) enforcement(fields strictyaml.Fields) enforcementChoice {
 	i, ok := b.since(quota.EnforcementVersion, fields.Get("enforcement")).Word(enforcementNames, false)
 	return enforcementChoice{Enforcement(i), ok}
 }
 
-// chooseEnforcement gives a limit that is complete otherwise its enforcement: its own, or else that of the document if
-// it can have that. q is the block `quota`.
+// chooseEnforcement applies the enforcement mode in the `quota` block q, or else the document's if the limit supports
+// it. The rest of the limit must already be parsed.
 func (b *builder) chooseEnforcement(l *Limit, q strictyaml.Fields) {
 	if l.Rate.Per >= quota.MicrosOf(day) {
 		b.chooseBudgetEnforcement(l, q)
 		return
 	}
 	choice := b.enforcement(q)
-	isOwn := choice.written
-	if !isOwn {
+	setOnLimit := choice.written
+	if !setOnLimit {
 		choice = b.documentEnforcement
 	}
-	if obstacle := l.obstacleTo(choice.Enforcement); obstacle != "" {
-		if isOwn {
-			q.Get("enforcement").Problem("`enforcement: %s` does not work %s", choice, obstacle)
+	if conflict := l.enforcementConflict(choice.Enforcement); conflict != "" {
+		if setOnLimit {
+			q.Get("enforcement").Problem("`enforcement: %s` does not work %s", choice, conflict)
 		}
 		return
 	}
 	l.enforcementWritten = choice.written
-	l.enforce(choice.Enforcement)
+	l.setEnforcement(choice.Enforcement)
 	if l.Whole {
-		l.refuseLeaseKeys(q)
+		l.rejectLeaseKeys(q)
 	}
 }
 
-// obstacleTo says why a rate cannot have an enforcement and what to write instead, or nothing if it can.
-func (l *Limit) obstacleTo(e Enforcement) string {
+// enforcementConflict explains why a rate limit cannot use a mode, and suggests a fix. It returns "" if it can.
+func (l *Limit) enforcementConflict(e Enforcement) string {
 	switch {
 	case e != EnforcementLocalFirst:
 		return ""
 	case l.windowed():
 		return "with `algorithm: " + l.Algorithm.String() + "`: a window has no refill to repay an excess; " +
-			"use `algorithm: token_bucket`, or a per-region window plus a global bucket: " + l.windowWithBucket()
+			"use `algorithm: token_bucket`, or a per-region window plus a global bucket: " + l.localFirstWindowAdvice()
 	case l.Shape:
 		return "with `shape: true`: each region would send at the full rate; use strict or per_region"
 	}
 	return ""
 }
 
-// enforce sets the enforcement, and what follows from it.
-func (l *Limit) enforce(e Enforcement) {
+// setEnforcement sets the enforcement mode and the settings that it implies.
+func (l *Limit) setEnforcement(e Enforcement) {
 	l.Enforcement = e
 	if e == EnforcementStrict {
 		return
@@ -88,8 +90,8 @@ func (l *Limit) enforce(e Enforcement) {
 	l.OnColdStart = OnColdStartDeny
 }
 
-// refuseLeaseKeys reports the keys that have no meaning if each region has the whole limit.
-func (l *Limit) refuseLeaseKeys(q strictyaml.Fields) {
+// rejectLeaseKeys reports an error for each setting that does not apply when every region has the whole limit.
+func (l *Limit) rejectLeaseKeys(q strictyaml.Fields) {
 	const why = "each region has the whole limit, and no lease"
 	for _, key := range leaseKeys {
 		if f := q.Get(key); f.Exists() {
@@ -103,8 +105,8 @@ func (l *Limit) refuseLeaseKeys(q strictyaml.Fields) {
 	}
 }
 
-// enforceOverride gives a rate that a request brings the enforcement of the rule's first rate, or else that of the
-// document. A budget gets its enforcement from AsBudget.
+// enforceOverride makes a rate limit override inherit the mode of the rule's first rate limit, or else the document's.
+// AsBudget handles budget overrides.
 func (r *Rule) enforceOverride(override *Limit) {
 	e := r.enforcement
 	for i := range r.Limits {
@@ -113,7 +115,7 @@ func (r *Rule) enforceOverride(override *Limit) {
 			break
 		}
 	}
-	if override.Rate.Per < quota.MicrosOf(day) && override.obstacleTo(e) == "" {
-		override.enforce(e)
+	if override.Rate.Per < quota.MicrosOf(day) && override.enforcementConflict(e) == "" {
+		override.setEnforcement(e)
 	}
 }

@@ -6,10 +6,10 @@ import (
 	"github.com/quorate/quorate/coordinator/rules/strictyaml"
 )
 
-// windowWithBucket returns what to write in place of a window that should be local-first. The window limits each
-// region, and the token bucket limits the sum. A fixed window admits twice its limit around its end, so its bucket
-// needs twice the burst.
-func (l *Limit) windowWithBucket() string {
+// localFirstWindowAdvice suggests a replacement for a local-first window: a per-region window plus a global token
+// bucket. A
+// fixed window can admit twice its limit across a boundary, so its bucket needs twice the burst.
+func (l *Limit) localFirstWindowAdvice() string {
 	rate := fmt.Sprintf("unit: %s", l.Unit)
 	if l.Multiplier > 1 {
 		rate += fmt.Sprintf(", unit_multiplier: %d", l.Multiplier)
@@ -24,45 +24,45 @@ func (l *Limit) windowWithBucket() string {
 	return fmt.Sprintf("`rate_limits: [%s, %s]`", window, bucket)
 }
 
-// enforcementDoubts finds the rate limits that stay strict because they cannot have their document's enforcement.
-func (s *Set) enforcementDoubts() (all Problems) {
+// enforcementDoubts warns about rate limits that stay strict because they do not support the document's mode.
+func (s *Set) enforcementDoubts() (warnings Problems) {
 	for r, l := range s.rates {
-		if len(all) == strictyaml.MaxProblems {
+		if len(warnings) == strictyaml.MaxProblems {
 			break
 		}
 		if l.enforcementWritten || l.RequestsPerUnit == 0 {
 			continue
 		}
-		if obstacle := l.obstacleTo(r.enforcement); obstacle != "" {
+		if conflict := l.enforcementConflict(r.enforcement); conflict != "" {
 			text := fmt.Sprintf("%s stays strict, because the document's `enforcement: %s` does not work %s. "+
-				"To keep it strict, set `enforcement: strict` in its `quota`", quoted(limitID(r, *l)), r.enforcement, obstacle)
-			all = append(all, Problem{File: r.File, Line: r.Line, Message: text})
+				"To keep it strict, set `enforcement: strict` in its `quota`", quoted(limitID(r, *l)), r.enforcement, conflict)
+			warnings = append(warnings, Problem{File: r.File, Line: r.Line, Message: text})
 		}
 	}
-	return all
+	return warnings
 }
 
-// strictBudgetDoubts finds the budgets of a local-first document that name no enforcement, and so stay strict.
-func (s *Set) strictBudgetDoubts() (all Problems) {
+// strictBudgetDoubts warns about budgets in a local-first document that default to strict.
+func (s *Set) strictBudgetDoubts() (warnings Problems) {
 	for _, r := range s.Rules() {
 		if r.enforcement != EnforcementLocalFirst {
 			continue
 		}
 		for i := range r.Limits {
 			l := &r.Limits[i]
-			if !l.isStrictBudgetByDefault() || len(all) == strictyaml.MaxProblems {
+			if !l.isStrictBudgetByDefault() || len(warnings) == strictyaml.MaxProblems {
 				continue
 			}
 			text := fmt.Sprintf("%s stays strict, because the document's `enforcement: local_first` does not apply to "+
 				"budgets: a partitioned region can deny customers who have quota left. In its `quota`, set %s, "+
 				"or `enforcement: strict` to keep it strict", quoted(limitID(r, *l)), l.localFirstBudgetAdvice())
-			all = append(all, Problem{File: r.File, Line: r.Line, Message: text})
+			warnings = append(warnings, Problem{File: r.File, Line: r.Line, Message: text})
 		}
 	}
-	return all
+	return warnings
 }
 
-// isStrictBudgetByDefault is false for a meter and for a limit of 0, whose answers do not depend on the enforcement.
+// isStrictBudgetByDefault excludes meters and limits of 0, whose decisions do not depend on the enforcement mode.
 func (l *Limit) isStrictBudgetByDefault() bool {
 	if !l.IsBudget() || l.enforcementWritten || l.IsMeter() {
 		return false
@@ -70,7 +70,7 @@ func (l *Limit) isStrictBudgetByDefault() bool {
 	return l.prepaid || l.RequestsPerUnit > 0
 }
 
-// localFirstBudgetAdvice returns what makes a budget local-first.
+// localFirstBudgetAdvice returns the settings that make the budget local-first.
 func (l *Limit) localFirstBudgetAdvice() string {
 	if l.prepaid || l.InFixedWindows() {
 		return "`enforcement: local_first`"

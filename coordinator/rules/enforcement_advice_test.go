@@ -16,7 +16,7 @@ func TestTheAdviceForALocalFirstWindowIsAValidRule(t *testing.T) {
 	}
 	for algorithm, burst := range map[string]uint64{"fixed_window": 20, "sliding_window_log": 10} {
 		limit := rate + ", quota: {algorithm: " + algorithm
-		warnings := ruleUnder(t, "enforcement: local_first", limit+"}").Doubts()
+		warnings := parseSingleRule(t, "enforcement: local_first", limit+"}").Doubts()
 		_, refusal := parse("rate_limit: {" + limit + ", enforcement: local_first}}")
 		if len(warnings) != 1 || refusal == nil {
 			t.Fatalf("%s: have the warnings %v and the refusal %v", algorithm, warnings, refusal)
@@ -30,8 +30,8 @@ func TestTheAdviceForALocalFirstWindowIsAValidRule(t *testing.T) {
 			if err != nil {
 				t.Fatalf("%s: %v", found[1], err)
 			}
-			regional := set.Rules()[0].limitCalled("regional")
-			global := set.Rules()[0].limitCalled("global")
+			regional := set.Rules()[0].limitByName("regional")
+			global := set.Rules()[0].limitByName("global")
 			if regional.Algorithm.String() != algorithm || regional.Enforcement != EnforcementPerRegion {
 				t.Errorf("%s has no window for each region", found[1])
 			}
@@ -44,12 +44,12 @@ func TestTheAdviceForALocalFirstWindowIsAValidRule(t *testing.T) {
 
 func TestLimitsThatAreStrictOnPurposeGetNoWarning(t *testing.T) {
 	for _, limit := range []string{
-		tenAMinute + ", quota: {algorithm: fixed_window, enforcement: strict}",
+		tenPerMinute + ", quota: {algorithm: fixed_window, enforcement: strict}",
 		"unit: month, requests_per_unit: 9, quota: {algorithm: fixed_window, enforcement: strict}",
 		"unit: month, requests_per_unit: 0, quota: {algorithm: fixed_window}",
 		"unit: month, quota: {meter: true}",
 	} {
-		if have := ruleUnder(t, "enforcement: local_first", limit).Doubts(); len(have) > 0 {
+		if have := parseSingleRule(t, "enforcement: local_first", limit).Doubts(); len(have) > 0 {
 			t.Errorf("%s: %v", limit, have)
 		}
 	}
@@ -58,7 +58,7 @@ func TestLimitsThatAreStrictOnPurposeGetNoWarning(t *testing.T) {
 func TestABudgetThatStaysStrictGetsAWarningWhoseAdviceSilencesIt(t *testing.T) {
 	advice := regexp.MustCompile("stays strict.* set `(.*?)`, or `(.*?)`")
 	adviceFor := func(document, limit string) []string {
-		for _, warning := range ruleUnder(t, document, limit).Doubts() {
+		for _, warning := range parseSingleRule(t, document, limit).Doubts() {
 			if found := advice.FindStringSubmatch(warning.Message); found != nil {
 				return found[1:]
 			}

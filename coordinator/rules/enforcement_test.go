@@ -7,8 +7,8 @@ import (
 	"github.com/quorate/quorate/coordinator/quota"
 )
 
-// ruleUnder parses a document with one rule. head has further keys of the document.
-func ruleUnder(t *testing.T, head, limit string) *Set {
+// parseSingleRule parses a document with one rule. head holds additional top-level fields.
+func parseSingleRule(t *testing.T, head, limit string) *Set {
 	t.Helper()
 	text := "domain: a\n" + head + "\ndescriptors:\n- {key: ip, rate_limit: {" + limit + "}}\n"
 	set, err := Parse([]quota.Source{{Name: "a.yaml", Text: text}})
@@ -19,28 +19,28 @@ func ruleUnder(t *testing.T, head, limit string) *Set {
 }
 
 const (
-	tenAMinute = "unit: minute, requests_per_unit: 10"
-	window     = tenAMinute + ", quota: {algorithm: fixed_window}"
-	monthly    = "unit: month, requests_per_unit: 10, quota: {algorithm: fixed_window}"
+	tenPerMinute = "unit: minute, requests_per_unit: 10"
+	window       = tenPerMinute + ", quota: {algorithm: fixed_window}"
+	monthly      = "unit: month, requests_per_unit: 10, quota: {algorithm: fixed_window}"
 )
 
 func TestWhichEnforcementALimitAndItsOverridesHave(t *testing.T) {
 	const localFirst, perRegion = "enforcement: local_first", "enforcement: per_region"
-	const ownLocalFirst = tenAMinute + ", quota: {enforcement: local_first}"
-	const ownStrict = tenAMinute + ", quota: {enforcement: strict}"
+	const ownLocalFirst = tenPerMinute + ", quota: {enforcement: local_first}"
+	const ownStrict = tenPerMinute + ", quota: {enforcement: strict}"
 	for reason, c := range map[string]struct {
 		head, limit    string
 		want, override Enforcement
 	}{
-		"strict by default":        {"", tenAMinute, EnforcementStrict, EnforcementStrict},
+		"strict by default":        {"", tenPerMinute, EnforcementStrict, EnforcementStrict},
 		"its own":                  {"", ownLocalFirst, EnforcementLocalFirst, EnforcementLocalFirst},
-		"that of the document":     {perRegion, tenAMinute, EnforcementPerRegion, EnforcementPerRegion},
+		"that of the document":     {perRegion, tenPerMinute, EnforcementPerRegion, EnforcementPerRegion},
 		"its own wins":             {localFirst, ownStrict, EnforcementStrict, EnforcementStrict},
 		"a window stays strict":    {localFirst, window, EnforcementStrict, EnforcementStrict},
 		"a window for each region": {perRegion, window, EnforcementPerRegion, EnforcementPerRegion},
 		"a budget stays strict":    {localFirst, monthly, EnforcementStrict, EnforcementLocalFirst},
 	} {
-		set := ruleUnder(t, c.head, c.limit)
+		set := parseSingleRule(t, c.head, c.limit)
 		if l := set.Rules()[0].Limits[0]; l.Enforcement != c.want || l.Whole != (c.want != EnforcementStrict) {
 			t.Errorf("%s: have %s, want %s", reason, l.Enforcement, c.want)
 		}
@@ -63,16 +63,19 @@ func TestTheDefaultOfOnStoreFailure(t *testing.T) {
 		limit         string
 		before, after OnStoreFailure
 	}{
-		"a token bucket":           {tenAMinute, local, full},
-		"a written local":          {tenAMinute + ", quota: {on_store_failure: local}", local, local},
-		"a written deny":           {tenAMinute + ", quota: {on_store_failure: deny}", deny, deny},
-		"a limit of 0":             {"unit: minute, requests_per_unit: 0", local, local},
-		"a strict window":          {window, local, local},
-		"a window for each region": {tenAMinute + ", quota: {algorithm: fixed_window, enforcement: per_region}", full, full},
-		"a budget":                 {"unit: day, requests_per_unit: 10, quota: {algorithm: token_bucket}", local, local},
+		"a token bucket":  {tenPerMinute, local, full},
+		"a written local": {tenPerMinute + ", quota: {on_store_failure: local}", local, local},
+		"a written deny":  {tenPerMinute + ", quota: {on_store_failure: deny}", deny, deny},
+		"a limit of 0":    {"unit: minute, requests_per_unit: 0", local, local},
+		"a strict window": {window, local, local},
+		"a window for each region": {
+			tenPerMinute + ", quota: {algorithm: fixed_window, enforcement: per_region}", full, full,
+		},
+		"a budget": {"unit: day, requests_per_unit: 10, quota: {algorithm: token_bucket}", local, local},
 	} {
-		l := ruleUnder(t, "", c.limit).Rules()[0].Limits[0]
-		before, after := l.StoreFailureAt(quota.ScaleVersion), l.StoreFailureAt(quota.EnforcementVersion)
+		l := parseSingleRule(t, "", c.limit).Rules()[0].Limits[0]
+		before := l.StoreFailureAt(quota.ScaleVersion)
+		after := l.StoreFailureAt(quota.EnforcementVersion)
 		if before != c.before || after != c.after {
 			t.Errorf("%s: have %s and then %s, want %s and %s", reason, before, after, c.before, c.after)
 		}
@@ -87,16 +90,16 @@ func TestSmallShares(t *testing.T) {
 		regions     quota.Shares
 		want        string
 	}{
-		"a small bucket":       {"", tenAMinute, three, "leaves the region ap 3 of 10 per minute"},
+		"a small bucket":       {"", tenPerMinute, three, "leaves the region ap 3 of 10 per minute"},
 		"a window":             {"", window, three, "`quota: {algorithm: token_bucket, enforcement: local_first}`"},
 		"a large bucket":       {"", "unit: second, requests_per_unit: 100", three, ""},
-		"strict on purpose":    {"enforcement: strict", tenAMinute, three, ""},
-		"local first":          {"enforcement: local_first", tenAMinute, three, ""},
+		"strict on purpose":    {"enforcement: strict", tenPerMinute, three, ""},
+		"local first":          {"enforcement: local_first", tenPerMinute, three, ""},
 		"a budget":             {"", monthly, three, ""},
-		"one region":           {"", tenAMinute, three[:1], ""},
+		"one region":           {"", tenPerMinute, three[:1], ""},
 		"a region that drains": {"", "unit: second, requests_per_unit: 100", draining, ""},
 	} {
-		have := ruleUnder(t, c.head, c.limit).SmallShares(c.regions)
+		have := parseSingleRule(t, c.head, c.limit).SmallShares(c.regions)
 		if (len(have) > 0) != (c.want != "") || len(have) > 0 && !strings.Contains(have[0].Message, c.want) {
 			t.Errorf("%s: have %v, want %q", reason, have, c.want)
 		}

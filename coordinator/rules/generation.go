@@ -8,76 +8,76 @@ import (
 	"github.com/quorate/quorate/coordinator/quota"
 )
 
-// The key of a rate has a generation, which is 0 and not written in most keys. It rises when no rate has counted the
-// key for a time, or when the rate gets another enforcement. So a key that has ended never comes back, and nothing
-// that regions or the ledger still have of it can count again. Budgets have no generations, and overrides
-// one for each enforcement.
+// Every rate limit key has a generation, which is usually 0 and then omitted. It increases when a key is limited again
+// after a gap, or when the enforcement mode changes. A retired key is therefore never reused, and stale state in the
+// regions or the ledger cannot take effect again. Budgets have no generations; overrides have one per enforcement mode.
 //
-// Keys do not name their rule. So an edit that moves a key to another rule keeps its generation, and with it its
-// count. generation_after_edit.go works that out.
+// Keys do not include their rule, so a key that moves to another rule keeps its generation and its usage. See
+// generation_after_edit.go.
 
-// generation is what a rate knows of the generations of its keys.
+// generation holds the generation numbers of one rate limit's keys.
 type generation struct {
 	number uint64
-	// later are the keys with a higher number. They have come back to a rate that stayed, for example when the rule
-	// that exempted a customer was removed.
-	later []laterKeys
+	// exceptions lists the keys whose generation is above number. They rejoined an existing rate limit, for example when a
+	// customer's exemption was removed.
+	exceptions []generationException
 }
 
-type laterKeys struct {
+type generationException struct {
 	keys   keyPattern
 	number uint64
 }
 
-// of returns the generation of a key. entries are those of EntriesOf.
+// of returns the generation of a key, given the result of EntriesOf.
 func (g *generation) of(entries string) uint64 {
 	number := g.number
-	for _, some := range g.later {
-		if some.number > number && some.keys.matches(entries) {
-			number = some.number
+	for _, exception := range g.exceptions {
+		if exception.number > number && exception.keys.matches(entries) {
+			number = exception.number
 		}
 	}
 	return number
 }
 
-// ofBytes is of for a key that is being built. It copies nothing in the usual case.
+// ofBytes is like of, for a key under construction. It does not allocate in the common case.
 func (g *generation) ofBytes(entries []byte) uint64 {
-	if len(g.later) == 0 {
+	if len(g.exceptions) == 0 {
 		return g.number
 	}
 	return g.of(string(entries))
 }
 
-// raise gives some keys at least this number. An empty pattern stands for all.
+// raise increases the generation of the matching keys to at least number. An empty pattern matches all keys.
 func (g *generation) raise(keys string, number uint64) {
 	if number <= g.number {
 		return
 	}
 	if keys == "" {
 		g.number = number
-		g.later = slices.DeleteFunc(g.later, func(some laterKeys) bool { return some.number <= number })
+		g.exceptions = slices.DeleteFunc(g.exceptions,
+			func(exception generationException) bool { return exception.number <= number })
 		return
 	}
-	i := slices.IndexFunc(g.later, func(some laterKeys) bool { return some.keys.text == keys })
+	i := slices.IndexFunc(g.exceptions, func(exception generationException) bool { return exception.keys.text == keys })
 	if i < 0 {
-		g.later = append(g.later, laterKeys{newKeyPattern(keys), number})
+		g.exceptions = append(g.exceptions, generationException{newKeyPattern(keys), number})
 		return
 	}
-	g.later[i].number = max(g.later[i].number, number)
+	g.exceptions[i].number = max(g.exceptions[i].number, number)
 }
 
-// keyPattern is a pattern for the results of EntriesOf. Without a star it stands for one key.
+// keyPattern is a glob over the results of EntriesOf. Without a wildcard it matches a single key.
 type keyPattern struct {
 	text   string
-	pieces []string // around the stars
+	pieces []string // the literals between wildcards
 }
 
 func newKeyPattern(text string) keyPattern { return keyPattern{text, strings.Split(text, "*")} }
 
-func (p keyPattern) isOneKey() bool { return len(p.pieces) == 1 }
+func (p keyPattern) isLiteral() bool { return len(p.pieces) == 1 }
 
 func (p keyPattern) matches(entries string) bool {
-	if p.isOneKey() {
+	if p.isLiteral() {
 		return p.text == entries
 	}
 	return fits(p.pieces, entries)
@@ -85,14 +85,14 @@ func (p keyPattern) matches(entries string) bool {
 
 // overlaps reports whether some key matches both patterns.
 func (p keyPattern) overlaps(other keyPattern) bool {
-	if p.isOneKey() || other.isOneKey() {
+	if p.isLiteral() || other.isLiteral() {
 		return p.matches(other.text) || other.matches(p.text)
 	}
 	return overlap(p.pieces, other.pieces)
 }
 
-// Stamp gives the rates their generations, in place of those that they had. It is the last step of reading a set:
-// call it before the set is shared, and before With.
+// Stamp replaces the generations of all rate limits. It is the last step of loading a set, and must be called before
+// the set is shared or With is called.
 func (s *Set) Stamp(all []quota.Generation) {
 	for _, r := range s.Rules() {
 		for i := range r.Limits {
@@ -104,19 +104,19 @@ func (s *Set) Stamp(all []quota.Generation) {
 	}
 	byID := s.rulesByID()
 	for _, g := range all {
-		if l := byID[g.Rule].limitCalled(g.Limit); l != nil {
+		if l := byID[g.Rule].limitByName(g.Limit); l != nil {
 			l.generation.raise(g.Keys, g.Number)
 		}
 	}
 }
 
-// InGeneration returns a key with the generation in which these rules count it.
+// InGeneration returns k with the generation that these rules assign to it.
 func (s *Set) InGeneration(k quota.Key) quota.Key {
 	d, err := DecodeKey(k)
 	if err != nil || !d.Override.IsZero() {
 		return k
 	}
-	l := s.counting(d.Domain, d.Parts).limitCalled(d.Limit)
+	l := s.counting(d.Domain, d.Parts).limitByName(d.Limit)
 	if l == nil {
 		return k
 	}
@@ -137,8 +137,8 @@ func GenerationOf(k quota.Key) uint64 {
 	return number
 }
 
-// appendName appends what follows the entries of a key: the name of its limit, and its generation. It reports whether
-// there was anything to append.
+// appendName appends the limit name and generation that follow a key's entries. It reports whether it appended
+// anything.
 func appendName(dst []byte, name string, generation uint64) (key []byte, named bool) {
 	if generation == 0 {
 		return appendLimit(dst, name), name != ""

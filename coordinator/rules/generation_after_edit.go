@@ -2,15 +2,16 @@ package rules
 
 import "github.com/quorate/quorate/coordinator/quota"
 
-// maxLaterKeys bounds the patterns of keys that have another generation than their rate, because each request is
-// compared with all of them. With more, the whole rate begins anew.
-const maxLaterKeys = 256
+// maxGenerationExceptions caps the generation exceptions per rate limit, because every request is checked against all
+// of them.
+// Beyond the cap, the entire rate limit resets.
+const maxGenerationExceptions = 256
 
-// GenerationsAfter returns the generations that these rules get if they replace old in the configuration with this
-// version. old must be stamped with before.
+// GenerationsAfter computes the generations of s when it replaces old at the given configuration version. old must be
+// stamped with before.
 //
-// A key that both sets count keeps its generation, whichever rules count it. But generations never fall: if a rule
-// with a generation takes over the keys of a rule with a lower one, these begin anew.
+// A key that both sets limit keeps its generation, even if it moves between rules. Generations never decrease, however,
+// so keys reset when they move to a rule with a higher generation.
 func (s *Set) GenerationsAfter(old *Set, before quota.Generations, version uint64) quota.Generations {
 	e := inheritance{unused: before.Unused, version: version, next: map[*Limit]*generation{}}
 	complete := traceKeys(s, old, e.inherit)
@@ -20,16 +21,16 @@ func (s *Set) GenerationsAfter(old *Set, before quota.Generations, version uint6
 	}
 	for r, l := range s.rates {
 		g := e.generationOf(l)
-		if !complete || len(g.later) > maxLaterKeys {
+		if !complete || len(g.exceptions) > maxGenerationExceptions {
 			g.raise("", version)
 			after.Unused = version
 		}
 		if g.number > 0 {
 			after.Rates = append(after.Rates, quota.Generation{Rule: r.ID, Limit: l.Name, Number: g.number})
 		}
-		for _, some := range g.later {
+		for _, exception := range g.exceptions {
 			after.Rates = append(after.Rates,
-				quota.Generation{Rule: r.ID, Limit: l.Name, Keys: some.keys.text, Number: some.number})
+				quota.Generation{Rule: r.ID, Limit: l.Name, Keys: exception.keys.text, Number: exception.number})
 		}
 	}
 	return after
@@ -37,8 +38,8 @@ func (s *Set) GenerationsAfter(old *Set, before quota.Generations, version uint6
 
 // inheritance collects the generations of new rules.
 type inheritance struct {
-	unused  uint64 // for keys that the old rules do not count
-	version uint64 // for keys that they count with another enforcement
+	unused  uint64 // generation for keys that the old rules do not limit
+	version uint64 // generation for keys whose enforcement mode changes
 	next    map[*Limit]*generation
 }
 
@@ -49,11 +50,11 @@ func (e inheritance) generationOf(l *Limit) *generation {
 	return e.next[l]
 }
 
-// inherit gives some keys of a new rule their generations. old has counted them, and may be nil.
+// inherit assigns generations to a group of r's keys. old is the rule that previously matched them, or nil.
 func (e inheritance) inherit(r, old *Rule, keys tracedKeys) {
 	for l := range r.rates {
 		g := e.generationOf(l)
-		switch was := old.rateLike(l); {
+		switch was := old.equivalentRate(l); {
 		case was == nil:
 			g.raise(keys.within(), e.unused)
 		case was.Enforcement != l.Enforcement:
@@ -64,27 +65,27 @@ func (e inheritance) inherit(r, old *Rule, keys tracedKeys) {
 	}
 }
 
-// inherit gives some keys the numbers that they had.
+// inherit carries over the previous generations of a group of keys.
 func (g *generation) inherit(was *generation, keys tracedKeys) {
 	g.raise(keys.within(), was.number)
-	if len(was.later) == 0 {
+	if len(was.exceptions) == 0 {
 		return
 	}
 	pattern := newKeyPattern(keys.pattern)
-	for _, some := range was.later {
-		if some.keys.matches(keys.pattern) { // it matches all of them
-			g.raise(keys.within(), some.number)
-		} else if some.keys.overlaps(pattern) {
-			g.raise(some.keys.text, some.number)
+	for _, exception := range was.exceptions {
+		if exception.keys.matches(keys.pattern) { // covers the whole group
+			g.raise(keys.within(), exception.number)
+		} else if exception.keys.overlaps(pattern) {
+			g.raise(exception.keys.text, exception.number)
 		}
 	}
 }
 
-// losesKeysTo reports whether some key of a rate may end if next replaces these rules.
+// losesKeysTo reports whether replacing s with next may retire any rate limit key.
 func (s *Set) losesKeysTo(next *Set) (loses bool) {
-	complete := traceKeys(s, next, func(r, heir *Rule, _ tracedKeys) {
+	complete := traceKeys(s, next, func(r, successor *Rule, _ tracedKeys) {
 		for l := range r.rates {
-			if now := heir.rateLike(l); now == nil || now.Enforcement != l.Enforcement {
+			if newLimit := successor.equivalentRate(l); newLimit == nil || newLimit.Enforcement != l.Enforcement {
 				loses = true
 			}
 		}
@@ -92,7 +93,7 @@ func (s *Set) losesKeysTo(next *Set) (loses bool) {
 	return loses || !complete
 }
 
-// rates yields all limits that are no budgets, each with its rule.
+// rates yields every limit that is not a budget, with its rule.
 func (s *Set) rates(yield func(*Rule, *Limit) bool) {
 	for _, r := range s.Rules() {
 		for l := range r.rates {
@@ -111,15 +112,16 @@ func (r *Rule) rates(yield func(*Limit) bool) {
 	}
 }
 
-// rateLike returns the rate of r that gives a request the same key as l, apart from the generation. It returns nil if
-// there is none, or if r is nil.
-func (r *Rule) rateLike(l *Limit) *Limit {
-	like := r.limitCalled(l.Name)
-	if like == nil || like.IsBudget() || like.Window != l.Window || !like.canHave(l.AnyWindow()) {
+// equivalentRate returns the rate limit of r that produces the same keys as l, ignoring generations. It returns nil if
+// there
+// is none or r is nil.
+func (r *Rule) equivalentRate(l *Limit) *Limit {
+	candidate := r.limitByName(l.Name)
+	if candidate == nil || candidate.IsBudget() || candidate.Window != l.Window || !candidate.canHave(l.AnyWindow()) {
 		return nil
 	}
-	if l.InFixedWindows() && l.byDate() && like.TimeZone != l.TimeZone {
+	if l.InFixedWindows() && l.byDate() && candidate.TimeZone != l.TimeZone {
 		return nil
 	}
-	return like
+	return candidate
 }

@@ -10,14 +10,14 @@ import (
 	"github.com/quorate/quorate/coordinator/quota"
 )
 
-// edited is a set of rules through a series of edits.
-type edited struct {
+// ruleEditor tracks a rule set and its generations across edits.
+type ruleEditor struct {
 	set         *Set
 	generations quota.Generations
 	version     uint64
 }
 
-func (e *edited) edit(descriptors ...string) error {
+func (e *ruleEditor) edit(descriptors ...string) error {
 	text := "domain: d\ndescriptors: [" + strings.Join(descriptors, ", ") + "]\n"
 	next, err := Accepted([]quota.Source{{Name: "d.yaml", Text: text}})
 	if err != nil {
@@ -30,8 +30,8 @@ func (e *edited) edit(descriptors ...string) error {
 	return nil
 }
 
-// key returns the key of a user, "" if no rate counts them.
-func (e *edited) key(user string) quota.Key {
+// key returns a user's key, or "" if no rate limit applies.
+func (e *ruleEditor) key(user string) quota.Key {
 	entries := []Entry{{"user", user}}
 	r := e.set.Match("d", entries)
 	if r == nil || len(slices.Collect(r.rates)) == 0 {
@@ -64,7 +64,7 @@ func TestWhichEditsKeepAKey(t *testing.T) {
 		{"that of a pattern ends", []string{all, group, all, own}, "d|user=ann", "d|user=bob#=2"},
 		{"another enforcement, and back", []string{all, local, all}, "d|user=ann#=3", "d|user=bob#=3"},
 	} {
-		var e edited
+		var e ruleEditor
 		for _, descriptors := range tt.edits {
 			if err := e.edit(descriptors); err != nil {
 				t.Fatal(err)
@@ -86,9 +86,9 @@ func TestAKeyThatHasEndedNeverComesBack(t *testing.T) {
 		", rate_limits: [{name: m, unit: minute, requests_per_unit: 10}]",
 	}
 	rapid.Check(t, func(t *rapid.T) {
-		var e edited
+		var e ruleEditor
 		last := map[string]quota.Key{}
-		ended := map[quota.Key]bool{}
+		retired := map[quota.Key]bool{}
 		for range 8 {
 			var descriptors []string
 			for _, v := range rapid.SliceOfNDistinct(rapid.SampledFrom(values), 0, 4, rapid.ID).Draw(t, "values") {
@@ -100,11 +100,11 @@ func TestAKeyThatHasEndedNeverComesBack(t *testing.T) {
 			for _, user := range []string{"a", "ab", "abc", "axb", "b", "xb", "z"} {
 				k := e.key(user)
 				if last[user] != k && last[user] != "" {
-					ended[last[user]] = true
+					retired[last[user]] = true
 				}
 				last[user] = k
-				if _, l := e.set.LimitOf(k); k != "" && (l == nil || ended[k]) {
-					t.Fatalf("the key %s has the limit %v, and had ended: %v", k, l, ended[k])
+				if _, l := e.set.LimitOf(k); k != "" && (l == nil || retired[k]) {
+					t.Fatalf("the key %s has the limit %v, and had ended: %v", k, l, retired[k])
 				}
 			}
 		}

@@ -9,18 +9,19 @@ import (
 	"github.com/quorate/quorate/coordinator/rules/internal/caseless"
 )
 
-// With `ignore_case`, values are compared without letter case and surrounding space. It holds for the descriptor's key
-// in the whole domain, because blocks, counters and erasures name a customer by key and value, and by no rule.
+// With `ignore_case`, comparisons ignore letter case and surrounding whitespace. The setting applies to the
+// descriptor's key throughout the domain, because blocks, counters and erasures identify a customer by key and value,
+// not by rule.
 //
-// Values are folded where they come in: those of rules when they are read, and those of requests and commands in
-// Resolve. All that follows compares bytes. So a key from before the edit, like login=Ann, stays a key that its rule
-// counts, although no request has it any more.
+// Values are folded on input: rule values during parsing, and request and command values in Resolve. Everything
+// downstream compares bytes. A key that predates the setting, like login=Ann, therefore still belongs to its rule,
+// although no request produces it.
 
-// caselessKeys has the keys of a domain that ignore case, each with the first descriptor that says so.
+// caselessKeys maps each case-insensitive key of a domain to the first descriptor that sets `ignore_case`.
 type caselessKeys map[string]*node
 
-// Folded returns entries with the values as the domain compares them: see `ignore_case`. If none differs, it returns
-// entries itself. It never changes them.
+// Folded applies the domain's `ignore_case` settings to entries. It never modifies the slice, and returns it as is if
+// no value changes.
 func (s *Set) Folded(domain string, entries []Entry) []Entry {
 	keys := s.caselessIn(domain)
 	if keys == nil {
@@ -28,11 +29,11 @@ func (s *Set) Folded(domain string, entries []Entry) []Entry {
 	}
 	var folded []Entry
 	for i, e := range entries {
-		if spelled := keys.folded(e); spelled != e {
+		if canonical := keys.folded(e); canonical != e {
 			if folded == nil {
 				folded = slices.Clone(entries)
 			}
-			folded[i] = spelled
+			folded[i] = canonical
 		}
 	}
 	if folded == nil {
@@ -55,16 +56,16 @@ func (keys caselessKeys) folded(e Entry) Entry {
 	return e
 }
 
-// foldedEntries has the entries that folding changes, for a search that looks at each of them many times.
+// foldedEntries caches the entries that folding changes, for searches that visit each entry many times.
 type foldedEntries map[Entry]Entry
 
 func (keys caselessKeys) spellingsOf(entries []Entry) (all foldedEntries) {
 	for i := 0; keys != nil && i < len(entries); i++ {
-		if spelled := keys.folded(entries[i]); spelled != entries[i] {
+		if canonical := keys.folded(entries[i]); canonical != entries[i] {
 			if all == nil {
 				all = foldedEntries{}
 			}
-			all[entries[i]] = spelled
+			all[entries[i]] = canonical
 		}
 	}
 	return all
@@ -77,13 +78,13 @@ func (all foldedEntries) of(e Entry) Entry {
 	return cmp.Or(all[e], e)
 }
 
-// misses reports whether no request has a part any more, because its value is not folded.
+// misses reports whether a part is unreachable because its value is not folded.
 func (keys caselessKeys) misses(p Part) bool {
 	e := Entry{p.Key, p.Value}
 	return keys.folded(e) != e
 }
 
-// folded returns the value of the entry at a depth as the rule compares it.
+// folded returns the value at the given depth, case-folded if the rule requires it.
 func (r *Rule) folded(depth int, value string) string {
 	if depth < len(r.encodings) && r.encodings[depth].caseless {
 		return caseless.Value(value)
@@ -91,38 +92,38 @@ func (r *Rule) folded(depth int, value string) string {
 	return value
 }
 
-// ignoreCase reads the key `ignore_case` of a descriptor that has its key and value. In the first reading it only
-// notes the key: see builder.read.
+// ignoreCase parses the `ignore_case` field, once the descriptor's key and value are set. The first pass only records
+// the key (see builder.read).
 func (b *builder) ignoreCase(n *node, domain string, f, value field) {
-	asks := b.since(quota.EnforcementVersion, f).Bool()
-	if asks {
-		b.set.noteCaseless(domain, n)
+	enabled := b.since(quota.EnforcementVersion, f).Bool()
+	if enabled {
+		b.set.recordCaseless(domain, n)
 	}
 	first := b.caseless[domain][n.key]
 	if first == nil {
 		return
 	}
 	n.caseless = true
-	n.asksCaseless = asks
-	if f.Exists() && !asks {
+	n.asksCaseless = enabled
+	if f.Exists() && !enabled {
 		f.Problem("`ignore_case` is true for %s %s, which applies to the whole domain; rename one of the keys",
 			quoted(n.key), b.place(first))
 	}
 	if n.value == "" {
 		return
 	}
-	spelled, ok := caseless.Pattern(n.value)
+	canonical, ok := caseless.Pattern(n.value)
 	switch {
 	case !ok:
 		value.Problem("`value` has a character that `ignore_case` reads as `*`; use `*` for a pattern")
-	case spelled == "":
+	case canonical == "":
 		value.Problem("`value` contains only whitespace, which `ignore_case` removes; omit it to match all values")
 	default:
-		n.value = spelled
+		n.value = canonical
 	}
 }
 
-func (s *Set) noteCaseless(domain string, n *node) {
+func (s *Set) recordCaseless(domain string, n *node) {
 	if s.caseless == nil {
 		s.caseless = map[string]caselessKeys{}
 	}
@@ -134,11 +135,11 @@ func (s *Set) noteCaseless(domain string, n *node) {
 	}
 }
 
-// doubtCaseless doubts the keys below n that ignore case only because of a descriptor in another place.
+// doubtCaseless warns about children of n that are case-insensitive only because of a descriptor elsewhere.
 func (b *builder) doubtCaseless(domain string, n *node) {
 	for _, c := range n.children {
-		rivals := n.byKey[c.key]
-		if !c.caseless || rivals[0] != c || slices.ContainsFunc(rivals, func(r *node) bool { return r.asksCaseless }) {
+		siblings := n.byKey[c.key]
+		if !c.caseless || siblings[0] != c || slices.ContainsFunc(siblings, func(r *node) bool { return r.asksCaseless }) {
 			continue
 		}
 		first := b.set.caseless[domain][c.key]
@@ -158,16 +159,17 @@ func (r *Rule) caselessText() string {
 	return strings.Join(keys, ", ")
 }
 
-// losesSpelling reports whether requests may not reach an account any more, because one of its keys begins to ignore
-// case. Nobody knows how a hidden value was spelled.
-func (e *Edit) losesSpelling(k quota.Key) bool {
+// orphansByFolding reports whether the edit may orphan an account by enabling `ignore_case` on one of its keys. Hashed
+// values are assumed to be affected, because their case is unknown.
+func (e *Edit) orphansByFolding(k quota.Key) bool {
 	if e.new == nil || e.new.caseless == nil {
 		return false
 	}
 	id, _ := DecodeBudgetKey(k) // a key that does not decode has no parts
-	was, now := e.old.caselessIn(id.Domain), e.new.caselessIn(id.Domain)
+	oldKeys := e.old.caselessIn(id.Domain)
+	newKeys := e.new.caselessIn(id.Domain)
 	return slices.ContainsFunc(id.Parts, func(p Part) bool {
-		begins := was[p.Key] == nil && now[p.Key] != nil
-		return begins && (p.Digest != "" || now.misses(p))
+		newlyCaseless := oldKeys[p.Key] == nil && newKeys[p.Key] != nil
+		return newlyCaseless && (p.Digest != "" || newKeys.misses(p))
 	})
 }

@@ -112,7 +112,8 @@ func TestMistakesWithIgnoreCase(t *testing.T) {
 }
 
 func TestBlocksFromBeforeAndAfterDenyAllSpellings(t *testing.T) {
-	before, after := caselessSet(t, withoutIgnoreCase()), caselessSet(t, caselessRules)
+	before := caselessSet(t, withoutIgnoreCase())
+	after := caselessSet(t, caselessRules)
 	for _, c := range []struct {
 		blockedUnder, askedUnder *Set
 		key, asked               string
@@ -124,7 +125,7 @@ func TestBlocksFromBeforeAndAfterDenyAllSpellings(t *testing.T) {
 		{after, after, "login", "anne", false},
 		{after, after, "token", "ann", false},
 		{after, after, "mail", "aNN", true},
-		{before, after, "mail", "Ann", true}, // a digest hides all other spellings
+		{before, after, "mail", "Ann", true}, // a digest matches only the original case
 	} {
 		keys, err := c.blockedUnder.BlockKeys("a", []Entry{{c.key, "Ann"}})
 		if err != nil {
@@ -147,7 +148,7 @@ func TestWhatAnEditToIgnoreCaseLeavesBehind(t *testing.T) {
 	after := caselessSet(t, caselessRules)
 	changes := Diff(before, after)
 	i := slices.IndexFunc(changes, func(c Change) bool { return c.RuleID == "a/login" })
-	if want := "ignore_case none → login; " + countRespelled; i < 0 || changes[i].Detail != want {
+	if want := "ignore_case none → login; " + usageCaseFolded; i < 0 || changes[i].Detail != want {
 		t.Errorf("have %v, want %s", changes, want)
 	}
 	if KeepsClasses(before, after) {

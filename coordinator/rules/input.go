@@ -6,21 +6,22 @@ import (
 	"github.com/quorate/quorate/coordinator/quota"
 )
 
-// Input says how new documents are read. The zero Input reads as the function Parse.
+// Input holds options for parsing new documents. The zero value behaves like the Parse function.
 type Input struct {
-	// Dialect is for the documents that name none.
+	// Dialect is the default for documents that do not set one.
 	Dialect Dialect
-	// MergeDomains gives `merge: true` to the documents that do not have this key.
+	// MergeDomains sets `merge: true` in documents that omit the field.
 	MergeDomains bool
-	// InForce are the rules that the documents follow, or nil. What these have already is not refused by a newer check.
+	// InForce is the rule set currently in effect, or nil. Its contents are exempt from newer validation checks.
 	InForce *Set
 }
 
-// Parse is the function Parse with these settings. It also returns the documents to store, which have the settings in
-// their text. The lines in problems and rules are those of sources.
+// Parse is like the Parse function, with these options. It also returns the documents to store, with the options
+// written into their text. Line numbers in problems and rules refer to sources.
 func (in Input) Parse(sources []quota.Source) (set *Set, stored []quota.Source, err error) {
 	b := &builder{allowed: allowedAfter(in.InForce), inForce: in.InForce, outer: in.Dialect, mergeDomains: in.MergeDomains}
-	if set, err = b.read(sources); err == nil {
+	set, err = b.read(sources)
+	if err == nil {
 		err = Vet(in.InForce, set)
 	}
 	if err != nil {
@@ -33,12 +34,13 @@ func (in Input) Parse(sources []quota.Source) (set *Set, stored []quota.Source, 
 	var last impliedKey
 	for i, src := range stored {
 		if keys := b.implied[src.Name]; len(keys) > 0 {
-			stored[i].Text, last = withKeys(src.Text, keys), keys[0]
+			stored[i].Text = insertKeys(src.Text, keys)
+			last = keys[0]
 		}
 	}
-	// YAML has more forms than withKeys knows.
+	// insertKeys does not handle every YAML syntax, so verify its output.
 	b = &builder{anywhere: true, outer: in.Dialect, mergeDomains: in.MergeDomains}
-	if again, err := b.read(stored); err != nil || len(b.implied) > 0 || len(Diff(set, again)) > 0 {
+	if reparsed, err := b.read(stored); err != nil || len(b.implied) > 0 || len(Diff(set, reparsed)) > 0 {
 		return nil, nil, Problems{
 			{
 				Message: "the " + last.key + " cannot be added to these documents automatically; add `" + last.key + ": " +
@@ -49,7 +51,7 @@ func (in Input) Parse(sources []quota.Source) (set *Set, stored []quota.Source, 
 	return set, stored, nil
 }
 
-// Parse is Input.Parse for documents that have this dialect unless they name their own.
+// Parse calls Input.Parse with d as the default dialect.
 func (d Dialect) Parse(sources []quota.Source) (set *Set, stored []quota.Source, err error) {
 	return Input{Dialect: d}.Parse(sources)
 }

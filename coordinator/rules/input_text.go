@@ -11,32 +11,32 @@ import (
 	"github.com/quorate/quorate/coordinator/quota"
 )
 
-// impliedKey is a key that a document does not have, and gets from an Input.
+// impliedKey is a field that an Input adds to a document that omits it.
 type impliedKey struct {
 	root       *yaml.Node // of the document
 	key, value string
 }
 
-// imply notes that the stored text of a document needs a key, which clusters know from a version on.
+// imply records a field to add to the stored document, and the cluster version that it requires.
 func (b *builder) imply(version quota.ClusterVersion, doc field, key, value string) {
 	b.implied[b.file] = append(b.implied[b.file], impliedKey{doc.Value, key, value})
 	b.set.needs = max(b.set.needs, version)
 }
 
-// yamlLine matches a line with its end.
+// yamlLine matches a line, including its terminator.
 var yamlLine = regexp.MustCompile(`[^\r\n]*(\r\n?|\n)|[^\r\n]+`)
 
 func lineEnd(line string) string { return line[len(strings.TrimRight(line, "\r\n")):] }
 
-// withKeys adds keys to the documents of a file. No line moves within its document.
-func withKeys(text string, keys []impliedKey) string {
+// insertKeys adds fields to the documents of a file, preserving line numbers within each document.
+func insertKeys(text string, keys []impliedKey) string {
 	lines := yamlLine.FindAllString(text, -1)
 	newline := cmp.Or(lineEnd(lines[0]), "\n")
 	for _, k := range keys {
 		at := min(k.root.Line, len(lines)) - 1
 		if k.root.Style&yaml.FlowStyle != 0 {
 			value := k.value
-			if value != "true" { // JSON stays JSON
+			if value != "true" { // keep JSON documents valid
 				value = strconv.Quote(value)
 			}
 			lines[at] = strings.Replace(lines[at], "{", `{"`+k.key+`": `+value+", ", 1)

@@ -2,11 +2,11 @@ package rules
 
 import "strings"
 
-// KeyGroup is a pattern for the results of EntriesOf, like "api|tenant=acme|user*". A star matches any text within its
-// part. Agents store groups, so the form must stay.
+// KeyGroup is a glob over the results of EntriesOf, like "api|tenant=acme|user*". A wildcard never crosses a "|".
+// Agents persist groups, so the format must not change.
 type KeyGroup string
 
-// Has reports whether a key is in the group. entries are those of EntriesOf. It allocates nothing.
+// Has reports whether the group contains a key, given the result of EntriesOf. It does not allocate.
 func (g KeyGroup) Has(entries string) bool {
 	if !strings.HasPrefix(entries, g.prefix()) {
 		return false
@@ -22,8 +22,8 @@ func (g KeyGroup) Has(entries string) bool {
 	return !more
 }
 
-// Within returns a group with all keys that are in both g and outer, and perhaps with further keys of g. It is outer
-// itself if g has all of those. ok is false if no key is in both.
+// Within approximates the intersection of g and outer; the result may include additional keys of g. It equals outer if
+// g contains outer. ok is false if the groups are disjoint.
 func (g KeyGroup) Within(outer KeyGroup) (both KeyGroup, ok bool) {
 	if a, b := g.prefix(), outer.prefix(); !strings.HasPrefix(a, b) && !strings.HasPrefix(b, a) {
 		return "", false
@@ -44,7 +44,7 @@ func (g KeyGroup) Within(outer KeyGroup) (both KeyGroup, ok bool) {
 	return KeyGroup(strings.Join(parts, "|")), true
 }
 
-// prefix returns the text with which all keys of the group begin.
+// prefix returns the literal prefix shared by all keys in the group.
 func (g KeyGroup) prefix() string {
 	prefix, _, _ := strings.Cut(string(g), "*")
 	return prefix

@@ -10,10 +10,10 @@ import (
 	"github.com/quorate/quorate/coordinator/rules/normal"
 )
 
-// A value matches as it is written, and only `*` means more. This file recognises what other programs would read as
-// more than a text, so that rules and blocks can warn of it. It changes no meaning.
+// Values match literally, except for the `*` wildcard. This file detects syntax that other tools would interpret, such
+// as regular expressions and lists, so that rules and blocks can warn about it. It does not affect matching.
 
-// notation is what a value looks like.
+// notation is the syntax that a value appears to use.
 type notation uint8
 
 const (
@@ -35,11 +35,11 @@ func (n notation) String() string {
 	}[n]
 }
 
-// lookalike is a value in some notation.
-type lookalike struct {
+// notationGuess is a value's detected notation, with suggested replacements.
+type notationGuess struct {
 	notation notation
-	// meant has the values, patterns or networks that say the same. It is empty if they are not known.
-	meant []string
+	// suggestions holds equivalent values, patterns or networks, if any are known.
+	suggestions []string
 }
 
 const httpMethod = `(?:GET|HEAD|POST|PUT|PATCH|DELETE|OPTIONS|CONNECT|TRACE)`
@@ -47,61 +47,61 @@ const httpMethod = `(?:GET|HEAD|POST|PUT|PATCH|DELETE|OPTIONS|CONNECT|TRACE)`
 var (
 	variable = regexp.MustCompile(`\$\{[^{}]+\}|\$\(\w+\)|\{\{.+\}\}|(?:^|[^\w$])\$[A-Z][A-Z_\d]+\b|^\$[a-z]+_\w+$|` +
 		`%[A-Z_]{3,}(?:\(.*\))?%|^<[\w -]+>$|^\{[A-Za-z_]\w*\}$|^__[A-Z_]+__$`)
-	// parameter is a part of a route as OpenAPI, Go, Express, Flask or Next.js write it.
-	parameter = regexp.MustCompile(`\{[*+]?[A-Za-z_][\w.-]*(?:[:=](?:[^{}]|\{[\d,]+\})*)?[*?]?\}|` +
+	// routeParameter matches a route parameter in OpenAPI, Go, Express, Flask or Next.js syntax.
+	routeParameter = regexp.MustCompile(`\{[*+]?[A-Za-z_][\w.-]*(?:[:=](?:[^{}]|\{[\d,]+\})*)?[*?]?\}|` +
 		`<[A-Za-z_][\w:]*>|/:[A-Za-z_]\w*(?:\([^()]*\))?[*+?]?|/\[\[?(?:\.\.\.)?[A-Za-z_]{2}\w*\]\]?`)
-	// regexpSign is found in few texts but regular expressions.
-	regexpSign = regexp.MustCompile(`^\^|^~\*? ?[/^\\]|^(?i:regexp?|re):|/.*\$$|\.\+|(?:^|[^\w*])\.\*|\\[dwsDWS][+*{]|` +
+	// regexpSyntax matches syntax that rarely occurs outside regular expressions.
+	regexpSyntax = regexp.MustCompile(`^\^|^~\*? ?[/^\\]|^(?i:regexp?|re):|/.*\$$|\.\+|(?:^|[^\w*])\.\*|\\[dwsDWS][+*{]|` +
 		`/\\d|\\[./]|\[\^?(?:\w-\w|/)[^\]]*\]|\[\d{2,}\]|\([^()]*\|[^()]*\)|\(\?|[)/]\?$`)
 	regexpPrefix = regexp.MustCompile(`^(?:~\*? ?|(?i:regexp?|re): ?)`)
-	// dottedKey has values in which a dot before a star is meant as a dot, like api.* for hosts.
+	// dottedKey matches keys for which ".*" usually means a literal dot and a wildcard, like the host api.*.
 	dottedKey = regexp.MustCompile(`(?i)host|authority|domain|site|server|topic|event|subject|file|method|service|` +
 		`action|scope|version|model|name`)
-	braces      = regexp.MustCompile(`^([^{}]*)\{([^{}":]+,[^{}":]+)\}([^{}]*)$`)
-	methodList  = regexp.MustCompile(`^` + httpMethod + `(?:[ /+&]+` + httpMethod + `)+$`)
-	listItem    = regexp.MustCompile(`^[^\s=()"]*[^\s=()".]$`)
-	wordOrPath  = regexp.MustCompile(`^(?:[\pL_*-]+|/\S*)$`)
-	otherComma  = regexp.MustCompile(`\s*[|;]\s*|\s+(?:or|OR)\s+`)
-	twoNumbers  = regexp.MustCompile(`^([1-9]\d{0,4}|0) ?(?:[-–]|\.\.) ?([1-9]\d{0,4})$`)
-	comparisons = regexp.MustCompile(`^[<>]=? ?\d+$`)
+	braces        = regexp.MustCompile(`^([^{}]*)\{([^{}":]+,[^{}":]+)\}([^{}]*)$`)
+	methodList    = regexp.MustCompile(`^` + httpMethod + `(?:[ /+&]+` + httpMethod + `)+$`)
+	listItem      = regexp.MustCompile(`^[^\s=()"]*[^\s=()".]$`)
+	wordOrPath    = regexp.MustCompile(`^(?:[\pL_*-]+|/\S*)$`)
+	listSeparator = regexp.MustCompile(`\s*[|;]\s*|\s+(?:or|OR)\s+`)
+	twoNumbers    = regexp.MustCompile(`^([1-9]\d{0,4}|0) ?(?:[-–]|\.\.) ?([1-9]\d{0,4})$`)
+	comparisons   = regexp.MustCompile(`^[<>]=? ?\d+$`)
 )
 
-// lookOf returns what the value of a key looks like.
-func lookOf(key, value string) lookalike {
-	isSign := func(r rune) bool { return !unicode.IsLetter(r) && !unicode.IsDigit(r) }
-	if !strings.ContainsFunc(value, isSign) {
-		return lookalike{} // like most values, and without the cost of the patterns
+// guessNotation guesses the notation of a key's value.
+func guessNotation(key, value string) notationGuess {
+	isSymbol := func(r rune) bool { return !unicode.IsLetter(r) && !unicode.IsDigit(r) }
+	if !strings.ContainsFunc(value, isSymbol) {
+		return notationGuess{} // fast path for most values
 	}
 	if _, ok := normal.ParseNetwork(value); ok {
-		return lookalike{}
+		return notationGuess{}
 	}
 	if variable.MatchString(value) {
-		return lookalike{notation: unexpanded}
+		return notationGuess{notation: unexpanded}
 	}
 	if visible := strings.TrimSpace(strings.Map(keepVisible, value)); visible != value {
-		return lookalike{strayCharacter, []string{visible}}
+		return notationGuess{strayCharacter, []string{visible}}
 	}
 	if networks, ok := normal.ParseRange(value); ok && !strings.Contains(value, "*") {
-		return lookalike{addressSpan, networkTexts(networks)}
+		return notationGuess{addressSpan, formatNetworks(networks)}
 	}
-	if meant, ok := numbersIn(value); ok {
-		return lookalike{numberSpan, meant}
+	if suggestions, ok := parseNumberRange(value); ok {
+		return notationGuess{numberSpan, suggestions}
 	}
 	pattern := value
 	if strings.Contains(value, "/") {
-		pattern = parameter.ReplaceAllStringFunc(value, starFor)
+		pattern = routeParameter.ReplaceAllStringFunc(value, wildcardFor)
 	}
-	switch items := itemsOf(pattern); {
+	switch items := splitList(pattern); {
 	case isRegexp(key, pattern):
-		return lookalike{regularExpression, patternsFor(regexpPrefix.ReplaceAllString(pattern, ""))}
+		return notationGuess{regularExpression, regexpToGlobs(regexpPrefix.ReplaceAllString(pattern, ""))}
 	case items != nil:
-		return lookalike{valueList, items}
+		return notationGuess{valueList, items}
 	case pattern != value:
-		return lookalike{routeTemplate, []string{pattern}}
+		return notationGuess{routeTemplate, []string{pattern}}
 	case strings.HasPrefix(value, "!") && len(value) > 1:
-		return lookalike{negation, []string{strings.TrimLeft(value, "!= ")}}
+		return notationGuess{negation, []string{strings.TrimLeft(value, "!= ")}}
 	}
-	return lookalike{}
+	return notationGuess{}
 }
 
 func keepVisible(r rune) rune {
@@ -111,15 +111,15 @@ func keepVisible(r rune) rune {
 	return r
 }
 
-func networkTexts(networks []normal.Network) (all []string) {
+func formatNetworks(networks []normal.Network) (all []string) {
 	for _, network := range networks {
 		all = append(all, network.String())
 	}
 	return all
 }
 
-// starFor returns the pattern for a match of parameter.
-func starFor(match string) string {
+// wildcardFor returns the wildcard that replaces a route parameter.
+func wildcardFor(match string) string {
 	if match[0] == '/' {
 		return "/*"
 	}
@@ -127,32 +127,32 @@ func starFor(match string) string {
 }
 
 func isRegexp(key, value string) bool {
-	if regexpSign.MatchString(value) {
+	if regexpSyntax.MatchString(value) {
 		return true
 	}
-	// /api.* and curl.* are hardly about a dot, but 10.9.* and com.shop.* are.
+	// The dot is probably a metacharacter in /api.* and curl.*, but literal in 10.9.* and com.shop.*.
 	before, _, found := strings.Cut(value, ".*")
 	return found && !strings.ContainsAny(before, ".*") && strings.Trim(before, "0123456789") != "" &&
 		!dottedKey.MatchString(key)
 }
 
-// numbersIn reads a range like 500-599. It returns the pattern for a whole hundred, like 5*.
-func numbersIn(value string) (meant []string, ok bool) {
+// parseNumberRange parses a numeric range like 500-599. For a full hundred it suggests a pattern, like 5*.
+func parseNumberRange(value string) (suggestions []string, ok bool) {
 	m := twoNumbers.FindStringSubmatch(value)
 	if m == nil {
 		return nil, comparisons.MatchString(value)
 	}
-	first, _ := strconv.Atoi(m[1]) // the pattern has a few digits
+	first, _ := strconv.Atoi(m[1]) // the regexp allows at most five digits
 	last, _ := strconv.Atoi(m[2])
 	if first > 0 && first%100 == 0 && last == first+99 {
-		meant = []string{strconv.Itoa(first/100) + "*"}
+		suggestions = []string{strconv.Itoa(first/100) + "*"}
 	}
-	return meant, first < last
+	return suggestions, first < last
 }
 
-// itemsOf returns the items of a list like POST,PUT or /{a,b}/c, and nil for other values, like "Lee, Bo & Co." or
+// splitList returns the items of a list like POST,PUT or /{a,b}/c, and nil for other values, like "Lee, Bo & Co." or
 // auth0|17.
-func itemsOf(value string) []string {
+func splitList(value string) []string {
 	if m := braces.FindStringSubmatch(value); m != nil {
 		var items []string
 		for item := range strings.SplitSeq(m[2], ",") {
@@ -174,16 +174,18 @@ func itemsOf(value string) []string {
 		_, ok := normal.ParseRange(item)
 		return ok
 	}
-	if items = otherComma.Split(value, -1); isListOf(items, wordOrPath.MatchString) || isListOf(items, isAddress) {
+	items = listSeparator.Split(value, -1)
+	if isListOf(items, wordOrPath.MatchString) || isListOf(items, isAddress) {
 		return items
 	}
 	isPath := func(item string) bool { return item[0] == '/' }
-	if items = strings.Fields(value); isListOf(items, isPath) || isListOf(items, isAddress) {
+	items = strings.Fields(value)
+	if isListOf(items, isPath) || isListOf(items, isAddress) {
 		return items
 	}
 	return nil
 }
 
-func isListOf(items []string, fits func(string) bool) bool {
-	return len(items) > 1 && !slices.ContainsFunc(items, func(item string) bool { return !fits(item) })
+func isListOf(items []string, isItem func(string) bool) bool {
+	return len(items) > 1 && !slices.ContainsFunc(items, func(item string) bool { return !isItem(item) })
 }

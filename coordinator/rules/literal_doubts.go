@@ -9,15 +9,15 @@ import (
 	"github.com/quorate/quorate/coordinator/rules/strictyaml"
 )
 
-// literalDoubts finds the names and values that are taken literally, and probably match no request. It runs only when
-// somebody asks: agents and coordinators read rules without it.
+// literalDoubts warns about names and values that are matched literally but probably were not meant to be. It runs on
+// demand, so it does not slow down rule loading in agents and coordinators.
 func (s *Set) literalDoubts() (all Problems) {
 	for _, domain := range s.names {
 		s.domains[domain].walk(func(n *node) {
 			if len(all) == strictyaml.MaxProblems {
 				return
 			}
-			if text := n.literalDoubt(); text != "" {
+			if text := n.literalWarning(); text != "" {
 				all = append(all, Problem{File: n.file, Line: n.line, Message: text})
 			}
 		})
@@ -25,10 +25,10 @@ func (s *Set) literalDoubts() (all Problems) {
 	return all
 }
 
-// literalDoubt says why a descriptor or a domain may match nothing, and what to write. It returns "" for most.
-func (n *node) literalDoubt() string {
+// literalWarning returns a warning with a suggested fix if the descriptor or domain is unlikely to match, or else "".
+func (n *node) literalWarning() string {
 	if strings.ContainsAny(n.key, "$%{<") && variable.MatchString(n.key) {
-		return fmt.Sprintf("the name %s looks like %s; %s", quoted(n.key), unexpanded, expandIt)
+		return fmt.Sprintf("the name %s looks like %s; %s", quoted(n.key), unexpanded, expandAdvice)
 	}
 	if n.ranged || n.value == "" {
 		return ""
@@ -41,59 +41,61 @@ func (n *node) literalDoubt() string {
 		return fmt.Sprintf("Envoy sends `%s` with a prefix length, and never as %s; use `value: %s`",
 			n.key, quoted(n.value), sent.Value)
 	}
-	look, subject := lookOf(n.key, n.value), quoted(n.value)
-	if look.notation == plainText {
+	guess := guessNotation(n.key, n.value)
+	subject := quoted(n.value)
+	if guess.notation == plainText {
 		return ""
 	}
-	if n.hash && look.notation != unexpanded { // it may be a secret
-		look.meant, subject = nil, "the value"
+	if n.hash && guess.notation != unexpanded { // it may be a secret
+		guess.suggestions = nil
+		subject = "the value"
 	}
-	return fmt.Sprintf("%s looks like %s, but is matched literally; %s", subject, look.notation, look.adviceForRule())
+	return fmt.Sprintf("%s looks like %s, but is matched literally; %s", subject, guess.notation, guess.adviceForRule())
 }
 
-const expandIt = "replace it with its value, or expand it first, for example with envsubst"
+const expandAdvice = "replace it with its value, or expand it first, for example with envsubst"
 
-func (l lookalike) adviceForRule() string {
+func (l notationGuess) adviceForRule() string {
 	switch {
 	case l.notation == unexpanded:
-		return expandIt
+		return expandAdvice
 	case l.notation == negation:
 		return "omit `value`, and add a separate descriptor with `unlimited: true` for the exception"
-	case l.notation == addressSpan && len(l.meant) > 0:
-		return "use " + descriptorsWith("range", l.meant)
-	case len(l.meant) > 0:
-		return "use " + descriptorsWith("value", l.meant) + l.aboutCounts()
+	case l.notation == addressSpan && len(l.suggestions) > 0:
+		return "use " + suggestDescriptors("range", l.suggestions)
+	case len(l.suggestions) > 0:
+		return "use " + suggestDescriptors("value", l.suggestions) + l.wildcardHint()
 	case l.notation == strayCharacter:
 		return "remove it"
 	}
 	return "use one descriptor for each value, or a pattern with `*`"
 }
 
-// aboutCounts says how a pattern counts: who writes a route mostly wants one count for it.
-func (l lookalike) aboutCounts() string {
-	if !strings.Contains(strings.Join(l.meant, ""), "*") {
+// wildcardHint explains that a pattern counts each value separately, because users usually want one count per route.
+func (l notationGuess) wildcardHint() string {
+	if !strings.Contains(strings.Join(l.suggestions, ""), "*") {
 		return ""
 	}
 	return ". A `*` matches any text, and each value has its own count unless you add `share_threshold: true`"
 }
 
-// descriptorsWith names a descriptor for each value of a key of the document.
-func descriptorsWith(key string, values []string) string {
+// suggestDescriptors formats the suggestion to use one descriptor per value.
+func suggestDescriptors(key string, values []string) string {
 	if len(values) == 1 {
 		return fmt.Sprintf("`%s: %.200q`", key, values[0])
 	}
-	return fmt.Sprintf("one descriptor for each `%s`: %s", key, someOf(values))
+	return fmt.Sprintf("one descriptor for each `%s`: %s", key, formatList(values))
 }
 
-// someOf lists the first values.
-func someOf(values []string) string {
-	const most = 12
+// formatList formats values as a quoted list, truncated if it is long.
+func formatList(values []string) string {
+	const maxShown = 12
 	var texts []string
-	for _, value := range values[:min(len(values), most)] {
+	for _, value := range values[:min(len(values), maxShown)] {
 		texts = append(texts, fmt.Sprintf("%.200q", value))
 	}
-	if len(values) > most {
-		texts = append(texts, "and "+strconv.Itoa(len(values)-most)+" more")
+	if len(values) > maxShown {
+		texts = append(texts, "and "+strconv.Itoa(len(values)-maxShown)+" more")
 	}
 	return strings.Join(texts, ", ")
 }

@@ -6,12 +6,12 @@ import (
 	"strings"
 )
 
-// maxPatterns bounds the patterns that a warning offers for one regular expression.
+// maxPatterns caps the number of patterns suggested for one regular expression.
 const maxPatterns = 8
 
-// patternsFor returns patterns that match what a regular expression does, and perhaps more. It returns nil if the
-// expression is broken.
-func patternsFor(expression string) []string {
+// regexpToGlobs approximates a regular expression with glob patterns, which may match more. It returns nil if the
+// expression is invalid.
+func regexpToGlobs(expression string) []string {
 	re, err := syntax.Parse(strings.ReplaceAll(expression, "(?i)", ""), syntax.Perl)
 	if err != nil {
 		return nil
@@ -25,13 +25,13 @@ func patternsFor(expression string) []string {
 	return slices.Compact(slices.DeleteFunc(all, func(pattern string) bool { return pattern == "" }))
 }
 
-// expand returns the patterns for a part of an expression. What has too many becomes a star.
+// expand returns the patterns for a subexpression, or a single wildcard if there would be too many.
 func expand(re *syntax.Regexp) (all []string) {
 	switch re.Op {
 	case syntax.OpLiteral:
 		all = []string{string(re.Rune)}
 	case syntax.OpAnyCharNotNL:
-		all = []string{"."} // as in shop.com, where nobody escapes it
+		all = []string{"."} // usually an unescaped literal dot, as in shop.com
 	case syntax.OpBeginText, syntax.OpEndText, syntax.OpEmptyMatch, syntax.OpWordBoundary:
 		all = []string{""}
 	case syntax.OpCapture:
@@ -51,7 +51,7 @@ func expand(re *syntax.Regexp) (all []string) {
 	case syntax.OpConcat:
 		all = []string{""}
 		for _, sub := range re.Sub {
-			all = followedBy(all, expand(sub))
+			all = crossProduct(all, expand(sub))
 		}
 	default:
 	}
@@ -61,8 +61,8 @@ func expand(re *syntax.Regexp) (all []string) {
 	return all
 }
 
-// followedBy returns each head with each tail, or with a star if that would be too many.
-func followedBy(heads, tails []string) (all []string) {
+// crossProduct concatenates each head with each tail, or with a wildcard if that would exceed maxPatterns.
+func crossProduct(heads, tails []string) (all []string) {
 	if len(heads)*len(tails) > maxPatterns {
 		tails = []string{"*"}
 	}

@@ -8,7 +8,7 @@ import (
 	"github.com/quorate/quorate/coordinator/quota"
 )
 
-func setWith(t testing.TB, descriptors string) *Set {
+func parseDescriptors(t testing.TB, descriptors string) *Set {
 	t.Helper()
 	set, err := Parse([]quota.Source{{Name: "a.yaml", Text: "domain: shop\ndescriptors:\n" + descriptors}})
 	if err != nil {
@@ -50,7 +50,7 @@ func TestAValueThatMatchesNothingGetsAWarning(t *testing.T) {
 		`plan=free `:                        "`value: \"free\"`",
 	} {
 		key, value, _ := strings.Cut(entry, "=")
-		set := setWith(t, fmt.Sprintf("- {key: %q, value: %q}", key, value))
+		set := parseDescriptors(t, fmt.Sprintf("- {key: %q, value: %q}", key, value))
 		if have := set.Doubts(); len(have) != 1 || have[0].Line != 3 || !strings.Contains(have[0].Message, want) {
 			t.Errorf("%s: have %v, want %s", entry, have, want)
 		}
@@ -68,21 +68,21 @@ func TestOrdinaryValuesGetNoWarning(t *testing.T) {
 		"route=GET /orders", "method=/shop.Orders/List", "price=$5",
 	} {
 		key, value, _ := strings.Cut(entry, "=")
-		if have := setWith(t, fmt.Sprintf("- {key: %q, value: %q}", key, value)).Doubts(); len(have) > 0 {
+		if have := parseDescriptors(t, fmt.Sprintf("- {key: %q, value: %q}", key, value)).Doubts(); len(have) > 0 {
 			t.Errorf("%s: have %v", entry, have)
 		}
 	}
 }
 
 func TestAWarningShowsNoSecret(t *testing.T) {
-	have := setWith(t, `- {key: token, value: "s3cret,0ther", hash_value: true}`).Doubts()
+	have := parseDescriptors(t, `- {key: token, value: "s3cret,0ther", hash_value: true}`).Doubts()
 	if len(have) != 2 || strings.Contains(have[0].Message+have[1].Message, "s3cret") {
 		t.Errorf("have %v", have)
 	}
 }
 
 func TestABlockThatDeniesNothingGetsAWarning(t *testing.T) {
-	set := setWith(t, "- {key: ip}\n- {key: plan, descriptors: [{key: user}]}")
+	set := parseDescriptors(t, "- {key: ip}\n- {key: plan, descriptors: [{key: user}]}")
 	for blocks, want := range map[string]string{
 		"user=a plan=b; ip=198.51.0.0/16; ip=2001:db8::1": "",
 		"ip=10.3.3.3; ip=fd00::/8; ip=172.16.0.0/12":      `proxies may use: "fd00::/8", "172.16.0.0/12", "10.3.3.3".`,
@@ -118,8 +118,9 @@ func FuzzLooks(f *testing.F) {
 		f.Add(seed)
 	}
 	f.Fuzz(func(t *testing.T, value string) {
-		if look := lookOf("path", value); look.notation == regularExpression && len(look.meant) > maxPatterns {
-			t.Errorf("have %q", look.meant)
+		if guess := guessNotation("path", value); guess.notation == regularExpression &&
+			len(guess.suggestions) > maxPatterns {
+			t.Errorf("have %q", guess.suggestions)
 		}
 	})
 }

@@ -8,8 +8,8 @@ import (
 )
 
 func TestAddingAFinalMeterKeepsTheAccountsOfAnUnnamedBudget(t *testing.T) {
-	old := setWith(t, `- {key: org, rate_limit: {unit: month, requests_per_unit: 9}}`)
-	next := setWith(t, `- {key: org, rate_limits: [{name: plan, unit: month, requests_per_unit: 9},
+	old := parseDescriptors(t, `- {key: org, rate_limit: {unit: month, requests_per_unit: 9}}`)
+	next := parseDescriptors(t, `- {key: org, rate_limits: [{name: plan, unit: month, requests_per_unit: 9},
     {name: billed, unit: month, quota: {meter: true, counts: final}}]}`)
 	if have := MovesOf(old, next); len(have) != 1 || !strings.HasSuffix(have[0].To, "#plan") {
 		t.Errorf("have the moves %v, want one to the plan", have)

@@ -7,7 +7,8 @@ import (
 	"go.yaml.in/yaml/v3"
 )
 
-// This file names the cause where one mistake would otherwise show as many. It only looks at documents that are refused anyway.
+// This file reports the root cause of mistakes that would otherwise produce a cascade of errors. It only affects
+// documents that are already invalid.
 
 func keyName(key *yaml.Node) string {
 	if key.Alias != nil {
@@ -16,8 +17,8 @@ func keyName(key *yaml.Node) string {
 	return key.Value
 }
 
-// keyed returns the value of a key in a mapping, or nil.
-func keyed(n *yaml.Node, key string) *yaml.Node {
+// mappingValue returns the value of a key in a mapping, or nil.
+func mappingValue(n *yaml.Node, key string) *yaml.Node {
 	for i := 0; n.Kind == yaml.MappingNode && i+1 < len(n.Content); i += 2 {
 		if keyName(n.Content[i]) == key {
 			return n.Content[i+1]
@@ -26,23 +27,27 @@ func keyed(n *yaml.Node, key string) *yaml.Node {
 	return nil
 }
 
-// ruleSets returns a document, or each of the rule sets that it has without `---` between them. Those are reported, and
-// are read so that their other mistakes are found, too.
+// ruleSets splits a document that contains several rule sets with no `---` between them. It reports the missing
+// separators, and returns every set so that its other errors are found too.
 func ruleSets(doc field) []field {
-	content, lastDomain := doc.Value.Content, -1
+	content := doc.Value.Content
+	lastDomain := -1
 	for i := 0; doc.Value.Kind == yaml.MappingNode && i+1 < len(content); i += 2 {
 		if keyName(content[i]) == "domain" {
 			lastDomain = i
 		}
 	}
 	var sets []field
-	from, seen := 0, map[string]bool{}
+	from := 0
+	seen := map[string]bool{}
 	for i := 0; i <= lastDomain; i += 2 {
 		if key := content[i]; seen[keyName(key)] && seen["domain"] && seen["descriptors"] {
 			second := doc
 			second.Value = key
 			second.Problem("another rule set begins here; add a `---` line before line %d", key.Line)
-			sets, from, seen = append(sets, withContent(doc, content[from:i])), i, map[string]bool{}
+			sets = append(sets, withContent(doc, content[from:i]))
+			from = i
+			seen = map[string]bool{}
 		}
 		seen[keyName(content[i])] = true
 	}
@@ -57,7 +62,7 @@ func withContent(doc field, content []*yaml.Node) field {
 	return doc
 }
 
-// misspelt reports whether a descriptor has an unknown key that is meant as this one.
+// misspelt reports whether the descriptor has an unknown field that looks like a typo of key.
 func misspelt(descriptor field, key string) bool {
 	n := descriptor.Value
 	for i := 0; n.Kind == yaml.MappingNode && i < len(n.Content); i += 2 {
@@ -68,14 +73,14 @@ func misspelt(descriptor field, key string) bool {
 	return false
 }
 
-// reportForeign reports a document of another program, whose keys would all be unknown.
+// reportForeign reports a single error for a document meant for another tool, instead of one per unknown field.
 func reportForeign(doc field) (foreign bool) {
 	n := doc.Value
 	merges := slices.ContainsFunc(n.Content, func(c *yaml.Node) bool { return c.ShortTag() == "!!merge" })
-	if merges || keyed(n, "domain") != nil || keyed(n, "descriptors") != nil {
+	if merges || mappingValue(n, "domain") != nil || mappingValue(n, "descriptors") != nil {
 		return false
 	}
-	if kind := keyed(n, "kind"); kind != nil && keyed(n, "apiVersion") != nil {
+	if kind := mappingValue(n, "kind"); kind != nil && mappingValue(n, "apiVersion") != nil {
 		doc.Problem("this is a Kubernetes %s, not a rule document; rules begin with `domain`, "+
 			"even in the `data` of a ConfigMap", quoted(kind.Value))
 		return true
@@ -89,16 +94,18 @@ func reportForeign(doc field) (foreign bool) {
 	return true
 }
 
-// nestedRules returns the keys that lead to the first rule document below n, as a mapping or as text, and its line.
+// nestedRules returns the path and line of the first rule document nested in n, either as a mapping or as a string.
 func nestedRules(n *yaml.Node, depth int) (path []string, line int) {
-	if depth > 0 && (keyed(n, "domain") != nil && keyed(n, "descriptors") != nil || strings.Contains(n.Value, "domain:") && strings.Contains(n.Value, "descriptors:")) {
+	if depth > 0 && (mappingValue(n, "domain") != nil && mappingValue(n, "descriptors") != nil ||
+		strings.Contains(n.Value, "domain:") && strings.Contains(n.Value, "descriptors:")) {
 		return []string{}, n.Line
 	}
 	if depth == MaxDepth || depth == 0 && n.Kind != yaml.MappingNode {
 		return nil, 0
 	}
 	for i, c := range n.Content {
-		if path, line = nestedRules(c, depth+1); path == nil {
+		path, line = nestedRules(c, depth+1)
+		if path == nil {
 			continue
 		}
 		if n.Kind == yaml.MappingNode && i%2 == 1 {

@@ -8,16 +8,16 @@ import (
 	"github.com/quorate/quorate/coordinator/quota"
 )
 
-// The key of an account has the name of its limit or its counter. So an edit that changes such a name must move the
-// accounts to other keys, or no rule would count them any more. They move from quota.InvoiceVersion on.
+// An account's key includes the name of its limit or counter, so a rename must migrate the accounts to new keys, or
+// they would be orphaned. Migration requires quota.InvoiceVersion.
 
-// Move says that the accounts of a class of budgets become those of another.
+// Move migrates the accounts of one budget class to another.
 type Move struct{ From, To string }
 
-// Moves are sorted by From, and have each From once.
+// Moves is sorted by From, which is unique.
 type Moves []Move
 
-// To returns the class to which the accounts of a class move, "" for none.
+// To returns the destination of a class's accounts, or "" if they do not move.
 func (ms Moves) To(from string) string {
 	i, found := slices.BinarySearchFunc(ms, from, func(m Move, from string) int { return strings.Compare(m.From, from) })
 	if !found {
@@ -26,8 +26,8 @@ func (ms Moves) To(from string) string {
 	return ms[i].To
 }
 
-// Then returns the moves that hold after one more edit: those of the edit, and the earlier ones, which regions need
-// that still report under former keys.
+// Then composes ms with the moves of the next edit. Earlier moves are retained because regions may still report usage
+// under old keys.
 func (ms Moves) Then(old, new *Set) Moves {
 	edit := MovesOf(old, new)
 	all := map[string]string{}
@@ -45,8 +45,8 @@ func (ms Moves) Then(old, new *Set) Moves {
 	return sortedMoves(all)
 }
 
-// MovesOf returns the moves of an edit. A budget that is gone moves to the one of its rule that names it with `was`,
-// or else to the only new one with the same period. It does not move if that gives it two heirs.
+// MovesOf returns the moves caused by an edit. A removed budget moves to the budget in its rule that names it in `was`,
+// or else to the only new one with the same period. It does not move if the destination is ambiguous.
 func MovesOf(old, new *Set) Moves {
 	all := map[string]string{}
 	add := func(from string, to *Limit) {
@@ -67,21 +67,21 @@ func MovesOf(old, new *Set) Moves {
 			}
 		}
 	}
-	named := maps.Clone(all)
-	for _, s := range successions(old, new) {
-		for _, lost := range s.lost {
-			if _, has := named[lost.class]; has {
+	explicit := maps.Clone(all)
+	for _, s := range budgetChanges(old, new) {
+		for _, removed := range s.removed {
+			if _, has := explicit[removed.class]; has {
 				continue
 			}
-			if heir := s.onlyHeir(lost); heir != nil {
-				add(lost.class, heir)
+			if successor := s.uniqueSuccessor(removed); successor != nil {
+				add(removed.class, successor)
 			}
 		}
 	}
 	return sortedMoves(all)
 }
 
-// sortedMoves leaves out the classes that move to "".
+// sortedMoves converts a map to Moves, skipping empty destinations.
 func sortedMoves(all map[string]string) (ms Moves) {
 	for _, from := range slices.Sorted(maps.Keys(all)) {
 		if all[from] != "" {
@@ -91,29 +91,29 @@ func sortedMoves(all map[string]string) (ms Moves) {
 	return ms
 }
 
-// succession is a rule that has lost budgets in an edit.
-type succession struct {
+// budgetChange describes a rule from which an edit removed budgets.
+type budgetChange struct {
 	rule *Rule
-	// lost are the budgets whose class no rule has any more. gained are those that are new in this rule.
-	lost, gained []*Limit
+	// removed holds the budgets whose class no longer exists in any rule, and added those that are new in this rule.
+	removed, added []*Limit
 }
 
-func successions(old, new *Set) (all []succession) {
-	now := new.rulesByID()
-	for _, was := range old.Rules() {
-		s := succession{rule: now[was.ID]}
-		had := was.budgetLimits()
-		for _, l := range had {
+func budgetChanges(old, new *Set) (all []budgetChange) {
+	newRules := new.rulesByID()
+	for _, oldRule := range old.Rules() {
+		s := budgetChange{rule: newRules[oldRule.ID]}
+		oldBudgets := oldRule.budgetLimits()
+		for _, l := range oldBudgets {
 			if !new.hasClass(l.class) {
-				s.lost = append(s.lost, l)
+				s.removed = append(s.removed, l)
 			}
 		}
-		if s.rule == nil || len(s.lost) == 0 {
+		if s.rule == nil || len(s.removed) == 0 {
 			continue
 		}
 		for _, l := range s.rule.budgetLimits() {
-			if !slices.ContainsFunc(had, func(h *Limit) bool { return h.class == l.class }) {
-				s.gained = append(s.gained, l)
+			if !slices.ContainsFunc(oldBudgets, func(h *Limit) bool { return h.class == l.class }) {
+				s.added = append(s.added, l)
 			}
 		}
 		all = append(all, s)
@@ -121,23 +121,24 @@ func successions(old, new *Set) (all []succession) {
 	return all
 }
 
-// onlyHeir returns the new budget that can only be a lost one under another name, or nil. A limit that has kept its
-// name, and has got another counter, is that. Otherwise the period decides.
-func (s succession) onlyHeir(lost *Limit) *Limit {
-	var heirs []*Limit
-	for _, l := range s.gained {
-		if l.Name == lost.Name && l.sameUnit(lost) {
+// uniqueSuccessor returns the added budget that unambiguously replaces a removed one, or nil. It prefers a limit with
+// the same
+// name, whose counter has changed, and otherwise matches by period.
+func (s budgetChange) uniqueSuccessor(removed *Limit) *Limit {
+	var candidates []*Limit
+	for _, l := range s.added {
+		if l.Name == removed.Name && l.sameUnit(removed) {
 			return l
 		}
-		if !l.renamed && l.countsLike(lost) && !slices.ContainsFunc(s.lost, l.hasNameOf) {
-			heirs = append(heirs, l)
+		if !l.renamed && l.countsLike(removed) && !slices.ContainsFunc(s.removed, l.hasNameOf) {
+			candidates = append(candidates, l)
 		}
 	}
-	hasRival := slices.ContainsFunc(s.lost, func(o *Limit) bool { return o != lost && o.countsLike(lost) })
-	if len(heirs) != 1 || hasRival {
+	ambiguous := slices.ContainsFunc(s.removed, func(o *Limit) bool { return o != removed && o.countsLike(removed) })
+	if len(candidates) != 1 || ambiguous {
 		return nil
 	}
-	return heirs[0]
+	return candidates[0]
 }
 
 func (l *Limit) hasNameOf(o *Limit) bool { return l.Name == o.Name }
@@ -179,10 +180,10 @@ func (s *Set) hasClass(class string) bool {
 func limitClass(r *Rule, name string) string { return r.ID + "#" + escapeLabel(name, "#") }
 
 func counterClass(domain, name string) string {
-	return escapeLabel(domain, "/") + counterSpan + escapeLabel(name, "/")
+	return escapeLabel(domain, "/") + counterMarker + escapeLabel(name, "/")
 }
 
-// was reads the key `was` of a limit that is complete otherwise.
+// was parses the `was` field. The rest of the limit must already be parsed.
 func (b *builder) was(f field, l *Limit) {
 	f = b.since(quota.InvoiceVersion, f)
 	if !f.Exists() || l.Rate.Per == 0 {
@@ -195,12 +196,12 @@ func (b *builder) was(f field, l *Limit) {
 	l.was, l.renamed = f.Text()
 }
 
-// checkFormerNames reports a budget that was called as another one of its rule is now. That one has the accounts.
+// checkFormerNames rejects a `was` that names another budget of the same rule, which still owns the accounts.
 func checkFormerNames(r *Rule, limits field) {
 	all := r.budgetLimits()
 	for _, l := range all {
-		keeps := func(o *Limit) bool { return o != l && o.Counter == "" && o.Name == l.was }
-		if l.renamed && slices.ContainsFunc(all, keeps) {
+		usesFormerName := func(o *Limit) bool { return o != l && o.Counter == "" && o.Name == l.was }
+		if l.renamed && slices.ContainsFunc(all, usesFormerName) {
 			limits.Problem("the limit %s was named %s, but another limit now has that name and its accounts; "+
 				"rename the other limit", quoted(l.Name), quoted(l.was))
 		}

@@ -8,7 +8,7 @@ import (
 	"github.com/quorate/quorate/coordinator/quota"
 )
 
-// Counting is BudgetOf, but it also returns nil for the key of a counter that names its customers by other keys now.
+// Counting is like BudgetOf, but also returns nil if the key's counter now identifies customers by different keys.
 func (s *Set) Counting(k quota.Key) (*Rule, *Limit) {
 	rule, l := s.BudgetOf(k)
 	if l == nil || l.Counter == "" {
@@ -16,16 +16,16 @@ func (s *Set) Counting(k quota.Key) (*Rule, *Limit) {
 	}
 	var buf [8]Part
 	_, parts, _, _, _ := decodeKey(EntriesOf(k), buf[:0]) // BudgetOf has decoded it
-	if !rule.namesCustomerBy(parts) {
+	if !rule.matchesCustomerParts(parts) {
 		return nil, nil
 	}
 	return rule, l
 }
 
-// namesCustomerBy reports whether the descriptors without a fixed value give the key of a counter these parts.
-func (r *Rule) namesCustomerBy(parts []Part) bool {
+// matchesCustomerParts reports whether the parts of a counter key match the rule's customer descriptors.
+func (r *Rule) matchesCustomerParts(parts []Part) bool {
 	for n := r.node; n.parent != nil; n = n.parent {
-		if !n.namesCustomer() {
+		if !n.identifiesCustomer() {
 			continue
 		}
 		if len(parts) == 0 {
@@ -40,7 +40,7 @@ func (r *Rule) namesCustomerBy(parts []Part) bool {
 	return len(parts) == 0
 }
 
-// Heir returns the key to which an account moves that the set does not count, "" if it does not move.
+// Heir returns the new key of an account that the set no longer tracks, or "" if it does not move.
 func (s *Set) Heir(k quota.Key, moves Moves) quota.Key {
 	if len(moves) == 0 {
 		return ""
@@ -51,21 +51,21 @@ func (s *Set) Heir(k quota.Key, moves Moves) quota.Key {
 		return ""
 	}
 	to := s.budgets.all[i]
-	heir := to.keyFor(customer)
-	if _, l := s.Counting(heir); l.Class() != to.Limit.class {
+	newKey := to.keyFor(customer)
+	if _, l := s.Counting(newKey); l.Class() != to.Limit.class {
 		return ""
 	}
-	return heir
+	return newKey
 }
 
-// formerClass returns the class that has counted a key, and the parts of the key that name the customer. The class is
-// "" if its rule is gone.
+// formerClass returns the class that a key belonged to, and the parts that identify the customer. The class is "" if
+// the rule was removed.
 func (s *Set) formerClass(k quota.Key) (class string, customer []Part) {
 	id, err := DecodeBudgetKey(k)
-	if err != nil || strings.Contains(string(k), overrideSpan) {
+	if err != nil || strings.Contains(string(k), overrideMarker) {
 		return "", nil
 	}
-	if strings.Contains(string(k), counterSpan) {
+	if strings.Contains(string(k), counterMarker) {
 		return counterClass(id.Domain, id.Limit), id.Parts
 	}
 	rule := s.counting(id.Domain, id.Parts)
@@ -73,19 +73,19 @@ func (s *Set) formerClass(k quota.Key) (class string, customer []Part) {
 		return "", nil
 	}
 	for i, n := range rule.node.path() {
-		if n.namesCustomer() {
+		if n.identifiesCustomer() {
 			customer = append(customer, id.Parts[i])
 		}
 	}
 	return limitClass(rule, id.Limit), customer
 }
 
-// keyFor returns the key of a customer's account, "" if the budget names its customers by other keys.
+// keyFor returns a customer's account key, or "" if the budget identifies customers by different keys.
 func (b Budget) keyFor(customer []Part) quota.Key {
 	id := Identity{Domain: b.Rule.Domain, Parts: make([]Part, 0, 4)}
 	shared := b.Limit.Counter != ""
 	for _, n := range b.Rule.node.path() {
-		if !n.namesCustomer() {
+		if !n.identifiesCustomer() {
 			if !shared {
 				id.Parts = append(id.Parts, n.sample(0))
 			}
@@ -96,7 +96,7 @@ func (b Budget) keyFor(customer []Part) quota.Key {
 		}
 		p := customer[0]
 		customer = customer[1:]
-		if p.Digest != "" { // only the key of a limit has the pattern beside a digest
+		if p.Digest != "" { // counter keys omit the pattern next to a digest
 			p = Part{Key: p.Key, Digest: p.Digest}
 			if !shared && n.pieces != nil {
 				p = Part{Key: p.Key, Digest: p.Digest, Value: n.value, Pattern: true}
@@ -108,99 +108,100 @@ func (b Budget) keyFor(customer []Part) quota.Key {
 		return ""
 	}
 	if shared {
-		return quota.Key(appendEscaped([]byte(string(id.Key())+counterSpan), b.Limit.Counter))
+		return quota.Key(appendEscaped([]byte(string(id.Key())+counterMarker), b.Limit.Counter))
 	}
 	id.Limit = b.Limit.Name
 	return id.Key()
 }
 
-// Edit is two sets of rules, of which the new one takes the place of the old one.
+// Edit is the replacement of one rule set by another.
 type Edit struct {
 	old, new *Set
 	moves    Moves
-	// hidden has the classes that stay, and whose keys have other digests now.
-	hidden map[string]bool
+	// rekeyed marks the surviving classes whose customer keys or hashing have changed.
+	rekeyed map[string]bool
 }
 
-// NewEdit returns an edit in a cluster of some version.
+// NewEdit returns the edit from old to new at the given cluster version.
 func NewEdit(old, new *Set, cluster quota.ClusterVersion) *Edit {
-	e := &Edit{old: old, new: new, hidden: map[string]bool{}}
+	e := &Edit{old: old, new: new, rekeyed: map[string]bool{}}
 	if movesAccounts(cluster) {
 		e.moves = MovesOf(old, new)
 	}
-	for _, was := range old.Budgets() {
-		class := was.Limit.class
+	for _, oldBudget := range old.Budgets() {
+		class := oldBudget.Limit.class
 		if to := e.moves.To(class); to != "" {
 			class = to
 		}
 		if new.hasClass(class) {
-			now := new.budgets.all[new.budgets.classes[class]]
-			e.hidden[was.Limit.class] = customerOf(was.Rule.node) != customerOf(now.Rule.node)
+			newBudget := new.budgets.all[new.budgets.classes[class]]
+			oldKeys := describeCustomerKeys(oldBudget.Rule.node)
+			e.rekeyed[oldBudget.Limit.class] = oldKeys != describeCustomerKeys(newBudget.Rule.node)
 		}
 	}
 	return e
 }
 
-// Keeps returns the key and the budget that an account has after the edit. was counts it before. The budget is nil if
-// the edit strands the account.
-func (e *Edit) Keeps(k quota.Key, was *Limit) (quota.Key, *Limit) {
-	if e.hidden[was.Class()] || e.losesSpelling(k) {
+// Keeps returns an account's key and budget after the edit, given its previous budget. The budget is nil if the edit
+// orphans the account.
+func (e *Edit) Keeps(k quota.Key, previous *Limit) (quota.Key, *Limit) {
+	if e.rekeyed[previous.Class()] || e.orphansByFolding(k) {
 		return k, nil
 	}
 	if _, l := e.new.Counting(k); l != nil {
 		return k, l
 	}
-	heir := e.new.Heir(k, e.moves)
-	_, l := e.new.Counting(heir)
-	return heir, l
+	newKey := e.new.Heir(k, e.moves)
+	_, l := e.new.Counting(newKey)
+	return newKey, l
 }
 
-// Gone is the function Gone without the budgets whose accounts move.
+// Gone is like the Gone function, but omits budgets whose accounts are migrated.
 func (e *Edit) Gone() []string {
 	limits := e.old.limitsByID()
 	return slices.DeleteFunc(Gone(e.old, e.new), func(id string) bool { return e.moves.To(limits[id].Class()) != "" })
 }
 
-// Advice says how the new rules can keep the accounts of budgets that are gone, where a rule has new ones beside them.
+// Advice suggests `was` settings that would preserve the accounts of removed budgets, for rules that also gain budgets.
 func (e *Edit) Advice() (lines []string) {
-	for _, s := range successions(e.old, e.new) {
-		for _, lost := range s.lost {
-			var heirs []string
-			for _, l := range s.gained {
-				if !l.renamed && l.sameUnit(lost) {
-					heirs = append(heirs, fmt.Sprintf("%q", l.Name))
+	for _, s := range budgetChanges(e.old, e.new) {
+		for _, removed := range s.removed {
+			var candidates []string
+			for _, l := range s.added {
+				if !l.renamed && l.sameUnit(removed) {
+					candidates = append(candidates, fmt.Sprintf("%q", l.Name))
 				}
 			}
-			if len(heirs) == 0 || e.moves.To(lost.class) != "" {
+			if len(candidates) == 0 || e.moves.To(removed.class) != "" {
 				continue
 			}
-			name := lost.Name
-			if lost.Counter != "" {
-				name = lost.Counter
+			name := removed.Name
+			if removed.Counter != "" {
+				name = removed.Counter
 			}
 			lines = append(lines, fmt.Sprintf("%s: to keep the accounts, add this line to the `quota` of the limit %s:  was: %q",
-				s.rule.ID, strings.Join(heirs, " or "), name))
+				s.rule.ID, strings.Join(candidates, " or "), name))
 		}
 	}
 	return lines
 }
 
-// KeepsClasses reports whether each key that a budget of old counts, and no override, has the same class in new. If in
-// doubt it returns false. It looks at rules, not at keys.
+// KeepsClasses reports whether every budget key of old, except overrides, has the same class in new. It compares rules
+// rather than keys, and is conservative: false negatives are possible.
 func KeepsClasses(old, new *Set) bool {
-	for _, was := range old.Rules() {
-		budgets := was.budgetLimits()
+	for _, oldRule := range old.Rules() {
+		budgets := oldRule.budgetLimits()
 		if len(budgets) == 0 {
 			continue
 		}
-		if !new.HasDomain(was.Domain) {
+		if !new.HasDomain(oldRule.Domain) {
 			return false
 		}
-		now := twinOf(was.node, new.domains[was.Domain])
-		if now == nil || now.rule == nil {
+		newNode := equivalentNode(oldRule.node, new.domains[oldRule.Domain])
+		if newNode == nil || newNode.rule == nil {
 			return false
 		}
-		kept := now.rule.budgetLimits()
+		kept := newNode.rule.budgetLimits()
 		for _, l := range budgets {
 			if !slices.ContainsFunc(kept, func(o *Limit) bool { return o.class == l.class }) {
 				return false
@@ -210,25 +211,25 @@ func KeepsClasses(old, new *Set) bool {
 	return true
 }
 
-// maxRivals bounds the descriptors with one key that twinOf compares. It is called for each of them.
-const maxRivals = 256
+// maxSiblings caps the sibling descriptors that equivalentNode compares, because the total cost is quadratic.
+const maxSiblings = 256
 
-// twinOf returns the descriptor below root that takes exactly the keys of n, or nil.
-func twinOf(n, root *node) *node {
-	twin := root
+// equivalentNode returns the descriptor below root that matches exactly the same keys as n, or nil.
+func equivalentNode(n, root *node) *node {
+	match := root
 	for _, step := range n.path() {
-		rivals := step.parent.byKey[step.key]
-		if len(rivals) > maxRivals || !slices.EqualFunc(rivals, twin.byKey[step.key], (*node).matchesLike) {
+		siblings := step.parent.byKey[step.key]
+		if len(siblings) > maxSiblings || !slices.EqualFunc(siblings, match.byKey[step.key], (*node).matchesLike) {
 			return nil
 		}
-		twin = twin.exact[Entry{step.key, step.value}]
+		match = match.exact[Entry{step.key, step.value}]
 	}
-	return twin
+	return match
 }
 
 func (n *node) matchesLike(o *node) bool {
 	return n.value == o.value && n.share == o.share && n.hash == o.hash && n.ranged == o.ranged && n.caseless == o.caseless
 }
 
-// IsOverrideAccount reports whether a key is that of a budget that requests bring, whatever the rules are.
-func IsOverrideAccount(k quota.Key) bool { return strings.Contains(string(k), overrideSpan) }
+// IsOverrideAccount reports whether a key belongs to an override budget. It does not depend on the rules.
+func IsOverrideAccount(k quota.Key) bool { return strings.Contains(string(k), overrideMarker) }

@@ -7,7 +7,7 @@ import (
 	"github.com/quorate/quorate/coordinator/quota"
 )
 
-// Lineage is the former names of a budget. It is for quorate's own use.
+// Lineage is the rename history of a budget. It is for quorate's own use.
 type Lineage struct {
 	// Plans has the limit of each rule that shares the budget. Without a counter, there is one.
 	Plans []quota.Tokens
@@ -19,15 +19,15 @@ type Lineage struct {
 // FormerName is a class whose accounts have moved.
 type FormerName struct {
 	Class string
-	// Plans are the places in Lineage.Plans whose requests it may have counted. There is at least one.
+	// Plans holds the indexes in Lineage.Plans of the plans that may have used this name. It is never empty.
 	Plans []int
 
-	// budget has only what keyFor needs.
+	// budget is populated only with the fields that keyFor needs.
 	budget Budget
 }
 
-// Lineages returns those of the set's budgets that have former names, by class. It is the inverse of Heir. older are
-// earlier sets, which may tell the plans of a former counter.
+// Lineages returns the lineage of every renamed budget, by class. It is the inverse of Heir. older holds earlier rule
+// sets, which are used to find the plans of a former counter.
 func (s *Set) Lineages(moves Moves, older []*Set) map[string]*Lineage {
 	if len(moves) == 0 {
 		return nil
@@ -38,24 +38,24 @@ func (s *Set) Lineages(moves Moves, older []*Set) map[string]*Lineage {
 		if !s.hasClass(m.To) {
 			continue
 		}
-		heir := s.budgets.all[s.budgets.classes[m.To]]
-		former := formerBudget(m.From, heir, byID)
+		current := s.budgets.all[s.budgets.classes[m.To]]
+		former := formerBudget(m.From, current, byID)
 		if former.Rule == nil {
 			continue
 		}
-		plans, limits := s.plansSharing(heir)
+		plans, limits := s.plansSharing(current)
 		if all[m.To] == nil {
 			all[m.To] = &Lineage{Plans: limits, set: s}
 		}
-		name := FormerName{Class: m.From, Plans: placesAmong(plans, former.formerRules(older)), budget: former}
+		name := FormerName{Class: m.From, Plans: planIndexes(plans, former.formerRules(older)), budget: former}
 		all[m.To].Names = append(all[m.To].Names, name)
 	}
 	return all
 }
 
-// Keys returns a customer's key under each of Names, from their present one. It is "" for a name that had none.
-func (l *Lineage) Keys(heir quota.Key) []quota.Key {
-	_, customer := l.set.formerClass(heir)
+// Keys maps a customer's current key to their key under each of Names, or to "" where there was none.
+func (l *Lineage) Keys(current quota.Key) []quota.Key {
+	_, customer := l.set.formerClass(current)
 	keys := make([]quota.Key, len(l.Names))
 	for i, name := range l.Names {
 		keys[i] = name.budget.keyFor(customer)
@@ -63,10 +63,10 @@ func (l *Lineage) Keys(heir quota.Key) []quota.Key {
 	return keys
 }
 
-// formerBudget returns a budget with the keys of a former class. It has no rule if that is gone.
-func formerBudget(class string, heir Budget, byID map[string]*Rule) Budget {
-	if counter, isCounter := strings.CutPrefix(class, counterClass(heir.Rule.Domain, "")); isCounter {
-		return Budget{Rule: heir.Rule, Limit: &Limit{Counter: unescapeLabel(counter), class: class}}
+// formerBudget reconstructs a budget that produces the keys of a former class. Its Rule is nil if the rule was removed.
+func formerBudget(class string, current Budget, byID map[string]*Rule) Budget {
+	if counter, isCounter := strings.CutPrefix(class, counterClass(current.Rule.Domain, "")); isCounter {
+		return Budget{Rule: current.Rule, Limit: &Limit{Counter: unescapeLabel(counter), class: class}}
 	}
 	end := strings.LastIndexByte(class, '#')
 	if end < 0 { // a backup can name any class
@@ -101,19 +101,19 @@ func (s *Set) plansSharing(b Budget) (plans []*Rule, limits []quota.Tokens) {
 	return plans, limits
 }
 
-// placesAmong returns the places of some rules among plans. If there are no such rules, or one of them is no plan any
-// more, its customers may have any plan by now.
-func placesAmong(plans, some []*Rule) (places []int) {
+// planIndexes returns the indexes of subset in plans. If subset is empty or includes a rule that is no longer a plan,
+// the customers could be on any plan, so it returns all indexes.
+func planIndexes(plans, subset []*Rule) (indexes []int) {
 	isIn := func(all []*Rule, r *Rule) bool {
 		return slices.ContainsFunc(all, func(other *Rule) bool { return other.ID == r.ID })
 	}
-	inDoubt := len(some) == 0 || slices.ContainsFunc(some, func(r *Rule) bool { return !isIn(plans, r) })
+	ambiguous := len(subset) == 0 || slices.ContainsFunc(subset, func(r *Rule) bool { return !isIn(plans, r) })
 	for i, plan := range plans {
-		if inDoubt || isIn(some, plan) {
-			places = append(places, i)
+		if ambiguous || isIn(subset, plan) {
+			indexes = append(indexes, i)
 		}
 	}
-	return places
+	return indexes
 }
 
 // unescapeLabel is the inverse of escapeLabel.

@@ -24,11 +24,11 @@ func TestALineageLeadsBackToTheFormerKey(t *testing.T) {
 			return set, quota.Key(set.Match("shop", entries).AppendBudgetKey(nil, "shop", entries, 0))
 		}
 		for i, name := range names {
-			was, former := parse(name)
-			now, heir := parse(names[(i+1)%len(names)])
-			lineage := now.Lineages(MovesOf(was, now), nil)[now.Budgets()[0].Limit.Class()]
-			if have := lineage.Keys(heir); !slices.Equal(have, []quota.Key{former}) {
-				t.Errorf("%s was %q, want %s", heir, have, former)
+			oldSet, former := parse(name)
+			newSet, current := parse(names[(i+1)%len(names)])
+			lineage := newSet.Lineages(MovesOf(oldSet, newSet), nil)[newSet.Budgets()[0].Limit.Class()]
+			if have := lineage.Keys(current); !slices.Equal(have, []quota.Key{former}) {
+				t.Errorf("%s was %q, want %s", current, have, former)
 			}
 		}
 	}

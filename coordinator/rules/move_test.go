@@ -18,7 +18,7 @@ func shopWith(t *testing.T, descriptors string) *Set {
 	return set
 }
 
-// perOrg returns a descriptor with limits that are written NAME/UNIT/QUOTA. A single one may lack its name.
+// perOrg returns a descriptor with limits given as NAME/UNIT/QUOTA. A single limit may be unnamed.
 func perOrg(limits ...string) string {
 	var items []string
 	for _, l := range limits {
@@ -35,54 +35,57 @@ func perOrg(limits ...string) string {
 func TestWhereAnEditTakesAnAccount(t *testing.T) {
 	inPlan := func(rule string) string { return "{key: plan, value: pro, descriptors: [" + rule + "]}" }
 	hashed := func(rule string) string { return strings.Replace(rule, "key: org", "key: org, hash_value: true", 1) }
-	plain, counted := perOrg("/month/"), perOrg("/month/counter: calls")
+	plain := perOrg("/month/")
+	counted := perOrg("/month/counter: calls")
 	digest := "==" + Digest("acme")
-	for name, c := range map[string]struct{ old, new, key, heir, says string }{
-		"a rate beside it":   {plain, perOrg("fast/second/", "plan/month/"), "org=acme", "org=acme#plan", countMoved},
-		"a day beside it":    {plain, perOrg("daily/day/", "plan/month/"), "org=acme", "org=acme#plan", countMoved},
-		"another name":       {perOrg("a/month/"), perOrg("b/month/"), "org=acme#a", "org=acme#b", countMoved},
-		"no name":            {perOrg("a/month/"), plain, "org=acme#a", "org=acme", countMoved},
-		"a counter":          {plain, counted, "org=acme", "org=acme##counter+calls", countMoved},
-		"a counter of plans": {inPlan(plain), inPlan(counted), "plan=pro|org=acme", "org=acme##counter+calls", countMoved},
-		"no counter":         {inPlan(counted), inPlan(plain), "org=acme##counter+calls", "plan=pro|org=acme", countMoved},
+	for name, c := range map[string]struct{ old, new, key, newKey, note string }{
+		"a rate beside it":   {plain, perOrg("fast/second/", "plan/month/"), "org=acme", "org=acme#plan", usageMoved},
+		"a day beside it":    {plain, perOrg("daily/day/", "plan/month/"), "org=acme", "org=acme#plan", usageMoved},
+		"another name":       {perOrg("a/month/"), perOrg("b/month/"), "org=acme#a", "org=acme#b", usageMoved},
+		"no name":            {perOrg("a/month/"), plain, "org=acme#a", "org=acme", usageMoved},
+		"a counter":          {plain, counted, "org=acme", "org=acme##counter+calls", usageMoved},
+		"a counter of plans": {inPlan(plain), inPlan(counted), "plan=pro|org=acme", "org=acme##counter+calls", usageMoved},
+		"no counter":         {inPlan(counted), inPlan(plain), "org=acme##counter+calls", "plan=pro|org=acme", usageMoved},
 		"a hidden value": {hashed(plain), hashed(counted), "org" + digest, "org" + digest + "##counter+calls",
-			countMoved},
+			usageMoved},
 		"another counter": {
-			counted, perOrg("/month/counter: hits"), "org=acme##counter+calls", "org=acme##counter+hits", countMoved,
+			counted, perOrg("/month/counter: hits"), "org=acme##counter+calls", "org=acme##counter+hits", usageMoved,
 		},
-		"two heirs, one named": {plain, perOrg("a/month/", `b/month/was: ""`), "org=acme", "org=acme#b", countMoved},
+		"two heirs, one named": {plain, perOrg("a/month/", `b/month/was: ""`), "org=acme", "org=acme#b", usageMoved},
 		"another time zone": {
 			perOrg("/month/algorithm: fixed_window"), perOrg("/month/algorithm: fixed_window, time_zone: Asia.Tokyo"),
-			"org=acme", "org=acme", countKept,
+			"org=acme", "org=acme", usageKept,
 		},
 		"two heirs":           {plain, perOrg("a/month/", "b/month/"), "org=acme", "", ""},
 		"one of two removed":  {perOrg("a/day/", "b/month/"), perOrg("b/month/"), "org=acme#a", "", ""},
-		"another unit":        {plain, perOrg("/hour/"), "org=acme", "", countLost},
+		"another unit":        {plain, perOrg("/hour/"), "org=acme", "", usageLost},
 		"other hits":          {plain, perOrg("a/month/hits_per_request: 100"), "org=acme", "", ""},
-		"hashed":              {plain, hashed(plain), "org=acme", "", countLost},
-		"no longer hashed":    {hashed(plain), plain, "org" + digest, "", countLost},
-		"a counter is hashed": {counted, hashed(counted), "org=acme##counter+calls", "", countLost},
+		"hashed":              {plain, hashed(plain), "org=acme", "", usageLost},
+		"no longer hashed":    {hashed(plain), plain, "org" + digest, "", usageLost},
+		"a counter is hashed": {counted, hashed(counted), "org=acme##counter+calls", "", usageLost},
 	} {
-		old, new := shopWith(t, c.old), shopWith(t, strings.ReplaceAll(c.new, "Asia.", "Asia/"))
-		_, was := old.BudgetOf(quota.Key("shop|" + c.key))
-		if was == nil {
+		old := shopWith(t, c.old)
+		new := shopWith(t, strings.ReplaceAll(c.new, "Asia.", "Asia/"))
+		_, oldLimit := old.BudgetOf(quota.Key("shop|" + c.key))
+		if oldLimit == nil {
 			t.Fatalf("%s: no budget counts %s", name, c.key)
 		}
-		heir, l := NewEdit(old, new, quota.InvoiceVersion).Keeps(quota.Key("shop|"+c.key), was)
-		if (l != nil) != (c.heir != "") || l != nil && string(heir) != "shop|"+c.heir {
-			t.Errorf("%s: have %q with the limit %v, want %q", name, heir, l, c.heir)
+		newKey, l := NewEdit(old, new, quota.InvoiceVersion).Keeps(quota.Key("shop|"+c.key), oldLimit)
+		if (l != nil) != (c.newKey != "") || l != nil && string(newKey) != "shop|"+c.newKey {
+			t.Errorf("%s: have %q with the limit %v, want %q", name, newKey, l, c.newKey)
 		}
-		if diff := fmt.Sprint(Diff(old, new)); !strings.Contains(diff, c.says) {
-			t.Errorf("%s: the diff %s does not say %q", name, diff, c.says)
+		if diff := fmt.Sprint(Diff(old, new)); !strings.Contains(diff, c.note) {
+			t.Errorf("%s: the diff %s does not say %q", name, diff, c.note)
 		}
-		if KeepsClasses(old, new) != (c.heir == c.key) {
-			t.Errorf("%s: KeepsClasses is %v", name, c.heir != c.key)
+		if KeepsClasses(old, new) != (c.newKey == c.key) {
+			t.Errorf("%s: KeepsClasses is %v", name, c.newKey != c.key)
 		}
 	}
 }
 
 func TestAnAmbiguousEditNamesTheLineThatKeepsAccounts(t *testing.T) {
-	old, new := shopWith(t, perOrg("plan/month/")), shopWith(t, perOrg("a/month/", "b/month/"))
+	old := shopWith(t, perOrg("plan/month/"))
+	new := shopWith(t, perOrg("a/month/", "b/month/"))
 	advice := NewEdit(old, new, quota.InvoiceVersion).Advice()
 	if len(advice) != 1 || !strings.HasSuffix(advice[0], `"a" or "b":  was: "plan"`) {
 		t.Errorf("have %q", advice)
@@ -90,7 +93,9 @@ func TestAnAmbiguousEditNamesTheLineThatKeepsAccounts(t *testing.T) {
 }
 
 func TestMovesFollowLaterEdits(t *testing.T) {
-	a, b, c := shopWith(t, perOrg("a/month/")), shopWith(t, perOrg("b/month/")), shopWith(t, perOrg("c/month/"))
+	a := shopWith(t, perOrg("a/month/"))
+	b := shopWith(t, perOrg("b/month/"))
+	c := shopWith(t, perOrg("c/month/"))
 	twice := MovesOf(a, b).Then(b, c)
 	if want := (Moves{{"shop/org#a", "shop/org#c"}, {"shop/org#b", "shop/org#c"}}); !slices.Equal(twice, want) {
 		t.Errorf("after two edits: have %v, want %v", twice, want)

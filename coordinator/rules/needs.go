@@ -2,8 +2,8 @@ package rules
 
 import "github.com/quorate/quorate/coordinator/quota"
 
-// Needs returns the oldest version of a cluster that can have these rules. The coordinators and agents of an older one
-// may not know all their keys.
+// Needs returns the minimum cluster version for these rules. Older coordinators and agents may not recognise all their
+// fields.
 func (s *Set) Needs() quota.ClusterVersion {
 	if s == nil {
 		return quota.FirstVersion
@@ -11,8 +11,8 @@ func (s *Set) Needs() quota.ClusterVersion {
 	return s.needs.OrFirst()
 }
 
-// since returns f, and notes that clusters know its key from a version on. Every key that the first version does not
-// have is read through it.
+// since raises the required cluster version if f is present, and returns f. Every field added after the first version
+// must be read through it.
 func (b *builder) since(version quota.ClusterVersion, f field) field {
 	if f.Exists() {
 		b.set.needs = max(b.set.needs, version)

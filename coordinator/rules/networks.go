@@ -9,11 +9,12 @@ import (
 	"github.com/quorate/quorate/coordinator/rules/normal"
 )
 
-// inRange is between the address of a client and the `range` that has it: 10.9.1.1@10.9.0.0/16. A descriptor with a range
-// is the pattern *@10.9.0.0/16, so each client has a bucket, unless share_threshold says otherwise.
-const inRange = "@"
+// rangeSeparator separates a client's IP address from the `range` that contains it: 10.9.1.1@10.9.0.0/16. A range
+// descriptor
+// is stored as the pattern *@10.9.0.0/16, so each client gets its own bucket unless share_threshold is set.
+const rangeSeparator = "@"
 
-// addressRange reads `range` into the value of a descriptor, and reports whether it is sound.
+// addressRange parses `range` into the descriptor's value, and reports whether it is valid.
 func (b *builder) addressRange(n *node, f, value field) bool {
 	text, ok := b.since(quota.CustomerVersion, f).Text()
 	if !ok {
@@ -33,57 +34,60 @@ func (b *builder) addressRange(n *node, f, value field) bool {
 	case first.Addr() != network.Addr():
 		f.Problem("`range` is %s, which has host bits set; the network is %s", quoted(text), network)
 	default:
-		n.value, n.ranged = "*"+inRange+network.String(), true
-		n.parent.hasRanges, b.set.ranges = true, true
+		n.value = "*" + rangeSeparator + network.String()
+		n.ranged = true
+		n.parent.hasRanges = true
+		b.set.ranges = true
 		return true
 	}
 	return false
 }
 
-// network returns the addresses that a descriptor names, by its value or its range.
+// network parses the descriptor's value or range as a network.
 func (n *node) network() (normal.Network, bool) {
 	if n.ranged {
-		return normal.ParseNetwork(n.value[len("*"+inRange):])
+		return normal.ParseNetwork(n.value[len("*"+rangeSeparator):])
 	}
 	return normal.ParseNetwork(n.value)
 }
 
-// networks are the children of a node that have one key, and name addresses.
-type networks struct {
-	all     map[normal.Network]*node // the first one of each network
-	sorted  []normal.Network         // by their first address, then the largest first
-	lengths []int                    // of their prefixes, ascending
+// networkIndex indexes a node's children for one key by IP network.
+type networkIndex struct {
+	all     map[normal.Network]*node // the first child for each network
+	sorted  []normal.Network         // by first address, then widest first
+	lengths []int                    // prefix lengths, ascending
 }
 
-func (t *networks) add(network normal.Network, c *node) {
+func (t *networkIndex) add(network normal.Network, c *node) {
 	if t.all == nil {
 		t.all = map[normal.Network]*node{}
 	}
 	if t.all[network] != nil {
 		return
 	}
-	t.all[network], t.sorted = c, append(t.sorted, network)
+	t.all[network] = c
+	t.sorted = append(t.sorted, network)
 	if i, ok := slices.BinarySearch(t.lengths, network.Bits()); !ok {
 		t.lengths = slices.Insert(t.lengths, i, network.Bits())
 	}
 }
 
-func (t *networks) sort() { slices.SortFunc(t.sorted, compareNetworks) }
+func (t *networkIndex) sort() { slices.SortFunc(t.sorted, compareNetworks) }
 
 func compareNetworks(a, b normal.Network) int {
 	return cmp.Or(a.Addr().Compare(b.Addr()), cmp.Compare(a.Bits(), b.Bits()))
 }
 
-// within returns the child with the lowest network that is the client's or a part of it, or nil.
-func (t *networks) within(client normal.Network) *node {
+// firstSubnet returns the child with the lowest network contained in client, or nil.
+func (t *networkIndex) firstSubnet(client normal.Network) *node {
 	if i, _ := slices.BinarySearchFunc(t.sorted, client, compareNetworks); i < len(t.sorted) && client.Contains(t.sorted[i].Addr()) {
 		return t.all[t.sorted[i]]
 	}
 	return nil
 }
 
-// around returns the child with the smallest network that has all of the client's, or nil.
-func (t *networks) around(client normal.Network) *node {
+// longestPrefixMatch returns the child with the most specific network that contains client, or nil.
+func (t *networkIndex) longestPrefixMatch(client normal.Network) *node {
 	for _, bits := range slices.Backward(t.lengths) {
 		if network, err := client.Addr().Prefix(bits); err == nil && bits <= client.Bits() && t.all[network] != nil {
 			return t.all[network]
@@ -92,9 +96,9 @@ func (t *networks) around(client normal.Network) *node {
 	return nil
 }
 
-// respelled is node.respelled for an address. To a source an IPv6 network is one client, so a rule for one of its
-// addresses is for all of them. A larger network comes after the patterns.
-func (t *networks) respelled(n *node, e Entry, sourced bool) Entry {
+// respelled implements node.respelled for IP addresses. A source treats an IPv6 network as one client, so a rule for
+// one of its addresses applies to all of them. Patterns take precedence over enclosing networks.
+func (t *networkIndex) respelled(n *node, e Entry, fromSource bool) Entry {
 	if t == nil {
 		return e
 	}
@@ -103,11 +107,11 @@ func (t *networks) respelled(n *node, e Entry, sourced bool) Entry {
 		return e
 	}
 	var c *node
-	if sourced {
-		c = t.within(client)
+	if fromSource {
+		c = t.firstSubnet(client)
 	}
-	if written := n.child(e); c == nil && (written == nil || written.pieces == nil) {
-		c = t.around(client)
+	if direct := n.child(e); c == nil && (direct == nil || direct.pieces == nil) {
+		c = t.longestPrefixMatch(client)
 	}
 	switch {
 	case c == nil:
@@ -118,7 +122,7 @@ func (t *networks) respelled(n *node, e Entry, sourced bool) Entry {
 	return Entry{e.Key, c.value}
 }
 
-// doubtNeighbours doubts two IPv6 addresses below n that are one client to a source, if their limits differ.
+// doubtNeighbours warns if two IPv6 addresses below n have different limits but normalize to the same client.
 func (b *builder) doubtNeighbours(n *node) {
 	var first map[Entry]*node
 	for _, c := range n.children {

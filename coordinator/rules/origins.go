@@ -2,62 +2,62 @@ package rules
 
 import "slices"
 
-// Origin says which limit of older rules counted a group of a limit's keys.
+// Origin identifies the limit that applied to a group of keys under an older rule set.
 type Origin struct {
 	Rule  *Rule
 	Limit *Limit
 	Keys  KeyGroup
-	// Partial says that Keys are only some of the limit's keys, like those of a tenant whose override was removed.
+	// Partial is true if Keys is a subset of the limit's keys, like those of a tenant whose override was removed.
 	Partial bool
 	// OldRule and OldLimit are nil if the older rules did not count these keys.
 	OldRule  *Rule
 	OldLimit *Limit
 }
 
-// OriginsIn divides the keys of each limit by what counted them in old. It ignores the limits of single keys. Groups
-// can overlap, but each key is in at least one with its true origin.
+// OriginsIn groups the keys of each limit by the limit that applied to them in old, ignoring per-key limits. Groups may
+// overlap, but every key is in at least one group with its true origin.
 //
-// It reports whether it has visited all groups. It gives up on the rare rules that would take seconds to compare.
+// It reports whether it visited all groups. It gives up on the rare rule sets that would take seconds to compare.
 func (s *Set) OriginsIn(old *Set, visit func(Origin)) (complete bool) {
 	t := tracer{longValues: true}
 	t.visit = func(r, oldRule *Rule, keys tracedKeys) {
 		for i := range r.Limits {
 			l := &r.Limits[i]
-			o := Origin{Rule: r, Limit: l, Keys: KeyGroup(keys.pattern), Partial: keys.some}
-			was := oldRule.limitCalled(l.Name)
-			if was == nil || was.Window != l.Window || !was.canHave(l.AnyWindow()) {
+			o := Origin{Rule: r, Limit: l, Keys: KeyGroup(keys.pattern), Partial: keys.partial}
+			oldLimit := oldRule.limitByName(l.Name)
+			if oldLimit == nil || oldLimit.Window != l.Window || !oldLimit.canHave(l.AnyWindow()) {
 				visit(o)
 				continue
 			}
 			o.OldRule = oldRule
-			o.OldLimit = was
+			o.OldLimit = oldLimit
 			o.splitByGeneration(visit)
 		}
 	}
 	return t.run(s, old)
 }
 
-// splitByGeneration visits the group, and each part of it that has another origin because of its generation.
+// splitByGeneration visits the group, then each subgroup whose generation gives it a different origin.
 func (o Origin) splitByGeneration(visit func(Origin)) {
-	whole := o.unlessRenewed()
+	whole := o.clearIfReset()
 	visit(whole)
-	for _, later := range slices.Concat(o.Limit.generation.later, o.OldLimit.generation.later) {
-		keys, overlaps := KeyGroup(later.keys.text).Within(o.Keys)
+	for _, exception := range slices.Concat(o.Limit.generation.exceptions, o.OldLimit.generation.exceptions) {
+		keys, overlaps := KeyGroup(exception.keys.text).Within(o.Keys)
 		if !overlaps {
 			continue
 		}
 		part := o
 		part.Keys = keys
 		part.Partial = true
-		part = part.unlessRenewed()
+		part = part.clearIfReset()
 		if part.OldLimit != whole.OldLimit {
 			visit(part)
 		}
 	}
 }
 
-// unlessRenewed clears the old limit if the keys have a new generation, because they are then new keys.
-func (o Origin) unlessRenewed() Origin {
+// clearIfReset clears the old limit if the keys have a new generation, because they are then new keys.
+func (o Origin) clearIfReset() Origin {
 	if o.Limit.generation.of(string(o.Keys)) != o.OldLimit.generation.of(string(o.Keys)) {
 		o.OldRule = nil
 		o.OldLimit = nil

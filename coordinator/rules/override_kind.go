@@ -8,9 +8,9 @@ import (
 	"github.com/quorate/quorate/coordinator/quota"
 )
 
-// Kept returns the indexes of a rule's limits that go on counting beside the override, in a cluster of a version. The
-// rule may be nil. From quota.InvoiceVersion on, an override below a day replaces only the rates. A longer one replaces
-// only the limits by the day or longer, or the rates if the rule has nothing else. Meters always count.
+// Kept returns the indexes of the rule's limits that still apply alongside the override. r may be nil. Since
+// quota.InvoiceVersion, an override with a period under a day replaces only rate limits. A longer one replaces only
+// limits of a day or more, or the rate limits if there are none. Meters always apply.
 func (o Override) Kept(r *Rule, cluster quota.ClusterVersion) (limits []int) {
 	if r == nil || !overridesKeepOtherKinds(cluster) {
 		return nil
@@ -29,21 +29,21 @@ func (o Override) keeps(r *Rule, l *Limit) bool {
 		return true
 	case o.per < quota.MicrosOf(day):
 		return l.IsBudget()
-	case l.isLong():
+	case l.hasLongPeriod():
 		return false
 	}
 	for i := range r.Limits {
-		if r.Limits[i].isLong() {
+		if r.Limits[i].hasLongPeriod() {
 			return true
 		}
 	}
 	return false
 }
 
-// isLong reports whether a limit denies by the day or longer.
-func (l *Limit) isLong() bool { return !l.meter && l.Rate.Per >= quota.MicrosOf(day) }
+// hasLongPeriod reports whether the limit is enforced over a day or more.
+func (l *Limit) hasLongPeriod() bool { return !l.meter && l.Rate.Per >= quota.MicrosOf(day) }
 
-// ExplainKept returns a line that names the limits of Kept, or none.
+// ExplainKept returns a line that lists the limits selected by Kept, or nil if there are none.
 func (o Override) ExplainKept(r *Rule, cluster quota.ClusterVersion) (lines []string) {
 	var kept []string
 	for _, i := range o.Kept(r, cluster) {
@@ -57,7 +57,7 @@ func (o Override) ExplainKept(r *Rule, cluster quota.ClusterVersion) (lines []st
 	}
 }
 
-// KeepingLimits returns the IDs of the rules that take an override like o, and keep a limit beside it.
+// KeepingLimits returns the IDs of the rules that accept o and still apply a limit alongside it.
 func (s *Set) KeepingLimits(o Override, cluster quota.ClusterVersion) (ids []string) {
 	for _, r := range s.Rules() {
 		if !r.NoOverride && len(o.Kept(r, cluster)) > 0 {

@@ -10,7 +10,8 @@ import (
 	"github.com/quorate/quorate/coordinator/quota"
 )
 
-// However a period is written, agent and coordinator find the same limit for its key, and people can type it.
+// For any period, the agent and the coordinator derive the same limit, and the override round-trips through its text
+// form.
 func TestAnOverrideForSeveralUnitsIsInItsKey(t *testing.T) {
 	set, err := Parse([]quota.Source{{Name: "a.yaml", Text: "domain: mail\ndescriptors: [{key: sender, rate_limit: {unit: hour, requests_per_unit: 9}}]"}})
 	if err != nil {

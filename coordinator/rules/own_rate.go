@@ -9,14 +9,15 @@ import (
 	"github.com/quorate/quorate/coordinator/rules/typed"
 )
 
-// A customer's own rate is the limit of a single key (temporary.go), so it belongs to one descriptor. Their record
-// belongs to the account of a budget. With a counter, several descriptors lead to that: one for each plan. Descriptors
-// are named as by EntriesOf here.
+// A customer's custom rate limit is a per-key limit (temporary.go), so it belongs to one descriptor, whereas their
+// record belongs to a budget account. With a counter, one descriptor per plan maps to the same account. This file
+// converts between the two, using the EntriesOf format for descriptors.
 
-// RateText returns the number of a single key as ParseRate reads it, like 5000/minute.
+// RateText formats a per-key limit in the syntax of ParseRate, like 5000/minute.
 func RateText(kl quota.KeyLimit) string { return Override{uint32(kl.Requests), kl.Per}.String() }
 
-// ParseRate reads a text like 5000/minute for a descriptor of the rule, which must have one rate with that period.
+// ParseRate parses a rate like 5000/minute for a descriptor. The rule must have exactly one rate limit with that
+// period.
 func (r *Rule) ParseRate(descriptor, text string) (quota.KeyLimit, error) {
 	n, period, err := typed.Rate(text)
 	if err != nil {
@@ -51,10 +52,10 @@ func (r *Rule) ParseRate(descriptor, text string) (quota.KeyLimit, error) {
 	return quota.KeyLimit{}, err
 }
 
-// Documents returns the same rules without the limits of single keys.
+// Documents returns the same rules without per-key limits.
 func (s *Set) Documents() *Set { return s.With(nil) }
 
-// DescriptorsOf returns the descriptors that can lead to the account of a budget.
+// DescriptorsOf returns the descriptors that can be charged to a budget account.
 func (s *Set) DescriptorsOf(account quota.Key) (all []string) {
 	if !strings.Contains(string(account), "##") {
 		return []string{EntriesOf(account)}
@@ -72,7 +73,7 @@ func (s *Set) DescriptorsOf(account quota.Key) (all []string) {
 	return all
 }
 
-// AccountsOf returns the accounts of the budgets that count a descriptor.
+// AccountsOf returns the budget accounts that a descriptor is charged to.
 func (s *Set) AccountsOf(descriptor string) (all []quota.Key) {
 	id, err := DecodeKey(quota.Key(descriptor))
 	rule := s.counting(id.Domain, id.Parts)
@@ -95,7 +96,7 @@ func (r *Rule) budgetIndexes() (all []int) {
 	return all
 }
 
-// entries returns the parts as somebody would type them, with digests for hidden values.
+// entries returns the parts in command-line form, with digests for hashed values.
 func (d Identity) entries() []Entry {
 	entries := make([]Entry, len(d.Parts))
 	for i, p := range d.Parts {
@@ -107,7 +108,7 @@ func (d Identity) entries() []Entry {
 	return entries
 }
 
-// RateKeyNames returns the keys of a domain's descriptors that have a rate, in the order of the rules.
+// RateKeyNames returns the descriptor keys used by a domain's rate limits, in rule order.
 func (s *Set) RateKeyNames(domain string) (names []string) {
 	for _, r := range s.Rules() {
 		if r.Domain != domain || len(r.budgetIndexes()) == len(r.Limits) {

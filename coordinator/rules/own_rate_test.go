@@ -8,7 +8,7 @@ import (
 	"github.com/quorate/quorate/coordinator/quota"
 )
 
-const soldRules = `domain: api
+const planRules = `domain: api
 descriptors:
 - key: plan
   value: free
@@ -26,9 +26,9 @@ descriptors:
 - {key: ip, allow_override: false, rate_limit: {unit: second, requests_per_unit: 5}}
 `
 
-func parseSoldRules(t *testing.T) *Set {
+func parsePlanRules(t *testing.T) *Set {
 	t.Helper()
-	set, err := Accepted([]quota.Source{{Name: "api.yaml", Text: soldRules}})
+	set, err := Accepted([]quota.Source{{Name: "api.yaml", Text: planRules}})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -36,7 +36,7 @@ func parseSoldRules(t *testing.T) *Set {
 }
 
 func TestDescriptorsAndAccountsLeadToEachOther(t *testing.T) {
-	set := parseSoldRules(t)
+	set := parsePlanRules(t)
 	entries := []Entry{{"plan", "pro"}, {"token", "secret"}}
 	rule := set.Match("api", entries)
 	descriptor := EntriesOf(rule.SingleKey("api", entries, 0))
@@ -50,7 +50,7 @@ func TestDescriptorsAndAccountsLeadToEachOther(t *testing.T) {
 }
 
 func TestParseRate(t *testing.T) {
-	rule := parseSoldRules(t).Match("api", []Entry{{"plan", "pro"}, {"token", "t"}})
+	rule := parsePlanRules(t).Match("api", []Entry{{"plan", "pro"}, {"token", "t"}})
 	for text, want := range map[string]string{
 		"5000/minute": "5000/minute", "5_000 per 60s": "5000/minute", "5000": "has no period",
 		"5/second": "use the period of 600 per minute", "5/month": "use the period of 600 per minute",
@@ -67,7 +67,7 @@ func TestParseRate(t *testing.T) {
 }
 
 func TestRulesThatKeepLimitsBesideAnOverride(t *testing.T) {
-	set := parseSoldRules(t)
+	set := parsePlanRules(t)
 	if set.Needs() != quota.InvoiceVersion {
 		t.Errorf("a meter needs version %d", set.Needs())
 	}

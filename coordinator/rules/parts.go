@@ -5,8 +5,9 @@ import (
 	"github.com/quorate/quorate/coordinator/rules/strictyaml"
 )
 
-// A domain has one document, and any number of parts: documents with `merge: true`. Their descriptors join in the order of
-// the files, and none may appear twice at the top. Source: envoyproxy/ratelimit, config_impl.go, loadConfig with MERGE_DOMAIN_CONFIG.
+// A domain has one main document and any number of parts, which are documents with `merge: true`. Their descriptors are
+// merged in file order, and top-level descriptors must be unique. Source: envoyproxy/ratelimit, config_impl.go,
+// loadConfig with MERGE_DOMAIN_CONFIG.
 
 // merges reports whether a document is a part.
 func (b *builder) merges(doc field, fields strictyaml.Fields) bool {
@@ -18,21 +19,21 @@ func (b *builder) merges(doc field, fields strictyaml.Fields) bool {
 	return merge.Bool()
 }
 
-// root returns the node for the descriptors of a document: own, or the root that its domain has already.
-func (b *builder) root(own *node, domain field, part bool) *node {
-	if !b.admit(own) || own.key == "" {
-		return own
+// root returns the parent node for a document's descriptors: the domain's existing root, or else docRoot.
+func (b *builder) root(docRoot *node, domain field, isPart bool) *node {
+	if !b.admit(docRoot) || docRoot.key == "" {
+		return docRoot
 	}
-	if !part {
-		if first := b.whole[own.key]; first != nil {
+	if !isPart {
+		if first := b.whole[docRoot.key]; first != nil {
 			domain.Problem("the domain %s is already defined %s; put its descriptors into one document, or merge them: "+
-				"set `merge: true` next to `domain`, or pass --merge-domains", quoted(own.key), b.place(first))
-			return own
+				"set `merge: true` next to `domain`, or pass --merge-domains", quoted(docRoot.key), b.place(first))
+			return docRoot
 		}
-		b.whole[own.key] = own
+		b.whole[docRoot.key] = docRoot
 	}
-	if b.set.domains[own.key] == nil {
-		b.set.domains[own.key] = own
+	if b.set.domains[docRoot.key] == nil {
+		b.set.domains[docRoot.key] = docRoot
 	}
-	return b.set.domains[own.key]
+	return b.set.domains[docRoot.key]
 }

@@ -9,7 +9,9 @@ import (
 )
 
 func part(file, head, key string) quota.Source {
-	return quota.Source{Name: file, Text: head + "\ndescriptors:\n  - {key: " + key + ", rate_limit: " + oneAnHour + "}\n"}
+	return quota.Source{
+		Name: file, Text: head + "\ndescriptors:\n  - {key: " + key + ", rate_limit: " + onePerHour + "}\n",
+	}
 }
 
 func idsOf(t *testing.T, sources []quota.Source) string {

@@ -5,18 +5,18 @@ import (
 	"slices"
 )
 
-// fewPatterns is up to how many patterns of a key are tried one by one.
-const fewPatterns = 8
+// maxUnindexedPatterns is the largest number of patterns per key that is scanned linearly instead of indexed.
+const maxUnindexedPatterns = 8
 
-// patternIndex finds the first pattern of a key that fits a value, without trying all. Each pattern is filed under the one
-// of its literal parts that the fewest others have. Only those are tried whose part the value has.
+// patternIndex is an inverted index that finds the first pattern matching a value. Each pattern is indexed by its
+// rarest literal, and a lookup tries only the patterns whose literal occurs in the value.
 type patternIndex struct {
 	patterns []*node           // in document order
-	filed    map[literal][]int // places in patterns, ascending
-	lengths  [3][]int          // of the texts in filed, by position, ascending
+	postings map[literal][]int // indexes into patterns, ascending
+	lengths  [3][]int          // lengths of the indexed literals, by position, ascending
 }
 
-// literal is a part of a pattern between its stars, with its position.
+// literal is the text between a pattern's wildcards, with its position.
 type literal struct {
 	at   position
 	text string
@@ -30,7 +30,7 @@ const (
 	inside
 )
 
-// literals returns the parts of a pattern that are not empty.
+// literals returns the pattern's non-empty literals.
 func (n *node) literals() (all []literal) {
 	for i, text := range n.pieces {
 		l := literal{inside, text}
@@ -54,15 +54,15 @@ func newPatternIndex(patterns []*node) *patternIndex {
 			uses[l]++
 		}
 	}
-	x := &patternIndex{patterns: patterns, filed: map[literal][]int{}}
+	x := &patternIndex{patterns: patterns, postings: map[literal][]int{}}
 	for i, p := range patterns {
-		var rarest literal // every value starts with the empty text
+		var rarest literal // the empty prefix matches every value
 		for _, l := range p.literals() {
 			if rarest.text == "" || uses[l] < uses[rarest] {
 				rarest = l
 			}
 		}
-		x.filed[rarest] = append(x.filed[rarest], i)
+		x.postings[rarest] = append(x.postings[rarest], i)
 		x.lengths[rarest.at] = append(x.lengths[rarest.at], len(rarest.text))
 	}
 	for at, lengths := range x.lengths {
@@ -72,20 +72,21 @@ func newPatternIndex(patterns []*node) *patternIndex {
 	return x
 }
 
-// pairs returns how many patterns are tried if a value of each is looked up, at worst.
+// pairs returns the worst-case number of comparisons needed to look up one value per pattern.
 func (x *patternIndex) pairs() (sum int) {
-	for _, places := range x.filed {
-		sum += len(places) * len(places)
+	for _, candidates := range x.postings {
+		sum += len(candidates) * len(candidates)
 	}
 	return sum
 }
 
-// parts yields every part of a value under which a pattern can be filed.
-func (x *patternIndex) parts(value string) iter.Seq[literal] {
+// substrings yields every substring of value that could be an index key.
+func (x *patternIndex) substrings(value string) iter.Seq[literal] {
 	return func(yield func(literal) bool) {
 		for at, lengths := range x.lengths {
 			for _, n := range lengths {
-				from, to := 0, len(value)-n
+				from := 0
+				to := len(value) - n
 				switch position(at) {
 				case atStart:
 					to = min(to, 0)
@@ -103,16 +104,18 @@ func (x *patternIndex) parts(value string) iter.Seq[literal] {
 	}
 }
 
-// first returns the first pattern that fits, or nil. Clients choose values, and a long one has many parts. So it gives up
-// the index when that has cost as much as trying all patterns.
+// first returns the first matching pattern, or nil. Values are client-controlled and a long one has many substrings, so
+// it falls back to a linear scan once the index has cost as much as one.
 func (x *patternIndex) first(value string) *node {
-	best, steps := len(x.patterns), 0
-	for part := range x.parts(value) {
-		places := x.filed[part]
-		if steps += 1 + len(places); steps > 2*len(x.patterns) {
-			return firstFit(x.patterns, value)
+	best := len(x.patterns)
+	steps := 0
+	for part := range x.substrings(value) {
+		candidates := x.postings[part]
+		steps += 1 + len(candidates)
+		if steps > 2*len(x.patterns) {
+			return firstMatch(x.patterns, value)
 		}
-		for _, i := range places {
+		for _, i := range candidates {
 			if i < best && fits(x.patterns[i].pieces, value) {
 				best = i
 			}
@@ -124,7 +127,7 @@ func (x *patternIndex) first(value string) *node {
 	return x.patterns[best]
 }
 
-func firstFit(patterns []*node, value string) *node {
+func firstMatch(patterns []*node, value string) *node {
 	for _, c := range patterns {
 		if fits(c.pieces, value) {
 			return c
@@ -136,8 +139,8 @@ func firstFit(patterns []*node, value string) *node {
 // pattern returns the first child in document order whose pattern matches an entry, or nil.
 func (n *node) pattern(e Entry) *node {
 	patterns := n.wild[e.Key]
-	if len(patterns) <= fewPatterns {
-		return firstFit(patterns, e.Value)
+	if len(patterns) <= maxUnindexedPatterns {
+		return firstMatch(patterns, e.Value)
 	}
 	return n.indexes[e.Key].first(e.Value)
 }
@@ -145,7 +148,7 @@ func (n *node) pattern(e Entry) *node {
 // indexPatterns fills n.indexes, and returns the sum of their pairs.
 func (n *node) indexPatterns() (pairs int) {
 	for key, patterns := range n.wild {
-		if len(patterns) <= fewPatterns {
+		if len(patterns) <= maxUnindexedPatterns {
 			continue
 		}
 		if n.indexes == nil {

@@ -19,9 +19,10 @@ func withPatterns(patterns []string) *node {
 
 func TestTheIndexFindsThePatternThatTryingAllFinds(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
-		n := withPatterns(rapid.SliceOfNDistinct(rapid.StringMatching(`[abc]{0,3}\*([abc]{0,2}\*)?[abc]{0,3}`), fewPatterns+1, 40, rapid.ID).Draw(t, "patterns"))
+		n := withPatterns(rapid.SliceOfNDistinct(rapid.StringMatching(`[abc]{0,3}\*([abc]{0,2}\*)?[abc]{0,3}`),
+			maxUnindexedPatterns+1, 40, rapid.ID).Draw(t, "patterns"))
 		for _, value := range rapid.SliceOfN(rapid.StringMatching(`[abc*]{0,9}`), 10, 10).Draw(t, "values") {
-			if have, want := n.pattern(Entry{"k", value}), firstFit(n.wild["k"], value); have != want {
+			if have, want := n.pattern(Entry{"k", value}), firstMatch(n.wild["k"], value); have != want {
 				t.Fatalf("%q: have %+v, want %+v", value, have, want)
 			}
 		}
@@ -34,10 +35,11 @@ func TestALookupTriesFewOfManyPatterns(t *testing.T) {
 		for i := range patterns {
 			patterns[i] = fmt.Sprintf(shape, i)
 		}
-		n, value := withPatterns(patterns), strings.ReplaceAll(patterns[9876], "*", "some")
+		n := withPatterns(patterns)
+		value := strings.ReplaceAll(patterns[9876], "*", "some")
 		steps := 0
-		for part := range n.indexes["k"].parts(value) {
-			steps += 1 + len(n.indexes["k"].filed[part])
+		for part := range n.indexes["k"].substrings(value) {
+			steps += 1 + len(n.indexes["k"].postings[part])
 		}
 		if found := n.pattern(Entry{"k", value}); steps > 100 || found != n.children[9876] {
 			t.Errorf("%s: %d steps find %+v, want at most 100 and its own pattern", shape, steps, found)

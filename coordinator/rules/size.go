@@ -9,8 +9,8 @@ import (
 	"github.com/quorate/quorate/coordinator/rules/strictyaml"
 )
 
-// measure is something that costs time or memory, summed over all documents. Every set is measured while it is read.
-// New input is refused as soon as it has more than allowedAfter says. Stored rules are never refused.
+// measure is a dimension of a rule set's size that costs time or memory, summed over all documents during parsing. New
+// input is rejected as soon as it exceeds allowedAfter. Stored rules are never rejected.
 type measure int
 
 const (
@@ -20,33 +20,35 @@ const (
 	limitCount
 	idBytes
 	patternPairs
-	measures
+	numMeasures
 )
 
 const (
-	// maxName bounds the bytes of a file name, a domain, a key, and the name of a rule, limit or counter.
+	// maxName is the maximum length in bytes of a file name, domain or key, and of a rule, limit or counter name.
 	maxName = 1024
-	// maxRuleValue bounds the bytes of a value or pattern in a rule.
+	// maxRuleValue is the maximum length in bytes of a value or pattern in a rule.
 	maxRuleValue = 4096
-	// valueBytes is what each value of a document counts in expandedBytes beside its text.
-	valueBytes = 16
+	// valueOverhead is the fixed overhead that each YAML value adds to expandedBytes.
+	valueOverhead = 16
 )
 
-const fewerRules = "Match many values with a pattern or a key without a value, " +
+const fewerRulesAdvice = "Match many values with a pattern or a key without a value, " +
 	"and have requests specify a plan or a limit override"
 
-var bounds = [measures]struct {
-	most    int
-	refusal string
+var bounds = [numMeasures]struct {
+	maximum int
+	message string
 }{
 	separators: {strictyaml.MaxSeparators, "with this file the rules have more than 500,000 list items and keys, counted by their commas, colons, dashes and brackets; " +
-		"that is enough for the maximum of 20,000 limits. " + fewerRules},
+		"that is enough for the maximum of 20,000 limits. " + fewerRulesAdvice},
 	expandedBytes: {
 		32 << 20, "with this document the rules are larger than 32 MiB when their aliases are expanded. " +
 			"Use fewer aliases, or shorten what they refer to",
 	},
-	descriptorCount: {50_000, "the rules have more than 50,000 domains and descriptors at this point. " + fewerRules},
-	limitCount:      {20_000, "the rules have more than 20,000 limits at this point. " + fewerRules},
+	descriptorCount: {
+		50_000, "the rules have more than 50,000 domains and descriptors at this point. " + fewerRulesAdvice,
+	},
+	limitCount: {20_000, "the rules have more than 20,000 limits at this point. " + fewerRulesAdvice},
 	idBytes: {
 		16 << 20, "at this point the fully qualified names of all descriptors and limits total more than 16 MiB. " +
 			"Shorten domains, keys and values, or reduce nesting",
@@ -56,41 +58,44 @@ var bounds = [measures]struct {
 		"or 200 in each of 100 groups. Give each pattern a unique part, or split the value into nested descriptors"},
 }
 
-// size has every measure of a set.
-type size [measures]int
+// size holds a set's total for each measure.
+type size [numMeasures]int
 
-// allowedAfter returns the size that an edit of these rules can have. inForce may be nil. Stored rules that are past a
-// bound can grow by a tenth of it, so that they do not stand in the way of ordinary edits.
+// allowedAfter returns the size limits for an edit of inForce, which may be nil. Stored rules that already exceed a
+// limit may grow by a tenth of that limit, so that routine edits remain possible.
 func allowedAfter(inForce *Set) *size {
 	var allowed size
 	if inForce != nil {
 		allowed = inForce.size
 	}
 	for m, b := range bounds {
-		if allowed[m] > b.most {
-			allowed[m] += b.most / 10
+		if allowed[m] > b.maximum {
+			allowed[m] += b.maximum / 10
 		} else {
-			allowed[m] = b.most
+			allowed[m] = b.maximum
 		}
 	}
 	return &allowed
 }
 
-// grow adds to a measure, and reports whether reading may go on. The first refusal ends it.
-func (b *builder) grow(m measure, by int, file string, line int) bool {
-	if b.set.size[m] += by; b.allowed != nil && b.set.size[m] > b.allowed[m] {
-		b.Problems = append(b.Problems, Problem{File: file, Line: line, Message: bounds[m].refusal})
-		b.allowed, b.tooLarge = nil, true
+// grow adds to a measure and reports whether parsing may continue. Parsing stops at the first exceeded limit.
+func (b *builder) grow(m measure, delta int, file string, line int) bool {
+	b.set.size[m] += delta
+	if b.allowed != nil && b.set.size[m] > b.allowed[m] {
+		b.Problems = append(b.Problems, Problem{File: file, Line: line, Message: bounds[m].message})
+		b.allowed = nil
+		b.tooLarge = true
 	}
 	return !b.tooLarge
 }
 
-// admit measures a descriptor or a root with its limits, and reports whether reading may go on.
+// admit accounts for a node and its limits, and reports whether parsing may continue.
 func (b *builder) admit(n *node) bool {
 	if b.tooLarge {
 		return false
 	}
-	id, limits := 0, 0
+	id := 0
+	limits := 0
 	for step := n; step != nil; step = step.parent {
 		id += len(step.key) + len(step.value)
 	}
@@ -106,21 +111,22 @@ func (b *builder) admit(n *node) bool {
 	return false
 }
 
-// expansion adds up a YAML document with its aliases written out.
+// expansion measures a YAML document with its aliases expanded.
 type expansion struct {
 	bytes int
 	left  int // values that may still be visited; the reader itself refuses a file with more
 }
 
 func (e *expansion) add(n *yaml.Node, depth int) {
-	const deepest = 8 * MaxDepth // ends an alias of itself
-	if e.left--; e.left < 0 || depth > deepest {
+	const maxNesting = 8 * MaxDepth // stops recursive aliases
+	e.left--
+	if e.left < 0 || depth > maxNesting {
 		return
 	}
 	if n.Alias != nil {
 		n = n.Alias
 	}
-	e.bytes += valueBytes + len(n.Value)
+	e.bytes += valueOverhead + len(n.Value)
 	for _, c := range n.Content {
 		if e.left > 0 {
 			e.add(c, depth+1)
@@ -128,23 +134,23 @@ func (e *expansion) add(n *yaml.Node, depth int) {
 	}
 }
 
-// tooLong returns the mistake of a name with more than most bytes, or nothing.
-func tooLong(what, name string, most int) string {
-	if len(name) <= most {
+// checkLength returns an error message if name exceeds maxBytes, or else "".
+func checkLength(kind, name string, maxBytes int) string {
+	if len(name) <= maxBytes {
 		return ""
 	}
-	return fmt.Sprintf("the %s %s is %d bytes long, but the maximum is %d; shorten it", what, quoted(name), len(name),
-		most)
+	return fmt.Sprintf("the %s %s is %d bytes long, but the maximum is %d; shorten it", kind, quoted(name), len(name),
+		maxBytes)
 }
 
-// longNames returns the problems of the domain of a root, or of the key and value of a descriptor.
+// longNames reports an oversized domain for a root, or an oversized key or value for a descriptor.
 func (n *node) longNames() (problems Problems) {
-	what := "key"
+	kind := "key"
 	if n.parent == nil {
-		what = "domain"
+		kind = "domain"
 	}
-	if mistake := tooLong(what, n.key, maxName); mistake != "" {
-		problems = append(problems, Problem{File: n.file, Line: n.line, Message: mistake})
+	if message := checkLength(kind, n.key, maxName); message != "" {
+		problems = append(problems, Problem{File: n.file, Line: n.line, Message: message})
 	}
 	if len(n.value) > maxRuleValue { // it is not quoted, because it may be a secret
 		problems = append(problems, Problem{File: n.file, Line: n.line, Message: fmt.Sprintf(
@@ -154,10 +160,11 @@ func (n *node) longNames() (problems Problems) {
 	return problems
 }
 
-// newLongNames returns the longNames at and below n that its older twin does not have. old may be nil.
+// newLongNames returns the longNames of the nodes in n's subtree that do not exist in old, which may be nil.
 func (n *node) newLongNames(old *node) (problems Problems) {
 	if old == nil {
-		problems, old = n.longNames(), new(node)
+		problems = n.longNames()
+		old = new(node)
 	}
 	for _, c := range n.children {
 		problems = append(problems, c.newLongNames(old.exact[Entry{c.key, c.value}])...)
@@ -165,7 +172,7 @@ func (n *node) newLongNames(old *node) (problems Problems) {
 	return problems
 }
 
-// longRuleNames is a check of stricter.
+// longRuleNames rejects oversized rule, limit and counter names. It applies only to new rules (see vet.go).
 func longRuleNames(r *Rule) string {
 	names := append([]string{r.Name}, r.Replaces...)
 	for _, l := range r.Limits {
@@ -173,17 +180,17 @@ func longRuleNames(r *Rule) string {
 	}
 	for _, name := range names {
 		if len(name) > maxName {
-			return tooLong("name", name, maxName)
+			return checkLength("name", name, maxName)
 		}
 	}
 	return ""
 }
 
-// checkFileName refuses a long name in new input, because every problem of the file repeats it.
+// checkFileName rejects an oversized file name in new input, because every error message would repeat it.
 func (b *builder) checkFileName(name string) (ok bool) {
 	if len(name) <= maxName || b.allowed == nil || b.inForce != nil && slices.Contains(b.inForce.files, name) {
 		return true
 	}
-	b.Problems = append(b.Problems, Problem{Message: tooLong("file name", name, maxName)})
+	b.Problems = append(b.Problems, Problem{Message: checkLength("file name", name, maxName)})
 	return false
 }

@@ -10,9 +10,9 @@ import (
 	"github.com/quorate/quorate/coordinator/quota"
 )
 
-const oneAnHour = "{unit: hour, requests_per_unit: 1}"
+const onePerHour = "{unit: hour, requests_per_unit: 1}"
 
-// numbered returns a line for each number below n.
+// numbered formats one line for each integer in [0, n).
 func numbered(n int, format string) string {
 	var b strings.Builder
 	for i := range n {
@@ -23,8 +23,8 @@ func numbered(n int, format string) string {
 
 func oneFile(text string) []quota.Source { return []quota.Source{{Name: "a.yaml", Text: text}} }
 
-// allocated returns how many MiB f allocates, which bounds its memory and its work.
-func allocated(f func()) uint64 {
+// allocatedMiB returns how many MiB f allocates, which bounds its memory and its work.
+func allocatedMiB(f func()) uint64 {
 	var before, after runtime.MemStats
 	runtime.ReadMemStats(&before)
 	f()
@@ -47,11 +47,11 @@ func TestPastABoundComesARefusalWithItsNumber(t *testing.T) {
 		reason  string
 		sources []quota.Source
 		want    string
-		mostMiB uint64
+		maxMiB  uint64
 	}{
 		{
 			"a long domain above many rules", oneFile("domain: " + long + "\ndescriptors:\n" +
-				numbered(3000, "- {key: k%d, rate_limit: "+oneAnHour+"}")), "is 200000 bytes long, but the maximum is 1024", 150,
+				numbered(3000, "- {key: k%d, rate_limit: "+onePerHour+"}")), "is 200000 bytes long, but the maximum is 1024", 150,
 		},
 		{"aliases of a long key", oneFile("domain: d\ndescriptors:\n- key: &k " + long + "\n" + numbered(3000, "- {key: *k, value: v%d}")), "32 MiB when their aliases", 20},
 		{"aliases of long metadata", oneFile("domain: d\ndescriptors:\n- {key: k, metadata: &m {a: " + long + "}}\n" + numbered(3000, "- {key: k%d, metadata: *m}")), "32 MiB when their aliases", 20},
@@ -64,25 +64,26 @@ func TestPastABoundComesARefusalWithItsNumber(t *testing.T) {
 		{"a file name", []quota.Source{{Name: long, Text: "domain: d"}}, "the file name", 1},
 	} {
 		var err error
-		used := allocated(func() { _, err = Parse(tt.sources) })
-		if err == nil || !strings.Contains(err.Error(), tt.want) || used > tt.mostMiB {
-			t.Errorf("%s: have %.300v with %d MiB, want %q with at most %d", tt.reason, err, used, tt.want, tt.mostMiB)
+		used := allocatedMiB(func() { _, err = Parse(tt.sources) })
+		if err == nil || !strings.Contains(err.Error(), tt.want) || used > tt.maxMiB {
+			t.Errorf("%s: have %.300v with %d MiB, want %q with at most %d", tt.reason, err, used, tt.want, tt.maxMiB)
 		}
 	}
 }
 
 func TestANameCanHaveExactlyItsBound(t *testing.T) {
-	for format, most := range map[string]int{
+	for format, maxBytes := range map[string]int{
 		"domain: %s":                                    maxName,
 		"domain: d\ndescriptors: [{key: %s}]":           maxName,
 		"domain: d\ndescriptors: [{key: k, value: %s}]": maxRuleValue,
 		"domain: d\ndescriptors: [{key: k, rate_limit: {name: %s, unlimited: true}}]":                     maxName,
 		"domain: d\ndescriptors: [{key: k, rate_limits: [{name: %s, unit: hour, requests_per_unit: 1}]}]": maxName,
 	} {
-		load(t, fmt.Sprintf(format, strings.Repeat("n", most)))
-		sources := oneFile(fmt.Sprintf(format, strings.Repeat("n", most+1)))
-		if _, err := Parse(sources); err == nil || !strings.Contains(err.Error(), fmt.Sprint("but the maximum is ", most)) {
-			t.Errorf("%q: have %v, want a refusal with %d", format, err, most)
+		load(t, fmt.Sprintf(format, strings.Repeat("n", maxBytes)))
+		sources := oneFile(fmt.Sprintf(format, strings.Repeat("n", maxBytes+1)))
+		if _, err := Parse(sources); err == nil ||
+			!strings.Contains(err.Error(), fmt.Sprint("but the maximum is ", maxBytes)) {
+			t.Errorf("%q: have %v, want a refusal with %d", format, err, maxBytes)
 		}
 		stored, err := Accepted(sources)
 		if err != nil {
@@ -113,8 +114,9 @@ func TestDiffListsSomeOfTooManySwappedPatterns(t *testing.T) {
 	old := load(t, "domain: d\ndescriptors:\n"+strings.Join(lines, ""))
 	slices.Reverse(lines)
 	changes := Diff(old, load(t, "domain: d\ndescriptors:\n"+strings.Join(lines, "")))
-	saysSo := slices.ContainsFunc(changes, func(c Change) bool { return strings.Contains(c.Detail, "too many patterns of `k`") })
-	if len(changes) != maxSwaps+1 || !saysSo {
+	reportsTruncation := slices.ContainsFunc(changes,
+		func(c Change) bool { return strings.Contains(c.Detail, "too many patterns of `k`") })
+	if len(changes) != maxSwaps+1 || !reportsTruncation {
 		t.Errorf("have %d changes, want %d and one that says that there are more", len(changes), maxSwaps)
 	}
 }

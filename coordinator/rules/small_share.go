@@ -7,21 +7,21 @@ import (
 	"github.com/quorate/quorate/coordinator/quota"
 )
 
-// pageRequests is how many requests a visitor who opens one page may send at once.
-const pageRequests = 30
+// pageLoadBurst is the burst of requests to expect from a single page load.
+const pageLoadBurst = 30
 
-// SmallShares returns a warning for each rate that names no enforcement, and leaves some region so small a standing
-// share that ordinary visitors wait for another region. Only rates that count each value by itself have visitors.
+// SmallShares warns about per-client rate limits that default to strict and leave some region with a standing share so
+// small that ordinary clients would wait for a cross-region call.
 func (s *Set) SmallShares(regions quota.Shares) (warnings Problems) {
 	if len(regions) < 2 {
 		return nil
 	}
 	for _, r := range s.Rules() {
-		if r.Shadow || !slices.ContainsFunc(r.node.path(), (*node).namesCustomer) {
+		if r.Shadow || !slices.ContainsFunc(r.node.path(), (*node).identifiesCustomer) {
 			continue
 		}
 		for i := range r.Limits {
-			if text := r.Limits[i].smallShare(regions); text != "" {
+			if text := r.Limits[i].smallShareWarning(regions); text != "" {
 				name := quoted(r.ID) + " " + prefixOf(r.Limits[i].Name)
 				warnings = append(warnings, Problem{File: r.File, Line: r.Line, Message: name + text})
 			}
@@ -30,29 +30,31 @@ func (s *Set) SmallShares(regions quota.Shares) (warnings Problems) {
 	return warnings
 }
 
-// NamesEnforcement reports whether the document chooses the limit's enforcement. If not, it is strict by default.
+// NamesEnforcement reports whether the limit's enforcement mode is set explicitly. The default is strict.
 func (l *Limit) NamesEnforcement() bool { return l.enforcementWritten }
 
-// smallShare says that a limit has a small share and what to write, or nothing.
-func (l *Limit) smallShare(regions quota.Shares) string {
+// smallShareWarning returns a warning with a suggested fix if some region's share is too small, or else "".
+func (l *Limit) smallShareWarning(regions quota.Shares) string {
 	if l.enforcementWritten || l.Burst == 0 || l.Rate.Per >= quota.MicrosOf(day) || l.Shape {
 		return ""
 	}
-	least, where := l.Burst, ""
+	minShare := l.Burst
+	minRegion := ""
 	for _, r := range regions {
 		weight, _ := l.WeightOf(r.Region, regions)
-		if share := l.StandingShare(r.Region, regions).Burst; weight > 0 && share < least {
-			least, where = share, r.Region
+		if share := l.StandingShare(r.Region, regions).Burst; weight > 0 && share < minShare {
+			minShare = share
+			minRegion = r.Region
 		}
 	}
-	if where == "" || least >= pageRequests*l.Cost(quota.Token) {
+	if minRegion == "" || minShare >= pageLoadBurst*l.Cost(quota.Token) {
 		return ""
 	}
-	line := "`quota: {enforcement: local_first}`"
+	advice := "`quota: {enforcement: local_first}`"
 	if l.windowed() {
-		line = "`quota: {algorithm: token_bucket, enforcement: local_first}`"
+		advice = "`quota: {algorithm: token_bucket, enforcement: local_first}`"
 	}
 	return fmt.Sprintf("leaves the region %s %d of %s; a client that sends more at once waits for another region, "+
 		"and is denied if the gateway's timeout is too short for that. "+
-		"Set %s, or `enforcement: strict` if the limit must never be exceeded", where, least.Floor(), l, line)
+		"Set %s, or `enforcement: strict` if the limit must never be exceeded", minRegion, minShare.Floor(), l, advice)
 }

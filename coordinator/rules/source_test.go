@@ -10,8 +10,8 @@ import (
 	"github.com/quorate/quorate/coordinator/rules/normal"
 )
 
-// limited returns a document whose descriptors all have a limit.
-func limited(descriptors ...string) []quota.Source {
+// documentWithLimits returns a document whose descriptors all have a limit.
+func documentWithLimits(descriptors ...string) []quota.Source {
 	text := []byte("domain: d\ndescriptors:\n")
 	for i, d := range descriptors {
 		text = fmt.Appendf(text, "- {%s, rate_limit: {unit: minute, requests_per_unit: %d}}\n", d, i+1)
@@ -19,9 +19,9 @@ func limited(descriptors ...string) []quota.Source {
 	return []quota.Source{{Name: "d.yaml", Text: string(text)}}
 }
 
-func spelledRules(t testing.TB) *Set {
+func unnormalizedRules(t testing.TB) *Set {
 	t.Helper()
-	set, err := Parse(limited(
+	set, err := Parse(documentWithLimits(
 		"key: path", "key: path, value: /help/", "key: path, value: /men%C3%BC", "key: path, value: /both/", "key: path, value: /both",
 		"key: path, value: '/find?q=1'", "key: path, value: /first/*", "key: path, value: /*/edit/", "key: path, value: /last/*",
 		"key: host, value: 'WWW.Books.test:8443'", "key: host, value: '*.Books.test'",
@@ -38,7 +38,7 @@ func spelledRules(t testing.TB) *Set {
 var testSources = []Source{{"path", normal.Path}, {"host", normal.Host}, {"ip", normal.Address}}
 
 func TestTheNormalFormOfARuleIsASecondTry(t *testing.T) {
-	set := spelledRules(t)
+	set := unnormalizedRules(t)
 	for _, c := range []struct {
 		reason, entry, sourced, literal string // the last two are the keys, "" without a rule
 	}{
@@ -64,7 +64,8 @@ func TestTheNormalFormOfARuleIsASecondTry(t *testing.T) {
 		key, value, _ := strings.Cut(c.entry, "=")
 		for i, sources := range [][]Source{testSources, nil} {
 			given := []Entry{{key, value}}
-			entries, have := set.Resolve("d", given, sources), ""
+			entries := set.Resolve("d", given, sources)
+			have := ""
 			if rule := set.Match("d", entries); rule != nil {
 				k := rule.Key("d", entries, 0)
 				if found, _ := set.LimitOf(k); found != rule {
@@ -93,7 +94,7 @@ func TestTheOrderOfEntriesIsFoundAtTheSecondTry(t *testing.T) {
 }
 
 func TestPlainRulesAreResolvedWithoutMemory(t *testing.T) {
-	set, err := Parse(limited("key: ip", "key: ip, value: 192.0.2.1", "key: path, value: /a"))
+	set, err := Parse(documentWithLimits("key: ip", "key: ip, value: 192.0.2.1", "key: path, value: /a"))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -105,7 +106,7 @@ func TestPlainRulesAreResolvedWithoutMemory(t *testing.T) {
 }
 
 func TestReadings(t *testing.T) {
-	set := spelledRules(t)
+	set := unnormalizedRules(t)
 	for typed, want := range map[Entry]string{
 		{"user", "Ann.Lee"}:          "[[user=Ann.Lee]]",
 		{"ip", "198.51.100.1"}:       "[[ip=198.51.100.1]]",
@@ -151,7 +152,8 @@ func TestRangesAndSpellingsOfUnitsNeedANewerCluster(t *testing.T) {
 }
 
 func TestTwoRulesForOneIPv6ClientAreDoubted(t *testing.T) {
-	set, err := Parse(limited("key: ip, value: '2001:db8::2'", "key: ip, value: '2001:db8::1'", "key: ip, value: '2001:db8:1::1'"))
+	set, err := Parse(documentWithLimits("key: ip, value: '2001:db8::2'", "key: ip, value: '2001:db8::1'",
+		"key: ip, value: '2001:db8:1::1'"))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -168,7 +170,7 @@ func BenchmarkTenThousandRanges(b *testing.B) {
 	for i := range 10_000 {
 		all = append(all, fmt.Sprintf("key: ip, range: 10.%d.%d.0/24", i/256, i%256))
 	}
-	set, err := Parse(limited(all...))
+	set, err := Parse(documentWithLimits(all...))
 	if err != nil {
 		b.Fatal(err)
 	}

@@ -11,9 +11,9 @@ import (
 	"github.com/quorate/quorate/coordinator/quota"
 )
 
-// releases has a folder in testdata/stored for each release, with the SHA-256 of its files. The folder has documents with every
-// key and every odd form that the release accepts. Its file `meaning` is what the code of that release made of them.
-// Nothing in a folder ever changes: a later release gets a folder of its own.
+// releases maps each release's directory in testdata/stored to the SHA-256 of its files. The documents cover every
+// field and unusual syntax that the release accepts, and the `meaning` file records how it parsed them. The directories
+// are frozen: each new release gets its own.
 var releases = map[string]string{
 	"2816024":  "7eebe99cd6d2857d9d91d662e2488f912e9a43ffc863c3e0d700541054da97c9",
 	"1369d76a": "e1d3508e160a9ad203a098d728e8ca055c85bdb6f144eb41de46b69aeda784c7",
@@ -24,7 +24,7 @@ var releases = map[string]string{
 	"07559a02": "a5b42e9ac8bf977fb85375095bbfa72fd028e46ca05cbbd5ed5beb1b0e5f13ee",
 }
 
-// corpus returns the documents of a release, and their meaning.
+// corpus returns a release's documents and their recorded parse result.
 func corpus(t *testing.T, release string) (sources []quota.Source, meaning string) {
 	t.Helper()
 	dir := filepath.Join("testdata", "stored", release)
@@ -51,7 +51,7 @@ func corpus(t *testing.T, release string) (sources []quota.Source, meaning strin
 	return sources, meaning
 }
 
-// meaningOf writes all that release 2816024 knows of rules, in numbers.
+// meaningOf dumps all the rule settings known to release 2816024, with enums as numbers.
 func meaningOf(set *Set) string {
 	var b strings.Builder
 	for _, r := range append(set.Unmatched(), set.Rules()...) {
@@ -72,7 +72,7 @@ func meaningOf(set *Set) string {
 	return b.String()
 }
 
-// budgetsOf writes what release 1369d76a has added to the meaning of rules.
+// budgetsOf dumps the settings added in release 1369d76a.
 func budgetsOf(set *Set) string {
 	const newYear2027 = 1798761600 * quota.Second
 	var b strings.Builder
@@ -98,7 +98,7 @@ func budgetsOf(set *Set) string {
 	return b.String()
 }
 
-// invoicesOf writes what release 5409220f has added to the meaning of rules.
+// invoicesOf dumps the settings added in release 5409220f.
 func invoicesOf(set *Set) string {
 	var b strings.Builder
 	for _, r := range set.Rules() {
@@ -110,7 +110,7 @@ func invoicesOf(set *Set) string {
 	return b.String()
 }
 
-// enforcementOf writes what release 90ba8823 has added to the meaning of rules.
+// enforcementOf dumps the settings added in release 90ba8823.
 func enforcementOf(set *Set) string {
 	var b strings.Builder
 	for _, r := range set.Rules() {
@@ -123,7 +123,7 @@ func enforcementOf(set *Set) string {
 	return b.String()
 }
 
-// bansOf writes what release 3dd12798 has added to the meaning of rules.
+// bansOf dumps the settings added in release 3dd12798.
 func bansOf(set *Set) string {
 	var b strings.Builder
 	for _, r := range set.Rules() {
@@ -136,7 +136,7 @@ func bansOf(set *Set) string {
 	return b.String()
 }
 
-// thresholdsOf writes what release 07559a02 has added to the meaning of rules.
+// thresholdsOf dumps the settings added in release 07559a02.
 func thresholdsOf(set *Set) string {
 	var b strings.Builder
 	for _, r := range set.Rules() {
@@ -156,7 +156,7 @@ func TestStoredRulesKeepTheirMeaning(t *testing.T) {
 		if err != nil {
 			t.Fatalf("rules of %s are refused. A stricter check belongs in vet.go:\n%v", release, err)
 		}
-		// The meaning of a release ends before what later ones have added.
+		// Each release's recorded output is a prefix of the current one.
 		meaning := meaningOf(set) + budgetsOf(set) + invoicesOf(set) + enforcementOf(set) + bansOf(set) + thresholdsOf(set)
 		have := strings.Split(meaning, "\n")
 		for i, line := range strings.Split(strings.TrimSuffix(want, "\n"), "\n") {

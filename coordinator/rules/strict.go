@@ -2,7 +2,7 @@ package rules
 
 import "github.com/quorate/quorate/coordinator/quota"
 
-// strict reads the key `strict` of a document. If one document of a domain has it, it holds for the whole domain.
+// strict parses a document's `strict` field. Setting it in any document makes the whole domain strict.
 func (b *builder) strict(f field, domain string) {
 	if !b.since(quota.InvoiceVersion, f).Bool() {
 		return
@@ -10,17 +10,16 @@ func (b *builder) strict(f field, domain string) {
 	if b.set.strict == nil {
 		b.set.strict = map[string]*Rule{}
 	}
-	b.set.strict[domain] = standIn(domain, "#strict")
+	b.set.strict[domain] = placeholderRule(domain, "#strict")
 }
 
-// IsStrict reports whether a domain denies the descriptors that its documents do not name.
+// IsStrict reports whether a domain denies unmatched descriptors.
 func (s *Set) IsStrict(domain string) bool { return s != nil && s.strict[domain] != nil }
 
-// Refusal returns what stands in the place of a rule if a strict domain denies a descriptor, and otherwise nil.
-// Its ID is "domain#strict", and its limit is 0. The entries are as Match takes them.
+// Refusal returns a placeholder rule if a strict domain denies the descriptor, and otherwise nil. Its ID is
+// "domain#strict" and its limit is 0. It takes the same entries as Match.
 //
-// A descriptor of the document without limit and children is written there to exempt what it matches. That is no
-// typo, and is not denied.
+// A descriptor with no limit and no children is a deliberate exemption, so requests that match it are not denied.
 func (s *Set) Refusal(domain string, entries []Entry) *Rule {
 	if !s.IsStrict(domain) {
 		return nil
@@ -32,13 +31,13 @@ func (s *Set) Refusal(domain string, entries []Entry) *Rule {
 	if n == nil || len(entries) == 0 {
 		return s.strict[domain]
 	}
-	if lacksAnEntry := n.rule == nil && len(n.children) > 0; lacksAnEntry {
+	if incomplete := n.rule == nil && len(n.children) > 0; incomplete {
 		return s.strict[domain]
 	}
 	return nil
 }
 
-// refusal says what happens to a descriptor that a domain does not name, if the domain is strict.
+// refusal notes in the trace that a strict domain denies the unmatched descriptor.
 func (t *trace) refusal(s *Set, domain string) {
 	if s.IsStrict(domain) {
 		t.say("the domain has `strict: true`, so such a request is denied")

@@ -6,64 +6,64 @@ import (
 	"strings"
 )
 
-// traceKeys divides the keys of each rule by what counts them in another set. It calls visit for each
-// group, with the other set's rule or nil. Where patterns overlap, a group can have keys that are not in it, but each
-// key is in a group with the right rule.
+// traceKeys groups the keys of each rule by the rule that matches them in another set, and calls visit for each group
+// with that rule, or nil. Overlapping patterns can make a group too broad, but every key is in some group with the
+// correct rule.
 //
-// It reports whether it has come to the end. It gives up on the rare sets that would take seconds to compare.
+// It reports whether it finished. It gives up on the rare sets that would take seconds to compare.
 func traceKeys(s, other *Set, visit func(r, other *Rule, keys tracedKeys)) (complete bool) {
 	return (&tracer{visit: visit}).run(s, other)
 }
 
 func (t *tracer) run(s, other *Set) (complete bool) {
-	t.left = maxTraceSteps
+	t.stepsLeft = maxTraceSteps
 	for _, domain := range s.Domains() {
 		var root *node
 		if other != nil {
 			root = other.domains[domain]
 		}
-		t.below(s.domains[domain], root, tracedKeys{pattern: string(appendEscaped(nil, domain))})
+		t.traceSubtree(s.domains[domain], root, tracedKeys{pattern: string(appendEscaped(nil, domain))})
 	}
-	return t.left > 0
+	return t.stepsLeft > 0
 }
 
 const (
-	// A step compares two patterns, and the visit of a descriptor costs as much as descriptorSteps of them.
+	// Comparing two patterns costs one step, and visiting a descriptor costs descriptorSteps.
 	maxTraceSteps   = 100_000_000
 	descriptorSteps = 50
 )
 
-// tracedKeys is a group of the keys of a descriptor.
+// tracedKeys is a subset of a descriptor's keys.
 type tracedKeys struct {
 	pattern string // see keyPattern
-	some    bool   // the descriptor has other keys, too
+	partial bool   // the descriptor also has other keys
 }
 
-// within returns the pattern that tells the group from the other keys of its descriptor, "" if there are none.
+// within returns the pattern that selects the group, or "" if the group covers the whole descriptor.
 func (k tracedKeys) within() string {
-	if k.some {
+	if k.partial {
 		return k.pattern
 	}
 	return ""
 }
 
-// with returns the group one level deeper. some says that the part is only one of those that the descriptor has.
-func (k tracedKeys) with(part string, some bool) tracedKeys {
-	return tracedKeys{k.pattern + part, k.some || some}
+// with extends the group by one level. partial is true if part covers only some of the descriptor's values.
+func (k tracedKeys) with(part string, partial bool) tracedKeys {
+	return tracedKeys{k.pattern + part, k.partial || partial}
 }
 
 type tracer struct {
-	visit func(r, other *Rule, keys tracedKeys)
-	left  int // steps
-	// longValues gives values above maxValue a group of their own where that of the short ones does not fit.
-	// Generations are replicated state, and do without.
+	visit     func(r, other *Rule, keys tracedKeys)
+	stepsLeft int
+	// longValues traces values longer than maxValue separately when the group of short values does not cover them. It
+	// is off for generations, which are replicated state and must not change.
 	longValues bool
 }
 
-// below follows a group of keys that lead to n in one set. In the other set they lead to other, which may be nil.
-func (t *tracer) below(n, other *node, keys tracedKeys) {
-	t.left -= descriptorSteps
-	if t.left <= 0 {
+// traceSubtree traces a group of keys that reach n in one set and other, which may be nil, in the other set.
+func (t *tracer) traceSubtree(n, other *node, keys tracedKeys) {
+	t.stepsLeft -= descriptorSteps
+	if t.stepsLeft <= 0 {
 		return
 	}
 	if other == nil {
@@ -77,93 +77,96 @@ func (t *tracer) below(n, other *node, keys tracedKeys) {
 			t.value(c, other, c.value, keys)
 		}
 		if n.byKey[c.key][0] == c {
-			t.valuesNamedBy(other, n, c.key, keys)
-			t.unnamedValues(n, other, c.key, keys)
+			t.traceExactValues(other, n, c.key, keys)
+			t.traceWildcardValues(n, other, c.key, keys)
 		}
 	}
 }
 
-// value follows the keys that have one value of the descriptor c.
+// value traces the keys with one specific value of the descriptor c.
 func (t *tracer) value(c, otherParent *node, value string, keys tracedKeys) {
 	entry := appendEntries(nil, "", []Entry{{c.key, value}}, []encoding{c.encoding()})
 	_, parts, _, _, _ := decodeKey(string(entry), nil) // it was just encoded
-	t.below(c, otherParent.countedChild(parts[0]), keys.with(string(entry), c.namesCustomer()))
+	t.traceSubtree(c, otherParent.countedChild(parts[0]), keys.with(string(entry), c.identifiesCustomer()))
 }
 
-// valuesNamedBy follows the values of a key that have a descriptor of their own in other, and none in n.
-func (t *tracer) valuesNamedBy(other, n *node, key string, keys tracedKeys) {
+// traceExactValues traces the values that have an exact descriptor in other but not in n.
+func (t *tracer) traceExactValues(other, n *node, key string, keys tracedKeys) {
 	for _, named := range other.byKey[key] {
-		if t.left--; named.open() {
+		t.stepsLeft--
+		if named.open() {
 			continue
 		}
-		if c := n.child(Entry{key, named.value}); c != nil && c.namesCustomer() {
+		if c := n.child(Entry{key, named.value}); c != nil && c.identifiesCustomer() {
 			t.value(c, other, named.value, keys)
 		}
 	}
 }
 
-// unnamedValues follows the values of a key that neither set names.
-func (t *tracer) unnamedValues(n, other *node, key string, keys tracedKeys) {
-	others := other.openChildren(key)
-	for _, c := range n.openChildren(key) {
+// traceWildcardValues traces the values that have no exact descriptor in either set.
+func (t *tracer) traceWildcardValues(n, other *node, key string, keys tracedKeys) {
+	others := other.wildcardChildren(key)
+	for _, c := range n.wildcardChildren(key) {
 		switch {
 		case c.share: // it has a single key
 		case c.hash:
-			hidden := c.digestPart()
-			t.below(c, other.countedChild(hidden), keys.with(string(appendPart(nil, key, "", hidden.Value))+"=*", false))
+			hashed := c.digestPart()
+			t.traceSubtree(c, other.countedChild(hashed), keys.with(string(appendPart(nil, key, "", hashed.Value))+"=*", false))
 		default:
-			ofShort := t.among(c, others, keys)
-			t.long(c, other, ofShort, keys)
+			shortMatch := t.traceOverlaps(c, others, keys)
+			t.traceLongValues(c, other, shortMatch, keys)
 		}
-		others = withoutValue(others, c.value) // c takes all these values, so later descriptors have none
-		if t.left <= 0 {
+		others = withoutValue(others, c.value) // c shadows these values for later descriptors
+		if t.stepsLeft <= 0 {
 			return
 		}
 	}
 }
 
-// among follows the values of an open descriptor to those of the other set, of which the first that fits has a value.
-// It returns the descriptor that has the values which no narrower one takes, or nil.
-func (t *tracer) among(c *node, others []*node, keys tracedKeys) *node {
+// traceOverlaps splits the values of a wildcard descriptor among those of the other set, where the first match wins.
+// It returns
+// the descriptor that receives the remaining values, or nil.
+func (t *tracer) traceOverlaps(c *node, others []*node, keys tracedKeys) *node {
 	for _, o := range others {
-		t.left--
-		counting := o
-		if o.share || o.hash { // it has the values in another form
-			counting = nil
+		t.stepsLeft--
+		match := o
+		if o.share || o.hash { // its keys encode the values differently
+			match = nil
 		}
 		switch {
 		case o.pieces == nil || fits(o.pieces, cmp.Or(c.value, "*")):
-			t.below(c, counting, keys.with(c.partPattern(), false))
-			return counting
+			t.traceSubtree(c, match, keys.with(c.partPattern(), false))
+			return match
 		case c.pieces == nil || overlap(c.pieces, o.pieces):
-			t.below(c, counting, keys.with(o.partPattern(), true))
+			t.traceSubtree(c, match, keys.with(o.partPattern(), true))
 		}
 	}
-	t.below(c, nil, keys.with(c.partPattern(), false))
+	t.traceSubtree(c, nil, keys.with(c.partPattern(), false))
 	return nil
 }
 
-// long follows the long values of an open descriptor. Their keys name its pattern, so they never move to another one.
-func (t *tracer) long(c, otherParent, ofShort *node, keys tracedKeys) {
+// traceLongValues traces the long values of a wildcard descriptor. Their keys embed its pattern, so they never move to
+// another.
+func (t *tracer) traceLongValues(c, otherParent, shortMatch *node, keys tracedKeys) {
 	if !t.longValues {
 		return
 	}
 	part := c.digestPart()
-	counting := otherParent.countedChild(part)
+	match := otherParent.countedChild(part)
 	coversDigests := strings.HasSuffix(c.partPattern(), "*")
-	if counting != ofShort || !coversDigests {
+	if match != shortMatch || !coversDigests {
 		pattern := appendHidden(appendPart(nil, c.key, "", part.Value), part.Value)
-		t.below(c, counting, keys.with(string(pattern)+"*", true))
+		t.traceSubtree(c, match, keys.with(string(pattern)+"*", true))
 	}
 }
 
-// digestPart returns the part that an open descriptor gives a hashed or long value which no descriptor names.
+// digestPart returns a wildcard descriptor's key part for an arbitrary hashed or long value.
 func (n *node) digestPart() Part {
 	return Part{Key: n.key, Value: n.encoding().pattern, Pattern: n.pieces != nil, Digest: Digest("")}
 }
 
-// openChildren returns the children with a key that accept several values, in the order in which Match tries them.
-func (n *node) openChildren(key string) []*node {
+// wildcardChildren returns the wildcard children for a key, in the order that Match tries them.
+func (n *node) wildcardChildren(key string) []*node {
 	open := slices.Clone(n.wild[key])
 	if c := n.exact[Entry{Key: key}]; c != nil {
 		open = append(open, c)
@@ -171,7 +174,7 @@ func (n *node) openChildren(key string) []*node {
 	return open
 }
 
-// withoutValue deletes the node with a value, in place. That is quick if it is among the first.
+// withoutValue removes the node with the given value in place. It is fastest near the front of the slice.
 func withoutValue(all []*node, value string) []*node {
 	i := slices.IndexFunc(all, func(n *node) bool { return n.value == value })
 	if i < 0 {
@@ -181,7 +184,7 @@ func withoutValue(all []*node, value string) []*node {
 	return all[1:]
 }
 
-// partPattern returns the part of a keyPattern that matches the plain values of an open descriptor.
+// partPattern returns the keyPattern segment that matches a wildcard descriptor's unhashed values.
 func (n *node) partPattern() string {
 	if strings.Trim(n.value, "*") == "" { // the part of an empty value has no `=`
 		return string(appendPart(nil, n.key, "", "")) + "*"

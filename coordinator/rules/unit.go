@@ -11,12 +11,13 @@ import (
 	"github.com/quorate/quorate/coordinator/rules/typed"
 )
 
-// unitOf returns the unit with a length, or UnitUnknown.
+// unitOf returns the unit of the given length, or UnitUnknown.
 func unitOf(length time.Duration) Unit { return Unit(max(0, slices.Index(unitLengths, length))) }
 
-// unit reads the unit of a limit. Older clusters know only its name, and not minutes, min or 1d.
+// unit parses a limit's unit. Aliases like minutes, min and 1d require a newer cluster version.
 func (b *builder) unit(f field) (Unit, bool) {
-	if f.Exists() && f.Value.Kind == yaml.ScalarNode && !slices.ContainsFunc(unitsByLength, func(name string) bool { return strings.EqualFold(name, f.Value.Value) }) {
+	equalsValue := func(name string) bool { return strings.EqualFold(name, f.Value.Value) }
+	if f.Exists() && f.Value.Kind == yaml.ScalarNode && !slices.ContainsFunc(unitsByLength, equalsValue) {
 		switch length, err := typed.Period(f.Value.Value); {
 		case err != nil || length < time.Second:
 		case unitOf(length) == UnitUnknown:

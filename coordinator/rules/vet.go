@@ -7,38 +7,38 @@ package rules
 //	locate  time zones are looked up on this machine              x          x
 //	vet     checks that only new rules must pass                             x
 //
-// Logs, snapshots, backups and Redis have documents that some release has accepted. So the first step never refuses
-// more than a release did, and never gives a document another meaning. It can only learn new keys, with their own
-// mistakes. Every other new check goes into stricter. Such a check sees a finished rule, so it cannot change a meaning.
-// Only the bounds of size.go cannot wait for that: Parse stops reading at the first one.
+// Logs, snapshots, backups and Redis hold documents that an earlier release accepted, so the first step must never
+// reject or reinterpret them. It may only add new fields and validate those. Every other new check belongs in
+// stricter, which sees fully parsed rules and so cannot change their meaning. The size limits in size.go are the
+// exception: Parse stops as soon as one is exceeded.
 
-// stricter are the checks that new rules must pass, and stored ones need not. Each returns what is wrong with a
-// rule and how to correct it, or nothing.
-var stricter = []func(*Rule) (mistake string){longRuleNames}
+// stricter lists the checks that apply to new rules but not to stored ones. Each returns an error message with a
+// suggested fix, or "".
+var stricter = []func(*Rule) (message string){longRuleNames}
 
-// Vet makes those checks of Parse that Accepted leaves out, for the rules that an edit adds or changes. So a stored
-// rule does not stand in the way of an edit of other rules. The error is of type Problems.
+// Vet runs the checks that Parse performs and Accepted skips, but only on added or changed rules, so that an existing
+// rule never blocks an unrelated edit. The error is of type Problems.
 func Vet(old, new *Set) error {
 	var problems Problems
 	for _, domain := range new.Domains() {
-		var was *node
+		var oldRoot *node
 		if old != nil {
-			was = old.domains[domain]
+			oldRoot = old.domains[domain]
 		}
-		problems = append(problems, new.domains[domain].newLongNames(was)...)
+		problems = append(problems, new.domains[domain].newLongNames(oldRoot)...)
 	}
-	var untouched func(id string) bool
+	var isUnchanged func(id string) bool
 	for _, r := range new.Rules() {
 		for _, check := range stricter {
-			mistake := check(r)
-			if mistake == "" {
+			message := check(r)
+			if message == "" {
 				continue
 			}
-			if untouched == nil {
-				untouched = sameRules(old, new)
+			if isUnchanged == nil {
+				isUnchanged = unchangedRules(old, new)
 			}
-			if !untouched(r.ID) {
-				problems = append(problems, Problem{File: r.File, Line: r.Line, Message: mistake})
+			if !isUnchanged(r.ID) {
+				problems = append(problems, Problem{File: r.File, Line: r.Line, Message: message})
 			}
 		}
 	}
@@ -48,8 +48,8 @@ func Vet(old, new *Set) error {
 	return nil
 }
 
-// sameRules returns a function that reports whether a rule of new is the same in old.
-func sameRules(old, new *Set) func(id string) bool {
+// unchangedRules returns a predicate that reports whether a rule is unchanged between old and new.
+func unchangedRules(old, new *Set) func(id string) bool {
 	changed := map[string]bool{}
 	for _, c := range Diff(old, new) {
 		changed[c.RuleID] = true

@@ -41,7 +41,7 @@ func TestStricterChecksAreForNewRulesOnly(t *testing.T) {
 	}
 }
 
-// The corpus cannot have every document that a new check would refuse. So the reader's checks are listed.
+// The corpus cannot cover every document that a new check might reject, so the parser's checks are also allowlisted.
 func TestTheReaderHasNoNewChecks(t *testing.T) {
 	const list = "testdata/stored/refusals.txt"
 	text, err := os.ReadFile(list)
@@ -49,13 +49,13 @@ func TestTheReaderHasNoNewChecks(t *testing.T) {
 		t.Fatal(err)
 	}
 	allowed := strings.Split(string(text), "\n")
-	own, _ := filepath.Glob("*.go")
-	below, _ := filepath.Glob("strictyaml/*.go")
-	for _, name := range slices.Concat(own, below) {
+	ruleFiles, _ := filepath.Glob("*.go")
+	yamlFiles, _ := filepath.Glob("strictyaml/*.go")
+	for _, name := range slices.Concat(ruleFiles, yamlFiles) {
 		if strings.HasSuffix(name, "_test.go") {
 			continue
 		}
-		for _, message := range refusalsIn(t, name) {
+		for _, message := range problemMessages(t, name) {
 			i := slices.Index(allowed, message)
 			if i < 0 {
 				t.Errorf("%s has a new check, which stored rules must pass, too. Move it to vet.go. If it cannot refuse a document "+
@@ -67,8 +67,8 @@ func TestTheReaderHasNoNewChecks(t *testing.T) {
 	}
 }
 
-// refusalsIn returns the beginning of the message of each call in a file that reports a problem.
-func refusalsIn(t *testing.T, name string) (messages []string) {
+// problemMessages returns the message prefix of every call in a file that reports a problem.
+func problemMessages(t *testing.T, name string) (messages []string) {
 	t.Helper()
 	file, err := parser.ParseFile(token.NewFileSet(), name, nil, 0)
 	if err != nil {

@@ -7,7 +7,7 @@ import (
 	"time"
 )
 
-// check compares a result, or a part of the error, with want.
+// check compares a result with want. If want starts with "! ", it expects an error that contains the rest.
 func check(t *testing.T, text, want, have string, err error) {
 	t.Helper()
 	if part, refused := strings.CutPrefix(want, "! "); refused != (err != nil) || refused && !strings.Contains(err.Error(), part) || !refused && have != want {

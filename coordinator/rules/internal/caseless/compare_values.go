@@ -1,8 +1,8 @@
-// Package caseless gives one spelling to all texts that differ only in letter case and surrounding space.
+// Package caseless maps strings that differ only in case and surrounding whitespace to one canonical form.
 //
-// Keys have that spelling, and each coordinator works it out for the values of stored rules. So it must be the same in
-// every build, for ever. Unicode promises that for the characters of one of its versions. Characters that came after
-// version 15.0 therefore stay as they are, whichever tables a build has.
+// Keys contain this form, and every coordinator derives it from stored rules, so it must be identical in all builds.
+// Unicode guarantees stability only for assigned characters. Characters added after Unicode 15.0 are therefore left
+// unchanged, regardless of the build's tables.
 package caseless
 
 import (
@@ -16,17 +16,17 @@ import (
 )
 
 var (
-	known  = rangetable.Assigned("15.0.0")
-	folder = cases.Fold() // it has no state, so goroutines may share it
+	assigned = rangetable.Assigned("15.0.0")
+	folder   = cases.Fold() // stateless, so safe for concurrent use
 )
 
-// Value returns the spelling of a whole value. It allocates nothing for ASCII without capitals.
-func Value(text string) string { return strings.TrimFunc(letters(text), isSpace) }
+// Value returns the canonical form of a value. It does not allocate for lowercase ASCII.
+func Value(text string) string { return strings.TrimFunc(foldAssigned(text), isSpace) }
 
-// Pattern is Value for a value of a rule, in which each `*` stays. ok is false if another character would become a `*`.
-func Pattern(text string) (spelled string, ok bool) {
-	spelled = Value(text)
-	return spelled, strings.Count(spelled, "*") == strings.Count(text, "*")
+// Pattern is like Value, for a rule value that may contain wildcards. ok is false if another character folds to `*`.
+func Pattern(text string) (folded string, ok bool) {
+	folded = Value(text)
+	return folded, strings.Count(folded, "*") == strings.Count(text, "*")
 }
 
 // isSpace reports whether the trim function of some common language removes a character.
@@ -35,25 +35,25 @@ func isSpace(r rune) bool {
 	return r <= ' ' || unicode.IsSpace(r) || r == zeroWidthSpace || r == byteOrderMark
 }
 
-// letters folds the runs of known characters. Other characters, and bytes that are no UTF-8, stay between them.
-func letters(text string) string {
+// foldAssigned folds each run of Unicode 15.0 characters. Other characters and invalid UTF-8 are copied unchanged.
+func foldAssigned(text string) string {
 	if isASCII(text) {
 		return strings.ToLower(text)
 	}
-	var all strings.Builder
+	var out strings.Builder
 	from := 0
 	for i := 0; i < len(text); {
 		r, size := utf8.DecodeRuneInString(text[i:])
-		isBroken := r == utf8.RuneError && size == 1
-		if isBroken || !unicode.Is(known, r) {
-			all.WriteString(fold(text[from:i]))
-			all.WriteString(text[i : i+size])
+		invalid := r == utf8.RuneError && size == 1
+		if invalid || !unicode.Is(assigned, r) {
+			out.WriteString(fold(text[from:i]))
+			out.WriteString(text[i : i+size])
 			from = i + size
 		}
 		i += size
 	}
-	all.WriteString(fold(text[from:]))
-	return all.String()
+	out.WriteString(fold(text[from:]))
+	return out.String()
 }
 
 // fold is the compatibility caseless match of the Unicode Standard (section 3.13, D146), with a composed result.
@@ -63,7 +63,8 @@ func fold(text string) string {
 	return norm.NFKC.String(strings.Map(cherokeeCapital, text))
 }
 
-// cherokeeCapital completes the folding. Unicode folds Cherokee to capitals, but package cases swaps the two cases.
+// cherokeeCapital works around package cases, which swaps the case of Cherokee letters. Unicode folds them to
+// uppercase.
 func cherokeeCapital(r rune) rune {
 	if unicode.Is(unicode.Cherokee, r) {
 		return unicode.ToUpper(r)

@@ -29,19 +29,20 @@ func TestSpellings(t *testing.T) {
 	}
 }
 
-// Keys and stored rules depend on each spelling. If a newer Go or x/text fails this test, mend the package.
+// Keys and stored rules depend on these results. If a Go or x/text upgrade breaks this test, fix the package rather
+// than the digest.
 func TestNoSpellingEverChanges(t *testing.T) {
 	const want = "d3509801f7d9549b56dc848c69e92a97"
 	sum := sha256.New()
 	for r := range rune(0x30000) { // no character above has a case or a decomposition
-		spelled := Value(string(r))
-		if again := Value(spelled); again != spelled {
-			t.Errorf("%U is spelled %+q, and that %+q", r, spelled, again)
+		folded := Value(string(r))
+		if again := Value(folded); again != folded {
+			t.Errorf("%U is spelled %+q, and that %+q", r, folded, again)
 		}
-		if other := unicode.SimpleFold(r); unicode.Version == "15.0.0" && Value(string(other)) != spelled {
+		if other := unicode.SimpleFold(r); unicode.Version == "15.0.0" && Value(string(other)) != folded {
 			t.Errorf("%U and %U differ", r, other)
 		}
-		sum.Write([]byte(spelled + "\n"))
+		sum.Write([]byte(folded + "\n"))
 	}
 	if have := fmt.Sprintf("%.16x", sum.Sum(nil)); have != want {
 		t.Errorf("the spellings have the digest %s, want %s", have, want)
@@ -62,8 +63,8 @@ func FuzzASpellingIsItsOwn(f *testing.F) {
 		f.Add(text)
 	}
 	f.Fuzz(func(t *testing.T, text string) {
-		if spelled := Value(text); Value(spelled) != spelled {
-			t.Errorf("%+q is spelled %+q, and that %+q", text, spelled, Value(spelled))
+		if folded := Value(text); Value(folded) != folded {
+			t.Errorf("%+q is spelled %+q, and that %+q", text, folded, Value(folded))
 		}
 	})
 }
