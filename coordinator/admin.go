@@ -46,7 +46,8 @@ func (n *Node) adminServer(page http.Handler) *http.Server {
 func (n *Node) console() (page http.Handler, stop func()) {
 	if n.cfg.ServerTLS != nil || n.cfg.GRPCTLS != nil {
 		return http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
-			http.Error(w, "This cluster uses certificates. `quoratectl console` shows the page to those who have one.", http.StatusForbidden)
+			http.Error(w, "This cluster uses certificates. Run `quoratectl console` with your certificate to open this page.",
+				http.StatusForbidden)
 		}), func() {}
 	}
 	host, port, _ := net.SplitHostPort(n.cfg.GRPCAddr) // checked by Validate

@@ -86,7 +86,7 @@ func TestAFollowerServesTheHTTPAPI(t *testing.T) {
 
 	want("/v1/customers/set", "{"+adaInJSON+`, "limit": 1, "if_version": 1}`, 409, "version")
 	want("/v1/customers/set", "{"+adaInJSON+`, "limt": 1}`, 400, "limt")
-	want("/v1/usage?domain=api&perod=previous", "", 400, "known here: domain, period")
+	want("/v1/usage?domain=api&perod=previous", "", 400, "valid parameters: domain, period")
 	want("/v1/rules", "", 404, "/openapi.json")
 	want("/v1/customers/top-up", topUp, 415, "Content-Type", "Content-Type", "text/plain")
 	want("/v1/customers?domain=api", "", 403, "only at localhost", "Host", "pages.example")
@@ -139,7 +139,7 @@ func TestWithoutTLSTheHTTPAPIIsForThisMachine(t *testing.T) {
 		t.Errorf("the API listens on %s", have)
 	}
 	cfg.APIAddr = "0.0.0.0:7690"
-	if err := cfg.Validate(); err == nil || !strings.Contains(err.Error(), "give 127.0.0.1:7690") {
+	if err := cfg.Validate(); err == nil || !strings.Contains(err.Error(), "listen on 127.0.0.1:7690") {
 		t.Errorf("have %v", err)
 	}
 }

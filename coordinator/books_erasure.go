@@ -18,9 +18,9 @@ const (
 func newErasedCounter(reg prometheus.Registerer) *prometheus.CounterVec {
 	erased := prometheus.NewCounterVec(prometheus.CounterOpts{
 		Name: "quorate_erased_entries_total",
-		Help: "What regions have reported of erased customers while this node led, by outcome: dropped (it was spent " +
-			"before the region knew of the erasure) or reopened (it came within a day after that, and has opened an " +
-			"account again: erase the customer once more).",
+		Help: "Usage reports for erased customers while this node was the leader, by outcome: " +
+			"dropped (spent before the region learned of the erasure) or reopened (spent within a day after that, " +
+			"which recreated an account: erase the customer again).",
 	}, []string{"outcome"})
 	erased.WithLabelValues(outcomeDropped)
 	erased.WithLabelValues(outcomeReopened)
@@ -39,7 +39,7 @@ func (t *term) noteErased(p *budget.Posting) {
 	erased.WithLabelValues(outcomeDropped).Add(float64(dropped))
 	erased.WithLabelValues(outcomeReopened).Add(float64(reopened))
 	if reopened > 0 {
-		t.node.log.Warn("an erased customer is counted again; revoke their keys, and erase them once more",
+		t.node.log.Warn("an erased customer has new usage; revoke their keys and erase them again",
 			slog.String("region", p.Region), slog.Int("accounts", reopened))
 	}
 }

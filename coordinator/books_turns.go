@@ -102,5 +102,5 @@ func notApplied(err error) error {
 	if errors.Is(err, rpc.ErrNotLeader) {
 		return err
 	}
-	return fmt.Errorf("%w: the accounts of budgets are still being updated; try again", rpc.ErrNotApplied)
+	return fmt.Errorf("%w: budget accounts are still being updated; try again", rpc.ErrNotApplied)
 }

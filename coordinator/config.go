@@ -136,10 +136,10 @@ func (c Config) Validate() error {
 	}
 	for _, r := range []struct{ setting, value, hint string }{
 		{"node", c.Node, "give this node a name"},
-		{"data-dir", c.DataDir, "give a directory that belongs to this node alone"},
-		{"raft-addr", c.RaftAddr, "give the address to listen on for the other nodes, as :7601"},
-		{"grpc-addr", c.GRPCAddr, "give the address to listen on for agents, as :7600"},
-		{"initial-cluster", c.InitialCluster, "give all nodes of the cluster as NODE=HOST:PORT,…"},
+		{"data-dir", c.DataDir, "specify a directory that only this node uses"},
+		{"raft-addr", c.RaftAddr, "specify the address to listen on for the other nodes, like :7601"},
+		{"grpc-addr", c.GRPCAddr, "specify the address to listen on for agents, like :7600"},
+		{"initial-cluster", c.InitialCluster, "list all nodes of the cluster as NODE=HOST:PORT,…"},
 	} {
 		if r.value == "" {
 			bad("%s: missing, %s", r.setting, r.hint)
@@ -150,7 +150,8 @@ func (c Config) Validate() error {
 		if _, err := raftnode.ParseCluster(c.InitialCluster); err != nil {
 			bad("initial-cluster: %w", err)
 		} else if host, _, _ := net.SplitHostPort(c.withDefaults().RaftAdvertise); c.Node != "" && unspecified(host) {
-			bad("raft-advertise: missing, give the address at which the others reach this node: it is not in initial-cluster %q", c.InitialCluster)
+			bad("raft-advertise: missing, specify the address at which the others reach this node: "+
+				"it is not in initial-cluster %q", c.InitialCluster)
 		}
 	}
 	validateRegions("regions", c.Regions, bad)
@@ -165,7 +166,7 @@ func (c Config) Validate() error {
 		}
 	}
 	if c.LocalFirstKeys < 0 {
-		bad("local-first-keys: %d is below 0, give the number of keys that the leader may remember", c.LocalFirstKeys)
+		bad("local-first-keys: %d is negative; specify how many keys the leader may track", c.LocalFirstKeys)
 	}
 	if c.Timing != (quota.Timing{}) {
 		if err := c.Timing.Validate(); err != nil {
@@ -187,30 +188,31 @@ func (c Config) Validate() error {
 func (c Config) validateVersion(bad func(string, ...any)) {
 	switch v := c.foundingVersion(); {
 	case v > quota.NewestVersion:
-		bad("cluster-version: %d is unknown, give one from %d to %d", v, quota.FirstVersion, quota.NewestVersion)
+		bad("cluster-version: %d is unknown; use a version from %d to %d", v, quota.FirstVersion, quota.NewestVersion)
 	case c.Restore != nil && v < c.Restore.Version.OrFirst():
-		bad("cluster-version: %d is older than version %d of the backup, and a version is never lowered; remove the setting", v, c.Restore.Version)
+		bad("cluster-version: %d is older than version %d of the backup, and downgrades are not supported; "+
+			"remove the setting", v, c.Restore.Version)
 	}
 }
 
 func (c Config) validateTLS(bad func(string, ...any)) {
 	switch {
 	case c.ServerTLS == nil && c.Revoked != nil:
-		bad("revoked-file: it needs certificates that name a role; set tls-cert, tls-key and tls-ca")
+		bad("revoked-file: requires certificates that name a role; set tls-cert, tls-key and tls-ca")
 		return
 	case c.ServerTLS == nil && c.ClientTLS == nil:
 		return
 	case c.ServerTLS == nil || c.ClientTLS == nil:
-		bad("tls: certificate, key and CA are all needed: nodes prove themselves to each other")
+		bad("tls: certificate, key and CA are all required, because nodes authenticate to each other")
 		return
 	case c.ServerTLS.ClientAuth != tls.RequireAndVerifyClientCert:
-		bad("tls: clients must show a certificate, which says what they may do")
+		bad("tls: clients must present a certificate, which determines their role")
 	}
 	id, err := identity.Own(c.ServerTLS)
 	if err != nil {
 		bad("tls-cert: %w", err)
 	} else if id.Role != identity.Coordinator || id.Name != c.Node {
-		bad("tls-cert: the certificate is that of %s, and this is coordinator %s", id, c.Node)
+		bad("tls-cert: the certificate belongs to %s, but this is coordinator %s", id, c.Node)
 	}
 }
 
@@ -241,7 +243,7 @@ func (c Config) validateAddresses(bad func(string, ...any)) {
 		case err != nil || port == "":
 			bad("%s: %q is not HOST:PORT or :PORT", a.setting, a.addr)
 		case a.dialed && (host == "" || port == "0"):
-			bad("%s: %q is no address that others can dial, give HOST:PORT", a.setting, a.addr)
+			bad("%s: %q is not an address that other nodes can dial; use HOST:PORT", a.setting, a.addr)
 		}
 	}
 }

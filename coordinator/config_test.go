@@ -32,7 +32,12 @@ func TestValidateFindsEveryProblem(t *testing.T) {
 		want   []string
 	}{
 		{"nothing is set", func(c *Config) { *c = Config{} }, []string{"node: missing", "data-dir: missing", "raft-addr: missing", "grpc-addr: missing", "initial-cluster: missing"}},
-		{"addresses", func(c *Config) { c.RaftAddr, c.GRPCAdvertise, c.RaftAdvertise = "x", ":7600", "h:0" }, []string{`raft-addr: "x" is not`, `grpc-advertise: ":7600" is no address`, `raft-advertise: "h:0" is no address`}},
+		{
+			"addresses", func(c *Config) { c.RaftAddr, c.GRPCAdvertise, c.RaftAdvertise = "x", ":7600", "h:0" },
+			[]string{
+				`raft-addr: "x" is not`, `grpc-advertise: ":7600" is not an address`, `raft-advertise: "h:0" is not an address`,
+			},
+		},
 		{"the list", func(c *Config) { c.InitialCluster = "n1=host1" }, []string{`address "host1" of node n1`}},
 		{"a node that is not listed", func(c *Config) { c.Node = "n3" }, []string{"raft-advertise: missing"}},
 		{"regions", func(c *Config) { c.Regions = map[string]int64{"": 1, "a": -1, "b\n": 1} }, []string{`regions: ""`, `weight -1 of region "a"`, `regions: "b\n"`}},
@@ -40,10 +45,10 @@ func TestValidateFindsEveryProblem(t *testing.T) {
 		{"shares that wake while leases are in force", func(c *Config) { c.Timing = quota.DefaultTiming(); c.Timing.WakeAfter = 19 * time.Second }, []string{"at least twice the ttl"}},
 		{"raft", func(c *Config) { c.RaftTimeouts = RaftTimeouts{Heartbeat: time.Second, LeaderLease: 2 * time.Second} }, []string{"raft: leader-lease timeout: 2s is above"}},
 		{"half of TLS", func(c *Config) { c.ServerTLS = ca.Server("coordinator/n1") }, []string{"tls: certificate, key and CA"}},
-		{"TLS without certificates", func(c *Config) { c.ServerTLS, c.ClientTLS = &tls.Config{}, &tls.Config{} }, []string{"tls: clients must show", "tls-cert: no quorate identity"}},
+		{"TLS without certificates", func(c *Config) { c.ServerTLS, c.ClientTLS = &tls.Config{}, &tls.Config{} }, []string{"tls: clients must present", "tls-cert: no quorate identity"}},
 		{"the certificate of another node", func(c *Config) {
 			c.ServerTLS, c.ClientTLS = ca.Server("coordinator/n2"), ca.Client("coordinator/n2")
-		}, []string{"tls-cert: the certificate is that of coordinator n2, and this is coordinator n1"}},
+		}, []string{"tls-cert: the certificate belongs to coordinator n2, but this is coordinator n1"}},
 		{"a negative duration", func(c *Config) { c.Drain = -1 }, []string{"drain: -1ns"}},
 	} {
 		c := valid()

@@ -8,7 +8,7 @@ import (
 // validateDeprecated refuses a deprecated field of Config beside the one that replaces it.
 func (c Config) validateDeprecated(bad func(string, ...any)) {
 	if c.RulesDir != "" && c.Rules != nil {
-		bad("rules: Rules and RulesDir are both set, keep Rules")
+		bad("rules: Rules and RulesDir cannot both be set; remove RulesDir")
 	}
 	if c.RulesPoll < 0 {
 		bad("rules-poll: %s is negative", c.RulesPoll)
@@ -17,7 +17,7 @@ func (c Config) validateDeprecated(bad func(string, ...any)) {
 		bad("raft-tls: a server and a client configuration are both needed")
 	}
 	if c.ServerTLS != nil && (c.RaftServerTLS != nil || c.GRPCTLS != nil) {
-		bad("tls: ServerTLS is set beside RaftServerTLS or GRPCTLS, keep ServerTLS")
+		bad("tls: ServerTLS cannot be combined with RaftServerTLS or GRPCTLS; set only ServerTLS")
 	}
 }
 

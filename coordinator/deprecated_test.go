@@ -16,10 +16,10 @@ func TestRulesDirIsTheSourceOfRules(t *testing.T) {
 
 func TestMistakesInDeprecatedFields(t *testing.T) {
 	for want, c := range map[string]Config{
-		"keep Rules":     {RulesDir: "a", Rules: rulefiles.Dir{Path: "b"}},
-		"rules-poll: ":   {RulesPoll: -1},
-		"raft-tls: ":     {RaftServerTLS: new(tls.Config)},
-		"keep ServerTLS": {ServerTLS: new(tls.Config), GRPCTLS: new(tls.Config)},
+		"remove RulesDir":    {RulesDir: "a", Rules: rulefiles.Dir{Path: "b"}},
+		"rules-poll: ":       {RulesPoll: -1},
+		"raft-tls: ":         {RaftServerTLS: new(tls.Config)},
+		"set only ServerTLS": {ServerTLS: new(tls.Config), GRPCTLS: new(tls.Config)},
 	} {
 		if err := c.Validate(); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("have %v, want it to say %q", err, want)

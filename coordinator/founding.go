@@ -19,7 +19,7 @@ func (n *Node) founding() (ops []ledger.Op, done func(), err error) {
 	if imported == nil {
 		return c.founding(), func() {
 			if c.Restore != nil {
-				n.log.Info("the new cluster has begun with the backup", slog.String("cluster", c.Restore.Cluster))
+				n.log.Info("initialized the new cluster from the backup", slog.String("cluster", c.Restore.Cluster))
 			}
 		}, nil
 	}
@@ -27,7 +27,7 @@ func (n *Node) founding() (ops []ledger.Op, done func(), err error) {
 		return nil, nil, fmt.Errorf("read the import from 271c4cd: %w", err)
 	}
 	return c.foundingWith("imported from 271c4cd"), func() {
-		n.log.Warn("the rules and regions of 271c4cd are imported; leases begin anew, and the coordinators do not know what customers have used",
+		n.log.Warn("the rules and regions of 271c4cd are imported; leases are reset, and customer usage is not carried over",
 			slog.String("cluster", c.Restore.Cluster), slog.Int("documents", len(c.Restore.Rules)), slog.Int("regions", len(c.Restore.Regions)))
 	}, nil
 }

@@ -34,15 +34,19 @@ func newMetrics(reg prometheus.Registerer, n *Node) *metrics {
 		node: n, books: newBooksMetrics(reg, n),
 		proposals: prometheus.NewCounterVec(prometheus.CounterOpts{
 			Name: "quorate_proposals_total",
-			Help: "Log entries proposed by this node while it led, by outcome: applied, not_applied, unknown (no answer in time; planned again), refused (of a deposed leader). About one a second when nothing changes, whatever the number of leases, and one for each round of budgets.",
+			Help: "Log entries proposed by this node as the leader, by outcome: applied, not_applied, " +
+				"unknown (timed out; replanned), refused (from a deposed leader). " +
+				"About one a second when nothing changes, regardless of the number of leases, and one per budget round.",
 		}, []string{"outcome"}),
 		ops: prometheus.NewCounterVec(prometheus.CounterOpts{
 			Name: "quorate_operations_total",
-			Help: "Operations in the entries that this node proposed, by outcome: applied, or refused by the ledger. Refused ones are plans that the state had overtaken; a steady stream of them is worth a look.",
+			Help: "Operations in the entries that this node proposed, by outcome: applied, " +
+				"or refused by the ledger. Refused operations were planned from stale state; investigate a steady stream of them.",
 		}, []string{"outcome"}),
 		commitSeconds: prometheus.NewHistogram(prometheus.HistogramOpts{
-			Name:    "quorate_commit_duration_seconds",
-			Help:    "Time from proposing an entry until it is applied here. About a round trip to the nearer follower and its disk; lease changes wait for it, decisions never do.",
+			Name: "quorate_commit_duration_seconds",
+			Help: "Time from proposing an entry until it is applied here. " +
+				"About a round trip to the nearer follower plus its disk write; lease changes wait for it, decisions never do.",
 			Buckets: prometheus.ExponentialBuckets(0.0005, 2, 15),
 		}),
 		terms: prometheus.NewCounter(prometheus.CounterOpts{
@@ -51,7 +55,8 @@ func newMetrics(reg prometheus.Registerer, n *Node) *metrics {
 		}),
 		rulesFailures: prometheus.NewCounter(prometheus.CounterOpts{
 			Name: "quorate_rules_failures_total",
-			Help: "Times that the directory or the servers of --rules began to have a problem. The rules in force stay, and a new cluster has none; the log says what and where it is.",
+			Help: "Times that the --rules directory or servers started failing. " +
+				"The current rules stay in effect (a new cluster has none); see the log for details.",
 		}),
 		loadErrors: prometheus.NewCounter(prometheus.CounterOpts{
 			Name: "ratelimit_service_config_load_error", Help: "Times that rules could not be loaded.",
@@ -64,7 +69,7 @@ func newMetrics(reg prometheus.Registerer, n *Node) *metrics {
 		m.ops.WithLabelValues(o)
 	}
 	info := prometheus.NewGauge(prometheus.GaugeOpts{
-		Name: "quorate_build_info", Help: "Always 1; the label has the version of this binary.",
+		Name: "quorate_build_info", Help: "Always 1; the label holds the version of this binary.",
 		ConstLabels: prometheus.Labels{"version": n.cfg.Version},
 	})
 	info.Set(1)
@@ -95,39 +100,60 @@ func desc(name, help string, labels ...string) *prometheus.Desc {
 }
 
 var (
-	descReady       = desc("quorate_ready", "1 while /readyz says ok: the node knows a leader, is close to what is committed and, with --rules, rules are in force.")
-	descDisk        = desc("quorate_data_dir_free_bytes", "Free space on the disk of the data directory. A node that cannot write stops.")
-	descLeading     = desc("quorate_leading", "1 at the node that leads and serves. The sum over all nodes is 1, but for a moment after an election.")
-	descTerm        = desc("quorate_raft_term", "Raft term of this node. Equal on all nodes but for moments.")
-	descCommit      = desc("quorate_raft_commit_index", "Last log index known to be committed.")
-	descApplied     = desc("quorate_raft_applied_index", "Last log index given to the ledger. Far below the commit index: this node is catching up.")
-	descVoters      = desc("quorate_raft_voters", "Nodes with a vote. Nothing removes a dead one by itself.")
-	descTolerance   = desc("quorate_raft_failure_tolerance", "At the leader: how many of the voters that answer it may still fail. At 0 the next failure stops all changes.")
-	descAnswering   = desc("quorate_raft_voters_answering", "At the leader: voters that answer it, itself included.")
-	descClock       = desc("quorate_ledger_clock_seconds_total", "The ledger clock. It runs at 1 s/s, and stands still while there is no leader; so do the pools.")
-	descRegions     = desc("quorate_regions", "Registered regions.")
-	descSessions    = desc("quorate_sessions", "Regions with a live session. Fewer than regions: one is cut off or has no agent.")
-	descSilent      = desc("quorate_sessions_silent", "Live sessions marked silent: they end soon unless they are heard.")
-	descAccounts    = desc("quorate_accounts", "Keys that outgrew the standing shares. Each costs memory; keys that calm down disappear again.")
-	descUsed        = desc("quorate_accounts_used_ratio", "Part of the room for accounts that is used, by all regions or by the one that has used most of its own. At 1, other keys have only standing shares.")
-	descOverdrawn   = desc("quorate_overdrawn_accounts", "Accounts whose pool is below zero, because a limit was lowered or a region was lost: leases are being recalled. Stays above zero: a region does not answer.")
-	descConfig      = desc("quorate_config_version", "Version of rules and share table together.")
+	descReady = desc("quorate_ready", "1 while /readyz reports ok: the node knows the leader, "+
+		"has nearly caught up with the commit index and, with --rules, rules are in effect.")
+	descDisk = desc("quorate_data_dir_free_bytes",
+		"Free space on the disk of the data directory. A node that cannot write stops.")
+	descLeading = desc("quorate_leading",
+		"1 if this node is the leader and is serving. The sum over all nodes is 1, except briefly after an election.")
+	descTerm    = desc("quorate_raft_term", "Raft term of this node. Equal on all nodes except during elections.")
+	descCommit  = desc("quorate_raft_commit_index", "Last log index known to be committed.")
+	descApplied = desc("quorate_raft_applied_index",
+		"Last log index applied to the ledger. If it is far below the commit index, this node is catching up.")
+	descVoters    = desc("quorate_raft_voters", "Voting members. Dead members are not removed automatically.")
+	descTolerance = desc("quorate_raft_failure_tolerance",
+		"How many more voters can fail without losing quorum; leader only. At 0, the next failure blocks all changes.")
+	descAnswering = desc("quorate_raft_voters_answering",
+		"Voters that the leader can reach, including itself; leader only.")
+	descClock = desc("quorate_ledger_clock_seconds_total",
+		"The ledger clock. It runs at 1 s/s, and pauses while there is no leader; so do the pools.")
+	descRegions  = desc("quorate_regions", "Registered regions.")
+	descSessions = desc("quorate_sessions",
+		"Regions with a live session. A region without one is partitioned or has no agent.")
+	descSilent = desc("quorate_sessions_silent",
+		"Live sessions marked silent: they expire soon unless an agent reports.")
+	descAccounts = desc("quorate_accounts",
+		"Keys that outgrew the standing shares. Each uses memory until its traffic subsides.")
+	descUsed = desc("quorate_accounts_used_ratio", "Fraction of the account capacity in use, "+
+		"overall or in the fullest region. At 1, further keys get only standing shares.")
+	descOverdrawn = desc("quorate_overdrawn_accounts", "Accounts whose pool is below zero, "+
+		"because a limit was lowered or a region was lost: leases are being recalled. If it stays above zero, "+
+		"a region is not responding.")
+	descConfig      = desc("quorate_config_version", "Combined version of the rules and the share table.")
 	descRules       = desc("quorate_rules_version", "Version of the rules.")
 	descOutstanding = desc("quorate_config_outstanding_regions", "Regions that have not confirmed the newest configuration.")
-	descRulesOK     = desc("quorate_rules_in_force", "1 while the rules in force are those of the directory or the servers of --rules; 0 with a mistake in them, while a server is away, or while they differ: alert on 0 for a minute. The log says why.")
-	descSilence     = desc("quorate_region_silence_seconds", "Time since an agent of the region was last heard; at the leader only. Beyond the TTL of 10 s the region serves its standing share.", "region")
-	descAgents      = desc("quorate_region_agents", "Agents of the region that are connected; at the leader only.", "region")
-	descFlights     = desc("quorate_region_assignments_in_flight", "Lease changes on their way to the region; at the leader only. Stays high: the region's store is slow or its agents are stuck.", "region")
-	descLeased      = desc("quorate_region_leases", "Leases that the region holds beyond its standing shares.", "region")
-	descAsleep      = desc("quorate_region_shares_asleep", "Standing shares of the region, of one key each, that sleep: other regions may use them, because this one does not.", "region")
-	descRate        = desc("quorate_rule_leased_tokens_per_second", "Refill rate that regions hold as leases, by rule and region, over all keys of the rule.", "rule", "region")
-	descKeys        = desc("quorate_planner_keys", "Keys in the leader's demand book.")
-	descHeadroom    = desc("quorate_worst_headroom_tokens", "Smallest distance between what regions reported as admitted and the Bound, over all accounts, in this term; at the leader only. Below zero the Bound was broken: alert on it. It allows for the delay of reports, so small overshoots are not seen.")
+	descRulesOK     = desc("quorate_rules_in_force", "1 while the rules in effect match the --rules directory or "+
+		"servers; 0 if those are invalid, unavailable or different. Alert if it is 0 for a minute, "+
+		"and see the log for the cause.")
+	descSilence = desc("quorate_region_silence_seconds", "Time since an agent of the region last reported; "+
+		"leader only. Beyond the TTL of 10 s the region serves its standing share.", "region")
+	descAgents  = desc("quorate_region_agents", "Connected agents in the region; leader only.", "region")
+	descFlights = desc("quorate_region_assignments_in_flight", "Lease changes in flight to the region; "+
+		"leader only. If it stays high, the region's store is slow or its agents are stuck.", "region")
+	descLeased = desc("quorate_region_leases", "Leases that the region holds beyond its standing shares.", "region")
+	descAsleep = desc("quorate_region_shares_asleep",
+		"Per-key standing shares that the region is not using, and that other regions may therefore borrow.", "region")
+	descRate = desc("quorate_rule_leased_tokens_per_second",
+		"Refill rate that regions hold as leases, by rule and region, over all keys of the rule.", "rule", "region")
+	descKeys     = desc("quorate_planner_keys", "Keys whose demand the leader tracks.")
+	descHeadroom = desc("quorate_worst_headroom_tokens", "Smallest margin between the admissions that regions "+
+		"reported and the overshoot bound, over all accounts in this term; leader only. Alert below zero: "+
+		"the bound was violated. It allows for reporting delay, so small overshoots go undetected.")
 
-	descLocalFirst = desc("quorate_local_first_keys", "Keys of local-first rates that the leader remembers. "+
-		"Near the setting local_first_keys, it forgets use before it is repaid.")
+	descLocalFirst = desc("quorate_local_first_keys", "Local-first rate limit keys that the leader tracks. "+
+		"Near local_first_keys, buckets are evicted before they have refilled.")
 	descWithoutRedis = desc("quorate_region_without_redis", "1 while an agent of the region reports that its Redis "+
-		"is unavailable; at the leader only. Such a region still serves requests, even if its silence grows.", "region")
+		"is unavailable; leader only. Such a region still serves requests, even if its silence grows.", "region")
 )
 
 // Describe implements prometheus.Collector.

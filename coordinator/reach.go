@@ -135,10 +135,11 @@ func (n *Node) watchReach(ctx context.Context) error {
 		}
 		switch to, err := n.raft.Yield(); {
 		case err != nil:
-			n.log.Warn("agents reach only followers, but the handover has failed", slog.Any("error", err))
+			n.log.Warn("agents can reach only followers, but the leadership transfer failed", slog.Any("error", err))
 		case to != "":
 			n.reach.yielded.Store(true)
-			n.log.Warn("no agent reaches this node, so it has handed over: check its firewall, DNS name and certificate",
+			n.log.Warn("no agent can reach this node, so it transferred leadership: check its firewall, "+
+				"DNS name and certificate",
 				slog.String("grpc", n.cfg.GRPCAdvertise), slog.String("leader", to))
 		}
 	}

@@ -82,7 +82,7 @@ func TestTheDialectOfADirectoryWaitsForTheUpgrade(t *testing.T) {
 	eventually(t, "the rules have the dialect", func() bool {
 		return m.node.documents() == domain("a")+dialectLine && m.node.Status().RulesProblem == ""
 	})
-	if n := log.count("not all rules can be loaded"); n != 1 {
+	if n := log.count("failed to load some rules"); n != 1 {
 		t.Errorf("the problem was logged %d times, want once", n)
 	}
 }

@@ -13,7 +13,7 @@ import (
 // gives agents no session, so that they get no configuration and are not ready either.
 
 // errRulesDue means that nothing is known to be wrong with the first rules.
-var errRulesDue = errors.New("no rules are in force yet")
+var errRulesDue = errors.New("no rules are in effect yet")
 
 // missingRules returns an error while the cluster should have rules and has none, not even old ones. A source may say that
 // there are none.
@@ -27,7 +27,7 @@ func (n *Node) missingRules() error {
 		return nil
 	}
 	if why := n.whyNoRules(); why != nil {
-		return fmt.Errorf("no rules are in force: %w", why)
+		return fmt.Errorf("no rules are in effect: %w", why)
 	}
 	switch {
 	case n.rules == nil:
@@ -35,7 +35,7 @@ func (n *Node) missingRules() error {
 	case n.rules.matched.Load():
 		return nil
 	}
-	return fmt.Errorf("%w: the leader waits for those of %s", errRulesDue, n.rules.source)
+	return fmt.Errorf("%w: the leader is waiting for rules from %s", errRulesDue, n.rules.source)
 }
 
 // whyNoRules returns the present problem of whatever gives the cluster its rules, nil if none is known.

@@ -149,7 +149,8 @@ func TestK38FirstStartWithAMistakeIsNotReady(t *testing.T) {
 	}
 	const place = "a.yaml:5:5: unknown key `detaled_metric`"
 	eventually(t, "the mistake is reported", func() bool { return log.count(place) == 1 })
-	if code, body := get("/readyz"); code != http.StatusServiceUnavailable || !strings.Contains(body, "no rules are in force: "+place) {
+	if code, body := get("/readyz"); code != http.StatusServiceUnavailable ||
+		!strings.Contains(body, "no rules are in effect: "+place) {
 		t.Errorf("readyz: have %d %s", code, body)
 	}
 	if code, _ := get("/livez"); code != http.StatusOK {
@@ -247,7 +248,7 @@ func TestChangeOfTheLeaderChangesNoRules(t *testing.T) {
 }
 
 func testChangeOfTheLeaderChangesNoRules(t *testing.T) {
-	const differs = "the rules of this node's source differ from those in force"
+	const differs = "the rules from this node's source differ from those in effect"
 	dirs, logs := map[string]string{}, map[string]*logBuffer{}
 	c := newCluster(t, 3, func(cfg *Config) {
 		dir := t.TempDir()

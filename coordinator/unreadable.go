@@ -37,7 +37,7 @@ func (n *Node) adviseOnDamage(err error) error {
 
 func (n *Node) howToReplace() string {
 	return "start this node with an empty data directory and run `quoratectl cluster replace " + n.cfg.Node + "`, " +
-		"or, if no other node runs, start all with empty data directories and --restore"
+		"or, if no other node is running, start all nodes with empty data directories and --restore"
 }
 
 // vouched returns ops without the origins of rules that cannot be read. With an origin they would stop every node;

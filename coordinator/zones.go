@@ -12,7 +12,7 @@ import (
 func (n *Node) logZoneData() {
 	source, unused := zonedata.Source()
 	if unused != nil {
-		n.log.Warn("the variable ZONEINFO has no effect", "error", unused)
+		n.log.Warn("the ZONEINFO variable has no effect", "error", unused)
 	}
 	n.log.Info("time zones", "data", source)
 }

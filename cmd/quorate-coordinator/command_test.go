@@ -39,7 +39,10 @@ func TestMistakesAreUsageErrors(t *testing.T) {
 		{"an unknown key in the file", []string{"--config", file}, []string{file + ":2:", "data_dri"}},
 		{"a weight that is no number", []string{"--regions", "eu=x"}, []string{"regions"}},
 		{"a certificate without a key", []string{"--tls-cert", "x.pem"}, []string{"all three or none"}},
-		{"an xDS server without a port", []string{"--rules", "xds://eg:18001,xds://eg"}, []string{`rules: "xds://eg" has no host and port; write xds://HOST:PORT`}},
+		{
+			"an xDS server without a port", []string{"--rules", "xds://eg:18001,xds://eg"},
+			[]string{`rules: "xds://eg" has no host and port; use xds://HOST:PORT`},
+		},
 		{"an xDS server whose certificates are not there", []string{"--rules", "xds://eg:18001?certs=/gone"}, []string{"rules: ", "/gone/tls.crt"}},
 		{"a log level that does not exist", []string{"--log-level", "loud"}, []string{"loud"}},
 	} {
@@ -72,7 +75,10 @@ func TestPortsWithoutTLSAreNamed(t *testing.T) {
 			"TLS is disabled: anyone who can reach these addresses can change all limits",
 		},
 		{"with TLS", ":0", ":0", secure, cli.OK, ""},
-		{"with the certificate of another node", ":0", ":0", append(secure, "--node", "n2"), cli.Usage, "tls-cert: the certificate is that of coordinator n1, and this is coordinator n2"},
+		{
+			"with the certificate of another node", ":0", ":0", append(secure, "--node", "n2"), cli.Usage,
+			"tls-cert: the certificate belongs to coordinator n1, but this is coordinator n2",
+		},
 	} {
 		ctx, cancel := context.WithCancel(t.Context())
 		cancel() // as if the signal came while it waits for the other nodes

@@ -56,10 +56,10 @@ func TestANewNodeWaitsUntilItHasReceivedAWholeBackup(t *testing.T) {
 
 		complete := compressedBackup(t, 0)
 		for want, text := range map[string][]byte{
-			"unexpected EOF":    complete[:len(complete)-4],
-			"no JSON object":    []byte("[]"),
-			"Give a whole file": nil,
-			"at most 1 MiB":     compressedBackup(t, 2<<20),
+			"unexpected EOF":      complete[:len(complete)-4],
+			"not a JSON object":   []byte("[]"),
+			"Use a complete file": nil,
+			"at most 1 MiB":       compressedBackup(t, 2<<20),
 		} {
 			code, output := send(t.Context(), o, text)
 			left, _ := os.ReadDir(o.DataDir)

@@ -100,7 +100,7 @@ func TestACustomerFromSignupToRemoval(t *testing.T) {
 	s.expect(cli.OK, "limits set customer=ann 9000/year --for 1h", "no effect: the customer's record has the limit 2000")
 	s.expect(cli.OK, "customers set customer=ann --limit 3000", "has a temporary limit")
 	s.expect(cli.OK, "limits set customer=ann 0/year --for 1h", "0 per year until")
-	s.expect(cli.OK, "customers get customer=ann", "allows 0, which no record raises")
+	s.expect(cli.OK, "customers get customer=ann", "allows 0, which a record cannot override")
 	s.expect(cli.OK, "limits rm customer=ann", "")
 
 	s.expect(cli.No, "customers rm customer=ann", "has a balance of 400")
@@ -118,7 +118,7 @@ func TestACustomerFromSignupToRemoval(t *testing.T) {
 		t.Fatalf("have %+v", events)
 	}
 	s.expect(cli.OK, "events --after "+events.Cursor, "no events")
-	s.expect(cli.Usage, "events --after 17", "is no cursor")
+	s.expect(cli.Usage, "events --after 17", "is not a cursor")
 	s.awaitAdmitted("eu", "customer=bob&hits=800")
 	if have := s.firstEvent("--after", events.Cursor); have != "customer=bob at 80" {
 		t.Errorf("--follow: have %s", have)
@@ -150,15 +150,16 @@ func TestWhatARecordCanBeFor(t *testing.T) {
 	t.Parallel()
 	s := startShopWith(t, planRules)
 	for line, want := range map[string]string{
-		"set ip=1 --limit 5":                                            "the rule shop/ip has only rates",
-		"set custmer=x --limit 5":                                       "did you mean `customer`",
-		"set team=a --limit 5":                                          "several budgets; name one as `budget` (--budget): daily, yearly",
+		"set ip=1 --limit 5":      "the rule shop/ip has only rate limits",
+		"set custmer=x --limit 5": "did you mean `customer`",
+		"set team=a --limit 5": "several budgets; select one with " +
+			"`budget` (--budget): daily, yearly",
 		"set team=a --limit 5 --budget burst":                           `no budget "burst", only: daily, yearly`,
 		"set team=a --budget yearly --anchor 2026-01-17":                "algorithm: fixed_window",
 		"set wallet=w --limit 5":                                        "top up its balance instead",
-		"set customer=a --anchor 1969-12-01":                            "from 1970",
+		"set customer=a --anchor 1969-12-01":                            "1970 to 9999",
 		"top-up wallet=w 0 --id a":                                      "the amount is 0",
-		"top-up wallet=w 1 --id " + strings.Repeat("x", 129):            "1 to 128 bytes",
+		"top-up wallet=w 1 --id " + strings.Repeat("x", 129):            "1 to 128 printable bytes",
 		"set customer=a --limit 1 --reason " + strings.Repeat("é", 201): "201 characters",
 	} {
 		s.expect(cli.Usage, "customers "+line, want)
@@ -185,7 +186,7 @@ func TestWhatARecordCanBeFor(t *testing.T) {
 	if code, out, stderr := s.run("rules", "apply", "--yes", "--strand-accounts", otherKey); code != cli.OK {
 		t.Fatalf("have the exit code %d\n%s%s", code, out, stderr)
 	}
-	s.expect(cli.OK, "customers ls", "no rule counts this budget; the record is kept for a rule that comes back (account shop|team=a#daily)")
+	s.expect(cli.OK, "customers ls", "no rule counts this budget; the record is kept in case the rule is restored (account shop|team=a#daily)")
 	s.expect(cli.OK, "customers rm --account shop|team=a#daily", "the record was removed")
 }
 
@@ -238,6 +239,6 @@ func TestExportsEscapeFormulasAndRoundTrip(t *testing.T) {
 	}
 	s.expect(cli.OK, "usage -o csv", ",false,10,3,0,")
 	s.expect(cli.OK, "usage --period previous", "warning: no customer has a period")
-	s.expect(cli.Usage, "usage --period 1999-01", "the period is not kept any more")
-	s.expect(cli.Usage, "usage --period last", "none of current, previous, all")
+	s.expect(cli.Usage, "usage --period 1999-01", "the period is no longer retained")
+	s.expect(cli.Usage, "usage --period last", "invalid; use current, previous, all")
 }

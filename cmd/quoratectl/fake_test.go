@@ -336,7 +336,7 @@ func (n *fakeNode) ListRegions(ctx context.Context, _ *quoratev1.ListRegionsRequ
 	}
 	notDrained := ""
 	if c.drains > 0 {
-		notDrained = "not drained: some agent of region eu has not confirmed"
+		notDrained = "not drained: an agent in region eu has not yet confirmed"
 	}
 	regions := []*quoratev1.Region{
 		{Name: "ap", Weight: 1, HeardUs: -1, ConfigConfirmed: 7, ConfigOffered: 9, NotDrained: "not drained: region ap is not connected"},
@@ -388,7 +388,8 @@ func (n *fakeNode) DrainRegion(ctx context.Context, q *quoratev1.DrainRegionRequ
 
 func (n *fakeNode) RemoveRegion(ctx context.Context, q *quoratev1.RemoveRegionRequest) (*quoratev1.RegionChange, error) {
 	if (q.GetName() == "eu" || q.GetName() == "ap") && !q.GetForce() {
-		return nil, status.Error(codes.FailedPrecondition, "not drained: region "+q.GetName()+" has its part of every limit")
+		return nil, status.Error(codes.FailedPrecondition,
+			"not drained: region "+q.GetName()+" still holds its share of every limit")
 	}
 	a, err := n.change(ctx, q.GetName(), false)
 	if err == nil {

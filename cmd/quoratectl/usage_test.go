@@ -175,7 +175,7 @@ func TestUsageInARealCluster(t *testing.T) {
 	}
 
 	for args, want := range map[string]string{
-		"shop ip=1":      "the rule shop/ip has only rates",
+		"shop ip=1":      "the rule shop/ip has only rate limits",
 		"shop custmer=x": "did you mean `customer`",
 		"shpo":           "did you mean `shop`",
 	} {

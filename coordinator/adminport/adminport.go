@@ -33,7 +33,8 @@ func Guard(next http.Handler, hosts []string, own ...string) http.Handler {
 		case path == "/livez" || path == "/healthz" || path == "/readyz":
 		case path == "/metrics" && len(hosts) == 0 && !onLoopback(r):
 		case !accepts(known, name):
-			http.Error(w, fmt.Sprintf("This port does not answer to the name %.253q. Use an IP address or localhost, or add the name to the setting admin_hosts.", name),
+			http.Error(w, fmt.Sprintf("This port does not accept the host name %.253q. "+
+				"Use an IP address or localhost, or add the name to the admin_hosts setting.", name),
 				http.StatusForbidden)
 			return
 		}

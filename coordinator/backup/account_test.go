@@ -39,7 +39,7 @@ func TestAccountsThatWouldBeLostAreRefused(t *testing.T) {
 		{ann, `"-7 20 0 'api|user=ann'"`, `"api|user=ann" has a number out of range`},
 		{ann, `"7 20 0 20:6 'api|user=ann'"`, "slots that do not add up"},
 		{ann, `"7 31 0 'api|user=ann'"`, `has a time after "booked_at_us"`},
-		{ann, ann + "," + ann, "is there twice"},
+		{ann, ann + "," + ann, "appears twice"},
 		{ann, "null", "has no key"},
 		{`"cluster_version": 3`, `"cluster_version": 2`, "its accounts need cluster version 3"},
 	} {

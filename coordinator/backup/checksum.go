@@ -104,7 +104,7 @@ func canonicalFields(in *json.Decoder) (map[string][]byte, error) {
 		}
 		name, _ := token.(string)
 		if fields[name] != nil {
-			return nil, fmt.Errorf("the field %q is there twice. Remove one of them", name)
+			return nil, fmt.Errorf("the field %q appears twice. Remove one of them", name)
 		}
 		if fields[name], err = canonical(in); err != nil {
 			return nil, err

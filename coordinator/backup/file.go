@@ -62,13 +62,17 @@ func Decode(r io.Reader) (*Backup, error) {
 	}
 	switch {
 	case f.Format != Format && f.Format != 0:
-		return nil, fmt.Errorf("%w: it has format %d, and this version reads format %d. Restore it with the version that has made it. "+
-			"Or start a new cluster, and enter the rules, temporary limits and regions by hand: the file has them as JSON", ErrOtherVersion, f.Format, Format)
+		return nil, fmt.Errorf("%w: it has format %d, and this version reads format %d. "+
+			"Restore it with the version that created it. "+
+			"Or start a new cluster, and enter the rules, temporary limits and regions by hand: "+
+			"the file contains them as JSON", ErrOtherVersion, f.Format, Format)
 	case f.ClusterVersion > quota.NewestVersion:
-		return nil, fmt.Errorf("%w: it has cluster version %d, and this release knows up to %d. Restore it with the release that has made it (%s), or a later one",
+		return nil, fmt.Errorf("%w: it has cluster version %d, and this release supports up to %d. "+
+			"Restore it with the release that created it (%s), or a later one",
 			ErrOtherVersion, f.ClusterVersion, quota.NewestVersion, cmp.Or(f.Release, "unknown"))
 	case err != nil:
-		return nil, fmt.Errorf("%w: %w. Give a whole file that `quoratectl cluster backup` has written, in UTF-8", ErrInvalid, err)
+		return nil, fmt.Errorf("%w: %w. Use a complete file written by `quoratectl cluster backup`, in UTF-8", ErrInvalid,
+			err)
 	}
 	f.Version = f.ClusterVersion
 	f.Accounts = append(s.accounts, f.Accounts...)
@@ -79,7 +83,7 @@ func Decode(r io.Reader) (*Backup, error) {
 }
 
 func (f *file) check(s *stream) error {
-	const another = "Give a file that `quoratectl cluster backup` has written"
+	const another = "Use a file written by `quoratectl cluster backup`"
 	switch {
 	case f.Format == 0:
 		return errors.New("it names no format. " + another)
@@ -91,7 +95,8 @@ func (f *file) check(s *stream) error {
 	strict := json.NewDecoder(bytes.NewReader(s.head))
 	strict.DisallowUnknownFields()
 	if err := strict.Decode(new(file)); err != nil {
-		return fmt.Errorf("%w, whose content would be lost. Correct its name, or restore the backup with the release that has made it", err)
+		return fmt.Errorf("%w, whose content would be lost. Correct its name, "+
+			"or restore the backup with the release that created it", err)
 	}
 	if err := f.checkSum(s); err != nil {
 		return err
@@ -112,7 +117,7 @@ func (f *file) checkSum(s *stream) error {
 	case f.Checksum == "":
 		what = "its checksum is missing"
 	}
-	return fmt.Errorf(`%s. Use another copy. If you have changed it on purpose, write "checksum": %q`, what, unchecked)
+	return fmt.Errorf(`%s. Use another copy. If you edited it on purpose, set "checksum": %q`, what, unchecked)
 }
 
 // checkContent gives the rules and limits to a ledger, as the new cluster will.

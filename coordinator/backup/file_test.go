@@ -109,14 +109,17 @@ func TestABackupThatWouldLoseSomethingIsRefused(t *testing.T) {
 	}{
 		{"a changed digit", edited, ErrInvalid, `write "checksum": "none"`},
 		{"no checksum", before + `"checksum": ""}`, ErrInvalid, "checksum is missing"},
-		{"cut short", summed[:len(summed)/2], ErrInvalid, "Give a whole file"},
+		{"cut short", summed[:len(summed)/2], ErrInvalid, "Use a complete file"},
 		{"no content", `{"format":1,"cluster":"x"}`, ErrInvalid, "no rules, no regions"},
 		{"an unknown field", strings.Replace(old, `"limits"`, `"limit"`, 1), ErrInvalid, `unknown field "limit"`},
 		{"an unknown field in a limit", strings.Replace(old, `"until"`, `"till"`, 1), ErrInvalid, `unknown field "till"`},
-		{"a field twice", strings.Replace(old, `"limits"`, `"rules": [], "limits"`, 1), ErrInvalid, `"rules" is there twice`},
+		{"a field twice", strings.Replace(old, `"limits"`, `"rules": [], "limits"`, 1), ErrInvalid, `"rules" appears twice`},
 		{"a limit that the ledger refuses", strings.Replace(old, `"requests": 500`, `"requests": -500`, 1), ErrInvalid, `"limits": amount out of range`},
 		{"rules of a later version", strings.Replace(old, `domain: api\n`, `domain: api\ndialect: envoyproxy\n`, 1), ErrInvalid, "later cluster version"},
-		{"a version of the future", `{"format": 1, "cluster_version": 99, "release": "v9", "more": 1}`, ErrOtherVersion, "has made it (v9)"},
+		{
+			"a version of the future", `{"format": 1, "cluster_version": 99, "release": "v9", "more": 1}`, ErrOtherVersion,
+			"created it (v9)",
+		},
 	} {
 		if _, err := Read([]byte(tt.text)); !errors.Is(err, tt.want) || !strings.Contains(err.Error(), tt.says) {
 			t.Errorf("%s: have %v, want it to say %q", tt.reason, err, tt.says)

@@ -175,5 +175,5 @@ func (newestVersion) check(c *Change, has *Customer) error {
 }
 
 func outOfRange(balance quota.Tokens) error {
-	return fmt.Errorf("%w: it is %s, and may be from 0 to %d", ErrBalance, balance, quota.MaxWhole)
+	return fmt.Errorf("%w: it is %s, but must be from 0 to %d", ErrBalance, balance, quota.MaxWhole)
 }

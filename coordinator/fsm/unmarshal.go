@@ -13,7 +13,7 @@ func unmarshal(data []byte, m proto.Message) error {
 		return fmt.Errorf("%w: %w", ErrCorrupt, err)
 	}
 	if known := proto.Size(m); known != len(data) {
-		return fmt.Errorf("%w: it knows only %d of %d bytes", ErrFormat, known, len(data))
+		return fmt.Errorf("%w: recognized only %d of %d bytes", ErrFormat, known, len(data))
 	}
 	return nil
 }

@@ -61,7 +61,7 @@ func ReadAuthority(p PEM) (*Authority, error) {
 	signer, ok := pair.PrivateKey.(crypto.Signer)
 	switch c := pair.Leaf; {
 	case !c.IsCA || !ok:
-		return nil, errors.New("read CA: the certificate is not that of a CA")
+		return nil, errors.New("read CA: not a CA certificate")
 	case len(c.URIs) != 1 || c.URIs[0].Scheme != "spiffe" || c.URIs[0].Path != "":
 		return nil, errors.New("read CA: its certificate names no trust domain (the URI spiffe://DOMAIN)")
 	default:
@@ -94,7 +94,7 @@ func (a *Authority) Issue(id ID, hosts []string, lifetime time.Duration) (PEM, e
 func sign(template *x509.Certificate, a *Authority, lifetime time.Duration) (PEM, error) {
 	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
 	if err != nil {
-		return PEM{}, fmt.Errorf("make a private key: %w", err)
+		return PEM{}, fmt.Errorf("generate private key: %w", err)
 	}
 	now := time.Now()
 	template.NotBefore, template.NotAfter = now.Add(-backdate), now.Add(lifetime)

@@ -84,7 +84,8 @@ func TestPeersAreOfTheSameTrustDomain(t *testing.T) {
 	if id, err := identity.Peer(state, identitytest.Domain); err != nil || id.Name != "ann" {
 		t.Errorf("have %v, %v", id, err)
 	}
-	if _, err := identity.Peer(state, "production"); err == nil || !strings.Contains(err.Error(), "trust domain test, and here it is production") {
+	if _, err := identity.Peer(state, "production"); err == nil ||
+		!strings.Contains(err.Error(), "trust domain test, not production") {
 		t.Errorf("another domain: have %v", err)
 	}
 	if _, err := identity.Peer(tls.ConnectionState{}, identitytest.Domain); !errors.Is(err, identity.ErrNone) {
@@ -115,7 +116,7 @@ func TestCertificatesNeverOutliveTheirCA(t *testing.T) {
 	if err != nil || pair.Leaf.NotAfter.After(ca.Authority.Expires) {
 		t.Errorf("have %v after %v, %v", pair.Leaf.NotAfter, ca.Authority.Expires, err)
 	}
-	if _, err := identity.ReadAuthority(p); err == nil || !strings.Contains(err.Error(), "not that of a CA") {
+	if _, err := identity.ReadAuthority(p); err == nil || !strings.Contains(err.Error(), "not a CA certificate") {
 		t.Errorf("an agent's certificate as a CA: have %v", err)
 	}
 }

@@ -90,7 +90,7 @@ func parseRevocation(line string) (revocation, error) {
 		serial, _ := new(big.Int).SetString(strings.ReplaceAll(m[3], ":", ""), 16) // the pattern admits only digits
 		return revocation{serial: string(serial.Bytes())}, nil
 	}
-	return revocation{}, fmt.Errorf("%.80q is not a valid entry; write one identity like operator/ann, "+
+	return revocation{}, fmt.Errorf("%.80q is not a valid entry; use one identity like operator/ann, "+
 		"or one hexadecimal serial number like serial=4F1C9A", line)
 }
 

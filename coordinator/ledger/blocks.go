@@ -95,7 +95,8 @@ func (b Blocks) With(op SetBlocks) (Blocks, error) {
 		own(i)
 	}
 	if n := next.len(); n > MaxBlocks {
-		return b, fmt.Errorf("%w: there would be %d, and at most %d are allowed. Unblock some, or give new ones an end", ErrBlocks, n, MaxBlocks)
+		return b, fmt.Errorf("%w: there would be %d, and at most %d are allowed. Unblock some, or give new ones an expiry",
+			ErrBlocks, n, MaxBlocks)
 	}
 	return next, nil
 }

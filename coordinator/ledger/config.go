@@ -97,7 +97,8 @@ func (c *Config) standingShare(l *quota.Limit, region string) quota.Capacity {
 func (op SetRules) apply(l *Ledger) error {
 	cur := l.current()
 	if op.IfVersion != nil && *op.IfVersion != cur.RulesVersion {
-		return fmt.Errorf("%w: rules are at version %d, the edit was made from %d", ErrVersion, cur.RulesVersion, *op.IfVersion)
+		return fmt.Errorf("%w: rules are at version %d, but the edit is based on %d", ErrVersion, cur.RulesVersion,
+			*op.IfVersion)
 	}
 	if slices.Equal(op.Sources, cur.Sources) {
 		return nil
@@ -130,7 +131,8 @@ func (op SetRules) apply(l *Ledger) error {
 func (op SetLimits) apply(l *Ledger) error {
 	cur := l.current()
 	if op.Config != 0 && op.Config != cur.Version {
-		return fmt.Errorf("%w: the configuration is at version %d, the edit was made from %d", ErrVersion, cur.Version, op.Config)
+		return fmt.Errorf("%w: the configuration is at version %d, but the edit is based on %d", ErrVersion, cur.Version,
+			op.Config)
 	}
 	limits, err := op.after(cur.Limits, l.Version())
 	if err != nil {

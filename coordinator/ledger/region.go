@@ -132,18 +132,20 @@ func (l *Ledger) forgetBooked() {
 func (l *Ledger) Drained(r *Region) error {
 	switch {
 	case weightOf(l.current().Shares, r.Name) > 0:
-		return fmt.Errorf("%w: region %s has its part of every limit", ErrNotDrained, r.Name)
+		return fmt.Errorf("%w: region %s still holds its share of every limit", ErrNotDrained, r.Name)
 	case l.books != nil && (r.Session == nil || r.Session.Silent) && l.books.Holds(r.Name):
-		return fmt.Errorf("%w: region %s is not connected, and may have spent budgets that are not booked", ErrNotDrained, r.Name)
+		return fmt.Errorf("%w: region %s is not connected, and may have unreported budget usage", ErrNotDrained, r.Name)
 	case !slices.ContainsFunc(append(r.Offers(), r.Confirmed), func(v uint64) bool {
 		c := l.Config(v)
 		return c != nil && weightOf(c.Shares, r.Name) > 0
 	}):
 		return nil
 	case r.Session == nil:
-		return fmt.Errorf("%w: region %s is not connected, so it cannot confirm that it gives up its part of every limit", ErrNotDrained, r.Name)
+		return fmt.Errorf("%w: region %s is not connected, so it cannot confirm that it has released its share of "+
+			"every limit", ErrNotDrained, r.Name)
 	}
-	return fmt.Errorf("%w: some agent of region %s has not confirmed yet that the region gives up its part of every limit", ErrNotDrained, r.Name)
+	return fmt.Errorf("%w: an agent in region %s has not yet confirmed that the region has released its share of "+
+		"every limit", ErrNotDrained, r.Name)
 }
 
 // Leaves reports whether the region was removed, and still has a session or Lingers.

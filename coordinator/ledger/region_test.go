@@ -25,9 +25,9 @@ func TestRemoveRegion(t *testing.T) {
 		}
 	}
 	d := found(t)
-	missing(d, "has its part of every limit")
+	missing(d, "still holds its share of every limit")
 	d.must(DrainRegion{Region: "us"})
-	missing(d, "some agent of region us has not confirmed yet")
+	missing(d, "an agent in region us has not yet confirmed")
 	d.adopt("us")
 	version := d.Current().Version
 	d.must(RemoveRegion{Region: "us"})

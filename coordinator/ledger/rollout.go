@@ -148,10 +148,11 @@ func (ro *roster) leavesRoom(next *Config) error {
 		return nil
 	}
 	if len(away) == 0 {
-		return fmt.Errorf("%w: each of them needs a part of some limit that another one has. Change the weights of one rule after the other", ErrCircle)
+		return fmt.Errorf("%w: each needs a share of a limit that another one holds. "+
+			"Change the weights one rule at a time", ErrCircle)
 	}
-	return fmt.Errorf("%w: the others need a part of some limit that %s keeps. "+
-		"Wait until it is back, or stop all its agents and remove it with quoratectl regions rm %s --force",
+	return fmt.Errorf("%w: the others need a share of a limit that %s holds. "+
+		"Wait until it recovers, or stop all its agents and remove it with quoratectl regions rm %s --force",
 		ErrAway, strings.Join(away, " or "), away[0])
 }
 

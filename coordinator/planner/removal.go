@@ -17,7 +17,7 @@ func (t *Term) CheckRemoval(now quota.Micros, l *ledger.Ledger, region string) e
 	}
 	lacksRedis := func(c Contact) bool { return c.Region == region && c.StoreAway }
 	if slices.ContainsFunc(t.Contacts(now), lacksRedis) || books.HasDeferred(region) {
-		return fmt.Errorf("%w: region %s may have refunds that wait for its Redis; bring back that Redis and one agent",
+		return fmt.Errorf("%w: region %s may have refunds waiting for its Redis; restore that Redis and one agent",
 			ledger.ErrNotDrained, region)
 	}
 	return nil

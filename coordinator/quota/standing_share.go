@@ -19,7 +19,8 @@ func CheckRegion(name string) error {
 	if name == "" || len(name) > 128 || !utf8.ValidString(name) || strings.ContainsFunc(name, func(r rune) bool {
 		return !unicode.IsPrint(r) || strings.ContainsRune(" ,=/", r)
 	}) {
-		return fmt.Errorf("%q is no name for a region: it needs 1 to 128 letters, digits or signs, and no spaces, commas, slashes or equals signs", name)
+		return fmt.Errorf("%q is not a valid region name: it needs 1 to 128 letters, digits or symbols, "+
+			"and no spaces, commas, slashes or equals signs", name)
 	}
 	return nil
 }

@@ -40,7 +40,7 @@ func (t Timing) Validate() error {
 		return fmt.Errorf("ttl %s, guard %s, answer %s, tick %s, delta %s and rho %d ppm leave no usable lease time", t.TTL, t.Guard, t.Answer, t.Tick, t.Delta, t.RhoPPM)
 	}
 	if t.WakeAfter < 2*t.TTL {
-		return fmt.Errorf("shares that sleep wake after %s: must be at least twice the ttl of %s", t.WakeAfter, t.TTL)
+		return fmt.Errorf("sleeping shares wake after %s: must be at least twice the ttl of %s", t.WakeAfter, t.TTL)
 	}
 	return nil
 }

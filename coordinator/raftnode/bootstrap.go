@@ -24,7 +24,7 @@ const (
 
 // errClusterExists means that a node of an existing cluster has answered, and that this node is no
 // member.
-var errClusterExists = errors.New("there is a cluster already")
+var errClusterExists = errors.New("a cluster already exists")
 
 // join returns when all nodes of a new cluster have written the ids of each other's data directories to
 // disk. The package comment says why. No node writes one before all nodes have answered, so until then any
@@ -89,7 +89,7 @@ func (n *Node) agree(m Server, purpose string) error {
 		return err
 	}
 	if h.Node != m.Node {
-		return fmt.Errorf("%w: %s answers as node %s, the list says %s", ErrMismatch, m.Address, h.Node, m.Node)
+		return fmt.Errorf("%w: %s identifies as node %s, but the list says %s", ErrMismatch, m.Address, h.Node, m.Node)
 	}
 	if h.Directory == "" {
 		return errFormerRelease
@@ -98,13 +98,14 @@ func (n *Node) agree(m Server, purpose string) error {
 	case stranger:
 		return errClusterExists
 	case unknown:
-		return errors.New("is starting, or waits to be admitted itself")
+		return errors.New("is starting, or is itself waiting to be admitted")
 	}
 	if want := clusterText(n.cfg.InitialCluster); h.Members != want {
 		return fmt.Errorf("%w: node %s has --initial-cluster %s, this node %s; give all nodes the same list", ErrMismatch, m.Node, h.Members, want)
 	}
 	if h.Founding != n.cfg.Founding {
-		return fmt.Errorf("%w: node %s would begin a new cluster with %s, and this node with %s; give all nodes the same --regions and --restore, and the same --cluster-version",
+		return fmt.Errorf("%w: node %s would bootstrap a new cluster with %s, and this node with %s; "+
+			"give all nodes the same --regions and --restore, and the same --cluster-version",
 			ErrMismatch, m.Node, h.Founding, n.cfg.Founding)
 	}
 	if err := n.stream.takeImport(m.Address, h); err != nil {
@@ -112,7 +113,7 @@ func (n *Node) agree(m Server, purpose string) error {
 	}
 	same, err := n.stream.directories.same(h.Node, h.Directory, purpose == purposeJoin)
 	if err == nil && !same {
-		err = errors.New("has lost the data directory that it had")
+		err = errors.New("has lost its data directory")
 	}
 	return err
 }

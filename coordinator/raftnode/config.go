@@ -134,7 +134,8 @@ func (t Timeouts) Validate() error {
 		}
 	}
 	if t.LeaderLease > t.Heartbeat {
-		problems = append(problems, fmt.Errorf("leader-lease timeout: %s is above the heartbeat timeout %s; two nodes would lead", t.LeaderLease, t.Heartbeat))
+		problems = append(problems, fmt.Errorf("leader-lease timeout: %s is above the heartbeat timeout %s; "+
+			"two nodes could lead at once", t.LeaderLease, t.Heartbeat))
 	}
 	if t.Election < t.Heartbeat {
 		problems = append(problems, fmt.Errorf("election timeout: %s is below the heartbeat timeout %s", t.Election, t.Heartbeat))
@@ -196,9 +197,11 @@ func (c Config) withDefaults() (Config, error) {
 	}
 	switch {
 	case c.Node == "" || strings.ContainsAny(c.Node, "/@"):
-		return c, fmt.Errorf("%w: %q is no name for a node: it needs at least one character, and no / or @", ErrCluster, c.Node)
+		return c, fmt.Errorf("%w: %q is not a valid node name: it needs at least one character, and no / or @", ErrCluster,
+			c.Node)
 	case c.Advertise == "":
-		return c, fmt.Errorf("%w: node %q is not in the list %q, so give the address at which the others reach it", ErrCluster, c.Node, clusterText(c.InitialCluster))
+		return c, fmt.Errorf("%w: node %q is not in the list %q, so specify the address at which the others reach it",
+			ErrCluster, c.Node, clusterText(c.InitialCluster))
 	}
 	if (c.ServerTLS == nil) != (c.ClientTLS == nil) {
 		return c, errors.New("raft TLS needs both a server and a client configuration")

@@ -29,7 +29,7 @@ func (n *Node) watchLeader(ctx context.Context) {
 			continue
 		}
 		if err := n.checkContactNow(); err != nil {
-			n.cfg.Logger.Warn("the election begins late", slog.Any("error", err))
+			n.cfg.Logger.Warn("the election is delayed", slog.Any("error", err))
 		}
 	}
 }

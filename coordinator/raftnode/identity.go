@@ -32,7 +32,8 @@ func identify(cfg Config, store raft.StableStore, joined bool) (*directories, er
 		return nil, err
 	case node == cfg.Node:
 	case joined:
-		return nil, fmt.Errorf("%w: data directory %s was made with --node %s, now it is %s; give the first value again, or the directory that belongs to this node",
+		return nil, fmt.Errorf("%w: data directory %s was created with --node %s, not %s; use the original name, "+
+			"or the directory that belongs to this node",
 			ErrMismatch, cfg.DataDir, node, cfg.Node)
 	default:
 		if err := write(store, keyNode, cfg.Node); err != nil {

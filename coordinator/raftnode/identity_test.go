@@ -65,9 +65,12 @@ func testContradictionsAreRefusedAtStart(t *testing.T) {
 		text   string
 	}{
 		{"the directory is in use", func(*Config) {}, ErrDataDir, "locked by another process"},
-		{"the directory is another node's", func(cfg *Config) { cfg.Node, cfg.Advertise = "n2", "" }, ErrMismatch, "was made with --node n1, now it is n2"},
+		{
+			"the directory is another node's", func(cfg *Config) { cfg.Node, cfg.Advertise = "n2", "" }, ErrMismatch,
+			"was created with --node n1, not n2",
+		},
 		{"the node is not in the list", func(cfg *Config) { cfg.Node = "n9" }, ErrCluster, `node "n9" is not in the list`},
-		{"the name has a slash", func(cfg *Config) { cfg.Node = "n/1" }, ErrCluster, `"n/1" is no name for a node`},
+		{"the name has a slash", func(cfg *Config) { cfg.Node = "n/1" }, ErrCluster, `"n/1" is not a valid node name`},
 	} {
 		if tt.want != ErrDataDir {
 			c.stop(c.members[0])
@@ -144,8 +147,14 @@ func TestMutualTLS(t *testing.T) {
 			secure(cfg, identitytest.New(t), "coordinator/n2")
 			cfg.ClientTLS.RootCAs = ca.Pool
 		}, ""},
-		{"the certificate of another node", func(cfg *Config) { secure(cfg, ca, "coordinator/n3") }, "the certificate of coordinator n2 is that of coordinator n3"},
-		{"the certificate of an agent", func(cfg *Config) { secure(cfg, ca, "agent/us/n2") }, "is that of agent n2 of region us"},
+		{
+			"the certificate of another node", func(cfg *Config) { secure(cfg, ca, "coordinator/n3") },
+			"the certificate of coordinator n2 belongs to coordinator n3",
+		},
+		{
+			"the certificate of an agent", func(cfg *Config) { secure(cfg, ca, "agent/us/n2") },
+			"belongs to agent n2 of region us",
+		},
 	} {
 		cfg := c.members[1].cfg
 		cfg.Advertise, cfg.ClientTLS = cfg.Bind, ca.Client("coordinator/n2")

@@ -70,7 +70,8 @@ func (i *imported) send(c net.Conn) error {
 func (s *stream) takeImport(address string, h hello) error {
 	mine := s.imported.position()
 	if mine.Cluster != "" && h.Import.Cluster != "" && mine.Cluster != h.Import.Cluster {
-		return fmt.Errorf("%w: node %s has the data of cluster %s, and this node that of cluster %s; give each node its own data directory",
+		return fmt.Errorf("%w: node %s has the data of cluster %s, but this node has the data of cluster %s; "+
+			"give each node its own data directory",
 			ErrMismatch, h.Node, h.Import.Cluster, mine.Cluster)
 	}
 	if !h.Import.After(mine) {
@@ -88,7 +89,8 @@ func (s *stream) takeImport(address string, h hello) error {
 	if err != nil {
 		return fmt.Errorf("read its import: %w", err)
 	}
-	s.cfg.Logger.Info("another node has later data of "+former.Release+", which count", slog.String("from", h.Node), slog.Uint64("last_entry", theirs.Index))
+	s.cfg.Logger.Info("another node has newer data from "+former.Release+", which takes precedence",
+		slog.String("from", h.Node), slog.Uint64("last_entry", theirs.Index))
 	return s.imported.keepLater(theirs)
 }
 

@@ -83,7 +83,7 @@ func (n *Node) boundLog(ctx context.Context, log *meteredLog) {
 			continue
 		}
 		// Nothing is applied yet, or the members are changing. A disk that fails stops the node.
-		n.cfg.Logger.Debug("no snapshot was taken; a later entry tries again", slog.Any("error", err))
+		n.cfg.Logger.Debug("failed to take a snapshot; will retry after a later entry", slog.Any("error", err))
 		select {
 		case <-ctx.Done():
 		case <-time.After(n.cfg.Timeouts.Heartbeat):

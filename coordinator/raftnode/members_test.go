@@ -67,7 +67,8 @@ func testThreeNodesBecomeFiveAndThreeAgain(t *testing.T) {
 	}
 	n4, n5 := c.newcomer(4), c.newcomer(5)
 	c.start(n4, n5)
-	if err := c.leader().node.Add("n9"); !errors.Is(err, ErrMember) || !strings.Contains(err.Error(), "no node n9 asks to be admitted") {
+	if err := c.leader().node.Add("n9"); !errors.Is(err, ErrMember) ||
+		!strings.Contains(err.Error(), "no node n9 is waiting to be admitted") {
 		t.Errorf("a node that is not there: have %v", err)
 	}
 	c.admit(n4)
@@ -279,7 +280,8 @@ func testNobodyGoesOnAloneBesideAStranger(t *testing.T) {
 		}
 	}()
 	keeps.cfg.FSM = &list{}
-	if _, err := Recover(t.Context(), keeps.cfg, false); !errors.Is(err, ErrRecover) || !strings.Contains(err.Error(), "also those of TLS") {
+	if _, err := Recover(t.Context(), keeps.cfg, false); !errors.Is(err, ErrRecover) ||
+		!strings.Contains(err.Error(), "including TLS") {
 		t.Errorf("have %v", err)
 	}
 }

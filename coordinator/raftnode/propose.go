@@ -15,7 +15,7 @@ var (
 	// state and plan again.
 	ErrUnknown = errors.New("outcome of the proposal is unknown")
 	// ErrNotLeader means that this node does not lead, or cannot prove that it does.
-	ErrNotLeader = errors.New("this node does not lead")
+	ErrNotLeader = errors.New("this node is not the leader")
 	// ErrStalled means that this node led but could not commit. The node stops.
 	ErrStalled = errors.New("leader cannot commit")
 )
@@ -37,7 +37,8 @@ func (n *Node) Propose(ctx context.Context, entry []byte) (any, error) {
 		// would elect the node again and again.
 		stopWatching := n.watch(func() {
 			if n.Leads(term) {
-				n.fail(fmt.Errorf("%w: an entry has not been committed for %s though a quorum answers", ErrStalled, n.cfg.Timeouts.Stall))
+				n.fail(fmt.Errorf("%w: an entry has not been committed for %s although a quorum is reachable", ErrStalled,
+					n.cfg.Timeouts.Stall))
 			}
 		})
 		defer stopWatching()

@@ -14,7 +14,7 @@ import (
 )
 
 // ErrRecover means that a node may not go on alone. The text says why.
-var ErrRecover = errors.New("this node cannot go on alone")
+var ErrRecover = errors.New("cannot recover the cluster from this node")
 
 // Recovered is the state of a node that goes on alone.
 type Recovered struct {
@@ -37,7 +37,7 @@ func RecoverWithout(ctx context.Context, cfg Config, lost []string, check bool) 
 		return r, fmt.Errorf("recover: %w", err)
 	}
 	if _, err := os.Stat(filepath.Join(cfg.DataDir, LogFile)); err != nil { // openBolt would make it
-		return r, fmt.Errorf("%w: %s has no data of a cluster: %w", ErrRecover, cfg.DataDir, err)
+		return r, fmt.Errorf("%w: %s has no cluster data: %w", ErrRecover, cfg.DataDir, err)
 	}
 	bolt, err := openBolt(cfg.DataDir)
 	if err != nil {
@@ -45,7 +45,8 @@ func RecoverWithout(ctx context.Context, cfg Config, lost []string, check bool) 
 	}
 	defer func() { err = errors.Join(err, bolt.Close()) }()
 	if old, _ := former.Holds(cfg.DataDir, bolt); old { // an error comes again below
-		return r, fmt.Errorf("%w: its data is from %s, which needs no recovery. Start the nodes that are left, with only these in --initial-cluster",
+		return r, fmt.Errorf("%w: its data is from %s, which needs no recovery. Start the surviving nodes, "+
+			"with only these in --initial-cluster",
 			ErrRecover, former.Release)
 	}
 	logger := newRaftLogger(cfg.Logger)
@@ -58,7 +59,7 @@ func RecoverWithout(ctx context.Context, cfg Config, lost []string, check bool) 
 		return r, fmt.Errorf("recover: %w", err)
 	}
 	if !joined {
-		return r, fmt.Errorf("%w: %s has no data of a cluster", ErrRecover, cfg.DataDir)
+		return r, fmt.Errorf("%w: %s has no cluster data", ErrRecover, cfg.DataDir)
 	}
 	directories, err := identify(cfg, bolt, joined)
 	if err != nil {

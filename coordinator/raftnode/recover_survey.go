@@ -41,24 +41,26 @@ func (s *stream) nobodyElse(servers []raft.Server, self raft.ServerID, lost []st
 	nodes := map[presence][]string{}
 	for _, f := range others {
 		if f.presence == obscure {
-			return fmt.Errorf("%w: %s may run, and cannot be asked. Give all settings of this node, also those of TLS: %w",
+			return fmt.Errorf("%w: %s may be running, but cannot be queried. Pass all of this node's settings, "+
+				"including TLS: %w",
 				ErrRecover, f.node, f.err)
 		}
 		nodes[f.presence] = append(nodes[f.presence], f.node)
 	}
 	voters := 1 + len(others)
 	if 1+len(nodes[running]) > voters/2 && voters > 1 {
-		return fmt.Errorf("%w: %v run, and together with this node they are a majority of %d. Start this node as usual",
+		return fmt.Errorf("%w: %v are running, and together with this node they are a majority of %d. "+
+			"Start this node as usual",
 			ErrRecover, nodes[running], voters)
 	}
 	for _, f := range others {
 		named := slices.Contains(lost, f.node)
 		if f.presence == running && named {
-			return fmt.Errorf("%w: --lost names %s, but that node answers. Stop it first", ErrRecover, f.node)
+			return fmt.Errorf("%w: --lost names %s, but that node is responding. Stop it first", ErrRecover, f.node)
 		}
 		if f.presence == hung && !named {
-			return fmt.Errorf("%w: %s accepts connections, but does not answer (%w). Check the settings of this node, "+
-				"also those of TLS. If the nodes that hang will never run again with their data, add --lost %s",
+			return fmt.Errorf("%w: %s accepts connections, but does not answer (%w). Check this node's settings, "+
+				"including TLS. If the unresponsive nodes will never run again with their data, add --lost %s",
 				ErrRecover, f.node, f.err, strings.Join(nodes[hung], ","))
 		}
 	}

@@ -28,7 +28,7 @@ func TestRecoverPassesOnlyHungNodesThatAreNamed(t *testing.T) {
 		{"a typo", hangs, "n2 m3", `"m3", but the other members are [n2 n3]`},
 		{"the survivor is named", hangs, "n1 n2 n3", `--lost names "n1"`},
 		{"a majority answers", nil, "n2 n3", "Start this node as usual"},
-		{"they run with TLS", wantsTLS, "n2 n3", "may run, and cannot be asked"},
+		{"they run with TLS", wantsTLS, "n2 n3", "may be running, but cannot be queried"},
 	} {
 		t.Run(tt.reason, func(t *testing.T) {
 			bubbletest.Run(t, func(t *testing.T) {

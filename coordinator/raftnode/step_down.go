@@ -23,7 +23,8 @@ func (n *Node) StepDown() error {
 	}
 	next, ok := n.successor(askTimeout, compareFor)
 	if !ok {
-		return fmt.Errorf("%w: no other voter answers and has the whole log, so node %s goes on leading; see `quoratectl cluster status`", ErrMember, n.cfg.Node)
+		return fmt.Errorf("%w: no other voter is reachable and caught up, so node %s remains the leader; "+
+			"see `quoratectl cluster status`", ErrMember, n.cfg.Node)
 	}
 	return n.stepDownTo(next)
 }
@@ -42,7 +43,8 @@ func (n *Node) stepDownTo(next candidate) error {
 	// Raft gives up after one election timeout for the log, and another one for the election.
 	err := n.transfer(next.Server, 2*n.cfg.Timeouts.Election+n.cfg.Timeouts.Transfer)
 	if err != nil && n.raft.State() == raft.Leader {
-		return fmt.Errorf("%w: node %s did not take over, so node %s goes on leading; try again: %w", ErrMember, nodeOf(next.ID), n.cfg.Node, err)
+		return fmt.Errorf("%w: node %s did not take over, so node %s remains the leader; try again: %w", ErrMember,
+			nodeOf(next.ID), n.cfg.Node, err)
 	}
 	return nil
 }
@@ -54,12 +56,12 @@ func (n *Node) HandOver() {
 		return
 	}
 	end := time.Now().Add(n.cfg.Timeouts.Transfer)
-	err := errors.New("no other voter answers and has the whole log")
+	err := errors.New("no other voter is reachable and caught up")
 	if next, ok := n.successor(min(askTimeout, n.cfg.Timeouts.Transfer/2), 0); ok {
 		err = n.transfer(next.Server, time.Until(end))
 	}
 	if err != nil {
-		n.cfg.Logger.Warn("leadership was not handed over; the others will elect", slog.Any("error", err))
+		n.cfg.Logger.Warn("leadership transfer failed; the other nodes will hold an election", slog.Any("error", err))
 	}
 }
 

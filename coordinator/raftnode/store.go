@@ -49,7 +49,7 @@ type guard struct {
 
 func (g guard) write(what string, write func() error) error {
 	late := time.AfterFunc(g.limit, func() {
-		g.fail(fmt.Errorf("%w: %s has taken longer than %s", ErrDisk, what, g.limit))
+		g.fail(fmt.Errorf("%w: %s took longer than %s", ErrDisk, what, g.limit))
 	})
 	defer late.Stop()
 	err := write()

@@ -52,8 +52,10 @@ func (g *greetings) leave(c net.Conn) {
 
 // otherDirectory is the answer to a node that has lost its data directory in the middle of the first
 // start.
-const otherDirectory = "node %s remembers another data directory of node %[2]s, from the first start of this cluster, which is not over. " +
-	"Start %[2]s with the directory that it had, or begin again with empty directories for all nodes: the cluster has no data yet"
+const otherDirectory = "node %s remembers another data directory of node %[2]s, " +
+	"from the first start of this cluster, which has not completed. " +
+	"Start %[2]s with its original directory, or start over with empty directories for all nodes: " +
+	"the cluster has no data yet"
 
 // stream implements raft.StreamLayer with TCP, optional mutual TLS, and a greeting that keeps
 // clusters apart. It resolves names at each dial.
@@ -226,7 +228,7 @@ func (s *stream) impostor(node string, state tls.ConnectionState) string {
 		return err.Error()
 	}
 	if id.Role != identity.Coordinator || id.Name != node {
-		return fmt.Sprintf("the certificate of coordinator %s is that of %s", node, id)
+		return fmt.Sprintf("the certificate of coordinator %s belongs to %s", node, id)
 	}
 	return ""
 }

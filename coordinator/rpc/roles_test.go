@@ -130,8 +130,8 @@ func TestCertificatesWithoutAnIdentityMayNothing(t *testing.T) {
 		t.Fatal(err)
 	}
 	for want, p := range map[string]identity.PEM{
-		"belongs to the trust domain staging, and here it is test":                                           other,
-		"has the URI spiffe://test/quorate/admin/ann, and needs one as spiffe://DOMAIN/quorate/agent/REGION": none,
+		"belongs to the trust domain staging, not test":                                                               other,
+		"has the URI spiffe://test/quorate/admin/ann, but needs one of the form spiffe://DOMAIN/quorate/agent/REGION": none,
 	} {
 		cfg := ca.Client("operator/ann")
 		cfg.Certificates[0] = identitytest.Pair(t, p)

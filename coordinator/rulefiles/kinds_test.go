@@ -135,7 +135,8 @@ func TestMergeDomainsSkipsNoPart(t *testing.T) {
 }
 
 func TestOfAHugeFileOnlyTheBeginningIsRead(t *testing.T) {
-	for name, want := range map[string]string{"dump.json": "a in a.yaml:3, not dump.json:0", "dump.yaml": "dump.yaml: all documents together have more than 4 MiB"} {
+	for name, want := range map[string]string{"dump.json": "a in a.yaml:3, not dump.json:0",
+		"dump.yaml": "dump.yaml: the documents exceed 4 MiB"} {
 		dir := folderOf(t, map[string]string{"a.yaml": asYAML("a"), name: ""})
 		if err := os.Truncate(filepath.Join(dir, name), 3<<30); err != nil {
 			t.Fatal(err)

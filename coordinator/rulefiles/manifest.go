@@ -97,14 +97,15 @@ func (m *unpacked) object(o strictyaml.Fields) {
 		m.entry(f)
 	}
 	for _, f := range binary {
-		m.skip(m.file.path, f.KeyNode.Line, "%s is in `binaryData`; rules belong into `data`", strictyaml.Quote(f.Key))
+		m.skip(m.file.path, f.KeyNode.Line, "%s is in `binaryData`; rules belong in `data`", strictyaml.Quote(f.Key))
 	}
 }
 
 func (m *unpacked) entry(f strictyaml.Field) {
 	switch n := f.Value; {
 	case n.Kind != yaml.ScalarNode || n.Anchor != "" && n.Line < f.KeyNode.Line:
-		m.skip(m.file.path, f.KeyNode.Line, "%s has no text of its own; if rules follow, write `|` after its colon", strictyaml.Quote(f.Key))
+		m.skip(m.file.path, f.KeyNode.Line, "%s is not a string; if rules follow, add `|` after its colon",
+			strictyaml.Quote(f.Key))
 	case !hasRules(n.Value):
 		m.skip(m.file.path, f.KeyNode.Line, "%s: %s", strictyaml.Quote(f.Key), notRules)
 	case n.Style == yaml.LiteralStyle && n.Line > m.written && n.Line < len(m.lines):

@@ -16,7 +16,8 @@ import (
 
 // ErrNoDocuments means that a directory has no rule document, for example because a volume is not
 // mounted yet.
-var ErrNoDocuments = errors.New("no *.yaml or *.yml in it, and no *.json with rules; to have no rules, keep a document with a domain and no descriptors")
+var ErrNoDocuments = errors.New("no *.yaml or *.yml files, and no *.json with rules; to run without rules, " +
+	"keep a document with a domain and no descriptors")
 
 var errChanging = errors.New("the files change each time they are read")
 

@@ -49,8 +49,8 @@ func TestRead(t *testing.T) {
 		{"a file may be called anything", []string{"one.conf"}, []string{"one.conf=one"}, ""},
 		{"several paths, in their order", []string{"one.conf", "rules/"}, []string{"one.conf=one", "rules/a.yaml=a", "rules/b.yml=b"}, ""},
 		{"a path that is not there", []string{"rules", "gone.yaml"}, nil, "read rules: stat gone.yaml: no such file"},
-		{"a directory without documents", []string{"empty"}, nil, "read rules: empty: no *.yaml or *.yml in it"},
-		{"more than may be", []string{"large"}, nil, filepath.Join("large", "b.yaml") + ": all documents together have more than 4 MiB"},
+		{"a directory without documents", []string{"empty"}, nil, "read rules: empty: no *.yaml or *.yml files"},
+		{"more than may be", []string{"large"}, nil, filepath.Join("large", "b.yaml") + ": the documents exceed 4 MiB"},
 	} {
 		sources, err := Read(c.paths...)
 		var have []string

@@ -24,7 +24,7 @@ func Watch(ctx context.Context, log *slog.Logger, poll time.Duration, paths ...s
 		err = w.Add(directoryOf(paths[i]))
 	}
 	if err != nil {
-		log.Warn("rule documents cannot be watched, only polled", slog.Any("paths", paths), slog.Any("error", err))
+		log.Warn("cannot watch the rule files; falling back to polling", slog.Any("paths", paths), slog.Any("error", err))
 	}
 	go func() { // until ctx ends
 		defer close(changed)
@@ -45,7 +45,8 @@ func Watch(ctx context.Context, log *slog.Logger, poll time.Duration, paths ...s
 				quiet = time.After(quietTime)
 				continue
 			case err := <-troubles:
-				log.Warn("events of rule documents were lost; the next poll finds the changes", slog.Any("paths", paths), slog.Any("error", err))
+				log.Warn("missed file system events for the rule files; the next poll will pick up the changes",
+					slog.Any("paths", paths), slog.Any("error", err))
 				continue
 			case <-quiet:
 				quiet = nil

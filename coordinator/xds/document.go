@@ -88,7 +88,7 @@ func read(resources []*anypb.Any, with policy) ([]document, error) {
 	for _, r := range resources {
 		var m configv3.RateLimitConfig
 		if err := r.UnmarshalTo(&m); err != nil {
-			return nil, fmt.Errorf("a resource is no RateLimitConfig: %w", err)
+			return nil, fmt.Errorf("a resource is not a RateLimitConfig: %w", err)
 		}
 		doc := document{Domain: m.GetDomain(), Descriptors: convert(m.GetDescriptors(), with)}
 		set = append(set, doc)

@@ -64,7 +64,7 @@ func (p policy) check() error {
 	isWindow := p.algorithm == rules.FixedWindow.String() || p.algorithm == rules.SlidingWindow.String()
 	if isWindow && p.enforcement == rules.EnforcementLocalFirst.String() {
 		return fmt.Errorf("a rate limit with algorithm=%s cannot be local_first; "+
-			"leave out algorithm, or write enforcement=per_region", p.algorithm)
+			"omit algorithm, or set enforcement=per_region", p.algorithm)
 	}
 	for unit := configv3.RateLimitUnit_SECOND; unit <= configv3.RateLimitUnit_YEAR; unit++ {
 		limit := convertLimit(&configv3.RateLimitPolicy{Unit: unit, RequestsPerUnit: 100}, p)

@@ -70,7 +70,7 @@ func TestTheURLSetsTheEnforcement(t *testing.T) {
 func TestAURLWithAnImpossibleEnforcementIsRefused(t *testing.T) {
 	for query, want := range map[string]string{
 		"enforcement=nearby":                             "local_first",
-		"enforcement=local_first&algorithm=fixed_window": "leave out algorithm",
+		"enforcement=local_first&algorithm=fixed_window": "omit algorithm",
 		"enforcement=local_first&on_disconnect=hold":     "remove it",
 	} {
 		if _, err := ParseServer("xds://gateway:18001?" + query); err == nil || !strings.Contains(err.Error(), want) {

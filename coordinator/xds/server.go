@@ -33,11 +33,11 @@ type Server struct {
 // limits.
 func ParseServer(text string) (Server, error) {
 	bad := func(why string) (Server, error) {
-		return Server{}, fmt.Errorf("%q %s; write xds://HOST:PORT, or xds://HOST:PORT?certs=DIR for TLS", text, why)
+		return Server{}, fmt.Errorf("%q %s; use xds://HOST:PORT, or xds://HOST:PORT?certs=DIR for TLS", text, why)
 	}
 	u, err := url.Parse(text)
 	if err != nil || !strings.HasPrefix(text, Scheme) {
-		return bad("is no URL of an xDS server")
+		return bad("is not an xDS server URL")
 	}
 	if host, port, err := net.SplitHostPort(u.Host); err != nil || host == "" || port == "" {
 		return bad("has no host and port")
@@ -60,11 +60,11 @@ func ParseServer(text string) (Server, error) {
 			*s.policy.field(key) = values[0]
 		default:
 			return bad("has the unknown parameter " + key +
-				" (there are certs, server_name, node, algorithm, costs, enforcement, on_disconnect and on_store_failure)")
+				" (valid parameters: certs, server_name, node, algorithm, costs, enforcement, on_disconnect and on_store_failure)")
 		}
 	}
 	if s.Name != "" && s.Certs == "" {
-		return bad("has a server_name, which only TLS checks")
+		return bad("has a server_name, which requires TLS")
 	}
 	if err := s.policy.check(); err != nil {
 		return Server{}, fmt.Errorf("%q: %w", text, err)

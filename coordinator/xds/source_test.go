@@ -164,7 +164,7 @@ func TestServersGoAndComeBack(t *testing.T) {
 	b.Set(DefaultNode, xdstest.Listener("http", xdstest.Route(t, "blog", "user=2")))
 	r.await("", "requests_per_unit: 1", "requests_per_unit: 2")
 	b.Stop()
-	r.await("xds://"+b.Address+": no connection, its last rules stay: ", "requests_per_unit: 1", "requests_per_unit: 2")
+	r.await("xds://"+b.Address+": no connection, keeping its last rules: ", "requests_per_unit: 1", "requests_per_unit: 2")
 	a.Set(DefaultNode, xdstest.Listener("http", xdstest.Route(t, "shop", "user=3")))
 	r.await(b.Address, "requests_per_unit: 3", "requests_per_unit: 2")
 	b.Set(DefaultNode, xdstest.Listener("http", xdstest.Route(t, "blog", "user=4")))
@@ -180,7 +180,8 @@ func TestConflictsAreNamed(t *testing.T) {
 	same := xdstest.Route(t, "same", "user=1")
 	a.Set(DefaultNode, xdstest.Listener("http", same, xdstest.Route(t, "shop", "user=2")))
 	b.Set(DefaultNode, xdstest.Listener("http", same, xdstest.Route(t, "shop", "user=3", "team=4")))
-	have := r.await("different limits for http/shop|user: that of the first server in xds://"+a.Address+",xds://"+b.Address+" counts", "requests_per_unit: 4")
+	have := r.await("different limits for http/shop|user: the first server in xds://"+a.Address+",xds://"+b.Address+
+		" counts", "requests_per_unit: 4")
 	if n := strings.Count(r.problem, "\n"); n > 0 || strings.Contains(have, ": 3") || strings.Count(have, ": 1") != 1 {
 		t.Errorf("have the problem %q and\n%s", r.problem, have)
 	}
@@ -190,13 +191,13 @@ func TestParseServer(t *testing.T) {
 	for _, tt := range []struct{ text, want, err string }{
 		{"xds://eg:18001", "eg:18001 envoy-ratelimit ", ""},
 		{"xds://eg:18001?certs=/certs&node=n", "eg:18001 n /certs", ""},
-		{"xds://eg:18001?server_name=x", "", "which only TLS checks"},
+		{"xds://eg:18001?server_name=x", "", "which requires TLS"},
 		{"xds://eg:18001?on_disconnect=maybe", "", "`on_disconnect` must be one of"},
 		{"xds://eg", "", "has no host and port"},
 		{"xds://eg:18001/x", "", "has more than a host and a port"},
 		{"xds://eg:18001?cert=/x", "", "has the unknown parameter cert"},
 		{"xds://eg:18001?certs=", "", "needs one value for certs"},
-		{"http://eg:18001", "", "is no URL of an xDS server"},
+		{"http://eg:18001", "", "is not an xDS server URL"},
 	} {
 		s, err := ParseServer(tt.text)
 		if tt.err == "" && err != nil || tt.err != "" && (err == nil || !strings.Contains(err.Error(), tt.err)) {

@@ -276,7 +276,7 @@ func TestProblems(t *testing.T) {
 		},
 		{"a burst that repeats", strings.Replace(base, "steady: 1", "burst: {requests: 5, at: 1s, for: 1s}, every: 5s", 1), "`every` repeats flash and points only"},
 		{"fewer wrong denials than none", base + "wrong_denials: -1\n", "`wrong_denials` must be a whole number from 0"},
-		{"shares that wake in a session", base + "wake_after: 15s\n", "f.yaml:5:13: shares that sleep wake after 15s: must be at least twice the ttl of 10s"},
+		{"shares that wake in a session", base + "wake_after: 15s\n", "f.yaml:5:13: sleeping shares wake after 15s: must be at least twice the ttl of 10s"},
 		{
 			"points out of order", strings.Replace(base, "steady: 1", "points: [[2s, 1], [1s, 1]]", 1), "in chronological order",
 		},

@@ -16,8 +16,8 @@ const maxID = 128
 // checkID returns why a text is no id of a top-up or a renewal.
 func checkID(what, id string) error {
 	if id == "" || len(id) > maxID || id != OneLine(id) {
-		return wrongf("a %s needs an id of 1 to %d bytes that print, without space around them, like order-17; "+
-			"with it the %[1]s counts once", what, maxID)
+		return wrongf("a %s needs an id of 1 to %d printable bytes with no surrounding whitespace, like order-17; "+
+			"it makes the %[1]s idempotent", what, maxID)
 	}
 	return nil
 }
@@ -25,7 +25,7 @@ func checkID(what, id string) error {
 // amountOf converts a number of requests. It can have decimals down to one hit of the limit.
 func amountOf(what string, n float64, l *rules.Limit) (quota.Tokens, error) {
 	if !(math.Abs(n) <= float64(quota.MaxWhole)) { // also if it is no number
-		return 0, wrongf("the %s is %v, and may be at most %d", what, n, quota.MaxWhole)
+		return 0, wrongf("the %s is %v, but must be at most %d", what, n, quota.MaxWhole)
 	}
 	exact := n * float64(quota.Token)
 	amount := quota.Tokens(math.Round(exact))
@@ -37,7 +37,7 @@ func amountOf(what string, n float64, l *rules.Limit) (quota.Tokens, error) {
 		return 0, wrongf("the %s is %v, but the budget counts whole requests; decimals need `hits_per_request` in its rule",
 			what, n)
 	}
-	return 0, wrongf("the %s is %v, but the budget counts in steps of %s, by its `hits_per_request`", what, n, hit)
+	return 0, wrongf("the %s is %v, but the budget counts in steps of %s, as set by its `hits_per_request`", what, n, hit)
 }
 
 // TopUpCustomer is that of quoratev1.CustomersServer.
@@ -68,11 +68,11 @@ func topUpOf(req *quoratev1.TopUpCustomerRequest, l *rules.Limit) (quota.Tokens,
 	case l.IsMeter() && (n > 0 || req.GetDecimalAmount() > 0):
 		return 0, errMeter
 	case req.GetDecimalAmount() != 0 && n != 0:
-		return 0, wrongf("give `amount` or `decimal_amount`, not both")
+		return 0, wrongf("specify `amount` or `decimal_amount`, not both")
 	case req.GetDecimalAmount() != 0:
 		return amountOf("amount", req.GetDecimalAmount(), l)
 	case n == 0 || n < -quota.MaxWhole || n > quota.MaxWhole:
-		return 0, wrongf("the amount is %d; give 1 to %d requests, or as many below 0 to take some back", n, quota.MaxWhole)
+		return 0, wrongf("the amount is %d; specify 1 to %d requests, or a negative number to deduct them", n, quota.MaxWhole)
 	}
 	return quota.Tokens(req.GetAmount()) * quota.Token, nil
 }

@@ -48,7 +48,7 @@ func (s *Service) commitRenewal(
 				what += " of the meter " + meter
 				resp.EvictedMeterPeriods = append(resp.EvictedMeterPeriods, &quoratev1.MeterPeriod{Budget: meter, Period: period})
 			}
-			resp.Warnings = append(resp.Warnings, fmt.Sprintf("exports no longer have %s, because a customer keeps only %d "+
+			resp.Warnings = append(resp.Warnings, fmt.Sprintf("exports no longer include %s, because a customer keeps only %d "+
 				"closed periods; invoice it now, unless you have exported it", what, budget.KeptPeriods))
 		}
 	}

@@ -76,15 +76,15 @@ func customerMessage(u budget.Usage, away budget.Absences) *quoratev1.Customer {
 func noEffect(l *rules.Limit, r *budget.Record) string {
 	switch {
 	case l == nil:
-		return "no rule counts this budget; the record is kept for a rule that comes back"
+		return "no rule counts this budget; the record is kept in case the rule is restored"
 	case IsBan(l):
-		return "the rule or a temporary limit allows 0, which no record raises"
+		return "the rule or a temporary limit allows 0, which a record cannot override"
 	case r.Limit != budget.None && l.Prepaid():
-		return "the budget is prepaid, so the own limit does not count"
+		return "the budget is prepaid, so the custom limit has no effect"
 	case r.Limit != budget.None && l.IsMeter():
-		return "the budget is a meter, so the own limit denies nothing"
+		return "the budget is a meter, so the custom limit denies nothing"
 	case r.Anchor != 0 && !l.TakesAnchor():
-		return "the anchor does not count: " + needsAnchorRule
+		return "the anchor has no effect: " + needsAnchorRule
 	}
 	return ""
 }

@@ -13,7 +13,7 @@ import (
 )
 
 // rateHasNoEffect begins the reasons why an own rate does not count.
-const rateHasNoEffect = "the own rate does not count: "
+const rateHasNoEffect = "the custom rate has no effect: "
 
 func isAboutRate(noEffect string) bool { return strings.HasPrefix(noEffect, rateHasNoEffect) }
 
@@ -39,7 +39,7 @@ func showRate(m *quoratev1.Customer, c *ledger.Config, descriptors []string) (wa
 		if _, _, err := c.Rules().Replaced(l.KeyLimit); err != nil {
 			warnings = append(warnings, rateHasNoEffect+strings.TrimPrefix(err.Error(), rules.ErrKeyLimit.Error()+": "))
 		} else if c.Suspends(l) {
-			warnings = append(warnings, rateHasNoEffect+"a temporary limit does while it lasts; quoratectl limits rm ends it")
+			warnings = append(warnings, rateHasNoEffect+"a temporary limit overrides it; remove that with quoratectl limits rm")
 		}
 	}
 	if len(warnings) > 0 && m.GetNoEffect() == "" {

@@ -13,7 +13,7 @@ import (
 // selectorOf returns the selector for the entries of a request.
 func selectorOf(domain string, entries []rules.Entry) (budget.Selector, error) {
 	if len(entries) == 0 || len(entries) > rules.MaxDepth {
-		return budget.Selector{}, wrongf("name 1 to %d keys, like org=acme; this request has %d",
+		return budget.Selector{}, wrongf("specify 1 to %d keys, like org=acme; this request has %d",
 			rules.MaxDepth, len(entries))
 	}
 	return budget.Select(domain, entries), nil

@@ -16,7 +16,7 @@ import (
 )
 
 // ErrNotKept means that no budget of a domain keeps the periods that a request asks for.
-var ErrNotKept = errors.New("the period is not kept any more")
+var ErrNotKept = errors.New("the period is no longer retained")
 
 // maxWarnings bounds those of a page: a domain can have thousands of budgets.
 const maxWarnings = 20
@@ -65,7 +65,7 @@ func parsePeriods(text string) (*periods, error) {
 			return p, nil
 		}
 	}
-	return nil, wrongf("the period %.40q is none of current, previous, all, a date like 2026-01-17, "+
+	return nil, wrongf("the period %.40q is invalid; use current, previous, all, a date like 2026-01-17, "+
 		"or a month like 2026-01", text)
 }
 
@@ -101,7 +101,7 @@ func (p *periods) test(l *rules.Limit) (chosen func(rules.Window) bool, from quo
 	zone, err := zoneOf(l)
 	if err != nil {
 		zone = time.UTC
-		p.warn("dates are taken in UTC: %v", err)
+		p.warn("dates are interpreted in UTC: %v", err)
 	}
 	day := func(months, days int) quota.Micros {
 		at := time.Date(p.date.Year(), p.date.Month()+time.Month(months), p.date.Day()+days, 0, 0, 0, 0, zone)
@@ -168,7 +168,7 @@ func (p *periods) of(u budget.Usage) (all []chosenPeriod) {
 		chosen, _ = p.test(u.Counted)
 		mayHaveDropped := len(closed) == budget.KeptPeriods && u.Counted != nil
 		if mayHaveDropped && p.reachesBefore(u.Counted, closed[0].Start) {
-			p.warn("some customers' periods of %s are not kept any more: each keeps the last %d", p.text, budget.KeptPeriods)
+			p.warn("some customers' periods for %s are no longer retained: each keeps the last %d", p.text, budget.KeptPeriods)
 		}
 	}
 	for _, c := range closed {

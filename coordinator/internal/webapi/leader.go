@@ -50,7 +50,8 @@ func (l *Leader) Invoke(ctx context.Context, method string, req, resp any, opts 
 		}
 		select {
 		case <-ctx.Done():
-			return status.Errorf(codes.Unavailable, "no leader has answered, so a change may be made or not; send the call again: %s", status.Convert(err).Message())
+			return status.Errorf(codes.Unavailable, "no leader responded, "+
+				"so a change may or may not have been applied; retry the call: %s", status.Convert(err).Message())
 		case <-time.After(retryAfter):
 		}
 	}
@@ -70,7 +71,7 @@ func (l *Leader) try(ctx context.Context, method string, req, resp any, opts []g
 func (l *Leader) connect() (conn *grpc.ClientConn, err error) {
 	address := l.address()
 	if address == "" {
-		return nil, status.Error(codes.Unavailable, "this node knows no leader")
+		return nil, status.Error(codes.Unavailable, "this node does not know the leader")
 	}
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -91,7 +92,7 @@ func (l *Leader) connect() (conn *grpc.ClientConn, err error) {
 
 // NewStream implements grpc.ClientConnInterface.
 func (*Leader) NewStream(context.Context, *grpc.StreamDesc, string, ...grpc.CallOption) (grpc.ClientStream, error) {
-	return nil, status.Error(codes.Unimplemented, "the HTTP API has no streams")
+	return nil, status.Error(codes.Unimplemented, "the HTTP API does not support streaming")
 }
 
 // Close closes the connection.

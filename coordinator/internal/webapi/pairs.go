@@ -17,7 +17,7 @@ func expandPairs(u *url.URL) error {
 	}
 	query, err := url.ParseQuery(u.RawQuery)
 	if err != nil {
-		return status.Errorf(codes.InvalidArgument, "the query cannot be read: %v", err)
+		return status.Errorf(codes.InvalidArgument, "invalid query string: %v", err)
 	}
 	fields := request.ProtoReflect().Descriptor().Fields()
 	for i := range fields.Len() {
@@ -28,7 +28,7 @@ func expandPairs(u *url.URL) error {
 		for _, pair := range query[field] {
 			name, value, ok := strings.Cut(pair, "=")
 			if !ok || name == "" {
-				return status.Errorf(codes.InvalidArgument, "%s has %.100q: write NAME=VALUE", field, pair)
+				return status.Errorf(codes.InvalidArgument, "%s: invalid value %.100q; use NAME=VALUE", field, pair)
 			}
 			query.Add(field+"["+name+"]", value)
 		}

@@ -39,7 +39,8 @@ func checkQuery(u *url.URL) error {
 				known[i] += "[NAME]"
 			}
 		}
-		return status.Errorf(codes.InvalidArgument, "unknown parameter %.100q; known here: %s", name, strings.Join(known, ", "))
+		return status.Errorf(codes.InvalidArgument, "unknown parameter %.100q; valid parameters: %s", name,
+			strings.Join(known, ", "))
 	}
 	return nil
 }

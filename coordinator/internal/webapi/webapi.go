@@ -90,24 +90,28 @@ func Forbid(w http.ResponseWriter, r *http.Request, why error) {
 func (h *handler) admit(r *http.Request) error {
 	if h.trustDomain != "" {
 		if r.TLS == nil {
-			return status.Error(codes.Unauthenticated, "this needs TLS")
+			return status.Error(codes.Unauthenticated, "TLS is required")
 		}
 		if _, err := identity.Peer(*r.TLS, h.trustDomain); err != nil {
-			return status.Errorf(codes.PermissionDenied, "%v. `quoratectl certs issue billing/NAME` makes a certificate", err)
+			return status.Errorf(codes.PermissionDenied,
+				"%v. Create a certificate with `quoratectl certs issue billing/NAME`", err)
 		}
 	} else if !IsLoopback(hostOf(r)) {
-		return status.Errorf(codes.PermissionDenied, "without TLS the API answers only at localhost, not at %.100q", r.Host)
+		return status.Errorf(codes.PermissionDenied, "without TLS, the API is served only at localhost, not at %.100q",
+			r.Host)
 	}
 	kind, _, _ := mime.ParseMediaType(r.Header.Get("Content-Type"))
 	switch {
 	case r.Method != http.MethodPost:
 		return cmp.Or(checkQuery(r.URL), expandPairs(r.URL))
 	case kind != "application/json":
-		return withStatus(http.StatusUnsupportedMediaType, "send a JSON body, with the header field `Content-Type: application/json`")
+		return withStatus(http.StatusUnsupportedMediaType,
+			"send a JSON body with the header `Content-Type: application/json`")
 	case r.URL.RawQuery != "":
-		return status.Error(codes.InvalidArgument, "a POST has no query: put all fields into its JSON body")
+		return status.Error(codes.InvalidArgument, "a POST must not have a query string; put all fields in the JSON body")
 	case r.ContentLength > maxBody:
-		return withStatus(http.StatusRequestEntityTooLarge, fmt.Sprintf("the body has %d bytes, and may have %d: send it in parts", r.ContentLength, maxBody))
+		return withStatus(http.StatusRequestEntityTooLarge,
+			fmt.Sprintf("the body has %d bytes, but the maximum is %d; split the request", r.ContentLength, maxBody))
 	}
 	return nil
 }
@@ -117,7 +121,8 @@ func withStatus(code int, text string) error {
 }
 
 func noRoute(ctx context.Context, mux *runtime.ServeMux, m runtime.Marshaler, w http.ResponseWriter, r *http.Request, code int) {
-	runtime.HTTPError(ctx, mux, m, w, r, withStatus(code, fmt.Sprintf("there is no %.10s %.100q: /openapi.json has the routes", r.Method, r.URL.Path)))
+	runtime.HTTPError(ctx, mux, m, w, r,
+		withStatus(code, fmt.Sprintf("no route for %.10s %.100q; /openapi.json has the routes", r.Method, r.URL.Path)))
 }
 
 func hostOf(r *http.Request) string {

@@ -37,13 +37,14 @@ type Endpoint struct {
 // NewEndpoint checks the address and the secrets, which are separated by white space. Each signs every event, so that a receiver can
 // change from one to the next. No error shows them, or the address: it can have a token.
 func NewEndpoint(address, secrets string) (*Endpoint, error) {
-	const generate = "`echo whsec_$(openssl rand -base64 32)` makes one"
+	const generate = "generate one with `echo whsec_$(openssl rand -base64 32)`"
 	u, err := url.Parse(address)
 	switch {
 	case err != nil || u.Host == "" || u.Scheme != "http" && u.Scheme != "https":
-		return nil, errors.New("webhook-url: give an address like https://billing.example.com/quorate")
+		return nil, errors.New("webhook-url: specify a URL like https://billing.example.com/quorate")
 	case strings.TrimSpace(secrets) == "":
-		return nil, errors.New("webhook-secret: missing, give the secret with which the receiver verifies events; " + generate)
+		return nil, errors.New("webhook-secret: missing, specify the secret that the receiver uses to verify events; " +
+			generate)
 	}
 	transport := http.DefaultTransport.(*http.Transport).Clone()
 	transport.MaxIdleConnsPerHost = atOnce
@@ -54,7 +55,8 @@ func NewEndpoint(address, secrets string) (*Endpoint, error) {
 	for secret := range strings.FieldsSeq(secrets) {
 		key, err := base64.StdEncoding.DecodeString(strings.TrimPrefix(secret, "whsec_"))
 		if err != nil || len(key) < leastSecret {
-			return nil, fmt.Errorf("webhook-secret: must be whsec_ and at least %d bytes in base64; %s", leastSecret, generate)
+			return nil, fmt.Errorf("webhook-secret: must be whsec_ followed by at least %d bytes in base64; %s", leastSecret,
+				generate)
 		}
 		signer, _ := standard.NewWebhookRaw(key) // which fails only for an empty key
 		e.signers = append(e.signers, signer)

@@ -20,9 +20,9 @@ type Refusal struct {
 }
 
 func (r *Refusal) Error() string {
-	text := strings.TrimSpace(fmt.Sprintf("the receiver has answered %d %s", r.Status, http.StatusText(r.Status)))
+	text := strings.TrimSpace(fmt.Sprintf("the receiver returned %d %s", r.Status, http.StatusText(r.Status)))
 	if r.RetryAfter > 0 {
-		text += fmt.Sprintf(", and asks for a pause of %v", r.RetryAfter.Round(time.Second))
+		text += fmt.Sprintf(", and asked to retry after %v", r.RetryAfter.Round(time.Second))
 	}
 	return text
 }

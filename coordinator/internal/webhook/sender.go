@@ -56,7 +56,7 @@ func CheckTypes(names []string) error {
 	all := budget.EventTypes()
 	for _, name := range names {
 		if !slices.Contains(all, name) {
-			return fmt.Errorf("webhook-events: %q is none of %s", name, strings.Join(all, ", "))
+			return fmt.Errorf("webhook-events: %q is not one of %s", name, strings.Join(all, ", "))
 		}
 	}
 	return nil

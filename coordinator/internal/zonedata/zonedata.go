@@ -48,7 +48,7 @@ func describe(path string) (string, error) {
 		}
 		defer archive.Close()
 		if slices.ContainsFunc(archive.File, func(f *zip.File) bool { return f.Method != zip.Store }) {
-			return "", fmt.Errorf("%s is compressed; make it with zip -0", path)
+			return "", fmt.Errorf("%s is compressed; create it with zip -0", path)
 		}
 		files = archive
 	}

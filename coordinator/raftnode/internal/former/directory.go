@@ -97,7 +97,8 @@ func (p pending) complete(dir string, store *raftboltdb.BoltStore, log *slog.Log
 	if err := os.Remove(filepath.Join(dir, pendingFile)); err != nil {
 		return err
 	}
-	log.Warn("this data directory is from "+Release+": its rules and regions are imported once all nodes run this release, and leases begin anew",
+	log.Warn("this data directory is from "+Release+
+		": its rules and regions are imported once all nodes run this release, and leases are reset",
 		slog.String("cluster", p.Cluster), slog.Uint64("last_entry", p.Index), slog.String("old_files", filepath.Join(dir, p.Folder)))
 	return flush(dir)
 }

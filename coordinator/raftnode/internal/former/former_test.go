@@ -85,7 +85,7 @@ func TestRulesAndRegionsAreImportedOnce(t *testing.T) {
 			b.Cluster != found.Cluster || !maps.Equal(b.Regions, map[string]int64{"ap": tt.ap, "eu": 2, "idle": 0, "us": 1}) {
 			t.Errorf("%s: have %+v", tt.sample, b)
 		}
-		if !strings.Contains(log, "leases begin anew") {
+		if !strings.Contains(log, "leases are reset") {
 			t.Errorf("%s: have the log %q", tt.sample, log)
 		}
 		if again, log := start(t, dir); again.Position != found.Position || log != "" {

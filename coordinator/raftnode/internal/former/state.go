@@ -31,7 +31,7 @@ const (
 	recordEnd    = 6
 )
 
-var errFormat = errors.New("271c4cd does not write this")
+var errFormat = errors.New("not written by 271c4cd")
 
 // state is as much of that release's ledger as decides which edits of rules and regions it has accepted.
 type state struct {
@@ -83,7 +83,7 @@ func (s *state) restore(data []byte) (err error) {
 		default: // accounts and marks are not imported
 		}
 	}
-	return errors.Join(errors.New("it has no end"), err)
+	return errors.Join(errors.New("it is truncated"), err)
 }
 
 // apply reads a log entry: format 1, term 2, operations 4.

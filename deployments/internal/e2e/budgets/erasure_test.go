@@ -69,7 +69,7 @@ func TestErasure(t *testing.T) {
 	}
 	awayProcess.Kill(t)
 	c.refusesToErase(t, "would erase: accounts")
-	c.refusesToErase(t, "at most 2 may", "--yes", "--max-accounts", "2")
+	c.refusesToErase(t, "the maximum is 2", "--yes", "--max-accounts", "2")
 	answer := c.eraseByHTTP(t)
 	if want := "records 1, closed 1, events 2, limits 2, blocks 1, balance 70, pending [us]"; answer != want {
 		t.Errorf("the erasure has %s, want %s", answer, want)

@@ -80,7 +80,7 @@ func overridesAndUpgrade(f firm) {
 
 func boughtRate(f firm) {
 	f.denies("plan=pro&org=acme", 3000)
-	f.refuses(f.args("customers set org=acme --rate 5000/hour"), "give all its keys")
+	f.refuses(f.args("customers set org=acme --rate 5000/hour"), "specify all its keys")
 	f.refuses(f.args("customers set plan=pro org=acme --rate 5000/minute"), "use the period of 100 per hour")
 	f.run("customers set plan=pro org=acme --rate 5000/hour --if-version 0", "rate 5000/hour with plan=pro", "version 1")
 	f.run("customers set plan=pro org=acme --rate 5000/hour --if-version 0", "is already up to date")
