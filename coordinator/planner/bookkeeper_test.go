@@ -13,14 +13,15 @@ import (
 
 func TestPostingsOfTheLongestKeysFitTheLog(t *testing.T) {
 	longest := strings.Repeat("k", quoratev1.MaxKeyBytes)
-	tick, bk := budget.Posting{Now: 1}, budget.Booking{}
+	tick := budget.Posting{Now: 1}
+	bk := budget.Booking{}
 	for i := range 300 {
 		tick.Close = append(tick.Close, quota.Key(longest))
 		bk.Wishes.Exceptions = append(bk.Wishes.Exceptions, budget.Allowance{Name: longest, Tokens: quota.Tokens(i)})
 	}
 	trim(&bk)
 	closed := 0
-	for i, p := range append(inParts(tick), budget.Posting{Bookings: []budget.Booking{bk}}) {
+	for i, p := range append(splitPosting(tick), budget.Posting{Bookings: []budget.Booking{bk}}) {
 		closed += len(p.Close)
 		if _, err := fsm.Encode(ledger.Batch{Ops: []ledger.Op{ledger.Post{Posting: p}}}); err != nil {
 			t.Errorf("posting %d: %v", i, err)

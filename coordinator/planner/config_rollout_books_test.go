@@ -41,7 +41,7 @@ func TestWithManyAccountsAnOfferWaitsForTheAllowancesOfANewBudget(t *testing.T) 
 		text := "{domain: api, descriptors: [{key: user, rate_limit: {unit: day, requests_per_unit: 1000}}" + more + "]}"
 		return []quota.Source{{Name: "api.yaml", Text: text}}
 	}
-	for _, books := range []bool{true, false} {
+	for _, reportsUsage := range []bool{true, false} {
 		d := newDesk(t, rulesWith(""), "eu")
 		post := budget.Posting{Now: 1}
 		for n := range 21_000 {
@@ -54,13 +54,13 @@ func TestWithManyAccountsAnOfferWaitsForTheAllowancesOfANewBudget(t *testing.T) 
 		seconds := 0
 		for ; d.l.Region("eu").Offered == offered && seconds < 100; seconds++ {
 			d.sync("eu", func(r *quota.SyncRequest) { r.Config = offered })
-			if books && seconds >= 5 {
+			if reportsUsage && seconds >= 5 {
 				bookAllLines(d, keeper, uint64(seconds))
 			}
 			d.wait(time.Second)
 		}
-		if want := map[bool]int{true: 7, false: 61}[books]; seconds != want {
-			t.Errorf("the region books: %v; it is offered the rules after %d s, want %d", books, seconds, want)
+		if want := map[bool]int{true: 7, false: 61}[reportsUsage]; seconds != want {
+			t.Errorf("the region books: %v; it is offered the rules after %d s, want %d", reportsUsage, seconds, want)
 		}
 	}
 }

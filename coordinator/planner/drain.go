@@ -7,10 +7,10 @@ import (
 	"github.com/quorate/quorate/coordinator/quota"
 )
 
-// A drained region is about to stop, and its unspent tokens would be lost then. It still gets leases for the requests
-// that reach it, but it is idle after restAge, and returns all tokens of the key.
+// A drained region is about to stop, which would lose its unspent tokens. It still gets leases for requests that reach
+// it, but becomes idle after restAge and then returns all of the key's tokens.
 
-// hasWeight reports whether a region has a weight in the newest share table, so that it is not drained.
+// hasWeight reports whether a region has a positive weight in the latest share table, that is, it is not drained.
 func hasWeight(l *ledger.Ledger, region string) bool {
 	return slices.ContainsFunc(l.Current().Shares, func(s quota.Share) bool { return s.Region == region && s.Weight > 0 })
 }
@@ -29,7 +29,7 @@ func (div *division) drainDue() quota.Micros {
 	return due
 }
 
-// Unspent returns of how many keys a region's leases may have unspent tokens, by the ID of their rule.
+// Unspent counts, by rule ID, the keys for which a region's leases may hold unspent tokens.
 func (t *Term) Unspent(l *ledger.Ledger, region string) map[string]int64 {
 	keys := map[string]int64{}
 	l.Accounts(func(a *ledger.Account) bool {
@@ -42,7 +42,7 @@ func (t *Term) Unspent(l *ledger.Ledger, region string) map[string]int64 {
 	return keys
 }
 
-// mayAdmit reports whether a lease lets its region admit anything. That of a sliding window also has the slots in use,
+// mayAdmit reports whether a lease lets its region admit anything. A sliding window lease also covers the slots in use,
 // which cannot be recalled. d may be nil.
 func (p *position) mayAdmit(d *demand) bool {
 	if !p.canSleep && d != nil && d.bucket.confirmedEpoch == p.holding.Epoch {

@@ -2,7 +2,7 @@ package planner
 
 import "github.com/quorate/quorate/coordinator/quota"
 
-// levelGuess is how many tokens the planner thinks a region's bucket has. Reports are rare and can be late, so the guess
+// levelGuess estimates the number of tokens in a region's bucket. Reports are infrequent and can be late, so the guess
 // is a report, corrected by the assignments that the region has confirmed since:
 //
 //	a report says 100 of 450                   level 100                counted 100
@@ -10,22 +10,23 @@ import "github.com/quorate/quorate/coordinator/quota"
 //	a lease of 10 makes it return tokens       credited 10, exact       counted 10
 //	a report by that lease says 7              level 7, credited 0      counted 7
 type levelGuess struct {
-	said quota.Tokens // the level in the last report, believed or not
+	lastReported quota.Tokens // the level in the last report, even if it was ignored
 
-	// The last report that was believed: the bucket had level of burst, by the lease of epoch (0 for the share).
+	// The last accepted report: the bucket's level and burst under the lease with this epoch (0 for the standing
+	// share).
 	level, burst quota.Tokens
 	epoch        quota.Epoch
-	at           quota.Micros // when level was true, 0 before the first report
+	at           quota.Micros // when level was valid; 0 before the first report
 
-	credited quota.Tokens // tokens that came with assignments after epoch; 0 when a report of another epoch is believed
-	exact    bool         // one of these left the bucket full: credited is all that it has, and level does not count
-	doubtful bool         // the bucket may hold more than counted says, see demand.unknown
+	credited quota.Tokens // credit from assignments after epoch; reset when epoch changes
+	exact    bool         // one of those filled the bucket, so credited replaces level
+	doubtful bool         // counted may be an underestimate; see demand.unknown
 
-	confirmedAt    quota.Micros // when the region last confirmed an assignment; older reports may be from before it
+	confirmedAt    quota.Micros // time of the last confirmation, which late reports may predate
 	confirmedEpoch quota.Epoch
 }
 
-// counted returns the tokens of the last report, and what assignments have changed since.
+// counted returns the last reported level, adjusted for later assignments.
 func (g *levelGuess) counted() quota.Tokens {
 	if g.exact {
 		return g.credited
@@ -33,57 +34,68 @@ func (g *levelGuess) counted() quota.Tokens {
 	return g.level + g.credited
 }
 
-// observeRequests believes only reports with requests. Others repeat the level that their agent saw last.
+// observeRequests accepts only reports that contain requests. Other reports repeat the agent's last known level.
 func (g *levelGuess) observeRequests(now quota.Micros, u quota.Usage, assigned quota.Epoch) {
 	g.observe(now, u, assigned, hasRequests(u))
 }
 
-// observeChanges also believes a report without requests if it has another level: tokens were given back.
+// observeChanges also accepts a report without requests if the level has changed, which indicates a refund.
 func (g *levelGuess) observeChanges(now quota.Micros, u quota.Usage, assigned quota.Epoch) {
-	if g.observe(now, u, assigned, hasRequests(u) || u.Level != g.said) {
+	if g.observe(now, u, assigned, hasRequests(u) || u.Level != g.lastReported) {
 		g.at = now
 	}
 }
 
 func hasRequests(u quota.Usage) bool { return u.Admitted > 0 || u.Denied > 0 || u.Largest > 0 }
 
-// observe believes the first report, and each one with news, unless it is from before the lease that another agent has
-// seen. assigned is the epoch of the region's newest lease, confirmed or not, and 0 without one.
-func (g *levelGuess) observe(now quota.Micros, u quota.Usage, assigned quota.Epoch, news bool) (believed bool) {
-	onShare := u.Epoch == 0 && assigned == 0 // the epoch is 0 before a lease, and again after its end
+// observe accepts the first report and any informative one, unless it predates a lease that another agent has reported.
+// assigned is the epoch of the region's latest lease, confirmed or not, or 0 if it has none.
+func (g *levelGuess) observe(now quota.Micros, u quota.Usage, assigned quota.Epoch, informative bool) (accepted bool) {
+	onShare := u.Epoch == 0 && assigned == 0 // the epoch is 0 whenever there is no lease
 	outdated := !onShare && u.Epoch < g.epoch && now-g.confirmedAt < routeAge
-	g.said = u.Level
-	if g.at > 0 && (!news || outdated) {
+	g.lastReported = u.Level
+	if g.at > 0 && (!informative || outdated) {
 		return false
 	}
 	switch {
 	case u.Epoch == assigned:
-		g.doubtful = onShare && u.Burst == 0 // an agent without its store has seen no bucket
+		g.doubtful = onShare && u.Burst == 0 // an agent that cannot reach its store has not seen the bucket
 	case u.Epoch < g.epoch, u.Epoch > g.epoch && u.Epoch < g.confirmedEpoch && g.credited > 0:
-		g.doubtful = true // the report is of an older lease, and lacks the tokens that newer ones have brought
+		g.doubtful = true // the report predates the credit from newer leases
 	}
-	if g.level, g.burst = u.Level, u.Burst; u.Epoch != g.epoch || onShare {
-		g.epoch, g.credited, g.exact = u.Epoch, 0, false
+	g.level = u.Level
+	g.burst = u.Burst
+	if u.Epoch != g.epoch || onShare {
+		g.epoch = u.Epoch
+		g.credited = 0
+		g.exact = false
 	}
 	return true
 }
 
-// credit adds the tokens of the assignment in flight, which the region has answered, because its next report may come
-// much later. A region returns the tokens that no longer fit into its bucket. So if it has returned any, the bucket is full.
+// credit applies an acknowledged assignment to the estimate, because the next report may come much later. A region
+// surrenders only tokens that no longer fit, so if it surrendered any, its bucket is full.
 func (g *levelGuess) credit(p *position, answer quota.Applied, unknown bool) {
-	switch f, room := p.holding.Flight, p.arriving().Burst; {
+	f := p.holding.Flight
+	room := p.arriving().Burst
+	switch {
 	case answer.Surrendered > 0:
-		g.credited, g.exact, g.doubtful = f.Lease.Burst, true, false
+		g.credited = f.Lease.Burst
+		g.exact = true
+		g.doubtful = false
 	case unknown, g.counted()+f.Credit > room:
-		// The bucket was full at most, and now holds no more than its new burst. Keep this number, or the same tokens are recalled again.
-		g.credited, g.exact, g.doubtful = min(max(g.counted(), p.lease().Burst)+f.Credit, room), true, false
+		// The bucket was at most full, and is now capped at its new burst. Record that, or the same tokens would be
+		// recalled again.
+		g.credited = min(max(g.counted(), p.lease().Burst)+f.Credit, room)
+		g.exact = true
+		g.doubtful = false
 	default:
 		g.credited += f.Credit
 	}
 }
 
-// advance adds what the bucket has gained by its lease since the last report, before the lease changes. Only then: a level
-// that followed the rate between reports would change every plan a little, and multiply the assignments.
+// advance applies the refill since the last report. It is called only before a lease changes: a continuously refilled
+// estimate would perturb every plan and multiply the number of assignments.
 func (g *levelGuess) advance(now quota.Micros, lease quota.Capacity) {
 	g.level = refillByLease(lease, g.level, now-g.at)
 	if g.exact {
@@ -92,7 +104,7 @@ func (g *levelGuess) advance(now quota.Micros, lease quota.Capacity) {
 	g.at = now
 }
 
-// refill returns the level that a bucket has after some time without requests.
+// refill returns a bucket's level after it has been idle for elapsed.
 type refill func(lease quota.Capacity, level quota.Tokens, elapsed quota.Micros) quota.Tokens
 
 func refillByLease(lease quota.Capacity, level quota.Tokens, elapsed quota.Micros) quota.Tokens {
@@ -100,44 +112,47 @@ func refillByLease(lease quota.Capacity, level quota.Tokens, elapsed quota.Micro
 	return level
 }
 
-// unknown reports whether the bucket has to count as full, because its level is in doubt and no report is to be expected:
-// the region has paused, or has not reported to a new leader. A recall corrects a guess that is too high. A guess that is too low stays,
-// and no other region gets the tokens.
+// unknown reports whether the bucket must be assumed full, because its level is uncertain and no report is expected:
+// the region has paused, or has not reported to a new leader. Overestimating is safer, because a recall corrects it. An
+// underestimate would persist, and keep the tokens from other regions.
 func (d *demand) unknown(now quota.Micros) bool {
 	return d.bucket.doubtful && (d.reportedAt == 0 || now-d.lastRequest >= pauseAge)
 }
 
-// tokenCount is how many tokens a region has by the guess. A debt counts as 0.
+// tokenCount is the estimated number of tokens in a region. Debt counts as 0.
 type tokenCount struct {
-	has      int64        // as they will be when the assignment in flight is confirmed
-	exact    quota.Tokens // the same with a part of the next one
-	reported int64        // as they are now
+	has      int64        // whole tokens once the assignment in flight is confirmed
+	exact    quota.Tokens // like has, but not rounded
+	reported int64        // whole tokens now
 }
 
 // returning returns how many tokens the region is about to give back.
 func (c tokenCount) returning() int64 { return max(0, c.reported-c.has) }
 
-// countTokens counts the tokens of a region: those last reported, and those that it got since. d is nil without a report.
+// countTokens estimates a region's tokens from its last report and later credit. d is nil if it has not reported.
 func countTokens(now quota.Micros, p *position, d *demand, refill refill) tokenCount {
-	lease, arrived := p.lease(), false
+	lease := p.lease()
+	arrived := false
 	level := lease.Burst // without a report, assume a full bucket
 	if d != nil {
 		g := &d.bucket
-		// A lease that has ended has no epoch any more, but what came with its end counts.
+		// A released lease has no epoch, but the credit from its release still counts.
 		if g.epoch < max(p.holding.Epoch, g.confirmedEpoch) {
 			level = g.counted()
 		} else {
-			level, arrived = g.level, p.inFlight() // the report is by the assignment in flight, if there is one
+			level = g.level
+			arrived = p.inFlight() // the report already reflects any assignment in flight
 		}
 		if !arrived {
-			if level = refill(lease, level, now-g.at); d.unknown(now) {
+			level = refill(lease, level, now-g.at)
+			if d.unknown(now) {
 				level = max(level, lease.Burst)
 			}
 		}
 	}
-	then := level
+	projected := level
 	if p.inFlight() && !arrived {
-		then = min(level+p.holding.Flight.Credit, p.arriving().Burst)
+		projected = min(level+p.holding.Flight.Credit, p.arriving().Burst)
 	}
-	return tokenCount{has: max(0, then.Floor()), exact: max(0, then), reported: max(0, level.Floor())}
+	return tokenCount{has: max(0, projected.Floor()), exact: max(0, projected), reported: max(0, level.Floor())}
 }

@@ -27,7 +27,7 @@ var (
 	}
 )
 
-// wantPlanned reports so many new keys of a rule, and checks how many of them the planner takes.
+// wantPlanned reports usage for a number of new keys under rule, and checks how many the planner admits.
 func (d *desk) wantPlanned(reason, rule string, u quota.Usage, keys, want int) {
 	d.t.Helper()
 	var all []quota.Usage
@@ -44,7 +44,7 @@ func (d *desk) wantPlanned(reason, rule string, u quota.Usage, keys, want int) {
 
 func TestAFloodOfFirstRequestsGetsFewLeases(t *testing.T) {
 	d := newLoginDesk(t)
-	d.wantPlanned("the flood begins", "login", firstLogin, 2000, 1+keysAtOnce)
+	d.wantPlanned("the flood begins", "login", firstLogin, 2000, 1+newKeyBurst)
 	d.now += quota.Second
 	d.wantPlanned("a second later", "login", firstLogin, 2000, 50)
 	d.wantPlanned("requests that wait", "login", secondLogin, 500, 500)
@@ -67,7 +67,7 @@ func TestAFloodOfWaitingKeysIsPacedWhileAssignmentsPileUp(t *testing.T) {
 	confirmAfter(quota.Second / 4)
 	d.wantPlanned("a far region is not congested", "login", secondLogin, 500, 500)
 	confirmAfter(quota.Second)
-	d.wantPlanned("a slow one is", "login", secondLogin, 500, keysAtOnce)
+	d.wantPlanned("a slow one is", "login", secondLogin, 500, newKeyBurst)
 	d.now += quota.Second
 	d.wantPlanned("a second later", "login", secondLogin, 500, 100)
 	d.wantPlanned("another rule", "user", secondLogin, 10, 10)

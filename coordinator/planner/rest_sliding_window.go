@@ -2,13 +2,13 @@ package planner
 
 import "github.com/quorate/quorate/coordinator/quota"
 
-// All slots of a lost region count as used for a whole window, also the free ones. So a sliding window keeps slots in
-// the pool even while requests come, as long as the regions need few of them.
+// When a region fails, all of its slots count as used for a whole window, including the free ones. A sliding window
+// therefore keeps slots in the pool even under traffic, as long as the regions need few of them.
 
-// looksPerWindow is how often in a window a region at rest is asked which of its slots have become free.
-const looksPerWindow = 8
+// pollsPerWindow is how many times per window a region at rest is polled for freed slots.
+const pollsPerWindow = 8
 
-// limitSlots lowers the goals to what the regions may keep. left is what all regions in reach can have.
+// limitSlots caps the goals at what each region may keep. left is the total available to reachable regions.
 func (p *slotPlan) limitSlots(left int64) {
 	if !p.hasPeers() {
 		return
@@ -22,18 +22,18 @@ func (p *slotPlan) limitSlots(left int64) {
 		need := p.neededSlots(s)
 		switch {
 		case s.isEvacuated():
-			s.most = 0
+			s.maxKept = 0
 		case p.atRest:
-			s.most = max(need+surplus/2, s.inUse+s.leastAtRest(need+surplus-s.inUse))
-		default: // half of a small surplus would not carry the region's clients elsewhere
-			s.most = need + max(surplus/2, need)
+			s.maxKept = max(need+surplus/2, s.inUse+s.minAtRest(need+surplus-s.inUse))
+		default: // half of a small surplus would be too little for clients that fail over
+			s.maxKept = need + max(surplus/2, need)
 		}
-		s.fair[burst] = min(s.fair[burst], s.most)
-		s.goal[burst] = min(s.goal[burst], s.most)
+		s.fair[burst] = min(s.fair[burst], s.maxKept)
+		s.goal[burst] = min(s.goal[burst], s.maxKept)
 	}
 }
 
-// neededSlots returns the slots of a region that are no surplus.
+// neededSlots returns the number of a region's slots that are not surplus.
 func (p *slotPlan) neededSlots(s *slots) int64 {
 	need := max(s.inUse, s.floor()[burst])
 	if p.atRest {
@@ -42,27 +42,27 @@ func (p *slotPlan) neededSlots(s *slots) int64 {
 	return max(need, s.fair[burst])
 }
 
-// hoards reports whether a region has so many slots more than it may keep that they are worth a recall.
-func (p *slotPlan) hoards(s *slots) bool {
+// hasExcess reports whether a region exceeds its cap by enough slots to justify a recall.
+func (p *slotPlan) hasExcess(s *slots) bool {
 	if p.atRest || s.isEvacuated() {
-		return s.slotLimit > s.most
+		return s.slotLimit > s.maxKept
 	}
-	return s.slotLimit-s.most >= tenth(p.scale.burst)
+	return s.slotLimit-s.maxKept >= tenth(p.scale.burst)
 }
 
-// watchSlots looks after a lease that becomes a hoard if its slots become free, or if requests slow down. No report
-// asks for a plan then.
+// watchSlots schedules a check of a lease that becomes excessive if its slots free up or traffic slows. No report would
+// trigger planning in those cases.
 func (p *slotPlan) watchSlots(s *slots) {
 	if !p.hasPeers() || s.demand == nil || s.slotLimit <= withHalfOfRest(s.floor()[burst], p.scale.burst) {
 		return
 	}
 	if !p.atRest {
-		p.lookAgainIn(restAge)
+		p.replanWithin(restAge)
 		return
 	}
-	every := max(quota.Second, p.limit.Window/looksPerWindow)
-	if s.freed && s.unchangedFor >= every {
+	interval := max(quota.Second, p.limit.Window/pollsPerWindow)
+	if s.freed && s.unchangedFor >= interval {
 		p.assignSlots(s, s.slotLimit) // the confirmation says how many are in use
 	}
-	p.lookAgainIn(every)
+	p.replanWithin(interval)
 }

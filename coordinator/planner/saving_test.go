@@ -41,7 +41,8 @@ func TestARegionSavesUntilItsRequestHasPassed(t *testing.T) {
 }
 
 func TestARegionSavesForOneTokenOnlyOfASlowLimit(t *testing.T) {
-	fast, slow := scale{perSecond: 1}, scale{perSecond: 0.01}
+	fast := scale{perSecond: 1}
+	slow := scale{perSecond: 0.01}
 	if fast.isWorthSaving(quota.Token) {
 		t.Error("a region saves for a token that comes in a second")
 	}

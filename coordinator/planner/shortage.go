@@ -6,20 +6,21 @@ import (
 	"github.com/quorate/quorate/coordinator/quota"
 )
 
-// urgency says how much regions lack beyond what the pool has and will soon get back, and so which excess of others is recalled.
+// urgency grades the demand that the pool cannot cover, even after pending recalls. It determines how small an excess
+// is recalled from other regions.
 type urgency uint8
 
 const (
-	recallNothing  urgency = iota // they lack nothing
-	recallBand                    // something: a dead band is worth an assignment
-	recallHalfBand                // clearly
-	recallAll                     // any excess, however small
+	recallNothing  urgency = iota // no shortage
+	recallBand                    // slight shortage: recall an excess of a dead band
+	recallHalfBand                // clear shortage: recall an excess of half a dead band
+	recallAll                     // recall any excess
 )
 
-// shortage has the urgency for rate and burst.
+// shortage holds the urgency for rate and for burst.
 type shortage [2]urgency
 
-// shortage compares the fair parts with what regions have.
+// shortage compares the regions' fair shares with what they hold.
 func (div *division) shortage() (short shortage) {
 	for dim, over := range div.overcommitted() {
 		short[dim] = div.urgency(dim)
@@ -30,11 +31,12 @@ func (div *division) shortage() (short shortage) {
 	return short
 }
 
-// smallLackAge is how long a region that runs out of tokens has to wait for a change of its lease if
-// it lacks only half a dead band.
-const smallLackAge = 10 * quota.Second
+// smallDeficitDelay is how long a region that is low on tokens waits for a lease change if its deficit is only half a
+// dead band.
+const smallDeficitDelay = 10 * quota.Second
 
-// missing returns what regions and an overdrawn pool lack in one dimension, beyond what is free or will soon come back.
+// missing returns the deficit of the regions and an overdrawn pool in one dimension, net of free capacity and pending
+// recalls.
 func (div *division) missing(dim int, free int64) int64 {
 	debt := partOf(quota.Capacity{Rate: quota.Rate{Tokens: -div.pool.Rate.Tokens}, Burst: -div.pool.Burst})
 	n := max(debt[dim], 0) - free
@@ -48,26 +50,29 @@ func (div *division) missing(dim int, free int64) int64 {
 	return n
 }
 
-// urgency says how much of what is missing in one dimension is clearly needed.
+// urgency grades the deficit in one dimension.
 func (div *division) urgency(dim int) urgency {
-	var slight, starved int64 // what regions can do without; the most rate that one region that runs low could get now
+	var tolerable int64 // the total deficit that regions can tolerate
+	var starved int64   // the largest rate deficit of an assignable region that is low on tokens
 	for _, a := range div.allocations {
-		owns, reserved := a.awakeShare()[dim], partOf(a.reserved())[dim]
-		need, band := max(0, max(a.fair[dim], owns)-reserved), div.deadBand(dim, a.fair[dim])
-		suffers := a.low && (need >= tenth(a.fair[dim]) || a.unchangedFor >= smallLackAge && need >= max(1, band/2))
-		if !suffers && need < 2*band && owns <= reserved {
-			slight += need
+		share := a.awakeShare()[dim]
+		reserved := partOf(a.reserved())[dim]
+		need := max(0, max(a.fair[dim], share)-reserved)
+		band := div.deadBand(dim, a.fair[dim])
+		isStarved := a.low && (need >= tenth(a.fair[dim]) || a.unchangedFor >= smallDeficitDelay && need >= max(1, band/2))
+		if !isStarved && need < 2*band && share <= reserved {
+			tolerable += need
 		}
-		if dim == rate && suffers && a.assignable() {
+		if dim == rate && isStarved && a.assignable() {
 			starved = max(starved, need)
 		}
 	}
 	switch missing := div.missing(dim, div.spare()[dim]); {
 	case dim == burst && missing > 0 && slices.ContainsFunc(div.inReach, div.awaitsRoom):
 		return recallAll
-	case starved > 0 && div.needsSmallExcesses(dim, missing-slight, starved):
+	case starved > 0 && div.needsSmallExcesses(dim, missing-tolerable, starved):
 		return recallAll
-	case missing > slight:
+	case missing > tolerable:
 		return recallHalfBand
 	case missing > 0:
 		return recallBand
@@ -75,26 +80,26 @@ func (div *division) urgency(dim int) urgency {
 	return recallNothing
 }
 
-// needsSmallExcesses reports whether the excesses of half a dead band are less than what is missing, and smaller ones would
-// help a starved region. If all others have a little too much, it would otherwise never get what it lacks.
+// needsSmallExcesses reports whether excesses of at least half a dead band fail to cover the deficit, while smaller
+// ones would help a starved region. Otherwise it would starve forever if every other region had slightly too much.
 func (div *division) needsSmallExcesses(dim int, missing, starved int64) bool {
-	var worth, little int64
+	var largeExcess, smallExcess int64
 	for _, a := range div.allocations {
 		switch excess := a.cur()[dim] - a.goal[dim]; {
 		case !a.canGive() || excess <= 0:
 		case excess >= div.deadBand(dim, a.cur()[dim])/2:
-			worth += excess
+			largeExcess += excess
 		default:
-			little += excess
+			smallExcess += excess
 		}
 	}
-	return missing > worth && little >= starved/2
+	return missing > largeExcess && smallExcess >= starved/2
 }
 
-// overcommitted reports whether regions have more than the limit, or leave no room for the standing
-// shares of the newest configuration. Assignments in flight count as confirmed. Then any excess is
-// recalled, however small: a lowered limit is not in force before, and no region can adopt the
-// configuration. A region that is not reachable needs no room yet, because it cannot adopt anything.
+// overcommitted reports whether the regions hold more than the limit, or leave too little for the latest
+// configuration's standing shares. Assignments in flight count as confirmed. Any excess is then recalled, because until
+// it is, a lowered limit is not in effect and no region can adopt the configuration. Nothing is reserved for the new
+// share of an unreachable region, which cannot adopt it yet.
 func (div *division) overcommitted() [2]bool {
 	left := div.limit.Capacity
 	for _, a := range div.allocations {
@@ -115,17 +120,17 @@ func (div *division) anyMisses() bool {
 	return slices.ContainsFunc(div.inReach, func(a *allocation) bool { return a.cannotWait(div.scale.perSecond) })
 }
 
-// cannotWait reports whether the region needs tokens now, and would have to wait for them. If many come in a second, a
-// region that denies requests does not need them: the limit is used up, and tokens that travel are not refilled.
+// cannotWait reports whether the region needs tokens sooner than the refill provides them. Under a fast limit, a region
+// that is denying requests does not qualify: the limit is exhausted, and tokens in transit are not refilled.
 func (a *allocation) cannotWait(perSecond float64) bool {
-	const few = 10 // tokens a second
-	return a.misses() && (perSecond <= few || a.waiting > 0 && !a.denies)
+	const slowRate = 10 // tokens per second
+	return a.misses() && (perSecond <= slowRate || a.waiting > 0 && !a.denies)
 }
 
-// deadBand returns the smallest change of n that is worth an assignment, a tenth of n and at least 0.5 % of the limit. Less is
-// enough if a region runs out of tokens.
+// deadBand returns the smallest change to n that justifies an assignment: 10% of n, and at least 0.5% of the limit. A
+// region that is running out of tokens has a lower threshold.
 func (div *division) deadBand(dim int, n int64) int64 { return max(tenth(n), div.total()[dim]/200) }
 
-// tenth returns a tenth of n, at least 1. For a region that runs low, a change of a tenth is always worth an assignment:
-// what is nothing of the limit can be all that the region needs.
+// tenth returns a tenth of n, and at least 1. Such a change always justifies an assignment for a region that is low on
+// tokens, because a negligible fraction of the limit may be all that it needs.
 func tenth(n int64) int64 { return max(1, 2*(n/20)) }

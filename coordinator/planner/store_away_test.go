@@ -8,7 +8,7 @@ import (
 	"github.com/quorate/quorate/coordinator/quota"
 )
 
-// newcomer is the sync of an agent that has started without its store, and has the rules of a version.
+// newcomer marks a sync as coming from an agent that started without its store and has the given config version.
 func newcomer(config uint64) func(*quota.SyncRequest) {
 	return func(r *quota.SyncRequest) {
 		r.Agent = "new"
@@ -19,7 +19,7 @@ func newcomer(config uint64) func(*quota.SyncRequest) {
 	}
 }
 
-// withoutStore is the sync of an agent that has lost its store, and divides the shares by a number.
+// withoutStore marks a sync as coming from an agent that lost its store and divides the shares by agents.
 func withoutStore(agents int) func(*quota.SyncRequest) {
 	return func(r *quota.SyncRequest) {
 		r.StoreAway = true
@@ -27,7 +27,7 @@ func withoutStore(agents int) func(*quota.SyncRequest) {
 	}
 }
 
-// syncFor lets some agents of eu sync each second, and returns the last answer to the last of them.
+// syncFor syncs the given agents of eu once per second, and returns the final response.
 func (d *desk) syncFor(seconds int, agents ...func(*quota.SyncRequest)) (last quota.SyncResponse) {
 	for range seconds {
 		d.wait(time.Second)
@@ -89,7 +89,7 @@ func TestANewcomerJoinsWhenOthersHaveMadeRoom(t *testing.T) {
 	leaving := func(r *quota.SyncRequest) { r.Leaving = true }
 	for _, tt := range []struct {
 		reason string
-		// then happens after ten seconds in which the old agent has used the whole share.
+		// then runs after the old agent has used the whole share for ten seconds.
 		then   func(d *desk)
 		joins  bool
 		agents int

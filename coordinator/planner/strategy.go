@@ -8,11 +8,11 @@ import (
 	"github.com/quorate/quorate/coordinator/rules"
 )
 
-// strategy is one way to divide a limit among regions. It has all that depends on the kind of limit. A new one needs
-// a file like strategy_rate.go, and a case in strategyOf.
+// strategy divides a limit among regions, and holds everything that depends on the kind of limit. To add one, write a
+// file like strategy_rate.go and add a case to strategyOf.
 type strategy struct {
 	scale scale
-	// observeLevel takes what a report says of a region's bucket, and refill returns what time makes of that level.
+	// observeLevel updates the estimated bucket level from a report, and refill projects that level forward in time.
 	observeLevel func(g *levelGuess, now quota.Micros, u quota.Usage, assigned quota.Epoch)
 	refill       refill
 	// lostLease reports whether a region's store has lost the lease that it had confirmed.
@@ -37,34 +37,37 @@ func strategyOf(k quota.Key, l quota.Limit) strategy {
 	return byRate(l)
 }
 
-// scale has what the planner needs to know about a limit.
+// scale holds the planning parameters derived from a limit.
 type scale struct {
 	burst     int64        // whole tokens
-	perSecond float64      // tokens a second
-	maxDenied float64      // tokens a second that denials can add to the demand at most
-	period    float64      // seconds of the limit's period
+	perSecond float64      // tokens per second
+	maxDenied float64      // cap on the demand that denials add, in tokens per second
+	period    float64      // the limit's period, in seconds
 	fillTime  float64      // seconds from empty to full
-	memory    quota.Micros // how fast the estimate of the rate fades
-	idleAfter quota.Micros // a region without requests for so long is idle
+	memory    quota.Micros // decay time of the rate estimate
+	idleAfter quota.Micros // time without requests after which a region is idle
 	keepAge   quota.Micros // how long after the last report an idle account is kept, unless its pool is full
-	// After a pause of overloadAge a region is not overloaded any more, and after one of roomAge it needs no
-	// room for its largest request. Either can be never.
+	// After overloadAge without requests, a region is no longer overloaded. After roomAge, it no longer needs burst for
+	// its largest request. Either may be never.
 	overloadAge, roomAge quota.Micros
 }
 
-// scaleOf returns the scale from which all strategies begin.
+// scaleOf returns the default scale, which strategies then adjust.
 func scaleOf(l quota.Limit) scale {
 	s := scale{burst: l.Burst.Floor(), perSecond: l.Steady(l.Capacity).PerSecond(), period: seconds(l.Rate.Per), overloadAge: never, roomAge: horizon}
-	s.maxDenied, s.fillTime = 2*float64(s.burst)/seconds(horizon), math.Inf(1) // without a rate: twice its tokens
+	s.maxDenied = 2 * float64(s.burst) / seconds(horizon) // without a rate, twice the burst
+	s.fillTime = math.Inf(1)
 	if s.perSecond > 0 {
-		s.maxDenied, s.fillTime = 2*s.perSecond, float64(s.burst)/s.perSecond
+		s.maxDenied = 2 * s.perSecond
+		s.fillTime = float64(s.burst) / s.perSecond
 	}
-	// These times grow with the fill time: requests for a limit by the hour can be minutes apart.
-	s.memory, s.idleAfter = between(5, 300, s.fillTime/8), between(10, 300, s.fillTime)
+	// These scale with the fill time, because requests under an hourly limit can be minutes apart.
+	s.memory = between(5, 300, s.fillTime/8)
+	s.idleAfter = between(10, 300, s.fillTime)
 	return s
 }
 
-// between returns a time of so many seconds, but at least shortest and at most longest.
+// between clamps seconds to [shortest, longest] and converts it to microseconds.
 func between(shortest, longest, seconds float64) quota.Micros {
 	return quota.Micros(min(max(seconds, shortest), longest) * float64(quota.Second))
 }

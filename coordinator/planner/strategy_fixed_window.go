@@ -7,12 +7,11 @@ import (
 	"github.com/quorate/quorate/coordinator/quota"
 )
 
-// byFixedWindow divides a fixed window. It has no rate to divide, only tokens, which are spent once
-// (divide_tokens.go). A lease grows by the tokens that it brings, and shrinks to those that the region keeps.
+// byFixedWindow divides a fixed window, which has no rate, only tokens that are spent once (divide_tokens.go). A lease
+// grows by the tokens granted, and shrinks to the tokens that the region keeps.
 //
-// The leader has no clock that says when a window is over (see package ledger). But
-// then nobody asks for its key any more. So the leases are released some time after the last
-// request, and the account is dropped when the ledger allows it.
+// The leader cannot tell when a window ends (see package ledger), but requests for its key stop at that point. Leases
+// are therefore released some time after the last request, and the account is dropped when the ledger allows it.
 func byFixedWindow(l quota.Limit) strategy {
 	s := tokenScale(l)
 	s.keepAge = forgetAge
@@ -22,12 +21,12 @@ func byFixedWindow(l quota.Limit) strategy {
 	}
 }
 
-// noRefill does not cut the level at the burst either, because refunds can bring more.
+// noRefill returns level unchanged. It is not capped at the burst, because refunds can exceed it.
 func noRefill(_ quota.Capacity, level quota.Tokens, _ quota.Micros) quota.Tokens { return level }
 
 const (
-	// windowIdleAge is how long after the last request the leases of a window are released.
-	// releaseSpread spreads the releases of windows that end at the same time.
+	// windowIdleAge is the time from the last request until a window's leases are released. releaseSpread spreads out
+	// the releases of windows that end together.
 	windowIdleAge = 60 * quota.Second
 	releaseSpread = 30 * quota.Second
 )
@@ -43,10 +42,10 @@ func decideFixedWindow(div *division) (short bool) {
 		div.releaseAll()
 		return false
 	}
-	if p.recallRoom() || p.makeRoom() || p.recallHoards() {
+	if p.recallRoom() || p.shrinkLeases() || p.recallExcess() {
 		return false
 	}
-	lack := p.topUp()
+	deficit := p.topUp()
 	for _, a := range div.allocations {
 		if a.fromPool == 0 {
 			continue
@@ -56,7 +55,7 @@ func decideFixedWindow(div *division) (short bool) {
 		}
 		div.assign(a, part{burst: a.burstForCredit()}, p.mostCredit)
 	}
-	short = p.recall(lack, slices.ContainsFunc(p.near, needsTokenNow))
+	short = p.recall(deficit, slices.ContainsFunc(p.near, needsTokenNow))
 	for _, s := range p.all {
 		if s.givesBack {
 			div.assign(s.allocation, part{burst: s.target}, withoutCredit)
@@ -66,27 +65,29 @@ func decideFixedWindow(div *division) (short bool) {
 	return short
 }
 
-// setWishes sets what the active regions need. Others need nothing.
+// setWishes computes the demand of the active regions. Inactive regions have none.
 func (p *windowPlan) setWishes() {
 	for _, s := range p.all {
 		d := s.demand
-		if s.use = s.useWithin(p.now, windowIdleAge); !s.active() {
+		s.use = s.useWithin(p.now, windowIdleAge)
+		if !s.active() {
 			continue
 		}
-		s.waiting, s.refusal = d.waits(p.now), d.refusal(p.now)
+		s.waiting = d.waits(p.now)
+		s.refusal = d.refusal(p.now)
 		s.expectRequests(p.now, d.rate(p.now, s.region, p.scale))
 		s.low = d.denies(p.now) || s.has < s.largestCost
 	}
 }
 
-// needsTokenNow is cannotWait by the region's own requests a second, because the limit has no rate.
+// needsTokenNow applies cannotWait with the region's own request rate, because the limit has no rate.
 func needsTokenNow(s *stock) bool {
 	return s.cannotWait(float64(s.need) / float64(max(1, s.largestCost)) / seconds(horizon))
 }
 
-// makeRoom cuts leases if a lowered limit or the standing shares of the newest configuration need
-// the capacity. It cuts bursts whose tokens are spent first, and reports whether it has cut any.
-func (p *windowPlan) makeRoom() (some bool) {
+// shrinkLeases frees capacity for a lowered limit, or for the latest configuration's standing shares. It takes spent
+// burst first, and reports whether it shrank any lease.
+func (p *windowPlan) shrinkLeases() (shrunk bool) {
 	if !p.overcommitted()[burst] {
 		return false
 	}
@@ -99,10 +100,10 @@ func (p *windowPlan) makeRoom() (some bool) {
 	for s, n := range split(p.near, left, func(s *stock) fairshare.Claim { return s.claim(s.floor()[burst], s.has) }) {
 		if s.assignable() && s.leased() && n < s.cur()[burst] {
 			p.assign(s.allocation, part{burst: n}, withoutCredit)
-			some = true
+			shrunk = true
 		}
 	}
-	return some
+	return shrunk
 }
 
 // releaseAt returns when the leases are released if there are no more requests.
@@ -117,7 +118,7 @@ func windowDue(div *division) quota.Micros {
 		return at
 	}
 	if !div.busy() && !div.held() {
-		e.demands = nil // only the drop is left, much later
+		e.demands = nil // not needed while the account waits to be dropped
 	}
 	return max(div.now+quota.Second, e.reportedAt+forgetAge, div.now+div.account.Left(div.ledger.Clock()))
 }

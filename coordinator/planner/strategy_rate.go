@@ -8,8 +8,8 @@ import (
 )
 
 // byRate divides a token bucket that fills within seconds. Its tokens are not worth moving: a region needs a rate that
-// follows its arrivals, and a burst for their noise. Both are divided by water-filling, and what is left of them in
-// proportion to demand. If the bursts are too small for the largest requests of all regions, these take turns.
+// tracks its arrivals, and a burst that absorbs their variance. Both are divided by water-filling, and any surplus in
+// proportion to demand. If the burst cannot hold every region's largest request, the regions take turns.
 func byRate(l quota.Limit) strategy {
 	return strategy{
 		scale: scaleOf(l), observeLevel: (*levelGuess).observeRequests, refill: refillByLease,
@@ -17,13 +17,14 @@ func byRate(l quota.Limit) strategy {
 	}
 }
 
-// ratePlan is a division by byRate, and its bucketPolicy.
+// ratePlan is the planning state of byRate. It implements bucketPolicy.
 type ratePlan struct{ *division }
 
 func decideByRate(div *division) (short bool) {
 	div.confirmAnswered((*demand).confirm)
 	for _, a := range div.allocations {
-		if a.readDemand(div.now, div.scale.idleAfter); a.demand != nil {
+		a.readDemand(div.now, div.scale.idleAfter)
+		if a.demand != nil {
 			a.wish = rateWish(div.now, a, div.scale)
 		}
 	}
@@ -36,25 +37,25 @@ func decideByRate(div *division) (short bool) {
 	return leaseChanges{div, p}.plan(div.shortage())
 }
 
-// divide sets what every region should have, from their wishes.
+// divide computes each region's target from its demand.
 func (p *ratePlan) divide() {
 	left := p.leftInReach()
 	p.inTurns = p.divideBurst(left[burst], (*allocation).needsRoom)
 	p.divideRate(left[rate])
 	p.addSurplus(burst, left[burst])
 	for _, a := range p.inReach {
-		most := max(p.mayKeep(a, p.scale.burst), a.floor()[burst]) // at rest, the limit is about full
-		a.fair[burst] = min(a.fair[burst], most)
-		a.goal[burst] = min(a.goal[burst], most)
+		maxBurst := max(p.mayKeep(a, p.scale.burst), a.floor()[burst]) // at rest, the limit is about full
+		a.fair[burst] = min(a.fair[burst], maxBurst)
+		a.goal[burst] = min(a.goal[burst], maxBurst)
 	}
 }
 
-// The rate follows the load at once, and a bucket that grows is filled.
+// Rate changes are never delayed, and added burst is fully credited.
 func (*ratePlan) tooSoon(*allocation, int) bool                              { return false }
 func (*ratePlan) mostCredit(_ *allocation, growth quota.Tokens) quota.Tokens { return growth }
 
-// hoards looks at the level, because a large burst does no harm while the bucket is empty. But tokens that the region
-// does not need can help others: regions that lack rate, and, if this one is idle, any region that runs out of tokens.
+// hoards goes by the level, because a large burst is harmless while the bucket is empty. Unneeded tokens, however, can
+// help regions that are short of rate or, if this region is idle, any region that is low on tokens.
 func (p *ratePlan) hoards(a *allocation) bool {
 	if a.active() && a.cur()[burst] > p.mayKeep(a, p.scale.burst) {
 		return true
@@ -68,8 +69,8 @@ func (p *ratePlan) hoards(a *allocation) bool {
 	return helps && level-a.goal[burst] >= p.deadBand(burst, a.cur()[burst])
 }
 
-// idleBurst is 1 % of the limit's, which admits the next requests at once, and costs no rate. But if requests wait,
-// these may be the last tokens.
+// idleBurst returns 1% of the limit's burst, which admits the next requests immediately and costs no rate. It returns 0
+// while requests are waiting, because these may be the last tokens.
 func (p *ratePlan) idleBurst() int64 {
 	if slices.ContainsFunc(p.allocations, func(a *allocation) bool { return a.waiting > 0 }) {
 		return 0
@@ -78,31 +79,32 @@ func (p *ratePlan) idleBurst() int64 {
 }
 
 const (
-	// minArrivals is how many requests arrive at least during one correction. With fewer, the
-	// level shows only noise.
+	// minArrivals is the minimum number of requests per correction. With fewer, the level is mostly noise.
 	minArrivals = 50
-	// levelGain is how strongly the level corrects the rate; damping divides it. fullGain is added
-	// as the bucket fills up, without damping, because a full bucket wastes rate.
-	levelGain, fullGain = 0.8, 1.25
+	// levelGain is the feedback gain from level to rate, before damping. fullGain is added undamped as the bucket
+	// fills, because a full bucket wastes rate.
+	levelGain = 0.8
+	fullGain  = 1.25
 )
 
-// rateWish returns what a region needs. The level corrects the rate: if the bucket is more than half full, the rate is too
-// large, and if it is less, too small. Near half full the correction is small, so the rate does not oscillate.
+// rateWish computes a region's demand, using the bucket level as feedback: above half full the rate is too high, and
+// below it too low. The correction is small near half full, so the rate does not oscillate.
 func rateWish(now quota.Micros, a *allocation, s scale) wish {
-	d, asked := a.demand, a.demand.rate(now, a.region, s)
-	damping := max(dampingOf(a.region), min(minArrivals*d.requestCost()/max(asked, 1e-9), s.fillTime))
-	perSecond, size := d.needs(now, asked, damping, s)
-	if d.waits(now) > 0 { // tokens travel only with more burst
+	d := a.demand
+	arrivalRate := a.demand.rate(now, a.region, s)
+	damping := max(dampingOf(a.region), min(minArrivals*d.requestCost()/max(arrivalRate, 1e-9), s.fillTime))
+	perSecond, size := d.needs(now, arrivalRate, damping, s)
+	if d.waits(now) > 0 { // granting tokens requires more burst
 		size = max(size, math.Ceil(min(tokens(a.lease().Burst-d.bucket.level+d.stillWaiting(now)), float64(s.burst))))
 	}
 	if d.fresh(now) && !a.saves(now) {
-		room := size
+		capacity := size
 		if a.leased() {
-			room = max(1, min(size, tokens(d.bucket.burst)))
+			capacity = max(1, min(size, tokens(d.bucket.burst)))
 		}
-		off := targetFill - min(max(tokens(d.bucket.level), 0), room)/room
-		over := 4 * min(off, 0) * min(off, 0) // from 0 if half full to 1 if full
-		perSecond += off * room * (levelGain/damping + fullGain*over*over)
+		fillError := targetFill - min(max(tokens(d.bucket.level), 0), capacity)/capacity
+		overfill := 4 * min(fillError, 0) * min(fillError, 0) // from 0 if half full to 1 if full
+		perSecond += fillError * capacity * (levelGain/damping + fullGain*overfill*overfill)
 	}
 	return d.wish(now, perSecond, size, s)
 }

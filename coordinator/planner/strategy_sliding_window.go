@@ -9,13 +9,14 @@ import (
 	"github.com/quorate/quorate/coordinator/quota"
 )
 
-// bySlidingWindow divides a sliding window. It has no rate to divide, only slots. A region needs one for each token that
-// its requests ask for in one window. Slots in use cannot be recalled. So a region that should have fewer slots admits by
-// its new, smaller lease at once, and returns the others as they move out of the window.
+// bySlidingWindow divides a sliding window, which has no rate, only slots. A region needs one slot per token requested
+// in a window. Slots in use cannot be recalled, so a region whose lease shrinks enforces the new size immediately, and
+// returns the excess slots as they expire.
 func bySlidingWindow(l quota.Limit) strategy {
 	s := scaleOf(l)
 	s.memory = between(5, 300, s.fillTime) // a region needs slots for what arrives in one window
-	// A region keeps free slots for its largest request also during a pause. In longer windows, others would miss them for too long.
+	// In short windows, a region keeps free slots for its largest request even while idle. In longer ones, that would
+	// withhold them from other regions for too long.
 	if l.Window <= 60*quota.Second {
 		s.roomAge = never
 	}
@@ -25,16 +26,16 @@ func bySlidingWindow(l quota.Limit) strategy {
 	}
 }
 
-// slots is what the planner knows about a region's slots, in whole tokens.
+// slots is the planner's view of a region's slots, in whole tokens.
 type slots struct {
 	*allocation
-	slotLimit int64 // how many it may have in use when it admits a request
-	inUse     int64 // how many may be in use; they cannot be recalled
-	extra     int64 // how many more it gets in divideFreeSlots
-	most      int64 // how many it may keep: see limitSlots
-	freed     bool  // fewer may be in use, and only the region knows how many
-	overrun   bool  // it denies requests of a large limit, and not only a few large ones
-	adopting  bool  // it may be adopting another share, and gets no slots before it has
+	slotLimit int64 // the limit that the region enforces on admission
+	inUse     int64 // upper bound on the slots in use, which cannot be recalled
+	extra     int64 // additional slots from divideFreeSlots
+	maxKept   int64 // see limitSlots
+	freed     bool  // some slots may have expired; only the region knows how many
+	overrun   bool  // broadly denying requests under a large limit, not just a few costly ones
+	adopting  bool  // may be adopting a new share, and gets no slots until it has
 }
 
 // ready reports whether the region can get slots now.
@@ -43,7 +44,7 @@ func (s *slots) ready() bool { return s.assignable() && !s.adopting }
 // slotPlan is the state of bySlidingWindow while it plans a key.
 type slotPlan struct {
 	*division
-	all, near []*slots // near has those in reach
+	all, near []*slots // near is the reachable subset
 }
 
 func decideSlidingWindow(div *division) (short bool) {
@@ -52,12 +53,13 @@ func decideSlidingWindow(div *division) (short bool) {
 		// Leases that would delay an offer wait for it, unless it has to wait for room anyway.
 		lr := div.ledger.Region(a.region.name)
 		adopting := div.account.Adopting(lr) || div.account.NeedsOldShare(lr) && !a.region.rollout.noRoom
-		return slots{allocation: a, most: math.MaxInt64, adopting: adopting}
+		return slots{allocation: a, maxKept: math.MaxInt64, adopting: adopting}
 	})
 	div.confirmAnswered(confirmSlots)
 	for _, s := range p.all {
 		s.readDemand(div.now, div.scale.idleAfter)
-		if p.countSlots(s); s.demand != nil {
+		p.countSlots(s)
+		if s.demand != nil {
 			p.setWish(s)
 		}
 		if div.account.Orphaned() && s.active() {
@@ -72,27 +74,28 @@ func decideSlidingWindow(div *division) (short bool) {
 		return false
 	}
 	p.fillSlots()
-	// Ask regions that are back how many of their old slots are in use. The pool has the others at once, and
-	// not only when they would have moved out of the window.
-	p.assignAgain(func(a *allocation) bool { return div.account.Lost(a.incarnation) > 0 })
-	p.assignAgain(div.hasLost)
+	// Ask reconnected regions how many of their old slots are in use, so that the pool regains the rest immediately
+	// instead of when they expire.
+	p.reassign(func(a *allocation) bool { return div.account.Lost(a.incarnation) > 0 })
+	p.reassign(div.hasLost)
 	return missing > 0 || div.anyMisses()
 }
 
-// slotAnswer is what a region's demand keeps of the last confirmation of a sliding window.
+// slotAnswer holds the data from a region's last confirmation of a sliding window lease.
 type slotAnswer struct {
-	limit    quota.Tokens // how many slots the region may use since
-	nextFree quota.Micros // when the first slot in use was to be free, 0 if unknown
+	limit    quota.Tokens // the confirmed number of slots
+	nextFree quota.Micros // when the oldest slot in use expires, or 0 if unknown
 }
 
-// confirmSlots is demand.confirm for a sliding window, where the answer says how many slots are in use.
+// confirmSlots extends demand.confirm for sliding windows, whose acknowledgements include the slots in use.
 func confirmSlots(d *demand, now quota.Micros, p *position, answer quota.Applied) {
 	d.confirm(now, p, answer)
 	d.slots = slotAnswer{limit: p.holding.Flight.Lease.Burst}
 	if answer.NextFree > 0 {
 		d.slots.nextFree = now + quota.MicrosOf(answer.NextFree)
 	}
-	d.bucket.burst, d.bucket.level = d.slots.limit, d.slots.limit-answer.InUse
+	d.bucket.burst = d.slots.limit
+	d.bucket.level = d.slots.limit - answer.InUse
 }
 
 // nextFree returns how long until the next slot of a sliding window is free, in any region or in the
@@ -113,16 +116,17 @@ func (e *entry) nextFree(now quota.Micros, l *ledger.Ledger) quota.Micros {
 	return max(next, 0)
 }
 
-// slotDeviations is for how many standard deviations of the arrivals in a window a region gets
-// slots. Nobody else can use them, so more would lower the use of the limit, and give small regions little.
+// slotDeviations is a region's headroom, in standard deviations of its arrivals per window. Other regions cannot use
+// these slots, so a larger value would lower utilization and starve small regions.
 const slotDeviations = 0.7
 
 // countSlots sets how many slots a region may use, and how many it has in use.
 func (p *slotPlan) countSlots(s *slots) {
 	cur := s.cur()[burst]
-	s.slotLimit, s.inUse = cur, cur
+	s.slotLimit = cur
+	s.inUse = cur
 	if s.idleFor > p.limit.Window+p.limit.Window/50 {
-		s.inUse = 0 // all of them have moved out of the window
+		s.inUse = 0 // all have expired
 	}
 	if s.demand == nil {
 		return
@@ -138,14 +142,15 @@ func (p *slotPlan) countSlots(s *slots) {
 	case 0:
 	case g.confirmedEpoch:
 		s.slotLimit = s.demand.slots.limit.Floor()
-	case g.epoch: // a leader before this one has sent the lease
+	case g.epoch: // granted by a previous leader
 		s.slotLimit = min(cur, g.burst.Floor())
 	}
 }
 
-// setWish sets how many slots a region needs that has reported the key.
+// setWish computes the slot demand of a region that has reported the key.
 func (p *slotPlan) setWish(s *slots) {
-	d, now := s.demand, p.now
+	d := s.demand
+	now := p.now
 	s.wish = wish{low: d.denies(now) || d.bucket.level < d.bucket.burst/4, waiting: d.waits(now), largestCost: d.largestCost(now, p.scale)}
 	s.overrun = s.denies && !p.refillsSlowly(d.requestCost()) || d.deniesMany() && s.active() && !p.refillsSlowly(1)
 	if next := d.nextCost(now); s.asks() && next <= p.scale.burst {
@@ -153,10 +158,10 @@ func (p *slotPlan) setWish(s *slots) {
 	}
 	expected := d.rate(now, s.region, p.scale) * p.scale.period * headroom
 	if d.overload < 0.1 {
-		expected = max(expected, float64(s.inUse+s.waiting)) // that is exact, and the rate is an estimate
+		expected = max(expected, float64(s.inUse+s.waiting)) // exact, unlike the rate estimate
 	}
 	if now-d.lastRequest >= horizon {
-		expected = min(expected, float64(s.inUse)) // it has paused, and its rate fades only within minutes
+		expected = min(expected, float64(s.inUse)) // traffic has paused, but the estimate takes minutes to decay
 	}
 	cost := float64(max(1, s.largestCost))
 	want := max(cost, expected+slotDeviations*math.Sqrt(cost*expected))
@@ -164,12 +169,12 @@ func (p *slotPlan) setWish(s *slots) {
 	s.part = part{n, n}
 }
 
-// refillsSlowly reports whether the slots for a request of this cost take half a second or more. Then single requests matter.
+// refillsSlowly reports whether freeing cost slots takes at least half a second, so that individual requests matter.
 func (p *slotPlan) refillsSlowly(cost float64) bool { return p.scale.perSecond <= 2*cost }
 
-// slotsMayBeFree reports whether the region has to say again how many of its slots are in use, and when
-// the next one is free. It says that when it confirms an assignment. A busy region tells the first with
-// its reports, and if its slots become free every second, nobody needs the second.
+// slotsMayBeFree reports whether the region must be polled for its slots in use and their next expiry, which it returns
+// when it confirms an assignment. A busy region's reports already include the former, and the latter is irrelevant if
+// slots expire every second.
 func (d *demand) slotsMayBeFree(now, window quota.Micros) bool {
 	if d.slots.nextFree == 0 || d.bucket.burst == 0 && d.bucket.level == 0 { // an agent without its store may know neither burst nor level
 		return d.reportedAt > d.bucket.confirmedAt
@@ -177,7 +182,7 @@ func (d *demand) slotsMayBeFree(now, window quota.Micros) bool {
 	return now >= d.slots.nextFree && now-d.bucket.confirmedAt >= max(quota.Second, window/60)
 }
 
-// divide sets the fair parts and the goals.
+// divide computes the fair shares and the goals.
 func (p *slotPlan) divide() {
 	left := p.leftInReach()[burst]
 	overrun := p.isOverrun(left)
@@ -186,10 +191,11 @@ func (p *slotPlan) divide() {
 	}
 	for _, s := range p.near {
 		if s.use == idle { // it still needs its slots in use
-			s.use, s.part[burst] = modest, s.inUse
+			s.use = modest
+			s.part[burst] = s.inUse
 		}
 	}
-	// A turn can take all free slots from the others. A request that only may come is not worth that.
+	// A turn can take all free slots from other regions, which a merely anticipated request does not justify.
 	p.divideBurst(left, func(a *allocation) bool {
 		return a.needsRoom() && (overrun || a.asks() || a.denies || a.saves(p.now))
 	})
@@ -197,8 +203,8 @@ func (p *slotPlan) divide() {
 	p.limitSlots(left)
 }
 
-// isOverrun reports whether regions ask for more than the slots in reach. Denials do not show that while a fifth of the
-// slots is free. They come from slots that lie in the wrong region, and fair parts would keep them there.
+// isOverrun reports whether demand exceeds the reachable slots. Denials are ignored while a fifth of the slots are
+// free: they mean that slots are in the wrong region, where fair shares would keep them.
 func (p *slotPlan) isOverrun(total int64) bool {
 	free := total
 	for _, s := range p.near {
@@ -207,11 +213,10 @@ func (p *slotPlan) isOverrun(total int64) bool {
 	return slices.ContainsFunc(p.all, func(s *slots) bool { return s.overrun && free < total/5+s.largestCost })
 }
 
-// divideFreeSlots gives free slots first to regions that have too few for a request now, and then to all,
-// for requests that may come. No region has to give back slots in use: until they are free, it would deny
-// requests although others have free slots. Where demand is uneven, slots change hands as they become free.
-// But then a region that asks for much more than its part gets more than its part. So if some region
-// is overrun, slots are divided by fair parts instead.
+// divideFreeSlots gives free slots first to regions with a pending request, and then to all regions for anticipated
+// requests. Slots in use are never recalled, because their region would deny requests while others have free slots.
+// Under uneven demand, slots move as they expire. That lets a greedy region exceed its fair share, so fair shares are
+// used instead whenever a region is overrun.
 func (p *slotPlan) divideFreeSlots(left int64) {
 	for _, s := range p.near {
 		left -= max(s.inUse, s.floor()[burst])
@@ -224,11 +229,13 @@ func (p *slotPlan) divideFreeSlots(left int64) {
 		// If some slots are free but too few for its next request, plan for the region's small ones.
 		tooFew := left > 0 && s.largestCost > left+max(0, s.floor()[burst]-s.inUse)
 		if tooFew && !moreMayBeFree && !s.saves(p.now) {
-			s.largestCost, s.waiting = 1, 0
+			s.largestCost = 1
+			s.waiting = 0
 		}
 	}
-	for _, now := range []bool{true, false} {
-		for s, n := range split(p.near, left, func(s *slots) fairshare.Claim { return s.claim(s.extra, s.moreSlots(now)) }) {
+	for _, urgent := range []bool{true, false} {
+		for s, n := range split(p.near, left,
+			func(s *slots) fairshare.Claim { return s.claim(s.extra, s.moreSlots(urgent)) }) {
 			s.extra = n
 		}
 	}
@@ -237,29 +244,30 @@ func (p *slotPlan) divideFreeSlots(left int64) {
 	}
 }
 
-// moreSlots returns how many slots the region needs besides those in use: now, or for requests that may come.
-func (s *slots) moreSlots(now bool) int64 {
+// moreSlots returns the slots needed beyond those in use: for pending requests if urgent, else for anticipated ones.
+func (s *slots) moreSlots(urgent bool) int64 {
 	switch {
-	case now && s.asks():
+	case urgent && s.asks():
 		return max(withMargin(s.largestCost), s.waiting)
-	case !now && s.active():
+	case !urgent && s.active():
 		return s.part[burst] - s.inUse
 	}
 	return 0
 }
 
-// slotBand is deadBand for a sliding window: half a standard deviation of n arrivals. It is smaller
-// for long windows, because slots move slowly there, and stay in the wrong region for long.
+// slotBand is the dead band of a sliding window: half a standard deviation of n arrivals. It is narrower for long
+// windows, where misplaced slots take longer to move.
 func (p *slotPlan) slotBand(n int64) int64 {
-	part := min(max(4/p.scale.period, 0.5), 1)
-	return max(1, int64(math.Sqrt(float64(n))/2*part), p.total()[burst]/500)
+	factor := min(max(4/p.scale.period, 0.5), 1)
+	return max(1, int64(math.Sqrt(float64(n))/2*factor), p.total()[burst]/500)
 }
 
-// recallSlots recalls slots that other regions need, and leases that are not used. A region with
-// too many slots gets a smaller lease at once, and another one each time when some of its slots have
-// moved out of the window. It has said when the first one does.
+// recallSlots recalls unused leases, and slots that other regions need. A region with too many slots gets a smaller
+// lease immediately, and again whenever some of its slots expire, based on the expiry time that it reported.
 func (p *slotPlan) recallSlots(missing int64) {
-	must, waits, low := p.overcommitted()[burst], p.anyMisses(), 0
+	overcommitted := p.overcommitted()[burst]
+	waits := p.anyMisses()
+	low := 0
 	for _, s := range p.all {
 		if s.active() && s.low {
 			low++
@@ -269,24 +277,26 @@ func (p *slotPlan) recallSlots(missing int64) {
 		if !s.assignable() || !s.leased() {
 			continue
 		}
-		cur, floor, band := s.cur()[burst], s.floor()[burst], p.slotBand(s.cur()[burst])
-		if must || waits || slices.ContainsFunc(p.inReach, p.awaitsRoom) {
+		cur := s.cur()[burst]
+		floor := s.floor()[burst]
+		band := p.slotBand(s.cur()[burst])
+		if overcommitted || waits || slices.ContainsFunc(p.inReach, p.awaitsRoom) {
 			band = 1
 		}
-		to := s.goal[burst]
+		target := s.goal[burst]
 		if !s.active() {
-			to = floor
+			target = floor
 		}
-		unused := cur - max(to, s.inUse)
+		unused := cur - max(target, s.inUse)
 		switch {
 		case !s.active() && s.inUse <= partOf(s.share)[burst]:
 			p.release(s.allocation, p.level)
 		case s.adopting:
-		case missing > 0 && (s.slotLimit-to >= band || unused >= band || s.freed && s.inUse > to):
-			p.assignSlots(s, to)
-		case p.hoards(s):
-			p.assignSlots(s, s.most)
-		case s.freed && (low > 1 || waits): // another region needs slots, or its clients want to know when to come back
+		case missing > 0 && (s.slotLimit-target >= band || unused >= band || s.freed && s.inUse > target):
+			p.assignSlots(s, target)
+		case p.hasExcess(s):
+			p.assignSlots(s, s.maxKept)
+		case s.freed && (low > 1 || waits): // another region needs slots, or a retry time for its clients
 			p.assignSlots(s, s.slotLimit)
 		default:
 			p.watchSlots(s)
@@ -294,7 +304,7 @@ func (p *slotPlan) recallSlots(missing int64) {
 	}
 }
 
-// fillSlots divides the free slots, first up to the fair parts, then towards the goals.
+// fillSlots distributes the free slots, first up to the fair shares, then towards the goals.
 func (p *slotPlan) fillSlots() {
 	p.setGrowth(burst, p.spareTokens())
 	for _, s := range p.all {
@@ -302,23 +312,25 @@ func (p *slotPlan) fillSlots() {
 			continue
 		}
 		reserved := partOf(s.reserved())[burst]
-		to, band := reserved+s.growth[burst], p.slotBand(s.cur()[burst])
+		target := reserved + s.growth[burst]
+		band := p.slotBand(s.cur()[burst])
 		if s.saves(p.now) && s.slotLimit < s.largestCost {
 			band = 1
 		}
-		more := to - s.slotLimit
-		if to > s.goal[burst] && s.growth[burst] <= 0 {
+		more := target - s.slotLimit
+		if target > s.goal[burst] && s.growth[burst] <= 0 {
 			more = s.goal[burst] - s.slotLimit // it has enough slots, and may use more of them
 		}
-		if s.active() && more > 0 && (more >= band || s.low && (s.misses() || more >= band/10)) || s.leased() && !s.holding.Lease.Covers(s.share) {
-			p.assignSlots(s, max(to, s.floor()[burst]))
+		worthGrowing := s.active() && more > 0 && (more >= band || s.low && (s.misses() || more >= band/10))
+		belowShare := s.leased() && !s.holding.Lease.Covers(s.share)
+		if worthGrowing || belowShare {
+			p.assignSlots(s, max(target, s.floor()[burst]))
 		}
 	}
 }
 
-// openWithLease opens an account after the ledger has refused credit, because its pool may have
-// fewer slots than expected. One region gets a lease of what it has. Then the account exists, and
-// the planner knows its pool.
+// openWithLease opens an account after the ledger has rejected a credit, because the pool may have fewer slots than
+// expected. It leases one region what it already holds, which creates the account and reveals its pool.
 func (p *slotPlan) openWithLease() {
 	for _, s := range p.all {
 		if s.ready() && s.active() {
@@ -328,17 +340,16 @@ func (p *slotPlan) openWithLease() {
 	}
 }
 
-// assignAgain assigns to some regions what they have.
-func (p *slotPlan) assignAgain(to func(*allocation) bool) {
+// reassign resends the current lease to the regions that match.
+func (p *slotPlan) reassign(match func(*allocation) bool) {
 	for _, s := range p.all {
-		if s.ready() && to(s.allocation) {
+		if s.ready() && match(s.allocation) {
 			p.assignSlots(s, s.cur()[burst])
 		}
 	}
 }
 
-// assignSlots plans a lease of n slots, or of the standing share if that has more. Its credit is as
-// large as its growth.
+// assignSlots plans a lease of n slots, but at least the standing share. Any growth is fully credited.
 func (p *slotPlan) assignSlots(s *slots, n int64) {
 	lease := quota.Capacity{Rate: quota.Rate{Per: p.limit.Rate.Per}, Burst: quota.Whole(uint64(max(n, 0)))}.Max(s.share)
 	p.send(s.allocation, ledger.Assign{Lease: lease, Credit: max(0, lease.Burst-s.reserved().Burst)})

@@ -8,10 +8,10 @@ import (
 	"github.com/quorate/quorate/coordinator/quota"
 )
 
-// byTokens divides a token bucket by the minute, the hour or the day: see quota.Limit.CountsTokens. First it divides the
-// tokens that are left (divide_tokens.go). They travel only with burst. So a region that gets tokens gets a larger burst,
-// and a region that returns tokens keeps only the burst for the others. The rate follows the arrivals, and changes rarely.
-// When no region lacks tokens any more, the burst that is free is divided in proportion to the rates.
+// byTokens divides a per-minute, hourly or daily token bucket; see quota.Limit.CountsTokens. It first divides the
+// remaining tokens (divide_tokens.go). Tokens move only along with burst, so a region's burst grows when it receives
+// tokens, and shrinks to what it keeps when it returns some. The rate tracks arrivals and rarely changes. Once no
+// region is short of tokens, the free burst is divided in proportion to the rates.
 func byTokens(l quota.Limit) strategy {
 	return strategy{
 		scale: tokenScale(l), observeLevel: (*levelGuess).observeChanges, refill: refillByLease,
@@ -19,7 +19,7 @@ func byTokens(l quota.Limit) strategy {
 	}
 }
 
-// tokenPlan is the state of byTokens while it plans a key, and its bucketPolicy.
+// tokenPlan is the planning state of byTokens. It implements bucketPolicy.
 type tokenPlan struct{ stocks }
 
 func decideByTokens(div *division) (short bool) {
@@ -30,11 +30,11 @@ func decideByTokens(div *division) (short bool) {
 		div.releaseAll()
 		return false
 	}
-	if p.recallRoom() || !div.entry.noCredit && p.evenOut() || p.recallHoards() {
+	if p.recallRoom() || !div.entry.noCredit && p.rebalance() || p.recallExcess() {
 		return false
 	}
 	left := div.leftInReach()
-	lacksTokens := p.recall(p.topUp(), div.anyMisses()) || p.joinParts()
+	lacksTokens := p.recall(p.topUp(), div.anyMisses()) || p.mergeFractions()
 	p.setBursts(left[burst])
 	div.divideRate(left[rate])
 	if p.keepsReserve() {
@@ -51,46 +51,48 @@ func decideByTokens(div *division) (short bool) {
 func (p *tokenPlan) setWishes() {
 	for _, s := range p.all {
 		d := s.demand
-		if s.readDemand(p.now, p.scale.idleAfter); d == nil {
+		s.readDemand(p.now, p.scale.idleAfter)
+		if d == nil {
 			continue
 		}
-		asked := d.rate(p.now, s.region, p.scale)
-		s.wish = tokenWish(p.now, s.allocation, asked, p.scale)
-		s.expectRequests(p.now, asked)
+		arrivalRate := d.rate(p.now, s.region, p.scale)
+		s.wish = tokenWish(p.now, s.allocation, arrivalRate, p.scale)
+		s.expectRequests(p.now, arrivalRate)
 		if s.misses() && s.has >= max(s.largestCost, s.waiting) {
 			s.refusal = supplied
 		}
 	}
 }
 
-// tokenWish returns what a region needs. Its rate is lowered as the bucket fills up, because a full bucket wastes it. There is
-// no other correction by the level: the buckets hold more than the noise of their arrivals, so the rate would swing.
-func tokenWish(now quota.Micros, a *allocation, asked float64, s scale) wish {
+// tokenWish computes a region's demand. The rate is reduced as the bucket fills, because a full bucket wastes it. There
+// is no other feedback from the level: these buckets are large relative to the variance of their arrivals, so the rate
+// would oscillate.
+func tokenWish(now quota.Micros, a *allocation, arrivalRate float64, s scale) wish {
 	d := a.demand
 	if s.perSecond <= 0 {
 		return wish{part: part{0, s.burst}, low: true, waiting: d.waits(now)}
 	}
-	perSecond, size := d.needs(now, asked, dampingOf(a.region), s)
+	perSecond, size := d.needs(now, arrivalRate, dampingOf(a.region), s)
 	if a.saves(now) {
 		return d.wish(now, perSecond, size, s)
 	}
 	fill := tokens(d.bucket.level) / max(1, tokens(d.bucket.burst))
-	over := min(max(fill-targetFill, 0)/(1-targetFill), 1)
-	return d.wish(now, perSecond*(1-over*over), size, s)
+	overfill := min(max(fill-targetFill, 0)/(1-targetFill), 1)
+	return d.wish(now, perSecond*(1-overfill*overfill), size, s)
 }
 
-// evenOut makes all buckets of an idle key equally full. Otherwise the full ones would waste what they refill while
-// others are not full. First all regions return their tokens. Then each gets its standing share, with its part of them.
-func (p *tokenPlan) evenOut() (done bool) {
-	fixed := func(s *stock) bool { return !s.assignable() || s.mustStayAwake() }
+// rebalance equalizes the fill level of an idle key's buckets, so that full ones do not waste refill that others could
+// use. All regions first return their tokens, and then get their standing share with a proportional part of them.
+func (p *tokenPlan) rebalance() (done bool) {
+	isPinned := func(s *stock) bool { return !s.assignable() || s.mustStayAwake() }
 	if p.busy() || !p.held() || p.level < 0 {
 		return false
 	}
 	if slices.ContainsFunc(p.near, (*stock).returnsAll) {
 		p.deferred = true
-		return true // else those who have answered first get their shares back, and it begins again
+		return true // otherwise the first regions to respond regain their shares, and the cycle restarts
 	}
-	if slices.ContainsFunc(p.all, fixed) {
+	if slices.ContainsFunc(p.all, isPinned) {
 		return false
 	}
 	if !slices.ContainsFunc(p.all, func(s *stock) bool { return !s.lease().IsZero() }) {
@@ -102,19 +104,21 @@ func (p *tokenPlan) evenOut() (done bool) {
 		}
 		return true
 	}
-	const percent, worthIt = 100, 5
-	least, most := quota.Tokens(percent), quota.Tokens(0)
+	const percent, minSpread = 100, 5
+	minFill := quota.Tokens(percent)
+	maxFill := quota.Tokens(0)
 	fill := func(has, burst quota.Tokens) {
 		if burst > 0 {
 			part := quota.Tokens(percent).Part(min(has, burst), burst)
-			least, most = min(least, part), max(most, part)
+			minFill = min(minFill, part)
+			maxFill = max(maxFill, part)
 		}
 	}
 	fill(p.level, p.pool.Burst)
 	for _, s := range p.all {
 		fill(s.exact, s.share.Burst)
 	}
-	if most-least < worthIt {
+	if maxFill-minFill < minSpread {
 		return false
 	}
 	for _, a := range p.allocations {
@@ -128,9 +132,9 @@ func (p *tokenPlan) evenOut() (done bool) {
 // returnsAll reports whether an assignment in flight leaves the region nothing.
 func (s *stock) returnsAll() bool { return s.inFlight() && s.arriving().IsZero() }
 
-// joinParts brings parts of a token together for a region that has a request and no whole token, if all
-// parts are enough for it. It reports whether other regions have to return theirs first.
-func (p *tokenPlan) joinParts() (some bool) {
+// mergeFractions pools fractional tokens for a region that has a request but no whole token, if they add up to enough.
+// It reports whether other regions must return their fractions first.
+func (p *tokenPlan) mergeFractions() (recalled bool) {
 	if !p.anyMisses() {
 		return false
 	}
@@ -138,14 +142,16 @@ func (p *tokenPlan) joinParts() (some bool) {
 	if next == nil || !next.misses() || !next.assignable() || p.tokensLeft() >= next.largestCost {
 		return false // whole tokens are divided by topUp
 	}
-	need, sum := quota.Whole(uint64(next.largestCost))-next.exact, p.level
+	need := quota.Whole(uint64(next.largestCost)) - next.exact
+	sum := p.level
 	var others []*stock
 	for _, s := range p.near {
 		if s == next || p.savesFor(s) > 0 || s.needsItsRefill() && !next.demand.justBegan(p.now) {
 			continue
 		}
 		if s.exact > 0 && s.unchangedFor >= quota.Second && s.canGive() && !s.mustStayAwake() && s.floor()[burst] == 0 {
-			others, sum = append(others, s), sum+s.exact
+			others = append(others, s)
+			sum = sum + s.exact
 		}
 	}
 	switch {
@@ -153,36 +159,39 @@ func (p *tokenPlan) joinParts() (some bool) {
 		next.fromPool = max(next.fromPool, min(ceilTokens(p.level), p.spare()[burst]))
 	case sum >= need:
 		for _, s := range others {
-			s.target, s.givesBack, some = 0, true, true
+			s.target = 0
+			s.givesBack = true
+			recalled = true
 		}
 	}
-	return some
+	return recalled
 }
 
-// needsItsRefill reports whether a region spends each token as soon as it is whole. Its part of a token is then no
-// spare: a region that took it again and again would get the rate of both.
+// needsItsRefill reports whether a region spends each token as soon as it is whole. Its fraction is then not spare: a
+// region that kept taking it would get the rate of both.
 func (s *stock) needsItsRefill() bool { return s.active() && !s.paused && s.demand.deniesMany() }
 
 // setBursts turns the targets into bursts, in four steps:
 //
 //   - what regions need for the tokens that they have or get now. A region that returns tokens has
 //     only this;
-//   - what active regions need for the noise of their arrivals, in turns if it is too little for a request of each;
+//   - what active regions need for the variance of their arrivals, in turns if it cannot fit a request for each;
 //   - room for what the rate of each lease brings in the time in which the limit fills, because a full bucket wastes
 //     its rate. It follows the rate and not the tokens, or the leases of idle keys would never come to rest;
 //   - what they have already.
 func (p *tokenPlan) setBursts(left int64) {
 	staysInPool := p.level.Floor() // the burst for these tokens stays there, too
 	for _, s := range p.near {
-		s.fair[burst], staysInPool = s.floor()[burst], staysInPool-s.fromPool
+		s.fair[burst] = s.floor()[burst]
+		staysInPool = staysInPool - s.fromPool
 	}
 	if p.anySaves() {
-		p.giveRooms(left, p.takesTurns) // else the tokens that lie elsewhere could keep a region from its turn
+		p.grantTurns(left, p.takesTurns) // otherwise tokens held elsewhere could block a region's turn
 	}
 	p.claimBursts(0, left)
 	left -= max(0, staysInPool)
 	inTurns := p.raiseBursts(left, p.takesTurns, func() { p.claimBursts(1, left) })
-	p.inTurns = inTurns && p.anySaves() // savings stay where they are, so a bucket without room would run over
+	p.inTurns = inTurns && p.anySaves() // saved tokens do not move, so a bucket without burst would overflow
 	p.claimBursts(2, left)
 	p.claimBursts(3, left)
 }
@@ -191,11 +200,12 @@ func (p *tokenPlan) setBursts(left int64) {
 func (p *tokenPlan) claimBursts(step int, total int64) {
 	claim := func(s *stock) fairshare.Claim { return s.claim(s.fair[burst], p.burstIn(step, s)) }
 	for s, n := range split(p.near, total, claim) {
-		s.fair[burst], s.goal[burst] = n, n
+		s.fair[burst] = n
+		s.goal[burst] = n
 	}
 }
 
-// takesTurns reports whether a region takes part in the turns. One that returns tokens has to return their room, too.
+// takesTurns reports whether a region competes for a turn. A region that returns tokens must return their burst too.
 func (p *tokenPlan) takesTurns(a *allocation) bool {
 	s := p.near[slices.Index(p.inReach, a)]
 	return s.needsRoom() && !s.paused && !s.givesBack
@@ -214,9 +224,10 @@ func (p *tokenPlan) burstIn(step int, s *stock) int64 {
 		return 0
 	case step == 2 && s.leased():
 		if p.keepsReserve() {
-			return p.roomAtRest(s)
+			return p.burstAtRest(s)
 		}
-		room, cur := int64(s.lease().Rate.PerSecond()*p.scale.fillTime), s.cur()[burst]
+		room := int64(s.lease().Rate.PerSecond() * p.scale.fillTime)
+		cur := s.cur()[burst]
 		if !s.active() || room-cur < min(p.scale.burst/7, room/4) { // a smaller difference is not worth a change
 			return min(room, cur)
 		}
@@ -225,9 +236,9 @@ func (p *tokenPlan) burstIn(step int, s *stock) int64 {
 	return s.burstForCredit()
 }
 
-// tooSoon lets a change of the rate wait if the lease has changed or requests have begun a moment ago. A late change costs few
-// tokens. But during a change the region cannot get any. A region that needs no more than its share keeps it for a moment
-// after its last request.
+// tooSoon defers a rate change if the lease has just changed or traffic has just started. A late change costs few
+// tokens, whereas a region cannot receive any while a change is in flight. A region that needs only its share keeps it
+// briefly after its last request.
 func (p *tokenPlan) tooSoon(a *allocation, dim int) bool {
 	since := a.unchangedFor
 	if !a.leased() && !a.active() {
@@ -238,6 +249,7 @@ func (p *tokenPlan) tooSoon(a *allocation, dim int) bool {
 	return soon
 }
 
-// No region hoards, because the targets say where tokens should be. None keeps idle burst: its tokens may be the last ones.
+// The targets already place all tokens, so there is no excess. Idle regions keep no burst, because their tokens may be
+// the last ones.
 func (*tokenPlan) hoards(*allocation) bool { return false }
 func (*tokenPlan) idleBurst() int64        { return 0 }

@@ -5,11 +5,11 @@ import (
 	"github.com/quorate/quorate/coordinator/quota"
 )
 
-// A region that does not answer keeps its standing shares, and the tokens of its leases count as spent. Other regions
-// then deny requests although the limit is not used up. They hear how many tokens these are, so that they can say why.
-// No lease depends on these numbers.
+// An unreachable region keeps its standing shares, and the tokens in its leases count as spent. Other regions may then
+// deny requests below the limit. They are told how many tokens are stranded, so that they can explain those denials.
+// The numbers are informational, and never affect a lease.
 
-// lastLeases is what a region had when its session ended. The ledger forgets that with the leases.
+// lastLeases records a region's leased tokens at the end of its session, when the ledger discards them.
 type lastLeases struct {
 	at     quota.Micros
 	tokens map[quota.Key]quota.Tokens
@@ -34,7 +34,7 @@ func (b *schedule) leasesOf(now quota.Micros, l *ledger.Ledger, region string) l
 // strandedIn returns the unspent tokens of a key in a region without a session.
 func (e *entry) strandedIn(now quota.Micros, a *ledger.Account, r *region, by strategy) quota.Tokens {
 	p := positionIn(a, r.name)
-	had, wasLeased := r.lastLeases.tokens[e.key]
+	leasedTokens, wasLeased := r.lastLeases.tokens[e.key]
 	since := now - r.lastLeases.at
 	switch {
 	case !wasLeased:
@@ -42,10 +42,10 @@ func (e *entry) strandedIn(now quota.Micros, a *ledger.Account, r *region, by st
 	case seconds(since) >= by.scale.fillTime: // the pool has regained what the lease had
 		return p.share.Burst
 	}
-	return max(had, by.refill(p.share, had, since))
+	return max(leasedTokens, by.refill(p.share, leasedTokens, since))
 }
 
-// Elsewhere returns what the agents of a region hear about the tokens of a key outside of it.
+// Elsewhere returns what a region's agents are told about a key's tokens outside that region.
 func (t *Term) Elsewhere(now quota.Micros, l *ledger.Ledger, region string, k quota.Key) quota.Elsewhere {
 	e := t.schedule.entries[k]
 	r := t.regions[region]

@@ -6,8 +6,8 @@ import (
 	"github.com/quorate/quorate/coordinator/ledger"
 )
 
-// workspace is the memory of a division, about 3 kB. A round plans one key after the other in the same workspace, so a
-// division is valid only until the next one begins.
+// workspace is reusable scratch memory for a division, about 3 kB. A round plans all keys in the same workspace, so a
+// division is valid only until the next one is created.
 type workspace struct {
 	division    division
 	draft       ledger.Draft
@@ -21,18 +21,19 @@ type claimants[M any, P claimantPtr[M]] struct {
 	all    []P
 }
 
-// collectInto is collect, and overwrites what it has last returned for c.
-func collectInto[E, M any, P claimantPtr[M]](c *claimants[M, P], from []E, of func(E) M) (all, inReach []P) {
+// collectInto is like collect, but reuses c's memory, which invalidates the previous result.
+func collectInto[E, M any, P claimantPtr[M]](c *claimants[M, P], from []E, convert func(E) M) (all, inReach []P) {
 	if len(c.all) != len(from) {
 		c.values = make([]M, len(from))
 		c.all = make([]P, len(from))
 	}
 	for i, e := range from {
-		c.values[i] = of(e)
+		c.values[i] = convert(e)
 		c.all[i] = &c.values[i]
 	}
-	if away := func(m P) bool { return !m.common().reachable }; slices.ContainsFunc(c.all, away) {
-		return c.all, slices.DeleteFunc(slices.Clone(c.all), away)
+	unreachable := func(m P) bool { return !m.common().reachable }
+	if slices.ContainsFunc(c.all, unreachable) {
+		return c.all, slices.DeleteFunc(slices.Clone(c.all), unreachable)
 	}
 	return c.all, c.all
 }

@@ -93,8 +93,8 @@ var capacityMutants = []Mutant{
 		}, {
 			// This also gives a throttled region more than it admits.
 			File: "coordinator/planner/strategy_rate.go",
-			Old:  "off := targetFill - min(max(tokens(d.bucket.level), 0), room)/room",
-			New:  "off := 0.0",
+			Old:  "fillError := targetFill - min(max(tokens(d.bucket.level), 0), capacity)/capacity",
+			New:  "fillError := 0.0",
 		}},
 	}, {
 		Name:   "lowered-limits-are-not-recalled",

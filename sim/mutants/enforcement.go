@@ -6,7 +6,7 @@ var localFirstMutants = []Mutant{{
 	Breaks: "The leader takes a key's last region for its only one, and so tells no region of the others.",
 	Edits: []Edit{{
 		File: "coordinator/planner/internal/localfirst/count_reports.go",
-		Old:  "		b.usedBy = several\n",
+		Old:  "		b.usedBy = multipleRegions\n",
 		New:  "		b.usedBy = by\n",
 	}},
 }, {

@@ -17,7 +17,7 @@ func RuleEdit(old, next *rules.Set, changes []rules.Change) string {
 	summary := rules.Summary(changes)
 	text := summary
 	if domains := slices.DeleteFunc(old.Domains(), next.HasDomain); len(domains) > 0 {
-		text += "; removed domains: " + list(domains)
+		text += "; removed domains: " + joinNames(domains)
 	}
 	var removed []string
 	omitted := false
@@ -28,12 +28,12 @@ func RuleEdit(old, next *rules.Set, changes []rules.Change) string {
 		}
 	}
 	if omitted {
-		text += "; removed rules: " + list(removed)
+		text += "; removed rules: " + joinNames(removed)
 	}
 	return text
 }
 
-func list(names []string) string {
+func joinNames(names []string) string {
 	if len(names) <= maxNames {
 		return strings.Join(names, ", ")
 	}

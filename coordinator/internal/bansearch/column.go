@@ -8,20 +8,20 @@ import (
 	"github.com/quorate/quorate/coordinator/rules/normal"
 )
 
-// The shortest prefixes under which an address is taken to be counted. A client can send 0.0.0.0/0 as their name, and
-// that ban must not seem to be everybody's.
+// The shortest prefixes that are assumed to identify a single client. A client can send 0.0.0.0/0 as its name, and a
+// ban on that value must not match every search.
 const widestIPv4Client, widestIPv6Client = 16, 32
 
-// column has the values that some bans have for one key. All lists of rows are ascending, except byAddress.
+// column indexes the values that a table's bans have for one key. All row lists except byAddress are ascending.
 type column struct {
 	key string
-	// byDigest has every row. Plain values are hashed too, so either side of a comparison can be hidden.
+	// byDigest indexes every row. Plaintext values are hashed too, so either side of a comparison may be a digest.
 	byDigest map[string][]int
 	hidden   []int
-	// networks has an element for each row, which is invalid unless the value is an address or a network.
+	// networks holds one prefix per row. It is invalid unless the value is an IP address or a network.
 	networks  []netip.Prefix
 	byNetwork map[netip.Prefix][]int
-	// byAddress has all rows in the order of their networks. It is built when a search first needs it.
+	// byAddress lists all rows, sorted by network address. It is built lazily.
 	byAddress []int
 }
 
@@ -44,22 +44,22 @@ func (c *column) add(value string) {
 	c.byAddress = nil
 }
 
-// filter has the rows of a column that one entry of a search can mean.
+// filter holds the rows of a column that may match one search entry.
 type filter struct {
 	column  *column
-	network netip.Prefix // of the entry; invalid if it is none
+	network netip.Prefix // invalid unless the entry is an IP address or a network
 	same    [][]int      // a list of rows for each spelling of the client
 	inside  []int
 }
 
-// filterFor takes an entry as it was typed, and as `ignore_case` folds it.
+// filterFor builds the filter for an entry, given both as typed and as folded by `ignore_case`.
 func (c *column) filterFor(typed, folded rules.Entry) filter {
 	f := filter{column: c, network: networkOf(typed.Value)}
 	spellings := spellingsOf(typed)
 	if folded != typed {
 		spellings = append(spellings, spellingsOf(folded)...)
 	}
-	for _, client := range clientsAround(f.network) {
+	for _, client := range enclosingPrefixes(f.network) {
 		f.same = append(f.same, c.byNetwork[client])
 		if len(c.hidden) > 0 {
 			spellings = append(spellings, client.String())
@@ -72,13 +72,13 @@ func (c *column) filterFor(typed, folded rules.Entry) filter {
 		f.same = append(f.same, c.byDigest[digestOf(value)])
 	}
 	if IsNetwork(typed.Value) {
-		f.inside = c.beginningIn(f.network)
+		f.inside = c.rowsStartingIn(f.network)
 	}
 	return f
 }
 
-// beginningIn returns the rows whose first address is in a network.
-func (c *column) beginningIn(network netip.Prefix) []int {
+// rowsStartingIn returns the rows whose first address is in a network.
+func (c *column) rowsStartingIn(network netip.Prefix) []int {
 	compare := func(row int, addr netip.Addr) int { return c.networks[row].Addr().Compare(addr) }
 	if c.byAddress == nil {
 		for row := range c.networks {
@@ -94,7 +94,7 @@ func (c *column) beginningIn(network netip.Prefix) []int {
 	return c.byAddress[start:end]
 }
 
-// size is at least the length of rows, and cheaper to get.
+// size returns a cheap upper bound on len(f.rows()).
 func (f filter) size() int {
 	n := len(f.inside)
 	for _, rows := range f.same {
@@ -109,16 +109,16 @@ func (f filter) rows() []int {
 	return slices.Compact(all)
 }
 
-// fit says how well the value of a ban fits that of a search. The best comes first.
-type fit uint8
+// matchKind ranks how well a ban's value matches a search value. Lower is better.
+type matchKind uint8
 
 const (
-	sameClient fit = iota
+	sameClient matchKind = iota
 	insideNetwork
 	otherClient
 )
 
-func (f filter) compare(row int) fit {
+func (f filter) compare(row int) matchKind {
 	for _, rows := range f.same {
 		if _, found := slices.BinarySearch(rows, row); found {
 			return sameClient
@@ -137,7 +137,7 @@ func IsNetwork(value string) bool {
 	return network.IsValid() && !network.IsSingleIP()
 }
 
-// networkOf returns an invalid prefix unless a value is an address or a network. A mapped one becomes IPv4.
+// networkOf parses an IP address or a network, and unmaps IPv4-mapped ones. Other values yield an invalid prefix.
 func networkOf(value string) netip.Prefix {
 	const mappingBits = 96
 	network, ok := normal.ParseNetwork(value)
@@ -150,9 +150,9 @@ func networkOf(value string) netip.Prefix {
 	return network
 }
 
-// clientsAround returns the networks as which an agent or a gateway may count the addresses of a network. The
-// coordinators know neither `ipv6_prefix_length` nor Envoy's masks.
-func clientsAround(network netip.Prefix) (all []netip.Prefix) {
+// enclosingPrefixes returns every prefix under which an agent or a gateway might count network. All must be tried,
+// because the coordinators know neither `ipv6_prefix_length` nor Envoy's masks.
+func enclosingPrefixes(network netip.Prefix) (all []netip.Prefix) {
 	widest := widestIPv6Client
 	if network.Addr().Is4() {
 		widest = widestIPv4Client
@@ -163,7 +163,7 @@ func clientsAround(network netip.Prefix) (all []netip.Prefix) {
 	return all
 }
 
-// spellingsOf returns the values that a ban of just this entry can have, such as the normal form of a path.
+// spellingsOf returns the values under which a ban on e alone may be stored, such as a normalized path.
 func spellingsOf(e rules.Entry) (values []string) {
 	keys, _ := rules.UnblockKeys("any", []rules.Entry{e}) // an empty value has none
 	for _, k := range keys {

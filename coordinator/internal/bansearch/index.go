@@ -1,8 +1,8 @@
-// Package bansearch finds the bans of a client as people name them.
+// Package bansearch finds a client's bans from a partial or differently spelled descriptor.
 //
-// Agents compare a ban literally, because the client has chosen its values. Support rarely knows those: they ask for
-// org=acme when the ban is of "plan=free, org=acme", or for 192.0.2.7 when it is of ::ffff:192.0.2.7. This package
-// bridges that gap for commands and the console. It never decides a request.
+// Agents match bans literally, because the client controls the values. Support staff rarely know the exact values: they
+// search for org=acme when the ban is on "plan=free, org=acme", or for 192.0.2.7 when it is on ::ffff:192.0.2.7. This
+// package bridges that gap for the CLI and the console. It is never on the request path.
 package bansearch
 
 import (
@@ -23,33 +23,33 @@ const (
 	MoreKeys
 )
 
-// Match is a ban that a search has found.
+// Match is a search result.
 type Match[B any] struct {
 	Ban   B
 	Scope Scope
-	// Inside says that the search names a network, and the ban only a part of it.
+	// Inside is set if the search names a network and the ban covers only part of it.
 	Inside bool
 }
 
-// Denies reports whether the ban denies the client's requests that have just the entries of the search.
+// Denies reports whether the ban denies a request with exactly the searched entries.
 func (m Match[B]) Denies() bool { return m.Scope != MoreKeys && !m.Inside }
 
-// Index has the bans of one domain, as values of type B. It is not safe for concurrent use.
+// Index holds the bans of one domain, as values of type B. It is not safe for concurrent use.
 type Index[B any] struct {
 	set    *rules.Set
 	domain string
-	// clientKeys is true for the keys that say who a request is from, and false for those like a plan.
+	// clientKeys is true for keys that identify a client, and false for others, such as the plan.
 	clientKeys map[string]bool
 	tables     []*table[B]
 }
 
-// table has the bans with the same keys. Row i of each column belongs to bans[i].
+// table holds all bans that have the same keys. Row i of each column belongs to bans[i].
 type table[B any] struct {
 	columns []*column
 	bans    []B
 }
 
-// New returns an empty index. Without rules, case matters, and no key is known to name a plan.
+// New returns an empty index. If set is nil, matching is case-sensitive and no key is known to name a plan.
 func New[B any](set *rules.Set, domain string) *Index[B] {
 	return &Index[B]{set: set, domain: domain, clientKeys: set.EntryKeys(domain)}
 }
@@ -77,7 +77,7 @@ func (x *Index[B]) tableFor(entries []rules.Entry) *table[B] {
 	return t
 }
 
-// Find returns the bans of the client whom some entries name. Of a repeated key, the first value counts.
+// Find returns the bans on the client that entries identify. If a key is repeated, its first value is used.
 func (x *Index[B]) Find(entries []rules.Entry) (all []Match[B]) {
 	folded := x.set.Folded(x.domain, entries)
 	for _, t := range x.tables {
@@ -96,7 +96,7 @@ func (x *Index[B]) Find(entries []rules.Entry) (all []Match[B]) {
 	return all
 }
 
-// Hidden returns the bans that have only a digest for a key. Nobody can tell whether they are inside a network.
+// Hidden returns the bans whose value for key is hashed, and so cannot be tested against a network.
 func (x *Index[B]) Hidden(key string) (all []B) {
 	for _, t := range x.tables {
 		if c := t.column(key); c != nil {

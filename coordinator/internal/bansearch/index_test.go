@@ -21,7 +21,7 @@ descriptors:
 - {key: login, ignore_case: true, rate_limit: *limit}
 `
 
-// entries reads "a=b c=#d", where # hides a value.
+// entries parses "a=b c=#d", where # marks a value to hash.
 func entries(text string) (all []rules.Entry) {
 	for pair := range strings.FieldsSeq(text) {
 		key, value, _ := strings.Cut(pair, "=")

@@ -10,22 +10,22 @@ import (
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
 
-// maxID bounds the bytes of the id of a top-up or a renewal. Each of a million records keeps some.
-const maxID = 128
+// maxIDBytes limits the length of a top-up or renewal id. Up to a million records store several each.
+const maxIDBytes = 128
 
-// checkID returns why a text is no id of a top-up or a renewal.
+// checkID validates the idempotency key of a top-up or a renewal.
 func checkID(what, id string) error {
-	if id == "" || len(id) > maxID || id != OneLine(id) {
-		return wrongf("a %s needs an id of 1 to %d printable bytes with no surrounding whitespace, like order-17; "+
-			"it makes the %[1]s idempotent", what, maxID)
+	if id == "" || len(id) > maxIDBytes || id != OneLine(id) {
+		return invalidf("a %s needs an id of 1 to %d printable bytes with no surrounding whitespace, like order-17; "+
+			"it makes the %[1]s idempotent", what, maxIDBytes)
 	}
 	return nil
 }
 
-// amountOf converts a number of requests. It can have decimals down to one hit of the limit.
+// amountOf converts a number of requests to tokens. Fractions must be a multiple of one hit of the limit.
 func amountOf(what string, n float64, l *rules.Limit) (quota.Tokens, error) {
-	if !(math.Abs(n) <= float64(quota.MaxWhole)) { // also if it is no number
-		return 0, wrongf("the %s is %v, but must be at most %d", what, n, quota.MaxWhole)
+	if !(math.Abs(n) <= float64(quota.MaxWhole)) { // also rejects NaN
+		return 0, invalidf("the %s is %v, but must be at most %d", what, n, quota.MaxWhole)
 	}
 	exact := n * float64(quota.Token)
 	amount := quota.Tokens(math.Round(exact))
@@ -34,13 +34,14 @@ func amountOf(what string, n float64, l *rules.Limit) (quota.Tokens, error) {
 	case amount%hit == 0 && requests(amount) == n:
 		return amount, nil
 	case hit == quota.Token:
-		return 0, wrongf("the %s is %v, but the budget counts whole requests; decimals need `hits_per_request` in its rule",
+		return 0, invalidf("the %s is %v, but the budget counts whole requests; decimals need `hits_per_request` in its rule",
 			what, n)
 	}
-	return 0, wrongf("the %s is %v, but the budget counts in steps of %s, as set by its `hits_per_request`", what, n, hit)
+	return 0, invalidf("the %s is %v, but the budget counts in steps of %s, as set by its `hits_per_request`", what, n,
+		hit)
 }
 
-// TopUpCustomer is that of quoratev1.CustomersServer.
+// TopUpCustomer implements quoratev1.CustomersServer.
 func (s *Service) TopUpCustomer(
 	ctx context.Context, req *quoratev1.TopUpCustomerRequest,
 ) (*quoratev1.CustomerChange, error) {
@@ -50,14 +51,14 @@ func (s *Service) TopUpCustomer(
 		c.TopUp, err = topUpOf(req, found.terms)
 	}
 	if err != nil {
-		return nil, s.refuse(ctx, req.GetDomain(), "top up a customer", err)
+		return nil, s.reject(ctx, req.GetDomain(), "top up a customer", err)
 	}
-	if c.TopUp < 0 { // what the regions have spent is no longer there to be taken back
-		if err := s.leader.Flush(ctx, found.line()); err != nil {
+	if c.TopUp < 0 { // flush first, so that tokens already spent are not deducted
+		if err := s.leader.Flush(ctx, found.shards()); err != nil {
 			return nil, err
 		}
 	}
-	return s.changeOne(ctx, found, req.GetReason(), always(c))
+	return s.changeOne(ctx, found, req.GetReason(), unconditional(c))
 }
 
 func topUpOf(req *quoratev1.TopUpCustomerRequest, l *rules.Limit) (quota.Tokens, error) {
@@ -68,19 +69,20 @@ func topUpOf(req *quoratev1.TopUpCustomerRequest, l *rules.Limit) (quota.Tokens,
 	case l.IsMeter() && (n > 0 || req.GetDecimalAmount() > 0):
 		return 0, errMeter
 	case req.GetDecimalAmount() != 0 && n != 0:
-		return 0, wrongf("specify `amount` or `decimal_amount`, not both")
+		return 0, invalidf("specify `amount` or `decimal_amount`, not both")
 	case req.GetDecimalAmount() != 0:
 		return amountOf("amount", req.GetDecimalAmount(), l)
 	case n == 0 || n < -quota.MaxWhole || n > quota.MaxWhole:
-		return 0, wrongf("the amount is %d; specify 1 to %d requests, or a negative number to deduct them", n, quota.MaxWhole)
+		return 0, invalidf("the amount is %d; specify 1 to %d requests, or a negative number to deduct them", n,
+			quota.MaxWhole)
 	}
 	return quota.Tokens(req.GetAmount()) * quota.Token, nil
 }
 
-// showMissing adds to the answer to a top-up what it could not take back. A repeated one gets the same.
-func showMissing(resp *quoratev1.CustomerChange, has *budget.Customer, c budget.Change) {
-	t, had := has.TopUp(c.ID)
-	if !had || t.Missing == 0 {
+// reportShortfall adds to resp the amount that a negative top-up could not deduct. A retry gets the same result.
+func reportShortfall(resp *quoratev1.CustomerChange, customer *budget.Customer, c budget.Change) {
+	t, found := customer.TopUp(c.ID)
+	if !found || t.Missing == 0 {
 		return
 	}
 	resp.Missing = requests(t.Missing)

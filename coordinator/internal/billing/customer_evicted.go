@@ -10,27 +10,27 @@ import (
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
 
-// invoicedWithin is how long a closed period may still wait for its invoice, if usage is exported once a month.
-const invoicedWithin = 35 * 24 * 3600 * quota.Second
+// invoicingWindow is how long a closed period may remain uninvoiced, assuming monthly exports.
+const invoicingWindow = 35 * 24 * 3600 * quota.Second
 
-// commitRenewal is changeOne for a renewal. An account keeps only a few closed periods, so the answer and the log also
-// get those that the renewal has evicted, if they may not be invoiced yet.
+// commitRenewal commits a renewal. An account retains only a few closed periods, so a renewal can evict one that has
+// not been invoiced yet. Such periods are returned in the response and written to the audit log.
 func (s *Service) commitRenewal(
 	ctx context.Context, found foundCustomer, reason string, c budget.Change,
 ) (*quoratev1.CustomerChange, error) {
 	accounts := append([]Budget{found.Budget}, found.meters...)
 	before := make([]budget.Usage, len(accounts))
-	var away budget.Absences
+	var absences budget.Absences
 	err := s.leader.Peek(func(v View) {
 		for i, account := range accounts {
 			before[i] = account.Usage(v)
 		}
-		away = slices.Clone(v.Ledger.Books().Absences())
+		absences = slices.Clone(v.Ledger.Books().Absences())
 	})
 	if err != nil {
 		return nil, err
 	}
-	resp, err := s.changeOne(ctx, found, reason, always(c))
+	resp, err := s.changeOne(ctx, found, reason, unconditional(c))
 	if !resp.GetChanged() {
 		return resp, err
 	}
@@ -38,13 +38,13 @@ func (s *Service) commitRenewal(
 	for i, account := range accounts {
 		for _, p := range s.evictedPeriods(account, &before[i]) {
 			what := fmt.Sprintf("the period from %s to %s (charged %s, from the balance %s)",
-				inUTC(p.Start), inUTC(p.End), p.Charged, p.Paid)
+				formatUTC(p.Start), formatUTC(p.End), p.Charged, p.Paid)
 			s.leader.Log(ctx, string(account.Key)+": evict "+what, "done", nil)
-			period := customerPeriod(p, &before[i].Customer, away)
+			period := customerPeriod(p, &before[i].Customer, absences)
 			if account.Key == found.Key {
 				resp.EvictedPeriods = append(resp.EvictedPeriods, period)
 			} else {
-				meter := whose(account.Key).budget
+				meter := decodeKey(account.Key).budget
 				what += " of the meter " + meter
 				resp.EvictedMeterPeriods = append(resp.EvictedMeterPeriods, &quoratev1.MeterPeriod{Budget: meter, Period: period})
 			}
@@ -55,12 +55,12 @@ func (s *Service) commitRenewal(
 	return resp, nil
 }
 
-// evictedPeriods returns the periods that an account has lost since before, and that may not be invoiced yet.
+// evictedPeriods returns the periods evicted since the snapshot before that may not have been invoiced yet.
 func (s *Service) evictedPeriods(account Budget, before *budget.Usage) (all []budget.Period) {
 	now := unixTime()
-	running := before.Period() // concurrent renewals can evict this one too
-	running.End = now
-	known := append(slices.Clone(before.Customer.Closed), running)
+	current := before.Period() // concurrent renewals can evict this one too
+	current.End = now
+	known := append(slices.Clone(before.Customer.Closed), current)
 	var kept []budget.Period
 	if err := s.leader.Peek(func(v View) { kept = account.Usage(v).Customer.Closed }); err != nil {
 		kept = known[max(0, len(known)-budget.KeptPeriods):] // the leader has changed since the commit
@@ -78,5 +78,5 @@ func (s *Service) evictedPeriods(account Budget, before *budget.Usage) (all []bu
 
 // mayAwaitInvoice reports whether a period has closed recently, with something to invoice.
 func mayAwaitInvoice(p budget.Period, c *budget.Customer, now quota.Micros) bool {
-	return now-p.End <= invoicedWithin && hasAmounts(p, c)
+	return now-p.End <= invoicingWindow && hasAmounts(p, c)
 }

@@ -12,10 +12,10 @@ import (
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
 
-// requests returns an amount as the service Customers has it. Every amount has a number of its own.
+// requests converts tokens to the API's unit, requests. Distinct amounts map to distinct values.
 func requests(n quota.Tokens) float64 { return float64(n) / float64(quota.Token) }
 
-// Timestamp returns a Unix time, nil for 0.
+// Timestamp converts a Unix time to a protobuf timestamp. It returns nil for 0.
 func Timestamp(unix quota.Micros) *timestamppb.Timestamp {
 	if unix == 0 {
 		return nil
@@ -23,20 +23,20 @@ func Timestamp(unix quota.Micros) *timestamppb.Timestamp {
 	return timestamppb.New(time.UnixMicro(int64(unix)))
 }
 
-// ownLimit returns the limit of a record, nil for none.
-func ownLimit(n quota.Tokens) *uint32 {
+// customLimit converts a record's limit for the API. It returns nil if there is none.
+func customLimit(n quota.Tokens) *uint32 {
 	if n == budget.None {
 		return nil
 	}
 	return new(uint32(n / quota.Token))
 }
 
-// customerPeriod returns the message for a period of a customer.
-func customerPeriod(p budget.Period, c *budget.Customer, away budget.Absences) *quoratev1.CustomerPeriod {
+// customerPeriod converts a billing period to its API message.
+func customerPeriod(p budget.Period, c *budget.Customer, absences budget.Absences) *quoratev1.CustomerPeriod {
 	m := &quoratev1.CustomerPeriod{
 		Start: Timestamp(p.Start), End: Timestamp(p.End),
 		Limit: requests(p.Limit), Charged: requests(p.Charged), FromBalance: requests(p.Paid),
-		AwayAtStart: away.At(p.Start), AwayAtEnd: away.At(p.End), Shortened: p.Shortened,
+		AwayAtStart: absences.At(p.Start), AwayAtEnd: absences.At(p.End), Shortened: p.Shortened,
 		Unplaced: requests(p.Unplaced), Overdrawn: requests(p.Overdrawn),
 	}
 	for _, x := range c.CorrectionsIn(p) {
@@ -52,27 +52,27 @@ func correction(x budget.Correction) *quoratev1.Correction {
 	}
 }
 
-func customerMessage(u budget.Usage, away budget.Absences) *quoratev1.Customer {
-	o := whose(u.Key)
-	limit, left := inForce(u)
+func customerMessage(u budget.Usage, absences budget.Absences) *quoratev1.Customer {
+	account := decodeKey(u.Key)
+	limit, left := effectiveLimit(u)
 	m := &quoratev1.Customer{
-		Id: string(u.Key), Domain: o.domain, Keys: o.keys, Budget: o.budget, Per: per(u.Counted),
+		Id: string(u.Key), Domain: account.domain, Keys: account.keys, Budget: account.budget, Per: periodName(u.Counted),
 		Balance: requests(u.Customer.Balance), Limit: requests(limit), Used: requests(u.Used), Left: requests(left),
 	}
 	m.Meter = u.Counted != nil && u.Counted.IsMeter()
 	if !u.Window.IsZero() {
-		m.Period = customerPeriod(u.Period(), &u.Customer, away)
+		m.Period = customerPeriod(u.Period(), &u.Customer, absences)
 	}
 	if r := u.Customer.Record; r != nil {
 		m.Version = r.Version
-		m.OwnLimit = ownLimit(r.Limit)
+		m.OwnLimit = customLimit(r.Limit)
 		m.Anchor = r.Anchored().String()
 		m.NoEffect = noEffect(u.Counted, r)
 	}
 	return m
 }
 
-// noEffect says why a record, or a part of it, does not count with a limit. The limit may be nil.
+// noEffect explains why all or part of r has no effect under l, or returns "". l may be nil.
 func noEffect(l *rules.Limit, r *budget.Record) string {
 	switch {
 	case l == nil:
@@ -91,14 +91,14 @@ func noEffect(l *rules.Limit, r *budget.Record) string {
 
 func customerEdit(e budget.Edit) *quoratev1.CustomerEdit {
 	return &quoratev1.CustomerEdit{
-		Time: Timestamp(e.At), Who: e.Who, Reason: e.Reason, OwnLimit: ownLimit(e.Limit),
+		Time: Timestamp(e.At), Who: e.Who, Reason: e.Reason, OwnLimit: customLimit(e.Limit),
 		Anchor:  rules.Anchor{Date: e.Anchor, Time: e.AnchorTime}.String(),
 		TopUpId: e.ID, TopUp: requests(e.TopUp), RenewalId: e.Renewal,
 	}
 }
 
-// per says in which time a limit counts, like "month" or "2 weeks". It is empty for nil.
-func per(l *rules.Limit) string {
+// periodName formats a limit's period, like "month" or "2 weeks". It returns "" for nil.
+func periodName(l *rules.Limit) string {
 	switch {
 	case l == nil:
 		return ""
@@ -110,11 +110,11 @@ func per(l *rules.Limit) string {
 	return l.Unit.String()
 }
 
-// IsBan reports whether a limit denies all requests, whatever a record says.
+// IsBan reports whether a limit denies all requests, regardless of the customer's record.
 func IsBan(l *rules.Limit) bool { return l.IsFinal() && !l.Override }
 
-// inForce returns the limit that a request meets, and what it can spend.
-func inForce(u budget.Usage) (limit, left quota.Tokens) {
+// effectiveLimit returns the limit that applies to a request, and the remaining quota.
+func effectiveLimit(u budget.Usage) (limit, left quota.Tokens) {
 	if u.Counted == nil || IsBan(u.Counted) {
 		return 0, 0
 	}

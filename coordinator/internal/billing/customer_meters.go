@@ -12,7 +12,7 @@ import (
 // accounts, whose periods must agree. So the meter follows its budget: it gets the same anchor, renewal and removal in
 // the same log entry, and a request need not say which of the two it means.
 
-// termsOf returns the limit that counts a budget.
+// termsOf returns the limit that applies to b.
 func termsOf(set *rules.Set, b Budget) *rules.Limit {
 	if b.Limit != nil {
 		return b.Limit
@@ -33,7 +33,7 @@ func splitFinalMeters(set *rules.Set, all []Budget) (budgets, meters []Budget) {
 	return budgets, meters
 }
 
-// metersFollowing returns those of a customer's final meters that share a rule and their calendar with a budget.
+// metersFollowing filters meters down to those that share a rule and a calendar with the budget limit terms.
 func metersFollowing(set *rules.Set, terms *rules.Limit, meters []Budget) []Budget {
 	return slices.DeleteFunc(meters, func(b Budget) bool {
 		meter := termsOf(set, b)
@@ -41,7 +41,7 @@ func metersFollowing(set *rules.Set, terms *rules.Limit, meters []Budget) []Budg
 			return true
 		}
 		hasBoth := func(r *rules.Rule) bool { return hasClassOf(r, terms) && hasClassOf(r, meter) }
-		if b.Limit != nil { // the request has named the rule
+		if b.Limit != nil { // the request identifies the rule
 			return !hasBoth(b.Rule)
 		}
 		return !slices.ContainsFunc(set.Rules(), hasBoth)
@@ -57,29 +57,29 @@ func hasClassOf(r *rules.Rule, l *rules.Limit) bool {
 	return false
 }
 
-// meterChanges returns the changes by which meters follow a change of their budget. It omits those that are made
-// already, because the books would reject the whole amendment as a repetition.
+// meterChanges mirrors a budget's change onto its meters. It omits changes that were already applied, because the books
+// would reject the whole amendment as a duplicate.
 func meterChanges(books *budget.Books, meters []Budget, c budget.Change) (all []budget.Change) {
 	for _, meter := range meters {
-		follow := budget.Change{
+		mirrored := budget.Change{
 			Key: meter.Key, Anchor: c.Anchor, AnchorTime: c.AnchorTime, Renewal: c.Renewal, Remove: c.Remove,
 		}
-		if isNeeded(books, follow) {
-			all = append(all, follow)
+		if isNeeded(books, mirrored) {
+			all = append(all, mirrored)
 		}
 	}
 	return all
 }
 
 func isNeeded(books *budget.Books, c budget.Change) bool {
-	has := books.Usage(c.Key).Customer
+	current := books.Usage(c.Key).Customer
 	switch {
 	case c.Remove:
-		return has.Record != nil && has.Balance == 0 // it can have a balance from before it became a meter
+		return current.Record != nil && current.Balance == 0 // it can have a balance from before it became a meter
 	case c.Renewal != "":
 		return !errors.Is(books.Check([]budget.Change{c}), budget.ErrRepeated)
-	case has.Record == nil:
+	case current.Record == nil:
 		return c.Anchor != nil && *c.Anchor != 0
 	}
-	return alters(c, has.Record)
+	return alters(c, current.Record)
 }

@@ -10,7 +10,7 @@ import (
 	"github.com/quorate/quorate/coordinator/rules"
 )
 
-// Descriptor is what somebody has typed to name a key, and the rule that counts it.
+// Descriptor is a user-supplied descriptor, together with the rule that it matches.
 type Descriptor struct {
 	Config ledger.Config
 	Domain string
@@ -20,8 +20,8 @@ type Descriptor struct {
 	Rule *rules.Rule
 }
 
-// Find returns the reading that equals the typed entries, or else their first one: see rules.Set.Readings. The error
-// says why no limit counts it.
+// Find resolves user-supplied entries. It prefers the literal interpretation, and falls back to the first one (see
+// rules.Set.Readings). It returns an error if no limit applies.
 func Find(c ledger.Config, domain string, typed []rules.Entry) (Descriptor, error) {
 	readings := c.Rules().Readings(domain, typed)
 	exact := slices.IndexFunc(readings, func(reading []rules.Entry) bool { return slices.Equal(reading, typed) })
@@ -37,10 +37,10 @@ func Find(c ledger.Config, domain string, typed []rules.Entry) (Descriptor, erro
 	return k, nil
 }
 
-// Overrides returns the keys of the budgets that requests for k can bring with a period, or with any for 0.
+// Overrides returns the budget keys of k's possible per-request overrides with the given period. 0 means any period.
 func (k Descriptor) Overrides(period quota.Micros) (keys []quota.Key) {
 	for _, unit := range []rules.Unit{rules.UnitDay, rules.UnitWeek, rules.UnitMonth, rules.UnitYear} {
-		o, _ := rules.NewOverride(1, unit) // which fails only for other units
+		o, _ := rules.NewOverride(1, unit) // cannot fail for these units
 		rule, limit, key := k.Config.Rules().Overridden(k.Domain, k.Entries, o)
 		if limit == nil || !limit.IsBudget() || period != 0 && period != limit.Rate.Per {
 			continue
@@ -54,7 +54,7 @@ func (k Descriptor) Overrides(period quota.Micros) (keys []quota.Key) {
 	return keys
 }
 
-// Shown returns a reading for people, without the values that its rule hides.
+// Shown formats entries for display, redacting the values that their rule hashes.
 func Shown(set *rules.Set, domain string, entries []rules.Entry) string {
 	rule := set.Match(domain, entries)
 	var parts []string

@@ -40,8 +40,8 @@ func (st secretTerms) noteKey(all Spellings, k quota.Key) {
 	}
 }
 
-// conceal returns a selector as it may be written to the log.
-func (st secretTerms) conceal(s budget.Selector) budget.Selector {
+// redact returns a copy of s that is safe to write to the log.
+func (st secretTerms) redact(s budget.Selector) budget.Selector {
 	s.Terms = slices.Clone(s.Terms)
 	for i, t := range s.Terms {
 		if st.hashed[t] && !st.plain[t] {

@@ -28,7 +28,8 @@ func TestACursorSkipsNoEvent(t *testing.T) {
 		{"evt_9999999999999999999", "", 0, "refused"},
 		{"10", "", 0, "refused"},
 	} {
-		have, ids := "refused", []string{}
+		have := "refused"
+		ids := []string{}
 		if resp, err := pageOfEvents(q, &quoratev1.ListEventsRequest{After: tt.after, Domain: tt.domain, PageSize: tt.size}); err == nil {
 			for _, e := range resp.GetEvents() {
 				ids = append(ids, e.GetId())

@@ -12,30 +12,30 @@ import (
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
 
-// rateHasNoEffect begins the reasons why an own rate does not count.
+// rateHasNoEffect is the prefix of all warnings about an ineffective custom rate.
 const rateHasNoEffect = "the custom rate has no effect: "
 
-func isAboutRate(noEffect string) bool { return strings.HasPrefix(noEffect, rateHasNoEffect) }
+func isRateWarning(noEffect string) bool { return strings.HasPrefix(noEffect, rateHasNoEffect) }
 
-// descriptors returns those that lead to the customer's account.
+// descriptors returns the descriptors that map to the customer's account.
 func (f foundCustomer) descriptors(c *ledger.Config) []string { return c.Rules().DescriptorsOf(f.Key) }
 
 // rateOnlyCustomer returns the message for a customer without an account.
 func rateOnlyCustomer(descriptor string) *quoratev1.Customer {
-	o := whose(quota.Key(descriptor))
+	o := decodeKey(quota.Key(descriptor))
 	return &quoratev1.Customer{Id: descriptor, Domain: o.domain, Keys: o.keys}
 }
 
-// showRate gives a message the own rates of the customer's descriptors. It returns why they have no effect.
-func showRate(m *quoratev1.Customer, c *ledger.Config, descriptors []string) (warnings []string) {
+// fillRate sets the customer's custom rates in m, and returns a warning for each one that has no effect.
+func fillRate(m *quoratev1.Customer, c *ledger.Config, descriptors []string) (warnings []string) {
 	rates := ratesOf(c, descriptors)
 	m.Rate = rateText(rates)
 	m.RateKeys = nil
-	if isAboutRate(m.GetNoEffect()) {
+	if isRateWarning(m.GetNoEffect()) {
 		m.NoEffect = ""
 	}
 	for _, l := range rates {
-		m.RateKeys = whose(l.Key).keys
+		m.RateKeys = decodeKey(l.Key).keys
 		if _, _, err := c.Rules().Replaced(l.KeyLimit); err != nil {
 			warnings = append(warnings, rateHasNoEffect+strings.TrimPrefix(err.Error(), rules.ErrKeyLimit.Error()+": "))
 		} else if c.Suspends(l) {
@@ -48,16 +48,16 @@ func showRate(m *quoratev1.Customer, c *ledger.Config, descriptors []string) (wa
 	return warnings
 }
 
-// isOnRecord reports whether a budget of a descriptor has a record, which then shows the descriptor's own rate.
+// isOnRecord reports whether any of a descriptor's budgets has a record. If so, the custom rate is listed with it.
 func isOnRecord(v View, descriptor string) bool {
 	return slices.ContainsFunc(v.Ledger.Current().Rules().AccountsOf(descriptor), func(k quota.Key) bool {
 		return v.Ledger.Books().Usage(k).Customer.Record != nil
 	})
 }
 
-// addLooseRates adds the descriptors with an own rate and no record to the copies of some shards, as if they were
-// accounts.
-func addLooseRates(v View, shards [][]budget.Usage, first int, wanted func(budget.Usage) bool) {
+// addRateOnlyCustomers adds a placeholder account to the copied shards for each descriptor that has a custom rate but
+// no record.
+func addRateOnlyCustomers(v View, shards [][]budget.Usage, first int, wanted func(budget.Usage) bool) {
 	seen := map[quota.Key]bool{}
 	for _, l := range v.Ledger.Current().Limits {
 		u := budget.Usage{Key: quota.Key(rules.EntriesOf(l.Key))}
@@ -66,25 +66,25 @@ func addLooseRates(v View, shards [][]budget.Usage, first int, wanted func(budge
 			continue
 		}
 		seen[u.Key] = true
-		isStranded := v.Ledger.Books().Usage(u.Key).Customer.Record != nil // such a record shows the rate, too
+		isStranded := v.Ledger.Books().Usage(u.Key).Customer.Record != nil // a stranded record also lists the rate
 		if !isStranded && !isOnRecord(v, string(u.Key)) {
 			shards[i] = append(shards[i], u)
 		}
 	}
 }
 
-// appendRateKeyNames appends the keys that only own rates have.
+// appendRateKeyNames appends the key names that occur only in custom rates.
 func appendRateKeyNames(names []string, c *ledger.Config, wanted func(budget.Usage) bool) []string {
-	more := map[string]bool{}
+	extra := map[string]bool{}
 	for _, l := range c.Limits {
 		if !l.IsOwnRate() || !wanted(budget.Usage{Key: l.Key}) {
 			continue
 		}
-		for name := range whose(l.Key).keys {
+		for name := range decodeKey(l.Key).keys {
 			if !slices.Contains(names, name) {
-				more[name] = true
+				extra[name] = true
 			}
 		}
 	}
-	return append(names, slices.Sorted(maps.Keys(more))...)
+	return append(names, slices.Sorted(maps.Keys(extra))...)
 }

@@ -1,11 +1,10 @@
-// Package billing answers what billing systems and operators ask about customers: their records, their use and their
-// events. It checks a request, finds the account that it names, and turns it into an amendment of the books or a page
-// of an answer.
+// Package billing implements the customer API for billing systems and operators: records, usage and events. It
+// validates a request, resolves its account, and turns it into an amendment of the books or a page of results.
 //
 //	rpc ─► Service ─► Leader ─► budget.Books
 //
-// The books decide all that concerns money, when they apply the log. This package reads them only to word answers and
-// to spare the log changes that change nothing. It knows no status codes.
+// All decisions about money are made by the books, when they apply the log. This package reads them only to build
+// responses and to keep no-op changes out of the log. Mapping errors to status codes is left to rpc.
 package billing
 
 import (
@@ -19,30 +18,29 @@ import (
 	"github.com/quorate/quorate/coordinator/quota"
 )
 
-// Leader is what a Service needs from its node. All methods are called concurrently, and fail at a node that does not
-// lead.
+// Leader is the node interface that a Service uses. Its methods are called concurrently, and fail on a follower.
 type Leader interface {
-	// Read calls read with the state, and then checks that this node still leads.
+	// Read calls read with the current state, and then verifies leadership.
 	Read(ctx context.Context, read func(View)) error
-	// Peek is Read without the check, for a change whose commit is one.
+	// Peek is like Read, but does not verify leadership. Use it when a subsequent commit does that.
 	Peek(read func(View)) error
-	// Amend commits changes of records. It has the errors of budget.Books.Check.
+	// Amend commits record changes. It returns the same errors as budget.Books.Check.
 	Amend(ctx context.Context, m *budget.Amendment) error
-	// EditLimits commits the edit that a function makes of the newest configuration, when it is that edit's turn. It may
-	// call the function again.
+	// EditLimits waits for earlier edits, calls edit with the latest configuration, and commits the result. It may call
+	// edit more than once.
 	EditLimits(ctx context.Context, edit func(*ledger.Config) ledger.SetLimits) error
-	// Flush books what the regions have spent of some lines until now. It gives up on a region after FlushWithin.
+	// Flush collects and commits the regions' usage for the given shards. It gives up on a region after FlushWithin.
 	Flush(ctx context.Context, lines budget.Set) error
-	// Who returns the name of the caller, for people.
+	// Who returns the caller's display name.
 	Who(ctx context.Context) string
-	// Log writes the line of a change that the caller has made or tried.
+	// Log writes an audit log line for a change that the caller made or attempted.
 	Log(ctx context.Context, what, result string, err error)
 }
 
 // FlushWithin is how long Leader.Flush waits for the regions.
 const FlushWithin = 1500 * time.Millisecond
 
-// View is the leader's state. It must not be used after the function that got it has returned.
+// View is the leader's state. It is valid only during the callback that receives it.
 type View struct {
 	Ledger  *ledger.Ledger
 	Budgets *budget.Planner
@@ -50,15 +48,15 @@ type View struct {
 	Now quota.Micros
 }
 
-// Service has a method for each call about customers.
+// Service implements the customer RPCs.
 type Service struct{ leader Leader }
 
-// New returns the service of a node.
+// New returns a Service backed by leader.
 func New(leader Leader) *Service { return &Service{leader} }
 
 func unixTime() quota.Micros { return quota.Micros(time.Now().UnixMicro()) }
 
-// OneLine replaces what a terminal or a log would not print as it is.
+// OneLine sanitizes text for a terminal or a log, by replacing unprintable characters and invalid UTF-8.
 func OneLine(text string) string {
 	return strings.TrimSpace(strings.Map(func(r rune) rune {
 		if unicode.IsPrint(r) {
@@ -68,9 +66,10 @@ func OneLine(text string) string {
 	}, strings.ToValidUTF8(text, "�")))
 }
 
-// Because adds a reason to a change, if there is one.
+// Because appends the reason, if any, to the description of a change.
 func Because(what, reason string) string {
-	if reason = OneLine(reason); reason != "" {
+	reason = OneLine(reason)
+	if reason != "" {
 		what += ", because: " + reason
 	}
 	return what

@@ -17,7 +17,7 @@ import (
 // ErrNoBudget means that a domain or a key has no budget.
 var ErrNoBudget = errors.New("no budget")
 
-// Budget is a budget that somebody asks about. It has a limit if the question says which one counts the key.
+// Budget identifies the budget in a query. Limit is set only if the query determines which limit applies.
 type Budget struct {
 	Key   quota.Key
 	Rule  *rules.Rule // see ruleOf
@@ -32,12 +32,12 @@ func BudgetOfRule(rule *rules.Rule, domain string, entries []rules.Entry, i int)
 		rule.SingleKey(domain, entries, i)}
 }
 
-// BudgetOfKey returns the budget with a key.
+// BudgetOfKey returns the budget identified by k.
 func BudgetOfKey(set *rules.Set, k quota.Key) Budget {
 	return Budget{Key: k, Rule: ruleOf(set, k), Single: k}
 }
 
-// LinesOf returns the shards of some budgets.
+// LinesOf returns the shards that hold the given budgets.
 func LinesOf(all []Budget) (lines budget.Set) {
 	for _, b := range all {
 		lines |= budget.Only(budget.ShardOf(b.Key))
@@ -45,8 +45,8 @@ func LinesOf(all []Budget) (lines budget.Set) {
 	return lines
 }
 
-// Usage returns what is booked, with the limit that a request for b would meet: of a counter or an override the books
-// have that of the last request. That of a record comes first.
+// Usage returns the committed usage, with the limit that a request for b would get. For a counter or an override, the
+// books store only the limit of the last request. A custom limit takes precedence.
 func (b Budget) Usage(v View) budget.Usage {
 	u := v.Ledger.Books().Usage(b.Key)
 	if b.Limit == nil {
@@ -62,8 +62,7 @@ func (b Budget) Usage(v View) budget.Usage {
 	return u
 }
 
-// customerBudgets returns those that can have a record:
-// the budgets of k's rule, and the counters that its entries name.
+// customerBudgets returns the budgets that can have a record: those of k's rule, and the counters that k identifies.
 func (k Descriptor) customerBudgets() (all []Budget) {
 	for i := 0; k.Rule != nil && i < len(k.Rule.Limits); i++ {
 		if k.Rule.Limits[i].IsBudget() {
@@ -76,7 +75,7 @@ func (k Descriptor) customerBudgets() (all []Budget) {
 	return all
 }
 
-// budgets is customerBudgets with the overrides that k's requests can bring.
+// budgets returns customerBudgets plus k's possible per-request overrides.
 func (k Descriptor) budgets() []Budget {
 	all := k.customerBudgets()
 	for _, key := range k.Overrides(0) {
@@ -85,7 +84,7 @@ func (k Descriptor) budgets() []Budget {
 	return all
 }
 
-// appendBudgets appends those that the list does not have yet.
+// appendBudgets appends more to all, skipping duplicates.
 func appendBudgets(all []Budget, more ...Budget) []Budget {
 	for _, next := range more {
 		if !slices.ContainsFunc(all, func(b Budget) bool { return b.Key == next.Key }) {
@@ -95,24 +94,24 @@ func appendBudgets(all []Budget, more ...Budget) []Budget {
 	return all
 }
 
-// Freshness is the outcome of asking the regions for what they have spent.
+// Freshness records how up to date the books are after a flush.
 type Freshness struct {
-	asOf quota.Micros // Unix time
-	late bool         // some region has not answered in time
+	asOf     quota.Micros // Unix time
+	timedOut bool         // a region timed out
 }
 
-// Freshen is Leader.Flush for those who read the books.
+// Freshen flushes the regions' usage ahead of a read.
 func (s *Service) Freshen(ctx context.Context, lines budget.Set) (f Freshness, err error) {
 	f.asOf = unixTime()
 	if lines != 0 {
 		err = s.leader.Flush(ctx, lines)
 	}
-	f.late = (unixTime() - f.asOf).Duration() >= FlushWithin
+	f.timedOut = (unixTime() - f.asOf).Duration() >= FlushWithin
 	return f, err
 }
 
-// Away returns the regions whose use may be missing, including those that were removed by force.
-// One that has just been cut off is not silent yet, but has missed the flush.
+// Away returns the regions whose usage may be missing, including force-removed ones. A newly partitioned region is not
+// marked silent yet, but is detected because it missed the flush.
 func (f Freshness) Away(v View) (all []*quoratev1.AwayRegion) {
 	removed := map[string]bool{}
 	for _, x := range v.Ledger.Books().Unreported() {
@@ -120,18 +119,17 @@ func (f Freshness) Away(v View) (all []*quoratev1.AwayRegion) {
 		all = append(all, &quoratev1.AwayRegion{Region: x.Region, SinceUs: int64(x.At)})
 	}
 	for _, r := range v.Ledger.Regions() {
-		if removed[r.Name] { // it is added again, and has not reported yet
+		if removed[r.Name] { // re-added, but has not reported yet
 			continue
 		}
-		if ago, silent := v.Budgets.Heard(v.Now, r.Name); r.Confirmed > 0 && (silent || f.late && ago > budget.PollFor) {
+		if ago, silent := v.Budgets.Heard(v.Now, r.Name); r.Confirmed > 0 && (silent || f.timedOut && ago > budget.PollFor) {
 			all = append(all, &quoratev1.AwayRegion{Region: r.Name, SinceUs: int64(unixTime() - ago), OrLonger: ago == v.Now})
 		}
 	}
 	return all
 }
 
-// ruleOf returns the rule that counts a budget, nil for a counter:
-// its key does not say which of its rules the customer has.
+// ruleOf returns a budget's rule. It returns nil for a counter, whose key does not identify a single rule.
 func ruleOf(set *rules.Set, k quota.Key) *rules.Rule {
 	if rule, l := set.BudgetOf(k); l != nil && l.Counter == "" {
 		return rule
@@ -139,12 +137,12 @@ func ruleOf(set *rules.Set, k quota.Key) *rules.Rule {
 	return nil
 }
 
-// BudgetUsage returns the message for the present period of a usage. rule may be nil.
+// BudgetUsage converts the current period of u to its API message. rule may be nil.
 func BudgetUsage(rule *rules.Rule, u budget.Usage) *quoratev1.BudgetUsage {
-	o := whose(u.Key)
-	m := briefUsage(o, u)
-	m.Descriptor_ = o.descriptor()
-	m.Period = per(u.Counted)
+	account := decodeKey(u.Key)
+	m := briefUsage(account, u)
+	m.Descriptor_ = account.descriptor()
+	m.Period = periodName(u.Counted)
 	l := u.Counted
 	if l == nil {
 		return m
@@ -157,17 +155,18 @@ func BudgetUsage(rule *rules.Rule, u budget.Usage) *quoratev1.BudgetUsage {
 		m.Anchor = r.Anchored().String()
 	}
 	if rule != nil {
-		m.Rule, m.LimitName = rule.ID, l.Name
+		m.Rule = rule.ID
+		m.LimitName = l.Name
 	}
 	return m
 }
 
-// briefUsage is BudgetUsage without the descriptions, which an export does not have.
-func briefUsage(o owner, u budget.Usage) *quoratev1.BudgetUsage {
+// briefUsage is like BudgetUsage, but omits the descriptive fields that exports do not need.
+func briefUsage(account accountID, u budget.Usage) *quoratev1.BudgetUsage {
 	period := u.Period()
-	limit, left := inForce(u)
+	limit, left := effectiveLimit(u)
 	m := &quoratev1.BudgetUsage{
-		Key: Escaped(string(u.Key)), Keys: o.keys, Name: o.budget,
+		Key: Escaped(string(u.Key)), Keys: account.keys, Name: account.budget,
 		LimitMicrotokens: int64(limit), UsedMicrotokens: int64(u.Used), LeftMicrotokens: int64(left),
 		WindowStartUs: int64(u.Window.Start), WindowEndUs: int64(u.Window.End),
 		BalanceMicrotokens: int64(u.Customer.Balance), ChargedMicrotokens: int64(period.Charged),
@@ -178,7 +177,7 @@ func briefUsage(o owner, u budget.Usage) *quoratev1.BudgetUsage {
 		return m
 	}
 	m.Prepaid = l.Prepaid()
-	if l.Prepaid() { // its months only divide the export
+	if l.Prepaid() { // prepaid budgets have months only in exports
 		m.WindowStartUs = 0
 		m.WindowEndUs = 0
 	}
@@ -186,13 +185,13 @@ func briefUsage(o owner, u budget.Usage) *quoratev1.BudgetUsage {
 	return m
 }
 
-// Describe returns the entries of a key for people, and as the keys of a customer.
+// Describe returns the entries of k, both formatted for display and as a map.
 func Describe(k quota.Key) (descriptor string, keys map[string]string) {
-	o := whose(k)
-	return o.descriptor(), o.keys
+	account := decodeKey(k)
+	return account.descriptor(), account.keys
 }
 
-// Escaped returns a text that clients have chosen, as in a Go string if some of it does not print.
+// Escaped applies Go string escaping to client-supplied text if it contains unprintable characters.
 func Escaped(text string) string {
 	if !strings.ContainsFunc(text, func(r rune) bool { return r == unicode.ReplacementChar || !unicode.IsPrint(r) }) {
 		return text

@@ -13,26 +13,26 @@ import (
 // selectorOf returns the selector for the entries of a request.
 func selectorOf(domain string, entries []rules.Entry) (budget.Selector, error) {
 	if len(entries) == 0 || len(entries) > rules.MaxDepth {
-		return budget.Selector{}, wrongf("specify 1 to %d keys, like org=acme; this request has %d",
+		return budget.Selector{}, invalidf("specify 1 to %d keys, like org=acme; this request has %d",
 			rules.MaxDepth, len(entries))
 	}
 	return budget.Select(domain, entries), nil
 }
 
-// usageBelow answers with a page of the accounts whose keys include some entries.
+// usageBelow fills resp with a page of the accounts whose keys include q.entries.
 func (s *Service) usageBelow(
-	ctx context.Context, set *rules.Set, q usageQuestion, chosen *periods, resp *quoratev1.ListUsageResponse,
+	ctx context.Context, set *rules.Set, q usageQuery, filter *periodFilter, resp *quoratev1.ListUsageResponse,
 ) error {
 	selector, err := selectorOf(q.domain, set.Folded(q.domain, q.entries))
 	if err != nil {
 		return err
 	}
-	q.copy = func(b *budget.Books) [][]budget.Usage { return copyBelow(b, q.from.shard, selector) }
-	if err := s.usageOfDomain(ctx, set, q, chosen, resp); err != nil {
+	q.snapshot = func(b *budget.Books) [][]budget.Usage { return copyBelow(b, q.from.shard, selector) }
+	if err := s.usageOfDomain(ctx, set, q, filter, resp); err != nil {
 		return err
 	}
 	resp.Below = true
-	if !q.first {
+	if !q.firstPage {
 		return nil
 	}
 	resp.KeyNames = keyNames(set, q.domain)
@@ -44,14 +44,14 @@ func (s *Service) usageBelow(
 		}
 	}
 	if len(resp.GetBudgets())+len(resp.GetNextPage()) == 0 {
-		return knowsDomain(set, q.domain)
+		return checkDomain(set, q.domain)
 	}
 	return nil
 }
 
-// copyBelow is copyAccounts for the accounts of a selector.
+// copyBelow is like copyAccounts, but copies the accounts that match s.
 func copyBelow(b *budget.Books, shard int, s budget.Selector) (shards [][]budget.Usage) {
-	for seen := 0; shard < budget.Shards && seen < pageAccounts; shard++ {
+	for seen := 0; shard < budget.Shards && seen < maxScannedAccounts; shard++ {
 		keys, visited := b.Below(shard, s)
 		seen += visited
 		all := make([]budget.Usage, len(keys))

@@ -7,15 +7,15 @@ import (
 	"github.com/quorate/quorate/coordinator/rules"
 )
 
-// loss is a span in which usage was dropped. The books do not know whose it was.
+// loss is an interval in which usage was dropped. The affected customers are unknown.
 type loss struct {
 	rules.Window
-	// region is the one whose Redis has lost data, and empty for a restore.
+	// region is the region whose Redis lost data, or "" for a restore.
 	region string
 }
 
-// lossesOf joins the gaps of restores and the regions' dropped charges into one loss for each incident. A region that
-// drops charges from within a gap on does so because of that restore.
+// lossesOf merges restore gaps and dropped charges into one loss per incident. Drops that start within a gap are
+// attributed to that restore.
 func lossesOf(gaps []rules.Window, absences budget.Absences) (all []loss) {
 	for _, gap := range gaps {
 		all = append(all, loss{Window: gap})
@@ -26,7 +26,7 @@ func lossesOf(gaps []rules.Window, absences budget.Absences) (all []loss) {
 			continue
 		}
 		i := slices.IndexFunc(gaps, func(gap rules.Window) bool { return gap.Start <= x.At && x.At <= gap.End })
-		if last, has := latest[x.Region]; i < 0 && has && x.At <= all[last].End {
+		if last, ok := latest[x.Region]; i < 0 && ok && x.At <= all[last].End {
 			i = last
 		}
 		if i < 0 {
@@ -39,8 +39,8 @@ func lossesOf(gaps []rules.Window, absences budget.Absences) (all []loss) {
 	return all
 }
 
-// warnOfLosses warns of those during a period. A period without an End is still running.
-func (p *periods) warnOfLosses(period rules.Window) {
+// warnOfLosses adds a warning for each loss that overlaps period. A zero End means that the period is still open.
+func (p *periodFilter) warnOfLosses(period rules.Window) {
 	if p.searched[period] {
 		return
 	}
@@ -53,12 +53,13 @@ func (p *periods) warnOfLosses(period rules.Window) {
 		switch {
 		case !overlaps:
 		case l.region == "":
-			p.warn("a backup was restored, so usage and refunds between %s and %s are missing", inUTC(l.Start), inUTC(l.End))
+			p.warn("a backup was restored, so usage and refunds between %s and %s are missing", formatUTC(l.Start),
+				formatUTC(l.End))
 		default:
 			p.warn("%s has dropped charges between %s and %s, because its Redis lost data or was split: "+
 				"some usage may not be billed, and refunds can be missing before cluster version 10, "+
 				"if an agent was killed or stopped in a partition, or if quorate_budget_unprotected_total has grown",
-				l.region, inUTC(l.Start), inUTC(l.End))
+				l.region, formatUTC(l.Start), formatUTC(l.End))
 		}
 	}
 }

@@ -12,12 +12,12 @@ func TestEachIncidentIsOneLoss(t *testing.T) {
 	restore := []rules.Window{{Start: 100, End: 200}}
 	var have string
 	for _, l := range lossesOf(restore, budget.Absences{
-		{Region: "eu", At: 10, Until: 30, Dropped: true}, // as the leader has seen it
+		{Region: "eu", At: 10, Until: 30, Dropped: true}, // reported by the leader
 		{Region: "us", At: 15, Until: 20, Dropped: true},
-		{Region: "eu", At: 25, Until: 35, Dropped: true}, // as an agent has
+		{Region: "eu", At: 25, Until: 35, Dropped: true}, // reported by an agent
 		{Region: "eu", At: 50, Until: 60},                // a partition
 		{Region: "eu", At: 100, Until: 203, Dropped: true},
-		{Region: "us", At: 100, Until: 400, Dropped: true}, // it has reconnected late
+		{Region: "us", At: 100, Until: 400, Dropped: true}, // reconnected late
 		{Region: "eu", At: 300, Until: 310, Dropped: true},
 	}) {
 		have += fmt.Sprintf("[%s %d %d]", l.region, l.Start, l.End)

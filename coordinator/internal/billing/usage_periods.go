@@ -15,64 +15,67 @@ import (
 	"github.com/quorate/quorate/coordinator/rules"
 )
 
-// ErrNotKept means that no budget of a domain keeps the periods that a request asks for.
+// ErrNotKept is returned when no budget in the domain still retains the requested periods.
 var ErrNotKept = errors.New("the period is no longer retained")
 
-// maxWarnings bounds those of a page: a domain can have thousands of budgets.
+// maxWarnings limits the warnings per page, because a domain can have thousands of budgets.
 const maxWarnings = 20
 
-// periodKind says how a request chooses periods.
+// periodKind is the way in which a request selects periods.
 type periodKind uint8
 
 const (
 	currentPeriod periodKind = iota
 	previousPeriod
 	allPeriods
-	periodOfDate   // the ones that contain a date
-	periodsOfMonth // the ones that begin in a month
+	periodOfDate   // periods that contain a date
+	periodsOfMonth // periods that start in a month
 )
 
-// periods chooses among the periods of accounts. It is for one call, and notes why the answer may lack some.
-type periods struct {
+// periodFilter selects billing periods for a single call, and collects warnings about missing ones.
+type periodFilter struct {
 	kind periodKind
 	text string
-	date time.Time // in UTC, for its year, month and day
-	// asOf is the time of the books at the first page. So all pages mean the same previous period, also if one ends
-	// meanwhile.
-	asOf     quota.Micros
-	before   map[windowOf]rules.Window
-	warnings []string
-	losses   []loss
-	// searched has the periods that warnOfLosses has seen.
+	date time.Time // in UTC; only the calendar date is used
+	// asOf is the books' time when the first page was read. It keeps "previous" consistent across pages, even if a
+	// period ends in between.
+	asOf        quota.Micros
+	windowCache map[windowKey]rules.Window
+	warnings    []string
+	losses      []loss
+	// searched is the set of periods that warnOfLosses has already checked.
 	searched map[rules.Window]bool
 }
 
-// windowOf names the window of a calendar that has a time.
-type windowOf struct {
+// windowKey is the cache key of windowBefore.
+type windowKey struct {
 	calendar rules.Calendar
 	at       quota.Micros
 }
 
-func parsePeriods(text string) (*periods, error) {
-	p := &periods{text: cmp.Or(strings.ToLower(strings.TrimSpace(text)), "current"), before: map[windowOf]rules.Window{}}
+func parsePeriodFilter(text string) (*periodFilter, error) {
+	p := &periodFilter{
+		text: cmp.Or(strings.ToLower(strings.TrimSpace(text)), "current"), windowCache: map[windowKey]rules.Window{},
+	}
 	if i := slices.Index([]string{"current", "previous", "all"}, p.text); i >= 0 {
 		p.kind = periodKind(i)
 		return p, nil
 	}
 	for layout, kind := range map[string]periodKind{time.DateOnly: periodOfDate, "2006-01": periodsOfMonth} {
 		if date, err := time.Parse(layout, p.text); err == nil && rules.DateOf(date).Valid() {
-			p.kind, p.date = kind, date
+			p.kind = kind
+			p.date = date
 			return p, nil
 		}
 	}
-	return nil, wrongf("the period %.40q is invalid; use current, previous, all, a date like 2026-01-17, "+
+	return nil, invalidf("the period %.40q is invalid; use current, previous, all, a date like 2026-01-17, "+
 		"or a month like 2026-01", text)
 }
 
-// zones has the time zones of limits by their names, because loading one reads a file.
+// zones caches time zones by name, because loading one reads a file.
 var zones sync.Map
 
-// zoneOf returns the time zone of a limit, which may be nil.
+// zoneOf returns the time zone of l, or UTC if l is nil.
 func zoneOf(l *rules.Limit) (*time.Location, error) {
 	if l == nil {
 		return time.UTC, nil
@@ -89,15 +92,15 @@ func zoneOf(l *rules.Limit) (*time.Location, error) {
 	return zone, nil
 }
 
-func (p *periods) warn(format string, args ...any) {
+func (p *periodFilter) warn(format string, args ...any) {
 	if text := fmt.Sprintf(format, args...); !slices.Contains(p.warnings, text) && len(p.warnings) < maxWarnings {
 		p.warnings = append(p.warnings, text)
 	}
 }
 
-// test returns whether a date or a month chooses a window of a limit, and the first moment that it asks about. If
-// two periods have a part of a date, it means the later one.
-func (p *periods) test(l *rules.Limit) (chosen func(rules.Window) bool, from quota.Micros) {
+// matcher returns a predicate for the windows of l that the requested date or month selects, and the earliest time
+// requested. If two periods overlap a date, the later one is selected.
+func (p *periodFilter) matcher(l *rules.Limit) (matches func(rules.Window) bool, from quota.Micros) {
 	zone, err := zoneOf(l)
 	if err != nil {
 		zone = time.UTC
@@ -107,7 +110,8 @@ func (p *periods) test(l *rules.Limit) (chosen func(rules.Window) bool, from quo
 		at := time.Date(p.date.Year(), p.date.Month()+time.Month(months), p.date.Day()+days, 0, 0, 0, 0, zone)
 		return quota.Micros(at.UnixMicro())
 	}
-	if from = day(0, 0); p.kind == periodsOfMonth {
+	from = day(0, 0)
+	if p.kind == periodsOfMonth {
 		to := day(1, 0)
 		return func(w rules.Window) bool {
 			begins := cmp.Or(w.Start, w.End-1) // the first month of a prepaid budget can lack its start
@@ -118,28 +122,28 @@ func (p *periods) test(l *rules.Limit) (chosen func(rules.Window) bool, from quo
 	return func(w rules.Window) bool { return w.Start <= at && at < w.End }, at
 }
 
-// windowBefore returns the window of a limit that ends at a time, or has the moment before it.
-func (p *periods) windowBefore(l *rules.Limit, end quota.Micros) rules.Window {
-	k := windowOf{l.Calendar(), end}
-	w, ok := p.before[k]
+// windowBefore returns the window of l that contains the instant just before end.
+func (p *periodFilter) windowBefore(l *rules.Limit, end quota.Micros) rules.Window {
+	k := windowKey{l.Calendar(), end}
+	w, ok := p.windowCache[k]
 	if !ok {
-		w, _ = l.WindowHere(end - 1) // test warns of a zone that is missing
-		p.before[k] = w
+		w, _ = l.WindowHere(end - 1) // matcher warns about a missing zone
+		p.windowCache[k] = w
 	}
 	return w
 }
 
-// reachesBefore reports whether a date or a month chooses a window of a limit before the one that begins at oldest.
-func (p *periods) reachesBefore(l *rules.Limit, oldest quota.Micros) bool {
-	_, from := p.test(l)
+// reachesBefore reports whether the requested date or month selects a window of l that starts before oldest.
+func (p *periodFilter) reachesBefore(l *rules.Limit, oldest quota.Micros) bool {
+	_, from := p.matcher(l)
 	if !l.InFixedWindows() {
 		return from < oldest && l.Prepaid()
 	}
 	return from < oldest && (p.kind == periodOfDate || p.windowBefore(l, oldest).Start >= from)
 }
 
-// chosenPeriod is a period of an account.
-type chosenPeriod struct {
+// selectedPeriod is a period that matches the filter.
+type selectedPeriod struct {
 	budget.Period
 	closed bool
 }
@@ -149,11 +153,11 @@ func hasAmounts(p budget.Period, c *budget.Customer) bool {
 	return p.Charged != 0 || p.Unplaced != 0 || len(c.CorrectionsIn(p)) > 0
 }
 
-// of returns the periods of an account that are asked for, the oldest first.
-func (p *periods) of(u budget.Usage) (all []chosenPeriod) {
+// apply returns the account's matching periods, oldest first.
+func (p *periodFilter) apply(u budget.Usage) (all []selectedPeriod) {
 	closed := u.Customer.Closed
 	open := u.Counted != nil || u.Running != budget.Running{} && hasAmounts(u.Period(), &u.Customer)
-	chosen := func(rules.Window) bool { return true }
+	matches := func(rules.Window) bool { return true }
 	switch p.kind {
 	case currentPeriod:
 		closed = nil
@@ -161,47 +165,50 @@ func (p *periods) of(u budget.Usage) (all []chosenPeriod) {
 		for len(closed) > 0 && closed[len(closed)-1].End > p.asOf {
 			closed = closed[:len(closed)-1]
 		}
-		closed, open = closed[max(0, len(closed)-1):], false
+		closed = closed[max(0, len(closed)-1):]
+		open = false
 	case allPeriods:
 		open = open || u.Period().Charged != 0
 	default:
-		chosen, _ = p.test(u.Counted)
+		matches, _ = p.matcher(u.Counted)
 		mayHaveDropped := len(closed) == budget.KeptPeriods && u.Counted != nil
 		if mayHaveDropped && p.reachesBefore(u.Counted, closed[0].Start) {
 			p.warn("some customers' periods for %s are no longer retained: each keeps the last %d", p.text, budget.KeptPeriods)
 		}
 	}
 	for _, c := range closed {
-		if chosen(c.Window) && (hasAmounts(c, &u.Customer) || u.Customer.Record != nil) {
-			all = append(all, chosenPeriod{c, true})
+		if matches(c.Window) && (hasAmounts(c, &u.Customer) || u.Customer.Record != nil) {
+			all = append(all, selectedPeriod{c, true})
 		}
 	}
 	running := u.Window
-	if running.Start != 0 && running.End == 0 { // no calendar ends it
+	if running.Start != 0 && running.End == 0 { // open-ended
 		running.End = math.MaxInt64
 	}
-	if open && chosen(running) {
-		all = append(all, chosenPeriod{u.Period(), false})
+	if open && matches(running) {
+		all = append(all, selectedPeriod{u.Period(), false})
 	}
 	return all
 }
 
-// check notes the budgets that lack the periods. The accounts cannot tell, because those of customers who have left
-// are gone. It returns ErrNotKept if no customer of these budgets can have one.
-func (p *periods) check(all []rules.Budget) error {
+// checkRetention warns about budgets that no longer retain the requested periods. It goes by the rules, because the
+// accounts of former customers are gone. It returns ErrNotKept if none of the budgets can have such a period.
+func (p *periodFilter) checkRetention(all []rules.Budget) error {
 	if p.kind == currentPeriod || p.asOf == 0 {
 		return nil
 	}
-	var windowed, gone int
+	var windowed, expired int
 	for _, b := range all {
-		l, name := b.Limit, Escaped(strings.TrimSuffix(b.Limit.Class(), "#"))
+		l := b.Limit
+		name := Escaped(strings.TrimSuffix(b.Limit.Class(), "#"))
 		if !l.InFixedWindows() {
 			if !l.Prepaid() {
 				p.warn("the budget %s has no closed periods: they need `algorithm: fixed_window`", name)
 			}
 			continue
 		}
-		if windowed++; p.kind < periodOfDate {
+		windowed++
+		if p.kind < periodOfDate {
 			continue
 		}
 		oldest := p.asOf + 1
@@ -212,29 +219,29 @@ func (p *periods) check(all []rules.Budget) error {
 			continue
 		}
 		p.warn("the budget %s keeps %d closed periods, since %s, so some or all of %s is missing",
-			name, budget.KeptPeriods, inUTC(oldest), p.text)
+			name, budget.KeptPeriods, formatUTC(oldest), p.text)
 		if l.TakesAnchor() {
 			oldest = p.windowBefore(l, oldest).Start
 		}
-		if last := p.lastMoment(l); last < oldest {
-			gone++
+		if last := p.latestStart(l); last < oldest {
+			expired++
 		}
 	}
-	if gone > 0 && gone == windowed {
+	if expired > 0 && expired == windowed {
 		return fmt.Errorf("%w: %s. Older periods are only in earlier exports and backups", ErrNotKept,
 			strings.Join(p.warnings, "; "))
 	}
 	return nil
 }
 
-// lastMoment returns the latest time at which a window can begin that a date or a month chooses.
-func (p *periods) lastMoment(l *rules.Limit) quota.Micros {
-	_, from := p.test(l)
+// latestStart returns the latest possible start of a window that the requested date or month selects.
+func (p *periodFilter) latestStart(l *rules.Limit) quota.Micros {
+	_, from := p.matcher(l)
 	if p.kind == periodsOfMonth {
 		return from + quota.MicrosOf(p.date.AddDate(0, 1, 0).Sub(p.date)) - 1
 	}
 	return from
 }
 
-// inUTC formats a time for a warning.
-func inUTC(t quota.Micros) string { return time.UnixMicro(int64(t)).UTC().Format(time.RFC3339) }
+// formatUTC formats a time for a warning.
+func formatUTC(t quota.Micros) string { return time.UnixMicro(int64(t)).UTC().Format(time.RFC3339) }

@@ -17,7 +17,7 @@ domain: shop
 descriptors: [{key: user, rate_limit: {unit: month, requests_per_unit: 10, quota: {algorithm: fixed_window, time_zone: Europe/Berlin}}}]
 `
 
-// chargedUntil returns an account that has all the periods which it keeps at a time. Each has the number of its month as its charge.
+// chargedUntil returns an account with a full history of periods as of now. Each period's charge is its month number.
 func chargedUntil(l *rules.Limit, now quota.Micros) budget.Usage {
 	month := func(w rules.Window) quota.Tokens {
 		return quota.Tokens(time.UnixMicro(int64(w.Start)).UTC().Add(2*time.Hour).Month()) * quota.Token
@@ -41,7 +41,7 @@ func TestWhichPeriodsARequestMeans(t *testing.T) {
 	for _, tt := range []struct {
 		period string
 		anchor rules.Date
-		after  quota.Micros // the first page
+		after  quota.Micros // time since the first page
 		want   string       // the charges; "?" for a warning about the account, "!" about the rule, "!!" for an error
 	}{
 		{"", 0, 0, "6"}, {"previous", 0, 0, "5"}, {"ALL", 0, 0, "3 4 5 6"},
@@ -54,21 +54,22 @@ func TestWhichPeriodsARequestMeans(t *testing.T) {
 		{"2027-02", 20260117, 0, "2 !"}, {"2027-02-16", 20260117, 0, "? !"},
 		{"2027-03", 20260105, 0, "3"}, {"2027-03-04", 20260105, 0, "?"},
 	} {
-		chosen, err := parsePeriods(tt.period)
+		filter, err := parsePeriodFilter(tt.period)
 		if err != nil {
 			t.Fatal(err)
 		}
-		chosen.asOf = now
+		filter.asOf = now
 		var have []string
-		for _, p := range chosen.of(chargedUntil(set.Budgets()[0].Limit.AnchoredAt(tt.anchor), now+tt.after)) {
+		for _, p := range filter.apply(chargedUntil(set.Budgets()[0].Limit.AnchoredAt(tt.anchor), now+tt.after)) {
 			have = append(have, p.Charged.String())
 		}
-		if len(chosen.warnings) > 0 {
-			have, chosen.warnings = append(have, "?"), nil
+		if len(filter.warnings) > 0 {
+			have = append(have, "?")
+			filter.warnings = nil
 		}
-		if err := chosen.check(set.Budgets()); errors.Is(err, ErrNotKept) {
+		if err := filter.checkRetention(set.Budgets()); errors.Is(err, ErrNotKept) {
 			have = append(have, "!!")
-		} else if len(chosen.warnings) > 0 {
+		} else if len(filter.warnings) > 0 {
 			have = append(have, "!")
 		}
 		if strings.Join(have, " ") != tt.want {
@@ -77,13 +78,13 @@ func TestWhichPeriodsARequestMeans(t *testing.T) {
 	}
 }
 
-// An invoice needs the periods of a budget whose rule is gone, and the regions that were away.
+// Invoicing needs the periods of a budget whose rule was removed, and the regions that were unavailable.
 func TestClosedPeriodsOutliveTheirRule(t *testing.T) {
 	u := budget.Usage{Key: "shop|user=ann|user=%FF##counter+plan", Used: 7, Customer: budget.Customer{Closed: []budget.Period{
 		{Window: rules.Window{Start: 1, End: 2}, Limit: 50, Charged: 80, Paid: 30}, {Window: rules.Window{Start: 2, End: 3}},
 	}}}
 	var have []string
-	for _, m := range appendPeriods(nil, nil, u, &periods{kind: allPeriods}, budget.Absences{{At: 2, Region: "eu"}}) {
+	for _, m := range appendPeriods(nil, nil, u, &periodFilter{kind: allPeriods}, budget.Absences{{At: 2, Region: "eu"}}) {
 		have = append(have, fmt.Sprint(m.GetKeys(), m.GetName(), m.GetClosed(), m.GetChargedMicrotokens(), m.GetFromBalanceMicrotokens(), m.GetAwayAtEnd()))
 	}
 	if want := `map[user:ann user#2:\xff]plantrue 80 30 [eu], map[user:ann user#2:\xff]planfalse 7 0 []`; strings.Join(have, ", ") != want {
@@ -92,7 +93,8 @@ func TestClosedPeriodsOutliveTheirRule(t *testing.T) {
 }
 
 func TestABookmarkKeepsItsTime(t *testing.T) {
-	for _, want := range []bookmark{{}, {shard: 3, after: "shop|user=a"}, {shard: 63, asOf: 1 << 50}, {after: "shop", asOf: 1}} {
+	for _, want := range []pageToken{{}, {shard: 3, after: "shop|user=a"}, {shard: 63, asOf: 1 << 50},
+		{after: "shop", asOf: 1}} {
 		if have, err := parsePageText(pageText(want.bytes())); err != nil || have != want {
 			t.Errorf("have %+v, want %+v; %v", have, want, err)
 		}

@@ -1,11 +1,11 @@
-// Package bubbletest runs tests of several nodes in virtual time, inside a bubble of testing/synctest.
+// Package bubbletest runs multi-node tests in virtual time, inside a testing/synctest bubble.
 //
-// In real time, a busy machine can delay a heartbeat until the leader steps down. In a bubble, time passes only
-// while all goroutines wait. So a leader leads until the test stops it, and waiting for an election costs nothing.
+// In real time, a busy machine can delay a heartbeat until the leader steps down. In a bubble, time advances only when
+// all goroutines are blocked, so leadership is stable and waiting for an election is free.
 //
-// A goroutine that waits for a socket would stop that time. Listen and Dial therefore connect in memory inside a
-// bubble, and over TCP outside. So the same helpers serve both kinds of test.
-// A goroutine that waits for a mutex stops time, too: a test hangs if the holder of that mutex waits for a message.
+// A goroutine blocked on a socket would stop the clock. Listen and Dial therefore use in-memory connections inside a
+// bubble and TCP outside, so that both kinds of test can share helpers. Blocking on a mutex also stops the clock: a
+// test hangs if the mutex's holder is waiting for a message.
 package bubbletest
 
 import (
@@ -25,41 +25,41 @@ func Run(t *testing.T, test func(*testing.T)) {
 	t.Helper()
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		// Time stops when the test ends. So wait for what ends only with its own timeout.
+		// The clock stops when the test ends, so let pending timeouts fire first.
 		t.Cleanup(func() { time.Sleep(2 * time.Minute) })
 		test(t)
 	})
 }
 
-// Subtest is t.Run with Run.
+// Subtest runs a subtest in its own bubble.
 func Subtest(t *testing.T, name string, test func(*testing.T)) {
 	t.Helper()
 	t.Run(name, func(t *testing.T) { Run(t, test) })
 }
 
-// inBubble reports whether the caller's time is virtual, which begins with the year 2000.
+// inBubble reports whether the caller is in a bubble, whose clock starts in the year 2000.
 func inBubble() bool { return time.Now().Year() == 2000 }
 
-// listeners has the *listener of each address. Tests that run at once must use different addresses, as with TCP.
+// listeners maps addresses to *listener. As with TCP, concurrent tests must use different addresses.
 var listeners sync.Map
 
-// Listen is net.Listen. In a bubble, the address must have an IP address and a port.
+// Listen is like net.Listen. In a bubble, address must include an IP address and a port.
 func Listen(network, address string) (net.Listener, error) {
 	if !inBubble() {
 		return net.Listen(network, address)
 	}
-	at, err := net.ResolveTCPAddr(network, address)
+	addr, err := net.ResolveTCPAddr(network, address)
 	if err != nil {
 		return nil, err
 	}
-	l := &listener{at: at, calls: make(chan net.Conn), closed: make(chan struct{})}
-	if _, taken := listeners.LoadOrStore(at.String(), l); taken {
+	l := &listener{addr: addr, incoming: make(chan net.Conn), closed: make(chan struct{})}
+	if _, taken := listeners.LoadOrStore(addr.String(), l); taken {
 		return nil, fmt.Errorf("listen on %s: %w", address, syscall.EADDRINUSE)
 	}
 	return l, nil
 }
 
-// Dial connects to what Listen has opened.
+// Dial connects to a listener created by Listen.
 func Dial(ctx context.Context, address string) (net.Conn, error) {
 	if !inBubble() {
 		return new(net.Dialer).DialContext(ctx, "tcp", address)
@@ -72,7 +72,7 @@ func Dial(ctx context.Context, address string) (net.Conn, error) {
 	}
 	client, server := pipe()
 	select {
-	case l.calls <- server:
+	case l.incoming <- server:
 		return client, nil
 	case <-l.closed:
 	case <-ctx.Done():
@@ -80,7 +80,7 @@ func Dial(ctx context.Context, address string) (net.Conn, error) {
 	return nil, errors.Join(refused, client.Close(), server.Close())
 }
 
-// DialTimeout is Dial in the form of net.DialTimeout.
+// DialTimeout is like Dial, with the signature of net.DialTimeout.
 func DialTimeout(_, address string, timeout time.Duration) (net.Conn, error) {
 	ctx, cancel := context.WithTimeout(context.Background(), timeout)
 	defer cancel()
@@ -88,14 +88,14 @@ func DialTimeout(_, address string, timeout time.Duration) (net.Conn, error) {
 }
 
 type listener struct {
-	at     net.Addr
-	calls  chan net.Conn
-	closed chan struct{}
+	addr     net.Addr
+	incoming chan net.Conn
+	closed   chan struct{}
 }
 
 func (l *listener) Accept() (net.Conn, error) {
 	select {
-	case c := <-l.calls:
+	case c := <-l.incoming:
 		return c, nil
 	case <-l.closed:
 		return nil, net.ErrClosed
@@ -103,10 +103,10 @@ func (l *listener) Accept() (net.Conn, error) {
 }
 
 func (l *listener) Close() error {
-	if listeners.CompareAndDelete(l.at.String(), l) { // only the first call does
+	if listeners.CompareAndDelete(l.addr.String(), l) { // succeeds only once
 		close(l.closed)
 	}
 	return nil
 }
 
-func (l *listener) Addr() net.Addr { return l.at }
+func (l *listener) Addr() net.Addr { return l.addr }

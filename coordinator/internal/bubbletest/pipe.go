@@ -7,16 +7,16 @@ import (
 )
 
 const (
-	// delay is how long bytes are under way. Without it, an answer would bear the same time as its question.
+	// delay is the one-way latency. Without it, a response would have the same timestamp as its request.
 	delay = 100 * time.Microsecond
-	// window is how many writes may be under way in one direction before a writer waits.
+	// window is how many writes may be in flight in one direction before the writer blocks.
 	window = 256
 )
 
-// pipe returns the two ends of a connection that has a buffer and a delay, which net.Pipe lacks.
+// pipe is like net.Pipe, but adds buffering and latency.
 //
-// gRPC's bufconn does not fit. It starts timers that are due at once, and in a bubble these can crash the race
-// detector of Go 1.26.
+// gRPC's bufconn is unsuitable: it starts timers that fire immediately, which can crash Go 1.26's race detector inside
+// a bubble.
 func pipe() (client, server net.Conn) {
 	client, nearClient := net.Pipe()
 	server, nearServer := net.Pipe()
@@ -25,22 +25,22 @@ func pipe() (client, server net.Conn) {
 	return client, server
 }
 
-// relay passes bytes on in one direction. When from has ended and all is delivered, it closes to.
+// relay forwards data in one direction. It closes to once from is closed and all data is delivered.
 func relay(from, to net.Conn) {
-	underWay := make(chan []byte, window)
+	inFlight := make(chan []byte, window)
 	go func() {
-		defer close(underWay)
+		defer close(inFlight)
 		buffer := make([]byte, 32<<10)
 		for {
 			n, err := from.Read(buffer)
 			if err != nil {
 				return
 			}
-			underWay <- slices.Clone(buffer[:n])
+			inFlight <- slices.Clone(buffer[:n])
 		}
 	}()
 	go func() {
-		for data := range underWay {
+		for data := range inFlight {
 			time.Sleep(delay)
 			_, _ = to.Write(data) // if that end is closed, the other direction closes from
 		}

@@ -16,58 +16,62 @@ import (
 )
 
 const (
-	// callWithin bounds a call with its retries, which is enough for an election. attemptWithin bounds one try.
-	callWithin, attemptWithin = 20 * time.Second, 8 * time.Second
-	retryAfter                = 100 * time.Millisecond
-	maxAnswer                 = 64 << 20
+	// callTimeout covers all retries of a call, and is long enough for an election. attemptTimeout covers one attempt.
+	callTimeout      = 20 * time.Second
+	attemptTimeout   = 8 * time.Second
+	retryDelay       = 100 * time.Millisecond
+	maxResponseBytes = 64 << 20
 )
 
-// Leader is a connection to whichever coordinator leads. It repeats a call until one answers, so it is only for calls that may be sent
-// again. It is safe for concurrent use.
+// Leader is a gRPC connection that follows the current leader. It retries until a leader responds, so use it only for
+// idempotent calls. It is safe for concurrent use.
 type Leader struct {
 	address func() string
 	creds   credentials.TransportCredentials
 
-	mu   sync.Mutex
-	at   string
-	conn *grpc.ClientConn
+	mu       sync.Mutex
+	connAddr string
+	conn     *grpc.ClientConn
 }
 
-// NewLeader returns a Leader. address returns the leader's gRPC address as far as this node knows, or "".
+// NewLeader returns a Leader. address must return the last known leader's gRPC address, or "".
 func NewLeader(address func() string, creds credentials.TransportCredentials) *Leader {
 	return &Leader{address: address, creds: creds}
 }
 
 // Invoke implements grpc.ClientConnInterface.
 func (l *Leader) Invoke(ctx context.Context, method string, req, resp any, opts ...grpc.CallOption) error {
-	ctx, cancel := context.WithTimeout(ctx, callWithin)
+	ctx, cancel := context.WithTimeout(ctx, callTimeout)
 	defer cancel()
 	for {
-		err := l.try(ctx, method, req, resp, opts)
+		err := l.attempt(ctx, method, req, resp, opts)
 		_, follower := quoratev1.Leader(err)
-		if code := status.Code(err); !follower && code != codes.Unavailable && code != codes.Canceled && code != codes.DeadlineExceeded {
+		code := status.Code(err)
+		retryable := follower || code == codes.Unavailable || code == codes.Canceled || code == codes.DeadlineExceeded
+		if !retryable {
 			return err
 		}
 		select {
 		case <-ctx.Done():
 			return status.Errorf(codes.Unavailable, "no leader responded, "+
 				"so a change may or may not have been applied; retry the call: %s", status.Convert(err).Message())
-		case <-time.After(retryAfter):
+		case <-time.After(retryDelay):
 		}
 	}
 }
 
-func (l *Leader) try(ctx context.Context, method string, req, resp any, opts []grpc.CallOption) error {
+func (l *Leader) attempt(ctx context.Context, method string, req, resp any, opts []grpc.CallOption) error {
 	conn, err := l.connect()
 	if err != nil {
 		return err
 	}
-	ctx, cancel := context.WithTimeout(ctx, attemptWithin)
+	ctx, cancel := context.WithTimeout(ctx, attemptTimeout)
 	defer cancel()
 	return conn.Invoke(ctx, method, req, resp, opts...)
 }
 
-// connect returns the connection to the present leader. That to the last one is closed, which ends the calls that wait for it.
+// connect returns a connection to the current leader. It closes the connection to the previous leader, which cancels
+// any calls pending on it.
 func (l *Leader) connect() (conn *grpc.ClientConn, err error) {
 	address := l.address()
 	if address == "" {
@@ -75,18 +79,21 @@ func (l *Leader) connect() (conn *grpc.ClientConn, err error) {
 	}
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if address == l.at {
+	if address == l.connAddr {
 		return l.conn, nil
 	}
-	conn, err = grpc.NewClient(address, grpc.WithTransportCredentials(l.creds), grpc.WithDefaultCallOptions(grpc.MaxCallRecvMsgSize(maxAnswer)),
+	conn, err = grpc.NewClient(address, grpc.WithTransportCredentials(l.creds),
+		grpc.WithDefaultCallOptions(grpc.MaxCallRecvMsgSize(maxResponseBytes)),
 		dns.System().GRPC(), grpc.WithNoProxy(), grpc.WithConnectParams(grpc.ConnectParams{
-			Backoff: backoff.Config{BaseDelay: retryAfter, Multiplier: 1.6, Jitter: 0.2, MaxDelay: time.Second}, MinConnectTimeout: attemptWithin / 2,
+			Backoff:           backoff.Config{BaseDelay: retryDelay, Multiplier: 1.6, Jitter: 0.2, MaxDelay: time.Second},
+			MinConnectTimeout: attemptTimeout / 2,
 		}))
 	if err != nil {
 		return nil, status.Errorf(codes.Unavailable, "connect to the leader at %s: %v", address, err)
 	}
 	l.close()
-	l.at, l.conn = address, conn
+	l.connAddr = address
+	l.conn = conn
 	return conn, nil
 }
 
@@ -104,7 +111,8 @@ func (l *Leader) Close() {
 
 func (l *Leader) close() {
 	if l.conn != nil {
-		_ = l.conn.Close() // it fails only if it is closed
+		_ = l.conn.Close() // fails only if already closed
 	}
-	l.at, l.conn = "", nil
+	l.connAddr = ""
+	l.conn = nil
 }

@@ -8,8 +8,8 @@ import (
 	"google.golang.org/grpc/status"
 )
 
-// expandPairs rewrites keys=NAME%3DVALUE, the spelling of a map in the OpenAPI file, to keys[NAME]=VALUE, which the
-// generated routes read.
+// expandPairs rewrites map parameters from the OpenAPI form, keys=NAME%3DVALUE, to the form that the generated routes
+// parse, keys[NAME]=VALUE.
 func expandPairs(u *url.URL) error {
 	request, ok := queries[u.Path]
 	if !ok {

@@ -7,8 +7,8 @@ import (
 	"strings"
 )
 
-// The most parts that a request may have: its rows, keys and other fields together. The largest valid requests have
-// fewer. A request takes memory for each part, however few bytes it has.
+// Limits on the total number of rows, keys and other fields in a request. Each takes memory when decoded, however short
+// its encoding. All valid requests stay below these limits.
 const (
 	MostParts         = 250_000
 	MostPartsOfBlocks = 400_000
@@ -17,20 +17,20 @@ const (
 // ErrParts means that a request has too many parts.
 var ErrParts = errors.New("the request has too many rows, keys or fields; send at most 5000 rows at a time")
 
-// countedBody is a JSON body that fails as soon as it has too many parts.
+// countedBody wraps a JSON body, and fails as soon as it exceeds the limit on parts.
 type countedBody struct {
 	io.ReadCloser
-	// room is how many more objects and fields may come.
-	room int
-	// inText says that a string has begun, and escaped that its last byte was a backslash that escapes the next.
-	inText, escaped bool
+	// remaining is how many more objects and fields are allowed.
+	remaining int
+	// inString is set inside a string literal, and escaped if the previous byte started an escape sequence.
+	inString, escaped bool
 }
 
 func countParts(r *http.Request) io.ReadCloser {
 	if strings.HasPrefix(r.URL.Path, "/v1/blocks") {
-		return &countedBody{ReadCloser: r.Body, room: MostPartsOfBlocks}
+		return &countedBody{ReadCloser: r.Body, remaining: MostPartsOfBlocks}
 	}
-	return &countedBody{ReadCloser: r.Body, room: MostParts}
+	return &countedBody{ReadCloser: r.Body, remaining: MostParts}
 }
 
 func (b *countedBody) Read(p []byte) (int, error) {
@@ -40,14 +40,14 @@ func (b *countedBody) Read(p []byte) (int, error) {
 		case b.escaped:
 			b.escaped = false
 		case c == '"':
-			b.inText = !b.inText
-		case b.inText:
+			b.inString = !b.inString
+		case b.inString:
 			b.escaped = c == '\\'
 		case c == '{' || c == ':':
-			b.room--
+			b.remaining--
 		}
 	}
-	if b.room < 0 {
+	if b.remaining < 0 {
 		return 0, ErrParts
 	}
 	return n, err

@@ -11,7 +11,7 @@ import (
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
 
-// queries has the requests of the routes of proto/http.yaml that take a query.
+// queries maps each route in proto/http.yaml that takes query parameters to its request type.
 var queries = map[string]proto.Message{
 	"/v1/customers":     (*quoratev1.ListCustomersRequest)(nil),
 	"/v1/customers/get": (*quoratev1.GetCustomerRequest)(nil),
@@ -20,8 +20,8 @@ var queries = map[string]proto.Message{
 	"/v1/blocks":        (*quoratev1.ListBlocksRequest)(nil),
 }
 
-// checkQuery refuses unknown parameters. The library ignores them, so a misspelt period would export the present one. It can be given
-// another parser only for the whole process.
+// checkQuery rejects unknown parameters. grpc-gateway ignores them, so misspelling "period" would silently export the
+// current period. Its query parser can only be replaced process-wide.
 func checkQuery(u *url.URL) error {
 	request, ok := queries[u.Path]
 	if !ok {
@@ -35,7 +35,8 @@ func checkQuery(u *url.URL) error {
 		}
 		known := make([]string, fields.Len())
 		for i := range known {
-			if known[i] = fields.Get(i).TextName(); fields.Get(i).IsMap() {
+			known[i] = fields.Get(i).TextName()
+			if fields.Get(i).IsMap() {
 				known[i] += "[NAME]"
 			}
 		}

@@ -1,7 +1,8 @@
-// Package webapi serves the services for billing systems as HTTP and JSON. It decides nothing: each call goes to the leader's gRPC
-// service, in the name of the certificate that the caller has shown.
+// Package webapi is the HTTP/JSON gateway for billing systems. It forwards each call to the leader's gRPC service, on
+// behalf of the identity in the client certificate.
 //
-// `make proto` generates the folder quorate and a Swagger file from proto/http.yaml. That file is served as OpenAPI 3.
+// `make proto` generates the quorate directory and a Swagger file from proto/http.yaml. The Swagger file is served as
+// OpenAPI 3.
 package webapi
 
 import (
@@ -26,24 +27,24 @@ import (
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
 
-// ForHeader has the identity in whose name a coordinator calls.
+// ForHeader carries the identity on whose behalf a coordinator forwards a call.
 const ForHeader = "quorate-for"
 
-// maxBody bounds a request.
-const maxBody = 8 << 20
+// maxBodyBytes limits the size of a request body.
+const maxBodyBytes = 8 << 20
 
-// JSON is the form of messages in answers and webhooks.
+// JSON holds the encoding options for responses and webhook payloads.
 var JSON = protojson.MarshalOptions{UseProtoNames: true, EmitDefaultValues: true}
 
-// handler checks who calls, and passes the request to the generated routes.
+// handler authenticates the caller, and passes the request to the generated routes.
 type handler struct {
 	routes *runtime.ServeMux
 	// trustDomain is empty without TLS.
 	trustDomain string
 }
 
-// New returns the API. With a trust domain, callers must have shown a verified certificate of it. Without one, the API is only for
-// programs of this machine.
+// New returns the API handler. If trustDomain is set, callers must present a verified certificate from it. Otherwise
+// the API serves only local clients.
 func New(leader grpc.ClientConnInterface, trustDomain string) (http.Handler, error) {
 	h := &handler{trustDomain: trustDomain, routes: runtime.NewServeMux(
 		runtime.WithMarshalerOption(runtime.MIMEWildcard, &runtime.JSONPb{MarshalOptions: JSON}),
@@ -72,22 +73,23 @@ func New(leader grpc.ClientConnInterface, trustDomain string) (http.Handler, err
 }
 
 func (h *handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
-	if err := h.admit(r); err != nil {
+	if err := h.checkRequest(r); err != nil {
 		runtime.HTTPError(r.Context(), h.routes, &runtime.JSONPb{MarshalOptions: JSON}, w, r, err)
 		return
 	}
-	r.Body = http.MaxBytesReader(w, countParts(r), maxBody)
+	r.Body = http.MaxBytesReader(w, countParts(r), maxBodyBytes)
 	h.routes.ServeHTTP(w, r)
 }
 
-// Forbid answers with 403, in the form of the API's other errors.
-func Forbid(w http.ResponseWriter, r *http.Request, why error) {
-	err := status.Error(codes.PermissionDenied, why.Error())
+// Forbid responds with 403, in the API's error format.
+func Forbid(w http.ResponseWriter, r *http.Request, reason error) {
+	err := status.Error(codes.PermissionDenied, reason.Error())
 	runtime.HTTPError(r.Context(), runtime.NewServeMux(), &runtime.JSONPb{MarshalOptions: JSON}, w, r, err)
 }
 
-// admit returns why a request is refused. A web page can reach a loopback address, so it must not pass for a program.
-func (h *handler) admit(r *http.Request) error {
+// checkRequest authenticates and validates r. A web page can also reach a loopback address, so it must not be mistaken
+// for a local client.
+func (h *handler) checkRequest(r *http.Request) error {
 	if h.trustDomain != "" {
 		if r.TLS == nil {
 			return status.Error(codes.Unauthenticated, "TLS is required")
@@ -100,18 +102,18 @@ func (h *handler) admit(r *http.Request) error {
 		return status.Errorf(codes.PermissionDenied, "without TLS, the API is served only at localhost, not at %.100q",
 			r.Host)
 	}
-	kind, _, _ := mime.ParseMediaType(r.Header.Get("Content-Type"))
+	mediaType, _, _ := mime.ParseMediaType(r.Header.Get("Content-Type"))
 	switch {
 	case r.Method != http.MethodPost:
 		return cmp.Or(checkQuery(r.URL), expandPairs(r.URL))
-	case kind != "application/json":
+	case mediaType != "application/json":
 		return withStatus(http.StatusUnsupportedMediaType,
 			"send a JSON body with the header `Content-Type: application/json`")
 	case r.URL.RawQuery != "":
 		return status.Error(codes.InvalidArgument, "a POST must not have a query string; put all fields in the JSON body")
-	case r.ContentLength > maxBody:
+	case r.ContentLength > maxBodyBytes:
 		return withStatus(http.StatusRequestEntityTooLarge,
-			fmt.Sprintf("the body has %d bytes, but the maximum is %d; split the request", r.ContentLength, maxBody))
+			fmt.Sprintf("the body has %d bytes, but the maximum is %d; split the request", r.ContentLength, maxBodyBytes))
 	}
 	return nil
 }
@@ -132,7 +134,7 @@ func hostOf(r *http.Request) string {
 	return strings.Trim(r.Host, "[]")
 }
 
-// IsLoopback reports whether a host is this machine for everybody.
+// IsLoopback reports whether host is localhost or a loopback IP address.
 func IsLoopback(host string) bool {
 	return strings.EqualFold(host, "localhost") || net.ParseIP(host).IsLoopback()
 }

@@ -7,79 +7,79 @@ import (
 	"time"
 )
 
-// parcel is an event that is not delivered yet.
-type parcel struct {
+// delivery is the retry state of an undelivered event.
+type delivery struct {
 	id uint64
-	// failures counts the tries in this term. If there were some, due is the earliest time of the next one.
+	// failures counts the failed attempts in this term. If it is not 0, due is the earliest time for the next attempt.
 	failures int
 	due      time.Time
 }
 
-// backlog has the parcels that are not on their way.
+// backlog holds the deliveries that are not in flight.
 type backlog struct {
-	resting pile // until they are due
-	ready   pile
+	delayed deliveryHeap // backing off, ordered by due time
+	ready   deliveryHeap
 }
 
 func newBacklog() backlog {
 	return backlog{
-		resting: pile{compare: func(a, b *parcel) int { return a.due.Compare(b.due) }},
-		ready:   pile{compare: byTurn},
+		delayed: deliveryHeap{compare: func(a, b *delivery) int { return a.due.Compare(b.due) }},
+		ready:   deliveryHeap{compare: byPriority},
 	}
 }
 
-// byTurn puts the parcels first that have failed least, and of these the newest. So what happens now passes both the
-// refused events and the ends of a million periods. The events of one second keep their order.
-func byTurn(a, b *parcel) int {
+// byPriority orders deliveries by fewest failures, then newest first. A fresh event thus overtakes both failing events
+// and a backlog of a million period ends. Events within the same second keep their order.
+func byPriority(a, b *delivery) int {
 	const second = uint64(time.Second / time.Microsecond)
 	return cmp.Or(cmp.Compare(a.failures, b.failures), cmp.Compare(b.id/second, a.id/second), cmp.Compare(a.id, b.id))
 }
 
-func (b *backlog) len() int { return b.resting.Len() + b.ready.Len() }
+func (b *backlog) len() int { return b.delayed.Len() + b.ready.Len() }
 
-func (b *backlog) add(p *parcel) {
-	if p.failures == 0 {
-		heap.Push(&b.ready, p)
+func (b *backlog) add(d *delivery) {
+	if d.failures == 0 {
+		heap.Push(&b.ready, d)
 		return
 	}
-	heap.Push(&b.resting, p)
+	heap.Push(&b.delayed, d)
 }
 
-// take removes the parcel whose turn it is, and returns nil if there is none. Without repeats, it takes none that has
-// failed before.
-func (b *backlog) take(now time.Time, repeats bool) *parcel {
-	for b.resting.Len() > 0 && !b.resting.parcels[0].due.After(now) {
-		heap.Push(&b.ready, heap.Pop(&b.resting))
+// take removes and returns the next delivery, or nil if none is ready. Unless allowRetry is set, it returns only first
+// attempts.
+func (b *backlog) take(now time.Time, allowRetry bool) *delivery {
+	for b.delayed.Len() > 0 && !b.delayed.items[0].due.After(now) {
+		heap.Push(&b.ready, heap.Pop(&b.delayed))
 	}
-	if b.ready.Len() == 0 || b.ready.parcels[0].failures > 0 && !repeats {
+	if b.ready.Len() == 0 || b.ready.items[0].failures > 0 && !allowRetry {
 		return nil
 	}
-	return heap.Pop(&b.ready).(*parcel)
+	return heap.Pop(&b.ready).(*delivery)
 }
 
-// forget removes the parcels up to an id.
-func (b *backlog) forget(id uint64) {
-	for _, p := range []*pile{&b.resting, &b.ready} {
-		p.parcels = slices.DeleteFunc(p.parcels, func(x *parcel) bool { return x.id <= id })
-		heap.Init(p)
+// dropThrough removes all deliveries up to and including id.
+func (b *backlog) dropThrough(id uint64) {
+	for _, h := range []*deliveryHeap{&b.delayed, &b.ready} {
+		h.items = slices.DeleteFunc(h.items, func(x *delivery) bool { return x.id <= id })
+		heap.Init(h)
 	}
 }
 
-// pile implements heap.Interface.
-type pile struct {
-	parcels []*parcel
-	compare func(a, b *parcel) int
+// deliveryHeap implements heap.Interface.
+type deliveryHeap struct {
+	items   []*delivery
+	compare func(a, b *delivery) int
 }
 
-func (p *pile) Len() int           { return len(p.parcels) }
-func (p *pile) Less(i, j int) bool { return p.compare(p.parcels[i], p.parcels[j]) < 0 }
-func (p *pile) Swap(i, j int)      { p.parcels[i], p.parcels[j] = p.parcels[j], p.parcels[i] }
-func (p *pile) Push(x any)         { p.parcels = append(p.parcels, x.(*parcel)) }
+func (h *deliveryHeap) Len() int           { return len(h.items) }
+func (h *deliveryHeap) Less(i, j int) bool { return h.compare(h.items[i], h.items[j]) < 0 }
+func (h *deliveryHeap) Swap(i, j int)      { h.items[i], h.items[j] = h.items[j], h.items[i] }
+func (h *deliveryHeap) Push(x any)         { h.items = append(h.items, x.(*delivery)) }
 
-func (p *pile) Pop() any {
-	n := len(p.parcels) - 1
-	last := p.parcels[n]
-	p.parcels[n] = nil
-	p.parcels = p.parcels[:n]
+func (h *deliveryHeap) Pop() any {
+	n := len(h.items) - 1
+	last := h.items[n]
+	h.items[n] = nil
+	h.items = h.items[:n]
 	return last
 }

@@ -10,76 +10,77 @@ import (
 )
 
 const (
-	// witnesses is for how many customers in a row an answer must come before it counts as one about the whole
-	// receiver.
-	witnesses = 3
-	// benefitOfDoubt is how long a Retry-After holds for all events until then. For its own event it always holds
-	// whole.
-	benefitOfDoubt = 10 * time.Second
-	// The pause for a receiver that names none doubles from leastBrake to mostBrake.
-	leastBrake, mostBrake = time.Second, 5 * time.Second
-	// gonePause follows the status 410. A receiver that is set up again gets its events without a restart.
+	// tripThreshold is how many different customers' events must fail in a row before the whole receiver is considered
+	// unavailable.
+	tripThreshold = 3
+	// maxUnconfirmedPause caps how long a Retry-After pauses all events until tripThreshold is reached. The event that
+	// received it always waits the full time.
+	maxUnconfirmedPause = 10 * time.Second
+	// Without a Retry-After, the pause doubles from minBreakerPause to maxBreakerPause.
+	minBreakerPause = time.Second
+	maxBreakerPause = 5 * time.Second
+	// gonePause is the pause after 410 Gone. It is finite, so that delivery to a restored receiver needs no restart.
 	gonePause = time.Hour
 )
 
-// brake pauses all events while the receiver is gone, down or overloaded. After a pause it lets one event through at a
-// time, until an answer shows that the receiver is back. The zero value is released.
-type brake struct {
-	// until is the end of the last pause, and zero while the brake is released. No answer shortens a pause.
+// breaker is a circuit breaker that pauses all deliveries while the receiver is gone, down or overloaded. After a pause
+// it is half-open, and allows one attempt at a time until the receiver recovers. The zero value is closed.
+type breaker struct {
+	// until is the end of the latest pause, or zero while the breaker is closed. A pause is never shortened.
 	until time.Time
-	// pause is the last one of the doubling pauses.
+	// pause is the current exponential backoff.
 	pause time.Duration
-	// struck are the customers whose events have found the receiver away since it was last there; at most witnesses.
-	struck []quota.Key
+	// failed lists up to tripThreshold customers whose events have failed since the receiver was last available.
+	failed []quota.Key
 }
 
-// lanes returns how many events may be on their way.
-func (b *brake) lanes(now time.Time) int {
+// concurrency returns how many attempts may be in flight.
+func (b *breaker) concurrency(now time.Time) int {
 	switch {
 	case b.until.IsZero():
-		return atOnce
+		return maxInFlight
 	case now.Before(b.until):
 		return 0
 	}
 	return 1
 }
 
-// heed takes the result of a try for a customer.
-func (b *brake) heed(now time.Time, customer quota.Key, err error) {
-	r := refusalIn(err)
+// observe records the result of an attempt to deliver a customer's event.
+func (b *breaker) observe(now time.Time, customer quota.Key, err error) {
+	r := asRefusal(err)
 	switch {
 	case r.Status == http.StatusGone:
-		b.hold(now, max(gonePause, r.RetryAfter))
-	case err != nil && (r.asksForPause() || r.unavailable()):
-		b.strike(now, customer, r)
-	case !now.Before(b.until): // otherwise the try began before the pause
-		*b = brake{}
+		b.openFor(now, max(gonePause, r.RetryAfter))
+	case err != nil && (r.isThrottled() || r.unavailable()):
+		b.recordFailure(now, customer, r)
+	case !now.Before(b.until): // otherwise the attempt started before the pause
+		*b = breaker{}
 	}
 }
 
-func (b *brake) strike(now time.Time, customer quota.Key, r Refusal) {
-	if len(b.struck) < witnesses && !slices.Contains(b.struck, customer) {
-		b.struck = append(b.struck, customer)
+func (b *breaker) recordFailure(now time.Time, customer quota.Key, r Refusal) {
+	if len(b.failed) < tripThreshold && !slices.Contains(b.failed, customer) {
+		b.failed = append(b.failed, customer)
 	}
-	aboutAll := len(b.struck) == witnesses
-	if !aboutAll && !r.asksForPause() {
+	tripped := len(b.failed) == tripThreshold
+	if !tripped && !r.isThrottled() {
 		return
 	}
 	if !now.Before(b.until) {
-		b.pause = min(max(2*b.pause, leastBrake), mostBrake)
+		b.pause = min(max(2*b.pause, minBreakerPause), maxBreakerPause)
 	}
-	asked := r.RetryAfter
-	if !aboutAll {
-		asked = min(asked, benefitOfDoubt)
+	requested := r.RetryAfter
+	if !tripped {
+		requested = min(requested, maxUnconfirmedPause)
 	}
-	b.hold(now, max(asked, b.pause))
+	b.openFor(now, max(requested, b.pause))
 }
 
-func (b *brake) hold(now time.Time, pause time.Duration) {
+func (b *breaker) openFor(now time.Time, pause time.Duration) {
 	if until := now.Add(jittered(pause)); until.After(b.until) {
 		b.until = until
 	}
 }
 
-// jittered returns a pause that is up to a fifth longer, so that events which fail together do not come back together.
+// jittered adds up to 20% to pause, so that events that fail together are not retried together.
 func jittered(pause time.Duration) time.Duration { return pause + rand.N(pause/5) }

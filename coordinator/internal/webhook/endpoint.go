@@ -1,4 +1,5 @@
-// Package webhook sends events to a receiver, signed as Standard Webhooks has it, each at least once and in no particular order.
+// Package webhook delivers events to a receiver, signed according to Standard Webhooks. Delivery is at least once, and
+// unordered.
 package webhook
 
 import (
@@ -21,58 +22,61 @@ import (
 )
 
 const (
-	// answerWithin bounds one try.
-	answerWithin = 15 * time.Second
-	// leastSecret is the shortest secret that the standard allows, in bytes.
-	leastSecret = 24
+	// attemptTimeout is the timeout of one delivery attempt.
+	attemptTimeout = 15 * time.Second
+	// minSecretBytes is the shortest secret that the standard allows.
+	minSecretBytes = 24
 )
 
-// Endpoint is a receiver. It is safe for concurrent use.
+// Endpoint is a client for one webhook receiver. It is safe for concurrent use.
 type Endpoint struct {
 	url     string
 	signers []*standard.Webhook
 	client  *http.Client
 }
 
-// NewEndpoint checks the address and the secrets, which are separated by white space. Each signs every event, so that a receiver can
-// change from one to the next. No error shows them, or the address: it can have a token.
+// NewEndpoint validates the URL and the whitespace-separated secrets. Events are signed with every secret, to allow
+// rotation. Errors never include the secrets or the URL, which may contain a token.
 func NewEndpoint(address, secrets string) (*Endpoint, error) {
-	const generate = "generate one with `echo whsec_$(openssl rand -base64 32)`"
+	const hint = "generate one with `echo whsec_$(openssl rand -base64 32)`"
 	u, err := url.Parse(address)
 	switch {
 	case err != nil || u.Host == "" || u.Scheme != "http" && u.Scheme != "https":
 		return nil, errors.New("webhook-url: specify a URL like https://billing.example.com/quorate")
 	case strings.TrimSpace(secrets) == "":
 		return nil, errors.New("webhook-secret: missing, specify the secret that the receiver uses to verify events; " +
-			generate)
+			hint)
 	}
 	transport := http.DefaultTransport.(*http.Transport).Clone()
-	transport.MaxIdleConnsPerHost = atOnce
-	transport.DialContext = dns.System().Dialer((&net.Dialer{Timeout: answerWithin}).DialContext)
+	transport.MaxIdleConnsPerHost = maxInFlight
+	transport.DialContext = dns.System().Dialer((&net.Dialer{Timeout: attemptTimeout}).DialContext)
 	e := &Endpoint{url: address, client: &http.Client{
-		Transport: transport, Timeout: answerWithin, CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse },
+		Transport: transport, Timeout: attemptTimeout,
+		CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse },
 	}}
 	for secret := range strings.FieldsSeq(secrets) {
 		key, err := base64.StdEncoding.DecodeString(strings.TrimPrefix(secret, "whsec_"))
-		if err != nil || len(key) < leastSecret {
-			return nil, fmt.Errorf("webhook-secret: must be whsec_ followed by at least %d bytes in base64; %s", leastSecret,
-				generate)
+		if err != nil || len(key) < minSecretBytes {
+			return nil, fmt.Errorf("webhook-secret: must be whsec_ followed by at least %d bytes in base64; %s", minSecretBytes,
+				hint)
 		}
-		signer, _ := standard.NewWebhookRaw(key) // which fails only for an empty key
+		signer, _ := standard.NewWebhookRaw(key) // fails only for an empty key
 		e.signers = append(e.signers, signer)
 	}
 	return e, nil
 }
 
-// Post sends one event. An answer without a status of 2xx is a *Refusal.
+// Post sends one event. It returns a *Refusal for a non-2xx response.
 func (e *Endpoint) Post(ctx context.Context, id string, body []byte) error {
 	req, err := http.NewRequestWithContext(ctx, http.MethodPost, e.url, bytes.NewReader(body))
 	if err != nil {
 		return withoutURL(err)
 	}
-	now, signatures := time.Now(), make([]string, len(e.signers))
+	now := time.Now()
+	signatures := make([]string, len(e.signers))
 	for i, s := range e.signers {
-		if signatures[i], err = s.Sign(id, now, body); err != nil {
+		signatures[i], err = s.Sign(id, now, body)
+		if err != nil {
 			return fmt.Errorf("sign: %w", err)
 		}
 	}
@@ -86,19 +90,19 @@ func (e *Endpoint) Post(ctx context.Context, id string, body []byte) error {
 		return withoutURL(err)
 	}
 	defer resp.Body.Close()
-	_, _ = io.CopyN(io.Discard, resp.Body, 64<<10) // so that the connection is used again
+	_, _ = io.CopyN(io.Discard, resp.Body, 64<<10) // drain, so that the connection can be reused
 	if resp.StatusCode/100 != 2 {
 		return &Refusal{Status: resp.StatusCode, RetryAfter: retryAfter(resp.Header, time.Now())}
 	}
 	return nil
 }
 
-// Close closes the connections that are not in use.
+// Close closes idle connections.
 func (e *Endpoint) Close() { e.client.CloseIdleConnections() }
 
 func withoutURL(err error) error {
-	if with, ok := errors.AsType[*url.Error](err); ok {
-		return with.Err
+	if urlErr, ok := errors.AsType[*url.Error](err); ok {
+		return urlErr.Err
 	}
 	return err
 }

@@ -63,7 +63,7 @@ func TestRetryAfterInSecondsAndAsADate(t *testing.T) {
 	}
 	defer e.Close()
 	for text, want := range map[string]time.Duration{
-		"90": 90 * time.Second, "1.5": 1500 * time.Millisecond, "99999999999999999999": mostRetryAfter,
+		"90": 90 * time.Second, "1.5": 1500 * time.Millisecond, "99999999999999999999": maxRetryAfter,
 		"Mon, 03 May 2021 10:07:00 GMT": 7 * time.Minute, "Mon, 03 May 2021 09:00:00 GMT": 0,
 		"": 0, "-4": 0, "NaN": 0, "soon": 0,
 	} {

@@ -10,23 +10,23 @@ import (
 )
 
 func TestAnEventThatIsErasedWhileItWaitsIsNotSent(t *testing.T) {
-	inOffice(t, func(o *office) {
-		o.refuse("ann", errors.New("the receiver is down"))
-		o.happen("ann", 2, 80)
-		o.elect()
-		o.pass(time.Minute)
+	withHarness(t, func(h *harness) {
+		h.failFor("ann", errors.New("the receiver is down"))
+		h.emit("ann", 2, 80)
+		h.elect()
+		h.advance(time.Minute)
 
-		o.mu.Lock()
-		o.queue.Events = slices.Clone(o.queue.Events)
-		o.queue.Events[0] = budget.Event{ID: o.queue.Events[0].ID}
-		o.answer = nil
-		o.mu.Unlock()
-		o.pass(10 * time.Minute)
+		h.mu.Lock()
+		h.queue.Events = slices.Clone(h.queue.Events)
+		h.queue.Events[0] = budget.Event{ID: h.queue.Events[0].ID}
+		h.respond = nil
+		h.mu.Unlock()
+		h.advance(10 * time.Minute)
 
-		if _, taken := o.counts(); taken != 1 || o.got["ann1"] != 1 {
-			t.Errorf("the receiver has taken %v, want only ann1", o.got)
+		if _, accepted := h.counts(); accepted != 1 || h.delivered["ann1"] != 1 {
+			t.Errorf("the receiver has taken %v, want only ann1", h.delivered)
 		}
-		if q := o.read(); q.Delivered != q.Last() {
+		if q := h.read(); q.Delivered != q.Last() {
 			t.Errorf("the books still wait for events after %d", q.Delivered)
 		}
 	})

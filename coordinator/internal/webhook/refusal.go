@@ -9,13 +9,13 @@ import (
 	"time"
 )
 
-// mostRetryAfter bounds what a receiver can ask for, so that an event has several tries before it is dropped.
-const mostRetryAfter = 24 * time.Hour
+// maxRetryAfter caps Retry-After, so that an event gets several attempts before it is dropped.
+const maxRetryAfter = 24 * time.Hour
 
-// Refusal is an answer with which the receiver does not take an event.
+// Refusal is a non-2xx response from the receiver.
 type Refusal struct {
 	Status int
-	// RetryAfter is 0 unless the answer asks for a pause.
+	// RetryAfter is the delay from the Retry-After header, or 0.
 	RetryAfter time.Duration
 }
 
@@ -27,16 +27,16 @@ func (r *Refusal) Error() string {
 	return text
 }
 
-// refusalIn returns the refusal in the error of a try. Its Status is 0 if there was no answer.
-func refusalIn(err error) Refusal {
+// asRefusal extracts the Refusal from err. Its Status is 0 if there was no response.
+func asRefusal(err error) Refusal {
 	if r, ok := errors.AsType[*Refusal](err); ok {
 		return *r
 	}
 	return Refusal{}
 }
 
-// asksForPause reports whether the receiver wants fewer requests.
-func (r Refusal) asksForPause() bool {
+// isThrottled reports whether the receiver asked the sender to slow down.
+func (r Refusal) isThrottled() bool {
 	return r.Status == http.StatusTooManyRequests || r.RetryAfter > 0
 }
 
@@ -49,12 +49,12 @@ func (r Refusal) unavailable() bool {
 	return false
 }
 
-// retryAfter returns the pause that an answer asks for, in seconds or as a date. A date counts from the answer's own,
-// because the receiver's clock may differ.
+// retryAfter parses the Retry-After header, which is a number of seconds or a date. A date is taken relative to the
+// Date header, to allow for clock skew.
 func retryAfter(h http.Header, now time.Time) time.Duration {
 	text := h.Get("Retry-After")
 	if seconds, err := strconv.ParseFloat(text, 64); err == nil && seconds > 0 {
-		return time.Duration(min(seconds, mostRetryAfter.Seconds()) * float64(time.Second))
+		return time.Duration(min(seconds, maxRetryAfter.Seconds()) * float64(time.Second))
 	}
 	until, err := http.ParseTime(text)
 	if err != nil {
@@ -63,5 +63,5 @@ func retryAfter(h http.Header, now time.Time) time.Duration {
 	if date, err := http.ParseTime(h.Get("Date")); err == nil {
 		now = date
 	}
-	return min(max(until.Sub(now), 0), mostRetryAfter)
+	return min(max(until.Sub(now), 0), maxRetryAfter)
 }

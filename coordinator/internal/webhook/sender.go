@@ -14,23 +14,23 @@ import (
 )
 
 const (
-	// atOnce is how many events are on their way at a time. Repeats take at most half of these lanes, because the
-	// receiver may hang on them.
-	atOnce = 16
-	// The pause between two tries of an event doubles from leastPause to mostPause.
-	leastPause, mostPause = time.Second, 5 * time.Minute
-	// repeatCost is how long all repeats wait for each one that fails. So a receiver gets ten such requests a second,
-	// however many events it refuses.
-	repeatCost = 100 * time.Millisecond
-	// GiveUpAfter is the age from which an event that fails is dropped.
+	// maxInFlight limits concurrent attempts. Retries may use only half of it, because the receiver may hang on them.
+	maxInFlight = 16
+	// An event's retry delay doubles from minBackoff to maxBackoff.
+	minBackoff = time.Second
+	maxBackoff = 5 * time.Minute
+	// retryPenalty is how long each failed retry delays all other retries. It limits failing retries to ten per second,
+	// however many events the receiver rejects.
+	retryPenalty = 100 * time.Millisecond
+	// GiveUpAfter is the age at which a failing event is dropped.
 	GiveUpAfter = 72 * time.Hour
-	// lookEvery is how often the queue is read, and the progress is committed.
-	lookEvery = 250 * time.Millisecond
-	// markSpans bounds the spans of one mark.
-	markSpans = 10_000
+	// pollInterval is how often the sender reads the queue and commits its progress.
+	pollInterval = 250 * time.Millisecond
+	// maxMarkSpans limits the number of spans per call to Mark.
+	maxMarkSpans = 10_000
 )
 
-// Outcome is what has become of one try.
+// Outcome is the result of one delivery attempt.
 type Outcome string
 
 // The outcomes.
@@ -40,18 +40,18 @@ const (
 	Dropped   Outcome = "dropped"
 )
 
-// Status says how far a sender is.
+// Status describes a sender's progress.
 type Status struct {
-	// Waiting counts the events that are not delivered yet. OldestAge is 0 without any.
+	// Waiting is the number of undelivered events. OldestAge is 0 if there are none.
 	Waiting   int
 	OldestAge time.Duration
-	// Problem is the last failure, and empty once no event waits.
+	// Problem is the last error. It is cleared once no events are waiting.
 	Problem string
-	// Paused is how much longer nothing is sent.
+	// Paused is the time until delivery resumes.
 	Paused time.Duration
 }
 
-// CheckTypes returns an error unless all names are types of events.
+// CheckTypes returns an error if any name is not an event type.
 func CheckTypes(names []string) error {
 	all := budget.EventTypes()
 	for _, name := range names {
@@ -62,107 +62,107 @@ func CheckTypes(names []string) error {
 	return nil
 }
 
-// Sender sends the events of one leader's term. The next leader repeats those that were delivered after the last mark.
+// Sender delivers events during one leader's term. The next leader resends any delivered after the last Mark.
 type Sender struct {
-	// Types are those of the events to send, and empty for all. The others count as done.
+	// Types lists the event types to send; empty means all. Other events are marked done without being sent.
 	Types []string
-	// Queue returns the events of the books.
+	// Queue returns the replicated event queue.
 	Queue func() budget.Queue
 	// Post sends an event. It is called concurrently.
 	Post func(context.Context, budget.Event) error
-	// Mark commits that all events up to an id are done with, and some later ones.
+	// Mark commits progress: all events through upTo, and those in done, need no further attempts.
 	Mark func(ctx context.Context, upTo uint64, done []budget.Span) error
-	// Tried is told the outcome of each try.
+	// Tried is called with the outcome of each attempt.
 	Tried func(Outcome, error)
 
-	// queue has the events of the last look, and this sender's progress, which is never behind that of the books.
-	queue    budget.Queue
-	books    budget.Queue  // as of the last look
-	finished []budget.Span // since the last look
-	backlog  backlog
-	brake    brake
-	// repeatsFrom is when the failed repeats have been waited for.
-	repeatsFrom time.Time
-	// flying counts the tries that are on their way, and repeating those of them that are repeats.
-	flying, repeating int
-	results           chan result
-	problem           string
-	status            atomic.Pointer[Status]
+	// queue holds the events from the last poll with this sender's progress, which never lags the committed progress.
+	queue     budget.Queue
+	committed budget.Queue  // as of the last poll
+	finished  []budget.Span // since the last poll
+	backlog   backlog
+	breaker   breaker
+	// nextRetryAt is the earliest time for any retry; see retryPenalty.
+	nextRetryAt time.Time
+	// inFlight counts the running attempts, and retriesInFlight the retries among them.
+	inFlight, retriesInFlight int
+	results                   chan result
+	lastError                 string
+	status                    atomic.Pointer[Status]
 }
 
-// result is the end of a try.
+// result is a completed attempt.
 type result struct {
-	parcel *parcel
-	event  budget.Event
-	err    error
+	delivery *delivery
+	event    budget.Event
+	err      error
 }
 
-// Status returns the status at the last look. It is safe for concurrent use.
+// Status returns the status as of the last poll. It is safe for concurrent use.
 func (s *Sender) Status() Status {
 	return *cmp.Or(s.status.Load(), &Status{})
 }
 
-// Run sends until ctx ends.
+// Run delivers events until ctx is done.
 func (s *Sender) Run(ctx context.Context) {
-	s.results = make(chan result, atOnce)
+	s.results = make(chan result, maxInFlight)
 	s.backlog = newBacklog()
 	s.queue = s.Queue()
-	s.queue.Delivered = max(1, s.queue.Delivered) // a mark tells the books that somebody waits for their events
-	s.admit(s.queue.Since(s.queue.Delivered))
-	s.look(ctx)
-	ticker := time.NewTicker(lookEvery)
+	s.queue.Delivered = max(1, s.queue.Delivered) // a nonzero mark tells the books that the queue has a consumer
+	s.enqueue(s.queue.Since(s.queue.Delivered))
+	s.poll(ctx)
+	ticker := time.NewTicker(pollInterval)
 	defer ticker.Stop()
 	for ctx.Err() == nil {
 		s.send(ctx)
 		select {
 		case <-ctx.Done():
 		case r := <-s.results:
-			s.landed(r)
+			s.handleResult(r)
 		case <-ticker.C:
-			s.look(ctx)
+			s.poll(ctx)
 		}
 	}
-	for ; s.flying > 0; s.flying-- {
+	for ; s.inFlight > 0; s.inFlight-- {
 		<-s.results
 	}
 }
 
-// look takes the new events of the books, and tells them what is done.
-func (s *Sender) look(ctx context.Context) {
-	books := s.Queue()
-	s.books = books
-	s.admit(books.Since(s.queue.Last()))
-	if books.Gone > s.queue.Gone && s.awaitsUpTo(books.Gone) {
-		s.backlog.forget(books.Gone)
+// poll enqueues new events and commits the sender's progress.
+func (s *Sender) poll(ctx context.Context) {
+	committed := s.Queue()
+	s.committed = committed
+	s.enqueue(committed.Since(s.queue.Last()))
+	if committed.Gone > s.queue.Gone && s.hasPendingThrough(committed.Gone) {
+		s.backlog.dropThrough(committed.Gone)
 	}
-	ours := books // with what this sender is done with
-	ours.Delivered = s.queue.Delivered
-	ours.Done = s.queue.Done
+	local := committed // overlaid with this sender's progress
+	local.Delivered = s.queue.Delivered
+	local.Done = s.queue.Done
 	slices.SortFunc(s.finished, func(a, b budget.Span) int { return cmp.Compare(a.First, b.First) })
-	s.queue = ours.Finish(s.finished)
+	s.queue = local.Finish(s.finished)
 	s.finished = nil
-	s.report()
+	s.publishStatus()
 
-	done := books.Lacks(s.queue.Done, markSpans)
-	isBehind := s.queue.Delivered > books.Delivered || len(done) > 0
-	if isBehind && books.Last() > 0 {
-		_ = s.Mark(ctx, s.queue.Delivered, done) // the next one makes up for it
+	done := committed.Lacks(s.queue.Done, maxMarkSpans)
+	isBehind := s.queue.Delivered > committed.Delivered || len(done) > 0
+	if isBehind && committed.Last() > 0 {
+		_ = s.Mark(ctx, s.queue.Delivered, done) // the next poll retries
 	}
 }
 
-// awaitsUpTo reports whether an event that waits has an id up to this one.
-func (s *Sender) awaitsUpTo(id uint64) bool {
-	oldest, waits := s.queue.Next(s.queue.Delivered)
-	return waits && oldest.ID <= id
+// hasPendingThrough reports whether any event up to and including id is undelivered.
+func (s *Sender) hasPendingThrough(id uint64) bool {
+	oldest, ok := s.queue.Next(s.queue.Delivered)
+	return ok && oldest.ID <= id
 }
 
-// admit adds events to the backlog, unless they are done or of a type that is not wanted.
-func (s *Sender) admit(events iter.Seq[budget.Event]) {
+// enqueue adds events to the backlog, skipping those that are done or filtered out by Types.
+func (s *Sender) enqueue(events iter.Seq[budget.Event]) {
 	for e := range events {
 		switch {
 		case !s.queue.Awaits(e.ID):
 		case len(s.Types) == 0 || slices.Contains(s.Types, e.Type()):
-			s.backlog.add(&parcel{id: e.ID})
+			s.backlog.add(&delivery{id: e.ID})
 		default:
 			s.finish(e.ID)
 		}
@@ -171,74 +171,75 @@ func (s *Sender) admit(events iter.Seq[budget.Event]) {
 
 func (s *Sender) finish(id uint64) { s.finished = append(s.finished, budget.Span{First: id, Last: id}) }
 
-func (s *Sender) report() {
-	status := Status{Waiting: s.backlog.len() + s.flying, Paused: max(0, time.Until(s.brake.until))}
-	if oldest, waits := s.queue.Next(s.queue.Delivered); waits {
+func (s *Sender) publishStatus() {
+	status := Status{Waiting: s.backlog.len() + s.inFlight, Paused: max(0, time.Until(s.breaker.until))}
+	if oldest, ok := s.queue.Next(s.queue.Delivered); ok {
 		status.OldestAge = max(0, age(oldest))
 	} else {
-		s.problem = ""
+		s.lastError = ""
 	}
-	status.Problem = s.problem
+	status.Problem = s.lastError
 	s.status.Store(&status)
 }
 
 func age(e budget.Event) time.Duration { return time.Since(time.UnixMicro(int64(e.ID))) }
 
-// send starts as many tries as it may.
+// send starts as many attempts as the concurrency limits allow.
 func (s *Sender) send(ctx context.Context) {
 	now := time.Now()
-	for s.flying < s.brake.lanes(now) {
-		mayRepeat := s.repeating < atOnce/2 && !now.Before(s.repeatsFrom)
-		p := s.backlog.take(now, mayRepeat)
-		if p == nil {
+	for s.inFlight < s.breaker.concurrency(now) {
+		allowRetry := s.retriesInFlight < maxInFlight/2 && !now.Before(s.nextRetryAt)
+		d := s.backlog.take(now, allowRetry)
+		if d == nil {
 			return
 		}
-		if p.id <= s.queue.Gone {
-			continue // it was on its way when the books dropped it
+		if d.id <= s.queue.Gone {
+			continue // evicted from the queue while it was in flight
 		}
-		e, _ := s.queue.Next(p.id - 1)
-		if s.books.IsErased(e) {
+		e, _ := s.queue.Next(d.id - 1)
+		if s.committed.IsErased(e) {
 			s.finish(e.ID)
 			continue
 		}
-		s.flying++
-		if p.failures > 0 {
-			s.repeating++
+		s.inFlight++
+		if d.failures > 0 {
+			s.retriesInFlight++
 		}
-		go func() { s.results <- result{p, e, s.Post(ctx, e)} }()
+		go func() { s.results <- result{d, e, s.Post(ctx, e)} }()
 	}
 }
 
-// landed takes the result of a try.
-func (s *Sender) landed(r result) {
-	now, p := time.Now(), r.parcel
-	s.flying--
-	if p.failures > 0 {
-		s.repeating--
+// handleResult processes a completed attempt.
+func (s *Sender) handleResult(r result) {
+	now := time.Now()
+	d := r.delivery
+	s.inFlight--
+	if d.failures > 0 {
+		s.retriesInFlight--
 	}
-	s.brake.heed(now, r.event.Key, r.err)
+	s.breaker.observe(now, r.event.Key, r.err)
 	switch {
 	case r.err == nil:
-		s.finish(p.id)
+		s.finish(d.id)
 		s.Tried(Delivered, nil)
 	case age(r.event) >= GiveUpAfter:
-		s.finish(p.id)
+		s.finish(d.id)
 		s.Tried(Dropped, r.err)
 	default:
-		s.putBack(now, p, r.err)
+		s.scheduleRetry(now, d, r.err)
 		s.Tried(Failed, r.err)
 	}
 }
 
-// putBack lets an event that has failed wait for its next try.
-func (s *Sender) putBack(now time.Time, p *parcel, err error) {
-	if p.failures > 0 {
-		s.repeatsFrom = now.Add(max(0, s.repeatsFrom.Sub(now)) + repeatCost)
+// scheduleRetry returns a failed delivery to the backlog, with exponential backoff.
+func (s *Sender) scheduleRetry(now time.Time, d *delivery, err error) {
+	if d.failures > 0 {
+		s.nextRetryAt = now.Add(max(0, s.nextRetryAt.Sub(now)) + retryPenalty)
 	}
-	const doublings = 16 // more than mostPause needs, and too few to overflow
-	pause := min(leastPause<<min(p.failures, doublings), mostPause)
-	p.failures++
-	p.due = now.Add(jittered(max(pause, refusalIn(err).RetryAfter)))
-	s.backlog.add(p)
-	s.problem = err.Error()
+	const doublings = 16 // enough to reach maxBackoff without overflowing
+	backoff := min(minBackoff<<min(d.failures, doublings), maxBackoff)
+	d.failures++
+	d.due = now.Add(jittered(max(backoff, asRefusal(err).RetryAfter)))
+	s.backlog.add(d)
+	s.lastError = err.Error()
 }

@@ -16,46 +16,46 @@ import (
 	"github.com/quorate/quorate/coordinator/quota"
 )
 
-// office is the books, a leader's sender and a receiver, in virtual time.
-type office struct {
+// harness connects a Sender to a fake queue and a fake receiver, in virtual time.
+type harness struct {
 	types  []string
 	sender *Sender
 	stop   func()
 
 	mu    sync.Mutex
 	queue budget.Queue
-	// answer is what the receiver does with an event. It may take its time.
-	answer   func(context.Context, budget.Event) error
-	tries    map[quota.Key][]time.Time
-	got      map[quota.Key]int
-	outcomes map[Outcome]int
+	// respond is the receiver's handler. It may block.
+	respond   func(context.Context, budget.Event) error
+	attempts  map[quota.Key][]time.Time
+	delivered map[quota.Key]int
+	outcomes  map[Outcome]int
 }
 
-func inOffice(t *testing.T, play func(*office)) {
+func withHarness(t *testing.T, test func(*harness)) {
 	synctest.Test(t, func(*testing.T) {
-		o := &office{tries: map[quota.Key][]time.Time{}, got: map[quota.Key]int{}, outcomes: map[Outcome]int{}}
-		o.stop = func() {}
-		defer func() { o.stop() }()
-		play(o)
+		h := &harness{attempts: map[quota.Key][]time.Time{}, delivered: map[quota.Key]int{}, outcomes: map[Outcome]int{}}
+		h.stop = func() {}
+		defer func() { h.stop() }()
+		test(h)
 	})
 }
 
-// happen adds an event for each of the customers NAME0, NAME1 and so on.
-func (o *office) happen(name string, customers int, percent uint32) {
-	o.mu.Lock()
-	defer o.mu.Unlock()
+// emit adds an event for each of the customers NAME0, NAME1 and so on.
+func (h *harness) emit(name string, customers int, percent uint32) {
+	h.mu.Lock()
+	defer h.mu.Unlock()
 	for i := range customers {
-		id := max(o.queue.Last()+1, uint64(time.Now().UnixMicro()))
+		id := max(h.queue.Last()+1, uint64(time.Now().UnixMicro()))
 		e := budget.Event{ID: id, Key: quota.Key(fmt.Sprint(name, i)), Percent: percent}
-		o.queue.Events = append(o.queue.Events, e)
+		h.queue.Events = append(h.queue.Events, e)
 	}
 }
 
-// refuse lets the receiver fail for the customers whose names begin with a prefix.
-func (o *office) refuse(prefix string, err error) {
-	o.mu.Lock()
-	defer o.mu.Unlock()
-	o.answer = func(_ context.Context, e budget.Event) error {
+// failFor makes the receiver return err for customers whose names start with prefix.
+func (h *harness) failFor(prefix string, err error) {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	h.respond = func(_ context.Context, e budget.Event) error {
 		if strings.HasPrefix(string(e.Key), prefix) {
 			return err
 		}
@@ -63,99 +63,99 @@ func (o *office) refuse(prefix string, err error) {
 	}
 }
 
-// elect ends the sender, and starts that of a new term.
-func (o *office) elect() {
-	o.stop()
-	o.sender = &Sender{Types: o.types, Queue: o.read, Mark: o.mark, Post: o.post, Tried: o.tried}
+// elect simulates a leader change by replacing the sender.
+func (h *harness) elect() {
+	h.stop()
+	h.sender = &Sender{Types: h.types, Queue: h.read, Mark: h.mark, Post: h.post, Tried: h.tried}
 	ctx, cancel := context.WithCancel(context.Background())
 	var running sync.WaitGroup
-	running.Go(func() { o.sender.Run(ctx) })
-	o.stop = func() {
+	running.Go(func() { h.sender.Run(ctx) })
+	h.stop = func() {
 		cancel()
 		running.Wait()
 	}
 }
 
-func (o *office) pass(d time.Duration) {
+func (h *harness) advance(d time.Duration) {
 	time.Sleep(d)
 	synctest.Wait()
 }
 
-func (o *office) read() budget.Queue {
-	o.mu.Lock()
-	defer o.mu.Unlock()
-	return o.queue
+func (h *harness) read() budget.Queue {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	return h.queue
 }
 
-func (o *office) mark(_ context.Context, upTo uint64, done []budget.Span) error {
-	o.mu.Lock()
-	defer o.mu.Unlock()
-	o.queue.Delivered = max(o.queue.Delivered, upTo)
-	o.queue = o.queue.Finish(done)
+func (h *harness) mark(_ context.Context, upTo uint64, done []budget.Span) error {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	h.queue.Delivered = max(h.queue.Delivered, upTo)
+	h.queue = h.queue.Finish(done)
 	return nil
 }
 
-func (o *office) post(ctx context.Context, e budget.Event) error {
-	o.mu.Lock()
-	o.tries[e.Key] = append(o.tries[e.Key], time.Now())
-	answer := o.answer
-	o.mu.Unlock()
-	if answer != nil {
-		if err := answer(ctx, e); err != nil {
+func (h *harness) post(ctx context.Context, e budget.Event) error {
+	h.mu.Lock()
+	h.attempts[e.Key] = append(h.attempts[e.Key], time.Now())
+	respond := h.respond
+	h.mu.Unlock()
+	if respond != nil {
+		if err := respond(ctx, e); err != nil {
 			return err
 		}
 	}
-	o.mu.Lock()
-	defer o.mu.Unlock()
-	o.got[e.Key]++
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	h.delivered[e.Key]++
 	return nil
 }
 
-func (o *office) tried(outcome Outcome, _ error) {
-	o.mu.Lock()
-	defer o.mu.Unlock()
-	o.outcomes[outcome]++
+func (h *harness) tried(outcome Outcome, _ error) {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	h.outcomes[outcome]++
 }
 
-// counts returns how many requests the receiver has had, and how many of them it has taken.
-func (o *office) counts() (requests, taken int) {
-	o.mu.Lock()
-	defer o.mu.Unlock()
-	for k, times := range o.tries {
+// counts returns how many requests the receiver has seen, and how many it accepted.
+func (h *harness) counts() (requests, accepted int) {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	for k, times := range h.attempts {
 		requests += len(times)
-		taken += o.got[k]
+		accepted += h.delivered[k]
 	}
-	return requests, taken
+	return requests, accepted
 }
 
-func (o *office) want(t *testing.T, when string, mostRequests, wantTaken int) {
+func (h *harness) wantCounts(t *testing.T, when string, maxRequests, wantAccepted int) {
 	t.Helper()
-	if requests, taken := o.counts(); requests > mostRequests || taken != wantTaken {
-		t.Errorf("%s: %d of %d requests are taken, want %d of at most %d", when, taken, requests, wantTaken,
-			mostRequests)
+	if requests, accepted := h.counts(); requests > maxRequests || accepted != wantAccepted {
+		t.Errorf("%s: %d of %d requests are taken, want %d of at most %d", when, accepted, requests, wantAccepted,
+			maxRequests)
 	}
 }
 
 func TestRefusedEventsHoldUpNoOthers(t *testing.T) {
 	for _, status := range []int{http.StatusBadRequest, http.StatusNotFound, http.StatusInternalServerError} {
-		inOffice(t, func(o *office) {
-			o.refuse("unknown", &Refusal{Status: status})
-			o.happen("unknown", 1500, 0)
-			o.happen("known", 20, 0)
-			o.elect()
-			o.pass(40 * time.Second)
-			o.happen("later", 1, 80)
-			o.pass(lookEvery)
-			o.want(t, "with ten repeats a second", 1521+410, 21)
+		withHarness(t, func(h *harness) {
+			h.failFor("unknown", &Refusal{Status: status})
+			h.emit("unknown", 1500, 0)
+			h.emit("known", 20, 0)
+			h.elect()
+			h.advance(40 * time.Second)
+			h.emit("later", 1, 80)
+			h.advance(pollInterval)
+			h.wantCounts(t, "with ten repeats a second", 1521+410, 21)
 
-			have := o.sender.Status()
+			have := h.sender.Status()
 			if have.Waiting < 1500 || have.OldestAge < 40*time.Second ||
 				!strings.Contains(have.Problem, fmt.Sprint(status)) {
 				t.Errorf("have %+v", have)
 			}
-			o.refuse("", nil)
-			o.pass(time.Minute)
-			if have := o.sender.Status(); have != (Status{}) || o.read().Delivered != o.read().Last() {
+			h.failFor("", nil)
+			h.advance(time.Minute)
+			if have := h.sender.Status(); have != (Status{}) || h.read().Delivered != h.read().Last() {
 				t.Errorf("after the repair: have %+v", have)
 			}
 		})
@@ -163,38 +163,38 @@ func TestRefusedEventsHoldUpNoOthers(t *testing.T) {
 }
 
 func TestANewEventPassesThoseOnWhichTheReceiverHangs(t *testing.T) {
-	inOffice(t, func(o *office) {
-		o.answer = func(ctx context.Context, e budget.Event) error {
+	withHarness(t, func(h *harness) {
+		h.respond = func(ctx context.Context, e budget.Event) error {
 			if e.Percent > 0 {
 				return nil
 			}
-			ctx, cancel := context.WithTimeout(ctx, answerWithin)
+			ctx, cancel := context.WithTimeout(ctx, attemptTimeout)
 			defer cancel()
 			<-ctx.Done()
 			return ctx.Err()
 		}
-		o.happen("slow", 1500, 0)
-		o.elect()
-		o.pass(2 * time.Minute)
-		o.happen("later", 1, 80)
-		o.pass(answerWithin + 2*mostBrake)
-		o.want(t, "after one try and one pause", 4*atOnce, 1)
+		h.emit("slow", 1500, 0)
+		h.elect()
+		h.advance(2 * time.Minute)
+		h.emit("later", 1, 80)
+		h.advance(attemptTimeout + 2*maxBreakerPause)
+		h.wantCounts(t, "after one try and one pause", 4*maxInFlight, 1)
 	})
 }
 
 func TestANewLeaderSendsOnlyWhatWaits(t *testing.T) {
-	inOffice(t, func(o *office) {
-		o.refuse("unknown", &Refusal{Status: http.StatusNotFound})
+	withHarness(t, func(h *harness) {
+		h.failFor("unknown", &Refusal{Status: http.StatusNotFound})
 		for i := range 50 {
-			o.happen(fmt.Sprint("unknown", i, "-"), 1, 0)
-			o.happen(fmt.Sprint("known", i, "-"), 20, 0)
+			h.emit(fmt.Sprint("unknown", i, "-"), 1, 0)
+			h.emit(fmt.Sprint("known", i, "-"), 20, 0)
 		}
 		for range 3 {
-			o.elect()
-			o.pass(2 * lookEvery)
+			h.elect()
+			h.advance(2 * pollInterval)
 		}
-		o.want(t, "after three terms", 1000+3*50, 1000)
-		if have := len(o.read().Done); have != 50 {
+		h.wantCounts(t, "after three terms", 1000+3*50, 1000)
+		if have := len(h.read().Done); have != 50 {
 			t.Errorf("the books have %d spans, want one after each refused event", have)
 		}
 	})
@@ -202,33 +202,33 @@ func TestANewLeaderSendsOnlyWhatWaits(t *testing.T) {
 
 func TestEventsWaitForAReceiverThatIsDown(t *testing.T) {
 	for _, err := range []error{errors.New("connection refused"), &Refusal{Status: http.StatusServiceUnavailable}} {
-		inOffice(t, func(o *office) {
-			o.refuse("", err)
-			o.happen("c", 1500, 0)
-			o.elect()
-			o.pass(time.Minute)
-			o.want(t, "while it is down", 2*atOnce+2, 0)
-			o.refuse("", nil)
-			o.pass(2 * mostBrake)
-			o.want(t, "when it is back", 1500+2*atOnce+2, 1500)
+		withHarness(t, func(h *harness) {
+			h.failFor("", err)
+			h.emit("c", 1500, 0)
+			h.elect()
+			h.advance(time.Minute)
+			h.wantCounts(t, "while it is down", 2*maxInFlight+2, 0)
+			h.failFor("", nil)
+			h.advance(2 * maxBreakerPause)
+			h.wantCounts(t, "when it is back", 1500+2*maxInFlight+2, 1500)
 		})
 	}
 }
 
 func TestAPauseForOneCustomerHoldsForTheirEvent(t *testing.T) {
-	inOffice(t, func(o *office) {
-		o.refuse("busy", &Refusal{Status: http.StatusTooManyRequests, RetryAfter: 2 * time.Minute})
-		o.happen("busy", 1, 100)
-		o.elect()
-		o.pass(time.Second)
-		o.happen("other", 5, 100)
-		o.pass(benefitOfDoubt - 2*time.Second)
-		o.want(t, "while the pause may be for all", 1, 0)
-		o.pass(110 * time.Second)
-		o.want(t, "before the pause ends", 6, 5)
-		o.refuse("", nil)
-		o.pass(30 * time.Second)
-		o.want(t, "after it", 7, 6)
+	withHarness(t, func(h *harness) {
+		h.failFor("busy", &Refusal{Status: http.StatusTooManyRequests, RetryAfter: 2 * time.Minute})
+		h.emit("busy", 1, 100)
+		h.elect()
+		h.advance(time.Second)
+		h.emit("other", 5, 100)
+		h.advance(maxUnconfirmedPause - 2*time.Second)
+		h.wantCounts(t, "while the pause may be for all", 1, 0)
+		h.advance(110 * time.Second)
+		h.wantCounts(t, "before the pause ends", 6, 5)
+		h.failFor("", nil)
+		h.advance(30 * time.Second)
+		h.wantCounts(t, "after it", 7, 6)
 	})
 }
 
@@ -238,37 +238,37 @@ func TestTheReceiverCanPauseAllEvents(t *testing.T) {
 		{Status: http.StatusServiceUnavailable, RetryAfter: time.Hour},
 		{Status: http.StatusGone},
 	} {
-		inOffice(t, func(o *office) {
-			o.refuse("", &r)
-			o.happen("c", 500, 0)
-			o.elect()
-			o.pass(time.Minute)
-			o.happen("later", 1, 80)
-			o.refuse("", nil)
-			o.pass(58 * time.Minute)
-			o.want(t, r.Error(), atOnce, 0)
-			if have := o.sender.Status(); have.Paused <= 0 || have.Waiting != 501 {
+		withHarness(t, func(h *harness) {
+			h.failFor("", &r)
+			h.emit("c", 500, 0)
+			h.elect()
+			h.advance(time.Minute)
+			h.emit("later", 1, 80)
+			h.failFor("", nil)
+			h.advance(58 * time.Minute)
+			h.wantCounts(t, r.Error(), maxInFlight, 0)
+			if have := h.sender.Status(); have.Paused <= 0 || have.Waiting != 501 {
 				t.Errorf("%v: have %+v", &r, have)
 			}
-			o.pass(15 * time.Minute)
-			o.want(t, "after the pause", 501+atOnce, 501)
+			h.advance(15 * time.Minute)
+			h.wantCounts(t, "after the pause", 501+maxInFlight, 501)
 		})
 	}
 }
 
 func TestRepeatsAreSpreadAndGetRarer(t *testing.T) {
-	inOffice(t, func(o *office) {
-		o.refuse("", &Refusal{Status: http.StatusInternalServerError})
-		o.happen("c", 8, 0)
-		o.elect()
-		o.pass(20 * time.Minute)
-		o.stop()
+	withHarness(t, func(h *harness) {
+		h.failFor("", &Refusal{Status: http.StatusInternalServerError})
+		h.emit("c", 8, 0)
+		h.elect()
+		h.advance(20 * time.Minute)
+		h.stop()
 		var lastPauses []time.Duration
-		for _, times := range o.tries {
+		for _, times := range h.attempts {
 			for i := 1; i < len(times); i++ {
-				least := min(leastPause<<(i-1), mostPause)
-				if have := times[i].Sub(times[i-1]); have < least || have > least+least/5+time.Second {
-					t.Errorf("pause %d is %v, want %v and its jitter", i, have, least)
+				backoff := min(minBackoff<<(i-1), maxBackoff)
+				if have := times[i].Sub(times[i-1]); have < backoff || have > backoff+backoff/5+time.Second {
+					t.Errorf("pause %d is %v, want %v and its jitter", i, have, backoff)
 				}
 			}
 			lastPauses = append(lastPauses, times[9].Sub(times[8]))
@@ -280,47 +280,47 @@ func TestRepeatsAreSpreadAndGetRarer(t *testing.T) {
 }
 
 func TestAnEventThatFailsForThreeDaysIsDropped(t *testing.T) {
-	inOffice(t, func(o *office) {
-		o.refuse("unknown", &Refusal{Status: http.StatusNotFound})
-		o.happen("unknown", 1, 0)
-		o.happen("known", 1, 0)
-		o.pass(GiveUpAfter)
-		o.elect()
-		o.pass(time.Minute)
-		o.stop()
-		if o.outcomes[Dropped] != 1 || o.outcomes[Delivered] != 1 || o.queue.Delivered != o.queue.Last() {
-			t.Errorf("have %v, and the mark %d", o.outcomes, o.queue.Delivered)
+	withHarness(t, func(h *harness) {
+		h.failFor("unknown", &Refusal{Status: http.StatusNotFound})
+		h.emit("unknown", 1, 0)
+		h.emit("known", 1, 0)
+		h.advance(GiveUpAfter)
+		h.elect()
+		h.advance(time.Minute)
+		h.stop()
+		if h.outcomes[Dropped] != 1 || h.outcomes[Delivered] != 1 || h.queue.Delivered != h.queue.Last() {
+			t.Errorf("have %v, and the mark %d", h.outcomes, h.queue.Delivered)
 		}
 	})
 }
 
 func TestEventsThatTheBooksDropAreForgotten(t *testing.T) {
-	inOffice(t, func(o *office) {
-		o.refuse("", &Refusal{Status: http.StatusGone})
-		o.happen("c", 100, 0)
-		o.elect()
-		o.pass(time.Second)
-		o.mu.Lock()
-		o.queue.Gone = o.queue.Events[69].ID
-		o.queue.Events = o.queue.Events[70:]
-		o.mu.Unlock()
-		o.pass(time.Second)
-		if have := o.sender.Status().Waiting; have != 30 {
+	withHarness(t, func(h *harness) {
+		h.failFor("", &Refusal{Status: http.StatusGone})
+		h.emit("c", 100, 0)
+		h.elect()
+		h.advance(time.Second)
+		h.mu.Lock()
+		h.queue.Gone = h.queue.Events[69].ID
+		h.queue.Events = h.queue.Events[70:]
+		h.mu.Unlock()
+		h.advance(time.Second)
+		if have := h.sender.Status().Waiting; have != 30 {
 			t.Errorf("%d events wait", have)
 		}
 	})
 }
 
 func TestAReceiverGetsOnlyItsTypes(t *testing.T) {
-	inOffice(t, func(o *office) {
-		o.types = []string{budget.ThresholdReached}
-		o.happen("ended", 30, 0)
-		o.elect()
-		o.happen("reached", 2, 80)
-		o.happen("ended-later", 30, 0)
-		o.pass(time.Second)
-		o.want(t, "with thresholds only", 2, 2)
-		if q := o.read(); q.Delivered != q.Last() {
+	withHarness(t, func(h *harness) {
+		h.types = []string{budget.ThresholdReached}
+		h.emit("ended", 30, 0)
+		h.elect()
+		h.emit("reached", 2, 80)
+		h.emit("ended-later", 30, 0)
+		h.advance(time.Second)
+		h.wantCounts(t, "with thresholds only", 2, 2)
+		if q := h.read(); q.Delivered != q.Last() {
 			t.Errorf("the mark is %d, and the last event %d", q.Delivered, q.Last())
 		}
 	})

@@ -1,8 +1,8 @@
-// Package zonedata says which time zone data this process uses, and what that makes of a zone.
+// Package zonedata identifies the time zone database that this process uses, and fingerprints its zones.
 //
-// Governments change their clocks a few times a year. Nodes with data of different age then disagree about when a
-// customer's month ends. Package time takes a zone from the first of these that has it: the folder or ZIP file in the
-// variable ZONEINFO, the folder of the system, and the copy that is compiled in.
+// Time zone rules change a few times a year, so nodes with different tzdata versions can disagree about when a
+// customer's month ends. Package time looks for a zone in this order: the directory or ZIP file in $ZONEINFO, the
+// system directories, and the embedded copy.
 package zonedata
 
 import (
@@ -19,24 +19,25 @@ import (
 	"time"
 )
 
-// systemFolders are those of package time, in its order.
-var systemFolders = []string{"/usr/share/zoneinfo", "/usr/share/lib/zoneinfo", "/usr/lib/locale/TZ", "/etc/zoneinfo"}
+// systemDirs mirrors the search path of package time.
+var systemDirs = []string{"/usr/share/zoneinfo", "/usr/share/lib/zoneinfo", "/usr/lib/locale/TZ", "/etc/zoneinfo"}
 
 // Source describes the data in use, like "2026f in /usr/share/zoneinfo". The error says why ZONEINFO has no effect.
-func Source() (string, error) { return source(os.Getenv("ZONEINFO"), systemFolders) }
+func Source() (string, error) { return source(os.Getenv("ZONEINFO"), systemDirs) }
 
-func source(chosen string, folders []string) (about string, unused error) {
-	if chosen != "" {
-		if about, unused = describe(chosen); unused == nil {
-			return about, nil
+func source(override string, dirs []string) (description string, overrideErr error) {
+	if override != "" {
+		description, overrideErr = describe(override)
+		if overrideErr == nil {
+			return description, nil
 		}
 	}
-	for _, folder := range folders {
-		if about, err := describe(folder); err == nil {
-			return about, unused
+	for _, dir := range dirs {
+		if description, err := describe(dir); err == nil {
+			return description, overrideErr
 		}
 	}
-	return "the copy in " + runtime.Version(), unused
+	return "the copy in " + runtime.Version(), overrideErr
 }
 
 func describe(path string) (string, error) {
@@ -58,7 +59,8 @@ func describe(path string) (string, error) {
 	return version(files) + " in " + path, nil
 }
 
-// hasZones reports whether there is any zone. Each status of a node asks, so it lists folders only if it must.
+// hasZones reports whether files contains any zone. It runs on every status request, so it avoids listing directories
+// if it can.
 func hasZones(files fs.FS) bool {
 	if _, err := fs.Stat(files, "America/Vancouver"); err == nil {
 		return true
@@ -67,7 +69,7 @@ func hasZones(files fs.FS) bool {
 	return len(zones) > 0
 }
 
-// version returns the release of the IANA database, from the first line of one of the files that name it.
+// version returns the IANA release, read from the first line of tzdata.zi or +VERSION.
 func version(files fs.FS) string {
 	for _, name := range []string{"tzdata.zi", "+VERSION"} {
 		f, err := files.Open(name)
@@ -76,7 +78,7 @@ func version(files fs.FS) string {
 		}
 		lines := bufio.NewScanner(f)
 		lines.Scan()
-		_ = f.Close() // it was only read
+		_ = f.Close() // read-only
 		if text := strings.TrimPrefix(lines.Text(), "# version "); text != "" && len(text) < 40 {
 			return text
 		}
@@ -84,8 +86,8 @@ func version(files fs.FS) string {
 	return "an unknown version"
 }
 
-// Digest is equal for two zones if their clocks agree from the start of now's month for two years. What differs before
-// that moves no period any more.
+// Digest hashes a zone's UTC offsets for two years from the start of the current month. Earlier differences are
+// ignored, because they can no longer move a period boundary.
 func Digest(zone *time.Location, now time.Time) string {
 	year, month, _ := now.UTC().Date()
 	from := time.Date(year, month, 1, 0, 0, 0, 0, time.UTC)
@@ -94,7 +96,7 @@ func Digest(zone *time.Location, now time.Time) string {
 	last := 0
 	for at := from; at.Before(until); {
 		local := at.In(zone)
-		// A file may also have bounds at which only a name changes, or nothing.
+		// Skip transitions that do not change the offset.
 		if _, offset := local.Zone(); offset != last {
 			fmt.Fprintln(sum, at.Sub(from), offset)
 			last = offset

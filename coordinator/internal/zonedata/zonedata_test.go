@@ -28,16 +28,16 @@ func TestTheSourceIsTheFirstThatHasZones(t *testing.T) {
 		w.AddFS(files("2027a")), w.Close(), os.WriteFile(packed, archive.Bytes(), 0o600)); err != nil {
 		t.Fatal(err)
 	}
-	for _, tt := range []struct{ reason, chosen, system, want, unused string }{
+	for _, tt := range []struct{ reason, override, system, want, wantErr string }{
 		{"no files", "", dir + "/none", "the copy in go", ""},
 		{"the system has files", "", system, "2025b in " + system, ""},
 		{"ZONEINFO wins", newer, system, "2027a in " + newer, ""},
 		{"ZONEINFO is mistyped", newer + "x", system, "2025b in " + system, "has no files like"},
 		{"package time cannot read this archive", packed, system, "2025b in " + system, "zip -0"},
 	} {
-		have, err := source(tt.chosen, []string{tt.system})
-		saysWhy := (err == nil) == (tt.unused == "") && strings.Contains(fmt.Sprint(err), tt.unused)
-		if !strings.HasPrefix(have, tt.want) || !saysWhy {
+		have, err := source(tt.override, []string{tt.system})
+		errMatches := (err == nil) == (tt.wantErr == "") && strings.Contains(fmt.Sprint(err), tt.wantErr)
+		if !strings.HasPrefix(have, tt.want) || !errMatches {
 			t.Errorf("%s: have %q, %v", tt.reason, have, err)
 		}
 	}

@@ -1,10 +1,11 @@
-// Package localfirst keeps the leader's buckets of local-first rates: late, in memory, and without the rules.
+// Package localfirst holds the leader's central buckets for local-first rate limits. They are updated asynchronously,
+// live only in memory, and do not depend on the rules.
 //
-// Each region decides with a bucket of the whole limit, and reports what it has admitted. The central bucket of a key
-// adds up the reports of all regions. A region hears of it only in the answer to its own report, and only if another
-// region has used the key, too. So a key costs the same with three regions as with thirty.
+// Each region decides with a bucket of the full limit, and reports what it admitted. A key's central bucket sums the
+// reports of all regions. A region learns its state only in the response to its own report, and only if another region
+// has also used the key. The cost per key is therefore independent of the number of regions.
 //
-// Whatever is lost here goes in the client's favour: that use counts in its own region only.
+// Any loss of state favours the client: the affected usage counts only in its own region.
 package localfirst
 
 import (
@@ -19,66 +20,66 @@ type Buckets struct {
 	regions map[string]region
 }
 
-// region numbers the regions from 1.
+// region is a region number, starting at 1.
 type region uint32
 
-// several stands for more than one region.
-const several region = math.MaxUint32
+// multipleRegions marks a bucket that more than one region has used.
+const multipleRegions region = math.MaxUint32
 
-// bucket is one central bucket. A full one may be forgotten.
+// bucket is one central bucket. It can be discarded once it is full.
 type bucket struct {
 	fingerprint uint64
-	// fullAt is when it is full. It is 0 in a free slot.
+	// fullAt is when the bucket will have refilled. 0 marks a free slot.
 	fullAt quota.Micros
-	// usedBy is who has used it since it was last full.
+	// usedBy is the region that has used the bucket since it was last full.
 	usedBy region
-	// ownFullAt is the latest time at which the bucket of that one region was said to be full. An agent does not see
-	// what the others of its region have admitted after it, so a single report can say too little.
-	ownFullAt coarseTime
+	// localFullAt is the latest refill time reported for that region's own bucket. A single report can be too low,
+	// because an agent does not see what other agents admitted after it.
+	localFullAt coarseTime
 }
 
-// coarseTime is a time in eighths of a second, which is exact enough beside quota.MaxUseAge and lasts for 17 years.
+// coarseTime is a time in eighths of a second. That is precise enough relative to quota.MaxUseAge, and spans 17 years.
 type coarseTime uint32
 
 const (
 	coarseStep = quota.Second / 8
-	// latest is when every bucket is full.
-	latest = math.MaxUint32 * coarseStep
+	// maxTime is the upper bound of fullAt.
+	maxTime = math.MaxUint32 * coarseStep
 )
 
-func coarse(t quota.Micros) coarseTime { return coarseTime(min(max(t, 0), latest) / coarseStep) }
+func coarse(t quota.Micros) coarseTime { return coarseTime(min(max(t, 0), maxTime) / coarseStep) }
 
 func (t coarseTime) micros() quota.Micros { return quota.Micros(t) * coarseStep }
 
-// New returns buckets for at most maxKeys keys. They take memory only when they are used.
+// New returns buckets for at most maxKeys keys. Memory is allocated on demand.
 func New(maxKeys int) *Buckets {
 	return &Buckets{table: table{maxPerShard: max(1, maxKeys/shards)}, regions: map[string]region{}}
 }
 
-// Count adds a report that arrives now from a region. It returns the parts of the answer that concern this report.
+// Count applies a region's usage report, and returns the response fields that depend on it.
 func (c *Buckets) Count(now quota.Micros, from string, r *quota.UseReport) quota.UseAnswer {
-	by := c.number(from)
+	by := c.regionID(from)
 	answer := quota.UseAnswer{Counted: now-r.Since <= quota.MaxUseAge}
-	forgottenBefore := c.table.forgotten
+	evictedBefore := c.table.evicted
 	for i, use := range r.Keys {
-		if i%fetchAhead == 0 {
-			c.table.fetch(r.Keys[i:min(i+fetchAhead, len(r.Keys))])
+		if i%prefetchBatch == 0 {
+			c.table.prefetch(r.Keys[i:min(i+prefetchBatch, len(r.Keys))])
 		}
 		b := c.bucketFor(now, use, answer.Counted)
 		if b == nil {
 			continue
 		}
 		b.add(now, by, use)
-		if full := b.fullAt - now - quota.MaxUseAge; b.usedBy == several && full > max(use.Full, 0) {
+		if full := b.fullAt - now - quota.MaxUseAge; b.usedBy == multipleRegions && full > max(use.Full, 0) {
 			answer.Behind = append(answer.Behind, quota.KeyBehind{Index: i, Full: full})
 		}
 	}
-	answer.Forgotten = c.table.forgotten - forgottenBefore
+	answer.Forgotten = c.table.evicted - evictedBefore
 	return answer
 }
 
-// bucketFor returns the bucket that counts some use, nil if none does. A refund counts however late it is, but only
-// against what the leader knows.
+// bucketFor returns the bucket to apply use to, or nil to ignore it. A refund is applied however late it arrives, but
+// only to an existing bucket.
 func (c *Buckets) bucketFor(now quota.Micros, use quota.KeyUse, isFresh bool) *bucket {
 	switch {
 	case use.Used < 0:
@@ -89,32 +90,32 @@ func (c *Buckets) bucketFor(now quota.Micros, use quota.KeyUse, isFresh bool) *b
 	return nil
 }
 
-// add counts what a region has used of a bucket.
+// add applies a region's usage to the bucket.
 func (b *bucket) add(now quota.Micros, by region, use quota.KeyUse) {
 	if b.fullAt <= now {
 		*b = bucket{fingerprint: b.fingerprint, fullAt: now, usedBy: by}
 	}
-	b.fullAt = min(b.fullAt+use.Used, latest)
+	b.fullAt = min(b.fullAt+use.Used, maxTime)
 	if b.usedBy != by {
-		b.usedBy = several
+		b.usedBy = multipleRegions
 	} else {
-		// The region's own bucket is right. Without this cap, a clock that drifts or a Redis that has lost its data
-		// would pile up a debt here, of which nobody hears until the client moves.
-		b.ownFullAt = max(b.ownFullAt, coarse(now+max(use.Full, 0)))
-		b.fullAt = min(b.fullAt, b.ownFullAt.micros()+quota.MaxUseAge)
+		// The region's own bucket is authoritative. Without this cap, clock drift or Redis data loss would accumulate
+		// debt here, unnoticed until the client moves to another region.
+		b.localFullAt = max(b.localFullAt, coarse(now+max(use.Full, 0)))
+		b.fullAt = min(b.fullAt, b.localFullAt.micros()+quota.MaxUseAge)
 	}
-	b.fullAt = max(b.fullAt, 1) // the slot stays taken
+	b.fullAt = max(b.fullAt, 1) // keep the slot occupied
 }
 
-func (c *Buckets) number(name string) region {
+func (c *Buckets) regionID(name string) region {
 	if c.regions[name] == 0 {
 		c.regions[name] = region(len(c.regions) + 1) //nolint:gosec // only registered regions report
 	}
 	return c.regions[name]
 }
 
-// Tidy frees the memory of some full buckets. Call it about once a second.
-func (c *Buckets) Tidy(now quota.Micros) { c.table.tidy(now) }
+// Tidy incrementally frees full buckets. Call it about once per second.
+func (c *Buckets) Tidy(now quota.Micros) { c.table.sweep(now) }
 
-// Len returns the number of buckets, with the full ones that are not forgotten yet.
+// Len returns the number of buckets, including full ones that have not been freed yet.
 func (c *Buckets) Len() int { return c.table.len() }

@@ -11,8 +11,8 @@ import (
 
 const second = quota.Second
 
-// tell reports one key, and returns what the answer says of it: 0 for nothing.
-func tell(c *Buckets, now quota.Micros, region string, use quota.KeyUse) quota.Micros {
+// reportKey reports the usage of one key, and returns the refill time in the response, or 0 if there is none.
+func reportKey(c *Buckets, now quota.Micros, region string, use quota.KeyUse) quota.Micros {
 	for _, b := range c.Count(now, region, &quota.UseReport{Since: now - second, Keys: []quota.KeyUse{use}}).Behind {
 		return b.Full
 	}
@@ -45,7 +45,7 @@ func TestWhatARegionHears(t *testing.T) {
 		buckets := New(1000)
 		var have quota.Micros
 		for _, r := range c.reports {
-			have = tell(buckets, r.at*second, r.region, quota.KeyUse{Used: r.used * second, Full: r.full * second})
+			have = reportKey(buckets, r.at*second, r.region, quota.KeyUse{Used: r.used * second, Full: r.full * second})
 		}
 		if have != c.want*second {
 			t.Errorf("%s: have %v, want %d s", reason, have.Duration(), c.want)
@@ -61,37 +61,39 @@ func TestOldUseIsNotCounted(t *testing.T) {
 	}
 }
 
-// The table against a map that forgets nothing.
+// The table is checked against a plain map that never evicts.
 func TestTheTableIsAMap(t *testing.T) {
 	random := rand.New(rand.NewPCG(1, 2))
 	fingerprints := make([]uint64, 5000)
-	for i := range fingerprints[1:] { // 0 is one, too
+	for i := range fingerprints[1:] { // leave one at 0, which is also valid
 		fingerprints[i] = random.Uint64()
 	}
-	c, plain := New(1_000_000), map[uint64]*bucket{}
+	c := New(1_000_000)
+	model := map[uint64]*bucket{}
 	for now := second; now < 300*second; now += 1500 {
 		use := quota.KeyUse{Fingerprint: fingerprints[random.IntN(len(fingerprints))]}
 		use.Used = 1 + quota.Micros(random.Int64N(10e6))
 		use.Full = use.Used
 		name := []string{"us", "eu"}[random.IntN(2)]
-		tell(c, now, name, use)
+		reportKey(c, now, name, use)
 		c.Tidy(now)
-		if plain[use.Fingerprint] == nil {
-			plain[use.Fingerprint] = &bucket{fingerprint: use.Fingerprint}
+		if model[use.Fingerprint] == nil {
+			model[use.Fingerprint] = &bucket{fingerprint: use.Fingerprint}
 		}
-		want := plain[use.Fingerprint]
-		want.add(now, c.number(name), use)
+		want := model[use.Fingerprint]
+		want.add(now, c.regionID(name), use)
 		if have := c.table.find(now, use.Fingerprint); have == nil || *have != *want {
 			t.Fatalf("at %v: have %+v, want %+v", now, have, want)
 		}
 	}
-	if c.Tidy(3600 * second); c.Len() != 0 {
+	c.Tidy(3600 * second)
+	if c.Len() != 0 {
 		t.Errorf("an hour later there are %d buckets", c.Len())
 	}
 }
 
-// crowd returns reports of so many new keys, each with three requests of 10 an hour.
-func crowd(keys int) (reports []*quota.UseReport) {
+// floodReports returns reports for the given number of new keys, each with three requests at a limit of 10 per hour.
+func floodReports(keys int) (reports []*quota.UseReport) {
 	random := rand.New(rand.NewPCG(3, 4))
 	for range keys / 10_000 {
 		r := &quota.UseReport{Since: second}
@@ -105,29 +107,29 @@ func crowd(keys int) (reports []*quota.UseReport) {
 }
 
 func TestAFullTableForgetsTheBucketsThatAreNearlyFull(t *testing.T) {
-	const most = 20_000
-	c := New(most)
+	const maxKeys = 20_000
+	c := New(maxKeys)
 	greedy := quota.KeyUse{Fingerprint: 7, Used: 3600 * second, Full: 3600 * second}
-	tell(c, second, "us", greedy)
-	forgotten := 0
-	for _, r := range crowd(200_000) {
-		forgotten += c.Count(second, "us", r).Forgotten
-		if c.Len() > most {
-			t.Fatalf("have %d buckets, want at most %d", c.Len(), most)
+	reportKey(c, second, "us", greedy)
+	evicted := 0
+	for _, r := range floodReports(200_000) {
+		evicted += c.Count(second, "us", r).Forgotten
+		if c.Len() > maxKeys {
+			t.Fatalf("have %d buckets, want at most %d", c.Len(), maxKeys)
 		}
 	}
-	if forgotten+c.Len() != 200_001 {
-		t.Errorf("%d are forgotten, and %d kept", forgotten, c.Len())
+	if evicted+c.Len() != 200_001 {
+		t.Errorf("%d are forgotten, and %d kept", evicted, c.Len())
 	}
-	if have := tell(c, second, "eu", greedy); have != 7198*second {
+	if have := reportKey(c, second, "eu", greedy); have != 7198*second {
 		t.Errorf("the greedy client needs %v, want two hours", have.Duration())
 	}
 }
 
-// BenchmarkCount is for the page of measurements.
+// BenchmarkCount measures throughput and memory per key.
 func BenchmarkCount(b *testing.B) {
 	for _, keys := range []int{100_000, 1_000_000, 10_000_000} {
-		reports := crowd(keys)
+		reports := floodReports(keys)
 		b.Run(fmt.Sprint(keys), func(b *testing.B) {
 			var c *Buckets
 			for b.Loop() {
