@@ -7,7 +7,6 @@ import (
 	"slices"
 
 	"github.com/quorate/quorate/coordinator/budget"
-	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/sim/internal/bookcheck"
 	"github.com/quorate/quorate/sim/internal/tolerance"
 )
@@ -46,7 +45,7 @@ func (l *lines) noteWrite(by *rounds, ticket budget.Ticket, entries ...budget.En
 		return t
 	}
 	shard := budget.ShardOf(entries[0].Key)
-	if l.loss.unknown.Has(shard) || l.r.w.truth.Version() < quota.FleetVersion {
+	if l.loss.unknown.Has(shard) || !recoversCopies(l.r.w.truth.Version()) {
 		l.excuse(t, tolerance.ForgottenLine)
 	}
 	if l.loss.unsound.Has(shard) {

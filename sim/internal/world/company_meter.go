@@ -49,7 +49,7 @@ func (c *company) openMeter(b *buyer) {
 
 // editMeter adds or removes `counts: final`, once the cluster has that key.
 func (c *company) editMeter() {
-	if c.w.truth.Version() < quota.TeamsVersion {
+	if !supportsFinalMeters(c.w.truth.Version()) {
 		return
 	}
 	next := c.tariff

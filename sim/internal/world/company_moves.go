@@ -42,7 +42,7 @@ func (c *company) whyMovesAreUnreserved() *tolerance.Tolerance {
 	switch {
 	case c.tariff.localFirst:
 		return tolerance.MovedKey
-	case c.w.truth.Version() < quota.ResilienceVersion:
+	case !reservesAcrossMoves(c.w.truth.Version()):
 		return tolerance.OlderMove
 	case c.tariff.stranded:
 		return tolerance.StrandedInvoice

@@ -84,7 +84,7 @@ func (c *company) newSettlement(s sale, actual uint64) *settlement {
 	if s.buyer.meter != nil && s.isFinal != c.tariff.final {
 		c.w.count("settlements across an edit of counts")
 	}
-	if s.buyer.meter != nil && s.version < c.w.truth.Version() {
+	if s.buyer.meter != nil && c.w.upgradedSince(s.version) {
 		c.w.count("settlements of a meter across an upgrade")
 	}
 	return st

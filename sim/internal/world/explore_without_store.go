@@ -1,7 +1,6 @@
 package world
 
 import (
-	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/coordinator/rules"
 	"github.com/quorate/quorate/regional/enforce"
 	"github.com/quorate/quorate/sim/internal/plan"
@@ -11,7 +10,7 @@ import (
 // part of what a customer whom it knows has left of a local-first budget. bookcheck.Part checks that it admits no more.
 func (x *explorer) checkWithoutStore() {
 	w := x.w
-	if w.truth.Version() < quota.ResilienceVersion {
+	if !usesHintsInOutage(w.truth.Version()) {
 		return
 	}
 	k, r := x.resetAny(), x.anyRegion()

@@ -36,9 +36,9 @@ func (w *World) hasBadNetwork() bool {
 
 func faultsOfVersion(v quota.ClusterVersion) tolerance.Fault {
 	switch {
-	case v < quota.EnforcementVersion:
+	case !datesEntries(v):
 		return tolerance.OldVersion | tolerance.UndatedVersion
-	case v < quota.FleetVersion:
+	case !hasCurrentGuarantees(v):
 		return tolerance.OldVersion
 	}
 	return 0

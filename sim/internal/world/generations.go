@@ -30,7 +30,7 @@ func (w *World) checkAnew(next *ledger.Config) {
 		}
 		switch was := rateIn(last, k); {
 		case was != nil && was.Enforcement == l.Enforcement:
-		case w.truth.Version() >= quota.EnforcementVersion:
+		case hasGenerations(w.truth.Version()):
 			w.violate("Anew", "configuration %d counts %s again, whose rate has ended", next.Version, k)
 		default:
 			w.count("rates that came back without a generation")

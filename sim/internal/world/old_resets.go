@@ -25,7 +25,7 @@ func (r *oldResets) explain(promise string, k quota.Key, now quota.Micros) bool 
 // followResets notes the resets that a new configuration has made or removed.
 func (w *World) followResets(next *ledger.Config) {
 	r := &w.audit.resets
-	isOlder := w.truth.Version() < quota.FailoverVersion
+	isOlder := !tracksReplacedNames(w.truth.Version())
 	var renamed []quota.Key
 	for _, k := range w.rates.Keys() {
 		l := rateIn(next, k)

@@ -1,0 +1,12 @@
+package bookcheck
+
+import "github.com/quorate/quorate/coordinator/quota"
+
+// capsRefunds reports whether a refund is capped at the period's usage, instead of leaving a negative charge.
+func capsRefunds(v quota.ClusterVersion) bool { return v >= quota.InvoiceVersion }
+
+// datesEarlierCharges reports whether the books date the charges that precede a key's first period.
+func datesEarlierCharges(v quota.ClusterVersion) bool { return v >= quota.FailoverVersion }
+
+// booksEarlyRefundsFirst reports whether a refund that predates its batch's charges is booked before them.
+func booksEarlyRefundsFirst(v quota.ClusterVersion) bool { return v >= quota.ResilienceVersion }
