@@ -1,5 +1,5 @@
 name: "random world"
-about: "a region exceeds a local-first limit just after its Redis has lost its data"
+about: "the checker charged a new bucket with tokens that were prefetched before Redis lost its data"
 seed: 77309923
 rules: |
   domain: api

@@ -1,5 +1,5 @@
 name: "random world"
-about: "after a burst is lowered while a region is away, the regions hold 0.05 a second too much"
+about: "under a lowered burst, rounding raised an unavailable region's share and overdrew the pool"
 seed: 78108708
 rules: |
   domain: api

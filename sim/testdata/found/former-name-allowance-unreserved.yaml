@@ -1,5 +1,5 @@
 name: "random world"
-about: "a strict budget admits one request too many under its former name"
+about: "after a rename, the books did not reserve the allowances of a strict budget's former name"
 seed: 78106872
 rules: |
   domain: api

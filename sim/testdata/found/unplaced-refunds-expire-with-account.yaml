@@ -1,5 +1,5 @@
 name: "random world"
-about: "the amounts of a stranded account change without an entry"
+about: "a stranded account expired with its unplaced refunds, which the auditor did not expect"
 seed: 77303264
 rules: |
   domain: api

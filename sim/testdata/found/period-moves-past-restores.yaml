@@ -1,5 +1,5 @@
 name: "random world"
-about: "a period that begins after a restore is marked as shortened"
+about: "a new anchor moved an unused period past two restores, but it stayed marked as shortened"
 seed: 77302900
 rules: |
   domain: api

@@ -1,5 +1,5 @@
 name: "random world"
-about: "events of a prepaid account do not come"
+about: "one entry emitted events and passed their retention, and the auditor still waited for them"
 seed: 77309013
 rules: |
   domain: api

@@ -1,5 +1,5 @@
 name: "random world"
-about: "an agent admits more from memory than its part of a per-region limit"
+about: "an agent's part shrank, so its fallback bucket counted as full and was evicted before the next outage"
 seed: 77304944
 rules: |
   domain: api

@@ -1,5 +1,5 @@
 name: "random world"
-about: "a region exceeds a local-first limit after its Redis has stopped answering"
+about: "a simulated agent dated an outage to the start of its call, and refilled its fallback bucket for too long"
 seed: 77302868
 rules: |
   domain: api

@@ -1,5 +1,5 @@
 name: "random world"
-about: "with on_cold_start: admit, a strict limit is exceeded after a partitioned region was removed by force"
+about: "a forcibly removed region repaid its debt from its own share, which the checker did not allow for"
 seed: 77306543
 rules: |
   domain: api
