@@ -9,87 +9,94 @@ import (
 )
 
 const (
-	// slots is into how many parts the books may divide a sliding window.
+	// slots is the number of slots into which the books may divide a sliding window.
 	slots = 64
-	// keptApart is how many waiting refunds the books tell apart by their times.
-	keptApart = 16
-	// keptUncounted is how long the books keep an account that no rule counts.
-	keptUncounted = 7 * 24 * 3600 * quota.Second
+	// maxDatedRefunds is the number of pending refunds for which the books keep separate timestamps.
+	maxDatedRefunds = 16
+	// uncountedRetention is how long the books keep an account that no rule counts.
+	uncountedRetention = 7 * 24 * 3600 * quota.Second
 )
 
-// account is what a backup has of a key: two central limiters that see each charge when it is booked. Where the books have a choice,
-// one is as strict as they may be, and the other as lenient.
+// account is the per-key state that a backup includes: two reference limiters that see each charge when it is booked.
+// Where the books have latitude, one takes the strictest permitted choice and the other the most lenient.
 type account struct {
 	limit           *rules.Limit // nil while no rule counts the key
-	was             *rules.Limit // the last one that was not nil
+	lastLimit       *rules.Limit // the last non-nil limit
 	chosen          quota.Tokens
-	chosenAt        quota.Micros // when the request was made that has chosen
-	at              quota.Micros // how far time has passed for it
+	chosenAt        quota.Micros // time of the request that chose the plan
+	at              quota.Micros // the time to which the account has advanced
 	strict, lenient central
-	// credits are what refunds have not found in lenient. They get it from charges that were made until reach.
+	// credits are refunds that matched no charge in lenient. They may offset charges made up to reach.
 	credits []booking
 	reach   quota.Micros
-	// period is its last fixed window. That closes at its end, also if another algorithm counts the key by then.
+	// period is the last fixed window. It closes at its end, even if the key has another algorithm by then.
 	period rules.Window
-	// deleted says that the books have deleted the idle account since a plan was chosen. So any entry chooses the next.
+	// deleted is set if the idle account was deleted after a plan was chosen, so any entry may choose the next.
 	deleted bool
 }
 
 func (a account) clone() account {
-	a.strict, a.lenient = slices.Clone(a.strict), slices.Clone(a.lenient)
+	a.strict = slices.Clone(a.strict)
+	a.lenient = slices.Clone(a.lenient)
 	a.credits = slices.Clone(a.credits)
 	return a
 }
 
-// number returns the limit that counts.
-func (a *account) number() quota.Tokens {
+// effectiveLimit returns the chosen plan's limit, or else the rule's.
+func (a *account) effectiveLimit() quota.Tokens {
 	if a.chosen > 0 && a.limit.Chosen() {
 		return a.chosen
 	}
 	return a.limit.Burst
 }
 
-// regains returns what a bucket regains in some time, and 0 for a window.
-func (a *account) regains(d quota.Micros) float64 {
+// refillIn returns the tokens that a bucket refills in d, or 0 for a window.
+func (a *account) refillIn(d quota.Micros) float64 {
 	if a.limit.LongestWindow() > 0 {
 		return 0
 	}
 	tokens := a.limit.Rate.Tokens
 	if a.limit.Chosen() {
-		tokens = a.number()
+		tokens = a.effectiveLimit()
 	}
 	return float64(tokens) * float64(d) / float64(a.limit.Rate.Per)
 }
 
-// alike reports whether two limits have one algorithm, and the same windows.
-func alike(x, y *rules.Limit) bool { return x.Calendar() == y.Calendar() && x.Window == y.Window }
-
-// count takes another limit. It reports whether the earlier charges count in another way from now on.
-func (a *account) count(l *rules.Limit, now quota.Micros) (differently bool) {
-	back := a.limit == nil && l != nil
-	if a.limit = l; l == nil {
-		return false
-	}
-	differently = a.was != nil && !alike(a.was, l)
-	switch {
-	case back && (differently || now-a.at >= keptUncounted):
-		a.strict, a.lenient, differently = a.strict.at(now), nil, true
-	case back:
-		a.strict = a.strict.at(now)
-	case differently:
-		a.strict, a.lenient = a.strict.at(now), a.lenient.at(now)
-	}
-	a.was = l
-	return differently
+// sameAlgorithm reports whether two limits have the same algorithm and windows.
+func sameAlgorithm(x, y *rules.Limit) bool {
+	return x.Calendar() == y.Calendar() && x.Window == y.Window
 }
 
-// central is what was booked and still counts, the oldest first.
+// setLimit replaces the limit, and reports whether earlier charges are counted differently from now on.
+func (a *account) setLimit(l *rules.Limit, now quota.Micros) (recounts bool) {
+	isReadded := a.limit == nil && l != nil
+	a.limit = l
+	if l == nil {
+		return false
+	}
+	recounts = a.lastLimit != nil && !sameAlgorithm(a.lastLimit, l)
+	switch {
+	case isReadded && (recounts || now-a.at >= uncountedRetention):
+		a.strict = a.strict.at(now)
+		a.lenient = nil
+		recounts = true
+	case isReadded:
+		a.strict = a.strict.at(now)
+	case recounts:
+		a.strict = a.strict.at(now)
+		a.lenient = a.lenient.at(now)
+	}
+	a.lastLimit = l
+	return recounts
+}
+
+// central is a reference limiter: the bookings that still count, oldest first.
 type central []booking
 
 type booking struct {
 	at     quota.Micros
 	tokens float64
-	made   quota.Micros // when its oldest request was
+	made   quota.Micros // time of its oldest request
 }
 
 func (c central) sum() (sum float64) {
@@ -101,10 +108,10 @@ func (c central) sum() (sum float64) {
 
 func (c central) used() quota.Tokens { return quota.Tokens(math.Round(c.sum())) }
 
-// at returns the same usage, as if it was all booked at one time.
+// at returns the same usage as a single booking at now.
 func (c central) at(now quota.Micros) central { return central{{now, c.sum(), c.latest()}} }
 
-// latest returns a time by which all its bookings were made.
+// latest returns the latest request time among the bookings.
 func (c central) latest() (made quota.Micros) {
 	for _, b := range c {
 		if b.tokens > 0 {
@@ -114,14 +121,14 @@ func (c central) latest() (made quota.Micros) {
 	return made
 }
 
-// close puts all bookings out of the reach of refunds, because a correction makes no room.
+// close makes all bookings non-refundable, because correcting a closed period frees no quota.
 func (c central) close() {
 	for i := range c {
 		c[i].made = math.MaxInt64
 	}
 }
 
-// free takes a refund off the newest bookings that were made by some time. It returns what it has not found.
+// free subtracts a refund from the newest bookings up to the time made, and returns the unmatched remainder.
 func (c *central) free(refund float64, made quota.Micros) (rest float64) {
 	for i := len(*c) - 1; i >= 0; i-- {
 		if b := &(*c)[i]; b.made <= made {
@@ -134,14 +141,15 @@ func (c *central) free(refund float64, made quota.Micros) (rest float64) {
 	return refund
 }
 
-// advance lets the time from a.at to now pass. Bookings leave a window late by some time. A bucket regains nothing for the time before
-// a booking.
+// advance moves time from a.at to now. Bookings leave a window with a delay of late. A bucket does not refill for the
+// time before a booking.
 func (c *central) advance(a *account, now, late quota.Micros, windowAt func(quota.Micros) quota.Micros) {
 	if a.limit.LongestWindow() > 0 {
-		for from := windowAt(now) - late; len(*c) > 0 && (*c)[0].at < from; {
+		from := windowAt(now) - late
+		for len(*c) > 0 && (*c)[0].at < from {
 			*c = (*c)[1:]
 		}
 	} else if len(*c) > 0 {
-		*c = central{{now, max(0, c.sum()-a.regains(now-(*c)[0].at)), c.latest()}}
+		*c = central{{now, max(0, c.sum()-a.refillIn(now-(*c)[0].at)), c.latest()}}
 	}
 }

@@ -1,5 +1,6 @@
-// Package bookcheck is the auditor of budgets. It sees charges, edits, faults, and which batches are booked. It reads no account of
-// the books, and shares no arithmetic with them. It checks these promises:
+// Package bookcheck audits budgets. It sees charges, edits, faults, and which batches are booked. It reads no account
+// of
+// the books, and shares no arithmetic with them. It checks these guarantees:
 //
 //	Bound   In every span all regions together admit no more than the algorithm allows. The limit of a span is the highest one
 //	        since the books have checked the allowance of its last admission. A lower limit counts once the books say
@@ -12,5 +13,5 @@
 //	Booked  Each charge is booked once. Only a fault of its region loses one, and at most three allowances for each window.
 //	Time    The time of the books is never far ahead of the true time.
 //
-// Left says what a central limiter with the same bookings has left. Nothing here is safe for concurrent use.
+// Left returns what a central limiter with the same bookings has left. Nothing here is safe for concurrent use.
 package bookcheck

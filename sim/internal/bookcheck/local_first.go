@@ -8,20 +8,20 @@ import (
 	"github.com/quorate/quorate/sim/internal/tolerance"
 )
 
-// hearing is what a line has heard of the other regions. The checker reads no hints: it takes a new mark as the
-// leader's word that the line has them all.
-type hearing struct {
+// hintState is what a line knows about usage in other regions. The checker does not read hints: it trusts a new mark to
+// mean that the line has all of them.
+type hintState struct {
 	marked bool
-	// markAt is the time in the last mark. step is when the batch was booked whose answer has first had that time.
-	// After a break, it is when the batch was sealed that the break has answered.
+	// markAt is the last mark's timestamp. step is when the first batch answered with that timestamp was booked or, if
+	// the answer reported a break, when it was sealed.
 	markAt quota.Micros
 	step   int
 }
 
-// hear takes the answer to the sealed batch of a line, before the line forgets that batch.
-func (s *Store) hear(l *line, a *budget.Answer) {
+// recordAnswer processes the answer to a line's sealed batch, before the line discards the batch.
+func (s *Store) recordAnswer(l *line, a *budget.Answer) {
 	if a.Last != a.To {
-		l.heard = hearing{step: l.sealedAt, marked: len(a.Mark.Classes) > 0} // after a restore, it brings all hints
+		l.heard = hintState{step: l.sealedAt, marked: len(a.Mark.Classes) > 0} // after a restore, it brings all hints
 		return
 	}
 	for _, ch := range l.sealed {
@@ -34,7 +34,7 @@ func (s *Store) hear(l *line, a *budget.Answer) {
 	}
 }
 
-// bookedStep returns when a batch of the region was booked, 0 if the checker has not seen that.
+// bookedStep returns the step at which a batch was booked, or 0 if it was not.
 func (s *Store) bookedStep(shard int, id uint64) int {
 	if b := s.c.batches[batchID{s.region, shard, id}]; b != nil {
 		return b.booked
@@ -42,8 +42,8 @@ func (s *Store) bookedStep(shard int, id uint64) int {
 	return 0
 }
 
-// checkLocalFirst checks the promise Heard for a charge to a local-first budget, which is not in its line yet.
-// If it has exceeded its allowance, it is left out of the Bound.
+// checkLocalFirst checks Heard for a local-first charge that is not in its line yet. A charge beyond the allowance is
+// exempt from Bound.
 func (s *Store) checkLocalFirst(ch *charge, a *budget.Ask, v *budget.Verdict) {
 	if ch.checked == 0 {
 		return
@@ -66,10 +66,10 @@ func (s *Store) checkLocalFirst(ch *charge, a *budget.Ask, v *budget.Verdict) {
 	}
 }
 
-// checkAllowance checks that a charge does not use an allowance that was spent elsewhere when the line last heard. That
-// says nothing if an edit has come since. The allowance may be from a higher limit.
+// checkAllowance checks that a charge does not use quota that the line knew to be spent elsewhere. It is skipped after
+// a more recent edit. The allowance may stem from a higher limit.
 func (s *Store) checkAllowance(ch *charge, a *budget.Ask) {
-	h := s.c.of(ch.key)
+	h := s.c.historyOf(ch.key)
 	lastEdit := s.c.edits[len(s.c.edits)-1]
 	if !h.limit.IsLocalFirstBudget() || s.lines[budget.ShardOf(ch.key)].heard.step < lastEdit.step {
 		return
@@ -81,9 +81,9 @@ func (s *Store) checkAllowance(ch *charge, a *budget.Ask) {
 	}
 }
 
-// knownUse returns the least that the region must know to be used of a key, before a charge.
+// knownUse returns a lower bound on the usage that the region must know about before a charge.
 func (s *Store) knownUse(next *charge) quota.Tokens {
-	h := s.c.of(next.key)
+	h := s.c.historyOf(next.key)
 	shard := budget.ShardOf(next.key)
 	l := &s.lines[shard]
 	lastBooked := s.bookedStep(shard, l.last)
@@ -108,7 +108,7 @@ func (s *Store) knownUse(next *charge) quota.Tokens {
 	return max(0, own+max(0, others-s.c.HintLag(h.key))-h.refundedSince(first))
 }
 
-// refundedSince returns the refunds that may have lowered the charges from a step on.
+// refundedSince sums the refunds that may have offset charges since step.
 func (h *history) refundedSince(step int) (sum quota.Tokens) {
 	for _, ch := range h.charges {
 		if ch.net < 0 && (ch.booked == 0 || ch.placed >= step) {
@@ -118,14 +118,14 @@ func (h *history) refundedSince(step int) (sum quota.Tokens) {
 	return sum
 }
 
-// HintLag returns how much of a key's booked use the other regions need not have heard of.
+// HintLag returns how much of a key's booked usage may be unknown to other regions.
 func (c *Checker) HintLag(k quota.Key) quota.Tokens {
-	return c.of(k).highestEver() / tolerance.HintParts
+	return c.historyOf(k).highestEver() / tolerance.HintParts
 }
 
 // highestEver returns the highest limit that the key has had.
 func (h *history) highestEver() (highest quota.Tokens) {
-	for _, n := range h.numbers {
+	for _, n := range h.limits {
 		if n.tokens < quota.MaxTokens { // a rule has counted the key
 			highest = max(highest, n.tokens)
 		}

@@ -7,24 +7,24 @@ import (
 	"github.com/quorate/quorate/coordinator/quota"
 )
 
-// Part checks the promise Part for one agent, from what the store and the leader have told it. It also audits the keys
-// that the Checker ignores. Its times are those of the agent's clerk.
+// Part checks the Part guarantee for one agent, using the responses it got from the store and the leader. It also
+// covers the keys that the Checker ignores. Times are on the clock of the agent's clerk.
 type Part struct {
 	violate func(promise, format string, args ...any)
-	keys    map[quota.Key]*told
-	// allowances has the highest one that the leader has named, for each key and class.
+	keys    map[quota.Key]*keyView
+	// allowances holds the highest allowance granted for each key and class.
 	allowances map[string]quota.Tokens
-	// credits has the refunds that wait at the agent for the store. A local-first budget may spend them.
+	// credits holds the refunds buffered in the agent. A local-first budget may spend them.
 	credits map[quota.Key]quota.Tokens
 }
 
-// told is what an agent knows of a key.
-type told struct {
+// keyView is an agent's view of a key.
+type keyView struct {
 	class uint32
-	// hints are those with a mark that the agent may go by. isSure says that it must go by one of them.
-	hints  []datedHint
-	isSure bool
-	// spent is what it has admitted from memory since spentFrom, while its line has reported nothing.
+	// hints are the marked hints that the agent may use. mustUseHint is set if it has to use one of them.
+	hints       []datedHint
+	mustUseHint bool
+	// spent is the amount admitted from memory since spentFrom. It resets when the line reports.
 	spent     quota.Tokens
 	spentFrom quota.Micros
 }
@@ -34,37 +34,37 @@ type datedHint struct {
 	at quota.Micros
 }
 
-// NewPart returns the checker of an agent that starts.
+// NewPart returns the checker for a new agent process.
 func NewPart(violate func(promise, format string, args ...any)) *Part {
 	return &Part{
-		violate: violate, keys: map[quota.Key]*told{}, allowances: map[string]quota.Tokens{},
+		violate: violate, keys: map[quota.Key]*keyView{}, allowances: map[string]quota.Tokens{},
 		credits: map[quota.Key]quota.Tokens{},
 	}
 }
 
-// Asked tells that the agent has decided an ask.
+// Asked records that the agent decided an ask.
 func (p *Part) Asked(a *budget.Ask) {
 	if p.keys[a.Key] == nil {
-		p.keys[a.Key] = new(told)
+		p.keys[a.Key] = new(keyView)
 	}
-	// The settlement of a reservation under former rules is a meter's, and does not have the budget's class.
+	// A reservation made under former rules settles as a meter, without the budget's class.
 	if isMeter := a.Meter && !a.LocalFirst; !isMeter {
 		p.keys[a.Key].class = budget.ClassID(a.Class)
 	}
 }
 
-// Saw tells a verdict of the store.
+// Saw records a verdict from the store.
 func (p *Part) Saw(now quota.Micros, a *budget.Ask, v *budget.Verdict) {
 	p.Asked(a)
 	t := p.keys[a.Key]
-	t.isSure = v.LocalFirst || t.isSure && v.Unready
+	t.mustUseHint = v.LocalFirst || t.mustUseHint && v.Unready
 	if v.LocalFirst {
 		load := v.Allowance - v.Room
 		t.hints = []datedHint{{budget.Hint{Used: v.Used - load, Lasts: v.Lasts, Terms: v.Terms}, now}}
 	}
 }
 
-// Heard tells a response of the leader. isLatest is false if a later one may have overtaken it.
+// Heard records a response from the leader. isLatest is false if a later one may have overtaken it.
 func (p *Part) Heard(now quota.Micros, resp *budget.Response, isLatest bool) {
 	for _, a := range resp.Answers {
 		p.Reported(budget.Only(a.Shard))
@@ -80,14 +80,14 @@ func (p *Part) Heard(now quota.Micros, resp *budget.Response, isLatest bool) {
 			}
 			if isLatest {
 				t.hints = nil
-				t.isSure = true
+				t.mustUseHint = true
 			}
 			t.hints = append(t.hints, datedHint{h, now})
 		}
 	}
 }
 
-// Reported tells that some lines have had a batch answered, or have nothing to report.
+// Reported records that the lines had a batch acknowledged, or have nothing to report.
 func (p *Part) Reported(lines budget.Set) {
 	for k, t := range p.keys {
 		if lines.Has(budget.ShardOf(k)) {
@@ -96,12 +96,12 @@ func (p *Part) Reported(lines budget.Set) {
 	}
 }
 
-// Credit tells that a refund waits at the agent. A negative amount withdraws it.
+// Credit records a refund buffered in the agent. A negative amount withdraws it.
 func (p *Part) Credit(k quota.Key, amount quota.Tokens) {
 	p.credits[k] += amount
 }
 
-// Took checks an amount that one of some agents has counted in its memory.
+// Took checks an amount that the agent counted in memory. agents is the number of agents in its region.
 func (p *Part) Took(now quota.Micros, a *budget.Ask, net quota.Tokens, agents int) {
 	p.Asked(a)
 	t := p.keys[a.Key]
@@ -123,9 +123,9 @@ func (p *Part) Took(now quota.Micros, a *budget.Ask, net quota.Tokens, agents in
 	t.spent = max(0, t.spent+net)
 }
 
-// remainder returns the most that the agent may think is left of a local-first budget.
-func (t *told) remainder(now quota.Micros, a *budget.Ask, allowance quota.Tokens) (most quota.Tokens) {
-	if !t.isSure {
+// remainder returns an upper bound on what the agent may consider left of a local-first budget.
+func (t *keyView) remainder(now quota.Micros, a *budget.Ask, allowance quota.Tokens) (most quota.Tokens) {
+	if !t.mustUseHint {
 		most = max(allowance, a.Fallback.Standing)
 	}
 	for _, h := range t.hints {

@@ -6,8 +6,8 @@ import (
 	"github.com/quorate/quorate/coordinator/budget"
 )
 
-// Flushing tells that an agent calls Flush with what it has counted in memory. Tell added if the store adds it, and
-// ended when the agent has its answer or has given up.
+// Flushing records that an agent flushes its in-memory usage. Call added if the store accepts it, and ended when the
+// agent gets a reply or times out.
 func (s *Store) Flushing(agent string, f *budget.Flush) (added func(), ended func(refused, unanswered bool)) {
 	if s == nil {
 		return func() {}, func(bool, bool) {}
@@ -38,7 +38,7 @@ func (s *Store) Flushing(agent string, f *budget.Flush) (added func(), ended fun
 	return added, ended
 }
 
-// LoseCopy tells that an agent has ended with the copy of a write that the store may not have.
+// LoseCopy records that an agent exited while holding the copy of an unconfirmed write.
 func (s *Store) LoseCopy(t budget.Ticket) {
 	if s == nil {
 		return
@@ -48,7 +48,7 @@ func (s *Store) LoseCopy(t budget.Ticket) {
 	}
 }
 
-// resume gives a new id to the sealed charges of an agent if the store has refused them, and reports whether it has.
+// resume assigns a new ID to sealed charges that the store rejected, and reports whether there were any.
 func (l *line) resume(id uint64) bool {
 	if !l.refused {
 		return false
@@ -58,7 +58,7 @@ func (l *line) resume(id uint64) bool {
 	return true
 }
 
-// recovered returns the charges that a booking has from parked copies.
+// recovered returns the charges that a booking recovers from parked copies.
 func (s *Store) recovered(bk *budget.Booking) (all []*charge) {
 	isOfRemovedRegion := bk.Prev == 0 && len(bk.Recovered) > 0
 	if isOfRemovedRegion { // its refunds are booked in doubt, and come again if the region returns with them
@@ -67,7 +67,7 @@ func (s *Store) recovered(bk *budget.Booking) (all []*charge) {
 	for t := range Tickets(bk.Recovered) {
 		all = append(all, s.chargesOf(s.reversals[t].Entries)...)
 		for _, ch := range s.ticketed[t] {
-			if s.faults > 0 { // the store has lost it, and may have admitted as much again
+			if s.faults > 0 { // the store lost it, and may have admitted the same amount again
 				ch.checked = 0
 			}
 			all = append(all, ch)
@@ -85,7 +85,7 @@ func (s *Store) chargesOf(entries []budget.Entry) (all []*charge) {
 	return all
 }
 
-// Tickets returns each ticket of some sets.
+// Tickets iterates over the tickets in sets.
 func Tickets(sets []budget.TicketSet) iter.Seq[budget.Ticket] {
 	return func(yield func(budget.Ticket) bool) {
 		for _, set := range sets {

@@ -12,10 +12,10 @@ import (
 	"github.com/quorate/quorate/sim/workload"
 )
 
-// In a storm, customers ask for more than their limits, so few denials can be wrong. These loads show whether
-// customers get what is theirs.
+// During traffic spikes, demand exceeds the limits, so few denials can be wrong. These loads stay below the limits to
+// expose false denials.
 var (
-	// NewUsers each come once, and spend a small limit in a row. The coordinator is near, so none may be denied.
+	// NewUsers each spend a small limit once, in sequential requests. Latency is low, so none may be denied.
 	NewUsers = add(Feature{
 		Name: "new users", OneIn: 2, Needs: all(Calm), Not: all(RoutineEdits),
 		Rate: func(rate *Rate, r *rand.Rand) {
@@ -26,7 +26,7 @@ var (
 		},
 		Plan: addNewUsers,
 	})
-	// HalfLoad asks for half of each limit: from the start in a calm world, and otherwise after the healing.
+	// HalfLoad requests half of each limit: from the start in a fault-free run, and otherwise after healing.
 	HalfLoad = add(Feature{
 		Name: "customers at half of their limits", Not: all(NewUsers, Long, RoutineEdits),
 		When: func(w *World) bool { return w.Has(Calm) || w.source("half").IntN(16) == 0 },
@@ -37,7 +37,7 @@ var (
 		},
 		Plan: addHalfLoad,
 	})
-	// FairShares has a steady demand after the healing, of which each region must get its part.
+	// FairShares adds steady demand after healing, of which each region must get its fair share.
 	FairShares = add(Feature{
 		Name: "steady demand after the healing", OneIn: 3, Not: all(Calm, HalfLoad), Plan: addSteadyDemand,
 	})
@@ -59,7 +59,7 @@ func addNewUsers(w *World, r *rand.Rand) {
 	}
 }
 
-// limitOf returns what one of the rate's keys may have in a second.
+// limitOf returns the limit of key k in tokens per second.
 func (w *World) limitOf(k int) float64 {
 	key := w.Keys[k]
 	if key.Override.IsZero() {

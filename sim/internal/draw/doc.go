@@ -1,9 +1,9 @@
-// Package draw is the one generator of random worlds. A seed switches each Feature on or off, and the features that
+// Package draw generates the random simulation runs. A seed switches each Feature on or off, and the features that
 // are on shape one plan. So rates, budgets and a company meet the same faults in the same cluster.
 //
 //	seed ─► features ─► Rate: the first rules ─► Edit: the later ones ─► Plan: regions, keys, load, times
 //
-// Each feature has a random source of its own, so a new one changes only the worlds that have it.
+// Each feature has a random source of its own, so a new one changes only the runs that have it.
 //
 // # To add a feature
 //

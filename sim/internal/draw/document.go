@@ -7,19 +7,19 @@ import (
 	"github.com/quorate/quorate/coordinator/quota"
 )
 
-// Domain is that of all rules that are drawn. A company has its own.
+// Domain is the domain of all generated rules, except for a company's.
 const Domain = "api"
 
-// Document is the rules of a world at one time. It is copied for each edit.
+// Document is one version of a run's rules. Each edit works on a copy.
 type Document struct {
 	Rate Rate
 	// Budget is zero in a world without Budgets.
 	Budget Budget
-	// More has further entries of the list `descriptors`, each in one line.
+	// More holds extra `descriptors` entries, one line each.
 	More []string
 }
 
-// Sources writes the document.
+// Sources renders the document as YAML.
 func (d Document) Sources() []quota.Source {
 	text := "domain: " + Domain + "\ndescriptors:\n"
 	for _, descriptors := range [][]string{d.Rate.descriptors(), d.Budget.descriptors(), d.More} {
@@ -30,7 +30,7 @@ func (d Document) Sources() []quota.Source {
 	return []quota.Source{{Name: Domain + ".yaml", Text: text}}
 }
 
-// mapping is a YAML mapping in one line.
+// mapping is a YAML flow mapping.
 type mapping []string
 
 // set adds a key, unless its value is empty.

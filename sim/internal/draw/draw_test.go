@@ -26,7 +26,7 @@ func TestEachFeatureIsDrawnAndLeftOut(t *testing.T) {
 	}
 }
 
-// A ledger would refuse other rules, and the edit would silently not happen.
+// The ledger would reject invalid rules, and the edit would be skipped silently.
 func TestAllRulesThatAreDrawnAreValid(t *testing.T) {
 	for seed := range uint64(seeds / 3) {
 		p := Plan(seed, nil)

@@ -2,15 +2,15 @@ package draw
 
 import "math/rand/v2"
 
-// Edits change the weights of regions, and put four other documents in force, one after the other and again and
-// again. These differ in their standing shares, and in what the features below change.
+// Edits changes region weights, and cycles through four alternative rule documents. These differ in their standing
+// shares, and in whatever the features below change.
 var Edits = add(Feature{
 	Name: "edits of rules and weights",
 	When: func(w *World) bool { return w.Faults.Edits > 0 },
 	Edit: func(d *Document, r *rand.Rand) { d.Rate.Standing = float64(r.IntN(10)) / 10 },
 })
 
-// What edits do to the rate.
+// Edits of the rate limit.
 var (
 	_ = add(Feature{
 		Name: "lowered rates", OneIn: 2, Needs: all(Edits),
@@ -28,7 +28,7 @@ var (
 			d.Rate.Burst *= times
 		},
 	})
-	// RemovedRates misspells the key in some edits, so that the rule goes and comes back.
+	// RemovedRates misspells the key in some edits, which removes the rule until a later edit restores it.
 	RemovedRates = add(Feature{
 		Name: "rates that are removed and come back", OneIn: 3, Needs: all(Edits),
 		Edit: func(d *Document, r *rand.Rand) { d.Rate.Key = OneOf(r, rateKey, rateKey, "cleint") },

@@ -13,7 +13,7 @@ var Calm = add(Feature{
 	When: func(w *World) bool { return w.source("has no faults").IntN(oneInCalm(w)) == 0 },
 })
 
-// oneInCalm makes calm worlds more frequent among those with many regions, where edits have the most to wait for.
+// oneInCalm makes fault-free runs more likely with many regions, where rollouts take longest.
 func oneInCalm(w *World) int {
 	if w.Has(ManyRegions) {
 		return 3
@@ -21,7 +21,7 @@ func oneInCalm(w *World) int {
 	return 7
 }
 
-// SoundStores worlds have no fault that can lose a charge, so that each request must be on an invoice.
+// SoundStores disables the faults that can lose a charge, so every request must be invoiced.
 var SoundStores = add(Feature{
 	Name: "no faults that lose charges", OneIn: 2, Needs: all(Company), Not: all(Calm, Long),
 })
@@ -35,7 +35,7 @@ func (w *World) drawFaults(r *rand.Rand) {
 	default:
 		w.Faults = fault.Draw(r)
 	}
-	if r.IntN(3) == 0 { // in a slow network few rounds end, and little happens to the books
+	if r.IntN(3) == 0 { // on a slow network few rounds complete, which leaves the books untested
 		w.Faults.Network.Jitter = min(w.Faults.Network.Jitter, 80*quota.Second/1000)
 		w.Faults.Network.Loss /= 8
 	}
@@ -45,28 +45,28 @@ func (w *World) drawFaults(r *rand.Rand) {
 	}
 }
 
-// named gives a fault of package fault its line in the report of a sweep.
-func named(name string, in func(f *fault.Plan) bool) *Feature {
+// faultFeature exposes a fault from package fault as a feature, so that sweep reports list it.
+func faultFeature(name string, in func(f *fault.Plan) bool) *Feature {
 	return add(Feature{Name: name, When: func(w *World) bool { return in(&w.Faults) }})
 }
 
 // The faults that package fault draws.
 var (
-	Outages = named("store outages", func(f *fault.Plan) bool { return f.Outages > 0 })
+	Outages = faultFeature("store outages", func(f *fault.Plan) bool { return f.Outages > 0 })
 
-	_ = named("lost messages", func(f *fault.Plan) bool { return f.Network.Loss > 0 })
-	_ = named("repeated messages", func(f *fault.Plan) bool { return f.Network.Duplicate > 0 })
-	_ = named("late messages", func(f *fault.Plan) bool { return f.Network.Late > 0 })
-	_ = named("lost proposals", func(f *fault.Plan) bool { return f.Log.Lost+f.Log.Unknown > 0 })
-	_ = named("drifting clocks", func(f *fault.Plan) bool { return f.DriftPPM > 0 })
-	_ = named("elections", func(f *fault.Plan) bool { return f.Elections > 0 })
-	_ = named("deposed leaders that go on", func(f *fault.Plan) bool { return f.Elections > 0 && f.Loyal > 0 })
-	_ = named("partitions", func(f *fault.Plan) bool { return f.Partitions > 0 })
-	_ = named("stores that lose data", func(f *fault.Plan) bool { return f.Resets > 0 })
-	_ = named("lost replies of stores", func(f *fault.Plan) bool { return f.LostReplies > 0 })
-	_ = named("killed agents", func(f *fault.Plan) bool { return f.Kills > 0 })
-	_ = named("clocks that are set", func(f *fault.Plan) bool { return f.Steps > 0 })
-	_ = named("planners that talk nonsense", func(f *fault.Plan) bool { return f.Nonsense > 0 })
+	_ = faultFeature("lost messages", func(f *fault.Plan) bool { return f.Network.Loss > 0 })
+	_ = faultFeature("repeated messages", func(f *fault.Plan) bool { return f.Network.Duplicate > 0 })
+	_ = faultFeature("late messages", func(f *fault.Plan) bool { return f.Network.Late > 0 })
+	_ = faultFeature("lost proposals", func(f *fault.Plan) bool { return f.Log.Lost+f.Log.Unknown > 0 })
+	_ = faultFeature("drifting clocks", func(f *fault.Plan) bool { return f.DriftPPM > 0 })
+	_ = faultFeature("elections", func(f *fault.Plan) bool { return f.Elections > 0 })
+	_ = faultFeature("deposed leaders that go on", func(f *fault.Plan) bool { return f.Elections > 0 && f.Loyal > 0 })
+	_ = faultFeature("partitions", func(f *fault.Plan) bool { return f.Partitions > 0 })
+	_ = faultFeature("stores that lose data", func(f *fault.Plan) bool { return f.Resets > 0 })
+	_ = faultFeature("lost replies of stores", func(f *fault.Plan) bool { return f.LostReplies > 0 })
+	_ = faultFeature("killed agents", func(f *fault.Plan) bool { return f.Kills > 0 })
+	_ = faultFeature("clocks that are set", func(f *fault.Plan) bool { return f.Steps > 0 })
+	_ = faultFeature("planners that talk nonsense", func(f *fault.Plan) bool { return f.Nonsense > 0 })
 )
 
 // Other faults.
@@ -76,7 +76,7 @@ var (
 		Name: "frozen clocks", OneIn: 3, Needs: all(Outages),
 		Plan: func(w *World, _ *rand.Rand) { w.Faults.Frozen = 0.5 },
 	})
-	// SlowStores lets calls of a store take time, overlap, and be answered late.
+	// SlowStores adds latency to store calls, so they can overlap and time out.
 	SlowStores   = add(Feature{Name: "slow stores", OneIn: 3, Not: all(Calm)})
 	StorePauses  = add(Feature{Name: "stores that pause", OneIn: 2, Needs: all(SlowStores)})
 	PlannedStops = add(Feature{Name: "agents that stop as planned", OneIn: 4, Not: all(Calm)})

@@ -11,14 +11,14 @@ import (
 	"github.com/quorate/quorate/sim/workload"
 )
 
-// rateKeys is the number of keys that the rate counts. They are the first ones of a plan.
+// rateKeys is the number of rate-limited keys. They come first in a plan.
 const rateKeys = 2
 
 func key(name, value string) plan.Key {
 	return plan.Key{Domain: Domain, Entries: []rules.Entry{{Key: name, Value: value}}}
 }
 
-// drawLoad draws the keys of the rate, and their requests until the healing.
+// drawLoad generates the rate-limited keys, and their load before healing.
 func (w *World) drawLoad(r *rand.Rand) {
 	w.Keys = []plan.Key{key(rateKey, "ann"), key(rateKey, "bob")}
 	if w.Has(Overrides) {
@@ -45,19 +45,19 @@ func (w *World) drawLoad(r *rand.Rand) {
 	})
 }
 
-// storms returns short storms after quiet times. A token too many shows only if every bucket has had time to fill, and
-// all regions then take what they can at once.
-func storms(little float64, quiet time.Duration, much float64, storm time.Duration) workload.Curve {
+// storms returns short spikes between quiet periods. Overshoot shows only if every bucket has had time to fill, and all
+// regions then drain them at once.
+func storms(baseRate float64, quiet time.Duration, peakRate float64, storm time.Duration) workload.Curve {
 	return workload.Curve{
 		Points: []workload.Point{
-			{PerSecond: little}, {At: quiet, PerSecond: little},
-			{At: quiet, PerSecond: much}, {At: quiet + storm, PerSecond: much},
+			{PerSecond: baseRate}, {At: quiet, PerSecond: baseRate},
+			{At: quiet, PerSecond: peakRate}, {At: quiet + storm, PerSecond: peakRate},
 		},
 		Period: quiet + storm,
 	}
 }
 
-// everywhere returns a load for each region and key of the rate, but for those that are idle.
+// everywhere returns a load for each pair of region and rate-limited key, except for idle pairs.
 func (w *World) everywhere(r *rand.Rand, shape func(l *plan.Load)) (loads []plan.Load) {
 	for _, region := range w.Regions {
 		for k := range rateKeys {
@@ -71,9 +71,8 @@ func (w *World) everywhere(r *rand.Rand, shape func(l *plan.Load)) (loads []plan
 	return loads
 }
 
-// override lets the requests for the second key bring a limit. It replaces the rule's, or there is no rule for the
-// key. Limits by the second have some tokens of burst for each region. With fewer, regions take turns, which is no
-// fair share in half a minute.
+// override adds a limit override to requests for the second key, which may or may not match a rule. Per-second limits
+// leave each region several tokens of burst. With fewer, regions take turns, and shares do not even out in 30 seconds.
 func (w *World) override(r *rand.Rand) {
 	k := &w.Keys[1]
 	limit := OneOf(r, "40/second", "60/second", "100/second", "5/minute", "30/minute", "20/hour")
@@ -97,15 +96,15 @@ var (
 		Name: "callers with deadlines", OneIn: 6, Not: all(HalfLoad, NewUsers),
 		Plan: func(w *World, r *rand.Rand) { w.Deadline = OneOf(r, quota.Second/50, quota.Second/5) },
 	})
-	// A caller who waits for each answer is silent while a request waits for a lease. So no later request makes up
-	// for a report that is late or misread.
+	// A closed-loop caller sends nothing while a request waits for a lease, so no later request can mask a late or
+	// misread report.
 	_ = add(Feature{Name: "callers who send in a row", OneIn: 10, Plan: sendInRows})
 
 	_ = add(afterwards("refunds of rates", plan.Refund))
 	_ = add(afterwards("settlements of rates", plan.Settle))
 )
 
-// sendInRows lets the requests before the healing come in rows. There are as many as without.
+// sendInRows groups the requests before healing into sequential runs, keeping their total.
 func sendInRows(w *World, r *rand.Rand) {
 	for i := range w.Load {
 		l := &w.Load[i]
@@ -118,7 +117,7 @@ func sendInRows(w *World, r *rand.Rand) {
 	}
 }
 
-// drawPause draws the pause of a caller: from far below to a little above the time between two urgent reports.
+// drawPause picks a caller's think time, from far below to just above the interval between urgent reports.
 func drawPause(r *rand.Rand) quota.Micros { return 50 << r.IntN(8) }
 
 // afterwards refunds or settles the requests for one key.

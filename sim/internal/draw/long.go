@@ -9,7 +9,7 @@ import (
 	"github.com/quorate/quorate/sim/workload"
 )
 
-// LongEvery is the distance between two seeds with long worlds.
+// LongEvery is the interval between the seeds that produce long runs.
 const LongEvery = 20
 
 const (
@@ -17,17 +17,16 @@ const (
 	hour   = 60 * minute
 )
 
-// Long worlds test what adds up or takes long: drifting clocks, limits by the hour and the day, leases that become
-// idle, accounts that are dropped and opened again, long cuts, thousands of renewals. Renewals and rounds are as
-// frequent as usual. Only storms and faults are minutes apart.
+// Long runs test slow and cumulative effects: clock drift, hourly and daily limits, idle leases, reopened accounts,
+// long partitions and thousands of renewals. Renewals and rounds keep their usual frequency, while spikes and faults
+// are minutes apart.
 var Long = add(Feature{
 	Name: "hours instead of a minute",
 	When: func(w *World) bool { return w.seed%LongEvery == 0 },
 	Plan: addLongFaults,
 })
 
-// drawHours draws how long faults happen. One world in ten has more than ten hours, and costs as much as the others
-// together.
+// drawHours picks the length of the fault phase. One run in ten exceeds ten hours, and costs as much as the other nine.
 func drawHours(r *rand.Rand) quota.Micros {
 	if r.IntN(10) == 0 {
 		return quota.Micros(10+r.IntN(21)) * hour
@@ -35,7 +34,7 @@ func drawHours(r *rand.Rand) quota.Micros {
 	return quota.Micros(1+r.IntN(3)) * hour
 }
 
-// addLongFaults adds cuts and outages of minutes to hours. Random faults last only seconds.
+// addLongFaults adds partitions and outages of minutes to hours. Random faults last only seconds.
 func addLongFaults(w *World, r *rand.Rand) {
 	third := int64(w.end() / 3)
 	for _, kinds := range [][2]plan.Kind{{plan.Cut, plan.Mend}, {plan.Outage, plan.Back}} {
@@ -49,8 +48,8 @@ func addLongFaults(w *World, r *rand.Rand) {
 	}
 }
 
-// slow makes a rate that of a long world.
-func (rate *Rate) slow(r *rand.Rand) {
+// scaleForLongRun slows the rate limit down to suit a long run.
+func (rate *Rate) scaleForLongRun(r *rand.Rand) {
 	rate.Unit = OneOf(r, "second", "minute", "hour")
 	if rate.Algorithm == fixedWindow {
 		rate.Unit = OneOf(r, "minute", "hour")

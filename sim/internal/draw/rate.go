@@ -13,13 +13,13 @@ const (
 	slidingWindow = "sliding_window_log"
 	fixedWindow   = "fixed_window"
 
-	// byDefault is a standing share that the rule does not name.
+	// byDefault leaves standing_share unset.
 	byDefault = -1
-	// rateKey is the key of the rule for rates.
+	// rateKey is the descriptor key of the rate limit.
 	rateKey = "client"
 )
 
-// Rate is the rule for rates that every world has. Empty texts are left out, and so is what its algorithm cannot have.
+// Rate is the rate limit rule of every run. Empty strings and settings that the algorithm does not support are omitted.
 type Rate struct {
 	Key, Name        string
 	Algorithm, Unit  string
@@ -49,7 +49,7 @@ func (w *World) drawRate(r *rand.Rand) Rate {
 	rate.drawNumbers(r)
 	switch {
 	case w.Has(Long):
-		rate.slow(r)
+		rate.scaleForLongRun(r)
 	case w.isBusy():
 		rate.Requests = OneOf(r, 60, 200, 600)
 		rate.Burst = rate.Requests
@@ -57,8 +57,7 @@ func (w *World) drawRate(r *rand.Rand) Rate {
 	return rate
 }
 
-// isBusy reports whether the rate is one for which prefetching pays: storms ask for tokens many times in a tenth of a
-// second, and find the bucket full.
+// isBusy reports whether the run should exercise prefetching, with spikes that hit a full bucket many times per 100 ms.
 func (w *World) isBusy() bool {
 	return w.Has(Prefetching) && !w.Has(SlidingWindows) && !w.Has(FixedWindows) && !w.Has(Long)
 }
@@ -89,7 +88,7 @@ func (rate Rate) period() quota.Micros {
 	return unit * quota.Micros(rate.Multiplier)
 }
 
-// perSecond returns what the rate admits in the long run.
+// perSecond returns the sustained rate.
 func (rate Rate) perSecond() float64 {
 	return float64(rate.Requests) * float64(quota.Second) / float64(rate.period())
 }

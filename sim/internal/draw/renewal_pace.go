@@ -1,7 +1,7 @@
 package draw
 
-// EagerRenewals gives the agents the pace of package uplink. In other worlds they have that of release 0.4.0, under
-// which leases expire more often. A long world consists mostly of renewals, so few of these have the feature.
+// EagerRenewals makes agents renew as often as package uplink does. Other runs use the interval of release 0.4.0, so
+// leases expire more often. Renewals dominate the cost of long runs, so few of those enable it.
 var EagerRenewals = add(Feature{
 	Name: "agents that renew every second",
 	When: func(w *World) bool {

@@ -3,7 +3,7 @@ package draw
 import "github.com/quorate/quorate/coordinator/quota"
 
 var (
-	// FinalMeter puts a meter with `counts: final` beside the budget of a company's plans.
+	// FinalMeter adds a meter with `counts: final` to a company's plans.
 	FinalMeter = add(Feature{
 		Name: "a meter of final costs", Needs: all(Company), Since: quota.EnforcementVersion,
 		When: func(w *World) bool { return w.source("final meter").IntN(3) > 0 },
@@ -18,10 +18,10 @@ var (
 	FailingClients = add(Feature{Name: "clients that give up or crash", OneIn: 2, Needs: all(Company), Not: all(Calm)})
 )
 
-// Every company has these. They are features so that a scenario which was saved without them still plays the same.
+// These are always enabled for a company. They are features so that older saved scenarios replay unchanged.
 var (
 	// VolatileMarks lets a store that loses data lose the marks of settlements too.
 	VolatileMarks = add(Feature{Name: "settlement marks that can be lost", Needs: all(Company)})
-	// EarlySettlements lets a settlement that waits for the store refund in memory, and go to the coordinators.
+	// EarlySettlements lets a deferred settlement refund in memory, and be copied to the coordinators.
 	EarlySettlements = add(Feature{Name: "early refunds and copies of settlements", Needs: all(Company)})
 )

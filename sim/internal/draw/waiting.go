@@ -2,8 +2,8 @@ package draw
 
 import "math/rand/v2"
 
-// WaitingCallers are workers in every region who wait for turn after turn. They have the key Partner to themselves,
-// because a request that does not wait may take any token.
+// WaitingCallers adds workers in every region that send blocking requests in a loop. The key Partner is reserved for
+// them, because non-blocking requests bypass the queue.
 var WaitingCallers = add(Feature{
 	Name: "waiting callers", OneIn: 6,
 	Plan: func(w *World, _ *rand.Rand) {

@@ -11,16 +11,16 @@ import (
 type Auditor struct {
 	violate   func(promise, format string, args ...any)
 	customers map[string]*customer
-	// names has the name of each event for the end of a period, also from before a restore.
+	// names holds the name of each end-of-period event. It survives restores.
 	names map[string]uint64
-	// A restore has lost the time from lostFrom until lostUntil, which is 0 until a region has reported since.
+	// The last restore lost the interval from lostFrom to lostUntil, which is 0 until a region reports.
 	lostFrom, lostUntil int64
-	// KeepsGaps says that backups have the times that earlier restores have lost. earlierGaps are those of the last one.
+	// KeepsGaps is set if backups include the intervals lost by earlier restores. earlierGaps are the last backup's.
 	KeepsGaps   bool
 	earlierGaps []Period
 }
 
-// customer is what the auditor remembers of one.
+// customer is the auditor's state for one customer.
 type customer struct {
 	// shortenedBefore is the start of a period that an earlier restore had shortened when the last backup was taken.
 	// That restore has lost the time from shortenedFrom on. The period keeps its mark, unless it ends by then.
@@ -28,35 +28,36 @@ type customer struct {
 
 	name string
 	last Statement
-	// now, calendar and namingUnit are those of the last step.
+	// now, calendar and namingUnit are as of the last step.
 	now        int64
 	calendar   *Calendar
 	namingUnit string
-	// uncountedSince is since when no rule counts them, 0 while one does.
+	// uncountedSince is when the customer stopped matching a rule, or 0 while one matches.
 	uncountedSince int64
-	// movedBackTo is the last start of a running period that was earlier than the one before.
+	// movedBackTo is where the current period's start last moved backwards to.
 	movedBackTo int64
-	// closed has all periods that have closed, and corrected the sums of their corrections, by their starts.
+	// closed holds all closed periods, and corrected their total corrections. Both are keyed by start time.
 	closed    map[int64]Period
 	corrected map[int64]Correction
-	// ids are those of the orders that have counted.
+	// ids holds the IDs of the applied orders.
 	ids map[string]bool
 	// recent are the dated charges and refunds that came in the running period.
 	recent []Charge
-	told
+	eventState
 }
 
-// New returns an auditor that calls violate for each broken promise.
+// New returns an auditor that calls violate for each violation.
 func New(violate func(promise, format string, args ...any)) *Auditor {
 	return &Auditor{violate: violate, customers: map[string]*customer{}, names: map[string]uint64{}}
 }
 
-// Step audits what an entry has done to a customer.
+// Step audits the effect of a log entry on a customer.
 func (a *Auditor) Step(name string, s Step) {
 	c := a.customers[name]
 	if c == nil {
 		c = &customer{
-			name: name, closed: map[int64]Period{}, corrected: map[int64]Correction{}, ids: map[string]bool{}, told: newTold(),
+			name: name, closed: map[int64]Period{}, corrected: map[int64]Correction{}, ids: map[string]bool{},
+			eventState: newEventState(),
 		}
 		a.customers[name] = c
 	}
@@ -79,7 +80,7 @@ func (a *Auditor) Step(name string, s Step) {
 	c.namingUnit = s.namingUnit()
 }
 
-// Backup returns a function that takes the auditor back to the present, for a cluster that is restored.
+// Backup snapshots the auditor, and returns a function that restores the snapshot.
 func (a *Auditor) Backup(now int64) (restore func()) {
 	saved := map[string]*customer{}
 	for name, c := range a.customers {
@@ -88,7 +89,7 @@ func (a *Auditor) Backup(now int64) (restore func()) {
 		copied.corrected = maps.Clone(c.corrected)
 		copied.ids = maps.Clone(c.ids)
 		copied.recent = slices.Clone(c.recent)
-		copied.told = c.told.clone()
+		copied.eventState = c.eventState.clone()
 		if running := c.last.Running; running.Shortened && running.Start != c.shortenedBefore {
 			copied.shortenedBefore = running.Start
 			copied.shortenedFrom = a.lostFrom
@@ -111,8 +112,7 @@ func (a *Auditor) fail(promise string, c *customer, format string, args ...any) 
 	a.violate(promise, "%s: %s", c.name, fmt.Sprintf(format, args...))
 }
 
-// checkPeriods checks the times of a statement, and that closed periods stay. It returns those that have closed in
-// this step.
+// checkPeriods checks the period boundaries, and that closed periods are immutable. It returns the newly closed ones.
 func (a *Auditor) checkPeriods(c *customer, s *Step) (ended []Period) {
 	all := append(slices.Clone(s.After.Closed), s.After.Running)
 	for i, p := range all {
@@ -153,7 +153,7 @@ func (a *Auditor) isShortened(p Period) bool {
 	return touches(Period{Start: a.lostFrom, End: a.lostUntil}) || slices.ContainsFunc(a.earlierGaps, touches)
 }
 
-// checkSuccession checks that the period which was running has gone on, or has closed as it was.
+// checkSuccession checks that the current period either continued or closed unchanged.
 func (a *Auditor) checkSuccession(c *customer, s *Step, ended []Period) {
 	was := c.last.Running
 	if len(ended) == 0 {
@@ -183,8 +183,8 @@ func (a *Auditor) checkSuccession(c *customer, s *Step, ended []Period) {
 
 func isBoundary(c *Calendar, at int64) bool { return c != nil && c.next(at-1) == at }
 
-// followRetention lets the closed periods and unplaced refunds of a customer without a record go, if no rule has
-// counted them for 100 days.
+// followRetention expires the closed periods and unplaced refunds of a customer who has no record, and has matched no
+// rule for 100 days.
 func (c *customer) followRetention(s *Step) {
 	const keptUncounted = 100 * 24 * 3600 * 1_000_000
 	isDue := c.uncountedSince != 0 && s.Now-c.uncountedSince >= keptUncounted
@@ -216,7 +216,7 @@ func (c *customer) isInUse() bool {
 	return last.HasRecord || kept[0].Charged != 0
 }
 
-// checkEnd checks that the running period has the present, and ends at the next boundary.
+// checkEnd checks that the current period contains the step's time, and ends at the next boundary.
 func (a *Auditor) checkEnd(c *customer, s *Step) {
 	p := s.After.Running
 	if s.Calendar == nil || !s.Named {

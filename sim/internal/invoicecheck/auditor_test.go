@@ -6,7 +6,7 @@ import (
 	"time"
 )
 
-// The second restore has lost nothing of a period that ends when its backup was taken. The first one has.
+// The period ends at the second backup, so only the first restore lost part of it.
 func TestAPeriodKeepsTheMarkOfAnEarlierRestore(t *testing.T) {
 	for _, marked := range []bool{true, false} {
 		var broken []string

@@ -2,22 +2,24 @@ package invoicecheck
 
 import "time"
 
-// Calendar says when a customer's periods begin.
+// Calendar defines a customer's billing periods.
 type Calendar struct {
 	// Unit is "day", "week" or "month".
 	Unit string
 	Zone *time.Location
 	// Hour is the rule's time of day.
 	Hour int
-	// Anchor is the zero time for none. Only its date counts, and its clock if Timed is set.
+	// Anchor is optional. Its time of day is ignored unless Timed is set.
 	Anchor time.Time
 	Timed  bool
 }
 
-// next returns the first boundary after a time. It tries one day after the other.
+// next returns the first boundary after a time, by linear search over days.
 func (c Calendar) next(after int64) int64 {
 	from := time.UnixMicro(after).In(c.Zone)
-	hour, minute, second := c.Hour, 0, 0
+	hour := c.Hour
+	minute := 0
+	second := 0
 	if c.Timed && c.Unit != "day" {
 		hour, minute, second = c.Anchor.Clock()
 	}
@@ -31,9 +33,11 @@ func (c Calendar) next(after int64) int64 {
 }
 
 func (c Calendar) beginsOn(day time.Time) bool {
-	weekday, date := time.Monday, 1
+	weekday := time.Monday
+	date := 1
 	if !c.Anchor.IsZero() {
-		weekday, date = c.Anchor.Weekday(), c.Anchor.Day()
+		weekday = c.Anchor.Weekday()
+		date = c.Anchor.Day()
 	}
 	isLastOfMonth := day.AddDate(0, 0, 1).Day() == 1
 	switch c.Unit {

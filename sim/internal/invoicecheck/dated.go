@@ -5,7 +5,7 @@ import (
 	"slices"
 )
 
-// checkDated checks the amounts of a step whose entries say when they were made.
+// checkDated checks the amounts of a step whose entries have timestamps.
 func (a *Auditor) checkDated(c *customer, s *Step, ended []Period) {
 	want := c.opening(s, len(ended) > 0)
 	unplaced := c.last.Running.Unplaced
@@ -13,9 +13,9 @@ func (a *Auditor) checkDated(c *customer, s *Step, ended []Period) {
 		unplaced -= p.Unplaced
 	}
 	if s.After.Running.Start != c.last.Running.Start {
-		c.recent = []Charge{{Net: -max(0, unplaced)}} // refunds that still wait can take the new charges
+		c.recent = []Charge{{Net: -max(0, unplaced)}} // pending refunds can match the new charges
 	}
-	short := want.shortOf(s.Order)
+	short := want.shortfall(s.Order)
 	want.follow(s.Order)
 	have := s.After.sheet()
 	var collected int64
@@ -37,8 +37,8 @@ func (a *Auditor) checkDated(c *customer, s *Step, ended []Period) {
 	a.compare(c, s, c.booked(want, s, collected), have)
 }
 
-// withWaitingRefundsLast returns a step in the other order that is right. The part of a refund whose charge is not in
-// the running period can wait, and be placed after a later charge of the same step.
+// withWaitingRefundsLast returns the step in its other valid order. The part of a refund that has no charge in the
+// current period may be placed after a later charge of the same step.
 func (c *customer) withWaitingRefundsLast(s Step) *Step {
 	var first, last []Charge
 	for _, charge := range s.Charges {
@@ -54,14 +54,14 @@ func (c *customer) withWaitingRefundsLast(s Step) *Step {
 	return &s
 }
 
-// booked returns a sheet with the charges of a step. Its balance includes what take-backs have collected of the
-// refunds, although that pays no later charge.
+// booked returns x with the step's charges applied. The balance includes the refunds that top-up reversals collected,
+// although those cannot pay for later charges.
 func (c *customer) booked(x sheet, s *Step, collected int64) sheet {
 	limit := s.After.Running.Limit
 	var withheld int64
 	x.corrections = maps.Clone(x.corrections)
 	corrected := maps.Clone(c.corrected)
-	var refunds []Charge // with what is left of them: a later batch of the step may bring their charges
+	var refunds []Charge // their remainders: a later batch of the step may contain their charges
 	for _, charge := range s.Charges {
 		switch {
 		case charge.Net < 0:
@@ -73,7 +73,7 @@ func (c *customer) booked(x sheet, s *Step, collected int64) sheet {
 		}
 		balance := x.balance
 		for i := range refunds {
-			refunds[i].Net = -x.takeBack(&s.After, corrected, refunds[i])
+			refunds[i].Net = -x.placeRefund(&s.After, corrected, refunds[i])
 		}
 		taken := min(x.balance-balance, collected-withheld)
 		x.balance -= taken
@@ -81,17 +81,17 @@ func (c *customer) booked(x sheet, s *Step, collected int64) sheet {
 	}
 	x.balance += withheld
 	for _, refund := range refunds {
-		x.charged += refund.Net // what finds no charge must be unplaced, so this fails
+		x.charged += refund.Net // an unmatched refund must be unplaced, so this fails
 	}
 	return x
 }
 
-// shortOf returns the part of a take-back that the balance does not have.
-func (x sheet) shortOf(o Order) int64 { return max(0, -o.Amount-x.balance) }
+// shortfall returns the part of a top-up reversal that the balance cannot cover.
+func (x sheet) shortfall(o Order) int64 { return max(0, -o.Amount-x.balance) }
 
-// takeBack gives a refund to the periods that can have its charge, the oldest first. One with charges from a clock that
-// is ahead may have served the refunds of those that follow it. So these have the rest.
-func (x *sheet) takeBack(after *Statement, corrected map[int64]Correction, charge Charge) (unplaced int64) {
+// placeRefund applies a refund to the periods that may contain its charge, oldest first. A period with charges from a
+// fast clock may have absorbed the refunds of later periods, so the remainder goes to those.
+func (x *sheet) placeRefund(after *Statement, corrected map[int64]Correction, charge Charge) (unplaced int64) {
 	refund := -charge.Net
 	var following []Period
 	for i, p := range after.Closed {
@@ -109,8 +109,8 @@ func (x *sheet) takeBack(after *Statement, corrected map[int64]Correction, charg
 	return refund
 }
 
-// checkUnplaced checks a step with refunds that wait for their charges. Each token must be charged, corrected or
-// unplaced, and a refund must not wait while the running period has enough that was made by its time.
+// checkUnplaced checks a step with pending refunds. Each token must be charged, corrected or unplaced, and a refund
+// must not stay pending while the current period has enough earlier charges.
 func (a *Auditor) checkUnplaced(c *customer, s *Step, before, after sheet, unplaced int64) {
 	var net int64
 	hasCause := false
@@ -130,7 +130,7 @@ func (a *Auditor) checkUnplaced(c *customer, s *Step, before, after sheet, unpla
 	}
 }
 
-// leftBy returns the running period's charges that were made by some time, less all its refunds.
+// leftBy returns the current period's charges up to the time made, minus all its refunds.
 func (c *customer) leftBy(made int64) (left int64) {
 	for _, charge := range c.recent {
 		if charge.Net < 0 || charge.Made <= made {
@@ -140,7 +140,7 @@ func (c *customer) leftBy(made int64) (left int64) {
 	return left
 }
 
-// owed returns what the invoice of the running period says.
+// owed returns the invoice total of the current period.
 func (x sheet) owed() int64 {
 	owed := x.charged
 	for _, correction := range x.corrections {
@@ -149,7 +149,7 @@ func (x sheet) owed() int64 {
 	return owed
 }
 
-// funds returns the balance as it would be if it had paid nothing in the running period, and had got nothing back.
+// funds returns the balance without the current period's payments and refunds.
 func (x sheet) funds() int64 {
 	funds := x.balance + x.paid
 	for _, correction := range x.corrections {

@@ -1,19 +1,19 @@
-// Package invoicecheck audits what a company's customers are charged, as a controller would: from what the company
+// Package invoicecheck audits what a company's customers are charged, as an accountant would: from what the company
 // has done and what its export says. It imports no other package of this module, so it shares no code with the books.
 //
-// After each entry of the log it gets a Step: what has happened to a customer, and their statement afterwards. It
-// checks these promises:
+// After each log entry it gets a Step: what has happened to a customer, and their statement afterwards. It
+// checks these guarantees:
 //
 //	Tile    Periods follow each other without a gap, and end at the boundaries of the customer's calendar or at a
 //	        renewal. Only a period without use changes its start.
 //	Bill    Each charge is in the running period, once. Nothing else changes a period, so an edit keeps the account.
 //	        A refund is taken off, or is shown as unplaced. It is not unplaced while the period has its charge.
-//	Close   A closed period never changes, and none is below 0. A refund for one is a correction that makes no room.
+//	Close   A closed period never changes, and none is below 0. A refund for one is a correction that frees no quota.
 //	        Exactly the periods of which a restore has lost a part are marked.
 //	Fund    A balance is top-ups, less what it has paid, plus what came back. An id counts once.
 //	Tell    Each end of a period, each threshold and each refusal has one event, whose name survives a restore.
 //
-// A Till is told each request and each settlement as well, and so checks the whole way from an agent to the export:
+// A Till sees each request and each settlement as well, and so checks the whole path from an agent to the export:
 //
 //	Plan    No request chooses the limit that is older than one which is booked.
 //	Erase   Nothing that was served before an erasure brings the customer back.

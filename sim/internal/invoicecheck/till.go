@@ -5,11 +5,11 @@ import (
 	"slices"
 )
 
-// Till knows what each request has really cost, and what the export says. An Auditor sees only what reaches the books,
-// so it misses what an agent or a region loses on the way.
+// Till reconciles the true cost of requests with the export. An Auditor sees only what reaches the books, so it misses
+// usage that an agent or a region loses on the way.
 type Till struct {
-	// Undated is for a cluster that begins with a version whose entries have no times. It promises only that they are
-	// booked, and not that each refund is taken off an invoice.
+	// Undated is set if the cluster starts at a version without entry timestamps. Such versions guarantee that entries
+	// are booked, but not that every refund is deducted from an invoice.
 	Undated bool
 
 	violate func(promise, format string, args ...any)
@@ -21,36 +21,36 @@ type Buyer struct {
 	till      *Till
 	name      string
 	abandoned bool
-	// Final says that this is a meter which has always counted final costs. No loss excuses too much on it.
+	// Final is set for a meter that has always counted final costs. No loss excuses overbilling on it.
 	Final bool
-	// owed is what their requests have cost, whatever faults excuse.
+	// owed is the true cost of the requests, regardless of faults.
 	owed int64
-	// least and most bound what their requests have cost. unplaceable is the refunds that need not find their charges.
-	// The manual has the cause of each difference.
-	least, most, unplaceable int64
-	unnamedRefunds           []Unnamed
-	merged                   bool
-	// asked has when the last request under each plan was made, by the plan's limit.
+	// minBilled and most bound the acceptable total. unplaceable is the sum of the refunds that may stay unmatched. The
+	// manual documents every cause of a difference.
+	minBilled, most, unplaceable int64
+	unnamedRefunds               []Unnamed
+	merged                       bool
+	// asked holds the time of the last request under each plan, keyed by the plan's limit.
 	asked map[int64]int64
 
 	bound
 	books
 }
 
-// books is what a Buyer knows of their accounts. A restore takes it back.
+// books is a Buyer's view of their accounts. A restore rolls it back.
 type books struct {
-	// bookedCosts is the sum of their entries above 0, and bookedRefunds that of the others.
+	// bookedCosts and bookedRefunds sum the positive and the negative entries.
 	bookedCosts, bookedRefunds int64
-	// accounts has the last statement of each, and ended the invoices of the periods before these.
+	// accounts holds each account's last statement. ended sums the invoices of earlier periods.
 	accounts map[string]Statement
 	ended    int64
-	// expired is the refunds that have stopped waiting, and expiredAt when the last one did.
+	// expired sums the pending refunds that expired, most recently at expiredAt.
 	expired, expiredAt int64
 	// chargedAt is when the books last got charges, and chargedFrom when the oldest of these was made.
 	chargedAt, chargedFrom int64
-	// starts are those of all their periods.
+	// starts holds the start times of all periods.
 	starts map[int64]bool
-	// newest is when the newest request was made that is booked.
+	// newest is the time of the newest booked request.
 	newest int64
 
 	orders
@@ -60,12 +60,12 @@ type books struct {
 
 func newBooks() books { return books{accounts: map[string]Statement{}, starts: map[int64]bool{}} }
 
-// NewTill returns a till that calls violate for each broken promise.
+// NewTill returns a till that calls violate for each violation.
 func NewTill(violate func(promise, format string, args ...any)) *Till {
 	return &Till{violate: violate, buyers: map[string]*Buyer{}}
 }
 
-// Buyer returns the customer with a name.
+// Buyer returns the named customer, creating them on first use.
 func (t *Till) Buyer(name string) *Buyer {
 	if t.buyers[name] == nil {
 		t.buyers[name] = &Buyer{
@@ -81,24 +81,24 @@ func (b *Buyer) fail(promise, format string, args ...any) {
 	}
 }
 
-// Owe adds to what the customer has to pay. It is below 0 for a refund.
+// Owe adds to the amount due. A refund is negative.
 func (b *Buyer) Owe(amount int64) {
 	b.owed += amount
-	b.least += amount
+	b.minBilled += amount
 	b.most += amount
 }
 
-// Waive says that a cost need not be billed, because it is above the permitted debt, or in doubt.
-func (b *Buyer) Waive(amount int64) { b.least -= amount }
+// Waive records that a cost may go unbilled, because it exceeds the permitted debt or is in doubt.
+func (b *Buyer) Waive(amount int64) { b.minBilled -= amount }
 
-// Unnamed is a refund that has named no charge, and so is dated by its arrival.
+// Unnamed is a refund without a reservation, which is dated by its arrival.
 type Unnamed struct {
 	Amount int64
-	// Start is what LastStart has returned when its charge was asked for. Charged and Made are the times of the two.
+	// Start is LastStart at the time of the charge. Charged and Made are the times of the charge and the refund.
 	Start, Charged, Made int64
 }
 
-// LastStart returns the latest start of a period that the export has had.
+// LastStart returns the latest period start seen in the export.
 func (b *Buyer) LastStart() (start int64) {
 	for seen := range b.starts {
 		start = max(start, seen)
@@ -112,7 +112,7 @@ func (b *Buyer) RefundUnnamed(refund Unnamed) {
 	b.unnamedRefunds = append(b.unnamedRefunds, refund)
 }
 
-// Merge says that a refund without a reservation may come to another account than its charge.
+// Merge records that a refund without a reservation may reach a different account than its charge.
 func (b *Buyer) Merge() { b.merged = true }
 
 // missesItsCharge reports whether such a refund is dated before its charge, or in a later period.
@@ -125,7 +125,7 @@ func (b *Buyer) missesItsCharge(refund Unnamed) bool {
 	return refund.Made < refund.Charged || b.merged
 }
 
-// Book tells an entry that the books have got at some time. Call it before the Export of that step.
+// Book records an entry booked at now. Call it before the step's Export.
 func (b *Buyer) Book(now int64, charge Charge) {
 	b.bookedCosts += max(0, charge.Net)
 	b.bookedRefunds += min(0, charge.Net)
@@ -136,7 +136,7 @@ func (b *Buyer) Book(now int64, charge Charge) {
 		b.chargedAt = now
 		b.chargedFrom = charge.Made
 	}
-	if charge.Net > 0 && charge.Made <= b.expiredAt { // it has come too late for its refund
+	if charge.Net > 0 && charge.Made <= b.expiredAt { // it arrived after its refund expired
 		b.unplaceable += b.expired
 		b.expired = 0
 	}
@@ -154,7 +154,7 @@ func (b *Buyer) checkFinal(charge Charge) {
 	}
 }
 
-// Export tells what the export says of one of the customer's accounts after an entry.
+// Export records the exported statement of one account after a log entry.
 func (b *Buyer) Export(now int64, account string, s Statement) {
 	was := b.accounts[account]
 	if s.Running.Start != was.Running.Start {
@@ -203,8 +203,8 @@ func (s *Statement) startIn(next *Statement) int64 {
 	return 0
 }
 
-// hasEnded reports whether a running period that is gone has ended. Otherwise it was unused, has moved to another
-// key, or has got its dates from a rule that is back.
+// hasEnded reports whether a period that is no longer current actually ended. Otherwise it was unused, moved to another
+// key, or got its dates from a re-added rule.
 func (s *Statement) hasEnded(now int64, next *Statement) bool {
 	isClosed := slices.ContainsFunc(next.Closed, func(p Period) bool { return p.Start == s.Running.Start })
 	if s.Running.End == 0 { // it ends when the account is deleted
@@ -213,7 +213,7 @@ func (s *Statement) hasEnded(now int64, next *Statement) bool {
 	return isClosed || s.Running.End <= now
 }
 
-// invoiced returns what all periods have charged, less their corrections.
+// invoiced returns the charges of all periods, minus their corrections.
 func (b *Buyer) invoiced() int64 {
 	sum := b.ended
 	for _, s := range b.accounts {

@@ -2,12 +2,12 @@ package invoicecheck
 
 import "slices"
 
-// bound is what a Buyer knows of how much they may be admitted. A span is one period as the books have it. That of a
-// prepaid customer never ends.
+// bound is the state for a Buyer's overshoot check. A span is one period as the books see it. A prepaid customer's span
+// never ends.
 type bound struct {
-	// Prepaid says that the customer has only their balance.
+	// Prepaid is set if the customer has only a balance.
 	Prepaid bool
-	// span is the number of the present one. It has admitted and refunded so much, and has had some resets.
+	// span numbers the current span, and the next three fields are its totals.
 	span                       int
 	admitted, refunded, resets int64
 	// endedAt is the last end of a period at which EndSpanIfDue has ended a span.
@@ -15,31 +15,31 @@ type bound struct {
 	// counted is how much of admitted counts against the limit of each tally: see till_moved.go.
 	counted map[tally]int64
 	moves
-	// unnamed is all refunds that have named no charge, and so can count in any later span.
+	// unnamed sums the refunds without a reservation, which can count in any later span.
 	unnamed int64
-	// lost is the costs that faults may have kept from the books in this span. They can be spent again.
+	// lost sums the costs that faults may have dropped in this span. They can be spent again.
 	lost int64
-	// unpaid is the costs that were booked without a rule or a record, so that no balance has paid them.
+	// unpaid sums the costs that were booked without a rule or a record, so that no balance has paid them.
 	unpaid int64
-	// peak is the highest limit so far, and funds all top-ups, also those that a restore has lost.
+	// peak is the highest limit so far. funds sums all top-ups, including those lost in a restore.
 	peak, funds int64
 	// ceilings is the history that a Moment indexes: see till_lowered.go.
 	ceilings []ceiling
-	// hasOwn says that the customer has a limit of their own, and ownSince since when.
+	// hasOwn is set if the customer has a custom limit, since ownSince.
 	hasOwn   bool
 	ownSince Moment
 }
 
-// orders is the top-ups and take-backs that the books have.
+// orders tracks the booked top-ups and their reversals.
 type orders struct {
 	bought, takenBack int64
 	ids               []string
 }
 
-// Span returns the number of the present span.
+// Span returns the number of the current span.
 func (b *Buyer) Span() int { return b.span }
 
-// NewSpan ends the present span, unless the customer is prepaid.
+// NewSpan ends the current span, unless the customer is prepaid.
 func (b *Buyer) NewSpan() {
 	if !b.Prepaid {
 		b.span++
@@ -63,7 +63,7 @@ func (b *Buyer) EndSpanIfDue(now int64) {
 	}
 }
 
-// Order tells what the company has done for the customer. An id counts once.
+// Order records a change that the company made. It is idempotent per ID.
 func (b *Buyer) Order(o Order) {
 	if o.ID != "" && slices.Contains(b.ids, o.ID) {
 		return
@@ -77,7 +77,7 @@ func (b *Buyer) Order(o Order) {
 	}
 }
 
-// Refund tells that a refund is sent. named says that it has a reservation.
+// Refund records that a refund was sent. named is set if it has a reservation.
 func (b *Buyer) Refund(amount int64, named bool) {
 	if named {
 		b.refunded += amount
@@ -90,12 +90,12 @@ func (b *Buyer) Refund(amount int64, named bool) {
 type Admission struct {
 	Key  string
 	Cost int64
-	// Span is that in which it was asked. Checked is when the books had last checked the allowance by then.
+	// Span is the span of the request. Checked is when the books had last validated the allowance.
 	Span    int
 	Checked Moment
-	// Region is set for a local-first budget. Then each region is held to the limit by itself.
+	// Region is set for a local-first budget, where the limit is checked per region.
 	Region string
-	// ByRule is the limit in that region's rules. It counts unless the region has heard of the customer's own limit.
+	// ByRule is the limit in the region's rules. It applies until the region learns of a custom limit.
 	ByRule int64
 }
 
@@ -108,7 +108,7 @@ func (b *Buyer) Admit(a Admission) {
 	b.admitted += a.Cost
 	b.counted[t] += a.Cost
 	spent := b.counted[t] + b.spentUnderMergedPlans(t)
-	if most := b.mostFor(a); spent-b.refunded-b.unnamed > most+b.resets*b.peak+b.lost {
+	if most := b.boundFor(a); spent-b.refunded-b.unnamed > most+b.resets*b.peak+b.lost {
 		b.fail("Bound", "%d of %s are admitted and %d refunded, %d lost, with a limit and top-ups of %d, and %d resets",
 			spent, a.Key, b.refunded+b.unnamed, b.lost, most, b.resets)
 	}

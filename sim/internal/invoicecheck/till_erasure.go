@@ -1,20 +1,20 @@
 package invoicecheck
 
-// erasure is what a Buyer knows of their end.
+// erasure tracks the deletion of a Buyer's data.
 type erasure struct {
 	// erasedAt is the time of the erasure, 0 before it.
 	erasedAt int64
 }
 
-// erasedFor is how long the books remember an erasure.
-const erasedFor = 24 * 3600 * 1_000_000
+// erasureRetention is how long the books remember an erasure.
+const erasureRetention = 24 * 3600 * 1_000_000
 
-// Erase tells that the customer is erased with all that was served until some time. They send no further request.
+// Erase records that the customer was erased, with all usage up to at. They send no further requests.
 func (b *Buyer) Erase(at int64) { b.erasedAt = at }
 
-// IsErased reports whether the books must have nothing of the customer at some time.
+// IsErased reports whether the books must hold no data about the customer at now.
 func (b *Buyer) IsErased(now int64) bool {
-	return b.erasedAt != 0 && now < b.erasedAt+erasedFor && b.IsChecked()
+	return b.erasedAt != 0 && now < b.erasedAt+erasureRetention && b.IsChecked()
 }
 
 func (b *Buyer) checkErased(now int64, s *Statement) {

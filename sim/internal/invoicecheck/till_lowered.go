@@ -1,23 +1,23 @@
 package invoicecheck
 
-// A lowered limit or balance holds in a region from when it has heard of that. Until then, the region is held to the
-// highest ceiling since the moment of which it has heard.
+// A lowered limit or balance applies in a region once the region has learned of it. Until then, the bound is the
+// highest ceiling since the last moment that the region knows about.
 
-// ceiling is what a customer may use in a span, as one export has it.
+// ceiling is a customer's maximum usage in a span, according to one export.
 type ceiling struct {
-	// limit is the higher of their limit and their use, because they keep what they have used.
+	// limit is the greater of the limit and the usage, because past usage is never revoked.
 	limit int64
-	// funds is their balance, and what it has paid in the span.
+	// funds is the balance plus what it paid in the span.
 	funds int64
 }
 
-// Moment is a place in the history of a customer's ceilings. Its zero value is the beginning.
+// Moment is an index into a customer's history of ceilings.
 type Moment int
 
-// Now returns the present moment.
+// Now returns the current moment.
 func (b *Buyer) Now() Moment { return Moment(max(0, len(b.ceilings)-1)) }
 
-// noteCeiling notes the ceiling that the export has.
+// noteCeiling records the ceiling in the latest export.
 func (b *Buyer) noteCeiling() {
 	var next ceiling
 	var paid int64
@@ -29,7 +29,7 @@ func (b *Buyer) noteCeiling() {
 		paid += s.Running.Paid
 		b.hasOwn = b.hasOwn || s.OwnLimit
 	}
-	if b.Prepaid { // their span has all periods
+	if b.Prepaid { // the span covers all periods
 		paid = b.invoiced()
 	}
 	next.funds += paid
@@ -42,8 +42,7 @@ func (b *Buyer) noteCeiling() {
 	}
 }
 
-// notePlan notes the limit that a request names. It can count before the export has it, unless the customer has their
-// own.
+// notePlan records a request's plan, which can apply before the export shows it, unless there is a custom limit.
 func (b *Buyer) notePlan(limit int64) {
 	if b.hasOwn {
 		return
@@ -52,9 +51,9 @@ func (b *Buyer) notePlan(limit int64) {
 	b.noteCeiling()
 }
 
-// mostFor returns the limit and the top-ups that an admission is held to. Use that has raised a ceiling never takes
-// that above the highest limit and all top-ups.
-func (b *Buyer) mostFor(a Admission) int64 {
+// boundFor returns the limit plus top-ups that bound an admission. Even if usage raised a ceiling, the result never
+// exceeds the highest limit plus all top-ups.
+func (b *Buyer) boundFor(a Admission) int64 {
 	var highest ceiling
 	if knowsOwn := b.hasOwn && b.ownSince <= a.Checked; !knowsOwn {
 		highest.limit = a.ByRule
@@ -67,7 +66,7 @@ func (b *Buyer) mostFor(a Admission) int64 {
 	return min(highest.limit+highest.funds, ever)
 }
 
-// IsOutdated reports whether an admission is held to more than the customer has now.
+// IsOutdated reports whether an admission's bound exceeds the customer's current one.
 func (b *Buyer) IsOutdated(a Admission) bool {
-	return b.mostFor(a) > b.mostFor(Admission{Checked: b.Now()})
+	return b.boundFor(a) > b.boundFor(Admission{Checked: b.Now()})
 }

@@ -5,13 +5,13 @@ import (
 	"maps"
 )
 
-// tally names admissions that together must keep a limit. A strict budget has one for all regions and for all names
-// that it has had. A local-first budget has one for each region.
+// tally identifies the admissions that share a limit. A strict budget has one tally across all regions and former
+// names. A local-first budget has one per region.
 type tally struct{ key, region string }
 
-// moves is what a Buyer knows of the edits that have given them other keys.
+// moves tracks the edits that moved a Buyer to other keys.
 type moves struct {
-	// firstKey has the key of the tally that a renamed key shares.
+	// firstKey maps a renamed key to the key of its tally.
 	firstKey map[string]string
 	// counter is the key that mergedPlans have moved to, and bookedAtMerge what each had booked in this span by then.
 	counter       string
@@ -23,11 +23,11 @@ func newMoves() moves { return moves{firstKey: map[string]string{}, bookedAtMerg
 
 func (m *moves) tallyOf(key, region string) tally { return tally{cmp.Or(m.firstKey[key], key), region} }
 
-// Rename tells that an edit has moved the customer to another key. The limit holds for both together.
+// Rename records that an edit moved the customer to another key. Both keys share the limit.
 func (b *Buyer) Rename(from, to string) { b.firstKey[to] = b.tallyOf(from, "").key }
 
-// Move is Rename for books that do not reserve the allowances of the former key. s is the export of the new one. What
-// is booked counts against that key. What regions have not reported, or still admit under the former key, does not.
+// Move is like Rename, for books that do not reserve the former key's allowances. s is the new key's statement. Only
+// booked usage carries over, not what regions have yet to report or still admit under the former key.
 func (b *Buyer) Move(from, to string, s Statement) {
 	unbooked := max(0, b.admitted-s.booked())
 	delete(b.firstKey, to)
@@ -41,7 +41,7 @@ func (b *Buyer) Move(from, to string, s Statement) {
 
 func (s *Statement) booked() int64 { return s.Used + s.Running.Paid }
 
-// MergePlans tells that an edit has given two strict plans one counter. exports are those of the plans.
+// MergePlans records that an edit gave two strict plans a shared counter. exports holds their statements.
 func (b *Buyer) MergePlans(plans [2]string, exports [2]Statement, counter string) {
 	b.counter = counter
 	b.mergedPlans = plans
@@ -50,11 +50,12 @@ func (b *Buyer) MergePlans(plans [2]string, exports [2]Statement, counter string
 	}
 }
 
-// spentUnderMergedPlans returns what counts against the limit of a tally from the other keys of a merge. That is all,
-// except for what was not booked of one plan.
+// spentUnderMergedPlans returns the usage of the other merged keys that counts against t: everything except one plan's
+// unbooked usage.
 func (b *Buyer) spentUnderMergedPlans(t tally) int64 {
 	spent := func(key string) int64 { return b.counted[tally{key: key}] }
-	first, second := b.mergedPlans[0], b.mergedPlans[1]
+	first := b.mergedPlans[0]
+	second := b.mergedPlans[1]
 	switch t.key {
 	case first, second:
 		return spent(b.counter)

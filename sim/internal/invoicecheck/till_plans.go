@@ -1,6 +1,6 @@
 package invoicecheck
 
-// Ask tells that a request under the plan with some limit is made, at a time of its agent's clock.
+// Ask records a request under the plan with the given limit. at is on the agent's clock.
 func (b *Buyer) Ask(at, limit int64) {
 	if b.asked == nil {
 		b.asked = map[int64]int64{}
@@ -10,10 +10,10 @@ func (b *Buyer) Ask(at, limit int64) {
 	b.notePlan(limit)
 }
 
-// HasPlan reports whether a request is booked that has chosen a plan.
+// HasPlan reports whether a booked request has chosen a plan.
 func (b *Buyer) HasPlan() bool { return b.newest != 0 }
 
-// ForgetPlan tells that the customer's account is deleted.
+// ForgetPlan records that the customer's account was deleted.
 func (b *Buyer) ForgetPlan() { b.newest = 0 }
 
 // IsIdle reports whether a customer has no record, no use and no closed period.
@@ -21,7 +21,7 @@ func (s *Statement) IsIdle() bool {
 	return !s.HasRecord && s.Used == 0 && s.Running.Charged == 0 && len(s.Closed) == 0
 }
 
-// checkPlan checks that no request has chosen the limit which is older than one that is booked.
+// checkPlan checks that the plan was not chosen by a request older than the newest booked one.
 func (b *Buyer) checkPlan(s *Statement) {
 	if s.ByPlan && b.erasedAt == 0 && b.asked[s.Running.Limit] < b.newest {
 		b.fail("Plan", "the limit is %d, last asked for at %d, although a request of %d is booked",

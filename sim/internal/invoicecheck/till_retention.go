@@ -2,17 +2,17 @@ package invoicecheck
 
 import "slices"
 
-// keptPeriods is how many closed periods the export has of an account.
+// keptPeriods is the number of closed periods that the export retains per account.
 const keptPeriods = 3
 
-// retention is what a Buyer knows of the periods that leave the export. A refund of their charges may be unplaced.
+// retention tracks the periods that age out of the export. Refunds of their charges may stay unplaced.
 type retention struct {
-	// latest is the latest time in the charges so far, and exported what it was at each account's last statement.
+	// latest is the latest charge timestamp. exported holds its value at each account's last statement.
 	latest   int64
 	exported map[string]int64
 	// kept are the closed periods with charges that the export still has.
 	kept []keptPeriod
-	// goneUntil is the latest time in the charges of the others.
+	// goneUntil is the latest charge timestamp in the periods that aged out.
 	goneUntil int64
 	// refunds were booked at refundsAt, and have no excuse yet.
 	refunds   []Charge
@@ -42,7 +42,7 @@ func (r *retention) noteClosed(account string, p Period) {
 	}
 }
 
-// excuseOldRefunds lets the refunds of this step be unplaced whose charges may have left the export.
+// excuseOldRefunds lets this step's refunds stay unplaced if their charges may have aged out.
 func (b *Buyer) excuseOldRefunds(now int64, account string, s *Statement) {
 	if b.exported == nil {
 		b.exported = map[string]int64{}
@@ -80,8 +80,8 @@ func (b *Buyer) chargedFor(refund Charge) int64 {
 	return refund.Made
 }
 
-// mostPeriodsAfter returns how many periods can have begun after some start: those that the export has shown, and one
-// for each day, in which it may not have been read.
+// mostPeriodsAfter returns an upper bound on the periods begun after start: those seen in the export, plus one per day
+// in case it was not read.
 func (b *Buyer) mostPeriodsAfter(start, now int64) int64 {
 	const day = 24 * 3600 * 1_000_000
 	n := (now - start) / day

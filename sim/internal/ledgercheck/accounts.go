@@ -8,11 +8,11 @@ import (
 	"github.com/quorate/quorate/sim/internal/tolerance"
 )
 
-// IsNegative reports whether a pool lacks rate or burst.
+// IsNegative reports whether a pool's rate or burst is overdrawn.
 func IsNegative(pool quota.Capacity) bool { return pool.Burst < 0 || pool.Rate.Tokens < 0 }
 
-// landed returns what a region may be using of an account if nothing is in flight.
-func landed(acct *ledger.Account, region string) quota.Capacity {
+// confirmedHolding returns the capacity that a region may be using, ignoring any assignment in flight.
+func confirmedHolding(acct *ledger.Account, region string) quota.Capacity {
 	h, _ := acct.Holding(region)
 	switch {
 	case !h.Leased:
@@ -23,9 +23,9 @@ func landed(acct *ledger.Account, region string) quota.Capacity {
 	return h.Lease.Max(acct.Share(region))
 }
 
-// held returns what a region may be using of an account.
-func held(acct *ledger.Account, region string) quota.Capacity {
-	most := landed(acct, region)
+// maxHolding returns the capacity that a region may be using, including any assignment in flight.
+func maxHolding(acct *ledger.Account, region string) quota.Capacity {
+	most := confirmedHolding(acct, region)
 	h, _ := acct.Holding(region)
 	if h.Flight == nil {
 		return most
@@ -45,12 +45,12 @@ func held(acct *ledger.Account, region string) quota.Capacity {
 func (c *Checker) poolOf(acct *ledger.Account) quota.Capacity {
 	pool := acct.Limit().Capacity
 	for _, r := range c.ledger.Regions() {
-		pool = pool.Sub(held(acct, r.Name))
+		pool = pool.Sub(maxHolding(acct, r.Name))
 	}
 	return pool
 }
 
-// checkAccount checks I1, I3 and I5. No rule counts an orphan, so nothing is admitted by it.
+// checkAccount checks I1, I3 and I5. An orphaned account has no rule, so it admits nothing.
 func (c *Checker) checkAccount(acct *ledger.Account) {
 	if acct == nil || acct.Orphaned() {
 		return
@@ -73,7 +73,7 @@ func (c *Checker) checkAccount(acct *ledger.Account) {
 	}
 }
 
-// explains reports whether tolerances account for all that a negative pool lacks.
+// explains reports whether tolerances cover the whole deficit of a negative pool.
 func (c *Checker) explains(acct *ledger.Account, pool quota.Capacity) bool {
 	pool.Rate.Tokens += c.roundedUp(acct)
 	if !IsNegative(pool) {
@@ -83,7 +83,7 @@ func (c *Checker) explains(acct *ledger.Account, pool quota.Capacity) bool {
 		why    *tolerance.Tolerance
 		amount func(*ledger.Account) quota.Capacity
 	}{
-		{tolerance.Overdrawn, c.Lowered}, {tolerance.Woken, c.woken}, {tolerance.GrownShare, c.grown},
+		{tolerance.Overdrawn, c.Lowered}, {tolerance.Woken, c.wokenShares}, {tolerance.GrownShare, c.shareGrowth},
 	} {
 		if amount := cause.amount(acct); !amount.IsZero() {
 			c.Log.Apply(cause.why, acct.Key)
@@ -96,8 +96,8 @@ func (c *Checker) explains(acct *ledger.Account, pool quota.Capacity) bool {
 	return false
 }
 
-// roundedUp returns the rate that an account counts and nobody has: after a change of unit, it rounds what each region
-// holds up to a millionth of a token. A millionth a second is 60 millionths a minute after the next change.
+// roundedUp bounds an account's rounding error. A change of unit rounds each region's holding up to a micro-token, and
+// the next change can turn one micro-token per second into 60 per minute.
 func (c *Checker) roundedUp(acct *ledger.Account) (most quota.Tokens) {
 	per := acct.Limit().Rate.Per
 	for _, config := range c.configs {
@@ -109,9 +109,9 @@ func (c *Checker) roundedUp(acct *ledger.Account) (most quota.Tokens) {
 	return most
 }
 
-// woken returns the shares of a bucket whose regions have no session. Others may still have them, and have to give
-// them back before such a region gets a session.
-func (c *Checker) woken(acct *ledger.Account) (sum quota.Capacity) {
+// wokenShares sums the shares of the regions without a session. Other regions may still be borrowing them, and must
+// return them before the owner gets a session.
+func (c *Checker) wokenShares(acct *ledger.Account) (sum quota.Capacity) {
 	sum.Rate.Per = acct.Limit().Rate.Per
 	for _, r := range c.ledger.Regions() {
 		if r.Session == nil && acct.Sleeps() && !acct.InFixedWindow() {
@@ -121,8 +121,8 @@ func (c *Checker) woken(acct *ledger.Account) (sum quota.Capacity) {
 	return sum
 }
 
-// isUnpaced reports whether regions get larger shares of an account without waiting for room. That is so in a fixed
-// window, and in a sliding one of an hour or more. The new room brings no tokens, which the promise Tokens checks.
+// isUnpaced reports whether shares grow without waiting for free capacity, as in fixed windows and in sliding windows
+// of an hour or more. The added capacity comes without tokens, which the Tokens check verifies.
 func isUnpaced(acct *ledger.Account) bool {
 	return acct.InFixedWindow() || acct.Limit().Window >= 3600*quota.Second
 }
@@ -137,9 +137,9 @@ func (c *Checker) counts(version uint64, k quota.Key) bool {
 	return l != nil
 }
 
-// grown returns by how much edits have raised the shares of such an account. A share that has grown can stay as a
+// shareGrowth returns how much edits have raised the shares of an unpaced account. A grown share can persist as a
 // lease.
-func (c *Checker) grown(acct *ledger.Account) (sum quota.Capacity) {
+func (c *Checker) shareGrowth(acct *ledger.Account) (sum quota.Capacity) {
 	sum.Rate.Per = acct.Limit().Rate.Per
 	if !isUnpaced(acct) {
 		return sum
@@ -162,13 +162,13 @@ func (c *Checker) grown(acct *ledger.Account) (sum quota.Capacity) {
 	return sum
 }
 
-// checkGrowth checks that an assignment has not taken what a negative pool lacks, whatever explains that pool.
+// checkGrowth checks that an assignment does not draw on a negative pool, even if the deficit is tolerated.
 func (c *Checker) checkGrowth(acct *ledger.Account, region string) {
 	if acct == nil || acct.Orphaned() {
 		return
 	}
 	pool := c.poolOf(acct)
-	growth := held(acct, region).Sub(landed(acct, region))
+	growth := maxHolding(acct, region).Sub(confirmedHolding(acct, region))
 	if growth.Burst > 0 && pool.Burst < 0 || growth.Rate.Tokens > 0 && pool.Rate.Tokens < 0 {
 		c.Violate("I1", acct.Key, "%s gets %v more of %s, and leaves a pool of %v", region, growth, acct.Key, pool)
 	}

@@ -1,5 +1,5 @@
-// Package ledgercheck checks the invariants I1, I3, I5 and I6 of package ledger after each entry of the log. It
-// computes each pool anew from what the regions hold, and so shares no arithmetic with the ledger.
+// Package ledgercheck checks the invariants I1, I3, I5 and I6 of package ledger after each log entry. It recomputes
+// each pool from the regions' holdings, and so shares no arithmetic with the ledger.
 package ledgercheck
 
 import (
@@ -14,7 +14,7 @@ import (
 type Config struct {
 	// Lowered returns by how much edits have lowered the limit of an account.
 	Lowered func(*ledger.Account) quota.Capacity
-	// Violate takes a broken invariant. The key is empty if it concerns none.
+	// Violate reports a violated invariant. The key is empty if none is involved.
 	Violate func(invariant string, k quota.Key, format string, args ...any)
 	// Log may be nil.
 	Log *tolerance.Log
@@ -27,8 +27,7 @@ type Checker struct {
 	configs []*ledger.Config // all so far
 	clock   quota.Micros     // the ledger's, after the last entry
 	term    uint64           // the newest so far
-	// joined has the regions that have got their first rules for a key, and so all of their share, while its account
-	// was open.
+	// joined holds the regions that got their first rules for a key, and thus a full share, while its account was open.
 	joined map[holder]bool
 }
 
@@ -37,12 +36,12 @@ type holder struct {
 	region string
 }
 
-// New returns the checker of a ledger that has applied nothing.
+// New returns a checker for an empty ledger.
 func New(l *ledger.Ledger, c Config) *Checker {
 	return &Checker{Config: c, ledger: l, joined: map[holder]bool{}}
 }
 
-// Applied checks the ledger after an entry that it has not refused as a whole.
+// Applied checks the ledger after an entry that was not rejected outright.
 func (c *Checker) Applied(b ledger.Batch, res ledger.Result) {
 	if n := len(c.configs); n == 0 || c.configs[n-1].Version != c.ledger.Current().Version {
 		c.configs = append(c.configs, c.ledger.Current())
@@ -60,14 +59,14 @@ func (c *Checker) Applied(b ledger.Batch, res ledger.Result) {
 			c.checkAccount(c.ledger.Account(op.Key))
 		}
 	}
-	if concernsAll && c.ledger.Len() <= fewAccounts {
+	if concernsAll && c.ledger.Len() <= maxFullScan {
 		for acct := range c.ledger.Accounts {
 			c.checkAccount(acct)
 		}
 	}
 }
 
-// checkClock checks that the clock does not go back, and stands still while leaders change.
+// checkClock checks that the clock is monotonic, and does not advance across a leader change.
 func (c *Checker) checkClock(term uint64) {
 	clock := c.ledger.Clock()
 	if clock < c.clock || term != c.term && clock != c.clock {
@@ -78,8 +77,8 @@ func (c *Checker) checkClock(term uint64) {
 	c.term = max(term, c.term)
 }
 
-// fewAccounts is up to how many accounts all are checked after an entry that concerns all. Random worlds have fewer.
-const fewAccounts = 64
+// maxFullScan is the most accounts that are all checked after a cluster-wide change. Random runs have fewer.
+const maxFullScan = 64
 
 // changesShares reports whether an operation can change the limit or the standing shares that an account counts.
 func changesShares(op ledger.Op) bool {

@@ -8,8 +8,8 @@ import (
 	"github.com/quorate/quorate/sim/workload"
 )
 
-// Requests draws the requests of a load, one after the other. They depend only on the seed and on
-// the number of the load, so that other systems can get the same requests.
+// Requests generates the requests of a load. The sequence depends only on the seed and the load's index, so it can be
+// replayed against other systems.
 type Requests struct {
 	load     Load
 	arrivals *workload.Arrivals
@@ -34,7 +34,8 @@ func NewRequests(l Load, seed, stream uint64) *Requests {
 // its cost in whole tokens. ok is false if there are no more requests.
 func (r *Requests) Next() (at quota.Micros, key int, cost uint32, ok bool) {
 	t, ok := r.arrivals.Next()
-	key, cost = r.load.Key, max(r.load.Cost, 1)
+	key = r.load.Key
+	cost = max(r.load.Cost, 1)
 	if r.popular != nil {
 		key += int(r.popular.Uint64())
 	}
@@ -44,7 +45,7 @@ func (r *Requests) Next() (at quota.Micros, key int, cost uint32, ok bool) {
 	return quota.MicrosOf(t), key, cost, ok
 }
 
-// Demand returns the tokens a second that a load asks for at a time, on average.
+// Demand returns the load's mean demand at a time, in tokens per second.
 func (l *Load) Demand(at time.Duration) float64 {
 	return l.Curve.At(at) * float64(max(l.InARow, 1)) * float64(max(l.Cost, 1)+max(l.MostCost, l.Cost, 1)) / 2
 }

@@ -8,49 +8,48 @@ import (
 	"github.com/quorate/quorate/sim/internal/tolerance"
 )
 
-// counter is the audit of one key.
+// counter is the checker's state for one key.
 type counter struct {
 	*Checker
 	key quota.Key
-	// limit is the last one that counted the key. It has had its numbers since a configuration.
+	// limit is the key's most recent limit. since is the configuration that last changed its capacity.
 	limit *rules.Limit
 	since uint64
-	// debt is the most that any of its limits has let a region owe.
+	// debt is the largest debt that any of its limits allowed.
 	debt quota.Tokens
 
-	// all has the highest limit, and all that is not excused.
+	// all measures every unexcused admission against the highest limit.
 	all *gauge
-	// spent is all that the regions have been charged, less their refunds.
+	// spent is the total charged in all regions, minus refunds.
 	spent quota.Tokens
-	// restored says that a restore has refilled the gauges, so they do not know of earlier use.
+	// restored is set once a restore has refilled the gauges, discarding earlier usage.
 	restored bool
-	// lowered has the present limit, and what the regions have admitted that have heard of it. It is nil while that
-	// limit is the highest.
+	// lowered measures the regions that know the current limit against it. It is nil while that is the highest limit.
 	lowered *gauge
 	parts   []part
-	// shared is the central bucket of a limit that each region has whole, and else nil.
+	// shared is the reference bucket if each region has the whole limit, and nil otherwise.
 	shared *gauge
-	// memories are the buckets of agents without their store, by the names of their processes.
+	// memories holds the in-memory fallback buckets, keyed by agent process.
 	memories map[string]*memory
 
-	// extra is what Allow has added, for extraFor.
+	// extra is the overshoot permitted by Allow, under the tolerance extraFor.
 	extra      quota.Tokens
 	extraFor   *tolerance.Tolerance
 	extraUntil quota.Micros
 	overshoot  quota.Tokens
 }
 
-// part is one region's part in a counter.
+// part is the per-region state of a counter.
 type part struct {
-	// own has the highest limit, and all that the region has admitted.
+	// own measures the region's admissions against the highest limit.
 	own *gauge
-	// held has the region's share or lease, and what it has admitted since it is excused. It is nil without an excuse.
+	// held measures an excused region against its share or lease. It is nil without an excuse.
 	held *gauge
-	// unreserved has a share that the ledger may not reserve, and what it has covered. It is nil until that is used.
+	// unreserved measures the use of a share that the ledger may not reserve. It is created on first use.
 	unreserved *gauge
 	// lowered is as in counter, for a region that has the whole limit.
 	lowered *gauge
-	// excuse and heard are what the world has said last.
+	// excuse and heard cache the World's last answers.
 	excuse *tolerance.Tolerance
 	heard  bool
 	// unseen is the largest bucket that the region has had while some gauge did not count it.
@@ -61,7 +60,7 @@ type part struct {
 	countedDebt quota.Tokens
 }
 
-func (c *counter) follow(e edit) {
+func (c *counter) applyEdit(e edit) {
 	_, l := e.rules.LimitOf(c.key)
 	if l == nil {
 		return
@@ -106,9 +105,9 @@ func (c *counter) follow(e edit) {
 
 func (c *counter) newGauge() *gauge { return newGauge(c.limit.Capacity, c.limit.Window, c.DriftPPM) }
 
-// lookAt asks the world about a region. One that is no longer excused, or has heard of a lower limit, brings the tokens
-// in its bucket, which the gauges do not know of.
-func (c *counter) lookAt(region int) {
+// refreshRegion updates a region's state from the World. When its excuse ends or it learns of a lower limit, the gauges
+// are credited with its bucket, which they were not tracking.
+func (c *counter) refreshRegion(region int) {
 	p := &c.parts[region]
 	was := *p
 	p.excuse = c.World.Excuse(region, c.key, c.limit)
@@ -122,7 +121,7 @@ func (c *counter) lookAt(region int) {
 	c.followHeld(region)
 	c.followDebt(region)
 	c.followExcusedDebt(region, was.excuse != nil)
-	if was.isSeen() && p.isSeen() {
+	if was.isFullyCounted() && p.isFullyCounted() {
 		p.unseen = 0
 		return
 	}
@@ -142,7 +141,7 @@ func (c *counter) lookAt(region int) {
 	}
 }
 
-// followHeld gives an excused region a gauge of the most that it has held during its excuse.
+// followHeld sizes an excused region's gauge to its peak holding during the excuse.
 func (c *counter) followHeld(region int) {
 	p := &c.parts[region]
 	if p.excuse == nil || c.limit.Whole {
@@ -158,8 +157,8 @@ func (c *counter) followHeld(region int) {
 	}
 }
 
-// followDebt is for a region that goes into debt under a lower limit, and then gets a lease while the higher one is
-// still in force. The tokens of that one repay the debt.
+// followDebt handles a region that goes into debt under a lower limit, and then repays it with a lease from the higher
+// limit that is still in effect.
 func (c *counter) followDebt(region int) {
 	p := &c.parts[region]
 	switch {
@@ -174,8 +173,8 @@ func (c *counter) followDebt(region int) {
 	}
 }
 
-// followExcusedDebt is for a region that goes into debt, and is then excused. Its bucket is on top of the Bound, and so
-// is the refill that repays the debt.
+// followExcusedDebt handles a region that is excused while in debt. Its bucket is exempt from the Bound, and so is the
+// refill that repays the debt.
 func (c *counter) followExcusedDebt(region int, wasExcused bool) {
 	p := &c.parts[region]
 	switch {
@@ -189,13 +188,13 @@ func (c *counter) followExcusedDebt(region int, wasExcused bool) {
 	}
 }
 
-// isSeen reports whether all gauges count what the region admits.
-func (p part) isSeen() bool { return p.excuse == nil && p.heard }
+// isFullyCounted reports whether all gauges count what the region admits.
+func (p part) isFullyCounted() bool { return p.excuse == nil && p.heard }
 
-// look asks the world about each region, and notes the tolerances that hold.
-func (c *counter) look() {
+// refresh updates the state of every region, and logs the active tolerances.
+func (c *counter) refresh() {
 	for region := range c.parts {
-		c.lookAt(region)
+		c.refreshRegion(region)
 	}
 	if c.DriftPPM > 0 && !c.limit.InFixedWindows() {
 		c.Log.Apply(tolerance.Drift, c.key)
@@ -209,8 +208,8 @@ func (c *counter) look() {
 	}
 }
 
-// extraBeyondBurst returns what is left of extra when a central limiter is full. A refund has filled room for which the
-// overflow stands too, so it can be spent again for as long as that lasts.
+// extraBeyondBurst returns the part of extra that remains once the reference limiter is full. A refund fills capacity
+// that the overflow also covers, so it can be spent twice while the overflow lasts.
 func (c *counter) extraBeyondBurst() quota.Tokens {
 	if c.extraFor != tolerance.Refund {
 		return 0
@@ -226,7 +225,7 @@ func (c *counter) fill() {
 }
 
 func (c *counter) admit(region int, cost quota.Tokens) {
-	c.look()
+	c.refresh()
 	c.spent += cost
 	if c.limit.Whole {
 		c.admitWhole(region, cost)
@@ -258,7 +257,7 @@ func (c *counter) exceeded(over quota.Tokens, bound, by string, cost quota.Token
 	c.World.Violate("Bound", c.key, "%v tokens more of %s than %s, after %s has admitted %v", over, c.key, bound, by, cost)
 }
 
-// charge charges a gauge, and returns by how much it is exceeded beyond what the regions owe.
+// charge adds a cost to a gauge, and returns the overshoot beyond the regions' debt.
 func (c *counter) charge(g *gauge, cost quota.Tokens) (over quota.Tokens) {
 	now := c.World.Now()
 	g.central.Admit(now, cost)
@@ -286,7 +285,7 @@ func (c *counter) giveBack(region int, tokens quota.Tokens) {
 	}
 }
 
-// keepRefund gives a refund in a fixed window to the gauges that have begun after some of the window was spent.
+// keepRefund credits a fixed window's refund to the gauges that started after part of the window was spent.
 func (c *counter) keepRefund(p *part, tokens quota.Tokens) {
 	now := c.World.Now()
 	if p.held != nil {

@@ -5,46 +5,46 @@ import (
 	"github.com/quorate/quorate/sim/internal/tolerance"
 )
 
-// With on_store_failure: local_full, each process of an agent has one bucket for a key, which begins full and is on
-// top of the Bound. It is the same bucket in all outages of the store.
+// With on_store_failure: local_full, each agent process has one fallback bucket per key. It starts full, is exempt from
+// the Bound, and persists across store outages.
 
-// memory is such a bucket, and when it was last used.
+// memory is a fallback bucket and the time of its last use.
 type memory struct {
 	*gauge
 	used quota.Micros
 }
 
-// FromMemory is a request that an agent has admitted by that bucket.
+// FromMemory is a request admitted by a fallback bucket.
 type FromMemory struct {
 	Agent string
 	Key   quota.Key
 	Cost  quota.Tokens
-	// Came is when the request came. The agent counts it from then, also if it has waited for the store.
+	// Came is the arrival time. The agent charges the request as of then, even if it waited for the store.
 	Came quota.Micros
 	// Part is the result of PartOf.
 	Part quota.Capacity
 }
 
-// AdmitFromMemory tells such a request.
+// AdmitFromMemory records and checks an admission by a fallback bucket.
 func (c *Checker) AdmitFromMemory(m FromMemory) {
-	one := c.of(m.Key)
-	if one == nil {
+	ctr := c.counterOf(m.Key)
+	if ctr == nil {
 		c.World.Violate("Bound", m.Key, "%s admits %v of %s, which no rules have counted", m.Agent, m.Cost, m.Key)
 		return
 	}
 	c.Log.Apply(tolerance.FullPart, m.Key)
-	g := one.memories[m.Agent]
+	g := ctr.memories[m.Agent]
 	if g == nil {
-		g = &memory{gauge: newGauge(m.Part, one.limit.Window, c.DriftPPM)}
-		one.memories[m.Agent] = g
+		g = &memory{gauge: newGauge(m.Part, ctr.limit.Window, c.DriftPPM)}
+		ctr.memories[m.Agent] = g
 	}
 	if highest := Higher(g.limit, m.Part); highest != g.limit {
 		g.raise(g.used, highest) // the bucket refills by its present part since its last use
 	}
 	g.used = max(g.used, m.Came)
 	g.central.Admit(m.Came, m.Cost)
-	if over := -g.headroom(c.World.Now()) - one.debt; over > 0 {
-		one.exceeded(over, "an agent's part of "+m.Part.String(), m.Agent, m.Cost)
+	if over := -g.headroom(c.World.Now()) - ctr.debt; over > 0 {
+		ctr.exceeded(over, "an agent's part of "+m.Part.String(), m.Agent, m.Cost)
 	}
 }
 
@@ -60,38 +60,38 @@ func PartOf(limit, share quota.Capacity, agents int) quota.Capacity {
 	return limit
 }
 
-// GiveBackToMemory tells that a refund has reached such a bucket. came is as in FromMemory.
+// GiveBackToMemory records a refund to a fallback bucket. came is its arrival time.
 func (c *Checker) GiveBackToMemory(agent string, k quota.Key, tokens quota.Tokens, came quota.Micros) {
-	if one := c.of(k); one != nil && one.memories[agent] != nil {
-		one.memories[agent].central.GiveBack(came, tokens)
+	if ctr := c.counterOf(k); ctr != nil && ctr.memories[agent] != nil {
+		ctr.memories[agent].central.GiveBack(came, tokens)
 	}
 }
 
-// Charged tells that a store's bucket has lost tokens for what was admitted from memory. They are gone for all,
-// unless the region is excused: then its bucket is on top of the Bound, as in Admit.
+// Charged records that a store's bucket was debited for in-memory admissions. The tokens count against the Bound unless
+// the region is excused, as in Admit.
 func (c *Checker) Charged(region int, k quota.Key, tokens quota.Tokens) {
-	one := c.of(k)
-	if one == nil || tokens <= 0 || one.limit.Whole {
+	ctr := c.counterOf(k)
+	if ctr == nil || tokens <= 0 || ctr.limit.Whole {
 		return
 	}
-	one.spent += tokens
-	one.lookAt(region)
-	if one.parts[region].excuse == nil {
-		one.all.central.Admit(c.World.Now(), tokens)
+	ctr.spent += tokens
+	ctr.refreshRegion(region)
+	if ctr.parts[region].excuse == nil {
+		ctr.all.central.Admit(c.World.Now(), tokens)
 	}
 }
 
 // TakeUnreserved counts a cost against a region's share that the ledger may not reserve. It returns the part of the
 // cost that this share covers.
 func (c *Checker) TakeUnreserved(region int, k quota.Key, cost quota.Tokens, share quota.Capacity) quota.Tokens {
-	one := c.of(k)
-	if one == nil {
+	ctr := c.counterOf(k)
+	if ctr == nil {
 		return 0
 	}
 	now := c.World.Now()
-	p := &one.parts[region]
+	p := &ctr.parts[region]
 	if p.unreserved == nil {
-		p.unreserved = newGauge(share, one.limit.Window, c.DriftPPM)
+		p.unreserved = newGauge(share, ctr.limit.Window, c.DriftPPM)
 	}
 	g := p.unreserved
 	if highest := Higher(g.limit, share); highest != g.limit {

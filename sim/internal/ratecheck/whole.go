@@ -6,11 +6,11 @@ import (
 	"github.com/quorate/quorate/sim/internal/tolerance"
 )
 
-// With local_first and per_region, each region has the whole limit. It is held to that by itself, and to a lower one
-// from when it has heard of it. With local_first, all regions together may be ahead of one central bucket by a burst
-// and tolerance.ReportsLate of refill for each region. That bucket begins anew when the limit changes.
+// With local_first and per_region, each region has the whole limit and is checked separately. A lower limit applies
+// once the region learns of it. With local_first, the total may exceed a central bucket by one burst plus
+// tolerance.ReportsLate of refill per region. That bucket resets when the limit changes.
 
-// beginWhole takes new numbers of such a limit.
+// beginWhole resets the gauges after such a limit changes.
 func (c *counter) beginWhole() {
 	for i := range c.parts {
 		c.parts[i].lowered = nil
@@ -23,8 +23,8 @@ func (c *counter) beginWhole() {
 	c.shared = newGauge(ahead, 0, c.DriftPPM)
 }
 
-// raiseWhole is for an edit that raises such a limit. Its buckets remember no earlier numbers: they refill at the new
-// rate since their last use, and one that was full is full at the new burst.
+// raiseWhole handles a raise of such a limit. Buckets do not remember the old limit: they refill at the new rate since
+// their last use, and a full bucket stays full at the new burst.
 func (c *counter) raiseWhole() {
 	c.Log.Apply(tolerance.Raised, c.key)
 	for _, p := range c.parts {
@@ -33,13 +33,13 @@ func (c *counter) raiseWhole() {
 	clear(c.memories)
 }
 
-// Ahead returns how much so many regions may admit of a local_first rate beyond its refill.
+// Ahead returns how much the regions may admit of a local_first limit beyond its refill.
 func Ahead(limit quota.Capacity, regions int) quota.Tokens {
 	return (limit.Burst + limit.Rate.In(tolerance.ReportsLate).Tokens) * quota.Tokens(regions)
 }
 
-// rejoinWhole is for a region whose reports count again, or that has heard of a lower limit. The leader has forgotten
-// an unknown part of the use, so the central bucket begins anew.
+// rejoinWhole handles a region whose reports count again, or that learned of a lower limit. The leader has lost an
+// unknown amount of usage, so the reference bucket resets.
 func (c *counter) rejoinWhole(p *part, returns, hears bool) {
 	if returns {
 		c.shared.fill()
@@ -82,14 +82,14 @@ func (c *counter) admitWhole(region int, cost quota.Tokens) {
 	}
 }
 
-// StoreLost tells that a region's store has lost data. Where it has the whole limit, it begins full.
+// StoreLost records that a region's store lost data. Buckets that have the whole limit restart full.
 func (c *Checker) StoreLost(region int) {
-	for _, one := range c.recent {
-		if !one.limit.Whole {
+	for _, ctr := range c.recent {
+		if !ctr.limit.Whole {
 			continue
 		}
-		c.Log.Apply(tolerance.LostCount, one.key)
-		p := &one.parts[region]
+		c.Log.Apply(tolerance.LostCount, ctr.key)
+		p := &ctr.parts[region]
 		p.own.fill()
 		if p.lowered != nil {
 			p.lowered.fill()

@@ -8,11 +8,11 @@ import (
 	"github.com/quorate/quorate/sim/internal/draw"
 )
 
-// activities has what each feature does during a run, by its name.
+// activities maps a feature's name to the functions that start its activities.
 var activities = map[string][]func(w *World){}
 
-// activity says what happens in the worlds with a feature. begin is called when the load begins, and the cluster has
-// had time to start. The result lets a file declare it: var _ = activity(…).
+// activity registers begin for the runs that have feature f. It is called when the load starts, after the cluster has
+// had time to boot. The dummy result allows registration at package level: var _ = activity(…).
 func activity(f *draw.Feature, begin func(w *World)) bool {
 	activities[f.Name] = append(activities[f.Name], begin)
 	return true
@@ -30,8 +30,8 @@ func (w *World) activitiesBegin() quota.Micros { return max(w.plan.Start, 4*quot
 
 func (w *World) has(f *draw.Feature) bool { return slices.Contains(w.plan.Features, f.Name) }
 
-// often calls do at random times until the healing. mean is their distance in a world of a minute. A long world has as
-// many calls, further apart.
+// often calls do at random times until healing. mean is the mean interval in a one-minute run. A long run makes the
+// same number of calls, further apart.
 func (w *World) often(mean quota.Micros, do func()) {
 	if w.has(draw.Long) {
 		mean *= max(1, w.faultsEnd()/draw.FaultsFor)
@@ -39,10 +39,10 @@ func (w *World) often(mean quota.Micros, do func()) {
 	w.every(mean, func() bool { return !w.healed }, do)
 }
 
-// atEnd calls check when the run is over. It reports with violate.
+// atEnd registers a check for the end of the run. The check reports failures with violate.
 func (w *World) atEnd(check func()) { w.lastChecks = append(w.lastChecks, check) }
 
-// faultsEnd returns when the world heals, or ends without that.
+// faultsEnd returns the time of healing, or the end of a run that never heals.
 func (w *World) faultsEnd() quota.Micros { return cmp.Or(w.plan.Heal, w.plan.Duration) }
 
 func (w *World) anyRegion() *region { return draw.OneOf(w.rand, w.regions...) }

@@ -28,7 +28,8 @@ func TestTheAuditorKnowsWhatMayBeOwed(t *testing.T) {
 		{"a refund leaves what it finds", -5, false, -30, 0, false},
 	} {
 		w := begun(t, quiet(1, "burst: 40, max_debt: 20"))
-		r, audit := w.regions[0], w.audit
+		r := w.regions[0]
+		audit := w.audit
 		ask := bucket.Ask{Key: w.keys[0].key, Cost: quota.Tokens(tt.cost) * quota.Token, Settle: tt.settle}
 		ask.Debt = 20 * quota.Token
 		audit.checkDebt(r, ask, bucket.Verdict{
@@ -50,7 +51,7 @@ func refund(w *World, hits uint64) {
 	w.amend(w.regions[0], 0, enforce.Request{Domain: "shop", Descriptors: []enforce.Descriptor{back}})
 }
 
-// What is given back may be admitted again, as far as a bucket has taken it.
+// Refunded tokens may be admitted again, up to the amount that the bucket accepted.
 func TestTheAuditorCountsWhatABucketHasTakenBack(t *testing.T) {
 	w := begun(t, quiet(1, "burst: 40, standing_share: 1"))
 	w.request(w.regions[0], 0, 5, "")
@@ -61,7 +62,7 @@ func TestTheAuditorCountsWhatABucketHasTakenBack(t *testing.T) {
 	}
 }
 
-// Without the store an agent takes back what it has admitted since.
+// During a store outage, an agent refunds only what it admitted from memory.
 func TestTheAuditorCountsWhatAnAgentForgetsThatItOwes(t *testing.T) {
 	w := begun(t, quiet(40, "on_store_failure: local"))
 	r := w.regions[0]
@@ -78,11 +79,11 @@ func TestTheAuditorCountsWhatAnAgentForgetsThatItOwes(t *testing.T) {
 	}
 }
 
-// A store that is reset has forgotten what its region owed. That much may be admitted
-// again, and no more.
+// A store reset erases the region's debt. Exactly that much may be admitted again.
 func TestADebtIsForgottenWithItsStore(t *testing.T) {
 	w := begun(t, quiet(1, "burst: 40, max_debt: 20, standing_share: 1"))
-	r, k := w.regions[0], w.keys[0].key
+	r := w.regions[0]
+	k := w.keys[0].key
 	w.request(r, 0, 35, "")
 	owed := w.owed(k)
 	r.reset(true)
@@ -91,7 +92,7 @@ func TestADebtIsForgottenWithItsStore(t *testing.T) {
 	}
 }
 
-// An agent that admits without its store's consent is found, also for a key that the plan does not name.
+// An admission that bypasses the store is detected, even for a key that is not in the plan.
 func TestTheAuditorSeesWhatNoStoreHasTaken(t *testing.T) {
 	for hits, want := range map[uint32]string{40: "", 41: "Bound"} {
 		w := begun(t, quiet(1, "burst: 40"))

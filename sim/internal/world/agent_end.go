@@ -9,7 +9,7 @@ import (
 	"github.com/quorate/quorate/sim/internal/tolerance"
 )
 
-// kill ends the process without warning, and starts another one.
+// kill crashes the process, and starts a new one.
 func (a *agent) kill() {
 	w := a.region.w
 	w.count("agents killed")
@@ -23,11 +23,11 @@ var _ = activity(draw.PlannedStops, func(w *World) {
 	w.often(8*quota.Second, func() { w.anyRegion().anyAgent(w.rand).stop() })
 })
 
-// drainFor is how long an agent that stops has for its requests, and then again for its last rounds and reports.
-const drainFor = 5 * quota.Second
+// drainTimeout bounds each phase of a graceful shutdown: draining requests, then the final rounds and reports.
+const drainTimeout = 5 * quota.Second
 
-// stop ends the process as SIGTERM does, and starts another one. It takes the steps of regional.Agent.Run: the agent
-// answers the requests that it has, ends its settler, leaves its region, and then leaves the coordinators.
+// stop shuts the process down gracefully, as on SIGTERM, and starts a new one. Like regional.Agent.Run, it drains its
+// requests, closes its settler, leaves its region, and then disconnects from the coordinators.
 func (a *agent) stop() {
 	w := a.region.w
 	if a.stopping || w.loop.Now() < a.began {
@@ -38,7 +38,7 @@ func (a *agent) stop() {
 	w.note("agent %s stops", a.name)
 	a.stopping = true
 	isDrained := func() bool { return a.serving == 0 }
-	a.when(isDrained, w.loop.Now()+drainFor, func() {
+	a.when(isDrained, w.loop.Now()+drainTimeout, func() {
 		if a.rounds == nil {
 			a.leave()
 			return
@@ -47,13 +47,13 @@ func (a *agent) stop() {
 	})
 }
 
-// leave has the last rounds, the last report, and more rounds if some charge is not booked yet, as package uplink does.
+// leave runs the final rounds and report, and more rounds if charges remain unbooked, as package uplink does.
 func (a *agent) leave() {
 	a.hasLeft = true
 	a.local.Leave(context.Background())
-	deadline := a.region.w.loop.Now() + drainFor
-	a.rounds.leave(deadline-drainFor/2, func(booked bool) {
-		a.reportLast(lastReports, deadline, func() {
+	deadline := a.region.w.loop.Now() + drainTimeout
+	a.rounds.leave(deadline-drainTimeout/2, func(booked bool) {
+		a.reportLast(finalReportAttempts, deadline, func() {
 			if booked {
 				a.exit()
 				return
@@ -63,7 +63,7 @@ func (a *agent) leave() {
 	})
 }
 
-// saveAndExit gives the store what the last rounds have left in memory.
+// saveAndExit flushes the remaining in-memory usage to the store, and exits.
 func (a *agent) saveAndExit(booked bool) {
 	if booked {
 		a.exit()
@@ -77,8 +77,8 @@ func (a *agent) saveAndExit(booked bool) {
 	})
 }
 
-// lastReports is how often an agent tries to tell the leader that it stops.
-const lastReports = 3
+// finalReportAttempts is how often an agent tries to announce its shutdown to the leader.
+const finalReportAttempts = 3
 
 func (a *agent) reportLast(tries int, deadline quota.Micros, then func()) {
 	a.when(a.loop.Resting, deadline, func() {
@@ -104,7 +104,7 @@ func (a *agent) when(holds func() bool, deadline quota.Micros, do func()) {
 	a.after(10*millisecond, func() { a.when(holds, deadline, do) })
 }
 
-// after calls do after a time, unless the process has ended.
+// after calls do after d, unless the process has exited.
 func (a *agent) after(d quota.Micros, do func()) {
 	life := a.lives
 	a.region.w.loop.After(d, func() {
@@ -114,7 +114,7 @@ func (a *agent) after(d quota.Micros, do func()) {
 	})
 }
 
-// exit ends an agent that has stopped. Unless it says that it takes charges with it, none may be lost.
+// exit completes a graceful shutdown. No charge may be lost unless the agent reports unbooked usage.
 func (a *agent) exit() {
 	w := a.region.w
 	booked := a.serving == 0
@@ -128,7 +128,7 @@ func (a *agent) exit() {
 		a.region.lines.orphanWrites(a.rounds)
 	}
 	if !booked {
-		w.tolerances.Apply(tolerance.UnfinishedStop, w.keys[0].key) // also if it has served no company
+		w.tolerances.Apply(tolerance.UnfinishedStop, w.keys[0].key) // even without a company
 		a.loseMemory(stopped)
 	} else if a.rounds != nil {
 		w.count("agents that left with all booked")
@@ -137,17 +137,17 @@ func (a *agent) exit() {
 	a.restart()
 }
 
-// ending has the tolerances for what an agent takes with it: charges that it had yet to undo, charges in its memory,
-// and calls in progress.
-type ending struct{ strays, memory, calls *tolerance.Tolerance }
+// exitTolerances holds the tolerances for what is lost with an agent: pending reversals, in-memory charges and
+// in-flight calls.
+type exitTolerances struct{ strays, memory, calls *tolerance.Tolerance }
 
 var (
-	killed  = ending{tolerance.DeadAgent, tolerance.LostMemory, tolerance.LostCall}
-	stopped = ending{tolerance.UnfinishedStop, tolerance.UnfinishedStop, tolerance.UnfinishedStop}
+	killed  = exitTolerances{tolerance.DeadAgent, tolerance.LostMemory, tolerance.LostCall}
+	stopped = exitTolerances{tolerance.UnfinishedStop, tolerance.UnfinishedStop, tolerance.UnfinishedStop}
 )
 
-// loseMemory tells the checkers that what the agent has counted without the store is gone.
-func (a *agent) loseMemory(e ending) {
+// loseMemory notifies the checkers that the agent's in-memory usage is lost.
+func (a *agent) loseMemory(e exitTolerances) {
 	if l := a.region.lines; l != nil {
 		l.seen.Killed(a.name)
 		a.rounds.orphanStrays(e)
@@ -157,9 +157,9 @@ func (a *agent) loseMemory(e ending) {
 
 func (a *agent) restart() {
 	r := a.region
-	// Nobody else may remember these rules, and nothing is promised if they are lost.
+	// This may be the last copy of the rules, and no guarantee holds if it is lost.
 	if s := r.store.State(r.time()); lease.HasLostRules(s, a.record.Version) {
-		_ = r.store.Adopt(r.time(), s.Incarnation, a.record.Version, a.record.Blob) // it has older ones, so it cannot refuse
+		_ = r.store.Adopt(r.time(), s.Incarnation, a.record.Version, a.record.Blob) // cannot fail: its rules are older
 	}
 	a.start(r.w.between(quota.Second/10, 3*quota.Second))
 }

@@ -12,11 +12,11 @@ import (
 	"github.com/quorate/quorate/sim/internal/tolerance"
 )
 
-// port is the store as one agent reaches it. It stands for package redisbucket: a call is executed
-// at most once, and after an error its outcome is unknown.
+// port is one agent's connection to the store. It models package redisbucket: a call executes at most once, and its
+// outcome is unknown after an error.
 type port struct{ a *agent }
 
-// reach reports whether a call gets to the store.
+// reach returns an error if the store is unreachable.
 func (p port) reach() error {
 	if p.a.region.down {
 		p.a.region.w.count("store calls failed")
@@ -25,7 +25,7 @@ func (p port) reach() error {
 	return nil
 }
 
-// reply reports whether the answer of a call gets back.
+// reply returns an error if the call's reply is lost.
 func (p port) reply() error {
 	w := p.a.region.w
 	if w.faults.LostReplies > 0 && w.rand.Float64() < w.faults.LostReplies {
@@ -106,7 +106,7 @@ func (p port) Drop(_ context.Context, session quota.SessionID) error {
 	return nil
 }
 
-// Apply implements agentloop.Store. Decisions forget their copies of the buckets, as with regional's syncedStore.
+// Apply implements agentloop.Store. It invalidates the cached buckets, as regional's syncedStore does.
 func (p port) Apply(_ context.Context, incarnation string, asks []bucket.ApplyAsk) (done []quota.Applied, err error) {
 	for i := range asks {
 		p.a.enforcer.Forget(asks[i].Assignment.Key)
@@ -127,7 +127,8 @@ func (p port) Apply(_ context.Context, incarnation string, asks []bucket.ApplyAs
 
 // apply applies one assignment, and tells the auditor.
 func (r *region) apply(incarnation string, ask bucket.ApplyAsk) (quota.Applied, error) {
-	w, a := r.w, ask.Assignment
+	w := r.w
+	a := ask.Assignment
 	before, _ := r.store.Read(a.Key)
 	applied, err := r.store.Apply(r.time(), incarnation, ask)
 	switch {

@@ -18,8 +18,8 @@ func (w *World) closing(b ledger.Batch) map[quota.Key]budget.Usage {
 	return all
 }
 
-// wasDeleted reports whether the entry has deleted such an account. An explorer closes accounts in postings with
-// bookings, which can open them again. Then only the loss of the plan shows.
+// wasDeleted reports whether the entry deleted an account that closing returned. The explorer's postings can close and
+// reopen an account at once, which is visible only as a lost plan.
 func (w *World) wasDeleted(before budget.Usage) bool {
 	books := w.truth.Books()
 	if !hasAccount(books, before.Key) {

@@ -13,7 +13,7 @@ import (
 func (p linesPort) ClaimSweep(ctx context.Context, every quota.Micros) (budget.SweepClaim, error) {
 	l := p.a.region.lines
 	var claim budget.SweepClaim
-	if _, err := p.call(ctx, patient, func() { claim = l.sweeps.Claim(l.time(), every) }); err != nil {
+	if _, err := p.call(ctx, longStoreTimeout, func() { claim = l.sweeps.Claim(l.time(), every) }); err != nil {
 		return budget.SweepClaim{}, err
 	}
 	if !claim.Granted {
@@ -24,6 +24,6 @@ func (p linesPort) ClaimSweep(ctx context.Context, every quota.Micros) (budget.S
 
 func (p linesPort) FinishSweep(ctx context.Context, number uint64, booked budget.Set) error {
 	l := p.a.region.lines
-	_, err := p.call(ctx, patient, func() { l.sweeps.Finish(number, booked) })
+	_, err := p.call(ctx, longStoreTimeout, func() { l.sweeps.Finish(number, booked) })
 	return err
 }

@@ -16,11 +16,11 @@ import (
 type ticketedWrite struct {
 	by      *rounds
 	entries []budget.Entry
-	// isAtRisk says that the store may not have it, and isOrphan that its agent has ended before the copy was parked.
+	// isAtRisk is set if the store may lack the write, and isOrphan if its agent exited before parking the copy.
 	isAtRisk, isOrphan bool
-	// isUnacked says that it is a flush or a final cost without an answer.
+	// isUnacked is set for a flush or a final cost that got no reply.
 	isUnacked bool
-	// isReversed says that its agent has abandoned the call. It is then the reversal that must not get lost.
+	// isReversed is set if the agent abandoned the call. It is then the reversal that must not be lost.
 	isReversed, isReversalBooked  bool
 	isParked, isBooked, isExcused bool
 }
@@ -33,7 +33,7 @@ func (t *ticketedWrite) isOpen() bool {
 	return !t.isBooked && !t.isExcused
 }
 
-// noteWrite is told each write with a ticket that the store makes, or may have made.
+// noteWrite records a ticketed write that the store executed, or may have.
 func (l *lines) noteWrite(by *rounds, ticket budget.Ticket, entries ...budget.Entry) *ticketedWrite {
 	t := l.writes[ticket]
 	if t == nil {
@@ -49,13 +49,13 @@ func (l *lines) noteWrite(by *rounds, ticket budget.Ticket, entries ...budget.En
 		l.excuse(t, tolerance.ForgottenLine)
 	}
 	if l.loss.unsound.Has(shard) {
-		l.endanger(t)
+		l.markAtRisk(t)
 	}
 	return t
 }
 
-// endanger says that the store may lack a write. The region can then spend its costs again.
-func (l *lines) endanger(t *ticketedWrite) {
+// markAtRisk records that the store may lack a write, in which case the region can spend its costs again.
+func (l *lines) markAtRisk(t *ticketedWrite) {
 	if t.isAtRisk || t.isBooked {
 		return
 	}
@@ -70,7 +70,7 @@ func (l *lines) endanger(t *ticketedWrite) {
 	}
 }
 
-// excuse says that the books may never get a write, or its reversal.
+// excuse records that a write, or its reversal, may never be booked.
 func (l *lines) excuse(t *ticketedWrite, cause *tolerance.Tolerance) {
 	isSettled := t.isReversalBooked || t.isBooked && !t.isReversed
 	if t.isExcused || isSettled {
@@ -85,7 +85,7 @@ func (l *lines) excuse(t *ticketedWrite, cause *tolerance.Tolerance) {
 	}
 }
 
-// noteReversal says that an agent leaves it to the books to undo an ask.
+// noteReversal records that an agent delegates the reversal of an ask to the books.
 func (l *lines) noteReversal(by *rounds, a *budget.Ask) {
 	l.r.w.count("calls in doubt that are left to the books")
 	t := l.noteWrite(by, a.Ticket, a.Entry(a.Cost))
@@ -95,23 +95,23 @@ func (l *lines) noteReversal(by *rounds, a *budget.Ask) {
 		l.excuse(t, tolerance.ForgottenLine)
 	}
 	charged := t.entries[0].Net
-	if charged != a.Cost { // a cost that the store has cut short is given back whole
+	if charged != a.Cost { // a cost that the store capped is refunded in full
 		l.r.w.company.undoneInDoubt(a.Key, a.Cost-charged)
 	}
 }
 
-// noteLeftToBooks says that an agent leaves it to the books to charge a final cost, unless they have it already.
+// noteLeftToBooks records that an agent asks the books to charge a final cost, unless it is already booked.
 func (l *lines) noteLeftToBooks(by *rounds, a *budget.Ask) {
 	l.r.w.count("final costs that are left to the books")
 	t := l.noteWrite(by, a.Ticket, a.Entry(a.Cost))
 	t.isUnacked = true
-	l.endanger(t)
+	l.markAtRisk(t)
 	if l.forgotAt >= by.issuedAt[a.Ticket] {
 		l.excuse(t, tolerance.ForgottenLine)
 	}
 }
 
-// orphanWrites says that an agent ends with the copies that it still holds.
+// orphanWrites records that an agent exits with unconfirmed copies.
 func (l *lines) orphanWrites(by *rounds) {
 	for _, ticket := range by.clerk.Unconfirmed() {
 		t := l.writes[ticket]
@@ -144,7 +144,7 @@ func (r *rounds) owedBesidesCopies() (owed []budget.Entry, strays int) {
 	return owed, strays
 }
 
-// doubtParked is for a removal by force, after which the books charge the refunds of parked copies, and drop the rest.
+// doubtParked handles a forced removal, after which the books apply the refunds of parked copies and drop the rest.
 func (l *lines) doubtParked() {
 	isCost := func(e budget.Entry) bool { return e.Net > 0 }
 	for _, t := range l.writes {
@@ -156,7 +156,7 @@ func (l *lines) doubtParked() {
 	}
 }
 
-// notePosting is told each committed posting of the region, and the lines whose batch it has booked.
+// notePosting records a committed posting of the region. booked holds the lines whose batch it booked.
 func (l *lines) notePosting(p *budget.Posting, booked budget.Set) {
 	for _, bk := range p.Bookings {
 		if !booked.Has(bk.Shard) {
@@ -220,7 +220,7 @@ func (l *lines) checkWrites() {
 	byNumber := func(a, b budget.Ticket) int {
 		return cmp.Or(cmp.Compare(a.Series, b.Series), cmp.Compare(a.Number, b.Number))
 	}
-	// The invoices show the writes of a company, whose customers can also be erased.
+	// A company's writes are checked through its invoices, because its customers can be erased.
 	isAudited := func(e budget.Entry) bool { return !isOfCompany(e.Key) }
 	for _, ticket := range slices.SortedFunc(maps.Keys(l.writes), byNumber) {
 		t := l.writes[ticket]
@@ -233,7 +233,8 @@ func (l *lines) checkWrites() {
 
 // Flush implements budget.TicketStore.
 func (p linesPort) Flush(ctx context.Context, flushes []budget.Flush) ([]uint64, error) {
-	l, by := p.a.region.lines, p.a.rounds
+	l := p.a.region.lines
+	by := p.a.rounds
 	added := make([]func(), len(flushes))
 	ended := make([]func(refused, unanswered bool), len(flushes))
 	for i := range flushes {
@@ -241,7 +242,7 @@ func (p linesPort) Flush(ctx context.Context, flushes []budget.Flush) ([]uint64,
 		added[i], ended[i] = l.seen.Flushing(p.a.name, &flushes[i])
 	}
 	var positions []uint64
-	_, err := p.call(ctx, patient, func() {
+	_, err := p.call(ctx, longStoreTimeout, func() {
 		positions = l.store.Flush(l.time(), flushes)
 		for i, f := range flushes {
 			if hasNoTable := positions[i] == 0; hasNoTable {
@@ -260,7 +261,7 @@ func (p linesPort) Flush(ctx context.Context, flushes []budget.Flush) ([]uint64,
 			l.r.w.count("flushes that are left to the books")
 			t := l.noteWrite(by, f.Ticket, f.Entries...)
 			t.isUnacked = true
-			l.endanger(t)
+			l.markAtRisk(t)
 		}
 	}
 	if err != nil {

@@ -69,8 +69,8 @@ func (b *bystander) spend(hits int64) {
 	})
 }
 
-// drainException lets a customer whose rule comes and goes take what they can in all regions. The auditor of rates
-// checks that sparing the bystanders gives them nothing extra.
+// drainException exhausts, in all regions, the limit of a customer whose rule is repeatedly added and removed. The rate
+// checker verifies that protecting the bystanders gives this customer nothing extra.
 func (w *World) drainException() {
 	entries := draw.OneOf(w.rand, userOf("acme", "ann"), userOf("apex-trial", "ann"), userOf("globex", "bot-1"))
 	for _, r := range w.regions {

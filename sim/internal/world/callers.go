@@ -1,9 +1,9 @@
 package world
 
-// A caller who waits for each answer is silent while a request waits for a lease. So no later request makes up for a
-// report that is late or misread, as it does in a stream of independent requests.
+// A closed-loop caller sends nothing while a request waits for a lease. Unlike with independent arrivals, no later
+// request can mask a late or misread report.
 
-// call sends the requests that one caller has left, and at least one.
+// call sends a caller's remaining requests in sequence. It always sends at least one.
 func (w *World) call(l *Load, k int, hits uint32, left int, goOn func() bool) {
 	w.requestAnd(w.region(l.Region), k, hits, l.Afterwards, func() {
 		if left <= 1 {

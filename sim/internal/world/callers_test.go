@@ -10,7 +10,7 @@ import (
 	"github.com/quorate/quorate/sim/workload"
 )
 
-// nearby returns a plan without load or faults, whose regions are next to the coordinator. It has one user with a limit.
+// nearby returns a plan with one rate-limited user, negligible latency, and no load or faults.
 func nearby(limit string, regions, agents int) Plan {
 	p := Plan{
 		Rules:    []quota.Source{{Name: "shop.yaml", Text: "domain: shop\ndescriptors: [{key: user, rate_limit: {" + limit + "}}]\n"}},
@@ -20,14 +20,16 @@ func nearby(limit string, regions, agents int) Plan {
 	for _, name := range []string{"us", "eu", "ap"}[:regions] {
 		p.Regions = append(p.Regions, Region{Name: name, Weight: 1, Agents: agents})
 	}
-	p.Faults.Network.Delay, p.Faults.Log.Commit = 50, 50
+	p.Faults.Network.Delay = 50
+	p.Faults.Log.Commit = 50
 	return p
 }
 
 func TestACallerWaitsForEachAnswer(t *testing.T) {
 	// Without standing shares the first request waits for a lease, which is 2 x 100 ms away.
 	p := nearby("unit: minute, requests_per_unit: 100, quota: {standing_share: 0}", 2, 1)
-	p.Faults.Network.Delay, p.Duration = quota.Second/10, p.Start+4*quota.Second
+	p.Faults.Network.Delay = quota.Second / 10
+	p.Duration = p.Start + 4*quota.Second
 	p.Load = []Load{{Region: "us", Curve: workload.Burst(1, 0, time.Millisecond), InARow: 3, Pause: quota.Second * 9 / 10}}
 	var have []int64
 	for _, second := range keeps(t, p, 1).Cells["us"][p.Start/quota.Second:][:4] {
@@ -38,7 +40,7 @@ func TestACallerWaitsForEachAnswer(t *testing.T) {
 	}
 }
 
-// The pause decides which requests a report has, and whether it comes before, with or after the confirmation of a lease.
+// The pause determines which requests a report covers, and its order relative to the lease confirmation.
 func TestANewUserSpendsASmallLimitInARow(t *testing.T) {
 	for _, limit := range []int{3, 5, 10, 20} {
 		for _, c := range []struct{ regions, agents int }{{2, 1}, {2, 2}, {3, 1}} {
@@ -55,7 +57,7 @@ func TestANewUserSpendsASmallLimitInARow(t *testing.T) {
 	}
 }
 
-// With the coordinator next door, tokens come within a few rounds: no request sits out a timer.
+// With negligible latency, tokens arrive within a few rounds, and no request waits for a timer.
 func TestRequestsInARowWaitOnlyForRoundTrips(t *testing.T) {
 	for _, limit := range []int{5, 10, 20} {
 		for _, pause := range []quota.Micros{100, 500, 2000} {

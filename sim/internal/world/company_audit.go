@@ -13,22 +13,21 @@ import (
 	"github.com/quorate/quorate/sim/internal/tolerance"
 )
 
-// companyAudit turns the entries of the log into the steps of the auditor.
+// companyAudit translates log entries into steps for the invoice auditor.
 type companyAudit struct {
 	auditor *invoicecheck.Auditor
-	// owners has the customer of each key whose charges must reach their account: the present one, and those from which
-	// it has moved since a rule has last counted it anew.
+	// owners maps each key whose charges must reach an account to its customer. That covers the current key, and the
+	// former keys since the account was last stranded.
 	owners map[quota.Key]string
 	// last is the key that each customer had in the last step.
 	last map[string]quota.Key
-	// batches are those that the log has had.
+	// batches holds the batches seen in the log.
 	batches map[batchName]bool
 	// lastBooked has the lines of a removed region that the last entry has booked.
 	lastBooked budget.Set
-	// cursor is the last event that the auditor has got.
+	// cursor is the ID of the last event passed to the auditor.
 	cursor uint64
-	// foreseen are the events that it has got from a copy of the books, and that the books do not have yet, with
-	// the times at which it has got them.
+	// foreseen holds the events read from a caught-up copy of the books but not yet emitted, and when they were read.
 	foreseen map[eventName]quota.Micros
 	zones    map[string]*time.Location
 	// traced is the last statement of each account in the trace.
@@ -46,7 +45,7 @@ type batchName struct {
 	id     uint64
 }
 
-// begin prepares the audit of a cluster that is founded.
+// begin resets the audit for a newly founded cluster.
 func (a *companyAudit) begin(t tariff) {
 	*a = companyAudit{
 		auditor: a.auditor, owners: map[quota.Key]string{}, batches: map[batchName]bool{},
@@ -75,7 +74,7 @@ func (a *companyAudit) zone(name string) *time.Location {
 	return a.zones[name]
 }
 
-// violate takes what the auditor reports, which may be a known finding.
+// violate reports an auditor's violation, unless it is a known issue.
 func (c *company) violate(promise, format string, args ...any) {
 	if promise != invoicecheck.ReusedName {
 		c.w.violate(promise, format, args...)
@@ -84,16 +83,17 @@ func (c *company) violate(promise, format string, args ...any) {
 	c.w.meet(tolerance.ReusedEventID, format, args...)
 }
 
-// applied audits an entry that the truth has applied.
+// applied audits an entry after the reference ledger has applied it.
 func (c *company) applied(b ledger.Batch, res ledger.Result) {
 	if c == nil || res.Refused != nil {
 		return
 	}
-	steps := map[string]*invoicecheck.Step{"": {}} // that of "" takes what belongs to nobody
+	steps := map[string]*invoicecheck.Step{"": {}} // "" collects the keys without an owner
 	for _, customer := range companyCustomers {
 		steps[customer] = &invoicecheck.Step{}
 	}
-	concerned, heard := false, false
+	concerned := false
+	heard := false
 	for i, op := range b.Ops {
 		switch op := op.(type) {
 		case ledger.SetRules:
@@ -128,7 +128,7 @@ func (c *company) applied(b ledger.Batch, res ledger.Result) {
 	c.tellTill(books)
 }
 
-// follow takes the tariff that the log has now.
+// follow adopts a newly committed tariff.
 func (c *company) follow(t tariff) {
 	for _, b := range c.buyers {
 		if b.kind == merged && t.merged {
@@ -161,7 +161,7 @@ func (c *company) booksForBilling() *budget.Books {
 	return copied.Books()
 }
 
-// readOrders notes what the company has asked for.
+// readOrders adds the company's orders in a posting to steps.
 func (c *company) readOrders(p *budget.Posting, refusal error, steps map[string]*invoicecheck.Step) {
 	for _, key := range p.Forgive {
 		steps[c.audit.owners[key]].Order.Resets = true
@@ -191,7 +191,7 @@ func (c *company) readOrders(p *budget.Posting, refusal error, steps map[string]
 	}
 }
 
-// readBookings notes the charges of the batches that a posting has booked.
+// readBookings adds the charges of a posting's booked batches to steps.
 func (c *company) readBookings(p *budget.Posting, steps map[string]*invoicecheck.Step) {
 	for _, bk := range p.Bookings {
 		name := batchName{p.Region, bk.Shard, bk.ID}
@@ -228,7 +228,7 @@ func (c *company) lastBatch(region string, shard int) uint64 {
 	return c.w.budgets.observer.Answer(0, c.w.truth.Books(), region, read).Tables[0].Last
 }
 
-// applying is called before the truth applies an entry.
+// applying is called before the reference ledger applies an entry.
 func (c *company) applying(b ledger.Batch) {
 	if c == nil {
 		return
@@ -257,12 +257,12 @@ func (c *company) inBookingOrder(entries []budget.Entry) []budget.Entry {
 	return append(slices.DeleteFunc(slices.Clone(entries), isLate), late...)
 }
 
-// readCharges notes entries.
+// readCharges adds entries to steps, and books them in the till.
 func (c *company) readCharges(entries []budget.Entry, steps map[string]*invoicecheck.Step) {
 	for _, e := range c.inBookingOrder(entries) {
 		key, reserved := budget.SplitLate(e.Key)
 		charge := invoicecheck.Charge{Net: int64(e.Net), Reserved: int64(reserved)}
-		if key == c.tariff.account(c.audit.owners[key]) { // without a time, it chooses no plan for an heir
+		if key == c.tariff.account(c.audit.owners[key]) { // if undated, it chooses no plan for a successor
 			charge.Plan = int64(e.Chosen)
 		}
 		if c.isDated() {
@@ -284,7 +284,7 @@ func (c *company) readCharges(entries []budget.Entry, steps map[string]*invoicec
 	}
 }
 
-// readEvents notes the new events. A copy of the books can have some that the books get later.
+// readEvents adds the new events to steps. A caught-up copy of the books can emit some ahead of the real books.
 func (c *company) readEvents(books *budget.Books, steps map[string]*invoicecheck.Step) {
 	lastReal := c.w.truth.Books().Events().Last()
 	if c.w.truth.Books().Events().Gone > c.audit.cursor {
@@ -319,13 +319,12 @@ func (c *company) readEvents(books *budget.Books, steps map[string]*invoicecheck
 	}
 }
 
-// expireForeseen is for an entry that has added events and dropped them again, because it has also passed more days
-// than events are kept.
+// expireForeseen handles an entry that both emitted events and advanced time past their retention.
 func (a *companyAudit) expireForeseen(now quota.Micros) {
 	maps.DeleteFunc(a.foreseen, func(_ eventName, at quota.Micros) bool { return now-at > budget.KeepEvents })
 }
 
-// complete adds to a step what the rules say, and the customer's statement.
+// complete fills in a step's rule settings and the customer's statement.
 func (c *company) complete(books *budget.Books, customer string, s *invoicecheck.Step) {
 	key := c.tariff.account(customer)
 	u := books.Usage(key)
@@ -348,7 +347,7 @@ func (c *company) complete(books *budget.Books, customer string, s *invoicecheck
 	})
 }
 
-// finish makes the checks that need a cluster which has come to rest.
+// finish runs the checks that need a quiescent cluster.
 func (c *company) finish() {
 	if c == nil {
 		return

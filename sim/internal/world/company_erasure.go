@@ -19,7 +19,7 @@ func (c *company) replaceGuest() {
 		last.leaving = true
 		c.w.loop.After(c.w.between(0, 2*quota.Second), func() { c.erase(last) })
 	}
-	c.sign(fmt.Sprint("guest-", len(c.buyers)), guest)
+	c.signUp(fmt.Sprint("guest-", len(c.buyers)), guest)
 }
 
 // erase has the leader erase a customer once their requests are answered, as package rpc does. Their reservations may
@@ -41,14 +41,14 @@ func (b *buyer) selector() budget.Selector {
 	return budget.Select("firm", []rules.Entry{{Key: "customer", Value: b.name}})
 }
 
-// erased tells the till of an erasure that is committed.
+// erased notifies the till of a committed erasure.
 func (c *company) erased(op *budget.Erase) {
 	for _, b := range c.buyers {
 		if slices.Equal(b.selector().Terms, op.Selector.Terms) {
 			c.w.count(either(b.open > 0, "erasures with open reservations", "erasures"))
 			at := max(op.At, c.w.truth.Books().Now())
 			now := max(c.w.wall(), c.w.truth.Books().Now())
-			b.Erase(int64(min(at, now))) // a leader's clock that is ahead does not make the books remember it longer
+			b.Erase(int64(min(at, now))) // a fast leader clock does not extend the retention
 			if b.meter != nil {
 				b.meter.Erase(int64(min(at, now)))
 			}
@@ -62,7 +62,7 @@ func (c *company) erased(op *budget.Erase) {
 	}
 }
 
-// checkErased checks that the books have not even the key of an erased customer.
+// checkErased checks that not even the key of an erased customer remains in the books.
 func (c *company) checkErased() {
 	books := c.w.truth.Books()
 	for _, b := range c.buyers {

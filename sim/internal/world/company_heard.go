@@ -11,12 +11,12 @@ import (
 	"github.com/quorate/quorate/sim/internal/tolerance"
 )
 
-// The till holds a region to the limit and the balance of which it must have heard. That has two causes:
+// The till checks a region against the limit and balance that it must know. It learns them in two ways:
 //
 //   - The books check an allowance when they book a batch with its key, and the region's store applies the answer.
-//   - The region has been healthy for tolerance.HearWithin, so the leader must have told it unasked.
+//   - The region has been healthy for tolerance.HearWithin, so the leader must have pushed them.
 
-// knowledge is the moments of one customer of which a region has heard. A copy does not change.
+// knowledge tracks how much of a customer's history a region has learned. It is immutable, so copies are snapshots.
 type knowledge struct {
 	answered checks
 	told     invoicecheck.Moment
@@ -28,12 +28,12 @@ type knowledge struct {
 // checks has the moment at which a batch was booked, for each of its keys.
 type checks map[quota.Key]invoicecheck.Moment
 
-// of returns the moment by which the region's allowance for a key is held.
+// of returns the moment that bounds the region's allowance for a key.
 func (k knowledge) of(b *buyer, key quota.Key) invoicecheck.Moment {
 	return max(k.answered[key], k.told, b.movedAt[key])
 }
 
-// after returns the knowledge at some time, at which the customer is at the moment present.
+// after returns the knowledge at time now. present is the customer's current moment.
 func (k knowledge) after(now quota.Micros, present invoicecheck.Moment, isHealthy bool) knowledge {
 	switch {
 	case !isHealthy:
@@ -66,7 +66,7 @@ func (r *region) mustHearOfBudgets() bool {
 	return w.session(r) != nil && !r.decidesBefore(w.truth.Current().Version)
 }
 
-// noteChecks notes a batch that the last entry has booked.
+// noteChecks records a batch that the last entry booked.
 func (c *company) noteChecks(name batchName, entries []budget.Entry) {
 	all := checks{}
 	for _, e := range entries {
@@ -81,7 +81,7 @@ func (c *company) noteChecks(name batchName, entries []budget.Entry) {
 	c.checks[name] = all
 }
 
-// heard notes the answers that a region's store applies.
+// heard records the answers that a region's store applies.
 func (c *company) heard(r *region, answers []budget.Answer) {
 	if c == nil {
 		return

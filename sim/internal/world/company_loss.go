@@ -10,20 +10,20 @@ import (
 	"github.com/quorate/quorate/sim/internal/tolerance"
 )
 
-// loss follows which lines of a region may drop what a company's customers are charged. A line is unsound from when
-// the store or the books have lost it, until the books have accepted a batch that was sealed since.
+// loss tracks which of a region's lines may drop charges. A line is unsound from when the store or the books lose it
+// until the books accept a batch sealed after that.
 type loss struct {
 	unsound budget.Set
 	// unknown are the unsound lines that the books have lost. Tickets do not help there.
 	unknown budget.Set
-	// revoked are the lines that drop nothing, but may have allowances from before a removal by force. That ends alike.
+	// revoked lines drop nothing, but may hold allowances from before a forced removal. They recover the same way.
 	revoked budget.Set
 	// sealedSince is the last such batch of each line, or 0.
 	sealedSince [budget.Shards]uint64
 }
 
-// upset says that the books have lost all lines, or have older ones.
-func (l *lines) upset() {
+// markForgotten records that the books lost all lines, or rolled them back.
+func (l *lines) markForgotten() {
 	l.loss.unknown = budget.All
 	l.forgotAt = l.r.w.loop.Now()
 	for _, t := range l.writes {
@@ -32,11 +32,11 @@ func (l *lines) upset() {
 	l.loseStore()
 }
 
-// loseStore says that the books may never get what the store has now.
+// loseStore records that the store's current contents may never be booked.
 func (l *lines) loseStore() {
 	l.loss = loss{unsound: budget.All, unknown: l.loss.unknown}
 	for _, t := range l.writes {
-		l.endanger(t)
+		l.markAtRisk(t)
 	}
 	for _, b := range unbooked(l.store) {
 		for _, e := range l.withoutTickets(&b) {
@@ -65,7 +65,7 @@ func (l *lines) withoutTickets(b *budget.Batch) (rest []budget.Entry) {
 	return rest
 }
 
-// causeOfLoss returns the tolerance for an amount without a ticket. LostCharge is never that of a refund.
+// causeOfLoss returns the tolerance for an amount without a ticket. LostCharge never covers a refund.
 func (l *lines) causeOfLoss(e budget.Entry) *tolerance.Tolerance {
 	if e.Net >= 0 {
 		return tolerance.LostCharge
@@ -91,7 +91,7 @@ func (l *lines) loseEntry(e budget.Entry, cause *tolerance.Tolerance) {
 	}
 }
 
-// revoke says that the books have given the region's allowances to the others, and still accept its batches.
+// revoke records that the books reassigned the region's allowances, but still accept its batches.
 func (l *lines) revoke() {
 	l.seen.Revoke()
 	l.doubtParked()
@@ -122,7 +122,7 @@ func (c *company) linesOf(b *buyer) (all budget.Set) {
 	return all
 }
 
-// noteSealed is told the result of Seal.
+// noteSealed records the result of Seal.
 func (l *lines) noteSealed(batches []budget.Batch, id uint64) {
 	for _, b := range batches {
 		if b.ID == id {
@@ -131,7 +131,7 @@ func (l *lines) noteSealed(batches []budget.Batch, id uint64) {
 	}
 }
 
-// noteAnswers is told the argument of Apply.
+// noteAnswers records the argument of Apply.
 func (l *lines) noteAnswers(answers []budget.Answer) {
 	for _, a := range answers {
 		if a.Last == a.To && a.To == l.loss.sealedSince[a.Shard] {
@@ -142,7 +142,7 @@ func (l *lines) noteAnswers(answers []budget.Answer) {
 	}
 }
 
-// noteCharge is told each amount that the store adds to a line for an ask.
+// noteCharge records an amount that the store adds to a line for an ask.
 func (l *lines) noteCharge(by *rounds, a *budget.Ask, amount quota.Tokens) {
 	switch e := a.Entry(amount); {
 	case amount == 0:
@@ -153,15 +153,15 @@ func (l *lines) noteCharge(by *rounds, a *budget.Ask, amount quota.Tokens) {
 	}
 }
 
-// noteDelivery is told each entry that the store adds for Store.Add.
+// noteDelivery records an entry added by Store.Add.
 func (l *lines) noteDelivery(e budget.Entry) {
 	if l.loss.unsound.Has(budget.ShardOf(e.Key)) {
 		l.loseEntry(e, l.causeOfLostRefund(e.Key))
 	}
 }
 
-// revive tells the company which entries of a replica the books may still accept, in the place of the store's. The
-// other lines of the replica are behind the books, so nothing of them may be booked again.
+// revive excuses the entries of a promoted replica that the books may still accept. Its other lines are behind the
+// books, so nothing in them may be booked again.
 func (l *lines) revive(replica *budget.Lines) {
 	c := l.r.w.company
 	if c == nil {
@@ -192,7 +192,7 @@ func unbooked(store *budget.Lines) []budget.Batch {
 	return append(batches, copied.Seal(budget.All, budget.All, anyID)...)
 }
 
-// loseRemains tells the company what agents still keep, when the world ends, for lines that the books do not know.
+// loseRemains excuses the usage that agents still hold at the end of the run for lines unknown to the books.
 func (l *lines) loseRemains() {
 	for _, a := range l.r.agents {
 		owed, _ := a.rounds.clerk.Owed()

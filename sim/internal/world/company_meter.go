@@ -17,9 +17,9 @@ import (
 
 const meterName = "billed"
 
-var _ = selling(draw.MeterEdits, (*company).editMeter, 4)
+var _ = companyActivity(draw.MeterEdits, (*company).editMeter, 4)
 
-// meter returns the text of the meter, which has the budget's calendar.
+// meter renders the meter as YAML. It uses the budget's calendar.
 func (t tariff) meter() string {
 	more := only(t.final, ", counts: final") + only(t.counters, ", counter: "+meterName)
 	return fmt.Sprintf(`{name: %s, unit: %s, quota: {meter: true, time_zone: %s, starts: "%02d:00"%s}}`,
@@ -30,7 +30,7 @@ func (t tariff) meterAccount(customer string) quota.Key {
 	return tariff{name: meterName, counter: only(t.counters, meterName)}.account(customer)
 }
 
-// isMeterKey reports whether a key of the company is that of a meter.
+// isMeterKey reports whether a company key belongs to a meter.
 func isMeterKey(k quota.Key) bool { return strings.Contains(string(k), meterName) }
 
 // countsFinal reports whether a rule has a meter of final costs.
@@ -47,7 +47,7 @@ func (c *company) openMeter(b *buyer) {
 	b.meter.Final = !c.w.has(draw.MeterEdits)
 }
 
-// editMeter adds or removes `counts: final`, once the cluster has that key.
+// editMeter toggles `counts: final`, once the cluster supports it.
 func (c *company) editMeter() {
 	if !supportsFinalMeters(c.w.truth.Version()) {
 		return
@@ -57,7 +57,7 @@ func (c *company) editMeter() {
 	c.apply(next)
 }
 
-// exportMeter shows the till what the export has of a meter, which may be nil.
+// exportMeter passes a meter's statement to the till. m may be nil.
 func (c *company) exportMeter(books *budget.Books, m *buyer) {
 	if m == nil {
 		return
@@ -69,14 +69,14 @@ func (c *company) exportMeter(books *budget.Books, m *buyer) {
 	m.Export(int64(books.Now()), meterName, s)
 }
 
-// missAnswer is for a sale that is admitted after its caller's deadline. A meter counts no estimate for a caller who
+// missAnswer handles a sale that is admitted after its caller's deadline. A meter counts no estimate for a caller who
 // has left, and that caller has no reservation to settle.
 func (c *company) missAnswer(s *sale) {
 	c.w.tolerances.Happen(tolerance.ClientFailure)
 	c.lose(s.buyer.meter, s.reserved().meter, tolerance.LateAnswer)
 }
 
-// amounts is what a call adds to a customer's budget and to their meter. A refund is below 0.
+// amounts is what a call adds to a customer's budget and meter. Refunds are negative.
 type amounts struct{ budget, meter quota.Tokens }
 
 // owe adds to what a customer has to pay.
@@ -98,6 +98,7 @@ func (s *sale) reserved() amounts {
 
 // settled returns what its settlement adds, so that both accounts end with the actual cost.
 func (s *sale) settled(actual uint64) amounts {
-	cost, had := quota.Whole(actual), s.reserved()
+	cost := quota.Whole(actual)
+	had := s.reserved()
 	return amounts{budget: cost - had.budget, meter: cost - had.meter}
 }

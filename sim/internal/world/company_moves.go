@@ -11,12 +11,13 @@ import (
 
 // noteMove tells the till if an edit or a restore has given a customer other keys.
 func (c *company) noteMove(books *budget.Books, b *buyer) {
-	from, to := b.counts, c.tariff.counting(b)
+	from := b.counts
+	to := c.tariff.counting(b)
 	if slices.Equal(from, to) {
 		return
 	}
 	b.counts = to
-	if len(to) > 1 { // a restore has taken a merge back, and has begun a new span
+	if len(to) > 1 { // a restore reverted a merge, and began a new span
 		return
 	}
 	if _, had := b.movedAt[to[0]]; !had {
@@ -50,7 +51,7 @@ func (c *company) whyMovesAreUnreserved() *tolerance.Tolerance {
 	return nil
 }
 
-// strandedBy returns why a key of a customer may lead to none of their accounts, nil if it must lead to one.
+// strandedBy returns the tolerance under which a key may map to none of the customer's accounts, or nil.
 func (c *company) strandedBy(b *buyer, key quota.Key) *tolerance.Tolerance {
 	counts := func(t tariff) bool { return slices.Contains(t.counting(b), key) }
 	switch {

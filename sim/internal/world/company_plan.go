@@ -11,19 +11,19 @@ import (
 	"github.com/quorate/quorate/sim/internal/draw"
 )
 
-// tariff is the rules of a company.
+// tariff describes a company's rules.
 type tariff struct {
 	unit, zone string
 	// hour is the time of day at which periods begin.
 	hour     int
 	requests int
-	// name is that of the limit, and counter that of its counter. No edit brings back an earlier one.
+	// name and counter name the limit and its counter. Edits never reuse a name.
 	name, counter string
 	// was is the former counter, if the last edit says so.
 	was string
-	// counters says that edits give the limit counters, and never another number.
+	// counters is set if edits change the limit's counter instead of its size.
 	counters bool
-	// beside adds a rate.
+	// beside adds a rate limit to the rule.
 	beside, shadow bool
 	// stranded misspells the domain, so that no rule counts the customers.
 	stranded bool
@@ -38,10 +38,11 @@ type tariff struct {
 }
 
 const (
-	prepaidCustomer, mergedCustomer = "pam", "max"
+	prepaidCustomer = "pam"
+	mergedCustomer  = "max"
 
 	prepaidAccount = "firm|credit=" + prepaidCustomer
-	// proTimes is how much larger the plan pro is.
+	// proTimes is the size of the pro plan, as a multiple of the free one.
 	proTimes    = 3
 	mergedLimit = 150
 )
@@ -72,7 +73,7 @@ func firstTariff(p *Plan, seed uint64) tariff {
 	return t
 }
 
-// edited returns the tariff after an edit. serial is a number that no edit has had.
+// edited returns the tariff after a random edit. serial must be unique.
 func (t tariff) edited(r *rand.Rand, serial int, mayStrand bool) tariff {
 	t.was = ""
 	if t.stranded {
@@ -111,7 +112,7 @@ func (t tariff) edited(r *rand.Rand, serial int, mayStrand bool) tariff {
 // tariffFile is the name of a company's document.
 const tariffFile = "firm.yaml"
 
-// withTariff returns documents with that of a tariff, in place of any that they have.
+// withTariff returns sources with the tariff's document added or replaced.
 func withTariff(sources []quota.Source, t tariff) []quota.Source {
 	others := slices.DeleteFunc(slices.Clone(sources), func(s quota.Source) bool { return s.Name == tariffFile })
 	return append(others, quota.Source{Name: tariffFile, Text: t.text()})
@@ -135,7 +136,7 @@ func (t tariff) text() string {
 	return fmt.Sprintf("{domain: %s, descriptors: [%s]}\n", either(t.stranded, "frim", "firm"), strings.Join(all, ", "))
 }
 
-// enforcement returns the end of the block `quota` of each budget.
+// enforcement returns the suffix for each budget's `quota` block.
 func (t tariff) enforcement() string { return only(t.localFirst, ", enforcement: local_first") }
 
 func under(key, value, rule string) string {
@@ -184,7 +185,7 @@ func (t tariff) limitOf(b *buyer) quota.Tokens {
 	return quota.Whole(uint64(t.requests))
 }
 
-// accounts returns the keys under which the export can have a customer.
+// accounts returns the keys under which a customer can appear in the export.
 func (t tariff) accounts(b *buyer) []quota.Key {
 	switch b.kind {
 	case meter:

@@ -18,7 +18,7 @@ func (c *company) rush() {
 		return
 	}
 	c.rushes++
-	c.sign(fmt.Sprint("rush-", c.rushes), rushing)
+	c.signUp(fmt.Sprint("rush-", c.rushes), rushing)
 	b := c.buyers[len(c.buyers)-1]
 	for _, r := range c.w.regions {
 		c.w.loop.After(quota.Second, func() { c.serveIn(r, b) }) // when the export has their period
@@ -35,7 +35,7 @@ func (c *company) rush() {
 	})
 }
 
-// rushOnceAdopted sends a burst of requests when the first region decides by a configuration.
+// rushOnceAdopted sends a burst of requests as soon as any region adopts config.
 func (c *company) rushOnceAdopted(b *buyer, config uint64) {
 	w := c.w
 	switch {
@@ -50,7 +50,7 @@ func (c *company) rushOnceAdopted(b *buyer, config uint64) {
 	}
 }
 
-// renamed returns the tariff with another name for its accounts. serial is a number that no edit has had.
+// renamed returns the tariff with its accounts renamed. serial must be unique.
 func (t tariff) renamed(serial int) tariff {
 	t.was = ""
 	if t.counters {

@@ -11,7 +11,7 @@ import (
 	"github.com/quorate/quorate/sim/internal/tolerance"
 )
 
-// settlement is the end of a sale, which its client sends with the id of the reservation.
+// settlement reports the actual cost of a sale. The client sends it with the reservation ID.
 type settlement struct {
 	sale
 	id   string
@@ -20,11 +20,11 @@ type settlement struct {
 	call *openCall
 	// giveUpAt is when its client stops retrying.
 	giveUpAt quota.Micros
-	// applied counts how often an agent has begun to apply it, and lostMarks how often the store has forgotten it.
+	// applied counts the attempts to apply it, and lostMarks how often the store lost its idempotency mark.
 	applied, lostMarks int
 }
 
-var _ = selling(draw.FailingClients, (*company).crashClient, 12)
+var _ = companyActivity(draw.FailingClients, (*company).crashClient, 12)
 
 // crashClient makes the client in some region forget its reservations, and the settlements that it retries.
 func (c *company) crashClient() {
@@ -60,7 +60,7 @@ func (c *company) end(s sale) {
 			c.giveUp(st)
 		}
 	})
-	if c.rand.IntN(5) == 0 { // its caller has missed the answer
+	if c.rand.IntN(5) == 0 { // the client missed the reply, and retries
 		c.w.loop.After(c.w.between(0, repeatWithin), func() { c.send(st, func(bool) {}) })
 	}
 }
@@ -107,7 +107,7 @@ func (c *company) giveUp(st *settlement) {
 	c.doubtCall(st.call, tolerance.AbandonedSettlement)
 }
 
-// settling is told that an agent begins to apply a settlement. Only the loss of a mark lets that happen again.
+// settling records that an agent starts to apply a settlement. It may do so twice only if the mark was lost.
 func (c *company) settling(st *settlement) {
 	b := st.buyer
 	c.w.note("%s applies %s of %s, made at %d: %v", st.region.name, st.id, b.name, st.req.Reserved, st.adds)
@@ -126,7 +126,7 @@ func (c *company) settling(st *settlement) {
 	}
 }
 
-// settled is told the decision of each settlement with an id.
+// settled records the decision on a settlement that has an ID.
 func (c *company) settled(st *settlement, d enforce.Decision) {
 	c.endCall(st.call)
 	switch {
@@ -137,16 +137,18 @@ func (c *company) settled(st *settlement, d enforce.Decision) {
 	}
 }
 
-// refundUnnamed settles a sale without its reservation, and once. So the present rules and the present time count.
+// refundUnnamed settles a sale without its reservation or retries, so the current rules and time apply.
 func (c *company) refundUnnamed(s sale, actual uint64) {
 	req, _ := enforce.Settlement(s.asked, s.estimate, actual) // asked has no costs
 	req.AfterReserve = s.isFinal
-	a, b, adds := s.region.anyAgent(c.rand), s.buyer, s.settled(actual)
+	a := s.region.anyAgent(c.rand)
+	b := s.buyer
+	adds := s.settled(actual)
 	unnamed := invoicecheck.Unnamed{
 		Amount: int64(-adds.budget), Start: s.start, Charged: int64(s.reservation.At), Made: int64(a.wall()),
 	}
 	b.Refund(unnamed.Amount, false)
-	// The till expects the cost at once, and the refund after its answer. So a fault only excuses too little.
+	// The till expects the cost at once, but the refund only after the reply, so a fault excuses only underbilling.
 	b.owe(amounts{meter: adds.meter})
 	call := c.beginCall(&s, amounts{budget: -adds.budget, meter: adds.meter})
 	life := a.lives

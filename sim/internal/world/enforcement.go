@@ -11,7 +11,7 @@ import (
 	"github.com/quorate/quorate/sim/internal/tolerance"
 )
 
-// trouble says that the region's reports may not be counted, for a time and then for tolerance.TroubleLasts.
+// trouble records that the region's reports may go uncounted for d plus tolerance.TroubleLasts.
 func (r *region) trouble(d quota.Micros) {
 	r.excuses.troubledUntil = max(r.excuses.troubledUntil, r.w.loop.Now()+d+tolerance.TroubleLasts)
 }
@@ -22,14 +22,14 @@ func (w *World) troubleAll(d quota.Micros) {
 	}
 }
 
-// noteDelay makes a trouble of a sync that has waited for too long.
+// noteDelay marks the region as troubled if a sync is overdue.
 func (l *link) noteDelay() {
 	if r := l.a.region; l.open != 0 && r.w.loop.Now()-l.sentAt > tolerance.SlowSync {
 		r.trouble(0)
 	}
 }
 
-// isCounted reports whether the leader must count in time what the region admits of a local_first rate.
+// isCounted reports whether the leader must count the region's local_first usage promptly.
 func (r *region) isCounted() bool {
 	w := r.w
 	if !w.tolerances.Permits(tolerance.Uncounted) {
@@ -56,10 +56,11 @@ func (w *World) checkNoWait(r *region, d *enforce.Decision) {
 	}
 }
 
-// checkNoDenial checks that, without faults, a region with the whole limit denies nothing to a customer whom one
-// central bucket denies nothing.
+// checkNoDenial checks that, without faults, a region with the whole limit denies nothing if a central bucket would
+// not.
 func (w *World) checkNoDenial(k int) {
-	t, key := w.audit.keys[k], w.keys[k]
+	t := w.audit.keys[k]
+	key := w.keys[k]
 	if !key.limit.Whole || !w.has(draw.Calm) || key.first.InFixedWindows() || t.ideal.Admitted() < t.offered {
 		return
 	}
@@ -69,8 +70,8 @@ func (w *World) checkNoDenial(k int) {
 	}
 }
 
-// checkLongRun is Liveness for local_first. A customer above the limit gets it in waves, so only the sum of all regions
-// is promised, less what they were ahead by when the measurement began.
+// checkLongRun checks Liveness for local_first. Demand above the limit is admitted in waves, so only the total across
+// regions is guaranteed, minus their overshoot at the start of the measurement.
 func (w *World) checkLongRun(k int) {
 	limit := w.keys[k].limit
 	var wants, have float64

@@ -9,7 +9,8 @@ import (
 
 func TestAFrozenClockExcusesOnlyItsRegionAndItsTime(t *testing.T) {
 	w := newShop(t, "unit: minute, requests_per_unit: 600", "eu", "us")
-	eu, us := w.region("eu"), w.region("us")
+	eu := w.region("eu")
+	us := w.region("us")
 	eu.outage(30*quota.Second, true)
 	for _, step := range []struct {
 		reason string

@@ -11,15 +11,15 @@ import (
 	"github.com/quorate/quorate/sim/internal/draw"
 )
 
-// explorer makes the requests of a world with Plan.Explore, and the faults that only budgets have. The methods that the
-// world calls do nothing for nil.
+// explorer generates the requests and the budget-specific faults of a run with Plan.Explore. The methods that World
+// calls are no-ops on a nil receiver.
 type explorer struct {
 	w    *World
 	rand *rand.Rand
-	// keys are the numbers of the keys that are budgets.
+	// keys holds the indexes of the budget keys.
 	keys []int
-	// wild is the part of postings whose wishes are random.
-	wild float64
+	// tamperRate is the fraction of postings whose wishes are randomized.
+	tamperRate float64
 	// visits are all requests so far, and undecided those without an answer.
 	visits, undecided []*visit
 }
@@ -29,7 +29,7 @@ func (w *World) explore() {
 	x := &explorer{w: w, rand: w.budgets.rand, keys: w.budgetKeys()}
 	w.budgets.explorer = x
 	if w.has(draw.RandomWishes) {
-		x.wild = draw.OneOf(x.rand, 0.3, 1)
+		x.tamperRate = draw.OneOf(x.rand, 0.3, 1)
 	}
 	w.loop.At(w.activitiesBegin(), func() {
 		w.often(draw.OneOf[quota.Micros](x.rand, 100, 200, 500)*millisecond, x.request)
@@ -37,18 +37,18 @@ func (w *World) explore() {
 }
 
 var _ = []bool{
-	exploring(draw.Grabs, (*explorer).grab, 300*millisecond, 1500*millisecond),
-	exploring(draw.Crowds, (*explorer).crowd, quota.Second, 3*quota.Second),
-	exploring(draw.Probes, (*explorer).look, quota.Second),
-	exploring(draw.LateCosts, (*explorer).chargeLate, 2*quota.Second),
-	exploring(draw.BudgetRefunds, (*explorer).refund, quota.Second),
-	exploring(draw.BudgetResets, (*explorer).forgive, 8*quota.Second),
-	exploring(draw.LostLines, (*explorer).loseLines, 4*quota.Second),
-	exploring(draw.QuietTimes, (*explorer).skip, 2*quota.Second, 4*quota.Second, 10*quota.Second),
+	explorerActivity(draw.Grabs, (*explorer).grab, 300*millisecond, 1500*millisecond),
+	explorerActivity(draw.Crowds, (*explorer).crowd, quota.Second, 3*quota.Second),
+	explorerActivity(draw.Probes, (*explorer).look, quota.Second),
+	explorerActivity(draw.LateCosts, (*explorer).chargeLate, 2*quota.Second),
+	explorerActivity(draw.BudgetRefunds, (*explorer).refund, quota.Second),
+	explorerActivity(draw.BudgetResets, (*explorer).forgive, 8*quota.Second),
+	explorerActivity(draw.LostLines, (*explorer).loseLines, 4*quota.Second),
+	explorerActivity(draw.QuietTimes, (*explorer).skip, 2*quota.Second, 4*quota.Second, 10*quota.Second),
 }
 
-// exploring lets the explorer do something often, at one of some mean distances.
-func exploring(f *draw.Feature, do func(x *explorer), means ...quota.Micros) bool {
+// explorerActivity registers a recurring action. Each run picks its mean interval from means.
+func explorerActivity(f *draw.Feature, do func(x *explorer), means ...quota.Micros) bool {
 	return activity(f, func(w *World) {
 		if w.plan.Explore {
 			x := w.budgets.explorer
@@ -57,7 +57,7 @@ func exploring(f *draw.Feature, do func(x *explorer), means ...quota.Micros) boo
 	})
 }
 
-// budgetKeys returns the numbers of the keys whose first limit is a budget, but for those of a company.
+// budgetKeys returns the indexes of the keys whose first limit is a budget, excluding a company's.
 func (w *World) budgetKeys() (keys []int) {
 	for i, k := range w.keys {
 		if k.account != "" && !isOfCompany(k.account) {
@@ -69,7 +69,7 @@ func (w *World) budgetKeys() (keys []int) {
 
 func (x *explorer) anyRegion() *region { return draw.OneOf(x.rand, x.w.regions...) }
 
-// anyKey returns the number of a key. The first ones come more often.
+// anyKey returns a random key index, biased towards the first ones.
 func (x *explorer) anyKey() int { return x.keys[x.rand.IntN(1+x.rand.IntN(len(x.keys)))] }
 
 // anyCost returns a cost up to a third of a key's first limit. Most are small.
@@ -125,7 +125,7 @@ func (x *explorer) crowd() {
 	}
 }
 
-// grab lets a customer take all that they can get, in all regions at once.
+// grab requests all of a customer's available quota, in all regions at once.
 func (x *explorer) grab() {
 	k := x.anyKey()
 	for _, r := range x.w.regions {
@@ -134,7 +134,7 @@ func (x *explorer) grab() {
 			continue
 		}
 		if l, name := budgetOf(&x.w.keys[k].Key, adoption.Set); l != nil {
-			// It asks as if entries expired early, so that the store has to say no.
+			// Probe as if entries expired early, so that the store has to deny the request.
 			ask := budget.Ask{Key: name, Class: l.Class(), Expires: draw.OneOf(x.rand, l.Rate.Per/2, 2*l.Rate.Per)}
 			ask.LocalFirst = l.IsLocalFirstBudget()
 			v := r.lines.store.Take(r.lines.time(), []budget.Ask{ask})[0]
@@ -157,7 +157,7 @@ func (x *explorer) chargeLate() {
 	x.ask(x.anyRegion(), k, req, func(bool) {})
 }
 
-// refund gives tokens back, in any region.
+// refund sends a refund to a random region.
 func (x *explorer) refund() {
 	k := x.anyKey()
 	req := x.requestFor(x.anyCost(k), k)
@@ -166,13 +166,14 @@ func (x *explorer) refund() {
 	x.ask(x.anyRegion(), k, req, func(bool) {})
 }
 
-// ask sends a request to a region, unless that has been removed in good order. k is its first key.
+// ask sends a request to a region, unless it was removed gracefully. k is the request's first key.
 func (x *explorer) ask(r *region, k int, req enforce.Request, done func(admitted bool)) {
 	if forced, removed := x.w.removed[r.name]; removed && !forced {
 		done(false)
 		return
 	}
-	w, first := x.w, req.Descriptors[0]
+	w := x.w
+	first := req.Descriptors[0]
 	cost := quota.Whole(*first.Hits)
 	v := x.visit(r.anyAgent(x.rand), req)
 	v.agent.decideVisit(v, req, func(d enforce.Decision, ok bool) {
@@ -190,13 +191,16 @@ func (x *explorer) ask(r *region, k int, req enforce.Request, done func(admitted
 
 // count counts a request for the report.
 func (x *explorer) count(r *region, k int, cost quota.Tokens, admitted bool) {
-	t, cell := x.w.audit.keys[k], x.w.audit.cell(r)
-	t.offered, cell.Offered = t.offered+cost, cell.Offered+cost
+	t := x.w.audit.keys[k]
+	cell := x.w.audit.cell(r)
+	t.offered = t.offered + cost
+	cell.Offered = cell.Offered + cost
 	if !admitted {
 		t.denied += cost
 		return
 	}
-	t.admitted[r.name], cell.Admitted = t.admitted[r.name]+cost, cell.Admitted+cost
+	t.admitted[r.name] = t.admitted[r.name] + cost
+	cell.Admitted = cell.Admitted + cost
 }
 
 // leaderSkew draws the error of a new leader's wall clock.
@@ -211,9 +215,10 @@ func (x *explorer) leaderSkew() quota.Micros {
 	return skew
 }
 
-// tamper replaces the wishes of a posting by random ones, and tries to close all accounts. Only the books can refuse that.
+// tamper randomizes a posting's wishes and tries to close all accounts, so that only the books' own checks prevent
+// harm.
 func (x *explorer) tamper(p *budget.Posting) {
-	if x == nil || x.w.healed || x.rand.Float64() >= x.wild {
+	if x == nil || x.w.healed || x.rand.Float64() >= x.tamperRate {
 		return
 	}
 	x.w.count("postings with random wishes")
@@ -236,7 +241,7 @@ func (x *explorer) tamper(p *budget.Posting) {
 				t.Exceptions = append(t.Exceptions, budget.Allowance{Name: string(k.account), Tokens: wish()})
 			}
 		}
-		if x.w.plan.Faults.Edits == 0 { // else no rule may count the key by then, and its account would go with what it has used
+		if x.w.plan.Faults.Edits == 0 { // after an edit the key may have no rule, and closing would drop its usage
 			p.Close = append(p.Close, k.account)
 		}
 	}

@@ -9,7 +9,7 @@ import (
 	"github.com/quorate/quorate/sim/internal/draw"
 )
 
-var _ = exploring(draw.DeclaredCosts, (*explorer).declareCost, quota.Second/2, 2*quota.Second)
+var _ = explorerActivity(draw.DeclaredCosts, (*explorer).declareCost, quota.Second/2, 2*quota.Second)
 
 // declareCost sends a check or a reservation to rules with `costs: after`. Some requests also have rules with
 // `costs: before`, or the shared rate limit.

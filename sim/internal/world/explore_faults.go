@@ -19,8 +19,8 @@ func (x *explorer) skip() {
 	x.w.skip(d)
 }
 
-// skip moves all wall clocks, and the clocks that budgets read. To leases and to the network no time passes, so the
-// quiet time costs nothing.
+// skip advances all wall clocks and the clocks that budgets read. No time passes for leases or the network, so idle
+// time is free to simulate.
 func (w *World) skip(d quota.Micros) {
 	w.unixZero += d
 	w.budgets.skipped += d
@@ -35,10 +35,11 @@ func (x *explorer) forgive() {
 	x.w.propose(ledger.Post{Posting: forgive}, func() { x.w.count("budgets reset") })
 }
 
-// loseLines wipes the lines of a store, or takes them back by some seconds. Nobody is told, as when a node of a Redis
-// Cluster fails over.
+// loseLines silently wipes a store's lines or rolls them back a few seconds, as in a Redis Cluster failover.
 func (x *explorer) loseLines() {
-	w, r, all := x.w, x.anyRegion(), x.rand.IntN(3) == 0
+	w := x.w
+	r := x.anyRegion()
+	all := x.rand.IntN(3) == 0
 	r.lines.replicate()
 	w.loop.After(w.between(0, draw.OneOf[quota.Micros](x.rand, 1, 30)*quota.Second/10), func() {
 		if !w.healed {

@@ -9,9 +9,9 @@ import (
 	"github.com/quorate/quorate/sim/internal/tolerance"
 )
 
-// These checks end a world whose budgets are local-first. Unlike with strict ones, no customer retries.
+// These are the final checks for local-first budgets. Unlike with strict ones, customers do not retry.
 
-// hintLag returns the whole tokens that a region may admit beyond what a key has left, in a world at rest.
+// hintLag returns the whole tokens that a region may admit beyond a key's remaining quota, in a quiescent cluster.
 func (x *explorer) hintLag(k int, left int64) int64 {
 	key := x.w.keys[k]
 	if !key.first.IsLocalFirstBudget() || left == 0 {
@@ -49,7 +49,7 @@ func (x *explorer) mayHaveRenewed(k int, since quota.Micros) bool {
 	return x.w.keys[k].first.WindowAt(since-tolerance.BooksClock).End <= x.w.wall()+tolerance.BooksClock
 }
 
-// resetAny resets a key, and waits until the regions can know of that.
+// resetAny resets a random key, and waits for the reset to propagate.
 func (x *explorer) resetAny() (k int) {
 	k = x.anyKey()
 	x.w.propose(ledger.Post{Posting: budget.Posting{Forgive: []quota.Key{x.w.keys[k].account}}}, func() {})
@@ -108,7 +108,7 @@ func (x *explorer) checkFailover() {
 	}
 	x.pass(w.between(0, 2*quota.MicrosOf(w.plan.Timing.TTL)))
 	admit(x.anyRegion(), left)
-	x.askAll(k, 1, w.regions) // the checker of the books knows which of them may admit that
+	x.askAll(k, 1, w.regions) // the budget checker knows which regions may admit this
 	for _, r := range lost {
 		w.happen(Event{Kind: plan.Mend, Region: r.name})
 	}

@@ -6,14 +6,15 @@ import (
 	"github.com/quorate/quorate/sim/internal/plan"
 )
 
-// checkWithoutStore lets a region lose its store, and perhaps the coordinators too. Each of its agents must admit its
-// part of what a customer whom it knows has left of a local-first budget. bookcheck.Part checks that it admits no more.
+// checkWithoutStore takes a region's store down, and sometimes partitions the region too. Each agent must admit its
+// part of a known customer's remaining local-first budget. bookcheck.Part checks that it admits no more.
 func (x *explorer) checkWithoutStore() {
 	w := x.w
 	if !usesHintsInOutage(w.truth.Version()) {
 		return
 	}
-	k, r := x.resetAny(), x.anyRegion()
+	k := x.resetAny()
+	r := x.anyRegion()
 	if w.keys[k].first.OnStoreFailure != rules.OnStoreFailureLocal {
 		return
 	}
@@ -25,7 +26,7 @@ func (x *explorer) checkWithoutStore() {
 	if x.rand.IntN(2) == 0 {
 		w.happen(Event{Kind: plan.Cut, Region: r.name})
 	}
-	r.outage(recovery, false)
+	r.outage(recoveryTimeout, false)
 	for _, a := range r.agents {
 		part := left / int64(a.local.Agents())
 		if part > 0 && !x.askAgent(a, k, part) {

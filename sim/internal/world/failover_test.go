@@ -20,7 +20,7 @@ type failover struct {
 
 var strictAlgorithms = []string{"token_bucket", "fixed_window", "sliding_window_counter", "sliding_window_log"}
 
-// playFailover plays a story with round trips of 80 and of 240 ms, and commits of 80 ms.
+// playFailover runs a scenario with round trips of 80 and 240 ms, and a commit latency of 80 ms.
 func playFailover(t *testing.T, algorithm string, requests int, unit string, story func(*failover)) {
 	const ms = quota.Second / 1000
 	const document = `domain: api

@@ -44,13 +44,13 @@ func faultsOfVersion(v quota.ClusterVersion) tolerance.Fault {
 	return 0
 }
 
-// noteOperator tells the log of tolerances what an entry is about to change.
+// noteOperator records an entry's operator actions in the tolerance log, before it is applied.
 func (w *World) noteOperator(b ledger.Batch) {
 	for _, op := range b.Ops {
 		switch op := op.(type) {
 		case ledger.Found:
 			w.tolerances.Happen(faultsOfVersion(op.Version)) // a restore can bring an older one back
-			return                                           // the first rules are no edit
+			return                                           // the initial rules are not an edit
 		case ledger.SetRules, ledger.SetLimits, ledger.AddRegion, ledger.DrainRegion, ledger.Upgrade:
 			w.tolerances.Happen(tolerance.Edit)
 		case ledger.RemoveRegion:
@@ -72,7 +72,7 @@ func (w *World) noteCustomerEdits(p *budget.Posting) {
 	}
 }
 
-// notePlan takes the limit of the plan that a request or an entry names, 0 for none. To repeat it is no edit.
+// notePlan records the plan of a request or an entry, or 0 for none. Only a change counts as an edit.
 func (w *World) notePlan(customer quota.Key, limit quota.Tokens) {
 	if limit != 0 && limit != w.plans[customer] {
 		w.plans[customer] = limit

@@ -9,7 +9,7 @@ import (
 const untilSynced = tolerance.StoreLoss | tolerance.NewStore | tolerance.Edit | tolerance.CustomerEdit |
 	tolerance.Removal | tolerance.ForcedRemoval | tolerance.Restore | tolerance.OldVersion | tolerance.UndatedVersion
 
-// lastingFaults returns the faults that do not age now, if they have happened.
+// lastingFaults returns the faults that, if they have occurred, are still in effect.
 func (w *World) lastingFaults() tolerance.Fault {
 	lasting := tolerance.ClockError // nobody corrects a clock
 	lasting |= faultsOfVersion(w.truth.Version())

@@ -11,11 +11,11 @@ import (
 	"github.com/quorate/quorate/sim/internal/plan"
 )
 
-// fleet is a world whose region us has many agents, 240 ms from the leader and back. Its user has a monthly budget.
+// fleet is a run with a monthly budget, and many agents in the region us, at a round trip of 240 ms from the leader.
 type fleet struct {
 	*World
 	us *region
-	// ask is what a request asks of that budget.
+	// ask is one request's charge to that budget.
 	ask budget.Ask
 }
 
@@ -130,7 +130,7 @@ func TestChargesThatOthersHaveBookedDenyNothingInAnOutage(t *testing.T) {
 	}
 }
 
-// watchLeases returns how often the session is renewed within some time, and the least time that its leases have left.
+// watchLeases returns the number of session renewals in span, and the minimum remaining lease time.
 func (f *fleet) watchLeases(span quota.Micros) (renewals int, least quota.Micros) {
 	last := f.us.store.State(f.us.time())
 	least = last.Deadline - last.Now

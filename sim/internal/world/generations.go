@@ -8,10 +8,9 @@ import (
 	"github.com/quorate/quorate/coordinator/rules"
 )
 
-// checkAnew checks that the next configuration brings back no key that has ended, and gives none another enforcement.
-// An older cluster does bring keys back, and so do overrides and a restore. It also checks that no other edit begins
-// a rate anew.
-func (w *World) checkAnew(next *ledger.Config) {
+// checkGenerations checks that the next configuration neither revives a retired key nor changes a key's enforcement.
+// Older clusters, overrides and restores do revive keys. It also checks that ordinary edits reset no rate limit.
+func (w *World) checkGenerations(next *ledger.Config) {
 	earlier := slices.DeleteFunc(slices.Clone(w.audit.configs), func(c *ledger.Config) bool {
 		return c.Version < w.founded
 	})
@@ -51,7 +50,7 @@ func (w *World) checkKept(k *key, last, next *ledger.Config) {
 	}
 }
 
-// kind is what an ordinary edit leaves of a limit as it is.
+// kind holds the properties of a limit that an ordinary edit preserves.
 type kind struct {
 	name           string
 	enforcement    rules.Enforcement
@@ -67,7 +66,7 @@ func kindOf(l *rules.Limit) kind {
 	return k
 }
 
-// rateIn returns the rate of a rule that counts a key, nil for none.
+// rateIn returns the rule's rate limit for a key, or nil.
 func rateIn(c *ledger.Config, k quota.Key) *rules.Limit {
 	if _, l := c.Rules().LimitOf(k); l != nil && !l.Override && !l.IsBudget() {
 		return l

@@ -6,8 +6,8 @@ import (
 	"github.com/quorate/quorate/sim/internal/tolerance"
 )
 
-// The promise Kept: when the limit of a token bucket that each region has whole changes, the client is no worse off
-// than the old limit would have left them, and a raise gives the difference at once. Only a raise ends a debt.
+// Kept guarantees that when a per-region or local-first token bucket's limit changes, the client is no worse off than
+// under the old limit, and a raise grants the difference at once. Only a raise forgives a debt.
 
 // lastWrite is the record of such a bucket, and the limit under which the store has written it.
 type lastWrite struct {
@@ -55,7 +55,7 @@ func (r *region) watchAllKept(asks []bucket.Ask) (used func()) {
 	}
 }
 
-// checkKept checks a bucket whose limit has changed. It returns how much of its debt the change has ended.
+// checkKept checks a bucket whose limit has changed, and returns the debt that the change forgave.
 func (r *region) checkKept(k quota.Key, st bucket.Standing, last lastWrite) (forgiven quota.Tokens) {
 	r.w.count("whole buckets used after an edit")
 	_, v := r.store.Take(r.time(), []bucket.Ask{{Key: k, Standing: st}})
@@ -92,7 +92,8 @@ func (r *region) checkKept(k quota.Key, st bucket.Standing, last lastWrite) (for
 // faster of the two rates, and a debt shrinks in proportion to a slower one.
 func (last lastWrite) highestLevel(limit quota.Capacity, now quota.Micros) quota.Tokens {
 	const rounding = quota.Token / 1000
-	was, is := last.limit.Rate.PerSecond(), limit.Rate.PerSecond()
+	was := last.limit.Rate.PerSecond()
+	is := limit.Rate.PerSecond()
 	seconds := max(0, now-last.record.At).Duration().Seconds()
 	level := float64(last.record.Level) + max(was, is)*seconds*float64(quota.Token)
 	if level < 0 && is < was {

@@ -16,10 +16,10 @@ func (w *World) measureFrom() quota.Micros {
 	return w.plan.Heal + 3*quota.MicrosOf(w.plan.Timing.TTL)
 }
 
-// measures reports whether that time has come.
+// measures reports whether the measurement has started.
 func (w *World) measures() bool { return w.healed && w.loop.Now() >= w.measureFrom() }
 
-// checkCustomers checks, when the load ends, that customers have got what is theirs.
+// checkCustomers runs the liveness and false denial checks when the load ends.
 func (w *World) checkCustomers() {
 	for k := range w.keys {
 		w.checkServed(k)
@@ -32,9 +32,9 @@ func (w *World) checkCustomers() {
 	w.checkDenials()
 }
 
-// noteGrace tells the log of tolerances for which keys denials are forgiven now.
+// noteGrace records in the tolerance log which keys are in their grace period for denials.
 func (w *World) noteGrace() {
-	why := tolerance.MovingDemand // the final load is another one
+	why := tolerance.MovingDemand // the final load differs from the earlier one
 	if w.tolerances.Permits(tolerance.Recovering) {
 		why = tolerance.Recovering
 	}
@@ -49,7 +49,8 @@ func (w *World) noteGrace() {
 // buckets. Some tokens may be missing then, and near small limits some requests are denied: see the list of wrong
 // denials in the ledger's page. Nobody else gets the shares of a sliding window that their regions do not use.
 func (w *World) checkFinalDenials(k int) {
-	wants, limit := 0.0, w.keys[k].limit
+	wants := 0.0
+	limit := w.keys[k].limit
 	if limit.Window > 0 || w.keys[k].first.InFixedWindows() {
 		return
 	}
@@ -76,7 +77,7 @@ func (w *World) checkFinalDenials(k int) {
 // the final load.
 func (w *World) checkLiveness(k int) {
 	if w.keys[k].account != "" {
-		return // the first who asks gets the tokens of a budget
+		return // budgets are first come, first served
 	}
 	if w.keys[k].isLocalFirst() {
 		w.checkLongRun(k)
@@ -101,7 +102,8 @@ func (w *World) checkLiveness(k int) {
 		i := slices.IndexFunc(w.regions, func(r *region) bool { return r.name == l.Region })
 		wants[i] += l.Demand(0)
 	}
-	limit, shares := w.keys[k].limit, w.truth.Current().Shares
+	limit := w.keys[k].limit
+	shares := w.truth.Current().Shares
 	taken := make([]float64, len(wants))
 	for i, r := range w.regions {
 		weight, _ := limit.WeightOf(r.name, shares)
@@ -109,7 +111,8 @@ func (w *World) checkLiveness(k int) {
 		// Standing shares that are not used are not given to others.
 		taken[i] = max(slotDemand(limit, wants[i]), limit.Steady(limit.StandingShare(r.name, shares)).PerSecond())
 	}
-	comes, all := limit.Steady(limit.Capacity).PerSecond(), 0.0
+	comes := limit.Steady(limit.Capacity).PerSecond()
+	all := 0.0
 	for _, want := range wants {
 		all += want
 	}
@@ -163,7 +166,8 @@ func FairShares(p Plan, at time.Duration) map[string]float64 {
 // each region. The division is weighted max-min fair, but unused standing shares are not given to
 // others.
 func Divide(limit quota.Limit, shares quota.Shares, wants map[string]float64) map[string]float64 {
-	taken, weights := make([]float64, len(shares)), make([]float64, len(shares))
+	taken := make([]float64, len(shares))
+	weights := make([]float64, len(shares))
 	for i, s := range shares {
 		weight, _ := limit.WeightOf(s.Region, shares)
 		weights[i] = float64(weight)

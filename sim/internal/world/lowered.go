@@ -30,8 +30,7 @@ func (w *World) exceedsShare(k quota.Key, h ledger.Holding) bool {
 	return !l.StandingShare(h.Region, config.Shares).Covers(h.Lease.In(l.Rate.Per))
 }
 
-// checkRecalls is called each second. It bounds for how long a connected region counts as not having heard of a lower
-// limit.
+// checkRecalls runs every second, and bounds how long a connected region may take to apply a lowered limit.
 func (w *World) checkRecalls() {
 	for i, k := range w.keys[:min(len(w.keys), lookAt)] {
 		t := w.audit.keys[i]
@@ -44,8 +43,8 @@ func (w *World) checkRecalls() {
 	}
 }
 
-// checkRecall checks that regions which are connected soon give back what they have beyond a lowered limit.
-// It waits while nonsense is in flight, because the planner may not know that the account exists.
+// checkRecall checks that connected regions promptly return capacity beyond a lowered limit. It pauses while an
+// injected random assignment is in flight, because the planner may not know that the account exists.
 func (w *World) checkRecall(acct *ledger.Account, t *tally) {
 	madeUp := func(h ledger.Holding) bool {
 		return h.Flight != nil && slices.ContainsFunc(w.leaders[len(w.leaders)-1].madeUp, func(a ledger.Assign) bool {

@@ -10,7 +10,8 @@ import (
 func TestALowerLimitIsNotInForceIfItsRuleIsRemovedBefore(t *testing.T) {
 	const window = ", unit: minute, quota: {algorithm: sliding_window_log}"
 	w := newShop(t, "requests_per_unit: 40"+window, "eu", "us")
-	eu, k := w.region("eu"), w.current(w.life(w.keys[0]))
+	eu := w.region("eu")
+	k := w.current(w.life(w.keys[0]))
 	w.request(eu, 0, 30, "")
 	w.pass(quota.Second)
 	lowered := w.truth.Current().Version + 1

@@ -6,6 +6,6 @@ import (
 )
 
 func TestMain(m *testing.M) {
-	debug.SetGCPercent(400) // a world keeps little memory, and allocates much
+	debug.SetGCPercent(400) // a run has a small live heap and a high allocation rate
 	m.Run()
 }

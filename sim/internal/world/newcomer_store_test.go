@@ -7,7 +7,7 @@ import (
 	"github.com/quorate/quorate/sim/internal/plan"
 )
 
-// The region's share is 90 a second. Each of its agents in turn is killed while the store is away.
+// The region's share is 90 per second. Its agents are killed one after the other during a store outage.
 func TestAgentsThatStartWithoutTheirStoreStayWithinTheShare(t *testing.T) {
 	p := newShop(t, "unit: second, requests_per_unit: 200", "eu", "us").plan
 	p.Regions[0].Agents = 2
@@ -42,7 +42,7 @@ func TestAgentsThatStartWithoutTheirStoreStayWithinTheShare(t *testing.T) {
 	}
 }
 
-// An agent starts in a region that is cut off, so no leader counts it. The store fails some time later.
+// An agent starts in a partitioned region, so no leader counts it. The store fails some time later.
 func TestAgentsCountEachOtherInTheirStore(t *testing.T) {
 	const limit = "unit: second, requests_per_unit: 20, quota: {enforcement: per_region, on_store_failure: local}"
 	for _, losesData := range []bool{false, true} {

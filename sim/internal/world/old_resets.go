@@ -8,15 +8,15 @@ import (
 	"github.com/quorate/quorate/coordinator/rules"
 )
 
-// oldResets follows the keys to which tolerance.RemovedReset applies.
+// oldResets tracks the keys to which tolerance.RemovedReset applies.
 type oldResets struct {
 	// renamed are the names that a reset has replaced before quota.FailoverVersion, while their keys have any reset.
 	renamed []quota.Key
-	// until says how long the finding applies to a name that counts again.
+	// until is when the known issue stops applying to a name that is in use again.
 	until map[quota.Key]quota.Micros
 }
 
-// explain reports whether the finding can have broken a promise. It gives tokens, but no rate or burst.
+// explain reports whether the known issue can explain a violation. It adds tokens, but no rate or burst.
 func (r *oldResets) explain(promise string, k quota.Key, now quota.Micros) bool {
 	applies := slices.Contains(r.renamed, k) || now < r.until[k]
 	return applies && (promise == "Tokens" || promise == "Bound")

@@ -9,7 +9,7 @@ import (
 	"github.com/quorate/quorate/sim/internal/draw"
 )
 
-// life returns a key as the newest rules count it. If they do not, that is the key itself.
+// life resolves a key under the newest rules. If no rule matches, it returns k.
 func (w *World) life(k *key) *key {
 	config := w.truth.Current()
 	if k.account != "" {
@@ -32,7 +32,7 @@ func (w *World) rateKeys() (keys []*key) {
 	return keys
 }
 
-// limitKey gives a key another limit for a time, or takes it back.
+// limitKey sets or removes a temporary limit for a random key.
 func (w *World) limitKey() {
 	k := w.life(draw.OneOf(w.rand, w.keys...))
 	usual := int64(k.first.RequestsPerUnit)
@@ -40,7 +40,7 @@ func (w *World) limitKey() {
 	w.setLimit(k, 0, draw.OneOf(w.rand, 0, usual/2, max(0, usual-1), usual, 2*usual), w.rand.IntN(2) == 0)
 }
 
-// raise doubles the limit of the first key, or takes that back.
+// raise doubles the limit of the first key, or reverts that.
 func (w *World) raise(double bool) {
 	w.count("temporary limits")
 	w.setLimit(w.keys[0], 0, 2*int64(w.keys[0].first.RequestsPerUnit), !double)
@@ -70,7 +70,7 @@ func (w *World) setLimit(k *key, until, requests int64, remove bool) {
 
 var _ = activity(draw.RateResets, func(w *World) { w.often(10*quota.Second, w.resetRate) })
 
-// resetRate forgives what a key has used, as package rpc does.
+// resetRate resets a key's usage, as package rpc does.
 func (w *World) resetRate() {
 	k := draw.OneOf(w.rand, w.rateKeys()...)
 	if k.first.Override {

@@ -8,11 +8,12 @@ import (
 	"github.com/quorate/quorate/coordinator/rules"
 )
 
-// The auditor holds an override's admissions against the override, not against the rule.
+// Admissions under an override are checked against the override, not against the rule.
 func TestAnOverrideIsAuditedForItself(t *testing.T) {
 	p := quiet(20, "burst: 40")
 	var err error
-	if p.Keys[1].Override, err = rules.ParseOverride("3/hour"); err != nil {
+	p.Keys[1].Override, err = rules.ParseOverride("3/hour")
+	if err != nil {
 		t.Fatal(err)
 	}
 	w := begun(t, p)
@@ -25,7 +26,8 @@ func TestAnOverrideIsAuditedForItself(t *testing.T) {
 func TestAPlanWhoseOverrideDoesNotCountIsRefused(t *testing.T) {
 	p := quiet(20, "burst: 40")
 	var err error
-	if p.Keys[1].Override, err = rules.ParseOverride("3/hour"); err != nil {
+	p.Keys[1].Override, err = rules.ParseOverride("3/hour")
+	if err != nil {
 		t.Fatal(err)
 	}
 	p.Rules = []quota.Source{{Name: "api.yaml", Text: "allow_override: false\n" + p.Rules[0].Text}}

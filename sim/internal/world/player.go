@@ -11,7 +11,7 @@ import (
 type Player struct {
 	w       *World
 	waiting int   // requests without a decision
-	swept   []int // by region, how many records the last sweep has left
+	swept   []int // per region, the records left after the last sweep
 }
 
 // warmUp is the time before the first request, in which the regions get their rules.
@@ -37,7 +37,8 @@ func NewPlayer(p Plan, from quota.Micros) (*Player, error) {
 // decrease. decided is called now or during a later call. It is not called for a request without a
 // decision. The player keeps req until then.
 func (p *Player) Request(at quota.Micros, region int, req enforce.Request, decided func(enforce.Decision)) {
-	w, r := p.w, p.w.regions[region]
+	w := p.w
+	r := p.w.regions[region]
 	w.loop.Run(at - w.unixZero)
 	p.sweep(region)
 	if l := w.leaders[len(w.leaders)-1]; l.ledger != nil {
@@ -52,7 +53,7 @@ func (p *Player) Request(at quota.Micros, region int, req enforce.Request, decid
 	})
 }
 
-// OnOffence has f called with each denial that counts towards a ban, and its Unix time. The player itself bans nobody.
+// OnOffence registers f for each denial that counts towards a ban. at is a Unix time. The player enforces no bans.
 func (p *Player) OnOffence(f func(at quota.Micros, o quota.Offender)) {
 	for _, r := range p.w.regions {
 		for _, a := range r.agents {
@@ -72,7 +73,7 @@ func (p *Player) sweep(region int) {
 	}
 }
 
-// Finish waits for the last decisions, and returns the promises that were broken.
+// Finish waits for the pending decisions, and returns the violations.
 func (p *Player) Finish() []Violation {
 	for p.waiting > 0 {
 		p.w.loop.Run(p.w.loop.Now() + quota.Second)

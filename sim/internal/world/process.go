@@ -9,12 +9,12 @@ import (
 	"github.com/quorate/quorate/coordinator/quota"
 )
 
-// process stands for a goroutine of an agent, which blocks in calls of the store. Only one of them runs at a time, and
-// the event loop says which, so the same seed still gives the same run.
+// process models an agent's goroutine that blocks in store calls. The event loop runs one at a time, which keeps the
+// simulation deterministic.
 type process struct {
 	agent *agent
 	life  int
-	// caller has the request that it decides, nil for none.
+	// caller is the request being decided, or nil.
 	caller *caller
 	// ended is called from the event loop afterwards. finished is false if the agent was killed before.
 	ended func(finished bool)
@@ -56,7 +56,7 @@ func recoverKilled() {
 	}
 }
 
-// run lets a process go on until it sleeps or ends.
+// run resumes a process until it blocks or returns.
 func (p *process) run() {
 	w := p.agent.region.w
 	if p.agent.lives != p.life {
@@ -90,14 +90,14 @@ func (w *World) stopProcesses() {
 	}
 }
 
-// deadline is the context of a caller who waits until a true time.
+// deadline is a context whose deadline is in simulated true time.
 type deadline struct {
 	context.Context
 	w  *World
 	at quota.Micros
 }
 
-// callerContext returns the context of a request that comes now.
+// callerContext returns the context for a new request.
 func (w *World) callerContext() context.Context {
 	if w.plan.Deadline == 0 {
 		return context.Background()

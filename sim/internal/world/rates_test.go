@@ -9,7 +9,7 @@ import (
 
 func TestAChargeTakesOnlyTheFreeSlotsOfAWindowFromTheLimit(t *testing.T) {
 	c := bucket.Charge{Tokens: quota.Whole(3), Standing: bucket.Standing{Sliding: true}}
-	if have := lost(c, quota.Token, -2*quota.Token); have != quota.Token {
+	if have := tokensConsumed(c, quota.Token, -2*quota.Token); have != quota.Token {
 		t.Errorf("have %v, want the one slot that was free", have)
 	}
 }

@@ -61,7 +61,7 @@ func (w *World) editRoutinely(teams *draw.Teams) {
 	w.propose(op, func() { w.count("routine edits") })
 }
 
-// watchRollouts gives each configuration after the version seen a deadline.
+// watchRollouts sets a rollout deadline for each configuration newer than seen.
 func (w *World) watchRollouts(seen uint64) {
 	config := w.truth.Current()
 	if config.Version > seen {

@@ -19,7 +19,7 @@ import (
 	"github.com/quorate/quorate/sim/internal/draw"
 )
 
-// notDrawn is what ships and no world has, each with the reason why.
+// notDrawn lists the product features that no run exercises, each with the reason.
 var notDrawn = map[string]string{
 	"algorithm: sliding_window_counter": "another name of sliding_window_log",
 	"hits_per_request":                  "another way to write the number of a limit",
@@ -34,11 +34,11 @@ var notDrawn = map[string]string{
 	"Change.Revises":                    "only numbers a record anew",
 }
 
-// The list of what ships comes from the product's source: the keys and words of `quota`, the operations of the log, and
-// all that a posting and a change of a record can say. So a new one fails here until some world has it.
+// The feature list is derived from the product's source: the keys and values of `quota`, the log operations, and the
+// fields of postings and record changes. A new one fails this test until some run exercises it.
 func TestAllThatShipsIsDrawn(t *testing.T) {
 	t.Parallel()
-	seen := sightings{}
+	seen := coverage{}
 	played := map[string]int{}
 	isNew := func(feature string) bool { return played[feature] == 0 }
 	ships := slices.Concat(wordsOfQuota(t), operations(t), fieldsOf[budget.Posting](), fieldsOf[budget.Change]())
@@ -54,7 +54,7 @@ func TestAllThatShipsIsDrawn(t *testing.T) {
 		}
 	}
 	for seed := uint64(1); seed < 3000 && slices.ContainsFunc(ships, isMissing); seed++ {
-		// Most worlds bring nothing new. What no feature brings by itself needs a company in trouble.
+		// Most runs add no coverage. Whatever no single feature covers needs a company with outages and shutdowns.
 		p := draw.Plan(seed, draw.Switches{draw.Long: false})
 		isTroubled := p.Company && p.Faults.Outages > 0 && slices.Contains(p.Features, draw.PlannedStops.Name)
 		if !isTroubled && !slices.ContainsFunc(p.Features, isNew) {
@@ -79,14 +79,14 @@ func TestAllThatShipsIsDrawn(t *testing.T) {
 	}
 }
 
-// sightings is a Witness that notes what the log has.
-type sightings map[string]bool
+// coverage is a Witness that records the operations, settings and fields seen in the log.
+type coverage map[string]bool
 
-func (sightings) Decided(quota.Micros, *enforce.Decision, bool) {}
+func (coverage) Decided(quota.Micros, *enforce.Decision, bool) {}
 
 var setting = regexp.MustCompile(`(\w+):( \w+)?`)
 
-func (s sightings) Applied(b ledger.Batch, after *ledger.Ledger) {
+func (s coverage) Applied(b ledger.Batch, after *ledger.Ledger) {
 	for _, op := range b.Ops {
 		s[reflect.TypeOf(op).String()] = true
 		switch op := op.(type) {
@@ -106,7 +106,7 @@ func (s sightings) Applied(b ledger.Batch, after *ledger.Ledger) {
 	}
 }
 
-func (s sightings) noteFields(of any) {
+func (s coverage) noteFields(of any) {
 	v := reflect.ValueOf(of)
 	for field, value := range v.Fields() {
 		if !value.IsZero() {
@@ -123,7 +123,7 @@ func fieldsOf[T any]() (names []string) {
 	return names
 }
 
-// nodesOf returns all syntax of a package of the product.
+// nodesOf returns all AST nodes of a product package.
 func nodesOf(t *testing.T, dir string) (nodes []ast.Node) {
 	t.Helper()
 	files, _ := filepath.Glob("../../../" + dir + "/*.go")
@@ -155,8 +155,7 @@ func operations(t *testing.T) (names []string) {
 	return names
 }
 
-// wordsOfQuota returns the keys of `quota`, and each word that one of them takes but for the first, which is what a
-// rule gets by leaving the key out.
+// wordsOfQuota returns the keys of `quota`, and their non-default enum values.
 func wordsOfQuota(t *testing.T) (all []string) {
 	t.Helper()
 	nodes := nodesOf(t, "coordinator/rules")
@@ -171,7 +170,7 @@ func wordsOfQuota(t *testing.T) (all []string) {
 	return append(all, stringsIn(t, nodes, "quotaKeys")...)
 }
 
-// stringsIn returns the texts in the declaration of a variable.
+// stringsIn returns the string literals in a variable's declaration.
 func stringsIn(t *testing.T, nodes []ast.Node, variable string) (texts []string) {
 	t.Helper()
 	for _, n := range nodes {

@@ -11,8 +11,9 @@ import (
 
 const (
 	millisecond = quota.Second / 1000
-	// hurried and patient are how long an agent waits for its store: redisbucket's Budget and Patience.
-	hurried, patient = 25 * millisecond, 250 * millisecond
+	// These timeouts correspond to redisbucket's Budget and Patience.
+	shortStoreTimeout = 25 * millisecond
+	longStoreTimeout  = 250 * millisecond
 )
 
 // call is one call of a region's store, from an agent's process.
@@ -21,13 +22,13 @@ const (
 //
 // The agent may give up at any time between these. The store executes the call all the same.
 type call struct {
-	// answeredAt is when the answer comes, also if the agent no longer waits. It means nothing if the answer is lost.
+	// answeredAt is when the reply arrives, even after a timeout. It is meaningless if the reply is lost.
 	answeredAt quota.Micros
 	lost       bool
 }
 
-// call has the store run execute, and waits for at most patience and until the deadline of ctx. With an error, the
-// call is nil if it was never sent.
+// call runs execute in the store, and waits until patience or the deadline of ctx expires. On error, the returned call
+// is nil if it was never sent.
 func (p port) call(ctx context.Context, patience quota.Micros, execute func()) (*call, error) {
 	if err := p.reach(); err != nil {
 		return nil, err
@@ -65,11 +66,11 @@ func (p port) call(ctx context.Context, patience quota.Micros, execute func()) (
 	return c, enforce.ErrStoreDown
 }
 
-// storeTimes says how long the calls of stores take.
+// storeTimes is the latency model for store calls.
 type storeTimes struct {
-	// lag is the longest usual time of a message between an agent and its store, 0 if calls take no time.
+	// lag is the maximum normal one-way latency, or 0 if calls are instantaneous.
 	lag quota.Micros
-	// stragglers is the part of these messages that take much longer.
+	// stragglers is the fraction of messages that take much longer.
 	stragglers float64
 }
 
@@ -80,17 +81,17 @@ var _ = activity(draw.SlowStores, func(w *World) {
 
 var _ = activity(draw.StorePauses, func(w *World) { w.often(3*quota.Second, w.pauseStore) })
 
-// lag returns about how long a message between an agent and its store takes, 0 in a world in which that is no time.
+// lag returns the maximum normal one-way latency between an agent and its store, which may be 0.
 func (w *World) lag() quota.Micros { return w.stores.lag }
 
-// anyLag draws the time of one message between an agent and its store. Before the healing, a few take very long.
+// anyLag draws the latency of one message between an agent and its store. Before healing, it has a long tail.
 func (w *World) anyLag() quota.Micros {
 	if w.healed {
 		return millisecond / 10
 	}
 	most := w.stores.lag
 	if w.rand.Float64() < w.stores.stragglers {
-		most = 2 * patient
+		most = 2 * longStoreTimeout
 	}
 	return w.between(1, most)
 }
@@ -100,7 +101,7 @@ func (w *World) pauseStore() {
 	r.pause(draw.OneOf[quota.Micros](w.rand, 30, 100, 400, 1500) * millisecond)
 }
 
-// pause lets a store execute nothing for a moment. It runs the calls that have come meanwhile afterwards.
+// pause stalls a store for d. It then runs the calls that queued up.
 func (r *region) pause(d quota.Micros) {
 	w := r.w
 	w.count("stores paused")

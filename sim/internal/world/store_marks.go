@@ -28,7 +28,7 @@ func (p linesPort) Mark(ctx context.Context, name, value string) (string, error)
 	}
 	claimantOf(ctx).settlement = l.marked[name]
 	var first string
-	_, err := p.call(ctx, patient, func() {
+	_, err := p.call(ctx, longStoreTimeout, func() {
 		if l.marks[name] == "" {
 			l.marks[name] = value
 		}

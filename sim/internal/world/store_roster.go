@@ -5,7 +5,7 @@ import (
 	"slices"
 )
 
-// Roster is the roster of package agentloop. A new incarnation of the store has lost it.
+// Roster implements the agent roster of package agentloop. It does not survive a new store incarnation.
 func (p port) Roster(_ context.Context, remove []string, add string) ([]string, error) {
 	if err := p.reach(); err != nil {
 		return nil, err

@@ -139,7 +139,7 @@ func TestAStopLosesNoTokenWhileTheLeaderCanBeReached(t *testing.T) {
 		w.pass(quota.Second)
 		w.tolerances.Happen(tolerance.AgentStop)
 		tt.end(eu.agents[0])
-		w.pass(2 * drainFor)
+		w.pass(2 * drainTimeout)
 		if have := broken(w); have != tt.want {
 			t.Errorf("%s: have %q broken, want %q", tt.reason, have, tt.want)
 		}

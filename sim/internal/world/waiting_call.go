@@ -15,35 +15,38 @@ import (
 // never is later than the end of any run.
 const never = quota.Micros(math.MaxInt64)
 
-// errWaitOver stands for all that ends a wait from outside.
+// errWaitOver represents any cancellation of a wait.
 var errWaitOver = errors.New("the wait is over")
 
-// hall is where the workers of one region wait: the queues of its agents, and the claim in its store.
-type hall struct {
+// waitingRoom holds a region's wait state: its agents' queues, and the claim in its store.
+type waitingRoom struct {
 	region *region
 	queues map[string]*waitqueue.Queues // by the name of the agent's process
 	claim  claim
 }
 
-// claim is what claim.lua keeps. Its times are by the store's clock.
+// claim is the state of claim.lua. Times are on the store's clock.
 type claim struct {
 	incarnation int
 	holder      string
 	since, ends quota.Micros
 }
 
-func newHall(r *region) *hall { return &hall{region: r, queues: map[string]*waitqueue.Queues{}} }
+func newWaitingRoom(r *region) *waitingRoom {
+	return &waitingRoom{region: r, queues: map[string]*waitqueue.Queues{}}
+}
 
-func (h *hall) queuesOf(a *agent) *waitqueue.Queues {
+func (h *waitingRoom) queuesOf(a *agent) *waitqueue.Queues {
 	if h.queues[a.name] == nil {
 		h.queues[a.name] = &waitqueue.Queues{}
 	}
 	return h.queues[a.name]
 }
 
-// execute stands for claim.lua.
-func (h *hall) execute(holder string, age, life quota.Micros) (left quota.Micros) {
-	now, c := h.region.time(), h.claim
+// execute models claim.lua.
+func (h *waitingRoom) execute(holder string, age, life quota.Micros) (left quota.Micros) {
+	now := h.region.time()
+	c := h.claim
 	isAhead := c.holder != holder && c.since <= now-age
 	if isAhead && c.incarnation == h.region.lives && c.ends > now {
 		return c.ends - now
@@ -54,23 +57,23 @@ func (h *hall) execute(holder string, age, life quota.Micros) (left quota.Micros
 	return 0
 }
 
-// waitingCall is the waitqueue.Caller of one request. The wait runs as a coroutine of the event loop, and gives that
-// what it waits for.
+// waitingCall implements waitqueue.Caller for one request. The wait runs as a coroutine that yields each blocking
+// operation to the event loop.
 type waitingCall struct {
-	agent *agent
-	life  int // of the agent when the request came
-	hall  *hall
-	req   enforce.Request
-	ends  quota.Micros // the true time of its deadline
+	agent       *agent
+	life        int // the agent's incarnation on arrival
+	waitingRoom *waitingRoom
+	req         enforce.Request
+	ends        quota.Micros // the true time of its deadline
 
 	next  func() (func(), bool)
 	stop  func()
 	yield func(func()) bool
 	// over is called from the event loop when the coroutine has returned.
 	over func()
-	// wake ends Await, and is nil before.
+	// wake unblocks Await. It is nil until Await is called.
 	wake func()
-	// isLooking says that the work of Go runs, which blocks nobody.
+	// isLooking is set while the function passed to Go runs, outside the coroutine.
 	isLooking bool
 }
 
@@ -97,7 +100,7 @@ func (c *waitingCall) resume() {
 	begin()
 }
 
-// block lets the event loop call begin, and returns when that has led to a call of done. Later calls do nothing.
+// block has the event loop call begin, and returns once done is called. done is idempotent.
 func (c *waitingCall) block(begin func(done func())) error {
 	isDone := false
 	done := func() {
@@ -112,7 +115,7 @@ func (c *waitingCall) block(begin func(done func())) error {
 	return nil
 }
 
-// blockUntil is block with the checks of Sleep and Await. It ends at a true time at the latest.
+// blockUntil is like block, with the checks of Sleep and Await, and a timeout at the true time at.
 func (c *waitingCall) blockUntil(at quota.Micros, begin func(done func())) error {
 	loop := &c.agent.region.w.loop
 	err := c.block(func(done func()) {
@@ -152,8 +155,8 @@ func (c *waitingCall) Claim(age, life time.Duration) (time.Duration, error) {
 	var left quota.Micros
 	var failure error
 	call := func() {
-		_, failure = port{c.agent}.call(context.Background(), patient, func() {
-			left = c.hall.execute(holder, quota.MicrosOf(age), quota.MicrosOf(life))
+		_, failure = port{c.agent}.call(context.Background(), longStoreTimeout, func() {
+			left = c.waitingRoom.execute(holder, quota.MicrosOf(age), quota.MicrosOf(life))
 		})
 	}
 	if c.isLooking {
@@ -166,7 +169,7 @@ func (c *waitingCall) Claim(age, life time.Duration) (time.Duration, error) {
 
 func (c *waitingCall) Sleep(pause time.Duration) error {
 	if c.agent.lives != c.life {
-		return errWaitOver // the pause is by the clocks of two processes
+		return errWaitOver // the pause was computed from the clocks of two processes
 	}
 	return c.blockUntil(c.agent.region.w.loop.Now()+quota.MicrosOf(pause), func(func()) {})
 }

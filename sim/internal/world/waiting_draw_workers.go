@@ -12,11 +12,11 @@ var _ = activity(draw.WaitingCallers, func(w *World) {
 	w.loop.At(max(w.loop.Now(), w.faultsEnd()-draw.FaultsFor), w.startWorkers)
 })
 
-// longPause is the pause of a worker whose work takes time.
+// longPause is the think time of a slow worker.
 const longPause = 300 * millisecond
 
-// startWorkers gives each region two cheap workers and one that gives up soon at its first agent, and a costly one at
-// its last.
+// startWorkers starts four workers per region: two cheap ones and one with a short timeout at the first agent, and an
+// expensive one at the last.
 func (w *World) startWorkers() {
 	at := slices.IndexFunc(w.keys, func(k *key) bool { return k.Entries[0].Value == draw.Partner })
 	if at < 0 {
@@ -27,19 +27,19 @@ func (w *World) startWorkers() {
 	for _, l := range k.more {
 		burst = min(burst, l.Burst)
 	}
-	crew := crew{w: w, key: k, cheap: uint32(max(1, burst.Floor()/40))}
+	crew := workerGroup{w: w, key: k, cheap: uint32(max(1, burst.Floor()/40))}
 	for range w.regions {
 		crew.costly = append(crew.costly, uint32(max(1, burst.Floor()/draw.OneOf[int64](w.rand, 2, 5, 10))))
 	}
 	for _, r := range w.regions {
-		cheap := worker{agent: r.agents[0], key: k, hall: newHall(r), cost: crew.cheap}
+		cheap := worker{agent: r.agents[0], key: k, hall: newWaitingRoom(r), cost: crew.cheap}
 		cheap.pause = draw.OneOf(w.rand, millisecond, longPause)
 		if k.first.Settle {
 			cheap.pause = longPause // such a limit denies no cost, so nothing else slows the worker
 		}
 		cheap.excuse = crew.excuseFor(r, cheap.cost)
 		hasty := cheap
-		hasty.most = draw.OneOf(w.rand, 100*millisecond, 2*quota.Second)
+		hasty.maxWait = draw.OneOf(w.rand, 100*millisecond, 2*quota.Second)
 		hasty.pause = 200 * millisecond
 		large := cheap
 		large.agent = r.agents[len(r.agents)-1]

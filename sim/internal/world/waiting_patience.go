@@ -9,19 +9,21 @@ import (
 	"github.com/quorate/quorate/sim/internal/tolerance"
 )
 
-// crew has the costs of all workers of a key.
-type crew struct {
+// workerGroup holds the request costs of a key's workers.
+type workerGroup struct {
 	w      *World
 	key    *key
 	cheap  uint32   // of three workers in each region
 	costly []uint32 // of the fourth, by region
 }
 
-func (c crew) limits() []rules.Limit { return append([]rules.Limit{*c.key.first}, c.key.more...) }
+func (c workerGroup) limits() []rules.Limit {
+	return append([]rules.Limit{*c.key.first}, c.key.more...)
+}
 
 // patienceIn returns how long a turn may take in a region: twice as long as one queue with the region's part of the
 // slowest limit would take. If the regions take turns at a limit, each of the others may have its turn first.
-func (c crew) patienceIn(r *region) quota.Micros {
+func (c workerGroup) patienceIn(r *region) quota.Micros {
 	patience := tolerance.LateLease + 2*c.round(r) + c.repayment() + c.longestDelay()
 	if !slices.ContainsFunc(c.limits(), c.needsTurns) {
 		return patience
@@ -35,7 +37,7 @@ func (c crew) patienceIn(r *region) quota.Micros {
 }
 
 // needsTurns reports whether a burst cannot hold the costly calls of all regions at once.
-func (c crew) needsTurns(l rules.Limit) bool {
+func (c workerGroup) needsTurns(l rules.Limit) bool {
 	var together quota.Tokens
 	for _, r := range c.w.regions {
 		together += max(quota.Whole(uint64(c.costly[r.number])), c.keptBy(r, l.Limit))
@@ -44,15 +46,15 @@ func (c crew) needsTurns(l rules.Limit) bool {
 }
 
 // keptBy returns the part of a burst that a region never lends.
-func (c crew) keptBy(r *region, l quota.Limit) quota.Tokens {
+func (c workerGroup) keptBy(r *region, l quota.Limit) quota.Tokens {
 	if l.Window == 0 || l.Whole {
 		return 0
 	}
 	return l.StandingShare(r.name, c.w.plan.Shares()).Burst
 }
 
-// repayment returns how long a local_first rate may admit nothing, because the regions repay what they were ahead by.
-func (c crew) repayment() quota.Micros {
+// repayment returns how long a local_first limit may admit nothing while the regions repay their overshoot.
+func (c workerGroup) repayment() quota.Micros {
 	if !c.key.isLocalFirst() {
 		return 0
 	}
@@ -61,24 +63,24 @@ func (c crew) repayment() quota.Micros {
 }
 
 // longestDelay returns how long a shaped call may be held back after it was admitted: the time of a full queue.
-func (c crew) longestDelay() quota.Micros {
+func (c workerGroup) longestDelay() quota.Micros {
 	if l := c.key.first; l.Shape {
 		return timeFor(l.Burst, l.Rate.PerSecond())
 	}
 	return 0
 }
 
-// round returns how long one turn for each worker of a region takes, by the slowest limit: what the region's part needs
-// for their costs and its debt, and the time for which a window can give nothing.
-func (c crew) round(r *region) (longest quota.Micros) {
+// round returns how long the slowest limit takes to serve each of a region's workers once: the time to refill their
+// costs and the debt at the region's share, plus one window.
+func (c workerGroup) round(r *region) (longest quota.Micros) {
 	for _, l := range c.limits() {
 		debt := l.MaxDebt
 		if l.OnColdStart == rules.OnColdStartAdmit {
 			debt += l.Burst
 		}
-		debt = max(debt, r.debt(c.w.current(c.w.life(c.key)))) // from an outage of its store
+		debt = max(debt, r.debt(c.w.current(c.w.life(c.key)))) // from a store outage
 		tokens := quota.Whole(uint64(3*c.cheap+c.costly[r.number])) + debt
-		if l.InFixedWindows() { // it gives as much as a sliding one
+		if l.InFixedWindows() { // same throughput as a sliding window
 			l.Window = l.Rate.Per
 		}
 		longest = max(longest, timeFor(tokens, c.partOf(r, &l))+l.Window)
@@ -86,8 +88,8 @@ func (c crew) round(r *region) (longest quota.Micros) {
 	return longest
 }
 
-// partOf returns the fair part of a region, in tokens a second.
-func (c crew) partOf(r *region, l *rules.Limit) float64 {
+// partOf returns a region's fair share, in tokens per second.
+func (c workerGroup) partOf(r *region, l *rules.Limit) float64 {
 	whole := l.Steady(l.Capacity).PerSecond()
 	switch {
 	case l.Enforcement == rules.EnforcementLocalFirst: // it has no weights
@@ -102,14 +104,14 @@ func (c crew) partOf(r *region, l *rules.Limit) float64 {
 	return Divide(l.Limit, c.w.plan.Shares(), wants)[r.name]
 }
 
-// timeFor returns how long a rate needs for some tokens.
+// timeFor returns the time to refill tokens at a rate.
 func timeFor(tokens quota.Tokens, perSecond float64) quota.Micros {
 	const longest = 1e9 // seconds, for a region without a part
 	return quota.Micros(min(float64(tokens.Floor())/perSecond, longest) * float64(quota.Second))
 }
 
-// excuseFor returns why a call of a region may wait for ever, nil if it may not.
-func (c crew) excuseFor(r *region, cost uint32) *tolerance.Tolerance {
+// excuseFor returns the tolerance under which a call may starve, or nil.
+func (c workerGroup) excuseFor(r *region, cost uint32) *tolerance.Tolerance {
 	left := c.key.limit.Burst
 	for _, other := range c.w.regions {
 		if other != r {

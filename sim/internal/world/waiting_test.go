@@ -9,7 +9,7 @@ import (
 	"github.com/quorate/quorate/sim/internal/tolerance"
 )
 
-// Random worlds have the same workers, among faults.
+// Random runs use the same workers, with faults.
 func TestNoWaitingCallerStarves(t *testing.T) {
 	for name, limit := range map[string]string{
 		"a slow bucket":         "unit: second, requests_per_unit: 4, quota: {burst: 40}",

@@ -10,52 +10,52 @@ import (
 	"github.com/quorate/quorate/sim/internal/tolerance"
 )
 
-// worker waits for turn after turn at one agent. If the agent ends, it asks the next process.
+// worker sends blocking requests to one agent in a loop. If the agent exits, it retries with the next process.
 type worker struct {
 	agent *agent
 	key   *key
-	hall  *hall
+	hall  *waitingRoom
 	cost  uint32
-	// most is how long one wait may last, 0 for ever.
-	most quota.Micros
+	// maxWait is the timeout of one wait, or 0 for none.
+	maxWait quota.Micros
 	// pause is the time between two waits.
 	pause quota.Micros
-	// patience is how long a turn may take after the healing, if the worker waits for ever. It is 0 before.
+	// patience bounds the wait of a worker without a timeout, after healing. It is 0 before.
 	patience quota.Micros
-	// excuse is why it may wait for ever, nil if it may not.
+	// excuse is the tolerance under which the worker may starve, or nil.
 	excuse *tolerance.Tolerance
 
-	since quota.Micros // when it has begun to wait for this turn
+	since quota.Micros // start of the current wait
 	call  *waitingCall // the last one
 }
 
 func (wk *worker) world() *World { return wk.agent.region.w }
 
-// begin begins to wait for the next turn.
+// begin starts waiting for the next turn.
 func (wk *worker) begin() {
 	wk.since = wk.world().loop.Now()
 	wk.ask()
 }
 
-// ask sends one request that waits.
+// ask sends one blocking request.
 func (wk *worker) ask() {
 	req := enforce.Request{
-		Domain: wk.key.Domain, Hits: wk.cost, MaxDelay: wk.most.Duration(),
+		Domain: wk.key.Domain, Hits: wk.cost, MaxDelay: wk.maxWait.Duration(),
 		Descriptors: []enforce.Descriptor{{Entries: wk.key.Entries}},
 	}
-	wk.call = &waitingCall{agent: wk.agent, life: wk.agent.lives, hall: wk.hall, req: req, ends: never}
+	wk.call = &waitingCall{agent: wk.agent, life: wk.agent.lives, waitingRoom: wk.hall, req: req, ends: never}
 	wait := &waitqueue.Wait{
 		Queues: wk.hall.queuesOf(wk.agent), Name: draw.Partner, Costs: []uint64{uint64(wk.cost)},
 		Deadline: waitqueue.Forever, Caller: wk.call,
 	}
-	if wk.most > 0 {
-		wait.Deadline = wk.agent.now() + wk.most.Duration()
-		wk.call.ends = wk.world().loop.Now() + wk.most
+	if wk.maxWait > 0 {
+		wait.Deadline = wk.agent.now() + wk.maxWait.Duration()
+		wk.call.ends = wk.world().loop.Now() + wk.maxWait
 	}
 	wk.call.start(wait, wk.answered)
 }
 
-// answered goes on as a client does.
+// answered handles a response as a client would.
 func (wk *worker) answered(d enforce.Decision, admitted bool) {
 	w := wk.world()
 	switch {
@@ -63,14 +63,14 @@ func (wk *worker) answered(d enforce.Decision, admitted bool) {
 		w.count("turns of waiting callers")
 		w.note("%s gives a turn to a call of %d", wk.agent.name, wk.cost)
 		if !w.measures() {
-			wk.since = never // its delay may be by a slower limit, and nobody can shorten it
+			wk.since = never // the delay may stem from a slower limit, and cannot be shortened
 		}
 		w.loop.After(quota.MicrosOf(d.Delay), func() {
 			wk.checkTurn()
 			wk.since = never
 			w.loop.After(wk.pause, wk.begin)
 		})
-	case wk.most > 0:
+	case wk.maxWait > 0:
 		w.count("waits that were given up")
 		w.loop.After(wk.pause, wk.begin)
 	default:
@@ -79,10 +79,10 @@ func (wk *worker) answered(d enforce.Decision, admitted bool) {
 	}
 }
 
-// checkTurn checks that a worker who does not give up has not waited for too long since the world is sound again.
+// checkTurn checks that a worker without a timeout has not starved since healing.
 func (wk *worker) checkTurn() {
 	w := wk.world()
-	if wk.most > 0 || !w.measures() {
+	if wk.maxWait > 0 || !w.measures() {
 		return
 	}
 	if wk.excuse != nil {
@@ -106,7 +106,7 @@ func (wk *worker) checkTurn() {
 	w.violate("Turns", "%s", what)
 }
 
-// finish is for the end of the run.
+// finish checks and cancels the last wait at the end of the run.
 func (wk *worker) finish() {
 	wk.checkTurn()
 	wk.call.stop()

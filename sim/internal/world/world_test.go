@@ -9,7 +9,7 @@ import (
 	"github.com/quorate/quorate/coordinator/rules"
 )
 
-// keeps runs a world that has to keep every promise.
+// keeps runs a plan, and fails the test on any violation.
 func keeps(t *testing.T, p Plan, seed uint64) Report {
 	t.Helper()
 	r, err := Run(p, seed, Options{})
@@ -43,7 +43,7 @@ func begun(t *testing.T, p Plan) *World {
 	return w
 }
 
-// broken is the first promise that a world has broken, "" for none.
+// broken returns the name of the first violated guarantee, or "".
 func broken(w *World) string {
 	for _, v := range w.audit.violations {
 		return v.Promise
