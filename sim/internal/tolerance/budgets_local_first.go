@@ -2,7 +2,7 @@ package tolerance
 
 import "github.com/quorate/quorate/coordinator/quota"
 
-// LocalBudget holds what a region admits of a local-first budget to what that region has heard, instead of the Bound.
+// LocalBudget bounds a local-first budget by the usage that each region knows, instead of by the overshoot bound.
 var LocalBudget = add(Tolerance{
 	Name:   "a budget is local-first",
 	Needs:  noFault,
@@ -11,9 +11,9 @@ var LocalBudget = add(Tolerance{
 })
 
 const (
-	// HintParts says by which part of its limit the hint of a budget may lag.
+	// HintParts bounds the lag of a budget's hint to 1/HintParts of its limit.
 	HintParts = 200
-	// HintDelay is for how long a region of a healthy cluster may not know of the use in others.
+	// HintDelay is how long usage may take to reach the other regions of a healthy cluster.
 	HintDelay = 2 * quota.Second
 )
 

@@ -2,7 +2,7 @@ package tolerance
 
 import "github.com/quorate/quorate/coordinator/quota"
 
-// For the Bound of rates.
+// For the overshoot bound of rate limits.
 var (
 	Drift = add(Tolerance{
 		Name:   "clocks drift",
@@ -15,7 +15,7 @@ var (
 		Needs:  allOf(Edit),
 		Within: anyTime, // the promise Liveness bounds a recall
 		Amount: "the higher limit, until the region has the lower one and has given back its excess",
-		Row:    "| you lower a limit |",
+		Row:    "each region enforces the old limit until it receives the new one",
 	})
 	FrozenClock = add(Tolerance{
 		Name:   "a store's clock has stood still",
@@ -28,34 +28,34 @@ var (
 		Name:   "the ledger has forgotten a region",
 		Needs:  allOf(ForcedRemoval | Restore),
 		Amount: "the region's share or lease, until it has rules from the ledger that has forgotten it",
-		Row:    "| a partitioned region is removed by force",
+		Row:    "removed by force admits its standing shares on top of the limit",
 	})
 	CountedTwice = add(Tolerance{
 		Name:   "a returning region's part counts twice",
 		Needs:  allOf(ForcedRemoval|Restore, Edit),
 		Within: anyTime, // until the limit has filled
 		Amount: "the region's standing share, for as long as the limit needs to fill",
-		Row:    "| the rules change after a restore, before a region has",
+		Row:    "a missing region's part then counts twice",
 	})
 	Restored = add(Tolerance{
 		Name:   "a restore has forgotten use",
 		Needs:  allOf(Restore),
 		Amount: "one burst",
-		Row:    "| you restore a backup | Some recent usage",
+		Row:    "Under rate limits, recent usage can be spent again",
 	})
 	Policy = add(Tolerance{
 		Name:   "allow during an outage",
 		Needs:  allOf(Disconnection),
 		Within: ReconnectTakes,
 		Amount: "all that `allow` admits",
-		Row:    "| `allow` or `hold` during an outage |",
+		Row:    "What `allow` admits is unbounded",
 	})
 	Hold = add(Tolerance{
 		Name:   "hold during an outage",
 		Needs:  allOf(Disconnection),
 		Within: ReconnectTakes,
 		Amount: "the region's lease, while it has no session",
-		Row:    "With `hold`, the region's lease",
+		Row:    "With `hold`, the region keeps its last lease on top of the limit",
 	})
 	Debt = add(Tolerance{
 		Name:   "regions are in debt",
@@ -67,7 +67,7 @@ var (
 		Name:   "a store has lost a debt",
 		Needs:  allOf(StoreLoss),
 		Amount: "what the region owed",
-		Row:    "Redis keeps what it has acknowledged",
+		Row:    "the debts of rate limits are forgotten",
 	})
 	Refund = add(Tolerance{
 		Name:   "a refund during an overflow",
@@ -87,24 +87,24 @@ var (
 		Name:   "an agent has ended without its store",
 		Needs:  allOf(AgentKill|AgentStop, StoreFailure),
 		Amount: "what the agent had admitted from memory, up to its region's bucket",
-		Row:    "| an agent exits while Redis is down |",
+		Row:    "what it admitted from memory is never charged to rate limits",
 	})
 	TwoEdits = add(Tolerance{
 		Name:   "a store has missed two edits",
 		Needs:  allOf(StoreFailure, Edit),
 		Amount: "what agents admit from memory of a key that the store's rules do not have, up to the region's share",
-		Row:    "| two edits while a region's Redis is down |",
+		Row:    "After two edits, the region can exceed a limit by its share",
 	})
 	LoneAgent = add(Tolerance{
 		Name:   "only some agents are without their store",
 		Needs:  allOf(StoreFailure),
 		Within: LoneFor,
 		Amount: "what an agent admits from memory while its neighbours can use the store, for LoneFor",
-		Row:    "| only some agents of a region lose Redis |",
+		Row:    "they admit their parts on top of what the others admit through Redis",
 	})
 )
 
-// For rates that are not strict, and for the default of on_store_failure.
+// For rate limits that are not strict, and for the default of on_store_failure.
 var (
 	LocalFirst = add(Tolerance{
 		Name:   "regions admit ahead of their reports",
@@ -117,40 +117,40 @@ var (
 		Needs:  allOf(Disconnection | Edit),
 		Within: ReconnectTakes,
 		Amount: "the whole limit in that region, until TroubleLasts after the fault",
-		Row:    "shows how much is not counted",
+		Row:    "usage counts only in its own region if its report is lost",
 	})
 	LostCount = add(Tolerance{
 		Name:   "a store has lost a region's own count",
 		Needs:  allOf(StoreLoss),
 		Amount: "one burst in that region",
-		Row:    "Redis keeps what it has acknowledged",
+		Row:    "Local-first buckets start full",
 	})
 	Raised = add(Tolerance{
 		Name:   "a limit that each region has whole is raised",
 		Needs:  allOf(Edit),
 		Within: anyTime, // a key meets earlier edits at its first use
 		Amount: "one burst in each region",
-		Row:    "| you raise the limit |",
+		Row:    "The client gets at least the difference at once",
 	})
 	ConvertedDebt = add(Tolerance{
 		Name:   "an edit has ended or shrunk a debt",
 		Needs:  allOf(Edit),
 		Within: anyTime, // a bucket meets an edit at its next use
 		Amount: "what a region's own bucket no longer owes under the new limit",
-		Row:    "| you lower the limit, or a temporary one ends |",
+		Row:    "A debt takes no longer to repay than it would have",
 	})
 	RepaidWithoutShare = add(Tolerance{
 		Name:   "a region without a share repays an outage",
 		Needs:  allOf(StoreFailure),
 		Within: anyTime, // the debt waits until the region has adopted the rules under which it was made
 		Amount: "a millionth of a token, which is the burst of the bucket that takes the debt",
-		Row:    "| Redis is down, with `local_full` |",
+		Row:    "each agent can admit its part on top of the overshoot bound",
 	})
 	FullPart = add(Tolerance{
 		Name:   "an agent's part begins full",
 		Needs:  allOf(StoreFailure),
 		Amount: "one bucket of the agent's part for each process",
-		Row:    "| Redis is down, with `local_full` |",
+		Row:    "each agent can admit its part on top of the overshoot bound",
 	})
 )
 
@@ -168,14 +168,14 @@ var (
 		Needs:  allOf(Edit),
 		Within: anyTime, // the promise Liveness bounds a recall
 		Amount: "what the limit was lowered by, for RecallTakes while all regions are connected",
-		Row:    "| you lower a limit |",
+		Row:    "each region enforces the old limit until it receives the new one",
 	})
 	GrownShare = add(Tolerance{
 		Name:   "a share has grown within a window",
 		Needs:  allOf(Edit),
 		Within: anyTime, // until the window ends
 		Amount: "the room that edits have added to the shares of a fixed or long window, without tokens",
-		Row:    "| an edit, a change of regions, lost Redis data |",
+		Row:    "a standing share that grows gets no tokens",
 	})
 )
 
@@ -205,17 +205,17 @@ var (
 		Needs:  allOf(Disconnection | ClockError | Edit),
 		Within: ReconnectTakes,
 		Amount: "the denials of three session lifetimes after the healing",
-		Row:    "| an edit, a change of regions, lost Redis data |",
+		Row:    "a customer lacks them until their bucket has filled again",
 	})
 )
 
 const (
-	// ReportsLate is how late the leader may hear of what a region has admitted, and the region of the answer.
+	// ReportsLate bounds the delay from an admission until the leader's answer to its report reaches the regions.
 	ReportsLate = 3 * quota.Second
 	// TroubleLasts is how long after a fault a region's reports may go uncounted. A sync that takes longer than SlowSync
 	// is such a fault.
 	TroubleLasts, SlowSync = 8 * quota.Second, 9 * quota.Second / 10
-	// LoneFor is how long an agent that alone has lost its store keeps its parts.
+	// LoneFor is how long an agent keeps its fallback shares if only it has lost the store.
 	LoneFor = 40 * quota.Second
 	// ReconnectTakes is how long after a fault a region may be without a session.
 	ReconnectTakes = 30 * quota.Second

@@ -8,7 +8,7 @@ var (
 		Needs:  allOf(StoreLoss),
 		Within: anyTime, // once for each time that a mark of that very settlement is lost
 		Amount: "that settlement once more: its difference on a budget, and its whole cost on a meter of final costs",
-		Row:    "| Redis loses its data before a settlement is repeated |",
+		Row:    "A settlement is repeated, and Redis has no record of the first one",
 	})
 	LateAnswer = add(Tolerance{
 		Name:   "a reservation is admitted after its caller's deadline",
@@ -20,7 +20,7 @@ var (
 		Name:   "an agent has stopped before its store answered a final cost",
 		Needs:  allOf(AgentStop, StoreFailure),
 		Amount: "that cost, which the meter may lack",
-		Row:    "final costs whose Redis call had no answer when their agent stopped",
+		Row:    "final costs whose Redis call has no answer yet can go unbilled",
 	})
 	AbandonedSettlement = add(Tolerance{
 		Name:   "a client has given up a settlement",

@@ -1,6 +1,6 @@
-// Package tolerance lists everything that a checker of the simulator lets pass although one central counter would not
-// have done it. Each tolerance names the faults that it needs, the amount that it excuses, and the row of the manual
-// that tells users of it.
+// Package tolerance lists the deviations from an ideal central counter that the simulator's checkers accept. Each
+// tolerance names the faults that it requires, the amount that it excuses, and the passage of the manual that
+// documents it.
 //
 // A checker applies a tolerance only to the key, region, time and amount of its cause, and tells the Log. The Log fails
 // the run if the tolerance's faults are not recent, and measures how much was excused.
@@ -27,10 +27,10 @@ type Tolerance struct {
 	Needs []Fault
 	// Within is how long ago each of them may have ended. 0 stands for Recent.
 	Within quota.Micros
-	// Amount is the most that it excuses. The checker that applies it holds the run to that.
+	// Amount is the most that it excuses. The checker that applies it enforces this bound.
 	Amount string
-	// Row is text that docs/guarantees.md has, or the table "Two failures at once" in docs/design.md. For an older
-	// cluster version, it is of "What an older version lacks" in docs/upgrade.md.
+	// Row quotes the passage that documents it, from docs/guarantees.md or from "What an older version lacks" in
+	// docs/upgrade.md.
 	Row string
 }
 

@@ -18,16 +18,19 @@ func page(t *testing.T, name string) string {
 }
 
 func TestEachToleranceHasItsRow(t *testing.T) {
-	_, twoFailures, _ := strings.Cut(page(t, "design.md"), "## Two failures at once")
 	_, olderVersions, _ := strings.Cut(page(t, "upgrade.md"), "### What an older version lacks")
-	rows := page(t, "guarantees.md") + page(t, "known-issues.md") + twoFailures + olderVersions
+	rows := page(t, "guarantees.md") + olderVersions
 	for _, one := range All() {
 		if one.Row == "" || !strings.Contains(rows, one.Row) {
 			t.Errorf("%s: the manual does not say %q; name its new row, or stop tolerating this", one.Name, one.Row)
 		}
 	}
 	for _, one := range Findings() {
-		if one.Row == "" || !strings.Contains(rows, one.Row) {
+		text := rows
+		if one.isBug {
+			text = page(t, "known-issues.md")
+		}
+		if one.Row == "" || !strings.Contains(text, one.Row) {
 			t.Errorf("%s: the manual does not say %q; name its new row", one.Name, one.Row)
 		}
 	}

@@ -1,3 +1,4 @@
+# docs/known-issues.md#a-local-first-budget-denies-too-early
 name: "random world"
 about: "with an empty Redis, retryWithFallback charges a budget in memory; a rate limit then denies, and the charge denies others until it is undone"
 seed: 110100233

@@ -260,13 +260,21 @@ func TestFiguresOfRandomWorldsAreTheRecordedOnes(t *testing.T) {
 			t.Errorf("%s has a broken promise for seed %s, and no scenario keeps it", f.path, m[1])
 		}
 	}
-	open, _ := filepath.Glob("../sim/testdata/open/*.yaml")
-	for _, file := range open {
-		readPage(t, "../docs/known-issues.md").says(t, "%s", strings.TrimPrefix(file, "../"))
-	}
 	p.says(t, "%.0f failed a check, and %.0f hit a known limitation",
 		f.sum(`^promises +BROKEN in (\d+)`), f.sum(`^promises .*known findings in (\d+)`))
 	p.says(t, "In %s runs with %s simulated hours", worlds, whole(f.sum(`^ +(\S+) simulated hours in`)))
+}
+
+func TestOpenScenariosNameTheirKnownIssue(t *testing.T) {
+	sections := anchors(readPage(t, "../docs/known-issues.md").text)
+	issueLink := regexp.MustCompile(`docs/known-issues\.md#([\w-]+)`)
+	open, _ := filepath.Glob("../sim/testdata/open/*.yaml")
+	for _, file := range open {
+		m := issueLink.FindStringSubmatch(readPage(t, file).text)
+		if m == nil || !sections[m[1]] {
+			t.Errorf("%s names no section of docs/known-issues.md; add a comment with that path and the anchor", file)
+		}
+	}
 }
 
 func TestFiguresOfRealFaultsAreTheRecordedOnes(t *testing.T) {
