@@ -30,7 +30,7 @@ func TestQuoratectlKnowsEachEnforcement(t *testing.T) {
 	write(t, dir, "shop.yaml", allKinds)
 	p := start(t, dir, "--ready-file", "ready.json", "shop.yaml")
 	p.says(t, "(?s)shop/server allows 10 per hour, in each region.*Ctrl-C")
-	p.says(t, "(?s)write `value: 198.51.100.9/32`.*`shop/user` leaves .*enforcement: local_first")
+	p.says(t, "(?s)use `value: 198.51.100.9/32`.*`shop/user` leaves .*enforcement: local_first")
 	text, err := os.ReadFile(filepath.Join(dir, "ready.json"))
 	if err != nil {
 		t.Fatal(err)

@@ -107,7 +107,7 @@ func TestABackupThatWouldLoseSomethingIsRefused(t *testing.T) {
 		want         error
 		says         string
 	}{
-		{"a changed digit", edited, ErrInvalid, `write "checksum": "none"`},
+		{"a changed digit", edited, ErrInvalid, `set "checksum": "none"`},
 		{"no checksum", before + `"checksum": ""}`, ErrInvalid, "checksum is missing"},
 		{"cut short", summed[:len(summed)/2], ErrInvalid, "Use a complete file"},
 		{"no content", `{"format":1,"cluster":"x"}`, ErrInvalid, "no rules, no regions"},

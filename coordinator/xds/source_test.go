@@ -181,7 +181,7 @@ func TestConflictsAreNamed(t *testing.T) {
 	a.Set(DefaultNode, xdstest.Listener("http", same, xdstest.Route(t, "shop", "user=2")))
 	b.Set(DefaultNode, xdstest.Listener("http", same, xdstest.Route(t, "shop", "user=3", "team=4")))
 	have := r.await("different limits for http/shop|user: the first server in xds://"+a.Address+",xds://"+b.Address+
-		" counts", "requests_per_unit: 4")
+		" takes precedence", "requests_per_unit: 4")
 	if n := strings.Count(r.problem, "\n"); n > 0 || strings.Contains(have, ": 3") || strings.Count(have, ": 1") != 1 {
 		t.Errorf("have the problem %q and\n%s", r.problem, have)
 	}

@@ -258,7 +258,7 @@ func TestScenariosCanBePlayed(t *testing.T) {
 		"fixed-window.yaml", "sliding-window.yaml", "sliding-skew.yaml", "settlements.yaml", "hurried-callers.yaml",
 		"large-page-in-a-hurry.yaml", "new-region.yaml", "two-limits.yaml", "leader-changes-then-travel.yaml", "monthly-budget.yaml",
 		"budget-after-a-cut.yaml", "estimates-of-a-budget.yaml", "estimates-in-turns.yaml", "login-after-a-cut.yaml", "weight-edited.yaml", "short-window-in-turns.yaml",
-		"a-day-in-five-regions.yaml", "leader-changes-with-a-sliding-window.yaml", "ten-in-a-row.yaml",
+		"a-day-in-five-regions.yaml", "leader-changes-with-a-sliding-window.yaml", "ten-in-a-row.yaml", "small-override.yaml",
 	}
 	for _, file := range slices.Concat(files, more) {
 		for _, d := range []time.Duration{0, 10 * time.Second} {

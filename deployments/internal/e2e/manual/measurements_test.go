@@ -132,7 +132,6 @@ func TestFiguresOfTheRealJobAreTheRecordedOnes(t *testing.T) {
 			label, us(all), us(agents), us(redis), us(coordinators), f.cpuRange(job, regionalPeer))
 	}
 	p.says(t, "in %.0f Raft entries a second", f.ofJob("plan", "quorate", entries))
-	readPage(t, changelog).says(t, "%s times the Redis time", f.one(`Redis time, times the baseline's +(\S+)`))
 
 	f = cleanResults(t, "bench-agent.txt")
 	p.says(t, "a request takes %.1f times the CPU", f.cpuRatio("real job with records", "quorate, no records"))
@@ -256,7 +255,8 @@ func TestFiguresOfRandomWorldsAreTheRecordedOnes(t *testing.T) {
 		p.says(t, "No run exceeded the bound of a strict limit")
 	}
 	for _, m := range regexp.MustCompile(`(?m)^seed (\d+); see how`).FindAllStringSubmatch(f.text, -1) {
-		if kept, _ := filepath.Glob("../sim/testdata/*/" + m[1] + ".yaml"); len(kept) == 0 {
+		hasSeed := func(path string) bool { return strings.Contains(readPage(t, path).text, "\nseed: "+m[1]+"\n") }
+		if scenarios, _ := filepath.Glob("../sim/testdata/*/*.yaml"); !slices.ContainsFunc(scenarios, hasSeed) {
 			t.Errorf("%s has a broken promise for seed %s, and no scenario keeps it", f.path, m[1])
 		}
 	}

@@ -40,7 +40,7 @@ var sizeLimits = []struct{ what, constant string }{
 	{"blocks", "coordinator/ledger.MaxBlocks"},
 	{"bans, in addition to blocks", "coordinator/rpc.maxBans"},
 	{"`key=value` pairs in one block", "coordinator/rules.maxBlockEntries"},
-	{"a file of blocks", "cmd/quoratectl/internal/blocklist.maxFile MiB"},
+	{"a file of blocks", "cmd/quoratectl/internal/blocklist.maxFileSize MiB"},
 	{"customers' records", "coordinator/budget.MaxRecords"},
 	{"own rates", "coordinator/ledger.MaxOwnRates"},
 	{"the keys of all own rates together", "coordinator/ledger.maxOwnRateBytes MiB"},
