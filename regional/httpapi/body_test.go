@@ -126,7 +126,7 @@ func TestABodySaysWhatIsWrong(t *testing.T) {
 		of(`[null]`):                  "descriptors[0] is null",
 		of(`[{"team":null}]`):         `the value of "team" is null: expected a string`,
 		of(`[{"a":"1","\u0061":""}]`): `descriptors[0] contains "a" twice`,
-		with(`"domain":"e"`):          `has "domain" twice`,
+		with(`"domain":"e"`):          `contains "domain" twice`,
 		with(`"Hits":2`):              `unknown field "Hits"; valid fields are domain, descriptors, hits`,
 		with(`"hits":-1`):             "hits: expected an integer",
 		with(`"hits":1.5`):            "hits: expected an integer",
