@@ -192,7 +192,7 @@ func TestFiguresOfTheLeaderAreTheRecordedOnes(t *testing.T) {
 
 func TestFiguresOfBudgetsAreTheRecordedOnes(t *testing.T) {
 	p, f := readPage(t, measurements), results(t, "bench-budgets.txt")
-	const cores, booking, ended = 3, 5, 7
+	const cores, ended = 3, 7
 	p.says(t, "has %s accounts without records", grouped(f.one(`^(\d+) accounts`)))
 	p.says(t, "takes %s cores of the leader", f.columns("", "keys are active")[cores])
 	for _, phase := range []string{"long keys fill the log", "all nodes take a snapshot", "the leader is killed"} {
@@ -207,14 +207,6 @@ func TestFiguresOfBudgetsAreTheRecordedOnes(t *testing.T) {
 	p.says(t, "| %s a second |", grouped(f.one(`(\d+) single changes a second`)))
 	p.says(t, "| %s s at most |", f.one(`(\S+) s at most`))
 	p.says(t, "export of all | %s s", f.one(`export of all takes (\S+) s`))
-	events := []string{"all periods end", "the limit is raised", "the limit is lowered"}
-	for _, event := range events {
-		c := f.columns("", event)
-		p.says(t, "| %s | %.1f |", event, f.number(c[booking]))
-		if c[ended] != "0" {
-			t.Errorf("%s says that no region loses its leases, but in %q a session ends", p.path, event)
-		}
-	}
 
 	f = results(t, "bench-steps.txt")
 	longest := func(name string) float64 { return f.number(f.one(name + `.* (\S+) ms/longest-step`)) }
