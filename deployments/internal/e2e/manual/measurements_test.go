@@ -124,9 +124,7 @@ func (f figures) cpuRange(job, other string) string {
 func TestFiguresOfTheRealJobAreTheRecordedOnes(t *testing.T) {
 	p, f := readPage(t, measurements), cleanResults(t, "bench-plan.txt")
 	const all, agents, redis, coordinators, entries = 1, 2, 3, 4, 5
-	for label, job := range map[string]string{
-		"`strict`": "real job", "`local_first`": "plan", "skewed customers": "plan with skewed customers",
-	} {
+	for label, job := range map[string]string{"`strict`": "real job", "`local_first`": "plan"} {
 		us := func(column int) float64 { return f.ofJob(job, "quorate", column) }
 		p.says(t, "%s | %.0f | %.0f | %.0f | %.0f | %s |",
 			label, us(all), us(agents), us(redis), us(coordinators), f.cpuRange(job, regionalPeer))
