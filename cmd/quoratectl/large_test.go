@@ -50,7 +50,8 @@ func TestLargestRulesTravel(t *testing.T) {
 	if err := os.WriteFile(file, []byte(text+"#"), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	if _, stderr := run(cli.Usage, "rules", "apply", "-f", file); !strings.Contains(stderr, "api.yaml") || !strings.Contains(stderr, "more than 4 MiB") {
-		t.Errorf("one byte more: have %q", stderr)
+	_, refusal := run(cli.Usage, "rules", "apply", "-f", file)
+	if !strings.Contains(refusal, "api.yaml") || !strings.Contains(refusal, "exceed 4 MiB") {
+		t.Errorf("one byte more: have %q", refusal)
 	}
 }

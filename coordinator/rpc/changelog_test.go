@@ -45,7 +45,8 @@ func TestEveryChangeIsOneLineInTheLog(t *testing.T) {
 level=INFO msg="administrative change" who="ann@laptop (not proven)" what="region eu: weight 1"` +
 		` result="configuration version 3"
 level=INFO msg="administrative change" who="ann@laptop (not proven)" what="region eu: weight 1" result="no change"
-level=WARN msg="administrative change failed" who="ann@laptop (not proven)" what="region eu: removed" result="not drained: region eu still holds its share of every limit"
+level=WARN msg="administrative change failed" who="ann@laptop (not proven)" what="region eu: removed"` +
+		` result="not drained: region eu still holds its share of every limit"
 level=INFO msg="administrative change" who="ann@laptop (not proven)" what="region eu: drained"` +
 		` result="configuration version 4"
 level=INFO msg="administrative change" who="ann@laptop (not proven)" what="add node n4" result=done

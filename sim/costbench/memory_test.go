@@ -24,7 +24,7 @@ func TestARestoredNodeFreesItsBackup(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if f := figures[len(figures)-1]; !strings.Contains(f.Name, "after the restore") || f.Value > 1500 {
+	if f := figures[len(figures)-2]; !strings.Contains(f.Name, "after the restore") || f.Value > 1500 {
 		t.Errorf("have %+v, want at most 1500 bytes", f)
 	}
 }

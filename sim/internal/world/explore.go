@@ -231,7 +231,8 @@ func (x *explorer) tamper(p *budget.Posting) {
 		wish := func() quota.Tokens {
 			return max(budget.None, quota.Token*quota.Tokens(x.rand.Int64N(2*l.Burst.Floor()+2)-l.Burst.Floor()/2))
 		}
-		if i := slices.IndexFunc(p.Bookings, func(bk budget.Booking) bool { return bk.Shard == budget.ShardOf(k.account) }); i >= 0 {
+		hasKey := func(bk budget.Booking) bool { return bk.Shard == budget.ShardOf(k.account) }
+		if i := slices.IndexFunc(p.Bookings, hasKey); i >= 0 {
 			t := &p.Bookings[i].Wishes
 			t.Exceptions = slices.DeleteFunc(t.Exceptions, func(a budget.Allowance) bool { return a.Name == string(k.account) })
 			switch x.rand.IntN(4) {

@@ -52,7 +52,10 @@ until test -e ready; do sleep 0.05; done
 `
 
 // patient lets the first request of a key wait for longer.
-var patient = strings.NewReplacer(": 100}", ": 100, quota: {cold_start_wait: 3s}}", ": 5}", ": 5, quota: {cold_start_wait: 3s}}")
+var patient = strings.NewReplacer(
+	": 100}", ": 100, quota: {cold_start_wait: 3s}}",
+	": 5}", ": 5, quota: {cold_start_wait: 3s}}",
+)
 
 // play runs the blocks of a tutorial in one shell. No other page uses the same ports.
 func play(t *testing.T, dir string, p page, ports int) {
