@@ -197,6 +197,27 @@ func TestAPartitionedRegionKeepsOnlyItsOwnFormerAllowance(t *testing.T) {
 	}
 }
 
+// The leader splits a tick that closes many accounts into many postings, which one log entry holds.
+func TestThePostingsOfATickScanOneShardForOldKeys(t *testing.T) {
+	x := newRollout(t, 1, renamings["a new name"][0])
+	x.propose(renamings["a new name"][1])
+	x.pass(quota.Second)
+	x.adopt("ap", "eu", "us")
+	x.pass(3 * quota.Second)
+	x.books.renames.perKey = All
+
+	postings := make([]Posting, 10)
+	postings[0].Now = x.books.now + TickEvery
+	for _, p := range postings {
+		if err := x.books.Post(p); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if scanned := All &^ x.books.renames.perKey; scanned != Only(0) {
+		t.Errorf("scanned the shards %b, want only the first", scanned)
+	}
+}
+
 func TestRequestsAreServedThroughoutARename(t *testing.T) {
 	for _, name := range []string{"a new name", "one counter", "a new counter", "no counter any more"} {
 		t.Run(name, func(t *testing.T) {
