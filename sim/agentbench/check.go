@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"strings"
+	"time"
 
 	"github.com/quorate/quorate/regional/enforce"
 	"github.com/quorate/quorate/sim/agentbench/internal/load"
@@ -68,13 +69,28 @@ func checkBooked(ctx context.Context, all systems) error {
 		if s.world == nil {
 			continue
 		}
-		text, err := metrics(ctx, s.world.Coordinator(0).AdminAddr())
-		if err != nil {
+		if err := awaitBooking(ctx, s.world.Coordinator(0).AdminAddr()); err != nil {
 			return err
-		}
-		if _, booked, _ := strings.Cut(text, "\nquorate_budget_entries_booked_total "); booked == "" || booked[0] == '0' {
-			return errors.New("the coordinator has booked nothing, so the budget results are invalid")
 		}
 	}
 	return nil
+}
+
+// awaitBooking waits for a coordinator's first booking. A short run can end before the agent's first report is due.
+func awaitBooking(ctx context.Context, admin string) error {
+	waiting, cancel := context.WithTimeout(ctx, 30*time.Second)
+	defer cancel()
+	for {
+		text, err := metrics(ctx, admin)
+		if err != nil {
+			return err
+		}
+		_, booked, _ := strings.Cut(text, "\nquorate_budget_entries_booked_total ")
+		if booked != "" && booked[0] != '0' {
+			return nil
+		}
+		if pause(waiting, 50*time.Millisecond) != nil {
+			return errors.New("the coordinator has booked nothing, so the budget results are invalid")
+		}
+	}
 }
