@@ -21,6 +21,9 @@ func TestWorldsThatOnceBrokeAPromise(t *testing.T) {
 
 // Each file is a world that still breaks a promise. The test keeps the list in docs/known-issues.md reproducible.
 func TestWorldsThatStillBreakAPromise(t *testing.T) {
+	if open, _ := filepath.Glob("testdata/open/*.yaml"); len(open) == 0 {
+		t.Skip("no scenario is open")
+	}
 	runEach(t, "testdata/open", func(t *testing.T, about string, broken []sim.Violation) {
 		t.Helper()
 		if len(broken) == 0 {

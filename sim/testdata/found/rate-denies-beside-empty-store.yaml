@@ -1,6 +1,5 @@
-# docs/known-issues.md#a-local-first-budget-denies-too-early
 name: "random world"
-about: "with an empty Redis, retryWithFallback charges a budget in memory; a rate limit then denies, and the charge denies others until it is undone"
+about: "a rate limit denies while Redis is empty; the checker blamed the budget, which an empty Redis leaves to the memory of the agent"
 seed: 110100233
 rules: |
   domain: api
