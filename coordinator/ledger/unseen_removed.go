@@ -89,6 +89,35 @@ func (t *accountTable) orRemoved(u *Account, k quota.Key, clock quota.Micros) *A
 	return u
 }
 
+// keepPeakOfRemoved keeps a later raise from bringing a new account the tokens of a removed rule again. orRemoved knows
+// only the rule that took over most of its keys, but wildcards overlap: without "a*", the tenant "apex-trial" falls to
+// "*-trial". A rule that may have gained keys is in doubt, so others need no search.
+func (t *accountTable) keepPeakOfRemoved(a *Account, clock quota.Micros) {
+	if clock >= a.aftermath.doubtUntil {
+		return
+	}
+	entries := rules.EntriesOf(a.Key)
+	limit := a.split.idOf("")
+	for _, all := range t.removed {
+		for _, r := range all {
+			if r.keys.Has(entries) && r.account.split.idOf("") == limit && !r.account.idle(clock) {
+				a.keepPeakOf(r.account)
+			}
+		}
+	}
+}
+
+// keepPeakOf notes that the key may have spent as much as the unseen keys u. It leaves the level as it is.
+func (a *Account) keepPeakOf(u *Account) {
+	if !a.InFixedWindow() {
+		a.aftermath.keep(u.peak())
+		return
+	}
+	oldest := &a.Most[0]
+	oldest.Limit = max(oldest.Limit, u.Most[0].Limit)
+	oldest.Shares = max(oldest.Shares, u.Most[0].Shares)
+}
+
 // peak returns the highest burst whose tokens the keys of an account may have spent.
 func (a *Account) peak() quota.Tokens { return max(a.aftermath.base, a.Most[0].Limit) }
 

@@ -2,6 +2,7 @@ package ledger
 
 import (
 	"fmt"
+	"strings"
 	"testing"
 
 	"github.com/quorate/quorate/coordinator/quota"
@@ -64,6 +65,33 @@ func TestARuleThatReturnsBringsItsTokensOnlyAfterItHasRefilled(t *testing.T) {
 			level := account.Level(d.Clock())
 			if tc.wantFull && level < quota.Whole(2900) || !tc.wantFull && level > quota.Whole(300) {
 				t.Errorf("the pool has %v; want it full: %v", level, tc.wantFull)
+			}
+		})
+	}
+}
+
+func TestAReturningWildcardBringsNothingToAKeyThatFellToAnotherWildcard(t *testing.T) {
+	for _, algorithm := range []string{"token_bucket", "sliding_window_log", "fixed_window"} {
+		t.Run(algorithm, func(t *testing.T) {
+			rule := func(value string, requests int) string {
+				const format = "- {key: tenant, value: '%s', " +
+					"rate_limit: {unit: hour, requests_per_unit: %d, quota: {algorithm: %s, standing_share: 0.9}}}\n"
+				return fmt.Sprintf(format, value, requests, algorithm)
+			}
+			sources := func(first string) []quota.Source {
+				text := "domain: api\ndescriptors:\n" + first + rule("*-trial", 100) + rule("*", 1000)
+				return []quota.Source{{Name: "api.yaml", Text: text}}
+			}
+			d := foundWith(t, sources(rule("a*", 3000)))
+			d.must(SetRules{Sources: sources("")})
+			d.adoptAll()
+			trial := d.Current().Rules().Match("api", []rules.Entry{{Key: "tenant", Value: "apex-trial"}})
+			key := quota.Key(strings.Replace(string(trial.Sample(0)), "any", "apex", 1))
+			d.must(Assign{Region: "us", Session: d.session("us"), Key: key, Lease: d.Opening(key).Share("us")})
+
+			d.must(SetRules{Sources: sources(rule("a*", 3000))})
+			if level := d.Account(key).Level(d.Clock()); level > quota.Whole(300) {
+				t.Errorf("the pool of %s has %v, although the standing shares of 2,700 may be spent", key, level)
 			}
 		})
 	}
