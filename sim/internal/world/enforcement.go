@@ -65,8 +65,8 @@ func (w *World) checkNoDenial(k int) {
 		return
 	}
 	w.count("customers below a limit that each region has whole")
-	if t.denied > 0 {
-		w.violate("Denials", "%v tokens of %s were denied, which is %v", t.denied, key.key, key.first.Enforcement)
+	if denied := t.denied - t.deniedByOthers; denied > 0 {
+		w.violate("Denials", "%v tokens of %s were denied, which is %v", denied, key.key, key.first.Enforcement)
 	}
 }
 
