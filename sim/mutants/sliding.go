@@ -56,6 +56,7 @@ var slidingMutants = []Mutant{
 			Old:  "		a.level += a.aftermath.brings(e)\n",
 			New:  "		a.level += a.aftermath.brings(e) + max(0, e.was.Sum.Burst-e.next.Sum.Burst)\n",
 		}},
+		Test: Test{"coordinator/ledger", "TestAShareThatShrinksComesBackAWindowLater"},
 	}, {
 		Name:   "grown-share-is-free",
 		Breaks: "A standing share that has grown has its new slots at once, though other regions still use them.",
