@@ -21,6 +21,11 @@ type removedRule struct {
 	keys    rules.KeyGroup
 }
 
+// mayBeSpent reports whether the rule's tokens may be spent: some region still has the rule, or it has not refilled.
+func (r removedRule) mayBeSpent(clock quota.Micros) bool {
+	return r.account.hasRuleInUse() || !r.account.idle(clock)
+}
+
 // outlivesRule reports whether an account of unseen keys belongs to a removed rule, if its keys have the split s.
 func (a *Account) outlivesRule(s *split) bool {
 	if s.Orphaned || s.Only != "" || strings.HasPrefix(a.unseen, single("")) {
@@ -46,7 +51,10 @@ func (t *accountTable) indexRemoved(ids []string) {
 	t.removed = map[string][]removedRule{}
 	for _, id := range ids {
 		u := t.unseen[id]
-		if u == nil || !u.outlivesRule(u.split) || !t.isObsolete(u) {
+		if u == nil || !u.outlivesRule(u.split) {
+			continue
+		}
+		if !t.isObsolete(u) && !u.hasRuleInUse() {
 			continue
 		}
 		successor := u.split.limitID()
@@ -82,7 +90,7 @@ func (t *accountTable) orRemoved(u *Account, k quota.Key, clock quota.Micros) *A
 		return u
 	}
 	for _, r := range t.removed[u.unseen] {
-		if r.keys.Has(rules.EntriesOf(k)) && r.account.peak() > u.peak() && !r.account.idle(clock) {
+		if r.keys.Has(rules.EntriesOf(k)) && r.account.peak() > u.peak() && r.mayBeSpent(clock) {
 			u = r.account
 		}
 	}
@@ -100,7 +108,7 @@ func (t *accountTable) keepPeakOfRemoved(a *Account, clock quota.Micros) {
 	limit := a.split.idOf("")
 	for _, all := range t.removed {
 		for _, r := range all {
-			if r.keys.Has(entries) && r.account.split.idOf("") == limit && !r.account.idle(clock) {
+			if r.keys.Has(entries) && r.account.split.idOf("") == limit && r.mayBeSpent(clock) {
 				a.keepPeakOf(r.account)
 			}
 		}
@@ -125,7 +133,7 @@ func (a *Account) peak() quota.Tokens { return max(a.aftermath.base, a.Most[0].L
 func (t *accountTable) dropRefilled(now moment) {
 	for successor, all := range t.removed {
 		t.removed[successor] = slices.DeleteFunc(all, func(r removedRule) bool {
-			if !t.idle(r.account, now) {
+			if r.account.hasRuleInUse() || !t.idle(r.account, now) {
 				return false
 			}
 			t.uncount(r.account)
