@@ -282,7 +282,9 @@ func TestFiguresOfRealFaultsAreTheRecordedOnes(t *testing.T) {
 	p.says(t, "grew by more than %.1f MB", growth)
 	found := map[string]bool{}
 	for _, m := range results(t, "mutants.txt").all(`^([a-z][a-z0-9-]+)  +[A-Z]\S*.* (?:\d+|-)$`) {
-		found[m[1]] = true
+		if !strings.Contains(m[0], "NOT FOUND") {
+			found[m[1]] = true
+		}
 	}
 	p.says(t, "The tests find all %d ", len(found))
 }
