@@ -63,6 +63,8 @@ type Config struct {
 	HandOver    func([]budget.Deferred)
 	// MayCopy reports whether HandOver should also get early copies: see copy.go. It may be nil.
 	MayCopy func() bool
+	// MayAdopt reports whether Apply has the rules that it needs for a handed-over settlement. It may be nil.
+	MayAdopt func() bool
 	// Conceal is enforce.Enforcer.Conceal. Without it, settlements are handed over with their secrets.
 	Conceal func(enforce.Request) enforce.Request
 	// Now reads a monotonic clock, and Wall the Unix time.
