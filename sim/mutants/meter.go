@@ -51,6 +51,15 @@ var meterMutants = []Mutant{{
 	}},
 	Test: Test{"regional/settle", "TestAHandoverKeepsTheEstimate"},
 }, {
+	Name:   "adopts-without-rules",
+	Breaks: "An agent adopts a handed-over settlement before it has rules, and loses it.",
+	Edits: []Edit{{
+		File: "regional/settle/wiring.go",
+		Old:  "e.Adoption() != nil",
+		New:  "true",
+	}},
+	Test: Test{"regional/settle", "TestAnOfferBeforeTheRulesLosesNoSettlement"},
+}, {
 	Name:   "settlement-races-its-copy",
 	Breaks: "An agent applies a deferred settlement without the second mark, so the adopter of its copy does too.",
 	Edits: []Edit{{
