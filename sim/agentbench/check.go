@@ -76,21 +76,23 @@ func checkBooked(ctx context.Context, all systems) error {
 	return nil
 }
 
-// awaitBooking waits for a coordinator's first booking. A short run can end before the agent's first report is due.
-func awaitBooking(ctx context.Context, admin string) error {
+// awaitBooking waits until one of the coordinators at these admin addresses has booked usage. A short run can end
+// before the agent's first report is due.
+func awaitBooking(ctx context.Context, admins ...string) error {
 	waiting, cancel := context.WithTimeout(ctx, 30*time.Second)
 	defer cancel()
 	for {
-		text, err := metrics(ctx, admin)
-		if err != nil {
-			return err
-		}
-		_, booked, _ := strings.Cut(text, "\nquorate_budget_entries_booked_total ")
-		if booked != "" && booked[0] != '0' {
-			return nil
+		for _, admin := range admins {
+			text, err := metrics(ctx, admin)
+			if err != nil {
+				return err
+			}
+			if sum(text, "quorate_budget_entries_booked_total", "") > 0 {
+				return nil
+			}
 		}
 		if pause(waiting, 50*time.Millisecond) != nil {
-			return errors.New("the coordinator has booked nothing, so the budget results are invalid")
+			return errors.New("the coordinators have booked nothing, so the budget results are invalid")
 		}
 	}
 }

@@ -216,12 +216,12 @@ func (b *jobBench) finish(ctx context.Context, j job, served []*deployment) erro
 		if !j.limits.haveBudget() || d.world == nil {
 			continue
 		}
-		books, err := d.books(ctx)
-		if err != nil {
-			return err
+		var admins []string
+		for _, c := range d.world.Coordinators() {
+			admins = append(admins, c.AdminAddr())
 		}
-		if books.booked == 0 {
-			return errors.New("the coordinators have booked nothing, so the results are invalid")
+		if err := awaitBooking(ctx, admins...); err != nil {
+			return errors.Join(err, d.world.Died())
 		}
 	}
 	if b.cfg.Profiles == "" || len(served) == 0 || served[0].system == Peer || j.callers == 0 {
