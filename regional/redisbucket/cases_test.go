@@ -214,7 +214,7 @@ func second[T any](_ T, err error) error { return err }
 func TestManyChargesAndDebt(t *testing.T) {
 	ctx := context.Background()
 	s := openAt(t, shared.URL(), nil)
-	share := full(per(1, day, 10))
+	share := full(per(0, day, 10)) // no refill between the batches
 	var charges []bucket.Charge
 	for i := range 2*chargeBatch + 1 {
 		charges = append(charges, bucket.Charge{Key: quota.Key(strconv.Itoa(i % 7)), Tokens: quota.Whole(1), Standing: share})
