@@ -308,21 +308,24 @@ func TestOutOfMemoryRefusesBeforeItRuns(t *testing.T) {
 // K54: a fail-over behind one address. The old connections stay healthy, to a
 // server that is a replica now.
 func TestK54OldConnectionsAreGivenUpAfterAFailOver(t *testing.T) {
+	readState := func(s *Store, _ enforce.Take) error {
+		_, err := s.State(context.Background())
+		return err
+	}
 	for _, tc := range []struct {
 		reason string
+		busy   bool // the old connection is in use, as by a load probe, so the call opens one to the new primary
 		call   func(s *Store, t enforce.Take) error
 	}{
-		{"decisions notice", func(s *Store, t enforce.Take) error {
+		{"decisions notice", false, func(s *Store, t enforce.Take) error {
 			_, err := s.Take(context.Background(), t)
 			if errors.Is(err, enforce.ErrStale) {
 				_, err = s.State(context.Background())
 			}
 			return err
 		}},
-		{"the sync loop notices", func(s *Store, _ enforce.Take) error {
-			_, err := s.State(context.Background())
-			return err
-		}},
+		{"the sync loop notices", false, readState},
+		{"the sync loop notices without a failed call", true, readState},
 	} {
 		t.Run(tc.reason, func(t *testing.T) {
 			a, b := redistest.Run(t), redistest.Run(t)
@@ -341,6 +344,14 @@ func TestK54OldConnectionsAreGivenUpAfterAFailOver(t *testing.T) {
 			}
 			wg.Wait()
 			p.delay.Store(0)
+			old := s.client.Load()
+			if tc.busy {
+				cn := old.Conn()
+				defer cn.Close()
+				if err := cn.Ping(t.Context()).Err(); err != nil {
+					t.Fatal(err)
+				}
+			}
 
 			if err := b.ReplicaOf(nil); err != nil {
 				t.Fatal(err)
@@ -351,7 +362,7 @@ func TestK54OldConnectionsAreGivenUpAfterAFailOver(t *testing.T) {
 			addr := b.Addr()
 			p.backend.Store(&addr)
 			began, failed := time.Now(), 0
-			eventually(t, "the new primary answers", func() bool {
+			eventually(t, "the new primary answers, and the old pool is replaced", func() bool {
 				err := tc.call(s, t1)
 				if err != nil && !errors.Is(err, enforce.ErrStoreDown) {
 					t.Fatalf("want %v meanwhile, have %v", enforce.ErrStoreDown, err)
@@ -359,7 +370,7 @@ func TestK54OldConnectionsAreGivenUpAfterAFailOver(t *testing.T) {
 				if err != nil && !refused(err) {
 					failed++
 				}
-				return err == nil
+				return err == nil && s.client.Load() != old
 			})
 			t.Logf("recovered after %v and %d failed calls", time.Since(began), failed)
 			if failed > tripAfter {
