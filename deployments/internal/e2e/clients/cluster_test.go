@@ -23,7 +23,9 @@ const farAway = 240 * time.Millisecond
 func startRegions(t *testing.T, documents ...string) (us, eu, api string) {
 	t.Helper()
 	c := harness.StartCoordinators(t, harness.Config{Regions: []string{"eu", "us"}, Rules: documents})
-	us = c.StartAgent(t, "us-1", redistest.Run(t).URL(), c.Endpoints, harness.PatientRedis).URL()
+	// Some tests flood this agent to count what a client rejects. On a busy machine, load shedding would add to that
+	// count, and reject the checks of the tests that run beside them.
+	us = c.StartAgent(t, "us-1", redistest.Run(t).URL(), c.Endpoints, harness.PatientRedis, "--shed-load=false").URL()
 	eu = c.StartAgent(t, "eu-1", redistest.Run(t).URL(), c.Endpoints, harness.PatientRedis).URL()
 	harness.AwaitReady(t, us)
 	harness.AwaitReady(t, eu)
