@@ -49,14 +49,14 @@ func StartCluster(primaries int, replicas bool) (c *Cluster, err error) {
 		}
 		s.bus = bus
 		c.Nodes = append(c.Nodes, s)
-		if _, err := s.Do("CLUSTER", "MEET", "127.0.0.1", c.Nodes[0].Port(), busOf(c.Nodes[0])); err != nil {
-			return c, err
-		}
 		if i := len(c.Nodes) - 1; i < primaries {
 			if _, err := s.Do("CLUSTER", "ADDSLOTSRANGE", strconv.Itoa(i*slots/primaries), strconv.Itoa((i+1)*slots/primaries-1)); err != nil {
 				return c, err
 			}
 		}
+	}
+	if err := until(c.meet); err != nil {
+		return c, fmt.Errorf("cluster nodes did not meet: %w", err)
 	}
 	if err := c.Settle(total); err != nil {
 		return c, err
@@ -82,6 +82,32 @@ func StartCluster(primaries int, replicas bool) (c *Cluster, err error) {
 		}
 	}
 	return c, c.Settle(total)
+}
+
+// meet starts a handshake from each node to every node that it does not know, and reports whether none was needed.
+// It must be repeated, because Redis abandons a handshake after the node timeout, which a busy machine can exceed.
+func (c *Cluster) meet() (done bool, err error) {
+	done = true
+	for _, other := range c.Nodes {
+		id, err := other.Do("CLUSTER", "MYID")
+		if err != nil {
+			return false, err
+		}
+		for _, s := range c.Nodes {
+			known, err := s.Do("CLUSTER", "NODES")
+			if err != nil {
+				return false, err
+			}
+			if strings.Contains(known, id) {
+				continue
+			}
+			done = false
+			if _, err := s.Do("CLUSTER", "MEET", "127.0.0.1", other.Port(), busOf(other)); err != nil {
+				return false, err
+			}
+		}
+	}
+	return done, nil
 }
 
 // bearPauses keeps a cluster without replicas from going down because a busy machine has delayed a ping.
