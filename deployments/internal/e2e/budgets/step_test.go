@@ -225,12 +225,17 @@ func (s *steps) threeInAll(t *testing.T) {
 }
 
 // passesInAHurry makes a request of a customer who has used some. It is repeated only while the machine is too busy for
-// the deadline.
+// the deadline. If that undoes the charge of the last token, the region may have to ask for it again. Guarantees says
+// what a caller in a hurry sees then: one denial, whose retry passes.
 func (s *steps) passesInAHurry(t *testing.T, entry string, used int64) {
+	lastTokenReturned := false
 	for v := s.ask(t, s.eu, hurry, 1, entry); !v.admitted; v = s.ask(t, s.eu, hurry, 1, entry) {
-		if !v.degraded && !v.unheard {
+		missedDeadline := v.degraded || v.unheard
+		awaitsToken := lastTokenReturned && v.retry == time.Second
+		if !missedDeadline && !awaitsToken {
 			t.Fatalf("request %d by %s is denied: %+v", used+1, s.way.name, v)
 		}
+		lastTokenReturned = missedDeadline && used == 2
 		time.Sleep(5 * time.Second) // a late charge is undone, and the token comes back
 		if s.used(t, entry) > used {
 			return
