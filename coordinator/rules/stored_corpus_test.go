@@ -22,6 +22,7 @@ var releases = map[string]string{
 	"ce427873": "2d62de63b20f9e0555c6b7d924e14e5af29a356ed0cdd0146fba8e416258c8ec",
 	"3dd12798": "06458a4501ceabf135e4014a44c5cc723b3195873b87533edb900b733a0275a5",
 	"07559a02": "a5b42e9ac8bf977fb85375095bbfa72fd028e46ca05cbbd5ed5beb1b0e5f13ee",
+	"1a2c9c2d": "cf4d9fa49f96630098499057a38fe35e1a9a9de4e55241bdfb05740c8d149a0b",
 }
 
 // corpus returns a release's documents and their recorded parse result.
@@ -149,6 +150,18 @@ func thresholdsOf(set *Set) string {
 	return b.String()
 }
 
+// costsOf dumps the settings added in release 1a2c9c2d.
+func costsOf(set *Set) string {
+	var b strings.Builder
+	for _, r := range set.Rules() {
+		for i, l := range r.Limits {
+			fmt.Fprintf(&b, "%q limit %d: costs before %t, after %t, final %t\n",
+				r.ID, i, l.AsksFirst, l.CostsAfter(), l.CountsFinal())
+		}
+	}
+	return b.String()
+}
+
 func TestStoredRulesKeepTheirMeaning(t *testing.T) {
 	for release := range releases {
 		sources, want := corpus(t, release)
@@ -158,6 +171,7 @@ func TestStoredRulesKeepTheirMeaning(t *testing.T) {
 		}
 		// Each release's recorded output is a prefix of the current one.
 		meaning := meaningOf(set) + budgetsOf(set) + invoicesOf(set) + enforcementOf(set) + bansOf(set) + thresholdsOf(set)
+		meaning += costsOf(set)
 		have := strings.Split(meaning, "\n")
 		for i, line := range strings.Split(strings.TrimSuffix(want, "\n"), "\n") {
 			if i >= len(have) || have[i] != line {

@@ -97,6 +97,8 @@ func TestFreeze(t *testing.T) {
 	s.localFirstPayers(t)
 	s.loggedPayer(t)
 	s.reserveAndCancel(t, "eu")
+	s.finalCosts(t, "ann")
+	s.addAndRemoveAnOverride(t)
 	s.extendABlock(t)
 	s.hammer(t, "eu", "scraper")
 	s.keepCoordinator(t, "log")
@@ -110,6 +112,7 @@ func TestFreeze(t *testing.T) {
 	s.refundTooMuch(t, "customer=waiting-later")
 	s.hammer(t, "us", "crawler")
 	s.reserveAndCancel(t, "us")
+	s.finalCosts(t, "later")
 	s.rareRecords(t)
 	s.awaitBooks(t)
 	err := s.ctl(t, s.release, "cluster", "backup", filepath.Join(s.out, "backup.json"))
@@ -118,8 +121,10 @@ func TestFreeze(t *testing.T) {
 	inEU := s.spendAlone(t, "eu", last.Books)
 	inUS := s.spendAlone(t, "us", last.Books)
 	inUS.Query = frozenPartitions
-	s.reserveAndCancel(t, "eu")
-	s.reserveAndCancel(t, "us")
+	for range reservationsPerChunk {
+		s.reserveAndCancel(t, "eu")
+		s.reserveAndCancel(t, "us")
+	}
 	for _, kill := range s.kills {
 		kill()
 	}
@@ -259,7 +264,7 @@ func (s *story) applyRules(t *testing.T) {
 	t.Helper()
 	text := frozenRules + fmt.Sprintf(frozenBudgets, s.dayEnds.Format("15:04"))
 	text += fmt.Sprintf(frozenInvoices, s.edited) + frozenEnforcement + frozenFailover + frozenResilience
-	text += frozenFleet + s.more
+	text += frozenFleet + frozenTeams + s.more
 	operate(t, s.admin().ApplyRules, &quoratev1.ApplyRulesRequest{
 		Sources: []*quoratev1.Source{{Name: "shop.yaml", Text: text}, {Name: "vault.yaml", Text: frozenStrict}},
 	})
