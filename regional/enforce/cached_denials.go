@@ -17,12 +17,12 @@ func (t *task) askCache(s *step, q *cache.Query) cache.Answer {
 	if answer != cache.Denied || !s.hasSeveralWaits() {
 		return answer
 	}
-	cached := s.combinationOf(t.verdicts)
+	cached := t.combinationOf(s, t.verdicts)
 	spent := make([]*budget.Outcome, 0, 4) // usually stays on the stack
 	for i := range s.budgets {
 		a := &s.budgets[i].ask
 		outcome := t.e.cache.SpentBudget(t.now, a.Key, need(a))
-		cached.Add(a, outcome != nil)
+		t.e.cache.Combine(&cached, a, outcome != nil)
 		spent = append(spent, outcome)
 	}
 	if !t.knowsWait(s, q, cached) && q.MayCheck() {
@@ -39,11 +39,11 @@ func (t *task) askCache(s *step, q *cache.Query) cache.Answer {
 // updateCache passes the store's answer to the cache.
 func (t *task) updateCache(s *step, q *cache.Query, res *TakeResult, answered bool) {
 	if answered && s.hasSeveralWaits() && q.IsWorthKeeping(res.Verdicts) {
-		q.Checked = s.combinationOf(res.Verdicts)
+		q.Checked = t.combinationOf(s, res.Verdicts)
 		for i := range s.budgets {
 			b := &s.budgets[i]
 			spent := b.isSpent()
-			q.Checked.Add(&b.ask, spent)
+			t.e.cache.Combine(&q.Checked, &b.ask, spent)
 			if spent {
 				t.e.cache.KeepBudget(q, b.ask.Key, need(&b.ask), b.item.account.Outcome)
 			}
@@ -54,16 +54,31 @@ func (t *task) updateCache(s *step, q *cache.Query, res *TakeResult, answered bo
 			t.e.cache.Drop(a.Key)
 		}
 	}
+	if answered && res.Admitted {
+		t.cacheCharges(s, res.Verdicts)
+	}
 	t.e.cache.Learn(q, res.Verdicts, answered)
+}
+
+// cacheCharges tells the cache what an admitted step has left of its limits.
+func (t *task) cacheCharges(s *step, rates []bucket.Verdict) {
+	for i := range s.asks {
+		t.e.cache.Charged(s.asks[i].Key, rates[i].Level)
+	}
+	for i := range s.budgets {
+		if b := &s.budgets[i]; !b.item.count.meter {
+			t.e.cache.Charged(b.ask.Key, b.verdict.Level)
+		}
+	}
 }
 
 // hasSeveralWaits reports whether more than one limit of a step can decide its Retry-After. Shadow rules have none.
 func (s *step) hasSeveralWaits() bool { return len(s.items) > 1 && !s.items[0].count.rule.Shadow }
 
 // combinationOf describes the rate limits of a step, given their verdicts.
-func (s *step) combinationOf(rates []bucket.Verdict) (c cache.Combination) {
+func (t *task) combinationOf(s *step, rates []bucket.Verdict) (c cache.Combination) {
 	for i := range s.asks {
-		c.Add(&s.asks[i], isDenial(&rates[i]))
+		t.e.cache.Combine(&c, &s.asks[i], isDenial(&rates[i]))
 	}
 	return c
 }

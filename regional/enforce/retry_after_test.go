@@ -147,6 +147,26 @@ func TestACachedDenialHasTheLongestWait(t *testing.T) {
 	}
 }
 
+func TestACachedDenialNoticesThatAnotherLimitIsSpent(t *testing.T) {
+	for _, other := range []string{"plan=ann", "hourly=ann"} {
+		w := newRetryWorld(t, rateAndPlan, true)
+		w.want("all three", false, w.decide(3, d("ip=a")))
+		w.want("the rate limit denies", true, w.decide(2, d("ip=a"), d(other)))
+
+		w.want("two are left", false, w.decide(1, d(other)))
+		before := w.storeCalls()
+		if have := w.decide(2, d("ip=a"), d(other)).Retry; have > time.Minute || w.storeCalls() != before {
+			t.Errorf("%s has enough: retry after %v, with %d store calls", other, have, w.storeCalls()-before)
+		}
+
+		w.want("one is left", false, w.decide(1, d(other)))
+		w.book()
+		if have := w.decide(2, d("ip=a"), d(other)).Retry; have <= time.Minute {
+			t.Errorf("%s is spent: retry after %v", other, have)
+		}
+	}
+}
+
 func TestARefundEndsTheCachedWaitOfABudget(t *testing.T) {
 	w := newRetryWorld(t, rateAndPlan, true)
 	w.want("all three", false, w.decide(3, d("ip=a"), d("plan=ann")))

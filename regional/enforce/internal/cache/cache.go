@@ -26,6 +26,7 @@ type Cache struct {
 	// tokens since that call read it, so its denial is not cached.
 	invalidations atomic.Uint64
 	shards        [shards]shard
+	watches       [watchCells]watch
 }
 
 const (

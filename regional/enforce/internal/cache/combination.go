@@ -15,18 +15,23 @@ import (
 
 // Combination describes a denied request with several limits. The zero value has no limits.
 type Combination struct {
-	fingerprint uint64 // of the keys and costs
+	fingerprint uint64 // of the keys, their costs and their depletions
 	// Denials is how many of the limits deny.
 	Denials int
 }
 
-// Add adds a limit.
-func (c *Combination) Add(a *bucket.Ask, denies bool) {
+// Combine adds a limit to a combination.
+func (c *Cache) Combine(to *Combination, a *bucket.Ask, denies bool) {
 	const prime = 1099511628211 // of 64-bit FNV
-	c.fingerprint = (c.fingerprint ^ uint64(hash(a.Key))) * prime
-	c.fingerprint = (c.fingerprint ^ uint64(a.Cost)) * prime
+	h := hash(a.Key)
+	w := &c.watches[h%watchCells]
+	to.fingerprint = (to.fingerprint ^ uint64(h)) * prime
+	to.fingerprint = (to.fingerprint ^ uint64(a.Cost)) * prime
+	to.fingerprint = (to.fingerprint ^ w.depletions.Load()) * prime
 	if denies {
-		c.Denials++
+		to.Denials++
+	} else {
+		w.raise(a.Cost)
 	}
 }
 
