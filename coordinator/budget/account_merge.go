@@ -48,6 +48,9 @@ func (a *account) absorb(t *accountContext, used quota.Tokens, bought Customer, 
 	a.setLimit(t, limit)
 	events := a.rollOver(t)
 	a.addUsage(t, used)
+	for _, refund := range bought.Waiting {
+		a.awaitCharge(refund)
+	}
 	return events
 }
 

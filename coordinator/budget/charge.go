@@ -111,7 +111,12 @@ func (b *Books) chargeOne(charged []quota.Key, e Entry) []quota.Key {
 	if e.isRefund() && a.hasPeriod() {
 		e.Net = -b.refundMerged(e, a, successor, to)
 	}
-	b.apply(successor, to, func() []Event { return to.book(&b.accountContext, e) })
+	b.apply(successor, to, func() []Event {
+		if e.Net > 0 && a.hasPeriod() {
+			b.behaviour.undateCharge(to, e)
+		}
+		return to.book(&b.accountContext, e)
+	})
 	b.behaviour.chargedSuccessor(b, successor, to)
 	return append(charged, successor)
 }
