@@ -18,4 +18,7 @@ func TestMostWorldsBeginAtTheNewestVersionAndSomeAtEachOther(t *testing.T) {
 	if len(worlds) != int(quota.NewestVersion) || worlds[quota.NewestVersion] < seeds*3/4 {
 		t.Errorf("have so many worlds by their first cluster version: %v", worlds)
 	}
+	if have := worlds[quota.NewestVersion-1]; have < seeds/50 {
+		t.Errorf("only %d worlds upgrade from the last release", have)
+	}
 }
