@@ -39,6 +39,8 @@ func (s *fakeWorld) Excuse(r int, _ quota.Key, _ *rules.Limit) *tolerance.Tolera
 func (s *fakeWorld) Heard(r int, _ quota.Key, _ quota.Capacity, _ uint64) bool { return !s.behind[r] }
 func (s *fakeWorld) Owed(r int, _ quota.Key) quota.Tokens                      { return s.owes[r] }
 
+func (s *fakeWorld) OwedByFault(int, quota.Key) (quota.Tokens, *tolerance.Tolerance) { return 0, nil }
+
 func (s *fakeWorld) Burst(int, quota.Key) quota.Tokens { return 2 * quota.Token }
 
 // Held is a third of 60 a minute.

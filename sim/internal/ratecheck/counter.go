@@ -263,12 +263,31 @@ func (c *counter) charge(g *gauge, cost quota.Tokens) (over quota.Tokens) {
 	g.central.Admit(now, cost)
 	over = -g.headroom(now) - c.extra
 	for region := 0; over > 0 && region < len(c.parts); region++ {
-		if owed := c.World.Owed(region, c.key); owed > 0 {
-			c.Log.Apply(tolerance.Debt, c.key)
-			over -= owed
-		}
+		over -= c.excuseDebt(region)
+	}
+	for region := 0; over > 0 && region < len(c.parts); region++ {
+		over -= c.excuseFault(region)
 	}
 	return over
+}
+
+// excuseDebt returns the debt that a region may have without a fault, and logs its tolerance.
+func (c *counter) excuseDebt(region int) quota.Tokens {
+	byFault, _ := c.World.OwedByFault(region, c.key)
+	owed := max(0, c.World.Owed(region, c.key)-byFault)
+	if owed > 0 {
+		c.Log.Apply(tolerance.Debt, c.key)
+	}
+	return owed
+}
+
+// excuseFault does the same for the rest of its debt.
+func (c *counter) excuseFault(region int) quota.Tokens {
+	owed, cause := c.World.OwedByFault(region, c.key)
+	if owed > 0 {
+		c.Log.Apply(cause, c.key)
+	}
+	return owed
 }
 
 func (c *counter) giveBack(region int, tokens quota.Tokens) {

@@ -57,8 +57,10 @@ func (c *counter) admitWhole(region int, cost quota.Tokens) {
 		g.central.Admit(now, cost)
 		over := -g.headroom(now)
 		if over > 0 {
-			c.Log.Apply(tolerance.Debt, c.key)
-			over -= c.World.Owed(region, c.key)
+			over -= c.excuseDebt(region)
+		}
+		if over > 0 {
+			over -= c.excuseFault(region)
 		}
 		return over
 	}

@@ -63,6 +63,18 @@ var (
 		Amount: "what the regions owe of the key at that moment",
 		Row:    "| `max_debt`, `on_cold_start: admit` |",
 	})
+	UnknownDebt = add(Tolerance{
+		Name:   "an agent without its store does not know a debt",
+		Needs:  allOf(StoreFailure),
+		Amount: "what agents admit from memory, up to the refill that has repaid the store's debt meanwhile",
+		Row:    "it does not know a key's [debt](costs.md), and can admit that much too early",
+	})
+	AbandonedTake = add(Tolerance{
+		Name:   "a store runs a call that its agent has given up",
+		Needs:  allOf(StoreFailure),
+		Amount: "during that call, what the region's agents have admitted from memory and not yet charged",
+		Row:    "can be denied and still count against its rate limits",
+	})
 	LostDebt = add(Tolerance{
 		Name:   "a store has lost a debt",
 		Needs:  allOf(StoreLoss),
