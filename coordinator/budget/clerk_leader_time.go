@@ -7,13 +7,31 @@ import "github.com/quorate/quorate/coordinator/quota"
 type leaderTime struct {
 	// heard is the last Response.Now, and heardAt the clerk's time when it arrived.
 	heard, heardAt quota.Micros
+	// earlier is what heard was at the clerk's time earlierAt, just before a response.
+	earlier, earlierAt quota.Micros
 }
 
+// catchUpTime is how long a region may need to book its backlog, once the leader answers.
+const catchUpTime = 2 * quota.Second
+
 func (t *leaderTime) observe(now quota.Micros, resp *Response) {
-	if resp.Now > 0 {
-		t.heard = resp.Now
-		t.heardAt = now
+	if resp.Now <= 0 {
+		return
 	}
+	if now-t.earlierAt >= catchUpTime {
+		t.earlier = t.heard
+		t.earlierAt = now
+	}
+	t.heard = resp.Now
+	t.heardAt = now
+}
+
+// caughtUpTo returns Outcome.CaughtUpTo.
+func (t *leaderTime) caughtUpTo(now quota.Micros) quota.Micros {
+	if now-t.earlierAt < catchUpTime {
+		return t.earlier
+	}
+	return t.heard
 }
 
 // atLeast returns a lower bound of the books' time, or 0 if no leader has told it.

@@ -12,7 +12,7 @@ import (
 // amend changes a record, and lets the region learn of it.
 func (w *budgetWorld) amend(c budget.Change) {
 	m, now := &budget.Amendment{Changes: []budget.Change{c}}, quota.MicrosOf(w.now)
-	if err := w.books.Post(w.planner.Amend(now, w.wall(), w.books, m)); err != nil {
+	if err := w.books.Post(w.planner.Amend(now, w.wall()-w.leaderLag, w.books, m)); err != nil {
 		w.t.Fatal(err)
 	}
 	w.planner.Amended(now, w.books, m)
