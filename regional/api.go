@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"strings"
+	"time"
 
 	"github.com/quorate/quorate/coordinator/rules"
 	"github.com/quorate/quorate/regional/enforce"
@@ -95,7 +96,8 @@ func (a *Agent) AwaitReady(ctx context.Context) error {
 // Decide makes one decision in this process, as the front ends do. The errors are ErrNotReady,
 // ErrStopped, those of package enforce for an invalid request, and ctx's if it has ended before the
 // call. It is no error if the store or the coordinator does not answer, or if the deadline of ctx
-// passes while the store is asked: then the policies of the rule decide.
+// passes while the store is asked: then the policies of the rule decide. Under `costs: after`, a late
+// cost is charged and answered even if ctx has ended.
 //
 // Decide keeps no reference to req.
 func (a *Agent) Decide(ctx context.Context, req Request) (Decision, error) {
@@ -107,7 +109,7 @@ func (a *Agent) Decide(ctx context.Context, req Request) (Decision, error) {
 // DecideInto is Decide for callers that count allocations. It overwrites an old decision and uses its
 // memory again. After an error d is empty.
 func (a *Agent) DecideInto(ctx context.Context, req Request, d *Decision) error {
-	if err := ctx.Err(); err != nil {
+	if err := ctx.Err(); err != nil && !a.enforcer.HasLateCost(time.Since(a.start), req) {
 		*d = Decision{}
 		return fmt.Errorf("decide: %w", err)
 	}

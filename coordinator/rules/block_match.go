@@ -27,6 +27,7 @@ type blockedDomain struct {
 // blockNode is a trie node. The path to it is a prefix of the entries of one or more blocks.
 type blockNode struct {
 	block  quota.Block               // the block that ends here; its key is empty if there is none
+	ban    quota.Block               // the same for a ban, which must not hide an operator's block
 	values map[string]*blockedValues // by the key of the next entry
 }
 
@@ -62,10 +63,7 @@ func (b *Blocks) With(blocks iter.Seq[quota.Block]) *Blocks {
 			}
 			n = n.values[p.Key].child(p, IsBan(block.Key))
 		}
-		expiresLater := n.block.Until != 0 && (block.Until == 0 || block.Until > n.block.Until)
-		if n.block.Key == "" || expiresLater {
-			n.block = block // equivalent forms of an IP address share a node
-		}
+		n.keep(block)
 	}
 	if len(next.domains) == 0 {
 		return nil
@@ -74,6 +72,18 @@ func (b *Blocks) With(blocks iter.Seq[quota.Block]) *Blocks {
 		slices.SortFunc(v.sorted, func(a, b normal.Network) int { return cmp.Or(a.Addr().Compare(b.Addr()), a.Bits()-b.Bits()) })
 	}
 	return next
+}
+
+// keep stores a block that ends at n. Equivalent forms of an IP address share a node, and the longest block counts.
+func (n *blockNode) keep(block quota.Block) {
+	kept := &n.block
+	if IsBan(block.Key) {
+		kept = &n.ban
+	}
+	expiresLater := kept.Until != 0 && (block.Until == 0 || block.Until > kept.Until)
+	if kept.Key == "" || expiresLater {
+		*kept = block
+	}
 }
 
 func (n *blockNode) addKey(key string) *blockedValues {
@@ -163,6 +173,9 @@ func (n *blockNode) each(s *blockSearch, found func(quota.Block) bool) bool {
 		return true
 	}
 	if n.block.Key != "" && !found(n.block) {
+		return false
+	}
+	if n.ban.Key != "" && !found(n.ban) {
 		return false
 	}
 	for i := 0; i < len(s.entries) && n.values != nil; i++ {

@@ -11,6 +11,7 @@ import (
 // charges the customer nor counts as their demand.
 //
 // Only requests for new work are blocked. Settlements and refunds are about work that is done, and must be counted.
+// late_costs.go does the same for the late costs of a banned customer.
 
 // denyBlocked answers a request if one of its descriptors is blocked, and reports whether that is so.
 func denyBlocked(e *Enforcer, s *snapshot, req *Request, into *Decision) bool {
@@ -61,6 +62,18 @@ func blockStatus(e *Enforcer, blocks *rules.Blocks, set *rules.Set, domain strin
 	}
 	s.Reset = s.Retry
 	return s, true
+}
+
+// isBlockedByOperator reports whether a block other than a ban denies a request.
+func isBlockedByOperator(e *Enforcer, s *snapshot, req *Request) (is bool) {
+	blocks := e.blocks.Load()
+	for i := range req.Descriptors {
+		blocks.EachUnder(s.Set, req.Domain, req.Descriptors[i].Entries, func(b quota.Block) bool {
+			is = is || !rules.IsBan(b.Key) && !b.Over(e.cfg.Wall())
+			return !is
+		})
+	}
+	return is
 }
 
 // maxBlockWait bounds the Retry of a block, whose end may be too far for a time.Duration.

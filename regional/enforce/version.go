@@ -69,5 +69,8 @@ func (s *snapshot) reportsTimeouts() bool { return s.Cluster >= quota.Resilience
 // shadow budgets count every denied cost that follows a probe.
 func (s *snapshot) billsAllSpentCosts() bool { return s.Cluster >= quota.TeamsVersion }
 
+// billsDespiteBans reports whether the late costs of a banned customer are charged.
+func (s *snapshot) billsDespiteBans() bool { return s.Cluster >= quota.StrictVersion }
+
 // concealsSettlements reports whether all agents understand Descriptor.Digests in a settlement that is handed over.
 func concealsSettlements(v quota.ClusterVersion) bool { return v >= quota.TeamsVersion }

@@ -14,6 +14,7 @@ import (
 
 	"github.com/quorate/quorate/coordinator/rules"
 	"github.com/quorate/quorate/regional/enforce"
+	"github.com/quorate/quorate/regional/internal/shed"
 	"github.com/quorate/quorate/regional/internal/stack"
 )
 
@@ -80,6 +81,10 @@ func handle(srv any, ctx context.Context, read func(any) error, _ grpc.UnaryServ
 	defer s.done(c)
 	if err := read(c); err != nil {
 		return nil, err
+	}
+	ctx, hasLingered := stopLingering(ctx)
+	if hasLingered && shed.KindOf(&c.request) == shed.Check {
+		return nil, toStatus(ctx, ctx.Err())
 	}
 	r, err := s.answer(ctx, c)
 	if err == nil && c.decision.TimedOut {

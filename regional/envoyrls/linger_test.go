@@ -1,0 +1,69 @@
+package envoyrls
+
+import (
+	"bytes"
+	"context"
+	"encoding/binary"
+	"net"
+	"testing"
+	"time"
+
+	rls "github.com/envoyproxy/go-control-plane/envoy/service/ratelimit/v3"
+	"golang.org/x/net/http2"
+	"golang.org/x/net/http2/hpack"
+	"google.golang.org/protobuf/proto"
+
+	"github.com/quorate/quorate/regional/enforce"
+)
+
+// cancelledCosts returns what a paused agent finds in its socket: n costs, each followed by its cancellation. Before
+// them is a request that was cancelled without a message, whose handler must end too.
+func cancelledCosts(n uint32) []byte {
+	var headers bytes.Buffer
+	for _, field := range [][2]string{
+		{":method", "POST"}, {":scheme", "http"}, {":authority", "agent"},
+		{":path", rls.RateLimitService_ShouldRateLimit_FullMethodName}, {"content-type", "application/grpc"},
+	} {
+		hpack.NewEncoder(&headers).WriteField(hpack.HeaderField{Name: field[0], Value: field[1]})
+	}
+	cost, _ := proto.Marshal(asking(5000, false))
+	message := append(binary.BigEndian.AppendUint32([]byte{0}, uint32(len(cost))), cost...)
+
+	sent := bytes.NewBufferString(http2.ClientPreface)
+	frames := http2.NewFramer(sent, nil)
+	frames.WriteSettings()
+	for i := range n + 1 {
+		id := 2*i + 1
+		frames.WriteHeaders(http2.HeadersFrameParam{StreamID: id, BlockFragment: headers.Bytes(), EndHeaders: true})
+		if i > 0 {
+			frames.WriteData(id, true, message)
+		}
+		frames.WriteRSTStream(id, http2.ErrCodeCancel)
+	}
+	return sent.Bytes()
+}
+
+func TestACostThatArrivesWithItsCancellationIsDecided(t *testing.T) {
+	const costs = 50
+	decided := make(chan struct{}, costs)
+	_, client := start(t, Config{Decide: func(ctx context.Context, _ enforce.Request, _ *enforce.Decision) error {
+		<-ctx.Done()
+		decided <- struct{}{}
+		return nil
+	}})
+	conn, err := net.Dial("tcp", client.Target())
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer conn.Close()
+	if _, err := conn.Write(cancelledCosts(costs)); err != nil {
+		t.Fatal(err)
+	}
+	for i := range costs {
+		select {
+		case <-decided:
+		case <-time.After(30 * time.Second):
+			t.Fatalf("have %d of %d costs", i, costs)
+		}
+	}
+}
