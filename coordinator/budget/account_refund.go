@@ -66,11 +66,11 @@ func (a *account) placeRefund(t *accountContext, made quota.Micros, amount quota
 
 	remaining := placed
 	for _, p := range likely {
-		remaining -= a.correct(p, remaining)
+		remaining -= a.correct(p, made, remaining)
 	}
-	remaining -= a.refundRunning(t, remaining)
+	remaining -= a.refundRunning(t, made, remaining)
 	for _, p := range slices.Backward(fallback) {
-		remaining -= a.correct(p, remaining)
+		remaining -= a.correct(p, made, remaining)
 	}
 
 	a.addToTimeline(Stretch{From: made, To: made, Net: -placed})
@@ -96,9 +96,11 @@ func (a *account) closedCharges(closed []Period) (sum quota.Tokens) {
 
 // refundRunning takes a refund off the running period, up to that period's charges, and returns the amount taken. If a
 // reset has cleared the original usage, the refund frees later usage, which favours the customer.
-func (a *account) refundRunning(t *accountContext, refund quota.Tokens) quota.Tokens {
+func (a *account) refundRunning(t *accountContext, made quota.Micros, refund quota.Tokens) quota.Tokens {
 	refund = min(refund, a.runningCharges())
-	a.bill(t, a.chosen, -refund)
+	covered := a.customerOrZero().refundLate(a.period.Period, made, refund)
+	a.period.add(-covered, 0)
+	a.bill(t, a.chosen, covered-refund)
 	return refund
 }
 
@@ -137,14 +139,15 @@ func (c *Customer) uncorrected(p Period) Period {
 
 // correct records a refund as a correction of the closed period p, up to its uncorrected charges. It returns the amount
 // recorded.
-func (a *account) correct(p Period, refund quota.Tokens) quota.Tokens {
+func (a *account) correct(p Period, made quota.Micros, refund quota.Tokens) quota.Tokens {
 	c := a.customer
 	p = c.uncorrected(p)
 	refund = min(refund, p.Charged)
 	if refund <= 0 {
 		return 0
 	}
-	toBalance := max(0, min(refund, p.Paid))
+	covered := c.refundLate(p, made, refund)
+	toBalance := max(0, min(refund-covered, p.Paid))
 	c.Balance = add(c.Balance, toBalance)
 	c.addCorrection(Correction{Of: p.Window, In: a.period.Start, Refunded: refund, ToBalance: toBalance})
 	return refund

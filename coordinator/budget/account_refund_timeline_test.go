@@ -22,14 +22,14 @@ func TestAWaitingRefundLeavesLaterChargesAloneWhenPeriodsBegin(t *testing.T) {
 		reserved := at.now - 10*quota.Second
 		a := &account{limit: set.Budgets()[0].Limit, at: at.now}
 		a.refund(at, Entry{Net: -tokens(90), Made: reserved})
-		a.charge(at, Entry{Net: tokens(50), Made: reserved + quota.Second})
+		a.charge(at, Entry{Net: tokens(50), Made: reserved + quota.Second}, never)
 
 		a.limit = monthly
-		a.charge(at, Entry{Net: tokens(1), Made: at.now})
+		a.charge(at, Entry{Net: tokens(1), Made: at.now}, never)
 		if a.period.Charged != tokens(want) {
 			t.Errorf("version %d: %v are charged, want %d", version, a.period.Charged, want)
 		}
-		a.charge(at, Entry{Net: tokens(90), Made: reserved})
+		a.charge(at, Entry{Net: tokens(90), Made: reserved}, never)
 		if a.period.Charged != tokens(51) {
 			t.Errorf("version %d: %v are charged after the refund's own charge, want 51", version, a.period.Charged)
 		}

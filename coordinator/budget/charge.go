@@ -13,17 +13,18 @@ import (
 
 // chargeAll books the entries of a batch, and returns the keys whose allowances must be checked. Refunds come last,
 // because their charges can be in the same batch, unless they are early.
-func (newestVersion) chargeAll(b *Books, _ *region, bk *Booking) []quota.Key {
+func (newestVersion) chargeAll(b *Books, r *region, bk *Booking) []quota.Key {
 	b.choosePlans(bk.Entries)
 	charged := make([]quota.Key, 0, len(bk.Entries))
 	early, rest := b.behaviour.earlyRefunds(bk.Entries)
 	for _, e := range early {
-		charged = b.chargeOne(charged, b.clamped(e))
+		charged = b.chargeOne(charged, b.clamped(e), never)
 	}
+	absentSince := b.absences.since(r.name, b.now)
 	for _, refunds := range []bool{false, true} {
 		for _, e := range rest {
 			if e.isRefund() == refunds {
-				charged = b.chargeOne(charged, b.clamped(e))
+				charged = b.chargeOne(charged, b.clamped(e), b.behaviour.began(b, e, absentSince))
 			}
 		}
 	}
@@ -98,13 +99,13 @@ func (b *Books) clamped(e Entry) Entry {
 }
 
 // chargeOne books an entry into its key's account, or into the successor if the budget was renamed. It appends the key
-// and any successor to charged.
-func (b *Books) chargeOne(charged []quota.Key, e Entry) []quota.Key {
+// and any successor to charged. began is as in account.book.
+func (b *Books) chargeOne(charged []quota.Key, e Entry, began quota.Micros) []quota.Key {
 	a := b.open(e.Key)
 	charged = append(charged, e.Key)
 	successor := b.successorOf(e.Key)
 	if successor == "" {
-		b.apply(e.Key, a, func() []Event { return a.book(&b.accountContext, e) })
+		b.apply(e.Key, a, func() []Event { return a.book(&b.accountContext, e, began) })
 		return charged
 	}
 	to := b.open(successor)
@@ -115,7 +116,7 @@ func (b *Books) chargeOne(charged []quota.Key, e Entry) []quota.Key {
 		if e.Net > 0 && a.hasPeriod() {
 			b.behaviour.undateCharge(to, e)
 		}
-		return to.book(&b.accountContext, e)
+		return to.book(&b.accountContext, e, began)
 	})
 	b.behaviour.chargedSuccessor(b, successor, to)
 	return append(charged, successor)

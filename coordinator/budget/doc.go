@@ -40,6 +40,7 @@
 //	           an edit or when a default grows. A key with too little left for the default gets a per-key allowance.
 //	R9 Begin   a line with an empty table and a last batch that no region has. Delete an account only if a new one
 //	           would be the same. A region that was removed by force goes on after its last batch (removed_region.go).
+//	           Every line deletes the hint of a key that has lost its account or its record (retired.go).
 //	R10 Time   is the leader's wall clock from the log, and never goes back. An algorithm only says what is left.
 //	R11 Ticket A write with a ticket counts once, even if Redis loses it (message_ticket.go). The books ignore an
 //	           agent's copy of it if they have seen the ticket. Otherwise they park the copy (tickets.go), and it is
@@ -72,6 +73,7 @@
 //	V7 Erase   An erased key gets no account from what a region has spent before it knew of that (erasure.go).
 //	V8 Date    An entry says when it was made, and under which plan (entry.go). A refund lowers only charges made by
 //	           its time, and waits for them if need be. The newest request chooses the plan.
+//	V9 Cover   Late usage of a local-first fixed window first uses what its own periods had left (account_late.go).
 //
 // # Size
 //

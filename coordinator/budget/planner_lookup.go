@@ -21,7 +21,7 @@ func (p *Planner) lookUp(b *Books, r *region, lookups []quota.Key) (all []Answer
 	for shard, of := range byShard {
 		if len(of) > 0 {
 			mark := Mark{Classes: p.local.of(b.cfg.Rules, shard)}
-			all = append(all, Answer{Shard: shard, Last: r.lines[shard].last, Hints: hintsOf(b, of), Mark: mark})
+			all = append(all, Answer{Shard: shard, Last: r.lines[shard].last, Hints: hintsOf(b, r, of), Mark: mark})
 		}
 	}
 	return all

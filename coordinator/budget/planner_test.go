@@ -157,7 +157,7 @@ func BenchmarkBooking(b *testing.B) {
 	runtime.ReadMemStats(&before)
 	for i := range accounts {
 		k := quota.Key(fmt.Sprintf("shop|user=%030d", i))
-		w.books.open(k).charge(&w.books.accountContext, Entry{Key: k, Net: quota.Token})
+		w.books.open(k).charge(&w.books.accountContext, Entry{Key: k, Net: quota.Token}, never)
 	}
 	runtime.GC()
 	runtime.ReadMemStats(&after)

@@ -251,9 +251,11 @@ type Customer struct {
 	Refused      uint64        `protobuf:"fixed64,11,opt,name=refused,proto3" json:"refused,omitempty"`
 	Funding      uint64        `protobuf:"fixed64,12,opt,name=funding,proto3" json:"funding,omitempty"`
 	// The rest is from cluster version 7 on.
-	Waiting       []*Pending `protobuf:"bytes,13,rep,name=waiting,proto3" json:"waiting,omitempty"`
-	Unplaced      int64      `protobuf:"varint,14,opt,name=unplaced,proto3" json:"unplaced,omitempty"`
-	Missing       []*Pending `protobuf:"bytes,15,rep,name=missing,proto3" json:"missing,omitempty"`
+	Waiting  []*Pending `protobuf:"bytes,13,rep,name=waiting,proto3" json:"waiting,omitempty"`
+	Unplaced int64      `protobuf:"varint,14,opt,name=unplaced,proto3" json:"unplaced,omitempty"`
+	Missing  []*Pending `protobuf:"bytes,15,rep,name=missing,proto3" json:"missing,omitempty"`
+	// late is from cluster version 12 on.
+	Late          []*LateUsage `protobuf:"bytes,20,rep,name=late,proto3" json:"late,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -393,6 +395,73 @@ func (x *Customer) GetMissing() []*Pending {
 	return nil
 }
 
+func (x *Customer) GetLate() []*LateUsage {
+	if x != nil {
+		return x.Late
+	}
+	return nil
+}
+
+type LateUsage struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	InUs          int64                  `protobuf:"varint,1,opt,name=in_us,json=inUs,proto3" json:"in_us,omitempty"`
+	OfUs          int64                  `protobuf:"varint,2,opt,name=of_us,json=ofUs,proto3" json:"of_us,omitempty"`
+	Tokens        int64                  `protobuf:"varint,3,opt,name=tokens,proto3" json:"tokens,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *LateUsage) Reset() {
+	*x = LateUsage{}
+	mi := &file_ledger_v1_customers_proto_msgTypes[3]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *LateUsage) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*LateUsage) ProtoMessage() {}
+
+func (x *LateUsage) ProtoReflect() protoreflect.Message {
+	mi := &file_ledger_v1_customers_proto_msgTypes[3]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use LateUsage.ProtoReflect.Descriptor instead.
+func (*LateUsage) Descriptor() ([]byte, []int) {
+	return file_ledger_v1_customers_proto_rawDescGZIP(), []int{3}
+}
+
+func (x *LateUsage) GetInUs() int64 {
+	if x != nil {
+		return x.InUs
+	}
+	return 0
+}
+
+func (x *LateUsage) GetOfUs() int64 {
+	if x != nil {
+		return x.OfUs
+	}
+	return 0
+}
+
+func (x *LateUsage) GetTokens() int64 {
+	if x != nil {
+		return x.Tokens
+	}
+	return 0
+}
+
 type Pending struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	MadeUs        int64                  `protobuf:"varint,1,opt,name=made_us,json=madeUs,proto3" json:"made_us,omitempty"`
@@ -404,7 +473,7 @@ type Pending struct {
 
 func (x *Pending) Reset() {
 	*x = Pending{}
-	mi := &file_ledger_v1_customers_proto_msgTypes[3]
+	mi := &file_ledger_v1_customers_proto_msgTypes[4]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -416,7 +485,7 @@ func (x *Pending) String() string {
 func (*Pending) ProtoMessage() {}
 
 func (x *Pending) ProtoReflect() protoreflect.Message {
-	mi := &file_ledger_v1_customers_proto_msgTypes[3]
+	mi := &file_ledger_v1_customers_proto_msgTypes[4]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -429,7 +498,7 @@ func (x *Pending) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Pending.ProtoReflect.Descriptor instead.
 func (*Pending) Descriptor() ([]byte, []int) {
-	return file_ledger_v1_customers_proto_rawDescGZIP(), []int{3}
+	return file_ledger_v1_customers_proto_rawDescGZIP(), []int{4}
 }
 
 func (x *Pending) GetMadeUs() int64 {
@@ -466,7 +535,7 @@ type Correction struct {
 
 func (x *Correction) Reset() {
 	*x = Correction{}
-	mi := &file_ledger_v1_customers_proto_msgTypes[4]
+	mi := &file_ledger_v1_customers_proto_msgTypes[5]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -478,7 +547,7 @@ func (x *Correction) String() string {
 func (*Correction) ProtoMessage() {}
 
 func (x *Correction) ProtoReflect() protoreflect.Message {
-	mi := &file_ledger_v1_customers_proto_msgTypes[4]
+	mi := &file_ledger_v1_customers_proto_msgTypes[5]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -491,7 +560,7 @@ func (x *Correction) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Correction.ProtoReflect.Descriptor instead.
 func (*Correction) Descriptor() ([]byte, []int) {
-	return file_ledger_v1_customers_proto_rawDescGZIP(), []int{4}
+	return file_ledger_v1_customers_proto_rawDescGZIP(), []int{5}
 }
 
 func (x *Correction) GetOfStartUs() int64 {
@@ -544,7 +613,7 @@ type CustomerRecord struct {
 
 func (x *CustomerRecord) Reset() {
 	*x = CustomerRecord{}
-	mi := &file_ledger_v1_customers_proto_msgTypes[5]
+	mi := &file_ledger_v1_customers_proto_msgTypes[6]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -556,7 +625,7 @@ func (x *CustomerRecord) String() string {
 func (*CustomerRecord) ProtoMessage() {}
 
 func (x *CustomerRecord) ProtoReflect() protoreflect.Message {
-	mi := &file_ledger_v1_customers_proto_msgTypes[5]
+	mi := &file_ledger_v1_customers_proto_msgTypes[6]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -569,7 +638,7 @@ func (x *CustomerRecord) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CustomerRecord.ProtoReflect.Descriptor instead.
 func (*CustomerRecord) Descriptor() ([]byte, []int) {
-	return file_ledger_v1_customers_proto_rawDescGZIP(), []int{5}
+	return file_ledger_v1_customers_proto_rawDescGZIP(), []int{6}
 }
 
 func (x *CustomerRecord) GetVersion() uint64 {
@@ -638,7 +707,7 @@ type RecordEdit struct {
 
 func (x *RecordEdit) Reset() {
 	*x = RecordEdit{}
-	mi := &file_ledger_v1_customers_proto_msgTypes[6]
+	mi := &file_ledger_v1_customers_proto_msgTypes[7]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -650,7 +719,7 @@ func (x *RecordEdit) String() string {
 func (*RecordEdit) ProtoMessage() {}
 
 func (x *RecordEdit) ProtoReflect() protoreflect.Message {
-	mi := &file_ledger_v1_customers_proto_msgTypes[6]
+	mi := &file_ledger_v1_customers_proto_msgTypes[7]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -663,7 +732,7 @@ func (x *RecordEdit) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RecordEdit.ProtoReflect.Descriptor instead.
 func (*RecordEdit) Descriptor() ([]byte, []int) {
-	return file_ledger_v1_customers_proto_rawDescGZIP(), []int{6}
+	return file_ledger_v1_customers_proto_rawDescGZIP(), []int{7}
 }
 
 func (x *RecordEdit) GetAtUs() int64 {
@@ -741,7 +810,7 @@ type TopUp struct {
 
 func (x *TopUp) Reset() {
 	*x = TopUp{}
-	mi := &file_ledger_v1_customers_proto_msgTypes[7]
+	mi := &file_ledger_v1_customers_proto_msgTypes[8]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -753,7 +822,7 @@ func (x *TopUp) String() string {
 func (*TopUp) ProtoMessage() {}
 
 func (x *TopUp) ProtoReflect() protoreflect.Message {
-	mi := &file_ledger_v1_customers_proto_msgTypes[7]
+	mi := &file_ledger_v1_customers_proto_msgTypes[8]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -766,7 +835,7 @@ func (x *TopUp) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TopUp.ProtoReflect.Descriptor instead.
 func (*TopUp) Descriptor() ([]byte, []int) {
-	return file_ledger_v1_customers_proto_rawDescGZIP(), []int{7}
+	return file_ledger_v1_customers_proto_rawDescGZIP(), []int{8}
 }
 
 func (x *TopUp) GetId() uint64 {
@@ -815,7 +884,7 @@ type Period struct {
 
 func (x *Period) Reset() {
 	*x = Period{}
-	mi := &file_ledger_v1_customers_proto_msgTypes[8]
+	mi := &file_ledger_v1_customers_proto_msgTypes[9]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -827,7 +896,7 @@ func (x *Period) String() string {
 func (*Period) ProtoMessage() {}
 
 func (x *Period) ProtoReflect() protoreflect.Message {
-	mi := &file_ledger_v1_customers_proto_msgTypes[8]
+	mi := &file_ledger_v1_customers_proto_msgTypes[9]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -840,7 +909,7 @@ func (x *Period) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Period.ProtoReflect.Descriptor instead.
 func (*Period) Descriptor() ([]byte, []int) {
-	return file_ledger_v1_customers_proto_rawDescGZIP(), []int{8}
+	return file_ledger_v1_customers_proto_rawDescGZIP(), []int{9}
 }
 
 func (x *Period) GetStartUs() int64 {
@@ -919,7 +988,7 @@ type Absence struct {
 
 func (x *Absence) Reset() {
 	*x = Absence{}
-	mi := &file_ledger_v1_customers_proto_msgTypes[9]
+	mi := &file_ledger_v1_customers_proto_msgTypes[10]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -931,7 +1000,7 @@ func (x *Absence) String() string {
 func (*Absence) ProtoMessage() {}
 
 func (x *Absence) ProtoReflect() protoreflect.Message {
-	mi := &file_ledger_v1_customers_proto_msgTypes[9]
+	mi := &file_ledger_v1_customers_proto_msgTypes[10]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -944,7 +1013,7 @@ func (x *Absence) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Absence.ProtoReflect.Descriptor instead.
 func (*Absence) Descriptor() ([]byte, []int) {
-	return file_ledger_v1_customers_proto_rawDescGZIP(), []int{9}
+	return file_ledger_v1_customers_proto_rawDescGZIP(), []int{10}
 }
 
 func (x *Absence) GetAtUs() int64 {
@@ -992,7 +1061,7 @@ type Event struct {
 
 func (x *Event) Reset() {
 	*x = Event{}
-	mi := &file_ledger_v1_customers_proto_msgTypes[10]
+	mi := &file_ledger_v1_customers_proto_msgTypes[11]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1004,7 +1073,7 @@ func (x *Event) String() string {
 func (*Event) ProtoMessage() {}
 
 func (x *Event) ProtoReflect() protoreflect.Message {
-	mi := &file_ledger_v1_customers_proto_msgTypes[10]
+	mi := &file_ledger_v1_customers_proto_msgTypes[11]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1017,7 +1086,7 @@ func (x *Event) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Event.ProtoReflect.Descriptor instead.
 func (*Event) Descriptor() ([]byte, []int) {
-	return file_ledger_v1_customers_proto_rawDescGZIP(), []int{10}
+	return file_ledger_v1_customers_proto_rawDescGZIP(), []int{11}
 }
 
 func (x *Event) GetId() uint64 {
@@ -1112,7 +1181,7 @@ const file_ledger_v1_customers_proto_rawDesc = "" +
 	"\n" +
 	"\b_versionB\b\n" +
 	"\x06_limitB\t\n" +
-	"\a_anchor\"\x8e\x04\n" +
+	"\a_anchor\"\xb8\x04\n" +
 	"\bCustomer\x121\n" +
 	"\x06record\x18\x01 \x01(\v2\x19.ledger.v1.CustomerRecordR\x06record\x12\x18\n" +
 	"\abalance\x18\x02 \x01(\x12R\abalance\x12\x12\n" +
@@ -1129,7 +1198,12 @@ const file_ledger_v1_customers_proto_rawDesc = "" +
 	"\afunding\x18\f \x01(\x06R\afunding\x12,\n" +
 	"\awaiting\x18\r \x03(\v2\x12.ledger.v1.PendingR\awaiting\x12\x1a\n" +
 	"\bunplaced\x18\x0e \x01(\x03R\bunplaced\x12,\n" +
-	"\amissing\x18\x0f \x03(\v2\x12.ledger.v1.PendingR\amissing\"U\n" +
+	"\amissing\x18\x0f \x03(\v2\x12.ledger.v1.PendingR\amissing\x12(\n" +
+	"\x04late\x18\x14 \x03(\v2\x14.ledger.v1.LateUsageR\x04late\"M\n" +
+	"\tLateUsage\x12\x13\n" +
+	"\x05in_us\x18\x01 \x01(\x03R\x04inUs\x12\x13\n" +
+	"\x05of_us\x18\x02 \x01(\x03R\x04ofUs\x12\x16\n" +
+	"\x06tokens\x18\x03 \x01(\x03R\x06tokens\"U\n" +
 	"\aPending\x12\x17\n" +
 	"\amade_us\x18\x01 \x01(\x03R\x06madeUs\x12\x16\n" +
 	"\x06tokens\x18\x02 \x01(\x03R\x06tokens\x12\x19\n" +
@@ -1206,36 +1280,38 @@ func file_ledger_v1_customers_proto_rawDescGZIP() []byte {
 	return file_ledger_v1_customers_proto_rawDescData
 }
 
-var file_ledger_v1_customers_proto_msgTypes = make([]protoimpl.MessageInfo, 11)
+var file_ledger_v1_customers_proto_msgTypes = make([]protoimpl.MessageInfo, 12)
 var file_ledger_v1_customers_proto_goTypes = []any{
 	(*Amendment)(nil),      // 0: ledger.v1.Amendment
 	(*RecordChange)(nil),   // 1: ledger.v1.RecordChange
 	(*Customer)(nil),       // 2: ledger.v1.Customer
-	(*Pending)(nil),        // 3: ledger.v1.Pending
-	(*Correction)(nil),     // 4: ledger.v1.Correction
-	(*CustomerRecord)(nil), // 5: ledger.v1.CustomerRecord
-	(*RecordEdit)(nil),     // 6: ledger.v1.RecordEdit
-	(*TopUp)(nil),          // 7: ledger.v1.TopUp
-	(*Period)(nil),         // 8: ledger.v1.Period
-	(*Absence)(nil),        // 9: ledger.v1.Absence
-	(*Event)(nil),          // 10: ledger.v1.Event
+	(*LateUsage)(nil),      // 3: ledger.v1.LateUsage
+	(*Pending)(nil),        // 4: ledger.v1.Pending
+	(*Correction)(nil),     // 5: ledger.v1.Correction
+	(*CustomerRecord)(nil), // 6: ledger.v1.CustomerRecord
+	(*RecordEdit)(nil),     // 7: ledger.v1.RecordEdit
+	(*TopUp)(nil),          // 8: ledger.v1.TopUp
+	(*Period)(nil),         // 9: ledger.v1.Period
+	(*Absence)(nil),        // 10: ledger.v1.Absence
+	(*Event)(nil),          // 11: ledger.v1.Event
 }
 var file_ledger_v1_customers_proto_depIdxs = []int32{
 	1,  // 0: ledger.v1.Amendment.changes:type_name -> ledger.v1.RecordChange
-	5,  // 1: ledger.v1.Customer.record:type_name -> ledger.v1.CustomerRecord
-	8,  // 2: ledger.v1.Customer.closed:type_name -> ledger.v1.Period
-	4,  // 3: ledger.v1.Customer.corrections:type_name -> ledger.v1.Correction
-	7,  // 4: ledger.v1.Customer.former_top_ups:type_name -> ledger.v1.TopUp
-	3,  // 5: ledger.v1.Customer.waiting:type_name -> ledger.v1.Pending
-	3,  // 6: ledger.v1.Customer.missing:type_name -> ledger.v1.Pending
-	6,  // 7: ledger.v1.CustomerRecord.edits:type_name -> ledger.v1.RecordEdit
-	7,  // 8: ledger.v1.CustomerRecord.top_ups:type_name -> ledger.v1.TopUp
-	8,  // 9: ledger.v1.Event.period:type_name -> ledger.v1.Period
-	10, // [10:10] is the sub-list for method output_type
-	10, // [10:10] is the sub-list for method input_type
-	10, // [10:10] is the sub-list for extension type_name
-	10, // [10:10] is the sub-list for extension extendee
-	0,  // [0:10] is the sub-list for field type_name
+	6,  // 1: ledger.v1.Customer.record:type_name -> ledger.v1.CustomerRecord
+	9,  // 2: ledger.v1.Customer.closed:type_name -> ledger.v1.Period
+	5,  // 3: ledger.v1.Customer.corrections:type_name -> ledger.v1.Correction
+	8,  // 4: ledger.v1.Customer.former_top_ups:type_name -> ledger.v1.TopUp
+	4,  // 5: ledger.v1.Customer.waiting:type_name -> ledger.v1.Pending
+	4,  // 6: ledger.v1.Customer.missing:type_name -> ledger.v1.Pending
+	3,  // 7: ledger.v1.Customer.late:type_name -> ledger.v1.LateUsage
+	7,  // 8: ledger.v1.CustomerRecord.edits:type_name -> ledger.v1.RecordEdit
+	8,  // 9: ledger.v1.CustomerRecord.top_ups:type_name -> ledger.v1.TopUp
+	9,  // 10: ledger.v1.Event.period:type_name -> ledger.v1.Period
+	11, // [11:11] is the sub-list for method output_type
+	11, // [11:11] is the sub-list for method input_type
+	11, // [11:11] is the sub-list for extension type_name
+	11, // [11:11] is the sub-list for extension extendee
+	0,  // [0:11] is the sub-list for field type_name
 }
 
 func init() { file_ledger_v1_customers_proto_init() }
@@ -1250,7 +1326,7 @@ func file_ledger_v1_customers_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_ledger_v1_customers_proto_rawDesc), len(file_ledger_v1_customers_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   11,
+			NumMessages:   12,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

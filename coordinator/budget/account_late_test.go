@@ -1,0 +1,153 @@
+package budget
+
+import (
+	"testing"
+
+	"github.com/quorate/quorate/coordinator/quota"
+)
+
+const lateKey = quota.Key("shop|user=ann")
+
+// lateWorld has a customer with 1,000 a day and a balance of 5,000. Time passes without an absence of any region.
+type lateWorld struct{ *world }
+
+func newLateWorld(t *testing.T, v quota.ClusterVersion, enforcement string) lateWorld {
+	t.Helper()
+	w := newWorldAt(t, v, 1, limit(1000, "day", "algorithm: fixed_window, enforcement: "+enforcement), "eu", "us")
+	w.pass(quota.Second)
+	if err := w.amend(Change{Key: lateKey, ID: "order", TopUp: tokens(5000)}); err != nil {
+		t.Fatal(err)
+	}
+	w.pass(quota.Second)
+	return lateWorld{w}
+}
+
+func (w lateWorld) live(days int) {
+	for range days {
+		w.skip(day)
+		w.pass(quota.Second)
+	}
+	w.books.absences = nil // a skip looks like a time without a leader
+}
+
+// report books usage from one day to another, counted from the first. The region has been absent since the former.
+func (w lateWorld) report(n int, from, to quota.Micros) {
+	w.post(Posting{Absences: []Absence{{Region: "eu", At: began + from*day, Until: w.books.now}}})
+	w.hand(Entry{Key: lateKey, Net: tokens(n), Made: began + from*day, Latest: began + to*day})
+}
+
+func (w lateWorld) want(charged, used, balance int) {
+	w.t.Helper()
+	u := w.books.Usage(lateKey)
+	have := [...]quota.Tokens{u.Period().Charged, u.Used, u.Customer.Balance}
+	if want := [...]quota.Tokens{tokens(charged), tokens(used), tokens(balance)}; have != want {
+		w.t.Errorf("charged, used and balance: have %v, want %v", have, want)
+	}
+}
+
+func TestLateUsageUsesWhatItsPeriodsHadLeft(t *testing.T) {
+	for name, play := range map[string]func(w lateWorld){
+		"only once": func(w lateWorld) {
+			w.report(700, 0, 0)
+			w.live(2)
+			w.report(1500, 0, 2)
+			w.want(1500, 200, 5000)
+			w.report(900, 0, 2)
+			w.want(2400, 1000, 4900)
+			w.live(1)
+			w.report(10, 0, 2)
+			w.want(10, 10, 4900)
+		},
+		"only the periods that it spans": func(w lateWorld) {
+			w.live(3)
+			w.report(2500, 1, 1)
+			w.want(2500, 1000, 4500)
+		},
+		"periods that are not kept count as unused, once": func(w lateWorld) {
+			w.live(7)
+			w.report(200, 0, 0)
+			w.report(6900, 0, 7)
+			w.want(7100, 100, 5000)
+		},
+		"periods without a leader count one by one": func(w lateWorld) {
+			w.skip(4 * day)
+			w.report(4100, 0, 4)
+			w.want(4100, 100, 5000)
+		},
+		"covered usage leaves its own period unused": func(w lateWorld) {
+			w.live(1)
+			w.report(1000, 0, 0)
+			w.live(1)
+			w.report(1000, 1, 1)
+			w.want(1000, 0, 5000)
+		},
+		"its refund frees neither quota nor balance": func(w lateWorld) {
+			w.live(1)
+			w.report(600, 0, 0)
+			w.report(1200, 1, 1)
+			w.hand(Entry{Key: lateKey, Net: -tokens(400), Made: began})
+			w.want(1400, 1000, 4800)
+			w.live(1)
+			w.hand(Entry{Key: lateKey, Net: -tokens(200), Made: began})
+			w.want(0, 0, 4800)
+		},
+		"a refund returns first what was not covered": func(w lateWorld) {
+			w.live(1)
+			w.report(2300, 0, 0)
+			w.hand(Entry{Key: lateKey, Net: -tokens(400), Made: began})
+			w.want(1900, 900, 5000)
+		},
+		"a settlement makes no usage of a connected region late": func(w lateWorld) {
+			w.live(5)
+			w.hand(Entry{Key: lateKey, Net: tokens(100), Made: began})
+			w.hand(Entry{Key: lateKey, Net: tokens(1200), Made: began, Latest: w.books.now})
+			w.want(1300, 1000, 4700)
+		},
+		"a settlement makes no entry older than the absence": func(w lateWorld) {
+			w.live(5)
+			w.report(0, 4, 4)
+			w.hand(Entry{Key: lateKey, Net: tokens(1200), Made: began, Latest: w.books.now})
+			w.want(1200, 200, 5000)
+		},
+		"one agent has lacked the store": func(w lateWorld) {
+			w.skip(12*hour - 20*quota.Second)
+			w.live(0)
+			made := w.books.now
+			for range 20 {
+				w.planner.Answer(w.now, w.books, "eu", &Request{Read: Only(0)})
+				w.pass(readEvery)
+			}
+			w.hand(Entry{Key: lateKey, Net: tokens(1200), Made: made, Latest: w.books.now})
+			w.want(1200, 200, 5000)
+		},
+	} {
+		t.Run(name, func(t *testing.T) { play(newLateWorld(t, quota.NewestVersion, "local_first")) })
+	}
+}
+
+func TestLateUsageOfStrictBudgetsAndOlderClustersCountsInTheRunningPeriod(t *testing.T) {
+	for v, enforcement := range map[quota.ClusterVersion]string{
+		quota.NewestVersion: "strict", quota.TeamsVersion: "local_first",
+	} {
+		w := newLateWorld(t, v, enforcement)
+		w.live(3)
+		w.report(1800, 0, 2)
+		w.want(1800, 1000, 4200)
+	}
+}
+
+func TestAPartitionOfDaysTakesNoCredit(t *testing.T) {
+	w := newLateWorld(t, quota.NewestVersion, "local_first")
+	w.site("eu").cut = true
+	for range 5 {
+		if !w.site("eu").take(w.ask(600, user("ann"))).Fits {
+			t.Fatal("denied in the partition")
+		}
+		w.pass(2 * quota.Second)
+		w.live(1)
+	}
+	w.pass(2 * quota.Second)
+	w.site("eu").cut = false
+	w.pass(5 * quota.Second)
+	w.want(3000, 0, 5000)
+}

@@ -1,0 +1,138 @@
+package budget
+
+import (
+	"fmt"
+	"slices"
+	"testing"
+
+	"github.com/quorate/quorate/coordinator/quota"
+)
+
+func planCounted(counter string) string {
+	return limit(1000, "month", "algorithm: fixed_window, enforcement: local_first, counter: "+counter)
+}
+
+// newRetiringWorld returns a world in which both regions have the terms of a customer's key, and us is partitioned.
+func newRetiringWorld(t *testing.T, v quota.ClusterVersion) (*world, quota.Key) {
+	t.Helper()
+	w := newWorldAt(t, v, 1, planCounted("old"), "eu", "us")
+	w.pass(quota.Second)
+	k := w.ask(0, user("ann")).Key
+	if err := w.amend(Change{Key: k, Limit: new(tokens(900))}); err != nil {
+		t.Fatal(err)
+	}
+	w.pass(2 * quota.Second)
+	if have := w.regionsWithHint(k); len(have) != 2 {
+		t.Fatalf("only %v have the terms", have)
+	}
+	w.site("us").cut = true
+	w.pass(2 * silentAfter)
+	return w, k
+}
+
+func (w *world) regionsWithHint(k quota.Key) (names []string) {
+	for _, s := range w.sites {
+		if !s.lines.lines[ShardOf(k)].hints[k].isOver(w.now) {
+			names = append(names, s.name)
+		}
+	}
+	return names
+}
+
+func TestTermsLeaveARegionThatWasAway(t *testing.T) {
+	remove := func(w *world, k quota.Key) {
+		if err := w.amend(Change{Key: k, Remove: true}); err != nil {
+			t.Fatal(err)
+		}
+	}
+	for name, end := range map[string]func(w *world, k quota.Key){
+		"a rename":         func(w *world, _ quota.Key) { w.edit(planCounted("new, was: old")) },
+		"a removed record": remove,
+		"a removed budget": func(w *world, k quota.Key) {
+			w.edit(limit(10, "second", ""))
+			remove(w, k)
+		},
+		"a log that has overflowed": func(w *world, k quota.Key) {
+			remove(w, k)
+			w.pass(quota.Second)
+			for i := range maxRetired {
+				w.books.shards[ShardOf(k)].retired.add(k + quota.Key(fmt.Sprint("#", i)))
+			}
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			w, k := newRetiringWorld(t, quota.NewestVersion)
+			end(w, k)
+			w.pass(2 * quota.Second)
+			w.books.remove(k) // as a sweep does in time
+			restored, err := Restore(w.books.Snapshot(), w.cfg)
+			if err != nil || restored.Hash() != w.books.Hash() {
+				t.Fatalf("the snapshot differs: %v", err)
+			}
+			w.books = restored
+			w.elect()
+			w.site("us").cut = false
+			w.pass(25 * quota.Second)
+			if have := w.regionsWithHint(k); len(have) > 0 {
+				t.Errorf("%v still have the terms", have)
+			}
+			if kept := len(w.books.shards[ShardOf(k)].retired.Keys); kept > 0 {
+				t.Errorf("the books still name %d keys", kept)
+			}
+		})
+	}
+}
+
+func TestAnUpgradeVoidsOldTermsAndLosesNoUsage(t *testing.T) {
+	w, old := newRetiringWorld(t, quota.TeamsVersion)
+	w.edit(planCounted("new, was: old"))
+	w.pass(2 * quota.Second)
+	w.books.remove(old)
+	us := w.site("us")
+	us.cut = false
+	w.pass(5 * quota.Second)
+	if !slices.Contains(w.regionsWithHint(old), "us") {
+		t.Fatal("version 11 has left nothing behind")
+	}
+
+	w.upgradeTo(quota.StrictVersion)
+	for i := range 300 { // each request is above the region's allowance, so it needs the line's mark
+		if !us.take(w.ask(600, user(fmt.Sprint(i)))).Fits {
+			t.Fatalf("request %d is denied", i)
+		}
+		if us.round != nil && len(w.planner.Losses(w.books.now, w.books, "us", &us.round.Request)) > 0 {
+			t.Fatal("the export would warn of lost usage")
+		}
+		w.pass(step)
+	}
+	w.pass(3 * quota.Second)
+	for i := range 300 {
+		if have := w.books.Usage(w.ask(0, user(fmt.Sprint(i))).Key).Used; have != tokens(600) {
+			t.Fatalf("customer %d has used %v", i, have)
+		}
+	}
+	if have := w.regionsWithHint(old); len(have) > 0 {
+		t.Errorf("%v still have the old terms", have)
+	}
+	if have := w.regionsWithHint(w.ask(0, user("ann")).Key); len(have) != 2 {
+		t.Errorf("only %v have the present terms", have)
+	}
+}
+
+func TestCustomersWhoHaveLeftAreEvictedFirst(t *testing.T) {
+	w := newestWorld(t, limit(1000, "day", "algorithm: fixed_window"))
+	var all []quota.Key
+	for i := 0; len(all) < 3; i++ {
+		if k := w.ask(0, user(fmt.Sprint(i))).Key; ShardOf(k) == 0 {
+			all = append(all, k)
+		}
+	}
+	for i, used := range []int{900, 20, 10} {
+		w.skip(day)
+		w.hand(Entry{Key: all[i], Net: tokens(used), Made: began + w.now})
+	}
+	have := smallest(w.books, 0, w.ask(0, user("ann")).Class, 3)
+	if want := []quota.Key{all[0], all[2], all[1]}; !slices.Equal(have, want) {
+		t.Errorf("have %v, want %v", have, want)
+	}
+}
