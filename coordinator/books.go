@@ -73,7 +73,7 @@ func (t *term) book(ctx context.Context, from rpc.Sender, req *budget.Request) (
 	}
 	t.withChore(func(now quota.Micros, l *ledger.Ledger) { // in one chore, or sweeps would come between its lines
 		for more := true; more; {
-			more = t.books.Plan(now, rpc.UnixTime(), l.Books(), round)
+			more = t.books.Plan(now, t.node.wall(), l.Books(), round)
 		}
 		losses := t.books.Losses(round.Posting.Now, l.Books(), from.Region, req)
 		round.Posting.Absences = slices.Concat(round.Posting.Absences, losses)

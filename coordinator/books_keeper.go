@@ -108,7 +108,7 @@ func (t *term) tickBooks(ctx context.Context) {
 	var ops []ledger.Op
 	t.withBooks(func(now quota.Micros, b *budget.Books) {
 		forgotten := t.books.Forgotten()
-		for _, p := range t.books.Tick(now, rpc.UnixTime(), b) {
+		for _, p := range t.books.Tick(now, t.node.wall(), b) {
 			ops = append(ops, ledger.Post{Posting: p})
 		}
 		t.node.metrics.books.forgotten.Add(float64(t.books.Forgotten() - forgotten))

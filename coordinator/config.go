@@ -86,6 +86,9 @@ type Config struct {
 
 	// LocalFirstKeys is how many keys of local-first rates the leader remembers. Default planner.DefaultLocalFirstKeys.
 	LocalFirstKeys int
+	// FollowClockJumps makes the node follow a jump of its wall clock at once, instead of after five minutes. It is for
+	// development on laptops, whose monotonic clock stops while they sleep.
+	FollowClockJumps bool
 
 	// Timing has the times of the lease protocol. The agents must have the same. Zero means
 	// quota.DefaultTiming().

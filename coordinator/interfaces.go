@@ -183,6 +183,8 @@ func (n *Node) Status() rpc.Status {
 	}
 	n.fsm.View(func(l *ledger.Ledger) { s.Cluster, s.Accounts = l.Cluster(), l.Len() })
 	s.TimeZoneData, s.TimeZones = n.zones()
+	s.Clock = rpc.UnixTime()
+	s.BooksTime = n.booksTime()
 	s.StuckRegions = n.stuckRegions()
 	for _, m := range r.Members {
 		s.Members = append(s.Members, rpc.Member{ID: m.ID, Node: m.Node, Address: m.Address, Voter: m.Voter, Answers: m.Answers})

@@ -107,3 +107,29 @@ func TestAfterARestoreNothingIsBookedUntilTheTimeIsConfirmed(t *testing.T) {
 		t.Errorf("with two regions: have time %d, doubtful %v; want %d", post.Now, doubtful, wall)
 	}
 }
+
+func TestAfterDowntimeTheLeaderTrustsTheRegionsOrItself(t *testing.T) {
+	w := newestWorld(t, limit(100, "day", "algorithm: fixed_window"))
+	stopped := w.books.now
+	wall := stopped + 40*day
+	for name, tt := range map[string]struct {
+		region         quota.Micros
+		trustsOwn      bool
+		want           quota.Micros
+		wantIsDoubtful bool
+	}{
+		"nobody has reported":    {want: stopped, wantIsDoubtful: true},
+		"a region agrees":        {region: wall, want: wall},
+		"a region disagrees":     {region: stopped + day, trustsOwn: true, want: stopped + day + clockSlack},
+		"nobody reports in time": {trustsOwn: true, want: wall},
+	} {
+		p := NewPlanner()
+		p.ObserveClock(0, "eu", tt.region)
+		if tt.trustsOwn {
+			p.TrustOwnClock()
+		}
+		if have, doubtful := p.Time(0, wall, w.books); have != tt.want || doubtful != tt.wantIsDoubtful {
+			t.Errorf("%s: have %v after the stop, doubtful %t", name, (have - stopped).Duration(), doubtful)
+		}
+	}
+}

@@ -10,4 +10,6 @@ type StoreReport struct {
 	Foreign string
 	// Dropped is how long ago the agent last dropped charges that may not be booked, and 0 if it has not lately.
 	Dropped time.Duration
+	// NeedsScan says that Redis may hold keys of former customers, and refuses the SCAN that would find them.
+	NeedsScan bool
 }

@@ -53,7 +53,12 @@ func (s *Server) banDue(ctx context.Context) {
 	if len(due) == 0 {
 		return
 	}
-	plan := planBans(due, blocks, UnixTime())
+	now, err := s.cfg.Clock.Now(ctx)
+	if err != nil {
+		s.dismiss(due)
+		return
+	}
+	plan := planBans(due, blocks, now)
 	s.dismiss(plan.alreadyBanned)
 	s.dismiss(plan.refused)
 	if n := len(plan.refused); n > 0 {
@@ -62,7 +67,7 @@ func (s *Server) banDue(ctx context.Context) {
 	}
 	var commits sync.WaitGroup
 	for _, batch := range plan.batches {
-		commits.Go(func() { s.ban(ctx, batch) })
+		commits.Go(func() { s.ban(ctx, batch, now) })
 	}
 	commits.Wait()
 }
@@ -128,8 +133,8 @@ func planBans(due []strikes.Verdict, blocks ledger.Blocks, now quota.Micros) ban
 }
 
 // ban commits a batch of verdicts that differ only in their keys. In shadow mode it only logs them.
-func (s *Server) ban(ctx context.Context, batch []strikes.Verdict) {
-	op := banOp(batch)
+func (s *Server) ban(ctx context.Context, batch []strikes.Verdict, now quota.Micros) {
+	op := banOp(batch, now)
 	rule := oneLine(batch[0].Rule)
 	log := s.cfg.Logger.With("rule", rule, "for", batch[0].Ban.For.String())
 	if batch[0].Shadow {
@@ -158,13 +163,12 @@ func logEach(log *slog.Logger, message string, keys []quota.Key) {
 // banAuthor is the Origin.Who of a rule's bans.
 func banAuthor(ruleID string) string { return oneLine("rule " + ruleID) }
 
-func banOp(batch []strikes.Verdict) ledger.SetBlocks {
+func banOp(batch []strikes.Verdict, now quota.Micros) ledger.SetBlocks {
 	first := batch[0]
 	reason := "banned " + first.Ban.String()
 	if first.Limit != "" {
 		reason += ", by the limit " + first.Limit
 	}
-	now := UnixTime()
 	op := ledger.SetBlocks{
 		Now:    now,
 		Until:  int64((now + quota.MicrosOf(first.Ban.For)) / quota.Second),

@@ -7,6 +7,7 @@ import (
 	"github.com/quorate/quorate/coordinator/budget"
 	"github.com/quorate/quorate/coordinator/internal/billing"
 	"github.com/quorate/quorate/coordinator/ledger"
+	"github.com/quorate/quorate/coordinator/quota"
 	v1 "github.com/quorate/quorate/proto/quorate/v1"
 )
 
@@ -109,6 +110,8 @@ func (l billingLeader) Peek(read func(billing.View)) error {
 	}
 	return l.cfg.Books.Peek(func(v View) { read(v.forBilling()) })
 }
+
+func (l billingLeader) Now(ctx context.Context) (quota.Micros, error) { return l.cfg.Clock.Now(ctx) }
 
 func (l billingLeader) Amend(ctx context.Context, m *budget.Amendment) error {
 	return l.cfg.Books.Amend(ctx, m)

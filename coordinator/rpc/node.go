@@ -87,6 +87,8 @@ type Status struct {
 	// TimeZoneData says where the node's time zones come from. TimeZones has a digest of each zone that the rules name.
 	TimeZoneData string
 	TimeZones    map[string]string
+	// Clock is the node's wall clock. BooksTime is the time by which billing periods end, and 0 without accounts.
+	Clock, BooksTime quota.Micros
 	// Webhook is nil unless the node leads, and has a webhook.
 	Webhook *WebhookStatus
 	// CrowdedRules are the IDs of the rules whose keys have lately asked for more leases than this leader could make.

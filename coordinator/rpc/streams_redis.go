@@ -21,6 +21,7 @@ const (
 type redisUse struct {
 	// server is empty while the agent has no Redis. foreign is as in quota.StoreReport.
 	server, foreign string
+	needsScan       bool
 	// since and lastReport are when this server was first and last reported.
 	since, lastReport time.Time
 }
@@ -34,6 +35,7 @@ func (u redisUse) isStable() bool { return u.isCurrent() && time.Since(u.since) 
 func (s *streams) setRedis(st *stream, req *quota.SyncRequest) {
 	sanitize := func(id string) string { return printable(id[:min(len(id), maxIDLength)]) }
 	use := redisUse{foreign: sanitize(req.Store.Foreign), since: time.Now(), lastReport: time.Now()}
+	use.needsScan = req.Store.NeedsScan
 	if !req.StoreAway {
 		use.server = sanitize(req.Store.Server)
 	}
@@ -100,6 +102,19 @@ func (s *streams) foreignClaims() agentTexts {
 		}
 	}
 	return all
+}
+
+// needingScan returns the regions in which an agent reports quota.StoreReport.NeedsScan.
+func (s *streams) needingScan() map[string]bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	regions := map[string]bool{}
+	for id, st := range s.byAgent {
+		if st.redis.needsScan {
+			regions[id.region] = true
+		}
+	}
+	return regions
 }
 
 func (s *streams) splitGauge() prometheus.Collector {

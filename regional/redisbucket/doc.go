@@ -64,6 +64,7 @@
 //	                        last, broke, sealed: ids of batches, 0 for none
 //	                        turn: which of the next two is open; the other is sealed, or absent
 //	                        era: the batch whose answer was the latest break
+//	                        leftovers: 1 while hints of earlier eras may remain
 //	                        exceptions: how many there are; default:<class>: an allowance
 //	                        mark: "at class class ", the budget.Mark of the last answer
 //	                        answered: the incarnation and the server's run_id at the last answer

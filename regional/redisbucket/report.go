@@ -37,6 +37,7 @@ func (s *Store) Report() (r quota.StoreReport) {
 	r.Foreign = s.owner.foreign
 	s.owner.mu.Unlock()
 
+	r.NeedsScan = s.budgets.leftovers.needsScan.Load()
 	if at := s.dropped.Load(); at != nil && time.Since(*at) < reportDroppedFor {
 		r.Dropped = max(time.Microsecond, time.Since(*at))
 	}

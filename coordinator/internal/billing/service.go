@@ -24,6 +24,8 @@ type Leader interface {
 	Read(ctx context.Context, read func(View)) error
 	// Peek is like Read, but does not verify leadership. Use it when a subsequent commit does that.
 	Peek(read func(View)) error
+	// Now returns the confirmed time, by which the books end periods.
+	Now(ctx context.Context) (quota.Micros, error)
 	// Amend commits record changes. It returns the same errors as budget.Books.Check.
 	Amend(ctx context.Context, m *budget.Amendment) error
 	// EditLimits waits for earlier edits, calls edit with the latest configuration, and commits the result. It may call

@@ -74,6 +74,8 @@ type Sender struct {
 	Mark func(ctx context.Context, upTo uint64, done []budget.Span) error
 	// Tried is called with the outcome of each attempt.
 	Tried func(Outcome, error)
+	// Now returns the time by which events age.
+	Now func() time.Time
 
 	// queue holds the events from the last poll with this sender's progress, which never lags the committed progress.
 	queue     budget.Queue
@@ -174,7 +176,7 @@ func (s *Sender) finish(id uint64) { s.finished = append(s.finished, budget.Span
 func (s *Sender) publishStatus() {
 	status := Status{Waiting: s.backlog.len() + s.inFlight, Paused: max(0, time.Until(s.breaker.until))}
 	if oldest, ok := s.queue.Next(s.queue.Delivered); ok {
-		status.OldestAge = max(0, age(oldest))
+		status.OldestAge = max(0, s.age(oldest))
 	} else {
 		s.lastError = ""
 	}
@@ -182,7 +184,7 @@ func (s *Sender) publishStatus() {
 	s.status.Store(&status)
 }
 
-func age(e budget.Event) time.Duration { return time.Since(time.UnixMicro(int64(e.ID))) }
+func (s *Sender) age(e budget.Event) time.Duration { return s.Now().Sub(time.UnixMicro(int64(e.ID))) }
 
 // send starts as many attempts as the concurrency limits allow.
 func (s *Sender) send(ctx context.Context) {
@@ -222,7 +224,7 @@ func (s *Sender) handleResult(r result) {
 	case r.err == nil:
 		s.finish(d.id)
 		s.Tried(Delivered, nil)
-	case age(r.event) >= GiveUpAfter:
+	case s.age(r.event) >= GiveUpAfter:
 		s.finish(d.id)
 		s.Tried(Dropped, r.err)
 	default:

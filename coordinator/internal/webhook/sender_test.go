@@ -66,7 +66,7 @@ func (h *harness) failFor(prefix string, err error) {
 // elect simulates a leader change by replacing the sender.
 func (h *harness) elect() {
 	h.stop()
-	h.sender = &Sender{Types: h.types, Queue: h.read, Mark: h.mark, Post: h.post, Tried: h.tried}
+	h.sender = &Sender{Types: h.types, Queue: h.read, Mark: h.mark, Post: h.post, Tried: h.tried, Now: time.Now}
 	ctx, cancel := context.WithCancel(context.Background())
 	var running sync.WaitGroup
 	running.Go(func() { h.sender.Run(ctx) })

@@ -71,6 +71,7 @@ func Examine(f Facts) Report {
 	s := f.Status
 	all := []check{checkCoordinators(s), checkTolerance(s), checkVersions(s.Nodes)}
 	all = append(all, checkZones(s.Nodes)...)
+	all = append(all, checkClocks(f)...)
 	if s.ClusterVersion > 0 {
 		all = append(all, result("cluster", s.Describe(), nil, ""))
 	}
@@ -100,6 +101,7 @@ func leaderChecks(f Facts) []check {
 	all := []check{checkRegions(regions.GetRegions()), checkAgents(regions), checkRules(nodes, regions)}
 	all = append(all, checkForeignRedis(regions.GetRegions())...)
 	all = append(all, checkSplitRedis(regions.GetRegions())...)
+	all = append(all, checkLeftovers(regions.GetRegions())...)
 	all = append(all, checkEviction(regions.GetRegions())...)
 	all = append(all, checkOverload(regions.GetRegions())...)
 	all = append(all, checkUncounted(regions.GetRegions())...)

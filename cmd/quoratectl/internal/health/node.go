@@ -4,6 +4,7 @@ package health
 import (
 	"crypto/x509"
 	"slices"
+	"time"
 
 	"github.com/quorate/quorate/cmd/quoratectl/internal/show"
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
@@ -47,6 +48,8 @@ type Node struct {
 	Certificates []*x509.Certificate      `json:"-"` // presented by the node
 	Webhook      *quoratev1.WebhookStatus `json:"-"` // nil unless the node is the leader and has a webhook
 	CrowdedRules []string                 `json:"-"` // set only on the leader
+	Clock        time.Time                `json:"-"` // zero up to release 0.8.0
+	BooksTime    time.Time                `json:"-"` // by which billing periods end; zero without accounts
 	StuckRegions []string                 `json:"-"` // they reach this follower, but not the leader
 
 	Revocations *quoratev1.RevocationStatus `json:"-"` // nil unless the node has a revoked_file

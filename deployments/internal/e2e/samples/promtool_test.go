@@ -67,6 +67,7 @@ quorate_local_first_requests_total{instance="us-1",counted="everywhere"} 0+100x4
 quorate_local_first_requests_total{instance="us-1",counted="region"}     0+5x480
 quorate_data_dir_free_bytes{instance="c1"}                     5000000000x480
 quorate_clock_timestamp_seconds{instance="us-1"}               2+15x480
+quorate_budget_timestamp_seconds{instance="c1"}                1+15x480
 `
 
 // Each alert fires when one metric of a healthy cluster changes, and no other alert does. Without a change
@@ -121,6 +122,7 @@ func TestPromtoolAlertsFire(t *testing.T) {
 		{"QuorateUnreadableRecords", `quorate_store_unreadable_records_total{instance="us-1"}`, "0x300 1x179"},
 		{"QuorateDiskNearlyFull", `quorate_data_dir_free_bytes{instance="c1"}`, "900000000x480"},
 		{"QuorateClockWrong", `quorate_clock_timestamp_seconds{instance="us-1"}`, "-60+15x480"},
+		{"QuorateBooksTimeWrong", `quorate_budget_timestamp_seconds{instance="c1"}`, "3456000x480"},
 		{"QuorateProcessDown", `up{job="quorate-agent",instance="us-1"}`, "0x480"},
 	} {
 		delete(missing, tt.alert)

@@ -1,0 +1,39 @@
+package doctor
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/quorate/quorate/cmd/quoratectl/internal/health"
+)
+
+// maxClockSkew is the minute by which the books may differ from a clock, plus the time that nodes take to answer.
+const maxClockSkew = 90 * time.Second
+
+// checkClocks compares the time by which billing periods end with the clocks of the nodes and of this machine. It
+// reports only problems, because nodes up to 0.8.0 do not say their time.
+func checkClocks(f Facts) []check {
+	nodes := f.Status.Nodes
+	leader := slices.IndexFunc(nodes, func(n health.Node) bool { return n.Role == "leader" && !n.BooksTime.IsZero() })
+	if leader < 0 {
+		return nil
+	}
+	books := nodes[leader].BooksTime
+	var problems []string
+	compare := func(name string, clock time.Time) {
+		if !clock.IsZero() && clock.Sub(books).Abs() > maxClockSkew {
+			problems = append(problems, fmt.Sprintf("%s has %s", name, clock.UTC().Format(time.RFC3339)))
+		}
+	}
+	for _, n := range nodes {
+		compare(n.Node, n.Clock)
+	}
+	compare("this machine", f.Now)
+	if len(problems) == 0 {
+		return nil
+	}
+	problems[0] = fmt.Sprintf("billing periods go by the time %s, but %s", books.UTC().Format(time.RFC3339), problems[0])
+	return []check{result("clocks", "", problems,
+		"Correct the wrong clocks. If the periods' time is the wrong one, see coordinator/runbook.md#quoratebookstimewrong")}
+}

@@ -1,0 +1,89 @@
+package redisbucket
+
+import (
+	"errors"
+	"math/rand/v2"
+	"testing"
+
+	"github.com/quorate/quorate/coordinator/budget"
+	"github.com/quorate/quorate/coordinator/quota"
+)
+
+// resync replaces the hints of all lines with those of some keys.
+func resync(t *testing.T, s *Store, keys ...quota.Key) {
+	t.Helper()
+	var batches []budget.Batch
+	repeat(t, func() (err error) {
+		batches, _, err = s.budgets.Seal(t.Context(), budget.All, budget.All, rand.Uint64()|1)
+		return err
+	})
+	var answers []budget.Answer
+	for _, b := range batches {
+		a := budget.Answer{Shard: b.Shard, To: b.ID, Last: b.ID, Replaces: true}
+		a.Mark.Classes = []uint32{budget.ClassID("c")}
+		for _, k := range keys {
+			if budget.ShardOf(k) == b.Shard {
+				a.Hints = append(a.Hints, budget.Hint{Key: k, Terms: budget.Terms{Balance: 5}})
+			}
+		}
+		answers = append(answers, a)
+	}
+	repeat(t, func() error { return s.budgets.Apply(t.Context(), answers) })
+}
+
+func hasHint(t *testing.T, s *Store, k quota.Key) bool {
+	t.Helper()
+	name := s.budgets.line(budget.ShardOf(k)).hint(k)
+	if s.cluster != nil {
+		return s.cluster.client.Get(t.Context(), name).Err() == nil
+	}
+	return s.client.Load().Get(t.Context(), name).Err() == nil
+}
+
+func TestLeftoversAreDeleted(t *testing.T) { testLeftovers(t, shared.URL()) }
+
+func testLeftovers(t *testing.T, url string) {
+	t.Helper()
+	s := openAt(t, url, func(*Config) {})
+	connected(t, s)
+	neighbour := openAt(t, url, func(c *Config) { c.Prefix = s.cfg.Prefix + "2:" })
+	connected(t, neighbour)
+	resync(t, neighbour, "gone")
+	resync(t, s, "gone", "stays")
+	repeat(t, func() error { return s.DeleteLeftovers(t.Context()) })
+	resync(t, s, "stays")
+	if !hasHint(t, s, "gone") {
+		t.Fatal("the resync has left nothing")
+	}
+	repeat(t, func() error { return s.DeleteLeftovers(t.Context()) })
+	have := [...]bool{hasHint(t, s, "gone"), hasHint(t, s, "stays"), hasHint(t, neighbour, "gone")}
+	if have != [...]bool{false, true, true} {
+		t.Errorf("the leftover, the hint and another prefix's hint exist: %v", have)
+	}
+}
+
+func TestLeftoversWaitForScanAndKeepUnbookedUsage(t *testing.T) {
+	r := newLoggingRegion(t)
+	resync(t, r.store)
+	if err := r.store.DeleteLeftovers(t.Context()); err != nil {
+		t.Fatalf("a new Redis needs no SCAN: %v", err)
+	}
+	r.charge("ann#gone", 3)
+	sealed := r.sealAnnsLine()
+	r.charge("ann", 7)
+	replace := budget.Answer{Shard: sealed.Shard, To: sealed.ID, Last: sealed.ID, Replaces: true, Mark: sealed.Mark}
+	repeat(t, func() error { return r.store.budgets.Apply(t.Context(), []budget.Answer{replace}) })
+	if err := r.store.DeleteLeftovers(t.Context()); !errors.Is(err, errNoScan) || !r.store.Report().NeedsScan {
+		t.Fatalf("without SCAN: have %v and %+v", err, r.store.Report())
+	}
+
+	r.do("ACL", "SETUSER", "lines", "+scan")
+	repeat(t, func() error { return r.store.DeleteLeftovers(t.Context()) })
+	if r.store.Report().NeedsScan || hasHint(t, r.store, "ann#gone") {
+		t.Errorf("with SCAN, the leftover or its report remains: %+v", r.store.Report())
+	}
+	if have := r.charge("ann", 1).Used; have != 8 {
+		t.Errorf("ann has used %d, want 8", have)
+	}
+	r.wantBooked("ann", 8)
+}
