@@ -94,6 +94,7 @@ func startCluster() (*fakeCluster, error) {
 		quoratev1.RegisterCustomersServer(n.server, fakeCustomers{})
 		quoratev1.RegisterPeriodsServer(n.server, fakeCustomers{})
 		quoratev1.RegisterErasuresServer(n.server, fakeErasures{})
+		quoratev1.RegisterResetsServer(n.server, fakeResets{})
 		quoratev1.RegisterBlocksServer(n.server, fakeBlocks{})
 		c.nodes[name] = n
 		c.members = append(c.members, &quoratev1.Member{Id: name + "/D1", Node: name, RaftAddress: name + ":7601", Voter: true, Answers: true})

@@ -152,17 +152,30 @@ func (m *moment) Set(text string) (err error) {
 
 func (t *tool) limitsReset() *cobra.Command {
 	var k keyFlags
+	var rule string
+	resetKey := t.withKey(&k, func(c *cobra.Command, name *quoratev1.KeyName) error {
+		return changeLimit(t, c, quoratev1.AdminClient.ResetLimit, &quoratev1.ResetLimitRequest{Key: name, Reason: k.reason})
+	})
 	c := &cobra.Command{
-		Use: "reset --domain DOMAIN key=value...", Short: "Reset a customer's usage",
+		Use: "reset {--domain DOMAIN key=value...|--rule RULE}", Short: "Reset a customer's usage, or a whole rate limit",
 		Long: "Resets one customer's usage, so that their next request finds a full bucket. It resets and lists\n" +
 			"all limits of the rule, or only the one named by --limit. The reset of a budget cannot be\n" +
-			"undone, and exports still include what was charged.",
-		Example: "  quoratectl limits reset --domain shop user=bob --reason 'our client looped'",
-		RunE: t.withKey(&k, func(c *cobra.Command, name *quoratev1.KeyName) error {
-			return changeLimit(t, c, quoratev1.AdminClient.ResetLimit, &quoratev1.ResetLimitRequest{Key: name, Reason: k.reason})
-		}),
+			"undone, and exports still include what was charged.\n\n" +
+			"With --rule, it gives every key of that rule's rate limits one more burst, for example after a\n" +
+			"limit was lowered by mistake. This cannot be undone, and does not apply to budgets or to the\n" +
+			"overrides of requests. It requires cluster version 12 and, with mTLS, the operator role.\n" +
+			"quoratectl rules history lists these resets.",
+		Example: "  quoratectl limits reset --domain shop user=bob --reason 'our client looped'\n" +
+			"  quoratectl limits reset --rule 'shop/plan=pro|user' --reason 'typo in version 7'",
+		RunE: func(c *cobra.Command, args []string) error {
+			if c.Flag("rule").Changed {
+				return t.resetRule(c, rule, k, args)
+			}
+			return resetKey(c, args)
+		},
 	}
 	k.add(c)
+	c.Flags().StringVar(&rule, "rule", "", "reset all keys of this rule, as shown by rules diff and explain")
 	return c
 }
 

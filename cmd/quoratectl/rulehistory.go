@@ -22,8 +22,8 @@ func (t *tool) rulesHistory() *cobra.Command {
 		Use:   "history",
 		Short: "Show the audit log of rules and regions",
 		Args:  cobra.NoArgs, SuggestFor: []string{"log"},
-		Long: "Lists the last 50 changes to rules and the last 50 to regions, newest first. A user name with a\n" +
-			"question mark was supplied by quoratectl, and not authenticated by a certificate.",
+		Long: "Lists the last 50 changes to rules and the last 50 region changes and rule resets, newest first.\n" +
+			"A user name with a question mark was supplied by quoratectl, and not authenticated by a certificate.",
 		RunE: func(c *cobra.Command, _ []string) error {
 			if err := t.load(); err != nil {
 				return err

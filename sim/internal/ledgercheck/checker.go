@@ -84,7 +84,7 @@ const maxFullScan = 64
 func changesShares(op ledger.Op) bool {
 	switch op.(type) {
 	case ledger.OpenSession, ledger.EndSession, ledger.Offer, ledger.Adopted, ledger.SetRules, ledger.SetLimits,
-		ledger.AddRegion, ledger.DrainRegion, ledger.RemoveRegion:
+		ledger.ResetRule, ledger.AddRegion, ledger.DrainRegion, ledger.RemoveRegion:
 		return true
 	}
 	return false

@@ -3,8 +3,9 @@ package site
 import (
 	"fmt"
 	"path"
-	"regexp"
 	"strings"
+
+	"github.com/quorate/quorate/cmd/quoratectl/internal/show"
 )
 
 // Folder is one output directory, with instructions for using it.
@@ -23,14 +24,14 @@ func (s *Site) Folders(dir string) (all []Folder) {
 	billing := path.Join(dir, BillingFolder)
 	first := s.Coordinators[0]
 	call := fmt.Sprintf("curl --cacert %s --cert %s --key %s %s",
-		shellQuote(path.Join(billing, "ca.crt")),
-		shellQuote(path.Join(billing, "billing-system.crt")),
-		shellQuote(path.Join(billing, "billing-system.key")),
-		shellQuote("https://"+first.Address(first.API)+"/v1/events"))
+		show.ShellQuote(path.Join(billing, "ca.crt")),
+		show.ShellQuote(path.Join(billing, "billing-system.crt")),
+		show.ShellQuote(path.Join(billing, "billing-system.key")),
+		show.ShellQuote("https://"+first.Address(first.API)+"/v1/events"))
 	return append(all,
 		Folder{
 			Path: path.Join(dir, OperatorFolder), For: "you; its ctl is quoratectl for this cluster",
-			Commands: []string{shellQuote(path.Join(dir, OperatorFolder, "ctl")) + " doctor"},
+			Commands: []string{show.ShellQuote(path.Join(dir, OperatorFolder, "ctl")) + " doctor"},
 		},
 		Folder{
 			Path: billing, For: "your billing system: its certificate, and the secret that signs webhooks",
@@ -67,34 +68,24 @@ func (s *Site) machineFolder(dir string, m Machine) Folder {
 		if strings.Contains(m.Host, ":") {
 			target = "root@[" + m.Host + "]"
 		}
-		files := shellQuote(f.Path)
+		files := show.ShellQuote(f.Path)
 		if s.Packaged(m) { // the package has already created the directory
 			files += "/*"
 		}
-		f.Commands = append(f.Commands, "scp -rp "+files+" "+shellQuote(target+":"+s.ConfigDir(m)))
+		f.Commands = append(f.Commands, "scp -rp "+files+" "+show.ShellQuote(target+":"+s.ConfigDir(m)))
 	}
 	if s.Packaged(m) {
 		start := fmt.Sprintf("chown -R quorate %s && systemctl enable --now quorate-%s",
 			s.ConfigDir(m), strings.Join(programs, " quorate-"))
-		f.Commands = append(f.Commands, "ssh "+remote+" "+shellQuote(start))
+		f.Commands = append(f.Commands, "ssh "+remote+" "+show.ShellQuote(start))
 		return f
 	}
 	for _, p := range programs {
-		start := fmt.Sprintf("quorate-%s --config %s", p, shellQuote(path.Join(s.ConfigDir(m), p+".yaml")))
+		start := fmt.Sprintf("quorate-%s --config %s", p, show.ShellQuote(path.Join(s.ConfigDir(m), p+".yaml")))
 		if !s.Local {
-			start = "ssh " + remote + " " + shellQuote(start)
+			start = "ssh " + remote + " " + show.ShellQuote(start)
 		}
 		f.Commands = append(f.Commands, start+" &")
 	}
 	return f
-}
-
-var shellSafe = regexp.MustCompile(`^[\w@:./-]+$`)
-
-// shellQuote quotes text for a shell, if necessary.
-func shellQuote(text string) string {
-	if shellSafe.MatchString(text) {
-		return text
-	}
-	return "'" + strings.ReplaceAll(text, "'", `'\''`) + "'"
 }
