@@ -114,9 +114,14 @@ func (op SetRules) apply(l *Ledger) error {
 	if err != nil {
 		return err
 	}
+	limits, err := l.checkedLimitsAfter(set)
+	if err != nil {
+		return err
+	}
 	set.Stamp(generations.Rates)
 	err = l.edit(func(next *Config) {
 		next.documents = set
+		next.Limits = limits
 		next.Sources = slices.Clone(op.Sources)
 		next.Generations = generations
 	})
