@@ -43,6 +43,7 @@ type periodFilter struct {
 	windowCache map[windowKey]rules.Window
 	warnings    []string
 	losses      []loss
+	meters      meterAudit
 	// searched is the set of periods that warnOfLosses has already checked.
 	searched map[rules.Window]bool
 }

@@ -1086,7 +1086,10 @@ type ImportCustomersResponse struct {
 	// How many more own rates the cluster had room for before the call.
 	RateRoom uint32 `protobuf:"varint,10,opt,name=rate_room,json=rateRoom,proto3" json:"rate_room,omitempty"`
 	// How many own rates the rows add, less those that they remove.
-	RatesAdded    int32 `protobuf:"varint,11,opt,name=rates_added,json=ratesAdded,proto3" json:"rates_added,omitempty"`
+	RatesAdded int32 `protobuf:"varint,11,opt,name=rates_added,json=ratesAdded,proto3" json:"rates_added,omitempty"`
+	// In a dry run, the group of each row, or "". A customer's budget and final meter are one group. Send its rows in
+	// one call, so that a changed anchor beats an unchanged one.
+	Groups        []string `protobuf:"bytes,12,rep,name=groups,proto3" json:"groups,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1196,6 +1199,13 @@ func (x *ImportCustomersResponse) GetRatesAdded() int32 {
 		return x.RatesAdded
 	}
 	return 0
+}
+
+func (x *ImportCustomersResponse) GetGroups() []string {
+	if x != nil {
+		return x.Groups
+	}
+	return nil
 }
 
 type RowProblem struct {
@@ -2533,7 +2543,7 @@ const file_quorate_v1_customers_proto_rawDesc = "" +
 	"\n" +
 	"\b_balanceB\a\n" +
 	"\x05_usedB\a\n" +
-	"\x05_rate\"\xfa\x02\n" +
+	"\x05_rate\"\x92\x03\n" +
 	"\x17ImportCustomersResponse\x12\x18\n" +
 	"\acreated\x18\x01 \x01(\rR\acreated\x12\x18\n" +
 	"\aupdated\x18\x02 \x01(\rR\aupdated\x12\x1c\n" +
@@ -2547,7 +2557,8 @@ const file_quorate_v1_customers_proto_rawDesc = "" +
 	"\trate_room\x18\n" +
 	" \x01(\rR\brateRoom\x12\x1f\n" +
 	"\vrates_added\x18\v \x01(\x05R\n" +
-	"ratesAdded\"8\n" +
+	"ratesAdded\x12\x16\n" +
+	"\x06groups\x18\f \x03(\tR\x06groups\"8\n" +
 	"\n" +
 	"RowProblem\x12\x10\n" +
 	"\x03row\x18\x01 \x01(\rR\x03row\x12\x18\n" +
