@@ -126,6 +126,7 @@ func (b *Books) chargeOne(charged []quota.Key, e Entry, began quota.Micros) []qu
 func (b *Books) refuse(denied Entry) {
 	a := b.open(denied.Key)
 	b.apply(denied.Key, a, func() []Event { return a.refuse(&b.accountContext, denied) })
+	b.behaviour.requireFit(b, a) // the request may have named a smaller plan
 }
 
 // denialsOf returns Booking.Denied for a batch. The planner uses it to keep denials out of the log unless they would

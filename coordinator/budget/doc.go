@@ -36,8 +36,9 @@
 //	R7 Cap     A region holds the larger of its allowances now and before its last batch. A new allowance is at most
 //	           what is left of the limit, less what the other regions hold, and less what any region holds under
 //	           another name of the budget (rename_reserve.go).
-//	R8 Check   R7 for the keys of the batch, for those that the planner names, and for all accounts of the shard after
-//	           an edit or when a default grows. A key with too little left for the default gets a per-key allowance.
+//	R8 Check   R7 for the keys of the batch, for those that the planner names, for those whose allowances exceed what is
+//	           left (overgranted.go), and for all accounts of the shard when a default grows. A key with too little
+//	           left for the default gets a per-key allowance.
 //	R9 Begin   a line with an empty table and a last batch that no region has. Delete an account only if a new one
 //	           would be the same. A region that was removed by force goes on after its last batch (removed_region.go).
 //	           Every line deletes the hint of a key that has lost its account or its record (retired.go).
@@ -99,6 +100,6 @@
 // They are one package because their types are released.
 //
 // The bound of a strict budget does not depend on the Planner, because the books cut every allowance that it proposes
-// to what is left. Nor does it depend on hints, which tell regions what is booked, for header fields and to know
-// whether a request should wait.
+// to what is left, and those that it leaves alone when less is left. Nor does it depend on hints, which tell regions
+// what is booked, for header fields and to know whether a request should wait.
 package budget
