@@ -43,7 +43,7 @@ func (a *account) setRecord(t *accountContext, c *Change, r revision) (events []
 		events = a.renew(t, limitBefore)
 	}
 	if c.Chosen > 0 {
-		a.chosen = c.Chosen
+		a.setPlan(r.plan)
 	}
 	return events
 }
@@ -85,6 +85,8 @@ type revision struct {
 	used quota.Tokens
 	// funding is the ID of a top-up that has added to the balance, or 0.
 	funding uint64
+	// plan is what Change.Chosen stands for. An edit may have been committed just before the change.
+	plan planLimit
 }
 
 // revise computes the result of applying c to the customer has. A negative top-up does not overdraw: -500 against a
@@ -97,6 +99,7 @@ func (m *Amendment) revise(c *Change, has *Customer) revision {
 	if has.Record != nil {
 		*r.record = *has.Record
 	}
+	r.plan = planLimit{highest: c.Chosen}
 	r.setTerms(c)
 	edit := Edit{At: m.At, Who: m.Who, Reason: m.Reason, ID: c.ID, Renewal: c.Renewal}
 	if c.ID != "" {

@@ -21,9 +21,9 @@ func (a *account) prepareMove(t *accountContext, next *rules.Limit) {
 		a.refill(t)
 	}
 	if !next.Chosen() {
-		a.chosen = 0
+		a.setPlan(planLimit{})
 	} else if a.limit != nil && !a.limit.Chosen() {
-		a.chosen = a.limit.Burst
+		a.setPlan(planLimit{highest: a.limit.Burst})
 	}
 }
 

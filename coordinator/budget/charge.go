@@ -87,7 +87,7 @@ func (b *Books) namesAnotherPlan(e Entry) bool {
 		return false
 	}
 	a := b.account(e.Key)
-	return a == nil || a.limit == nil || b.isBehind(a) || a.chosen != e.Chosen
+	return a == nil || a.limit == nil || b.isBehind(a) || a.plan() != e.plan()
 }
 
 // clamped caps the times of an entry at clockSlack ahead of the books, in case an agent's clock is wrong.
@@ -131,14 +131,14 @@ func (b *Books) refuse(denied Entry) {
 
 // denialsOf returns Booking.Denied for a batch. The planner uses it to keep denials out of the log unless they would
 // cause an event: the customer has too little left after entries, and was not notified yet.
-func denialsOf(b *Books, entries []Entry, wants []Want) (denied []Entry) {
+func denialsOf(b *Books, r *region, entries []Entry, wants []Want) (denied []Entry) {
 	for _, w := range wants {
 		need := w.Denied
 		if need == 0 {
 			continue
 		}
 		a := b.peek(w.Key)
-		a.choosePlan(&b.accountContext, w.entry(0))
+		a.choosePlan(&b.accountContext, b.mapPlan(r, w.entry(0)))
 		if a.refusalDedupKey(&b.accountContext) == 0 {
 			continue
 		}

@@ -73,16 +73,17 @@
 //	V6 Notify  An event happens once. Its deduplication key follows from key, period and type (account_event.go).
 //	V7 Erase   An erased key gets no account from what a region has spent before it knew of that (erasure.go).
 //	V8 Date    An entry says when it was made, and under which plan (entry.go). A refund lowers only charges made by
-//	           its time, and waits for them if need be. The newest request chooses the plan.
+//	           its time, and waits for them if need be. The newest request chooses the plan, and an edit of that
+//	           plan reaches the account (plans.go).
 //	V9 Cover   Late usage of a local-first fixed window first uses what its own periods had left (account_late.go).
 //
 // # Size
 //
-// The leader makes no entry of the log that visits all accounts. An edit that lowers nothing changes one cell for each
-// class (cells.go). After other edits, and when periods end, the leader rolls over one shard after the other
-// (catch_up.go, rollover.go). A round checks few shards as a whole (planner_visits.go), and a snapshot is copied in
-// steps (copy.go). An erasure that an edit overtakes does visit them all. The end of a window marks every shard, and so
-// does an upgrade.
+// The leader makes no entry of the log that visits all accounts. An edit that lowers nothing and changes no plan of a
+// counter changes one cell for each class (cells.go). After other edits, and when periods end, the leader rolls over
+// one shard after the other (catch_up.go, rollover.go). A round checks few shards as a whole (planner_visits.go), and a
+// snapshot is copied in steps (copy.go). An erasure that an edit overtakes does visit them all. The end of a window
+// marks every shard, and so does an upgrade.
 //
 // # Where things are
 //

@@ -1,5 +1,7 @@
 package budget
 
+import "github.com/quorate/quorate/coordinator/rules"
+
 // Frozen: logs of cluster version 11 and older must keep their meaning. This file has the ways in which version11 lets
 // a customer exceed a limit.
 
@@ -20,3 +22,6 @@ func (version11) requireFitAfterHandover(b *Books, shard int, a *account) {
 }
 
 func (version11) limitPostponing(_ *Books, _ *region, all []Booking) []Booking { return all }
+
+// indexPlans finds none, so an account keeps the limit that its last request named, whatever becomes of that plan.
+func (version11) indexPlans(*rules.Set) planIndex { return planIndex{} }

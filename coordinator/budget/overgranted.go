@@ -66,7 +66,7 @@ func (b *Books) isOvergranted(a *account) bool {
 	granted += b.oldKeysOf(a.key, a).reserved(func(f oldKey) quota.Tokens {
 		return b.granted(b.placeOf(f.key), f.classes)
 	})
-	return granted > max(0, a.leftAt(&b.accountContext))
+	return granted > max(0, a.grantableAt(&b.accountContext))
 }
 
 // granted returns the sum of the regions' present allowances of a key.

@@ -28,7 +28,7 @@ func (ro *roster) booksConfig(cluster quota.ClusterVersion) budget.Config {
 	cur := ro.current()
 	cfg := budget.Config{
 		Version: cur.Version, RulesVersion: cur.RulesVersion, Rules: cur.forBooks, Shares: cur.Shares, Cluster: cluster,
-		Sources: cur.Sources,
+		Sources: cur.Sources, Adopted: map[string]uint64{},
 	}
 	for i, c := range ro.configs {
 		if c.RulesVersion != cur.RulesVersion && (i == 0 || c.RulesVersion != ro.configs[i-1].RulesVersion) {
@@ -37,6 +37,9 @@ func (ro *roster) booksConfig(cluster quota.ClusterVersion) budget.Config {
 	}
 	for _, r := range ro.regions {
 		cfg.Regions = append(cfg.Regions, r.Name)
+		if r.Confirmed < cur.Version {
+			cfg.Adopted[r.Name] = r.Confirmed
+		}
 		isPresent := func(c *Config) bool { return c.Version == r.Confirmed && c.RulesVersion == cur.RulesVersion }
 		if slices.ContainsFunc(ro.configs, isPresent) {
 			cfg.UpToDate = append(cfg.UpToDate, r.Name)

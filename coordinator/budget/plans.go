@@ -1,0 +1,170 @@
+package budget
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/rules"
+)
+
+// Where plans share a counter, an account knows its plan only by the limit that the last request named. When an edit or
+// a temporary limit changes that plan, this file maps the account's number to the new one:
+//
+//	before            after             an account of 1,000 gets
+//	pro 1,000         pro 50            50
+//	pro, team 1,000   pro 50            allowances by 50, and all else by 1,000, until its next request
+//	pro 1,000         no pro, or pro 0  the same, with allowances by the smallest plan
+//
+// plans_former.go does the same for entries that still name an old number.
+
+// planIndex has the results of rules.Set.Plans.
+type planIndex struct {
+	byClass map[string][]rules.Plan
+	byKey   map[quota.Key][]rules.Plan
+}
+
+// indexPlans returns the plans that the books follow through edits.
+func (newestVersion) indexPlans(set *rules.Set) (x planIndex) {
+	x.byClass, x.byKey = set.Plans()
+	return x
+}
+
+// of returns the plans of a key of a class, or nil if that has no counter.
+func (x planIndex) of(k quota.Key, class string) []rules.Plan {
+	if own := x.byKey[k]; own != nil {
+		return own
+	}
+	return x.byClass[class]
+}
+
+// keepsPlansOf reports whether all counters of an older index have the same plans in x, apart from temporary limits.
+func (x planIndex) keepsPlansOf(was planIndex) bool {
+	for class, plans := range was.byClass {
+		if !slices.EqualFunc(plans, x.byClass[class], isSamePlan) {
+			return false
+		}
+	}
+	return true
+}
+
+func isSamePlan(x, y rules.Plan) bool { return x.Rule == y.Rule && x.Limit.Burst == y.Limit.Burst }
+
+func hasPlanOfLimit(plans []rules.Plan, limit quota.Tokens) bool {
+	return slices.ContainsFunc(plans, func(p rules.Plan) bool { return p.Limit.Burst == limit })
+}
+
+// smallestPlan returns the smallest limit above 0, or nil. A plan of 0 denies all requests without an allowance.
+func smallestPlan(plans []rules.Plan) (smallest *rules.Limit) {
+	for _, p := range plans {
+		if p.Limit.Burst > 0 && (smallest == nil || p.Limit.Burst < smallest.Burst) {
+			smallest = p.Limit
+		}
+	}
+	return smallest
+}
+
+// planEdit has the plans of a key before and after a change of the configuration.
+type planEdit struct{ was, now []rules.Plan }
+
+// leadsTo reports whether customers of the plan old can be on the plan next after the edit.
+func (e planEdit) leadsTo(old, next rules.Plan) bool {
+	existed := func(p rules.Plan) bool { return p.Rule == next.Rule }
+	return old.Rule == next.Rule || old.Wildcard && !slices.ContainsFunc(e.was, existed)
+}
+
+// apply returns what an account's plan limit becomes.
+func (e planEdit) apply(had planLimit) planLimit {
+	isKnown := hasPlanOfLimit(e.was, had.highest)
+	if (isKnown || had.lowest != 0) && slices.EqualFunc(e.was, e.now, isSamePlan) {
+		return had
+	}
+	var limits []quota.Tokens
+	for _, old := range e.was {
+		if !had.mayBe(old.Limit.Burst) {
+			continue
+		}
+		isKnown = isKnown || old.Limit.Burst == 0
+		found := len(limits)
+		for _, next := range e.now {
+			if e.leadsTo(old, next) {
+				limits = append(limits, next.Limit.Burst)
+			}
+		}
+		if len(limits) == found {
+			limits = append(limits, noPlan)
+		}
+	}
+	if !isKnown {
+		limits = append(limits, noPlan)
+	}
+	return spanOf(limits, had.highest, e.now)
+}
+
+// mayBe reports whether a plan with this limit can be the customer's.
+func (p planLimit) mayBe(limit quota.Tokens) bool {
+	if p.lowest == 0 {
+		return limit == p.highest
+	}
+	return limit == 0 || p.lowest <= limit && limit <= p.highest
+}
+
+// noPlan is the limit of a plan that is unknown, removed or disabled.
+const noPlan = quota.Tokens(0)
+
+// spanOf returns the planLimit of a customer who has one of some limits, of which there is at least one. With noPlan
+// among them, the customer keeps the number that was last named, and their next request can be under any of the plans.
+func spanOf(limits []quota.Tokens, named quota.Tokens, plans []rules.Plan) planLimit {
+	p := planLimit{highest: slices.Max(limits), lowest: slices.Min(limits)}
+	switch p.lowest {
+	case noPlan:
+		p.highest = max(p.highest, named)
+		p.lowest = p.highest
+		if smallest := smallestPlan(plans); smallest != nil {
+			p.lowest = min(p.lowest, smallest.Burst)
+		}
+	case p.highest:
+		p.lowest = 0
+	}
+	return p
+}
+
+// followPlans maps the plan of an account that has its current limit. was are the plans that it had.
+func (b *Books) followPlans(a *account, was []rules.Plan) {
+	now := b.plans.of(a.key, a.limit.Class())
+	if a.chosen == 0 || now == nil {
+		return
+	}
+	if next := (planEdit{was, now}).apply(a.plan()); next != a.plan() {
+		b.change(a.key, a, func() { a.followPlan(&b.accountContext, next) })
+		b.behaviour.requireFit(b, a)
+	}
+}
+
+// followSinglePlans is followPlans for the keys that have or had a temporary limit, unless they have yet to catch up.
+func (b *Books) followSinglePlans(single map[quota.Key]bool, was planIndex) {
+	for k := range single {
+		if a := b.account(k); a != nil && !b.isBehind(a) {
+			b.followPlans(a, was.of(k, a.limit.Class()))
+		}
+	}
+}
+
+// previousPlansOf returns the plans of an account that is behind. A budget that is getting a counter was its only plan.
+func (b *Books) previousPlansOf(a *account) []rules.Plan {
+	if a.limit != nil && !a.limit.Chosen() && b.plans.byClass[b.moves.To(a.limit.Class())] != nil {
+		if rule, l := b.previousRules.Counting(a.key); l != nil {
+			return []rules.Plan{{Rule: rule.ID, Limit: l}}
+		}
+	}
+	return b.previousPlans.of(a.key, a.limit.Class())
+}
+
+// currentPlansOf returns the plans of the account into which a key is booked.
+func (b *Books) currentPlansOf(k quota.Key) []rules.Plan {
+	if a := b.account(k); a != nil && a.limit != nil && !b.isBehind(a) {
+		return b.plans.of(k, a.limit.Class())
+	}
+	k = cmp.Or(b.successorByRules(k), k)
+	return b.plans.of(k, b.limitOf(k).Class())
+}
