@@ -31,6 +31,7 @@ type accountBehaviour interface {
 	needsPeriod(a *account) bool
 	beginTimeline(a *account, charged quota.Tokens)
 	movePeriod(t *accountContext, a *account, w rules.Window)
+	clipsHint(a *account) bool
 	needsMonth(a *account) bool
 	keepsIdlePeriod(a *account) bool
 	overdrawnAtEnd(a *account) quota.Tokens

@@ -53,7 +53,7 @@ func parseHint(text string) (h storedHint, ok bool) {
 
 // addTo adds the hint's booked usage and terms to a verdict that so far has only the region's unbooked usage, as
 // budget.Lines does. A usage of 100 that falls linearly over 10 hours adds 60 after 4 hours.
-func (h *storedHint) addTo(v *budget.Verdict, now quota.Micros) {
+func (h *storedHint) addTo(v *budget.Verdict, limit quota.Tokens, now quota.Micros) {
 	age := max(0, now-h.at)
 	if h.terms != (budget.Terms{}) {
 		v.Terms = h.terms
@@ -71,6 +71,10 @@ func (h *storedHint) addTo(v *budget.Verdict, now quota.Micros) {
 		v.Next = h.next - age
 	}
 	v.Used = bounded(v.Used + booked)
+	v.AbovePlan = h.terms.AbovePlan(limit, booked)
+	if !v.LocalFirst { // otherwise it is part of the script's refund credit
+		v.Used -= v.AbovePlan
+	}
 }
 
 // hintMarkText encodes a sync marker as "at class class ". Every number is followed by a space, so that Lua can find a

@@ -57,6 +57,14 @@ local function limitsOf(customer, terms)
   return included, add(included, customer.balance)
 end
 
+-- Returns the booked usage that does not count because the customer has a balance, like Terms.AbovePlan.
+local function abovePlan(budget, terms)
+  local booked, customer = hintOf(budget)
+  if not customer or customer.balance <= 0 then return 0 end
+  local included = limitsOf(customer, terms)
+  return max(0, booked - included)
+end
+
 -- Returns how much more a key can be charged until its usage reaches cap, as far as the region knows. A custom limit or
 -- a balance shifts cap: with a rule's limit of 100, a cap of 120 and a balance of 50, usage may reach 170. unbooked is
 -- the region's usage before the request, credit the refund credit to subtract, and change what the request's earlier

@@ -60,7 +60,7 @@ func (p *Part) Saw(now quota.Micros, a *budget.Ask, v *budget.Verdict) {
 	t.mustUseHint = v.LocalFirst || t.mustUseHint && v.Unready
 	if v.LocalFirst {
 		load := v.Allowance - v.Room
-		t.hints = []datedHint{{budget.Hint{Used: v.Used - load, Lasts: v.Lasts, Terms: v.Terms}, now}}
+		t.hints = []datedHint{{budget.Hint{Used: v.Used + v.AbovePlan - load, Lasts: v.Lasts, Terms: v.Terms}, now}}
 	}
 }
 
@@ -133,7 +133,7 @@ func (t *keyView) remainder(now quota.Micros, a *budget.Ask, allowance quota.Tok
 		if now-h.at < h.Lasts || h.Used < 0 { // a verdict counts the refunds to a balance
 			left -= h.Used
 		}
-		most = max(most, left)
+		most = max(most, left, h.Terms.Balance) // booked usage above the plan takes nothing of a balance
 	}
 	return most
 }
