@@ -5,6 +5,9 @@ import "slices"
 // digest hashes a name and some numbers. The books add up the digests of their parts, so that they can update their
 // checksum incrementally, and also derive stable ids from digests. Both are stored, so neither this function nor the
 // strings passed to it may ever change. It is not cryptographic.
+//
+// The first number is added to the unmixed hash of the name. So to combine two names, pass digest(other, 0), which is
+// mixed. With digest(other), differences in their last characters can cancel.
 func digest[S ~string](name S, numbers ...int64) uint64 {
 	h := uint64(14695981039346656037) // FNV-1a
 	for i := range len(name) {

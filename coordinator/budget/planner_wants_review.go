@@ -45,7 +45,7 @@ func (p *Planner) digestOfLines(now quota.Micros, b *Books, shard int) uint64 {
 	if b.renames.inUse || b.renames.mayBeHeld() || b.Behind() != 0 {
 		return 0
 	}
-	h := mix(b.cfg.Version, int64(len(b.cfg.Older)))
+	h := digest("lines", int64(b.cfg.Version), int64(len(b.cfg.Older)))
 	for _, r := range b.regions {
 		if isDrained(b, r) {
 			return 0

@@ -1,0 +1,40 @@
+package budget
+
+import (
+	"fmt"
+	"testing"
+
+	"github.com/quorate/quorate/coordinator/quota"
+)
+
+func (w *world) eraseIn(domain, entries string) {
+	w.post(Posting{Erase: &Erase{Selector: Select(domain, customer(entries)), Shards: All, At: began + w.now}})
+}
+
+func TestAnErasureSparesDomainsWithSimilarNames(t *testing.T) {
+	w := newMillionWorld(t, quota.NewestVersion)
+	for id := range 100 {
+		w.eraseIn("api-v1", fmt.Sprint("org=", id))
+	}
+	w.reload()
+	for version := range 10 {
+		for id := range 100 {
+			k := quota.Key(fmt.Sprintf("api-v%d|org=%d", version, id))
+			if have := w.books.IsErased(k); have != (version == 1) {
+				t.Fatalf("%s is erased: %t", k, have)
+			}
+		}
+	}
+}
+
+func TestAnErasureOfVersion11AppliesAfterTheUpgrade(t *testing.T) {
+	w := newMillionWorld(t, quota.TeamsVersion)
+	w.eraseIn("shop", "user=ann")
+	w.upgradeTo(quota.NewestVersion)
+	w.reload()
+	w.pass(quota.Second)
+	w.bookBatch("eu", annsKey, Entry{Key: annsKey, Net: tokens(5), Made: began})
+	if w.books.Len() != 0 {
+		t.Error("usage from before the erasure has opened an account")
+	}
+}
