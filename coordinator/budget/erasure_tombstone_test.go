@@ -38,3 +38,27 @@ func TestAnErasureOfVersion11AppliesAfterTheUpgrade(t *testing.T) {
 		t.Error("usage from before the erasure has opened an account")
 	}
 }
+
+func TestAnErasureSurvivesARestoreForAnotherDay(t *testing.T) {
+	w := newMillionWorld(t, quota.NewestVersion)
+	w.mustAmend(Change{Key: annsKey, Limit: new(tokens(5))})
+	w.eraseIn("shop", "user=ann")
+	backup := w.backup()
+	backup.Tombstones = w.books.Tombstones()
+	w.skip(2 * KeepErasures)
+	w.restore(backup)
+	w.post(backup)
+	if kept := w.books.Snapshot().Erasures; len(kept) != 1 || kept[0].Keys != nil {
+		t.Fatalf("have %v, want one erasure without keys", kept)
+	}
+	w.pass(3 * quota.Second)
+	w.bookBatch("eu", annsKey, Entry{Key: annsKey, Net: tokens(5), Made: began})
+	if w.books.Len() != 0 {
+		t.Error("usage from before the erasure has opened an account")
+	}
+	w.skip(KeepErasures)
+	w.pass(3 * quota.Second)
+	if kept := w.books.Tombstones(); len(kept) != 0 {
+		t.Errorf("the books still have %v", kept)
+	}
+}

@@ -13,8 +13,8 @@ import (
 //	batch 1  was sealed when the region lost its link. Its answer replaces the table and the hints that the store has.
 //	batch 2  has all that was spent from then until that answer.
 //
-// Both are booked into the running period, without the customers who were erased meanwhile. A backup has no lines and
-// no erasures, so a restored cluster books nothing of such a region.
+// Both are booked into the running period, without the customers who were erased meanwhile. A backup has no lines,
+// so a restored cluster books nothing of such a region.
 
 const (
 	// KeepRemoved is how long the books wait for a region that was removed by force.
