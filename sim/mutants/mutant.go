@@ -68,6 +68,7 @@ func All() []Mutant {
 		debtMutants, windowMutants, slidingMutants, budgetMutants, stepMutants, invoiceMutants, adapterMutants,
 		localFirstMutants, localFullMutants, generationMutants, refundMutants, stallMutants, localBudgetMutants,
 		ticketMutants, meterMutants,
+		customerMutants,
 	} {
 		all = append(all, some...)
 	}
