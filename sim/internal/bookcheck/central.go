@@ -20,8 +20,9 @@ const (
 // account is the per-key state that a backup includes: two reference limiters that see each charge when it is booked.
 // Where the books have latitude, one takes the strictest permitted choice and the other the most lenient.
 type account struct {
-	limit           *rules.Limit // nil while no rule counts the key
-	lastLimit       *rules.Limit // the last non-nil limit
+	limit           *rules.Limit  // nil while no rule counts the key
+	lastLimit       *rules.Limit  // the last non-nil limit
+	custom          *quota.Tokens // the limit of the record, or nil
 	chosen          quota.Tokens
 	chosenAt        quota.Micros // time of the request that chose the plan
 	at              quota.Micros // the time to which the account has advanced
@@ -42,8 +43,11 @@ func (a account) clone() account {
 	return a
 }
 
-// effectiveLimit returns the chosen plan's limit, or else the rule's.
+// effectiveLimit returns the custom limit, or else the chosen plan's, or else the rule's.
 func (a *account) effectiveLimit() quota.Tokens {
+	if a.custom != nil {
+		return *a.custom
+	}
 	if a.chosen > 0 && a.limit.Chosen() {
 		return a.chosen
 	}
@@ -56,7 +60,7 @@ func (a *account) refillIn(d quota.Micros) float64 {
 		return 0
 	}
 	tokens := a.limit.Rate.Tokens
-	if a.limit.Chosen() {
+	if a.limit.Chosen() || a.custom != nil {
 		tokens = a.effectiveLimit()
 	}
 	return float64(tokens) * float64(d) / float64(a.limit.Rate.Per)

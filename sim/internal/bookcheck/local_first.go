@@ -60,9 +60,13 @@ func (s *Store) checkLocalFirst(ch *charge, a *budget.Ask, v *budget.Verdict) {
 	if !s.lines[budget.ShardOf(ch.key)].heard.marked {
 		s.c.Violate("Heard", "%s admits %v of %s beyond its allowance, without complete hints", s.region, ch.net, ch.key)
 	}
-	if used := s.knownUse(ch); used+a.Need > a.Limit {
+	limit := a.Limit
+	if h := s.c.historyOf(ch.key); h.hadRecord { // the region may have heard of any of its limits
+		limit = max(limit, h.highestEver())
+	}
+	if used := s.knownUse(ch); used+a.Need > limit {
 		s.c.Violate("Heard", "%s admits %v of %s, and should know that %v of %v are used",
-			s.region, ch.net, ch.key, used, a.Limit)
+			s.region, ch.net, ch.key, used, limit)
 	}
 }
 

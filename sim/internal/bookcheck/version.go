@@ -10,3 +10,6 @@ func datesEarlierCharges(v quota.ClusterVersion) bool { return v >= quota.Failov
 
 // booksEarlyRefundsFirst reports whether a refund that predates its batch's charges is booked before them.
 func booksEarlyRefundsFirst(v quota.ClusterVersion) bool { return v >= quota.ResilienceVersion }
+
+// CapsEveryKey reports whether a batch caps all allowances of its line that do not fit, whatever the planner proposes.
+func CapsEveryKey(v quota.ClusterVersion) bool { return v >= quota.StrictVersion }

@@ -15,6 +15,7 @@
 //
 // A Till sees each request and each settlement as well, and so checks the whole path from an agent to the export:
 //
+//	Limit   The limit is that of the record, or else of a plan in the present rules.
 //	Plan    No request chooses the limit that is older than one which is booked.
 //	Erase   Nothing that was served before an erasure brings the customer back.
 //	Bound   In a period, stores admit no more than the limit and the balance, plus what was refunded, under all names

@@ -30,8 +30,9 @@ type Buyer struct {
 	minBilled, most, unplaceable int64
 	unnamedRefunds               []Unnamed
 	merged                       bool
-	// asked holds the time of the last request under each plan, keyed by the plan's limit.
-	asked map[int64]int64
+	// plans holds the limit of each plan, and asked the time of the last request under it, by its index.
+	plans []int64
+	asked map[int]int64
 
 	bound
 	books
@@ -52,6 +53,8 @@ type books struct {
 	starts map[int64]bool
 	// newest is the time of the newest booked request.
 	newest int64
+	// custom is the limit of their record, or nil.
+	custom *int64
 
 	orders
 	erasure
@@ -181,7 +184,8 @@ func (b *Buyer) Export(now int64, account string, s Statement) {
 		b.starts[p.Start] = true
 	}
 	b.excuseOldRefunds(now, account, &s)
-	b.peak = max(b.peak, s.Running.Limit)
+	b.checkLimit(&s)
+	b.peak = max(b.peak, b.limitIn(&s))
 	b.noteCeiling()
 	b.checkErased(now, &s)
 	if !b.till.Undated {

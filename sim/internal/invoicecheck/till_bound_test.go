@@ -10,6 +10,7 @@ func checkLastToken(t *testing.T, cases map[string]boundCase) {
 	for name, play := range cases {
 		broken := false
 		b := NewTill(func(string, string, ...any) { broken = true }).Buyer("ann")
+		b.Offer(100)
 		b.Export(1, "", Statement{Running: Period{Limit: 100}})
 		last := play(b)
 		last.Span = b.Span()
@@ -79,6 +80,9 @@ func TestTheBoundAfterALowerLimitOrBalance(t *testing.T) {
 		return func(b *Buyer) Admission {
 			b.Order(Order{Amount: 50})
 			b.Export(2, "", Statement{Running: Period{Limit: 100}, Balance: 50})
+			if s.HasRecord {
+				b.SetCustomLimit(30)
+			}
 			b.Export(3, "", s)
 			if hasHeard {
 				last.Checked = b.Now()
@@ -87,7 +91,7 @@ func TestTheBoundAfterALowerLimitOrBalance(t *testing.T) {
 			return last
 		}
 	}
-	ownLimit := Statement{Running: Period{Limit: 30}, Balance: 50, OwnLimit: true}
+	ownLimit := Statement{Running: Period{Limit: 30}, Balance: 50, HasRecord: true}
 	reversed := Statement{Running: Period{Limit: 100}, Balance: 20}
 	nextPeriod := Statement{Running: Period{Start: 3, Limit: 100}, Balance: 5}
 	checkLastToken(t, map[string]boundCase{

@@ -3,7 +3,7 @@ package invoicecheck
 // A lowered limit or balance applies in a region once the region has learned of it. Until then, the bound is the
 // highest ceiling since the last moment that the region knows about.
 
-// ceiling is a customer's maximum usage in a span, according to one export.
+// ceiling is a customer's maximum usage in a span, at one moment.
 type ceiling struct {
 	// limit is the greater of the limit and the usage, because past usage is never revoked.
 	limit int64
@@ -17,17 +17,16 @@ type Moment int
 // Now returns the current moment.
 func (b *Buyer) Now() Moment { return Moment(max(0, len(b.ceilings)-1)) }
 
-// noteCeiling records the ceiling in the latest export.
+// noteCeiling records the present ceiling.
 func (b *Buyer) noteCeiling() {
 	var next ceiling
 	var paid int64
 	hadOwn := b.hasOwn
-	b.hasOwn = false
+	b.hasOwn = b.custom != nil
 	for _, s := range b.accounts {
-		next.limit = max(next.limit, s.Running.Limit, s.Used)
+		next.limit = max(next.limit, b.limitIn(&s), s.Used)
 		next.funds += max(0, s.Balance)
 		paid += s.Running.Paid
-		b.hasOwn = b.hasOwn || s.OwnLimit
 	}
 	if b.Prepaid { // the span covers all periods
 		paid = b.invoiced()

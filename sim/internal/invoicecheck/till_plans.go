@@ -1,11 +1,14 @@
 package invoicecheck
 
-// Ask records a request under the plan with the given limit. at is on the agent's clock.
-func (b *Buyer) Ask(at, limit int64) {
+import "slices"
+
+// Ask records a request under one of the plans of Offer. at is on the agent's clock.
+func (b *Buyer) Ask(at int64, plan int) {
 	if b.asked == nil {
-		b.asked = map[int64]int64{}
+		b.asked = map[int]int64{}
 	}
-	b.asked[limit] = max(b.asked[limit], at)
+	b.asked[plan] = max(b.asked[plan], at)
+	limit := b.plans[plan]
 	b.peak = max(b.peak, limit)
 	b.notePlan(limit)
 }
@@ -23,8 +26,9 @@ func (s *Statement) IsIdle() bool {
 
 // checkPlan checks that the plan was not chosen by a request older than the newest booked one.
 func (b *Buyer) checkPlan(s *Statement) {
-	if s.ByPlan && b.erasedAt == 0 && b.asked[s.Running.Limit] < b.newest {
+	askedAt := b.asked[slices.Index(b.plans, s.Running.Limit)]
+	if s.ByPlan && b.erasedAt == 0 && askedAt < b.newest {
 		b.fail("Plan", "the limit is %d, last asked for at %d, although a request of %d is booked",
-			s.Running.Limit, b.asked[s.Running.Limit], b.newest)
+			s.Running.Limit, askedAt, b.newest)
 	}
 }

@@ -94,6 +94,7 @@ func (c *company) applied(b ledger.Batch, res ledger.Result) {
 	}
 	concerned := false
 	heard := false
+	var booked []batchName
 	for i, op := range b.Ops {
 		switch op := op.(type) {
 		case ledger.SetRules:
@@ -108,7 +109,7 @@ func (c *company) applied(b ledger.Batch, res ledger.Result) {
 			}
 			c.readOrders(&op.Posting, res.Err(i), steps)
 			if res.Err(i) == nil {
-				c.readBookings(&op.Posting, steps)
+				booked = c.readBookings(&op.Posting, steps)
 			}
 			for i := 0; c.w.budgets.tookOver && i < len(op.Handed); i++ {
 				c.readCharges(op.Handed[i].Entries, steps)
@@ -126,6 +127,9 @@ func (c *company) applied(b ledger.Batch, res ledger.Result) {
 		c.audit.auditor.Step(customer, *steps[customer])
 	}
 	c.tellTill(books)
+	for _, name := range booked {
+		c.checkCaps(name)
+	}
 }
 
 // follow adopts a newly committed tariff.
@@ -175,6 +179,7 @@ func (c *company) readOrders(p *budget.Posting, refusal error, steps map[string]
 	for _, change := range p.Amendment.Changes {
 		if b := c.ownerOf(change.Key); b != nil && refusal == nil {
 			b.Order(invoicecheck.Order{ID: change.ID, Amount: int64(change.TopUp + change.Brought.Balance)})
+			c.noteCustomLimit(b, &change)
 		}
 		switch order := &steps[c.audit.owners[change.Key]].Order; {
 		case change.Remove:
@@ -191,17 +196,21 @@ func (c *company) readOrders(p *budget.Posting, refusal error, steps map[string]
 	}
 }
 
-// readBookings adds the charges of a posting's booked batches to steps.
-func (c *company) readBookings(p *budget.Posting, steps map[string]*invoicecheck.Step) {
+// readBookings adds the charges of a posting's booked batches to steps. It returns those that concern a customer.
+func (c *company) readBookings(p *budget.Posting, steps map[string]*invoicecheck.Step) (booked []batchName) {
+	shards := c.shards()
 	for _, bk := range p.Bookings {
 		name := batchName{p.Region, bk.Shard, bk.ID}
 		isRepeated := c.audit.batches[name]
 		c.audit.batches[name] = true
 		concerns := func(e budget.Entry) bool { return isOfCompany(e.Key) }
-		if isRepeated || !slices.ContainsFunc(slices.Concat(bk.Entries, bk.Denied), concerns) {
+		hasEntries := slices.ContainsFunc(slices.Concat(bk.Entries, bk.Denied), concerns)
+		isRelevant := hasEntries || shards.Has(bk.Shard)
+		if isRepeated || !isRelevant || !c.isBooked(p.Region, &bk) {
 			continue
 		}
-		if !c.isBooked(p.Region, &bk) {
+		booked = append(booked, name)
+		if !hasEntries {
 			continue
 		}
 		c.w.note("log: the company gets %v of %s at %d", bk.Entries, p.Region, p.Now)
@@ -213,6 +222,7 @@ func (c *company) readBookings(p *budget.Posting, steps map[string]*invoicecheck
 			}
 		}
 	}
+	return booked
 }
 
 // isBooked reports whether the last entry has booked a batch. That entry may have ended a removed region.

@@ -6,6 +6,7 @@ import (
 
 	"github.com/quorate/quorate/coordinator/budget"
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/sim/internal/bookcheck"
 	"github.com/quorate/quorate/sim/internal/draw"
 	"github.com/quorate/quorate/sim/internal/invoicecheck"
 	"github.com/quorate/quorate/sim/internal/tolerance"
@@ -14,6 +15,7 @@ import (
 // The till checks a region against the limit and balance that it must know. It learns them in two ways:
 //
 //   - The books check an allowance when they book a batch with its key, and the region's store applies the answer.
+//     From cluster version 12, any batch of its line will do.
 //   - The region has been healthy for tolerance.HearWithin, so the leader must have pushed them.
 
 // knowledge tracks how much of a customer's history a region has learned. It is immutable, so copies are snapshots.
@@ -57,7 +59,11 @@ func (c *company) noteDeadlines(b *buyer) {
 // mustHearOfBudgets reports whether nothing keeps the leader from changing a region's allowances.
 func (r *region) mustHearOfBudgets() bool {
 	w := r.w
-	if w.faults.Network != w.faults.Calm().Network || w.has(draw.RandomWishes) || w.has(draw.WrongLeaders) {
+	if w.faults.Network != w.faults.Calm().Network || w.has(draw.WrongLeaders) {
+		return false
+	}
+	needsPlanner := w.company.tariff.localFirst || !bookcheck.CapsEveryKey(w.truth.Version())
+	if needsPlanner && (w.has(draw.RandomWishes) || w.has(draw.RandomCustomerWishes)) {
 		return false
 	}
 	if r.down || r.loyal != nil || r.excuses.isCut || w.loop.Now() < r.excuses.troubledUntil {

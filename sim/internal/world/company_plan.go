@@ -172,17 +172,28 @@ func (t tariff) entries(b *buyer, r *rand.Rand) []rules.Entry {
 	return []rules.Entry{{Key: "plan", Value: either(b.pro, "pro", t.free)}, {Key: "customer", Value: b.name}}
 }
 
-// limitOf returns the limit of the plan that a customer's requests name.
-func (t tariff) limitOf(b *buyer) quota.Tokens {
+// limitsOf returns the limits of the plans that a customer can choose, in micro-tokens. A meter has none.
+func (t tariff) limitsOf(b *buyer) []int64 {
+	free := int64(quota.Whole(uint64(t.requests)))
 	switch {
+	case b.kind == meter:
+		return nil
 	case b.kind == prepaid:
-		return 0
+		return []int64{0}
 	case b.kind == merged:
-		return quota.Whole(mergedLimit)
-	case t.free != "" && b.pro:
-		return quota.Whole(uint64(proTimes * t.requests))
+		return []int64{int64(quota.Whole(mergedLimit))}
+	case t.free != "":
+		return []int64{free, proTimes * free}
 	}
-	return quota.Whole(uint64(t.requests))
+	return []int64{free}
+}
+
+// planOf returns the plan that a customer's requests name, as an index into limitsOf.
+func (t tariff) planOf(b *buyer) int {
+	if b.pro {
+		return len(t.limitsOf(b)) - 1
+	}
+	return 0
 }
 
 // accounts returns the keys under which a customer can appear in the export.

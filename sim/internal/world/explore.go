@@ -2,7 +2,6 @@ package world
 
 import (
 	"math/rand/v2"
-	"slices"
 
 	"github.com/quorate/quorate/coordinator/budget"
 	"github.com/quorate/quorate/coordinator/quota"
@@ -228,20 +227,7 @@ func (x *explorer) tamper(p *budget.Posting) {
 		if l == nil {
 			continue
 		}
-		wish := func() quota.Tokens {
-			return max(budget.None, quota.Token*quota.Tokens(x.rand.Int64N(2*l.Burst.Floor()+2)-l.Burst.Floor()/2))
-		}
-		hasKey := func(bk budget.Booking) bool { return bk.Shard == budget.ShardOf(k.account) }
-		if i := slices.IndexFunc(p.Bookings, hasKey); i >= 0 {
-			t := &p.Bookings[i].Wishes
-			t.Exceptions = slices.DeleteFunc(t.Exceptions, func(a budget.Allowance) bool { return a.Name == string(k.account) })
-			switch x.rand.IntN(4) {
-			case 0:
-				t.Defaults = append(t.Defaults, budget.Allowance{Name: l.Class(), Tokens: wish()})
-			case 1, 2:
-				t.Exceptions = append(t.Exceptions, budget.Allowance{Name: string(k.account), Tokens: wish()})
-			}
-		}
+		randomizeWish(x.rand, p, k.account, l.Class(), l.Burst)
 		if x.w.plan.Faults.Edits == 0 { // after an edit the key may have no rule, and closing would drop its usage
 			p.Close = append(p.Close, k.account)
 		}
