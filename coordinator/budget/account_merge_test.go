@@ -53,3 +53,19 @@ func TestAMergeAmidChargesAndRefundsChangesNoInvoice(t *testing.T) {
 		}
 	}
 }
+
+func TestALaterRenameLeavesThePeriodsOfAMergedAccount(t *testing.T) {
+	const month = 31 * 24 * 3600 * quota.Second
+	w, _ := plansToMerge(t)
+	w.edit(twoPlans("a", "counter: c", "counter: c"))
+	for range KeptPeriods + 1 {
+		w.now += month
+		post, _ := w.planner.clock.posting(w.now, began+w.now, w.books)
+		post.Turn = All
+		w.post(post)
+	}
+	w.edit(twoPlans("a", "counter: d", "counter: d"))
+	if again, _ := w.invoiced("shop|user=ann##counter+d"); again != 0 {
+		t.Errorf("%v of an earlier period are exported under the new counter", again)
+	}
+}

@@ -23,9 +23,8 @@ type account struct {
 	limit           *rules.Limit  // nil while no rule counts the key
 	lastLimit       *rules.Limit  // the last non-nil limit
 	custom          *quota.Tokens // the limit of the record, or nil
-	chosen          quota.Tokens
-	chosenAt        quota.Micros // time of the request that chose the plan
-	at              quota.Micros // the time to which the account has advanced
+	chosenAt        quota.Micros  // time of the request that chose the plan
+	at              quota.Micros  // the time to which the account has advanced
 	strict, lenient central
 	// credits are refunds that matched no charge in lenient. They may offset charges made up to reach.
 	credits []booking
@@ -34,6 +33,7 @@ type account struct {
 	period rules.Window
 	// deleted is set if the idle account was deleted after a plan was chosen, so any entry may choose the next.
 	deleted bool
+	plan
 }
 
 func (a account) clone() account {
@@ -54,14 +54,14 @@ func (a *account) effectiveLimit() quota.Tokens {
 	return a.limit.Burst
 }
 
-// refillIn returns the tokens that a bucket refills in d, or 0 for a window.
-func (a *account) refillIn(d quota.Micros) float64 {
+// refillIn returns the tokens that a bucket with some limit refills in d, or 0 for a window.
+func (a *account) refillIn(d quota.Micros, limit quota.Tokens) float64 {
 	if a.limit.LongestWindow() > 0 {
 		return 0
 	}
 	tokens := a.limit.Rate.Tokens
 	if a.limit.Chosen() || a.custom != nil {
-		tokens = a.effectiveLimit()
+		tokens = limit
 	}
 	return float64(tokens) * float64(d) / float64(a.limit.Rate.Per)
 }
@@ -147,13 +147,15 @@ func (c *central) free(refund float64, made quota.Micros) (rest float64) {
 
 // advance moves time from a.at to now. Bookings leave a window with a delay of late. A bucket does not refill for the
 // time before a booking.
-func (c *central) advance(a *account, now, late quota.Micros, windowAt func(quota.Micros) quota.Micros) {
+func (c *central) advance(
+	a *account, limit quota.Tokens, now, late quota.Micros, windowAt func(quota.Micros) quota.Micros,
+) {
 	if a.limit.LongestWindow() > 0 {
 		from := windowAt(now) - late
 		for len(*c) > 0 && (*c)[0].at < from {
 			*c = (*c)[1:]
 		}
 	} else if len(*c) > 0 {
-		*c = central{{now, max(0, c.sum()-a.refillIn(now-(*c)[0].at)), c.latest()}}
+		*c = central{{now, max(0, c.sum()-a.refillIn(now-(*c)[0].at, limit)), c.latest()}}
 	}
 }

@@ -98,7 +98,7 @@ func (s *Store) knownUse(next *charge) quota.Tokens {
 	for _, ch := range h.charges {
 		isBooked := ch.answered > 0 && ch.bookedAt >= from
 		switch {
-		case ch.net < 0 || ch.span != next.span || ch.clock < from:
+		case ch.net < 0 || ch.covered || ch.span != next.span || ch.clock < from:
 			continue
 		case slices.Contains(l.open, ch) || slices.Contains(l.sealed, ch):
 			own += ch.net

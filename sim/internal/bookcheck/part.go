@@ -101,6 +101,13 @@ func (p *Part) Credit(k quota.Key, amount quota.Tokens) {
 	p.credits[k] += amount
 }
 
+// GaveBack records that the agent has undone a charge in memory, because another limit denied its request.
+func (p *Part) GaveBack(a *budget.Ask) {
+	if t := p.keys[a.Key]; t != nil {
+		t.spent = max(0, t.spent-a.Cost)
+	}
+}
+
 // Took checks an amount that the agent counted in memory. agents is the number of agents in its region.
 func (p *Part) Took(now quota.Micros, a *budget.Ask, net quota.Tokens, agents int) {
 	p.Asked(a)

@@ -13,3 +13,9 @@ func booksEarlyRefundsFirst(v quota.ClusterVersion) bool { return v >= quota.Res
 
 // CapsEveryKey reports whether a batch caps all allowances of its line that do not fit, whatever the planner proposes.
 func CapsEveryKey(v quota.ClusterVersion) bool { return v >= quota.StrictVersion }
+
+// CoversLateUsage reports whether late usage of a local-first budget first uses what its own periods had left.
+func CoversLateUsage(v quota.ClusterVersion) bool { return v >= quota.StrictVersion }
+
+// followsPlans reports whether the edit of a plan reaches the accounts of a shared counter without a request.
+func followsPlans(v quota.ClusterVersion) bool { return v >= quota.StrictVersion }

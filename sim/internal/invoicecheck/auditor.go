@@ -43,6 +43,7 @@ type customer struct {
 	ids map[string]bool
 	// recent are the dated charges and refunds that came in the running period.
 	recent []Charge
+	lateUsage
 	eventState
 }
 
@@ -88,6 +89,7 @@ func (a *Auditor) Backup(now int64) (restore func()) {
 		copied.closed = maps.Clone(c.closed)
 		copied.corrected = maps.Clone(c.corrected)
 		copied.ids = maps.Clone(c.ids)
+		copied.covers = slices.Clone(c.covers)
 		copied.recent = slices.Clone(c.recent)
 		copied.eventState = c.eventState.clone()
 		if running := c.last.Running; running.Shortened && running.Start != c.shortenedBefore {

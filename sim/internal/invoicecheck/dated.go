@@ -27,7 +27,8 @@ func (a *Auditor) checkDated(c *customer, s *Step, ended []Period) {
 		}
 	}
 	c.recent = append(c.recent, s.Charges...)
-	if unplaced != 0 || s.After.Running.Unplaced != 0 {
+	isLate := s.CoversLate && a.checkLate(c, s, c.booked(want, s, collected), max(0, unplaced))
+	if isLate || unplaced != 0 || s.After.Running.Unplaced != 0 {
 		a.checkUnplaced(c, s, want, have, unplaced)
 		return
 	}
@@ -109,8 +110,8 @@ func (x *sheet) placeRefund(after *Statement, corrected map[int64]Correction, ch
 	return refund
 }
 
-// checkUnplaced checks a step with pending refunds. Each token must be charged, corrected or unplaced, and a refund
-// must not stay pending while the current period has enough earlier charges.
+// checkUnplaced checks a step with pending refunds or late usage. Each token must be charged, corrected or unplaced,
+// and a refund must not stay pending while the current period has enough earlier charges.
 func (a *Auditor) checkUnplaced(c *customer, s *Step, before, after sheet, unplaced int64) {
 	var net int64
 	hasCause := false

@@ -11,6 +11,8 @@
 //	Close   A closed period never changes, and none is below 0. A refund for one is a correction that frees no quota.
 //	        Exactly the periods of which a restore has lost a part are marked.
 //	Fund    A balance is top-ups, less what it has paid, plus what came back. An id counts once.
+//	Late    Late usage of a local-first budget first uses, once, what its own periods had left. That part takes neither
+//	        quota nor balance, and its refund frees neither.
 //	Tell    Each end of a period, each threshold and each refusal has one event, whose name survives a restore.
 //
 // A Till sees each request and each settlement as well, and so checks the whole path from an agent to the export:

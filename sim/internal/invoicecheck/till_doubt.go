@@ -29,6 +29,9 @@ func (b *Buyer) Repeat(amount int64) {
 // Revoke records that the books no longer reserve quota for a cost. It can be spent again, but must still be billed.
 func (b *Buyer) Revoke(cost int64) { b.lost += max(0, cost) }
 
+// Misplace records a cost that refunds may fail to find.
+func (b *Buyer) Misplace(cost int64) { b.unplaceable += cost }
+
 // Strand records an amount booked to a key without a rule. It need not be billed, choose a plan or draw on a balance.
 func (b *Buyer) Strand(amount int64) {
 	b.Lose(amount)

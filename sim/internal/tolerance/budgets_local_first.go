@@ -10,6 +10,14 @@ var LocalBudget = add(Tolerance{
 	Row:    "admits more than was left when it last heard",
 })
 
+// LateUsage concerns an entry that began before the period in which it is booked.
+var LateUsage = add(Tolerance{
+	Name:   "an earlier period covers late usage",
+	Needs:  noFault,
+	Amount: "that entry, which need not count against the running period",
+	Row:    "takes no credit for what the plan included",
+})
+
 const (
 	// HintParts bounds the lag of a budget's hint to 1/HintParts of its limit.
 	HintParts = 200

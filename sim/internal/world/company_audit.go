@@ -283,6 +283,7 @@ func (c *company) readCharges(entries []budget.Entry, steps map[string]*invoicec
 		step.Charges = append(step.Charges, charge)
 		if b := c.ownerOf(key); b != nil {
 			b.Book(int64(c.w.truth.Books().Now()), charge)
+			c.excuseLateCost(b, key, charge)
 			if cause := c.strandedBy(b, key); cause != nil {
 				c.w.tolerances.Apply(cause, b.key())
 				b.Strand(charge.Net)
@@ -342,6 +343,7 @@ func (c *company) complete(books *budget.Books, customer string, s *invoicecheck
 	s.Now = int64(books.Now())
 	s.Thresholds = tariffThresholds
 	s.Dated = c.isDated()
+	s.CoversLate = c.coversLateUsage()
 	s.After = statementOf(u)
 	if c.tariff.stranded {
 		return
@@ -367,6 +369,7 @@ func (c *company) finish() {
 		c.w.violate("Tell", "an event of %s never came, which the account had when it caught up earlier", name.key)
 	}
 	c.checkErased()
+	c.checkLeftovers()
 	for _, r := range c.w.regions {
 		r.lines.loseRemains()
 	}

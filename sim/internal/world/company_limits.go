@@ -44,6 +44,9 @@ func (c *company) checkCaps(name batchName) {
 			if budget.ShardOf(key) != name.shard || !slices.Contains(b.counts, key) {
 				continue
 			}
+			if b.leaving && !hasAccount(c.w.truth.Books(), key) { // an erasure drops allowances instead of capping them
+				continue
+			}
 			check.CheckCap(name.region, key, quota.Tokens(b.Left(strconv.Itoa(i))))
 			if c.checks[name] == nil {
 				c.checks[name] = checks{}

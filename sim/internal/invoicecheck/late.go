@@ -1,0 +1,147 @@
+package invoicecheck
+
+import (
+	"cmp"
+	"slices"
+)
+
+// Late usage of a local-first budget is charged to the running period, but takes neither quota nor balance as far as
+// the periods in which it was served had some left. An entry does not say how its usage was spread over time, so this
+// file checks a range. At least the period of its newest request covers it, and at most all periods since its oldest.
+
+// lateUsage is the auditor's record of a customer's late usage.
+type lateUsage struct {
+	covers []cover
+	// timely and overdue are the running period's net charges that certainly were, and were not, served in it.
+	timely, overdue int64
+}
+
+// cover is the range of what earlier periods have covered of one late charge.
+type cover struct {
+	// in is the start of the period that was charged. The usage was served between from and to.
+	in, from, to int64
+	least, most  int64
+}
+
+func (v cover) touches(p Period) bool { return v.from < p.End && p.Start <= v.to }
+
+// checkLate checks the quota and balance that a step has taken, if late usage is involved, and reports whether it is.
+// plain is what the step would give without any cover. waiting is the amount of the refunds that waited before it.
+func (a *Auditor) checkLate(c *customer, s *Step, plain sheet, waiting int64) bool {
+	c.followTimely(s, waiting)
+	known := len(c.covers)
+	refunds := waiting
+	var least, most int64
+	for _, charge := range s.Charges {
+		switch {
+		case charge.Net < 0:
+			refunds -= charge.Net
+			c.uncover(-charge.Net)
+		case charge.Net > 0 && charge.Made < s.After.Running.Start:
+			v := c.coverOf(s, charge)
+			c.covers = append(c.covers, v)
+			least += v.least
+			most += v.most
+		}
+	}
+	oldest := append(slices.Clone(s.After.Closed), s.After.Running)[0]
+	isRefundable := func(v cover) bool { return v.in >= oldest.Start }
+	if len(c.covers) == known && (refunds == 0 || !slices.ContainsFunc(c.covers, isRefundable)) {
+		return false
+	}
+	taken := s.After.booked()
+	covered := plain.used + plain.paid - taken
+	if covered < least-refunds || covered > most+waiting {
+		a.fail("Late", c, "earlier periods have covered %d of %+v, instead of %d to %d: %+v",
+			covered, s.Charges, least-refunds, most+waiting, s.After)
+	}
+	if taken < c.timely {
+		a.fail("Late", c, "after %+v only %d count, although %d were served in this period", s.Charges, taken, c.timely)
+	}
+	if len(c.covers) == known+1 && refunds == 0 {
+		c.covers[known].least = covered
+		c.covers[known].most = covered
+	}
+	return true
+}
+
+// followTimely updates timely and overdue. A refund of overdue usage must not free what timely usage has taken.
+func (c *customer) followTimely(s *Step, waiting int64) {
+	start := s.After.Running.Start
+	if start != c.last.Running.Start || s.Order.Resets {
+		c.timely = -waiting
+		c.overdue = 0
+	}
+	for _, charge := range s.Charges {
+		switch {
+		case charge.Made >= start:
+			c.timely += charge.Net
+		case charge.Net < 0:
+			refunded := min(-charge.Net, c.overdue)
+			c.overdue -= refunded
+			c.timely += charge.Net + refunded
+		case s.isOverdue(charge):
+			c.overdue += charge.Net
+		}
+	}
+}
+
+// isOverdue reports whether all requests of a charge were served before the running period, under a rule that still
+// counts them.
+func (s *Step) isOverdue(charge Charge) bool {
+	return charge.Latest != 0 && charge.Latest < s.After.Running.Start && !s.After.Uncounted
+}
+
+// uncover allows for a refund that has given an amount back to whichever period covered it.
+func (c *customer) uncover(refund int64) {
+	for i := range c.covers {
+		c.covers[i].least = max(0, c.covers[i].least-refund)
+	}
+}
+
+// coverOf returns the cover of a charge that began before the running period.
+func (c *customer) coverOf(s *Step, charge Charge) cover {
+	v := cover{in: s.After.Running.Start, from: charge.Made, to: cmp.Or(charge.Latest, s.Now)}
+	kept := append(slices.Clone(s.After.Closed), s.After.Running)
+	forgotten := Period{End: kept[0].Start, Limit: s.After.Running.Limit}
+	for _, p := range append([]Period{forgotten}, s.After.Closed...) {
+		if !v.touches(p) {
+			continue
+		}
+		if s.isOverdue(charge) && v.to < p.End {
+			v.least = min(charge.Net, c.leastLeftIn(p))
+		}
+		if p.Charged == 0 { // it can stand for any number of unused periods
+			v.most = charge.Net
+		}
+		v.most = min(charge.Net, v.most+c.mostLeftIn(s, p, charge.Plan))
+	}
+	return v
+}
+
+func (c *customer) leastLeftIn(p Period) int64 {
+	left := p.Limit - (p.Charged - p.Paid)
+	for _, v := range c.covers {
+		if v.touches(p) {
+			left -= v.most
+		}
+	}
+	return max(0, left)
+}
+
+func (c *customer) mostLeftIn(s *Step, p Period, plan int64) int64 {
+	limit := p.Limit
+	if s.After.ByPlan {
+		limit = max(limit, plan)
+	}
+	left := limit - (p.Charged - p.Paid) + c.corrected[p.Start].Refunded + s.After.Corrections[p.Start].Refunded
+	for _, v := range c.covers {
+		switch {
+		case v.in == p.Start:
+			left += v.most
+		case p.Start <= v.from && min(v.to, v.in-1) < p.End: // no other period can have covered it
+			left -= v.least
+		}
+	}
+	return max(0, left)
+}

@@ -1,0 +1,35 @@
+package invoicecheck
+
+import "testing"
+
+func TestLateUsageUsesWhatItsPeriodHadLeftOnce(t *testing.T) {
+	// The closed period has 30 left. The running one gets 10 of its own, 20 late twice, and the refund of both.
+	charges := []Charge{
+		{Net: 10, Made: 25, Latest: 25}, {Net: 20, Made: 15, Latest: 15}, {Net: 20, Made: 16, Latest: 16},
+		{Net: -40, Made: 16},
+	}
+	for name, tc := range map[string]struct {
+		used   []int64
+		broken bool
+	}{
+		"it is covered once":     {used: []int64{10, 10, 20, 10}},
+		"it is not covered":      {used: []int64{10, 30}, broken: true},
+		"it is covered twice":    {used: []int64{10, 10, 10}, broken: true},
+		"its refund frees quota": {used: []int64{10, 10, 20, 0}, broken: true},
+	} {
+		broken := false
+		a := New(func(string, string, ...any) { broken = true })
+		c := new(customer)
+		for i, used := range tc.used {
+			s := Step{Now: 26, Charges: charges[i : i+1], After: Statement{
+				Closed:  []Period{{Start: 10, End: 20, Limit: 100, Charged: 70}},
+				Running: Period{Start: 20, End: 30, Limit: 100}, Used: used,
+			}}
+			a.checkLate(c, &s, sheet{used: max(0, c.last.Used+charges[i].Net)}, 0)
+			c.last = s.After
+		}
+		if broken != tc.broken {
+			t.Errorf("%s: broken is %t", name, broken)
+		}
+	}
+}
