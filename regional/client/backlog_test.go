@@ -84,3 +84,51 @@ func TestTheBacklogIsBoundedAndOutlivesItsCallers(t *testing.T) {
 		}
 	})
 }
+
+func TestCloseWaitsForAFirstTry(t *testing.T) {
+	for deadline, want := range map[time.Duration]error{time.Second: nil, time.Millisecond: ErrNoAgent} {
+		synctest.Test(t, func(t *testing.T) {
+			var arrived atomic.Bool
+			c, _ := failingOpen(t, func(*http.Request) (int, string, error) {
+				time.Sleep(100 * time.Millisecond)
+				arrived.Store(true)
+				return 200, `{"outcome": "settled"}`, nil
+			})
+			go c.Settle(t.Context(), "r1", 7)
+			synctest.Wait()
+			ctx, cancel := context.WithTimeout(t.Context(), deadline)
+			defer cancel()
+			if err := c.Close(ctx); !errors.Is(err, want) || arrived.Load() != (want == nil) {
+				t.Errorf("within %v: have %v, and arrived is %t", deadline, err, arrived.Load())
+			}
+			time.Sleep(time.Second)
+		})
+	}
+}
+
+func TestALastTryFollowsAFreeze(t *testing.T) {
+	for freeze, want := range map[time.Duration]error{65 * time.Second: nil, 10 * time.Minute: errTooOld} {
+		synctest.Test(t, func(t *testing.T) {
+			tries := 0
+			c, _ := failingOpen(t, func(*http.Request) (int, string, error) {
+				tries++
+				switch tries {
+				case 1, 2, 3:
+					return http.StatusTooManyRequests, "slow down", nil
+				case 4:
+					time.Sleep(freeze)
+					return http.StatusRequestTimeout, "", nil
+				case 5:
+					return 0, "", syscall.ECONNRESET
+				}
+				return 200, `{"outcome": "settled"}`, nil
+			})
+			if _, err := c.Settle(t.Context(), "r1", 7); !errors.Is(err, ErrNoAgent) {
+				t.Errorf("Settle returns %v", err)
+			}
+			if err := c.Close(t.Context()); !errors.Is(err, want) {
+				t.Errorf("after %v: have %v, want %v", freeze, err, want)
+			}
+		})
+	}
+}

@@ -114,6 +114,14 @@ func (r reply) wasShed() bool {
 	return r.status == http.StatusGatewayTimeout && json.Unmarshal(r.body, &problem) == nil && problem.Reason == overloaded
 }
 
+// isUnanswered reports whether no agent has dealt with a call. Only a proxy gives a settlement a 408 or a 429.
+func (r reply) isUnanswered(path string) bool {
+	if r.status == http.StatusRequestTimeout || r.status == http.StatusTooManyRequests {
+		return path == settlePath
+	}
+	return r.status >= http.StatusInternalServerError && !r.wasShed()
+}
+
 // invalid returns the error for a reply that the call cannot use.
 func (r reply) invalid() error {
 	var problem struct{ Detail string }
@@ -166,7 +174,7 @@ func (c *Client) exchange(ctx context.Context, path string, question map[string]
 	defer resp.Body.Close()
 	body, err = io.ReadAll(io.LimitReader(resp.Body, maxReply))
 	r := reply{resp.StatusCode, resp.Header, body}
-	if err == nil && r.status >= http.StatusInternalServerError && !r.wasShed() {
+	if err == nil && r.isUnanswered(path) {
 		err = fmt.Errorf("status %d: %.200s", resp.StatusCode, bytes.TrimSpace(body))
 	}
 	return r, err

@@ -8,6 +8,8 @@ import (
 	"time"
 )
 
+const settlePath = "/v1/settle"
+
 // Settlement is what Settle has changed, in hits.
 type Settlement struct {
 	// Outcome is "settled"; "repeated" if that had happened before; "deferred" if the agent does it
@@ -33,8 +35,8 @@ func (c *Client) SettleEach(ctx context.Context, reservation string, actual ...u
 	return c.settle(ctx, reservation, slices.Clone(actual))
 }
 
-// Close waits for the settlements that are being retried in the background, and gives them up when ctx ends. The error
-// says how many are lost. Call it before the process exits, after the last Settle has returned.
+// Close waits for the pending settlements, including calls of Settle that are under way, and gives them up when ctx
+// ends. The error says how many are lost. Call it before the process exits.
 func (c *Client) Close(ctx context.Context) error { return c.backlog.drain(ctx) }
 
 func (c *Client) settle(ctx context.Context, reservation string, actual any) (Settlement, error) {
@@ -42,6 +44,7 @@ func (c *Client) settle(ctx context.Context, reservation string, actual any) (Se
 		return Settlement{Outcome: "skipped"}, nil
 	}
 	question := map[string]any{"reservation": reservation, "actual": actual}
+	pending := c.backlog.begin(ctx)
 	var err error
 	for _, pause := range []time.Duration{0, 100 * time.Millisecond, 500 * time.Millisecond} {
 		if err = sleep(ctx, pause); err != nil {
@@ -50,10 +53,11 @@ func (c *Client) settle(ctx context.Context, reservation string, actual any) (Se
 		var s Settlement
 		s, err = c.settleOnce(ctx, question)
 		if err == nil || errors.Is(err, ErrInvalid) {
+			c.backlog.finish(pending, nil)
 			return s, err
 		}
 	}
-	c.backlog.add(ctx, func(ctx context.Context) error {
+	c.backlog.retry(pending, func(ctx context.Context) error {
 		_, err := c.settleOnce(ctx, question)
 		return err
 	})
@@ -61,7 +65,7 @@ func (c *Client) settle(ctx context.Context, reservation string, actual any) (Se
 }
 
 func (c *Client) settleOnce(ctx context.Context, question map[string]any) (Settlement, error) {
-	r, err := c.post(ctx, "/v1/settle", question, 0)
+	r, err := c.post(ctx, settlePath, question, 0)
 	if err != nil {
 		return Settlement{}, err
 	}

@@ -98,19 +98,23 @@ export class Client {
     const nothing = { charged: 0, refunded: 0, uncharged: 0 };
     if (!reservation) return { outcome: "skipped", ...nothing };
     const question = { reservation, actual: wire.amounts("actual", actual) };
-    const send = () => this.#post("/v1/settle", question, 0);
+    const send = () => this.#post(wire.SETTLE, question, 0);
+    const delivery = this.#backlog.begin(send);
     let failure = "";
     for (const pause of SETTLE_PAUSES_MS) {
       await sleep(pause);
       const reply = await send();
-      if (!("cause" in reply)) return wire.settlement(reply);
+      if (!("cause" in reply)) {
+        this.#backlog.finish(delivery);
+        return wire.settlement(reply);
+      }
       failure = reply.cause;
     }
-    this.#backlog.add(send);
+    this.#backlog.retry(delivery);
     return { outcome: "no_agent", ...nothing, failure };
   }
 
-  /** Waits up to timeoutMs for the settlements that are being retried, and returns how many are lost. */
+  /** Waits up to timeoutMs for the pending settlements, and returns how many are lost. */
   async close(timeoutMs = 5000): Promise<number> {
     if (!(timeoutMs >= 0)) throw new InvalidError(`quorate: timeoutMs must be a non-negative number, not ${timeoutMs}`);
     return this.#backlog.drain(timeoutMs);
@@ -150,7 +154,7 @@ export class Client {
     const { status, headers } = response;
     const text = await response.text();
     const reply = { status, headers, text };
-    return status < 500 || wire.wasShed(reply) ? reply : { cause: `status ${status}: ${text.trim().slice(0, 200)}` };
+    return wire.isAnswer(path, reply) ? reply : { cause: `status ${status}: ${text.trim().slice(0, 200)}` };
   }
 }
 

@@ -110,6 +110,14 @@ export function wasShed(reply: Reply): boolean {
   return reply.status === 504 && fields(reply).reason === "overloaded";
 }
 
+export const SETTLE = "/v1/settle";
+
+/** Says whether an agent has dealt with a call. Only a proxy gives a settlement a 408 or a 429. */
+export function isAnswer(path: string, reply: Reply): boolean {
+  if (reply.status === 408 || reply.status === 429) return path !== SETTLE;
+  return reply.status < 500 || wasShed(reply);
+}
+
 export function decision(reply: Reply): Decision {
   if (wasShed(reply)) return undecided(false, "overloaded", SHED); // a flood must not switch the limit off
   const body = fields(reply);

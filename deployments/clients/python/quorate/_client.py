@@ -10,6 +10,7 @@ from typing import Literal
 from urllib.parse import unquote
 
 import anyio
+import anyio.lowlevel
 from urllib3.exceptions import LocationParseError
 from urllib3.util import Url, parse_url
 
@@ -96,8 +97,9 @@ class _Base(ABC):
         headers = self._headers | {"X-Envoy-Expected-Rq-Timeout-Ms": str(int(timeout * 1000))}
         return self._url + path, headers, json.dumps(body | {"wait_ms": hold_ms} if hold_ms else body).encode(), timeout
 
-    def _retry(self, body: Fields) -> Reply:
-        return self._retry_http.post(*self._request("/v1/settle", body, 0))
+    def _retry(self, body: Fields, most: float) -> Reply:
+        url, headers, data, timeout = self._request(_wire.SETTLE, body, 0)
+        return self._retry_http.post(url, headers, data, min(timeout, most))
 
     def _decision(self, reply: Reply) -> Decision:
         if isinstance(reply, Answer):
@@ -165,18 +167,17 @@ class Client(_Base):
         """
         if not reservation:
             return Settlement("skipped")
-        body = {"reservation": reservation, "actual": _wire.amounts(actual)}
-        for pause in SETTLE_PAUSES:
-            time.sleep(pause)
-            reply = self._post("/v1/settle", body)
-            if isinstance(reply, Answer):
-                break
-        else:
-            self._backlogs.get().add(body)
-        return _settlement(reply)
+        body = _wire.correction(reservation, actual)
+        with self._backlogs.get().track(body) as delivery:
+            for pause in SETTLE_PAUSES:
+                time.sleep(pause)
+                delivery.reply = self._post(_wire.SETTLE, body)
+                if isinstance(delivery.reply, Answer):
+                    break
+        return _settlement(delivery.reply)
 
     def close(self, timeout: float = CLOSE_TIMEOUT) -> int:
-        """Waits up to timeout seconds for the settlements that are being retried, and returns how many are lost."""
+        """Waits up to timeout seconds for the pending settlements, and returns how many are lost."""
         lost = self._backlogs.get().drain(timeout)
         self._retry_http.close()
         self._http.close()
@@ -234,23 +235,18 @@ class AsyncClient(_Base):
         """See Client.settle. It also works in the `finally` of a stream whose customer has left."""
         if not reservation:
             return Settlement("skipped")
-        body = {"reservation": reservation, "actual": _wire.amounts(actual)}
-        json.dumps(body)  # a cost of the wrong type must fail here, and not in the background
-        reply: Reply = Silence("cancelled")
-        try:
-            with anyio.CancelScope(shield=True):
-                for pause in SETTLE_PAUSES:
-                    await anyio.sleep(pause)
-                    reply = await self._post("/v1/settle", body)
-                    if isinstance(reply, Answer):
-                        break
-        finally:  # the shield does not stop asyncio's Task.cancel()
-            if isinstance(reply, Silence):
-                self._backlogs.get().add(body)
-        return _settlement(reply)
+        body = _wire.correction(reservation, actual)
+        with self._backlogs.get().track(body) as delivery, anyio.CancelScope(shield=True):
+            for pause in SETTLE_PAUSES:
+                await anyio.sleep(pause)
+                delivery.reply = await self._post(_wire.SETTLE, body)
+                if isinstance(delivery.reply, Answer):
+                    break
+        return _settlement(delivery.reply)
 
     async def aclose(self, timeout: float = CLOSE_TIMEOUT) -> int:  # noqa: ASYNC109
         """See Client.close."""
+        await anyio.lowlevel.cancel_shielded_checkpoint()  # a task that was just created for settle() begins
         backlog = self._backlogs.get()
         lost = await anyio.to_thread.run_sync(backlog.drain, timeout) if backlog else 0
         self._retry_http.close()

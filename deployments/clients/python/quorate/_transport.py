@@ -18,7 +18,7 @@ import anyio
 import urllib3
 
 from ._process import PerProcess
-from ._wire import Answer, was_shed
+from ._wire import SETTLE, Answer, was_shed
 
 IDLE_CONNECTIONS = 100  # that threads keep open
 TICKS = 20  # into which a timeout is cut
@@ -41,9 +41,10 @@ def _silence(error: BaseException) -> Silence:
     return Silence(f"{type(error).__name__}: {error}", ours=cause is not None)
 
 
-def _answer(status: int, headers: Mapping[str, str], body: bytes) -> Answer | Silence:
+def _answer(url: str, status: int, headers: Mapping[str, str], body: bytes) -> Answer | Silence:
     answer = Answer(status, headers, body)
-    if status >= 500 and not was_shed(answer):
+    is_from_proxy = status in (408, 429) and url.endswith(SETTLE)  # no agent answers a settlement like that
+    if is_from_proxy or (status >= 500 and not was_shed(answer)):
         return Silence(f"status {status}: {body[:200].decode(errors='replace').strip()}")
     return answer
 
@@ -60,7 +61,7 @@ class Blocking:
             response = pool.urlopen("POST", url, redirect=False, body=body, headers=headers, timeout=seconds)
         except urllib3.exceptions.HTTPError as error:
             return _silence(error)
-        return _answer(response.status, response.headers, response.data)
+        return _answer(url, response.status, response.headers, response.data)
 
     def close(self) -> None:
         self._pools.get().clear()
@@ -134,7 +135,7 @@ class Awaited:
             patience = _Patience(loop, scope, seconds)
             try:
                 async with session.post(url, data=body, headers=headers, allow_redirects=False) as response:
-                    return _answer(response.status, response.headers, await response.read())
+                    return _answer(url, response.status, response.headers, await response.read())
             except (aiohttp.ClientError, OSError) as error:
                 return _silence(error)
             finally:

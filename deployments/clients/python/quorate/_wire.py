@@ -20,6 +20,7 @@ Override = str | Sequence[str | None] | None
 
 Fields = dict[str, Any]
 
+SETTLE = "/v1/settle"
 SHED = "the agent is overloaded"
 FOR_THE_CALLER = ("x-ratelimit-delay-ms", "x-ratelimit-unmatched")  # and not for its customer
 
@@ -92,6 +93,12 @@ def question(domain: str, descriptors: Descriptors, hits: Hits, override: Overri
         body["hits"] = amounts(hits)
     if override is not None:
         body["override"] = override if isinstance(override, str) else list(override)
+    return body
+
+
+def correction(reservation: str, actual: Hits) -> Fields:
+    body = {"reservation": reservation, "actual": amounts(actual)}
+    json.dumps(body)  # a cost of the wrong type must fail here, and not in the background
     return body
 
 

@@ -11,12 +11,12 @@ import (
 	"github.com/quorate/quorate/deployments/internal/e2e/harness"
 )
 
-// The agent is unavailable for the three tries of the call, and for the first one in the background.
+// A proxy refuses the three tries of the call, and the first two in the background.
 func (c caller) settleLater(t *testing.T) {
 	var arrived atomic.Bool
 	restarting := c.before(t, func(n int32, w http.ResponseWriter, r *http.Request, agent http.Handler) {
-		if n <= 4 {
-			w.WriteHeader(http.StatusServiceUnavailable)
+		if refusals := []int{429, 408, 503, 429, 503}; int(n) <= len(refusals) {
+			w.WriteHeader(refusals[n-1])
 			return
 		}
 		agent.ServeHTTP(w, r)

@@ -53,6 +53,7 @@ func TestClients(t *testing.T) {
 	each("websockets", testWebSockets, "python/asgi", "python/fastapi", "node/express", "go/http")
 	each("normal", testNormalForms, "python/normal", "node/normal", "go/normal")
 	python, node := projects["python"], projects["node"]
+	observer := caller{programs["go"] + "/call", us, nobody}
 	for name, test := range map[string]func(*testing.T){
 		"scenes/python": func(t *testing.T) {
 			harness.Run(t, python.dir, "env", "AGENT="+us, "venv/bin/python", "scenes.py")
@@ -63,6 +64,11 @@ func TestClients(t *testing.T) {
 		"sharing/python": func(t *testing.T) {
 			harness.Run(t, python.dir, "env", "AGENT="+us, "venv/bin/python", "sharing.py")
 		},
+		"ending/python": func(t *testing.T) {
+			program := []string{"venv/bin/python", "ending.py"}
+			observer.testEndings(t, python, program, "is_a_child", "is_a_server", "leaves_its_loop")
+		},
+		"ending/node": func(t *testing.T) { observer.testEndings(t, node, []string{"node", "ending.js"}) },
 		"preloaded":   func(t *testing.T) { testPreloadingServer(t, python, us) },
 		"restart":     func(t *testing.T) { testPlannedStop(t, programs) },
 		"retry-after": func(t *testing.T) { testWorkersPause(t, python, us) },

@@ -90,6 +90,7 @@ func installPython(t *testing.T, dir string) project {
 		"httpx", "websockets")...)
 	wantLicence(t, filepath.Join(dir, "venv/lib/*/site-packages/quorate_client-*/licenses/LICENSE"))
 	copyTestdata(t, dir, "scenes.py")
+	copyTestdata(t, dir, "ending.py")
 	copyTestdata(t, dir, "sharing.py")
 	copyTestdata(t, dir, "preloaded.py")
 	copyTestdata(t, dir, "program.py")
@@ -124,8 +125,9 @@ func installNode(t *testing.T, dir string) project {
 	wantLicence(t, filepath.Join(dir, "node_modules/quorate-client/LICENSE"))
 	copyTestdata(t, dir, "program.ts")
 	copyTestdata(t, dir, "scenes.cts")
+	copyTestdata(t, dir, "ending.ts")
 	harness.Run(t, dir, tool(t, "node/node_modules/.bin/tsc"), "--strict", "--skipLibCheck", "--module", "nodenext",
-		"--types", "node", "program.ts", "scenes.cts")
+		"--types", "node", "program.ts", "scenes.cts", "ending.ts")
 	return project{dir, func(program, _ string) []string { return []string{"node", program + ".js"} }}
 }
 

@@ -17,8 +17,6 @@ import (
 // second, and then goes on slowly for as long as the customer stays.
 const (
 	pythonChat = `import asyncio, itertools
-from fastapi import FastAPI
-app = FastAPI()
 calls = itertools.count(1)
 async def generate(max_tokens):
     call = next(calls)
@@ -41,8 +39,7 @@ async function* generate() {
   if (call === 2) throw new Error("the model fails");
   while (call === 3) yield await setTimeout(200, "word ");
 }
-MANUAL
-app.listen(process.env.PORT, "127.0.0.1");`
+MANUAL`
 )
 
 // testStreamOfTheManual wants each stream to cost its tokens, and not its estimate of 2,000.

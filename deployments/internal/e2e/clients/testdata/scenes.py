@@ -30,20 +30,11 @@ async def flood() -> None:
 
 
 async def stalled_loop() -> None:
-    """The agent is a stand-in on the client's loop, so the stall always falls between the request and its answer."""
-
-    async def answer_after_a_stall(reader: asyncio.StreamReader, writer: asyncio.StreamWriter) -> None:
-        await reader.readuntil(b"}")
-        time.sleep(2.1)  # noqa: ASYNC251
-        await asyncio.sleep(0.01)  # a plain timeout fires here
-        writer.write(b'HTTP/1.1 429 No\r\nContent-Length: 38\r\n\r\n{"reason": "late", "retry_after_s": 1}')
-        writer.close()
-
-    async with await asyncio.start_server(answer_after_a_stall, "127.0.0.1", 0) as agent:
-        url = f"http://127.0.0.1:{agent.sockets[0].getsockname()[1]}"
-        async with quorate.AsyncClient(url, domain="tests", on_failure="allow", timeout=2) as client:
-            decision = await client.check({"closed": "python"})
-    assert decision.reason == "late", decision
+    """The stall outlasts the timeout, and leaves the new connection silent."""
+    async with quorate.AsyncClient(AGENT, domain="tests", on_failure="allow", timeout=6) as client:
+        asyncio.get_running_loop().call_later(0, time.sleep, 6.1)
+        decision = await client.check({"closed": "python"})
+        assert decision.reason == "zero_limit", decision
 
 
 async def hanging_agent() -> None:

@@ -1,0 +1,78 @@
+"""ending.py URL RESERVATION HOW TOKEN settles a reservation at 100, and ends without waiting for the answer."""
+
+import asyncio
+import multiprocessing
+import signal
+import sys
+import time
+from collections.abc import AsyncIterator
+from contextlib import asynccontextmanager
+from types import SimpleNamespace
+
+import quorate
+from quorate import _backlog, _exit
+
+url, reservation, how, token = sys.argv[1:]
+settings = {"domain": "tests", "on_failure": "deny", "token": token, "timeout": 60}
+client = quorate.Client(url, **settings)
+async_client = quorate.AsyncClient(url, **settings)
+_exit.EXIT_TIMEOUT = 60  # for a busy machine
+
+
+def exits() -> None:
+    assert client.settle(reservation, 100).outcome == "no_agent"
+
+
+def has_no_time() -> None:
+    _exit.EXIT_TIMEOUT = 0
+    exits()
+
+
+def is_a_child() -> None:
+    multiprocessing.get_context("fork").Process(target=exits).start()
+
+
+def is_frozen() -> None:
+    def freeze(_: float) -> None:
+        clock.monotonic = lambda: time.monotonic() + 65
+
+    clock = SimpleNamespace(monotonic=time.monotonic, sleep=freeze)
+    _backlog.time = clock
+    exits()
+    while client._backlogs.get():
+        time.sleep(0.01)
+
+
+def leaves_its_loop() -> None:
+    loop = asyncio.new_event_loop()
+    settling = loop.create_task(async_client.settle(reservation, 100))
+    loop.run_until_complete(asyncio.sleep(0))
+    assert not settling.done()
+
+
+def closes_at_once() -> None:
+    async def main() -> None:
+        settling = asyncio.create_task(async_client.settle(reservation, 100))
+        assert await async_client.aclose(60) == 0
+        assert settling.done()
+
+    asyncio.run(main())
+
+
+def is_a_server() -> None:
+    import uvicorn
+    from starlette.applications import Starlette
+
+    @asynccontextmanager
+    async def lifespan(_: Starlette) -> AsyncIterator[None]:
+        yield
+        await async_client.settle(reservation, 100)
+
+    async def stop() -> None:
+        signal.raise_signal(signal.SIGTERM)
+
+    app = quorate.Middleware(Starlette(lifespan=lifespan), async_client, lambda _: None)
+    uvicorn.Server(uvicorn.Config(app, port=0, callback_notify=stop)).run()
+
+
+globals()[how]()
