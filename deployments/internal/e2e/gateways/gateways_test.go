@@ -78,6 +78,13 @@ func (s sample) start(t *testing.T, agent, grpc, application string) string {
 // agent may come after the timeout of the sample, so the edits make it longer.
 func (s sample) run(t *testing.T, agent, grpc, application string) string {
 	t.Helper()
+	url, _ := s.launch(t, agent, grpc, application)
+	return url
+}
+
+// launch is run, and also returns the process.
+func (s sample) launch(t *testing.T, agent, grpc, application string) (string, *harness.Process) {
+	t.Helper()
 	if _, err := exec.LookPath(s.name); err != nil {
 		t.Fatalf("run this by `make test-gateways`, which installs %s: %v", s.name, err)
 	}
@@ -98,8 +105,8 @@ func (s sample) run(t *testing.T, agent, grpc, application string) string {
 	if command == "" {
 		command = s.commandOfThePage(t)
 	}
-	keepRunning(t, dir, here.Replace(command)+" "+s.more)
-	return "http://127.0.0.1:" + listen
+	p := keepRunning(t, dir, here.Replace(command)+" "+s.more)
+	return "http://127.0.0.1:" + listen, p
 }
 
 // answers waits until the gateway answers.
@@ -132,7 +139,7 @@ func (s sample) commandOfThePage(t *testing.T) string {
 const gatewaysPage = "../docs/gateways.md"
 
 // keepRunning runs a command of a page in a folder until the test ends.
-func keepRunning(t *testing.T, dir, command string) {
+func keepRunning(t *testing.T, dir, command string) *harness.Process {
 	t.Helper()
 	env := append(os.Environ(), "HOME="+dir, "XDG_DATA_HOME="+dir, "XDG_CONFIG_HOME="+dir)
 	p := harness.Launch(t, dir, env, "bash", "-c", "exec "+command)
@@ -141,6 +148,7 @@ func keepRunning(t *testing.T, dir, command string) {
 			t.Error("nginx writes an error for each denial")
 		}
 	})
+	return p
 }
 
 func portOf(t *testing.T, addr string) string {

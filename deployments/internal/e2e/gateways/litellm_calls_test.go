@@ -208,6 +208,8 @@ func testKindsOfCalls(t *testing.T, c *quoratetest.Cluster, books *hookBooks, pr
 		{"leaving a response", responses, `{MODEL, "stream": true, "input": "ENDLESS LONG"}`, 200, about(long + 1000), begun},
 		{"leaving a message", messages, `{MODEL, "stream": true, "max_tokens": 500, "system": "ENDLESS LONG", ` + hello + `}`, 200, about(long + 500), begun},
 		{"leaving before the answer", chat, `{MODEL, "stream": true, "messages": [{"role": "user", "content": "SILENT LONG"}]}`, 0, about(long + 1000), span{long, begun[1]}},
+		{"several models", chat, `{"model": "standin,standin", ` + hello + `}`, 400, exactly(0), exactly(0)},
+		{"a race", chat, `{"model": "standin, gpt", "fastest_response": true, ` + hello + `}`, 400, exactly(0), exactly(0)},
 		{"listing files", "GET /v1/files", "", 200, exactly(0), exactly(0)},
 		{"listing batches", "GET /v1/batches", "", 200, exactly(0), exactly(0)},
 	} {

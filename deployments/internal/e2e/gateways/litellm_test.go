@@ -25,7 +25,7 @@ var litellm = sample{
 		" LITELLM_MASTER_KEY=sk-" + strings.Repeat("0123456789abcdef", 3) + " LITELLM_LOCAL_MODEL_COST_MAP=True" +
 		" OPENAI_API_BASE=http://127.0.0.1:9000 OPENAI_API_KEY=none litellm --config config.yaml --host 127.0.0.1 --port 10080 --telemetry False",
 	edit: []string{
-		"TIMEOUT = 5", "TIMEOUT = 60",
+		"TIMEOUT = 5", "TIMEOUT = 60", "DRAIN = 5", "DRAIN = 60",
 		"litellm_settings:", "router_settings: {num_retries: 0, disable_cooldowns: true}\n" +
 			"litellm_settings:\n  cache: true\n  cache_params: {type: local, mode: default_off}",
 		"api_key: os.environ/OPENAI_API_KEY}", "api_key: none, mock_response: one two three four five}",
@@ -48,12 +48,16 @@ func TestLiteLLMSharesBudgets(t *testing.T) {
 	c := cluster(t, strings.NewReplacer("100000000", strconv.Itoa(organisation), "5000000", strconv.Itoa(team),
 		"{algorithm: fixed_window}", "{algorithm: fixed_window, standing_share: 0, cold_start_wait: 5s}",
 		"unit: minute", "unit: day", "50000", strconv.Itoa(user)+"\n      quota: {cold_start_wait: 5s}").Replace(string(text)))
-	model, books := application(t, standIn()), newHookBooks()
+	held := newHeldCalls()
+	model, books := application(t, held.before(t, standIn())), newHookBooks()
 	hasty := litellm // gives estimates back at once, as the other does after ten minutes
 	hasty.edit = append([]string{"HOLD = 600", "HOLD = 1"}, litellm.edit...)
 	var urls []string
+	var proxies []*harness.Process
 	for i, s := range []sample{litellm, hasty} {
-		urls = append(urls, s.run(t, books.relay(t, c.Regions[i].URL), c.Regions[i].GRPCAddr, model))
+		u, proxy := s.launch(t, books.relay(t, c.Regions[i].URL), c.Regions[i].GRPCAddr, model)
+		urls = append(urls, u)
+		proxies = append(proxies, proxy)
 	}
 	for _, u := range urls { // they start together
 		awaitProxy(t, u)
@@ -84,6 +88,7 @@ func TestLiteLLMSharesBudgets(t *testing.T) {
 	spend(t, c, "organisation=acme", organisation-spent)
 
 	t.Run("each kind of call", func(t *testing.T) { testKindsOfCalls(t, c, books, urls, organisation) })
+	t.Run("a stop", func(t *testing.T) { testStopOfProxy(t, proxies[0], urls[0], held, books) })
 }
 
 // awaitProxy waits until LiteLLM answers. It needs half a minute of CPU to start, and so minutes on a busy machine.

@@ -3,6 +3,9 @@
 import asyncio
 import os
 import socket
+import time
+from types import SimpleNamespace
+from unittest import mock
 
 import quorate
 from litellm.proxy._types import UserAPIKeyAuth
@@ -90,7 +93,36 @@ async def settlements_outlast_an_outage() -> None:
     assert await ask_after_refund("kim") is None
 
 
+async def a_settlement_outlasts_a_proxy_and_a_freeze() -> None:
+    hook = hook_with()
+    ask_agent = hook.agent.ask
+    refusals = [408, 429]
+    clock = SimpleNamespace(monotonic=lambda: time.monotonic() + (0 if refusals else 65))
+    replies = []
+
+    async def ask_proxy(*question: object) -> quorate.Reply:
+        replies.append(quorate.Reply(refusals.pop(0), {}, {}) if refusals else await ask_agent(*question))
+        return replies[-1]
+
+    with mock.patch.object(hook.agent, "ask", ask_proxy), mock.patch.object(quorate, "time", clock):
+        booking = asyncio.create_task(hook.book(quorate.Call([{"user": "lee"}]), 10))
+        await asyncio.sleep(0)
+        await hook.close(600)
+    assert [reply.status for reply in replies] == [408, 429, 200], replies
+    await booking
+
+
+async def a_stop_settles_what_litellm_has_not_booked() -> None:
+    hook = hook_with()
+    assert await status(hook, "max") == 200
+    with mock.patch.multiple(quorate, GRACE=0, DRAIN=60):
+        await hook.stop()
+    assert await ask_after_refund("max") is None
+
+
 async def main() -> None:
+    await a_settlement_outlasts_a_proxy_and_a_freeze()
+    await a_stop_settles_what_litellm_has_not_booked()
     await settlements_outlast_an_outage()
     await tokens_are_refunded_and_calls_are_not()
     have = [await status(quorate.hook, "bob") for _ in range(2)]
