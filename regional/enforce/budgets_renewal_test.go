@@ -113,3 +113,35 @@ func TestResetIsTheEndOfTheLeadersPeriod(t *testing.T) {
 		t.Errorf("reset after %v, want 20s", have)
 	}
 }
+
+// The hint of a negative balance never expires, although the plan's part of the usage does.
+func TestADebtDoesNotHideTheRenewalOfAPlan(t *testing.T) {
+	const prepaid = `{domain: api, descriptors: [{key: strict, rate_limit: {quota: {prepaid: true}}}]}`
+	w := newRetryWorld(t, prepaid, true)
+	w.amend(budget.Change{Key: keyOfKind("strict"), ID: "order", TopUp: quota.Whole(100)})
+	w.mustAdmit(w.reserve(50, 300, d("strict=a")))
+	w.book()
+	w.adopt(renewalRules)
+	w.books.Follow(budget.Config{
+		Version: 3, RulesVersion: 3, Rules: w.e.Adoption().Set, Shares: w.shares, Regions: []string{"eu"},
+		Cluster: quota.NewestVersion,
+	})
+	w.leaderLag = quota.Second
+	w.liveUntil(endOfDecember - time.Minute)
+	w.want("the plan less the debt", false, w.decide(800, d("strict=a")))
+	w.book()
+	w.want("more", true, w.decide(1, d("strict=a")))
+	w.wantServedBy(endOfDecember+10*time.Second, d("strict=a"))
+}
+
+func TestASlidingBudgetIsNotDeniedForAnotherWindow(t *testing.T) {
+	w := newBudgetWorld(t)
+	for range 2 {
+		w.want("half", false, w.decide(5, d("slots=a")))
+		w.idle(6 * time.Hour)
+	}
+	w.now += w.want("more", true, w.decide(1, d("slots=a"))).Retry
+	if have := w.decide(1, d("slots=a")).Retry; have > time.Second {
+		t.Errorf("when the first half expires, retry after %v", have)
+	}
+}
