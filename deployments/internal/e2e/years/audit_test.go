@@ -54,7 +54,9 @@ func (s *seller) audit() {
 func (s *seller) readExport() {
 	e := s.export(shop, "all")
 	for _, text := range e.Warnings {
-		s.errorf("the export warns: %s", text)
+		if s.excused == nil || !s.excused.MatchString(text) {
+			s.errorf("the export warns: %s", text)
+		}
 	}
 	for _, r := range e.Rows {
 		id := invoice{accountOf(shop, r.Keys), r.Period.span}

@@ -5,6 +5,7 @@ package years
 import (
 	"errors"
 	"fmt"
+	"regexp"
 	"strings"
 	"sync"
 	"time"
@@ -16,13 +17,20 @@ func clockGlitch(s *seller) {
 	s.apply("glitch", plan("daily", "day", "local_first"), "{key: rate, rate_limit: {unit: minute, requests_per_unit: 6}}")
 	s.ctl("limits", "set", "--domain", "glitch", "rate=ann", "500/minute", "--for", "4d")
 	hasLimit := func() bool { return strings.Contains(s.ctl("limits", "ls"), "rate=ann") }
-	s.flush()
+	spent := account{"glitch", "daily", "ann"}
+	s.wantAdmitted("eu", spent.request(planLimit))
+	s.propagate()
+	// Their Redis servers expire the receipts of recent calls, which looks like lost writes. The amounts must still match.
+	s.excused = regexp.MustCompile(fmt.Sprintf(`^(us|ap) has dropped charges between %s\S+ and %[1]s`,
+		s.now().Format(time.DateOnly)))
 	for _, step := range []time.Duration{40 * day, -40 * day} {
 		s.skew(step, "coordinators", "us", "ap")
 		s.export(shop, "all") // all regions report their clocks
 		time.Sleep(6 * time.Second)
 	}
-	s.readExport()
+	s.trade()
+	s.wantDenied("us", spent.request(1))
+	s.wantDenied("ap", spent.request(1))
 	for range 3 {
 		s.travel(s.tomorrow())
 		s.wantAdmitted("eu", account{"glitch", "daily", "bob"}.request(600))

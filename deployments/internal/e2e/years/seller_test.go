@@ -5,6 +5,7 @@ package years
 import (
 	"fmt"
 	"math/rand/v2"
+	"regexp"
 	"slices"
 	"strings"
 	"sync"
@@ -26,6 +27,8 @@ type seller struct {
 	webhook   *receiver
 	// exported has the last amounts that the export has shown for each period, since it keeps only a few.
 	exported map[invoice]amounts
+	// excused matches the only warnings that the export may have. It is nil until an incident causes some.
+	excused *regexp.Regexp
 }
 
 // startSeller signs up the customers, and trades for the first day.
