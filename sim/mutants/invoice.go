@@ -70,7 +70,7 @@ var invoiceMutants = []Mutant{{
 	Breaks: "V3: a refund for a closed period counts in the running one.",
 	Edits: []Edit{{
 		File: "coordinator/budget/account_refund.go",
-		Old:  "	for _, p := range likely {\n		remaining -= a.correct(p, remaining)\n	}\n",
+		Old:  "	for _, p := range likely {\n		remaining -= a.correct(p, made, remaining)\n	}\n",
 		New:  "",
 	}},
 }, {

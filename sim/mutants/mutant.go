@@ -68,7 +68,7 @@ func All() []Mutant {
 		debtMutants, windowMutants, slidingMutants, budgetMutants, stepMutants, invoiceMutants, adapterMutants,
 		localFirstMutants, localFullMutants, generationMutants, refundMutants, stallMutants, localBudgetMutants,
 		ticketMutants, meterMutants,
-		customerMutants,
+		customerMutants, yearsMutants,
 	} {
 		all = append(all, some...)
 	}

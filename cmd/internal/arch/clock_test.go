@@ -18,6 +18,8 @@ var wallClock = []string{"Unix", "UnixMilli", "UnixMicro", "UnixNano", "RFC3339"
 var forPeople = []string{
 	"coordinator/rpc/fixedwindow.go", "coordinator/rpc/streams.go", "coordinator/rpc/origin.go", "coordinator/rpc/limits.go",
 	"coordinator/identity/connections.go", // certificates expire by the wall clock
+	// These make or convert the confirmed time, which no session or lease depends on.
+	"coordinator/clock.go", "coordinator/books_webhook.go", "coordinator/internal/billing/customer_renew.go",
 	"coordinator/rpc/blocks.go", "coordinator/rpc/blocks_list.go",
 	"coordinator/internal/billing/service.go", "coordinator/internal/billing/customer_message.go",
 	"coordinator/internal/billing/usage_periods.go", "coordinator/console/customer_denials.go",
