@@ -18,8 +18,8 @@ type Account struct {
 	// if the account is for unseen keys. It is 0 for accounts without a memory.
 	keepFor quota.Micros
 	Memory  // of a window
-	// unseen is "" for the account of a key. Otherwise it names a limit, and the account stands for all
-	// its unseen keys.
+	// unseen is "" for the account of a key. Otherwise the account stands for keys that have none, and never has
+	// leases: it is the result of a replay, or unseen names a limit.
 	unseen string
 	// owner is the first region that had more than its standing share. The account counts for it until it is dropped:
 	// see MaxAccounts.

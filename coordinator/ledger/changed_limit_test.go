@@ -135,9 +135,9 @@ func TestLimitsChangeWhileARegionIsAway(t *testing.T) {
 		}
 		d.must(OpenSession{Region: "eu", Incarnation: "eu-1"})
 		d.adopt("eu")
-		for a := range d.accounts.all {
-			if pool := a.Pool(); pool.Burst < 0 || pool.Rate.Tokens < 0 {
-				t.Errorf("when the region is back, the pool of %s is %v", a.unseen, pool)
+		for rule, i := range d.Current().allLimits {
+			if pool := d.Opening(rule.Sample(i)).Pool(); pool.Burst < 0 || pool.Rate.Tokens < 0 {
+				t.Errorf("when the region is back, the pool of %s is %v", rule.ID, pool)
 			}
 		}
 	}
@@ -152,7 +152,7 @@ func TestALimitThatIsChangedForAMoment(t *testing.T) {
 	}{{"raised", 200}, {"lowered", 10}} {
 		d := found(t)
 		set := func(n int) {
-			d.must(SetRules{Sources: []quota.Source{{Name: "api.yaml", Text: document(n, "day", 0)}}})
+			d.must(SetRules{Sources: []quota.Source{{Name: "api.yaml", Text: leased(document(n, "day", 0))}}})
 			for _, r := range []string{"ap", "eu", "us"} {
 				d.adopt(r)
 			}
@@ -326,4 +326,9 @@ descriptors:
 	}
 	d.must(of("ap: 1, eu: 1, us: 4", "ap: 1, eu: 1, us: 4"))
 	adopt("eu", "us", "ap")
+}
+
+// leased keeps the daily limit of a document from being a budget, of which regions get no leases.
+func leased(document string) string {
+	return strings.Replace(document, "quota: {", "quota: {on_disconnect: hold, ", 1)
 }

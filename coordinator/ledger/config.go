@@ -23,6 +23,8 @@ type Config struct {
 	hash         [32]byte   // of Sources, Limits and Generations, which can be megabytes
 	// against has for each region a table of two weights: its own, and the sum of all others.
 	against map[string]quota.Shares
+	// cluster is the cluster version, for as long as this is the newest configuration.
+	cluster quota.ClusterVersion
 }
 
 // KeyLimit is the limit of a single key for a time, or a customer's own rate. No result depends on Origin, nor on the
@@ -139,6 +141,7 @@ func (op SetLimits) apply(l *Ledger) error {
 		return fmt.Errorf("%w: the configuration is at version %d, but the edit is based on %d", ErrVersion, cur.Version,
 			op.Config)
 	}
+	op.Set = cur.inheritBases(op.Set)
 	limits, err := op.after(cur.Limits, l.Version())
 	if err != nil {
 		return err

@@ -50,6 +50,7 @@
 // op.go lists the operations, but for those of blocks.go and budgets.go. Each has its method apply in the file of its subject:
 // assign.go, account_table.go, session.go, region.go, config.go, rollout.go or cluster.go. An edit then goes from the roster (who may be
 // using which configuration) through split.go (the limit and shares of a key) to each account's pool.adopt, and leaves an aftermath.
+// For a key without an account, journal.go does the same later, when account_open.go needs it.
 //
 // An account has one of three pools: pool_bucket.go, pool_fixed.go or pool_sliding.go. A new algorithm is one more such
 // file, and a case in algorithmOf.

@@ -45,7 +45,15 @@ func TestAnOverflowShrinksAsFastAsTheSharesRefill(t *testing.T) {
 }
 
 func TestAnOverflowIsSpentOnce(t *testing.T) {
-	d, bob := raised(t, "", ""), userKey(t, "bob")
+	spendOverflow(t, raised(t, "", ""))
+
+	d := foundWith(t, []quota.Source{{Name: "api.yaml", Text: document(100, "minute", 0.9)}})
+	d.rollOutRules([]quota.Source{{Name: "api.yaml", Text: document(200, "minute", 0.9)}})
+	spendOverflow(t, d)
+}
+
+func spendOverflow(t *testing.T, d *driver) {
+	bob := userKey(t, "bob")
 	lease := func(burst, credit uint64, release bool) {
 		op := d.inWindow("us", bob, quota.Whole(burst), quota.Whole(credit))
 		op.Lease.Rate, op.Release = d.Draft(bob).Share("us").Rate, release

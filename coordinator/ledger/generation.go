@@ -23,7 +23,7 @@ func (op SetRules) generations(l *Ledger, set *rules.Set) (quota.Generations, er
 
 // generationsOf returns the generations that rules get if they are those of the next configuration.
 func (c *Config) generationsOf(next *rules.Set) quota.Generations {
-	return next.GenerationsAfter(c.documents, c.Generations, c.Version+1)
+	return next.GenerationsAt(c.cluster, c.documents, c.Generations, c.Version+1)
 }
 
 // RulesAfter returns what Rules will return after an edit to these rules. It stamps them, so they must not be shared

@@ -27,6 +27,7 @@ func appendLedger(b []byte, l *Ledger) []byte {
 	if l.books != nil {
 		b = appendLater(b, "books", int64(l.books.Hash()))
 	}
+	b = appendLater(b, "journal", l.accounts.journal.hash())
 	return appendLater(b, "blocks", l.blocks.hash())
 }
 
@@ -56,17 +57,20 @@ func appendRegion(b []byte, r *Region) []byte {
 
 // appendConfig appends empty lists in the place of the documents and limits, which are in c.hash.
 func appendConfig(b []byte, c *Config) []byte {
-	b = appendList(appendUints(b, c.Version, c.RulesVersion, 0), c.Shares, func(b []byte, s quota.Share) []byte {
-		return appendInts(appendText(b, s.Region), s.Weight)
-	})
+	b = appendList(appendUints(b, c.Version, c.RulesVersion, 0), c.Shares, appendShare)
 	return appendUints(b, 0)
+}
+
+func appendShare(b []byte, s quota.Share) []byte {
+	return appendInts(appendText(b, s.Region), s.Weight)
 }
 
 func appendSource(b []byte, s quota.Source) []byte { return appendText(appendText(b, s.Name), s.Text) }
 
 func appendKeyLimit(b []byte, k KeyLimit) []byte {
 	b = appendUints(appendInts(appendText(b, string(k.Key)), k.Requests, int64(k.Per)), k.Reset)
-	return appendOrigin(appendInts(b, k.Until), k.Origin)
+	b = appendOrigin(appendInts(b, k.Until), k.Origin)
+	return appendLater(b, "basis", int64(k.Basis))
 }
 
 func appendGenerations(b []byte, all quota.Generations) []byte {

@@ -49,6 +49,9 @@ func hashOf(s State) [32]byte {
 	if s.Books != nil { // package budget tests their fields
 		l.books = budget.NewBooks()
 	}
+	for _, record := range s.Journal {
+		l.accounts.journal.count(record, 1)
+	}
 	for _, r := range s.Regions {
 		l.regions = append(l.regions, &r)
 	}

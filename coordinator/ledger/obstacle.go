@@ -7,6 +7,9 @@ type obstacle struct {
 	version uint64
 	key     quota.Key
 	unseen  string // see Account.unseen
+	rule    string
+	// ofAllKeys says that the account stands for all keys of the rule.
+	ofAllKeys bool
 }
 
 // account returns the account, or nil if there is none any more.
@@ -21,7 +24,7 @@ func (l *Ledger) noteObstacle(op Offer, a *Account) {
 	if l.obstacles == nil {
 		l.obstacles = map[string]obstacle{}
 	}
-	l.obstacles[op.Region] = obstacle{op.Version, a.Key, a.unseen}
+	l.obstacles[op.Region] = obstacle{op.Version, a.Key, a.unseen, a.Rule(), a.unseen != "" && !a.HasOwnLimit()}
 }
 
 // WaitsFor returns what keeps a region from getting the newest configuration: a key of which other regions hold too
@@ -29,12 +32,12 @@ func (l *Ledger) noteObstacle(op Offer, a *Account) {
 // neither. It is for operators, and nodes may name different keys.
 func (l *Ledger) WaitsFor(region string) (rule string, key quota.Key) {
 	o := l.obstacles[region]
-	a := o.account(&l.accounts)
+	isDropped := o.unseen == "" && l.Account(o.key) == nil
 	switch {
-	case a == nil || o.version != l.current().Version:
+	case isDropped || o.version != l.current().Version:
 		return "", ""
-	case a.unseen != "" && !a.HasOwnLimit():
-		return a.Rule(), ""
+	case o.ofAllKeys:
+		return o.rule, ""
 	}
-	return a.Rule(), a.Key
+	return o.rule, o.key
 }

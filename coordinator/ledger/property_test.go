@@ -354,6 +354,12 @@ func unseenSplits(l *Ledger) map[string]*split {
 			of[id] = u.split
 		}
 	}
+	for rule, i := range l.Current().allLimits {
+		k := rule.Sample(i)
+		if a := l.Opening(k); a != nil && hasJournal(l.Version()) {
+			of[string(k)] = a.split
+		}
+	}
 	return of
 }
 

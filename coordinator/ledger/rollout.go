@@ -79,6 +79,12 @@ func (op Offer) fits(l *Ledger, r *Region) bool {
 		growth, pool := then.Reserved(r.Name).Sub(uses), then.Pool()
 		return !then.Orphaned() && (growth.Burst > 0 && pool.Burst < 0 || growth.Rate.Tokens > 0 && pool.Rate.Tokens < 0)
 	}
+	for _, a := range l.samples.of(&l.roster) {
+		if lacksRoom(a) {
+			l.noteObstacle(op, a)
+			return false
+		}
+	}
 	// The same offer comes again every second, and most often the same account lacks room still.
 	last := l.obstacles[r.Name]
 	if a := last.account(&l.accounts); a != nil && last.version == op.Version && lacksRoom(a) {

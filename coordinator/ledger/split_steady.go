@@ -22,9 +22,7 @@ type membership struct {
 func (ro *roster) membership() *membership {
 	weights := ro.current().Shares
 	differs := func(c *Config) bool { return !c.isInitial() && !slices.Equal(c.Shares, weights) }
-	b := appendList(nil, weights, func(b []byte, s quota.Share) []byte {
-		return appendInts(appendText(b, s.Region), s.Weight)
-	})
+	b := appendList(nil, weights, appendShare)
 	for _, r := range ro.regions {
 		if r.Offered > 0 || !r.Late { // see startsFull
 			b = appendText(b, r.Name)

@@ -31,7 +31,9 @@ func computedSplit(ro *roster, a *Account) *split {
 func TestSkippingSteadyLimitsChangesNoResult(t *testing.T) {
 	keys := []quota.Key{userKey(t, "ann"), "other|a=x"}
 	rapid.Check(t, func(rt *rapid.T) {
-		version := rapid.SampledFrom([]quota.ClusterVersion{quota.NewestVersion, quota.FirstVersion}).Draw(rt, "version")
+		version := rapid.SampledFrom([]quota.ClusterVersion{
+			quota.NewestVersion, quota.TeamsVersion, quota.FirstVersion,
+		}).Draw(rt, "version")
 		d := foundAt(t, version, []quota.Source{documents[8][0], bystanderRules(3)})
 		for range 60 {
 			op := anyOp(rt, d.Ledger, keys)

@@ -19,7 +19,6 @@ func withOverride(algorithm, value string, requests int) []quota.Source {
 }
 
 // A key spends its standing shares, which the ledger does not see. No time passes, so nothing refills.
-// This does not hold for several overrides: docs/known-issues.md#overlapping-overrides-can-return-spent-tokens.
 func TestNoEditOfAnOverrideReturnsSpentShares(t *testing.T) {
 	for algorithm, key := range map[string]quota.Key{
 		"token_bucket":       "api|tenant=apex",
@@ -43,7 +42,7 @@ func editOverrideAtRandom(t *testing.T, r *rand.Rand, algorithm string, key quot
 		history = append(history, requests)
 		return withOverride(algorithm, value, requests)
 	}
-	d := foundWith(t, edit())
+	d := foundAt(t, []quota.ClusterVersion{quota.TeamsVersion, quota.NewestVersion}[r.IntN(2)], edit())
 	spent := d.Opening(key).split.Sum.Burst
 	highest := d.Opening(key).Limit().Burst
 	for range 16 {

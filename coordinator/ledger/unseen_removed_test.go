@@ -20,6 +20,11 @@ func tenantRules(overridden ...string) []quota.Source {
 }
 
 func TestARuleThatReturnsBringsItsTokensOnlyAfterItHasRefilled(t *testing.T) {
+	checkReturningRule(t, quota.TeamsVersion)
+	checkReturningRule(t, quota.NewestVersion)
+}
+
+func checkReturningRule(t *testing.T, version quota.ClusterVersion) {
 	const minute = 60 * quota.Second
 	for name, tc := range map[string]struct {
 		tenant   string
@@ -35,7 +40,7 @@ func TestARuleThatReturnsBringsItsTokensOnlyAfterItHasRefilled(t *testing.T) {
 		"another tenant":               {tenant: "globex", leased: true, wantFull: true},
 	} {
 		t.Run(name, func(t *testing.T) {
-			d := foundWith(t, tenantRules("acme"))
+			d := foundAt(t, version, tenantRules("acme"))
 			rollOut := func(tenants ...string) {
 				d.must(SetRules{Sources: tenantRules(tenants...)})
 				d.adoptAll()
@@ -71,6 +76,11 @@ func TestARuleThatReturnsBringsItsTokensOnlyAfterItHasRefilled(t *testing.T) {
 }
 
 func TestAReturningWildcardBringsNothingToAKeyThatFellToAnotherWildcard(t *testing.T) {
+	checkReturningWildcard(t, quota.TeamsVersion)
+	checkReturningWildcard(t, quota.NewestVersion)
+}
+
+func checkReturningWildcard(t *testing.T, version quota.ClusterVersion) {
 	for _, algorithm := range []string{"token_bucket", "sliding_window_log", "fixed_window"} {
 		t.Run(algorithm, func(t *testing.T) {
 			rule := func(value string, requests int) string {
@@ -82,7 +92,7 @@ func TestAReturningWildcardBringsNothingToAKeyThatFellToAnotherWildcard(t *testi
 				text := "domain: api\ndescriptors:\n" + first + rule("*-trial", 100) + rule("*", 1000)
 				return []quota.Source{{Name: "api.yaml", Text: text}}
 			}
-			d := foundWith(t, sources(rule("a*", 3000)))
+			d := foundAt(t, version, sources(rule("a*", 3000)))
 			d.must(SetRules{Sources: sources("")})
 			d.adoptAll()
 			trial := d.Current().Rules().Match("api", []rules.Entry{{Key: "tenant", Value: "apex-trial"}})

@@ -21,7 +21,9 @@ func (d *driver) nextReset(k quota.Key) []KeyLimit {
 
 // Regions may have spent their standing shares just before a limit of 0 took them away.
 func TestAResetForgivesNothingUnderTheOldName(t *testing.T) {
-	for version, want := range map[quota.ClusterVersion]int64{quota.EnforcementVersion: 100, quota.FailoverVersion: 0} {
+	for version, want := range map[quota.ClusterVersion]int64{
+		quota.EnforcementVersion: 100, quota.FailoverVersion: 0, quota.NewestVersion: 0,
+	} {
 		d := foundAt(t, version, []quota.Source{{Name: "api.yaml", Text: document(100, "second", 0.9)}})
 		k := userKey(t, "ann")
 		zero := []KeyLimit{{KeyLimit: quota.KeyLimit{Key: k, Per: quota.Second}, Until: 1}}
@@ -43,7 +45,7 @@ func TestAResetForgivesNothingUnderTheOldName(t *testing.T) {
 }
 
 func TestRepeatedResetsLeaveNoAccountsBehind(t *testing.T) {
-	d := foundAt(t, quota.NewestVersion, documents[0])
+	d := foundAt(t, quota.TeamsVersion, documents[0])
 	for range 5 {
 		d.setLimitsEverywhere(SetLimits{Set: d.nextReset(userKey(t, "ann"))})
 	}

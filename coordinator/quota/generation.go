@@ -18,6 +18,7 @@ type Generation struct {
 	Rule  string // the ID
 	Limit string // the name, where the rule has several
 	// Keys is a pattern with stars for the domain and the entries of keys. It is "" for all keys of the rate.
+	// From StrictVersion on, it can be "=" and a rules.KeySet. The first of those that fits counts, even if it is lower.
 	Keys   string
 	Number uint64
 }

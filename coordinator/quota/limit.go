@@ -57,4 +57,7 @@ type KeyLimit struct {
 	// the key with this number, which is that of the first configuration with the reset.
 	// It is 0 for another number of requests.
 	Reset uint64
+	// Basis is the rule's number of requests when the key got a limit of its own, or 0 if the rule still has that. The
+	// key's standing shares follow from it. The coordinators set it, from StrictVersion on.
+	Basis uint32
 }

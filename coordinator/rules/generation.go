@@ -13,7 +13,7 @@ import (
 // regions or the ledger cannot take effect again. Budgets have no generations; overrides have one per enforcement mode.
 //
 // Keys do not include their rule, so a key that moves to another rule keeps its generation and its usage. See
-// generation_after_edit.go.
+// generation_kept.go, and generation_after_edit.go for clusters before quota.StrictVersion.
 
 // generation holds the generation numbers of one rate limit's keys.
 type generation struct {
@@ -21,6 +21,8 @@ type generation struct {
 	// exceptions lists the keys whose generation is above number. They rejoined an existing rate limit, for example when a
 	// customer's exemption was removed.
 	exceptions []generationException
+	// pins take the place of exceptions from quota.StrictVersion on. The first that has a key applies, even if lower.
+	pins []KeyCase[uint64]
 }
 
 type generationException struct {
@@ -30,6 +32,11 @@ type generationException struct {
 
 // of returns the generation of a key, given the result of EntriesOf.
 func (g *generation) of(entries string) uint64 {
+	for _, pin := range g.pins {
+		if pin.Keys.Has(entries) {
+			return pin.Value
+		}
+	}
 	number := g.number
 	for _, exception := range g.exceptions {
 		if exception.number > number && exception.keys.matches(entries) {
@@ -41,7 +48,7 @@ func (g *generation) of(entries string) uint64 {
 
 // ofBytes is like of, for a key under construction. It does not allocate in the common case.
 func (g *generation) ofBytes(entries []byte) uint64 {
-	if len(g.exceptions) == 0 {
+	if len(g.exceptions) == 0 && len(g.pins) == 0 {
 		return g.number
 	}
 	return g.of(string(entries))
@@ -104,7 +111,13 @@ func (s *Set) Stamp(all []quota.Generation) {
 	}
 	byID := s.rulesByID()
 	for _, g := range all {
-		if l := byID[g.Rule].limitByName(g.Limit); l != nil {
+		l := byID[g.Rule].limitByName(g.Limit)
+		if l == nil {
+			continue
+		}
+		if keys, isPin := strings.CutPrefix(g.Keys, pinMark); isPin {
+			l.generation.pins = append(l.generation.pins, KeyCase[uint64]{KeySet(keys), g.Number})
+		} else {
 			l.generation.raise(g.Keys, g.Number)
 		}
 	}

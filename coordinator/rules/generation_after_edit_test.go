@@ -24,7 +24,7 @@ func (e *ruleEditor) edit(descriptors ...string) error {
 		return err
 	}
 	e.version++
-	e.generations = next.GenerationsAfter(e.set, e.generations, e.version)
+	e.generations = next.GenerationsAt(quota.NewestVersion, e.set, e.generations, e.version)
 	next.Stamp(e.generations.Rates)
 	e.set = next
 	return nil
@@ -101,6 +101,9 @@ func TestAKeyThatHasEndedNeverComesBack(t *testing.T) {
 				k := e.key(user)
 				if last[user] != k && last[user] != "" {
 					retired[last[user]] = true
+					if e.set.InGeneration(last[user]) == k {
+						t.Fatalf("the key %s was reset to %s, although it was limited throughout", last[user], k)
+					}
 				}
 				last[user] = k
 				if _, l := e.set.LimitOf(k); k != "" && (l == nil || retired[k]) {

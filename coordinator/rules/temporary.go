@@ -53,7 +53,7 @@ func (s *Set) With(limits []quota.KeyLimit) *Set {
 		if l := &own.Limits[i]; kl.Reset > 0 {
 			l.reset, l.resetWindow = kl.Reset, WindowOf(kl.Key)
 		} else {
-			*l = l.allowing(uint32(kl.Requests))
+			*l = l.allowingFrom(cmp.Or(kl.Basis, l.RequestsPerUnit), uint32(kl.Requests))
 			l.temporary = true
 		}
 	}
@@ -230,11 +230,14 @@ func (s *Set) singleFor(r *Rule, domain string, entries []Entry) *Rule {
 //
 // The standing shares of the regions do not grow, because they would grow without tokens. So the coordinators have all that is added, and can give it to the region that needs
 // it at once.
-func (l Limit) allowing(requests uint32) Limit {
+func (l Limit) allowing(requests uint32) Limit { return l.allowingFrom(l.RequestsPerUnit, requests) }
+
+// allowingFrom is allowing, with at most the standing shares of a rule that allows basis requests.
+func (l Limit) allowingFrom(basis, requests uint32) Limit {
 	was, burst := uint64(l.RequestsPerUnit), uint64(l.Burst/quota.Token)
-	if uint64(requests) > was {
+	if requests > basis {
 		for _, part := range []*int64{&l.Standing, &l.Alone} {
-			*part = (*part*int64(was) + int64(requests) - 1) / int64(requests)
+			*part = (*part*int64(basis) + int64(requests) - 1) / int64(requests)
 		}
 	}
 	l.RequestsPerUnit, l.Burst = requests, quota.Whole(uint64(requests))

@@ -8,7 +8,7 @@ import (
 
 // traceKeys groups the keys of each rule by the rule that matches them in another set, and calls visit for each group
 // with that rule, or nil. Overlapping patterns can make a group too broad, but every key is in some group with the
-// correct rule.
+// correct rule. That is the first group of its rule that has the key, or else the last one.
 //
 // It reports whether it finished. It gives up on the rare sets that would take seconds to compare.
 func traceKeys(s, other *Set, visit func(r, other *Rule, keys tracedKeys)) (complete bool) {
@@ -58,6 +58,8 @@ type tracer struct {
 	// longValues traces values longer than maxValue separately when the group of short values does not cover them. It
 	// is off for generations, which are replicated state and must not change.
 	longValues bool
+	// longValuesFirst traces them before the short values, so that their first group is the correct one too.
+	longValuesFirst bool
 }
 
 // traceSubtree traces a group of keys that reach n in one set and other, which may be nil, in the other set.
@@ -100,6 +102,19 @@ func (t *tracer) traceExactValues(other, n *node, key string, keys tracedKeys) {
 		if c := n.child(Entry{key, named.value}); c != nil && c.identifiesCustomer() {
 			t.value(c, other, named.value, keys)
 		}
+		if t.longValuesFirst && other.digests != nil {
+			t.traceDigestOf(named, n, keys)
+		}
+	}
+}
+
+// traceDigestOf traces the digest of a value that has an exact descriptor in the other set. To a descriptor of n
+// without a value it looks like that of a long value, so the key keeps its past while its own descriptor is gone.
+func (t *tracer) traceDigestOf(named, n *node, keys tracedKeys) {
+	part := Part{Key: named.key, Digest: Digest(named.value)}
+	if c := n.countedChild(part); c != nil && c.open() {
+		entry := Identity{Parts: []Part{part}}.Key()
+		t.traceSubtree(c, named.parent.countedChild(part), keys.with(string(entry), true))
 	}
 }
 
@@ -113,6 +128,9 @@ func (t *tracer) traceWildcardValues(n, other *node, key string, keys tracedKeys
 			hashed := c.digestPart()
 			t.traceSubtree(c, other.countedChild(hashed), keys.with(string(appendPart(nil, key, "", hashed.Value))+"=*", false))
 		default:
+			if t.longValuesFirst && !c.tracesLongLikeShort(others) {
+				t.traceDigests(c, other.countedChild(c.digestPart()), keys)
+			}
 			shortMatch := t.traceOverlaps(c, others, keys)
 			t.traceLongValues(c, other, shortMatch, keys)
 		}
@@ -151,13 +169,24 @@ func (t *tracer) traceLongValues(c, otherParent, shortMatch *node, keys tracedKe
 	if !t.longValues {
 		return
 	}
-	part := c.digestPart()
-	match := otherParent.countedChild(part)
-	coversDigests := strings.HasSuffix(c.partPattern(), "*")
-	if match != shortMatch || !coversDigests {
-		pattern := appendHidden(appendPart(nil, c.key, "", part.Value), part.Value)
-		t.traceSubtree(c, match, keys.with(string(pattern)+"*", true))
+	match := otherParent.countedChild(c.digestPart())
+	if match != shortMatch || !c.coversDigests() {
+		t.traceDigests(c, match, keys)
 	}
+}
+
+func (t *tracer) traceDigests(c, match *node, keys tracedKeys) {
+	value := c.digestPart().Value
+	pattern := appendHidden(appendPart(nil, c.key, "", value), value)
+	t.traceSubtree(c, match, keys.with(string(pattern)+"*", true))
+}
+
+// coversDigests reports whether partPattern also matches the keys of long values.
+func (n *node) coversDigests() bool { return strings.HasSuffix(n.partPattern(), "*") }
+
+// tracesLongLikeShort reports whether all values of a wildcard descriptor form one group, given the other set's.
+func (n *node) tracesLongLikeShort(others []*node) bool {
+	return len(others) == 0 || n.matchesLike(others[0]) && n.coversDigests()
 }
 
 // digestPart returns a wildcard descriptor's key part for an arbitrary hashed or long value.

@@ -50,7 +50,7 @@ func (r *editedRegion) publish(descriptors ...string) quota.Config {
 	if err != nil {
 		r.t.Fatal(err)
 	}
-	r.generations = set.GenerationsAfter(r.rules, r.generations, r.version)
+	r.generations = set.GenerationsAt(r.cluster, r.rules, r.generations, r.version)
 	set.Stamp(r.generations.Rates)
 	r.rules = set
 	c.Cluster = r.cluster
@@ -191,15 +191,22 @@ func smallestShare(k quota.Key, adopted []*Adoption) int64 {
 }
 
 // No time passes between these edits. So a key has at most the smallest share that it has had, whichever versions the
-// region skips, and whichever agents write and read. A key that no edit concerns keeps its whole share.
+// region skips, and whichever agents write and read. A key that no edit concerns keeps its whole share. With
+// the newest version alone, each key has exactly its smallest share.
 func TestRandomEditsBringNoTokensAndSpareBystanders(t *testing.T) {
 	tenants := []string{"acme", "ace", "act", "ape", "apex", "base", "globex", "a" + strings.Repeat("e", 300)}
 	rapid.Check(t, func(rt *rapid.T) {
 		r := newEditedRegion(t, rapid.SampledFrom(algorithms).Draw(rt, "algorithm"))
 		mixed := rapid.Bool().Draw(rt, "mixed agents")
+		upgradeAt := rapid.SampledFrom([]int{0, 0, 3, 7}).Draw(rt, "edits before the upgrade")
+		isExact := !mixed && upgradeAt == 0
+		r.cluster = quota.TeamsVersion
 		var adopted []*Adoption
 		var descriptors []string
 		for step := range rapid.IntRange(3, 7).Draw(rt, "edits") {
+			if step == upgradeAt {
+				r.cluster = quota.NewestVersion
+			}
 			if step > 0 && rapid.IntRange(0, 3).Draw(rt, "skips") == 3 {
 				r.publish(r.drawRules(rt)...)
 			}
@@ -214,8 +221,8 @@ func TestRandomEditsBringNoTokensAndSpareBystanders(t *testing.T) {
 			for _, tenant := range tenants {
 				for _, user := range []string{"ann", "alan", "amy", "ben", "zoe"} {
 					k, _, have := r.standing(tenant, user)
-					if most := smallestShare(k, adopted); have > most {
-						rt.Fatalf("%s has %d tokens, want at most %d: %+v", k, have, most, r.cur.history)
+					if most := smallestShare(k, adopted); have > most || have < most && isExact {
+						rt.Fatalf("%s has %d tokens, want %d: %+v", k, have, most, r.cur.history)
 					}
 				}
 			}
@@ -224,4 +231,20 @@ func TestRandomEditsBringNoTokensAndSpareBystanders(t *testing.T) {
 			}
 		}
 	})
+}
+
+func TestAKeyThatMovesToAnEqualLimitKeepsItsShare(t *testing.T) {
+	for _, algorithm := range algorithms {
+		r := newEditedRegion(t, algorithm)
+		const nested = "{key: tenant, descriptors: [{key: user, %s}, {key: user, value: 'a*', %s}]}"
+		general := fmt.Sprintf(nested, r.limit(20), r.limit(400))
+		r.edit(general)
+		for range 3 {
+			r.edit(general, r.tenant("value: acme,", 400))
+			r.wantTokens("acme", 100)
+			if _, _, have := r.standing("acme", "zoe"); have != 5 {
+				t.Errorf("%s: a user whose share has grown has %d tokens, want 5", algorithm, have)
+			}
+		}
+	}
 }

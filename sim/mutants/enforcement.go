@@ -93,15 +93,15 @@ var generationMutants = []Mutant{{
 	Name:   "rate-returns-to-its-keys",
 	Breaks: "A rate that is added again gets its first generation, in which old leases still count.",
 	Edits: []Edit{{
-		File: "coordinator/rules/generation_after_edit.go",
-		Old:  "g.raise(keys.within(), e.unused)",
-		New:  "g.raise(keys.within(), 0)",
+		File: "coordinator/rules/generation_kept.go",
+		Old:  "from.number = before.Unused",
+		New:  "from.number = 0",
 	}},
 }, {
 	Name:   "enforcement-keeps-its-keys",
 	Breaks: "A rate with another enforcement keeps its keys, so one record is a share and a whole limit.",
 	Edits: []Edit{{
-		File: "coordinator/rules/generation_after_edit.go",
+		File: "coordinator/rules/generation_kept.go",
 		Old:  "case was.Enforcement != l.Enforcement:",
 		New:  "case false:",
 	}},
@@ -109,7 +109,7 @@ var generationMutants = []Mutant{{
 	Name:   "every-edit-begins-anew",
 	Breaks: "An ordinary edit gives a rate a new generation, and its customers another burst.",
 	Edits: []Edit{{
-		File: "coordinator/rules/generation_after_edit.go",
+		File: "coordinator/rules/generation_kept.go",
 		Old:  "case was.Enforcement != l.Enforcement:",
 		New:  "case true:",
 	}},

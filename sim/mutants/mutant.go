@@ -64,6 +64,7 @@ func Find(name string) (Mutant, bool) {
 func All() []Mutant {
 	var all []Mutant
 	for _, some := range [][]Mutant{
+		journalMutants,
 		capacityMutants, overflowMutants, sessionMutants, regionMutants, shareMutants, sleepMutants, prefetchMutants,
 		debtMutants, windowMutants, slidingMutants, budgetMutants, stepMutants, invoiceMutants, adapterMutants,
 		localFirstMutants, localFullMutants, generationMutants, refundMutants, stallMutants, localBudgetMutants,

@@ -23,7 +23,7 @@ var overflowMutants = []Mutant{
 		Name:   "overflow-comes-again",
 		Breaks: "An account that has spent its overflow is deleted, and the next one has it again.",
 		Edits: []Edit{{
-			File: "coordinator/ledger/account_table.go",
+			File: "coordinator/ledger/frozen_unseen.go",
 			Old:  "u == nil || a.overflowAt(now) >= u.overflowAt(now)",
 			New:  "u == nil || a.overflowAt(now) >= 0",
 		}},
@@ -32,7 +32,7 @@ var overflowMutants = []Mutant{
 		Name:   "overflow-for-a-full-share",
 		Breaks: "A key whose own rule is removed gets the overflow of the general rule, although its shares are full.",
 		Edits: []Edit{{
-			File: "coordinator/ledger/unseen.go",
+			File: "coordinator/ledger/frozen_unseen.go",
 			Old:  "		doubtJoined(u, e)\n",
 		}},
 		Test: Test{"coordinator/ledger", "TestAKeyFromAnotherRuleGetsNoOverflow"},

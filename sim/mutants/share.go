@@ -45,9 +45,9 @@ var shareMutants = []Mutant{
 		Name:   "limit-of-one-key-starts-anew",
 		Breaks: "When a temporary limit is over, the key's account opens with a full pool, though the regions may have spent these tokens before.",
 		Edits: []Edit{{
-			File: "coordinator/ledger/unseen.go",
-			Old:  "t.unseen[a.split.idOf(single(rules.EntriesOf(a.Key)))]",
-			New:  "t.unseen[a.split.idOf(single(rules.EntriesOf(a.Key)+\"?\"))]",
+			File: "coordinator/ledger/journal_timeline.go",
+			Old:  "j.byFilter[ownFilterOf(entries)] > 0",
+			New:  "j.byFilter[ownFilterOf(entries)] < 0",
 		}},
 		Test: Test{"coordinator/ledger", "TestALimitForOneKeyMakesNoTokens"},
 	}, {
@@ -108,8 +108,8 @@ var shareMutants = []Mutant{
 		Breaks: "A share grows for keys without an account, though other regions have not given theirs back.",
 		Edits: []Edit{{
 			File: "coordinator/ledger/rollout.go",
-			Old:  "	for a := range l.accounts.all {\n",
-			New:  "	for _, a := range l.accounts.byKey {\n",
+			Old:  "range l.samples.of(&l.roster) {",
+			New:  "range l.samples.of(&l.roster)[:0] {",
 		}},
 		Test: Test{"coordinator/ledger", "TestAShareThatGrowsWaitsForRoomInUnseenKeysToo"},
 	}, {

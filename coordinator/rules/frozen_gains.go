@@ -6,6 +6,8 @@ import (
 	"weak"
 )
 
+// This file is frozen: only the ledger's guesses from before quota.StrictVersion use it.
+
 // GainsKeysSince reports whether the rule may match keys that it did not match in old. It is false for a new rule whose
 // keys all share the same history: either there is only one, or none was limited before.
 func (r *Rule) GainsKeysSince(old *Set) bool {

@@ -7,6 +7,10 @@ import (
 	"github.com/quorate/quorate/coordinator/rules"
 )
 
+// This file and the other frozen_unseen files are frozen: they are kept for older clusters and to replay old logs. From
+// quota.StrictVersion on, the journal takes their place. They guess a key's past from one sample key for each rule, so
+// a key that moves between overlapping or nested rules can get spent tokens again.
+//
 // A key has no account until a region needs a lease of it: the ledger has not seen it. Regions serve it
 // from their standing shares. When it gets an account, the pool begins full. That would be wrong after
 // standing shares have become smaller: the pool has their capacity now, but regions may have spent their
@@ -20,11 +24,8 @@ import (
 // the key's rule. When the limit is removed, it follows the key back to the rule, until it is full. The account of a new
 // rule begins as a copy, too, if another rule has counted its keys.
 
-// open returns a new account for a key, nil when no rule counts it (I7). It changes nothing.
-func (t *accountTable) open(k quota.Key, s *split, now moment) *Account {
-	if s.Orphaned {
-		return nil
-	}
+// openByGuess returns a new account for a key that a rule counts. It changes nothing.
+func (t *accountTable) openByGuess(k quota.Key, s *split, now moment) *Account {
 	a := newAccount(k, s, "", now.clock)
 	if u := t.orRemoved(t.unseenLike(a), k, now.clock); u != nil {
 		if until := u.aftermath.doubtUntil; now.clock < until {
@@ -37,9 +38,25 @@ func (t *accountTable) open(k quota.Key, s *split, now moment) *Account {
 	return a
 }
 
-// add adds an account that open has returned. The unseen keys remember its window, if it has one and that is a later one.
-func (t *accountTable) add(a *Account) {
-	t.byKey[a.Key] = a
+// hasGuessedOverflow reports whether an account has at least the overflow that a new one would get.
+func (t *accountTable) hasGuessedOverflow(a *Account, now moment) bool {
+	u := t.unseenLike(a)
+	if a.isForReset() {
+		u = t.unseenOfKey(a)
+	} else if u == a {
+		u = t.unseen[a.split.limitID()]
+	}
+	if a.unseen == "" {
+		u = t.orRemoved(u, a.Key, now.clock)
+	}
+	return u == nil || a.overflowAt(now) >= u.overflowAt(now)
+}
+
+// noteUnseenWindow lets the unseen keys remember the window of a new account, if it has one and that is a later one.
+func (t *accountTable) noteUnseenWindow(a *Account) {
+	if len(t.unseen) == 0 {
+		return
+	}
 	if u := t.unseenLike(a); u != nil && a.Window > u.Window {
 		t.uncount(u)
 		u.Window, u.Least = a.Window, u.split.Sum.Burst

@@ -1,0 +1,49 @@
+package ledger
+
+import "github.com/quorate/quorate/coordinator/quota"
+
+// open returns a new account for a key, nil when no rule counts it (I7). Its pool lacks what the key may have spent of
+// standing shares that have since shrunk: see journal. It changes nothing.
+func (t *accountTable) open(k quota.Key, s *split, now moment) *Account {
+	if s.Orphaned {
+		return nil
+	}
+	if !t.journal.hasBegun() {
+		return t.openByGuess(k, s, now)
+	}
+	a := newAccount(k, s, "", now.clock)
+	if s.Override { // no region has a standing share of it
+		return a
+	}
+	timeline := t.journal.timelineOf(k, s, now.clock)
+	if timeline.past == unknown {
+		a.spendAll(now)
+		return a
+	}
+	if u := t.journal.cachedReplay(&timeline); u != nil {
+		s.algorithm.inherit(a, u, now)
+	}
+	if timeline.past == guessed {
+		return t.capByGuess(a, &timeline, now)
+	}
+	return a
+}
+
+// add adds an account that open has returned.
+func (t *accountTable) add(a *Account) {
+	t.byKey[a.Key] = a
+	t.journal.noteWindow(a)
+	t.noteUnseenWindow(a)
+}
+
+// spendAll empties the pool of a new account. The key may have spent any limit, so no raise brings it tokens.
+func (a *Account) spendAll(now moment) {
+	if a.InFixedWindow() {
+		a.Most[0] = Most{Limit: quota.MaxTokens, Shares: quota.MaxTokens}
+		a.Whole = a.whole()
+		a.level = a.Whole
+		return
+	}
+	a.aftermath.keep(quota.MaxTokens)
+	a.change(now, func() { a.level = 0 })
+}

@@ -1,0 +1,93 @@
+package mutants
+
+// journalMutants break how a key keeps its count through edits.
+var journalMutants = []Mutant{
+	{
+		Name:   "journal-loses-a-moved-key",
+		Breaks: "The journal does not follow a key to its earlier rule, so it misses what the key has spent there.",
+		Edits: []Edit{{
+			File: "coordinator/ledger/journal_timeline.go",
+			Old:  "			name = ruleChange.ruleLimit()\n",
+		}},
+		Test: Test{"coordinator/ledger", "TestAHiddenRuleReturnsNoSpentShares"},
+	}, {
+		Name:   "journal-ignores-precedence",
+		Breaks: "A key that matched several old rules gets the past of the last one.",
+		Edits: []Edit{{
+			File: "coordinator/ledger/journal_index.go",
+			Old:  "c.order < found.order",
+			New:  "c.order > found.order",
+		}},
+		Test: Test{"coordinator/ledger", "TestANewAccountIsAsIfItsKeyHadAlwaysHadOne"},
+	}, {
+		Name:   "journal-skips-new-weights",
+		Breaks: "New accounts get the tokens of shares that a change of weights has taken away.",
+		Edits: []Edit{{
+			File: "coordinator/ledger/journal_timeline.go",
+			Old:  "j.general[first:]",
+			New:  "j.general[first:first]",
+		}},
+		Test: Test{"coordinator/ledger", "TestAForgottenChangeOfWeightsEmptiesAllLimits"},
+	}, {
+		Name:   "journal-forgets-an-absent-region",
+		Breaks: "An edit is forgotten although an unavailable region still has the old limit.",
+		Edits: []Edit{{
+			File: "coordinator/ledger/journal.go",
+			Old:  "j.last().oldest >= version",
+			New:  "j.last().version >= version",
+		}},
+		Test: Test{"coordinator/ledger", "TestAnEditStaysUntilAnUnavailableRegionHasIt"},
+	}, {
+		Name:   "full-journal-returns-tokens",
+		Breaks: "A limit whose edits no longer fit into the journal starts with a full pool.",
+		Edits: []Edit{{
+			File: "coordinator/ledger/journal.go",
+			Old:  "		j.leaveGaps(s, clock)\n",
+		}},
+		Test: Test{"coordinator/ledger", "TestAFullJournalEmptiesOnlyTheEditedLimits"},
+	}, {
+		Name:   "upgrade-returns-tokens",
+		Breaks: "An upgrade forgets the edits before it.",
+		Edits: []Edit{{
+			File: "coordinator/ledger/frozen_upgrade.go",
+			Old:  "		t.leaveGapsAtUpgrade(now)\n",
+		}},
+		Test: Test{"coordinator/ledger", "TestAnUpgradeReturnsNoTokens"},
+	}, {
+		Name:   "replay-brings-overflow-again",
+		Breaks: "An account that has spent its overflow is deleted, and the journal gives it to the next one.",
+		Edits: []Edit{{
+			File: "coordinator/ledger/account_table.go",
+			Old:  ">= t.open(a.Key, a.split, now).overflowAt(now)",
+			New:  ">= 0",
+		}},
+		Test: Test{"coordinator/ledger", "TestAnOverflowIsSpentOnce"},
+	}, {
+		Name:   "custom-rate-follows-its-rule",
+		Breaks: "A custom rate loses tokens when its rule is lowered.",
+		Edits: []Edit{{
+			File: "coordinator/ledger/key_limits_basis.go",
+			Old:  "	k.Basis = basis\n",
+			New:  "	k.Basis = 0\n",
+		}},
+		Test: Test{"coordinator/ledger", "TestACustomRateKeepsItsSharesWhenItsRuleChanges"},
+	}, {
+		Name:   "moved-key-is-reset",
+		Breaks: "A key is reset when it moves to a rule with a higher generation.",
+		Edits: []Edit{{
+			File: "coordinator/rules/generation_kept.go",
+			Old:  "[]uint64{0, general}",
+			New:  "[]uint64{general}",
+		}},
+		Test: Test{"coordinator/rules", "TestAKeyKeepsItsGenerationUnderARuleThatWasReset"},
+	}, {
+		Name:   "moved-key-grows-with-others",
+		Breaks: "A key that moves to an equal limit lacks tokens, like its neighbours whose shares have grown.",
+		Edits: []Edit{{
+			File: "regional/lease/growth_cases.go",
+			Old:  "max(c.Value.At, lg.Rest.At) <=",
+			New:  "c.Value.At <=",
+		}},
+		Test: Test{"regional/lease", "TestAKeyThatMovesToAnEqualLimitKeepsItsShare"},
+	},
+}
