@@ -22,6 +22,8 @@ func otherEdit(kind string, rules, n int) Op {
 		return SetLimits{Set: []KeyLimit{{KeyLimit: rate, Until: NoEnd}}}
 	case kind == "override":
 		text += fmt.Sprintf(tenant, fmt.Sprint("t", n), 500)
+	case kind == "wildcard":
+		text += fmt.Sprintf(tenant, fmt.Sprint("*-trial", n%2), 500)
 	default:
 		text += fmt.Sprintf(tenant, "edited", 500+n%2*500)
 	}
@@ -31,7 +33,7 @@ func otherEdit(kind string, rules, n int) Op {
 // After two hours with an edit every ten seconds, a rollout and a new key may cost 1.5 times what they do without the
 // journal, at cluster version 11.
 func BenchmarkAfterTwoHoursOfEdits(b *testing.B) {
-	for _, kind := range []string{"number", "override", "custom-rate"} {
+	for _, kind := range []string{"number", "override", "wildcard", "custom-rate"} {
 		for _, rules := range []int{2, 100} {
 			for version := quota.TeamsVersion; version <= quota.NewestVersion; version++ {
 				b.Run(fmt.Sprintf("edit=%s/rules=%d/version=%d", kind, rules, version), func(b *testing.B) {

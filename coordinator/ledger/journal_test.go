@@ -270,3 +270,25 @@ func TestACustomRateKeepsItsSharesWhenItsRuleChanges(t *testing.T) {
 	d.setLimitsEverywhere(SetLimits{Set: hourlyRate(acmeBot, 4000)})
 	want(2200)
 }
+
+// A backup has no journal. The new cluster gets its rules and limits as edits, before any region connects.
+func TestARestoredClusterReturnsNoMoreThanWithoutAJournal(t *testing.T) {
+	for algorithm, end := range keyEnds {
+		var tokens []int64
+		for _, version := range []quota.ClusterVersion{quota.TeamsVersion, quota.NewestVersion} {
+			d := &driver{TB: t, Ledger: New()}
+			d.must(
+				Found{Cluster: "c", Shares: quota.Shares{{Region: "eu", Weight: 1}}, After: Numbers{Config: 900}, Version: version},
+				SetRules{Sources: hourlyRules(algorithm, "- 3000"), Restored: quota.Generations{Unused: 900}},
+				SetLimits{Set: hourlyRate(acmeBot, 100)},
+				OpenSession{Region: "eu", Incarnation: "i"},
+			)
+			d.adopt("eu")
+			d.must(SetLimits{Remove: hourlyRate(acmeBot, 100)})
+			tokens = append(tokens, d.tokensOfNew(acmeBot+end))
+		}
+		if tokens[1] > tokens[0] {
+			t.Errorf("%s: have %d tokens, and %d without a journal", algorithm, tokens[1], tokens[0])
+		}
+	}
+}

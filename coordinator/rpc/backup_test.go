@@ -1,6 +1,7 @@
 package rpc
 
 import (
+	"strings"
 	"testing"
 	"time"
 
@@ -70,5 +71,28 @@ func TestABackupIsEnoughForANewCluster(t *testing.T) {
 	}
 	if l := b.KeyLimits(); len(l) != 1 || l[0].Requests != 7 || l[0].Until == 0 || l[0].Origin.Message != "big sale" {
 		t.Errorf("have the limits %+v", l)
+	}
+}
+
+func TestABackupKeepsTheStandingSharesOfATemporaryLimit(t *testing.T) {
+	n, _, conn := serve(t, func(*Config) {})
+	n.apply(ledger.AddRegion{Region: "us", Weight: 1})
+	n.apply(ledger.SetRules{Sources: []quota.Source{{Name: "shop.yaml", Text: shopRules}}})
+	c := quoratev1.NewAdminClient(conn)
+	raise := &quoratev1.SetLimitRequest{Key: shopKey("", "token=secret"), Limit: "700/5minutes", ForS: 60, Reason: "sale"}
+	if _, err := c.SetLimit(t.Context(), raise); err != nil {
+		t.Fatal(err)
+	}
+	n.apply(ledger.SetRules{Sources: []quota.Source{{Name: "shop.yaml", Text: strings.ReplaceAll(shopRules, "100", "5")}}})
+	answer, err := c.Backup(t.Context(), &quoratev1.BackupRequest{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	b, err := backup.Read(answer.GetJson())
+	if err != nil {
+		t.Fatal(err)
+	}
+	if l := b.KeyLimits(); len(l) != 1 || l[0].Basis != 100 {
+		t.Errorf("have the limits %+v, want one with a basis of 100", l)
 	}
 }

@@ -38,8 +38,8 @@ func splitsEscape(group, entries string) bool {
 	return false
 }
 
-// Prefix returns a literal prefix of all keys in the set.
-func (s KeySet) Prefix() string {
+// prefix returns a literal prefix of all keys in the set.
+func (s KeySet) prefix() string {
 	first, _, _ := strings.Cut(string(s), " ")
 	return KeyGroup(first).prefix()
 }
@@ -60,7 +60,7 @@ func (s KeySet) covers(other KeySet) bool {
 
 // intersect returns the keys that are in both sets. ok is false if there certainly are none.
 func (s KeySet) intersect(other KeySet) (both KeySet, ok bool) {
-	if a, b := s.Prefix(), other.Prefix(); !strings.HasPrefix(a, b) && !strings.HasPrefix(b, a) {
+	if a, b := s.prefix(), other.prefix(); !strings.HasPrefix(a, b) && !strings.HasPrefix(b, a) {
 		return "", false
 	}
 	groups := strings.Split(string(s+" "+other), " ")

@@ -15,8 +15,8 @@ var journalMutants = []Mutant{
 		Breaks: "A key that matched several old rules gets the past of the last one.",
 		Edits: []Edit{{
 			File: "coordinator/ledger/journal_index.go",
-			Old:  "c.order < found.order",
-			New:  "c.order > found.order",
+			Old:  "c.order < other.order",
+			New:  "c.order > other.order",
 		}},
 		Test: Test{"coordinator/ledger", "TestANewAccountIsAsIfItsKeyHadAlwaysHadOne"},
 	}, {
