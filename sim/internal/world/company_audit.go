@@ -25,6 +25,8 @@ type companyAudit struct {
 	batches map[batchName]bool
 	// lastBooked has the lines of a removed region that the last entry has booked.
 	lastBooked budget.Set
+	// forwarded has the customers whom the last entry has charged under a former key.
+	forwarded []*buyer
 	// cursor is the ID of the last event passed to the auditor.
 	cursor uint64
 	// foreseen holds the events read from a caught-up copy of the books but not yet emitted, and when they were read.
@@ -244,6 +246,7 @@ func (c *company) applying(b ledger.Batch) {
 		return
 	}
 	c.audit.lastBooked = 0
+	c.audit.forwarded = nil
 	for _, op := range b.Ops {
 		post, _ := op.(ledger.Post)
 		if r := c.w.truth.Region(post.Region); r == nil || !r.Lingers {
@@ -284,6 +287,9 @@ func (c *company) readCharges(entries []budget.Entry, steps map[string]*invoicec
 		if b := c.ownerOf(key); b != nil {
 			b.Book(int64(c.w.truth.Books().Now()), charge)
 			c.excuseLateCost(b, key, charge)
+			if !slices.Contains(b.counts, key) {
+				c.audit.forwarded = append(c.audit.forwarded, b)
+			}
 			if cause := c.strandedBy(b, key); cause != nil {
 				c.w.tolerances.Apply(cause, b.key())
 				b.Strand(charge.Net)

@@ -40,6 +40,9 @@ func (c *company) checkCaps(name batchName) {
 		return
 	}
 	for _, b := range c.buyers {
+		if slices.Contains(c.audit.forwarded, b) { // that line may have come after this one, whose next batch then caps
+			continue
+		}
 		for i, key := range c.tariff.accounts(b) {
 			if budget.ShardOf(key) != name.shard || !slices.Contains(b.counts, key) {
 				continue
