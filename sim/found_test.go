@@ -5,7 +5,6 @@ import (
 	"testing"
 
 	"github.com/quorate/quorate/sim"
-	"github.com/quorate/quorate/sim/internal/tolerance"
 	"github.com/quorate/quorate/sim/scenario"
 )
 
@@ -31,24 +30,6 @@ func TestWorldsThatStillBreakAPromise(t *testing.T) {
 			t.Errorf("it passes now: if its cause is fixed, move it to testdata/found (%s)", about)
 		}
 	})
-}
-
-func TestADocumentedExcessIsReportedByName(t *testing.T) {
-	for name, want := range map[string]*tolerance.Tolerance{
-		"calendar-edited-while-books-stall":            tolerance.NewCalendar,
-		"fallback-bucket-ignores-debt":                 tolerance.UnknownDebt,
-		"paused-store-runs-queued-checks":              tolerance.AbandonedTake,
-		"unreported-usage-expires-by-an-old-algorithm": tolerance.ExpiredUsage,
-	} {
-		s, err := scenario.Load("testdata/found/" + name + ".yaml")
-		if err != nil {
-			t.Fatal(err)
-		}
-		r, err := sim.Run(s.Plan, s.Seed)
-		if err != nil || r.Tolerated[want.Name] == 0 {
-			t.Errorf("%s: have %v, %v; want %q", name, r.Tolerated, err, want.Name)
-		}
-	}
 }
 
 // runEach runs each scenario of a directory as a subtest, and lets check judge it.

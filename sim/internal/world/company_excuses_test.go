@@ -20,7 +20,9 @@ func TestAHealthyRegionLosesItsOldAllowanceWithoutAReport(t *testing.T) {
 	} {
 		broken := 0
 		b := &buyer{Buyer: invoicecheck.NewTill(func(string, string, ...any) { broken++ }).Buyer("ann")}
+		b.Offer(100)
 		b.Export(1, "", invoicecheck.Statement{Running: invoicecheck.Period{Limit: 100}})
+		b.Offer(30)
 		b.Export(2, "", invoicecheck.Statement{Running: invoicecheck.Period{Limit: 30}})
 		known := knowledge{}.after(0, b.Now(), true)
 		known = known.after(1, b.Now(), tc.isHealthy)

@@ -162,3 +162,17 @@ func TestOnlyAPartitionExcusesTheLateCostsOfARemovedRegion(t *testing.T) {
 		}
 	}
 }
+
+func TestOnlyAStoreFailureExcusesAnAbandonedTake(t *testing.T) {
+	for fault, want := range map[tolerance.Fault]string{tolerance.StoreTimeout: "", tolerance.Partition: "Excuse"} {
+		w := newShop(t, "unit: minute, requests_per_unit: 100", "eu", "us")
+		w.tolerances.Happen(fault)
+		eu := w.region("eu")
+		eu.agents[0].owed[w.keys[0].key] = 5 * quota.Token
+		eu.excuses.runsAbandoned = true
+		w.rates.Admit(eu.number, w.keys[0].key, 105*quota.Token)
+		if have := broken(w); have != want {
+			t.Errorf("after %v: have %q broken, want %q", fault, have, want)
+		}
+	}
+}
