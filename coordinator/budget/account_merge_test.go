@@ -39,6 +39,7 @@ func TestAMergeAmidChargesAndRefundsChangesNoInvoice(t *testing.T) {
 		for i, e := range entries {
 			if i == mergeAt {
 				w.edit(twoPlans("a", "counter: c", "counter: c"))
+				finishEdit(t, w.books)
 			}
 			w.hand(e)
 		}
@@ -58,6 +59,7 @@ func TestALaterRenameLeavesThePeriodsOfAMergedAccount(t *testing.T) {
 	const month = 31 * 24 * 3600 * quota.Second
 	w, _ := plansToMerge(t)
 	w.edit(twoPlans("a", "counter: c", "counter: c"))
+	finishEdit(t, w.books)
 	for range KeptPeriods + 1 {
 		w.now += month
 		post, _ := w.planner.clock.posting(w.now, began+w.now, w.books)
@@ -65,6 +67,7 @@ func TestALaterRenameLeavesThePeriodsOfAMergedAccount(t *testing.T) {
 		w.post(post)
 	}
 	w.edit(twoPlans("a", "counter: d", "counter: d"))
+	finishEdit(t, w.books)
 	if again, _ := w.invoiced("shop|user=ann##counter+d"); again != 0 {
 		t.Errorf("%v of an earlier period are exported under the new counter", again)
 	}
