@@ -39,10 +39,23 @@ func newRoot() *cobra.Command {
 	t.settings = settings.New(t).WithoutFile()
 	t.settings.Attach(root)
 	output.AddFlag(root, root.PersistentFlags(), &t.format)
-	root.AddCommand(t.doctorCommand(), t.rulesCommand(), t.clusterCommand(), t.regionsCommand(), t.leasesCommand(), t.limitsCommand(), t.blockCommand(), t.unblockCommand(), t.blocksCommand(), t.usageCommand(), t.explainCommand(), t.topCommand(), t.consoleCommand(), t.certsCommand())
-	root.AddCommand(t.customersCommand(), t.eventsCommand(), t.initCommand())
+	addGroup(root, "Rule and Limit Commands:",
+		t.rulesCommand(), t.limitsCommand(), t.blockCommand(), t.unblockCommand(), t.blocksCommand())
+	addGroup(root, "Troubleshooting Commands:",
+		t.doctorCommand(), t.explainCommand(), t.topCommand(), t.leasesCommand(), t.consoleCommand())
+	addGroup(root, "Quota and Billing Commands:", t.usageCommand(), t.customersCommand(), t.eventsCommand())
+	addGroup(root, "Cluster Commands:", t.initCommand(), t.certsCommand(), t.clusterCommand(), t.regionsCommand())
 	root.AddCommand(helmHookCommand(&net.Resolver{StrictErrors: true}))
 	return root
+}
+
+// addGroup adds commands that --help lists under one title.
+func addGroup(root *cobra.Command, title string, commands ...*cobra.Command) {
+	root.AddGroup(&cobra.Group{ID: title, Title: title})
+	for _, c := range commands {
+		c.GroupID = title
+		root.AddCommand(c)
+	}
 }
 
 // load reads the settings. Every command that calls the cluster needs it first.

@@ -43,6 +43,16 @@ func section(help, heading string) string {
 	return lines
 }
 
+var commandsHeading = regexp.MustCompile(`(?m)^([\w ]+ Commands):$`)
+
+// commandsIn returns the lines of all groups of commands in a help text.
+func commandsIn(help string) (lines string) {
+	for _, m := range commandsHeading.FindAllStringSubmatch(help, -1) {
+		lines += section(help, m[1]) + "\n"
+	}
+	return lines
+}
+
 // helpTexts returns the help text of every command, keyed by a line like "quoratectl rules apply".
 func helpTexts(t *testing.T) map[string]string {
 	queue := must(listOf("commands").released(*release))(t).sorted()
@@ -60,7 +70,7 @@ func helpTexts(t *testing.T) map[string]string {
 			continue // unknown command: cobra printed the parent's help
 		}
 		all[line] = help
-		for entry := range strings.Lines(section(help, "Available Commands")) {
+		for entry := range strings.Lines(commandsIn(help)) {
 			if name := strings.Fields(entry)[0]; name != "help" && name != "completion" {
 				queue = append(queue, line+" "+name)
 			}
