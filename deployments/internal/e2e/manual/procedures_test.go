@@ -19,6 +19,7 @@ var machinePaths = strings.NewReplacer("/etc/quorate", "./etc", "/var/lib/quorat
 // The processes, their settings, mTLS and Redis are real. testdata/procedures/machines.sh stands in for the machines,
 // ssh and systemd. Clusters that run at the same time need different numbers, from 0 to 9.
 func playProcedures(t *testing.T, number int, names []string) {
+	harness.SkipUnlessLinux(t, "loopback aliases, bash 4 and GNU sed")
 	redistest.SkipIfMissing(t)
 	blocks := withHiddenSteps(t, "install")
 	for _, name := range names {

@@ -44,6 +44,7 @@ descriptors:
 
 // Three coordinators and two regions run from the files of quoratectl init, by the commands that it prints.
 func TestInitSetsUpACluster(t *testing.T) {
+	harness.SkipUnlessLinux(t, "loopback aliases")
 	t.Parallel()
 	dir := t.TempDir()
 	shell := func(folder, script string, variables ...string) (string, error) {
