@@ -154,6 +154,7 @@ func (o options) node(log *slog.Logger, revoked *identity.Revocations) (*coordin
 	cfg.Logger, cfg.Registerer, cfg.Version = log, registry, version.String()
 	cfg.AuditLogger = logging.Unfiltered(log)
 	cfg.Revoked = revoked
+	files.ReportCAsTo(revoked)
 	n, err := coordinator.New(cfg)
 	if err != nil {
 		return nil, cli.Fail(cli.Usage, err, whatToDo)

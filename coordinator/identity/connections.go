@@ -62,7 +62,7 @@ func (r *Revocations) GuardHTTP(s *http.Server, refuse func(http.ResponseWriter,
 			next.ServeHTTP(w, req)
 			return
 		}
-		err := r.checkStillValid(req.TLS.PeerCertificates)
+		err := r.checkStillValid(Chain(*req.TLS))
 		openedAt, _ := req.Context().Value(openedAtKey{}).(time.Time)
 		if err != nil || time.Since(openedAt) > maxConnectionAge {
 			w.Header().Set("Connection", "close")

@@ -149,7 +149,7 @@ func (s *stream) greet(c net.Conn) (net.Conn, error) {
 		if err := peer.Handshake(); err != nil {
 			return c, fmt.Errorf("TLS handshake: %w", err)
 		}
-		c = s.cfg.Revoked.GuardConn(peer, peer.ConnectionState().PeerCertificates)
+		c = s.cfg.Revoked.GuardConn(peer, identity.Chain(peer.ConnectionState()))
 	}
 	h, err := readHello(c)
 	if err != nil {
@@ -277,7 +277,7 @@ func (s *stream) dial(address string, mine hello, timeout time.Duration) (net.Co
 		if err := t.Handshake(); err != nil {
 			return fail(fmt.Errorf("TLS handshake: %w", err))
 		}
-		c = s.cfg.Revoked.GuardConn(t, t.ConnectionState().PeerCertificates)
+		c = s.cfg.Revoked.GuardConn(t, identity.Chain(t.ConnectionState()))
 	}
 	mine.Node, mine.Directory, mine.Address, mine.Cluster = s.cfg.Node, s.directories.own, s.cfg.Advertise, s.cfg.Cluster()
 	mine.Protocol = s.cfg.Protocol

@@ -5,11 +5,8 @@ import (
 	"context"
 	"fmt"
 	"log/slog"
-	"os"
+	"slices"
 	"time"
-
-	"golang.org/x/text/encoding/unicode"
-	"golang.org/x/text/transform"
 
 	"github.com/quorate/quorate/cmd/internal/smallfile"
 	"github.com/quorate/quorate/coordinator/identity"
@@ -72,20 +69,24 @@ func (w *watcher) run(ctx context.Context) {
 }
 
 func (w *watcher) read() readResult {
-	if info, err := os.Stat(w.path); err == nil && !info.Mode().IsRegular() { // a pipe would be empty the second time
-		return readResult{err: fmt.Errorf("%s is not a regular file", w.path)}
-	}
-	text, err := smallfile.Read(w.path, smallfile.PEM)
-	if err == nil { // Windows PowerShell writes UTF-16
-		text, _, err = transform.Bytes(unicode.BOMOverride(transform.Nop), text)
-	}
-	return readResult{string(text), err}
+	text, err := smallfile.ReadText(w.path, smallfile.PEM)
+	return readResult{text, err}
 }
 
 func (w *watcher) load(r readResult) error {
 	w.loaded = r
+	before := w.list.Entries()
 	if err := w.list.Load(func() (string, error) { return r.text, r.err }); err != nil {
 		return err
+	}
+	after := w.list.Entries()
+	for _, entry := range before {
+		if _, isListed := slices.BinarySearch(after, entry); !isListed {
+			w.log.Warn("an entry has vanished from revoked_file, and is no longer revoked", "entry", entry)
+		}
+	}
+	for _, s := range w.list.Suspects() {
+		w.log.Warn("a line of revoked_file looks like a mistake", "line", s.Line, "reason", s.Reason)
 	}
 	entries, digest, _ := w.list.Status()
 	w.log.Info("revocation list loaded", "entries", entries, "digest", digest)

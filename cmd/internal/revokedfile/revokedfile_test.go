@@ -40,7 +40,9 @@ func TestTheListFollowsItsFile(t *testing.T) {
 		write("")
 		expect("emptied", 2, 0, false)
 	})
-	if strings.Count(log.String(), "level=WARN") != 1 {
-		t.Errorf("want one warning, have\n%s", &log)
+	for _, want := range []string{"stay in effect", "entry=reader/a", `entry="serial=01"`, `entry="serial=02"`} {
+		if strings.Count(log.String(), want) != 1 {
+			t.Errorf("want one warning with %s, have\n%s", want, &log)
+		}
 	}
 }

@@ -9,11 +9,13 @@ import (
 	"log/slog"
 	"net"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/quorate/quorate/cmd/internal/smallfile"
+	"github.com/quorate/quorate/coordinator/identity"
 )
 
 // Store holds the TLS files of a process. It is a prometheus.Collector. Its metrics say when the
@@ -21,6 +23,7 @@ import (
 type Store struct {
 	log      *slog.Logger
 	failures prometheus.Counter
+	revoked  atomic.Pointer[identity.Revocations]
 
 	mu       sync.Mutex
 	certs    map[Files]*file[*tls.Certificate] // by Cert and Key
@@ -38,6 +41,16 @@ func New(log *slog.Logger) *Store {
 			Help: "Incoming connections that failed before their first request, " +
 				"for example because a certificate has expired. The cause is logged at most once a minute.",
 		}),
+	}
+}
+
+// ReportCAsTo tells a revocation list of each CA in the files, before that CA verifies a peer. revoked may be nil.
+func (s *Store) ReportCAsTo(revoked *identity.Revocations) {
+	s.revoked.Store(revoked)
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	for _, ca := range s.cas {
+		ca.now()
 	}
 }
 
@@ -109,7 +122,8 @@ func (s *Store) open(f Files) (cert *file[*tls.Certificate], ca *file[*x509.Cert
 	if f.CA != "" {
 		ca = s.cas[f.CA]
 		if ca == nil {
-			if ca, err = first(s.log, f.CA, func() (*x509.CertPool, time.Time, error) { return pool(f.CA) }); err != nil {
+			read := func() (*x509.CertPool, time.Time, error) { return s.pool(f.CA) }
+			if ca, err = first(s.log, f.CA, read); err != nil {
 				return nil, nil, err
 			}
 			s.cas[f.CA] = ca
@@ -147,7 +161,7 @@ func (f Files) pair() (tls.Certificate, error) {
 	return tls.X509KeyPair(cert, key)
 }
 
-func pool(name string) (*x509.CertPool, time.Time, error) {
+func (s *Store) pool(name string) (*x509.CertPool, time.Time, error) {
 	text, err := smallfile.Read(name, smallfile.PEM)
 	if err != nil {
 		return nil, time.Time{}, fmt.Errorf("read CA: %w", err)
@@ -163,6 +177,7 @@ func pool(name string) (*x509.CertPool, time.Time, error) {
 			return nil, time.Time{}, fmt.Errorf("read CA %s: %w", name, err)
 		}
 		all.AddCert(c)
+		s.revoked.Load().AddAuthority(c)
 		if end.IsZero() || c.NotAfter.Before(end) {
 			end = c.NotAfter
 		}

@@ -5,5 +5,5 @@ metadata:
   name: {{ .Release.Name }}-revoked
   labels: {app.kubernetes.io/name: quorate-agent, app.kubernetes.io/instance: {{ quote .Release.Name }}}
 data:
-  revoked: {{ join "\n" .Values.revoked | toJson }}
+  revoked: {{ join "\n" .Values.revoked | printf "%s\n" | toJson }}
 {{- end }}

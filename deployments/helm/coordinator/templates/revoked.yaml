@@ -6,5 +6,5 @@ metadata:
   name: {{ .Release.Name }}-revoked
   labels: {app.kubernetes.io/name: quorate-coordinator, app.kubernetes.io/instance: {{ quote .Release.Name }}}
 data:
-  revoked: {{ join "\n" .Values.revoked | toJson }}
+  revoked: {{ join "\n" .Values.revoked | printf "%s\n" | toJson }}
 {{- end }}
