@@ -22,7 +22,7 @@ import (
 
 const day = 24 * time.Hour
 
-// certs has the flags that both commands need.
+// certs has the flags that the commands share.
 type certs struct {
 	dir   string
 	days  int
@@ -36,8 +36,8 @@ func (o *certs) flags(c *cobra.Command, days int) {
 }
 
 func (t *tool) certsCommand() *cobra.Command {
-	c := cli.Group("certs", "Manage the cluster's mTLS certificates", t.certsInit(), t.certsIssue())
-	c.Long = "Issues the mTLS certificates that authenticate coordinators, agents and operators.\n" +
+	c := cli.Group("certs", "Manage the cluster's mTLS certificates", t.certsInit(), t.certsIssue(), t.certsRevoke())
+	c.Long = "Issues and revokes the mTLS certificates that authenticate coordinators, agents and operators.\n" +
 		"These commands only write files. They need no running cluster."
 	c.Example = "  quoratectl certs init\n" +
 		"  quoratectl certs issue coordinator/n1 coordinator/n2 coordinator/n3 agent/us/us-1 agent/eu/eu-1 operator/ann"
@@ -123,7 +123,7 @@ func (t *tool) certsIssue() *cobra.Command {
 			"0.7.0 they accept refunds in every domain from a name that they cannot parse.\n\n" +
 			"To rotate a certificate, issue it again with --force and replace the old files. Coordinators and\n" +
 			"agents reload it without a restart. Without --host it keeps the hosts of the old one. The old\n" +
-			"certificate stays valid until it expires, or its serial number is in revoked_file.",
+			"certificate stays valid until it expires; to end that, first pass its file to certs revoke.",
 		Example: "  quoratectl certs issue coordinator/n1 agent/us/us-1 operator/ann",
 		RunE: func(c *cobra.Command, args []string) error {
 			if len(args) == 0 {
@@ -152,6 +152,7 @@ func (t *tool) certsIssue() *cobra.Command {
 			if err := o.write(files); err != nil {
 				return err
 			}
+			o.warnOfRevoked(result.Certificates, c.ErrOrStderr())
 			if slices.ContainsFunc(result.Certificates, func(m issued) bool { return m.needsUpgrade }) {
 				fmt.Fprintln(c.ErrOrStderr(), upgradeFirst)
 			}

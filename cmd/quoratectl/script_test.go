@@ -103,6 +103,7 @@ func TestEveryCommandPrintsJSONAndYAML(t *testing.T) {
 		"cluster upgrade":  {"--yes"}, "cluster add": {"n3"}, "cluster remove": {"n1"}, "cluster replace": {"n2"},
 		"cluster backup": {filepath.Join(t.TempDir(), "backup.json")},
 		"init":           {"--coordinators", "c1", "--agents", "us=a1", "--dir"},
+		"certs revoke":   {"operator/ann", "--dir", certs},
 		"certs init":     {"--force", "--dir", certs}, "certs issue": {"operator/ann", "--force", "--dir", certs},
 	}
 	leaves := 0

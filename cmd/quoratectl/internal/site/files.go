@@ -24,6 +24,11 @@ const (
 	ClientsFolder  = "clients"
 )
 
+// RevokedFile is the name of the revocation list, in the directories of the CA and of each machine.
+const RevokedFile = "revoked"
+
+const emptyRevokedFile = "# Revoked certificates. Add to this list with `quoratectl certs revoke`.\n"
+
 // File is a generated file. Its path is relative to the output directory.
 type File struct {
 	Path string
@@ -70,11 +75,15 @@ func (s *Site) Files(trustDomain, operator string) (map[string]File, error) {
 	b := &builder{Site: s, ca: ca, caCert: pem.Cert, files: map[string]File{}}
 	b.add(CAFolder, "ca.crt", pem.Cert, publicMode)
 	b.add(CAFolder, "ca.key", pem.Key, secretMode)
+	b.add(CAFolder, RevokedFile, []byte(emptyRevokedFile), publicMode)
+	for _, m := range s.Machines() {
+		b.add(m.Folder(), RevokedFile, []byte(emptyRevokedFile), publicMode)
+	}
 
 	key := make([]byte, 32)
 	_, _ = rand.Read(key) // it never fails
-	webhookSecret := []byte("whsec_" + base64.StdEncoding.EncodeToString(key))
-	clientToken := []byte(rand.Text() + rand.Text())
+	webhookSecret := []byte("whsec_" + base64.StdEncoding.EncodeToString(key) + "\n")
+	clientToken := []byte(rand.Text() + rand.Text() + "\n")
 
 	for _, c := range s.Coordinators {
 		name := b.issueCertificate(c.Folder(), "coordinator/"+c.Node, append([]string{c.Host}, s.APINames...)...)

@@ -11,6 +11,9 @@ tls_cert: {{ quote (path $dir (print .Certificate ".crt")) }}
 tls_key: {{ quote (path $dir (print .Certificate ".key")) }}
 tls_ca: {{ quote (path $dir "ca.crt") }}
 
+# The list of `quoratectl certs revoke`. It must be the same on all machines, and is reread without a restart.
+revoked_file: {{ quote (path $dir "revoked") }}
+
 # The region's Redis, of version 7 or later, with `maxmemory-policy noeviction`.
 # `quorate-agent check-redis --config agent.yaml` tests it.
 redis: {{ quote $a.Redis }}

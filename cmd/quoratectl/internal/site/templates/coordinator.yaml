@@ -30,6 +30,9 @@ tls_cert: {{ quote (path $dir (print .Certificate ".crt")) }}
 tls_key: {{ quote (path $dir (print .Certificate ".key")) }}
 tls_ca: {{ quote (path $dir "ca.crt") }}
 
+# The list of `quoratectl certs revoke`. It must be the same on all machines, and is reread without a restart.
+revoked_file: {{ quote (path $dir "revoked") }}
+
 # The HTTP API for billing systems. It requires a client certificate of this cluster (mTLS).
 api_addr: {{ quote ($s.Listen $c.Machine $c.API) }}
 
