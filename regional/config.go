@@ -79,7 +79,8 @@ type Config struct {
 	// need no token. Without token and certificates nobody can, because it undoes every limit.
 	// It can have several tokens, one on each line.
 	ClientToken string
-	// RereadClientToken, when set, returns the current ClientToken. It is called at most once a second.
+	// RereadClientToken, when set, returns the current ClientToken. It is called at most once a second. While it
+	// returns "", the earlier tokens stay in effect, with a warning.
 	RereadClientToken func() string
 	// Revoked lists the certificates of clients and coordinators that are refused, also on open connections.
 	Revoked *identity.Revocations

@@ -9,14 +9,13 @@ import (
 	"google.golang.org/grpc/status"
 
 	"github.com/quorate/quorate/coordinator/identity"
-	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
 
 // checkRevoked refuses a revoked caller. If a coordinator forwards the call, the certificate is that coordinator's, and
 // id is the original caller.
 func (s *Server) checkRevoked(ctx context.Context, id identity.ID) error {
 	revoked := s.cfg.Revoked
-	if err := cmp.Or(revoked.Check(connection(ctx).PeerCertificates...), revoked.CheckID(id)); err != nil {
+	if err := cmp.Or(revoked.Check(identity.Chain(connection(ctx))...), revoked.CheckID(id)); err != nil {
 		return status.Error(codes.PermissionDenied, err.Error())
 	}
 	return nil
@@ -48,13 +47,4 @@ func (s revocableStream) RecvMsg(m any) error {
 		return err
 	}
 	return s.check()
-}
-
-// revocationStatus returns nil if the node has no revocation list.
-func (s *Server) revocationStatus() *quoratev1.RevocationStatus {
-	if s.cfg.Revoked == nil {
-		return nil
-	}
-	entries, digest, problem := s.cfg.Revoked.Status()
-	return &quoratev1.RevocationStatus{Entries: int64(entries), Digest: digest, Problem: oneLine(problem)}
 }

@@ -46,7 +46,7 @@ func (r revocable) ClientHandshake(
 	if err != nil {
 		return nil, nil, err
 	}
-	return r.revoked.GuardConn(conn, info.(credentials.TLSInfo).State.PeerCertificates), info, nil
+	return r.revoked.GuardConn(conn, identity.Chain(info.(credentials.TLSInfo).State)), info, nil
 }
 
 func (r revocable) Clone() credentials.TransportCredentials {

@@ -12,19 +12,26 @@ import (
 	"log/slog"
 	"net/http"
 	"slices"
+	"sync"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/quorate/quorate/coordinator/identity"
+	"github.com/quorate/quorate/internal/callercerts"
 	"github.com/quorate/quorate/regional/enforce"
 	"github.com/quorate/quorate/regional/problem"
 )
 
 // Config sets up a Policy.
 type Config struct {
-	// Tokens returns the client tokens, one on each line. It is called at most once a second.
+	// Tokens returns the client tokens, one on each line. It is called when they are first needed.
 	Tokens func() string
+	// RereadTokens returns the text of their file, or "" if that is unreadable. It is nil without a file, and is
+	// called at most once a second.
+	RereadTokens func() string
+	// SendsReports is set if the leader should get Policy.Reports.
+	SendsReports bool
 	// TrustQuery lets every client send hits and overrides.
 	TrustQuery bool
 	// HasTLS is false if no port can see a certificate.
@@ -40,7 +47,11 @@ type Config struct {
 
 // Policy authorizes requests, and counts and logs its refusals. It is safe for concurrent use.
 type Policy struct {
+	// Reports describe the revocation list and the clients' certificates.
+	Reports callercerts.Poller
+
 	cfg      Config
+	callers  *callercerts.Tracker
 	tokens   *tokens
 	refusals *prometheus.CounterVec
 }
@@ -56,11 +67,12 @@ const (
 	expired      reason = "expired"
 )
 
-// New returns a policy, and registers its metric.
+// New returns a policy, and registers its metrics.
 func New(cfg Config) *Policy {
 	p := &Policy{
-		cfg:    cfg,
-		tokens: &tokens{read: cfg.Tokens, log: cfg.Logger},
+		cfg:     cfg,
+		tokens:  &tokens{configured: cfg.Tokens, reread: cfg.RereadTokens, log: cfg.Logger},
+		callers: callercerts.NewTracker(cfg.Revoked),
 		refusals: prometheus.NewCounterVec(prometheus.CounterOpts{
 			Name: "quorate_auth_refusals_total",
 			Help: "Requests refused because of their client token or certificate. " +
@@ -70,8 +82,20 @@ func New(cfg Config) *Policy {
 	for _, why := range []reason{noCredential, wrongToken, notPermitted, revoked, expired} {
 		p.refusals.WithLabelValues(string(why))
 	}
-	cfg.Registerer.MustRegister(p.refusals)
+	cfg.Registerer.MustRegister(p.refusals, p.callers)
 	return p
+}
+
+// Run keeps the tokens and the reports current. It returns once ctx is done, or if neither can change.
+func (p *Policy) Run(ctx context.Context) {
+	var loops sync.WaitGroup
+	if p.cfg.RereadTokens != nil {
+		loops.Go(func() { p.tokens.watch(ctx) })
+	}
+	if p.cfg.SendsReports {
+		loops.Go(func() { p.Reports.Run(ctx, p.callers) })
+	}
+	loops.Wait()
 }
 
 // Protect prepares an HTTP server for Authorize, and makes it refuse revoked and expired certificates on all routes.
@@ -106,6 +130,7 @@ func (p *Policy) Authorize(ctx context.Context, domain string, refunds bool) err
 		return nil
 	}
 	c := clientOf(ctx)
+	p.callers.Observe(c.chain)
 	if err := p.cfg.Revoked.Check(c.chain...); err != nil {
 		p.record(revoked, c.address(ctx), err)
 		return forbidden{err}

@@ -1,6 +1,7 @@
 package access
 
 import (
+	"context"
 	"crypto/subtle"
 	"log/slog"
 	"slices"
@@ -14,27 +15,26 @@ const rereadAfter = time.Second
 
 // tokens are the accepted client tokens. There are two during a rotation.
 type tokens struct {
-	read func() string
-	log  *slog.Logger
+	configured func() string
+	reread     func() string // nil without a file
+	log        *slog.Logger
 
 	mu     sync.Mutex
 	all    []string
+	text   string // as last read, so that each change is logged once
 	readAt time.Time
 }
 
-// parseTokens reads one token from each line. Among several lines, one that begins with # is a comment, which must not
-// become a guessable token.
-func parseTokens(text string) (all []string) {
-	text = strings.TrimSpace(strings.ReplaceAll(text, "\uFEFF", ""))
-	lines := strings.FieldsFunc(text, func(r rune) bool { return r == '\n' || r == '\r' })
-	for _, line := range lines {
-		line = strings.TrimSpace(line)
-		isComment := len(lines) > 1 && strings.HasPrefix(line, "#")
-		if line != "" && !isComment {
-			all = append(all, line)
+// watch rereads the file until ctx is done, so that a mistake is logged before a client runs into it.
+func (t *tokens) watch(ctx context.Context) {
+	for {
+		t.current()
+		select {
+		case <-ctx.Done():
+			return
+		case <-time.After(rereadAfter):
 		}
 	}
-	return all
 }
 
 // current rereads under the lock, so that no request is refused by an outdated list after a quiet time.
@@ -44,13 +44,40 @@ func (t *tokens) current() []string {
 	if time.Since(t.readAt) < rereadAfter {
 		return t.all
 	}
-	latest := parseTokens(t.read())
-	t.readAt = time.Now()
-	if len(latest) > 0 && !slices.Equal(latest, t.all) {
-		t.all = latest
-		t.log.Info("client tokens loaded", "tokens", len(latest))
+	if t.readAt.IsZero() {
+		t.load(t.configured())
 	}
+	if t.reread != nil {
+		t.load(t.reread())
+	}
+	t.readAt = time.Now()
 	return t.all
+}
+
+// load keeps the earlier tokens if text is blank, as a file is while it is being rewritten. Commenting them out is
+// deliberate, and withdraws them.
+func (t *tokens) load(text string) {
+	text = strings.TrimRight(text, "\r\n")
+	if text == t.text {
+		return
+	}
+	t.text = text
+	lines := nonBlankLines(text)
+	if len(lines) == 0 {
+		t.log.Warn("client_token_file is empty, missing, unreadable or too large; the earlier tokens stay in effect. "+
+			"To withdraw all tokens, leave only a comment in it", "tokens", len(t.all))
+		return
+	}
+	latest := parseTokens(text)
+	isPlainValue := t.reread == nil && len(lines) == 1
+	if isPlainValue && len(latest) == 1 {
+		latest = lines // a setting like "a # b" has no comment
+	}
+	for _, warning := range tokenWarnings(lines, latest, t.all) {
+		t.log.Warn(warning)
+	}
+	t.all = latest
+	t.log.Info("client tokens loaded", "tokens", len(latest))
 }
 
 // accept reports whether the value of an Authorization header has one of the tokens.

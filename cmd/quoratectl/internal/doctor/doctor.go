@@ -79,7 +79,7 @@ func Examine(f Facts) Report {
 	all = append(all, checkLeaseOverload(s.Nodes)...)
 	all = append(all, checkWebhook(s.Nodes)...)
 	all = append(all, checkTLS(f), checkExpiry(f))
-	all = append(all, checkRevocations(s.Nodes)...)
+	all = append(all, checkRevocations(s.Nodes, f.Regions)...)
 	return Report{Healthy: !slices.ContainsFunc(all, func(c check) bool { return !c.OK }), Checks: all}
 }
 

@@ -8,6 +8,7 @@ import (
 	"github.com/quorate/quorate/cmd/internal/tlsfiles"
 	"github.com/quorate/quorate/cmd/quoratectl/internal/health"
 	"github.com/quorate/quorate/cmd/quoratectl/internal/show"
+	"github.com/quorate/quorate/internal/callercerts"
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
 
@@ -30,26 +31,25 @@ func checkTLS(f Facts) check {
 	return result("TLS", "off, on this machine only", problems, "Enable mTLS: quoratectl certs init")
 }
 
-// renewBefore is how long before expiry a certificate should be renewed. It matches the alert rules.
-const renewBefore = 14 * 24 * time.Hour
-
 // checkExpiry wraps checkCertificates. If the CA is expiring, it advises replacing the CA instead, because no
 // certificate outlives its CA.
 func checkExpiry(f Facts) check {
-	c := checkCertificates(f.Now, f.Expiry, f.Status.Nodes, f.Regions.GetCertificates())
-	if expiry, ok := f.Expiry[f.CAFile]; ok && expiry.Before(f.Now.Add(renewBefore)) {
+	named := callerExpiries(f)
+	maps.Copy(named, f.Expiry)
+	c := checkCertificates(f.Now, named, f.Status.Nodes, f.Regions.GetCertificates())
+	if expiry, ok := f.Expiry[f.CAFile]; ok && expiry.Before(f.Now.Add(callercerts.RenewBefore)) {
 		c.Advice = "Replace the CA, beginning with quoratectl certs init --dir next: " +
 			"see docs/security.md#certificate-rotation"
 	}
 	return c
 }
 
-// checkCertificates checks the expiry of local certificates, and of those that nodes and agents have presented.
+// checkCertificates checks the expiry of the named certificates, and of those that nodes and agents have presented.
 func checkCertificates(
-	now time.Time, files map[string]time.Time, nodes []health.Node, agents []*quoratev1.AgentCertificate,
+	now time.Time, named map[string]time.Time, nodes []health.Node, agents []*quoratev1.AgentCertificate,
 ) check {
 	expiries := map[string]time.Time{}
-	maps.Copy(expiries, files)
+	maps.Copy(expiries, named)
 	for _, n := range nodes {
 		for _, c := range n.Certificates {
 			expiries["the certificate of "+n.Node] = c.NotAfter
@@ -60,8 +60,11 @@ func checkCertificates(
 	}
 	var problems []string
 	for _, name := range slices.Sorted(maps.Keys(expiries)) {
-		if expiries[name].Before(now.Add(renewBefore)) {
-			problems = append(problems, name+" expires on "+expiries[name].Format(time.DateOnly))
+		switch expiry := expiries[name]; {
+		case expiry.Before(now):
+			problems = append(problems, name+" expired on "+expiry.Format(time.DateOnly))
+		case expiry.Before(now.Add(callercerts.RenewBefore)):
+			problems = append(problems, name+" expires on "+expiry.Format(time.DateOnly))
 		}
 	}
 	return result("certificates", show.Plural(len(expiries), "certificate"), problems,

@@ -52,7 +52,7 @@ type Node struct {
 	BooksTime    time.Time                `json:"-"` // by which billing periods end; zero without accounts
 	StuckRegions []string                 `json:"-"` // they reach this follower, but not the leader
 
-	Revocations *quoratev1.RevocationStatus `json:"-"` // nil unless the node has a revoked_file
+	Access *quoratev1.AccessReport `json:"-"` // nil unless the node identifies its callers
 }
 
 // Member is a Raft member. A node that restarts with an empty data directory is a new member.

@@ -19,12 +19,15 @@ const scrape = `set -e
 trap 'kill $(jobs -p); wait' EXIT
 quoratectl certs init >/dev/null
 quoratectl certs issue coordinator/n1 agent/us/us-1 >/dev/null
+quoratectl certs issue reader/ann --days 1 >/dev/null
 quorate-coordinator --node n1 --data-dir n1 --initial-cluster n1=127.0.0.1:7711 --regions us=1,eu=1 --rules rules \
   --tls-cert certs/coordinator-n1.crt --tls-key certs/coordinator-n1.key --tls-ca certs/ca.crt \
   --raft-addr 127.0.0.1:7711 --grpc-addr 127.0.0.1:7701 --admin-addr 127.0.0.1:7781 2>n1.log &
 quorate-agent --region us --redis embedded --coordinators 127.0.0.1:7701 \
   --tls-cert certs/agent-us-us-1.crt --tls-key certs/agent-us-us-1.key --tls-ca certs/ca.crt \
   --http-addr 127.0.0.1:8110 --grpc-addr 127.0.0.1:8111 --admin-addr 127.0.0.1:8112 --trust-query 2>us.log &
+quoratectl cluster status --wait 1m --endpoints 127.0.0.1:7701 \
+  --tls-cert certs/reader-ann.crt --tls-key certs/reader-ann.key --tls-ca certs/ca.crt >/dev/null
 touch have
 while grep -vxFf have want >missing && [ $SECONDS -lt 90 ]; do
   curl -s -m 5 -o answer "127.0.0.1:8110/v1/check?domain=shop&user=ann&hits=10" || true

@@ -42,6 +42,9 @@ quorate_rules_in_force{instance="c1"}                          1x480
 quorate_backup_timestamp_seconds{instance="c1"}                0x480
 quorate_backup_timestamp_seconds{instance="c2"}                -200000x480
 quorate_certificate_expiry_timestamp_seconds{instance="c1",file="a.crt"} 9000000x480
+quorate_caller_certificate_expiry_timestamp_seconds{instance="c1",caller="billing/a"} 9000000x480
+quorate_caller_certificate_expiry_timestamp_seconds{instance="c2",caller="billing/a"} 1000000x480
+quorate_caller_certificate_last_use_timestamp_seconds{instance="c2",caller="billing/a"} 0x480
 quorate_tls_handshake_failures_total{instance="c1"}            7x480
 quorate_worst_headroom_tokens{instance="c1"}                   0x480
 quorate_accounts_used_ratio{instance="c1"}                     0.3x480
@@ -101,6 +104,10 @@ func TestPromtoolAlertsFire(t *testing.T) {
 		{"QuorateMistakeInRules", `quorate_rules_in_force{instance="c1"}`, "0x480"},
 		{"QuorateNoBackup", `quorate_backup_timestamp_seconds{instance="c1"}`, "-200000x480"},
 		{"QuorateCertificateExpires", `quorate_certificate_expiry_timestamp_seconds{instance="c1",file="a.crt"}`, "1000000x480"},
+		{"QuorateCallerCertificateExpires",
+			`quorate_caller_certificate_expiry_timestamp_seconds{instance="c1",caller="billing/a"}`, "1000000x480"},
+		{"QuorateCallerCertificateExpires",
+			`quorate_caller_certificate_last_use_timestamp_seconds{instance="c2",caller="billing/a"}`, "0+15x480"},
 		{"QuorateHandshakesFail", `quorate_tls_handshake_failures_total{instance="c1"}`, "0+1x480"},
 		{"QuorateLimitBroken", `quorate_worst_headroom_tokens{instance="c1"}`, "0x300 -5x5 0x173"},
 		{"QuorateTooManyKeys", `quorate_accounts_used_ratio{instance="c1"}`, "0.95x480"},
