@@ -1,9 +1,15 @@
+#@ Give the region a
+quoratectl certs issue --dir cluster/ca reader/gone
+quoratectl certs revoke --dir cluster/ca reader/gone
+for host in {c1,c2,c3,us-1,us-2,eu-1,eu-2}.example.com; do scp cluster/ca/revoked root@$host:/etc/quorate; done
+
 #@ In the copy of `agent.yaml`
 start_redis ap
 sed -i 's/\bus\b/ap/g' cluster/ap-1.example.com/agent.yaml
 
 #@ ### Remove a region
 await_ready ap-1
+await says '^revocations *ok .*ap/ap-1.*: 1 revoked' quoratectl doctor
 
 #@ In each copy of `coordinator.yaml`
 for i in 4 5; do
@@ -14,6 +20,7 @@ done
 
 #@ A removed node exits
 says '5 voters, 2 more may fail' quoratectl cluster status --wait 1m
+says 'reader/gone is revoked' as reader-gone rules get --endpoints c4.example.com:7600
 for name in c4 c5; do on $name touch removed; done
 
 #@ To move a node

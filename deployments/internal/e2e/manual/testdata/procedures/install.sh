@@ -1,7 +1,3 @@
-#@ Edit the settings if
-for config in cluster/*/*.yaml; do echo 'revoked_file: /etc/quorate/revoked' >>"$config"; done
-for dir in "$machines"/*; do touch "$dir/etc/revoked"; done
-
 #@ Finally, check that every line
 start_redis us
 start_redis eu

@@ -8,8 +8,8 @@
 quoratectl certs issue --dir cluster/ca support/pay/bob
 as support-pay-bob rules get
 
-#@ Check that all coordinators have the same list
-await says 'n1, n2, n3: 1 revoked' quoratectl doctor
+#@ Check that all coordinators and agents have the same list
+await says '^revocations *ok .*: 1 revoked' quoratectl doctor
 says 'the identity support/pay/bob is revoked' as support-pay-bob rules get
 
 #@ Then switch your applications
@@ -37,6 +37,13 @@ for name in c1 c2 c3; do
 done
 await_rules
 await quoratectl doctor
+cmp cluster/ca/revoked "$machines/c1/etc/revoked"
 billing=cluster/billing
 await says 200 http_status --cacert $billing/ca.crt --cert $billing/billing-system.crt \
   --key $billing/billing-system.key 'https://c1.example.com:7690/v1/events'
+
+#@ END
+for host in c{1,2,3}.example.com; do scp cluster/ca/revoked root@$host:/etc/quorate; done
+await says 403 http_status --cacert $billing/ca.crt --cert $billing/billing-system.crt \
+  --key $billing/billing-system.key 'https://c1.example.com:7690/v1/events'
+as billing-system events
