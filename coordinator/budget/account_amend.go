@@ -72,6 +72,7 @@ func (a *account) removeRecord() {
 	}
 	c.Record = nil
 	c.Missing = nil
+	c.Payments = nil
 	c.Balance = 0
 }
 

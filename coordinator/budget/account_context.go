@@ -28,6 +28,7 @@ type accountContext struct {
 // replay with their old meaning. To follow a call, read the method of newestVersion, which is declared next to its
 // caller.
 type accountBehaviour interface {
+	notePayment(a *account, e Entry, paid quota.Tokens)
 	needsPeriod(a *account) bool
 	beginTimeline(a *account, charged quota.Tokens)
 	movePeriod(t *accountContext, a *account, w rules.Window)

@@ -59,6 +59,7 @@ func (a *account) refund(t *accountContext, e Entry) []Event {
 // advance first.
 func (a *account) placeRefund(t *accountContext, made quota.Micros, amount quota.Tokens) (unplaced quota.Tokens) {
 	balanceBefore := a.customerOrZero().Balance
+	a.recallPayments(made, amount)
 	likely, fallback := a.closedPeriodsFor(made)
 	charged := add(a.runningCharges(), a.closedCharges(slices.Concat(likely, fallback)))
 	refundable := max(0, charged-a.madeAfter(made))
@@ -74,7 +75,9 @@ func (a *account) placeRefund(t *accountContext, made quota.Micros, amount quota
 	}
 
 	a.addToTimeline(Stretch{From: made, To: made, Net: -placed})
-	a.collectMissing(made, a.customerOrZero().Balance-balanceBefore)
+	returned := a.customerOrZero().Balance - balanceBefore
+	a.cancelPayments(made, returned)
+	a.collectMissing(made, returned)
 	return amount - placed
 }
 

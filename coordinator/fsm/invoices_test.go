@@ -7,6 +7,7 @@ import (
 
 	"github.com/quorate/quorate/coordinator/budget"
 	"github.com/quorate/quorate/coordinator/ledger"
+	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/coordinator/rules"
 )
 
@@ -36,6 +37,19 @@ func invoicePosting() budget.Posting {
 	c.Record.Edits[0].AnchorTime = 15
 	c.Record.Edits[0].Renewal = "invoice-0"
 	return p
+}
+
+func TestStoredPaymentsOpenWhole(t *testing.T) {
+	p := invoicePosting()
+	p.Accounts[0].Customer.Payments = []budget.Pending{{Made: 16, Tokens: 17}}
+	want := ledger.Batch{Ops: []ledger.Op{ledger.Post{Posting: p}}}
+	entry, err := Encode(want)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if have, err := Decode(entry); err != nil || !reflect.DeepEqual(have, want) || p.Needs() != quota.StrictVersion {
+		t.Errorf("have %+v, %v and version %d, want %+v", have, err, p.Needs(), want)
+	}
 }
 
 func TestStoredInvoicesOpenWhole(t *testing.T) {

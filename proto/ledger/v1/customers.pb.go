@@ -254,8 +254,9 @@ type Customer struct {
 	Waiting  []*Pending `protobuf:"bytes,13,rep,name=waiting,proto3" json:"waiting,omitempty"`
 	Unplaced int64      `protobuf:"varint,14,opt,name=unplaced,proto3" json:"unplaced,omitempty"`
 	Missing  []*Pending `protobuf:"bytes,15,rep,name=missing,proto3" json:"missing,omitempty"`
-	// late is from cluster version 12 on.
+	// The rest is from cluster version 12 on.
 	Late          []*LateUsage `protobuf:"bytes,20,rep,name=late,proto3" json:"late,omitempty"`
+	Payments      []*Pending   `protobuf:"bytes,21,rep,name=payments,proto3" json:"payments,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -398,6 +399,13 @@ func (x *Customer) GetMissing() []*Pending {
 func (x *Customer) GetLate() []*LateUsage {
 	if x != nil {
 		return x.Late
+	}
+	return nil
+}
+
+func (x *Customer) GetPayments() []*Pending {
+	if x != nil {
+		return x.Payments
 	}
 	return nil
 }
@@ -1181,7 +1189,7 @@ const file_ledger_v1_customers_proto_rawDesc = "" +
 	"\n" +
 	"\b_versionB\b\n" +
 	"\x06_limitB\t\n" +
-	"\a_anchor\"\xb8\x04\n" +
+	"\a_anchor\"\xe8\x04\n" +
 	"\bCustomer\x121\n" +
 	"\x06record\x18\x01 \x01(\v2\x19.ledger.v1.CustomerRecordR\x06record\x12\x18\n" +
 	"\abalance\x18\x02 \x01(\x12R\abalance\x12\x12\n" +
@@ -1199,7 +1207,8 @@ const file_ledger_v1_customers_proto_rawDesc = "" +
 	"\awaiting\x18\r \x03(\v2\x12.ledger.v1.PendingR\awaiting\x12\x1a\n" +
 	"\bunplaced\x18\x0e \x01(\x03R\bunplaced\x12,\n" +
 	"\amissing\x18\x0f \x03(\v2\x12.ledger.v1.PendingR\amissing\x12(\n" +
-	"\x04late\x18\x14 \x03(\v2\x14.ledger.v1.LateUsageR\x04late\"M\n" +
+	"\x04late\x18\x14 \x03(\v2\x14.ledger.v1.LateUsageR\x04late\x12.\n" +
+	"\bpayments\x18\x15 \x03(\v2\x12.ledger.v1.PendingR\bpayments\"M\n" +
 	"\tLateUsage\x12\x13\n" +
 	"\x05in_us\x18\x01 \x01(\x03R\x04inUs\x12\x13\n" +
 	"\x05of_us\x18\x02 \x01(\x03R\x04ofUs\x12\x16\n" +
@@ -1304,14 +1313,15 @@ var file_ledger_v1_customers_proto_depIdxs = []int32{
 	4,  // 5: ledger.v1.Customer.waiting:type_name -> ledger.v1.Pending
 	4,  // 6: ledger.v1.Customer.missing:type_name -> ledger.v1.Pending
 	3,  // 7: ledger.v1.Customer.late:type_name -> ledger.v1.LateUsage
-	7,  // 8: ledger.v1.CustomerRecord.edits:type_name -> ledger.v1.RecordEdit
-	8,  // 9: ledger.v1.CustomerRecord.top_ups:type_name -> ledger.v1.TopUp
-	9,  // 10: ledger.v1.Event.period:type_name -> ledger.v1.Period
-	11, // [11:11] is the sub-list for method output_type
-	11, // [11:11] is the sub-list for method input_type
-	11, // [11:11] is the sub-list for extension type_name
-	11, // [11:11] is the sub-list for extension extendee
-	0,  // [0:11] is the sub-list for field type_name
+	4,  // 8: ledger.v1.Customer.payments:type_name -> ledger.v1.Pending
+	7,  // 9: ledger.v1.CustomerRecord.edits:type_name -> ledger.v1.RecordEdit
+	8,  // 10: ledger.v1.CustomerRecord.top_ups:type_name -> ledger.v1.TopUp
+	9,  // 11: ledger.v1.Event.period:type_name -> ledger.v1.Period
+	12, // [12:12] is the sub-list for method output_type
+	12, // [12:12] is the sub-list for method input_type
+	12, // [12:12] is the sub-list for extension type_name
+	12, // [12:12] is the sub-list for extension extendee
+	0,  // [0:12] is the sub-list for field type_name
 }
 
 func init() { file_ledger_v1_customers_proto_init() }
