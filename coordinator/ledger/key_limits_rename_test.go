@@ -18,7 +18,8 @@ func orgLimits(limits string) []quota.Source {
 	}
 	units := strings.NewReplacer(
 		"MONTH", "unit: month, requests_per_unit: 100", "MINUTE", "unit: minute, requests_per_unit: 100")
-	return []quota.Source{{Name: "api.yaml", Text: "{domain: api, descriptors: [{key: org, " + units.Replace(field) + "}]}"}}
+	text := "{domain: api, descriptors: [{key: org, " + units.Replace(field) + "}]}"
+	return []quota.Source{{Name: "api.yaml", Text: text}}
 }
 
 // byName is the requests of some limits.

@@ -14,7 +14,10 @@
 // One test, TestRandomLeaderIsolationOverTCP, runs the same world for a few seconds in real time,
 // over TCP through package netproxy.
 //
-// Every test ends with the same check: an auditor that sees only admissions, with the bubble's
+// The files customers_*_test.go play random histories of customers, and compare what they see with
+// package budgetmodel.
+//
+// Tests of rates end with the same check: an auditor that sees only admissions, with the bubble's
 // clock, must find admitted <= B + R*W in every window, with no allowance. If a policy of a rule
 // gives up the Bound, the test says by how much.
 //

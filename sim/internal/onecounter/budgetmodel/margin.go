@@ -1,0 +1,100 @@
+package budgetmodel
+
+import (
+	"math"
+	"slices"
+	"time"
+)
+
+// margin has the only two amounts by which a cluster may admit more than the counter has left: what a bucket has
+// refilled, and the lag of a local-first budget (docs/guarantees.md). Both are 0 for a customer without usage.
+type margin struct {
+	// peakLimit is the highest limit that the customer has had, and peakTotal the same with their balance.
+	peakLimit, peakTotal int64
+	// refilled is an upper bound, because the model does not know when a charge was booked.
+	refilled    float64
+	planInDoubt bool
+	// unreportedClaim is a refund that a reversal takes, but that its region counts towards a raised plan until it
+	// reports: see "Reversing a top-up" in docs/billing.md.
+	unreportedClaim int64
+	// regions have admitted requests of the customer.
+	regions []string
+}
+
+const (
+	year = 365 * 24 * time.Hour
+	// reportTime is the longest that a healthy region keeps usage unreported.
+	reportTime = 2 * time.Second
+	// lagDivisor makes the lag 0.5 % of the limit.
+	lagDivisor = 200
+)
+
+func (m *margin) noteLimit(limit int64) { m.peakLimit = max(m.peakLimit, limit) }
+
+func (m *margin) noteUsage(region string) {
+	if !slices.Contains(m.regions, region) {
+		m.regions = append(m.regions, region)
+	}
+}
+
+// noteCollected is for a refund that goes to a reversed top-up. Where a bucket's refill has paid in place of the
+// balance, that much of the refund frees the limit instead, and the customer keeps it.
+func (a *Account) noteCollected(hits int64) {
+	m := &a.margin
+	m.refilled += min(m.refilled, float64(hits))
+	if a.rule.LocalFirst && a.leftOfLimit() > 0 {
+		m.unreportedClaim = hits
+	}
+}
+
+// Pass lets time pass. Call it before and after each change of the account or its rule.
+func (a *Account) Pass(d time.Duration) {
+	m := &a.margin
+	m.noteLimit(a.Limit())
+	if a.mayRefillAsOtherPlan() {
+		m.planInDoubt = true
+	}
+	if m.planInDoubt {
+		m.noteLimit(max(a.limitOf(Pro), a.limitOf(Free)))
+	}
+	m.peakTotal = max(m.peakTotal, m.peakLimit+a.balance)
+	m.refilled += a.refillIn(d)
+	if d >= reportTime {
+		m.unreportedClaim = 0
+	}
+}
+
+// mayRefillAsOtherPlan reports whether the customer's plan cannot be told from its limit, so that the higher plan
+// counts for refills: see "Editing a budget" in docs/guarantees.md.
+func (a *Account) mayRefillAsOtherPlan() bool {
+	if !a.rule.Plans || a.rule.HasPeriods() {
+		return false
+	}
+	return a.limitOf(Pro) == a.limitOf(Free) || a.limitOf(a.plan) == 0 || len(a.rule.removedAs) > 0
+}
+
+func (a *Account) refillIn(d time.Duration) float64 {
+	if !a.rule.isBucket() || a.used == 0 {
+		return 0
+	}
+	return float64(a.margin.peakLimit) * float64(d) / float64(year)
+}
+
+// Used returns the bounds of what counts against the limit. They differ only if a bucket has refilled.
+func (a *Account) Used() (least, most int64) {
+	return a.used - int64(math.Ceil(a.margin.refilled)), a.used
+}
+
+// Most returns the most that a region may admit within some time from now. Under a strict budget, that is also the most
+// for all regions together.
+func (a *Account) Most(region string, within time.Duration) int64 {
+	if a.IsSuspended() {
+		return 0
+	}
+	most := a.Left() + int64(math.Ceil(a.margin.refilled+a.refillIn(within)))
+	usedElsewhere := slices.ContainsFunc(a.margin.regions, func(other string) bool { return other != region })
+	if a.rule.LocalFirst && usedElsewhere {
+		most += a.margin.peakTotal / lagDivisor
+	}
+	return most + a.margin.unreportedClaim
+}

@@ -1,0 +1,93 @@
+package budgetmodel
+
+import "slices"
+
+type reservation struct {
+	estimate int64
+	period   int // an index into Account.periods
+	metered  bool
+	// plan and planLimit are those of the request.
+	plan      string
+	planLimit int64
+	// accountName and removals are those of the rule at that time.
+	accountName string
+	removals    int
+	// paidSince is what the balance has paid for this and later requests.
+	paidSince int64
+	// claimed is what later reversals of top-ups have found missing, and take from the refund.
+	claimed int64
+}
+
+// Reserve counts a reservation that a region has admitted. An earlier one is never settled.
+func (a *Account) Reserve(region string, estimate int64) {
+	a.margin.noteUsage(region)
+	a.open = &reservation{
+		estimate: estimate, period: len(a.periods) - 1, metered: a.rule.Metered,
+		plan: a.plan, planLimit: a.limitOf(a.plan),
+		accountName: a.rule.accountName(), removals: len(a.rule.removedAs),
+	}
+	a.charge(estimate, a.Limit())
+}
+
+// IsReservationStranded reports whether the budget was renamed and then removed since the last reservation. Its
+// settlement would not reach the account: see "Editing a budget" in docs/guarantees.md.
+func (a *Account) IsReservationStranded() bool {
+	r := a.open
+	if r == nil {
+		return false
+	}
+	return slices.ContainsFunc(a.rule.removedAs[r.removals:], func(name string) bool { return name != r.accountName })
+}
+
+// RefundDependsOnReport reports whether the balance has paid for requests before the last reservation. A refund then
+// returns that first, unless it is in the same report as its reservation, and just cancels a part of it.
+func (a *Account) RefundDependsOnReport() bool {
+	return a.open != nil && a.running().FromBalance > a.open.paidSince
+}
+
+// Settle settles the last reservation. It does nothing if the customer has been erased since.
+func (a *Account) Settle(actual int64) {
+	r := a.open
+	if r == nil {
+		return
+	}
+	a.open = nil
+	if r.metered {
+		a.metered += actual
+	}
+	if actual > r.estimate {
+		a.charge(actual-r.estimate, a.limitForLateCost(r))
+	} else {
+		a.refund(r, r.estimate-actual)
+	}
+}
+
+// limitForLateCost returns the larger plan, if the plan or its limit has changed since the reservation.
+func (a *Account) limitForLateCost(r *reservation) int64 {
+	if !a.rule.Plans || a.record.hasLimit {
+		return a.Limit()
+	}
+	return max(a.Limit(), r.planLimit, a.limitOf(r.plan))
+}
+
+// refund returns to the balance first. For a closed period it is a correction, which frees nothing of the limit.
+func (a *Account) refund(r *reservation, hits int64) {
+	if !a.rule.HasPeriods() {
+		a.running().FromBalance = max(a.running().FromBalance, min(hits, r.paidSince))
+	}
+	toBalance := min(hits, a.periods[r.period].FromBalance)
+	a.balance += toBalance
+	collected := max(0, min(toBalance, r.claimed, a.balance))
+	a.balance -= collected
+	a.noteCollected(collected)
+
+	running := a.running()
+	if r.period < len(a.periods)-1 {
+		running.Corrected += hits
+		running.CorrectedToBalance += toBalance
+		return
+	}
+	a.used = max(0, a.used-(hits-toBalance))
+	running.Charged -= hits
+	running.FromBalance -= toBalance
+}
