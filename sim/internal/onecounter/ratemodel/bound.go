@@ -47,7 +47,7 @@ func (m *Model) bound(whole life, from, to time.Duration) float64 {
 		perRegion := float64(l[0].Burst) + rate*localFirstLag.Seconds()
 		return rate*(to-from).Seconds() + float64(m.regions)*perRegion
 	default: // no region admits more than the whole limit
-		return float64(m.regions) * (l.capacity(from, to) + whole.respent(from, to))
+		return float64(m.regions) * (l.capacity(from, to) + whole.respent(from, to) + whole.regained(from, to))
 	}
 }
 
@@ -87,6 +87,20 @@ func (l life) respent(from, to time.Duration) (hits float64) {
 		old, next := l[i-1], l[i]
 		if next.Unit > old.Unit && next.from <= to && from <= old.until+next.RefillTime() {
 			hits += float64(max(old.Burst, next.Burst))
+		}
+	}
+	return hits
+}
+
+// regained returns what the raises in a span can give a second time, in a bucket that is not strict. A raise gives the
+// difference at once, and a region remembers only what was spent of the highest burst.
+func (l life) regained(from, to time.Duration) (hits float64) {
+	var highest int64
+	for i := 1; i < len(l); i++ {
+		old, next := l[i-1], l[i]
+		highest = max(highest, old.Burst)
+		if !next.IsWindow() && next.Burst < highest && next.from <= to && from <= old.until {
+			hits += float64(max(0, next.Burst-old.Burst))
 		}
 	}
 	return hits

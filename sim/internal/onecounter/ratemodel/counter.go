@@ -73,10 +73,23 @@ func (c *counter) setLimit(l Limit, network string, r rollout) {
 	case l != old:
 		c.current().until = r.end
 		c.lives[len(c.lives)-1] = append(c.life(), period{l, r.begin, forever})
-		if !l.raises(old) || r.begin < c.shortUntil {
+		if !l.raises(old) || r.begin < c.shortUntil || c.undoesLowering() {
 			c.excuse(r)
 		}
 	}
+}
+
+// undoesLowering reports whether the current limit restores tokens that an earlier edit has dropped, and that still
+// count as spent. For a key without usage, that ends when the higher limit would have refilled.
+func (c *counter) undoesLowering() bool {
+	l := c.life()
+	lowered := l[len(l)-2]
+	for _, p := range l[:len(l)-2] {
+		if p.Burst > lowered.Burst && (len(c.admitted) > 0 || c.current().from < p.recoveredAt(p.until)) {
+			return true
+		}
+	}
+	return false
 }
 
 func (c *counter) beginLife(l Limit, r rollout) {
@@ -109,6 +122,6 @@ func (c *counter) prolong(r rollout) {
 // excuse lets a strict key be short for one refill time after a rollout.
 func (c *counter) excuse(r rollout) {
 	if l := c.current(); l.Enforcement == Strict {
-		c.shortUntil = max(c.shortUntil, r.end+l.recoveryTime())
+		c.shortUntil = max(c.shortUntil, l.recoveredAt(r.end))
 	}
 }

@@ -47,7 +47,7 @@ func (c Claim) holds() bool {
 	if c.counter.relapseFrom <= c.began && c.began < c.counter.relapseUntil {
 		return false
 	}
-	refilled := max(c.counter.shortUntil, c.model.joined+l.recoveryTime())
+	refilled := max(c.counter.shortUntil, l.recoveredAt(c.model.joined))
 	return c.began >= refilled && !c.model.quorumLost
 }
 

@@ -60,10 +60,20 @@ func (l Limit) RefillTime() time.Duration {
 
 // recoveryTime is the refill time, plus the margins for clocks and for the coarse slots of a sliding window.
 func (l Limit) recoveryTime() time.Duration {
-	if l.Algorithm == FixedWindow { // each agent's clock may be off by a minute
-		return l.Unit + time.Minute
+	d := l.RefillTime() + l.RefillTime()/25
+	if l.Algorithm == FixedWindow || l.Requests == 0 {
+		d += 2 * time.Minute // each agent's clock may be off by a minute
 	}
-	return l.RefillTime() + l.RefillTime()/25
+	return d
+}
+
+// recoveredAt returns when the tokens are back that were lost at a time. A fixed window gets none before it ends.
+func (l Limit) recoveredAt(lost time.Duration) time.Duration {
+	at := lost + l.recoveryTime()
+	if l.Algorithm == FixedWindow {
+		return at.Truncate(l.Unit) + l.Unit
+	}
+	return at
 }
 
 func (l Limit) perSecond() float64 { return float64(l.Requests) / l.Unit.Seconds() }

@@ -108,7 +108,7 @@ func (m *Model) ResetKey(k Key) {
 	l := m.Limit(k)
 	if l.Algorithm == FixedWindow && (r.begin < c.shortUntil || c.isRaised(r.begin)) {
 		c.relapseFrom = r.begin.Truncate(l.Unit) + l.Unit
-		c.relapseUntil = r.end + l.recoveryTime()
+		c.relapseUntil = l.recoveredAt(r.end)
 	}
 	c.reset(l, r)
 }
