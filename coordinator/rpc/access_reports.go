@@ -6,8 +6,8 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/quorate/quorate/coordinator/callercerts"
 	"github.com/quorate/quorate/coordinator/identity"
-	"github.com/quorate/quorate/internal/callercerts"
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
 

@@ -236,7 +236,7 @@ func TestImportsPointDown(t *testing.T) {
 			switch top, _, _ := strings.Cut(name, "/"); top {
 			case "coordinator":
 				bad = in(to, []string{"regional", "sim", "cmd", "deployments"}) != ""
-			case "regional", "internal":
+			case "regional":
 				bad = in(to, []string{"sim", "cmd", "deployments"}) != "" ||
 					within(to, "coordinator") && in(to, sharedWithAgents) == ""
 			case "proto":

@@ -6,11 +6,12 @@ var public = append([]string{
 	// Packages that were made public on purpose since 2816024.
 	"coordinator/budget", "coordinator/rules/normal", "coordinator/rules/typed", "regional/client",
 	"coordinator/adminport",
-	"coordinator/dns",     // agents, coordinators and quoratectl share it
-	"regional/agentloop",  // the simulator runs it, and cannot import regional/internal
-	"regional/waitqueue",  // likewise
-	"regional/settle",     // likewise
-	"coordinator/strikes", // log replay runs it, and cannot import coordinator/internal
+	"coordinator/dns",         // agents, coordinators and quoratectl share it
+	"coordinator/callercerts", // likewise
+	"regional/agentloop",      // the simulator runs it, and cannot import regional/internal
+	"regional/waitqueue",      // likewise
+	"regional/settle",         // likewise
+	"coordinator/strikes",     // log replay runs it, and cannot import coordinator/internal
 }, publicIn2816024...)
 
 // publicIn2816024 lists the packages that were already public at that commit. Do not add to it.

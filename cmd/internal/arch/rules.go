@@ -58,7 +58,7 @@ var adapters = []string{
 // generated lists the packages that may import the types generated from proto/.
 var generated = []string{
 	"proto", "coordinator/fsm", "coordinator/rpc", "coordinator/console", "coordinator/internal/webapi", "regional/uplink", "cmd/quoratectl", "sim",
-	"coordinator/internal/billing", "cmd/quorate-sim/internal/gameday", "internal/callercerts",
+	"coordinator/internal/billing", "cmd/quorate-sim/internal/gameday", "coordinator/callercerts",
 }
 
 // unlinked lists the packages that a binary must not contain.

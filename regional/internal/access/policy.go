@@ -17,8 +17,8 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
+	"github.com/quorate/quorate/coordinator/callercerts"
 	"github.com/quorate/quorate/coordinator/identity"
-	"github.com/quorate/quorate/internal/callercerts"
 	"github.com/quorate/quorate/regional/enforce"
 	"github.com/quorate/quorate/regional/problem"
 )
