@@ -222,6 +222,7 @@ func TestAdaptersDoNotImportAdapters(t *testing.T) {
 var sharedWithAgents = []string{
 	"coordinator/quota", "coordinator/rules", "coordinator/budget", "coordinator/identity", "coordinator/adminport",
 	"coordinator/dns",
+	"coordinator/callercerts",
 }
 
 func TestImportsPointDown(t *testing.T) {
