@@ -18,6 +18,7 @@ var wallClock = []string{"Unix", "UnixMilli", "UnixMicro", "UnixNano", "RFC3339"
 var forPeople = []string{
 	"coordinator/rpc/fixedwindow.go", "coordinator/rpc/streams.go", "coordinator/rpc/origin.go", "coordinator/rpc/limits.go",
 	"coordinator/identity/connections.go", // certificates expire by the wall clock
+	"coordinator/callercerts/expiry.go", "coordinator/callercerts/report.go", "coordinator/callercerts/tracker.go",
 	// These make or convert the confirmed time, which no session or lease depends on.
 	"coordinator/clock.go", "coordinator/books_webhook.go", "coordinator/internal/billing/customer_renew.go",
 	"coordinator/rpc/blocks.go", "coordinator/rpc/blocks_list.go",
