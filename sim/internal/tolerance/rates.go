@@ -210,7 +210,7 @@ var (
 		Needs:  allOf(Edit),
 		Within: anyTime, // windows are judged when the run is over
 		Amount: "the denials of WindowsRecover and one more window",
-		Row:    "In a fixed window, this can last for minutes",
+		Row:    "In a fixed window, that can take two windows and a few minutes",
 	})
 	Recovering = add(Tolerance{
 		Name:   "the cluster recovers",
