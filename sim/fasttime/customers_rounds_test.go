@@ -20,6 +20,8 @@ const (
 	idleTime     = 65 * time.Second
 	// longestRound is the time that is allotted to each round before the month's end.
 	longestRound = 25 * time.Second
+	// longestChange is added for each of its events, and for its edits. They wait for deliveryTime up to three times.
+	longestChange = 15 * time.Second
 )
 
 // monthEnd is the first end of a month in a bubble.
@@ -78,6 +80,8 @@ func startOf(rounds []budgetmodel.Round) time.Time {
 		if r.Has(budgetmodel.EndMonth) {
 			return start
 		}
+		changes := len(r.Events) + min(1, len(r.Edits))
+		start = start.Add(-time.Duration(changes) * longestChange)
 		if r.Has(budgetmodel.Idle) {
 			start = start.Add(-idleTime)
 		}
