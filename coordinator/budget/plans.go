@@ -116,14 +116,15 @@ const noPlan = quota.Tokens(0)
 // among them, the customer keeps the number that was last named, and their next request can be under any of the plans.
 func spanOf(limits []quota.Tokens, named quota.Tokens, plans []rules.Plan) planLimit {
 	p := planLimit{highest: slices.Max(limits), lowest: slices.Min(limits)}
-	switch p.lowest {
-	case noPlan:
+	if p.lowest == noPlan {
 		p.highest = max(p.highest, named)
 		p.lowest = p.highest
 		if smallest := smallestPlan(plans); smallest != nil {
 			p.lowest = min(p.lowest, smallest.Burst)
 		}
-	case p.highest:
+		return p
+	}
+	if p.lowest == p.highest {
 		p.lowest = 0
 	}
 	return p

@@ -31,15 +31,15 @@ func planRules(block, plans string) string {
 func newProWorld(t *testing.T, version quota.ClusterVersion, block, plans string) *world {
 	w := newWorldAt(t, version, 1, planRules(block, plans), "eu", "us")
 	w.pass(quota.Second)
-	w.wantSpent("pro", 3000, 3000)
+	w.wantSpentUnderPro(3000, 3000)
 	w.pass(quota.Second)
 	return w
 }
 
-func (w *world) wantSpent(plan string, asked, want int) {
+func (w *world) wantSpentUnderPro(asked, want int) {
 	w.t.Helper()
-	if have := w.site("eu").spend(asked, 500, customer("plan="+plan+",user=ann")...); have != want {
-		w.t.Errorf("Ann spends %d under %s, want %d", have, plan, want)
+	if have := w.site("eu").spend(asked, 500, customer("plan=pro,user=ann")...); have != want {
+		w.t.Errorf("Ann spends %d, want %d", have, want)
 	}
 }
 
@@ -99,7 +99,7 @@ func TestAPlanIsLoweredTogetherWithARename(t *testing.T) {
 		w.editPlans(ofCalls, "free=100 pro=3010")
 		w.wantPlan(3010, 3010)
 		w.pass(2 * quota.Second)
-		w.wantSpent("pro", 9000, 10)
+		w.wantSpentUnderPro(9000, 10)
 	}
 }
 
@@ -109,21 +109,21 @@ func TestALoweredBucketKeepsWhatHasRefilled(t *testing.T) {
 	w.pass(2 * quota.Second)
 	w.editPlans("counter: calls", "free=100 pro=2000")
 	w.pass(quota.Second)
-	w.wantSpent("pro", 9000, 500)
+	w.wantSpentUnderPro(9000, 500)
 }
 
 func TestATemporaryLimitOfAPlanStartsAndEnds(t *testing.T) {
 	w := newProWorld(t, quota.NewestVersion, ofCalls, "free=100 pro=9000")
 	w.limitAnnsPro(3010)
 	w.pass(quota.Second)
-	w.wantSpent("pro", 9000, 10)
+	w.wantSpentUnderPro(9000, 10)
 	w.limitAnnsPro(1_000_000)
 	w.pass(quota.Second)
-	w.wantSpent("pro", 5000, 5000)
+	w.wantSpentUnderPro(5000, 5000)
 	w.limits = nil
 	w.follow()
 	w.pass(quota.Second)
-	w.wantSpent("pro", 9000, 990)
+	w.wantSpentUnderPro(9000, 990)
 }
 
 func TestATemporaryLimitOfAPlanHoldsForANewCustomer(t *testing.T) {
@@ -133,7 +133,7 @@ func TestATemporaryLimitOfAPlanHoldsForANewCustomer(t *testing.T) {
 	w.skip(hour)
 	w.pass(3 * quota.Second)
 	w.wantNoRounds()
-	w.wantSpent("pro", 9000, 10)
+	w.wantSpentUnderPro(9000, 10)
 }
 
 func TestALateEntryNeitherRestoresAnOldLimitNorCostsBalance(t *testing.T) {
@@ -173,7 +173,7 @@ func TestTheNextRequestEndsTheDoubtWhileAnotherRegionLags(t *testing.T) {
 	w.pass(3 * quota.Second)
 	w.wantPlan(500, 9000)
 	w.wantNoRounds()
-	w.wantSpent("pro", 1000, 1000)
+	w.wantSpentUnderPro(1000, 1000)
 	w.wantPlan(9000, 9000)
 }
 
@@ -183,5 +183,5 @@ func TestAnUpgradeFindsPlansThatWereLoweredBeforeIt(t *testing.T) {
 	w.wantPlan(9000, 9000)
 	w.upgradeTo(quota.NewestVersion)
 	w.pass(2 * quota.Second)
-	w.wantSpent("pro", 9000, 10)
+	w.wantSpentUnderPro(9000, 10)
 }

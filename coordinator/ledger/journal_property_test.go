@@ -29,9 +29,9 @@ func anyStep(t *rapid.T, l *Ledger, algorithm string) (op Op, used bool) {
 	case kind%5 == 1:
 		return SetRules{Sources: anyHourlyRules(t, algorithm)}, false
 	case kind == 7:
-		return SetLimits{Set: hourlyRate(acmeBot, rapid.SampledFrom([]int64{50, 3000}).Draw(t, "rate"))}, false
+		return SetLimits{Set: botsHourlyRate(rapid.SampledFrom([]int64{50, 3000}).Draw(t, "rate"))}, false
 	case kind == 8:
-		return SetLimits{Remove: hourlyRate(acmeBot, 0)}, false
+		return SetLimits{Remove: botsHourlyRate(0)}, false
 	case kind == 9:
 		name := rapid.SampledFrom([]string{"eu", "sa"}).Draw(t, "name")
 		return AddRegion{Region: name, Weight: rapid.Int64Range(0, 3).Draw(t, "weight")}, false

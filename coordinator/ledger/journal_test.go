@@ -240,14 +240,15 @@ func TestADamagedJournalIsRefused(t *testing.T) {
 	}
 }
 
-func hourlyRate(k quota.Key, requests int64) []KeyLimit {
-	return []KeyLimit{{KeyLimit: quota.KeyLimit{Key: k, Requests: requests, Per: 3600 * quota.Second}, Until: NoEnd}}
+func botsHourlyRate(requests int64) []KeyLimit {
+	rate := quota.KeyLimit{Key: acmeBot, Requests: requests, Per: 3600 * quota.Second}
+	return []KeyLimit{{KeyLimit: rate, Until: NoEnd}}
 }
 
 func TestTheJournalDoesNotNameAKeyWithACustomRate(t *testing.T) {
 	d := foundWith(t, buckets("- 1000"))
-	d.setLimitsEverywhere(SetLimits{Set: hourlyRate(acmeBot, 10)})
-	d.setLimitsEverywhere(SetLimits{Remove: hourlyRate(acmeBot, 10)})
+	d.setLimitsEverywhere(SetLimits{Set: botsHourlyRate(10)})
+	d.setLimitsEverywhere(SetLimits{Remove: botsHourlyRate(10)})
 	if all := strings.Join(d.Snapshot().Journal, ""); strings.Contains(all, "acme") {
 		t.Errorf("the journal is %q", all)
 	}
@@ -262,12 +263,12 @@ func TestACustomRateKeepsItsSharesWhenItsRuleChanges(t *testing.T) {
 			t.Errorf("the standing share is %d, want 600", have)
 		}
 	}
-	d.setLimitsEverywhere(SetLimits{Set: hourlyRate(acmeBot, 3000)})
+	d.setLimitsEverywhere(SetLimits{Set: botsHourlyRate(3000)})
 	for _, rule := range []string{"- 500", "- 0", "- 9000", "- 2000", "acme 100"} {
 		d.rollOutRules(buckets(rule))
 		want(1200)
 	}
-	d.setLimitsEverywhere(SetLimits{Set: hourlyRate(acmeBot, 4000)})
+	d.setLimitsEverywhere(SetLimits{Set: botsHourlyRate(4000)})
 	want(2200)
 }
 
@@ -280,11 +281,11 @@ func TestARestoredClusterReturnsNoMoreThanWithoutAJournal(t *testing.T) {
 			d.must(
 				Found{Cluster: "c", Shares: quota.Shares{{Region: "eu", Weight: 1}}, After: Numbers{Config: 900}, Version: version},
 				SetRules{Sources: hourlyRules(algorithm, "- 3000"), Restored: quota.Generations{Unused: 900}},
-				SetLimits{Set: hourlyRate(acmeBot, 100)},
+				SetLimits{Set: botsHourlyRate(100)},
 				OpenSession{Region: "eu", Incarnation: "i"},
 			)
 			d.adopt("eu")
-			d.must(SetLimits{Remove: hourlyRate(acmeBot, 100)})
+			d.must(SetLimits{Remove: botsHourlyRate(100)})
 			tokens = append(tokens, d.tokensOfNew(acmeBot+end))
 		}
 		if tokens[1] > tokens[0] {

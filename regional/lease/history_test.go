@@ -190,6 +190,15 @@ func smallestShare(k quota.Key, adopted []*Adoption) int64 {
 	return smallest.Floor()
 }
 
+func (r *editedRegion) wantSmallestShares(rt *rapid.T, tenant string, adopted []*Adoption, isExact bool) {
+	for _, user := range []string{"ann", "alan", "amy", "ben", "zoe"} {
+		k, _, have := r.standing(tenant, user)
+		if most := smallestShare(k, adopted); have > most || have < most && isExact {
+			rt.Fatalf("%s has %d tokens, want %d: %+v", k, have, most, r.cur.history)
+		}
+	}
+}
+
 // No time passes between these edits. So a key has at most the smallest share that it has had, whichever versions the
 // region skips, and whichever agents write and read. A key that no edit concerns keeps its whole share. With
 // the newest version alone, each key has exactly its smallest share.
@@ -219,12 +228,7 @@ func TestRandomEditsBringNoTokensAndSpareBystanders(t *testing.T) {
 			}
 			adopted = append(adopted, r.cur)
 			for _, tenant := range tenants {
-				for _, user := range []string{"ann", "alan", "amy", "ben", "zoe"} {
-					k, _, have := r.standing(tenant, user)
-					if most := smallestShare(k, adopted); have > most || have < most && isExact {
-						rt.Fatalf("%s has %d tokens, want %d: %+v", k, have, most, r.cur.history)
-					}
-				}
+				r.wantSmallestShares(rt, tenant, adopted, isExact)
 			}
 			if k, share, have := r.standing("globex", "zoe"); !mixed && have != share {
 				rt.Fatalf("the bystander %s has %d of %d tokens: %+v", k, have, share, r.cur.history)
