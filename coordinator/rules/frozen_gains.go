@@ -116,6 +116,7 @@ func (n *node) keepsChildren(old *node, key string) bool {
 			return false
 		}
 	}
-	patterns := slices.DeleteFunc(slices.Clone(n.wild[key]), func(c *node) bool { return old.exact[Entry{key, c.value}] == nil })
+	isNew := func(c *node) bool { return old.exact[Entry{key, c.value}] == nil }
+	patterns := slices.DeleteFunc(slices.Clone(n.wild[key]), isNew)
 	return slices.EqualFunc(patterns, old.wild[key], func(a, b *node) bool { return a.value == b.value })
 }
