@@ -26,10 +26,18 @@ func (r *Revocations) AddAuthority(ca *x509.Certificate) {
 	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if !slices.ContainsFunc(r.authorities, ca.Equal) {
-		r.authorities = append(r.authorities, ca)
+	if !slices.ContainsFunc(r.knownAuthorities(), ca.Equal) {
+		r.authorities = new(append(r.knownAuthorities(), ca))
 		r.store(r.current())
 	}
+}
+
+// knownAuthorities returns the CAs of AddAuthority. The caller holds the lock.
+func (r *Revocations) knownAuthorities() []*x509.Certificate {
+	if r.authorities == nil {
+		return nil
+	}
+	return *r.authorities
 }
 
 // maxVerdicts bounds the cache of revokedIssuers.

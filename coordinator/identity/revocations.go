@@ -23,8 +23,9 @@ var ErrRevoked = errors.New("revoked")
 type Revocations struct {
 	list atomic.Pointer[revocationList]
 
-	mu          sync.Mutex // serializes changes
-	authorities []*x509.Certificate
+	mu sync.Mutex // serializes changes
+	// authorities is a pointer, so that the type stays comparable.
+	authorities *[]*x509.Certificate
 }
 
 // revocationList is immutable once it is stored.
@@ -96,7 +97,7 @@ func (r *Revocations) Load(read func() (string, error)) error {
 // store puts a list into effect. The caller holds mu.
 func (r *Revocations) store(list revocationList) {
 	list.digest = digestOf(list.entries)
-	list.issuers = findRevokedIssuers(list, r.authorities)
+	list.issuers = findRevokedIssuers(list, r.knownAuthorities())
 	list.suspects = new(suspectCache)
 	r.list.Store(&list)
 }
