@@ -26,6 +26,7 @@ var notDrawn = map[string]string{
 	"ledger.Lead":                       "the leader's address, for redirects",
 	"ban":                               "it only sets blocks",
 	"ledger.SetBlocks":                  "a block denies before any limit is asked",
+	"ledger.ResetRule":                  "the model test in onecounter/edits draws it, but without faults",
 	"Posting.Delivered":                 "how far the webhook has got; the auditor reads the events themselves",
 	"Posting.Done":                      "the same for single events",
 	"Posting.Forget":                    "only with more keys than the books can hold; the guarantees have its row",
