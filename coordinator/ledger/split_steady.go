@@ -32,7 +32,7 @@ func (ro *roster) membership() *membership {
 }
 
 // isInitial reports whether c is the empty configuration of a new ledger, which stays until all regions have started.
-func (c *Config) isInitial() bool { return c.Version == 0 && c.documents == nil }
+func (c *Config) isInitial() bool { return c.Version == 0 && len(c.Sources) == 0 }
 
 // steadyUnder returns the encoded membership if the limit of a key is steady, and otherwise "".
 func (t *splits) steadyUnder(all counts) string {
