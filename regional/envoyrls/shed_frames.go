@@ -16,6 +16,7 @@ const (
 	endStream  = 1
 	endHeaders = 4
 	padded     = 8
+	priority   = 32
 )
 
 // frame is bytes that begin with a frame header.

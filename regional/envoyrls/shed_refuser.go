@@ -47,7 +47,7 @@ type refuser struct {
 func (r *refuser) refuseIf(stream uint32, sheds func() bool) (refused, asked bool) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if !r.ready || len(r.header) > 0 {
+	if !r.mayInsert() {
 		return false, false
 	}
 	if !sheds() {
@@ -60,6 +60,20 @@ func (r *refuser) refuseIf(stream uint32, sheds func() bool) (refused, asked boo
 	r.pending = append(r.pending, refusal...)
 	return true, true
 }
+
+// insert queues a frame like a refusal. It reports false if none can follow the frame that gRPC is writing.
+func (r *refuser) insert(f frame) bool {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if !r.mayInsert() {
+		return false
+	}
+	r.unflushed = true
+	r.pending = append(r.pending, f...)
+	return true
+}
+
+func (r *refuser) mayInsert() bool { return r.ready && len(r.header) == 0 }
 
 func (r *refuser) Read(to []byte) (int, error) {
 	if r.unflushed {

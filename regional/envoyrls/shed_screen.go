@@ -24,6 +24,7 @@ type screen struct {
 	left   int // unread bytes of the present frame
 	drops  int
 	peeked call
+	table  headerTable
 
 	// forTap says that the last headers are those of a request of this kind, about which the queue was not asked.
 	forTap bool
@@ -38,16 +39,17 @@ func newScreen(c net.Conn, q admissionQueue) *screen {
 // Read stops at the end of each frame. It blocks while the queue is full.
 func (s *screen) Read(to []byte) (int, error) {
 	for s.left == 0 {
-		ahead, err := s.buffer.peek(frameHeaderSize)
+		next, err := s.peekFrame()
 		if err != nil {
 			return 0, err
 		}
-		switch next := frame(ahead); {
+		switch {
 		case next.kind() != headersFrame:
 			s.left = next.size()
 		case s.sheds(next):
 			s.drop(next)
 		default:
+			s.table.follow(next)
 			s.queue.Arrive()
 			s.left = next.size()
 		}
@@ -57,6 +59,15 @@ func (s *screen) Read(to []byte) (int, error) {
 	s.buffer.discard(n)
 	s.left -= n
 	return n, err
+}
+
+// peekFrame returns the unread bytes, once they have a frame header and what headerTable needs of a header block.
+func (s *screen) peekFrame() (frame, error) {
+	ahead, err := s.buffer.peek(frameHeaderSize)
+	if err != nil || frame(ahead).kind() != headersFrame {
+		return ahead, err
+	}
+	return s.buffer.peek(min(frame(ahead).size(), frameHeaderSize+blockStartSize))
 }
 
 // sheds reports whether it has refused a request. If only the tap could refuse it, it sets forTap.
@@ -72,7 +83,12 @@ func (s *screen) sheds(headers frame) bool {
 	}
 	s.kind = shed.KindOf(&s.peeked.request)
 	twoPlainFrames := headers.flags() == endHeaders && data.flags() == endStream
-	if !twoPlainFrames || !leavesTable(headers.payload()) {
+	if !twoPlainFrames {
+		s.forTap = true
+		return false
+	}
+	if s.table.isChangedBy(headers.payload()) {
+		s.table.countChange(s.refuser)
 		s.forTap = true
 		return false
 	}
