@@ -19,6 +19,8 @@ type Config struct {
 	MaxReport int
 	// Idle is how long a key must be idle before its last, empty report. Default 2 s.
 	Idle time.Duration
+	// Wake, if set, gets a token when Changed rises from 0, unless it is full.
+	Wake chan<- struct{}
 }
 
 const shardCount = 32
@@ -49,6 +51,7 @@ func New(cfg Config) *Tracker {
 			max:     max(1, cfg.MaxKeys/shardCount),
 			keys:    make(map[quota.Key]*entry),
 			changed: &t.changed,
+			wake:    cfg.Wake,
 		}
 	}
 	return t

@@ -33,7 +33,10 @@ func (e *Enforcer) recordUsage(now time.Duration, l *rules.Limit, a *bucket.Ask,
 		return
 	}
 	fullAt := now + min(v.Full, bucket.MaxPeriod).Duration()
-	e.tally.Add(now, uses.Use{Key: a.Key, Limit: l.Capacity, Tokens: tokens, Requests: 1, FullAt: fullAt})
+	crowded := e.tally.Add(now, uses.Use{Key: a.Key, Limit: l.Capacity, Tokens: tokens, Requests: 1, FullAt: fullAt})
+	if crowded {
+		e.cfg.Wake()
+	}
 }
 
 // recordStepUsage calls recordUsage for each rate limit of an admitted step. verdicts is parallel to s.asks.

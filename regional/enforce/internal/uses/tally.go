@@ -50,7 +50,8 @@ type shard struct {
 }
 
 // Add merges usage into its key's sum. If the key is new and its shard is full, the usage is dropped as uncounted.
-func (t *Tally) Add(now time.Duration, u Use) {
+// crowded says that the tally now has about half the keys that fit into a report, which should leave at once.
+func (t *Tally) Add(now time.Duration, u Use) (crowded bool) {
 	s := &t.shards[hash(u.Key)%shards]
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -70,7 +71,9 @@ func (t *Tally) Add(now time.Duration, u Use) {
 		}
 		s.index[u.Key] = len(s.uses)
 		s.uses = append(s.uses, u)
+		return len(s.uses) == maxReported/2/shards
 	}
+	return false
 }
 
 func (u *Use) add(more Use) {
