@@ -1,5 +1,5 @@
-// Package client asks a running agent over HTTP. It needs no other module; package
-// regional runs an agent inside the process instead.
+// Package client asks a running agent over HTTP. It links only the standard library, although requiring quorate's
+// module raises the versions of shared dependencies. Package regional runs an agent inside the process instead.
 //
 // Check, Wait and Reserve return a Decision, also if no agent answers: then Config.OnFailure decides.
 // Their error is a mistake of the caller, or that of the context. It never admits a request.

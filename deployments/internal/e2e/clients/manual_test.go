@@ -18,17 +18,17 @@ const limit, budget = 10, 25
 // manual returns the first block of docs/clients.md that is in a language.
 func manual(t *testing.T, language string) string {
 	t.Helper()
-	return manualAt(t, language, 0)
+	return firstBlock(t, "docs/clients.md", language)
 }
 
-// manualAt returns a later one, counted from 0.
-func manualAt(t *testing.T, language string, n int) string {
+// firstBlock does the same for any page.
+func firstBlock(t *testing.T, page, language string) string {
 	t.Helper()
-	parts := strings.Split(harness.Read(t, "../../docs/clients.md"), "```"+language+"\n")
-	if len(parts) <= n+1 {
-		t.Fatalf("docs/clients.md has no block %d of %s", n, language)
+	parts := strings.Split(harness.Read(t, "../../"+page), "```"+language+"\n")
+	if len(parts) < 2 {
+		t.Fatalf("%s has no block of %s", page, language)
 	}
-	block, _, _ := strings.Cut(parts[n+1], "```")
+	block, _, _ := strings.Cut(parts[1], "```")
 	return block
 }
 
@@ -42,11 +42,15 @@ func patient(agent string) *strings.Replacer {
 // gives back one request in half an hour. The limits become strict, so that two regions admit an exact number.
 func rulesOfTheManual(t *testing.T) string {
 	t.Helper()
+	document := manual(t, "yaml")
+	for line := range strings.Lines(firstBlock(t, "docs/costs.md", "yaml")) {
+		document += "  " + line
+	}
 	return strings.NewReplacer(
 		"minute, requests_per_unit: 100,", fmt.Sprintf("hour, unit_multiplier: 5, requests_per_unit: %d,", limit),
 		"{enforcement: local_first}", "{standing_share: 0}",
 		", enforcement: local_first", "",
-		"10000", strconv.Itoa(budget)).Replace(manual(t, "yaml"))
+		"10000", strconv.Itoa(budget)).Replace(document)
 }
 
 // service starts an application that has the manual's lines, with the address of an agent and a timeout for a busy machine.

@@ -13,8 +13,8 @@ import (
 	"github.com/quorate/quorate/deployments/internal/e2e/harness"
 )
 
-// The applications around the manual's streams. Their model yields 7 tokens. It ends the first answer, fails in the
-// second, and then goes on slowly for as long as the customer stays.
+// Applications that stream. Node's has the handler of docs/costs.md, and Python's does the same. Their model yields
+// 7 tokens. It ends the first answer, fails in the second, and then goes on slowly for as long as the customer stays.
 const (
 	pythonChat = `import asyncio, itertools
 calls = itertools.count(1)
@@ -27,7 +27,38 @@ async def generate(max_tokens):
     while call == 3:
         await asyncio.sleep(0.2)
         yield "word "
-MANUAL`
+import os
+from contextlib import asynccontextmanager
+from fastapi import FastAPI, Header
+from fastapi.responses import JSONResponse, StreamingResponse
+from quorate import AsyncClient
+quorate = AsyncClient("http://127.0.0.1:8080", domain="shop", on_failure="allow", timeout=1,
+                      token=os.environ["QUORATE_CLIENT_TOKEN"])
+
+@asynccontextmanager
+async def lifespan(app):
+    yield
+    await quorate.aclose()  # delivers the pending settlements
+
+app = FastAPI(lifespan=lifespan)
+
+@app.get("/chat")
+async def chat(x_api_key: str = Header(), x_customer: str = Header()):
+    decision = await quorate.reserve([{"api_key": x_api_key}, {"tokens": x_customer}], [1, 2000])
+    if not decision:
+        return JSONResponse(decision.problem, decision.problem["status"], decision.headers)
+
+    async def stream():
+        used = 0
+        try:
+            async for token in generate(max_tokens=2000):
+                used += 1
+                yield token
+        finally:  # also if the model fails, or the customer leaves
+            await quorate.settle(decision.reservation, [1, used])
+
+    return StreamingResponse(stream(), headers=decision.headers)
+`
 	nodeChat = `import express from "express";
 import { setTimeout } from "node:timers/promises";
 const app = express();
@@ -44,8 +75,8 @@ MANUAL`
 
 // testStreamOfTheManual wants each stream to cost its tokens, and not its estimate of 2,000.
 func testStreamOfTheManual(t *testing.T, p *project, agent, language, file, application string) {
-	lines := patient(agent).Replace(manualAt(t, language, 1))
-	harness.Write(t, p.dir, file, strings.Replace(application, "MANUAL", lines, 1))
+	application = strings.Replace(application, "MANUAL", firstBlock(t, "docs/costs.md", "js"), 1)
+	harness.Write(t, p.dir, file, patient(agent).Replace(application))
 	chat := p.start(t, "chat", "QUORATE_CLIENT_TOKEN="+token) + "/chat"
 	for _, c := range []struct {
 		customer    string

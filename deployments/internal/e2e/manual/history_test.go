@@ -66,6 +66,7 @@ func TestUseByDayDoesWhatItShows(t *testing.T) {
 	rules, _, _ := strings.Cut(selling.text, "\n## The route")
 	p := readPage(t, "../docs/history.md")
 	saveFiles(t, dir, p)
+	harness.Must(t, os.CopyFS(dir, os.DirFS("usage-history")))
 	fence := func(language, text string) string { return "\n```" + language + "\n" + text + "```\n" }
 	p = p.edited(t, "\n## The query", fence("sh", threeDays)+"\n## The query")
 	variables := fmt.Sprintf("export PATH=$PWD/bin:$PATH PGHOST='%s' PGUSER=test PGDATABASE=postgres\n", postgres(t))

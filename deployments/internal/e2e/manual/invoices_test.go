@@ -47,8 +47,6 @@ steady,billed,2026-03-01,2026-04-01,true,30,0,0,0`
 
 func TestUseByDayStoresEachInvoiceOnce(t *testing.T) {
 	t.Parallel()
-	dir := t.TempDir()
-	saveFiles(t, dir, readPage(t, "../docs/history.md"))
 	server := postgres(t)
 	shorten := strings.NewReplacer(" 00:00:00+00", "", "2026-", "", ": the periods of budget and meter differ", "")
 	for _, step := range []struct{ name, export, want string }{
@@ -64,7 +62,7 @@ func TestUseByDayStoresEachInvoiceOnce(t *testing.T) {
 		columns := strings.ReplaceAll(invoiceColumns, ",", " text,") + " text"
 		psql := exec.Command("psql", "-XqAt", "-h", server, "-U", "test", "-d", "postgres",
 			"-v", "columns="+columns, "-f", "invoices.sql")
-		psql.Dir = dir
+		psql.Dir = "usage-history"
 		psql.Env = append(psql.Environ(), "PGTZ=UTC")
 		psql.Stdin = strings.NewReader(invoiceColumns + step.export + "\n")
 		out, _, err := harness.Output(psql)
