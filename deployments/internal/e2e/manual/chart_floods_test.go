@@ -29,7 +29,7 @@ const floodChart = chartFrame + `<g transform="translate(80 290)">
 
 // floodPanel draws decided against offered checks. Its origin is the lower left corner of the plot.
 func floodPanel(f figures, flood, title string) string {
-	const offered, decided = 0, 1
+	const offered, decided = "offered/s", "decided/s"
 	const width, height, ticks = 320, 240, 3
 	// Ticks are whole thousands. The largest load is twice the capacity, so the y axis spans half of the x axis.
 	yStep := 1000 * math.Ceil(f.ofJob(flood, "quorate at 1x", offered)/ticks/1000)

@@ -20,10 +20,9 @@ const scaleChart = chartFrame + `<text x="24" y="32" font-weight="bold">CPU per 
 `
 
 func TestTheChartOfAGrowingRegionIsTheRecordedOne(t *testing.T) {
-	const all = 1
 	const width, regionHeight, barHeight = 540, 64, 22
 	f := results(t, "bench-scale.txt")
-	cpu := func(region, system string) float64 { return f.ofJob("plan with "+region, system, all) }
+	cpu := func(region, system string) float64 { return f.ofJob("plan with "+region, system, "all us") }
 	longest := 0.0
 	for _, region := range growingRegions {
 		longest = max(longest, cpu(region, "quorate"), cpu(region, "peer"))

@@ -7,7 +7,7 @@ import (
 	"github.com/quorate/quorate/deployments/internal/e2e/harness"
 )
 
-var update = flag.Bool("update", false, "draw the charts again from their result files")
+var update = flag.Bool("update", false, "write the charts and tables again from their result files")
 
 // chartFrame begins each chart. It paints its own background, because the page around it may not have the theme that
 // the browser reports.

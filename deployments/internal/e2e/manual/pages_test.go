@@ -202,3 +202,15 @@ func TestTheIndexHasEveryPage(t *testing.T) {
 		}
 	}
 }
+
+func TestOpenScenariosNameTheirKnownIssue(t *testing.T) {
+	sections := anchors(readPage(t, "../docs/known-issues.md").text)
+	issueLink := regexp.MustCompile(`docs/known-issues\.md#([\w-]+)`)
+	open, _ := filepath.Glob("../sim/testdata/open/*.yaml")
+	for _, file := range open {
+		m := issueLink.FindStringSubmatch(readPage(t, file).text)
+		if m == nil || !sections[m[1]] {
+			t.Errorf("%s names no section of docs/known-issues.md; add a comment with that path and the anchor", file)
+		}
+	}
+}

@@ -54,7 +54,7 @@ until test -e ready; do sleep 0.05; done
 // patient lets the first request of a key wait for longer.
 var patient = strings.NewReplacer(
 	": 100}", ": 100, quota: {cold_start_wait: 3s}}",
-	": 5}", ": 5, quota: {cold_start_wait: 3s}}",
+	": 5, quota: {enforcement: strict}", ": 5, quota: {enforcement: strict, cold_start_wait: 3s}",
 )
 
 // play runs the blocks of a tutorial in one shell. No other page uses the same ports.

@@ -1,0 +1,72 @@
+package manual
+
+import "strings"
+
+// modesTitle precedes the summary of bench-modes.txt.
+const modesTitle = "enforcement modes beside the peer"
+
+func modesTable(m *markdown) {
+	f, files := modeResults(m.t)
+	m.header("", "`strict`", "`local_first`", "envoyproxy/ratelimit", "relative to it: `strict`", "`local_first`")
+	for line := range strings.Lines(f.one(modesTitle + `\n.*\n((?:.+\n)+)`)) {
+		name := cells(line)[0]
+		if strings.Contains(name, "p99") { // tailTable has it
+			continue
+		}
+		m.cells(strings.Replace(name, "CPU us", "CPU µs", 1), strings.Join(f.columns(modesTitle, name), " | "))
+	}
+	m.sources(files...)
+}
+
+func scaleTable(m *markdown) {
+	f := results(m.t, "bench-scale.txt")
+	m.header("region", "agents, µs for a request", "Redis", "all processes, times envoyproxy/ratelimit (range)")
+	for _, region := range growingRegions {
+		job := "plan with " + region
+		ratio := f.columns("", job+", to peer")
+		m.line("| %s | %.0f | %.0f | %s (%s to %s) |",
+			region, f.ofJob(job, "quorate", "servers us"), f.ofJob(job, "quorate", "redis us"), ratio[0], ratio[1], ratio[2])
+	}
+	m.sources(f)
+	m.line("With two agents, a rate limit alone takes %.0f µs of one Redis, and %s times as much on three primaries.",
+		f.ofJob("rate on 3 primaries", "quorate, one Redis", "redis us"), f.one(`times one server's +(\S+)`))
+	m.line("Without traffic, 20 agents and their 6 primaries take %s cores.", f.columns("\n20 idle agents", "quorate")[0])
+}
+
+func agentTable(m *markdown) {
+	f := results(m.t, "bench-agent.txt")
+	const perCPU, toPeer = 1, 10
+	m.header("workload", "decisions per CPU second of agent and Redis", "relative to envoyproxy/ratelimit",
+		"the same, with `exact: true`")
+	for _, workload := range []string{"hot key, 50 callers", "10k keys, 1 caller", "10k keys, 50 callers"} {
+		block := "\n" + strings.TrimSuffix(workload, "s") + "s\n"
+		ours := f.columns(block, "quorate")
+		exact := f.columns(block, "quorate, exact")
+		m.line("| %s | %s | %.1f | %.1f |", workload, grouped(ours[perCPU]), f.number(ours[toPeer]), f.number(exact[toPeer]))
+	}
+	m.sources(f)
+	m.line("In process, a decision from prefetched tokens takes %s ns, and a sharded map of `rate.Limiter` %s ns.",
+		f.one(`with prefetched tokens +(\d+)`), f.one(`the sharded map, one key +(\d+)`))
+	m.line("In three regions, a plan takes %s times the CPU if every customer has a record.",
+		f.columns("", "real job with records, to quorate, no records")[0])
+}
+
+func floodsTable(m *markdown) {
+	f := results(m.t, "bench-floods.txt")
+	m.header("flood", "load", "offered a second", "decided: quorate", "envoyproxy/ratelimit",
+		"peak MB: quorate", "envoyproxy/ratelimit")
+	flood := func(label, job string) {
+		for _, load := range []string{"0.5x", "1x", "2x"} {
+			ours := func(column string) string { return rounded(f.ofJob(job, "quorate at "+load, column)) }
+			peer := func(column string) string { return rounded(f.ofJob(job, "peer at "+load, column)) }
+			m.cells(label, load, ours("offered/s"), ours("decided/s"), peer("decided/s"), ours("peak MB"), peer("peak MB"))
+			if ours("wrong denials") != "0" || peer("wrong denials") != "0" {
+				m.t.Errorf("the page says that nobody is wrongly denied, but the %s at %s has denials", job, load)
+			}
+		}
+	}
+	flood("new addresses, `local_first`", "flood of addresses")
+	flood("plans, `local_first`", "flood of customers")
+	flood("plans, `strict`", "flood of strict customers")
+	m.sources(f)
+}
