@@ -1,0 +1,91 @@
+package quota
+
+import "time"
+
+// PaymentLife is how long after a RemoteCharge was made its payment can admit the request.
+const PaymentLife = time.Second
+
+// RemoteCharges is the part of a sync message by which one bucket of a strict limit pays for a request in another
+// region. It is never sent twice. docs/design.md explains remote charges.
+type RemoteCharges struct {
+	Charges []RemoteCharge
+	Results []ChargeResult
+}
+
+// Len returns the number of charges and results.
+func (m RemoteCharges) Len() int { return len(m.Charges) + len(m.Results) }
+
+// Join appends the charges and results of a later message, and returns m.
+func (m RemoteCharges) Join(later RemoteCharges) RemoteCharges {
+	m.Charges = append(m.Charges, later.Charges...)
+	m.Results = append(m.Results, later.Results...)
+	return m
+}
+
+// ChargeID names a remote charge. A result counts only for the charge whose ID is equal in every field.
+type ChargeID struct {
+	// Process is the sender's: a random number of an agent process, or the term of a leader.
+	Process uint64
+	// Number is unique within the process.
+	Number uint64
+	// Session is that of the region which sends or receives the charge.
+	Session SessionID
+	Key     Key
+	Cost    Tokens
+}
+
+// RemoteCharge asks that one other bucket pays the whole cost of a request. An agent sends it to the leader, which pays
+// from the pool, or sends a charge of its own to another region.
+type RemoteCharge struct {
+	ID ChargeID
+	// Limit is the key's global limit by the sender's rules. A receiver that has another one does not pay.
+	Limit Capacity
+	// Within is how long the receiver may take.
+	Within time.Duration
+	// Bucket is that of the sending region.
+	Bucket BucketState
+}
+
+// ChargeResult answers a RemoteCharge.
+type ChargeResult struct {
+	ID      ChargeID
+	Outcome ChargeOutcome
+	// Bucket is that of the answering region. It is zero for ChargeDeclined, and from the leader.
+	Bucket BucketState
+}
+
+// BucketState is what an agent has just seen of its region's bucket.
+type BucketState struct {
+	Level, Burst Tokens
+	// Reserve is the level below which the region pays for no other.
+	Reserve Tokens
+	Epoch   Epoch
+	// At is the store's clock.
+	At Micros
+}
+
+// ChargeOutcome says what became of a RemoteCharge.
+type ChargeOutcome uint8
+
+const (
+	// ChargeDeclined means that the receiver cannot decide the charge. The request may wait for a lease instead.
+	ChargeDeclined ChargeOutcome = iota
+	// ChargePaid means that one bucket was charged the whole cost.
+	ChargePaid
+	// ChargeDenied means that there were too few tokens.
+	ChargeDenied
+)
+
+// Advice tells a region what to do with the requests for a key that its bucket denies. It never affects the bound.
+type Advice uint8
+
+const (
+	// NoAdvice lets a request try a remote charge, and then wait for a lease.
+	NoAdvice Advice = iota
+	// AdviseCharge means that the key's leases do not move, so only a remote charge can help.
+	AdviseCharge
+	// AdviseLease means that the leader declines remote charges.
+	AdviseLease
+	// AdviseDeny means that the key is far over its limit, and the region over its part.
+	AdviseDeny
+)
