@@ -31,6 +31,7 @@ func everyOp() ledger.Batch {
 	found.Version = quota.DialectVersion
 	b.Ops[0] = found
 	b.Ops = append(b.Ops, wholeSetBlocks())
+	b.Ops = append(b.Ops, ledger.Spend{Region: "eu", Session: 3, Key: "a|b=c", Tokens: 7})
 	b.Ops = append(b.Ops, ledger.ResetRule{Rule: "a/b", Limit: "c", Origin: ledger.Origin{Who: "operator/ann"}})
 	b.Ops = append(b.Ops, ledger.Upgrade{Version: quota.DialectVersion, Origin: ledger.Origin{Who: "operator/ann"}}, ledger.Post{Posting: wholePosting()})
 	return b
