@@ -38,6 +38,10 @@ type demand struct {
 	inLineSince quota.Micros
 	saving      saving
 
+	// reserve is the level below which the region pays no remote charge. It is believed until reserveUntil.
+	reserve      quota.Tokens
+	reserveUntil quota.Micros
+
 	bucket levelGuess
 	slots  slotAnswer
 }
@@ -50,7 +54,10 @@ func (d *demand) observe(now quota.Micros, u quota.Usage, agent string, assigned
 	if d.waiting = max(0, d.stillWaiting(now)+u.Undecided-u.Denied); u.Undecided > 0 {
 		d.waitingAt = now
 	}
-	by.observeLevel(&d.bucket, now, u, assigned)
+	isCurrent := !d.bucket.hasNewer(u.At)
+	if isCurrent {
+		by.observeLevel(&d.bucket, now, u, assigned)
+	}
 	d.noteLargest(now, u.Largest, s)
 	window := quota.MicrosOf(u.Window)
 	// Clients that retry at once must not look like unlimited demand.
@@ -79,7 +86,11 @@ func (d *demand) observe(now quota.Micros, u quota.Usage, agent string, assigned
 		if now-d.lastRequest >= horizon {
 			d.inLineSince = now
 		}
-		d.lastRequest, d.bucket.at, d.emptied = now, now, u.Level < max(u.Largest, quota.Token)
+		d.lastRequest = now
+		d.emptied = u.Level < max(u.Largest, quota.Token)
+		if isCurrent {
+			d.bucket.at = now
+		}
 		// Smaller requests that are admitted meanwhile do not help the one that was refused.
 		if u.Refused > 0 || max(u.Largest, 1) >= d.refused || now-d.refusedAt >= pauseAge {
 			d.refused, d.refusedAt, d.supplied = u.Refused, now, false

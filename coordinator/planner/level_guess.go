@@ -17,6 +17,7 @@ type levelGuess struct {
 	level, burst quota.Tokens
 	epoch        quota.Epoch
 	at           quota.Micros // when level was valid; 0 before the first report
+	storeTime    quota.Micros // the same on the store's clock; 0 if unknown
 
 	credited quota.Tokens // credit from assignments after epoch; reset when epoch changes
 	exact    bool         // one of those filled the bucket, so credited replaces level
@@ -46,6 +47,25 @@ func (g *levelGuess) observeChanges(now quota.Micros, u quota.Usage, assigned qu
 	}
 }
 
+// observeState takes a level that did not come in a report.
+func (g *levelGuess) observeState(now quota.Micros, b quota.BucketState, assigned quota.Epoch) {
+	if g.hasNewer(b.At) {
+		return
+	}
+	reported := g.lastReported
+	if g.observe(now, quota.Usage{Level: b.Level, Burst: b.Burst, Epoch: b.Epoch, At: b.At}, assigned, true) {
+		g.at = now
+	}
+	g.lastReported = reported
+}
+
+// hasNewer reports whether the estimate is newer than a level of this store time. Calm reports come seconds late, and
+// results of remote charges overtake any report. A larger difference means that the store's clock has gone back.
+func (g *levelGuess) hasNewer(storeTime quota.Micros) bool {
+	const longestDelay = 10 * quota.Second
+	return storeTime != 0 && storeTime < g.storeTime && g.storeTime-storeTime < longestDelay
+}
+
 func hasRequests(u quota.Usage) bool { return u.Admitted > 0 || u.Denied > 0 || u.Largest > 0 }
 
 // observe accepts the first report and any informative one, unless it predates a lease that another agent has reported.
@@ -64,6 +84,7 @@ func (g *levelGuess) observe(now quota.Micros, u quota.Usage, assigned quota.Epo
 		g.doubtful = true // the report predates the credit from newer leases
 	}
 	g.level = u.Level
+	g.storeTime = u.At
 	g.burst = u.Burst
 	if u.Epoch != g.epoch || onShare {
 		g.epoch = u.Epoch

@@ -54,6 +54,10 @@ func (b *schedule) closeOp(now quota.Micros, regions regions, op ledger.Op, err 
 				r.measureLag(now, op.Key)
 			}
 		}
+	case ledger.Spend:
+		if e := b.entries[op.Key]; e != nil && unknown {
+			e.unsureUntil = now + unsureFor
+		}
 	case ledger.Assign:
 		if e := b.entries[op.Key]; e != nil && unknown {
 			e.unsureUntil = now + unsureFor

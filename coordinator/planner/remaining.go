@@ -23,7 +23,7 @@ func (a *agent) noteReported(k quota.Key) {
 
 // elsewhere returns the tokens outside of the region, for each key that the agent has reported
 // since its last answer. Keys that other regions hardly use are left out.
-func (b *schedule) elsewhere(now quota.Micros, l *ledger.Ledger, regions regions, r *region, agent string) (all []quota.Elsewhere) {
+func (t *Term) elsewhere(now quota.Micros, l *ledger.Ledger, r *region, agent string) (all []quota.Elsewhere) {
 	a := r.agent(agent)
 	if a == nil {
 		return nil
@@ -34,8 +34,8 @@ func (b *schedule) elsewhere(now quota.Micros, l *ledger.Ledger, regions regions
 		if !room.Take(k) {
 			break
 		}
-		if e := b.entries[k]; e != nil {
-			if outside, isNews := e.tokensOutside(now, l, regions, r); isNews {
+		if e := t.schedule.entries[k]; e != nil {
+			if outside, isNews := t.tokensOutside(now, l, e, r); isNews {
 				all = append(all, outside)
 			}
 		}
@@ -63,18 +63,19 @@ func (e *entry) pushElsewhere(now quota.Micros, regions regions) {
 // tokensOutside returns the tokens of a key that this region could still get from the pool and from
 // other regions. isNews is false if the region can assume that: all are in reach, and less than 5 % of the limit or
 // half a token is missing from them.
-func (e *entry) tokensOutside(
-	now quota.Micros, l *ledger.Ledger, regions regions, r *region,
+func (t *Term) tokensOutside(
+	now quota.Micros, l *ledger.Ledger, e *entry, r *region,
 ) (outside quota.Elsewhere, isNews bool) {
 	outside = quota.Elsewhere{Key: e.key, NextFree: e.nextFree(now, l).Duration()}
-	a := l.Account(e.key)
-	if a == nil {
-		a = l.Opening(e.key)
-	}
+	a := accountOrOpening(l, e.key)
 	if a == nil {
 		return outside, outside.NextFree > 0
 	}
-	have, most := a.Level(l.Clock())+l.Overflow(a), a.Limit().Burst
+	clock := l.Clock()
+	if e.traffic != nil { // the last entry may be a second old, and a remote charge would bring a new one
+		clock = t.ledgerClock(now, l)
+	}
+	have, most := a.Level(clock)+l.Overflow(a), a.Limit().Burst
 	reachable := have
 	by := strategyOf(e.key, a.Limit())
 	for _, lr := range l.Regions() {
@@ -83,7 +84,7 @@ func (e *entry) tokensOutside(
 			most -= p.reserved().Burst
 			continue
 		}
-		other := regions[lr.Name]
+		other := t.regions[lr.Name]
 		if other == nil {
 			continue // it has just been added
 		}
@@ -111,6 +112,10 @@ func (e *entry) tokensOutside(
 	if outside.Unreachable > 0 {
 		outside.Unreachable = min(outside.Unreachable, a.Limit().Burst)
 		outside.Reachable = max(0, reachable)
+	}
+	if e.traffic != nil {
+		e.advise(now, l, a, r.name, &outside)
+		return outside, true
 	}
 	isUsed := most-have >= max(quota.Token/2, a.Limit().Burst/20)
 	return outside, isUsed || outside.NextFree > 0 || outside.Unreachable > 0

@@ -52,6 +52,6 @@ func (t *Term) Elsewhere(now quota.Micros, l *ledger.Ledger, region string, k qu
 	if e == nil || r == nil {
 		return quota.Elsewhere{Key: k}
 	}
-	outside, _ := e.tokensOutside(now, l, t.regions, r)
+	outside, _ := t.tokensOutside(now, l, e, r)
 	return outside
 }

@@ -9,3 +9,6 @@ func isSentToRegions(v quota.ClusterVersion) bool { return v >= quota.CustomerVe
 
 // hasLocalFirstRates reports whether regions report their usage of local-first rate limits.
 func hasLocalFirstRates(v quota.ClusterVersion) bool { return v >= quota.EnforcementVersion }
+
+// hasRemoteCharges reports whether one bucket of a limit may pay for a request in another region.
+func hasRemoteCharges(v quota.ClusterVersion) bool { return v >= quota.StrictVersion }

@@ -1,0 +1,308 @@
+package remotecharge
+
+import (
+	"math"
+
+	"github.com/quorate/quorate/coordinator/quota"
+)
+
+// Mode says how the requests for a key get the tokens that their region lacks.
+type Mode uint8
+
+const (
+	// Leases follow the demand, and remote charges bridge the time until they arrive. This is the usual mode.
+	Leases Mode = iota
+	// LeasesOnly declines remote charges: some callers cannot use them, or the limit is being edited.
+	LeasesOnly
+	// Burst is for a single burst of requests, such as a page. A lease would come too late, so none moves.
+	Burst
+	// Shares is for a small limit that several regions use at once. Leases would chase single requests, so each region
+	// keeps its standing share.
+	Shares
+	// Gathered is like Shares for costs that no share can hold. The whole limit is in one bucket: see Traffic.Home.
+	Gathered
+)
+
+// IsShared reports whether several regions use the key, and rely on remote charges.
+func (m Mode) IsShared() bool { return m == Shares || m == Gathered }
+
+// MovesLeases reports whether the key's leases follow its demand.
+func (m Mode) MovesLeases() bool { return m == Leases || m == LeasesOnly }
+
+const (
+	// burstLength is the time within which all charges of a burst arrive, and burstReported that for their reports.
+	burstLength   = 100 * millisecond
+	burstReported = 400 * millisecond
+
+	// A key is interleaved if its requests keep switching between regions. Each switch scores 1, and each request takes
+	// a sixteenth of the score. So it takes three switches to begin, and at most 25 requests in one region to end.
+	switchDecay      = 15.0 / 16
+	interleavedFrom  = 2.6
+	interleavedUntil = 1
+	maxSwitches      = 5
+
+	// roomyRequests is how many requests of burst each region needs for leases to work well.
+	roomyRequests = 8
+
+	// A key is gathered if this part of its reports has a cost that no share can hold.
+	gatheredFrom  = 0.15
+	gatheredUntil = 0.05
+	// A region with this part of the demand is the home of a gathered key.
+	homeFrom  = 0.65
+	homeUntil = 0.4
+
+	// retryTime is how long leases move after one request has needed them, so that its retry finds the tokens.
+	retryTime = 2 * quota.Second
+)
+
+// Traffic classifies the recent requests for one key under one limit.
+type Traffic struct {
+	limit     quota.Capacity
+	idleAfter quota.Micros
+
+	regions             []regionLoad
+	requestAt, chargeAt quota.Micros // the last ones
+	burstAt             quota.Micros // when the first charge arrived; 0 unless the key has had only that burst
+	burstCharges        int
+	lastRegion          string
+	switches            float64
+	isInterleaved       bool
+	cost, oversized     average // of the largest request in each report; oversized is 1 if no share holds it
+	isOversized         bool
+	home                string
+	hastyAt, hastyUntil quota.Micros // the last request that could not be charged remotely, and the end of its effect
+	leasesUntil         quota.Micros
+	overload            overload
+}
+
+// regionLoad is the demand of one region.
+type regionLoad struct {
+	name      string
+	requestAt quota.Micros
+	tokens    float64      // decays with each report
+	share     quota.Tokens // the burst of its standing share
+	beyond    backlog      // demand beyond the rate of its standing share
+}
+
+// average is the mean of about the last sixteen samples.
+type average struct{ sum, weight float64 }
+
+func (a *average) add(x float64) {
+	a.sum = a.sum*switchDecay + x
+	a.weight = a.weight*switchDecay + 1
+}
+
+func (a *average) value() float64 { return a.sum / max(1, a.weight) }
+
+// NewTraffic begins to follow a key. It is idle if it has had no request for idleAfter.
+func NewTraffic(limit quota.Capacity, idleAfter quota.Micros) *Traffic {
+	return &Traffic{limit: limit, idleAfter: idleAfter}
+}
+
+// Limit returns the limit by which t judges.
+func (t *Traffic) Limit() quota.Capacity { return t.limit }
+
+// Charged notes a remote charge. isFirst says that the key has lived on its standing shares until now.
+func (t *Traffic) Charged(now quota.Micros, isFirst bool) {
+	if isFirst && t.chargeAt == 0 {
+		t.burstAt = now
+	}
+	if now-t.burstAt > burstLength {
+		t.burstAt = 0
+	}
+	t.burstCharges++
+	t.chargeAt = now
+	t.requestAt = now
+}
+
+// Report is a region's usage of the key, which has requests.
+type Report struct {
+	Region string
+	quota.Usage
+	// Share is the region's standing share, and LargestBucket the largest burst that a region or the pool has without
+	// leases.
+	Share         quota.Capacity
+	LargestBucket quota.Tokens
+}
+
+// Observe takes a report.
+func (t *Traffic) Observe(now quota.Micros, r Report) {
+	if now-t.requestAt >= t.idleAfter {
+		t.switches = 0
+		t.isInterleaved = false
+	}
+	t.requestAt = now
+	if !r.Patient {
+		t.noteHasty(now)
+	}
+	if r.Admitted > 0 && now-t.burstAt > burstReported {
+		t.burstAt = 0
+	}
+	decided := float64(r.Admitted - r.Undecided + r.Denied) // a request that waits is in two reports
+	if decided <= 0 {
+		return
+	}
+	t.noteCost(r)
+	t.noteSwitch(r.Region, decided/t.cost.value())
+	t.noteLoad(now, r, decided)
+	t.overload.observe(now, decided, r.Denied > 0, t.limit.Rate, t.cost.value())
+}
+
+// noteHasty leaves the key to leases: for a moment after a stray request, and for longer if such requests recur.
+func (t *Traffic) noteHasty(now quota.Micros) {
+	t.hastyUntil = now + retryTime
+	if t.hastyAt > 0 && now-t.hastyAt < t.idleAfter {
+		t.hastyUntil = now + t.idleAfter
+	}
+	t.hastyAt = now
+	t.burstAt = 0
+}
+
+func (t *Traffic) noteCost(r Report) {
+	t.cost.add(float64(max(r.Largest, quota.Token)))
+	oversized := 0.0
+	if r.Largest > r.LargestBucket {
+		oversized = 1
+	}
+	t.oversized.add(oversized)
+	t.isOversized = exceeds(t.oversized.value(), t.isOversized, gatheredFrom, gatheredUntil)
+}
+
+func (t *Traffic) noteSwitch(region string, requests float64) {
+	t.switches *= math.Pow(switchDecay, requests)
+	if t.lastRegion != "" && t.lastRegion != region {
+		t.switches = min(t.switches+1, maxSwitches)
+	}
+	t.lastRegion = region
+	t.isInterleaved = exceeds(t.switches, t.isInterleaved, interleavedFrom, interleavedUntil)
+}
+
+// exceeds is a threshold with hysteresis: it turns on at from, and off below until.
+func exceeds(x float64, isOn bool, from, until float64) bool { return x >= from || isOn && x >= until }
+
+func (t *Traffic) noteLoad(now quota.Micros, r Report, tokens float64) {
+	const decay = 0.975
+	own := t.loadOf(r.Region)
+	if own == nil {
+		t.regions = append(t.regions, regionLoad{name: r.Region})
+		own = &t.regions[len(t.regions)-1]
+	}
+	own.requestAt = now
+	own.tokens += tokens
+	own.share = r.Share.Burst
+	own.beyond.add(now, tokens, perSecond(r.Share.Rate), 2*overloadRequests*t.cost.value())
+
+	var total float64
+	for i := range t.regions {
+		t.regions[i].tokens *= decay
+		total += t.regions[i].tokens
+	}
+	home := t.home
+	t.home = Pool
+	for _, load := range t.regions {
+		if exceeds(load.tokens/total, load.name == home, homeFrom, homeUntil) {
+			t.home = load.name
+		}
+	}
+}
+
+func (t *Traffic) loadOf(region string) *regionLoad {
+	for i := range t.regions {
+		if t.regions[i].name == region {
+			return &t.regions[i]
+		}
+	}
+	return nil
+}
+
+// MoveLeases notes that only a lease can serve some request.
+func (t *Traffic) MoveLeases(now quota.Micros) {
+	if t.Mode(now).IsShared() {
+		t.leasesUntil = now + retryTime
+	}
+	t.burstAt = 0
+}
+
+// Mode returns the key's mode. t may be nil.
+func (t *Traffic) Mode(now quota.Micros) Mode {
+	switch {
+	case t == nil:
+		return Leases
+	case now < t.hastyUntil:
+		return LeasesOnly
+	case t.chargeAt <= t.hastyAt, now < t.leasesUntil, now-t.requestAt >= t.idleAfter:
+		return Leases
+	case t.burstAt > 0 && (t.burstCharges > 1 || now < t.burstAt+burstLength):
+		return Burst
+	case !t.isInterleaved || t.suitsLeases(now):
+		return Leases
+	case t.isOversized:
+		return Gathered
+	}
+	return Shares
+}
+
+// suitsLeases reports whether the limit is large enough to be divided. An overloaded one needs less room, because its
+// buckets are always empty, and it needs the fairness of leases.
+func (t *Traffic) suitsLeases(now quota.Micros) bool {
+	cost := t.cost.value()
+	var users float64
+	sharesHold := true
+	for _, load := range t.regions {
+		if now-load.requestAt < t.idleAfter {
+			users++
+			sharesHold = sharesHold && load.holds(cost)
+		}
+	}
+	requestsEach := float64(t.limit.Burst) / cost / users
+	if t.overload.isFar(now) && !t.isOversized {
+		return sharesHold || requestsEach >= 2
+	}
+	return requestsEach >= roomyRequests
+}
+
+// holds reports whether the region's standing share holds a request, apart from the rounding of an average cost.
+func (l *regionLoad) holds(cost float64) bool { return float64(l.share)+1 >= cost }
+
+// NextChange returns when a mode whose leases do not move ends by itself.
+func (t *Traffic) NextChange(now quota.Micros) quota.Micros {
+	if end := t.burstAt + burstLength; now < end {
+		return end
+	}
+	return t.requestAt + t.idleAfter
+}
+
+// LastCharge returns when the last remote charge arrived, 0 if none has. t may be nil.
+func (t *Traffic) LastCharge() quota.Micros {
+	if t == nil {
+		return 0
+	}
+	return t.chargeAt
+}
+
+// Home returns where a gathered limit belongs: in the region with most of the demand, or else in the Pool.
+func (t *Traffic) Home() string { return t.home }
+
+// Advice returns what a region should do with the requests that its bucket denies, and for how long. left is the tokens
+// outside of that region.
+func (t *Traffic) Advice(now quota.Micros, region string, left quota.Tokens) (quota.Advice, quota.Micros) {
+	switch mode := t.Mode(now); {
+	case mode.IsShared():
+		return quota.AdviseCharge, retryTime
+	case t.overload.isFar(now) && t.isSpent(left) && t.exceedsShare(region):
+		return quota.AdviseDeny, t.overload.until - now
+	case mode == LeasesOnly:
+		return quota.AdviseLease, t.hastyUntil - now
+	}
+	return quota.NoAdvice, 0
+}
+
+// isSpent reports whether no more is left than lies about in the buckets of an exceeded limit.
+func (t *Traffic) isSpent(left quota.Tokens) bool {
+	return float64(left) <= max(perSecond(t.limit.Rate), 2*t.cost.value()*float64(len(t.regions)))
+}
+
+func (t *Traffic) exceedsShare(region string) bool {
+	load := t.loadOf(region)
+	return load != nil && load.beyond.tokens >= 2*t.cost.value()
+}
