@@ -46,7 +46,7 @@ type decided struct {
 func (a *activity) Collect() *quota.Activity {
 	began := time.Now()
 	if began.Before(a.pause) {
-		a.heavy.postpone(a.pause.Sub(began))
+		a.heavy.postpone(max(a.pause.Sub(began), hittersWait)) // the next renewal usually comes sooner
 		return nil
 	}
 	a.now = a.metrics.read(began)

@@ -101,6 +101,7 @@ func (l *Loop) request(ctx context.Context, x *exchange, r reading) state {
 		Replaces: l.cfg.Store.Replaced(), Config: l.cfg.Local.Config(),
 	})
 	l.usage.reportUsage(&x.req)
+	x.req.RoundTrip = l.syncTime()
 	x.state = r.state
 	l.seen = r.state
 	l.cfg.Local.Saw(l.seen, l.status.Agents)
@@ -150,6 +151,7 @@ func (s dropping) step(ctx context.Context, l *Loop) (state, quota.Micros) {
 }
 
 func (l *Loop) send(x *exchange) state {
+	l.sendRemoteCharges() // before the report of their requests, which would start a lease
 	x.sent = l.now()
 	if err := l.cfg.Link.Send(x.req); err != nil {
 		return l.endDisconnected(x, err)
@@ -258,6 +260,7 @@ func (l *Loop) end(x *exchange, err error) state {
 	case len(x.req.Applied) > 0: // the confirmations may be lost, so send them again
 		l.outbox.due = true
 	}
+	l.setLeaderUp(err == nil)
 	l.cfg.Events.Synced((l.now() - x.began).Duration(), err)
 	return resting{}
 }

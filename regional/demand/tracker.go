@@ -19,7 +19,7 @@ type Config struct {
 	MaxReport int
 	// Idle is how long a key must be idle before its last, empty report. Default 2 s.
 	Idle time.Duration
-	// Wake, if set, gets a token when Changed rises from 0, unless it is full.
+	// Wake, if set, gets a token when Pressing becomes true, unless it is full.
 	Wake chan<- struct{}
 }
 
@@ -31,6 +31,7 @@ type Tracker struct {
 	maxReport int
 	first     atomic.Uint64 // shard to collect first; it rotates, so that a full report starves none
 	changed   atomic.Int64  // keys with something to report
+	pressure  pressure
 	shards    [shardCount]shard
 }
 
@@ -46,12 +47,14 @@ func New(cfg Config) *Tracker {
 		cfg.Idle = 2 * time.Second
 	}
 	t := &Tracker{idle: quota.MicrosOf(cfg.Idle), maxReport: cfg.MaxReport}
+	t.pressure.maxCalm = int64(cfg.MaxReport / 8)
+	t.pressure.wake = cfg.Wake
 	for i := range t.shards {
 		t.shards[i] = shard{
-			max:     max(1, cfg.MaxKeys/shardCount),
-			keys:    make(map[quota.Key]*entry),
-			changed: &t.changed,
-			wake:    cfg.Wake,
+			max:      max(1, cfg.MaxKeys/shardCount),
+			keys:     make(map[quota.Key]*entry),
+			changed:  &t.changed,
+			pressure: &t.pressure,
 		}
 	}
 	return t
@@ -97,9 +100,14 @@ func (t *Tracker) Changed() int { return int(t.changed.Load()) }
 // key that has become idle gets one last empty report. now is a monotonic clock.
 func (t *Tracker) Collect(now quota.Micros) []quota.Usage {
 	var out []quota.Usage
+	t.pressure.isPressing.Store(false)
+	changed := t.Changed()
 	first, room := t.first.Add(1), quota.NewRoom(t.maxReport)
 	for i := range uint64(shardCount) {
 		out = t.shards[(first+i)%shardCount].collect(out, now, t.idle, &room)
+	}
+	if len(out) < changed || len(out) >= t.maxReport { // some keys may not have fitted
+		t.pressure.press()
 	}
 	slices.SortStableFunc(out, func(a, b quota.Usage) int { return strings.Compare(string(a.Key), string(b.Key)) })
 	return merge(out)
@@ -114,6 +122,7 @@ func (t *Tracker) Return(usage []quota.Usage) {
 		e := s.find(u.Key)
 		e.restore(u, s.now)
 		s.touch(e)
+		t.pressure.press()
 		s.mu.Unlock()
 	}
 }
@@ -134,6 +143,7 @@ func merge(sorted []quota.Usage) []quota.Usage {
 	for _, u := range sorted {
 		if n := len(out); n > 0 && out[n-1].Key == u.Key {
 			old := out[n-1]
+			u.Patient = u.Patient && !isHasty(old)
 			u.Admitted, u.Denied = min(u.Admitted+old.Admitted, quota.MaxTokens), min(u.Denied+old.Denied, quota.MaxTokens)
 			u.Undecided, u.GaveBack = u.Undecided+old.Undecided, u.GaveBack || old.GaveBack
 			u.Largest, u.Window = max(u.Largest, old.Largest), max(u.Window, old.Window)

@@ -23,10 +23,12 @@ type elsewhere struct {
 // otherRegions is how many tokens of a key were outside of this region, at a time. nextFree is that of
 // quota.Elsewhere.
 type otherRegions struct {
-	tokens   quota.Tokens
-	at       time.Duration
-	nextFree time.Duration
-	reach    reach
+	tokens    quota.Tokens
+	at        time.Duration
+	nextFree  time.Duration
+	reach     reach
+	advice    quota.Advice
+	adviceFor time.Duration
 }
 
 // maxElsewhere is the largest number of keys. They take about 10 MB.
@@ -39,7 +41,10 @@ const elsewhereAge = 10 * time.Second
 // learn notes what the coordinator has said.
 func (o *elsewhere) learn(now time.Duration, all []quota.Elsewhere) {
 	for _, x := range all {
-		others := otherRegions{x.Tokens, now, x.NextFree, reach{reachable: x.Reachable, unreachable: x.Unreachable}}
+		others := otherRegions{
+			tokens: x.Tokens, at: now, nextFree: x.NextFree, advice: x.Advice, adviceFor: x.AdviceFor,
+			reach: reach{reachable: x.Reachable, unreachable: x.Unreachable},
+		}
 		if _, known := o.keys.Swap(x.Key, others); !known && o.count.Add(1) > maxElsewhere {
 			o.keys.Clear()
 			o.count.Store(0)
@@ -50,6 +55,7 @@ func (o *elsewhere) learn(now time.Duration, all []quota.Elsewhere) {
 // set sets the tokens outside of the region for an item's key.
 func (o *elsewhere) set(now time.Duration, it *item) {
 	it.reach = reach{}
+	it.advice = quota.NoAdvice
 	if it.elsewhere = 0; !it.connected() {
 		return // the region cannot get them
 	}
@@ -65,6 +71,9 @@ func (o *elsewhere) set(now time.Duration, it *item) {
 		return // all slots that were in use then are free
 	}
 	it.reach = r.reach
+	if now-r.at < r.adviceFor {
+		it.advice = r.advice
+	}
 	if now-r.at < elsewhereAge {
 		it.reach.isFresh = true
 		most.Rate.Tokens = max(0, most.Rate.Tokens-it.v.Capacity.Rate.In(most.Rate.Per).Tokens)

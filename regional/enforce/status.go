@@ -29,6 +29,9 @@ func (it *item) status() Status {
 	if it.basis == local && s.Source == FromShare {
 		s.Source = FromFallback
 	}
+	if it.paidRemotely && !it.over() {
+		s.Source = FromLease
+	}
 	s.WindowSeconds = uint32(it.window.Length() / quota.Second)
 	left := it.leftOfLimit()
 	if it.over() {
@@ -70,7 +73,7 @@ func (it *item) reason() Reason {
 		return ColdStart
 	case it.v.Holding == bucket.OnHold, it.v.Holding == bucket.Denied, it.v.Holding == bucket.Allowed:
 		return CoordinatorUnreachable
-	case it.v.Holding == bucket.OnLease && !it.over():
+	case (it.v.Holding == bucket.OnLease || it.paidRemotely) && !it.over():
 		return WithinLease
 	case it.lacksUnreachableTokens():
 		return RegionUnreachable

@@ -74,3 +74,6 @@ func (s *snapshot) billsDespiteBans() bool { return s.Cluster >= quota.StrictVer
 
 // concealsSettlements reports whether all agents understand Descriptor.Digests in a settlement that is handed over.
 func concealsSettlements(v quota.ClusterVersion) bool { return v >= quota.TeamsVersion }
+
+// hasRemoteCharges reports whether another bucket of a limit may pay for a request that this region's denies.
+func (s *snapshot) hasRemoteCharges() bool { return s.Cluster >= quota.StrictVersion }

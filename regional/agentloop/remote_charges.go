@@ -1,0 +1,64 @@
+package agentloop
+
+import (
+	"time"
+
+	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/regional/enforce"
+)
+
+// The loop only carries remote charges between the link and the enforcer. It calls no store for them, so they cannot
+// delay the renewal of the session.
+
+// remoteCharger is a Local that may have remote charges, as a Region does.
+type remoteCharger interface {
+	remote() *enforce.Remote
+	syncTime() time.Duration
+}
+
+func (r *Region) remote() *enforce.Remote { return r.cfg.Enforcer.Remote() }
+func (r *Region) syncTime() time.Duration { return time.Duration(r.roundTrip.Load()) }
+
+// remoteOf returns the remote charges of a Local, nil if it has none.
+func remoteOf(local Local) *enforce.Remote {
+	if c, ok := local.(remoteCharger); ok {
+		return c.remote()
+	}
+	return nil
+}
+
+// syncTime returns quota.SyncRequest.RoundTrip.
+func (l *Loop) syncTime() time.Duration {
+	if c, ok := l.cfg.Local.(remoteCharger); ok {
+		return c.syncTime()
+	}
+	return 0
+}
+
+// setLeaderUp tells the requests whether a remote charge would be answered.
+func (l *Loop) setLeaderUp(isUp bool) {
+	if l.remote != nil {
+		l.remote.SetUp(isUp)
+	}
+}
+
+// sendRemoteCharges sends what waits, whether a sync is open or not. Without a stream, it is dropped.
+func (l *Loop) sendRemoteCharges() {
+	if l.remote == nil {
+		return
+	}
+	unsent := l.remote.Unsent()
+	if unsent.Len() == 0 || l.cfg.Link.String() == "" {
+		return
+	}
+	_ = l.cfg.Link.Send(quota.SyncRequest{ // Take reports a broken stream
+		Region: l.cfg.Keeper.Region, Agent: l.cfg.Keeper.Agent,
+		Incarnation: quota.Incarnation{ID: l.seen.Incarnation}, Remote: unsent,
+	})
+}
+
+func (l *Loop) receiveRemoteCharges(m quota.RemoteCharges) {
+	if l.remote != nil {
+		l.remote.Receive(m, l.cfg.Events.Assigned)
+	}
+}

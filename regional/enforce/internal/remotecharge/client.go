@@ -1,0 +1,171 @@
+// Package remotecharge is an agent's side of remote charges, by which one other bucket of a strict limit pays for a
+// request that this region's bucket denies. Client has the charges of this agent's requests, Inbox those that other
+// regions ask it to pay, and Reserves what it keeps from them.
+//
+// Invariant: a payment admits only the request that has asked for it, in the same session and under the same limit,
+// within quota.PaymentLife. It never enters a bucket, so one that is not used is lost.
+package remotecharge
+
+import (
+	"strconv"
+	"sync"
+	"time"
+
+	"github.com/quorate/quorate/coordinator/quota"
+)
+
+// Requests beyond these numbers of open charges wait for a lease instead.
+const (
+	maxOpenPerKey  = 64
+	maxOpenPerRule = 256
+	maxOpen        = 1024
+)
+
+// Client has an agent's open charges. It is safe for concurrent use.
+type Client struct {
+	process uint64
+
+	mu         sync.Mutex
+	lastNumber uint64
+	open       map[quota.ChargeID]*Charge
+	byKey      map[quota.Key]keyLoad
+	byRule     map[string]int
+	unsent     []*Charge
+	// isUp is false from a failed sync or an unanswered charge until the leader is heard again.
+	isUp bool
+}
+
+// keyLoad is the sum of a key's open charges.
+type keyLoad struct {
+	charges int
+	tokens  quota.Tokens
+}
+
+// Charge is the remote charge of one request. Its methods other than Signal may be called once it is closed.
+type Charge struct {
+	quota.RemoteCharge
+	rule     string
+	askedAt  time.Duration
+	answered bool
+	outcome  quota.ChargeOutcome
+}
+
+// NewClient returns a client that is not up. process must differ from that of all other agents, past and present.
+func NewClient(process uint64) *Client {
+	return &Client{
+		process: process, open: map[quota.ChargeID]*Charge{}, byKey: map[quota.Key]keyLoad{}, byRule: map[string]int{},
+	}
+}
+
+// SetUp says whether the leader answers.
+func (c *Client) SetUp(isUp bool) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.isUp = isUp
+}
+
+// Pending returns the costs of a key's open charges, and whether the leader answers.
+func (c *Client) Pending(k quota.Key) (tokens quota.Tokens, isUp bool) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return c.byKey[k].tokens, c.isUp
+}
+
+// Open numbers a charge, and queues it for Unsent. It returns nil if too many are open.
+func (c *Client) Open(now time.Duration, rule string, m quota.RemoteCharge) *Charge {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	load := c.byKey[m.ID.Key]
+	if load.charges >= maxOpenPerKey || c.byRule[rule] >= maxOpenPerRule || max(len(c.open), len(c.unsent)) >= maxOpen {
+		return nil
+	}
+	c.lastNumber++
+	m.ID.Process = c.process
+	m.ID.Number = c.lastNumber
+	charge := &Charge{RemoteCharge: m, rule: rule, askedAt: now}
+	c.open[m.ID] = charge
+	c.byKey[m.ID.Key] = keyLoad{load.charges + 1, load.tokens + m.ID.Cost}
+	c.byRule[rule]++
+	c.unsent = append(c.unsent, charge)
+	return charge
+}
+
+// Unsent returns the charges to send, each once.
+func (c *Client) Unsent(now time.Duration) (all []quota.RemoteCharge) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	for _, charge := range c.unsent {
+		if c.open[charge.ID] != nil {
+			m := charge.RemoteCharge
+			m.Within -= now - charge.askedAt
+			all = append(all, m)
+		}
+	}
+	c.unsent = nil
+	return all
+}
+
+// Answer closes the charge that a result names, and returns it. It returns nil if no such charge is open.
+func (c *Client) Answer(res quota.ChargeResult) *Charge {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.isUp = true
+	charge := c.open[res.ID]
+	if charge == nil {
+		return nil
+	}
+	charge.answered = true
+	charge.outcome = res.Outcome
+	c.remove(charge)
+	return charge
+}
+
+// IsOpen reports whether a charge awaits its result.
+func (c *Client) IsOpen(charge *Charge) bool {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return c.open[charge.ID] != nil
+}
+
+// Close stops waiting for a charge, unless it has its result.
+func (c *Client) Close(charge *Charge) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.open[charge.ID] != nil {
+		c.remove(charge)
+	}
+}
+
+func (c *Client) remove(charge *Charge) {
+	id := charge.ID
+	delete(c.open, id)
+	load := c.byKey[id.Key]
+	c.byKey[id.Key] = keyLoad{load.charges - 1, load.tokens - id.Cost}
+	if load.charges == 1 {
+		delete(c.byKey, id.Key)
+	}
+	c.byRule[charge.rule]--
+	if c.byRule[charge.rule] == 0 {
+		delete(c.byRule, charge.rule)
+	}
+}
+
+// Signal returns the key under which the request waits for the result. No limit has such a key.
+func (c *Charge) Signal() quota.Key { return quota.Key("\x00" + strconv.FormatUint(c.ID.Number, 10)) }
+
+// Outcome returns the result. ok is false if none has come.
+func (c *Charge) Outcome() (outcome quota.ChargeOutcome, ok bool) { return c.outcome, c.answered }
+
+// Claim is what a request needs a payment for.
+type Claim struct {
+	Session quota.SessionID
+	Key     quota.Key
+	Cost    quota.Tokens
+	Limit   quota.Capacity
+}
+
+// Covers reports whether the charge was paid, and may still admit its request.
+func (c *Charge) Covers(now time.Duration, claim Claim) bool {
+	paid := Claim{Session: c.ID.Session, Key: c.ID.Key, Cost: c.ID.Cost, Limit: c.Limit}
+	return c.outcome == quota.ChargePaid && claim == paid && now-c.askedAt < quota.PaymentLife
+}

@@ -1,0 +1,137 @@
+package remotecharge
+
+import (
+	"math"
+	"sync"
+	"time"
+
+	"github.com/cespare/xxhash/v2"
+
+	"github.com/quorate/quorate/coordinator/quota"
+)
+
+const (
+	// Demand decays within the limit's fill time, kept between these bounds.
+	minMemory = 5 * time.Second
+	maxMemory = time.Minute
+	// denialWeight is how many times a denied request counts, because it shows that the reserve was too small.
+	denialWeight = 4
+	// maxCreditRequests bounds history.credit.
+	maxCreditRequests = 8
+
+	// Reserves remembers at least the last shardCount * generationSize keys, and at most twice as many, in about 3 MB.
+	shardCount     = 32
+	generationSize = 512
+)
+
+// Reserves decides how much of a bucket its region keeps from remote charges: what its own requests have lately asked
+// for in one fill time, up to its standing share. Under 10 a second with a share of 3, a region with 2 requests a second
+// keeps 2 tokens. It pays from its reserve only as much as others have paid for its own requests, so it never loses by
+// remote charges what it needs.
+//
+// Reserves is safe for concurrent use, and the zero value is empty.
+type Reserves struct{ shards [shardCount]shard }
+
+// shard has two generations of keys, by their hashes.
+type shard struct {
+	mu         sync.Mutex
+	young, old map[uint64]history
+}
+
+// history is the recent past of one key at this agent.
+type history struct {
+	demand float64 // decays exponentially
+	at     time.Duration
+	// credit is what others have paid for this region, less what it has paid for them.
+	credit quota.Tokens
+	// chargedUntil is when the buckets have refilled after the key's last remote charge, in either direction.
+	chargedUntil time.Duration
+}
+
+// Use names a key at a time.
+type Use struct {
+	Now   time.Duration
+	Key   quota.Key
+	Limit quota.Capacity
+}
+
+func (u Use) fillTime() time.Duration {
+	fill, _ := u.Limit.TimeTo(0, u.Limit.Burst)
+	return fill.Duration()
+}
+
+func (u Use) memory() time.Duration { return min(max(u.fillTime(), minMemory), maxMemory) }
+
+// update brings a key's history up to date, stores what change makes of it, and returns that.
+func (r *Reserves) update(u Use, change func(history) history) history {
+	hash := xxhash.Sum64String(string(u.Key))
+	s := &r.shards[hash%shardCount]
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	h, isYoung := s.young[hash]
+	if !isYoung {
+		h = s.old[hash]
+		s.makeRoom()
+	}
+	if u.Now > h.at {
+		h.demand *= math.Exp(-float64(u.Now-h.at) / float64(u.memory()))
+		h.at = u.Now
+	}
+	h = change(h)
+	s.young[hash] = h
+	return h
+}
+
+func (s *shard) makeRoom() {
+	if len(s.young) >= generationSize {
+		s.young, s.old = s.old, s.young
+		clear(s.young)
+	}
+	if s.young == nil {
+		s.young = map[uint64]history{}
+	}
+}
+
+// Decided notes a request of this region. It reports whether the key has lately had a remote charge.
+func (r *Reserves) Decided(u Use, cost quota.Tokens, admitted bool) (charged bool) {
+	demand := float64(cost)
+	if !admitted {
+		demand *= denialWeight
+	}
+	h := r.update(u, func(h history) history {
+		h.demand += demand
+		return h
+	})
+	return u.Now < h.chargedUntil
+}
+
+// Received notes that another bucket has paid for a request of this region.
+func (r *Reserves) Received(u Use, cost quota.Tokens) {
+	r.update(u, func(h history) history {
+		h.credit = max(h.credit, min(h.credit+cost, maxCreditRequests*cost))
+		return h
+	})
+}
+
+// Paid notes that this region has paid for another.
+func (r *Reserves) Paid(u Use, cost quota.Tokens) {
+	r.update(u, func(h history) history {
+		h.credit = max(0, h.credit-cost)
+		return h
+	})
+}
+
+// ForCharge notes a remote charge from or to this region, and returns the level that its bucket keeps. An agent sees
+// only its own requests, and assumes that each of the region's agents has as many.
+func (r *Reserves) ForCharge(u Use, share quota.Tokens, agents int64) quota.Tokens {
+	h := r.update(u, func(h history) history {
+		if u.Now >= h.chargedUntil {
+			h.credit = 0
+		}
+		h.chargedUntil = u.Now + max(u.fillTime(), 2*minMemory)
+		return h
+	})
+	perFill := h.demand * float64(agents) * min(1, float64(u.fillTime())/float64(u.memory()))
+	need := quota.Tokens(math.Round(min(perFill, float64(share))/float64(quota.Token))) * quota.Token
+	return max(0, need-h.credit)
+}

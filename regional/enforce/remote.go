@@ -1,0 +1,149 @@
+package enforce
+
+import (
+	"context"
+	"time"
+
+	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/rules"
+	"github.com/quorate/quorate/regional/bucket"
+	"github.com/quorate/quorate/regional/enforce/internal/remotecharge"
+)
+
+// This file connects remote charges to the sync loop, and pays those of other regions. remote_charge.go has the stage
+// that makes them.
+
+// RemoteConfig sets up remote charges. All fields are required, and no function may block. It is for quorate's own use.
+type RemoteConfig struct {
+	// Process differs between any two agent processes.
+	Process uint64
+	// Now reads the monotonic clock of decisions.
+	Now func() time.Duration
+	// TimeLeft returns the time until the caller's deadline. It is called only if ctx has one.
+	TimeLeft func(ctx context.Context) time.Duration
+	// Send has Remote.Unsent called soon, and Pay has Remote.Pay called soon.
+	Send, Pay func()
+	// Count is told how each charge has ended: "paid", "denied", "declined" or "unanswered". It is "lost" for a payment
+	// that has admitted no request, and "paid_for_other" for one that this region has made.
+	Count func(id quota.ChargeID, outcome string)
+}
+
+// Remote is an enforcer's remote charges. It is safe for concurrent use, and for quorate's own use.
+type Remote struct {
+	cfg      RemoteConfig
+	e        *Enforcer
+	client   *remotecharge.Client
+	inbox    remotecharge.Inbox
+	reserves remotecharge.Reserves
+}
+
+// Remote returns the enforcer's remote charges, nil without Config.Remote.
+func (e *Enforcer) Remote() *Remote { return e.remote }
+
+func newRemote(e *Enforcer, cfg *RemoteConfig) *Remote {
+	if cfg == nil {
+		return nil
+	}
+	return &Remote{cfg: *cfg, e: e, client: remotecharge.NewClient(cfg.Process)}
+}
+
+// SetUp says whether the last sync has succeeded. If not, requests make no charges.
+func (r *Remote) SetUp(isUp bool) { r.client.SetUp(isUp) }
+
+// Unsent returns the charges and results for the leader, each once.
+func (r *Remote) Unsent() quota.RemoteCharges {
+	return quota.RemoteCharges{Charges: r.client.Unsent(r.cfg.Now()), Results: r.inbox.Unsent()}
+}
+
+// Receive takes a message of the leader. It calls wake with the Wait.Keys of the requests that have their result.
+func (r *Remote) Receive(m quota.RemoteCharges, wake func(quota.Key)) {
+	for _, res := range m.Results {
+		if c := r.client.Answer(res); c != nil {
+			wake(c.Signal())
+		} else if res.Outcome == quota.ChargePaid {
+			r.cfg.Count(res.ID, "lost")
+		}
+	}
+	if len(m.Charges) > 0 {
+		r.inbox.Add(r.cfg.Now(), m.Charges)
+		r.cfg.Pay()
+	}
+}
+
+// Pay decides the charges that other regions have sent, and returns when none is left. Only one call may run at a time.
+func (r *Remote) Pay(ctx context.Context) {
+	defer r.cfg.Send() // Next may have declined some
+	for ctx.Err() == nil {
+		c, ok := r.inbox.Next(r.cfg.Now())
+		if !ok {
+			return
+		}
+		r.inbox.Answer(r.pay(ctx, c))
+		r.cfg.Send()
+	}
+}
+
+// pay takes the cost from the region's bucket, unless that would touch its reserve. No policy and no fallback pays.
+func (r *Remote) pay(ctx context.Context, c quota.RemoteCharge) quota.ChargeResult {
+	id := c.ID
+	s := r.e.snap.Load()
+	if !r.mayPay(s, c) {
+		return quota.ChargeResult{ID: id, Outcome: quota.ChargeDeclined}
+	}
+	use := remotecharge.Use{Now: r.cfg.Now(), Key: id.Key, Limit: c.Limit}
+	ask := bucket.Ask{Key: id.Key, Standing: s.StandingAt(id.Key, s.now(), 0), Mode: bucket.ModeDeny}
+	reserve := r.reserves.ForCharge(use, ask.Standing.Burst, r.e.agents())
+	if reserve > 0 {
+		probe := r.take(ctx, s, id, ask)
+		if probe.Bucket.Level-id.Cost < reserve {
+			probe.Bucket.Reserve = reserve
+			return probe
+		}
+	}
+	ask.Cost = id.Cost
+	res := r.take(ctx, s, id, ask)
+	if res.Outcome == quota.ChargePaid {
+		r.reserves.Paid(use, id.Cost)
+		r.cfg.Count(id, "paid_for_other")
+	}
+	res.Bucket.Reserve = r.reserves.ForCharge(use, ask.Standing.Burst, r.e.agents())
+	return res
+}
+
+// mayPay reports whether a charge is for this session, and for a limit that the store enforces as the sender knows it.
+func (r *Remote) mayPay(s *snapshot, c quota.RemoteCharge) bool {
+	if s == nil || s.borrowed || s.Unknown || !s.hasRemoteCharges() {
+		return false
+	}
+	if outage := r.e.outage; outage.Down() || outage.Owes(c.ID.Key) || outage.OwesFull(c.ID.Key) {
+		return false
+	}
+	_, limit := s.Set.LimitOf(c.ID.Key)
+	if limit == nil || !isStrictBucket(limit) || limit.Capacity != c.Limit {
+		return false
+	}
+	return c.ID.Session == r.e.view.Load().Region.Session
+}
+
+// take sends one ask to the store. A probe is never ChargePaid.
+func (r *Remote) take(ctx context.Context, s *snapshot, id quota.ChargeID, ask bucket.Ask) quota.ChargeResult {
+	take := Take{Incarnation: s.Incarnation, Config: s.Version, Asks: []bucket.Ask{ask}, Patient: true}
+	res, err := r.e.callStore(ctx, take)
+	if err != nil || res.Verdicts[0].Holding == bucket.Denied {
+		return quota.ChargeResult{ID: id, Outcome: quota.ChargeDeclined}
+	}
+	outcome := quota.ChargeDenied
+	if res.Admitted && ask.Cost > 0 {
+		outcome = quota.ChargePaid
+	}
+	return quota.ChargeResult{ID: id, Outcome: outcome, Bucket: stateOf(&res.Verdicts[0], res.Now)}
+}
+
+func stateOf(v *bucket.Verdict, at quota.Micros) quota.BucketState {
+	return quota.BucketState{Level: v.Level, Burst: v.Capacity.Burst, Epoch: v.Epoch, At: at}
+}
+
+// isStrictBucket reports whether a limit is a token bucket that the regions divide.
+func isStrictBucket(l *rules.Limit) bool {
+	return !l.Whole && l.Window == 0 && !l.InFixedWindows() && l.Rate.Tokens > 0 && !l.IsBudget()
+}
