@@ -20,7 +20,7 @@ type topKey struct {
 	Descriptor string `json:"descriptor"`
 	Rule       string `json:"rule"`
 	Limit      string `json:"limit"`
-	// Used is the fraction of the limit in use, from 0 to 1.
+	// Used is the fraction of the limit in use, from 0 to 1. It is 0 for a meter.
 	Used float64 `json:"used"`
 	// Asked is the demand in tokens per second, whether admitted or not.
 	Asked float64 `json:"asked_per_s"`
@@ -49,6 +49,9 @@ func ToTopList(a *quoratev1.ActivityResponse) TopList {
 		if k.GetBudget().GetPrepaid() {
 			limit = budgetview.Prepaid
 		}
+		if k.GetBudget().GetMeter() {
+			limit = "meter"
+		}
 		result.Keys = append(result.Keys, topKey{
 			k.GetDomain(), k.GetDescriptor_(), k.GetRule(), limit, math.Round(k.GetUsed()*1000) / 1000,
 			math.Round(k.GetAskedPerS()*10) / 10, math.Round(k.GetDenied()), k.GetShadow(), budgetview.ToBudget(k.GetBudget()),
@@ -66,7 +69,11 @@ func (result TopList) Draw(w io.Writer) error {
 			denied += " (shadow)"
 		}
 		used := fmt.Sprintf("%.0f %%", 100*k.Used)
-		if k.Budget != nil {
+		switch {
+		case k.Budget == nil:
+		case k.Budget.Meter:
+			used = k.Budget.Used.String() + " counted"
+		default:
 			used += fmt.Sprintf(" (%d left)", quota.Tokens(k.Budget.Left).Floor())
 		}
 		regions := strings.Join(k.Regions, ",")
