@@ -193,11 +193,13 @@ func TestLeasesAreListedAndExplained(t *testing.T) {
 		}
 	}
 	var limit *quoratev1.ExplainedLimit
-	eventually(t, "eu is denied because the limit is used up", func() bool {
+	eventually(t, "eu reports denials, and holds a lease", func() bool {
 		eu.must(hungry(ada, eu))
 		us.must()
 		limit = explain("user", "ada").GetLimits()[0]
-		return limit.GetDemand()[0].GetReason() == "global_exhausted" && limit.GetAccount().GetHolders()[0].GetHoldsLease()
+		demand := limit.GetDemand()[0]
+		return demand.GetArrivalsPerS() >= 100 && demand.GetDeniedPerS() > 0 &&
+			limit.GetAccount().GetHolders()[0].GetHoldsLease()
 	})
 	eventually(t, "the share of us sleeps", func() bool {
 		eu.must(hungry(ada, eu))

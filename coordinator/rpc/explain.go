@@ -17,7 +17,7 @@ import (
 )
 
 // Explain implements quoratev1.AdminServer. It says which rule matches a descriptor, what each
-// region has of each limit, and why a region denies requests now. As for /v1/check, the order of
+// region has of each limit, and how its agents would decide. As for /v1/check, the order of
 // the entries does not matter.
 func (a adminService) Explain(ctx context.Context, req *quoratev1.ExplainRequest) (*quoratev1.ExplainResponse, error) {
 	var entries []rules.Entry
@@ -31,44 +31,61 @@ func (a adminService) Explain(ctx context.Context, req *quoratev1.ExplainRequest
 			return nil, a.toStatus(fmt.Errorf("override: %w", err))
 		}
 	}
-	x := explanation{
+	x := &explanation{
 		resp: &quoratev1.ExplainResponse{}, rates: map[*quoratev1.ExplainedLimit]quota.Key{},
 		budgets: map[*quoratev1.ExplainedLimit]billing.Budget{},
 	}
-	var cluster string
-	var agents []agentID
-	var seen View
-	var set *rules.Set
+	key := quota.Key(req.GetKey())
 	err := a.read(ctx, func(v View) {
-		seen = View{Activity: v.Activity, Now: v.Now}
-		set = v.Ledger.Current().Rules()
-		cluster, x.resp.RulesVersion = v.Ledger.Cluster(), v.Ledger.Current().RulesVersion
-		for _, c := range v.Term.Contacts(v.Now) {
-			if len(c.Agents) > 0 {
-				agents = append(agents, agentID{c.Region, c.Agents[0]})
-			}
-		}
-		if key := quota.Key(req.GetKey()); key != "" {
+		x.readCluster(v)
+		if key != "" {
 			x.addKey(v, key)
 		} else if !req.GetOnlyDenials() {
 			x.addReadings(v, req.GetDomain(), entries, o)
 		}
 	})
-	if err == nil && len(entries) > 0 {
-		x.resp.Denials = denialsOf(seen, set, req.GetDomain(), entries)
+	if err != nil {
+		return nil, err
 	}
-	if err != nil || len(x.rates)+len(x.budgets) == 0 {
-		return x.resp, err
+	if key != "" {
+		x.findRequestOfKey(key)
 	}
-	// Each of the two waits for a region that is slow, so they wait together.
+	if len(entries) > 0 {
+		x.resp.Denials = denialsOf(x.seen, x.set, req.GetDomain(), entries)
+	}
+	if key == "" && len(x.requests) > 0 && len(x.resp.GetLimits()) == 0 {
+		x.resp.Incomplete = x.set.IsIncomplete(req.GetDomain(), x.set.Folded(req.GetDomain(), entries))
+	}
+	// Dry runs and levels both wait for a region that is slow, so they wait together.
+	var asking sync.WaitGroup
+	if !req.GetNoDryRun() {
+		for _, r := range x.requests {
+			r.addAliases(x.set, x.blocks, entries)
+			asking.Go(func() { r.answers = a.streams.dryRun(ctx, x.regions, r.run) })
+		}
+	}
+	err = a.addLevels(ctx, x)
+	asking.Wait()
+	if err != nil {
+		return nil, err
+	}
+	x.addVerdicts()
+	return x.resp, nil
+}
+
+// addLevels asks the regions what is left of the explained limits.
+func (a adminService) addLevels(ctx context.Context, x *explanation) error {
+	if len(x.rates)+len(x.budgets) == 0 {
+		return nil
+	}
 	var left map[string]map[quota.Key]quota.Tokens
 	var asking sync.WaitGroup
-	asking.Go(func() { left = a.ask(ctx, cluster, agents, slices.Collect(maps.Values(x.rates))) })
+	asking.Go(func() { left = a.ask(ctx, x.cluster, x.agents, slices.Collect(maps.Values(x.rates))) })
 	fresh, err := a.billing.Freshen(ctx, billing.LinesOf(slices.Collect(maps.Values(x.budgets))))
 	if asking.Wait(); err != nil {
-		return nil, a.toStatus(err)
+		return a.toStatus(err)
 	}
-	return x.resp, a.read(ctx, func(v View) {
+	return a.read(ctx, func(v View) {
 		for m, k := range x.rates {
 			countLeft(v, m, k, left)
 		}
@@ -80,33 +97,85 @@ func (a adminService) Explain(ctx context.Context, req *quoratev1.ExplainRequest
 
 // explanation is an answer, and those of its limits that lack what the regions have to say.
 type explanation struct {
-	resp    *quoratev1.ExplainResponse
-	rates   map[*quoratev1.ExplainedLimit]quota.Key
-	budgets map[*quoratev1.ExplainedLimit]billing.Budget
+	resp     *quoratev1.ExplainResponse
+	rates    map[*quoratev1.ExplainedLimit]quota.Key
+	budgets  map[*quoratev1.ExplainedLimit]billing.Budget
+	requests []*explainedRequest
+
+	// These are from the first view, and need no lock.
+	seen      View // only Activity and Now
+	set       *rules.Set
+	blocks    ledger.Blocks
+	cluster   string
+	regions   []string
+	agents    []agentID    // one of each region that reaches its Redis
+	lastLimit quota.Tokens // of the last request, if the key of a budget is explained
 }
 
-func (x explanation) addRate(v View, rule *rules.Rule, l *rules.Limit, k quota.Key) {
+func (x *explanation) readCluster(v View) {
+	x.seen = View{Activity: v.Activity, Now: v.Now}
+	x.set = v.Ledger.Current().Rules()
+	x.blocks = v.Ledger.Blocks()
+	x.cluster = v.Ledger.Cluster()
+	x.resp.RulesVersion = v.Ledger.Current().RulesVersion
+	for _, r := range v.Ledger.Regions() {
+		x.regions = append(x.regions, r.Name)
+	}
+	for _, c := range v.Term.Contacts(v.Now) {
+		if len(c.Agents) > 0 {
+			x.agents = append(x.agents, agentID{c.Region, c.Agents[0]})
+		}
+	}
+}
+
+// beginRequest adds a request. The limits that are added next belong to it.
+func (x *explanation) beginRequest(run *rules.DryRun) {
+	x.requests = append(x.requests, &explainedRequest{run: run, limits: map[*quoratev1.ExplainedLimit]*rules.Limit{}})
+}
+
+func (x *explanation) addLimit(m *quoratev1.ExplainedLimit, l *rules.Limit) {
+	x.resp.Limits = append(x.resp.Limits, m)
+	x.requests[len(x.requests)-1].limits[m] = l
+}
+
+func (x *explanation) addRate(v View, rule *rules.Rule, l *rules.Limit, k quota.Key) {
 	m := explain(v, rule, l, k)
-	x.resp.Limits, x.rates[m] = append(x.resp.Limits, m), k
+	x.addLimit(m, l)
+	x.rates[m] = k
 }
 
-func (x explanation) addBudget(b billing.Budget) {
+func (x *explanation) addBudget(b billing.Budget, l *rules.Limit) {
 	m := &quoratev1.ExplainedLimit{}
-	x.resp.Limits, x.budgets[m] = append(x.resp.Limits, m), b
+	x.addLimit(m, l)
+	x.budgets[m] = b
 }
 
 // addKey adds the limit that counts a key.
-func (x explanation) addKey(v View, k quota.Key) {
-	set := v.Ledger.Current().Rules()
-	if _, l := set.BudgetOf(k); l != nil && v.Ledger.Books() != nil {
-		x.addBudget(billing.BudgetOfKey(set, k))
-	} else if rule, l := set.LimitOf(k); l != nil {
+func (x *explanation) addKey(v View, k quota.Key) {
+	x.beginRequest(nil)
+	if _, l := x.set.BudgetOf(k); l != nil && v.Ledger.Books() != nil {
+		x.addBudget(billing.BudgetOfKey(x.set, k), l)
+		x.lastLimit = v.Ledger.Books().Usage(k).Limit
+	} else if rule, l := x.set.LimitOf(k); l != nil {
 		x.addRate(v, rule, l, k)
 	}
 }
 
+// findRequestOfKey completes addKey with the dry run and the denials. It does not need the view's lock.
+func (x *explanation) findRequestOfKey(k quota.Key) {
+	run := x.set.DryRunOfKey(k, x.lastLimit, "")
+	if run == nil {
+		return
+	}
+	x.resp.Denials = denialsOf(x.seen, x.set, run.Domain, run.Shown())
+	if denials := x.resp.GetDenials(); len(denials) > 0 { // the latest one names the customer's plan
+		run = x.set.DryRunOfKey(k, x.lastLimit, denials[0].GetRule())
+	}
+	x.requests[0].run = run
+}
+
 // addReadings adds the limits of all that a typed descriptor can mean.
-func (x explanation) addReadings(v View, domain string, typed []rules.Entry, o rules.Override) {
+func (x *explanation) addReadings(v View, domain string, typed []rules.Entry, o rules.Override) {
 	set := v.Ledger.Current().Rules()
 	readings := set.Readings(domain, typed)
 	x.resp.Notes = readingNotes(set, domain, typed, readings)
@@ -119,10 +188,11 @@ func (x explanation) addReadings(v View, domain string, typed []rules.Entry, o r
 }
 
 // addRequest adds the limits of a descriptor, and how they were found.
-func (x explanation) addRequest(v View, domain string, entries []rules.Entry, o rules.Override) {
+func (x *explanation) addRequest(v View, domain string, entries []rules.Entry, o rules.Override) {
 	set, resp := v.Ledger.Current().Rules(), x.resp
 	counted := func(l *rules.Limit) bool { return v.Ledger.Books() != nil && l.IsBudget() }
 	rule, trace := set.ExplainAnyOrder(domain, entries)
+	x.beginRequest(set.DryRunOf(domain, entries, o))
 	resp.Considered, resp.Keys = append(resp.Considered, trace...), nil
 	for _, e := range entries {
 		resp.Keys = append(resp.Keys, e.Key)
@@ -133,7 +203,7 @@ func (x explanation) addRequest(v View, domain string, entries []rules.Entry, o 
 	}
 	addLimit := func(i int) {
 		if l := &rule.Limits[i]; counted(l) {
-			x.addBudget(billing.BudgetOfRule(rule, domain, entries, i))
+			x.addBudget(billing.BudgetOfRule(rule, domain, entries, i), l)
 		} else {
 			x.addRate(v, rule, l, keyOf(v, rule, domain, entries, i))
 		}
@@ -141,7 +211,7 @@ func (x explanation) addRequest(v View, domain string, entries []rules.Entry, o 
 	switch {
 	case own != nil && counted(own):
 		own, key = whose.AsBudget(own, key)
-		x.addBudget(billing.Budget{Key: key, Rule: whose, Limit: own})
+		x.addBudget(billing.Budget{Key: key, Rule: whose, Limit: own}, own)
 	case own != nil:
 		x.addRate(v, whose, own, key)
 	case rule == nil:
@@ -190,7 +260,6 @@ func countLeft(v View, m *quoratev1.ExplainedLimit, k quota.Key, left map[string
 }
 
 func explain(v View, rule *rules.Rule, l *rules.Limit, k quota.Key) *quoratev1.ExplainedLimit {
-	limit := l.Limit
 	m := &quoratev1.ExplainedLimit{
 		Rule: rule.ID, LimitName: l.Name,
 		Algorithm: l.Algorithm.String(), Shape: l.Shape,
@@ -215,10 +284,6 @@ func explain(v View, rule *rules.Rule, l *rules.Limit, k quota.Key) *quoratev1.E
 		m.Account.Key, _, _ = strings.Cut(m.Account.Key, "#") // without a window
 	}
 	demand := v.Term.Demand(v.Now, v.Ledger, k)
-	var arrivals float64
-	for _, d := range demand {
-		arrivals += d.PerSecond
-	}
 	contacts := v.Term.Contacts(v.Now)
 	for _, r := range v.Ledger.Regions() {
 		m.Account.Holders = append(m.Account.Holders, holderOf(v, shown, r.Name))
@@ -230,10 +295,9 @@ func explain(v View, rule *rules.Rule, l *rules.Limit, k quota.Key) *quoratev1.E
 				said.LevelMicrotokens, said.ReportedUs = int64(d.Level), int64(d.Quiet)
 				h, held := shown.Holding(r.Name)
 				said.LevelBeforeLease = held && h.Flight == nil && d.Epoch < h.Epoch
-				said.Reason = reason(v, limit, acct, r, contactOf(contacts, r.Name), d, arrivals)
-				lacksTokens := said.GetReason() == reasonLease || said.GetReason() == reasonExhausted
-				if lacksTokens && lacksUnreachableTokens(v, k, d) {
-					said.Reason = reasonRegion
+				c := contactOf(contacts, r.Name)
+				if r.Session == nil || r.Session.Silent || c.Silence > quota.MicrosOf(v.Timing.TTL) {
+					said.Reason = outageOf(c)
 				}
 			}
 		}
@@ -260,52 +324,11 @@ func contactOf(all []planner.Contact, region string) planner.Contact {
 	return planner.Contact{Region: region}
 }
 
-// Reasons why a region denies requests. Agents use the same words.
-const (
-	reasonZero        = "zero_limit"
-	reasonUnreachable = "coordinator_unreachable"
-	reasonStoreAway   = "store_degraded"
-	reasonBurst       = "burst_exceeded"
-	reasonExhausted   = "global_exhausted"
-	reasonRegion      = "region_unreachable"
-	reasonLease       = "lease_empty"
-)
-
-// minDenied is the part of denied requests from which on a region counts as denying. It is not 0,
-// because the average fades slowly.
-const minDenied = 0.005
-
-// reason returns why a region denies requests now, "" if it does not. arrivals is how many tokens a
-// second the requests of all regions ask for.
-func reason(v View, limit quota.Limit, acct *ledger.Account, r *ledger.Region, c planner.Contact, d planner.Demand, arrivals float64) string {
-	silent := r.Session == nil || r.Session.Silent || c.Silence > quota.MicrosOf(v.Timing.TTL)
-	steady := limit.Steady(limit.Capacity)
-	switch {
-	case d.Denied < minDenied && !silent:
-		return ""
-	case limit.Burst == 0:
-		return reasonZero
-	case silent && c.StoreAway:
-		return reasonStoreAway
-	case silent:
-		// There are no reports, but now the region has only its standing share.
-		return reasonUnreachable
-	case d.Largest > limit.Burst && d.Level >= quota.Token: // otherwise small requests are denied, too
-		return reasonBurst
-	case steady.Tokens > 0 && arrivals > steady.PerSecond(), windowSpent(v, acct):
-		return reasonExhausted
+// outageOf names the outage of a region without a session, in the words of agents. It is the region's reason unless it
+// gives a verdict, because clients take an empty reason to mean that requests are admitted.
+func outageOf(c planner.Contact) string {
+	if c.StoreAway {
+		return "store_degraded"
 	}
-	return reasonLease
-}
-
-// lacksUnreachableTokens reports whether a region's requests would pass only with the tokens of unreachable regions.
-func lacksUnreachableTokens(v View, k quota.Key, d planner.Demand) bool {
-	outside := v.Term.Elsewhere(v.Now, v.Ledger, d.Region, k)
-	cost := max(d.Largest, quota.Token)
-	return outside.Unreachable > 0 && outside.Reachable < cost && cost <= d.Level+outside.Reachable+outside.Unreachable
-}
-
-// windowSpent reports whether the pool of a fixed window is empty. It is never refilled.
-func windowSpent(v View, acct *ledger.Account) bool {
-	return acct != nil && acct.InFixedWindow() && acct.Level(v.Ledger.Clock()) < quota.Token
+	return "coordinator_unreachable"
 }

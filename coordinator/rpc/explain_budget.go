@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"slices"
 
-	"github.com/quorate/quorate/coordinator/budget"
 	"github.com/quorate/quorate/coordinator/internal/billing"
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/coordinator/rules"
@@ -57,45 +56,22 @@ func explainBudget(v View, m *quoratev1.ExplainedLimit, b billing.Budget, fresh 
 		}
 		d.AdmittedPerS, d.DeniedPerS, _ = v.Activity.Rates(v.Now, u.Key, r.Name) // incomplete for a newly tracked key
 		d.ArrivalsPerS = d.GetAdmittedPerS() + d.GetDeniedPerS()
-		d.Reason = budgetReason(v, u, d, m.GetAway())
+		d.Reason = budgetOutage(v, u.Counted, r.Name, m.GetAway())
 		m.Demand = append(m.Demand, d)
 	}
 	m.Account.PoolLevelMicrotokens = int64(max(0, free))
 }
 
-// budgetReason returns why a region currently denies requests for a budget, or "". For an unreachable region, it
-// returns why it might.
-func budgetReason(v View, u budget.Usage, d *quoratev1.RegionDemand, allAway []*quoratev1.AwayRegion) string {
-	var denied quota.Tokens
-	if d.GetDeniedPerS() > 0 {
-		denied = v.Activity.LastDenied(u.Key, d.GetRegion())
+// budgetOutage is outageOf for a budget. It returns "" if the region has no outage that concerns the budget.
+func budgetOutage(v View, l *rules.Limit, region string, away []*quoratev1.AwayRegion) string {
+	isAway := slices.ContainsFunc(away, func(a *quoratev1.AwayRegion) bool { return a.GetRegion() == region })
+	if !isAway || l.IsMeter() {
+		return ""
 	}
-	needed := max(denied, u.Counted.Cost(quota.Token))
-	away := slices.ContainsFunc(allAway, func(a *quoratev1.AwayRegion) bool { return a.GetRegion() == d.GetRegion() })
-	switch {
-	case billing.IsBan(u.Counted) || u.Limit == 0 && u.Left() == 0 && !u.Counted.Prepaid():
-		return reasonZero
-	case u.Left() < needed:
-		return reasonExhausted
-	case away && contactOf(v.Term.Contacts(v.Now), d.GetRegion()).StoreAway:
-		return reasonStoreAway
-	case u.Counted.IsLocalFirstBudget() && (!away || u.Counted.OnDisconnect != rules.OnDisconnectDeny):
-		return "" // it needs neither an allowance nor the coordinators
-	case away:
-		return reasonUnreachable
-	case int64(needed) > d.GetAllowanceMicrotokens() && needed > u.Left()-heldBy(v, allAway, u.Key):
-		return reasonRegion
-	case int64(denied) > d.GetAllowanceMicrotokens():
-		return reasonLease
+	c := contactOf(v.Term.Contacts(v.Now), region)
+	needsLeader := !l.IsLocalFirstBudget() || l.OnDisconnect == rules.OnDisconnectDeny
+	if !c.StoreAway && !needsLeader {
+		return ""
 	}
-	return ""
-}
-
-// heldBy returns the total allowance that the regions hold for a key.
-func heldBy(v View, regions []*quoratev1.AwayRegion, k quota.Key) (sum quota.Tokens) {
-	for _, r := range regions {
-		_, held := v.Ledger.Books().Allowance(r.GetRegion(), k)
-		sum += held
-	}
-	return sum
+	return outageOf(c)
 }

@@ -23,8 +23,7 @@ func explainWhole(v View, m *quoratev1.ExplainedLimit, l *rules.Limit, k quota.K
 // countLeftOfWhole is like countLeft for an undivided limit. A region learns of the others' usage only after a request
 // of its own, so the lowest level is the most up to date.
 func countLeftOfWhole(m *quoratev1.ExplainedLimit, k quota.Key, left map[string]map[quota.Key]quota.Tokens) {
-	burst := m.GetAccount().GetLimit().GetBurstMicrotokens()
-	lowest := burst
+	lowest := m.GetAccount().GetLimit().GetBurstMicrotokens()
 	allKnown := true
 	for _, d := range m.GetDemand() {
 		level, known := left[d.GetRegion()][k]
@@ -35,12 +34,6 @@ func countLeftOfWhole(m *quoratev1.ExplainedLimit, k quota.Key, left map[string]
 		lowest = min(lowest, int64(level))
 		d.LevelMicrotokens = int64(level)
 		d.ReportedUs = 0
-		switch {
-		case burst == 0:
-			d.Reason = reasonZero
-		case level < quota.Token:
-			d.Reason = reasonExhausted
-		}
 	}
 	if allKnown && m.GetEnforcement() == rules.EnforcementLocalFirst.String() {
 		m.LeftMicrotokens = &lowest

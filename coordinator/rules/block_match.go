@@ -151,8 +151,14 @@ func (b *Blocks) Each(domain string, entries []Entry, found func(quota.Block) bo
 
 // EachUnder is like Each, but honours the `ignore_case` settings of s. It takes the request's raw entries.
 func (b *Blocks) EachUnder(s *Set, domain string, entries []Entry, found func(quota.Block) bool) {
+	b.search(s, domain, blockSearch{entries: entries}, found)
+}
+
+// search completes a lookup with what the rules say, and runs it.
+func (b *Blocks) search(s *Set, domain string, search blockSearch, found func(quota.Block) bool) {
 	if b != nil && b.domains[domain] != nil {
-		search := blockSearch{entries: entries, folded: s.Folded(domain, entries), caseless: s.caselessIn(domain)}
+		search.folded = s.Folded(domain, search.entries)
+		search.caseless = s.caselessIn(domain)
 		if s != nil {
 			search.root = s.domains[domain]
 		}
@@ -165,6 +171,7 @@ type blockSearch struct {
 	entries, folded []Entry
 	caseless        caselessKeys
 	root            *node // the root of the domain's rules, or nil
+	hasDigests      bool  // values can be digests, which is never so for a client's request
 }
 
 // each visits the matching blocks at and below n. Like the other each methods, it returns false to stop the search.
@@ -217,6 +224,9 @@ func (v *blockedValues) indexUnfolded() {
 }
 
 func (v *blockedValues) eachHashed(value string, s *blockSearch, found func(quota.Block) bool) bool {
+	if s.hasDigests && DigestIn(value) != "" {
+		return v.digests[DigestIn(value)].each(s, found)
+	}
 	var digest [2 * digestBytes]byte
 	return v.digests == nil || v.digests[string(appendDigest(digest[:0], value))].each(s, found)
 }

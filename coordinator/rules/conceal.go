@@ -83,6 +83,12 @@ func (s *Set) MatchConcealed(domain string, entries []Entry, digests []string, o
 			return m
 		}
 	}
+	return s.concealedMatch(domain, rule, entries, digests, o)
+}
+
+// concealedMatch completes the results of followDigests.
+func (s *Set) concealedMatch(domain string, rule *Rule, entries []Entry, digests []string, o Override) ConcealedMatch {
+	var m ConcealedMatch
 	m.OverrideRule, m.Override, m.OverrideKey = s.overridden(domain, entries, o, digests)
 	if rule == nil {
 		return m

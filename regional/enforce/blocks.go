@@ -47,12 +47,17 @@ func blockStatus(e *Enforcer, blocks *rules.Blocks, set *rules.Set, domain strin
 	if d.Refund {
 		return s, false
 	}
-	blocks.EachUnder(set, domain, d.Entries, func(b quota.Block) bool {
+	note := func(b quota.Block) bool {
 		if s.Never = b.Until == 0; !s.Never {
 			s.Retry = max(s.Retry, min(maxBlockWait, quota.Micros(b.Until)*quota.Second-e.cfg.Wall()).Duration())
 		}
 		return !s.Never
-	})
+	}
+	if d.DryRun != nil {
+		blocks.EachOfDryRun(set, d.DryRun, note)
+	} else {
+		blocks.EachUnder(set, domain, d.Entries, note)
+	}
 	if !s.Never && s.Retry == 0 {
 		return s, false
 	}

@@ -1,6 +1,10 @@
 package enforce
 
-import "slices"
+import (
+	"slices"
+
+	"github.com/quorate/quorate/coordinator/rules"
+)
 
 // Conceal returns a settlement without the values that its rules hash, so that the coordinators can store it. Any agent
 // decides the result as it would the original. In a cluster whose agents may not understand that form, it returns req
@@ -32,7 +36,12 @@ func (e *Enforcer) Conceal(req Request) Request {
 
 // findConcealedRule is findRule for a descriptor from Conceal, whose entries are already arranged and resolved.
 func (m *matcher) findConcealedRule(d *planned, from *Descriptor) {
-	found := m.snap.Set.MatchConcealed(m.req.Domain, from.Entries, from.Digests, from.Override)
+	var found rules.ConcealedMatch
+	if from.DryRun != nil {
+		found = m.snap.Set.MatchDryRun(from.DryRun)
+	} else {
+		found = m.snap.Set.MatchConcealed(m.req.Domain, from.Entries, from.Digests, from.Override)
+	}
 	d.entries = from.Entries
 	d.rule = found.Rule
 	d.keyRule = found.KeyRule

@@ -28,6 +28,9 @@ func strictStatus(set *rules.Set, req *Request, d *Descriptor) Status {
 		set.ArrangeFrom(req.Domain, d.Entries, d.Sources)
 	}
 	entries := set.Resolve(req.Domain, d.Entries, d.Sources)
+	if d.DryRun != nil {
+		entries = set.ResolveDryRun(d.DryRun)
+	}
 	refusal := set.Refusal(req.Domain, entries)
 	if refusal == nil || d.Refund {
 		return Status{Rule: set.Match(req.Domain, entries), Reason: NotAsked}

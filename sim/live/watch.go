@@ -104,7 +104,7 @@ func (v *Watch) look(ctx context.Context) {
 	if v.track == nil {
 		return
 	}
-	request := &quoratev1.ExplainRequest{Domain: v.track.Identity.Domain}
+	request := &quoratev1.ExplainRequest{Domain: v.track.Identity.Domain, NoDryRun: true}
 	for _, e := range v.track.Identity.Entries {
 		request.Entries = append(request.Entries, &quoratev1.Entry{Key: e.Key, Value: e.Value})
 	}

@@ -21,6 +21,7 @@ const (
 	_ = protoimpl.EnforceVersion(protoimpl.MaxVersion - 20)
 )
 
+// A larger outcome is less favourable.
 type Verdict_Outcome int32
 
 const (
@@ -292,7 +293,9 @@ type Verdict struct {
 	// retry_us is how long a denied client is told to wait.
 	RetryUs int64 `protobuf:"varint,6,opt,name=retry_us,json=retryUs,proto3" json:"retry_us,omitempty"`
 	// unknown says for people why there is no outcome, like "it did not answer in time".
-	Unknown       string `protobuf:"bytes,7,opt,name=unknown,proto3" json:"unknown,omitempty"`
+	Unknown string `protobuf:"bytes,7,opt,name=unknown,proto3" json:"unknown,omitempty"`
+	// override says that the limit is the one that the request brings.
+	Override      bool `protobuf:"varint,8,opt,name=override,proto3" json:"override,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -376,6 +379,13 @@ func (x *Verdict) GetUnknown() string {
 	return ""
 }
 
+func (x *Verdict) GetOverride() bool {
+	if x != nil {
+		return x.Override
+	}
+	return false
+}
+
 var File_quorate_v1_dry_run_proto protoreflect.FileDescriptor
 
 const file_quorate_v1_dry_run_proto_rawDesc = "" +
@@ -395,7 +405,7 @@ const file_quorate_v1_dry_run_proto_rawDesc = "" +
 	"\fDryRunAnswer\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x12-\n" +
 	"\averdict\x18\x02 \x01(\v2\x13.quorate.v1.VerdictR\averdict\x12+\n" +
-	"\x06limits\x18\x03 \x03(\v2\x13.quorate.v1.VerdictR\x06limits\"\xbb\x02\n" +
+	"\x06limits\x18\x03 \x03(\v2\x13.quorate.v1.VerdictR\x06limits\"\xd7\x02\n" +
 	"\aVerdict\x12\x16\n" +
 	"\x06region\x18\x01 \x01(\tR\x06region\x125\n" +
 	"\aoutcome\x18\x02 \x01(\x0e2\x1b.quorate.v1.Verdict.OutcomeR\aoutcome\x12\x16\n" +
@@ -404,7 +414,8 @@ const file_quorate_v1_dry_run_proto_rawDesc = "" +
 	"\n" +
 	"limit_name\x18\x05 \x01(\tR\tlimitName\x12\x19\n" +
 	"\bretry_us\x18\x06 \x01(\x03R\aretryUs\x12\x18\n" +
-	"\aunknown\x18\a \x01(\tR\aunknown\"a\n" +
+	"\aunknown\x18\a \x01(\tR\aunknown\x12\x1a\n" +
+	"\boverride\x18\b \x01(\bR\boverride\"a\n" +
 	"\aOutcome\x12\x17\n" +
 	"\x13OUTCOME_UNSPECIFIED\x10\x00\x12\x12\n" +
 	"\x0eOUTCOME_ADMITS\x10\x01\x12\x15\n" +
