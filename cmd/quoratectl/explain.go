@@ -19,7 +19,8 @@ func (t *tool) explainCommand() *cobra.Command {
 	var trace bool
 	c := &cobra.Command{
 		Use: "explain --domain DOMAIN key=value...", Short: "Explain which limits apply to a request, and why it is denied",
-		Long: "Shows the rule that matches a request, its limit and pool, and each region's lease, standing\n" +
+		Long: "Asks an agent of each region for a dry run of a request with one hit, which charges nothing.\n\n" +
+			"Also shows the rule that matches a request, its limit and pool, and each region's lease, standing\n" +
 			"share (what it may use without coordination), last report and reason for denials. For a budget\n" +
 			"(usage quota), it shows the usage, the remainder and each region's allowance (what it may spend\n" +
 			"before it has to report).\n\n" +
@@ -117,6 +118,8 @@ func (t *tool) printExplanation(c *cobra.Command, result limitview.Explanation, 
 }
 
 const explainFields = `Fields:
+  DRY RUN                 the region's verdict on each descriptor by itself. A dry run never waits for a lease,
+                          so an empty share "would ask for more"
   left                    the remainder across all regions; for a rate limit, unknown while one is unavailable
   pool                    the part that no region holds, and its tokens (level)
   LEASE, STANDING SHARE   the region's share: the lease, unless that is "-". "none": it has lent out everything
@@ -125,6 +128,6 @@ const explainFields = `Fields:
   WANTS/S, ADMITS/S,      ten-second averages: exact for the 64 busiest and the 64 most denied keys;
   DENIES/S                otherwise denied tokens can show as admitted
   REPORTED                the age of these figures
-  DENIES BECAUSE          the reason (docs/reference.md#reasons)
+  DENIES BECAUSE          the dry run's reason (docs/reference.md#reasons); in brackets, a recent denial or an outage
   LAST DENIED             the customer's latest denials, even under other plans or with additional keys. The leader
                           keeps them for up to a day, and a new leader starts without them`

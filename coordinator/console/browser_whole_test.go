@@ -100,7 +100,7 @@ descriptors:
 	w.shows("#happens", "in eu and us")
 	w.Await("the chart has denials", fmt.Sprintf(drawn, ".over"))
 	w.shows("#why-for", "203.0.113.66")
-	w.shows("#why", "Yes, in eu and us")
+	w.shows("#why", "Yes: its limit is exhausted.")
 	w.Picture("local-first-desk-light")
 	w.Show(390, 1400, "dark")
 	w.Await("the page fits a phone", browsertest.NothingIsCutOff)
@@ -139,6 +139,7 @@ descriptors:
 	}
 	w.Do(chromedp.SendKeys("#find", "strict=locked"+kb.Enter))
 	w.shows("#why-for", "strict=locked")
-	w.shows("#why", "Yes: its limit is exhausted.")
+	w.shows("#why p", "Yes")
+	w.shows("#why", "All regions together have 0 left.")
 	w.checkBrowserErrors()
 }

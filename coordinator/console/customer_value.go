@@ -74,23 +74,40 @@ func (s *Server) findWithoutAccounts(ctx context.Context, set *rules.Set, domain
 	keys := slices.Sorted(maps.Keys(variableKeys(set, domain)))
 	found, err := askEach(keys, func(key string) ([]holder, error) {
 		c := customer{domain: domain, keys: map[string]string{key: shownValue(set, domain, key, value)}}
-		blocks, err := s.blocks(ctx, domain, c.entries())
-		if err != nil && !isRefusal(err) {
-			return nil, err
-		}
-		// The leader tracks only a few searches at a time, so all keys share one.
-		rates, err := s.ratesOf(ctx, set, c, c.keys[key])
-		denials, _ := s.denials(ctx, c) // the customer's page reports this error
-		if len(blocks)+len(denials) > 0 || slices.ContainsFunc(rates, rateLimit.isSeen) {
-			return []holder{{customer: c}}, nil
-		}
-		return nil, err
+		return s.holderIfSeen(ctx, set, c, c.keys[key]) // the leader tracks only a few searches, so all keys share one
 	})
 	return slices.Concat(found...), err
 }
 
+// holderIfSeen returns c if they have a block, a custom rate limit, or recent requests or denials. find is as in
+// ratesOf.
+func (s *Server) holderIfSeen(ctx context.Context, set *rules.Set, c customer, find string) ([]holder, error) {
+	blocks, err := s.blocks(ctx, c.domain, c.entries())
+	if err != nil && !isRefusal(err) {
+		return nil, err
+	}
+	rates, err := s.ratesOf(ctx, set, c, find)
+	denials, _ := s.denials(ctx, c) // the customer's page reports this error
+	if len(blocks)+len(denials) > 0 || slices.ContainsFunc(rates, rateLimit.isSeen) {
+		return []holder{{customer: c}}, nil
+	}
+	return nil, err
+}
+
+// shownCustomer is customerWith for typed entries, whose secrets it replaces by their digests.
+func shownCustomer(set *rules.Set, domain string, entries []*quoratev1.Entry) customer {
+	var shown []*quoratev1.Entry
+	for _, e := range entries {
+		shown = append(shown, &quoratev1.Entry{Key: e.GetKey(), Value: shownValue(set, domain, e.GetKey(), e.GetValue())})
+	}
+	return customerWith(domain, shown)
+}
+
 // shownValue returns value, or its digest if a rule hashes this key, so that secrets never appear in a URL.
 func shownValue(set *rules.Set, domain, key, value string) string {
+	if rules.DigestIn(value) != "" {
+		return value
+	}
 	value = foldedValue(set, domain, key, value)
 	for _, rule := range set.Rules() {
 		for depth, e := range rule.Path() {

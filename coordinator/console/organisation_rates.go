@@ -59,7 +59,7 @@ func (s *Server) ratesOf(ctx context.Context, set *rules.Set, owner customer, fi
 	}
 	plans := plansOf(set, owner)
 	explained, err := askEach(plans, func(plan customer) (*quoratev1.ExplainResponse, error) {
-		q := &quoratev1.ExplainRequest{Domain: owner.domain, Entries: plan.entries()}
+		q := &quoratev1.ExplainRequest{Domain: owner.domain, Entries: plan.entries(), NoDryRun: true}
 		return ask(ctx, s.cfg.Cluster, quoratev1.AdminClient.Explain, q)
 	})
 	if err != nil {

@@ -106,7 +106,7 @@ func TestWithoutALeaderTheCoordinatorsAreKnown(t *testing.T) {
 	}
 }
 
-func TestIsThisDenied(t *testing.T) {
+func TestFiguresOfARateLimit(t *testing.T) {
 	key := func(used, denied float64, amount uint32) *quoratev1.KeyActivity {
 		return &quoratev1.KeyActivity{Key: []byte("k"), Descriptor_: "user=ann", Unit: "minute", RequestsPerUnit: amount, Used: used, Denied: denied}
 	}
@@ -122,54 +122,39 @@ func TestIsThisDenied(t *testing.T) {
 		}
 		return a
 	}
-	because := func(reason string) *quoratev1.ExplainedLimit {
-		return &quoratev1.ExplainedLimit{Rule: "shop/user", Demand: []*quoratev1.RegionDemand{
-			{Region: "eu", Reason: reason, DeniedPerS: 1}, {Region: "us", Reason: "coordinator_unreachable", DeniedPerS: 9},
-		}}
-	}
+	plain := &quoratev1.ExplainedLimit{}
 	away := func(a *quoratev1.ActivityResponse, region string) *quoratev1.ActivityResponse {
 		a.Regions = []*quoratev1.RegionActivity{{Region: region, Joined: true, AwayUs: 9_000_000}}
 		a.Chart.RatePerS, a.Chart.Regions[1].PartPerS = 10, 3
 		return a
 	}
-	raised := because("global_exhausted")
+	raised := &quoratev1.ExplainedLimit{}
 	raised.Temporary = []*quoratev1.TemporaryLimit{{MoreFromS: 1_798_300_799}}
 	left := &quoratev1.ExplainedLimit{LeftMicrotokens: proto.Int64(3_000_000)}
 	shadow := key(1, 4, 5)
 	shadow.Shadow = true
-	lowered := away(chart(key(0.7, 4, 5)), "us")
-	lowered.Chart.RatePerS = 1
+	const demand = "It may make 5 requests a minute across all regions, and its demand is 9 in the last minute: 8 in eu, 1 in us."
 	const passed = " In the last minute 5 passed and 4 were denied."
-	lacks := func(region string) string {
-		return " These figures exclude what " + region + " admitted and denied while partitioned."
-	}
 	for _, tt := range []struct {
 		name  string
 		limit *quoratev1.ExplainedLimit
 		a     *quoratev1.ActivityResponse
 		want  string
 	}{
-		{"all is used", because("global_exhausted"), chart(key(1, 4, 5)), "Yes: its limit is exhausted. It may make 5 requests a minute across all regions, and its demand is 9 in the last minute: 8 in eu, 1 in us." + passed},
-		{"nothing is denied", because(""), chart(key(0.4, 0, 5)), "No. Nothing was denied in the last minute. 40 % of the limit is used."},
-		{"nothing is denied, and a region is cut off", because(""), away(chart(key(0.4, 0, 5)), "us"), "Possibly in us. Elsewhere: no. Nothing was denied in the last minute. 40 % of the limit is used." + lacks("us")},
-		{"not counted yet", because(""), &quoratev1.ActivityResponse{}, "Not known yet."},
-		{"counted for 12 s", left, since(12, chart(key(0, 0, 5))), "Not in the last 12 s. It is not known whether it was denied before. All regions together have 3 left."},
-		{"denied just before it was counted", because("global_exhausted"), since(1, chart(key(0, 0, 5))), "Yes, in eu, a moment ago."},
-		{"a new leader", because("global_exhausted"), since(20, chart(key(1, 4, 5))), "Yes: its limit is exhausted. It may make 5 requests a minute across all regions, and its demand is 9 in the last 20 s: 8 in eu, 1 in us. In the last 20 s 5 passed, and in the last minute at least 4 were denied."},
-		{"the region that denies is cut off", because("coordinator_unreachable"), away(chart(key(0.4, 4, 5)), "eu"), "Yes, in eu, which is partitioned. It may admit only its own share of the limit until it reconnects. The other regions share the rest." + passed + lacks("eu")},
-		{"another region is cut off", because("global_exhausted"), away(chart(key(0.7, 4, 5)), "us"), "Yes, in eu, which has used its share. 30 % of the limit belongs to us, partitioned from the coordinators. The other regions share the rest." + passed + lacks("us")},
-		{"another region is cut off and keeps the old limit", because("global_exhausted"), lowered, "Yes, in eu, which has used its share. The limit was lowered, and us, partitioned from the coordinators, may still use a share of the old one. The other regions share the new one." + passed + lacks("us")},
-		{"the limit is 0", because("zero_limit"), chart(key(0, 4, 0)), "Yes: the limit is 0."},
-		{"the part of a region", because("lease_empty"), chart(key(0.5, 4, 1)), "Yes, in eu, which had used its share. The other regions had some left, and eu is requesting it. It may make 1 request a minute across all regions." + passed},
-		{"not any more", because(""), chart(key(0.5, 4, 1)), "No, not any more. It may make 1 request a minute across all regions, and its demand is 9 in the last minute: 8 in eu, 1 in us." + passed},
-		{"the limit was raised a moment ago", raised, chart(key(0.1, 4, 50)),
-			"Yes: its limit was raised, and part of the increase is not in effect yet. " +
-				"It applies by 26 Dec 2026, 16:00 UTC, when one window has passed. " +
-				"`quoratectl limits reset` applies it now." + passed},
-		{"shadow mode", because("global_exhausted"), chart(shadow), "No: this rule is in shadow mode (dry run). In the last minute it would have denied 4."},
-		{"no limit", &quoratev1.ExplainedLimit{Unlimited: true}, &quoratev1.ActivityResponse{}, "No: the rule says unlimited."},
+		{"all is used", plain, chart(key(1, 4, 5)), demand + passed},
+		{"nothing is denied", plain, chart(key(0.4, 0, 5)), demand},
+		{"not counted yet", left, &quoratev1.ActivityResponse{}, "All regions together have 3 left."},
+		{"a new leader", plain, since(20, chart(key(1, 4, 1))), "It may make 1 request a minute across all regions, and its demand is 9 in the last 20 s: 8 in eu, 1 in us. In the last 20 s 5 passed, and in the last minute at least 4 were denied."},
+		{"a region is partitioned", plain, away(chart(key(0.7, 4, 5)), "us"), demand + passed +
+			" 30 % of the limit belongs to us, partitioned from the coordinators." +
+			" These figures exclude what us admitted and denied while partitioned."},
+		{"the limit was raised a moment ago", raised, chart(key(0.1, 4, 5)),
+			"Its limit was raised, and part of the increase applies only by 26 Dec 2026, 16:00 UTC, " +
+				"when one window has passed. `quoratectl limits reset` applies it now. " + demand + passed},
+		{"shadow mode", plain, chart(shadow),
+			demand + " The rule is in shadow mode. In the last minute it would have denied 4."},
 	} {
-		if have := strings.Join(explain(tt.limit, tt.a, 1_798_300_000).Says, " "); have != tt.want {
+		if have := strings.Join(describeLimit(tt.limit, tt.a, 1_798_300_000).Says, " "); have != tt.want {
 			t.Errorf("%s: have\n%s\nwant\n%s", tt.name, have, tt.want)
 		}
 	}

@@ -241,7 +241,8 @@ func (s *story) ListRegions(context.Context, *quoratev1.ListRegionsRequest) (*qu
 }
 
 func (s *story) Explain(_ context.Context, req *quoratev1.ExplainRequest) (*quoratev1.ExplainResponse, error) {
-	return &quoratev1.ExplainResponse{Limits: []*quoratev1.ExplainedLimit{{
+	verdicts := []*quoratev1.Verdict{{Region: "Virginia", Outcome: outcomeDenies, Reason: "global_exhausted"}}
+	return &quoratev1.ExplainResponse{Verdicts: verdicts, Limits: []*quoratev1.ExplainedLimit{{
 		Rule: "demo/api_key", Algorithm: "token_bucket",
 		Account: &quoratev1.Account{Key: string(req.GetKey()), Limit: &quoratev1.Capacity{}},
 		Demand:  []*quoratev1.RegionDemand{{Region: "Virginia", ArrivalsPerS: 700, DeniedPerS: 60, Reason: "global_exhausted"}},

@@ -3,19 +3,17 @@ package console
 import (
 	"fmt"
 	"math"
-	"slices"
 	"strings"
 
 	"github.com/quorate/quorate/coordinator/quota"
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
 
-// sayOfBudget explains a budget: whether it denies requests, its usage, and each region's allowance. c is nil if the
-// leader is not tracking the key's requests.
+// sayOfBudget words a budget's usage, and each region's allowance. c is nil if the leader is not tracking the key.
 func sayOfBudget(l *quoratev1.ExplainedLimit, c *quoratev1.Chart) []string {
 	b := l.GetBudget()
 	if b.GetMeter() {
-		return []string{"No: a meter only counts.", sayUse(b, "") + " in this period."}
+		return []string{"A meter only counts.", sayUse(b, "") + " in this period."}
 	}
 	used := sayUse(b, " ("+percent(usedOf(b))+")")
 	if end := b.GetWindowEndUs(); end > 0 && balance(b) > 0 {
@@ -23,7 +21,7 @@ func sayOfBudget(l *quoratev1.ExplainedLimit, c *quoratev1.Chart) []string {
 	} else if end > 0 {
 		used += " until " + clock(end/int64(quota.Second))
 	}
-	text := append(budgetVerdict(l, c), used+".")
+	text := []string{used + "."}
 	if b.GetOwnLimit() {
 		text = append(text, "The customer has a custom limit.")
 	}
@@ -41,7 +39,7 @@ func sayOfBudget(l *quoratev1.ExplainedLimit, c *quoratev1.Chart) []string {
 	for _, a := range l.GetAway() {
 		text = append(text, a.GetRegion()+" is unreachable. Its usage is added when it reconnects.")
 	}
-	if c.GetKey().GetDenied() >= 0.5 {
+	if c.GetKey().GetDenied() >= 0.5 && !c.GetKey().GetShadow() {
 		text = append(text, passes(c))
 	}
 	return text
@@ -107,55 +105,7 @@ func periodOf(unit string, multiplier uint32) string {
 	return unit
 }
 
-// isSpent reports whether a budget is exhausted. It is false for a meter, and for a rate limit (nil).
-func isSpent(b *quoratev1.BudgetUsage) bool { return b != nil && !b.GetMeter() && left(b) == 0 }
-
 func balance(b *quoratev1.BudgetUsage) float64 { return math.Floor(tokens(b.GetBalanceMicrotokens())) }
-
-// budgetVerdict states whether a budget denies requests, and why.
-func budgetVerdict(l *quoratev1.ExplainedLimit, c *quoratev1.Chart) []string {
-	switch b := l.GetBudget(); {
-	case c.GetKey().GetShadow():
-		return []string{"No: this rule is in shadow mode (dry run)."}
-	case b.GetPrepaid() && left(b) == 0:
-		return []string{"Yes: it is prepaid, and the balance is exhausted."}
-	case b.GetLimitMicrotokens() == 0 && left(b) == 0:
-		return []string{"Yes: the limit is 0."}
-	case b.GetLeftMicrotokens() == 0:
-		return []string{"Yes: its limit is exhausted."}
-	}
-	for _, d := range l.GetDemand() {
-		switch reason := d.GetReason(); {
-		case reason == "global_exhausted" && left(l.GetBudget()) == 0:
-			return []string{"Yes: its limit is exhausted."}
-		case reason == "global_exhausted":
-			return []string{"Yes, in " + d.GetRegion() + ": a request asks for more than is left."}
-		case reason == "region_unreachable":
-			return []string{"Yes, in " + d.GetRegion() + ": an unreachable region holds the quota that a request needs."}
-		case reason == "lease_empty":
-			return []string{"Yes, in " + d.GetRegion() + ": a request asked for more than the region may spend, and did not get it in time."}
-		}
-	}
-	switch region := mayDenyUnseen(l); {
-	case region != "":
-		return []string{"Possibly in " + region + ", which denies requests beyond its allowance."}
-	case c.GetKey().GetDenied() >= 0.5:
-		return []string{"No, not any more."}
-	}
-	return []string{"No."}
-}
-
-// mayDenyUnseen returns an unreachable region that may be denying requests for a budget, or "". A region that keeps
-// serving a local-first budget does not count.
-func mayDenyUnseen(l *quoratev1.ExplainedLimit) string {
-	for _, a := range l.GetAway() {
-		hasReason := func(d *quoratev1.RegionDemand) bool { return d.GetRegion() == a.GetRegion() && d.GetReason() != "" }
-		if l.GetEnforcement() == "" || slices.ContainsFunc(l.GetDemand(), hasReason) {
-			return a.GetRegion()
-		}
-	}
-	return ""
-}
 
 // left returns a budget's remaining tokens, rounded down like X-RateLimit-Remaining.
 func left(b *quoratev1.BudgetUsage) float64 { return math.Floor(tokens(b.GetLeftMicrotokens())) }

@@ -14,8 +14,8 @@ func TestWhyOfALocalFirstBudgetInAPartition(t *testing.T) {
 		Demand:      []*quoratev1.RegionDemand{{Region: "eu", AllowanceMicrotokens: 3e6}},
 		Away:        []*quoratev1.AwayRegion{{Region: "eu"}},
 	}
-	const want = "No. 40 of 100 are used (40 %), and 60 are left. It is local-first: each region may spend all that"
-	if have := strings.Join(explain(l, nil, 0).Says, " "); !strings.HasPrefix(have, want) {
+	const want = "40 of 100 are used (40 %), and 60 are left. It is local-first: each region may spend all that"
+	if have := strings.Join(describeLimit(l, nil, 0).Says, " "); !strings.HasPrefix(have, want) {
 		t.Errorf("have %s\nwant %s", have, want)
 	}
 }
@@ -25,32 +25,32 @@ func TestWhyOfABudget(t *testing.T) {
 		"Each region may spend this much without coordination: eu 333, us 500."
 	for name, c := range map[string]struct {
 		overdrawn bool
-		reason    string
+		away      bool
 		want      string
 	}{
-		"admits":    {want: "No. " + rest},
-		"too large": {reason: "global_exhausted", want: "Yes, in eu: a request asks for more than is left. " + rest},
-		"too late":  {reason: "lease_empty", want: "Yes, in eu: a request asked for more than the region may spend, and did not get it in time. " + rest},
+		"admits": {want: rest},
 		"away": {
-			reason: "coordinator_unreachable",
-			want: "Possibly in eu, which denies requests beyond its allowance. " + rest +
-				" eu is unreachable. Its usage is added when it reconnects.",
+			away: true,
+			want: rest + " eu is unreachable. Its usage is added when it reconnects.",
 		},
-		"overdrawn": {overdrawn: true, want: "Yes: its limit is exhausted. 12,000 of 10,000 are used (120 %), " +
+		"overdrawn": {overdrawn: true, want: "12,000 of 10,000 are used (120 %), " +
 			"and 0 are left until 1 Jan 2027, 00:00 UTC."},
 	} {
 		l := &quoratev1.ExplainedLimit{
 			Budget: &quoratev1.BudgetUsage{LimitMicrotokens: 10_000e6, UsedMicrotokens: 7400e6, LeftMicrotokens: 2600e6, WindowEndUs: 1_798_761_600e6},
-			Demand: []*quoratev1.RegionDemand{{Region: "eu", AllowanceMicrotokens: 333.3e6, Reason: c.reason}, {Region: "us", AllowanceMicrotokens: 500e6}},
+			Demand: []*quoratev1.RegionDemand{
+				{Region: "eu", AllowanceMicrotokens: 333.3e6},
+				{Region: "us", AllowanceMicrotokens: 500e6},
+			},
 		}
 		if c.overdrawn {
 			l.Budget.UsedMicrotokens = 12_000e6
 			l.Budget.LeftMicrotokens = 0
 		}
-		if c.reason == "coordinator_unreachable" {
+		if c.away {
 			l.Away = []*quoratev1.AwayRegion{{Region: "eu"}}
 		}
-		if have := strings.Join(explain(l, nil, 0).Says, " "); have != c.want {
+		if have := strings.Join(describeLimit(l, nil, 0).Says, " "); have != c.want {
 			t.Errorf("%s:\nhave %s\nwant %s", name, have, c.want)
 		}
 	}

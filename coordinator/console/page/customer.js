@@ -30,10 +30,19 @@ function standing(a) {
   return a.blocks_problem ? ['Possibly blocked', true] : ['Not blocked', false]
 }
 
+/**
+ * showAccount shows or hides the account. Its title replaces the page's, so that there is always one h1.
+ * @param {boolean} shown
+ */
+function showAccount(shown) {
+  $('account').hidden = !shown
+  $('page-title').hidden = shown
+}
+
 function draw(a) {
   document.title = `${a.text} · quorate`
   warn(a.nobody ?? '')
-  $('account').hidden = !!a.nobody
+  showAccount(!a.nobody)
   $('account').dataset.kind = a.kind
   say($('where'), a.where)
   say($('title'), a.text)
@@ -113,9 +122,9 @@ async function search(find, domain, refusal, pages = [{ page: '', first: 1 }]) {
   const only = find && accounts.length === 1 && !(refusal && domain)
   if (only) return location[refusal ? 'replace' : 'assign']('customer?' + accounts[0].customer)
   polling = false
-  showDomains(response.domains ?? [], response.domain || domain)
+  showDomains(response.domains ?? [], domain)
   warn(response.problem ? unknown(response) : refusal && accounts.length < 2 ? unknown(refusal) : '', response)
-  $('account').hidden = true
+  showAccount(false)
   $('found').hidden = !!response.problem
   lines('accounts', accounts, a => {
     const link = html('a', {}, html('div', {}, html('b', {}, a.text), ' ', html('small', {}, a.where)), html('span', {}, a.terms))

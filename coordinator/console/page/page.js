@@ -221,7 +221,7 @@ async function changes() {
     const force = c.i ? '' : news.missing.length ? `Not yet in effect in ${list(news.missing)}.` : 'In effect in all regions.'
     say(li.lastChild, [c.by, force].filter(Boolean).join(' '))
   })
-  if (!news.changes.length) say($('changes'), 'None yet.')
+  $('no-changes').hidden = news.changes.length > 0
 }
 setInterval(() => { if (!document.hidden) changes() }, 10000)
 

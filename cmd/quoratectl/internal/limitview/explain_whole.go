@@ -27,7 +27,7 @@ func (e explained) drawUndivided(w io.Writer, head [][]string) error {
 	fmt.Fprintln(w)
 	var rows [][]string
 	for _, d := range e.Demand {
-		rows = append(rows, []string{d.Region, e.leftIn(d), d.Reason})
+		rows = append(rows, []string{d.Region, e.leftIn(d), d.because()})
 	}
 	return output.Columns(w, []string{"REGION", "LEFT", "DENIES BECAUSE"}, rows)
 }

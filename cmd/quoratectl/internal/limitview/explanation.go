@@ -26,6 +26,10 @@ type Explanation struct {
 	Blocks []Block `json:"blocks,omitempty"`
 	// Denials are the customer's most recent denials.
 	Denials []denial `json:"denials,omitempty"`
+	// Verdicts are the regions' dry runs. Coordinators before 0.9.0 send none.
+	Verdicts []verdict `json:"verdicts,omitempty"`
+	// Incomplete is set if a descriptor would match a rule with further keys.
+	Incomplete bool `json:"incomplete,omitempty"`
 }
 
 // ToExplanation merges the responses for the descriptors of one request. Matched is set if every descriptor matches a
@@ -35,7 +39,11 @@ func ToExplanation(responses []*quoratev1.ExplainResponse, blocks []Block) Expla
 		Matched: true, Keys: []string{}, Limits: []explained{}, Considered: []string{}, Blocks: blocks,
 	}
 	var denials []*quoratev1.Denial
-	for _, a := range responses {
+	for i, a := range responses {
+		for _, v := range a.GetVerdicts() {
+			result.Verdicts = append(result.Verdicts, toVerdict(i+1, v))
+		}
+		result.Incomplete = result.Incomplete || a.GetIncomplete()
 		if len(a.GetLimits()) == 0 {
 			result.Matched = false
 		}
@@ -61,9 +69,16 @@ func NoteKeyOrder(w io.Writer, entries []*quoratev1.Entry, a *quoratev1.ExplainR
 	fmt.Fprintf(w, "the rule expects the keys in the order %s; Envoy must send them in this order\n", order)
 }
 
-// Draw prints the blocks and the limits. With trace, it also shows how the rules were matched.
+// Draw prints the blocks, the verdicts and the limits. With trace, it also shows how the rules were matched.
 func (result Explanation) Draw(w io.Writer, trace bool) error {
 	drawBlocks(w, result.Blocks)
+	if result.Incomplete {
+		fmt.Fprintf(w, "INCOMPLETE: the rules need more keys, so the dry run is not that of a real request. %s\n\n",
+			summarizeDenials(result.Denials))
+	}
+	if err := drawVerdicts(w, result.Verdicts); err != nil {
+		return err
+	}
 	if !result.Matched {
 		fmt.Fprintf(w, "no rule matches (rules version %d)\n", result.RulesVersion)
 	}
@@ -121,6 +136,8 @@ type demand struct {
 	Reason string `json:"reason"`
 	// Allowance is how much of a budget the region may spend without contacting the coordinators.
 	Allowance show.Tokens `json:"allowance_tokens,omitempty"`
+	// Outcome is that of the region's dry run, for this limit.
+	Outcome string `json:"outcome,omitempty"`
 }
 
 func toExplained(l *quoratev1.ExplainedLimit) explained {
@@ -146,7 +163,7 @@ func toExplained(l *quoratev1.ExplainedLimit) explained {
 		e.Demand = append(e.Demand, demand{
 			d.GetRegion(), d.GetArrivalsPerS(), d.GetAdmittedPerS(), d.GetDeniedPerS(),
 			show.Tokens(d.GetLevelMicrotokens()), d.GetLevelBeforeLease(), show.Milliseconds(d.GetReportedUs()), d.GetReason(),
-			show.Tokens(d.GetAllowanceMicrotokens()),
+			show.Tokens(d.GetAllowanceMicrotokens()), outcomeOf(d.GetVerdict()),
 		})
 	}
 	return e
@@ -230,7 +247,7 @@ func (e explained) draw(w io.Writer, version uint64) error {
 		if i < 0 || e.Demand[i].ReportedMS == nil {
 			reason := ""
 			if i >= 0 {
-				reason = e.Demand[i].Reason
+				reason = e.Demand[i].because()
 			}
 			rows = append(rows, append(row, "", "", "", "", "never", reason))
 			continue
@@ -241,7 +258,7 @@ func (e explained) draw(w io.Writer, version uint64) error {
 			level += ", before the lease"
 		}
 		rows = append(rows, append(row, level, show.PerSecond(d.Arrivals), show.PerSecond(d.Admitted),
-			show.PerSecond(d.Denied), show.Ago(d.ReportedMS), d.Reason))
+			show.PerSecond(d.Denied), show.Ago(d.ReportedMS), d.because()))
 	}
 	return output.Columns(w, []string{
 		"REGION", "LEASE", "STANDING SHARE", "IN FLIGHT", "LEVEL", "WANTS/S", "ADMITS/S", "DENIES/S", "REPORTED",

@@ -1,0 +1,41 @@
+package main
+
+import (
+	"net/http"
+	"regexp"
+	"strings"
+	"testing"
+)
+
+func TestExplainShowsVerdictsAndTopRanksNoMeter(t *testing.T) {
+	t.Parallel()
+	s := startShopWith(t, budgetRules+"- {key: model, rate_limit: {unit: year, quota: {meter: true}}}\n")
+	prints := func(command, pattern string) {
+		t.Helper()
+		s.eventually(command, pattern, func() string {
+			_, out, _ := s.run(strings.Fields(command)...)
+			if regexp.MustCompile(pattern).MatchString(out) {
+				return pattern
+			}
+			return out
+		})
+	}
+	metered, err := http.Get(s.Region("us").URL + "/v1/check?domain=shop&model=large&hits=70")
+	if err != nil {
+		t.Fatal(err)
+	}
+	metered.Body.Close()
+	s.check("us", "plan=free&user=ann&hits=90", http.StatusOK)
+	prints("top", `user=ann .* 90 %.*\n.*model=large +meter +70 counted`)
+
+	const explain = "explain --domain shop "
+	s.check("us", "plan=free&user=ann&hits=10", http.StatusOK)
+	s.check("us", "plan=free&user=ann", http.StatusTooManyRequests)
+	prints(explain+"plan=free user=ann", `us +denies: global_exhausted, by shop/plan=free\|user; retry after`)
+	prints(explain+"plan=free user=ann -o json", `"outcome": "denies",\s+"reason": "global_exhausted"`)
+	prints(explain+"user=ann", `^INCOMPLETE: .* was last denied at .* in us: global_exhausted`)
+	prints(explain+"ip=a --override 9/hour", `us +would ask for more`)
+	prints(explain+"ip=a --descriptor customer=bob", `2 +us +admits`)
+	s.Region("eu").Cut(true)
+	prints(explain+"ip=a", `eu +unknown: `)
+}

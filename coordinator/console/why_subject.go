@@ -1,0 +1,120 @@
+package console
+
+import (
+	"context"
+	"slices"
+	"strings"
+
+	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/rules"
+	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
+)
+
+// domainsAtOnce is how many domains are asked about a typed descriptor concurrently. Each costs a dry run.
+const domainsAtOnce = 16
+
+// subject is the descriptor that "is this denied?" is about, with the leader's explanation.
+type subject struct {
+	domain    string
+	entries   []*quoratev1.Entry
+	text      string // for people, without secrets
+	explained *quoratev1.ExplainResponse
+	activity  *quoratev1.ActivityResponse // nil if it was not asked for yet
+}
+
+// subjectOfKey explains a key of the list.
+func (s *Server) subjectOfKey(ctx context.Context, id []byte) (sub subject, err error) {
+	sub.activity, err = s.activity(ctx, id)
+	if err != nil {
+		return sub, err
+	}
+	if chart := sub.activity.GetChart(); chart != nil {
+		id = chart.GetKey().GetKey() // it has another key since a reset, and in each fixed window
+	}
+	sub.domain, sub.entries = descriptorOf(quota.Key(id))
+	sub.explained, err = ask(ctx, s.cfg.Cluster, quoratev1.AdminClient.Explain, &quoratev1.ExplainRequest{Key: id})
+	return sub, err
+}
+
+// subjectOfText explains a text like "api_key=acme, path=/" in the domain before it, or else in the most relevant one.
+// set must have a domain.
+func (s *Server) subjectOfText(ctx context.Context, set *rules.Set, text string) (subject, error) {
+	domains, entries := readTyped(text, set.Domains())
+	var all []subject
+	for some := range slices.Chunk(domainsFor(set, domains, entries), domainsAtOnce) {
+		found, err := askEach(some, func(domain string) (subject, error) {
+			q := &quoratev1.ExplainRequest{Domain: domain, Entries: entries}
+			x, err := ask(ctx, s.cfg.Cluster, quoratev1.AdminClient.Explain, q)
+			return subject{domain: domain, entries: entries, explained: x}, err
+		})
+		if err != nil {
+			return subject{}, err
+		}
+		all = append(all, found...)
+	}
+	sub := slices.MaxFunc(all, func(a, b subject) int { return relevance(a.explained) - relevance(b.explained) })
+	sub.text = shownCustomer(set, sub.domain, entries).String()
+	return sub, nil
+}
+
+// domainsFor returns the domains whose rules use a key of the entries, or all if none does.
+func domainsFor(set *rules.Set, domains []string, entries []*quoratev1.Entry) []string {
+	using := slices.DeleteFunc(slices.Clone(domains), func(domain string) bool {
+		isUsed := func(e *quoratev1.Entry) bool { return isKeyIn(set, []string{domain}, e.GetKey()) }
+		return !slices.ContainsFunc(entries, isUsed)
+	})
+	if len(using) == 0 {
+		return domains
+	}
+	return using
+}
+
+// relevance ranks the explanations of one descriptor in several domains. A strict domain denies every descriptor of
+// the others as unmatched, so that alone counts for little.
+func relevance(x *quoratev1.ExplainResponse) int {
+	isDenied := func(v *quoratev1.Verdict) bool { return v.GetOutcome() == outcomeDenies }
+	isLimited := func(v *quoratev1.Verdict) bool { return isDenied(v) && v.GetReason() != "unmatched" }
+	wouldAsk := func(v *quoratev1.Verdict) bool { return v.GetOutcome() == outcomeWouldAsk }
+	strongestFirst := []bool{
+		slices.ContainsFunc(x.GetVerdicts(), isLimited),
+		slices.ContainsFunc(x.GetDenials(), isRecent),
+		slices.ContainsFunc(x.GetVerdicts(), wouldAsk),
+		len(x.GetLimits()) > 0,
+		len(x.GetDenials()) > 0,
+		x.GetIncomplete(),
+		slices.ContainsFunc(x.GetVerdicts(), isDenied),
+	}
+	rank := 0
+	for _, holds := range strongestFirst {
+		rank *= 2
+		if holds {
+			rank++
+		}
+	}
+	return rank
+}
+
+// isBareValue reports whether a text is a value without its key. It may be a secret, so it gets no dry run.
+func isBareValue(set *rules.Set, text string) bool {
+	domains, entries := readTyped(text, set.Domains())
+	hasValue := strings.Contains(strings.TrimRight(text, "="), "=") // base64 can end in equals signs
+	return !hasValue && !isKeyIn(set, domains, entries[0].GetKey())
+}
+
+// decisive returns the limit whose figures are shown: one that denies, has just denied, or lacks a share.
+func decisive(all []*quoratev1.ExplainedLimit) *quoratev1.ExplainedLimit {
+	rank := func(l *quoratev1.ExplainedLimit) (highest int) {
+		for _, d := range l.GetDemand() {
+			switch outcome := d.GetVerdict().GetOutcome(); {
+			case outcome == outcomeDenies:
+				return 3
+			case d.GetReason() != "":
+				highest = 2
+			case outcome == outcomeWouldAsk:
+				highest = max(highest, 1)
+			}
+		}
+		return highest
+	}
+	return slices.MaxFunc(all, func(a, b *quoratev1.ExplainedLimit) int { return rank(a) - rank(b) })
+}
