@@ -2,8 +2,9 @@ package remotecharge
 
 import "github.com/quorate/quorate/coordinator/quota"
 
-// A key is far over its limit if, since a denial at least overloadTime ago, its demand has exceeded overloadFactor
-// times the rate by overloadRequests. It stays so until that backlog has drained, or its requests pause.
+// A key is far over its limit if it denies requests, and if for at least overloadTime its demand has exceeded
+// overloadFactor times the rate, by overloadRequests in all. It stays so until that backlog has drained, or its
+// requests pause.
 const (
 	overloadFactor   = 1.5
 	overloadRequests = 6
@@ -25,9 +26,6 @@ func (o *overload) observe(now quota.Micros, tokens float64, anyDenied bool, rat
 	drain := overloadFactor * perSecond(rate)
 	if o.backlog.at(now, drain) <= 0 || now-o.backlog.updatedAt >= overloadPause {
 		*o = overload{since: now}
-		if !anyDenied {
-			return
-		}
 	}
 	o.backlog.add(now, tokens, drain, max(maxBacklogRequests*cost, perSecond(rate)))
 	if o.isFar(now) || anyDenied && now-o.since >= overloadTime && o.backlog.tokens >= overloadRequests*cost {

@@ -1,10 +1,6 @@
 package remotecharge
 
-import (
-	"math"
-
-	"github.com/quorate/quorate/coordinator/quota"
-)
+import "github.com/quorate/quorate/coordinator/quota"
 
 // Mode says how the requests for a key get the tokens that their region lacks.
 type Mode uint8
@@ -34,13 +30,6 @@ const (
 	burstLength   = 100 * millisecond
 	burstReported = 400 * millisecond
 
-	// A key is interleaved if its requests keep switching between regions. Each switch scores 1, and each request takes
-	// a sixteenth of the score. So it takes three switches to begin, and at most 25 requests in one region to end.
-	switchDecay      = 15.0 / 16
-	interleavedFrom  = 2.6
-	interleavedUntil = 1
-	maxSwitches      = 5
-
 	// roomyRequests is how many requests of burst each region needs for leases to work well.
 	roomyRequests = 8
 
@@ -60,19 +49,23 @@ type Traffic struct {
 	limit     quota.Capacity
 	idleAfter quota.Micros
 
-	regions             []regionLoad
 	requestAt, chargeAt quota.Micros // the last ones
-	burstAt             quota.Micros // when the first charge arrived; 0 unless the key has had only that burst
-	burstCharges        int
-	lastRegion          string
-	switches            float64
-	isInterleaved       bool
-	cost, oversized     average // of the largest request in each report; oversized is 1 if no share holds it
-	isOversized         bool
-	home                string
-	hastyAt, hastyUntil quota.Micros // the last request that could not be charged remotely, and the end of its effect
+	// burstAt is when the first charge arrived, as long as the key has had only that burst. Otherwise it is 0.
+	burstAt quota.Micros
+	charges int
+
+	regions      []regionLoad
+	home         string
+	interleaving interleaving
+	overload     overload
+
+	// cost is that of the largest request in each report, and oversized is 1 if no bucket holds it.
+	cost, oversized average
+	isOversized     bool
+
+	// hastyAt is the last request that could not have been charged remotely.
+	hastyAt, hastyUntil quota.Micros
 	leasesUntil         quota.Micros
-	overload            overload
 }
 
 // regionLoad is the demand of one region.
@@ -88,8 +81,9 @@ type regionLoad struct {
 type average struct{ sum, weight float64 }
 
 func (a *average) add(x float64) {
-	a.sum = a.sum*switchDecay + x
-	a.weight = a.weight*switchDecay + 1
+	const decay = 15.0 / 16
+	a.sum = a.sum*decay + x
+	a.weight = a.weight*decay + 1
 }
 
 func (a *average) value() float64 { return a.sum / max(1, a.weight) }
@@ -110,7 +104,7 @@ func (t *Traffic) Charged(now quota.Micros, isFirst bool) {
 	if now-t.burstAt > burstLength {
 		t.burstAt = 0
 	}
-	t.burstCharges++
+	t.charges++
 	t.chargeAt = now
 	t.requestAt = now
 }
@@ -128,8 +122,7 @@ type Report struct {
 // Observe takes a report.
 func (t *Traffic) Observe(now quota.Micros, r Report) {
 	if now-t.requestAt >= t.idleAfter {
-		t.switches = 0
-		t.isInterleaved = false
+		t.interleaving = interleaving{}
 	}
 	t.requestAt = now
 	if !r.Patient {
@@ -143,8 +136,8 @@ func (t *Traffic) Observe(now quota.Micros, r Report) {
 		return
 	}
 	t.noteCost(r)
-	t.noteSwitch(r.Region, decided/t.cost.value())
-	t.noteLoad(now, r, decided)
+	part := t.noteLoad(now, r, decided)
+	t.interleaving.observe(r.Region, decided/t.cost.value(), part)
 	t.overload.observe(now, decided, r.Denied > 0, t.limit.Rate, t.cost.value())
 }
 
@@ -168,19 +161,11 @@ func (t *Traffic) noteCost(r Report) {
 	t.isOversized = exceeds(t.oversized.value(), t.isOversized, gatheredFrom, gatheredUntil)
 }
 
-func (t *Traffic) noteSwitch(region string, requests float64) {
-	t.switches *= math.Pow(switchDecay, requests)
-	if t.lastRegion != "" && t.lastRegion != region {
-		t.switches = min(t.switches+1, maxSwitches)
-	}
-	t.lastRegion = region
-	t.isInterleaved = exceeds(t.switches, t.isInterleaved, interleavedFrom, interleavedUntil)
-}
-
 // exceeds is a threshold with hysteresis: it turns on at from, and off below until.
 func exceeds(x float64, isOn bool, from, until float64) bool { return x >= from || isOn && x >= until }
 
-func (t *Traffic) noteLoad(now quota.Micros, r Report, tokens float64) {
+// noteLoad adds to the demand of a region, and returns its part of all demand.
+func (t *Traffic) noteLoad(now quota.Micros, r Report, tokens float64) (part float64) {
 	const decay = 0.975
 	own := t.loadOf(r.Region)
 	if own == nil {
@@ -204,6 +189,7 @@ func (t *Traffic) noteLoad(now quota.Micros, r Report, tokens float64) {
 			t.home = load.name
 		}
 	}
+	return own.tokens / total
 }
 
 func (t *Traffic) loadOf(region string) *regionLoad {
@@ -215,10 +201,11 @@ func (t *Traffic) loadOf(region string) *regionLoad {
 	return nil
 }
 
-// MoveLeases notes that only a lease can serve some request.
+// MoveLeases notes that only a lease can serve some request. A limit that is nearly spent needs them until it has refilled.
 func (t *Traffic) MoveLeases(now quota.Micros) {
 	if t.Mode(now).IsShared() {
-		t.leasesUntil = now + retryTime
+		fillTime, _ := t.limit.TimeTo(0, t.limit.Burst)
+		t.leasesUntil = now + max(retryTime, min(fillTime, t.idleAfter))
 	}
 	t.burstAt = 0
 }
@@ -232,9 +219,9 @@ func (t *Traffic) Mode(now quota.Micros) Mode {
 		return LeasesOnly
 	case t.chargeAt <= t.hastyAt, now < t.leasesUntil, now-t.requestAt >= t.idleAfter:
 		return Leases
-	case t.burstAt > 0 && (t.burstCharges > 1 || now < t.burstAt+burstLength):
+	case t.burstAt > 0 && (t.charges > 1 || now < t.burstAt+burstLength):
 		return Burst
-	case !t.isInterleaved || t.suitsLeases(now):
+	case !t.interleaving.isOn || t.suitsLeases(now):
 		return Leases
 	case t.isOversized:
 		return Gathered
