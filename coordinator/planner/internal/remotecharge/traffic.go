@@ -42,6 +42,8 @@ const (
 
 	// retryTime is how long leases move after one request has needed them, so that its retry finds the tokens.
 	retryTime = 2 * quota.Second
+	// slowLeasePeriods is the same for a slow limit, as a multiple of the time after which its key is idle.
+	slowLeasePeriods = 5
 )
 
 // Traffic classifies the recent requests for one key under one limit.
@@ -201,11 +203,15 @@ func (t *Traffic) loadOf(region string) *regionLoad {
 	return nil
 }
 
-// MoveLeases notes that only a lease can serve some request. A limit that is nearly spent needs them until it has refilled.
+// MoveLeases notes that only a lease can serve some request. If a token takes over a second to refill, no request can
+// wait for the fractions in the shares to become whole. Such a limit stays with leases while it is used to its end.
 func (t *Traffic) MoveLeases(now quota.Micros) {
-	if t.Mode(now).IsShared() {
-		fillTime, _ := t.limit.TimeTo(0, t.limit.Burst)
-		t.leasesUntil = now + max(retryTime, min(fillTime, t.idleAfter))
+	isShared := t.Mode(now).IsShared()
+	switch isSlow := !refillsSoon(t.limit, 0, quota.Token); {
+	case isSlow && (isShared || now < t.leasesUntil):
+		t.leasesUntil = now + slowLeasePeriods*t.idleAfter
+	case isShared:
+		t.leasesUntil = now + retryTime
 	}
 	t.burstAt = 0
 }
