@@ -25,6 +25,10 @@ type Report struct {
 	// tolerance of the checkers has applied.
 	KeySeconds int    `json:"key_seconds"`
 	Tolerated  Counts `json:"tolerated_key_seconds,omitempty"`
+	// Waited is how many requests of the load waited for another region: for a remote charge, a lease or an allowance.
+	// WaitedShare is their part of all that were admitted or denied, from 0 to 1. Costs do not count.
+	Waited      int     `json:"waited"`
+	WaitedShare float64 `json:"waited_share"`
 }
 
 // Counts say how often something happened.

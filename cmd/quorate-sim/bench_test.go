@@ -29,7 +29,7 @@ func TestBenchAsJSON(t *testing.T) {
 	}
 	want := []string{
 		"log_entries_per_s", "messages_per_s", "overshoot_tokens",
-		"system", "time_to_fair_ms", "utilization", "workload", "wrong_denial_share",
+		"system", "time_to_fair_ms", "utilization", "waited_share", "workload", "wrong_denial_share",
 	}
 	var systems []string
 	for _, r := range have {
@@ -40,6 +40,9 @@ func TestBenchAsJSON(t *testing.T) {
 		slices.Sort(keys)
 		if !slices.Equal(keys, want) || r["workload"] != quick {
 			t.Errorf("have %v, want the keys %v of %s", r, want, quick)
+		}
+		if waits := r["waited_share"] != 0.0; waits != (r["system"] == "quorate") {
+			t.Errorf("have %v, want waits for large costs under a strict limit, and no others", r)
 		}
 		systems = append(systems, r["system"].(string))
 	}

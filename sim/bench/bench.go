@@ -24,6 +24,9 @@ type Result struct {
 	// LogEntriesPerS and MessagesPerS are the cost of coordination. They are not measured for local_first.
 	LogEntriesPerS float64 `json:"log_entries_per_s"`
 	MessagesPerS   float64 `json:"messages_per_s"`
+	// Waited is the part of all requests that waited for another region, see sim.Report. It is 0 for the models of other
+	// systems, which answer at once.
+	Waited float64 `json:"waited_share"`
 }
 
 // Systems are the names of the measured systems, quorate first.
@@ -44,7 +47,7 @@ func Run(w Workload, seed uint64) ([]Result, error) {
 	if err != nil {
 		return nil, err
 	}
-	decided, err := playLocalFirst(w.Plan, seed)
+	decided, waited, err := playLocalFirst(w.Plan, seed)
 	if err != nil {
 		return nil, fmt.Errorf("workload %s: %w", w.Name, err)
 	}
@@ -64,6 +67,9 @@ func Run(w Workload, seed uint64) ([]Result, error) {
 		r.Workload, r.System = w.Name, s.name
 		if s.name == "gossip" {
 			r.MessagesPerS = float64(n*(n-1)) * float64(quota.Second) / float64(gossipEvery)
+		}
+		if s.name == localFirst {
+			r.Waited = waited
 		}
 		results = append(results, r)
 	}
@@ -88,7 +94,7 @@ func RunQuorate(w Workload, seed uint64) (Result, error) {
 		return Result{}, fmt.Errorf("workload %s: %w: %s: %s", w.Name, sim.ErrBroken, report.Violations[0].Promise, report.Violations[0].What)
 	}
 	out := Result{
-		Workload: w.Name, System: "quorate",
+		Workload: w.Name, System: "quorate", Waited: report.WaitedShare,
 		LogEntriesPerS: float64(report.Entries) / report.SimSeconds,
 		MessagesPerS:   float64(report.Messages) / report.SimSeconds,
 	}

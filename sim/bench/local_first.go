@@ -25,26 +25,33 @@ func (d *decisions) offer(request) bool {
 	return admitted
 }
 
-// playLocalFirst lets the production packages decide the requests of a plan under a local-first rate.
-func playLocalFirst(p sim.Plan, seed uint64) (*decisions, error) {
+// playLocalFirst lets the production packages decide the requests of a plan under a local-first rate. It also
+// returns the part of them that waited for another region.
+func playLocalFirst(p sim.Plan, seed uint64) (*decisions, float64, error) {
 	const from = 1_800_000_000 * quota.Second // any Unix time
 	player, err := sim.NewPlayer(asLocalFirst(p), from)
 	if err != nil {
-		return nil, fmt.Errorf("%s: %w", localFirst, err)
+		return nil, 0, fmt.Errorf("%s: %w", localFirst, err)
 	}
 	var admitted decisions
+	waited := 0
 	each(p, seed, func(r request) {
 		key := p.Keys[r.key]
 		hits := uint64(max(r.cost/quota.Token, 0))
 		req := enforce.Request{Domain: key.Domain, Descriptors: []enforce.Descriptor{{Entries: key.Entries, Hits: &hits}}}
 		i := len(admitted)
 		admitted = append(admitted, false)
-		player.Request(from+r.at, r.region, req, func(d enforce.Decision) { admitted[i] = !d.Over })
+		player.Request(from+r.at, r.region, req, func(d enforce.Decision) {
+			admitted[i] = !d.Over
+			if d.Waited {
+				waited++
+			}
+		})
 	})
 	if err := player.Finish(); err != nil {
-		return nil, fmt.Errorf("%s: %w", localFirst, err)
+		return nil, 0, fmt.Errorf("%s: %w", localFirst, err)
 	}
-	return &admitted, nil
+	return &admitted, float64(waited) / float64(max(len(admitted), 1)), nil
 }
 
 // asLocalFirst returns a plan for a Player, whose times count from the start of the load.

@@ -60,6 +60,7 @@ func Medians(runs [][]Result) []Result {
 			TimeToFairMS:    fair,
 			LogEntriesPerS:  of(func(r Result) float64 { return r.LogEntriesPerS }),
 			MessagesPerS:    of(func(r Result) float64 { return r.MessagesPerS }),
+			Waited:          of(func(r Result) float64 { return r.Waited }),
 		})
 	}
 	return all
@@ -113,7 +114,7 @@ func percent(share float64) string {
 	return strconv.FormatFloat(math.Floor(1000*share+1e-9)/10, 'f', 1, 64)
 }
 
-// wrong writes a part of wrong denials in percent. It rounds up, so that only 0 looks like 0.
+// wrong writes a part of wrong denials, or of waits, in percent. It rounds up, so that only 0 looks like 0.
 func wrong(share float64) string {
 	if share == 0 {
 		return "0"
@@ -164,7 +165,7 @@ func (c Comparison) row(w Workload) []string {
 	}
 	own, ok := c.of(w, Systems[0])
 	if !ok {
-		return append(cells, "", "")
+		return append(cells, "", "", "")
 	}
 	var verdicts []string
 	for _, g := range goals(w, own) {
@@ -173,7 +174,7 @@ func (c Comparison) row(w Workload) []string {
 	if w.Step > 0 {
 		verdicts = append(verdicts, "fair after "+toFair(w, own))
 	}
-	return append(cells, percent(own.Utilization), strings.Join(verdicts, ", "))
+	return append(cells, percent(own.Utilization), wrong(own.Waited), strings.Join(verdicts, ", "))
 }
 
 // WriteTable writes a comparison for people.
@@ -190,7 +191,7 @@ func (c Comparison) WriteTable(out io.Writer) error {
 
 	header := append([]string{"workload"}, compared...)
 	header = append(header, compared...)
-	header = append(header, "utilization, %", "goals")
+	header = append(header, "utilization, %", "waited, %", "goals")
 	rows := [][]string{header}
 	met, asked := 0, 0
 	for _, w := range c.Workloads {
@@ -207,7 +208,7 @@ func (c Comparison) WriteTable(out io.Writer) error {
 		}
 	}
 	n := len(compared)
-	align(&b, []group{{"", 1}, {"wrong denials, %", n}, {"overshoot, tokens", n}, {"quorate", 2}}, rows)
+	align(&b, []group{{"", 1}, {"wrong denials, %", n}, {"overshoot, tokens", n}, {"quorate", 3}}, rows)
 
 	fmt.Fprintf(&b, `
 goals met      %d of %d
@@ -216,6 +217,7 @@ wrong denials  too few: the part of all requests that was denied although one ce
                bucket, which answers at once, would have admitted them
 overshoot      too many: more than the limit allows, in the worst window of any length
 utilization    what was admitted, of what the central bucket would have admitted
+waited         the part of all requests that waited for another region, admitted or not
 fair after     from a step of demand until the region has 95 %% of its fair share
 
 static         each region has an equal part of the limit

@@ -31,7 +31,7 @@ func fixed() Comparison {
 		n := float64(i)
 		c.Results = append(c.Results,
 			Result{Workload: w.Name, System: "quorate", Utilization: []float64{0.99, 0.984999, 0.5, 0.27, 0.999}[i], WrongDenials: []float64{0, 0.0041, 0.00001, 0.5, 0.001}[i],
-				TimeToFairMS: []float64{0, 570, -1, 0, 0}[i], LogEntriesPerS: 1.25 + n, MessagesPerS: 44.9},
+				TimeToFairMS: []float64{0, 570, -1, 0, 0}[i], LogEntriesPerS: 1.25 + n, MessagesPerS: 44.9, Waited: n / 7},
 			Result{Workload: w.Name, System: "ideal", Utilization: 1},
 			Result{Workload: w.Name, System: "static", Utilization: 1.0 / 3, WrongDenials: 2.0 / 3},
 			Result{Workload: w.Name, System: "independent", Utilization: 1.3 + n, OvershootTokens: []float64{0.04, 9.96, 1211.4, 123456, 0}[i]},
@@ -65,8 +65,8 @@ func TestTable(t *testing.T) {
 func TestMedians(t *testing.T) {
 	run := func(share, over, denied, fair, log, messages float64) []Result {
 		return []Result{
-			{"w", "quorate", share, over, denied, fair, log, messages},
-			{"w", "static", share / 2, 0, 1, 0, 0, 0},
+			{"w", "quorate", share, over, denied, fair, log, messages, over / 100},
+			{"w", "static", share / 2, 0, 1, 0, 0, 0, 0},
 		}
 	}
 	for _, tt := range []struct {
@@ -74,26 +74,26 @@ func TestMedians(t *testing.T) {
 		runs   [][]Result
 		want   Result
 	}{
-		{"one run is its own median", [][]Result{run(0.9, 1, 2, 3, 4, 5)}, Result{"w", "quorate", 0.9, 1, 2, 3, 4, 5}},
+		{"one run is its own median", [][]Result{run(0.9, 1, 2, 3, 4, 5)}, Result{"w", "quorate", 0.9, 1, 2, 3, 4, 5, 0.01}},
 		{
 			"each figure has its own middle",
 			[][]Result{run(0.7, 30, 1, 500, 2, 9), run(0.9, 10, 3, 700, 1, 8), run(0.8, 20, 2, 600, 3, 7)},
-			Result{"w", "quorate", 0.8, 20, 2, 600, 2, 8},
+			Result{"w", "quorate", 0.8, 20, 2, 600, 2, 8, 0.2},
 		},
 		{
 			"between the two in the middle",
 			[][]Result{run(0.25, 0, 0, 500, 0, 0), run(0.75, 2, 0, 700, 0, 0)},
-			Result{"w", "quorate", 0.5, 1, 0, 600, 0, 0},
+			Result{"w", "quorate", 0.5, 1, 0, 600, 0, 0, 0.01},
 		},
 		{
 			"never is longer than any time",
 			[][]Result{run(1, 0, 0, -1, 0, 0), run(1, 0, 0, 500, 0, 0), run(1, 0, 0, 700, 0, 0)},
-			Result{"w", "quorate", 1, 0, 0, 700, 0, 0},
+			Result{"w", "quorate", 1, 0, 0, 700, 0, 0, 0},
 		},
 		{
 			"mostly never is never",
 			[][]Result{run(1, 0, 0, -1, 0, 0), run(1, 0, 0, 500, 0, 0), run(1, 0, 0, -1, 0, 0)},
-			Result{"w", "quorate", 1, 0, 0, -1, 0, 0},
+			Result{"w", "quorate", 1, 0, 0, -1, 0, 0, 0},
 		},
 	} {
 		have := Medians(tt.runs)

@@ -13,6 +13,7 @@ import (
 // totals prints the sums of all keys, and whether every promise was kept.
 func (p *page) totals() {
 	overshoot := p.sums()
+	p.item("waited", waited(p.result))
 	p.windows()
 	p.steady()
 	p.item("log entries", fmt.Sprintf("%.1f a second", float64(p.result.Entries)/p.result.SimSeconds))
@@ -108,6 +109,14 @@ func wrongDenials(sum sim.KeyReport) string {
 		return "0"
 	}
 	return fmt.Sprintf("%s (%.3g %% of offered): one central bucket had the tokens", whole(sum.WrongDenials), 100*float64(sum.WrongDenials)/float64(sum.Offered))
+}
+
+// waited says how many requests were not decided in their own region alone.
+func waited(r sim.Report) string {
+	if r.Waited == 0 {
+		return "0"
+	}
+	return fmt.Sprintf("%s (%.3g %%) for another region", count(r.Waited, "request"), 100*r.WaitedShare)
 }
 
 func whole(t quota.Tokens) string { return fmt.Sprint(t.Floor()) }
