@@ -72,7 +72,8 @@ func (t *Term) tokensOutside(
 		return outside, outside.NextFree > 0
 	}
 	clock := l.Clock()
-	if e.traffic != nil { // the last entry may be a second old, and a remote charge would bring a new one
+	isCharged := e.traffic.LastCharge() > 0
+	if isCharged { // the last entry may be a second old, and a remote charge would bring a new one
 		clock = t.ledgerClock(now, l)
 	}
 	have, most := a.Level(clock)+l.Overflow(a), a.Limit().Burst
@@ -115,6 +116,8 @@ func (t *Term) tokensOutside(
 	}
 	if e.traffic != nil {
 		e.advise(now, l, a, r.name, &outside)
+	}
+	if isCharged || outside.Advice != quota.NoAdvice {
 		return outside, true
 	}
 	isUsed := most-have >= max(quota.Token/2, a.Limit().Burst/20)
