@@ -139,10 +139,15 @@ func (ad *admission) enterAgain(ctx context.Context, req *enforce.Request) {
 
 // decideInTurn is decideFor behind admission control.
 func (a *Agent) decideInTurn(ctx context.Context, req enforce.Request, d *enforce.Decision) error {
+	isShort := a.deadlines.isShort(ctx) // before the queue takes its part
 	if err := a.admission.enter(ctx, &req, 0); err != nil {
 		return err
 	}
-	return a.decideFor(ctx, req, d)
+	if err := a.decideFor(ctx, req, d); err != nil {
+		return err
+	}
+	a.deadlines.saw(a.log, &req, d, isShort)
+	return nil
 }
 
 // waitInTurn is decideWithin behind admission control. The time in its queue is part of the wait.
