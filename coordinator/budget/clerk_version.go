@@ -4,8 +4,14 @@ import "github.com/quorate/quorate/coordinator/quota"
 
 // This file is version.go for the clerk, which must compile without the books.
 
-// hasChargeLog reports whether plain checks of local-first budgets may use the charge log.
-func hasChargeLog(v quota.ClusterVersion) bool { return v >= quota.FleetVersion }
+// hasChargeLog reports whether a plain check may use the charge log. That of a strict budget needs all agents to store
+// an answer's allowances before its hints.
+func hasChargeLog(v quota.ClusterVersion, a *Ask) bool {
+	if a.LocalFirst {
+		return v >= quota.FleetVersion
+	}
+	return v >= quota.StrictVersion
+}
 
 // acceptsHandovers reports whether the books accept the in-memory usage of an agent that stops.
 func acceptsHandovers(v quota.ClusterVersion) bool { return v >= quota.InvoiceVersion }

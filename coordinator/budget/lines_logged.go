@@ -4,14 +4,14 @@ import "github.com/quorate/quorate/coordinator/quota"
 
 // Redis appends plain checks to a charge log, which is cheaper than updating their entries. Lines needs no log. It only
 // mirrors what a caller can observe: logged usage takes no slot, and joins the key's hint when it is booked, so that
-// the leader's hint can be skipped (see Prediction).
+// the leader's hint can be skipped (see Prediction). The hints of strict budgets are never skipped.
 
-// isPlainCheck reports whether an ask only spends from a local-first budget with a fixed window.
+// isPlainCheck reports whether an ask only spends from a budget with a fixed window.
 func (a *Ask) isPlainCheck() bool {
 	spends := 0 < a.Cost && a.Cost <= a.Need
 	isFinal := !a.Reserves && !a.Settles
 	hasWindow := 0 < a.Made && a.Made < a.Fallback.WindowEnd
-	return a.LocalFirst && spends && isFinal && hasWindow
+	return spends && isFinal && hasWindow
 }
 
 // mayLog reports whether all asks of an admitted request can be logged.
@@ -19,7 +19,7 @@ func (ls *Lines) mayLog(asks []Ask, verdicts []Verdict) bool {
 	for i := range asks {
 		a := &asks[i]
 		v := &verdicts[i]
-		if !a.MayLog || !v.LocalFirst || v.Next != v.Lasts {
+		if !a.MayLog || v.LocalFirst != a.LocalFirst || v.Next != v.Lasts {
 			return false
 		}
 		if mayHaveOwnPeriod := v.Terms != (Terms{}); mayHaveOwnPeriod && v.Lasts == 0 {
@@ -46,6 +46,10 @@ func (l *line) noteLogged(now quota.Micros, a *Ask, v *Verdict) {
 	e.logged = add(e.logged, a.Cost)
 	open.byKey[a.Key] = e
 
+	if !a.LocalFirst {
+		delete(open.predictions, a.Key)
+		return
+	}
 	if open.predictions == nil {
 		open.predictions = Predictions{}
 	}

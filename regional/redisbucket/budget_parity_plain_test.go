@@ -14,7 +14,7 @@ import (
 // perhapsPlain mostly allows an ask to be logged, if a clerk would.
 func (w *lineTwins) perhapsPlain(a budget.Ask) budget.Ask {
 	spends := 0 < a.Cost && a.Cost <= a.Need
-	if spends && a.LocalFirst && a.Made != 0 && !a.Settles && a.Ticket.IsZero() {
+	if spends && a.Made != 0 && !a.Settles && a.Ticket.IsZero() {
 		a.MayLog = pick(w, "may log", true, true, true, false)
 		a.Expires = pick(w, "window", 32*day, 32*day, 10*minute, 0)
 		a.Fallback.WindowEnd = twinsBegin + pick(w, "window end", 10*minute, day)
@@ -28,7 +28,7 @@ func (w *lineTwins) loggedAs(verdicts []budget.Verdict, asks []budget.Ask) []bud
 	for i := range asks {
 		asks[i].MayLog = asks[i].MayLog && verdicts[i].Logged
 		if verdicts[i].Logged {
-			*w.logged++
+			w.logged[asks[i].LocalFirst]++
 		}
 	}
 	return asks
@@ -56,7 +56,8 @@ func (w *lineTwins) plainCheck() (asks []budget.Ask) {
 		cost := pick[quota.Tokens](w, "cost", 1, 2, 3, 1, 2, quota.MaxTokens/4)
 		asks = append(asks, w.perhapsPlain(budget.Ask{
 			Key: k, Class: pick(w, "class", "free", "paid"), Cost: cost, Need: cost, Chosen: w.amount("chosen"),
-			Limit: pick[quota.Tokens](w, "limit", 2000, quota.MaxTokens), Made: w.requestTime(), LocalFirst: true,
+			Limit: pick[quota.Tokens](w, "limit", 2000, quota.MaxTokens), Made: w.requestTime(),
+			LocalFirst: rapid.Bool().Draw(w.t, "local first"),
 		}))
 	}
 	return asks

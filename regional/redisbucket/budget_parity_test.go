@@ -68,7 +68,7 @@ type lineTwins struct {
 	ids     uint64
 	sealed  []budget.Batch  // all that were ever sealed
 	past    []budget.Answer // all that were ever applied
-	logged  *int            // counts the logged charges of all histories
+	logged  map[bool]int    // counts the logged charges of all histories, by Ask.LocalFirst
 }
 
 // twinKeys are in two lines. The last one takes 16 slots.
@@ -86,10 +86,10 @@ func lineHistories(t *testing.T, cfg Config, steps int) {
 	}
 	t.Cleanup(func() { _ = s.Close() })
 	st := state(t, s)
-	logged := 0
+	logged := map[bool]int{}
 	rapid.Check(t, func(t *rapid.T) {
 		w := &lineTwins{t: t, real: s.budgets, now: twinsBegin, ids: math.MaxUint64, state: st, rates: newPrefix()}
-		w.logged = &logged
+		w.logged = logged
 		w.buckets = bucket.NewStore(minute)
 		w.buckets.Incarnate(w.now, st.Incarnation)
 		w.forget()
@@ -103,8 +103,10 @@ func lineHistories(t *testing.T, cfg Config, steps int) {
 		}
 		w.seal(twinLines, twinLines)
 	})
-	if canLog := cfg.ServerID == ""; canLog != (logged > 0) {
-		t.Errorf("%d charges were logged", logged)
+	for _, isLocalFirst := range []bool{true, false} {
+		if canLog := cfg.ServerID == ""; canLog != (logged[isLocalFirst] > 0) {
+			t.Errorf("local-first %t: %d charges were logged", isLocalFirst, logged[isLocalFirst])
+		}
 	}
 }
 

@@ -112,7 +112,7 @@ func (r *planRegion) serve() {
 		a.Most = planLimit
 		a.LocalFirst = !r.strict
 		a.Made = quota.Micros(time.Now().UnixMicro())
-		a.MayLog = !r.strict && !r.reserves
+		a.MayLog = !r.reserves
 		a.Fallback.WindowEnd = r.periodEnd
 		r.call(customers, a)
 		if r.reserves {

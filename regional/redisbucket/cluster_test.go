@@ -106,6 +106,7 @@ func TestCluster(t *testing.T) {
 		{"records get a lifetime after their session", testClusterTidies},
 		{"a node's clock was ahead for a moment", testClusterClock},
 		{"lines equal the reference", testLinesEqualReferenceInACluster},
+		{"strict checks are logged only if no primary evicts", testEveryPrimaryMustNotEvict},
 		{"takes across lines equal the reference", testTakesApart},
 		{"concurrent takes across lines keep the allowance", func(t *testing.T, c *redistest.Cluster) { testConcurrentTakes(t, c.URL()) }},
 		{"leftovers are deleted", func(t *testing.T, c *redistest.Cluster) { testLeftovers(t, c.URL()) }},

@@ -67,8 +67,27 @@ func (f *flusher) route(s *Store, groups []*group) {
 	f.detours.forgetIfDue(time.Now())
 	isEmbedded := s.cfg.ServerID != "" // that server's Lua has no struct library
 	for _, g := range groups {
-		g.isPlain = !isEmbedded && g.hasOnlyPlainChecks() && !f.detours.has(g)
+		g.isPlain = !isEmbedded && g.hasOnlyPlainChecks() && s.mayLogStrict(g.budgets) && !f.detours.has(g)
 	}
+}
+
+// minLoggedRequests is how many requests a strict budget must hold to be logged. The default allowance of a smaller one
+// holds hardly two, so most of its requests would take a detour.
+const minLoggedRequests = 64
+
+// mayLogStrict reports whether the strict budgets among some asks, if any, may go to the charge log. An evicted running
+// total would give its key the allowance again.
+func (s *Store) mayLogStrict(asks []budget.Ask) bool {
+	for i := range asks {
+		a := &asks[i]
+		if a.LocalFirst {
+			continue
+		}
+		if !s.neverEvicts() || a.Need > a.Limit/minLoggedRequests {
+			return false
+		}
+	}
+	return true
 }
 
 // reroute returns the groups that the last round trip has not served, for the general script.

@@ -14,12 +14,27 @@ type eviction struct {
 // so a node with noeviction does not clear it; it only expires.
 const evictionChecks = 3
 
-// noteEviction records the policy in a primary's INFO. A server that hides it is assumed to evict nothing.
-func (s *Store) noteEviction(info map[string]string) {
-	if policy := info["maxmemory_policy"]; policy != "" && policy != "noeviction" {
+// noteEviction records the policy in a primary's INFO. A hidden policy is not reported to operators, but it is not
+// trusted either. Nor is that of a proxy, which may not speak for all servers behind it.
+func (s *Store) noteEviction(sv server) {
+	policy := sv.info["maxmemory_policy"]
+	mayBeProxy := s.sharded() || s.cluster != nil && sv.node == ""
+	if policy != "noeviction" || mayBeProxy {
+		s.safeChecks.Store(-1) // the check that may be under way does not count
+	}
+	if policy != "" && policy != "noeviction" {
 		s.eviction.Store(&eviction{policy: policy, seen: time.Since(s.start)})
 	}
 }
+
+// noteChecked records that a periodic check has examined every primary.
+func (s *Store) noteChecked() {
+	s.checked.Store(int64(time.Since(s.start)))
+	s.safeChecks.Add(1)
+}
+
+// neverEvicts reports whether every primary has shown noeviction in the last check, and on each connection since.
+func (s *Store) neverEvicts() bool { return s.safeChecks.Load() > 0 }
 
 // Eviction returns the maxmemory-policy of a server of the region that may evict keys, "" if none is known. It follows
 // a change within a few times CheckEvery, as long as State is called.

@@ -68,7 +68,7 @@ func All() []Mutant {
 		capacityMutants, overflowMutants, sessionMutants, regionMutants, shareMutants, sleepMutants, prefetchMutants,
 		debtMutants, windowMutants, slidingMutants, budgetMutants, stepMutants, invoiceMutants, adapterMutants,
 		localFirstMutants, localFullMutants, generationMutants, refundMutants, stallMutants, localBudgetMutants,
-		ticketMutants, meterMutants,
+		ticketMutants, meterMutants, chargeLogMutants,
 		customerMutants, yearsMutants,
 	} {
 		all = append(all, some...)

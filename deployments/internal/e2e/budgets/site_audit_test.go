@@ -102,7 +102,7 @@ func (s *site) statementsOf(calls []clientCall, in incident) statements {
 	all := statements{}
 	for _, c := range calls {
 		all.of(c.customer).add(c, c.budget, in)
-		if s.hasMeters && !strings.HasPrefix(c.customer, "unmetered=") {
+		if s.hasMeters && !strings.HasPrefix(c.customer, "unmetered") {
 			all.of(c.customer+meterSuffix).add(c, c.meter, in)
 		}
 	}

@@ -13,7 +13,7 @@ import (
 	"github.com/quorate/quorate/deployments/internal/e2e/harness"
 )
 
-// meteredRules are far from spent by any test. One budget has no meter, because its checks then use the charge log.
+// meteredRules are far from spent by any test. Two budgets have no meter, so that their checks use the charge log.
 const meteredRules = `domain: site
 descriptors:
 - key: local
@@ -23,13 +23,14 @@ descriptors:
 ` + finalMeter + `
 - key: strict
   rate_limits:
-  - {name: plan, unit: month, requests_per_unit: 1000000000, quota: {algorithm: fixed_window}}
+  - &strict {name: plan, unit: month, requests_per_unit: 1000000000, quota: {algorithm: fixed_window}}
 ` + finalMeter + `
 - key: prepaid
   rate_limits:
   - {name: plan, quota: {prepaid: true}}
 ` + finalMeter + `
 - {key: unmetered, rate_limits: [*local]}
+- {key: unmetered_strict, rate_limits: [*strict]}
 `
 
 const (

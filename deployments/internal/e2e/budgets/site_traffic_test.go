@@ -24,7 +24,7 @@ type workload struct {
 var (
 	prepaidWorkload = workload{"prepaid", "refund", 4000}
 	workloads       = []workload{
-		{"local", "plain", 0}, {"strict", "plain", 0}, {"unmetered", "plain", 0},
+		{"local", "plain", 0}, {"strict", "plain", 0}, {"unmetered", "plain", 0}, {"unmetered_strict", "plain", 0},
 		{"local", "refund", 4000}, {"strict", "refund", 4000}, prepaidWorkload,
 		{"local", "surplus", 30}, {"strict", "surplus", 30},
 	}
