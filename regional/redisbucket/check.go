@@ -126,7 +126,7 @@ func (s *Store) tryPlainCheck(ctx context.Context, sealed budget.Batch) error {
 		return err
 	}
 	if !verdicts[0].Logged {
-		s.log.Warn("local-first budgets will use a slower script: grant the Redis user +mget +append; " +
+		s.log.Warn("budgets will use a slower script: grant the Redis user +mget +append; " +
 			"if it has them, the server does not support the charge log")
 	}
 	return nil
