@@ -9,8 +9,8 @@
 //	             leader: planners ───────────────► replog ──► truth: ledger, books
 //
 // Below internal, package draw draws a world, and package world runs it. Packages ratecheck, ledgercheck,
-// bookcheck and invoicecheck audit rates, the ledger, budgets and invoices, and package tolerance lists what they
-// let pass.
+// chargecheck, bookcheck and invoicecheck audit rates, the ledger, remote charges, budgets and invoices, and package
+// tolerance lists what they let pass.
 //
 // A Plan describes a run: regions, rules, load, faults. The same plan and seed give the same run,
 // event by event. Draw draws plans from seeds; package scenario reads one from a file. Run returns

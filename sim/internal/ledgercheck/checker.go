@@ -55,6 +55,10 @@ func (c *Checker) Applied(b ledger.Batch, res ledger.Result) {
 			if !concernsAll && res.Err(i) == nil {
 				c.checkGrowth(c.ledger.Account(op.Key), op.Region)
 			}
+		case ledger.Spend:
+			if res.Err(i) == nil {
+				c.checkSpend(op, b.Ops[i+1:])
+			}
 		case ledger.Confirm:
 			c.checkAccount(c.ledger.Account(op.Key))
 		}

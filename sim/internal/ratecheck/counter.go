@@ -261,7 +261,11 @@ func (c *counter) exceeded(over quota.Tokens, bound, by string, cost quota.Token
 func (c *counter) charge(g *gauge, cost quota.Tokens) (over quota.Tokens) {
 	now := c.World.Now()
 	g.central.Admit(now, cost)
-	over = -g.headroom(now) - c.extra
+	return c.beyondDebts(-g.headroom(now) - c.extra)
+}
+
+// beyondDebts returns the part of an overshoot that the regions do not owe.
+func (c *counter) beyondDebts(over quota.Tokens) quota.Tokens {
 	for region := 0; over > 0 && region < len(c.parts); region++ {
 		over -= c.excuseDebt(region)
 	}

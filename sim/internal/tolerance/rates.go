@@ -199,6 +199,12 @@ var (
 		Amount: "one token in DeniedAtHalf, or in DeniedBelowLimit",
 		Row:    "| demand moves to another region |",
 	})
+	LostPayment = add(Tolerance{
+		Name:   "the payment of a remote charge is lost",
+		Needs:  noFault, // another limit can deny the request meanwhile
+		Amount: "the request's cost in a strict token bucket, where it still counts against the Bound",
+		Row:    "A lost payment costs a rate limit's tokens, and never a budget's",
+	})
 	CannotWait = add(Tolerance{
 		Name:   "a caller cannot wait for a lease",
 		Needs:  noFault,

@@ -8,6 +8,7 @@
 //	explore*.go, company*.go     the requests for budgets, and a company with its customers
 //	rates.go                     feeds package ratecheck; budgets.go feeds bookcheck, company_audit.go invoicecheck
 //	audit.go                     feeds package ledgercheck, and counts what customers get
+//	remote_charges*.go           feed package chargecheck
 //	tokens.go, generations.go    the checks that compare the ledger with stores and keys
 //	liveness.go, served.go       the checks for liveness and wrong denials
 package world

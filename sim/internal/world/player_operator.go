@@ -67,6 +67,9 @@ func (p *Player) Elect() {
 // Inject makes an event happen now.
 func (p *Player) Inject(e Event) { p.w.happen(e) }
 
+// PaidCharges returns how many requests a remote charge has admitted.
+func (p *Player) PaidCharges() int { return p.w.counts["remote charges: paid"] }
+
 // Trace passes each event to f.
 func (p *Player) Trace(f func(line string)) {
 	p.w.trace = func(_ quota.Micros, line string) { f(line) }

@@ -16,6 +16,8 @@ type process struct {
 	life  int
 	// caller is the request being decided, or nil.
 	caller *caller
+	// pays says that it pays the remote charges of other regions.
+	pays bool
 	// ended is called from the event loop afterwards. finished is false if the agent was killed before.
 	ended func(finished bool)
 

@@ -16,7 +16,7 @@ func (a *agent) newRemoteConfig() *enforce.RemoteConfig {
 	pay := a.newAlarm(func() {
 		if !isPaying {
 			isPaying = true
-			a.spawn(nil, func() { a.enforcer.Remote().Pay(context.Background()) }, func(bool) { isPaying = false })
+			a.spawn(nil, a.payCharges, func(bool) { isPaying = false })
 		}
 	})
 	return &enforce.RemoteConfig{
@@ -26,10 +26,20 @@ func (a *agent) newRemoteConfig() *enforce.RemoteConfig {
 			at, _ := ctx.Deadline()
 			return (quota.Micros(at.UnixMicro()) - w.loop.Now()).Duration()
 		},
-		Send:  func() { a.stepping.in(0) },
+		Send: func() {
+			if c := w.callerNow(); c != nil {
+				a.auditCharge(&c.remote)
+			}
+			a.stepping.in(0)
+		},
 		Pay:   func() { pay.in(0) },
 		Count: a.countCharge,
 	}
+}
+
+func (a *agent) payCharges() {
+	a.region.w.running.pays = true
+	a.enforcer.Remote().Pay(context.Background())
 }
 
 // countCharge notes how a remote charge has ended.
@@ -37,8 +47,8 @@ func (a *agent) countCharge(id quota.ChargeID, outcome string) {
 	w := a.region.w
 	w.count("remote charges: " + outcome)
 	w.note("%s: remote charge of %v of %s: %s", a.name, id.Cost, id.Key, outcome)
-	if c := w.callerNow(); c != nil && outcome == "paid" {
-		c.visit.chargedRate(id.Key, id.Cost)
-		c.taken = append(c.taken, taken{id.Key, id.Cost})
+	if c := w.callerNow(); c != nil {
+		c.remote.id = id
+		c.remote.outcome = outcome
 	}
 }

@@ -47,6 +47,8 @@ type Result struct {
 	Failure *Failure
 	// Admissions counts the admitted requests, and Claims the patient customers who were due something.
 	Admissions, Claims int
+	// PaidCharges counts the admissions by a remote charge, in a series that has reached its end.
+	PaidCharges int
 }
 
 // Options say how to play a series.
@@ -95,6 +97,7 @@ func Play(series Series, o Options) Result {
 		}
 	}
 	r.awaitCustomers()
+	r.PaidCharges = r.cluster.PaidCharges()
 	for _, v := range r.cluster.Finish() {
 		if v.Promise != "I1" { // a Player's auditor does not follow edits, so it cannot tell a lowered limit from an excess
 			r.fail(Broken, ratemodel.Key{}, "%v", v)
