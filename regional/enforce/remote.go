@@ -2,6 +2,7 @@ package enforce
 
 import (
 	"context"
+	"errors"
 	"time"
 
 	"github.com/quorate/quorate/coordinator/quota"
@@ -35,6 +36,7 @@ type Remote struct {
 	client   *remotecharge.Client
 	inbox    remotecharge.Inbox
 	reserves remotecharge.Reserves
+	ahead    remotecharge.LeasesAhead
 }
 
 // Remote returns the enforcer's remote charges, nil without Config.Remote.
@@ -129,6 +131,9 @@ func (r *Remote) mayPay(s *snapshot, c quota.RemoteCharge) bool {
 func (r *Remote) take(ctx context.Context, s *snapshot, id quota.ChargeID, ask bucket.Ask) quota.ChargeResult {
 	take := Take{Incarnation: s.Incarnation, Config: s.Version, Asks: []bucket.Ask{ask}, Patient: true}
 	res, err := r.e.callStore(ctx, take)
+	if err != nil && ask.Cost > 0 && !errors.Is(err, ErrStale) {
+		r.cfg.Count(id, "unanswered") // the store may have charged it
+	}
 	if err != nil || res.Verdicts[0].Holding == bucket.Denied {
 		return quota.ChargeResult{ID: id, Outcome: quota.ChargeDeclined}
 	}

@@ -7,6 +7,7 @@ import (
 
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/coordinator/rules"
+	"github.com/quorate/quorate/regional/demand"
 	"github.com/quorate/quorate/regional/enforce/internal/remotecharge"
 )
 
@@ -18,6 +19,8 @@ const (
 	minPatience = 250 * time.Millisecond
 	// largeBucket is the size, in requests, from which a bucket gets its next lease before it is empty.
 	largeBucket = 64
+	// largeRate is the limit, in requests a second, above which too many requests arrive in one round trip.
+	largeRate = 250
 	// safeMargin is for how many requests the other limits must have tokens if a lost payment would matter.
 	safeMargin = 16
 )
@@ -77,9 +80,14 @@ func (t *task) mayLosePayment(it *item) bool {
 		if other == it || other.basis == unasked || other.v.Level/safeMargin >= other.ask.Cost {
 			return false
 		}
-		// Of two small limits, only the one that fills sooner is charged remotely. The other gets leases.
-		return refill > quota.Second || other.over() && !other.budget && other.maxWait() < it.maxWait()
+		return refill > quota.Second || other.preventsCharge(it)
 	})
+}
+
+// preventsCharge reports whether this item's denial leaves another limit to leases. Nothing is charged remotely while
+// two limits deny, so all but the one that fills soonest need a lease.
+func (it *item) preventsCharge(of *item) bool {
+	return it.over() && (it.count.quota || !it.budget && it.maxWait() <= of.maxWait())
 }
 
 // soleDenial returns the only item that denies the request, nil if there are none or several.
@@ -110,7 +118,7 @@ func (t *task) chargeRemotely() (next stage, ok bool) {
 		return t.denyIf(true)
 	}
 	pending, isUp := t.e.remote.client.Pending(it.ask.Key)
-	if !isUp || !t.mayWait || it.prefersLease() {
+	if !isUp || !t.mayWait || t.prefersLease(it) {
 		return 0, false
 	}
 	roundTrip := t.e.view.Load().RoundTrip
@@ -133,12 +141,23 @@ func (t *task) denyIf(isFinal bool) (next stage, ok bool) {
 	return stageShadow, isFinal
 }
 
-// prefersLease reports whether a remote charge would be declined, or would only delay a denial.
-func (it *item) prefersLease() bool {
+// prefersLease reports whether a remote charge would be declined, or would be no faster than a lease.
+func (t *task) prefersLease(it *item) bool {
 	if it.advice == quota.AdviseCharge {
 		return false
 	}
-	return it.advice == quota.AdviseLease || it.holdsAll() || it.v.Capacity.Burst/largeBucket >= it.ask.Cost
+	isLarge := it.v.Capacity.Burst/largeBucket >= it.ask.Cost || it.requestRate() > largeRate
+	if isLarge || it.advice == quota.AdviseLease || it.holdsAll() {
+		return true
+	}
+	return t.e.remote.ahead.IsNearer(t.now, it.ask.Key, t.e.view.Load().RoundTrip)
+}
+
+// noteLeaseAhead takes an urgent observation. If its request was admitted, it asks for a lease ahead of the next ones.
+func (t *task) noteLeaseAhead(o *demand.Observation) {
+	if o.Patient && o.Admitted && !o.Waited {
+		t.e.remote.ahead.Asked(t.now, o.Key)
+	}
 }
 
 // mayFind reports whether the limit probably has some tokens for remote charges. So the charges of a client who exceeds
@@ -210,7 +229,11 @@ func (t *task) noteOwnDemand(it *item) (charged bool) {
 	if t.e.remote == nil || it.ask.Cost <= 0 || !isStrictBucket(it.limit) {
 		return false
 	}
-	return t.e.remote.reserves.Decided(t.useOf(it), it.ask.Cost+it.v.Prefetched.Tokens, !it.over())
+	need := it.ask.Cost + it.v.Prefetched.Tokens
+	if it.ask.Cost > it.ask.Standing.Burst {
+		need = 0 // no reserve could hold such a request
+	}
+	return t.e.remote.reserves.Decided(t.useOf(it), need, !it.over())
 }
 
 // endCharge counts the remote charge of a request that has ended.
