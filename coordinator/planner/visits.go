@@ -39,7 +39,8 @@ func (v *visits) absorb(now quota.Micros, region string, u quota.Usage, limit qu
 	if !isVisit(u) {
 		return false
 	}
-	if last, ok := v.find(u.Key); ok && now-last.at < scaleOf(limit).idleAfter {
+	s := scaleOf(limit)
+	if last, ok := v.find(u.Key); ok && seconds(now-last.at) < max(seconds(s.idleAfter), s.fillTime) {
 		return false
 	}
 	if v.young == nil || v.bytes >= maxVisitBytes {

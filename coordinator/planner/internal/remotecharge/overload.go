@@ -6,7 +6,7 @@ import "github.com/quorate/quorate/coordinator/quota"
 // overloadFactor times the rate, by overloadRequests in all. It stays so until that backlog has drained, or its
 // requests pause.
 const (
-	overloadFactor   = 1.5
+	overloadFactor   = 1.6
 	overloadRequests = 6
 	overloadTime     = 2 * quota.Second
 	overloadPause    = 10 * quota.Second

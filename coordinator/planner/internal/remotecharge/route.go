@@ -133,7 +133,7 @@ func (p *routing) isMisled(c *charge) bool {
 	if p.Mode.IsShared() {
 		tolerated = 1
 	}
-	return c.denials > tolerated && !refillsSoon(p.Limit, 0, p.Limit.Burst)
+	return len(c.deniedBy) > tolerated && !refillsSoon(p.Limit, 0, p.Limit.Burst)
 }
 
 // isScattered reports whether no single bucket will be able to pay soon.
@@ -173,15 +173,19 @@ func (p *routing) choose(c *charge) (best *Bucket) {
 			continue
 		}
 		isInTime := p.now+p.latency(b) <= c.deadline && p.now >= p.payer(b.Region).pausedUntil
-		if isInTime && (best == nil || p.isBetter(b, best)) {
+		if isInTime && (best == nil || p.isBetter(c, b, best)) {
 			best = b
 		}
 	}
 	return best
 }
 
-// isBetter prefers the nearer bucket, and then the fuller one, which would be the first to waste its refill.
-func (p *routing) isBetter(a, b *Bucket) bool {
+// isBetter prefers a bucket that has not denied the charge, then the nearer one, and then the fuller one, which would
+// be the first to waste its refill.
+func (p *routing) isBetter(c *charge, a, b *Bucket) bool {
+	if hasDenied := slices.Contains(c.deniedBy, b.Region); hasDenied != slices.Contains(c.deniedBy, a.Region) {
+		return hasDenied
+	}
 	if d := p.latency(a) - p.latency(b); max(d, -d) > sameLatency {
 		return d < 0
 	}

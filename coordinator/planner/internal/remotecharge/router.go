@@ -58,7 +58,7 @@ type charge struct {
 	from                Sender
 	arrivedAt, deadline quota.Micros
 	attempt             *attempt // nil while no bucket is asked
-	denials             int      // by buckets that seemed to have the cost
+	deniedBy            []string // the buckets that only seemed to have the cost
 	closed              bool
 }
 
@@ -119,7 +119,7 @@ func (r *Router) finish(a *attempt, paid bool) {
 		r.reply(c, quota.ChargePaid)
 	case c.attempt == a:
 		c.attempt = nil
-		c.denials++
+		c.deniedBy = append(c.deniedBy, a.region)
 	}
 }
 
