@@ -31,6 +31,14 @@ func (r *Router) AppendSpends(ops []ledger.Op, now quota.Micros) []ledger.Op {
 	return ops
 }
 
+// withdraw takes back the attempts that are not proposed yet, because the last round may have leased their tokens.
+func (q *poolQueue) withdraw() {
+	for _, a := range q.queued {
+		a.charge.attempt = nil
+	}
+	q.queued = nil
+}
+
 func (a *attempt) spend() ledger.Spend {
 	c := a.charge
 	return ledger.Spend{Region: c.from.Region, Session: c.ID.Session, Key: c.ID.Key, Tokens: c.ID.Cost}

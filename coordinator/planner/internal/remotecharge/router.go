@@ -174,6 +174,7 @@ func (r *Router) RouteAll(now quota.Micros, keys Keys) (open bool) {
 	maps.DeleteFunc(r.attempts, func(_ quota.ChargeID, a *attempt) bool {
 		return a.charge.closed && now-a.sentAt > attemptLife
 	})
+	r.pool.withdraw()
 	if len(r.open) == 0 {
 		return false
 	}
