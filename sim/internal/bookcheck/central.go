@@ -33,6 +33,8 @@ type account struct {
 	period rules.Window
 	// deleted is set if the idle account was deleted after a plan was chosen, so any entry may choose the next.
 	deleted bool
+	// smallestPlan is the lowest limit above 0 among the plans of a counter, with their temporary limits, or else 0.
+	smallestPlan quota.Tokens
 	plan
 }
 
@@ -43,7 +45,7 @@ func (a account) clone() account {
 	return a
 }
 
-// effectiveLimit returns the custom limit, or else the chosen plan's, or else the rule's.
+// effectiveLimit returns the custom limit, or else the chosen plan's, or else defaultLimit.
 func (a *account) effectiveLimit() quota.Tokens {
 	if a.custom != nil {
 		return *a.custom
@@ -51,8 +53,11 @@ func (a *account) effectiveLimit() quota.Tokens {
 	if a.chosen > 0 && a.limit.Chosen() {
 		return a.chosen
 	}
-	return a.limit.Burst
+	return a.defaultLimit()
 }
+
+// defaultLimit returns the limit while no request has named a plan. A temporary limit can raise it above the rule's.
+func (a *account) defaultLimit() quota.Tokens { return max(a.limit.Burst, a.smallestPlan) }
 
 // refillIn returns the tokens that a bucket with some limit refills in d, or 0 for a window.
 func (a *account) refillIn(d quota.Micros, limit quota.Tokens) float64 {

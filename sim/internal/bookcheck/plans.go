@@ -57,7 +57,17 @@ func (h *history) editPlans(offer []quota.Tokens) {
 		h.offers = append(h.offers, offer)
 		h.inDoubt = h.inDoubt || !followsPlans(h.version())
 	}
+	h.smallestPlan = 0
+	enabled := withoutDisabled(slices.Clone(offer))
+	if len(enabled) > 0 && h.limit != nil && h.limit.Counter != "" && followsPlans(h.version()) {
+		h.smallestPlan = slices.Min(enabled)
+	}
 	h.followPlans()
+}
+
+// withoutDisabled removes the limits of 0 in place.
+func withoutDisabled(limits []quota.Tokens) []quota.Tokens {
+	return slices.DeleteFunc(limits, func(n quota.Tokens) bool { return n == 0 })
 }
 
 // followPlans gives the account the present limits of its candidates.
@@ -73,7 +83,7 @@ func (h *history) followPlans() {
 	if h.inDoubt || slices.Contains(limits, 0) { // the customer of a disabled plan can return under any other
 		h.inDoubt = true
 		limits = append([]quota.Tokens{h.lowest, h.chosen}, offer...)
-		limits = slices.DeleteFunc(limits, func(n quota.Tokens) bool { return n == 0 })
+		limits = withoutDisabled(limits)
 	}
 	h.lowest = slices.Min(limits)
 	h.chosen = slices.Max(limits)
