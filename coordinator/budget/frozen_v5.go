@@ -21,6 +21,7 @@ func (version5) recountAll(b *Books, _ Config, moved bool, single map[quota.Key]
 	for i := range b.shards {
 		for k, a := range b.shards[i].accounts.all {
 			b.recount(k, a)
+			b.followPlans(a, b.plans.of(k, a.limit.Class())) // there are plans only in an upgrade to version 12 or later
 		}
 	}
 }

@@ -178,10 +178,15 @@ func TestTheNextRequestEndsTheDoubtWhileAnotherRegionLags(t *testing.T) {
 }
 
 func TestAnUpgradeFindsPlansThatWereLoweredBeforeIt(t *testing.T) {
-	w := newProWorld(t, quota.TeamsVersion, ofCalls, "free=100 pro=9000")
-	w.editPlans(ofCalls, "free=100 pro=3010")
-	w.wantPlan(9000, 9000)
-	w.upgradeTo(quota.NewestVersion)
-	w.pass(2 * quota.Second)
-	w.wantSpentUnderPro(9000, 10)
+	for from := quota.BudgetVersion; from < quota.StrictVersion; from++ {
+		t.Run(fmt.Sprint(from), func(t *testing.T) {
+			w := newProWorld(t, from, ofCalls, "free=100 pro=9000")
+			w.editPlans(ofCalls, "free=100 pro=3010")
+			w.wantPlan(9000, 9000)
+			w.upgradeTo(quota.NewestVersion)
+			w.pass(2 * quota.Second)
+			w.wantPlan(100, 9000)
+			w.wantSpentUnderPro(9000, 10)
+		})
+	}
 }
