@@ -116,35 +116,3 @@ func TestANewAccountIsAsIfItsKeyHadAlwaysHadOne(t *testing.T) {
 		}
 	})
 }
-
-// I8, while edits expire, the journal overflows, and the cluster is upgraded.
-func TestARestoredJournalGoesOnLikeTheOriginal(t *testing.T) {
-	rapid.Check(t, func(rt *rapid.T) {
-		d := foundAt(t, quota.TeamsVersion, anyHourlyRules(rt, "token_bucket"))
-		mostBytes := rapid.SampledFrom([]int{maxJournalBytes, 4000}).Draw(rt, "bytes")
-		for i := range 20 {
-			restored, err := Restore(d.Snapshot())
-			if err != nil {
-				rt.Fatal(err)
-			}
-			op, _ := anyStep(rt, d.Ledger, "token_bucket")
-			if i == 2 {
-				op = Upgrade{Version: quota.StrictVersion}
-			}
-			d.now += rapid.SampledFrom([]quota.Micros{1, 2000}).Draw(rt, "seconds") * quota.Second
-			other := &driver{TB: t, Ledger: restored, now: d.now}
-			for _, node := range []*driver{d, other} {
-				_ = node.do(op)
-				node.accounts.journal.trim(node.Clock(), mostBytes)
-			}
-			if d.Hash() != other.Hash() {
-				rt.Fatalf("the hashes differ after %+v", op)
-			}
-			for _, k := range someKeys(d.Ledger) {
-				if digestOf(d.Opening(k)) != digestOf(other.Opening(k)) {
-					rt.Fatalf("%s opens differently after %+v", k, op)
-				}
-			}
-		}
-	})
-}

@@ -8,8 +8,8 @@ import (
 )
 
 // Most edits change one limit among thousands. The other limits are steady: every configuration in use gives each
-// region the same share of them, so no offer or adoption changes their splits. This file lets a rollout skip them. It
-// saves time only, and changes no result.
+// region the same share of them, so no offer or adoption changes their splits. This file lets a rollout skip them. The
+// upgrade to the journal also asks which limits are steady, so a node must find the same ones after a snapshot.
 
 // membership is what the split of a steady limit depends on, besides the limit itself.
 type membership struct {
