@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/rules"
 )
 
 // keyEnds has the end of an hourly key, by algorithm.
@@ -58,11 +59,7 @@ func (d *driver) tokensOfNew(k quota.Key) int64 {
 // wantTokensOfNew checks tokensOfNew, also after a restart from a snapshot.
 func (d *driver) wantTokensOfNew(k quota.Key, want int64) {
 	d.Helper()
-	restored, err := Restore(d.Snapshot())
-	if err != nil {
-		d.Fatal(err)
-	}
-	for _, node := range []*driver{d, {Ledger: restored}} {
+	for _, node := range []*driver{d, d.restarted()} {
 		if have := node.tokensOfNew(k); have != want {
 			d.Errorf("%s opens with %d tokens, want %d", k, have, want)
 		}
@@ -292,4 +289,18 @@ func TestARestoredClusterReturnsNoMoreThanWithoutAJournal(t *testing.T) {
 			t.Errorf("%s: have %d tokens, and %d without a journal", algorithm, tokens[1], tokens[0])
 		}
 	}
+}
+
+// Regions give a new key its whole standing share, so the raise of its rule must not bring it more tokens.
+func TestANewKeyWithALongValueGetsNoRaise(t *testing.T) {
+	tenants := func(requests int, more string) []quota.Source {
+		const format = "{domain: api, descriptors: [{key: tenant, descriptors: [{key: user, value: '*n', " +
+			"rate_limit: {unit: hour, requests_per_unit: %d}}]}%s]}"
+		return []quota.Source{{Name: "api.yaml", Text: fmt.Sprintf(format, requests, more)}}
+	}
+	d := foundWith(t, tenants(1000, ", {key: tenant, value: acme, rate_limit: {unlimited: true}}"))
+	d.rollOutRules(tenants(10000, ""))
+	long := quota.Key("|user=*n=" + rules.Digest(strings.Repeat("n", 300)))
+	d.wantTokensOfNew("api|tenant=zen"+long, 9100)
+	d.wantTokensOfNew("api|tenant=acme"+long, 1000)
 }

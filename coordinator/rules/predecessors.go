@@ -14,7 +14,7 @@ type Predecessor struct {
 // ok is false for the rare rule sets that would take seconds to compare.
 func (s *Set) PredecessorsIn(old *Set) (all map[*Limit]KeyCases[Predecessor], ok bool) {
 	all = make(map[*Limit]KeyCases[Predecessor], len(s.Rules()))
-	t := tracer{longValuesFirst: true}
+	t := tracer{exact: true}
 	t.visit = func(r, oldRule *Rule, keys tracedKeys) {
 		for i := range r.Limits {
 			l := &r.Limits[i]

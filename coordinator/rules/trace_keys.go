@@ -58,8 +58,8 @@ type tracer struct {
 	// longValues traces values longer than maxValue separately when the group of short values does not cover them. It
 	// is off for generations, which are replicated state and must not change.
 	longValues bool
-	// longValuesFirst traces them before the short values, so that their first group is the correct one too.
-	longValuesFirst bool
+	// exact makes the first group of every key the correct one. So it traces long values before the short ones.
+	exact bool
 }
 
 // traceSubtree traces a group of keys that reach n in one set and other, which may be nil, in the other set.
@@ -80,6 +80,7 @@ func (t *tracer) traceSubtree(n, other *node, keys tracedKeys) {
 		}
 		if n.byKey[c.key][0] == c {
 			t.traceExactValues(other, n, c.key, keys)
+			t.traceIrregularValues(n, other, c.key, keys)
 			t.traceWildcardValues(n, other, c.key, keys)
 		}
 	}
@@ -102,7 +103,7 @@ func (t *tracer) traceExactValues(other, n *node, key string, keys tracedKeys) {
 		if c := n.child(Entry{key, named.value}); c != nil && c.identifiesCustomer() {
 			t.value(c, other, named.value, keys)
 		}
-		if t.longValuesFirst && other.digests != nil {
+		if (t.longValues || t.exact) && other.digests != nil {
 			t.traceDigestOf(named, n, keys)
 		}
 	}
@@ -110,11 +111,54 @@ func (t *tracer) traceExactValues(other, n *node, key string, keys tracedKeys) {
 
 // traceDigestOf traces the digest of a value that has an exact descriptor in the other set. To a descriptor of n
 // without a value it looks like that of a long value, so the key keeps its past while its own descriptor is gone.
+// Under a pattern it is a new key, which must not get the past of that pattern's other keys.
 func (t *tracer) traceDigestOf(named, n *node, keys tracedKeys) {
-	part := Part{Key: named.key, Digest: Digest(named.value)}
+	digest := Digest(named.value)
+	t.traceDigest(Part{Key: named.key, Digest: digest}, n, named.parent, keys)
+	if !t.exact {
+		return
+	}
+	for _, c := range n.wild[named.key] {
+		t.stepsLeft--
+		if fits(c.pieces, named.value) {
+			t.traceDigest(Part{Key: c.key, Value: c.value, Pattern: true, Digest: digest}, n, named.parent, keys)
+		}
+	}
+}
+
+// traceDigest traces the keys with one digest, if a wildcard descriptor of n counts them.
+func (t *tracer) traceDigest(part Part, n, other *node, keys tracedKeys) {
 	if c := n.countedChild(part); c != nil && c.open() {
 		entry := Identity{Parts: []Part{part}}.Key()
-		t.traceSubtree(c, named.parent.countedChild(part), keys.with(string(entry), true))
+		t.traceSubtree(c, other.countedChild(part), keys.with(string(entry), true))
+	}
+}
+
+// traceIrregularValues traces the values that do not follow the groups of wildcards. The empty value is never hashed,
+// and a value that is spelt like a pattern matches that descriptor, whichever others precede it.
+func (t *tracer) traceIrregularValues(n, other *node, key string, keys tracedKeys) {
+	if !t.exact {
+		return
+	}
+	ours := n.wildcardChildren(key)
+	theirs := other.wildcardChildren(key)
+	var values []string
+	hashes := func(c *node) bool { return c.hash }
+	if slices.ContainsFunc(ours, hashes) || slices.ContainsFunc(theirs, hashes) {
+		values = append(values, "")
+	}
+	same := 0
+	for same < min(len(ours), len(theirs)) && ours[same].matchesLike(theirs[same]) {
+		same++
+	}
+	for _, c := range slices.Concat(ours[same:], theirs[same:]) {
+		values = append(values, c.value)
+	}
+	slices.Sort(values)
+	for _, value := range slices.Compact(values) {
+		if c := n.child(Entry{key, value}); c != nil && c.identifiesCustomer() {
+			t.value(c, other, value, keys)
+		}
 	}
 }
 
@@ -128,7 +172,7 @@ func (t *tracer) traceWildcardValues(n, other *node, key string, keys tracedKeys
 			hashed := c.digestPart()
 			t.traceSubtree(c, other.countedChild(hashed), keys.with(string(appendPart(nil, key, "", hashed.Value))+"=*", false))
 		default:
-			if t.longValuesFirst && !c.tracesLongLikeShort(others) {
+			if t.exact && !c.tracesLongLikeShort(others) {
 				t.traceDigests(c, other.countedChild(c.digestPart()), keys)
 			}
 			shortMatch := t.traceOverlaps(c, others, keys)
@@ -186,7 +230,7 @@ func (n *node) coversDigests() bool { return strings.HasSuffix(n.partPattern(), 
 
 // tracesLongLikeShort reports whether all values of a wildcard descriptor form one group, given the other set's.
 func (n *node) tracesLongLikeShort(others []*node) bool {
-	return len(others) == 0 || n.matchesLike(others[0]) && n.coversDigests()
+	return n.coversDigests() && (len(others) == 0 || n.matchesLike(others[0]))
 }
 
 // digestPart returns a wildcard descriptor's key part for an arbitrary hashed or long value.

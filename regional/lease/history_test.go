@@ -252,3 +252,33 @@ func TestAKeyThatMovesToAnEqualLimitKeepsItsShare(t *testing.T) {
 		}
 	}
 }
+
+func TestAHashedOverrideThatReturnsBringsNoTokens(t *testing.T) {
+	for _, first := range []quota.ClusterVersion{quota.TeamsVersion, quota.NewestVersion} {
+		r := newEditedRegion(t, "token_bucket")
+		withAnn := func(requests int) string {
+			const format = "{key: tenant, descriptors: [{key: user, %s}, {key: user, value: ann, hash_value: true, %s}]}"
+			return fmt.Sprintf(format, r.limit(100), r.limit(requests))
+		}
+		r.cluster = first
+		r.edit(withAnn(20))
+		r.edit(r.tenant("", 100))
+		r.edit(r.tenant("", 100))
+		r.cluster = quota.NewestVersion
+		r.edit(withAnn(400))
+		r.wantTokens("globex", 5)
+	}
+}
+
+func TestAValueThatLeavesItsOwnRuleIsNewToAHashedPattern(t *testing.T) {
+	r := newEditedRegion(t, "token_bucket")
+	users := func(hashed bool, requests int, more string) string {
+		const format = "{key: tenant, descriptors: [{key: user, value: '*n', hash_value: %t, %s}%s]}"
+		return fmt.Sprintf(format, hashed, r.limit(requests), more)
+	}
+	ann := ", {key: user, value: ann, " + r.limit(20) + "}"
+	r.edit(users(true, 100, ann))
+	r.edit(users(false, 400, ann))
+	r.edit(users(true, 400, ""))
+	r.wantTokens("globex", 100)
+}
