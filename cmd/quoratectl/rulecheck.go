@@ -41,6 +41,7 @@ func (t *tool) rulesDiff() *cobra.Command {
 				if err != nil {
 					return err
 				}
+				e.warnings = append(e.warnings, a.GetWarnings()...)
 				e.printWarnings(c, map[string]bool{})
 				return t.printDiff(c, e, a)
 			})
