@@ -82,8 +82,8 @@ func handle(srv any, ctx context.Context, read func(any) error, _ grpc.UnaryServ
 	if err := read(c); err != nil {
 		return nil, err
 	}
-	ctx, hasLingered := stopLingering(ctx)
-	if hasLingered && shed.KindOf(&c.request) == shed.Check {
+	ctx, isGone := stopLingering(ctx)
+	if isGone && shed.KindOf(&c.request) == shed.Check {
 		return nil, toStatus(ctx, ctx.Err())
 	}
 	r, err := s.answer(ctx, c)

@@ -458,7 +458,9 @@ func TestADenialForLackOfTimeIsATimeout(t *testing.T) {
 			return nil
 		}})
 		ctx, cancel := context.WithTimeout(t.Context(), tt.left)
-		_, err := handle(s, ctx, func(any) error { return nil }, nil)
+		// A check whose time is over would not be decided at all.
+		readCost := func(c any) error { return c.(*call).read(marshalled(t, asking(7, false))) }
+		_, err := handle(s, ctx, readCost, nil)
 		cancel()
 		if have := status.Code(err); have != tt.want {
 			t.Errorf("%s: want %v, have %v", tt.reason, tt.want, have)

@@ -11,7 +11,8 @@ import (
 
 // If an agent pauses for longer than a gateway's timeout, it then reads a request together with its cancellation, and
 // gRPC usually discards the message. But that may be the cost of a call that was served. So gRPC gets a context that
-// ends a little after the caller's, which lets the handler read what has arrived.
+// ends a little after the caller's, which lets the handler read what has arrived. A request that the screen has
+// recognized as a check is spared this cost.
 
 // lingerFor is how long after a cancellation a message can be read. A handler waits that long if there is none.
 const lingerFor = time.Second
@@ -37,15 +38,15 @@ func linger(ctx context.Context, info *tap.Info) (context.Context, error) {
 	return l, nil
 }
 
-// stopLingering returns the caller's own context, for a handler that has read its message. hasLingered says that
+// stopLingering returns the caller's own context, for a handler that has read its message. isGone says that
 // the caller was gone by then.
-func stopLingering(ctx context.Context) (caller context.Context, hasLingered bool) {
+func stopLingering(ctx context.Context) (caller context.Context, isGone bool) {
 	l, ok := ctx.Value(lingeringKey{}).(*lingering)
 	if !ok {
-		return ctx, false
+		return ctx, ctx.Err() != nil
 	}
-	hasLingered = !l.stop()
-	return grpc.NewContextWithServerTransportStream(l.Context, grpc.ServerTransportStreamFromContext(ctx)), hasLingered
+	isGone = !l.stop()
+	return grpc.NewContextWithServerTransportStream(l.Context, grpc.ServerTransportStreamFromContext(ctx)), isGone
 }
 
 func (l *lingering) Done() <-chan struct{} { return l.done }

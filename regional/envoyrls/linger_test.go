@@ -4,13 +4,17 @@ import (
 	"bytes"
 	"context"
 	"encoding/binary"
+	"io"
 	"net"
+	"strings"
 	"testing"
 	"time"
 
 	rls "github.com/envoyproxy/go-control-plane/envoy/service/ratelimit/v3"
 	"golang.org/x/net/http2"
 	"golang.org/x/net/http2/hpack"
+	"google.golang.org/grpc/peer"
+	"google.golang.org/grpc/tap"
 	"google.golang.org/protobuf/proto"
 
 	"github.com/quorate/quorate/regional/enforce"
@@ -65,5 +69,49 @@ func TestACostThatArrivesWithItsCancellationIsDecided(t *testing.T) {
 		case <-time.After(30 * time.Second):
 			t.Fatalf("have %d of %d costs", i, costs)
 		}
+	}
+}
+
+// admittingAll is the admission queue of an agent that is not overloaded.
+type admittingAll struct{ refusingChecks }
+
+func (admittingAll) Shedding() bool { return false }
+
+func TestOnlyARecognizedCheckDoesNotLinger(t *testing.T) {
+	conn := &recorded{from: strings.NewReader(http2.ClientPreface)}
+	s := newScreen(conn, admittingAll{})
+	io.ReadAll(s)
+	caller := peer.NewContext(t.Context(), &peer.Peer{LocalAddr: screenAddr{screen: s}})
+	info := &tap.Info{FullMethodName: rls.RateLimitService_ShouldRateLimit_FullMethodName}
+	for _, step := range []struct {
+		reason string
+		wire   []byte
+		want   bool
+	}{
+		{"a check", checkWith(t, newField), false},
+		{"no message yet", headersOf(3, newField, true), true},
+		{"a cost", requestWith(t, newField, asking(7, false)), true},
+		{"a refund", requestWith(t, newField, asking(1, true)), true},
+	} {
+		conn.from = bytes.NewReader(step.wire)
+		io.ReadAll(s)
+		ctx, err := newBouncer(s.queue).tap(caller, info)
+		if _, have := ctx.(*lingering); have != step.want || err != nil {
+			t.Errorf("%s: it lingers: %t, with the error %v", step.reason, have, err)
+		}
+		stopLingering(ctx)
+	}
+}
+
+func TestACheckWhoseCallerIsGoneIsNotDecided(t *testing.T) {
+	s, _ := start(t, Config{Decide: func(context.Context, enforce.Request, *enforce.Decision) error {
+		t.Error("it was decided")
+		return nil
+	}})
+	ctx, cancel := context.WithCancel(t.Context())
+	cancel()
+	readCheck := func(c any) error { return c.(*call).read(marshalled(t, asking(0, false))) }
+	if _, err := handle(s, ctx, readCheck, nil); err == nil {
+		t.Error("want an error")
 	}
 }

@@ -26,9 +26,11 @@ type screen struct {
 	peeked call
 	table  headerTable
 
-	// forTap says that the last headers are those of a request of this kind, about which the queue was not asked.
+	// hasKind says that the last headers have come with their message, which is a request of this kind.
+	hasKind bool
+	kind    shed.Kind
+	// forTap says that the queue sheds, and was not asked about that request.
 	forTap bool
-	kind   shed.Kind
 }
 
 func newScreen(c net.Conn, q admissionQueue) *screen {
@@ -73,15 +75,17 @@ func (s *screen) peekFrame() (frame, error) {
 // sheds reports whether it has refused a request. If only the tap could refuse it, it sets forTap.
 func (s *screen) sheds(headers frame) bool {
 	s.forTap = false
-	if !s.queue.Shedding() {
-		return false
-	}
+	s.hasKind = false
 	data := headers.dataOf(headers.stream())
 	// Health checks and reflection have nothing that reads as a descriptor.
 	if s.peeked.read(data.message()) != nil || len(s.peeked.request.Descriptors) == 0 {
 		return false
 	}
 	s.kind = shed.KindOf(&s.peeked.request)
+	s.hasKind = true
+	if !s.queue.Shedding() {
+		return false
+	}
 	twoPlainFrames := headers.flags() == endHeaders && data.flags() == endStream
 	if !twoPlainFrames {
 		s.forTap = true

@@ -8,6 +8,7 @@ import (
 	"testing"
 	"testing/iotest"
 
+	rls "github.com/envoyproxy/go-control-plane/envoy/service/ratelimit/v3"
 	"golang.org/x/net/http2"
 )
 
@@ -15,7 +16,11 @@ import (
 const newField = "\x83\x40\x01a\x01b"
 
 func checkWith(t *testing.T, block string) []byte {
-	m := marshalled(t, asking(0, false))
+	return requestWith(t, block, asking(0, false))
+}
+
+func requestWith(t *testing.T, block string, request *rls.RateLimitRequest) []byte {
+	m := marshalled(t, request)
 	data := framed(func(f *http2.Framer) { f.WriteData(3, true, append([]byte{0, 0, 0, 0, byte(len(m))}, m...)) })
 	return slices.Concat(headersOf(3, block, true), data)
 }
