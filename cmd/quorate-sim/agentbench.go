@@ -50,6 +50,10 @@ same at 1000 and 2000, measure the tail latency of the real job. "flood of addre
 "flood of customers" and "flood of strict customers" offer one agent half, once and twice its
 capacity.
 
+"modes" selects the jobs that compare strict with local_first and --peer, and ends with one
+table of them: "modes when idle", "modes at full load", "latency at 1000 a second",
+"modes with new addresses" and "flood with trace ids".
+
 "plan" and "plan with skewed customers" are the real job with local_first. These show how one
 region scales: "rate on 3 primaries", "plan with 2 agents" and the same with 6 and 20,
 "plan with 20 agents on 6 primaries" and "20 idle agents on 6 primaries".
@@ -108,7 +112,7 @@ On a busy machine, use only the ratios.`,
 func agentSystemNames() []string { return append(slices.Clone(agentbench.Systems), agentbench.Peer) }
 
 func agentWorkloadNames() (names []string) {
-	names = agentbench.Jobs()
+	names = append(agentbench.Jobs(), modesGroup)
 	for _, w := range agentbench.Workloads() {
 		names = append(names, w.Name)
 	}
@@ -162,6 +166,7 @@ func (o agentBenchOptions) validate(flags *pflag.FlagSet) error {
 }
 
 func runAgentBench(c *cobra.Command, o agentBenchOptions) error {
+	o.workloads = expandGroup(o.workloads)
 	if err := o.validate(c.Flags()); err != nil {
 		return err
 	}
@@ -199,12 +204,16 @@ func runAgentBench(c *cobra.Command, o agentBenchOptions) error {
 	if err == nil {
 		floods, err = agentbench.RunFloods(c.Context(), jobs)
 	}
+	var traceFloods []agentbench.TraceFloodResult
+	if err == nil {
+		traceFloods, err = agentbench.RunTraceFloods(c.Context(), jobs)
+	}
 	var results []agentbench.Result
 	switch {
 	case err != nil:
 	case !o.onlyJobs():
 		results, err = agentbench.Run(c.Context(), cfg)
-	case len(jobResults)+len(floods) == 0:
+	case len(jobResults)+len(floods)+len(traceFloods) == 0:
 		err = errors.New("none of the systems can run these jobs")
 	}
 	if err == nil {
@@ -221,7 +230,7 @@ func runAgentBench(c *cobra.Command, o agentBenchOptions) error {
 	}
 	all := agentbench.Report{
 		Origin: report.Here(version.String(), began), Command: commandLine("bench-agent", c.Flags()), Rounds: o.rounds,
-		Jobs: jobResults, Floods: floods, Results: results, InProcess: inProcess,
+		Jobs: jobResults, Floods: floods, TraceFloods: traceFloods, Results: results, InProcess: inProcess,
 	}
 	return output.Write(c.OutOrStdout(), o.format, all, all.WriteTable)
 }

@@ -31,6 +31,21 @@ func (o *jobOptions) addFlags(f *pflag.FlagSet) {
 		"write CPU profiles of an agent and of the leader to `DIR`, from an extra round of each job")
 }
 
+// modesGroup is the value of --workload that stands for agentbench.ModeJobs.
+const modesGroup = "modes"
+
+// expandGroup replaces modesGroup by its jobs.
+func expandGroup(workloads []string) (names []string) {
+	for _, name := range workloads {
+		if name == modesGroup {
+			names = append(names, agentbench.ModeJobs()...)
+		} else {
+			names = append(names, name)
+		}
+	}
+	return names
+}
+
 // jobNames returns the jobs selected by --workload.
 func (o agentBenchOptions) jobNames() []string {
 	if len(o.workloads) == 0 {

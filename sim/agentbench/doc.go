@@ -19,5 +19,5 @@
 // coordinators. It counts the CPU time of all nine processes, and reports each round that had a denial or a fallback.
 // Some jobs put distances between the regions, to show how long a decision takes far from the leader.
 //
-// RunFloods offers one server more than it can decide.
+// RunFloods offers one server more than it can decide, and RunTraceFloods does so with and without trace ids.
 package agentbench

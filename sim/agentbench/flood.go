@@ -6,9 +6,7 @@ import (
 	"fmt"
 	"io"
 	"math/rand/v2"
-	"os"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/quorate/quorate/sim/agentbench/internal/load"
@@ -63,7 +61,7 @@ func RunFloods(ctx context.Context, cfg JobConfig) (results []FloodResult, err e
 			if cfg.Progress != nil {
 				cfg.Progress(f.name + ", " + name)
 			}
-			if err := b.run(ctx, name); err != nil {
+			if err := b.run(ctx, name, b.measureLoads); err != nil {
 				return nil, fmt.Errorf("measure %s with %s: %w", f.name, name, err)
 			}
 		}
@@ -81,8 +79,10 @@ type floodBench struct {
 	rows     []FloodResult
 }
 
-// run adds the rows of one system.
-func (b *floodBench) run(ctx context.Context, name string) (err error) {
+// run starts a system, warms it up, finds the capacity unless that is known, and calls measure.
+func (b *floodBench) run(
+	ctx context.Context, name string, measure func(context.Context, *deployment) error,
+) (err error) {
 	core, err := reserveCore()
 	if err != nil {
 		return err
@@ -102,6 +102,11 @@ func (b *floodBench) run(ctx context.Context, name string) (err error) {
 		}
 		b.capacity = float64(max(1, fates.Decided())) / b.cfg.Time.Seconds()
 	}
+	return measure(ctx, d)
+}
+
+// measureLoads adds the rows of one system.
+func (b *floodBench) measureLoads(ctx context.Context, d *deployment) error {
 	for _, times := range []float64{0.5, 1, 2} {
 		row, err := b.measure(ctx, d, times)
 		if err != nil {
@@ -129,6 +134,11 @@ func (d *deployment) startFlooded(ctx context.Context, p programs, core *reserve
 
 // send makes a closed loop if rate is 0.
 func (b *floodBench) send(ctx context.Context, d *deployment, rate float64, span time.Duration) (load.Fates, error) {
+	return b.next(d, rate, span).Run(ctx)
+}
+
+// next returns a flood with new draws.
+func (b *floodBench) next(d *deployment, rate float64, span time.Duration) load.Flood {
 	b.seed++
 	f := load.Flood{
 		Addr: d.servers[0].server.grpc, Rate: rate, InFlight: capacityCallers, Time: span, Timeout: floodTimeout,
@@ -137,7 +147,7 @@ func (b *floodBench) send(ctx context.Context, d *deployment, rate float64, span
 	if b.limits != smallRate {
 		f.Draw = func(r *rand.Rand) load.Request { return b.limits.request(d.system, r.IntN(max(1, b.cfg.Customers))) }
 	}
-	return f.Run(ctx)
+	return f
 }
 
 func (b *floodBench) measure(ctx context.Context, d *deployment, times float64) (FloodResult, error) {
@@ -161,16 +171,8 @@ func (b *floodBench) measure(ctx context.Context, d *deployment, times float64) 
 }
 
 func peakMB(pid int) (int, error) {
-	status, err := os.ReadFile(fmt.Sprintf("/proc/%d/status", pid))
-	if err != nil {
-		return 0, fmt.Errorf("read peak memory: %w", err)
-	}
-	_, rest, _ := strings.Cut(string(status), "VmHWM:")
-	var kB int
-	if _, err := fmt.Sscan(rest, &kB); err != nil {
-		return 0, fmt.Errorf("read peak memory of process %d, which may have died: %w", pid, err)
-	}
-	return kB >> 10, nil
+	kB, err := statusField(fmt.Sprintf("/proc/%d/status", pid), "VmHWM")
+	return kB >> 10, err
 }
 
 const floodLegend = `

@@ -150,10 +150,10 @@ func jobs() []job {
 			{Quorate, agentCluster}, {withOneRedis, oneAgent}, {Peer, peerOnCluster},
 		}},
 	}
-	return slices.Concat(latencyJobs(), planJobs(), customers, visitorJobs(), farJobs(), fleetJobs())
+	return slices.Concat(modeJobs(), planJobs(), customers, visitorJobs(), farJobs(), fleetJobs())
 }
 
-// Jobs returns the names of the jobs that RunJobs and RunFloods know, in the order in which they measure them.
+// Jobs returns the names of the jobs that RunJobs, RunFloods and RunTraceFloods know, in the order of measurement.
 func Jobs() (names []string) {
 	for _, j := range jobs() {
 		names = append(names, j.name)
@@ -161,7 +161,7 @@ func Jobs() (names []string) {
 	for _, f := range floods {
 		names = append(names, f.name)
 	}
-	return names
+	return append(names, traceFloodJob)
 }
 
 // uses reports whether one of the job's entrants has this setup.

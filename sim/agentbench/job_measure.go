@@ -120,22 +120,25 @@ func (d *deployment) measure(ctx context.Context, plan load.Plan) (JobRound, err
 // measureIdle makes one round without requests.
 func (d *deployment) measureIdle(ctx context.Context, span time.Duration) (JobRound, error) {
 	began := time.Now()
-	before, err := d.usage()
-	if err != nil {
+	before, usageErr := d.usage()
+	wakeUpsBefore, wakeUpsErr := d.wakeUps()
+	if err := errors.Join(usageErr, wakeUpsErr); err != nil {
 		return JobRound{}, err
 	}
 	if err := pause(ctx, span); err != nil {
 		return JobRound{}, err
 	}
 	took := time.Since(began)
-	after, err := d.usage()
-	if err != nil {
+	after, usageErr := d.usage()
+	wakeUps, wakeUpsErr := d.wakeUps()
+	if err := errors.Join(usageErr, wakeUpsErr); err != nil {
 		return JobRound{}, err
 	}
 	used := after.since(before)
 	return JobRound{JobFigures: JobFigures{
-		IdleCores: (used.server + used.redis.cpu).Seconds() / took.Seconds(),
-		IdleCalls: float64(used.redis.calls) / took.Seconds(),
+		IdleCores:   (used.server + used.redis.cpu).Seconds() / took.Seconds(),
+		IdleWakeUps: (wakeUps - wakeUpsBefore) / took.Seconds(),
+		IdleCalls:   float64(used.redis.calls) / took.Seconds(),
 	}}, nil
 }
 

@@ -24,6 +24,8 @@ type JobFigures struct {
 	// A job without callers has only these: the cores that servers and Redis use, and the script calls in a second.
 	IdleCores float64 `json:"idle_cores,omitempty"`
 	IdleCalls float64 `json:"idle_redis_calls_per_s,omitempty"`
+	// IdleWakeUps are those of one of its servers in a second: see WakeUps.
+	IdleWakeUps float64 `json:"idle_wake_ups_per_s,omitempty"`
 }
 
 // JobRound is one round of one system. It is clean if all counts but Requests are 0.
@@ -133,6 +135,7 @@ func medianFigures(rounds []JobRound) JobFigures {
 		P999MS:         of(func(r JobRound) float64 { return r.P999MS }),
 		IdleCores:      of(idleCores),
 		IdleCalls:      of(func(r JobRound) float64 { return r.IdleCalls }),
+		IdleWakeUps:    of(idleWakeUps),
 	}
 }
 

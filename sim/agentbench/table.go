@@ -11,12 +11,13 @@ import (
 // Report is the result of one run.
 type Report struct {
 	report.Origin
-	Command   string        `json:"command"`
-	Rounds    int           `json:"rounds"`
-	Jobs      []JobResult   `json:"jobs,omitempty"`
-	Floods    []FloodResult `json:"floods,omitempty"`
-	Results   []Result      `json:"results"`
-	InProcess []Process     `json:"in_process"`
+	Command     string             `json:"command"`
+	Rounds      int                `json:"rounds"`
+	Jobs        []JobResult        `json:"jobs,omitempty"`
+	Floods      []FloodResult      `json:"floods,omitempty"`
+	TraceFloods []TraceFloodResult `json:"trace_floods,omitempty"`
+	Results     []Result           `json:"results"`
+	InProcess   []Process          `json:"in_process"`
 }
 
 const legend = `
@@ -29,12 +30,14 @@ At half and at a tenth of a system's own best rate, each request is timed from w
 func (r Report) WriteTable(out io.Writer) error {
 	w := tabwriter.NewWriter(out, 0, 0, 2, ' ', tabwriter.AlignRight)
 	fmt.Fprintf(w, "commit %s, %s, %s, %s\n", r.Commit, r.Go, r.CPU, r.Date)
-	if len(r.Jobs)+len(r.Results)+len(r.InProcess) > 0 { // floods have no rounds
+	if len(r.Jobs)+len(r.TraceFloods)+len(r.Results)+len(r.InProcess) > 0 { // other floods have no rounds
 		fmt.Fprintf(w, "medians of %d interleaved rounds: ", r.Rounds)
 	}
 	fmt.Fprintln(w, r.Command)
 	writeJobs(w, r.Jobs)
 	writeFloods(w, r.Floods)
+	writeTraceFloods(w, r.TraceFloods)
+	writeModes(w, r.Jobs, r.TraceFloods)
 	if len(r.Results) > 0 {
 		fmt.Fprint(w, legend)
 	}

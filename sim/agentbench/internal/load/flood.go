@@ -2,6 +2,7 @@ package load
 
 import (
 	"context"
+	"fmt"
 	"math/rand/v2"
 	"time"
 )
@@ -17,6 +18,8 @@ type Flood struct {
 	Timeout  time.Duration
 	Draw     func(*rand.Rand) Request
 	Seed     uint64
+	// Traced gives each check a new trace id.
+	Traced bool
 }
 
 // Fates counts what has become of the checks of a flood.
@@ -71,7 +74,7 @@ func (p *floodPool) step(now time.Time) (done bool, err error) {
 		if err != nil {
 			return false, err
 		}
-		if err := c.send(now, p.Draw(p.random)); err != nil {
+		if err := c.send(now, p.Draw(p.random), p.traceParent()); err != nil {
 			return false, err
 		}
 	}
@@ -79,6 +82,14 @@ func (p *floodPool) step(now time.Time) (done bool, err error) {
 		c.flush()
 	}
 	return elapsed >= p.Time && p.fates.Sent() == p.sent, nil
+}
+
+// traceParent returns the W3C trace context of the next check, "" for none.
+func (p *floodPool) traceParent() string {
+	if !p.Traced {
+		return ""
+	}
+	return fmt.Sprintf("00-%016x%016x-%016x-00", p.random.Uint64(), p.random.Uint64(), p.random.Uint64())
 }
 
 // due returns how many checks should have been sent so far.

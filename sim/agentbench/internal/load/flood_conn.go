@@ -39,6 +39,8 @@ type floodConn struct {
 
 	mu    sync.Mutex
 	heard []verdict
+	// tableSizes are the values of SETTINGS_HEADER_TABLE_SIZE that the encoder has yet to obey.
+	tableSizes []uint32
 }
 
 // verdict is how a stream has ended. The code is UNKNOWN for an error.
@@ -74,7 +76,7 @@ func dialFlood(addr string, timeout time.Duration) (*floodConn, error) {
 	return c, nil
 }
 
-func (c *floodConn) send(now time.Time, r Request) error {
+func (c *floodConn) send(now time.Time, r Request, traceParent string) error {
 	data, err := proto.MarshalOptions{}.MarshalAppend(make([]byte, prefixSize, 128), r.message())
 	if err != nil {
 		return fmt.Errorf("encode request: %w", err)
@@ -83,6 +85,9 @@ func (c *floodConn) send(now time.Time, r Request) error {
 	c.headers.Reset()
 	for _, f := range c.fields {
 		_ = c.encoder.WriteField(f)
+	}
+	if traceParent != "" {
+		_ = c.encoder.WriteField(hpack.HeaderField{Name: "traceparent", Value: traceParent})
 	}
 	headers := http2.HeadersFrameParam{StreamID: c.next, BlockFragment: c.headers.Bytes(), EndHeaders: true}
 	c.open[c.next] = now.Add(c.timeout)
@@ -120,6 +125,10 @@ func (c *floodConn) collect(now time.Time, fates *Fates) {
 		}
 	}
 	c.heard = c.heard[:0]
+	for _, size := range c.tableSizes {
+		c.encoder.SetMaxDynamicTableSizeLimit(size)
+	}
+	c.tableSizes = nil
 }
 
 func (c *floodConn) end(stream uint32) (wasOpen bool) {
@@ -147,6 +156,9 @@ func (c *floodConn) read() {
 		if data, ok := frame.(*http2.DataFrame); ok {
 			codes[h.StreamID] = overallCode(data.Data())
 		}
+		if settings, ok := frame.(*http2.SettingsFrame); ok {
+			c.noteTableSize(settings)
+		}
 		isTrailers := h.Type == http2.FrameHeaders && h.Flags.Has(http2.FlagHeadersEndStream)
 		if isTrailers || h.Type == http2.FrameRSTStream {
 			c.mu.Lock()
@@ -154,6 +166,14 @@ func (c *floodConn) read() {
 			c.mu.Unlock()
 			delete(codes, h.StreamID)
 		}
+	}
+}
+
+func (c *floodConn) noteTableSize(settings *http2.SettingsFrame) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if size, ok := settings.Value(http2.SettingHeaderTableSize); ok {
+		c.tableSizes = append(c.tableSizes, size)
 	}
 }
 
