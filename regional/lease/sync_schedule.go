@@ -21,7 +21,7 @@ const (
 	// than at relaxedPace, so the leader still counts the agent.
 	maxStretch = 5
 	// recheckEvery is how often an agent that leaves renewals to others wants to be asked again.
-	recheckEvery = 200 * quota.Second / 1000
+	recheckEvery = 500 * quota.Second / 1000
 )
 
 // pace is how often an agent syncs while its region has leases, in fractions of the TTL.

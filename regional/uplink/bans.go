@@ -25,6 +25,7 @@ func (u *Uplink) reportOffenders(ctx context.Context) {
 	defer tick.Stop()
 	var logged time.Time
 	for {
+		u.awaitOffenders(ctx)
 		select {
 		case <-ctx.Done():
 			return
@@ -41,6 +42,17 @@ func (u *Uplink) reportOffenders(ctx context.Context) {
 			u.cfg.Logger.Warn("cannot report denials for bans; the rate limits still apply",
 				"coordinator", to.link.endpoint, "err", err)
 		}
+	}
+}
+
+// awaitOffenders returns when there may be some, or ctx has ended. Meanwhile no tick wakes the process.
+func (u *Uplink) awaitOffenders(ctx context.Context) {
+	if u.cfg.Offended == nil {
+		return
+	}
+	select {
+	case <-ctx.Done():
+	case <-u.cfg.Offended:
 	}
 }
 

@@ -32,6 +32,7 @@ const (
 // decides on bans. It is safe for concurrent use.
 type Tally struct {
 	dropped prometheus.Counter
+	pending chan struct{}
 
 	mu     sync.Mutex
 	denied map[quota.Offender][]time.Time
@@ -45,6 +46,7 @@ func New(reg prometheus.Registerer) *Tally {
 		Help: "Denials not counted towards a ban because this agent was tracking too many clients. " +
 			"Bans are delayed, but rate limits still apply.",
 	})}
+	t.pending = make(chan struct{}, 1)
 	reg.MustRegister(t.dropped)
 	return t
 }
@@ -69,7 +71,14 @@ func (t *Tally) Add(o quota.Offender) {
 	}
 	t.denied[o] = append(times, now)
 	t.total++
+	select {
+	case t.pending <- struct{}{}:
+	default:
+	}
 }
+
+// Pending gets a token when there is a denial to take.
+func (t *Tally) Pending() <-chan struct{} { return t.pending }
 
 // isFull reports whether the report can take no more denials of an offender who has so many in it.
 func (t *Tally) isFull(denials, threshold int) bool {
