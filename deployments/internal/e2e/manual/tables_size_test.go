@@ -5,11 +5,11 @@ const phaseSeconds, phaseKeys, phaseCores, phasePause, phaseSessionsEnded = 0, 1
 
 func busyKeysTable(m *markdown) {
 	f := results(m.t, "bench-coordinator.txt")
-	const seconds, leased, changes = 0, 1, 3
-	m.header(grouped(f.one(`^(\d+) busy keys`))+" keys", "duration, s", "leased by then", "lease changes a second")
+	const seconds, changes = 0, 3
+	m.header(grouped(f.one(`^(\d+) busy keys`))+" keys", "duration, s", "lease changes a second")
 	for _, phase := range []string{"keys become busy", "requests move to another region"} {
 		c := f.columns("", phase)
-		m.cells(phase, rounded(f.number(c[seconds])), c[leased], grouped(c[changes]))
+		m.cells(phase, rounded(f.number(c[seconds])), grouped(c[changes]))
 	}
 	m.sources(f)
 	m.line("A busy key takes %s.", f.one(`takes (\d+ bytes at the leader and \d+ at a follower)`))
