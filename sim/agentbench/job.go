@@ -58,7 +58,7 @@ type setup struct {
 	regions bool   // three regions, and for quorate three coordinators; otherwise one server without any
 	records bool   // each customer has a record
 	far     bool   // there are distances between the regions: see distance.go
-	// enforcement is that of addressRule.
+	// enforcement is that of addressRule and steadyRules.
 	enforcement string
 	// localCustomers takes localJobRules in place of jobRules.
 	localCustomers bool
@@ -77,6 +77,9 @@ func (s setup) rules() string {
 	}
 	if s.localCustomers {
 		return localJobRules + addressRule(s.enforcement)
+	}
+	if s.far {
+		return jobRules + addressRule(s.enforcement) + steadyRules(s.enforcement)
 	}
 	return jobRules + addressRule(s.enforcement)
 }

@@ -114,6 +114,8 @@ func (d *deployment) measure(ctx context.Context, plan load.Plan) (JobRound, err
 		Unlimited:    got.Count[load.Unlimited],
 		WithoutRedis: fallbacks.withoutRedis - fallbacksBefore.withoutRedis,
 		Unbounded:    fallbacks.unbounded - fallbacksBefore.unbounded,
+		Far:          d.far,
+		Waited:       d.waited(got.Took),
 	}, nil
 }
 

@@ -38,6 +38,10 @@ type JobRound struct {
 	// the limit.
 	WithoutRedis int `json:"without_redis"`
 	Unbounded    int `json:"unbounded"`
+	// Far marks a round over distance. Waited counts its requests that waited for another region. Those and its
+	// denials are what it measures, so they leave it clean.
+	Far    bool `json:"far,omitempty"`
+	Waited int  `json:"waited,omitempty"`
 }
 
 // flaws says why a round is not clean. It returns "" for one that is.
@@ -48,7 +52,9 @@ func (r JobRound) flaws() string {
 			all = append(all, fmt.Sprintf("%d %s", count, what))
 		}
 	}
-	add(r.Denied, "denied")
+	if !r.Far {
+		add(r.Denied, "denied")
+	}
 	add(r.Unlimited, "without a limit")
 	add(r.WithoutRedis, "decided without Redis")
 	add(r.Unbounded, "admitted by a policy")

@@ -198,6 +198,9 @@ func (b *jobBench) load(j job, d *deployment) load.Plan {
 	if j.limits == smallRate {
 		plan.Draw = newAddress
 	}
+	if j.limits == steadyRates {
+		plan.Draw = drawSteady()
+	}
 	if j.limits == largePlan {
 		plan.Draw = func(r *rand.Rand) load.Request {
 			return j.limits.request(d.system, int(rand.NewZipf(r, 1.1, 1, uint64(j.keys-1)).Uint64()))

@@ -50,6 +50,7 @@ func writeJobs(w io.Writer, rows []JobResult) {
 		}
 	}
 	writeSummary(w, rows)
+	writeWaits(w, rows)
 	head = "\n"
 	for _, x := range rows {
 		for _, remark := range x.remarks() {

@@ -16,11 +16,15 @@ const (
 
 // addressRule continues jobRules with the most common limit of all: a small one for each address.
 func addressRule(enforcement string) string {
-	quota := ""
-	if enforcement != strict {
-		quota = ", quota: {enforcement: " + enforcement + "}"
+	return "- {key: remote_address, rate_limit: {unit: minute, requests_per_unit: 10" + quotaOf(enforcement) + "}}\n"
+}
+
+// quotaOf returns the end of a rate_limit with this enforcement.
+func quotaOf(enforcement string) string {
+	if enforcement == strict {
+		return ""
 	}
-	return "- {key: remote_address, rate_limit: {unit: minute, requests_per_unit: 10" + quota + "}}\n"
+	return ", quota: {enforcement: " + enforcement + "}"
 }
 
 // newAddress returns a request from one of four billion addresses. So nearly each is new.
@@ -47,21 +51,4 @@ func visitorJobs() (all []job) {
 		all = append(all, full, paced)
 	}
 	return all
-}
-
-// farJobs measure how long a decision takes in the farthest region. A page is eight requests at once from a new
-// address, which is more than a region's share.
-func farJobs() []job {
-	ours := func(enforcement string) setup {
-		return setup{system: Quorate, regions: true, far: true, enforcement: enforcement}
-	}
-	central := entrant{"central peer", setup{system: Peer, far: true}}
-	return []job{
-		{name: "pages over distance", limits: smallRate, together: 8, callers: 30, rate: 15, entrants: []entrant{
-			{localFirst, ours(localFirst)}, {perRegion, ours(perRegion)}, {"strict", ours(strict)}, central,
-		}},
-		{name: "real job over distance", limits: rateAndBudget, keys: 1000, callers: 60, rate: 120, entrants: []entrant{
-			{Quorate, ours(strict)}, central,
-		}},
-	}
 }

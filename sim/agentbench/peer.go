@@ -75,7 +75,7 @@ func writePeerRules() (string, error) {
 	dir := filepath.Join(root, "ratelimit", "config")
 	err = os.MkdirAll(dir, 0o755)
 	if err == nil {
-		err = os.WriteFile(filepath.Join(dir, "bench.yaml"), []byte(peerRules), 0o644)
+		err = os.WriteFile(filepath.Join(dir, "bench.yaml"), []byte(peerRules+steadyRules(strict)), 0o644)
 	}
 	if err != nil {
 		return "", errors.Join(err, os.RemoveAll(root))
