@@ -1,11 +1,10 @@
 package remotecharge
 
 import (
+	"hash/fnv"
 	"math"
 	"sync"
 	"time"
-
-	"github.com/cespare/xxhash/v2"
 
 	"github.com/quorate/quorate/coordinator/quota"
 )
@@ -19,7 +18,7 @@ const (
 	// maxCreditRequests bounds history.credit.
 	maxCreditRequests = 8
 
-	// Reserves remembers at least the last shardCount * generationSize keys, and at most twice as many, in about 3 MB.
+	// Reserves remembers about the last shardCount * generationSize keys of each kind, in at most 6 MB.
 	shardCount     = 32
 	generationSize = 512
 )
@@ -32,10 +31,35 @@ const (
 // Reserves is safe for concurrent use, and the zero value is empty.
 type Reserves struct{ shards [shardCount]shard }
 
-// shard has two generations of keys, by their hashes.
+// shard keeps the keys with requests of this region apart, so that no flood of remote charges can evict a reserve.
 type shard struct {
-	mu         sync.Mutex
-	young, old map[uint64]history
+	mu           sync.Mutex
+	own, foreign generations
+}
+
+// generations has the most recent keys, by their hashes.
+type generations struct{ young, old map[uint64]history }
+
+// holder returns the youngest generation that has a key, nil if none does.
+func (g *generations) holder(hash uint64) map[uint64]history {
+	if _, ok := g.young[hash]; ok {
+		return g.young
+	}
+	if _, ok := g.old[hash]; ok {
+		return g.old
+	}
+	return nil
+}
+
+func (g *generations) put(hash uint64, h history) {
+	if len(g.young) >= generationSize {
+		g.young, g.old = g.old, g.young
+		clear(g.young)
+	}
+	if g.young == nil {
+		g.young = map[uint64]history{}
+	}
+	g.young[hash] = h
 }
 
 // history is the recent past of one key at this agent.
@@ -64,32 +88,31 @@ func (u Use) memory() time.Duration { return min(max(u.fillTime(), minMemory), m
 
 // update brings a key's history up to date, stores what change makes of it, and returns that.
 func (r *Reserves) update(u Use, change func(history) history) history {
-	hash := xxhash.Sum64String(string(u.Key))
+	hasher := fnv.New64a()
+	hasher.Write([]byte(u.Key))
+	hash := hasher.Sum64()
 	s := &r.shards[hash%shardCount]
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	h, isYoung := s.young[hash]
-	if !isYoung {
-		h = s.old[hash]
-		s.makeRoom()
+	own := s.own.holder(hash)
+	h := own[hash]
+	if own == nil {
+		h = s.foreign.holder(hash)[hash]
 	}
 	if u.Now > h.at {
 		h.demand *= math.Exp(-float64(u.Now-h.at) / float64(u.memory()))
 		h.at = u.Now
 	}
-	h = change(h)
-	s.young[hash] = h
-	return h
-}
-
-func (s *shard) makeRoom() {
-	if len(s.young) >= generationSize {
-		s.young, s.old = s.old, s.young
-		clear(s.young)
+	changed := change(h)
+	switch {
+	case changed.demand > h.demand:
+		s.own.put(hash, changed)
+	case own != nil:
+		own[hash] = changed
+	default:
+		s.foreign.put(hash, changed)
 	}
-	if s.young == nil {
-		s.young = map[uint64]history{}
-	}
+	return changed
 }
 
 // Decided notes a request of this region. It reports whether the key has lately had a remote charge.
