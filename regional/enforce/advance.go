@@ -97,7 +97,7 @@ func (t *task) refundCharged(ctx context.Context, charged []item) {
 	var refunds step
 	for i := range charged {
 		it := &charged[i]
-		if t.undo(it) {
+		if it.paidRemotely || t.undo(it) { // a payment must never enter a bucket
 			continue
 		}
 		refund := it.ask
