@@ -6,8 +6,8 @@
 //	  └──── Answer (after a leadership check), Push ◀── ledger ──┘
 //
 // Its state lasts for one term and is not replicated. The ledger refuses every operation that would
-// break the Bound, so a wrong plan costs only efficiency. There is one exception, because the log
-// has no renewals:
+// break the Bound, so a wrong plan costs only efficiency. Apart from remote charges, there is one exception,
+// because the log has no renewals:
 //
 //	A session is renewed only from a leadership check that began after the sync
 //	arrived. It is never renewed after its end was proposed, nor while the log has,
@@ -37,6 +37,14 @@
 //	rest, drain     what a region may keep when requests have stopped
 //	shortage        how urgently regions need what others have
 //	lease_changes   which changes of a token bucket's leases are worth it now
+//
+// # Remote charges
+//
+// Another bucket of a strict token bucket can pay for a request that its region denies. internal/remotecharge chooses
+// the payer, from the estimates in remote_charges_view.go. While charges serve a key better than leases would,
+// strategy_remote_charges.go replaces its strategy, and visits.go spares a new client the first lease. The ledger does
+// not see what regions pay, so the Bound also rests on the invariant of that package, and on sharesOutsleepPayment.
+// The stories in testdata/remote show the messages.
 //
 // # Sleeping shares
 //

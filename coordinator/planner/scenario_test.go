@@ -16,7 +16,8 @@ import (
 	"github.com/quorate/quorate/coordinator/quota"
 )
 
-var update = flag.Bool("update", false, "rewrite the drawings in testdata")
+// update is the flag of package transcript. It also rewrites the drawings.
+var update = flag.Lookup("update").Value
 
 // Each file is a little play: what is asked where and when, and a drawing of who
 // held and got what. The drawing is reviewed when it changes.
@@ -34,7 +35,7 @@ func TestScenarios(t *testing.T) {
 			}
 			script, want, _ := strings.Cut(string(text), "---\n")
 			have := play(t, script)
-			if *update {
+			if update.String() == "true" {
 				if err := os.WriteFile(file, []byte(script+"---\n"+have), 0o644); err != nil {
 					t.Fatal(err)
 				}

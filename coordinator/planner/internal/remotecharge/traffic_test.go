@@ -1,0 +1,139 @@
+package remotecharge
+
+import (
+	"testing"
+
+	"github.com/quorate/quorate/coordinator/quota"
+)
+
+var everywhere = []string{"ap", "eu", "us"}
+
+// client sends requests under a limit per second, of which each of three regions has 30 %.
+type client struct {
+	*Traffic
+	now   quota.Micros
+	share quota.Capacity
+	cost  quota.Tokens
+	level quota.Tokens // of one central bucket, which decides the requests
+	hasty bool
+}
+
+func newClient(limit, cost uint64) *client {
+	return &client{
+		Traffic: NewTraffic(capacity(limit, quota.Second), 10*quota.Second), now: minute,
+		share: capacity(limit*3/10, quota.Second), cost: quota.Whole(cost), level: quota.Whole(limit),
+	}
+}
+
+// send sends requests to some regions in turn. Each patient one makes a remote charge.
+func (c *client) send(requests int, perSecond quota.Micros, regions ...string) {
+	for i := range requests {
+		c.now += quota.Second / perSecond
+		c.level, _ = c.limit.Refill(c.level, quota.Second/perSecond)
+		u := quota.Usage{Largest: c.cost, Patient: !c.hasty}
+		if c.level >= c.cost {
+			c.level -= c.cost
+			u.Admitted = c.cost
+		} else {
+			u.Denied = c.cost
+		}
+		if !c.hasty {
+			c.Charged(c.now, true)
+		}
+		c.Observe(c.now, Report{Region: regions[i%len(regions)], Usage: u, Share: c.share, LargestBucket: c.share.Burst})
+	}
+}
+
+func (c *client) wantMode(t *testing.T, reason string, want Mode) {
+	t.Helper()
+	if have := c.Mode(c.now); have != want {
+		t.Errorf("%s: have mode %d, want %d", reason, have, want)
+	}
+}
+
+func TestModes(t *testing.T) {
+	for _, tt := range []struct {
+		reason      string
+		limit, cost uint64
+		requests    int
+		perSecond   quota.Micros
+		regions     []string
+		want        Mode
+	}{
+		{"a page", 10, 1, 5, 1000, []string{"ap"}, Burst},
+		{"a client who keeps sending", 10, 1, 5, 8, []string{"ap"}, Leases},
+		{"a small limit everywhere", 5, 1, 100, 4, everywhere, Shares},
+		{"a large limit everywhere", 1000, 1, 1000, 800, everywhere, Leases},
+		{"large costs everywhere", 100, 60, 100, 1, everywhere, Gathered},
+		{"the largest costs", 9e9, 9e9, 100, 1, everywhere, Gathered},
+	} {
+		c := newClient(tt.limit, tt.cost)
+		c.send(tt.requests, tt.perSecond, tt.regions...)
+		c.wantMode(t, tt.reason, tt.want)
+		if next := c.NextChange(c.now); next <= c.now {
+			t.Errorf("%s: the planner would spin, because %d has passed", tt.reason, next)
+		}
+		c.now += minute
+		c.wantMode(t, tt.reason+", when idle", Leases)
+	}
+}
+
+func TestASharedKeyReturnsToLeases(t *testing.T) {
+	c := newClient(5, 1)
+	for _, tt := range []struct {
+		reason string
+		event  func()
+		want   Mode
+	}{
+		{"the client stays in one region", func() { c.send(100, 4, "ap") }, Leases},
+		{"a request needs a lease", func() { c.MoveLeases(c.now) }, Leases},
+		{"a caller cannot wait", func() { c.hasty = true; c.send(1, 4, "ap") }, LeasesOnly},
+	} {
+		c.send(100, 4, everywhere...)
+		c.wantMode(t, "before "+tt.reason, Shares)
+		tt.event()
+		c.wantMode(t, tt.reason, tt.want)
+	}
+	c.hasty = false
+	c.send(20, 4, everywhere...)
+	c.wantMode(t, "five seconds after one hasty request", Shares)
+}
+
+func TestAGatheredLimitGoesWhereMostRequestsAre(t *testing.T) {
+	c := newClient(100, 60)
+	c.send(200, 1, "ap", "eu", "eu", "eu", "eu", "eu")
+	if c.Home() != "eu" {
+		t.Errorf("have %q, want eu", c.Home())
+	}
+	c.send(200, 1, "ap", "eu", "us", "sa")
+	if c.Home() != Pool {
+		t.Errorf("have %q, want the pool", c.Home())
+	}
+}
+
+func TestOnlyRegionsThatOverloadAKeyDenyLocally(t *testing.T) {
+	c := newClient(10, 1)
+	want := func(reason, region string, denies bool) {
+		t.Helper()
+		advice, duration := c.Advice(c.now, region, 0)
+		if (advice == quota.AdviseDeny && duration > 0) != denies {
+			t.Errorf("%s: have advice %d for %v", reason, advice, duration.Duration())
+		}
+	}
+	c.send(300, 9, "ap", "eu")
+	want("just below the limit", "ap", false)
+	c.send(50, 500, "ap", "eu")
+	want("a short spike", "ap", false)
+	for range 10 {
+		c.send(1, 30, "us")
+		c.send(29, 30, "ap", "eu")
+	}
+	want("three times the limit", "ap", true)
+	want("a modest region", "us", false)
+	c.send(100, 5, "ap", "eu")
+	want("below the limit again", "ap", false)
+
+	c = newClient(2, 1)
+	c.send(100, 6, everywhere...)
+	want("no share holds a request", "ap", false)
+}
