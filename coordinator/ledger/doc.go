@@ -12,6 +12,9 @@
 //	 ▲                                                             │
 //	 └──────── Confirm: freed rate and burst, returned tokens ◀────┘
 //
+// Spend takes the cost of one request straight from the pool. Unlike the operations above, it takes effect again if it
+// is repeated, which loses tokens. So the leader proposes it only once.
+//
 // The stories in testdata show how regions share a limit: begin with first_lease.txt.
 //
 // # Invariants
@@ -47,7 +50,8 @@
 //
 // # Where things are
 //
-// op.go lists the operations, but for those of blocks.go and budgets.go. Each has its method apply in the file of its subject:
+// op.go lists the operations, but for those of blocks.go, budgets.go and spend.go. Each has its method apply in the
+// file of its subject:
 // assign.go, account_table.go, session.go, region.go, config.go, rollout.go or cluster.go. An edit then goes from the roster (who may be
 // using which configuration) through split.go (the limit and shares of a key) to each account's pool.adopt, and leaves an aftermath.
 // For a key without an account, journal.go does the same later, when account_open.go needs it.

@@ -64,7 +64,7 @@ func (g *greedy) step() {
 	if g.Region(region).Session == nil {
 		g.must(OpenSession{Region: region, Incarnation: region + "-1"})
 	}
-	switch g.random.IntN(10) {
+	switch g.random.IntN(11) {
 	case 0:
 		_ = g.do(SetRules{Sources: g.anyRules()})
 	case 1, 2, 3:
@@ -81,6 +81,11 @@ func (g *greedy) step() {
 		_ = g.do(Drop{Key: g.key})
 	case 9:
 		_ = g.do(EndSession{Region: region, Session: g.session(region)})
+	case 10:
+		op := Spend{Region: region, Session: g.session(region), Key: g.key, Tokens: quota.Whole(1 + g.random.Uint64N(20))}
+		for g.spent <= g.highest && g.do(op) == nil {
+			g.spent += op.Tokens
+		}
 	}
 }
 

@@ -31,7 +31,9 @@ func anyOp(t *rapid.T, l *Ledger, keys []quota.Key) Op {
 	lease := func(name string) quota.Tokens {
 		return min(tokens(name), rapid.SampledFrom([]quota.Tokens{0, 40_000_000, 250_000_000, 250_000_000}).Draw(t, name+" at most"))
 	}
-	switch rapid.IntRange(0, 22).Draw(t, "kind") {
+	switch rapid.IntRange(0, 24).Draw(t, "kind") {
+	case 23, 24:
+		return Spend{Region: region, Session: session, Key: key, Tokens: tokens("cost")}
 	case 21, 22:
 		return anyLimits(t, l)
 	case 0:
@@ -272,7 +274,10 @@ func anyHistory(t *testing.T, cluster quota.ClusterVersion) { //nolint:gocognit 
 			replay.Apply(index, b)
 			var doubled []Op
 			for _, op := range b.Ops {
-				doubled = append(doubled, op, op)
+				doubled = append(doubled, op)
+				if _, isSpend := op.(Spend); !isSpend { // two equal ones pay for two requests
+					doubled = append(doubled, op)
+				}
 			}
 			twice.Apply(index, Batch{Term: b.Term, At: b.At, Stood: b.Stood, Ops: doubled})
 
