@@ -19,7 +19,9 @@ var (
 		Usage: []quota.Usage{{
 			Key: "api|user=\xff", Window: 200 * time.Millisecond, Admitted: quota.Token, Denied: 2 * quota.Token,
 			Largest: quota.Token, Level: -5, Burst: 8, Epoch: 4, Undecided: -3, Refused: 6, GaveBack: true,
+			At: 19, Patient: true,
 		}},
+		Remote: remoteCharges, RoundTrip: 160 * time.Millisecond,
 		Applied: []quota.Applied{{
 			Key: "api|user=1", Session: 3, Epoch: 4, Surrendered: 11, InUse: 12, NextFree: 13 * time.Second,
 		}},
@@ -51,8 +53,12 @@ var (
 		Assignments: []quota.Assignment{{
 			Key: "api|user=1", Session: 3, Epoch: 5, Lease: capacity, Credit: 6, Release: true,
 		}},
-		Elsewhere: []quota.Elsewhere{{Key: "api|user=1", Tokens: 12, NextFree: time.Second, Unreachable: 7, Reachable: 5}},
-		Look:      []quota.Key{"api|user=3"},
+		Elsewhere: []quota.Elsewhere{{
+			Key: "api|user=1", Tokens: 12, NextFree: time.Second, Unreachable: 7, Reachable: 5,
+			Advice: quota.AdviseDeny, AdviceFor: time.Minute,
+		}},
+		Remote: remoteCharges,
+		Look:   []quota.Key{"api|user=3"},
 		Use: &quota.UseAnswer{
 			Term: 2, Now: 3, Secret: quota.UseSecret{1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16},
 			Counted: true, Forgotten: 4, Behind: []quota.KeyBehind{{Index: 5, Full: 6}},
@@ -117,6 +123,7 @@ func TestDecodingRefusesWhatNoPeerSends(t *testing.T) {
 		"count beyond exact":          func(m *SyncRequest) { m.Usage[0].AdmittedMicrotokens = 1 << 53 },
 		"level below exact":           func(m *SyncRequest) { m.Usage[0].LevelMicrotokens = -1 << 53 },
 		"usage epoch beyond exact":    func(m *SyncRequest) { m.Usage[0].Epoch = 1 << 53 },
+		"negative round trip":         func(m *SyncRequest) { m.RoundTripUs = -1 },
 		"nil usage":                   func(m *SyncRequest) { m.Usage[0] = nil },
 		"applied in no session":       func(m *SyncRequest) { m.Applied[0].Session = 0 },
 		"applied no epoch":            func(m *SyncRequest) { m.Applied[0].Epoch = 0 },
@@ -132,6 +139,7 @@ func TestDecodingRefusesWhatNoPeerSends(t *testing.T) {
 	}
 	for name, bad := range map[string]func(*SyncResponse){
 		"negative ttl":                  func(m *SyncResponse) { m.TtlUs = -1 },
+		"advice for a negative time":    func(m *SyncResponse) { m.Elsewhere[0].AdviceForUs = -1 },
 		"negative agents":               func(m *SyncResponse) { m.Agents = -1 },
 		"unsorted shares":               func(m *SyncResponse) { m.Config.Shares[0].Region = "zz" },
 		"repeated region":               func(m *SyncResponse) { m.Config.Shares[0].Region = "us" },
