@@ -103,6 +103,9 @@ func demonstrated(t *testing.T, report []byte) (have demo.Summary) {
 	if have.Failover.Requests == 0 {
 		t.Errorf("no traffic has moved: %+v", have.Events)
 	}
+	if w := have.Waits; w == nil || w.Waited == 0 || w.Waited >= w.Requests {
+		t.Errorf("have the waits %+v, want some of the requests", w)
+	}
 	explained := int64(0)
 	for _, c := range have.Causes {
 		explained += c.WrongDenials

@@ -48,6 +48,7 @@ type customer struct {
 	world   *live.World
 	note    func(string)
 	wiped   func(region string)
+	waits   *waits
 	BudgetSummary
 }
 
@@ -93,6 +94,7 @@ func (c *customer) wipe(ctx context.Context) (err error) {
 	if r.Redis() != nil {
 		err = r.ResetStore(false)
 	} else { // an embedded store ends with its agent
+		c.waits.collect(r.Agent(0).AdminAddr())
 		r.Agent(0).Kill()
 		err = r.Agent(0).Restart()
 	}

@@ -75,7 +75,9 @@ func play(ctx context.Context, world *live.World, o Options) (Summary, error) {
 	showing.Go(func() { causes.follow(counting, script, track, watch) })
 	wiped := func(region string) { causes.wiped(time.Since(script.start), region) }
 	budget := make(chan *BudgetSummary, 1)
-	go func() { budget <- (&customer{options: o, world: world, note: script.note, wiped: wiped}).tell(playing) }()
+	waits := new(waits)
+	customer := &customer{options: o, world: world, note: script.note, wiped: wiped, waits: waits}
+	go func() { budget <- customer.tell(playing) }()
 	script.run(playing)
 	for _, l := range loads {
 		l.Stop()
@@ -89,5 +91,7 @@ func play(ctx context.Context, world *live.World, o Options) (Summary, error) {
 	summary.Budget, summary.Causes = told, causes.summary()
 	summary.Visitors = visitors.summary()
 	summary.Failover = twins.summary()
+	waits.collectAll(world)
+	summary.Waits = waits.summary()
 	return summary, shown
 }

@@ -107,10 +107,12 @@ func TestSummaryIsWritten(t *testing.T) {
 		Budget:   &BudgetSummary{Limit: 10_000, Used: 4000, LeftAfterWipe: 6000, LeftAfterTypo: 6000},
 		Failover: FailoverSummary{Requests: 170, StrictDenied: 80},
 		Visitors: VisitorSummary{Pages: 119, Admitted: 944, Failed: 8, PageP50US: 2400},
+		Waits:    &WaitSummary{Requests: 52_000, Waited: 650, WaitedShare: 0.0125},
 	}
 	var b bytes.Buffer
 	s.Write(&b)
 	s.Budget = &BudgetSummary{Limit: 10_000, Used: 4000, LeftAfterWipe: 6000, LeftAfterTypo: 1000}
+	s.Waits = nil
 	s.Partial, s.BoundViolations, s.OvershootTokens = true, 1, 12
 	s.Write(&b)
 	golden(t, "summary.txt", b.String())

@@ -54,6 +54,8 @@ type Summary struct {
 	DecisionP50US int64 `json:"decision_p50_us"`
 	DecisionP99US int64 `json:"decision_p99_us"`
 
+	// Waits covers the requests of all limits. It is nil if the metrics of an agent could not be read.
+	Waits *WaitSummary `json:"waits,omitempty"`
 	// Budget is nil if the demo has ended before that story.
 	Budget *BudgetSummary `json:"budget,omitempty"`
 	// Visitors have a limit of their own, and are in none of the figures above.
@@ -151,6 +153,7 @@ func (s Summary) Write(out io.Writer) {
 		{"bound", fmt.Sprintf("%s: worst overshoot %g tokens proven, %g possible between asking and answer%s", verdict, s.OvershootTokens, s.OvershootPossibleTokens, clock)},
 		{"on the way", fmt.Sprintf("%d leader changes, %d partitions", s.LeaderChanges, s.Partitions)},
 		{"decisions", fmt.Sprintf("p50 %.1f ms, p99 %.1f ms", float64(s.DecisionP50US)/1000, float64(s.DecisionP99US)/1000)},
+		{"waited", s.Waits.text()},
 		{"visitors", s.Visitors.text()},
 		{"failover", s.Failover.text()},
 	} {
