@@ -127,7 +127,8 @@ func newMetrics(reg prometheus.Registerer, version string, owing func() float64)
 		}),
 		waited: prometheus.NewCounter(prometheus.CounterOpts{
 			Name: "quorate_cold_start_waits_total",
-			Help: "Requests that waited for a larger lease because the region's share of the limit was exhausted. " +
+			Help: "Requests that waited for another region: for a remote charge, a lease or an allowance. " +
+				"Divide by quorate_requests_total for their share. " +
 				"Increases when demand moves between regions, and with the number of new keys where limits are so " +
 				"small that the region has no standing share.",
 		}),

@@ -23,6 +23,7 @@ descriptors:
   - {key: user, rate_limit: {unit: second, requests_per_unit: 1000}}
   - {key: closed, rate_limit: {unit: second, requests_per_unit: 0}}
   - {key: batch, rate_limit: {unit: hour, requests_per_unit: 100}}
+  - {key: page, rate_limit: {unit: hour, requests_per_unit: 6}}
 `
 	localFirstRules = `
 domain: shop/eu
@@ -166,6 +167,7 @@ func TestPrometheusShowsTheStateOfACluster(t *testing.T) {
 	m.prometheus.scrape(t, "agents", []string{m.us1.AdminAddr, m.us2.AdminAddr, m.eu.AdminAddr})
 	m.checkHealthy(t)
 	m.checkSelections(t)
+	m.checkRemoteCharges(t)
 
 	m.us2.Kill(t)
 	m.await(t, "an agent is down", nil,
@@ -225,6 +227,28 @@ func (m *monitored) checkHealthy(t *testing.T) {
 		"Raft commit latency (p99)":        {"p99": positive},
 		"Coordinator CPU usage":            cpu,
 	}, nil)
+}
+
+// checkRemoteCharges sends new clients to us. Each empties its share, so that its next request is charged remotely.
+func (m *monitored) checkRemoteCharges(t *testing.T) {
+	t.Helper()
+	clients := 0
+	harness.Await(t, "the dashboard shows remote charges", func() error {
+		clients++
+		m.us1.Check(t, fmt.Sprint("domain=shop&hits=2&page=", clients))
+		m.us1.Check(t, fmt.Sprint("domain=shop&hits=2&page=", clients))
+		time.Sleep(time.Second)
+		shown, err := m.dashboard.read(m.prometheus, selection{"region": "us"})
+		if err != nil {
+			return err
+		}
+		waited := shown["Requests that waited"]["waited"]
+		charges := shown["Remote charges"]
+		if waited <= 0 || waited >= 1 || charges["paid"] == 0 || charges["paid_for_other"] > 0 {
+			return fmt.Errorf("a share of %v has waited, with the charges %v", waited, charges)
+		}
+		return panels{"Lost payments": {"lost": 0, "unanswered": 0}}.compare(shown)
+	})
 }
 
 func (m *monitored) checkSelections(t *testing.T) {
