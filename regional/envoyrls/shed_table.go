@@ -27,7 +27,7 @@ var disableTable = frame{
 type headerTable struct {
 	changes int  // by requests that came while the agent was shedding
 	asked   bool // disableTable was sent
-	// disabled is true only if gRPC's table has the size 0. It goes by what gRPC reads, since a client obeys late or never.
+	// disabled is true only if gRPC's table has the size 0. A client may obey late, or never.
 	disabled bool
 }
 

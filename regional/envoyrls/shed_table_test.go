@@ -59,6 +59,7 @@ func TestAClientIsToldOnceToDisableItsTable(t *testing.T) {
 
 func TestNewFieldsAreDroppedOnlyWithoutATable(t *testing.T) {
 	const toZero, to4096 = "\x20", "\x3f\xe1\x1f"
+	weighted := http2.PriorityParam{Weight: 1}
 	plain := func(block string) []byte { return headersOf(1, block+"\x83\x86", true) }
 	enlarging := func(p http2.HeadersFrameParam) []byte {
 		p.StreamID = 1
@@ -78,7 +79,7 @@ func TestNewFieldsAreDroppedOnlyWithoutATable(t *testing.T) {
 		"enlarged now":            {plain(toZero), to4096 + newField, 0},
 		"enlarged before":         {enlarging(http2.HeadersFrameParam{}), newField, 0},
 		"enlarged with padding":   {enlarging(http2.HeadersFrameParam{PadLength: 1}), newField, 0},
-		"enlarged with priority":  {enlarging(http2.HeadersFrameParam{Priority: http2.PriorityParam{Weight: 1}}), newField, 0},
+		"enlarged with priority":  {enlarging(http2.HeadersFrameParam{Priority: weighted}), newField, 0},
 		"a second one may follow": {headersOf(1, toZero, false), newField, 0},
 	} {
 		before := iotest.OneByteReader(strings.NewReader(http2.ClientPreface + string(tt.before)))
