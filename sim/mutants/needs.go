@@ -24,6 +24,7 @@ var groupNeeds = map[*draw.Feature][]Mutant{
 	draw.Prefetching:    prefetchMutants,
 	draw.FixedWindows:   windowMutants,
 	draw.SlidingWindows: slidingMutants,
+	draw.SmallLimits:    remoteChargeMutants,
 
 	draw.LocalFirstBudgets: localBudgetMutants,
 }
@@ -80,6 +81,12 @@ var ownNeeds = map[string][]string{
 	"late-final-cost-is-refunded":     {"slow stores"},
 	"final-cost-has-no-ticket":        {"stores that lose data"},
 	"settlement-races-its-copy":       {"stalls of stores with two agents"},
+
+	"charge-while-another-limit-denies": {"two rates in a rule"},
+	"lost-payment-is-not-counted":       {"two rates in a rule"},
+	"payment-counts-twice":              {"repeated messages"},
+	"pool-pays-without-a-commit":        {"lost proposals"},
+	"charge-during-an-edit":             {"lowered rates"},
 
 	"new-key-opened-before-its-account-moves": {"edits of a tariff"},
 }

@@ -197,8 +197,8 @@ var shareMutants = []Mutant{
 		Breaks: "An assignment that is committed after the leader has given it up is never sent to its region, and nobody takes it back.",
 		Edits: []Edit{{
 			File: "coordinator/planner/plan.go",
-			Old:  "!div.busy() && now >= e.unsureUntil",
-			New:  "!div.busy()",
+			Old:  "!div.busy() && now >= max(e.unsureUntil, until)",
+			New:  "!div.busy() && now >= until",
 		}},
 		Test: Test{"coordinator/planner", "TestAssignmentsThatAreCommittedLate"},
 	},
