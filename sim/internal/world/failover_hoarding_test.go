@@ -93,7 +93,7 @@ func TestADrainedRegionReturnsItsTokens(t *testing.T) {
 		for _, c := range []struct{ limit, before, after int }{{5, 1, 2}, {5, 2, 2}, {100, 10, 45}, {100, 40, 40}} {
 			for _, home := range []string{"eu", "ap"} {
 				playFailover(t, algorithm, c.limit, "hour", func(f *failover) {
-					f.ask(home, c.before, 0.5)
+					f.askForLease(algorithm, home, c.before, 0.5)
 					if keys := f.leaders[0].memory.Unspent(f.truth, home); c.limit == 5 && keys["api/user"] != 1 {
 						f.t.Errorf("%s holds tokens of %v, want one key", home, keys)
 					}

@@ -24,8 +24,9 @@ func (w *World) newChargeChecker() *chargecheck.Checker {
 // remoteCharge is what the auditor knows of a request's remote charge.
 type remoteCharge struct {
 	// lacks has the rate limits that have denied the request last, and lacksBudget says that a budget did.
-	lacks       []chargecheck.Price
+	lacks       []bucket.Ask
 	lacksBudget bool
+	deniedUnder *rules.Set
 	// use is nil until the request makes a charge.
 	use *chargecheck.Use
 	// probed says that a take has left out the cost, which shows that the request has got a payment.
@@ -50,10 +51,11 @@ func (t *take) noteDenial() {
 		return
 	}
 	c := &t.caller.remote
+	c.deniedUnder = t.rules.Set
 	c.lacks = c.lacks[:0]
 	for i, a := range t.Asks {
 		if !t.result.Verdicts[i].Admitted {
-			c.lacks = append(c.lacks, chargecheck.Price{Key: a.Key, Cost: a.Cost})
+			c.lacks = append(c.lacks, a)
 		}
 	}
 	c.lacksBudget = slices.ContainsFunc(t.result.Budgets, func(v budget.Verdict) bool { return !v.Fits })
@@ -69,7 +71,8 @@ func (a *agent) auditCharge(c *remoteCharge) {
 		w.violate("Payment", "%s makes a remote charge while %d rate limits%s deny",
 			a.name, len(c.lacks), only(c.lacksBudget, " and a budget"))
 	default:
-		c.use = &chargecheck.Use{Price: c.lacks[0], Agent: a.name, AskedAt: w.loop.Now()}
+		price := priceBy(c.deniedUnder, c.lacks[0].Key, c.lacks[0].Cost)
+		c.use = &chargecheck.Use{Price: price, Agent: a.name, AskedAt: w.loop.Now()}
 	}
 }
 
@@ -79,8 +82,14 @@ func (t *take) noteProbe() {
 		return
 	}
 	c := &t.caller.remote
+	price := priceBy(t.rules.Set, c.use.Key, c.use.Cost)
+	if price.Cost > price.Limit.Burst {
+		c.use.Price = price
+		return // an edit has made the request too large, so it only reads the level
+	}
 	if slices.ContainsFunc(t.Asks, func(a bucket.Ask) bool { return a.Key == c.use.Key && a.Cost == 0 }) {
 		c.probed = true
+		c.use.Price = price
 		t.agent.stamp(c.use)
 	}
 }
@@ -135,23 +144,7 @@ func (a *agent) auditOutcome(c *caller, d *enforce.Decision) {
 		a.stamp(charge.use)
 	}
 	use := *charge.use
-	use.Limit = a.limitIn(c, d, use.Key)
 	w.charges.Used(charge.id, use)
 	c.visit.chargedRate(use.Key, use.Cost)
 	c.taken = append(c.taken, taken{use.Key, use.Cost})
-}
-
-// limitIn returns the limit under which a decision has counted a key, zero if it has not.
-func (a *agent) limitIn(c *caller, d *enforce.Decision, key quota.Key) quota.Capacity {
-	for i := range d.Statuses {
-		if d.Statuses[i].Rule == nil {
-			continue
-		}
-		for k, l := range a.ratesOf(c, &c.req.Descriptors[i], &d.Statuses[i]) {
-			if k == key {
-				return l.Capacity
-			}
-		}
-	}
-	return quota.Capacity{}
 }

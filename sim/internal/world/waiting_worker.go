@@ -40,7 +40,7 @@ func (wk *worker) begin() {
 // ask sends one blocking request.
 func (wk *worker) ask() {
 	req := enforce.Request{
-		Domain: wk.key.Domain, Hits: wk.cost, MaxDelay: wk.maxWait.Duration(),
+		Domain: wk.key.Domain, Hits: wk.cost, MaxDelay: wk.maxWait.Duration(), Waits: true,
 		Descriptors: []enforce.Descriptor{{Entries: wk.key.Entries}},
 	}
 	wk.call = &waitingCall{agent: wk.agent, life: wk.agent.lives, waitingRoom: wk.hall, req: req, ends: never}

@@ -1,0 +1,33 @@
+package ratecheck
+
+import (
+	"testing"
+
+	"github.com/quorate/quorate/coordinator/quota"
+)
+
+// Under 60 a minute, a region admits the whole burst at second 10. At second 30, a payment of 5 commits.
+func TestALatePaymentCountsAtTheTimeOfItsEntry(t *testing.T) {
+	for second, want := range map[quota.Micros]string{5: "", 6: "Bound", 14: "Bound", 15: ""} {
+		s := newFakeWorld(t, 60)
+		s.now = 10 * quota.Second
+		s.admit(0, 60)
+		s.now = 30 * quota.Second
+		s.Spend(ann, 5*quota.Token, second*quota.Second)
+		if s.broken != want {
+			t.Errorf("an entry of second %d: have %q broken, want %q", second, s.broken, want)
+		}
+	}
+}
+
+func TestAPoolIsHeldToALowerLimitBeforeAnyRegion(t *testing.T) {
+	for tokens, want := range map[uint64]string{10: "", 11: "Bound"} {
+		s := newFakeWorld(t, 60)
+		s.behind = [2]bool{true, true}
+		s.edit(10)
+		s.Spend(ann, quota.Whole(tokens), 0)
+		if s.broken != want {
+			t.Errorf("%d tokens: have %q broken, want %q", tokens, s.broken, want)
+		}
+	}
+}
