@@ -85,7 +85,11 @@ type callers struct {
 
 // send sends one request to a region.
 func (c *callers) send(region string, descriptors ...enforce.Descriptor) {
-	to := c.w.regions[region].agents[0]
+	c.sendTo(c.w.regions[region].agents[0], descriptors...)
+}
+
+// sendTo sends one request to an agent.
+func (c *callers) sendTo(to *agent, descriptors ...enforce.Descriptor) {
 	c.open.Go(func() {
 		ctx, cancel := context.WithTimeout(context.Background(), c.patience)
 		defer cancel()

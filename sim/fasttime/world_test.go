@@ -13,6 +13,8 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/prometheus/client_golang/prometheus"
+
 	"github.com/quorate/quorate/coordinator"
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/regional"
@@ -42,6 +44,8 @@ type node struct {
 	cfg  coordinator.Config
 	end  context.CancelFunc
 	done chan error
+
+	metrics *prometheus.Registry
 }
 
 // region is a region with its store and its agents.
@@ -61,6 +65,8 @@ type agent struct {
 	client *client
 	end    context.CancelFunc
 	done   chan error
+
+	metrics *prometheus.Registry
 }
 
 // The regions of every world, and the nodes.
@@ -185,7 +191,8 @@ func (w *world) addNode(host, dir string) {
 
 func (w *world) start(n *node) {
 	w.t.Helper()
-	n.cfg.Registerer = nil // a registry of its own
+	n.metrics = prometheus.NewRegistry()
+	n.cfg.Registerer = n.metrics
 	c, err := coordinator.New(n.cfg)
 	if err != nil {
 		w.t.Fatal(err)
@@ -211,13 +218,14 @@ func (w *world) addAgent(name string) *agent {
 	r := w.regions[name]
 	r.made++
 	a := &agent{name: fmt.Sprintf("%s-%d", name, r.made), region: r, client: r.redis.connect()}
+	a.metrics = prometheus.NewRegistry()
 	w.network.slow(a.name, agentLine)
 	var err error
 	a.Agent, err = regional.New(regional.Config{
 		Region: name, Agent: a.name, Coordinators: []string{"n1:7600", "n2:7600", "n3:7600"}, Store: a.client,
 		HTTPAddr: a.name + ":8080", Listen: w.transport.listen, DialCoordinator: w.grpcDialer(a.name), Timing: w.timing,
 		Clocks: func() (mono, boot, realtime quota.Micros) { return now(), now(), now() },
-		Logger: w.logger(a.name), ClientToken: clientToken,
+		Logger: w.logger(a.name), ClientToken: clientToken, Registerer: a.metrics,
 	})
 	if err != nil {
 		w.t.Fatal(err)

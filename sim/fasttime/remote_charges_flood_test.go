@@ -1,0 +1,87 @@
+package fasttime
+
+import (
+	"fmt"
+	"testing"
+	"time"
+
+	"github.com/quorate/quorate/coordinator/quota"
+)
+
+// Twice a second, each of six agents gets 60 pages that need 5 remote charges each. That is more than one rule may have
+// open at an agent (256) and at the leader (1,024).
+func TestAFloodOfRemoteChargesSparesSessionsAndOtherRules(t *testing.T) {
+	t.Parallel()
+	const doc = `
+domain: api
+descriptors:
+  - {key: address, rate_limit: {unit: minute, requests_per_unit: 10}}
+  - {key: user, rate_limit: {unit: minute, requests_per_unit: 10}}
+  - {key: customer, rate_limit: {unit: second, requests_per_unit: 100}}
+`
+	const lasts = 4 * time.Second
+	run(t, doc, func(w *world) {
+		for _, name := range all {
+			w.addAgent(name)
+		}
+		w.within(10*time.Second, "all agents are connected", w.connected)
+		w.spread(far("a wave reaches the leader at once", 80*ms, 80*ms, 80*ms, 160*ms))
+		time.Sleep(20 * time.Second)
+		usual := w.leastSessionTime(lasts)
+
+		flood := &callers{w: w, patience: time.Second}
+		flood.open.Go(func() { every(500*ms, lasts, func(wave int) { flood.openPagesAtEachAgent(wave, 60) }) })
+		users := &callers{w: w, patience: time.Second}
+		users.open.Go(func() {
+			every(130*ms, lasts, func(i int) { users.sendEvery(0, 8, all[i%len(all)], descriptor("user", i)) })
+		})
+		customers := &callers{w: w, patience: time.Second}
+		customers.open.Go(func() {
+			time.Sleep(time.Second)
+			for _, name := range all {
+				customers.sendEvery(time.Second/80, 240, name, descriptor("customer", name))
+			}
+		})
+
+		least := w.leastSessionTime(lasts + time.Second)
+		w.t.Logf("sessions had at least %v left, and %v before the flood", least, usual)
+		if least < usual-quota.DefaultTiming().Tick/2 {
+			w.t.Error("a session was renewed late")
+		}
+		users.wantNoneDenied("pages under another rule, which need remote charges")
+		customers.wantDeniedBelow(1, "customers at 80 % of their limit, who need leases")
+		flood.wantDeniedBelow(1, "the flood, which gets leases beyond the bounds")
+
+		const charges = "quorate_remote_charges_total"
+		paid := w.agentsCounter(charges, "paid")
+		declined := w.agentsCounter(charges, "declined")
+		made := w.agentsCounter(charges, "paid", "denied", "declined", "unanswered")
+		needed := float64((flood.sent + users.sent) * 5 / 8)
+		w.t.Logf("of %v remote charges, %v were made, %v declined and %v paid", needed, made, declined, paid)
+		if paid == 0 || declined == 0 || made >= needed {
+			w.t.Error("want some paid, some declined by the leader, and some held back by the agents")
+		}
+	})
+}
+
+// openPagesAtEachAgent lets so many new addresses send 8 requests at once to each agent.
+func (c *callers) openPagesAtEachAgent(wave, addresses int) {
+	for _, r := range c.w.regions {
+		for _, a := range r.agents {
+			for i := range 8 * addresses {
+				c.sendTo(a, descriptor("address", fmt.Sprint(a.name, ".", wave, ".", i/8)))
+			}
+		}
+	}
+}
+
+// leastSessionTime watches the regions' stores for a while, and returns the least time that a session had left.
+func (w *world) leastSessionTime(lasts time.Duration) time.Duration {
+	least := quota.DefaultTiming().TTL
+	every(20*ms, lasts, func(int) {
+		for _, r := range w.regions {
+			least = min(least, r.redis.left())
+		}
+	})
+	return least
+}
