@@ -9,8 +9,9 @@ import (
 )
 
 const (
-	// maxWaiting bounds the requests that wait at one time. Further ones do not wait.
-	maxWaiting = 4096
+	// maxWaiting bounds the requests that wait at one time. Further ones do not wait. It has room for all that an
+	// enforcer lets wait: 4,096 for leases, and 1,024 for remote charges.
+	maxWaiting = 4096 + 1024
 	// answerTime is how much of the caller's deadline stays free for the answer: a quarter of the
 	// time that is left, and at most this. If an answer is late, a caller that fails open admits.
 	answerTime = 100 * time.Millisecond

@@ -64,6 +64,25 @@ descriptors:
 	})
 }
 
+// Of 900 pages, 4,500 requests must wait. That is more than an agent lets wait for leases (4,096) and remote charges.
+func TestAnotherRuleIsChargedRemotelyWhileTooManyRequestsWait(t *testing.T) {
+	t.Parallel()
+	runFar(t, ledFromUS, smallLimits, func(w *world) {
+		flood := &callers{w: w, patience: time.Second}
+		for i := range 8 * 900 {
+			flood.send("ap", descriptor("address", i/8))
+		}
+		time.Sleep(10 * ms)
+		user := &callers{w: w, patience: time.Second}
+		user.sendEvery(0, 8, "ap", descriptor("hourly", "ann"))
+		user.wantNoneDenied("a page under another rule")
+		flood.open.Wait()
+		if flood.denied == 0 {
+			w.t.Error("the whole flood was admitted, so it has tested nothing")
+		}
+	})
+}
+
 // openPagesAtEachAgent lets so many new addresses send 8 requests at once to each agent.
 func (c *callers) openPagesAtEachAgent(wave, addresses int) {
 	for _, r := range c.w.regions {
