@@ -134,9 +134,6 @@ func (r *Remote) take(ctx context.Context, s *snapshot, id quota.ChargeID, ask b
 	if err != nil && ask.Cost > 0 && !errors.Is(err, ErrStale) {
 		r.cfg.Count(id, "unanswered") // the store may have charged it
 	}
-	if err != nil && ask.Cost > 0 {
-		r.cfg.Count(id, "unanswered") // the store may have paid
-	}
 	if err != nil || res.Verdicts[0].Holding == bucket.Denied {
 		return quota.ChargeResult{ID: id, Outcome: quota.ChargeDeclined}
 	}
