@@ -20,13 +20,26 @@ func (t *accountTable) open(k quota.Key, s *split, now moment) *Account {
 		a.spendAll(now)
 		return a
 	}
-	if u := t.journal.cachedReplay(&timeline); u != nil {
+	if u := t.journal.cachedReplay(&timeline).account; u != nil {
 		s.algorithm.inherit(a, u, now)
 	}
 	if timeline.past == guessed {
 		return t.capByGuess(a, &timeline, now)
 	}
 	return a
+}
+
+// maxOpeningOverflow returns the most overflow that a new account for the key of a could get, now or later.
+func (t *accountTable) maxOpeningOverflow(a *Account, now moment) quota.Tokens {
+	if a.split.Override {
+		return 0
+	}
+	timeline := t.journal.timelineOf(a.Key, a.split, now.clock)
+	most := t.journal.cachedReplay(&timeline).maxOverflow.leftAt(a.split, now)
+	if timeline.past == guessed {
+		most = max(most, t.openByGuess(a.Key, a.split, now).overflowAt(now))
+	}
+	return most
 }
 
 // add adds an account that open has returned.

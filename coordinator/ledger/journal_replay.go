@@ -10,9 +10,19 @@ import (
 // replayed is the Account.unseen of the result of a replay.
 const replayed = "replayed"
 
-// replay returns the account that a key without leases has after its timeline. It returns nil if no step concerns the
-// key, so that its pool is full.
-func (j *journal) replay(t *timeline) (u *Account) {
+// replayResult is what a timeline leaves to a key without leases.
+type replayResult struct {
+	// account is nil if no step concerns the key, so that its pool is full.
+	account *Account
+	// maxOverflow bounds the overflow of this replay and of later ones. Those can have more than account, because they
+	// lack the older steps that have expired by then.
+	maxOverflow Overflow
+}
+
+// replay applies the steps of a timeline to a new account.
+func (j *journal) replay(t *timeline) replayResult {
+	var u *Account
+	var maxOverflow Overflow
 	var refilledAt quota.Micros
 	window := rules.WindowOf(t.key).Start
 	for _, s := range t.steps() {
@@ -39,9 +49,25 @@ func (j *journal) replay(t *timeline) (u *Account) {
 			u.Window = window
 			u.Least = u.split.Sum.Burst
 		}
-		u.pool().adopt(u, splitChange{u.split, next, s.now, s.used, quota.StrictVersion})
+		change := splitChange{u.split, next, s.now, s.used, quota.StrictVersion}
+		maxOverflow = maxOverflow.withGrowth(change)
+		u.pool().adopt(u, change)
 	}
-	return u
+	return replayResult{u, maxOverflow}
+}
+
+// leftAt returns what remains of an overflow while the regions have only the standing shares of s.
+func (o Overflow) leftAt(s *split, now moment) quota.Tokens {
+	return bucketPool{}.overflow(&Account{split: s, aftermath: aftermath{overflow: o}}, now)
+}
+
+// withGrowth adds the most overflow that a step can bring: the growth of the standing shares that regions adopt.
+func (o Overflow) withGrowth(e splitChange) Overflow {
+	tokens := o.leftAt(e.was, e.now)
+	if e.used {
+		tokens += max(0, e.next.Sum.Burst-e.was.Sum.Burst)
+	}
+	return Overflow{min(tokens, e.next.Limit.Burst), e.now.elapsed, e.now.term}
 }
 
 // splitAfter returns the split that the key had after a step, without the names of its rule.
@@ -69,7 +95,7 @@ const (
 // saves time only. It has a lock, since several goroutines may read a ledger.
 type replayCache struct {
 	mu          sync.Mutex
-	bySignature map[string]*Account
+	bySignature map[string]replayResult
 	bytes       int
 }
 
@@ -79,9 +105,9 @@ func (c *replayCache) clear() {
 }
 
 // cachedReplay is replay. The result is read only.
-func (j *journal) cachedReplay(t *timeline) *Account {
+func (j *journal) cachedReplay(t *timeline) replayResult {
 	if len(t.edits) == 0 && len(t.general) == 0 {
-		return nil
+		return replayResult{}
 	}
 	signature := t.appendSignature(make([]byte, 0, 256))
 	c := &j.replays
@@ -91,7 +117,7 @@ func (j *journal) cachedReplay(t *timeline) *Account {
 		return u
 	}
 	if c.bySignature == nil || c.bytes > maxCachedBytes {
-		c.bySignature = map[string]*Account{}
+		c.bySignature = map[string]replayResult{}
 		c.bytes = 0
 	}
 	u := j.replay(t)

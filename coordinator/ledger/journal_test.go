@@ -304,3 +304,25 @@ func TestANewKeyWithALongValueGetsNoRaise(t *testing.T) {
 	d.wantTokensOfNew("api|tenant=zen"+long, 9100)
 	d.wantTokensOfNew("api|tenant=acme"+long, 1000)
 }
+
+// A raise brings less after a cut. Once the cut has expired, a new account gets all that is left of the raise.
+func TestADroppedAccountGainsNothingWhenAnOlderEditExpires(t *testing.T) {
+	d := foundWith(t, buckets("- 10000"))
+	d.rollOutRules(buckets("- 1000"))
+	d.passMinutes(30)
+	d.rollOutRules(buckets("- 11000"))
+	d.must(Spend{Region: "eu", Session: d.Region("eu").Session.ID, Key: acmeBot, Tokens: quota.Token})
+	mayBeDropped := false
+	for minute := range 120 {
+		d.passMinutes(1)
+		kept := d.Account(acmeBot)
+		mayBeDropped = mayBeDropped || d.Idle(kept)
+		most := (kept.Level(d.Clock()) + d.Overflow(kept)).Floor()
+		if have := d.tokensOfNew(acmeBot); mayBeDropped && have > most {
+			t.Fatalf("after %d minutes a new account has %d tokens, and the dropped one would have %d", minute, have, most)
+		}
+	}
+	if !mayBeDropped {
+		t.Error("the account is never idle")
+	}
+}

@@ -58,7 +58,7 @@ var journalMutants = []Mutant{
 		Breaks: "An account that has spent its overflow is deleted, and the journal gives it to the next one.",
 		Edits: []Edit{{
 			File: "coordinator/ledger/account_table.go",
-			Old:  ">= t.open(a.Key, a.split, now).overflowAt(now)",
+			Old:  ">= t.maxOpeningOverflow(a, now)",
 			New:  ">= 0",
 		}},
 		Test: Test{"coordinator/ledger", "TestAnOverflowIsSpentOnce"},
