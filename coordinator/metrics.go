@@ -24,6 +24,7 @@ type metrics struct {
 	ops           *prometheus.CounterVec
 	commitSeconds prometheus.Histogram
 	terms         prometheus.Counter
+	doubtful      prometheus.Counter
 	rulesFailures prometheus.Counter
 	loadErrors    prometheus.Counter // rulesFailures, for alerts that were written for envoyproxy/ratelimit
 	books         booksMetrics
@@ -53,6 +54,10 @@ func newMetrics(reg prometheus.Registerer, n *Node) *metrics {
 			Name: "quorate_terms_led_total",
 			Help: "Terms that this node has led since it started. More than a few a day mean that nodes or the network between them are unstable.",
 		}),
+		doubtful: prometheus.NewCounter(prometheus.CounterOpts{
+			Name: "quorate_doubtful_payments_total",
+			Help: "Remote charges whose payer has not answered the leader. Each may have cost a rate limit's tokens.",
+		}),
 		rulesFailures: prometheus.NewCounter(prometheus.CounterOpts{
 			Name: "quorate_rules_failures_total",
 			Help: "Times that the --rules directory or servers started failing. " +
@@ -73,7 +78,7 @@ func newMetrics(reg prometheus.Registerer, n *Node) *metrics {
 		ConstLabels: prometheus.Labels{"version": n.cfg.Version},
 	})
 	info.Set(1)
-	reg.MustRegister(m.proposals, m.ops, m.commitSeconds, m.terms, m.rulesFailures, info, state{n})
+	reg.MustRegister(m.proposals, m.ops, m.commitSeconds, m.terms, m.doubtful, m.rulesFailures, info, state{n})
 	if n.cfg.Rules != nil {
 		reg.MustRegister(m.loadErrors)
 	}

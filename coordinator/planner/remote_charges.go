@@ -103,3 +103,7 @@ func (t *Term) RemoteCharges(now quota.Micros, l *ledger.Ledger) []Push {
 	}
 	return all
 }
+
+// TakeDoubtfulPayments returns how many remote charges a region or a pool may have paid without the leader's
+// knowledge, since its last call.
+func (t *Term) TakeDoubtfulPayments() int { return t.charges.TakeDoubtful() }

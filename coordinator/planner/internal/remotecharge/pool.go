@@ -54,6 +54,9 @@ func (r *Router) Committed(ops []ledger.Op, errs []error) {
 		}
 		a := q.proposed[0]
 		q.proposed = q.proposed[1:]
+		if errs == nil {
+			r.doubtful++
+		}
 		r.finish(a, spend == a.spend() && errs != nil && errs[i] == nil)
 	}
 }

@@ -50,6 +50,7 @@ type Router struct {
 
 	forwards []Forward
 	replies  []Reply
+	doubtful int // attempts without a known outcome, since the last TakeDoubtful
 }
 
 // charge is the charge of an agent.
@@ -171,9 +172,11 @@ const (
 
 // RouteAll calls Route for each key with open charges, and reports whether any remain.
 func (r *Router) RouteAll(now quota.Micros, keys Keys) (open bool) {
+	awaited := len(r.attempts)
 	maps.DeleteFunc(r.attempts, func(_ quota.ChargeID, a *attempt) bool {
 		return a.charge.closed && now-a.sentAt > attemptLife
 	})
+	r.doubtful += awaited - len(r.attempts)
 	r.pool.withdraw()
 	if len(r.open) == 0 {
 		return false
@@ -190,4 +193,11 @@ func (r *Router) Messages() ([]Forward, []Reply) {
 	r.forwards = nil
 	r.replies = nil
 	return forwards, replies
+}
+
+// TakeDoubtful returns how many buckets may have paid without saying so, since its last call.
+func (r *Router) TakeDoubtful() int {
+	n := r.doubtful
+	r.doubtful = 0
+	return n
 }
