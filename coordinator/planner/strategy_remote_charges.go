@@ -63,8 +63,8 @@ func (div *division) gather() {
 	}
 }
 
-// maxHomeFillTime is the longest fill time, in seconds, of a limit that may be gathered in a region. The tokens are lost
-// if that region fails, so a slower limit is gathered in the pool.
+// maxHomeFillTime is the longest fill time, in seconds, of a limit that may be gathered in a region. The tokens are
+// lost if that region fails, so a slower limit is gathered in the pool.
 const maxHomeFillTime = 5
 
 func (div *division) isHome(a *allocation) bool {

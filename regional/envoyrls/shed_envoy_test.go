@@ -44,11 +44,7 @@ func TestGatewayEnvoyWithTracingIsShedByTheScreen(t *testing.T) {
 					client := &http.Client{Transport: new(http.Transport)}
 					defer client.CloseIdleConnections()
 					for range costsEach {
-						for range checksPerCost {
-							if statusWith(t, client, url, "X-User") == envoyFailed {
-								refused.Add(1)
-							}
-						}
+						refused.Add(refusedOf(t, client, url, checksPerCost))
 						if have := statusWith(t, client, url, "X-Hits"); have != envoyAdmitted {
 							t.Errorf("a cost: have status %d, want %d", have, envoyAdmitted)
 						}
@@ -63,6 +59,16 @@ func TestGatewayEnvoyWithTracingIsShedByTheScreen(t *testing.T) {
 			}
 		})
 	}
+}
+
+// refusedOf sends some checks, and returns how many were refused.
+func refusedOf(t *testing.T, client *http.Client, url string, checks int) (refused int64) {
+	for range checks {
+		if statusWith(t, client, url, "X-User") == envoyFailed {
+			refused++
+		}
+	}
+	return refused
 }
 
 // serveTraced returns the port of a server that sheds all checks. It counts the requests whose headers gRPC decodes.

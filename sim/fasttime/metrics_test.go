@@ -28,12 +28,12 @@ func (w *world) counter(from prometheus.Gatherer, name string, values ...string)
 	return 0
 }
 
-// agentsCounter is counter over all agents.
-func (w *world) agentsCounter(name string, values ...string) (sum float64) {
+// remoteCharges counts those of all agents that have one of the outcomes.
+func (w *world) remoteCharges(outcomes ...string) (sum float64) {
 	w.t.Helper()
 	for _, r := range w.regions {
 		for _, a := range r.agents {
-			sum += w.counter(a.metrics, name, values...)
+			sum += w.counter(a.metrics, "quorate_remote_charges_total", outcomes...)
 		}
 	}
 	return sum

@@ -46,7 +46,7 @@ func TestNewAddressesOfPatientCallersCostFewEntriesAndSyncs(t *testing.T) {
 // Both kinds of callers use one rule at the same time. Each address empties its share, and returns a second later.
 func TestOnlyCallersWithAShortDeadlineGetLeasesAhead(t *testing.T) {
 	t.Parallel()
-	everywhere(t, smallLimits, func(w *world) {
+	everywhere(t, func(w *world) {
 		const addresses = 30
 		hurried := &callers{w: w, patience: envoyWaits}
 		patient := &callers{w: w, patience: time.Second}
@@ -67,7 +67,7 @@ func TestOnlyCallersWithAShortDeadlineGetLeasesAhead(t *testing.T) {
 		if hurried.longest > 0 {
 			w.t.Errorf("a caller with a short deadline has waited for %v", hurried.longest)
 		}
-		if have := w.agentsCounter("quorate_remote_charges_total", "paid"); have != addresses {
+		if have := w.remoteCharges("paid"); have != addresses {
 			w.t.Errorf("have %v remote charges, want one for each of the %d patient addresses", have, addresses)
 		}
 	})

@@ -52,10 +52,9 @@ descriptors:
 		customers.wantDeniedBelow(1, "customers at 80 % of their limit, who need leases")
 		flood.wantDeniedBelow(1, "the flood, which gets leases beyond the bounds")
 
-		const charges = "quorate_remote_charges_total"
-		paid := w.agentsCounter(charges, "paid")
-		declined := w.agentsCounter(charges, "declined")
-		made := w.agentsCounter(charges, "paid", "denied", "declined", "unanswered")
+		paid := w.remoteCharges("paid")
+		declined := w.remoteCharges("declined")
+		made := w.remoteCharges("paid", "denied", "declined", "unanswered")
 		needed := float64((flood.sent + users.sent) * 5 / 8)
 		w.t.Logf("of %v remote charges, %v were made, %v declined and %v paid", needed, made, declined, paid)
 		if paid == 0 || declined == 0 || made >= needed {

@@ -21,10 +21,10 @@ descriptors:
 `
 
 // everywhere runs a scenario with the leader in two places.
-func everywhere(t *testing.T, doc string, play func(w *world)) {
+func everywhere(t *testing.T, play func(w *world)) {
 	t.Helper()
 	for _, g := range []geography{ledFromUS, ledFromEU} {
-		t.Run(g.name, func(t *testing.T) { runFar(t, g, doc, play) })
+		t.Run(g.name, func(t *testing.T) { runFar(t, g, smallLimits, play) })
 	}
 }
 
@@ -38,7 +38,7 @@ func (c *callers) openPages(rule string, requests int, gap time.Duration) {
 
 func TestAdmitOnColdStartAdmitsAtOnce(t *testing.T) {
 	t.Parallel()
-	everywhere(t, smallLimits, func(w *world) {
+	everywhere(t, func(w *world) {
 		for _, gap := range []time.Duration{0, 20 * ms, 60 * ms, 150 * ms} {
 			c := &callers{w: w, patience: 500 * ms}
 			c.openPages("hurried", 8, gap)
@@ -52,7 +52,7 @@ func TestAdmitOnColdStartAdmitsAtOnce(t *testing.T) {
 
 func TestAPageBelowAStrictLimitIsServed(t *testing.T) {
 	t.Parallel()
-	everywhere(t, smallLimits, func(w *world) {
+	everywhere(t, func(w *world) {
 		for _, page := range []struct {
 			rule     string
 			requests int
@@ -74,7 +74,7 @@ func TestAPageBelowAStrictLimitIsServed(t *testing.T) {
 // The requests in eu draw the tokens of a key there, but a second limit keeps them from being spent.
 func TestUnspentTokensFollowTheNextRequest(t *testing.T) {
 	t.Parallel()
-	everywhere(t, smallLimits, func(w *world) {
+	everywhere(t, func(w *world) {
 		first := &callers{w: w, patience: time.Second}
 		last := &callers{w: w, patience: time.Second}
 		for i := range 24 {

@@ -24,9 +24,8 @@ const (
 )
 
 // Reserves decides how much of a bucket its region keeps from remote charges: what its own requests have lately asked
-// for in one fill time, up to its standing share. Under 10 a second with a share of 3, a region with 2 requests a second
-// keeps 2 tokens. It pays from its reserve only as much as others have paid for its own requests, so it never loses by
-// remote charges what it needs.
+// for in one fill time, up to its standing share. Under 10 a second with a share of 3, a region with 2 requests a
+// second keeps 2 tokens. It pays from its reserve only as much as others have paid for its own requests.
 //
 // Reserves is safe for concurrent use, and the zero value is empty.
 type Reserves struct{ shards [shardCount]shard }
