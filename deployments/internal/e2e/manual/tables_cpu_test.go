@@ -6,7 +6,7 @@ import "strings"
 const modesTitle = "enforcement modes beside the peer"
 
 func modesTable(m *markdown) {
-	f, files := modeResults(m.t)
+	f := results(m.t, "bench-modes.txt")
 	m.header("", "`strict`", "`local_first`", "envoyproxy/ratelimit", "relative to it: `strict`", "`local_first`")
 	for line := range strings.Lines(f.one(modesTitle + `\n.*\n((?:.+\n)+)`)) {
 		name := cells(line)[0]
@@ -15,7 +15,7 @@ func modesTable(m *markdown) {
 		}
 		m.cells(strings.Replace(name, "CPU us", "CPU µs", 1), strings.Join(f.columns(modesTitle, name), " | "))
 	}
-	m.sources(files...)
+	m.sources(f)
 }
 
 func scaleTable(m *markdown) {

@@ -46,11 +46,11 @@ func distanceTable(m *markdown) {
 }
 
 func tailTable(m *markdown) {
-	f, files := modeResults(m.t)
+	f := results(m.t, "bench-modes.txt")
 	m.header("decided by", "p50, ms", "p99, ms", "p99.9, ms")
 	for _, system := range []string{"strict", "local_first", regionalPeer} {
 		of := func(column string) float64 { return f.ofJob(tailJob, system, column) }
 		m.line("| %s | %.1f | %.1f | %.1f |", systemName(system), of("p50 ms"), of("p99 ms"), of("p99.9 ms"))
 	}
-	m.sources(files[0])
+	m.sources(f)
 }

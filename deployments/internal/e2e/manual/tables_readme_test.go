@@ -17,7 +17,7 @@ func performanceTable(m *markdown) {
 	overDistance("steady clients at 80 % of their limits", steadyJob)
 	overDistance("a burst of 8 under 10 a minute", pagesJob)
 
-	near, _ := modeResults(m.t)
+	near := results(m.t, "bench-modes.txt")
 	relativeCPU := func(label, recorded string) {
 		const strictRatio, localFirstRatio = 3, 4
 		c := near.columns(modesTitle, recorded)
