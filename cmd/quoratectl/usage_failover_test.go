@@ -46,10 +46,15 @@ func TestABudgetThroughTheLossAndReturnOfARegion(t *testing.T) {
 	s.awaitOutcome("admitted", "eu", "customer=acme&hits=20")
 	s.awaitOutcome("region_unreachable", "us", "customer=acme&hits=9990")
 	s.awaitOutcome("admitted", "us", "customer=bob&hits=9500")
-	_, explained, _ := s.run("explain", "--domain", "shop", "customer=bob")
-	if !strings.Contains(explained, "region_unreachable") {
-		t.Errorf("eu holds all that bob has left, and explain says:\n%s", explained)
-	}
+	const verdict = "denies: region_unreachable"
+	s.eventually("the dry run while eu holds all that bob has left", verdict, func() string {
+		s.awaitOutcome("region_unreachable", "us", "customer=bob&hits=1") // the agent remembers that only briefly
+		_, explained, _ := s.run("explain", "--domain", "shop", "customer=bob")
+		if strings.Contains(explained, verdict) {
+			return verdict
+		}
+		return explained
+	})
 
 	s.read(new(any), "regions", "rm", "eu", "--force")
 	s.awaitOutcome("admitted", "eu", "customer=acme&hits=30")

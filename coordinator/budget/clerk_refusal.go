@@ -76,3 +76,11 @@ func (c *Clerk) invalidateRefusals(answers []Answer) {
 		}
 	}
 }
+
+// Withholds returns the Outcome.Withheld that an ask would get if it did not fit v. It is for dry runs, whose probes
+// always fit, and for quorate's own use.
+func (c *Clerk) Withholds(now quota.Micros, a Ask, v Verdict) bool {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return c.refused(now, &a, &v) && c.refusals[a.Key].withheld
+}

@@ -78,9 +78,23 @@ func (t *task) look(ctx context.Context) error {
 			it.state = advanced
 		default:
 			it.state = short
+			t.lookAtRefusal(it)
 		}
 	}
 	return nil
+}
+
+// refusingClerk is a Clerk that remembers which allowances the leader has refused, as budget.Clerk does.
+type refusingClerk interface {
+	Withholds(now quota.Micros, a budget.Ask, v budget.Verdict) bool
+}
+
+// lookAtRefusal notes if an unreachable region holds what a budget lacks. A real request would then not ask for more.
+func (t *task) lookAtRefusal(it *item) {
+	if clerk, ok := t.e.cfg.Budgets.(refusingClerk); ok && it.budget {
+		ac := it.account
+		ac.Withheld = clerk.Withholds(quota.MicrosOf(t.now), ac.ask(&it.ask, 0), ac.Verdict)
+	}
 }
 
 // lookLocally is look by the policies of the newest rules. Shadow rules are not counted while the store is away.
