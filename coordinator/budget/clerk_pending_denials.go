@@ -61,7 +61,12 @@ func (u *pendingDenials) addTo(wants map[quota.Key]Want, lines Set) {
 		if !has {
 			w = u.wants[k]
 		}
-		w.Denied = max(w.Denied, u.wants[k].Denied)
+		denial := u.wants[k]
+		if denial.Made > w.Made { // it came while the round was being sealed, perhaps under a larger plan
+			w.Chosen = denial.Chosen
+			w.Made = denial.Made
+		}
+		w.Denied = max(w.Denied, denial.Denied)
 		wants[k] = w
 	}
 }
