@@ -1,6 +1,11 @@
 package bench
 
-import "testing"
+import (
+	"testing"
+
+	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/sim"
+)
 
 // Every workload runs on every system, keeps its promises and lets through what a
 // limiter that works must.
@@ -22,6 +27,9 @@ func TestEveryWorkloadOnEverySystem(t *testing.T) {
 			case "quorate", "static":
 				// A request that waits can get a token that the ideal bucket, which answers at once, does not have yet.
 				most := map[string]float64{"quorate": 1.01, "static": 1}[r.System]
+				if r.System == "quorate" && w.Plan.Load[0].MostCost > 0 {
+					most = utilizationOfAllTokens(t, w)
+				}
 				if r.OvershootTokens != 0 || r.Utilization > most {
 					t.Errorf("%s: %s overshoots by %v, utilization %v", w.Name, r.System, r.OvershootTokens, r.Utilization)
 				}
@@ -36,4 +44,19 @@ func TestEveryWorkloadOnEverySystem(t *testing.T) {
 			}
 		}
 	}
+}
+
+// utilizationOfAllTokens returns the utilization at which the burst and all refill are spent. With costs near its
+// burst, the ideal bucket stays far below that: it denies a request, and overflows before the next one.
+func utilizationOfAllTokens(t *testing.T, w Workload) float64 {
+	limit, err := limitOf(w.Plan)
+	if err != nil {
+		t.Fatal(err)
+	}
+	report, err := sim.Run(w.Plan, 1)
+	if err != nil {
+		t.Fatal(err)
+	}
+	all, _ := quota.Capacity{Rate: limit.Rate, Burst: quota.MaxTokens}.Refill(limit.Burst, w.Plan.Duration-w.Plan.Start)
+	return float64(all) / float64(report.Keys[0].Ideal)
 }
