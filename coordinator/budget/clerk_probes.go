@@ -6,9 +6,9 @@ import (
 	"github.com/quorate/quorate/coordinator/quota"
 )
 
-// probes throttles the reports of the plans that requests of cost 0 name. The leader normally learns a customer's plan
-// from their usage. But a probe leaves no entry, and the settlement that brings its cost later chooses no plan. So the
-// plan is sent in a want: at once if it has changed, and otherwise once in each hintAge.
+// probes throttles the reports of the plans that denied requests and those of cost 0 name. The leader normally learns
+// a customer's plan from their usage. But these leave no entry, and the settlement that brings a probe's cost later
+// chooses no plan. So the plan is sent in a want: at once if it has changed, and otherwise once in each hintAge.
 type probes map[quota.Key]probe
 
 type probe struct {
@@ -17,8 +17,9 @@ type probe struct {
 }
 
 // shouldReport reports whether to send the plan of an ask to the leader, and if so records that.
-func (ps probes) shouldReport(now quota.Micros, a *Ask) bool {
-	if a.Cost != 0 || a.want().Made == 0 {
+func (ps probes) shouldReport(now quota.Micros, a *Ask, v *Verdict) bool {
+	isDeniedPlan := !v.Fits && a.Chosen > 0
+	if a.Cost != 0 && !isDeniedPlan || a.want().Made == 0 {
 		return false
 	}
 	if p, sent := ps[a.Key]; sent && p.chosen == a.Chosen && now-p.at < hintAge {

@@ -89,6 +89,9 @@ func TestKnownHistoriesSeeOneCounter(t *testing.T) {
 		"a reversed top-up claims a refund": script(local,
 			everyone(model.TopUp, 500), everyone(model.Reserve, 100), everyone(model.TopUp, -500),
 			slices.Concat(everyone(model.Settle, 80), exceed)),
+		"a downgrade whose first request is denied": script(strictPlans,
+			slices.Concat(everyone(model.Use, 100), everyone(model.SwitchPlan, 0)),
+			withoutQuorum(append(everyone(model.Grab, 1), model.Step{Op: model.EndMonth}))),
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
