@@ -113,20 +113,30 @@ func (v *View) Do(actions ...chromedp.Action[chromedp.Void]) {
 // Is evaluates a JavaScript expression. The page forbids what chromedp.Poll needs.
 func (v *View) Is(expression string) bool {
 	v.t.Helper()
-	ok, err := chromedp.Run(v, chromedp.Evaluate[bool]("!!("+expression+")"))
+	ok, err := v.evaluate(expression)
 	if err != nil {
 		v.t.Fatalf("%s: %v", expression, err)
 	}
 	return ok
 }
 
+func (v *View) evaluate(expression string) (bool, error) {
+	return chromedp.Run(v, chromedp.Evaluate[bool]("!!("+expression+")"))
+}
+
 // Await waits until a JavaScript expression is true.
 func (v *View) Await(what, expression string) {
 	v.t.Helper()
-	for end := time.Now().Add(time.Minute); !v.Is(expression); {
+	end := time.Now().Add(time.Minute)
+	for {
+		ok, err := v.evaluate(expression) // it fails while the browser goes to another page
+		if err == nil && ok {
+			return
+		}
 		if time.Now().After(end) {
 			text, _ := chromedp.Run(v, chromedp.Text("body")) // for the message
-			v.t.Fatalf("timed out waiting until %s; the page says\n%s\n%s", what, text, strings.Join(v.Complaints(), "\n"))
+			v.t.Fatalf("timed out waiting until %s (last error: %v); the page says\n%s\n%s",
+				what, err, text, strings.Join(v.Complaints(), "\n"))
 		}
 		time.Sleep(50 * time.Millisecond)
 	}
