@@ -24,6 +24,21 @@ type arrival struct {
 	sent, answered quota.Micros
 	region         string
 	admitted       bool
+	// paidRemotely says that its last take only probed the region's own bucket.
+	paidRemotely bool
+}
+
+// arrivalKey is the context key of a request's *arrival.
+type arrivalKey struct{}
+
+// admission returns when the request's token was taken. In its own region that is at the answer. Another bucket pays
+// after the arrival, and at most a second before the answer.
+func (a arrival) admission() check.Admission {
+	earliest := a.answered
+	if a.paidRemotely {
+		earliest = max(a.sent, a.answered-quota.Second)
+	}
+	return check.Admission{Cost: quota.Whole(1), Sent: earliest, Answered: a.answered}
 }
 
 // log is everything that arrived, in the order of time.
@@ -75,7 +90,7 @@ func (w *world) offer(name string) {
 	}
 	w.log.mu.Unlock()
 	if to != nil {
-		d, err := to.Decide(context.Background(), request)
+		d, err := to.Decide(context.WithValue(context.Background(), arrivalKey{}, &a), request)
 		a.admitted = err == nil && !d.Over
 	}
 	a.answered = now()
@@ -90,8 +105,7 @@ func capacity(perSecond, burst uint64) quota.Capacity {
 }
 
 // bound fails the test unless the admissions since from kept the Bound of limit
-// in every window. A request is admitted when it is answered: before, it may have
-// waited for a lease.
+// in every window.
 func (w *world) bound(limit quota.Capacity, from quota.Micros) check.Report {
 	w.t.Helper()
 	w.log.mu.Lock()
@@ -99,12 +113,12 @@ func (w *world) bound(limit quota.Capacity, from quota.Micros) check.Report {
 	var list []check.Admission
 	for _, a := range w.log.all {
 		if a.admitted && a.sent >= from {
-			list = append(list, check.Admission{Cost: quota.Whole(1), Sent: a.answered, Answered: a.answered})
+			list = append(list, a.admission())
 		}
 	}
 	r := check.Audit(limit, 0, list)
-	if r.Possible > 0 {
-		w.t.Errorf("the Bound is broken by up to %v of %d tokens: %+v", r.Possible, limit.Burst/quota.Whole(1), r)
+	if r.Broken() {
+		w.t.Errorf("the Bound is broken by %v of %d tokens: %+v", r.Certain, limit.Burst/quota.Whole(1), r)
 	}
 	return r
 }

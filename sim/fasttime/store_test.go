@@ -13,6 +13,7 @@ import (
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/regional"
 	"github.com/quorate/quorate/regional/bucket"
+	"github.com/quorate/quorate/regional/enforce"
 	"github.com/quorate/quorate/regional/memory"
 )
 
@@ -132,6 +133,14 @@ func (c *client) State(ctx context.Context) (bucket.State, error) {
 	}
 	c.held = c.held || st.Session != 0
 	return st, nil
+}
+
+// Take notes in a request's arrival whether it asks this store for its token.
+func (c *client) Take(ctx context.Context, t enforce.Take) (enforce.TakeResult, error) {
+	if a, ok := ctx.Value(arrivalKey{}).(*arrival); ok {
+		a.paidRemotely = len(t.Asks) == 1 && t.Asks[0].Cost == 0
+	}
+	return c.Store.Take(ctx, t)
 }
 
 func (c *client) Replaced() string {
