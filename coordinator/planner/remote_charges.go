@@ -11,10 +11,6 @@ import (
 
 // This file passes the remote charges of agents to the router, and its messages to agents.
 
-// maxChargedKey is the length in bytes of the longest key that an agent charges remotely. Longer ones are ignored, or
-// one region could break the streams of the others with messages that are too large.
-const maxChargedKey = 1024
-
 // takeRemoteCharges takes the charges and results in a message of a region with a session.
 func (t *Term) takeRemoteCharges(now quota.Micros, l *ledger.Ledger, r *region, req quota.SyncRequest) {
 	var keys []quota.Key
@@ -28,7 +24,7 @@ func (t *Term) takeRemoteCharges(now quota.Micros, l *ledger.Ledger, r *region, 
 		}
 	}
 	for _, c := range req.Remote.Charges {
-		if len(c.ID.Key) > maxChargedKey {
+		if len(c.ID.Key) > quota.MaxChargedKey {
 			continue
 		}
 		keys = append(keys, c.ID.Key)

@@ -128,7 +128,8 @@ func TestVersion11DeclinesCharges(t *testing.T) {
 
 func TestAChargeWithAHugeKeyReachesNoOtherRegion(t *testing.T) {
 	d := newChargeDesk(t, tenAMinute)
-	d.charge("ap", costing(2), func(c *quota.RemoteCharge) { c.ID.Key += quota.Key(strings.Repeat("x", maxChargedKey)) })
+	padding := quota.Key(strings.Repeat("x", quota.MaxChargedKey))
+	d.charge("ap", costing(2), func(c *quota.RemoteCharge) { c.ID.Key += padding })
 	d.wantSent("a huge key")
 }
 

@@ -5,6 +5,10 @@ import "time"
 // PaymentLife is how long after a RemoteCharge was made its payment can admit the request.
 const PaymentLife = time.Second
 
+// MaxChargedKey is the length in bytes of the longest key in a RemoteCharge, so that all open charges fit into one
+// message. The leader ignores longer ones, or one region could break the streams of the others.
+const MaxChargedKey = 1024
+
 // RemoteCharges is the part of a sync message by which one bucket of a strict limit pays for a request in another
 // region. It is never sent twice. docs/design.md explains remote charges.
 type RemoteCharges struct {

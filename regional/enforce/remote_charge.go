@@ -23,8 +23,6 @@ const (
 	largeRate = 250
 	// safeMargin is for how many requests the other limits must have tokens if a lost payment would matter.
 	safeMargin = 16
-	// maxChargedKey is the length in bytes of the longest key, so that all open charges fit into one message.
-	maxChargedKey = 1024
 )
 
 // remoteState is the part of a task that concerns its remote charge.
@@ -62,7 +60,7 @@ func (t *task) isPatient(it *item) bool {
 func (t *task) isPlainCharge(it *item) bool {
 	l, a, c := it.limit, &it.ask, it.count
 	switch {
-	case it.budget || !isStrictBucket(l) || len(a.Key) > maxChargedKey:
+	case it.budget || !isStrictBucket(l) || len(a.Key) > quota.MaxChargedKey:
 		return false
 	case l.Shape || l.OnColdStart == rules.OnColdStartAdmit || l.OnDisconnect == rules.OnDisconnectHold:
 		return false

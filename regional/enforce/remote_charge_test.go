@@ -134,7 +134,7 @@ func TestHastyRequestsMakeNoRemoteCharge(t *testing.T) {
 }
 
 func TestAHugeKeyMakesNoRemoteCharge(t *testing.T) {
-	name := strings.Repeat("k", maxChargedKey/8)
+	name := strings.Repeat("k", quota.MaxChargedKey/8)
 	rule := "rate_limit: {unit: minute, requests_per_unit: 2}"
 	for range 8 {
 		rule = fmt.Sprintf("descriptors: [{key: %s, %s}]", name, rule)
