@@ -72,6 +72,16 @@ func (div *division) isHome(a *allocation) bool {
 	return mayHold && a.region.name == div.entry.traffic.Home()
 }
 
+// noteRationed tells the key's traffic which regions lack rate because they share the limit with others.
+func (div *division) noteRationed() {
+	for _, a := range div.inReach {
+		competes := func(other *allocation) bool { return other != a && other.active() }
+		if a.lacksRate() && slices.ContainsFunc(div.inReach, competes) {
+			div.entry.traffic.Ration(div.now, a.region.name)
+		}
+	}
+}
+
 // remembersPayersUntil returns when all buckets that have paid remote charges are full again. Until then the entry
 // stays, because nothing else knows their levels.
 func (div *division) remembersPayersUntil() quota.Micros {

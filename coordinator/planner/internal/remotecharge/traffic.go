@@ -77,6 +77,8 @@ type regionLoad struct {
 	tokens    float64      // decays with each report
 	share     quota.Tokens // the burst of its standing share
 	beyond    backlog      // demand beyond the rate of its standing share
+	// rationedUntil is how long it counts as wanting more than its fair share.
+	rationedUntil quota.Micros
 }
 
 // average is the mean of about the last sixteen samples.
@@ -216,6 +218,16 @@ func (t *Traffic) MoveLeases(now quota.Micros) {
 	t.burstAt = 0
 }
 
+// Ration notes that a region wants more than its fair share, while others use theirs. t may be nil.
+func (t *Traffic) Ration(now quota.Micros, region string) {
+	if t == nil {
+		return
+	}
+	if load := t.loadOf(region); load != nil {
+		load.rationedUntil = now + retryTime
+	}
+}
+
 // Mode returns the key's mode. t may be nil.
 func (t *Traffic) Mode(now quota.Micros) Mode {
 	switch {
@@ -286,8 +298,15 @@ func (t *Traffic) Advice(now quota.Micros, region string, left quota.Tokens) (qu
 		return quota.AdviseDeny, t.overload.until - now
 	case mode == LeasesOnly:
 		return quota.AdviseLease, t.hastyUntil - now
+	case t.isRationed(now, region) && t.suitsLeases(now): // its charges would take the fair shares of the others
+		return quota.AdviseLease, retryTime
 	}
 	return quota.NoAdvice, 0
+}
+
+func (t *Traffic) isRationed(now quota.Micros, region string) bool {
+	load := t.loadOf(region)
+	return load != nil && now < load.rationedUntil
 }
 
 // isSpent reports whether no more is left than lies about in the buckets of an exceeded limit.

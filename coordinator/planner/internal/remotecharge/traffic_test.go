@@ -137,3 +137,25 @@ func TestOnlyRegionsThatOverloadAKeyDenyLocally(t *testing.T) {
 	c.send(100, 6, everywhere...)
 	want("no share holds a request", "ap", false)
 }
+
+func TestARegionBeyondItsFairShareIsLeftToLeases(t *testing.T) {
+	for _, tt := range []struct {
+		reason string
+		limit  uint64
+		region string
+		after  quota.Micros
+		want   quota.Advice
+	}{
+		{"it wants more than its fair share", 40, "ap", 0, quota.AdviseLease},
+		{"another region does", 40, "eu", 0, quota.NoAdvice},
+		{"it did a while ago", 40, "ap", 3 * quota.Second, quota.NoAdvice},
+		{"the limit is too small to divide", 10, "ap", 0, quota.AdviseCharge},
+	} {
+		c := newClient(tt.limit, 1)
+		c.send(300, quota.Micros(tt.limit*6/5), "ap", "eu")
+		c.Ration(c.now, "ap")
+		if have, _ := c.Advice(c.now+tt.after, tt.region, 0); have != tt.want {
+			t.Errorf("%s: have advice %d, want %d", tt.reason, have, tt.want)
+		}
+	}
+}

@@ -1,4 +1,3 @@
-# docs/known-issues.md#fair-shares-just-above-a-limit
 name: "random world"
 about: "Liveness: remote charges take a part of another region's fair share of an exceeded limit"
 seed: 181500175
