@@ -177,6 +177,15 @@ func TestTheNextRequestEndsTheDoubtWhileAnotherRegionLags(t *testing.T) {
 	w.wantPlan(9000, 9000)
 }
 
+func TestTheDoubtEndsAlthoughTheLeadersClockIsAhead(t *testing.T) {
+	w := newProWorld(t, quota.NewestVersion, ofCalls, "free=9000 pro=27000")
+	w.ahead = 50 * quota.Second
+	w.editPlans(ofCalls, "free=3000 pro=9000")
+	w.pass(3 * quota.Second)
+	w.wantSpentUnderPro(7000, 6000)
+	w.wantPlan(9000, 9000)
+}
+
 func TestAnUpgradeFindsPlansThatWereLoweredBeforeIt(t *testing.T) {
 	for from := quota.BudgetVersion; from < quota.StrictVersion; from++ {
 		t.Run(fmt.Sprint(from), func(t *testing.T) {

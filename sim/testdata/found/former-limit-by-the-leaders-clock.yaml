@@ -1,6 +1,5 @@
-# docs/known-issues.md#a-plan-with-the-former-limit-of-another
 name: "random world"
-about: "Exact: a customer is held to the free plan, whose former limit the paid plan has now"
+about: "Exact: a customer is held to the free plan, whose former limit the paid plan has now, because a leader whose clock is ahead has dated the edit"
 seed: 181500297
 rules: |
   domain: api
