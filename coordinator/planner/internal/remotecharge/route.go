@@ -133,7 +133,7 @@ func (p *routing) isMisled(c *charge) bool {
 	if p.Mode.IsShared() {
 		tolerated = 1
 	}
-	return len(c.deniedBy) > tolerated && !refillsSoon(p.Limit, 0, p.Limit.Burst)
+	return len(c.denials) > tolerated && !refillsSoon(p.Limit, 0, p.Limit.Burst)
 }
 
 // isScattered reports whether no single bucket will be able to pay soon.
@@ -172,6 +172,9 @@ func (p *routing) choose(c *charge) (best *Bucket) {
 		if b.Region == c.from.Region || b.Level-b.Reserve < c.ID.Cost {
 			continue
 		}
+		if denial := c.lastDenial(b.Region); denial != nil && p.now-denial.sentAt < RouteEvery {
+			continue // its estimate can stay too high, as while a lease is on its way
+		}
 		isInTime := p.now+p.latency(b) <= c.deadline && p.now >= p.payer(b.Region).pausedUntil
 		if isInTime && (best == nil || p.isBetter(c, b, best)) {
 			best = b
@@ -183,7 +186,7 @@ func (p *routing) choose(c *charge) (best *Bucket) {
 // isBetter prefers a bucket that has not denied the charge, then the nearer one, and then the fuller one, which would
 // be the first to waste its refill.
 func (p *routing) isBetter(c *charge, a, b *Bucket) bool {
-	if hasDenied := slices.Contains(c.deniedBy, b.Region); hasDenied != slices.Contains(c.deniedBy, a.Region) {
+	if hasDenied := c.lastDenial(b.Region) != nil; hasDenied != (c.lastDenial(a.Region) != nil) {
 		return hasDenied
 	}
 	if d := p.latency(a) - p.latency(b); max(d, -d) > sameLatency {

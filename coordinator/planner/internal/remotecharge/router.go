@@ -58,9 +58,19 @@ type charge struct {
 	quota.RemoteCharge
 	from                Sender
 	arrivedAt, deadline quota.Micros
-	attempt             *attempt // nil while no bucket is asked
-	deniedBy            []string // the buckets that only seemed to have the cost
+	attempt             *attempt   // nil while no bucket is asked
+	denials             []*attempt // at buckets that only seemed to have the cost
 	closed              bool
+}
+
+// lastDenial returns the last attempt that a bucket has denied, or nil.
+func (c *charge) lastDenial(region string) *attempt {
+	for _, a := range slices.Backward(c.denials) {
+		if a.region == region {
+			return a
+		}
+	}
+	return nil
 }
 
 // attempt asks one bucket to pay.
@@ -120,7 +130,7 @@ func (r *Router) finish(a *attempt, paid bool) {
 		r.reply(c, quota.ChargePaid)
 	case c.attempt == a:
 		c.attempt = nil
-		c.deniedBy = append(c.deniedBy, a.region)
+		c.denials = append(c.denials, a)
 	}
 }
 

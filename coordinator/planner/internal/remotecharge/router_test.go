@@ -262,3 +262,14 @@ func TestOpenChargesAreBounded(t *testing.T) {
 		}
 	}
 }
+
+func TestABucketThatHasDeniedIsAskedAgainOnlyAfterAPause(t *testing.T) {
+	f := newFixture(t, quota.Second)
+	f.eu.Reserve = f.eu.Burst
+	f.charge(quota.Token)
+	f.want("at first", "us")
+	f.Answered(f.now, "us", quota.ChargeResult{ID: f.forwarded, Outcome: quota.ChargeDenied})
+	f.want("at once", "")
+	f.now += RouteEvery
+	f.want("after the pause", "us")
+}
