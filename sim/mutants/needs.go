@@ -82,11 +82,10 @@ var ownNeeds = map[string][]string{
 	"final-cost-has-no-ticket":        {"stores that lose data"},
 	"settlement-races-its-copy":       {"stalls of stores with two agents"},
 
-	"charge-while-another-limit-denies": {"two rates in a rule"},
-	"lost-payment-is-not-counted":       {"two rates in a rule"},
-	"payment-counts-twice":              {"repeated messages"},
-	"pool-pays-without-a-commit":        {"lost proposals"},
-	"charge-during-an-edit":             {"lowered rates"},
+	"lost-payment-is-not-counted": {"two rates in a rule"},
+	"payment-counts-twice":        {"repeated messages"},
+	"pool-pays-without-a-commit":  {"lost proposals"},
+	"charge-during-an-edit":       {"lowered rates"},
 
 	"new-key-opened-before-its-account-moves": {"edits of a tariff"},
 }

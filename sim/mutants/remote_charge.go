@@ -97,6 +97,7 @@ var remoteChargeMutants = []Mutant{
 			Old:  " || it.over() && denied != nil {\n\t\t\treturn nil",
 			New:  " || it.over() && denied != nil {\n\t\t\treturn denied",
 		}},
+		Test: Test{"regional/enforce", "TestNoRemoteChargeWhileAnotherLimitDenies"},
 	}, {
 		Name:   "lost-payment-is-not-counted",
 		Breaks: "A payment for a request that is then denied counts as a denial.",
