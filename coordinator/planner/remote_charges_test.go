@@ -187,7 +187,15 @@ func TestOnlyAPatientFirstVisitGetsNoLease(t *testing.T) {
 	visit, refused := firstLogin, secondLogin
 	visit.Patient = true
 	refused.Patient = true
-	d := newLoginDesk(t)
+	newLoginDesk(t).wantPlanned("patient callers of an hourly limit", "login", visit, 5, 5)
+
+	d := newDesk(t, []quota.Source{{Name: "shop.yaml", Text: `
+domain: shop
+descriptors:
+  - {key: login, rate_limit: {unit: minute, requests_per_unit: 5}}
+  - {key: user, rate_limit: {unit: minute, requests_per_unit: 5}}
+`}}, "ap", "eu", "us")
+	d.wait(time.Second)
 	d.wantPlanned("patient callers", "login", visit, 5, 0)
 	d.wantPlanned("hasty callers", "login", firstLogin, 5, 5)
 	d.wantPlanned("patient callers who wait", "login", refused, 5, 5)
@@ -210,10 +218,12 @@ func TestAnEmptiedShareGetsNoCharge(t *testing.T) {
 func TestVisitsAreBounded(t *testing.T) {
 	var v visits
 	const keyBytes = 4096
+	rate := quota.Rate{Tokens: quota.Whole(10), Per: quota.Second}
+	limit := quota.Limit{Capacity: quota.Capacity{Rate: rate, Burst: quota.Whole(10)}}
 	u := patientUse(0, 1)
 	for i := range 4 * maxVisitBytes / keyBytes {
 		u.Key = quota.Key(fmt.Sprintf("%*d", keyBytes, i))
-		v.absorb(quota.Second, "eu", u, quota.Limit{})
+		v.absorb(quota.Second, "eu", u, limit)
 	}
 	_, hasLast := v.find(u.Key)
 	if n := len(v.young) + len(v.old); n*keyBytes > 2*maxVisitBytes || !hasLast {

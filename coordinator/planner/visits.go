@@ -15,6 +15,10 @@ const (
 	visitBytes    = 128
 )
 
+// maxVisitFillTime is the longest fill time, in seconds, of a limit with visits. A slower one, such as 5 logins an
+// hour, gets its lease ahead, because an empty share would deny its client throughout a partition.
+const maxVisitFillTime = 600
+
 // visit is an emptied share of a key without an entry.
 type visit struct {
 	region string
@@ -40,6 +44,9 @@ func (v *visits) absorb(now quota.Micros, region string, u quota.Usage, limit qu
 		return false
 	}
 	s := scaleOf(limit)
+	if s.fillTime > maxVisitFillTime {
+		return false
+	}
 	if last, ok := v.find(u.Key); ok && seconds(now-last.at) < max(seconds(s.idleAfter), s.fillTime) {
 		return false
 	}

@@ -43,6 +43,22 @@ func TestNewAddressesOfPatientCallersCostFewEntriesAndSyncs(t *testing.T) {
 	}
 }
 
+// A share of 5 an hour holds one request, and takes 40 minutes to refill it.
+func TestASecondLoginIsDecidedInAPartitionedRegion(t *testing.T) {
+	t.Parallel()
+	const logins = `{domain: api, descriptors: [{key: login, rate_limit: {unit: hour, requests_per_unit: 5}}]}`
+	run(t, logins, func(w *world) {
+		time.Sleep(5 * time.Second)
+		c := &callers{w: w, patience: time.Second}
+		c.send("ap", descriptor("login", 1))
+		time.Sleep(5 * time.Second)
+		w.cut("ap", true)
+		time.Sleep(15 * time.Second)
+		c.send("ap", descriptor("login", 1))
+		c.wantNoneDenied("two logins")
+	})
+}
+
 // Both kinds of callers use one rule at the same time. Each address empties its share, and returns a second later.
 func TestOnlyCallersWithAShortDeadlineGetLeasesAhead(t *testing.T) {
 	t.Parallel()
