@@ -6,7 +6,9 @@ import (
 
 // FromConfig encodes c.
 func FromConfig(c quota.Config) *Config {
-	m := &Config{Version: c.Version, Sources: FromSources(c.Sources), Budgets: c.Budgets, ClusterVersion: uint32(c.Cluster)}
+	m := &Config{
+		Version: c.Version, Sources: FromSources(c.Sources), Budgets: c.Budgets, ClusterVersion: uint32(c.Cluster),
+	}
 	for _, s := range c.Shares {
 		m.Shares = append(m.Shares, &Share{Region: s.Region, Weight: s.Weight})
 	}
@@ -25,13 +27,16 @@ func ToConfig(m *Config) (c quota.Config, err error) {
 	if c.Version, err = exact("config.version", m.GetVersion()); err != nil {
 		return quota.Config{}, err
 	}
-	c.Sources, c.Budgets, c.Cluster = ToSources(m.GetSources()), m.GetBudgets(), quota.ClusterVersion(m.GetClusterVersion())
+	c.Sources = ToSources(m.GetSources())
+	c.Budgets = m.GetBudgets()
+	c.Cluster = quota.ClusterVersion(m.GetClusterVersion())
 	for i, s := range m.GetShares() {
 		if s.GetRegion() == "" || i > 0 && s.GetRegion() <= c.Shares[i-1].Region {
 			return quota.Config{}, malformed("config.shares", "region %q is empty, repeated or out of order", s.GetRegion())
 		}
 		if w := s.GetWeight(); w < 0 || w > quota.MaxWeight {
-			return quota.Config{}, malformed("config.shares", "weight %d of region %q is outside 0…%d", w, s.GetRegion(), quota.MaxWeight)
+			return quota.Config{}, malformed("config.shares", "weight %d of region %q is outside 0…%d",
+				w, s.GetRegion(), quota.MaxWeight)
 		}
 		c.Shares = append(c.Shares, quota.Share{Region: s.GetRegion(), Weight: s.GetWeight()})
 	}
