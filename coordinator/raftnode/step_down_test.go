@@ -10,17 +10,22 @@ import (
 	"github.com/quorate/quorate/coordinator/internal/bubbletest"
 )
 
-// silence stands for stopped processes: what is sent to their addresses is never answered, and no connection breaks.
+// silence stands for stopped processes: they send nothing and answer nothing, and no connection breaks.
 type silence struct{ addresses sync.Map }
+
+func (s *silence) has(address string) bool {
+	_, silent := s.addresses.Load(address)
+	return silent
+}
 
 type silenced struct {
 	net.Conn
-	to      string
-	silence *silence
+	from, to string
+	silence  *silence
 }
 
 func (c silenced) Write(b []byte) (int, error) {
-	if _, silent := c.silence.addresses.Load(c.to); silent {
+	if c.silence.has(c.from) || c.silence.has(c.to) {
 		return len(b), nil
 	}
 	return c.Conn.Write(b)
@@ -35,7 +40,7 @@ func (s *silence) configure(cfg *Config) {
 		if err != nil {
 			return nil, err
 		}
-		return silenced{c, to, s}, nil
+		return silenced{c, cfg.Bind, to, s}, nil
 	}
 }
 
