@@ -15,10 +15,6 @@ const (
 	visitBytes    = 128
 )
 
-// maxVisitFillTime is the longest fill time, in seconds, of a limit with visits. A slower one, such as 5 logins an
-// hour, gets its lease ahead, because an empty share would deny its client throughout a partition.
-const maxVisitFillTime = 600
-
 // visit is an emptied share of a key without an entry.
 type visit struct {
 	region string
@@ -38,15 +34,19 @@ func isVisit(u quota.Usage) bool {
 	return u.Patient && fitted && max(u.Admitted, u.Burst-u.Level) <= fewRequests*quota.Token
 }
 
+// leasesToVisitors reports whether a limit is so slow, like 5 logins an hour, that an empty share would deny its client
+// throughout a partition. A visit then gets the lease of a key at rest.
+func leasesToVisitors(limit quota.Limit) bool {
+	const tenMinutes = 600
+	return scaleOf(limit).fillTime > tenMinutes
+}
+
 // absorb remembers a report if it is the first visit of its key, and returns whether it is.
 func (v *visits) absorb(now quota.Micros, region string, u quota.Usage, limit quota.Limit) bool {
-	if !isVisit(u) {
+	if !isVisit(u) || leasesToVisitors(limit) {
 		return false
 	}
 	s := scaleOf(limit)
-	if s.fillTime > maxVisitFillTime {
-		return false
-	}
 	if last, ok := v.find(u.Key); ok && seconds(now-last.at) < max(seconds(s.idleAfter), s.fillTime) {
 		return false
 	}

@@ -67,8 +67,8 @@ func (f *failover) ask(region string, n int, gap float64) {
 	}
 }
 
-// askForLease is ask, and leaves the region with a lease. Under a token bucket, a single request gets one only if its
-// deadline is too short for a remote charge.
+// askForLease is ask, and leaves the region with a lease. Under a token bucket, a single request gets one at once
+// only if its deadline is too short for a remote charge.
 func (f *failover) askForLease(algorithm, region string, n int, gap float64) {
 	if algorithm == "token_bucket" && n == 1 {
 		f.plan.Deadline = 20 * millisecond
@@ -103,7 +103,7 @@ func TestDenialsNameAnUnreachableRegion(t *testing.T) {
 	for _, algorithm := range strictAlgorithms {
 		for _, pause := range []float64{8, 30} { // before and after the end of the session
 			playFailover(t, algorithm, 5, "hour", func(f *failover) {
-				f.askForLease(algorithm, "eu", 1, 10)
+				f.ask("eu", 1, 10)
 				f.loseEU()
 				f.wait(pause)
 				f.ask("us", 4, 1)
@@ -113,18 +113,6 @@ func TestDenialsNameAnUnreachableRegion(t *testing.T) {
 			})
 		}
 	}
-}
-
-func TestOnePatientRequestStrandsNoToken(t *testing.T) {
-	playFailover(t, "token_bucket", 5, "hour", func(f *failover) {
-		f.ask("eu", 1, 10)
-		f.loseEU()
-		f.wait(30)
-		f.ask("us", 4, 1)
-		f.wantNoDenials("the other four")
-		f.ask("us", 1, 1)
-		f.wantDenials(enforce.GlobalExhausted)
-	})
 }
 
 func TestASpentLimitDoesNotBlameAnUnreachableRegion(t *testing.T) {
