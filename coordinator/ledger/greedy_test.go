@@ -40,6 +40,26 @@ func TestEditsGiveNoMoreThanTheHighestLimit(t *testing.T) {
 	}
 }
 
+// A key may have spent shares of 72 under a limit of 90. Smaller shares then make room in its pool, which a lower limit
+// must not fill from the shares of regions that are away.
+func TestALowerLimitFreesNoShareOfARegionThatIsAway(t *testing.T) {
+	rulesOf := func(limit int, standing float64) []quota.Source {
+		text := strings.Replace(windowDocument(limit, "minute", standing), "fixed_window", "token_bucket", 1)
+		return []quota.Source{{Name: "api.yaml", Text: text}}
+	}
+	d := foundAt(t, quota.NewestVersion, rulesOf(90, 0.8))
+	d.must(SetRules{Sources: rulesOf(90, 0.3)})
+	version := d.Current().Version
+	for _, region := range []string{"ap", "eu", "us"} {
+		d.must(Offer{Region: region, Version: version}, Adopted{Region: region, Version: version})
+		d.must(EndSession{Region: region, Session: d.session(region)})
+	}
+	d.must(SetRules{Sources: rulesOf(60, 0.3)})
+	if have := d.Opening("api|user=bob").Level(d.Clock()); have > quota.Whole(90-72) {
+		t.Errorf("the pool has %v tokens, beside the 72 of the old shares", have)
+	}
+}
+
 // greedy is a ledger with one customer, who spends each token at once.
 type greedy struct {
 	*driver

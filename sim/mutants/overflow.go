@@ -52,6 +52,6 @@ var overflowMutants = []Mutant{
 			Old:  "-max(0, e.next.Excess-e.was.Excess))",
 			New:  ")",
 		}},
-		Test: Test{"coordinator/ledger", "TestEditsGiveNoMoreThanTheHighestLimit"},
+		Test: Test{"coordinator/ledger", "TestALowerLimitFreesNoShareOfARegionThatIsAway"},
 	},
 }
