@@ -14,7 +14,7 @@ import (
 	"github.com/quorate/quorate/sim/workload"
 )
 
-var rollouts = flag.Uint64("rollouts", 50, "how many changes TestAChangeThatNeedsRoomFinishes draws")
+var rollouts = flag.Uint64("rollouts", 70, "how many changes TestAChangeThatNeedsRoomFinishes draws")
 
 // Keys are busy while one change needs room in their pools. No later edit or pause in the traffic helps it along.
 func TestAChangeThatNeedsRoomFinishes(t *testing.T) {
