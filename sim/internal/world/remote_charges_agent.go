@@ -145,6 +145,6 @@ func (a *agent) auditOutcome(c *caller, d *enforce.Decision) {
 	}
 	use := *charge.use
 	w.charges.Used(charge.id, use)
-	c.visit.chargedRate(use.Key, use.Cost)
+	c.visit.chargedRemotely(use.Key, use.Cost)
 	c.taken = append(c.taken, taken{use.Key, use.Cost})
 }
