@@ -41,6 +41,10 @@ var refundMutants = []Mutant{{
 		File: "coordinator/budget/account_usage.go",
 		Old:  "	return leftOf(a.capacity().Burst, a.usedAt(t), a.customerOrZero().Balance)\n",
 		New:  "	return leftOf(a.capacity().Burst, a.usedAt(t), 2*a.customerOrZero().Balance)\n",
+	}, {
+		File: "coordinator/budget/account_plan.go",
+		Old:  "a.usedAt(t), a.customerOrZero().Balance)",
+		New:  "a.usedAt(t), 2*a.customerOrZero().Balance)",
 	}},
 	Test: Test{"coordinator/budget", "TestRandomCompanies"},
 }}
