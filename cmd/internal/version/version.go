@@ -9,7 +9,7 @@ package version
 import "runtime/debug"
 
 // release is the number of the newest section of the changelog. It is in the source because a clone may have no tags.
-const release = "0.9.0"
+const release = "0.10.0"
 
 // The linker sets these: -ldflags "-X …/version.stamp=v1.2.3". The Makefile does it.
 var (

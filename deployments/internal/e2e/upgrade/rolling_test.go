@@ -40,6 +40,7 @@ var releases = []release{
 	{name: "0.6.0", commit: "3dd12798", sells: true, renews: true, prepaidMonths: true, busy: true},
 	{name: "0.7.0", commit: "07559a02", sells: true, renews: true, prepaidMonths: true, busy: true},
 	{name: "0.8.0", commit: "1a2c9c2d", sells: true, renews: true, prepaidMonths: true, busy: true},
+	{name: "0.9.0", commit: "d24fc721", sells: true, renews: true, prepaidMonths: true, busy: true},
 }
 
 // rollout is a cluster under load on its way from a release to the working tree.
