@@ -15,6 +15,9 @@ import (
 // limit or a block. The leader's wall clock passes two guards:
 //
 //	wall clock ──► without glitches (wallclock) ──► capped by the regions' clocks (budget.Planner.Time)
+//
+// Both guards err towards the past, which is safe for ending things but not for beginning them. Agents compare the end
+// of a ban with their own clocks, so a duration counts from the start time instead: see awaitStart.
 
 // awaitClocksFor is how long a new leader waits for the clock of any region, before it trusts its own.
 const awaitClocksFor = 10 * quota.Second
@@ -63,6 +66,7 @@ func (n *Node) watchClock(ctx context.Context) error {
 func (t *term) observeClock(now quota.Micros, l *ledger.Ledger, req *quota.SyncRequest) {
 	if isOwnAgent(l, req) {
 		t.books.ObserveClock(now, req.Region, req.Wall)
+		t.clocks.Observe(now, req.Region, req.Agent, req.Wall)
 	}
 }
 
@@ -94,7 +98,40 @@ func (t *term) awaitTime(ctx context.Context) (at quota.Micros, err error) {
 	return at, err
 }
 
-// confirmedClock implements rpc.Clock.
+// errJumpUnconfirmed means that only the leader's machine knows of its clock's jump, which may be a glitch or a fix.
+var errJumpUnconfirmed = fmt.Errorf(
+	"%w: the leader's clock has jumped ahead, and no agent has confirmed the time; start an agent, or retry in %v",
+	rpc.ErrNotApplied, wallclock.Probation.Duration())
+
+// awaitStart returns the time from which a duration counts that begins now. That is the confirmed time, unless the
+// clocks of the agents and of this machine agree on a later one. If clocks disagree, a new leader waits for all
+// regions, or until awaitClocksFor.
+func (t *term) awaitStart(ctx context.Context) (at quota.Micros, err error) {
+	if _, err := t.awaitTime(ctx); err != nil {
+		return 0, err
+	}
+	err = t.awaitBooks(ctx, func(now quota.Micros, l *ledger.Ledger) (wait quota.Micros, _ error) {
+		confirmed, _ := t.confirmedTime(now, l)
+		wall, jump := t.node.clock()
+		vote := t.clocks.Vote(now, wall+jump)
+		at = max(confirmed, vote.Agreed)
+		isDisputed := vote.Latest-confirmed > wallclock.MaxStep
+		expectsRegions := now < awaitClocksFor && vote.Regions < len(l.Regions())
+		switch {
+		case isDisputed && expectsRegions:
+			return quota.MicrosOf(retryDelay), nil
+		case jump > 0 && vote.Regions == 0:
+			return 0, errJumpUnconfirmed
+		}
+		return 0, nil
+	})
+	if err != nil && ctx.Err() != nil {
+		return 0, fmt.Errorf("%w: the clocks disagree, and not all regions have reported theirs; retry", rpc.ErrNotApplied)
+	}
+	return at, err
+}
+
+// confirmedClock implements rpc.Clock, with the optional method Start.
 type confirmedClock struct{ node *Node }
 
 func (c confirmedClock) Now(ctx context.Context) (quota.Micros, error) {
@@ -103,6 +140,14 @@ func (c confirmedClock) Now(ctx context.Context) (quota.Micros, error) {
 		return 0, err
 	}
 	return t.awaitTime(ctx)
+}
+
+func (c confirmedClock) Start(ctx context.Context) (quota.Micros, error) {
+	t, err := c.node.servedTerm()
+	if err != nil {
+		return 0, err
+	}
+	return t.awaitStart(ctx)
 }
 
 // booksTime returns the time of the books. It is 0 without accounts, because the leader does not advance it then.

@@ -58,7 +58,12 @@ func (s *Server) banDue(ctx context.Context) {
 		s.dismiss(due)
 		return
 	}
-	plan := planBans(due, blocks, now)
+	start, err := s.startTime(ctx)
+	if err != nil {
+		s.dismiss(due)
+		return
+	}
+	plan := planBans(due, blocks, start) // a ban that has ended for the agents must not prevent the next one
 	s.dismiss(plan.alreadyBanned)
 	s.dismiss(plan.refused)
 	if n := len(plan.refused); n > 0 {
@@ -67,7 +72,7 @@ func (s *Server) banDue(ctx context.Context) {
 	}
 	var commits sync.WaitGroup
 	for _, batch := range plan.batches {
-		commits.Go(func() { s.ban(ctx, batch, now) })
+		commits.Go(func() { s.ban(ctx, batch, banOp(batch, now, start)) })
 	}
 	commits.Wait()
 }
@@ -133,8 +138,7 @@ func planBans(due []strikes.Verdict, blocks ledger.Blocks, now quota.Micros) ban
 }
 
 // ban commits a batch of verdicts that differ only in their keys. In shadow mode it only logs them.
-func (s *Server) ban(ctx context.Context, batch []strikes.Verdict, now quota.Micros) {
-	op := banOp(batch, now)
+func (s *Server) ban(ctx context.Context, batch []strikes.Verdict, op ledger.SetBlocks) {
 	rule := oneLine(batch[0].Rule)
 	log := s.cfg.Logger.With("rule", rule, "for", batch[0].Ban.For.String())
 	if batch[0].Shadow {
@@ -163,7 +167,8 @@ func logEach(log *slog.Logger, message string, keys []quota.Key) {
 // banAuthor is the Origin.Who of a rule's bans.
 func banAuthor(ruleID string) string { return oneLine("rule " + ruleID) }
 
-func banOp(batch []strikes.Verdict, now quota.Micros) ledger.SetBlocks {
+// banOp returns the operation for bans that begin at start. now is the confirmed time.
+func banOp(batch []strikes.Verdict, now, start quota.Micros) ledger.SetBlocks {
 	first := batch[0]
 	reason := "banned " + first.Ban.String()
 	if first.Limit != "" {
@@ -171,7 +176,7 @@ func banOp(batch []strikes.Verdict, now quota.Micros) ledger.SetBlocks {
 	}
 	op := ledger.SetBlocks{
 		Now:    now,
-		Until:  int64((now + quota.MicrosOf(first.Ban.For)) / quota.Second),
+		Until:  int64((start + quota.MicrosOf(first.Ban.For)) / quota.Second),
 		Origin: ledger.Origin{Time: WallClock(), Who: banAuthor(first.Rule), Proven: true, Message: oneLine(reason)},
 	}
 	for _, v := range batch {

@@ -48,12 +48,12 @@ func (a adminService) setLimit(ctx context.Context, key *quoratev1.KeyName, req 
 		if err != nil {
 			return op, err
 		}
-		now, err := a.cfg.Clock.Now(ctx)
+		start, err := a.startTime(ctx)
 		if err != nil {
 			return op, err
 		}
 		own.Requests = int64(n)
-		op.Set = []ledger.KeyLimit{{KeyLimit: own, Until: int64(now/quota.Second) + req.GetForS()}}
+		op.Set = []ledger.KeyLimit{{KeyLimit: own, Until: int64(start/quota.Second) + req.GetForS()}}
 		return op, nil
 	}))
 }

@@ -74,14 +74,17 @@ type AddBlocksRequest struct {
 	state  protoimpl.MessageState `protogen:"open.v1"`
 	Domain string                 `protobuf:"bytes,1,opt,name=domain,proto3" json:"domain,omitempty"`
 	Keys   []*BlockKey            `protobuf:"bytes,2,rep,name=keys,proto3" json:"keys,omitempty"`
-	// until is when the blocks end by themselves. Without it they last until they are removed.
+	// until is when the blocks end by themselves. Without it and for_s they last until they are removed.
 	Until *timestamppb.Timestamp `protobuf:"bytes,3,opt,name=until,proto3" json:"until,omitempty"`
 	// reason says why, in at most 200 characters. Those who are blocked do not see it.
 	Reason string `protobuf:"bytes,4,opt,name=reason,proto3" json:"reason,omitempty"`
 	// dry_run only says what would change.
 	DryRun bool `protobuf:"varint,5,opt,name=dry_run,json=dryRun,proto3" json:"dry_run,omitempty"`
 	// extend_only is for lists: a key that is blocked already keeps its reason, and its end if that is later.
-	ExtendOnly    bool `protobuf:"varint,6,opt,name=extend_only,json=extendOnly,proto3" json:"extend_only,omitempty"`
+	ExtendOnly bool `protobuf:"varint,6,opt,name=extend_only,json=extendOnly,proto3" json:"extend_only,omitempty"`
+	// for_s is how many seconds the blocks last, whatever the caller's clock says. It takes precedence over until.
+	// Coordinators before 0.10.0 ignore it, so set until as well while you have those.
+	ForS          int64 `protobuf:"varint,7,opt,name=for_s,json=forS,proto3" json:"for_s,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -156,6 +159,13 @@ func (x *AddBlocksRequest) GetExtendOnly() bool {
 		return x.ExtendOnly
 	}
 	return false
+}
+
+func (x *AddBlocksRequest) GetForS() int64 {
+	if x != nil {
+		return x.ForS
+	}
+	return 0
 }
 
 type RemoveBlocksRequest struct {
@@ -253,6 +263,8 @@ type BlocksChange struct {
 	LiftedBans int32 `protobuf:"varint,6,opt,name=lifted_bans,json=liftedBans,proto3" json:"lifted_bans,omitempty"`
 	// remaining_bans is how many bans can still deny these clients after RemoveBlocks. A warning names them.
 	RemainingBans int32 `protobuf:"varint,7,opt,name=remaining_bans,json=remainingBans,proto3" json:"remaining_bans,omitempty"`
+	// until is when the blocks of AddBlocks end. It is absent if they last until they are removed.
+	Until         *timestamppb.Timestamp `protobuf:"bytes,8,opt,name=until,proto3" json:"until,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -334,6 +346,13 @@ func (x *BlocksChange) GetRemainingBans() int32 {
 		return x.RemainingBans
 	}
 	return 0
+}
+
+func (x *BlocksChange) GetUntil() *timestamppb.Timestamp {
+	if x != nil {
+		return x.Until
+	}
+	return nil
 }
 
 type ListBlocksRequest struct {
@@ -591,7 +610,7 @@ const file_quorate_v1_blocks_proto_rawDesc = "" +
 	"\x17quorate/v1/blocks.proto\x12\n" +
 	"quorate.v1\x1a\x1fgoogle/protobuf/timestamp.proto\x1a\x16quorate/v1/admin.proto\"7\n" +
 	"\bBlockKey\x12+\n" +
-	"\aentries\x18\x01 \x03(\v2\x11.quorate.v1.EntryR\aentries\"\xd8\x01\n" +
+	"\aentries\x18\x01 \x03(\v2\x11.quorate.v1.EntryR\aentries\"\xed\x01\n" +
 	"\x10AddBlocksRequest\x12\x16\n" +
 	"\x06domain\x18\x01 \x01(\tR\x06domain\x12(\n" +
 	"\x04keys\x18\x02 \x03(\v2\x14.quorate.v1.BlockKeyR\x04keys\x120\n" +
@@ -599,13 +618,14 @@ const file_quorate_v1_blocks_proto_rawDesc = "" +
 	"\x06reason\x18\x04 \x01(\tR\x06reason\x12\x17\n" +
 	"\adry_run\x18\x05 \x01(\bR\x06dryRun\x12\x1f\n" +
 	"\vextend_only\x18\x06 \x01(\bR\n" +
-	"extendOnly\"\x9c\x01\n" +
+	"extendOnly\x12\x13\n" +
+	"\x05for_s\x18\a \x01(\x03R\x04forS\"\x9c\x01\n" +
 	"\x13RemoveBlocksRequest\x12\x16\n" +
 	"\x06domain\x18\x01 \x01(\tR\x06domain\x12(\n" +
 	"\x04keys\x18\x02 \x03(\v2\x14.quorate.v1.BlockKeyR\x04keys\x12\x16\n" +
 	"\x06reason\x18\x03 \x01(\tR\x06reason\x12\x17\n" +
 	"\adry_run\x18\x04 \x01(\bR\x06dryRun\x12\x12\n" +
-	"\x04rule\x18\x05 \x01(\tR\x04rule\"\xf5\x01\n" +
+	"\x04rule\x18\x05 \x01(\tR\x04rule\"\xa7\x02\n" +
 	"\fBlocksChange\x12\x18\n" +
 	"\achanged\x18\x01 \x01(\x05R\achanged\x12\x1c\n" +
 	"\tunchanged\x18\x02 \x01(\x05R\tunchanged\x12 \n" +
@@ -614,7 +634,8 @@ const file_quorate_v1_blocks_proto_rawDesc = "" +
 	"\x0fpending_regions\x18\x05 \x03(\tR\x0ependingRegions\x12\x1f\n" +
 	"\vlifted_bans\x18\x06 \x01(\x05R\n" +
 	"liftedBans\x12%\n" +
-	"\x0eremaining_bans\x18\a \x01(\x05R\rremainingBans\"\xff\x01\n" +
+	"\x0eremaining_bans\x18\a \x01(\x05R\rremainingBans\x120\n" +
+	"\x05until\x18\b \x01(\v2\x1a.google.protobuf.TimestampR\x05until\"\xff\x01\n" +
 	"\x11ListBlocksRequest\x12\x16\n" +
 	"\x06domain\x18\x01 \x01(\tR\x06domain\x12+\n" +
 	"\aentries\x18\x02 \x03(\v2\x11.quorate.v1.EntryR\aentries\x12\x12\n" +
@@ -675,23 +696,24 @@ var file_quorate_v1_blocks_proto_depIdxs = []int32{
 	0,  // 1: quorate.v1.AddBlocksRequest.keys:type_name -> quorate.v1.BlockKey
 	9,  // 2: quorate.v1.AddBlocksRequest.until:type_name -> google.protobuf.Timestamp
 	0,  // 3: quorate.v1.RemoveBlocksRequest.keys:type_name -> quorate.v1.BlockKey
-	8,  // 4: quorate.v1.ListBlocksRequest.entries:type_name -> quorate.v1.Entry
-	7,  // 5: quorate.v1.ListBlocksRequest.keys:type_name -> quorate.v1.ListBlocksRequest.KeysEntry
-	6,  // 6: quorate.v1.ListBlocksResponse.blocks:type_name -> quorate.v1.Block
-	8,  // 7: quorate.v1.Block.entries:type_name -> quorate.v1.Entry
-	9,  // 8: quorate.v1.Block.until:type_name -> google.protobuf.Timestamp
-	9,  // 9: quorate.v1.Block.time:type_name -> google.protobuf.Timestamp
-	1,  // 10: quorate.v1.Blocks.AddBlocks:input_type -> quorate.v1.AddBlocksRequest
-	2,  // 11: quorate.v1.Blocks.RemoveBlocks:input_type -> quorate.v1.RemoveBlocksRequest
-	4,  // 12: quorate.v1.Blocks.ListBlocks:input_type -> quorate.v1.ListBlocksRequest
-	3,  // 13: quorate.v1.Blocks.AddBlocks:output_type -> quorate.v1.BlocksChange
-	3,  // 14: quorate.v1.Blocks.RemoveBlocks:output_type -> quorate.v1.BlocksChange
-	5,  // 15: quorate.v1.Blocks.ListBlocks:output_type -> quorate.v1.ListBlocksResponse
-	13, // [13:16] is the sub-list for method output_type
-	10, // [10:13] is the sub-list for method input_type
-	10, // [10:10] is the sub-list for extension type_name
-	10, // [10:10] is the sub-list for extension extendee
-	0,  // [0:10] is the sub-list for field type_name
+	9,  // 4: quorate.v1.BlocksChange.until:type_name -> google.protobuf.Timestamp
+	8,  // 5: quorate.v1.ListBlocksRequest.entries:type_name -> quorate.v1.Entry
+	7,  // 6: quorate.v1.ListBlocksRequest.keys:type_name -> quorate.v1.ListBlocksRequest.KeysEntry
+	6,  // 7: quorate.v1.ListBlocksResponse.blocks:type_name -> quorate.v1.Block
+	8,  // 8: quorate.v1.Block.entries:type_name -> quorate.v1.Entry
+	9,  // 9: quorate.v1.Block.until:type_name -> google.protobuf.Timestamp
+	9,  // 10: quorate.v1.Block.time:type_name -> google.protobuf.Timestamp
+	1,  // 11: quorate.v1.Blocks.AddBlocks:input_type -> quorate.v1.AddBlocksRequest
+	2,  // 12: quorate.v1.Blocks.RemoveBlocks:input_type -> quorate.v1.RemoveBlocksRequest
+	4,  // 13: quorate.v1.Blocks.ListBlocks:input_type -> quorate.v1.ListBlocksRequest
+	3,  // 14: quorate.v1.Blocks.AddBlocks:output_type -> quorate.v1.BlocksChange
+	3,  // 15: quorate.v1.Blocks.RemoveBlocks:output_type -> quorate.v1.BlocksChange
+	5,  // 16: quorate.v1.Blocks.ListBlocks:output_type -> quorate.v1.ListBlocksResponse
+	14, // [14:17] is the sub-list for method output_type
+	11, // [11:14] is the sub-list for method input_type
+	11, // [11:11] is the sub-list for extension type_name
+	11, // [11:11] is the sub-list for extension extendee
+	0,  // [0:11] is the sub-list for field type_name
 }
 
 func init() { file_quorate_v1_blocks_proto_init() }
