@@ -89,6 +89,9 @@ type Config struct {
 	// FollowClockJumps makes the node follow a jump of its wall clock at once, instead of after five minutes. It is for
 	// development on laptops, whose monotonic clock stops while they sleep.
 	FollowClockJumps bool
+	// Development says that the cluster is not meant to survive a failure, as in tests and quorate-dev. It only keeps
+	// `quoratectl doctor` from asking for more coordinators.
+	Development bool
 
 	// Timing has the times of the lease protocol. The agents must have the same. Zero means
 	// quota.DefaultTiming().

@@ -202,7 +202,7 @@ func (c *Cluster) start(ctx context.Context, cfg Config) error {
 		RaftTimeouts: coordinator.RaftTimeouts{Heartbeat: heartbeat, Apply: patience, Stall: patience, Transfer: patience},
 		Drain:        drain, Reflection: true, Logger: log, Version: cfg.Version, WhyNoRules: cfg.WhyNoRules,
 		APIAddr: api, WebhookURL: cfg.WebhookURL, WebhookSecret: cfg.WebhookSecret, WebhookEvents: cfg.WebhookEvents,
-		FollowClockJumps: true,
+		FollowClockJumps: true, Development: true,
 	}); err != nil {
 		return err
 	}

@@ -57,6 +57,7 @@ func (l *leader) Send(req quota.SyncRequest) error {
 	}
 	req.Age = time.Since(l.began)
 	req.Wall = quota.Micros(time.Now().UnixMicro())
+	req.ShadowMode = cfg.ShadowMode
 	if cfg.Obstacle != nil {
 		req.Obstacle = cfg.Obstacle()
 	}
