@@ -23,6 +23,7 @@ var releases = map[string]string{
 	"3dd12798": "06458a4501ceabf135e4014a44c5cc723b3195873b87533edb900b733a0275a5",
 	"07559a02": "a5b42e9ac8bf977fb85375095bbfa72fd028e46ca05cbbd5ed5beb1b0e5f13ee",
 	"1a2c9c2d": "cf4d9fa49f96630098499057a38fe35e1a9a9de4e55241bdfb05740c8d149a0b",
+	"d24fc721": "931293d875e86f0b585600198dac14212c44efa76a42453bc6a4387216d34345",
 }
 
 // corpus returns a release's documents and their recorded parse result.

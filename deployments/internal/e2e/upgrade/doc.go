@@ -30,7 +30,7 @@
 // budgets, the lines of a region that was removed by force, and an extended block. From 0.6.0 on, they have bans, a
 // record of dropped charges, and in Redis the claim of its cluster. From 0.7.0 on, they have tickets, charge logs, and
 // a Redis Cluster with 12 partitions. From 0.8.0 on, they have meters of final costs, a removed override, and chunks of
-// tickets.
+// tickets. From 0.9.0 on, they have a journal of edits, a reset rule, and keys that were charged remotely.
 //
 // The tests here open the data directories and the backup. TestFrozenSamples and TestFrozenSamplesOfBudgets
 // in regional/redisbucket open the Redis data. All set their clocks to the moment of the sample, so no lease, temporary

@@ -99,6 +99,8 @@ func TestFreeze(t *testing.T) {
 	s.reserveAndCancel(t, "eu")
 	s.finalCosts(t, "ann")
 	s.addAndRemoveAnOverride(t)
+	s.resetARule(t)
+	s.chargeRemotely(t, "ann")
 	s.extendABlock(t)
 	s.hammer(t, "eu", "scraper")
 	s.keepCoordinator(t, "log")
@@ -113,6 +115,7 @@ func TestFreeze(t *testing.T) {
 	s.hammer(t, "us", "crawler")
 	s.reserveAndCancel(t, "us")
 	s.finalCosts(t, "later")
+	s.chargeRemotely(t, "later")
 	s.rareRecords(t)
 	s.awaitBooks(t)
 	err := s.ctl(t, s.release, "cluster", "backup", filepath.Join(s.out, "backup.json"))
@@ -264,7 +267,7 @@ func (s *story) applyRules(t *testing.T) {
 	t.Helper()
 	text := frozenRules + fmt.Sprintf(frozenBudgets, s.dayEnds.Format("15:04"))
 	text += fmt.Sprintf(frozenInvoices, s.edited) + frozenEnforcement + frozenFailover + frozenResilience
-	text += frozenFleet + frozenTeams + s.more
+	text += frozenFleet + frozenTeams + frozenStrictLimits + s.more
 	operate(t, s.admin().ApplyRules, &quoratev1.ApplyRulesRequest{
 		Sources: []*quoratev1.Source{{Name: "shop.yaml", Text: text}, {Name: "vault.yaml", Text: frozenStrict}},
 	})
