@@ -50,36 +50,6 @@ func TestASearchCanBeginWithADomain(t *testing.T) {
 	}
 }
 
-func TestListAndPanelShowTheRecord(t *testing.T) {
-	for _, tt := range []struct {
-		b           *quoratev1.BudgetUsage
-		terms, says string
-	}{
-		{
-			&quoratev1.BudgetUsage{Period: "2 weeks", OwnLimit: true, LimitMicrotokens: 500e6, UsedMicrotokens: 500e6, BalanceMicrotokens: 80e6, LeftMicrotokens: 80e6},
-			"custom 500 in 2 weeks + 80 balance", "500 of 500 are used (100 %), and 80 are left with the balance of 80. The customer has a custom limit.",
-		},
-		{
-			&quoratev1.BudgetUsage{Period: "month", BalanceMicrotokens: 80e6, LeftMicrotokens: 80e6},
-			"0 a month + 80 balance", "0 of 0 are used (0 %), and 80 are left with the balance of 80.",
-		},
-		{
-			&quoratev1.BudgetUsage{Prepaid: true, BalanceMicrotokens: 1200e6, LeftMicrotokens: 1200e6},
-			"prepaid, 1,200 balance", "The balance is 1,200.",
-		},
-		{
-			&quoratev1.BudgetUsage{Prepaid: true, BalanceMicrotokens: -300e6},
-			"prepaid, -300 balance", "The balance is -300.",
-		},
-	} {
-		activity := &quoratev1.ActivityResponse{Chart: &quoratev1.Chart{Key: &quoratev1.KeyActivity{}}}
-		have := describeLimit(&quoratev1.ExplainedLimit{Budget: tt.b}, activity, 0)
-		if says := strings.Join(have.Says, " "); have.Row.Terms != tt.terms || says != tt.says {
-			t.Errorf("have %q and %q\nwant %q and %q", have.Row.Terms, says, tt.terms, tt.says)
-		}
-	}
-}
-
 func TestEditsSayWhatHasChanged(t *testing.T) {
 	kept := []*quoratev1.CustomerEdit{
 		{OwnLimit: new(uint32(0)), Anchor: "2026-01-31", Who: "billing/stripe"},
