@@ -1,6 +1,7 @@
 package doctor
 
 import (
+	"strings"
 	"testing"
 	"time"
 
@@ -32,6 +33,21 @@ func TestClocksAreComparedWithTheBooks(t *testing.T) {
 		}
 		if have != tt.want {
 			t.Errorf("%s: have %q, want %q", name, have, tt.want)
+		}
+	}
+}
+
+func TestClocksThatAgreeAreNotCalledWrong(t *testing.T) {
+	now := time.Date(2027, 3, 10, 10, 0, 0, 0, time.UTC)
+	behind := now.Add(-40 * time.Minute)
+	for follower, want := range map[time.Time]string{now: "These clocks agree", behind: "Correct the wrong clocks"} {
+		nodes := []health.Node{
+			{Node: "n1", Role: "leader", Clock: now, BooksTime: behind},
+			{Node: "n2", Role: "follower", Clock: follower},
+		}
+		have := checkClocks(Facts{Now: now, Status: health.Status{Nodes: nodes}})
+		if len(have) != 1 || !strings.HasPrefix(have[0].Advice, want) {
+			t.Errorf("a follower at %v: have %+v, want the advice %q", follower, have, want)
 		}
 	}
 }
