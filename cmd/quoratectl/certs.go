@@ -9,7 +9,6 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
-	"slices"
 	"strings"
 	"time"
 
@@ -70,7 +69,8 @@ func (t *tool) certsInit() *cobra.Command {
 		},
 	}
 	o.flags(c, 3650)
-	c.Flags().StringVar(&domain, "trust-domain", "quorate.internal", "name of the cluster in its certificates, as in spiffe://NAME/quorate/operator/ann")
+	c.Flags().StringVar(&domain, "trust-domain", "quorate.internal",
+		"SPIFFE trust domain of the certificates, as in spiffe://NAME/quorate/operator/ann")
 	return c
 }
 
@@ -97,13 +97,7 @@ type issued struct {
 	Use string `json:"use"`
 	// Hosts are the names and addresses by which HTTPS clients accept it.
 	Hosts []string `json:"hosts,omitempty"`
-
-	// needsUpgrade is true for a name that release 0.7.0 cannot parse.
-	needsUpgrade bool
 }
-
-const upgradeFirst = "warning: upgrade all agents and coordinators before you hand out a scoped or client " +
-	"certificate. Agents up to 0.7.0 cannot parse its name, and accept its refunds in every domain."
 
 func (t *tool) certsIssue() *cobra.Command {
 	var o certs
@@ -117,13 +111,12 @@ func (t *tool) certsIssue() *cobra.Command {
 			"  support/NAME       a user who may set temporary limits for individual customers\n" +
 			"  billing/NAME       a service that may only read and change customer records, and block customers\n" +
 			"  reader/NAME        a user with read-only access\n" +
-			"  client/NAME        an application that may check and settle at agents, and nothing else\n\n" +
-			"To limit operator, support, billing or reader to one domain, write ROLE/DOMAIN/NAME, like\n" +
-			"operator/shop/ci. Before you issue such a certificate or a client's, upgrade all agents: up to\n" +
-			"0.7.0 they accept refunds in every domain from a name that they cannot parse.\n\n" +
+			"  client/NAME        an application that may only send rate limit checks and costs to agents\n\n" +
+			"To restrict operator, support, billing or reader to one domain, write ROLE/DOMAIN/NAME, like\n" +
+			"operator/shop/ci.\n\n" +
 			"To rotate a certificate, issue it again with --force and replace the old files. Coordinators and\n" +
 			"agents reload it without a restart. Without --host it keeps the hosts of the old one. The old\n" +
-			"certificate stays valid until it expires; to end that, first pass its file to certs revoke.",
+			"certificate stays valid until it expires; to revoke it, first pass its file to certs revoke.",
 		Example: "  quoratectl certs issue coordinator/n1 agent/us/us-1 operator/ann",
 		RunE: func(c *cobra.Command, args []string) error {
 			if len(args) == 0 {
@@ -153,9 +146,6 @@ func (t *tool) certsIssue() *cobra.Command {
 				return err
 			}
 			o.warnOfRevoked(result.Certificates, c.ErrOrStderr())
-			if slices.ContainsFunc(result.Certificates, func(m issued) bool { return m.needsUpgrade }) {
-				fmt.Fprintln(c.ErrOrStderr(), upgradeFirst)
-			}
 			return t.print(c, result, func(w io.Writer) error {
 				for _, m := range result.Certificates {
 					fmt.Fprintf(w, "%s, valid until %s\n  files: %s %s %s\n  use:   %s\n", m.For, m.Expires.Format(time.DateOnly), m.Cert, m.Key, result.CA, m.Use)
@@ -206,7 +196,6 @@ func (o *certs) issue(ca *identity.Authority, text string, hosts []string) (issu
 	m := issued{pair: pair{name + ".crt", name + ".key", made}, ID: id.URI().String(), Expires: time.Now().Add(life).UTC().Truncate(time.Second), For: id.String()}
 	m.Hosts = hosts
 	m.Serial = fmt.Sprintf("%X", parseCertificate(made.Cert).SerialNumber.Bytes())
-	m.needsUpgrade = id.Scope != "" || id.Role == identity.Client
 	program := "quoratectl"
 	switch id.Role {
 	case identity.Coordinator:

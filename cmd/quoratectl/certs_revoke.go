@@ -18,7 +18,7 @@ import (
 const revokeHelp = `Adds certificates to the revocation list.
 
 A NAME revokes all certificates of that identity, also future ones; --dir must have one of them.
-A FILE revokes only that certificate or, for a CA, all that it has issued.
+A FILE revokes that certificate by its serial number or, for a CA, all that it has issued.
 
 It updates the file "revoked" in --dir, and its copies in the machines' directories that quoratectl init
 wrote. It contacts no machine: distribute the list yourself, and check with quoratectl doctor.
@@ -36,7 +36,7 @@ type revocationResult struct {
 
 func (r revocationResult) draw(w io.Writer) error {
 	for _, t := range r.Revoked {
-		fmt.Fprintf(w, "%s is on the list: %s\n", t.Entry, t.Covers)
+		fmt.Fprintf(w, "%s is on the revocation list: %s\n", t.Entry, t.Covers)
 	}
 	fmt.Fprintf(w, "%d revoked (digest %s) in:\n", r.Entries, r.Digest)
 	for _, name := range r.Files {
@@ -64,7 +64,8 @@ func (t *tool) certsRevoke() *cobra.Command {
 		},
 	}
 	c.Flags().StringVar(&o.dir, "dir", "certs", "directory of the CA and its certificates")
-	c.Flags().BoolVar(&o.force, "force", false, "accept a FILE that another CA has issued, or that of the CA itself")
+	c.Flags().BoolVar(&o.force, "force", false,
+		"accept a FILE from another CA, the CA's own certificate, or a serial number that two people share")
 	return c
 }
 

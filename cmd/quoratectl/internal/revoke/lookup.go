@@ -117,10 +117,13 @@ func (d *Directory) findFile(file string, force bool) (Target, error) {
 		}
 	}
 	c := chain[0]
+	if err := d.checkSerial(file, chain, force); err != nil {
+		return Target{}, err
+	}
 	switch {
 	case force:
-	case c.SerialNumber.Cmp(d.cas[0].SerialNumber) == 0:
-		return Target{}, fmt.Errorf("%s has the serial number of the CA in %s, so revoking it would lock out all that "+
+	case c.Equal(d.cas[0]):
+		return Target{}, fmt.Errorf("%s is the CA in %s, so revoking it would lock out all that "+
 			"this CA has issued, coordinators too; replace the CA first, or use --force", file, d.path)
 	case !slices.ContainsFunc(chain, d.trusts):
 		return Target{}, fmt.Errorf("%s was not issued by the CA in %s; if this cluster accepts it, use --force",
@@ -131,6 +134,37 @@ func (d *Directory) findFile(file string, force bool) (Target, error) {
 		covers = fmt.Sprintf("the CA %q and all that it has issued", c.Subject.CommonName)
 	}
 	return Target{Entry: fmt.Sprintf("serial=%0*X", 2*len(c.SerialNumber.Bytes()), c.SerialNumber), Covers: covers}, nil
+}
+
+// checkSerial refuses a file whose serial number also belongs to another certificate. Serial numbers are unique only
+// for each issuer, while the list matches them whatever the issuer. force never lets a person's file revoke a CA.
+func (d *Directory) checkSerial(file string, chain []*x509.Certificate, force bool) error {
+	c := chain[0]
+	issuers := slices.Concat(d.cas, chain[1:]) // a version 1 certificate does not say that it is a CA
+	isCA := func(x *x509.Certificate) bool { return x.IsCA || slices.ContainsFunc(issuers, x.Equal) }
+	for _, other := range slices.Concat(issuers, d.Certificates) {
+		if other.Equal(c) || other.SerialNumber.Cmp(c.SerialNumber) != 0 {
+			continue
+		}
+		switch {
+		case isCA(other) && !isCA(c):
+			return fmt.Errorf("%s has the same serial number as the CA %q, so revoking it would lock out all that "+
+				"this CA has issued; %s", file, other.Subject.CommonName, revokeByName(c))
+		case !force:
+			return fmt.Errorf("%s has the same serial number as the certificate of %q; %s, or use --force to revoke both",
+				file, other.Subject.CommonName, revokeByName(c))
+		}
+	}
+	return nil
+}
+
+// revokeByName advises how to revoke a certificate without its serial number.
+func revokeByName(c *x509.Certificate) string {
+	id, err := identity.Of(c)
+	if err != nil {
+		return "replace one of the two first"
+	}
+	return "revoke the name " + id.Path() + " instead"
 }
 
 func (d *Directory) trusts(c *x509.Certificate) bool {
