@@ -10,7 +10,7 @@ import (
 const (
 	// leftoversEvery is long enough for all lines to finish a resync, so that one scan serves them all.
 	leftoversEvery = 5 * time.Second
-	// leftoversRetry is the pause after a failure.
+	// leftoversRetry is the pause once the failures are reported, and so probably last.
 	leftoversRetry = 30 * time.Second
 )
 
@@ -30,6 +30,8 @@ func (a *Agent) deleteLeftovers(ctx context.Context) {
 		wait = leftoversEvery
 		if err := store.DeleteLeftovers(ctx); err != nil {
 			a.log.Debug("failed to delete the keys of former customers; retrying", "err", err)
+		}
+		if store.Report().NeedsScan {
 			wait = leftoversRetry
 		}
 	}

@@ -22,19 +22,23 @@ import (
 type leftovers struct {
 	// isClean says that no line has had its flag set since this agent last applied a resync.
 	isClean atomic.Bool
-	// needsScan says that there may be some, and that Redis has refused SCAN.
+	// needsScan says that there may be some, and that Redis has refused SCAN, or scansToReport have failed.
 	needsScan atomic.Bool
+	// failedScans counts the scans that have failed in a row.
+	failedScans atomic.Int64
 }
 
+// scansToReport is how many scans must fail in a row to be reported. A single one may have met a Redis restart.
+const scansToReport = 3
+
 // DeleteLeftovers deletes the hints that full resyncs have left behind. Call it every few seconds: it usually sends
-// nothing. If Redis refuses SCAN, Report says so. It is for quorate's own use.
+// nothing. If Redis refuses SCAN, or scans keep failing, Report says so. It is for quorate's own use.
 func (s *Store) DeleteLeftovers(ctx context.Context) error {
 	state := &s.budgets.leftovers
 	if state.isClean.Swap(true) {
 		return nil
 	}
 	err := s.budgets.deleteLeftovers(ctx)
-	state.needsScan.Store(errors.Is(err, errNoScan))
 	if err != nil {
 		state.isClean.Store(false)
 	}
@@ -57,9 +61,32 @@ func (b *budgetStore) deleteLeftovers(ctx context.Context) error {
 			clears = append(clears, b.newCall(sc, c.shard, nil, c.reply))
 		}
 	}
-	if len(clears) == 0 {
-		return nil
+	var err error
+	if len(clears) > 0 {
+		err = b.scanForLeftovers(ctx, clears)
 	}
+	if ctx.Err() == nil { // a shutdown is no failure
+		b.noteScan(err)
+	}
+	return err
+}
+
+// noteScan updates the report with the outcome of a scan, and warns when it begins to name this region.
+func (b *budgetStore) noteScan(err error) {
+	state := &b.leftovers
+	if err == nil {
+		state.failedScans.Store(0)
+		state.needsScan.Store(false)
+		return
+	}
+	isLasting := state.failedScans.Add(1) >= scansToReport || errors.Is(err, errNoScan)
+	if isLasting && !state.needsScan.Swap(true) {
+		b.s.log.Warn("cannot delete the keys of former customers from Redis; they stay until a scan succeeds", "err", err)
+	}
+}
+
+// scanForLeftovers deletes all leftovers, and then sends the calls that clear the lines' flags.
+func (b *budgetStore) scanForLeftovers(ctx context.Context, clears []lineCall) error {
 	err := b.s.scan(ctx, "*:hint:*", func(names []string) error { return b.deleteLeftoversAmong(ctx, names) })
 	if redis.HasErrorPrefix(err, "NOPERM") || redis.HasErrorPrefix(err, "unknown command") {
 		return errNoScan
@@ -67,7 +94,7 @@ func (b *budgetStore) deleteLeftovers(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	return b.send(ctx, sc, lengthy, clears)
+	return b.send(ctx, b.s.scripts.budgetLeftovers, lengthy, clears)
 }
 
 // deleteLeftoversAmong ignores the names that are not hints of this store, such as those under a longer prefix.

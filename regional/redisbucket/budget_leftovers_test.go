@@ -1,9 +1,12 @@
 package redisbucket
 
 import (
+	"context"
 	"errors"
 	"math/rand/v2"
 	"testing"
+
+	"github.com/redis/go-redis/v9"
 
 	"github.com/quorate/quorate/coordinator/budget"
 	"github.com/quorate/quorate/coordinator/quota"
@@ -86,4 +89,45 @@ func TestLeftoversWaitForScanAndKeepUnbookedUsage(t *testing.T) {
 		t.Errorf("ann has used %d, want 8", have)
 	}
 	r.wantBooked("ann", 8)
+}
+
+// brokenScan fails each SCAN while it has an error, as a sharding proxy does whose answer the client cannot parse.
+type brokenScan struct{ err error }
+
+func (*brokenScan) DialHook(next redis.DialHook) redis.DialHook { return next }
+
+func (*brokenScan) ProcessPipelineHook(next redis.ProcessPipelineHook) redis.ProcessPipelineHook {
+	return next
+}
+
+func (b *brokenScan) ProcessHook(next redis.ProcessHook) redis.ProcessHook {
+	return func(ctx context.Context, cmd redis.Cmder) error {
+		if cmd.Name() == "scan" && b.err != nil {
+			return b.err
+		}
+		return next(ctx, cmd)
+	}
+}
+
+func TestScansThatKeepFailingAreReportedWhateverTheError(t *testing.T) {
+	s := openAt(t, shared.URL(), nil)
+	connected(t, s)
+	scan := &brokenScan{}
+	s.client.Load().AddHook(scan)
+	for range 2 { // a success resets the count
+		resync(t, s, "gone")
+		resync(t, s)
+		scan.err = errors.New("redis: got 4 elements in the array, wanted 2")
+		for try := 1; try <= scansToReport; try++ {
+			err := s.DeleteLeftovers(t.Context())
+			if have := s.Report().NeedsScan; !errors.Is(err, scan.err) || have != (try == scansToReport) {
+				t.Fatalf("try %d: have the error %v, and NeedsScan is %t", try, err, have)
+			}
+		}
+		scan.err = nil
+		repeat(t, func() error { return s.DeleteLeftovers(t.Context()) })
+		if s.Report().NeedsScan || hasHint(t, s, "gone") {
+			t.Fatalf("after a scan, the leftover or its report remains: %+v", s.Report())
+		}
+	}
 }

@@ -6,7 +6,7 @@ import (
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
 
-// checkLeftovers warns of regions whose agents may not search their Redis for the keys of former customers.
+// checkLeftovers warns of regions whose agents cannot search their Redis for the keys of former customers.
 func checkLeftovers(regions []*quoratev1.Region) []check {
 	var names []string
 	for _, r := range regions {
@@ -19,7 +19,8 @@ func checkLeftovers(regions []*quoratev1.Region) []check {
 	}
 	return []check{{
 		Check: "leftovers", OK: true,
-		Found:  "Redis in " + strings.Join(names, ", ") + " may keep keys that name former customers, which no limit uses",
-		Advice: "Agents delete them once they may use SCAN: run ACL SETUSER USER +scan on each of its servers",
+		Found: "Redis in " + strings.Join(names, ", ") + " may keep keys that name former customers, which no limit uses",
+		Advice: "SCAN fails there, and the agents' log says why. If it is refused, run ACL SETUSER USER +scan on each " +
+			"server. Behind a sharding proxy, delete the keys by hand: see docs/redis.md#optional-permissions",
 	}}
 }
