@@ -66,7 +66,8 @@ func TestClients(t *testing.T) {
 		},
 		"ending/python": func(t *testing.T) {
 			program := []string{"venv/bin/python", "ending.py"}
-			observer.testEndings(t, python, program, "is_a_child", "is_a_server", "leaves_its_loop")
+			observer.testEndings(t, python, program, "is_a_child", "is_a_server", "leaves_its_loop",
+				"is_a_server_without_lifespan", "is_a_celery_child")
 		},
 		"ending/node": func(t *testing.T) { observer.testEndings(t, node, []string{"node", "ending.js"}) },
 		"preloaded":   func(t *testing.T) { testPreloadingServer(t, python, us) },

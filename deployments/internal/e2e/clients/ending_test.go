@@ -31,7 +31,7 @@ func (c caller) testEndings(t *testing.T, p *project, program []string, endings 
 			cmd := exec.CommandContext(t.Context(), "env", append([]string{harness.PythonCache}, command...)...)
 			cmd.Dir = p.dir
 			out, err := cmd.CombinedOutput()
-			if err != nil && how != "is_a_server" { // uvicorn dies of its signal
+			if err != nil && !strings.HasPrefix(how, "is_a_server") { // uvicorn dies of its signal
 				t.Errorf("%v\n%s", err, out)
 			}
 			hasArrived := c.do(t, call{Word: "settle", Reservation: reservation, Hits: 100}).Outcome == "repeated"

@@ -2,12 +2,14 @@
 
 import asyncio
 import multiprocessing
+import os
 import signal
 import sys
 import time
 from collections.abc import AsyncIterator
 from contextlib import asynccontextmanager
 from types import SimpleNamespace
+from typing import Any
 
 import quorate
 from quorate import _backlog, _exit
@@ -73,6 +75,30 @@ def is_a_server() -> None:
 
     app = quorate.Middleware(Starlette(lifespan=lifespan), async_client, lambda _: None)
     uvicorn.Server(uvicorn.Config(app, port=0, callback_notify=stop)).run()
+
+
+def is_a_server_without_lifespan() -> None:
+    """Django refuses the protocol like this."""
+    import uvicorn
+
+    async def refuse(*_: Any) -> None:
+        raise ValueError("only HTTP")
+
+    async def settle_and_stop() -> None:
+        await async_client.settle(reservation, 100)
+        signal.raise_signal(signal.SIGTERM)
+
+    app = quorate.Middleware(refuse, async_client, lambda _: None)
+    uvicorn.Server(uvicorn.Config(app, port=0, callback_notify=settle_and_stop)).run()
+
+
+def is_a_celery_child() -> None:
+    """It runs no exit hooks, only the handlers of worker_process_shutdown."""
+    if os.fork() == 0:
+        exits()
+        client.close(60)
+        os._exit(0)
+    os.wait()
 
 
 globals()[how]()
