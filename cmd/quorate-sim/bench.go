@@ -110,7 +110,7 @@ func chooseWorkloads(names []string) ([]bench.Workload, error) {
 
 func runBench(c *cobra.Command, o benchOptions, chosen []bench.Workload) error {
 	ctx, began := c.Context(), time.Now()
-	made := report.Here(version.String(), began)
+	made := report.Here(version.Commit(), began)
 	all := bench.Comparison{
 		Origin:  bench.Origin{Commit: made.Commit, Go: made.Go, CPU: made.CPU, Date: made.Date, Command: commandLine("bench", c.Flags()), Seeds: o.seeds},
 		Results: []bench.Result{},

@@ -41,7 +41,7 @@ func runGameDay(c *cobra.Command, o gameday.Options, format output.Format) error
 	}
 	o.Out = c.ErrOrStderr()
 	result := gameDayResult{
-		Origin: report.Here(version.String(), time.Now()), Command: commandLine("live "+gameDay, c.Flags()),
+		Origin: report.Here(version.Commit(), time.Now()), Command: commandLine("live "+gameDay, c.Flags()),
 	}
 	var err error
 	result.Report, err = gameday.Run(c.Context(), o)

@@ -27,10 +27,7 @@ func (r release) chart(name string) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	number := "0.0.0-" + r.version // charts need a number, also for a commit without a tag
-	if tagged.MatchString(r.version) {
-		number = r.version[1:]
-	}
+	number := strings.TrimPrefix(r.version, "v")
 	about := "quorate-" + name + "/Chart.yaml"
 	text := files[about].text
 	if !bytes.Contains(text, []byte(unreleased)) {

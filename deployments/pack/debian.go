@@ -84,19 +84,14 @@ Description: one rate limit for all your regions
 	return out.Bytes(), nil
 }
 
-var tagged = regexp.MustCompile(`^v\d+\.\d+\.\d+`)
-
 // described has the parts of what `git describe` prints: a tag or a commit, the commits since the tag, and a sign of changes.
 var described = regexp.MustCompile(`^(.*?)(?:-(\d+)-(g[0-9a-f]+))?(-dirty)?$`)
 
 // debianVersion returns a version that dpkg can compare: 1.2.3~rc1 is before 1.2.3, 1.2.3+git4.gabcdef is four commits after it,
-// and a commit without a tag is before all releases. It has no hyphen, which would begin a revision of the package.
+// and 1.2.3~4567.gabcdef is a commit before any tag of 1.2.3. It has no hyphen, which would begin a package revision.
 func debianVersion(version string) string {
 	m := described.FindStringSubmatch(version)
-	out := "0~" + m[1]
-	if tagged.MatchString(m[1]) {
-		out = strings.Replace(m[1][1:], "-", "~", 1)
-	}
+	out := strings.Replace(strings.TrimPrefix(m[1], "v"), "-", "~", 1)
 	if m[2] != "" {
 		out += "+git" + m[2] + "." + m[3]
 	}

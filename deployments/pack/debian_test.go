@@ -8,11 +8,15 @@ import (
 	"testing"
 )
 
-// ascending are versions as git describes them, the oldest first, and what they are for dpkg.
+// ascending are versions as .ci/version prints them, the oldest first, and what they are for dpkg.
 var ascending = [][2]string{
-	{"e8fe1e1", "0~e8fe1e1"},
-	{"e8fe1e1-dirty", "0~e8fe1e1+dirty"},
 	{"v0.9.0", "0.9.0"},
+	{"0.10.0-0.devel", "0.10.0~0.devel"},
+	{"0.10.0-999.ge8fe1e1", "0.10.0~999.ge8fe1e1"},
+	{"0.10.0-999.ge8fe1e1-dirty", "0.10.0~999.ge8fe1e1+dirty"},
+	{"0.10.0-1000.g0a1b2c3", "0.10.0~1000.g0a1b2c3"},
+	{"v0.10.0-rc.1", "0.10.0~rc.1"},
+	{"v0.10.0", "0.10.0"},
 	{"v2.0.1-beta-2", "2.0.1~beta.2"},
 	{"v2.0.1-rc.1", "2.0.1~rc.1"},
 	{"v2.0.1-rc.1-3-g77aa01", "2.0.1~rc.1+git3.g77aa01"},

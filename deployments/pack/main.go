@@ -15,14 +15,22 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"regexp"
 	"strconv"
 	"strings"
 	"time"
 )
 
+// numbered matches the versions that dpkg and Helm can order.
+var numbered = regexp.MustCompile(`^v?\d+\.\d+\.\d+`)
+
 func main() {
 	if len(os.Args) != 4 && len(os.Args) != 5 {
 		fmt.Fprintln(os.Stderr, "usage: pack VERSION DATE DIR [ZONEINFO]")
+		os.Exit(2)
+	}
+	if !numbered.MatchString(os.Args[1]) {
+		fmt.Fprintf(os.Stderr, "pack: %q is not a version; use one like v1.2.3\n", os.Args[1])
 		os.Exit(2)
 	}
 	seconds, err := strconv.ParseInt(os.Args[2], 10, 64)
@@ -41,7 +49,7 @@ func main() {
 
 // release is what all files of a release have in common.
 type release struct {
-	version string // as v1.2.3, or the hash of a commit
+	version string // as v1.2.3, or 1.2.3-4567.gabcdef without a tag
 	date    time.Time
 	dir     string
 	zones   string // a folder with the time zones for images, or empty

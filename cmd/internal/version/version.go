@@ -1,12 +1,17 @@
 // Package version returns the version of this binary. It takes the first of these that is known:
 //
-//  1. the version that the linker has set, as in releases,
-//  2. the version in the build information, as after `go install …@v1.2.3`,
-//  3. the commit,
-//  4. "devel".
+//  1. the version that the linker has set: a tag, or 1.2.3-N.gHASH for the Nth commit (see .ci/version),
+//  2. the tag in the build information, as after `go install …@v1.2.3`,
+//  3. 1.2.3-0.gHASH, because the build information does not count commits,
+//  4. 1.2.3-0.devel.
 package version
 
-import "runtime/debug"
+import (
+	"cmp"
+	"regexp"
+	"runtime/debug"
+	"strings"
+)
 
 // release is the number of the newest section of the changelog. It is in the source because a clone may have no tags.
 const release = "0.10.0"
@@ -27,37 +32,61 @@ func Long() string {
 }
 
 // String returns the version of this binary.
-func String() string {
-	info, ok := debug.ReadBuildInfo()
-	if !ok {
-		info = &debug.BuildInfo{}
+func String() string { return of(stamp, buildInfo()) }
+
+// Commit returns the first digits of the commit of this binary, followed by -dirty if the tree had changes. It is
+// "devel" if the commit is unknown.
+func Commit() string {
+	switch {
+	case commit == "":
+		return cmp.Or(revision(buildInfo()), "devel")
+	case strings.HasSuffix(stamp, dirty):
+		return commit + dirty
 	}
-	return of(stamp, info)
+	return commit
+}
+
+const dirty = "-dirty"
+
+// pseudoVersion matches the version that Go makes up for a commit without a tag, and captures that commit.
+var pseudoVersion = regexp.MustCompile(`[-.]\d{14}-([0-9a-f]{12})`)
+
+func buildInfo() *debug.BuildInfo {
+	if info, ok := debug.ReadBuildInfo(); ok {
+		return info
+	}
+	return &debug.BuildInfo{}
 }
 
 func of(stamp string, info *debug.BuildInfo) string {
 	if stamp != "" {
 		return stamp
 	}
-	if v := info.Main.Version; v != "" && v != "(devel)" {
+	if v := info.Main.Version; strings.HasPrefix(v, "v") && !pseudoVersion.MatchString(v) {
 		return v
 	}
-	var revision, modified string
+	if hash := revision(info); hash != "" {
+		return release + "-0.g" + hash
+	}
+	return release + "-0.devel"
+}
+
+// revision returns the commit in the build information, as Commit does, or "".
+func revision(info *debug.BuildInfo) string {
+	var hash, modified string
+	if m := pseudoVersion.FindStringSubmatch(info.Main.Version); m != nil { // a downloaded module has no vcs settings
+		hash = m[1]
+	}
 	for _, s := range info.Settings {
-		switch s.Key {
-		case "vcs.revision":
-			revision = s.Value
-		case "vcs.modified":
-			if s.Value == "true" {
-				modified = "-dirty"
-			}
+		switch {
+		case s.Key == "vcs.revision":
+			hash = s.Value[:min(len(s.Value), 12)]
+		case s.Key == "vcs.modified" && s.Value == "true":
+			modified = dirty
 		}
 	}
-	if len(revision) > 12 {
-		revision = revision[:12]
+	if hash == "" {
+		return ""
 	}
-	if revision == "" {
-		return "devel"
-	}
-	return "devel-" + revision + modified
+	return hash + modified
 }
