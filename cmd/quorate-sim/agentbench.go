@@ -230,7 +230,7 @@ func runAgentBench(c *cobra.Command, o agentBenchOptions) error {
 		}
 	}
 	all := agentbench.Report{
-		Origin: report.Here(version.String(), began), Command: commandLine("bench-agent", c.Flags()), Rounds: o.rounds,
+		Origin: report.Here(version.Commit(), began), Command: commandLine("bench-agent", c.Flags()), Rounds: o.rounds,
 		Jobs: jobResults, Floods: floods, TraceFloods: traceFloods, Results: results, InProcess: inProcess,
 	}
 	return output.Write(c.OutOrStdout(), o.format, all, all.WriteTable)

@@ -91,7 +91,7 @@ func sweep(c *cobra.Command, o sweepOptions) error {
 	if found.Seeds == 0 { // a run that has begun is finished
 		return nothingChecked()
 	}
-	s := report.NewSweep(found, o.first, version.String(), began, time.Since(began))
+	s := report.NewSweep(found, o.first, version.Commit(), began, time.Since(began))
 	s.Partial = c.Context().Err() != nil
 	if o.file != "" {
 		if err := writeJSON(o.file, s); err != nil {
