@@ -71,3 +71,25 @@ func TestAShortDeadlineWaivesNoSettlement(t *testing.T) {
 	w.comeBack(1)
 	w.wantPassing("the rest", 3, "user=a")
 }
+
+func TestALateCostDoesNotBillAnotherBudgetAfterTheDeadline(t *testing.T) {
+	const doc = `domain: api
+descriptors:
+  - {key: answer, rate_limit: {unit: year, requests_per_unit: 1000, quota: {algorithm: fixed_window, costs: after}}}
+  - {key: upload, rate_limit: {unit: year, requests_per_unit: 1000, quota: {algorithm: fixed_window, costs: before}}}
+`
+	w := newRetryWorld(t, doc, false)
+	store := w.e.cfg.Store
+	w.e.cfg.Store = silentStore{store, OutageAfter}
+	ctx, cancel := context.WithTimeout(t.Context(), 0)
+	defer cancel()
+	req := Request{Domain: "api", Hits: 10, Descriptors: []Descriptor{d("answer=ann"), d("upload=ann")}}
+	decision, err := w.e.Decide(ctx, w.now, req)
+	if err != nil {
+		t.Fatal(err)
+	}
+	w.want("the caller has left", true, decision)
+	w.e.cfg.Store = store
+	w.wantUsed("api|answer=ann", 10)
+	w.wantUsed("api|upload=ann", 0)
+}
