@@ -51,8 +51,8 @@ func (w *budgetWorld) idle(pause time.Duration) {
 func (w *budgetWorld) storeCalls() int { return w.takes + w.steps }
 
 // drawRules returns a document of token buckets and fixed windows, and a descriptor for each rule. Some of the rules
-// are alternatives, or in shadow mode.
-func drawRules(t *rapid.T) (doc string, all []Descriptor) {
+// are alternatives, or in shadow mode. resolution is the longest microtokenTime of its budgets.
+func drawRules(t *rapid.T) (doc string, all []Descriptor, resolution time.Duration) {
 	doc = "domain: api\ndescriptors:\n"
 	for i := range rapid.IntRange(1, 4).Draw(t, "rules") {
 		mode := rapid.SampledFrom([]string{"quota_mode: false", "quota_mode: true", "shadow_mode: true"}).Draw(t, "mode")
@@ -65,20 +65,31 @@ func drawRules(t *rapid.T) (doc string, all []Descriptor) {
 			} else if strings.HasSuffix(settings, "window") && rapid.Bool().Draw(t, "local-first") {
 				settings += ", enforcement: local_first"
 			}
+			size := rapid.IntRange(2, 5).Draw(t, "size")
+			if strings.HasSuffix(settings, "token_bucket") {
+				resolution = max(resolution, microtokenTime(unit, size))
+			}
 			limits = append(limits, fmt.Sprintf("{name: l%d%d, unit: %s, requests_per_unit: %d, quota: {%s}}",
-				i, j, unit, rapid.IntRange(2, 5).Draw(t, "size"), settings))
+				i, j, unit, size, settings))
 		}
 		doc += fmt.Sprintf("  - {key: k%d, %s, rate_limits: [%s]}\n", i, mode, strings.Join(limits, ", "))
 		all = append(all, d(fmt.Sprintf("k%d=ann", i)))
 	}
-	return doc, all
+	return doc, all, resolution
+}
+
+// microtokenTime returns how long a budget that is a token bucket takes to refill a millionth of a token: 16 s at 2 a
+// year. Its usage is rounded up to millionths, so a wait is that much longer if the hint is from just before one.
+func microtokenTime(unit string, size int) time.Duration {
+	const day = 24 * time.Hour
+	return map[string]time.Duration{"day": day, "year": 365 * day}[unit] / time.Duration(size*1_000_000)
 }
 
 // Each history ends with a denial, and is played three times: without the cache, by a client who then waits as told,
 // and by one who retries after half that time.
 func TestRetryAfterIsWhenTheRequestPasses(t *testing.T) {
 	rapid.Check(t, func(rt *rapid.T) {
-		doc, request := drawRules(rt)
+		doc, request, resolution := drawRules(rt)
 		hits := rapid.Uint32Range(1, 2).Draw(rt, "hits")
 		pauses := rapid.SliceOfN(rapid.SampledFrom([]time.Duration{50 * time.Millisecond, time.Second, 7 * time.Second}),
 			6, 6).Draw(rt, "pauses")
@@ -100,7 +111,7 @@ func TestRetryAfterIsWhenTheRequestPasses(t *testing.T) {
 		if !denial.Over {
 			rt.Skip("the limits are not spent")
 		}
-		if _, exact := play(false); (exact.Retry - denial.Retry).Abs() > denialLife {
+		if _, exact := play(false); (exact.Retry - denial.Retry).Abs() > denialLife+resolution {
 			rt.Fatalf("%swith the cache, retry after %v; without it, after %v", doc, denial.Retry, exact.Retry)
 		}
 		told := (denial.Retry + time.Second - 1).Truncate(time.Second)
@@ -114,6 +125,21 @@ func TestRetryAfterIsWhenTheRequestPasses(t *testing.T) {
 			rt.Fatalf("%stold %+v, but admitted after half of %v", doc, denial.Statuses, told)
 		}
 	})
+}
+
+func TestTheWaitOfASlowBudgetIsRoundedUpToMicrotokens(t *testing.T) {
+	const doc = "domain: api\ndescriptors:\n" +
+		"  - {key: plan, rate_limit: {unit: year, requests_per_unit: 2, quota: {algorithm: token_bucket}}}\n"
+	w := newRetryWorld(t, doc, true)
+	w.want("the whole limit", false, w.decide(2, d("plan=ann")))
+	refilledAt := w.now + 365*24*time.Hour
+	for range 10 {
+		w.idle(7 * time.Second)
+		excess := w.now + w.decide(2, d("plan=ann")).Retry - refilledAt
+		if excess < -denialLife || excess > 2*microtokenTime("year", 2) { // the books round, and then the region
+			t.Fatalf("the wait is %v too long", excess)
+		}
+	}
 }
 
 const rateAndPlan = `domain: api
