@@ -66,6 +66,8 @@ type Region struct {
 	agents atomic.Int64 // 0 until a coordinator has said it
 	// roundTrip is the average time of the last syncs, as a time.Duration. It is 0 before the first one.
 	roundTrip atomic.Int64
+	// transit is the part of it in the network. It is 0 unless the leader says how long it has held each sync.
+	transit atomic.Int64
 	// leaseLeft is how long the leases were still usable at the last reading, in quota.Micros. It is 0 if that failed.
 	leaseLeft  atomic.Int64
 	rules      adopter
@@ -102,10 +104,20 @@ func (r *Region) Saw(s bucket.State, agents int) {
 	}
 }
 
-// sawRoundTrip takes the time of a sync. Only the sync loop calls it.
-func (r *Region) sawRoundTrip(took time.Duration) {
-	average := cmp.Or(r.roundTrip.Load(), int64(took))
-	r.roundTrip.Store(average + (int64(took)-average)/4)
+// sawRoundTrip takes the time of a sync, and how long the leader has held it. Only the sync loop calls it.
+func (r *Region) sawRoundTrip(took, held time.Duration) {
+	addToAverage(&r.roundTrip, took)
+	if held > 0 {
+		addToAverage(&r.transit, max(took-held, time.Microsecond))
+	} else {
+		r.transit.Store(0)
+	}
+}
+
+// addToAverage updates a moving average, which is 0 before its first sample.
+func addToAverage(to *atomic.Int64, sample time.Duration) {
+	average := cmp.Or(to.Load(), int64(sample))
+	to.Store(average + (int64(sample)-average)/4)
 }
 
 func (r *Region) lastLeaseLeft() quota.Micros { return quota.Micros(r.leaseLeft.Load()) }
@@ -116,6 +128,7 @@ func (r *Region) updateView(s bucket.State) {
 	r.leaseLeft.Store(int64(max(0, s.Deadline-s.Now)))
 	r.cfg.Enforcer.SetView(enforce.View{
 		Region: s.Region, Now: s.Now, At: r.cfg.Now(), Agents: r.Agents(), RoundTrip: time.Duration(r.roundTrip.Load()),
+		Transit:  time.Duration(r.transit.Load()),
 		Newcomer: r.isUncounted(s),
 	})
 	if r.cfg.Enforcer.Owing() > 0 {

@@ -13,11 +13,14 @@ import (
 // remoteCharger is a Local that may have remote charges, as a Region does.
 type remoteCharger interface {
 	remote() *enforce.Remote
-	syncTime() time.Duration
+	syncTime() (roundTrip, transit time.Duration)
 }
 
 func (r *Region) remote() *enforce.Remote { return r.cfg.Enforcer.Remote() }
-func (r *Region) syncTime() time.Duration { return time.Duration(r.roundTrip.Load()) }
+
+func (r *Region) syncTime() (roundTrip, transit time.Duration) {
+	return time.Duration(r.roundTrip.Load()), time.Duration(r.transit.Load())
+}
 
 // remoteOf returns the remote charges of a Local, nil if it has none.
 func remoteOf(local Local) *enforce.Remote {
@@ -27,12 +30,12 @@ func remoteOf(local Local) *enforce.Remote {
 	return nil
 }
 
-// syncTime returns quota.SyncRequest.RoundTrip.
-func (l *Loop) syncTime() time.Duration {
+// syncTime returns quota.SyncRequest.RoundTrip and Transit.
+func (l *Loop) syncTime() (roundTrip, transit time.Duration) {
 	if c, ok := l.cfg.Local.(remoteCharger); ok {
 		return c.syncTime()
 	}
-	return 0
+	return 0, 0
 }
 
 // setLeaderUp tells the requests whether a remote charge would be answered.

@@ -101,7 +101,7 @@ func (l *Loop) request(ctx context.Context, x *exchange, r reading) state {
 		Replaces: l.cfg.Store.Replaced(), Config: l.cfg.Local.Config(),
 	})
 	l.usage.reportUsage(&x.req)
-	x.req.RoundTrip = l.syncTime()
+	x.req.RoundTrip, x.req.Transit = l.syncTime()
 	x.state = r.state
 	l.seen = r.state
 	l.cfg.Local.Saw(l.seen, l.status.Agents)

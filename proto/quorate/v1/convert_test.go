@@ -21,7 +21,7 @@ var (
 			Largest: quota.Token, Level: -5, Burst: 8, Epoch: 4, Undecided: -3, Refused: 6, GaveBack: true,
 			At: 19, Patient: true,
 		}},
-		Remote: remoteCharges, RoundTrip: 160 * time.Millisecond,
+		Remote: remoteCharges, RoundTrip: 160 * time.Millisecond, Transit: 80 * time.Millisecond,
 		Applied: []quota.Applied{{
 			Key: "api|user=1", Session: 3, Epoch: 4, Surrendered: 11, InUse: 12, NextFree: 13 * time.Second,
 		}},
@@ -44,7 +44,7 @@ var (
 	}
 	response = quota.SyncResponse{
 		Seq: 7, Cluster: "c1", Session: 3, TTL: 10 * time.Second, Trust: 50 * time.Second, Receipt: 1 << 41, First: true, Agents: 2,
-		Version: quota.ResilienceVersion,
+		Version: quota.ResilienceVersion, Held: 80 * time.Millisecond,
 		Config: &quota.Config{
 			Version: 9, Sources: []quota.Source{{Name: "a.yaml", Text: "domain: api"}},
 			Shares: quota.Shares{{Region: "eu", Weight: 0}, {Region: "us", Weight: quota.MaxWeight}},

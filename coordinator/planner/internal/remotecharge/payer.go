@@ -11,10 +11,12 @@ const payerPause = quota.Second
 
 // payer is what the router knows of a region's ability to pay.
 type payer struct {
-	// roundTrip is measured from charges, and 0 before the first. Until then syncTime, which includes a commit, serves.
-	roundTrip, syncTime quota.Micros
-	measuredAt          quota.Micros
-	pausedUntil         quota.Micros
+	// roundTrip is measured from charges, and 0 before the first.
+	roundTrip  quota.Micros
+	measuredAt quota.Micros
+	// syncTime includes a commit. transit is its part in the network, 0 if the region's agents do not say.
+	syncTime, transit quota.Micros
+	pausedUntil       quota.Micros
 }
 
 func (r *Router) payer(region string) *payer {
@@ -29,10 +31,11 @@ func (r *Router) payer(region string) *payer {
 // measurementLife lets a region that was slow once be asked again.
 const measurementLife = 30 * quota.Second
 
-// NoteSync takes how long the syncs of a region take.
-func (r *Router) NoteSync(now quota.Micros, region string, took quota.Micros) {
+// NoteSync takes how long the syncs of a region take, and how much of that they spend in the network.
+func (r *Router) NoteSync(now quota.Micros, region string, took, transit quota.Micros) {
 	p := r.payer(region)
 	p.syncTime = took
+	p.transit = transit
 	if p.roundTrip > took || now-p.measuredAt > measurementLife {
 		p.roundTrip = 0
 	}
@@ -60,7 +63,7 @@ func (r *Router) latency(b *Bucket) quota.Micros {
 		return r.pool.commitTime * 3 / 2
 	}
 	p := r.payer(b.Region)
-	return cmp.Or(p.roundTrip, max(0, p.syncTime-r.pool.commitTime))
+	return cmp.Or(p.roundTrip, p.transit, max(0, p.syncTime-r.pool.commitTime))
 }
 
 // isOverdue reports whether a region should have answered an attempt by now.

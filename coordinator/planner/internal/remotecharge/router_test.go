@@ -39,8 +39,8 @@ func newFixture(t *testing.T, per quota.Micros) *fixture {
 	}
 	f.view = View{Limit: capacity(10, per), Mode: Shares, Buckets: buckets}
 	f.ap, f.eu, f.us, f.pool = &buckets[0], &buckets[1], &buckets[2], &buckets[3]
-	f.NoteSync(f.now, "us", 50*millisecond)
-	f.NoteSync(f.now, "eu", 200*millisecond)
+	f.NoteSync(f.now, "us", 50*millisecond, 0)
+	f.NoteSync(f.now, "eu", 200*millisecond, 0)
 	return f
 }
 
@@ -89,7 +89,10 @@ func TestWhoIsAsked(t *testing.T) {
 		want   string
 	}{
 		{"the nearest", func(*fixture) {}, "us"},
-		{"of equally near ones the fullest", func(f *fixture) { f.NoteSync(f.now, "eu", 50*millisecond) }, "eu"},
+		{"one whose syncs only wait long for the leader", func(f *fixture) {
+			f.NoteSync(f.now, "eu", 200*millisecond, millisecond)
+		}, "eu"},
+		{"of equally near ones the fullest", func(f *fixture) { f.NoteSync(f.now, "eu", 50*millisecond, 0) }, "eu"},
 		{"no empty bucket", func(f *fixture) { f.us.Level = 0 }, "eu"},
 		{"no reserve", func(f *fixture) { f.us.Reserve = f.us.Level }, "eu"},
 		{"not the sender", func(f *fixture) { f.ap.Level = quota.Token }, "us"},
