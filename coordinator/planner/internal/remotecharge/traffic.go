@@ -40,6 +40,9 @@ const (
 	homeFrom  = 0.65
 	homeUntil = 0.4
 
+	// fewHasty is the part of a shared key's reports below which its callers without time to wait get no leases.
+	fewHasty = 0.25
+
 	// retryTime is how long leases move after one request has needed them, so that its retry finds the tokens.
 	retryTime = 2 * quota.Second
 	// slowLeasePeriods is the same for a slow limit, as a multiple of the time after which its key is idle.
@@ -65,7 +68,9 @@ type Traffic struct {
 	cost, oversized average
 	isOversized     bool
 
-	// hastyAt is the last request that could not have been charged remotely.
+	// hasty is 1 for a report with a request that could not have been charged remotely.
+	hasty average
+	// hastyAt is the last such request that has needed leases.
 	hastyAt, hastyUntil quota.Micros
 	leasesUntil         quota.Micros
 }
@@ -129,9 +134,7 @@ func (t *Traffic) Observe(now quota.Micros, r Report) {
 		t.interleaving = interleaving{}
 	}
 	t.requestAt = now
-	if !r.Patient {
-		t.noteHasty(now)
-	}
+	t.notePatience(now, r)
 	if r.Admitted > 0 && now-t.burstAt > burstReported {
 		t.burstAt = 0
 	}
@@ -143,6 +146,27 @@ func (t *Traffic) Observe(now quota.Micros, r Report) {
 	part := t.noteLoad(now, r, decided)
 	t.interleaving.observe(r.Region, decided/t.cost.value(), part)
 	t.overload.observe(now, decided, r.Denied > 0, t.limit.Rate, t.cost.value())
+}
+
+// notePatience takes note of callers who cannot make remote charges.
+func (t *Traffic) notePatience(now quota.Micros, r Report) {
+	if r.Patient {
+		t.hasty.add(0)
+		return
+	}
+	t.hasty.add(1)
+	if t.sharesServeHasty(now, r) {
+		t.hastyUntil = 0
+	} else {
+		t.noteHasty(now)
+	}
+}
+
+// sharesServeHasty reports whether a key stays with its shares despite a request that cannot wait. That is so if such
+// requests are few, and a retry finds its tokens in the share. Leases would chase single requests, and fail the others.
+func (t *Traffic) sharesServeHasty(now quota.Micros, r Report) bool {
+	isShared := t.interleaving.isOn && !t.isOversized && !t.suitsLeases(now)
+	return isShared && t.hasty.value() < fewHasty && refillsSoon(r.Share, 0, max(r.Largest, quota.Token))
 }
 
 // noteHasty leaves the key to leases: for a moment after a stray request, and for longer if such requests recur.

@@ -21,8 +21,13 @@ type client struct {
 func newClient(limit, cost uint64) *client {
 	return &client{
 		Traffic: NewTraffic(capacity(limit, quota.Second), 10*quota.Second), now: minute,
-		share: capacity(limit*3/10, quota.Second), cost: quota.Whole(cost), level: quota.Whole(limit),
+		share: shareOf(limit), cost: quota.Whole(cost), level: quota.Whole(limit),
 	}
+}
+
+func shareOf(limit uint64) quota.Capacity {
+	share := quota.Whole(limit) / 10 * 3
+	return quota.Capacity{Rate: quota.Rate{Tokens: share, Per: quota.Second}, Burst: share}
 }
 
 // send sends requests to some regions in turn. Each patient one makes a remote charge.
@@ -42,6 +47,13 @@ func (c *client) send(requests int, perSecond quota.Micros, regions ...string) {
 		}
 		c.Observe(c.now, Report{Region: regions[i%len(regions)], Usage: u, Share: c.share, LargestBucket: c.share.Burst})
 	}
+}
+
+// sendHasty sends requests that can make no remote charge.
+func (c *client) sendHasty(requests int) {
+	c.hasty = true
+	c.send(requests, 4, everywhere...)
+	c.hasty = false
 }
 
 func (c *client) wantMode(t *testing.T, reason string, want Mode) {
@@ -87,16 +99,23 @@ func TestASharedKeyReturnsToLeases(t *testing.T) {
 	}{
 		{"the client stays in one region", func() { c.send(100, 4, "ap") }, Leases},
 		{"a request needs a lease", func() { c.MoveLeases(c.now) }, Leases},
-		{"a caller cannot wait", func() { c.hasty = true; c.send(1, 4, "ap") }, LeasesOnly},
+		{"one caller cannot wait", func() { c.sendHasty(1) }, Shares},
+		{"many callers cannot wait", func() { c.sendHasty(5) }, LeasesOnly},
 	} {
 		c.send(100, 4, everywhere...)
 		c.wantMode(t, "before "+tt.reason, Shares)
 		tt.event()
 		c.wantMode(t, tt.reason, tt.want)
 	}
-	c.hasty = false
 	c.send(20, 4, everywhere...)
-	c.wantMode(t, "five seconds after one hasty request", Shares)
+	c.wantMode(t, "five seconds later", Shares)
+}
+
+func TestOneCallerWhoCannotWaitGetsLeasesIfNoShareHoldsTheirRequest(t *testing.T) {
+	c := newClient(100, 60)
+	c.send(100, 1, everywhere...)
+	c.sendHasty(1)
+	c.wantMode(t, "after the request", LeasesOnly)
 }
 
 func TestAGatheredLimitGoesWhereMostRequestsAre(t *testing.T) {
