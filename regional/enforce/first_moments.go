@@ -56,7 +56,7 @@ func (t *task) patience() time.Duration {
 	if !anyWaits {
 		return 0
 	}
-	return most - t.waited
+	return t.timeLeft(most)
 }
 
 // sleep suspends a request for some time, whether an assignment comes or not. It reports false if the request cannot wait.

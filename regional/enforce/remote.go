@@ -36,6 +36,7 @@ type Remote struct {
 	client   *remotecharge.Client
 	inbox    remotecharge.Inbox
 	reserves remotecharge.Reserves
+	risks    remotecharge.Risks
 	ahead    remotecharge.LeasesAhead
 }
 

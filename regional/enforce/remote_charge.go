@@ -1,18 +1,21 @@
 package enforce
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"time"
 
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/coordinator/rules"
+	"github.com/quorate/quorate/regional/bucket"
 	"github.com/quorate/quorate/regional/demand"
 	"github.com/quorate/quorate/regional/enforce/internal/remotecharge"
 )
 
-// If one strict token bucket denies a request, another bucket of that limit may pay its cost, in one round trip. The
-// request then goes to the store again, which charges its other limits. A request makes at most one remote charge.
+// If a strict token bucket denies a request, another bucket of that limit may pay its cost, in one round trip. A
+// request makes such a remote charge for each limit that denies it, together, or for none. It then goes to the store
+// again, which charges its other limits. It makes at most one charge for a limit.
 
 const (
 	// minPatience is the shortest wait for which a caller counts as patient, however near the coordinators are.
@@ -21,38 +24,51 @@ const (
 	largeBucket = 64
 	// largeRate is the limit, in requests a second, above which too many requests arrive in one round trip.
 	largeRate = 250
-	// safeMargin is for how many requests the other limits must have tokens if a lost payment would matter.
-	safeMargin = 16
 )
 
-// remoteState is the part of a task that concerns its remote charge.
+// remoteState is the part of a task that concerns its remote charges.
 type remoteState struct {
-	// patience is how long the caller can wait in all. It is 0 if the request can make no charge.
-	patience time.Duration
-	charge   *remotecharge.Charge // nil until it has made one
-	until    time.Duration        // when it stops waiting for the result
+	charges []*remotecharge.Charge
+	stakes  []remotecharge.Stake // for those of them that another limit puts at risk
+	// promised has the tokens that the request will take from its other limits, while it waits for results.
+	promised []bucket.Ask
+	// longestWait is when it stops waiting for results, counted from its arrival.
+	longestWait time.Duration
 }
 
-// notePatience notes how long the caller can wait. It leaves time for the answer, as Leases.Await does.
-func (t *task) notePatience(ctx context.Context) {
-	if !t.mayWait || t.e.remote == nil || !t.snap.hasRemoteCharges() {
-		return
+// chargeOf returns the request's charge for a key, nil if it has made none.
+func (s *remoteState) chargeOf(k quota.Key) *remotecharge.Charge {
+	for _, c := range s.charges {
+		if c.ID.Key == k {
+			return c
+		}
 	}
-	t.remote.patience = longestDefaultWait
-	if _, ok := ctx.Deadline(); ok {
-		left := t.e.remote.cfg.TimeLeft(ctx)
-		t.remote.patience = min(longestDefaultWait, left-min(left/4, 100*time.Millisecond))
-	}
+	return nil
+}
+
+// mayChargeRemotely reports whether the cluster and the caller's deadline allow remote charges at all.
+func (t *task) mayChargeRemotely() bool {
+	return t.e.remote != nil && t.timeToWait >= minPatience && t.snap.hasRemoteCharges()
+}
+
+// transit returns how long a charge and its result travel between the agent and the leader. Under a leader of 0.9.0 it
+// is a guess from the round trip of a sync, which also includes a commit.
+func (t *task) transit() time.Duration {
+	view := t.e.view.Load()
+	return cmp.Or(view.Transit, view.RoundTrip*2/3)
+}
+
+// longestChargeWait returns how long after its arrival a request may still wait for the payment of an item.
+func (t *task) longestChargeWait(it *item) time.Duration {
+	return min(t.timeToWait, t.longestWait(it), longestDefaultWait)
 }
 
 // isPatient reports whether requests like this one can do without tokens in their own region.
 func (t *task) isPatient(it *item) bool {
-	if t.remote.patience < minPatience || it.needsLease || !t.isPlainCharge(it) {
+	if !t.mayChargeRemotely() || it.needsLease || !t.isPlainCharge(it) {
 		return false
 	}
-	roundTrip := t.e.view.Load().RoundTrip
-	patience := min(t.remote.patience, t.longestWait(it))
-	return patience >= max(minPatience, roundTrip*6/5) && t.mayLosePayment(it)
+	return t.longestChargeWait(it) >= max(minPatience, t.transit())
 }
 
 // isPlainCharge reports whether an item only takes tokens from a strict token bucket. Debts, refunds, delays, queues
@@ -72,73 +88,96 @@ func (t *task) isPlainCharge(it *item) bool {
 	return !c.quota && !c.rule.Shadow && !t.e.cfg.ShadowMode
 }
 
-// mayLosePayment weighs the risk that another limit denies the request after it was paid for. The loss must be
-// harmless, because the cost refills within a second, or unlikely, because the other limits have plenty.
-func (t *task) mayLosePayment(it *item) bool {
-	refill, _ := it.limit.TimeTo(0, it.ask.Cost)
-	return !slices.ContainsFunc(t.enforced.items, func(other *item) bool {
-		if other == it || other.basis == unasked || other.v.Level/safeMargin >= other.ask.Cost {
-			return false
-		}
-		return refill > quota.Second || other.preventsCharge(it)
-	})
-}
+// remedy says how a denied request can still get its tokens. Of several limits, the highest value counts.
+type remedy uint8
 
-// preventsCharge reports whether this item's denial leaves another limit to leases. Nothing is charged remotely while
-// two limits deny, so all but the one that fills soonest need a lease.
-func (it *item) preventsCharge(of *item) bool {
-	return it.over() && (it.count.quota || !it.budget && it.maxWait() <= of.maxWait())
-}
-
-// soleDenial returns the only item that denies the request, nil if there are none or several.
-func (t *task) soleDenial() (denied *item) {
-	for _, it := range t.enforced.items {
-		if it.count.early != "" || it.over() && denied != nil {
-			return nil
-		}
-		if it.over() {
-			denied = it
-		}
-	}
-	return denied
-}
+const (
+	byCharge remedy = iota
+	byLease
+	noRemedy // the denial is final
+)
 
 // chargeRemotely continues a denied request. ok is false if it is left to leases.
 func (t *task) chargeRemotely() (next stage, ok bool) {
-	it := t.soleDenial()
-	if it == nil || it.state != short || !it.connected() || !t.isPatient(it) {
+	if !t.mayChargeRemotely() {
 		return 0, false
 	}
-	if t.remote.charge != nil {
-		outcome, _ := t.remote.charge.Outcome()
-		return t.denyIf(outcome == quota.ChargeDenied)
+	g := &t.enforced
+	denied, how := t.denials()
+	if how == byCharge {
+		if !g.again && slices.ContainsFunc(denied, (*item).isCached) {
+			t.askAgain(g) // a cached denial may be stale, and says nothing of the other limits
+			return stageAsk, true
+		}
+		how = t.openCharges(denied)
+	}
+	switch how {
+	case byCharge:
+		t.observe(g, true)
+		return stageAwaitCharge, true
+	case noRemedy:
+		return t.deny(), true
+	default:
+		return 0, false
+	}
+}
+
+func (it *item) isCached() bool { return it.answeredAt == 0 }
+
+// denials returns the limits that deny the request, and what can be done about all of them.
+func (t *task) denials() (denied []*item, how remedy) {
+	quotasDeny := t.quotasDeny()
+	for _, it := range t.enforced.items {
+		switch {
+		case it.count.quota && !quotasDeny: // another quota rule may admit
+		case it.count.early != "":
+			return nil, byLease // which never comes, so the request is denied
+		case it.over():
+			denied = append(denied, it)
+			how = max(how, t.remedyFor(it))
+		}
+	}
+	if len(denied) == 0 {
+		return nil, byLease
+	}
+	return denied, how
+}
+
+// remedyFor returns the remedy for one limit that denies.
+func (t *task) remedyFor(it *item) remedy {
+	if it.state != short || !it.connected() || !t.isPatient(it) {
+		return byLease
+	}
+	if charge := t.remote.chargeOf(it.ask.Key); charge != nil {
+		if outcome, _ := charge.Outcome(); outcome == quota.ChargeDenied {
+			return noRemedy
+		}
+		return byLease
 	}
 	holdsRequest := it.v.Capacity.Burst >= it.ask.Cost
 	if it.advice == quota.AdviseDeny && holdsRequest {
-		return t.denyIf(true)
+		return noRemedy
 	}
 	pending, isUp := t.e.remote.client.Pending(it.ask.Key)
 	if !isUp || !t.mayWait || t.prefersLease(it) {
-		return 0, false
+		return byLease
 	}
-	roundTrip := t.e.view.Load().RoundTrip
-	timeLeft := min(t.remote.patience, t.longestWait(it)) - t.waited
-	if timeLeft <= roundTrip || !it.mayFind(pending+it.ask.Cost, roundTrip) {
-		return t.denyIf(it.advice == quota.AdviseCharge)
+	mayFind := it.mayFind(pending+it.ask.Cost, t.e.view.Load().RoundTrip)
+	switch {
+	case !mayFind && pending > 0: // open charges claim all that is left
+		return noRemedy
+	case !mayFind, t.timeLeft(t.longestChargeWait(it)) <= t.transit():
+		return it.remedyWithoutCharge()
 	}
-	if g := &t.enforced; it.answeredAt == 0 && !g.again {
-		t.askAgain(g) // a cached denial may be stale, and says nothing of the other limits
-		return stageAsk, true
-	}
-	return t.openCharge(it, timeLeft, roundTrip)
+	return byCharge
 }
 
-// denyIf makes the request's denial final if isFinal, and otherwise leaves it to leases.
-func (t *task) denyIf(isFinal bool) (next stage, ok bool) {
-	if isFinal {
-		t.observe(&t.enforced, false)
+// remedyWithoutCharge returns what remains for a limit that makes no charge. Under AdviseCharge, no lease will come.
+func (it *item) remedyWithoutCharge() remedy {
+	if it.advice == quota.AdviseCharge {
+		return noRemedy
 	}
-	return stageShadow, isFinal
+	return byLease
 }
 
 // prefersLease reports whether a remote charge would be declined, or would be no faster than a lease.
@@ -170,47 +209,80 @@ func (it *item) mayFind(tokens quota.Tokens, roundTrip time.Duration) bool {
 	return left >= tokens
 }
 
-func (t *task) openCharge(it *item, timeLeft, roundTrip time.Duration) (next stage, ok bool) {
+// openCharges makes a charge for each of the denied limits, and returns byCharge. If it makes none, it returns what
+// remains.
+func (t *task) openCharges(denied []*item) (how remedy) {
 	r := t.e.remote
+	others := t.reliedOn()
+	if !t.takeRisk(denied, others) {
+		for _, it := range denied {
+			how = max(how, it.remedyWithoutCharge())
+		}
+		return how
+	}
+	t.remote.longestWait = longestDefaultWait
+	for _, it := range denied {
+		t.remote.longestWait = min(t.remote.longestWait, t.longestChargeWait(it))
+	}
+	orders := make([]remotecharge.Order, len(denied))
+	for i, it := range denied {
+		orders[i] = t.orderFor(it)
+	}
+	charges := r.client.Open(r.cfg.Now(), orders...)
+	if charges == nil {
+		for _, it := range denied {
+			it.needsLease = true
+		}
+		return byLease
+	}
+	t.remote.charges = append(t.remote.charges, charges...)
+	for _, it := range others {
+		r.risks.Promise(it.ask.Key, need(&it.ask))
+		t.remote.promised = append(t.remote.promised, it.ask)
+	}
+	r.cfg.Send()
+	return byCharge
+}
+
+func (t *task) orderFor(it *item) remotecharge.Order {
 	claim := t.claimOf(it)
 	m := quota.RemoteCharge{
 		ID:    quota.ChargeID{Session: claim.Session, Key: claim.Key, Cost: claim.Cost},
 		Limit: claim.Limit, Bucket: stateOf(&it.v, it.answeredAt),
-		Within: timeLeft - roundTrip*2/3, // the round trip of a sync includes a commit
+		Within: t.timeLeft(t.remote.longestWait) - t.transit(),
 	}
-	m.Bucket.Reserve = r.reserves.ForCharge(t.useOf(it), it.ask.Standing.Burst, t.e.agents())
-	t.remote.charge = r.client.Open(r.cfg.Now(), it.count.rule.ID, m)
-	if t.remote.charge == nil {
-		it.needsLease = true
-		return 0, false
-	}
-	t.remote.until = t.now + timeLeft
-	r.cfg.Send()
-	t.observe(&t.enforced, true)
-	return stageAwaitCharge, true
+	m.Bucket.Reserve = t.e.remote.reserves.ForCharge(t.useOf(it), it.ask.Standing.Burst, t.e.agents())
+	return remotecharge.Order{Rule: it.count.rule.ID, RemoteCharge: m}
 }
 
-// awaitCharge is the stage that waits for the result of the remote charge.
+// awaitCharge is the stage that waits for the results of the remote charges.
 func (t *task) awaitCharge(ctx context.Context) stage {
-	client, charge := t.e.remote.client, t.remote.charge
-	if client.IsOpen(charge) {
-		left := t.remote.until - t.now
+	r := t.e.remote
+	for _, charge := range t.remote.charges {
+		if !r.client.IsOpen(charge) {
+			continue
+		}
+		left := t.timeLeft(t.remote.longestWait)
 		if left <= 0 {
-			client.SetUp(false)
+			r.client.SetUp(false)
 		} else if t.suspend([]quota.Key{charge.Signal()}, min(left, pollInterval), stageAwaitCharge) {
 			return stageSuspend
 		}
-		client.Close(charge)
+		r.client.Close(charge)
 	}
+	for _, ask := range t.remote.promised {
+		r.risks.Promise(ask.Key, -need(&ask))
+	}
+	t.remote.promised = nil
 	if ctx.Err() == nil {
 		t.askAgain(&t.enforced)
 	}
 	return stageAsk
 }
 
-// applyPayment sets and returns it.paidRemotely: whether the request's payment may replace a take of the item now.
+// applyPayment sets and returns it.paidRemotely: whether a payment of the request may replace a take of the item now.
 func (t *task) applyPayment(it *item) bool {
-	charge := t.remote.charge
+	charge := t.remote.chargeOf(it.ask.Key)
 	it.paidRemotely = charge != nil && !it.budget && charge.Covers(t.e.remote.cfg.Now(), t.claimOf(it))
 	return it.paidRemotely
 }
@@ -236,17 +308,34 @@ func (t *task) noteOwnDemand(it *item) (charged bool) {
 	return t.e.remote.reserves.Decided(t.useOf(it), need, !it.over())
 }
 
-// endCharge counts the remote charge of a request that has ended.
-func (t *task) endCharge() {
-	charge := t.remote.charge
-	if charge == nil {
-		return
+// endCharges counts the remote charges of a request that has ended, and releases the stakes that were not lost.
+func (t *task) endCharges() {
+	for _, charge := range t.remote.charges {
+		t.countCharge(charge)
 	}
+	for _, stake := range t.remote.stakes {
+		if charge := t.remote.chargeOf(stake.Key); charge == nil || !charge.MayBePaid() || t.userOf(charge) != nil {
+			t.e.remote.risks.Release(stake)
+		}
+	}
+}
+
+// userOf returns the item that a charge has paid for, nil if it has admitted nothing.
+func (t *task) userOf(charge *remotecharge.Charge) *item {
+	for _, it := range t.enforced.items {
+		if it.ask.Key == charge.ID.Key && it.paidRemotely && it.count.charged {
+			return it
+		}
+	}
+	return nil
+}
+
+func (t *task) countCharge(charge *remotecharge.Charge) {
 	r := t.e.remote
-	used := slices.IndexFunc(t.enforced.items, func(it *item) bool { return it.paidRemotely && it.count.charged })
+	user := t.userOf(charge)
 	switch outcome, answered := charge.Outcome(); {
-	case used >= 0:
-		r.reserves.Received(t.useOf(t.enforced.items[used]), charge.ID.Cost)
+	case user != nil:
+		r.reserves.Received(t.useOf(user), charge.ID.Cost)
 		r.cfg.Count(charge.ID, "paid")
 	case !answered:
 		r.cfg.Count(charge.ID, "unanswered")

@@ -60,11 +60,10 @@ func TestNoRemoteChargeWhileAnotherLimitDenies(t *testing.T) {
 		want         int
 	}{
 		{"it has plenty", "minute", 299, 1, 1},
-		{"it denies", "minute", 0, 1, 0},
-		{"it denies, beside a fast limit", "second", 0, 1, 0},
+		{"it needs a lease", "minute", 0, 1, 0},
+		{"it needs a lease, beside a fast limit", "second", 0, 1, 0},
 		{"it can never admit", "second", 299, 2000, 0},
-		{"it may soon deny", "minute", 1, 1, 0},
-		{"it may soon deny, but the loss is small", "second", 1, 1, 1},
+		{"it has the cost", "minute", 1, 1, 1},
 	} {
 		w := newRemoteWorldAt(t, quota.NewestVersion, remoteRules(10, tt.unit, ""))
 		w.decide(1, d("user=ann", 3), d("org=acme", 300-tt.left))
@@ -78,7 +77,7 @@ func TestACachedDenialMakesNoRemoteCharge(t *testing.T) {
 	w := newRemoteWorld(t, "", withCopies)
 	w.takeBeside("user=ann", 3*quota.Token)
 	w.timeLeft = 20 * time.Millisecond
-	for range 5 {
+	for range 70 { // until the key's requests stop waiting
 		w.begin(d("user=ann")).finish()
 	}
 	w.takeBeside("user=ann", -quota.Token)
@@ -93,6 +92,7 @@ func TestACachedDenialMakesNoRemoteCharge(t *testing.T) {
 
 // Such requests get the same answer after the same time as without remote charges, and cause the same reports.
 func TestHastyRequestsMakeNoRemoteCharge(t *testing.T) {
+	const lastWithoutRemoteCharges = 11
 	for _, tt := range []struct {
 		options, entries string
 		timeLeft         time.Duration
@@ -117,14 +117,14 @@ func TestHastyRequestsMakeNoRemoteCharge(t *testing.T) {
 		tt.req.Descriptors = []Descriptor{d(tt.entries)}
 		w := newRemoteWorld(t, tt.options)
 		w.timeLeft = tt.timeLeft
-		plain := newRemoteWorld(t, tt.options)
-		plain.e.remote = nil
+		plain := newRemoteWorldAt(t, lastWithoutRemoteCharges, remoteRules(10, "minute", tt.options))
+		plain.timeLeft = tt.timeLeft
 		for range 12 {
 			r := w.beginRequest(tt.req)
 			have := r.finish()
-			want, err := plain.e.Decide(t.Context(), plain.now, tt.req)
-			if err != nil || len(r.charges) > 0 || have.Over != want.Over || w.now != plain.now {
-				t.Fatalf("%+v: have %+v after %d charges, want %+v (%v)", tt, have, len(r.charges), want, err)
+			want := plain.beginRequest(tt.req).finish()
+			if len(r.charges) > 0 || have.Over != want.Over || w.now != plain.now {
+				t.Fatalf("%+v: have %+v after %d charges, want %+v", tt, have, len(r.charges), want)
 			}
 		}
 		if !reflect.DeepEqual(w.seen, plain.seen) {

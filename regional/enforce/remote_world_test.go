@@ -26,6 +26,7 @@ func remoteRules(requests int, unit, options string) string {
 descriptors:
   - {key: user, rate_limit: {requests_per_unit: %d, unit: %s, quota: {%s}}}
   - {key: org, rate_limit: {requests_per_unit: 1000, unit: hour}}
+  - {key: team, rate_limit: {requests_per_unit: 40, unit: minute}}
   - {key: eager, rate_limit: {requests_per_unit: 1000, unit: hour, quota: {on_cold_start: admit}}}
   - {key: shadow, shadow_mode: true, rate_limit: {requests_per_unit: 2, unit: minute}}
   - {key: either, quota_mode: true, rate_limit: {requests_per_unit: 2, unit: minute}}
@@ -110,9 +111,11 @@ func (r *openRequest) note(dec Decision, wait *Wait, err error) {
 
 func (r *openRequest) resume(woken bool) { r.note(r.wait.Resume(r.ctx, r.w.now-r.since, woken)) }
 
-// answer delivers the result of the request's charge.
-func (r *openRequest) answer(outcome quota.ChargeOutcome) {
-	m := quota.RemoteCharges{Results: []quota.ChargeResult{{ID: r.charges[0].ID, Outcome: outcome}}}
+// answer delivers the result of the request's first charge.
+func (r *openRequest) answer(outcome quota.ChargeOutcome) { r.answerCharge(0, outcome) }
+
+func (r *openRequest) answerCharge(i int, outcome quota.ChargeOutcome) {
+	m := quota.RemoteCharges{Results: []quota.ChargeResult{{ID: r.charges[i].ID, Outcome: outcome}}}
 	r.w.e.Remote().Receive(m, func(k quota.Key) {
 		if slices.Contains(r.wait.Keys, k) {
 			r.resume(true)

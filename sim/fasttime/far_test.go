@@ -27,7 +27,12 @@ const ms = time.Millisecond
 var (
 	ledFromUS = far("led from us", 0, 80*ms, 160*ms, 160*ms)
 	ledFromEU = far("led from eu", 80*ms, 0, 240*ms, 240*ms)
-	allFar    = far("all far", 240*ms, 240*ms, 240*ms, 240*ms)
+	ledFromAP = geography{
+		name:      "led from ap",
+		roundTrip: map[string]time.Duration{"us": 160 * ms, "eu": 240 * ms, "ap": 0},
+		followers: [2]time.Duration{160 * ms, 240 * ms},
+	}
+	allFar = far("all far", 240*ms, 240*ms, 240*ms, 240*ms)
 )
 
 // far returns a geography in which the nearer follower is 80 ms away.

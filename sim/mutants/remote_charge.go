@@ -22,7 +22,7 @@ var remoteChargeMutants = []Mutant{
 		Test: Test{"regional/enforce/internal/remotecharge", "TestAPaymentCoversOnlyItsClaim"},
 	}, {
 		Name:   "payment-of-another-key",
-		Breaks: "A payment for one limit also pays the other limits of its request.",
+		Breaks: "A payment for one limit covers the claim of another.",
 		Edits: []Edit{{
 			File: "regional/enforce/internal/remotecharge/client.go",
 			Old:  "Key: c.ID.Key",
@@ -91,13 +91,40 @@ var remoteChargeMutants = []Mutant{
 		Test: Test{"regional/enforce", "TestAPayerKeepsItsReserve"},
 	}, {
 		Name:   "charge-while-another-limit-denies",
-		Breaks: "A request that two limits deny is charged remotely for one of them.",
+		Breaks: "A request is charged remotely although another limit that denies it needs a lease.",
 		Edits: []Edit{{
 			File: "regional/enforce/remote_charge.go",
-			Old:  " || it.over() && denied != nil {\n\t\t\treturn nil",
-			New:  " || it.over() && denied != nil {\n\t\t\treturn denied",
+			Old:  "how = max(how, t.remedyFor(it))",
+			New:  "how = min(how, t.remedyFor(it))",
 		}},
 		Test: Test{"regional/enforce", "TestNoRemoteChargeWhileAnotherLimitDenies"},
+	}, {
+		Name:   "one-charge-for-several-limits",
+		Breaks: "A request that several limits deny is charged remotely for only one of them.",
+		Edits: []Edit{{
+			File: "regional/enforce/remote_charge.go",
+			Old:  "r.client.Open(r.cfg.Now(), orders...)",
+			New:  "r.client.Open(r.cfg.Now(), orders[0])",
+		}},
+		Test: Test{"regional/enforce", "TestEachLimitThatDeniesIsChargedRemotely"},
+	}, {
+		Name:   "one-payment-for-several-limits",
+		Breaks: "The payment for one limit admits a request whose other charge was denied.",
+		Edits: []Edit{{
+			File: "regional/enforce/remote_charge.go",
+			Old:  "charge != nil && !it.budget && charge.Covers(t.e.remote.cfg.Now(), t.claimOf(it))",
+			New:  "charge != nil && slices.ContainsFunc(t.remote.charges, (*remotecharge.Charge).MayBePaid)",
+		}},
+		Test: Test{"regional/enforce", "TestEachLimitThatDeniesIsChargedRemotely"},
+	}, {
+		Name:   "lost-payments-without-a-bound",
+		Breaks: "Clients whose own limits are spent drain a shared limit through lost payments.",
+		Edits: []Edit{{
+			File: "regional/enforce/internal/remotecharge/risk.go",
+			Old:  "r.lossWith(now, s).tokens > s.Most",
+			New:  "false",
+		}},
+		Test: Test{"regional/enforce", "TestALimitLosesOnlyOnePageOfPayments"},
 	}, {
 		Name:   "lost-payment-is-not-counted",
 		Breaks: "A payment for a request that is then denied counts as a denial.",

@@ -24,9 +24,6 @@ type waiter struct {
 func (a *agent) await(wait *enforce.Wait, c *caller) {
 	w, start := a.region.w, a.region.w.loop.Now()
 	most := quota.MicrosOf(wait.Most)
-	if deadline := w.plan.Deadline; deadline > 0 {
-		most = min(most, (c.came+deadline-start)/4*3) // as uplink's Waiters leave time for the answer
-	}
 	one := &waiter{came: c.came, keys: wait.Keys}
 	one.wake = func(applied bool) {
 		one.wake = nil

@@ -28,7 +28,7 @@ func (a *agent) newRemoteConfig() *enforce.RemoteConfig {
 		},
 		Send: func() {
 			if c := w.callerNow(); c != nil {
-				a.auditCharge(&c.remote)
+				a.auditCharges(&c.remote)
 			}
 			a.stepping.in(0)
 		},
@@ -48,7 +48,6 @@ func (a *agent) countCharge(id quota.ChargeID, outcome string) {
 	w.count("remote charges: " + outcome)
 	w.note("%s: remote charge of %v of %s: %s", a.name, id.Cost, id.Key, outcome)
 	if c := w.callerNow(); c != nil {
-		c.remote.id = id
-		c.remote.outcome = outcome
+		a.noteOutcome(&c.remote, id, outcome)
 	}
 }

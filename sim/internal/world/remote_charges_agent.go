@@ -3,7 +3,6 @@ package world
 import (
 	"slices"
 
-	"github.com/quorate/quorate/coordinator/budget"
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/coordinator/rules"
 	"github.com/quorate/quorate/regional/bucket"
@@ -21,14 +20,29 @@ func (w *World) newChargeChecker() *chargecheck.Checker {
 	})
 }
 
-// remoteCharge is what the auditor knows of a request's remote charge.
-type remoteCharge struct {
-	// lacks has the rate limits that have denied the request last, and lacksBudget says that a budget did.
+// remoteCharges is what the auditor knows of a request's remote charges.
+type remoteCharges struct {
+	// lacks has the rate limits that have denied the request last, and lacksBudget says that a budget did. Both leave
+	// out the rules in quota_mode, which deny nothing by themselves.
 	lacks       []bucket.Ask
 	lacksBudget bool
 	deniedUnder *rules.Set
-	// use is nil until the request makes a charge.
-	use *chargecheck.Use
+	made        []*remoteCharge
+}
+
+// of returns the request's charge for a key, nil if it should have made none.
+func (c *remoteCharges) of(k quota.Key) *remoteCharge {
+	for _, charge := range c.made {
+		if charge.use.Key == k {
+			return charge
+		}
+	}
+	return nil
+}
+
+// remoteCharge is the charge for one limit.
+type remoteCharge struct {
+	use chargecheck.Use
 	// probed says that a take has left out the cost, which shows that the request has got a payment.
 	probed bool
 	// id and outcome are what the product has counted.
@@ -54,43 +68,73 @@ func (t *take) noteDenial() {
 	c.deniedUnder = t.rules.Set
 	c.lacks = c.lacks[:0]
 	for i, a := range t.Asks {
-		if !t.result.Verdicts[i].Admitted {
+		if !t.result.Verdicts[i].Admitted && !isAlternative(c.deniedUnder, a.Key) {
 			c.lacks = append(c.lacks, a)
 		}
 	}
-	c.lacksBudget = slices.ContainsFunc(t.result.Budgets, func(v budget.Verdict) bool { return !v.Fits })
-}
-
-// auditCharge checks that a request makes one remote charge, and only if a single rate limit denies it.
-func (a *agent) auditCharge(c *remoteCharge) {
-	w := a.region.w
-	switch {
-	case c.use != nil:
-		w.violate("Payment", "%s makes a second remote charge for one request", a.name)
-	case len(c.lacks) != 1 || c.lacksBudget:
-		w.violate("Payment", "%s makes a remote charge while %d rate limits%s deny",
-			a.name, len(c.lacks), only(c.lacksBudget, " and a budget"))
-	default:
-		price := priceBy(c.deniedUnder, c.lacks[0].Key, c.lacks[0].Cost)
-		c.use = &chargecheck.Use{Price: price, Agent: a.name, AskedAt: w.loop.Now()}
+	c.lacksBudget = false
+	for i, v := range t.result.Budgets {
+		if !v.Fits && !isAlternative(c.deniedUnder, t.Budgets[i].Key) {
+			c.lacksBudget = true
+		}
 	}
 }
 
-// noteProbe notes a take that is about to be sent without the cost for which its request has made a remote charge.
-func (t *take) noteProbe() {
-	if t.caller == nil || t.caller.remote.use == nil {
+// isAlternative reports whether a key belongs to a rule in quota_mode.
+func isAlternative(set *rules.Set, k quota.Key) bool {
+	rule, _ := set.LimitOf(k)
+	return rule != nil && rule.QuotaMode
+}
+
+// auditCharges checks that a request makes remote charges only while rate limits alone deny it, and once for a limit.
+// It expects a charge for each of them.
+func (a *agent) auditCharges(c *remoteCharges) {
+	w := a.region.w
+	if len(c.lacks) == 0 || c.lacksBudget {
+		w.violate("Payment", "%s makes remote charges while %d rate limits%s deny",
+			a.name, len(c.lacks), only(c.lacksBudget, " and a budget"))
 		return
 	}
-	c := &t.caller.remote
-	price := priceBy(t.rules.Set, c.use.Key, c.use.Cost)
-	if price.Cost > price.Limit.Burst {
-		c.use.Price = price
-		return // an edit has made the request too large, so it only reads the level
+	if len(c.made)+len(c.lacks) > 1 {
+		w.count("requests with several remote charges")
 	}
-	if slices.ContainsFunc(t.Asks, func(a bucket.Ask) bool { return a.Key == c.use.Key && a.Cost == 0 }) {
-		c.probed = true
-		c.use.Price = price
-		t.agent.stamp(c.use)
+	for _, ask := range c.lacks {
+		if c.of(ask.Key) != nil {
+			w.violate("Payment", "%s makes a second remote charge of %s for one request", a.name, ask.Key)
+			continue
+		}
+		use := chargecheck.Use{Price: priceBy(c.deniedUnder, ask.Key, ask.Cost), Agent: a.name, AskedAt: w.loop.Now()}
+		c.made = append(c.made, &remoteCharge{use: use})
+	}
+}
+
+// noteOutcome notes how the product has counted a charge of a request.
+func (a *agent) noteOutcome(c *remoteCharges, id quota.ChargeID, outcome string) {
+	charge := c.of(id.Key)
+	if charge == nil {
+		a.region.w.violate("Payment", "%s has made a remote charge of %s, which did not deny", a.name, id.Key)
+		return
+	}
+	charge.id = id
+	charge.outcome = outcome
+}
+
+// noteProbe notes a take that is about to be sent without the costs for which its request has made remote charges.
+func (t *take) noteProbe() {
+	if t.caller == nil {
+		return
+	}
+	for _, c := range t.caller.remote.made {
+		price := priceBy(t.rules.Set, c.use.Key, c.use.Cost)
+		isProbe := func(a bucket.Ask) bool { return a.Key == c.use.Key && a.Cost == 0 }
+		switch {
+		case price.Cost > price.Limit.Burst: // an edit has made the request too large, so it only reads the level
+			c.use.Price = price
+		case slices.ContainsFunc(t.Asks, isProbe):
+			c.probed = true
+			c.use.Price = price
+			t.agent.stamp(&c.use)
+		}
 	}
 }
 
@@ -126,14 +170,17 @@ func (a *agent) auditSent(m quota.RemoteCharges) []*chargecheck.Payment {
 	return checker.Reported(a.name, m.Results)
 }
 
-// auditOutcome checks a decided request that has made a remote charge: it has a payment if it needs one, and a payment
-// that it has got in vain is counted as lost.
+// auditOutcome checks the remote charges of a decided request.
 func (a *agent) auditOutcome(c *caller, d *enforce.Decision) {
-	w := a.region.w
-	charge := &c.remote
-	if charge.use == nil {
-		return
+	for _, charge := range c.remote.made {
+		a.auditChargeOutcome(c, charge, d)
 	}
+}
+
+// auditChargeOutcome checks that a request has made a charge that it should have, that it has a payment if it needs
+// one, and that a payment that it has got in vain is counted as lost.
+func (a *agent) auditChargeOutcome(c *caller, charge *remoteCharge, d *enforce.Decision) {
+	w := a.region.w
 	if charge.outcome != "paid" || d.Over {
 		if charge.outcome == "" || charge.outcome == "paid" || charge.probed && charge.outcome != "lost" {
 			w.violate("Payment", "%s counts an unused remote charge of %s as %q", a.name, charge.use.Key, charge.outcome)
@@ -141,9 +188,9 @@ func (a *agent) auditOutcome(c *caller, d *enforce.Decision) {
 		return
 	}
 	if !charge.probed { // it was decided without the store
-		a.stamp(charge.use)
+		a.stamp(&charge.use)
 	}
-	use := *charge.use
+	use := charge.use
 	w.charges.Used(charge.id, use)
 	c.visit.chargedRemotely(use.Key, use.Cost)
 	c.taken = append(c.taken, taken{use.Key, use.Cost})

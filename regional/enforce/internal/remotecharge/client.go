@@ -1,12 +1,13 @@
 // Package remotecharge is an agent's side of remote charges, by which one other bucket of a strict limit pays for a
 // request that this region's bucket denies. Client has the charges of this agent's requests, Inbox those that other
-// regions ask it to pay, and Reserves what it keeps from them.
+// regions ask it to pay, and Reserves what it keeps from them. Risks keeps lost payments rare.
 //
 // Invariant: a payment admits only the request that has asked for it, in the same session and under the same limit,
 // within quota.PaymentLife. It never enters a bucket, so one that is not used is lost.
 package remotecharge
 
 import (
+	"slices"
 	"strconv"
 	"sync"
 	"time"
@@ -41,7 +42,7 @@ type keyLoad struct {
 	tokens  quota.Tokens
 }
 
-// Charge is the remote charge of one request. Its methods other than Signal may be called once it is closed.
+// Charge is the remote charge of one request for one limit. Its methods other than Signal may be called once it is closed.
 type Charge struct {
 	quota.RemoteCharge
 	rule     string
@@ -71,23 +72,38 @@ func (c *Client) Pending(k quota.Key) (tokens quota.Tokens, isUp bool) {
 	return c.byKey[k].tokens, c.isUp
 }
 
-// Open numbers a charge, and queues it for Unsent. It returns nil if too many are open.
-func (c *Client) Open(now time.Duration, rule string, m quota.RemoteCharge) *Charge {
+// Order is a charge that a request wants to make.
+type Order struct {
+	Rule string
+	quota.RemoteCharge
+}
+
+// Open numbers the charges of a request, and queues them for Unsent. If too many are open, it opens none and returns
+// nil. The keys must differ.
+func (c *Client) Open(now time.Duration, orders ...Order) []*Charge {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	load := c.byKey[m.ID.Key]
-	if load.charges >= maxOpenPerKey || c.byRule[rule] >= maxOpenPerRule || max(len(c.open), len(c.unsent)) >= maxOpen {
+	if max(len(c.open), len(c.unsent))+len(orders) > maxOpen || slices.ContainsFunc(orders, c.isFull) {
 		return nil
 	}
-	c.lastNumber++
-	m.ID.Process = c.process
-	m.ID.Number = c.lastNumber
-	charge := &Charge{RemoteCharge: m, rule: rule, askedAt: now}
-	c.open[m.ID] = charge
-	c.byKey[m.ID.Key] = keyLoad{load.charges + 1, load.tokens + m.ID.Cost}
-	c.byRule[rule]++
-	c.unsent = append(c.unsent, charge)
-	return charge
+	charges := make([]*Charge, len(orders))
+	for i, o := range orders {
+		c.lastNumber++
+		o.ID.Process = c.process
+		o.ID.Number = c.lastNumber
+		charges[i] = &Charge{RemoteCharge: o.RemoteCharge, rule: o.Rule, askedAt: now}
+		c.open[o.ID] = charges[i]
+		load := c.byKey[o.ID.Key]
+		c.byKey[o.ID.Key] = keyLoad{load.charges + 1, load.tokens + o.ID.Cost}
+		c.byRule[o.Rule]++
+	}
+	c.unsent = append(c.unsent, charges...)
+	return charges
+}
+
+// isFull reports whether the key or the rule of an order has as many open charges as it may.
+func (c *Client) isFull(o Order) bool {
+	return c.byKey[o.ID.Key].charges >= maxOpenPerKey || c.byRule[o.Rule] >= maxOpenPerRule
 }
 
 // Unsent returns the charges to send, each once.
@@ -155,6 +171,9 @@ func (c *Charge) Signal() quota.Key { return quota.Key("\x00" + strconv.FormatUi
 
 // Outcome returns the result. ok is false if none has come.
 func (c *Charge) Outcome() (outcome quota.ChargeOutcome, ok bool) { return c.outcome, c.answered }
+
+// MayBePaid reports whether a bucket has paid the charge, or may have without saying so.
+func (c *Charge) MayBePaid() bool { return !c.answered || c.outcome == quota.ChargePaid }
 
 // Claim is what a request needs a payment for.
 type Claim struct {

@@ -16,6 +16,14 @@ func chargeFor(k quota.Key) quota.RemoteCharge {
 	return quota.RemoteCharge{ID: id, Limit: tenASecond, Within: 500 * time.Millisecond}
 }
 
+// openOne opens the only charge of a request. It returns nil if too many are open.
+func (c *Client) openOne(now time.Duration, rule string, m quota.RemoteCharge) *Charge {
+	if charges := c.Open(now, Order{rule, m}); charges != nil {
+		return charges[0]
+	}
+	return nil
+}
+
 var annsClaim = Claim{Session: 3, Key: "ann", Cost: quota.Token, Limit: tenASecond}
 
 func payment(id quota.ChargeID) quota.ChargeResult {
@@ -25,15 +33,15 @@ func payment(id quota.ChargeID) quota.ChargeResult {
 // answered returns a charge for annsClaim that was made at one hour.
 func answered(outcome quota.ChargeOutcome) *Charge {
 	c := NewClient(1)
-	charge := c.Open(time.Hour, "user", chargeFor("ann"))
+	charge := c.openOne(time.Hour, "user", chargeFor("ann"))
 	return c.Answer(quota.ChargeResult{ID: charge.ID, Outcome: outcome})
 }
 
 func TestAResultCountsOnlyForItsOwnCharge(t *testing.T) {
-	predecessor := NewClient(1).Open(0, "user", chargeFor("ann"))
+	predecessor := NewClient(1).openOne(0, "user", chargeFor("ann"))
 	c := NewClient(2)
-	charge := c.Open(0, "user", chargeFor("ann"))
-	twin := c.Open(0, "user", chargeFor("ann"))
+	charge := c.openOne(0, "user", chargeFor("ann"))
+	twin := c.openOne(0, "user", chargeFor("ann"))
 	for field, change := range map[string]func(*quota.ChargeID){
 		"process": func(id *quota.ChargeID) { *id = predecessor.ID },
 		"number":  func(id *quota.ChargeID) { id.Number += 7 },
@@ -89,8 +97,8 @@ func TestAPaymentExpires(t *testing.T) {
 
 func TestAnOpenChargeIsSentOnceWithTheTimeThatIsLeft(t *testing.T) {
 	c := NewClient(1)
-	c.Close(c.Open(0, "user", chargeFor("bob")))
-	c.Open(0, "user", chargeFor("ann"))
+	c.Close(c.openOne(0, "user", chargeFor("bob")))
+	c.openOne(0, "user", chargeFor("ann"))
 	have := c.Unsent(100 * time.Millisecond)
 	if len(have) != 1 || have[0].ID.Key != "ann" || have[0].Within != 400*time.Millisecond {
 		t.Errorf("have %+v", have)
@@ -108,13 +116,13 @@ func TestOpenChargesAreBounded(t *testing.T) {
 		c := NewClient(1)
 		have := 0
 		for i := range many {
-			c.Open(0, fmt.Sprint(i%tt.rules), chargeFor(quota.Key(fmt.Sprint(i%tt.keys))))
+			c.openOne(0, fmt.Sprint(i%tt.rules), chargeFor(quota.Key(fmt.Sprint(i%tt.keys))))
 			have += len(c.Unsent(0))
 		}
 		if have != tt.want {
 			t.Errorf("%+v: have %d", tt, have)
 		}
-		if tt.rules == 1 && c.Open(0, "other", chargeFor("ann")) == nil {
+		if tt.rules == 1 && c.openOne(0, "other", chargeFor("ann")) == nil {
 			t.Errorf("%+v: another rule has no room", tt)
 		}
 	}
@@ -123,9 +131,9 @@ func TestOpenChargesAreBounded(t *testing.T) {
 func TestAStuckLoopQueuesNoMoreCharges(t *testing.T) {
 	c := NewClient(1)
 	for range maxOpen {
-		c.Close(c.Open(0, "user", chargeFor("ann")))
+		c.Close(c.openOne(0, "user", chargeFor("ann")))
 	}
-	if c.Open(0, "user", chargeFor("ann")) != nil {
+	if c.openOne(0, "user", chargeFor("ann")) != nil {
 		t.Error("the queue grows without bound")
 	}
 }
@@ -134,7 +142,7 @@ func TestAStuckLoopQueuesNoMoreCharges(t *testing.T) {
 func TestAResultThatRacesWithATimeoutHasOneOwner(t *testing.T) {
 	c := NewClient(1)
 	for range 500 {
-		charge := c.Open(0, "user", chargeFor("ann"))
+		charge := c.openOne(0, "user", chargeFor("ann"))
 		var loop sync.WaitGroup
 		var delivered bool
 		loop.Go(func() { delivered = c.Answer(payment(charge.ID)) != nil })
@@ -147,5 +155,19 @@ func TestAResultThatRacesWithATimeoutHasOneOwner(t *testing.T) {
 	}
 	if len(c.open)+len(c.byKey)+len(c.byRule) > 0 {
 		t.Errorf("closed charges leave %v, %v and %v", c.open, c.byKey, c.byRule)
+	}
+}
+
+func TestARequestOpensAllItsChargesOrNone(t *testing.T) {
+	c := NewClient(1)
+	for range maxOpenPerKey {
+		c.openOne(0, "org", chargeFor("acme"))
+	}
+	c.Unsent(0)
+	if charges := c.Open(0, Order{"user", chargeFor("ann")}, Order{"org", chargeFor("acme")}); charges != nil {
+		t.Errorf("have %d charges beside a full key", len(charges))
+	}
+	if pending, _ := c.Pending("ann"); pending != 0 || len(c.Unsent(0)) > 0 {
+		t.Error("the charge of the other key is open")
 	}
 }
