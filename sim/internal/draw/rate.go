@@ -35,6 +35,8 @@ type Rate struct {
 	Settle           string
 	Enforcement      string
 	Shape, HasSecond bool
+	// SecondPerSecond, if set, is the size of a small second limit, in place of that of HasSecond.
+	SecondPerSecond int
 }
 
 func (w *World) drawRate(r *rand.Rand) Rate {
@@ -103,6 +105,9 @@ func (rate Rate) descriptors() []string {
 	limit.set("requests_per_unit", rate.Requests)
 	limit.set("quota", rate.enforceable().quota())
 	switch {
+	case rate.SecondPerSecond > 0:
+		second := fmt.Sprintf("{name: second, unit: second, requests_per_unit: %d}", rate.SecondPerSecond)
+		return []string{fmt.Sprintf("{key: %s, rate_limits: [%v, %s]}", rate.Key, limit, second)}
 	case rate.HasSecond:
 		const second = "{name: second, unit: minute, requests_per_unit: 300, quota: {burst: 60}}"
 		return []string{fmt.Sprintf("{key: %s, rate_limits: [%v, %s]}", rate.Key, limit, second)}

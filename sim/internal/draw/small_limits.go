@@ -20,6 +20,15 @@ var SmallLimits = add(Feature{
 	Plan: loadSmallLimits,
 })
 
+// With a second small limit in their rule, requests make several remote charges.
+var _ = add(Feature{
+	Name: "two small limits in a rule", OneIn: 2, Needs: all(SmallLimits), Not: all(NewUsers),
+	Rate: func(rate *Rate, r *rand.Rand) {
+		rate.Name = "first"
+		rate.SecondPerSecond = OneOf(r, 2, 5, 10, 20)
+	},
+})
+
 func loadSmallLimits(w *World, r *rand.Rand) {
 	// Nothing is charged remotely if a round trip takes a second, or while all capacity is in flight.
 	w.Faults.Network.Jitter = min(w.Faults.Network.Jitter, OneOf[quota.Micros](r, 20, 80, 400)*quota.Second/1000)

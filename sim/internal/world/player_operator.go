@@ -70,6 +70,9 @@ func (p *Player) Inject(e Event) { p.w.happen(e) }
 // PaidCharges returns how many requests a remote charge has admitted.
 func (p *Player) PaidCharges() int { return p.w.counts["remote charges: paid"] }
 
+// SeveralCharges returns how many requests have made more than one remote charge.
+func (p *Player) SeveralCharges() int { return p.w.counts["requests with several remote charges"] }
+
 // Trace passes each event to f.
 func (p *Player) Trace(f func(line string)) {
 	p.w.trace = func(_ quota.Micros, line string) { f(line) }

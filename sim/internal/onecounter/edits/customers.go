@@ -21,26 +21,34 @@ func entries(k ratemodel.Key) []rules.Entry {
 	return []rules.Entry{{Key: "tenant", Value: k.Tenant}, {Key: "user", Value: k.User}}
 }
 
-// ask sends a request and judges the answer. It calls next after the customer's pause.
-func (r *run) ask(k ratemodel.Key, region string, hits int64, next func(admitted bool)) {
+// ask sends a request for some keys of one domain, and judges the answer. It calls next after the customer's pause.
+func (r *run) ask(keys []ratemodel.Key, region string, hits int64, next func(admitted bool)) {
 	asked := r.now()
-	req := enforce.Request{Domain: k.Domain, Hits: uint32(hits), Descriptors: []enforce.Descriptor{{Entries: entries(k)}}}
+	req := enforce.Request{Domain: keys[0].Domain, Hits: uint32(hits)}
+	for _, k := range keys {
+		req.Descriptors = append(req.Descriptors, enforce.Descriptor{Entries: entries(k)})
+	}
 	r.active++
 	r.cluster.Decide(region, req, func(d enforce.Decision, decided bool) {
 		admitted := decided && !d.Over
-		r.trace("%v asks %s for %d: admitted %t", k, region, hits, admitted)
-		if !decided {
-			r.fail(Broken, k, "%v got no decision in %s", k, region)
-		} else if r.model.InEffect(k, asked) {
-			r.checkLimit(k, d)
+		for i, k := range keys {
+			r.trace("%v asks %s for %d: admitted %t", k, region, hits, admitted)
+			if !decided {
+				r.fail(Broken, k, "%v got no decision in %s", k, region)
+			} else if r.model.InEffect(k, asked) {
+				r.checkLimit(k, d.Statuses[i])
+			}
+			if !admitted {
+				continue
+			}
+			if err := r.model.Admit(k, asked, hits); err != nil {
+				r.fail(Overshoot, k, "%v", err)
+			}
 		}
 		pause := deniedPause
 		if admitted {
 			pause = admittedPause
 			r.Admissions++
-			if err := r.model.Admit(k, asked, hits); err != nil {
-				r.fail(Overshoot, k, "%v", err)
-			}
 		}
 		r.cluster.After(micros(pause), func() {
 			r.active--
@@ -50,16 +58,16 @@ func (r *run) ask(k ratemodel.Key, region string, hits int64, next func(admitted
 }
 
 // checkLimit compares the limit that an answer names with the model's.
-func (r *run) checkLimit(k ratemodel.Key, d enforce.Decision) {
+func (r *run) checkLimit(k ratemodel.Key, s enforce.Status) {
 	want := r.model.Limit(k)
 	var have ratemodel.Rate
-	if l := d.Statuses[0].Limit; l != nil {
+	if l := s.Limit; l != nil {
 		have = ratemodel.Rate{Requests: int64(l.RequestsPerUnit), Unit: l.Unit.Period().Duration()}
 	}
 	if have != want.Rate {
-		r.fail(WrongLimit, k, "%v was counted under %v instead of %s", k, d.Statuses[0].Limit, formatLimit(want))
+		r.fail(WrongLimit, k, "%v was counted under %v instead of %s", k, s.Limit, formatLimit(want))
 	}
-	if want.IsUnlimited() && d.Over {
+	if want.IsUnlimited() && s.Over {
 		r.fail(Shortfall, k, "%v was denied without a limit", k)
 	}
 }
@@ -69,14 +77,14 @@ func (r *run) spend(k ratemodel.Key, percent int64, where string) {
 	hits := max(1, r.model.Limit(k).Burst*percent/100/int64(len(r.regions)))
 	for _, region := range r.regions {
 		if where == region || where == everywhere {
-			r.ask(k, region, hits, func(bool) {})
+			r.ask([]ratemodel.Key{k}, region, hits, func(bool) {})
 		}
 	}
 }
 
 // beGreedy takes all that it can get, in all regions at once. Costs double after an admission and fall after a denial,
 // so a few dozen requests exhaust a limit of any size, also one that is far larger than it should be.
-func (r *run) beGreedy(k ratemodel.Key) {
+func (r *run) beGreedy(keys ...ratemodel.Key) {
 	const mostHits = 10_000_000
 	end := r.now() + greed
 	var take func(region string, hits int64)
@@ -85,9 +93,9 @@ func (r *run) beGreedy(k ratemodel.Key) {
 			return
 		}
 		if hits == 0 {
-			hits = max(1, r.model.Limit(k).Burst/50)
+			hits = max(1, r.model.Limit(keys[0]).Burst/50)
 		}
-		r.ask(k, region, hits, func(admitted bool) {
+		r.ask(keys, region, hits, func(admitted bool) {
 			if admitted {
 				take(region, 2*hits)
 			} else {
@@ -127,7 +135,7 @@ func (r *run) bePatient(k ratemodel.Key) {
 				hits = max(1, hits/3)
 			}
 		}
-		r.ask(k, r.regions[denials%len(r.regions)], min(hits, missing), next)
+		r.ask([]ratemodel.Key{k}, r.regions[denials%len(r.regions)], min(hits, missing), next)
 	}
 	next(true)
 }

@@ -49,9 +49,20 @@ func Draw(seed uint64, p Profile) Series {
 		g.drawSetUp()
 		if g.drawEdits() {
 			g.drawEnd()
-			return g.series
+			return withPairs(g.series, rand.New(rand.NewPCG(seed, 2)))
 		}
 	}
+}
+
+// withPairs lets a greedy pair ask beside some of the greedy customers.
+func withPairs(series Series, random *rand.Rand) (all Series) {
+	for _, s := range series {
+		all = append(all, s)
+		if s.verb == greedy && random.IntN(4) == 0 {
+			all = append(all, step{verb: greedyPair, key: s.key})
+		}
+	}
+	return all
 }
 
 func (g *generator) add(s step) {

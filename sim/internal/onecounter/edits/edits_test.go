@@ -45,12 +45,12 @@ func seriesCount() uint64 {
 
 func TestRandomSeries(t *testing.T) {
 	o := Options{ClusterVersion: quota.ClusterVersion(*version)}
-	var admissions, claims, failures, played, paid atomic.Int64
+	var admissions, claims, failures, played, paid, several atomic.Int64
 	t.Cleanup(func() {
 		t.Logf("%d series from seed %d: %d admissions and %d patient customers were judged, and %d series failed",
 			seriesCount(), *from, admissions.Load(), claims.Load(), failures.Load())
-		t.Logf("remote charges have admitted %d requests", paid.Load())
-		if played.Load() >= 12 && *version == 0 && *algorithm == "" && paid.Load() == 0 {
+		t.Logf("remote charges have admitted %d requests, and %d requests made several", paid.Load(), several.Load())
+		if played.Load() >= 12 && *version == 0 && *algorithm == "" && min(paid.Load(), several.Load()) == 0 {
 			t.Error("the series prove nothing about remote charges")
 		}
 	})
@@ -61,6 +61,7 @@ func TestRandomSeries(t *testing.T) {
 			result := Play(series, o)
 			admissions.Add(int64(result.Admissions))
 			played.Add(1)
+			several.Add(int64(result.SeveralCharges))
 			paid.Add(int64(result.PaidCharges))
 			claims.Add(int64(result.Claims))
 			if result.Failure == nil {

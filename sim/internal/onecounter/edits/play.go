@@ -49,6 +49,8 @@ type Result struct {
 	Admissions, Claims int
 	// PaidCharges counts the admissions by a remote charge, in a series that has reached its end.
 	PaidCharges int
+	// SeveralCharges counts its requests that have made more than one.
+	SeveralCharges int
 }
 
 // Options say how to play a series.
@@ -98,6 +100,7 @@ func Play(series Series, o Options) Result {
 	}
 	r.awaitCustomers()
 	r.PaidCharges = r.cluster.PaidCharges()
+	r.SeveralCharges = r.cluster.SeveralCharges()
 	for _, v := range r.cluster.Finish() {
 		if v.Promise != "I1" { // a Player's auditor does not follow edits, so it cannot tell a lowered limit from an excess
 			r.fail(Broken, ratemodel.Key{}, "%v", v)
@@ -140,6 +143,9 @@ func (r *run) setUp(setUp, later Series) (err error) {
 	var keys []ratemodel.Key
 	for _, s := range later {
 		keys = append(keys, s.key)
+		if s.verb == greedyPair {
+			keys = append(keys, pairOf(s.key)...)
+		}
 		if planRegion(&p, s) {
 			p.Events = append(p.Events, plan.Event{At: never, Kind: plan.Join, Region: s.region})
 		}
@@ -176,6 +182,8 @@ func (r *run) do(s step) error {
 		r.spend(s.key, s.number, s.region)
 	case greedy:
 		r.beGreedy(s.key)
+	case greedyPair:
+		r.beGreedy(pairOf(s.key)...)
 	case patient:
 		r.bePatient(s.key)
 	default:

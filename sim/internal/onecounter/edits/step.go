@@ -39,6 +39,8 @@ const (
 	spend   verb = "spend"
 	greedy  verb = "greedy"
 	patient verb = "patient"
+	// greedyPair is greedy with two limits on each request: those of pairOf its key.
+	greedyPair verb = "greedy pair"
 )
 
 // step is one command. Its verb's syntax says which fields it uses.
@@ -80,10 +82,20 @@ var syntax = map[verb][]argument{
 	setCustom: keyAnd(rateArg), removeCustom: keyAnd(),
 	addRegion: {regionArg, numberArg}, drainRegion: {regionArg}, removeRegion: {regionArg},
 	stepDown: nil, loseQuorum: nil,
-	spend: keyAnd(percentArg, regionArg), greedy: keyAnd(), patient: keyAnd(),
+	spend: keyAnd(percentArg, regionArg), greedy: keyAnd(), patient: keyAnd(), greedyPair: keyAnd(),
 }
 
-func (s step) isTraffic() bool { return s.verb == spend || s.verb == greedy || s.verb == patient }
+func (s step) isTraffic() bool {
+	return s.verb == spend || s.verb == greedy || s.verb == patient || s.verb == greedyPair
+}
+
+// pairOf returns two more users of a key's tenant. They are never patient, because the model knows no lost payments.
+func pairOf(k ratemodel.Key) []ratemodel.Key {
+	first, second := k, k
+	first.User += "-a"
+	second.User += "-b"
+	return []ratemodel.Key{first, second}
+}
 
 func (s step) String() string {
 	texts := map[argument]string{
