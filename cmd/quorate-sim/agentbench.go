@@ -44,10 +44,11 @@ func agentBenchCommand() *cobra.Command {
 coordinators. Its variants are "real job at 150 a second", "rate alone",
 "real job with records" and "rates on a cluster". "visitors" sends new IP addresses to a
 small local_first limit, and "strict visitors" to a strict one; both have a variant
-"… at 500 a second". "steady clients over distance", "pages over distance" and
-"real job over distance" measure latency, and the share of requests that wait, in
-the farthest region, with round trips of 80 to 240 ms. "latency at 300 a second", and the
-same at 1000 and 2000, measure the tail latency of the real job. "flood of addresses",
+"… at 500 a second". "steady clients over distance", "pages over distance",
+"pages under two limits" and "real job over distance" measure latency, and the share of
+requests that wait, in the farthest region, with round trips of 80 to 240 ms.
+"latency at 300 a second", and the same at 1000 and 2000, measure the tail latency of
+the real job. "flood of addresses",
 "flood of customers" and "flood of strict customers" offer one agent half, once and twice its
 capacity.
 

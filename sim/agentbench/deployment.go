@@ -34,7 +34,7 @@ func (d *deployment) start(ctx context.Context, p programs, customers int) error
 		}
 		return d.callFromAfar()
 	}
-	names := []string{farthest, "eu", centre}
+	names := d.places()
 	if d.system == Peer {
 		for range names {
 			d.servers = append(d.servers, &system{name: d.system, layout: d.layout})
@@ -140,7 +140,7 @@ func (d *deployment) stop() error {
 func (d *deployment) Ask(ctx context.Context, caller int, r load.Request) (load.Answer, error) {
 	regions := len(d.servers)
 	if d.far {
-		regions = 1 // the first is the farthest
+		regions = 1 // the first is that of the callers
 	}
 	return d.servers[caller%regions].clients[byGRPC].Ask(ctx, caller/regions, r)
 }

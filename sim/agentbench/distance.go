@@ -12,7 +12,7 @@ import (
 )
 
 // In a setup that is far, each region has one of the coordinators. The leader and the central peer are in us.
-// All requests come from ap, which is farthest from there.
+// All requests come from ap, which is farthest from there. With farLeader, the leader is in ap, and they come from eu.
 //
 //	eu ──80 ms── us ──160 ms── ap
 //	└──────────240 ms──────────┘
@@ -20,6 +20,18 @@ const (
 	centre   = "us"
 	farthest = "ap"
 )
+
+// places returns the regions: first that of the callers, and last that of the leader.
+func (s setup) places() []string {
+	if s.farLeader {
+		return []string{"eu", centre, farthest}
+	}
+	return []string{farthest, "eu", centre}
+}
+
+func (s setup) callersRegion() string { return s.places()[0] }
+
+func (s setup) leadersRegion() string { return s.places()[2] }
 
 // roundTrip returns the time from one region to another and back.
 func roundTrip(a, b string) time.Duration {
@@ -35,14 +47,14 @@ func oneWay(a, b string) netproxy.Delay {
 	return netproxy.Delay{Min: half, Max: half}
 }
 
-// spreadCoordinators puts the leader into the centre, and a follower into each other region.
+// spreadCoordinators puts the leader into its region, and a follower into each other region.
 func (d *deployment) spreadCoordinators(ctx context.Context) (err error) {
 	d.leader, err = d.world.AwaitLeader(ctx)
 	if err != nil {
 		return err
 	}
-	places := map[*live.Coordinator]string{d.leader: centre}
-	free := []string{"eu", farthest}
+	places := map[*live.Coordinator]string{d.leader: d.leadersRegion()}
+	free := d.places()[:2]
 	for _, c := range d.world.Coordinators() {
 		if c != d.leader {
 			places[c] = free[0]
@@ -59,11 +71,11 @@ func (d *deployment) spreadCoordinators(ctx context.Context) (err error) {
 	return nil
 }
 
-// reach returns the address at which a region reaches a server in the centre.
+// reach returns the address at which a region reaches a server beside the leader.
 func (d *deployment) reach(region, address string) (string, error) {
-	link, err := netproxy.Listen(netproxy.Config{Target: address, Delay: oneWay(region, centre)})
+	link, err := netproxy.Listen(netproxy.Config{Target: address, Delay: oneWay(region, d.leadersRegion())})
 	if err != nil {
-		return "", fmt.Errorf("link %s to %s: %w", region, centre, err)
+		return "", fmt.Errorf("link %s to %s: %w", region, d.leadersRegion(), err)
 	}
 	d.links = append(d.links, link)
 	return link.Addr(), nil
@@ -72,7 +84,7 @@ func (d *deployment) reach(region, address string) (string, error) {
 // callFromAfar lets the callers of a single server be in the farthest region.
 func (d *deployment) callFromAfar() error {
 	s := d.servers[0]
-	address, err := d.reach(farthest, s.server.grpc)
+	address, err := d.reach(d.callersRegion(), s.server.grpc)
 	if err != nil {
 		return err
 	}

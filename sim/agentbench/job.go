@@ -58,6 +58,8 @@ type setup struct {
 	regions bool   // three regions, and for quorate three coordinators; otherwise one server without any
 	records bool   // each customer has a record
 	far     bool   // there are distances between the regions: see distance.go
+	// farLeader puts the leader of such a setup into the worst region.
+	farLeader bool
 	// enforcement is that of addressRule and steadyRules.
 	enforcement string
 	// localCustomers takes localJobRules in place of jobRules.
@@ -79,7 +81,7 @@ func (s setup) rules() string {
 		return localJobRules + addressRule(s.enforcement)
 	}
 	if s.far {
-		return jobRules + addressRule(s.enforcement) + steadyRules(s.enforcement)
+		return jobRules + addressRule(s.enforcement) + apiKeyRule + steadyRules(s.enforcement)
 	}
 	return jobRules + addressRule(s.enforcement)
 }
@@ -113,6 +115,8 @@ const (
 	endlessRate   limits = "user"
 	smallRate     limits = "remote_address" // its keys are ever new
 )
+
+func (l limits) haveNewKeys() bool { return l == smallRate || l == twoSmallRates }
 
 func (l limits) haveBudget() bool { return l == rateAndBudget || l == largePlan }
 

@@ -17,6 +17,8 @@ func farJobs() []job {
 		return setup{system: Quorate, regions: true, far: true, enforcement: enforcement}
 	}
 	central := entrant{"central peer", setup{system: Peer, far: true}}
+	ledFromAfar := ours(strict)
+	ledFromAfar.farLeader = true
 	second := steadySecond()
 	return []job{
 		{
@@ -27,10 +29,24 @@ func farJobs() []job {
 		{name: "pages over distance", limits: smallRate, together: 8, callers: 30, rate: 15, entrants: []entrant{
 			{localFirst, ours(localFirst)}, {perRegion, ours(perRegion)}, {"strict", ours(strict)}, central,
 		}},
+		{name: "pages under two limits", limits: twoSmallRates, together: 8, callers: 30, rate: 15, entrants: []entrant{
+			{"strict", ours(strict)}, {"strict with a far leader", ledFromAfar},
+		}},
 		{name: "real job over distance", limits: rateAndBudget, keys: 1000, callers: 60, rate: 120, entrants: []entrant{
 			{Quorate, ours(strict)}, central,
 		}},
 	}
+}
+
+// twoSmallRates are smallRate and apiKeyRule. A page exceeds the region's share of both.
+const twoSmallRates limits = "api_key"
+
+const apiKeyRule = "- {key: api_key, rate_limit: {unit: minute, requests_per_unit: 12}}\n"
+
+// newAddressAndKey returns a request whose address and API key are both new.
+func newAddressAndKey(r *rand.Rand) load.Request {
+	client := strconv.FormatUint(r.Uint64(), 10)
+	return request(string(smallRate), client, string(twoSmallRates), client)
 }
 
 // steadyRates has a rule for each of steadyClients, whose index is its value.

@@ -42,7 +42,7 @@ func (cfg JobConfig) plan() (plan []job) {
 	for _, j := range jobs() {
 		isLeftOut := func(e entrant) bool { return !cfg.measures(e.system) || e.baseline && cfg.Baseline == "" }
 		j.entrants = slices.DeleteFunc(slices.Clone(j.entrants), isLeftOut) // jobs share their lists
-		if j.keys == 0 && j.limits != smallRate {
+		if j.keys == 0 && !j.limits.haveNewKeys() {
 			j.keys = cfg.Customers
 		}
 		if slices.Contains(cfg.Jobs, j.name) && len(j.entrants) > 0 {
@@ -197,6 +197,9 @@ func (b *jobBench) load(j job, d *deployment) load.Plan {
 	}
 	if j.limits == smallRate {
 		plan.Draw = newAddress
+	}
+	if j.limits == twoSmallRates {
+		plan.Draw = newAddressAndKey
 	}
 	if j.limits == steadyRates {
 		plan.Draw = drawSteady()
