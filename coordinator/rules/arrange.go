@@ -3,6 +3,8 @@ package rules
 import (
 	"cmp"
 	"slices"
+
+	"github.com/quorate/quorate/coordinator/rules/normal"
 )
 
 // maxArranged bounds how many descriptors Arrange visits. If many nested rules have the same key,
@@ -31,10 +33,22 @@ func (s *Set) ArrangeFrom(domain string, entries []Entry, sources []Source) {
 	if !s.HasDomain(domain) || len(entries) > MaxDepth {
 		return
 	}
-	a := arrangement{domain: domain, entries: entries, sources: sources, best: slices.Clone(entries), at: s.domains[domain]}
-	a.folded = folded
+	start := arrangement{domain: domain, entries: entries, sources: sources, folded: folded, at: s.domains[domain]}
+	best, matched := start.search(normal.Path)
+	if !matched && hasPath(sources) { // as in Resolve
+		if asDirectory, ok := start.search(normal.Directory); ok {
+			best = asDirectory
+		}
+	}
+	copy(entries, best)
+}
+
+// search returns the best order, and whether it matches. It works on a copy of a, so it can be repeated.
+func (a arrangement) search(pathForm normal.Form) (best []Entry, matched bool) {
+	a.pathForm = pathForm
+	a.best = slices.Clone(a.entries)
 	a.visit(a.at, score{})
-	copy(entries, a.best)
+	return a.best, a.score.matches == 1
 }
 
 // arrangement is a search through all orders.
@@ -47,6 +61,8 @@ type arrangement struct {
 	at      *node // the descriptor that best matches
 	score   score // of best
 	visited int
+	// pathForm is the form of paths that were sent without a trailing slash.
+	pathForm normal.Form
 }
 
 // score says how well a descriptor matches the entries.
@@ -64,7 +80,7 @@ func (a *arrangement) visit(n *node, f score) {
 	if a.visited++; a.visited > maxArranged {
 		return
 	}
-	if f.taken == len(a.entries) && (n.rule != nil || len(n.children) == 0) {
+	if f.taken == len(a.entries) && n.endsMatch() {
 		f.matches = 1
 	}
 	c := f.compare(a.score)
@@ -77,7 +93,7 @@ func (a *arrangement) visit(n *node, f score) {
 		if i > 0 && e == rest[i-1] {
 			continue
 		}
-		child := n.child(n.respelled(a.folded.of(e), formOf(a.sources, e.Key)))
+		child := n.child(n.respelled(a.folded.of(e), formOf(a.sources, e.Key, a.pathForm)))
 		if child == nil {
 			continue
 		}

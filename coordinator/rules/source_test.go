@@ -115,6 +115,7 @@ func TestReadings(t *testing.T) {
 		{"ip", "2001:DB8:0:5::9"}:    "[[ip=2001:DB8:0:5::9]]",
 		{"ip", "192.0.2.7"}:          "[[ip=192.0.2.7@192.0.2.0/24]]",
 		{"path", "/cart/"}:           "[[path=/cart/] [path=/cart]]",
+		{"path", "/last/"}:           "[[path=/last/]]",
 		{"host", "www.books.test"}:   "[[host=WWW.Books.test:8443]]",
 		{"host", "Other.books.test"}: "[[host=other.Books.test]]",
 		{"nobody", "/a/"}:            "[[nobody=/a/]]",
@@ -178,6 +179,83 @@ func BenchmarkTenThousandRanges(b *testing.B) {
 	for b.Loop() {
 		if set.Match("d", set.Resolve("d", entries, testSources)) == nil {
 			b.Fatal("no rule")
+		}
+	}
+}
+
+func TestADirectoryPatternMatchesItsDirectory(t *testing.T) {
+	const prefix = "'/search/*'"
+	for _, c := range []struct {
+		reason string
+		values []string // of the rules; "" has no value
+		// The keys of /search/ and /search, "" without a rule.
+		withSlash, withoutSlash string
+	}{
+		{"no other rule", []string{prefix}, "/search/", "/search/"},
+		{"a rule for all paths", []string{"", prefix}, "/search/", "/search"},
+		{"a later pattern", []string{prefix, "'/*'"}, "/search/", "/search"},
+		{"an earlier pattern", []string{"'*arch'", prefix}, "/search", "/search"},
+		{"a pattern for both spellings", []string{"'/search*'", "'/other/*'"}, "/search", "/search"},
+		{"an exact rule", []string{prefix, "/search"}, "/search", "/search"},
+		{"an exact rule with a slash", []string{prefix, "/search/"}, "/search/", "/search/"},
+		{"an exact rule in another spelling", []string{prefix, "/s%65arch"}, "/s%2565arch", "/s%2565arch"},
+		{"below a wildcard", []string{"'/*/*'"}, "/search/", "/search/"},
+		{"two stars", []string{"'/search/**'"}, "/search/", "/search/"},
+		{"a pattern in another spelling", []string{"'/s%65arch/*'"}, "/s%2565arch/", "/s%2565arch/"},
+		{"a pattern for subdirectories", []string{"'/search/*/'", "'/other/*'"}, "", ""},
+		{"behind that", []string{"'/search/*/'", prefix}, "/search/", "/search/"},
+		{"another directory", []string{"'/searches/*'", "'/search/all/*'"}, "", ""},
+	} {
+		var descriptors []string
+		for _, value := range c.values {
+			descriptors = append(descriptors, "key: path, value: "+value)
+		}
+		set, err := Parse(documentWithLimits(descriptors...))
+		if err != nil {
+			t.Fatal(err)
+		}
+		for target, want := range map[string]string{
+			"/search/?q=1": c.withSlash, "//search//": c.withSlash, "/search/a/..": c.withSlash, "/search%2F": c.withSlash,
+			"/search": c.withoutSlash, "/search?q=/": c.withoutSlash,
+		} {
+			sent := []Entry{{"path", normal.Path.Of(target, 0)}}
+			entries := set.Resolve("d", sent, []Source{{"path", normal.Path.For(target)}})
+			have := ""
+			if rule := set.Match("d", entries); rule != nil {
+				k := rule.Key("d", entries, 0)
+				if found, _ := set.LimitOf(k); found != rule {
+					t.Errorf("%s: the coordinator does not find %s for %s", c.reason, rule.ID, k)
+				}
+				have = strings.TrimPrefix(string(k), "d|path=")
+			}
+			if have != want {
+				t.Errorf("%s, %s: have %q, want %q", c.reason, target, have, want)
+			}
+		}
+	}
+}
+
+func TestAPathWithoutASlashKeepsARuleOfAnyOrderOrDepth(t *testing.T) {
+	const limit = "rate_limit: {unit: hour, requests_per_unit: 1}"
+	set := parseDescriptors(t, `
+- {key: path, value: /search/*, descriptors: [{key: user, `+limit+`}, {key: zone, `+limit+`}]}
+- {key: path, descriptors: [{key: method, `+limit+`}]}
+- {key: user, descriptors: [{key: path, `+limit+`}]}
+`)
+	for _, c := range []struct {
+		form        normal.Form
+		other, want string
+	}{
+		{normal.Path, "user", "shop/user|path"},
+		{normal.Path, "method", "shop/path|method"},
+		{normal.Path, "zone", "shop/path=/search/*|zone"},
+		{normal.Directory, "user", "shop/path=/search/*|user"},
+	} {
+		entries := []Entry{{c.other, "a"}, {"path", "/search"}}
+		sources := []Source{{"path", c.form}}
+		set.ArrangeFrom("shop", entries, sources)
+		if have := set.Match("shop", set.Resolve("shop", entries, sources)); have == nil || have.ID != c.want {
+			t.Errorf("form %d with %s: have %+v, want %s", c.form, c.other, have, c.want)
 		}
 	}
 }

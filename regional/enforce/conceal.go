@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/quorate/quorate/coordinator/rules"
+	"github.com/quorate/quorate/coordinator/rules/normal"
 )
 
 // Conceal returns a settlement without the values that its rules hash, so that the coordinators can store it. Any agent
@@ -26,13 +27,16 @@ func (e *Enforcer) Conceal(req Request) Request {
 		}
 		entries = current.Set.Resolve(req.Domain, entries, d.Sources)
 		entries, d.Digests = current.Set.Conceal(req.Domain, entries, d.Override)
-		if d.Digests != nil {
+		if d.Digests != nil || slices.ContainsFunc(d.Sources, isDirectory) {
 			d.Entries = entries
 			d.Sources = nil
 		}
 	}
 	return req
 }
+
+// isDirectory reports whether a source has a form that agents up to 0.9.0 do not know. They need the resolved entries.
+func isDirectory(s rules.Source) bool { return s.Form == normal.Directory }
 
 // findConcealedRule is findRule for a descriptor from Conceal, whose entries are already arranged and resolved.
 func (m *matcher) findConcealedRule(d *planned, from *Descriptor) {

@@ -33,6 +33,17 @@ func TestValuesCountAsInTheAgent(t *testing.T) {
 	}
 }
 
+func TestADirectoryCountsAsInTheAgent(t *testing.T) {
+	const log = "time,url\n1810714530,/admin/?page=2\n1810714531,/admin\n1810714532,/administrator\n"
+	const closed = "- {key: path, value: /admin/*, rate_limit: {unit: hour, requests_per_unit: 0}}\n"
+	for others, denied := range map[string]int{"": 2, "- {key: path, rate_limit: {unit: hour, requests_per_unit: 9}}": 1} {
+		o := Options{Rules: document(closed + others), Inputs: []Input{{"eu", "-"}}, Stdin: strings.NewReader(log)}
+		if r, err := Play(t.Context(), o); err != nil || r.Denied != denied {
+			t.Errorf("beside %q: have %+v, %v, want %d denied", others, r, err, denied)
+		}
+	}
+}
+
 func TestALogWithoutRequestsNamesWhatIsMissing(t *testing.T) {
 	_, err := Play(t.Context(), Options{
 		Rules:  document("- {key: user, rate_limit: {unit: hour, requests_per_unit: 1}}"),

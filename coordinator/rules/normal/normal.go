@@ -24,6 +24,9 @@ const (
 	Host
 	// Address is an IPv4 address, or the network of an IPv6 address.
 	Address
+	// Directory is the Path of a request that was sent with a trailing slash. The value has none, so that /docs and
+	// /docs/ share a counter, but the pattern /docs/* still matches it.
+	Directory
 )
 
 // IPv6Bits is the default prefix length for IPv6 clients, which usually control an entire /64.
@@ -32,7 +35,7 @@ const IPv6Bits = 64
 // Of normalizes a value, or returns it unchanged if it does not parse. IPv6 addresses are masked to ipv6Bits.
 func (f Form) Of(value string, ipv6Bits int) string {
 	switch f {
-	case Path:
+	case Path, Directory:
 		if p, err := OfTarget(value); err == nil {
 			return p
 		}
@@ -49,14 +52,43 @@ func (f Form) Of(value string, ipv6Bits int) string {
 	return value
 }
 
+// For returns the form of one value, before it is normalized: Directory for a Path with a trailing slash, or else f.
+func (f Form) For(value string) Form {
+	if f != Path {
+		return f
+	}
+	decoded, err := decodedPath(value)
+	if err != nil {
+		return f
+	}
+	return FormOfPath(decoded)
+}
+
+// FormOfPath returns Directory if an unescaped path ends with a slash, and Path otherwise. A final dot segment counts
+// as a slash, because /a/. and /a/b/.. resolve to /a/ (RFC 3986, section 5.2.4).
+func FormOfPath(decoded string) Form {
+	if _, last := path.Split(decoded); last == "" || last == "." || last == ".." {
+		return Directory
+	}
+	return Path
+}
+
 // OfTarget returns the normalized path of an HTTP request target, like /a%20b/?c or http://host/a.
 func OfTarget(target string) (string, error) {
+	decoded, err := decodedPath(target)
+	if err != nil {
+		return "", err
+	}
+	return OfPath(decoded), nil
+}
+
+func decodedPath(target string) (string, error) {
 	target, _, _ = strings.Cut(target, "#") // some clients send a fragment, and applications ignore it
 	u, err := url.ParseRequestURI(target)
 	if err != nil {
 		return "", err
 	}
-	return OfPath(u.Path), nil
+	return u.Path, nil
 }
 
 // OfPath normalizes a path that is already unescaped.
