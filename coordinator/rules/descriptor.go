@@ -47,6 +47,7 @@ func (b *builder) descriptor(item field, domain string, parent *node, depth int)
 	if f := fields.Get("range"); f.Exists() {
 		sound = b.addressRange(n, f, fields.Get("value"))
 	}
+	n.emptyValue = sound && n.value == "" && fields.Get("value").Exists()
 	b.ignoreCase(n, domain, fields.Get("ignore_case"), fields.Get("value"))
 	limit, limits := fields.Get("rate_limit"), fields.Get("rate_limits")
 	if limit.IsNull() {
@@ -75,10 +76,15 @@ func (b *builder) descriptor(item field, domain string, parent *node, depth int)
 	}
 	if sound && n.key != "" && (n.value != "" || !misspelt(item, "value")) {
 		if first := parent.exact[Entry{n.key, n.value}]; first != nil {
-			at.Problem("the descriptor %s appears twice at this level; it is already %s", quoted(n.label()), b.place(first))
+			at.Problem("the descriptor %s appears twice at this level; it is already %s%s", quoted(n.label()), b.place(first),
+				emptyValueHint(n.emptyValue || first.emptyValue))
 		} else {
 			parent.add(n)
 		}
+	}
+	if n.emptyValue {
+		b.doubt(n, "an empty `value` matches every value of %s, not only requests without one; fill it in, "+
+			"or remove `value` if this descriptor is for all of them", quoted(n.key))
 	}
 	if limit.Exists() || limits.Exists() {
 		b.limits(rule, limit, limits)
@@ -90,6 +96,14 @@ func (b *builder) descriptor(item field, domain string, parent *node, depth int)
 	if nested := fields.Get("descriptors"); b.admit(n) && nested.Exists() {
 		b.descriptors(nested, domain, n, depth+1)
 	}
+}
+
+// emptyValueHint explains why a descriptor with an empty value is a duplicate of one without a value.
+func emptyValueHint(hasEmptyValue bool) string {
+	if !hasEmptyValue {
+		return ""
+	}
+	return ". An empty `value` matches every value, like no `value`"
 }
 
 // limits reads the limits of a descriptor, and adds a rule to the set, before the rules of nested

@@ -3,6 +3,7 @@ package rules
 import (
 	"fmt"
 
+	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/coordinator/rules/strictyaml"
 )
 
@@ -42,10 +43,10 @@ func (s *Set) enforcementDoubts() (warnings Problems) {
 	return warnings
 }
 
-// strictBudgetDoubts warns about budgets in a local-first document that default to strict.
+// strictBudgetDoubts warns about limits of a day or more that are strict, although their document has another default.
 func (s *Set) strictBudgetDoubts() (warnings Problems) {
 	for _, r := range s.Rules() {
-		if r.enforcement != EnforcementLocalFirst {
+		if r.enforcement == EnforcementStrict {
 			continue
 		}
 		for i := range r.Limits {
@@ -53,18 +54,34 @@ func (s *Set) strictBudgetDoubts() (warnings Problems) {
 			if !l.isStrictBudgetByDefault() || len(warnings) == strictyaml.MaxProblems {
 				continue
 			}
-			text := fmt.Sprintf("%s stays strict, because the document's `enforcement: local_first` does not apply to "+
-				"budgets: a partitioned region can deny customers who have quota left. In its `quota`, set %s, "+
-				"or `enforcement: strict` to keep it strict", quoted(limitID(r, *l)), l.localFirstBudgetAdvice())
+			if l.enforcementConflict(r.enforcement) != "" && !l.IsBudget() {
+				continue // enforcementDoubts has it
+			}
+			text := quoted(limitID(r, *l)) + " " + l.strictBudgetWarning(r.enforcement)
 			warnings = append(warnings, Problem{File: r.File, Line: r.Line, Message: text})
 		}
 	}
 	return warnings
 }
 
+// strictBudgetWarning says what follows from ignoring the document's mode, and how to choose one.
+func (l *Limit) strictBudgetWarning(document Enforcement) string {
+	advice := "`enforcement: strict` to keep it strict"
+	if l.IsBudget() { // one with `shape` or `on_disconnect: hold` can only be strict
+		advice = l.localFirstBudgetAdvice() + ", or " + advice
+	}
+	if document == EnforcementPerRegion {
+		return "is global and stays strict, because the document's `enforcement: per_region` does not apply to limits " +
+			"of a day or more: all regions share one count. To count in each region, use a period of less than a day. " +
+			"Otherwise, in its `quota`, set " + advice
+	}
+	return "stays strict, because the document's `enforcement: local_first` does not apply to limits of a day or " +
+		"more: a partitioned region can deny customers who have quota left. In its `quota`, set " + advice
+}
+
 // isStrictBudgetByDefault excludes meters and limits of 0, whose decisions do not depend on the enforcement mode.
 func (l *Limit) isStrictBudgetByDefault() bool {
-	if !l.IsBudget() || l.enforcementWritten || l.IsMeter() {
+	if l.Rate.Per < quota.MicrosOf(day) || l.enforcementWritten || l.IsMeter() {
 		return false
 	}
 	return l.prepaid || l.RequestsPerUnit > 0

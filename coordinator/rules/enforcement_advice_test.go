@@ -74,14 +74,30 @@ func TestABudgetThatStaysStrictGetsAWarningWhoseAdviceSilencesIt(t *testing.T) {
 		if adviceFor("enforcement: strict", limit) != nil {
 			t.Errorf("%s gets a warning in a strict document", limit)
 		}
-		choices := adviceFor("enforcement: local_first", limit)
-		if choices == nil {
-			t.Errorf("%s gets no warning", limit)
+		for _, document := range []string{"enforcement: local_first", "enforcement: per_region"} {
+			choices := adviceFor(document, limit)
+			if choices == nil {
+				t.Errorf("%s gets no warning under %s", limit, document)
+			}
+			for _, keys := range choices {
+				corrected := strings.Replace(limit, "{", "{"+keys+", ", 1)
+				if adviceFor(document, corrected) != nil {
+					t.Errorf("%s still gets a warning under %s", corrected, document)
+				}
+			}
 		}
-		for _, keys := range choices {
-			corrected := strings.Replace(limit, "{", "{"+keys+", ", 1)
-			if adviceFor("enforcement: local_first", corrected) != nil {
-				t.Errorf("%s still gets a warning", corrected)
+	}
+}
+
+func TestEveryDailyLimitThatIgnoresItsDocumentGetsOneWarning(t *testing.T) {
+	for _, mode := range []string{"per_region", "local_first"} {
+		for _, keys := range []string{
+			"algorithm: fixed_window", "algorithm: sliding_window_log", "algorithm: token_bucket, on_disconnect: hold",
+			"algorithm: leaky_bucket, shape: true",
+		} {
+			have := parseSingleRule(t, "enforcement: "+mode, "unit: day, requests_per_unit: 9, quota: {"+keys+"}").Doubts()
+			if len(have) != 1 || !strings.Contains(have[0].Message, "`enforcement: "+mode+"` does not") {
+				t.Errorf("%s under %s: have %v", keys, mode, have)
 			}
 		}
 	}

@@ -34,6 +34,8 @@ type node struct {
 	key, value string
 	// pieces are the literal parts around each `*` of value; nil if value has no `*`.
 	pieces []string
+	// emptyValue says that `value` is written but empty, which means the same as none.
+	emptyValue bool
 	// share is share_threshold: all values that match the pattern share one bucket.
 	share bool
 	// valued is value_to_metric: metrics of rules at and below this node show its value.

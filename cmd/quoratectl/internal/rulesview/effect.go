@@ -43,7 +43,7 @@ func toEffect(a *quoratev1.ApplyRulesResponse) KeysEffect {
 // Draw prints the numbers that say something.
 func (e KeysEffect) Draw(w io.Writer) {
 	if e.ChangedKeys > 0 {
-		fmt.Fprintf(w, "keys with an account whose limit changes: %d\n", e.ChangedKeys)
+		fmt.Fprintf(w, "keys in use whose limit changes: at least %d\n", e.ChangedKeys)
 	}
 	if len(e.BegunAnew) > 0 {
 		fmt.Fprintln(w, "rate limits that reset, so earlier usage no longer counts:", show.Some(e.BegunAnew))
