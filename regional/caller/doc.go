@@ -5,7 +5,7 @@
 //	call ──► keys ──► descriptors ──► Decide ──► Answer
 //	           │                         │
 //	           └─ missing: Refuse,       └─ nothing decided: Deny, Admit
-//	              Skip or Share
+//	              Skip, Share or Else
 //
 // A client that wants to escape its limit can choose what its calls contain. So the application must
 // choose what happens if a value is missing (case K90). A forwarded address counts only if trusted

@@ -38,6 +38,9 @@ type Config[T any] struct {
 	Descriptors [][]Key[T]
 	// Cost returns the cost of a call in requests; 0 charges nothing. Nil means 1.
 	Cost func(call T) uint64
+	// Preflight, if set, recognizes calls that carry no credentials even from a logged-in client. For them Else is
+	// like Skip, so that they do not use up the limit of anonymous clients.
+	Preflight func(call T) bool
 	// OnFailure says what to do with a call if nothing was decided.
 	OnFailure OnFailure
 	// MaxDelay is how long a call may be held back for shaped limits. Default
@@ -54,8 +57,6 @@ var ErrConfig = errors.New("invalid rate limit configuration")
 // Gate decides about calls. It is safe for concurrent use.
 type Gate[T any] struct {
 	cfg Config[T]
-	// sources has the keys with a normal form, for each descriptor.
-	sources [][]rules.Source
 	// undecided says that calls are answered without a decision at present.
 	undecided atomic.Bool
 }
@@ -85,8 +86,10 @@ func New[T any](cfg Config[T]) (*Gate[T], error) {
 				bad("key %d of descriptor %d has no name", j+1, i+1)
 			case k.Value == nil:
 				bad("key %q of descriptor %d has no Value", k.Name, i+1)
-			case k.Missing < Refuse || k.Missing > Share:
+			case k.Missing < Refuse || k.Missing > Else:
 				bad("key %q of descriptor %d: specify what happens when its value is missing: Refuse, Skip or Share", k.Name, i+1)
+			case k.Missing == Else && j == len(keys)-1:
+				bad("key %q of descriptor %d has Else, but no key follows it; add the key to count instead", k.Name, i+1)
 			}
 		}
 	}
@@ -105,19 +108,7 @@ func New[T any](cfg Config[T]) (*Gate[T], error) {
 	if cfg.Logger == nil {
 		cfg.Logger = slog.New(slog.DiscardHandler)
 	}
-	return &Gate[T]{cfg: cfg, sources: sourcesOf(cfg.Descriptors)}, nil
-}
-
-func sourcesOf[T any](descriptors [][]Key[T]) [][]rules.Source {
-	all := make([][]rules.Source, len(descriptors))
-	for i, keys := range descriptors {
-		for _, k := range keys {
-			if k.Form != 0 {
-				all[i] = append(all[i], rules.Source{Key: k.Name, Form: k.Form})
-			}
-		}
-	}
-	return all
+	return &Gate[T]{cfg: cfg}, nil
 }
 
 // ErrUndecided means that nothing was decided, and that OnFailure is Deny.
@@ -164,23 +155,44 @@ func (g *Gate[T]) request(call T) (enforce.Request, error) {
 		n := g.cfg.Cost(call)
 		hits = &n
 	}
-next:
-	for d, keys := range g.cfg.Descriptors {
-		entries := make([]rules.Entry, 0, len(keys))
-		for i := range keys {
-			k := &keys[i]
-			value, err := k.Value(call)
-			switch {
-			case err != nil:
-				return req, &RefusedError{Name: k.Name, Err: err}
-			case value == "" && k.Missing == Refuse:
-				return req, &RefusedError{Name: k.Name, Err: ErrMissing}
-			case value == "" && k.Missing == Skip:
-				continue next
-			}
-			entries = append(entries, rules.Entry{Key: k.Name, Value: strings.ToValidUTF8(value, "\uFFFD")}) // as gateways are counted
+	for _, keys := range g.cfg.Descriptors {
+		d, err := g.descriptor(call, keys)
+		if err != nil {
+			return req, err
 		}
-		req.Descriptors = append(req.Descriptors, enforce.Descriptor{Entries: entries, Hits: hits, Sources: g.sources[d]})
+		if len(d.Entries) > 0 {
+			d.Hits = hits
+			req.Descriptors = append(req.Descriptors, d)
+		}
 	}
 	return req, nil
+}
+
+// descriptor reads one descriptor of a call. It has no entries if it is skipped.
+func (g *Gate[T]) descriptor(call T, keys []Key[T]) (enforce.Descriptor, error) {
+	d := enforce.Descriptor{Entries: make([]rules.Entry, 0, len(keys))}
+	for i := range keys {
+		k := &keys[i]
+		value, err := k.Value(call)
+		switch {
+		case err != nil:
+			return d, &RefusedError{Name: k.Name, Err: err}
+		case value != "" || k.Missing == Share:
+		case k.Missing == Refuse:
+			return d, &RefusedError{Name: k.Name, Err: ErrMissing}
+		case k.Missing == Skip || g.cfg.Preflight != nil && g.cfg.Preflight(call):
+			return enforce.Descriptor{}, nil
+		default: // Else
+			continue
+		}
+		value = strings.ToValidUTF8(value, "\uFFFD") // as gateways are counted
+		d.Entries = append(d.Entries, rules.Entry{Key: k.Name, Value: value})
+		if form := k.form(call); form != 0 {
+			d.Sources = append(d.Sources, rules.Source{Key: k.Name, Form: form})
+		}
+		if k.Missing == Else {
+			break
+		}
+	}
+	return d, nil
 }

@@ -22,6 +22,10 @@ const (
 	Skip
 	// Share counts all such calls together, under an empty value.
 	Share
+	// Else counts the call by the keys that follow this one in its descriptor, instead. If the value is there, those
+	// keys are left out. So a user's key with Else, followed by a key for the IP address, counts a logged-in client by
+	// user and any other by address.
+	Else
 )
 
 // Key is one entry of a descriptor, read from calls of type T.
@@ -36,6 +40,15 @@ type Key[T any] struct {
 	// Form is the normal form of what Value returns, zero for none. With one, a rule also matches if it spells the value
 	// otherwise.
 	Form normal.Form
+	// FormOf, if set, returns the form for one call in place of Form. A path needs it: see normal.Directory.
+	FormOf func(call T) normal.Form
+}
+
+func (k *Key[T]) form(call T) normal.Form {
+	if k.FormOf != nil {
+		return k.FormOf(call)
+	}
+	return k.Form
 }
 
 // ErrMany: a value that must be unique is there several times.

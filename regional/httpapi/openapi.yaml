@@ -56,6 +56,8 @@ paths:
       description: >-
         Any method works. A value is literal, or one of the sources header:NAME, client:ip, request:method, request:host, request:path and
         request:bearer. With its colon escaped, as most libraries write it, a source is literal text. Programs should use POST.
+        After header:NAME or request:bearer, ",else:KEY=VALUE" names the entry that counts instead if the request lacks that value, as in
+        user=header:X-User,else:remote_address=client:ip. Several such entries are separated by commas.
         A CORS preflight (OPTIONS with Origin and Access-Control-Request-Method) skips the descriptors whose header or token it lacks.
         With the Content-Type application/grpc, a 429 has Grpc-Status 8 instead of a body.
       parameters:
@@ -219,7 +221,7 @@ components:
     Delay: {description: As delay_ms., schema: *count}
     Explain: {description: "The outcome of each descriptor, if the request asks for it.", schema: *string}
     Unmatched: {description: "The unmatched field as a comma-separated list.", schema: *string}
-    Warning: {description: "A likely mistake in the query: escaped_source, and the key.", schema: *string}
+    Warning: {description: "A likely mistake in the query: escaped_source and the key, or invalid_header and its name.", schema: *string}
 
   responses:
     Denied:

@@ -66,7 +66,7 @@ type Config struct {
 func New(cfg Config) (func(http.Handler) http.Handler, error) {
 	gate, err := caller.New(caller.Config[*http.Request]{
 		Decide: cfg.Decide, Domain: cfg.Domain, Descriptors: cfg.Descriptors, Cost: cfg.Cost,
-		OnFailure: cfg.OnFailure, MaxDelay: cfg.MaxDelay, Logger: cfg.Logger,
+		OnFailure: cfg.OnFailure, MaxDelay: cfg.MaxDelay, Logger: cfg.Logger, Preflight: webgate.IsPreflight,
 	})
 	excluded := webgate.Paths(cfg.Exclude)
 	if bad := excluded.Check(); bad != nil {

@@ -58,9 +58,11 @@ func Method(name string) Key {
 // Path is the cleaned path of the request's URL: /a//b and /a/./b are /a/b. If paths contain
 // identifiers, use Pattern to count them together.
 func Path(name string) Key {
-	return Key{Name: name, Missing: caller.Share, Form: normal.Path, Value: func(r *http.Request) (string, error) {
-		return normal.OfPath(r.URL.Path), nil
-	}}
+	return Key{
+		Name: name, Missing: caller.Share, Form: normal.Path,
+		Value:  func(r *http.Request) (string, error) { return normal.OfPath(r.URL.Path), nil },
+		FormOf: func(r *http.Request) normal.Form { return normal.FormOfPath(r.URL.Path) },
+	}
 }
 
 // Host is the host of the request in lower case and without a port, as request:host of /v1/check.
