@@ -29,7 +29,11 @@ descriptors:
 }
 
 func TestAConcealedDirectoryNeedsNoSource(t *testing.T) {
-	w := newWorld(t, `{domain: api, descriptors: [{key: path, value: /a/*, rate_limit: {unit: hour, requests_per_unit: 2}}]}`)
+	w := newWorld(t, `
+domain: api
+descriptors:
+  - {key: path, value: /a/*, rate_limit: {unit: hour, requests_per_unit: 2}}
+`)
 	sourced := d("path=/a", 1)
 	sourced.Sources = []rules.Source{{Key: "path", Form: normal.Directory}}
 	have := w.e.Conceal(Request{Domain: "api", Settle: true, Descriptors: []Descriptor{sourced}}).Descriptors[0]

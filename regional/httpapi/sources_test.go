@@ -97,28 +97,30 @@ func TestAFallbackCountsInPlaceOfAMissingValue(t *testing.T) {
 	ask := gateway(t)
 	fields := []string{"X-Forwarded-For", "203.0.113.7", "X-User", "ann,else:a=b"}
 	for query, want := range map[string]string{
-		"user=header:X-User,else:ip=client:ip":                        "user=ann,else:a=b",
-		"user=header:X-None,else:ip=client:ip&b=1":                    "ip=203.0.113.7 b=1",
-		"key=request:bearer,else:a%20b=c%2Cd,ip=client:ip":            "a b=c,d ip=203.0.113.7",
-		"key=request:bearer,else:u=header:X-User,else:ip=client:ip":   "u=ann,else:a=b",
-		"key=request:bearer,else:u=header:X-None,else:ip=client:ip":   "ip=203.0.113.7",
-		"a=1&descriptor=user%3Dheader:X-None%2Celse:ip%3Dclient:ip":   "a=1 ip=203.0.113.7",
-		"user=header%3AX-None,else:ip=client:ip&else=1&note=a,else:b": "user=header:X-None,else:ip=client:ip else=1 note=a,else:b",
+		"user=header:X-User,else:ip=client:ip":                      "user=ann,else:a=b",
+		"user=header:X-None,else:ip=client:ip&b=1":                  "ip=203.0.113.7 b=1",
+		"key=request:bearer,else:a%20b=c%2Cd,ip=client:ip":          "a b=c,d ip=203.0.113.7",
+		"key=request:bearer,else:u=header:X-User,else:ip=client:ip": "u=ann,else:a=b",
+		"key=request:bearer,else:u=header:X-None,else:ip=client:ip": "ip=203.0.113.7",
+		"a=1&descriptor=user%3Dheader:X-None%2Celse:ip%3Dclient:ip": "a=1 ip=203.0.113.7",
+		"user=header%3AX-None,else:ip=client:ip":                    "user=header:X-None,else:ip=client:ip",
+		"else=1&note=a,else:b":                                      "else=1 note=a,else:b",
 	} {
 		if code, have, detail := ask(query, fields...); code != 200 || have != want {
 			t.Errorf("%s: have %d %q %s, want %q", query, code, have, detail, want)
 		}
 	}
 	for query, want := range map[string]string{
-		"user=header:X-User,else:":                      "is not KEY=VALUE",
-		"user=header:X-User,else:client:ip":             "is not KEY=VALUE",
-		"user=header:X-User,else:ip%3Dclient:ip":        "is not KEY=VALUE",
-		"user=header:X-User,else:a=header:A,else:b":     "is not KEY=VALUE",
-		"user=header:X-User,else:ip=client:address":     "unknown source",
-		"user=header:X-None,else:path=request:path":     "no header field X-Forwarded-Uri",
-		"ip=client:ip,else:user=header:X-User":          "cannot have a fallback",
-		"user=header:,else:ip=client:ip":                "needs the name of a header field",
-		"user=header:X-None,else:a=1,else:ip=client:ip": "cannot have a fallback",
+		"user=header:X-User,else:":                           "is not KEY=VALUE",
+		"user=header:X-User,else:client:ip":                  "is not KEY=VALUE",
+		"user=header:X-User,else:ip%3Dclient:ip":             "is not KEY=VALUE",
+		"user=header:X-User,else:a=header:A,else:b":          "is not KEY=VALUE",
+		"user=header:X-User,else:ip=client:address":          "unknown source",
+		"user=header:X-None,else:path=request:path":          "no header field X-Forwarded-Uri",
+		"ip=client:ip,else:user=header:X-User":               "cannot have a fallback",
+		"a=header:A" + strings.Repeat(",else:a=header:A", 9): "too many fallbacks",
+		"user=header:,else:ip=client:ip":                     "needs the name of a header field",
+		"user=header:X-None,else:a=1,else:ip=client:ip":      "cannot have a fallback",
 	} {
 		if code, have, detail := ask(query, fields...); code != 400 || have != "" || !strings.Contains(detail, want) {
 			t.Errorf("%s: have %d %q %s, want %q", query, code, have, detail, want)

@@ -47,7 +47,10 @@ func TestTheMiddlewareAndTheQueryHaveTheSameNormalForms(t *testing.T) {
 func TestTheMiddlewareAndTheQueryHaveTheSameFallback(t *testing.T) {
 	clients := addresses(t)
 	keys := [][]Key{
-		{Path("p"), Header("user", "X-User", caller.Else), Value("anonymous", "true"), ClientIP("ip", clients, caller.Refuse)},
+		{
+			Path("p"), Header("user", "X-User", caller.Else),
+			Value("anonymous", "true"), ClientIP("ip", clients, caller.Refuse),
+		},
 		{Value("all", "1")},
 	}
 	const query = "domain=api&p=request:path&user=header:X-User,else:anonymous=true,ip=client:ip&descriptor=all%3D1"
