@@ -56,7 +56,7 @@ func TestAHiddenPatternIsFoundAmongManyAndBelowTheTop(t *testing.T) {
 }
 
 func TestAnEmptyValueExplainsADuplicate(t *testing.T) {
-	for _, descriptors := range []string{"[{key: user}, {key: user, value: ''}]", "[{key: user, value: ''}, {key: user}]"} {
+	for _, descriptors := range []string{"[{key: k}, {key: k, value: ''}]", "[{key: k, value: ''}, {key: k}]"} {
 		_, err := Parse([]quota.Source{{Text: "{domain: a, descriptors: " + descriptors + "}"}})
 		if err == nil || !strings.Contains(err.Error(), "An empty `value` matches every value") {
 			t.Errorf("%s: have %v", descriptors, err)

@@ -33,6 +33,8 @@ config:
                           - {name: QUORATE_ADMIN_ADDR, value: ":19001"} # where Envoy Gateway lets Prometheus look
                         readinessProbe: {httpGet: {path: /readyz, port: 8080}} # not before it has rules
     rateLimit:
-      timeout: 1s # the first request of a user may wait for the coordinators
+      # The first request of a user may wait for the coordinators. Unless you set failClosed, Envoy admits every request
+      # whose check times out.
+      timeout: 1s
       # If you have had no global rate limit, name the Redis of this region:
       # backend: {type: Redis, redis: {url: "redis.redis-system:6379"}}

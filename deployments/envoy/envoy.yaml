@@ -1,5 +1,5 @@
-# Envoy asks the agent of its region (port 8081) before it passes a request on. The agent counts by user and by
-# address (rules/api.yaml).
+# Envoy asks the agent of its region (port 8081) before it passes a request on. The agent counts by user if the
+# client is logged in, otherwise by address, and caps each address as a whole (rules/api.yaml).
 static_resources:
   listeners:
     - address:
@@ -55,27 +55,29 @@ static_resources:
                           domain: api
                           rate_limits:
                             - actions: [{request_headers: {header_name: x-user, descriptor_key: user}}]
-                            # All requests without this field count together, except CORS preflights. Envoy has no "or"
-                            # here, so there is one entry for each way not to be a preflight.
+                            # A request without this field counts as anonymous=true, remote_address=IP, unless it is a
+                            # CORS preflight. Envoy has no "or" here, so there is one entry for each way not to be one.
                             - actions:
                                 - header_value_match:
-                                    descriptor_key: user
-                                    descriptor_value: nobody
+                                    descriptor_key: anonymous
+                                    descriptor_value: "true"
                                     headers:
                                       - {name: x-user, present_match: false}
                                       - {name: ":method", string_match: {exact: OPTIONS}, invert_match: true}
+                                - remote_address: {}
                             - actions:
                                 - header_value_match:
-                                    descriptor_key: user
-                                    descriptor_value: nobody
+                                    descriptor_key: anonymous
+                                    descriptor_value: "true"
                                     headers:
                                       - {name: x-user, present_match: false}
                                       - {name: ":method", string_match: {exact: OPTIONS}}
                                       - {name: origin, string_match: {exact: ""}, treat_missing_header_as_empty: true}
+                                - remote_address: {}
                             - actions:
                                 - header_value_match:
-                                    descriptor_key: user
-                                    descriptor_value: nobody
+                                    descriptor_key: anonymous
+                                    descriptor_value: "true"
                                     headers:
                                       - {name: x-user, present_match: false}
                                       - {name: ":method", string_match: {exact: OPTIONS}}
@@ -83,13 +85,16 @@ static_resources:
                                       - name: access-control-request-method
                                         string_match: {exact: ""}
                                         treat_missing_header_as_empty: true
-                            # An IPv6 client has many addresses. To count its network, take {masked_remote_address: {v6_prefix_mask_len: 64}}
-                            # here, and masked_remote_address in the rule.
+                                - remote_address: {}
+                            # The cap for all requests of an address. An IPv6 client has many addresses. To count its
+                            # network, take {masked_remote_address: {v6_prefix_mask_len: 64}} here and above, and
+                            # masked_remote_address in the rules.
                             - actions: [{remote_address: {}}]
                           # How long Envoy waits for the agent. The first requests of a user may wait for the
                           # coordinators, all others take a few milliseconds. The default of 20 ms is too short.
                           timeout: 1s
-                          # false lets requests pass while no agent answers, true denies them with 500.
+                          # false fails open: it admits every request whose check fails or times out. true denies
+                          # them with 500.
                           failure_mode_deny: false
                           enable_x_ratelimit_headers: DRAFT_VERSION_03 # on every answer
                           enable_retry_after_header: true # on denials, since Envoy 1.40

@@ -48,7 +48,7 @@ static_resources:
                       "@type": type.googleapis.com/envoy.extensions.filters.http.ratelimit.v3.RateLimit
                       domain: models
                       timeout: 1s
-                      failure_mode_deny: false
+                      failure_mode_deny: false # fails open: admits every request whose check fails or times out
                       enable_x_ratelimit_headers: DRAFT_VERSION_03
                       enable_retry_after_header: true # on denials, since Envoy 1.40
                       rate_limited_as_resource_exhausted: true # for gRPC clients; the default is UNAVAILABLE

@@ -1,5 +1,6 @@
--- The agents (haproxy.cfg lists them) count by user and by address (rules/api.yaml). Their 429 goes to the client as it is, and so
--- does a 400, for example if there are two X-User fields. While no agent answers, requests pass.
+-- The agents (haproxy.cfg lists them) count by user if the client is logged in, otherwise by address, and cap each
+-- address as a whole (rules/api.yaml). Their 429 goes to the client as it is, and so does a 400, for example if there
+-- are two X-User fields. This fails open: it admits every request whose check fails or times out.
 local function has(txn, header)
   return (txn.f:req_fhdr(header, 1) or "") ~= ""
 end
@@ -16,7 +17,9 @@ core.register_action("quorate", {"http-req"}, function(txn)
   local user = txn.http:req_get_headers()["x-user"]
   local query = "domain=api&descriptor=remote_address%3Dclient:ip"
   -- A browser's CORS preflight names no user, so it counts only by address.
-  if user or not is_preflight(txn) then query = query .. "&user=header:X-User" end
+  if user or not is_preflight(txn) then
+    query = query .. "&user=header:X-User,else:anonymous=true,remote_address=client:ip"
+  end
   local answer = core.httpclient():get{
     url = "http://127.0.0.1:10081/v1/check?" .. query,
     -- Send only the headers that the check needs: the agent obeys some others.

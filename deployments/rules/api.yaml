@@ -11,7 +11,18 @@ descriptors:
       quota:
         enforcement: local_first
 
-  # 3000 requests a minute per IP address. Many users can share one.
+  # 100 requests a minute per IP address for clients who are not logged in.
+  - key: anonymous
+    descriptors:
+      - key: remote_address
+        rate_limit:
+          name: anonymous # so that an allowlist can lift it, see allowlist.yaml
+          unit: minute
+          requests_per_unit: 100
+          quota:
+            enforcement: local_first
+
+  # 3000 requests a minute per IP address, logged in or not. Many users can share one.
   - key: remote_address
     rate_limit:
       unit: minute
@@ -19,7 +30,7 @@ descriptors:
       quota:
         enforcement: local_first
 
-  # The gateway samples send only the two descriptors above. The rules below
+  # The gateway samples send only the three descriptors above. The rules below
   # apply once your gateway sends theirs.
 
   # A million requests a calendar month per account, at any pace.

@@ -1,5 +1,6 @@
-# Traefik asks the agent of its region (port 8080) before it passes a request on. The agent counts by user and by
-# address (rules/api.yaml). Its 429 goes to the client as it is. While no agent answers, clients get a 500.
+# Traefik asks the agent of its region (port 8080) before it passes a request on. The agent counts by user if the
+# client is logged in, otherwise by address, and caps each address as a whole (rules/api.yaml).
+# Its 429 goes to the client as it is. While no agent answers, clients get a 500.
 # For several agents, see agents.yaml.
 #
 # docs/gateways.md says how to start it. Do not name it traefik.yaml: Traefik would take it for its static configuration.
@@ -28,7 +29,7 @@ http:
         customRequestHeaders: {X-Envoy-Expected-Rq-Timeout-Ms: "", X-RateLimit-Explain: ""}
     quorate-check:
       forwardAuth:
-        address: http://127.0.0.1:8080/v1/check?domain=api&user=header:X-User&descriptor=remote_address%3Dclient:ip
+        address: http://127.0.0.1:8080/v1/check?domain=api&user=header:X-User,else:anonymous=true,remote_address=client:ip&descriptor=remote_address%3Dclient:ip
         preserveRequestMethod: true # so that the agent recognizes a CORS preflight; since Traefik 3.4
   routers:
     # List quorate after your access rules, and before a retry middleware, which repeats all that follows it.

@@ -37,6 +37,7 @@ func TestGatewaysServeAllKindsOfClients(t *testing.T) {
 		agents := startAgents(t, folderWith(t, fewRequests+exemptClient), 1, net.Listen)
 		s = s.with("#cors ", "").with(s.hsts...).with(s.grpc...)
 		url := s.start(t, agents, application(t, allowOrigin(pageOrigin)))
+		s.testUserOrAddress(t, url)
 		testPreflights(t, url)
 		s.testHeaders(t, url)
 		s.testGRPC(t, url)
@@ -51,10 +52,42 @@ func allowOrigin(origin string) http.HandlerFunc {
 	}
 }
 
-func testPreflights(t *testing.T, url string) {
-	for range 3 {
-		from(t, "127.0.70.1").get(url) // the anonymous user has nothing left
+// testUserOrAddress checks that anonymous clients have a limit for each address, which does not apply to users.
+func (s setup) testUserOrAddress(t *testing.T, url string) {
+	withEmptyUser := 2
+	if s.name == "envoy" { // it sends the empty name as a user
+		withEmptyUser = 3
 	}
+	for _, c := range []struct {
+		reason, address string
+		fields          []string
+		admitted        int
+	}{
+		{"an anonymous client", "127.0.73.1", nil, 2},
+		{"another one", "127.0.73.2", nil, 2},
+		{"an empty user", "127.0.73.5", []string{"X-User", ""}, withEmptyUser},
+		{"one who forges the address", "127.0.73.2", []string{"X-Forwarded-For", "198.51.100.1"}, 0},
+		{"a user at a spent address", "127.0.73.1", []string{"X-User", "uma"}, 3},
+		{"that user at another address", "127.0.73.3", []string{"X-User", "uma"}, 0},
+		{"a user at a new address", "127.0.73.4", []string{"X-User", "vic"}, 3},
+		{"an anonymous client beside that user", "127.0.73.4", nil, 2},
+		{"another user, up to the cap of the address", "127.0.73.4", []string{"X-User", "wes"}, 2},
+	} {
+		client := from(t, c.address)
+		want := append(slices.Repeat([]int{http.StatusOK}, c.admitted), http.StatusTooManyRequests)
+		var have []int
+		for range want {
+			code, _ := client.get(url, c.fields...)
+			have = append(have, code)
+		}
+		if !slices.Equal(have, want) {
+			t.Errorf("%s: have %v, want %v", c.reason, have, want)
+		}
+	}
+}
+
+// testPreflights checks that only a true preflight escapes the limit of 2 for anonymous clients.
+func testPreflights(t *testing.T, url string) {
 	const asksFor = "Access-Control-Request-Method"
 	for i, c := range []struct {
 		reason, method string
@@ -63,14 +96,14 @@ func testPreflights(t *testing.T, url string) {
 	}{
 		{"a preflight counts by address", "OPTIONS", []string{"Origin", pageOrigin, asksFor, "GET"}, 7},
 		{"and by a user that it names", "OPTIONS", []string{"Origin", pageOrigin, asksFor, "GET", "X-User", "pia"}, 3},
-		{"plain OPTIONS", "OPTIONS", nil, 0},
-		{"no origin", "OPTIONS", []string{asksFor, "GET"}, 0},
-		{"an empty origin", "OPTIONS", []string{"Origin", "", asksFor, "GET"}, 0},
-		{"no method to ask for", "OPTIONS", []string{"Origin", pageOrigin}, 0},
-		{"an empty method to ask for", "OPTIONS", []string{"Origin", pageOrigin, asksFor, ""}, 0},
-		{"POST", "POST", []string{"Origin", pageOrigin, asksFor, "GET"}, 0},
-		{"HEAD", "HEAD", []string{"Origin", pageOrigin, asksFor, "GET"}, 0},
-		{"a forged method", "GET", []string{"Origin", pageOrigin, asksFor, "GET", "X-Forwarded-Method", "OPTIONS"}, 0},
+		{"plain OPTIONS", "OPTIONS", nil, 2},
+		{"no origin", "OPTIONS", []string{asksFor, "GET"}, 2},
+		{"an empty origin", "OPTIONS", []string{"Origin", "", asksFor, "GET"}, 2},
+		{"no method to ask for", "OPTIONS", []string{"Origin", pageOrigin}, 2},
+		{"an empty method to ask for", "OPTIONS", []string{"Origin", pageOrigin, asksFor, ""}, 2},
+		{"POST", "POST", []string{"Origin", pageOrigin, asksFor, "GET"}, 2},
+		{"HEAD", "HEAD", []string{"Origin", pageOrigin, asksFor, "GET"}, 2},
+		{"a forged method", "GET", []string{"Origin", pageOrigin, asksFor, "GET", "X-Forwarded-Method", "OPTIONS"}, 2},
 	} {
 		client := from(t, fmt.Sprint("127.0.71.", 1+i))
 		want := append(slices.Repeat([]int{http.StatusOK}, c.admitted), http.StatusTooManyRequests)

@@ -227,6 +227,10 @@ const fewRequests = `domain: api
 descriptors:
   - key: user
     rate_limit: {unit: day, requests_per_unit: 3, quota: {cold_start_wait: 5s}}
+  - key: anonymous
+    descriptors:
+      - key: remote_address
+        rate_limit: {unit: day, requests_per_unit: 2, quota: {cold_start_wait: 5s}}
   - key: remote_address
     rate_limit: {unit: day, requests_per_unit: 7, quota: {cold_start_wait: 5s}}
 `

@@ -38,11 +38,25 @@ func TestRulesLoad(t *testing.T) {
 		have = append(have, r.ID)
 	}
 	want := []string{
-		"api/account", "api/generic_key=all", "api/remote_address", "api/user", "budgets/organisation", "budgets/team",
-		"budgets/user", "logins/login", "logins/remote_address", "models/team", "partners/partner",
+		"api/account", "api/anonymous|remote_address", "api/generic_key=all", "api/remote_address", "api/user",
+		"budgets/organisation", "budgets/team", "budgets/user", "logins/login", "logins/remote_address", "models/team",
+		"partners/partner", "site/anonymous|remote_address", "site/remote_address", "site/remote_address=*@192.0.2.0/27",
+		"site/remote_address=*@198.51.100.7/32", "site/remote_address=*@2001:db8:4801::/48", "site/user",
 	}
 	if !slices.Equal(slices.Sorted(slices.Values(have)), want) {
 		t.Errorf("have %v, want %v", have, want)
+	}
+}
+
+func TestNoSampleGetsAWarning(t *testing.T) {
+	files, err := filepath.Glob("rules/*.yaml")
+	harness.Must(t, err)
+	for _, file := range append(files, "clients/partner/rules/partner.yaml") {
+		set, err := rules.Parse([]quota.Source{{Name: file, Text: harness.Read(t, file)}})
+		harness.Must(t, err)
+		for _, warning := range set.Doubts() {
+			t.Error(warning)
+		}
 	}
 }
 
