@@ -61,3 +61,12 @@ func TestACallWithoutAReceiptIsUnbilledIfItsLineGoesOn(t *testing.T) {
 		wantOutcome("after a later batch", want)
 	}
 }
+
+func TestAConnectionWhoseHandshakeStallsIsNotUsed(t *testing.T) {
+	t.Parallel()
+	server := redistest.Run(t)
+	s := openAt(t, server.URL(), nil)
+	giveTables(t, s.Budgets(), 100)
+	mustTake(t, s.Budgets(), spend("bob", 1))
+	chargeAfterAStall(t, s, server, s.client.Load())
+}
