@@ -301,6 +301,11 @@ func (t *task) noteOwnDemand(it *item) (charged bool) {
 	if t.e.remote == nil || it.ask.Cost <= 0 || !isStrictBucket(it.limit) {
 		return false
 	}
+	// Most requests end here. With so much left, a bucket has time to learn its reserve once remote charges begin.
+	hasPlenty := !it.over() && it.v.Level/largeBucket >= it.ask.Cost
+	if hasPlenty && !t.e.remote.reserves.AnyCharged(t.now) {
+		return false
+	}
 	need := it.ask.Cost + it.v.Prefetched.Tokens
 	if it.ask.Cost > it.ask.Standing.Burst {
 		need = 0 // no reserve could hold such a request
