@@ -98,6 +98,7 @@ func TestCluster(t *testing.T) {
 		{"K51 the scripts are gone on every node", testK51Cluster},
 		{"requests with many keys decide as one store would", testManyKeys},
 		{"a lost reply means exactly one execution", testClusterLostReply},
+		{"a stall in a handshake charges nothing twice", testAStallInAClusterHandshake},
 		{"the minimal rights are enough and needed on every node", testClusterRights},
 		{"a new version is in force in all partitions", testClusterVersions},
 		{"what waits for a partition shares a call", testPartitionsShareCalls},

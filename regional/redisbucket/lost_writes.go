@@ -3,6 +3,7 @@ package redisbucket
 import (
 	"context"
 	"errors"
+	"fmt"
 	"strconv"
 	"strings"
 	"sync"
@@ -77,25 +78,40 @@ func (charge lastCharge) isLost(receipt *redis.StringCmd) bool {
 	return errors.Is(receipt.Err(), redis.Nil) || err == nil && number < charge.number
 }
 
-// flagLostWrites checks the server of a connection. It must run before new charges overwrite the receipts. After an
-// error, the next connection checks again.
-func (s *Store) flagLostWrites(ctx context.Context, cn *redis.Conn) {
+// flagLostWrites checks the server of a connection. It must run before new charges overwrite the receipts. If the
+// server refuses a command, the next connection checks again.
+//
+// An error means that the connection must not be used, because replies may still arrive on it. go-redis keeps a new
+// connection unless its handshake fails, so the next call would read such a reply as its own. After a MOVED, it would
+// then be sent again, and charge twice.
+func (s *Store) flagLostWrites(ctx context.Context, cn *redis.Conn) error {
 	charges := s.budgets.lastCharges.recent()
+	if len(charges) == 0 {
+		return nil
+	}
 	receipts := map[int]*redis.StringCmd{}
 	var cmds []redis.Cmder
 	for partition, charge := range charges {
 		receipts[partition] = redis.NewStringCmd(ctx, "get", charge.receipt)
 		cmds = append(cmds, receipts[partition])
 	}
-	if len(cmds) == 0 || tryEach(ctx, cn, cmds...) != nil {
-		return
+	if err := tryEach(ctx, cn, cmds...); err != nil {
+		return fmt.Errorf("read receipts: %w", err)
 	}
 	for partition, charge := range charges {
-		if !charge.isLost(receipts[partition]) {
+		receipt := receipts[partition]
+		if err := receipt.Err(); err != nil && !answered(err) {
+			return fmt.Errorf("read receipts: %w", err)
+		}
+		if !charge.isLost(receipt) {
 			continue
 		}
-		if err := cn.HSet(ctx, s.budgets.line(charge.shard).head, "lostWrites", 1).Err(); err == nil {
+		switch err := cn.HSet(ctx, s.budgets.line(charge.shard).head, "lostWrites", 1).Err(); {
+		case err == nil:
 			s.budgets.lastCharges.forget(partition, charge)
+		case !answered(err):
+			return fmt.Errorf("flag lost writes: %w", err)
 		}
 	}
+	return nil
 }
