@@ -16,8 +16,10 @@ import (
 	"google.golang.org/grpc/peer"
 	"google.golang.org/grpc/tap"
 	"google.golang.org/protobuf/proto"
+	"google.golang.org/protobuf/types/known/wrapperspb"
 
 	"github.com/quorate/quorate/regional/enforce"
+	"github.com/quorate/quorate/regional/internal/shed"
 )
 
 // cancelledCosts returns what a paused agent finds in its socket: n costs, each followed by its cancellation. Before
@@ -100,6 +102,29 @@ func TestOnlyARecognizedCheckDoesNotLinger(t *testing.T) {
 			t.Errorf("%s: it lingers: %t, with the error %v", step.reason, have, err)
 		}
 		stopLingering(ctx)
+	}
+}
+
+func TestTheScreenParsesNoPlainCheck(t *testing.T) {
+	withOwnHits := asking(0, false)
+	withOwnHits.Descriptors[0].HitsAddend = wrapperspb.UInt64(1)
+	for _, tt := range []struct {
+		reason     string
+		request    *rls.RateLimitRequest
+		want       shed.Kind
+		wantParsed bool
+	}{
+		{"no hits", asking(0, false), shed.Check, false},
+		{"one hit", asking(1, false), shed.Check, false},
+		{"a cost", asking(2, false), shed.Cost, true},
+		{"a cost of one descriptor", withOwnHits, shed.Cost, true},
+		{"a refund", asking(1, true), shed.Settlement, true},
+	} {
+		var s screen
+		have, ok := s.kindOf(marshalled(t, tt.request))
+		if isParsed := s.peeked.size > 0; !ok || have != tt.want || isParsed != tt.wantParsed {
+			t.Errorf("%s: have %v, %t; it was parsed: %t", tt.reason, have, ok, isParsed)
+		}
 	}
 }
 

@@ -156,3 +156,35 @@ func readWrapper(m []byte, to *uint64) (err error) {
 	}
 	return nil
 }
+
+// isPlainCheck reports whether a request has descriptors, and states neither a cost nor a refund. It is much cheaper
+// than call.read, because it skips the entries and copies nothing.
+func isPlainCheck(m []byte) bool {
+	hasDescriptors := false
+	for f := (field{}); len(m) > 0; {
+		var err error
+		if m, err = f.cut(m); err != nil {
+			return false
+		}
+		switch {
+		case f.tag == requestHitsAddend && f.n > 1:
+			return false
+		case f.tag == requestDescriptors && !hasOnlyEntries(f.bytes):
+			return false
+		case f.tag == requestDescriptors:
+			hasDescriptors = true
+		}
+	}
+	return hasDescriptors
+}
+
+// hasOnlyEntries reports whether a descriptor has no other field, such as hits of its own.
+func hasOnlyEntries(m []byte) bool {
+	for f := (field{}); len(m) > 0; {
+		var err error
+		if m, err = f.cut(m); err != nil || f.tag != descriptorEntries {
+			return false
+		}
+	}
+	return true
+}

@@ -15,6 +15,7 @@ import (
 	"google.golang.org/protobuf/types/known/wrapperspb"
 
 	"github.com/quorate/quorate/regional/enforce"
+	"github.com/quorate/quorate/regional/internal/shed"
 )
 
 func marshalled(t testing.TB, m proto.Message) []byte {
@@ -113,6 +114,9 @@ func sameAsProto(t *testing.T, c *call, m []byte) {
 	}
 	if err != nil {
 		return
+	}
+	if kind := shed.KindOf(&c.request); isPlainCheck(m) && kind != shed.Check {
+		t.Fatalf("a %v passes for a plain check", kind)
 	}
 	want, bad := toRequest(&message)
 	if fmt.Sprint(c.bad) != fmt.Sprint(bad) {

@@ -75,15 +75,9 @@ func (s *screen) peekFrame() (frame, error) {
 // sheds reports whether it has refused a request. If only the tap could refuse it, it sets forTap.
 func (s *screen) sheds(headers frame) bool {
 	s.forTap = false
-	s.hasKind = false
 	data := headers.dataOf(headers.stream())
-	// Health checks and reflection have nothing that reads as a descriptor.
-	if s.peeked.read(data.message()) != nil || len(s.peeked.request.Descriptors) == 0 {
-		return false
-	}
-	s.kind = shed.KindOf(&s.peeked.request)
-	s.hasKind = true
-	if !s.queue.Shedding() {
+	s.kind, s.hasKind = s.kindOf(data.message())
+	if !s.hasKind || !s.queue.Shedding() {
 		return false
 	}
 	twoPlainFrames := headers.flags() == endHeaders && data.flags() == endStream
@@ -99,6 +93,18 @@ func (s *screen) sheds(headers frame) bool {
 	refused, asked := s.refuseIf(headers.stream(), func() bool { return s.queue.Refuses(s.kind) })
 	s.forTap = !asked
 	return refused
+}
+
+// kindOf returns the kind of a rate limit request. ok is false for any other message.
+func (s *screen) kindOf(message []byte) (kind shed.Kind, ok bool) {
+	if isPlainCheck(message) { // most are, and the handler will parse them
+		return shed.Check, true
+	}
+	// Health checks and reflection have nothing that reads as a descriptor.
+	if s.peeked.read(message) != nil || len(s.peeked.request.Descriptors) == 0 {
+		return kind, false
+	}
+	return shed.KindOf(&s.peeked.request), true
 }
 
 // drop skips the headers of a refused request. Its DATA frame still goes to gRPC, which must count it for flow control.
