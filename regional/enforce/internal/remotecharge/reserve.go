@@ -4,6 +4,7 @@ import (
 	"hash/fnv"
 	"math"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/quorate/quorate/coordinator/quota"
@@ -28,7 +29,11 @@ const (
 // second keeps 2 tokens. It pays from its reserve only as much as others have paid for its own requests.
 //
 // Reserves is safe for concurrent use, and the zero value is empty.
-type Reserves struct{ shards [shardCount]shard }
+type Reserves struct {
+	shards [shardCount]shard
+	// chargedUntil is the latest history.chargedUntil of all keys.
+	chargedUntil atomic.Int64
+}
 
 // shard keeps the keys with requests of this region apart, so that no flood of remote charges can evict a reserve.
 type shard struct {
@@ -114,6 +119,21 @@ func (r *Reserves) update(u Use, change func(history) history) history {
 	return changed
 }
 
+// AnyCharged reports whether any key has lately had a remote charge. Unlike Decided, it takes no lock.
+func (r *Reserves) AnyCharged(now time.Duration) bool {
+	return now < time.Duration(r.chargedUntil.Load())
+}
+
+// extendCharged raises chargedUntil.
+func (r *Reserves) extendCharged(until time.Duration) {
+	for {
+		before := r.chargedUntil.Load()
+		if int64(until) <= before || r.chargedUntil.CompareAndSwap(before, int64(until)) {
+			return
+		}
+	}
+}
+
 // Decided notes a request of this region. It reports whether the key has lately had a remote charge.
 func (r *Reserves) Decided(u Use, cost quota.Tokens, admitted bool) (charged bool) {
 	demand := float64(cost)
@@ -153,6 +173,7 @@ func (r *Reserves) ForCharge(u Use, share quota.Tokens, agents int64) quota.Toke
 		h.chargedUntil = u.Now + max(u.fillTime(), 2*minMemory)
 		return h
 	})
+	r.extendCharged(h.chargedUntil)
 	perFill := h.demand * float64(agents) * min(1, float64(u.fillTime())/float64(u.memory()))
 	need := quota.Tokens(math.Round(min(perFill, float64(share))/float64(quota.Token))) * quota.Token
 	return max(0, need-h.credit)

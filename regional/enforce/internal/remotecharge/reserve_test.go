@@ -89,6 +89,23 @@ func TestAKeyRemembersARemoteChargeUntilItHasRefilled(t *testing.T) {
 	}
 }
 
+func TestAnyChargedLastsAsLongAsTheSlowestKey(t *testing.T) {
+	var r Reserves
+	hourly := Use{Key: "ann", Limit: tenASecond}
+	hourly.Limit.Rate.Per = quota.MicrosOf(time.Hour)
+	r.Decided(hourly, quota.Token, true)
+	if r.AnyCharged(0) {
+		t.Error("a request of this region counts as a charge")
+	}
+	r.ForCharge(hourly, share, 1)
+	r.ForCharge(Use{Key: "bob", Limit: tenASecond}, share, 1)
+	for _, now := range []time.Duration{0, 59 * time.Minute, 61 * time.Minute} {
+		if have := r.AnyCharged(now); have != (now < time.Hour) {
+			t.Errorf("after %v: have %v", now, have)
+		}
+	}
+}
+
 func TestNotingARequestAllocatesNothing(t *testing.T) {
 	var r Reserves
 	u := Use{Key: quota.Key(strings.Repeat("k", 100)), Limit: tenASecond}
