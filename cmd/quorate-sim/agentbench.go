@@ -48,13 +48,14 @@ small local_first limit, and "strict visitors" to a strict one; both have a vari
 "pages under two limits" and "real job over distance" measure latency, and the share of
 requests that wait, in the farthest region, with round trips of 80 to 240 ms.
 "latency at 300 a second", and the same at 1000 and 2000, measure the tail latency of
-the real job. "flood of addresses",
+the real job, while the coordinators yield the cores. "flood of addresses",
 "flood of customers" and "flood of strict customers" offer one agent half, once and twice its
 capacity.
 
 "modes" selects the jobs that compare strict with local_first and --peer, and ends with one
-table of them: "modes when idle", "modes at full load", "latency at 1000 a second",
-"modes with new addresses" and "flood with trace ids".
+table of them: "modes when idle", "modes at full load", "rate alone at full load",
+"rate alone at 1000 a second", "modes with new addresses", "latency at 1000 a second" and
+"flood with trace ids".
 
 "plan" and "plan with skewed customers" are the real job with local_first. These show how one
 region scales: "rate on 3 primaries", "plan with 2 agents" and the same with 6 and 20,
@@ -94,7 +95,7 @@ On a busy machine, use only the ratios.`,
 		"measure only the system with this `NAME`, and skip in-process measurements; may be repeated")
 	f.BoolVar(&o.fullLoad, "full-load-only", false, "skip the measurements at half and a tenth of peak throughput")
 	f.IntSliceVar(&o.concurrency, "concurrency", []int{1, 50, 200}, "numbers of concurrent callers")
-	f.IntVar(&o.rounds, "rounds", 3, "number of times to repeat each measurement")
+	f.IntVar(&o.rounds, "rounds", 7, "number of times to repeat each measurement")
 	f.DurationVar(&o.time, "time", time.Second, "duration of one measurement of a workload")
 	f.StringVar(&o.peer, "peer", "", "also measure the RLS server started by this shell `COMMAND`; "+
 		"it gets its Redis in $REDIS and the port to open in $PORT")

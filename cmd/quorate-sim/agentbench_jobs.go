@@ -23,8 +23,8 @@ type jobOptions struct {
 func (o *jobOptions) addFlags(f *pflag.FlagSet) {
 	f.IntVar(&o.customers, "customers", 100_000, "number of customers in a job")
 	f.DurationVar(&o.time, "job-time", 5*time.Second, "duration of one measurement of a job")
-	f.DurationVar(&o.warmUp, "warm-up", time.Minute,
-		"maximum duration of the warm-up, in which each customer makes one request")
+	f.DurationVar(&o.warmUp, "warm-up", 5*time.Minute,
+		"maximum duration of the warm-up, in which each customer makes one request in each region")
 	f.StringVar(&o.baseline, "baseline", "",
 		"compare some jobs with the quorate-agent and quorate-coordinator of another release in this `DIR`")
 	f.StringVar(&o.profiles, "profiles", "",

@@ -58,3 +58,26 @@ func moveThreads(to *unix.CPUSet) error {
 	}
 	return nil
 }
+
+// runOnlyWhenIdle gives all threads of a process the policy SCHED_IDLE, which the threads that they start inherit. Any
+// other thread that wakes up takes their core at once.
+func runOnlyWhenIdle(pid int) error {
+	done := map[string]bool{}
+	for before := -1; before < len(done); { // a thread can start another one before its turn
+		before = len(done)
+		threads, err := os.ReadDir(fmt.Sprintf("/proc/%d/task", pid))
+		if err != nil {
+			return fmt.Errorf("list threads: %w", err)
+		}
+		for _, t := range threads {
+			id, _ := strconv.Atoi(t.Name()) // the kernel has written it
+			// Only a privileged user may lower a nice value, so this is the highest.
+			err := unix.SchedSetAttr(id, &unix.SchedAttr{Policy: unix.SCHED_IDLE, Nice: 19}, 0)
+			if err != nil && !errors.Is(err, unix.ESRCH) {
+				return fmt.Errorf("set the scheduling policy: %w", err)
+			}
+			done[t.Name()] = true
+		}
+	}
+	return nil
+}

@@ -11,3 +11,5 @@ func reserveCore() (*reservedCore, error) { return nil, errors.New("reserving a 
 func (*reservedCore) run(start func() error) error { return start() }
 
 func (*reservedCore) release() error { return nil }
+
+func runOnlyWhenIdle(int) error { return errors.New("yielding the cores requires Linux") }

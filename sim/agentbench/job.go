@@ -70,6 +70,8 @@ type setup struct {
 	agents int
 	// baseline runs the binaries of JobConfig.Baseline.
 	baseline bool
+	// yielding lets the coordinators run only on cores that no other process wants, once the keys are warm.
+	yielding bool
 }
 
 // rules returns the rule document of a setup with coordinators.

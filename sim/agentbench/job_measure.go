@@ -17,15 +17,32 @@ const (
 	bookingGap = 250 * time.Millisecond
 )
 
-// warmUp lets each customer make one request, but for no longer than limit.
+// warmUp lets each customer make one request in each region that gets load, but for no longer than limit. A round sends
+// a customer to any of them, and their first request in a region costs more than later ones.
 func (d *deployment) warmUp(ctx context.Context, j job, limit time.Duration) error {
 	nth := func(n int) load.Request { return j.limits.request(d.system, n) }
-	asked, err := load.Once(ctx, d, max(1, j.callers), j.keys, limit, nth)
-	if err != nil {
-		return err
+	end := time.Now().Add(limit)
+	warm := j.keys
+	for _, region := range d.loadedRegions() {
+		asked, err := load.Once(ctx, region, max(1, j.callers), j.keys, time.Until(end), nth)
+		if err != nil {
+			return err
+		}
+		warm = min(warm, asked)
 	}
-	d.warm[j.limits] = asked
+	d.warm[j.limits] = warm
 	return d.settle(ctx)
+}
+
+// loadedRegions returns a client for each Redis that Ask reaches.
+func (d *deployment) loadedRegions() (all []load.Client) {
+	if d.far || d.agents > 0 {
+		return []load.Client{d}
+	}
+	for _, s := range d.servers {
+		all = append(all, s.clients[byGRPC])
+	}
+	return all
 }
 
 // settle waits until the coordinators have booked all requests.

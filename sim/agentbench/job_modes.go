@@ -3,13 +3,14 @@ package agentbench
 import (
 	"fmt"
 	"io"
-	"slices"
 )
 
 // The names that the table of modes finds its figures by.
 const (
 	idleModesJob    = "modes when idle"
 	fullModesJob    = "modes at full load"
+	fullRateJob     = "rate alone at full load"
+	pacedRateJob    = "rate alone at 1000 a second"
 	pacedModesJob   = "latency at 1000 a second"
 	addressModesJob = "modes with new addresses"
 	traceFloodJob   = "flood with trace ids"
@@ -26,15 +27,18 @@ var modes = []entrant{
 
 // ModeJobs returns the names of the jobs that fill the table of enforcement modes.
 func ModeJobs() []string {
-	return []string{idleModesJob, fullModesJob, pacedModesJob, addressModesJob, traceFloodJob}
+	return []string{idleModesJob, fullModesJob, fullRateJob, pacedRateJob, addressModesJob, pacedModesJob, traceFloodJob}
 }
 
-// modeJobs share their processes. The idle job is first and new addresses are last, because leases outlast a load.
+// modeJobs share their processes, except for latencyJobs. The idle job is the first on them and new addresses are the
+// last, because leases outlast a load.
 func modeJobs() []job {
 	idle := job{name: idleModesJob, limits: smallRate, entrants: modes}
 	full := job{name: fullModesJob, limits: rateAndBudget, callers: 150, entrants: modes}
+	fullRate := job{name: fullRateJob, limits: rateAlone, callers: 150, entrants: modes}
+	pacedRate := job{name: pacedRateJob, limits: rateAlone, callers: 150, rate: 1000, entrants: modes}
 	addresses := job{name: addressModesJob, limits: smallRate, repeats: 3, callers: 30, rate: 500, entrants: modes}
-	return slices.Concat([]job{idle, full}, latencyJobs(), []job{addresses})
+	return append([]job{idle, full, fullRate, pacedRate, addresses}, latencyJobs()...)
 }
 
 // modeRow is one figure of a job, for each of the modes.
@@ -51,6 +55,8 @@ var modeRows = []modeRow{
 	{"plan at full load, CPU us", fullModesJob, "%.0f", allCPU, true},
 	{"plan at 1000 a second, CPU us", pacedModesJob, "%.0f", allCPU, true},
 	{"plan at 1000 a second, p99 ms", pacedModesJob, "%.2f", func(r JobRound) float64 { return r.P99MS }, true},
+	{"rate limit alone at full load, CPU us", fullRateJob, "%.0f", allCPU, true},
+	{"rate limit alone at 1000 a second, CPU us", pacedRateJob, "%.0f", allCPU, true},
 	{"new addresses at 500 a second, CPU us", addressModesJob, "%.0f", allCPU, true},
 	{"new addresses, Raft entries/s", addressModesJob, "%.1f", func(r JobRound) float64 { return r.RaftEntries }, false},
 	{"idle server, wake-ups/s", idleModesJob, "%.0f", idleWakeUps, false},

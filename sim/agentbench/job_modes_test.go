@@ -30,9 +30,11 @@ func TestTheTableOfModes(t *testing.T) {
 enforcement modes beside the peer
 |strict|local_first|peer|strict/peer|local_first/peer|
 plan at full load, CPU us|400|300|200|2.00|1.50|  NOT CLEAN
-plan at 1000 a second, CPU us|800|600|400|2.00|1.50|
+plan at 1000 a second, CPU us|2000|1500|1000|2.00|1.50|
 plan at 1000 a second, p99 ms|16.00|9.00|4.00|4.00|2.25|
-new addresses at 500 a second, CPU us|1200|900|600|2.00|1.50|
+rate limit alone at full load, CPU us|800|600|400|2.00|1.50|
+rate limit alone at 1000 a second, CPU us|1200|900|600|2.00|1.50|
+new addresses at 500 a second, CPU us|1600|1200|800|2.00|1.50|
 new addresses, Raft entries/s|2.0|1.0|0.0|-|-|
 idle server, wake-ups/s|40|30|20|-|-|
 overload, with trace ids / with none|0.80|0.90|-|-|-|

@@ -22,7 +22,7 @@ type JobConfig struct {
 	// Rounds is at least 1. Time is how long a system gets requests in a round.
 	Rounds int
 	Time   time.Duration
-	// WarmUp bounds the time before the first round, in which each customer makes one request.
+	// WarmUp bounds the time before the first round, in which each customer makes one request in each region.
 	WarmUp time.Duration
 	// Peer and Binaries are those of Config.
 	Peer, Binaries string
@@ -186,7 +186,10 @@ func (b *jobBench) prepare(ctx context.Context, j job, s setup) (*deployment, er
 	if _, warm := d.warm[j.limits]; warm {
 		return d, nil
 	}
-	return d, d.warmUp(ctx, j, b.cfg.WarmUp)
+	if err := d.warmUp(ctx, j, b.cfg.WarmUp); err != nil {
+		return nil, err
+	}
+	return d, d.yieldCores()
 }
 
 // load returns the requests of this round. They are from the same customers for each deployment.

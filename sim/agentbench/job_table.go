@@ -13,7 +13,8 @@ processes. The peer is one server with one Redis, or has both in each region. Ra
 coordinator. Visitors are ever new addresses under 10 a minute with local_first, who make three requests each.
 Over distance, the round trips between us, eu and ap are 80, 160 and 240 ms, also for Raft. The leader and the central
 peer are in us, and all requests come from ap, 160 ms away. A page is eight requests at once from a new address.
-Latency is that of the real job under open-loop load, with both limits strict or both local_first.
+Latency is that of the real job under open-loop load, with both limits strict or both local_first. There the
+coordinators yield the cores to all other processes (SCHED_IDLE), because no deployment has three on an agent's machine.
 A plan is the real job with local_first. Skewed customers follow Zipf's law with exponent 1.1, under larger limits.
 Jobs that name agents or primaries load one region with one coordinator; a rate has two agents. Their clusters have
 12 partitions, and the baseline's has 64. The peer has as many servers and primaries.

@@ -1,9 +1,13 @@
 package agentbench
 
 import (
+	"context"
 	"slices"
 	"strings"
 	"testing"
+	"time"
+
+	"github.com/quorate/quorate/sim/agentbench/internal/load"
 )
 
 func roundsOf(us ...float64) (rounds []JobRound) {
@@ -62,6 +66,33 @@ quorate_unbounded_admissions_total{policy="on_disconnect_allow",rule="r"} 3
 `)
 	if want := (fallbacks{withoutRedis: 1_000_005, unbounded: 3}); have != want {
 		t.Errorf("want %+v, have %+v", want, have)
+	}
+}
+
+// keysAsked is a client that counts the distinct keys of its requests. It serves one caller.
+type keysAsked map[string]bool
+
+func (k keysAsked) Ask(_ context.Context, _ int, r load.Request) (load.Answer, error) {
+	k[r.Entries[0].Value] = true
+	return load.Admitted, nil
+}
+
+func (keysAsked) Close() error { return nil }
+
+func TestTheWarmUpUsesEveryKeyInEveryRegion(t *testing.T) {
+	const keys = 10
+	regions := []keysAsked{{}, {}, {}}
+	d := deployment{setup: inRegions, warm: map[limits]int{}}
+	for _, region := range regions {
+		d.servers = append(d.servers, &system{clients: map[route]load.Client{byGRPC: region}})
+	}
+	if err := d.warmUp(t.Context(), job{limits: rateAndBudget, keys: keys, callers: 1}, time.Hour); err != nil {
+		t.Fatal(err)
+	}
+	for i, region := range regions {
+		if len(region) != keys || d.warm[rateAndBudget] != keys {
+			t.Errorf("region %d has seen %d keys, and %d count as warm", i, len(region), d.warm[rateAndBudget])
+		}
 	}
 }
 
