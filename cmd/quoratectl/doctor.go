@@ -14,9 +14,10 @@ import (
 func (t *tool) doctorCommand() *cobra.Command {
 	return &cobra.Command{
 		Use: "doctor", Short: "Troubleshoot a running cluster", Args: cobra.NoArgs,
-		Long: "Queries all --endpoints, and prints one line per check. Exit code 1 means that a check failed.\n" +
-			"For a region's Redis, it checks only connectivity, identity, overload and eviction; see the\n" +
-			"agents' logs and metrics for more.",
+		Long: "Queries all --endpoints, and prints one line per check: ok, warning, or WRONG with a suggested fix.\n" +
+			"Exit code 1 means that a check is WRONG; warnings do not change it.\n\n" +
+			"For a region's Redis, it checks only that all agents reach the same server, and that it is not\n" +
+			"overloaded and cannot evict keys; see the agents' logs and metrics for more.",
 		RunE: func(c *cobra.Command, _ []string) error {
 			if err := t.load(); err != nil {
 				return err

@@ -340,10 +340,12 @@ func (n *fakeNode) ListRegions(ctx context.Context, _ *quoratev1.ListRegionsRequ
 		notDrained = "not drained: an agent in region eu has not yet confirmed"
 	}
 	regions := []*quoratev1.Region{
-		{Name: "ap", Weight: 1, HeardUs: -1, ConfigConfirmed: 7, ConfigOffered: 9, NotDrained: "not drained: region ap is not connected"},
+		{Name: "ap", Weight: 1, HeardUs: -1, ConfigConfirmed: 7, ConfigOffered: 9, RulesVersion: 2,
+			NotDrained: "not drained: region ap is not connected"},
 		{Name: "eu", Weight: 2, Session: 12, Incarnation: "f00d", HeardUs: 1_234_000, Agents: []string{"eu-1", "eu-2"},
-			ConfigConfirmed: 9, ConfigOffered: 9, Leases: 2, NotDrained: notDrained},
-		{Name: "us", Session: 13, Incarnation: "beef", Silent: true, HeardUs: 75_000_000, ConfigConfirmed: 9, ConfigOffered: 9, Draining: true},
+			ConfigConfirmed: 9, ConfigOffered: 9, RulesVersion: 3, Leases: 2, NotDrained: notDrained},
+		{Name: "us", Session: 13, Incarnation: "beef", Silent: true, HeardUs: 75_000_000,
+			ConfigConfirmed: 9, ConfigOffered: 9, RulesVersion: 3, Draining: true},
 	}
 	if c.unspent > 0 {
 		regions[1].UnspentKeys = map[string]int64{"api/user": c.unspent}
@@ -357,7 +359,7 @@ func (n *fakeNode) ListRegions(ctx context.Context, _ *quoratev1.ListRegionsRequ
 			break
 		}
 	}
-	return &quoratev1.ListRegionsResponse{ConfigVersion: 9, Regions: regions}, nil
+	return &quoratev1.ListRegionsResponse{ConfigVersion: 9, RulesVersion: new(uint64(3)), Regions: regions}, nil
 }
 
 func (n *fakeNode) change(ctx context.Context, region string, add bool) (*quoratev1.RegionChange, error) {

@@ -24,10 +24,10 @@ func (t *tool) regionsRm() *cobra.Command {
 	c := &cobra.Command{
 		Use: "rm NAME", Short: "Remove a drained region", Args: oneRegion,
 		Long: "Removes a drained region. If its agents are still running, they release its quota within\n" +
-			"seconds, and then deny all requests. From cluster version 3 on, its usage of budgets is\n" +
-			"committed first, and customers keep the remainder.\n\n" +
-			"With --force, its unreported usage is billed only if it is added again with its Redis within 35\n" +
-			"days (from cluster version 8 on).",
+			"seconds, and then deny all requests.\n\n" +
+			"If you have budgets (usage quotas), the region's usage is recorded first, and customers keep the\n" +
+			"remainder. With --force, unreported usage is billed only if the region is added again with its\n" +
+			"Redis within 35 days.",
 		ValidArgsFunction: t.completeRegions,
 		RunE: func(c *cobra.Command, args []string) error {
 			name := args[0]

@@ -21,7 +21,10 @@ func (t *tool) regionsCommand() *cobra.Command {
 
 func (t *tool) regionsLs() *cobra.Command {
 	return &cobra.Command{
-		Use: "ls", Short: "List the registered regions", Args: cobra.NoArgs,
+		Use: "ls", Short: "List the regions, with their agents and rules", Args: cobra.NoArgs,
+		Long: "Lists the regions. STATE is up, silent (its agents have stopped reporting) or down. LEASES counts\n" +
+			"the keys for which the region holds a lease; see `leases ls`. RULES is the version that\n" +
+			"`rules apply` printed. If agents are in shadow mode (dry run), a last column names them.",
 		RunE: func(c *cobra.Command, _ []string) error {
 			if err := t.load(); err != nil {
 				return err
@@ -68,7 +71,8 @@ func (t *tool) regionsAdd() *cobra.Command {
 		},
 	}
 	c.Flags().Int64Var(&weight, "weight", 1,
-		"the region's weight in the standing shares; if omitted, an existing region keeps its weight")
+		"relative size of the region's standing share (the part of each limit that it may use without coordination);\n"+
+			"if omitted, an existing region keeps its weight")
 	messageFlag(c, &message)
 	return c
 }

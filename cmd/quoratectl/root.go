@@ -36,6 +36,10 @@ func newRoot() *cobra.Command {
 		"Inspects a quorate cluster, and manages its rate limits, quotas, customers and regions.\n\n"+
 			"Exit codes: 0 success or no difference, 1 negative result, 2 bad usage or input, 3 unreachable or failed,\n"+
 			"4 conflict with a concurrent change, 5 permission denied.")
+	root.Example = "  quoratectl rules apply rules/\n" +
+		"  quoratectl doctor\n" +
+		"  quoratectl explain --domain api user=ann\n" +
+		"  quoratectl customers set --domain api user=ann --rate 300/minute"
 	t.settings = settings.New(t).WithoutFile()
 	t.settings.Attach(root)
 	output.AddFlag(root, root.PersistentFlags(), &t.format)
@@ -43,7 +47,7 @@ func newRoot() *cobra.Command {
 		t.rulesCommand(), t.limitsCommand(), t.blockCommand(), t.unblockCommand(), t.blocksCommand())
 	addGroup(root, "Troubleshooting Commands:",
 		t.doctorCommand(), t.explainCommand(), t.topCommand(), t.leasesCommand(), t.consoleCommand())
-	addGroup(root, "Quota and Billing Commands:", t.usageCommand(), t.customersCommand(), t.eventsCommand())
+	addGroup(root, "Customer and Billing Commands:", t.usageCommand(), t.customersCommand(), t.eventsCommand())
 	addGroup(root, "Cluster Commands:", t.initCommand(), t.certsCommand(), t.clusterCommand(), t.regionsCommand())
 	root.AddCommand(helmHookCommand(&net.Resolver{StrictErrors: true}))
 	return root

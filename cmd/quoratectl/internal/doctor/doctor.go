@@ -69,7 +69,7 @@ func result(name, summary string, problems []string, advice string) check {
 // Examine runs all checks.
 func Examine(f Facts) Report {
 	s := f.Status
-	all := []check{checkCoordinators(s), checkTolerance(s), checkVersions(s.Nodes)}
+	all := []check{checkCoordinators(s), checkFailures(f), checkVersions(s.Nodes)}
 	all = append(all, checkZones(s.Nodes)...)
 	all = append(all, checkClocks(f)...)
 	if s.ClusterVersion > 0 {
@@ -81,6 +81,14 @@ func Examine(f Facts) Report {
 	all = append(all, checkTLS(f), checkExpiry(f))
 	all = append(all, checkRevocations(s.Nodes, f.Regions)...)
 	return Report{Healthy: !slices.ContainsFunc(all, func(c check) bool { return !c.OK }), Checks: all}
+}
+
+// checkFailures is checkTolerance, except for a development cluster, which cannot have a second coordinator.
+func checkFailures(f Facts) check {
+	if f.Regions.GetDevelopment() {
+		return result("failures", "not checked, because a development cluster has only one coordinator", nil, "")
+	}
+	return checkTolerance(f.Status)
 }
 
 // leaderChecks runs the checks that depend on the leader's responses.
@@ -99,10 +107,11 @@ func leaderChecks(f Facts) []check {
 		return slices.ContainsFunc(nodes, func(n health.Node) bool { return n.RulesProblem == a.GetReason() })
 	})
 	all := []check{checkRegions(regions.GetRegions()), checkAgents(regions), checkRules(nodes, regions)}
+	all = append(all, checkShadowMode(regions.GetRegions())...)
 	all = append(all, checkForeignRedis(regions.GetRegions())...)
 	all = append(all, checkSplitRedis(regions.GetRegions())...)
 	all = append(all, checkLeftovers(regions.GetRegions())...)
-	all = append(all, checkEviction(regions.GetRegions())...)
+	all = append(all, checkEviction(regions.GetRegions(), rulesHaveBudgets(f.Rules))...)
 	all = append(all, checkOverload(regions.GetRegions())...)
 	all = append(all, checkUncounted(regions.GetRegions())...)
 	all = append(all, checkPartialPartitions(f.Status, regions.GetRegions())...)

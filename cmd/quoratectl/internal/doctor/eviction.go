@@ -1,10 +1,13 @@
 package doctor
 
-import quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
+import (
+	"github.com/quorate/quorate/coordinator/rules"
+	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
+)
 
 // checkEviction reports regions whose Redis may evict keys. It never reports success, because a server can hide its
 // policy, and agents up to 0.2.0 do not report it.
-func checkEviction(regions []*quoratev1.Region) []check {
+func checkEviction(regions []*quoratev1.Region, budgets bool) []check {
 	var problems []string
 	for _, r := range regions {
 		if policy := r.GetEviction(); policy != "" {
@@ -14,7 +17,16 @@ func checkEviction(regions []*quoratev1.Region) []check {
 	if len(problems) == 0 {
 		return nil
 	}
-	return []check{result("eviction", "", problems,
-		"When it is full, it evicts keys: limits admit too much, and charges are lost before they are billed. "+
-			"Set maxmemory-policy noeviction on all its servers, and in their configuration files")}
+	effect := "limits admit too much"
+	if budgets {
+		effect += ", and charges are lost before they are billed"
+	}
+	return []check{result("eviction", "", problems, "When it is full, it evicts keys: "+effect+". "+
+		"Set maxmemory-policy noeviction on all its servers, and in their configuration files")}
+}
+
+// rulesHaveBudgets reports whether any limit is a budget. Rules of a newer release, which do not parse, may have one.
+func rulesHaveBudgets(inEffect *quoratev1.GetRulesResponse) bool {
+	set, err := rules.Accepted(quoratev1.ToSources(inEffect.GetSources()))
+	return err != nil || len(set.Budgets()) > 0
 }

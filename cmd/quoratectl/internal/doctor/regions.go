@@ -59,10 +59,19 @@ func checkRegions(regions []*quoratev1.Region) check {
 	if len(unavailable) == 0 {
 		return result("regions", show.Plural(len(regions), "region"), unknown, "Retry in 15 seconds")
 	}
-	return result("regions", "", append(unavailable, unknown...), "Check the logs of its agents, and its Redis")
+	advice := "Check the logs of its agents, and its Redis"
+	if slices.ContainsFunc(regions, neverConnected) {
+		advice = "Start quorate-agent there. If it is running, check its log and its Redis"
+	}
+	return result("regions", "", append(unavailable, unknown...), advice)
 }
 
-// checkAgents reports agents that connect but are rejected, grouped by region and reason.
+// neverConnected reports whether no agent has ever served a region, as in a new cluster.
+func neverConnected(r *quoratev1.Region) bool {
+	return r.GetConfigConfirmed() == 0 && stateOf(r) == unreachable
+}
+
+// checkAgents reports agents that connect but are rejected, grouped by region and reason, and a cluster without agents.
 func checkAgents(a *quoratev1.ListRegionsResponse) check {
 	agents := 0
 	for _, r := range a.GetRegions() {
@@ -83,5 +92,23 @@ func checkAgents(a *quoratev1.ListRegionsResponse) check {
 		problems = append(problems, fmt.Sprintf("the coordinators refuse %s of region %s: %s",
 			strings.Join(names, ", "), first.GetRegion(), first.GetReason()))
 	}
+	if agents == 0 && len(problems) == 0 {
+		return checkNoAgents(a.GetRegions())
+	}
 	return result("agents", show.Plural(agents, "agent"), problems, "Stop any agents that are no longer needed")
+}
+
+// checkNoAgents is checkAgents if the leader lists none. Some may be running all the same.
+func checkNoAgents(regions []*quoratev1.Region) check {
+	for _, r := range regions {
+		switch stateOf(r) {
+		case unheard:
+			return result("agents", "", []string{"none has reported yet, because the leader is new"}, "Retry in 15 seconds")
+		case withoutRedis:
+			return result("agents", "", []string{"no connected agent can reach its Redis"}, "Check the agents' logs")
+		default:
+		}
+	}
+	return result("agents", "", []string{"no agent is connected"},
+		"Agents enforce the limits, so each region needs at least one")
 }

@@ -28,7 +28,11 @@ func checkTLS(f Facts) check {
 	for _, a := range tlsfiles.Exposed(slices.Compact(addresses)...) {
 		problems = append(problems, "anyone who can reach "+a+" can change all limits")
 	}
-	return result("TLS", "off, on this machine only", problems, "Enable mTLS: quoratectl certs init")
+	advice := "Enable mTLS: quoratectl certs init"
+	if f.Regions.GetDevelopment() {
+		advice = "A development cluster has no TLS, so start quorate-dev without --host unless you trust the network"
+	}
+	return result("TLS", "off, on this machine only", problems, advice)
 }
 
 // checkExpiry wraps checkCertificates. If the CA is expiring, it advises replacing the CA instead, because no

@@ -2,7 +2,7 @@ package limitview
 
 import (
 	"io"
-	"strconv"
+	"slices"
 
 	"github.com/quorate/quorate/cmd/internal/output"
 	"github.com/quorate/quorate/cmd/quoratectl/internal/show"
@@ -114,14 +114,13 @@ func (result AccountList) Draw(w io.Writer) error {
 		if acct.LimitUntil != nil {
 			limit += " until " + *acct.LimitUntil
 		}
-		head := []string{acct.Key, limit, acct.Pool.Of(acct.Limit), acct.PoolLevel.String()}
+		head := []string{acct.Key, limit, acct.Pool.Of(acct.Limit)}
 		if len(acct.Holders) == 0 {
-			rows = append(rows, append(head, "", "", "", ""))
+			rows = append(rows, append(head, "", "", ""))
 		}
 		for _, h := range acct.Holders {
-			rows = append(rows, append(head[:4:4], h.Region, h.lease(acct.Limit), strconv.FormatUint(h.Epoch, 10),
-				h.inFlight(acct.Limit)))
+			rows = append(rows, append(slices.Clip(head), h.Region, h.lease(acct.Limit), h.inFlight(acct.Limit)))
 		}
 	}
-	return output.Columns(w, []string{"KEY", "LIMIT", "POOL", "LEVEL", "REGION", "LEASE", "EPOCH", "IN FLIGHT"}, rows)
+	return output.Columns(w, []string{"KEY", "LIMIT", "UNLEASED", "REGION", "LEASE", "PENDING"}, rows)
 }
