@@ -53,8 +53,8 @@ func (a *Agent) notice(req *enforce.Request, d *enforce.Decision, i int) {
 	}
 	a.metrics.unbounded.WithLabelValues(escapeControls(s.Rule.ID), p).Inc()
 	if more, ok := a.unboundedLog.sample(time.Now()); ok {
-		a.log.Warn("admitting outside the global bound, as the rule's policy allows", "rule", s.Rule.ID, "policy", p,
-			"more_since_last_line", more)
+		a.log.Warn("admitting outside the overshoot bound, as the rule's policy allows",
+			"rule", s.Rule.ID, "policy", p, "more_since_last_line", more)
 	}
 }
 

@@ -75,7 +75,7 @@ func newMetrics(reg prometheus.Registerer, version string, owing func() float64)
 			}, []string{"rule", "value", "decision", "reason"}),
 			unbounded: prometheus.NewCounterVec(prometheus.CounterOpts{
 				Name: "quorate_unbounded_admissions_total",
-				Help: "Admissions outside the global bound, by rule and the policy that allowed them " +
+				Help: "Admissions outside the overshoot bound, by rule and the policy that allowed them " +
 					"(on_disconnect_hold, on_disconnect_allow, on_store_failure_allow, on_cold_start_admit). " +
 					"Any increase means that a limit may be exceeded.",
 			}, []string{"rule", "policy"}),

@@ -26,7 +26,7 @@ func (s *session) welcome() {
 		for _, r := range s.cluster.Regions {
 			fmt.Fprintf(s.stdout, "region %s:\n  %s\n", r.Name, s.example(r))
 		}
-		fmt.Fprintf(s.stdout, "usage by customer:\n  %s\n", s.command("explain", domain, entries))
+		fmt.Fprintf(s.stdout, "what is left, and why a request is denied:\n  %s\n", s.command("explain", domain, entries))
 	}
 	fmt.Fprintf(s.stdout, "\nWatch it live, or partition a region: %s\n", s.console)
 	var envoy []string

@@ -14,7 +14,7 @@ type line struct {
 	conns map[net.Conn]bool
 }
 
-var errCut = errors.New("the region is cut off")
+var errCut = errors.New("the region is partitioned")
 
 func newLine() *line { return &line{conns: map[net.Conn]bool{}} }
 

@@ -77,7 +77,7 @@ func detail(reason enforce.Reason, retry int64) string {
 	case enforce.RegionUnreachable:
 		return "an unreachable region holds what is left of the limit" + after
 	case enforce.CoordinatorUnreachable:
-		return "this region is cut off from the coordinator and its share of the limit is used up" + after
+		return "this region is partitioned from the coordinators and its share of the limit is used up" + after
 	case enforce.UnknownRegion:
 		return "the coordinators do not know this region, so it has no share of the limit" + after
 	case enforce.StoreDegraded:

@@ -50,7 +50,7 @@ func (s *scene) loud(a *live.Agent, rule, policy string) {
 	}
 	log, err := os.ReadFile(a.Log())
 	s.must("read log of "+a.Name, err)
-	if !bytes.Contains(log, []byte("admitting outside the global bound")) {
+	if !bytes.Contains(log, []byte("admitting outside the overshoot bound")) {
 		s.t.Errorf("agent %s logs nothing of what it admits outside the bound", a.Name)
 	}
 }
