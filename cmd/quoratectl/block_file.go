@@ -38,8 +38,8 @@ func readBlockFile(c *cobra.Command, path, key string) ([]*quoratev1.BlockKey, e
 	}
 	fmt.Fprint(c.ErrOrStderr(), list.Warnings.Text("warning: "+name))
 	if n := list.Problems.Len(); n > 0 {
-		return nil, cli.Usagef("nothing was changed because of %s:\n%s", plural(n, "invalid line"),
-			list.Problems.Text(name))
+		err := fmt.Errorf("nothing was changed because of %s:\n%s", plural(n, "invalid line"), list.Problems.Text(name))
+		return nil, cli.Fail(cli.Usage, err, list.Hint())
 	}
 	return toBlockKeys(list.Keys...), nil
 }

@@ -6,7 +6,7 @@ func TestAListOfAddressesBlocksThemOrIsRefused(t *testing.T) {
 	s := startBlockingShop(t)
 	eu := s.Region("eu").Agent
 	s.expectOutput("block --domain shop --key ip -f "+s.file("deny 10.1.1.1;\ndeny all;"), 2,
-		":2: `deny all;` is not an IP address")
+		":2: `deny all;` denies everybody")
 	s.expectOutput("blocks -o json", 0, `"blocks": []`)
 
 	s.expectOutput("block --domain shop --key ip -f "+s.file("deny 10.1.1.1;"), 0, "ip=10.1.1.1: blocked")

@@ -15,13 +15,12 @@ var (
 	// allowWord and allowDirective match allowlist entries, which must not be turned into blocks.
 	allowWord      = regexp.MustCompile(`(?i)^(?:allow(?:ed)?|permit(?:ted)?|accept|(?:allow|white)list(?:ed)?)$`)
 	allowDirective = regexp.MustCompile(`(?i)^(?:ufw )?(?:allow|permit|require +ip)\b|-j ACCEPT`)
+	denyAll        = regexp.MustCompile(`(?i)^(?:deny\s+(?:from\s+)?all|require\s+all\s+denied)$`)
 
-	// denyDirectives match the deny rules of web servers and firewalls. Group 1 captures the addresses.
+	// denyDirectives match the deny rules of web servers and firewalls, except iptables. Group 1 has the addresses.
 	denyDirectives = []*regexp.Regexp{
-		regexp.MustCompile(`(?i)^(?:deny +from|require +not +ip|deny|ALL *:) +(.+)$`), // Apache, nginx, hosts.deny
+		regexp.MustCompile(`(?i)^(?:deny\s+from|require\s+not\s+ip|deny|ALL *:)\s+(.+)$`), // Apache, nginx, hosts.deny
 		regexp.MustCompile(`^(?:sudo )?ufw (?:deny|reject) from (\S+)(?: to any)?$`),
-		regexp.MustCompile(`^(?:sudo )?(?:ip6?tables )?-[AI] \S+(?: \d+)? (?:-s|--source) (\S+) ` +
-			`-j (?:DROP|REJECT(?: --reject-with \S+)?)$`),
 		regexp.MustCompile("^[`|\\s-]*Banned IP list:\\s+(.+)$"), // fail2ban
 	}
 	// accessLog matches the Common Log Format. It captures the client, and everything after the request.
@@ -125,10 +124,12 @@ func parseAddressLine(c sheet.Cell, list listFormat) ([]normal.Network, error) {
 	if allowDirective.MatchString(text) {
 		return nil, fmt.Errorf("%s is an allow rule, and blocks have no exceptions; remove the line", c)
 	}
-	for _, directive := range denyDirectives {
-		if m := directive.FindStringSubmatch(text); m != nil {
-			return parseRanges(c, m[1])
-		}
+	if denyAll.MatchString(text) {
+		return nil, fmt.Errorf("%s denies everybody, as an allowlist does, and blocks have no exceptions; "+
+			"remove the line if the others are addresses to block", c)
+	}
+	if addresses, isDenyRule := deniedBy(text); isDenyRule {
+		return parseRanges(c, addresses)
 	}
 	if networks, ok := normal.ParseRange(stripMarkup(text)); ok {
 		return networks, nil
@@ -197,6 +198,10 @@ func invalidAddressError(c sheet.Cell) error {
 	if hasAddress(c.Raw()) {
 		return fmt.Errorf("%s contains more than an address; keep one address, network or range like "+
 			"203.0.113.1-203.0.113.20 per line, and put # before the rest", c)
+	}
+	if strings.ContainsAny(strings.TrimSpace(c.Raw()), " \t<") { // a directive or a sentence, not a value
+		return fmt.Errorf("%s is not an IP address, or a deny rule for one; "+
+			"use a value like 203.0.113.7 or 203.0.113.0/24, or put # before the line", c)
 	}
 	return fmt.Errorf("%s is not an IP address; use a value like 203.0.113.7, "+
 		"203.0.113.0/24 or 203.0.113.1-203.0.113.20, or write %s if it is another kind of value", c, c.Exactly())
