@@ -64,6 +64,13 @@ func TestScripts(t *testing.T) {
 					}
 				}
 			},
+			// listof LIST SECRET requires that the file LIST is the file SECRET followed by its only line break.
+			"listof": func(ts *testscript.TestScript, _ bool, args []string) {
+				secret := ts.ReadFile(args[1])
+				if secret == "" || strings.Contains(secret, "\n") || ts.ReadFile(args[0]) != secret+"\n" {
+					ts.Fatalf("%s is not %s followed by its only line break", args[0], args[1])
+				}
+			},
 			// exits N CMD… requires the exit code N, which `! exec` does not tell.
 			"exits": func(ts *testscript.TestScript, _ bool, args []string) {
 				want := args[0]

@@ -82,23 +82,25 @@ func (s *Site) Files(trustDomain, operator string) (map[string]File, error) {
 
 	key := make([]byte, 32)
 	_, _ = rand.Read(key) // it never fails
-	webhookSecret := []byte("whsec_" + base64.StdEncoding.EncodeToString(key) + "\n")
-	clientToken := []byte(rand.Text() + rand.Text() + "\n")
+	// A server's file is a list, which must end in a line break so that a secret can be appended. An application's
+	// file has none, because scripts put its contents into a header.
+	webhookSecret := "whsec_" + base64.StdEncoding.EncodeToString(key)
+	clientToken := rand.Text() + rand.Text()
 
 	for _, c := range s.Coordinators {
 		name := b.issueCertificate(c.Folder(), "coordinator/"+c.Node, append([]string{c.Host}, s.APINames...)...)
 		b.render(c.Folder(), "coordinator.yaml", secretMode, name, c)
-		b.add(c.Folder(), "webhook.secret", webhookSecret, secretMode)
+		b.add(c.Folder(), "webhook.secret", []byte(webhookSecret+"\n"), secretMode)
 	}
 	for _, a := range s.Agents {
 		name := b.issueCertificate(a.Folder(), "agent/"+a.Region+"/"+a.Name, a.Host)
 		b.render(a.Folder(), "agent.yaml", secretMode, name, a)
-		b.add(a.Folder(), "client-token", clientToken, secretMode)
+		b.add(a.Folder(), "client-token", []byte(clientToken+"\n"), secretMode)
 	}
 	b.render(OperatorFolder, "ctl", executableMode, b.issueCertificate(OperatorFolder, "operator/"+operator), nil)
 	b.issueCertificate(BillingFolder, "billing/system")
-	b.add(BillingFolder, "webhook.secret", webhookSecret, secretMode)
-	b.add(ClientsFolder, "client-token", clientToken, secretMode)
+	b.add(BillingFolder, "webhook.secret", []byte(webhookSecret), secretMode)
+	b.add(ClientsFolder, "client-token", []byte(clientToken), secretMode)
 	return b.files, errors.Join(b.problems...)
 }
 
