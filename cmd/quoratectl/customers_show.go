@@ -17,7 +17,7 @@ func (t *tool) customersGet() *cobra.Command {
 	var f customerFlags
 	c := &cobra.Command{
 		Use: "get --domain DOMAIN key=value...", Aliases: []string{"show"},
-		Short: "Show a customer's record, usage, recent periods and recent changes",
+		Short: "Show a customer's custom limits, usage and recent changes",
 		Long: "Shows a customer, with or without a record. The regions are queried first, so the usage is up to\n" +
 			"date.",
 		Example: "  quoratectl customers get --domain shop customer=ann",
@@ -27,7 +27,10 @@ func (t *tool) customersGet() *cobra.Command {
 			}
 			a, err := askCustomers(c.Context(), t, reads, quoratev1.CustomersClient.GetCustomer, &quoratev1.GetCustomerRequest{Domain: f.domain, Keys: f.keys, Budget: f.budget})
 			if err != nil {
-				return err
+				return withoutRecordHint(err)
+			}
+			for _, text := range a.GetWarnings() {
+				fmt.Fprintln(c.ErrOrStderr(), "warning:", output.Line(text))
 			}
 			d := budgetview.ToCustomerDetails(a)
 			for _, r := range d.Regions {
@@ -45,10 +48,11 @@ func (t *tool) customersGet() *cobra.Command {
 func (t *tool) customersLs() *cobra.Command {
 	q := &quoratev1.ListCustomersRequest{PageSize: 10_000}
 	c := &cobra.Command{
-		Use: "ls --domain DOMAIN", Aliases: []string{"list"}, Short: "List the customers that have a record", Args: cobra.NoArgs,
-		Long: "Lists the customer records of a domain. Usage can lag by a few seconds; quoratectl usage is up\n" +
-			"to date. The CSV output is valid input for customers import. Lists of up to 50,000 records are\n" +
-			"sorted.",
+		Use: "ls --domain DOMAIN", Aliases: []string{"list"}, Args: cobra.NoArgs,
+		Short: "List the customers with a custom rate limit or a record",
+		Long: "Lists the custom rate limits and customer records of a domain. Usage can lag by a few seconds;\n" +
+			"quoratectl usage is up to date. The CSV output is valid input for customers import. Lists of up to\n" +
+			"50,000 customers are sorted.",
 		Example: "  quoratectl customers ls --domain shop\n  quoratectl customers ls --domain shop -o csv > customers.csv",
 		RunE: func(c *cobra.Command, _ []string) error {
 			if err := t.load(); err != nil {
@@ -60,7 +64,7 @@ func (t *tool) customersLs() *cobra.Command {
 			return t.listCustomers(c, q)
 		},
 	}
-	c.Flags().StringVar(&q.Domain, "domain", "", "domain of the budgets")
+	c.Flags().StringVar(&q.Domain, "domain", "", "domain of the requests")
 	t.allowCSV(c)
 	return c
 }
@@ -83,7 +87,7 @@ func (t *tool) listCustomers(c *cobra.Command, q *quoratev1.ListCustomersRequest
 		}
 	}
 	if list.Len() == 0 && t.format == output.Table {
-		fmt.Fprintln(c.OutOrStdout(), "no customer in this domain has a record")
+		fmt.Fprintln(c.OutOrStdout(), "no customer in this domain has a record or a custom rate limit")
 	}
 	return list.End(struct {
 		Count int `json:"count"`

@@ -90,7 +90,7 @@ func TestACustomerFromSignupToRemoval(t *testing.T) {
 		len(ann.Regions) != 2 || len(ann.Edits) != 2 || ann.Edits[0].Reason != "signup" {
 		t.Errorf("have %+v", ann)
 	}
-	s.expect(cli.OK, "usage customer=ann", "2000 (own)  2000 + 100 from the balance  400 (balance 400)")
+	s.expect(cli.OK, "usage customer=ann", "2000 (custom)  2000 + 100 from the balance  400 (balance 400)")
 	s.expect(cli.OK, "explain customer=ann", "2000 per year, fixed_window, from the customer's record")
 	s.eventually("top", "[{2000 per year}]", func() string {
 		var top struct{ Keys []struct{ Limit string } }
@@ -169,7 +169,7 @@ func TestWhatARecordCanBeFor(t *testing.T) {
 	s.expect(cli.OK, "customers set team=a --budget daily --limit 7", "team=a (daily): the record is set; 7 per day")
 	s.expect(cli.OK, "customers set user=zoe --limit 300", "version 1")
 	s.expect(cli.OK, "customers set user=zoe plan=free --limit 400", "user=zoe (plan): the record is set; 400 per year, version 2")
-	s.expect(cli.OK, "usage plan=free user=zoe", "400 (own)")
+	s.expect(cli.OK, "usage plan=free user=zoe", "400 (custom)")
 	s.expect(cli.OK, "customers set host=Shop.Example --limit 9", "they are host=shop.example, which has a record of its own")
 	s.expect(cli.OK, "customers top-up wallet=w 100 --id a", "prepaid, balance 100")
 	s.awaitAdmitted("us", "wallet=w&hits=30")

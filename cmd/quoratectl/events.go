@@ -19,7 +19,7 @@ func (t *tool) eventsCommand() *cobra.Command {
 	q := &quoratev1.ListEventsRequest{PageSize: 10_000}
 	var follow bool
 	c := &cobra.Command{
-		Use: "events", Short: "List billing events: thresholds, refusals and closed periods", Args: cobra.NoArgs,
+		Use: "events", Short: "List billing events: thresholds, denials and closed periods", Args: cobra.NoArgs,
 		Long: "Lists the events of the last 7 days, oldest first: a customer reached a `notify_at` threshold,\n" +
 			"was denied, or their period ended. Event ids are stable, so pass the last one that you processed\n" +
 			"as --after. With --follow, JSON output has one event per line, and the command survives a leader\n" +

@@ -1,10 +1,13 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"math"
+	"slices"
+	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -21,7 +24,9 @@ func (t *tool) limitsCommand() *cobra.Command {
 	c := cli.Group("limits", "Set temporary limits, or reset a customer's usage",
 		t.limitsSet(), t.limitsLs(), t.limitsReset(), t.limitsRm())
 	c.Long = "Temporarily changes the limit of individual keys, without editing the rules. With mTLS, this\n" +
-		"requires the support or operator role."
+		"requires the support or operator role.\n\n" +
+		"A key is one client or customer. A network or a pattern needs a rule, and a permanent limit for one\n" +
+		"customer is set with quoratectl customers set."
 	return c
 }
 
@@ -66,9 +71,9 @@ func (t *tool) limitsSet() *cobra.Command {
 		Short: "Set a temporary limit",
 		Long: "Sets a temporary limit for one customer. It takes effect in all regions within seconds, and\n" +
 			"reverts to the rule when it expires. The burst scales with the limit; the period and the rest of\n" +
-			"the rule are unchanged.\n\n" +
-			"A budget (a usage quota of a day or more) keeps its usage, from cluster version 3 on, so the\n" +
-			"customer immediately has the new limit minus that usage.\n\n" +
+			"the rule are unchanged. For a permanent limit, use quoratectl customers set.\n\n" +
+			"A budget (a usage quota of a day or more) keeps its usage, so the customer immediately has the new\n" +
+			"limit minus that usage.\n\n" +
 			"For rate limits there are two caveats. If you lower a token bucket's rule, before or after this\n" +
 			"command, the customer can have fewer tokens than their limit; limits reset refills the bucket.\n" +
 			"In a sliding window, part of an increase can take effect one window later. The command then says\n" +
@@ -79,11 +84,18 @@ func (t *tool) limitsSet() *cobra.Command {
 			if err := t.load(); err != nil {
 				return err
 			}
-			if len(args) < 2 || time.Duration(lasts) < time.Second {
-				return cli.Fail(cli.Usage, errors.New("expected key=value, a limit like 200/minute, "+
-					"and either --for with a duration like 3d or 90m, or --until"), "See "+c.CommandPath()+" --help.")
-			}
 			last := len(args) - 1
+			if len(args) > 1 && strings.EqualFold(args[last], "unlimited") {
+				return cli.Fail(cli.Usage, errors.New("a temporary limit needs a number, like 200/minute"), unlimitedHint)
+			}
+			if len(args) < 2 || time.Duration(lasts) < time.Second {
+				hint := "See " + c.CommandPath() + " --help."
+				if lasts == 0 {
+					hint = permanentLimitHint(k.domain, args)
+				}
+				return cli.Fail(cli.Usage, errors.New("expected key=value, a limit like 200/minute, "+
+					"and either --for with a duration like 3d or 90m, or --until"), hint)
+			}
 			name, err := k.name(c, args[:last])
 			if err != nil {
 				return err
@@ -101,6 +113,36 @@ func (t *tool) limitsSet() *cobra.Command {
 		"expiry, like 2027-01-01T18:00:00Z; 2027-01-01 and 2027-01-01T18:00 are in local time")
 	c.MarkFlagsMutuallyExclusive("for", "until")
 	return c
+}
+
+const unlimitedHint = "To exempt a customer or a network, give it a rule with `rate_limit: {unlimited: true}`."
+
+// permanentLimitHint returns the command that does what the arguments of limits set say, but without an expiry.
+func permanentLimitHint(domain string, args []string) string {
+	keys := "key=value"
+	flag := "--rate 200/minute"
+	if last := len(args) - 1; last > 0 && !strings.Contains(args[last], "=") {
+		keys = shellWords(args[:last])
+		if n, period, err := typed.Rate(args[last]); err == nil && period >= 24*time.Hour {
+			flag = fmt.Sprint("--limit ", n)
+		} else if err == nil {
+			flag = "--rate " + shellWords(args[last:])
+		}
+	}
+	return fmt.Sprintf("For a permanent limit, use: quoratectl customers set --domain %s %s %s",
+		cmp.Or(domain, "DOMAIN"), keys, flag)
+}
+
+// shellWords formats arguments so that they can be pasted into a shell.
+func shellWords(args []string) string {
+	words := make([]string, len(args))
+	for i, arg := range args {
+		words[i] = show.ShellQuote(arg)
+		if key, value, isPair := strings.Cut(arg, "="); isPair {
+			words[i] = show.ShellQuote(key) + "=" + show.ShellQuote(value)
+		}
+	}
+	return strings.Join(words, " ")
 }
 
 // lasting is a flag for a time that can be days: 90m, 24h, 3d or 1d12h.
@@ -163,7 +205,7 @@ func (t *tool) limitsReset() *cobra.Command {
 			"undone, and exports still include what was charged.\n\n" +
 			"With --rule, it gives every key of that rule's rate limits one more burst, for example after a\n" +
 			"limit was lowered by mistake. This cannot be undone, and does not apply to budgets or to the\n" +
-			"overrides of requests. It requires cluster version 12 and, with mTLS, the operator role.\n" +
+			"overrides of requests. With mTLS, it requires the operator role.\n" +
 			"quoratectl rules history lists these resets.",
 		Example: "  quoratectl limits reset --domain shop user=bob --reason 'our client looped'\n" +
 			"  quoratectl limits reset --rule 'shop/plan=pro|user' --reason 'typo in version 7'",
@@ -184,9 +226,16 @@ func (t *tool) limitsRm() *cobra.Command {
 	c := &cobra.Command{
 		Use: "rm --domain DOMAIN key=value...", Short: "End a temporary limit now",
 		Long: "Ends a customer's temporary limit early. If they have only a reset, it is undone, and the\n" +
-			"previous bucket applies again. From cluster version 3 on, the reset of a budget is final.",
+			"previous bucket applies again. The reset of a budget is final.",
 		RunE: t.withKey(&k, func(c *cobra.Command, name *quoratev1.KeyName) error {
-			return changeLimit(t, c, quoratev1.AdminClient.RemoveLimit, &quoratev1.RemoveLimitRequest{Key: name, Reason: k.reason})
+			q := &quoratev1.RemoveLimitRequest{Key: name, Reason: k.reason}
+			err := changeLimit(t, c, quoratev1.AdminClient.RemoveLimit, q)
+			var missing notFound
+			if errors.As(err, &missing) {
+				return cli.Fail(cli.Usage, missing, "quoratectl customers set --rate rule removes a custom rate limit, "+
+					"and quoratectl unblock lifts a block or a ban.")
+			}
+			return err
 		}),
 	}
 	k.add(c)
@@ -214,9 +263,15 @@ func (t *tool) awaitRegions(ctx context.Context, o show.Outstanding) show.Outsta
 // printNotes says which keys the typed values have named.
 func printNotes(c *cobra.Command, notes []string) {
 	for _, note := range notes {
-		fmt.Fprintln(c.ErrOrStderr(), "note: "+output.Line(note))
+		if !isWarning(note) {
+			note = "note: " + note
+		}
+		fmt.Fprintln(c.ErrOrStderr(), output.Line(note))
 	}
 }
+
+// isWarning reports whether one of the leader's notes is about a value that no request has.
+func isWarning(note string) bool { return strings.HasPrefix(note, "warning: ") }
 
 // limitRequest is a request that changes the limit of a key.
 type limitRequest interface{ GetKey() *quoratev1.KeyName }
@@ -228,6 +283,9 @@ func changeLimit[Q limitRequest](t *tool, c *cobra.Command, call adminCall[Q, *q
 		return err
 	}
 	printNotes(c, a.GetNotes())
+	if c.Name() == "reset" && slices.ContainsFunc(a.GetNotes(), isWarning) {
+		printNotes(c, []string{"`quoratectl limits reset --rule` resets every key of a rule"})
+	}
 	result := limitview.ToLimitChange(a, t.awaitRegions(c.Context(), show.ToOutstanding(a.GetOutstanding())))
 	t.warnOfBlocks(c, q.GetKey().GetDomain(), keysIn(q.GetKey().GetEntries()))
 	result.Removed = c.Name() == "rm"
@@ -239,7 +297,8 @@ func (t *tool) limitsLs() *cobra.Command {
 	c := &cobra.Command{
 		Use: "ls", Short: "List the temporary limits", Args: cobra.NoArgs, SuggestFor: []string{"list"},
 		Long: "Lists temporary limits and recent resets. A user name with a question mark was supplied by\n" +
-			"quoratectl, and not authenticated by a certificate.",
+			"quoratectl, and not authenticated by a certificate. quoratectl customers ls lists the permanent\n" +
+			"custom limits.",
 		RunE: func(c *cobra.Command, _ []string) error {
 			if err := t.load(); err != nil {
 				return err

@@ -49,8 +49,8 @@ var (
 	// ErrKeyLimits: too many keys would have limits of their own.
 	ErrKeyLimits = errors.New("there are too many limits for single keys: at most 1,000, resets included. Remove some with `quoratectl limits rm` (or from the backup), or give these keys a rule")
 	// ErrOwnRates: too many customers would have rates of their own.
-	ErrOwnRates = errors.New("there are too many own rates: at most 20,000, whose keys have 2 MiB together. " +
-		"Give a rate that many customers share a plan in the rules, and remove it from them with --rate rule")
+	ErrOwnRates = errors.New("there are too many custom rate limits: at most 20,000, with 2 MiB of keys in total. " +
+		"Define a limit that many customers share as a plan in the rules, and remove it from them with --rate rule")
 	// ErrAway: a region that is away keeps what others need for an edit.
 	ErrAway = errors.New("a region is away")
 	// ErrCircle: no region could adopt an edit before another one.

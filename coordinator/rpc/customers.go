@@ -137,9 +137,13 @@ func (l billingLeader) Flush(ctx context.Context, lines budget.Set) error { retu
 func (l billingLeader) Who(ctx context.Context) string {
 	who, proven := l.who(ctx)
 	if !proven {
-		who += " (not proven)"
+		who += billing.NotProven
 	}
 	return who
+}
+
+func (l billingLeader) Origin(ctx context.Context, reason string) (ledger.Origin, error) {
+	return l.origin(ctx, "", reason)
 }
 
 func (l billingLeader) Log(ctx context.Context, what, result string, err error) {

@@ -3,9 +3,6 @@ package rules
 import (
 	"fmt"
 	"slices"
-	"strings"
-
-	"github.com/quorate/quorate/coordinator/rules/normal"
 )
 
 // maxBlockWarnings caps the number of warnings per block update.
@@ -34,7 +31,7 @@ func (s *Set) BlockDoubts(domain string, blocks [][]Entry) (warnings []string) {
 		}
 		warnOnce(fmt.Sprintf("%q", keys), func() string { return s.domains[domain].blockKeysWarning(keys) })
 		for _, e := range entries {
-			reason, text := blockValueWarning(e)
+			reason, text := s.domains[domain].blockValueWarning(e)
 			warnOnce(reason, func() string { return text })
 		}
 	}
@@ -67,28 +64,33 @@ func (n *node) hasKeys(keys []string) bool {
 }
 
 // blockValueWarning returns a warning if a value is unlikely to match any request. reason is its deduplication key.
-func blockValueWarning(e Entry) (reason, text string) {
-	if _, isNetwork := normal.ParseNetwork(e.Value); isNetwork || DigestIn(e.Value) != "" {
-		return "", ""
-	}
-	guess := guessNotation(e.Key, e.Value)
-	advice := "block each value separately"
-	switch {
-	case strings.Contains(e.Value, "*"):
+func (root *node) blockValueWarning(e Entry) (reason, text string) {
+	switch fault := root.faultOf(e); fault {
+	case hasWildcard:
 		return "*", "a `*` in a block is not a wildcard, and matches only itself. " +
 			"To deny a pattern, use a rule with a limit of 0"
-	case guess.notation == plainText && normal.IsAddressKey(e.Key):
-		return "address", fmt.Sprintf("%s is not an IP address or network, so it blocks no client; "+
-			"use a value like 203.0.113.7 or 203.0.113.0/24", quoted(e.Value))
-	case guess.notation == plainText:
+	case severalPairs, inQuotes:
+		return fmt.Sprint("fault ", fault), root.typingWarning(e, fault)
+	case notAnAddress:
+		return "address", root.subjectOf(e) + " is not an IP address or network, so it blocks no client; " +
+			"use a value like 203.0.113.7 or 203.0.113.0/24"
+	case otherSyntax:
+		guess := root.suggestionsFor(e)
+		return guess.notation.String(), fmt.Sprintf("%s looks like %s, but blocks only this exact string; %s",
+			root.subjectOf(e), guess.notation, guess.adviceForBlock())
+	default:
 		return "", ""
-	case guess.notation == unexpanded:
-		advice = expandAdvice
-	case guess.notation == routeTemplate, guess.notation == regularExpression, guess.notation == negation:
-		advice = "to deny a pattern, use a rule with a limit of 0"
-	case len(guess.suggestions) > 0:
-		advice = "block " + formatList(guess.suggestions)
 	}
-	return guess.notation.String(), fmt.Sprintf("%s looks like %s, but blocks only this exact string; %s",
-		quoted(e.Value), guess.notation, advice)
+}
+
+func (l notationGuess) adviceForBlock() string {
+	switch {
+	case l.notation == unexpanded:
+		return expandAdvice
+	case l.notation == routeTemplate, l.notation == regularExpression, l.notation == negation:
+		return "to deny a pattern, use a rule with a limit of 0"
+	case len(l.suggestions) > 0:
+		return "block " + formatList(l.suggestions)
+	}
+	return "block each value separately"
 }

@@ -24,10 +24,12 @@ func (r *Rule) ParseRate(descriptor, text string) (quota.KeyLimit, error) {
 		return quota.KeyLimit{}, fmt.Errorf("the rate %w", err)
 	}
 	var rates []string
+	isBudget := false
 	var found []quota.KeyLimit
 	for i := range r.Limits {
 		l := &r.Limits[i]
 		if l.IsBudget() {
+			isBudget = isBudget || l.Rate.Per.Duration() == period
 			continue
 		}
 		rates = append(rates, l.String())
@@ -38,8 +40,11 @@ func (r *Rule) ParseRate(descriptor, text string) (quota.KeyLimit, error) {
 	}
 	switch {
 	case len(rates) == 0:
-		err = fmt.Errorf("the rule %s has no rate limit that %s could replace; add one, or set `limit` for a budget",
-			quoted(r.ID), quoted(text))
+		err = fmt.Errorf("the rule %s has no rate limit that %s could replace; add one, or set `limit` for a budget "+
+			"(--limit)", quoted(r.ID), quoted(text))
+	case len(found) == 0 && isBudget:
+		err = fmt.Errorf("the rule %s has no rate limit with the period of %s; use the period of %s, "+
+			"or set `limit` for the budget (--limit %d)", quoted(r.ID), quoted(text), strings.Join(rates, " or "), n)
 	case len(found) == 0:
 		err = fmt.Errorf("the rule %s has no rate limit with the period of %s; use the period of %s",
 			quoted(r.ID), quoted(text), strings.Join(rates, " or "))

@@ -66,6 +66,7 @@ func (s *Service) GetCustomer(
 		return nil, err
 	}
 	resp := &quoratev1.GetCustomerResponse{AsOf: Timestamp(fresh.asOf)}
+	resp.Warnings = slices.Concat(found.warnings, s.rateMismatches(req))
 	err = s.leader.Read(ctx, func(v View) {
 		u := found.Usage(v)
 		absences := budget.Absences(v.Ledger.Books().Absences())
@@ -73,6 +74,7 @@ func (s *Service) GetCustomer(
 		resp.Regions = customerRegions(v, u.Key, fresh)
 		resp.LocalFirst = u.Counted.IsLocalFirstBudget()
 		fillRate(resp.Customer, v.Ledger.Current(), found.descriptors(v.Ledger.Current()))
+		resp.RateEdit = rateEdit(v.Ledger.Current(), found.descriptors(v.Ledger.Current()))
 		for _, p := range u.Customer.Closed {
 			resp.ClosedPeriods = append(resp.ClosedPeriods, customerPeriod(p, &u.Customer, absences))
 		}
@@ -126,7 +128,9 @@ func (s *Service) ListCustomers(
 	resp := &quoratev1.ListCustomersResponse{NextPage: pageText(next.bytes())}
 	for _, u := range page {
 		m := customerMessage(*u, absences)
-		fillRate(m, &c, c.Rules().DescriptorsOf(u.Key))
+		if descriptors := c.Rules().DescriptorsOf(u.Key); !isAlias(&c, ratesOf(&c, descriptors)) {
+			fillRate(m, &c, descriptors)
+		}
 		resp.Customers = append(resp.Customers, m)
 	}
 	if req.GetPage() == "" {

@@ -33,7 +33,7 @@ func (s *Service) MissingAnchors(ctx context.Context, old, next *rules.Set) (war
 		}
 		if missing > 0 {
 			warnings = append(warnings, fmt.Sprintf("the meter %s lacks the anchors of %d of the customers of the budget %s, "+
-				"so their invoices will be wrong. Once the rules are in force, %s",
+				"so their invoices will be wrong. Once the rules are in effect, %s",
 				exportName(p.Meter), missing, exportName(p.Budget), anchorAdvice(p)))
 		}
 	}

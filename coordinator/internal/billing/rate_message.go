@@ -4,6 +4,9 @@ import (
 	"maps"
 	"slices"
 	"strings"
+	"time"
+
+	"google.golang.org/protobuf/types/known/timestamppb"
 
 	"github.com/quorate/quorate/coordinator/budget"
 	"github.com/quorate/quorate/coordinator/ledger"
@@ -48,6 +51,23 @@ func fillRate(m *quoratev1.Customer, c *ledger.Config, descriptors []string) (wa
 	return warnings
 }
 
+// rateEdit returns who set a customer's custom rates, or nil if that is unknown.
+func rateEdit(c *ledger.Config, descriptors []string) *quoratev1.CustomerEdit {
+	rates := ratesOf(c, descriptors)
+	if len(rates) == 0 {
+		return nil
+	}
+	origin := rates[0].Origin
+	at, err := time.Parse(time.RFC3339, origin.Time)
+	if err != nil { // releases before 0.10.0 stored no origin
+		return nil
+	}
+	if !origin.Proven {
+		origin.Who += NotProven
+	}
+	return &quoratev1.CustomerEdit{Time: timestamppb.New(at), Who: origin.Who, Reason: origin.Message}
+}
+
 // isOnRecord reports whether any of a descriptor's budgets has a record. If so, the custom rate is listed with it.
 func isOnRecord(v View, descriptor string) bool {
 	return slices.ContainsFunc(v.Ledger.Current().Rules().AccountsOf(descriptor), func(k quota.Key) bool {
@@ -56,7 +76,7 @@ func isOnRecord(v View, descriptor string) bool {
 }
 
 // addRateOnlyCustomers adds a placeholder account to the copied shards for each descriptor that has a custom rate but
-// no record.
+// no record. It omits aliases.
 func addRateOnlyCustomers(v View, shards [][]budget.Usage, first int, wanted func(budget.Usage) bool) {
 	seen := map[quota.Key]bool{}
 	for _, l := range v.Ledger.Current().Limits {
@@ -66,6 +86,9 @@ func addRateOnlyCustomers(v View, shards [][]budget.Usage, first int, wanted fun
 			continue
 		}
 		seen[u.Key] = true
+		if isAlias(v.Ledger.Current(), v.Ledger.Current().OwnRates(string(u.Key))) {
+			continue
+		}
 		isStranded := v.Ledger.Books().Usage(u.Key).Customer.Record != nil // a stranded record also lists the rate
 		if !isStranded && !isOnRecord(v, string(u.Key)) {
 			shards[i] = append(shards[i], u)

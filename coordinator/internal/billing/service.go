@@ -35,9 +35,14 @@ type Leader interface {
 	Flush(ctx context.Context, lines budget.Set) error
 	// Who returns the caller's display name.
 	Who(ctx context.Context) string
+	// Origin returns the record of a change that the caller makes now.
+	Origin(ctx context.Context, reason string) (ledger.Origin, error)
 	// Log writes an audit log line for a change that the caller made or attempted.
 	Log(ctx context.Context, what, result string, err error)
 }
+
+// NotProven follows the name of a caller who has no certificate.
+const NotProven = " (not proven)"
 
 // FlushWithin is how long Leader.Flush waits for the regions.
 const FlushWithin = 1500 * time.Millisecond

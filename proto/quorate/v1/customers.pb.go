@@ -34,7 +34,7 @@ type RenewCustomerRequest struct {
 	Budget string `protobuf:"bytes,3,opt,name=budget,proto3" json:"budget,omitempty"`
 	// Names the renewal, like the number of an invoice, in at most 128 bytes.
 	Id string `protobuf:"bytes,4,opt,name=id,proto3" json:"id,omitempty"`
-	// The customer's own number of requests from the new period on. Absent, it stays as it is.
+	// The customer's custom quota from the new period on. Absent, it stays as it is.
 	Limit *uint32 `protobuf:"varint,5,opt,name=limit,proto3,oneof" json:"limit,omitempty"`
 	// The version that the record must have, 0 for no record. Otherwise the answer is ABORTED.
 	IfVersion *uint64 `protobuf:"varint,6,opt,name=if_version,json=ifVersion,proto3,oneof" json:"if_version,omitempty"`
@@ -131,9 +131,9 @@ type SetCustomerRequest struct {
 	Keys map[string]string `protobuf:"bytes,2,rep,name=keys,proto3" json:"keys,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"bytes,2,opt,name=value"`
 	// The name of a limit or a counter. It is needed only if the customer has several budgets.
 	Budget string `protobuf:"bytes,3,opt,name=budget,proto3" json:"budget,omitempty"`
-	// The customer's own number of requests in a period. Absent, it stays as it is.
+	// The customer's custom quota per period. Absent, it stays as it is.
 	Limit *uint32 `protobuf:"varint,4,opt,name=limit,proto3,oneof" json:"limit,omitempty"`
-	// Removes the own limit, so that the rule's number counts.
+	// Removes the custom limit, so that the rule's number counts.
 	ClearLimit bool `protobuf:"varint,5,opt,name=clear_limit,json=clearLimit,proto3" json:"clear_limit,omitempty"`
 	// A date like "2026-01-17" or a time like "2026-01-17T09:30:00Z" at which one of the customer's periods begins. Later
 	// ones begin at the same time of day in the rule's time zone. The running period keeps its start and its use, and ends
@@ -144,7 +144,7 @@ type SetCustomerRequest struct {
 	IfVersion *uint64 `protobuf:"varint,7,opt,name=if_version,json=ifVersion,proto3,oneof" json:"if_version,omitempty"`
 	// Why, in at most 200 characters.
 	Reason string `protobuf:"bytes,8,opt,name=reason,proto3" json:"reason,omitempty"`
-	// The customer's own rate, like "5000/minute", in place of the rule's rate with that period. For several periods
+	// The customer's custom rate limit, like "5000/minute", in place of the rule's rate with that period. For several periods
 	// write "100/second, 5000/minute". It belongs to one rule, so the keys include the plan. Absent, it stays as it is;
 	// "" removes it. It needs cluster version 5.
 	Rate          *string `protobuf:"bytes,9,opt,name=rate,proto3,oneof" json:"rate,omitempty"`
@@ -311,7 +311,7 @@ func (x *GetCustomerRequest) GetBudget() string {
 type GetCustomerResponse struct {
 	state    protoimpl.MessageState `protogen:"open.v1"`
 	Customer *Customer              `protobuf:"bytes,1,opt,name=customer,proto3" json:"customer,omitempty"`
-	// All that was spent before this time is counted, except in the regions that are away.
+	// All that was spent before this time is counted, except in the regions that are unavailable.
 	AsOf *timestamppb.Timestamp `protobuf:"bytes,2,opt,name=as_of,json=asOf,proto3" json:"as_of,omitempty"`
 	// What each region may spend now.
 	Regions []*CustomerRegion `protobuf:"bytes,3,rep,name=regions,proto3" json:"regions,omitempty"`
@@ -320,7 +320,11 @@ type GetCustomerResponse struct {
 	// The last 10 changes of the record, the oldest first.
 	Edits []*CustomerEdit `protobuf:"bytes,5,rep,name=edits,proto3" json:"edits,omitempty"`
 	// Set if the budget is local-first. Beyond its allowance, each region then admits what is left as far as it knows.
-	LocalFirst    bool `protobuf:"varint,6,opt,name=local_first,json=localFirst,proto3" json:"local_first,omitempty"`
+	LocalFirst bool `protobuf:"varint,6,opt,name=local_first,json=localFirst,proto3" json:"local_first,omitempty"`
+	// Who set the custom rate limit, when and why. Absent if there is none, or if that was not recorded.
+	RateEdit *CustomerEdit `protobuf:"bytes,7,opt,name=rate_edit,json=rateEdit,proto3" json:"rate_edit,omitempty"`
+	// Why requests may not count as this customer, for example because a value is a network.
+	Warnings      []string `protobuf:"bytes,8,rep,name=warnings,proto3" json:"warnings,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -395,6 +399,20 @@ func (x *GetCustomerResponse) GetLocalFirst() bool {
 		return x.LocalFirst
 	}
 	return false
+}
+
+func (x *GetCustomerResponse) GetRateEdit() *CustomerEdit {
+	if x != nil {
+		return x.RateEdit
+	}
+	return nil
+}
+
+func (x *GetCustomerResponse) GetWarnings() []string {
+	if x != nil {
+		return x.Warnings
+	}
+	return nil
 }
 
 type ListCustomersRequest struct {
@@ -1083,9 +1101,9 @@ type ImportCustomersResponse struct {
 	Warnings []*RowProblem `protobuf:"bytes,8,rep,name=warnings,proto3" json:"warnings,omitempty"`
 	// The keys that the rates of the domain have. A row with a rate can need these, too.
 	RateKeyNames []string `protobuf:"bytes,9,rep,name=rate_key_names,json=rateKeyNames,proto3" json:"rate_key_names,omitempty"`
-	// How many more own rates the cluster had room for before the call.
+	// How many more custom rate limits the cluster had room for before the call.
 	RateRoom uint32 `protobuf:"varint,10,opt,name=rate_room,json=rateRoom,proto3" json:"rate_room,omitempty"`
-	// How many own rates the rows add, less those that they remove.
+	// How many custom rate limits the rows add, less those that they remove.
 	RatesAdded int32 `protobuf:"varint,11,opt,name=rates_added,json=ratesAdded,proto3" json:"rates_added,omitempty"`
 	// In a dry run, the group of each row, or "". A customer's budget and final meter are one group. Send its rows in
 	// one call, so that a changed anchor beats an unchanged one.
@@ -1280,7 +1298,7 @@ type Customer struct {
 	Anchor string `protobuf:"bytes,7,opt,name=anchor,proto3" json:"anchor,omitempty"`
 	// What top-ups have left. Late costs can take that of a prepaid budget below 0.
 	Balance float64 `protobuf:"fixed64,8,opt,name=balance,proto3" json:"balance,omitempty"`
-	// The limit in force, 0 for a prepaid budget.
+	// The limit in effect, 0 for a prepaid budget.
 	Limit float64 `protobuf:"fixed64,9,opt,name=limit,proto3" json:"limit,omitempty"`
 	// What counts against the limit now, without what the balance has paid.
 	Used float64 `protobuf:"fixed64,10,opt,name=used,proto3" json:"used,omitempty"`
@@ -1292,10 +1310,10 @@ type Customer struct {
 	Period *CustomerPeriod `protobuf:"bytes,13,opt,name=period,proto3" json:"period,omitempty"`
 	// Says why the record, or a part of it, has no effect with the present rules.
 	NoEffect string `protobuf:"bytes,14,opt,name=no_effect,json=noEffect,proto3" json:"no_effect,omitempty"`
-	// The customer's own rate like "5000/minute", empty if the rule's counts. A customer whose rule has no budget has
+	// The customer's custom rate limit like "5000/minute", empty if the rule's counts. A customer whose rule has no budget has
 	// only this, their id and their keys.
 	Rate string `protobuf:"bytes,20,opt,name=rate,proto3" json:"rate,omitempty"`
-	// The keys of the descriptor that has the own rate. With a counter, they also name the plan.
+	// The keys of the descriptor that has the custom rate limit. With a counter, they also name the plan.
 	RateKeys map[string]string `protobuf:"bytes,21,rep,name=rate_keys,json=rateKeys,proto3" json:"rate_keys,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"bytes,2,opt,name=value"`
 	// True if the budget is a meter. It denies nothing, and limit and left are 0.
 	Meter         bool `protobuf:"varint,22,opt,name=meter,proto3" json:"meter,omitempty"`
@@ -1464,9 +1482,9 @@ type CustomerPeriod struct {
 	Charged float64 `protobuf:"fixed64,4,opt,name=charged,proto3" json:"charged,omitempty"`
 	// The part of charged that the balance has paid.
 	FromBalance float64 `protobuf:"fixed64,5,opt,name=from_balance,json=fromBalance,proto3" json:"from_balance,omitempty"`
-	// The regions that were cut off when the period began. It can have some of their use of earlier periods.
+	// The regions that were partitioned when the period began. It can have some of their use of earlier periods.
 	AwayAtStart []string `protobuf:"bytes,6,rep,name=away_at_start,json=awayAtStart,proto3" json:"away_at_start,omitempty"`
-	// The regions that were cut off when it ended. Some of their use in it is charged in a later period.
+	// The regions that were partitioned when it ended. Some of their use in it is charged in a later period.
 	AwayAtEnd []string `protobuf:"bytes,7,rep,name=away_at_end,json=awayAtEnd,proto3" json:"away_at_end,omitempty"`
 	// True if the cluster was restored from a backup that lacks a part of the period. That part's use is not in charged.
 	Shortened bool `protobuf:"varint,8,opt,name=shortened,proto3" json:"shortened,omitempty"`
@@ -1664,7 +1682,7 @@ type CustomerRegion struct {
 	Region string                 `protobuf:"bytes,1,opt,name=region,proto3" json:"region,omitempty"`
 	// What the region may spend without asking the coordinators.
 	Allowance float64 `protobuf:"fixed64,2,opt,name=allowance,proto3" json:"allowance,omitempty"`
-	// Set if the region is away. What it has spent since then is not counted yet.
+	// Set if the region is unavailable. What it has spent since then is not counted yet.
 	AwaySince     *timestamppb.Timestamp `protobuf:"bytes,3,opt,name=away_since,json=awaySince,proto3" json:"away_since,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -1728,7 +1746,7 @@ type CustomerEdit struct {
 	// The name in the caller's certificate. Without one, what the caller has said, and "(not proven)".
 	Who    string `protobuf:"bytes,2,opt,name=who,proto3" json:"who,omitempty"`
 	Reason string `protobuf:"bytes,3,opt,name=reason,proto3" json:"reason,omitempty"`
-	// The own limit and the anchor afterwards.
+	// The custom limit and the anchor afterwards.
 	OwnLimit *uint32 `protobuf:"varint,4,opt,name=own_limit,json=ownLimit,proto3,oneof" json:"own_limit,omitempty"`
 	Anchor   string  `protobuf:"bytes,5,opt,name=anchor,proto3" json:"anchor,omitempty"`
 	// The id and the amount of a top-up.
@@ -1927,7 +1945,7 @@ type ExportUsageResponse struct {
 	NextPage string `protobuf:"bytes,2,opt,name=next_page,json=nextPage,proto3" json:"next_page,omitempty"`
 	// All that was spent before this time is counted, except in away_regions. Only the first page has it.
 	AsOf *timestamppb.Timestamp `protobuf:"bytes,3,opt,name=as_of,json=asOf,proto3" json:"as_of,omitempty"`
-	// The regions that are away now. Only the first page has them.
+	// The regions that are unavailable now. Only the first page has them.
 	AwayRegions []string `protobuf:"bytes,4,rep,name=away_regions,json=awayRegions,proto3" json:"away_regions,omitempty"`
 	// Why rows may be missing, for example because their period is not kept any more. Any page can have some.
 	Warnings []string `protobuf:"bytes,5,rep,name=warnings,proto3" json:"warnings,omitempty"`
@@ -2465,7 +2483,7 @@ const file_quorate_v1_customers_proto_rawDesc = "" +
 	"\x06budget\x18\x03 \x01(\tR\x06budget\x1a7\n" +
 	"\tKeysEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
-	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01\"\xc2\x02\n" +
+	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01\"\x95\x03\n" +
 	"\x13GetCustomerResponse\x120\n" +
 	"\bcustomer\x18\x01 \x01(\v2\x14.quorate.v1.CustomerR\bcustomer\x12/\n" +
 	"\x05as_of\x18\x02 \x01(\v2\x1a.google.protobuf.TimestampR\x04asOf\x124\n" +
@@ -2473,7 +2491,9 @@ const file_quorate_v1_customers_proto_rawDesc = "" +
 	"\x0eclosed_periods\x18\x04 \x03(\v2\x1a.quorate.v1.CustomerPeriodR\rclosedPeriods\x12.\n" +
 	"\x05edits\x18\x05 \x03(\v2\x18.quorate.v1.CustomerEditR\x05edits\x12\x1f\n" +
 	"\vlocal_first\x18\x06 \x01(\bR\n" +
-	"localFirst\"_\n" +
+	"localFirst\x125\n" +
+	"\trate_edit\x18\a \x01(\v2\x18.quorate.v1.CustomerEditR\brateEdit\x12\x1a\n" +
+	"\bwarnings\x18\b \x03(\tR\bwarnings\"_\n" +
 	"\x14ListCustomersRequest\x12\x16\n" +
 	"\x06domain\x18\x01 \x01(\tR\x06domain\x12\x12\n" +
 	"\x04page\x18\x02 \x01(\tR\x04page\x12\x1b\n" +
@@ -2762,60 +2782,61 @@ var file_quorate_v1_customers_proto_depIdxs = []int32{
 	17, // 5: quorate.v1.GetCustomerResponse.regions:type_name -> quorate.v1.CustomerRegion
 	15, // 6: quorate.v1.GetCustomerResponse.closed_periods:type_name -> quorate.v1.CustomerPeriod
 	18, // 7: quorate.v1.GetCustomerResponse.edits:type_name -> quorate.v1.CustomerEdit
-	14, // 8: quorate.v1.ListCustomersResponse.customers:type_name -> quorate.v1.Customer
-	28, // 9: quorate.v1.RemoveCustomerRequest.keys:type_name -> quorate.v1.RemoveCustomerRequest.KeysEntry
-	29, // 10: quorate.v1.TopUpCustomerRequest.keys:type_name -> quorate.v1.TopUpCustomerRequest.KeysEntry
-	14, // 11: quorate.v1.CustomerChange.customer:type_name -> quorate.v1.Customer
-	15, // 12: quorate.v1.CustomerChange.evicted_periods:type_name -> quorate.v1.CustomerPeriod
-	9,  // 13: quorate.v1.CustomerChange.evicted_meter_periods:type_name -> quorate.v1.MeterPeriod
-	15, // 14: quorate.v1.MeterPeriod.period:type_name -> quorate.v1.CustomerPeriod
-	11, // 15: quorate.v1.ImportCustomersRequest.rows:type_name -> quorate.v1.CustomerRow
-	30, // 16: quorate.v1.CustomerRow.keys:type_name -> quorate.v1.CustomerRow.KeysEntry
-	13, // 17: quorate.v1.ImportCustomersResponse.problems:type_name -> quorate.v1.RowProblem
-	13, // 18: quorate.v1.ImportCustomersResponse.warnings:type_name -> quorate.v1.RowProblem
-	31, // 19: quorate.v1.Customer.keys:type_name -> quorate.v1.Customer.KeysEntry
-	15, // 20: quorate.v1.Customer.period:type_name -> quorate.v1.CustomerPeriod
-	32, // 21: quorate.v1.Customer.rate_keys:type_name -> quorate.v1.Customer.RateKeysEntry
-	36, // 22: quorate.v1.CustomerPeriod.start:type_name -> google.protobuf.Timestamp
-	36, // 23: quorate.v1.CustomerPeriod.end:type_name -> google.protobuf.Timestamp
-	16, // 24: quorate.v1.CustomerPeriod.corrections:type_name -> quorate.v1.Correction
-	36, // 25: quorate.v1.Correction.period_start:type_name -> google.protobuf.Timestamp
-	36, // 26: quorate.v1.Correction.period_end:type_name -> google.protobuf.Timestamp
-	36, // 27: quorate.v1.CustomerRegion.away_since:type_name -> google.protobuf.Timestamp
-	36, // 28: quorate.v1.CustomerEdit.time:type_name -> google.protobuf.Timestamp
-	33, // 29: quorate.v1.ExportUsageRequest.keys:type_name -> quorate.v1.ExportUsageRequest.KeysEntry
-	21, // 30: quorate.v1.ExportUsageResponse.rows:type_name -> quorate.v1.UsageRow
-	36, // 31: quorate.v1.ExportUsageResponse.as_of:type_name -> google.protobuf.Timestamp
-	34, // 32: quorate.v1.UsageRow.keys:type_name -> quorate.v1.UsageRow.KeysEntry
-	15, // 33: quorate.v1.UsageRow.period:type_name -> quorate.v1.CustomerPeriod
-	24, // 34: quorate.v1.ListEventsResponse.events:type_name -> quorate.v1.CustomerEvent
-	36, // 35: quorate.v1.CustomerEvent.time:type_name -> google.protobuf.Timestamp
-	35, // 36: quorate.v1.CustomerEvent.keys:type_name -> quorate.v1.CustomerEvent.KeysEntry
-	36, // 37: quorate.v1.CustomerEvent.period_start:type_name -> google.protobuf.Timestamp
-	36, // 38: quorate.v1.CustomerEvent.period_end:type_name -> google.protobuf.Timestamp
-	1,  // 39: quorate.v1.Customers.SetCustomer:input_type -> quorate.v1.SetCustomerRequest
-	2,  // 40: quorate.v1.Customers.GetCustomer:input_type -> quorate.v1.GetCustomerRequest
-	4,  // 41: quorate.v1.Customers.ListCustomers:input_type -> quorate.v1.ListCustomersRequest
-	6,  // 42: quorate.v1.Customers.RemoveCustomer:input_type -> quorate.v1.RemoveCustomerRequest
-	7,  // 43: quorate.v1.Customers.TopUpCustomer:input_type -> quorate.v1.TopUpCustomerRequest
-	10, // 44: quorate.v1.Customers.ImportCustomers:input_type -> quorate.v1.ImportCustomersRequest
-	19, // 45: quorate.v1.Customers.ExportUsage:input_type -> quorate.v1.ExportUsageRequest
-	22, // 46: quorate.v1.Customers.ListEvents:input_type -> quorate.v1.ListEventsRequest
-	0,  // 47: quorate.v1.Periods.RenewCustomer:input_type -> quorate.v1.RenewCustomerRequest
-	8,  // 48: quorate.v1.Customers.SetCustomer:output_type -> quorate.v1.CustomerChange
-	3,  // 49: quorate.v1.Customers.GetCustomer:output_type -> quorate.v1.GetCustomerResponse
-	5,  // 50: quorate.v1.Customers.ListCustomers:output_type -> quorate.v1.ListCustomersResponse
-	8,  // 51: quorate.v1.Customers.RemoveCustomer:output_type -> quorate.v1.CustomerChange
-	8,  // 52: quorate.v1.Customers.TopUpCustomer:output_type -> quorate.v1.CustomerChange
-	12, // 53: quorate.v1.Customers.ImportCustomers:output_type -> quorate.v1.ImportCustomersResponse
-	20, // 54: quorate.v1.Customers.ExportUsage:output_type -> quorate.v1.ExportUsageResponse
-	23, // 55: quorate.v1.Customers.ListEvents:output_type -> quorate.v1.ListEventsResponse
-	8,  // 56: quorate.v1.Periods.RenewCustomer:output_type -> quorate.v1.CustomerChange
-	48, // [48:57] is the sub-list for method output_type
-	39, // [39:48] is the sub-list for method input_type
-	39, // [39:39] is the sub-list for extension type_name
-	39, // [39:39] is the sub-list for extension extendee
-	0,  // [0:39] is the sub-list for field type_name
+	18, // 8: quorate.v1.GetCustomerResponse.rate_edit:type_name -> quorate.v1.CustomerEdit
+	14, // 9: quorate.v1.ListCustomersResponse.customers:type_name -> quorate.v1.Customer
+	28, // 10: quorate.v1.RemoveCustomerRequest.keys:type_name -> quorate.v1.RemoveCustomerRequest.KeysEntry
+	29, // 11: quorate.v1.TopUpCustomerRequest.keys:type_name -> quorate.v1.TopUpCustomerRequest.KeysEntry
+	14, // 12: quorate.v1.CustomerChange.customer:type_name -> quorate.v1.Customer
+	15, // 13: quorate.v1.CustomerChange.evicted_periods:type_name -> quorate.v1.CustomerPeriod
+	9,  // 14: quorate.v1.CustomerChange.evicted_meter_periods:type_name -> quorate.v1.MeterPeriod
+	15, // 15: quorate.v1.MeterPeriod.period:type_name -> quorate.v1.CustomerPeriod
+	11, // 16: quorate.v1.ImportCustomersRequest.rows:type_name -> quorate.v1.CustomerRow
+	30, // 17: quorate.v1.CustomerRow.keys:type_name -> quorate.v1.CustomerRow.KeysEntry
+	13, // 18: quorate.v1.ImportCustomersResponse.problems:type_name -> quorate.v1.RowProblem
+	13, // 19: quorate.v1.ImportCustomersResponse.warnings:type_name -> quorate.v1.RowProblem
+	31, // 20: quorate.v1.Customer.keys:type_name -> quorate.v1.Customer.KeysEntry
+	15, // 21: quorate.v1.Customer.period:type_name -> quorate.v1.CustomerPeriod
+	32, // 22: quorate.v1.Customer.rate_keys:type_name -> quorate.v1.Customer.RateKeysEntry
+	36, // 23: quorate.v1.CustomerPeriod.start:type_name -> google.protobuf.Timestamp
+	36, // 24: quorate.v1.CustomerPeriod.end:type_name -> google.protobuf.Timestamp
+	16, // 25: quorate.v1.CustomerPeriod.corrections:type_name -> quorate.v1.Correction
+	36, // 26: quorate.v1.Correction.period_start:type_name -> google.protobuf.Timestamp
+	36, // 27: quorate.v1.Correction.period_end:type_name -> google.protobuf.Timestamp
+	36, // 28: quorate.v1.CustomerRegion.away_since:type_name -> google.protobuf.Timestamp
+	36, // 29: quorate.v1.CustomerEdit.time:type_name -> google.protobuf.Timestamp
+	33, // 30: quorate.v1.ExportUsageRequest.keys:type_name -> quorate.v1.ExportUsageRequest.KeysEntry
+	21, // 31: quorate.v1.ExportUsageResponse.rows:type_name -> quorate.v1.UsageRow
+	36, // 32: quorate.v1.ExportUsageResponse.as_of:type_name -> google.protobuf.Timestamp
+	34, // 33: quorate.v1.UsageRow.keys:type_name -> quorate.v1.UsageRow.KeysEntry
+	15, // 34: quorate.v1.UsageRow.period:type_name -> quorate.v1.CustomerPeriod
+	24, // 35: quorate.v1.ListEventsResponse.events:type_name -> quorate.v1.CustomerEvent
+	36, // 36: quorate.v1.CustomerEvent.time:type_name -> google.protobuf.Timestamp
+	35, // 37: quorate.v1.CustomerEvent.keys:type_name -> quorate.v1.CustomerEvent.KeysEntry
+	36, // 38: quorate.v1.CustomerEvent.period_start:type_name -> google.protobuf.Timestamp
+	36, // 39: quorate.v1.CustomerEvent.period_end:type_name -> google.protobuf.Timestamp
+	1,  // 40: quorate.v1.Customers.SetCustomer:input_type -> quorate.v1.SetCustomerRequest
+	2,  // 41: quorate.v1.Customers.GetCustomer:input_type -> quorate.v1.GetCustomerRequest
+	4,  // 42: quorate.v1.Customers.ListCustomers:input_type -> quorate.v1.ListCustomersRequest
+	6,  // 43: quorate.v1.Customers.RemoveCustomer:input_type -> quorate.v1.RemoveCustomerRequest
+	7,  // 44: quorate.v1.Customers.TopUpCustomer:input_type -> quorate.v1.TopUpCustomerRequest
+	10, // 45: quorate.v1.Customers.ImportCustomers:input_type -> quorate.v1.ImportCustomersRequest
+	19, // 46: quorate.v1.Customers.ExportUsage:input_type -> quorate.v1.ExportUsageRequest
+	22, // 47: quorate.v1.Customers.ListEvents:input_type -> quorate.v1.ListEventsRequest
+	0,  // 48: quorate.v1.Periods.RenewCustomer:input_type -> quorate.v1.RenewCustomerRequest
+	8,  // 49: quorate.v1.Customers.SetCustomer:output_type -> quorate.v1.CustomerChange
+	3,  // 50: quorate.v1.Customers.GetCustomer:output_type -> quorate.v1.GetCustomerResponse
+	5,  // 51: quorate.v1.Customers.ListCustomers:output_type -> quorate.v1.ListCustomersResponse
+	8,  // 52: quorate.v1.Customers.RemoveCustomer:output_type -> quorate.v1.CustomerChange
+	8,  // 53: quorate.v1.Customers.TopUpCustomer:output_type -> quorate.v1.CustomerChange
+	12, // 54: quorate.v1.Customers.ImportCustomers:output_type -> quorate.v1.ImportCustomersResponse
+	20, // 55: quorate.v1.Customers.ExportUsage:output_type -> quorate.v1.ExportUsageResponse
+	23, // 56: quorate.v1.Customers.ListEvents:output_type -> quorate.v1.ListEventsResponse
+	8,  // 57: quorate.v1.Periods.RenewCustomer:output_type -> quorate.v1.CustomerChange
+	49, // [49:58] is the sub-list for method output_type
+	40, // [40:49] is the sub-list for method input_type
+	40, // [40:40] is the sub-list for extension type_name
+	40, // [40:40] is the sub-list for extension extendee
+	0,  // [0:40] is the sub-list for field type_name
 }
 
 func init() { file_quorate_v1_customers_proto_init() }

@@ -35,7 +35,7 @@ const (
 //
 // For semantics around ctx use and closing/ending streaming RPCs, please refer to https://pkg.go.dev/google.golang.org/grpc/?tab=doc#ClientConn.NewStream.
 //
-// Customers keeps a record for each customer of a budget (a limit by the day or longer): an own limit, the day on which
+// Customers keeps a record for each customer of a budget (a limit by the day or longer): a custom limit, the day on which
 // their periods begin, and a balance. It also has their use and their events.
 //
 // A customer is a domain and the keys of a descriptor, like {"customer": "ann"}. For a counter, the keys without a fixed
@@ -51,7 +51,7 @@ type CustomersClient interface {
 	GetCustomer(ctx context.Context, in *GetCustomerRequest, opts ...grpc.CallOption) (*GetCustomerResponse, error)
 	// Returns a page of the customers that have a record.
 	ListCustomers(ctx context.Context, in *ListCustomersRequest, opts ...grpc.CallOption) (*ListCustomersResponse, error)
-	// Removes a customer's record and own rate, so that the rule counts again. Use, closed periods and the ids of
+	// Removes a customer's record and custom rate limit, so that the rule counts again. Use, closed periods and the ids of
 	// top-ups stay.
 	RemoveCustomer(ctx context.Context, in *RemoveCustomerRequest, opts ...grpc.CallOption) (*CustomerChange, error)
 	// Adds to a customer's balance, once for each id. The balance pays what the limit has no room for, and carries over.
@@ -156,7 +156,7 @@ func (c *customersClient) ListEvents(ctx context.Context, in *ListEventsRequest,
 // All implementations must embed UnimplementedCustomersServer
 // for forward compatibility.
 //
-// Customers keeps a record for each customer of a budget (a limit by the day or longer): an own limit, the day on which
+// Customers keeps a record for each customer of a budget (a limit by the day or longer): a custom limit, the day on which
 // their periods begin, and a balance. It also has their use and their events.
 //
 // A customer is a domain and the keys of a descriptor, like {"customer": "ann"}. For a counter, the keys without a fixed
@@ -172,7 +172,7 @@ type CustomersServer interface {
 	GetCustomer(context.Context, *GetCustomerRequest) (*GetCustomerResponse, error)
 	// Returns a page of the customers that have a record.
 	ListCustomers(context.Context, *ListCustomersRequest) (*ListCustomersResponse, error)
-	// Removes a customer's record and own rate, so that the rule counts again. Use, closed periods and the ids of
+	// Removes a customer's record and custom rate limit, so that the rule counts again. Use, closed periods and the ids of
 	// top-ups stay.
 	RemoveCustomer(context.Context, *RemoveCustomerRequest) (*CustomerChange, error)
 	// Adds to a customer's balance, once for each id. The balance pays what the limit has no room for, and carries over.

@@ -113,7 +113,7 @@ type EraseCustomerResponse struct {
 	Records       uint32 `protobuf:"varint,2,opt,name=records,proto3" json:"records,omitempty"`
 	ClosedPeriods uint32 `protobuf:"varint,3,opt,name=closed_periods,json=closedPeriods,proto3" json:"closed_periods,omitempty"`
 	Events        uint32 `protobuf:"varint,4,opt,name=events,proto3" json:"events,omitempty"`
-	// Own rates, temporary limits and resets.
+	// Custom rate limits, temporary limits and resets.
 	Limits uint32 `protobuf:"varint,5,opt,name=limits,proto3" json:"limits,omitempty"`
 	Blocks uint32 `protobuf:"varint,6,opt,name=blocks,proto3" json:"blocks,omitempty"`
 	// The sum of the balances, which are lost.

@@ -30,7 +30,7 @@ const (
 //
 // Erasures removes what the cluster knows of customers. A cluster before version 5 answers FAILED_PRECONDITION.
 type ErasuresClient interface {
-	// Removes all that has the customer's keys, in any position: records, use, closed periods, events, own rates, temporary
+	// Removes all that has the customer's keys, in any position: records, use, closed periods, events, custom rate limits, temporary
 	// limits and blocks. It cannot be undone, and may be sent again. docs/erasure.md says what remains.
 	EraseCustomer(ctx context.Context, in *EraseCustomerRequest, opts ...grpc.CallOption) (*EraseCustomerResponse, error)
 }
@@ -59,7 +59,7 @@ func (c *erasuresClient) EraseCustomer(ctx context.Context, in *EraseCustomerReq
 //
 // Erasures removes what the cluster knows of customers. A cluster before version 5 answers FAILED_PRECONDITION.
 type ErasuresServer interface {
-	// Removes all that has the customer's keys, in any position: records, use, closed periods, events, own rates, temporary
+	// Removes all that has the customer's keys, in any position: records, use, closed periods, events, custom rate limits, temporary
 	// limits and blocks. It cannot be undone, and may be sent again. docs/erasure.md says what remains.
 	EraseCustomer(context.Context, *EraseCustomerRequest) (*EraseCustomerResponse, error)
 	mustEmbedUnimplementedErasuresServer()

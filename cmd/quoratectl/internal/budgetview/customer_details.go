@@ -16,6 +16,9 @@ import (
 // drawRate implements Draw for a customer without a budget.
 func (d CustomerDetails) drawRate(w io.Writer) error {
 	lines := [][]string{{"customer", d.Name()}, {"rate", d.rate()}}
+	if d.RateEdit != nil {
+		lines = append(lines, []string{"rate set", d.RateEdit.String()})
+	}
 	if d.NoEffect != "" {
 		lines = append(lines, []string{"no effect", d.NoEffect})
 	}
@@ -29,6 +32,26 @@ type CustomerDetails struct {
 	Regions       []customerRegion  `json:"regions"`
 	ClosedPeriods []*customerPeriod `json:"closed_periods"`
 	Edits         []customerEdit    `json:"edits"`
+	// RateEdit is absent without a custom rate limit, or if its origin was not recorded.
+	RateEdit *rateEdit `json:"rate_edit,omitempty"`
+}
+
+// rateEdit says who set a custom rate limit, when and why.
+type rateEdit struct {
+	Time   *time.Time `json:"time"`
+	Who    string     `json:"who"`
+	Reason string     `json:"reason"`
+}
+
+func (e *rateEdit) String() string {
+	if e == nil {
+		return ""
+	}
+	text := show.TimeText(e.Time) + " by " + e.Who
+	if e.Reason != "" {
+		text += ", because: " + e.Reason
+	}
+	return text
 }
 
 type customerRegion struct {
@@ -50,7 +73,10 @@ type customerEdit struct {
 
 func ToCustomerDetails(a *quoratev1.GetCustomerResponse) CustomerDetails {
 	d := CustomerDetails{ToCustomer(a.GetCustomer()), show.ToTime(a.GetAsOf()), []customerRegion{}, []*customerPeriod{},
-		[]customerEdit{}}
+		[]customerEdit{}, nil}
+	if m := a.GetRateEdit(); m != nil {
+		d.RateEdit = &rateEdit{show.ToTime(m.GetTime()), m.GetWho(), m.GetReason()}
+	}
 	for _, m := range a.GetRegions() {
 		d.Regions = append(d.Regions, customerRegion{m.GetRegion(), fromRequests(m.GetAllowance()),
 			show.ToTime(m.GetAwaySince())})
@@ -88,10 +114,10 @@ func (d CustomerDetails) Draw(w io.Writer) error {
 	}
 	head := slices.DeleteFunc([][]string{
 		{"customer", d.Name()}, {"record", record}, {"no effect", d.NoEffect}, {"limit", d.limit()}, {"rate", d.rate()},
-		{"anchor", d.Anchor}, {"period", period},
+		{"rate set", d.RateEdit.String()}, {"anchor", d.Anchor}, {"period", period},
 		{"used", used}, {"balance", d.Balance.String()}, {"left", d.left()}, {"allowances", strings.Join(allowances, ", ")},
 	}, func(line []string) bool { return line[1] == "" })
-	periods := [][]string{{"CLOSED PERIOD", "LIMIT", "CHARGED", "FROM BALANCE", "AWAY AT ITS END"}}
+	periods := [][]string{{"CLOSED PERIOD", "LIMIT", "CHARGED", "FROM BALANCE", "UNAVAILABLE AT END"}}
 	for _, p := range d.ClosedPeriods {
 		periods = append(periods, withRemarks([]string{
 			show.TimeText(p.Start) + " to " + show.TimeText(p.End),

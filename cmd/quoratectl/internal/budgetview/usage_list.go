@@ -77,7 +77,7 @@ func (l *UsageList) Add(page *quoratev1.ListUsageResponse) error {
 func (l *UsageList) End() error {
 	if l.rows.Len() == 0 && l.period != CurrentPeriod {
 		l.warn(fmt.Sprintf("no customer has a period for --period %s; "+
-			"closed periods are kept only from cluster version 4 on", l.period))
+			"only fixed-window budgets keep their last closed periods", l.period))
 	}
 	if err := l.rows.End(l.end); err != nil {
 		return err

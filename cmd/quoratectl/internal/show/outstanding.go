@@ -52,10 +52,10 @@ func (o Outstanding) String() string {
 func (o Outstanding) Where() string {
 	switch {
 	case len(o.Regions) > 0:
-		return "not yet in force in " + strings.Join(o.Regions,
+		return "not yet in effect in " + strings.Join(o.Regions,
 			", ") + ". No action is needed: a region catches up when it reaches the coordinators and its Redis"
 	case o.OverdrawnAccounts > 0:
-		return "in force in a moment. No action is needed: regions are still returning their old leases"
+		return "in effect in a moment. No action is needed: regions are still returning their old leases"
 	}
-	return "in force in all regions"
+	return "in effect in all regions"
 }

@@ -1,0 +1,214 @@
+package rules
+
+import (
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+	"unicode"
+
+	"github.com/quorate/quorate/coordinator/rules/normal"
+)
+
+// A key names the requests that have exactly its values. Operators also type notations for many values, like
+// 203.0.113.0/24 or bot-*, which are valid keys that no request has. This file detects those for every command that
+// names a key. Blocks use the same checks, except that they do match networks.
+
+// valueFault is the reason why requests are unlikely to have a value.
+type valueFault uint8
+
+const (
+	noFault      valueFault = iota
+	emptyValue              // user=
+	manyClients             // 203.0.113.0/24
+	hasWildcard             // bot-*
+	severalPairs            // plan="free, user=ann"
+	inQuotes                // "ann", with the quotes
+	notAnAddress            // ip=203.0.113
+	otherSyntax             // see guessNotation
+)
+
+var (
+	// nextPair captures the key of a second pair within a value.
+	nextPair    = regexp.MustCompile(`[,;& ]([\w.-]+)=`)
+	quotedValue = regexp.MustCompile(`^["'“‘].*["'”’]$`)
+)
+
+// faultOf classifies an operator's entry for the domain at root.
+func (root *node) faultOf(e Entry) valueFault {
+	if network, ok := normal.ParseNetwork(e.Value); ok {
+		if isOneClient(network) || e.Key == maskedAddressKey {
+			return noFault
+		}
+		return manyClients
+	}
+	switch {
+	case e.Value == "":
+		return emptyValue
+	case DigestIn(e.Value) != "":
+		return noFault
+	case strings.Contains(e.Value, "*"):
+		return hasWildcard
+	case root.hasPairIn(e.Value):
+		return severalPairs
+	case quotedValue.MatchString(e.Value):
+		return inQuotes
+	case !isIdentifier(e.Value) && guessNotation(e.Key, e.Value).notation != plainText:
+		return otherSyntax
+	case normal.IsAddressKey(e.Key):
+		return notAnAddress
+	}
+	return noFault
+}
+
+// isOneClient reports whether client:ip can produce the network with the default prefix lengths.
+func isOneClient(network normal.Network) bool {
+	return network.IsSingleIP() || network.Addr().Is6() && network.Bits() == normal.IPv6Bits
+}
+
+// isIdentifier reports whether a value is like cus_17, a UUID or an email address. It is the fast path of an import.
+func isIdentifier(value string) bool {
+	isOther := func(r rune) bool {
+		return !unicode.IsLetter(r) && !unicode.IsDigit(r) && !strings.ContainsRune("_-.@", r)
+	}
+	return !strings.ContainsFunc(value, isOther) && strings.ContainsFunc(value, unicode.IsLetter) && value[0] != '_'
+}
+
+// hasPairIn reports whether a value contains key=value for one of the domain's keys.
+func (root *node) hasPairIn(value string) bool {
+	if !strings.Contains(value, "=") || strings.Contains(value, "?") { // a path can have a query
+		return false
+	}
+	hasKnownKey := func(match []string) bool { return root.hasKeys(match[1:]) }
+	return slices.ContainsFunc(nextPair.FindAllStringSubmatch(value, -1), hasKnownKey)
+}
+
+// KeyDoubts returns a warning for each value of an operator's key that requests are unlikely to have, with the rule or
+// command that does the job. It never quotes a value that the rules hash.
+func (s *Set) KeyDoubts(domain string, typed []Entry) (warnings []string) {
+	if !s.HasDomain(domain) {
+		return nil
+	}
+	root := s.domains[domain]
+	for _, e := range WithoutRanges(typed) {
+		if fault := root.faultOf(e); fault != noFault && !s.countsAsOne(domain, typed, e) {
+			warnings = append(warnings, root.keyWarning(e, fault))
+		}
+	}
+	return warnings
+}
+
+// WithoutRanges returns a copy of entries as a request has them. It undoes the form in which commands show a client
+// under a `range`, so 10.9.1.1@10.9.0.0/16 becomes 10.9.1.1.
+func WithoutRanges(entries []Entry) []Entry {
+	plain := slices.Clone(entries)
+	for i, e := range entries {
+		client, network, found := strings.Cut(e.Value, rangeSeparator)
+		if !found {
+			continue
+		}
+		_, isClient := normal.ParseNetwork(client)
+		if _, isRange := normal.ParseNetwork(network); isClient && isRange {
+			plain[i].Value = client
+		}
+	}
+	return plain
+}
+
+// countsAsOne reports whether a single bucket counts all that e stands for, in some reading of typed.
+func (s *Set) countsAsOne(domain string, typed []Entry, e Entry) bool {
+	for _, reading := range s.Readings(domain, typed) {
+		n := s.domains[domain]
+		for i := 0; n != nil && i < len(reading); i++ {
+			n = n.child(reading[i])
+			if n != nil && strings.EqualFold(n.key, e.Key) && n.hasOneBucketFor(e.Value) {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+// hasOneBucketFor reports whether a descriptor that matches value has a single bucket, which covers all of value.
+func (n *node) hasOneBucketFor(value string) bool {
+	typed, isNetwork := normal.ParseNetwork(value)
+	if own, ok := n.network(); ok && isNetwork && typed.Bits() < own.Bits() {
+		return false
+	}
+	return n.share || n.value != "" && n.pieces == nil
+}
+
+// subjectOf names an entry's value in a warning.
+func (root *node) subjectOf(e Entry) string {
+	if root.hides[e.Key] {
+		return "the value of " + quoted(e.Key)
+	}
+	return quoted(e.Value)
+}
+
+// suggestionsFor is guessNotation without the suggestions that would reveal a hashed value.
+func (root *node) suggestionsFor(e Entry) notationGuess {
+	guess := guessNotation(e.Key, e.Value)
+	if root.hides[e.Key] {
+		guess.suggestions = nil
+	}
+	return guess
+}
+
+// typingWarning returns the warning for a fault that means the same for a key and for a block.
+func (root *node) typingWarning(e Entry, fault valueFault) string {
+	if fault == severalPairs {
+		return root.subjectOf(e) + " is read as one value, but contains another key; " +
+			"give each key=value as an argument of its own"
+	}
+	return root.subjectOf(e) + " includes its quotes, so requests must send them too; remove them"
+}
+
+func (root *node) keyWarning(e Entry, fault valueFault) string {
+	subject := root.subjectOf(e)
+	networks, isRange := normal.ParseRange(e.Value)
+	switch {
+	case isRange && (fault != hasWildcard || normal.IsAddressKey(e.Key)):
+		return rangeWarning(e, networks)
+	case fault == emptyValue:
+		return fmt.Sprintf("%s has no value, so it matches only requests that send it empty. "+
+			"The limit for every value is set in the rules", quoted(e.Key))
+	case fault == hasWildcard && root.hides[e.Key]:
+		return subject + " has a `*`, which matches only itself here. Name one value, or use the pattern in a rule"
+	case fault == hasWildcard:
+		return fmt.Sprintf("the `*` in %s is not a wildcard here, and matches only itself. "+
+			"Name one value, or set the limit in a rule with %s", subject, suggestDescriptors("value", []string{e.Value}))
+	case fault == severalPairs, fault == inQuotes:
+		return root.typingWarning(e, fault)
+	case fault == notAnAddress:
+		return subject + " is not an IP address, so it matches no client; use a value like 203.0.113.7"
+	}
+	guess := root.suggestionsFor(e)
+	return fmt.Sprintf("%s looks like %s, but matches only this exact string; %s", subject, guess.notation,
+		guess.adviceForKey())
+}
+
+// rangeWarning returns the warning for a network, or for a range that consists of the given networks.
+func rangeWarning(e Entry, networks []normal.Network) string {
+	for i, network := range networks {
+		networks[i] = unmapped(network)
+	}
+	text := fmt.Sprintf("%s stands for many IP addresses, but each is counted separately, so it matches none of them. "+
+		"Name one address, or set the limit in a rule with %s. To deny them all, use `quoratectl block`",
+		quoted(e.Value), suggestDescriptors("range", formatNetworks(networks)))
+	if network, ok := normal.ParseNetwork(e.Value); ok && unmapped(network).Addr().Is6() {
+		text += fmt.Sprintf(". Ignore this if the agents have `ipv6_prefix_length: %d`", network.Bits())
+	}
+	return text
+}
+
+func (l notationGuess) adviceForKey() string {
+	switch l.notation {
+	case unexpanded, strayCharacter:
+		return notationGuess{notation: l.notation}.adviceForRule()
+	case valueList:
+		return "name each value separately"
+	default:
+		return "name one value, or in the rules " + l.adviceForRule()
+	}
+}
