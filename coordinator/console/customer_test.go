@@ -11,6 +11,8 @@ import (
 
 	"google.golang.org/protobuf/types/known/timestamppb"
 
+	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/rules"
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
 
@@ -32,14 +34,25 @@ func TestCustomerQueryRoundTrips(t *testing.T) {
 }
 
 func TestASearchCanBeginWithADomain(t *testing.T) {
+	const descriptors = "descriptors: [{key: user, rate_limit: &no {unlimited: true}}, {key: all, rate_limit: *no}]"
+	set, err := rules.Accepted([]quota.Source{
+		{Name: "api", Text: "domain: api\n" + descriptors}, {Name: "shop", Text: "domain: shop\n" + descriptors},
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
 	for text, want := range map[string]string{
+		"user=Acme, Inc.":          "[api shop] user=Acme, Inc.;",
+		"user=Acme, Inc., all,":    "[api shop] user=Acme, Inc.;all=;",
+		"user=Mozilla (a, b c=d)":  "[api shop] user=Mozilla (a, b c=d);",
+		"user=CN=a,O=b, all=1":     "[api shop] user=CN=a,O=b;all=1;",
 		"user=ann":                 "[api shop] user=ann;",
 		" shop user=ann, plan=pro": "[shop] user=ann;plan=pro;",
 		"api, user = ann lee":      "[api] user=ann lee;",
 		"shop":                     "[api shop] shop=;",
 		"shop=a b=c":               "[api shop] shop=a b=c;",
 	} {
-		domains, entries := readTyped(text, []string{"api", "shop"})
+		domains, entries := readTyped(set, text)
 		have := fmt.Sprint(domains, " ")
 		for _, e := range entries {
 			have += e.GetKey() + "=" + e.GetValue() + ";"

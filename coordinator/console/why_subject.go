@@ -39,7 +39,7 @@ func (s *Server) subjectOfKey(ctx context.Context, id []byte) (sub subject, err 
 // subjectOfText explains a text like "api_key=acme, path=/" in the domain before it, or else in the most relevant one.
 // set must have a domain.
 func (s *Server) subjectOfText(ctx context.Context, set *rules.Set, text string) (subject, error) {
-	domains, entries := readTyped(text, set.Domains())
+	domains, entries := readTyped(set, text)
 	var all []subject
 	for some := range slices.Chunk(domainsFor(set, domains, entries), domainsAtOnce) {
 		found, err := askEach(some, func(domain string) (subject, error) {
@@ -96,7 +96,7 @@ func relevance(x *quoratev1.ExplainResponse) int {
 
 // isBareValue reports whether a text is a value without its key. It may be a secret, so it gets no dry run.
 func isBareValue(set *rules.Set, text string) bool {
-	domains, entries := readTyped(text, set.Domains())
+	domains, entries := readTyped(set, text)
 	hasValue := strings.Contains(strings.TrimRight(text, "="), "=") // base64 can end in equals signs
 	return !hasValue && !isKeyIn(set, domains, entries[0].GetKey())
 }
