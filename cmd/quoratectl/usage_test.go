@@ -306,6 +306,7 @@ func TestEditsReportWhichRateLimitsReset(t *testing.T) {
 		{[]string{"diff", local}, true},
 		{[]string{"apply", "--yes", gone}, false},
 		{[]string{"diff", same}, true},
+		{[]string{"diff", write(strings.Replace(fmt.Sprintf(rate, ""), "key: ip", "key: new", 1))}, false},
 		{[]string{"apply", "--dry-run", same}, true},
 		{[]string{"rollback", "1"}, true},
 		{[]string{"apply", smaller}, false},
@@ -313,6 +314,7 @@ func TestEditsReportWhichRateLimitsReset(t *testing.T) {
 	} {
 		code, stdout, stderr := s.run(append([]string{"rules"}, step.args...)...)
 		warns := strings.Contains(stdout+stderr, "rate limits that reset, so earlier usage no longer counts: shop/ip\n")
+		warns = warns || strings.Contains(stdout+stderr, "no longer counts: shop/new")
 		if warns != step.warns || code > int(cli.No) {
 			t.Errorf("rules %s has the exit code %d and prints\n%s%s", step.args, code, stdout, stderr)
 		}
