@@ -82,6 +82,8 @@ type Config struct {
 	// RereadClientToken, when set, returns the current ClientToken. It is called at most once a second. While it
 	// returns "", the earlier tokens stay in effect, with a warning.
 	RereadClientToken func() string
+	// AllowWeakClientToken suppresses the warning about a token that is easy to guess. It is for tests.
+	AllowWeakClientToken bool
 	// Revoked lists the certificates of clients and coordinators that are refused, also on open connections.
 	Revoked *identity.Revocations
 	// TrustQuery accepts hits and override in the query of /v1/check. Without it only clients with the

@@ -184,7 +184,7 @@ func (c *Cluster) start(ctx context.Context, cfg Config) error {
 		agents[i] = regional.Config{
 			Region: r.Name, Agent: r.Name + "-1", Coordinators: []string{reachable(grpc)}, Store: stores[i],
 			HTTPAddr: p.open("region "+r.Name+", HTTP", r.HTTPAddr), GRPCAddr: p.open("region "+r.Name+", gRPC", r.GRPCAddr),
-			ClientToken: ClientToken, TrustQuery: true, TrustedProxies: cfg.TrustedProxies,
+			ClientToken: ClientToken, AllowWeakClientToken: true, TrustQuery: true, TrustedProxies: cfg.TrustedProxies,
 			Listen: p.listen, DialCoordinator: lines[i].dial, Reflection: true, Drain: drain, Logger: cfg.Logger.With("region", r.Name), Version: cfg.Version,
 		}
 	}

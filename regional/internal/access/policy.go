@@ -25,11 +25,13 @@ import (
 
 // Config sets up a Policy.
 type Config struct {
-	// Tokens returns the client tokens, one on each line. It is called when they are first needed.
+	// Tokens returns the client tokens, one on each line. They are loaded when they are first needed.
 	Tokens func() string
 	// RereadTokens returns the text of their file, or "" if that is unreadable. It is nil without a file, and is
 	// called at most once a second.
 	RereadTokens func() string
+	// AllowWeakTokens suppresses the warning about a token that is easy to guess.
+	AllowWeakTokens bool
 	// SendsReports is set if the leader should get Policy.Reports.
 	SendsReports bool
 	// TrustQuery lets every client send hits and overrides.
@@ -71,7 +73,7 @@ const (
 func New(cfg Config) *Policy {
 	p := &Policy{
 		cfg:     cfg,
-		tokens:  &tokens{configured: cfg.Tokens, reread: cfg.RereadTokens, log: cfg.Logger},
+		tokens:  &tokens{configured: cfg.Tokens, reread: cfg.RereadTokens, allowWeak: cfg.AllowWeakTokens, log: cfg.Logger},
 		callers: callercerts.NewTracker(cfg.Revoked),
 		refusals: prometheus.NewCounterVec(prometheus.CounterOpts{
 			Name: "quorate_auth_refusals_total",
@@ -81,6 +83,9 @@ func New(cfg Config) *Policy {
 	}
 	for _, why := range []reason{noCredential, wrongToken, notPermitted, revoked, expired} {
 		p.refusals.WithLabelValues(string(why))
+	}
+	if cfg.RereadTokens == nil {
+		p.tokens.warnIfWeak(p.tokens.parse(cfg.Tokens()))
 	}
 	cfg.Registerer.MustRegister(p.refusals, p.callers)
 	return p

@@ -4,6 +4,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"unicode"
 )
 
 var (
@@ -13,6 +14,18 @@ var (
 	// oddToken matches a comment without its space, quotes, white space, and what is not ASCII.
 	oddToken = regexp.MustCompile(`^[#"']|[^!-~]`)
 )
+
+// minTokenLength is the length below which a token can be guessed by trying. Nothing limits the attempts.
+const minTokenLength = 12
+
+const weakTokenWarning = "a client token is very short or only punctuation, so it is easy to guess; " +
+	"replace it with a random one, for example from `openssl rand -hex 24`"
+
+// isWeak reports whether a token is easy to guess, or is a stray line like --- or }.
+func isWeak(token string) bool {
+	isAlphanumeric := func(r rune) bool { return unicode.IsLetter(r) || unicode.IsDigit(r) }
+	return len(token) < minTokenLength || !strings.ContainsFunc(token, isAlphanumeric)
+}
 
 // nonBlankLines returns the lines of a text, trimmed.
 func nonBlankLines(text string) (lines []string) {

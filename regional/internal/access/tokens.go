@@ -17,6 +17,7 @@ const rereadAfter = time.Second
 type tokens struct {
 	configured func() string
 	reread     func() string // nil without a file
+	allowWeak  bool
 	log        *slog.Logger
 
 	mu     sync.Mutex
@@ -68,16 +69,30 @@ func (t *tokens) load(text string) {
 			"To withdraw all tokens, leave only a comment in it", "tokens", len(t.all))
 		return
 	}
-	latest := parseTokens(text)
-	isPlainValue := t.reread == nil && len(lines) == 1
-	if isPlainValue && len(latest) == 1 {
-		latest = lines // a setting like "a # b" has no comment
+	latest := t.parse(text)
+	if t.reread != nil { // the tokens of a setting are loaded late, so New checks those
+		t.warnIfWeak(latest)
 	}
 	for _, warning := range tokenWarnings(lines, latest, t.all) {
 		t.log.Warn(warning)
 	}
 	t.all = latest
 	t.log.Info("client tokens loaded", "tokens", len(latest))
+}
+
+// parse returns the tokens in the text of the file or the setting.
+func (t *tokens) parse(text string) []string {
+	all := parseTokens(text)
+	if lines := nonBlankLines(text); t.reread == nil && len(lines) == 1 && len(all) == 1 {
+		return lines // a setting like "a # b" has no comment
+	}
+	return all
+}
+
+func (t *tokens) warnIfWeak(all []string) {
+	if !t.allowWeak && slices.ContainsFunc(all, isWeak) {
+		t.log.Warn(weakTokenWarning)
+	}
 }
 
 // accept reports whether the value of an Authorization header has one of the tokens.

@@ -7,6 +7,8 @@ import (
 	"testing"
 	"testing/synctest"
 	"time"
+
+	"github.com/prometheus/client_golang/prometheus"
 )
 
 func TestEditsOfTheTokenFile(t *testing.T) {
@@ -29,7 +31,7 @@ func TestEditsOfTheTokenFile(t *testing.T) {
 		synctest.Test(t, func(t *testing.T) {
 			var log strings.Builder
 			file := &tokens{
-				configured: func() string { return "OLD" }, reread: func() string { return tt.text },
+				configured: func() string { return "OLD" }, reread: func() string { return tt.text }, allowWeak: true,
 				log: slog.New(slog.NewTextHandler(&log, &slog.HandlerOptions{Level: slog.LevelWarn})),
 			}
 			go file.watch(t.Context())
@@ -44,6 +46,34 @@ func TestEditsOfTheTokenFile(t *testing.T) {
 				t.Errorf("%q: have %q, want %q", tt.text, have, tt.want)
 			}
 		})
+	}
+}
+
+func TestAWeakTokenGetsOneWarningAndStillWorks(t *testing.T) {
+	const strong = "4f1c9a7be02d8356"
+	for _, tt := range []struct {
+		text, token string
+		warnings    int
+	}{
+		{strong, strong, 0},
+		{"# short\n" + strong + " # new\n", strong, 0},
+		{"s3cret", "s3cret", 1},
+		{strong + "\n---\n", "---", 1},
+		{"====================", "====================", 1},
+	} {
+		text := func() string { return tt.text }
+		for _, reread := range []func() string{nil, text} {
+			var log strings.Builder
+			p := New(Config{
+				Tokens: text, RereadTokens: reread,
+				Logger: slog.New(slog.NewTextHandler(&log, nil)), Registerer: prometheus.NewRegistry(),
+			})
+			accepted := p.tokens.accept("Bearer " + tt.token)
+			logged := log.String()
+			if !accepted || strings.Count(logged, "very short") != tt.warnings || strings.Contains(logged, tt.token) {
+				t.Errorf("%q, in a file %v: accepted %v, with the log %q", tt.text, reread != nil, accepted, logged)
+			}
+		}
 	}
 }
 
