@@ -172,7 +172,7 @@ func TestTenThousandBlocksHoldWhateverIsAway(t *testing.T) {
 		t.Fatal(err)
 	}
 	s.Region("eu").Cut(true)
-	s.expectOutput("block --domain shop user=late", 0, "not yet in force in ", "eu")
+	s.expectOutput("block --domain shop user=late", 0, "not yet in effect in ", "eu")
 	s.await("a block without Redis", func() bool { return s.blocked(connected, "user", "late") })
 	if !s.blocked(connected, "ip", last) || !s.blocked(partitioned, "ip", last) {
 		t.Error("the blocks do not hold without Redis")
@@ -187,6 +187,6 @@ func TestTenThousandBlocksHoldWhateverIsAway(t *testing.T) {
 	s.expectOutput("unblock --domain shop --key ip -f "+file, 0, "ip=2001:db8::1 and 9999 more: unblocked")
 	s.await("their end", func() bool { return !s.blocked(partitioned, "ip", last) })
 	s.await("a change that all regions confirm", func() bool {
-		return strings.Contains(s.expectOutput("block --domain shop user=late", 0, "blocked"), "in force in all regions")
+		return strings.Contains(s.expectOutput("block --domain shop user=late", 0, "blocked"), "in effect in all regions")
 	})
 }

@@ -139,10 +139,10 @@ func (r BlocksChange) Text(command string) string {
 	case r.DryRun:
 		return subject + "would be " + outcome + "; nothing was changed"
 	case len(r.PendingRegions) > 0:
-		return subject + outcome + ", not yet in force in " + strings.Join(r.PendingRegions,
+		return subject + outcome + ", not yet in effect in " + strings.Join(r.PendingRegions,
 			", ") + ". No action is needed: a region catches up when it reaches the coordinators"
 	}
-	return subject + outcome + ", in force in all regions"
+	return subject + outcome + ", in effect in all regions"
 }
 
 func formatBans(n int32) string {
