@@ -60,17 +60,17 @@ func TestQuoratectlKnowsEachEnforcement(t *testing.T) {
 	if have := status(t, r.Regions["us"].HTTP+"/v1/check?domain=shop&hits=10&"+typed+"/32"); have != http.StatusOK {
 		t.Fatalf("the whole limit of one masked address: have %d, want 200", have)
 	}
-	awaitOutput(`(?s)us +0\b.*us +10\b`, "explain", "--domain", "shop", typed)
+	awaitOutput(`(?s)us +0\b.*us +10\b`, "explain", "--details", "--domain", "shop", typed)
 	awaitOutput(`/32`, "limits", "reset", "--domain", "shop", typed)
-	awaitOutput(`(?s)us +10\b.*us +10\b`, "explain", "--domain", "shop", typed+"/32")
+	awaitOutput(`(?s)us +10\b.*us +10\b`, "explain", "--details", "--domain", "shop", typed+"/32")
 
 	for _, key := range []string{"server", "address"} {
 		if have := status(t, r.Regions["us"].HTTP+"/v1/check?domain=shop&hits=10&"+key+"=a"); have != http.StatusOK {
 			t.Fatalf("the whole limit of one %s: have %d, want 200", key, have)
 		}
 	}
-	awaitOutput(`(?s)per_region: each region counts independently.*eu +10 .*us +0\b`, "explain", "--domain", "shop",
-		"server=a")
-	awaitOutput(`(?s)local_first: .*us +0\b.*global_exhausted`, "explain", "--domain", "shop", "address=a")
+	awaitOutput(`(?s)^Denied in us .*eu +admitted +10 left.*per_region: each region counts independently`,
+		"explain", "--domain", "shop", "server=a")
+	awaitOutput(`(?s)us +denied .*global_exhausted.*local_first: `, "explain", "--domain", "shop", "address=a")
 	awaitOutput("shares +warning +`shop/user` leaves .*enforcement: local_first", "doctor")
 }

@@ -61,7 +61,7 @@ func TestABannedAddressIsLiftedOrNamedHoweverItIsTyped(t *testing.T) {
 	s := startBanningShop(t, queries...)
 	s.expectOutput("unblock --domain shop ip=203.0.113.1", 1, "not blocked")
 	s.expectOutput("unblock --domain shop ip=0.0.0.0/0", 0, "only partly lifted (9 bans still in effect)", "ip=192.0.2.8")
-	s.expectOutput("explain --domain shop ip=198.51.100.7", 0, "BLOCKED", "::ffff:198.51.100.7")
+	s.expectOutput("explain --domain shop ip=198.51.100.7", 0, "::ffff:198.51.100.7 is banned by the rule")
 	s.expectOutput("unblock --domain shop ip=198.51.100.7", 0, "unblocked (1 ban lifted)")
 	s.expectOutput("unblock --domain shop ip=2001:db8:0:7ff::9", 0, "unblocked (1 ban lifted)")
 	if have := s.expectOutput("blocks --domain shop ip=192.0.2.1-192.0.2.6", 0, "KEY"); strings.Count(have, "ip=") != 6 {

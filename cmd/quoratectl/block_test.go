@@ -95,7 +95,7 @@ func TestABlockBeatsEveryLimitAndLeavesThemAlone(t *testing.T) {
 			t.Errorf("%s: have %s", query, have)
 		}
 	}
-	s.expectOutput("explain --domain shop user=mal", 0, "BLOCKED", "has blocked user=mal: chargeback")
+	s.expectOutput("explain --domain shop user=mal", 0, "user=mal is blocked", `for "chargeback"`)
 	s.expectOutput("blocks --domain shop", 0, "user=mal", "chargeback")
 	s.expectOutput("block --domain shop user=mal", 0, "it was already blocked")
 	s.expectOutput("unblock --domain shop plan=gold user=mal", 1, "not blocked", "still denied by the block of user=mal")

@@ -16,18 +16,17 @@ import (
 func (t *tool) explainCommand() *cobra.Command {
 	var domain, override string
 	var more []string
-	var trace bool
+	var extras limitview.Extras
 	c := &cobra.Command{
 		Use: "explain --domain DOMAIN key=value...", Short: "Explain which limits apply to a request, and why it is denied",
-		Long: "Asks an agent of each region for a dry run of a request with one hit, which charges nothing.\n\n" +
-			"Also shows the rule that matches a request, its limit and pool, and each region's lease, standing\n" +
-			"share (what it may use without coordination), last report and reason for denials. For a budget\n" +
-			"(usage quota), it shows the usage, the remainder and each region's allowance (what it may spend\n" +
-			"before it has to report).\n\n" +
-			"Pass additional descriptors with --descriptor. Key order does not matter here or in /v1/check,\n" +
-			"but it does in Envoy's descriptors. Exit code 1 means that a descriptor matches no rule.\n\n" + explainFields,
+		Long: "Says whether a request would be admitted or denied now, by which limit, until when, and what you can do.\n" +
+			"An agent of each region makes a dry run with one hit, which charges nothing. A row for each region\n" +
+			"follows, then the matching limits, and the key's latest denials.\n\n" +
+			"Pass additional descriptors with --descriptor; each gets its own verdict, the least favourable one first.\n" +
+			"Key order does not matter here or in /v1/check, but it does in Envoy's descriptors.\n" +
+			"Exit code 1 means that a descriptor matches no rule.\n\n" + explainFields,
 		Example: "  quoratectl explain --domain api user=alice path=/login\n" +
-			"  quoratectl explain --domain budgets organisation=acme --descriptor team=search --descriptor user=alice",
+			"  quoratectl explain --domain api organisation=acme --descriptor team=search --descriptor user=alice",
 		RunE: func(c *cobra.Command, args []string) error {
 			if err := t.load(); err != nil {
 				return err
@@ -49,14 +48,15 @@ func (t *tool) explainCommand() *cobra.Command {
 			if err != nil {
 				return err
 			}
-			return t.printExplanation(c, result, trace)
+			return t.printExplanation(c, result, extras)
 		},
 	}
 	c.Flags().StringVar(&domain, "domain", "", "domain of the request")
 	c.Flags().StringArrayVar(&more, "descriptor", nil,
 		"additional descriptor of the request, like team=search or country=de&city=ulm; may be repeated")
 	c.Flags().StringVar(&override, "override", "", "the request's override of the limit, like 10/minute")
-	c.Flags().BoolVar(&trace, "trace", false, "also print how the rule was matched")
+	c.Flags().BoolVar(&extras.Trace, "trace", false, "also print how the rule was matched")
+	c.Flags().BoolVar(&extras.Details, "details", false, "also print how each limit is divided among the regions")
 	return c
 }
 
@@ -64,8 +64,7 @@ func (t *tool) explainCommand() *cobra.Command {
 func (t *tool) explain(
 	c *cobra.Command, domain, override string, descriptors [][]string,
 ) (limitview.Explanation, error) {
-	var answers []*quoratev1.ExplainResponse
-	var blocks []limitview.Block
+	var all []limitview.Descriptor
 	for _, pairs := range descriptors {
 		entries, err := toEntries(pairs)
 		if err != nil {
@@ -85,10 +84,9 @@ func (t *tool) explain(
 		}
 		printNotes(c, a.GetNotes())
 		limitview.NoteKeyOrder(c.ErrOrStderr(), entries, a)
-		answers = append(answers, a)
-		blocks = append(blocks, denying...)
+		all = append(all, limitview.Descriptor{Response: a, Blocks: denying})
 	}
-	return limitview.ToExplanation(answers, blocks), nil
+	return limitview.ToExplanation(all), nil
 }
 
 // toEntries reads arguments like user=alice. Commands print several of them with commas in between, so these can stay.
@@ -109,25 +107,20 @@ func toEntries(args []string) (all []*quoratev1.Entry, err error) {
 	return all, nil
 }
 
-func (t *tool) printExplanation(c *cobra.Command, result limitview.Explanation, trace bool) error {
-	err := t.print(c, result, func(w io.Writer) error { return result.Draw(w, trace) })
+func (t *tool) printExplanation(c *cobra.Command, result limitview.Explanation, extras limitview.Extras) error {
+	err := t.print(c, result, func(w io.Writer) error { return result.Draw(w, extras) })
 	if err == nil && !result.Matched {
 		return cli.Answer(cli.No)
 	}
 	return err
 }
 
-const explainFields = `Fields:
-  DRY RUN                 the region's verdict on each descriptor by itself. A dry run never waits for a lease,
-                          so an empty share "would ask for more"
-  left                    the remainder across all regions; for a rate limit, unknown while one is unavailable
-  pool                    the part that no region holds, and its tokens (level)
+const explainFields = `With --details:
+  pool                    the part of a strict limit that no region holds, and its tokens (level)
   LEASE, STANDING SHARE   the region's share: the lease, unless that is "-". "none": it has lent out everything
   IN FLIGHT               a pending lease change
   LEVEL                   the region's tokens; as of its last report if it does not answer
-  WANTS/S, ADMITS/S,      ten-second averages: exact for the 64 busiest and the 64 most denied keys;
-  DENIES/S                otherwise denied tokens can show as admitted
+  DEMAND/S, ADMITTED/S,   ten-second averages: exact for the 64 busiest and the 64 most denied keys;
+  DENIED/S                otherwise denied tokens can show as admitted
   REPORTED                the age of these figures
-  DENIES BECAUSE          the dry run's reason (docs/reference.md#reasons); in brackets, a recent denial or an outage
-  LAST DENIED             the customer's latest denials, even under other plans or with additional keys. The leader
-                          keeps them for up to a day, and a new leader starts without them`
+  DRY RUN                 the region's verdict on this limit alone (docs/reference.md#reasons)`

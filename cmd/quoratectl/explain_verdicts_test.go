@@ -31,11 +31,12 @@ func TestExplainShowsVerdictsAndTopRanksNoMeter(t *testing.T) {
 	const explain = "explain --domain shop "
 	s.check("us", "plan=free&user=ann&hits=10", http.StatusOK)
 	s.check("us", "plan=free&user=ann", http.StatusTooManyRequests)
-	prints(explain+"plan=free user=ann", `us +denies: global_exhausted, by shop/plan=free\|user; retry after`)
+	prints(explain+"plan=free user=ann", `^Denied .*: the quota of 100 per .* \(rule shop/plan=free\|user.*\) is used up; raise`)
+	prints(explain+"plan=free user=ann", `us +denied +the limit is used up \(global_exhausted\); retry in`)
 	prints(explain+"plan=free user=ann -o json", `"outcome": "denies",\s+"reason": "global_exhausted"`)
-	prints(explain+"user=ann", `^INCOMPLETE: .* was last denied at .* in us: global_exhausted`)
-	prints(explain+"ip=a --override 9/hour", `us +would ask for more`)
-	prints(explain+"ip=a --descriptor customer=bob", `2 +us +admits`)
+	prints(explain+"user=ann", `^Denied .* ago in us, as plan=free, user=ann: the limit was reached.*give all keys`)
+	prints(explain+"ip=a --override 9/hour", `us .* would ask for more`)
+	prints(explain+"ip=a --descriptor customer=bob", `\[customer=bob\] Admitted: within the quota`)
 	s.Region("eu").Cut(true)
-	prints(explain+"ip=a", `eu +unknown: `)
+	prints(explain+"ip=a", `^Admitted in us, but unknown in eu(?s).*eu +unknown +\w`)
 }

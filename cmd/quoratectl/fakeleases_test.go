@@ -60,10 +60,19 @@ func (n *fakeNode) Explain(ctx context.Context, q *quoratev1.ExplainRequest) (*q
 			{Region: "eu", ArrivalsPerS: 25.04, AdmittedPerS: 6.6, DeniedPerS: 18.4, LevelMicrotokens: 400_000, ReportedUs: 120_000, Reason: "lease_empty"},
 			{Region: "us", ArrivalsPerS: 1, AdmittedPerS: 1, LevelMicrotokens: 30_000_000, LevelBeforeLease: true, ReportedUs: 2_000_000},
 		}}}
+		a.Verdicts = []*quoratev1.Verdict{
+			{Region: "ap", Unknown: "no agent is connected"},
+			{Region: "eu", Outcome: quoratev1.Verdict_OUTCOME_WOULD_ASK, Reason: "lease_empty", Rule: "api/user"},
+			{Region: "us", Outcome: quoratev1.Verdict_OUTCOME_ADMITS, Reason: "within_lease", Rule: "api/user"},
+		}
+		for i, d := range a.Limits[0].GetDemand() {
+			d.Verdict = a.Verdicts[i]
+		}
 	}
 	if q.GetEntries()[0].GetKey() == "customer" {
+		ann := &quoratev1.Account{Key: "api|user=ann#monthly", Descriptor_: "user=ann"}
 		a.Limits = []*quoratev1.ExplainedLimit{{
-			Rule: "api/user", LimitName: "monthly", Algorithm: "fixed_window", Account: alice, Budget: fakeBudgets()[1], Away: fakeAway(),
+			Rule: "api/user", LimitName: "monthly", Algorithm: "fixed_window", Account: ann, Budget: fakeBudgets()[1], Away: fakeAway(),
 			Demand: []*quoratev1.RegionDemand{
 				{Region: "ap", ReportedUs: -1},
 				{Region: "eu", AllowanceMicrotokens: 333e6, ReportedUs: 300e6, Reason: "coordinator_unreachable"},

@@ -24,7 +24,8 @@ func (t *tool) topCommand() *cobra.Command {
 		Long: "Lists the keys that are nearest to their limits across all regions, among those used in the last\n" +
 			"two minutes. The list resets when the leader changes. `quoratectl console` shows the same with a chart.\n" +
 			"For local_first and per_region limits, agents report only their heavy hitters, so counts can be too low.\n" +
-			"`quoratectl usage` lists all customers with a budget, including idle ones.",
+			"Denials marked (shadow) were admitted anyway, because the rule or the agent is in shadow mode (dry run).\n" +
+			"For usage quotas, `quoratectl usage` also lists idle customers.",
 		Example: "  quoratectl top --sort denied\n  quoratectl top --watch --find api_key=acme",
 		RunE: func(c *cobra.Command, _ []string) error {
 			if err := t.load(); err != nil {
@@ -43,7 +44,7 @@ func (t *tool) topCommand() *cobra.Command {
 			}
 		},
 	}
-	c.Flags().StringVar(&q.Sort, "sort", "used", "sort order: used (nearest to the limit), denied or asked")
+	c.Flags().StringVar(&q.Sort, "sort", "used", "sort order: used (nearest to the limit), denied, or asked (highest demand)")
 	c.Flags().StringVar(&q.Find, "find", "", "only keys that contain this text")
 	c.Flags().Int32Var(&q.Limit, "limit", 10, "list at most this many keys")
 	c.Flags().BoolVarP(&watch, "watch", "w", false, "refresh every 2 seconds, until Ctrl-C")

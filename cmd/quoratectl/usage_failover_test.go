@@ -46,7 +46,7 @@ func TestABudgetThroughTheLossAndReturnOfARegion(t *testing.T) {
 	s.awaitOutcome("admitted", "eu", "customer=acme&hits=20")
 	s.awaitOutcome("region_unreachable", "us", "customer=acme&hits=9990")
 	s.awaitOutcome("admitted", "us", "customer=bob&hits=9500")
-	const verdict = "denies: region_unreachable"
+	const verdict = "an unreachable region holds what is left (region_unreachable)"
 	s.eventually("the dry run while eu holds all that bob has left", verdict, func() string {
 		s.awaitOutcome("region_unreachable", "us", "customer=bob&hits=1") // the agent remembers that only briefly
 		_, explained, _ := s.run("explain", "--domain", "shop", "customer=bob")

@@ -21,6 +21,8 @@ type Block struct {
 	Proven     bool              `json:"proven"` // Who was authenticated by a certificate
 	Reason     string            `json:"reason"`
 	Ban        bool              `json:"ban,omitempty"` // Who names the rule
+
+	message *quoratev1.Block
 }
 
 func (b Block) who() string { return temporaryLimit{Who: b.Who, Proven: b.Proven}.who() }
@@ -40,26 +42,12 @@ func (b Block) Stays() string {
 	return text + ", regardless of its limits; use quoratectl unblock to lift it"
 }
 
-// drawBlocks prints the blocks at the top of an explanation.
-func drawBlocks(w io.Writer, all []Block) {
-	for _, b := range all {
-		line := "BLOCKED: the request is denied regardless of its limits, because " + b.who() + " has blocked " + b.Descriptor
-		if b.Until != nil {
-			line += " until " + *b.Until
-		}
-		if b.Reason != "" {
-			line += ": " + b.Reason
-		}
-		fmt.Fprintln(w, line)
-	}
-}
-
 func ToBlock(m *quoratev1.Block) Block {
 	b := Block{
 		Domain: m.GetDomain(), Descriptor: m.GetDescriptor_(), Entries: map[string]string{},
 		Until: show.Until(m.GetUntil().GetSeconds()),
 		Time:  show.Until(m.GetTime().GetSeconds()), Who: m.GetWho(), Proven: m.GetProven(), Reason: m.GetReason(),
-		Ban: m.GetBan(),
+		Ban: m.GetBan(), message: m,
 	}
 	for _, e := range m.GetEntries() {
 		b.Entries[e.GetKey()] = e.GetValue()

@@ -10,26 +10,26 @@ import (
 	"github.com/quorate/quorate/coordinator/rules"
 )
 
-// drawUndivided implements draw for a local_first or per_region limit, which is not divided among the regions. head
-// holds the leading rows.
-func (e explained) drawUndivided(w io.Writer, head [][]string) error {
+// undividedFacts describes a local_first or per_region limit, which is not divided among the regions.
+func (e explained) undividedFacts() [][]string {
 	meaning := "each region counts independently"
 	if e.Enforcement == rules.EnforcementLocalFirst.String() {
 		meaning = "a region learns of other regions' usage a second after its own"
 	}
-	head = append(head,
-		[]string{"key", e.Account.Key},
-		[]string{"limit", e.Account.Limit.String() + e.algorithm()},
-		[]string{"enforcement", e.Enforcement + ": " + meaning})
-	if err := output.Columns(w, nil, append(head, e.temporaryLines()...)); err != nil {
-		return err
+	facts := [][]string{
+		{"limit", e.Account.Limit.String() + e.algorithm()},
+		{"enforcement", e.Enforcement + ": " + meaning},
 	}
-	fmt.Fprintln(w)
+	return append(facts, e.temporaryLines()...)
+}
+
+// drawLevels prints what each region has left of such a limit.
+func (e explained) drawLevels(w io.Writer) error {
 	var rows [][]string
 	for _, d := range e.Demand {
-		rows = append(rows, []string{d.Region, e.leftIn(d), d.because()})
+		rows = append(rows, []string{d.Region, e.leftIn(d), d.dryRun()})
 	}
-	return output.Columns(w, []string{"REGION", "LEFT", "DENIES BECAUSE"}, rows)
+	return output.Columns(w, []string{"REGION", "LEFT", "DRY RUN"}, rows)
 }
 
 // leftIn describes a region's remaining tokens, or its debt.

@@ -10,7 +10,9 @@ import (
 	"github.com/quorate/quorate/cmd/internal/output"
 	"github.com/quorate/quorate/cmd/quoratectl/internal/budgetview"
 	"github.com/quorate/quorate/cmd/quoratectl/internal/show"
+	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/coordinator/rules"
+	"github.com/quorate/quorate/internal/verdict"
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
 
@@ -27,21 +29,30 @@ type Explanation struct {
 	// Denials are the customer's most recent denials.
 	Denials []denial `json:"denials,omitempty"`
 	// Verdicts are the regions' dry runs. Coordinators before 0.9.0 send none.
-	Verdicts []verdict `json:"verdicts,omitempty"`
+	Verdicts []dryRun `json:"verdicts,omitempty"`
 	// Incomplete is set if a descriptor would match a rule with further keys.
 	Incomplete bool `json:"incomplete,omitempty"`
+
+	// answers has the verdict on each descriptor, the least favourable one first.
+	answers []verdict.Answer
+}
+
+// Descriptor is what the leader knows about one descriptor of a request.
+type Descriptor struct {
+	Response *quoratev1.ExplainResponse
+	Blocks   []Block
 }
 
 // ToExplanation merges the responses for the descriptors of one request. Matched is set if every descriptor matches a
 // rule.
-func ToExplanation(responses []*quoratev1.ExplainResponse, blocks []Block) Explanation {
-	result := Explanation{
-		Matched: true, Keys: []string{}, Limits: []explained{}, Considered: []string{}, Blocks: blocks,
-	}
+func ToExplanation(descriptors []Descriptor) Explanation {
+	result := Explanation{Matched: true, Keys: []string{}, Limits: []explained{}, Considered: []string{}}
 	var denials []*quoratev1.Denial
-	for i, a := range responses {
+	for i, d := range descriptors {
+		a := d.Response
+		result.Blocks = append(result.Blocks, d.Blocks...)
 		for _, v := range a.GetVerdicts() {
-			result.Verdicts = append(result.Verdicts, toVerdict(i+1, v))
+			result.Verdicts = append(result.Verdicts, toDryRun(i+1, v))
 		}
 		result.Incomplete = result.Incomplete || a.GetIncomplete()
 		if len(a.GetLimits()) == 0 {
@@ -56,6 +67,7 @@ func ToExplanation(responses []*quoratev1.ExplainResponse, blocks []Block) Expla
 		denials = append(denials, a.GetDenials()...)
 	}
 	result.Denials = toDenials(denials)
+	result.answers = toAnswers(descriptors)
 	return result
 }
 
@@ -69,29 +81,37 @@ func NoteKeyOrder(w io.Writer, entries []*quoratev1.Entry, a *quoratev1.ExplainR
 	fmt.Fprintf(w, "the rule expects the keys in the order %s; Envoy must send them in this order\n", order)
 }
 
-// Draw prints the blocks, the verdicts and the limits. With trace, it also shows how the rules were matched.
-func (result Explanation) Draw(w io.Writer, trace bool) error {
-	drawBlocks(w, result.Blocks)
-	if result.Incomplete {
-		fmt.Fprintf(w, "INCOMPLETE: the rules need more keys, so the dry run is not that of a real request. %s\n\n",
-			summarizeDenials(result.Denials))
+// Extras selects the optional parts of an Explanation's text.
+type Extras struct {
+	Trace   bool // how the rules were matched
+	Details bool // how each limit is divided among the regions
+}
+
+// Draw prints the verdicts, the limits and the latest denials.
+func (result Explanation) Draw(w io.Writer, extras Extras) error {
+	for i, a := range result.answers {
+		if i > 0 {
+			fmt.Fprintln(w)
+		}
+		if err := drawAnswer(w, a); err != nil {
+			return err
+		}
 	}
-	if err := drawVerdicts(w, result.Verdicts); err != nil {
-		return err
+	showsTrace := extras.Trace || !result.Matched
+	if showsTrace {
+		fmt.Fprintln(w)
 	}
 	if !result.Matched {
 		fmt.Fprintf(w, "no rule matches (rules version %d)\n", result.RulesVersion)
 	}
-	if trace || !result.Matched {
+	if showsTrace {
 		for _, line := range result.Considered {
 			fmt.Fprintln(w, "  "+output.Line(line))
 		}
 	}
-	for i, e := range result.Limits {
-		if i > 0 || trace {
-			fmt.Fprintln(w)
-		}
-		if err := e.draw(w, result.RulesVersion); err != nil {
+	for _, e := range result.Limits {
+		fmt.Fprintln(w)
+		if err := e.draw(w, result.RulesVersion, extras.Details); err != nil {
 			return err
 		}
 	}
@@ -184,7 +204,7 @@ func (e explained) algorithm() string {
 func (e explained) temporaryLines() (lines [][]string) {
 	for _, l := range e.Temporary {
 		if l.OwnRate {
-			lines = append(lines, []string{"own rate", l.Limit + ", from the customer's record; the rule allows " + l.RuleLimit})
+			lines = append(lines, []string{"custom rate limit", l.Limit + "; the rule allows " + l.RuleLimit})
 			continue
 		}
 		text := fmt.Sprintf("%s, by %s", l.summary(), l.who())
@@ -196,24 +216,52 @@ func (e explained) temporaryLines() (lines [][]string) {
 	return lines
 }
 
-// draw prints the limit and a line for each region.
-func (e explained) draw(w io.Writer, version uint64) error {
+// draw prints the facts of the limit and, with details, each region's part of it.
+func (e explained) draw(w io.Writer, version uint64, details bool) error {
 	name := e.Rule
 	if e.LimitName != "" {
 		name += ", limit " + e.LimitName
 	}
-	head := [][]string{{"rule", fmt.Sprintf("%s (rules version %d)", name, version)}}
+	facts := [][]string{{"rule", fmt.Sprintf("%s (rules version %d)", name, version)}}
 	if e.Unlimited || e.Account == nil {
-		head = append(head, []string{"limit", "unlimited"})
-		return output.Columns(w, nil, head)
+		return output.Columns(w, nil, append(facts, []string{"limit", "unlimited"}))
 	}
-	if e.Budget != nil {
-		return e.drawBudget(w, head)
+	key := e.Account.Descriptor
+	if details || key == "" {
+		key = e.Account.Key
 	}
-	if e.Enforcement != "" {
-		return e.drawUndivided(w, head)
+	facts = append(facts, []string{"key", key})
+	var drawRegions func(io.Writer) error
+	switch {
+	case e.Budget != nil:
+		facts = append(facts, e.budgetFacts()...)
+		drawRegions = e.drawAllowances
+	case e.Enforcement != "":
+		facts = append(facts, e.undividedFacts()...)
+		drawRegions = e.drawLevels
+	default:
+		facts = append(facts, e.strictFacts(details)...)
+		drawRegions = e.drawShares
 	}
+	if err := output.Columns(w, nil, facts); err != nil || !details {
+		return err
+	}
+	fmt.Fprintln(w)
+	return drawRegions(w)
+}
+
+// strictFacts describes a strict rate limit.
+func (e explained) strictFacts(details bool) [][]string {
 	a := e.Account
+	left := "unknown: a region has not responded; try again in a few seconds"
+	if e.Left != nil {
+		left = fmt.Sprintf("%d of %s", max(0, quota.Tokens(*e.Left).Floor()), a.Limit.Burst)
+	}
+	facts := [][]string{{"limit", a.Limit.String() + e.algorithm()}, {"left", left}}
+	facts = append(facts, e.temporaryLines()...)
+	if !details {
+		return facts
+	}
 	pool := a.Pool.Of(a.Limit) + ", level " + a.PoolLevel.String()
 	if a.Overflow > 0 {
 		pool += ", and " + a.Overflow.String() + " more because the limit was raised"
@@ -221,18 +269,12 @@ func (e explained) draw(w io.Writer, version uint64) error {
 	if !e.AccountOpen {
 		pool += " (no leases: every region serves its standing share)"
 	}
-	left := "unknown: a region has not responded; try again in a few seconds"
-	if e.Left != nil {
-		left = fmt.Sprintf("%s of %s", e.Left, a.Limit.Burst)
-	}
-	head = append(head, []string{"key", a.Key}, []string{"limit", a.Limit.String() + e.algorithm()},
-		[]string{"left", left})
-	head = append(head, e.temporaryLines()...)
-	head = append(head, []string{"pool", pool})
-	if err := output.Columns(w, nil, head); err != nil {
-		return err
-	}
-	fmt.Fprintln(w)
+	return append(facts, []string{"pool", pool})
+}
+
+// drawShares prints how a strict rate limit is divided among the regions.
+func (e explained) drawShares(w io.Writer) error {
+	a := e.Account
 	var rows [][]string
 	for _, h := range a.Holders {
 		share := h.StandingShare.String()
@@ -247,7 +289,7 @@ func (e explained) draw(w io.Writer, version uint64) error {
 		if i < 0 || e.Demand[i].ReportedMS == nil {
 			reason := ""
 			if i >= 0 {
-				reason = e.Demand[i].because()
+				reason = e.Demand[i].dryRun()
 			}
 			rows = append(rows, append(row, "", "", "", "", "never", reason))
 			continue
@@ -258,10 +300,10 @@ func (e explained) draw(w io.Writer, version uint64) error {
 			level += ", before the lease"
 		}
 		rows = append(rows, append(row, level, show.PerSecond(d.Arrivals), show.PerSecond(d.Admitted),
-			show.PerSecond(d.Denied), show.Ago(d.ReportedMS), d.because()))
+			show.PerSecond(d.Denied), show.Ago(d.ReportedMS), d.dryRun()))
 	}
 	return output.Columns(w, []string{
-		"REGION", "LEASE", "STANDING SHARE", "IN FLIGHT", "LEVEL", "WANTS/S", "ADMITS/S", "DENIES/S", "REPORTED",
-		"DENIES BECAUSE",
+		"REGION", "LEASE", "STANDING SHARE", "IN FLIGHT", "LEVEL", "DEMAND/S", "ADMITTED/S", "DENIED/S", "REPORTED",
+		"DRY RUN",
 	}, rows)
 }

@@ -26,8 +26,11 @@ type topKey struct {
 	Asked float64 `json:"asked_per_s"`
 	// Denied is the number of tokens denied in the last minute.
 	Denied float64 `json:"denied_last_minute"`
-	// Shadow is set if the rule is in shadow mode (dry run), so that the denied requests were in fact admitted.
+	// Shadow is set if the rule or the agents are in shadow mode (dry run), so that the denied requests were in fact
+	// admitted.
 	Shadow bool `json:"shadow"`
+	// ShadowDenied is the part of Denied that agents in shadow mode have admitted.
+	ShadowDenied float64 `json:"shadow_denied_last_minute,omitempty"`
 	// Budget is the same as in `usage`, and is omitted for a rate limit.
 	Budget *budgetview.BudgetUse `json:"budget,omitempty"`
 	// Regions lists the regions with requests for the key in the last minute, busiest first.
@@ -54,8 +57,8 @@ func ToTopList(a *quoratev1.ActivityResponse) TopList {
 		}
 		result.Keys = append(result.Keys, topKey{
 			k.GetDomain(), k.GetDescriptor_(), k.GetRule(), limit, math.Round(k.GetUsed()*1000) / 1000,
-			math.Round(k.GetAskedPerS()*10) / 10, math.Round(k.GetDenied()), k.GetShadow(), budgetview.ToBudget(k.GetBudget()),
-			k.GetRegions(),
+			math.Round(k.GetAskedPerS()*10) / 10, math.Round(k.GetDenied()), k.GetShadow(), math.Round(k.GetShadowDenied()),
+			budgetview.ToBudget(k.GetBudget()), k.GetRegions(),
 		})
 	}
 	return result
@@ -67,6 +70,8 @@ func (result TopList) Draw(w io.Writer) error {
 		denied := fmt.Sprintf("%.0f", k.Denied)
 		if k.Shadow {
 			denied += " (shadow)"
+		} else if k.ShadowDenied > 0 {
+			denied += fmt.Sprintf(" (%.0f shadow)", k.ShadowDenied)
 		}
 		used := fmt.Sprintf("%.0f %%", 100*k.Used)
 		switch {
@@ -79,5 +84,6 @@ func (result TopList) Draw(w io.Writer) error {
 		regions := strings.Join(k.Regions, ",")
 		rows = append(rows, []string{k.Domain, k.Descriptor, k.Limit, used, show.PerSecond(k.Asked), denied, regions})
 	}
-	return output.Columns(w, []string{"DOMAIN", "KEY", "LIMIT", "USED", "ASKS/S", "DENIED IN A MINUTE", "REGIONS"}, rows)
+	header := []string{"DOMAIN", "KEY", "LIMIT", "USED", "DEMAND/S", "DENIED IN A MINUTE", "REGIONS"}
+	return output.Columns(w, header, rows)
 }

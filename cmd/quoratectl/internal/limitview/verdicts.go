@@ -1,12 +1,13 @@
 package limitview
 
 import (
+	"cmp"
 	"fmt"
 	"io"
-	"strconv"
-	"time"
+	"slices"
 
 	"github.com/quorate/quorate/cmd/internal/output"
+	"github.com/quorate/quorate/internal/verdict"
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
 
@@ -18,10 +19,8 @@ const (
 	outcomeUnknown  = "unknown"
 )
 
-const wouldAskText = "would ask for more"
-
-// verdict is a region's dry run of one descriptor. Scripts depend on the JSON names.
-type verdict struct {
+// dryRun is a region's dry run of one descriptor. Scripts depend on the JSON names.
+type dryRun struct {
 	// Descriptor is the position of the descriptor in the request, from 1.
 	Descriptor int    `json:"descriptor"`
 	Region     string `json:"region"`
@@ -34,8 +33,8 @@ type verdict struct {
 	Unknown string `json:"unknown,omitempty"`
 }
 
-func toVerdict(descriptor int, m *quoratev1.Verdict) verdict {
-	return verdict{
+func toDryRun(descriptor int, m *quoratev1.Verdict) dryRun {
+	return dryRun{
 		Descriptor: descriptor, Region: m.GetRegion(), Outcome: outcomeOf(m), Reason: m.GetReason(), Rule: m.GetRule(),
 		LimitName: m.GetLimitName(), RetryMS: (m.GetRetryUs() + 999) / 1000, Unknown: m.GetUnknown(),
 	}
@@ -58,52 +57,51 @@ func outcomeOf(m *quoratev1.Verdict) string {
 	}
 }
 
-func (v verdict) String() string {
-	switch {
-	case v.Outcome == outcomeUnknown:
-		return "unknown: " + v.Unknown
-	case v.Outcome == outcomeWouldAsk:
-		return wouldAskText + ": its share is empty"
-	case v.Outcome == outcomeAdmits:
-		return "admits: " + v.Reason
+// toAnswers words the verdicts, the least favourable one first. If there are several, each names its descriptor.
+func toAnswers(descriptors []Descriptor) (all []verdict.Answer) {
+	for i, d := range descriptors {
+		var blocks []*quoratev1.Block
+		for _, b := range d.Blocks {
+			blocks = append(blocks, b.message)
+		}
+		a := verdict.Of(d.Response, blocks)
+		if len(descriptors) > 1 {
+			name := cmp.Or(a.Limit.GetAccount().GetDescriptor_(), fmt.Sprint("descriptor ", i+1))
+			a.Sentence = "[" + name + "] " + a.Sentence
+		}
+		all = append(all, a)
 	}
-	text := "denies: " + v.Reason + ", by " + v.Rule
-	if v.LimitName != "" {
-		text += ", limit " + v.LimitName
-	}
-	retry := time.Duration(v.RetryMS) * time.Millisecond
-	return text + "; retry after " + max(time.Second, retry.Round(time.Second)).String()
+	slices.SortStableFunc(all, verdict.Compare)
+	return all
 }
 
-// drawVerdicts prints a table and an empty line, or nothing. It numbers the descriptors if there are several.
-func drawVerdicts(w io.Writer, all []verdict) error {
-	if len(all) == 0 {
+func drawAnswer(w io.Writer, a verdict.Answer) error {
+	fmt.Fprintln(w, output.Line(a.Sentence))
+	for _, note := range a.Notes {
+		fmt.Fprintln(w, output.Line(note))
+	}
+	if len(a.Regions) == 0 {
 		return nil
 	}
-	firstColumn := 1
-	if all[len(all)-1].Descriptor > 1 {
-		firstColumn = 0
-	}
 	var rows [][]string
-	for _, v := range all {
-		rows = append(rows, []string{strconv.Itoa(v.Descriptor), v.Region, v.String()}[firstColumn:])
+	for _, r := range a.Regions {
+		rows = append(rows, []string{r.Region, r.Verdict, r.Details})
 	}
-	err := output.Columns(w, []string{"DESCRIPTOR", "REGION", "DRY RUN"}[firstColumn:], rows)
 	fmt.Fprintln(w)
-	return err
+	return output.Columns(w, []string{"REGION", "VERDICT", "DETAILS"}, rows)
 }
 
-// because returns the cell under DENIES BECAUSE. A reason that is not the dry run's own stands in brackets.
-func (d demand) because() string {
-	text := d.Outcome
-	switch {
-	case d.Outcome == "", d.Outcome == outcomeDenies, d.Outcome == outcomeAdmits && d.Reason == "":
-		return d.Reason
-	case d.Outcome == outcomeWouldAsk:
-		text = wouldAskText
+// dryRun returns the region's verdict on this limit alone. An older coordinator only sends a reason for denials.
+func (d demand) dryRun() string {
+	switch d.Outcome {
+	case outcomeAdmits:
+		return "admitted"
+	case outcomeWouldAsk:
+		return "would ask for more"
+	case outcomeDenies:
+		return "denied: " + d.Reason
+	case outcomeUnknown:
+		return "unknown"
 	}
-	if d.Reason != "" {
-		text += " (" + d.Reason + ")"
-	}
-	return text
+	return d.Reason
 }

@@ -88,7 +88,7 @@ func boughtRate(f firm) {
 	f.passes("plan=pro&org=acme", 3000)
 	f.denies("plan=pro&org=other", 3000)
 	f.run("customers show org=acme", "5000/hour with plan=pro", "3000")
-	f.run("explain plan=pro org=acme", "own rate")
+	f.run("explain plan=pro org=acme", "custom rate limit")
 
 	f.run("limits set plan=pro org=acme 0/hour --for 1h")
 	f.run("customers get org=acme", "a temporary limit")

@@ -111,7 +111,7 @@ func TestGatewayEnvoyBansAnOffenderInAllRegionsThroughFailures(t *testing.T) {
 		t.Fatalf("want only the offender, with the rule:\n%s", listed)
 	}
 	explained := b.Ctl(t, "explain", "--domain", "api", "remote_address=127.80.0.1")
-	if !strings.Contains(explained, "because rule api/remote_address has blocked") {
+	if !strings.Contains(explained, "is banned by the rule api/remote_address") {
 		t.Errorf("want the ban and its rule:\n%s", explained)
 	}
 

@@ -1,0 +1,117 @@
+package verdict
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"github.com/quorate/quorate/coordinator/quota"
+	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
+)
+
+// limitOf returns the limit that decides a region's dry run, or nil if no rule matches. v may be nil.
+func (x explanation) limitOf(v *quoratev1.Verdict) *quoratev1.ExplainedLimit {
+	if len(x.GetLimits()) == 0 {
+		return nil
+	}
+	// rank lists what makes a limit decisive, the strongest first.
+	rank := func(l *quoratev1.ExplainedLimit) []int64 {
+		d := demandIn(l, v.GetRegion())
+		return []int64{
+			int64(d.GetVerdict().GetOutcome()),
+			oneIf(d.GetReason() != ""),
+			oneIf(!l.GetUnlimited() && !l.GetBudget().GetMeter()),
+			oneIf(l.GetLimitName() == v.GetLimitName()),
+			-d.GetLevelMicrotokens(),
+		}
+	}
+	byRank := func(a, b *quoratev1.ExplainedLimit) int { return slices.Compare(rank(a), rank(b)) }
+	return slices.MaxFunc(x.GetLimits(), byRank)
+}
+
+func oneIf(condition bool) int64 {
+	if condition {
+		return 1
+	}
+	return 0
+}
+
+// demandIn returns a region's figures of a limit, or nil.
+func demandIn(l *quoratev1.ExplainedLimit, region string) *quoratev1.RegionDemand {
+	for _, d := range l.GetDemand() {
+		if d.GetRegion() == region {
+			return d
+		}
+	}
+	return nil
+}
+
+// leftOf returns the whole tokens that all regions together have left of a limit.
+func leftOf(l *quoratev1.ExplainedLimit) (left int64, known bool) {
+	return wholeTokens(l.GetLeftMicrotokens()), l != nil && l.LeftMicrotokens != nil
+}
+
+func wholeTokens(microtokens int64) int64 { return max(0, microtokens/int64(quota.Token)) }
+
+// temporaryOf returns the temporary limit or else the custom rate limit that replaces the rule's limit, or nil.
+func temporaryOf(l *quoratev1.ExplainedLimit) (custom *quoratev1.TemporaryLimit) {
+	for _, t := range l.GetTemporary() {
+		switch {
+		case t.GetLimit() == "" || t.GetNoEffect() != "": // a reset has no limit
+		case t.GetOwnRate():
+			custom = t
+		default:
+			return t
+		}
+	}
+	return custom
+}
+
+// describeLimit names the limit of a dry run, like "the limit of 5 per minute (rule shop/user)". l may be nil.
+func describeLimit(l *quoratev1.ExplainedLimit, v *quoratev1.Verdict) string {
+	if strings.HasSuffix(v.GetRule(), "#block") {
+		return "a block"
+	}
+	suffix := ruleSuffix(cmp.Or(v.GetRule(), l.GetRule()), l.GetLimitName())
+	temporary := temporaryOf(l)
+	switch b := l.GetBudget(); {
+	case l.GetAccount() == nil:
+		return "the limit" + suffix
+	case b.GetPrepaid():
+		return "the prepaid balance" + suffix
+	case v.GetOverride():
+		return "the request's override of " + amountOf(l) + suffix
+	case temporary.GetOwnRate():
+		return "the custom rate limit of " + temporary.GetLimit() + suffix
+	case temporary != nil:
+		return "the temporary limit of " + temporary.GetLimit() + suffix
+	case b != nil:
+		return "the quota of " + amountOf(l) + suffix
+	}
+	return "the limit of " + amountOf(l) + suffix
+}
+
+// amountOf returns a limit like "5 per minute".
+func amountOf(l *quoratev1.ExplainedLimit) string {
+	if b := l.GetBudget(); b != nil {
+		return quota.Tokens(b.GetLimitMicrotokens()).String() + " per " + b.GetPeriod()
+	}
+	capacity := l.GetAccount().GetLimit()
+	amount := cmp.Or(capacity.GetRate().GetMicrotokens(), capacity.GetBurstMicrotokens()) // a window has no rate
+	text := quota.Tokens(amount).String()
+	if per := quota.Micros(capacity.GetRate().GetPerUs()); per > 0 && amount > 0 {
+		text += " per " + period(per.Duration())
+	}
+	return text
+}
+
+// ruleSuffix returns " (rule shop/user, limit hourly)", or "" without a rule.
+func ruleSuffix(rule, limitName string) string {
+	switch {
+	case rule == "":
+		return ""
+	case limitName == "":
+		return " (rule " + rule + ")"
+	}
+	return " (rule " + rule + ", limit " + limitName + ")"
+}

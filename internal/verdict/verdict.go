@@ -1,0 +1,262 @@
+// Package verdict words the answer to "is this request denied?": one sentence, and a row for each region.
+// `quoratectl explain` and the console both show it.
+//
+// It decides nothing. All that it says comes from a region's dry run, or from a denial that an agent has recorded.
+// Commands stand between backticks.
+package verdict
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
+)
+
+const (
+	outcomeUnknown  = quoratev1.Verdict_OUTCOME_UNSPECIFIED
+	outcomeAdmits   = quoratev1.Verdict_OUTCOME_ADMITS
+	outcomeWouldAsk = quoratev1.Verdict_OUTCOME_WOULD_ASK
+	outcomeDenies   = quoratev1.Verdict_OUTCOME_DENIES
+)
+
+// severity orders answers, from the most favourable to the least.
+type severity int
+
+const (
+	admitted severity = iota
+	unknown
+	undecided
+	deniedRecently
+	denied
+)
+
+// Answer is the verdict on one descriptor.
+type Answer struct {
+	// Sentence says whether a request is admitted, by which limit, until when, and what an operator can do.
+	Sentence string
+	Regions  []Row
+	// Notes name the matching blocks that Sentence does not.
+	Notes []string
+	// Limit is the limit that decides, or nil if no rule matches.
+	Limit *quoratev1.ExplainedLimit
+
+	severity severity
+}
+
+// Compare orders the answers for the descriptors of one request. The least favourable one is first, because it decides.
+func Compare(a, b Answer) int { return cmp.Compare(b.severity, a.severity) }
+
+// explanation is what the leader knows about a descriptor.
+type explanation struct {
+	*quoratev1.ExplainResponse
+	// blocks match the descriptor, the longest-lasting one first. Only a dry run says whether a region enforces them.
+	blocks []*quoratev1.Block
+}
+
+// Of words the leader's explanation of a descriptor. blocks are those that match the descriptor.
+func Of(response *quoratev1.ExplainResponse, blocks []*quoratev1.Block) Answer {
+	x := explanation{response, slices.SortedStableFunc(slices.Values(blocks), byLatestEnd)}
+	answer := x.answer()
+	for _, v := range x.GetVerdicts() {
+		answer.Regions = append(answer.Regions, x.row(v))
+	}
+	unnamed := x.blocks
+	if denying := x.denying(); len(unnamed) > 0 && len(denying) > 0 && denying[0].GetReason() == reasonBlocked {
+		unnamed = unnamed[1:]
+	}
+	for _, b := range unnamed {
+		answer.Notes = append(answer.Notes, describeBlock(b)+blockEnd(b)+".")
+	}
+	return answer
+}
+
+func (x explanation) answer() Answer {
+	if denying := x.denying(); len(denying) > 0 {
+		return x.denied(denying)
+	}
+	if all := x.GetDenials(); len(all) > 0 && (IsRecent(all[0]) || x.GetIncomplete()) {
+		return x.deniedBefore(all[0])
+	}
+	if x.GetIncomplete() {
+		const cause = "the rules need more keys than these, and no denial is recorded"
+		return Answer{Sentence: sentence("Unknown", cause, adviceIncomplete), severity: unknown}
+	}
+	if asking := x.withOutcome(outcomeWouldAsk); len(asking) > 0 {
+		return x.undecided(asking)
+	}
+	if admitting := x.withOutcome(outcomeAdmits); len(admitting) > 0 {
+		return x.admitted(admitting)
+	}
+	return x.unknown()
+}
+
+// denies reports whether a dry run denies the customer. That an incomplete descriptor matches no rule says nothing
+// about their requests.
+func (x explanation) denies(v *quoratev1.Verdict) bool {
+	return v.GetOutcome() == outcomeDenies && (!x.GetIncomplete() || v.GetReason() != reasonUnmatched)
+}
+
+func (x explanation) denying() []*quoratev1.Verdict {
+	return slices.DeleteFunc(slices.Clone(x.GetVerdicts()), func(v *quoratev1.Verdict) bool { return !x.denies(v) })
+}
+
+func (x explanation) withOutcome(outcome quoratev1.Verdict_Outcome) []*quoratev1.Verdict {
+	differs := func(v *quoratev1.Verdict) bool { return v.GetOutcome() != outcome }
+	return slices.DeleteFunc(slices.Clone(x.GetVerdicts()), differs)
+}
+
+// where returns " in eu and us", or "" if the dry runs are those of all regions.
+func (x explanation) where(some []*quoratev1.Verdict) string {
+	if len(some) == len(x.GetVerdicts()) {
+		return ""
+	}
+	return " in " + regionsOf(some)
+}
+
+// denied words the dry runs that are denied. If their reasons differ, it explains that of the first region.
+func (x explanation) denied(all []*quoratev1.Verdict) Answer {
+	v := all[0]
+	l := x.limitOf(v)
+	head := "Denied" + x.where(all)
+	cause := reasonOf(v.GetReason()).now
+	switch reason := v.GetReason(); {
+	case reason == reasonExhausted:
+		head += exhaustedUntil(l, all)
+		cause = describeLimit(l, v) + " is used up"
+	case reason == reasonZeroLimit:
+		head += until(temporaryOf(l).GetUntilS())
+		cause = describeLimit(l, v) + " admits nothing"
+	case reason == reasonBlocked && len(x.blocks) > 0:
+		head += blockEnd(x.blocks[0])
+		cause = describeBlock(x.blocks[0])
+	case reason != reasonBlocked && reason != reasonUnmatched:
+		cause += ruleSuffix(v.GetRule(), v.GetLimitName())
+	}
+	if slices.ContainsFunc(all, func(o *quoratev1.Verdict) bool { return o.GetReason() != v.GetReason() }) {
+		head = "Denied" + x.where(all)
+		cause = "in " + v.GetRegion() + ", " + cause
+	}
+	return Answer{Sentence: sentence(head, cause, adviceFor(v.GetReason(), l, v)), Limit: l, severity: denied}
+}
+
+// exhaustedUntil says when a limit that is used up admits the next request.
+func exhaustedUntil(l *quoratev1.ExplainedLimit, all []*quoratev1.Verdict) string {
+	byRetry := func(a, b *quoratev1.Verdict) int { return cmp.Compare(a.GetRetryUs(), b.GetRetryUs()) }
+	shortest := retryOf(slices.MinFunc(all, byRetry))
+	longest := retryOf(slices.MaxFunc(all, byRetry))
+	switch b := l.GetBudget(); {
+	case b.GetPrepaid():
+		return " until the next top-up"
+	case b.GetWindowEndUs() > 0:
+		return until(b.GetWindowEndUs() / 1e6)
+	case shortest != longest:
+		return " for up to " + longest
+	}
+	return " for another " + strings.TrimPrefix(longest, "1 ")
+}
+
+// deniedBefore words a recorded denial that no dry run repeats. The limit may have refilled since, and a real request
+// can cost more than one hit, bring an override, or have further keys.
+func (x explanation) deniedBefore(d *quoratev1.Denial) Answer {
+	// stillDenied is the age up to which a denial is probably not the last one.
+	const stillDenied = 10 * time.Second
+
+	l := x.limitOf(&quoratev1.Verdict{Region: d.GetRegion(), LimitName: d.GetLimitName()})
+	head := "Denied "
+	if admitting := x.withOutcome(outcomeAdmits); len(admitting) > 0 && !x.GetIncomplete() {
+		head = "Admitted now" + x.where(admitting) + ", but denied "
+	}
+	head += ago(d) + " in " + d.GetRegion()
+	if d.GetDescriptor_() != l.GetAccount().GetDescriptor_() {
+		head += ", as " + d.GetDescriptor_()
+	}
+	r := reasonOf(d.GetReason())
+	cause := r.then
+	if d.GetReason() != reasonBlocked && d.GetReason() != reasonUnmatched {
+		cause += ruleSuffix(d.GetRule(), d.GetLimitName())
+	}
+	advice := ""
+	switch {
+	case x.GetIncomplete():
+		advice = adviceIncomplete
+	case r.dependsOnRequest || ageOf(d) < stillDenied:
+		advice = adviceFor(d.GetReason(), l, nil)
+	}
+	return Answer{Sentence: sentence(head, cause, advice), Limit: l, severity: deniedRecently}
+}
+
+// undecided words the dry runs whose share is empty. A real request would wait for more, but a dry run never does.
+func (x explanation) undecided(all []*quoratev1.Verdict) Answer {
+	v := all[0]
+	l := x.limitOf(v)
+	head := capitalize(prospect(l)) + x.where(all)
+	cause := "the region's share of " + describeLimit(l, v) + " is empty, so a request waits for more"
+	advice := ""
+	switch left, known := leftOf(l); {
+	case known && left == 0:
+		cause = describeLimit(l, v) + " is used up"
+		advice = adviceFor(reasonExhausted, l, v)
+	case known:
+		cause += fmt.Sprintf(" of the %d left", left)
+	}
+	return Answer{Sentence: sentence(head, cause, advice), Limit: l, severity: undecided}
+}
+
+// admitted words the dry runs that are admitted. The other regions gave no verdict.
+func (x explanation) admitted(all []*quoratev1.Verdict) Answer {
+	v := all[0]
+	head := "Admitted" + x.where(all)
+	if i := slices.IndexFunc(all, func(v *quoratev1.Verdict) bool { return v.GetReason() == reasonShadow }); i >= 0 {
+		v = all[i]
+	}
+	l := x.limitOf(v)
+	answer := Answer{Limit: l}
+	var cause, advice string
+	switch {
+	case v.GetReason() == reasonShadow:
+		cause = describeLimit(l, v) + " would deny it in " + v.GetRegion() + ", but shadow mode is on"
+		advice = "to enforce it, turn off shadow mode in the rule or the agents"
+	case l == nil || v.GetReason() == reasonNoRule:
+		cause = "no rule matches, so no limit applies"
+	case l.GetUnlimited():
+		cause = "the rule " + l.GetRule() + " is unlimited"
+	case l.GetBudget().GetMeter():
+		cause = "a meter only counts usage" + ruleSuffix(v.GetRule(), v.GetLimitName())
+	case v.GetReason() == reasonStoreDegraded:
+		cause = "in " + v.GetRegion() + ", " + admissions[v.GetReason()] + ruleSuffix(v.GetRule(), v.GetLimitName())
+		advice = adviceFor(v.GetReason(), l, v)
+	default:
+		cause = "within " + describeLimit(l, v)
+		if left, known := leftOf(l); known && left > 0 {
+			cause += fmt.Sprintf(", with %d left", left)
+		}
+	}
+	if silent := x.withOutcome(outcomeUnknown); len(silent) > 0 {
+		head += ", but unknown in " + regionsOf(silent)
+		advice = cmp.Or(advice, adviceDoctor)
+		answer.severity = unknown
+	}
+	answer.Sentence = sentence(head, cause, advice)
+	return answer
+}
+
+// unknown is the answer if no region has given a verdict.
+func (x explanation) unknown() Answer {
+	l := x.limitOf(nil)
+	text := sentence("Unknown", "no region gave a verdict", adviceDoctor)
+	if len(x.GetVerdicts()) == 0 && len(l.GetDemand()) > 0 {
+		text = sentence("Unknown", "the coordinators are too old for dry runs", "upgrade them to 0.9.0 or later")
+	}
+	return Answer{Sentence: text, Limit: l, severity: unknown}
+}
+
+// sentence joins the parts of a verdict. advice may be empty.
+func sentence(head, cause, advice string) string {
+	if advice == "" {
+		return head + ": " + cause + "."
+	}
+	return head + ": " + cause + "; " + advice + "."
+}

@@ -1,0 +1,227 @@
+package verdict
+
+import (
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"google.golang.org/protobuf/types/known/timestamppb"
+
+	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
+)
+
+type (
+	dryRun   = quoratev1.Verdict
+	response = quoratev1.ExplainResponse
+)
+
+const newYear = 1_798_761_600
+
+func admits(reason string) *dryRun { return &dryRun{Outcome: outcomeAdmits, Reason: reason} }
+
+func denies(reason string, retry time.Duration) *dryRun {
+	return &dryRun{Outcome: outcomeDenies, Reason: reason, RetryUs: retry.Microseconds()}
+}
+
+// explained returns the explanation of user=ann under a strict limit of 5 per minute, of which 3.4 are left.
+func explained(eu, us *dryRun) *response {
+	eu.Region = "eu"
+	us.Region = "us"
+	l := &quoratev1.ExplainedLimit{
+		Rule: "shop/user", LeftMicrotokens: new(int64(3_400_000)),
+		Account: &quoratev1.Account{Descriptor_: "user=ann", Limit: &quoratev1.Capacity{
+			Rate: &quoratev1.Rate{Microtokens: 5e6, PerUs: 60e6}, BurstMicrotokens: 5e6,
+		}},
+	}
+	for _, v := range []*dryRun{eu, us} {
+		v.Rule = l.GetRule()
+		l.Demand = append(l.Demand, &quoratev1.RegionDemand{Region: v.GetRegion(), Verdict: v, LevelMicrotokens: 1_700_000})
+	}
+	return &response{Verdicts: []*dryRun{eu, us}, Limits: []*quoratev1.ExplainedLimit{l}}
+}
+
+func deniedInEU(descriptor, reason string, age time.Duration) func(*response) {
+	return func(x *response) {
+		x.Denials = []*quoratev1.Denial{{
+			Region: "eu", Descriptor_: descriptor, Rule: "shop/user", Reason: reason, AgeUs: new(age.Microseconds()),
+		}}
+	}
+}
+
+func incomplete(x *response) {
+	x.Incomplete = true
+	x.Limits = nil
+}
+
+func TestTheAnswerIsWhatTheRegionsSay(t *testing.T) {
+	const (
+		limit     = "the limit of 5 per minute (rule shop/user)"
+		raise     = "; raise it with `quoratectl limits set`, or reset its usage with `quoratectl limits reset`."
+		exhausted = "the limit is used up (global_exhausted)"
+		share     = "admitted: 1 left in its share"
+	)
+	usedUp := func() *dryRun { return denies("global_exhausted", 11200*time.Millisecond) }
+	for name, tt := range map[string]struct {
+		eu, us   *dryRun
+		changes  []func(*response)
+		sentence string
+		rowOfEU  string
+	}{
+		"admitted": {
+			eu: admits("within_lease"), us: admits("standing_share"),
+			sentence: "Admitted: within " + limit + ", with 3 left.", rowOfEU: share,
+		},
+		"no rule": {
+			eu: admits("no_rule"), us: admits("no_rule"), changes: []func(*response){func(x *response) { x.Limits = nil }},
+			sentence: "Admitted: no rule matches, so no limit applies.", rowOfEU: "admitted: no rule matches",
+		},
+		"shadow mode in one region": {
+			eu: admits("within_lease"), us: admits("shadow"), rowOfEU: share,
+			sentence: "Admitted: " + limit + " would deny it in us, but shadow mode is on; " +
+				"to enforce it, turn off shadow mode in the rule or the agents.",
+		},
+		"used up": {
+			eu: usedUp(), us: usedUp(), rowOfEU: "denied: " + exhausted + "; retry in 12 seconds",
+			sentence: "Denied for another 12 seconds: " + limit + " is used up" + raise,
+		},
+		"used up for different times": {
+			eu: denies("global_exhausted", time.Hour), us: usedUp(), rowOfEU: "denied: " + exhausted + "; retry in 60 minutes",
+			sentence: "Denied for up to 60 minutes: " + limit + " is used up" + raise,
+		},
+		"different reasons": {
+			eu: denies("unknown_region", 0), us: usedUp(), rowOfEU: "denied: the region is not registered (unknown_region)",
+			sentence: "Denied: in eu, the region is not registered (rule shop/user); register it with `quoratectl regions add`.",
+		},
+		"a temporary limit of 0": {
+			eu: denies("zero_limit", 0), us: admits(""), rowOfEU: "denied: the limit is 0 (zero_limit)",
+			changes: []func(*response){func(x *response) {
+				x.Limits[0].Temporary = []*quoratev1.TemporaryLimit{
+					{Limit: "9 per minute", OwnRate: true}, {Limit: "0 per minute", UntilS: newYear},
+				}
+			}},
+			sentence: "Denied in eu until 1 Jan 2027, 00:00 UTC: the temporary limit of 0 per minute (rule shop/user) " +
+				"admits nothing; change it with `quoratectl limits set`, or end it with `quoratectl limits rm`.",
+		},
+		"a monthly quota": {
+			eu: usedUp(), us: usedUp(), rowOfEU: "denied: " + exhausted + "; retry in 12 seconds",
+			changes: []func(*response){func(x *response) {
+				x.Limits[0].Budget = &quoratev1.BudgetUsage{LimitMicrotokens: 900e6, Period: "month", WindowEndUs: newYear * 1e6}
+			}},
+			sentence: "Denied until 1 Jan 2027, 00:00 UTC: the quota of 900 per month (rule shop/user) is used up; raise it " +
+				"with `quoratectl customers set --limit`, or add credit with `quoratectl customers top-up`.",
+		},
+		"a local-first quota": {
+			eu: admits(""), us: admits(""), rowOfEU: "admitted: it may spend all that is left, as far as it knows",
+			changes: []func(*response){func(x *response) {
+				x.Limits[0].Budget = &quoratev1.BudgetUsage{LimitMicrotokens: 900e6, Period: "month"}
+				x.Limits[0].Enforcement = "local_first"
+			}},
+			sentence: "Admitted: within the quota of 900 per month (rule shop/user), with 3 left.",
+		},
+		"an empty share": {
+			eu: &dryRun{Outcome: outcomeWouldAsk}, us: admits(""),
+			sentence: "Probably admitted in eu: the region's share of " + limit +
+				" is empty, so a request waits for more of the 3 left.",
+			rowOfEU: "probably admitted: its share is empty, so it would ask for more",
+		},
+		"an empty share, and less than a token elsewhere": {
+			eu: &dryRun{Outcome: outcomeWouldAsk}, us: &dryRun{Outcome: outcomeWouldAsk},
+			changes:  []func(*response){func(x *response) { x.Limits[0].LeftMicrotokens = new(int64(117_416)) }},
+			sentence: "Probably denied: " + limit + " is used up" + raise,
+			rowOfEU:  "probably denied: its share is empty, so it would ask for more",
+		},
+		"a region does not answer": {
+			eu: &dryRun{Unknown: "it is late"}, us: admits(""),
+			changes: []func(*response){deniedInEU("user=ann", "global_exhausted", 3*time.Hour)},
+			sentence: "Admitted in us, but unknown in eu: within " + limit +
+				", with 3 left; check the regions with `quoratectl doctor`.",
+			rowOfEU: "unknown: it is late; last denied 3 hours ago (global_exhausted)",
+		},
+		"no region answers": {
+			eu: &dryRun{Unknown: "it is late"}, us: &dryRun{}, rowOfEU: "unknown: it is late",
+			sentence: "Unknown: no region gave a verdict; check the regions with `quoratectl doctor`.",
+		},
+		"the limit refills between requests": {
+			eu: admits(""), us: admits(""), changes: []func(*response){deniedInEU("user=ann", "global_exhausted", 0)},
+			sentence: "Admitted now, but denied a moment ago in eu: the limit was reached (rule shop/user)" + raise,
+			rowOfEU:  share + "; last denied a moment ago (global_exhausted)",
+		},
+		"a block was lifted": {
+			eu: admits(""), us: admits(""), changes: []func(*response){deniedInEU("user=ann", "blocked", time.Minute)},
+			sentence: "Admitted now, but denied 60 seconds ago in eu: a block or a ban denied it.",
+			rowOfEU:  share + "; last denied 60 seconds ago (blocked)",
+		},
+		"incomplete": {
+			eu: denies("unmatched", 0), us: denies("unmatched", 0), changes: []func(*response){incomplete},
+			sentence: "Unknown: the rules need more keys than these, and no denial is recorded; " + adviceIncomplete + ".",
+			rowOfEU:  "unknown: the rules need more keys",
+		},
+		"incomplete and denied": {
+			eu: admits("no_rule"), us: admits("no_rule"),
+			changes: []func(*response){incomplete, deniedInEU("plan=pro, user=ann", "global_exhausted", time.Hour)},
+			sentence: "Denied 60 minutes ago in eu, as plan=pro, user=ann: the limit was reached (rule shop/user); " +
+				adviceIncomplete + ".",
+			rowOfEU: "unknown: the rules need more keys; last denied 60 minutes ago (global_exhausted)",
+		},
+	} {
+		x := explained(tt.eu, tt.us)
+		for _, change := range tt.changes {
+			change(x)
+		}
+		have := Of(x, nil)
+		if have.Sentence != tt.sentence {
+			t.Errorf("%s:\nhave %s\nwant %s", name, have.Sentence, tt.sentence)
+		}
+		if row := have.Regions[0]; row.Verdict+": "+row.Details != tt.rowOfEU {
+			t.Errorf("%s:\nhave %+v\nwant %s", name, row, tt.rowOfEU)
+		}
+	}
+}
+
+func TestOnlyOldCoordinatorsAreCalledOld(t *testing.T) {
+	x := explained(admits(""), admits(""))
+	x.Verdicts = nil
+	if have := Of(x, nil).Sentence; !strings.Contains(have, "too old") {
+		t.Errorf("regions without dry runs: have %q", have)
+	}
+	x.Limits[0].Demand = nil
+	if have := Of(x, nil).Sentence; !strings.HasPrefix(have, "Unknown: no region") {
+		t.Errorf("no regions: have %q", have)
+	}
+}
+
+func TestTheBlockThatLastsLongestIsTheVerdict(t *testing.T) {
+	blocks := []*quoratev1.Block{
+		{Descriptor_: "user=ann", Ban: true, Who: "rule shop/user", Until: &timestamppb.Timestamp{Seconds: newYear + 5}},
+		{Descriptor_: "user=ann", Who: "support/kim", Proven: true, Reason: "chargeback"},
+	}
+	const ban = "user=ann is banned by the rule shop/user until 1 Jan 2027, 00:00:05 UTC."
+	const block = `user=ann is blocked by support/kim for "chargeback"`
+
+	have := Of(explained(admits(""), denies("blocked", time.Minute)), blocks)
+	want := "Denied in us with no expiry: " + block + "; lift it with `quoratectl unblock`."
+	if have.Sentence != want || !slices.Equal(have.Notes, []string{ban}) {
+		t.Errorf("have %q and %q", have.Sentence, have.Notes)
+	}
+	have = Of(explained(admits(""), admits("")), blocks)
+	if !strings.HasPrefix(have.Sentence, "Admitted") || !slices.Equal(have.Notes, []string{block + " with no expiry.", ban}) {
+		t.Errorf("before the blocks reach a region: have %q and %q", have.Sentence, have.Notes)
+	}
+}
+
+func TestTheLimitThatDeniesDecides(t *testing.T) {
+	x := explained(denies("global_exhausted", 0), admits(""))
+	denying := x.GetLimits()[0]
+	asking := explained(&dryRun{Outcome: outcomeWouldAsk}, admits(""))
+	admitting := explained(admits(""), admits(""))
+	x.Limits = []*quoratev1.ExplainedLimit{asking.GetLimits()[0], denying, admitting.GetLimits()[0]}
+	if have := Of(x, nil).Limit; have != denying {
+		t.Errorf("have %v", have)
+	}
+	all := []Answer{Of(admitting, nil), Of(x, nil), Of(asking, nil)}
+	slices.SortFunc(all, Compare)
+	if !strings.HasPrefix(all[0].Sentence, "Denied") || !strings.HasPrefix(all[2].Sentence, "Admitted") {
+		t.Errorf("have the order %+v", all)
+	}
+}
