@@ -32,7 +32,7 @@ descriptors:
 	const key = "remote_address=203.100.113.209"
 	const banned = key + " is banned by the rule shop/remote_address until"
 	defer w.load("us", 20, func(int) string { return key })()
-	w.shows("#why", banned)
+	w.shows("#why", key+" is banned by the rule shop/remote_address; lift it")
 	w.shows("#happens", banned)
 	for _, width := range []int64{390, 1200, 1280} {
 		w.Show(width, 1200, "light")
@@ -74,16 +74,15 @@ func (w liveConsole) checkLayouts(name string) {
 func TestBansAreListedAndMarkedAndOnTheCustomersPage(t *testing.T) {
 	w := startLiveConsole(t, banningPlans)
 	w.check("us", "requests=free&org=polite")
-	w.Await("the chart says that it sums a minute",
-		`(document.querySelector('#show').click(), document.querySelector('#legend-sum').checkVisibility())`)
+	w.Do(chromedp.Click("#keys button"))
+	w.Await("the chart says that it sums a minute", `document.querySelector('#legend-sum').checkVisibility()`)
 	w.check("us", "tokens=free&org=acme0")
 	defer w.load("us", 30, func(n int) string { return fmt.Sprint("requests=free&org=acme", n%6) })()
 	w.shows("#bans-title", "Bans (6)")
 	w.Await("just the banned keys are marked", `document.querySelectorAll('#keys .banned').length === 6`)
 	w.Do(chromedp.Click("#keys .banned"))
-	w.shows("#why", "Yes: org=acme")
-	w.Await("the chart draws nothing as admitted",
-		`(document.querySelector('#show').click(), !document.querySelector('#chart').checkVisibility())`)
+	w.shows("#why", " UTC: org=acme")
+	w.Await("the chart draws nothing as admitted", `!document.querySelector('#chart').checkVisibility()`)
 	w.shows("#blank-says", "Every request is denied")
 	w.checkLayouts("bans")
 	w.Do(chromedp.Click("#bans-pages .next"))
@@ -91,7 +90,7 @@ func TestBansAreListedAndMarkedAndOnTheCustomersPage(t *testing.T) {
 
 	const banned = "org=acme0, requests=free is banned by the rule shop/requests=free|org until"
 	w.Do(chromedp.SendKeys("#find", "org=acme0"+kb.Enter))
-	w.shows("#why", "Some requests are: "+banned)
+	w.shows("#why", "With further keys, "+banned)
 	w.shows("#bans li:only-child", "acme0")
 	banURL, err := chromedp.Run(w, chromedp.Evaluate[string](`document.querySelector('#bans a').href`))
 	if err != nil {

@@ -40,7 +40,7 @@ func TestALocalFirstBudgetIsNotShownAsItsAllowances(t *testing.T) {
 
 	browser := browsertest.Start(t)
 	for path, texts := range map[string]map[string]string{
-		"/": {"title": "Local-first", "happens": "all that is left", "why": "It is local-first"},
+		"/": {"title": "Local-first", "happens": "all that is left", "why": "may spend all that is left"},
 		"/console/customer?domain=shop&key.customer=acme": {"regions": "300", "regions-say": "local-first"},
 	} {
 		v := browsertest.Open(t, browser, server.URL+path)

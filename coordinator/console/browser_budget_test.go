@@ -51,13 +51,13 @@ descriptors:
 	v.Await("the panel has them", has("why", "7,400 of 10,000 are used (74 %)"))
 	check("eu", "customer=acme&hits=3000", http.StatusTooManyRequests)
 	v.Await("the panel says why eu denies",
-		has("why", "ago in eu, as customer=acme. The limit was reached.")+" && "+has("keys", "3,000"))
+		has("why", "ago in eu: the limit was reached")+" && "+has("keys", "3,000"))
 	v.Show(1440, 900, "light")
 	v.Picture("budget-desk-light")
 	c.Region("eu").Cut(true)
 	v.Await("both name the region that is away",
 		has("why", "eu is unreachable")+" && "+has("happens", "Usage in eu is counted later"))
-	v.Await("its verdict is unknown", has("why", "Unknown in eu"))
+	v.Await("its verdict is unknown", has("why", "eu unknown"))
 	v.Show(390, 1500, "dark")
 	v.Await("nothing is wider than the screen", `document.documentElement.scrollWidth <= innerWidth`)
 	v.Picture("budget-phone-dark")

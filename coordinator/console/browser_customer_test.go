@@ -144,7 +144,7 @@ func TestCustomerInARealCluster(t *testing.T) {
 		Domain: "shop", Keys: []*quoratev1.BlockKey{{Entries: []*quoratev1.Entry{{Key: "customer", Value: "ann"}}}}, Reason: "unpaid",
 	}))
 	s.Do(chromedp.Navigate(s.server.URL+"/"), chromedp.SendKeys("#find", "shop customer=ann"+kb.Enter))
-	s.awaitText("why", "Yes: customer=ann is blocked, with no expiry.")
+	s.awaitText("why", "with no expiry: customer=ann is blocked by billing")
 	s.cluster.Region("eu").Cut(true)
 	s.openCustomerPage(chromedp.Click("#customer"))
 	s.awaitText("blocks", "customer=ann is blocked", "unpaid")

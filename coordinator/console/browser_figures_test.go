@@ -6,6 +6,8 @@ import (
 	"context"
 	"testing"
 
+	"github.com/chromedp/chromedp"
+
 	"github.com/quorate/quorate/coordinator/console/browsertest"
 )
 
@@ -19,7 +21,7 @@ func testUnknown(t *testing.T, browser context.Context) {
 	caveats := map[string]string{
 		"denied-is": "at least", "happens": "Denials in Frankfurt are unknown", "parts": "denials unknown",
 		"fourth": "at least", "found": "Requests in Frankfurt are missing",
-		"why": "exclude what Frankfurt admitted and denied",
+		"why": "not counting Frankfurt",
 	}
 	for id, caveat := range caveats {
 		v.Await(id+" says "+caveat, text(id)+`.includes('`+caveat+`')`)
@@ -46,14 +48,40 @@ func testDenialsInTheChart(t *testing.T, browser context.Context) {
 	}
 }
 
+// The first key has 5 a minute, and seven times as many requests. The regions' shares are fractions.
+func testSharesAndScale(t *testing.T, browser context.Context) {
+	v := browsertest.Open(t, browser, serve(t, startStory(t, 4), Config{}))
+	v.Await("the page is complete", complete)
+	const isBroken = `document.querySelector('#break path').checkVisibility()`
+	if v.Is(isBroken) {
+		t.Error("a peak below twice the limit breaks the scale")
+	}
+	v.Do(chromedp.Click("#keys button"))
+	v.Await("the chart shows the row", text("title")+`.includes('5 requests a minute')`)
+	v.Await("the shares add up to the limit", `(() => {
+		const shares = [...document.querySelectorAll('#parts .num b')].map(b => Number(b.textContent))
+		const sum = shares.reduce((a, b) => a + b)
+		return sum > 4.6 && sum < 5.001 && !shares.every(Number.isInteger)
+	})()`)
+	v.Await("the middle tick is exact", text("scale")+`.includes('2.5')`)
+	v.Await("the scale has a break", isBroken+` && `+text("legend-break")+`.includes('times smaller')`)
+	v.Await("a long edit takes one line", `document.getElementById('changes').innerText.includes('7 rules were edited') &&
+		!document.getElementById('changes').innerText.includes('Added the rule for email')`)
+	for _, scheme := range []string{"light", "dark"} {
+		v.Show(1280, 1400, scheme)
+		v.Picture("small-limit-" + scheme)
+	}
+}
+
 func testAgreement(t *testing.T, browser context.Context) {
 	s := startStory(t, 4)
 	s.drifts = true
 	v := browsertest.Open(t, browser, serve(t, s, Config{}))
 	v.Await("the page is complete", complete)
+	v.Do(chromedp.Click("#keys button"))
 	const row = `document.querySelector('#keys .on .n').textContent`
-	v.Await("the leader has counted on", `Number(`+row+`) > 38`)
-	if !v.Is(text("why") + `.includes(' and ' + ` + row + ` + ' were denied')`) {
+	v.Await("the leader has counted on", `Number(`+row+`) > 38 && `+text("why-for")+`.startsWith('address')`)
+	if !v.Is(text("why") + `.includes(' and ' + ` + row + ` + ' denied')`) {
 		t.Error("the list and the panel have different numbers of denials")
 	}
 	if !v.Is(text("found") + `.includes('A key below 100 % has denials if')`) {

@@ -17,10 +17,14 @@ import (
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
 
-// serve serves the page for a story.
+// storyKey is the key that the story is about.
+const storyKey = "demo|api=public"
+
+// serve serves the page for a story. Like the demo's, it opens on the story's key.
 func serve(t *testing.T, s *story, cfg Config) string {
 	t.Helper()
 	cfg.Cluster = NewCluster(nil, s.address)
+	cfg.Featured = storyKey
 	t.Cleanup(cfg.Cluster.Close)
 	server := httptest.NewServer(New(cfg))
 	t.Cleanup(server.Close)
@@ -43,7 +47,7 @@ func TestPage(t *testing.T) {
 		"moments": testMoments, "values are text": testMarkup, "keyboard": testKeyboard, "buttons": testButtons,
 		"no leader, then no server": testLoss, "empty": testEmpty, "long lists of long keys": testLongList,
 		"what is not known": testUnknown, "denials lie on the traffic": testDenialsInTheChart, "list and panel agree": testAgreement,
-		"outage": testOutage,
+		"outage": testOutage, "shares and the scale": testSharesAndScale,
 	} {
 		t.Run(name, func(t *testing.T) { test(t, browser) })
 	}
@@ -116,8 +120,12 @@ func testKeyboard(t *testing.T, browser context.Context) {
 		s.set(func(s *story) { asked = s.asked.GetFind() })
 	}
 	v.Do(chromedp.Focus("#keys tr:nth-child(2) button"), chromedp.KeyEvent(kb.Enter))
-	v.Await("the second key is explained", `document.getElementById('why-for').textContent === 'api_key=acme' && document.querySelector('#why p').textContent === 'Yes: its limit is exhausted.'`)
-	v.Await("the answer is read aloud", `document.getElementById('answered').textContent === 'api_key=acme: Yes: its limit is exhausted.'`)
+	const denied = "Denied for another second: the limit of 200 per second"
+	v.Await("the second key is explained",
+		text("why-for")+` === 'api_key=acme' && document.querySelector('#why p').textContent.startsWith('`+denied+`')`)
+	v.Await("each region has a row", `document.querySelectorAll('#verdicts li').length === 3`)
+	v.Await("the answer is read aloud", text("answered")+`.startsWith('api_key=acme: `+denied+`')`)
+	v.Await("the chart shows the key", text("title")+`.includes('200 requests a second')`)
 	s.set(func(s *story) {
 		s.keys = append([]*quoratev1.KeyActivity{{Key: []byte("new"), Descriptor_: "user=new", Unit: "minute", RequestsPerUnit: 5, Denied: 9}}, storyKeys(4)[1:]...)
 	})
@@ -126,9 +134,7 @@ func testKeyboard(t *testing.T, browser context.Context) {
 		t.Error("the focus has left its key")
 	}
 	v.Do(chromedp.Focus("#plot"), chromedp.KeyEvent(kb.ArrowLeft), chromedp.KeyEvent(kb.ArrowLeft), chromedp.KeyEvent(kb.ArrowLeft))
-	v.Await("the chart tells of two seconds ago", `document.getElementById('plot').getAttribute('aria-valuetext').startsWith('2 s ago: 7')`)
-	v.Do(chromedp.Click("#show"))
-	v.Await("the chart shows the key", `document.getElementById('title').textContent.includes('200 requests a second')`)
+	v.Await("the chart tells of two seconds ago", `document.getElementById('plot').getAttribute('aria-valuetext').startsWith('2 s ago: 1')`)
 }
 
 func testButtons(t *testing.T, browser context.Context) {
@@ -189,7 +195,6 @@ func testEmpty(t *testing.T, browser context.Context) {
 	v.Await("the figures come", complete)
 	v.Do(chromedp.Click("#keys tr:nth-child(3) button"))
 	v.Await("a limit by the day is explained", `document.getElementById('why-for').textContent === 'team=search'`)
-	v.Do(chromedp.Click("#show"))
 	v.Await("it has a bar in place of a chart", button+` && document.body.dataset.state === 'slow' && document.getElementById('blank-says').textContent.startsWith('91 % is used')`)
 	v.Picture("slow")
 	v.Do(chromedp.Click("#back"))

@@ -25,11 +25,11 @@ descriptors:
 - {key: plan, value: pro, descriptors: [{key: org, rate_limit: {unit: hour, requests_per_unit: 4}}]}
 `)
 	w.check("us", "plan=Pro&org=acme")
-	w.shows("#why", "Type a key")
+	w.shows("#why", "type one in the search box")
 	w.Do(chromedp.SendKeys("#find", "org=acme"+kb.Enter))
 	w.shows("#why p", "ago in us, as org=acme, plan=Pro")
 	w.Do(chromedp.SendKeys("#find", ", plan=Pro"+kb.Enter))
-	w.shows("#why p", "Yes: no rule matches it")
+	w.shows("#why p", "Denied: no rule matches")
 	w.checkLayouts("unmatched")
 	w.Await("the first page has an outline", validOutline)
 

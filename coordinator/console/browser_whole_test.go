@@ -100,11 +100,40 @@ descriptors:
 	w.shows("#happens", "in eu and us")
 	w.Await("the chart has denials", fmt.Sprintf(drawn, ".over"))
 	w.shows("#why-for", "203.0.113.66")
-	w.shows("#why", "Yes: its limit is exhausted.")
+	w.shows("#why", "the limit of 10 per minute (rule shop/address) is used up")
 	w.Picture("local-first-desk-light")
 	w.Show(390, 1400, "dark")
 	w.Await("the page fits a phone", browsertest.NothingIsCutOff)
 	w.Picture("local-first-phone-dark")
+	w.checkBrowserErrors()
+}
+
+// The quick start: a cluster without budgets, with a small strict limit.
+func TestAClusterWithoutBudgetsHearsNothingOfBilling(t *testing.T) {
+	w := startLiveConsole(t, `
+domain: shop
+descriptors:
+- {key: api_key, rate_limit: {unit: minute, requests_per_unit: 5}}
+`)
+	const noBilling = `!/budget|billing|balance|invoice|prepaid|meter/i.test(document.body.innerText)`
+	w.check("eu", "api_key=quiet")
+	defer w.load("us", 5, func(int) string { return "api_key=k1" })()
+	w.shows("#name", "api_key=k1")
+	w.shows("#keys .on", "api_key=k1")
+	w.shows("#why p", "the limit of 5 per minute (rule shop/api_key) is used up")
+	w.Await("the first page has no billing", noBilling)
+	w.checkLayouts("quick-start")
+
+	w.Do(chromedp.Click(`nav a[href$=customer]`))
+	w.shows("#found-says", "Search for a customer")
+	w.Await("the search has no billing", noBilling)
+	w.Picture("quick-start-search")
+	w.Do(chromedp.SendKeys("#find", "api_key=k"+kb.Enter))
+	w.shows("#problem", "No recent request")
+	w.Do(chromedp.SendKeys("#find", "1"+kb.Enter))
+	w.shows("#denials", "The rate limit was exceeded.")
+	w.Await("a customer's page has no billing", noBilling)
+	w.checkLayouts("quick-start-customer")
 	w.checkBrowserErrors()
 }
 
@@ -139,7 +168,7 @@ descriptors:
 	}
 	w.Do(chromedp.SendKeys("#find", "strict=locked"+kb.Enter))
 	w.shows("#why-for", "strict=locked")
-	w.shows("#why p", "Yes")
-	w.shows("#why", "All regions together have 0 left.")
+	w.shows("#why p", "the limit of 4 per hour (rule shop/strict) is used up")
+	w.shows("#why", "0 across all regions")
 	w.checkBrowserErrors()
 }

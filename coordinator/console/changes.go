@@ -19,6 +19,8 @@ type change struct {
 	// Lines and By say What and Who for people. By is empty if that is not known.
 	Lines []string `json:"lines"`
 	By    string   `json:"by"`
+	// Summary stands in for Lines, until it is opened, if they are too many.
+	Summary string `json:"summary,omitempty"`
 }
 
 // maxChanges is how many edits the page shows.
@@ -47,8 +49,10 @@ func (s *Server) changes(w http.ResponseWriter, r *http.Request) {
 	}{[]change{}, []string{}}
 	for _, e := range edits.GetEdits() {
 		if e.GetChange() != "" { // quorate-dev does not say what it has changed
+			lines := sayEdit(e.GetChange())
 			out.Changes = append(out.Changes, change{
-				e.GetChange(), e.GetWho(), e.GetProven(), e.GetTime(), e.GetMessage(), sayEdit(e.GetChange()), sayWho(e.GetWho(), e.GetProven()),
+				What: e.GetChange(), Who: e.GetWho(), Proven: e.GetProven(), When: e.GetTime(), Message: e.GetMessage(),
+				Lines: lines, By: sayWho(e.GetWho(), e.GetProven()), Summary: summarizeEdit(lines),
 			})
 		}
 	}
@@ -58,7 +62,8 @@ func (s *Server) changes(w http.ResponseWriter, r *http.Request) {
 			what = l.GetLimit() + " until " + clock(l.GetUntilS())
 		}
 		out.Changes = append(out.Changes, change{
-			l.GetDescriptor_() + ": " + what, l.GetWho(), l.GetProven(), l.GetTime(), l.GetReason(), []string{sayLimit(l)}, sayWho(l.GetWho(), l.GetProven()),
+			What: l.GetDescriptor_() + ": " + what, Who: l.GetWho(), Proven: l.GetProven(), When: l.GetTime(),
+			Message: l.GetReason(), Lines: []string{sayLimit(l)}, By: sayWho(l.GetWho(), l.GetProven()),
 		})
 	}
 	slices.SortStableFunc(out.Changes, func(a, b change) int { return cmp.Compare(b.When, a.When) })

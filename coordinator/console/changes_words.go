@@ -1,6 +1,7 @@
 package console
 
 import (
+	"fmt"
 	"regexp"
 	"strings"
 
@@ -46,6 +47,20 @@ func sayEdit(text string) (lines []string) {
 		lines = append(lines, part)
 	}
 	return lines
+}
+
+// summarizeEdit returns one line for the result of sayEdit, or "" if that is short enough.
+func summarizeEdit(lines []string) string {
+	const maxLines = 2
+	count := len(lines)
+	if count <= maxLines {
+		return ""
+	}
+	var omitted int
+	if _, err := fmt.Sscanf(lines[count-1], "… and %d more", &omitted); err == nil {
+		count += omitted - 1
+	}
+	return fmt.Sprintf("%d rules were edited", count)
 }
 
 // describeRule formats a rule id: shop/user|path=/cart becomes "user, path=/cart in shop".

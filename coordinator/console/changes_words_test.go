@@ -1,6 +1,7 @@
 package console
 
 import (
+	"slices"
 	"strings"
 	"testing"
 
@@ -24,6 +25,9 @@ func TestChangesAreSentences(t *testing.T) {
 		},
 		{"commas in a detail", summary(rules.Change{RuleID: "shop/ip", Kind: rules.Changed, Detail: "replaces none → a, b"}), "Changed the rule for ip in shop: replaces none → a, b"},
 		{"more than the history names", summary(added, added, added, added, added, added, added), strings.Repeat(wasAdded+" / ", 5) + "… and 2 more"},
+		{"a long edit", summarizeEdit(sayEdit(rules.Summary(slices.Repeat([]rules.Change{added}, 7)))), "7 rules were edited"},
+		{"three rules", summarizeEdit(sayEdit("+ shop/a, - shop/b, + shop/c")), "3 rules were edited"},
+		{"a short edit", summarizeEdit(sayEdit("+ shop/a, - shop/b")), ""},
 		{"comments only", summary(), "The rule files were edited, but no limit changed"},
 		{"a new region", edit("region ap: weight 2"), "Region ap now has weight 2"},
 		{"a region leaves", edit("region ap: drained"), "Region ap was drained"},

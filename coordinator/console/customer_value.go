@@ -126,7 +126,6 @@ func (h holder) listed() listed {
 	case len(h.accounts) == 1 && !h.accounts[0].GetOverride():
 		return listedOf(h.domain, h.accounts[0])
 	case len(h.accounts) == 0:
-		out.Terms = "no budget usage"
 	default:
 		out.Terms = fmt.Sprintf("in %s budgets and meters", number(float64(len(h.accounts))))
 	}

@@ -1,6 +1,7 @@
 package console
 
 import (
+	"encoding/base64"
 	"encoding/json"
 	"net/http"
 	"net/http/httptest"
@@ -133,29 +134,66 @@ func TestFiguresOfARateLimit(t *testing.T) {
 	left := &quoratev1.ExplainedLimit{LeftMicrotokens: proto.Int64(3_000_000)}
 	shadow := key(1, 4, 5)
 	shadow.Shadow = true
-	const demand = "It may make 5 requests a minute across all regions, and its demand is 9 in the last minute: 8 in eu, 1 in us."
-	const passed = " In the last minute 5 passed and 4 were denied."
+	partlyShadow := key(1, 4, 5)
+	partlyShadow.ShadowDenied = 3
+	const traffic = "Last minute: 5 admitted and 4 denied"
 	for _, tt := range []struct {
 		name  string
 		limit *quoratev1.ExplainedLimit
 		a     *quoratev1.ActivityResponse
 		want  string
 	}{
-		{"all is used", plain, chart(key(1, 4, 5)), demand + passed},
-		{"nothing is denied", plain, chart(key(0.4, 0, 5)), demand},
-		{"not counted yet", left, &quoratev1.ActivityResponse{}, "All regions together have 3 left."},
-		{"a new leader", plain, since(20, chart(key(1, 4, 1))), "It may make 1 request a minute across all regions, and its demand is 9 in the last 20 s: 8 in eu, 1 in us. In the last 20 s 5 passed, and in the last minute at least 4 were denied."},
-		{"a region is partitioned", plain, away(chart(key(0.7, 4, 5)), "us"), demand + passed +
-			" 30 % of the limit belongs to us, partitioned from the coordinators." +
-			" These figures exclude what us admitted and denied while partitioned."},
+		{"all is used", plain, chart(key(1, 4, 5)), traffic},
+		{"not counted yet", left, &quoratev1.ActivityResponse{}, "Left: 3 across all regions"},
+		{"a new leader", plain, since(20, chart(key(1, 4, 1))), "Last minute: at least 5 admitted and 4 denied"},
+		{"a region is partitioned", plain, away(chart(key(0.7, 4, 5)), "us"),
+			"Partitioned: us, with 30 % of the limit / " + traffic + ", not counting us"},
 		{"the limit was raised a moment ago", raised, chart(key(0.1, 4, 5)),
-			"Its limit was raised, and part of the increase applies only by 26 Dec 2026, 16:00 UTC, " +
-				"when one window has passed. `quoratectl limits reset` applies it now. " + demand + passed},
-		{"shadow mode", plain, chart(shadow),
-			demand + " The rule is in shadow mode. In the last minute it would have denied 4."},
+			"Raised: part of the increase applies only by 26 Dec 2026, 16:00 UTC; " +
+				"`quoratectl limits reset` applies it now / " + traffic},
+		{"shadow mode", plain, chart(shadow), traffic + " (shadow)"},
+		{"one agent in shadow mode", plain, chart(partlyShadow), traffic + " (3 shadow)"},
 	} {
-		if have := strings.Join(describeLimit(tt.limit, tt.a, 1_798_300_000).Says, " "); have != tt.want {
+		if have := factsText(describeLimit(tt.limit, tt.a, 1_798_300_000)); have != tt.want {
 			t.Errorf("%s: have\n%s\nwant\n%s", tt.name, have, tt.want)
+		}
+	}
+}
+
+func factsText(r reason) string {
+	var all []string
+	for _, fact := range r.Facts {
+		all = append(all, fact.Name+": "+fact.Value)
+	}
+	return strings.Join(all, " / ")
+}
+
+func TestThePageOpensOnTheMostDeniedKey(t *testing.T) {
+	s := startStory(t, 4)
+	id := func(text string) string { return base64.RawURLEncoding.EncodeToString([]byte("demo|" + text)) }
+	const first, second = "address=203.0.113.7", "api_key=acme"
+	for _, tt := range []struct {
+		reason, query string
+		denied        [2]float64
+		want          string
+	}{
+		{"the most denied", "", [2]float64{100, 120}, second},
+		{"the shown key stays", "shown=" + id(first), [2]float64{100, 120}, first},
+		{"another has clearly more", "shown=" + id(first), [2]float64{100, 200}, second},
+		{"a choice stays", "key=" + id(first), [2]float64{0, 200}, first},
+		{"the busiest, without denials", "shown=" + id(first), [2]float64{}, "api=public"},
+	} {
+		s.mu.Lock()
+		s.keys = storyKeys(4)[:2]
+		s.keys[0].Denied = tt.denied[0]
+		s.keys[1].Denied = tt.denied[1]
+		s.mu.Unlock()
+		var have state
+		if err := json.Unmarshal(call(t, s, Config{}, "GET", "/console/state?"+tt.query).Body.Bytes(), &have); err != nil {
+			t.Fatal(err)
+		}
+		if have.Limit.Text != tt.want {
+			t.Errorf("%s: have %s, want %s", tt.reason, have.Limit.Text, tt.want)
 		}
 	}
 }

@@ -2,6 +2,7 @@ package console
 
 import (
 	"cmp"
+	"context"
 	"encoding/base64"
 	"math"
 	"net/http"
@@ -48,7 +49,9 @@ type key struct {
 	Used   float64 `json:"used"`
 	Asked  float64 `json:"asked"`
 	Denied float64 `json:"denied"`
-	Shadow bool    `json:"shadow,omitempty"`
+	// Shadow says that all denials were admitted anyway. ShadowDenied counts those of agents in shadow mode.
+	Shadow       bool    `json:"shadow,omitempty"`
+	ShadowDenied float64 `json:"shadow_denied,omitempty"`
 	// Algorithm is that of the limit, for example token_bucket.
 	Algorithm string `json:"algorithm"`
 	// Customer is the query of the customer's page, and Terms their limit and balance in words. Only budgets have them.
@@ -101,16 +104,54 @@ type ruleTotal struct {
 	Rule     string  `json:"rule"`
 	Admitted float64 `json:"admitted"`
 	Denied   float64 `json:"denied"`
+	// Shadow and ShadowDenied are as in key.
+	Shadow       bool    `json:"shadow,omitempty"`
+	ShadowDenied float64 `json:"shadow_denied,omitempty"`
 }
 
 // maxKeys is the most keys that the leader lists.
 const maxKeys = 200
 
-func (s *Server) state(w http.ResponseWriter, r *http.Request) {
+// activityOfPage asks for the list, and for the chart of the key that the user has chosen, or else of the default key.
+func (s *Server) activityOfPage(r *http.Request) (_ *quoratev1.ActivityResponse, err error) {
 	n, _ := strconv.Atoi(r.FormValue("limit")) // 0 is the default
-	a, err := ask(r.Context(), s.cfg.Cluster, quoratev1.AdminClient.Activity, &quoratev1.ActivityRequest{
+	q := &quoratev1.ActivityRequest{
 		Key: keyOf(r, "key"), Sort: r.FormValue("sort"), Find: r.FormValue("find"), Limit: int32(min(max(n, 0), maxKeys)),
-	})
+	}
+	if len(q.GetKey()) == 0 {
+		q.Key, err = s.defaultKey(r.Context(), keyOf(r, "shown"))
+		if err != nil {
+			return nil, err
+		}
+	}
+	return ask(r.Context(), s.cfg.Cluster, quoratev1.AdminClient.Activity, q)
+}
+
+// defaultKey returns the most denied key of the last minute, or nil if nothing was denied; then the leader charts the
+// busiest one. The key that is shown stays until another one has clearly more denials, so that the chart does not flap.
+func (s *Server) defaultKey(ctx context.Context, shown []byte) ([]byte, error) {
+	const clearlyMore = 1.5
+	if s.cfg.Featured != "" {
+		return []byte(s.cfg.Featured), nil
+	}
+	q := &quoratev1.ActivityRequest{Key: shown, Sort: "denied"}
+	a, err := ask(ctx, s.cfg.Cluster, quoratev1.AdminClient.Activity, q)
+	if err != nil || len(a.GetKeys()) == 0 {
+		return nil, err
+	}
+	byDenied := func(x, y *quoratev1.KeyActivity) int { return cmp.Compare(x.GetDenied(), y.GetDenied()) }
+	most := slices.MaxFunc(a.GetKeys(), byDenied)
+	switch {
+	case math.Round(most.GetDenied()) == 0:
+		return nil, nil
+	case len(shown) > 0 && most.GetDenied() < clearlyMore*a.GetChart().GetKey().GetDenied():
+		return shown, nil
+	}
+	return most.GetKey(), nil
+}
+
+func (s *Server) state(w http.ResponseWriter, r *http.Request) {
+	a, err := s.activityOfPage(r)
 	out := state{Faults: s.cfg.Faults != nil, Coordinators: []coordinator{}, Regions: []region{}, Keys: []key{}, Rules: []ruleTotal{}}
 	if s.cfg.Try != nil {
 		out.Try = s.cfg.Try()
@@ -153,7 +194,7 @@ func (s *Server) state(w http.ResponseWriter, r *http.Request) {
 		out.Keys = append(out.Keys, keyFrom(k))
 	}
 	for _, t := range a.GetRules() {
-		out.Rules = append(out.Rules, ruleTotal{t.GetRule(), round(t.GetAdmittedPerS()), math.Round(t.GetDenied())})
+		out.Rules = append(out.Rules, ruleTotalFrom(t))
 	}
 	answer(w, out)
 }
@@ -183,7 +224,9 @@ func (s *Server) region(a *quoratev1.RegionActivity, chart []*quoratev1.ChartReg
 		if c.GetRegion() != r.Name {
 			continue
 		}
-		r.Part, r.Own, r.May = round(c.GetPartPerS()), round(c.GetOwnPerS()), math.Floor(c.GetAllowance())
+		r.Part = c.GetPartPerS() // not rounded, because the page multiplies it for a limit by the minute
+		r.Own = c.GetOwnPerS()
+		r.May = math.Floor(c.GetAllowance())
 		for i, n := range c.GetAdmitted() {
 			r.Admitted = append(r.Admitted, round(float64(n)))
 			r.Denied = append(r.Denied, round(float64(c.GetDenied()[i])))
@@ -192,12 +235,22 @@ func (s *Server) region(a *quoratev1.RegionActivity, chart []*quoratev1.ChartReg
 	return r
 }
 
+func ruleTotalFrom(t *quoratev1.RuleTotal) ruleTotal {
+	out := ruleTotal{
+		Rule: t.GetRule(), Admitted: round(t.GetAdmittedPerS()), Denied: math.Round(t.GetDenied()),
+		ShadowDenied: math.Round(t.GetShadowDenied()),
+	}
+	out.Shadow = out.Denied > 0 && out.ShadowDenied == out.Denied
+	return out
+}
+
 func keyFrom(k *quoratev1.KeyActivity) key {
 	out := key{
 		ID: base64.RawURLEncoding.EncodeToString(k.GetKey()), Text: k.GetDescriptor_(), Rule: k.GetName(), Amount: k.GetRequestsPerUnit(),
 		Used: round(k.GetUsed()), Asked: round(k.GetAskedPerS()), Denied: math.Round(k.GetDenied()), Shadow: k.GetShadow(),
 		Algorithm: k.GetAlgorithm(), Every: periodOf(k.GetUnit(), k.GetMultiplier()),
 		Regions: slices.Sorted(slices.Values(k.GetRegions())), Enforcement: k.GetEnforcement(),
+		ShadowDenied: math.Round(k.GetShadowDenied()),
 	}
 	if out.Rule == "" {
 		out.Rule = k.GetRule()

@@ -223,6 +223,7 @@ func (s *story) NodeStatus(context.Context, *quoratev1.NodeStatusRequest) (*quor
 
 func (s *story) ListEdits(context.Context, *quoratev1.ListEditsRequest) (*quoratev1.ListEditsResponse, error) {
 	return &quoratev1.ListEditsResponse{Edits: []*quoratev1.Edit{
+		{Change: "+ demo/address, + demo/api_key, + demo/email, + demo/partner, + demo/user, 2 more", Time: "2026-12-01T10:00:00Z"},
 		{Change: "+ demo/team, - demo/user|path=/export", Who: "operator/jonas", Proven: true, Time: "2026-12-12T10:00:00Z"},
 		{Change: "~ demo/api=public: 800 per second → 1000 per second", Who: "operator/deploy", Proven: true, Time: "2026-12-22T16:40:00Z", Message: "more servers"},
 		{Change: "~ demo/address: 10 per minute → 5 per minute", Who: "mira@laptop", Time: "2026-12-23T14:02:00Z"},
@@ -241,12 +242,16 @@ func (s *story) ListRegions(context.Context, *quoratev1.ListRegionsRequest) (*qu
 }
 
 func (s *story) Explain(_ context.Context, req *quoratev1.ExplainRequest) (*quoratev1.ExplainResponse, error) {
-	verdicts := []*quoratev1.Verdict{{Region: "Virginia", Outcome: outcomeDenies, Reason: "global_exhausted"}}
-	return &quoratev1.ExplainResponse{Verdicts: verdicts, Limits: []*quoratev1.ExplainedLimit{{
-		Rule: "demo/api_key", Algorithm: "token_bucket",
-		Account: &quoratev1.Account{Key: string(req.GetKey()), Limit: &quoratev1.Capacity{}},
-		Demand:  []*quoratev1.RegionDemand{{Region: "Virginia", ArrivalsPerS: 700, DeniedPerS: 60, Reason: "global_exhausted"}},
-	}}}, nil
+	l := &quoratev1.ExplainedLimit{Rule: "demo/api_key", Algorithm: "token_bucket", Account: &quoratev1.Account{
+		Key: string(req.GetKey()), Limit: &quoratev1.Capacity{Rate: &quoratev1.Rate{Microtokens: 200e6, PerUs: 1e6}},
+	}}
+	x := &quoratev1.ExplainResponse{Limits: []*quoratev1.ExplainedLimit{l}}
+	for _, p := range places {
+		v := &quoratev1.Verdict{Region: p.name, Outcome: quoratev1.Verdict_OUTCOME_DENIES, Reason: "global_exhausted"}
+		x.Verdicts = append(x.Verdicts, v)
+		l.Demand = append(l.Demand, &quoratev1.RegionDemand{Region: p.name, Verdict: v, Reason: v.GetReason()})
+	}
+	return x, nil
 }
 
 // Cut, IsCut and StopLeader implement Faults.

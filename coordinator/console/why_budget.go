@@ -9,40 +9,23 @@ import (
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
 
-// sayOfBudget words a budget's usage, and each region's allowance. c is nil if the leader is not tracking the key.
-func sayOfBudget(l *quoratev1.ExplainedLimit, c *quoratev1.Chart) []string {
+// factsOfBudget lists a budget's usage.
+func factsOfBudget(l *quoratev1.ExplainedLimit) []detail {
 	b := l.GetBudget()
 	if b.GetMeter() {
-		return []string{"A meter only counts.", sayUse(b, "") + " in this period."}
+		return []detail{{"Usage", sayUse(b, "") + " in this period"}}
 	}
-	used := sayUse(b, " ("+percent(usedOf(b))+")")
-	if end := b.GetWindowEndUs(); end > 0 && balance(b) > 0 {
-		used += ". The period ends " + clock(end/int64(quota.Second))
-	} else if end > 0 {
-		used += " until " + clock(end/int64(quota.Second))
+	facts := []detail{{"Usage", sayUse(b, " ("+percent(usedOf(b))+")")}}
+	if end := b.GetWindowEndUs(); end > 0 {
+		facts = append(facts, detail{"Resets", clock(end / int64(quota.Second))})
 	}
-	text := []string{used + "."}
 	if b.GetOwnLimit() {
-		text = append(text, "The customer has a custom limit.")
-	}
-	var parts []string
-	for _, d := range l.GetDemand() {
-		parts = append(parts, d.GetRegion()+" "+number(math.Floor(tokens(d.GetAllowanceMicrotokens()))))
-	}
-	switch {
-	case left(b) <= 0:
-	case l.GetEnforcement() != "":
-		text = append(text, "It is local-first: each region may spend all that is left, as far as it knows.")
-	case len(parts) > 0:
-		text = append(text, "Each region may spend this much without coordination: "+strings.Join(parts, ", ")+".")
+		facts = append(facts, detail{"Limit", "custom, from the customer's record"})
 	}
 	for _, a := range l.GetAway() {
-		text = append(text, a.GetRegion()+" is unreachable. Its usage is added when it reconnects.")
+		facts = append(facts, detail{"Not counted", a.GetRegion() + " is unreachable; its usage is added when it reconnects"})
 	}
-	if c.GetKey().GetDenied() >= 0.5 && !c.GetKey().GetShadow() {
-		text = append(text, passes(c))
-	}
-	return text
+	return facts
 }
 
 // sayUse describes a budget's usage and remainder, without a full stop. suffix is inserted after the usage.

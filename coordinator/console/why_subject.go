@@ -7,6 +7,7 @@ import (
 
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/coordinator/rules"
+	"github.com/quorate/quorate/internal/verdict"
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
 
@@ -72,12 +73,12 @@ func domainsFor(set *rules.Set, domains []string, entries []*quoratev1.Entry) []
 // relevance ranks the explanations of one descriptor in several domains. A strict domain denies every descriptor of
 // the others as unmatched, so that alone counts for little.
 func relevance(x *quoratev1.ExplainResponse) int {
-	isDenied := func(v *quoratev1.Verdict) bool { return v.GetOutcome() == outcomeDenies }
+	isDenied := func(v *quoratev1.Verdict) bool { return v.GetOutcome() == quoratev1.Verdict_OUTCOME_DENIES }
 	isLimited := func(v *quoratev1.Verdict) bool { return isDenied(v) && v.GetReason() != "unmatched" }
-	wouldAsk := func(v *quoratev1.Verdict) bool { return v.GetOutcome() == outcomeWouldAsk }
+	wouldAsk := func(v *quoratev1.Verdict) bool { return v.GetOutcome() == quoratev1.Verdict_OUTCOME_WOULD_ASK }
 	strongestFirst := []bool{
 		slices.ContainsFunc(x.GetVerdicts(), isLimited),
-		slices.ContainsFunc(x.GetDenials(), isRecent),
+		slices.ContainsFunc(x.GetDenials(), verdict.IsRecent),
 		slices.ContainsFunc(x.GetVerdicts(), wouldAsk),
 		len(x.GetLimits()) > 0,
 		len(x.GetDenials()) > 0,
@@ -99,22 +100,4 @@ func isBareValue(set *rules.Set, text string) bool {
 	domains, entries := readTyped(set, text)
 	hasValue := strings.Contains(strings.TrimRight(text, "="), "=") // base64 can end in equals signs
 	return !hasValue && !isKeyIn(set, domains, entries[0].GetKey())
-}
-
-// decisive returns the limit whose figures are shown: one that denies, has just denied, or lacks a share.
-func decisive(all []*quoratev1.ExplainedLimit) *quoratev1.ExplainedLimit {
-	rank := func(l *quoratev1.ExplainedLimit) (highest int) {
-		for _, d := range l.GetDemand() {
-			switch outcome := d.GetVerdict().GetOutcome(); {
-			case outcome == outcomeDenies:
-				return 3
-			case d.GetReason() != "":
-				highest = 2
-			case outcome == outcomeWouldAsk:
-				highest = max(highest, 1)
-			}
-		}
-		return highest
-	}
-	return slices.MaxFunc(all, func(a, b *quoratev1.ExplainedLimit) int { return rank(a) - rank(b) })
 }

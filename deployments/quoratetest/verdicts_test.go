@@ -264,12 +264,12 @@ func (w verdicts) checkLimits() {
 	w.wantDenied(probe{region: "us", descriptor: "budget=b", override: "2/year"}, enforce.GlobalExhausted)
 	w.wantDenied(inUS("zero=a"), enforce.ZeroLimit)
 	w.wantDenied(inUS("plan=Pro, org=c"), enforce.Unmatched)
-	w.wantConsole("find", "token=secret", "Yes")
-	w.wantConsole("key", base64.RawURLEncoding.EncodeToString([]byte("shop|local=a")), "Yes")
-	w.wantConsole("find", "plan=Pro, org=c", "Yes: no rule matches")
-	w.wantConsole("find", "vip=other_secret", "Yes: no rule matches")
-	w.wantConsole("find", "org=a", "It was denied")
-	w.wantConsole("find", "org=idle", "Unknown: no denial is recorded")
+	w.wantConsole("find", "token=secret", "Denied")
+	w.wantConsole("key", base64.RawURLEncoding.EncodeToString([]byte("shop|local=a")), "Denied")
+	w.wantConsole("find", "plan=Pro, org=c", "Denied: no rule matches")
+	w.wantConsole("find", "vip=other_secret", "Denied: no rule matches")
+	w.wantConsole("find", "org=a", "Denied ")
+	w.wantConsole("find", "org=idle", "Unknown: the rules need more keys")
 }
 
 func (w verdicts) checkBlocks() {
@@ -305,13 +305,13 @@ func (w verdicts) checkWhatDependsOnTheRequest() {
 	for reason, p := range all {
 		w.wantRecorded(p, reason)
 	}
-	w.wantConsole("find", "local=large", "It was denied")
+	w.wantConsole("find", "local=large", "Admitted now, but denied")
 }
 
 func (w verdicts) checkOutages() {
 	inEU := probe{region: "eu", descriptor: "closed=a"}
 	w.Region("eu").Cut(true)
-	w.wantConsole("find", "closed=a", "Unknown in eu")
+	w.wantConsole("find", "closed=a", "Admitted in us, but unknown in eu")
 	w.deny(inEU, enforce.CoordinatorUnreachable)
 	w.wantDenied(inUS("rate=held"), enforce.RegionUnreachable)
 	w.Region("eu").Cut(false)

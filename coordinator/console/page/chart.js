@@ -1,4 +1,4 @@
-import { $, calm, fill, html, number, quiet, say, sum, svg } from './dom.js'
+import { $, calm, fill, html, number, quiet, say, share, sum, svg } from './dom.js'
 import { requestRate } from './traffic.js'
 import { absent, says } from './words.js'
 
@@ -42,7 +42,7 @@ export function draw(state, its, seconds, fresh) {
   drawParts()
   const now = seconds.at(-1), unknown = now.away.some(Boolean) || regions.some(absent)
   say($('admitted-is'), unknown ? `Admitted, at ${limit.traffic ? 'least' : 'most'}` : 'Admitted')
-  say($('denied-is'), unknown ? 'Denied, at least' : 'Denied')
+  say($('denied-is'), (unknown ? 'Denied, at least' : 'Denied') + (limit.shadow ? ' (shadow)' : ''))
   $('legend-cut').hidden = !unknown || !!limit.traffic
   $('legend-sum').hidden = unit.scale === 1
   say($('admitted'), calm(sum(now.admitted) * unit.scale))
@@ -52,27 +52,40 @@ export function draw(state, its, seconds, fresh) {
 
 export const width = () => $('plot').clientWidth < 620 || unit?.scale > 1 ? 60 : 118
 
-// measure sets the scale. The line is the limit. Above it the scale is the same, or smaller if the peak would not fit.
-// Without a limit, the peak stands at that height.
+// measure sets the scale. The line is the limit, and moves down to make room for a peak of up to twice the limit.
+// For a higher peak, the scale above the line is smaller. Without a limit, the peak stands at the line's height.
 function measure() {
   const w = $('plot').clientWidth, h = $('plot').clientHeight
-  const seconds = width(), line = h * .33, floor = h - 24
+  const seconds = width(), roof = 26, highest = h * .33, floor = h - 24
   const peak = Math.max(...shown.seconds.slice(-seconds - 6).map(u => sum(u.admitted) + u.denied))
-  const full = limit.rate || Math.max(2, 2 * Math.ceil(peak / 2)), below = (floor - line) / full
-  const above = Math.min(below, (line - 26) / Math.max(peak - full, 1e-9))
+  const full = limit.rate || Math.max(2, 2 * Math.ceil(peak / 2))
+  const below = Math.min((floor - highest) / full, (floor - roof) / Math.min(peak, 2 * full))
+  const line = floor - full * below
+  const above = Math.min(below, (line - roof) / Math.max(peak - full, 1e-9))
   const y = v => line - (v - full) * (v > full ? above : below)
   box = { w, seconds, line, floor, full, step: w / seconds, y }
   const rate = full * unit.scale
   const top = limit.rate ? [line, `Limit\n${number(rate)}${unit.text}`, 'line'] : [line, number(rate) + unit.text]
-  const marks = [top, [y(full / 2), number(rate / 2)], [floor, '0']]
+  const marks = [top, [y(full / 2), rate < 100 ? String(Math.round(rate * 5) / 10) : number(rate / 2)], [floor, '0']]
   if (line - y(peak) > 28) marks.unshift([y(peak), calm(peak * unit.scale)])
   fill($('scale'), marks, m => m[1], ([, text, c = '']) => html('span', { class: c }, text), (span, [y]) => { span.style.top = y + 'px' })
-  $('parts').style.top = line + 'px'
+  $('parts').style.top = highest + 'px'
+  drawBreak(below / above)
   // A burst or a new window lets admitted requests pass the line for a moment.
   const atOnce = ceiling(limit, unit) < limit.rate * 1.03 ? '' : limit.algorithm === 'fixed_window' ? `, resets every ${limit.every}` : `; peaks above it spend the burst of ${number(limit.burst)}`
   $('legend-limit').hidden = !limit.rate
   say($('legend-limit'), `Limit ${number(rate)}${unit.text}${atOnce}`)
   say($('ago'), seconds === 60 ? '1 minute ago' : '2 minutes ago')
+}
+
+// drawBreak cuts the chart just above the limit, if the scale is smaller from there on.
+function drawBreak(factor) {
+  const isBroken = factor > 1.01
+  $('break').style.display = isBroken ? '' : 'none'
+  $('legend-break').hidden = !isBroken
+  say($('legend-break'), `Above the zigzag, the scale is ${factor < 10 ? factor.toFixed(1) : number(factor)} times smaller.`)
+  const zigzag = y => Array.from({ length: Math.ceil(box.w / 12) + 1 }, (_, i) => [12 * i, y + (i % 2 ? 3 : -3)])
+  $('break').replaceChildren(svg('path', { d: path([...zigzag(box.line - 12), ...zigzag(box.line - 22).reverse()]) }))
 }
 
 const path = points => 'M' + points.map(p => p[0].toFixed(1) + ' ' + p[1].toFixed(1)).join('L')
@@ -142,7 +155,7 @@ function drawParts() {
     if (p < 1) moving = requestAnimationFrame(frame)
   }
   const rows = [...$('parts').children], tell = (row, n) => {
-    say(row.querySelector('.num b'), calm(Math.max(0, n * unit.scale)))
+    say(row.querySelector('.num b'), (limit.traffic ? calm : share)(Math.max(0, n * unit.scale)))
     say(row.querySelector('.num span'), unit.text)
   }
   rows[0].className = 'rest'

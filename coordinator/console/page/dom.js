@@ -60,6 +60,11 @@ const fine = new Intl.NumberFormat('en', { maximumSignificantDigits: 2 })
 export const number = n => format.format(n)
 // calm is a number that changes every second.
 export const calm = n => n >= 100 ? number(n - n % 10) : n >= 20 ? number(n - n % 5) : n >= 1 || n < 0.05 ? number(n) : fine.format(n)
+// share is a part of a limit. It is rounded down, so that the shares never add up to more than the limit.
+export function share(n) {
+  const tenths = Math.floor(n * 10 + 1e-3) / 10
+  return tenths >= 100 ? calm(tenths) : String(tenths >= 20 ? Math.floor(tenths) : tenths)
+}
 export const sum = list => list.reduce((a, b) => a + b, 0)
 export const list = names => names.length < 2 ? names.join() : names.slice(0, -1).join(', ') + ' and ' + names.at(-1)
 export const every = (amount, unit) => /^\d/.test(unit) ? `${number(amount)} in ${unit}` : `${number(amount)} ${unit === 'hour' ? 'an' : 'a'} ${unit}`

@@ -6,8 +6,16 @@ import { absent } from './words.js'
 // The rows change every five seconds, and at once if a new key comes first.
 // Under the pointer or the focus, each key keeps its place.
 let order = [], ordered = 0, asked = ''
-export let chosen = null
-let byHand = false
+
+let selected = ''
+export function markSelected(id) {
+  selected = id
+  for (const row of $('keys').rows) {
+    const isSelected = row.key === 'key ' + id
+    row.classList.toggle('on', isSelected)
+    row.querySelector('button')?.setAttribute('aria-pressed', isSelected)
+  }
+}
 
 // The leader lists the first keys, so a later page asks for all before it. One more key tells whether a page follows.
 const pageSize = 10
@@ -70,32 +78,27 @@ export function drawList(state, now) {
   }
   const rows = order.map(old => [explained, ...state.keys].find(k => k?.id === old.id) ?? old)
   watchBans(rows)
-  // Until somebody chooses a key, the panel turns to one that is denied.
-  const firstDenied = rows.find(k => k.denied)
-  if (!byHand && firstDenied && !rows.find(k => k.id === chosen)?.denied) chosen = firstDenied.id
-  chosen ??= rows[0]?.id ?? null
   fill($('keys'), rows, k => 'key ' + k.id, k => {
     const open = html('a', { class: 'link', 'aria-label': `Open the customer page for ${k.text}` }, 'Open')
     linkTo(open, k.customer)
-    const row = html('tr', {}, html('td', {}, html('div', { class: 'key' }, html('button', {}, ...breakable(k.text)), open), html('small', { class: 'soft' })), html('td', { class: 'soft' }),
-      html('td', {}, html('i', { class: 'used' }), html('span')), html('td', { class: 'n' }, html('span')))
+    const row = html('tr', {}, html('td', {}, html('div', { class: 'key' }, html('button', {}, ...breakable(k.text)), open), html('small', { class: 'soft' })), html('td', { class: 'soft' }, html('span'), html('small')),
+      html('td', {}, html('i', { class: 'used' }), html('span')), deniedCell())
     row.onclick = () => choose(k.id)
     return row
   }, (row, k) => {
     const [text, limit, used, denied] = row.cells
-    row.classList.toggle('on', k.id === chosen)
-    text.querySelector('button').setAttribute('aria-pressed', k.id === chosen)
     say(text.lastChild, (k.regions ?? []).join(', '))
-    say(limit, `${k.label ? k.label + ': ' : ''}${k.terms ?? every(k.amount, k.every)}${k.shadow ? ', shadow mode' : ''}`)
+    say(limit.firstChild, k.terms ?? every(k.amount, k.every))
+    say(limit.lastChild, [k.label, k.shadow && 'shadow mode'].filter(Boolean).join(', '))
     used.firstChild.style.setProperty('--used', k.used * 100 + '%')
     const ban = banOf(k.id)
     used.title = ban
     used.firstChild.hidden = !!(k.meter || ban)
     used.lastChild.classList.toggle('banned', !!ban)
     say(used.lastChild, ban ? 'Banned' : k.meter ? 'no limit' : Math.round(k.used * 100) + ' %')
-    say(denied.firstChild, number(k.denied))
-    denied.firstChild.className = k.denied ? '' : 'zero'
+    drawDenied(denied, k)
   })
+  markSelected(selected)
   const below = rows.some(k => k.denied && k.used <= .97 && !banOf(k.id))
     ? ' A key below 100 % has denials if it was full earlier, if a region had used its share, or if a request was too large: select it to see which.' : ''
   say($('found'), (rows.length ? find ? 'Matching keys that were used in the last two minutes.'
@@ -105,20 +108,23 @@ export function drawList(state, now) {
     : 'Keys appear here with their first request.') + lacks + below)
 }
 
+const deniedCell = () => html('td', { class: 'n' }, html('span'), html('small', { class: 'soft' }))
+
+// drawDenied shows the denials of a key or a rule, and marks those that shadow mode has admitted anyway.
+function drawDenied(cell, { denied, shadow, shadow_denied }) {
+  say(cell.firstChild, number(denied))
+  cell.firstChild.className = denied ? '' : 'zero'
+  say(cell.lastChild, !denied ? '' : shadow ? ' (shadow)' : shadow_denied ? ` (${number(shadow_denied)} shadow)` : '')
+}
+
 function drawRules(rules, lacks) {
   fill($('keys'), rules, r => 'rule ' + r.rule, r => html('tr', {}, html('td', { colspan: 2 }, html('b', {}, r.rule === 'none' ? 'No rule: admitted' : r.rule)),
-    html('td'), html('td', { class: 'n' }, html('span'))), (row, r) => {
+    html('td'), deniedCell()), (row, r) => {
     say(row.cells[1], `${number(r.admitted)}/s`)
-    say(row.cells[2].firstChild, number(r.denied))
-    row.cells[2].firstChild.className = r.denied ? '' : 'zero'
+    drawDenied(row.cells[2], r)
   })
   say($('found'), 'Requests across all regions.' + lacks)
 }
 
-let changed = () => {}
-export const onChoice = f => { changed = f }
-function choose(id) {
-  chosen = id
-  byHand = true
-  changed()
-}
+let choose = () => {}
+export const onChoice = f => { choose = f }

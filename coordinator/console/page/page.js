@@ -1,16 +1,20 @@
-import { $, every, failed, fill, get, html, linkTo, list, number, say, showError } from './dom.js'
+import { $, every, failed, fill, get, html, list, number, say, showError } from './dom.js'
 import { banOf } from './bans.js'
 import { blockOf } from './block.js'
 import { ceiling, draw, group, unitOf, width } from './chart.js'
 import { History } from './history.js'
-import { agreeWith, chosen, drawList, onChoice, onTurn, question, typed } from './list.js'
+import { agreeWith, drawList, markSelected, onChoice, onTurn, question, typed } from './list.js'
 import { sayTraffic, trafficOfKey, trafficOfRule } from './traffic.js'
 import { showOutage } from './outage.js'
-import { absent, happens, health, leaderless, missing, time, versions } from './words.js'
+import { drawReason } from './why.js'
+import { absent, happens, health, leaderless, missing, shadowNote, time, versions } from './words.js'
 
 const past = new History()
 let state = null          // the last answer of a leader
-let shown = ''            // the key of the chart, '' for the busiest one
+// The chart, the marked row and the panel show the same key.
+let chosen = ''           // the key that the user has chosen, '' for the default: the most denied one, or the busiest
+let selected = ''         // the key that is shown, '' if the chart shows a rule or nothing
+let entered = null        // what the user has asked about with Enter
 let heard = performance.now() // when a leader answered last
 let charted = 0           // when an answer had a limit to show
 
@@ -19,9 +23,9 @@ const kinds = { local_first: 'Local-first global limit', per_region: 'Per-region
 let timer
 async function poll() {
   clearTimeout(timer)
-  const began = performance.now(), asked = question()
+  const began = performance.now(), asked = { ...question(), key: chosen, shown: selected }
   try {
-    show({ ...await get('state', { ...asked, key: shown }), asked }, performance.now())
+    show({ ...await get('state', asked), asked }, performance.now())
   } catch (e) {
     lost({ ...failed(e), coordinators: [], regions: [] }, performance.now())
   }
@@ -31,6 +35,7 @@ async function poll() {
 document.onvisibilitychange = () => { if (!document.hidden) poll() }
 
 function show(news, now) {
+  if (news.asked.key !== chosen) return // the user has chosen another key meanwhile
   $('demo').hidden = !news.faults
   if (news.problem) return lost(news, now)
   heard = now
@@ -42,9 +47,10 @@ function show(news, now) {
   tell(...health(state))
   showOutage(news, 0)
   crew(state)
+  if (news.limit || !chosen) select(state.limit?.id ?? '')
   drawList(news, now)
   const limit = state.limit
-  $('back').hidden = !shown
+  $('back').hidden = !chosen
   if (!limit) return state.rule ? rule(state.rule, now) : empty()
   say($('name'), limit.label ? `${limit.label} · ${limit.text}` : limit.text)
   const kind = kinds[limit.enforcement] ?? 'Global limit'
@@ -62,7 +68,7 @@ function show(news, now) {
 function rule(id, now) {
   say($('name'), 'All keys together')
   say($('title'), id === 'none' ? 'Requests that match no rule' : `Busiest rule: ${id}`)
-  live(trafficOfRule(id), now)
+  live({ ...state.rules.find(r => r.rule === id), ...trafficOfRule(id) }, now)
 }
 
 /** @type {(limit: import('./traffic.js').Subject, now: number) => void} */
@@ -74,8 +80,8 @@ function live(limit, now) {
   events(state.coordinators)
   const names = drawn.regions.map(r => r.name), seconds = past.last(width() + 6, unit.smooth, names, ceiling(limit, unit))
   draw(drawn, unit, seconds, fresh)
-  const traffic = limit.traffic ? sayTraffic(regions, limit.shadow) : happens(state, { names, seconds }, unit, now)
-  say($('happens'), traffic)
+  const traffic = limit.traffic ? sayTraffic(regions, limit) : happens(state, { names, seconds }, unit, now)
+  say($('happens'), traffic + shadowNote(limit))
 }
 
 // tell says how the cluster is.
@@ -147,7 +153,7 @@ function budget(limit, regions) {
   blank('slow', `${Math.round(limit.used * 100)} % is used`, `${says} across all regions.`, '', limit.used)
   const may = limit.enforcement ? 'Each region may spend all that is left, as far as it knows.'
     : `Without coordination, ${list(regions.map((r, i) => `${r.name} ${i ? '' : 'may spend '}${number(r.may)}`))}.`
-  say($('happens'), (left ? may : 'The quota is exhausted, so every region denies requests.')
+  say($('happens'), (left ? may : limit.shadow ? 'The quota is exhausted.' : 'The quota is exhausted, so every region denies requests.') + shadowNote(limit)
     + (away.length ? ` Usage in ${list(away)} is counted later.` : ''))
 }
 
@@ -178,31 +184,40 @@ function lost(news, now) {
   document.body.classList.add('lost')
 }
 
-// The reason is asked for when a key is chosen, and again while it is shown.
+// select marks the row of the chart's key, and explains it.
+function select(id, aloud = false) {
+  if (id === selected && !aloud) return
+  selected = id
+  markSelected(id)
+  if (!entered) again(aloud)
+}
+
+function chart(id) {
+  chosen = id
+  poll()
+}
+
+// The reason is asked for when a key is selected, and again while it is shown.
 let explaining = 0, answered = 0
-async function why(aloud, query = { key: chosen ?? '' }) {
-  if (!query.key && !query.find) {
-    const denied = state.rules.some(r => r.denied)
-    return say($('why'), denied ? 'Type a key in the search box, and press Enter.' : 'Nothing has been denied yet.')
-  }
-  const turn = ++explaining
-  const reason = await get('why', query).catch(() => ({ text: query.find ?? '', says: ['Currently unknown.', 'No leader has answered.'] }))
+async function why(aloud) {
+  const turn = ++explaining, query = entered ? { find: entered } : { key: selected }
+  const reason = entered || selected
+    ? await get('why', query).catch(() => ({ text: entered ?? '', says: ['Unknown: no leader has answered.'] }))
+    : { text: '', says: ['Select a key in the list, or type one in the search box and press Enter.'] }
   if (turn !== explaining) return
   answered = turn
   agreeWith(reason.row)
   drawList(state, performance.now())
-  say($('why-for'), reason.text)
-  fill($('why'), reason.says.map((text, i) => ({ text, i })), s => s.i, () => html('p'), (p, s) => say(p, s.text))
-  fill($('facts'), (reason.details ?? []).flatMap((d, i) => [['dt', d.name, i], ['dd', d.value, i]]), d => d[0] + d[2], d => html(d[0]), (e, d) => say(e, d[1]))
-  linkTo($('customer'), reason.customer)
-  $('details').hidden = !reason.details?.length
-  $('show').hidden = !reason.chart || reason.chart === state?.limit?.id
-  $('show').onclick = () => { $('show').hidden = true; shown = reason.chart; poll(); scrollTo({ top: 0, behavior: 'smooth' }) }
+  drawReason(reason)
+  if (entered && reason.chart && reason.chart !== chosen) chart(reason.chart)
   if (aloud) say($('answered'), `${reason.text}: ${reason.says[0]}`)
 }
-let entered = null          // what somebody has asked about with Enter
-const again = aloud => { if (!document.hidden && state) why(aloud, entered ? { find: entered } : undefined) }
-onChoice(() => { entered = null; drawList(state, performance.now()); again(true) })
+const again = aloud => { if (!document.hidden && state) why(aloud) }
+onChoice(id => {
+  entered = null
+  select(id, true)
+  chart(id)
+})
 setInterval(() => { if (answered === explaining) again() }, 2000)
 
 async function changes() {
@@ -215,7 +230,11 @@ async function changes() {
     const year = at.getFullYear() === now.getFullYear() ? undefined : 'numeric'
     return at.toLocaleString('en-GB', { day: 'numeric', month: 'short', year })
   }
-  const create = c => html('li', {}, html('div', {}, ...c.lines.map(line => html('div', {}, line))), html('span', {}, when(c.when)),
+  const what = c => {
+    const all = c.lines.map(line => html('div', {}, line))
+    return c.summary ? [html('details', {}, html('summary', {}, c.summary), ...all)] : all
+  }
+  const create = c => html('li', {}, html('div', {}, ...what(c)), html('span', {}, when(c.when)),
     ...(c.message ? [html('q', {}, c.message)] : []), html('p'))
   fill($('changes'), news.changes.map((c, i) => ({ ...c, i })), c => c.when + c.what + c.message, create, (li, c) => {
     const force = c.i ? '' : news.missing.length ? `Not yet in effect in ${list(news.missing)}.` : 'In effect in all regions.'
@@ -231,7 +250,7 @@ async function press(path, query) {
   poll()
 }
 $('stop').onclick = () => { $('stop').disabled = true; press('stop') }
-$('back').onclick = () => { shown = ''; poll() }
+$('back').onclick = () => { entered = null; chart('') }
 $('sort').onchange = () => { typed(); poll() }
 onTurn(poll)
 let typing

@@ -1,6 +1,6 @@
 // The chart of a strict limit shows how the regions divide it. A local-first or per-region limit is not divided, and a
 // rule has no single limit. Their charts show the traffic of each region instead.
-import { calm, list, sum } from './dom.js'
+import { calm, list, number, sum } from './dom.js'
 import { absent } from './words.js'
 
 /**
@@ -9,6 +9,8 @@ import { absent } from './words.js'
  * @property {number} seconds the period of the limit
  * @property {number} rate the limit per second, 0 if the chart has no line for it
  * @property {string} [enforcement]
+ * @property {number} [denied] in the last minute
+ * @property {boolean} [shadow] whether all denials were admitted anyway
  * @property {boolean} [traffic] whether the chart shows traffic instead of regional shares
  */
 /** @typedef {{ name: string, admitted: number[], denied: number[] }} Region */
@@ -33,14 +35,15 @@ export const requestRate = (region, seconds) => perSecond(region.admitted, secon
 
 /**
  * sayTraffic returns the caption of a traffic chart.
- * @type {(regions: Region[], shadow?: boolean) => string}
+ * @type {(regions: Region[], subject: Subject) => string}
  */
-export function sayTraffic(regions, shadow) {
+export function sayTraffic(regions, subject) {
   const seconds = 5
   const denying = regions.filter(r => perSecond(r.denied, seconds) > 0)
   const denied = sum(denying.map(r => perSecond(r.denied, seconds)))
   const says = denying.length
-    ? `${shadow ? 'Shadow mode would deny' : 'Denied now'}: ${calm(denied)}/s, in ${list(denying.map(r => r.name))}.`
+    ? `Denied now: ${calm(denied)}/s, in ${list(denying.map(r => r.name))}.`
+    : subject.denied ? `Denied in the last minute: ${number(subject.denied)}, but none at the moment.`
     : 'Nothing is denied at the moment.'
   const unknown = regions.filter(absent).map(r => r.name)
   return unknown.length ? `${says} Requests in ${list(unknown)} are missing.` : says

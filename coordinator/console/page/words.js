@@ -1,4 +1,4 @@
-import { calm, list, sum } from './dom.js'
+import { calm, list, number, share, sum } from './dom.js'
 
 // leaving is true for a region that a button has cut off, until the coordinators notice it.
 const leaving = r => r.cut && !r.away && r.joined
@@ -49,17 +49,17 @@ export function happens(state, shown, unit, now) {
 }
 
 function sentence(state, { names, seconds }, unit) {
-  const per = n => `${calm(n * unit.scale)}${unit.text}`
+  const per = n => `${calm(n * unit.scale)}${unit.text}`, part = n => share(n * unit.scale) + unit.text
   const cut = state.regions.filter(r => r.away && r.joined), goes = state.regions.filter(leaving)
   if (goes.length) return ['failed', `The coordinators will detect it in a few seconds. ${list(goes.map(r => r.name))} can keep serving requests.`]
   if (cut.length > 1) return ['failed', 'Each of them may admit its own share until it reconnects. The others share the rest.']
   if (cut.length) {
     const [r] = cut
-    // Together the regions have more than the limit only if this one still has a part of a higher one. Parts are rounded.
-    if (sum(state.regions.map(r => r.part)) > state.limit.rate * 1.01 + .001 * state.regions.length) return ['failed', `${r.name} has not received the new limit, and may admit ${per(r.part)} until it reconnects.`]
+    // Together the regions have more than the limit only if this one still has a part of a higher one.
+    if (sum(state.regions.map(r => r.part)) > state.limit.rate * 1.01) return ['failed', `${r.name} has not received the new limit, and may admit ${part(r.part)} until it reconnects.`]
     return ['failed', r.keeps > 0.5 && r.part > r.own * 1.05
-      ? `${r.name} keeps its ${per(r.part)} for ${time(r.keeps)} more, then it has ${per(r.own)} until it reconnects.`
-      : `${r.name} may admit ${per(r.part)} until it reconnects. The others share the rest.`]
+      ? `${r.name} keeps its ${part(r.part)} for ${time(r.keeps)} more, then it has ${part(r.own)} until it reconnects.`
+      : `${r.name} may admit ${part(r.part)} until it reconnects. The others share the rest.`]
   }
   const now = seconds.at(-1), before = seconds.at(-10) ?? seconds[0], rate = state.limit.rate
   if (!now || sum(now.admitted) + now.denied === 0) return ['idle', 'There is no traffic. Each region keeps a share, and enforces it locally.']
@@ -73,6 +73,12 @@ function sentence(state, { names, seconds }, unit) {
   const up = moved.reduce((a, b) => b.by > a.by ? b : a), down = moved.reduce((a, b) => b.by < a.by ? b : a)
   if (up.by > rate * .05) return ['up' + up.name, `${up.name} needs more, and gets it` + (down.by < -rate * .03 ? ` from ${down.name}.` : ' from spare capacity.')]
   return ['calm', 'Each region has the share that it needs, and enforces it locally.']
+}
+
+// shadowNote is a further sentence if shadow mode has admitted some of the denials of a key or a rule.
+export function shadowNote({ denied, shadow, shadow_denied }) {
+  if (denied && shadow) return ' Shadow mode admits these requests anyway.'
+  return shadow_denied ? ` Agents in shadow mode admitted ${number(shadow_denied)} of the last minute's denials anyway.` : ''
 }
 
 // says is the line below a region's name.

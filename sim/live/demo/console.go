@@ -2,6 +2,7 @@ package demo
 
 import (
 	"github.com/quorate/quorate/coordinator/console"
+	"github.com/quorate/quorate/coordinator/rules"
 	"github.com/quorate/quorate/sim/live"
 )
 
@@ -11,5 +12,9 @@ func serveConsole(world *live.World, o Options, f console.Faults) (*console.Page
 	for _, c := range world.Coordinators() {
 		endpoints = append(endpoints, c.GRPCAddr())
 	}
-	return console.Start(o.Console, console.Config{Cluster: console.NewCluster(nil, endpoints...), Faults: f})
+	// The demo's story is about the public API, although its visitors can have more denials.
+	featured := rules.Identity{Domain: domain, Parts: []rules.Part{{Key: "api", Value: "public"}}}.Key()
+	return console.Start(o.Console, console.Config{
+		Cluster: console.NewCluster(nil, endpoints...), Faults: f, Featured: featured,
+	})
 }
