@@ -72,7 +72,8 @@ func (n *fakeNode) Explain(ctx context.Context, q *quoratev1.ExplainRequest) (*q
 	if q.GetEntries()[0].GetKey() == "customer" {
 		ann := &quoratev1.Account{Key: "api|user=ann#monthly", Descriptor_: "user=ann"}
 		a.Limits = []*quoratev1.ExplainedLimit{{
-			Rule: "api/user", LimitName: "monthly", Algorithm: "fixed_window", Account: ann, Budget: fakeBudgets()[1], Away: fakeAway(),
+			Rule: "api/user", LimitName: "monthly", Algorithm: "fixed_window", Account: ann,
+			Budget: fakeBudgets()[1], Away: fakeAway(),
 			Demand: []*quoratev1.RegionDemand{
 				{Region: "ap", ReportedUs: -1},
 				{Region: "eu", AllowanceMicrotokens: 333e6, ReportedUs: 300e6, Reason: "coordinator_unreachable"},

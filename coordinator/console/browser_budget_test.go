@@ -51,7 +51,7 @@ descriptors:
 	v.Await("the panel has them", has("why", "7,400 of 10,000 are used (74 %)"))
 	check("eu", "customer=acme&hits=3000", http.StatusTooManyRequests)
 	v.Await("the panel says why eu denies",
-		has("why", "ago in eu: the limit was reached")+" && "+has("keys", "3,000"))
+		has("why", "ago in eu: too little of the limit was left")+" && "+has("keys", "3,000"))
 	v.Show(1440, 900, "light")
 	v.Picture("budget-desk-light")
 	c.Region("eu").Cut(true)

@@ -33,7 +33,7 @@ type reason struct {
 
 var reasons = map[string]reason{
 	reasonExhausted: {
-		now: "the limit is used up", then: "the limit was reached",
+		now: "the limit is used up", then: "too little of the limit was left",
 		advice: "raise it with `quoratectl limits set`, or reset its usage with `quoratectl limits reset`",
 	},
 	"burst_exceeded": {

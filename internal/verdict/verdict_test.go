@@ -144,7 +144,7 @@ func TestTheAnswerIsWhatTheRegionsSay(t *testing.T) {
 		},
 		"the limit refills between requests": {
 			eu: admits(""), us: admits(""), changes: []func(*response){deniedInEU("user=ann", "global_exhausted", 0)},
-			sentence: "Admitted now, but denied a moment ago in eu: the limit was reached (rule shop/user)" + raise,
+			sentence: "Admitted now, but denied a moment ago in eu: too little of the limit was left (rule shop/user)" + raise,
 			rowOfEU:  share + "; last denied a moment ago (global_exhausted)",
 		},
 		"a block was lifted": {
@@ -160,7 +160,7 @@ func TestTheAnswerIsWhatTheRegionsSay(t *testing.T) {
 		"incomplete and denied": {
 			eu: admits("no_rule"), us: admits("no_rule"),
 			changes: []func(*response){incomplete, deniedInEU("plan=pro, user=ann", "global_exhausted", time.Hour)},
-			sentence: "Denied 60 minutes ago in eu, as plan=pro, user=ann: the limit was reached (rule shop/user); " +
+			sentence: "Denied 60 minutes ago in eu, as plan=pro, user=ann: too little of the limit was left (rule shop/user); " +
 				adviceIncomplete + ".",
 			rowOfEU: "unknown: the rules need more keys; last denied 60 minutes ago (global_exhausted)",
 		},
@@ -205,7 +205,8 @@ func TestTheBlockThatLastsLongestIsTheVerdict(t *testing.T) {
 		t.Errorf("have %q and %q", have.Sentence, have.Notes)
 	}
 	have = Of(explained(admits(""), admits("")), blocks)
-	if !strings.HasPrefix(have.Sentence, "Admitted") || !slices.Equal(have.Notes, []string{block + " with no expiry.", ban}) {
+	notes := []string{block + " with no expiry.", ban}
+	if !strings.HasPrefix(have.Sentence, "Admitted") || !slices.Equal(have.Notes, notes) {
 		t.Errorf("before the blocks reach a region: have %q and %q", have.Sentence, have.Notes)
 	}
 }
