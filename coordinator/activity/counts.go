@@ -9,6 +9,8 @@ const Span = 128
 type counts struct {
 	newest           int64 // the newest second that has a slot
 	admitted, denied [Span]float32
+	// shadow has the denials of agents in shadow mode once more. It is nil until there are some.
+	shadow *counts
 }
 
 func newCounts(now quota.Micros) *counts { return &counts{newest: secondOf(now)} }
@@ -46,6 +48,27 @@ func (c *counts) add(now, window quota.Micros, admitted, denied float64) {
 		}
 		from = to
 	}
+}
+
+// addFrom is add for a report of an agent.
+func (c *counts) addFrom(from sender, now, window quota.Micros, admitted, denied float64) {
+	c.add(now, window, admitted, denied)
+	if !from.isShadow || denied == 0 {
+		return
+	}
+	if c.shadow == nil {
+		c.shadow = newCounts(now)
+	}
+	c.shadow.add(now, window, 0, denied)
+}
+
+// shadowDenied returns the part of sum's denials that agents in shadow mode have admitted anyway.
+func (c *counts) shadowDenied(n, to int64) float64 {
+	if c == nil {
+		return 0
+	}
+	_, denied := c.shadow.sum(n, to)
+	return denied
 }
 
 // sum returns what was counted in the last n seconds up to one of them.

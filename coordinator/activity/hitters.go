@@ -10,15 +10,15 @@ import "github.com/quorate/quorate/coordinator/quota"
 const hitterIdle = 2 * quota.Second
 
 // heavyHitters takes those in a message of a region that was sent at some time.
-func (l *Log) heavyHitters(sent quota.Micros, region string, all []quota.Usage) {
+func (l *Log) heavyHitters(sent quota.Micros, from sender, all []quota.Usage) {
 	for i := range all {
 		u := &all[i]
 		window := quota.MicrosOf(u.Window)
-		if l.hasCountedSince(sent-window, region, u.Key) || l.isErasedSince(sent-window, u.Key) {
+		if l.hasCountedSince(sent-window, from.region, u.Key) || l.isErasedSince(sent-window, u.Key) {
 			continue
 		}
-		if e := l.count(sent, window, region, u); e != nil && u.Burst > 0 {
-			e.place(region).noteLevel(sent, u)
+		if e := l.count(sent, window, from, u); e != nil && u.Burst > 0 {
+			e.place(from.region).noteLevel(sent, u)
 		}
 	}
 }

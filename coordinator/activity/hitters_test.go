@@ -128,3 +128,35 @@ func TestALateReportDoesNotUndoAnErasure(t *testing.T) {
 		t.Error("requests after the erasure are not counted")
 	}
 }
+
+func TestTheDenialsOfAgentsInShadowModeAreCountedApart(t *testing.T) {
+	l := startWhole(t)
+	for range 10 {
+		for agent, denied := range map[string]uint64{"shadow": 3, "enforcing": 2} {
+			l.Report(l.now, quota.SyncRequest{
+				Region: "us", Agent: agent, Age: l.now.Duration(), ShadowMode: agent == "shadow",
+				Activity: &quota.Activity{
+					Window: time.Second, HeavyHitters: []quota.Usage{l.hitter("ip", "flood", 0, denied)},
+					Rules: []quota.RuleActivity{{Rule: "shop/ip", Denied: int64(denied)}},
+				},
+			})
+		}
+		l.pass(1, nil)
+	}
+	have := func() string {
+		v := l.Look(l.now, Question{Order: Denied, Limit: 10})
+		k := v.Keys[0]
+		r := v.Rules[0]
+		return fmt.Sprintf("key %.0f %.0f, rule %.0f %.0f", k.Denied, k.ShadowDenied, r.Denied, r.ShadowDenied)
+	}
+	if want := "key 50 30, rule 50 30"; have() != want {
+		t.Errorf("have %s, want %s", have(), want)
+	}
+	for range 61 {
+		l.hear("us", nil, l.hitter("ip", "flood", 0, 1))
+		l.pass(1, nil)
+	}
+	if !strings.HasSuffix(have(), " 0, rule 0 0") {
+		t.Errorf("a minute after shadow mode has ended: have %s", have())
+	}
+}

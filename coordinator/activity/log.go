@@ -153,6 +153,13 @@ func (l *Log) region(now quota.Micros, name string) *region {
 	return r
 }
 
+// sender is where a report comes from.
+type sender struct {
+	region string
+	// isShadow says that the agent is in shadow mode: it counts denials, but admits the requests.
+	isShadow bool
+}
+
 // Report takes the usage and the activity in a message that arrives now.
 func (l *Log) Report(now quota.Micros, req quota.SyncRequest) {
 	l.mu.Lock()
@@ -160,22 +167,23 @@ func (l *Log) Report(now quota.Micros, req quota.SyncRequest) {
 	r := l.region(now, req.Region)
 	sent := r.sent(now, req.Agent, quota.MicrosOf(req.Age))
 	r.heard, r.reported = now, true
+	from := sender{region: req.Region, isShadow: req.ShadowMode}
 	for i := range req.Usage {
-		l.usage(sent, quota.MicrosOf(req.Usage[i].Window), req.Region, &req.Usage[i])
+		l.usage(sent, quota.MicrosOf(req.Usage[i].Window), from, &req.Usage[i])
 	}
 	if req.Activity != nil {
-		l.activity(sent, req.Region, req.Agent, req.Activity)
-		l.denials(sent, quota.MicrosOf(req.Activity.Window), req.Region, req.Activity.Denials)
+		l.activity(sent, from, req.Agent, req.Activity)
+		l.denials(sent, quota.MicrosOf(req.Activity.Window), from, req.Activity.Denials)
 		l.latest(sent, req.Region, req.Activity.Latest)
-		l.heavyHitters(sent, req.Region, req.Activity.HeavyHitters)
+		l.heavyHitters(sent, from, req.Activity.HeavyHitters)
 	}
 }
 
 // usage is count for demand and bookings, which have all requests for their keys.
-func (l *Log) usage(now, window quota.Micros, region string, u *quota.Usage) *entry {
-	e := l.count(now, window, region, u)
+func (l *Log) usage(now, window quota.Micros, from sender, u *quota.Usage) *entry {
+	e := l.count(now, window, from, u)
 	if e != nil {
-		p := e.place(region)
+		p := e.place(from.region)
 		p.noteLevel(now, u)
 		p.reported = now
 	}
@@ -190,7 +198,7 @@ func (p *place) noteLevel(now quota.Micros, u *quota.Usage) {
 }
 
 // count adds a report, and returns the entry of its key. That is nil if the report is not kept.
-func (l *Log) count(now, window quota.Micros, region string, u *quota.Usage) *entry {
+func (l *Log) count(now, window quota.Micros, from sender, u *quota.Usage) *entry {
 	k := nameOf(u.Key)
 	e := l.keys[k]
 	if e == nil {
@@ -219,11 +227,11 @@ func (l *Log) count(now, window quota.Micros, region string, u *quota.Usage) *en
 		e.restart(now, u.Key)
 	}
 	e.key = u.Key
-	p := e.place(region)
+	p := e.place(from.region)
 	if p.counts == nil {
 		p.counts = newCounts(now)
 	}
-	p.counts.add(now, window, tokens(u.Admitted-u.Undecided), tokens(u.Denied))
+	p.counts.addFrom(from, now, window, tokens(u.Admitted-u.Undecided), tokens(u.Denied))
 	return e
 }
 
@@ -237,16 +245,17 @@ func (l *Log) isSought(k quota.Key) bool {
 	return false
 }
 
-func (l *Log) activity(now quota.Micros, region, name string, a *quota.Activity) {
-	r := l.regions[region]
-	from := r.agents[name]
-	from.version, from.answer = a.Version, quota.MicrosOf(a.Answer)
-	r.agents[name] = from
+func (l *Log) activity(now quota.Micros, from sender, name string, a *quota.Activity) {
+	r := l.regions[from.region]
+	self := r.agents[name]
+	self.version = a.Version
+	self.answer = quota.MicrosOf(a.Answer)
+	r.agents[name] = self
 	window := quota.MicrosOf(a.Window)
 	for _, one := range a.Rules {
 		r.counts.add(now, window, float64(one.Admitted), float64(one.Denied))
 		l.ranking.add(one)
-		l.countRule(now, window, region, one)
+		l.countRule(now, window, from, one)
 	}
 }
 

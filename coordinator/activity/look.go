@@ -64,6 +64,8 @@ type Key struct {
 	Used float64
 	// AskedPerS are the tokens a second that requests ask for. Denied were denied in the last minute.
 	AskedPerS, Denied float64
+	// ShadowDenied is the part of Denied that agents in shadow mode have admitted anyway.
+	ShadowDenied float64
 	// Budget is what is booked of a budget. It is nil for a rate.
 	Budget *budget.Usage
 }
@@ -91,6 +93,7 @@ type Rule struct {
 	ID           string
 	AdmittedPerS float64
 	Denied       float64 // in the last minute
+	ShadowDenied float64 // as in Key
 }
 
 // Region is one region as a whole.
@@ -145,7 +148,8 @@ func (l *Log) Look(now quota.Micros, q Question) View {
 		}
 		admitted, _ := c.sum(5, v.Second)
 		_, denied := c.sum(60, secondOf(now))
-		v.Rules = append(v.Rules, Rule{ID: id, AdmittedPerS: admitted / 5, Denied: denied})
+		shadowDenied := c.shadowDenied(60, secondOf(now))
+		v.Rules = append(v.Rules, Rule{ID: id, AdmittedPerS: admitted / 5, Denied: denied, ShadowDenied: shadowDenied})
 	}
 	requests := l.requestsOfRules(v.Second)
 	slices.SortFunc(v.Rules, func(a, b Rule) int {
@@ -267,6 +271,9 @@ func (e *entry) view(now quota.Micros) Key {
 	}
 	k.Domain, k.Descriptor = describe(e.key)
 	_, k.Denied = e.sum(60, secondOf(now))
+	for _, p := range e.places {
+		k.ShadowDenied += p.counts.shadowDenied(60, secondOf(now))
+	}
 	admitted, denied := e.sum(5, e.lastSecond(now))
 	k.AskedPerS = (admitted + denied) / 5
 	return k

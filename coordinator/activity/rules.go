@@ -26,8 +26,16 @@ func (r ruleCounts) sum(n, to int64) (admitted, denied float64) {
 	return admitted, denied
 }
 
+// shadowDenied is that of counts, over all regions.
+func (r ruleCounts) shadowDenied(n, to int64) (denied float64) {
+	for _, c := range r {
+		denied += c.shadowDenied(n, to)
+	}
+	return denied
+}
+
 // countRule adds what a region has decided by a rule in a window that ends now.
-func (l *Log) countRule(now, window quota.Micros, region string, a quota.RuleActivity) {
+func (l *Log) countRule(now, window quota.Micros, from sender, a quota.RuleActivity) {
 	r := l.rules[a.Rule]
 	if r == nil {
 		if len(l.rules) >= maxRules {
@@ -36,10 +44,10 @@ func (l *Log) countRule(now, window quota.Micros, region string, a quota.RuleAct
 		r = ruleCounts{}
 		l.rules[a.Rule] = r
 	}
-	if r[region] == nil {
-		r[region] = newCounts(now)
+	if r[from.region] == nil {
+		r[from.region] = newCounts(now)
 	}
-	r[region].add(now, window, float64(a.Admitted), float64(a.Denied))
+	r[from.region].addFrom(from, now, window, float64(a.Admitted), float64(a.Denied))
 }
 
 // chooseRule selects the rule that the chart shows in place of a key. It stays until another one is clearly busier.

@@ -73,6 +73,23 @@ func testSharesAndScale(t *testing.T, browser context.Context) {
 	}
 }
 
+func testShadow(t *testing.T, browser context.Context) {
+	s := startStory(t, 4)
+	s.keys = storyKeys(4)
+	s.keys[0].Shadow = true
+	s.keys[1].ShadowDenied = 1200
+	v := browsertest.Open(t, browser, serve(t, s, Config{}))
+	v.Await("the list marks the denials", text("keys")+`.includes('33 (shadow)') &&`+
+		text("keys")+`.includes('4,200 (1,200 shadow)')`)
+	v.Do(chromedp.Click("#keys button"))
+	v.Await("the chart marks them", text("denied-is")+` === 'Denied (shadow)' &&`+
+		text("happens")+`.includes('Shadow mode admits these requests anyway')`)
+	v.Show(390, 1900, "light")
+	v.Await("the marks fit a phone", browsertest.NothingIsCutOff)
+	v.Show(1280, 1200, "light")
+	v.Picture("shadow")
+}
+
 func testAgreement(t *testing.T, browser context.Context) {
 	s := startStory(t, 4)
 	s.drifts = true

@@ -47,7 +47,7 @@ func TestPage(t *testing.T) {
 		"moments": testMoments, "values are text": testMarkup, "keyboard": testKeyboard, "buttons": testButtons,
 		"no leader, then no server": testLoss, "empty": testEmpty, "long lists of long keys": testLongList,
 		"what is not known": testUnknown, "denials lie on the traffic": testDenialsInTheChart, "list and panel agree": testAgreement,
-		"outage": testOutage, "shares and the scale": testSharesAndScale,
+		"outage": testOutage, "shares and the scale": testSharesAndScale, "shadow mode": testShadow,
 	} {
 		t.Run(name, func(t *testing.T) { test(t, browser) })
 	}

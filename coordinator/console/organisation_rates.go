@@ -43,7 +43,8 @@ func (r rateLimit) row() row {
 	if k := r.activity; k != nil {
 		out.Used = new(round(k.GetUsed()))
 		out.Figures = []figure{
-			{Name: "Used now", Value: percent(k.GetUsed())}, {Name: "Denied in a minute", Value: number(k.GetDenied())},
+			{Name: "Used now", Value: percent(k.GetUsed())},
+			{Name: "Denied in a minute", Value: number(k.GetDenied()) + shadowMark(k)},
 		}
 	}
 	return out

@@ -55,7 +55,9 @@ func (a adminService) Activity(ctx context.Context, req *quoratev1.ActivityReque
 		resp.Keys = append(resp.Keys, keyActivityOf(k, v.KeyRegions[k.Key]))
 	}
 	for _, r := range v.Rules {
-		resp.Rules = append(resp.Rules, &quoratev1.RuleTotal{Rule: r.ID, AdmittedPerS: r.AdmittedPerS, Denied: r.Denied})
+		resp.Rules = append(resp.Rules, &quoratev1.RuleTotal{
+			Rule: r.ID, AdmittedPerS: r.AdmittedPerS, Denied: r.Denied, ShadowDenied: r.ShadowDenied,
+		})
 	}
 	for _, r := range v.Regions {
 		resp.Regions = append(resp.Regions, &quoratev1.RegionActivity{
@@ -88,8 +90,8 @@ func keyActivityOf(k activity.Key, regions []string) *quoratev1.KeyActivity {
 	m := &quoratev1.KeyActivity{
 		Key: []byte(k.Key), Domain: k.Domain, Descriptor_: k.Descriptor, Rule: k.Rule.ID, Name: nameOfLimit(k.Rule, k.Limit),
 		RequestsPerUnit: k.Limit.RequestsPerUnit, Unit: k.Limit.Unit.String(), Multiplier: k.Limit.Multiplier,
-		Used: k.Used, AskedPerS: k.AskedPerS, Denied: k.Denied, Shadow: k.Rule.Shadow, Algorithm: k.Limit.Algorithm.String(),
-		Regions: regions,
+		Used: k.Used, AskedPerS: k.AskedPerS, Denied: k.Denied, ShadowDenied: k.ShadowDenied, Shadow: isShadow(k),
+		Algorithm: k.Limit.Algorithm.String(), Regions: regions,
 	}
 	if k.Limit.Enforcement != rules.EnforcementStrict {
 		m.Enforcement = k.Limit.Enforcement.String()
@@ -103,6 +105,12 @@ func keyActivityOf(k activity.Key, regions []string) *quoratev1.KeyActivity {
 	}
 	m.Budget = billing.BudgetUsage(rule, *k.Budget)
 	return m
+}
+
+// isShadow reports whether all denials of a key were admitted anyway. Counts are spread over seconds, so less than half
+// a token is left from rounding.
+func isShadow(k activity.Key) bool {
+	return k.Rule.Shadow || k.ShadowDenied > 0 && k.Denied-k.ShadowDenied < 0.5
 }
 
 // nameOfLimit returns the name in the document, "" if there is none.
