@@ -45,7 +45,7 @@ func TestQuoratectlKnowsEachEnforcement(t *testing.T) {
 		args = append(args, "--endpoints", r.Coordinator)
 		deadline := time.Now().Add(time.Minute)
 		for {
-			out, _ := exec.Command(filepath.Join(bin, "quoratectl"), args...).CombinedOutput() // doctor fails on one node
+			out, _ := exec.Command(filepath.Join(bin, "quoratectl"), args...).CombinedOutput()
 			if regexp.MustCompile(pattern).Match(out) {
 				return
 			}

@@ -33,11 +33,11 @@ func (o Outstanding) String() string {
 	}
 	old := slices.DeleteFunc(slices.Clone(o.Regions), func(r string) bool { return slices.Contains(o.WithoutRedis, r) })
 	if len(old) > 0 {
-		pending = append(pending, "not yet in force in "+strings.Join(old, ", "))
+		pending = append(pending, "not yet in effect in "+strings.Join(old, ", "))
 	}
 	if len(o.WithoutRedis) > 0 {
 		pending = append(pending, strings.Join(o.WithoutRedis,
-			", ")+" without Redis: lower limits are in force there, higher ones are not")
+			", ")+" without Redis: lower limits are in effect there, higher ones are not")
 	}
 	if o.OverdrawnAccounts > 0 {
 		pending = append(pending, "waiting for the leases of "+Plural(int(o.OverdrawnAccounts), "account")+" to be recalled")
