@@ -54,7 +54,7 @@ func TestSampleSaysWhatItSays(t *testing.T) {
 			{Limit: careful, RequestsPerUnit: 100, Unit: UnitMinute, Multiplier: 1, MaxDebt: 50 * quota.Token,
 				AsksFirst: true, ColdStartWait: 100 * time.Millisecond, ColdStartWaitGiven: true},
 		}},
-		{ID: "shop/remote_address|path=/login", Domain: "shop", Replaces: []string{"per-address", "per-user"}, Limits: []Limit{
+		{ID: "shop/remote_address|path=/login", Domain: "shop", Replaces: []string{"per-address"}, Limits: []Limit{
 			{Limit: plain(5, 10), RequestsPerUnit: 5, Unit: UnitSecond, Multiplier: 10, ColdStartWait: DefaultColdStartWait},
 		}},
 		{ID: "shop/remote_address=*@192.0.2.0/24", Domain: "shop", Limits: []Limit{

@@ -43,7 +43,6 @@ descriptors:
           unit_multiplier: 10   # 5 every 10 seconds
           replaces:             # when both match one request, only this one counts
             - name: per-address
-            - name: per-user
 
   # Each address of this network has a bucket with this limit instead. The smallest range that has an address
   # counts. With share_threshold they would share one bucket.
@@ -88,6 +87,7 @@ descriptors:
     rate_limit:
       unit: week
       requests_per_unit: 7
+      quota: {algorithm: token_bucket}
 
   # Ann@Example.com and ann@example.com have one count.
   - key: mail_address
@@ -101,6 +101,7 @@ descriptors:
     rate_limit:
       unit: day
       requests_per_unit: 1000
+      quota: {algorithm: token_bucket}
 
   # 50 a second, one every 20 ms: of 10 that come at once the last is delayed by 180 ms,
   # and an eleventh is denied.

@@ -51,7 +51,7 @@ func TestRulesLoad(t *testing.T) {
 func TestNoSampleGetsAWarning(t *testing.T) {
 	files, err := filepath.Glob("rules/*.yaml")
 	harness.Must(t, err)
-	for _, file := range append(files, "clients/partner/rules/partner.yaml") {
+	for _, file := range append(files, "clients/partner/rules/partner.yaml", "../coordinator/rules/testdata/sample.yaml") {
 		set, err := rules.Parse([]quota.Source{{Name: file, Text: harness.Read(t, file)}})
 		harness.Must(t, err)
 		for _, warning := range set.Doubts() {
