@@ -7,7 +7,7 @@ import (
 
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/coordinator/rules"
-	"github.com/quorate/quorate/internal/verdict"
+	"github.com/quorate/quorate/coordinator/verdict"
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
 

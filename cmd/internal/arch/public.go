@@ -12,6 +12,7 @@ var public = append([]string{
 	"regional/waitqueue",      // likewise
 	"regional/settle",         // likewise
 	"coordinator/strikes",     // log replay runs it, and cannot import coordinator/internal
+	"coordinator/verdict",     // the console and quoratectl share it
 }, publicIn2816024...)
 
 // publicIn2816024 lists the packages that were already public at that commit. Do not add to it.

@@ -59,7 +59,7 @@ var adapters = []string{
 var generated = []string{
 	"proto", "coordinator/fsm", "coordinator/rpc", "coordinator/console", "coordinator/internal/webapi", "regional/uplink", "cmd/quoratectl", "sim",
 	"coordinator/internal/billing", "cmd/quorate-sim/internal/gameday", "coordinator/callercerts",
-	"internal/verdict",
+	"coordinator/verdict",
 }
 
 // unlinked lists the packages that a binary must not contain.

@@ -7,7 +7,7 @@ import (
 	"slices"
 
 	"github.com/quorate/quorate/cmd/internal/output"
-	"github.com/quorate/quorate/internal/verdict"
+	"github.com/quorate/quorate/coordinator/verdict"
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
 

@@ -1,5 +1,5 @@
 // Package verdict words the answer to "is this request denied?": one sentence, and a row for each region.
-// `quoratectl explain` and the console both show it.
+// It is for quorate's own use: `quoratectl explain` and the console both show it.
 //
 // It decides nothing. All that it says comes from a region's dry run, or from a denial that an agent has recorded.
 // Commands stand between backticks.
