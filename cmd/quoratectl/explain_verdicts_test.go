@@ -9,7 +9,9 @@ import (
 
 func TestExplainShowsVerdictsAndTopRanksNoMeter(t *testing.T) {
 	t.Parallel()
-	s := startShopWith(t, budgetRules+"- {key: model, rate_limit: {unit: year, quota: {meter: true}}}\n")
+	s := startShopWith(t, budgetRules+"- {key: model, rate_limit: {unit: year, quota: {meter: true}}}\n"+
+		"- {key: closed, rate_limit: {unit: hour, requests_per_unit: 0}}\n"+
+		"- {key: daily, rate_limit: {unit: day, requests_per_unit: 5, quota: {cold_start_wait: 5s}}}\n")
 	prints := func(command, pattern string) {
 		t.Helper()
 		s.eventually(command, pattern, func() string {
@@ -37,6 +39,9 @@ func TestExplainShowsVerdictsAndTopRanksNoMeter(t *testing.T) {
 	prints(explain+"user=ann", `^Denied .* ago in us, as plan=free, user=ann: too little of the limit was left.*give all keys`)
 	prints(explain+"ip=a --override 9/hour", `us .* would ask for more`)
 	prints(explain+"ip=a --descriptor customer=bob", `\[customer=bob\] Admitted: within the quota`)
+	prints(explain+"closed=a", `(?s)^Denied: the limit of 0 .*\nlimit +0\n`)
+	s.check("us", "daily=a&hits=2", http.StatusOK)
+	prints(explain+"daily=a", `used +2\nleft +3 of 5\n`)
 	s.Region("eu").Cut(true)
 	prints(explain+"ip=a", `^Admitted in us, but unknown in eu(?s).*eu +unknown +\w`)
 }

@@ -80,19 +80,19 @@ func describeLimit(l *quoratev1.ExplainedLimit, v *quoratev1.Verdict) string {
 	case b.GetPrepaid():
 		return "the prepaid balance" + suffix
 	case v.GetOverride():
-		return "the request's override of " + amountOf(l) + suffix
+		return "the request's override of " + AmountOf(l) + suffix
 	case temporary.GetOwnRate():
 		return "the custom rate limit of " + temporary.GetLimit() + suffix
 	case temporary != nil:
 		return "the temporary limit of " + temporary.GetLimit() + suffix
 	case b != nil:
-		return "the quota of " + amountOf(l) + suffix
+		return "the quota of " + AmountOf(l) + suffix
 	}
-	return "the limit of " + amountOf(l) + suffix
+	return "the limit of " + AmountOf(l) + suffix
 }
 
-// amountOf returns a limit like "5 per minute".
-func amountOf(l *quoratev1.ExplainedLimit) string {
+// AmountOf returns a limit like "5 per minute".
+func AmountOf(l *quoratev1.ExplainedLimit) string {
 	if b := l.GetBudget(); b != nil {
 		return quota.Tokens(b.GetLimitMicrotokens()).String() + " per " + b.GetPeriod()
 	}

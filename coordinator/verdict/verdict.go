@@ -209,15 +209,17 @@ func (x explanation) undecided(all []*quoratev1.Verdict) Answer {
 func (x explanation) admitted(all []*quoratev1.Verdict) Answer {
 	v := all[0]
 	head := "Admitted" + x.where(all)
-	if i := slices.IndexFunc(all, func(v *quoratev1.Verdict) bool { return v.GetReason() == reasonShadow }); i >= 0 {
-		v = all[i]
+	isEnforced := func(v *quoratev1.Verdict) bool { return v.GetReason() != reasonShadow }
+	shadowed := slices.DeleteFunc(slices.Clone(all), isEnforced)
+	if len(shadowed) > 0 {
+		v = shadowed[0]
 	}
 	l := x.limitOf(v)
 	answer := Answer{Limit: l}
 	var cause, advice string
 	switch {
 	case v.GetReason() == reasonShadow:
-		cause = describeLimit(l, v) + " would deny it in " + v.GetRegion() + ", but shadow mode is on"
+		cause = describeLimit(l, v) + " would deny it" + x.where(shadowed) + ", but shadow mode is on"
 		advice = "to enforce it, turn off shadow mode in the rule or the agents"
 	case l == nil || v.GetReason() == reasonNoRule:
 		cause = "no rule matches, so no limit applies"

@@ -17,7 +17,7 @@ func (e explained) undividedFacts() [][]string {
 		meaning = "a region learns of other regions' usage a second after its own"
 	}
 	facts := [][]string{
-		{"limit", e.Account.Limit.String() + e.algorithm()},
+		{"limit", e.rateLimit()},
 		{"enforcement", e.Enforcement + ": " + meaning},
 	}
 	return append(facts, e.temporaryLines()...)

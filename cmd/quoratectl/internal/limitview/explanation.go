@@ -140,6 +140,8 @@ type explained struct {
 	// allowances, and Left ignores the unreported usage of the regions in Away.
 	Budget *budgetview.BudgetUse   `json:"budget,omitempty"`
 	Away   []budgetview.AwayRegion `json:"away,omitempty"`
+
+	amount string // like "5 per minute"
 }
 
 // demand is the last report of a region.
@@ -168,6 +170,7 @@ func toExplained(l *quoratev1.ExplainedLimit) explained {
 	}
 	e.Budget = budgetview.ToBudget(l.GetBudget())
 	e.Enforcement = l.GetEnforcement()
+	e.amount = verdict.AmountOf(l)
 	for _, temporary := range l.GetTemporary() {
 		e.Temporary = append(e.Temporary, toTemporaryLimit(temporary))
 	}
@@ -187,6 +190,14 @@ func toExplained(l *quoratev1.ExplainedLimit) explained {
 		})
 	}
 	return e
+}
+
+// rateLimit describes a rate limit and its algorithm. Windows and limits of 0 have no burst to show.
+func (e explained) rateLimit() string {
+	if e.Account.Limit.Rate == 0 {
+		return e.amount + e.algorithm()
+	}
+	return e.Account.Limit.String() + e.algorithm()
 }
 
 // algorithm returns ", " and the algorithm, or nothing for a token bucket.
@@ -234,7 +245,7 @@ func (e explained) draw(w io.Writer, version uint64, details bool) error {
 	var drawRegions func(io.Writer) error
 	switch {
 	case e.Budget != nil:
-		facts = append(facts, e.budgetFacts()...)
+		facts = append(facts, e.budgetFacts(details)...)
 		drawRegions = e.drawAllowances
 	case e.Enforcement != "":
 		facts = append(facts, e.undividedFacts()...)
@@ -257,7 +268,7 @@ func (e explained) strictFacts(details bool) [][]string {
 	if e.Left != nil {
 		left = fmt.Sprintf("%d of %s", max(0, quota.Tokens(*e.Left).Floor()), a.Limit.Burst)
 	}
-	facts := [][]string{{"limit", a.Limit.String() + e.algorithm()}, {"left", left}}
+	facts := [][]string{{"limit", e.rateLimit()}, {"left", left}}
 	facts = append(facts, e.temporaryLines()...)
 	if !details {
 		return facts
