@@ -29,7 +29,8 @@ func (n *Node) servedTerm() (*term, error) {
 	if !n.opened.Load() { // Raft has not started yet
 		return nil, rpc.ErrNotLeader
 	}
-	if now, _ := n.raft.Leadership(); now.Leading && !n.draining.Load() {
+	// Leadership is not updated while Raft hangs on its disk, even after the node has begun to stop.
+	if now, _ := n.raft.Leadership(); now.Leading && n.raft.Leads(now.Term) && !n.draining.Load() {
 		return nil, rpc.ErrNotReady
 	}
 	return nil, rpc.ErrNotLeader
@@ -236,6 +237,11 @@ func (n *Node) RemoveNode(member string) error {
 
 // StepDown implements rpc.Node.
 func (n *Node) StepDown() error { return n.changeMembers(n.raft.StepDown) }
+
+// StepDownTo is StepDown with a chosen successor, for the Leadership service.
+func (n *Node) StepDownTo(node string) error {
+	return n.changeMembers(func() error { return n.raft.StepDownTo(node) })
+}
 
 func (n *Node) changeMembers(change func() error) error {
 	if _, err := n.servedTerm(); err != nil {

@@ -119,7 +119,7 @@ var (
 	descTolerance = desc("quorate_raft_failure_tolerance",
 		"How many more voters can fail without losing quorum; leader only. At 0, the next failure blocks all changes.")
 	descAnswering = desc("quorate_raft_voters_answering",
-		"Voters that the leader can reach, including itself; leader only.")
+		"Healthy voters, which answer the leader and have lately stored its log, including itself; leader only.")
 	descClock = desc("quorate_ledger_clock_seconds_total",
 		"The ledger clock. It runs at 1 s/s, and pauses while there is no leader; so do the pools.")
 	descRegions  = desc("quorate_regions", "Registered regions.")

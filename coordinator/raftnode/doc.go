@@ -18,6 +18,10 @@
 //     VerifyLeader also counts answers to earlier messages.
 //   - A node stops if it cannot write its log, or if it leads and cannot commit. Raft would
 //     keep its followers waiting for ever.
+//   - A member is healthy only if it has lately stored the log. Before the members or the leader change, a majority
+//     has to store a new entry (health.go).
+//   - Messages are limited by size, and their deadlines grow with it, so that a follower catches up over a slow link.
+//     A snapshot whose sender falls silent is abandoned (slow_links.go).
 //   - Leadership is transferred only to a voter that has just answered, because a leader refuses all
 //     writes while it waits for its successor.
 //   - An election begins after exactly one heartbeat timeout, and candidates give way to the best one (election.go).

@@ -4,7 +4,6 @@ import (
 	"context"
 	"slices"
 	"sync"
-	"time"
 
 	"github.com/hashicorp/raft"
 )
@@ -69,7 +68,7 @@ type Status struct {
 type Member struct {
 	ID, Node, Address string
 	Voter             bool
-	// Answers is set if this node leads, and the member has answered it lately.
+	// Answers is set if this node leads, and the member is healthy: it answers, and has lately stored the whole log.
 	Answers bool
 }
 
@@ -100,18 +99,18 @@ func (n *Node) Status() Status {
 }
 
 func (n *Node) members(servers []raft.Server) (out []Member) {
-	leads, term := n.raft.State() == raft.Leader, n.raft.CurrentTerm()
+	term := n.raft.CurrentTerm()
 	for _, s := range servers {
 		_, address := splitAddress(s.Address)
 		out = append(out, Member{
 			ID: string(s.ID), Node: nodeOf(s.ID), Address: address, Voter: s.Suffrage == raft.Voter,
-			Answers: leads && (s.ID == n.id || n.trans.acks.since(s.ID, term, time.Now().Add(-2*n.cfg.Timeouts.Heartbeat))),
+			Answers: n.isHealthy(s.ID, term),
 		})
 	}
 	return out
 }
 
-// Voters counts the members that vote, and those of them that answer the leader.
+// Voters counts the members that vote, and those of them that are healthy.
 func Voters(members []Member) (voters, answer int) {
 	for _, m := range members {
 		if m.Voter {

@@ -34,8 +34,12 @@ func (p *progress) note(busy bool) {
 	p.since = time.Now()
 }
 
-// Progresses reports whether the state machine is applying an entry, or has just done so.
+// Progresses reports whether the state machine is applying an entry or has just done so, or whether a follower is
+// catching up. If the quorum depends on that follower, commits wait for it, and another leader would be no faster.
 func (n *Node) Progresses() bool {
+	if n.replicas.advancedWithin(n.cfg.Timeouts.Stall) {
+		return true
+	}
 	p := &n.progress
 	p.mu.Lock()
 	defer p.mu.Unlock()

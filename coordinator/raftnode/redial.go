@@ -2,6 +2,7 @@ package raftnode
 
 import (
 	"context"
+	"errors"
 	"net"
 	"slices"
 	"sync"
@@ -82,17 +83,44 @@ type replicator struct {
 func (r *replicator) AppendEntries(
 	id raft.ServerID, target raft.ServerAddress, req *raft.AppendEntriesRequest, resp *raft.AppendEntriesResponse,
 ) error {
-	err := r.campaigner.AppendEntries(id, target, req, resp)
+	isHeartbeat := req.PrevLogEntry == 0 && len(req.Entries) == 0
+	send := r.sendLog
+	if isHeartbeat {
+		send = r.campaigner.AppendEntries
+	}
+	err := send(id, target, req, resp)
 	if err == nil {
 		r.failing.Delete(id)
 		return nil
 	}
 	r.failing.Store(id, true)
-	isHeartbeat := req.PrevLogEntry == 0 && len(req.Entries) == 0
 	for !isHeartbeat && r.awaits(id, req.Term) {
 		if !sleep(r.ctx, r.timeout/20) {
 			break
 		}
+	}
+	return err
+}
+
+// sendLog sends as many entries as the follower's link carries in time, and records the outcome for its health.
+func (r *replicator) sendLog(
+	id raft.ServerID, target raft.ServerAddress, req *raft.AppendEntriesRequest, resp *raft.AppendEntriesResponse,
+) error {
+	n := r.node
+	running := n.ready.Load()
+	if running == nil {
+		return errors.New("the node is starting") // raft tries again
+	}
+	end := logEnd{index: running.LastIndex(), at: time.Now()}
+	wasTrimmed := n.batches.trim(id, req)
+	err := r.campaigner.AppendEntries(id, target, req, resp)
+	isStored := err == nil && resp.Success
+	n.replicas.record(id, req, end, isStored)
+	switch took := time.Since(end.at); {
+	case !isStored || took > n.cfg.Timeouts.Heartbeat:
+		n.batches.reset(id)
+	case wasTrimmed && took < n.cfg.Timeouts.Heartbeat/2:
+		n.batches.grow(id)
 	}
 	return err
 }

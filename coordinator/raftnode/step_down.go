@@ -26,7 +26,28 @@ func (n *Node) StepDown() error {
 		return fmt.Errorf("%w: no other voter is reachable and caught up, so node %s remains the leader; "+
 			"see `quoratectl cluster status`", ErrMember, n.cfg.Node)
 	}
-	return n.stepDownTo(next)
+	return n.stepDownTo(next.Server)
+}
+
+// StepDownTo is StepDown with a chosen successor, which must be a healthy voter. It does nothing if that is this node.
+func (n *Node) StepDownTo(node string) error {
+	if n.raft.State() != raft.Leader {
+		return fmt.Errorf("step down: %w", ErrNotLeader)
+	}
+	if node == n.cfg.Node {
+		return nil
+	}
+	// While a node is being replaced, its lost data directory is a member too. Raft lists the newer member later.
+	for _, s := range slices.Backward(n.servers()) {
+		if nodeOf(s.ID) != node {
+			continue
+		}
+		if s.Suffrage != raft.Voter {
+			return fmt.Errorf("%w: node %s is catching up, and is not a voter yet; try again later", ErrMember, node)
+		}
+		return n.stepDownTo(s)
+	}
+	return fmt.Errorf("%w: there is no member %s; see `quoratectl cluster status`", ErrMember, node)
 }
 
 // Yield is StepDown if a follower has a Config.Priority above 0, and returns that node. Otherwise it does
@@ -36,12 +57,15 @@ func (n *Node) Yield() (string, error) {
 	if !ok || next.priority <= 0 {
 		return "", nil
 	}
-	return nodeOf(next.ID), n.stepDownTo(next)
+	return nodeOf(next.ID), n.stepDownTo(next.Server)
 }
 
-func (n *Node) stepDownTo(next candidate) error {
+func (n *Node) stepDownTo(next raft.Server) error {
+	if err := n.confirm(n.cfg.Node+" remains the leader", n.voters(), next.ID); err != nil {
+		return err
+	}
 	// Raft gives up after one election timeout for the log, and another one for the election.
-	err := n.transfer(next.Server, 2*n.cfg.Timeouts.Election+n.cfg.Timeouts.Transfer)
+	err := n.transfer(next, 2*n.cfg.Timeouts.Election+n.cfg.Timeouts.Transfer)
 	if err != nil && n.raft.State() == raft.Leader {
 		return fmt.Errorf("%w: node %s did not take over, so node %s remains the leader; try again: %w", ErrMember,
 			nodeOf(next.ID), n.cfg.Node, err)
@@ -50,7 +74,7 @@ func (n *Node) stepDownTo(next candidate) error {
 }
 
 // HandOver transfers the leadership to another node, if this one leads and there is another voter. It is StepDown for a
-// shutdown, which has less time.
+// shutdown, which has less time, and goes ahead whatever the health of the others.
 func (n *Node) HandOver() {
 	if n.raft.State() != raft.Leader || len(n.voters()) < 2 {
 		return

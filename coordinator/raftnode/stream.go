@@ -190,6 +190,7 @@ func (s *stream) greet(c net.Conn) (net.Conn, error) {
 		return nil, nil
 	}
 	c.SetDeadline(time.Time{})
+	c = &receivingConn{Conn: c, maxSilence: max(5*s.cfg.Timeouts.Heartbeat, minSenderSilence)}
 	if h.Compresses {
 		c = decompressing(c)
 	}
@@ -300,6 +301,9 @@ func (s *stream) dial(address string, mine hello, timeout time.Duration) (net.Co
 		return fail(errors.New(why))
 	}
 	c.SetDeadline(time.Time{})
+	if mine.Purpose == purposeRaft {
+		c = &sendingConn{Conn: c}
+	}
 	if h.Compresses {
 		c = compressing(c)
 	}
