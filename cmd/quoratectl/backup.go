@@ -19,11 +19,11 @@ func (t *tool) clusterBackup() *cobra.Command {
 	var keep int
 	c := &cobra.Command{
 		Use: "backup FILE", Short: "Back up the cluster for disaster recovery", Args: oneFile,
-		Long: "Writes the rules, temporary limits and regions to FILE, or to standard output for -. If all\n" +
-			"coordinators lose their disks, start new ones with empty data directories and --restore FILE.\n" +
-			"The agents reconnect to them.\n\n" +
-			"From cluster version 3 on, the backup includes the usage of budgets (quotas), and therefore\n" +
-			"customers' keys. It also records the cluster version and a checksum.\n\n" +
+		Long: "Writes the rules, regions, blocks, and temporary and custom rate limits to FILE, or to standard\n" +
+			"output for -. If you have budgets (usage quotas), it includes their usage. Keep it private, because\n" +
+			"it names your customers.\n\n" +
+			"If all coordinators lose their disks, start new ones with empty data directories and\n" +
+			"--restore FILE. The agents reconnect to them.\n\n" +
 			"A FILE that ends in .gz is compressed. If FILE is a directory, a compressed backup with a\n" +
 			"timestamp in its name is written into it.",
 		Example: "  quoratectl cluster backup backup.json.gz\n  quoratectl cluster backup /backups --keep 48",

@@ -14,8 +14,11 @@ const reachAdvice = "Check the firewall, DNS and certificates, or run quoratectl
 
 func checkCoordinators(s health.Status) check {
 	advice := "Start the missing nodes, or check their logs"
-	if len(s.Unreached) == len(s.Problems) {
+	switch {
+	case len(s.Unreached) == len(s.Problems):
 		advice = reachAdvice
+	case len(s.Lagging) == len(s.Problems):
+		advice = "If this persists, check the node's log and its free disk space"
 	}
 	summary := fmt.Sprintf("%s, %s is the leader", show.Plural(s.Voters, "voter"), s.Leader)
 	return result("coordinators", summary, s.Problems, advice)
@@ -29,8 +32,11 @@ func checkTolerance(s health.Status) check {
 	if s.FailureTolerance < 1 {
 		problems = []string{"no coordinator can fail without losing quorum"}
 	}
-	return result("failures", fmt.Sprintf("%d more may fail", s.FailureTolerance), problems,
-		"Start the missing nodes, or add one: quoratectl cluster add NODE")
+	advice := "Start the missing nodes, or add one: quoratectl cluster add NODE"
+	if len(s.Lagging) > 0 {
+		advice = "Do not restart a coordinator before all have caught up"
+	}
+	return result("failures", fmt.Sprintf("%d more may fail", s.FailureTolerance), problems, advice)
 }
 
 func checkVersions(nodes []health.Node) check {

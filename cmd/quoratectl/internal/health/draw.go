@@ -35,7 +35,7 @@ func (s Status) Draw(w io.Writer) error {
 			strconv.FormatInt(n.Accounts, 10), headroom, n.Version,
 		})
 	}
-	header := []string{"ENDPOINT", "NODE", "ROLE", "READY", "TERM", "APPLIED", "STATE", "ACCOUNTS", "HEADROOM", "VERSION"}
+	header := []string{"ENDPOINT", "NODE", "ROLE", "READY", "TERM", "APPLIED", "HASH", "KEYS", "HEADROOM", "VERSION"}
 	if err := output.Columns(w, header, rows); err != nil {
 		return err
 	}

@@ -77,6 +77,10 @@ func (s *Status) checkMembers(newest *Node) {
 			continue
 		case m.Answers, leaderUnconfirmed && s.follows(m):
 			responding++
+		case newest.Role == "leader" && s.follows(m) && !isBeingReplaced(m, newest):
+			s.Lagging = append(s.Lagging, m.Node)
+			s.addProblem("%s is running, but has not stored the leader's recent log entries: it is catching up, "+
+				"or its disk or its link to %s is failing", m.Node, s.Leader)
 		case newest.Role == "leader":
 			s.addProblem("%s (%s) is not responding to the leader", m.Node, m.RaftAddress)
 		}
@@ -92,6 +96,12 @@ func (s *Status) checkMembers(newest *Node) {
 		s.Unreached = append(s.Unreached, s.Leader)
 		s.addProblem("this machine cannot reach %s, the leader, at %s", s.Leader, newest.LeaderAddress)
 	}
+}
+
+// isBeingReplaced reports whether a node with another data directory has a member's name.
+func isBeingReplaced(m Member, leader *Node) bool {
+	isWaiting := slices.ContainsFunc(leader.Waiting, func(w Waiting) bool { return w.Node == m.Node })
+	return isWaiting || len(leader.MembersCalled(m.Node)) > 1
 }
 
 // compareStates detects nodes that belong to different clusters, or whose state hashes differ at the same index.

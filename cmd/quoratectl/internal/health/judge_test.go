@@ -52,6 +52,7 @@ func TestSilentEndpoints(t *testing.T) {
 		{"the leader", []Node{silent("n1"), n2, n3}, "this machine cannot reach n1,", "is not responding"},
 		{"a leader that is no endpoint", []Node{n2}, "this machine cannot reach n1,", "is not responding"},
 		{"a node that is down", []Node{up("n1", "leader", "n1 n2"), n2, silent("n3")}, "is not responding", "machine"},
+		{"a node that stores nothing", []Node{up("n1", "leader", "n1 n2"), n2, n3}, "n3 is running, but", "responding"},
 		{"a removed node", []Node{n1, n2, n3, silent("n4")}, "n4:7600 may be the address of a node that was", "machine"},
 	} {
 		have := strings.Join(Judge(tt.nodes).Problems, "\n")

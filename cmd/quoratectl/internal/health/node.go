@@ -61,7 +61,8 @@ type Member struct {
 	Node        string `json:"node"`
 	RaftAddress string `json:"raft_address"`
 	Voter       bool   `json:"voter"`
-	// Answers is set if the member has recently responded to the leader. Only the leader reports it.
+	// Answers is set if the member is healthy: it responds to the leader, and has recently stored the whole log. Only
+	// the leader reports it. Up to release 0.9.0, responding was enough.
 	Answers bool `json:"answers"`
 }
 
@@ -83,6 +84,9 @@ type Status struct {
 	// Unreached lists the nodes that other coordinators can reach, but this machine cannot. Each has an entry in
 	// Problems.
 	Unreached []string `json:"-"`
+	// Lagging lists the voters that follow the leader, but have not recently stored its log. Each has an entry in
+	// Problems.
+	Lagging []string `json:"-"`
 	Version
 }
 
