@@ -11,6 +11,28 @@ sed -i 's/\bus\b/ap/g' cluster/ap-1.example.com/agent.yaml
 await_ready ap-1
 await says '^revocations *ok .*ap/ap-1.*: 1 revoked' quoratectl doctor
 
+#@ Here the machine `c3` is gone
+cp -a cluster cluster-before
+on c3 lose_disk
+
+#@ **3. Start the new node
+read_endpoints() { eval "$(grep '^export QUORATE_ENDPOINTS=' cluster/operator/ctl)"; }
+read_endpoints
+
+#@ Also give the new address
+# Agents follow the new node without a restart, also if it leads.
+says 'leader n6' quoratectl cluster step-down --to n6
+await quoratectl doctor
+# The rest of the page is about c3 again, whose initial_cluster does not list n6.
+says 'leader n1' quoratectl cluster step-down --to n1
+rm -r cluster
+mv cluster-before cluster
+read_endpoints
+for host in c{1,2}.example.com; do scp cluster/$host/coordinator.yaml root@$host:/etc/quorate; done
+on c3 systemctl start quorate-coordinator
+on c6 touch removed
+says '3 voters, 1 more may fail' quoratectl cluster replace n6 n3
+
 #@ In each copy of `coordinator.yaml`
 for i in 4 5; do
   config=cluster/c$i.example.com/coordinator.yaml

@@ -7,7 +7,7 @@
 machines=$PWD/machines
 declare -A addresses
 resolve= # a sed script that replaces host names by addresses
-for name in c{1..5} {us,eu}-{1,2} ap-1 redis-{us,eu,ap}; do
+for name in c{1..6} {us,eu}-{1,2} ap-1 redis-{us,eu,ap}; do
   addresses[$name]=$network.$((first_address + ${#addresses[@]}))
   resolve+="s/$name\.example\.com/${addresses[$name]}/g;"
   mkdir -p "$machines/$name"/{etc,data}
