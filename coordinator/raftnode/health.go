@@ -106,7 +106,8 @@ func (n *Node) isHealthy(id raft.ServerID, term uint64) bool {
 	}
 	heartbeat := n.cfg.Timeouts.Heartbeat
 	answers := n.trans.acks.since(id, term, time.Now().Add(-maxSilence*heartbeat))
-	return answers && time.Since(n.replicas.of(id, term).caughtUp) < maxLag*heartbeat
+	idlePause := 2 * n.cfg.Timeouts.Commit // the longest that an idle leader waits between two messages
+	return answers && time.Since(n.replicas.of(id, term).caughtUp) < maxLag*heartbeat+idlePause
 }
 
 // confirm proves that a majority of voters is healthy now, and also the members in required. A member that has just
