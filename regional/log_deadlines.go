@@ -52,7 +52,7 @@ func (l *deadlineLog) saw(log *slog.Logger, req *enforce.Request, d *enforce.Dec
 		return
 	}
 	log.Warn("most checks of strict limits have too short a deadline, so clients within their limits are denied "+
-		"when Redis pauses or tokens must come from another region; set the callers' timeout to between 500ms and 1s "+
+		"when Redis pauses or tokens must come from another region; set the callers' timeout to 1s "+
 		"(in Envoy, `timeout: 1s` in the rate limit filter, whose default is 20ms), or use `enforcement: local_first`",
 		"deadlines_below", shortDeadline, "domain", req.Domain)
 }
