@@ -61,7 +61,9 @@ On a busy machine, use only CPU time, bytes and ratios.`,
 			if err != nil {
 				return cli.Fail(cli.Unavailable, errors.Join(errors.New("nothing was measured"), err), "")
 			}
-			all := coordinatorbench.Report{Origin: report.Here(version.Commit(), began), Command: commandLine("bench-coordinator", c.Flags()), Result: result}
+			all := coordinatorbench.Report{
+				Origin: report.Here(version.Commit(), began), Command: commandLine("bench-coordinator", c.Flags()), Result: result,
+			}
 			return output.Write(c.OutOrStdout(), format, all, all.WriteTable)
 		},
 	}

@@ -84,7 +84,9 @@ func (l *livePlay) run(c *cobra.Command, file string) error {
 		}
 		return cli.Fail(cli.Unavailable, err, "")
 	}
-	whole := liveResult{Report: result, Origin: report.Here(version.Commit(), began), Command: commandLine("live "+quoted(file), c.Flags())}
+	whole := liveResult{
+		Report: result, Origin: report.Here(version.Commit(), began), Command: commandLine("live "+quoted(file), c.Flags()),
+	}
 	if failed := output.Write(c.OutOrStdout(), l.format, whole, whole.write); failed != nil {
 		return errors.Join(err, failed)
 	}
