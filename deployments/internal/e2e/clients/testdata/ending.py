@@ -9,7 +9,6 @@ import time
 from collections.abc import AsyncIterator
 from contextlib import asynccontextmanager
 from types import SimpleNamespace
-from typing import Any
 
 import quorate
 from quorate import _backlog, _exit
@@ -81,7 +80,7 @@ def is_a_server_without_lifespan() -> None:
     """Django refuses the protocol like this."""
     import uvicorn
 
-    async def refuse(*_: Any) -> None:
+    async def refuse(*_: object) -> None:
         raise ValueError("only HTTP")
 
     async def settle_and_stop() -> None:
