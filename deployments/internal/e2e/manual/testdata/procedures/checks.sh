@@ -42,8 +42,10 @@ check() {
 }
 
 # probe runs on an agent's machine. From the moment that it is ready until it is stopped, an agent must decide.
+# The file evacuated stands for a load balancer that sends the machine no traffic.
 probe() {
   local pid now ready status
+  if [[ -e evacuated ]]; then return 0; fi
   read -r pid <pid || return 0
   read -r ready <ready || true
   if [[ $ready != "$pid" ]]; then

@@ -10,6 +10,7 @@ sed -i 's/\bus\b/ap/g' cluster/ap-1.example.com/agent.yaml
 #@ ### Remove a region
 await_ready ap-1
 await says '^revocations *ok .*ap/ap-1.*: 1 revoked' quoratectl doctor
+on ap-1 touch evacuated
 
 #@ Here the machine `c3` is gone
 cp -a cluster cluster-before

@@ -32,5 +32,9 @@ bring_back_eu() {
 }
 bring_back_eu
 
+#@ For planned maintenance, first move
+for name in eu-1 eu-2; do on $name touch evacuated; done
+
 #@ like a lost region
 bring_back_eu
+for name in eu-1 eu-2; do on $name rm evacuated; done
