@@ -2,6 +2,7 @@ package main
 
 import (
 	"cmp"
+	"encoding/json"
 	"fmt"
 	"net/http"
 	"net/url"
@@ -9,7 +10,10 @@ import (
 	"sync"
 	"testing"
 
+	"google.golang.org/grpc/credentials/insecure"
+
 	"github.com/quorate/quorate/cmd/internal/cli"
+	"github.com/quorate/quorate/coordinator/console"
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/deployments/quoratetest"
 )
@@ -168,8 +172,40 @@ func (k keyTrial) temporaryLimit() {
 	k.warned("limits", "set", k.pair(), "0/second", "--for", "1h")
 	k.judge("limits set", k.advice == "")
 	k.warned("explain", k.pair())
+	k.askConsole()
 	k.warned("limits", "rm", k.pair())
 	k.judge("limits rm", false)
+}
+
+// askConsole requires that "Is this denied?" finds the key's limit of 0, and warns as the commands do.
+func (k keyTrial) askConsole() {
+	if strings.Contains(k.typed, "=") { // in the console's single field, that is how to type two keys
+		return
+	}
+	cluster := console.NewCluster(insecure.NewCredentials(), k.CoordinatorAddr)
+	page, err := console.Start("127.0.0.1:0", console.Config{Cluster: cluster})
+	if err != nil {
+		k.t.Error(err)
+		return
+	}
+	defer page.Close()
+	k.eventually("the console on "+k.pair(), "", func() string {
+		resp, err := http.Get(page.URL + "console/why?find=" + url.QueryEscape(k.domain+" "+k.pair()))
+		if err != nil {
+			return err.Error()
+		}
+		defer resp.Body.Close()
+		var answer struct{ Says []string }
+		if err := json.NewDecoder(resp.Body).Decode(&answer); err != nil {
+			return resp.Status + ": " + err.Error()
+		}
+		says := strings.Join(answer.Says, "\n")
+		_, warning, isWarned := strings.Cut(says, "Warning: ")
+		if !strings.HasPrefix(says, "Denied") || isWarned != (k.advice != "") || !strings.Contains(warning, k.advice) {
+			return "the answer " + says
+		}
+		return ""
+	})
 }
 
 func (k keyTrial) reset() {
