@@ -55,6 +55,37 @@ func TestAStoreThatComesAndGoesRenewsNoPart(t *testing.T) {
 	}
 }
 
+func TestOnlyAStoreThatHasLostItsDataLeavesALocalFirstBudgetToMemory(t *testing.T) {
+	for name, tc := range map[string]struct {
+		// meet is what a new agent sees of its region's store, before that is empty.
+		meet func(eu *site)
+		want bool
+	}{
+		"a new region": {meet: func(eu *site) { eu.lines = new(Lines) }},
+		"a new region whose first report is lost": {meet: func(eu *site) {
+			eu.lines = new(Lines)
+			eu.cut = true
+			eu.w.pass(quota.Second)
+		}},
+		"a new region whose first report is answered": {want: true, meet: func(eu *site) {
+			eu.lines = new(Lines)
+			eu.lastRound(true)
+		}},
+		"an idle agent in a partition":   {want: true, meet: func(eu *site) { eu.lastRound(false) }},
+		"an agent that has decided once": {want: true, meet: func(eu *site) { eu.decide(eu.w.planAsk(1, "ann")) }},
+	} {
+		w, eu, _ := newLocalWorld(t, limit(100, "month", withAllowances))
+		eu.clerk = NewClerk(eu.clerk.cfg)
+		eu.round = nil
+		tc.meet(eu)
+		eu.lines = new(Lines)
+		eu.clerk.cache = newUsageCache()
+		if o := eu.decide(w.planAsk(1, "ann")); o.Fits || o.NeedsMemory != tc.want {
+			t.Errorf("%s: have %+v, want NeedsMemory %v", name, o, tc.want)
+		}
+	}
+}
+
 func TestTheLeaderOverridesWhatAnAgentRemembers(t *testing.T) {
 	w, eu, us := newLocalWorld(t, limit(100, "month", withAllowances))
 	eu.take(w.planAsk(20, "ann"))

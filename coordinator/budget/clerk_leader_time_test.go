@@ -30,3 +30,18 @@ func TestACopyAgesByItsTransitAndNotByClockSkew(t *testing.T) {
 		}
 	}
 }
+
+func TestASlowClockDoesNotAgeTheCopiesOfAnAgentThatNoLeaderHasAnswered(t *testing.T) {
+	w, eu := ticketWorld(t, quota.NewestVersion)
+	eu.clerk = NewClerk(eu.clerk.cfg)
+	reserve, _ := w.reservation()
+	eu.decide(reserve)
+	sentAt := w.now + sendCopyAfter
+	req := Request{Wall: began + sentAt - 25*quota.Second}
+	eu.clerk.copies.fill(sentAt, &req)
+
+	parked := copiesToPark(began+sentAt, w.books.region("eu"), &req)
+	if len(parked) != 1 || parked[0].Age > sendCopyAfter+quota.Second {
+		t.Errorf("have %+v, want one copy that is about %v old", parked, sendCopyAfter.Duration())
+	}
+}

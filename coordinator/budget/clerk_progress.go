@@ -13,6 +13,9 @@ type progress struct {
 	// sealed is the number of the last call that has begun.
 	sealed sealNumber
 	lines  [Shards]lineProgress
+	// hadTable has the lines for which the agent has ever seen a table in the store. It tells a store that has lost its
+	// data from that of a new region.
+	hadTable Set
 }
 
 type lineProgress struct {
@@ -35,9 +38,14 @@ func (p *progress) of(k quota.Key) position { return position{p.sealed, p.lines[
 // perhaps by another agent.
 func (p *progress) noteSealed(id uint64, batches []Batch, reached Set) {
 	var ids [Shards]uint64
+	withTable := reached
 	for _, b := range batches {
 		ids[b.Shard] = b.ID
+		if b.Prev == 0 {
+			withTable &^= Only(b.Shard)
+		}
 	}
+	p.hadTable |= withTable
 	for shard := range reached.Each() {
 		l := &p.lines[shard]
 		switch ids[shard] {

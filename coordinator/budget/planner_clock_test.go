@@ -108,6 +108,18 @@ func TestAfterARestoreNothingIsBookedUntilTheTimeIsConfirmed(t *testing.T) {
 	}
 }
 
+func TestAFastLeaderClockDoesNotPostponeTheEndOfARestore(t *testing.T) {
+	w := newWorld(t, 1, limit(100, "day", "algorithm: fixed_window"), "eu", "us")
+	w.post(Posting{Now: began + w.now, Restored: true})
+	agents := began + w.now + 20*quota.Second
+	var c clock
+	c.observe(0, "eu", agents)
+	post, _ := c.posting(0, agents+50*quota.Second, w.books)
+	if ahead := post.Now - agents; ahead < 0 || ahead > clockReportDelay {
+		t.Errorf("the restore ends %v after the agents' time, want at most a second", ahead.Duration())
+	}
+}
+
 func TestAfterDowntimeTheLeaderTrustsTheRegionsOrItself(t *testing.T) {
 	w := newestWorld(t, limit(100, "day", "algorithm: fixed_window"))
 	stopped := w.books.now

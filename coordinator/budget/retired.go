@@ -21,6 +21,8 @@ const (
 	maxRetired = 2 * MaxAccounts / Shards
 	// retiredPerAnswer bounds the retired keys in one answer.
 	retiredPerAnswer = 500
+	// firstRetired is the position at which a log begins.
+	firstRetired = 1
 )
 
 // Retired is the part of a shard's log that some line has yet to confirm. It is for quorate's own use.
@@ -79,7 +81,7 @@ func (newestVersion) retire(b *Books, k quota.Key) { b.shards[ShardOf(k)].retire
 // beginRetired starts the logs behind a key that no line has confirmed, so that all lines are resynchronized.
 func (b *Books) beginRetired() {
 	for i := range b.shards {
-		b.shards[i].retired.First = 1
+		b.shards[i].retired.First = firstRetired
 	}
 }
 

@@ -83,6 +83,38 @@ func TestTermsLeaveARegionThatWasAway(t *testing.T) {
 	}
 }
 
+// After a restore, a region's first round brings it all hints, but books nothing.
+func TestTermsLeaveARegionThatWasAwayRightAfterARestore(t *testing.T) {
+	w, old := newRetiringWorld(t, quota.NewestVersion)
+	us := w.site("us")
+	w.restore(w.backup())
+	w.pass(quota.Second)
+	us.round = nil
+	us.clerk.Nudge(All)
+	us.lastRound(true)
+	if !slices.Contains(w.regionsWithHint(old), "us") || w.books.region("us").lines[ShardOf(old)].at != 0 {
+		t.Fatal("us lacks the terms, or has a booked batch")
+	}
+
+	w.pass(2 * silentAfter)
+	w.edit(planCounted("new, was: old"))
+	w.pass(5 * quota.Second)
+	w.books.remove(old) // as a sweep does in time
+	w.elect()
+	us.cut = false
+	for end := w.now + 10*quota.Second; w.now < end; w.pass(step) {
+		if us.round != nil && len(w.planner.Losses(w.books.now, w.books, "us", &us.round.Request)) > 0 {
+			t.Fatal("the export would warn of lost usage")
+		}
+	}
+	if have := w.regionsWithHint(old); len(have) > 0 {
+		t.Errorf("%v still have the old terms", have)
+	}
+	if have := w.regionsWithHint(w.ask(0, user("ann")).Key); len(have) != 2 {
+		t.Errorf("only %v have the present terms", have)
+	}
+}
+
 func TestAnUpgradeVoidsOldTermsAndLosesNoUsage(t *testing.T) {
 	w, old := newRetiringWorld(t, quota.TeamsVersion)
 	w.edit(planCounted("new, was: old"))

@@ -33,4 +33,13 @@ var localBudgetMutants = []Mutant{{
 		Old:  "max(remainder/agents,",
 		New:  "max(remainder,",
 	}},
+}, {
+	Name:   "new-region-decides-from-memory",
+	Breaks: "A region that has never reported admits a local-first budget without knowing custom limits.",
+	Edits: []Edit{{
+		File: "coordinator/budget/clerk_cache.go",
+		Old:  "bridgesLoss := ce.known ||",
+		New:  "bridgesLoss := true ||",
+	}},
+	Test: Test{"coordinator/budget", "TestOnlyAStoreThatHasLostItsDataLeavesALocalFirstBudgetToMemory"},
 }}

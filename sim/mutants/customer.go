@@ -100,4 +100,13 @@ var customerMutants = []Mutant{{
 		New:  "",
 	}},
 	Test: Test{"coordinator/budget", "TestAnErasureSurvivesARestoreForAnotherDay"},
+}, {
+	Name:   "restore-leaves-retired-terms",
+	Breaks: "The hints that a region gets after a restore outlast a rename before its next report.",
+	Edits: []Edit{{
+		File: "coordinator/budget/planner.go",
+		Old:  " || planned.mayKeepRetiredHints(b, batch):",
+		New:  ":",
+	}},
+	Test: Test{"coordinator/budget", "TestTermsLeaveARegionThatWasAwayRightAfterARestore"},
 }}

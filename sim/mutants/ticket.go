@@ -44,5 +44,23 @@ var ticketMutants = []Mutant{
 			New:  "if c.Reverses != 0 {",
 		}},
 		Test: Test{"coordinator/budget", "TestAnAbandonedReservationCostsNothing"},
+	}, {
+		Name:   "slow-clock-ages-a-copy",
+		Breaks: "The slow clock of an agent that no leader has answered passes for transit time.",
+		Edits: []Edit{{
+			File: "coordinator/budget/planner_tickets.go",
+			Old:  "if r.SentAfter == 0 {",
+			New:  "if r.SentAfter < 0 {",
+		}},
+		Test: Test{"coordinator/budget", "TestASlowClockDoesNotAgeTheCopiesOfAnAgentThatNoLeaderHasAnswered"},
+	}, {
+		Name:   "restore-ends-by-a-fast-clock",
+		Breaks: "A leader whose clock is ahead ends a restore late, and drops the copies from that time.",
+		Edits: []Edit{{
+			File: "coordinator/budget/planner_clock.go",
+			Old:  "min(post.Now, c.agentTime(",
+			New:  "max(post.Now, c.agentTime(",
+		}},
+		Test: Test{"coordinator/budget", "TestAFastLeaderClockDoesNotPostponeTheEndOfARestore"},
 	},
 }
