@@ -73,9 +73,10 @@ func reportOf(p *Plan, seed uint64, r *world.Report) Report {
 		Entries: r.Entries, Messages: r.Messages, Events: r.Events, Counts: r.Counts, Hash: r.Hash, Cells: cells,
 		KeySeconds: r.Tolerances.KeySeconds, Tolerated: r.Tolerances.Applied,
 		Waited: r.Waited, WaitedShare: float64(r.Waited) / float64(max(r.Decided, 1)),
-		Keys:       each(r.Keys, func(k world.KeyReport) KeyReport { return KeyReport(k) }),
-		Violations: each(r.Violations, violation),
-		Known:      each(r.Known, violation),
-		Leases:     each(r.Leases, func(l world.LeaseChange) LeaseChange { return LeaseChange(l) }),
+		SeenOvershoot: r.SeenOvershoot,
+		Keys:          each(r.Keys, func(k world.KeyReport) KeyReport { return KeyReport(k) }),
+		Violations:    each(r.Violations, violation),
+		Known:         each(r.Known, violation),
+		Leases:        each(r.Leases, func(l world.LeaseChange) LeaseChange { return LeaseChange(l) }),
 	}
 }

@@ -29,6 +29,9 @@ type Report struct {
 	// WaitedShare is their part of all that were admitted or denied, from 0 to 1. Costs do not count.
 	Waited      int     `json:"waited"`
 	WaitedShare float64 `json:"waited_share"`
+	// SeenOvershoot is the worst overshoot of a strict rate limit that callers have seen, in bursts, for each kind of key
+	// that the run has. No exception is subtracted: see Sweep.SeenOvershoot.
+	SeenOvershoot map[string]float64 `json:"seen_overshoot_bursts,omitempty"`
 }
 
 // Counts say how often something happened.
@@ -74,6 +77,18 @@ func (k KeyReport) Utilization() float64 {
 // Broken reports whether any promise was broken.
 func (r Report) Broken() bool { return len(r.Violations) > 0 }
 
+// SinceStart returns the report with the times of its violations counted from the start of the plan's load, as traces
+// show them.
+func (r Report) SinceStart(p *Plan) Report {
+	shift := func(v Violation) Violation {
+		v.At -= p.Start
+		return v
+	}
+	r.Violations = each(r.Violations, shift)
+	r.Known = each(r.Known, shift)
+	return r
+}
+
 // Violation is a promise that was broken. Promise is an invariant of package
 // ledger (I1 … I8), or Bound, Worst, Lease, Tokens, Debt, Edit, Rollout, Bystander, Anew,
 // Denials, Liveness, Booked, Paid,
@@ -82,6 +97,8 @@ type Violation struct {
 	Promise string       `json:"promise"`
 	At      quota.Micros `json:"at_us"`
 	What    string       `json:"what"`
+	// Key is the key or the customer that it concerns, if there is one.
+	Key quota.Key `json:"key,omitempty"`
 }
 
 // LeaseChange is a lease that a region has applied.

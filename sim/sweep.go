@@ -37,10 +37,45 @@ type Sweep struct {
 	ToleratedIn Counts `json:"tolerated_in_worlds,omitempty"`
 	// Known has the seeds that have met each known finding, in ascending order.
 	Known map[string][]uint64 `json:"known_findings,omitempty"`
-	// Failed are the reports of the first runs that broke a promise, by seed.
+	// Failed are the reports of the first runs that broke a promise, by seed. Their times are as in
+	// Report.SinceStart.
 	Failed []Report `json:"failed,omitempty"`
 	// FailedSeeds are those of all such runs, in ascending order.
 	FailedSeeds []uint64 `json:"failed_seeds,omitempty"`
+	// SeenOvershoot is what callers have got of strict rate limits beyond one central counter with the key's highest
+	// limit, with every documented exception included. Its keys name the settings, and whether Redis had faults.
+	SeenOvershoot map[string]Overshoots `json:"seen_overshoot,omitempty"`
+}
+
+// Overshoots sums up the runs that have one kind of key.
+type Overshoots struct {
+	Runs     int `json:"runs"`
+	Overshot int `json:"runs_with_overshoot"`
+	// WorstBursts is the largest overshoot, divided by its limit's burst. WorstSeed is the first run that had it.
+	WorstBursts float64 `json:"worst_bursts"`
+	WorstSeed   uint64  `json:"worst_seed,omitempty"`
+}
+
+func (s *Sweep) addOvershoots(kind string, more Overshoots) {
+	if s.SeenOvershoot == nil {
+		s.SeenOvershoot = map[string]Overshoots{}
+	}
+	sum := s.SeenOvershoot[kind]
+	sum.Runs += more.Runs
+	sum.Overshot += more.Overshot
+	isEarlier := more.WorstBursts == sum.WorstBursts && more.WorstSeed < sum.WorstSeed
+	if more.WorstBursts > sum.WorstBursts || isEarlier {
+		sum.WorstBursts = more.WorstBursts
+		sum.WorstSeed = more.WorstSeed
+	}
+	s.SeenOvershoot[kind] = sum
+}
+
+func overshootsOf(seed uint64, bursts float64) Overshoots {
+	if bursts == 0 {
+		return Overshoots{Runs: 1}
+	}
+	return Overshoots{Runs: 1, Overshot: 1, WorstBursts: bursts, WorstSeed: seed}
 }
 
 // SweepOptions bound a sweep.
@@ -85,12 +120,13 @@ func RunSweep(ctx context.Context, o SweepOptions) (Sweep, error) {
 	for range runtime.GOMAXPROCS(0) {
 		workers.Go(func() {
 			for seed := range seeds {
-				r, err := Run(o.Plan(seed), seed)
+				p := o.Plan(seed)
+				r, err := Run(p, seed)
 				mu.Lock()
 				if err != nil {
 					failure = err
 					stop()
-				} else if total.add(r) && o.StopAtFirst {
+				} else if total.add(r.SinceStart(&p)) && o.StopAtFirst {
 					stop()
 				}
 				if o.Progress != nil {
@@ -146,6 +182,7 @@ func (s Sweep) Clone() Sweep {
 	s.Tolerated = maps.Clone(s.Tolerated)
 	s.ToleratedIn = maps.Clone(s.ToleratedIn)
 	s.Known = maps.Clone(s.Known)
+	s.SeenOvershoot = maps.Clone(s.SeenOvershoot)
 	return s
 }
 
@@ -165,6 +202,9 @@ func (s *Sweep) Add(o Sweep) {
 	s.ToleratedIn.add(o.ToleratedIn)
 	for finding, seeds := range o.Known {
 		s.addKnown(finding, seeds...)
+	}
+	for kind, more := range o.SeenOvershoot {
+		s.addOvershoots(kind, more)
 	}
 	s.Unreached = slices.DeleteFunc(s.Unreached, func(what string) bool { return !slices.Contains(o.Unreached, what) })
 	s.addFailedSeeds(o.FailedSeeds...)
@@ -195,6 +235,9 @@ func (s *Sweep) add(r Report) bool {
 	}
 	for _, v := range r.Known {
 		s.addKnown(v.Promise, r.Seed)
+	}
+	for kind, bursts := range r.SeenOvershoot {
+		s.addOvershoots(kind, overshootsOf(r.Seed, bursts))
 	}
 	s.SimHours += r.SimSeconds / 3600
 	for what, n := range r.Counts {

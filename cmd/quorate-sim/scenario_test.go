@@ -189,7 +189,8 @@ func TestReportOfABrokenPromise(t *testing.T) {
 		t.Fatal(err)
 	}
 	code, stdout, _ := run(t.Context(), "report", write(t, "sweep.json", string(data)))
-	if code != cli.No || !strings.Contains(stdout, "BROKEN in 1 of 4 runs") || !strings.Contains(stdout, "quorate-sim replay 9 --trace\n") {
+	hasCommand := strings.Contains(stdout, "quorate-sim replay 9 --trace --until 1s\n")
+	if code != cli.No || !strings.Contains(stdout, "BROKEN in 1 of 4 runs") || !hasCommand {
 		t.Errorf("have code %d, %s", code, stdout)
 	}
 }

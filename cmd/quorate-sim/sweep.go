@@ -114,7 +114,7 @@ func sweep(c *cobra.Command, o sweepOptions) error {
 	}
 	return cli.Fail(cli.No, fmt.Errorf("%d of %d runs violated a guarantee: seeds %s%s", s.Violations, s.Seeds,
 		strings.Join(seeds, ", "), more),
-		fmt.Sprintf("Reproduce it with quorate-sim replay %s --trace.", seeds[0]))
+		traceHint("", s.Failed[0].Seed, s.Failed[0].Violations[0]))
 }
 
 // collectLess lets the heap grow by 400 % between two garbage collections, until the result is

@@ -122,7 +122,11 @@ every state of interest was reached
 	if err := s.Write(&b); err != nil {
 		t.Fatal(err)
 	}
-	for _, want := range []string{"from seed 5 (ended early: go on with --first 15)", "BROKEN in 1 of 10 runs", "seed 7; see how with: quorate-sim replay 7 --trace\n  I1 at 1s: too much\n", "never reached\n  releases\n"} {
+	for _, want := range []string{
+		"from seed 5 (ended early: go on with --first 15)", "BROKEN in 1 of 10 runs",
+		"seed 7; see how with: quorate-sim replay 7 --trace --until 2s\n  I1 at 1s: too much\n",
+		"never reached\n  releases\n",
+	} {
 		if !strings.Contains(b.String(), want) {
 			t.Errorf("have\n%s\nwant %q", b.String(), want)
 		}

@@ -83,9 +83,13 @@ func (s Sweep) Write(out io.Writer) error {
 	if len(s.FailedSeeds) > 0 {
 		p.item("failed seeds", strings.Trim(fmt.Sprint(s.FailedSeeds), "[]"))
 	}
+	p.seenOvershoot(s.SeenOvershoot)
 	for _, r := range s.Failed {
+		if !r.Broken() { // only in a file that was edited
+			continue
+		}
 		p.line("")
-		p.line("seed %d; see how with: quorate-sim replay %d --trace", r.Seed, r.Seed)
+		p.line("seed %d; see how with: quorate-sim replay %d %s", r.Seed, r.Seed, TraceFlags(r.Violations[0]))
 		for _, v := range r.Violations {
 			p.line("  %s at %v: %s", v.Promise, v.At.Duration(), v.What)
 		}
@@ -130,6 +134,23 @@ func (s Sweep) verdict() (parts []string) {
 		return []string{"every promise kept in every run"}
 	}
 	return parts
+}
+
+// seenOvershoot prints what callers have got beyond the limits, whether or not a tolerance excuses it.
+func (p *page) seenOvershoot(byKind map[string]sim.Overshoots) {
+	if len(byKind) == 0 {
+		return
+	}
+	p.line("")
+	p.line("overshoot of strict rate limits that callers saw, exceptions included")
+	for _, kind := range slices.Sorted(maps.Keys(byKind)) {
+		o := byKind[kind]
+		worst := ""
+		if o.Overshot > 0 {
+			worst = fmt.Sprintf(", at most %.2f bursts (seed %d)", o.WorstBursts, o.WorstSeed)
+		}
+		p.line("  %s: in %d of %d runs%s", kind, o.Overshot, o.Runs, worst)
+	}
 }
 
 // known lists the known findings with their first seeds.

@@ -12,10 +12,35 @@ import (
 type Part struct {
 	violate func(promise, format string, args ...any)
 	keys    map[quota.Key]*keyView
-	// allowances holds the highest allowance granted for each key and class.
-	allowances map[string]quota.Tokens
+	tables  [budget.Shards]tableView
 	// credits holds the refunds buffered in the agent. A local-first budget may spend them.
 	credits map[quota.Key]quota.Tokens
+}
+
+// tableView bounds the allowances that an agent may use for a line.
+type tableView struct {
+	// allowances holds the highest for each key and class, since the agent last replaced its table.
+	allowances map[string]quota.Tokens
+	// isExact is set if the agent has heard of no other table since.
+	isExact bool
+}
+
+func (v *tableView) add(t *budget.Table) {
+	if v.allowances == nil {
+		v.allowances = map[string]quota.Tokens{}
+	}
+	v.isExact = false
+	for _, given := range slices.Concat(t.Defaults, t.Exceptions) {
+		v.allowances[given.Name] = max(v.allowances[given.Name], given.Tokens)
+	}
+}
+
+func (v *tableView) allowance(a *budget.Ask) quota.Tokens {
+	own, hasOwn := v.allowances[string(a.Key)]
+	if hasOwn && v.isExact {
+		return own
+	}
+	return max(own, v.allowances[a.Class])
 }
 
 // keyView is an agent's view of a key.
@@ -37,8 +62,7 @@ type datedHint struct {
 // NewPart returns the checker for a new agent process.
 func NewPart(violate func(promise, format string, args ...any)) *Part {
 	return &Part{
-		violate: violate, keys: map[quota.Key]*keyView{}, allowances: map[string]quota.Tokens{},
-		credits: map[quota.Key]quota.Tokens{},
+		violate: violate, keys: map[quota.Key]*keyView{}, credits: map[quota.Key]quota.Tokens{},
 	}
 }
 
@@ -70,9 +94,7 @@ func (p *Part) Heard(now quota.Micros, resp *budget.Response, isLatest bool) {
 		p.Reported(budget.Only(a.Shard))
 	}
 	for _, a := range slices.Concat(resp.Answers, resp.Tables, resp.Lookups) {
-		for _, given := range slices.Concat(a.Table.Defaults, a.Table.Exceptions) {
-			p.allowances[given.Name] = max(p.allowances[given.Name], given.Tokens)
-		}
+		p.tables[a.Shard].add(&a.Table)
 		for _, h := range a.Hints {
 			t := p.keys[h.Key]
 			if t == nil || !slices.Contains(a.Mark.Classes, t.class) {
@@ -84,6 +106,16 @@ func (p *Part) Heard(now quota.Micros, resp *budget.Response, isLatest bool) {
 			}
 			t.hints = append(t.hints, datedHint{h, now})
 		}
+	}
+}
+
+// Replaced records that the agent has taken whole tables from the leader, so that earlier allowances no longer count.
+func (p *Part) Replaced(tables []budget.Answer) {
+	for i := range tables {
+		v := &p.tables[tables[i].Shard]
+		clear(v.allowances)
+		v.add(&tables[i].Table)
+		v.isExact = true
 	}
 }
 
@@ -116,7 +148,7 @@ func (p *Part) Took(now quota.Micros, a *budget.Ask, net quota.Tokens, agents in
 		t.spent = 0
 		t.spentFrom = now
 	}
-	whole := max(p.allowances[string(a.Key)], p.allowances[a.Class])
+	whole := p.tables[budget.ShardOf(a.Key)].allowance(a)
 	part := whole / quota.Tokens(agents)
 	if a.Fallback.LocalFirst {
 		whole = t.remainder(now, a, whole)

@@ -46,11 +46,6 @@ func (h *history) plansWith(limit quota.Tokens) (plans []int) {
 	return plans
 }
 
-// IsPlanAmbiguous reports whether only the time of a request says which plan of a key its limit stands for.
-func (c *Checker) IsPlanAmbiguous(k quota.Key, limit quota.Tokens) bool {
-	return len(c.historyOf(k).plansWith(limit)) > 1
-}
-
 // editPlans applies the limits that the plans have after an edit.
 func (h *history) editPlans(offer []quota.Tokens) {
 	if n := len(h.offers); n == 0 || !slices.Equal(h.offers[n-1], offer) {

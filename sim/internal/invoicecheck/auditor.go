@@ -111,7 +111,7 @@ func (a *Auditor) Backup(now int64) (restore func()) {
 }
 
 func (a *Auditor) fail(promise string, c *customer, format string, args ...any) {
-	a.violate(promise, "%s: %s", c.name, fmt.Sprintf(format, args...))
+	a.violate(promise, "%s: %s", Name(c.name), fmt.Sprintf(format, args...))
 }
 
 // checkPeriods checks the period boundaries, and that closed periods are immutable. It returns the newly closed ones.
@@ -140,7 +140,8 @@ func (a *Auditor) checkPeriods(c *customer, s *Step) (ended []Period) {
 		keepsMark := p.Start == c.shortenedBefore && (p.Shortened || p.End == 0 || p.End > c.shortenedFrom)
 		lacksUse := a.isShortened(p) || keepsMark
 		if p.Start != 0 && p.Shortened != lacksUse && (p.Shortened || p.Charged > 0 || s.After.HasRecord) {
-			a.fail("Close", c, "the period %+v is marked wrongly: a restore has lost %d to %d", p, a.lostFrom, a.lostUntil)
+			a.fail("Close", c, "the period %+v is marked wrongly: a restore has lost %v to %v",
+				p, Date(a.lostFrom), Date(a.lostUntil))
 		}
 	}
 	a.checkSuccession(c, s, ended)
@@ -225,6 +226,6 @@ func (a *Auditor) checkEnd(c *customer, s *Step) {
 		return
 	}
 	if want := s.Calendar.next(s.Now); p.Start > s.Now || p.End != want {
-		a.fail("Tile", c, "at %d the running period is %+v, and should end at %d", s.Now, p, want)
+		a.fail("Tile", c, "at %v the running period is %+v, and should end at %v", Date(s.Now), p, Date(want))
 	}
 }

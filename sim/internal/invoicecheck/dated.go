@@ -23,7 +23,7 @@ func (a *Auditor) checkDated(c *customer, s *Step, ended []Period) {
 		collected = c.last.Missing + short - s.After.Missing
 		have.balance += collected
 		if collected < 0 {
-			a.fail("Fund", c, "after %+v take-backs lack %d, which is too much", s.Order, s.After.Missing)
+			a.fail("Fund", c, "after %+v take-backs lack %v, which is too much", s.Order, tokens(s.After.Missing))
 		}
 	}
 	c.recent = append(c.recent, s.Charges...)
@@ -121,10 +121,10 @@ func (a *Auditor) checkUnplaced(c *customer, s *Step, before, after sheet, unpla
 	}
 	grown := s.After.Running.Unplaced - unplaced
 	if booked := after.owed() - before.owed() - grown; booked != net {
-		a.fail("Bill", c, "of %+v the books have got %d, from %+v to %+v", s.Charges, booked, before, after)
+		a.fail("Bill", c, "of %+v the books have got %v, from %+v to %+v", s.Charges, tokens(booked), before, after)
 	}
 	if grown > 0 && !hasCause {
-		a.fail("Bill", c, "of %+v %d are unplaced, although the period has %+v", s.Charges, grown, c.recent)
+		a.fail("Bill", c, "of %+v %v are unplaced, although the period has %+v", s.Charges, tokens(grown), c.recent)
 	}
 	if after.funds() != before.funds() {
 		a.fail("Fund", c, "after %+v and %+v there is %+v, from %+v", s.Order, s.Charges, after, before)

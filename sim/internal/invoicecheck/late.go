@@ -52,11 +52,12 @@ func (a *Auditor) checkLate(c *customer, s *Step, plain sheet, waiting int64) bo
 	taken := s.After.booked()
 	covered := plain.used + plain.paid - taken
 	if covered < least-refunds || covered > most+waiting {
-		a.fail("Late", c, "earlier periods have covered %d of %+v, instead of %d to %d: %+v",
-			covered, s.Charges, least-refunds, most+waiting, s.After)
+		a.fail("Late", c, "earlier periods have covered %v of %+v, instead of %v to %v: %+v",
+			tokens(covered), s.Charges, tokens(least-refunds), tokens(most+waiting), s.After)
 	}
 	if taken < c.timely {
-		a.fail("Late", c, "after %+v only %d count, although %d were served in this period", s.Charges, taken, c.timely)
+		a.fail("Late", c, "after %+v only %v count, although %v were served in this period",
+			s.Charges, tokens(taken), tokens(c.timely))
 	}
 	if len(c.covers) == known+1 && refunds == 0 {
 		c.covers[known].least = covered

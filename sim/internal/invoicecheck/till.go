@@ -11,6 +11,9 @@ type Till struct {
 	// Undated is set if the cluster starts at a version without entry timestamps. Such versions guarantee that entries
 	// are booked, but not that every refund is deducted from an invoice.
 	Undated bool
+	// HadCopies is set if a fault may have left amounts only in copies or deferred settlements. An erasure deletes those
+	// unbooked, so the invoices of an erased account are then compared only with its bookings.
+	HadCopies bool
 
 	violate func(promise, format string, args ...any)
 	buyers  map[string]*Buyer
@@ -33,6 +36,8 @@ type Buyer struct {
 	// plans holds the limit of each plan, and asked the time of the last request under it, by its index.
 	plans []int64
 	asked map[int]int64
+	// intervals has one for each request and each entry: see till_requests.go.
+	intervals []interval
 
 	bound
 	books
@@ -80,7 +85,7 @@ func (t *Till) Buyer(name string) *Buyer {
 
 func (b *Buyer) fail(promise, format string, args ...any) {
 	if b.IsChecked() {
-		b.till.violate(promise, "%s: %s", b.name, fmt.Sprintf(format, args...))
+		b.till.violate(promise, "%s: %s", Name(b.name), fmt.Sprintf(format, args...))
 	}
 }
 
@@ -153,7 +158,7 @@ func (b *Buyer) checkFinal(charge Charge) {
 	case charge.Net < 0:
 		b.fail("Overbilled", "it has needed the refund %+v, which a fault could have lost", charge)
 	case b.bookedCosts > b.most:
-		b.fail("Overbilled", "%d are booked, and the settlements so far allow %d", b.bookedCosts, b.most)
+		b.fail("Overbilled", "%v are booked, and the settlements so far allow %v", tokens(b.bookedCosts), tokens(b.most))
 	}
 }
 

@@ -109,8 +109,8 @@ func (b *Buyer) Admit(a Admission) {
 	b.counted[t] += a.Cost
 	spent := b.counted[t] + b.spentUnderMergedPlans(t)
 	if most := b.boundFor(a); spent-b.refunded-b.unnamed > most+b.resets*b.peak+b.lost {
-		b.fail("Bound", "%d of %s are admitted and %d refunded, %d lost, with a limit and top-ups of %d, and %d resets",
-			spent, a.Key, b.refunded+b.unnamed, b.lost, most, b.resets)
+		b.fail("Bound", "%v of %s are admitted and %v refunded, %v lost, with a limit and top-ups of %v, and %d resets",
+			tokens(spent), a.Key, tokens(b.refunded+b.unnamed), tokens(b.lost), tokens(most), b.resets)
 	}
 }
 
@@ -122,7 +122,7 @@ func (b *Buyer) checkPrepaid() {
 	for _, s := range b.accounts {
 		want := b.bought - b.takenBack + s.Missing - b.invoiced()
 		if s.Balance < want || s.Balance > want+b.unpaid {
-			b.fail("Fund", "the balance is %d, and should be %d: %+v", s.Balance, want, s)
+			b.fail("Fund", "the balance is %v, and should be %v: %+v", tokens(s.Balance), tokens(want), s)
 		}
 	}
 }

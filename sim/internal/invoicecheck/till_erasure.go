@@ -4,13 +4,42 @@ package invoicecheck
 type erasure struct {
 	// erasedAt is the time of the erasure, 0 before it.
 	erasedAt int64
+	// notInvoiced is the bookings less the invoices, and pending the refunds that waited for their charges, both just
+	// before the erasure.
+	notInvoiced, pending int64
 }
 
 // erasureRetention is how long the books remember an erasure.
 const erasureRetention = 24 * 3600 * 1_000_000
 
-// Erase records that the customer was erased, with all usage up to at. They send no further requests.
-func (b *Buyer) Erase(at int64) { b.erasedAt = at }
+// Erase records that the customer was erased, with all usage up to at. They send no further requests. Call it before
+// the step's Export.
+func (b *Buyer) Erase(at int64) {
+	if b.erasedAt == 0 {
+		b.notInvoiced = b.booked() - b.invoiced()
+		b.pending = b.expired
+		for _, s := range b.accounts {
+			for _, refund := range s.Waiting {
+				b.pending += refund.Tokens
+			}
+		}
+	}
+	b.erasedAt = at
+}
+
+// checkUpToErasure checks the invoices that an account had at its erasure. The books drop what is reported later, so
+// that is added here, to make the sum comparable with the requests.
+func (b *Buyer) checkUpToErasure() {
+	total := b.owed
+	if !b.till.HadCopies {
+		total = b.booked()
+		b.checkSum("bookings", total, b.most)
+	}
+	if !b.till.Undated {
+		most := b.most + b.mostUnplaced() + b.pending
+		b.checkSum("invoices up to the erasure and the later reports", total-b.notInvoiced, most)
+	}
+}
 
 // IsErased reports whether the books must hold no data about the customer at now.
 func (b *Buyer) IsErased(now int64) bool {
@@ -20,6 +49,6 @@ func (b *Buyer) IsErased(now int64) bool {
 func (b *Buyer) checkErased(now int64, s *Statement) {
 	hasAmounts := s.Running.Charged != 0 || s.Running.Unplaced != 0 || len(s.Closed) > 0
 	if hasAmounts && b.IsErased(now) {
-		b.fail("Erase", "they were erased at %d, and the export has %+v", b.erasedAt, *s)
+		b.fail("Erase", "they were erased at %v, and the export has %+v", Date(b.erasedAt), *s)
 	}
 }

@@ -1,6 +1,10 @@
 package invoicecheck
 
-import "testing"
+import (
+	"fmt"
+	"testing"
+	"time"
+)
 
 func TestOnlyARepeatedSettlementExcusesTooMuchOnAFinalMeter(t *testing.T) {
 	for name, tc := range map[string]struct {
@@ -23,6 +27,59 @@ func TestOnlyARepeatedSettlementExcusesTooMuchOnAFinalMeter(t *testing.T) {
 		b.Repeat(tc.repeated)
 		b.Book(1, Charge{Net: tc.booked, Made: 1})
 		b.Export(1, "", Statement{Running: Period{Charged: tc.booked}})
+		till.Finish()
+		if have != tc.want {
+			t.Errorf("%s: have %q, want %q", name, have, tc.want)
+		}
+	}
+}
+
+func TestAWrongSumNamesItsRequests(t *testing.T) {
+	const token = 1_000_000
+	var have string
+	till := NewTill(func(promise, format string, args ...any) { have = promise + ": " + fmt.Sprintf(format, args...) })
+	b := till.Buyer("ann")
+	for i, region := range []string{"eu", "eu", "us", "eu"} {
+		b.Owe(5 * token)
+		b.NoteOwed(Request{Region: region, Came: time.Duration(i+1) * time.Second, Made: int64(i + 1), Cost: 5 * token})
+	}
+	entries := map[string]Charge{"eu": {Net: 10 * token, Made: 1, Latest: 2}, "us": {Net: 5 * token, Made: 3}}
+	for region, entry := range entries {
+		b.Book(9, entry)
+		b.NoteBooked(region, entry)
+	}
+	b.Export(9, "", Statement{Running: Period{Charged: 15 * token}})
+	till.Finish()
+	const want = "Underbilled: ann: the invoices have 15; the requests have cost 20, and faults excuse 20 to 20: " +
+		"the requests of [4s] in eu have cost 5, and 0 are booked"
+	if have != want {
+		t.Errorf("have %q\nwant %q", have, want)
+	}
+}
+
+func TestAnErasedAccountIsComparedUpToItsErasure(t *testing.T) {
+	for name, tc := range map[string]struct {
+		invoiced, reportedLater int64
+		hadCopies               bool
+		want                    string
+	}{
+		"all is right":                 {invoiced: 15, reportedLater: 5},
+		"the invoice is higher":        {invoiced: 16, reportedLater: 5, want: "Overbilled"},
+		"the invoice is lower":         {invoiced: 14, reportedLater: 5, want: "Underbilled"},
+		"a report is missing":          {invoiced: 15, reportedLater: 4, want: "Underbilled"},
+		"a copy is erased":             {invoiced: 15, hadCopies: true},
+		"the invoice is lower besides": {invoiced: 14, hadCopies: true, want: "Underbilled"},
+	} {
+		var have string
+		till := NewTill(func(promise, _ string, _ ...any) { have = promise })
+		till.HadCopies = tc.hadCopies
+		b := till.Buyer("ann")
+		b.Owe(20)
+		b.Book(1, Charge{Net: 15, Made: 1})
+		b.Export(1, "", Statement{Running: Period{Charged: tc.invoiced}})
+		b.Erase(2)
+		b.Export(2, "", Statement{})
+		b.Book(3, Charge{Net: tc.reportedLater, Made: 1})
 		till.Finish()
 		if have != tc.want {
 			t.Errorf("%s: have %q, want %q", name, have, tc.want)

@@ -41,7 +41,8 @@ func (b *Buyer) checkLimit(s *Statement) {
 		return
 	}
 	if want := b.limitIn(s); s.Running.Limit != want {
-		b.fail("Limit", "the limit is %d, and should be %d; the plans have %v", s.Running.Limit, want, b.plans)
+		b.fail("Limit", "the limit is %v, and should be %v; the plans have %v to %v",
+			tokens(s.Running.Limit), tokens(want), tokens(slices.Min(b.plans)), tokens(slices.Max(b.plans)))
 	}
 }
 

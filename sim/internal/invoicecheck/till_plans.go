@@ -28,7 +28,7 @@ func (s *Statement) IsIdle() bool {
 func (b *Buyer) checkPlan(s *Statement) {
 	askedAt := b.asked[slices.Index(b.plans, s.Running.Limit)]
 	if s.ByPlan && b.erasedAt == 0 && askedAt < b.newest {
-		b.fail("Plan", "the limit is %d, last asked for at %d, although a request of %d is booked",
-			s.Running.Limit, askedAt, b.newest)
+		b.fail("Plan", "the limit is %v, last asked for at %v, although a request of %v is booked",
+			tokens(s.Running.Limit), Date(askedAt), Date(b.newest))
 	}
 }

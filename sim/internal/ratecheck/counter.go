@@ -65,10 +65,7 @@ func (c *counter) applyEdit(e edit) {
 	if l == nil {
 		return
 	}
-	c.debt = max(c.debt, l.MaxDebt)
-	if l.OnColdStart == rules.OnColdStartAdmit {
-		c.debt = max(c.debt, l.Burst)
-	}
+	c.debt = max(c.debt, tolerance.PermittedDebt(l))
 	was := c.limit
 	c.limit = l
 	if was != nil && was.Capacity == l.Capacity {

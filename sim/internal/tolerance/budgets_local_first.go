@@ -7,7 +7,7 @@ var LocalBudget = add(Tolerance{
 	Name:   "a budget is local-first",
 	Needs:  noFault,
 	Amount: "in each region, what was left when it last heard",
-	Row:    "admits more than was left when it last heard",
+	Row:    "admits at most what was left when it last heard",
 })
 
 // LateUsage concerns an entry that began before the period in which it is booked.

@@ -1,6 +1,9 @@
 package tolerance
 
-import "github.com/quorate/quorate/coordinator/quota"
+import (
+	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/rules"
+)
 
 // For the overshoot bound of rate limits.
 var (
@@ -8,14 +11,14 @@ var (
 		Name:   "clocks drift",
 		Needs:  allOf(ClockError),
 		Amount: "the rate by which two clocks can be too fast",
-		Row:    "clocks run at the same speed to within 1 %",
+		Row:    "| clocks run at different speeds |",
 	})
 	Unheard = add(Tolerance{
 		Name:   "a region has not heard of a lower rate",
 		Needs:  allOf(Edit),
 		Within: anyTime, // the promise Liveness bounds a recall
 		Amount: "the higher limit, until the region has the lower one and has given back its excess",
-		Row:    "each region enforces the old limit until it receives the new one",
+		Row:    "| you lower a strict limit |",
 	})
 	FrozenClock = add(Tolerance{
 		Name:   "a store's clock has stood still",
@@ -28,7 +31,7 @@ var (
 		Name:   "the ledger has forgotten a region",
 		Needs:  allOf(ForcedRemoval | Restore),
 		Amount: "the region's share or lease, until it has rules from the ledger that has forgotten it",
-		Row:    "removed by force admits its standing shares on top of the limit",
+		Row:    "| a partitioned region is removed by force |",
 	})
 	CountedTwice = add(Tolerance{
 		Name:   "a returning region's part counts twice",
@@ -41,7 +44,7 @@ var (
 		Name:   "a restore has forgotten use",
 		Needs:  allOf(Restore),
 		Amount: "one burst",
-		Row:    "Under rate limits, recent usage can be spent again",
+		Row:    "Recent usage of rate limits can be spent again",
 	})
 	Policy = add(Tolerance{
 		Name:   "allow during an outage",
@@ -72,14 +75,14 @@ var (
 	AbandonedTake = add(Tolerance{
 		Name:   "a store runs a call that its agent has given up",
 		Needs:  allOf(StoreFailure),
-		Amount: "during that call, what the region's agents have admitted from memory and not yet charged",
-		Row:    "can be denied and still count against its rate limits",
+		Amount: "the cost of such calls, as far as the region's agents have admitted it from memory and not yet charged",
+		Row:    "can still take the tokens that agents have admitted from memory meanwhile",
 	})
 	LostDebt = add(Tolerance{
 		Name:   "a store has lost a debt",
 		Needs:  allOf(StoreLoss),
 		Amount: "what the region owed",
-		Row:    "the debts of rate limits are forgotten",
+		Row:    "The debts of rate limits are forgotten",
 	})
 	Refund = add(Tolerance{
 		Name:   "a refund during an overflow",
@@ -116,13 +119,22 @@ var (
 	})
 )
 
+// PermittedDebt returns how far a check may overdraw a limit in one region: by max_debt or, with on_cold_start: admit,
+// by the burst if that is more. It is the size of Debt for a rate limit, and of a check's LateCost for a budget.
+func PermittedDebt(l *rules.Limit) quota.Tokens {
+	if l.OnColdStart == rules.OnColdStartAdmit {
+		return max(l.MaxDebt, l.Burst)
+	}
+	return l.MaxDebt
+}
+
 // For rate limits that are not strict, and for the default of on_store_failure.
 var (
 	LocalFirst = add(Tolerance{
 		Name:   "regions admit ahead of their reports",
 		Needs:  noFault,
 		Amount: "a burst and ReportsLate of refill for each region",
-		Row:    "**A client in several regions repays the excess.**",
+		Row:    "| a client uses a local-first limit in several regions |",
 	})
 	Uncounted = add(Tolerance{
 		Name:   "the leader may not count a region's use",
@@ -180,7 +192,7 @@ var (
 		Needs:  allOf(Edit),
 		Within: anyTime, // the promise Liveness bounds a recall
 		Amount: "what the limit was lowered by, for RecallTakes while all regions are connected",
-		Row:    "each region enforces the old limit until it receives the new one",
+		Row:    "| you lower a strict limit |",
 	})
 	GrownShare = add(Tolerance{
 		Name:   "a share has grown within a window",
@@ -209,7 +221,7 @@ var (
 		Name:   "a caller cannot wait for a lease",
 		Needs:  noFault,
 		Amount: "a request whose deadline has ended its wait, if its tokens came within cold_start_wait",
-		Row:    "so such a request is denied, and its retry passes",
+		Row:    "| the caller cannot wait for another region |",
 	})
 	EditedWindow = add(Tolerance{
 		Name:   "a fixed window recovers from an edit",

@@ -8,12 +8,12 @@ var (
 		Needs:  allOf(StoreLoss),
 		Within: anyTime, // once for each time that a mark of that very settlement is lost
 		Amount: "that settlement once more: its difference on a budget, and its whole cost on a meter of final costs",
-		Row:    "A settlement is repeated, and Redis has no record of the first one",
+		Row:    "a client repeated a settlement that Redis had forgotten",
 	})
 	LateAnswer = add(Tolerance{
-		Name:   "a reservation is admitted after its caller's deadline",
+		Name:   "a request is admitted after its caller's deadline",
 		Needs:  allOf(ClientFailure),
-		Amount: "its estimate, which a meter may lack",
+		Amount: "its cost or its estimate, which a meter may lack",
 		Row:    "a request that timed out at the gateway is billed only if",
 	})
 	WaivedFinalCost = add(Tolerance{

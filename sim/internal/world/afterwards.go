@@ -4,7 +4,6 @@ import (
 	"math/rand/v2"
 
 	"github.com/quorate/quorate/coordinator/quota"
-	"github.com/quorate/quorate/coordinator/rules"
 	"github.com/quorate/quorate/regional/bucket"
 	"github.com/quorate/quorate/regional/enforce"
 	"github.com/quorate/quorate/sim/internal/plan"
@@ -118,16 +117,12 @@ func (a *audit) settled(by *agent, k int, at moment, cost quota.Tokens, d enforc
 	}
 }
 
-// debt returns how far below zero a region may take the bucket of a key: max_debt or, with
-// on_cold_start: admit, the burst if that is more.
+// debt returns how far below zero a region may take the bucket of a key.
 func (k *key) debt() quota.Tokens {
 	if k.account != "" {
 		return 0 // regions owe nothing of a budget
 	}
-	if k.first.OnColdStart == rules.OnColdStartAdmit {
-		return max(k.first.MaxDebt, k.limit.Burst)
-	}
-	return k.first.MaxDebt
+	return tolerance.PermittedDebt(k.first)
 }
 
 // checkDebt checks the level that an admitted take leaves in a bucket.

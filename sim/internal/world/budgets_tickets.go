@@ -170,11 +170,12 @@ func (l *lines) notePosting(p *budget.Posting, booked budget.Set) {
 			l.noteBooked(ticket)
 		}
 	}
+	l.traceCopies(p)
 	for _, sent := range p.Copies {
 		written := budget.Ticket{Series: sent.Ticket.Series, Number: cmp.Or(sent.Reverses, sent.Ticket.Number)}
 		t := l.writes[written]
 		if t == nil {
-			l.r.w.violate("Booked", "%s sends a copy of %v, which it has never written", l.r.name, sent.Entries)
+			l.r.w.violate("Booked", "%s sends a copy of %v, which it has never written", l.r.name, entryList(sent.Entries))
 			continue
 		}
 		t.isParked = true
@@ -187,14 +188,14 @@ func (l *lines) notePosting(p *budget.Posting, booked budget.Set) {
 func (l *lines) noteBooked(ticket budget.Ticket) {
 	if t := l.reversals[ticket]; t != nil {
 		if !t.isBooked || t.isReversalBooked {
-			l.r.w.violate("Booked", "%v of %s are reversed twice, or without being booked", t.entries, l.r.name)
+			l.r.w.violate("Booked", "%v of %s are reversed twice, or without being booked", entryList(t.entries), l.r.name)
 		}
 		t.isReversalBooked = true
 		return
 	}
 	if t := l.writes[ticket]; t != nil {
 		if t.isBooked {
-			l.r.w.violate("Booked", "%v of %s are booked again, with the same ticket", t.entries, l.r.name)
+			l.r.w.violate("Booked", "%v of %s are booked again, with the same ticket", entryList(t.entries), l.r.name)
 		}
 		t.isBooked = true
 	}
@@ -226,7 +227,7 @@ func (l *lines) checkWrites() {
 		t := l.writes[ticket]
 		waitsInStore := t.isOrphan && !t.isAtRisk
 		if t.isOpen() && !waitsInStore && slices.ContainsFunc(t.entries, isAudited) {
-			l.r.w.violate("Booked", "%s has lost %v, although they have a ticket", l.r.name, t.entries)
+			l.r.w.violate("Booked", "%s has lost %v, although they have a ticket", l.r.name, entryList(t.entries))
 		}
 	}
 }
@@ -250,6 +251,7 @@ func (p linesPort) Flush(ctx context.Context, flushes []budget.Flush) ([]uint64,
 			}
 			if f.IsAddedAt(positions[i]) {
 				l.r.w.count("budgets charged after an outage")
+				l.r.w.traceEntries(p.a.name, "flushes", f.Entries)
 				l.noteWrite(by, f.Ticket, f.Entries...)
 				added[i]()
 			}
@@ -259,6 +261,7 @@ func (p linesPort) Flush(ctx context.Context, flushes []budget.Flush) ([]uint64,
 		ended[i](err == nil && !f.IsAddedAt(positions[i]), err != nil)
 		if err != nil {
 			l.r.w.count("flushes that are left to the books")
+			l.r.w.traceEntries(p.a.name, "gets no reply to its flush of", f.Entries)
 			t := l.noteWrite(by, f.Ticket, f.Entries...)
 			t.isUnacked = true
 			l.markAtRisk(t)

@@ -114,7 +114,7 @@ func (c *company) applied(b ledger.Batch, res ledger.Result) {
 				booked = c.readBookings(&op.Posting, steps)
 			}
 			for i := 0; c.w.budgets.tookOver && i < len(op.Handed); i++ {
-				c.readCharges(op.Handed[i].Entries, steps)
+				c.readCharges(op.Region, op.Handed[i].Entries, steps)
 			}
 		}
 	}
@@ -215,9 +215,8 @@ func (c *company) readBookings(p *budget.Posting, steps map[string]*invoicecheck
 		if !hasEntries {
 			continue
 		}
-		c.w.note("log: the company gets %v of %s at %d", bk.Entries, p.Region, p.Now)
 		c.noteChecks(name, bk.Entries)
-		c.readCharges(bk.Entries, steps)
+		c.readCharges(p.Region, bk.Entries, steps)
 		for _, e := range bk.Denied {
 			if customer := c.audit.owners[e.Key]; e.Key == c.tariff.account(customer) {
 				steps[customer].Denied = int64(e.Net)
@@ -270,8 +269,8 @@ func (c *company) inBookingOrder(entries []budget.Entry) []budget.Entry {
 	return append(slices.DeleteFunc(slices.Clone(entries), isLate), late...)
 }
 
-// readCharges adds entries to steps, and books them in the till.
-func (c *company) readCharges(entries []budget.Entry, steps map[string]*invoicecheck.Step) {
+// readCharges adds the entries of a region to steps, and books them in the till.
+func (c *company) readCharges(region string, entries []budget.Entry, steps map[string]*invoicecheck.Step) {
 	for _, e := range c.inBookingOrder(entries) {
 		key, reserved := budget.SplitLate(e.Key)
 		charge := invoicecheck.Charge{Net: int64(e.Net), Reserved: int64(reserved)}
@@ -286,6 +285,8 @@ func (c *company) readCharges(entries []budget.Entry, steps map[string]*invoicec
 		step.Charges = append(step.Charges, charge)
 		if b := c.ownerOf(key); b != nil {
 			b.Book(int64(c.w.truth.Books().Now()), charge)
+			latest := int64(max(e.Latest, e.Netted))
+			b.NoteBooked(region, invoicecheck.Charge{Net: charge.Net, Made: charge.Made, Latest: latest})
 			c.excuseLateCost(b, key, charge)
 			if !slices.Contains(b.counts, key) {
 				c.audit.forwarded = append(c.audit.forwarded, b)
@@ -365,6 +366,10 @@ func (c *company) complete(books *budget.Books, customer string, s *invoicecheck
 	})
 }
 
+// leavesCopies are the faults after which an amount can exist only as a copy or a deferred settlement.
+const leavesCopies = tolerance.StoreFailure | tolerance.NewStore | tolerance.AgentKill | tolerance.AgentStop |
+	tolerance.Removal | tolerance.Restore
+
 // finish runs the checks that need a quiescent cluster.
 func (c *company) finish() {
 	if c == nil {
@@ -380,6 +385,7 @@ func (c *company) finish() {
 		r.lines.loseRemains()
 	}
 	c.countAbandoned()
+	c.till.HadCopies = c.w.tolerances.HasHappened(leavesCopies)
 	estimated, final := c.till.Finish()
 	for what, n := range map[string]int{
 		"customers whose invoices are checked to the token": estimated.Exact,

@@ -8,6 +8,7 @@ import (
 	"github.com/quorate/quorate/coordinator/ledger"
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/coordinator/rules"
+	"github.com/quorate/quorate/sim/internal/invoicecheck"
 	"github.com/quorate/quorate/sim/internal/tolerance"
 )
 
@@ -68,7 +69,7 @@ func (c *company) checkErased() {
 	for _, b := range c.buyers {
 		keys, _ := books.Below(budget.ShardOf(c.tariff.account(b.name)), b.selector())
 		if len(keys) > 0 && b.IsErased(int64(books.Now())) {
-			c.w.violate("Erase", "%s is erased, and the books have %v", b.name, keys)
+			c.w.violate("Erase", "%s is erased, and the books have %v", invoicecheck.Name(b.name), keys)
 		}
 	}
 }

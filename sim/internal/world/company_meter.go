@@ -9,13 +9,16 @@ import (
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/coordinator/rules"
 	"github.com/quorate/quorate/sim/internal/draw"
-	"github.com/quorate/quorate/sim/internal/tolerance"
+	"github.com/quorate/quorate/sim/internal/invoicecheck"
 )
 
 // A customer's meter is a second account, so the till audits it as a buyer of its own. If edits let it count estimates
 // at times, it gets a budget's tolerances. Otherwise see invoicecheck.Buyer.Final.
 
 const meterName = "billed"
+
+// meterSuffix follows a customer's name in that of their meter.
+const meterSuffix = "'s meter"
 
 var _ = companyActivity(draw.MeterEdits, (*company).editMeter, 4)
 
@@ -43,7 +46,7 @@ func (c *company) openMeter(b *buyer) {
 	if !c.tariff.metered || b.kind == prepaid || b.kind == merged {
 		return
 	}
-	b.meter = c.newBuyer(c.till.Buyer(b.name+"'s meter"), b.name, meter)
+	b.meter = c.newBuyer(c.till.Buyer(b.name+meterSuffix), b.name, meter)
 	b.meter.Final = !c.w.has(draw.MeterEdits)
 }
 
@@ -69,13 +72,6 @@ func (c *company) exportMeter(books *budget.Books, m *buyer) {
 	m.Export(int64(books.Now()), meterName, s)
 }
 
-// missAnswer handles a sale that is admitted after its caller's deadline. A meter counts no estimate for a caller who
-// has left, and that caller has no reservation to settle.
-func (c *company) missAnswer(s *sale) {
-	c.w.tolerances.Happen(tolerance.ClientFailure)
-	c.lose(s.buyer.meter, s.reserved().meter, tolerance.LateAnswer)
-}
-
 // amounts is what a call adds to a customer's budget and meter. Refunds are negative.
 type amounts struct{ budget, meter quota.Tokens }
 
@@ -84,6 +80,16 @@ func (b *buyer) owe(a amounts) {
 	b.Owe(int64(a.budget))
 	if b.meter != nil {
 		b.meter.Owe(int64(a.meter))
+	}
+}
+
+// noteOwed tells the till which request an amount belongs to. made is the time that its entries carry.
+func (s *sale) noteOwed(made quota.Micros, a amounts) {
+	r := invoicecheck.Request{Region: s.region.name, Came: s.came, Made: int64(made), Cost: int64(a.budget)}
+	s.buyer.NoteOwed(r)
+	if s.buyer.meter != nil {
+		r.Cost = int64(a.meter)
+		s.buyer.meter.NoteOwed(r)
 	}
 }
 

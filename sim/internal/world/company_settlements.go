@@ -1,6 +1,7 @@
 package world
 
 import (
+	"cmp"
 	"fmt"
 	"math"
 
@@ -80,6 +81,7 @@ func (c *company) newSettlement(s sale, actual uint64) *settlement {
 	st.adds = s.settled(actual)
 	st.call = c.beginCall(&s, st.adds)
 	s.buyer.owe(st.adds)
+	s.noteOwed(s.reservation.At, st.adds)
 	s.buyer.Refund(int64(max(0, -st.adds.budget)), true)
 	if s.buyer.meter != nil && s.isFinal != c.tariff.final {
 		c.w.count("settlements across an edit of counts")
@@ -110,12 +112,14 @@ func (c *company) giveUp(st *settlement) {
 // settling records that an agent starts to apply a settlement. It may do so twice only if the mark was lost.
 func (c *company) settling(st *settlement) {
 	b := st.buyer
-	c.w.note("%s applies %s of %s, made at %d: %v", st.region.name, st.id, b.name, st.req.Reserved, st.adds)
+	c.w.note("%s applies %s of %s, made at %s: %v to the budget and %v to the meter",
+		st.region.name, st.id, invoicecheck.Name(b.name), date(st.req.Reserved), st.adds.budget, st.adds.meter)
 	st.applied++
 	switch {
 	case st.applied == 1:
 	case st.applied > 1+st.lostMarks:
-		c.w.violate("Once", "%s of %s is applied again, although the store has not lost its mark", st.id, b.name)
+		c.w.violate("Once", "%s of %s is applied again, although the store has not lost its mark",
+			st.id, invoicecheck.Name(b.name))
 	default:
 		c.w.count("settlements repeated without their mark")
 		c.w.tolerances.Apply(tolerance.RepeatedSettlement, b.key())
@@ -158,6 +162,7 @@ func (c *company) refundUnnamed(s sale, actual uint64) {
 		switch {
 		case ok && d.Statuses[0].Rule != nil:
 			b.RefundUnnamed(unnamed)
+			s.noteOwed(cmp.Or(d.Charges.At, a.wall()), adds)
 		case a.lives == life: // it was refused, or no rule counts it
 			b.owe(amounts{meter: -adds.meter})
 		}

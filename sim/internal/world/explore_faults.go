@@ -27,7 +27,7 @@ func (w *World) skip(d quota.Micros) {
 	w.tolerances.Happen(tolerance.Suspension)
 	w.company.skipped()
 	w.count("quiet times skipped")
-	w.note("%v pass; it is %d", d.Duration(), w.wall())
+	w.note("%v pass; it is %s", d.Duration(), date(w.wall()))
 }
 
 func (x *explorer) forgive() {

@@ -73,7 +73,8 @@ func (w *World) checkNoEdit(k quota.Key, limit quota.Capacity, newest *ledger.Co
 	}
 	for _, r := range w.regions {
 		adoption := r.adoption()
-		if adoption == nil || adoption.Version >= newest.Version || r.disconnected() || r.hasUnknownShares() {
+		enforcesNothing := adoption == nil || adoption.Unknown // a removed region denies everything
+		if enforcesNothing || adoption.Version >= newest.Version || r.disconnected() || r.hasUnknownShares() {
 			continue
 		}
 		if old := priceBy(adoption.Set, k, 0).Limit; old != limit && !r.overdue() {

@@ -170,9 +170,20 @@ func TestOnlyAStoreFailureExcusesAnAbandonedTake(t *testing.T) {
 		eu := w.region("eu")
 		eu.agents[0].owed[w.keys[0].key] = 5 * quota.Token
 		eu.excuses.runsAbandoned = true
+		(&take{agent: eu.agents[0], abandoned: true}).noteAbandoned(w.keys[0].key, 5*quota.Token)
 		w.rates.Admit(eu.number, w.keys[0].key, 105*quota.Token)
 		if have := broken(w); have != want {
 			t.Errorf("after %v: have %q broken, want %q", fault, have, want)
 		}
 	}
+}
+
+func TestAnAbandonedTakeExcusesNoMoreThanItsCost(t *testing.T) {
+	w := newShop(t, "unit: minute, requests_per_unit: 100", "eu", "us")
+	w.tolerances.Happen(tolerance.StoreTimeout)
+	eu := w.region("eu")
+	eu.agents[0].owed[w.keys[0].key] = 30 * quota.Token
+	eu.excuses.runsAbandoned = true
+	(&take{agent: eu.agents[0], abandoned: true}).noteAbandoned(w.keys[0].key, 2*quota.Token)
+	wantLeft(t, eu, 102, "Bound")
 }

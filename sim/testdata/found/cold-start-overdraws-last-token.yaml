@@ -1,6 +1,5 @@
-# docs/known-issues.md#a-false-alarm-of-the-simulator
 name: "random world"
-about: "Exact: on_cold_start: admit lends the last token of a budget, which the checker does not expect"
+about: "the check Exact did not allow for the debt of on_cold_start: admit"
 seed: 190303053
 rules: |
   domain: api

@@ -1,6 +1,5 @@
-# docs/known-issues.md#a-remote-charge-while-a-removed-region-returns
 name: "random world"
-about: "Payment: the leader forwards a charge under a raised limit, which a region that is added again does not have yet"
+about: "the check Payment counted the old rules of a returning region, which denies everything, as enforced"
 seed: 190304849
 rules: |
   domain: api

@@ -1,6 +1,5 @@
-# docs/known-issues.md#simulations-that-are-not-diagnosed
 name: "random world"
-about: "Part: an agent admits 6 of a spent local-first budget from memory"
+about: "the check Part paired a spent cost of 1 with an earlier probe of 6"
 seed: 190304542
 rules: |
   domain: api

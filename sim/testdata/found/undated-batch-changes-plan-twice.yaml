@@ -1,6 +1,5 @@
-# docs/known-issues.md#simulations-that-are-not-diagnosed
 name: "random world"
-about: "Fund: a balance is 30 too low, in a cluster that begins at version 6"
+about: "the auditor billed an undated charge under the plan of a later entry in its batch"
 seed: 190304102
 rules: |
   domain: api

@@ -1,6 +1,5 @@
-# docs/known-issues.md#simulations-that-are-not-diagnosed
 name: "random world"
-about: "Underbilled: a local-first plan bills 238 of 246"
+about: "an agent's clock is 25 s behind and no leader has answered it, so the books drop the only copy of a flush"
 seed: 190304321
 rules: |
   domain: api

@@ -1,6 +1,5 @@
-# docs/known-issues.md#a-local-first-budget-before-a-regions-first-report
 name: "random world"
-about: "Bound: a region that has had no answer about budgets admits a renamed local-first budget by its rule, and not by a custom limit of 0"
+about: "a region that has never reported admits a local-first budget from memory, although the customer's limit is 0"
 seed: 190301532
 rules: |
   domain: api

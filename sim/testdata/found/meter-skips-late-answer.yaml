@@ -1,6 +1,5 @@
-# docs/known-issues.md#simulations-that-are-not-diagnosed
 name: "random world"
-about: "Paid: a meter misses a request that on_cold_start: admit serves after a lost reply of the store"
+about: "a meter skips a request that is admitted after its deadline, which only the checks of a company allowed"
 seed: 190303922
 rules: |
   domain: api

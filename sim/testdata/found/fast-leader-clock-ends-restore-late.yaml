@@ -1,6 +1,5 @@
-# docs/known-issues.md#a-restore-under-a-wrong-clock
 name: "random world"
-about: "Booked: copies of refunds seem older than a restore, which a leader whose clock is ahead has dated"
+about: "the first leader after a restore has a clock that is ahead, so the books drop the copies of two refunds"
 seed: 190100033
 rules: |
   domain: api

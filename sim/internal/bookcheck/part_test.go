@@ -1,0 +1,32 @@
+package bookcheck
+
+import (
+	"testing"
+
+	"github.com/quorate/quorate/coordinator/budget"
+	"github.com/quorate/quorate/coordinator/quota"
+)
+
+func TestAnAgentIsHeldToTheTableThatItHasReadLast(t *testing.T) {
+	high := []budget.Allowance{{Name: "plan", Tokens: quota.Whole(30)}}
+	for name, lowered := range map[string]budget.Table{
+		"a lower default":           {Defaults: []budget.Allowance{{Name: "plan", Tokens: quota.Whole(4)}}},
+		"a lower per-key allowance": {Defaults: high, Exceptions: []budget.Allowance{{Name: ann, Tokens: quota.Whole(4)}}},
+	} {
+		broken := 0
+		p := NewPart(func(string, string, ...any) { broken++ })
+		for _, table := range []budget.Table{{Defaults: high}, lowered} {
+			resp := budget.Response{Tables: []budget.Answer{{Shard: budget.ShardOf(ann), Table: table}}}
+			p.Heard(1, &resp, true)
+			p.Replaced(resp.Tables)
+		}
+		for range 3 {
+			a := askOfAnn(quota.Token)
+			a.Class = "plan"
+			p.Took(2, a, a.Cost, 2)
+		}
+		if broken != 1 {
+			t.Errorf("%s: %d admissions break Part, want only the one beyond half of 4", name, broken)
+		}
+	}
+}

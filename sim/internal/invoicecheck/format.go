@@ -1,0 +1,116 @@
+package invoicecheck
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+)
+
+// The checkers count in micro-tokens and microseconds. Their messages show tokens and dates.
+
+// Name is a customer's name among the arguments of a violation.
+type Name string
+
+// tokens prints an amount of micro-tokens.
+type tokens int64
+
+func (t tokens) String() string { return strconv.FormatFloat(float64(t)/1e6, 'f', -1, 64) }
+
+// Date prints a Unix time in microseconds.
+type Date int64
+
+func (d Date) String() string {
+	if d == 0 {
+		return "no date"
+	}
+	return time.UnixMicro(int64(d)).UTC().Format(time.RFC3339Nano)
+}
+
+// fields is the text of a struct, without its zero fields.
+type fields []string
+
+func (f *fields) add(isSet bool, format string, args ...any) {
+	if isSet {
+		*f = append(*f, fmt.Sprintf(format, args...))
+	}
+}
+
+func (f *fields) amount(name string, amount int64) { f.add(amount != 0, "%s %v", name, tokens(amount)) }
+
+func (f *fields) date(name string, at int64) { f.add(at != 0, "%s %v", name, Date(at)) }
+
+func (f *fields) text() string { return "{" + strings.Join(*f, ", ") + "}" }
+
+func (p Period) String() string {
+	var f fields
+	f.date("from", p.Start)
+	f.date("until", p.End)
+	f.add(true, "limit %v, charged %v", tokens(p.Limit), tokens(p.Charged))
+	f.amount("paid", p.Paid)
+	f.amount("unplaced", p.Unplaced)
+	f.add(p.Shortened, "shortened")
+	return f.text()
+}
+
+// corrections prints those of a statement, by the start of their periods.
+type corrections map[int64]Correction
+
+func (all corrections) String() string {
+	var f fields
+	for _, start := range slices.Sorted(maps.Keys(all)) {
+		f.add(true, "%v: refunded %v, to the balance %v", Date(start), tokens(all[start].Refunded),
+			tokens(all[start].ToBalance))
+	}
+	return f.text()
+}
+
+func (s Statement) String() string {
+	var f fields
+	f.add(true, "running %v", s.Running)
+	f.amount("used", s.Used)
+	f.amount("balance", s.Balance)
+	f.amount("missing", s.Missing)
+	f.add(len(s.Corrections) > 0, "corrections %v", corrections(s.Corrections))
+	for _, refund := range s.Waiting {
+		f.add(true, "a refund of %v waits until %v", tokens(refund.Tokens), Date(refund.Until))
+	}
+	f.add(s.HasRecord, "with a record")
+	f.add(s.ByPlan, "by plan")
+	f.add(s.Uncounted, "without a rule")
+	f.add(len(s.Closed) > 0, "closed %v", s.Closed)
+	return f.text()
+}
+
+func (c Charge) String() string {
+	f := fields{tokens(c.Net).String()}
+	f.amount("plan", c.Plan)
+	f.date("reserved", c.Reserved)
+	f.date("made", c.Made)
+	f.date("latest", c.Latest)
+	return f.text()
+}
+
+func (o Order) String() string {
+	var f fields
+	f.add(o == Order{}, "no order")
+	f.add(o.ID != "", "order %s", o.ID)
+	f.amount("amount", o.Amount)
+	f.amount("used", o.Used)
+	f.add(o.Renews, "renews")
+	f.add(o.Removes, "removes")
+	f.add(o.Resets, "resets")
+	return f.text()
+}
+
+func (x sheet) String() string {
+	var f fields
+	f.add(true, "charged %v", tokens(x.charged))
+	f.amount("paid", x.paid)
+	f.amount("used", x.used)
+	f.amount("balance", x.balance)
+	f.add(len(x.corrections) > 0, "corrections %v", corrections(x.corrections))
+	return f.text()
+}

@@ -1,0 +1,89 @@
+package invoicecheck
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+)
+
+// This file explains a wrong sum, and checks nothing. An entry adds up the requests of one region between two times, so
+// the requests in that interval must have cost as much as the entries that overlap it.
+
+// Request is what a request, or its settlement, adds to the amount due.
+type Request struct {
+	Region string
+	// Came is when the request was sent, in the time of the trace. Made is the time that its entries carry.
+	Came       time.Duration
+	Made, Cost int64
+}
+
+// interval is a region's requests and entries between two times.
+type interval struct {
+	region       string
+	from, until  int64
+	owed, booked int64
+	requests     []time.Duration
+}
+
+// maxListed bounds the intervals that a violation names.
+const maxListed = 10
+
+// NoteOwed records which request has caused an amount that was passed to Owe.
+func (b *Buyer) NoteOwed(r Request) {
+	own := interval{region: r.Region, from: r.Made, until: r.Made, owed: r.Cost, requests: []time.Duration{r.Came}}
+	b.intervals = append(b.intervals, own)
+}
+
+// NoteBooked records which region has reported an entry that was passed to Book.
+func (b *Buyer) NoteBooked(region string, c Charge) {
+	b.intervals = append(b.intervals, interval{region: region, from: c.Made, until: max(c.Made, c.Latest), booked: c.Net})
+}
+
+// mergedIntervals joins the intervals of a region that overlap.
+func (b *Buyer) mergedIntervals() (merged []interval) {
+	byStart := func(x, y interval) int { return cmp.Or(cmp.Compare(x.region, y.region), cmp.Compare(x.from, y.from)) }
+	for _, s := range slices.SortedStableFunc(slices.Values(b.intervals), byStart) {
+		n := len(merged)
+		if n == 0 || merged[n-1].region != s.region || merged[n-1].until < s.from {
+			merged = append(merged, s)
+			continue
+		}
+		last := &merged[n-1]
+		last.until = max(last.until, s.until)
+		last.owed += s.owed
+		last.booked += s.booked
+		last.requests = slices.Concat(last.requests, s.requests)
+	}
+	return merged
+}
+
+// differences names the requests whose bookings differ from their cost, including those that a fault excuses.
+func (b *Buyer) differences() string {
+	if b.till.Undated {
+		return "the entries of this cluster version name no requests"
+	}
+	var texts []string
+	for _, s := range b.mergedIntervals() {
+		if s.owed != s.booked {
+			texts = append(texts, s.String())
+		}
+	}
+	if len(texts) == 0 {
+		return fmt.Sprint("each request is booked at its cost, and the accounts are ", b.accounts)
+	}
+	if len(texts) > maxListed {
+		texts = append(texts[:maxListed], fmt.Sprintf("%d more differ", len(texts)-maxListed))
+	}
+	return strings.Join(texts, "; ")
+}
+
+func (s interval) String() string {
+	if len(s.requests) == 0 {
+		return fmt.Sprintf("%s has booked %v from %v without an admitted request", s.region, tokens(s.booked), Date(s.from))
+	}
+	came := slices.Compact(slices.Sorted(slices.Values(s.requests)))
+	return fmt.Sprintf("the requests of %v in %s have cost %v, and %v are booked", came, s.region, tokens(s.owed),
+		tokens(s.booked))
+}

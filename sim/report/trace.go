@@ -1,0 +1,27 @@
+package report
+
+import (
+	"fmt"
+	"strings"
+	"time"
+
+	"github.com/quorate/quorate/coordinator/rules"
+	"github.com/quorate/quorate/sim"
+)
+
+// TraceFlags returns the flags of quorate-sim run and replay that trace what led to a violation. Its time is as in
+// sim.Report.SinceStart.
+func TraceFlags(v sim.Violation) string {
+	const leadUp = 30 * time.Second
+	until := v.At.Duration().Truncate(time.Second) + time.Second
+	if v.Key != "" {
+		// The last entry also selects the requests that reach a budget through a plan.
+		entries := strings.Split(rules.EntriesOf(v.Key), "|")
+		about := strings.ReplaceAll(entries[len(entries)-1], "'", `'\''`)
+		return fmt.Sprintf("--about '%s' --until %v", about, until)
+	}
+	if until <= leadUp {
+		return fmt.Sprintf("--trace --until %v", until)
+	}
+	return fmt.Sprintf("--trace --from %v --until %v", until-leadUp, until)
+}
