@@ -173,7 +173,9 @@ func (c *Charge) Signal() quota.Key { return quota.Key("\x00" + strconv.FormatUi
 func (c *Charge) Outcome() (outcome quota.ChargeOutcome, ok bool) { return c.outcome, c.answered }
 
 // MayBePaid reports whether a bucket has paid the charge, or may have without saying so.
-func (c *Charge) MayBePaid() bool { return !c.answered || c.outcome == quota.ChargePaid }
+func (c *Charge) MayBePaid() bool { return !c.answered || c.isPaid() }
+
+func (c *Charge) isPaid() bool { return c.outcome == quota.ChargePaid }
 
 // Claim is what a request needs a payment for.
 type Claim struct {
@@ -186,5 +188,5 @@ type Claim struct {
 // Covers reports whether the charge was paid, and may still admit its request.
 func (c *Charge) Covers(now time.Duration, claim Claim) bool {
 	paid := Claim{Session: c.ID.Session, Key: c.ID.Key, Cost: c.ID.Cost, Limit: c.Limit}
-	return c.outcome == quota.ChargePaid && claim == paid && now-c.askedAt < quota.PaymentLife
+	return c.isPaid() && claim == paid && now-c.askedAt < quota.PaymentLife
 }
