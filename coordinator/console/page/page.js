@@ -94,7 +94,7 @@ function tell(says, warn) {
 
 // crew says who takes part. A demo has buttons that cut a region off or stop the leader.
 function crew(state) {
-  const word = { leads: ' (leader)', follows: '', stopped: ' (unreachable)', unknown: ' (unknown)' }
+  const word = { leads: ' (leader)', follows: '', stopped: ' (unhealthy)', unknown: ' (unknown)' }
   fill($('coordinators'), state.coordinators, c => c.name, () => html('li'), (li, c) => { li.className = c.state; say(li, c.name + word[c.state]) })
   fill($('regions'), state.regions, r => r.name, () => html('li', {}, html('span'), html('span', { class: 'soft' }), html('button', { class: 'do' })), (li, r) => {
     const [name, answers, cut] = li.children
