@@ -24,6 +24,7 @@ var forPeople = []string{
 	"coordinator/rpc/blocks.go", "coordinator/rpc/blocks_list.go",
 	"coordinator/internal/billing/service.go", "coordinator/internal/billing/customer_message.go",
 	"coordinator/internal/billing/usage_periods.go", "coordinator/console/customer_denials.go",
+	"coordinator/internal/billing/rate_message.go", "coordinator/verdict/reason.go", "coordinator/verdict/words.go",
 	"coordinator/console/changes.go", "coordinator/console/why.go", "coordinator/internal/webhook/endpoint.go", "coordinator/internal/webhook/sender.go",
 }
 
