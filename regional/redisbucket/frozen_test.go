@@ -30,6 +30,8 @@ type frozenRegion struct {
 	Strings map[string][]byte
 	Hashes  map[string]map[string]string
 	Sets    map[string][]redis.Z
+	// BinaryFields replace fields of Hashes.
+	BinaryFields map[string]map[string][]byte
 	// Query is the end of the agent's Redis URL.
 	Query string
 	// Customers has what the release's agent said that the region has left.
@@ -101,6 +103,11 @@ func (f frozenRegion) open(t *testing.T, url string) *Store {
 		}
 		for key, fields := range f.Hashes {
 			p.HSet(ctx, key, fields)
+		}
+		for key, fields := range f.BinaryFields {
+			for field, value := range fields {
+				p.HSet(ctx, key, field, value)
+			}
 		}
 		for key, members := range f.Sets {
 			p.ZAdd(ctx, key, members...)

@@ -5,6 +5,7 @@ package upgrade
 import (
 	"testing"
 	"time"
+	"unicode/utf8"
 
 	"github.com/redis/go-redis/v9"
 
@@ -19,6 +20,8 @@ type redisSample struct {
 	Strings map[string][]byte
 	Hashes  map[string]map[string]string
 	Sets    map[string][]redis.Z
+	// BinaryFields has the fields of hashes that a JSON string cannot hold, such as a sealed charge log.
+	BinaryFields map[string]map[string][]byte
 	// Lifetimes has the milliseconds that keys had to live. Keys that do not expire are not in it.
 	Lifetimes map[string]int64
 	Customers []regionalLevel
@@ -52,6 +55,7 @@ func dump(t *testing.T, s redisSample, a answers, servers ...*redistest.Server) 
 	s.Strings = map[string][]byte{}
 	s.Hashes = map[string]map[string]string{}
 	s.Sets = map[string][]redis.Z{}
+	s.BinaryFields = map[string]map[string][]byte{}
 	s.Lifetimes = map[string]int64{}
 	s.Time = time.Now().UTC()
 	for _, b := range a.Books.Blocks.m.GetBlocks() {
@@ -86,6 +90,7 @@ func (s *redisSample) read(t *testing.T, client *redis.Client, key string) {
 		s.Strings[key], err = client.Get(ctx, key).Bytes()
 	case "hash":
 		s.Hashes[key], err = client.HGetAll(ctx, key).Result()
+		s.moveBinaryFields(key)
 	case "zset":
 		s.Sets[key], err = client.ZRangeWithScores(ctx, key, 0, -1).Result()
 	default:
@@ -96,5 +101,18 @@ func (s *redisSample) read(t *testing.T, client *redis.Client, key string) {
 	must(t, err)
 	if life > 0 {
 		s.Lifetimes[key] = life.Milliseconds()
+	}
+}
+
+func (s *redisSample) moveBinaryFields(key string) {
+	for field, value := range s.Hashes[key] {
+		if utf8.ValidString(value) {
+			continue
+		}
+		if s.BinaryFields[key] == nil {
+			s.BinaryFields[key] = map[string][]byte{}
+		}
+		s.BinaryFields[key][field] = []byte(value)
+		s.Hashes[key][field] = ""
 	}
 }

@@ -16,15 +16,13 @@ const frozenStrictLimits = `  - {key: refilled, rate_limit: *slow}
   - {key: paged, rate_limit: {unit: hour, requests_per_unit: 1, quota: {burst: 30}}}
 `
 
-// resetARule refills a rate limit of which a customer has used something.
+// resetARule gives a rate limit a new generation, under which a customer then uses something.
 func (s *story) resetARule(t *testing.T) {
 	t.Helper()
 	const who = "refilled=ann"
-	s.spend(t, "eu", who, 40)
 	operate(t, quoratev1.NewResetsClient(s.conn).ResetRule, &quoratev1.ResetRuleRequest{
 		Domain: "shop", Rule: "shop/refilled", Reason: "a wrong limit",
 	})
-	s.left[who] = 1000
 	s.awaitRegions(t)
 	s.spend(t, "us", who, 3)
 }

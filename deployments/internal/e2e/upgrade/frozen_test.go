@@ -36,7 +36,7 @@ var frozen = map[string]string{
 	"3dd12798": "73af3db40e02fa6a72938468b22a8df4410c4ecaa8ab5b5960f54ffb62af4771",
 	"07559a02": "ec344bb36d6895d5d9fda5cb5838d3f8a78180c7e7085aa4db5456470c8c11a4",
 	"1a2c9c2d": "455a5b0eee73187d06e906ab7ec70b607e942c355ba634ddf41863e9cbf3099b",
-	"d24fc721": "89e28ad91da2fc65a49613e1a0d441414048914c81c47cdc4562dd39a0d52eb1",
+	"d24fc721": "fe920d8b8fccd1dcd50bc1bf12c0a76b00734bb2c2fa224398e2246bfe81b716",
 }
 
 // eachRelease runs a test on the archive of each release.
