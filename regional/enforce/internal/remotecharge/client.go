@@ -42,7 +42,7 @@ type keyLoad struct {
 	tokens  quota.Tokens
 }
 
-// Charge is the remote charge of one request for one limit. Its methods other than Signal may be called once it is closed.
+// Charge is a request's remote charge for one limit. Its methods other than Signal may be called once it is closed.
 type Charge struct {
 	quota.RemoteCharge
 	rule     string
