@@ -201,7 +201,8 @@ func (r *rollout) newNodeLeads(t *testing.T) {
 		if err != nil || !r.isOld(leader.Name) {
 			return err
 		}
-		other := r.Coordinators()[slices.IndexFunc(r.Coordinators(), func(c *live.Coordinator) bool { return c != leader && r.isOld(c.Name) })]
+		isOldFollower := func(c *live.Coordinator) bool { return c != leader && r.isOld(c.Name) }
+		other := r.Coordinators()[slices.IndexFunc(r.Coordinators(), isOldFollower)]
 		must(t, other.Stop())
 		r.areServed(t) // the stopped node falls behind
 		err = r.ctl(t, r.old, "cluster", "step-down")
