@@ -1,6 +1,6 @@
 // Package budget counts and enforces limits with a period of a day or more. It is for quorate's own use: coordinators,
 // agents and the simulator share it. It is pure: time and randomness are passed in, and it starts no goroutine.
-// docs/vocabulary.md defines the terms.
+// docs/internals/vocabulary.md defines the terms.
 //
 // It works like flow control in TCP. A region may spend a little more of a key than the coordinators have booked: its
 // allowance. It reports what it has spent. The coordinators book that, run the limit's algorithm, and renew the

@@ -19,7 +19,7 @@
 //
 // # Invariants
 //
-// Tests, checkers and alerts use the same numbers. docs/design.md has the argument why they are enough.
+// Tests, checkers and alerts use the same numbers. docs/internals/design.md has the argument why they are enough.
 //
 //	I1 Capacity    pool + what each region may be using = the limit, in rate and in burst. While
 //	               the pool is negative, no lease grows.

@@ -52,7 +52,7 @@
 // more than the pool has, regions that do not use their shares get a lease of a few tokens instead.
 // These tokens admit their next requests at once. They keep this lease until nobody asks for the key
 // any more, so a steady load causes no log entries. sleeping_shares.go says how long such shares
-// sleep, and docs/design.md why that is safe.
+// sleep, and docs/internals/design.md why that is safe.
 //
 // The package has no clock: the caller passes the leader's monotonic time since the term began.
 //

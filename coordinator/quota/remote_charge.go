@@ -10,7 +10,7 @@ const PaymentLife = time.Second
 const MaxChargedKey = 1024
 
 // RemoteCharges is the part of a sync message by which one bucket of a strict limit pays for a request in another
-// region. It is never sent twice. docs/design.md explains remote charges.
+// region. It is never sent twice. docs/internals/design.md explains remote charges.
 type RemoteCharges struct {
 	Charges []RemoteCharge
 	Results []ChargeResult

@@ -6,7 +6,7 @@ import (
 )
 
 // Timing is the set of durations of the lease protocol. Sessions and clocks in
-// docs/design.md says why it is safe.
+// docs/internals/design.md says why it is safe.
 type Timing struct {
 	// TTL is how long a renewal lets a region use its leases. Default 10 s.
 	TTL time.Duration

@@ -21,7 +21,7 @@ type Config struct {
 
 // maxSkew is how far two clocks may disagree between two readings, beyond the
 // difference of rates that the deadline allows for. See
-// Sessions and clocks in docs/design.md.
+// Sessions and clocks in docs/internals/design.md.
 const maxSkew = quota.Second / 4
 
 // Keeper decides what one agent says to the coordinator and when, and what the

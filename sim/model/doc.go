@@ -1,4 +1,4 @@
-// Package model is a small model of the rules in docs/design.md, and explores every
+// Package model is a small model of the rules in docs/internals/design.md, and explores every
 // state that it can reach. It shares no code with production: it states the same rules a second
 // time. It is so small that two regions, one key and a few tokens can be tried in every order of
 // events. Package sim tests random orders; this package tests all.

@@ -18,7 +18,7 @@ func page(t *testing.T, name string) string {
 }
 
 func TestEachToleranceHasItsRow(t *testing.T) {
-	rows := page(t, "failure-cases.md") + page(t, "known-issues.md") + page(t, "upgrade-older-versions.md")
+	rows := page(t, "reference/failure-cases.md") + page(t, "known-issues.md") + page(t, "reference/older-versions.md")
 	for _, one := range All() {
 		if one.Row == "" || !strings.Contains(rows, one.Row) {
 			t.Errorf("%s: the manual does not say %q; name its new row, or stop tolerating this", one.Name, one.Row)
