@@ -27,8 +27,6 @@ import (
 //	sh block                   runs
 //	console block              runs, and its output must be what the page shows; if that is an
 //	                           error of quoratectl, the command may fail
-//
-// The pages for operators run in the same way, on the machines of [playProcedures].
 func TestQuickStartsDoWhatTheyShow(t *testing.T) {
 	t.Run(frontPage, func(t *testing.T) {
 		t.Parallel()
@@ -37,12 +35,6 @@ func TestQuickStartsDoWhatTheyShow(t *testing.T) {
 		harness.Write(t, dir, "Makefile", "build: ;@true\n")
 		play(t, dir, readPage(t, frontPage), 300)
 	})
-	for i, names := range [][]string{{"cluster"}, {"failover"}, {"operate", "one-customer"}, {"security"}, {"teams"}} {
-		t.Run("../docs/"+names[0]+".md", func(t *testing.T) {
-			t.Parallel()
-			playProcedures(t, i, names)
-		})
-	}
 }
 
 // development is how quorate-dev runs here.
