@@ -171,12 +171,12 @@ func TestNamedFilesExist(t *testing.T) {
 	}
 }
 
-var manualPage = regexp.MustCompile(`\b(docs/[a-z0-9-]+\.md)(?:#([\w-]+))?`)
+var manualPage = regexp.MustCompile(`\b(docs/[\w/-]+\.md)(?:#([\w-]+))?`)
 
 // Comments, messages and samples name pages of the manual, and these are there.
 func TestPagesThatTheCodeNamesExist(t *testing.T) {
 	named := 0
-	for _, f := range repositoryFiles(t, ".go", ".yaml", ".py", ".conf", ".service") {
+	for _, f := range repositoryFiles(t, ".go", ".yaml", ".py", ".conf", ".service", ".sh", ".tpl", ".proto", ".lua") {
 		for _, m := range manualPage.FindAllStringSubmatch(f.text, -1) {
 			named++
 			if text, err := os.ReadFile("../" + m[1]); err != nil || m[2] != "" && !anchors(string(text))[m[2]] {
@@ -189,15 +189,21 @@ func TestPagesThatTheCodeNamesExist(t *testing.T) {
 	}
 }
 
-// The index is the only way to some pages. Those about upgrading from one old version belong to the upgrade page.
+// isPointer reports whether the page only says where its subject is now, for the links that releases have printed.
+func (p page) isPointer() bool { return len(strings.Fields(p.text)) < 100 && link.MatchString(p.text) }
+
+// Each directory of the manual lists its pages in its README, which is the only way to some of them.
 func TestTheIndexHasEveryPage(t *testing.T) {
 	for _, p := range pages(t) {
-		name, inManual := strings.CutPrefix(p.path, "../docs/")
-		index := readPage(t, "../docs/README.md")
-		if strings.HasPrefix(name, "upgrade-") {
-			index = readPage(t, "../docs/upgrade.md")
+		dir, name := filepath.Split(p.path)
+		if name == "README.md" { // the directory above lists this one
+			dir, name = filepath.Split(filepath.Clean(dir))
+			name += "/README.md"
 		}
-		if inManual && p.path != index.path && !strings.Contains(index.text, "]("+name+")") {
+		if !strings.HasPrefix(dir, "../docs/") || p.isPointer() {
+			continue
+		}
+		if index := readPage(t, dir+"README.md"); !strings.Contains(index.text, "]("+name+")") {
 			t.Errorf("add %s to %s", name, index.path)
 		}
 	}
