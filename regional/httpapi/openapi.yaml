@@ -71,12 +71,12 @@ paths:
           example: {api_key: k1}
         - name: descriptor
           in: query
-          description: An additional descriptor, as a URL-encoded query string. Inside it, reserved parameter names are ordinary keys.
+          description: An additional descriptor, as a URL-encoded query string like path%3D/login; repeatable. Inside it, reserved parameter names are ordinary keys.
           schema: {type: array, items: {type: string, minLength: 1}}
-        - {name: hits, in: query, description: "Requires the client token or trust_query.", schema: {$ref: "#/components/schemas/Hits"}}
+        - {name: hits, in: query, description: "The cost, 1 by default. 0 is a probe, which passes while anything is left, even a fraction of a hit. Requires the client token or trust_query.", schema: {$ref: "#/components/schemas/Hits"}}
         - {name: override, in: query, schema: {$ref: "#/components/schemas/Override"}}
-        - {name: wait, in: query, description: "Like wait_ms, but with a unit.", schema: {type: string, examples: [2s]}}
-        - {name: body, in: query, description: Include a body in a 200 response., schema: {type: string, enum: ["true"]}}
+        - {name: wait, in: query, description: "Like wait_ms, but with a unit, as in 2s.", schema: {type: string, examples: [2s]}}
+        - {name: body, in: query, description: "With body=true, a 200 has a body. Without one, gateways can reuse the connection.", schema: {type: string, enum: ["true"]}}
         - $ref: "#/components/parameters/Timeout"
         - $ref: "#/components/parameters/Explain"
       responses:
@@ -172,7 +172,7 @@ paths:
       operationId: ready
       summary: Readiness probe
       responses:
-        "200": {description: It can., content: *text}
+        "200": {description: Ready., content: *text}
         "503": {description: Not ready. The body gives the reason., content: *text}
   /healthcheck:
     get:
@@ -209,18 +209,18 @@ components:
       schema: {type: string}
 
   headers:
-    Limit: {description: requests_per_unit of the most restrictive limit., schema: &count {type: integer, format: int64, minimum: 0}}
+    Limit: {description: requests_per_unit of the limit that the client reaches first., schema: &count {type: integer, format: int64, minimum: 0}}
     Remaining: {description: Remaining quota across all regions. Absent if unknown in this region., schema: *count}
-    Reset: {description: "Seconds until more quota is available, or a Unix time if so configured.", schema: *count}
+    Reset: {description: "Seconds until a bucket has one more hit, a fixed window ends, or a sliding window is empty; in a denial, the same as Retry-After. With `headers: epoch`, a Unix time.", schema: *count}
     RateLimit: {description: "Remaining quota of every limit, as in draft-ietf-httpapi-ratelimit-headers-11.", schema: &string {type: string}}
-    Policy: {description: "Every limit, as in the same draft.", schema: *string}
-    RetryAfter: {description: Seconds to wait before retrying. Absent if the cost exceeds the whole limit., schema: {type: integer, format: int64, minimum: 1}}
+    Policy: {description: "The size of every limit, as in the same draft.", schema: *string}
+    RetryAfter: {description: "Seconds to wait before retrying; usually 1 if the agent cannot know. Absent if the cost exceeds the whole limit.", schema: {type: integer, format: int64, minimum: 1}}
     XRetryAfter: {description: Same as Retry-After., schema: *count}
     Rule: {description: The rule that denied the request., schema: *string}
-    Reason: {description: "The reason for the denial. In a 200, only no_rule.", schema: {$ref: "#/components/schemas/Reason"}}
-    Delay: {description: As delay_ms., schema: *count}
+    Reason: {description: "The reason for the denial. A 200 has it only if no rule matched, as no_rule.", schema: {$ref: "#/components/schemas/Reason"}}
+    Delay: {description: "How long the caller must delay a shaped request, in milliseconds.", schema: *count}
     Explain: {description: "The outcome of each descriptor, if the request asks for it.", schema: *string}
-    Unmatched: {description: "The unmatched field as a comma-separated list.", schema: *string}
+    Unmatched: {description: "The indexes of the descriptors that match no rule, like `0, 2`.", schema: *string}
     Warning: {description: "A likely mistake in the query: escaped_source and the key, or invalid_header and its name.", schema: *string}
 
   responses:
@@ -270,7 +270,7 @@ components:
       description: A cost. Use 0 to check without charging.
     Override:
       type: string
-      description: A per-request limit that replaces the rule's. Requires the client token or trust_query.
+      description: A per-request limit that replaces the rule's, like 10/minute. Requires the client token or trust_query.
       pattern: &override ^(0|[1-9][0-9]{0,8})/(second|minute|hour|day|week|month|year)$
       examples: [10/minute]
     Costs:
@@ -279,7 +279,7 @@ components:
         - {$ref: "#/components/schemas/Hits"}
         - {type: array, minItems: 1, maxItems: 64, items: {$ref: "#/components/schemas/Hits"}}
     Overrides:
-      description: One override for all descriptors, or a list with one for each, in which null stands for none.
+      description: A limit that replaces the rule's, like 10/minute, or a list with one for each descriptor, in which null stands for none. Requires the client token or trust_query.
       oneOf:
         - {$ref: "#/components/schemas/Override"}
         - {type: array, minItems: 1, maxItems: 64, items: {type: [string, "null"], pattern: *override}}
@@ -293,7 +293,7 @@ components:
         descriptors: {$ref: "#/components/schemas/Descriptors"}
         hits:
           $ref: "#/components/schemas/Costs"
-          description: The cost, 1 by default. Other values require the client token or trust_query.
+          description: The cost, 1 by default, or a list with one for each descriptor. Other values require the client token or trust_query.
         override: {$ref: "#/components/schemas/Overrides"}
         wait_ms:
           type: integer
@@ -302,9 +302,10 @@ components:
           description: >-
             How long the agent may hold the request until it can pass. It denies at once if the limit cannot serve the request in that
             time, or if 4096 requests are already waiting.
-        reserve: {type: boolean, description: Return a reservation.}
+        reserve: {type: boolean, description: "Return a reservation, with which /v1/settle corrects the cost."}
     SettleReservation:
       type: object
+      description: A settlement by reservation, which is the usual one.
       required: [reservation, actual]
       additionalProperties: false
       properties:
@@ -314,6 +315,7 @@ components:
           description: The actual cost. 0 refunds everything. If the estimates differ, any other value must be a list.
     SettleEstimate:
       type: object
+      description: A settlement by descriptors, which repeats the check's domain, descriptors and override.
       required: [domain, descriptors, estimate, actual]
       additionalProperties: false
       properties:
@@ -338,7 +340,7 @@ components:
       required: [allowed, reason]
       properties:
         allowed: {type: boolean, description: Always true.}
-        rule: &rule {type: string, description: The most restrictive rule.}
+        rule: &rule {type: string, description: The rule whose limit is closest to running out.}
         reason: {$ref: "#/components/schemas/Reason"}
         remaining: &remaining {type: integer, format: int64, minimum: 0, description: Remaining quota across all regions. Absent if unknown in this region.}
         delay_ms: {type: integer, format: int64, minimum: 1, description: "How long the caller must delay the request, for a shaped limit."}
@@ -354,9 +356,9 @@ components:
         outcome:
           type: string
           examples: [settled, repeated, deferred]
-          description: Only settled means that this call took effect. Otherwise the numbers are 0 and other fields are absent.
+          description: "`settled`, `repeated` or `deferred`. Only the first means that this call took effect. Otherwise the numbers are 0 and other fields are absent."
         charged: {type: integer, format: int64, minimum: 0, description: The hits that were charged beyond the estimate.}
-        refunded: {type: integer, format: int64, minimum: 0, description: The hits that were refunded.}
+        refunded: {type: integer, format: int64, minimum: 0, description: "The hits that were refunded. Without a reservation or an Idempotency-Key, nothing is refunded while Redis is down."}
         uncharged: {type: integer, format: int64, minimum: 0, description: "The hits that could not be charged, because of max_debt."}
         rule: *rule
         reason: {$ref: "#/components/schemas/Reason"}
@@ -369,7 +371,7 @@ components:
       properties:
         type:
           type: string
-          description: The second type is used when a failure caused the denial.
+          description: "IANA's problem type `#quota-exceeded`, or `#temporary-reduced-capacity` if a failure caused the denial."
           examples:
             - https://iana.org/assignments/http-problem-types#quota-exceeded
             - https://iana.org/assignments/http-problem-types#temporary-reduced-capacity
@@ -382,11 +384,11 @@ components:
         source:
           type: string
           examples: [lease, standing_share, held_lease, fallback, policy, none]
-          description: Which token source was insufficient.
+          description: "Which part of the limit was too small: `lease`, `standing_share`, `held_lease`, `fallback` (without Redis), `policy` (fail closed) or `none`."
         scope:
           type: string
           examples: [world, region, limit]
-          description: Where the quota is exhausted. limit means that the limit itself is too small.
+          description: "`world` if no region has anything left (with per_region, if this region's whole limit is used up), `region` if only this one has nothing, or `limit` if the cost exceeds the whole limit."
         retry_after_s: {type: integer, format: int64, minimum: 1, description: Same as Retry-After.}
         never: {type: boolean, description: True if waiting cannot help.}
         unmatched: *unmatched
@@ -403,7 +405,7 @@ components:
         retry_after_s: {type: integer, format: int64, minimum: 1, description: "Same as Retry-After, if the check was shed."}
     Reason:
       type: string
-      description: The reason for the decision. The reference in the manual explains each, and later releases add more.
+      description: The reason for the decision. docs/reference/reasons.md explains each, and later releases add more.
       examples:
         - within_lease
         - standing_share

@@ -78,18 +78,16 @@ func valuesWith(chart string, settings map[string]any) map[string]any {
 	return map[string]any{"regions": map[string]int{"us": 1}, "settings": settings}
 }
 
-// settingsOfTheReference returns the names in the first column of a binary's table.
-func settingsOfTheReference(t *testing.T, binary string) (keys []string) {
+// recordedSettings returns a binary's settings, from the list that `make record-names` keeps complete.
+func recordedSettings(t *testing.T, binary string) (keys []string) {
 	t.Helper()
-	_, section, _ := strings.Cut(output(t, "cat", "../docs/reference.md"), "### Settings of "+binary+"\n")
-	section, _, _ = strings.Cut(section, "\n#")
-	for _, cell := range regexp.MustCompile(`(?m)^\| [^|]+`).FindAllString(section, -1) {
-		for _, m := range regexp.MustCompile("`(\\w+)`").FindAllStringSubmatch(cell, -1) {
-			keys = append(keys, m[1])
+	for line := range strings.Lines(output(t, "cat", "../cmd/internal/compat/lists/settings.txt")) {
+		if key, ok := strings.CutPrefix(strings.TrimSpace(line), binary+" "); ok {
+			keys = append(keys, key)
 		}
 	}
 	if len(keys) < 20 {
-		t.Fatalf("the reference has only the settings %q of %s", keys, binary)
+		t.Fatalf("only the settings %q of %s are recorded", keys, binary)
 	}
 	return keys
 }
@@ -122,7 +120,7 @@ func TestEverySettingPassesThroughItsChart(t *testing.T) {
 	for _, chart := range []string{"agent", "coordinator"} {
 		defaults := settingsRead(t, "quorate-"+chart, nil, nil)
 		plain, files := map[string]any{}, map[string]any{}
-		for _, key := range settingsOfTheReference(t, "quorate-"+chart) {
+		for _, key := range recordedSettings(t, "quorate-"+chart) {
 			if standard, ok := defaults[key]; ok {
 				plain[key] = awkwardValue(standard.Value)
 			} else {

@@ -57,7 +57,7 @@ func TestNamedMetricsExist(t *testing.T) {
 		}
 	}
 	for _, p := range pages(t) {
-		if p.path != reference { // it also has those that only failures bring, and a test of its own
+		if p.path != referenceDir+"metrics.md" { // it also has those that only failures bring, and is generated
 			note(p.path, p.text)
 		}
 	}

@@ -171,7 +171,7 @@ func TestNamedFilesExist(t *testing.T) {
 	}
 }
 
-var manualPage = regexp.MustCompile(`\b(docs/[\w/-]+\.md)(?:#([\w-]+))?`)
+var manualPage = regexp.MustCompile(`\b(docs/(?:[a-z]+/)?(?:[a-z0-9-]+|README)\.md)(?:#([\w-]+))?`)
 
 // Comments, messages and samples name pages of the manual, and these are there.
 func TestPagesThatTheCodeNamesExist(t *testing.T) {

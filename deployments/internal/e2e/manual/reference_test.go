@@ -10,11 +10,9 @@ import (
 	"testing"
 
 	"github.com/quorate/quorate/regional"
-	"github.com/quorate/quorate/regional/httpapi"
-	"github.com/quorate/quorate/regional/problem"
 )
 
-const reference = "../docs/reference.md"
+const referenceDir = "../docs/reference/"
 
 // lists fails unless the first columns of a section's tables have exactly the names that the code has.
 func (p page) lists(t *testing.T, section string, want []string) {
@@ -55,7 +53,7 @@ func namesOf(lines [][]string, first string) (names []string) {
 }
 
 func TestReferenceHasEveryRuleKey(t *testing.T) {
-	p, keys := readPage(t, reference), recorded(t, "rules")
+	p, keys := readPage(t, referenceDir+"rules.md"), recorded(t, "rules")
 	p.lists(t, "Keys of a document", namesOf(keys, "document"))
 	p.lists(t, "Keys of a descriptor", namesOf(keys, "descriptor"))
 	p.lists(t, "Keys of a limit", append(namesOf(keys, "rate_limit"), namesOf(keys, "rate_limits")...))
@@ -67,22 +65,27 @@ func TestReferenceHasEveryRuleKey(t *testing.T) {
 	}
 }
 
-func TestReferenceHasEverySetting(t *testing.T) {
-	p, settings := readPage(t, reference), recorded(t, "settings")
-	for _, program := range []string{"quorate-agent", "quorate-coordinator", "quoratectl"} {
-		p.lists(t, "Settings of "+program, namesOf(settings, program))
+// mentions fails unless the page has each of the names as code.
+func (p page) mentions(t *testing.T, names []string) {
+	t.Helper()
+	if len(names) == 0 {
+		t.Fatalf("found nothing in the code for %s: tell this test where it has moved", p.path)
+	}
+	for _, name := range names {
+		if !strings.Contains(p.text, asCode(name)) {
+			t.Errorf("%s: add `%s`", p.path, name)
+		}
 	}
 }
 
-func TestReferenceHasEveryMetric(t *testing.T) {
-	p, metrics := readPage(t, reference), recorded(t, "metrics")
-	agent, coordinator := namesOf(metrics, "quorate-agent"), namesOf(metrics, "quorate-coordinator")
-	without := func(names, others []string) []string {
-		return slices.DeleteFunc(slices.Clone(names), func(name string) bool { return slices.Contains(others, name) })
+// The generators do not see deprecated settings, or the metrics that a binary adds to those of its package.
+func TestReferenceHasWhatIsNotGenerated(t *testing.T) {
+	settings := readPage(t, referenceDir+"settings.md")
+	metrics := readPage(t, referenceDir+"metrics.md")
+	for _, program := range []string{"quorate-agent", "quorate-coordinator"} {
+		settings.mentions(t, namesOf(recorded(t, "settings"), program))
+		metrics.mentions(t, namesOf(recorded(t, "metrics"), program))
 	}
-	p.lists(t, "Metrics of agents", without(agent, coordinator))
-	p.lists(t, "Metrics of coordinators", without(coordinator, agent))
-	p.lists(t, "Metrics of both", without(agent, without(agent, coordinator)))
 }
 
 // The console and the profiles have one row each, for all that is below them.
@@ -94,7 +97,13 @@ func TestReferenceHasEveryRoute(t *testing.T) {
 		paths = append(paths, below.ReplaceAllString(path, "$1"))
 	}
 	slices.Sort(paths)
-	readPage(t, reference).lists(t, "Routes", slices.Compact(paths))
+	p := readPage(t, referenceDir+"http-api.md")
+	for _, path := range slices.Compact(paths) {
+		isHeading := strings.Contains(p.text, " "+path+"\n")
+		if !isHeading && !strings.Contains(p.text, asCode(path)) {
+			t.Errorf("%s: add the route %s", p.path, path)
+		}
+	}
 }
 
 // inSource returns the first group of each match in the Go files of a package, without its tests.
@@ -116,23 +125,21 @@ func inSource(t *testing.T, dir, pattern string) (found []string) {
 	return found
 }
 
-func TestReferenceHasEveryField(t *testing.T) {
-	p := readPage(t, reference)
-	for section, body := range map[string]any{
-		"The fields of a 200":       httpapi.Allowed{},
-		"The fields of a 429":       problem.Problem{},
-		"The fields of /v1/settle":  httpapi.Settled{},
-		"The fields of /v1/explain": regional.Explanation{},
-	} {
-		var names []string
-		for _, f := range reflect.VisibleFields(reflect.TypeOf(body)) {
-			name, _, _ := strings.Cut(f.Tag.Get("json"), ",")
-			names = append(names, name)
-		}
-		p.lists(t, section, names)
+// These fields and headers are not all in openapi.yaml, which the tests of its package compare with the code.
+func TestReferenceHasEveryFieldAndHeader(t *testing.T) {
+	p := readPage(t, referenceDir+"http-api.md")
+	var fields []string
+	for _, f := range reflect.VisibleFields(reflect.TypeFor[regional.Explanation]()) {
+		name, _, _ := strings.Cut(f.Tag.Get("json"), ",")
+		fields = append(fields, name)
 	}
+	p.lists(t, "The fields of /v1/explain", fields)
 	const header = `^(?:\t|const )\w+ += "([\w-]*(?:RateLimit|Retry)[\w-]*)"`
 	p.lists(t, "Headers", append(inSource(t, "regional/headers", header), inSource(t, "regional/httpapi", header)...))
+}
+
+func TestReferenceHasEveryReason(t *testing.T) {
 	reasons := inSource(t, "regional/enforce", `^\t\w+ +Reason = "(\w+)"`)
-	p.lists(t, "Reasons", append(reasons, inSource(t, "regional/httpapi", `\bReason: "(\w+)"`)...))
+	reasons = append(reasons, inSource(t, "regional/httpapi", `\bReason: "(\w+)"`)...)
+	readPage(t, referenceDir+"reasons.md").lists(t, "Reasons", reasons)
 }

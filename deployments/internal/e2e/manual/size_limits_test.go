@@ -89,18 +89,19 @@ var sizeLimits = []struct{ what, constant string }{
 
 // The tables of size limits have the values of the constants.
 func TestReferenceHasTheSizeLimits(t *testing.T) {
+	const path = referenceDir + "size-limits.md"
 	page := map[string]string{}
-	for _, row := range readPage(t, reference).table(t, "Size limits") {
+	for _, row := range readPage(t, path).table(t, "Size limits") {
 		page[row[0]] = row[1]
 	}
 	for _, limit := range sizeLimits {
 		if want := written(t, limit.constant); page[limit.what] != want {
-			t.Errorf("%s: %s is at most %s, not %q", reference, limit.what, want, page[limit.what])
+			t.Errorf("%s: %s is at most %s, not %q", path, limit.what, want, page[limit.what])
 		}
 		delete(page, limit.what)
 	}
 	for what := range page {
-		t.Errorf("%s: name the constant of the size limit %q in this test", reference, what)
+		t.Errorf("%s: name the constant of the size limit %q in this test", path, what)
 	}
 }
 
