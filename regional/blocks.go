@@ -3,38 +3,29 @@ package regional
 import (
 	"context"
 	"errors"
-	"log/slog"
 	"time"
-
-	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/quorate/quorate/coordinator/rules"
 	"github.com/quorate/quorate/regional/enforce"
 	"github.com/quorate/quorate/regional/internal/blocklist"
+	"github.com/quorate/quorate/regional/internal/telemetry"
 )
 
 // blocks are the agent's blocks, and their copy in the region's store.
 type blocks struct {
 	*blocklist.List
-	store   blocklist.Store // nil if the region's store keeps no copy
-	timeout time.Duration   // of one sync in the background
-	log     *slog.Logger
-	sampler sampler
+	store    blocklist.Store // nil if the region's store keeps no copy
+	timeout  time.Duration   // of one sync in the background
+	observer *telemetry.Observer
 }
 
-// newBlocks needs the store and the enforcer.
+// newBlocks needs the store, the enforcer and the observer.
 func (a *Agent) newBlocks() *blocks {
-	count := prometheus.NewGauge(prometheus.GaugeOpts{
-		Name: "quorate_blocks",
-		Help: "Number of blocks known to this agent, including some expired ones. " +
-			"If it differs from other agents for long, this agent can reach neither the coordinators nor a Redis " +
-			"that has the blocks.",
-	})
-	a.registry.MustRegister(count)
-	b := &blocks{log: a.log, timeout: a.cfg.storeTimeout(), List: blocklist.New(func(index *rules.Blocks, n int) {
+	b := &blocks{observer: a.observer, timeout: a.cfg.storeTimeout()}
+	b.List = blocklist.New(func(index *rules.Blocks, n int) {
 		a.enforcer.SetBlocks(index)
-		count.Set(float64(n))
-	})}
+		a.observer.BlocksChanged(n)
+	})
 	b.store = a.capabilities.Blocks
 	return b
 }
@@ -48,9 +39,7 @@ func (b *blocks) sync(ctx context.Context) error {
 	if err == nil || errors.Is(err, enforce.ErrStoreDown) {
 		return err
 	}
-	if more, ok := b.sampler.sample(time.Now()); ok {
-		b.log.Warn("cannot load some of the blocks in the region's Redis", "err", err, "more_since_last_line", more)
-	}
+	b.observer.BlocksUnreadable(err)
 	return nil
 }
 

@@ -4,7 +4,6 @@ import (
 	"encoding/json"
 	"testing"
 
-	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/regional/memory"
 	"github.com/quorate/quorate/regional/redisbucket/redistest"
 )
@@ -32,24 +31,5 @@ func TestExplainKnowsWhatAllRegionsHaveUsed(t *testing.T) {
 	}
 	if one := explain("user=ann&override=50/day").Limits[0]; one.Budget.Used != "0" || one.Budget.Left != "50" {
 		t.Errorf("a limit that the request brings: have %+v", one.Budget)
-	}
-}
-
-func TestDenialsOfBudgetsAreBounded(t *testing.T) {
-	reports := 0
-	d := budgetDenials{report: func() { reports++ }}
-	d.add(ann, quota.Whole(5))
-	for i := range maxDenialBytes {
-		d.add(quota.Key(rune(0x10000+i)), quota.Token)
-	}
-	d.add(ann, quota.Whole(2))
-	all := d.take()
-	for _, one := range all {
-		if one.Key == ann && (one.Tokens != quota.Whole(7) || one.Last != quota.Whole(2)) {
-			t.Errorf("have %+v, want 7 in all and 2 at last", one)
-		}
-	}
-	if len(all) == 0 || len(all) > maxDenialBytes/denialBytes || len(d.take()) > 0 || reports == 0 {
-		t.Errorf("have %d keys and %d reports", len(all), reports)
 	}
 }

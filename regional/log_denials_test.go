@@ -10,7 +10,6 @@ import (
 	"testing"
 	"testing/synctest"
 	"time"
-	"unicode/utf8"
 
 	"github.com/prometheus/client_golang/prometheus"
 )
@@ -219,24 +218,11 @@ func TestDenialLogBeginsWithEachDescriptor(t *testing.T) {
 				t.Errorf("client %d has %d lines in 5 minutes, want one a minute: %v", i, have, of)
 			}
 		}
+		const firstLines = 10 // may come at once
 		if len(lines) > 300+firstLines || of["[zero=busy]"] < 250 {
 			t.Errorf("have %d lines, want one a second: %v", len(lines), of)
 		}
 	})
-}
-
-func TestLoggedValuesAreShortAndText(t *testing.T) {
-	for _, c := range []struct{ why, text, want string }{
-		{"as it is", "/a b", "/a b"},
-		{"at the limit", strings.Repeat("x", 8), "xxxxxxxx"},
-		{"longer", strings.Repeat("x", 9), "xxxxxxxx…"},
-		{"cut within a character", "xxxxxxxü", "xxxxxxx\uFFFD…"},
-		{"no text", "a\xff\xfeb", "a\uFFFDb"},
-	} {
-		if have := shortened(c.text, 8); have != c.want || !utf8.ValidString(have) {
-			t.Errorf("%s: have %q, want %q", c.why, have, c.want)
-		}
-	}
 }
 
 // The log and the counters speak of the same denials.

@@ -139,14 +139,16 @@ func (ad *admission) enterAgain(ctx context.Context, req *enforce.Request) {
 
 // decideInTurn is decideFor behind admission control.
 func (a *Agent) decideInTurn(ctx context.Context, req enforce.Request, d *enforce.Decision) error {
-	isShort := a.deadlines.isShort(ctx) // before the queue takes its part
+	isShort := a.observer.HasShortDeadline(ctx) // before the queue takes its part
 	if err := a.admission.enter(ctx, &req, 0); err != nil {
 		return err
 	}
 	if err := a.decideFor(ctx, req, d); err != nil {
 		return err
 	}
-	a.deadlines.saw(a.log, &req, d, isShort)
+	if !givesBack(&req) {
+		a.observer.Answered(&req, d, isShort)
+	}
 	return nil
 }
 

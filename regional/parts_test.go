@@ -2,15 +2,14 @@ package regional
 
 import (
 	"errors"
-	"log/slog"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/prometheus/client_golang/prometheus/testutil/promlint"
 
-	"github.com/quorate/quorate/coordinator/rules"
+	"github.com/quorate/quorate/regional/enforce"
+	"github.com/quorate/quorate/regional/lease"
 	"github.com/quorate/quorate/regional/redisbucket"
 )
 
@@ -49,10 +48,20 @@ func TestMetricsPassTheLinter(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	a.metrics.decisions.WithLabelValues("r", "", "ok", "within_lease")
-	a.metrics.unbounded.WithLabelValues("r", "p")
-	a.metrics.limit.WithLabelValues("r", "")
-	a.metrics.standing.WithLabelValues("r", "")
+	// The metrics with the label rule appear with their first series.
+	set := parsed(t, `{domain: shop, descriptors: [{key: user, rate_limit: {unit: second, requests_per_unit: 9}}]}`)
+	rule := set.Rules()[0]
+	a.observer.Adopted(nil, &lease.Adoption{Set: set})
+	unbounded := Decision{Statuses: []enforce.Status{{Rule: rule, Limit: &rule.Limits[0], Reason: enforce.ColdStart}}}
+	a.observer.Decided(&Request{Descriptors: make([]Descriptor, 1)}, &unbounded, nil, 0)
+	for _, name := range []string{
+		"quorate_decisions_total", "quorate_unbounded_admissions_total",
+		"quorate_limit_tokens_per_second", "quorate_standing_share_tokens_per_second",
+	} {
+		if len(counters(t, reg, name)) == 0 {
+			t.Errorf("%s has no series", name)
+		}
+	}
 	families, err := reg.Gather()
 	if err != nil {
 		t.Fatal(err)
@@ -71,39 +80,5 @@ func TestMetricsPassTheLinter(t *testing.T) {
 	}
 	if err := a.Close(); err != nil {
 		t.Error(err)
-	}
-}
-
-func TestQuietLetsOneLineThrough(t *testing.T) {
-	var q sampler
-	now := time.Unix(1000, 0)
-	if _, ok := q.sample(now); !ok {
-		t.Error("the first line was held back")
-	}
-	for range 3 {
-		if _, ok := q.sample(now.Add(time.Second)); ok {
-			t.Error("a line too many")
-		}
-	}
-	if untold, ok := q.sample(now.Add(sampleEvery)); !ok || untold != 3 {
-		t.Errorf("want 3 lines held back, have %d, %v", untold, ok)
-	}
-}
-
-func TestUnmatchedShapesAreToldOnceAndBounded(t *testing.T) {
-	out := new(log)
-	u := unmatchedLog{log: slog.New(slog.NewTextHandler(out, nil))}
-	for range 3 {
-		u.saw("api", []rules.Entry{{Key: "token", Value: "hunter2"}}, false)
-		u.saw("nope", nil, true)
-	}
-	if text := out.String(); strings.Count(text, "\n") != 2 || strings.Contains(text, "hunter2") {
-		t.Errorf("have:\n%s", text)
-	}
-	for i := range 10 * maxShapes {
-		u.saw("api", []rules.Entry{{Key: strings.Repeat("x", i)}}, false)
-	}
-	if have := strings.Count(out.String(), "\n"); have != maxShapes {
-		t.Errorf("want %d lines, have %d", maxShapes, have)
 	}
 }

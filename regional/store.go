@@ -44,7 +44,7 @@ func (a *Agent) adaptStore() {
 // chargesDropped counts entries of budgets that the store has dropped.
 func (a *Agent) chargesDropped(entries int) {
 	if a.clerk != nil {
-		a.clerk.countWaived(entries)
+		a.clerk.CountWaived(entries)
 	}
 }
 

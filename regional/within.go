@@ -74,7 +74,7 @@ func (a *Agent) turnAway(w *waitqueue.Wait, req *enforce.Request) (enforce.Decis
 		return d, waiting.ErrBehind
 	}
 	d.Waited = false
-	a.metrics.decided(req, &d, nil, 0)
+	a.observer.TurnedAway(req, &d)
 	return d, nil
 }
 

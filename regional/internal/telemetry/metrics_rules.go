@@ -1,4 +1,4 @@
-package regional
+package telemetry
 
 import (
 	"fmt"
@@ -25,8 +25,8 @@ type ruleMetrics struct {
 	mu       sync.Mutex
 	adoption *lease.Adoption
 	byID     map[string]*rules.Rule
-	// used has the label values of each series in decisions, by the ID of its rule. Searching the series for each rule that
-	// is gone would take quadratic time.
+	// used has the label values of each series in decisions, by the ID of its rule. Searching the series for each
+	// rule that is gone would take quadratic time.
 	used map[string][][4]string
 }
 
@@ -37,7 +37,7 @@ func (m *ruleMetrics) decision(id, value, decision, reason string) prometheus.Co
 	if r := m.byID[id]; r != nil && m.used[id] == nil {
 		m.publish(r)
 	}
-	labels := [4]string{escapeControls(id), value, decision, reason}
+	labels := [4]string{EscapeControls(id), value, decision, reason}
 	if !slices.Contains(m.used[id], labels) {
 		m.used[id] = append(m.used[id], labels)
 	}
@@ -48,13 +48,14 @@ func (m *ruleMetrics) decision(id, value, decision, reason string) prometheus.Co
 func (m *ruleMetrics) publish(r *rules.Rule) {
 	for i := range r.Limits {
 		l := &r.Limits[i]
-		id, name := escapeControls(r.ID), escapeControls(l.Name)
+		id, name := EscapeControls(r.ID), EscapeControls(l.Name)
 		m.limit.WithLabelValues(id, name).Set(l.Steady(l.Capacity).PerSecond())
 		m.standing.WithLabelValues(id, name).Set(l.Steady(l.StandingShare(m.adoption.Region, m.adoption.Shares)).PerSecond())
 	}
 }
 
-// adopt publishes the limits in force. It removes the series of rules that are gone, and the decisions of those in relabelled.
+// adopt publishes the limits in force. It removes the series of rules that are gone, and the decisions of those in
+// relabelled.
 func (m *ruleMetrics) adopt(a *lease.Adoption, relabelled []string) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -78,7 +79,7 @@ func (m *ruleMetrics) adopt(a *lease.Adoption, relabelled []string) {
 		m.forgetDecisions(id)
 		delete(m.used, id)
 		for _, p := range policies {
-			m.unbounded.DeleteLabelValues(escapeControls(id), p)
+			m.unbounded.DeleteLabelValues(EscapeControls(id), p)
 		}
 	}
 }
@@ -90,8 +91,9 @@ func (m *ruleMetrics) forgetDecisions(id string) {
 	m.used[id] = m.used[id][:0]
 }
 
-// escapeControls returns a name from the rules with %XX for the characters that control a terminal, end a line or turn text around.
-func escapeControls(name string) string {
+// EscapeControls returns a name from the rules with %XX for the characters that control a terminal, end a line or
+// turn text around.
+func EscapeControls(name string) string {
 	unsafe := func(r rune) bool {
 		return r < ' ' || r >= 0x7f && unicode.In(r, unicode.Cc, unicode.Bidi_Control, unicode.Zl, unicode.Zp)
 	}

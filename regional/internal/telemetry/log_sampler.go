@@ -1,12 +1,12 @@
-package regional
+package telemetry
 
 import (
 	"sync"
 	"time"
 )
 
-// sampler limits how often a log line is written.
-type sampler struct {
+// Sampler limits how often a log line is written.
+type Sampler struct {
 	mu      sync.Mutex
 	last    time.Time
 	skipped int
@@ -15,8 +15,8 @@ type sampler struct {
 // sampleEvery is how often a problem that goes on is logged.
 const sampleEvery = 10 * time.Second
 
-// sample reports whether to write a line now, and how many were skipped since the last one.
-func (q *sampler) sample(now time.Time) (skipped int, ok bool) {
+// Sample reports whether to write a line now, and how many were skipped since the last one.
+func (q *Sampler) Sample(now time.Time) (skipped int, ok bool) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	if !q.last.IsZero() && now.Sub(q.last) < sampleEvery {

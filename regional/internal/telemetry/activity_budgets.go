@@ -1,4 +1,4 @@
-package regional
+package telemetry
 
 import (
 	"maps"
@@ -16,8 +16,8 @@ const (
 	denialBytes = 24
 )
 
-// budgetDenials counts what this agent denies of budgets, for people. Bookings show the coordinators only what is admitted. It is safe
-// for concurrent use.
+// budgetDenials counts what this agent denies of budgets, for people. Bookings show the coordinators only what is
+// admitted. It is safe for concurrent use.
 type budgetDenials struct {
 	// report asks for a sync: without demand for rates they are seconds apart.
 	report func()

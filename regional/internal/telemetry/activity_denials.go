@@ -1,4 +1,4 @@
-package regional
+package telemetry
 
 import (
 	"hash/maphash"
@@ -42,6 +42,13 @@ type denied struct {
 	last time.Time
 	// sent is how many of them the last message had.
 	sent int64
+}
+
+func newLatestDenials(askForSync func(), inForce func() *rules.Set) *latestDenials {
+	return &latestDenials{
+		report: askForSync, rules: inForce, seed: maphash.MakeSeed(),
+		denied: map[uint64]*denied{}, ofRule: map[string]int{},
+	}
 }
 
 // add notes that a descriptor has denied its request.
@@ -122,18 +129,5 @@ func (l *latestDenials) delivered() {
 		} else {
 			l.ofRule[d.Rule]++
 		}
-	}
-}
-
-func (a *Agent) newLatestDenials() *latestDenials {
-	return &latestDenials{
-		report: func() { a.uplink.Urgent() }, seed: maphash.MakeSeed(),
-		denied: map[uint64]*denied{}, ofRule: map[string]int{},
-		rules: func() *rules.Set {
-			if inForce := a.enforcer.InForce(); inForce != nil {
-				return inForce.Set
-			}
-			return nil
-		},
 	}
 }

@@ -1,4 +1,4 @@
-package regional
+package telemetry
 
 import (
 	"context"
@@ -40,8 +40,7 @@ func (l *deadlineLog) saw(log *slog.Logger, req *enforce.Request, d *enforce.Dec
 	if !isShort && l.lead.Load() <= minLead {
 		return
 	}
-	isStrict := hasStrictLimit(d.Statuses) || hasStrictLimit(d.Limits)
-	if !isStrict || givesBack(req) {
+	if !hasStrictLimit(d.Statuses) && !hasStrictLimit(d.Limits) {
 		return
 	}
 	if !isShort {

@@ -1,4 +1,4 @@
-package regional
+package telemetry
 
 import (
 	"sync/atomic"
@@ -26,7 +26,7 @@ func newHeavyHitters(start time.Time, askForSync func()) *heavyHitters {
 	return h
 }
 
-// add is enforce.Config.Decided.
+// add counts what a request has taken of a key, or was denied.
 func (h *heavyHitters) add(now time.Duration, u quota.Usage) {
 	h.sketch.Add(now, &u)
 	if !h.pending.Load() {

@@ -1,4 +1,4 @@
-package regional
+package telemetry
 
 import (
 	"testing"
@@ -12,13 +12,13 @@ import (
 )
 
 func TestActivityIsToldUntilItIsDelivered(t *testing.T) {
-	m := newMetrics(prometheus.NewRegistry(), "v1", func() float64 { return 0 })
+	m := newMetrics(prometheus.NewRegistry())
 	a := &activity{metrics: m, version: "v1", reported: decided{at: time.Now().Add(-time.Second)}}
 	rule := &rules.Rule{ID: "shop/user"}
 	decide := func(over, prefetched bool, n int) {
 		for range n {
-			m.decided(&enforce.Request{Descriptors: make([]enforce.Descriptor, 1)},
-				&enforce.Decision{Over: over, Prefetched: prefetched, Statuses: []enforce.Status{{Rule: rule, Over: over}}}, nil, 2*time.Millisecond)
+			d := enforce.Decision{Over: over, Prefetched: prefetched, Statuses: []enforce.Status{{Rule: rule, Over: over}}}
+			m.decided(&enforce.Request{Descriptors: make([]enforce.Descriptor, 1)}, &d, nil, 2*time.Millisecond)
 		}
 	}
 	if have := a.Collect(); have != nil {
@@ -48,5 +48,25 @@ func TestActivityIsToldUntilItIsDelivered(t *testing.T) {
 			a.Delivered()
 		}
 		decide(false, false, 1)
+	}
+}
+
+func TestDenialsOfBudgetsAreBounded(t *testing.T) {
+	const ann = quota.Key("ann")
+	reports := 0
+	d := budgetDenials{report: func() { reports++ }}
+	d.add(ann, quota.Whole(5))
+	for i := range maxDenialBytes {
+		d.add(quota.Key(rune(0x10000+i)), quota.Token)
+	}
+	d.add(ann, quota.Whole(2))
+	all := d.take()
+	for _, one := range all {
+		if one.Key == ann && (one.Tokens != quota.Whole(7) || one.Last != quota.Whole(2)) {
+			t.Errorf("have %+v, want 7 in all and 2 at last", one)
+		}
+	}
+	if len(all) == 0 || len(all) > maxDenialBytes/denialBytes || len(d.take()) > 0 || reports == 0 {
+		t.Errorf("have %d keys and %d reports", len(all), reports)
 	}
 }

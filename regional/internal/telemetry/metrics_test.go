@@ -1,4 +1,4 @@
-package regional
+package telemetry
 
 import (
 	"testing"
@@ -8,7 +8,7 @@ import (
 
 func TestPrefetchedDecisionsHaveTheirDeprecatedName(t *testing.T) {
 	registry := prometheus.NewRegistry()
-	newMetrics(registry, "test", func() float64 { return 0 }).prefetched.Add(3)
+	newMetrics(registry).prefetched.Add(3)
 	families, err := registry.Gather()
 	for _, f := range families {
 		if f.GetName() == "quorate_allowance_decisions_total" && f.GetMetric()[0].GetCounter().GetValue() == 3 {

@@ -1,4 +1,4 @@
-package regional
+package telemetry
 
 import (
 	"sync"
@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
+	dto "github.com/prometheus/client_model/go"
 
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/coordinator/rules"
@@ -34,6 +35,8 @@ type metrics struct {
 	first      prometheus.Gauge
 	deadline   prometheus.Gauge
 	ready      prometheus.Gauge
+	blocks     prometheus.Gauge
+	remote     *prometheus.CounterVec
 
 	// series caches the counters of decisions, because looking them up by labels would take longer
 	// than the rest of a decision. admissions caches the most frequent ones: admissions by rules in
@@ -59,7 +62,7 @@ type seriesKey struct {
 	reason   enforce.Reason
 }
 
-func newMetrics(reg prometheus.Registerer, version string, owing func() float64) *metrics {
+func newMetrics(reg prometheus.Registerer) *metrics {
 	gauge := func(name, help string) prometheus.Gauge {
 		return prometheus.NewGauge(prometheus.GaugeOpts{Name: name, Help: help})
 	}
@@ -100,7 +103,8 @@ func newMetrics(reg prometheus.Registerer, version string, owing func() float64)
 			Name: "quorate_decision_duration_seconds",
 			Help: "Decision latency, excluding transport and the decisions in " +
 				"quorate_prefetched_decisions_total, which take about a microsecond. " +
-				"It is dominated by the Redis call; values above cold_start_wait or the Redis timeout indicate an overloaded host.",
+				"It is dominated by the Redis call; values above cold_start_wait or the Redis timeout " +
+				"indicate an overloaded host.",
 			Buckets: []float64{.0001, .00025, .0005, .001, .0025, .005, .01, .025, .05, .1, .25, .5, 1},
 		}),
 		delay: prometheus.NewHistogram(prometheus.HistogramOpts{
@@ -144,28 +148,34 @@ func newMetrics(reg prometheus.Registerer, version string, owing func() float64)
 			"as of the last read. Normally between about half the session TTL and the full TTL; at 0, "+
 			"each rule's on_disconnect applies."),
 		ready: gauge("quorate_ready", "1 if /readyz reports ready, 0 otherwise."),
+		blocks: gauge("quorate_blocks", "Number of blocks known to this agent, including some expired ones. "+
+			"If it differs from other agents for long, this agent can reach neither the coordinators nor a Redis "+
+			"that has the blocks."),
+		remote: prometheus.NewCounterVec(prometheus.CounterOpts{
+			Name: "quorate_remote_charges_total",
+			Help: "Remote charges by outcome. A lost payment has cost a rate limit's tokens without admitting a request, " +
+				"and an unanswered charge may have.",
+		}, []string{"outcome"}),
+		unmatched: prometheus.NewCounterVec(prometheus.CounterOpts{
+			Name: "quorate_unmatched_descriptors_total",
+			Help: "Descriptors that matched no rule, by domain. They are neither limited nor billed, " +
+				"unless the domain is strict and denies them. If this increases, check the logged keys for typos.",
+		}, []string{"domain"}),
 	}
-	build := prometheus.NewGauge(prometheus.GaugeOpts{
-		Name: "quorate_build_info", Help: "Always 1, labelled with this agent's version.",
-		ConstLabels: prometheus.Labels{"version": version},
-	})
-	build.Set(1)
-	reg.MustRegister(allowanceDecisions(m.prefetched))
-	reg.MustRegister(m.decisions, m.unbounded, m.requests, m.duration, m.delay, m.settled, m.uncharged, m.prefetched, m.waited, m.unknown, m.config, m.first, m.deadline, m.ready,
-		m.limit, m.standing, build, prometheus.NewGaugeFunc(prometheus.GaugeOpts{
-			Name: "quorate_debt_keys",
-			Help: "Keys admitted during a Redis outage and not yet charged to Redis. " +
-				"Drops to 0 within seconds after Redis recovers.",
-		}, owing), prometheus.NewGaugeFunc(prometheus.GaugeOpts{
-			Name: "quorate_clock_timestamp_seconds",
-			Help: "This agent's clock in Unix time, which determines the current fixed window. " +
-				"Compare it with timestamp() of this metric to measure the skew from Prometheus.",
-		}, func() float64 { return wall().Duration().Seconds() }))
-	m.unmatched = newUnmatchedCounter(reg)
+	reg.MustRegister(
+		m.decisions, m.unbounded, m.limit, m.standing, m.requests, m.duration, m.delay, m.settled, m.uncharged,
+		m.prefetched, allowanceDecisions(m.prefetched), m.waited, m.unknown, m.unmatched, m.remote,
+		m.config, m.first, m.deadline, m.ready, m.blocks,
+	)
 	m.admissions.Store(new(map[*rules.Rule]*admissionCounters))
-	m.ok, m.over, m.failed = m.requests.WithLabelValues("ok"), m.requests.WithLabelValues("over"), m.requests.WithLabelValues("error")
+	m.ok = m.requests.WithLabelValues("ok")
+	m.over = m.requests.WithLabelValues("over")
+	m.failed = m.requests.WithLabelValues("error")
 	for _, r := range []string{"charged", "refunded", "lost", "none"} {
 		m.settled.WithLabelValues(r)
+	}
+	for _, outcome := range []string{"paid", "denied", "declined", "unanswered", "lost", "paid_for_other"} {
+		m.remote.WithLabelValues(outcome)
 	}
 	return m
 }
@@ -335,4 +345,31 @@ func policy(s *enforce.Status) string {
 		return "on_disconnect_hold"
 	}
 	return ""
+}
+
+// countUnmatched counts a descriptor without a rule. The name of an unknown domain comes from the request alone, so
+// it is no label.
+func (m *metrics) countUnmatched(req *enforce.Request, d *enforce.Decision) {
+	if !d.UnknownDomain && !req.Settle {
+		m.unmatched.WithLabelValues(EscapeControls(req.Domain)).Inc()
+	}
+}
+
+// publishDomains lets the counters begin at 0, so that an alert sees the first typo as an increase.
+func (m *metrics) publishDomains(domains []string) {
+	for _, domain := range domains[:min(len(domains), maxIdleLimits)] {
+		m.unmatched.WithLabelValues(EscapeControls(domain))
+	}
+}
+
+// allowanceDecisions exports the counter of prefetched decisions under its deprecated name.
+func allowanceDecisions(prefetched prometheus.Counter) prometheus.Collector {
+	return prometheus.NewCounterFunc(prometheus.CounterOpts{
+		Name: "quorate_allowance_decisions_total",
+		Help: "Deprecated: the same as quorate_prefetched_decisions_total.",
+	}, func() float64 {
+		var m dto.Metric
+		_ = prefetched.Write(&m) // a counter has no error
+		return m.GetCounter().GetValue()
+	})
 }

@@ -1,4 +1,4 @@
-package regional
+package telemetry
 
 import (
 	"hash/maphash"
@@ -34,7 +34,8 @@ func newDenialLog(log *slog.Logger, linesPerSecond int) *denialLog {
 	if linesPerSecond <= 0 {
 		return nil
 	}
-	return &denialLog{log: log, every: time.Second / time.Duration(linesPerSecond), seed: maphash.MakeSeed(), logged: map[uint64]bool{}}
+	every := time.Second / time.Duration(linesPerSecond)
+	return &denialLog{log: log, every: every, seed: maphash.MakeSeed(), logged: map[uint64]bool{}}
 }
 
 // sample reports whether to write a line about a descriptor now, and how many denials had none since the last line.

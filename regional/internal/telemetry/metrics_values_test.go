@@ -1,4 +1,4 @@
-package regional
+package telemetry
 
 import (
 	"fmt"
@@ -57,28 +57,6 @@ func parsed(t *testing.T, doc string) *rules.Set {
 	return set
 }
 
-func TestValuesInMetricsAreBounded(t *testing.T) {
-	a, _, registry := telling(t, valuedDoc, 0)
-	for i := range 3 * maxValues {
-		n := strconv.Itoa(i)
-		decideFor(t, a, Entry{Key: "user", Value: n}, Entry{Key: "path", Value: n + "\n\xff"})
-	}
-	if have := labels(t, registry, "shop/user"); !slices.Equal(have, []string{""}) {
-		t.Errorf("nobody asked for values of users: have %q", have)
-	}
-	have := labels(t, registry, "shop/path")
-	if len(have) != maxValues+1 || !slices.Contains(have, otherValues) || !slices.Contains(have, "path=0%0A%FF") {
-		t.Errorf("have %d: %q", len(have), have)
-	}
-	if n := counted(t, registry, "shop/path"); n != 3*maxValues {
-		t.Errorf("want %d decisions, have %v", 3*maxValues, n)
-	}
-	decideFor(t, a, Entry{Key: "path", Value: otherValues})
-	if again := labels(t, registry, "shop/path"); !slices.Equal(again, have) {
-		t.Errorf("have %q", again)
-	}
-}
-
 func TestValuesAreSharedByConcurrentDecisions(t *testing.T) {
 	r := parsed(t, valuedDoc).Rules()[1]
 	var v values
@@ -106,12 +84,12 @@ func TestValuesOfChangedRulesAreForgotten(t *testing.T) {
 		kept     bool
 	}{
 		{"nothing changed", valuedDoc, true},
-		{"another limit", edit("path, value_to_metric: true, rate_limit: {unit: second", "path, value_to_metric: true, rate_limit: {unit: hour"), true},
+		{"another limit", edit("true, rate_limit: {unit: second", "true, rate_limit: {unit: hour"), true},
 		{"values are not asked for any more", edit("value_to_metric: true, ", ""), false},
 		{"the rule is gone", edit("key: path", "key: way"), false},
 	} {
 		registry := prometheus.NewRegistry()
-		m := newMetrics(registry, "test", func() float64 { return 0 })
+		m := newMetrics(registry)
 		before := parsed(t, valuedDoc)
 		m.adopted(&lease.Adoption{Set: before})
 		r := before.Rules()[1]
@@ -140,5 +118,28 @@ func TestKnownValuesCostNoAllocation(t *testing.T) {
 		if n := testing.AllocsPerRun(100, func() { v.of(r, entries) }); n != 0 {
 			t.Errorf("%s: %v allocations", r.ID, n)
 		}
+	}
+}
+
+func TestValuesInMetricsAreBoundedOverAllRules(t *testing.T) {
+	var doc strings.Builder
+	doc.WriteString("domain: shop\ndescriptors:\n")
+	for i := range maxAllValues/maxValues + 5 {
+		fmt.Fprintf(&doc, "- {key: k%d, detailed_metric: true, rate_limit: {unlimited: true}}\n", i)
+	}
+	var v values
+	for round := range 2 { // an edit that removes the rules makes room again
+		own := 0
+		for _, r := range parsed(t, doc.String()).Rules() {
+			for i := range maxValues {
+				if v.of(r, []rules.Entry{{Key: "k", Value: fmt.Sprint(i)}}) != otherValues {
+					own++
+				}
+			}
+		}
+		if own != maxAllValues {
+			t.Errorf("round %d: have %d labels, want %d", round, own, maxAllValues)
+		}
+		v.adopted(nil)
 	}
 }

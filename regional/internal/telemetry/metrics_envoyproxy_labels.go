@@ -1,4 +1,4 @@
-package regional
+package telemetry
 
 import (
 	"net/url"
@@ -116,7 +116,7 @@ var (
 func statLabels(domain string, levels []string) (labels [3]string) {
 	name := statsdSeparators.Replace(domain + "." + strings.Join(levels, "."))
 	name = dottedQuad.ReplaceAllString(name, "${1}_${2}_${3}_${4}")
-	name = escapeControls(strings.ToValidUTF8(name, "\uFFFD"))
+	name = EscapeControls(strings.ToValidUTF8(name, "\uFFFD"))
 	copy(labels[:], strings.Split(name, "."))
 	return labels
 }

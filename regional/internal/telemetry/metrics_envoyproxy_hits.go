@@ -1,4 +1,4 @@
-package regional
+package telemetry
 
 import (
 	"math"

@@ -1,0 +1,83 @@
+package telemetry
+
+import (
+	"github.com/prometheus/client_golang/prometheus"
+
+	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/regional/enforce"
+)
+
+// registerBuildInfo publishes the agent's version.
+func registerBuildInfo(reg prometheus.Registerer, version string) {
+	build := prometheus.NewGauge(prometheus.GaugeOpts{
+		Name: "quorate_build_info", Help: "Always 1, labelled with this agent's version.",
+		ConstLabels: prometheus.Labels{"version": version},
+	})
+	build.Set(1)
+	reg.MustRegister(build)
+}
+
+// registerAgentInfo publishes the agent's region, so that queries can select the other metrics by it.
+func registerAgentInfo(reg prometheus.Registerer, region string) {
+	info := prometheus.NewGauge(prometheus.GaugeOpts{
+		Name:        "quorate_agent_info",
+		Help:        "Always 1, labelled with this agent's region. Join it on job and instance to select a region.",
+		ConstLabels: prometheus.Labels{"region": region},
+	})
+	info.Set(1)
+	reg.MustRegister(info)
+}
+
+// registerShadowMode exports whether the agent is in shadow mode.
+func registerShadowMode(reg prometheus.Registerer, enabled bool) {
+	gauge := prometheus.NewGauge(prometheus.GaugeOpts{
+		Name: "quorate_shadow_mode",
+		Help: "1 if this agent is in shadow mode (dry run) and admits every request, otherwise 0. " +
+			"After a rollout it should be 0 on all agents.",
+	})
+	if enabled {
+		gauge.Set(1)
+	}
+	reg.MustRegister(gauge)
+}
+
+// registerClock exports the clock that selects fixed windows.
+func registerClock(reg prometheus.Registerer, wall func() quota.Micros) {
+	reg.MustRegister(prometheus.NewGaugeFunc(prometheus.GaugeOpts{
+		Name: "quorate_clock_timestamp_seconds",
+		Help: "This agent's clock in Unix time, which determines the current fixed window. " +
+			"Compare it with timestamp() of this metric to measure the skew from Prometheus.",
+	}, func() float64 { return wall().Duration().Seconds() }))
+}
+
+// registerUncounted adds the metrics of what an enforcer has admitted without counting it everywhere.
+func registerUncounted(reg prometheus.Registerer, e *enforce.Enforcer) {
+	localFirst := func(counted string, requests func() int64) prometheus.Collector {
+		return prometheus.NewCounterFunc(prometheus.CounterOpts{
+			Name: "quorate_local_first_requests_total", ConstLabels: prometheus.Labels{"counted": counted},
+			Help: "Requests admitted under local-first rate limits, by where they are counted: everywhere, " +
+				"or in this region only. " +
+				"While most are counted in the region only, each region can admit the full limit.",
+		}, func() float64 { return float64(requests()) })
+	}
+	reg.MustRegister(
+		localFirst("everywhere", func() int64 {
+			counted, _ := e.UseCounts()
+			return counted
+		}),
+		localFirst("region", func() int64 {
+			_, uncounted := e.UseCounts()
+			return uncounted
+		}),
+		prometheus.NewCounterFunc(prometheus.CounterOpts{
+			Name: "quorate_fallback_untracked_total",
+			Help: "Requests admitted uncounted by on_store_failure: local_full because the agent's key table was " +
+				"full during a Redis outage.",
+		}, func() float64 { return float64(e.Untracked()) }),
+		prometheus.NewGaugeFunc(prometheus.GaugeOpts{
+			Name: "quorate_debt_keys",
+			Help: "Keys admitted during a Redis outage and not yet charged to Redis. " +
+				"Drops to 0 within seconds after Redis recovers.",
+		}, func() float64 { return float64(e.Owing()) }),
+	)
+}

@@ -1,0 +1,81 @@
+package telemetry
+
+import (
+	"context"
+	"slices"
+
+	"github.com/prometheus/client_golang/prometheus"
+
+	"github.com/quorate/quorate/coordinator/budget"
+	"github.com/quorate/quorate/coordinator/quota"
+)
+
+// CountingClerk is a clerk with its metrics.
+type CountingClerk struct {
+	*budget.Clerk
+	crowded, undone, doubtful, unprotected prometheus.Counter
+}
+
+// NewClerk returns the clerk of cfg, and registers the metrics of budgets. It sets the hooks Undone, Waived and
+// Unprotected.
+func (o *Observer) NewClerk(cfg budget.ClerkConfig) *CountingClerk {
+	c := &CountingClerk{
+		crowded: prometheus.NewCounter(prometheus.CounterOpts{
+			Name: "quorate_budget_crowded_total",
+			Help: "Requests whose key did not fit in the region's table of unbooked entries (about a million). " +
+				"Either booking cannot keep up with new keys or the region is partitioned. Alert on any increase.",
+		}),
+		undone: prometheus.NewCounter(prometheus.CounterOpts{
+			Name: "quorate_budget_undone_total",
+			Help: "Requests whose budget charges were rolled back because Redis replied too late or another Redis " +
+				"Cluster partition denied the request. They are not billed.",
+		}),
+		doubtful: prometheus.NewCounter(prometheus.CounterOpts{
+			Name: "quorate_budget_doubtful_total",
+			Help: "Charges that this agent could not confirm with Redis or the coordinators. " +
+				"Each was resolved in the customer's favour, so it may be missing from an invoice.",
+		}),
+		unprotected: prometheus.NewCounter(prometheus.CounterOpts{
+			Name: "quorate_budget_unprotected_total",
+			Help: "Reservations and refunds that this agent kept no copy of because a long partition filled its " +
+				"buffer. If Redis loses data before the region reports them, customers may be billed their estimates.",
+		}),
+	}
+	o.registerer.MustRegister(c.crowded, c.undone, c.doubtful, c.unprotected)
+	cfg.Undone = c.countUndone
+	cfg.Waived = c.CountWaived
+	cfg.Unprotected = c.unprotected.Inc
+	c.Clerk = budget.NewClerk(cfg)
+	return c
+}
+
+func (c *CountingClerk) Take(ctx context.Context, now quota.Micros, asks []budget.Ask) ([]budget.Outcome, bool) {
+	all, ok := c.Clerk.Take(ctx, now, asks)
+	return c.countCrowded(all), ok
+}
+
+func (c *CountingClerk) Follow(
+	now quota.Micros, asks []budget.Ask, verdicts []budget.Verdict, charged bool,
+) []budget.Outcome {
+	return c.countCrowded(c.Clerk.Follow(now, asks, verdicts, charged))
+}
+
+func (c *CountingClerk) countCrowded(all []budget.Outcome) []budget.Outcome {
+	if slices.ContainsFunc(all, func(o budget.Outcome) bool { return o.Crowded }) {
+		c.crowded.Inc()
+	}
+	return all
+}
+
+func (c *CountingClerk) countUndone(_ []budget.Ask, net []quota.Tokens, certain bool) {
+	switch {
+	case !slices.ContainsFunc(net, func(n quota.Tokens) bool { return n != 0 }):
+	case certain:
+		c.undone.Inc()
+	default:
+		c.doubtful.Inc()
+	}
+}
+
+// CountWaived counts entries whose costs were dropped, and so may be missing from an invoice.
+func (c *CountingClerk) CountWaived(entries int) { c.doubtful.Add(float64(entries)) }
