@@ -17,6 +17,7 @@ import (
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/regional/bucket"
 	"github.com/quorate/quorate/regional/enforce"
+	"github.com/quorate/quorate/regional/redisbucket/internal/redisurl"
 )
 
 // checkTimeout is the default for timeouts that cfg does not set. A check may run far from the server.
@@ -35,8 +36,8 @@ func Check(ctx context.Context, cfg Config) (about string, err error) {
 	}
 	defer s.Close() //nolint:errcheck // all answers are read
 	s.keyRight = prefix
-	dns.System().Prefetch(s.address.hosts...)
-	dns.System().Await(ctx, s.address.hosts[0])
+	dns.System().Prefetch(s.address.Hosts...)
+	dns.System().Await(ctx, s.address.Hosts[0])
 	st, err := s.State(ctx)
 	if err != nil {
 		return "", cmp.Or(s.Problem(), err)
@@ -208,7 +209,7 @@ func (s *Store) describe(ctx context.Context) string {
 	switch {
 	case s.cluster != nil:
 		return name + ", a cluster"
-	case s.address.kind == sentinel:
+	case s.address.Kind == redisurl.Sentinel:
 		return name + ", a primary monitored by sentinels"
 	case s.sharded():
 		return name + ", sharded behind one address"

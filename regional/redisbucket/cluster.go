@@ -75,7 +75,7 @@ func (s *Store) newClustered() *clustered {
 func (c *clustered) dial(least time.Duration) *redis.ClusterClient {
 	o := c.s.options()
 	client := redis.NewClusterClient(&redis.ClusterOptions{
-		Addrs: c.s.address.hosts, CredentialsProvider: o.CredentialsProvider, Dialer: o.Dialer,
+		Addrs: c.s.address.Hosts, CredentialsProvider: o.CredentialsProvider, Dialer: o.Dialer,
 		Protocol: o.Protocol, DisableIdentity: true, DisableRoutingPolicies: true,
 		MaintNotificationsConfig: o.MaintNotificationsConfig, ClusterStateReloadInterval: 5 * time.Second,
 		MaxRetries: o.MaxRetries, DialerRetries: o.DialerRetries, DialTimeout: o.DialTimeout,

@@ -1,4 +1,6 @@
-package redisbucket
+// Package redisurl parses the URL of a region's Redis: a single server, sentinels or a cluster, with options.
+// redisbucket.Schemes lists the forms.
+package redisurl
 
 import (
 	"errors"
@@ -11,59 +13,59 @@ import (
 	"github.com/redis/go-redis/v9"
 )
 
-// Schemes are the forms of Config.URL, for help texts and errors.
-const Schemes = "redis[s]://[USER:PASSWORD@]HOST[:PORT][/DB], unix://[USER:PASSWORD@]/PATH[?db=DB], " +
-	"redis[s]+cluster://[USER:PASSWORD@]HOST[:PORT],... or redis[s]+sentinel://[USER:PASSWORD@]SENTINEL[:PORT],.../PRIMARY[/DB]"
+// Kind says how the servers behind a URL are arranged.
+type Kind uint8
 
-type kind uint8
-
+// The kinds of a URL.
 const (
-	single kind = iota
-	sentinel
-	cluster
+	Single   Kind = iota // one address, which may be a proxy's
+	Sentinel             // a primary that sentinels watch
+	Cluster              // a Redis Cluster
 )
 
-// address is a parsed URL.
-type address struct {
-	kind               kind
-	network            string // of a single server
-	hosts              []string
-	primary            string // the name that the sentinels know it by
-	db                 int
-	username, password string
-	tls                bool
-	urlOptions
+// Address is a parsed URL.
+type Address struct {
+	Kind               Kind
+	Network            string // of a single server
+	Hosts              []string
+	Primary            string // the name that the sentinels know it by
+	DB                 int
+	Username, Password string
+	TLS                bool
+	Options
 }
 
-var errURL = errors.New("is not one of " + Schemes)
+// ErrUnknownScheme says that a URL is empty, or has a scheme that is not one of Redis.
+var ErrUnknownScheme = errors.New("has an unknown scheme")
 
-// parseURL reads a URL. Its errors never repeat the text, which may hold a password.
-func parseURL(text string) (address, error) {
+// Parse reads a URL. Its errors complete a sentence that begins with "redis URL". They never repeat the text, which may
+// hold a password.
+func Parse(text string) (Address, error) {
 	scheme, rest, ok := strings.Cut(text, "://")
 	if !ok {
 		switch {
 		case text == "":
-			return address{}, errURL
+			return Address{}, ErrUnknownScheme
 		case text[0] == '/':
-			return address{}, errors.New("has no scheme: add unix:// before the path")
+			return Address{}, errors.New("has no scheme: add unix:// before the path")
 		}
-		return address{}, errors.New("has no scheme: add redis:// before it, or rediss:// for TLS")
+		return Address{}, errors.New("has no scheme: add redis:// before it, or rediss:// for TLS")
 	}
 	switch base, form, _ := strings.Cut(scheme, "+"); {
 	case base != "redis" && base != "rediss" && scheme != "unix":
-		return address{}, errURL
+		return Address{}, ErrUnknownScheme
 	case form == "" && scheme == base:
 		return parseSingle(text)
 	case form == "sentinel":
-		return parseMany(address{kind: sentinel, tls: base == "rediss"}, rest, "26379")
+		return parseMany(Address{Kind: Sentinel, TLS: base == "rediss"}, rest, "26379")
 	case form == "cluster":
-		return parseMany(address{kind: cluster, tls: base == "rediss"}, rest, "6379")
+		return parseMany(Address{Kind: Cluster, TLS: base == "rediss"}, rest, "6379")
 	}
-	return address{}, errURL
+	return Address{}, ErrUnknownScheme
 }
 
 // parseSingle reads the URL of a single server as go-redis does.
-func parseSingle(text string) (address, error) {
+func parseSingle(text string) (Address, error) {
 	u, err := url.Parse(text)
 	if err != nil {
 		var cause *url.Error
@@ -71,24 +73,27 @@ func parseSingle(text string) (address, error) {
 			err = cause.Err
 		}
 		if strings.Contains(err.Error(), "port") {
-			return address{}, errors.New("has a non-numeric port")
+			return Address{}, errors.New("has a non-numeric port")
 		}
-		return address{}, errors.New("is malformed: escape characters like %, /, " +
+		return Address{}, errors.New("is malformed: escape characters like %, /, " +
 			"@ and # in the user and password as %25, %2F, %40 and %23")
 	}
 	query := u.RawQuery
 	u.RawQuery = ""
 	o, err := redis.ParseURL(u.String())
 	if err != nil {
-		return address{}, fmt.Errorf("cannot be used: %s", strings.TrimPrefix(err.Error(), "redis: "))
+		return Address{}, fmt.Errorf("cannot be used: %s", strings.TrimPrefix(err.Error(), "redis: "))
 	}
-	a := address{network: o.Network, hosts: []string{o.Addr}, db: o.DB, username: o.Username, password: o.Password, tls: o.TLSConfig != nil}
+	a := Address{
+		Network: o.Network, Hosts: []string{o.Addr}, DB: o.DB,
+		Username: o.Username, Password: o.Password, TLS: o.TLSConfig != nil,
+	}
 	err = a.parseOptions(query)
 	return a, err
 }
 
 // parseMany reads a list of hosts and the path after it. net/url does not accept lists.
-func parseMany(a address, rest, port string) (address, error) {
+func parseMany(a Address, rest, port string) (Address, error) {
 	rest, query, _ := strings.Cut(rest, "?")
 	if err := a.parseOptions(query); err != nil {
 		return a, err
@@ -97,8 +102,8 @@ func parseMany(a address, rest, port string) (address, error) {
 	if at := strings.LastIndexByte(hosts, '@'); at >= 0 {
 		user, password, _ := strings.Cut(hosts[:at], ":")
 		var err1, err2 error
-		a.username, err1 = url.PathUnescape(user)
-		a.password, err2 = url.PathUnescape(password)
+		a.Username, err1 = url.PathUnescape(user)
+		a.Password, err2 = url.PathUnescape(password)
 		if err1 != nil || err2 != nil {
 			return a, errors.New("has an unescaped % in the user or password: write it as %25")
 		}
@@ -109,10 +114,10 @@ func parseMany(a address, rest, port string) (address, error) {
 		if err != nil {
 			return a, err
 		}
-		a.hosts = append(a.hosts, addr)
+		a.Hosts = append(a.Hosts, addr)
 	}
 	path = strings.TrimSuffix(path, "/")
-	if a.kind == cluster {
+	if a.Kind == Cluster {
 		if path != "" && path != "0" {
 			return a, fmt.Errorf("ends in /%s, but a cluster has no databases", path)
 		}
@@ -120,11 +125,11 @@ func parseMany(a address, rest, port string) (address, error) {
 	}
 	name, db, _ := strings.Cut(path, "/")
 	var err error
-	if a.primary, err = url.PathUnescape(name); err != nil || a.primary == "" {
+	if a.Primary, err = url.PathUnescape(name); err != nil || a.Primary == "" {
 		return a, errors.New("does not end in the /NAME by which the sentinels know the primary")
 	}
 	if db != "" {
-		if a.db, err = strconv.Atoi(db); err != nil || a.db < 0 {
+		if a.DB, err = strconv.Atoi(db); err != nil || a.DB < 0 {
 			return a, fmt.Errorf("has the database %q, which is not a number", db)
 		}
 	}

@@ -1,6 +1,7 @@
 package redisbucket
 
 import (
+	"crypto/tls"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -11,7 +12,9 @@ import (
 
 func TestOptionsOfAURL(t *testing.T) {
 	const query = "?pool_size=3&dial_timeout=7s&read_timeout=40&conn_max_lifetime=10m&min_idle_conns=0&max_retries=-1"
-	for _, url := range []string{shared.URL(), "redis+cluster://" + shared.Addr(), "redis+sentinel://" + shared.Addr() + "/name"} {
+	for _, url := range []string{
+		shared.URL(), "redis+cluster://" + shared.Addr(), "redis+sentinel://" + shared.Addr() + "/name",
+	} {
 		var log journal
 		s := openAt(t, url+query, func(c *Config) { c.DialTimeout = 0; log.attach(c) })
 		var have [4]any
@@ -35,15 +38,16 @@ func TestOptionsReachTheServer(t *testing.T) {
 	s := openAt(t, r.URL()+"?client_name=agent-7&protocol=3", func(c *Config) { c.Access = access })
 	everything(t, s)
 	testOddKeys(t, s)
-	if list, err := r.Do("CLIENT", "LIST"); err != nil || !strings.Contains(list, "name=agent-7") || !strings.Contains(list, "resp=3") {
+	list, err := r.Do("CLIENT", "LIST")
+	if err != nil || !strings.Contains(list, "name=agent-7") || !strings.Contains(list, "resp=3") {
 		t.Errorf("have %s, %v", list, err)
 	}
 }
 
 func TestAnOptionThatIsNotUsedIsNamed(t *testing.T) {
 	for _, option := range []string{
-		"max_retries=3", "min_retry_backoff=1s", "read_timeout=0", "pool_size=9", "min_idle_conns=-1", "max_active_conns=99999999999",
-		"protocol=4", "pipeline_pool_size=2", "client_name=two+words",
+		"max_retries=3", "min_retry_backoff=1s", "read_timeout=0", "pool_size=9", "min_idle_conns=-1",
+		"max_active_conns=99999999999", "protocol=4", "pipeline_pool_size=2", "client_name=two+words",
 	} {
 		var log journal
 		state(t, openAt(t, shared.URL()+"?"+option, func(c *Config) { c.PoolSize = 2; log.attach(c) }))
@@ -66,4 +70,29 @@ func TestThePasswordOfSentinelsChanges(t *testing.T) {
 	}
 	password.Store("new")
 	everything(t, s)
+}
+
+func TestAccessMustFitTheURL(t *testing.T) {
+	for _, tc := range []struct{ reason, url, want string }{
+		{"TLS without TLS in the URL", "redis://h", "use the rediss scheme"},
+		{"a password of sentinels without sentinels", "rediss://h", "redis+sentinel"},
+		{"a user without a password", "rediss://h", "without a password"},
+		{"all of it fits", "rediss+sentinel://h/n", ""},
+	} {
+		c := Config{URL: tc.url, Access: Access{
+			Username: "u", Password: "p", SentinelUsername: "su", SentinelPassword: "sp",
+			TLS: func() *tls.Config { return &tls.Config{} },
+		}}
+		if tc.want == "without a password" {
+			c.Password = ""
+		}
+		err := c.Validate()
+		if (err == nil) != (tc.want == "") || err != nil && !strings.Contains(err.Error(), tc.want) {
+			t.Errorf("%s: have %v, want %q", tc.reason, err, tc.want)
+		}
+	}
+	err := (Config{URL: "redis://u@h"}).Validate()
+	if err == nil || !strings.Contains(err.Error(), "without a password") {
+		t.Errorf("a user in the URL without a password: have %v", err)
+	}
 }

@@ -1,4 +1,4 @@
-package redisbucket
+package redisurl
 
 import (
 	"cmp"
@@ -12,35 +12,41 @@ import (
 	"time"
 
 	"github.com/redis/go-redis/v9"
+
+	"github.com/quorate/quorate/coordinator/budget"
 )
 
-// urlOptions are the query parameters of a Redis URL: those of go-redis, and quorate's own sharded and partitions.
+// Options are the query parameters of a Redis URL: those of go-redis, and quorate's own sharded and partitions.
 // Options that would break the store, such as retries, are ignored with a warning.
-type urlOptions struct {
-	// sharded declares a sharding proxy that cannot be detected, because it does not answer CROSSSLOT.
-	sharded    bool
-	skipVerify bool
-	client     *redis.Options // nil without options
+type Options struct {
+	// Sharded declares a sharding proxy that cannot be detected, because it does not answer CROSSSLOT.
+	Sharded    bool
+	SkipVerify bool
+	Client     *redis.Options // nil without options
+	// Refused has a sentence for each option that would break the store. The URL stays valid, because other programs may
+	// share it.
+	Refused []string
 	// partitions is over how many hash slots of a Redis Cluster the region is spread, 0 for the default.
 	partitions int
-	// refused has a sentence for each option that would break the store. The URL stays valid, because other programs may share it.
-	refused []string
 }
+
+// maxPartitions is the default of partitions, and its largest value: a line of budgets cannot be divided.
+const maxPartitions = budget.Shards
 
 var errCutPassword = errors.New("has an @ after its ?: write a ? in the password as %3F")
 
 // parseOptions reads the query of a URL for a store at a.
-func (a *address) parseOptions(query string) error {
+func (a *Address) parseOptions(query string) error {
 	if query == "" {
 		return nil
 	}
-	if a.kind != single && strings.Contains(query, "@") {
+	if a.Kind != Single && strings.Contains(query, "@") {
 		return errCutPassword
 	}
 	q, _ := url.ParseQuery(query) // go-redis skips malformed pairs, too
 	if text := q.Get("sharded"); q.Has("sharded") {
 		var err error
-		if a.sharded, err = strconv.ParseBool(text); err != nil || a.kind != single {
+		if a.Sharded, err = strconv.ParseBool(text); err != nil || a.Kind != Single {
 			return errors.New("has an invalid sharded option: it must be true or false, and requires a single address")
 		}
 		q.Del("sharded")
@@ -48,11 +54,11 @@ func (a *address) parseOptions(query string) error {
 	if err := a.takePartitions(q); err != nil {
 		return err
 	}
-	if a.kind != single && q.Has("db") {
+	if a.Kind != Single && q.Has("db") {
 		return errors.New("has the option db: put the database after the primary's name instead; a cluster has none")
 	}
 	scheme := "redis"
-	if a.tls {
+	if a.TLS {
 		scheme = "rediss"
 	}
 	o, err := redis.ParseURL(scheme + "://host?" + q.Encode())
@@ -63,25 +69,25 @@ func (a *address) parseOptions(query string) error {
 		return fmt.Errorf("cannot be used: %s", strings.TrimPrefix(err.Error(), "redis: "))
 	}
 	if q.Get("db") != "" {
-		a.db = o.DB
+		a.DB = o.DB
 	}
-	a.client, a.skipVerify = o, a.tls && o.TLSConfig.InsecureSkipVerify
+	a.Client, a.SkipVerify = o, a.TLS && o.TLSConfig.InsecureSkipVerify
 	for _, name := range slices.Sorted(maps.Keys(q)) {
 		if why := refuseOption(name, o); why != "" {
-			a.refused = append(a.refused, name+": "+why)
+			a.Refused = append(a.Refused, name+": "+why)
 		}
 	}
 	return nil
 }
 
 // takePartitions reads the option partitions, and takes it out of q.
-func (a *address) takePartitions(q url.Values) error {
+func (a *Address) takePartitions(q url.Values) error {
 	given := q["partitions"]
 	if len(given) == 0 {
 		return nil
 	}
 	count, err := strconv.Atoi(given[0])
-	if err != nil || count < 1 || count > maxPartitions || len(given) > 1 || a.kind != cluster {
+	if err != nil || count < 1 || count > maxPartitions || len(given) > 1 || a.Kind != Cluster {
 		const format = "has an invalid partitions option: it must be a single number from 1 to %d, " +
 			"and requires redis+cluster://"
 		return fmt.Errorf(format, maxPartitions)
@@ -91,8 +97,9 @@ func (a *address) takePartitions(q url.Values) error {
 	return nil
 }
 
-func (a *address) partitionCount() int {
-	if a.kind != cluster {
+// PartitionCount returns into how many partitions the region is divided. That is 1 outside a cluster.
+func (a *Address) PartitionCount() int {
+	if a.Kind != Cluster {
 		return 1
 	}
 	return cmp.Or(a.partitions, maxPartitions)
@@ -101,11 +108,12 @@ func (a *address) partitionCount() int {
 // refuseOption says why an option cannot be used, and takes it out of o. It is empty for one that is used.
 func refuseOption(name string, o *redis.Options) (why string) {
 	timeouts := map[string]*time.Duration{
-		"dial_timeout": &o.DialTimeout, "read_timeout": &o.ReadTimeout, "write_timeout": &o.WriteTimeout, "pool_timeout": &o.PoolTimeout,
+		"dial_timeout": &o.DialTimeout, "read_timeout": &o.ReadTimeout,
+		"write_timeout": &o.WriteTimeout, "pool_timeout": &o.PoolTimeout,
 	}
 	counts := map[string]*int{
-		"pool_size": &o.PoolSize, "min_idle_conns": &o.MinIdleConns, "max_idle_conns": &o.MaxIdleConns, "max_active_conns": &o.MaxActiveConns,
-		"max_concurrent_dials": &o.MaxConcurrentDials,
+		"pool_size": &o.PoolSize, "min_idle_conns": &o.MinIdleConns, "max_idle_conns": &o.MaxIdleConns,
+		"max_active_conns": &o.MaxActiveConns, "max_concurrent_dials": &o.MaxConcurrentDials,
 	}
 	switch timeout, count := timeouts[name], counts[name]; {
 	case name == "max_retries" && o.MaxRetries >= 0, strings.HasSuffix(name, "_retry_backoff"):
@@ -127,29 +135,3 @@ func refuseOption(name string, o *redis.Options) (why string) {
 
 // maxConnections bounds the options that count connections. One address has no more ports to connect from.
 const maxConnections = 1 << 16
-
-// withOptions fills unset fields of c from the URL. The read and write timeouts stay in the options.
-func (c Config) withOptions(o urlOptions) Config {
-	if o.client != nil {
-		c.PoolSize, c.DialTimeout = cmp.Or(c.PoolSize, o.client.PoolSize), cmp.Or(c.DialTimeout, o.client.DialTimeout)
-	}
-	return c
-}
-
-const refusedOption = "remove the unsupported option from the Redis URL"
-
-// warnOfOptions logs the options that are not used, and the one that is dangerous.
-func (s *Store) warnOfOptions() {
-	o := s.address.urlOptions
-	refused := o.refused
-	if o.client != nil && o.client.PoolSize != 0 && o.client.PoolSize != s.cfg.PoolSize {
-		refused = append(refused, "pool_size: redis_pool_size is also set")
-	}
-	for _, why := range refused {
-		s.log.Warn(refusedOption, "option", why)
-	}
-	if o.skipVerify {
-		s.log.Warn("the Redis URL has skip_verify: the Redis certificate is not verified, " +
-			"so an attacker on the network can read and change all limits")
-	}
-}
