@@ -9,12 +9,14 @@
 //
 // Declare it in a file of its own:
 //
-//	var Stalls = add(Feature{Name: "stalls", OneIn: 4, Needs: all(Company)})
+//	var Restores = add(Feature{Name: "restores of a backup", OneIn: 6, Not: all(Calm)})
 //
 // If it changes the rules or the load, give it a function Rate, Edit or Plan. If it is something that happens during
 // the run, package world gets a file as well:
 //
-//	var _ = activity(draw.Stalls, func(w *World) { w.often(8*quota.Second, w.company.stall) })
+//	var _ = activity(draw.Restores, func(w *World) { w.often(20*quota.Second, w.backUp) })
+//
+// What a company does is a row of the table of activities in package company instead.
 //
 // Use Not for what the product refuses, or what contradicts itself. Never use it to avoid a violation.
 package draw

@@ -20,6 +20,7 @@ func activity(f *draw.Feature, begin func(w *World)) bool {
 
 func (w *World) beginActivities() {
 	for _, name := range w.plan.Features {
+		w.beginCompanyActivity(name)
 		for _, begin := range activities[name] {
 			w.loop.At(w.activitiesBegin(), func() { begin(w) })
 		}

@@ -27,3 +27,12 @@ func (w *World) wasDeleted(before budget.Usage) bool {
 	}
 	return before.Used == 0 && books.Usage(before.Key).Limit != before.Limit
 }
+
+func hasAccount(books *budget.Books, key quota.Key) bool {
+	for u := range books.Usages(budget.ShardOf(key)) {
+		if u.Key == key {
+			return true
+		}
+	}
+	return false
+}

@@ -8,6 +8,7 @@ import (
 
 	"github.com/quorate/quorate/coordinator/budget"
 	"github.com/quorate/quorate/sim/internal/bookcheck"
+	"github.com/quorate/quorate/sim/internal/company"
 	"github.com/quorate/quorate/sim/internal/tolerance"
 )
 
@@ -60,11 +61,7 @@ func (l *lines) markAtRisk(t *ticketedWrite) {
 		return
 	}
 	t.isAtRisk = true
-	for _, e := range t.entries {
-		if b := l.r.w.company.ownerOf(e.Key); b != nil {
-			b.Revoke(int64(e.Net))
-		}
-	}
+	l.observer().MayRespend(t.entries)
 	if t.isOrphan && !t.isReversed {
 		l.excuse(t, tolerance.LostCopy)
 	}
@@ -79,9 +76,9 @@ func (l *lines) excuse(t *ticketedWrite, cause *tolerance.Tolerance) {
 	t.isExcused = true
 	l.r.w.tolerances.Apply(cause, t.entries[0].Key)
 	if t.isReversed {
-		l.r.w.company.repeatEntries(t.entries, cause)
+		l.observer().MayRepeat(cause, t.entries...)
 	} else {
-		l.r.w.company.loseEntries(t.entries, cause)
+		l.observer().MayLose(cause, t.entries...)
 	}
 }
 
@@ -96,7 +93,7 @@ func (l *lines) noteReversal(by *rounds, a *budget.Ask) {
 	}
 	charged := t.entries[0].Net
 	if charged != a.Cost { // a cost that the store capped is refunded in full
-		l.r.w.company.undoneInDoubt(a.Key, a.Cost-charged)
+		l.observer().UndoneInDoubt(a.Key, a.Cost-charged)
 	}
 }
 
@@ -151,7 +148,7 @@ func (l *lines) doubtParked() {
 		if t.isParked && t.isOpen() {
 			l.excuse(t, tolerance.ForgottenLine)
 			refunds := slices.DeleteFunc(slices.Clone(t.entries), isCost)
-			l.r.w.company.repeatEntries(refunds, tolerance.ForgottenLine)
+			l.observer().MayRepeat(tolerance.ForgottenLine, refunds...)
 		}
 	}
 }
@@ -222,7 +219,7 @@ func (l *lines) checkWrites() {
 		return cmp.Or(cmp.Compare(a.Series, b.Series), cmp.Compare(a.Number, b.Number))
 	}
 	// A company's writes are checked through its invoices, because its customers can be erased.
-	isAudited := func(e budget.Entry) bool { return !isOfCompany(e.Key) }
+	isAudited := func(e budget.Entry) bool { return !company.Owns(e.Key) }
 	for _, ticket := range slices.SortedFunc(maps.Keys(l.writes), byNumber) {
 		t := l.writes[ticket]
 		waitsInStore := t.isOrphan && !t.isAtRisk

@@ -5,8 +5,9 @@
 //	leader.go, region.go, agent* models of the processes; store_* and budgets_store.go model Redis
 //	activity.go                  how a feature of package draw gets its part in a run
 //	operator*.go                 edits, limits of single keys, removed regions, restores, the upgrade
-//	explore*.go, company*.go     the requests for budgets, and a company with its customers
-//	rates.go                     feeds package ratecheck; budgets.go feeds bookcheck, company_audit.go invoicecheck
+//	explore*.go                  the requests for budgets
+//	company.go, observer.go      connect package company, which feeds invoicecheck
+//	rates.go                     feeds package ratecheck; budgets.go feeds bookcheck
 //	audit.go                     feeds package ledgercheck, and counts what customers get
 //	remote_charges*.go           feed package chargecheck
 //	tokens.go, generations.go    the checks that compare the ledger with stores and keys

@@ -7,6 +7,7 @@ import (
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/coordinator/rules"
 	"github.com/quorate/quorate/regional/enforce"
+	"github.com/quorate/quorate/sim/internal/company"
 	"github.com/quorate/quorate/sim/internal/draw"
 )
 
@@ -59,7 +60,7 @@ func explorerActivity(f *draw.Feature, do func(x *explorer), means ...quota.Micr
 // budgetKeys returns the indexes of the keys whose first limit is a budget, excluding a company's.
 func (w *World) budgetKeys() (keys []int) {
 	for i, k := range w.keys {
-		if k.account != "" && !isOfCompany(k.account) {
+		if k.account != "" && !company.Owns(k.account) {
 			keys = append(keys, i)
 		}
 	}
@@ -227,7 +228,7 @@ func (x *explorer) tamper(p *budget.Posting) {
 		if l == nil {
 			continue
 		}
-		randomizeWish(x.rand, p, k.account, l.Class(), l.Burst)
+		draw.RandomizeWish(x.rand, p, k.account, l.Class(), l.Burst)
 		if x.w.plan.Faults.Edits == 0 { // after an edit the key may have no rule, and closing would drop its usage
 			p.Close = append(p.Close, k.account)
 		}

@@ -25,7 +25,9 @@ func (w *World) skip(d quota.Micros) {
 	w.unixZero += d
 	w.budgets.skipped += d
 	w.tolerances.Happen(tolerance.Suspension)
-	w.company.skipped()
+	if w.company != nil {
+		w.company.Skipped()
+	}
 	w.count("quiet times skipped")
 	w.note("%v pass; it is %s", d.Duration(), date(w.wall()))
 }

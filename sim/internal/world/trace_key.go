@@ -11,6 +11,7 @@ import (
 	"github.com/quorate/quorate/coordinator/rules"
 	"github.com/quorate/quorate/regional/bucket"
 	"github.com/quorate/quorate/regional/enforce"
+	"github.com/quorate/quorate/sim/internal/company"
 	"github.com/quorate/quorate/sim/internal/invoicecheck"
 )
 
@@ -46,7 +47,7 @@ func keyAmong(args []any) quota.Key {
 				return arg[0].Key
 			}
 		case invoicecheck.Name:
-			return customerKey(strings.TrimSuffix(string(arg), meterSuffix))
+			return company.KeyOf(arg)
 		}
 	}
 	return ""

@@ -82,12 +82,9 @@ func (l *lines) causeOfLostRefund(k quota.Key) *tolerance.Tolerance {
 }
 
 func (l *lines) loseEntry(e budget.Entry, cause *tolerance.Tolerance) {
-	if b := l.r.w.company.ownerOf(e.Key); b != nil && b.Final {
-		return // its costs must have tickets
-	}
-	if e.Net != 0 {
+	if e.Net != 0 && !l.observer().RequiresTickets(e.Key) {
 		l.r.w.tolerances.Apply(cause, e.Key)
-		l.r.w.company.loseEntries([]budget.Entry{e}, cause)
+		l.observer().MayLose(cause, e)
 	}
 }
 
@@ -95,31 +92,13 @@ func (l *lines) loseEntry(e budget.Entry, cause *tolerance.Tolerance) {
 func (l *lines) revoke() {
 	l.seen.Revoke()
 	l.doubtParked()
-	c := l.r.w.company
-	if c == nil {
+	if !l.r.w.isObserved() {
 		return
 	}
 	l.loss = loss{unsound: l.loss.unsound, unknown: l.loss.unknown, revoked: budget.All}
 	for _, batch := range unbooked(l.store) {
-		for _, e := range batch.Entries {
-			if b := c.ownerOf(e.Key); b != nil {
-				b.Revoke(int64(e.Net))
-				c.w.tolerances.Apply(tolerance.Forgotten, b.key())
-			}
-		}
+		l.observer().Reassigned(batch.Entries)
 	}
-}
-
-// isUnsound reports whether the line of a customer may drop charges, or have an allowance that is spent.
-func (l *lines) isUnsound(b *buyer) bool {
-	return (l.loss.unsound|l.loss.revoked)&l.r.w.company.linesOf(b) != 0
-}
-
-func (c *company) linesOf(b *buyer) (all budget.Set) {
-	for _, key := range c.tariff.accounts(b) {
-		all |= budget.Only(budget.ShardOf(key))
-	}
-	return all
 }
 
 // noteSealed records the result of Seal.
@@ -163,12 +142,11 @@ func (l *lines) noteDelivery(e budget.Entry) {
 // revive excuses the entries of a promoted replica that the books may still accept. Its other lines are behind the
 // books, so nothing in them may be booked again.
 func (l *lines) revive(replica *budget.Lines) {
-	c := l.r.w.company
-	if c == nil {
+	if !l.r.w.isObserved() {
 		return
 	}
 	batches := unbooked(replica)
-	for _, line := range c.w.truth.Books().Snapshot().Lines {
+	for _, line := range l.r.w.truth.Books().Snapshot().Lines {
 		b := batches[line.Shard]
 		follows := b.Prev == line.Last || b.ID == line.Last
 		if line.Region != l.r.name || !follows {
@@ -176,7 +154,7 @@ func (l *lines) revive(replica *budget.Lines) {
 		}
 		next := batches[budget.Shards+line.Shard]
 		for _, e := range slices.Concat(l.withoutTickets(&b), l.withoutTickets(&next)) {
-			c.repeatEntries([]budget.Entry{e}, l.causeOfLoss(e))
+			l.observer().MayRepeat(l.causeOfLoss(e), e)
 		}
 	}
 }
@@ -197,6 +175,6 @@ func (l *lines) loseRemains() {
 	for _, a := range l.r.agents {
 		owed, _ := a.rounds.clerk.Owed()
 		isKnown := func(e budget.Entry) bool { return !l.loss.unknown.Has(budget.ShardOf(e.Key)) }
-		l.r.w.company.loseEntries(slices.DeleteFunc(owed, isKnown), tolerance.ForgottenLine)
+		l.observer().MayLose(tolerance.ForgottenLine, slices.DeleteFunc(owed, isKnown)...)
 	}
 }

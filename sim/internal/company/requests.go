@@ -1,0 +1,167 @@
+package company
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"github.com/quorate/quorate/coordinator/budget"
+	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/regional/enforce"
+	"github.com/quorate/quorate/regional/settle"
+	"github.com/quorate/quorate/sim/internal/draw"
+	"github.com/quorate/quorate/sim/internal/invoicecheck"
+	"github.com/quorate/quorate/sim/internal/tolerance"
+)
+
+// sale is a request that a region has admitted.
+type sale struct {
+	customer *customer
+	region   Region
+	// asked is the request without its cost.
+	asked    enforce.Request
+	estimate uint64
+	// came is when it was sent, as the trace shows it.
+	came        time.Duration
+	reservation settle.Reservation
+	// start is the start of the customer's period at the time of the request.
+	start int64
+	// isFinal is set if the admitting rule has a meter of final costs.
+	isFinal bool
+	// chargedBy is as in enforce.Request.
+	chargedBy string
+	// version and crashes are the cluster version and the client's crash count at the time of the request.
+	version quota.ClusterVersion
+	crashes int
+}
+
+func (c *Company) request() { c.serve(draw.OneOf(c.rand, c.customers...)) }
+
+func (c *Company) serve(cust *customer) { c.serveIn(draw.OneOf(c.rand, c.regions...), cust) }
+
+// serveIn sends a request of a customer. Most are reservations, which are settled some seconds later.
+func (c *Company) serveIn(r Region, cust *customer) {
+	if !cust.leaving && !cust.isSilent {
+		c.serveCost(r, cust, 1+c.rand.Uint64N(1+c.rand.Uint64N(40)))
+	}
+}
+
+func (c *Company) serveCost(r Region, cust *customer, estimate uint64) {
+	s := sale{customer: cust, region: r, start: cust.LastStart(), estimate: estimate}
+	entries := c.rules.entries(cust, c.rand)
+	s.asked = enforce.Request{Domain: "firm", Descriptors: []enforce.Descriptor{{Entries: entries}}}
+	s.came = c.clock.SinceStart()
+	s.version = c.version()
+	s.crashes = c.crashes[r.Name()]
+	req := s.asked
+	req.Hits = uint32(s.estimate)
+	req.Reserves = true
+	a := r.AnyAgent(c.rand)
+	span := cust.Span()
+	plan := c.rules.planOf(cust)
+	stamp := func() {
+		cust.lastAsked = max(cust.lastAsked, a.Wall())
+		cust.Ask(int64(a.Wall()), plan)
+	}
+	stamp()
+	c.report.NotePlan(cust.key(), quota.Tokens(c.rules.limitsOf(cust)[plan]))
+	wasRemoved := a.IsRemoved()
+	wasUnsound := c.isUnsound(r, cust)
+	checked := cust.checked[r.Name()]
+	cust.asking++
+	unanswered := amounts{budget: -quota.Whole(s.estimate), meter: -quota.Whole(s.estimate)}
+	call := c.beginCall(&s, unanswered)
+	a.Check(req, func(reply Reply) {
+		d := reply.Decision
+		cust.asking--
+		c.endCall(call)
+		stamp()
+		if !reply.OK || d.Over || d.Statuses[0].Rule == nil {
+			return
+		}
+		isBudget := func(a enforce.Account) bool { return !isMeterKey(a.Key) }
+		isUncharged := d.Statuses[0].Rule.Shadow && !slices.ContainsFunc(d.Charges.Accounts, isBudget)
+		if isUncharged && (wasRemoved || a.IsRemoved()) {
+			c.tolerances.Apply(tolerance.RemovedShadow, cust.key())
+			// A meter of estimates may count it all the same.
+			c.lose(cust.meter, unanswered.meter, tolerance.RemovedShadow)
+			if c.reconciler.Undated { // its decisions may name no accounts although they have charged
+				cust.abandon(tolerance.OlderInvoice)
+			}
+			return
+		}
+		s.isFinal = countsFinal(d.Statuses[0].Rule)
+		cust.owe(s.reserved())
+		s.noteOwed(cmp.Or(d.Charges.At, a.Wall()), s.reserved())
+		switch {
+		case d.Statuses[0].Rule.Shadow: // it has no bound
+		case d.Degraded && (c.rules.localFirst || !a.IsAlone()):
+			c.tolerances.Apply(tolerance.WithoutStore, cust.key())
+		case wasUnsound || c.isUnsound(r, cust):
+			c.tolerances.Apply(tolerance.LostCharge, cust.key())
+		default:
+			c.admit(s, d.Statuses[0].Rule, span, checked)
+		}
+		if cust.meter != nil && !s.isFinal && reply.IsLate {
+			c.tolerances.Happen(tolerance.ClientFailure)
+			c.lose(cust.meter, s.reserved().meter, tolerance.LateAnswer)
+			return // the caller has no reservation to settle
+		}
+		s.reservation = settle.Reserve(&d, a.Wall())
+		s.chargedBy = only(d.Degraded && c.has(draw.EarlySettlements), a.Name())
+		if c.rand.IntN(4) > 0 {
+			cust.open++
+			takes := c.clock.Between(0, draw.OneOf(c.rand, quota.Second/4, 6*quota.Second))
+			c.clock.After(takes, func() { c.end(s) })
+		}
+	})
+}
+
+// isUnsound reports whether a line of a customer may drop charges in a region, or have an allowance that is spent.
+func (c *Company) isUnsound(r Region, cust *customer) bool {
+	return r.UnsoundLines()&c.linesOf(cust) != 0
+}
+
+func (c *Company) linesOf(cust *customer) (all budget.Set) {
+	for _, key := range c.rules.accounts(cust) {
+		all |= budget.Only(budget.ShardOf(key))
+	}
+	return all
+}
+
+// amounts is what a call adds to a customer's budget and meter. Refunds are negative.
+type amounts struct{ budget, meter quota.Tokens }
+
+// owe adds to what a customer has to pay.
+func (cust *customer) owe(a amounts) {
+	cust.Owe(int64(a.budget))
+	if cust.meter != nil {
+		cust.meter.Owe(int64(a.meter))
+	}
+}
+
+// noteOwed tells the reconciler which request an amount belongs to. made is the time that its entries carry.
+func (s *sale) noteOwed(made quota.Micros, a amounts) {
+	r := invoicecheck.Request{Region: s.region.Name(), Came: s.came, Made: int64(made), Cost: int64(a.budget)}
+	s.customer.NoteOwed(r)
+	if s.customer.meter != nil {
+		r.Cost = int64(a.meter)
+		s.customer.meter.NoteOwed(r)
+	}
+}
+
+// reserved returns what the reservation of a sale adds.
+func (s *sale) reserved() amounts {
+	estimate := quota.Whole(s.estimate)
+	if s.isFinal {
+		return amounts{budget: estimate}
+	}
+	return amounts{budget: estimate, meter: estimate}
+}
+
+// settled returns what its settlement adds, so that both accounts end with the actual cost.
+func (s *sale) settled(actual uint64) amounts {
+	cost := quota.Whole(actual)
+	had := s.reserved()
+	return amounts{budget: cost - had.budget, meter: cost - had.meter}
+}

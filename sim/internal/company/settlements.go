@@ -1,0 +1,165 @@
+package company
+
+import (
+	"cmp"
+	"fmt"
+	"math"
+
+	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/regional/enforce"
+	"github.com/quorate/quorate/sim/internal/draw"
+	"github.com/quorate/quorate/sim/internal/invoicecheck"
+	"github.com/quorate/quorate/sim/internal/tolerance"
+)
+
+// settlement reports the actual cost of a sale. The client sends it with the reservation ID.
+type settlement struct {
+	sale
+	id   string
+	req  enforce.Request
+	adds amounts
+	call *openCall
+	// giveUpAt is when its client stops retrying.
+	giveUpAt quota.Micros
+	// applied counts the attempts to apply it, and lostMarks how often the store lost its idempotency mark.
+	applied, lostMarks int
+}
+
+// end settles a sale. Most cost less than their estimate.
+func (c *Company) end(s sale) {
+	if c.isForgotten(&s) {
+		s.customer.open--
+		return
+	}
+	actual := c.rand.Uint64N(s.estimate)
+	if c.maySettleByDescriptors(s.customer) && c.rand.IntN(4) == 0 {
+		c.refundUnnamed(s, actual)
+		return
+	}
+	if c.rand.IntN(8) == 0 {
+		actual += s.estimate
+	}
+	st := c.newSettlement(s, actual)
+	repeatWithin := 2 * quota.Second
+	if c.has(draw.FailingClients) {
+		st.giveUpAt = c.clock.Now() + draw.OneOf(c.rand, 0, quota.Second, 60*quota.Second)
+		repeatWithin = 10 * quota.Second
+	}
+	c.send(st, func(accepted bool) {
+		s.customer.open--
+		if !accepted {
+			c.giveUp(st)
+		}
+	})
+	if c.rand.IntN(5) == 0 { // the client missed the reply, and retries
+		c.clock.After(c.clock.Between(0, repeatWithin), func() { c.send(st, func(bool) {}) })
+	}
+}
+
+// maySettleByDescriptors follows the manual, which asks for the reservation's id across an edit of `counts`.
+func (c *Company) maySettleByDescriptors(cust *customer) bool {
+	return c.has(draw.UnnamedRefunds) && cust.kind != guest && (cust.meter == nil || cust.meter.Final)
+}
+
+// newSettlement returns the settlement of a sale, and tells the reconciler to expect it.
+func (c *Company) newSettlement(s sale, actual uint64) *settlement {
+	st := &settlement{sale: s, id: fmt.Sprint("reservation ", len(c.settlements)+1), giveUpAt: math.MaxInt64}
+	c.settlements[st.id] = st
+	st.req, _ = enforce.Settlement(s.asked, s.estimate, actual) // asked has no costs
+	s.reservation.Complete(&st.req)
+	st.req.ChargedBy = s.chargedBy
+	st.adds = s.settled(actual)
+	st.call = c.beginCall(&s, st.adds)
+	s.customer.owe(st.adds)
+	s.noteOwed(s.reservation.At, st.adds)
+	s.customer.Refund(int64(max(0, -st.adds.budget)), true)
+	if s.customer.meter != nil && s.isFinal != c.rules.final {
+		c.report.Count("settlements across an edit of counts")
+	}
+	if s.customer.meter != nil && c.isUpgradedSince(s.version) {
+		c.report.Count("settlements of a meter across an upgrade")
+	}
+	return st
+}
+
+// send sends a settlement to the agents of its region, until one accepts it or the client fails.
+func (c *Company) send(st *settlement, done func(accepted bool)) {
+	st.region.AnyAgent(c.rand).Settle(st.id, st.req, func(accepted bool) {
+		if accepted || c.clock.Now() >= st.giveUpAt || c.isForgotten(&st.sale) {
+			done(accepted)
+			return
+		}
+		c.clock.After(quota.Second/2, func() { c.send(st, done) })
+	})
+}
+
+func (c *Company) giveUp(st *settlement) {
+	c.report.Count("settlements given up")
+	c.tolerances.Happen(tolerance.ClientFailure)
+	c.doubtCall(st.call, tolerance.AbandonedSettlement)
+}
+
+// Settling records that an agent starts to apply a settlement. It may do so twice only if the mark was lost.
+func (c *Company) Settling(id string) {
+	st := c.settlements[id]
+	cust := st.customer
+	c.report.Trace("%s applies %s of %s, made at %s: %v to the budget and %v to the meter",
+		st.region.Name(), st.id, invoicecheck.Name(cust.name), invoicecheck.Date(st.req.Reserved),
+		st.adds.budget, st.adds.meter)
+	st.applied++
+	switch {
+	case st.applied == 1:
+	case st.applied > 1+st.lostMarks:
+		c.report.Violate("Once", "%s of %s is applied again, although the store has not lost its mark",
+			st.id, invoicecheck.Name(cust.name))
+	default:
+		c.report.Count("settlements repeated without their mark")
+		c.tolerances.Apply(tolerance.RepeatedSettlement, cust.key())
+		cust.Repeat(int64(st.adds.budget))
+		if cust.meter != nil {
+			cust.meter.Repeat(int64(st.adds.meter))
+		}
+	}
+}
+
+// Settled records the decision on a settlement.
+func (c *Company) Settled(id string, d enforce.Decision) {
+	st := c.settlements[id]
+	c.endCall(st.call)
+	switch {
+	case d.Statuses[0].Rule == nil && c.wasStranded:
+		c.loseAmounts(st.customer, st.adds, tolerance.StrandedInvoice)
+	case st.adds.budget >= 0:
+		st.customer.Waive(int64(d.Statuses[0].Uncharged))
+	}
+}
+
+// MarkLost records that a store has lost the idempotency mark of a settlement.
+func (c *Company) MarkLost(id string) { c.settlements[id].lostMarks++ }
+
+// refundUnnamed settles a sale without its reservation or retries, so the current rules and time apply.
+func (c *Company) refundUnnamed(s sale, actual uint64) {
+	req, _ := enforce.Settlement(s.asked, s.estimate, actual) // asked has no costs
+	req.AfterReserve = s.isFinal
+	a := s.region.AnyAgent(c.rand)
+	cust := s.customer
+	adds := s.settled(actual)
+	unnamed := invoicecheck.Unnamed{
+		Amount: int64(-adds.budget), Start: s.start, Charged: int64(s.reservation.At), Made: int64(a.Wall()),
+	}
+	cust.Refund(unnamed.Amount, false)
+	// The cost is expected at once, but the refund only after the reply, so a fault excuses only underbilling.
+	cust.owe(amounts{meter: adds.meter})
+	call := c.beginCall(&s, amounts{budget: -adds.budget, meter: adds.meter})
+	a.Check(req, func(reply Reply) {
+		cust.open--
+		c.endCall(call)
+		switch {
+		case reply.OK && reply.Decision.Statuses[0].Rule != nil:
+			cust.RefundUnnamed(unnamed)
+			s.noteOwed(cmp.Or(reply.Decision.Charges.At, a.Wall()), adds)
+		case !reply.AgentExited: // it was refused, or no rule counts it
+			cust.owe(amounts{meter: -adds.meter})
+		}
+	})
+}

@@ -1,0 +1,58 @@
+package world
+
+import (
+	"github.com/quorate/quorate/coordinator/budget"
+	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/regional/enforce"
+	"github.com/quorate/quorate/sim/internal/tolerance"
+)
+
+// observer follows amounts on their way from a request to the books. The simulated stores and agents tell it at once
+// what a fault may have done to one, with the tolerance that documents this. So a checker of invoices can excuse
+// exactly those amounts.
+//
+// It is told of all keys, and ignores those that it does not follow. It must neither modify nor keep an argument, nor
+// call the stores or the agents.
+type observer interface {
+	// MayLose says that the entries may never be booked, and MayRepeat that they may be booked twice.
+	MayLose(cause *tolerance.Tolerance, entries ...budget.Entry)
+	MayRepeat(cause *tolerance.Tolerance, entries ...budget.Entry)
+	// MayLoseCalls says that a region's requests and settlements in flight may or may not take effect.
+	MayLoseCalls(cause *tolerance.Tolerance, region string)
+	// UndoneInDoubt says that an agent refunds an amount, without knowing whether the store has charged it.
+	UndoneInDoubt(key quota.Key, amount quota.Tokens)
+
+	// MayRespend says that a store may lack the entries, so that its region can spend their costs again. Reassigned says
+	// that other regions can, after a forced removal. In both cases the entries must still be booked.
+	MayRespend(entries []budget.Entry)
+	Reassigned(entries []budget.Entry)
+	// Answered says that a region's store is about to apply the leader's answers.
+	Answered(region string, answers []budget.Answer)
+
+	// Settling and Settled enclose each application of a settlement.
+	Settling(id string)
+	Settled(id string, d enforce.Decision)
+	// MarkLost says that a store has lost the idempotency mark of a settlement, which may then be applied once more.
+	MarkLost(id string)
+
+	// RequiresTickets reports whether all costs of a key must have tickets. The store then excuses no loss without one.
+	RequiresTickets(key quota.Key) bool
+}
+
+// noObserver is the observer of a run without a company.
+type noObserver struct{}
+
+func (noObserver) MayLose(*tolerance.Tolerance, ...budget.Entry)   {}
+func (noObserver) MayRepeat(*tolerance.Tolerance, ...budget.Entry) {}
+func (noObserver) MayLoseCalls(*tolerance.Tolerance, string)       {}
+func (noObserver) UndoneInDoubt(quota.Key, quota.Tokens)           {}
+func (noObserver) MayRespend([]budget.Entry)                       {}
+func (noObserver) Reassigned([]budget.Entry)                       {}
+func (noObserver) Answered(string, []budget.Answer)                {}
+func (noObserver) Settling(string)                                 {}
+func (noObserver) Settled(string, enforce.Decision)                {}
+func (noObserver) MarkLost(string)                                 {}
+func (noObserver) RequiresTickets(quota.Key) bool                  { return false }
+
+// isObserved lets the stores skip the bookkeeping that only an observer needs.
+func (w *World) isObserved() bool { return w.observer != noObserver{} }
