@@ -81,7 +81,7 @@ paths:
         - $ref: "#/components/parameters/Explain"
       responses:
         "200":
-          description: Admitted and charged. The body (Allowed) is sent only with body=true.
+          description: Admitted and charged. The body is sent only with body=true.
           headers: *admitted
         "429": {$ref: "#/components/responses/Denied"}
         "400": {$ref: "#/components/responses/BadRequest"}
@@ -177,14 +177,14 @@ paths:
   /healthcheck:
     get:
       operationId: healthcheck
-      summary: Health check compatible with envoyproxy/ratelimit
+      summary: Health check as in envoyproxy/ratelimit, which passes until a shutdown begins
       responses:
         "200": *ok
         "500": {description: The agent is shutting down., content: *text}
   /openapi.json:
     get:
       operationId: openapi
-      summary: This document
+      summary: The OpenAPI document
       responses:
         "200":
           description: OpenAPI 3.1.

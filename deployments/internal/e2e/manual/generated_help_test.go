@@ -66,6 +66,9 @@ func settingsTable(t *testing.T, program string) string {
 		}
 		keys := strings.Fields(strings.ToLower(variables[2] + " " + variables[1]))
 		meaning := variableNote.ReplaceAllString(flag[1], "")
+		if variables[2] != "" { // the row is about the secret, too
+			meaning = strings.TrimPrefix(meaning, "file that holds ")
+		}
 		standard := ""
 		if m := defaultNote.FindStringSubmatch(meaning); m != nil {
 			standard = asProse(m[1]) + asCode(strings.Fields(m[2])...)

@@ -90,7 +90,11 @@ func parametersTable(operation openAPI) string {
 		if p.text("required") == "true" {
 			meaning = "Required. " + meaning
 		}
-		rows = append(rows, []string{asCode(p.text("name")), p.text("in"), meaning})
+		name := p.text("name")
+		if p.text("explode") == "true" { // the caller chooses the names
+			name = "KEY=VALUE"
+		}
+		rows = append(rows, []string{asCode(name), p.text("in"), meaning})
 	}
 	return markdownTable([]string{"parameter", "in", "meaning"}, rows)
 }

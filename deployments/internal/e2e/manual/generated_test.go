@@ -81,13 +81,14 @@ func asCode(names ...string) string {
 	return "`" + strings.Join(names, "`, `") + "`"
 }
 
-// codeLike matches code in backquotes, or a word that is a flag, an identifier, a path or a pattern.
-var codeLike = regexp.MustCompile("`[^`]*`|" + `(?:--|[^\s("]*[_*/=<{])(?:[^\s"]*[^\s.,;:)"])?`)
+// codeLike matches text in quotes or backquotes, which stays as it is, and what becomes code: an object in braces, and
+// a word that is a flag, an identifier, a path or a pattern.
+var codeLike = regexp.MustCompile("`[^`]*`" + `|"[^"]*"|\{[^}]*\}|(?:--|[^\s(]*[_*/=<]|\w*:\b)(?:\S*[^\s.,;:)])?`)
 
 // asProse returns a plain help text as one line of Markdown.
 func asProse(help string) string {
 	return codeLike.ReplaceAllStringFunc(strings.Join(strings.Fields(help), " "), func(word string) string {
-		if strings.Contains(word, "`") || word == "envoyproxy/ratelimit" {
+		if strings.Contains(word, "`") || word[0] == '"' || word == "envoyproxy/ratelimit" {
 			return word
 		}
 		return asCode(word)

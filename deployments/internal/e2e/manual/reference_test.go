@@ -59,8 +59,12 @@ func TestReferenceHasEveryRuleKey(t *testing.T) {
 	p.lists(t, "Keys of a limit", append(namesOf(keys, "rate_limit"), namesOf(keys, "rate_limits")...))
 	p.lists(t, "Keys of quota", namesOf(keys, "quota"))
 	for _, words := range keys {
-		if len(words) == 3 && !strings.Contains(p.text, "`"+words[2]+"`") {
-			t.Errorf("%s: add the value `%s` to the row of `%s`", p.path, words[2], words[1])
+		if len(words) != 3 {
+			continue
+		}
+		key, value := words[1], words[2]
+		if !strings.Contains(p.text, asCode(value)) && !strings.Contains(p.text, asCode(key+": "+value)) {
+			t.Errorf("%s: add the value `%s` to the row of `%s`", p.path, value, key)
 		}
 	}
 }
