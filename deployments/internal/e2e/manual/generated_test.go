@@ -83,7 +83,7 @@ func asCode(names ...string) string {
 
 // codeLike matches text in quotes or backquotes, which stays as it is, and what becomes code: an object in braces, and
 // a word that is a flag, an identifier, a path or a pattern.
-var codeLike = regexp.MustCompile("`[^`]*`" + `|"[^"]*"|\{[^}]*\}|(?:--|[^\s(]*[_*/=<]|\w*:\b)(?:\S*[^\s.,;:)])?`)
+var codeLike = regexp.MustCompile("`[^`]*`" + `|"[^"]*"|\{[^}]*\}|(?:--|[^\s(]*[_*/=<]|[\w-]*:\b)(?:\S*[^\s.,;:)])?`)
 
 // asProse returns a plain help text as one line of Markdown.
 func asProse(help string) string {

@@ -51,15 +51,18 @@ var metric = regexp.MustCompile(`(?:^|[^/\w])((?:quorate|process|go)_[a-z0-9_]+)
 // A coordinator and an agent have all metrics that the alerts, the dashboard and the pages name.
 func TestNamedMetricsExist(t *testing.T) {
 	places := map[string][]string{} // where a metric is named
+	generated := readPage(t, referenceDir+"metrics.md").text
 	note := func(path, text string) {
 		for _, m := range metric.FindAllStringSubmatch(text, -1) {
-			places[m[1]] = append(places[m[1]], path)
+			// The reference also names metrics that only failures bring. Its generated page shows that they exist.
+			isKnown := strings.HasPrefix(path, referenceDir) && strings.Contains(generated, asCode(m[1]))
+			if !isKnown {
+				places[m[1]] = append(places[m[1]], path)
+			}
 		}
 	}
 	for _, p := range pages(t) {
-		if p.path != referenceDir+"metrics.md" { // it also has those that only failures bring, and is generated
-			note(p.path, p.text)
-		}
+		note(p.path, p.text)
 	}
 	for _, path := range []string{"prometheus/alerts.yaml", "grafana/quorate.json"} {
 		text, err := os.ReadFile(path)
