@@ -83,8 +83,10 @@ func TestTermsLeaveARegionThatWasAway(t *testing.T) {
 	}
 }
 
-// After a restore, a region's first round brings it all hints, but books nothing.
-func TestTermsLeaveARegionThatWasAwayRightAfterARestore(t *testing.T) {
+// newRestoredWorld is newRetiringWorld after a restore, in which us has had one round. That has brought it all hints,
+// but has booked nothing.
+func newRestoredWorld(t *testing.T) (*world, quota.Key) {
+	t.Helper()
 	w, old := newRetiringWorld(t, quota.NewestVersion)
 	us := w.site("us")
 	w.restore(w.backup())
@@ -95,8 +97,13 @@ func TestTermsLeaveARegionThatWasAwayRightAfterARestore(t *testing.T) {
 	if !slices.Contains(w.regionsWithHint(old), "us") || w.books.region("us").lines[ShardOf(old)].at != 0 {
 		t.Fatal("us lacks the terms, or has a booked batch")
 	}
-
 	w.pass(2 * silentAfter)
+	return w, old
+}
+
+func TestTermsLeaveARegionThatWasAwayRightAfterARestore(t *testing.T) {
+	w, old := newRestoredWorld(t)
+	us := w.site("us")
 	w.edit(planCounted("new, was: old"))
 	w.pass(5 * quota.Second)
 	w.books.remove(old) // as a sweep does in time
@@ -112,6 +119,38 @@ func TestTermsLeaveARegionThatWasAwayRightAfterARestore(t *testing.T) {
 	}
 	if have := w.regionsWithHint(w.ask(0, user("ann")).Key); len(have) != 2 {
 		t.Errorf("only %v have the present terms", have)
+	}
+}
+
+func TestTermsLeaveAfterARestoreAlthoughAnotherLeaderAnswersTheFirstBatch(t *testing.T) {
+	w, old := newRestoredWorld(t)
+	w.edit(planCounted("new, was: old"))
+	w.pass(5 * quota.Second)
+	w.books.remove(old)
+	us := w.site("us")
+	us.round = nil
+	us.clerk.Nudge(All)
+	us.lastRound(false)
+	if w.books.region("us").lines[ShardOf(old)].at == 0 {
+		t.Fatal("the first batch is not booked")
+	}
+
+	w.elect()
+	us.cut = false
+	w.pass(10 * quota.Second)
+	if have := w.regionsWithHint(old); len(have) > 0 {
+		t.Errorf("%v still have the old terms", have)
+	}
+}
+
+func TestAnErasureReachesARegionThatWasAwayRightAfterARestore(t *testing.T) {
+	w, k := newRestoredWorld(t)
+	w.eraseIn(domainOf(k), "user=ann")
+	w.pass(5 * quota.Second)
+	w.site("us").cut = false
+	w.pass(10 * quota.Second)
+	if have := w.regionsWithHint(k); len(have) > 0 {
+		t.Errorf("%v still have the terms", have)
 	}
 }
 
