@@ -8,7 +8,7 @@ coordinators: []
 # The region's Redis, of version 7 or later, as a URL: redis://HOST:6379. To try it out, `built-in` starts one
 # that loses its data when it restarts. A URL with a password belongs in a secret: see `settings`.
 redis: ""
-# Changing these restarts the built-in Redis, so set them when you install.
+# Changing these restarts the built-in Redis, so set them when you install. On a busy node, it needs `resources`.
 builtInRedis:
   image: redis:8
   resources: {}
@@ -23,17 +23,22 @@ revoked: null
 
 replicas: 2
 # true ignores `replicas`, and leaves their number to your HorizontalPodAutoscaler or to `kubectl scale`.
+# The switch keeps the running pods. Argo CD renders charts without seeing the cluster, so there it can scale to one pod:
+# for a running release, have it ignore /spec/replicas instead, with RespectIgnoreDifferences=true.
+# With Helm 4, a rollback to a revision from before the autoscaler first acted needs --force-conflicts, and restores
+# that revision's number of pods.
 autoscaled: false
 # How long a new agent is ready before a rollout stops an old one. Gateways that use the headless Service must have found
 # it by then: CoreDNS often caches for 30 s, and Envoy asks every 5 s. Without such gateways, 0 is safe.
 minReadySeconds: 40
 
 image: ""     # default: ghcr.io/quorate/quorate in the version of this chart
-# A memory limit also sets GOMEMLIMIT. Set no CPU limit: see docs/kubernetes.md#resources.
+# A memory limit also sets GOMEMLIMIT, to 90 % of it. Set no CPU limit: see docs/kubernetes.md#resources.
 resources:
   requests: {cpu: "1", memory: 256Mi}
 
-# true upgrades without checking that the new agents would reach a coordinator.
+# true upgrades without checking that the new agents would reach a coordinator. The coordinators' values.yaml says
+# what the check needs.
 skipUpgradeCheck: false
 
 # Restricts who may connect to the agents. Only they can then reach the built-in Redis. The lists take NetworkPolicy peers.
@@ -44,10 +49,12 @@ networkPolicy:
   #  - namespaceSelector: {matchLabels: {kubernetes.io/metadata.name: monitoring}}
 
 # For the Prometheus Operator, with the labels that your Prometheus selects. The coordinators' chart has the alerts.
+# Without the operator, scrape the pods' `admin` port, with their app.kubernetes.io/name as the job.
 podMonitor: {enabled: false, labels: {}}
 
 # Other settings of quorate-agent, by the names in deployments/agent.yaml. For a first week without denials, add
 # `shadow_mode: true`. Reference passwords and tokens in your own Secrets, by name and key.
+# Quote names and passwords, because Helm reads `no` as a boolean and `0123` as octal. Kubernetes expands $(NAME) and $$.
 settings:
   # redis: {name: redis, key: url}
   # redis_password: {name: redis, key: password}

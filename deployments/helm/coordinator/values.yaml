@@ -1,5 +1,6 @@
 # How many coordinators run. A new cluster begins with the first 3 at most. Admit others with
-# `quoratectl cluster add`.
+# `quoratectl cluster add`. The others find a restarted pod when DNS caches expire, so lowering CoreDNS's `ttl` from 30
+# to 5 seconds shortens every restart.
 replicas: 3
 
 # The regions of a new cluster and their weights; later use `quoratectl regions`.
@@ -49,7 +50,7 @@ storage: 5Gi
 storageClass: ""     # default: that of the Kubernetes cluster
 # The request is for 50,000 accounts. A customer has one for each budget or meter, and keeps it for four periods after
 # leaving: 50,000 new users a month need 2Gi or more. See docs/budgets.md#memory-sizing.
-# A memory limit also sets GOMEMLIMIT. Set no CPU limit: see docs/kubernetes.md#resources.
+# A memory limit also sets GOMEMLIMIT, to 90 % of it. Set no CPU limit: see docs/kubernetes.md#resources.
 resources:
   requests: {cpu: "2", memory: 512Mi}
 
@@ -72,14 +73,21 @@ backup:
 restore: false
 
 # Stops all coordinators, and makes one the only member of the cluster: see docs/kubernetes.md#quorum-is-lost.
+# Helm refuses while a coordinator still knows a leader, unless `skipUpgradeCheck` is true. Tools that only render the
+# chart, such as Argo CD, skip that check.
 recover:
   node: ""   # the surviving pod
   lost: []   # lost nodes in other Kubernetes clusters, whose load balancers still accept connections
 
-# true upgrades without checking that the cluster is healthy and that `rules` are valid.
+# true upgrades without checking that the cluster is healthy and that `rules` are valid. You also need it to change the
+# coordinators' addresses or CA. The check is the Job RELEASE-check, and Helm 4 prints why it has failed. It needs your
+# `serviceAccountName` to exist already. In a service mesh it needs native sidecars, or it never ends. Nothing is checked
+# at an install, a restore or Argo CD's first sync, or with an image older than 0.7.0.
 skipUpgradeCheck: false
 
 # Restricts who may connect to the coordinators, besides the pods of this release. The lists take NetworkPolicy peers.
+# Include the pods with app.kubernetes.io/name=quorate-check in `clients`, or upgrades of agents fail. Policies of your own
+# must let those pods reach DNS and port 7600.
 networkPolicy:
   enabled: false
   clients: []      # agents, operators, billing systems and, with `domain`, all coordinators; empty admits everybody
@@ -87,11 +95,13 @@ networkPolicy:
   #  - namespaceSelector: {matchLabels: {kubernetes.io/metadata.name: monitoring}}
 
 # For the Prometheus Operator, with the labels that your Prometheus selects. The alerts also cover the agents.
+# Without the operator, scrape the pods' `admin` port, with their app.kubernetes.io/name as the job.
 podMonitor: {enabled: false, labels: {}}
 prometheusRule: {enabled: false, labels: {}}
 
 # Other settings of quorate-coordinator, by the names in deployments/coordinator.yaml. They replace what the chart sets.
 # Reference your own Secrets by name and key.
+# Quote names and passwords, because Helm reads `no` as a boolean and `0123` as octal. Kubernetes expands $(NAME) and $$.
 settings:
   # api_addr: ":7690"     # the billing API, behind the service RELEASE-api
   # webhook_url: https://billing.example.com/quorate

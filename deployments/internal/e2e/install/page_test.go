@@ -11,7 +11,7 @@ import (
 	"testing"
 )
 
-// tools stand for kubectl, which needs a Kubernetes cluster, for other machines, and for `helm install`.
+// tools stand for kubectl, which needs a Kubernetes cluster, and for `helm install`.
 // They still fail if a file or a setting does not exist. `make test-install` has already made the release that the
 // page checks.
 const tools = `set -e
@@ -23,16 +23,11 @@ kubectl() {
 helm() {
   command helm template "${@:2}"
 }
-scp() { test -e "$2"; }
-ssh() { :; }
-git() { :; }
-make() { test -n "$GOTOOLCHAIN"; }
-curl() { test -e "${2##*/}"; }
 `
 
-// The commands of docs/kubernetes.md and docs/install.md work as they are written.
+// The commands of docs/kubernetes.md work as they are written.
 func TestCommandsOfThePage(t *testing.T) {
-	text := output(t, "cat", "../docs/kubernetes.md", "../docs/install.md")
+	text := output(t, "cat", "../docs/kubernetes.md")
 	script := tools
 	for _, block := range regexp.MustCompile("(?ms)^```sh\n(.*?)^```$").FindAllStringSubmatch(text, -1) {
 		script += block[1]

@@ -23,6 +23,22 @@ await_ready() {
 
 await_rules() { await says 'in force now' quoratectl rules get; }
 
+# await_agents COUNT waits until doctor passes with that many agents.
+await_agents() { await is_healthy_with "$1"; }
+is_healthy_with() { quoratectl doctor >report && grep "^agents  *ok  *$1 agents" report; }
+
+distribute_revocations() {
+  local host
+  for host in {c1,c2,c3,us-1,us-2,eu-1,eu-2}.example.com; do scp cluster/ca/revoked root@$host:./etc; done
+}
+
+# revoke_everywhere NAME issues a certificate and revokes it, so that a step can check that a new machine knows.
+revoke_everywhere() {
+  quoratectl certs issue --dir cluster/ca "$1"
+  quoratectl certs revoke --dir cluster/ca "$1"
+  distribute_revocations
+}
+
 # use_certificate PATH selects PATH.crt and PATH.key for quoratectl.
 use_certificate() { export QUORATE_TLS_CERT=$1.crt QUORATE_TLS_KEY=$1.key; }
 
@@ -64,4 +80,9 @@ send_load() {
     for name in us-1 eu-1 us-2 eu-2 ap-1; do on $name probe 2>/dev/null; done
     sleep 0.3
   done >audit
+}
+
+stop_load() {
+  touch stop-load
+  wait $load
 }

@@ -1,31 +1,41 @@
 #@ Here `eu` is gone
 await grep 429 audit
+says 'leader n1' quoratectl cluster step-down --to n1
+await_agents 4
 for name in eu-1 eu-2 c2; do on $name crash; done
-# Until its agents have new rules, a region that was removed by force admits its old standing shares.
+
+#@ **1. Move its traffic to the other regions
 evacuate_eu() { for name in eu-1 eu-2; do on $name touch evacuated; done; }
 move_traffic_back() { for name in eu-1 eu-2; do on $name rm evacuated; done; }
 evacuate_eu
-await says 'quota held by eu' quoratectl doctor
 
-#@ **5. [Replace its coordinator]
+#@ **2. See whether customers are denied
+await says 'quota held by eu' quoratectl doctor
+await says '^agents *ok *2 agents' quoratectl doctor
+
+#@ The tokens that it held count as spent
 await says 200 check us-1 needs-both-shares 70
 
 #@ Start the region's Redis and coordinator
 on c2 systemctl start quorate-coordinator
 
-#@ Move the traffic back when
+#@ Repeat `doctor` until
 await_ready eu-1 eu-2
-await quoratectl doctor
+await_agents 4
+
+#@ Now move the traffic back
 move_traffic_back
 await says 200 check eu-1 returned 1
 
 #@ With two of three coordinators down
 for name in c2 c3; do on $name hang; done
 for name in eu-1 eu-2; do on $name crash; done
+await says 'no leader' quoratectl cluster status --endpoints c1.example.com:7600 --timeout 2s
+
+#@ **1. Move the traffic away from any region
 evacuate_eu
 
-#@ that is down too**
-quoratectl regions rm eu --force --endpoints c1.example.com:7600
+#@ **5. Empty the lost nodes
 for name in c2 c3; do on $name crash; done # as systemd does when a service does not stop
 
 #@ ## The leader crashes
@@ -34,7 +44,7 @@ bring_back_eu() {
   quoratectl regions add eu
   for name in eu-1 eu-2; do on $name systemctl start quorate-agent; done
   await_ready eu-1 eu-2
-  await quoratectl doctor
+  await_agents 4
   move_traffic_back
 }
 bring_back_eu

@@ -2,7 +2,7 @@
 #
 # The machine NAME.example.com is a loopback address and the directory machines/NAME. That has etc for /etc/quorate and
 # data for /var/lib/quorate, and the files log, pid and status (the exit code) of the machine's only service.
-# The test sets $network and $first_address.
+# The test sets $network and $first_address, and $first_page for install.sh.
 
 machines=$PWD/machines
 declare -A addresses
@@ -70,7 +70,10 @@ quoratectl() {
   QUORATE_ENDPOINTS=$(sed "$resolve" <<<"$QUORATE_ENDPOINTS") command quoratectl "${args[@]}"
 }
 
-start_redis() { on "redis-$1" start_service redis-server --bind "${addresses[redis-$1]}" --save ''; }
+start_redis() {
+  on "redis-$1" start_service redis-server --bind "${addresses[redis-$1]}" --save '' \
+    --requirepass "$(<cluster/redis-password)" --maxmemory 1gb --maxmemory-policy noeviction
+}
 
 fail() {
   echo "$*" >&2

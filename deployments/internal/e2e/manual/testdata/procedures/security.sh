@@ -4,13 +4,31 @@
   says 'agent us-1 of region us may not call DrainRegion' quoratectl regions drain eu
 )
 
-#@ When Bob leaves
-quoratectl certs issue --dir cluster/ca support/pay/bob
-as support-pay-bob rules get
+#@ The pipeline needs
+cp cluster/ca/{operator-pay-ci.*,ca.crt} .
 
-#@ Check that all coordinators and agents have the same list
+#@ The team can still read
+says 'domain: shop' quoratectl rules get # --prune has left it alone
+as support-pay-bob customers set --domain pay customer=acme --rate 5000/minute
+await says 'q=5000;' curl -si 'us-1.example.com:8080/v1/check?domain=pay&customer=acme'
+
+#@ Back on your workstation
+export QUORATE_TLS_CA=cluster/operator/ca.crt
+use_certificate cluster/operator/operator-admin
+
+#@ Check that every process has the list
 await says '^revocations *ok .*: 1 revoked' quoratectl doctor
 says 'the identity support/pay/bob is revoked' as support-pay-bob rules get
+
+#@ ### A compromised key
+cp cluster/ca/support-ann.crt cluster/ca/stolen.crt
+cp cluster/ca/support-ann.key cluster/ca/stolen.key
+as stolen rules get
+
+#@ Copy the list to every machine, as above
+distribute_revocations
+await says 'is revoked' as stolen rules get
+as support-ann rules get
 
 #@ Then switch your applications
 # settle AGENT TOKEN_FILE
@@ -23,27 +41,8 @@ for name in {us,eu}-{1,2}; do
   says 200 settle $name cluster/clients/client-token
 done
 
-#@ Agents log refusals
+#@ an application still has the old token
 for name in {us,eu}-{1,2}; do
   await says 403 settle $name old-token
   says 200 settle $name cluster/clients/client-token
 done
-
-#@ ### A compromised key
-# Only new connections prove that the new certificates work.
-for name in c1 c2 c3; do
-  on $name systemctl restart quorate-coordinator
-  quoratectl cluster status --wait 1m
-done
-await_rules
-await quoratectl doctor
-cmp cluster/ca/revoked "$machines/c1/etc/revoked"
-billing=cluster/billing
-await says 200 http_status --cacert $billing/ca.crt --cert $billing/billing-system.crt \
-  --key $billing/billing-system.key 'https://c1.example.com:7690/v1/events'
-
-#@ END
-for host in c{1,2,3}.example.com; do scp cluster/ca/revoked root@$host:/etc/quorate; done
-await says 403 http_status --cacert $billing/ca.crt --cert $billing/billing-system.crt \
-  --key $billing/billing-system.key 'https://c1.example.com:7690/v1/events'
-as billing-system events

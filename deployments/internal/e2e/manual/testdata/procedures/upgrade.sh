@@ -1,0 +1,6 @@
+#@ **3. See what the new cluster version changes
+await_agents 4
+
+#@ Do not put this off
+says 'cluster version 12' quoratectl cluster status
+await_agents 4
