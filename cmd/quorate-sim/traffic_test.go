@@ -5,6 +5,7 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
@@ -17,20 +18,31 @@ const (
 	trafficLog   = "sim/traffic/testdata/nginx.log"
 )
 
-// The page shows what the command prints. It leaves out the end.
-func TestTrafficOnThePage(t *testing.T) {
+// The page shows all that its commands print.
+func TestCommandsOnThePage(t *testing.T) {
 	t.Chdir("../..")
 	page, err := os.ReadFile("docs/simulator.md")
 	if err != nil {
 		t.Fatal(err)
 	}
-	shown := regexp.MustCompile(`(?s)\$ quorate-sim (traffic [^\n]*)\n(.*?)\.\.\.\n`).FindStringSubmatch(string(page))
-	if shown == nil {
-		t.Fatal("the page has no example")
+	_, scenario, _ := strings.Cut(string(page), "```yml\n")
+	scenario, _, _ = strings.Cut(scenario, "```")
+	scenarioFile := filepath.Join(t.TempDir(), "partition.yaml")
+	if err := os.WriteFile(scenarioFile, []byte(scenario), 0o600); err != nil {
+		t.Fatal(err)
 	}
-	code, stdout, stderr := run(t.Context(), strings.Fields(shown[1])...)
-	if code != cli.OK || !strings.HasPrefix(stdout, shown[2]) {
-		t.Errorf("have code %d, %s%s\nwant %s", code, stdout, stderr, shown[2])
+	examples := regexp.MustCompile("(?s)\\$ bin/quorate-sim ([^\n]*)\n(.*?)```").FindAllStringSubmatch(string(page), -1)
+	if len(examples) != 2 {
+		t.Fatalf("the page has %d examples, want a replay and a scenario", len(examples))
+	}
+	digest := regexp.MustCompile(`(?m)^ledger .*$`) // changes with the encoding of the state, which no reader minds
+	words := func(output string) []string { return strings.Fields(digest.ReplaceAllString(output, "ledger")) }
+	for _, shown := range examples {
+		args := strings.Fields(strings.Replace(shown[1], "partition.yaml", scenarioFile, 1))
+		code, stdout, stderr := run(t.Context(), args...)
+		if code != cli.OK || !slices.Equal(words(stdout), words(shown[2])) {
+			t.Errorf("%s: have code %d, %s%s\nwant %s", shown[1], code, stdout, stderr, shown[2])
+		}
 	}
 }
 

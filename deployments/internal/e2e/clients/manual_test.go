@@ -5,11 +5,14 @@ package clients
 import (
 	"fmt"
 	"net/http"
+	"os/exec"
+	"path/filepath"
 	"strconv"
 	"strings"
 	"testing"
 
 	"github.com/quorate/quorate/deployments/internal/e2e/harness"
+	"github.com/quorate/quorate/deployments/quoratetest"
 )
 
 // The limit and the budget in place of the manual's.
@@ -65,10 +68,47 @@ func service(t *testing.T, p *project, agent, language, file, application string
 	return p.start(t, "service")
 }
 
+const fastAPIService = "from fastapi import FastAPI\napp = FastAPI()\nMANUAL\napp.get('/')(lambda: 'hello')\n"
+
+// With the page's own rules, its FastAPI service answers as the page shows.
+func TestClientsPageShowsItsAnswers(t *testing.T) {
+	t.Parallel()
+	c, err := quoratetest.Start(t.Context(), quoratetest.Config{Rules: manual(t, "yaml")})
+	must(t, err)
+	t.Cleanup(func() { must(t, c.Close()) })
+	library, err := filepath.Abs("python")
+	must(t, err)
+	python := project{t.TempDir(), func(program, port string) []string {
+		return []string{
+			"env", "PYTHONPATH=" + library, harness.PythonCache,
+			tool(t, "python/bin/python"), "-m", "uvicorn", "--port", port, program + ":app",
+		}
+	}}
+	url := service(t, &python, c.Regions[0].URL, "python", "service.py", fastAPIService)
+
+	const page = "../../docs/clients.md"
+	var shown []harness.Shown
+	for _, b := range harness.Blocks(page, harness.Read(t, page)) {
+		if b.Language == "console" {
+			shown = append(shown, b.Commands(t)...)
+		}
+	}
+	if len(shown) == 0 {
+		t.Fatal("the page shows no request")
+	}
+	for _, s := range shown {
+		command := strings.Replace(s.Command, "localhost:8000", url, 1)
+		out, err := exec.CommandContext(t.Context(), "sh", "-c", command).Output()
+		if err != nil || !s.Matches(string(out)) {
+			t.Errorf("%s:%d: have %s, %v, want %s", s.Path, s.Line, out, err, s.Want)
+		}
+	}
+}
+
 // A FastAPI service in one region and an Express service in the other share one limit and one budget.
 func testServicesOfTheManual(t *testing.T, python, node *project, us, eu string) {
 	services := []string{
-		service(t, python, us, "python", "service.py", "from fastapi import FastAPI\napp = FastAPI()\nMANUAL\napp.get('/')(lambda: 'hello')\n"),
+		service(t, python, us, "python", "service.py", fastAPIService),
 		service(t, node, eu, "js", "service.js", `import express from "express"; const app = express(); MANUAL
 			app.get("/", (_, response) => response.send("hello")).listen(process.env.PORT, "127.0.0.1");`),
 	}

@@ -18,7 +18,7 @@ descriptors:
   - {key: path, value: /search/*, share_threshold: true, rate_limit: {unit: hour, requests_per_unit: 3}}
 `
 
-// The rules of docs/rules.md for an allowlist and for a directory, judged by the requests of a gateway.
+// The rules of docs/reference/rules.md for an allowlist and for a directory, judged by the requests of a gateway.
 func TestRecipesTakeEffect(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
@@ -72,7 +72,7 @@ func applyCrawlerList(t *testing.T, c *harness.Cluster, dir string) {
 		list = append(list, fmt.Sprintf("198.18.%d.0/27", i), fmt.Sprintf("2001:db8:0:%x::/64", i))
 	}
 	harness.Write(t, dir, "crawler.txt", strings.Join(list, "\r\n"))
-	const page = "../docs/rules.md"
+	const page = "../docs/reference/rules.md"
 	for _, b := range harness.Blocks(page, harness.Read(t, page)) {
 		if !strings.Contains(b.Text, "crawler.txt") {
 			continue
