@@ -80,9 +80,9 @@ var sizeLimits = []struct{ what, constant string }{
 	{"a request's value, in bytes", "coordinator/rules.maxValue"},
 	{"waiting requests of an agent", "regional/internal/waiting.Places"},
 	{"deferred settlements of an agent", "regional/settle.maxDeferredBytes MiB"},
-	{"values of one rule in metrics", "regional.maxValues"},
-	{"values of all rules in metrics", "regional.maxAllValues"},
-	{"limits whose metrics exist from the start", "regional.maxIdleLimits"},
+	{"values of one rule in metrics", "regional/internal/telemetry.maxValues"},
+	{"values of all rules in metrics", "regional/internal/telemetry.maxAllValues"},
+	{"limits whose metrics exist from the start", "regional/internal/telemetry.maxIdleLimits"},
 	{"a line of an access log that `quorate-sim` reads", "sim/traffic/accesslog.maxLine MiB"},
 	{"a line that `quorate-sim` can skip", "sim/traffic/accesslog.maxSkipped MiB"},
 }
