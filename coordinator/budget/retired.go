@@ -75,31 +75,17 @@ func (log *retiredLog) dropBefore(position uint64) {
 	}
 }
 
-// retire has every line replace its hint of a key.
-func (newestVersion) retire(b *Books, k quota.Key) { b.shards[ShardOf(k)].retired.add(k) }
-
-// beginRetired starts the logs behind a key that no line has confirmed, so that all lines are resynchronized.
-func (b *Books) beginRetired() {
-	for i := range b.shards {
-		b.shards[i].retired.First = firstRetired
-	}
+// awaits reports whether a line has retired keys to confirm. One that was never booked has no hints.
+func (log *retiredLog) awaits(booked *bookedLine) bool {
+	return booked.at > 0 && booked.retired.Confirmed < log.end()
 }
 
-// needsOldHints reports whether agents of a region may still decide by the hints of a renamed budget's old keys.
-func (b *Books) needsOldHints(r *region) bool { return b.renames.inUse && hasOlderRules(b, r) }
-
-// awaitsRetired reports whether a line has retired keys to confirm. One that was never booked has no hints.
-func (b *Books) awaitsRetired(r *region, shard int) bool {
-	booked := &r.lines[shard]
-	return booked.at > 0 && booked.retired.Confirmed < b.shards[shard].retired.end() && !b.needsOldHints(r)
-}
-
-// confirmRetired advances a line by one booked batch. isEmpty says that the line keeps no hint from before that batch.
-func (b *Books) confirmRetired(r *region, shard int, isEmpty bool) {
-	log := &b.shards[shard].retired
-	progress := &r.lines[shard].retired
+// confirm advances a line by one booked batch. isEmpty says that the line keeps no hint from before that batch. A line
+// that needsOldHints is told no further keys.
+func (log *retiredLog) confirm(booked *bookedLine, isEmpty, needsOldHints bool) {
+	progress := &booked.retired
 	hasMissed := progress.Confirmed < log.First
-	progress.Resync = hasMissed && !isEmpty && !b.needsOldHints(r)
+	progress.Resync = hasMissed && !isEmpty && !needsOldHints
 	switch {
 	case !hasMissed:
 		progress.Confirmed = progress.Told
@@ -107,20 +93,36 @@ func (b *Books) confirmRetired(r *region, shard int, isEmpty bool) {
 		progress.Confirmed = log.First
 	}
 	progress.Told = progress.Confirmed
-	if !b.needsOldHints(r) {
+	if !needsOldHints {
 		progress.Told = min(log.end(), progress.Confirmed+retiredPerAnswer)
 	}
 }
 
-// tidyRetired drops the keys that all lines have confirmed. A removed region loses all its hints when it returns.
-func (b *Books) tidyRetired() {
-	for shard := range b.shards {
-		log := &b.shards[shard].retired
+// keysFor returns the retired keys for the answer to a line's last batch. Read only.
+func (log *retiredLog) keysFor(booked *bookedLine) []quota.Key {
+	return log.between(booked.retired.Confirmed, booked.retired.Told)
+}
+
+// retiredLogs has the log of each shard.
+type retiredLogs [Shards]retiredLog
+
+// begin starts the logs behind a key that no line has confirmed, so that all lines are resynchronized.
+func (logs *retiredLogs) begin() {
+	for shard := range logs {
+		logs[shard].First = firstRetired
+	}
+}
+
+// tidy drops the keys that all lines of the cluster's regions have confirmed. A removed region loses all its hints when
+// it returns.
+func (logs *retiredLogs) tidy(regions []*region) {
+	for shard := range logs {
+		log := &logs[shard]
 		if len(log.Keys) == 0 {
 			continue
 		}
 		confirmed := log.end()
-		for _, r := range b.regions {
+		for _, r := range regions {
 			if booked := &r.lines[shard]; booked.at > 0 {
 				confirmed = min(confirmed, booked.retired.Confirmed)
 			}
@@ -129,18 +131,12 @@ func (b *Books) tidyRetired() {
 	}
 }
 
-// retiredHints returns the retired keys for the answer to a line's last batch. Read only.
-func (b *Books) retiredHints(r *region, shard int) []quota.Key {
-	progress := r.lines[shard].retired
-	return b.shards[shard].retired.between(progress.Confirmed, progress.Told)
-}
-
-// hashRetired adds the logs and the progress of all lines to a hash. Without logs it stays as it is.
-func (b *Books) hashRetired(h uint64) uint64 {
-	for shard := range b.shards {
-		log := &b.shards[shard].retired
+// hash adds the logs and the progress of the regions' lines to a hash. Without logs it stays as it is.
+func (logs *retiredLogs) hash(h uint64, regions []*region) uint64 {
+	for shard := range logs {
+		log := &logs[shard]
 		h = mixUnlessZero(h, int64(log.First), int64(log.sum))
-		for _, r := range b.regions {
+		for _, r := range regions {
 			progress := r.lines[shard].retired
 			h = mixUnlessZero(h, int64(progress.Confirmed), int64(progress.Told))
 			if progress.Resync {
@@ -151,20 +147,28 @@ func (b *Books) hashRetired(h uint64) uint64 {
 	return h
 }
 
-func (b *Books) storedRetired() (all [Shards]Retired) {
-	for shard := range b.shards {
-		log := &b.shards[shard].retired
+// stored returns the logs as a snapshot has them.
+func (logs *retiredLogs) stored() (all [Shards]Retired) {
+	for shard := range logs {
+		log := &logs[shard]
 		all[shard] = Retired{First: log.First, Keys: slices.Clip(log.Keys)}
 	}
 	return all
 }
 
-func (b *Books) restoreRetired(all [Shards]Retired) {
+// restore fills empty logs from a snapshot.
+func (logs *retiredLogs) restore(all [Shards]Retired) {
 	for shard, stored := range all {
-		log := &b.shards[shard].retired
+		log := &logs[shard]
 		log.First = stored.First
 		for _, k := range stored.Keys {
 			log.add(k)
 		}
 	}
 }
+
+// retire has every line replace its hint of a key.
+func (newestVersion) retire(b *Books, k quota.Key) { b.retired[ShardOf(k)].add(k) }
+
+// needsOldHints reports whether agents of a region may still decide by the hints of a renamed budget's old keys.
+func (b *Books) needsOldHints(r *region) bool { return b.renames.inUse && hasOlderRules(b, r) }

@@ -56,7 +56,7 @@ func TestTermsLeaveARegionThatWasAway(t *testing.T) {
 			remove(w, k)
 			w.pass(quota.Second)
 			for i := range maxRetired {
-				w.books.shards[ShardOf(k)].retired.add(k + quota.Key(fmt.Sprint("#", i)))
+				w.books.retired[ShardOf(k)].add(k + quota.Key(fmt.Sprint("#", i)))
 			}
 		},
 	} {
@@ -76,7 +76,7 @@ func TestTermsLeaveARegionThatWasAway(t *testing.T) {
 			if have := w.regionsWithHint(k); len(have) > 0 {
 				t.Errorf("%v still have the terms", have)
 			}
-			if kept := len(w.books.shards[ShardOf(k)].retired.Keys); kept > 0 {
+			if kept := len(w.books.retired[ShardOf(k)].Keys); kept > 0 {
 				t.Errorf("the books still name %d keys", kept)
 			}
 		})
