@@ -96,7 +96,7 @@ var customerMutants = []Mutant{{
 	Breaks: "V7: after a restore, late usage reopens an erased account.",
 	Edits: []Edit{{
 		File: "coordinator/budget/booking.go",
-		Old:  "\tb.restoreTombstones(p.Tombstones)\n",
+		Old:  "\tb.erasures.restoreBackup(p.Tombstones)\n",
 		New:  "",
 	}},
 	Test: Test{"coordinator/budget", "TestAnErasureSurvivesARestoreForAnotherDay"},
