@@ -195,7 +195,7 @@ func (n *Node) Status() rpc.Status {
 	}
 	if t := n.serving.Load(); t != nil {
 		t.mu.Lock()
-		s.Headroom, s.HeadroomOK = t.headroom.worst, t.headroom.seen
+		s.Headroom, s.HeadroomOK = t.headroom.Worst()
 		s.CrowdedRules = t.planner.Crowded(t.now())
 		t.mu.Unlock()
 		s.Webhook = t.webhookStatus()

@@ -206,16 +206,17 @@ func (s state) Collect(ch chan<- prometheus.Metric) {
 	}
 	var contacts []planner.Contact
 	var keys, localFirst int
-	var room headroom
+	var worst quota.Tokens
+	var hasWorst bool
 	t.with(func(now quota.Micros, _ *ledger.Ledger) {
 		contacts, keys = t.planner.Contacts(now), t.planner.Keys()
 		localFirst = t.planner.LocalFirstKeys()
-		room.worst, room.seen = t.headroom.worst, t.headroom.seen
+		worst, hasWorst = t.headroom.Worst()
 	})
 	gauge(descKeys, float64(keys))
 	gauge(descLocalFirst, float64(localFirst))
-	if room.seen {
-		gauge(descHeadroom, float64(room.worst)/1e6)
+	if hasWorst {
+		gauge(descHeadroom, float64(worst)/1e6)
 	}
 	for _, c := range contacts {
 		gauge(descSilence, c.Silence.Duration().Seconds(), c.Region)

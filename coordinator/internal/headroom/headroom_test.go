@@ -1,4 +1,4 @@
-package coordinator
+package headroom
 
 import (
 	"fmt"
@@ -10,6 +10,10 @@ import (
 	"github.com/quorate/quorate/coordinator/ledger"
 	"github.com/quorate/quorate/coordinator/quota"
 )
+
+const document = "{domain: api, descriptors: [{key: user, rate_limit: {unit: second, requests_per_unit: 100}}]}"
+
+const ada = quota.Key("api|user=ada")
 
 // opened returns a ledger with an account of 100/s, burst 100.
 func opened(t *testing.T) *ledger.Ledger {
@@ -40,7 +44,7 @@ func TestHeadroomOfCorrectRegionsStaysAboveZero(t *testing.T) {
 	l := opened(t)
 	for seed := range uint64(300) {
 		r := rand.New(rand.NewPCG(seed, 1))
-		var h headroom
+		var h Monitor
 		limit := quota.Capacity{Rate: quota.Rate{Tokens: 100 * quota.Token, Per: quota.Second}, Burst: 100 * quota.Token}
 		level, at := limit.Burst, quota.Micros(0)
 		agents := []string{"a", "b", "c"}
@@ -67,7 +71,7 @@ func TestHeadroomOfCorrectRegionsStaysAboveZero(t *testing.T) {
 			}
 			for i := 0; i < len(queue); i++ {
 				if queue[i].at <= now {
-					h.report(now, l, queue[i].req, false)
+					h.Report(now, l, queue[i].req, false)
 					queue = append(queue[:i], queue[i+1:]...)
 					i--
 				}
@@ -81,9 +85,9 @@ func TestHeadroomOfCorrectRegionsStaysAboveZero(t *testing.T) {
 
 func TestHeadroomShowsABrokenBound(t *testing.T) {
 	l := opened(t)
-	var h headroom
+	var h Monitor
 	for i := range quota.Micros(20) {
-		h.report(i*quota.Second, l, usage("a", 200*quota.Token, time.Second), false) // twice the limit
+		h.Report(i*quota.Second, l, usage("a", 200*quota.Token, time.Second), false) // twice the limit
 	}
 	if !h.seen || h.worst >= 0 {
 		t.Errorf("have %v, want below zero", h.worst)
@@ -108,15 +112,15 @@ func TestHeadroomRaisesNoFalseAlarm(t *testing.T) {
 		{"a debt", []quota.Usage{{Admitted: much}, {Admitted: much, Level: -much}}, false},
 	} {
 		l := opened(t)
-		var h headroom
+		var h Monitor
 		for i, u := range tt.reports {
 			u.Key = ada
-			h.report(0, l, quota.SyncRequest{Region: "eu", Agent: fmt.Sprint(i), Usage: []quota.Usage{u}}, false)
+			h.Report(0, l, quota.SyncRequest{Region: "eu", Agent: fmt.Sprint(i), Usage: []quota.Usage{u}}, false)
 			if h.worst < 0 {
 				t.Errorf("%s: alarm before the other agents have reported", tt.reason)
 			}
 		}
-		h.report(suspectFor, l, quota.SyncRequest{Region: "eu", Agent: "0"}, false)
+		h.Report(suspectFor, l, quota.SyncRequest{Region: "eu", Agent: "0"}, false)
 		if broken := h.worst < 0; broken != tt.broken {
 			t.Errorf("%s: headroom %v", tt.reason, h.worst)
 		}
@@ -140,12 +144,12 @@ func TestHeadroomAllowsForALoweredBudget(t *testing.T) {
 // An agent that did not get an answer reports the same again on its next stream.
 func TestHeadroomCountsRepeatedReportsOnce(t *testing.T) {
 	l := opened(t)
-	var once, twice headroom
+	var once, twice Monitor
 	for i := range quota.Micros(50) {
 		now := i * quota.Second
-		once.report(now, l, usage("a", 100*quota.Token, time.Second), false)
-		twice.report(now, l, usage("a", 100*quota.Token, time.Second), false)
-		twice.report(now, l, usage("a", 100*quota.Token, time.Second), true)
+		once.Report(now, l, usage("a", 100*quota.Token, time.Second), false)
+		twice.Report(now, l, usage("a", 100*quota.Token, time.Second), false)
+		twice.Report(now, l, usage("a", 100*quota.Token, time.Second), true)
 	}
 	if once.worst != twice.worst || once.worst < 0 {
 		t.Errorf("have %v with and %v without repetitions", twice.worst, once.worst)
@@ -154,18 +158,18 @@ func TestHeadroomCountsRepeatedReportsOnce(t *testing.T) {
 
 func TestHeadroomForgetsKeysWithoutAccounts(t *testing.T) {
 	l := opened(t)
-	var h headroom
+	var h Monitor
 	for i := range 3000 {
 		req := usage("a", quota.Token, time.Second)
 		req.Usage[0].Key = quota.Key("api|user=" + string(rune('a'+i%26)))
-		h.report(0, l, req, false)
+		h.Report(0, l, req, false)
 	}
 	if len(h.buckets) != 1 && len(h.buckets) != 0 || len(h.last) != 1 {
 		t.Errorf("have %d buckets and %d agents", len(h.buckets), len(h.last))
 	}
 	req := usage("a", quota.Token, time.Second)
 	req.Leaving = true
-	h.report(0, l, req, false)
+	h.Report(0, l, req, false)
 	if len(h.last) != 0 {
 		t.Error("an agent that left is remembered")
 	}
@@ -173,11 +177,11 @@ func TestHeadroomForgetsKeysWithoutAccounts(t *testing.T) {
 
 func TestHeadroomRemembersFewBytesOfAnAgent(t *testing.T) {
 	l := opened(t)
-	var h headroom
+	var h Monitor
 	for i := range 100 {
 		req := usage("a", quota.Token, time.Second)
 		req.Usage[0].Key = quota.Key(fmt.Sprint(strings.Repeat("x", 64<<10), i))
-		h.report(0, l, req, false)
+		h.Report(0, l, req, false)
 	}
 	bytes := 0
 	for k := range h.last[agentName{"eu", "a"}].usage {
@@ -203,10 +207,10 @@ func TestHeadroomDoesNotFollowSlidingWindows(t *testing.T) {
 	if l.Account(key) == nil {
 		t.Fatal("no account")
 	}
-	var h headroom
+	var h Monitor
 	req := usage("a", quota.Whole(100), time.Second)
 	req.Usage[0].Key = key
-	h.report(0, l, req, false)
+	h.Report(0, l, req, false)
 	if h.seen {
 		t.Errorf("have %v", h.worst)
 	}
@@ -235,10 +239,10 @@ func TestHeadroomAllowsForARecall(t *testing.T) {
 const time100ms = quota.Second / 10
 
 func TestHeadroomForgetsAgents(t *testing.T) {
-	var h headroom
+	var h Monitor
 	l := opened(t)
 	for i := range quota.Micros(100) {
-		h.report(i*quota.Second, l, usage(fmt.Sprint("pod-", i), 1, time.Second), true)
+		h.Report(i*quota.Second, l, usage(fmt.Sprint("pod-", i), 1, time.Second), true)
 	}
 	if len(h.last) > 62 {
 		t.Errorf("%d agents are remembered, and one comes and goes each second", len(h.last))

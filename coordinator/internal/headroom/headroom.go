@@ -1,4 +1,6 @@
-package coordinator
+// Package headroom checks the overshoot bound in a running cluster, by the usage that agents report to the leader. The
+// result is the metric quorate_worst_headroom_tokens. It decides nothing.
+package headroom
 
 import (
 	"maps"
@@ -7,7 +9,7 @@ import (
 	"github.com/quorate/quorate/coordinator/quota"
 )
 
-// headroom checks the Bound: it compares what the regions report as admitted with B + R*W,
+// Monitor checks the Bound: it compares what the regions report as admitted with B + R*W,
 // and keeps the smallest distance over all accounts.
 //
 // Each account has a central bucket, which is charged when reports arrive. A report counts
@@ -22,7 +24,9 @@ import (
 //
 // A refund, a debt or a changed limit lets a key have more than its bucket says. Then the
 // bucket begins anew. So keys that often have refunds or debts are hardly checked.
-type headroom struct {
+//
+// The zero value is ready to use. It is not safe for concurrent use.
+type Monitor struct {
 	worst    quota.Tokens
 	seen     bool
 	buckets  map[quota.Key]*bucket
@@ -45,7 +49,7 @@ const (
 	maxSuspects = 100
 )
 
-// repeats are charges that an agent may repeat, see report.
+// repeats are charges that an agent may repeat, see Report.
 type repeats struct {
 	at    quota.Micros // of the last report
 	usage map[quota.Key]quota.Tokens
@@ -80,8 +84,11 @@ const (
 	changeDelay = 60 * quota.Second
 )
 
-// hold keeps the reports that follow a sync until release, because report needs an agent's messages in their order.
-func (h *headroom) hold(sync quota.SyncRequest) {
+// Worst returns the smallest distance so far, which is negative after an overshoot. ok is false until there is one.
+func (h *Monitor) Worst() (distance quota.Tokens, ok bool) { return h.worst, h.seen }
+
+// Hold keeps the reports that follow a sync until Release, because Report needs an agent's messages in their order.
+func (h *Monitor) Hold(sync quota.SyncRequest) {
 	if h.held == nil {
 		h.held = map[agentName][]quota.SyncRequest{}
 	}
@@ -91,29 +98,29 @@ func (h *headroom) hold(sync quota.SyncRequest) {
 	}
 }
 
-// release charges the reports that were held for a sync.
-func (h *headroom) release(now quota.Micros, l *ledger.Ledger, sync quota.SyncRequest) {
+// Release charges the reports that were held for a sync.
+func (h *Monitor) Release(now quota.Micros, l *ledger.Ledger, sync quota.SyncRequest) {
 	id := agentName{sync.Region, sync.Agent}
 	for _, req := range h.held[id] {
-		h.report(now, l, req, false)
+		h.Report(now, l, req, false)
 	}
 	delete(h.held, id)
 }
 
-// reportBeside charges a report that is no sync, or holds it.
-func (h *headroom) reportBeside(now quota.Micros, l *ledger.Ledger, req quota.SyncRequest) {
+// ReportBeside charges a report that is no sync, or holds it.
+func (h *Monitor) ReportBeside(now quota.Micros, l *ledger.Ledger, req quota.SyncRequest) {
 	id := agentName{req.Region, req.Agent}
 	if earlier, open := h.held[id]; open {
 		h.held[id] = append(earlier, req)
 		return
 	}
-	h.report(now, l, req, false)
+	h.Report(now, l, req, false)
 }
 
-// report charges the usage in a request. If the request is the first of its stream (fresh),
+// Report charges the usage in a request. If the request is the first of its stream (fresh),
 // the agent may not have got the last answer. Then it repeats the usage of that sync and of
 // the reports after it (Seq 0), so this is subtracted.
-func (h *headroom) report(now quota.Micros, l *ledger.Ledger, req quota.SyncRequest, fresh bool) {
+func (h *Monitor) Report(now quota.Micros, l *ledger.Ledger, req quota.SyncRequest, fresh bool) {
 	if h.buckets == nil {
 		h.buckets, h.suspects, h.last = map[quota.Key]*bucket{}, map[quota.Key]suspect{}, map[agentName]*repeats{}
 	}
@@ -177,7 +184,7 @@ func (h *headroom) report(now quota.Micros, l *ledger.Ledger, req quota.SyncRequ
 }
 
 // note takes the level of a bucket that was just charged.
-func (h *headroom) note(now quota.Micros, k quota.Key, level quota.Tokens) {
+func (h *Monitor) note(now quota.Micros, k quota.Key, level quota.Tokens) {
 	switch s, known := h.suspects[k]; {
 	case level >= 0:
 		h.count(level)
@@ -188,7 +195,7 @@ func (h *headroom) note(now quota.Micros, k quota.Key, level quota.Tokens) {
 	}
 }
 
-func (h *headroom) count(level quota.Tokens) {
+func (h *Monitor) count(level quota.Tokens) {
 	if !h.seen || level < h.worst {
 		h.worst, h.seen = level, true
 	}

@@ -1,4 +1,4 @@
-package coordinator
+package headroom
 
 import (
 	"errors"
@@ -22,7 +22,7 @@ func TestBusyKeysKeepNoOldRulesInMemory(t *testing.T) {
 	}
 	apply(ledger.Found{Cluster: "c", Shares: quota.Shares{{Region: "eu", Weight: 1}}, Version: quota.NewestVersion})
 	apply(ledger.OpenSession{Region: "eu", Incarnation: "i"})
-	var h headroom
+	var h Monitor
 	var versions []weak.Pointer[rules.Rule]
 	report := quota.SyncRequest{Region: "eu", Agent: "a"}
 	for edit := range 20 {
@@ -36,7 +36,7 @@ func TestBusyKeysKeepNoOldRulesInMemory(t *testing.T) {
 		lease := quota.Capacity{Rate: quota.Rate{Tokens: quota.Token, Per: quota.Second}, Burst: quota.Token}
 		apply(ledger.Assign{Region: "eu", Session: l.Region("eu").Session.ID, Key: key, Lease: lease})
 		report.Usage = append(report.Usage, quota.Usage{Key: key, Admitted: quota.Token})
-		h.report(quota.Micros(edit)*quota.Second, l, report, false)
+		h.Report(quota.Micros(edit)*quota.Second, l, report, false)
 	}
 	runtime.GC()
 	for i, rule := range versions[:len(versions)-1] {
