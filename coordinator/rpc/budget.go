@@ -7,6 +7,7 @@ import (
 	"github.com/quorate/quorate/coordinator/internal/billing"
 	"github.com/quorate/quorate/coordinator/ledger"
 	"github.com/quorate/quorate/coordinator/planner"
+	"github.com/quorate/quorate/coordinator/rpc/internal/rounds"
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
 
@@ -39,7 +40,7 @@ var ErrSender = planner.ErrSender
 type budgetService struct {
 	quoratev1.UnimplementedBudgetServer
 	*Server
-	classLists *classLists
+	classLists *rounds.ClassLists
 }
 
 // Book implements quoratev1.BudgetServer.
@@ -48,10 +49,10 @@ func (b budgetService) Book(ctx context.Context, m *quoratev1.BookRequest) (*quo
 	if err != nil {
 		return nil, b.toStatus(err)
 	}
-	if !b.classLists.expand(m) {
+	if !b.classLists.Expand(m) {
 		return &quoratev1.BookResponse{UnknownClassesDigest: true}, nil
 	}
-	req, err := toRound(m)
+	req, err := rounds.Decode(m)
 	if err != nil {
 		return nil, b.toStatus(err)
 	}
@@ -59,8 +60,8 @@ func (b budgetService) Book(ctx context.Context, m *quoratev1.BookRequest) (*quo
 	if err != nil {
 		return nil, b.toStatus(err)
 	}
-	reply := fromRound(resp)
-	b.classLists.shorten(m, reply)
+	reply := rounds.Encode(resp)
+	b.classLists.Shorten(m, reply)
 	return reply, nil
 }
 

@@ -3,6 +3,7 @@ package rpc
 import (
 	"context"
 	"errors"
+	"fmt"
 
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
@@ -95,4 +96,9 @@ func (s *Server) notLeader(err error) error {
 		return st.Err()
 	}
 	return with.Err()
+}
+
+// malformed returns the error for an invalid field of a request.
+func malformed(field, format string, args ...any) error {
+	return fmt.Errorf("%w: field %s: %s", quoratev1.ErrMalformed, field, fmt.Sprintf(format, args...))
 }

@@ -1,4 +1,4 @@
-package rpc
+package rounds
 
 import (
 	"crypto/sha256"
@@ -12,24 +12,24 @@ import (
 const (
 	// shortClassList is the longest list that is always sent in full, because a digest would be no shorter.
 	shortClassList = 2
-	// maxCachedClasses bounds classLists to 8 MiB. That holds a different list of 20,000 classes for each shard.
+	// maxCachedClasses bounds ClassLists to 8 MiB. That holds a different list of 20,000 classes for each shard.
 	maxCachedClasses = 2 << 20
 	// maxClassLists bounds the number of lists, so that those of old rules are eventually evicted.
 	maxClassLists = 256
 )
 
-// classLists caches the lists of classes (budget ids) that this node has sent in marks, so that both sides can send
+// ClassLists caches the lists of classes (budget ids) that this node has sent in marks, so that both sides can send
 // digests instead. Every batch and answer carries such a list, with four bytes per local-first budget, used or not.
 //
 // A list may be evicted at any time. The agent then retries its request with full lists.
-type classLists struct {
+type ClassLists struct {
 	mu       sync.Mutex
 	byDigest map[uint64][]uint32
 	classes  int // total length of the cached lists
 }
 
-// expand replaces the digests in a request's batches with their lists. It returns false on a cache miss.
-func (c *classLists) expand(req *quoratev1.BookRequest) bool {
+// Expand replaces the digests in a request's batches with their lists. It returns false on a cache miss.
+func (c *ClassLists) Expand(req *quoratev1.BookRequest) bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	for _, b := range req.GetBatches() {
@@ -46,8 +46,8 @@ func (c *classLists) expand(req *quoratev1.BookRequest) bool {
 	return true
 }
 
-// shorten adds digests to the marks of a response, and omits the lists whose digests the agent sent.
-func (c *classLists) shorten(req *quoratev1.BookRequest, resp *quoratev1.BookResponse) {
+// Shorten adds digests to the marks of a response, and omits the lists whose digests the agent sent.
+func (c *ClassLists) Shorten(req *quoratev1.BookRequest, resp *quoratev1.BookResponse) {
 	known := slices.Clip(req.GetKnownClassesDigests())
 	for _, b := range req.GetBatches() {
 		known = append(known, b.GetMark().GetClassesDigest())
@@ -71,7 +71,7 @@ func (c *classLists) shorten(req *quoratev1.BookRequest, resp *quoratev1.BookRes
 }
 
 // add caches a list, which must not change afterwards, and returns its digest.
-func (c *classLists) add(classes []uint32) uint64 {
+func (c *ClassLists) add(classes []uint32) uint64 {
 	digest := digestOfClasses(classes)
 	c.mu.Lock()
 	defer c.mu.Unlock()

@@ -1,4 +1,4 @@
-package rpc
+package rounds
 
 import (
 	"github.com/quorate/quorate/coordinator/budget"

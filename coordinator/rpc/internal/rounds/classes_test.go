@@ -1,4 +1,4 @@
-package rpc
+package rounds
 
 import (
 	"slices"
@@ -10,10 +10,10 @@ import (
 )
 
 func TestAListOfClassesIsLeftOutOnlyIfTheAgentHasNamedIt(t *testing.T) {
-	var lists classLists
+	var lists ClassLists
 	answer := func(req *quoratev1.BookRequest, classes []uint32) *quoratev1.HintMark {
 		mark := &quoratev1.HintMark{Classes: classes}
-		lists.shorten(req, &quoratev1.BookResponse{Answers: []*quoratev1.LineAnswer{{}, {Mark: mark}}})
+		lists.Shorten(req, &quoratev1.BookResponse{Answers: []*quoratev1.LineAnswer{{}, {Mark: mark}}})
 		return mark
 	}
 	request := func(mark *quoratev1.HintMark) *quoratev1.BookRequest {
@@ -26,7 +26,7 @@ func TestAListOfClassesIsLeftOutOnlyIfTheAgentHasNamedIt(t *testing.T) {
 	}
 
 	short := request(&quoratev1.HintMark{ClassesDigest: first.ClassesDigest})
-	if !lists.expand(short) || !slices.Equal(short.Batches[0].Mark.Classes, classes) {
+	if !lists.Expand(short) || !slices.Equal(short.Batches[0].Mark.Classes, classes) {
 		t.Fatal("the digest is not expanded")
 	}
 	lookup := &quoratev1.BookRequest{KnownClassesDigests: []uint64{first.ClassesDigest}}
@@ -42,7 +42,7 @@ func TestAListOfClassesIsLeftOutOnlyIfTheAgentHasNamedIt(t *testing.T) {
 	for i := range uint32(maxClassLists) {
 		lists.add([]uint32{i, 2, 3})
 	}
-	if len(lists.byDigest) > maxClassLists || lists.expand(short) {
+	if len(lists.byDigest) > maxClassLists || lists.Expand(short) {
 		t.Errorf("the oldest of %d lists is still cached", len(lists.byDigest))
 	}
 }
