@@ -3,6 +3,8 @@ package rules
 import (
 	"fmt"
 	"slices"
+
+	"github.com/quorate/quorate/coordinator/rules/internal/notation"
 )
 
 // maxBlockWarnings caps the number of warnings per block update.
@@ -76,21 +78,21 @@ func (root *node) blockValueWarning(e Entry) (reason, text string) {
 			"use a value like 203.0.113.7 or 203.0.113.0/24"
 	case otherSyntax:
 		guess := root.suggestionsFor(e)
-		return guess.notation.String(), fmt.Sprintf("%s looks like %s, but blocks only this exact string; %s",
-			root.subjectOf(e), guess.notation, guess.adviceForBlock())
+		return guess.Kind.String(), fmt.Sprintf("%s looks like %s, but blocks only this exact string; %s",
+			root.subjectOf(e), guess.Kind, adviceForBlock(guess))
 	default:
 		return "", ""
 	}
 }
 
-func (l notationGuess) adviceForBlock() string {
+func adviceForBlock(guess notation.Guess) string {
 	switch {
-	case l.notation == unexpanded:
+	case guess.Kind == notation.Unexpanded:
 		return expandAdvice
-	case l.notation == routeTemplate, l.notation == regularExpression, l.notation == negation:
+	case guess.Kind == notation.RouteTemplate, guess.Kind == notation.Regexp, guess.Kind == notation.Negation:
 		return "to deny a pattern, use a rule with a limit of 0"
-	case len(l.suggestions) > 0:
-		return "block " + formatList(l.suggestions)
+	case len(guess.Suggestions) > 0:
+		return "block " + formatList(guess.Suggestions)
 	}
 	return "block each value separately"
 }

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"unicode"
 
+	"github.com/quorate/quorate/coordinator/rules/internal/notation"
 	"github.com/quorate/quorate/coordinator/rules/normal"
 )
 
@@ -25,7 +26,7 @@ const (
 	severalPairs            // plan="free, user=ann"
 	inQuotes                // "ann", with the quotes
 	notAnAddress            // ip=203.0.113
-	otherSyntax             // see guessNotation
+	otherSyntax             // see notation.Of
 )
 
 var (
@@ -53,7 +54,7 @@ func (root *node) faultOf(e Entry) valueFault {
 		return severalPairs
 	case quotedValue.MatchString(e.Value):
 		return inQuotes
-	case !isIdentifier(e.Value) && guessNotation(e.Key, e.Value).notation != plainText:
+	case !isIdentifier(e.Value) && notation.Of(e.Key, e.Value).Kind != notation.PlainText:
 		return otherSyntax
 	case normal.IsAddressKey(e.Key):
 		return notAnAddress
@@ -146,11 +147,11 @@ func (root *node) subjectOf(e Entry) string {
 	return quoted(e.Value)
 }
 
-// suggestionsFor is guessNotation without the suggestions that would reveal a hashed value.
-func (root *node) suggestionsFor(e Entry) notationGuess {
-	guess := guessNotation(e.Key, e.Value)
+// suggestionsFor is notation.Of without the suggestions that would reveal a hashed value.
+func (root *node) suggestionsFor(e Entry) notation.Guess {
+	guess := notation.Of(e.Key, e.Value)
 	if root.hides[e.Key] {
-		guess.suggestions = nil
+		guess.Suggestions = nil
 	}
 	return guess
 }
@@ -184,8 +185,8 @@ func (root *node) keyWarning(e Entry, fault valueFault) string {
 		return subject + " is not an IP address, so it matches no client; use a value like 203.0.113.7"
 	}
 	guess := root.suggestionsFor(e)
-	return fmt.Sprintf("%s looks like %s, but matches only this exact string; %s", subject, guess.notation,
-		guess.adviceForKey())
+	return fmt.Sprintf("%s looks like %s, but matches only this exact string; %s", subject, guess.Kind,
+		adviceForKey(guess))
 }
 
 // rangeWarning returns the warning for a network, or for a range that consists of the given networks.
@@ -195,20 +196,20 @@ func rangeWarning(e Entry, networks []normal.Network) string {
 	}
 	text := fmt.Sprintf("%s stands for many IP addresses, but each is counted separately, so it matches none of them. "+
 		"Name one address, or set the limit in a rule with %s. To deny them all, use `quoratectl block`",
-		quoted(e.Value), suggestDescriptors("range", formatNetworks(networks)))
+		quoted(e.Value), suggestDescriptors("range", notation.FormatNetworks(networks)))
 	if network, ok := normal.ParseNetwork(e.Value); ok && unmapped(network).Addr().Is6() {
 		text += fmt.Sprintf(". Ignore this if the agents have `ipv6_prefix_length: %d`", network.Bits())
 	}
 	return text
 }
 
-func (l notationGuess) adviceForKey() string {
-	switch l.notation {
-	case unexpanded, strayCharacter:
-		return notationGuess{notation: l.notation}.adviceForRule()
-	case valueList:
+func adviceForKey(guess notation.Guess) string {
+	switch guess.Kind {
+	case notation.Unexpanded, notation.StrayCharacter:
+		return adviceForRule(notation.Guess{Kind: guess.Kind})
+	case notation.List:
 		return "name each value separately"
 	default:
-		return "name one value, or in the rules " + l.adviceForRule()
+		return "name one value, or in the rules " + adviceForRule(guess)
 	}
 }

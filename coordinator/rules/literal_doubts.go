@@ -5,6 +5,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/quorate/quorate/coordinator/rules/internal/notation"
 	"github.com/quorate/quorate/coordinator/rules/normal"
 	"github.com/quorate/quorate/coordinator/rules/strictyaml"
 )
@@ -27,8 +28,8 @@ func (s *Set) literalDoubts() (all Problems) {
 
 // literalWarning returns a warning with a suggested fix if the descriptor or domain is unlikely to match, or else "".
 func (n *node) literalWarning() string {
-	if strings.ContainsAny(n.key, "$%{<") && variable.MatchString(n.key) {
-		return fmt.Sprintf("the name %s looks like %s; %s", quoted(n.key), unexpanded, expandAdvice)
+	if notation.IsUnexpandedName(n.key) {
+		return fmt.Sprintf("the name %s looks like %s; %s", quoted(n.key), notation.Unexpanded, expandAdvice)
 	}
 	if n.ranged || n.value == "" {
 		return ""
@@ -41,39 +42,39 @@ func (n *node) literalWarning() string {
 		return fmt.Sprintf("Envoy sends `%s` with a prefix length, and never as %s; use `value: %s`",
 			n.key, quoted(n.value), sent.Value)
 	}
-	guess := guessNotation(n.key, n.value)
+	guess := notation.Of(n.key, n.value)
 	subject := quoted(n.value)
-	if guess.notation == plainText {
+	if guess.Kind == notation.PlainText {
 		return ""
 	}
-	if n.hash && guess.notation != unexpanded { // it may be a secret
-		guess.suggestions = nil
+	if n.hash && guess.Kind != notation.Unexpanded { // it may be a secret
+		guess.Suggestions = nil
 		subject = "the value"
 	}
-	return fmt.Sprintf("%s looks like %s, but is matched literally; %s", subject, guess.notation, guess.adviceForRule())
+	return fmt.Sprintf("%s looks like %s, but is matched literally; %s", subject, guess.Kind, adviceForRule(guess))
 }
 
 const expandAdvice = "replace it with its value, or expand it first, for example with envsubst"
 
-func (l notationGuess) adviceForRule() string {
+func adviceForRule(guess notation.Guess) string {
 	switch {
-	case l.notation == unexpanded:
+	case guess.Kind == notation.Unexpanded:
 		return expandAdvice
-	case l.notation == negation:
+	case guess.Kind == notation.Negation:
 		return "omit `value`, and add a separate descriptor with `unlimited: true` for the exception"
-	case l.notation == addressSpan && len(l.suggestions) > 0:
-		return "use " + suggestDescriptors("range", l.suggestions)
-	case len(l.suggestions) > 0:
-		return "use " + suggestDescriptors("value", l.suggestions) + l.wildcardHint()
-	case l.notation == strayCharacter:
+	case guess.Kind == notation.AddressRange && len(guess.Suggestions) > 0:
+		return "use " + suggestDescriptors("range", guess.Suggestions)
+	case len(guess.Suggestions) > 0:
+		return "use " + suggestDescriptors("value", guess.Suggestions) + wildcardHint(guess.Suggestions)
+	case guess.Kind == notation.StrayCharacter:
 		return "remove it"
 	}
 	return "use one descriptor for each value, or a pattern with `*`"
 }
 
 // wildcardHint explains that a pattern counts each value separately, because users usually want one count per route.
-func (l notationGuess) wildcardHint() string {
-	if !strings.Contains(strings.Join(l.suggestions, ""), "*") {
+func wildcardHint(suggestions []string) string {
+	if !strings.Contains(strings.Join(suggestions, ""), "*") {
 		return ""
 	}
 	return ". A `*` matches any text, and each value has its own count unless you add `share_threshold: true`"

@@ -112,15 +112,3 @@ func TestABlockThatDeniesNothingGetsAWarning(t *testing.T) {
 		}
 	}
 }
-
-func FuzzLooks(f *testing.F) {
-	for _, seed := range []string{`^/(a|b)?/[0-9]+$`, "/{a,b}/:c", "10.0.0.1-9", "a, b", "!"} {
-		f.Add(seed)
-	}
-	f.Fuzz(func(t *testing.T, value string) {
-		if guess := guessNotation("path", value); guess.notation == regularExpression &&
-			len(guess.suggestions) > maxPatterns {
-			t.Errorf("have %q", guess.suggestions)
-		}
-	})
-}

@@ -1,4 +1,7 @@
-package rules
+// Package notation detects syntax in a descriptor's value that other tools would interpret, such as regular expressions
+// and lists. In quorate, values match literally, except for the `*` wildcard, so rules, keys and blocks warn about such
+// syntax. The package does not affect matching.
+package notation
 
 import (
 	"regexp"
@@ -10,36 +13,35 @@ import (
 	"github.com/quorate/quorate/coordinator/rules/normal"
 )
 
-// Values match literally, except for the `*` wildcard. This file detects syntax that other tools would interpret, such
-// as regular expressions and lists, so that rules and blocks can warn about it. It does not affect matching.
+// Kind is the syntax that a value appears to use.
+type Kind uint8
 
-// notation is the syntax that a value appears to use.
-type notation uint8
-
+// The kinds of notation.
 const (
-	plainText notation = iota
-	unexpanded
-	strayCharacter
-	addressSpan
-	numberSpan
-	routeTemplate
-	regularExpression
-	valueList
-	negation
+	PlainText Kind = iota
+	Unexpanded
+	StrayCharacter
+	AddressRange
+	NumberRange
+	RouteTemplate
+	Regexp
+	List
+	Negation
 )
 
-func (n notation) String() string {
+// String names the kind, to follow "looks like".
+func (k Kind) String() string {
 	return [...]string{
 		"text", "an unexpanded variable", "a string with surrounding whitespace or an invisible character",
 		"a range of addresses", "a range of numbers", "a route template", "a regular expression", "a list", "a negation",
-	}[n]
+	}[k]
 }
 
-// notationGuess is a value's detected notation, with suggested replacements.
-type notationGuess struct {
-	notation notation
-	// suggestions holds equivalent values, patterns or networks, if any are known.
-	suggestions []string
+// Guess is a value's detected notation, with suggested replacements.
+type Guess struct {
+	Kind Kind
+	// Suggestions holds equivalent values, patterns or networks, if any are known.
+	Suggestions []string
 }
 
 const httpMethod = `(?:GET|HEAD|POST|PUT|PATCH|DELETE|OPTIONS|CONNECT|TRACE)`
@@ -66,26 +68,31 @@ var (
 	comparisons   = regexp.MustCompile(`^[<>]=? ?\d+$`)
 )
 
-// guessNotation guesses the notation of a key's value.
-func guessNotation(key, value string) notationGuess {
+// IsUnexpandedName reports whether the name of a domain or key contains a variable, like ${TENANT}.
+func IsUnexpandedName(name string) bool {
+	return strings.ContainsAny(name, "$%{<") && variable.MatchString(name)
+}
+
+// Of guesses the notation of a key's value.
+func Of(key, value string) Guess {
 	isSymbol := func(r rune) bool { return !unicode.IsLetter(r) && !unicode.IsDigit(r) }
 	if !strings.ContainsFunc(value, isSymbol) {
-		return notationGuess{} // fast path for most values
+		return Guess{} // fast path for most values
 	}
 	if _, ok := normal.ParseNetwork(value); ok {
-		return notationGuess{}
+		return Guess{}
 	}
 	if variable.MatchString(value) {
-		return notationGuess{notation: unexpanded}
+		return Guess{Kind: Unexpanded}
 	}
 	if visible := strings.TrimSpace(strings.Map(keepVisible, value)); visible != value {
-		return notationGuess{strayCharacter, []string{visible}}
+		return Guess{StrayCharacter, []string{visible}}
 	}
 	if networks, ok := normal.ParseRange(value); ok && !strings.Contains(value, "*") {
-		return notationGuess{addressSpan, formatNetworks(networks)}
+		return Guess{AddressRange, FormatNetworks(networks)}
 	}
 	if suggestions, ok := parseNumberRange(value); ok {
-		return notationGuess{numberSpan, suggestions}
+		return Guess{NumberRange, suggestions}
 	}
 	pattern := value
 	if strings.Contains(value, "/") {
@@ -93,15 +100,15 @@ func guessNotation(key, value string) notationGuess {
 	}
 	switch items := splitList(pattern); {
 	case isRegexp(key, pattern):
-		return notationGuess{regularExpression, regexpToGlobs(regexpPrefix.ReplaceAllString(pattern, ""))}
+		return Guess{Regexp, regexpToGlobs(regexpPrefix.ReplaceAllString(pattern, ""))}
 	case items != nil:
-		return notationGuess{valueList, items}
+		return Guess{List, items}
 	case pattern != value:
-		return notationGuess{routeTemplate, []string{pattern}}
+		return Guess{RouteTemplate, []string{pattern}}
 	case strings.HasPrefix(value, "!") && len(value) > 1:
-		return notationGuess{negation, []string{strings.TrimLeft(value, "!= ")}}
+		return Guess{Negation, []string{strings.TrimLeft(value, "!= ")}}
 	}
-	return notationGuess{}
+	return Guess{}
 }
 
 func keepVisible(r rune) rune {
@@ -111,7 +118,8 @@ func keepVisible(r rune) rune {
 	return r
 }
 
-func formatNetworks(networks []normal.Network) (all []string) {
+// FormatNetworks returns networks as the suggestions for an AddressRange.
+func FormatNetworks(networks []normal.Network) (all []string) {
 	for _, network := range networks {
 		all = append(all, network.String())
 	}

@@ -1,4 +1,4 @@
-package rules
+package notation
 
 import (
 	"regexp/syntax"
