@@ -1,0 +1,59 @@
+package rpc
+
+import (
+	"context"
+	"encoding/hex"
+
+	"github.com/quorate/quorate/coordinator/quota"
+	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
+)
+
+func (a adminService) NodeStatus(
+	ctx context.Context, _ *quoratev1.NodeStatusRequest,
+) (*quoratev1.NodeStatusResponse, error) {
+	s := a.node.Status()
+	resp := &quoratev1.NodeStatusResponse{
+		Node: s.Node, Cluster: s.Cluster, Role: s.Role, Leader: s.Leader, LeaderAddress: s.LeaderAddress,
+		Term: s.Term, AppliedIndex: s.Applied, CommitIndex: s.Commit, StateHash: hex.EncodeToString(s.Hash[:]),
+		Version: s.Version, Ready: s.Ready, Accounts: int64(s.Accounts), Missing: s.Missing, RulesProblem: s.RulesProblem,
+		ClockUs: int64(s.Clock), BooksTimeUs: int64(s.BooksTime),
+		TimeZoneData: s.TimeZoneData, TimeZones: s.TimeZones, StuckRegions: s.StuckRegions,
+		ClusterVersion: uint32(a.version()), Protocol: uint32(quota.NewestVersion),
+		Webhook: s.Webhook.message(), CrowdedRules: s.CrowdedRules,
+	}
+	a.addOwnAccess(ctx, resp)
+	if s.HeadroomOK {
+		h := int64(s.Headroom)
+		resp.WorstHeadroomMicrotokens = &h
+	}
+	for _, m := range s.Members {
+		resp.Members = append(resp.Members, &quoratev1.Member{
+			Id: m.ID, Node: m.Node, RaftAddress: m.Address, Voter: m.Voter, Answers: m.Answers,
+		})
+	}
+	for _, m := range s.Waiting {
+		resp.Waiting = append(resp.Waiting, &quoratev1.WaitingNode{Node: m.Node, RaftAddress: m.Address})
+	}
+	return resp, nil
+}
+
+func (a adminService) AddNode(ctx context.Context, req *quoratev1.AddNodeRequest) (*quoratev1.MembersChange, error) {
+	return a.changeMembers(ctx, "add node "+req.GetNode(), a.node.AddNode(req.GetNode()))
+}
+
+func (a adminService) RemoveNode(
+	ctx context.Context, req *quoratev1.RemoveNodeRequest,
+) (*quoratev1.MembersChange, error) {
+	return a.changeMembers(ctx, "remove node "+req.GetMember(), a.node.RemoveNode(req.GetMember()))
+}
+
+func (a adminService) StepDown(ctx context.Context, _ *quoratev1.StepDownRequest) (*quoratev1.MembersChange, error) {
+	return a.changeMembers(ctx, "let another node lead", a.node.StepDown())
+}
+
+// changeMembers logs and returns the outcome of a change of the nodes.
+func (a adminService) changeMembers(ctx context.Context, what string, err error) (*quoratev1.MembersChange, error) {
+	err = a.toStatus(err)
+	a.logChange(ctx, oneLine(what), "done", err)
+	return &quoratev1.MembersChange{}, err
+}
