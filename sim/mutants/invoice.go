@@ -53,7 +53,7 @@ var invoiceMutants = []Mutant{{
 	Name:   "removal-erases-charges",
 	Breaks: "V2: removing a record takes from the invoice what its balance has paid.",
 	Edits: []Edit{{
-		File: "coordinator/budget/account_amend.go",
+		File: "coordinator/budget/account_change.go",
 		Old:  "	c.Record = nil\n",
 		New:  "	c.Record = nil\n	a.period.add(-a.period.Paid, -a.period.Paid)\n",
 	}},
@@ -101,7 +101,7 @@ var invoiceMutants = []Mutant{{
 	Name:   "removed-customer-keeps-balance",
 	Breaks: "V4: a removed customer keeps their balance.",
 	Edits: []Edit{{
-		File: "coordinator/budget/account_amend.go",
+		File: "coordinator/budget/account_change.go",
 		Old:  "	c.Balance = 0\n",
 		New:  "",
 	}},
@@ -109,7 +109,7 @@ var invoiceMutants = []Mutant{{
 	Name:   "removal-forgets-ids",
 	Breaks: "V4: a top-up counts again after its record was removed.",
 	Edits: []Edit{{
-		File: "coordinator/budget/account_amend.go",
+		File: "coordinator/budget/account_change.go",
 		Old:  "	c.Former = c.Record.TopUps\n",
 		New:  "	c.Former = nil\n",
 	}},
@@ -117,7 +117,7 @@ var invoiceMutants = []Mutant{{
 	Name:   "take-back-overdraws",
 	Breaks: "V4: taking back more than is left leaves a debt.",
 	Edits: []Edit{{
-		File: "coordinator/budget/account_amend.go",
+		File: "coordinator/budget/account_change.go",
 		Old:  "t.Tokens+t.Missing)",
 		New:  "t.Tokens)",
 	}},
@@ -125,7 +125,7 @@ var invoiceMutants = []Mutant{{
 	Name:   "import-counts-again",
 	Breaks: "V4: a repeated import brings its balance again.",
 	Edits: []Edit{{
-		File: "coordinator/budget/account_amend.go",
+		File: "coordinator/budget/account_change.go",
 		Old:  "!had && c.Brought.Balance != 0",
 		New:  "(had || !had) && c.Brought.Balance != 0",
 	}},

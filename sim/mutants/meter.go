@@ -29,7 +29,7 @@ var meterMutants = []Mutant{{
 	Name:   "late-final-cost-is-refunded",
 	Breaks: "A final cost that Redis has answered late is refunded, although nothing has charged it again.",
 	Edits: []Edit{{
-		File: "coordinator/budget/clerk_final.go",
+		File: "coordinator/budget/clerk_undo.go",
 		Old:  "toRefund[i] = 0\n",
 		New:  "toRefund[i] = net[i]\n",
 	}},

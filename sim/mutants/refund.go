@@ -42,7 +42,7 @@ var refundMutants = []Mutant{{
 		Old:  "	return leftOf(a.capacity().Burst, a.usedAt(t), a.customerOrZero().Balance)\n",
 		New:  "	return leftOf(a.capacity().Burst, a.usedAt(t), 2*a.customerOrZero().Balance)\n",
 	}, {
-		File: "coordinator/budget/account_plan.go",
+		File: "coordinator/budget/account.go",
 		Old:  "a.usedAt(t), a.customerOrZero().Balance)",
 		New:  "a.usedAt(t), 2*a.customerOrZero().Balance)",
 	}},

@@ -53,7 +53,7 @@ var stepMutants = []Mutant{
 		Name:   "doubt-goes-against-the-customer",
 		Breaks: "A call of which nobody knows what became of it stays charged.",
 		Edits: []Edit{{
-			File: "coordinator/budget/clerk_in_doubt.go",
+			File: "coordinator/budget/clerk_undo.go",
 			Old:  "net[i] = max(0, a.Cost)",
 			New:  "net[i] = 0 * a.Cost",
 		}},
@@ -62,7 +62,7 @@ var stepMutants = []Mutant{
 		Name:   "doubt-refunds-earlier-usage",
 		Breaks: "A call that a store has lost with its data is refunded, although it was never booked.",
 		Edits: []Edit{{
-			File: "coordinator/budget/clerk_in_doubt.go",
+			File: "coordinator/budget/clerk_undo.go",
 			Old:  "			net[i] = 0\n",
 			New:  "",
 		}},

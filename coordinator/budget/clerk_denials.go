@@ -88,3 +88,55 @@ func (u *pendingDenials) lines() (lines Set) {
 	}
 	return lines
 }
+
+// recentDenials maps each key to when a denial of it was last queued for the leader, which emits a webhook event if the
+// budget really is spent. It is a throttle: a customer who is denied 1,000 times a second causes one report in each
+// hintAge. It has no effect on decisions.
+type recentDenials map[quota.Key]quota.Micros
+
+// shouldReport reports whether to notify the leader of a denied ask, and if so records the time.
+func (d recentDenials) shouldReport(now quota.Micros, a *Ask) bool {
+	if !a.Notify || a.canNeverFit() {
+		return false
+	}
+	if at, sent := d[a.Key]; sent && now-at < hintAge {
+		return false
+	}
+	if len(d) >= maxWants {
+		maps.DeleteFunc(d, func(_ quota.Key, at quota.Micros) bool { return now-at >= hintAge })
+	}
+	if len(d) >= maxWants {
+		return false
+	}
+	d[a.Key] = now
+	return true
+}
+
+// probes throttles the reports of the plans that denied requests and those of cost 0 name. The leader normally learns
+// a customer's plan from their usage. But these leave no entry, and the settlement that brings a probe's cost later
+// chooses no plan. So the plan is sent in a want: at once if it has changed, and otherwise once in each hintAge.
+type probes map[quota.Key]probe
+
+type probe struct {
+	chosen quota.Tokens
+	at     quota.Micros
+}
+
+// shouldReport reports whether to send the plan of an ask to the leader, and if so records that.
+func (ps probes) shouldReport(now quota.Micros, a *Ask, v *Verdict) bool {
+	isDeniedPlan := !v.Fits && a.Chosen > 0
+	if a.Cost != 0 && !isDeniedPlan || a.want().Made == 0 {
+		return false
+	}
+	if p, sent := ps[a.Key]; sent && p.chosen == a.Chosen && now-p.at < hintAge {
+		return false
+	}
+	if len(ps) >= maxWants {
+		maps.DeleteFunc(ps, func(_ quota.Key, p probe) bool { return now-p.at >= hintAge })
+	}
+	if len(ps) >= maxWants {
+		return false
+	}
+	ps[a.Key] = probe{a.Chosen, now}
+	return true
+}
