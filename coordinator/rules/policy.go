@@ -1,9 +1,14 @@
 package rules
 
 import (
+	"slices"
+	"strings"
 	"time"
 
+	"go.yaml.in/yaml/v3"
+
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/rules/typed"
 )
 
 // Unit is the time unit of a limit. It has the numbers of Envoy's
@@ -128,3 +133,37 @@ func nameOf(names []string, i int) string {
 	}
 	return names[i]
 }
+
+// unitOf returns the unit of the given length, or UnitUnknown.
+func unitOf(length time.Duration) Unit { return Unit(max(0, slices.Index(unitLengths, length))) }
+
+// unit parses a limit's unit. Aliases like minutes, min and 1d require a newer cluster version.
+func (b *builder) unit(f field) (Unit, bool) {
+	equalsValue := func(name string) bool { return strings.EqualFold(name, f.Value.Value) }
+	if f.Exists() && f.Value.Kind == yaml.ScalarNode && !slices.ContainsFunc(unitsByLength, equalsValue) {
+		switch length, err := typed.Period(f.Value.Value); {
+		case err != nil || length < time.Second:
+		case unitOf(length) == UnitUnknown:
+			f.Problem("`unit` is %s, which is not a single unit; use a multiplier, like `unit: "+
+				"minute` and `unit_multiplier: 5`", quoted(f.Value.Value))
+			return UnitSecond, false
+		default:
+			b.since(quota.CustomerVersion, f)
+			return unitOf(length), true
+		}
+	}
+	i, ok := f.Word(unitsByLength, true)
+	return Unit(slices.Index(unitNames, unitsByLength[i])), ok
+}
+
+const (
+	// DefaultStanding is the default standing_share of token and leaky buckets, in parts per million. It can be large
+	// because other regions can borrow an idle share.
+	DefaultStanding = 900_000
+	// DefaultWindowStanding is the default standing_share of fixed and sliding windows. It is
+	// small, because other regions cannot use these shares.
+	DefaultWindowStanding = 100_000
+	// fillsSoon is the longest refill time at which a lone region gets the entire bucket by default. For slower buckets
+	// the coordinators keep a reserve, so that Redis data loss does not lock customers out for long.
+	fillsSoon = 60 * quota.Second
+)
