@@ -3,12 +3,14 @@ package rpc
 import (
 	"context"
 	"errors"
+	"time"
 
 	"github.com/quorate/quorate/coordinator/activity"
 	"github.com/quorate/quorate/coordinator/budget"
 	"github.com/quorate/quorate/coordinator/ledger"
 	"github.com/quorate/quorate/coordinator/planner"
 	"github.com/quorate/quorate/coordinator/quota"
+	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
 
 // Node is what the services need from the node. All methods are called concurrently. Sync, Report,
@@ -118,3 +120,26 @@ var (
 	// ErrRuleSource means that the rules come from a directory or from servers.
 	ErrRuleSource = errors.New("the coordinators take their rules from")
 )
+
+// WebhookStatus describes the leader's backlog of webhook events.
+type WebhookStatus struct {
+	// Waiting counts the undelivered events. OldestAge is 0 if there are none.
+	Waiting   int
+	OldestAge time.Duration
+	// Problem is the last delivery error. It is cleared when the backlog is empty.
+	Problem string
+	// Paused is the time until delivery resumes.
+	Paused time.Duration
+}
+
+func (s *WebhookStatus) message() *quoratev1.WebhookStatus {
+	if s == nil {
+		return nil
+	}
+	return &quoratev1.WebhookStatus{
+		Waiting:     int64(s.Waiting),
+		OldestAgeUs: s.OldestAge.Microseconds(),
+		Problem:     s.Problem,
+		PausedUs:    s.Paused.Microseconds(),
+	}
+}
