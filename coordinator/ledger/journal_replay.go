@@ -1,6 +1,8 @@
 package ledger
 
 import (
+	"cmp"
+	"slices"
 	"sync"
 
 	"github.com/quorate/quorate/coordinator/quota"
@@ -124,4 +126,149 @@ func (j *journal) cachedReplay(t *timeline) replayResult {
 	c.bySignature[string(signature)] = u
 	c.bytes += len(signature) + cachedAccountBytes
 	return u
+}
+
+// maxKeyEdits bounds the edits that are replayed for one key. With more that still matter, its pool starts empty.
+const maxKeyEdits = 512
+
+// timeline is the recent past of one key.
+type timeline struct {
+	key   quota.Key
+	limit *quota.Limit // in the newest configuration
+	// edits are those that have changed the key's limit, newest first.
+	edits []keyEdit
+	// older has what counts the key in the configurations that are still in use, and older than the journal.
+	older counts
+	// general are the steps that concern all keys and still matter to this one.
+	general []*step
+	lasts   quota.Micros // the longest time for which any of this matters
+	past    knowledge
+}
+
+type keyEdit struct {
+	edit *step
+	was  *quota.Limit // nil if no rule counted the key
+}
+
+// timelineOf returns the timeline of a key whose split is s. A rule must count the key.
+func (j *journal) timelineOf(k quota.Key, s *split, clock quota.Micros) timeline {
+	newest := s.counts[len(s.counts)-1]
+	t := timeline{key: k, limit: &newest.limit.Limit}
+	t.lasts = inUseFor(t.limit)
+	t.past = j.traceBack(&t, newest, clock)
+	if g, ok := j.gaps[everyLimit]; ok && clock < g.at+t.lasts {
+		t.past = unknown
+	}
+	for i, e := range s.counts {
+		if v := e.config.Version; v > 0 && v < j.steps[0].version {
+			t.older = s.counts[:i+1]
+		}
+	}
+	matters := func(s *step) bool {
+		followsEdit := len(t.edits) > 0 && s.number >= t.edits[len(t.edits)-1].edit.number
+		return s != j.steps[0] && (followsEdit || clock < s.now.clock+t.lasts)
+	}
+	first := len(j.general)
+	for first > 0 && matters(j.general[first-1]) {
+		first--
+	}
+	t.general = j.general[first:]
+	return t
+}
+
+// traceBack follows a key from rule to rule, and fills t.edits. It returns what is known of the time before them.
+func (j *journal) traceBack(t *timeline, newest counted, clock quota.Micros) knowledge {
+	entries := rules.EntriesOf(t.key)
+	name := nameOf(newest.rule, newest.limit)
+	ofRule := t.limit
+	var own *quota.Limit
+	if newest.rule.Only != "" {
+		own = t.limit
+		_, replaced := newest.config.documents.LimitOf(t.key)
+		ofRule = &replaced.Limit
+	}
+	var ownIndex *changeIndex
+	if j.byFilter[ownFilterOf(entries)] > 0 {
+		ownIndex = j.byLimit[ownNameOf(entries, name.name)]
+	}
+	version := newest.config.Version
+	for len(t.edits) <= maxKeyEdits {
+		ruleChange := j.ifRecent(j.byLimit[name].latest(entries, version), t.lasts, clock)
+		ownChange := j.ifRecent(ownIndex.latest(entries, version), t.lasts, clock)
+		version = max(ruleChange.version(), ownChange.version())
+		if version == 0 {
+			return j.knowledgeOf(name, clock)
+		}
+		after := cmp.Or(own, ofRule)
+		var edit *step
+		if ownChange.version() == version {
+			edit = ownChange.edit
+			own = ownChange.was
+		}
+		if ruleChange.version() == version {
+			edit = ruleChange.edit
+			ofRule = ruleChange.was
+			name = ruleChange.ruleLimit()
+		}
+		if ofRule == nil {
+			t.edits = append(t.edits, keyEdit{edit: edit})
+			return known
+		}
+		if before := cmp.Or(own, ofRule); !sameLimit(before, after) {
+			t.edits = append(t.edits, keyEdit{edit, before})
+			t.lasts = max(t.lasts, inUseFor(before))
+		}
+		version--
+	}
+	return unknown
+}
+
+// ifRecent returns c if it still matters to a key whose later limits refill within lasts, and otherwise nil.
+func (j *journal) ifRecent(c *change, lasts, clock quota.Micros) *change {
+	if c == nil || j.timeLeft(c.version(), c.edit.lastAdvance(), max(c.lasts, lasts), clock) == 0 {
+		return nil
+	}
+	return c
+}
+
+// limitIn returns the key's limit in a configuration, or nil.
+func (t *timeline) limitIn(version uint64) *quota.Limit {
+	e := t.older.in(version)
+	switch {
+	case e.limit != nil:
+		return &e.limit.Limit
+	case e.config != nil, version == 0:
+		return nil
+	}
+	newestFirst := func(e keyEdit, v uint64) int { return cmp.Compare(v, e.edit.version) }
+	later, _ := slices.BinarySearchFunc(t.edits, version, newestFirst)
+	if later == 0 {
+		return t.limit
+	}
+	return t.edits[later-1].was
+}
+
+// steps returns the steps that can concern the key, oldest first.
+func (t *timeline) steps() []*step {
+	all := slices.Clone(t.general)
+	for _, e := range t.edits {
+		all = append(all, e.edit.rollout...)
+	}
+	slices.SortFunc(all, func(a, b *step) int { return cmp.Compare(a.number, b.number) })
+	return slices.Compact(all)
+}
+
+// appendSignature appends all that the replay of the timeline depends on, besides the journal.
+func (t *timeline) appendSignature(b []byte) []byte {
+	window := rules.WindowOf(t.key)
+	b = appendInts(b, int64(window.Start), int64(window.End), int64(len(t.general)), int64(len(t.edits)))
+	b = appendUints(b, rules.ResetOf(t.key))
+	b = appendOptionalLimit(b, t.limit)
+	for _, e := range t.edits {
+		b = appendOptionalLimit(appendUints(b, e.edit.number), e.was)
+	}
+	for _, e := range t.older {
+		b = appendOptionalLimit(b, t.limitIn(e.config.Version))
+	}
+	return b
 }

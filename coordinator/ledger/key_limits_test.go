@@ -3,9 +3,12 @@ package ledger
 import (
 	"errors"
 	"fmt"
+	"maps"
+	"strings"
 	"testing"
 
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/rules"
 )
 
 func ownRate(key string, requests int64, per quota.Micros) KeyLimit {
@@ -103,5 +106,131 @@ func TestOwnRatesSurviveASnapshotDuringARollout(t *testing.T) {
 	}
 	if twin.Hash() != d.Hash() || len(twin.Current().OwnRates("api|org=o2")) != 1 {
 		t.Errorf("have %v after the snapshot, and %v without", twin.Current().Limits, d.Current().Limits)
+	}
+}
+
+// orgLimits returns a rule for `org`. In limits, MONTH and MINUTE stand for 100 requests in that unit.
+func orgLimits(limits string) []quota.Source {
+	field := "rate_limit: " + limits
+	if strings.Contains(limits, "name:") {
+		field = "rate_limits: [" + limits + "]"
+	}
+	units := strings.NewReplacer(
+		"MONTH", "unit: month, requests_per_unit: 100", "MINUTE", "unit: minute, requests_per_unit: 100")
+	text := "{domain: api, descriptors: [{key: org, " + units.Replace(field) + "}]}"
+	return []quota.Source{{Name: "api.yaml", Text: text}}
+}
+
+// byName is the requests of some limits.
+type byName map[string]int64
+
+var acme = []rules.Entry{{Key: "org", Value: "acme"}}
+
+// limitAcme sets limits in the unit of the rule's first limit.
+func (d *driver) limitAcme(limits byName, until int64) {
+	d.Helper()
+	per := d.Current().Rules().Match("api", acme).Limits[0].Rate.Per
+	for name, requests := range limits {
+		key := quota.Key(strings.TrimSuffix("api|org=acme#"+name, "#"))
+		limit := KeyLimit{KeyLimit: quota.KeyLimit{Key: key, Requests: requests, Per: per}, Until: until}
+		d.must(SetLimits{Set: []KeyLimit{limit}})
+	}
+	d.adoptAll()
+}
+
+func wantOfAcme(t *testing.T, when string, set *rules.Set, want byName) {
+	t.Helper()
+	have := byName{}
+	for _, l := range set.Match("api", acme).Limits {
+		if !l.IsMeter() {
+			have[l.Name] = int64(l.RequestsPerUnit)
+		}
+	}
+	if !maps.Equal(have, want) {
+		t.Errorf("%s: have %v, want %v", when, have, want)
+	}
+}
+
+func TestATemporaryLimitFollowsARename(t *testing.T) {
+	for _, c := range []struct {
+		name, before, after string
+		set, want           byName
+	}{
+		{"a budget gets a meter", "{MONTH}", "{name: a, MONTH}, {name: m, unit: month, quota: {meter: true}}",
+			byName{"": 0}, byName{"a": 0}},
+		{"a budget loses its name", "{name: a, MONTH}", "{MONTH}", byName{"a": 7}, byName{"": 7}},
+		{"`was` decides", "{name: a, MONTH}", "{name: b, MONTH}, {name: c, MONTH, quota: {was: a}}",
+			byName{"a": 7}, byName{"b": 100, "c": 7}},
+		{"a counter is added", "{name: a, MONTH}", "{name: b, MONTH, quota: {counter: x}}", byName{"a": 7}, byName{"b": 7}},
+		{"counters swap their limits' names",
+			"{name: a, MONTH, quota: {counter: x}}, {name: b, MONTH, quota: {counter: z}}",
+			"{name: b, MONTH, quota: {counter: x}}, {name: a, MONTH, quota: {counter: z}}",
+			byName{"a": 7, "b": 8}, byName{"b": 7, "a": 8}},
+		{"a rate limit gets a budget", "{MINUTE}", "{name: a, MONTH}, {name: b, MINUTE}",
+			byName{"": 7}, byName{"a": 100, "b": 7}},
+		{"the new name has a leftover", "{name: a, MONTH}", "{name: b, MONTH}", byName{"a": 7, "b": 1}, byName{"b": 7}},
+		{"two budgets merge", "{name: a, MONTH}, {name: b, MONTH}", "{name: b, MONTH, quota: {was: a}}",
+			byName{"a": 8, "b": 7}, byName{"b": 7}},
+		{"a removal is no rename", "{name: a, MINUTE}, {name: b, MINUTE}", "{name: b, MINUTE}",
+			byName{"a": 7}, byName{"b": 100}},
+		{"another unit is no rename", "{name: a, MINUTE}", "{name: b, MONTH}", byName{"a": 7}, byName{"b": 100}},
+		{"the successor is ambiguous", "{name: a, MINUTE}", "{name: b, MINUTE}, {name: c, MINUTE}",
+			byName{"a": 7}, byName{"b": 100, "c": 100}},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			d := foundWith(t, orgLimits(c.before))
+			d.limitAcme(c.set, 1)
+			next, err := rules.Accepted(orgLimits(c.after))
+			if err != nil {
+				t.Fatal(err)
+			}
+			wantOfAcme(t, "in the preview", d.RulesAfter(next), c.want)
+			d.must(SetRules{Sources: orgLimits(c.after)})
+			wantOfAcme(t, "after the edit", d.Current().Rules(), c.want)
+		})
+	}
+}
+
+func TestAnOwnRateFollowsARenameAndItsRollback(t *testing.T) {
+	for version, renamed := range map[quota.ClusterVersion]int64{quota.TeamsVersion: 100, quota.NewestVersion: 500} {
+		d := foundAt(t, version, orgLimits("{name: a, MINUTE}"))
+		d.limitAcme(byName{"a": 500}, NoEnd)
+		d.must(SetRules{Sources: orgLimits("{name: b, MINUTE}")})
+		wantOfAcme(t, "renamed", d.Current().Rules(), byName{"b": renamed})
+		d.must(SetRules{Sources: orgLimits("{name: a, MINUTE}")})
+		wantOfAcme(t, "rolled back", d.Current().Rules(), byName{"a": 500})
+	}
+}
+
+func TestARenameIsRefusedIfOwnRatesOutgrowTheirRoom(t *testing.T) {
+	const nameBytes = 1000
+	d := foundWith(t, orgLimits("{name: minute, MINUTE}"))
+	d.must(ownRates(maxOwnRateBytes / nameBytes))
+	rename := SetRules{Sources: orgLimits("{name: " + strings.Repeat("n", nameBytes) + ", MINUTE}")}
+	if err := rename.apply(d.Ledger); !errors.Is(err, ErrOwnRates) {
+		t.Errorf("have %v, want %v", err, ErrOwnRates)
+	}
+}
+
+func TestTheLimitsThatAnEditEndsAreCounted(t *testing.T) {
+	for _, c := range []struct {
+		name, after string
+		version     quota.ClusterVersion
+		want        int
+	}{
+		{"a rename", "{name: b, MINUTE}", quota.NewestVersion, 0},
+		{"a rename in an older cluster", "{name: b, MINUTE}", quota.TeamsVersion, 1},
+		{"an ambiguous rename", "{name: b, MINUTE}, {name: c, MINUTE}", quota.NewestVersion, 1},
+		{"another unit", "{name: a, MONTH}", quota.NewestVersion, 1},
+	} {
+		d := foundAt(t, c.version, orgLimits("{name: a, MINUTE}"))
+		d.limitAcme(byName{"a": 7, "leftover": 8}, 1)
+		next, err := rules.Accepted(orgLimits(c.after))
+		if err != nil {
+			t.Fatal(err)
+		}
+		if have := d.Current().LimitsEndedBy(next, c.version); have != c.want {
+			t.Errorf("%s ends %d limits, want %d", c.name, have, c.want)
+		}
 	}
 }

@@ -228,3 +228,95 @@ func partsOf(ro *roster, next *Config, all []*Region) (limits []limitParts) {
 	}
 	return limits
 }
+
+// obstacle names an account whose pool had no room for a region's standing share under some configuration.
+type obstacle struct {
+	version uint64
+	key     quota.Key
+	unseen  string // see Account.unseen
+	rule    string
+	// ofAllKeys says that the account stands for all keys of the rule.
+	ofAllKeys bool
+}
+
+// account returns the account, or nil if there is none any more.
+func (o obstacle) account(t *accountTable) *Account {
+	if o.unseen != "" {
+		return t.unseen[o.unseen]
+	}
+	return t.byKey[o.key]
+}
+
+func (l *Ledger) noteObstacle(op Offer, a *Account) {
+	if l.obstacles == nil {
+		l.obstacles = map[string]obstacle{}
+	}
+	l.obstacles[op.Region] = obstacle{op.Version, a.Key, a.unseen, a.Rule(), a.unseen != "" && !a.HasOwnLimit()}
+}
+
+// WaitsFor returns what keeps a region from getting the newest configuration: a key of which other regions hold too
+// much, and its rule. The key is empty if that is true of all keys of the rule, and both are if the region waits for
+// neither. It is for operators, and nodes may name different keys.
+func (l *Ledger) WaitsFor(region string) (rule string, key quota.Key) {
+	o := l.obstacles[region]
+	isDropped := o.unseen == "" && l.Account(o.key) == nil
+	switch {
+	case isDropped || o.version != l.current().Version:
+		return "", ""
+	case o.ofAllKeys:
+		return o.rule, ""
+	}
+	return o.rule, o.key
+}
+
+// samples has an account without leases for each limit whose standing shares differ among the configurations in use.
+// Offer.fits checks with them that keys without an account have room too. They follow from the roster, so they are no
+// part of the replicated state. Only their limits are up to date, and not their shares or tokens.
+type samples struct {
+	configs  []*Config
+	limits   uint64
+	accounts []*Account
+}
+
+func (s *samples) isCurrent(ro *roster) bool {
+	return s.limits == ro.limits && slices.Equal(s.configs, ro.configs)
+}
+
+// of returns the samples of a roster. It computes them once for each rollout.
+func (s *samples) of(ro *roster) []*Account {
+	if !hasJournal(ro.version) || s.isCurrent(ro) {
+		return s.accounts
+	}
+	*s = samples{configs: slices.Clone(ro.configs), limits: ro.limits}
+	splits := newSplits(ro)
+	all := make(counts, len(ro.configs))
+	for _, k := range sampleKeys(ro.configs) {
+		for i, c := range ro.configs {
+			rule, limit := c.leasedLimitOf(k)
+			all[i] = counted{c, rule, limit}
+		}
+		if all[len(all)-1].limit != nil && splits.steadyUnder(all) == "" {
+			split := splits.of(k)
+			s.accounts = append(s.accounts, newAccount(k, split, split.limitID(), 0))
+		}
+	}
+	return s.accounts
+}
+
+// sampleKeys returns a key of each limit. Those of the older configurations stand for keys that move to another rule.
+func sampleKeys(configs []*Config) (keys []quota.Key) {
+	var sets []*rules.Set
+	for _, c := range configs {
+		sets = append(sets, c.Rules())
+	}
+	seen := map[quota.Key]bool{}
+	for _, c := range configs {
+		for rule, i := range c.allLimits {
+			if k := rule.Sample(i, sets...); !seen[k] {
+				seen[k] = true
+				keys = append(keys, k)
+			}
+		}
+	}
+	return keys
+}

@@ -6,7 +6,7 @@ var journalMutants = []Mutant{
 		Name:   "journal-loses-a-moved-key",
 		Breaks: "The journal does not follow a key to its earlier rule, so it misses what the key has spent there.",
 		Edits: []Edit{{
-			File: "coordinator/ledger/journal_timeline.go",
+			File: "coordinator/ledger/journal_replay.go",
 			Old:  "			name = ruleChange.ruleLimit()\n",
 		}},
 		Test: Test{"coordinator/ledger", "TestAHiddenRuleReturnsNoSpentShares"},
@@ -14,7 +14,7 @@ var journalMutants = []Mutant{
 		Name:   "journal-ignores-precedence",
 		Breaks: "A key that matched several old rules gets the past of the last one.",
 		Edits: []Edit{{
-			File: "coordinator/ledger/journal_index.go",
+			File: "coordinator/ledger/journal_change.go",
 			Old:  "c.order < other.order",
 			New:  "c.order > other.order",
 		}},
@@ -23,7 +23,7 @@ var journalMutants = []Mutant{
 		Name:   "journal-skips-new-weights",
 		Breaks: "New accounts get the tokens of shares that a change of weights has taken away.",
 		Edits: []Edit{{
-			File: "coordinator/ledger/journal_timeline.go",
+			File: "coordinator/ledger/journal_replay.go",
 			Old:  "j.general[first:]",
 			New:  "j.general[first:first]",
 		}},
@@ -66,7 +66,7 @@ var journalMutants = []Mutant{
 		Name:   "custom-rate-follows-its-rule",
 		Breaks: "A custom rate loses tokens when its rule is lowered.",
 		Edits: []Edit{{
-			File: "coordinator/ledger/key_limits_basis.go",
+			File: "coordinator/ledger/key_limits.go",
 			Old:  "	k.Basis = basis\n",
 			New:  "	k.Basis = 0\n",
 		}},

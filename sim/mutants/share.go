@@ -45,7 +45,7 @@ var shareMutants = []Mutant{
 		Name:   "limit-of-one-key-starts-anew",
 		Breaks: "When a temporary limit is over, the key's account opens with a full pool, though the regions may have spent these tokens before.",
 		Edits: []Edit{{
-			File: "coordinator/ledger/journal_timeline.go",
+			File: "coordinator/ledger/journal_replay.go",
 			Old:  "j.byFilter[ownFilterOf(entries)] > 0",
 			New:  "j.byFilter[ownFilterOf(entries)] < 0",
 		}},
