@@ -51,12 +51,14 @@ func (ro *roster) booksConfig(cluster quota.ClusterVersion) budget.Config {
 // BooksAreBehind reports whether some accounts of budgets have not caught up with the last edit of the rules.
 func (l *Ledger) BooksAreBehind() bool { return l.books != nil && l.books.Behind() != 0 }
 
-// When a cluster gets budgets, customers keep their counts. Of a window, the regions know all that was used, and report it. Of a token
-// bucket they know only what their own buckets lack. Tokens that a region has spent before it gave a part of its burst back are missing
-// in the pool. Pool and regions divide the burst between them (I1), so their two lacks add up to what a central bucket lacks.
+// When a cluster gets budgets, customers keep their counts. Of a window, the regions know all that was used, and report
+// it. Of a token bucket they know only what their own buckets lack. Tokens that a region has spent before it gave a
+// part of its burst back are missing in the pool. Pool and regions divide the burst between them (I1), so their two
+// lacks add up to what a central bucket lacks.
 //
-// A region applies no assignment for such a key from when it has the new configuration until it has reported. So both sides count by the
-// same leases, unless one is in flight. Then the larger burst counts as the region's, and the customer may be forgiven a part of the change.
+// A region applies no assignment for such a key from when it has the new configuration until it has reported. So both
+// sides count by the same leases, unless one is in flight. Then the larger burst counts as the region's, and the
+// customer may be forgiven a part of the change.
 
 // carryOver books what the pools of token buckets lack. The books must be new.
 func carryOver(l *Ledger) {

@@ -126,7 +126,9 @@ func TestARefusedRuleResetWritesNoLogEntry(t *testing.T) {
 const planRules = `
 domain: shop
 descriptors:
-- {key: plan, value: free, descriptors: [{key: user, rate_limit: {unit: month, requests_per_unit: 100, quota: {counter: calls}}}]}
+- key: plan
+  value: free
+  descriptors: [{key: user, rate_limit: {unit: month, requests_per_unit: 100, quota: {counter: calls}}}]
 - {key: user, rate_limits: [{name: s, unit: second, requests_per_unit: 3}, {name: d, unit: day, requests_per_unit: 30}]}
 `
 
@@ -175,8 +177,11 @@ func TestAResetForgivesBudgetsAndTakesNoPlaceForThem(t *testing.T) {
 		}
 		book(all[1:]...)
 		books.book = func() { book(daily) } // usage that a region has not reported yet
-		resp, err := quoratev1.NewAdminClient(conn).ResetLimit(t.Context(), &quoratev1.ResetLimitRequest{Key: tt.key, Reason: "why"})
-		if l := resp.GetLimit(); err != nil || l.GetKeyLimit().GetResetNumber() == 0 || l.GetDomain() != "shop" || l.GetNoEffect() != "" || l.GetReason() != "why" {
+		req := &quoratev1.ResetLimitRequest{Key: tt.key, Reason: "why"}
+		resp, err := quoratev1.NewAdminClient(conn).ResetLimit(t.Context(), req)
+		l := resp.GetLimit()
+		isReset := l.GetKeyLimit().GetResetNumber() != 0 && l.GetNoEffect() == ""
+		if err != nil || !isReset || l.GetDomain() != "shop" || l.GetReason() != "why" {
 			t.Errorf("%s: have %v, %v", tt.reason, resp, status.Convert(err).Message())
 		}
 		books.book()

@@ -128,7 +128,8 @@ descriptors:
 		"api|rate=ann##override+60+5":    "",
 		"api|rate=ann##override+86400+5": "api|rate=ann##budget+86400",
 	} {
-		if have, chosen := set.BudgetAfter(old); have != want || (chosen == quota.Whole(5)) != (want == "api|rate=ann##budget+86400") {
+		have, chosen := set.BudgetAfter(old)
+		if have != want || (chosen == quota.Whole(5)) != (want == "api|rate=ann##budget+86400") {
 			t.Errorf("%s: have %q and %v, want %q", old, have, chosen, want)
 		}
 	}

@@ -228,7 +228,8 @@ func TestLimitOfUndoesOverridden(t *testing.T) {
 // For any period, the agent and the coordinator derive the same limit, and the override round-trips through its text
 // form.
 func TestAnOverrideForSeveralUnitsIsInItsKey(t *testing.T) {
-	set, err := Parse([]quota.Source{{Name: "a.yaml", Text: "domain: mail\ndescriptors: [{key: sender, rate_limit: {unit: hour, requests_per_unit: 9}}]"}})
+	const text = "domain: mail\ndescriptors: [{key: sender, rate_limit: {unit: hour, requests_per_unit: 9}}]"
+	set, err := Parse([]quota.Source{{Name: "a.yaml", Text: text}})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -240,14 +241,16 @@ func TestAnOverrideForSeveralUnitsIsInItsKey(t *testing.T) {
 			t.Fatal(err)
 		}
 		o, err := one.Times(n)
-		if tooLong := float64(n)*unit.Period().Duration().Hours() > MaxPeriod.Hours(); tooLong != errors.Is(err, ErrOverride) {
+		tooLong := float64(n)*unit.Period().Duration().Hours() > MaxPeriod.Hours()
+		if tooLong != errors.Is(err, ErrOverride) {
 			t.Fatalf("too long: %v, and have %v", tooLong, err)
 		} else if tooLong {
 			return
 		}
 		_, l, key := set.Overridden("mail", []Entry{{"sender", "bo"}}, o)
 		per := unit.Period() * quota.Micros(n)
-		if _, found := set.LimitOf(key); found == nil || found.Rate != l.Rate || l.Rate.Per != per || l.Unit.Period()*quota.Micros(l.Multiplier) != per {
+		_, found := set.LimitOf(key)
+		if found == nil || found.Rate != l.Rate || l.Rate.Per != per || l.Unit.Period()*quota.Micros(l.Multiplier) != per {
 			t.Fatalf("%s: the agent has %+v, and the coordinator %+v", key, l, found)
 		}
 		if l.IsBudget() && l.Multiplier > 1 {
