@@ -25,15 +25,7 @@ func (a adminService) ListRegions(
 	caller, _ := a.scopeOf(ctx)
 	resp.Access, resp.Callers = a.streams.access(caller.Scope)
 	err := a.read(ctx, func(v View) {
-		leases := map[string]int64{}
-		v.Ledger.Accounts(func(a *ledger.Account) bool {
-			for _, h := range a.Holdings() {
-				if h.Leased {
-					leases[h.Region]++
-				}
-			}
-			return true
-		})
+		leases := leasesByRegion(v.Ledger)
 		weights := map[string]int64{}
 		for _, s := range v.Ledger.Current().Shares {
 			weights[s.Region] = s.Weight
@@ -74,6 +66,20 @@ func (a adminService) ListRegions(
 		}
 	})
 	return resp, err
+}
+
+// leasesByRegion counts the leases that each region holds.
+func leasesByRegion(l *ledger.Ledger) map[string]int64 {
+	leases := map[string]int64{}
+	l.Accounts(func(a *ledger.Account) bool {
+		for _, h := range a.Holdings() {
+			if h.Leased {
+				leases[h.Region]++
+			}
+		}
+		return true
+	})
+	return leases
 }
 
 // waitsFor returns what keeps a connected region from the newest configuration. It hides a key outside the scope.

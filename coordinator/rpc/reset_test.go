@@ -18,7 +18,6 @@ import (
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/coordinator/rules"
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
-	v1 "github.com/quorate/quorate/proto/quorate/v1"
 )
 
 var rulesToReset = ledger.SetRules{Sources: []quota.Source{{Name: "shop.yaml", Text: shopRules + `
@@ -43,13 +42,14 @@ func TestARuleResetIsScopedAndAudited(t *testing.T) {
 		{"operator/pay/bob", "pay", codes.InvalidArgument},
 		{"operator/shop/ci", "shop", codes.OK},
 	} {
-		req := &v1.ResetRuleRequest{Domain: c.domain, Rule: "shop/user", Reason: "a typo"}
-		_, err := v1.NewResetsClient(as(t, plain.Target(), ca, c.who)).ResetRule(t.Context(), req)
+		req := &quoratev1.ResetRuleRequest{Domain: c.domain, Rule: "shop/user", Reason: "a typo"}
+		_, err := quoratev1.NewResetsClient(as(t, plain.Target(), ca, c.who)).ResetRule(t.Context(), req)
 		if status.Code(err) != c.want || !strings.Contains(log.String(), c.who) {
 			t.Errorf("%+v: have %v, and the log\n%s", c, err, &log)
 		}
 	}
-	history, err := v1.NewAdminClient(as(t, plain.Target(), ca, "reader/r")).ListEdits(t.Context(), &v1.ListEditsRequest{})
+	reader := quoratev1.NewAdminClient(as(t, plain.Target(), ca, "reader/r"))
+	history, err := reader.ListEdits(t.Context(), &quoratev1.ListEditsRequest{})
 	if len(history.GetEdits()) != 2 {
 		t.Fatalf("have %v, %v, want the rules and one reset", history, err)
 	}
@@ -69,8 +69,8 @@ func TestARuleResetRenamesOnlyTheKeysOfItsRateLimits(t *testing.T) {
 		n.apply(rulesToReset)
 		for range 2 {
 			before := n.ledger.Current()
-			req := &v1.ResetRuleRequest{Domain: "shop", Rule: c.rule, LimitName: c.limit}
-			resp, err := v1.NewResetsClient(conn).ResetRule(t.Context(), req)
+			req := &quoratev1.ResetRuleRequest{Domain: "shop", Rule: c.rule, LimitName: c.limit}
+			resp, err := quoratev1.NewResetsClient(conn).ResetRule(t.Context(), req)
 			if have := fmt.Sprint(resp.GetResetLimits(), resp.GetKeptBudgets()); have != c.answer {
 				t.Fatalf("%+v: have %s, %v", c, have, err)
 			}
@@ -115,8 +115,8 @@ func TestARefusedRuleResetWritesNoLogEntry(t *testing.T) {
 		n, _, conn := serveAt(t, c.cluster)
 		n.apply(rulesToReset)
 		index := n.ledger.Index()
-		req := &v1.ResetRuleRequest{Domain: "shop", Rule: c.rule, LimitName: c.limit}
-		_, err := v1.NewResetsClient(conn).ResetRule(t.Context(), req)
+		req := &quoratev1.ResetRuleRequest{Domain: "shop", Rule: c.rule, LimitName: c.limit}
+		_, err := quoratev1.NewResetsClient(conn).ResetRule(t.Context(), req)
 		if !strings.Contains(status.Convert(err).Message(), c.want) || n.ledger.Index() != index {
 			t.Errorf("%+v: have %v, and %d entries", c, err, n.ledger.Index()-index)
 		}
