@@ -50,7 +50,7 @@ func TestProceduresDoWhatTheyShow(t *testing.T) {
 // playProcedures sets up the cluster of docs/install.md, and runs the commands of the named pages on it, under load.
 // The processes, their settings, mTLS and Redis are real. testdata/procedures/machines.sh stands in for the machines,
 // ssh and systemd. Clusters that run at the same time need different numbers, from 0 to 9.
-// The outputs of docs/install.md are compared only if it is named, because install.sh sets up an older cluster for upgrade.
+// The outputs of docs/install.md are compared only if it is named, because docs/upgrade.md gets an older cluster.
 func playProcedures(t *testing.T, number int, names []string) {
 	harness.SkipUnlessLinux(t, "loopback aliases, bash 4 and GNU sed")
 	redistest.SkipIfMissing(t)

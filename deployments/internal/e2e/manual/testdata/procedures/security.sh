@@ -8,6 +8,7 @@
 cp cluster/ca/{operator-pay-ci.*,ca.crt} .
 
 #@ The team can still read
+quoratectl rules apply --prune pay.yaml
 says 'domain: shop' quoratectl rules get # --prune has left it alone
 as support-pay-bob customers set --domain pay customer=acme --rate 5000/minute
 await says 'q=5000;' curl -si 'us-1.example.com:8080/v1/check?domain=pay&customer=acme'
