@@ -57,7 +57,7 @@ func New(now func() time.Duration, regions int, rules Rules, keys []Key) *Model 
 
 func (m *Model) nameOf(k Key) counterName { return counterName{k, m.rules.Match(k).network()} }
 
-// Limit returns a key's limit, by "Precedence" in docs/one-customer.md.
+// Limit returns a key's limit, by "Precedence" in docs/reference/overrides.md.
 func (m *Model) Limit(k Key) Limit {
 	l := m.rules.Match(k).Limit
 	name := m.nameOf(k)

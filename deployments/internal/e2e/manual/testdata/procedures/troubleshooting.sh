@@ -1,0 +1,15 @@
+#@ ## Explain a denial
+# The rules, send and spend are those of operate.sh.
+spend us-1 api_key umbrella 100
+says 429429429 send us-1 api_key=umbrella 3
+await says 'global_exhausted  *3' quoratectl explain --domain api api_key=umbrella
+
+#@ **Then check the cluster.**
+set_eviction() {
+  REDISCLI_AUTH=$(<cluster/redis-password) redis-cli -h "${addresses[redis-eu]}" config set maxmemory-policy "$1"
+}
+set_eviction allkeys-lru
+await says allkeys-lru quoratectl doctor
+
+#@ Each line that is not
+set_eviction noeviction
