@@ -1,4 +1,4 @@
--- See docs/history.md.
+-- See README.md.
 CREATE TABLE usage_history (
     day          date        NOT NULL,
     account      text        NOT NULL,  -- one budget or meter of one customer

@@ -1,4 +1,4 @@
--- See docs/history.md.
+-- See README.md.
 \set ON_ERROR_STOP on
 \set since -infinity
 BEGIN;

@@ -1,4 +1,4 @@
-# See docs/history.md.
+# See README.md.
 set -eu
 day=${1:-$(date -u -d yesterday +%F)}
 file=$(mktemp)

@@ -1,4 +1,4 @@
--- See docs/history.md.
+-- See README.md.
 LOCK TABLE usage_history IN EXCLUSIVE MODE;  -- one load at a time; readers go on
 CREATE TEMPORARY TABLE export (:columns);
 \copy export FROM pstdin WITH (FORMAT csv, HEADER)

@@ -62,9 +62,9 @@ $ psql -Atc "SELECT DISTINCT day, org, used FROM usage_history WHERE org <> 'acm
 // The page's files load the exports of the company of "Selling plans" into a real PostgreSQL.
 func TestUseByDayDoesWhatItShows(t *testing.T) {
 	t.Parallel()
-	selling, dir := walkThrough(t)
+	selling, dir := billingPages(t, "selling")
 	rules, _, _ := strings.Cut(selling.text, "\n## The route")
-	p := readPage(t, "../docs/history.md")
+	p := readPage(t, "usage-history/README.md")
 	saveFiles(t, dir, p)
 	harness.Must(t, os.CopyFS(dir, os.DirFS("usage-history")))
 	fence := func(language, text string) string { return "\n```" + language + "\n" + text + "```\n" }

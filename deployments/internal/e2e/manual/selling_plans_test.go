@@ -6,48 +6,10 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"regexp"
-	"strings"
 	"testing"
 
 	"github.com/quorate/quorate/deployments/internal/e2e/harness"
 )
-
-// fileName finds the first line of a block that the reader saves under this name.
-var fileName = regexp.MustCompile(`^(?:#|--) ([\w-]+\.(?:py|sh|sql))\n`)
-
-// saveFiles writes the programs of a page into a folder.
-func saveFiles(t *testing.T, dir string, p page) {
-	t.Helper()
-	for _, b := range p.blocks() {
-		if name := fileName.FindStringSubmatch(b.Text); name != nil {
-			if err := os.WriteFile(filepath.Join(dir, name[1]), []byte(b.Text), 0o600); err != nil {
-				t.Fatal(err)
-			}
-		}
-	}
-}
-
-// edited replaces a text that a page must have.
-func (p page) edited(t *testing.T, old, replacement string) page {
-	t.Helper()
-	if !strings.Contains(p.text, old) {
-		t.Fatalf("%s lacks %q", p.path, old)
-	}
-	return page{p.path, strings.ReplaceAll(p.text, old, replacement)}
-}
-
-// walkThrough returns "Selling plans" with waits for a busy machine, and a folder with the binaries.
-func walkThrough(t *testing.T) (p page, dir string) {
-	t.Helper()
-	dir = t.TempDir()
-	if err := os.Symlink(harness.Binaries(t), filepath.Join(dir, "bin")); err != nil {
-		t.Fatal(err)
-	}
-	p = readPage(t, "../docs/selling.md")
-	p = p.edited(t, "bin/quorate-dev plans.yaml\n", strings.Replace(development, "shop.yaml", "plans.yaml", 1))
-	return p.edited(t, "algorithm: fixed_window", "algorithm: fixed_window, cold_start_wait: 5s"), dir
-}
 
 // The page runs as a quick start does. Python's packages are those of `make test-selling`, and are not installed again.
 func TestSellingPlansDoesWhatItShows(t *testing.T) {
@@ -60,7 +22,7 @@ func TestSellingPlansDoesWhatItShows(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	p, dir := walkThrough(t)
+	p, dir := billingPages(t, "selling")
 	saveFiles(t, dir, p)
 	checkPython(t, filepath.Join(tools, "python"), client, filepath.Join(dir, "app.py"))
 

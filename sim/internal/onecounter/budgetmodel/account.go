@@ -47,7 +47,7 @@ func (a *Account) SwitchPlan() {
 	}
 }
 
-// Limit returns what the customer's plan includes: see "Precedence" in docs/one-customer.md.
+// Limit returns what the customer's plan includes: see "Precedence" in docs/reference/overrides.md.
 func (a *Account) Limit() int64 {
 	if a.record.hasLimit {
 		return a.record.limit
@@ -118,7 +118,7 @@ func (a *Account) charge(hits, limit int64) {
 	if a.open != nil {
 		a.open.paidSince += paid
 	}
-	if paid == 0 && !a.rule.HasPeriods() { // see "Refunds" in docs/billing.md
+	if paid == 0 && !a.rule.HasPeriods() { // see "Refunds" in docs/reference/billing.md
 		a.running().FromBalance = 0
 	}
 }

@@ -15,7 +15,7 @@ type margin struct {
 	refilled    float64
 	planInDoubt bool
 	// unreportedClaim is a refund that a reversal takes, but that its region counts towards a raised plan until it
-	// reports: see "Reversing a top-up" in docs/billing.md.
+	// reports: see "Reversing a top-up" in docs/reference/billing.md.
 	unreportedClaim int64
 	// regions have admitted requests of the customer.
 	regions []string

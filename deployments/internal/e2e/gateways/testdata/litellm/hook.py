@@ -28,7 +28,7 @@ async def status(hook: quorate._PROXY_Quorate, user: str) -> int:
 
 
 async def ask_after_refund(user: str) -> quorate.Refusal | None:
-    """Obeys `Retry-After: 1`, which a strict budget answers until it has reported a refund (docs/costs.md)."""
+    """Obeys `Retry-After: 1`, which a strict budget answers until it has reported a refund."""
     for _ in range(30):
         refusal = await ask(quorate.hook, user)
         if refusal is None or refusal.status_code != 429 or refusal.headers["Retry-After"] != "1":
