@@ -1,6 +1,6 @@
 #@ ## See who is throttled
 mkdir before
-sed 's/: 60}.*/: 600}/' api.yaml >before/api.yaml
+sed 's/: 60,/: 600,/' api.yaml >before/api.yaml
 quoratectl rules apply before/api.yaml -m 'first limits'
 await_rules
 
