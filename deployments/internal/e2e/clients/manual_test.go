@@ -45,10 +45,8 @@ func patient(agent string) *strings.Replacer {
 // gives back one request in half an hour. The limits become strict, so that two regions admit an exact number.
 func rulesOfTheManual(t *testing.T) string {
 	t.Helper()
-	document := manual(t, "yaml")
-	for line := range strings.Lines(firstBlock(t, "docs/costs.md", "yaml")) {
-		document += "  " + line
-	}
+	_, tokens, _ := strings.Cut(firstBlock(t, "docs/costs.md", "yaml"), "descriptors:\n")
+	document := manual(t, "yaml") + tokens
 	return strings.NewReplacer(
 		"minute, requests_per_unit: 100,", fmt.Sprintf("hour, unit_multiplier: 5, requests_per_unit: %d,", limit),
 		"{enforcement: local_first}", "{standing_share: 0}",

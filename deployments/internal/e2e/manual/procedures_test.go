@@ -36,7 +36,7 @@ func TestProceduresDoWhatTheyShow(t *testing.T) {
 	for i, names := range [][]string{
 		{"install", "cluster"},
 		{"failover"},
-		{"operate", "one-customer"},
+		{"operate", "troubleshooting", "one-customer"},
 		{"security", "reference/security"},
 		{"upgrade", "reference/operations", "redis"},
 	} {
