@@ -71,6 +71,7 @@ func TestNamedMetricsExist(t *testing.T) {
 		}
 		note(path, string(text))
 	}
+	delete(places, "quorate_agent") // the name of the agents' cluster in Envoy's configuration
 	want := ""
 	for name := range places {
 		want += name + "\n"
