@@ -7,7 +7,7 @@ import (
 )
 
 // margin has the only two amounts by which a cluster may admit more than the counter has left: what a bucket has
-// refilled, and the lag of a local-first budget (docs/guarantees.md). Both are 0 for a customer without usage.
+// refilled, and the lag of a local-first budget (docs/reference/billing.md). Both are 0 without usage.
 type margin struct {
 	// peakLimit is the highest limit that the customer has had, and peakTotal the same with their balance.
 	peakLimit, peakTotal int64
