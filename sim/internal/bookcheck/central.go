@@ -13,6 +13,8 @@ const (
 	slots = 64
 	// maxDatedRefunds is the number of pending refunds for which the books keep separate timestamps.
 	maxDatedRefunds = 16
+	// maxLead is how far ahead of their own time the books date a request.
+	maxLead = 60 * quota.Second
 	// uncountedRetention is how long the books keep an account that no rule counts.
 	uncountedRetention = 7 * 24 * 3600 * quota.Second
 )

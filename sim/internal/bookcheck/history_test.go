@@ -11,8 +11,8 @@ func TestARefundMayWaitIfItsWindowMayHaveFreedAll(t *testing.T) {
 	h := &history{checks: map[string][]int{}}
 	h.strict = central{{at: 1, tokens: 7, made: 1}}
 	const now = 3600 * quota.Second
-	h.book(1, now, "eu", budget.Entry{Net: -7, Made: now})
-	h.book(2, now, "us", budget.Entry{Net: 5, Made: now - 1})
+	h.book(1, now, "eu", budget.Entry{Net: -7, Made: now}, 0)
+	h.book(2, now, "us", budget.Entry{Net: 5, Made: now - 1}, 0)
 	if h.strict.used() != 5 || h.lenient.used() != 0 {
 		t.Errorf("%d to %d are used, want 0 to 5", h.lenient.used(), h.strict.used())
 	}
@@ -21,10 +21,27 @@ func TestARefundMayWaitIfItsWindowMayHaveFreedAll(t *testing.T) {
 func TestAWaitingRefundLeavesALaterChargeAlone(t *testing.T) {
 	h := &history{checks: map[string][]int{}}
 	const now = 3600 * quota.Second
-	h.book(1, now, "eu", budget.Entry{Net: -7, Made: 10})
-	h.book(2, now, "eu", budget.Entry{Net: -1, Made: 30})
-	h.book(3, now, "us", budget.Entry{Net: 9, Made: 20})
+	h.book(1, now, "eu", budget.Entry{Net: -7, Made: 10}, 0)
+	h.book(2, now, "eu", budget.Entry{Net: -1, Made: 30}, 0)
+	h.book(3, now, "us", budget.Entry{Net: 9, Made: 20}, 0)
 	if have := h.lenient.used(); have != 8 {
 		t.Errorf("at least %d are used, want 8", have)
+	}
+}
+
+func TestAChargeFromAFastClockLeavesAnOlderRefundToItsOwnCharge(t *testing.T) {
+	h := &history{checks: map[string][]int{}}
+	const now = 3600 * quota.Second
+	for step, e := range []budget.Entry{
+		{Net: -37, Made: now + 5*quota.Second},
+		{Net: -1, Made: now + 10*quota.Second},
+		{Net: 28, Made: now + 8*quota.Second}, // it is too late for the 37
+		{Net: -25, Made: now - 5*quota.Second},
+		{Net: 77, Made: now - 3*quota.Second},
+	} {
+		h.book(step, now, "eu", e, 0)
+	}
+	if have := h.lenient.used(); have != 42 {
+		t.Errorf("at least %d are used, want 42", have)
 	}
 }

@@ -14,7 +14,7 @@ var LocalBudget = add(Tolerance{
 var LateUsage = add(Tolerance{
 	Name:   "an earlier period covers late usage",
 	Needs:  noFault,
-	Amount: "that entry, which need not count against the running period",
+	Amount: "what the earlier periods had left, which need not count against the running period",
 	Row:    "takes no credit for what the plan included",
 })
 

@@ -1,5 +1,5 @@
-# docs/known-issues.md#a-refund-under-a-sliding-window-budget
 name: "random world"
+about: "the checker gave a waiting refund to a later charge from a fast clock, and lacked it for its own"
 seed: 230005027
 rules: |
   domain: api

@@ -1,0 +1,76 @@
+package bookcheck
+
+import (
+	"github.com/quorate/quorate/coordinator/budget"
+	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/rules"
+	"github.com/quorate/quorate/sim/internal/tolerance"
+)
+
+// Usage of a local-first budget that is reported after its period has ended first uses what that period had left. Only
+// so much is exempt from the running period. Say that Monday has used 70 of 100, and 50 more from Monday are booked on
+// Tuesday. Then at least 20 count on Tuesday.
+
+// closedPeriod is the last fixed window of a key that has ended.
+type closedPeriod struct {
+	rules.Window
+	// used is a lower bound on what counts against its limit, including the late usage that it has covered.
+	used quota.Tokens
+	// span is that of the history at its end.
+	span int
+}
+
+// notePeriodEnd records the usage of the running period if that has ended, before the reference limiters drop it. Usage
+// that an edit has brought into the period may belong to an earlier one, so such a period counts as unused.
+func (h *history) notePeriodEnd(now quota.Micros) {
+	if !h.limit.InFixedWindows() || h.period.IsZero() || now < h.period.End {
+		return
+	}
+	h.closed = closedPeriod{Window: h.period, span: h.span}
+	if h.carriedAt < h.period.Start-tolerance.BooksClock {
+		h.closed.used = h.lenient.used()
+	}
+}
+
+// cover returns the most of an entry that earlier periods can cover, and takes it from what they have left.
+func (h *history) cover(e budget.Entry) quota.Tokens {
+	isLate := e.Net > 0 && e.Made != 0 && e.Made < h.period.Start
+	if !isLate || !h.limit.IsLocalFirstBudget() || !CoversLateUsage(h.version()) {
+		return 0
+	}
+	limit := max(h.highestEver(), e.Chosen)
+	last := &h.closed
+	if last.End != h.period.Start || last.span != h.span {
+		return min(e.Net, limit*h.periodsIn(h.period.Start-e.Made))
+	}
+	left := max(0, limit-last.used)
+	if e.Made < last.Start { // it is unknown which period covers how much
+		return min(e.Net, left+limit*h.periodsIn(last.Start-e.Made))
+	}
+	covered := min(e.Net, left)
+	last.used += covered
+	return covered
+}
+
+// periodsIn returns how many periods can overlap the time before the start of one. Months differ in length, and so do
+// days when the clocks change.
+func (h *history) periodsIn(d quota.Micros) quota.Tokens {
+	shortest := h.limit.Rate.Per * 9 / 10
+	return quota.Tokens(d/shortest + 1)
+}
+
+// noteCover exempts as many of a booked entry's charges as earlier periods may have covered, the oldest first.
+func (c *Checker) noteCover(b *batch, e budget.Entry, covered quota.Tokens) {
+	if covered == 0 {
+		return
+	}
+	c.Log.Apply(tolerance.LateUsage, e.Key)
+	isWhole := covered == e.Net // its charges can add up to more, if refunds are netted against them
+	for _, ch := range b.charges {
+		if ch.key == e.Key && !ch.covered && (isWhole || covered > 0) {
+			covered -= ch.net
+			ch.covered = true
+			ch.checked = 0
+		}
+	}
+}
