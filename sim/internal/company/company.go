@@ -189,10 +189,6 @@ func (c *Company) restored() {
 	c.doubtAllCalls(tolerance.RestoredInvoice)
 }
 
-// leavesCopies are the faults after which an amount can exist only as a copy or a deferred settlement.
-const leavesCopies = tolerance.StoreFailure | tolerance.NewStore | tolerance.AgentKill | tolerance.AgentStop |
-	tolerance.Removal | tolerance.Restore
-
 // Finish runs the last checks. Call it once the cluster is quiescent, and all losses have been reported.
 func (c *Company) Finish() {
 	c.audit.auditor.Finish()
@@ -202,7 +198,6 @@ func (c *Company) Finish() {
 	c.checkErased()
 	c.checkLeftovers()
 	c.countAbandoned()
-	c.reconciler.HadCopies = c.tolerances.HasHappened(leavesCopies)
 	estimated, final := c.reconciler.Finish()
 	for what, n := range map[string]int{
 		"customers whose invoices are checked to the token": estimated.Exact,

@@ -61,6 +61,13 @@ func (c *Company) UndoneInDoubt(key quota.Key, amount quota.Tokens) {
 	}
 }
 
+// OnlyCopied records that the books have had an amount only as a copy. It is missing if its customer is erased.
+func (c *Company) OnlyCopied(key quota.Key, amount quota.Tokens) {
+	if cust := c.ownerOf(key); cust != nil {
+		cust.NoteCopied(int64(amount))
+	}
+}
+
 // lose records that a fault may drop an amount, which is negative for a refund. cust may be nil.
 func (c *Company) lose(cust *customer, amount quota.Tokens, cause *tolerance.Tolerance) {
 	if cust != nil {

@@ -11,9 +11,6 @@ type Till struct {
 	// Undated is set if the cluster starts at a version without entry timestamps. Such versions guarantee that entries
 	// are booked, but not that every refund is deducted from an invoice.
 	Undated bool
-	// HadCopies is set if a fault may have left amounts only in copies or deferred settlements. An erasure deletes those
-	// unbooked, so the invoices of an erased account are then compared only with its bookings.
-	HadCopies bool
 
 	violate func(promise, format string, args ...any)
 	buyers  map[string]*Buyer

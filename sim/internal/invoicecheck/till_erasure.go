@@ -27,17 +27,21 @@ func (b *Buyer) Erase(at int64) {
 	b.erasedAt = at
 }
 
+// NoteCopied records an amount that the books have had only as a copy. An erasure deletes copies, so if the customer
+// is erased, that amount may be in no booking.
+func (b *Buyer) NoteCopied(amount int64) {
+	if b.erasedAt != 0 {
+		b.Lose(amount)
+	}
+}
+
 // checkUpToErasure checks the invoices that an account had at its erasure. The books drop what is reported later, so
 // that is added here, to make the sum comparable with the requests.
 func (b *Buyer) checkUpToErasure() {
-	total := b.owed
-	if !b.till.HadCopies {
-		total = b.booked()
-		b.checkSum("bookings", total, b.most)
-	}
+	b.checkSum("bookings", b.booked(), b.most)
 	if !b.till.Undated {
 		most := b.most + b.mostUnplaced() + b.pending
-		b.checkSum("invoices up to the erasure and the later reports", total-b.notInvoiced, most)
+		b.checkSum("invoices up to the erasure and the later reports", b.booked()-b.notInvoiced, most)
 	}
 }
 

@@ -59,20 +59,19 @@ func TestAWrongSumNamesItsRequests(t *testing.T) {
 
 func TestAnErasedAccountIsComparedUpToItsErasure(t *testing.T) {
 	for name, tc := range map[string]struct {
-		invoiced, reportedLater int64
-		hadCopies               bool
-		want                    string
+		invoiced, reportedLater, copied int64
+		want                            string
 	}{
-		"all is right":                 {invoiced: 15, reportedLater: 5},
-		"the invoice is higher":        {invoiced: 16, reportedLater: 5, want: "Overbilled"},
-		"the invoice is lower":         {invoiced: 14, reportedLater: 5, want: "Underbilled"},
-		"a report is missing":          {invoiced: 15, reportedLater: 4, want: "Underbilled"},
-		"a copy is erased":             {invoiced: 15, hadCopies: true},
-		"the invoice is lower besides": {invoiced: 14, hadCopies: true, want: "Underbilled"},
+		"all is right":                  {invoiced: 15, reportedLater: 5},
+		"the invoice is higher":         {invoiced: 16, reportedLater: 5, want: "Overbilled"},
+		"the invoice is lower":          {invoiced: 14, reportedLater: 5, want: "Underbilled"},
+		"a report is missing":           {invoiced: 15, reportedLater: 4, want: "Underbilled"},
+		"a copy is erased":              {invoiced: 15, copied: 5},
+		"more than the copy is missing": {invoiced: 15, copied: 4, want: "Underbilled"},
+		"the invoice is lower besides":  {invoiced: 14, copied: 5, want: "Underbilled"},
 	} {
 		var have string
 		till := NewTill(func(promise, _ string, _ ...any) { have = promise })
-		till.HadCopies = tc.hadCopies
 		b := till.Buyer("ann")
 		b.Owe(20)
 		b.Book(1, Charge{Net: 15, Made: 1})
@@ -80,6 +79,7 @@ func TestAnErasedAccountIsComparedUpToItsErasure(t *testing.T) {
 		b.Erase(2)
 		b.Export(2, "", Statement{})
 		b.Book(3, Charge{Net: tc.reportedLater, Made: 1})
+		b.NoteCopied(tc.copied)
 		till.Finish()
 		if have != tc.want {
 			t.Errorf("%s: have %q, want %q", name, have, tc.want)

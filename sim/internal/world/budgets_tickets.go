@@ -164,6 +164,7 @@ func (l *lines) notePosting(p *budget.Posting, booked budget.Set) {
 		}
 		for ticket := range bookcheck.Tickets(bk.Recovered) {
 			l.r.w.count("writes recovered from their copies")
+			l.noteCopied(cmp.Or(l.reversals[ticket], l.writes[ticket]))
 			l.noteBooked(ticket)
 		}
 	}
@@ -195,6 +196,28 @@ func (l *lines) noteBooked(ticket budget.Ticket) {
 			l.r.w.violate("Booked", "%v of %s are booked again, with the same ticket", entryList(t.entries), l.r.name)
 		}
 		t.isBooked = true
+	}
+}
+
+// noteCopied tells the observer of a write, or its reversal, that has reached the books only as a copy. t may be nil.
+func (l *lines) noteCopied(t *ticketedWrite) {
+	if t == nil || t.isExcused {
+		return
+	}
+	for _, e := range t.entries {
+		if t.isReversed {
+			e.Net = -e.Net
+		}
+		l.r.w.observer.OnlyCopied(e.Key, e.Net)
+	}
+}
+
+// noteUnbookedCopies calls noteCopied at the end of a run for the copies that the books have got, but never booked.
+func (l *lines) noteUnbookedCopies() {
+	for _, t := range l.writes {
+		if t.isParked && t.isOpen() {
+			l.noteCopied(t)
+		}
 	}
 }
 

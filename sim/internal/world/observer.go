@@ -21,6 +21,8 @@ type observer interface {
 	MayLoseCalls(cause *tolerance.Tolerance, region string)
 	// UndoneInDoubt says that an agent refunds an amount, without knowing whether the store has charged it.
 	UndoneInDoubt(key quota.Key, amount quota.Tokens)
+	// OnlyCopied says that the books have had an amount only as a copy, which an erasure of its key deletes.
+	OnlyCopied(key quota.Key, amount quota.Tokens)
 
 	// MayRespend says that a store may lack the entries, so that its region can spend their costs again. Reassigned says
 	// that other regions can, after a forced removal. In both cases the entries must still be booked.
@@ -46,6 +48,7 @@ func (noObserver) MayLose(*tolerance.Tolerance, ...budget.Entry)   {}
 func (noObserver) MayRepeat(*tolerance.Tolerance, ...budget.Entry) {}
 func (noObserver) MayLoseCalls(*tolerance.Tolerance, string)       {}
 func (noObserver) UndoneInDoubt(quota.Key, quota.Tokens)           {}
+func (noObserver) OnlyCopied(quota.Key, quota.Tokens)              {}
 func (noObserver) MayRespend([]budget.Entry)                       {}
 func (noObserver) Reassigned([]budget.Entry)                       {}
 func (noObserver) Answered(string, []budget.Answer)                {}
