@@ -70,7 +70,7 @@ var (
 		Name:   "an agent without its store does not know a debt",
 		Needs:  allOf(StoreFailure),
 		Amount: "what agents admit from memory, up to the refill that has repaid the store's debt meanwhile",
-		Row:    "it does not know a key's [debt](costs.md), and can admit that much too early",
+		Row:    "and can admit that much too early",
 	})
 	AbandonedTake = add(Tolerance{
 		Name:   "a store runs a call that its agent has given up",
