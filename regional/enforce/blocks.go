@@ -11,7 +11,7 @@ import (
 // charges the customer nor counts as their demand.
 //
 // Only requests for new work are blocked. Settlements and refunds are about work that is done, and must be counted.
-// late_costs.go does the same for the late costs of a banned customer.
+// chargeDespiteBan does the same for the late costs of a banned customer.
 
 // denyBlocked answers a request if one of its descriptors is blocked, and reports whether that is so.
 func denyBlocked(e *Enforcer, s *snapshot, req *Request, into *Decision) bool {

@@ -8,6 +8,7 @@ import (
 	"github.com/quorate/quorate/coordinator/budget"
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/coordinator/rules"
+	"github.com/quorate/quorate/regional/bucket"
 )
 
 const renewalRules = `domain: api
@@ -143,5 +144,21 @@ func TestASlidingBudgetIsNotDeniedForAnotherWindow(t *testing.T) {
 	w.now += w.want("more", true, w.decide(1, d("slots=a"))).Retry
 	if have := w.decide(1, d("slots=a")).Retry; have > time.Second {
 		t.Errorf("when the first half expires, retry after %v", have)
+	}
+}
+
+// Unbooked use must count for a whole window of the leader's clock, also if that of the store is faster.
+func TestUnbookedUseOutlastsItsWindowOnAFastClock(t *testing.T) {
+	set, err := rules.Parse([]quota.Source{{Text: `
+domain: api
+descriptors: [{key: user, rate_limit: {unit: day, requests_per_unit: 9, quota: {algorithm: sliding_window_log}}}]`}})
+	if err != nil {
+		t.Fatal(err)
+	}
+	l := &set.Rules()[0].Limits[0]
+	ask := accountOf(&question{limit: l}, nil).ask(&bucket.Ask{Cost: quota.Token}, bucket.OnStanding)
+	onFastClock := l.Window + l.Window*quota.Micros(quota.DefaultTiming().RhoPPM)/quota.PPM
+	if ask.Expires < onFastClock {
+		t.Errorf("it expires after %v, want at least %v", ask.Expires.Duration(), onFastClock.Duration())
 	}
 }
