@@ -59,3 +59,76 @@ func TestARefundFreesNoMoreThanIsKnownToBeUsed(t *testing.T) {
 		}
 	}
 }
+
+// A customer with a balance of 2,000 reserves 1,300, and all of it is refunded.
+func TestADenialShowsAnUnbookedRefundToABalance(t *testing.T) {
+	s, err := New(Config{URL: redistest.Run(t).URL(), Timeout: patient, DialTimeout: patient, Budget: patient})
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { _ = s.Close() })
+	state(t, s)
+	var id uint64
+	for _, charge := range []quota.Key{"sealed", "booked"} {
+		take := func(cost quota.Tokens) budget.Verdict {
+			ask := budget.Ask{Key: charge, Class: "plan", LocalFirst: true, Made: 1, Cost: cost, Need: max(0, cost)}
+			verdicts, err := s.budgets.Take(t.Context(), []budget.Ask{ask})
+			if err != nil {
+				t.Fatal(err)
+			}
+			return verdicts[0]
+		}
+		round := func(balance quota.Tokens, meanwhile func()) {
+			id++
+			answerWithHint(t, s.budgets, id, budget.Hint{Key: charge, Terms: budget.Terms{Balance: balance}}, meanwhile)
+		}
+		round(2000, func() {})
+		take(1300)
+		if charge == "booked" {
+			round(700, func() {})
+		}
+		round(700, func() { take(-1300) })
+		if v := take(1300); v.Fits || v.Refunded != 1300 {
+			t.Errorf("after the refund of a %s charge, have %+v", charge, v)
+		}
+		round(2000, func() {})
+		if v := take(1300); !v.Fits || v.Refunded != 0 {
+			t.Errorf("after its booking, have %+v", v)
+		}
+	}
+}
+
+func TestTheRefundOfAnExpiredChargeFreesNothing(t *testing.T) {
+	t.Parallel()
+	s := openAt(t, shared.URL(), nil)
+	var reference budget.Lines
+	shard := budget.ShardOf("ann")
+	seal := func(id uint64) {
+		reference.Seal(budget.Only(shard), 0, id)
+		repeat(t, func() error {
+			_, _, err := s.budgets.Seal(t.Context(), budget.Only(shard), 0, id)
+			return err
+		})
+	}
+	seal(1)
+	table := []budget.Answer{{Shard: shard, To: 1, Last: 1, Mark: budget.Mark{Classes: []uint32{budget.ClassID("c")}}}}
+	reference.Apply(0, table)
+	succeed(t, s.budgets.Apply(t.Context(), table))
+
+	a := budget.Ask{Key: "ann", Class: "c", Cost: 100, Need: 100, Limit: 100, Made: 1, LocalFirst: true}
+	reference.Take(0, []budget.Ask{a})
+	mustTake(t, s.budgets, a)
+	seal(2)
+	a.Cost, a.Need = -90, 0
+	reference.Take(0, []budget.Ask{a})
+	mustTake(t, s.budgets, a)
+
+	a.Cost, a.Need = 101, 101
+	a.Expires = 1
+	if v := reference.Take(1, []budget.Ask{a})[0]; v.Fits || v.Used != 0 {
+		t.Errorf("the reference has %+v, want a denial and no usage", v)
+	}
+	if v := mustTake(t, s.budgets, a)[0]; v.Fits || v.Used != 0 {
+		t.Errorf("Redis has %+v, want a denial and no usage", v)
+	}
+}

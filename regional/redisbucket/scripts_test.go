@@ -7,6 +7,7 @@ import (
 
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/regional/bucket"
+	"github.com/quorate/quorate/regional/redisbucket/redistest"
 )
 
 // The scripts name their arguments, and Go sends them in the same order.
@@ -55,5 +56,41 @@ func TestScriptsNameTheirArgumentsInOrder(t *testing.T) {
 		if have := strings.Join(names, ", "); have != tt.want {
 			t.Errorf("%s.lua:\nhave %s\nwant %s", tt.file, have, tt.want)
 		}
+	}
+}
+
+func TestANewConnectionToAKnownServerLoadsNoScripts(t *testing.T) {
+	t.Parallel()
+	r := redistest.Run(t)
+	s := openAt(t, r.URL(), nil)
+	state(t, s)
+	for _, command := range []string{"config resetstat", "client kill type normal"} {
+		if _, err := r.Do(strings.Fields(command)...); err != nil {
+			t.Fatal(err)
+		}
+	}
+	state(t, s)
+	stats := s.client.Load().Info(t.Context(), "commandstats").Val()
+	if !strings.Contains(stats, "evalsha") || strings.Contains(stats, "script|load") {
+		t.Errorf("have %s", stats)
+	}
+}
+
+func TestAShardedAddressGetsAllScriptsOnlyOnce(t *testing.T) {
+	t.Parallel()
+	r := redistest.Run(t)
+	s := openAt(t, r.URL()+"?sharded=true", nil)
+	state(t, s)
+	before := executed(t, r)["script|load"]
+	succeed(t, second(r.Do("SCRIPT", "FLUSH")))
+	succeed(t, second(r.Do("CLIENT", "KILL", "TYPE", "normal")))
+
+	st := connected(t, s)
+	giveTables(t, s.Budgets(), 5)
+	if res := take(t, s, both(st, ask("all", 1, tenADay), spend("ann", 3))); !res.Admitted {
+		t.Errorf("without preloaded scripts: have %+v", res)
+	}
+	if after := executed(t, r)["script|load"]; before == 0 || after != before {
+		t.Errorf("the first connection loads %d scripts, and later ones %d", before, after-before)
 	}
 }
