@@ -1,7 +1,7 @@
 package mutants
 
 // refundMutants let the books guess again when and under which terms an entry was made (V7 and V8 of package budget),
-// or lose it on its way. The till of the worlds with a company finds them.
+// or lose it on its way. The reconciler of the runs with a company finds them.
 var refundMutants = []Mutant{{
 	Name:   "refund-without-its-time",
 	Breaks: "V8: a refund does not name its charge, so it is lost if the period has ended meanwhile.",

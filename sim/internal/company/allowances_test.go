@@ -19,7 +19,7 @@ func TestAHealthyRegionLosesItsOldAllowanceWithoutAReport(t *testing.T) {
 		"it must have heard": {tolerance.HearWithin, true, 30},
 	} {
 		broken := 0
-		cust := &customer{Buyer: invoicecheck.NewTill(func(string, string, ...any) { broken++ }).Buyer("ann")}
+		cust := &customer{Customer: invoicecheck.NewReconciler(func(string, string, ...any) { broken++ }).Customer("ann")}
 		cust.Offer(100)
 		cust.Export(1, "", invoicecheck.Statement{Running: invoicecheck.Period{Limit: 100}})
 		cust.Offer(30)

@@ -63,7 +63,7 @@ type Company struct {
 	tamperRate float64
 
 	audit      audit
-	reconciler *invoicecheck.Till
+	reconciler *invoicecheck.Reconciler
 	// checks has the booked batches whose answers have not reached their regions.
 	checks map[batchName]checks
 	// keptSince is when the books began holding deferred settlements, or 0 while they hold none.
@@ -83,7 +83,7 @@ func New(cfg Config) *Company {
 	}
 	c.audit = audit{auditor: invoicecheck.New(c.violate), reader: budget.NewPlanner()}
 	c.audit.begin(first)
-	c.reconciler = invoicecheck.NewTill(cfg.Reporter.Violate)
+	c.reconciler = invoicecheck.NewReconciler(cfg.Reporter.Violate)
 	c.reconciler.Undated = !c.isDated()
 	for _, name := range regulars {
 		c.signUp(name, regular)

@@ -14,7 +14,7 @@ import (
 
 // customer is one of the company's customers, with what the reconciler knows of them.
 type customer struct {
-	*invoicecheck.Buyer
+	*invoicecheck.Customer
 	name string
 	kind customerKind
 	// counts holds the keys that their requests are charged to, under the committed rule set.
@@ -57,13 +57,13 @@ var regulars = []string{"ann", "meg", "bob"}
 func (c *Company) anyRegular() *customer { return c.customers[c.rand.IntN(len(regulars))] }
 
 func (c *Company) signUp(name string, kind customerKind) {
-	cust := c.newCustomer(c.reconciler.Buyer(name), name, kind)
+	cust := c.newCustomer(c.reconciler.Customer(name), name, kind)
 	c.openMeter(cust)
 	c.customers = append(c.customers, cust)
 }
 
-func (c *Company) newCustomer(audited *invoicecheck.Buyer, name string, kind customerKind) *customer {
-	cust := &customer{Buyer: audited, name: name, kind: kind}
+func (c *Company) newCustomer(audited *invoicecheck.Customer, name string, kind customerKind) *customer {
+	cust := &customer{Customer: audited, name: name, kind: kind}
 	cust.checked = map[string]knowledge{}
 	cust.movedAt = map[quota.Key]invoicecheck.Moment{}
 	cust.Prepaid = kind == prepaid
@@ -73,7 +73,7 @@ func (c *Company) newCustomer(audited *invoicecheck.Buyer, name string, kind cus
 }
 
 // A customer's meter is a second account, so it is reconciled as a customer of its own. If edits let it count
-// estimates at times, it gets a budget's tolerances. Otherwise see invoicecheck.Buyer.Final.
+// estimates at times, it gets a budget's tolerances. Otherwise see invoicecheck.Customer.Final.
 
 // meterSuffix follows a customer's name in that of their meter.
 const meterSuffix = "'s meter"
@@ -83,7 +83,7 @@ func (c *Company) openMeter(cust *customer) {
 	if !c.rules.metered || cust.kind == prepaid || cust.kind == merged {
 		return
 	}
-	cust.meter = c.newCustomer(c.reconciler.Buyer(cust.name+meterSuffix), cust.name, meter)
+	cust.meter = c.newCustomer(c.reconciler.Customer(cust.name+meterSuffix), cust.name, meter)
 	cust.meter.Final = !c.has(draw.MeterEdits)
 }
 

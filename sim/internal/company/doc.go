@@ -24,7 +24,7 @@
 // What it checks:
 //
 //	audit.go        turns log entries into the steps of invoicecheck.Auditor
-//	reconcile.go    shows invoicecheck.Till the admitted requests and the export
+//	reconcile.go    shows invoicecheck.Reconciler the admitted requests and the export
 //	allowances.go   which limit each region must know, and that its allowances fit
 //	excuses.go      the amounts that a fault may have lost or repeated
 //	version.go      what older cluster versions lack

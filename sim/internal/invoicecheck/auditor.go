@@ -10,7 +10,7 @@ import (
 // Auditor audits the customers of one company.
 type Auditor struct {
 	violate   func(promise, format string, args ...any)
-	customers map[string]*customer
+	customers map[string]*customerState
 	// names holds the name of each end-of-period event. It survives restores.
 	names map[string]uint64
 	// The last restore lost the interval from lostFrom to lostUntil, which is 0 until a region reports.
@@ -20,8 +20,8 @@ type Auditor struct {
 	earlierGaps []Period
 }
 
-// customer is the auditor's state for one customer.
-type customer struct {
+// customerState is the auditor's state for one customer.
+type customerState struct {
 	// shortenedBefore is the start of a period that an earlier restore had shortened when the last backup was taken.
 	// That restore has lost the time from shortenedFrom on. The period keeps its mark, unless it ends by then.
 	shortenedBefore, shortenedFrom int64
@@ -49,14 +49,14 @@ type customer struct {
 
 // New returns an auditor that calls violate for each violation.
 func New(violate func(promise, format string, args ...any)) *Auditor {
-	return &Auditor{violate: violate, customers: map[string]*customer{}, names: map[string]uint64{}}
+	return &Auditor{violate: violate, customers: map[string]*customerState{}, names: map[string]uint64{}}
 }
 
 // Step audits the effect of a log entry on a customer.
 func (a *Auditor) Step(name string, s Step) {
 	c := a.customers[name]
 	if c == nil {
-		c = &customer{
+		c = &customerState{
 			name: name, closed: map[int64]Period{}, corrected: map[int64]Correction{}, ids: map[string]bool{},
 			eventState: newEventState(),
 		}
@@ -83,7 +83,7 @@ func (a *Auditor) Step(name string, s Step) {
 
 // Backup snapshots the auditor, and returns a function that restores the snapshot.
 func (a *Auditor) Backup(now int64) (restore func()) {
-	saved := map[string]*customer{}
+	saved := map[string]*customerState{}
 	for name, c := range a.customers {
 		copied := *c
 		copied.closed = maps.Clone(c.closed)
@@ -110,12 +110,12 @@ func (a *Auditor) Backup(now int64) (restore func()) {
 	}
 }
 
-func (a *Auditor) fail(promise string, c *customer, format string, args ...any) {
+func (a *Auditor) fail(promise string, c *customerState, format string, args ...any) {
 	a.violate(promise, "%s: %s", Name(c.name), fmt.Sprintf(format, args...))
 }
 
 // checkPeriods checks the period boundaries, and that closed periods are immutable. It returns the newly closed ones.
-func (a *Auditor) checkPeriods(c *customer, s *Step) (ended []Period) {
+func (a *Auditor) checkPeriods(c *customerState, s *Step) (ended []Period) {
 	all := append(slices.Clone(s.After.Closed), s.After.Running)
 	for i, p := range all {
 		if i > 0 && p.Start != all[i-1].End {
@@ -157,7 +157,7 @@ func (a *Auditor) isShortened(p Period) bool {
 }
 
 // checkSuccession checks that the current period either continued or closed unchanged.
-func (a *Auditor) checkSuccession(c *customer, s *Step, ended []Period) {
+func (a *Auditor) checkSuccession(c *customerState, s *Step, ended []Period) {
 	was := c.last.Running
 	if len(ended) == 0 {
 		if s.After.Running.Start != was.Start && was.Start != 0 && c.isInUse() {
@@ -188,7 +188,7 @@ func isBoundary(c *Calendar, at int64) bool { return c != nil && c.next(at-1) ==
 
 // followRetention expires the closed periods and unplaced refunds of a customer who has no record, and has matched no
 // rule for 100 days.
-func (c *customer) followRetention(s *Step) {
+func (c *customerState) followRetention(s *Step) {
 	const keptUncounted = 100 * 24 * 3600 * 1_000_000
 	isDue := c.uncountedSince != 0 && s.Now-c.uncountedSince >= keptUncounted
 	if isDue && !c.last.HasRecord && s.After.Running.Start == 0 {
@@ -207,7 +207,7 @@ func (c *customer) followRetention(s *Step) {
 
 // isInUse reports whether the last statement has something that an invoice needs. Without a record, periods are kept
 // only while one of them has an amount.
-func (c *customer) isInUse() bool {
+func (c *customerState) isInUse() bool {
 	last := &c.last
 	if last.Running.Charged != 0 || len(last.Corrections) > 0 {
 		return true
@@ -220,7 +220,7 @@ func (c *customer) isInUse() bool {
 }
 
 // checkEnd checks that the current period contains the step's time, and ends at the next boundary.
-func (a *Auditor) checkEnd(c *customer, s *Step) {
+func (a *Auditor) checkEnd(c *customerState, s *Step) {
 	p := s.After.Running
 	if s.Calendar == nil || !s.Named {
 		return

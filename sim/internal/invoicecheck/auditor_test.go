@@ -59,7 +59,7 @@ func TestImportedUseEndsOnlyAtABoundaryOfTheNewCalendar(t *testing.T) {
 }
 
 func TestAnUndatedChargeKeepsItsPlanWhenALaterEntryChoosesAnother(t *testing.T) {
-	c := &customer{last: Statement{Running: Period{Limit: 89}, Used: 80, Balance: 200}}
+	c := &customerState{last: Statement{Running: Period{Limit: 89}, Used: 80, Balance: 200}}
 	s := &Step{
 		Charges: []Charge{{Net: 30}, {Plan: 267}},
 		After:   Statement{Running: Period{Limit: 267}, ByPlan: true},

@@ -6,7 +6,7 @@ import (
 )
 
 // checkDated checks the amounts of a step whose entries have timestamps.
-func (a *Auditor) checkDated(c *customer, s *Step, ended []Period) {
+func (a *Auditor) checkDated(c *customerState, s *Step, ended []Period) {
 	want := c.opening(s, len(ended) > 0)
 	unplaced := c.last.Running.Unplaced
 	for _, p := range ended {
@@ -40,7 +40,7 @@ func (a *Auditor) checkDated(c *customer, s *Step, ended []Period) {
 
 // withWaitingRefundsLast returns the step in its other valid order. The part of a refund that has no charge in the
 // current period may be placed after a later charge of the same step.
-func (c *customer) withWaitingRefundsLast(s Step) *Step {
+func (c *customerState) withWaitingRefundsLast(s Step) *Step {
 	var first, last []Charge
 	for _, charge := range s.Charges {
 		waiting := charge
@@ -57,7 +57,7 @@ func (c *customer) withWaitingRefundsLast(s Step) *Step {
 
 // booked returns x with the step's charges applied. The balance includes the refunds that top-up reversals collected,
 // although those cannot pay for later charges.
-func (c *customer) booked(x sheet, s *Step, collected int64) sheet {
+func (c *customerState) booked(x sheet, s *Step, collected int64) sheet {
 	limit := s.After.Running.Limit
 	var withheld int64
 	x.corrections = maps.Clone(x.corrections)
@@ -112,7 +112,7 @@ func (x *sheet) placeRefund(after *Statement, corrected map[int64]Correction, ch
 
 // checkUnplaced checks a step with pending refunds or late usage. Each token must be charged, corrected or unplaced,
 // and a refund must not stay pending while the current period has enough earlier charges.
-func (a *Auditor) checkUnplaced(c *customer, s *Step, before, after sheet, unplaced int64) {
+func (a *Auditor) checkUnplaced(c *customerState, s *Step, before, after sheet, unplaced int64) {
 	var net int64
 	hasCause := false
 	for _, charge := range s.Charges {
@@ -132,7 +132,7 @@ func (a *Auditor) checkUnplaced(c *customer, s *Step, before, after sheet, unpla
 }
 
 // leftBy returns the current period's charges up to the time made, minus all its refunds.
-func (c *customer) leftBy(made int64) (left int64) {
+func (c *customerState) leftBy(made int64) (left int64) {
 	for _, charge := range c.recent {
 		if charge.Net < 0 || charge.Made <= made {
 			left += charge.Net

@@ -15,7 +15,7 @@
 //	        quota nor balance, and its refund frees neither.
 //	Tell    Each end of a period, each threshold and each refusal has one event, whose name survives a restore.
 //
-// A Till sees each request and each settlement as well, and so checks the whole path from an agent to the export:
+// A Reconciler sees each request and each settlement as well, and so checks the whole path from an agent to the export:
 //
 //	Limit   The limit is that of the record, or else of a plan in the present rules.
 //	Plan    No request chooses the limit that is older than one which is booked.
@@ -25,7 +25,7 @@
 //
 // It also checks that a customer's invoices, less their corrections, add up to what their requests have really cost.
 // Otherwise they are Overbilled or Underbilled. A fault excuses only the amounts that it may have hit, and only in its
-// own direction: see Buyer.Lose. On a meter of final costs, only Buyer.Repeat excuses too much.
+// own direction: see Customer.Lose. On a meter of final costs, only Customer.Repeat excuses too much.
 //
 // Amounts are micro-tokens, and times are Unix times in microseconds.
 package invoicecheck

@@ -27,7 +27,7 @@ func (v cover) touches(p Period) bool { return v.from < p.End && p.Start <= v.to
 
 // checkLate checks the quota and balance that a step has taken, if late usage is involved, and reports whether it is.
 // plain is what the step would give without any cover. waiting is the amount of the refunds that waited before it.
-func (a *Auditor) checkLate(c *customer, s *Step, plain sheet, waiting int64) bool {
+func (a *Auditor) checkLate(c *customerState, s *Step, plain sheet, waiting int64) bool {
 	c.followTimely(s, waiting)
 	known := len(c.covers)
 	refunds := waiting
@@ -67,7 +67,7 @@ func (a *Auditor) checkLate(c *customer, s *Step, plain sheet, waiting int64) bo
 }
 
 // followTimely updates timely and overdue. A refund of overdue usage must not free what timely usage has taken.
-func (c *customer) followTimely(s *Step, waiting int64) {
+func (c *customerState) followTimely(s *Step, waiting int64) {
 	start := s.After.Running.Start
 	if start != c.last.Running.Start || s.Order.Resets {
 		c.timely = -waiting
@@ -94,14 +94,14 @@ func (s *Step) isOverdue(charge Charge) bool {
 }
 
 // uncover allows for a refund that has given an amount back to whichever period covered it.
-func (c *customer) uncover(refund int64) {
+func (c *customerState) uncover(refund int64) {
 	for i := range c.covers {
 		c.covers[i].least = max(0, c.covers[i].least-refund)
 	}
 }
 
 // coverOf returns the cover of a charge that began before the running period.
-func (c *customer) coverOf(s *Step, charge Charge) cover {
+func (c *customerState) coverOf(s *Step, charge Charge) cover {
 	v := cover{in: s.After.Running.Start, from: charge.Made, to: cmp.Or(charge.Latest, s.Now)}
 	kept := append(slices.Clone(s.After.Closed), s.After.Running)
 	forgotten := Period{End: kept[0].Start, Limit: s.After.Running.Limit}
@@ -120,7 +120,7 @@ func (c *customer) coverOf(s *Step, charge Charge) cover {
 	return v
 }
 
-func (c *customer) leastLeftIn(p Period) int64 {
+func (c *customerState) leastLeftIn(p Period) int64 {
 	left := p.Limit - (p.Charged - p.Paid)
 	for _, v := range c.covers {
 		if v.touches(p) {
@@ -130,7 +130,7 @@ func (c *customer) leastLeftIn(p Period) int64 {
 	return max(0, left)
 }
 
-func (c *customer) mostLeftIn(s *Step, p Period, plan int64) int64 {
+func (c *customerState) mostLeftIn(s *Step, p Period, plan int64) int64 {
 	limit := p.Limit
 	if s.After.ByPlan {
 		limit = max(limit, plan)

@@ -19,7 +19,7 @@ func TestLateUsageUsesWhatItsPeriodHadLeftOnce(t *testing.T) {
 	} {
 		broken := false
 		a := New(func(string, string, ...any) { broken = true })
-		c := new(customer)
+		c := new(customerState)
 		for i, used := range tc.used {
 			s := Step{Now: 26, Charges: charges[i : i+1], After: Statement{
 				Closed:  []Period{{Start: 10, End: 20, Limit: 100, Charged: 70}},

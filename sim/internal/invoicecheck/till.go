@@ -5,22 +5,22 @@ import (
 	"slices"
 )
 
-// Till reconciles the true cost of requests with the export. An Auditor sees only what reaches the books, so it misses
-// usage that an agent or a region loses on the way.
-type Till struct {
+// Reconciler compares the true cost of requests with the export. An Auditor sees only what reaches the books, so it
+// misses usage that an agent or a region loses on the way.
+type Reconciler struct {
 	// Undated is set if the cluster starts at a version without entry timestamps. Such versions guarantee that entries
 	// are booked, but not that every refund is deducted from an invoice.
 	Undated bool
 
-	violate func(promise, format string, args ...any)
-	buyers  map[string]*Buyer
+	violate   func(promise, format string, args ...any)
+	customers map[string]*Customer
 }
 
-// Buyer is one customer of a Till.
-type Buyer struct {
-	till      *Till
-	name      string
-	abandoned bool
+// Customer is one customer of a Reconciler.
+type Customer struct {
+	reconciler *Reconciler
+	name       string
+	abandoned  bool
 	// Final is set for a meter that has always counted final costs. No loss excuses overbilling on it.
 	Final bool
 	// owed is the true cost of the requests, regardless of faults.
@@ -40,7 +40,7 @@ type Buyer struct {
 	books
 }
 
-// books is a Buyer's view of their accounts. A restore rolls it back.
+// books is a Customer's view of their accounts. A restore rolls it back.
 type books struct {
 	// bookedCosts and bookedRefunds sum the positive and the negative entries.
 	bookedCosts, bookedRefunds int64
@@ -65,36 +65,36 @@ type books struct {
 
 func newBooks() books { return books{accounts: map[string]Statement{}, starts: map[int64]bool{}} }
 
-// NewTill returns a till that calls violate for each violation.
-func NewTill(violate func(promise, format string, args ...any)) *Till {
-	return &Till{violate: violate, buyers: map[string]*Buyer{}}
+// NewReconciler returns a reconciler that calls violate for each violation.
+func NewReconciler(violate func(promise, format string, args ...any)) *Reconciler {
+	return &Reconciler{violate: violate, customers: map[string]*Customer{}}
 }
 
-// Buyer returns the named customer, creating them on first use.
-func (t *Till) Buyer(name string) *Buyer {
-	if t.buyers[name] == nil {
-		t.buyers[name] = &Buyer{
-			till: t, name: name, bound: bound{counted: map[tally]int64{}, moves: newMoves()}, books: newBooks(),
+// Customer returns the named customer, creating them on first use.
+func (r *Reconciler) Customer(name string) *Customer {
+	if r.customers[name] == nil {
+		r.customers[name] = &Customer{
+			reconciler: r, name: name, bound: bound{counted: map[tally]int64{}, moves: newMoves()}, books: newBooks(),
 		}
 	}
-	return t.buyers[name]
+	return r.customers[name]
 }
 
-func (b *Buyer) fail(promise, format string, args ...any) {
-	if b.IsChecked() {
-		b.till.violate(promise, "%s: %s", Name(b.name), fmt.Sprintf(format, args...))
+func (cust *Customer) fail(promise, format string, args ...any) {
+	if cust.IsChecked() {
+		cust.reconciler.violate(promise, "%s: %s", Name(cust.name), fmt.Sprintf(format, args...))
 	}
 }
 
 // Owe adds to the amount due. A refund is negative.
-func (b *Buyer) Owe(amount int64) {
-	b.owed += amount
-	b.minBilled += amount
-	b.most += amount
+func (cust *Customer) Owe(amount int64) {
+	cust.owed += amount
+	cust.minBilled += amount
+	cust.most += amount
 }
 
 // Waive records that a cost may go unbilled, because it exceeds the permitted debt or is in doubt.
-func (b *Buyer) Waive(amount int64) { b.minBilled -= amount }
+func (cust *Customer) Waive(amount int64) { cust.minBilled -= amount }
 
 // Unnamed is a refund without a reservation, which is dated by its arrival.
 type Unnamed struct {
@@ -104,94 +104,95 @@ type Unnamed struct {
 }
 
 // LastStart returns the latest period start seen in the export.
-func (b *Buyer) LastStart() (start int64) {
-	for seen := range b.starts {
+func (cust *Customer) LastStart() (start int64) {
+	for seen := range cust.starts {
 		start = max(start, seen)
 	}
 	return start
 }
 
 // RefundUnnamed takes a refund without a reservation off what the customer has to pay.
-func (b *Buyer) RefundUnnamed(refund Unnamed) {
-	b.Owe(-refund.Amount)
-	b.unnamedRefunds = append(b.unnamedRefunds, refund)
+func (cust *Customer) RefundUnnamed(refund Unnamed) {
+	cust.Owe(-refund.Amount)
+	cust.unnamedRefunds = append(cust.unnamedRefunds, refund)
 }
 
 // Merge records that a refund without a reservation may reach a different account than its charge.
-func (b *Buyer) Merge() { b.merged = true }
+func (cust *Customer) Merge() { cust.merged = true }
 
 // missesItsCharge reports whether such a refund is dated before its charge, or in a later period.
-func (b *Buyer) missesItsCharge(refund Unnamed) bool {
-	for start := range b.starts {
+func (cust *Customer) missesItsCharge(refund Unnamed) bool {
+	for start := range cust.starts {
 		if refund.Start < start && start <= refund.Made {
 			return true
 		}
 	}
-	return refund.Made < refund.Charged || b.merged
+	return refund.Made < refund.Charged || cust.merged
 }
 
 // Book records an entry booked at now. Call it before the step's Export.
-func (b *Buyer) Book(now int64, charge Charge) {
-	b.bookedCosts += max(0, charge.Net)
-	b.bookedRefunds += min(0, charge.Net)
-	b.newest = max(b.newest, min(charge.Latest, now))
-	b.noteEntry(now, charge)
-	b.checkFinal(charge)
-	if charge.Net > 0 && (now != b.chargedAt || charge.Made < b.chargedFrom) {
-		b.chargedAt = now
-		b.chargedFrom = charge.Made
+func (cust *Customer) Book(now int64, charge Charge) {
+	cust.bookedCosts += max(0, charge.Net)
+	cust.bookedRefunds += min(0, charge.Net)
+	cust.newest = max(cust.newest, min(charge.Latest, now))
+	cust.noteEntry(now, charge)
+	cust.checkFinal(charge)
+	if charge.Net > 0 && (now != cust.chargedAt || charge.Made < cust.chargedFrom) {
+		cust.chargedAt = now
+		cust.chargedFrom = charge.Made
 	}
-	if charge.Net > 0 && charge.Made <= b.expiredAt { // it arrived after its refund expired
-		b.unplaceable += b.expired
-		b.expired = 0
+	if charge.Net > 0 && charge.Made <= cust.expiredAt { // it arrived after its refund expired
+		cust.unplaceable += cust.expired
+		cust.expired = 0
 	}
 }
 
 // checkFinal checks each entry of a meter of final costs. The sums at the end would miss a cost that is billed twice if
 // a fault loses as much later, or if a refund happens to arrive.
-func (b *Buyer) checkFinal(charge Charge) {
+func (cust *Customer) checkFinal(charge Charge) {
 	switch {
-	case !b.Final:
+	case !cust.Final:
 	case charge.Net < 0:
-		b.fail("Overbilled", "it has needed the refund %+v, which a fault could have lost", charge)
-	case b.bookedCosts > b.most:
-		b.fail("Overbilled", "%v are booked, and the settlements so far allow %v", tokens(b.bookedCosts), tokens(b.most))
+		cust.fail("Overbilled", "it has needed the refund %+v, which a fault could have lost", charge)
+	case cust.bookedCosts > cust.most:
+		cust.fail("Overbilled", "%v are booked, and the settlements so far allow %v",
+			tokens(cust.bookedCosts), tokens(cust.most))
 	}
 }
 
 // Export records the exported statement of one account after a log entry.
-func (b *Buyer) Export(now int64, account string, s Statement) {
-	was := b.accounts[account]
+func (cust *Customer) Export(now int64, account string, s Statement) {
+	was := cust.accounts[account]
 	if s.Running.Start != was.Running.Start {
 		was.Running.Start = was.startIn(&s)
 		if was.hasEnded(now, &s) {
-			b.ended += was.sheet().owed()
-			b.noteClosed(account, was.Running)
+			cust.ended += was.sheet().owed()
+			cust.noteClosed(account, was.Running)
 		}
-		b.NewSpan()
+		cust.NewSpan()
 	}
 	for _, refund := range was.Waiting {
 		switch {
 		case refund.Until > now || slices.Contains(s.Waiting, refund):
-		case b.chargedAt == now && b.chargedFrom < refund.Until: // the step that ends its wait may have its charge
-			b.unplaceable += refund.Tokens
+		case cust.chargedAt == now && cust.chargedFrom < refund.Until: // the step that ends its wait may have its charge
+			cust.unplaceable += refund.Tokens
 		default:
-			b.expired += refund.Tokens
-			b.expiredAt = now
+			cust.expired += refund.Tokens
+			cust.expiredAt = now
 		}
 	}
-	b.accounts[account] = s
-	b.starts[s.Running.Start] = true
+	cust.accounts[account] = s
+	cust.starts[s.Running.Start] = true
 	for _, p := range s.Closed {
-		b.starts[p.Start] = true
+		cust.starts[p.Start] = true
 	}
-	b.excuseOldRefunds(now, account, &s)
-	b.checkLimit(&s)
-	b.peak = max(b.peak, b.limitIn(&s))
-	b.noteCeiling()
-	b.checkErased(now, &s)
-	if !b.till.Undated {
-		b.checkPlan(&s)
+	cust.excuseOldRefunds(now, account, &s)
+	cust.checkLimit(&s)
+	cust.peak = max(cust.peak, cust.limitIn(&s))
+	cust.noteCeiling()
+	cust.checkErased(now, &s)
+	if !cust.reconciler.Undated {
+		cust.checkPlan(&s)
 	}
 }
 
@@ -220,9 +221,9 @@ func (s *Statement) hasEnded(now int64, next *Statement) bool {
 }
 
 // invoiced returns the charges of all periods, minus their corrections.
-func (b *Buyer) invoiced() int64 {
-	sum := b.ended
-	for _, s := range b.accounts {
+func (cust *Customer) invoiced() int64 {
+	sum := cust.ended
+	for _, s := range cust.accounts {
 		sum += s.sheet().owed()
 	}
 	return sum

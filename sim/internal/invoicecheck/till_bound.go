@@ -2,8 +2,8 @@ package invoicecheck
 
 import "slices"
 
-// bound is the state for a Buyer's overshoot check. A span is one period as the books see it. A prepaid customer's span
-// never ends.
+// bound is the state for a Customer's overshoot check. A span is one period as the books see it. A prepaid customer's
+// span never ends.
 type bound struct {
 	// Prepaid is set if the customer has only a balance.
 	Prepaid bool
@@ -37,52 +37,52 @@ type orders struct {
 }
 
 // Span returns the number of the current span.
-func (b *Buyer) Span() int { return b.span }
+func (cust *Customer) Span() int { return cust.span }
 
 // NewSpan ends the current span, unless the customer is prepaid.
-func (b *Buyer) NewSpan() {
-	if !b.Prepaid {
-		b.span++
-		b.admitted = 0
-		clear(b.counted)
-		clear(b.bookedAtMerge)
-		b.refunded = 0
-		b.resets = 0
-		b.lost = 0
+func (cust *Customer) NewSpan() {
+	if !cust.Prepaid {
+		cust.span++
+		cust.admitted = 0
+		clear(cust.counted)
+		clear(cust.bookedAtMerge)
+		cust.refunded = 0
+		cust.resets = 0
+		cust.lost = 0
 	}
 }
 
 // EndSpanIfDue ends the present span if its period is over, although the books have yet to close it. A local-first
 // region does not wait for them.
-func (b *Buyer) EndSpanIfDue(now int64) {
-	for _, s := range b.accounts {
-		if end := s.Running.End; b.endedAt < end && end <= now {
-			b.endedAt = end
-			b.NewSpan()
+func (cust *Customer) EndSpanIfDue(now int64) {
+	for _, s := range cust.accounts {
+		if end := s.Running.End; cust.endedAt < end && end <= now {
+			cust.endedAt = end
+			cust.NewSpan()
 		}
 	}
 }
 
 // Order records a change that the company made. It is idempotent per ID.
-func (b *Buyer) Order(o Order) {
-	if o.ID != "" && slices.Contains(b.ids, o.ID) {
+func (cust *Customer) Order(o Order) {
+	if o.ID != "" && slices.Contains(cust.ids, o.ID) {
 		return
 	}
-	b.ids = append(b.ids, o.ID)
-	b.bought += max(0, o.Amount)
-	b.funds += max(0, o.Amount)
-	b.takenBack += max(0, -o.Amount)
+	cust.ids = append(cust.ids, o.ID)
+	cust.bought += max(0, o.Amount)
+	cust.funds += max(0, o.Amount)
+	cust.takenBack += max(0, -o.Amount)
 	if o.Resets {
-		b.resets++
+		cust.resets++
 	}
 }
 
 // Refund records that a refund was sent. named is set if it has a reservation.
-func (b *Buyer) Refund(amount int64, named bool) {
+func (cust *Customer) Refund(amount int64, named bool) {
 	if named {
-		b.refunded += amount
+		cust.refunded += amount
 	} else {
-		b.unnamed += amount
+		cust.unnamed += amount
 	}
 }
 
@@ -100,29 +100,29 @@ type Admission struct {
 }
 
 // Admit checks an admission.
-func (b *Buyer) Admit(a Admission) {
-	if a.Span != b.span {
+func (cust *Customer) Admit(a Admission) {
+	if a.Span != cust.span {
 		return
 	}
-	t := b.tallyOf(a.Key, a.Region)
-	b.admitted += a.Cost
-	b.counted[t] += a.Cost
-	spent := b.counted[t] + b.spentUnderMergedPlans(t)
-	if most := b.boundFor(a); spent-b.refunded-b.unnamed > most+b.resets*b.peak+b.lost {
-		b.fail("Bound", "%v of %s are admitted and %v refunded, %v lost, with a limit and top-ups of %v, and %d resets",
-			tokens(spent), a.Key, tokens(b.refunded+b.unnamed), tokens(b.lost), tokens(most), b.resets)
+	t := cust.tallyOf(a.Key, a.Region)
+	cust.admitted += a.Cost
+	cust.counted[t] += a.Cost
+	spent := cust.counted[t] + cust.spentUnderMergedPlans(t)
+	if most := cust.boundFor(a); spent-cust.refunded-cust.unnamed > most+cust.resets*cust.peak+cust.lost {
+		cust.fail("Bound", "%v of %s are admitted and %v refunded, %v lost, with a limit and top-ups of %v, and %d resets",
+			tokens(spent), a.Key, tokens(cust.refunded+cust.unnamed), tokens(cust.lost), tokens(most), cust.resets)
 	}
 }
 
 // checkPrepaid checks that a prepaid balance has paid exactly the invoices.
-func (b *Buyer) checkPrepaid() {
-	if !b.Prepaid {
+func (cust *Customer) checkPrepaid() {
+	if !cust.Prepaid {
 		return
 	}
-	for _, s := range b.accounts {
-		want := b.bought - b.takenBack + s.Missing - b.invoiced()
-		if s.Balance < want || s.Balance > want+b.unpaid {
-			b.fail("Fund", "the balance is %v, and should be %v: %+v", tokens(s.Balance), tokens(want), s)
+	for _, s := range cust.accounts {
+		want := cust.bought - cust.takenBack + s.Missing - cust.invoiced()
+		if s.Balance < want || s.Balance > want+cust.unpaid {
+			cust.fail("Fund", "the balance is %v, and should be %v: %+v", tokens(s.Balance), tokens(want), s)
 		}
 	}
 }

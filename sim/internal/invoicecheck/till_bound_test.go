@@ -3,23 +3,23 @@ package invoicecheck
 import "testing"
 
 // boundCase is a customer with a limit of 100. play returns an admission that takes their last token.
-type boundCase func(b *Buyer) Admission
+type boundCase func(cust *Customer) Admission
 
 func checkLastToken(t *testing.T, cases map[string]boundCase) {
 	t.Helper()
 	for name, play := range cases {
 		broken := false
-		b := NewTill(func(string, string, ...any) { broken = true }).Buyer("ann")
-		b.Offer(100)
-		b.Export(1, "", Statement{Running: Period{Limit: 100}})
-		last := play(b)
-		last.Span = b.Span()
-		b.Admit(last)
+		cust := NewReconciler(func(string, string, ...any) { broken = true }).Customer("ann")
+		cust.Offer(100)
+		cust.Export(1, "", Statement{Running: Period{Limit: 100}})
+		last := play(cust)
+		last.Span = cust.Span()
+		cust.Admit(last)
 		if broken {
 			t.Errorf("%s: the Bound is broken within %d", name, last.Cost)
 		}
 		last.Cost = 1
-		b.Admit(last)
+		cust.Admit(last)
 		if !broken {
 			t.Errorf("%s: the Bound holds for one more token", name)
 		}
@@ -28,11 +28,11 @@ func checkLastToken(t *testing.T, cases map[string]boundCase) {
 
 func TestASpanEndsOnceWithItsPeriod(t *testing.T) {
 	at := func(now, left int64) boundCase {
-		return func(b *Buyer) Admission {
-			b.Export(2, "", Statement{Running: Period{End: 10, Limit: 100}})
+		return func(cust *Customer) Admission {
+			cust.Export(2, "", Statement{Running: Period{End: 10, Limit: 100}})
 			for _, cost := range []int64{30, 20} {
-				b.Admit(Admission{Key: "calls", Cost: cost, Span: b.Span()})
-				b.EndSpanIfDue(now)
+				cust.Admit(Admission{Key: "calls", Cost: cost, Span: cust.Span()})
+				cust.EndSpanIfDue(now)
 			}
 			return Admission{Key: "calls", Cost: left}
 		}
@@ -42,27 +42,27 @@ func TestASpanEndsOnceWithItsPeriod(t *testing.T) {
 
 func TestTheBoundAfterAMove(t *testing.T) {
 	move := func(region string, booked int64, last Admission) boundCase {
-		return func(b *Buyer) Admission {
-			b.Admit(Admission{Key: "former", Region: region, Cost: 70})
-			b.Move("former", "new", Statement{Used: booked})
+		return func(cust *Customer) Admission {
+			cust.Admit(Admission{Key: "former", Region: region, Cost: 70})
+			cust.Move("former", "new", Statement{Used: booked})
 			return last
 		}
 	}
 	merge := func(underPro, left int64) boundCase {
-		return func(b *Buyer) Admission {
-			b.Admit(Admission{Key: "free", Cost: 30})
-			b.Admit(Admission{Key: "pro", Cost: underPro})
-			b.MergePlans([2]string{"free", "pro"}, [2]Statement{1: {Running: Period{Charged: underPro / 2}}}, "calls")
-			b.Admit(Admission{Key: "free", Cost: 20})
+		return func(cust *Customer) Admission {
+			cust.Admit(Admission{Key: "free", Cost: 30})
+			cust.Admit(Admission{Key: "pro", Cost: underPro})
+			cust.MergePlans([2]string{"free", "pro"}, [2]Statement{1: {Running: Period{Charged: underPro / 2}}}, "calls")
+			cust.Admit(Admission{Key: "free", Cost: 20})
 			return Admission{Key: "calls", Cost: left}
 		}
 	}
 	checkLastToken(t, map[string]boundCase{
-		"all names share the limit": func(b *Buyer) Admission {
-			b.Rename("a", "b")
-			b.Rename("b", "c")
-			b.Admit(Admission{Key: "c", Cost: 50})
-			b.Admit(Admission{Key: "b", Cost: 20})
+		"all names share the limit": func(cust *Customer) Admission {
+			cust.Rename("a", "b")
+			cust.Rename("b", "c")
+			cust.Admit(Admission{Key: "c", Cost: 50})
+			cust.Admit(Admission{Key: "b", Cost: 20})
 			return Admission{Key: "a", Cost: 30}
 		},
 		"only what is booked moves":          move("", 60, Admission{Key: "new", Cost: 40}),
@@ -77,15 +77,15 @@ func TestTheBoundAfterAMove(t *testing.T) {
 func TestTheBoundAfterALowerLimitOrBalance(t *testing.T) {
 	// The customer has a balance of 50, until the export says something else.
 	after := func(s Statement, hasHeard bool, last Admission) boundCase {
-		return func(b *Buyer) Admission {
-			b.Order(Order{Amount: 50})
-			b.Export(2, "", Statement{Running: Period{Limit: 100}, Balance: 50})
+		return func(cust *Customer) Admission {
+			cust.Order(Order{Amount: 50})
+			cust.Export(2, "", Statement{Running: Period{Limit: 100}, Balance: 50})
 			if s.HasRecord {
-				b.SetCustomLimit(30)
+				cust.SetCustomLimit(30)
 			}
-			b.Export(3, "", s)
+			cust.Export(3, "", s)
 			if hasHeard {
-				last.Checked = b.Now()
+				last.Checked = cust.Now()
 			}
 			last.Key = "calls"
 			return last

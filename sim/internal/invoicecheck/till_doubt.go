@@ -7,63 +7,64 @@ import (
 
 // Lose records that a fault may drop an amount, which is negative for a refund. All other amounts are still checked. A
 // meter of final costs must not depend on refunds, so a lost refund excuses nothing there.
-func (b *Buyer) Lose(amount int64) {
+func (cust *Customer) Lose(amount int64) {
 	switch {
 	case amount >= 0:
-		b.minBilled -= amount
-		b.lost += amount
-	case !b.Final:
-		b.most -= amount
+		cust.minBilled -= amount
+		cust.lost += amount
+	case !cust.Final:
+		cust.most -= amount
 	}
 }
 
 // Repeat records that a settlement may be applied twice, because its mark was lost. A refund is negative.
-func (b *Buyer) Repeat(amount int64) {
+func (cust *Customer) Repeat(amount int64) {
 	if amount < 0 {
-		b.Lose(-amount)
+		cust.Lose(-amount)
 		return
 	}
-	b.most += amount
+	cust.most += amount
 }
 
 // Revoke records that the books no longer reserve quota for a cost. It can be spent again, but must still be billed.
-func (b *Buyer) Revoke(cost int64) { b.lost += max(0, cost) }
+func (cust *Customer) Revoke(cost int64) { cust.lost += max(0, cost) }
 
 // Misplace records a cost that refunds may fail to find.
-func (b *Buyer) Misplace(cost int64) { b.unplaceable += cost }
+func (cust *Customer) Misplace(cost int64) { cust.unplaceable += cost }
 
 // Strand records an amount booked to a key without a rule. It need not be billed, choose a plan or draw on a balance.
-func (b *Buyer) Strand(amount int64) {
-	b.Lose(amount)
-	b.ForgetPlan()
-	b.SkipBalance(amount)
+func (cust *Customer) Strand(amount int64) {
+	cust.Lose(amount)
+	cust.ForgetPlan()
+	cust.SkipBalance(amount)
 }
 
 // SkipBalance records that a cost is billed, but need not be paid from a balance.
-func (b *Buyer) SkipBalance(cost int64) { b.unpaid += max(0, cost) }
+func (cust *Customer) SkipBalance(cost int64) { cust.unpaid += max(0, cost) }
 
 // Abandon stops checking the customer.
-func (b *Buyer) Abandon() { b.abandoned = true }
+func (cust *Customer) Abandon() { cust.abandoned = true }
 
 // IsChecked reports whether the customer is not abandoned.
-func (b *Buyer) IsChecked() bool { return !b.abandoned }
+func (cust *Customer) IsChecked() bool { return !cust.abandoned }
 
-// Backup snapshots the till, and returns a function that restores the snapshot. Bookings in between count as lost.
-func (t *Till) Backup() (restored func()) {
-	kept := map[*Buyer]books{}
-	for _, b := range t.buyers {
-		kept[b] = b.books.clone()
+// Backup snapshots the reconciler, and returns a function that restores the snapshot. Bookings in between count as
+// lost.
+func (r *Reconciler) Backup() (restored func()) {
+	kept := map[*Customer]books{}
+	for _, cust := range r.customers {
+		kept[cust] = cust.books.clone()
 	}
 	return func() {
-		for _, b := range t.buyers {
-			then, isKept := kept[b]
+		for _, cust := range r.customers {
+			then, isKept := kept[cust]
 			if !isKept {
 				then = newBooks()
 			}
-			b.Lose(b.bookedCosts - then.bookedCosts)
-			b.Lose(b.bookedRefunds - then.bookedRefunds)
-			b.books = then
-			b.NewSpan()
+			cust.Lose(cust.bookedCosts - then.bookedCosts)
+			cust.Lose(cust.bookedRefunds - then.bookedRefunds)
+			cust.books = then
+			cust.NewSpan()
 		}
 	}
 }

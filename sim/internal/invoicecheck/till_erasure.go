@@ -1,6 +1,6 @@
 package invoicecheck
 
-// erasure tracks the deletion of a Buyer's data.
+// erasure tracks the deletion of a Customer's data.
 type erasure struct {
 	// erasedAt is the time of the erasure, 0 before it.
 	erasedAt int64
@@ -14,45 +14,45 @@ const erasureRetention = 24 * 3600 * 1_000_000
 
 // Erase records that the customer was erased, with all usage up to at. They send no further requests. Call it before
 // the step's Export.
-func (b *Buyer) Erase(at int64) {
-	if b.erasedAt == 0 {
-		b.notInvoiced = b.booked() - b.invoiced()
-		b.pending = b.expired
-		for _, s := range b.accounts {
+func (cust *Customer) Erase(at int64) {
+	if cust.erasedAt == 0 {
+		cust.notInvoiced = cust.booked() - cust.invoiced()
+		cust.pending = cust.expired
+		for _, s := range cust.accounts {
 			for _, refund := range s.Waiting {
-				b.pending += refund.Tokens
+				cust.pending += refund.Tokens
 			}
 		}
 	}
-	b.erasedAt = at
+	cust.erasedAt = at
 }
 
 // NoteCopied records an amount that the books have had only as a copy. An erasure deletes copies, so if the customer
 // is erased, that amount may be in no booking.
-func (b *Buyer) NoteCopied(amount int64) {
-	if b.erasedAt != 0 {
-		b.Lose(amount)
+func (cust *Customer) NoteCopied(amount int64) {
+	if cust.erasedAt != 0 {
+		cust.Lose(amount)
 	}
 }
 
 // checkUpToErasure checks the invoices that an account had at its erasure. The books drop what is reported later, so
 // that is added here, to make the sum comparable with the requests.
-func (b *Buyer) checkUpToErasure() {
-	b.checkSum("bookings", b.booked(), b.most)
-	if !b.till.Undated {
-		most := b.most + b.mostUnplaced() + b.pending
-		b.checkSum("invoices up to the erasure and the later reports", b.booked()-b.notInvoiced, most)
+func (cust *Customer) checkUpToErasure() {
+	cust.checkSum("bookings", cust.booked(), cust.most)
+	if !cust.reconciler.Undated {
+		most := cust.most + cust.mostUnplaced() + cust.pending
+		cust.checkSum("invoices up to the erasure and the later reports", cust.booked()-cust.notInvoiced, most)
 	}
 }
 
 // IsErased reports whether the books must hold no data about the customer at now.
-func (b *Buyer) IsErased(now int64) bool {
-	return b.erasedAt != 0 && now < b.erasedAt+erasureRetention && b.IsChecked()
+func (cust *Customer) IsErased(now int64) bool {
+	return cust.erasedAt != 0 && now < cust.erasedAt+erasureRetention && cust.IsChecked()
 }
 
-func (b *Buyer) checkErased(now int64, s *Statement) {
+func (cust *Customer) checkErased(now int64, s *Statement) {
 	hasAmounts := s.Running.Charged != 0 || s.Running.Unplaced != 0 || len(s.Closed) > 0
-	if hasAmounts && b.IsErased(now) {
-		b.fail("Erase", "they were erased at %v, and the export has %+v", Date(b.erasedAt), *s)
+	if hasAmounts && cust.IsErased(now) {
+		cust.fail("Erase", "they were erased at %v, and the export has %+v", Date(cust.erasedAt), *s)
 	}
 }

@@ -19,15 +19,15 @@ func TestOnlyARepeatedSettlementExcusesTooMuchOnAFinalMeter(t *testing.T) {
 		"a token is lost beside it":  {repeated: 7, booked: 19, want: "Underbilled"},
 	} {
 		var have string
-		till := NewTill(func(promise, _ string, _ ...any) { have = promise })
-		b := till.Buyer("ann")
-		b.Final = true
-		b.Owe(20)
-		b.Lose(tc.lost)
-		b.Repeat(tc.repeated)
-		b.Book(1, Charge{Net: tc.booked, Made: 1})
-		b.Export(1, "", Statement{Running: Period{Charged: tc.booked}})
-		till.Finish()
+		reconciler := NewReconciler(func(promise, _ string, _ ...any) { have = promise })
+		cust := reconciler.Customer("ann")
+		cust.Final = true
+		cust.Owe(20)
+		cust.Lose(tc.lost)
+		cust.Repeat(tc.repeated)
+		cust.Book(1, Charge{Net: tc.booked, Made: 1})
+		cust.Export(1, "", Statement{Running: Period{Charged: tc.booked}})
+		reconciler.Finish()
 		if have != tc.want {
 			t.Errorf("%s: have %q, want %q", name, have, tc.want)
 		}
@@ -37,19 +37,21 @@ func TestOnlyARepeatedSettlementExcusesTooMuchOnAFinalMeter(t *testing.T) {
 func TestAWrongSumNamesItsRequests(t *testing.T) {
 	const token = 1_000_000
 	var have string
-	till := NewTill(func(promise, format string, args ...any) { have = promise + ": " + fmt.Sprintf(format, args...) })
-	b := till.Buyer("ann")
+	reconciler := NewReconciler(func(promise, format string, args ...any) {
+		have = promise + ": " + fmt.Sprintf(format, args...)
+	})
+	cust := reconciler.Customer("ann")
 	for i, region := range []string{"eu", "eu", "us", "eu"} {
-		b.Owe(5 * token)
-		b.NoteOwed(Request{Region: region, Came: time.Duration(i+1) * time.Second, Made: int64(i + 1), Cost: 5 * token})
+		cust.Owe(5 * token)
+		cust.NoteOwed(Request{Region: region, Came: time.Duration(i+1) * time.Second, Made: int64(i + 1), Cost: 5 * token})
 	}
 	entries := map[string]Charge{"eu": {Net: 10 * token, Made: 1, Latest: 2}, "us": {Net: 5 * token, Made: 3}}
 	for region, entry := range entries {
-		b.Book(9, entry)
-		b.NoteBooked(region, entry)
+		cust.Book(9, entry)
+		cust.NoteBooked(region, entry)
 	}
-	b.Export(9, "", Statement{Running: Period{Charged: 15 * token}})
-	till.Finish()
+	cust.Export(9, "", Statement{Running: Period{Charged: 15 * token}})
+	reconciler.Finish()
 	const want = "Underbilled: ann: the invoices have 15; the requests have cost 20, and faults excuse 20 to 20: " +
 		"the requests of [4s] in eu have cost 5, and 0 are booked"
 	if have != want {
@@ -71,16 +73,16 @@ func TestAnErasedAccountIsComparedUpToItsErasure(t *testing.T) {
 		"the invoice is lower besides":  {invoiced: 14, copied: 5, want: "Underbilled"},
 	} {
 		var have string
-		till := NewTill(func(promise, _ string, _ ...any) { have = promise })
-		b := till.Buyer("ann")
-		b.Owe(20)
-		b.Book(1, Charge{Net: 15, Made: 1})
-		b.Export(1, "", Statement{Running: Period{Charged: tc.invoiced}})
-		b.Erase(2)
-		b.Export(2, "", Statement{})
-		b.Book(3, Charge{Net: tc.reportedLater, Made: 1})
-		b.NoteCopied(tc.copied)
-		till.Finish()
+		reconciler := NewReconciler(func(promise, _ string, _ ...any) { have = promise })
+		cust := reconciler.Customer("ann")
+		cust.Owe(20)
+		cust.Book(1, Charge{Net: 15, Made: 1})
+		cust.Export(1, "", Statement{Running: Period{Charged: tc.invoiced}})
+		cust.Erase(2)
+		cust.Export(2, "", Statement{})
+		cust.Book(3, Charge{Net: tc.reportedLater, Made: 1})
+		cust.NoteCopied(tc.copied)
+		reconciler.Finish()
 		if have != tc.want {
 			t.Errorf("%s: have %q, want %q", name, have, tc.want)
 		}

@@ -6,48 +6,48 @@ import "slices"
 // its requests name. The export is compared with that, and can raise no bound.
 
 // Offer records the limit of each plan in the present rules. An account without any, such as a meter, has no bound.
-func (b *Buyer) Offer(plans ...int64) {
-	b.plans = plans
-	if len(b.ceilings) == 0 && len(plans) > 0 { // what a region assumes of a customer whom it does not know
-		b.peak = slices.Min(plans)
-		b.ceilings = []ceiling{{limit: b.peak}}
+func (cust *Customer) Offer(plans ...int64) {
+	cust.plans = plans
+	if len(cust.ceilings) == 0 && len(plans) > 0 { // what a region assumes of a customer whom it does not know
+		cust.peak = slices.Min(plans)
+		cust.ceilings = []ceiling{{limit: cust.peak}}
 	}
 }
 
 // SetCustomLimit records a committed change of the customer's record.
-func (b *Buyer) SetCustomLimit(limit int64) { b.custom = &limit }
+func (cust *Customer) SetCustomLimit(limit int64) { cust.custom = &limit }
 
 // RemoveCustomLimit puts the customer back on their plan.
-func (b *Buyer) RemoveCustomLimit() { b.custom = nil }
+func (cust *Customer) RemoveCustomLimit() { cust.custom = nil }
 
 // limitIn returns the limit of an account. The statement only says which of the offered plans the requests have chosen,
 // which checkPlan verifies. If it names none, the smallest counts.
-func (b *Buyer) limitIn(s *Statement) int64 {
+func (cust *Customer) limitIn(s *Statement) int64 {
 	switch {
-	case b.custom != nil:
-		return *b.custom
-	case len(b.plans) == 0:
+	case cust.custom != nil:
+		return *cust.custom
+	case len(cust.plans) == 0:
 		return 0
-	case slices.Contains(b.plans, s.Running.Limit):
+	case slices.Contains(cust.plans, s.Running.Limit):
 		return s.Running.Limit
 	}
-	return slices.Min(b.plans)
+	return slices.Min(cust.plans)
 }
 
 // checkLimit checks the limit that a statement shows.
-func (b *Buyer) checkLimit(s *Statement) {
-	awaitsPlan := s.ByPlan && s.Running.Limit == 0 && b.custom == nil
-	if s.Uncounted || awaitsPlan || len(b.plans) == 0 {
+func (cust *Customer) checkLimit(s *Statement) {
+	awaitsPlan := s.ByPlan && s.Running.Limit == 0 && cust.custom == nil
+	if s.Uncounted || awaitsPlan || len(cust.plans) == 0 {
 		return
 	}
-	if want := b.limitIn(s); s.Running.Limit != want {
-		b.fail("Limit", "the limit is %v, and should be %v; the plans have %v to %v",
-			tokens(s.Running.Limit), tokens(want), tokens(slices.Min(b.plans)), tokens(slices.Max(b.plans)))
+	if want := cust.limitIn(s); s.Running.Limit != want {
+		cust.fail("Limit", "the limit is %v, and should be %v; the plans have %v to %v",
+			tokens(s.Running.Limit), tokens(want), tokens(slices.Min(cust.plans)), tokens(slices.Max(cust.plans)))
 	}
 }
 
 // Left returns what an account has left of its limit and its balance, after its last Export.
-func (b *Buyer) Left(account string) int64 {
-	s := b.accounts[account]
-	return max(0, b.limitIn(&s)-s.Used) + s.Balance
+func (cust *Customer) Left(account string) int64 {
+	s := cust.accounts[account]
+	return max(0, cust.limitIn(&s)-s.Used) + s.Balance
 }

@@ -6,19 +6,19 @@ import (
 )
 
 func TestAnExportThatKeepsAFormerLimitRaisesNoBound(t *testing.T) {
-	for name, lower := range map[string]func(b *Buyer){
-		"a lowered plan": func(b *Buyer) { b.Offer(10, 50) },
-		"a custom limit": func(b *Buyer) { b.SetCustomLimit(50) },
+	for name, lower := range map[string]func(cust *Customer){
+		"a lowered plan": func(cust *Customer) { cust.Offer(10, 50) },
+		"a custom limit": func(cust *Customer) { cust.SetCustomLimit(50) },
 	} {
 		var broken []string
-		b := NewTill(func(promise, _ string, _ ...any) { broken = append(broken, promise) }).Buyer("ann")
-		b.Offer(10, 1000)
-		b.Ask(1, 1)
+		cust := NewReconciler(func(promise, _ string, _ ...any) { broken = append(broken, promise) }).Customer("ann")
+		cust.Offer(10, 1000)
+		cust.Ask(1, 1)
 		pro := Statement{Running: Period{Limit: 1000}, ByPlan: true}
-		b.Export(1, "", pro)
-		lower(b)
-		b.Export(2, "", pro)
-		b.Admit(Admission{Key: "calls", Cost: 51, Checked: b.Now()})
+		cust.Export(1, "", pro)
+		lower(cust)
+		cust.Export(2, "", pro)
+		cust.Admit(Admission{Key: "calls", Cost: 51, Checked: cust.Now()})
 		if want := []string{"Limit", "Bound"}; !slices.Equal(broken, want) {
 			t.Errorf("%s: have %v broken, want %v", name, broken, want)
 		}

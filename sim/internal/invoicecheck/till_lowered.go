@@ -15,50 +15,50 @@ type ceiling struct {
 type Moment int
 
 // Now returns the current moment.
-func (b *Buyer) Now() Moment { return Moment(max(0, len(b.ceilings)-1)) }
+func (cust *Customer) Now() Moment { return Moment(max(0, len(cust.ceilings)-1)) }
 
 // noteCeiling records the present ceiling.
-func (b *Buyer) noteCeiling() {
+func (cust *Customer) noteCeiling() {
 	var next ceiling
 	var paid int64
-	hadOwn := b.hasOwn
-	b.hasOwn = b.custom != nil
-	for _, s := range b.accounts {
-		next.limit = max(next.limit, b.limitIn(&s), s.Used)
+	hadOwn := cust.hasOwn
+	cust.hasOwn = cust.custom != nil
+	for _, s := range cust.accounts {
+		next.limit = max(next.limit, cust.limitIn(&s), s.Used)
 		next.funds += max(0, s.Balance)
 		paid += s.Running.Paid
 	}
-	if b.Prepaid { // the span covers all periods
-		paid = b.invoiced()
+	if cust.Prepaid { // the span covers all periods
+		paid = cust.invoiced()
 	}
 	next.funds += paid
-	getsOwn := b.hasOwn && !hadOwn
-	if getsOwn || len(b.ceilings) == 0 || b.ceilings[b.Now()] != next {
-		b.ceilings = append(b.ceilings, next)
+	getsOwn := cust.hasOwn && !hadOwn
+	if getsOwn || len(cust.ceilings) == 0 || cust.ceilings[cust.Now()] != next {
+		cust.ceilings = append(cust.ceilings, next)
 	}
 	if getsOwn {
-		b.ownSince = b.Now()
+		cust.ownSince = cust.Now()
 	}
 }
 
 // notePlan records a request's plan, which can apply before the export shows it, unless there is a custom limit.
-func (b *Buyer) notePlan(limit int64) {
-	if b.hasOwn {
+func (cust *Customer) notePlan(limit int64) {
+	if cust.hasOwn {
 		return
 	}
-	b.ceilings = append(b.ceilings, ceiling{limit: limit})
-	b.noteCeiling()
+	cust.ceilings = append(cust.ceilings, ceiling{limit: limit})
+	cust.noteCeiling()
 }
 
 // boundFor returns the limit plus top-ups that bound an admission. Even if usage raised a ceiling, the result never
 // exceeds the highest limit plus all top-ups.
-func (b *Buyer) boundFor(a Admission) int64 {
+func (cust *Customer) boundFor(a Admission) int64 {
 	var highest ceiling
-	if knowsOwn := b.hasOwn && b.ownSince <= a.Checked; !knowsOwn {
+	if knowsOwn := cust.hasOwn && cust.ownSince <= a.Checked; !knowsOwn {
 		highest.limit = a.ByRule
 	}
-	ever := max(b.peak, highest.limit) + b.funds
-	for _, c := range b.ceilings[a.Checked:] {
+	ever := max(cust.peak, highest.limit) + cust.funds
+	for _, c := range cust.ceilings[a.Checked:] {
 		highest.limit = max(highest.limit, c.limit)
 		highest.funds = max(highest.funds, c.funds)
 	}
@@ -66,6 +66,6 @@ func (b *Buyer) boundFor(a Admission) int64 {
 }
 
 // IsOutdated reports whether an admission's bound exceeds the customer's current one.
-func (b *Buyer) IsOutdated(a Admission) bool {
-	return b.boundFor(a) > b.boundFor(Admission{Checked: b.Now()})
+func (cust *Customer) IsOutdated(a Admission) bool {
+	return cust.boundFor(a) > cust.boundFor(Admission{Checked: cust.Now()})
 }

@@ -9,7 +9,7 @@ import (
 // names. A local-first budget has one per region.
 type tally struct{ key, region string }
 
-// moves tracks the edits that moved a Buyer to other keys.
+// moves tracks the edits that moved a Customer to other keys.
 type moves struct {
 	// firstKey maps a renamed key to the key of its tally.
 	firstKey map[string]string
@@ -24,43 +24,43 @@ func newMoves() moves { return moves{firstKey: map[string]string{}, bookedAtMerg
 func (m *moves) tallyOf(key, region string) tally { return tally{cmp.Or(m.firstKey[key], key), region} }
 
 // Rename records that an edit moved the customer to another key. Both keys share the limit.
-func (b *Buyer) Rename(from, to string) { b.firstKey[to] = b.tallyOf(from, "").key }
+func (cust *Customer) Rename(from, to string) { cust.firstKey[to] = cust.tallyOf(from, "").key }
 
 // Move is like Rename, for books that do not reserve the former key's allowances. s is the new key's statement. Only
 // booked usage carries over, not what regions have yet to report or still admit under the former key.
-func (b *Buyer) Move(from, to string, s Statement) {
-	unbooked := max(0, b.admitted-s.booked())
-	delete(b.firstKey, to)
-	for t, counted := range maps.Clone(b.counted) {
-		if t == b.tallyOf(from, t.region) {
-			b.counted[tally{to, t.region}] = max(0, counted-unbooked)
+func (cust *Customer) Move(from, to string, s Statement) {
+	unbooked := max(0, cust.admitted-s.booked())
+	delete(cust.firstKey, to)
+	for t, counted := range maps.Clone(cust.counted) {
+		if t == cust.tallyOf(from, t.region) {
+			cust.counted[tally{to, t.region}] = max(0, counted-unbooked)
 		}
 	}
-	b.counted[tally{key: to}] = b.admitted - unbooked
+	cust.counted[tally{key: to}] = cust.admitted - unbooked
 }
 
 func (s *Statement) booked() int64 { return s.Used + s.Running.Paid }
 
 // MergePlans records that an edit gave two strict plans a shared counter. exports holds their statements.
-func (b *Buyer) MergePlans(plans [2]string, exports [2]Statement, counter string) {
-	b.counter = counter
-	b.mergedPlans = plans
+func (cust *Customer) MergePlans(plans [2]string, exports [2]Statement, counter string) {
+	cust.counter = counter
+	cust.mergedPlans = plans
 	for i, plan := range plans {
-		b.bookedAtMerge[plan] = min(b.counted[tally{key: plan}], exports[i].Running.Charged)
+		cust.bookedAtMerge[plan] = min(cust.counted[tally{key: plan}], exports[i].Running.Charged)
 	}
 }
 
 // spentUnderMergedPlans returns the usage of the other merged keys that counts against t: everything except one plan's
 // unbooked usage.
-func (b *Buyer) spentUnderMergedPlans(t tally) int64 {
-	spent := func(key string) int64 { return b.counted[tally{key: key}] }
-	first := b.mergedPlans[0]
-	second := b.mergedPlans[1]
+func (cust *Customer) spentUnderMergedPlans(t tally) int64 {
+	spent := func(key string) int64 { return cust.counted[tally{key: key}] }
+	first := cust.mergedPlans[0]
+	second := cust.mergedPlans[1]
 	switch t.key {
 	case first, second:
-		return spent(b.counter)
-	case b.counter:
-		return max(spent(first)+b.bookedAtMerge[second], spent(second)+b.bookedAtMerge[first])
+		return spent(cust.counter)
+	case cust.counter:
+		return max(spent(first)+cust.bookedAtMerge[second], spent(second)+cust.bookedAtMerge[first])
 	}
 	return 0
 }

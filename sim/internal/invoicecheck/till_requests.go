@@ -31,20 +31,21 @@ type interval struct {
 const maxListed = 10
 
 // NoteOwed records which request has caused an amount that was passed to Owe.
-func (b *Buyer) NoteOwed(r Request) {
+func (cust *Customer) NoteOwed(r Request) {
 	own := interval{region: r.Region, from: r.Made, until: r.Made, owed: r.Cost, requests: []time.Duration{r.Came}}
-	b.intervals = append(b.intervals, own)
+	cust.intervals = append(cust.intervals, own)
 }
 
 // NoteBooked records which region has reported an entry that was passed to Book.
-func (b *Buyer) NoteBooked(region string, c Charge) {
-	b.intervals = append(b.intervals, interval{region: region, from: c.Made, until: max(c.Made, c.Latest), booked: c.Net})
+func (cust *Customer) NoteBooked(region string, c Charge) {
+	own := interval{region: region, from: c.Made, until: max(c.Made, c.Latest), booked: c.Net}
+	cust.intervals = append(cust.intervals, own)
 }
 
 // mergedIntervals joins the intervals of a region that overlap.
-func (b *Buyer) mergedIntervals() (merged []interval) {
+func (cust *Customer) mergedIntervals() (merged []interval) {
 	byStart := func(x, y interval) int { return cmp.Or(cmp.Compare(x.region, y.region), cmp.Compare(x.from, y.from)) }
-	for _, s := range slices.SortedStableFunc(slices.Values(b.intervals), byStart) {
+	for _, s := range slices.SortedStableFunc(slices.Values(cust.intervals), byStart) {
 		n := len(merged)
 		if n == 0 || merged[n-1].region != s.region || merged[n-1].until < s.from {
 			merged = append(merged, s)
@@ -60,18 +61,18 @@ func (b *Buyer) mergedIntervals() (merged []interval) {
 }
 
 // differences names the requests whose bookings differ from their cost, including those that a fault excuses.
-func (b *Buyer) differences() string {
-	if b.till.Undated {
+func (cust *Customer) differences() string {
+	if cust.reconciler.Undated {
 		return "the entries of this cluster version name no requests"
 	}
 	var texts []string
-	for _, s := range b.mergedIntervals() {
+	for _, s := range cust.mergedIntervals() {
 		if s.owed != s.booked {
 			texts = append(texts, s.String())
 		}
 	}
 	if len(texts) == 0 {
-		return fmt.Sprint("each request is booked at its cost, and the accounts are ", b.accounts)
+		return fmt.Sprint("each request is booked at its cost, and the accounts are ", cust.accounts)
 	}
 	if len(texts) > maxListed {
 		texts = append(texts[:maxListed], fmt.Sprintf("%d more differ", len(texts)-maxListed))

@@ -43,36 +43,36 @@ func (r *retention) noteClosed(account string, p Period) {
 }
 
 // excuseOldRefunds lets this step's refunds stay unplaced if their charges may have aged out.
-func (b *Buyer) excuseOldRefunds(now int64, account string, s *Statement) {
-	if b.exported == nil {
-		b.exported = map[string]int64{}
+func (cust *Customer) excuseOldRefunds(now int64, account string, s *Statement) {
+	if cust.exported == nil {
+		cust.exported = map[string]int64{}
 	}
-	b.exported[account] = b.latest
+	cust.exported[account] = cust.latest
 	var kept []keptPeriod
-	for _, p := range b.kept {
+	for _, p := range cust.kept {
 		isShown := slices.ContainsFunc(s.Closed, func(shown Period) bool { return shown.Start == p.start })
-		if p.account != account || isShown || b.mostPeriodsAfter(p.start, now) <= keptPeriods {
+		if p.account != account || isShown || cust.mostPeriodsAfter(p.start, now) <= keptPeriods {
 			kept = append(kept, p)
 		} else {
-			b.goneUntil = max(b.goneUntil, p.latest)
+			cust.goneUntil = max(cust.goneUntil, p.latest)
 		}
 	}
-	b.kept = kept
+	cust.kept = kept
 
 	var others []Charge
-	for _, refund := range b.refunds {
-		if now == b.refundsAt && b.chargedFor(refund) <= b.goneUntil {
-			b.unplaceable -= refund.Net
+	for _, refund := range cust.refunds {
+		if now == cust.refundsAt && cust.chargedFor(refund) <= cust.goneUntil {
+			cust.unplaceable -= refund.Net
 		} else {
 			others = append(others, refund)
 		}
 	}
-	b.refunds = others
+	cust.refunds = others
 }
 
 // chargedFor returns the time of a refund's charge. One without a reservation has its own time instead.
-func (b *Buyer) chargedFor(refund Charge) int64 {
-	for _, unnamed := range b.unnamedRefunds {
+func (cust *Customer) chargedFor(refund Charge) int64 {
+	for _, unnamed := range cust.unnamedRefunds {
 		if unnamed.Made == refund.Made {
 			return min(unnamed.Charged, refund.Made)
 		}
@@ -82,10 +82,10 @@ func (b *Buyer) chargedFor(refund Charge) int64 {
 
 // mostPeriodsAfter returns an upper bound on the periods begun after start: those seen in the export, plus one per day
 // in case it was not read.
-func (b *Buyer) mostPeriodsAfter(start, now int64) int64 {
+func (cust *Customer) mostPeriodsAfter(start, now int64) int64 {
 	const day = 24 * 3600 * 1_000_000
 	n := (now - start) / day
-	for seen := range b.starts {
+	for seen := range cust.starts {
 		if seen > start {
 			n++
 		}

@@ -15,14 +15,14 @@ func TestARefundMayBeUnplacedOnlyIfItsPeriodHasLeftTheExport(t *testing.T) {
 		"it is still there":           {now: 9 * day, closed: []Period{first}, broken: true},
 	} {
 		broken := false
-		till := NewTill(func(string, string, ...any) { broken = true })
-		b := till.Buyer("ann")
-		b.Owe(10 - 4)
-		b.Book(day, Charge{Net: 10, Made: day})
-		b.Export(day, "", Statement{Running: first})
-		b.Book(c.now, Charge{Net: -4, Made: day})
-		b.Export(c.now, "", Statement{Closed: c.closed, Running: Period{Start: c.now, End: c.now + day, Unplaced: 4}})
-		till.Finish()
+		reconciler := NewReconciler(func(string, string, ...any) { broken = true })
+		cust := reconciler.Customer("ann")
+		cust.Owe(10 - 4)
+		cust.Book(day, Charge{Net: 10, Made: day})
+		cust.Export(day, "", Statement{Running: first})
+		cust.Book(c.now, Charge{Net: -4, Made: day})
+		cust.Export(c.now, "", Statement{Closed: c.closed, Running: Period{Start: c.now, End: c.now + day, Unplaced: 4}})
+		reconciler.Finish()
 		if broken != c.broken {
 			t.Errorf("%s: broken is %t", name, broken)
 		}
@@ -39,14 +39,14 @@ func TestARefundCanExpireInTheStepOfItsCharge(t *testing.T) {
 		"it is another charge":      {150, 200, true},
 	} {
 		broken := false
-		till := NewTill(func(string, string, ...any) { broken = true })
-		b := till.Buyer("ann")
-		b.Owe(3)
-		b.Book(20, Charge{Net: -5, Made: 10})
-		b.Export(20, "calls", Statement{Running: Period{Unplaced: 5}, Waiting: []Waiting{{Tokens: 5, Until: 100}}})
-		b.Book(tc.booked, Charge{Net: 8, Made: tc.made})
-		b.Export(tc.booked, "calls", Statement{Running: Period{Charged: 8, Unplaced: 5}})
-		till.Finish()
+		reconciler := NewReconciler(func(string, string, ...any) { broken = true })
+		cust := reconciler.Customer("ann")
+		cust.Owe(3)
+		cust.Book(20, Charge{Net: -5, Made: 10})
+		cust.Export(20, "calls", Statement{Running: Period{Unplaced: 5}, Waiting: []Waiting{{Tokens: 5, Until: 100}}})
+		cust.Book(tc.booked, Charge{Net: 8, Made: tc.made})
+		cust.Export(tc.booked, "calls", Statement{Running: Period{Charged: 8, Unplaced: 5}})
+		reconciler.Finish()
 		if broken != tc.broken {
 			t.Errorf("%s: broken is %v", name, broken)
 		}
@@ -66,13 +66,13 @@ func TestAFaultExcusesOnlyWhatItHasHit(t *testing.T) {
 		"a cost is lost with it":  {lost: -7, booked: 19, broken: true},
 	} {
 		broken := false
-		till := NewTill(func(string, string, ...any) { broken = true })
-		b := till.Buyer("ann")
-		b.Owe(20)
-		b.Lose(tc.lost)
-		b.Book(1, Charge{Net: tc.booked, Made: 1})
-		b.Export(1, "", Statement{Running: Period{Charged: tc.booked}})
-		till.Finish()
+		reconciler := NewReconciler(func(string, string, ...any) { broken = true })
+		cust := reconciler.Customer("ann")
+		cust.Owe(20)
+		cust.Lose(tc.lost)
+		cust.Book(1, Charge{Net: tc.booked, Made: 1})
+		cust.Export(1, "", Statement{Running: Period{Charged: tc.booked}})
+		reconciler.Finish()
 		if broken != tc.broken {
 			t.Errorf("%s: broken is %v", name, broken)
 		}
@@ -82,19 +82,19 @@ func TestAFaultExcusesOnlyWhatItHasHit(t *testing.T) {
 func TestARestoreExcusesOnlyWhatWasBookedSinceItsBackup(t *testing.T) {
 	for invoiced, wantBroken := range map[int64]bool{10 + 3: false, 10: true, 3: true} {
 		broken := false
-		till := NewTill(func(string, string, ...any) { broken = true })
-		b := till.Buyer("ann")
+		reconciler := NewReconciler(func(string, string, ...any) { broken = true })
+		cust := reconciler.Customer("ann")
 		serve := func(cost, exported int64) {
-			b.Owe(cost)
-			b.Book(1, Charge{Net: cost, Made: 1})
-			b.Export(1, "", Statement{Running: Period{Charged: exported}})
+			cust.Owe(cost)
+			cust.Book(1, Charge{Net: cost, Made: 1})
+			cust.Export(1, "", Statement{Running: Period{Charged: exported}})
 		}
 		serve(10, 10)
-		restored := till.Backup()
+		restored := reconciler.Backup()
 		serve(5, 15)
 		restored()
 		serve(3, invoiced)
-		till.Finish()
+		reconciler.Finish()
 		if broken != wantBroken {
 			t.Errorf("%d are invoiced: broken is %v", invoiced, broken)
 		}

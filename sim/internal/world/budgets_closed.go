@@ -18,7 +18,7 @@ func (w *World) closing(b ledger.Batch) map[quota.Key]budget.Usage {
 	return all
 }
 
-// wasDeleted reports whether the entry deleted an account that closing returned. The explorer's postings can close and
+// wasDeleted reports whether the entry deleted an account that closing returned. The workload's postings can close and
 // reopen an account at once, which is visible only as a lost plan.
 func (w *World) wasDeleted(before budget.Usage) bool {
 	books := w.truth.Books()

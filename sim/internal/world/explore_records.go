@@ -6,29 +6,29 @@ import (
 	"github.com/quorate/quorate/sim/internal/draw"
 )
 
-var _ = explorerActivity(draw.BudgetRecords, (*explorer).amend, 2*quota.Second, 8*quota.Second)
+var _ = workloadActivity(draw.BudgetRecords, (*budgetWorkload).amend, 2*quota.Second, 8*quota.Second)
 
 // amend sets or removes the custom limit of a key. The account of an override can have none.
-func (x *explorer) amend() {
-	l := x.w.leaders[len(x.w.leaders)-1]
-	k := x.w.keys[x.anyKey()]
+func (wl *budgetWorkload) amend() {
+	l := wl.w.leaders[len(wl.w.leaders)-1]
+	k := wl.w.keys[wl.anyKey()]
 	if l.memory == nil || !k.Override.IsZero() {
 		return
 	}
-	x.w.count("custom limits of budgets")
-	if x.rand.IntN(6) == 0 {
+	wl.w.count("custom limits of budgets")
+	if wl.rand.IntN(6) == 0 {
 		l.amend(budget.Change{Key: k.account, Remove: true})
 		return
 	}
 	byRule := uint64(k.limit.Burst.Floor())
-	low := quota.Whole(x.rand.Uint64N(2 + byRule/10))
-	high := quota.Whole(x.rand.Uint64N(3 * byRule))
-	l.amend(budget.Change{Key: k.account, Limit: new(draw.OneOf(x.rand, budget.None, low, high, high))})
+	low := quota.Whole(wl.rand.Uint64N(2 + byRule/10))
+	high := quota.Whole(wl.rand.Uint64N(3 * byRule))
+	l.amend(budget.Change{Key: k.account, Limit: new(draw.OneOf(wl.rand, budget.None, low, high, high))})
 }
 
 // removeRecords puts all keys back on their rules, for the checks that expect the rules' shares.
-func (x *explorer) removeRecords() {
-	for _, k := range x.keys {
-		x.w.leaders[len(x.w.leaders)-1].amend(budget.Change{Key: x.w.keys[k].account, Remove: true})
+func (wl *budgetWorkload) removeRecords() {
+	for _, k := range wl.keys {
+		wl.w.leaders[len(wl.w.leaders)-1].amend(budget.Change{Key: wl.w.keys[k].account, Remove: true})
 	}
 }

@@ -8,31 +8,31 @@ import (
 
 // checkWithoutStore takes a region's store down, and sometimes partitions the region too. Each agent must admit its
 // part of a known customer's remaining local-first budget. bookcheck.Part checks that it admits no more.
-func (x *explorer) checkWithoutStore() {
-	w := x.w
+func (wl *budgetWorkload) checkWithoutStore() {
+	w := wl.w
 	if !usesHintsInOutage(w.truth.Version()) {
 		return
 	}
-	k := x.resetAny()
-	r := x.anyRegion()
+	k := wl.resetAny()
+	r := wl.anyRegion()
 	if w.keys[k].first.OnStoreFailure != rules.OnStoreFailureLocal {
 		return
 	}
-	left, _ := x.left(k)
-	left -= x.askAll(k, x.rand.Int64N(left+1), []*region{r})
+	left, _ := wl.left(k)
+	left -= wl.askAll(k, wl.rand.Int64N(left+1), []*region{r})
 	for _, a := range r.agents {
-		x.askAgent(a, k, 0)
+		wl.askAgent(a, k, 0)
 	}
-	if x.rand.IntN(2) == 0 {
+	if wl.rand.IntN(2) == 0 {
 		w.happen(Event{Kind: plan.Cut, Region: r.name})
 	}
 	r.outage(recoveryTimeout, false)
 	for _, a := range r.agents {
 		part := left / int64(a.local.Agents())
-		if part > 0 && !x.askAgent(a, k, part) {
+		if part > 0 && !wl.askAgent(a, k, part) {
 			w.violate("Denials", "%s denies %d of %s without its store, and %d are left", a.name, part, w.keys[k].account, left)
 		}
-		x.askAgent(a, k, 1)
+		wl.askAgent(a, k, 1)
 	}
 	r.back()
 	w.happen(Event{Kind: plan.Mend, Region: r.name})
@@ -40,16 +40,16 @@ func (x *explorer) checkWithoutStore() {
 }
 
 // askAgent sends a request to one agent, and waits for its answer.
-func (x *explorer) askAgent(a *agent, k int, cost int64) (admitted bool) {
-	v := x.visit(a, x.requestFor(uint64(cost), k))
+func (wl *budgetWorkload) askAgent(a *agent, k int, cost int64) (admitted bool) {
+	tr := wl.track(a, wl.requestFor(uint64(cost), k))
 	isDecided := false
-	a.decideVisit(v, v.req, func(d enforce.Decision, ok bool) {
-		v.end(d, ok)
+	a.decideTracked(tr, tr.req, func(d enforce.Decision, ok bool) {
+		tr.end(d, ok)
 		isDecided = true
 		admitted = ok && !d.Over
 	})
 	for !isDecided {
-		x.pass(rest / 4)
+		wl.pass(rest / 4)
 	}
 	return admitted
 }

@@ -43,10 +43,10 @@ func TestAMeterMaySkipOnlyARequestWhoseCallerHasLeft(t *testing.T) {
 		entries := w.keys[0].Entries
 		req := enforce.Request{Domain: "shop", Descriptors: []enforce.Descriptor{{Entries: entries, Hits: new(uint64(8))}}}
 		d := enforce.Decision{Statuses: []enforce.Status{{Rule: set.Match("shop", entries)}}}
-		v := (&explorer{w: w}).visit(w.region("eu").agents[0], req)
-		v.excuseLateAnswer(ctx, &d)
-		v.end(d, true)
-		v.checkPaid()
+		tr := (&budgetWorkload{w: w}).track(w.region("eu").agents[0], req)
+		tr.excuseLateAnswer(ctx, &d)
+		tr.end(d, true)
+		tr.checkPaid()
 		if have := broken(w); have != want {
 			t.Errorf("with the error %v: have %q broken, want %q", ctx.Err(), have, want)
 		}

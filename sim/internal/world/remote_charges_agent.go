@@ -192,6 +192,6 @@ func (a *agent) auditChargeOutcome(c *caller, charge *remoteCharge, d *enforce.D
 	}
 	use := charge.use
 	w.charges.Used(charge.id, use)
-	c.visit.chargedRemotely(use.Key, use.Cost)
+	c.tracked.chargedRemotely(use.Key, use.Cost)
 	c.taken = append(c.taken, taken{use.Key, use.Cost})
 }
