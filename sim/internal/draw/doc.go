@@ -7,12 +7,12 @@
 //
 // # To add a feature
 //
-// Declare it in a file of its own:
+// Declare it in the file of its subject:
 //
 //	var Restores = add(Feature{Name: "restores of a backup", OneIn: 6, Not: all(Calm)})
 //
 // If it changes the rules or the load, give it a function Rate, Edit or Plan. If it is something that happens during
-// the run, package world gets a file as well:
+// the run, register that in package world:
 //
 //	var _ = activity(draw.Restores, func(w *World) { w.often(20*quota.Second, w.backUp) })
 //

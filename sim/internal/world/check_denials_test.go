@@ -1,0 +1,83 @@
+package world
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/rules"
+	"github.com/quorate/quorate/sim/internal/plan"
+	"github.com/quorate/quorate/sim/workload"
+)
+
+// A denial is wrong only if every limit of the rule had the tokens, each in the window
+// that the agent's clock was in.
+func TestAllLimitsOfARuleJudgeADenial(t *testing.T) {
+	const second = "{name: s, unit: second, requests_per_unit: 3}"
+	const day = "{name: d, unit: day, requests_per_unit: 5, quota: {algorithm: fixed_window}}"
+	for _, limits := range []string{second + ", " + day, day + ", " + second} {
+		text := "domain: api\ndescriptors: [{key: user, rate_limits: [" + limits + "]}]\n"
+		set, err := rules.Parse([]quota.Source{{Name: "api.yaml", Text: text}})
+		if err != nil {
+			t.Fatal(err)
+		}
+		k, err := newKey(set, Key{Domain: "api", Entries: []rules.Entry{{Key: "user", Value: "ann"}}})
+		if err != nil {
+			t.Fatal(err)
+		}
+		r := newReferences(k)
+		const tomorrow = 86400 * quota.Second
+		for _, tt := range []struct {
+			reason string
+			at     quota.Micros
+			admit  uint64 // before one more is denied
+			wrong  bool
+		}{
+			{"both have some left", 0, 1, true}, // and it is charged
+			{"the second is used up", 0, 1, false},
+			{"the day has one left", quota.Second, 1, true},
+			{"the day is used up", 5 * quota.Second, 0, false},
+			{"another day", tomorrow, 0, true},
+		} {
+			one := r.at(unixZero + tt.at)
+			one.Admit(tt.at, quota.Whole(tt.admit))
+			if have := one.Deny(tt.at, quota.Token); have != tt.wrong {
+				t.Errorf("%s, with %s: have wrong %v", tt.reason, limits, have)
+			}
+		}
+	}
+}
+
+// A plan can say how much may be denied wrongly, and a run that has more is broken.
+func TestAPlanLimitsItsWrongDenials(t *testing.T) {
+	p := quiet(20, "standing_share: 0")
+	// No region has a standing share, and the coordinator is out of reach: all is denied.
+	p.Events = []Event{{At: 9 * quota.Second, Kind: plan.Cut, Region: p.Regions[0].Name}}
+	p.Load = []Load{{Region: p.Regions[0].Name, Cost: 2, Curve: workload.Burst(7, 10*time.Second, time.Second)}}
+	for _, tt := range []struct {
+		reason string
+		most   *quota.Tokens
+		want   string
+	}{
+		{"any number", nil, ""},
+		{"as many as there are", new(14 * quota.Token), ""},
+		{"one less", new(13 * quota.Token), "14 tokens were wrongly denied, and 13 may be; first 2 of "},
+	} {
+		p.WrongDenials = tt.most
+		r, err := Run(p, 1, Options{})
+		if err != nil {
+			t.Fatal(err)
+		}
+		if have := r.Keys[0].WrongDenials; have != 14*quota.Token {
+			t.Errorf("%s: have %v wrongly denied, want 14", tt.reason, have)
+		}
+		have := ""
+		for _, v := range r.Violations {
+			have += v.Promise + ": " + v.What
+		}
+		if tt.want == "" && have != "" || !strings.HasPrefix(have, "Denials: "+tt.want) && tt.want != "" {
+			t.Errorf("%s: have %q broken, want %q", tt.reason, have, tt.want)
+		}
+	}
+}

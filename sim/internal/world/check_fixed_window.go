@@ -1,0 +1,127 @@
+package world
+
+import (
+	"cmp"
+	"maps"
+	"math/rand/v2"
+	"slices"
+
+	"github.com/quorate/quorate/coordinator/ledger"
+	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/rules"
+	"github.com/quorate/quorate/sim/internal/tolerance"
+)
+
+const (
+	// unixZero is the Unix time when the run of a Plan begins: half a minute into an hour.
+	unixZero = (1_764_547_200 + 30) * quota.Second
+	// driftSkew and stepSkew are the largest errors of an agent's wall clock, if clocks drift and
+	// if they are set. So two of them differ by less than lease.Skew.
+	driftSkew, stepSkew = quota.Second, 25 * quota.Second
+)
+
+// wall is the agent's wall clock, in Unix time.
+func (a *agent) wall() quota.Micros { return a.region.w.unixZero + a.region.w.loop.Now() + a.skew }
+
+// setWall gives the agent's wall clock another error. Leases use other clocks, which may show any
+// time.
+func (w *World) setWall(a *agent) {
+	switch {
+	case w.plan.Faults.Steps > 0:
+		a.skew = quota.Micros(w.skewRand.Int64N(int64(2*stepSkew))) - stepSkew
+	case w.plan.Faults.DriftPPM > 0:
+		a.skew = quota.Micros(w.skewRand.Int64N(int64(2*driftSkew))) - driftSkew
+	}
+}
+
+// newSkewRand returns a random source of its own, so that worlds without windows do not change.
+func newSkewRand(seed uint64) *rand.Rand { return rand.New(rand.NewPCG(seed, 0x77a11c10c5)) }
+
+// window returns the fixed window of the key at a wall-clock time, zero if the key has none.
+func (k *key) window(wall quota.Micros) rules.Window {
+	if k.first.InFixedWindows() {
+		return windowAt(k.first, wall)
+	}
+	return rules.Window{}
+}
+
+// windowAt returns the window of a limit. The auditor computes windows that are shorter than a day by itself.
+func windowAt(l *rules.Limit, wall quota.Micros) rules.Window {
+	if l.Rate.Per >= 24*3600*quota.Second {
+		return l.WindowAt(wall)
+	}
+	start := wall - wall%l.Rate.Per
+	return rules.Window{Start: start, End: start + l.Rate.Per}
+}
+
+// in returns the name of the key in one of its windows.
+func (k *key) in(win rules.Window) quota.Key {
+	if win.IsZero() {
+		return k.key
+	}
+	return k.rule.WindowKey(k.Domain, k.Entries, 0, win)
+}
+
+// current returns the name of the key now, by the true time.
+func (w *World) current(k *key) quota.Key { return k.in(k.window(w.wall())) }
+
+// in returns the meters of a window, which is a bucket that is never refilled.
+func (t *tally) in(win rules.Window) *meters {
+	if win.IsZero() {
+		return &t.meters
+	}
+	m := t.windows[win]
+	if m == nil {
+		one := bucketMeters(t.limit)
+		m = &one
+		t.windows[win] = m
+	}
+	return m
+}
+
+// sum adds up all windows of the tally.
+func (t *tally) sum(k *KeyReport) {
+	add := func(m *meters) {
+		k.Admitted += m.admitted
+		k.Ideal += m.ideal.Admitted()
+	}
+	add(&t.meters)
+	byStart := func(a, b rules.Window) int { return cmp.Compare(a.Start, b.Start) }
+	for _, win := range slices.SortedFunc(maps.Keys(t.windows), byStart) {
+		add(t.windows[win])
+		k.Windows = append(k.Windows, t.windows[win].admitted)
+	}
+}
+
+// checkWindows checks that the windows that began after healing were used. After an edit that takes longer, because
+// the tokens of a standing share that has shrunk may be spent.
+func (w *World) checkWindows(k int) {
+	t, limit := w.audit.keys[k], w.keys[k].limit
+	from := w.unixZero + w.measureFrom()
+	if w.plan.Faults.Steps > 0 {
+		from += stepSkew // by every agent's clock
+	}
+	recovered := w.unixZero + w.measureFrom() + tolerance.WindowsRecover + limit.Rate.Per
+	isEdited := w.plan.Faults.Edits > 0 || w.plan.Faults.Limits > 0 || w.hasChangedRegions()
+	for win, m := range t.windows {
+		if win.Start < from {
+			continue
+		}
+		if isEdited && win.Start < recovered {
+			w.tolerances.Apply(tolerance.EditedWindow, w.keys[k].key)
+			continue
+		}
+		owned := limit.Burst / quota.PPM * quota.Tokens(limit.Standing)
+		want := min(m.ideal.Admitted(), limit.Burst-owned)
+		if have := m.admitted + t.retried[win]; float64(have+2*quota.Token) < tolerance.WindowUse*float64(want) {
+			w.violate("Liveness", "%v of %s were admitted, and %v could have been", have, w.keys[k].in(win), want)
+		}
+		w.count("windows measured after healing")
+	}
+}
+
+// hasChangedRegions reports whether the run has had other regions or weights than it has now.
+func (w *World) hasChangedRegions() bool {
+	differs := func(c *ledger.Config) bool { return !slices.Equal(c.Shares, w.truth.Current().Shares) }
+	return slices.ContainsFunc(w.audit.configs, differs)
+}

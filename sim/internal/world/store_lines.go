@@ -1,0 +1,238 @@
+package world
+
+import (
+	"context"
+	"maps"
+	"slices"
+
+	"github.com/quorate/quorate/coordinator/budget"
+	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/regional/enforce"
+	"github.com/quorate/quorate/sim/internal/bookcheck"
+	"github.com/quorate/quorate/sim/internal/draw"
+	"github.com/quorate/quorate/sim/internal/tolerance"
+)
+
+// lines is the budget state in a region's store. All methods are no-ops on a nil receiver.
+type lines struct {
+	r     *region
+	store *budget.Lines
+	seen  *bookcheck.Store
+	loss  loss
+	// writes holds all ticketed writes. reversals indexes the reversed ones by the reversal's ticket.
+	writes, reversals map[budget.Ticket]*ticketedWrite
+	// forgotAt is when the books last lost the lines, or -1.
+	forgotAt quota.Micros
+	// sweeps lets the agents share their sweeps.
+	sweeps budget.SweepLog
+	// keptUntil is how long, in the books' time, they must keep the lines of a forcibly removed region, or 0.
+	keptUntil quota.Micros
+	// reportsTo received the last round. For any request after knownFrom, it knows whether the region reported it.
+	reportsTo *leader
+	knownFrom quota.Micros
+	// marks holds the idempotency marks of settlements.
+	marks map[string]string
+	// marked maps every mark ever sent to the id of its settlement.
+	marked map[string]string
+	// wipe empties the store, and rollBack reverts it to the last call of replicate.
+	wipe, rollBack func()
+}
+
+func newLines(r *region) *lines {
+	if r.w.budgets == nil {
+		return nil
+	}
+	l := &lines{r: r, store: new(budget.Lines), seen: r.w.budgets.check.Store(r.name), marks: map[string]string{}}
+	l.writes = map[budget.Ticket]*ticketedWrite{}
+	l.reversals = map[budget.Ticket]*ticketedWrite{}
+	l.marked = map[string]string{}
+	l.forgotAt = -1
+	l.replicate()
+	l.wipe = l.rollBack
+	return l
+}
+
+func (l *lines) observer() observer { return l.r.w.observer }
+
+// replicate snapshots the lines, to model a replica that lags from now on.
+func (l *lines) replicate() {
+	if l == nil {
+		return
+	}
+	replica := l.store.Clone()
+	rolledBack := l.seen.Replica()
+	marks := maps.Clone(l.marks)
+	l.rollBack = func() {
+		l.rollBackMarks(marks)
+		l.loseStore()
+		l.revive(replica)
+		l.store = replica.Clone()
+		rolledBack()
+	}
+}
+
+// lose drops all data, or only the writes that were not replicated.
+func (l *lines) lose(all bool) {
+	switch {
+	case l == nil:
+	case all:
+		l.wipe()
+	default:
+		l.rollBack()
+	}
+}
+
+// restart tells the lines that the store has a new incarnation.
+func (l *lines) restart() {
+	if l != nil {
+		l.store.Restart()
+	}
+}
+
+// noteReport notes a round that reaches a leader.
+func (l *lines) noteReport(to *leader, req *budget.Request) {
+	isUndated := func(b budget.Batch) bool {
+		return slices.ContainsFunc(b.Entries, func(e budget.Entry) bool { return e.Made == 0 })
+	}
+	isNew := l.reportsTo != nil && l.reportsTo != to
+	if isNew || slices.ContainsFunc(req.Batches, isUndated) {
+		l.knownFrom = l.r.w.wall() + tolerance.BooksClock
+	}
+	l.reportsTo = to
+}
+
+// time reads the store's clock, which also drifts during skipped time.
+func (l *lines) time() quota.Micros { return l.r.clock.Read(l.r.w.loop.Now() + l.r.w.budgets.skipped) }
+
+// linesPort implements budget.Store on top of port.
+type linesPort struct{ port }
+
+func (p linesPort) Take(ctx context.Context, asks []budget.Ask) ([]budget.Verdict, error) {
+	res, err := p.port.Take(ctx, enforce.Take{Budgets: asks, Patient: true})
+	return res.Budgets, err
+}
+
+func (p linesPort) Seal(ctx context.Context, due, force budget.Set, id uint64) ([]budget.Batch, budget.Set, error) {
+	l := p.a.region.lines
+	var batches []budget.Batch
+	if _, err := p.call(ctx, longStoreTimeout, func() {
+		batches = l.store.Seal(due, force, id)
+		l.seen.Sealed(batches)
+		l.noteSealed(batches, id)
+	}); err != nil {
+		return nil, 0, err
+	}
+	idle := due
+	for _, b := range batches {
+		idle &^= budget.Only(b.Shard)
+	}
+	p.a.rounds.part.Reported(idle)
+	return batches, due, nil
+}
+
+func (p linesPort) Apply(ctx context.Context, answers []budget.Answer) error {
+	l := p.a.region.lines
+	_, err := p.call(ctx, longStoreTimeout, func() {
+		l.noteAnswers(answers)
+		l.observer().Answered(l.r.name, answers)
+		l.store.Apply(l.time(), answers)
+		l.seen.Applied(answers)
+	})
+	return err
+}
+
+func (p linesPort) Add(ctx context.Context, b budget.Batch) (bool, error) {
+	l := p.a.region.lines
+	w := p.a.region.w
+	adding := p.a.rounds.adding
+	p.a.rounds.noteAdding(b)
+	executed := l.seen.Adding(p.a.name, &b)
+	var added bool
+	if _, err := p.call(ctx, longStoreTimeout, func() {
+		added = l.store.Add(l.time(), b)
+		if added {
+			w.count("budgets charged after an outage")
+			for _, e := range b.Entries {
+				l.noteDelivery(e)
+			}
+		}
+		if twice := executed(l.time(), added); twice {
+			w.count("budgets charged again after an outage")
+			w.observer.MayRepeat(tolerance.AddedTwice, b.Entries...)
+		}
+	}); err != nil {
+		return false, err
+	}
+	if added {
+		delete(adding, b.Shard)
+	}
+	return added, nil
+}
+
+// The log of sweeps survives the loss of the lines, as in a Redis Cluster that loses another node than the log's. That
+// is the harder case, because a lost log grants the next sweep at once.
+
+func (p linesPort) ClaimSweep(ctx context.Context, every quota.Micros) (budget.SweepClaim, error) {
+	l := p.a.region.lines
+	var claim budget.SweepClaim
+	if _, err := p.call(ctx, longStoreTimeout, func() { claim = l.sweeps.Claim(l.time(), every) }); err != nil {
+		return budget.SweepClaim{}, err
+	}
+	if !claim.Granted {
+		l.r.w.count("sweeps left to another agent")
+	}
+	return claim, nil
+}
+
+func (p linesPort) FinishSweep(ctx context.Context, number uint64, booked budget.Set) error {
+	l := p.a.region.lines
+	_, err := p.call(ctx, longStoreTimeout, func() { l.sweeps.Finish(number, booked) })
+	return err
+}
+
+// claimant tells the checkers which settlement a call of a settler works on. Its request has no id, but each attempt
+// writes the mark of the id first, then any further marks, and is then applied.
+type claimant struct{ settlement string }
+
+type claimantKey struct{}
+
+// claimContext returns the context for a call of a settler. id is empty for a retry, where the marks identify it.
+func claimContext(id string) context.Context {
+	return context.WithValue(context.Background(), claimantKey{}, &claimant{id})
+}
+
+func claimantOf(ctx context.Context) *claimant { return ctx.Value(claimantKey{}).(*claimant) }
+
+// Mark implements settle.Marks.
+func (p linesPort) Mark(ctx context.Context, name, value string) (string, error) {
+	l := p.a.region.lines
+	if l.marked[name] == "" {
+		l.marked[name] = claimantOf(ctx).settlement
+	}
+	claimantOf(ctx).settlement = l.marked[name]
+	var first string
+	_, err := p.call(ctx, longStoreTimeout, func() {
+		if l.marks[name] == "" {
+			l.marks[name] = value
+		}
+		first = l.marks[name]
+	})
+	return first, err
+}
+
+// rollBackMarks replaces the marks with those of a replica.
+func (l *lines) rollBackMarks(replica map[string]string) {
+	if !l.r.w.has(draw.VolatileMarks) {
+		return
+	}
+	forgotten := map[string]bool{}
+	for name, value := range l.marks {
+		if replica[name] != value {
+			forgotten[l.marked[name]] = true
+		}
+	}
+	for id := range forgotten {
+		l.observer().MarkLost(id)
+	}
+	l.marks = maps.Clone(replica)
+}
