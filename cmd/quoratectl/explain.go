@@ -84,7 +84,7 @@ func (t *tool) explain(
 		}
 		printNotes(c, a.GetNotes())
 		limitview.NoteKeyOrder(c.ErrOrStderr(), entries, a)
-		all = append(all, limitview.Descriptor{Response: a, Blocks: denying})
+		all = append(all, limitview.Descriptor{Entries: entries, Response: a, Blocks: denying})
 	}
 	return limitview.ToExplanation(all), nil
 }

@@ -34,7 +34,7 @@ type reason struct {
 var reasons = map[string]reason{
 	reasonExhausted: {
 		now: "the limit is used up", then: "too little of the limit was left",
-		advice: "raise it with `quoratectl limits set`, or reset its usage with `quoratectl limits reset`",
+		advice: "raise it for good with `quoratectl customers set --rate`, or for a while with `quoratectl limits set`",
 	},
 	"burst_exceeded": {
 		now: "a request costs more than the whole limit", then: "the request cost more than the whole limit",

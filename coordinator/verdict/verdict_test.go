@@ -57,7 +57,7 @@ func incomplete(x *response) {
 func TestTheAnswerIsWhatTheRegionsSay(t *testing.T) {
 	const (
 		limit     = "the limit of 5 per minute (rule shop/user)"
-		raise     = "; raise it with `quoratectl limits set`, or reset its usage with `quoratectl limits reset`."
+		raise     = "; raise it for good with `quoratectl customers set --rate`, or for a while with `quoratectl limits set`."
 		exhausted = "the limit is used up (global_exhausted)"
 		share     = "admitted: 1 left in its share"
 	)

@@ -32,7 +32,7 @@ func checkTolerance(s health.Status) check {
 	if s.FailureTolerance < 1 {
 		problems = []string{"no coordinator can fail without losing quorum"}
 	}
-	advice := "Start the missing nodes, or add one: quoratectl cluster add NODE"
+	advice := "Start the missing nodes, or replace them (quoratectl cluster replace), or add one (cluster add)"
 	if len(s.Lagging) > 0 {
 		advice = "Do not restart a coordinator before all have caught up"
 	}

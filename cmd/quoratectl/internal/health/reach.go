@@ -14,7 +14,8 @@ func (s *Status) checkUnreachable(n, newest *Node) {
 		return
 	}
 	s.Unreached = append(s.Unreached, name)
-	s.addProblem("this machine cannot reach %s, although other coordinators can: %s: %s", name, n.Endpoint, n.Error)
+	s.addProblem("this machine cannot reach %s, although other coordinators could a moment ago: %s: %s",
+		name, n.Endpoint, n.Error)
 }
 
 // runningAt returns the name of the node behind an unresponsive endpoint if newest is in contact with it, and ""

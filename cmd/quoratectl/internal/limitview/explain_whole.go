@@ -14,7 +14,7 @@ import (
 func (e explained) undividedFacts() [][]string {
 	meaning := "each region counts independently"
 	if e.Enforcement == rules.EnforcementLocalFirst.String() {
-		meaning = "a region learns of other regions' usage a second after its own"
+		meaning = "a region learns of the others' usage a second after it serves the key"
 	}
 	facts := [][]string{
 		{"limit", e.rateLimit()},

@@ -35,10 +35,13 @@ type Explanation struct {
 
 	// answers has the verdict on each descriptor, the least favourable one first.
 	answers []verdict.Answer
+	// mayBeSeveral is set if the request is one descriptor with several keys, which the user may have meant as several.
+	mayBeSeveral bool
 }
 
 // Descriptor is what the leader knows about one descriptor of a request.
 type Descriptor struct {
+	Entries  []*quoratev1.Entry
 	Response *quoratev1.ExplainResponse
 	Blocks   []Block
 }
@@ -68,6 +71,7 @@ func ToExplanation(descriptors []Descriptor) Explanation {
 	}
 	result.Denials = toDenials(denials)
 	result.answers = toAnswers(descriptors)
+	result.mayBeSeveral = len(descriptors) == 1 && len(descriptors[0].Entries) > 1
 	return result
 }
 
@@ -108,6 +112,9 @@ func (result Explanation) Draw(w io.Writer, extras Extras) error {
 		for _, line := range result.Considered {
 			fmt.Fprintln(w, "  "+output.Line(line))
 		}
+	}
+	if !result.Matched && result.mayBeSeveral {
+		fmt.Fprintln(w, "These keys form one descriptor. If your gateway sends several, pass the others with --descriptor.")
 	}
 	for _, e := range result.Limits {
 		fmt.Fprintln(w)
