@@ -37,5 +37,5 @@ until test -e ready; do sleep 0.05; done
 // patient lets the first request of a key wait for longer.
 var patient = strings.NewReplacer(
 	": 100}", ": 100, quota: {cold_start_wait: 3s}}",
-	": 5, quota: {enforcement: strict}", ": 5, quota: {enforcement: strict, cold_start_wait: 3s}",
+	"hour, requests_per_unit: 100, quota: {", "hour, requests_per_unit: 100, quota: {cold_start_wait: 3s, ",
 )

@@ -74,8 +74,6 @@ func (f figures) columns(after, name string) []string {
 	return cells(row)
 }
 
-func (f figures) hasJob(job string) bool { return strings.Contains(f.text, "\n"+job+":") }
-
 // ofJob returns a figure of a system in a job of bench-agent, by the heading of its column.
 func (f figures) ofJob(job, system, column string) float64 {
 	f.t.Helper()
@@ -90,9 +88,9 @@ func (f figures) ofJob(job, system, column string) float64 {
 
 var recordedCommit = regexp.MustCompile(`commit (\w{8}).*(\d{4}-\d\d-\d\d)`)
 
-// citation links to the file from a page in docs, and says when it was recorded.
-func (f figures) citation() string {
-	text := fmt.Sprintf("[%s](%s)", path.Base(f.path), f.path)
+// citation links to the file, which a page finds at target, and says when it was recorded.
+func (f figures) citation(target string) string {
+	text := fmt.Sprintf("[%s](%s)", path.Base(f.path), target)
 	if m := recordedCommit.FindStringSubmatch(f.text); m != nil {
 		text += fmt.Sprintf(" (commit %s, %s)", m[1], m[2])
 	}

@@ -1,6 +1,7 @@
 package manual
 
 import (
+	"cmp"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -12,16 +13,9 @@ func comparisonTable(m *markdown) {
 	f := results(m.t, "bench.txt")
 	const ours, static, gossip, localFirst = 0, 1, 3, 4
 	const oursOver, staticOver, gossipOver, localFirstOver, used, waited = 5, 6, 8, 9, 10, 11
-	titles := []string{
-		"workload", "wrong denials, %: `strict`", "`local_first`", "static", "gossip",
-		"overshoot, requests: `local_first`", "gossip", "`strict`: utilization, %",
-	}
-	shown := []int{ours, localFirst, static, gossip, localFirstOver, gossipOver, used}
-	if strings.Contains(f.text, "waited, %") {
-		titles = append(titles, "waited, %")
-		shown = append(shown, waited)
-	}
-	m.header(titles...)
+	m.header("workload", "wrong denials, %: `strict`", "`local_first`", "static", "gossip",
+		"overshoot, requests: `local_first`", "gossip", "`strict`: utilization, %", "waited, %")
+	shown := []int{ours, localFirst, static, gossip, localFirstOver, gossipOver, used, waited}
 	for _, workload := range []string{
 		"new users, a page each", "1000 small limits", "one busy of 3, share 0.9", "greedy against polite",
 		"flash everywhere", "a region is cut off", "follow the sun", "hopping every 2 s", "costs from 1 to burst",
@@ -61,7 +55,7 @@ func gameDayTable(m *markdown) {
 }
 
 // sweepTotals are those of all sweeps in a file.
-type sweepTotals struct{ runs, hours, failed, known, overshoot float64 }
+type sweepTotals struct{ runs, hours, failed, known float64 }
 
 func sweepOf(f figures) (s sweepTotals) {
 	s.runs = f.sum(`^sweep +(\d+) random worlds`)
@@ -71,9 +65,6 @@ func sweepOf(f figures) (s sweepTotals) {
 	}
 	if strings.Contains(f.text, "known findings in") {
 		s.known = f.sum(`known findings in (\d+)`)
-	}
-	for _, m := range f.all(`^overshoot +(\S+) tokens`) {
-		s.overshoot = max(s.overshoot, f.number(m[1]))
 	}
 	return s
 }
@@ -107,10 +98,34 @@ func simulationsTable(m *markdown) {
 	m.header("what", "result")
 	m.line("| runs | %s, with %s simulated hours |", rounded(s.runs), rounded(s.hours))
 	m.line("| runs that failed a check | %.0f |", s.failed)
-	m.line("| runs with a known limitation, like [starving callers](failure-cases.md#wrong-denials) | %.0f |", s.known)
-	m.line("| worst overshoot of a strict limit, beyond the documented exceptions | %g tokens |", s.overshoot)
+	m.line("| runs that met a known limitation, like starving callers | %.0f |", s.known)
 	m.line("| injected bugs that are found | %d of %d; %d by simulations |", bugs.found, bugs.all, bugs.bySimulation)
 	m.sources(sweep, mutants)
+}
+
+// seenOvershoot is what callers got beyond their limits, in the runs that had one kind of key.
+type seenOvershoot struct{ runs, overshot, worstBursts float64 }
+
+// The kinds of keys and of runs that a sweep tells apart.
+const (
+	defaultKeys, lenientKeys = "default settings", "with allow, hold or debts"
+	soundRedis, faultyRedis  = "no Redis faults", "with Redis faults"
+)
+
+func overshootOf(f figures, keys, redis string) seenOvershoot {
+	row := f.all(`^  ` + keys + `, ` + redis + `: in (\d+) of (\d+) runs(?:, at most (\S+) bursts)?`)[0]
+	return seenOvershoot{overshot: f.number(row[1]), runs: f.number(row[2]), worstBursts: f.number(cmp.Or(row[3], "0"))}
+}
+
+func overshootTable(m *markdown) {
+	f := results(m.t, "sweep.txt")
+	m.header("limits", "runs", "runs with overshoot", "worst overshoot, bursts")
+	for _, keys := range []string{defaultKeys, lenientKeys} {
+		for _, redis := range []string{soundRedis, faultyRedis} {
+			o := overshootOf(f, keys, redis)
+			m.line("| %s, %s | %s | %s | %.1f |", keys, redis, rounded(o.runs), rounded(o.overshot), o.worstBursts)
+		}
+	}
 }
 
 func TestAScenarioKeepsEachRecordedFailure(t *testing.T) {

@@ -1,20 +1,13 @@
 package manual
 
-import "strings"
-
 const (
 	steadyJob = "steady clients over distance"
 	pagesJob  = "pages over distance"
 	tailJob   = "latency at 1000 a second"
-
-	notMeasured = "not measured"
 )
 
-// latency returns a percentile of a system in a job, which the recorded command may have left out.
+// latency returns a percentile of a system in a job.
 func (f figures) latency(job, system, percentile string) string {
-	if !f.hasJob(job) {
-		return notMeasured
-	}
 	return rounded(f.ofJob(job, system, percentile+" ms")) + " ms"
 }
 
@@ -23,11 +16,7 @@ const waitedColumn, deniedColumn = 1, 2
 
 // share returns a percentage from the table of waits.
 func (f figures) share(job, system string, column int) string {
-	row := job + ", " + system
-	if !strings.Contains(f.text, row+"  ") {
-		return notMeasured
-	}
-	return f.columns("", row)[column] + " %"
+	return f.columns("", job+", "+system)[column] + " %"
 }
 
 func distanceTable(m *markdown) {
@@ -42,6 +31,7 @@ func distanceTable(m *markdown) {
 	workload("steady clients", steadyJob, "strict", "local_first", centralPeer)
 	workload("plans", "real job over distance", "quorate", centralPeer)
 	workload("pages", pagesJob, "strict", "local_first", "per_region", centralPeer)
+	workload("pages under two limits", "pages under two limits", "strict", farLeader)
 	m.sources(f)
 }
 

@@ -12,6 +12,7 @@ import (
 
 const (
 	measurements = "../docs/measurements.md"
+	resultsPage  = "../sim/results/README.md"
 	frontPage    = "../README.md"
 )
 
@@ -26,16 +27,19 @@ var generatedParts = map[string]map[string]func(*markdown){
 		"small-limits": smallLimitsTable,
 		"game-day":     gameDayTable,
 		"simulations":  simulationsTable,
-		"soak":         soakTable,
+		"overshoot":    overshootTable,
 		"modes":        modesTable,
-		"scale":        scaleTable,
-		"agent":        agentTable,
 		"floods":       floodsTable,
-		"busy-keys":    busyKeysTable,
-		"rules":        rulesTable,
-		"customer":     customerTable,
-		"million":      millionTable,
-		"events":       eventsTable,
+	},
+	resultsPage: {
+		"agent":     agentTable,
+		"scale":     scaleTable,
+		"soak":      soakTable,
+		"busy-keys": busyKeysTable,
+		"rules":     rulesTable,
+		"customer":  customerTable,
+		"million":   millionTable,
+		"events":    eventsTable,
 	},
 }
 
@@ -51,7 +55,7 @@ func TestTheTablesAreTheRecordedOnes(t *testing.T) {
 				if place == nil {
 					t.Fatalf("%s lacks the comments around this part", path)
 				}
-				m := &markdown{t: t}
+				m := &markdown{t: t, page: path}
 				write(m)
 				want := text[:place[2]] + "\n\n" + m.text.String() + "\n" + text[place[3]:]
 				if want != text && !*update {
@@ -69,6 +73,7 @@ func TestTheTablesAreTheRecordedOnes(t *testing.T) {
 // markdown is a generated part of a page.
 type markdown struct {
 	t    *testing.T
+	page string // its path
 	text strings.Builder
 }
 
@@ -86,7 +91,9 @@ func (m *markdown) cells(all ...string) { m.line("| %s |", strings.Join(all, " |
 func (m *markdown) sources(files ...figures) {
 	var all []string
 	for _, f := range files {
-		all = append(all, f.citation())
+		target, err := filepath.Rel(filepath.Dir(m.page), f.path)
+		harness.Must(m.t, err)
+		all = append(all, f.citation(target))
 	}
 	m.line("\nFrom %s.", strings.Join(all, ", "))
 }
@@ -95,6 +102,7 @@ func (m *markdown) sources(files ...figures) {
 const (
 	regionalPeer = "peer in each region"
 	centralPeer  = "central peer"
+	farLeader    = "strict with a far leader"
 )
 
 // systemName returns the pages' name of a system.
@@ -106,6 +114,8 @@ func systemName(recorded string) string {
 		return "one central envoyproxy/ratelimit"
 	case "quorate":
 		return "`strict`"
+	case farLeader:
+		return "`strict`, with a far leader"
 	}
 	return "`" + recorded + "`"
 }
