@@ -22,13 +22,20 @@ type saving struct {
 	// spent is what the region has since admitted while its burst could hold the request. Once it reaches cost, either
 	// the request was admitted or other requests are not queueing behind it.
 	spent quota.Tokens
+	// A request that exceeds the region's burst leaves its queue, and is back by asideUntil if the burst has grown. Until
+	// then, cheaper requests pass it, so they do not count as spent.
+	asideUntil quota.Micros
 }
 
 // observe updates s from a report that contains requests.
 func (s *saving) observe(now quota.Micros, u quota.Usage, sc scale) {
 	hasRoom := u.Burst >= s.cost
-	if hasRoom {
-		s.spent += max(0, u.Admitted-u.Undecided)
+	admitted := max(0, u.Admitted-u.Undecided)
+	switch {
+	case !hasRoom:
+		s.asideUntil = now + askAge
+	case now >= s.asideUntil || admitted >= s.cost:
+		s.spent += admitted
 	}
 	// A request that now fits is not reported while an earlier one is at the head of its queue.
 	isQueued := hasRoom && u.Refused > 0 && s.lasts(now)

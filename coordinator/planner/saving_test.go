@@ -40,6 +40,35 @@ func TestARegionSavesUntilItsRequestHasPassed(t *testing.T) {
 	}
 }
 
+func TestARegionSavesUntilARequestThatHadNoRoomIsBackInItsQueue(t *testing.T) {
+	const one, cost = quota.Token, 5 * quota.Token
+	cheap := quota.Usage{Admitted: one, Largest: one, Burst: cost}
+	cheapBesideIt := quota.Usage{Admitted: one, Denied: cost, Largest: cost, Refused: cost, Burst: cost}
+	for _, tt := range []struct {
+		reason   string
+		withRoom quota.Usage // four times a second
+		duration quota.Micros
+		want     bool
+	}{
+		{"cheap ones pass until it asks again", cheap, 2 * quota.Second, true},
+		{"cheap ones never queue behind it", cheapBesideIt, 5 * quota.Second, false},
+		{"it has passed", quota.Usage{Admitted: cost, Largest: cost, Burst: cost}, quota.Second, false},
+	} {
+		var s saving
+		var now quota.Micros
+		report := func(u quota.Usage, duration quota.Micros) {
+			for end := now + duration; now < end; now += quota.Second / 4 {
+				s.observe(now, u, scale{perSecond: 10, period: 1})
+			}
+		}
+		report(quota.Usage{Denied: cost, Largest: cost, Refused: cost, Burst: cost - one}, 5*quota.Second)
+		report(tt.withRoom, tt.duration)
+		if have := s.lasts(now); have != tt.want {
+			t.Errorf("%s: have %v, want %v", tt.reason, have, tt.want)
+		}
+	}
+}
+
 func TestARegionSavesForOneTokenOnlyOfASlowLimit(t *testing.T) {
 	fast := scale{perSecond: 1}
 	slow := scale{perSecond: 0.01}
