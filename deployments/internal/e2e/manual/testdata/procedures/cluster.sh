@@ -9,6 +9,7 @@ read_endpoints() { eval "$(grep '^export QUORATE_ENDPOINTS=' cluster/operator/ct
 read_endpoints
 
 #@ Give the new address to Prometheus
+for name in c{1,2} {us,eu}-{1,2}; do grep -qF "${addresses[c6]}:" "$machines/$name"/etc/*.yaml; done
 quoratectl doctor
 # Agents follow the new node without a restart, also if it leads.
 says 'leader n6' quoratectl cluster step-down --to n6

@@ -27,7 +27,8 @@ machine_of() {
   echo "${host%%.example.com*}"
 }
 
-ssh() { on "$(machine_of "$1")" eval "${*:2}"; }
+# A machine's files have addresses in place of host names, so ssh adapts its command too.
+ssh() { on "$(machine_of "$1")" eval "$(sed -E "$resolve" <<<"${*:2}")"; }
 
 # scp also adapts the settings that it copies to the machine's address and directories.
 scp() {
