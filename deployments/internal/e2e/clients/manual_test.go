@@ -54,7 +54,8 @@ func rulesOfTheManual(t *testing.T) string {
 		"10000", strconv.Itoa(budget)).Replace(document)
 }
 
-// service starts an application that has the manual's lines, with the address of an agent and a timeout for a busy machine.
+// service starts an application that has the manual's lines, with the address of an agent and a timeout for a busy
+// machine.
 func service(t *testing.T, p *project, agent, language, file, application string) string {
 	t.Helper()
 	lines := manual(t, language)
