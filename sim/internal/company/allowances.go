@@ -134,8 +134,24 @@ func (c *Company) checkCaps(name batchName) {
 // checkLeftovers checks that no connected region has a customer's limit or balance under a key without an account.
 // Call it once the cluster is quiescent.
 func (c *Company) checkLeftovers() {
+	for _, l := range c.leftovers() {
+		c.report.Violate("Leftover", "%s still has %+v of %s, which has no account", l.region, l.terms, l.key)
+	}
+}
+
+// HasLeftovers reports whether Finish would find terms without an account in some region.
+func (c *Company) HasLeftovers() bool { return len(c.leftovers()) > 0 }
+
+// leftover is what a region's store has under a key without an account.
+type leftover struct {
+	region string
+	key    quota.Key
+	terms  budget.Terms
+}
+
+func (c *Company) leftovers() (all []leftover) {
 	if !c.deletesHints() {
-		return
+		return nil
 	}
 	var probes []budget.Ask
 	for _, rs := range c.logged {
@@ -148,9 +164,9 @@ func (c *Company) checkLeftovers() {
 	for _, r := range c.regions {
 		for i, v := range r.Probe(probes) {
 			if v.Terms != (budget.Terms{}) {
-				c.report.Violate("Leftover", "%s still has %+v of %s, which has no account",
-					r.Name(), v.Terms, probes[i].Key)
+				all = append(all, leftover{r.Name(), probes[i].Key, v.Terms})
 			}
 		}
 	}
+	return all
 }
