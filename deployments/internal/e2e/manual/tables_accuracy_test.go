@@ -112,9 +112,14 @@ const (
 	soundRedis, faultyRedis  = "no Redis faults", "with Redis faults"
 )
 
-func overshootOf(f figures, keys, redis string) seenOvershoot {
-	row := f.all(`^  ` + keys + `, ` + redis + `: in (\d+) of (\d+) runs(?:, at most (\S+) bursts)?`)[0]
-	return seenOvershoot{overshot: f.number(row[1]), runs: f.number(row[2]), worstBursts: f.number(cmp.Or(row[3], "0"))}
+// overshootOf adds up all sweeps in a file.
+func overshootOf(f figures, keys, redis string) (o seenOvershoot) {
+	for _, row := range f.all(`^  ` + keys + `, ` + redis + `: in (\d+) of (\d+) runs(?:, at most (\S+) bursts)?`) {
+		o.overshot += f.number(row[1])
+		o.runs += f.number(row[2])
+		o.worstBursts = max(o.worstBursts, f.number(cmp.Or(row[3], "0")))
+	}
+	return o
 }
 
 func overshootTable(m *markdown) {
