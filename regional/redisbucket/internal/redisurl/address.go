@@ -125,11 +125,13 @@ func parseMany(a Address, rest, port string) (Address, error) {
 	}
 	name, db, _ := strings.Cut(path, "/")
 	var err error
-	if a.Primary, err = url.PathUnescape(name); err != nil || a.Primary == "" {
+	a.Primary, err = url.PathUnescape(name)
+	if err != nil || a.Primary == "" {
 		return a, errors.New("does not end in the /NAME by which the sentinels know the primary")
 	}
 	if db != "" {
-		if a.DB, err = strconv.Atoi(db); err != nil || a.DB < 0 {
+		a.DB, err = strconv.Atoi(db)
+		if err != nil || a.DB < 0 {
 			return a, fmt.Errorf("has the database %q, which is not a number", db)
 		}
 	}

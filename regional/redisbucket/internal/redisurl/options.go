@@ -46,7 +46,8 @@ func (a *Address) parseOptions(query string) error {
 	q, _ := url.ParseQuery(query) // go-redis skips malformed pairs, too
 	if text := q.Get("sharded"); q.Has("sharded") {
 		var err error
-		if a.Sharded, err = strconv.ParseBool(text); err != nil || a.Kind != Single {
+		a.Sharded, err = strconv.ParseBool(text)
+		if err != nil || a.Kind != Single {
 			return errors.New("has an invalid sharded option: it must be true or false, and requires a single address")
 		}
 		q.Del("sharded")
