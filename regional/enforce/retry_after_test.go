@@ -116,7 +116,12 @@ func TestRetryAfterIsWhenTheRequestPasses(t *testing.T) {
 		}
 		told := (denial.Retry + time.Second - 1).Truncate(time.Second)
 		patient.idle(told)
-		if have := patient.decide(hits, request...); have.Over {
+		have := patient.decide(hits, request...)
+		if have.Over && have.Retry <= resolution { // a newer hint has rounded the usage up again
+			patient.idle(have.Retry)
+			have = patient.decide(hits, request...)
+		}
+		if have.Over {
 			rt.Fatalf("%stold %+v\nbut after %v: %+v", doc, denial.Statuses, told, have.Statuses)
 		}
 		hasty, _ := play(true)
@@ -127,10 +132,13 @@ func TestRetryAfterIsWhenTheRequestPasses(t *testing.T) {
 	})
 }
 
+const twoAYear = `domain: api
+descriptors:
+  - {key: plan, rate_limit: {unit: year, requests_per_unit: 2, quota: {algorithm: token_bucket}}}
+`
+
 func TestTheWaitOfASlowBudgetIsRoundedUpToMicrotokens(t *testing.T) {
-	const doc = "domain: api\ndescriptors:\n" +
-		"  - {key: plan, rate_limit: {unit: year, requests_per_unit: 2, quota: {algorithm: token_bucket}}}\n"
-	w := newRetryWorld(t, doc, true)
+	w := newRetryWorld(t, twoAYear, true)
 	w.want("the whole limit", false, w.decide(2, d("plan=ann")))
 	refilledAt := w.now + 365*24*time.Hour
 	for range 10 {
@@ -140,6 +148,20 @@ func TestTheWaitOfASlowBudgetIsRoundedUpToMicrotokens(t *testing.T) {
 			t.Fatalf("the wait is %v too long", excess)
 		}
 	}
+}
+
+// The denial fetches a new hint, whose usage is rounded up a moment after the wait was computed.
+func TestASlowBudgetAsksForAtMostOneMoreMicrotoken(t *testing.T) {
+	w := newRetryWorld(t, twoAYear, true)
+	w.want("the whole limit", false, w.decide(2, d("plan=ann")))
+	w.idle(7 * time.Second)
+	w.idle(w.decide(2, d("plan=ann")).Retry)
+	again := w.want("a microtoken is missing", true, w.decide(2, d("plan=ann"))).Retry
+	if again > microtokenTime("year", 2) {
+		t.Fatalf("the second wait is %v", again)
+	}
+	w.idle(again)
+	w.want("after the second wait", false, w.decide(2, d("plan=ann")))
 }
 
 const rateAndPlan = `domain: api
