@@ -211,7 +211,7 @@ func TestStaleViewIsRefreshedOnce(t *testing.T) {
 			t.Error("not degraded")
 		}
 	}
-	if w.refreshes != 10 {
+	if w.refreshes != 10*maxRestarts {
 		// Each refresh makes a new adoption, so each may help.
 		t.Errorf("have %d refreshes", w.refreshes)
 	}
@@ -223,6 +223,27 @@ func TestStaleViewIsRefreshedOnce(t *testing.T) {
 	}
 	if w.refreshes != 1 {
 		t.Errorf("have %d refreshes that fail, want 1", w.refreshes)
+	}
+}
+
+// While a request waits, its agent adopts one edit, and another agent of the region adopts the next. The store is
+// healthy, so the request must not be decided from memory, where a full bucket would exceed a strict limit.
+func TestTwoEditsDuringAWaitStartNoOutage(t *testing.T) {
+	w := newWorld(t, leaseRules)
+	w.onAwait = func(k quota.Key) error {
+		w.adopt(leaseRules)
+		first := w.e.Adoption()
+		w.adopt(leaseRules)
+		w.grant(k, 1, 3, 5, 3*quota.Token)
+		w.e.Adopt(first)
+		return nil
+	}
+	dec := w.decide(1, d("tiny=x"))
+	if !dec.Waited || dec.Degraded || dec.Statuses[0].Reason != WithinLease {
+		t.Errorf("have %+v, want it admitted by the lease after a wait", dec)
+	}
+	if w.e.outage.Down() {
+		t.Error("an outage has begun")
 	}
 }
 
