@@ -391,4 +391,12 @@ func TestACustomRateLimitIsOneThingInAllItsReadings(t *testing.T) {
 	} {
 		s.expect(cli.Usage, line, want)
 	}
+
+	// A custom rate needs no budget, so the error for a mistyped key or domain mentions none.
+	for _, customer := range []string{"--domain shop ipp=192.0.2.1", "--domain shp ip=192.0.2.1"} {
+		_, _, have := s.run(strings.Fields("customers set --rate 5/minute " + customer)...)
+		if !strings.Contains(have, "did you mean") || strings.Contains(have, "budget") {
+			t.Errorf("%s: have %q", customer, have)
+		}
+	}
 }
