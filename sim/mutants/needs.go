@@ -62,6 +62,7 @@ var ownNeeds = map[string][]string{
 	"restore-marks-nothing":           {"restores of a backup"},
 	"period-named-by-its-charges":     {"restores of a backup"},
 	"stop-drops-deferred-settlements": {"agents that stop as planned"},
+	"agents-do-not-count-their-peers": {"two agents in each region", "store outages"},
 	"full-burst-for-each-agent":       {"two agents in each region"},
 	"rate-returns-to-its-keys":        {"rates that are removed and come back"},
 	"enforcement-keeps-its-keys":      {"changes of enforcement"},
