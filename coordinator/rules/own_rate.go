@@ -39,6 +39,9 @@ func (r *Rule) ParseRate(descriptor, text string) (quota.KeyLimit, error) {
 		}
 	}
 	switch {
+	case len(rates) == 0 && isBudget:
+		err = fmt.Errorf("the limit of the rule %s is a budget, because it lasts a day or longer; "+
+			"set `limit` instead of `rate` (--limit %d)", quoted(r.ID), n)
 	case len(rates) == 0:
 		err = fmt.Errorf("the rule %s has no rate limit that %s could replace; add one, or set `limit` for a budget "+
 			"(--limit)", quoted(r.ID), quoted(text))

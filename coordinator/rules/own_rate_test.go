@@ -66,6 +66,18 @@ func TestParseRate(t *testing.T) {
 	}
 }
 
+func TestARateForADailyLimitIsSentToTheBudget(t *testing.T) {
+	const doc = "{domain: api, descriptors: [{key: account, rate_limit: {unit: day, requests_per_unit: 20}}]}"
+	set, err := Parse([]quota.Source{{Name: "api.yaml", Text: doc}})
+	if err != nil {
+		t.Fatal(err)
+	}
+	_, err = set.Match("api", []Entry{{"account", "big"}}).ParseRate("api|account=big", "60/day")
+	if err == nil || !strings.Contains(err.Error(), "--limit 60") {
+		t.Errorf("have %v, want the advice --limit 60", err)
+	}
+}
+
 func TestRulesThatKeepLimitsBesideAnOverride(t *testing.T) {
 	set := parsePlanRules(t)
 	if set.Needs() != quota.InvoiceVersion {
