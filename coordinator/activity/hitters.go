@@ -1,6 +1,9 @@
 package activity
 
-import "github.com/quorate/quorate/coordinator/quota"
+import (
+	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/rules"
+)
 
 // Each agent sends its heavy hitters about once a second. They are all that the leader hears of the keys of local_first
 // and per_region rate limits, so the counts of these keys are lower bounds. For a strict key they only win a place in
@@ -45,6 +48,22 @@ func (e *entry) readWhole(now quota.Micros, regions []string) {
 		p.part = e.perSecond(e.limit.Capacity)
 		p.own = p.part
 		e.spent = max(e.spent, e.spentIn(now, p))
+	}
+}
+
+// SetGlobalBuckets gives the Log access to the leader's buckets of local-first keys, usually through
+// planner.Term.SpentTogether. Only Tick calls that function.
+func (l *Log) SetGlobalBuckets(spent func(now quota.Micros, k quota.Key, limit quota.Capacity) quota.Tokens) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.spentTogether = spent
+}
+
+// readGlobalBucket counts what all regions together have spent of a local-first key. A region's own bucket includes the
+// others' usage only after its next report, so its last request may have seen none of it.
+func (l *Log) readGlobalBucket(now quota.Micros, e *entry) {
+	if l.spentTogether != nil && e.limit.Enforcement == rules.EnforcementLocalFirst {
+		e.spent = max(e.spent, l.spentTogether(now, e.key, e.limit.Capacity))
 	}
 }
 

@@ -37,6 +37,8 @@ type Log struct {
 	busiestRule string
 	newcomers   []*entry  // since the last Tick
 	erasures    []erasure // the oldest first
+	// spentTogether reads the global bucket of a local-first key. It may be nil.
+	spentTogether func(now quota.Micros, k quota.Key, limit quota.Capacity) quota.Tokens
 }
 
 // New returns an empty Log.

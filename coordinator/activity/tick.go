@@ -43,6 +43,7 @@ func (l *Log) Tick(now, wall quota.Micros, led *ledger.Ledger, contacts []planne
 		if e.read(now, led, names); e.windowOver(wall) {
 			e.spent = 0
 		}
+		l.readGlobalBucket(now, e)
 		e.score(now)
 	}
 	for id, c := range l.rules {

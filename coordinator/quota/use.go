@@ -1,5 +1,10 @@
 package quota
 
+import (
+	"crypto/sha256"
+	"encoding/binary"
+)
+
 // Regions decide local-first rates alone, and report their use afterwards. A bucket is one number here: how long it
 // needs to be full. So the leader needs no rules, and knows a key only by a fingerprint.
 
@@ -42,6 +47,18 @@ type UseAnswer struct {
 
 // UseSecret keeps clients from choosing a value that has the fingerprint of somebody else.
 type UseSecret [16]byte
+
+// Fingerprint returns the id of a key's global bucket: a keyed hash of the key (with its generation and reset count),
+// the rate and the burst. A change of any of these starts a new bucket.
+func (s UseSecret) Fingerprint(k Key, limit Capacity) uint64 {
+	var buf [256]byte // most keys fit
+	text := append(buf[:0], s[:]...)
+	for _, n := range [...]int64{int64(limit.Rate.Tokens), int64(limit.Rate.Per), int64(limit.Burst)} {
+		text = binary.AppendVarint(text, n)
+	}
+	sum := sha256.Sum256(append(text, k...))
+	return binary.BigEndian.Uint64(sum[:])
+}
 
 // KeyBehind says how long the bucket of a key needs at least to be full, from when the report was sent.
 type KeyBehind struct {

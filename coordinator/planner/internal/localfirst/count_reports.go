@@ -114,6 +114,16 @@ func (c *Buckets) regionID(name string) region {
 	return c.regions[name]
 }
 
+// UntilFull returns how long a bucket that several regions have used needs to refill. It is 0 for any other bucket,
+// because the one region's own is more exact.
+func (c *Buckets) UntilFull(now quota.Micros, fingerprint uint64) quota.Micros {
+	b := c.table.find(now, fingerprint)
+	if b == nil || b.usedBy != multipleRegions {
+		return 0
+	}
+	return b.fullAt - now
+}
+
 // Tidy incrementally frees full buckets. Call it about once per second.
 func (c *Buckets) Tidy(now quota.Micros) { c.table.sweep(now) }
 

@@ -2,8 +2,6 @@ package uses
 
 import (
 	"cmp"
-	"crypto/sha256"
-	"encoding/binary"
 	"slices"
 	"time"
 
@@ -75,7 +73,9 @@ func (r *Reporter) Report(now time.Duration) *quota.UseReport {
 	for i := range r.sent {
 		u := &r.sent[i]
 		report.Keys[i] = quota.KeyUse{
-			Fingerprint: u.fingerprint(r.leader.Secret), Used: u.refillTime(), Full: quota.MicrosOf(max(0, u.FullAt-now)),
+			Fingerprint: r.leader.Secret.Fingerprint(u.Key, u.Limit),
+			Used:        u.refillTime(),
+			Full:        quota.MicrosOf(max(0, u.FullAt-now)),
 		}
 	}
 	return report
@@ -89,18 +89,6 @@ func mostUsed(all []Use, n int) []Use {
 	part := func(u Use) float64 { return float64(max(u.Tokens, -u.Tokens)) / float64(u.Limit.Burst) }
 	slices.SortStableFunc(all, func(a, b Use) int { return cmp.Compare(part(b), part(a)) })
 	return all[:n]
-}
-
-// fingerprint is the id of a key's global bucket: a keyed hash of the key (with its generation and reset count), the
-// rate and the burst. A change of any of these starts a new bucket. The secret keeps clients from forging collisions.
-func (u *Use) fingerprint(secret quota.UseSecret) uint64 {
-	var buf [256]byte // most keys fit
-	text := append(buf[:0], secret[:]...)
-	for _, n := range [...]int64{int64(u.Limit.Rate.Tokens), int64(u.Limit.Rate.Per), int64(u.Limit.Burst)} {
-		text = binary.AppendVarint(text, n)
-	}
-	sum := sha256.Sum256(append(text, u.Key...))
-	return binary.BigEndian.Uint64(sum[:])
 }
 
 // refillTime returns how long the limit needs to refill the tokens, below 0 for a refund.
