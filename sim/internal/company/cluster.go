@@ -91,6 +91,9 @@ type Reply struct {
 	Decision enforce.Decision
 	// OK is false if there is no decision. The request may have been charged all the same.
 	OK bool
+	// FromMemory is set if the agent's fallback admitted the cost under a budget. Unlike Decision.Degraded, it includes
+	// a store that answered, but lacked the hints of a local-first budget.
+	FromMemory bool
 	// IsLate is set if the caller's deadline had passed, so that they never saw the decision.
 	IsLate bool
 	// AgentExited is set if the process that got the request has exited.

@@ -99,6 +99,8 @@ func (c *Company) serveCost(r Region, cust *customer, estimate uint64) {
 			c.tolerances.Apply(tolerance.WithoutStore, cust.key())
 		case wasUnsound || c.isUnsound(r, cust):
 			c.tolerances.Apply(tolerance.LostCharge, cust.key())
+		case reply.FromMemory && c.rules.localFirst:
+			c.tolerances.Apply(tolerance.WithoutStore, cust.key())
 		default:
 			c.admit(s, d.Statuses[0].Rule, span, checked)
 		}

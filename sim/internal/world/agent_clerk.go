@@ -77,6 +77,9 @@ func (c clerk) Alone(_ quota.Micros, asks []budget.Ask, charge bool) []budget.Ou
 			ask.Need = max(ask.Need, judged.need)
 			ask.Expires = judged.expires
 		}
+		if from := a.region.w.callerNow(); from != nil && ask.Need > 0 {
+			from.fromMemory = true
+		}
 		net := all[i].Net(&ask)
 		r.part.Took(r.now(), &ask, net, r.sharers())
 		a.region.lines.seen.TookAlone(a.name, &ask, &all[i].Verdict, a.rulesIfOnly())

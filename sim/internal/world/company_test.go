@@ -5,7 +5,11 @@ import (
 	"testing"
 
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/rules"
+	"github.com/quorate/quorate/regional/enforce"
+	"github.com/quorate/quorate/sim/internal/company"
 	"github.com/quorate/quorate/sim/internal/draw"
+	"github.com/quorate/quorate/sim/internal/plan"
 	"github.com/quorate/quorate/sim/internal/tolerance"
 )
 
@@ -43,5 +47,39 @@ func TestLeftoversAreCheckedAfterTheLastRollout(t *testing.T) {
 	}
 	if waited := w.loop.Now() - stoppedAt; waited <= 0 || waited >= tolerance.RolloutTakes {
 		t.Errorf("the run was prolonged by %v, want only until the rollout has finished", waited.Duration())
+	}
+}
+
+// An empty store answers, so the decision is not Degraded. The company must not hold it to the store's bound.
+func TestAReplySaysThatMemoryStoodInForAnEmptyStore(t *testing.T) {
+	p := draw.Plan(1, draw.Switches{
+		draw.Company: true, draw.Calm: true, draw.LocalFirstTariff: true, draw.TariffEdits: false, draw.Plans: false,
+		draw.OlderVersion: false, draw.Long: false, draw.Budgets: false,
+	})
+	p.Load = nil
+	w, err := newWorld(p, 1)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer w.stopProcesses()
+	w.pass(w.activitiesBegin() + 5*quota.Second)
+
+	r := w.regions[0]
+	customer := enforce.Descriptor{Entries: []rules.Entry{{Key: "customer", Value: "probe"}}}
+	var replies []company.Reply
+	send := func() {
+		req := enforce.Request{Domain: "firm", Descriptors: []enforce.Descriptor{customer}}
+		companyAgent{r.agents[0]}.Check(req, func(reply company.Reply) { replies = append(replies, reply) })
+		w.pass(quota.Second)
+	}
+	send()
+	w.happen(Event{Kind: plan.Reset, Region: r.name})
+	send()
+
+	if len(replies) != 2 || replies[0].FromMemory {
+		t.Fatalf("have %+v, want a first reply from the store", replies)
+	}
+	if have := replies[1]; !have.FromMemory || have.Decision.Over || have.Decision.Degraded {
+		t.Errorf("have %+v, want it admitted from memory after the store has answered", have)
 	}
 }
