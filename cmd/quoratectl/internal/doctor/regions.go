@@ -74,8 +74,12 @@ func neverConnected(r *quoratev1.Region) bool {
 // checkAgents reports agents that connect but are rejected, grouped by region and reason, and a cluster without agents.
 func checkAgents(a *quoratev1.ListRegionsResponse) check {
 	agents := 0
+	var byRegion []string
 	for _, r := range a.GetRegions() {
 		agents += len(r.GetAgents())
+		if !r.GetRemoved() || len(r.GetAgents()) > 0 {
+			byRegion = append(byRegion, fmt.Sprint(r.GetName(), " ", len(r.GetAgents())))
+		}
 	}
 	var problems []string
 	all := a.GetRefused()
@@ -95,7 +99,8 @@ func checkAgents(a *quoratev1.ListRegionsResponse) check {
 	if agents == 0 && len(problems) == 0 {
 		return checkNoAgents(a.GetRegions())
 	}
-	return result("agents", show.Plural(agents, "agent"), problems, "Stop any agents that are no longer needed")
+	found := fmt.Sprintf("%s (%s)", show.Plural(agents, "agent"), strings.Join(byRegion, ", "))
+	return result("agents", found, problems, "Stop any agents that are no longer needed")
 }
 
 // checkNoAgents is checkAgents if the leader lists none. Some may be running all the same.
