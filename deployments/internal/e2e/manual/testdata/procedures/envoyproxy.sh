@@ -144,3 +144,11 @@ start_envoy us only-filter.yml
 began=$SECONDS
 have=$(admitted us initech 200)
 ((have >= 60 && have <= 61 + SECONDS - began)) || fail "$have requests were admitted in $((SECONDS - began)) s"
+
+#@ Only then turn shadow mode on again
+start_envoy us old-filter.yml new-filter.yml
+
+#@ END
+# The old service limits us again, and quorate denies nothing.
+await shadow_regions 2
+await is_admitted us initech 10
