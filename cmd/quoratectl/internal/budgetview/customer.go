@@ -85,19 +85,29 @@ func toCustomerPeriod(m *quoratev1.CustomerPeriod) *customerPeriod {
 }
 
 // KeysText formats keys as a sorted list, like "org=acme, user=ann".
-func KeysText(keys map[string]string) string {
+func KeysText(keys map[string]string) string { return joinKeys(slices.Sorted(maps.Keys(keys)), keys) }
+
+func joinKeys(order []string, values map[string]string) string {
 	var parts []string
-	for _, key := range slices.Sorted(maps.Keys(keys)) {
-		parts = append(parts, key+"="+keys[key])
+	for _, key := range order {
+		parts = append(parts, key+"="+values[key])
 	}
 	return strings.Join(parts, ", ")
 }
 
+// keysText formats the customer's keys in the order of their rule, which the account's id has.
+func (c Customer) keysText() string {
+	position := func(key string) int { return strings.Index(c.Account, "|"+key+"=") }
+	keys := slices.Sorted(maps.Keys(c.Keys))
+	slices.SortStableFunc(keys, func(a, b string) int { return cmp.Compare(position(a), position(b)) })
+	return joinKeys(keys, c.Keys)
+}
+
 func (c Customer) Name() string {
 	if c.Budget == "" {
-		return KeysText(c.Keys)
+		return c.keysText()
 	}
-	return KeysText(c.Keys) + " (" + c.Budget + ")"
+	return c.keysText() + " (" + c.Budget + ")"
 }
 
 // limit describes the customer's quota, excluding their prepaid balance.
@@ -202,6 +212,14 @@ func (c Customer) allKeys() map[string]string {
 }
 
 // left formats the remaining quota, or returns "" if no budget limits the customer.
+// amount formats an amount of the customer's budget. It is empty if they have only a custom rate limit.
+func (c Customer) amount(n show.Tokens) string {
+	if c.hasNoBudget() && n == 0 {
+		return ""
+	}
+	return n.String()
+}
+
 func (c Customer) left() string {
 	if c.Meter || c.hasNoBudget() {
 		return ""
