@@ -18,8 +18,9 @@ const (
 )
 
 const (
-	adviceDoctor     = "check the regions with `quoratectl doctor`"
-	adviceIncomplete = "give all keys of a request for a dry run"
+	adviceDoctor      = "check the regions with `quoratectl doctor`"
+	adviceIncomplete  = "give all keys of a request for a dry run"
+	adviceAnotherRule = "explain those keys to see their limit"
 )
 
 // reason words one reason for a denial.

@@ -182,10 +182,18 @@ func (x explanation) deniedBefore(d *quoratev1.Denial) Answer {
 	switch {
 	case x.GetIncomplete():
 		advice = adviceIncomplete
+	case x.isOfAnotherRule(d):
+		advice = adviceAnotherRule
 	case r.dependsOnRequest || ageOf(d) < stillDenied:
 		advice = adviceFor(d.GetReason(), l, nil)
 	}
 	return Answer{Sentence: sentence(head, cause, advice), Limit: l, severity: deniedRecently}
+}
+
+// isOfAnotherRule reports whether a recorded denial is by a rule that the explained keys do not match.
+func (x explanation) isOfAnotherRule(d *quoratev1.Denial) bool {
+	hasRule := func(l *quoratev1.ExplainedLimit) bool { return l.GetRule() == d.GetRule() }
+	return d.GetRule() != "" && len(x.GetLimits()) > 0 && !slices.ContainsFunc(x.GetLimits(), hasRule)
 }
 
 // undecided words the dry runs whose share is empty. A real request would wait for more, but a dry run never does.

@@ -147,6 +147,15 @@ func TestTheAnswerIsWhatTheRegionsSay(t *testing.T) {
 			sentence: "Admitted now, but denied a moment ago in eu: too little of the limit was left (rule shop/user)" + raise,
 			rowOfEU:  share + "; last denied a moment ago (global_exhausted)",
 		},
+		"another rule has denied": {
+			eu: admits(""), us: admits(""),
+			changes: []func(*response){deniedInEU("ip=a", "global_exhausted", 0), func(x *response) {
+				x.Denials[0].Rule = "shop/ip"
+			}},
+			sentence: "Admitted now, but denied a moment ago in eu, as ip=a: too little of the limit was left (rule shop/ip); " +
+				adviceAnotherRule + ".",
+			rowOfEU: share + "; last denied a moment ago (global_exhausted)",
+		},
 		"a block was lifted": {
 			eu: admits(""), us: admits(""), changes: []func(*response){deniedInEU("user=ann", "blocked", time.Minute)},
 			sentence: "Admitted now, but denied 60 seconds ago in eu: a block or a ban denied it.",
