@@ -13,14 +13,16 @@ import (
 	"github.com/quorate/quorate/sim/internal/tolerance"
 )
 
-// stopDuringRollout runs a company without faults until a region that lacks new rules has the terms of old keys.
-func stopDuringRollout(t *testing.T) *World {
+// stopWithLeftovers runs a company without faults until a region has the terms of a key without an account, during a
+// rollout or outside one.
+func stopWithLeftovers(t *testing.T, duringRollout bool) *World {
 	t.Helper()
 	for seed := range uint64(50) {
 		p := draw.Plan(seed, draw.Switches{
 			draw.Company: true, draw.Calm: true, draw.TariffEdits: true,
 			draw.OlderVersion: false, draw.Long: false, draw.Budgets: false,
 		})
+		p.Load = nil
 		w, err := newWorld(p, seed)
 		if err != nil {
 			t.Fatal(err)
@@ -28,25 +30,29 @@ func stopDuringRollout(t *testing.T) *World {
 		t.Cleanup(w.stopProcesses)
 		for w.loop.Now() < p.Duration {
 			w.pass(quota.Second / 20)
-			behind := w.obstacleTo(w.truth.Current().Version)
-			if w.region(behind) != nil && w.company.HasLeftovers() {
+			isRollingOut := w.obstacleTo(w.truth.Current().Version) != ""
+			if isRollingOut == duringRollout && w.company.HasLeftovers() {
 				return w
 			}
 		}
 	}
-	t.Fatal("no rollout has left terms behind")
+	t.Fatal("no region has had such terms")
 	return nil
 }
 
-func TestLeftoversAreCheckedAfterTheLastRollout(t *testing.T) {
-	w := stopDuringRollout(t)
-	stoppedAt := w.loop.Now()
-	w.finishCompany()
-	if slices.ContainsFunc(w.audit.violations, func(v Violation) bool { return v.Promise == "Leftover" }) {
-		t.Errorf("terms that a region still needed count as leftovers: %v", w.audit.violations)
-	}
-	if waited := w.loop.Now() - stoppedAt; waited <= 0 || waited >= tolerance.RolloutTakes {
-		t.Errorf("the run was prolonged by %v, want only until the rollout has finished", waited.Duration())
+func TestLeftoversAreCheckedOnceRegionsCouldDeleteThem(t *testing.T) {
+	for name, duringRollout := range map[string]bool{"during a rollout": true, "before the next round": false} {
+		t.Run(name, func(t *testing.T) {
+			w := stopWithLeftovers(t, duringRollout)
+			stoppedAt := w.loop.Now()
+			w.finishCompany()
+			if slices.ContainsFunc(w.audit.violations, func(v Violation) bool { return v.Promise == "Leftover" }) {
+				t.Errorf("terms that were about to be deleted count as leftovers: %v", w.audit.violations)
+			}
+			if waited := w.loop.Now() - stoppedAt; waited <= 0 || waited >= tolerance.RolloutTakes {
+				t.Errorf("the run was prolonged by %v, want only until the terms are gone", waited.Duration())
+			}
+		})
 	}
 }
 
