@@ -39,9 +39,10 @@ func (a *Auditor) checkLate(c *customerState, s *Step, plain sheet, waiting int6
 			c.uncover(-charge.Net)
 		case charge.Net > 0 && charge.Made < s.After.Running.Start:
 			v := c.coverOf(s, charge)
-			c.covers = append(c.covers, v)
 			least += v.least
 			most += v.most
+			v.least = max(0, v.least-refunds) // a refund that came first may have waited for this charge
+			c.covers = append(c.covers, v)
 		}
 	}
 	oldest := append(slices.Clone(s.After.Closed), s.After.Running)[0]

@@ -33,3 +33,34 @@ func TestLateUsageUsesWhatItsPeriodHadLeftOnce(t *testing.T) {
 		}
 	}
 }
+
+func TestARefundBeforeItsLateChargeLeavesRoomInThePeriod(t *testing.T) {
+	// The closed period has 30 left. A refund of 20 comes before a late charge of 30, so 20 of the next 25 are covered.
+	charge := Charge{Net: 30, Made: 15, Latest: 15}
+	for name, tc := range map[string]struct {
+		first   []Charge
+		waiting int64
+	}{
+		"in the same step": {first: []Charge{{Net: -20, Made: 15}, charge}},
+		"it has waited":    {first: []Charge{charge}, waiting: 20},
+	} {
+		for used, want := range map[int64]bool{5: false, 4: true} {
+			broken := false
+			a := New(func(string, string, ...any) { broken = true })
+			c := new(customerState)
+			s := Step{Now: 26, Charges: tc.first, After: Statement{
+				Closed:  []Period{{Start: 10, End: 20, Limit: 100, Charged: 70}},
+				Running: Period{Start: 20, End: 30, Limit: 100},
+			}}
+			a.checkLate(c, &s, sheet{used: 10}, tc.waiting)
+			c.last = s.After
+
+			s.Charges = []Charge{{Net: 25, Made: 16, Latest: 16}}
+			s.After.Used = used
+			a.checkLate(c, &s, sheet{used: 25}, 0)
+			if broken != want {
+				t.Errorf("%s, with %d used: broken is %t", name, used, broken)
+			}
+		}
+	}
+}
