@@ -110,7 +110,7 @@ func (wk *worker) answered(d enforce.Decision, admitted bool) {
 	switch {
 	case admitted:
 		w.count("turns of waiting callers")
-		w.note("%s gives a turn to a call of %d", wk.agent.name, wk.cost)
+		w.note("%s gives a turn to a call for %d of %s", wk.agent.name, wk.cost, wk.key.key)
 		if !w.measures() {
 			wk.since = never // the delay may stem from a slower limit, and cannot be shortened
 		}
