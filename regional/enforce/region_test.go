@@ -231,6 +231,7 @@ func TestStaleViewIsRefreshedOnce(t *testing.T) {
 func TestTwoEditsDuringAWaitStartNoOutage(t *testing.T) {
 	w := newWorld(t, leaseRules)
 	w.onAwait = func(k quota.Key) error {
+		w.now += 80 * time.Millisecond
 		w.adopt(leaseRules)
 		first := w.e.Adoption()
 		w.adopt(leaseRules)
