@@ -1,6 +1,7 @@
 package regional
 
 import (
+	"slices"
 	"strings"
 	"testing"
 
@@ -11,6 +12,7 @@ import (
 	"github.com/quorate/quorate/coordinator/budget"
 	"github.com/quorate/quorate/coordinator/ledger"
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/rpc"
 	"github.com/quorate/quorate/coordinator/rules"
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 	"github.com/quorate/quorate/regional/bucket"
@@ -61,6 +63,7 @@ func TestCustomersKeepTheirCountsWhenTheClusterGetsBudgets(t *testing.T) {
 		o := answer.GetObstacles()
 		return len(o) > 0 && o[len(o)-1].GetRegion() == "eu" && strings.Contains(o[len(o)-1].GetReason(), advice)
 	})
+	l.awaitRestingLeases(t)
 	l.edit(t, ledger.Upgrade{Version: quota.BudgetVersion})
 	eventually(t, "the log names the right", func() bool { return strings.Contains(eu.log.String(), advice) })
 	acl(advice)
@@ -75,6 +78,21 @@ func TestCustomersKeepTheirCountsWhenTheClusterGetsBudgets(t *testing.T) {
 			t.Errorf("%s has used %v, want %d", customer, have, want)
 		}
 	}
+}
+
+// awaitRestingLeases waits until no assignment is in flight. Only then does the switch keep every count exactly.
+func (l leader) awaitRestingLeases(t *testing.T) {
+	t.Helper()
+	isMoving := func(h ledger.Holding) bool { return h.Flight != nil }
+	eventually(t, "no lease is moving", func() bool {
+		moving := false
+		err := l.Read(t.Context(), func(v rpc.View) {
+			for a := range v.Ledger.Accounts {
+				moving = moving || slices.ContainsFunc(a.Holdings(), isMoving)
+			}
+		})
+		return err == nil && !moving
+	})
 }
 
 func TestAssignmentsForBudgetsWaitUntilTheirRecordsAreMoved(t *testing.T) {
