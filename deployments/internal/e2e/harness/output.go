@@ -90,7 +90,12 @@ func (s Shown) pattern(shown string) *regexp.Regexp {
 	return regexp.MustCompile("^" + strings.NewReplacer(replacements...).Replace(regexp.QuoteMeta(shown)) + "$")
 }
 
-func singleSpaced(text string) string { return strings.Join(strings.Fields(text), " ") }
+// jsonSpaces removes the space that protojson prints after a comma in some builds, and not in others.
+var jsonSpaces = strings.NewReplacer(`, "`, `,"`, `, {`, `,{`)
+
+func singleSpaced(text string) string {
+	return jsonSpaces.Replace(strings.Join(strings.Fields(text), " "))
+}
 
 // filledLines returns the lines of a text that are not blank, single-spaced.
 func filledLines(text string) (lines []string) {
