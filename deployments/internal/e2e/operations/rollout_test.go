@@ -41,7 +41,7 @@ func TestTheToolsFollowARollout(t *testing.T) {
 
 	first.Stop(t)
 	c.StartAgent(t, "us-1", redis, c.Endpoints, harness.PatientRedis)
-	report := awaitLines(t, c, "doctor", `agents +ok +2 agents`)
+	report := awaitLines(t, c, "doctor", `agents +ok +2 agents \(us 2\)`)
 	if word := regexp.MustCompile(`(?i)shadow|bill|budget|invoice`).FindString(report); word != "" {
 		t.Errorf("doctor says %q of a cluster that only enforces rate limits:\n%s", word, report)
 	}
