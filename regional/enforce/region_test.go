@@ -191,7 +191,7 @@ func TestBeginAndResumeAreDecideInTwoSteps(t *testing.T) {
 	}
 }
 
-func TestStaleViewIsRefreshedOnce(t *testing.T) {
+func TestAStaleViewIsRefreshed(t *testing.T) {
 	w := newWorld(t, leaseRules)
 	old := w.e.Adoption()
 	w.adopt(standingRules)
