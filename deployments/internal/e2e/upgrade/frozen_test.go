@@ -37,6 +37,7 @@ var frozen = map[string]string{
 	"07559a02": "ec344bb36d6895d5d9fda5cb5838d3f8a78180c7e7085aa4db5456470c8c11a4",
 	"1a2c9c2d": "455a5b0eee73187d06e906ab7ec70b607e942c355ba634ddf41863e9cbf3099b",
 	"d24fc721": "fe920d8b8fccd1dcd50bc1bf12c0a76b00734bb2c2fa224398e2246bfe81b716",
+	"41fc1d2d": "581005536ab6f8efca51c1c3cfab6c4f3e68cea95624a7d71d251e73d60b9770",
 }
 
 // eachRelease runs a test on the archive of each release.
