@@ -28,8 +28,6 @@ type release struct {
 	prepaidMonths bool
 	// busy says that budgets have load during all steps, and that us has a Redis Cluster.
 	busy bool
-	// newest says that it has the newest cluster version, so that nothing refuses it.
-	newest bool
 }
 
 // releases are what TestRollingUpgrade begins with.
@@ -42,7 +40,8 @@ var releases = []release{
 	{name: "0.6.0", commit: "3dd12798", sells: true, renews: true, prepaidMonths: true, busy: true},
 	{name: "0.7.0", commit: "07559a02", sells: true, renews: true, prepaidMonths: true, busy: true},
 	{name: "0.8.0", commit: "1a2c9c2d", sells: true, renews: true, prepaidMonths: true, busy: true},
-	{name: "0.9.0", commit: "d24fc721", sells: true, renews: true, prepaidMonths: true, busy: true, newest: true},
+	{name: "0.9.0", commit: "d24fc721", sells: true, renews: true, prepaidMonths: true, busy: true},
+	{name: "0.10.0", commit: "41fc1d2d", sells: true, renews: true, prepaidMonths: true, busy: true},
 }
 
 // rollout is a cluster under load on its way from a release to the working tree.
@@ -84,26 +83,21 @@ type step struct {
 }
 
 func (r *rollout) steps(from release) []step {
-	upgradeIsRefused, oldAgentIsRefused := r.upgradeIsRefused, r.oldAgentIsRefused
-	if from.newest {
-		upgradeIsRefused = func(t *testing.T) { t.Skip("the release has the newest cluster version") }
-		oldAgentIsRefused = upgradeIsRefused
-	}
 	spend := step{"monthly customers use a part of their limits", r.spendAPart}
 	replace := []step{
 		{"an agent, under old coordinators", r.agent("eu", 0)},
 		{"a follower", r.follower},
-		{"the cluster version stays while the leader is old", upgradeIsRefused},
+		{"the cluster version stays while the leader is old", r.upgradeIsRefused},
 		{"a new node leads old ones", r.newNodeLeads},
-		{"the cluster version stays while followers are old", upgradeIsRefused},
+		{"the cluster version stays while followers are old", r.upgradeIsRefused},
 		{"the other followers", func(t *testing.T) { r.follower(t); r.follower(t) }},
 		{"the last old agent of a region", r.agent("eu", 1)},
 		{"an agent, under new coordinators", r.agent("us", 0)},
-		{"the cluster version stays while an agent is old", upgradeIsRefused},
+		{"the cluster version stays while an agent is old", r.upgradeIsRefused},
 		{"the last agent", r.agent("us", 1)},
 	}
 	raise := step{"the cluster version is raised", r.upgrade}
-	refuse := step{"an old agent is refused", oldAgentIsRefused}
+	refuse := step{"an old agent is refused", r.oldAgentIsRefused}
 	finish := step{"monthly customers get the rest of their limits, and no more", r.spendTheRest}
 	if !from.sells {
 		return slices.Concat([]step{spend}, replace, []step{raise, refuse, finish})
