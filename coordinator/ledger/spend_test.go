@@ -154,3 +154,14 @@ func TestClockAtPredictsTheClock(t *testing.T) {
 		}
 	}
 }
+
+func TestSpendWithoutASessionNeedsVersion13AndAKnownRegion(t *testing.T) {
+	d := foundAt(t, quota.StrictVersion, documents[0])
+	op := d.spending(1)
+	op.Session = 0
+	d.wantSpend("at version 12", op, ErrSession)
+	d.must(Upgrade{Version: quota.OutageVersion})
+	d.wantSpend("after the upgrade", op, nil)
+	op.Region = "mars"
+	d.wantSpend("an unknown region", op, ErrUnknownRegion)
+}

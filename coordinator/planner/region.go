@@ -19,6 +19,8 @@ type region struct {
 	reconnectedAt quota.Micros // when a message came after a long silence
 	// away has the agents that have lately reported that they do not reach the store, by name.
 	away map[string]*awayAgent
+	// newKeysWithoutStore paces the new keys of their remote charges.
+	newKeysWithoutStore pacer
 
 	session         quota.SessionID
 	until           quota.Micros // when the session ends unless it is renewed

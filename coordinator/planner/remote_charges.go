@@ -24,12 +24,17 @@ func (t *Term) takeRemoteCharges(now quota.Micros, l *ledger.Ledger, r *region, 
 		}
 	}
 	for _, c := range req.Remote.Charges {
-		if len(c.ID.Key) > quota.MaxChargedKey {
+		if len(c.ID.Key) > quota.MaxChargedKey || c.ID.Session == 0 {
 			continue
 		}
 		keys = append(keys, c.ID.Key)
 		t.takeCharge(now, l, r, req.Agent, c)
 	}
+	t.routeCharges(now, l, keys)
+}
+
+// routeCharges routes the open charges of some keys, which may repeat.
+func (t *Term) routeCharges(now quota.Micros, l *ledger.Ledger, keys []quota.Key) {
 	slices.Sort(keys)
 	for _, k := range slices.Compact(keys) {
 		t.charges.Route(now, chargedKeys{t, l, now}, k)

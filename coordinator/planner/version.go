@@ -12,3 +12,6 @@ func hasLocalFirstRates(v quota.ClusterVersion) bool { return v >= quota.Enforce
 
 // hasRemoteCharges reports whether one bucket of a limit may pay for a request in another region.
 func hasRemoteCharges(v quota.ClusterVersion) bool { return v >= quota.StrictVersion }
+
+// paysWithoutSession reports whether that includes the requests of a region whose store is unavailable.
+func paysWithoutSession(v quota.ClusterVersion) bool { return v >= quota.OutageVersion }

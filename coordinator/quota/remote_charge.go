@@ -32,7 +32,8 @@ type ChargeID struct {
 	Process uint64
 	// Number is unique within the process.
 	Number uint64
-	// Session is that of the region which sends or receives the charge.
+	// Session is that of the region which sends or receives the charge. It is 0 for an agent that decides without its
+	// store, because the region's session ends some seconds into an outage.
 	Session SessionID
 	Key     Key
 	Cost    Tokens
@@ -48,7 +49,21 @@ type RemoteCharge struct {
 	Within time.Duration
 	// Bucket is that of the sending region.
 	Bucket BucketState
+	// Purpose is set only in a charge without a session.
+	Purpose ChargePurpose
 }
+
+// ChargePurpose says what a RemoteCharge pays for.
+type ChargePurpose uint8
+
+const (
+	// ForRequest pays for a request that waits.
+	ForRequest ChargePurpose = iota
+	// ForCredit repays a hit that an agent has admitted on credit. The agent's own region may pay that, too.
+	ForCredit
+	// ForOldCredit is ForCredit after so long that an unused limit has refilled the hit. The leader may waive it.
+	ForOldCredit
+)
 
 // ChargeResult answers a RemoteCharge.
 type ChargeResult struct {
@@ -78,6 +93,8 @@ const (
 	ChargePaid
 	// ChargeDenied means that there were too few tokens.
 	ChargeDenied
+	// ChargeWaived ends an old credit without a payment, because nobody uses its key.
+	ChargeWaived
 )
 
 // Advice tells a region what to do with the requests for a key that its bucket denies. It never affects the bound.

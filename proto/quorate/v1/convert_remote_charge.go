@@ -10,7 +10,7 @@ func fromRemoteCharges(r quota.RemoteCharges) (charges []*RemoteCharge, results 
 	for _, c := range r.Charges {
 		charges = append(charges, &RemoteCharge{
 			Id: fromChargeID(c.ID), Limit: FromCapacity(c.Limit), WithinUs: max(0, c.Within.Microseconds()),
-			Bucket: fromBucketState(c.Bucket),
+			Bucket: fromBucketState(c.Bucket), Purpose: uint32(c.Purpose),
 		})
 	}
 	for _, res := range r.Results {
@@ -31,17 +31,21 @@ func toRemoteCharges(charges []*RemoteCharge, results []*ChargeResult) (r quota.
 }
 
 func toRemoteCharge(m *RemoteCharge) (quota.RemoteCharge, error) {
+	purpose := m.GetPurpose()
+	if purpose > uint32(quota.ForOldCredit) {
+		return quota.RemoteCharge{}, malformed("purpose", "%d is unknown", purpose)
+	}
 	id, idErr := toChargeID(m.GetId())
 	limit, limitErr := ToCapacity(m.GetLimit())
 	within, withinErr := ToDuration("within_us", m.GetWithinUs())
 	bucket, bucketErr := toBucketState(m.GetBucket())
-	c := quota.RemoteCharge{ID: id, Limit: limit, Within: within, Bucket: bucket}
+	c := quota.RemoteCharge{ID: id, Limit: limit, Within: within, Bucket: bucket, Purpose: quota.ChargePurpose(purpose)}
 	return c, errors.Join(idErr, limitErr, withinErr, bucketErr)
 }
 
 func toChargeResult(m *ChargeResult) (quota.ChargeResult, error) {
 	outcome := m.GetOutcome()
-	if outcome > uint32(quota.ChargeDenied) {
+	if outcome > uint32(quota.ChargeWaived) {
 		return quota.ChargeResult{}, malformed("outcome", "%d is unknown", outcome)
 	}
 	id, idErr := toChargeID(m.GetId())

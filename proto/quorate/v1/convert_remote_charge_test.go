@@ -14,11 +14,14 @@ var (
 	chargeID      = quota.ChargeID{Process: 1 << 63, Number: 2, Session: 3, Key: "api|user=\xff", Cost: quota.MaxTokens}
 	bucketState   = quota.BucketState{Level: -4, Burst: 5, Reserve: 6, Epoch: 7, At: 8}
 	remoteCharges = quota.RemoteCharges{
-		Charges: []quota.RemoteCharge{{ID: chargeID, Limit: capacity, Within: time.Second, Bucket: bucketState}},
+		Charges: []quota.RemoteCharge{
+			{ID: chargeID, Limit: capacity, Within: time.Second, Bucket: bucketState, Purpose: quota.ForOldCredit},
+		},
 		Results: []quota.ChargeResult{
 			{ID: chargeID, Outcome: quota.ChargePaid, Bucket: bucketState},
 			{ID: chargeID, Outcome: quota.ChargeDenied},
 			{ID: chargeID, Outcome: quota.ChargeDeclined},
+			{ID: chargeID, Outcome: quota.ChargeWaived},
 		},
 	}
 )

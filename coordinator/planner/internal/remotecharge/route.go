@@ -53,7 +53,11 @@ func (r *Router) Route(now quota.Micros, keys Keys, k quota.Key) {
 	pass := routing{Router: r, View: keys.View(k), keys: keys, now: now}
 	pass.project(r.open[k])
 	for _, c := range waiting {
-		pass.route(c)
+		if c.ID.Session == 0 {
+			pass.routeWithoutSession(c)
+		} else {
+			pass.route(c)
+		}
 	}
 }
 
@@ -126,6 +130,26 @@ func (p *routing) route(c *charge) {
 	}
 }
 
+// routeWithoutSession is route for an agent that cannot reach its store. No lease could help it, so the key's mode does
+// not matter. A repayment is never held, because the agent tries again later, and requests come first.
+func (p *routing) routeWithoutSession(c *charge) {
+	if c.Limit != p.Limit {
+		p.reply(c, quota.ChargeDeclined)
+		return
+	}
+	left := p.left() - max(0, p.bucketOf(c.from.Region).Level)
+	refilled, _ := p.Limit.Refill(left, c.arrivedAt+grace-p.now)
+	isLate := p.now >= min(c.arrivedAt+grace, c.deadline-p.pool.commitTime)
+	switch payer := p.choose(c); {
+	case payer != nil:
+		p.ask(p.now, c, payer)
+	case isLate, refilled < c.ID.Cost, c.Purpose != quota.ForRequest:
+		p.reply(c, quota.ChargeDenied)
+	default:
+		p.held += c.ID.Cost
+	}
+}
+
 // isMisled reports whether the estimates of a slow limit are wrong, as after an election. To ask one empty bucket after
 // the other could then take longer than a recall from all.
 func (p *routing) isMisled(c *charge) bool {
@@ -169,7 +193,7 @@ func (p *routing) left() quota.Tokens {
 func (p *routing) choose(c *charge) (best *Bucket) {
 	for i := range p.Buckets {
 		b := &p.Buckets[i]
-		if b.Region == c.from.Region || b.Level-b.Reserve < c.ID.Cost {
+		if !c.mayBePaidBy(b.Region) || b.Level-b.Reserve < c.ID.Cost {
 			continue
 		}
 		if denial := c.lastDenial(b.Region); denial != nil && p.now-denial.sentAt < RouteEvery {

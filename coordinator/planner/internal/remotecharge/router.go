@@ -63,6 +63,12 @@ type charge struct {
 	closed              bool
 }
 
+// mayBePaidBy reports whether a region's bucket may pay. That of the sender has just denied the request, or is out of
+// reach. But it may have recovered since a credit was given.
+func (c *charge) mayBePaidBy(region string) bool {
+	return region != c.from.Region || c.Purpose != quota.ForRequest
+}
+
 // lastDenial returns the last attempt that a bucket has denied, or nil.
 func (c *charge) lastDenial(region string) *attempt {
 	for _, a := range slices.Backward(c.denials) {
@@ -94,7 +100,7 @@ func (r *Router) Accept(now quota.Micros, from Sender, c quota.RemoteCharge) boo
 	if slices.ContainsFunc(open, func(o *charge) bool { return o.ID == c.ID }) {
 		return true
 	}
-	if len(open) >= maxOpenPerKey || r.byRule[from.Rule] >= maxOpenPerRule || r.byRegion[from.Region] >= maxOpenPerRegion {
+	if r.isFull(from, c.ID) {
 		r.Decline(from, c.ID)
 		return false
 	}
@@ -103,6 +109,22 @@ func (r *Router) Accept(now quota.Micros, from Sender, c quota.RemoteCharge) boo
 	r.byRule[from.Rule]++
 	r.byRegion[from.Region]++
 	return true
+}
+
+// isFull reports whether too many charges are open for another one. Those without a session get only half of the room
+// of their key and rule, because during an outage of its store, a region sends one for most requests.
+func (r *Router) isFull(from Sender, id quota.ChargeID) bool {
+	perKey, perRule := maxOpenPerKey, maxOpenPerRule
+	if id.Session == 0 {
+		perKey /= 2
+		perRule /= 2
+	}
+	return len(r.open[id.Key]) >= perKey || r.byRule[from.Rule] >= perRule || r.byRegion[from.Region] >= maxOpenPerRegion
+}
+
+// Waive answers a charge for an old credit that needs no payment.
+func (r *Router) Waive(to Sender, id quota.ChargeID) {
+	r.replies = append(r.replies, Reply{to, quota.ChargeResult{ID: id, Outcome: quota.ChargeWaived}})
 }
 
 // Decline answers a charge that was not accepted.

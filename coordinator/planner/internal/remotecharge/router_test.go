@@ -254,7 +254,7 @@ func TestOpenChargesAreBounded(t *testing.T) {
 	} {
 		r := NewRouter(1)
 		for i := range many {
-			id := quota.ChargeID{Number: uint64(i), Key: quota.Key(fmt.Sprint(i % tt.keys))}
+			id := quota.ChargeID{Number: uint64(i), Session: 1, Key: quota.Key(fmt.Sprint(i % tt.keys))}
 			r.Accept(0, Sender{Region: "ap", Rule: fmt.Sprint(i % tt.rules)}, quota.RemoteCharge{ID: id})
 		}
 		if _, declined := r.Messages(); many-len(declined) != tt.want {
@@ -275,4 +275,46 @@ func TestABucketThatHasDeniedIsAskedAgainOnlyAfterAPause(t *testing.T) {
 	f.want("at once", "")
 	f.now += RouteEvery
 	f.want("after the pause", "us")
+}
+
+// chargeWithoutStore is charge from an agent that cannot reach its store.
+func (f *fixture) chargeWithoutStore(purpose quota.ChargePurpose) (isAccepted bool) {
+	f.number++
+	id := quota.ChargeID{Process: 9, Number: f.number, Key: "ann", Cost: quota.Token}
+	c := quota.RemoteCharge{ID: id, Limit: f.view.Limit, Within: 800 * time.Millisecond, Purpose: purpose}
+	return f.Accept(f.now, Sender{Region: "ap"}, c)
+}
+
+func TestWhoIsAskedForARegionWithoutItsStore(t *testing.T) {
+	onlyTheSender := func(f *fixture) {
+		f.us.Level = 0
+		f.eu.Level = 0
+		f.ap.Level = quota.Token
+	}
+	for _, tt := range []struct {
+		reason  string
+		purpose quota.ChargePurpose
+		change  func(*fixture)
+		want    string
+	}{
+		{"no lease could help", quota.ForRequest, func(f *fixture) { f.view.Mode = LeasesOnly }, "us"},
+		{"its own tokens are out of reach", quota.ForRequest, onlyTheSender, "1:denied"},
+		{"its store may be back for a credit", quota.ForCredit, onlyTheSender, "ap"},
+		{"the limit has changed", quota.ForCredit, func(f *fixture) { f.view.Limit.Burst++ }, "1:declined"},
+	} {
+		f := newFixture(t, minute)
+		f.chargeWithoutStore(tt.purpose)
+		tt.change(f)
+		f.want(tt.reason, tt.want)
+	}
+}
+
+func TestARegionWithoutItsStoreLeavesRoomForTheChargesOfOthers(t *testing.T) {
+	f := newFixture(t, minute)
+	for f.chargeWithoutStore(quota.ForRequest) {
+	}
+	id := quota.ChargeID{Process: 8, Number: 1, Session: 3, Key: "ann", Cost: quota.Token}
+	if !f.Accept(f.now, Sender{Region: "us"}, quota.RemoteCharge{ID: id, Limit: f.view.Limit}) {
+		t.Error("the charge of another region is declined")
+	}
 }

@@ -47,6 +47,10 @@ const (
 	retryTime = 2 * quota.Second
 	// slowLeasePeriods is the same for a slow limit, as a multiple of the time after which its key is idle.
 	slowLeasePeriods = 5
+
+	// A limit of up to strandedRequests gets no leases for strandedTime after a store has failed.
+	strandedRequests = 32
+	strandedTime     = 10 * quota.Second
 )
 
 // Traffic classifies the recent requests for one key under one limit.
@@ -73,6 +77,8 @@ type Traffic struct {
 	// hastyAt is the last such request that has needed leases.
 	hastyAt, hastyUntil quota.Micros
 	leasesUntil         quota.Micros
+	// sharesUntil is how long the key stays with its shares, because a region's store has failed.
+	sharesUntil quota.Micros
 }
 
 // regionLoad is the demand of one region.
@@ -116,6 +122,15 @@ func (t *Traffic) Charged(now quota.Micros, isFirst bool) {
 	t.charges++
 	t.chargeAt = now
 	t.requestAt = now
+}
+
+// ChargedWithoutStore notes a remote charge of a region whose store has failed. The lease of a small limit is usually
+// all of it, and nobody can spend it while that store is down. So it is recalled if the store answers for a moment.
+func (t *Traffic) ChargedWithoutStore(now quota.Micros, cost quota.Tokens) {
+	t.Charged(now, false)
+	if t.limit.Burst/strandedRequests <= cost {
+		t.sharesUntil = now + strandedTime
+	}
 }
 
 // Report is a region's usage of the key, which has requests.
@@ -261,6 +276,8 @@ func (t *Traffic) Mode(now quota.Micros) Mode {
 		return LeasesOnly
 	case t.chargeAt <= t.hastyAt, now < t.leasesUntil, now-t.requestAt >= t.idleAfter:
 		return Leases
+	case now < t.sharesUntil:
+		return Shares
 	case t.burstAt > 0 && (t.charges > 1 || now < t.burstAt+burstLength):
 		return Burst
 	case !t.interleaving.isOn || t.suitsLeases(now):
@@ -297,6 +314,9 @@ func (l *regionLoad) holds(cost float64) bool { return float64(l.share)+1 >= cos
 func (t *Traffic) NextChange(now quota.Micros) quota.Micros {
 	if end := t.burstAt + burstLength; now < end {
 		return end
+	}
+	if now < t.sharesUntil {
+		return min(t.sharesUntil, t.requestAt+t.idleAfter)
 	}
 	return t.requestAt + t.idleAfter
 }

@@ -1,0 +1,87 @@
+package planner
+
+import (
+	"slices"
+
+	"github.com/quorate/quorate/coordinator/ledger"
+	"github.com/quorate/quorate/coordinator/planner/internal/remotecharge"
+	"github.com/quorate/quorate/coordinator/quota"
+)
+
+// An agent that cannot reach its store makes remote charges without a session: for requests that its part of the
+// region's share cannot pay, and to repay hits that it has admitted on credit. They never lead to a lease, which the
+// region could not store, and they are no sign that the store works.
+
+// These keep a flood of new clients in that region from delaying the leases of the others.
+const (
+	// withoutStoreInterval is how often its charges may bring a new key. The agent admits further ones on credit.
+	withoutStoreInterval = quota.Second / 1000
+	// withoutStoreDelay is how long the planner may take to look at such a key.
+	withoutStoreDelay = quota.Second
+)
+
+// hasOnlyChargesWithoutSession reports whether a message says nothing else.
+func hasOnlyChargesWithoutSession(req quota.SyncRequest) bool {
+	charges := req.Remote.Charges
+	hasSession := func(c quota.RemoteCharge) bool { return c.ID.Session != 0 }
+	hasMore := len(req.Usage)+len(req.Applied)+len(req.Remote.Results) > 0
+	return len(charges) > 0 && !hasMore && !slices.ContainsFunc(charges, hasSession)
+}
+
+// takeChargesWithoutSession takes these charges of a message.
+func (t *Term) takeChargesWithoutSession(now quota.Micros, l *ledger.Ledger, r *region, req quota.SyncRequest) {
+	var keys []quota.Key
+	for _, c := range req.Remote.Charges {
+		if len(c.ID.Key) > quota.MaxChargedKey || c.ID.Session != 0 {
+			continue
+		}
+		keys = append(keys, c.ID.Key)
+		t.takeChargeWithoutSession(now, l, r, req.Agent, c)
+	}
+	t.routeCharges(now, l, keys)
+}
+
+func (t *Term) takeChargeWithoutSession(
+	now quota.Micros, l *ledger.Ledger, r *region, agent string, c quota.RemoteCharge,
+) {
+	k := c.ID.Key
+	from := remotecharge.Sender{Region: r.name, Agent: agent}
+	limit := limitOf(l, k)
+	mayCharge := paysWithoutSession(l.Version()) && !l.Leaves(l.Region(r.name))
+	if !mayCharge || !takesRemoteCharges(l, k, limit) {
+		t.charges.Decline(from, c.ID)
+		return
+	}
+	e := t.schedule.entries[k]
+	if e == nil && l.Account(k) == nil && c.Purpose == quota.ForOldCredit {
+		t.charges.Waive(from, c.ID)
+		return
+	}
+	if e == nil {
+		e = t.followWithoutStore(now, l, r, k)
+	}
+	if e == nil {
+		t.charges.Decline(from, c.ID)
+		return
+	}
+	if c.Purpose == quota.ForRequest {
+		before := e.traffic.Mode(now)
+		e.ensureTraffic(limit).ChargedWithoutStore(now, c.ID.Cost)
+		if e.traffic.Mode(now) != before {
+			t.schedule.planBy(e, now+withoutStoreDelay)
+		}
+	}
+	from.Rule = e.lane.rule
+	t.charges.Accept(now, from, c)
+}
+
+// followWithoutStore is follow for such a charge. It leaves the pacers of the key's lane to the other regions.
+func (t *Term) followWithoutStore(now quota.Micros, l *ledger.Ledger, r *region, k quota.Key) *entry {
+	rule := ruleOf(l, k)
+	if !t.schedule.lanes[rule].hasRoom(now, l, r.name, true) || !r.newKeysWithoutStore.take(now, withoutStoreInterval) {
+		return nil
+	}
+	e := t.schedule.add(k, rule, now, now+withoutStoreDelay)
+	t.visits.moveTo(e, l)
+	return e
+}
