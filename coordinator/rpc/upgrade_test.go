@@ -24,4 +24,8 @@ descriptors:
 	if have := changedRules(set, quota.EnforcementVersion); !slices.Equal(have, want) {
 		t.Errorf("have %q, want %q", have, want)
 	}
+	const bounded = "These rules get `on_store_failure: bounded`: api/bucket."
+	if have := changedRules(set, quota.OutageVersion); !slices.Contains(have, bounded) {
+		t.Errorf("have %q, want %q", have, bounded)
+	}
 }

@@ -104,9 +104,12 @@ const (
 	OnStoreFailureAllow
 	// OnStoreFailureLocalFull is OnStoreFailureLocal with a part that begins full, and is at least one request.
 	OnStoreFailureLocalFull
+	// OnStoreFailureBounded serves this agent's part of the standing share, then remote charges, and then one hit on
+	// credit. Its overshoot does not grow with the length or the number of outages.
+	OnStoreFailureBounded
 )
 
-var onStoreFailureNames = []string{"local", "deny", "allow", "local_full"}
+var onStoreFailureNames = []string{"local", "deny", "allow", "local_full", "bounded"}
 
 // String returns the policy as the document writes it.
 func (o OnStoreFailure) String() string { return nameOf(onStoreFailureNames, int(o)) }

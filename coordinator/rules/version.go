@@ -19,5 +19,8 @@ func overridesHaveMultipliers(v quota.ClusterVersion) bool { return v >= quota.C
 // defaultsToLocalFull reports whether token buckets default to `on_store_failure: local_full`.
 func defaultsToLocalFull(v quota.ClusterVersion) bool { return v >= quota.EnforcementVersion }
 
+// defaultsToBounded reports whether strict token buckets default to `on_store_failure: bounded`.
+func defaultsToBounded(v quota.ClusterVersion) bool { return v >= quota.OutageVersion }
+
 // pinsGenerations reports whether a key keeps its generation when it moves to a rule with a higher one.
 func pinsGenerations(v quota.ClusterVersion) bool { return v >= quota.StrictVersion }

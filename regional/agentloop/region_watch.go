@@ -28,6 +28,8 @@ type watch struct {
 	refreshDue atomic.Bool
 	// chargeDue says that the store has answered and has debts to be charged.
 	chargeDue atomic.Bool
+	// failure points to the error of the last poll, if that has found the store unavailable.
+	failure atomic.Pointer[error]
 }
 
 // RefreshSoon makes Watch read the state now. It never blocks.
@@ -57,16 +59,31 @@ func (r *Region) Watch(ctx context.Context) (wait time.Duration, err error) {
 // until the next poll.
 func (r *Region) poll(ctx context.Context) (wait time.Duration, err error) {
 	e, asked := r.cfg.Enforcer, r.cfg.Now()
-	if down := errors.Is(r.refresh(ctx, r.pollReader()), enforce.ErrStoreDown) || ctx.Err() != nil; down {
+	why := r.refresh(ctx, r.pollReader())
+	if errors.Is(why, enforce.ErrStoreDown) || ctx.Err() != nil {
+		r.watch.failure.Store(&why)
 		r.leaseLeft.Store(0)
 		e.Lost(asked, r.cfg.Now()-asked)
 		return watchSoon, nil
 	}
+	r.watch.failure.Store(nil)
 	err = r.chargeDebts(ctx)
 	if e.Adoption() == nil || e.Owing() > 0 {
 		return watchSoon, err
 	}
 	return watchEvery, err
+}
+
+// pollFailure returns the error of the last poll if the store has not answered since, and otherwise nil.
+func (r *Region) pollFailure() error {
+	why := r.watch.failure.Load()
+	if why == nil {
+		return nil
+	}
+	if _, _, down := r.cfg.Enforcer.Away(); !down {
+		return nil
+	}
+	return *why
 }
 
 // prober is a RegionStore with a cheaper reading than State, which is good enough to notice changes.

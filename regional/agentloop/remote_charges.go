@@ -14,6 +14,7 @@ import (
 type remoteCharger interface {
 	remote() *enforce.Remote
 	syncTime() (roundTrip, transit time.Duration)
+	pollFailure() error
 }
 
 func (r *Region) remote() *enforce.Remote { return r.cfg.Enforcer.Remote() }
@@ -36,6 +37,15 @@ func (l *Loop) syncTime() (roundTrip, transit time.Duration) {
 		return c.syncTime()
 	}
 	return 0, 0
+}
+
+// storeFailure returns why the store is known to be unavailable, or nil. A sync then leaves it to the polls, because
+// remote charges would wait behind its timeout.
+func (l *Loop) storeFailure() error {
+	if c, ok := l.cfg.Local.(remoteCharger); ok {
+		return c.pollFailure()
+	}
+	return nil
 }
 
 // setLeaderUp tells the requests whether a remote charge would be answered.

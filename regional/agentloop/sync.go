@@ -49,6 +49,9 @@ func (l *Loop) begin(ctx context.Context) state {
 		l.closeLink(err)
 		return l.end(x, err)
 	}
+	if why := l.storeFailure(); why != nil {
+		return l.requestWithoutStore(ctx, x, why)
+	}
 	r := l.read(ctx)
 	if r.err == nil && lease.Settles(r.state, l.cfg.Store.Replaced()) > 0 {
 		return expiring{x, l.now() + prefetchExpiry}
@@ -252,6 +255,7 @@ func (l *Loop) endAcked(x *exchange, err error) state {
 
 // end ends a sync. The keeper knows of err already, and so does Events.Problem if it is one.
 func (l *Loop) end(x *exchange, err error) state {
+	l.setLeaderUp(err == nil)
 	switch {
 	case x.storeErr != nil:
 		err = errors.Join(x.storeErr, err)
@@ -260,7 +264,6 @@ func (l *Loop) end(x *exchange, err error) state {
 	case len(x.req.Applied) > 0: // the confirmations may be lost, so send them again
 		l.outbox.due = true
 	}
-	l.setLeaderUp(err == nil)
 	l.cfg.Events.Synced((l.now() - x.began).Duration(), err)
 	return resting{}
 }

@@ -107,7 +107,7 @@ func (t *task) denyLate(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	t.e.outage.End()
+	t.e.outage.End(t.now)
 	t.snap.saw(res.Now)
 	basis := t.e.basisAt(res.Now)
 	for i, it := range s.items {

@@ -125,7 +125,7 @@ func (t *task) chargeDenied(ctx context.Context, g *group) error {
 // chargeDeniedLocally is chargeDenied in the in-memory fallback.
 func (t *task) chargeDeniedLocally() {
 	for _, it := range deniedCosts(&t.enforced) {
-		if p := t.policyFor(it); p == rules.OnStoreFailureLocal || p == rules.OnStoreFailureLocalFull {
+		if p := t.policyFor(it); p != rules.OnStoreFailureAllow && p != rules.OnStoreFailureDeny {
 			spent := asSpent(it)
 			t.e.outage.Step(t.now, t.e.agents(), func(b outage.Buckets) { t.chargeLocally(b, spent) })
 			t.keepRemainder(it, spent)

@@ -104,6 +104,7 @@ func (t *task) lookLocally() {
 		b.Now = quota.MicrosOf(t.now) // also before the outage began: a look has not waited for that
 		for _, it := range t.enforced.items {
 			v := t.judgeLocally(b, it, t.onStoreFailure(it))
+			v.Admitted = v.Admitted || t.mayGetCredit(it)
 			it.setVerdict(&v, local)
 		}
 	})

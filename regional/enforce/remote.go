@@ -25,7 +25,8 @@ type RemoteConfig struct {
 	// Send has Remote.Unsent called soon, and Pay has Remote.Pay called soon.
 	Send, Pay func()
 	// Count is told how each charge has ended: "paid", "denied", "declined" or "unanswered". It is "lost" for a payment
-	// that has admitted no request, and "paid_for_other" for one that this region has made.
+	// that has admitted no request, and "paid_for_other" for one that this region has made. A hit that
+	// is admitted without the store before its payment is a "credit", which later is "repaid" or "waived".
 	Count func(id quota.ChargeID, outcome string)
 }
 
@@ -38,6 +39,7 @@ type Remote struct {
 	reserves remotecharge.Reserves
 	risks    remotecharge.Risks
 	ahead    remotecharge.LeasesAhead
+	credits  *remotecharge.Credits
 }
 
 // Remote returns the enforcer's remote charges, nil without Config.Remote.
@@ -47,7 +49,8 @@ func newRemote(e *Enforcer, cfg *RemoteConfig) *Remote {
 	if cfg == nil {
 		return nil
 	}
-	return &Remote{cfg: *cfg, e: e, client: remotecharge.NewClient(cfg.Process)}
+	client := remotecharge.NewClient(cfg.Process)
+	return &Remote{cfg: *cfg, e: e, client: client, credits: remotecharge.NewCredits(e.cfg.MaxLocalKeys, client)}
 }
 
 // SetUp says whether the last sync has succeeded. If not, requests make no charges.
@@ -55,6 +58,7 @@ func (r *Remote) SetUp(isUp bool) { r.client.SetUp(isUp) }
 
 // Unsent returns the charges and results for the leader, each once.
 func (r *Remote) Unsent() quota.RemoteCharges {
+	r.credits.Repay(r.cfg.Now(), repayer{r})
 	return quota.RemoteCharges{Charges: r.client.Unsent(r.cfg.Now()), Results: r.inbox.Unsent()}
 }
 
@@ -118,7 +122,11 @@ func (r *Remote) mayPay(s *snapshot, c quota.RemoteCharge) bool {
 	if s == nil || s.borrowed || s.Unknown || !s.hasRemoteCharges() {
 		return false
 	}
-	if outage := r.e.outage; outage.Down() || outage.Owes(c.ID.Key) || outage.OwesFull(c.ID.Key) {
+	outage := r.e.outage
+	if outage.Down() || outage.Owes(c.ID.Key) || outage.OwesFull(c.ID.Key) {
+		return false
+	}
+	if s.letsStoreCatchUp() && outage.IsCatchingUp(r.cfg.Now()) {
 		return false
 	}
 	_, limit := s.Set.LimitOf(c.ID.Key)

@@ -34,6 +34,8 @@ type remoteState struct {
 	promised []bucket.Ask
 	// longestWait is when it stops waiting for results, counted from its arrival.
 	longestWait time.Duration
+	// withoutStore says that its last charges were made by the in-memory fallback.
+	withoutStore bool
 }
 
 // chargeOf returns the request's charge for a key, nil if it has made none.
@@ -109,6 +111,7 @@ func (t *task) chargeRemotely() (next stage, ok bool) {
 			t.askAgain(g) // a cached denial may be stale, and says nothing of the other limits
 			return stageAsk, true
 		}
+		t.remote.withoutStore = false
 		how = t.openCharges(denied)
 	}
 	switch how {
@@ -247,11 +250,15 @@ func (t *task) openCharges(denied []*item) (how remedy) {
 func (t *task) orderFor(it *item) remotecharge.Order {
 	claim := t.claimOf(it)
 	m := quota.RemoteCharge{
-		ID:    quota.ChargeID{Session: claim.Session, Key: claim.Key, Cost: claim.Cost},
-		Limit: claim.Limit, Bucket: stateOf(&it.v, it.answeredAt),
+		ID:     quota.ChargeID{Key: claim.Key, Cost: claim.Cost},
+		Limit:  claim.Limit,
 		Within: t.timeLeft(t.remote.longestWait) - t.transit(),
 	}
-	m.Bucket.Reserve = t.e.remote.reserves.ForCharge(t.useOf(it), it.ask.Standing.Burst, t.e.agents())
+	if !t.remote.withoutStore {
+		m.ID.Session = claim.Session
+		m.Bucket = stateOf(&it.v, it.answeredAt)
+		m.Bucket.Reserve = t.e.remote.reserves.ForCharge(t.useOf(it), it.ask.Standing.Burst, t.e.agents())
+	}
 	return remotecharge.Order{Rule: it.count.rule.ID, RemoteCharge: m}
 }
 
@@ -276,6 +283,9 @@ func (t *task) awaitCharge(ctx context.Context) stage {
 	t.remote.promised = nil
 	if ctx.Err() == nil {
 		t.askAgain(&t.enforced)
+	}
+	if t.remote.withoutStore {
+		return t.resumeWithoutStore()
 	}
 	return stageAsk
 }

@@ -116,17 +116,32 @@ const chargeBatch = 100
 // After an error it is unknown whether the store has charged the last batch. The next call charges
 // it again, which is the safe side. After ErrStale, the region's configuration must be read first.
 func (e *Enforcer) Settle(ctx context.Context) error {
-	e.outage.End()
+	e.outage.End(e.view.Load().At)
 	s := e.snap.Load()
 	if s == nil || s.borrowed {
 		return nil
 	}
+	if err := e.chargeDebts(ctx, s); err != nil {
+		return err
+	}
+	if err := e.probeDebts(ctx, s); err != nil {
+		return err
+	}
+	e.outage.Settled(e.view.Load().At)
+	return nil
+}
+
+func (e *Enforcer) clocks(s *snapshot) outage.Clocks {
+	clocks := outage.Clocks{Mono: e.view.Load().At, Store: s.now()}
+	if e.cfg.Wall != nil {
+		clocks.Wall = e.cfg.Wall()
+	}
+	return clocks
+}
+
+func (e *Enforcer) chargeDebts(ctx context.Context, s *snapshot) error {
 	for e.outage.Owing() {
-		clocks := outage.Clocks{Mono: e.view.Load().At, Store: s.now()}
-		if e.cfg.Wall != nil {
-			clocks.Wall = e.cfg.Wall()
-		}
-		charges := e.outage.BeginCharges(s.Adoption, clocks, chargeBatch)
+		charges := e.outage.BeginCharges(s.Adoption, e.clocks(s), chargeBatch)
 		if len(charges) == 0 {
 			return nil // another call is charging them
 		}
@@ -135,6 +150,27 @@ func (e *Enforcer) Settle(ctx context.Context) error {
 		if err != nil {
 			return fmt.Errorf("settle %d debts with the regional store: %w", len(charges), err)
 		}
+	}
+	return nil
+}
+
+// probeBatch is how many keys one call to the store probes.
+const probeBatch = 64
+
+// probeDebts reads which of the charged debts the store has repaid, so that their keys can get a new advance.
+func (e *Enforcer) probeDebts(ctx context.Context, s *snapshot) error {
+	clocks := e.clocks(s)
+	asks := e.outage.DueProbes(s.Adoption, clocks, probeBatch)
+	if len(asks) == 0 {
+		return nil
+	}
+	res, err := e.callStore(ctx, Take{Incarnation: s.Incarnation, Config: s.Version, Asks: asks, Patient: true})
+	if err != nil {
+		return fmt.Errorf("read %d buckets of the regional store: %w", len(asks), err)
+	}
+	e.outage.Probed(clocks.Mono, e.agents(), asks, res.Verdicts)
+	if len(asks) == probeBatch {
+		e.cfg.Owes() // more may be due
 	}
 	return nil
 }

@@ -75,5 +75,8 @@ func (s *snapshot) billsDespiteBans() bool { return s.Cluster >= quota.StrictVer
 // concealsSettlements reports whether all agents understand Descriptor.Digests in a settlement that is handed over.
 func concealsSettlements(v quota.ClusterVersion) bool { return v >= quota.TeamsVersion }
 
+// letsStoreCatchUp reports whether agents keep to their parts for a moment after a long outage.
+func (s *snapshot) letsStoreCatchUp() bool { return s.Cluster >= quota.OutageVersion }
+
 // hasRemoteCharges reports whether another bucket of a limit may pay for a request that this region's denies.
 func (s *snapshot) hasRemoteCharges() bool { return s.Cluster >= quota.StrictVersion }

@@ -154,7 +154,8 @@ func newMetrics(reg prometheus.Registerer) *metrics {
 		remote: prometheus.NewCounterVec(prometheus.CounterOpts{
 			Name: "quorate_remote_charges_total",
 			Help: "Remote charges by outcome. A lost payment has cost a rate limit's tokens without admitting a request, " +
-				"and an unanswered charge may have.",
+				"and an unanswered charge may have. A credit is a hit that was admitted without Redis before its payment, " +
+				"and is later repaid or waived.",
 		}, []string{"outcome"}),
 		unmatched: prometheus.NewCounterVec(prometheus.CounterOpts{
 			Name: "quorate_unmatched_descriptors_total",
@@ -174,7 +175,9 @@ func newMetrics(reg prometheus.Registerer) *metrics {
 	for _, r := range []string{"charged", "refunded", "lost", "none"} {
 		m.settled.WithLabelValues(r)
 	}
-	for _, outcome := range []string{"paid", "denied", "declined", "unanswered", "lost", "paid_for_other"} {
+	for _, outcome := range []string{
+		"paid", "denied", "declined", "unanswered", "lost", "paid_for_other", "credit", "repaid", "waived",
+	} {
 		m.remote.WithLabelValues(outcome)
 	}
 	return m

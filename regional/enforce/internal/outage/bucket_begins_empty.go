@@ -118,7 +118,12 @@ func (b Buckets) balance(a *bucket.Ask) bucket.Balance {
 		share.Rate.Tokens, share.Burst = 0, 0
 	}
 	balance := bucket.Balance{Holding: bucket.OnStanding, Capacity: share}
-	switch d := b.outage.debts[a.Key]; {
+	isCatchingUp := b.outage.IsCatchingUp(b.Now.Duration())
+	d := b.outage.debts[a.Key]
+	if d == nil && isCatchingUp {
+		d = b.outage.repaid[a.Key]
+	}
+	switch {
 	case a.Standing.Sliding:
 		balance = b.slidingBalance(a, d, share.Burst)
 	case d != nil:
@@ -127,7 +132,7 @@ func (b Buckets) balance(a *bucket.Ask) bucket.Balance {
 			level = min(level, 0) // the share begins again, empty
 		}
 		balance.Level, balance.Unspent = share.Refill(level, b.Now-max(d.at, usableFrom))
-	case b.outage.Down():
+	case b.outage.Down(), isCatchingUp:
 		balance.Level, balance.Unspent = share.Refill(0, b.Now-max(quota.MicrosOf(b.outage.Since()), usableFrom))
 	}
 	if share.Burst == 0 {

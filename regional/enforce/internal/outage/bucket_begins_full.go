@@ -35,15 +35,21 @@ type fullBucket struct {
 	// advance is how many more tokens this bucket may have than the store's would, at the time at. It starts at one
 	// burst, because this bucket starts full, while the store's may have been empty.
 	advance quota.Tokens
+
+	// isBounded says that its policy is bounded. It is then kept until a probe finds the store's bucket out of debt, and
+	// probeAt is when to look next.
+	isBounded bool
+	probeAt   quota.Micros
 }
 
-// fullBuckets holds the local_full buckets of all keys.
+// fullBuckets holds the buckets of all keys with local_full or bounded.
 type fullBuckets struct {
 	byKey map[quota.Key]*fullBucket
 	owing map[quota.Key]*fullBucket // those that owe something
 	// untracked counts the requests that were admitted uncounted, because byKey had reached maxKeys.
 	untracked int64
 	forgetAt  time.Duration // when Forget next evicts buckets
+	probeAt   quota.Micros  // no probe is due before
 }
 
 // forgetEvery is the interval between evictions.
@@ -77,8 +83,12 @@ func (b Buckets) JudgeFull(a *bucket.Ask, limit *quota.Limit) bucket.Verdict {
 // ChargeFull takes an ask from its bucket, and adds it to what the store is owed. If the table of buckets is full, a
 // new key fails open: nothing is recorded, and its next request finds a full bucket again.
 func (b Buckets) ChargeFull(a *bucket.Ask, limit *quota.Limit) bucket.Verdict {
+	return b.charge(a, b.fullBalance(a, limit), false)
+}
+
+// charge is ChargeFull or ChargeBounded, for a bucket with this balance.
+func (b Buckets) charge(a *bucket.Ask, balance bucket.Balance, isBounded bool) bucket.Verdict {
 	all := &b.outage.full
-	balance := b.fullBalance(a, limit)
 	v := bucket.Judge(b.perAgent(*a), balance, true)
 	f := all.byKey[a.Key]
 	switch {
@@ -91,7 +101,8 @@ func (b Buckets) ChargeFull(a *bucket.Ask, limit *quota.Limit) bucket.Verdict {
 		f = &fullBucket{}
 		all.byKey[a.Key] = f
 	}
-	f.note(b.Now, a, &v)
+	f.isBounded = isBounded
+	b.note(f, a, &v)
 	if a.Standing.Sliding {
 		f.log = f.log.Admit(b.Now, a.Standing.Rate.Per, a.Cost-v.Uncharged)
 	}
@@ -105,7 +116,7 @@ func (b Buckets) ChargeFull(a *bucket.Ask, limit *quota.Limit) bucket.Verdict {
 	return v
 }
 
-// OwesFull reports whether a key with local_full has a debt that is not on its way to the store.
+// OwesFull reports whether a key with local_full or bounded has a debt that is not on its way to the store.
 func (o *Outage) OwesFull(k quota.Key) bool {
 	o.mu.Lock()
 	defer o.mu.Unlock()
@@ -113,28 +124,40 @@ func (o *Outage) OwesFull(k quota.Key) bool {
 	return f != nil && f.owed > f.sent
 }
 
+// Unsettled is OwesFull for a debt that may be on its way.
+func (o *Outage) Unsettled(k quota.Key) bool {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	return o.full.owing[k] != nil
+}
+
 // RefundFull returns tokens to a bucket, up to what is owed and not yet sent. The rest is reported as Uncharged. If
 // nothing can be refunded, the result is judged, the earlier verdict.
 func (b Buckets) RefundFull(a bucket.Ask, limit *quota.Limit, judged bucket.Verdict) bucket.Verdict {
+	return b.refund(a, b.fullBalance(&a, limit), judged)
+}
+
+// refund is RefundFull or RefundBounded, for a bucket with this balance.
+func (b Buckets) refund(a bucket.Ask, balance bucket.Balance, judged bucket.Verdict) bucket.Verdict {
 	f := b.outage.full.owing[a.Key]
 	if f == nil || f.owed == f.sent {
 		return judged
 	}
-	balance := b.fullBalance(&a, limit)
 	balance.Spent = f.owed // a fixed window gives back what was spent
 	whole := a.Cost
 	a.Cost = max(a.Cost, f.sent-f.owed)
 	v := bucket.Judge(&a, balance, true)
 	v.Uncharged = a.Cost - whole
-	f.note(b.Now, &a, &v)
+	b.note(f, &a, &v)
 	f.log = f.log.Refund(-a.Cost)
 	b.outage.lowerOwed(a.Key, f, f.owed+a.Cost)
 	return v
 }
 
-// note updates the bucket from the verdict on a charge or a refund.
-func (f *fullBucket) note(now quota.Micros, a *bucket.Ask, v *bucket.Verdict) {
-	_, f.advance = f.refilled(now)
+// note updates a bucket from the verdict on a charge or a refund.
+func (b Buckets) note(f *fullBucket, a *bucket.Ask, v *bucket.Verdict) {
+	now := b.Now
+	_, f.advance = f.refilled(b.outage.refillTime(a.Key, f, now))
 	f.part = v.Capacity
 	f.level = v.Level
 	f.at = max(f.at, now-v.Unspent) // a request that has waited for the store can be older than the last one
@@ -147,6 +170,9 @@ func (f *fullBucket) note(now quota.Micros, a *bucket.Ask, v *bucket.Verdict) {
 	if a.Standing.Sliding {
 		f.keepUntil = now + bucket.Keeps(a.Standing.Rate.Per, f.part.Burst)
 	}
+	if f.isBounded {
+		b.outage.full.probeSoon(f)
+	}
 }
 
 // lowerOwed sets what a bucket owes. The caller holds the lock.
@@ -158,19 +184,19 @@ func (o *Outage) lowerOwed(k quota.Key, f *fullBucket, owed quota.Tokens) {
 	}
 }
 
-// refilled returns the level and the advance at a later time. Refill that overflows this bucket repays the advance,
+// refilled returns the level and the advance after some refill. Refill that overflows this bucket repays the advance,
 // because the store's emptier bucket would have kept it. At a level of 8 of 10, a refill of 5 repays 3.
-func (f *fullBucket) refilled(now quota.Micros) (level, advance quota.Tokens) {
-	level, _ = quota.Capacity{Rate: f.part.Rate, Burst: f.part.Burst + f.advance}.Refill(f.level, now-f.at)
+func (f *fullBucket) refilled(elapsed quota.Micros) (level, advance quota.Tokens) {
+	level, _ = quota.Capacity{Rate: f.part.Rate, Burst: f.part.Burst + f.advance}.Refill(f.level, elapsed)
 	repaid := max(0, level-f.part.Burst)
 	return level - repaid, f.advance - repaid
 }
 
 // reduce forgives the part of the debt that refill has since covered, as Outage.Reduce explains. What stays owed is the
-// amount missing from a full bucket, plus the advance.
-func (f *fullBucket) reduce(now, renewed quota.Micros) {
+// amount missing from a full bucket, plus the advance. elapsed is for how long the bucket has refilled since its last use.
+func (f *fullBucket) reduce(now, elapsed, renewed quota.Micros) {
 	if f.sent == 0 && f.log == nil && f.part.Rate.Tokens > 0 && minAge(now, f.owedSince) <= renewed {
-		level, advance := f.refilled(now)
+		level, advance := f.refilled(elapsed)
 		f.owed = min(f.owed, f.part.Burst-level+advance)
 	}
 }
@@ -224,7 +250,7 @@ func (o *Outage) endFullCharge(k quota.Key, f *fullBucket, charged bool) {
 	f.sent = 0
 }
 
-// Forget evicts the buckets that are full again and owe nothing. Call it from time to time.
+// Forget evicts the buckets of local_full that are full again and owe nothing. Call it from time to time.
 func (o *Outage) Forget(now time.Duration) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
@@ -234,7 +260,7 @@ func (o *Outage) Forget(now time.Duration) {
 	o.full.forgetAt = now + forgetEvery
 	maps.DeleteFunc(o.full.byKey, func(_ quota.Key, f *fullBucket) bool {
 		// A request that has waited for the store is older than now, and must still find the bucket.
-		return f.owed == 0 && f.keepUntil+quota.Second <= quota.MicrosOf(now)
+		return !f.isBounded && f.owed == 0 && f.keepUntil+quota.Second <= quota.MicrosOf(now)
 	})
 }
 

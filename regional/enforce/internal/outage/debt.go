@@ -95,8 +95,8 @@ func (o *Outage) Reduce(now time.Duration, renewed quota.Micros) {
 			d.owed = min(d.owed, max(0, d.burst-d.level)+d.earlier-d.unused)
 		}
 	}
-	for _, f := range o.full.owing {
-		f.reduce(quota.MicrosOf(now), renewed)
+	for k, f := range o.full.owing {
+		f.reduce(quota.MicrosOf(now), o.refillTime(k, f, quota.MicrosOf(now)), renewed)
 	}
 }
 
@@ -142,6 +142,7 @@ func (o *Outage) EndCharges(charges []bucket.Charge, charged bool) {
 		o.debts[c.Key].charging = false
 		if charged {
 			// Nothing was added meanwhile: refusesDebt prevents it.
+			o.keepRepaid(c.Key)
 			delete(o.debts, c.Key)
 		}
 	}

@@ -1,6 +1,10 @@
 package outage
 
-import "github.com/quorate/quorate/regional/lease"
+import (
+	"time"
+
+	"github.com/quorate/quorate/regional/lease"
+)
 
 // Every request has to find out whether the store is healthy. These methods do that with atomic operations, so that
 // a request takes no lock for it.
@@ -8,9 +12,19 @@ import "github.com/quorate/quorate/regional/lease"
 // Down reports whether there is an outage.
 func (o *Outage) Down() bool { return o.down.Load() }
 
+// answerPrecision is how much answeredAt may lag, so that few requests write it.
+const answerPrecision = 100 * time.Millisecond
+
 // End records that the store has answered. If that ends an outage with debts, it asks for them to be charged.
-func (o *Outage) End() {
-	if o.down.Load() && o.down.CompareAndSwap(true, false) && o.owing.Load() {
+func (o *Outage) End(now time.Duration) {
+	isDown := o.down.Load()
+	if isDown && o.isLong(now) {
+		o.catchUpUntil.Store(int64(now + catchUpTime))
+	}
+	if now-time.Duration(o.answeredAt.Load()) >= answerPrecision {
+		o.answeredAt.Store(int64(now))
+	}
+	if isDown && o.down.CompareAndSwap(true, false) && o.owing.Load() {
 		o.owes()
 	}
 }

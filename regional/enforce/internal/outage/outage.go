@@ -13,7 +13,8 @@
 // 50. Half of what each has seen is 75 together, but only 50 are left. Instead, a request that
 // would be denied waits longer for a slow store.
 //
-// That is on_store_failure: local. bucket_begins_full.go has local_full.
+// That is on_store_failure: local. bucket_begins_full.go has local_full, and bucket_bounded.go has bounded. After a long
+// outage, catch_up.go keeps the store from handing out what other agents have not charged yet.
 //
 // All times are of the agent's monotonic clock, unless a comment says otherwise.
 package outage
@@ -30,8 +31,9 @@ import (
 // Outage is one agent's fallback state: whether the store is down and since when, and the debts that this or earlier
 // outages have left. One value serves for the agent's lifetime. It is safe for concurrent use.
 type Outage struct {
-	// Denials is filled while the store is healthy, and is not reset by Begin.
+	// Denials and Levels are filled while the store is healthy, and are not reset by Begin.
 	Denials Denials
+	Levels  Levels
 
 	maxKeys int
 	wake    time.Duration
@@ -44,8 +46,13 @@ type Outage struct {
 	ahead  atomic.Pointer[lease.Adoption] // of this outage, see SetAhead; stored under mu
 	agents atomic.Int64                   // of this outage, see Agents; stored under mu
 
+	answeredAt   atomic.Int64 // about when the store has last answered
+	catchUpUntil atomic.Int64 // see IsCatchingUp
+
 	mu         sync.Mutex
 	debts      map[quota.Key]*debt
+	repaid     map[quota.Key]*debt // buckets of `local` without a debt, while the store catches up
+	spell      spell
 	full       fullBuckets
 	asleep     sleepingShares
 	membership membership
@@ -54,7 +61,7 @@ type Outage struct {
 // New returns the state of an agent whose store answers. At most maxKeys keys can have a debt. wake is quota.Timing.WakeAfter.
 // owes is called after the first debt, and when an outage ends with debts. It must not block.
 func New(maxKeys int, wake time.Duration, owes func()) *Outage {
-	o := &Outage{maxKeys: maxKeys, wake: wake, owes: owes, debts: make(map[quota.Key]*debt)}
+	o := &Outage{maxKeys: maxKeys, wake: wake, owes: owes, debts: map[quota.Key]*debt{}, repaid: map[quota.Key]*debt{}}
 	o.full = fullBuckets{byKey: map[quota.Key]*fullBucket{}, owing: map[quota.Key]*fullBucket{}}
 	return o
 }
@@ -71,7 +78,10 @@ func (o *Outage) Begin(now, waited time.Duration, noneAsleep bool) {
 	defer o.mu.Unlock()
 	if !o.down.Load() {
 		o.since.Store(int64(now + waited))
-		if o.asleep = (sleepingShares{}); !noneAsleep {
+		o.spell.begin(o.Since())
+		clear(o.repaid)
+		o.asleep = sleepingShares{earlier: o.asleep.lastList()}
+		if !noneAsleep {
 			o.asleep.awakeFrom = o.Since() + o.wake
 		}
 		o.membership = membership{joined: o.membership.joined}

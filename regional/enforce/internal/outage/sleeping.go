@@ -28,6 +28,24 @@ type sleepingShares struct {
 	newRules  bool          // the rules have changed since the last answer, so any share may sleep
 	keys      map[quota.Key]bool
 	update    update
+	earlier   lentList // the last answer of an earlier outage
+}
+
+// lentList names shares that are lent until a time.
+type lentList struct {
+	keys  map[quota.Key]bool
+	until time.Duration
+}
+
+// isAnswered reports whether the coordinator has answered in this outage.
+func (s *sleepingShares) isAnswered() bool { return s.keys != nil }
+
+// lastList returns the newest answer of any outage.
+func (s *sleepingShares) lastList() lentList {
+	if s.isAnswered() {
+		return lentList{keys: s.keys, until: s.awakeFrom}
+	}
+	return s.earlier
 }
 
 // update is the session state in the coordinator's last answer, until StillDown applies it. The two steps are separate

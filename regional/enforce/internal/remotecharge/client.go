@@ -1,6 +1,7 @@
 // Package remotecharge is an agent's side of remote charges, by which one other bucket of a strict limit pays for a
 // request that this region's bucket denies. Client has the charges of this agent's requests, Inbox those that other
-// regions ask it to pay, and Reserves what it keeps from them. Risks keeps lost payments rare.
+// regions ask it to pay, and Reserves what it keeps from them. Risks keeps lost payments rare. Credits has the hits that
+// were admitted before their payment.
 //
 // Invariant: a payment admits only the request that has asked for it, in the same session and under the same limit,
 // within quota.PaymentLife. It never enters a bucket, so one that is not used is lost.
@@ -63,6 +64,13 @@ func (c *Client) SetUp(isUp bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.isUp = isUp
+}
+
+// IsUp reports whether the leader answers.
+func (c *Client) IsUp() bool {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return c.isUp
 }
 
 // Pending returns the costs of a key's open charges, and whether the leader answers.
@@ -185,8 +193,11 @@ type Claim struct {
 	Limit   quota.Capacity
 }
 
-// Covers reports whether the charge was paid, and may still admit its request.
+// Covers reports whether the charge was paid, and may still admit its request. One without a session is valid in any.
 func (c *Charge) Covers(now time.Duration, claim Claim) bool {
+	if c.ID.Session == 0 {
+		claim.Session = 0
+	}
 	paid := Claim{Session: c.ID.Session, Key: c.ID.Key, Cost: c.ID.Cost, Limit: c.Limit}
 	return c.isPaid() && claim == paid && now-c.askedAt < quota.PaymentLife
 }

@@ -1,0 +1,51 @@
+package rules
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/quorate/quorate/coordinator/quota"
+)
+
+func parseWithQuota(unit, settings string) (*Set, error) {
+	text := "{domain: a, descriptors: [{key: k, rate_limit: {unit: " + unit + ", requests_per_unit: 10, quota: {" +
+		settings + "}}}]}"
+	return Parse([]quota.Source{{Name: "a.yaml", Text: text}})
+}
+
+func TestOnlyTheDefaultOfStrictBucketsBecomesBounded(t *testing.T) {
+	for _, tt := range []struct{ unit, settings, before, after string }{
+		{"minute", "", "local_full", "bounded"},
+		{"minute", "algorithm: leaky_bucket", "local_full", "bounded"},
+		{"minute", "on_store_failure: local_full", "local_full", "local_full"},
+		{"minute", "on_store_failure: local", "local", "local"},
+		{"minute", "enforcement: local_first", "local_full", "local_full"},
+		{"minute", "algorithm: fixed_window", "local", "local"},
+		{"month", "", "local", "local"},
+	} {
+		set, err := parseWithQuota(tt.unit, tt.settings)
+		if err != nil {
+			t.Fatal(err)
+		}
+		l := set.Rules()[0].Limits[0]
+		before, after := l.StoreFailureAt(quota.StrictVersion), l.StoreFailureAt(quota.OutageVersion)
+		if before.String() != tt.before || after.String() != tt.after {
+			t.Errorf("%+v: have %v and %v", tt, before, after)
+		}
+	}
+}
+
+func TestBoundedNeedsVersion13AndAStrictBucket(t *testing.T) {
+	const bounded = "on_store_failure: bounded"
+	set, err := parseWithQuota("minute", bounded)
+	if err != nil || set.Needs() != quota.OutageVersion {
+		t.Errorf("have %v, want rules that need version 13", err)
+	}
+	for unit, settings := range map[string]string{
+		"second": ", enforcement: local_first", "minute": ", algorithm: fixed_window", "month": "",
+	} {
+		if _, err := parseWithQuota(unit, bounded+settings); err == nil || !strings.Contains(err.Error(), "only with") {
+			t.Errorf("%s%s: have %v", unit, settings, err)
+		}
+	}
+}

@@ -1,0 +1,62 @@
+package enforce
+
+import (
+	"slices"
+
+	"github.com/quorate/quorate/coordinator/rules"
+	"github.com/quorate/quorate/regional/enforce/internal/outage"
+)
+
+// After a long outage, the store holds tokens that agents have admitted from memory, and not charged yet. Until they
+// have, a strict token or leaky bucket admits a request only if the agent's own bucket does: see outage.IsCatchingUp.
+
+// reserveParts takes the costs of the next store call from the agent's own buckets, if the store is catching up. It
+// returns the items that it has taken. ok is false if a bucket lacks its cost, and then the fallback must decide.
+func (t *task) reserveParts(g *group) (reserved []*item, ok bool) {
+	if !t.e.outage.IsCatchingUp(t.now) || g.shadow || !t.snap.letsStoreCatchUp() {
+		return nil, true
+	}
+	for _, it := range t.last.items {
+		if t.keepsToPart(it) {
+			reserved = append(reserved, it)
+		}
+	}
+	t.e.outage.Step(t.now, t.e.agents(), func(b outage.Buckets) {
+		isShort := func(it *item) bool { return !t.judgeLocally(b, it, t.onStoreFailure(it)).Admitted }
+		if slices.ContainsFunc(reserved, isShort) {
+			return
+		}
+		for _, it := range reserved {
+			b.Reserve(t.boundedAsk(it), t.onStoreFailure(it))
+		}
+		ok = true
+	})
+	return reserved, ok
+}
+
+// keepsToPart reports whether the store may hold tokens of an item that were admitted from memory.
+func (t *task) keepsToPart(it *item) bool {
+	if it.ask.Cost <= 0 || it.ask.Settle || it.paidRemotely || it.budget || !isStrictBucket(it.limit) {
+		return false
+	}
+	switch t.onStoreFailure(it) {
+	case rules.OnStoreFailureBounded:
+		return t.e.agents() > 1 || t.e.outage.Unsettled(it.ask.Key)
+	case rules.OnStoreFailureLocal:
+		return t.e.agents() > 1 // owesAny covers the agent's own debts
+	default:
+		return false
+	}
+}
+
+// releaseParts undoes reserveParts, after the store has not admitted the request.
+func (t *task) releaseParts(reserved []*item) {
+	if len(reserved) == 0 {
+		return
+	}
+	t.e.outage.Step(t.now, t.e.agents(), func(b outage.Buckets) {
+		for _, it := range reserved {
+			b.Release(&it.ask, t.onStoreFailure(it))
+		}
+	})
+}

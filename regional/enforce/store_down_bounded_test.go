@@ -1,0 +1,214 @@
+package enforce
+
+import (
+	"fmt"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/quorate/quorate/coordinator/quota"
+)
+
+// boundedRules give the region a share of 60 a minute.
+const boundedRules = `{domain: api, descriptors: [{key: user, rate_limit: {unit: minute, requests_per_unit: 60,
+  quota: {standing_share: 1}}}]}`
+
+func newBoundedWorld(t *testing.T, agents int, set ...func(*Config)) *world {
+	w := newWorld(t, boundedRules, append(set, func(c *Config) { c.WakeAfter = time.Minute })...)
+	w.comeBack(agents)
+	return w
+}
+
+// wantAll fails the test unless so many of 100 requests are admitted.
+func (w *world) wantAll(what string, want int) {
+	w.t.Helper()
+	if have := w.passing(100, "user=ann"); have != want {
+		w.t.Errorf("%s: %d requests pass, want %d", what, have, want)
+	}
+}
+
+// hearLent plays the leader's answer during an outage.
+func (w *world) hearLent(keys ...quota.Key) {
+	w.e.Away()
+	w.e.SetAsleep(quota.Asleep{Session: 1, Epoch: 1, Keys: keys})
+	w.e.Lost(w.now, 0)
+}
+
+func TestABoundedPartRefillsAtItsOwnRateOnceTheOutageIsLong(t *testing.T) {
+	w := newBoundedWorld(t, 1)
+	w.fail = ErrStoreDown
+	w.wantAll("the advance", 60)
+	w.hearLent()
+	w.now += 1200 * time.Millisecond
+	w.wantAll("other agents may not have noticed yet", 0)
+	w.now += 8800 * time.Millisecond
+	w.wantAll("ten seconds of refill", 10)
+}
+
+func TestABoundedPartStartsFromWhatTheAgentHasSeen(t *testing.T) {
+	w := newBoundedWorld(t, 2)
+	w.want("most of the share", false, w.decide(50, d("user=ann")))
+	w.fail = ErrStoreDown
+	w.wantAll("half of the rest", 5)
+}
+
+func TestOnlyTheStoresLevelRenewsAnAdvance(t *testing.T) {
+	w := newBoundedWorld(t, 1)
+	k := key(w, d("user=ann"))
+	w.grant(k, 1, 0, 1, 0) // the share is lent, so the store repays nothing
+	for flap, want := range []int{60, 0, 0} {
+		w.fail = ErrStoreDown
+		w.wantAll(fmt.Sprint("outage ", flap), want)
+		for range 5 {
+			w.now += 5 * time.Second
+			w.connect(1)
+			w.comeBack(1)
+		}
+	}
+
+	w = newBoundedWorld(t, 1)
+	w.fail = ErrStoreDown
+	w.wantAll("a full bucket", 60)
+	w.comeBack(1)
+	w.now += 30 * time.Second
+	w.comeBack(1)
+	w.fail = ErrStoreDown
+	w.wantAll("the store is not in debt, and has refilled for 30 s", 30)
+}
+
+func TestAShareThatIsKnownToBeLentStaysSoWithoutTheLeader(t *testing.T) {
+	for isLent, want := range map[bool]int{true: 0, false: 10} {
+		w := newBoundedWorld(t, 1)
+		w.fail = ErrStoreDown
+		w.want("another key", false, w.decide(1, d("user=bob")))
+		if isLent {
+			w.hearLent(key(w, d("user=ann")))
+		}
+		w.comeBack(1)
+		w.now += time.Second
+		w.fail = ErrStoreDown
+		w.wantAll("the advance", 60)
+		w.now += 10 * time.Second
+		w.wantAll(fmt.Sprint("lent: ", isLent), want)
+	}
+}
+
+func TestAfterALongOutageAnAgentKeepsToItsPart(t *testing.T) {
+	for _, policy := range []string{"bounded", "local"} {
+		w := newWorld(t, `{domain: api, descriptors: [{key: user, rate_limit: {unit: minute, requests_per_unit: 60,
+  quota: {standing_share: 1, on_store_failure: `+policy+`}}}]}`)
+		w.comeBack(4)
+		w.fail = ErrStoreDown
+		w.e.Lost(w.now, 0)
+		w.now += 70 * time.Second
+		w.want("from memory", false, w.decide(10, d("user=ann")))
+		w.comeBack(4)
+		w.wantAll(policy+": the rest of its part", 5)
+		w.now += 1500 * time.Millisecond
+		w.wantAll(policy+": the rest of the store's bucket", 46)
+	}
+}
+
+func TestKeysBeyondTheTableGetNoBoundedPart(t *testing.T) {
+	w := newBoundedWorld(t, 1, func(c *Config) { c.MaxLocalKeys = 1 })
+	w.fail = ErrStoreDown
+	w.want("the first key", false, w.decide(1, d("user=bob")))
+	w.wantAll("the second", 0)
+	w.comeBack(1)
+	w.fail = ErrStoreDown
+	w.wantAll("the first was charged and forgotten", 60)
+}
+
+// newCreditWorld has no store, and no share of its limit of 2 a minute.
+func newCreditWorld(t *testing.T) *remoteWorld {
+	w := newRemoteWorldAt(t, quota.NewestVersion, remoteRules(2, "minute", ""))
+	w.fail = ErrStoreDown
+	return w
+}
+
+// answerRepayment lets the agent repay its one credit, and returns the purpose of that charge.
+func (w *remoteWorld) answerRepayment(outcome quota.ChargeOutcome) quota.ChargePurpose {
+	w.t.Helper()
+	charges := w.e.Remote().Unsent().Charges
+	if len(charges) != 1 {
+		w.t.Fatalf("have %d repayments, want 1", len(charges))
+	}
+	m := quota.RemoteCharges{Results: []quota.ChargeResult{{ID: charges[0].ID, Outcome: outcome}}}
+	w.e.Remote().Receive(m, func(quota.Key) {})
+	w.e.Remote().Unsent()
+	return charges[0].Purpose
+}
+
+func TestARemoteChargePaysWithoutStoreOrSession(t *testing.T) {
+	for outcome, want := range map[quota.ChargeOutcome][]string{
+		quota.ChargePaid:     {"paid"},
+		quota.ChargeDenied:   {"denied"},
+		quota.ChargeDeclined: {"credit", "declined"},
+	} {
+		w := newCreditWorld(t)
+		r := w.begin(d("user=ann"))
+		if len(r.charges) != 1 || r.charges[0].ID.Session != 0 {
+			t.Fatalf("have the charges %+v, want one without a session", r.charges)
+		}
+		r.answer(outcome)
+		w.want(want[0], outcome == quota.ChargeDenied, r.finish())
+		w.wantCounted(want...)
+	}
+}
+
+func TestOnlyAPaymentRenewsACredit(t *testing.T) {
+	w := newCreditWorld(t)
+	w.e.Remote().SetUp(false)
+	ask := func(what string, over bool, hits uint64) {
+		t.Helper()
+		w.want(what, over, w.begin(d("user=ann", hits)).finish())
+	}
+	ask("more than a hit", true, 2)
+	ask("the credit", false, 1)
+	ask("a second one", true, 1)
+
+	w.now += 10 * time.Second
+	w.comeBack(1)
+	w.fail = ErrStoreDown
+	ask("after the store was back", true, 1)
+
+	w.e.Remote().SetUp(true)
+	w.answerRepayment(quota.ChargeDenied)
+	w.now += 30 * time.Second
+	if purpose := w.answerRepayment(quota.ChargePaid); purpose != quota.ForCredit {
+		t.Errorf("a credit of 40 s is repaid with the purpose %d", purpose)
+	}
+	w.e.Remote().SetUp(false)
+	ask("after the payment", false, 1)
+
+	w.now += time.Hour
+	w.e.Remote().SetUp(true)
+	if purpose := w.answerRepayment(quota.ChargeWaived); purpose != quota.ForOldCredit {
+		t.Errorf("a credit of an hour is repaid with the purpose %d", purpose)
+	}
+	w.wantCounted("credit", "repaid", "credit", "waived")
+}
+
+func TestAnUnpaidCreditDeniesNothingThatABucketPays(t *testing.T) {
+	w := newCreditWorld(t)
+	w.timeLeft = 20 * time.Millisecond
+	w.want("a caller who cannot wait", false, w.begin(d("user=ann")).finish())
+	w.timeLeft = time.Second
+	r := w.begin(d("user=ann"))
+	r.answerCharge(slices.IndexFunc(r.charges, func(c quota.RemoteCharge) bool { return c.Purpose == quota.ForRequest }),
+		quota.ChargePaid)
+	w.want("one who can", false, r.finish())
+}
+
+func TestADryRunKnowsOfCredits(t *testing.T) {
+	w := newCreditWorld(t)
+	w.e.Remote().SetUp(false)
+	for _, over := range []bool{false, true} {
+		look, err := w.e.Look(t.Context(), w.now, Request{Domain: "api", Descriptors: []Descriptor{d("user=ann")}})
+		if err != nil {
+			t.Fatal(err)
+		}
+		w.want("the dry run", over, look)
+		w.want("the request", over, w.begin(d("user=ann")).finish())
+	}
+}

@@ -1,0 +1,132 @@
+package enforce
+
+import (
+	"context"
+	"errors"
+	"time"
+
+	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/rules"
+	"github.com/quorate/quorate/regional/enforce/internal/outage"
+)
+
+// Under on_store_failure: bounded, the first of these that can pays for a request:
+//
+//  1. the agent's part of the region's share;
+//  2. a remote charge. It names no session, because the region's ends some seconds into the outage;
+//  3. a credit of one hit, if no remote charge can be made or none is answered. A remote charge repays it later.
+//
+// Only the first and the last can exceed the limit: by the part's burst, and by one hit.
+
+// longestPause bounds for how long a key makes no charge after the leader has denied one.
+const longestPause = time.Second
+
+// chargeWithoutStore makes a remote charge for each limit that the fallback denies, and reports whether it has.
+func (t *task) chargeWithoutStore(ctx context.Context) bool {
+	if ctx.Err() != nil || !t.mayWait || !t.mayChargeRemotely() || !t.e.remote.client.IsUp() {
+		return false
+	}
+	var denied []*item
+	for _, it := range t.enforced.items {
+		switch {
+		case it.count.early != "", it.over() && !t.mayChargeWithoutStore(it):
+			return false
+		case it.over():
+			denied = append(denied, it)
+		}
+	}
+	t.remote.withoutStore = true
+	return t.openCharges(denied) == byCharge
+}
+
+// mayChargeWithoutStore reports whether a remote charge may pay for an item that the fallback denies.
+func (t *task) mayChargeWithoutStore(it *item) bool {
+	if !t.mayBePaidElsewhere(it) || !t.isPatient(it) || t.remote.chargeOf(it.ask.Key) != nil {
+		return false
+	}
+	return t.timeLeft(t.longestChargeWait(it)) > t.transit()
+}
+
+// mayBePaidElsewhere reports whether an item may get a remote charge or a credit. After the leader has denied a charge,
+// its key gets neither for half of the time in which the cost refills, so that a spent client does not occupy it.
+func (t *task) mayBePaidElsewhere(it *item) bool {
+	if t.e.remote == nil || t.admissionPolicy(it) != rules.OnStoreFailureBounded || !isStrictBucket(it.limit) {
+		return false
+	}
+	since, wasDenied := t.e.remote.risks.SinceSpent(t.now, it.ask.Key)
+	return !wasDenied || since >= min(it.refillTime()/2, longestPause)
+}
+
+// resumeWithoutStore returns the stage after the results of such charges have come.
+func (t *task) resumeWithoutStore() stage {
+	for _, charge := range t.remote.charges {
+		if outcome, _ := charge.Outcome(); outcome == quota.ChargeDenied {
+			t.e.remote.risks.Spent(t.now, charge.ID.Key)
+		}
+	}
+	if errors.Is(t.err, errNotAsked) && !t.e.outage.Down() && !t.e.bypassesStore(&t.plan) {
+		return stageAsk // the store is only catching up, and can decide the request's other limits
+	}
+	return stageFallBack
+}
+
+// mayGetCredit reports whether an item that nothing has paid for may be admitted all the same.
+func (t *task) mayGetCredit(it *item) bool {
+	a := &it.ask
+	if !t.mayBePaidElsewhere(it) || it.count.early != "" || len(a.Key) > quota.MaxChargedKey {
+		return false
+	}
+	if charge := t.remote.chargeOf(a.Key); charge != nil {
+		if outcome, _ := charge.Outcome(); outcome == quota.ChargeDenied {
+			return false
+		}
+	}
+	return a.Cost > 0 && a.Cost <= it.hit() && t.e.remote.credits.MayGive(a.Key)
+}
+
+// hit returns the cost of one hit.
+func (it *item) hit() quota.Tokens { return it.limit.Cost(quota.Token) }
+
+// giveCredit records that an item is admitted on credit. The credit is old when an unused limit has had the time to
+// fill, and then to refill a hit for every agent of every region.
+func (t *task) giveCredit(b outage.Buckets, it *item) {
+	r := t.e.remote
+	a := &it.ask
+	b.BeginSaving(a)
+	allCredits := a.Cost * quota.Tokens(t.e.agents()) * quota.Tokens(max(1, len(t.snap.Shares)))
+	age, _ := it.limit.TimeTo(-min(allCredits, quota.MaxTokens), it.limit.Burst)
+	r.credits.Give(t.now, a.Key, a.Cost, t.now+age.Duration())
+	r.cfg.Count(quota.ChargeID{Key: a.Key, Cost: a.Cost}, "credit")
+	r.cfg.Send()
+}
+
+// boundedAsk returns what an item asks of its in-memory bucket.
+func (t *task) boundedAsk(it *item) outage.BoundedAsk {
+	a := outage.BoundedAsk{Ask: &it.ask}
+	if t.e.remote == nil || t.e.remote.credits.Owes(it.ask.Key) {
+		a.SavesUpTo = it.hit()
+	}
+	return a
+}
+
+// repayer implements remotecharge.Repayer.
+type repayer struct{ *Remote }
+
+func (r repayer) LimitOf(k quota.Key) (ruleID string, c quota.Capacity, ok bool) {
+	rule, limit := r.e.InForce().Set.LimitOf(k)
+	if limit == nil || !isStrictBucket(limit) {
+		return "", c, false
+	}
+	if rule != nil { // an override needs no rule
+		ruleID = rule.ID
+	}
+	return ruleID, limit.Capacity, true
+}
+
+func (r repayer) Ended(id quota.ChargeID, isPaid bool) {
+	if isPaid {
+		r.cfg.Count(id, "repaid")
+	} else {
+		r.cfg.Count(id, "waived")
+	}
+}
