@@ -69,7 +69,7 @@ func All() []Mutant {
 		debtMutants, windowMutants, slidingMutants, budgetMutants, stepMutants, invoiceMutants, adapterMutants,
 		localFirstMutants, localFullMutants, generationMutants, refundMutants, stallMutants, localBudgetMutants,
 		ticketMutants, meterMutants, chargeLogMutants,
-		customerMutants, yearsMutants, remoteChargeMutants,
+		customerMutants, yearsMutants, remoteChargeMutants, outageMutants,
 	} {
 		all = append(all, some...)
 	}

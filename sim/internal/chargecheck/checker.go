@@ -44,6 +44,7 @@ type Checker struct {
 	charges map[chargeName]*charge
 	// unreported has the payments of each agent that no result has named yet, oldest first.
 	unreported map[string][]*Payment
+	credits    map[creditName]*credit // that are unpaid
 }
 
 // Price is what a request lacks, or what a bucket has paid.
@@ -58,14 +59,15 @@ type Price struct {
 type Payment struct {
 	Price
 	At quota.Micros
-	// Session is that of a Spend. It is 0 for a take in a store, which does not know who has asked.
+	// IsSpend says that a pool has paid, for Session. A take in a store does not know who has asked.
+	IsSpend bool
 	Session quota.SessionID
 
 	assigned, used bool
 }
 
 func (p *Payment) fits(id quota.ChargeID) bool {
-	return !p.assigned && p.Key == id.Key && p.Cost == id.Cost && (p.Session == 0 || p.Session == id.Session)
+	return !p.assigned && p.Key == id.Key && p.Cost == id.Cost && (!p.IsSpend || p.Session == id.Session)
 }
 
 type chargeName struct {
@@ -77,11 +79,16 @@ type charge struct {
 	sentAt quota.Micros
 	// payment is the first that a leader has assigned to it, or nil.
 	payment *Payment
+	// repays is the credit that it is for, or nil.
+	repays *credit
 }
 
 // New returns a checker that has seen nothing.
 func New(c Config) *Checker {
-	return &Checker{Config: c, charges: map[chargeName]*charge{}, unreported: map[string][]*Payment{}}
+	return &Checker{
+		Config: c, charges: map[chargeName]*charge{}, unreported: map[string][]*Payment{},
+		credits: map[creditName]*credit{},
+	}
 }
 
 // Sent records a charge that leaves an agent.
@@ -141,6 +148,10 @@ func (c *Checker) Assigned(agent string, id quota.ChargeID, learned []*Payment) 
 	if asked.payment == nil {
 		asked.payment = learned[i]
 	}
+	if asked.repays != nil {
+		learned[i].used = true
+		c.end(asked.repays)
+	}
 }
 
 // Use is a request that is admitted by a payment.
@@ -176,7 +187,7 @@ func (c *Checker) flawOf(asked *charge, id quota.ChargeID, u Use) string {
 		return "has admitted another request"
 	case asked.payment.Price != u.Price:
 		return "was paid for another key, cost or limit"
-	case id.Session < u.Session:
+	case id.Session != 0 && id.Session < u.Session:
 		return "belongs to an earlier session"
 	}
 	return ""

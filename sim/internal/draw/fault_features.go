@@ -32,6 +32,8 @@ func (w *World) drawFaults(r *rand.Rand) {
 		w.Faults = fault.DrawSparse(r)
 	case w.Has(Calm):
 		w.Faults = fault.Draw(r).Calm()
+	case w.Has(OnlyStoresFail):
+		w.Faults = keepStoreFaults(fault.Draw(r))
 	default:
 		w.Faults = fault.Draw(r)
 	}
@@ -73,13 +75,13 @@ var (
 var (
 	// FrozenClocks breaks the assumption that clocks run.
 	FrozenClocks = add(Feature{
-		Name: "frozen clocks", OneIn: 3, Needs: all(Outages),
+		Name: "frozen clocks", OneIn: 3, Needs: all(Outages), Not: all(OnlyStoresFail),
 		Plan: func(w *World, _ *rand.Rand) { w.Faults.Frozen = 0.5 },
 	})
 	// SlowStores adds latency to store calls, so they can overlap and time out.
 	SlowStores   = add(Feature{Name: "slow stores", OneIn: 3, Not: all(Calm)})
 	StorePauses  = add(Feature{Name: "stores that pause", OneIn: 2, Needs: all(SlowStores)})
-	PlannedStops = add(Feature{Name: "agents that stop as planned", OneIn: 4, Not: all(Calm)})
+	PlannedStops = add(Feature{Name: "agents that stop as planned", OneIn: 4, Not: all(Calm, OnlyStoresFail)})
 
 	_ = add(Feature{
 		Name: "two agents without their store, by the default policy", Needs: all(Outages, TwoAgents, DefaultPolicy),

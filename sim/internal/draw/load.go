@@ -101,7 +101,7 @@ var (
 	_ = add(Feature{Name: "callers who send in a row", OneIn: 10, Plan: sendInRows})
 
 	_ = add(afterwards("refunds of rates", plan.Refund))
-	_ = add(afterwards("settlements of rates", plan.Settle))
+	_ = add(afterwards("settlements of rates", plan.Settle, OnlyStoresFail))
 )
 
 // sendInRows groups the requests before healing into sequential runs, keeping their total.
@@ -121,9 +121,10 @@ func sendInRows(w *World, r *rand.Rand) {
 func drawPause(r *rand.Rand) quota.Micros { return 50 << r.IntN(8) }
 
 // afterwards refunds or settles the requests for one key.
-func afterwards(name string, what plan.Afterwards) Feature {
+func afterwards(name string, what plan.Afterwards, not ...*Feature) Feature {
 	return Feature{
-		Name: name, OneIn: 8, Not: all(NewUsers), When: func(w *World) bool { return !w.Has(Calm) || !w.Has(HalfLoad) },
+		Name: name, OneIn: 8, Not: append(not, NewUsers),
+		When: func(w *World) bool { return !w.Has(Calm) || !w.Has(HalfLoad) },
 		Plan: func(w *World, r *rand.Rand) {
 			k := r.IntN(rateKeys)
 			most := OneOf[uint32](r, 1, 10, 40)

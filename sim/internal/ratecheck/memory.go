@@ -5,8 +5,9 @@ import (
 	"github.com/quorate/quorate/sim/internal/tolerance"
 )
 
-// With on_store_failure: local_full, each agent process has one fallback bucket per key. It starts full, is exempt from
-// the Bound, and persists across store outages.
+// With on_store_failure: local_full or bounded, each agent process has one fallback bucket per key. It starts full, is
+// exempt from the Bound, and persists across store outages. A bounded one is also renewed by what its agent reads in
+// the store. The promise Outage checks that this adds nothing.
 
 // memory is a fallback bucket and the time of its last use.
 type memory struct {
@@ -22,7 +23,8 @@ type FromMemory struct {
 	// Came is the arrival time. The agent charges the request as of then, even if it waited for the store.
 	Came quota.Micros
 	// Part is the result of PartOf.
-	Part quota.Capacity
+	Part      quota.Capacity
+	IsBounded bool
 }
 
 // AdmitFromMemory records and checks an admission by a fallback bucket.
@@ -32,7 +34,11 @@ func (c *Checker) AdmitFromMemory(m FromMemory) {
 		c.World.Violate("Bound", m.Key, "%s admits %v of %s, which no rules have counted", m.Agent, m.Cost, m.Key)
 		return
 	}
-	c.Log.Apply(tolerance.FullPart, m.Key)
+	if m.IsBounded {
+		c.Log.Apply(tolerance.BoundedPart, m.Key)
+	} else {
+		c.Log.Apply(tolerance.FullPart, m.Key)
+	}
 	g := ctr.memories[m.Agent]
 	if g == nil {
 		g = &memory{gauge: newGauge(m.Part, ctr.limit.Window, c.DriftPPM)}
@@ -45,6 +51,13 @@ func (c *Checker) AdmitFromMemory(m FromMemory) {
 	g.central.Admit(m.Came, m.Cost)
 	if over := -g.headroom(c.World.Now()) - ctr.debt; over > 0 {
 		ctr.exceeded(over, "an agent's part of "+m.Part.String(), m.Agent, m.Cost)
+	}
+}
+
+// RenewMemory records that an agent has read a key's level in the store, outside of any request.
+func (c *Checker) RenewMemory(agent string, k quota.Key) {
+	if ctr := c.byKey[k]; ctr != nil {
+		delete(ctr.memories, agent)
 	}
 }
 

@@ -170,6 +170,12 @@ var (
 		Amount: "a millionth of a token, which is the burst of the bucket that takes the debt",
 		Row:    "each agent can admit its part on top of the overshoot bound",
 	})
+	BoundedPart = add(Tolerance{
+		Name:   "an agent's part is an advance",
+		Needs:  allOf(StoreFailure),
+		Amount: "one bucket of the agent's part, until the agent has read the store again, and one hit on credit",
+		Row:    "by the region's part of the burst, plus one hit for each agent",
+	})
 	FullPart = add(Tolerance{
 		Name:   "an agent's part begins full",
 		Needs:  allOf(StoreFailure),

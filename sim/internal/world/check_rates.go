@@ -326,7 +326,8 @@ func overrideKey(k quota.Key, decided *rules.Limit) quota.Key {
 func (a *agent) admitFromMemory(c *caller, k quota.Key, l *rules.Limit, cost quota.Tokens, d *enforce.Decision) {
 	r := a.region
 	w := a.region.w
-	isFull := d.Degraded && l.StoreFailureAt(a.enforcer.InForce().Cluster) == rules.OnStoreFailureLocalFull
+	policy := l.StoreFailureAt(a.enforcer.InForce().Cluster)
+	isFull := d.Degraded && (policy == rules.OnStoreFailureLocalFull || policy == rules.OnStoreFailureBounded)
 	// If only the store's answer was lost, the cost is audited there. The agent's bucket still refills by its part.
 	hasRefilled := isFull && c.takenOf(k) > 0
 	if cost < 0 || cost == 0 && !hasRefilled {
@@ -340,9 +341,13 @@ func (a *agent) admitFromMemory(c *caller, k quota.Key, l *rules.Limit, cost quo
 	if isFull {
 		a.owedFull[k] += cost
 		if !c.req.Settle { // settlements are never denied
-			w.rates.AdmitFromMemory(ratecheck.FromMemory{
-				Agent: a.name, Key: k, Cost: cost, Came: c.came, Part: r.largestPart(k, a.local.Agents()),
-			})
+			m := ratecheck.FromMemory{Agent: a.name, Key: k, Cost: cost, Came: c.came}
+			m.Part = r.largestPart(k, a.local.Agents())
+			m.IsBounded = policy == rules.OnStoreFailureBounded
+			if m.IsBounded { // it may save up for a hit
+				m.Part.Burst = max(m.Part.Burst, l.Cost(quota.Token))
+			}
+			w.rates.AdmitFromMemory(m)
 		}
 		return
 	}

@@ -15,6 +15,7 @@ import (
 	"github.com/quorate/quorate/regional/enforce"
 	"github.com/quorate/quorate/sim/internal/chargecheck"
 	"github.com/quorate/quorate/sim/internal/draw"
+	"github.com/quorate/quorate/sim/internal/tolerance"
 )
 
 // newRemoteConfig sets up the remote charges of an agent's process.
@@ -35,8 +36,10 @@ func (a *agent) newRemoteConfig() *enforce.RemoteConfig {
 			return (quota.Micros(at.UnixMicro()) - w.loop.Now()).Duration()
 		},
 		Send: func() {
-			if c := w.callerNow(); c != nil {
+			if c := w.callerNow(); c != nil && c.remote.isJustDenied {
 				a.auditCharges(&c.remote)
+			} else if c != nil {
+				c.remote.noteWithoutStore(w.loop.Now(), a.enforcer.InForce().Set)
 			}
 			a.stepping.in(0)
 		},
@@ -55,7 +58,12 @@ func (a *agent) countCharge(id quota.ChargeID, outcome string) {
 	w := a.region.w
 	w.count("remote charges: " + outcome)
 	w.note("%s: remote charge of %v of %s: %s", a.name, id.Cost, id.Key, outcome)
-	if c := w.callerNow(); c != nil {
+	switch c := w.callerNow(); {
+	case outcome == "credit":
+		a.noteCredit(c, id)
+	case outcome == "waived" && w.tolerances.HasHappened(tolerance.Edit|tolerance.Restore): // its limit may be gone
+		w.charges.Dropped(a.name, id.Key)
+	case c != nil:
 		a.noteOutcome(&c.remote, id, outcome)
 	}
 }
@@ -78,6 +86,12 @@ type remoteCharges struct {
 	lacksBudget bool
 	deniedUnder *rules.Set
 	made        []*remoteCharge
+	// isJustDenied says that the store has denied the request, and that no call has failed and no wait begun since.
+	isJustDenied bool
+	// sentAt is when the request has last called the store.
+	sentAt quota.Micros
+	// withoutStore has each time at which it may have made charges in the fallback.
+	withoutStore []fallbackMoment
 }
 
 // of returns the request's charge for a key, nil if it should have made none.
@@ -115,6 +129,7 @@ func (t *take) noteDenial() {
 		return
 	}
 	c := &t.caller.remote
+	c.isJustDenied = true
 	c.deniedUnder = t.rules.Set
 	c.lacks = c.lacks[:0]
 	for i, a := range t.Asks {
@@ -140,6 +155,7 @@ func isAlternative(set *rules.Set, k quota.Key) bool {
 // It expects a charge for each of them.
 func (a *agent) auditCharges(c *remoteCharges) {
 	w := a.region.w
+	c.isJustDenied = false
 	if len(c.lacks) == 0 || c.lacksBudget {
 		w.violate("Payment", "%s makes remote charges while %d rate limits%s deny",
 			a.name, len(c.lacks), only(c.lacksBudget, " and a budget"))
@@ -161,6 +177,9 @@ func (a *agent) auditCharges(c *remoteCharges) {
 // noteOutcome notes how the product has counted a charge of a request.
 func (a *agent) noteOutcome(c *remoteCharges, id quota.ChargeID, outcome string) {
 	charge := c.of(id.Key)
+	if charge == nil && id.Session == 0 && len(c.withoutStore) > 0 {
+		charge = c.addWithoutStore(a.name, id)
+	}
 	if charge == nil {
 		a.region.w.violate("Payment", "%s has made a remote charge of %s, which did not deny", a.name, id.Key)
 		return
@@ -174,6 +193,7 @@ func (t *take) noteProbe() {
 	if t.caller == nil {
 		return
 	}
+	t.caller.remote.sentAt = t.agent.region.w.loop.Now()
 	for _, c := range t.caller.remote.made {
 		price := priceBy(t.rules.Set, c.use.Key, c.use.Cost)
 		isProbe := func(a bucket.Ask) bool { return a.Key == c.use.Key && a.Cost == 0 }
@@ -216,6 +236,9 @@ func (a *agent) auditSent(m quota.RemoteCharges) []*chargecheck.Payment {
 	checker := a.region.w.charges
 	for _, c := range m.Charges {
 		checker.Sent(a.name, c.ID)
+		if c.Purpose != quota.ForRequest {
+			checker.Repays(a.name, c.ID)
+		}
 	}
 	return checker.Reported(a.name, m.Results)
 }
@@ -240,6 +263,9 @@ func (a *agent) auditChargeOutcome(c *caller, charge *remoteCharge, d *enforce.D
 	if !charge.probed { // it was decided without the store
 		a.stamp(&charge.use)
 	}
+	if charge.id.Session == 0 && !d.Degraded { // the store was catching up, and has decided the other limits
+		charge.use.At = c.remote.sentAt
+	}
 	use := charge.use
 	w.charges.Used(charge.id, use)
 	c.tracked.chargedRemotely(use.Key, use.Cost)
@@ -257,6 +283,9 @@ func (l *leader) auditPush(p *planner.Push, learned []*chargecheck.Payment) {
 		if res.Outcome == quota.ChargePaid {
 			l.w.charges.Assigned(p.Agent, res.ID, learned)
 		}
+		if res.Outcome == quota.ChargeWaived {
+			l.w.charges.Waived(p.Agent, res.ID)
+		}
 	}
 }
 
@@ -265,7 +294,7 @@ func (l *leader) poolPayments(ops []ledger.Op, errs []error, proposedAt quota.Mi
 	for i, err := range errs {
 		if op, ok := ops[i].(ledger.Spend); ok && err == nil {
 			price := priceBy(l.ledger.Current().Rules(), op.Key, op.Tokens)
-			p := &chargecheck.Payment{Price: price, At: proposedAt, Session: op.Session}
+			p := &chargecheck.Payment{Price: price, At: proposedAt, IsSpend: true, Session: op.Session}
 			l.w.count("payments by a pool")
 			l.w.charges.Paid(p)
 			all = append(all, p)

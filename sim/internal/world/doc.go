@@ -36,6 +36,7 @@
 //	check_rates.go            feeds package ratecheck
 //	check_budgets.go          feeds package bookcheck
 //	check_remote_charges.go   feeds package chargecheck
+//	check_outage.go           the bound while stores fail, from the callers' answers alone
 //	check_tokens.go           the ledger and the stores together hold no more than a limit
 //	check_fixed_window.go     fixed windows
 //	check_edits.go            what an edit or a reset must keep

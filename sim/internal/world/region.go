@@ -23,6 +23,8 @@ type region struct {
 	roster []string // of the store
 	lives  int
 	down   bool // the store does not answer
+	// hasDegraded says that a caller has got an answer from the in-memory fallback.
+	hasDegraded bool
 	// pausedUntil is the earliest time at which the store executes a call of a process.
 	pausedUntil quota.Micros
 	loyal       *leader // a deposed leader that the region still asks, nil for none

@@ -21,6 +21,9 @@ type servedKey struct {
 	admissions []check.Admission
 	// hasLateCost is set if a settlement has charged the key, which needs no tokens.
 	hasLateCost bool
+	// judged is how many admissions came before any exception of the promise Outage, under firstLimit.
+	judged     int
+	firstLimit *rules.Limit
 }
 
 // noteServed records an admitted cost, or a refund if it is negative.
@@ -30,7 +33,7 @@ func (w *World) noteServed(c *caller, k quota.Key, l *rules.Limit, cost quota.To
 	}
 	s := w.served[k]
 	if s == nil {
-		s = new(servedKey)
+		s = &servedKey{firstLimit: l}
 		w.served[k] = s
 	}
 	if cost < 0 {
@@ -39,6 +42,9 @@ func (w *World) noteServed(c *caller, k quota.Key, l *rules.Limit, cost quota.To
 	}
 	s.hasLateCost = s.hasLateCost || c.req.Settle
 	s.admissions = append(s.admissions, check.Admission{Cost: cost, Sent: c.came, Answered: w.loop.Now()})
+	if !w.hasOutageException() {
+		s.judged = len(s.admissions)
+	}
 }
 
 // refund takes tokens off the latest admissions.
@@ -50,6 +56,7 @@ func (s *servedKey) refund(tokens quota.Tokens) {
 		tokens -= refunded
 		if last.Cost == 0 {
 			s.admissions = s.admissions[:len(s.admissions)-1]
+			s.judged = min(s.judged, len(s.admissions))
 		}
 	}
 }

@@ -13,7 +13,7 @@ import (
 )
 
 // policies are the settings of a key in any document of a run.
-type policies struct{ hold, allow, local, full bool }
+type policies struct{ hold, allow, local, full, bounded bool }
 
 // policies returns what decides about a key while the coordinators or the store are away.
 func (s *stage) policies(k int) (p policies) {
@@ -27,7 +27,8 @@ func (s *stage) policies(k int) (p policies) {
 			p.hold = p.hold || l.OnDisconnect == rules.OnDisconnectHold
 			p.allow = p.allow || l.OnDisconnect == rules.OnDisconnectAllow || l.OnStoreFailure == rules.OnStoreFailureAllow
 			p.full = p.full || l.StoreFailureAt(quota.NewestVersion) == rules.OnStoreFailureLocalFull
-			p.local = p.local || p.full || l.OnStoreFailure == rules.OnStoreFailureLocal
+			p.bounded = p.bounded || l.StoreFailureAt(quota.NewestVersion) == rules.OnStoreFailureBounded
+			p.local = p.local || p.full || p.bounded || l.OnStoreFailure == rules.OnStoreFailureLocal
 		}
 	}
 	note(s.set)
@@ -66,6 +67,9 @@ func (c *conductor) allowed(k int, p policies) (sum quota.Tokens) {
 		if outage, was := c.outages[r.Name]; was && p.full {
 			// The term of local_full in the Bound: the agents' parts begin full, and add up to the share.
 			sum += earns(share, outage)
+		}
+		if _, was := c.outages[r.Name]; was && p.bounded {
+			sum += share.Burst + c.limits[k].Cost(quota.Token)*quota.Tokens(r.Agents)
 		}
 		if !p.local {
 			continue

@@ -1,0 +1,74 @@
+package draw
+
+import (
+	"math/rand/v2"
+
+	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/sim/fault"
+	"github.com/quorate/quorate/sim/internal/plan"
+)
+
+// OnlyStoresFail is for the runs that the promise Outage judges: a strict bucket with default settings, whose stores
+// are down or slow, and no event that Guarantees excepts from that promise. They are a third of all runs with such
+// faults.
+var OnlyStoresFail = add(Feature{
+	Name: "only stores fail", Not: all(Calm, Long, OlderVersion),
+	When: func(w *World) bool { return w.source("only stores fail").IntN(8) < 3 },
+})
+
+// Outages of the first region. Overshoot that grows with their length, their number or the agents shows only in these.
+var (
+	ManyAgents = outageFeature("up to twelve agents in a region", 2, nil)
+	LongOutage = outageFeature("an outage of minutes", 10, addLongOutage)
+	_          = outageFeature("a store that flaps", 2, addFlaps)
+)
+
+// outageFeature declares a feature that is rarer if other faults happen too, because such runs cost more.
+func outageFeature(name string, oneIn int, shape func(w *World, r *rand.Rand)) *Feature {
+	const rarer = 8
+	return add(Feature{
+		Name: name, OneIn: oneIn, Not: all(Calm, Long), Plan: shape,
+		When: func(w *World) bool { return w.Has(OnlyStoresFail) || w.source("rarely "+name).IntN(rarer) == 0 },
+	})
+}
+
+// keepStoreFaults removes the faults that are exceptions of the promise Outage.
+func keepStoreFaults(f fault.Plan) fault.Plan {
+	const ms = quota.Second / 1000
+	kept := f.Calm()
+	kept.DriftPPM = 0
+	kept.Network.Jitter = min(f.Network.Jitter, 80*ms)
+	kept.Network.Duplicate = f.Network.Duplicate
+	kept.Log.CommitJitter = min(f.Log.CommitJitter, 40*ms)
+	kept.Outages = 10 * quota.Second
+	kept.LostReplies = f.LostReplies
+	kept.Nonsense = f.Nonsense
+	return kept
+}
+
+// longOutageFor is how long an outage of minutes lasts. The fault phase is that much longer.
+const longOutageFor = 2 * minute
+
+func addLongOutage(w *World, r *rand.Rand) {
+	from := w.Start + quota.Micros(r.Int64N(int64(FaultsFor/2)))
+	w.addOutage(from, from+longOutageFor)
+}
+
+// addFlaps makes a store fail again and again. The times lie on both sides of those at which agents change their ways.
+func addFlaps(w *World, r *rand.Rand) {
+	const tenth = quota.Second / 10
+	down := OneOf[quota.Micros](r, 3, 10, 15, 30, 80) * tenth
+	up := OneOf[quota.Micros](r, 2, 10, 16, 30) * tenth
+	about := func(d quota.Micros) quota.Micros { return d*3/4 + quota.Micros(r.Int64N(int64(d/2))) }
+	for from := w.Start + about(5*quota.Second); from+2*down < w.Start+FaultsFor; {
+		until := from + about(down)
+		w.addOutage(from, until)
+		from = until + about(up)
+	}
+}
+
+func (w *World) addOutage(from, until quota.Micros) {
+	region := w.Regions[0].Name
+	w.Events = append(w.Events,
+		plan.Event{At: from, Kind: plan.Outage, Region: region}, plan.Event{At: until, Kind: plan.Back, Region: region})
+}

@@ -1,0 +1,42 @@
+package world
+
+import (
+	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/rules"
+	"github.com/quorate/quorate/sim/internal/chargecheck"
+	"github.com/quorate/quorate/sim/internal/tolerance"
+)
+
+// The in-memory fallback makes remote charges and gives credits without a store call, so the auditor takes their costs
+// from the product. If one is less than its request's, the rest counts as admitted from the agent's own bucket.
+
+// fallbackMoment is a time at which a request has woken the sync loop without a denial of the store.
+type fallbackMoment struct {
+	at    quota.Micros
+	rules *rules.Set
+}
+
+func (c *remoteCharges) noteWithoutStore(now quota.Micros, set *rules.Set) {
+	c.withoutStore = append(c.withoutStore, fallbackMoment{now, set})
+}
+
+// addWithoutStore adds a charge that the fallback has made, at the earliest at the first of these moments.
+func (c *remoteCharges) addWithoutStore(agent string, id quota.ChargeID) *remoteCharge {
+	first := c.withoutStore[0]
+	use := chargecheck.Use{Price: priceBy(first.rules, id.Key, id.Cost), Agent: agent, AskedAt: first.at}
+	charge := &remoteCharge{use: use}
+	c.made = append(c.made, charge)
+	return charge
+}
+
+// noteCredit checks a hit that an agent admits before its payment.
+func (a *agent) noteCredit(c *caller, id quota.ChargeID) {
+	w := a.region.w
+	_, l := a.enforcer.InForce().Set.LimitOf(id.Key)
+	if l != nil && id.Cost > l.Cost(quota.Token) {
+		w.violate("Payment", "%s admits %v of %s on credit, which is more than a hit", a.name, id.Cost, id.Key)
+	}
+	w.tolerances.Apply(tolerance.BoundedPart, id.Key)
+	w.charges.Credited(a.name, priceBy(a.enforcer.InForce().Set, id.Key, id.Cost))
+	c.taken = append(c.taken, taken{id.Key, id.Cost})
+}

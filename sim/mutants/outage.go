@@ -1,0 +1,39 @@
+package mutants
+
+// outageMutants break on_store_failure: bounded.
+var outageMutants = []Mutant{{
+	Name:   "credit-without-repayment",
+	Breaks: "An agent gives a key further hits on credit, although nobody has paid the first.",
+	Edits: []Edit{{
+		File: "regional/enforce/internal/remotecharge/credit.go",
+		Old:  "c.byKey[k] == nil && len(c.byKey) < c.maxKeys",
+		New:  "len(c.byKey) < c.maxKeys",
+	}},
+}, {
+	Name:   "advance-renewed-despite-debt",
+	Breaks: "An agent forgets its bucket although the store is in debt, so each outage gives another burst.",
+	Edits: []Edit{{
+		File: "regional/enforce/internal/outage/probe.go",
+		Old:  "debt == 0 && f.owed == 0",
+		New:  "f.owed == 0",
+	}},
+	Test: Test{Package: "sim/internal/world", Name: "TestFlapsDoNotRenewTheAdvanceOnALentShare"},
+}, {
+	Name:   "no-catch-up",
+	Breaks: "The first agent that finds the store again spends what the others have admitted from memory.",
+	Edits: []Edit{{
+		File: "regional/enforce/store_catch_up.go",
+		Old:  "if t.keepsToPart(it) {",
+		New:  "if t.keepsToPart(it) && false {",
+	}},
+	Test: Test{Package: "sim/internal/world", Name: "TestARecoveredStoreDoesNotHandOutWhatMemoryHasSpent"},
+}, {
+	Name:   "advance-for-a-newcomer",
+	Breaks: "An agent that starts during an outage gives a spent client another burst.",
+	Edits: []Edit{{
+		File: "regional/enforce/internal/outage/bucket_bounded.go",
+		Old:  "if o.membership.joined {",
+		New:  "if o.hasPart() {",
+	}},
+	Test: Test{Package: "sim/internal/world", Name: "TestARestartedAgentGivesNoAdvance"},
+}}
