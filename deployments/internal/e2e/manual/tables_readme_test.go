@@ -18,18 +18,5 @@ func performanceTable(m *markdown) {
 		m.cells("relative CPU, "+label, c[strictRatio], c[localFirstRatio], "1")
 	}
 	relativeCPU("a rate limit at full load", "rate limit alone at full load, CPU us")
-	relativeCPU("a rate limit at 1,000 checks a second", "rate limit alone at 1000 a second, CPU us")
 	relativeCPU("with a monthly quota at full load", "plan at full load, CPU us")
-	relativeCPU("with a monthly quota at 1,000 checks a second", "plan at 1000 a second, CPU us")
-}
-
-func evidenceSentence(m *markdown) {
-	f := results(m.t, "sweep.txt")
-	sound := overshootOf(f, defaultKeys, soundRedis)
-	faulty := overshootOf(f, defaultKeys, faultyRedis)
-	m.line("In [simulations](docs/measurements.md#fault-injection) with partitions and crashes, "+
-		"a strict rate limit with default settings was exceeded in %s of %s runs in which Redis worked, "+
-		"and in %s of %s in which it failed, by at most %.1f times its burst.",
-		rounded(sound.overshot), rounded(sound.runs), rounded(faulty.overshot), rounded(faulty.runs),
-		max(sound.worstBursts, faulty.worstBursts))
 }

@@ -19,7 +19,7 @@ const (
 // generatedParts has, for each page, what writes the text between its lines "<!-- generated: NAME -->" and
 // "<!-- end -->" from the files in sim/results.
 var generatedParts = map[string]map[string]func(*markdown){
-	frontPage: {"performance": performanceTable, "evidence": evidenceSentence},
+	frontPage: {"performance": performanceTable},
 	measurements: {
 		"distance":     distanceTable,
 		"tail":         tailTable,
