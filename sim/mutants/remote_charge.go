@@ -162,8 +162,8 @@ var remoteChargeMutants = []Mutant{
 		Breaks: "The ledger accepts a payment for a session that has ended.",
 		Edits: []Edit{{
 			File: "coordinator/ledger/spend.go",
-			Old:  "op.Session); err != nil",
-			New:  "op.Session); err != nil && op.Session == 0",
+			Old:  "if op.Session == 0 && paysWithoutSession",
+			New:  "if paysWithoutSession",
 		}},
 		Test: Test{"coordinator/ledger", "TestSpendIsRefused"},
 	}, {

@@ -284,17 +284,17 @@ func TestFlapsDoNotRenewTheAdvanceOnALentShare(t *testing.T) {
 }
 
 func TestThePromiseOutageNoticesWhatLocalFullAdmits(t *testing.T) {
-	p := outagePlan("unit: second, requests_per_unit: 4", 12, 10*quota.Second)
+	p := outagePlan("unit: second, requests_per_unit: 4, quota: {on_store_failure: local_full}", 12, 10*quota.Second)
 	p.Load = []Load{{Region: "us", Curve: workload.Steady(48)}}
-	judged := begun(t, p)
+	w := begun(t, p)
+	finish(t, w)
 
-	p.Rules = nearby("unit: second, requests_per_unit: 4, quota: {on_store_failure: local_full}", 1, 1).Rules
-	lenient := begun(t, p)
-	lenient.run()
-	judged.run()
-	judged.served = lenient.served
-	judged.checkOutages()
-	if have := broken(judged); have != "Outage" {
+	s := w.served[w.keys[0].key]
+	asBounded := *s.firstLimit
+	asBounded.OnStoreFailure = rules.OnStoreFailureBounded
+	s.firstLimit = &asBounded
+	w.checkOutages()
+	if have := broken(w); have != "Outage" {
 		t.Errorf("have %q broken, want Outage", have)
 	}
 }

@@ -19,13 +19,17 @@ func TestAgentsThatStartWithoutTheirStoreStayWithinTheShare(t *testing.T) {
 	eu := w.region("eu")
 	eu.outage(600*quota.Second, false)
 	w.pass(20 * quota.Second)
+	fromParts := func() int64 {
+		paidElsewhere := w.counts["remote charges: paid"] + w.counts["remote charges: credit"]
+		return w.audit.keys[0].admitted["eu"].Floor() - int64(paidElsewhere)
+	}
 	flood := func(seconds int) int64 {
-		before := w.audit.keys[0].admitted["eu"]
+		before := fromParts()
 		for range 200 * seconds {
 			w.request(eu, 0, 1, "")
 			w.pass(quota.Second / 200)
 		}
-		return (w.audit.keys[0].admitted["eu"] - before).Floor()
+		return fromParts() - before
 	}
 	for i, a := range eu.agents {
 		a.kill()
