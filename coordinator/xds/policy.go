@@ -3,6 +3,7 @@ package xds
 import (
 	"errors"
 	"fmt"
+	"slices"
 
 	configv3 "github.com/envoyproxy/go-control-plane/ratelimit/config/ratelimit/v3"
 	"go.yaml.in/yaml/v3"
@@ -11,10 +12,23 @@ import (
 	"github.com/quorate/quorate/coordinator/rules"
 )
 
-// policy has the keys of `quota` that a server's URL sets for all of its limits, because xDS has no fields for them.
-type policy struct{ algorithm, onDisconnect, onStoreFailure, enforcement, costs string }
+// policy has the rule keys that a server's URL sets for all of its rules, because xDS has no fields for them.
+type policy struct {
+	algorithm, onDisconnect, onStoreFailure, enforcement, costs string // of `quota`
 
-// field returns where a parameter of the URL is kept, nil if it is none of a policy.
+	hashValue bool
+}
+
+// addressKeys are the keys under which Envoy sends a client's IP address or network.
+var addressKeys = []string{"remote_address", "masked_remote_address"}
+
+// hashes reports whether a descriptor gets `hash_value`. One with a value counts nothing that the rules do not show
+// anyway. Addresses stay readable, because their digests are easy to reverse, and cannot be compared with a network.
+func (p policy) hashes(m *configv3.RateLimitDescriptor) bool {
+	return p.hashValue && m.GetValue() == "" && !slices.Contains(addressKeys, m.GetKey())
+}
+
+// field returns where a parameter of the URL is kept, nil if it is no key of `quota`.
 func (p *policy) field(key string) *string {
 	return map[string]*string{
 		"algorithm": &p.algorithm, "enforcement": &p.enforcement, "costs": &p.costs,

@@ -30,7 +30,7 @@ type Server struct {
 
 // ParseServer reads the URL of a server: xds://HOST:PORT?certs=DIR&server_name=NAME&node=ID. It sets all fields but TLS.
 // The parameters algorithm, costs, enforcement, on_disconnect and on_store_failure are those of `quota`, for all its
-// limits.
+// limits. With hash_value=true, descriptors without a value get that key, unless they count IP addresses.
 func ParseServer(text string) (Server, error) {
 	bad := func(why string) (Server, error) {
 		return Server{}, fmt.Errorf("%q %s; use xds://HOST:PORT, or xds://HOST:PORT?certs=DIR for TLS", text, why)
@@ -56,11 +56,17 @@ func ParseServer(text string) (Server, error) {
 			s.Node = values[0]
 		case key == "server_name":
 			s.Name = values[0]
+		case key == "hash_value":
+			if values[0] != "true" && values[0] != "false" {
+				return Server{}, fmt.Errorf("%q: hash_value must be true or false, not %q", text, values[0])
+			}
+			s.policy.hashValue = values[0] == "true"
 		case s.policy.field(key) != nil:
 			*s.policy.field(key) = values[0]
 		default:
 			return bad("has the unknown parameter " + key +
-				" (valid parameters: certs, server_name, node, algorithm, costs, enforcement, on_disconnect and on_store_failure)")
+				" (valid parameters: certs, server_name, node, hash_value, " +
+				"algorithm, costs, enforcement, on_disconnect and on_store_failure)")
 		}
 	}
 	if s.Name != "" && s.Certs == "" {
