@@ -55,7 +55,7 @@ func TestTheDialectOfServersInANewCluster(t *testing.T) {
 	for dialect, want := range map[rules.Dialect]bool{"": true, rules.DialectQuorate: false} {
 		n := newCluster(t, 1, func(cfg *Config) { cfg.Rules, cfg.Dialect = rulesOf(server, xds.DefaultNode), dialect }).leader().node
 		inForce(t, n, "http")
-		if have := n.documents(); strings.HasSuffix(have, dialectLine) != want {
+		if have := n.documents(); strings.Contains(have, dialectLine) != want {
 			t.Errorf("with the setting %q, the first rules are\n%s", dialect, have)
 		}
 	}

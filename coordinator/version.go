@@ -32,3 +32,6 @@ func recordsRestoreAsAbsence(v quota.ClusterVersion) bool { return v == quota.Cu
 
 // hasDialects reports whether rules may use the envoyproxy dialect.
 func hasDialects(v quota.ClusterVersion) bool { return v >= quota.DialectVersion }
+
+// hasOverrideReplaces reports whether rules may use `override_replaces`.
+func hasOverrideReplaces(v quota.ClusterVersion) bool { return v >= quota.OutageVersion }

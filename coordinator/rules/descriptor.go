@@ -36,6 +36,7 @@ func (b *builder) descriptor(item field, domain string, parent *node, depth int)
 		DenialLogValues: fields.Get("denial_log_values").Bool(), HashValue: n.hash, ShareThreshold: n.share,
 		NoOverride: b.noOverride, Metadata: metadata(fields.Get("metadata")), dialect: b.dialect(fields, b.documentDialect),
 		enforcement: b.documentEnforcement.Enforcement, costs: b.documentCosts,
+		overrideReplacesAll: b.documentReplacesAll,
 	}
 	if override.Exists() {
 		rule.NoOverride = !override.Bool()

@@ -106,13 +106,17 @@ func (l *Limit) rejectLeaseKeys(q strictyaml.Fields) {
 }
 
 // enforceOverride makes a rate limit override inherit the mode of the rule's first rate limit, or else the document's.
-// AsBudget handles budget overrides.
+// Without a rate limit, it is also local-first if it replaces a local-first budget. AsBudget handles budget overrides.
 func (r *Rule) enforceOverride(override *Limit) {
 	e := r.enforcement
 	for i := range r.Limits {
-		if l := &r.Limits[i]; !l.IsBudget() {
+		l := &r.Limits[i]
+		if !l.IsBudget() {
 			e = l.Enforcement
 			break
+		}
+		if r.overrideReplacesAll && l.IsLocalFirstBudget() && !l.meter {
+			e = EnforcementLocalFirst
 		}
 	}
 	if override.Rate.Per < quota.MicrosOf(day) && override.enforcementConflict(e) == "" {

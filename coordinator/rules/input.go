@@ -20,12 +20,21 @@ type Input struct {
 	MergeDomains bool
 	// InForce is the rule set currently in effect, or nil. Its contents are exempt from newer validation checks.
 	InForce *Set
+	// OverrideReplacesAll sets `override_replaces: all` in documents that omit the field.
+	OverrideReplacesAll bool
+}
+
+// builder returns a builder that gives documents the fields that these options imply.
+func (in Input) builder() *builder {
+	return &builder{outer: in.Dialect, mergeDomains: in.MergeDomains, outerReplacesAll: in.OverrideReplacesAll}
 }
 
 // Parse is like the Parse function, with these options. It also returns the documents to store, with the options
 // written into their text. Line numbers in problems and rules refer to sources.
 func (in Input) Parse(sources []quota.Source) (set *Set, stored []quota.Source, err error) {
-	b := &builder{allowed: allowedAfter(in.InForce), inForce: in.InForce, outer: in.Dialect, mergeDomains: in.MergeDomains}
+	b := in.builder()
+	b.allowed = allowedAfter(in.InForce)
+	b.inForce = in.InForce
 	set, err = b.read(sources)
 	if err == nil {
 		err = Vet(in.InForce, set)
@@ -45,7 +54,8 @@ func (in Input) Parse(sources []quota.Source) (set *Set, stored []quota.Source, 
 		}
 	}
 	// insertKeys does not handle every YAML syntax, so verify its output.
-	b = &builder{anywhere: true, outer: in.Dialect, mergeDomains: in.MergeDomains}
+	b = in.builder()
+	b.anywhere = true
 	if reparsed, err := b.read(stored); err != nil || len(b.implied) > 0 || len(Diff(set, reparsed)) > 0 {
 		return nil, nil, Problems{
 			{
