@@ -9,5 +9,5 @@ spec:
   jobLabel: app.kubernetes.io/name   # the alerts select on it
   selector: {matchLabels: {{ toJson $labels }}}
   podMetricsEndpoints:
-    - {port: admin, interval: 15s}
+    - {port: admin, interval: 15s, honorLabels: true}   # or a target's label `region` would replace quorate's
 {{- end }}

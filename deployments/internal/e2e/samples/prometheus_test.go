@@ -22,8 +22,8 @@ const prometheusConfig = `
 global: {scrape_interval: 1s, evaluation_interval: 1s}
 rule_files: [%q]
 scrape_configs:
-  - {job_name: quorate-coordinator, file_sd_configs: [{files: [coordinators.yaml]}]}
-  - {job_name: quorate-agent, file_sd_configs: [{files: [agents.yaml]}]}
+  - {job_name: quorate-coordinator, honor_labels: %t, file_sd_configs: [{files: [coordinators.yaml]}]}
+  - {job_name: quorate-agent, honor_labels: %t, file_sd_configs: [{files: [agents.yaml]}]}
 `
 
 // startPrometheus starts a server without targets.
@@ -33,16 +33,20 @@ func startPrometheus(t *testing.T) prometheus {
 	harness.Must(t, err)
 	address := harness.Address(t)
 	p := prometheus{url: "http://" + address, dir: t.TempDir()}
-	harness.Write(t, p.dir, "prometheus.yaml", fmt.Sprintf(prometheusConfig, rules))
+	honors := honorLabels(t, harness.Read(t, "prometheus/prometheus.yaml"))
+	config := fmt.Sprintf(prometheusConfig, rules, honors["quorate-coordinator"], honors["quorate-agent"])
+	harness.Write(t, p.dir, "prometheus.yaml", config)
 	harness.Launch(t, p.dir, nil, "prometheus", "--config.file", filepath.Join(p.dir, "prometheus.yaml"),
 		"--storage.tsdb.path=data", "--web.listen-address", address)
 	return p
 }
 
-// scrape sets the addresses of the "agents" or "coordinators".
+// scrape sets the addresses of the "agents" or "coordinators". Like many real targets they have a label `region`,
+// which must not hide quorate's.
 func (p prometheus) scrape(t *testing.T, kind string, addresses []string) {
 	t.Helper()
-	harness.Write(t, p.dir, kind+".yaml", fmt.Sprintf(`[{targets: ["%s"]}]`, strings.Join(addresses, `", "`)))
+	targets := fmt.Sprintf(`[{labels: {region: us-east-1}, targets: ["%s"]}]`, strings.Join(addresses, `", "`))
+	harness.Write(t, p.dir, kind+".yaml", targets)
 }
 
 // get decodes the data of an API response.
