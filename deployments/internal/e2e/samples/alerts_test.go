@@ -35,6 +35,13 @@ func alerts(t *testing.T) []alert {
 	return file.Groups[0].Rules
 }
 
+// The chart has a copy, because a link would break when users copy the chart.
+func TestTheChartHasTheSameAlerts(t *testing.T) {
+	if harness.Read(t, "helm/coordinator/alerts.yaml") != harness.Read(t, "prometheus/alerts.yaml") {
+		t.Error("the alerts differ; run cp deployments/prometheus/alerts.yaml deployments/helm/coordinator")
+	}
+}
+
 // Every alert has its section in the runbook, and every section its alert.
 func TestAlertsHaveARunbook(t *testing.T) {
 	page, err := os.ReadFile("../coordinator/runbook.md")
