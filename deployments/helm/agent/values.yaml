@@ -17,6 +17,9 @@ builtInRedis:
 # The secret with the certificate for the coordinators: tls.crt, tls.key and ca.crt. Without it (""), the
 # coordinators must have none either.
 certificates: quorate-agent
+# A ConfigMap whose ca.crt has the CAs to trust, instead of the ca.crt in the Secret. Setting it restarts the pods, and
+# changes of the ConfigMap do not. See docs/kubernetes.md#replace-the-ca.
+trustedCAs: ""
 # Revoked identities or serial numbers, like [operator/ann, serial=4F1C9A]. Setting it for the first time restarts the
 # pods, and later changes do not, so begin with [].
 revoked: null
@@ -49,7 +52,7 @@ networkPolicy:
   #  - namespaceSelector: {matchLabels: {kubernetes.io/metadata.name: monitoring}}
 
 # For the Prometheus Operator, with the labels that your Prometheus selects. The coordinators' chart has the alerts.
-# Without the operator, scrape the pods' `admin` port, with their app.kubernetes.io/name as the job.
+# Without the operator, scrape the pods' `admin` port, with their app.kubernetes.io/name as the job, and honor_labels.
 podMonitor: {enabled: false, labels: {}}
 
 # Other settings of quorate-agent, by the names in deployments/agent.yaml. For a first week without denials, add

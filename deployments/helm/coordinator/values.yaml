@@ -12,6 +12,7 @@ regions: {}
 # clusters, change them in all of these, in an upgrade that changes nothing else.
 rules: {}
 # true takes the rules from Envoy Gateway instead. Then install this chart in the namespace of Envoy Gateway.
+# Coordinators in several Kubernetes clusters need `xds` instead: see docs/envoy-gateway.md.
 envoyGateway: false
 # More xDS servers for the rules, or all of them. In a conflict the first one wins, so name them in the same order everywhere.
 xds: []
@@ -20,10 +21,13 @@ xds: []
 #    certificates: envoy-rate-limit-eu             # a secret with tls.crt, tls.key and ca.crt: a copy of envoy-rate-limit from there
 #  - address: ai-gateway-controller.envoy-ai-gateway-system:18002
 #    node: envoy-ai-gateway-ratelimit
-#    quota: {on_store_failure: allow}              # for all its limits; also algorithm, costs, enforcement and on_disconnect
+#    quota: {on_store_failure: allow}              # for all its limits; also algorithm, costs, enforcement, hash_value and on_disconnect
 # The enforcement of the limits from Envoy Gateway, and from each xDS server whose `quota` names none: strict (the
 # default), local_first or per_region. Take local_first if they limit your own clients, so that a failover denies nobody.
 enforcement: ""
+# true counts the values of those limits, such as API keys, under their digests, so that they reach neither Redis nor the
+# coordinators. IP addresses stay readable. Changing it restarts the counters.
+hashValues: false
 
 # The secret with the certificates. Without it (""), anyone who can reach a coordinator can change all limits.
 certificates: quorate-certificates
@@ -31,6 +35,9 @@ certificates: quorate-certificates
 tlsSecrets:
   nodes: []      # one for each pod, in order, like [quorate-0-tls, quorate-1-tls, quorate-2-tls]
   operator: ""   # for quoratectl, backups and the upgrade check. The coordinators trust its ca.crt
+# A ConfigMap whose ca.crt has the CAs to trust, instead of the ca.crt in the Secret. Setting it restarts the pods, and
+# changes of the ConfigMap do not. See docs/kubernetes.md#replace-the-ca.
+trustedCAs: ""
 # Revoked identities or serial numbers, like [operator/ann, serial=4F1C9A]. Setting it for the first time restarts the
 # pods, and later changes do not, so begin with [].
 revoked: null
@@ -95,7 +102,7 @@ networkPolicy:
   #  - namespaceSelector: {matchLabels: {kubernetes.io/metadata.name: monitoring}}
 
 # For the Prometheus Operator, with the labels that your Prometheus selects. The alerts also cover the agents.
-# Without the operator, scrape the pods' `admin` port, with their app.kubernetes.io/name as the job.
+# Without the operator, scrape the pods' `admin` port, with their app.kubernetes.io/name as the job, and honor_labels.
 podMonitor: {enabled: false, labels: {}}
 prometheusRule: {enabled: false, labels: {}}
 

@@ -1,5 +1,6 @@
 {{- $settings := .Values.settings | default dict }}
 {{- if not (or .Values.redis $settings.redis $settings.redis_file) }}{{ fail "redis: set it to the URL of the region's Redis, or `built-in`" }}{{ end }}
+{{- if and .Values.trustedCAs (not .Values.certificates) }}{{ fail "trustedCAs: requires certificates" }}{{ end }}
 apiVersion: apps/v1
 kind: Deployment
 metadata:
@@ -69,6 +70,9 @@ spec:
             {{- if .Values.certificates }}
             - {name: certificates, mountPath: /certificates, readOnly: true}
             {{- end }}
+            {{- if .Values.trustedCAs }}
+            - {name: quorate-trusted-cas, mountPath: /trusted-cas, readOnly: true}
+            {{- end }}
             {{- if kindIs "slice" .Values.revoked }}
             - {name: quorate-revoked, mountPath: /quorate-revoked, readOnly: true}
             {{- end }}
@@ -78,6 +82,9 @@ spec:
       volumes:
         {{- if .Values.certificates }}
         - {name: certificates, secret: {secretName: {{ quote .Values.certificates }}, defaultMode: 0440}}
+        {{- end }}
+        {{- with .Values.trustedCAs }}
+        - {name: quorate-trusted-cas, configMap: {name: {{ quote . }}}}
         {{- end }}
         {{- if kindIs "slice" .Values.revoked }}
         - {name: quorate-revoked, configMap: {name: {{ .Release.Name }}-revoked}}
@@ -96,7 +103,7 @@ spec:
 - {name: QUORATE_REVOKED_FILE, value: /quorate-revoked/revoked}
 {{- end }}
 {{- if .Values.certificates }}
-- {name: QUORATE_TLS_CA, value: /certificates/ca.crt}
+- {name: QUORATE_TLS_CA, value: {{ if .Values.trustedCAs }}/trusted-cas{{ else }}/certificates{{ end }}/ca.crt}
 - {name: QUORATE_TLS_CERT, value: /certificates/tls.crt}
 - {name: QUORATE_TLS_KEY, value: /certificates/tls.key}
 {{- end }}

@@ -3,9 +3,14 @@
 {{- if or .Values.certificates (.Values.tlsSecrets).operator (.Values.tlsSecrets).nodes }}true{{ end }}
 {{- end }}
 
+{{- /* The file with the trusted CAs. */}}
+{{- define "quorate-coordinator.ca" }}
+{{- if .Values.trustedCAs }}/trusted-cas/ca.crt{{ else }}/certificates/ca.crt{{ end }}
+{{- end }}
+
 {{- /* The files of the operator's TLS Secret, under the names that they have in the Secret `certificates`. */}}
 {{- define "quorate-coordinator.operatorItems" -}}
-[{key: ca.crt, path: ca.crt}, {key: tls.crt, path: operator-kubernetes.crt}, {key: tls.key, path: operator-kubernetes.key}]
+[{{ if not .Values.trustedCAs }}{key: ca.crt, path: ca.crt}, {{ end }}{key: tls.crt, path: operator-kubernetes.crt}, {key: tls.key, path: operator-kubernetes.key}]
 {{- end }}
 
 {{- /* The coordinators' volume. All pods of a StatefulSet have the same volumes, so it has the files of every node. */}}

@@ -45,7 +45,7 @@ spec:
               env:
                 - {name: QUORATE_ENDPOINTS, value: {{ include "quorate-coordinator.endpoints" . | quote }}}
                 {{- if include "quorate-coordinator.tls" . }}
-                - {name: QUORATE_TLS_CA, value: /certificates/ca.crt}
+                - {name: QUORATE_TLS_CA, value: {{ include "quorate-coordinator.ca" . }}}
                 - {name: QUORATE_TLS_CERT, value: /certificates/operator-kubernetes.crt}
                 - {name: QUORATE_TLS_KEY, value: /certificates/operator-kubernetes.key}
                 {{- end }}
@@ -55,6 +55,9 @@ spec:
                 - {{ toJson $backups }}
                 {{- if include "quorate-coordinator.tls" . }}
                 - {name: certificates, mountPath: /certificates, readOnly: true}
+                {{- end }}
+                {{- if .Values.trustedCAs }}
+                - {name: quorate-trusted-cas, mountPath: /trusted-cas, readOnly: true}
                 {{- end }}
           {{- with $backup.upload }}
           {{- $mounts := append (.volumeMounts | default list) $backups }}
@@ -80,9 +83,15 @@ spec:
                 secretName: {{ quote .Values.certificates }}
                 defaultMode: 0440
                 items:
-                  {{- range list "ca.crt" "operator-kubernetes.crt" "operator-kubernetes.key" }}
+                  {{- if not .Values.trustedCAs }}
+                  - {key: ca.crt, path: ca.crt}
+                  {{- end }}
+                  {{- range list "operator-kubernetes.crt" "operator-kubernetes.key" }}
                   - {key: {{ . }}, path: {{ . }}}
                   {{- end }}
+            {{- end }}
+            {{- with .Values.trustedCAs }}
+            - {name: quorate-trusted-cas, configMap: {name: {{ quote . }}}}
             {{- end }}
             {{- range $backup.volumes }}
             - {{ toJson . }}

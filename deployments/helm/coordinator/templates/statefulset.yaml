@@ -9,10 +9,13 @@
 {{- if and .Values.envoyGateway .Values.rules }}{{ fail "rules: must not be set when the rules come from Envoy Gateway (envoyGateway)" }}{{ end }}
 {{- if and .Values.xds .Values.rules }}{{ fail "rules: must not be set when the rules come from xDS servers (xds)" }}{{ end }}
 {{- if and .Values.enforcement (not (or .Values.envoyGateway .Values.xds)) }}{{ fail "enforcement: applies only to rules from xDS; in a rule document, set it next to `domain`" }}{{ end }}
+{{- if and .Values.hashValues (not (or .Values.envoyGateway .Values.xds)) }}{{ fail "hashValues: applies only to rules from xDS; in a rule document, set `hash_value` next to `key`" }}{{ end }}
+{{- if and .Values.trustedCAs (not (include "quorate-coordinator.tls" .)) }}{{ fail "trustedCAs: requires certificates or tlsSecrets" }}{{ end }}
 {{- $servers := list }}
 {{- if .Values.envoyGateway }}
   {{- $url := "xds://envoy-gateway:18001?certs=/certs" }}
   {{- with .Values.enforcement }}{{ $url = printf "%s&enforcement=%s" $url . }}{{ end }}
+  {{- if .Values.hashValues }}{{ $url = printf "%s&hash_value=true" $url }}{{ end }}
   {{- $servers = list $url }}
 {{- end }}
 {{- range $i, $server := .Values.xds }}
@@ -23,6 +26,9 @@
   {{- range $key, $value := .quota }}{{ $query = append $query (printf "%s=%s" $key (urlquery $value)) }}{{ end }}
   {{- if and $.Values.enforcement (not (hasKey (.quota | default dict) "enforcement")) }}
     {{- $query = append $query (printf "enforcement=%s" $.Values.enforcement) }}
+  {{- end }}
+  {{- if and $.Values.hashValues (not (hasKey (.quota | default dict) "hash_value")) }}
+    {{- $query = append $query "hash_value=true" }}
   {{- end }}
   {{- $servers = append $servers (printf "xds://%s?%s" .address (join "&" $query) | trimSuffix "?") }}
 {{- end }}
@@ -118,6 +124,9 @@ spec:
             {{- if include "quorate-coordinator.tls" . }}
             - {name: certificates, mountPath: /certificates, readOnly: true}
             {{- end }}
+            {{- if .Values.trustedCAs }}
+            - {name: quorate-trusted-cas, mountPath: /trusted-cas, readOnly: true}
+            {{- end }}
             {{- if kindIs "slice" .Values.revoked }}
             - {name: quorate-revoked, mountPath: /quorate-revoked, readOnly: true}
             {{- end }}
@@ -134,6 +143,9 @@ spec:
         - {name: xds-{{ $i }}, secret: {secretName: {{ quote .certificates }}, defaultMode: 0440}}
         {{- end }}{{ end }}
         {{- include "quorate-coordinator.certificates" . | trim | nindent 8 }}
+        {{- with .Values.trustedCAs }}
+        - {name: quorate-trusted-cas, configMap: {name: {{ quote . }}}}
+        {{- end }}
         {{- if kindIs "slice" .Values.revoked }}
         - {name: quorate-revoked, configMap: {name: {{ .Release.Name }}-revoked}}
         {{- end }}
@@ -176,7 +188,7 @@ spec:
 - {name: QUORATE_RULES, value: {{ join "," .servers | quote }}}
 {{- end }}
 {{- if include "quorate-coordinator.tls" . }}
-- {name: QUORATE_TLS_CA, value: /certificates/ca.crt}
+- {name: QUORATE_TLS_CA, value: {{ include "quorate-coordinator.ca" . }}}
 # For `kubectl exec {{ .Release.Name }}-0 -- quoratectl …`. The coordinator has flags instead.
 - {name: QUORATE_TLS_CERT, value: /certificates/operator-kubernetes.crt}
 - {name: QUORATE_TLS_KEY, value: /certificates/operator-kubernetes.key}

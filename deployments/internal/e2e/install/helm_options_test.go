@@ -48,6 +48,7 @@ func TestOptionsOfTheCharts(t *testing.T) {
 			"NetworkPolicy/q has 10.1.0.0/16 ports: - port: 8080 - port: 8081",
 			"NetworkPolicy/q has 10.2.0.0/16 ports: - port: 6070",
 			"NetworkPolicy/q-redis has quorate-agent ports: - port: 6379", "PodMonitor/q has release: p",
+			"PodMonitor/q has honorLabels: true",
 		}},
 		{"coordinator", "resources.limits.memory=1000M", facts{
 			`StatefulSet/q has GOMEMLIMIT value: "900000000"`, "Job/q-check lacks validate", "Job/q-recover is absent",
@@ -77,7 +78,20 @@ func TestOptionsOfTheCharts(t *testing.T) {
 		}},
 		{"coordinator", "networkPolicy.enabled=true,podMonitor.enabled=true", facts{
 			"NetworkPolicy/q lacks 7680", "NetworkPolicy/q has - ports: - port: 7600 podSelector",
-			"PodMonitor/q has jobLabel: app.kubernetes.io/name",
+			"PodMonitor/q has jobLabel: app.kubernetes.io/name", "PodMonitor/q has honorLabels: true",
+		}},
+		{"coordinator", tlsSecrets + ",trustedCAs=cas", facts{
+			"StatefulSet/q lacks key: ca.crt", "CronJob/q-backup lacks key: ca.crt",
+			"CronJob/q-backup has value: /trusted-cas/ca.crt", "CronJob/q-backup has mountPath: /trusted-cas",
+			"CronJob/q-backup has configMap: name: cas", "Job/q-check has name: cas optional: true",
+		}},
+		{"coordinator", "trustedCAs=cas,backup.schedule=@daily,backup.claim=safe", facts{
+			"CronJob/q-backup lacks key: ca.crt", "CronJob/q-backup has configMap: name: cas",
+		}},
+		{"agent", "trustedCAs=cas", facts{"Job/q-check has name: cas optional: true"}},
+		{"coordinator", "envoyGateway=true,hashValues=true,xds[0].address=a:1,xds[1].address=b:2," +
+			"xds[1].quota.hash_value=no", facts{
+			"StatefulSet/q has certs=/certs&hash_value=true,xds://a:1?hash_value=true,xds://b:2?hash_value=no -",
 		}},
 		{"coordinator", policy + ",domain=a.test,settings.api_addr=:7690", facts{
 			"NetworkPolicy/q has 10.1.0.0/16 ports: - port: 7600 - port: 7601 - port: 7690",
