@@ -1,13 +1,8 @@
-# Envoy Gateway with quorate's agent in place of envoyproxy/ratelimit. These are values of its Helm chart. VERSION is the
-# one that `helm list -n envoy-gateway-system` shows; without it, Helm upgrades Envoy Gateway as well.
+# Envoy Gateway with quorate's agent in place of envoyproxy/ratelimit. These are values of its Helm chart, and
+# docs/envoy-gateway.md has the steps. Set the image, the region and the coordinators.
 #
-#   helm upgrade eg oci://docker.io/envoyproxy/gateway-helm -n envoy-gateway-system --version VERSION --reuse-values -f values.yaml
-#
-# Install the coordinators' chart with `--set envoyGateway=true,enforcement=local_first`, so that no request waits for
-# another region, and a failover denies no client below their limit.
-#
-# Your Redis settings stay: `rateLimit.backend`, and variables like REDIS_AUTH in `container.env`. Only a `patch` of your
-# own is replaced: copy it into this one.
+# Your Redis settings stay: `rateLimit.backend`, and variables like REDIS_AUTH in `container.env`. That Redis must have
+# version 7 or later. Only a `patch` of your own is replaced: copy it into this one.
 config:
   envoyGateway:
     provider:
@@ -27,11 +22,20 @@ config:
                         command: [quorate-agent]
                         env: # added to yours; in `container.env` they would replace them
                           - {name: QUORATE_REGION, value: us} # the region of this Kubernetes cluster
-                          - {name: QUORATE_COORDINATORS, value: "quorate-0.quorate:7600,quorate-1.quorate:7600,quorate-2.quorate:7600"}
+                          - {name: QUORATE_COORDINATORS, value: "c-us-0.example.com:7600,c-us-1.example.com:7600,c-eu-0.example.com:7600"}
+                          # mTLS to the coordinators.
+                          - {name: QUORATE_TLS_CA, value: /quorate/ca.crt}
+                          - {name: QUORATE_TLS_CERT, value: /quorate/tls.crt}
+                          - {name: QUORATE_TLS_KEY, value: /quorate/tls.key}
                           # Envoy has a certificate of Envoy Gateway's CA.
                           - {name: QUORATE_GRPC_TLS_CA, value: /certs/ca.crt}
                           - {name: QUORATE_ADMIN_ADDR, value: ":19001"} # where Envoy Gateway lets Prometheus look
+                          - {name: QUORATE_DRAIN_DELAY, value: 5s} # until Kubernetes sends no more requests
                         readinessProbe: {httpGet: {path: /readyz, port: 8080}} # not before it has rules
+                        volumeMounts:
+                          - {name: quorate, mountPath: /quorate, readOnly: true}
+                    volumes:
+                      - {name: quorate, secret: {secretName: quorate-agent}}
     rateLimit:
       # The first request of a user may wait for the coordinators. Unless you set failClosed, Envoy admits every request
       # whose check times out.

@@ -22,14 +22,6 @@ import (
 	"github.com/quorate/quorate/regional/redisbucket/redistest"
 )
 
-// gatewayEnv is the environment that Envoy Gateway gives the container of envoyproxy/ratelimit.
-var gatewayEnv = strings.Fields(`RUNTIME_ROOT=/data RUNTIME_SUBDIRECTORY=ratelimit RUNTIME_IGNOREDOTFILES=true RUNTIME_WATCH_ROOT=false
-	LOG_LEVEL=info USE_STATSD=false CONFIG_TYPE=GRPC_XDS_SOTW CONFIG_GRPC_XDS_SERVER_URL=envoy-gateway:18001 CONFIG_GRPC_XDS_NODE_ID=envoy-ratelimit
-	GRPC_SERVER_USE_TLS=true GRPC_SERVER_TLS_CERT=/certs/tls.crt GRPC_SERVER_TLS_KEY=/certs/tls.key GRPC_SERVER_TLS_CA_CERT=/certs/ca.crt
-	CONFIG_GRPC_XDS_SERVER_USE_TLS=true CONFIG_GRPC_XDS_CLIENT_TLS_CERT=/certs/tls.crt CONFIG_GRPC_XDS_CLIENT_TLS_KEY=/certs/tls.key
-	CONFIG_GRPC_XDS_SERVER_TLS_CACERT=/certs/ca.crt FORCE_START_WITHOUT_INITIAL_CONFIG=true REDIS_SOCKET_TYPE=tcp
-	USE_PROMETHEUS=true PROMETHEUS_ADDR=:19001 PROMETHEUS_MAPPER_YAML=/etc/statsd-exporter/conf.yaml`)
-
 // at decodes what a YAML document has at a path of keys.
 func at[T any](t *testing.T, doc *yaml.Node, path string) (value T) {
 	t.Helper()
@@ -81,7 +73,7 @@ func TestEnvoyGatewaysPolicyIsEnforced(t *testing.T) {
 		t.Fatal(err)
 	}
 	const deployment = "config.envoyGateway.provider.kubernetes.rateLimitDeployment."
-	env := append(os.Environ(), gatewayEnv...)
+	env := append(os.Environ(), harness.EnvoyGatewayEnv()...)
 	for _, users := range []string{deployment + "container.env", "config.envoyGateway.rateLimit.backend"} {
 		if at[any](t, &values, users) != nil {
 			t.Errorf("the values replace the user's %s, which has their settings of Redis", users)
@@ -95,11 +87,13 @@ func TestEnvoyGatewaysPolicyIsEnforced(t *testing.T) {
 		} `yaml:"readinessProbe"`
 	}](t, &values, deployment+"patch.value.spec.template.spec.containers")[0]
 	for _, v := range container.Env {
-		env = append(env, v.Name+"="+v.Value)
+		if !strings.HasPrefix(v.Name, "QUORATE_TLS_") { // TestGatewayEnvoyGatewayInTwoClusters has mTLS
+			env = append(env, v.Name+"="+v.Value)
+		}
 	}
 	env = append(env, "REDIS_URL=redis.redis-system:6379", "QUORATE_GRPC_ADDR=:8081", "QUORATE_HTTP_ADDR=:8080")
-	here := strings.NewReplacer("/certs/", certs+"/", "=:", "="+host+":", "redis.redis-system:6379", redistest.Run(t).Addr(), "quorate-0.quorate:", host+":",
-		",quorate-1.quorate:7600,quorate-2.quorate:7600", "")
+	env = append(env, "QUORATE_COORDINATORS=:7600") // the last value of a variable counts
+	here := strings.NewReplacer("/certs/", certs+"/", "=:", "="+host+":", "redis.redis-system:6379", redistest.Run(t).Addr())
 	for i := range env {
 		env[i] = here.Replace(env[i])
 	}
