@@ -93,7 +93,8 @@ func TestEnvoyGatewaysPolicyIsEnforced(t *testing.T) {
 	}
 	env = append(env, "REDIS_URL=redis.redis-system:6379", "QUORATE_GRPC_ADDR=:8081", "QUORATE_HTTP_ADDR=:8080")
 	env = append(env, "QUORATE_COORDINATORS=:7600") // the last value of a variable counts
-	here := strings.NewReplacer("/certs/", certs+"/", "=:", "="+host+":", "redis.redis-system:6379", redistest.Run(t).Addr())
+	here := strings.NewReplacer("/certs/", certs+"/", "=:", "="+host+":",
+		"redis.redis-system:6379", redistest.Run(t).Addr())
 	for i := range env {
 		env[i] = here.Replace(env[i])
 	}
