@@ -41,11 +41,12 @@ func detail(t *testing.T, w *httptest.ResponseRecorder) string {
 // recorder admits everything, and keeps the last request.
 type recorder struct {
 	http.Handler
-	last    enforce.Request
-	id      string
-	wait    time.Duration
-	escaped []string
-	trusted bool
+	last enforce.Request
+	id   string
+	wait time.Duration
+	// mistaken has the kind and the key of each mistake that was logged.
+	mistaken []string
+	trusted  bool
 }
 
 func newRecorder() *recorder {
@@ -54,9 +55,12 @@ func newRecorder() *recorder {
 		r.last = req
 		return admitted, ctx.Err()
 	}
+	log := func(kind string) func(domain, key string) {
+		return func(_, key string) { r.mistaken = append(r.mistaken, kind+" "+key) }
+	}
 	r.Handler = Handler(Config{
 		Decide: decide, Region: "north", TrustQuery: func(*http.Request) bool { return r.trusted },
-		EscapedSource: func(domain, key string) { r.escaped = append(r.escaped, domain+" "+key) },
+		EscapedSource: log("escaped_source"), UnknownSource: log("unknown_source"), InvalidHeader: log("invalid_header"),
 		Wait: func(ctx context.Context, req enforce.Request, most time.Duration) (enforce.Decision, error) {
 			r.wait = most
 			return decide(ctx, req)
@@ -180,8 +184,9 @@ func TestAnEscapedSourceGetsAWarning(t *testing.T) {
 				t.Errorf("%s: have the value %q, want %q", target+query, have, want.value)
 			}
 			warned := want.key != ""
-			if strings.Contains(w.Header().Get(warning), `"team"`) != warned || reflect.DeepEqual(r.escaped, []string{"d team"}) != warned {
-				t.Errorf("%s: have %v and %q", target+query, w.Header(), r.escaped)
+			isLogged := reflect.DeepEqual(r.mistaken, []string{"escaped_source team"})
+			if strings.Contains(w.Header().Get(warning), `"team"`) != warned || isLogged != warned {
+				t.Errorf("%s: have %v and %q", target+query, w.Header(), r.mistaken)
 			}
 		}
 	}

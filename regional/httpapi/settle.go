@@ -43,7 +43,7 @@ func (cfg *Config) settle(w http.ResponseWriter, r *http.Request) {
 		fail(w, err)
 		return
 	}
-	cfg.warnOfEscapes(w, s.Domain, s.query)
+	cfg.warn(w, s.Domain, s.mistakes)
 	// The cost is spent, also if the client does not wait for the answer.
 	ctx := context.WithoutCancel(r.Context())
 	if deadline, ok := r.Context().Deadline(); ok {

@@ -3,7 +3,6 @@ package telemetry
 import (
 	"context"
 	"errors"
-	"fmt"
 	"time"
 
 	"github.com/quorate/quorate/regional/enforce"
@@ -17,16 +16,6 @@ func (o *Observer) StoreFailed(err error) {
 	if more, ok := o.failureLog.Sample(time.Now()); ok {
 		o.log.Warn("a call to the region's Redis failed; each rule's on_store_failure applies", "err", err,
 			"more_since_last_line", more)
-	}
-}
-
-// EscapedSource logs that a query has a source as plain text, but not each time.
-func (o *Observer) EscapedSource(domain, key string) {
-	if more, ok := o.escapedLog.Sample(time.Now()); ok {
-		o.log.Warn("a query has a value like header%3AX-User: the escaped colon makes it a literal, "+
-			"so all such requests share one bucket; "+
-			"leave the colon unescaped, or POST the value itself as JSON",
-			"domain", fmt.Sprintf("%.128s", domain), "key", fmt.Sprintf("%.128s", key), "more_since_last_line", more)
 	}
 }
 

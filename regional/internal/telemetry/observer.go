@@ -59,8 +59,9 @@ type Observer struct {
 	denials   *denialLog // nil when denials are not logged
 	unmatched unmatchedLog
 	deadlines deadlineLog
+	sources   sourceLog
 
-	unboundedLog, failureLog, escapedLog, blocksLog Sampler
+	unboundedLog, failureLog, blocksLog Sampler
 }
 
 // New returns an observer, and registers its metrics. Call Watch before the agent runs.
