@@ -42,7 +42,11 @@ func isSeparator(r rune) bool { return strings.ContainsRune(" \t,;|\"'`", r) }
 
 // hasAddress reports whether any word in text is an IP address or range.
 func hasAddress(text string) bool {
-	return slices.ContainsFunc(strings.FieldsFunc(sanitize(text), isSeparator), func(word string) bool {
+	text = sanitize(text)
+	if hasPartialAddress(text) {
+		return true
+	}
+	return slices.ContainsFunc(strings.FieldsFunc(text, isSeparator), func(word string) bool {
 		_, ok := normal.ParseRange(word)
 		return ok && !strings.Contains(word, "*")
 	})
@@ -84,7 +88,7 @@ type listFormat struct {
 }
 
 // addressReader detects the format of the items, and returns a function that parses one of them.
-func addressReader(key string, items []item) func(item) ([]string, error) {
+func (l *List) addressReader(key string, items []item) func(item) ([]string, error) {
 	list := listFormat{singleLine: len(items) == 1, hasCounts: hasCounts(items)}
 	return func(it item) ([]string, error) {
 		text := strings.TrimRight(it.text(), ",;")
@@ -97,14 +101,15 @@ func addressReader(key string, items []item) func(item) ([]string, error) {
 		case strings.HasPrefix(text, key+"="):
 			return nil, fmt.Errorf("the line starts with %s=, so omit --key", key)
 		}
-		networks, err := parseAddressLine(it.cell, list)
+		networks, err := l.parseAddressLine(it, list)
 		return formatNetworks(networks), err
 	}
 }
 
 // parseAddressLine returns the networks in a line, or nil for a comment. Several addresses are accepted only after a
 // directive like deny, or in a single-line file. Elsewhere they could be the ends of a range, or a client and a server.
-func parseAddressLine(c sheet.Cell, list listFormat) ([]normal.Network, error) {
+func (l *List) parseAddressLine(it item, list listFormat) ([]normal.Network, error) {
+	c := it.cell
 	text := sanitize(c.Raw())
 	if networks, ok := normal.ParseRange(text); ok {
 		return networks, nil
@@ -128,8 +133,8 @@ func parseAddressLine(c sheet.Cell, list listFormat) ([]normal.Network, error) {
 		return nil, fmt.Errorf("%s denies everybody, as an allowlist does, and blocks have no exceptions; "+
 			"remove the line if the others are addresses to block", c)
 	}
-	if addresses, isDenyRule := deniedBy(text); isDenyRule {
-		return parseRanges(c, addresses)
+	if rule, isDenyRule := parseDenyRule(text); isDenyRule {
+		return l.deniedBy(it, rule)
 	}
 	if networks, ok := normal.ParseRange(stripMarkup(text)); ok {
 		return networks, nil
@@ -141,6 +146,23 @@ func parseAddressLine(c sheet.Cell, list listFormat) ([]normal.Network, error) {
 		return parseRanges(c, strings.TrimSuffix(strings.TrimPrefix(text, "["), "]"))
 	}
 	return nil, invalidAddressError(c)
+}
+
+// deniedBy returns the networks of a deny rule. It warns of the first rule with each restriction, which a block lacks.
+func (l *List) deniedBy(it item, rule denyRule) ([]normal.Network, error) {
+	networks, err := parseRanges(it.cell, rule.addresses)
+	if err != nil {
+		return nil, err
+	}
+	if err := rule.checkRestricted(it.cell, networks); err != nil {
+		return nil, err
+	}
+	if restriction := rule.restriction(); restriction != "" && !l.restrictions[restriction] {
+		l.restrictions[restriction] = true
+		l.Warnings.Add(it.line, fmt.Sprintf("this rule, and any like it, denies only %s, "+
+			"but its addresses are blocked in the whole domain", restriction))
+	}
+	return networks, nil
 }
 
 // stripMarkup removes surrounding quotes and Markdown formatting.

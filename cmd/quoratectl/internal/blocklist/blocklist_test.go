@@ -77,7 +77,6 @@ func TestListsOfAddresses(t *testing.T) {
 		"10.1.1.9-10.1.1.1":                                   "! is not an IP address",
 		"allow 10.1.1.1;\ndeny all;":                          "! :1: `allow 10.1.1.1;` is an allow rule",
 		"Require ip 10.1.1.1":                                 "! is an allow rule",
-		"Deny from 10.1":                                      "! is not an IP address",
 		"-A INPUT -s 10.1.1.1 -p tcp --dport 22 -j DROP":      "! more than an address",
 		"10.1.1.1,10.1.1.9\n10.2.1.1,10.2.1.9":                "! more than an address",
 		"10.1.1.1 is ours\n!10.1.1.2":                         "! more than an address",
@@ -130,6 +129,68 @@ func TestWholeConfigurations(t *testing.T) {
 		deny + "iptables -A feed -s 10.1.1.2 -j RETURN":      "! :2:",
 	})
 	check(t, "user", map[string]string{"ann\nCOMMIT\nexit": "ann; COMMIT; exit"})
+}
+
+func TestPartialAddressesOfApache(t *testing.T) {
+	for _, key := range []string{"ip", "caller"} {
+		check(t, key, map[string]string{
+			"Order allow,deny\nDeny from 198.51.100.\nAllow from all": "198.51.100.0/24",
+			"Require not ip 198.51 # a hoster":                        "198.51.0.0/16",
+			"deny from 10 172.20. 192.168.2 192.0.2.7":                "10.0.0.0/8; 172.20.0.0/16; 192.168.2.0/24; 192.0.2.7",
+			"<RequireNone>\nRequire ip 198.51\n</RequireNone>":        "198.51.0.0/16",
+		})
+	}
+	check(t, "ip", map[string]string{
+		"Deny from 10.1.1.4 - 7": "10.1.1.4/30",
+		"Deny from 10.1.1.0 24":  "! more than an address",
+		"Deny from 10.1.1,7":     "! is not an IP address",
+		"Deny from 10.256":       "! is not an IP address",
+		"Deny from 010.1":        "! is not an IP address",
+		"Require ip 10.1":        "! is an allow rule",
+		"deny 10.1;":             "! is not an IP address",
+		"ALL: 10.1":              "! is not an IP address",
+		"10.1.1.1\n10.1.1.":      "! :2:",
+	})
+}
+
+func TestRulesOfIptables(t *testing.T) {
+	const warned = "192.0.2.7~:1: this rule, and any like it, denies only "
+	cases := map[string]string{
+		"*filter\n:INPUT ACCEPT [9:540]\n[0:0] -A INPUT -i lo -j ACCEPT\n[3:180] -A INPUT -s 192.0.2.7/32 -j DROP\nCOMMIT": "192.0.2.7",
+		"[3:180] -A INPUT -s 192.0.2.7/32 -j DROP\n[0:0] -A INPUT -s 192.0.2.8/32 -j DROP":                                 "192.0.2.7; 192.0.2.8",
+		"-A OUTPUT -s 192.0.2.7 -p tcp --dport 443 -j DROP":                                                                "! more than an address",
+	}
+	for options, want := range map[string]string{
+		"-s 192.0.2.7 -c 3 180":                               "192.0.2.7",
+		"-s 192.0.2.7 -p tcp":                                 "192.0.2.7",
+		"-s 192.0.2.7 -p tcp --dport 443":                     warned + "port 443,",
+		"-p TCP -m tcp --destination-port http -s 192.0.2.7":  warned + "port http,",
+		"-s 192.0.2.7 -p tcp -m multiport --dports 22,80:90":  warned + "port 22,80:90,",
+		"-i eth0 -s 192.0.2.7":                                warned + "the interface eth0,",
+		"-s 192.0.2.7 -i eth+ -p udp --dport 443":             warned + "port 443 on the interface eth+,",
+		"-s 10.1.1.1 -p tcp --dport 80":                       "10.1.1.1~",
+		"-s 10.0.0.0/8 -i eth0":                               "! private or loopback",
+		"-s 192.0.2.7,127.0.0.0/8 -i eth0":                    "! private or loopback",
+		"-s fd00::/8 -i eth0":                                 "! private or loopback",
+		"-s 0.0.0.0/0 -p tcp --dport 80":                      "! closes port 80 to everybody",
+		"! -s 192.0.2.7 -p tcp --dport 443":                   "! more than an address",
+		"-s ! 192.0.2.7":                                      "! more than an address",
+		"-s 192.0.2.7 ! -i eth0":                              "! more than an address",
+		"-s 192.0.2.7 -p tcp ! --dport 443":                   "! more than an address",
+		"-s 192.0.2.7 -p tcp --sport 443":                     "! more than an address",
+		"-s 192.0.2.7 -p icmp":                                "! more than an address",
+		"-s 192.0.2.7 -p udp":                                 "! more than an address",
+		"-s 192.0.2.7 -p tcp --dport 80 -m limit --limit 5/s": "! more than an address",
+		"-s 192.0.2.7 -d 192.0.2.1 -p tcp --dport 80":         "! more than an address",
+	} {
+		cases["iptables -A INPUT "+options+" -j DROP"] = want
+	}
+	check(t, "ip", cases)
+
+	many := strings.Repeat("-A INPUT -s 192.0.2.7 -p tcp --dport 443 -j DROP\n", 3)
+	if have := outcome(many, "ip"); strings.Count(have, "port 443") != 1 {
+		t.Errorf("have %q, want one warning", have)
+	}
 }
 
 func TestAListWithManyProblemsIsNotReadToItsEnd(t *testing.T) {
@@ -221,6 +282,7 @@ func FuzzLists(f *testing.F) {
 	for _, seed := range []string{"a=b c=d\n#\n", "ip,n\n10.1.1.1,2", "- deny 10.1.1.1-9; # x", `["::1", null]`} {
 		f.Add(seed)
 	}
+	f.Add("Deny from 10.1. 7\n[1:2] -A INPUT -s 10.1.1.1 -i eth0 -p tcp --dport 80:90 -j DROP")
 	f.Fuzz(func(t *testing.T, text string) {
 		outcome(text, "")
 		outcome(text, "user")

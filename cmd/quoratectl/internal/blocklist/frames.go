@@ -14,14 +14,6 @@ import (
 // an iptables chain. A frame line names no client, so skipping it loses no block. A line that may name one, like
 // `Deny from env=bad_bot` or `iptables -A feed -s $ip -j DROP`, is not a frame, and is reported as invalid.
 
-const (
-	// iptablesProgram matches the start of a command, which the output of iptables-save omits.
-	iptablesProgram = `(?:sudo +)?(?:(?:\S*/)?ip6?tables(?:-legacy|-nft)?|"?\$\{?\w+\}?"?) +`
-	// iptablesNoise matches the options and shell syntax that do not change whom a rule denies.
-	iptablesNoise = ` (?:-w(?: \d+)?|--wait(?: \d+)?|-t \w+|--table \w+|-m comment|-m iprange|--reject-with \S+|` +
-		`--comment (?:"[^"]*"|'[^']*'|\S+)|[12&]?> ?/dev/null|2>&1|\|\| (?:true|:))`
-)
-
 var (
 	frameLine = regexp.MustCompile(strings.Join([]string{
 		// Apache and nginx
@@ -40,37 +32,23 @@ var (
 	narrowSection = regexp.MustCompile(`(?i)^(?:<(?:Files|Location)(?:Match)? |<Limit|<If |location )`)
 	wholeSite     = regexp.MustCompile(`(?i)^<?location "?/"? ?[>{]$`)
 	requireIP     = regexp.MustCompile(`(?i)^Require ip `)
-
-	iptablesCommand = regexp.MustCompile(`^(?:` + iptablesProgram + `)?(-.*)$`)
-	iptablesIgnored = regexp.MustCompile(iptablesNoise)
-	iptablesChain   = regexp.MustCompile(`^(?:-[NFXZPLACDI]|--(?:new|new-chain|flush|delete-chain|zero|policy|append|` +
-		`check|delete|insert))(?: |$)`)
-	iptablesSource = regexp.MustCompile(` (?:-s|--source|--src|--src-range|--match-set|--src-cc|--source-country) `)
-	iptablesDeny   = regexp.MustCompile(`^(?:-[AI]|--append|--insert) \S+(?: \d+)? ` +
-		`(?:(?:-s|--source|--src|--src-range) (\S+) (?:-j|--jump) (?:DROP|REJECT)|` +
-		`(?:-j|--jump) (?:DROP|REJECT) (?:-s|--source|--src|--src-range) (\S+))$`)
 )
 
-// iptablesOptions returns the options of an iptables command that matter, or "" for any other line.
-func iptablesOptions(text string) string {
-	m := iptablesCommand.FindStringSubmatch(text)
-	if m == nil {
-		return ""
-	}
-	return strings.TrimSpace(iptablesIgnored.ReplaceAllString(" "+singleSpaced(m[1]), ""))
+// denyRule is a rule of a web server or firewall that denies addresses.
+type denyRule struct {
+	addresses string
+	// ports and device restrict an iptables rule to a list of ports, and to an interface. They are empty for all.
+	ports, device string
 }
 
-// deniedBy returns the addresses of a deny rule of a web server or firewall.
-func deniedBy(text string) (addresses string, isDenyRule bool) {
+// parseDenyRule returns false if text is not a deny rule.
+func parseDenyRule(text string) (denyRule, bool) {
 	for _, directive := range denyDirectives {
-		if m := directive.FindStringSubmatch(text); m != nil {
-			return m[1], true
+		if m := directive.FindStringSubmatch(withWholeAddresses(text)); m != nil {
+			return denyRule{addresses: m[1]}, true
 		}
 	}
-	if m := iptablesDeny.FindStringSubmatch(iptablesOptions(text)); m != nil {
-		return m[1] + m[2], true
-	}
-	return "", false
+	return parseIptablesDeny(iptablesOptions(text))
 }
 
 func singleSpaced(text string) string { return strings.Join(strings.Fields(text), " ") }
@@ -97,7 +75,7 @@ func mayHaveFrame(lines []string, key string) bool {
 			return false
 		}
 		directive := directiveOf(line)
-		_, isDenyRule := deniedBy(directive)
+		_, isDenyRule := parseDenyRule(directive)
 		return (isDenyRule || requireIP.MatchString(directive)) && hasAddress(directive)
 	})
 }
