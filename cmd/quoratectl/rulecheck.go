@@ -8,6 +8,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/quorate/quorate/cmd/internal/cli"
+	"github.com/quorate/quorate/cmd/internal/output"
 	"github.com/quorate/quorate/cmd/quoratectl/internal/rulesview"
 	"github.com/quorate/quorate/coordinator/rulefiles"
 	"github.com/quorate/quorate/coordinator/rules"
@@ -104,7 +105,7 @@ func (t *tool) printProblems(c *cobra.Command, docs rulefiles.Found, set *rules.
 		fmt.Fprintf(c.ErrOrStderr(), "%s in %s\n", plural(len(found), "problem"), plural(len(docs.Sources), "document"))
 		return cli.Answer(cli.No)
 	}
-	warnOfDoubts(c, set)
+	output.Warnings(c.ErrOrStderr(), set.Doubts())
 	fmt.Fprintf(c.ErrOrStderr(), "valid: %s in %s\n", plural(result.Rules, "rule"), plural(len(docs.Sources), "document"))
 	return nil
 }

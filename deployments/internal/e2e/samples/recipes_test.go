@@ -29,8 +29,9 @@ func TestRecipesTakeEffect(t *testing.T) {
 	harness.Write(t, dir, "shop.yaml", directoryRules)
 	c := harness.StartCoordinators(t, harness.Config{Regions: []string{"us"}})
 	c.Ctl(t, "cluster", "status", "--wait", "1m")
-	c.Ctl(t, "rules", "apply", filepath.Join(dir, "site.yaml"), filepath.Join(dir, "shop.yaml"))
-	applyCrawlerList(t, c, dir)
+	c.Ctl(t, "rules", "apply", filepath.Join(dir, "site.yaml"), filepath.Join(dir, "shop.yaml"),
+		filepath.Join(dir, "api.yaml"))
+	applyCrawlerLists(t, c, dir)
 	agent := c.StartAgent(t, "us-1", redistest.Run(t).URL(), c.Endpoints, harness.PatientRedis)
 	harness.AwaitReady(t, agent.URL())
 
@@ -43,6 +44,8 @@ func TestRecipesTakeEffect(t *testing.T) {
 		{"domain=api" + gateway, "X-Forwarded-For", "198.18.0.31", 10},
 		{"domain=api" + gateway, "X-Forwarded-For", "2001:db8:0:99::1", 10},
 		{"domain=api" + gateway, "X-Forwarded-For", "203.0.113.7", 10},
+		{"domain=api" + gateway, "X-Forwarded-For", "203.0.113.8", 10},
+		{"domain=api" + gateway, "X-Forwarded-For", "203.0.113.99", 2},
 		{"domain=api" + gateway, "X-Forwarded-For", "198.18.0.32", 2},
 		{"domain=site" + gateway, "X-Forwarded-For", "192.0.2.31", 10},
 		{"domain=site" + gateway, "X-Forwarded-For", "198.51.100.7", 10},
@@ -64,26 +67,47 @@ func TestRecipesTakeEffect(t *testing.T) {
 	}
 }
 
-// applyCrawlerList runs the manual's script on a list of 315 networks, with comments, a duplicate and CRLF.
-func applyCrawlerList(t *testing.T, c *harness.Cluster, dir string) {
+// applyCrawlerLists runs the manual's script on a list of one address, and then on one of 316 other networks, with a
+// byte order mark, comments, an indent, a duplicate and CRLF. The lists after that must fail, and change nothing.
+func applyCrawlerLists(t *testing.T, c *harness.Cluster, dir string) {
 	t.Helper()
-	list := []string{"# a crawler", "", "203.0.113.7 # its monitor", "203.0.113.7"}
+	if out, err := runCrawlerScript(t, c, dir, "203.0.113.99\n"); err != nil || strings.Contains(out, "warning") {
+		t.Fatalf("%v: %s", err, out)
+	}
+	list := []string{"\ufeff203.0.113.8", "# a crawler", "", "  203.0.113.7 # its monitor", "\t203.0.113.7"}
 	for i := range 157 {
 		list = append(list, fmt.Sprintf("198.18.%d.0/27", i), fmt.Sprintf("2001:db8:0:%x::/64", i))
 	}
-	harness.Write(t, dir, "crawler.txt", strings.Join(list, "\r\n"))
+	out, err := runCrawlerScript(t, c, dir, strings.Join(list, "\r\n"))
+	if err != nil || strings.Contains(out, "no rule of this domain") {
+		t.Fatalf("%v: %s", err, out)
+	}
+	for text, want := range map[string]string{
+		"203.0.113.99\n192.0.2.1-192.0.2.30\n":      "192.0.2.1-192.0.2.30",
+		"203.0.113.99\n192.0.2.0 255.255.255.224\n": "192.0.2.0 255.255.255.224",
+		"203.0.113.99\ncrawler.example\n":           "crawler.example",
+		"# the download has failed\n":               "has no addresses",
+	} {
+		if out, err := runCrawlerScript(t, c, dir, text); err == nil || !strings.Contains(out, want) {
+			t.Errorf("%q: have %v and %s, want an error with %q", text, err, out, want)
+		}
+	}
+}
+
+func runCrawlerScript(t *testing.T, c *harness.Cluster, dir, list string) (output string, err error) {
+	t.Helper()
+	harness.Write(t, dir, "crawler.txt", list)
 	const page = "../docs/reference/rules.md"
 	for _, b := range harness.Blocks(page, harness.Read(t, page)) {
 		if !strings.Contains(b.Text, "crawler.txt") {
 			continue
 		}
 		ctl := fmt.Sprintf("%s --endpoints %s --timeout 1m", harness.Binary(t, "quoratectl"), c.Endpoints)
-		script := exec.CommandContext(t.Context(), "sh", "-ec", strings.Replace(b.Text, "quoratectl", ctl, 1))
+		script := exec.CommandContext(t.Context(), "sh", "-c", strings.Replace(b.Text, "quoratectl", ctl, 1))
 		script.Dir = dir
-		if out, err := script.CombinedOutput(); err != nil || strings.Contains(string(out), "warning") {
-			t.Fatalf("%v: %s", err, out)
-		}
-		return
+		out, err := script.CombinedOutput()
+		return string(out), err
 	}
 	t.Fatalf("%s has no script for an allowlist", page)
+	return "", nil
 }
