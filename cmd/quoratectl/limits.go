@@ -16,6 +16,7 @@ import (
 	"github.com/quorate/quorate/cmd/internal/output"
 	"github.com/quorate/quorate/cmd/quoratectl/internal/limitview"
 	"github.com/quorate/quorate/cmd/quoratectl/internal/show"
+	"github.com/quorate/quorate/coordinator/rules"
 	"github.com/quorate/quorate/coordinator/rules/typed"
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
@@ -284,7 +285,8 @@ func changeLimit[Q limitRequest](t *tool, c *cobra.Command, call adminCall[Q, *q
 	}
 	printNotes(c, a.GetNotes())
 	if c.Name() == "reset" && slices.ContainsFunc(a.GetNotes(), isWarning) {
-		printNotes(c, []string{"`quoratectl limits reset --rule` resets every key of a rule"})
+		printNotes(c, []string{"`quoratectl limits reset --rule` resets the rate limits of all keys of a rule; " +
+			"a budget is reset for one customer at a time"})
 	}
 	result := limitview.ToLimitChange(a, t.awaitRegions(c.Context(), show.ToOutstanding(a.GetOutstanding())))
 	t.warnOfBlocks(c, q.GetKey().GetDomain(), keysIn(q.GetKey().GetEntries()))
@@ -307,7 +309,14 @@ func (t *tool) limitsLs() *cobra.Command {
 			if err != nil {
 				return err
 			}
-			result := limitview.ToLimitList(a)
+			var set *rules.Set
+			if len(a.GetLimits()) > 0 {
+				_, set, _ = t.currentRules(c.Context()) // without the rules, the list only lacks its warnings
+			}
+			result := limitview.ToLimitList(a, set)
+			for _, warning := range result.Warnings {
+				fmt.Fprintln(c.ErrOrStderr(), "warning:", output.Line(warning))
+			}
 			return t.print(c, result, result.Draw)
 		},
 	}

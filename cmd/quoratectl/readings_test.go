@@ -60,6 +60,11 @@ var typedValues = []typedValue{
 	{key: "remote_address", typed: "192.0.2.1", client: "192.0.2.1", source: "client:ip"},
 	{key: "remote_address", typed: "2001:db8:1::5", client: "2001:db8:1::5", source: "client:ip"},
 	{key: "remote_address", typed: "2001:db8:ff::5", client: "2001:db8:ff::5", source: "client:ip"},
+	{key: "remote_address", typed: "2001:db8:6::5/128", client: "2001:db8:6::5", source: "client:ip"},
+	{key: "remote_address", typed: "2001:DB8:FF::6", client: "2001:db8:ff::6", source: "client:ip"},
+	{key: "remote_address", typed: "2001:0db8:7:0:0:0:0:5", client: "2001:db8:7::5", source: "client:ip"},
+	{key: "client_ip", typed: "2001:DB8:8::5/128", client: "2001:db8:8::5", source: "client:ip"},
+	{key: "masked_remote_address", typed: "2001:DB8:9::5/128", client: "2001:db8:9::5/128"},
 	{key: "remote_address", typed: "2001:db8:2::/64", client: "2001:db8:2::/64"},
 	{key: "client_ip", typed: "2001:db8:3::5", client: "2001:db8:3::5", source: "client:ip"},
 	{key: "masked_remote_address", typed: "2001:db8:4::5", client: "2001:db8:4::/64"},
@@ -84,6 +89,8 @@ var typedValues = []typedValue{
 	{key: "user", typed: "${CUSTOMER}", client: "eve", advice: "looks like an unexpanded variable"},
 	{key: "user", typed: "'fay'", client: "fay", advice: "includes its quotes"},
 	{key: "user", typed: "gus, path=/", client: "gus", advice: "contains another key"},
+	{key: "host", typed: "https://c.example.com", client: "c.example.com", advice: "is not a host name"},
+	{key: "path", typed: "export", client: "/export", advice: "does not begin with a slash"},
 	{key: "path", typed: "/orders/{id}", client: "/orders/17", advice: "looks like a route template"},
 }
 
@@ -108,7 +115,8 @@ func (k keyTrial) warned(args ...string) {
 	output := k.command(args...)
 	hasAdvice := false
 	for line := range strings.Lines(output) {
-		isDoubt := strings.HasPrefix(line, "warning: ") && !strings.Contains(line, "from a source like")
+		isAlias := strings.Contains(line, "from a source like") || strings.Contains(line, "from Envoy")
+		isDoubt := strings.HasPrefix(line, "warning: ") && !isAlias
 		hasAdvice = hasAdvice || isDoubt && strings.Contains(line, k.advice)
 	}
 	if hasAdvice != (k.advice != "") {
@@ -171,10 +179,14 @@ func (k keyTrial) judge(after string, isDenied bool) {
 func (k keyTrial) temporaryLimit() {
 	k.warned("limits", "set", k.pair(), "0/second", "--for", "1h")
 	k.judge("limits set", k.advice == "")
+	k.warned("limits", "ls")
 	k.warned("explain", k.pair())
 	k.askConsole()
 	k.warned("limits", "rm", k.pair())
 	k.judge("limits rm", false)
+	if left := k.command("limits", "ls"); strings.Contains(left, k.key) {
+		k.t.Errorf("after limits rm %s: have\n%s", k.pair(), left)
+	}
 }
 
 // askConsole requires that "Is this denied?" finds the key's limit of 0, and warns as the commands do.

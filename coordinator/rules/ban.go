@@ -268,7 +268,8 @@ func candidateBanParts(e Entry) (parts []Part) {
 	}
 	form := normal.Guess(e.Key, e.Value)
 	values := []string{
-		e.Value, form.Of(e.Value, 128), form.Of(e.Value, normal.IPv6Bits), withPrefixLength(e).Value, withoutRange(e.Value),
+		e.Value, form.Of(e.Value, 128), fromSource(form, e.Value), canonicalValue(e), withPrefixLength(e).Value,
+		withoutRange(e.Value),
 	}
 	slices.Sort(values)
 	for _, value := range slices.Compact(values) {

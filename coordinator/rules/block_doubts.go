@@ -1,6 +1,7 @@
 package rules
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"slices"
@@ -17,7 +18,7 @@ func (s *Set) BlockDoubts(domain string, blocks [][]Entry) (warnings []string) {
 	if !s.HasDomain(domain) {
 		return nil
 	}
-	warnings = networkWarnings(blocks)
+	warnings = append(networkWarnings(blocks), s.domains[domain].exemptionWarnings(blocks)...)
 	seen := map[string]bool{}
 	warnOnce := func(reason string, warning func() string) {
 		if seen[reason] || len(warnings) == maxBlockWarnings {
@@ -73,7 +74,7 @@ func (root *node) blockValueWarning(e Entry) (reason, text string) {
 	case hasWildcard:
 		return "*", "a `*` in a block is not a wildcard, and matches only itself. " +
 			"To deny a pattern, use a rule with a limit of 0"
-	case severalPairs, inQuotes:
+	case severalPairs, inQuotes, notAHost, notAPath:
 		return fmt.Sprint("fault ", fault), root.typingWarning(e, fault)
 	case notAnAddress:
 		return "address", root.subjectOf(e) + " is not an IP address or network, so it blocks no client; " +
@@ -91,6 +92,8 @@ func adviceForBlock(guess notation.Guess) string {
 	switch {
 	case guess.Kind == notation.Unexpanded:
 		return expandAdvice
+	case guess.Kind == notation.Blank:
+		return blankAdvice
 	case guess.Kind == notation.RouteTemplate, guess.Kind == notation.Regexp, guess.Kind == notation.Negation:
 		return "to deny a pattern, use a rule with a limit of 0"
 	case len(guess.Suggestions) > 0:
@@ -157,6 +160,50 @@ func networkWarnings(blocks [][]Entry) (warnings []string) {
 		}
 	}
 	return warnings
+}
+
+// exemptionWarnings returns a warning if blocks overlap the domain's allowlist, whose clients they deny all the same.
+func (root *node) exemptionWarnings(blocks [][]Entry) []string {
+	allowlists := root.allowlists()
+	var names []string
+	var example normal.Network
+	for _, entries := range blocks {
+		for _, e := range entries {
+			network, ok := normal.ParseNetwork(e.Value)
+			if !ok || allowlists[e.Key] == nil {
+				continue
+			}
+			if exempt := allowlists[e.Key].overlap(unmapped(network)); exempt != nil {
+				example, _ = exempt.network()
+				names = append(names, e.Value)
+			}
+		}
+	}
+	if len(names) == 0 {
+		return nil
+	}
+	return []string{fmt.Sprintf("this blocks addresses that an allowlist exempts, like %s, and a block wins over it: %s. "+
+		"Unblock any that were unintended", example, formatList(names))}
+}
+
+// allowlists returns the addresses and networks that have no limit, by key. It omits those that the rules hash.
+func (root *node) allowlists() map[string]*networkIndex {
+	all := map[string]*networkIndex{}
+	root.walk(func(n *node) {
+		isExempt := n.endsMatch() && (n.rule == nil || n.rule.Unlimited)
+		if network, ok := n.network(); ok && isExempt && !n.hash {
+			getOrCreate(all, n.key).add(network, n)
+		}
+	})
+	for _, index := range all {
+		index.sort()
+	}
+	return all
+}
+
+// overlap returns a descriptor whose network lies within network or contains it, or nil.
+func (t *networkIndex) overlap(network normal.Network) *node {
+	return cmp.Or(t.firstSubnet(network), t.longestPrefixMatch(network))
 }
 
 func widestFirst(a, b normal.Network) int {

@@ -26,6 +26,8 @@ const (
 	severalPairs            // plan="free, user=ann"
 	inQuotes                // "ann", with the quotes
 	notAnAddress            // ip=203.0.113
+	notAHost                // host=https://shop.example
+	notAPath                // path=export
 	otherSyntax             // see notation.Of
 )
 
@@ -33,6 +35,9 @@ var (
 	// nextPair captures the key of a second pair within a value.
 	nextPair    = regexp.MustCompile(`[,;& ]([\w.-]+)=`)
 	quotedValue = regexp.MustCompile(`^["'“‘].*["'”’]$`)
+
+	hostKey = regexp.MustCompile(`(?i)(?:^|[^a-z])(?:host(?:name)?|authority)$`)
+	pathKey = regexp.MustCompile(`(?i)^(?::|(?:request|http|url)[._-]?)?path$`)
 )
 
 // faultOf classifies an operator's entry for the domain at root.
@@ -58,6 +63,10 @@ func (root *node) faultOf(e Entry) valueFault {
 		return otherSyntax
 	case normal.IsAddressKey(e.Key):
 		return notAnAddress
+	case hostKey.MatchString(e.Key) && strings.Contains(e.Value, "/"):
+		return notAHost
+	case pathKey.MatchString(e.Key) && !strings.HasPrefix(e.Value, "/"):
+		return notAPath
 	}
 	return noFault
 }
@@ -158,11 +167,17 @@ func (root *node) suggestionsFor(e Entry) notation.Guess {
 
 // typingWarning returns the warning for a fault that means the same for a key and for a block.
 func (root *node) typingWarning(e Entry, fault valueFault) string {
-	if fault == severalPairs {
-		return root.subjectOf(e) + " is read as one value, but contains another key; " +
-			"give each key=value as an argument of its own"
+	subject := root.subjectOf(e)
+	switch fault {
+	case severalPairs:
+		return subject + " is read as one value, but contains another key; give each key=value as an argument of its own"
+	case notAHost:
+		return subject + " is not a host name, so it matches no request's host; use a value like api.example.com"
+	case notAPath:
+		return subject + " does not begin with a slash, so it matches no request's path; use a value like /export"
+	default:
+		return subject + " includes its quotes, so requests must send them too; remove them"
 	}
-	return root.subjectOf(e) + " includes its quotes, so requests must send them too; remove them"
 }
 
 func (root *node) keyWarning(e Entry, fault valueFault) string {
@@ -179,7 +194,7 @@ func (root *node) keyWarning(e Entry, fault valueFault) string {
 	case fault == hasWildcard:
 		return fmt.Sprintf("the `*` in %s is not a wildcard here, and matches only itself. "+
 			"Name one value, or set the limit in a rule with %s", subject, suggestDescriptors("value", []string{e.Value}))
-	case fault == severalPairs, fault == inQuotes:
+	case fault == severalPairs, fault == inQuotes, fault == notAHost, fault == notAPath:
 		return root.typingWarning(e, fault)
 	case fault == notAnAddress:
 		return subject + " is not an IP address, so it matches no client; use a value like 203.0.113.7"
@@ -205,7 +220,7 @@ func rangeWarning(e Entry, networks []normal.Network) string {
 
 func adviceForKey(guess notation.Guess) string {
 	switch guess.Kind {
-	case notation.Unexpanded, notation.StrayCharacter:
+	case notation.Unexpanded, notation.StrayCharacter, notation.Blank:
 		return adviceForRule(notation.Guess{Kind: guess.Kind})
 	case notation.List:
 		return "name each value separately"

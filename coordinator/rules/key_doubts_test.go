@@ -18,6 +18,7 @@ descriptors:
 - {key: token, hash_value: true, rate_limit: *limit}
 - {key: user, value: "bot-*", rate_limit: *limit}
 - {key: user, rate_limit: *limit}
+- {key: path, value: other, rate_limit: *limit}
 `}})
 	if err != nil {
 		t.Fatal(err)
@@ -39,6 +40,12 @@ descriptors:
 		{"user", "bot-*"}:                 `value: "bot-*"`,
 		{"user", "2.1.*"}:                 `value: "2.1.*"`,
 		{"user", ""}:                      "has no value",
+		{"user", " "}:                     "the value that requests send",
+		{"host", "https://shop.test"}:     "is not a host name",
+		{"host", "shop.test:8443"}:        "",
+		{"path", "export"}:                "does not begin with a slash",
+		{"path", "other"}:                 "",
+		{"file_path", "a/b"}:              "",
 		{"user", "ann "}:                  "remove it",
 		{"token", "secret*"}:              "the value of `token` has a `*`",
 		{"token", "^secret"}:              "the value of `token` looks like a regular expression",

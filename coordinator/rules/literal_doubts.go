@@ -42,6 +42,9 @@ func (n *node) literalWarning() string {
 		return fmt.Sprintf("Envoy sends `%s` with a prefix length, and never as %s; use `value: %s`",
 			n.key, quoted(n.value), sent.Value)
 	}
+	if sent := canonicalValue(Entry{n.key, n.value}); sent != n.value && isFromEnvoy(n.key) && !n.hash {
+		return fmt.Sprintf("Envoy never sends the address as %s; use `value: %q`", quoted(n.value), sent)
+	}
 	guess := notation.Of(n.key, n.value)
 	subject := quoted(n.value)
 	if guess.Kind == notation.PlainText {
@@ -54,12 +57,20 @@ func (n *node) literalWarning() string {
 	return fmt.Sprintf("%s looks like %s, but is matched literally; %s", subject, guess.Kind, adviceForRule(guess))
 }
 
-const expandAdvice = "replace it with its value, or expand it first, for example with envsubst"
+// isFromEnvoy reports whether Envoy sends the client's address under this key.
+func isFromEnvoy(key string) bool { return key == "remote_address" || key == maskedAddressKey }
+
+const (
+	expandAdvice = "replace it with its value, or expand it first, for example with envsubst"
+	blankAdvice  = "replace it with the value that requests send"
+)
 
 func adviceForRule(guess notation.Guess) string {
 	switch {
 	case guess.Kind == notation.Unexpanded:
 		return expandAdvice
+	case guess.Kind == notation.Blank:
+		return blankAdvice
 	case guess.Kind == notation.Negation:
 		return "omit `value`, and add a separate descriptor with `unlimited: true` for the exception"
 	case guess.Kind == notation.AddressRange && len(guess.Suggestions) > 0:

@@ -47,6 +47,8 @@ func TestAValueThatMatchesNothingGetsAWarning(t *testing.T) {
 		`$(KEY)=a`:                          "the name `$(KEY)`",
 		`plan=!free`:                        "a negation",
 		"plan=free\u200b":                   "`value: \"free\"`",
+		`plan= `:                            "replace it with the value that requests send",
+		`remote_address=2001:DB8::5`:        "`value: \"2001:db8::5\"`",
 		`plan=free `:                        "`value: \"free\"`",
 	} {
 		key, value, _ := strings.Cut(entry, "=")
@@ -82,20 +84,29 @@ func TestAWarningShowsNoSecret(t *testing.T) {
 }
 
 func TestABlockThatDeniesNothingGetsAWarning(t *testing.T) {
-	set := parseDescriptors(t, "- {key: ip}\n- {key: plan, descriptors: [{key: user}]}")
+	set := parseDescriptors(t, `- {key: ip}
+- {key: peer, range: 203.0.113.0/27, rate_limit: {unlimited: true}}
+- {key: peer, range: 203.0.113.64/27, rate_limit: {unit: hour, requests_per_unit: 9}}
+- {key: peer, value: "2001:db8:7::1"}
+- {key: path}
+- {key: plan, descriptors: [{key: user}]}`)
 	for blocks, want := range map[string]string{
-		"user=a plan=b; ip=198.51.0.0/16; ip=2001:db8::1": "",
-		"ip=10.3.3.3; ip=fd00::/8; ip=172.16.0.0/12":      `proxies may use: "fd00::/8", "172.16.0.0/12", "10.3.3.3".`,
-		"ip=::ffff:192.168.1.0/120":                       `proxies may use: "192.168.1.0/24".`,
-		"ip=127.0.0.0/8; ip=::1":                          `check may use: "127.0.0.0/8", "::1".`,
-		"ip=0.0.0.0/0; ip=198.51.100.9/2; ip=2000::/3":    `wide networks: "0.0.0.0/0", "192.0.0.0/2", "2000::/3".`,
-		"user=a; usr=b; usr=c":                            "has the key `usr`",
-		"user=a ip=192.0.2.1":                             `the keys "user", "ip" together`,
-		"ip=10.0.0.256; ip=nobody":                        "`10.0.0.256` is not an IP address",
-		"ip=10.0.0.4-7":                                   `block "10.0.0.4/30"`,
-		"user=a,b":                                        `block "a", "b"`,
-		"user=${NAME}":                                    "envsubst",
-		"user=bot-*":                                      "not a wildcard",
+		"user=a plan=b; ip=198.51.0.0/16; ip=2001:db8::1":       "",
+		"ip=10.3.3.3; ip=fd00::/8; ip=172.16.0.0/12":            `proxies may use: "fd00::/8", "172.16.0.0/12", "10.3.3.3".`,
+		"ip=::ffff:192.168.1.0/120":                             `proxies may use: "192.168.1.0/24".`,
+		"ip=127.0.0.0/8; ip=::1":                                `check may use: "127.0.0.0/8", "::1".`,
+		"ip=0.0.0.0/0; ip=198.51.100.9/2; ip=2000::/3":          `wide networks: "0.0.0.0/0", "192.0.0.0/2", "2000::/3".`,
+		"user=a; usr=b; usr=c":                                  "has the key `usr`",
+		"user=a ip=192.0.2.1":                                   `the keys "user", "ip" together`,
+		"ip=10.0.0.256; ip=nobody":                              "`10.0.0.256` is not an IP address",
+		"ip=10.0.0.4-7":                                         `block "10.0.0.4/30"`,
+		"peer=203.0.113.32; peer=203.0.113.64/26":               "",
+		"peer=203.0.113.0/24; peer=203.0.113.7; peer=192.0.2.1": `wins over it: "203.0.113.0/24", "203.0.113.7".`,
+		"peer=2001:db8:7::/48":                                  "an allowlist exempts, like 2001:db8:7::1/128",
+		"path=export":                                           "does not begin with a slash",
+		"user=a,b":                                              `block "a", "b"`,
+		"user=${NAME}":                                          "envsubst",
+		"user=bot-*":                                            "not a wildcard",
 	} {
 		var all [][]Entry
 		for block := range strings.SplitSeq(blocks, "; ") {

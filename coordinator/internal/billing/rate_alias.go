@@ -9,10 +9,10 @@ import (
 	"github.com/quorate/quorate/coordinator/rules"
 )
 
-// A key can have two readings: ip=2001:db8::5 as Envoy sends it, and ip=2001:db8::/64 from client:ip. The coordinators
-// cannot know which one requests use, so a custom rate is stored for both. The first reading is the owner, under which
-// the rate is listed and exported. The other one is its alias, and has the owner's descriptor in Origin.Change, because
-// the key of a hashed value does not tell what it was normalized from.
+// A key can have up to three readings: ip=2001:DB8::5 as typed, ip=2001:db8::5 as Envoy sends it, and ip=2001:db8::/64
+// from client:ip. The coordinators cannot know which one requests use, so a custom rate is stored for all. The first
+// reading is the owner, under which the rate is listed and exported. The others are its aliases, and have the owner's
+// descriptor in Origin.Change, because the key of a hashed value does not tell what it was normalized from.
 //
 // Several keys can have the same alias. Like a temporary limit, a change to one customer takes it over. An import does
 // not, so that importing an export changes nothing, in whatever order its rows are.
@@ -78,8 +78,12 @@ func (r *rateChange) addReading(next readingRates) {
 // addStoredAliases extends r to the aliases that the customer owns in c. It finds those that the request does not
 // reveal, because it has a digest or an id. It takes time in the number of all custom rates.
 func (r *rateChange) addStoredAliases(c *ledger.Config, text string) {
+	r.addAliasesOf(c, r.descriptors, text)
+}
+
+func (r *rateChange) addAliasesOf(c *ledger.Config, owners []string, text string) {
 	for i := range c.Limits {
-		if c.Limits[i].Origin.Change == "" || !slices.Contains(r.descriptors, ownerOf(c.Limits[i])) {
+		if c.Limits[i].Origin.Change == "" || !slices.Contains(owners, ownerOf(c.Limits[i])) {
 			continue
 		}
 		descriptor := rules.EntriesOf(c.Limits[i].Key)
@@ -91,10 +95,12 @@ func (r *rateChange) addStoredAliases(c *ledger.Config, text string) {
 	}
 }
 
-// addOwner extends a removal to the owner, if the request names an alias.
+// addOwner extends a removal to the owner and its other aliases, if the request names an alias.
 func (r *rateChange) addOwner(c *ledger.Config) {
 	if rates := ratesOf(c, r.descriptors); len(r.want) == 0 && isAlias(c, rates) {
-		r.addReading(readingRates{descriptors: []string{ownerOf(rates[0])}})
+		owner := []string{ownerOf(rates[0])}
+		r.addReading(readingRates{descriptors: owner})
+		r.addAliasesOf(c, owner, "")
 	}
 }
 
@@ -115,8 +121,11 @@ func (r rateChange) foreignRates(c *ledger.Config, alias readingRates) []ledger.
 	return rates
 }
 
-// fromSource describes an alias for a warning.
-func (r readingRates) fromSource() string {
+// describe says for a warning which requests have an alias.
+func (r readingRates) describe() string {
+	if r.isFromEnvoy {
+		return "from Envoy, this key is " + shownDescriptor(r.listedAs())
+	}
 	return "from a source like client:ip or request:path, this key is " + shownDescriptor(r.listedAs())
 }
 
@@ -125,9 +134,9 @@ func (r rateChange) aliasWarnings(c *ledger.Config) (warnings []string) {
 	for _, alias := range r.aliases {
 		switch foreign := r.foreignRates(c, alias); {
 		case len(foreign) > 0 && alias.differs(c):
-			warnings = append(warnings, alias.fromSource()+", which no longer has its custom rate limit of "+rateText(foreign))
+			warnings = append(warnings, alias.describe()+", which no longer has its custom rate limit of "+rateText(foreign))
 		case len(alias.want) > 0:
-			warnings = append(warnings, alias.fromSource()+", so the rate limit applies to that too")
+			warnings = append(warnings, alias.describe()+", so the rate limit applies to that too")
 		}
 	}
 	return warnings
@@ -139,7 +148,7 @@ func (r rateChange) mismatchWarnings(c *ledger.Config) (warnings []string) {
 	for _, alias := range r.aliases {
 		if rates := ratesOf(c, alias.descriptors); rateText(rates) != own {
 			warnings = append(warnings, fmt.Sprintf("%s, which has %s; `quoratectl customers set --rate` sets both",
-				alias.fromSource(), describeRates(rates)))
+				alias.describe(), describeRates(rates)))
 		}
 	}
 	return warnings
@@ -173,7 +182,7 @@ func (rs *rateChanges) dropTakenAliases(c *ledger.Config, r *rateChange) {
 			}
 		case !sameRates(taken, alias.want):
 			r.warnings = append(r.warnings, fmt.Sprintf("%s, which keeps %s; add a row for that key to change it",
-				alias.fromSource(), describeRates(taken)))
+				alias.describe(), describeRates(taken)))
 		}
 	}
 	r.aliases = free

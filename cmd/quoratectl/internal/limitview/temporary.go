@@ -6,6 +6,7 @@ import (
 
 	"github.com/quorate/quorate/cmd/internal/output"
 	"github.com/quorate/quorate/cmd/quoratectl/internal/show"
+	"github.com/quorate/quorate/coordinator/rules"
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
 
@@ -97,10 +98,13 @@ func (result LimitChange) Draw(w io.Writer) error {
 // LimitList is the output of `limits ls`.
 type LimitList struct {
 	Limits []temporaryLimit `json:"limits"`
+	// Warnings names the limits that requests are unlikely to meet.
+	Warnings []string `json:"warnings,omitempty"`
 }
 
-func ToLimitList(a *quoratev1.ListLimitsResponse) LimitList {
-	result := LimitList{[]temporaryLimit{}}
+// ToLimitList converts the leader's list. set has the rules in effect, or is nil if they are unknown.
+func ToLimitList(a *quoratev1.ListLimitsResponse, set *rules.Set) LimitList {
+	result := LimitList{Limits: []temporaryLimit{}, Warnings: UnlikelyLimits(a.GetLimits(), set)}
 	for _, l := range a.GetLimits() {
 		result.Limits = append(result.Limits, toTemporaryLimit(l))
 	}

@@ -27,6 +27,7 @@ const (
 	Regexp
 	List
 	Negation
+	Blank
 )
 
 // String names the kind, to follow "looks like".
@@ -34,6 +35,7 @@ func (k Kind) String() string {
 	return [...]string{
 		"text", "an unexpanded variable", "a string with surrounding whitespace or an invisible character",
 		"a range of addresses", "a range of numbers", "a route template", "a regular expression", "a list", "a negation",
+		"a blank",
 	}[k]
 }
 
@@ -85,7 +87,11 @@ func Of(key, value string) Guess {
 	if variable.MatchString(value) {
 		return Guess{Kind: Unexpanded}
 	}
-	if visible := strings.TrimSpace(strings.Map(keepVisible, value)); visible != value {
+	visible := strings.TrimSpace(strings.Map(keepVisible, value))
+	if visible == "" {
+		return Guess{Kind: Blank}
+	}
+	if visible != value {
 		return Guess{StrayCharacter, []string{visible}}
 	}
 	if networks, ok := normal.ParseRange(value); ok && !strings.Contains(value, "*") {
