@@ -24,8 +24,8 @@ static_resources:
                   virtual_hosts:
                     - name: application
                       domains: ["*"]
-                      # If there are several X-User fields, the first one counts. The application gets no other.
-                      request_headers_to_add: [{header: {key: x-user, value: "%REQ(x-user)%"}, append_action: OVERWRITE_IF_EXISTS}]
+                      # The rate limit filter adds these. If the application sent them too, clients would get two values.
+                      response_headers_to_remove: [x-ratelimit-limit, x-ratelimit-remaining, x-ratelimit-reset]
                       routes:
                         - {match: {prefix: "/"}, route: {cluster: application}}
                 http_filters:
@@ -44,7 +44,18 @@ static_resources:
                   #flood     filter_enabled: {default_value: {numerator: 100}}
                   #flood     filter_enforced: {default_value: {numerator: 100}}
                   #flood     rate_limited_as_resource_exhausted: true
-                  # Put your own access filters above this one.
+                  # Put your own access filters above this one. It keeps only the first X-User field, and removes an empty
+                  # one, or all clients who send it would count as one user. An empty value is never appended.
+                  - name: envoy.filters.http.header_mutation
+                    typed_config:
+                      "@type": type.googleapis.com/envoy.extensions.filters.http.header_mutation.v3.HeaderMutation
+                      mutations:
+                        request_mutations:
+                          - remove: x-quorate-copy
+                          - append: {header: {key: x-quorate-copy, value: "%REQ(x-user)%"}}
+                          - remove: x-user
+                          - append: {header: {key: x-user, value: "%REQ(x-quorate-copy)%"}}
+                          - remove: x-quorate-copy
                   - name: envoy.filters.http.ratelimit
                     typed_config:
                       "@type": type.googleapis.com/envoy.extensions.common.matching.v3.ExtensionWithMatcher

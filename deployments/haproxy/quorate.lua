@@ -16,8 +16,9 @@ end
 core.register_action("quorate", {"http-req"}, function(txn)
   local user = txn.http:req_get_headers()["x-user"]
   local query = "domain=api&descriptor=remote_address%3Dclient:ip"
+  local is_anonymous = not user or user[0] == "" and not user[1]
   -- A browser's CORS preflight names no user, so it counts only by address.
-  if user or not is_preflight(txn) then
+  if not (is_anonymous and is_preflight(txn)) then
     query = query .. "&user=header:X-User,else:anonymous=true,remote_address=client:ip"
   end
   local answer = core.httpclient():get{

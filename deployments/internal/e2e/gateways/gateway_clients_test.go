@@ -37,27 +37,63 @@ func TestGatewaysServeAllKindsOfClients(t *testing.T) {
 		agents := startAgents(t, folderWith(t, fewRequests+exemptClient), 1, net.Listen)
 		s = s.with("#cors ", "").with(s.hsts...).with(s.grpc...)
 		url := s.start(t, agents, application(t, allowOrigin(pageOrigin)))
-		s.testUserOrAddress(t, url)
+		testUserOrAddress(t, url)
 		testPreflights(t, url)
 		s.testHeaders(t, url)
+		s.testOwnHeaders(t, url)
 		s.testGRPC(t, url)
 	})
 }
 
-// allowOrigin is an application that answers preflights itself.
+// allowOrigin is an application that answers preflights itself. Below /limited it has a rate limiter of its own, which
+// denies /limited/spent.
 func allowOrigin(origin string) http.HandlerFunc {
-	return func(w http.ResponseWriter, _ *http.Request) {
+	return func(w http.ResponseWriter, r *http.Request) {
 		w.Header().Set("Access-Control-Allow-Origin", origin)
 		w.Header().Set("Access-Control-Allow-Headers", "x-user")
+		if strings.HasPrefix(r.URL.Path, "/limited") {
+			for _, name := range limitHeaders {
+				w.Header().Set(name, applicationsValue)
+			}
+		}
+		if r.URL.Path == "/limited/spent" {
+			w.Header().Set("Retry-After", applicationsValue)
+			w.Header().Set("X-RateLimit-Reason", applicationsValue)
+			w.WriteHeader(http.StatusTooManyRequests)
+		}
+	}
+}
+
+var limitHeaders = []string{"X-RateLimit-Limit", "X-RateLimit-Remaining", "X-RateLimit-Reset"}
+
+const applicationsValue = "999999"
+
+// testOwnHeaders checks that a client gets one value of each header if the application sends them too.
+func (s setup) testOwnHeaders(t *testing.T, url string) {
+	client := from(t, "127.0.70.4")
+	for _, c := range []struct {
+		path   string
+		status int
+		passed []string // the application's headers that reach the client as they are
+	}{
+		{"/limited", http.StatusOK, nil},
+		{"/limited/spent", http.StatusTooManyRequests, []string{"Retry-After", "X-RateLimit-Reason"}},
+	} {
+		code, header := client.get(url+c.path, "X-User", "ola")
+		if code != c.status {
+			t.Errorf("%s: have status %d, want %d", c.path, code, c.status)
+		}
+		for _, name := range slices.Concat(limitHeaders, c.passed) {
+			isPassed := slices.Contains(c.passed, name) || s.name == "traefik" // it adds none to an admitted request
+			if have := header.Values(name); len(have) != 1 || strings.Contains(have[0], applicationsValue) != isPassed {
+				t.Errorf("%s: have %s %q, want one value; from the application: %t", c.path, name, have, isPassed)
+			}
+		}
 	}
 }
 
 // testUserOrAddress checks that anonymous clients have a limit for each address, which does not apply to users.
-func (s setup) testUserOrAddress(t *testing.T, url string) {
-	withEmptyUser := 2
-	if s.name == "envoy" { // it sends the empty name as a user
-		withEmptyUser = 3
-	}
+func testUserOrAddress(t *testing.T, url string) {
 	for _, c := range []struct {
 		reason, address string
 		fields          []string
@@ -65,7 +101,11 @@ func (s setup) testUserOrAddress(t *testing.T, url string) {
 	}{
 		{"an anonymous client", "127.0.73.1", nil, 2},
 		{"another one", "127.0.73.2", nil, 2},
-		{"an empty user", "127.0.73.5", []string{"X-User", ""}, withEmptyUser},
+		{"an empty user", "127.0.73.5", []string{"X-User", ""}, 2},
+		{"another empty user", "127.0.73.6", []string{"X-User", ""}, 2},
+		{"a blank user", "127.0.73.7", []string{"X-User", " "}, 2},
+		{"no user after an empty one", "127.0.73.5", nil, 0},
+		{"one who forges Envoy's copy of the user", "127.0.73.5", []string{"X-Quorate-Copy", "xia"}, 0},
 		{"one who forges the address", "127.0.73.2", []string{"X-Forwarded-For", "198.51.100.1"}, 0},
 		{"a user at a spent address", "127.0.73.1", []string{"X-User", "uma"}, 3},
 		{"that user at another address", "127.0.73.3", []string{"X-User", "uma"}, 0},
@@ -96,6 +136,7 @@ func testPreflights(t *testing.T, url string) {
 	}{
 		{"a preflight counts by address", "OPTIONS", []string{"Origin", pageOrigin, asksFor, "GET"}, 7},
 		{"and by a user that it names", "OPTIONS", []string{"Origin", pageOrigin, asksFor, "GET", "X-User", "pia"}, 3},
+		{"but not by an empty one", "OPTIONS", []string{"Origin", pageOrigin, asksFor, "GET", "X-User", ""}, 7},
 		{"plain OPTIONS", "OPTIONS", nil, 2},
 		{"no origin", "OPTIONS", []string{asksFor, "GET"}, 2},
 		{"an empty origin", "OPTIONS", []string{"Origin", "", asksFor, "GET"}, 2},
@@ -129,6 +170,9 @@ func (s setup) testHeaders(t *testing.T, url string) {
 		if code != http.StatusOK {
 			prefixes["Retry-After"] = ""
 			prefixes["Access-Control-Expose-Headers"] = "Retry-After"
+		}
+		if code != http.StatusOK && s.name != "envoy" { // its filter sends only the numbers
+			prefixes["X-RateLimit-Rule"] = "api/user"
 		}
 		if code != http.StatusOK || s.name != "traefik" { // it cannot copy headers from an admitting check
 			prefixes["X-RateLimit-Limit"] = "3"

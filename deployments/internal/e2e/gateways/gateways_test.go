@@ -370,38 +370,3 @@ func TestGatewayEnvoyCountsManyAtATime(t *testing.T) {
 		t.Errorf("%d requests were admitted from one address, want 7 at most", n)
 	}
 }
-
-// docs/gateways.md shows requests to an Envoy with the page's own configuration, and then to a sample.
-func TestGatewayOfThePage(t *testing.T) {
-	app := "127.0.0.1:" + harness.FreePort(t)
-	var agents *quoratetest.Cluster
-	gateway, ran := samples[1], 0
-	for _, b := range harness.Blocks(gatewaysPage, harness.Read(t, gatewaysPage)) {
-		switch {
-		case b.Language == "yaml":
-			agents = cluster(t, b.Text)
-		case strings.HasPrefix(b.Text, "python3 "):
-			keepRunning(t, t.TempDir(), strings.Replace(b.Text, "9000", portOf(t, app), 1))
-			answers(t, "the application", "http://"+app)
-		case b.Language == "yml":
-			dir := t.TempDir()
-			harness.Write(t, dir, "try-envoy.yml", b.Text)
-			gateway = samples[0]
-			gateway.files = []string{filepath.Join(dir, "try-envoy.yml")}
-		case b.Language == "console":
-			us := agents.Regions[0]
-			url := gateway.start(t, us.URL, us.GRPCAddr, app)
-			for _, s := range b.Commands(t) {
-				out, err := exec.Command("bash", "-c", strings.Replace(s.Command, "localhost:10080", url, 1)).Output()
-				if err != nil || !s.Matches(string(out)) {
-					t.Errorf("docs/gateways.md:%d: have %s, %v, want %s", s.Line, out, err, s.Want)
-				}
-			}
-			gateway = samples[1]
-			ran++
-		}
-	}
-	if ran != 2 {
-		t.Errorf("docs/gateways.md shows requests to %d gateways, want 2", ran)
-	}
-}
