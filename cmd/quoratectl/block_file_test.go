@@ -28,7 +28,9 @@ func TestDenyRulesBlockExactlyTheirAddresses(t *testing.T) {
 	s.expectOutput("block --domain shop --key ip -f "+apache, 0, "ip=198.51.100.0/24: blocked")
 	iptables := s.file("iptables -A INPUT -s 203.0.113.7 -p tcp --dport 443 -j DROP\n")
 	s.expectOutput("block --domain shop --key ip -f "+iptables, 0, "denies only port 443", "ip=203.0.113.7: blocked")
-	s.await("the blocks", func() bool { return s.blocked(eu, "ip", "198.51.100.77") && s.blocked(eu, "ip", "203.0.113.7") })
+	s.await("the blocks", func() bool {
+		return s.blocked(eu, "ip", "198.51.100.77") && s.blocked(eu, "ip", "203.0.113.7")
+	})
 	if s.blocked(eu, "ip", "198.51.101.1") || s.blocked(eu, "ip", "203.0.113.8") {
 		t.Error("a neighbour is blocked")
 	}

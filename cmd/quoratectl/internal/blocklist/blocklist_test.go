@@ -155,10 +155,12 @@ func TestPartialAddressesOfApache(t *testing.T) {
 
 func TestRulesOfIptables(t *testing.T) {
 	const warned = "192.0.2.7~:1: this rule, and any like it, denies only "
+	const counted = "[3:180] -A INPUT -s 192.0.2.7/32 -j DROP\n"
+	const saved = "*filter\n:INPUT ACCEPT [9:540]\n[0:0] -A INPUT -i lo -j ACCEPT\n" + counted + "COMMIT"
 	cases := map[string]string{
-		"*filter\n:INPUT ACCEPT [9:540]\n[0:0] -A INPUT -i lo -j ACCEPT\n[3:180] -A INPUT -s 192.0.2.7/32 -j DROP\nCOMMIT": "192.0.2.7",
-		"[3:180] -A INPUT -s 192.0.2.7/32 -j DROP\n[0:0] -A INPUT -s 192.0.2.8/32 -j DROP":                                 "192.0.2.7; 192.0.2.8",
-		"-A OUTPUT -s 192.0.2.7 -p tcp --dport 443 -j DROP":                                                                "! more than an address",
+		saved: "192.0.2.7",
+		counted + "[0:0] -A INPUT -s 192.0.2.8/32 -j DROP":  "192.0.2.7; 192.0.2.8",
+		"-A OUTPUT -s 192.0.2.7 -p tcp --dport 443 -j DROP": "! more than an address",
 	}
 	for options, want := range map[string]string{
 		"-s 192.0.2.7 -c 3 180":                               "192.0.2.7",

@@ -6,7 +6,7 @@ import (
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
 
-// checkUnlikelyLimits warns about temporary limits that requests are unlikely to meet. It returns nil if there are none.
+// checkUnlikelyLimits warns about temporary limits that requests are unlikely to meet, if there are any.
 func checkUnlikelyLimits(inEffect *quoratev1.GetRulesResponse, limits []*quoratev1.TemporaryLimit) []check {
 	if len(limits) == 0 {
 		return nil
