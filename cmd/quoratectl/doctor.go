@@ -42,6 +42,8 @@ func (t *tool) gatherFacts(ctx context.Context) doctor.Facts {
 	if f.RegionsError == nil {
 		// If this fails, other checks say why.
 		f.Rules, _ = ask(ctx, t, reads, quoratev1.AdminClient.GetRules, &quoratev1.GetRulesRequest{})
+		limits, _ := ask(ctx, t, reads, quoratev1.AdminClient.ListLimits, &quoratev1.ListLimitsRequest{})
+		f.Limits = limits.GetLimits()
 	}
 	return f
 }

@@ -30,6 +30,8 @@ type Facts struct {
 	RegionsError error
 	// Rules is nil if the request to the leader failed.
 	Rules *quoratev1.GetRulesResponse
+	// Limits are the temporary limits and resets.
+	Limits []*quoratev1.TemporaryLimit
 }
 
 // Report is the result of all checks. Scripts depend on the JSON names.
@@ -116,6 +118,7 @@ func leaderChecks(f Facts) []check {
 	all = append(all, checkUncounted(regions.GetRegions())...)
 	all = append(all, checkPartialPartitions(f.Status, regions.GetRegions())...)
 	all = append(all, checkLimits(f.Rules, regions.GetRegions(), nodes)...)
+	all = append(all, checkUnlikelyLimits(f.Rules, f.Limits)...)
 	all = append(all, checkStranded(f.Rules)...)
 	all = append(all, checkFullMeters(f.Rules)...)
 	return all
