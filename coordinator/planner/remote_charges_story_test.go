@@ -24,7 +24,9 @@ func TestRemoteChargeStories(t *testing.T) {
 	})
 }
 
-var outcomeNames = []string{quota.ChargeDeclined: "declined", quota.ChargePaid: "paid", quota.ChargeDenied: "denied"}
+var outcomeNames = []string{
+	quota.ChargeDeclined: "declined", quota.ChargePaid: "paid", quota.ChargeDenied: "denied", quota.ChargeWaived: "waived",
+}
 
 type chargeStory struct {
 	*transcript.Story
