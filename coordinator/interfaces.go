@@ -212,12 +212,21 @@ func (n *Node) missingNodes() []string {
 	return missing
 }
 
+// diskProblem returns why the node waits for disk space, "" if it does not.
+func (n *Node) diskProblem() string {
+	problem, _ := n.diskFull.Load().(string)
+	return problem
+}
+
 // raftStatus returns the status of Raft, or that of a starting node if Raft has not started.
 func (n *Node) raftStatus() raftnode.Status {
 	if n.opened.Load() {
 		return n.raft.Status()
 	}
 	s := raftnode.Status{Node: n.cfg.Node, Role: "starting"}
+	if n.diskProblem() != "" {
+		return s // its members are in its log, and the initial ones would look like those of a second cluster
+	}
 	servers, _ := raftnode.ParseCluster(n.cfg.InitialCluster) // checked by Validate
 	for _, m := range servers {
 		s.Members = append(s.Members, raftnode.Member{Node: m.Node, Address: m.Address, Voter: true})

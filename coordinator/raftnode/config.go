@@ -33,8 +33,10 @@ type Config struct {
 	// of them must say the same.
 	Founding string
 	// Missing, if not nil, is called with the nodes for which a new cluster waits, each time this node has asked them.
-	Missing  func(nodes []string)
-	Timeouts Timeouts
+	Missing func(nodes []string)
+	// DiskProblem, if not nil, is called with the reason while Open waits for disk space, and with "" afterwards.
+	DiskProblem func(problem string)
+	Timeouts    Timeouts
 	// Priority, if not nil, says how much better this node would lead than the leader: usually 0, and less if it is
 	// unfit. A leader that steps down chooses the follower with the highest.
 	Priority func() int
@@ -229,6 +231,9 @@ func (c Config) withDefaults() (Config, error) {
 	}
 	if c.Missing == nil {
 		c.Missing = func([]string) {}
+	}
+	if c.DiskProblem == nil {
+		c.DiskProblem = func(string) {}
 	}
 	if c.Logger == nil {
 		c.Logger = slog.New(slog.DiscardHandler)

@@ -17,11 +17,12 @@
 //   - Verify needs answers of a quorum to messages that were sent after the call. Raft's
 //     VerifyLeader also counts answers to earlier messages.
 //   - A node stops if it cannot write its log, or if it leads and cannot commit. Raft would
-//     keep its followers waiting for ever.
+//     keep its followers waiting for ever. It does not start before its log can grow (disk_space.go).
 //   - A member is healthy only if it has lately stored the log. Before the members or the leader change, a majority
 //     has to store a new entry (health.go).
 //   - Messages are limited by size, and their deadlines grow with it, so that a follower catches up over a slow link.
 //     A snapshot whose sender falls silent is abandoned (slow_links.go).
+//   - A connection that a firewall has silently dropped is replaced within seconds (lost_connections.go).
 //   - Leadership is transferred only to a voter that has just answered, because a leader refuses all
 //     writes while it waits for its successor.
 //   - An election begins after exactly one heartbeat timeout, and candidates give way to the best one (election.go).

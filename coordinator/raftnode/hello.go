@@ -26,6 +26,12 @@ type hello struct {
 	Run string `json:"run,omitempty"`
 	// Compresses offers that what the dialer sends for purposeRaft is a stream of S2.
 	Compresses bool `json:"s2,omitempty"`
+	// Connection is the answering node's id of this connection, for purposeRaft. It is absent up to release 0.10.0.
+	Connection uint64 `json:"connection,omitempty"`
+	// About asks for the state of some connections, by their ids. Busy has those that are still open, and says for each
+	// whether a request is arriving or being served.
+	About []uint64        `json:"about,omitempty"`
+	Busy  map[uint64]bool `json:"busy,omitempty"`
 	// For is the member that the dialer expects, for purposeRaft.
 	For     string `json:"for,omitempty"`
 	Cluster string `json:"cluster,omitempty"`

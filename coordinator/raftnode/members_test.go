@@ -285,3 +285,26 @@ func testNobodyGoesOnAloneBesideAStranger(t *testing.T) {
 		t.Errorf("have %v", err)
 	}
 }
+
+// The leader waits for a distant newcomer to store an entry before it gives it a vote. A removal is done sooner.
+func TestARemovedNewcomerIsNotPromoted(t *testing.T) {
+	for delay := time.Duration(0); delay < 4*time.Second; delay += 400 * time.Millisecond {
+		bubbletest.Subtest(t, delay.String(), func(t *testing.T) {
+			var l links
+			c := newCluster(t, 3, production, l.configure)
+			leader := c.healthyLeader()
+			n4 := c.newcomer(4)
+			l.to.Store(n4.cfg.Bind, link{bytesPerSecond: 1 << 20, roundTrip: 600 * time.Millisecond})
+			c.start(n4)
+			eventually(t, "admit n4", func() bool { return leader.node.Add("n4") == nil })
+			time.Sleep(delay)
+			if err := leader.node.Remove("n4"); err != nil {
+				t.Fatal(err)
+			}
+			time.Sleep(10 * time.Second)
+			if have := c.ids("n4"); len(have) > 0 {
+				t.Errorf("%s is a member again", have)
+			}
+		})
+	}
+}

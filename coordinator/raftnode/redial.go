@@ -6,6 +6,7 @@ import (
 	"net"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/hashicorp/raft"
@@ -46,12 +47,18 @@ type outboundConn struct {
 	net.Conn
 	among  *outbound
 	member raft.ServerID
-	run    string // see hello
+	// address is where it was dialed. run and id are hello.Run and hello.Connection of its other side.
+	address string
+	run     string
+	id      uint64
+	call    atomic.Pointer[call] // nil while it is idle
 }
 
 // add returns a connection that is listed until it is closed. h is the greeting of its other side.
-func (o *outbound) add(c net.Conn, h hello) net.Conn {
-	listed := &outboundConn{Conn: c, among: o, member: memberID(h.Node, h.Directory), run: h.Run}
+func (o *outbound) add(c net.Conn, address string, h hello) net.Conn {
+	listed := &outboundConn{
+		Conn: c, among: o, member: memberID(h.Node, h.Directory), address: address, run: h.Run, id: h.Connection,
+	}
 	o.conns.Store(listed, true)
 	return listed
 }

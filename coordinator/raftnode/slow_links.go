@@ -11,7 +11,7 @@ import (
 
 // Raft sends a follower up to 64 entries at once, whatever their size, and gives the message a fixed deadline. After a
 // timeout it sends the same entries again, so a follower behind a slow link would never get past them. This file limits
-// messages by their size, and replaces fixed deadlines by ones that tell a slow link from a dead one.
+// messages by their size, and lets deadlines grow with it. lost_connections.go tells a slow link from a dead one.
 
 const (
 	// minBatchBytes takes about five seconds at a round trip of 240 ms with 2 % packet loss.

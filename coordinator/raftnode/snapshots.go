@@ -25,6 +25,9 @@ const snapshotsKept = 3
 func deletePartialSnapshots(dir string) error {
 	dir = filepath.Join(dir, "snapshots")
 	files, err := os.ReadDir(dir)
+	if errors.Is(err, os.ErrNotExist) {
+		return nil
+	}
 	for _, f := range files {
 		if strings.HasSuffix(f.Name(), ".tmp") {
 			err = errors.Join(err, os.RemoveAll(filepath.Join(dir, f.Name())))

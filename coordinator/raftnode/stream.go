@@ -66,6 +66,7 @@ type stream struct {
 	listener    net.Listener
 	run         string // see hello
 	outbound    outbound
+	inbound     inbound
 	// answer completes the answer to a question of another node.
 	answer func(question hello, answer *hello)
 
@@ -88,6 +89,7 @@ func newStream(cfg Config, d *directories, answer func(hello, *hello)) (*stream,
 	}
 	s := &stream{cfg: cfg, directories: d, imported: imported, listener: l, answer: answer, accepted: make(chan net.Conn)}
 	s.run = rand.Text()
+	s.inbound.byID = map[uint64]*receivingConn{}
 	s.ctx, s.cancel = context.WithCancel(context.Background())
 	s.wg.Add(1)
 	go s.acceptAll() // until Close
@@ -162,6 +164,7 @@ func (s *stream) greet(c net.Conn) (net.Conn, error) {
 	mine.Dropped = s.directories.dropped.list()
 	if mine.Refused = s.objection(h, mine, peer); mine.Refused == "" && h.Purpose != purposeRaft {
 		s.outbound.closeOutdated(h)
+		mine.Busy = s.inbound.busy(h.About)
 		s.answer(h, &mine) // also for a node that is too old, so that Add can say why it is not admitted
 	}
 	mine.Refused = cmp.Or(mine.Refused, s.cfg.tooOld(h.Node, h.Protocol))
@@ -173,6 +176,9 @@ func (s *stream) greet(c net.Conn) (net.Conn, error) {
 		if !same {
 			mine.Refused = fmt.Sprintf(otherDirectory, mine.Node, h.Node)
 		}
+	}
+	if h.Purpose == purposeRaft {
+		c, mine.Connection = s.inbound.add(c, max(5*s.cfg.Timeouts.Heartbeat, minSenderSilence))
 	}
 	if err := writeHello(c, mine); err != nil {
 		return c, err
@@ -190,7 +196,6 @@ func (s *stream) greet(c net.Conn) (net.Conn, error) {
 		return nil, nil
 	}
 	c.SetDeadline(time.Time{})
-	c = &receivingConn{Conn: c, maxSilence: max(5*s.cfg.Timeouts.Heartbeat, minSenderSilence)}
 	if h.Compresses {
 		c = decompressing(c)
 	}
@@ -307,7 +312,7 @@ func (s *stream) dial(address string, mine hello, timeout time.Duration) (net.Co
 	if h.Compresses {
 		c = compressing(c)
 	}
-	return s.outbound.add(c, h), h, nil
+	return s.outbound.add(c, address, h), h, nil
 }
 
 // open opens a connection that is closed with the stream. At its shutdown, raft waits for answers of
