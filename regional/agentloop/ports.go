@@ -83,7 +83,8 @@ type Demand interface {
 	Return([]quota.Usage)
 }
 
-// Events tell what a Loop has done. They are called during Step, and must not call the Loop. All are required.
+// Events tell what a Loop has done. They are called during Step, and must not call the Loop. All but Charged are
+// required.
 type Events struct {
 	// Synced says that a sync is over. Without an error, the coordinator has its report.
 	Synced func(took time.Duration, err error)
@@ -95,6 +96,9 @@ type Events struct {
 	Applied func(applied, refused, failed int)
 	// Assigned says that the store has the newest assignment of a key, so requests that wait for it may go on.
 	Assigned func(quota.Key)
+	// Charged says that a remote charge has its result. The key is the one for which its request waits, or is about
+	// to, and no other request ever does. Default Assigned.
+	Charged func(quota.Key)
 	// LookFailed reports why the coordinator's query for bucket levels could not be answered.
 	LookFailed func(error)
 }

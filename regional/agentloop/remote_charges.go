@@ -61,7 +61,12 @@ func (l *Loop) sendRemoteCharges() {
 }
 
 func (l *Loop) receiveRemoteCharges(m quota.RemoteCharges) {
-	if l.remote != nil {
-		l.remote.Receive(m, l.cfg.Events.Assigned)
+	if l.remote == nil {
+		return
 	}
+	wake := l.cfg.Events.Charged
+	if wake == nil {
+		wake = l.cfg.Events.Assigned
+	}
+	l.remote.Receive(m, wake)
 }

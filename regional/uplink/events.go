@@ -23,6 +23,7 @@ func (u *Uplink) events() agentloop.Events {
 		Renewed:  func(s quota.SessionID) { u.metrics.session.Set(float64(s)) },
 		Applied:  u.metrics.applied,
 		Assigned: u.Notify,
+		Charged:  u.notifyOrKeep,
 		LookFailed: func(err error) {
 			u.cfg.Logger.Debug("cannot answer a query for the remaining quota of some keys", "err", err)
 		},

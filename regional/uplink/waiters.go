@@ -12,6 +12,9 @@ const (
 	// maxWaiting bounds the requests that wait at one time. Further ones do not wait. It has room for all that an
 	// enforcer lets wait: 4,096 for leases, and 1,024 for remote charges.
 	maxWaiting = 4096 + 1024
+	// minKept is how many notifications that no request has awaited are kept at least. That is as many remote charges as
+	// can be open.
+	minKept = 1024
 	// answerTime is how much of the caller's deadline stays free for the answer: a quarter of the
 	// time that is left, and at most this. If an answer is late, a caller that fails open admits.
 	answerTime = 100 * time.Millisecond
@@ -23,6 +26,8 @@ type Waiters struct {
 	mu      sync.Mutex
 	byKey   map[quota.Key]map[*waiter]struct{}
 	waiting int
+	// kept and keptBefore are two generations of the keys that notifyOrKeep has found no request for.
+	kept, keptBefore map[quota.Key]bool
 }
 
 // waiter is one request.
@@ -77,6 +82,11 @@ func (w *Waiters) enter(keys []quota.Key) *waiter {
 	}
 	one.keys = len(keys)
 	w.waiting++
+	for _, k := range keys {
+		if w.kept[k] || w.keptBefore[k] {
+			w.wake(k)
+		}
+	}
 	return one
 }
 
@@ -95,6 +105,27 @@ func (w *Waiters) leave(one *waiter, keys []quota.Key) {
 func (w *Waiters) Notify(k quota.Key) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
+	w.wake(k)
+}
+
+// notifyOrKeep is Notify for a key that only one request ever waits for, such as that of a remote charge. If its wait
+// has not begun yet, it will end at once. Otherwise a result that arrives just before it would wake nobody.
+func (w *Waiters) notifyOrKeep(k quota.Key) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	if len(w.byKey[k]) > 0 {
+		w.wake(k)
+		return
+	}
+	if w.kept == nil || len(w.kept) >= minKept {
+		w.keptBefore = w.kept
+		w.kept = map[quota.Key]bool{}
+	}
+	w.kept[k] = true
+}
+
+// wake needs the lock.
+func (w *Waiters) wake(k quota.Key) {
 	for one := range w.byKey[k] {
 		if one.keys--; one.keys == 0 {
 			close(one.applied)
