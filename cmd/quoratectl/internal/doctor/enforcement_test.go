@@ -12,7 +12,7 @@ func TestUncountedUsageIsReportedWithItsUsualCause(t *testing.T) {
 	if len(have) != 1 || have[0].OK || have[0].Found != "50 % of the recent usage in us was counted only there" {
 		t.Fatalf("have %+v", have)
 	}
-	if !strings.HasPrefix(have[0].Advice, "After a change of leader") {
+	if !strings.HasPrefix(have[0].Advice, "After a partition") {
 		t.Errorf("have the advice %q", have[0].Advice)
 	}
 }

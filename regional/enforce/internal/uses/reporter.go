@@ -15,6 +15,9 @@ const (
 	maxReported = 32_768
 	// shareSpan is the shortest window over which UncountedShare is computed.
 	shareSpan = time.Minute
+	// electionTail is for how long after a new leader's first answer usage can still be lost through its election: what
+	// was admitted while that answer was awaited may be too old for the next report.
+	electionTail = 5 * time.Second
 )
 
 // Reporter sends the usage of local-first rate limits to the leader, which keeps one global bucket for each key, and
@@ -28,8 +31,12 @@ type Reporter struct {
 	receivedAt time.Duration
 	// sent is the usage in the last report, kept because the answer refers to keys by their index.
 	sent []Use
-	// older and newer are the tally's counts at the beginnings of the last two spans.
+	// older and newer are the tally's counts, less excused, at the beginnings of the last two spans.
 	older, newer counts
+	// excused is how many uncounted requests were lost through elections, and uncountedThen how many others there were
+	// at the last answer. Answers until excuseUntil belong to an election.
+	excused, uncountedThen int64
+	excuseUntil            time.Duration
 }
 
 type counts struct {
@@ -106,6 +113,9 @@ func (u *Use) refillTime() quota.Micros {
 func (r *Reporter) Receive(now time.Duration, a *quota.UseAnswer) (ceilings []Ceiling) {
 	sent := r.sent
 	r.sent = nil
+	if r.leader == nil || r.leader.Term != a.Term {
+		r.excuseUntil = now + electionTail
+	}
 	r.leader = &quota.UseAnswer{Term: a.Term, Now: a.Now, Secret: a.Secret}
 	r.receivedAt = now
 
@@ -116,6 +126,7 @@ func (r *Reporter) Receive(now time.Duration, a *quota.UseAnswer) (ceilings []Ce
 	}
 	r.Tally.counted.Add(requests - lost)
 	r.Tally.uncounted.Add(lost)
+	r.excuseElection(now)
 
 	for _, b := range a.Behind {
 		if b.Index >= len(sent) {
@@ -128,11 +139,24 @@ func (r *Reporter) Receive(now time.Duration, a *quota.UseAnswer) (ceilings []Ce
 	return ceilings
 }
 
+// excuseElection takes what was lost since the last answer out of UncountedShare, if the leader is new. That loss is
+// over, and needs no operator. Under light traffic, four seconds of it would outweigh the rest of two minutes.
+func (r *Reporter) excuseElection(now time.Duration) {
+	_, uncounted := r.Tally.Counts()
+	if now <= r.excuseUntil {
+		r.excused = uncounted - r.uncountedThen
+		r.older.uncounted = min(r.older.uncounted, r.uncountedThen)
+		r.newer.uncounted = min(r.newer.uncounted, r.uncountedThen)
+	}
+	r.uncountedThen = uncounted - r.excused
+}
+
 // UncountedShare returns the part of the requests that the leader has not counted in the last minute or two, in parts
-// per million. Call it with each sync.
+// per million. It leaves out those that were lost until a new leader answered. Call it with each sync.
 func (r *Reporter) UncountedShare(now time.Duration) int64 {
 	present := counts{at: now}
 	present.counted, present.uncounted = r.Tally.Counts()
+	present.uncounted -= r.excused
 	if now-r.newer.at >= shareSpan {
 		r.older = r.newer
 		r.newer = present

@@ -2,6 +2,7 @@ package uses
 
 import (
 	"fmt"
+	"strings"
 	"testing"
 	"time"
 
@@ -52,5 +53,47 @@ func TestTheUncountedShareIsOfTheLastMinutes(t *testing.T) {
 	}
 	if share != 0 {
 		t.Errorf("minutes later: have %d", share)
+	}
+}
+
+func TestTheUncountedShareLeavesOutElections(t *testing.T) {
+	// Each letter is a second with one request and one sync. Its report is counted (c), is answered but not counted (u),
+	// gets no answer (-), or is answered by a new leader (N). In a second without a letter, there is only a sync.
+	long := func(letter string) string { return strings.Repeat(letter, 130) }
+	for _, tt := range []struct {
+		reason, seconds string
+		wantPercent     int64
+	}{
+		{"an election under light traffic", "Ncccccc----N" + long(" ")[:30], 0},
+		{"usage that has waited for the first answer", "Ncccccc----Nu ", 0},
+		{"the agent has just started", "--N ", 0},
+		{"a rolling restart", "Ncccccc--Ncccccc--Nc--N ", 0},
+		{"no leader for minutes", "Ncccccc" + long("-") + "Nc ", 0},
+		{"a partition from the same leader", "N      c---c ", 60},
+		{"answers that never come", "Ncccccc" + long("-"), 100},
+		{"a loss before the election stays", "N      cuuu----N ", 75},
+		{"a loss that outlasts the election", "N      c----Nuuuuuuuu ", 75},
+		{"a loss after minutes without a leader", "N" + long("-") + "N      cu ", 50},
+	} {
+		r := Reporter{Tally: new(Tally)}
+		var term uint64
+		var share int64
+		for i, letter := range tt.seconds {
+			now := time.Duration(i) * time.Second
+			if letter != ' ' {
+				r.Tally.Add(now, use(1, 1))
+			}
+			r.Report(now)
+			share = r.UncountedShare(now)
+			if letter == 'N' {
+				term++
+			}
+			if letter != '-' {
+				r.Receive(now, &quota.UseAnswer{Term: term, Counted: letter == 'c'})
+			}
+		}
+		if have := share / (quota.PPM / 100); have != tt.wantPercent {
+			t.Errorf("%s: have %d %%, want %d", tt.reason, have, tt.wantPercent)
+		}
 	}
 }
