@@ -83,9 +83,8 @@ func (c *clustered) dial(least time.Duration) *redis.ClusterClient {
 		ContextTimeoutEnabled: true, PoolSize: o.PoolSize, PoolFIFO: o.PoolFIFO, MaxConcurrentDials: o.MaxConcurrentDials,
 		MinIdleConns: o.MinIdleConns, MaxIdleConns: o.MaxIdleConns, MaxActiveConns: o.MaxActiveConns,
 		ConnMaxIdleTime: o.ConnMaxIdleTime, ConnMaxLifetime: o.ConnMaxLifetime, ConnMaxLifetimeJitter: o.ConnMaxLifetimeJitter,
-		OnConnect: c.connected,
+		OnConnect: c.connected, NewClient: c.s.newClient,
 	})
-	client.OnNewNode(addMaxClientsHook)
 	client.AddHook(gateHook{&c.s.owner})
 	return client
 }

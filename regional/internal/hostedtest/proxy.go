@@ -13,6 +13,7 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"time"
 )
 
 // Service says how a proxy differs from the server behind it.
@@ -28,6 +29,8 @@ type Service struct {
 	// OwnsSlots answers CLUSTER SLOTS with the proxy's own address for all slots, so that clients of a cluster stay
 	// with the proxy.
 	OwnsSlots bool
+	// Login is how long HELLO and AUTH take.
+	Login time.Duration
 }
 
 // maxArguments is how many words a command can have after its name.
@@ -89,6 +92,8 @@ func (s Service) answer(own net.Addr, server *upstream, command string, words []
 	switch {
 	case slices.Contains(s.Refuses, name):
 		return "-ERR unknown command '" + name + "'\r\n", nil
+	case name == "hello" || name == "auth":
+		time.Sleep(s.Login)
 	case len(words)-1 > maxArguments:
 		return "-ERR the request has too many arguments\r\n", nil
 	case strings.HasPrefix(name, "eval") && words[2] == "0":
