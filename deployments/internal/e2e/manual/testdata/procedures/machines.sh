@@ -73,7 +73,7 @@ quoratectl() {
 
 start_redis() {
   on "redis-$1" start_service redis-server --bind "${addresses[redis-$1]}" --save '' \
-    --requirepass "$(<cluster/redis-password)" --maxmemory 1gb --maxmemory-policy noeviction
+    --requirepass "$(<cluster/redis-password)" --maxmemory 1gb --maxmemory-policy noeviction --appendonly yes
 }
 
 fail() {
