@@ -13,7 +13,7 @@ import (
 	"github.com/quorate/quorate/coordinator/internal/bubbletest"
 )
 
-// fullDisk lets a node's checks of its disk space write to /dev/full. Its log stays writable, as one with free pages is.
+// fullDisk lets a node's checks of its disk space write to /dev/full. Its log still has free pages.
 type fullDisk struct {
 	isFreed atomic.Bool
 	problem atomic.Value
