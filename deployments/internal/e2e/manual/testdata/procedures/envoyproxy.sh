@@ -119,6 +119,14 @@ shadow_regions() {
 await_rules
 
 #@ Check that you have missed none
+restart_agents() {
+  local name
+  for name; do
+    on $name systemctl restart quorate-agent
+    await_ready $name
+  done
+}
+restart_agents {us,eu}-{1,2}
 await shadow_regions 2
 for region in us eu; do await says "mode ($region-1-[a-z0-9]*, $region-2-[a-z0-9]*)" quoratectl doctor; done
 
@@ -133,6 +141,7 @@ await says 'globex.*[1-9][0-9]* (shadow)' quoratectl top
 await says acme quoratectl top
 
 #@ `doctor` must no longer name
+restart_agents us-{1,2}
 await shadow_regions 1
 
 #@ Send a request as globex
@@ -149,6 +158,7 @@ have=$(admitted us initech 200)
 start_envoy us old-filter.yml new-filter.yml
 
 #@ END
+restart_agents us-{1,2}
 # The old service limits us again, and quorate denies nothing.
 await shadow_regions 2
 await is_admitted us initech 10
