@@ -187,6 +187,7 @@ func (n *Node) Status() rpc.Status {
 	s.Clock = rpc.UnixTime()
 	s.BooksTime = n.booksTime()
 	s.StuckRegions = n.stuckRegions()
+	s.DiskProblem = n.diskProblem()
 	for _, m := range r.Members {
 		s.Members = append(s.Members, rpc.Member{ID: m.ID, Node: m.Node, Address: m.Address, Voter: m.Voter, Answers: m.Answers})
 	}

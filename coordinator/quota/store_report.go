@@ -12,4 +12,6 @@ type StoreReport struct {
 	Dropped time.Duration
 	// NeedsScan says that Redis may hold keys of former customers, and refuses the SCAN that would find them.
 	NeedsScan bool
+	// NoPersistence is set if a Redis server says that appendonly is off.
+	NoPersistence bool
 }

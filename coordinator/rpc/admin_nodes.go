@@ -22,7 +22,7 @@ func (a adminService) NodeStatus(
 		ClockUs: int64(s.Clock), BooksTimeUs: int64(s.BooksTime),
 		TimeZoneData: s.TimeZoneData, TimeZones: s.TimeZones, StuckRegions: s.StuckRegions,
 		ClusterVersion: uint32(a.version()), Protocol: uint32(quota.NewestVersion),
-		Webhook: s.Webhook.message(), CrowdedRules: s.CrowdedRules,
+		Webhook: s.Webhook.message(), CrowdedRules: s.CrowdedRules, DiskProblem: s.DiskProblem,
 	}
 	a.addOwnAccess(ctx, resp)
 	if s.HeadroomOK {

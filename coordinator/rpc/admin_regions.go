@@ -19,7 +19,8 @@ func (a adminService) ListRegions(
 	overloads := a.streams.overloads()
 	split := a.streams.splitRegions()
 	foreign := a.streams.foreignClaims()
-	needsScan := a.streams.needingScan()
+	needsScan := a.streams.regionsWhere(func(u redisUse) bool { return u.needsScan })
+	noPersistence := a.streams.regionsWhere(func(u redisUse) bool { return u.noPersistence })
 	uncounted := a.streams.uncounted()
 	shadow := a.streams.shadowAgents()
 	caller, _ := a.scopeOf(ctx)
@@ -39,7 +40,7 @@ func (a adminService) ListRegions(
 				Leases: leases[r.Name], Draining: weights[r.Name] == 0, Removed: v.Ledger.Leaves(r),
 				Eviction: evictions[r.Name], UncountedPpm: uncounted[r.Name], Overloads: overloads[r.Name],
 				RedisServers: split[r.Name], ForeignRedis: foreign[r.Name], NeedsScan: needsScan[r.Name],
-				ShadowAgents: shadow[r.Name],
+				ShadowAgents: shadow[r.Name], NoPersistence: noPersistence[r.Name],
 			}
 			if confirmed := v.Ledger.Config(r.Confirmed); confirmed != nil {
 				m.RulesVersion = confirmed.RulesVersion

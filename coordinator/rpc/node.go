@@ -84,6 +84,8 @@ type Status struct {
 	// RulesProblem says why the rules of the node's source are not in force. It is empty if they are, or if the
 	// node has no source.
 	RulesProblem string
+	// DiskProblem says why the node waits for disk space before it starts. It is empty if it does not.
+	DiskProblem string
 	// StuckRegions have an agent that reaches this follower, but not the leader.
 	StuckRegions []string
 	// TimeZoneData says where the node's time zones come from. TimeZones has a digest of each zone that the rules name.

@@ -22,6 +22,7 @@ type redisUse struct {
 	// server is empty while the agent has no Redis. foreign is as in quota.StoreReport.
 	server, foreign string
 	needsScan       bool
+	noPersistence   bool
 	// since and lastReport are when this server was first and last reported.
 	since, lastReport time.Time
 }
@@ -36,6 +37,7 @@ func (s *streams) setRedis(st *stream, req *quota.SyncRequest) {
 	sanitize := func(id string) string { return printable(id[:min(len(id), maxIDLength)]) }
 	use := redisUse{foreign: sanitize(req.Store.Foreign), since: time.Now(), lastReport: time.Now()}
 	use.needsScan = req.Store.NeedsScan
+	use.noPersistence = req.Store.NoPersistence
 	if !req.StoreAway {
 		use.server = sanitize(req.Store.Server)
 	}
@@ -104,13 +106,13 @@ func (s *streams) foreignClaims() agentTexts {
 	return all
 }
 
-// needingScan returns the regions in which an agent reports quota.StoreReport.NeedsScan.
-func (s *streams) needingScan() map[string]bool {
+// regionsWhere returns the regions in which an agent's report about its Redis meets a condition.
+func (s *streams) regionsWhere(holds func(redisUse) bool) map[string]bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	regions := map[string]bool{}
 	for id, st := range s.byAgent {
-		if st.redis.needsScan {
+		if holds(st.redis) {
 			regions[id.region] = true
 		}
 	}

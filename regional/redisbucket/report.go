@@ -38,6 +38,7 @@ func (s *Store) Report() (r quota.StoreReport) {
 	s.owner.mu.Unlock()
 
 	r.NeedsScan = s.budgets.leftovers.needsScan.Load()
+	r.NoPersistence = s.lacksPersistence()
 	if at := s.dropped.Load(); at != nil && time.Since(*at) < reportDroppedFor {
 		r.Dropped = max(time.Microsecond, time.Since(*at))
 	}

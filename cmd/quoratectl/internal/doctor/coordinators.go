@@ -12,11 +12,15 @@ import (
 
 const reachAdvice = "Check the firewall, DNS and certificates, or run quoratectl on another machine"
 
+const spaceAdvice = "Free some space, or enlarge the disk; the node then joins by itself"
+
 func checkCoordinators(s health.Status) check {
 	advice := "Start the missing nodes, or check their logs"
 	switch {
 	case len(s.Unreached) == len(s.Problems):
 		advice = reachAdvice
+	case len(s.OutOfSpace) == len(s.Problems):
+		advice = spaceAdvice
 	case len(s.Lagging) == len(s.Problems):
 		advice = "If this persists, check the node's log and its free disk space"
 	}
@@ -33,7 +37,7 @@ func checkTolerance(s health.Status) check {
 		problems = []string{"no coordinator can fail without losing quorum"}
 	}
 	advice := "Start the missing nodes, or replace them (quoratectl cluster replace), or add one (cluster add)"
-	if len(s.Lagging) > 0 {
+	if len(s.Lagging)+len(s.OutOfSpace) > 0 {
 		advice = "Do not restart a coordinator before all have caught up"
 	}
 	return result("failures", fmt.Sprintf("%d more may fail", s.FailureTolerance), problems, advice)

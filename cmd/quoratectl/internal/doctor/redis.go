@@ -53,3 +53,23 @@ func describeAgents(values map[string]string, format string) (groups []string) {
 	}
 	return groups
 }
+
+// checkPersistence warns of regions that count budgets in a Redis without appendonly. It never reports success, because
+// a server can hide the setting, and agents up to 0.10.0 do not report it.
+func checkPersistence(regions []*quoratev1.Region, hasBudgets bool) []check {
+	var names []string
+	for _, r := range regions {
+		if r.GetNoPersistence() {
+			names = append(names, r.GetName())
+		}
+	}
+	if !hasBudgets || len(names) == 0 {
+		return nil
+	}
+	return []check{{
+		Check: "persistence", OK: true,
+		Found: "Redis in " + strings.Join(names, ", ") + " has appendonly off, so a restart loses the usage of budgets " +
+			"that the region has not reported yet",
+		Advice: "Run CONFIG SET appendonly yes on all its servers, and add that setting to their configuration files",
+	}}
+}

@@ -23,3 +23,14 @@ func TestDoctorNamesAgentsAtTheWrongRedis(t *testing.T) {
 		}
 	}
 }
+
+func TestPersistenceIsAWarningAndOnlyWithBudgets(t *testing.T) {
+	for limit, want := range map[string]string{perMinute: "", monthly: "persistence true Redis in ap has appendonly off"} {
+		f := threeRegions(limit)
+		wantCheck(t, f, "persistence", "")
+		for _, r := range f.Regions.GetRegions() {
+			r.NoPersistence = r.GetName() == "ap"
+		}
+		wantCheck(t, f, "persistence", want)
+	}
+}

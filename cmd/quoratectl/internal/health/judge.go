@@ -52,6 +52,9 @@ func (s *Status) checkNode(n *Node) {
 	case len(n.Missing) > 0:
 		s.addProblem("%s is waiting for %s: a new cluster starts once all its nodes are running and can reach each other. "+
 			"See the log of %s", n.Node, strings.Join(n.Missing, ", "), n.Node)
+	case n.DiskProblem != "":
+		s.OutOfSpace = append(s.OutOfSpace, n.Node)
+		s.addProblem("%s is waiting for disk space, because %s", n.Node, n.DiskProblem)
 	case n.Role == "starting":
 		s.addProblem("%s is starting", n.Node)
 	case len(n.Members) == 0:
@@ -77,6 +80,7 @@ func (s *Status) checkMembers(newest *Node) {
 			continue
 		case m.Answers, leaderUnconfirmed && s.follows(m):
 			responding++
+		case slices.Contains(s.OutOfSpace, m.Node): // already reported by checkNode
 		case newest.Role == "leader" && s.follows(m) && !isBeingReplaced(m, newest):
 			s.Lagging = append(s.Lagging, m.Node)
 			s.addProblem("%s is running, but has not stored the leader's recent log entries: it is catching up, "+

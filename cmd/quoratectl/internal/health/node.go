@@ -51,6 +51,7 @@ type Node struct {
 	Clock        time.Time                `json:"-"` // zero up to release 0.8.0
 	BooksTime    time.Time                `json:"-"` // by which billing periods end; zero without accounts
 	StuckRegions []string                 `json:"-"` // they reach this follower, but not the leader
+	DiskProblem  string                   `json:"-"` // why it waits for disk space
 
 	Access *quoratev1.AccessReport `json:"-"` // nil unless the node identifies its callers
 }
@@ -87,6 +88,8 @@ type Status struct {
 	// Lagging lists the voters that follow the leader, but have not recently stored its log. Each has an entry in
 	// Problems.
 	Lagging []string `json:"-"`
+	// OutOfSpace lists the nodes that wait for disk space. Each has an entry in Problems.
+	OutOfSpace []string `json:"-"`
 	Version
 }
 

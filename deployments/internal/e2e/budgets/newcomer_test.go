@@ -84,6 +84,9 @@ func (c *cluster) checkEviction(t *testing.T) {
 		if !strings.Contains(rest, "Redis in eu has maxmemory-policy allkeys-lru. When it is full") {
 			return errors.New("doctor does not name the policy:\n" + string(stdout))
 		}
+		if !strings.Contains(rest, "has appendonly off") { // as every server of these tests
+			return errors.New("doctor does not warn of the lack of persistence:\n" + string(stdout))
+		}
 		return nil
 	}))
 }

@@ -71,6 +71,12 @@ func TestACoordinatorIsUnhealthyUntilItsLogCanGrow(t *testing.T) {
 	if status, _, err := harness.Output(c.Command("cluster", "status", "--wait", "2s")); err == nil {
 		t.Errorf("the cluster is healthy:\n%s", status)
 	}
+	report, _, err := harness.Output(c.Command("doctor"))
+	want := "WRONG n1 is waiting for disk space, because its log in " + filepath.Join(c.Dir, "data/n1") +
+		" cannot grow by 4 MiB: file too large. Free some space"
+	if err == nil || !strings.Contains(strings.Join(strings.Fields(string(report)), " "), want) {
+		t.Errorf("doctor ends with %v, want %q in:\n%s", err, want, report)
+	}
 
 	limitFiles(t, restarted, unix.RLIM_INFINITY)
 	c.Ctl(t, "cluster", "status", "--wait", "1m")

@@ -1,0 +1,28 @@
+package redisbucket
+
+import (
+	"testing"
+	"time"
+
+	"github.com/quorate/quorate/regional/internal/hostedtest"
+	"github.com/quorate/quorate/regional/redisbucket/redistest"
+)
+
+func TestTheReportFollowsAppendonly(t *testing.T) {
+	t.Parallel()
+	r := redistest.Run(t)
+	s := openAt(t, r.URL(), func(c *Config) { c.CheckEvery = 20 * time.Millisecond })
+	for _, setting := range []string{"no", "yes", "no"} {
+		succeed(t, second(r.Do("CONFIG", "SET", "appendonly", setting)))
+		eventually(t, "the report of appendonly "+setting, func() bool {
+			state(t, s)
+			return s.Report().NoPersistence == (setting == "no")
+		})
+	}
+
+	hidden := openAt(t, hostedtest.Service{Hides: []string{"aof_enabled"}}.Run(t, r.Addr()), nil)
+	state(t, hidden)
+	if hidden.Report().NoPersistence {
+		t.Error("a server that hides the setting is reported")
+	}
+}
