@@ -59,6 +59,9 @@ type Change struct {
 	// Revises forces a new version of the record. It is set when only the customer's rate limit changes, which the ledger
 	// stores.
 	Revises bool
+	// ImportsPlan says that Chosen comes from an import, whose file may be stale. It then replaces only a plan that is
+	// assumed, or that an earlier import has set.
+	ImportsPlan bool
 }
 
 // Brought is credit and usage imported from another account or system. An account accepts each of the two once.
@@ -143,7 +146,7 @@ func (c *Change) invalid() bool {
 		return true
 	case !c.AnchorTime.Valid(), c.AnchorTime != 0 && !hasDate:
 		return true
-	case c.Remove && c.needsInvoices():
+	case c.Remove && c.needsInvoices(), c.ImportsPlan && c.Chosen == 0:
 		return true
 	}
 	return (c.ID == "") != (c.TopUp == 0) // a top-up has both
@@ -196,8 +199,16 @@ func (a *account) amend(t *accountContext, c *Change, r revision, limit *rules.L
 	if r.used > 0 {
 		a.ensurePeriod()
 		a.addUsage(t, r.used)
+		t.version.noteImported(a, r.used)
 	}
 	return append(events, a.checkThresholds(t)...)
+}
+
+// noteImported adds imported usage to the running period, if the account has periods.
+func (newestVersion) noteImported(a *account, used quota.Tokens) {
+	if a.hasPeriod() {
+		a.period.Imported = add(a.period.Imported, used)
+	}
 }
 
 func (a *account) setRecord(t *accountContext, c *Change, r revision) (events []Event) {
@@ -214,9 +225,20 @@ func (a *account) setRecord(t *accountContext, c *Change, r revision) (events []
 		events = a.renew(t, limitBefore)
 	}
 	if c.Chosen > 0 {
-		a.setPlan(r.plan)
+		t.version.storePlan(t, a, c, r.plan)
 	}
 	return events
+}
+
+// storePlan gives an account with a record the plan of a change, as a request that is made now would.
+func (newestVersion) storePlan(t *accountContext, a *account, c *Change, p planLimit) {
+	isNamed := a.chosen != 0 && !a.customer.PlanImported
+	if c.ImportsPlan && isNamed {
+		return
+	}
+	a.setPlan(p)
+	a.chosenAt = t.now
+	a.customer.PlanImported = c.ImportsPlan
 }
 
 // rememberTerms stores two details of a change that was just applied: the part of a negative top-up that the balance

@@ -64,16 +64,37 @@ func (a *account) gauge(t *accountContext) (p Period, used quota.Tokens) {
 	return Period{Limit: a.capacity().Burst, Charged: a.used}, a.used
 }
 
-// checkThresholds returns an event for each threshold that the account has newly reached. Call advance first.
+// withoutEstimates caps the usage of a gauge at the period's final costs and imported usage, if a meter has those
+// costs. So a reservation of 8,500 that is settled at 200 never counts as more than 200.
+func (a *account) withoutEstimates(t *accountContext, used quota.Tokens) quota.Tokens {
+	meter := t.relatives.finalMeterOf(a)
+	if meter == nil {
+		return used
+	}
+	meter = meter.rolledOver(t)
+	if meter.period.End != a.period.End { // the two have different anchors
+		return used
+	}
+	return min(used, add(meter.period.Charged, a.period.Imported))
+}
+
+// assumesPlan reports whether an account has the smallest plan's limit only because nobody has named its plan yet.
+func (newestVersion) assumesPlan(t *accountContext, a *account) bool {
+	return a.chosen == 0 && a.ownLimit() == None && t.relatives.hasSeveralPlans(a)
+}
+
+// checkThresholds returns an event for each threshold that the account has newly reached. Call advance first. Events
+// wait until the plan is known.
 //
 // In a fixed window each threshold fires once: going from 85% to 70% by a refund, and back, does not repeat the 80%
 // event. A reset or a change of the limit re-arms the thresholds above the usage. Without fixed windows, so does
 // falling below half of the last threshold, here 40%.
 func (a *account) checkThresholds(t *accountContext) (events []Event) {
-	if !a.notifies() {
+	if !a.notifies() || t.version.assumesPlan(t, a) {
 		return nil
 	}
 	p, used := a.gauge(t)
+	used = a.withoutEstimates(t, used)
 	c := a.customerOrZero()
 	halved := !a.limit.InFixedWindows() && used < p.Limit/200*quota.Tokens(c.Told)
 	rearms := p.Limit != c.ToldOf || halved
@@ -152,7 +173,11 @@ func (a *account) refusalDedupKey(t *accountContext) uint64 {
 // refuse records that a region denied a request. It emits an event only if limit and balance together lack what the
 // request needed, and not if the region merely ran out of allowance.
 func (a *account) refuse(t *accountContext, denied Entry) []Event {
+	thresholdsWait := t.version.assumesPlan(t, a)
 	events := a.advanceWithPlan(t, denied)
+	if thresholdsWait { // a customer who was imported with nothing left is never charged
+		events = append(events, a.checkThresholds(t)...)
+	}
 	next := a.refusalDedupKey(t)
 	if next == 0 || a.leftAt(t) >= denied.Net {
 		return events

@@ -19,7 +19,9 @@ func contextOn(t *testing.T, l *rules.Limit, month time.Month, day int) *account
 		t.Fatal(err)
 	}
 	windows := map[rules.Calendar]Window{l.Calendar(): {Calendar: l.Calendar(), Window: window}}
-	return &accountContext{now: now, calendars: calendars{windows: windows}, version: newestVersion{}}
+	return &accountContext{
+		now: now, calendars: calendars{windows: windows}, version: newestVersion{}, relatives: NewBooks(),
+	}
 }
 
 // toppedUpAccount has a limit of 200 a month, and a balance of 100 since 1 January.

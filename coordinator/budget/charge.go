@@ -105,14 +105,14 @@ func (b *Books) chargeOne(charged []quota.Key, e Entry, began quota.Micros) []qu
 	charged = append(charged, e.Key)
 	successor := b.successorOf(e.Key)
 	if successor == "" {
-		b.apply(e.Key, a, func() []Event { return a.book(&b.accountContext, e, began) })
+		b.applyCharge(e.Key, a, func() []Event { return a.book(&b.accountContext, e, began) })
 		return charged
 	}
 	to := b.open(successor)
 	if e.isRefund() && a.hasPeriod() {
 		e.Net = -b.refundMerged(e, a, successor, to)
 	}
-	b.apply(successor, to, func() []Event {
+	b.applyCharge(successor, to, func() []Event {
 		if e.Net > 0 && a.hasPeriod() {
 			b.behaviour.undateCharge(to, e)
 		}

@@ -96,6 +96,7 @@ func (e Event) digest() uint64 {
 	p := e.Period
 	h := digest(e.Key, int64(e.ID), int64(e.Percent), int64(p.Start), int64(p.End), int64(p.Limit), int64(p.Charged),
 		int64(p.Paid), int64(e.Balance))
+	h = mixUnlessZero(h, int64(p.Imported))
 	return mixUnlessZero(h, int64(e.Occasion), int64(e.Needed), int64(e.Corrected), int64(e.CorrectedToBalance))
 }
 

@@ -110,8 +110,10 @@ type RecordChange struct {
 	BroughtBalance int64  `protobuf:"zigzag64,11,opt,name=brought_balance,json=broughtBalance,proto3" json:"brought_balance,omitempty"`
 	BroughtUsed    int64  `protobuf:"varint,12,opt,name=brought_used,json=broughtUsed,proto3" json:"brought_used,omitempty"`
 	Revises        bool   `protobuf:"varint,20,opt,name=revises,proto3" json:"revises,omitempty"`
-	unknownFields  protoimpl.UnknownFields
-	sizeCache      protoimpl.SizeCache
+	// imports_plan is from cluster version 13 on.
+	ImportsPlan   bool `protobuf:"varint,21,opt,name=imports_plan,json=importsPlan,proto3" json:"imports_plan,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
 }
 
 func (x *RecordChange) Reset() {
@@ -235,6 +237,13 @@ func (x *RecordChange) GetRevises() bool {
 	return false
 }
 
+func (x *RecordChange) GetImportsPlan() bool {
+	if x != nil {
+		return x.ImportsPlan
+	}
+	return false
+}
+
 type Customer struct {
 	state   protoimpl.MessageState `protogen:"open.v1"`
 	Record  *CustomerRecord        `protobuf:"bytes,1,opt,name=record,proto3" json:"record,omitempty"`
@@ -255,8 +264,10 @@ type Customer struct {
 	Unplaced int64      `protobuf:"varint,14,opt,name=unplaced,proto3" json:"unplaced,omitempty"`
 	Missing  []*Pending `protobuf:"bytes,15,rep,name=missing,proto3" json:"missing,omitempty"`
 	// The rest is from cluster version 12 on.
-	Late          []*LateUsage `protobuf:"bytes,20,rep,name=late,proto3" json:"late,omitempty"`
-	Payments      []*Pending   `protobuf:"bytes,21,rep,name=payments,proto3" json:"payments,omitempty"`
+	Late     []*LateUsage `protobuf:"bytes,20,rep,name=late,proto3" json:"late,omitempty"`
+	Payments []*Pending   `protobuf:"bytes,21,rep,name=payments,proto3" json:"payments,omitempty"`
+	// plan_imported is from cluster version 13 on.
+	PlanImported  bool `protobuf:"varint,22,opt,name=plan_imported,json=planImported,proto3" json:"plan_imported,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -408,6 +419,13 @@ func (x *Customer) GetPayments() []*Pending {
 		return x.Payments
 	}
 	return nil
+}
+
+func (x *Customer) GetPlanImported() bool {
+	if x != nil {
+		return x.PlanImported
+	}
+	return false
 }
 
 type LateUsage struct {
@@ -885,7 +903,9 @@ type Period struct {
 	Unplaced  int64                  `protobuf:"varint,7,opt,name=unplaced,proto3" json:"unplaced,omitempty"`
 	LatestUs  int64                  `protobuf:"varint,8,opt,name=latest_us,json=latestUs,proto3" json:"latest_us,omitempty"`
 	// overdrawn is from cluster version 9 on.
-	Overdrawn     int64 `protobuf:"varint,9,opt,name=overdrawn,proto3" json:"overdrawn,omitempty"`
+	Overdrawn int64 `protobuf:"varint,9,opt,name=overdrawn,proto3" json:"overdrawn,omitempty"`
+	// imported is from cluster version 13 on.
+	Imported      int64 `protobuf:"varint,10,opt,name=imported,proto3" json:"imported,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -979,6 +999,13 @@ func (x *Period) GetLatestUs() int64 {
 func (x *Period) GetOverdrawn() int64 {
 	if x != nil {
 		return x.Overdrawn
+	}
+	return 0
+}
+
+func (x *Period) GetImported() int64 {
+	if x != nil {
+		return x.Imported
 	}
 	return 0
 }
@@ -1169,7 +1196,7 @@ const file_ledger_v1_customers_proto_rawDesc = "" +
 	"\x05at_us\x18\x01 \x01(\x03R\x04atUs\x12\x10\n" +
 	"\x03who\x18\x02 \x01(\tR\x03who\x12\x16\n" +
 	"\x06reason\x18\x03 \x01(\tR\x06reason\x121\n" +
-	"\achanges\x18\x04 \x03(\v2\x17.ledger.v1.RecordChangeR\achanges\"\x90\x03\n" +
+	"\achanges\x18\x04 \x03(\v2\x17.ledger.v1.RecordChangeR\achanges\"\xb3\x03\n" +
 	"\fRecordChange\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\fR\x03key\x12\x1d\n" +
 	"\aversion\x18\x02 \x01(\x04H\x00R\aversion\x88\x01\x01\x12\x19\n" +
@@ -1185,11 +1212,12 @@ const file_ledger_v1_customers_proto_rawDesc = "" +
 	" \x01(\x03R\x06chosen\x12'\n" +
 	"\x0fbrought_balance\x18\v \x01(\x12R\x0ebroughtBalance\x12!\n" +
 	"\fbrought_used\x18\f \x01(\x03R\vbroughtUsed\x12\x18\n" +
-	"\arevises\x18\x14 \x01(\bR\arevisesB\n" +
+	"\arevises\x18\x14 \x01(\bR\arevises\x12!\n" +
+	"\fimports_plan\x18\x15 \x01(\bR\vimportsPlanB\n" +
 	"\n" +
 	"\b_versionB\b\n" +
 	"\x06_limitB\t\n" +
-	"\a_anchor\"\xe8\x04\n" +
+	"\a_anchor\"\x8d\x05\n" +
 	"\bCustomer\x121\n" +
 	"\x06record\x18\x01 \x01(\v2\x19.ledger.v1.CustomerRecordR\x06record\x12\x18\n" +
 	"\abalance\x18\x02 \x01(\x12R\abalance\x12\x12\n" +
@@ -1208,7 +1236,8 @@ const file_ledger_v1_customers_proto_rawDesc = "" +
 	"\bunplaced\x18\x0e \x01(\x03R\bunplaced\x12,\n" +
 	"\amissing\x18\x0f \x03(\v2\x12.ledger.v1.PendingR\amissing\x12(\n" +
 	"\x04late\x18\x14 \x03(\v2\x14.ledger.v1.LateUsageR\x04late\x12.\n" +
-	"\bpayments\x18\x15 \x03(\v2\x12.ledger.v1.PendingR\bpayments\"M\n" +
+	"\bpayments\x18\x15 \x03(\v2\x12.ledger.v1.PendingR\bpayments\x12#\n" +
+	"\rplan_imported\x18\x16 \x01(\bR\fplanImported\"M\n" +
 	"\tLateUsage\x12\x13\n" +
 	"\x05in_us\x18\x01 \x01(\x03R\x04inUs\x12\x13\n" +
 	"\x05of_us\x18\x02 \x01(\x03R\x04ofUs\x12\x16\n" +
@@ -1250,7 +1279,7 @@ const file_ledger_v1_customers_proto_rawDesc = "" +
 	"\x02id\x18\x01 \x01(\x06R\x02id\x12\x16\n" +
 	"\x06tokens\x18\x02 \x01(\x12R\x06tokens\x12\x18\n" +
 	"\amissing\x18\x03 \x01(\x03R\amissing\x12\x14\n" +
-	"\x05terms\x18\x04 \x01(\x06R\x05terms\"\xf3\x01\n" +
+	"\x05terms\x18\x04 \x01(\x06R\x05terms\"\x8f\x02\n" +
 	"\x06Period\x12\x19\n" +
 	"\bstart_us\x18\x01 \x01(\x03R\astartUs\x12\x15\n" +
 	"\x06end_us\x18\x02 \x01(\x03R\x05endUs\x12\x14\n" +
@@ -1260,7 +1289,9 @@ const file_ledger_v1_customers_proto_rawDesc = "" +
 	"\tshortened\x18\x06 \x01(\bR\tshortened\x12\x1a\n" +
 	"\bunplaced\x18\a \x01(\x03R\bunplaced\x12\x1b\n" +
 	"\tlatest_us\x18\b \x01(\x03R\blatestUs\x12\x1c\n" +
-	"\toverdrawn\x18\t \x01(\x03R\toverdrawn\"k\n" +
+	"\toverdrawn\x18\t \x01(\x03R\toverdrawn\x12\x1a\n" +
+	"\bimported\x18\n" +
+	" \x01(\x03R\bimported\"k\n" +
 	"\aAbsence\x12\x13\n" +
 	"\x05at_us\x18\x01 \x01(\x03R\x04atUs\x12\x16\n" +
 	"\x06region\x18\x02 \x01(\tR\x06region\x12\x19\n" +

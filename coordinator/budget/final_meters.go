@@ -1,0 +1,102 @@
+package budget
+
+import (
+	"slices"
+
+	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/rules"
+)
+
+// A budget counts the estimates of open reservations, and a meter of final costs in the same rule does not. Where a
+// budget has such a meter, its thresholds wait until both accounts have reached them (account.withoutEstimates). Either
+// can be booked first, so this file lets each booking find the other account.
+
+// finalMeters indexes the budgets whose thresholds go by a meter. It is immutable.
+type finalMeters struct {
+	// ofBudget and ofMeter have the same pairs, by the class of that limit.
+	ofBudget map[string]rules.MeterPair
+	ofMeter  map[string][]rules.MeterPair
+}
+
+// indexFinalMeters finds the fixed-window budgets with thresholds that have exactly one final meter of the same period
+// and unit. All plans of a counter must have that meter, or it would lack a part of their usage.
+func (newestVersion) indexFinalMeters(set *rules.Set) finalMeters {
+	x := finalMeters{ofBudget: map[string]rules.MeterPair{}, ofMeter: map[string][]rules.MeterPair{}}
+	if set == nil {
+		return x
+	}
+	pairs := map[string][]rules.MeterPair{}
+	for _, p := range set.MeterPairs() {
+		if p.Budget.InFixedWindows() && len(p.Budget.NotifyAt()) > 0 && p.Mismatch() == "" {
+			pairs[p.Budget.Class()] = append(pairs[p.Budget.Class()], p)
+		}
+	}
+	plans, _ := set.Plans()
+	for _, b := range set.Budgets() {
+		class := b.Limit.Class()
+		if haveOneMeter(pairs[class], plans[class]) {
+			p := pairs[class][0]
+			x.ofBudget[class] = p
+			x.ofMeter[p.Meter.Class()] = append(x.ofMeter[p.Meter.Class()], p)
+		}
+	}
+	return x
+}
+
+// haveOneMeter reports whether the pairs of a budget all have the same meter, and include each plan that admits
+// requests. A budget without a counter has no plans.
+func haveOneMeter(pairs []rules.MeterPair, plans []rules.Plan) bool {
+	hasOtherMeter := func(p rules.MeterPair) bool { return p.Meter.Class() != pairs[0].Meter.Class() }
+	if len(pairs) == 0 || slices.ContainsFunc(pairs, hasOtherMeter) {
+		return false
+	}
+	metered := map[string]bool{}
+	for _, p := range pairs {
+		metered[p.Rule.ID] = true
+	}
+	lacksMeter := func(p rules.Plan) bool { return p.Limit.Burst > 0 && !metered[p.Rule] }
+	return !slices.ContainsFunc(plans, lacksMeter)
+}
+
+// finalMeterOf implements relatives.
+func (b *Books) finalMeterOf(a *account) *account {
+	p, hasMeter := b.meters.ofBudget[a.limit.Class()]
+	if !hasMeter {
+		return nil
+	}
+	return b.view(p.MeterKey(a.key))
+}
+
+// applyCharge is apply for an operation that books an entry. If the account is a final meter, it then checks the
+// thresholds of the customer's budgets.
+func (b *Books) applyCharge(k quota.Key, a *account, operation func() []Event) {
+	if p, hasMeter := b.meters.ofBudget[a.limit.Class()]; hasMeter && b.lag.Shards != 0 {
+		b.caughtUp(p.MeterKey(k)) // the last edit may have renamed it
+	}
+	b.apply(k, a, operation)
+	for _, p := range b.meters.ofMeter[a.limit.Class()] {
+		budget := b.caughtUp(p.BudgetKey(k))
+		if budget == nil { // its own booking is yet to come
+			continue
+		}
+		b.apply(budget.key, budget, func() []Event {
+			events := budget.rollOver(&b.accountContext)
+			return append(events, budget.checkThresholds(&b.accountContext)...)
+		})
+	}
+}
+
+// metersFirst returns the changes of an amendment with those of final meters at the front. A budget's thresholds are
+// checked with its change, and by then its meter must have the same anchor.
+func (b *Books) metersFirst(changes []Change) []*Change {
+	var meters, others []*Change
+	for i := range changes {
+		c := &changes[i]
+		if len(b.meters.ofMeter) > 0 && b.meters.ofMeter[b.limitOf(c.Key).Class()] != nil {
+			meters = append(meters, c)
+		} else {
+			others = append(others, c)
+		}
+	}
+	return append(meters, others...)
+}

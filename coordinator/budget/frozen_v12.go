@@ -1,0 +1,22 @@
+package budget
+
+import (
+	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/rules"
+)
+
+// Frozen: logs of cluster version 12 and older must keep their meaning.
+
+// version12 is the behaviour of cluster version 12, as overrides of newestVersion (see version.go).
+type version12 struct{ newestVersion }
+
+// assumesPlan takes the smallest plan for a fact, so imported usage can reach its thresholds.
+func (version12) assumesPlan(*accountContext, *account) bool { return false }
+
+// storePlan does not date the plan, so a request from before the change can replace it.
+func (version12) storePlan(_ *accountContext, a *account, _ *Change, p planLimit) { a.setPlan(p) }
+
+func (version12) noteImported(*account, quota.Tokens) {}
+
+// indexFinalMeters finds none, so estimates count towards all thresholds.
+func (version12) indexFinalMeters(*rules.Set) finalMeters { return finalMeters{} }
