@@ -171,6 +171,24 @@ var invoiceMutants = []Mutant{{
 	}},
 	Test: Test{"regional/enforce", "TestADenialIsOneEventForEachTopUp"},
 }, {
+	Name:   "estimate-reaches-a-threshold",
+	Breaks: "V6: a threshold goes by the budget's estimates, although a meter has the final costs.",
+	Edits: []Edit{{
+		File: "coordinator/budget/account_event.go",
+		Old:  "	used = a.withoutEstimates(t, used)\n",
+		New:  "",
+	}},
+	Test: Test{"coordinator/budget", "TestAnEstimateNeitherSendsNorUsesUpAWarning"},
+}, {
+	Name:   "import-overrules-a-request",
+	Breaks: "V8: a stale import replaces the plan that a request has named.",
+	Edits: []Edit{{
+		File: "coordinator/budget/account_change.go",
+		Old:  "	if c.ImportsPlan && isNamed {\n",
+		New:  "	if c.ImportsPlan && isNamed && false {\n",
+	}},
+	Test: Test{"coordinator/budget", "TestWhoChoosesThePlan"},
+}, {
 	Name:   "idle-periods-never-close",
 	Breaks: "V6: the leader rolls no shard over, so the periods of idle customers have no event.",
 	Edits: []Edit{{

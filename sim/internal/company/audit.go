@@ -113,7 +113,7 @@ func (c *Company) Applied(b ledger.Batch, res ledger.Result, tookOver bool) {
 	}
 	steps := map[string]*invoicecheck.Step{"": {}} // "" collects the keys without an owner
 	for _, owner := range regulars {
-		steps[owner] = &invoicecheck.Step{}
+		steps[owner] = &invoicecheck.Step{Meter: &invoicecheck.Meter{}}
 	}
 	concerned := false
 	heard := false
@@ -148,6 +148,7 @@ func (c *Company) Applied(b ledger.Batch, res ledger.Result, tookOver bool) {
 		steps[owner].Heard = heard
 		c.complete(books, owner, steps[owner])
 		c.audit.auditor.Step(owner, *steps[owner])
+		c.noteImportedPlan(owner, steps[owner])
 	}
 	c.reconcile(books)
 	for _, name := range booked {
@@ -204,6 +205,9 @@ func (c *Company) readOrders(p *budget.Posting, refusal error, steps map[string]
 			cust.Order(invoicecheck.Order{ID: change.ID, Amount: int64(change.TopUp + change.Brought.Balance)})
 			c.noteCustomLimit(cust, &change)
 		}
+		if change.ImportsPlan && refusal == nil {
+			steps[c.audit.owners[change.Key]].ImportedPlan = int64(change.Chosen)
+		}
 		switch order := &steps[c.audit.owners[change.Key]].Order; {
 		case change.Remove:
 			order.Removes = refusal == nil
@@ -241,6 +245,7 @@ func (c *Company) readBookings(p *budget.Posting, steps map[string]*invoicecheck
 		for _, e := range bk.Denied {
 			if owner := c.audit.owners[e.Key]; e.Key == c.rules.account(owner) {
 				steps[owner].Denied = int64(e.Net)
+				steps[owner].DeniedRequest = c.datedCharge(e)
 			}
 		}
 	}
@@ -295,6 +300,10 @@ func (c *Company) readCharges(region string, entries []budget.Entry, steps map[s
 		step := steps[c.audit.owners[key]]
 		step.Charges = append(step.Charges, charge)
 		if cust := c.ownerOf(key); cust != nil {
+			if cust.kind == meter && slices.Contains(regulars, cust.name) {
+				m := steps[cust.name].Meter
+				m.Charges = append(m.Charges, charge)
+			}
 			cust.Book(int64(c.books().Now()), charge)
 			latest := int64(max(e.Latest, e.Netted))
 			cust.NoteBooked(region, invoicecheck.Charge{Net: charge.Net, Made: charge.Made, Latest: latest})
@@ -381,6 +390,10 @@ func (c *Company) complete(books *budget.Books, owner string, s *invoicecheck.St
 	s.Dated = c.isDated()
 	s.CoversLate = c.coversLateUsage()
 	s.After = statementOf(u)
+	s.TracksImports = c.tracksImports()
+	s.HasPlans = c.rules.free != ""
+	s.Imported = int64(u.Period().Imported)
+	c.completeMeter(books, owner, s)
 	if c.rules.stranded {
 		return
 	}
@@ -393,4 +406,15 @@ func (c *Company) complete(books *budget.Books, owner string, s *invoicecheck.St
 	s.Named = slices.ContainsFunc(books.Windows(), func(w budget.Window) bool {
 		return u.Counted != nil && w.Calendar == u.Counted.Calendar() && w.End > books.Now()
 	})
+}
+
+// completeMeter fills in the running period of a customer's meter, or removes the meter if thresholds ignore it.
+func (c *Company) completeMeter(books *budget.Books, owner string, s *invoicecheck.Step) {
+	if !c.rules.final || c.rules.stranded || !c.tracksImports() {
+		s.Meter = nil
+		return
+	}
+	p := books.Usage(c.rules.meterAccount(owner)).Period()
+	s.Meter.End = int64(p.End)
+	s.Meter.Charged = int64(p.Charged)
 }

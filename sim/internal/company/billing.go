@@ -88,10 +88,6 @@ func (c *Company) takeBack() {
 
 func (c *Company) remove() { c.amend(budget.Change{Remove: true}) }
 
-func (c *Company) importBalance() {
-	c.amend(budget.Change{Brought: budget.Brought{Balance: c.anyAmount(), Used: c.anyAmount()}})
-}
-
 func (c *Company) reset() {
 	forgive := budget.Posting{Forgive: []quota.Key{c.rules.account(c.anyRegular().name)}}
 	c.cluster.Propose(ledger.Post{Posting: forgive})

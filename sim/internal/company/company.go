@@ -108,7 +108,7 @@ var activities = map[string]func(*Company){
 	draw.TopUps.Name:         every((*Company).topUp, 2),
 	draw.TakeBacks.Name:      every((*Company).takeBack, 6),
 	draw.RemovedRecords.Name: every((*Company).remove, 8),
-	draw.Imports.Name:        every((*Company).importBalance, 10),
+	draw.Imports.Name:        (*Company).startImports,
 	draw.CustomerResets.Name: every((*Company).reset, 10),
 	draw.Prepaid.Name:        every((*Company).fundPrepaid, 3),
 

@@ -17,6 +17,7 @@
 //	company.go      New, the table of activities, backups, and the last checks
 //	rules.go        its rule file, and the keys of its accounts
 //	billing.go      the billing system: custom limits, anchors, renewals, top-ups, edits of rules
+//	imports.go      its imports of plans, balances and usage
 //	customers.go    the kinds of customers, and how they sign up; erasure.go has how they leave
 //	requests.go     reservations; settlements.go has their actual costs
 //	faults.go       the faults that are timed to hit its requests

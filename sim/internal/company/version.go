@@ -17,5 +17,8 @@ func (c *Company) placesRefundsAcrossMerges() bool { return c.version() >= quota
 // deletesHints reports whether a key's hints leave the stores when its account does.
 func (c *Company) deletesHints() bool { return c.version() >= quota.StrictVersion }
 
+// tracksImports reports whether the books keep imported plans and usage apart, and thresholds go by final costs.
+func (c *Company) tracksImports() bool { return c.version() >= quota.OutageVersion }
+
 // isUpgradedSince reports whether the cluster has been upgraded since it had version v.
 func (c *Company) isUpgradedSince(v quota.ClusterVersion) bool { return v < c.version() }

@@ -43,6 +43,11 @@ type customerState struct {
 	ids map[string]bool
 	// recent are the dated charges and refunds that came in the running period.
 	recent []Charge
+	// imported is the usage that was imported into the running period.
+	imported int64
+	// wasMetered is Step.isMetered of the last step.
+	wasMetered bool
+	plan       planState
 	lateUsage
 	eventState
 }
@@ -74,7 +79,10 @@ func (a *Auditor) Step(name string, s Step) {
 	c.followRetention(&s)
 	ended := a.checkPeriods(c, &s)
 	a.checkAmounts(c, &s, ended)
+	a.checkImported(c, &s, ended)
+	a.checkPlan(c, &s)
 	a.checkEvents(c, &s, ended)
+	c.wasMetered = s.isMetered()
 	c.last = s.After
 	c.now = s.Now
 	c.calendar = s.Calendar
@@ -92,6 +100,7 @@ func (a *Auditor) Backup(now int64) (restore func()) {
 		copied.covers = slices.Clone(c.covers)
 		copied.recent = slices.Clone(c.recent)
 		copied.eventState = c.eventState.clone()
+		copied.plan.importedAt = 0 // a backup does not date plans
 		if running := c.last.Running; running.Shortened && running.Start != c.shortenedBefore {
 			copied.shortenedBefore = running.Start
 			copied.shortenedFrom = a.lostFrom

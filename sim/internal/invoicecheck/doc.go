@@ -14,6 +14,8 @@
 //	Late    Late usage of a local-first budget first uses, once, what its own periods had left. That part takes neither
 //	        quota nor balance, and its refund frees neither.
 //	Tell    Each end of a period, each threshold and each refusal has one event, whose name survives a restore.
+//	        A threshold waits until the plan is known, and until a meter of final costs has reached it too.
+//	Plan    An import sets a plan that no request has named, and no other. No older request replaces it.
 //
 // A Reconciler sees each request and each settlement as well, and so checks the whole path from an agent to the export:
 //
