@@ -109,7 +109,11 @@ func (c *Client) ReserveEach(ctx context.Context, r Request, estimates ...uint64
 func (c *Client) reserve(ctx context.Context, r Request) (Decision, error) {
 	question := c.question(r)
 	question["reserve"] = true
-	return c.decide(ctx, question, 0)
+	d, err := c.decide(ctx, question, 0)
+	if d.Allowed && d.Failure != nil {
+		c.cfg.Log.Print("quorate: a reservation has failed open, so its cost is neither limited nor billed")
+	}
+	return d, err
 }
 
 func (c *Client) question(r Request) map[string]any {

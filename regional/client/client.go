@@ -55,7 +55,7 @@ type Config struct {
 	// Transport is for certificates or tracing. The default uses no proxy.
 	Transport http.RoundTripper
 	// Log gets a line when the agent stops answering, one when it answers again, one for each lost
-	// settlement, and the errors of middleware. Default: that of package log.
+	// settlement and each reservation that fails open, and the errors of middleware. Default: that of package log.
 	Log *log.Logger
 }
 

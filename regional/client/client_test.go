@@ -46,6 +46,21 @@ func TestNewNamesAllProblems(t *testing.T) {
 	}
 }
 
+func TestEachReservationThatFailsOpenIsLogged(t *testing.T) {
+	c, lines := failingOpen(t, func(*http.Request) (int, string, error) { return 0, "", syscall.ECONNREFUSED })
+	_, checkErr := c.Check(t.Context(), Request{})
+	_, firstErr := c.Reserve(t.Context(), Request{}, 5)
+	_, secondErr := c.ReserveEach(t.Context(), Request{}, 5)
+	c.cfg.OnFailure = Deny
+	_, deniedErr := c.Reserve(t.Context(), Request{}, 5)
+	if err := errors.Join(checkErr, firstErr, secondErr, deniedErr); err != nil {
+		t.Fatal(err)
+	}
+	if strings.Count(lines.String(), "a reservation has failed open") != 2 {
+		t.Errorf("want two such lines, have %q", lines)
+	}
+}
+
 func TestOnlyTheClientsOwnTimeoutFailsOpen(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c, lines := failingOpen(t, func(r *http.Request) (int, string, error) {

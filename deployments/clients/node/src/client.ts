@@ -26,7 +26,10 @@ export interface Config {
   maxInFlight?: number;
   /** For certificates or tracing. */
   fetch?: (url: string, init: RequestInit) => Promise<Response>;
-  /** Gets a line when the agent stops answering or answers again, and for each lost settlement. Default console.warn. */
+  /**
+   * Gets a line when the agent stops answering or answers again, for each lost settlement, and for each reservation
+   * that fails open. Default console.warn.
+   */
   log?: (line: string) => void;
 }
 
@@ -87,7 +90,11 @@ export class Client {
   /** Checks an estimated cost, which settle() corrects later. */
   async reserve(descriptors: Descriptors, estimate: Costs, { override }: Omit<Options, "hits"> = {}): Promise<Decision> {
     const question = wire.question(this.#config.domain, descriptors, wire.amounts("estimate", estimate), override);
-    return this.#decide({ ...question, reserve: true });
+    const decision = await this.#decide({ ...question, reserve: true });
+    if (decision.allowed && decision.failure) {
+      this.#config.log("quorate: a reservation has failed open, so its cost is neither limited nor billed");
+    }
+    return decision;
   }
 
   /**

@@ -16,7 +16,7 @@ from urllib3.util import Url, parse_url
 
 from . import _wire
 from ._backlog import Backlog
-from ._flight import Flight
+from ._flight import Flight, log
 from ._process import PerProcess
 from ._transport import Awaited, Blocking, Silence
 from ._wire import Answer, Decision, Descriptors, Fields, Hits, InvalidError, Override, Settlement
@@ -129,6 +129,12 @@ class _Wait:
         return decision, self._was_denied and not decision.never and decision.retry_after <= self.left()
 
 
+def _logged_if_unbilled(reserved: Decision) -> Decision:
+    if reserved.allowed and reserved.failure:
+        log.warning("quorate: a reservation has failed open, so its cost is neither limited nor billed")
+    return reserved
+
+
 def _settlement(reply: Reply) -> Settlement:
     if isinstance(reply, Silence):
         return Settlement("no_agent", failure=reply.cause)
@@ -158,7 +164,7 @@ class Client(_Base):
     def reserve(self, descriptors: Descriptors, estimate: Hits, *, override: Override = None) -> Decision:
         """Checks an estimated cost, which settle() corrects later."""
         body = _wire.question(self._domain, descriptors, estimate, override) | {"reserve": True}
-        return self._decide(body)
+        return _logged_if_unbilled(self._decide(body))
 
     def settle(self, reservation: str | None, actual: Hits) -> Settlement:
         """Replaces the estimate by the actual cost. Calls within 10 minutes count once.
@@ -229,7 +235,7 @@ class AsyncClient(_Base):
     async def reserve(self, descriptors: Descriptors, estimate: Hits, *, override: Override = None) -> Decision:
         """See Client.reserve."""
         body = _wire.question(self._domain, descriptors, estimate, override) | {"reserve": True}
-        return await self._decide(body)
+        return _logged_if_unbilled(await self._decide(body))
 
     async def settle(self, reservation: str | None, actual: Hits) -> Settlement:
         """See Client.settle. It also works in the `finally` of a stream whose customer has left."""

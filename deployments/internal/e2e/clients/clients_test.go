@@ -69,6 +69,12 @@ func TestClients(t *testing.T) {
 			observer.testEndings(t, python, program, "is_a_child", "is_a_server", "leaves_its_loop",
 				"is_a_server_without_lifespan", "is_a_celery_child")
 		},
+		"unbilled/python": func(t *testing.T) {
+			testUnbilledCallsAreLogged(t, python, 2, "venv/bin/python", "-c", pythonWithoutAgent, nobody)
+		},
+		"unbilled/node": func(t *testing.T) {
+			testUnbilledCallsAreLogged(t, node, 1, "node", "--input-type=module", "-e", nodeWithoutAgent, nobody)
+		},
 		"ending/node": func(t *testing.T) { observer.testEndings(t, node, []string{"node", "ending.js"}) },
 		"preloaded":   func(t *testing.T) { testPreloadingServer(t, python, us) },
 		"restart":     func(t *testing.T) { testPlannedStop(t, programs) },
