@@ -160,7 +160,7 @@ func TestAccountsMoveWithBalanceAndUse(t *testing.T) {
 	s := startShopWith(t, decimal("shop", "user")+"---\n"+decimal("csv", "org")+"---\n"+decimal("json", "org"))
 	all := []string{"limit", "anchor", "used", "balance"}
 	const imported = "user;limit;anchor;used;balance\nada;900;31.01.2025 15:30;120;1.000,125\nbo;;;0;2,125\n"
-	s.expect(cli.OK, "customers import", "adds balances of 1002.25 requests", s.file(imported))
+	s.expect(cli.OK, "customers import", "adds 1002.25 of prepaid usage", s.file(imported))
 	s.awaitAdmitted("us", "user=ada&hits=30000")
 	s.expect(cli.OK, "usage user=ada", "150")
 	s.expect(cli.OK, "customers import", "0 new, 0 changed, 2 unchanged", s.file(imported))

@@ -34,7 +34,7 @@ func amountOf(what string, n float64, l *rules.Limit) (quota.Tokens, error) {
 	case amount%hit == 0 && requests(amount) == n:
 		return amount, nil
 	case hit == quota.Token:
-		return 0, invalidf("the %s is %v, but the budget counts whole requests; decimals need `hits_per_request` in its rule",
+		return 0, invalidf("the %s is %v, but the budget counts whole numbers; decimals need `hits_per_request` in its rule",
 			what, n)
 	}
 	return 0, invalidf("the %s is %v, but the budget counts in steps of %s, as set by its `hits_per_request`", what, n,
@@ -73,7 +73,7 @@ func topUpOf(req *quoratev1.TopUpCustomerRequest, l *rules.Limit) (quota.Tokens,
 	case req.GetDecimalAmount() != 0:
 		return amountOf("amount", req.GetDecimalAmount(), l)
 	case n == 0 || n < -quota.MaxWhole || n > quota.MaxWhole:
-		return 0, invalidf("the amount is %d; specify 1 to %d requests, or a negative number to deduct them", n,
+		return 0, invalidf("the amount is %d; specify 1 to %d, or a negative number to deduct that much", n,
 			quota.MaxWhole)
 	}
 	return quota.Tokens(req.GetAmount()) * quota.Token, nil

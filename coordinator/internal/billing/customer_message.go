@@ -37,7 +37,7 @@ func customerPeriod(p budget.Period, c *budget.Customer, absences budget.Absence
 		Start: Timestamp(p.Start), End: Timestamp(p.End),
 		Limit: requests(p.Limit), Charged: requests(p.Charged), FromBalance: requests(p.Paid),
 		AwayAtStart: absences.At(p.Start), AwayAtEnd: absences.At(p.End), Shortened: p.Shortened,
-		Unplaced: requests(p.Unplaced), Overdrawn: requests(p.Overdrawn),
+		Unplaced: requests(p.Unplaced), Overdrawn: requests(p.Overdrawn), Imported: requests(p.Imported),
 	}
 	for _, x := range c.CorrectionsIn(p) {
 		m.Corrections = append(m.Corrections, correction(x))

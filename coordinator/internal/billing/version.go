@@ -15,3 +15,6 @@ func anchorsHaveTimes(v quota.ClusterVersion) bool { return v >= quota.InvoiceVe
 
 // hasCustomRates reports whether a customer can have a custom rate limit.
 func hasCustomRates(v quota.ClusterVersion) bool { return v >= quota.InvoiceVersion }
+
+// marksImportedPlans reports whether the books tell an imported plan from one that a request has named.
+func marksImportedPlans(v quota.ClusterVersion) bool { return v >= quota.OutageVersion }

@@ -648,7 +648,7 @@ type TopUpCustomerRequest struct {
 	Keys map[string]string `protobuf:"bytes,2,rep,name=keys,proto3" json:"keys,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"bytes,2,opt,name=value"`
 	// The name of a limit or a counter. It is needed only if the customer has several budgets.
 	Budget string `protobuf:"bytes,3,opt,name=budget,proto3" json:"budget,omitempty"`
-	// The requests to add. Below 0 it takes back as much as is left of the balance.
+	// The amount to add. Below 0 it takes back as much as is left of the balance.
 	Amount int64 `protobuf:"varint,4,opt,name=amount,proto3" json:"amount,omitempty"`
 	// Names the top-up, like the number of an order, in at most 128 bytes. An account remembers its last 1,000 ids. The same id
 	// with another amount is refused with ALREADY_EXISTS.
@@ -968,12 +968,13 @@ func (x *ImportCustomersRequest) GetReason() string {
 
 // One record of an import. The fields are those of SetCustomerRequest.
 type CustomerRow struct {
-	state      protoimpl.MessageState `protogen:"open.v1"`
-	Keys       map[string]string      `protobuf:"bytes,1,rep,name=keys,proto3" json:"keys,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"bytes,2,opt,name=value"`
-	Budget     string                 `protobuf:"bytes,2,opt,name=budget,proto3" json:"budget,omitempty"`
-	Limit      *uint32                `protobuf:"varint,3,opt,name=limit,proto3,oneof" json:"limit,omitempty"`
-	ClearLimit bool                   `protobuf:"varint,4,opt,name=clear_limit,json=clearLimit,proto3" json:"clear_limit,omitempty"`
-	Anchor     *string                `protobuf:"bytes,5,opt,name=anchor,proto3,oneof" json:"anchor,omitempty"`
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// They may include the key that selects the plan of a counter. That sets the plan, unless a request has named one.
+	Keys       map[string]string `protobuf:"bytes,1,rep,name=keys,proto3" json:"keys,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"bytes,2,opt,name=value"`
+	Budget     string            `protobuf:"bytes,2,opt,name=budget,proto3" json:"budget,omitempty"`
+	Limit      *uint32           `protobuf:"varint,3,opt,name=limit,proto3,oneof" json:"limit,omitempty"`
+	ClearLimit bool              `protobuf:"varint,4,opt,name=clear_limit,json=clearLimit,proto3" json:"clear_limit,omitempty"`
+	Anchor     *string           `protobuf:"bytes,5,opt,name=anchor,proto3,oneof" json:"anchor,omitempty"`
 	// A balance that the customer brings from elsewhere. It is added once: an import that repeats it changes nothing.
 	Balance *float64 `protobuf:"fixed64,6,opt,name=balance,proto3,oneof" json:"balance,omitempty"`
 	// What the customer has used of the running period elsewhere, likewise added once. It counts against the limit, and is
@@ -1107,7 +1108,9 @@ type ImportCustomersResponse struct {
 	RatesAdded int32 `protobuf:"varint,11,opt,name=rates_added,json=ratesAdded,proto3" json:"rates_added,omitempty"`
 	// In a dry run, the group of each row, or "". A customer's budget and final meter are one group. Send its rows in
 	// one call, so that a changed anchor beats an unchanged one.
-	Groups        []string `protobuf:"bytes,12,rep,name=groups,proto3" json:"groups,omitempty"`
+	Groups []string `protobuf:"bytes,12,rep,name=groups,proto3" json:"groups,omitempty"`
+	// The keys that select among the plans of the domain's counters. A row may have these, too.
+	PlanKeyNames  []string `protobuf:"bytes,13,rep,name=plan_key_names,json=planKeyNames,proto3" json:"plan_key_names,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1222,6 +1225,13 @@ func (x *ImportCustomersResponse) GetRatesAdded() int32 {
 func (x *ImportCustomersResponse) GetGroups() []string {
 	if x != nil {
 		return x.Groups
+	}
+	return nil
+}
+
+func (x *ImportCustomersResponse) GetPlanKeyNames() []string {
+	if x != nil {
+		return x.PlanKeyNames
 	}
 	return nil
 }
@@ -1493,7 +1503,9 @@ type CustomerPeriod struct {
 	// The refunds that have found no charge, and so are not taken off charged. Usually 0.
 	Unplaced float64 `protobuf:"fixed64,10,opt,name=unplaced,proto3" json:"unplaced,omitempty"`
 	// The part of from_balance that a prepaid balance lacked at the end of the period, or lacks now. The next top-up repays it.
-	Overdrawn     float64 `protobuf:"fixed64,11,opt,name=overdrawn,proto3" json:"overdrawn,omitempty"`
+	Overdrawn float64 `protobuf:"fixed64,11,opt,name=overdrawn,proto3" json:"overdrawn,omitempty"`
+	// The usage that an import has brought into this period. It counts against the limit, and is not in charged.
+	Imported      float64 `protobuf:"fixed64,12,opt,name=imported,proto3" json:"imported,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1601,6 +1613,13 @@ func (x *CustomerPeriod) GetUnplaced() float64 {
 func (x *CustomerPeriod) GetOverdrawn() float64 {
 	if x != nil {
 		return x.Overdrawn
+	}
+	return 0
+}
+
+func (x *CustomerPeriod) GetImported() float64 {
+	if x != nil {
+		return x.Imported
 	}
 	return 0
 }
@@ -2040,7 +2059,13 @@ type UsageRow struct {
 	// True if the period has ended. Then the row's amounts never change.
 	Closed bool `protobuf:"varint,5,opt,name=closed,proto3" json:"closed,omitempty"`
 	// True if the budget is a meter. Then the limit of the period is 0.
-	Meter         bool `protobuf:"varint,20,opt,name=meter,proto3" json:"meter,omitempty"`
+	Meter bool `protobuf:"varint,20,opt,name=meter,proto3" json:"meter,omitempty"`
+	// What counts against the limit now, without what the balance has paid. Absent in a closed period.
+	Used *float64 `protobuf:"fixed64,21,opt,name=used,proto3,oneof" json:"used,omitempty"`
+	// What can still be spent, of the limit and the balance together. Absent in a closed period.
+	Left *float64 `protobuf:"fixed64,22,opt,name=left,proto3,oneof" json:"left,omitempty"`
+	// What top-ups have left. Absent in a closed period.
+	Balance       *float64 `protobuf:"fixed64,23,opt,name=balance,proto3,oneof" json:"balance,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2115,6 +2140,27 @@ func (x *UsageRow) GetMeter() bool {
 		return x.Meter
 	}
 	return false
+}
+
+func (x *UsageRow) GetUsed() float64 {
+	if x != nil && x.Used != nil {
+		return *x.Used
+	}
+	return 0
+}
+
+func (x *UsageRow) GetLeft() float64 {
+	if x != nil && x.Left != nil {
+		return *x.Left
+	}
+	return 0
+}
+
+func (x *UsageRow) GetBalance() float64 {
+	if x != nil && x.Balance != nil {
+		return *x.Balance
+	}
+	return 0
 }
 
 type ListEventsRequest struct {
@@ -2285,8 +2331,10 @@ type CustomerEvent struct {
 	// The sums of refunded and to_balance of the period's corrections, for the end of a period.
 	Corrected          float64 `protobuf:"fixed64,16,opt,name=corrected,proto3" json:"corrected,omitempty"`
 	CorrectedToBalance float64 `protobuf:"fixed64,17,opt,name=corrected_to_balance,json=correctedToBalance,proto3" json:"corrected_to_balance,omitempty"`
-	unknownFields      protoimpl.UnknownFields
-	sizeCache          protoimpl.SizeCache
+	// The usage that an import has brought into the period. It counts against the limit, and is not in charged.
+	Imported      float64 `protobuf:"fixed64,18,opt,name=imported,proto3" json:"imported,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
 }
 
 func (x *CustomerEvent) Reset() {
@@ -2438,6 +2486,13 @@ func (x *CustomerEvent) GetCorrectedToBalance() float64 {
 	return 0
 }
 
+func (x *CustomerEvent) GetImported() float64 {
+	if x != nil {
+		return x.Imported
+	}
+	return 0
+}
+
 var File_quorate_v1_customers_proto protoreflect.FileDescriptor
 
 const file_quorate_v1_customers_proto_rawDesc = "" +
@@ -2563,7 +2618,7 @@ const file_quorate_v1_customers_proto_rawDesc = "" +
 	"\n" +
 	"\b_balanceB\a\n" +
 	"\x05_usedB\a\n" +
-	"\x05_rate\"\x92\x03\n" +
+	"\x05_rate\"\xb8\x03\n" +
 	"\x17ImportCustomersResponse\x12\x18\n" +
 	"\acreated\x18\x01 \x01(\rR\acreated\x12\x18\n" +
 	"\aupdated\x18\x02 \x01(\rR\aupdated\x12\x1c\n" +
@@ -2578,7 +2633,8 @@ const file_quorate_v1_customers_proto_rawDesc = "" +
 	" \x01(\rR\brateRoom\x12\x1f\n" +
 	"\vrates_added\x18\v \x01(\x05R\n" +
 	"ratesAdded\x12\x16\n" +
-	"\x06groups\x18\f \x03(\tR\x06groups\"8\n" +
+	"\x06groups\x18\f \x03(\tR\x06groups\x12$\n" +
+	"\x0eplan_key_names\x18\r \x03(\tR\fplanKeyNames\"8\n" +
 	"\n" +
 	"RowProblem\x12\x10\n" +
 	"\x03row\x18\x01 \x01(\rR\x03row\x12\x18\n" +
@@ -2609,7 +2665,7 @@ const file_quorate_v1_customers_proto_rawDesc = "" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
 	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01B\f\n" +
 	"\n" +
-	"_own_limit\"\x99\x03\n" +
+	"_own_limit\"\xb5\x03\n" +
 	"\x0eCustomerPeriod\x120\n" +
 	"\x05start\x18\x01 \x01(\v2\x1a.google.protobuf.TimestampR\x05start\x12,\n" +
 	"\x03end\x18\x02 \x01(\v2\x1a.google.protobuf.TimestampR\x03end\x12\x14\n" +
@@ -2622,7 +2678,8 @@ const file_quorate_v1_customers_proto_rawDesc = "" +
 	"\vcorrections\x18\t \x03(\v2\x16.quorate.v1.CorrectionR\vcorrections\x12\x1a\n" +
 	"\bunplaced\x18\n" +
 	" \x01(\x01R\bunplaced\x12\x1c\n" +
-	"\toverdrawn\x18\v \x01(\x01R\toverdrawn\"\xc1\x01\n" +
+	"\toverdrawn\x18\v \x01(\x01R\toverdrawn\x12\x1a\n" +
+	"\bimported\x18\f \x01(\x01R\bimported\"\xc1\x01\n" +
 	"\n" +
 	"Correction\x12=\n" +
 	"\fperiod_start\x18\x01 \x01(\v2\x1a.google.protobuf.TimestampR\vperiodStart\x129\n" +
@@ -2664,17 +2721,24 @@ const file_quorate_v1_customers_proto_rawDesc = "" +
 	"\x05as_of\x18\x03 \x01(\v2\x1a.google.protobuf.TimestampR\x04asOf\x12!\n" +
 	"\faway_regions\x18\x04 \x03(\tR\vawayRegions\x12\x1a\n" +
 	"\bwarnings\x18\x05 \x03(\tR\bwarnings\x12\x1b\n" +
-	"\tkey_names\x18\x06 \x03(\tR\bkeyNames\"\x81\x02\n" +
+	"\tkey_names\x18\x06 \x03(\tR\bkeyNames\"\xf0\x02\n" +
 	"\bUsageRow\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x122\n" +
 	"\x04keys\x18\x02 \x03(\v2\x1e.quorate.v1.UsageRow.KeysEntryR\x04keys\x12\x16\n" +
 	"\x06budget\x18\x03 \x01(\tR\x06budget\x122\n" +
 	"\x06period\x18\x04 \x01(\v2\x1a.quorate.v1.CustomerPeriodR\x06period\x12\x16\n" +
 	"\x06closed\x18\x05 \x01(\bR\x06closed\x12\x14\n" +
-	"\x05meter\x18\x14 \x01(\bR\x05meter\x1a7\n" +
+	"\x05meter\x18\x14 \x01(\bR\x05meter\x12\x17\n" +
+	"\x04used\x18\x15 \x01(\x01H\x00R\x04used\x88\x01\x01\x12\x17\n" +
+	"\x04left\x18\x16 \x01(\x01H\x01R\x04left\x88\x01\x01\x12\x1d\n" +
+	"\abalance\x18\x17 \x01(\x01H\x02R\abalance\x88\x01\x01\x1a7\n" +
 	"\tKeysEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
-	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01\"^\n" +
+	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01B\a\n" +
+	"\x05_usedB\a\n" +
+	"\x05_leftB\n" +
+	"\n" +
+	"\b_balance\"^\n" +
 	"\x11ListEventsRequest\x12\x14\n" +
 	"\x05after\x18\x01 \x01(\tR\x05after\x12\x16\n" +
 	"\x06domain\x18\x02 \x01(\tR\x06domain\x12\x1b\n" +
@@ -2684,7 +2748,7 @@ const file_quorate_v1_customers_proto_rawDesc = "" +
 	"\vnext_cursor\x18\x02 \x01(\tR\n" +
 	"nextCursor\x12\x12\n" +
 	"\x04more\x18\x03 \x01(\bR\x04more\x12\x16\n" +
-	"\x06missed\x18\x04 \x01(\bR\x06missed\"\x90\x05\n" +
+	"\x06missed\x18\x04 \x01(\bR\x06missed\"\xac\x05\n" +
 	"\rCustomerEvent\x12\x12\n" +
 	"\x04type\x18\x01 \x01(\tR\x04type\x12\x0e\n" +
 	"\x02id\x18\x02 \x01(\tR\x02id\x12.\n" +
@@ -2704,7 +2768,8 @@ const file_quorate_v1_customers_proto_rawDesc = "" +
 	"\x06needed\x18\x0e \x01(\x01R\x06needed\x12\x1c\n" +
 	"\tshortened\x18\x0f \x01(\bR\tshortened\x12\x1c\n" +
 	"\tcorrected\x18\x10 \x01(\x01R\tcorrected\x120\n" +
-	"\x14corrected_to_balance\x18\x11 \x01(\x01R\x12correctedToBalance\x1a7\n" +
+	"\x14corrected_to_balance\x18\x11 \x01(\x01R\x12correctedToBalance\x12\x1a\n" +
+	"\bimported\x18\x12 \x01(\x01R\bimported\x1a7\n" +
 	"\tKeysEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
 	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x012\x95\x05\n" +
@@ -2851,6 +2916,7 @@ func file_quorate_v1_customers_proto_init() {
 	file_quorate_v1_customers_proto_msgTypes[11].OneofWrappers = []any{}
 	file_quorate_v1_customers_proto_msgTypes[14].OneofWrappers = []any{}
 	file_quorate_v1_customers_proto_msgTypes[18].OneofWrappers = []any{}
+	file_quorate_v1_customers_proto_msgTypes[21].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{

@@ -42,7 +42,7 @@ const (
 // value are enough. A value that the rules hide is answered as "=" and its digest, which requests accept too. If a
 // descriptor has a key twice, the second one is written "key#2".
 //
-// Amounts are requests, as in the rule. Every call may be sent again. A cluster before version 4 answers
+// Amounts are in the unit that the rule counts, like requests or tokens. Every call may be sent again. A cluster before version 4 answers
 // FAILED_PRECONDITION.
 type CustomersClient interface {
 	// Makes or changes a customer's record. What was used stays.
@@ -163,7 +163,7 @@ func (c *customersClient) ListEvents(ctx context.Context, in *ListEventsRequest,
 // value are enough. A value that the rules hide is answered as "=" and its digest, which requests accept too. If a
 // descriptor has a key twice, the second one is written "key#2".
 //
-// Amounts are requests, as in the rule. Every call may be sent again. A cluster before version 4 answers
+// Amounts are in the unit that the rule counts, like requests or tokens. Every call may be sent again. A cluster before version 4 answers
 // FAILED_PRECONDITION.
 type CustomersServer interface {
 	// Makes or changes a customer's record. What was used stays.

@@ -32,10 +32,12 @@ type Event struct {
 	Balance     show.Tokens `json:"balance"`
 	// Needed is the amount that a denied request required.
 	Needed show.Tokens `json:"needed"`
-	// The remaining fields are set when a period ends, and match the usage export.
+	// These three are set when a period ends, and match the usage export.
 	Shortened          bool        `json:"shortened"`
 	Corrected          show.Tokens `json:"corrected"`
 	CorrectedToBalance show.Tokens `json:"corrected_to_balance"`
+	// Imported is the usage that an import has brought into the period. It is not part of Charged.
+	Imported show.Tokens `json:"imported"`
 }
 
 func ToEvent(m *quoratev1.CustomerEvent) Event {
@@ -45,7 +47,7 @@ func ToEvent(m *quoratev1.CustomerEvent) Event {
 		fromRequests(m.GetLimit()), fromRequests(m.GetCharged()), fromRequests(m.GetFromBalance()),
 		fromRequests(m.GetBalance()),
 		fromRequests(m.GetNeeded()), m.GetShortened(), fromRequests(m.GetCorrected()),
-		fromRequests(m.GetCorrectedToBalance()),
+		fromRequests(m.GetCorrectedToBalance()), fromRequests(m.GetImported()),
 	}
 }
 
@@ -62,7 +64,15 @@ func (e Event) cells() []string {
 		summary += ", shortened"
 	}
 	return []string{e.ID, show.TimeText(e.Time), e.Domain, Customer{Keys: e.Keys, Budget: e.Budget}.Name(), summary,
-		e.Charged.String(), e.Limit.String(), e.Balance.String()}
+		e.chargedText(), e.Limit.String(), e.Balance.String()}
+}
+
+// chargedText includes the imported usage, which also counts towards a threshold.
+func (e Event) chargedText() string {
+	if e.Imported == 0 {
+		return e.Charged.String()
+	}
+	return fmt.Sprintf("%s + %s imported", e.Charged, e.Imported)
 }
 
 // EventsEnd follows the events in JSON and YAML.
@@ -81,7 +91,7 @@ func PrintEvent(w io.Writer, format output.Format, e Event) error {
 	return output.Write(w, format, []Event{e}, func(w io.Writer) error {
 		summary := e.cells()[:slices.Index(eventHeader, "CHARGED")]
 		_, err := fmt.Fprintln(w, output.Line(fmt.Sprintf("%s: charged %s of %s, balance %s", strings.Join(summary, "  "),
-			e.Charged, e.Limit, e.Balance)))
+			e.chargedText(), e.Limit, e.Balance)))
 		return err
 	})
 }

@@ -1,6 +1,7 @@
 package customerlist
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"maps"
@@ -24,13 +25,15 @@ const (
 	rateColumn    = "rate"
 	// ownLimitColumn is the custom limit in the JSON of `customers ls`, where `limit` may be the rule's.
 	ownLimitColumn = "own_limit"
+	// planPrefix is followed by a key that selects the customer's plan.
+	planPrefix = "the plan's "
 )
 
 var (
 	// TermColumns take precedence over a descriptor key with the same name. secondaryColumns do not.
 	TermColumns      = []string{limitColumn, anchorColumn, budgetColumn}
 	secondaryColumns = []string{balanceColumn, usedColumn, accountColumn, rateColumn}
-	// A file must have at least one of settingColumns.
+	// A file must have a plan, or at least one of settingColumns.
 	settingColumns = []string{limitColumn, anchorColumn, balanceColumn, usedColumn, rateColumn}
 )
 
@@ -38,11 +41,13 @@ var (
 const maxIgnored = 50
 
 // columns assigns a role to each column of an import: one of the constants above, or a descriptor key prefixed with
-// sheet.KeyPrefix.
+// sheet.KeyPrefix or planPrefix.
 type columns struct {
 	keys []string
 	// rateKeys are the keys of the domain's rate limits. They count as keys only if the file has a rate column.
 	rateKeys []string
+	// planKeys select among the plans of the domain's counters. Every other role takes precedence.
+	planKeys []string
 	// overrides holds the roles set by flags, by PlainName. An ignored column maps to "".
 	overrides map[string]string
 	// unseen holds the flags whose column has not appeared in the file yet, by the column's PlainName.
@@ -62,17 +67,19 @@ type binding struct {
 	problem      error
 }
 
-// newColumns takes the keys of the domain's budgets and rate limits, and the values of --column and --ignore.
-func newColumns(keys, rateKeys, renamed, ignore []string) (*columns, error) {
+// newColumns takes the keys of the domain, and the values of --column and --ignore.
+func newColumns(keys Keys, renamed, ignore []string) (*columns, error) {
 	cs := &columns{
-		keys: keys, rateKeys: rateKeys, unseen: map[string]columnFlag{}, roles: map[string]string{}, ignored: []string{},
+		keys: keys.Budgets, rateKeys: keys.Rates, planKeys: keys.Plans,
+		unseen: map[string]columnFlag{}, roles: map[string]string{}, ignored: []string{},
 	}
 	overrides := map[string]string{}
 	for _, text := range renamed {
 		name, header, _ := strings.Cut(text, "=")
-		role := cs.byName(strings.TrimSpace(name), []string{rateColumn})
+		name = strings.TrimSpace(name)
+		role := cmp.Or(cs.byName(name, nil), cs.byName(name, []string{rateColumn}))
 		if header == "" || role == "" {
-			names := slices.Concat(keys, TermColumns, []string{balanceColumn, usedColumn, rateColumn})
+			names := slices.Concat(cs.keys, cs.onlyPlanKeys(), TermColumns, []string{balanceColumn, usedColumn, rateColumn})
 			return nil, cli.Usagef("--column %s: expected NAME=HEADER, where NAME is one of %s", text,
 				strings.Join(names, ", "))
 		}
@@ -88,6 +95,21 @@ func newColumns(keys, rateKeys, renamed, ignore []string) (*columns, error) {
 	}
 	cs.overrides = overrides
 	return cs, nil
+}
+
+// onlyPlanKeys returns the plan keys that identify no customer.
+func (cs *columns) onlyPlanKeys() []string {
+	return slices.DeleteFunc(slices.Clone(cs.planKeys), func(key string) bool { return slices.Contains(cs.keys, key) })
+}
+
+// keyOf returns the descriptor key that a role stands for, or "".
+func keyOf(role string) string {
+	for _, prefix := range []string{sheet.KeyPrefix, planPrefix} {
+		if key, found := strings.CutPrefix(role, prefix); found {
+			return key
+		}
+	}
+	return ""
 }
 
 // expect records that a flag refers to a column.
@@ -143,7 +165,8 @@ func (cs *columns) lookUp(name string, others []string) string {
 	}
 	role := cs.byName(name, others)
 	for _, taken := range cs.overrides {
-		if taken == role { // --column assigned this role to another column
+		isSameKey := keyOf(role) != "" && keyOf(taken) == keyOf(role)
+		if taken == role || isSameKey { // --column assigned this role to another column
 			return ""
 		}
 	}
@@ -177,6 +200,11 @@ func (cs *columns) byName(name string, others []string) string {
 		return limitColumn
 	case isAnchorWithZone(name):
 		return anchorColumn
+	}
+	for _, key := range cs.planKeys {
+		if PlainName(key) == plain && !slices.Contains(others, sheet.KeyPrefix+key) {
+			return planPrefix + key
+		}
 	}
 	return ""
 }
@@ -218,7 +246,7 @@ func (cs *columns) bind(cells []sheet.Cell) (roles []string, problem error) {
 
 func (cs *columns) isPrefixedKey(name string) bool {
 	key, prefixed := strings.CutPrefix(name, sheet.KeyPrefix)
-	return prefixed && slices.Contains(cs.keys, key)
+	return prefixed && (slices.Contains(cs.keys, key) || slices.Contains(cs.planKeys, key))
 }
 
 // record marks a column as seen in the file.
@@ -235,6 +263,7 @@ func (cs *columns) record(name, role string) {
 func (cs *columns) check(b binding) error {
 	has := map[string]bool{}
 	hasKey := false
+	hasPlan := false
 	for _, role := range b.roles {
 		key, isKey := strings.CutPrefix(role, sheet.KeyPrefix)
 		if role != "" && has[role] {
@@ -242,12 +271,13 @@ func (cs *columns) check(b binding) error {
 		}
 		has[role] = true
 		hasKey = hasKey || isKey
+		hasPlan = hasPlan || slices.Contains(cs.planKeys, keyOf(role))
 	}
 	switch {
 	case !hasKey:
 		return missingColumn(cs.wantedKeys(), b.names)
-	case !slices.ContainsFunc(settingColumns, func(role string) bool { return has[role] }):
-		return missingColumn(settingColumns, b.names)
+	case !hasPlan && !slices.ContainsFunc(settingColumns, func(role string) bool { return has[role] }):
+		return missingColumn(slices.Concat(cs.planKeys, settingColumns), b.names)
 	}
 	return nil
 }
@@ -285,8 +315,9 @@ func (cs *columns) warnings() (all []string) {
 	}
 	isFlagged := func(name string) bool { return cs.hasOverride(PlainName(name)) }
 	unflagged := slices.DeleteFunc(slices.Clone(cs.ignored), isFlagged)
-	for _, role := range []string{limitColumn, anchorColumn} {
-		if near := nearestColumn(role, unflagged); near != "" && cs.nameOf(role) == "" {
+	for _, role := range slices.Concat([]string{limitColumn, anchorColumn}, cs.planKeys) {
+		isRead := cmp.Or(cs.nameOf(role), cs.nameOf(planPrefix+role), cs.nameOf(sheet.KeyPrefix+role)) != ""
+		if near := nearestColumn(role, unflagged); near != "" && !isRead {
 			const text = "no column is read as %s; to use %q, pass --column '%[1]s=%[2]s'"
 			all = append(all, fmt.Sprintf(text, role, near))
 		}

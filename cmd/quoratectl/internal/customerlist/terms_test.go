@@ -17,7 +17,7 @@ func TestTheRequestsOfARateAreReadLikeALimit(t *testing.T) {
 		"org,rate\na,120":                               "has no period",
 		"org,rate\na,120/fortnight":                     "is not a unit",
 	} {
-		f, err := New(Flags{}, nil, []string{"org"})
+		f, err := New(Flags{}, Keys{Rates: []string{"org"}})
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -16,6 +16,8 @@ const maxNotes = 100
 type Notes struct {
 	first []note
 	count int
+	// differ is set unless all notes have the same text.
+	differ bool
 }
 
 type note struct {
@@ -26,6 +28,9 @@ type note struct {
 // Add records a note. Notes may arrive in any order, and those with the lowest line numbers are kept.
 func (n *Notes) Add(line int, text string) {
 	n.count++
+	if len(n.first) > 0 && n.first[0].text != text {
+		n.differ = true
+	}
 	i, _ := slices.BinarySearchFunc(n.first, line+1, func(x note, line int) int { return cmp.Compare(x.line, line) })
 	n.first = slices.Insert(n.first, i, note{line, text})
 	n.first = n.first[:min(len(n.first), maxNotes)]
@@ -33,6 +38,15 @@ func (n *Notes) Add(line int, text string) {
 
 // Len returns the number of notes added, including those that were dropped.
 func (n *Notes) Len() int { return n.count }
+
+// Summary is Text, but has only the first note if all say the same, as when a flag is missing.
+func (n *Notes) Summary(file string) string {
+	if n.differ || n.count < 2 {
+		return n.Text(file)
+	}
+	first := Notes{first: n.first[:1], count: 1}
+	return first.Text(file) + fmt.Sprintf("and the same in %d more\n", n.count-1)
+}
 
 // Text returns a line like FILE:3: TEXT for each note.
 func (n *Notes) Text(file string) string {

@@ -1,0 +1,158 @@
+package billing
+
+import (
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/quorate/quorate/coordinator/budget"
+	"github.com/quorate/quorate/coordinator/ledger"
+	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/rules"
+	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
+)
+
+// Where plans share a counter, the key that selects the plan is no part of a customer's account. A row of an import may
+// have it all the same, so that the account has the right limit before its first request. The company's database stays
+// the record of who has which plan: requests carry it, and a file never overrules them.
+
+// planKeys has the descriptor keys that select the plans of a domain's counters.
+type planKeys struct {
+	// names are in the order of the rules.
+	names []string
+	// values has the values that each key takes in the plans of a counter, by the counter's class.
+	values map[string]map[string][]string
+	// ofRates are the keys of the domain's rate limits.
+	ofRates []string
+}
+
+func planKeysOf(set *rules.Set, domain string) planKeys {
+	p := planKeys{values: map[string]map[string][]string{}, ofRates: set.RateKeyNames(domain)}
+	for _, r := range set.Rules() {
+		for i := range r.Limits {
+			if l := &r.Limits[i]; r.Domain == domain && l.Counter != "" && !l.IsMeter() {
+				p.addPlan(r, i)
+			}
+		}
+	}
+	return p
+}
+
+// addPlan adds the keys of a rule that the account of one of its limits lacks.
+func (p *planKeys) addPlan(r *rules.Rule, limit int) {
+	class := r.Limits[limit].Class()
+	if p.values[class] == nil {
+		p.values[class] = map[string][]string{}
+	}
+	ofCustomer := decodeKey(quota.Key(r.AppendBudgetKey(nil, r.Domain, r.Path(), limit))).keys
+	for _, e := range r.Path() {
+		if !hasKey(ofCustomer, e.Key) {
+			p.names = appendNew(p.names, []string{e.Key})
+			p.values[class][e.Key] = appendNew(p.values[class][e.Key], []string{e.Value})
+		}
+	}
+}
+
+// findCustomer is like the function findCustomer, but accepts a row whose plan is unknown, or that also has the plans
+// of other counters.
+func (p *planKeys) findCustomer(c ledger.Config, domain string, row *quoratev1.CustomerRow) (foundCustomer, error) {
+	found, err := findCustomer(c, domain, row)
+	if err == nil || errors.Is(err, errSeveralBudgets) || hasOnlyRate(row) && needsNoRecord(row, err) {
+		return found, err
+	}
+	bare := withoutKeys(row, func(key string) bool { return slices.Contains(p.names, key) })
+	if len(bare.GetKeys()) == len(row.GetKeys()) || len(bare.GetKeys()) == 0 {
+		return found, err
+	}
+	customer, bareErr := findCustomer(c, domain, bare)
+	switch {
+	case errors.Is(bareErr, ErrNoBudget):
+		return found, err
+	case bareErr != nil:
+		return customer, bareErr
+	}
+	values := p.values[customer.terms.Class()]
+	plan := planIn(row, values)
+	if len(plan) == 0 {
+		return customer, nil
+	}
+	maps.Copy(bare.Keys, commonValues(values))
+	maps.Copy(bare.Keys, plan)
+	bare.Budget = customer.terms.Counter
+	if found, err = findCustomer(c, domain, bare); err == nil && found.Key == customer.Key {
+		return found, nil
+	}
+	customer.warnings = append(customer.warnings, unknownPlanWarning(plan, values, customer.terms.Counter))
+	return customer, nil
+}
+
+// forRate returns the customer of a row without the plan keys that no rate limit has.
+func (p *planKeys) forRate(row *quoratev1.CustomerRow) customerRef {
+	return withoutKeys(row, func(key string) bool {
+		return slices.Contains(p.names, key) && !slices.Contains(p.ofRates, key)
+	})
+}
+
+// withoutKeys returns a row with only the budget and the other keys of one.
+func withoutKeys(row *quoratev1.CustomerRow, isDropped func(key string) bool) *quoratev1.CustomerRow {
+	keys := maps.Clone(row.GetKeys())
+	maps.DeleteFunc(keys, func(key, _ string) bool { return isDropped(key) })
+	return &quoratev1.CustomerRow{Keys: keys, Budget: row.GetBudget()}
+}
+
+// planIn returns those keys of a row that select among the plans of one counter.
+func planIn(row *quoratev1.CustomerRow, values map[string][]string) map[string]string {
+	plan := maps.Clone(row.GetKeys())
+	maps.DeleteFunc(plan, func(key, _ string) bool { return values[key] == nil })
+	return plan
+}
+
+// commonValues returns the keys that have the same value in all plans, and so need no column.
+func commonValues(values map[string][]string) map[string]string {
+	common := map[string]string{}
+	for key, all := range values {
+		if len(all) == 1 {
+			common[key] = all[0]
+		}
+	}
+	return common
+}
+
+func unknownPlanWarning(plan map[string]string, values map[string][]string, counter string) string {
+	var given, known []string
+	for _, key := range slices.Sorted(maps.Keys(plan)) {
+		given = append(given, fmt.Sprintf("%s=%.60s", key, Escaped(plan[key])))
+	}
+	for _, key := range slices.Sorted(maps.Keys(values)) {
+		known = append(known, key+"="+strings.Join(values[key], ","))
+	}
+	return fmt.Sprintf("the budget %s has no plan %s, so the row is imported without it; the rules have %.200s",
+		counter, strings.Join(given, " "), strings.Join(known, " "))
+}
+
+// reconcilePlan drops the plan from a row's change unless the import may set it and the account has another. It warns
+// if a request has named another one. u is the account's current state.
+func (r *importRow) reconcilePlan(u budget.Usage, cluster quota.ClusterVersion) (warnings []string) {
+	isNamed := u.Plan != 0 && !u.Customer.PlanImported
+	if r.change.Chosen != 0 && r.change.Chosen != u.Plan && isNamed {
+		warnings = append(warnings, fmt.Sprintf("the customer keeps their plan, which has the limit %s and not %s; "+
+			"an import does not overrule the plan that a request has named", u.Plan, r.change.Chosen))
+	}
+	if isNamed || r.change.Chosen == u.Plan {
+		r.change.Chosen = 0
+	}
+	r.change.ImportsPlan = r.change.Chosen != 0 && marksImportedPlans(cluster)
+	return warnings
+}
+
+// shardsWithPlans returns the shards of the rows that name a plan.
+func shardsWithPlans(rows []importRow) (shards budget.Set) {
+	for _, r := range rows {
+		if r.change.Chosen != 0 {
+			shards |= budget.Only(budget.ShardOf(r.change.Key))
+		}
+	}
+	return shards
+}
