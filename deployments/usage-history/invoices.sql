@@ -15,13 +15,13 @@ LOCK TABLE invoices IN EXCLUSIVE MODE;
 CREATE TEMPORARY TABLE export (:columns);
 \copy export FROM pstdin WITH (FORMAT csv, HEADER)
 
--- The meter adds what was used, and the budget subtracts what top-ups have paid.
+-- The meter adds what was used, and the budget subtracts what top-ups have paid and what the plan includes.
 CREATE TEMPORARY TABLE periods AS
 SELECT coalesce(org, '') AS org, budget = 'billed' AS is_meter,
     coalesce(period_start::timestamptz, period_end::timestamptz - interval '1 day', '-infinity') AS period_start,
     max(CASE WHEN closed::boolean THEN period_end::timestamptz ELSE 'infinity' END) AS period_end,
-    sum(CASE budget WHEN 'billed' THEN charged::numeric - corrected::numeric
-        ELSE corrected_to_balance::numeric - from_balance::numeric END) AS tokens
+    sum(CASE budget WHEN 'billed' THEN charged::numeric - corrected::numeric + corrected_to_balance::numeric
+        ELSE -from_balance::numeric - greatest(0, "limit"::numeric - imported::numeric) END) AS tokens
 FROM export
 WHERE budget IN ('billed', 'tokens')
 GROUP BY 1, 2, 3;
@@ -33,19 +33,20 @@ ON CONFLICT (org, is_meter, period_start) DO UPDATE SET period_end = excluded.pe
 WHERE excluded.period_end > closed_periods.period_end;
 ANALYZE periods, closed_periods, invoices;
 
-WITH totals AS (  -- all that a customer owes up to the end of each period
+WITH earlier AS (
+    SELECT org, max(period_end) AS last_end FROM invoices GROUP BY org
+), totals AS (  -- the sum from a customer's last invoice up to the end of each period
     SELECT org, period_end, sum(sum(tokens)) OVER (PARTITION BY org ORDER BY period_end) AS total
-    FROM closed_periods GROUP BY org, period_end
-), earlier AS (
-    SELECT org, max(period_end) AS last_end, sum(tokens) AS invoiced FROM invoices GROUP BY org
+    FROM closed_periods LEFT JOIN earlier USING (org)
+    WHERE period_end > coalesce(last_end, '-infinity')
+    GROUP BY org, period_end
 ), added AS (
     INSERT INTO invoices
-    SELECT org, period_end, greatest(0, total - greatest(0, invoiced, max(total) OVER previous))
-    FROM totals t LEFT JOIN earlier USING (org)
-    WHERE period_end > coalesce(last_end, '-infinity') AND NOT EXISTS (  -- the other account's period goes on
+    SELECT org, period_end, greatest(0, total - lag(total, 1, 0) OVER (PARTITION BY org ORDER BY period_end))
+    FROM totals t
+    WHERE NOT EXISTS (  -- the other account's period goes on
         SELECT FROM (TABLE periods UNION ALL TABLE closed_periods) p
         WHERE p.org = t.org AND p.period_start < t.period_end AND t.period_end < p.period_end)
-    WINDOW previous AS (PARTITION BY org ORDER BY period_end ROWS BETWEEN UNBOUNDED PRECEDING AND 1 PRECEDING)
     RETURNING *
 )
 SELECT * FROM added ORDER BY org, period_end;

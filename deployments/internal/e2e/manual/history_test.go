@@ -21,12 +21,12 @@ import (
 const threeDays = `use() {
   curl -sf -o /dev/null localhost:8080/v1/check -H 'Authorization: Bearer test' -H 'Content-Type: application/json' \
     -d '{"domain": "api", "hits": '$2', "reserve": '${4:-false}',
-      "descriptors": [{"tokens": "pro", "org": "'"$1"'"},
+      "descriptors": [{"plan": "pro", "org": "'"$1"'"},
       {"org": "'"$1"'", "api_key": "production"}, {"org": "'"$1"'", "model": "'$3'"}]}'
 }
 bash load-usage.sh 2026-03-15
-quoratectl customers set --domain api tokens=pro org=acme --limit 4300
-quoratectl customers top-up --domain api org=acme 5000 --id order-1
+quoratectl customers set --domain api plan=pro org=acme --limit 4300
+quoratectl customers top-up --domain api org=acme 400 --id order-1
 use acme 3000 small
 use '=a, \"b\"' 77 small
 use 'nul\u0000' 78 small
@@ -63,7 +63,7 @@ $ psql -Atc "SELECT DISTINCT day, org, used FROM usage_history WHERE org <> 'acm
 func TestUseByDayDoesWhatItShows(t *testing.T) {
 	t.Parallel()
 	selling, dir := billingPages(t, "selling")
-	rules, _, _ := strings.Cut(selling.text, "\n## The route")
+	rules, _, _ := strings.Cut(selling.text, "\n## 2. ")
 	p := readPage(t, "usage-history/README.md")
 	saveFiles(t, dir, p)
 	harness.Must(t, os.CopyFS(dir, os.DirFS("usage-history")))
