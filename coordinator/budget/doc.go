@@ -71,6 +71,7 @@
 //	V4 Fund    A balance is top-ups, less what it has paid, plus what came back. An id counts once.
 //	V5 Keep    An edit that renames a budget moves its accounts (rename.go). Others are kept, and counted as stranded.
 //	V6 Notify  An event happens once. Its deduplication key follows from key, period and type (account_event.go).
+//	           A threshold waits for the plan to be known, and for a meter's final costs (final_meters.go).
 //	V7 Erase   An erased key gets no account from what a region has spent before it knew of that (erasure.go).
 //	V8 Date    An entry says when it was made, and under which plan (entry.go). A refund lowers only charges made by
 //	           its time, and waits for them if need be. The newest request chooses the plan, and an edit of that
