@@ -37,6 +37,9 @@ type Log struct {
 	busiestRule string
 	newcomers   []*entry  // since the last Tick
 	erasures    []erasure // the oldest first
+	// After denialsSince, no denial of an unknown rule was lost. After evictedRules, no rule has denied that has given
+	// way in denied.
+	denialsSince, evictedRules quota.Micros
 	// spentTogether reads the global bucket of a local-first key. It may be nil.
 	spentTogether func(now quota.Micros, k quota.Key, limit quota.Capacity) quota.Tokens
 }

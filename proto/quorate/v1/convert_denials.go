@@ -13,7 +13,7 @@ func fromDenials(all []quota.Denial) (out []*AgentDenial) {
 	for _, d := range all {
 		out = append(out, &AgentDenial{
 			Key: []byte(d.Key), Rule: valid(d.Rule), Limit: valid(d.Limit), Reason: d.Reason, Count: d.Count,
-			AgeUs: d.Age.Microseconds(),
+			AgeUs: d.Age.Microseconds(), SpanUs: d.Span.Microseconds(),
 		})
 	}
 	return out
@@ -21,11 +21,14 @@ func fromDenials(all []quota.Denial) (out []*AgentDenial) {
 
 // toDenials refuses none, like toActivity.
 func toDenials(all []*AgentDenial) (out []quota.Denial) {
+	duration := func(us int64) time.Duration {
+		return time.Duration(min(max(us, 0), math.MaxInt64/1000)) * time.Microsecond
+	}
 	for _, m := range all {
 		out = append(out, quota.Denial{
 			Key: quota.Key(m.GetKey()), Rule: m.GetRule(), Limit: m.GetLimit(), Reason: m.GetReason(),
 			Count: min(max(m.GetCount(), 0), math.MaxInt32),
-			Age:   time.Duration(min(max(m.GetAgeUs(), 0), math.MaxInt64/1000)) * time.Microsecond,
+			Age:   duration(m.GetAgeUs()), Span: duration(m.GetSpanUs()),
 		})
 	}
 	return out

@@ -76,8 +76,7 @@ func (Verdict_Outcome) EnumDescriptor() ([]byte, []int) {
 	return file_quorate_v1_dry_run_proto_rawDescGZIP(), []int{3, 0}
 }
 
-// DryRun asks an agent how it would decide a request with one descriptor and one hit. The agent charges nothing, and
-// waits for no lease.
+// DryRun asks an agent how it would decide a request with one hit. The agent charges nothing, and waits for no lease.
 type DryRun struct {
 	state  protoimpl.MessageState `protogen:"open.v1"`
 	Id     uint64                 `protobuf:"varint,1,opt,name=id,proto3" json:"id,omitempty"`
@@ -87,7 +86,9 @@ type DryRun struct {
 	// override is as in ExplainRequest.
 	Override string `protobuf:"bytes,4,opt,name=override,proto3" json:"override,omitempty"`
 	// aliases are further entries that only blocks match, such as the blocked network of a hashed IP address.
-	Aliases       []*DryRunEntry `protobuf:"bytes,5,rep,name=aliases,proto3" json:"aliases,omitempty"`
+	Aliases []*DryRunEntry `protobuf:"bytes,5,rep,name=aliases,proto3" json:"aliases,omitempty"`
+	// further has the other descriptors of the request, without id, domain and further. Agents before 0.11.0 ignore it.
+	Further       []*DryRun `protobuf:"bytes,6,rep,name=further,proto3" json:"further,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -157,6 +158,13 @@ func (x *DryRun) GetAliases() []*DryRunEntry {
 	return nil
 }
 
+func (x *DryRun) GetFurther() []*DryRun {
+	if x != nil {
+		return x.Further
+	}
+	return nil
+}
+
 // DryRunEntry is an entry without its secret.
 type DryRunEntry struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -220,11 +228,15 @@ func (x *DryRunEntry) GetDigest() string {
 }
 
 type DryRunAnswer struct {
-	state   protoimpl.MessageState `protogen:"open.v1"`
-	Id      uint64                 `protobuf:"varint,1,opt,name=id,proto3" json:"id,omitempty"`
-	Verdict *Verdict               `protobuf:"bytes,2,opt,name=verdict,proto3" json:"verdict,omitempty"`
+	state protoimpl.MessageState `protogen:"open.v1"`
+	Id    uint64                 `protobuf:"varint,1,opt,name=id,proto3" json:"id,omitempty"`
+	// verdict is that on the whole request.
+	Verdict *Verdict `protobuf:"bytes,2,opt,name=verdict,proto3" json:"verdict,omitempty"`
 	// limits has a verdict for each limit, if the rule has several.
-	Limits        []*Verdict `protobuf:"bytes,3,rep,name=limits,proto3" json:"limits,omitempty"`
+	Limits []*Verdict `protobuf:"bytes,3,rep,name=limits,proto3" json:"limits,omitempty"`
+	// lifted_by has an element for each descriptor: the rule that lifts its limits in this request, or nothing. Agents
+	// before 0.11.0 send none, which shows that they have judged only the first descriptor.
+	LiftedBy      []string `protobuf:"bytes,4,rep,name=lifted_by,json=liftedBy,proto3" json:"lifted_by,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -280,6 +292,13 @@ func (x *DryRunAnswer) GetLimits() []*Verdict {
 	return nil
 }
 
+func (x *DryRunAnswer) GetLiftedBy() []string {
+	if x != nil {
+		return x.LiftedBy
+	}
+	return nil
+}
+
 // Verdict is the result of a dry run in one region.
 type Verdict struct {
 	state   protoimpl.MessageState `protogen:"open.v1"`
@@ -295,7 +314,15 @@ type Verdict struct {
 	// unknown says for people why there is no outcome, like "it did not answer in time".
 	Unknown string `protobuf:"bytes,7,opt,name=unknown,proto3" json:"unknown,omitempty"`
 	// override says that the limit is the one that the request brings.
-	Override      bool `protobuf:"varint,8,opt,name=override,proto3" json:"override,omitempty"`
+	Override bool `protobuf:"varint,8,opt,name=override,proto3" json:"override,omitempty"`
+	// no_wait says that the limit has a cold_start_wait of 0, so a request that would ask for more is denied meanwhile.
+	NoWait bool `protobuf:"varint,9,opt,name=no_wait,json=noWait,proto3" json:"no_wait,omitempty"`
+	// position is that of the descriptor that decides, from 0.
+	Position uint32 `protobuf:"varint,10,opt,name=position,proto3" json:"position,omitempty"`
+	// agents counts those of the region, and shadow_agents those of them in shadow mode. If there are others, the verdict
+	// is by one of these. Coordinators before 0.11.0 set neither.
+	Agents        uint32 `protobuf:"varint,11,opt,name=agents,proto3" json:"agents,omitempty"`
+	ShadowAgents  uint32 `protobuf:"varint,12,opt,name=shadow_agents,json=shadowAgents,proto3" json:"shadow_agents,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -386,26 +413,56 @@ func (x *Verdict) GetOverride() bool {
 	return false
 }
 
+func (x *Verdict) GetNoWait() bool {
+	if x != nil {
+		return x.NoWait
+	}
+	return false
+}
+
+func (x *Verdict) GetPosition() uint32 {
+	if x != nil {
+		return x.Position
+	}
+	return 0
+}
+
+func (x *Verdict) GetAgents() uint32 {
+	if x != nil {
+		return x.Agents
+	}
+	return 0
+}
+
+func (x *Verdict) GetShadowAgents() uint32 {
+	if x != nil {
+		return x.ShadowAgents
+	}
+	return 0
+}
+
 var File_quorate_v1_dry_run_proto protoreflect.FileDescriptor
 
 const file_quorate_v1_dry_run_proto_rawDesc = "" +
 	"\n" +
 	"\x18quorate/v1/dry_run.proto\x12\n" +
-	"quorate.v1\"\xb2\x01\n" +
+	"quorate.v1\"\xe0\x01\n" +
 	"\x06DryRun\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x12\x16\n" +
 	"\x06domain\x18\x02 \x01(\fR\x06domain\x121\n" +
 	"\aentries\x18\x03 \x03(\v2\x17.quorate.v1.DryRunEntryR\aentries\x12\x1a\n" +
 	"\boverride\x18\x04 \x01(\tR\boverride\x121\n" +
-	"\aaliases\x18\x05 \x03(\v2\x17.quorate.v1.DryRunEntryR\aaliases\"M\n" +
+	"\aaliases\x18\x05 \x03(\v2\x17.quorate.v1.DryRunEntryR\aaliases\x12,\n" +
+	"\afurther\x18\x06 \x03(\v2\x12.quorate.v1.DryRunR\afurther\"M\n" +
 	"\vDryRunEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\fR\x03key\x12\x14\n" +
 	"\x05value\x18\x02 \x01(\fR\x05value\x12\x16\n" +
-	"\x06digest\x18\x03 \x01(\tR\x06digest\"z\n" +
+	"\x06digest\x18\x03 \x01(\tR\x06digest\"\x97\x01\n" +
 	"\fDryRunAnswer\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x12-\n" +
 	"\averdict\x18\x02 \x01(\v2\x13.quorate.v1.VerdictR\averdict\x12+\n" +
-	"\x06limits\x18\x03 \x03(\v2\x13.quorate.v1.VerdictR\x06limits\"\xd7\x02\n" +
+	"\x06limits\x18\x03 \x03(\v2\x13.quorate.v1.VerdictR\x06limits\x12\x1b\n" +
+	"\tlifted_by\x18\x04 \x03(\tR\bliftedBy\"\xc9\x03\n" +
 	"\aVerdict\x12\x16\n" +
 	"\x06region\x18\x01 \x01(\tR\x06region\x125\n" +
 	"\aoutcome\x18\x02 \x01(\x0e2\x1b.quorate.v1.Verdict.OutcomeR\aoutcome\x12\x16\n" +
@@ -415,7 +472,12 @@ const file_quorate_v1_dry_run_proto_rawDesc = "" +
 	"limit_name\x18\x05 \x01(\tR\tlimitName\x12\x19\n" +
 	"\bretry_us\x18\x06 \x01(\x03R\aretryUs\x12\x18\n" +
 	"\aunknown\x18\a \x01(\tR\aunknown\x12\x1a\n" +
-	"\boverride\x18\b \x01(\bR\boverride\"a\n" +
+	"\boverride\x18\b \x01(\bR\boverride\x12\x17\n" +
+	"\ano_wait\x18\t \x01(\bR\x06noWait\x12\x1a\n" +
+	"\bposition\x18\n" +
+	" \x01(\rR\bposition\x12\x16\n" +
+	"\x06agents\x18\v \x01(\rR\x06agents\x12#\n" +
+	"\rshadow_agents\x18\f \x01(\rR\fshadowAgents\"a\n" +
 	"\aOutcome\x12\x17\n" +
 	"\x13OUTCOME_UNSPECIFIED\x10\x00\x12\x12\n" +
 	"\x0eOUTCOME_ADMITS\x10\x01\x12\x15\n" +
@@ -446,14 +508,15 @@ var file_quorate_v1_dry_run_proto_goTypes = []any{
 var file_quorate_v1_dry_run_proto_depIdxs = []int32{
 	2, // 0: quorate.v1.DryRun.entries:type_name -> quorate.v1.DryRunEntry
 	2, // 1: quorate.v1.DryRun.aliases:type_name -> quorate.v1.DryRunEntry
-	4, // 2: quorate.v1.DryRunAnswer.verdict:type_name -> quorate.v1.Verdict
-	4, // 3: quorate.v1.DryRunAnswer.limits:type_name -> quorate.v1.Verdict
-	0, // 4: quorate.v1.Verdict.outcome:type_name -> quorate.v1.Verdict.Outcome
-	5, // [5:5] is the sub-list for method output_type
-	5, // [5:5] is the sub-list for method input_type
-	5, // [5:5] is the sub-list for extension type_name
-	5, // [5:5] is the sub-list for extension extendee
-	0, // [0:5] is the sub-list for field type_name
+	1, // 2: quorate.v1.DryRun.further:type_name -> quorate.v1.DryRun
+	4, // 3: quorate.v1.DryRunAnswer.verdict:type_name -> quorate.v1.Verdict
+	4, // 4: quorate.v1.DryRunAnswer.limits:type_name -> quorate.v1.Verdict
+	0, // 5: quorate.v1.Verdict.outcome:type_name -> quorate.v1.Verdict.Outcome
+	6, // [6:6] is the sub-list for method output_type
+	6, // [6:6] is the sub-list for method input_type
+	6, // [6:6] is the sub-list for extension type_name
+	6, // [6:6] is the sub-list for extension extendee
+	0, // [0:6] is the sub-list for field type_name
 }
 
 func init() { file_quorate_v1_dry_run_proto_init() }
