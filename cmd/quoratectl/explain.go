@@ -22,7 +22,8 @@ func (t *tool) explainCommand() *cobra.Command {
 		Long: "Says whether a request would be admitted or denied now, by which limit, until when, and what you can do.\n" +
 			"An agent of each region makes a dry run with one hit, which charges nothing. A row for each region\n" +
 			"follows, then the matching limits, and the key's latest denials.\n\n" +
-			"Pass additional descriptors with --descriptor; each gets its own verdict, the least favourable one first.\n" +
+			"Pass the request's other descriptors with --descriptor. They are judged together, so a rule that lifts\n" +
+			"another one, by replaces or quota_mode, counts. A line on each descriptor follows the verdict.\n" +
 			"Key order does not matter here or in /v1/check, but it does in Envoy's descriptors.\n" +
 			"Exit code 1 means that a descriptor matches no rule.\n\n" + explainFields,
 		Example: "  quoratectl explain --domain api user=alice path=/login\n" +
@@ -60,17 +61,25 @@ func (t *tool) explainCommand() *cobra.Command {
 	return c
 }
 
-// explain asks about each descriptor of a request, and prints the notes on it at once.
+// explain asks about each descriptor of a request, and prints the notes on it at once. The first question also has the
+// other descriptors, for the verdict on the whole request.
 func (t *tool) explain(
 	c *cobra.Command, domain, override string, descriptors [][]string,
 ) (limitview.Explanation, error) {
-	var all []limitview.Descriptor
-	for _, pairs := range descriptors {
+	var questions []*quoratev1.ExplainRequest
+	for i, pairs := range descriptors {
 		entries, err := toEntries(pairs)
 		if err != nil {
 			return limitview.Explanation{}, err
 		}
-		q := &quoratev1.ExplainRequest{Domain: domain, Entries: entries, Override: override}
+		questions = append(questions, &quoratev1.ExplainRequest{Domain: domain, Entries: entries, Override: override})
+		if i > 0 {
+			questions[0].Further = append(questions[0].Further, &quoratev1.FurtherDescriptor{Entries: entries})
+		}
+	}
+	var all []limitview.Descriptor
+	for _, q := range questions {
+		entries := q.GetEntries()
 		a, err := ask(c.Context(), t, reads, quoratev1.AdminClient.Explain, q)
 		if err != nil {
 			return limitview.Explanation{}, err

@@ -36,7 +36,8 @@ func TestExplainShowsVerdictsAndTopRanksNoMeter(t *testing.T) {
 	prints(explain+"plan=free user=ann", `^Denied .*: the quota of 100 per .* \(rule shop/plan=free\|user.*\) is used up; raise`)
 	prints(explain+"plan=free user=ann", `us +denied +the limit is used up \(global_exhausted\); retry in`)
 	prints(explain+"plan=free user=ann -o json", `"outcome": "denies",\s+"reason": "global_exhausted"`)
-	prints(explain+"user=ann", `^Denied .* ago in us, as plan=free, user=ann: too little of the limit was left.*give all keys`)
+	prints(explain+"user=ann", `^Denied .* ago in us, as plan=free, user=ann: too little of the limit was left.*`+
+		`explain those keys`)
 	prints(explain+"ip=a --override 9/hour", `us .* would ask for more`)
 	prints(explain+"ip=a --descriptor customer=bob", `\[customer=bob\] Admitted: within the quota`)
 	prints(explain+"closed=a", `(?s)^Denied: the limit of 0 .*\nlimit +0\n`)

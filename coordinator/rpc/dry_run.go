@@ -11,8 +11,8 @@ import (
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
 
-// Only an agent's enforcer can say whether a request is denied. So the leader sends the descriptor to one agent of each
-// region, over its Sync stream, and passes the verdicts on.
+// Only an agent's enforcer can say whether a request is denied. So the leader sends its descriptors to one agent of
+// each region, over its Sync stream, and passes the verdicts on.
 
 // maxDryRunBytes keeps a dry run from holding up the syncs behind it.
 const maxDryRunBytes = 16 << 10
@@ -21,6 +21,7 @@ const maxDryRunBytes = 16 << 10
 const (
 	unknownNoAgent   = "no agent is connected"
 	unknownTooOld    = "its agents are older than 0.9.0"
+	unknownNotWhole  = "its agent is older than 0.11.0, and judges only single descriptors"
 	unknownLate      = "it did not answer in time"
 	unknownTooLong   = "the descriptor is too long for a dry run"
 	unknownNoRequest = "the key does not identify a request"
@@ -50,11 +51,16 @@ func (d *dryRuns) receive(m *quoratev1.SyncRequest) bool {
 }
 
 // ask returns the agent's answer within lookTime. The result always has a verdict, which may be unknown.
-func (d *dryRuns) ask(ctx context.Context, run *rules.DryRun) *quoratev1.DryRunAnswer {
+func (d *dryRuns) ask(ctx context.Context, request []*rules.DryRun) *quoratev1.DryRunAnswer {
 	if !d.supported.Load() {
 		return unknownAnswer(unknownTooOld)
 	}
-	m := fromDryRun(d.lastID.Add(1), run)
+	m := fromDryRun(request[0])
+	m.Id = d.lastID.Add(1)
+	m.Domain = []byte(request[0].Domain)
+	for _, run := range request[1:] {
+		m.Further = append(m.Further, fromDryRun(run))
+	}
 	if proto.Size(m) > maxDryRunBytes {
 		return unknownAnswer(unknownTooLong)
 	}
@@ -72,6 +78,9 @@ func (d *dryRuns) ask(ctx context.Context, run *rules.DryRun) *quoratev1.DryRunA
 		if answer.GetVerdict() == nil {
 			return unknownAnswer("its answer has no verdict")
 		}
+		if len(request) > 1 && len(answer.GetLiftedBy()) != len(request) && answer.GetVerdict().GetUnknown() == "" {
+			return unknownAnswer(unknownNotWhole)
+		}
 		return answer
 	case <-ctx.Done():
 		return unknownAnswer(unknownLate)
@@ -82,8 +91,9 @@ func unknownAnswer(why string) *quoratev1.DryRunAnswer {
 	return &quoratev1.DryRunAnswer{Verdict: &quoratev1.Verdict{Unknown: why}}
 }
 
-func fromDryRun(id uint64, run *rules.DryRun) *quoratev1.DryRun {
-	m := &quoratev1.DryRun{Id: id, Domain: []byte(run.Domain), Override: run.Override.String()}
+// fromDryRun converts one descriptor.
+func fromDryRun(run *rules.DryRun) *quoratev1.DryRun {
+	m := &quoratev1.DryRun{Override: run.Override.String()}
 	for i, e := range run.Entries {
 		entry := &quoratev1.DryRunEntry{Key: []byte(e.Key), Value: []byte(e.Value), Digest: run.Digests[i]}
 		m.Entries = append(m.Entries, entry)
@@ -97,20 +107,23 @@ func fromDryRun(id uint64, run *rules.DryRun) *quoratev1.DryRun {
 // regionAnswers has the answer of each region to one dry run.
 type regionAnswers map[string]*quoratev1.DryRunAnswer
 
-// dryRun asks the registered regions, and any other that has a stream. run is nil if there is nothing to ask.
-func (s *streams) dryRun(ctx context.Context, registered []string, run *rules.DryRun) regionAnswers {
+// dryRun asks the registered regions, and any other that has a stream, about the descriptors of one request. A nil
+// descriptor means that there is nothing to ask.
+func (s *streams) dryRun(ctx context.Context, registered []string, request ...*rules.DryRun) regionAnswers {
 	all := regionAnswers{}
 	for _, region := range registered {
 		all[region] = unknownAnswer(unknownNoAgent)
 	}
 	var mu sync.Mutex
 	var asking sync.WaitGroup
-	for region, st := range s.oneOfEachRegion() {
+	for region, agents := range s.agentsToAsk() {
 		asking.Go(func() {
 			answer := unknownAnswer(unknownNoRequest)
-			if run != nil {
-				answer = st.dryRuns.ask(ctx, run)
+			if request[0] != nil {
+				answer = agents.chosen.dryRuns.ask(ctx, request)
 			}
+			answer.Verdict.Agents = agents.all
+			answer.Verdict.ShadowAgents = agents.shadow
 			mu.Lock()
 			defer mu.Unlock()
 			all[region] = answer
@@ -126,27 +139,46 @@ func (s *streams) dryRun(ctx context.Context, registered []string, run *rules.Dr
 	return all
 }
 
-// oneOfEachRegion returns the streams to ask. Unlike the planner's contacts, they include agents without Redis.
-func (s *streams) oneOfEachRegion() map[string]*stream {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	chosen := map[string]*stream{}
-	for id, st := range s.byAgent {
-		if other := chosen[id.region]; other == nil || st.isBetterToAsk(other) {
-			chosen[id.region] = st
-		}
-	}
-	return chosen
+// regionAgents counts the agents of a region, and has the stream of the one to ask.
+type regionAgents struct {
+	chosen      *stream
+	all, shadow uint32
 }
 
-// isBetterToAsk prefers an agent that knows dry runs, then one that is not refused, and then the one that has synced
-// last, because a dead machine's stream stays open for a while. The caller must hold streams.mu.
+// agentsToAsk returns the agents by region. Unlike the planner's contacts, they include those without Redis.
+func (s *streams) agentsToAsk() map[string]regionAgents {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	byRegion := map[string]regionAgents{}
+	for id, st := range s.byAgent {
+		agents := byRegion[id.region]
+		if agents.chosen == nil || st.isBetterToAsk(agents.chosen) {
+			agents.chosen = st
+		}
+		agents.all++
+		if st.shadow.Load() {
+			agents.shadow++
+		}
+		byRegion[id.region] = agents
+	}
+	return byRegion
+}
+
+// isBetterToAsk prefers an agent that knows dry runs, then one that is not refused, one that is not in shadow mode, and
+// one of a newer release. Last comes the one that has synced last, because a dead machine's stream stays open for a
+// while. The caller must hold streams.mu.
 func (st *stream) isBetterToAsk(other *stream) bool {
 	if supported := st.dryRuns.supported.Load(); supported != other.dryRuns.supported.Load() {
 		return supported
 	}
 	if accepted := st.refused == ""; accepted != (other.refused == "") {
 		return accepted
+	}
+	if isShadow := st.shadow.Load(); isShadow != other.shadow.Load() {
+		return !isShadow
+	}
+	if st.protocol != other.protocol {
+		return st.protocol > other.protocol
 	}
 	return st.redis.lastReport.After(other.redis.lastReport)
 }

@@ -69,3 +69,45 @@ func TestTheReasonIsAVerdictOrARecordedDenial(t *testing.T) {
 		}
 	}
 }
+
+func TestTheAgentThatEnforcesIsAskedAndAnOldOneJudgesNoWholeRequest(t *testing.T) {
+	t.Parallel()
+	n, _, conn := serve(t)
+	n.apply(ledger.SetRules{Sources: []quota.Source{{Name: "shop.yaml", Text: `{domain: shop, descriptors: [
+  {key: user, rate_limit: {unit: minute, requests_per_unit: 9}}]}`}}})
+	for _, name := range []string{"enforcing", "shadow"} {
+		stream := open(t, conn)
+		first := request(1, name)
+		first.AnswersDryRuns = true
+		first.ShadowMode = name == "shadow"
+		stream.Send(first)
+		if _, err := stream.Recv(); err != nil {
+			t.Fatal(err)
+		}
+		go func() { // answers as an agent of 0.10.0 does
+			for m, err := stream.Recv(); err == nil; m, err = stream.Recv() {
+				verdict := &v1.Verdict{Outcome: v1.Verdict_OUTCOME_ADMITS, Reason: name}
+				stream.Send(&v1.SyncRequest{DryRunAnswer: &v1.DryRunAnswer{Id: m.GetDryRun().GetId(), Verdict: verdict}})
+			}
+		}()
+	}
+	ann := []*v1.Entry{{Key: "user", Value: "ann"}}
+	q := &v1.ExplainRequest{Domain: "shop", Entries: ann, Further: []*v1.FurtherDescriptor{{Entries: ann}}}
+	for {
+		x, err := v1.NewAdminClient(conn).Explain(t.Context(), q)
+		if err != nil {
+			t.Fatal(err)
+		}
+		alone, whole := x.GetVerdicts()[0], x.GetRequestVerdicts()[0]
+		if alone.GetUnknown() == unknownLate || whole.GetVerdict().GetUnknown() == unknownLate {
+			continue // the machine is busy
+		}
+		if alone.GetReason() != "enforcing" || alone.GetAgents() != 2 || alone.GetShadowAgents() != 1 {
+			t.Errorf("the descriptor: have %v", alone)
+		}
+		if !whole.GetAgentTooOld() || whole.GetVerdict().GetOutcome() != v1.Verdict_OUTCOME_UNSPECIFIED {
+			t.Errorf("the request: have %v", whole)
+		}
+		return
+	}
+}

@@ -8,6 +8,9 @@ import (
 	"strings"
 	"sync"
 
+	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/status"
+
 	"github.com/quorate/quorate/coordinator/internal/billing"
 	"github.com/quorate/quorate/coordinator/ledger"
 	"github.com/quorate/quorate/coordinator/planner"
@@ -20,10 +23,11 @@ import (
 // region has of each limit, and how its agents would decide. As for /v1/check, the order of
 // the entries does not matter.
 func (a adminService) Explain(ctx context.Context, req *quoratev1.ExplainRequest) (*quoratev1.ExplainResponse, error) {
-	var entries []rules.Entry
-	for _, e := range req.GetEntries() {
-		entries = append(entries, rules.Entry{Key: e.GetKey(), Value: e.GetValue()})
+	if n := 1 + len(req.GetFurther()); n > maxExplainedDescriptors {
+		return nil, status.Errorf(codes.InvalidArgument, "the request has %d descriptors; at most %d can be explained", n,
+			maxExplainedDescriptors)
 	}
+	entries := entriesOf(&quoratev1.KeyName{Entries: req.GetEntries()})
 	var o rules.Override
 	if text := req.GetOverride(); text != "" {
 		var err error
@@ -51,7 +55,7 @@ func (a adminService) Explain(ctx context.Context, req *quoratev1.ExplainRequest
 		x.findRequestOfKey(key)
 	}
 	if len(entries) > 0 {
-		x.resp.Denials = denialsOf(x.seen, x.set, req.GetDomain(), entries)
+		x.addDenials(req.GetDomain(), entries)
 	}
 	if key == "" && len(x.requests) > 0 && len(x.resp.GetLimits()) == 0 {
 		x.resp.Incomplete = x.set.IsIncomplete(req.GetDomain(), x.set.Folded(req.GetDomain(), entries))
@@ -60,8 +64,12 @@ func (a adminService) Explain(ctx context.Context, req *quoratev1.ExplainRequest
 	var asking sync.WaitGroup
 	if !req.GetNoDryRun() {
 		for _, r := range x.requests {
-			r.addAliases(x.set, x.blocks, entries)
+			x.addAliases(r.run, entries)
 			asking.Go(func() { r.answers = a.streams.dryRun(ctx, x.regions, r.run) })
+		}
+		if key == "" && len(req.GetFurther()) > 0 {
+			readings := x.readingsOfRequest(req, entries, o)
+			asking.Go(func() { x.resp.RequestVerdicts = a.judgeRequest(ctx, x.regions, readings) })
 		}
 	}
 	err = a.addLevels(ctx, x)
@@ -70,6 +78,7 @@ func (a adminService) Explain(ctx context.Context, req *quoratev1.ExplainRequest
 		return nil, err
 	}
 	x.addVerdicts()
+	x.addLiftingRules()
 	return x.resp, nil
 }
 
@@ -165,13 +174,14 @@ func (x *explanation) addKey(v View, k quota.Key) {
 func (x *explanation) findRequestOfKey(k quota.Key) {
 	run := x.set.DryRunOfKey(k, x.lastLimit, "")
 	if run == nil {
+		x.addDenials("", nil) // there are none, but the answer still says since when
 		return
 	}
-	x.resp.Denials = denialsOf(x.seen, x.set, run.Domain, run.Shown())
-	if denials := x.resp.GetDenials(); len(denials) > 0 { // the latest one names the customer's plan
-		run = x.set.DryRunOfKey(k, x.lastLimit, denials[0].GetRule())
-	}
 	x.requests[0].run = run
+	x.addDenials(run.Domain, run.Shown())
+	if denials := x.resp.GetDenials(); len(denials) > 0 { // the latest one names the customer's plan
+		x.requests[0].run = x.set.DryRunOfKey(k, x.lastLimit, denials[0].GetRule())
+	}
 }
 
 // addReadings adds the limits of all that a typed descriptor can mean.

@@ -2,12 +2,8 @@ package rpc
 
 import (
 	"maps"
-	"math"
 	"slices"
 
-	"github.com/quorate/quorate/coordinator/budget"
-	"github.com/quorate/quorate/coordinator/internal/billing"
-	"github.com/quorate/quorate/coordinator/ledger"
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/coordinator/rules"
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
@@ -31,14 +27,28 @@ type explainedRequest struct {
 }
 
 // addAliases lets agents find a block that matches what the operator has typed, but not its concealed or resolved form.
-func (r *explainedRequest) addAliases(set *rules.Set, blocks ledger.Blocks, typed []rules.Entry) {
-	if r.run == nil || sameEntries(typed, r.run.Shown()) {
+// run may be nil.
+func (x *explanation) addAliases(run *rules.DryRun, typed []rules.Entry) {
+	if run == nil || sameEntries(typed, run.Shown()) {
 		return
 	}
-	indexOf(blocks, UnixTime()).EachUnder(set, r.run.Domain, typed, func(b quota.Block) bool {
-		_, r.run.Aliases, _ = rules.BlockedBy(b.Key) // validated when it was stored
+	indexOf(x.blocks, UnixTime()).EachUnder(x.set, run.Domain, typed, func(b quota.Block) bool {
+		_, run.Aliases, _ = rules.BlockedBy(b.Key) // validated when it was stored
 		return false
 	})
+}
+
+// matchedRules returns the rules that the readings of the descriptor match.
+func (x *explanation) matchedRules() (all []*rules.Rule) {
+	for _, r := range x.requests {
+		if r.run == nil {
+			continue
+		}
+		if rule := x.set.MatchDryRun(r.run).Rule; rule != nil {
+			all = append(all, rule)
+		}
+	}
+	return all
 }
 
 // addVerdicts copies the regions' answers into the response. Of several readings, the least favourable one counts.
@@ -121,31 +131,4 @@ func reasonOf(d *quoratev1.RegionDemand, last *quoratev1.Denial) string {
 		return ""
 	}
 	return last.GetReason()
-}
-
-// maxDenials is how many denials an explanation includes, besides the latest one of each further region.
-const maxDenials = 10
-
-// denialsOf returns the latest denials of the customer identified by entries. It ignores entries that only select a
-// rule, such as a plan, because the customer may have sent a different one. It does not need the view's lock.
-func denialsOf(v View, set *rules.Set, domain string, entries []rules.Entry) (all []*quoratev1.Denial) {
-	keys := set.EntryKeys(domain)
-	owner := slices.DeleteFunc(slices.Clone(entries), func(e rules.Entry) bool { return !keys[e.Key] })
-	if len(owner) == 0 {
-		owner = entries
-	}
-	now := UnixTime()
-	listed := map[string]bool{} // by region
-	for _, d := range v.Activity.Denials(v.Now, budget.Select(domain, owner).Includes, math.MaxInt) {
-		if len(all) >= maxDenials && listed[d.Region] {
-			continue
-		}
-		listed[d.Region] = true
-		descriptor, values := billing.Describe(d.Key)
-		all = append(all, &quoratev1.Denial{
-			Descriptor_: descriptor, Keys: values, Rule: d.Rule, LimitName: d.Limit, Reason: d.Reason, Region: d.Region,
-			Count: d.Count, LastUs: int64(now - (v.Now - d.Last)), AgeUs: new(int64(max(0, v.Now-d.Last))),
-		})
-	}
-	return all
 }

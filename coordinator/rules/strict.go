@@ -40,6 +40,6 @@ func (s *Set) Refusal(domain string, entries []Entry) *Rule {
 // refusal notes in the trace that a strict domain denies the unmatched descriptor.
 func (t *trace) refusal(s *Set, domain string) {
 	if s.IsStrict(domain) {
-		t.say("the domain has `strict: true`, so such a request is denied")
+		t.say("the domain has `strict: true`, so a request with exactly these keys would be denied")
 	}
 }

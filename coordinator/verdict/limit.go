@@ -11,13 +11,18 @@ import (
 
 // limitOf returns the limit that decides a region's dry run, or nil if no rule matches. v may be nil.
 func (x explanation) limitOf(v *quoratev1.Verdict) *quoratev1.ExplainedLimit {
-	if len(x.GetLimits()) == 0 {
+	limits := x.GetLimits()
+	if at := int(v.GetPosition()); at < len(x.descriptors) {
+		limits = x.descriptors[at].Response.GetLimits()
+	}
+	if len(limits) == 0 {
 		return nil
 	}
 	// rank lists what makes a limit decisive, the strongest first.
 	rank := func(l *quoratev1.ExplainedLimit) []int64 {
 		d := demandIn(l, v.GetRegion())
 		return []int64{
+			oneIf(v != nil && l.GetRule() == v.GetRule()),
 			int64(d.GetVerdict().GetOutcome()),
 			oneIf(d.GetReason() != ""),
 			oneIf(!l.GetUnlimited() && !l.GetBudget().GetMeter()),
@@ -26,7 +31,7 @@ func (x explanation) limitOf(v *quoratev1.Verdict) *quoratev1.ExplainedLimit {
 		}
 	}
 	byRank := func(a, b *quoratev1.ExplainedLimit) int { return slices.Compare(rank(a), rank(b)) }
-	return slices.MaxFunc(x.GetLimits(), byRank)
+	return slices.MaxFunc(limits, byRank)
 }
 
 func oneIf(condition bool) int64 {
@@ -77,6 +82,8 @@ func describeLimit(l *quoratev1.ExplainedLimit, v *quoratev1.Verdict) string {
 	switch b := l.GetBudget(); {
 	case l.GetAccount() == nil:
 		return "the limit" + suffix
+	case b.GetMeter():
+		return "the meter" + suffix
 	case b.GetPrepaid():
 		return "the prepaid balance" + suffix
 	case v.GetOverride():
@@ -85,6 +92,8 @@ func describeLimit(l *quoratev1.ExplainedLimit, v *quoratev1.Verdict) string {
 		return "the custom rate limit of " + temporary.GetLimit() + suffix
 	case temporary != nil:
 		return "the temporary limit of " + temporary.GetLimit() + suffix
+	case b.GetOwnLimit():
+		return "the customer's custom quota of " + AmountOf(l) + strings.Replace(suffix, "(", "(instead of that of ", 1)
 	case b != nil:
 		return "the quota of " + AmountOf(l) + suffix
 	}

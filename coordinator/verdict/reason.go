@@ -19,7 +19,8 @@ const (
 
 const (
 	adviceDoctor      = "check the regions with `quoratectl doctor`"
-	adviceIncomplete  = "give all keys of a request for a dry run"
+	adviceIncomplete  = "add the other keys of a request to see whether it is admitted now"
+	adviceWholeKey    = "explain those keys to see whether they are admitted now"
 	adviceAnotherRule = "explain those keys to see their limit"
 )
 
@@ -100,6 +101,8 @@ func reasonOf(name string) reason {
 func adviceFor(name string, l *quoratev1.ExplainedLimit, v *quoratev1.Verdict) string {
 	temporary := temporaryOf(l)
 	switch {
+	case v.GetNoWait():
+		return "raise the limit's `cold_start_wait` above 0, or use `enforcement: local_first`"
 	case name != reasonExhausted && name != reasonZeroLimit:
 	case v.GetOverride():
 		return "the caller chooses this limit"

@@ -47,6 +47,8 @@ func (x explanation) row(v *quoratev1.Verdict) Row {
 	return row
 }
 
+const probablyAdmitted = "probably admitted"
+
 // prospect says what becomes of a request that has to wait for a larger share of a limit.
 func prospect(l *quoratev1.ExplainedLimit) string {
 	switch left, known := leftOf(l); {
@@ -55,7 +57,7 @@ func prospect(l *quoratev1.ExplainedLimit) string {
 	case left == 0:
 		return "probably denied"
 	}
-	return "probably admitted"
+	return probablyAdmitted
 }
 
 // describeAdmission says why a region admits a request, or how many more it can admit without asking the leader.

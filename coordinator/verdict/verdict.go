@@ -2,7 +2,7 @@
 // It is for quorate's own use: `quoratectl explain` and the console both show it.
 //
 // It decides nothing. All that it says comes from a region's dry run, or from a denial that an agent has recorded.
-// Commands stand between backticks.
+// Commands stand between backticks, but only in an Answer's Advice: elsewhere a backtick is part of a key or a reason.
 package verdict
 
 import (
@@ -33,12 +33,14 @@ const (
 	denied
 )
 
-// Answer is the verdict on one descriptor.
+// Answer is the verdict on one descriptor, or on a whole request.
 type Answer struct {
 	// Sentence says whether a request is admitted, by which limit, until when, and what an operator can do.
 	Sentence string
-	Regions  []Row
-	// Notes name the matching blocks that Sentence does not.
+	// Advice is the end of Sentence that says what to do. It can be empty.
+	Advice  string
+	Regions []Row
+	// Notes name the matching blocks that Sentence does not, and what else can change the verdict.
 	Notes []string
 	// Limit is the limit that decides, or nil if no rule matches.
 	Limit *quoratev1.ExplainedLimit
@@ -46,7 +48,7 @@ type Answer struct {
 	severity severity
 }
 
-// Compare orders the answers for the descriptors of one request. The least favourable one is first, because it decides.
+// Compare orders the answers for the descriptors of one request, the least favourable one first.
 func Compare(a, b Answer) int { return cmp.Compare(b.severity, a.severity) }
 
 // explanation is what the leader knows about a descriptor.
@@ -54,11 +56,22 @@ type explanation struct {
 	*quoratev1.ExplainResponse
 	// blocks match the descriptor, the longest-lasting one first. Only a dry run says whether a region enforces them.
 	blocks []*quoratev1.Block
+	// descriptors is set if this is about a whole request. The position of a verdict is an index into it.
+	descriptors []Descriptor
 }
 
 // Of words the leader's explanation of a descriptor. blocks are those that match the descriptor.
 func Of(response *quoratev1.ExplainResponse, blocks []*quoratev1.Block) Answer {
-	x := explanation{response, slices.SortedStableFunc(slices.Values(blocks), byLatestEnd)}
+	answer := explanation{ExplainResponse: response, blocks: blocks}.word()
+	if lifting := response.GetLifting(); lifting != nil {
+		answer.Notes = append(answer.Notes, describeLifting(lifting))
+	}
+	return answer
+}
+
+// word returns the sentence with its rows and notes.
+func (x explanation) word() Answer {
+	x.blocks = slices.SortedStableFunc(slices.Values(x.blocks), byLatestEnd)
 	answer := x.answer()
 	for _, v := range x.GetVerdicts() {
 		answer.Regions = append(answer.Regions, x.row(v))
@@ -69,6 +82,11 @@ func Of(response *quoratev1.ExplainResponse, blocks []*quoratev1.Block) Answer {
 	}
 	for _, b := range unnamed {
 		answer.Notes = append(answer.Notes, describeBlock(b)+blockEnd(b)+".")
+	}
+	for _, v := range x.GetVerdicts() {
+		if v.GetShadowAgents() > 0 && v.GetShadowAgents() < v.GetAgents() {
+			answer.Notes = append(answer.Notes, describeShadowAgents(v))
+		}
 	}
 	return answer
 }
@@ -82,7 +100,7 @@ func (x explanation) answer() Answer {
 	}
 	if x.GetIncomplete() {
 		const cause = "the rules need more keys than these, and no denial is recorded"
-		return Answer{Sentence: sentence("Unknown", cause, adviceIncomplete), severity: unknown}
+		return newAnswer(unknown, nil, "Unknown", cause, adviceIncomplete)
 	}
 	if asking := x.withOutcome(outcomeWouldAsk); len(asking) > 0 {
 		return x.undecided(asking)
@@ -96,7 +114,12 @@ func (x explanation) answer() Answer {
 // denies reports whether a dry run denies the customer. That an incomplete descriptor matches no rule says nothing
 // about their requests.
 func (x explanation) denies(v *quoratev1.Verdict) bool {
-	return v.GetOutcome() == outcomeDenies && (!x.GetIncomplete() || v.GetReason() != reasonUnmatched)
+	return isDenial(v) && (!x.GetIncomplete() || v.GetReason() != reasonUnmatched)
+}
+
+// isDenial reports whether an agent denies a request, which it also does if that may not wait for a larger share.
+func isDenial(v *quoratev1.Verdict) bool {
+	return v.GetOutcome() == outcomeDenies || v.GetNoWait()
 }
 
 func (x explanation) denying() []*quoratev1.Verdict {
@@ -139,7 +162,7 @@ func (x explanation) denied(all []*quoratev1.Verdict) Answer {
 		head = "Denied" + x.where(all)
 		cause = "in " + v.GetRegion() + ", " + cause
 	}
-	return Answer{Sentence: sentence(head, cause, adviceFor(v.GetReason(), l, v)), Limit: l, severity: denied}
+	return newAnswer(denied, l, head, cause, adviceFor(v.GetReason(), l, v))
 }
 
 // exhaustedUntil says when a limit that is used up admits the next request.
@@ -164,10 +187,16 @@ func (x explanation) deniedBefore(d *quoratev1.Denial) Answer {
 	// stillDenied is the age up to which a denial is probably not the last one.
 	const stillDenied = 10 * time.Second
 
-	l := x.limitOf(&quoratev1.Verdict{Region: d.GetRegion(), LimitName: d.GetLimitName()})
+	l := x.limitOf(&quoratev1.Verdict{
+		Region: d.GetRegion(), Rule: d.GetRule(), LimitName: d.GetLimitName(), Position: x.positionOf(d.GetRule()),
+	})
 	head := "Denied "
-	if admitting := x.withOutcome(outcomeAdmits); len(admitting) > 0 && !x.GetIncomplete() {
+	switch admitting, asking := x.withOutcome(outcomeAdmits), x.withOutcome(outcomeWouldAsk); {
+	case x.GetIncomplete():
+	case len(admitting) > 0:
 		head = "Admitted now" + x.where(admitting) + ", but denied "
+	case len(asking) > 0 && prospect(x.limitOf(asking[0])) == probablyAdmitted:
+		head = "Probably admitted now" + x.where(asking) + ", but denied "
 	}
 	head += ago(d) + " in " + d.GetRegion()
 	if d.GetDescriptor_() != l.GetAccount().GetDescriptor_() {
@@ -181,19 +210,18 @@ func (x explanation) deniedBefore(d *quoratev1.Denial) Answer {
 	advice := ""
 	switch {
 	case x.GetIncomplete():
-		advice = adviceIncomplete
+		advice = adviceWholeKey
 	case x.isOfAnotherRule(d):
 		advice = adviceAnotherRule
 	case r.dependsOnRequest || ageOf(d) < stillDenied:
 		advice = adviceFor(d.GetReason(), l, nil)
 	}
-	return Answer{Sentence: sentence(head, cause, advice), Limit: l, severity: deniedRecently}
+	return newAnswer(deniedRecently, l, head, cause, advice)
 }
 
 // isOfAnotherRule reports whether a recorded denial is by a rule that the explained keys do not match.
 func (x explanation) isOfAnotherRule(d *quoratev1.Denial) bool {
-	hasRule := func(l *quoratev1.ExplainedLimit) bool { return l.GetRule() == d.GetRule() }
-	return d.GetRule() != "" && len(x.GetLimits()) > 0 && !slices.ContainsFunc(x.GetLimits(), hasRule)
+	return d.GetRule() != "" && len(x.GetLimits()) > 0 && !hasRule(x.ExplainResponse, d.GetRule())
 }
 
 // undecided words the dry runs whose share is empty. A real request would wait for more, but a dry run never does.
@@ -210,7 +238,7 @@ func (x explanation) undecided(all []*quoratev1.Verdict) Answer {
 	case known:
 		cause += fmt.Sprintf(" of the %d left", left)
 	}
-	return Answer{Sentence: sentence(head, cause, advice), Limit: l, severity: undecided}
+	return newAnswer(undecided, l, head, cause, advice)
 }
 
 // admitted words the dry runs that are admitted. The other regions gave no verdict.
@@ -223,7 +251,7 @@ func (x explanation) admitted(all []*quoratev1.Verdict) Answer {
 		v = shadowed[0]
 	}
 	l := x.limitOf(v)
-	answer := Answer{Limit: l}
+	how := admitted
 	var cause, advice string
 	switch {
 	case v.GetReason() == reasonShadow:
@@ -247,26 +275,26 @@ func (x explanation) admitted(all []*quoratev1.Verdict) Answer {
 	if silent := x.withOutcome(outcomeUnknown); len(silent) > 0 {
 		head += ", but unknown in " + regionsOf(silent)
 		advice = cmp.Or(advice, adviceDoctor)
-		answer.severity = unknown
+		how = unknown
 	}
-	answer.Sentence = sentence(head, cause, advice)
-	return answer
+	return newAnswer(how, l, head, cause, advice)
 }
 
 // unknown is the answer if no region has given a verdict.
 func (x explanation) unknown() Answer {
 	l := x.limitOf(nil)
-	text := sentence("Unknown", "no region gave a verdict", adviceDoctor)
 	if len(x.GetVerdicts()) == 0 && len(l.GetDemand()) > 0 {
-		text = sentence("Unknown", "the coordinators are too old for dry runs", "upgrade them to 0.9.0 or later")
+		return newAnswer(unknown, l, "Unknown", "the coordinators are too old for dry runs", "upgrade them to 0.9.0 or later")
 	}
-	return Answer{Sentence: text, Limit: l, severity: unknown}
+	return newAnswer(unknown, l, "Unknown", "no region gave a verdict", adviceDoctor)
 }
 
-// sentence joins the parts of a verdict. advice may be empty.
-func sentence(head, cause, advice string) string {
-	if advice == "" {
-		return head + ": " + cause + "."
+// newAnswer joins the parts of a verdict. l may be nil, and advice empty.
+func newAnswer(how severity, l *quoratev1.ExplainedLimit, head, cause, advice string) Answer {
+	a := Answer{Sentence: head + ": " + cause + ".", Limit: l, severity: how}
+	if advice != "" {
+		a.Advice = advice + "."
+		a.Sentence = head + ": " + cause + "; " + a.Advice
 	}
-	return head + ": " + cause + "; " + advice + "."
+	return a
 }

@@ -119,6 +119,20 @@ func TestTheAnswerIsWhatTheRegionsSay(t *testing.T) {
 			}},
 			sentence: "Admitted: within the quota of 900 per month (rule shop/user), with 3 left.",
 		},
+		"a custom quota": {
+			eu: admits(""), us: admits(""), rowOfEU: "admitted: it may spend 1 before it asks for more",
+			changes: []func(*response){func(x *response) {
+				x.Limits[0].Budget = &quoratev1.BudgetUsage{LimitMicrotokens: 900e6, Period: "month", OwnLimit: true}
+			}},
+			sentence: "Admitted: within the customer's custom quota of 900 per month (instead of that of rule shop/user), " +
+				"with 3 left.",
+		},
+		"an empty share, and no wait": {
+			eu: &dryRun{Outcome: outcomeWouldAsk, Reason: "lease_empty", NoWait: true}, us: admits(""),
+			sentence: "Denied in eu: the region has used its share (rule shop/user); " +
+				"raise the limit's `cold_start_wait` above 0, or use `enforcement: local_first`.",
+			rowOfEU: "denied: the region has used its share (lease_empty)",
+		},
 		"an empty share": {
 			eu: &dryRun{Outcome: outcomeWouldAsk}, us: admits(""),
 			sentence: "Probably admitted in eu: the region's share of " + limit +
@@ -170,7 +184,7 @@ func TestTheAnswerIsWhatTheRegionsSay(t *testing.T) {
 			eu: admits("no_rule"), us: admits("no_rule"),
 			changes: []func(*response){incomplete, deniedInEU("plan=pro, user=ann", "global_exhausted", time.Hour)},
 			sentence: "Denied 60 minutes ago in eu, as plan=pro, user=ann: too little of the limit was left (rule shop/user); " +
-				adviceIncomplete + ".",
+				adviceWholeKey + ".",
 			rowOfEU: "unknown: the rules need more keys; last denied 60 minutes ago (global_exhausted)",
 		},
 	} {
@@ -233,5 +247,29 @@ func TestTheLimitThatDeniesDecides(t *testing.T) {
 	slices.SortFunc(all, Compare)
 	if !strings.HasPrefix(all[0].Sentence, "Denied") || !strings.HasPrefix(all[2].Sentence, "Admitted") {
 		t.Errorf("have the order %+v", all)
+	}
+}
+
+func TestAnOlderClusterJudgesEachDescriptorAloneAndSaysSo(t *testing.T) {
+	for why, change := range map[string]func(*response){
+		"the leader is older than 0.11.0": func(*response) {},
+		"the agents in us are older than 0.11.0": func(x *response) {
+			x.DenialsSinceUs = newYear * 1e6
+			x.RequestVerdicts = []*quoratev1.RequestVerdict{
+				{Verdict: x.GetVerdicts()[0], LiftedBy: []string{"", "shop/vip"}},
+				{Verdict: &dryRun{Region: "us"}, AgentTooOld: true},
+			}
+		},
+	} {
+		first := explained(admits(""), admits(""))
+		change(first)
+		have := OfRequest([]Descriptor{{Response: first}, {Response: explained(admits(""), denies("zero_limit", 0))}})
+		worst := have.Answers[0]
+		if !strings.HasPrefix(worst.Sentence, "[user=ann] Denied in us") || len(have.Answers) != 2 || have.DryRuns != nil {
+			t.Errorf("%s: have %+v", why, have)
+		}
+		if len(worst.Notes) != 1 || !strings.Contains(worst.Notes[0], why) {
+			t.Errorf("%s: have the notes %q", why, worst.Notes)
+		}
 	}
 }

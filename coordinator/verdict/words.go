@@ -112,3 +112,19 @@ func regionsOf(all []*quoratev1.Verdict) string {
 
 // capitalize needs a text that begins with an ASCII letter.
 func capitalize(text string) string { return strings.ToUpper(text[:1]) + text[1:] }
+
+// describeLifting says that the verdict on a descriptor need not be that on its request.
+func describeLifting(l *quoratev1.LiftingRules) string {
+	which := "the rule " + l.GetFirst()
+	if l.GetCount() > 1 {
+		which += fmt.Sprintf(" or one of %d more", l.GetCount()-1)
+	}
+	return "Another rule can lift this limit, if a further descriptor of the request matches " + which + "."
+}
+
+// describeShadowAgents says that a verdict holds only for some agents of its region.
+func describeShadowAgents(v *quoratev1.Verdict) string {
+	const format = "In %s, shadow mode is on in %d of %d agents, so all requests pass there; " +
+		"the verdict is that of the others."
+	return fmt.Sprintf(format, v.GetRegion(), v.GetShadowAgents(), v.GetAgents())
+}

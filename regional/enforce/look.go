@@ -81,7 +81,25 @@ func (t *task) look(ctx context.Context) error {
 			t.lookAtRefusal(it)
 		}
 	}
+	t.lookAtPrefetched(basis)
 	return nil
+}
+
+// lookAtPrefetched admits a request for which this agent has prefetched tokens of all buckets. The store has given them
+// away, so it can be empty.
+func (t *task) lookAtPrefetched(b basis) {
+	var verdicts []bucket.Verdict
+	for i := range t.items {
+		it := &t.items[i]
+		v, pays := it.copies.WouldPay(t.now, &it.ask)
+		if !pays {
+			return
+		}
+		verdicts = append(verdicts, v)
+	}
+	for i := range t.items {
+		t.items[i].setVerdict(&verdicts[i], b)
+	}
 }
 
 // refusingClerk is a Clerk that remembers which allowances the leader has refused, as budget.Clerk does.

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"strings"
 	"time"
 
 	"golang.org/x/sync/errgroup"
@@ -36,7 +35,7 @@ func (d *dryRuns) start(l *link, m *quoratev1.DryRun) {
 	d.running.TryGo(func() error {
 		answer, err := d.answer(l.stream.Context(), m)
 		if err != nil {
-			why := strings.ToValidUTF8("its agent cannot decide: "+err.Error(), "�")
+			why := validText("its agent cannot decide: " + err.Error())
 			answer = &quoratev1.DryRunAnswer{Verdict: &quoratev1.Verdict{Unknown: why}}
 		}
 		answer.Id = m.GetId()
@@ -55,28 +54,25 @@ func (d *dryRuns) answer(ctx context.Context, m *quoratev1.DryRun) (*quoratev1.D
 	if d.look == nil {
 		return nil, errors.ErrUnsupported
 	}
-	run, err := toDryRun(m)
-	if err != nil {
-		return nil, err
-	}
-	descriptor := enforce.Descriptor{Entries: run.Entries, Digests: run.Digests, Override: run.Override, DryRun: run}
-	decision, err := d.look(ctx, enforce.Request{Domain: run.Domain, Descriptors: []enforce.Descriptor{descriptor}})
-	if err != nil {
-		return nil, err
-	}
-	answer := &quoratev1.DryRunAnswer{Verdict: verdictOf(&decision, &decision.Statuses[0])}
-	for i := range decision.Limits {
-		v := verdictOf(&decision, &decision.Limits[i])
-		answer.Limits = append(answer.Limits, v)
-		if v.GetOutcome() > answer.GetVerdict().GetOutcome() { // a lease of one limit does not help if another denies
-			answer.Verdict = v
+	req := enforce.Request{Domain: string(m.GetDomain())}
+	for _, one := range append([]*quoratev1.DryRun{m}, m.GetFurther()...) {
+		run, err := toDryRun(req.Domain, one)
+		if err != nil {
+			return nil, err
 		}
+		descriptor := enforce.Descriptor{Entries: run.Entries, Digests: run.Digests, Override: run.Override, DryRun: run}
+		req.Descriptors = append(req.Descriptors, descriptor)
 	}
-	return answer, nil
+	decision, err := d.look(ctx, req)
+	if err != nil {
+		return nil, err
+	}
+	return answerOf(&decision), nil
 }
 
-func toDryRun(m *quoratev1.DryRun) (run *rules.DryRun, err error) {
-	run = &rules.DryRun{Domain: string(m.GetDomain())}
+// toDryRun converts one descriptor.
+func toDryRun(domain string, m *quoratev1.DryRun) (run *rules.DryRun, err error) {
+	run = &rules.DryRun{Domain: domain}
 	for _, e := range m.GetEntries() {
 		if digest := e.GetDigest(); rules.DigestIn("="+digest) != digest {
 			return nil, fmt.Errorf("%w: field dry_run.entries: %.40q is not a digest", quoratev1.ErrMalformed, digest)
@@ -91,28 +87,4 @@ func toDryRun(m *quoratev1.DryRun) (run *rules.DryRun, err error) {
 		run.Override, err = rules.ParseOverride(m.GetOverride())
 	}
 	return run, err
-}
-
-// verdictOf converts one status of a decision.
-func verdictOf(d *enforce.Decision, s *enforce.Status) *quoratev1.Verdict {
-	v := &quoratev1.Verdict{Outcome: quoratev1.Verdict_OUTCOME_ADMITS, Reason: string(s.Reason)}
-	switch {
-	case !s.Over:
-	case d.Shadowed:
-		v.Reason = string(enforce.Shadow)
-	case s.Reason == enforce.LeaseEmpty:
-		v.Outcome = quoratev1.Verdict_OUTCOME_WOULD_ASK
-	default:
-		v.Outcome = quoratev1.Verdict_OUTCOME_DENIES
-		v.RetryUs = s.Retry.Microseconds()
-	}
-	// Invalid UTF-8 would fail to encode, and end the stream.
-	if s.Rule != nil {
-		v.Rule = strings.ToValidUTF8(s.Rule.ID, "�")
-	}
-	if s.Limit != nil {
-		v.LimitName = strings.ToValidUTF8(s.Limit.Name, "�")
-		v.Override = s.Limit.Override
-	}
-	return v
 }

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	"github.com/quorate/quorate/cmd/internal/output"
 	"github.com/quorate/quorate/cmd/quoratectl/internal/budgetview"
@@ -28,13 +29,17 @@ type Explanation struct {
 	Blocks []Block `json:"blocks,omitempty"`
 	// Denials are the customer's most recent denials.
 	Denials []denial `json:"denials,omitempty"`
-	// Verdicts are the regions' dry runs. Coordinators before 0.9.0 send none.
+	// DenialsSince is since when the leader has all denials by these rules. Coordinators before 0.11.0 do not say.
+	DenialsSince time.Time `json:"denials_complete_since,omitzero"`
+	// Verdicts are the regions' dry runs of each descriptor alone. Coordinators before 0.9.0 send none.
 	Verdicts []dryRun `json:"verdicts,omitempty"`
+	// RequestVerdicts are their dry runs of the whole request. With several descriptors, they need 0.11.0 everywhere.
+	RequestVerdicts []dryRun `json:"request_verdicts,omitempty"`
 	// Incomplete is set if a descriptor would match a rule with further keys.
 	Incomplete bool `json:"incomplete,omitempty"`
 
-	// answers has the verdict on each descriptor, the least favourable one first.
 	answers []verdict.Answer
+	records records
 	// mayBeSeveral is set if the request is one descriptor with several keys, which the user may have meant as several.
 	mayBeSeveral bool
 }
@@ -50,6 +55,11 @@ type Descriptor struct {
 // rule.
 func ToExplanation(descriptors []Descriptor) Explanation {
 	result := Explanation{Matched: true, Keys: []string{}, Limits: []explained{}, Considered: []string{}}
+	request := judge(descriptors)
+	result.answers = request.Answers
+	for _, v := range request.DryRuns {
+		result.RequestVerdicts = append(result.RequestVerdicts, toRequestDryRun(v))
+	}
 	var denials []*quoratev1.Denial
 	for i, d := range descriptors {
 		a := d.Response
@@ -65,12 +75,15 @@ func ToExplanation(descriptors []Descriptor) Explanation {
 		result.Keys = append(result.Keys, a.GetKeys()...)
 		result.Considered = append(result.Considered, a.GetConsidered()...)
 		for _, l := range a.GetLimits() {
-			result.Limits = append(result.Limits, toExplained(l))
+			e := toExplained(l)
+			e.LiftedBy = request.LiftedBy[i]
+			result.Limits = append(result.Limits, e)
 		}
 		denials = append(denials, a.GetDenials()...)
 	}
 	result.Denials = toDenials(denials)
-	result.answers = toAnswers(descriptors)
+	result.records = toRecords(descriptors)
+	result.DenialsSince = result.records.latest()
 	result.mayBeSeveral = len(descriptors) == 1 && len(descriptors[0].Entries) > 1
 	return result
 }
@@ -93,36 +106,36 @@ type Extras struct {
 
 // Draw prints the verdicts, the limits and the latest denials.
 func (result Explanation) Draw(w io.Writer, extras Extras) error {
-	for i, a := range result.answers {
-		if i > 0 {
-			fmt.Fprintln(w)
-		}
-		if err := drawAnswer(w, a); err != nil {
-			return err
-		}
+	if err := drawAnswers(w, result.answers); err != nil {
+		return err
 	}
-	showsTrace := extras.Trace || !result.Matched
-	if showsTrace {
-		fmt.Fprintln(w)
-	}
-	if !result.Matched {
-		fmt.Fprintf(w, "no rule matches (rules version %d)\n", result.RulesVersion)
-	}
-	if showsTrace {
-		for _, line := range result.Considered {
-			fmt.Fprintln(w, "  "+output.Line(line))
-		}
-	}
-	if !result.Matched && result.mayBeSeveral {
-		fmt.Fprintln(w, "These keys form one descriptor. If your gateway sends several, pass the others with --descriptor.")
-	}
+	result.drawTrace(w, extras)
 	for _, e := range result.Limits {
 		fmt.Fprintln(w)
 		if err := e.draw(w, result.RulesVersion, extras.Details); err != nil {
 			return err
 		}
 	}
-	return drawDenials(w, result.Denials)
+	return drawDenials(w, result.Denials, result.records)
+}
+
+// drawTrace prints how the rules were matched, on request or if none matches. Keys that only name a customer need no
+// rule, if they have found that customer's denials.
+func (result Explanation) drawTrace(w io.Writer, extras Extras) {
+	namesCustomer := result.Incomplete && len(result.Denials) > 0 && len(result.answers) == 1
+	if !extras.Trace && (result.Matched || namesCustomer) {
+		return
+	}
+	fmt.Fprintln(w)
+	if !result.Matched {
+		fmt.Fprintf(w, "no rule matches (rules version %d)\n", result.RulesVersion)
+	}
+	for _, line := range result.Considered {
+		fmt.Fprintln(w, "  "+output.Line(line))
+	}
+	if !result.Matched && result.mayBeSeveral {
+		fmt.Fprintln(w, "These keys form one descriptor. If your gateway sends several, pass the others with --descriptor.")
+	}
 }
 
 // explained is the explanation of one limit. Scripts depend on the JSON names.
@@ -147,6 +160,8 @@ type explained struct {
 	// allowances, and Left ignores the unreported usage of the regions in Away.
 	Budget *budgetview.BudgetUse   `json:"budget,omitempty"`
 	Away   []budgetview.AwayRegion `json:"away,omitempty"`
+	// LiftedBy is the rule of another descriptor that keeps this limit from denying the request.
+	LiftedBy string `json:"lifted_by,omitempty"`
 
 	amount string // like "5 per minute"
 }
@@ -241,6 +256,9 @@ func (e explained) draw(w io.Writer, version uint64, details bool) error {
 		name += ", limit " + e.LimitName
 	}
 	facts := [][]string{{"rule", fmt.Sprintf("%s (rules version %d)", name, version)}}
+	if e.LiftedBy != "" {
+		facts = append(facts, []string{"lifted", "by the rule " + e.LiftedBy})
+	}
 	if e.Unlimited || e.Account == nil {
 		return output.Columns(w, nil, append(facts, []string{"limit", "unlimited"}))
 	}

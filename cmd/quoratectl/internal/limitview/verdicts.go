@@ -1,10 +1,8 @@
 package limitview
 
 import (
-	"cmp"
 	"fmt"
 	"io"
-	"slices"
 
 	"github.com/quorate/quorate/cmd/internal/output"
 	"github.com/quorate/quorate/coordinator/verdict"
@@ -19,9 +17,10 @@ const (
 	outcomeUnknown  = "unknown"
 )
 
-// dryRun is a region's dry run of one descriptor. Scripts depend on the JSON names.
+// dryRun is a region's dry run of one descriptor, or of a whole request. Scripts depend on the JSON names.
 type dryRun struct {
-	// Descriptor is the position of the descriptor in the request, from 1.
+	// Descriptor is the position of the descriptor in the request, from 1. For a whole request, it is the one that
+	// decides.
 	Descriptor int    `json:"descriptor"`
 	Region     string `json:"region"`
 	Outcome    string `json:"outcome"`
@@ -31,13 +30,26 @@ type dryRun struct {
 	RetryMS    int64  `json:"retry_ms"`
 	// Unknown says why the outcome is unknown.
 	Unknown string `json:"unknown,omitempty"`
+	// ShadowAgents is how many of the region's Agents are in shadow mode. If there are others, the verdict is theirs.
+	Agents       uint32 `json:"agents,omitempty"`
+	ShadowAgents uint32 `json:"shadow_agents,omitempty"`
 }
 
 func toDryRun(descriptor int, m *quoratev1.Verdict) dryRun {
 	return dryRun{
 		Descriptor: descriptor, Region: m.GetRegion(), Outcome: outcomeOf(m), Reason: m.GetReason(), Rule: m.GetRule(),
 		LimitName: m.GetLimitName(), RetryMS: (m.GetRetryUs() + 999) / 1000, Unknown: m.GetUnknown(),
+		Agents: m.GetAgents(), ShadowAgents: m.GetShadowAgents(),
 	}
+}
+
+// toRequestDryRun converts the dry run of a whole request. One that may not wait for a larger share is denied.
+func toRequestDryRun(m *quoratev1.Verdict) dryRun {
+	run := toDryRun(int(m.GetPosition())+1, m)
+	if m.GetNoWait() {
+		run.Outcome = outcomeDenies
+	}
+	return run
 }
 
 // outcomeOf returns "" for the missing verdict of an older coordinator.
@@ -57,22 +69,30 @@ func outcomeOf(m *quoratev1.Verdict) string {
 	}
 }
 
-// toAnswers words the verdicts, the least favourable one first. If there are several, each names its descriptor.
-func toAnswers(descriptors []Descriptor) (all []verdict.Answer) {
-	for i, d := range descriptors {
-		var blocks []*quoratev1.Block
+// judge words the verdict on a request.
+func judge(descriptors []Descriptor) verdict.Request {
+	var all []verdict.Descriptor
+	for _, d := range descriptors {
+		one := verdict.Descriptor{Response: d.Response}
 		for _, b := range d.Blocks {
-			blocks = append(blocks, b.message)
+			one.Blocks = append(one.Blocks, b.message)
 		}
-		a := verdict.Of(d.Response, blocks)
-		if len(descriptors) > 1 {
-			name := cmp.Or(a.Limit.GetAccount().GetDescriptor_(), fmt.Sprint("descriptor ", i+1))
-			a.Sentence = "[" + name + "] " + a.Sentence
-		}
-		all = append(all, a)
+		all = append(all, one)
 	}
-	slices.SortStableFunc(all, verdict.Compare)
-	return all
+	return verdict.OfRequest(all)
+}
+
+// drawAnswers sets a table of regions apart from the next answer.
+func drawAnswers(w io.Writer, all []verdict.Answer) error {
+	for i, a := range all {
+		if i > 0 && len(all[i-1].Regions)+len(a.Regions) > 0 {
+			fmt.Fprintln(w)
+		}
+		if err := drawAnswer(w, a); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 func drawAnswer(w io.Writer, a verdict.Answer) error {

@@ -88,6 +88,22 @@ func (c *Handle) TrySpend(now time.Duration, a *bucket.Ask, v *bucket.Verdict) b
 	return true
 }
 
+// WouldPay returns the verdict on an ask if prefetched tokens would pay for it now. It changes nothing.
+func (c *Handle) WouldPay(now time.Duration, a *bucket.Ask) (v bucket.Verdict, pays bool) {
+	if !c.mayPay || a.Cost <= 0 || a.Settle || c.entry.denial.Load().holds(now) {
+		return v, false
+	}
+	pf := &c.entry.prefetch
+	pf.mu.Lock()
+	trial := &prefetch{
+		left: pf.left, until: pf.until, bucket: pf.bucket, fetching: pf.fetching, notBefore: pf.notBefore,
+		requested: pf.requested,
+	}
+	pf.mu.Unlock()
+	v, paidUntil, _ := trial.spend(now, a)
+	return v, paidUntil > 0
+}
+
 // Reserve lets one caller at a time keep copies that have paid, for TrySpend. It reports whether this is the one, from now on for life.
 func (c *Handle) Reserve(now, life time.Duration) bool {
 	until := c.entry.prefetch.reservedUntil.Load()

@@ -1,0 +1,71 @@
+package main
+
+import (
+	"net/http"
+	"regexp"
+	"strings"
+	"testing"
+)
+
+const liftingRules = `
+domain: shop
+enforcement: local_first
+descriptors:
+- key: anonymous
+  descriptors:
+  - {key: remote_address, rate_limit: {name: anonymous, unit: hour, requests_per_unit: 1}}
+- {key: included, quota_mode: true, rate_limit: {unit: hour, requests_per_unit: 1}}
+- {key: with_extra, quota_mode: true, rate_limit: {unit: hour, requests_per_unit: 2}}
+- {key: remote_address, rate_limit: {unit: hour, requests_per_unit: 100}}
+`
+
+const allowlist = `
+- {key: remote_address, range: 192.0.2.0/27, rate_limit: &lifts {unlimited: true, replaces: [{name: anonymous}]}}
+- {key: remote_address, value: 203.0.113.0/24, rate_limit: *lifts}
+`
+
+func TestExplainJudgesARequestAsAWhole(t *testing.T) {
+	t.Parallel()
+	s := startShopWith(t, liftingRules)
+	prints := func(args, pattern string) {
+		t.Helper()
+		s.eventually(args, pattern, func() string {
+			_, out, _ := s.run(strings.Fields("explain --domain shop " + args)...)
+			if regexp.MustCompile(pattern).MatchString(out) {
+				return pattern
+			}
+			return out
+		})
+	}
+	query := func(ip string) string {
+		return "anonymous=true&remote_address=" + ip + "&descriptor=remote_address%3D" + ip
+	}
+	keys := func(ip string) string {
+		return "anonymous=true remote_address=" + ip + " --descriptor remote_address=" + ip
+	}
+	const crawler, office, stranger = "192.0.2.7", "203.0.113.7", "198.51.100.9"
+	const time = `\d{4}-\d\d-\d\dT[\d:]{8}Z`
+
+	prints(keys(crawler), `\nNo denial is recorded. The leader's records of denials are complete since `+time+`\.\n$`)
+	for _, ip := range []string{crawler, office, stranger} {
+		s.check("us", query(ip), http.StatusOK)
+		s.check("us", query(ip), http.StatusTooManyRequests)
+	}
+	if err := s.SetRules(t.Context(), liftingRules+allowlist); err != nil {
+		t.Fatal(err)
+	}
+	prints(keys(crawler), `^Admitted: the rule shop/remote_address=\S*192.0.2.0/27 is unlimited\.\n(?s:.*)`+
+		`\n\[anonymous=true, remote_address=192.0.2.7\] Lifted by the rule \S+/27: the limit of 1 per hour(?s:.*)`+
+		`\nlifted +by the rule(?s:.*)\nFIRST DENIED +LAST DENIED.*\n`+time+`  `+time+` +us .* 1\n.* complete since`)
+	prints(keys(crawler)+" -o json", `(?s)"lifted_by": "shop/remote_address=.*"verdicts".*"denies".*`+
+		`"request_verdicts": \[[^]]*"region": "us",\s+"outcome": "admits"`)
+	prints(keys(office), `^Admitted.* is unlimited\.\nThis holds for values from sources like client:ip`)
+	prints(keys(stranger), `^Denied.*: the limit of 1 per hour \(rule shop/anonymous\|remote_address\) is used up`)
+	prints("anonymous=true remote_address="+crawler, `^Denied.*\nAnother rule can lift this limit.* or one of 1 more\.`)
+
+	const both, bothKeys = "included=ann&descriptor=with_extra%3Dann", "included=ann --descriptor with_extra=ann"
+	s.check("us", both, http.StatusOK)
+	prints(bothKeys, `^Admitted: within (?s:.*)\[included=ann\] Lifted.* shop/with_extra:`)
+	s.check("us", both, http.StatusOK)
+	prints(bothKeys, `^Denied.* \(rule shop/with_extra\) is used up`)
+}
