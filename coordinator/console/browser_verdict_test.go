@@ -43,3 +43,53 @@ descriptors:
 	w.Await("a customer has an outline", validOutline)
 	w.checkBrowserErrors()
 }
+
+func TestTheConsoleSaysWhatAVerdictDependsOn(t *testing.T) {
+	w := startLiveConsole(t, `
+domain: shop
+enforcement: local_first
+descriptors:
+- {key: user, rate_limit: {name: user, unit: hour, requests_per_unit: 1}}
+- {key: team, descriptors: [{key: member, rate_limit: {unit: hour, requests_per_unit: 1}}]}
+- {key: vip, rate_limit: {unlimited: true, replaces: [{name: user}]}}
+- key: plan
+  value: free
+  descriptors:
+  - key: org
+    rate_limit:
+      unit: year
+      requests_per_unit: 1
+      quota: &plan {algorithm: fixed_window, counter: calls, enforcement: local_first}
+- key: plan
+  value: enterprise
+  descriptors:
+  - {key: org, shadow_mode: true, rate_limit: {unit: year, requests_per_unit: 2, quota: *plan}}
+`)
+	for range 3 {
+		w.check("us", "team=o%60brien&member=%60ls%60")
+		w.check("us", "user=ann")
+		w.check("us", "plan=enterprise&org=big")
+		w.check("us", "plan=free&org=small")
+	}
+	w.shows("#keys", "user=ann")
+	w.Do(chromedp.SendKeys("#find", "team=o`brien"+kb.Enter))
+	w.shows("#why p", "as member=`ls`, team=o`brien: too little")
+	w.Await("the search box is empty", `(document.querySelector('#find').value = '') === ''`)
+	w.Do(chromedp.SendKeys("#find", "user=ann"+kb.Enter))
+	w.shows("#why", "Another rule can lift this limit, if a further descriptor of the request matches the rule shop/vip")
+	w.shows("#figures", "recorded completely since")
+	w.Await("only commands are code", `[...document.querySelectorAll('#why code')].map(c => c.textContent).join() ===
+		'quoratectl customers set --rate,quoratectl limits set'`)
+
+	w.Do(chromedp.Click(`nav a[href$=customer]`))
+	w.shows("#found-says", "No customer has a record")
+	w.Do(chromedp.SendKeys("#find", "org=big"+kb.Enter))
+	w.shows("#standing", "Over quota, still served")
+	w.shows("#says", "It is the limit of plan=enterprise.")
+	w.shows("#denials-say", "No denial is recorded. The leader has recorded denials completely since")
+	w.checkLayouts("overage")
+	w.Do(chromedp.SendKeys("#find", "org=small"+kb.Enter))
+	w.shows("#standing", "Quota exhausted")
+	w.shows("#denials", "2 requests in us")
+	w.checkBrowserErrors()
+}

@@ -103,23 +103,28 @@ func (s *Server) account(w http.ResponseWriter, r *http.Request) {
 	org := s.organisationOf(r.Context(), c)
 	blocks, blocksErr := s.blocks(r.Context(), c.domain, c.entries())
 	denials, denialsErr := s.denials(r.Context(), c)
-	seen := org.seen || len(blocks)+len(denials) > 0
+	seen := org.seen || len(blocks)+len(denials.GetDenials()) > 0
 	if err != nil && !seen {
 		answer(w, troubleOf(err))
 		return
 	}
 	out := account{Text: c.String(), Where: c.domain, Doubts: []string{}}
+	set, _ := s.rules(r.Context()) // organisationOf has reported an error
 	if err == nil {
 		out = describeAccount(resp)
 		shown := customerOf(c.domain, usageOf(resp.GetCustomer())).query()
 		isShown := func(candidate row) bool { return candidate.Customer == shown }
+		if i := slices.IndexFunc(org.Budgets, isShown); i >= 0 {
+			s.addPlan(r.Context(), &out, set, c.domain, org.Budgets[i].usage)
+		}
 		org.Budgets = slices.DeleteFunc(org.Budgets, isShown)
 		org.Meters = slices.DeleteFunc(org.Meters, isShown)
 	}
 	out.Organisation = org
-	out.UsedUp = org.describeExhausted(denials)
-	out.Denials = s.describeDenials(r.Context(), denials)
+	out.UsedUp = org.describeExhausted(set, c.domain, denials.GetDenials())
+	out.Denials, out.DenialsSay = s.describeDenials(r.Context(), denials)
 	if denialsErr != nil {
+		out.DenialsSay = ""
 		out.Doubts = append(out.Doubts, "The latest denials are unavailable. "+sayCause(denialsErr))
 	}
 	out.Blocks = blocks

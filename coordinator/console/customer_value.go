@@ -88,7 +88,7 @@ func (s *Server) holderIfSeen(ctx context.Context, set *rules.Set, c customer, f
 	}
 	rates, err := s.ratesOf(ctx, set, c, find)
 	denials, _ := s.denials(ctx, c) // the customer's page reports this error
-	if len(blocks)+len(denials) > 0 || slices.ContainsFunc(rates, rateLimit.isSeen) {
+	if len(blocks)+len(denials.GetDenials()) > 0 || slices.ContainsFunc(rates, rateLimit.isSeen) {
 		return []holder{{customer: c}}, nil
 	}
 	return nil, err

@@ -26,8 +26,10 @@ type account struct {
 	Organisation organisation `json:"organisation"`
 	Says         string       `json:"says"`
 	// Used is the fraction of the limit in use, or null if there is no limit.
-	Used    *float64 `json:"used"`
-	Spent   bool     `json:"spent"` // nothing is left
+	Used  *float64 `json:"used"`
+	Spent bool     `json:"spent"` // nothing is left
+	// Served is set if the budget is spent, but that need not deny the customer.
+	Served  service  `json:"served,omitempty"`
 	Figures []figure `json:"figures"`
 	// Doubts are warnings about incomplete figures, and about settings that have no effect.
 	Doubts  []string `json:"doubts"`
@@ -43,6 +45,8 @@ type account struct {
 	// UsedUp lists the exhausted keys, if any. Denials are the latest denials, newest first.
 	UsedUp  string `json:"used_up"`
 	Denials []edit `json:"denials"`
+	// DenialsSay says since when they are complete. It is empty if the lookup has failed.
+	DenialsSay string `json:"denials_say"`
 	// Blocks is empty if the customer is not blocked, or if the lookup failed with BlocksProblem.
 	Blocks        []edit `json:"blocks"`
 	BlocksProblem string `json:"blocks_problem,omitempty"`

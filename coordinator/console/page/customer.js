@@ -25,8 +25,10 @@ const change = c => html('li', {}, html('div', {}, ...c.lines.map(line => html('
 
 function standing(a) {
   if (a.blocks.length) return ['Blocked', true]
-  if (a.spent) return ['Quota exhausted', true]
+  if (a.spent && !a.served) return ['Quota exhausted', true]
   if (a.used_up) return ['A key is exhausted', true]
+  if (a.served === 'perhaps') return ['Over quota, may still be served', true]
+  if (a.served && !a.blocks_problem) return ['Over quota, still served', false]
   return a.blocks_problem ? ['Possibly blocked', true] : ['Not blocked', false]
 }
 
@@ -54,8 +56,9 @@ function draw(a) {
   lines('blocks', a.blocks, change)
   $('used-up').hidden = !a.used_up
   say($('used-up'), a.used_up)
-  $('denials-card').hidden = !a.denials.length
+  $('denials-card').hidden = !a.denials_say
   lines('denials', a.denials, change)
+  say($('denials-say'), a.denials_say ?? '')
   const doubts = [...a.doubts, ...a.organisation.doubts, ...a.blocks_problem ? [a.blocks_problem] : []]
   lines('doubts', doubts, text => html('li', { class: 'alert' }, text))
   drawOrganisation(a.organisation)
@@ -75,6 +78,7 @@ function drawBudget(a) {
   lines('regions', a.regions, r => html('li', { class: r.away ? 'away' : '' }, html('b', {}, r.name),
     html('span', {}, r.away ? `unreachable since ${r.away}` : ''), html('div', { class: 'n' }, r.away ? mayWhileAway(r) : r.may)))
   say($('regions-say'), !a.regions.length ? 'There is no region yet.' : a.blocks.length ? 'The block takes precedence in every region that has received it.'
+    : a.served ? 'Nothing is left of the quota. Requests that are admitted beyond it need no allowance.'
     : a.local_first ? 'The budget is local-first: each region may spend all that is left, as far as it knows.'
     : 'An allowance is what a region may spend without coordination. Connected regions renew it while quota remains.')
   lines('edits', a.edits, change)

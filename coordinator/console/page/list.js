@@ -62,7 +62,7 @@ export function drawList(state, now) {
   document.querySelector('table').classList.toggle('rules', rules)
   say($('first'), rules ? 'Rule' : 'Key')
   say($('second'), rules ? '' : 'Limit')
-  say($('third'), rules ? 'Admitted' : 'Used now')
+  say($('third'), rules ? 'Not denied' : 'Used now')
   const gone = state.regions.filter(absent).map(r => r.name), lacks = gone.length ? ` Requests in ${list(gone)} are missing.` : ''
   say($('fourth'), gone.length ? ' in a minute, at least' : ' in a minute')
   const watchBans = rows => followBans([state.limit, ...rows].filter(Boolean).map(k => k.id), find)
@@ -101,8 +101,8 @@ export function drawList(state, now) {
   markSelected(selected)
   const below = rows.some(k => k.denied && k.used <= .97 && !banOf(k.id))
     ? ' A key below 100 % has denials if it was full earlier, if a region had used its share, or if a request was too large: select it to see which.' : ''
-  say($('found'), (rows.length ? find ? 'Matching keys that were used in the last two minutes.'
-    : 'The busiest of the keys that were used in the last two minutes.'
+  say($('found'), (rows.length ? find ? 'Matching keys that were used lately, or whose limits have not refilled yet.'
+    : 'The busiest of the keys that were used lately, or whose limits have not refilled yet.'
     : state.asked.page ? 'There are no more keys on this page.'
     : find ? 'No key in the list matches. Press Enter to see which limit applies.'
     : 'Keys appear here with their first request.') + lacks + below)
@@ -123,7 +123,7 @@ function drawRules(rules, lacks) {
     say(row.cells[1], `${number(r.admitted)}/s`)
     drawDenied(row.cells[2], r)
   })
-  say($('found'), 'Requests across all regions.' + lacks)
+  say($('found'), 'Requests across all regions. One that a rule has not denied may have been denied by another rule.' + lacks)
 }
 
 let choose = () => {}

@@ -54,7 +54,8 @@ function show(news, now) {
   if (!limit) return state.rule ? rule(state.rule, now) : empty()
   say($('name'), limit.label ? `${limit.label} · ${limit.text}` : limit.text)
   const kind = kinds[limit.enforcement] ?? 'Global limit'
-  say($('title'), limit.budget?.prepaid ? 'Global prepaid balance' : `${kind}: ${every(limit.amount, limit.every).replace(' ', limit.amount === 1 ? ' request ' : ' requests ')}`)
+  const noun = limit.budget ? ' ' : limit.amount === 1 ? ' request ' : ' requests ' // budgets often count tokens or money
+  say($('title'), limit.budget?.prepaid ? 'Global prepaid balance' : `${kind}: ${every(limit.amount, limit.every).replace(' ', noun)}`)
   const block = banOf(limit.id) || blockOf(state, now)
   if (block) return blocked(block)
   if (limit.meter) return meter(limit)
@@ -153,7 +154,7 @@ function budget(limit, regions) {
   blank('slow', `${Math.round(limit.used * 100)} % is used`, `${says} across all regions.`, '', limit.used)
   const may = limit.enforcement ? 'Each region may spend all that is left, as far as it knows.'
     : `Without coordination, ${list(regions.map((r, i) => `${r.name} ${i ? '' : 'may spend '}${number(r.may)}`))}.`
-  say($('happens'), (left ? may : limit.shadow ? 'The quota is exhausted.' : 'The quota is exhausted, so every region denies requests.') + shadowNote(limit)
+  say($('happens'), (left ? may : limit.shadow || !limit.denied ? 'Nothing is left of the quota.' : 'The quota is exhausted, so every region denies requests.') + shadowNote(limit)
     + (away.length ? ` Usage in ${list(away)} is counted later.` : ''))
 }
 

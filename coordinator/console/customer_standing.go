@@ -1,0 +1,88 @@
+package console
+
+import (
+	"context"
+	"slices"
+	"strings"
+
+	"github.com/quorate/quorate/coordinator/rules"
+	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
+)
+
+// service says what happens to the requests of a customer whose budget is spent. It is empty if they are denied.
+type service string
+
+const (
+	servedInOverage service = "overage" // shadow mode admits them
+	servedPerhaps   service = "perhaps" // it depends on what their requests say
+)
+
+// addPlan completes the page of a budget with what depends on its rule: the name of the plan, and whether the customer
+// is still served once it is spent. set may be nil.
+func (s *Server) addPlan(ctx context.Context, out *account, set *rules.Set, domain string, b *quoratev1.BudgetUsage) {
+	owner := customer{domain: domain, keys: b.GetKeys()}
+	var plans []customer
+	for _, rule := range plansOfBudget(set, domain, b) {
+		if plan, ok := descriptorFor(rule, owner); ok && len(plans) < maxPlans {
+			plans = append(plans, plan)
+		}
+	}
+	name := func(plan customer) string { return owner.extraKeys(plan.keys).String() }
+	if len(plans) == 1 && name(plans[0]) != "" && !b.GetOwnLimit() && !b.GetPrepaid() {
+		out.Says += " It is the limit of " + name(plans[0]) + "."
+	}
+	if !out.Spent {
+		return
+	}
+	explained, err := askEach(plans, func(plan customer) (*quoratev1.ExplainResponse, error) {
+		q := &quoratev1.ExplainRequest{Domain: domain, Entries: plan.entries()}
+		return ask(ctx, s.cfg.Cluster, quoratev1.AdminClient.Explain, q)
+	})
+	if err != nil {
+		out.Doubts = append(out.Doubts, "It is unknown whether requests are denied. "+sayCause(err))
+		return
+	}
+	var shadowed []string
+	for i, x := range explained {
+		if isShadowed(x) {
+			shadowed = append(shadowed, name(plans[i]))
+		}
+	}
+	lifted := slices.IndexFunc(explained, func(x *quoratev1.ExplainResponse) bool { return x.GetLifting() != nil })
+	switch {
+	case len(shadowed) > 0 && len(shadowed) == len(plans):
+		out.Served = servedInOverage
+		out.Says += " Shadow mode admits requests beyond it, and they are counted."
+	case len(shadowed) > 0:
+		out.Served = servedPerhaps
+		out.Says += " Shadow mode admits requests beyond it only with " + strings.Join(shadowed, " or ") + "."
+	case lifted >= 0:
+		out.Served = servedPerhaps
+		out.Says += " Another rule, such as " + explained[lifted].GetLifting().GetFirst() + ", can admit requests beyond it."
+	}
+}
+
+// isShadowed reports whether shadow mode admits a request in some region, and none denies it.
+func isShadowed(x *quoratev1.ExplainResponse) bool {
+	isShadow := func(v *quoratev1.Verdict) bool { return v.GetReason() == "shadow" }
+	isDenied := func(v *quoratev1.Verdict) bool { return v.GetOutcome() == quoratev1.Verdict_OUTCOME_DENIES }
+	return slices.ContainsFunc(x.GetVerdicts(), isShadow) && !slices.ContainsFunc(x.GetVerdicts(), isDenied)
+}
+
+// plansOfBudget returns the rules by which a customer's requests may be charged to an account. The account of a counter
+// does not name its rule, so all count that have its limit. With a custom limit, that can be any of them.
+func plansOfBudget(set *rules.Set, domain string, b *quoratev1.BudgetUsage) (all []*rules.Rule) {
+	if set == nil {
+		return nil
+	}
+	isCounted := func(l rules.Limit) bool {
+		return l.Counter == b.GetCounter() && (b.GetOwnLimit() || int64(l.Burst) == b.GetLimitMicrotokens())
+	}
+	for _, rule := range set.Rules() {
+		isPlan := b.GetCounter() != "" && rule.Domain == domain && slices.ContainsFunc(rule.Limits, isCounted)
+		if isPlan || b.GetCounter() == "" && rule.ID == b.GetRule() {
+			all = append(all, rule)
+		}
+	}
+	return all
+}
