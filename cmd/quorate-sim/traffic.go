@@ -80,17 +80,22 @@ Caddy, Traefik, Cloudflare, CloudFront and others; and CSV with a header row. Co
 and syslog prefixes are ignored. The report names the format and the fields that it used.
 
 The keys remote_address, path, method, host and user are found in every format, and other
-keys in a field or header of the same name. --map selects another field, or a constant in
-double quotes. --map time=FIELD selects the timestamp. Paths, hosts and IP addresses are
-normalized as in /v1/check; if your gateway is Envoy, add --as-written. Name any load
-balancers with --trusted-proxies, so that the client is the last untrusted address in
-X-Forwarded-For.
+keys in a field or header of the same name, or as name=value after the combined format.
+--map selects another field, or a constant in double quotes. --map time=FIELD selects the
+timestamp. Paths, hosts and IP addresses are normalized as in /v1/check; if your gateway is
+Envoy, add --as-written. Name any load balancers with --trusted-proxies, so that the client
+is the last untrusted address in X-Forwarded-For.
+
+--map user=FIELD,else:remote_address counts by address only the requests without a user. If
+the rules have the keys user and anonymous, and the log names some user, a request without
+one is anonymous, as in the gateway samples.
 
 Ctrl-C stops it early and prints the result so far. Exit code 1 means that more requests
 would be denied than --max-denied allows.`,
 		Example: `  quorate-sim traffic --rules new/ eu=eu.log.gz us=us.log.gz
   quorate-sim traffic --rules shop.yaml 'eu=logs/eu/access.log*' --chart week.html
   quorate-sim traffic --rules shop.yaml access.log --map user=request.headers.X-User --map 'plan="free"'
+  quorate-sim traffic --rules shop.yaml access.log --map 'api_key=key,else:anonymous="true",remote_address'
   quorate-sim traffic --rules shop.yaml access.log --max-denied 0.5%`,
 		RunE: func(c *cobra.Command, args []string) error { return playTraffic(c, o, args) },
 	}
@@ -161,7 +166,7 @@ func playTraffic(c *cobra.Command, o trafficOptions, args []string) error {
 	if o.maxDenied.set && r.DeniedShare > o.maxDenied.share {
 		err := fmt.Errorf("%.3g%% of the requests would be denied, but --max-denied allows %s", 100*r.DeniedShare,
 			&o.maxDenied)
-		if os.Getenv("GITHUB_ACTIONS") == "true" && len(r.Rules) > 0 {
+		if os.Getenv("GITHUB_ACTIONS") == "true" && len(r.Rules) > 0 && r.Rules[0].File != "" {
 			// GitHub shows this beside the rule in the pull request. It reads %25 as a percent sign.
 			text := strings.ReplaceAll(err.Error(), "%", "%25")
 			fmt.Fprintf(c.ErrOrStderr(), "::error file=%s,line=%d::%s. This rule denies the most.\n", r.Rules[0].File,

@@ -54,7 +54,7 @@ func (r *Report) WriteChart(w io.Writer) error {
 	if r.Denied > 0 {
 		p.Title = percent(r.DeniedShare) + " of the requests would be denied"
 	}
-	p.Text = r.sentence() + " " + r.waits()
+	p.Text = strings.TrimSpace(r.sentence() + " " + r.waits() + " " + r.unmatched())
 	sums, denied := make([]int, len(r.Series)), make([]int, len(r.Series))
 	for i, bin := range r.Series {
 		for region := range r.Regions {

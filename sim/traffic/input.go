@@ -90,6 +90,13 @@ type merged struct {
 	ended   []*source
 	size    int64 // of all files in bytes, 0 if one is no regular file
 	read    int64
+	ahead   []regionRequest // requests that were read, and that Next has still to return
+}
+
+// regionRequest is a request and the number of its region.
+type regionRequest struct {
+	accesslog.Request
+	region int
 }
 
 // merge finds the first request of each log.
@@ -179,6 +186,9 @@ func (c counting) Read(p []byte) (int, error) {
 
 // first returns the time of the earliest request, 0 if there is none.
 func (m *merged) first() quota.Micros {
+	if len(m.ahead) > 0 {
+		return m.ahead[0].At
+	}
 	if len(m.waiting) == 0 {
 		return 0
 	}
@@ -195,6 +205,31 @@ func (m *merged) part() float64 {
 
 // Next returns the next request of all logs and its region, or io.EOF.
 func (m *merged) Next() (r accesslog.Request, region int, err error) {
+	if len(m.ahead) == 0 {
+		return m.readNext()
+	}
+	next := m.ahead[0]
+	m.ahead = m.ahead[1:]
+	return next.Request, next.region, nil
+}
+
+// readAhead returns the first request that was not read yet, and keeps it for Next.
+func (m *merged) readAhead() (r accesslog.Request, region int, err error) {
+	r, region, err = m.readNext()
+	if err == nil {
+		m.ahead = append(m.ahead, regionRequest{r, region})
+	}
+	return r, region, err
+}
+
+// close closes the files that were not read to their end.
+func (m *merged) close() {
+	for _, s := range m.open {
+		s.close()
+	}
+}
+
+func (m *merged) readNext() (r accesslog.Request, region int, err error) {
 	earliest := func() int {
 		best := -1
 		for i, s := range m.open {

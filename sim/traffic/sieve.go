@@ -111,9 +111,12 @@ func (s *sieve) quiet(at quota.Micros, hash uint64, p pace) bool {
 	return p.each > 0 && full-at <= p.most
 }
 
-// mayDeny reports whether a request of the second time has a busy key.
+// mayDeny reports whether a request of the second time has a busy key, or a descriptor that a strict domain denies.
 func (s *sieve) mayDeny(req enforce.Request) bool {
 	for _, d := range req.Descriptors {
+		if s.set.Refusal(req.Domain, d.Entries) != nil {
+			return true
+		}
 		if rule := s.set.Match(req.Domain, d.Entries); rule != nil {
 			if word, bit := s.bit(s.key(rule, req.Domain, d.Entries)); *word&bit != 0 {
 				return true

@@ -155,3 +155,21 @@ func BenchmarkCombined(b *testing.B) {
 		}
 	}
 }
+
+func TestNamedFieldsAfterTheCombinedFormat(t *testing.T) {
+	const common = `192.0.2.44 - - [19/May/2027:10:15:30 +0200] "GET /books HTTP/2.0" 200 90`
+	const combined = common + ` "-" "Wget plan=pro"`
+	for line, want := range map[string]string{
+		combined + ` plan=free org=acme`:                           "free|acme|",
+		combined + ` rt=0.1 org="Acme Inc", plan="free" user=ann`:  "free|Acme Inc|ann",
+		combined + ` "198.51.100.1" "plan=free" org=- user=`:       "free||",
+		combined + ` time=0.003 status=x request=y plan=a=b`:       "a=b||",
+		combined + ` "org=forged; plan=pro" plan=free org="broken`: `free|"broken|`,
+		common + ` plan=free org=acme`:                             "free|acme|",
+	} {
+		_, all, err := readAll(t, line, fieldsFor(t, "plan", "org", "user")...)
+		if err != nil || len(all) != 1 || strings.Join(all[0].Values, "|") != want || all[0].Status != 200 {
+			t.Errorf("%s: have %+v, %v; want %s", line, all, err, want)
+		}
+	}
+}

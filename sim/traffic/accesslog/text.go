@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"unicode"
 
 	"github.com/quorate/quorate/coordinator/rules/normal"
 )
@@ -38,13 +39,65 @@ func (t *text) split(line string, column int) ([]word, error) {
 		case end > 0 && (w.quoted || end+1 == len(line) || line[end+1] == ' '): // not [::1]:80
 			w.text, line = line[1:end], line[end+1:]
 		default:
-			w.text, line, _ = strings.Cut(line, " ")
+			w.text, line = cutWord(line)
 		}
 		if t.words = append(t.words, w); len(t.words) == maxNames {
 			break
 		}
 	}
 	return t.words, nil
+}
+
+// cutWord returns the word with which a line begins, and the rest. The quoted value in org="Acme Inc" is part of it.
+func cutWord(line string) (text, rest string) {
+	text, rest, _ = strings.Cut(line, " ")
+	name, value, _ := strings.Cut(text, "=")
+	if !strings.HasPrefix(value, `"`) || !isFieldName(name) {
+		return text, rest
+	}
+	for i := len(name) + 2; i < len(line); i++ {
+		if line[i] == '"' && line[i-1] != '\\' {
+			tail, rest, _ := strings.Cut(line[i:], " ")
+			return line[:i+len(tail)], rest
+		}
+	}
+	return text, rest
+}
+
+// isFieldName reports whether a text can be the name in name=value.
+func isFieldName(text string) bool {
+	isOther := func(r rune) bool {
+		return !unicode.IsLetter(r) && !unicode.IsDigit(r) && !strings.ContainsRune("_-.", r)
+	}
+	return text != "" && !strings.ContainsFunc(text, isOther)
+}
+
+// named splits a word like plan=free or org="Acme Inc". A comma or semicolon after it only separates it from the next.
+// In quotes, it must be the only pair: a longer text may be a client's cookies.
+func (w word) named() (name, value string, ok bool) {
+	name, value, ok = strings.Cut(w.text, "=")
+	if !ok || !isFieldName(name) || w.quoted && strings.ContainsAny(value, "=;") {
+		return "", "", false
+	}
+	value = strings.TrimRight(value, ",;")
+	if len(value) >= 2 && value[0] == '"' && value[len(value)-1] == '"' {
+		value = value[1 : len(value)-1]
+	}
+	return name, value, true
+}
+
+// setNamed notes the words like plan=free under their names. None replaces a field of the format, or its time: in
+// time=0.003, that is a duration.
+func (t *text) setNamed(words []word) {
+	for _, w := range words {
+		name, value, ok := w.named()
+		if !ok || slices.Contains(times, plain(name)) {
+			continue
+		}
+		if slot, isWanted := t.wanted[plain(name)]; !isWanted || t.values[slot] == "" {
+			t.set(name, value)
+		}
+	}
 }
 
 // closing returns where the quote, bracket or brace closes with which a line begins, or -1.
@@ -152,7 +205,14 @@ func (t *text) readCombined(head []string, at, after string) (format string, err
 		return "", errNoFormat
 	}
 	t.setUnknown(words[:request])
-	more := t.setAll(combinedColumns, words[request:])
+	words = words[request:]
+	columns := len(combinedColumns)
+	isAdded := func(w word) bool { _, _, ok := w.named(); return ok && !w.quoted }
+	if i := slices.IndexFunc(words, isAdded); i >= 0 { // the common format has neither referer nor user agent
+		columns = min(columns, i)
+	}
+	more := t.setAll(combinedColumns[:columns], words)
+	t.setNamed(more)
 	if i := slices.IndexFunc(more, func(w word) bool { return isForwarded(w.text) }); i >= 0 {
 		t.set("http_x_forwarded_for", more[i].text)
 		more = slices.Delete(more, i, i+1)
