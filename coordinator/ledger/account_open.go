@@ -2,8 +2,10 @@ package ledger
 
 import "github.com/quorate/quorate/coordinator/quota"
 
-// open returns a new account for a key, nil when no rule counts it (I7). Its pool lacks what the key may have spent of
-// standing shares that have since shrunk: see journal. It changes nothing.
+// open returns a new account for a key, or nil if no rule counts the key (I7). It does not add it to the table.
+//
+// The pool usually starts full. But if a recent edit has shrunk the standing shares, the key may have spent their
+// tokens already, and the pool starts without those. See journal for an example.
 func (t *accountTable) open(k quota.Key, s *split, now moment) *Account {
 	if s.Orphaned {
 		return nil
@@ -29,7 +31,8 @@ func (t *accountTable) open(k quota.Key, s *split, now moment) *Account {
 	return a
 }
 
-// maxOpeningOverflow returns the most overflow that a new account for the key of a could get, now or later.
+// maxOpeningOverflow returns an upper bound of the Overflow that a new account for the key of a could get, now or
+// later. An account with less must be kept, because dropping and reopening it would hand out the same tokens again.
 func (t *accountTable) maxOpeningOverflow(a *Account, now moment) quota.Tokens {
 	if a.split.Override {
 		return 0
@@ -49,7 +52,8 @@ func (t *accountTable) add(a *Account) {
 	t.noteUnseenWindow(a)
 }
 
-// spendAll empties the pool of a new account. The key may have spent any limit, so no raise brings it tokens.
+// spendAll is the safe start for a new account whose history is unknown (see gap): it empties the pool. The key may
+// have spent the tokens of any earlier limit, however high, so a later raise adds none either.
 func (a *Account) spendAll(now moment) {
 	if a.InFixedWindow() {
 		a.Most[0] = Most{Limit: quota.MaxTokens, Shares: quota.MaxTokens}

@@ -61,8 +61,9 @@ func (op Assign) check(l *Ledger, r *Region, a *Account, opened bool) error {
 	return a.split.algorithm.check(a, r, op, growth.Burst)
 }
 
-// wakesLentShare reports whether a release would wake a share that others may still have. A region that has not heard
-// of a lower limit wakes with its part of the old one, which is more than the pool counts: see usable.
+// wakesLentShare reports whether releasing a lease would put a region back on a standing share that is still lent to
+// others, so that it would be in use twice. A region that has missed a lower limit falls back to its share of the old
+// limit, which is more than the pool reserves for it: see usable.
 func (l *Ledger) wakesLentShare(a *Account, r *Region) bool {
 	if !guardsLentShares(l.Version()) || !a.Sleeps() || !a.Overdrawn() {
 		return false

@@ -43,8 +43,8 @@ type Block struct {
 // Outlasts reports whether the block ends after a Unix time in seconds, where 0 is never.
 func (b *Block) Outlasts(until int64) bool { return until != 0 && (b.Until == 0 || b.Until > until) }
 
-// Blocks are the blocks of a ledger, also some that have ended. A value never changes, so it may be used after
-// the ledger has.
+// Blocks holds the blocks of a ledger, including some that have expired. It is immutable (copy-on-write), so a reader
+// may keep it while the ledger goes on.
 type Blocks struct{ shards [quota.BlockShards]blockShard }
 
 type blockShard struct {
@@ -193,7 +193,8 @@ func (b Blocks) At(now quota.Micros) iter.Seq[Block] {
 	}
 }
 
-// Unless returns a shard as agents get it, unless it has this sum.
+// Unless is a conditional read, like one with an ETag. sum is the checksum of the copy that an agent has. If the shard
+// has the same, differs is false and the blocks are left out.
 func (b Blocks) Unless(shard int, sum uint64) (s quota.BlockShard, differs bool) {
 	if s.Sum = b.shards[shard].sum; s.Sum == sum {
 		return s, false

@@ -51,10 +51,11 @@ func (ro *roster) booksConfig(cluster quota.ClusterVersion) budget.Config {
 // BooksAreBehind reports whether some accounts of budgets have not caught up with the last edit of the rules.
 func (l *Ledger) BooksAreBehind() bool { return l.books != nil && l.books.Behind() != 0 }
 
-// When a cluster gets budgets, customers keep their counts. Of a window, the regions know all that was used, and report
-// it. Of a token bucket they know only what their own buckets lack. Tokens that a region has spent before it gave a
-// part of its burst back are missing in the pool. Pool and regions divide the burst between them (I1), so their two
-// lacks add up to what a central bucket lacks.
+// The upgrade to quota.BudgetVersion turns long limits into budgets, and customers keep their usage. Of a window, the
+// regions know all usage, and report it. Of a token bucket, they know only what their own buckets lack: what a region
+// spent before it returned a part of its burst is missing in the pool instead. Pool and regions divide the burst
+// between them (I1), so the usage is the sum of both. Of 1,000 a day, say the regions have 600 of 900 tokens left, and
+// the pool 40 of 100. Then the regions report 300, and carryOver books 60.
 //
 // A region applies no assignment for such a key from when it has the new configuration until it has reported. So both
 // sides count by the same leases, unless one is in flight. Then the larger burst counts as the region's, and the

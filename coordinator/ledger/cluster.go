@@ -55,10 +55,11 @@ func (op Lead) apply(l *Ledger) error { //nolint:unparam // Op needs the result
 	return nil
 }
 
-// A region ignores configurations and sessions with lower numbers than it has seen. So a cluster that goes
-// on from an older state, and a new cluster for the same regions, must not give out the same numbers again.
+// Configuration versions and session ids are fencing tokens: a region ignores those that are lower than what it has
+// seen. So a cluster that is restored from a backup, or a new one for the same regions, must skip the numbers that were
+// given out before.
 
-// Numbers are the last ones that a cluster has given out, as far as is known.
+// Numbers are the last configuration version and session id that a cluster is known to have given out.
 type Numbers struct {
 	Config  uint64
 	Session quota.SessionID

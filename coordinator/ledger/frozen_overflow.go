@@ -9,15 +9,16 @@ import (
 // This file is frozen: it is kept for older clusters and to replay old logs. Overflow softens the edits of long limits,
 // which are budgets from quota.BudgetVersion on. It still runs for every token bucket, because it counts in the state hash.
 
-// Overflow is tokens of a token bucket for which the pool has no room. The pool gets them when regions give back
-// the empty part of their buckets. It begins when a limit is raised and the standing shares grow, without tokens.
+// Overflow holds the tokens of a raised limit that do not fit into the pool of a token bucket. Say 100 is raised to
+// 200, and the standing shares grow from 90 to 180. They grow without tokens, and the pool holds only 20, so 90 of the
+// 100 new tokens overflow. The pool gets them when regions give back the empty part of their buckets.
 //
-// The regions refill their larger buckets meanwhile, and the ledger does not see that. So the overflow shrinks as fast as they can
-// refill. While there is any, the pool is full and gains nothing. So all tokens together do not grow, and are never
-// more than the limit.
+// The regions refill their larger buckets meanwhile, which the ledger does not see. So the overflow shrinks as fast as
+// they can refill. While there is any, the pool is full and gains nothing. So the sum of all tokens does not grow, and
+// never exceeds the limit.
 //
-// For this the ledger must know how much time has passed at most. It does not know that after a change of the leader, so an
-// overflow ends with its term.
+// That needs an upper bound of the time that has passed. The ledger has none across a change of the leader, so an
+// overflow ends with its Raft term.
 type Overflow struct {
 	Tokens quota.Tokens
 	At     quota.Micros // a time of Ledger.Elapsed
@@ -58,9 +59,12 @@ func (bucketPool) fillFromOverflow(a *Account) {
 	}
 }
 
-// spill deals with the tokens for which the pool has no room with its new split. had is the old overflow, which is in the level now.
-// Shares that regions adopt grow without tokens, so the tokens stay as overflow. Other shares bring their own. And a
-// region that has a higher limit can refill faster than the ledger counts.
+// spill decides whether the tokens that do not fit into the pool after a new split become overflow, or are discarded.
+// had is the old overflow, which adopt has added to the level.
+//
+// They are kept if they make up for shares that regions have adopted, because those grow without tokens. They are
+// discarded if the shares start full, or if the account is in doubt. They are also discarded if a region may have a
+// higher limit, because it could refill faster than the overflow shrinks.
 func (bucketPool) spill(a *Account, e splitChange, had quota.Tokens) {
 	grew, limit := e.next.Sum.Burst > e.was.Sum.Burst, e.next.Limit.Capacity
 	lowered := !limit.Covers(e.was.Limit.In(limit.Rate.Per)) || !e.next.counts.lowered(limit).IsZero()
@@ -75,7 +79,7 @@ func (bucketPool) spill(a *Account, e splitChange, had quota.Tokens) {
 	a.aftermath.overflow.Tokens = beyond
 }
 
-// doubt ends the overflow, and allows no other one for a while.
+// doubt discards the overflow, and allows no new one for a while.
 //
 // An overflow stands for the empty part of standing shares that have grown. The ledger does not know that part
 // if the key was under another rule lately, or under none: its shares can be full, or it may have spent the tokens of a
@@ -93,7 +97,7 @@ func doubtOrphan(a *Account, e splitChange) {
 	}
 }
 
-// doubtJoined doubts the account of a limit's unseen keys if other keys may have joined them.
+// doubtJoined calls doubt for the account of a limit's unseen keys, if an edit may have moved other keys to that limit.
 func doubtJoined(u *Account, e splitChange) {
 	newest := e.next.counts[len(e.next.counts)-1]
 	gains := func(old counted) bool {

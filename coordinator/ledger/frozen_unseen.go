@@ -11,18 +11,18 @@ import (
 // quota.StrictVersion on, the journal takes their place. They guess a key's past from one sample key for each rule, so
 // a key that moves between overlapping or nested rules can get spent tokens again.
 //
-// A key has no account until a region needs a lease of it: the ledger has not seen it. Regions serve it
-// from their standing shares. When it gets an account, the pool begins full. That would be wrong after
-// standing shares have become smaller: the pool has their capacity now, but regions may have spent their
-// tokens just before.
+// A key is unseen until a region needs a lease of it: it has no account, and regions serve it from their standing
+// shares. When it gets an account, the pool starts full. That would be wrong just after the standing shares have
+// shrunk, say from 90 to 30 of a limit of 100. The pool's burst is 70 now, but the key may have spent 90 a moment ago,
+// so the pool may start with only 10.
 //
-// So the ledger keeps one more account for each limit, which stands for all its unseen keys. A new account
-// begins as a copy of it. No region ever has a lease of it. Otherwise it is like any other account: when
-// shares become smaller, its pool gets their capacity without tokens, and then refills.
+// So the ledger keeps a template account for each limit, which stands for all its unseen keys. A new account starts as
+// a copy of it, which the code calls a guess. No region ever has a lease of the template. Otherwise it is like any
+// other account: when shares shrink, its pool gets their capacity without tokens, and then refills.
 //
-// A single key that has a limit of its own also has such an account of its own. It begins as a copy of that of
-// the key's rule. When the limit is removed, it follows the key back to the rule, until it is full. The account of a new
-// rule begins as a copy, too, if another rule has counted its keys.
+// A key with a per-key limit has a template of its own, which starts as a copy of its rule's. When that limit is
+// removed, the template follows the key back to the rule, until it is full. The template of a new rule starts as a copy
+// too, if another rule has counted its keys.
 
 // openByGuess returns a new account for a key that a rule counts. It changes nothing.
 func (t *accountTable) openByGuess(k quota.Key, s *split, now moment) *Account {
@@ -52,7 +52,8 @@ func (t *accountTable) hasGuessedOverflow(a *Account, now moment) bool {
 	return u == nil || a.overflowAt(now) >= u.overflowAt(now)
 }
 
-// noteUnseenWindow lets the unseen keys remember the window of a new account, if it has one and that is a later one.
+// noteUnseenWindow records the fixed window of a new account in its template, if it is later than the template's. The
+// ledger has no wall clock, so this is how it learns that a window has begun.
 func (t *accountTable) noteUnseenWindow(a *Account) {
 	if len(t.unseen) == 0 {
 		return

@@ -6,7 +6,8 @@ import "slices"
 // the higher of the limits, but already some of the smaller standing shares, so its pool is larger than under either
 // rule. That capacity comes without tokens, because the key may have spent the larger shares.
 
-// capWhileMoving leaves out of a new account what it may have spent under any rule that regions count it by.
+// capWhileMoving lowers the level of a new account by what its key may have spent under any rule that some region still
+// counts it by. If the limit is 3,000, and the unseen keys of one such rule may have spent 2,700, at most 300 are left.
 func (t *accountTable) capWhileMoving(a *Account, now moment) {
 	hasOtherRule := func(e counted) bool { return e.limit != nil && e.rule.ID != a.split.Rule }
 	if !remembersRemovedRules(t.version) || a.split.Only != "" || !slices.ContainsFunc(a.split.counts, hasOtherRule) {

@@ -115,7 +115,8 @@ func (t *accountTable) keepPeakOfRemoved(a *Account, clock quota.Micros) {
 	}
 }
 
-// keepPeakOf notes that the key may have spent as much as the unseen keys u. It leaves the level as it is.
+// keepPeakOf raises the account's high-water marks to those of u, so that a later raise does not add tokens that u has
+// had. It leaves the level as it is.
 func (a *Account) keepPeakOf(u *Account) {
 	if !a.InFixedWindow() {
 		a.aftermath.keep(u.peak())

@@ -8,9 +8,10 @@ import (
 	"github.com/quorate/quorate/coordinator/rules"
 )
 
-// A reset gives a key a new name, which begins with the whole limit. The old name counts again when the reset is
-// removed, and what regions may have spent of it must still be missing then. So from quota.FailoverVersion on, each
-// new name has an account of unseen keys beside that of the old one. In older clusters it replaces that account.
+// A reset works by renaming: the key is counted under a new name, which starts with a full bucket. When the reset is
+// removed, the old name counts again, and what regions may have spent under it must still be missing. So from
+// quota.FailoverVersion on, each new name has an account of unseen keys beside that of the old name. In older clusters
+// it replaces that account.
 
 // resetID names the account of unseen keys for a name that a reset has given. It is "" for other keys.
 func (t *split) resetID(k quota.Key) string {

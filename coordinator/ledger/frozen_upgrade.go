@@ -2,9 +2,10 @@ package ledger
 
 import "github.com/quorate/quorate/coordinator/quota"
 
-// This file is frozen: it takes a cluster from the accounts of unseen keys to the journal, which knows no edit from
-// before the upgrade. So those accounts stay until the limits that were edited have refilled. Meanwhile, a key of such
-// a limit gets no more than it would without the upgrade.
+// This file is frozen: it migrates a cluster from the accounts of unseen keys (the guesses) to the journal. The journal
+// knows no edit from before the upgrade, so those accounts stay until the limits that were edited have refilled. If a
+// token bucket of 200 an hour was lowered to 100 just before the upgrade, that takes about two hours, in which the new
+// rate refills the old burst. Meanwhile, a key of such a limit gets no more than it would without the upgrade.
 
 // needsGuesses reports whether the accounts of unseen keys are still in use.
 func (t *accountTable) needsGuesses() bool {

@@ -7,12 +7,14 @@ import (
 	"github.com/quorate/quorate/coordinator/rules"
 )
 
-// From quota.EnforcementVersion on, a rate that was removed and comes back has a new generation, and so other keys. To
-// the ledger and the regions it is a new rate. Its old accounts stay orphans until their leases are given back.
+// A generation is an epoch number in the keys of a rate limit. From quota.EnforcementVersion on, a limit that is
+// removed and added again gets a new generation, and so new keys. Regions treat it as a new limit with full buckets, so
+// the ledger must not mix its shares with the old leases. The old accounts stay orphans (no rule counts them) until
+// their leases are returned.
 
 func (l *Ledger) hasGenerations() bool { return hasGenerations(l.Version()) }
 
-// generations returns those of the rules that the operation sets.
+// generations returns the generations of the rules that the operation sets.
 func (op SetRules) generations(l *Ledger, set *rules.Set) (quota.Generations, error) {
 	switch {
 	case !op.Restored.IsZero():
@@ -35,8 +37,9 @@ func (c *Config) RulesAfter(next *rules.Set) *rules.Set {
 	return next.With(c.KeyLimits())
 }
 
-// retireGenerations is for a ledger that does not know which rates were removed before the configuration with this
-// version. From then on, new rates get a generation that none of those can have had.
+// retireGenerations makes sure that no old generation is used again. It is for a ledger that does not know which rate
+// limits were removed before the configuration with this version, as after an upgrade. From then on, new limits get a
+// generation that none of those can have had.
 func (l *Ledger) retireGenerations(next *Config, version uint64) {
 	if l.hasGenerations() {
 		next.Generations.Unused = version

@@ -7,7 +7,8 @@ import (
 	"github.com/quorate/quorate/coordinator/quota"
 )
 
-// Holding is what one region has of an account instead of its standing share.
+// Holding is one region's lease of a key, with the change of it that is in flight. A lease replaces the region's
+// standing share, and is not added to it.
 type Holding struct {
 	Region string
 	// Epoch of the last assignment, confirmed or in flight.
@@ -18,7 +19,7 @@ type Holding struct {
 	Leased bool
 	// Flight is the assignment in flight, nil if there is none.
 	Flight *Flight
-	// Began is only for a fixed window: the tokens of the standing share in whose place the region has the lease.
+	// Began is only for a fixed window. It is the tokens that came with the standing share which the lease replaces.
 	Began quota.Tokens
 }
 
@@ -29,9 +30,10 @@ type Flight struct {
 	Release bool
 }
 
-// Reserve returns the most that the region may be using: its lease or, while an assignment is in flight,
-// the larger of the old and the new one. Before its first confirmed lease it may be using its standing
-// share. A share that cannot sleep may always be in use.
+// Reserve returns the most that the region may be using, which the pool must not give to others (I1). That is its lease
+// or, while an assignment is in flight, the larger of the old and the new one: a lease that shrinks from 50 to 20
+// counts as 50 until the region confirms. Before its first confirmed lease it may be using its standing share. If
+// sleeps is false, the share cannot be lent out, and so may always be in use.
 func (h *Holding) Reserve(share quota.Capacity, sleeps bool) quota.Capacity {
 	c, f := share, h.Flight
 	if h.Leased {
@@ -53,7 +55,7 @@ func (h *Holding) Reserve(share quota.Capacity, sleeps bool) quota.Capacity {
 	return c
 }
 
-// Asleep reports whether the region may have put its standing share to sleep.
+// Asleep reports whether the region may have lent out some of its standing share, by accepting a smaller lease.
 func (h *Holding) Asleep(share quota.Capacity) bool {
 	return h.Leased && !h.Lease.Covers(share) || h.Flight != nil && !h.Flight.Release && !h.Flight.Lease.Covers(share)
 }
@@ -87,7 +89,8 @@ func (a *Account) reserve(h *Holding, share quota.Capacity) quota.Capacity {
 	return h.Reserve(share, a.Sleeps())
 }
 
-// CountsFor reports whether the account counts for a region already, so that the region can always have a lease of it.
+// CountsFor reports whether the account already counts towards the region's half of MaxAccounts. If so, that bound
+// never denies the region a lease of it.
 func (a *Account) CountsFor(region string) bool {
 	h := a.holding(region)
 	return a.owner == region || h != nil && h.Beyond(a.Share(region))
@@ -125,7 +128,8 @@ func (a *Account) send(op Assign, epoch quota.Epoch) {
 	}
 }
 
-// land ends the assignment in flight as f says, and returns the burst that the region gives back.
+// land completes the assignment in flight as f says, and returns the burst that this frees for the pool. That is 30 for
+// a lease that shrinks from 50 to 20.
 func (a *Account) land(h *Holding, f Flight) quota.Tokens {
 	region, before := h.Region, a.Reserved(h.Region).Burst
 	if f.Release {

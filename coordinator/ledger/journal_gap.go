@@ -6,8 +6,15 @@ import (
 	"github.com/quorate/quorate/coordinator/quota"
 )
 
-// gap stands for edits of one limit that still matter, but are not in the journal: it was full, or they are older than
-// the cluster's upgrade. The limit has the name that it had at the journal's first step.
+// gap marks a limit whose history is incomplete: the journal lacks edits under which its keys may have spent tokens
+// that have not refilled yet. The journal was full, or the rules were too complex to compare, or the edits are older
+// than the cluster's upgrade.
+//
+// While a gap is open, a replay cannot compute a new account, so that gets a safe value instead. Say 3,000 an hour is
+// lowered to 100, and the full journal drops that edit a minute later. For the rest of the hour, the limit's new pools
+// start empty. That can deny too much, but never admits too much. For edits before the upgrade, see capByGuess.
+//
+// Gaps are indexed by the name that the limit had at the journal's first step.
 type gap struct {
 	version uint64       // of the last such edit
 	at      quota.Micros // when their rollouts last made a step
@@ -16,10 +23,11 @@ type gap struct {
 	isGuessed bool
 }
 
-// everyLimit names the gap that a forgotten change of weights leaves.
+// everyLimit names the gap that concerns all limits. It opens when the journal has to drop a step that changed the
+// regions' weights, or removed a region.
 var everyLimit = limitName{}
 
-// knowledge says what the ledger knows of the time before a timeline.
+// knowledge says whether a key's timeline is complete, and if not, what a new account can assume instead.
 type knowledge int
 
 const (
@@ -49,7 +57,7 @@ func (g gap) join(other gap) gap {
 	}
 }
 
-// widenGap adds to the gap of a limit.
+// widenGap opens a gap for a limit, or merges g into the one that it has.
 func (j *journal) widenGap(limit limitName, g gap) {
 	if old, ok := j.gaps[limit]; ok {
 		g = g.join(old)
@@ -62,7 +70,8 @@ func (j *journal) widenGap(limit limitName, g gap) {
 	j.count(g.encode(limit), 1)
 }
 
-// leaveGaps notes what still matters of a step that is about to be forgotten. The gap of a single key is its rule's.
+// leaveGaps is called before trim drops a step. It opens a gap for each limit that the step has changed, unless that
+// limit has refilled since, or its keys were new. A per-key limit has no gap of its own, and opens that of its rule.
 func (j *journal) leaveGaps(s *step, clock quota.Micros) {
 	if s.scope == allShares && clock < s.now.clock+s.lasts {
 		j.widenGap(everyLimit, gap{at: s.now.clock, lasts: s.lasts})
@@ -83,7 +92,8 @@ func (j *journal) isOver(g gap, clock quota.Micros) bool {
 	return j.timeLeft(g.version, g.at, g.lasts, clock) == 0
 }
 
-// renewGaps restarts the gaps whose rollouts a step advances, as when a region returns from a long partition.
+// renewGaps restarts the countdown of each gap whose rollout a step advances. A region that returns from a long
+// partition, for example, may have spent by the old limit until now.
 func (j *journal) renewGaps(s *step) {
 	for limit, g := range j.gaps {
 		if s.from < g.version {

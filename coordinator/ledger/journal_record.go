@@ -12,8 +12,9 @@ import (
 	"github.com/quorate/quorate/coordinator/rules"
 )
 
-// Snapshots have the journal as records, and the state hash has the sum of their digests. So the encoding of a kind of
-// record never changes. Each record begins with its kind.
+// A snapshot stores the journal as a list of records, and the state hash includes the sum of their digests. Nodes of
+// different releases must get the same hash, so never change the encoding of a kind of record. Each record begins with
+// its kind.
 const (
 	stepRecord   = iota + 1
 	changeRecord // follows the record of its step
@@ -284,7 +285,8 @@ func (d *decoder) bool() bool {
 	return d.require(n <= 1) && n == 1
 }
 
-// length reads that of a text or a list. Each item takes at least a byte, so a damaged length cannot allocate much.
+// length reads the length of a text or a list. Each item takes at least a byte, so it rejects a length beyond the rest
+// of the input, and a damaged record cannot cause a large allocation.
 func (d *decoder) length() int {
 	n := d.uint()
 	if !d.require(n <= uint64(len(d.rest))) {

@@ -9,10 +9,10 @@ import (
 	"github.com/quorate/quorate/coordinator/rules"
 )
 
-// replayed is the Account.unseen of the result of a replay.
+// replayed is the value of Account.unseen that marks the result of a replay.
 const replayed = "replayed"
 
-// replayResult is what a timeline leaves to a key without leases.
+// replayResult is the state that a key without leases has after the steps of its timeline.
 type replayResult struct {
 	// account is nil if no step concerns the key, so that its pool is full.
 	account *Account
@@ -21,7 +21,9 @@ type replayResult struct {
 	maxOverflow Overflow
 }
 
-// replay applies the steps of a timeline to a new account.
+// replay computes the account that a key would have if it had had one all along. It starts with a full pool before the
+// timeline's first step, and applies each step as resplit does to a real account. It starts over with a full pool
+// wherever all earlier tokens had time to refill.
 func (j *journal) replay(t *timeline) replayResult {
 	var u *Account
 	var maxOverflow Overflow
@@ -58,12 +60,13 @@ func (j *journal) replay(t *timeline) replayResult {
 	return replayResult{u, maxOverflow}
 }
 
-// leftAt returns what remains of an overflow while the regions have only the standing shares of s.
+// leftAt returns what remains of an overflow at now, if the regions have refilled only their standing shares of s.
 func (o Overflow) leftAt(s *split, now moment) quota.Tokens {
 	return bucketPool{}.overflow(&Account{split: s, aftermath: aftermath{overflow: o}}, now)
 }
 
-// withGrowth adds the most overflow that a step can bring: the growth of the standing shares that regions adopt.
+// withGrowth returns an upper bound of the overflow after a step: what is left of o, plus the growth of the standing
+// shares that regions adopt. Shares that grow from 90 to 180 add 90.
 func (o Overflow) withGrowth(e splitChange) Overflow {
 	tokens := o.leftAt(e.was, e.now)
 	if e.used {
@@ -131,13 +134,14 @@ func (j *journal) cachedReplay(t *timeline) replayResult {
 // maxKeyEdits bounds the edits that are replayed for one key. With more that still matter, its pool starts empty.
 const maxKeyEdits = 512
 
-// timeline is the recent past of one key.
+// timeline is the part of the journal that concerns one key: the limits that it has had, and the steps to replay.
 type timeline struct {
 	key   quota.Key
 	limit *quota.Limit // in the newest configuration
 	// edits are those that have changed the key's limit, newest first.
 	edits []keyEdit
-	// older has what counts the key in the configurations that are still in use, and older than the journal.
+	// older has the key's rule and limit in the configurations that are older than the journal, but that some region may
+	// still be using.
 	older counts
 	// general are the steps that concern all keys and still matter to this one.
 	general []*step
@@ -176,7 +180,9 @@ func (j *journal) timelineOf(k quota.Key, s *split, clock quota.Micros) timeline
 	return t
 }
 
-// traceBack follows a key from rule to rule, and fills t.edits. It returns what is known of the time before them.
+// traceBack walks back through the changes, like through an undo log, and fills t.edits with the key's earlier limits.
+// Where an edit has moved the key from another rule, it goes on with that rule's changes. It returns what is known of
+// the time before the oldest edit that it has found.
 func (j *journal) traceBack(t *timeline, newest counted, clock quota.Micros) knowledge {
 	entries := rules.EntriesOf(t.key)
 	name := nameOf(newest.rule, newest.limit)
@@ -223,7 +229,8 @@ func (j *journal) traceBack(t *timeline, newest counted, clock quota.Micros) kno
 	return unknown
 }
 
-// ifRecent returns c if it still matters to a key whose later limits refill within lasts, and otherwise nil.
+// ifRecent returns c, or nil if it has expired. lasts is the longest inUseFor of the key's later limits, which can keep
+// c alive for longer than c.lasts.
 func (j *journal) ifRecent(c *change, lasts, clock quota.Micros) *change {
 	if c == nil || j.timeLeft(c.version(), c.edit.lastAdvance(), max(c.lasts, lasts), clock) == 0 {
 		return nil
@@ -258,7 +265,7 @@ func (t *timeline) steps() []*step {
 	return slices.Compact(all)
 }
 
-// appendSignature appends all that the replay of the timeline depends on, besides the journal.
+// appendSignature appends the timeline's key in the replayCache: all that its replay depends on, besides the journal.
 func (t *timeline) appendSignature(b []byte) []byte {
 	window := rules.WindowOf(t.key)
 	b = appendInts(b, int64(window.Start), int64(window.End), int64(len(t.general)), int64(len(t.edits)))

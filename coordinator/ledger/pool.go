@@ -5,24 +5,28 @@ import (
 	"github.com/quorate/quorate/coordinator/rules"
 )
 
-// pool is the arithmetic of an account's pool. It has no state of its own: it works on the fields of the account.
+// pool is the arithmetic of an account's pool: the part of the limit that no region holds, from which leases are
+// granted. Implementations are stateless, and work on the fields of the account.
 type pool interface {
-	// level returns the tokens that regions can get, and overflow those for which the pool has no room. Both only read.
+	// level returns the tokens that regions can get now, and overflow those that do not fit into the pool (see Overflow).
+	// Neither changes the account.
 	level(a *Account, clock quota.Micros) quota.Tokens
 	overflow(a *Account, now moment) quota.Tokens
 	// full reports whether a new account would have no more tokens than this one, which has no leases (I7).
 	full(a *Account, clock quota.Micros) bool
-	// adopt gives the account e.next, and the pool the tokens that this brings or takes (I3).
+	// adopt switches the account to the split e.next, and adds or removes the tokens that this implies (I3).
 	adopt(a *Account, e splitChange)
 }
 
-// algorithm is a pool that regions can have leases of. It is all that the ledger knows about a way to count.
+// algorithm is a pool from which regions can lease. It is all that the ledger knows about a rate limiting algorithm:
+// token bucket, fixed window or sliding window.
 type algorithm interface {
 	pool
-	// unseenPool returns the pool of an account that stands for unseen keys. idSuffix ends the name of that account.
+	// unseenPool returns the pool of an account that stands for keys without one (unseen keys). idSuffix ends the name of
+	// that account.
 	unseenPool() pool
 	idSuffix(per quota.Micros) string
-	// begin fills a new account. inherit then takes from it what the unseen keys, u, may have spent.
+	// begin fills a new account. inherit then removes what its key may have spent while it was unseen, as u says.
 	begin(a *Account)
 	inherit(a, u *Account, now moment)
 
@@ -57,18 +61,20 @@ func algorithmOf(k quota.Key, limit quota.Limit) algorithm {
 	return bucketPool{}
 }
 
-// splitChange is what an edit, or a step of its rollout, means for one account.
+// splitChange is the change of one account's limit and standing shares, by an edit or by a step of its rollout.
 type splitChange struct {
 	was, next *split
 	now       moment
-	// used is false if the configuration is new. Then no region can have adopted shares that have become smaller, so
-	// their tokens are not spent.
+	// used says that regions may have spent the tokens of shares that shrink. It is false for the edit itself, because no
+	// region can have adopted the new configuration yet. A share that shrinks then was only reserved, or belongs to an
+	// unavailable region (see share.Excess).
 	used bool
 	// version is the cluster version.
 	version quota.ClusterVersion
 }
 
-// freed returns the tokens that the standing shares of unseen keys lose, and that are certainly not spent.
+// freed returns the tokens that the pool of unseen keys may take over from standing shares that shrink. These are only
+// the tokens that are certainly not spent, so there are none if e.used.
 func (e splitChange) freed() quota.Tokens {
 	if e.used {
 		return 0

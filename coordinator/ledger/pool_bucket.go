@@ -6,7 +6,8 @@ import (
 	"github.com/quorate/quorate/coordinator/quota"
 )
 
-// bucketPool is the pool of a token bucket, and is one itself: it refills by the rate that no region has.
+// bucketPool is the pool of a token bucket. It is a token bucket itself, with the rate and burst that no region holds.
+// If three regions each hold 30 of 100 a minute, the pool has a burst of 10, and refills by 10 a minute.
 //
 //	-(the bursts of the regions) <= level <= the burst that no region has, or 0 if there is none
 //
@@ -78,7 +79,8 @@ func (p bucketPool) settle(a *Account) {
 	a.boundDebt()
 }
 
-// confirm gives the pool the tokens that the region returns, but never more than the burst that it gives back.
+// confirm gives the pool the tokens that the region returns, but never more than the burst that it gives back (I3). If
+// a lease shrinks from 50 to 20, that is at most 30.
 func (bucketPool) confirm(a *Account, h *Holding, op Confirm, _ string) {
 	gives := a.land(h, *h.Flight)
 	a.level += min(op.Surrendered, max(gives, 0)) + min(gives, 0)
@@ -103,7 +105,8 @@ func (p bucketPool) adopt(a *Account, e splitChange) {
 	})
 }
 
-// noteSpent notes the tokens that are gone with the old split, so that a later edit neither brings nor takes them again.
+// noteSpent raises the high-water mark (aftermath.base) by the tokens that are gone with the old split, so that a later
+// edit neither adds nor removes them a second time.
 func (bucketPool) noteSpent(a *Account, e splitChange) {
 	if a.unseen == "" {
 		a.aftermath.noteFill(e)
@@ -119,7 +122,7 @@ func (bucketPool) noteSpent(a *Account, e splitChange) {
 		a.aftermath.lose(dropped, e.was.Limit.Burst)
 	}
 	if e.next.Excess < e.was.Excess {
-		// Regions that were away have used their part of a higher limit until now. A raised limit must not bring these tokens again.
+		// Unavailable regions have used their share of a higher limit until now. A raise must not add these tokens again.
 		a.aftermath.keep(e.was.Limit.Burst + e.was.Excess)
 	}
 }

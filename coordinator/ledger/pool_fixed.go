@@ -7,9 +7,9 @@ import (
 	"github.com/quorate/quorate/coordinator/rules"
 )
 
-// fixedPool is the pool of one fixed window. Its level begins as Memory.Whole. It changes by credits, by tokens that
-// regions return, and by what an edit changes of Whole, and never with time. So all regions together never get more than
-// the highest limit of the window.
+// fixedPool is the pool of one fixed window. It never refills: its level starts as Memory.Whole, and changes only by
+// credits, by tokens that regions return, and by what an edit changes of Whole. So all regions together never get more
+// than the highest limit of the window. Of 100 a minute with standing shares of 90, the pool has 10 for that minute.
 //
 // A limit with fixed windows has a key, and so an account, for each window (rules.Window). All tokens
 // exist when the window begins, in the pool and in the standing shares. Only a raised limit adds more.
@@ -27,14 +27,15 @@ const (
 	mostMargin  = 3600 * quota.Second
 )
 
-// windowSpan returns how long after a use of a window no agent can still be in it.
+// windowSpan returns how long after the last use of a window its account must be kept, because some agent may still be
+// in it. For a window of a minute, that is about 11 minutes.
 func windowSpan(length quota.Micros) quota.Micros {
 	// Two clocks differ by 1 % at most; twice that is for certain.
 	return length + length/50 + min(max(length, leastMargin), mostMargin)
 }
 
-// beginsAfter returns how long to wait after a moment until every agent is in a window that began after
-// that moment. per is the nominal period of the limit.
+// beginsAfter returns how long it takes at most until every agent is in a window that began after now, allowing for
+// clock skew and drift. per is the nominal period of the limit. For a minute, it returns about 3 minutes.
 func beginsAfter(per quota.Micros) quota.Micros {
 	const skew, day = 60 * quota.Second, 86400 * quota.Second
 	if per >= day {
@@ -81,7 +82,8 @@ func (fixedPool) inherit(a, u *Account, now moment) {
 	a.level = a.Whole
 }
 
-// inShare returns the tokens of a region's standing share in the window.
+// inShare returns the tokens that came with a region's standing share in this window. A share that grows within a
+// window gets none: if all shares have doubled, one of 60 still has only 30.
 func (fixedPool) inShare(a *Account, region string) quota.Tokens {
 	share, sum := a.Share(region).Burst, a.split.Sum.Burst
 	if a.Least >= sum {
@@ -111,7 +113,7 @@ func (fixedPool) endSession(a *Account, h *Holding, _ string, leaves bool) {
 	}
 }
 
-// adopt leaves a.at as it is: nobody has used the window because of an edit.
+// adopt leaves a.at as it is. An edit is no use of the window, so it must not delay the account's expiry.
 func (fixedPool) adopt(a *Account, e splitChange) {
 	a.adoptWindow(e, a.inShares())
 }

@@ -13,17 +13,18 @@ type Region struct {
 	Name string
 	// Session is the live session, nil when there is none.
 	Session *Session
-	// First is the region's first incarnation. Buckets of a later one start empty. It is "" before
-	// the first session, and for a late region. New rules can bring full buckets at any time: see
-	// startsFull.
+	// First is the incarnation (the id of the data in its store) with which the region began. Buckets of a later one start
+	// empty, because the store has lost what was spent. It is "" before the first session, and for a late region. New
+	// rules can bring full buckets at any time: see startsFull.
 	First string
 	// Late says that others may have used the region's shares before it had any: the region joined
 	// when there were rules already, or had adopted none when rules or weights changed. Its shares
 	// begin without tokens.
 	Late bool
-	// Confirmed is the version of the configuration that the region has adopted. Offered, when larger,
-	// is the last one that it may have adopted. Earlier are the offers between the two: a newer
-	// configuration does not wait until the region has adopted the one before it.
+	// Confirmed is the version of the configuration that the region has adopted. Offered, when larger, is the last one
+	// that it may have adopted. Earlier are the offers between the two, because an offer does not wait until the one
+	// before it is confirmed. A region on version 5 that was offered 6, 7 and 8 has Offered 8, and Earlier 6 and 7. It may
+	// be using any of the four.
 	Confirmed, Offered uint64
 	Earlier            []uint64
 	// Lingers says that the region was removed without force, from cluster version 5 on. It is forgotten only when it

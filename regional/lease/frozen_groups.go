@@ -11,7 +11,8 @@ import (
 // This file is frozen: it is kept for clusters before quota.StrictVersion. Their groups have no order, so a key gets
 // the most cautious growth of its limit and of all groups that have it.
 
-// addOrigin records the growth of keys with one origin. Those that were in a group of the old limit stay in a group.
+// addOrigin records the growth of keys that the previous configuration counted by the same limit, or by none. Those
+// that were in a group of that limit stay in a group.
 func (t *growthTrace) addOrigin(o rules.Origin) {
 	a := t.adoption
 	if o.OldLimit == nil {
@@ -41,7 +42,8 @@ func (t *growthTrace) add(o rules.Origin, keys rules.KeyGroup, g growth) {
 	t.limits[o.Limit] = lg
 }
 
-// or returns a growth that is safe for a share that had either g or other.
+// or returns a growth that is safe for a share that had either g or other: the later time, and the larger missing part.
+// If one lacked a half at 10:00, and the other a quarter at 10:05, the result lacks a half at 10:05.
 func (g growth) or(other growth) growth {
 	if g == other || other.At == 0 {
 		return g
@@ -54,8 +56,8 @@ func (g growth) or(other growth) growth {
 	return either
 }
 
-// expire drops the groups whose shares grew by the time refilled, and so are full. It makes the others as cautious as
-// Rest, because a group can have keys that did not move.
+// expire drops the groups that are full again. refilled is a cutoff: shares that grew at or before it have had time to
+// refill. The other groups become at least as cautious as Rest, because a group can have keys that did not move.
 func (lg *limitGrowth) expire(refilled quota.Micros) {
 	var kept []groupGrowth
 	index := map[rules.KeyGroup]int{}

@@ -7,8 +7,10 @@ import (
 	"github.com/quorate/quorate/coordinator/rules"
 )
 
-// Say a tenant gets an override of 3,000 an hour. Its users had 100, so their standing shares grow. Its bots had 3,000
-// under a nested rule, so theirs do not. Ordered cases give each key exactly its own growth.
+// One edit can make the standing shares of some keys of a limit grow, and not those of others. Say a tenant gets an
+// override of 3,000 an hour. Its users had 100, so their shares grow, and lack the new tokens until they have refilled.
+// Its bots had 3,000 under a nested rule, so theirs stay as they are. So a limit records its growth as ordered cases,
+// like a switch statement: the first case that matches a key applies.
 
 // traceCases works out the growth of all limits. It reports false if the rules are too complex to compare.
 func (t *growthTrace) traceCases() bool {
@@ -30,7 +32,7 @@ func (t *growthTrace) traceCases() bool {
 	return true
 }
 
-// growthFrom returns the growth of the keys that l has from one limit of the previous configuration.
+// growthFrom returns the growth of those keys of l that the previous configuration counted by the limit in from.
 func (a *Adoption) growthFrom(from rules.KeyCase[rules.Predecessor], l *rules.Limit) rules.KeyCases[growth] {
 	old := from.Value
 	if old.Limit == nil {
@@ -53,8 +55,9 @@ func (lg limitGrowth) within(keys rules.KeySet) rules.KeyCases[growth] {
 	return lg.groupsAsCases(keys)
 }
 
-// condense leaves out the cases that are not needed. Shares that grew by the time refilled are all full, and single
-// keys go into history.Single.
+// condense drops the cases that are not needed, because each request is matched against those that remain. refilled is
+// a cutoff: shares that grew at or before it are full, so their differences no longer matter. Cases of a single key go
+// into history.Single, which is a map.
 func (t *growthTrace) condense(cases rules.KeyCases[growth], refilled quota.Micros) limitGrowth {
 	lg := limitGrowth{Rest: cases.Default()}
 	var kept rules.KeyCases[growth]
@@ -73,7 +76,8 @@ func (t *growthTrace) condense(cases rules.KeyCases[growth], refilled quota.Micr
 	return lg
 }
 
-// addSingle reports whether a pattern is one key, and t.singles has room for it.
+// addSingle adds a pattern to t.singles if it has no wildcard, and there is room. It reports whether the pattern is in
+// t.singles now.
 func (t *growthTrace) addSingle(keys string) bool {
 	if !strings.Contains(keys, "*") && len(t.singles) < maxSingle {
 		t.singles[keys] = true

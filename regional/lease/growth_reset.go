@@ -7,11 +7,13 @@ import (
 	"github.com/quorate/quorate/coordinator/rules"
 )
 
-// A reset gives a key a new name, whose share begins full. The share of the old name may lack tokens that the pool has,
-// and that name counts again when the reset is removed. So the growth of each former name is followed too.
+// A reset works by renaming: the key is counted under a new name, whose share starts full. When the reset is removed,
+// the old name counts again. If its share has grown meanwhile, say from 30 to 300, the pool may have handed out the new
+// tokens, so its bucket must not start full. That is why the history also tracks the growth of each former name.
 
-// formerName names the limit of a single key as it was after a reset, or before the first one for 0. It has the form of
-// a key. limit is a result of limitOf.
+// formerName returns the ID in history.Single of a key's limit under the name that a reset gave it, or under its
+// original name if reset is 0. limit is a result of limitOf. The ID has the form of a key, so that rules.EntriesOf and
+// rules.ResetOf can read it.
 func formerName(limit string, reset uint64) string {
 	return limit + "*" + strconv.FormatUint(reset, 10)
 }
