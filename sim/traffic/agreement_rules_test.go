@@ -94,7 +94,7 @@ func guideFiles(t *testing.T) (all []trial) {
 // keysWithoutEffect are the rule keys that change neither which rule matches nor the verdict on a request with one hit
 // and no override. The random files must use any other key, so a new one belongs either here or into the lists below.
 var keysWithoutEffect = []string{
-	"denial_log_values", "detailed_metric", "metadata", "value_to_metric", "notify_at", "was",
+	"denial_log_values", "detailed_metric", "metadata", "value_to_metric", "notify_at", "was", "override_replaces",
 }
 
 // keysWithEffect returns the other keys in the list of released names.
