@@ -30,7 +30,7 @@ func stopWithLeftovers(t *testing.T, duringRollout bool) *World {
 		t.Cleanup(w.stopProcesses)
 		for w.loop.Now() < p.Duration {
 			w.pass(quota.Second / 20)
-			isRollingOut := w.obstacleTo(w.truth.Current().Version) != ""
+			isRollingOut := w.obstacleTo(w.truth.Current()) != ""
 			if isRollingOut == duringRollout && w.company.HasLeftovers() {
 				return w
 			}

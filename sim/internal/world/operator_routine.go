@@ -68,29 +68,30 @@ func (w *World) editRoutinely(teams *draw.Teams) {
 func (w *World) watchRollouts(seen uint64) {
 	config := w.truth.Current()
 	if config.Version > seen {
-		w.awaitRollout(config.Version, w.loop.Now())
+		w.awaitRollout(config, w.loop.Now())
 	}
 	w.loop.After(quota.Second, func() { w.watchRollouts(config.Version) })
 }
 
 // awaitRollout checks that a configuration takes effect in time: all regions have it or a later one, and have given
 // back what exceeds a lowered limit.
-func (w *World) awaitRollout(version uint64, began quota.Micros) {
-	obstacle := w.obstacleTo(version)
+func (w *World) awaitRollout(config *ledger.Config, began quota.Micros) {
+	obstacle := w.obstacleTo(config)
 	switch took := w.loop.Now() - began; {
 	case obstacle == "":
 		w.count("rollouts that finished in time")
 	case took >= tolerance.RolloutTakes+w.waitForSlots():
-		w.violate("Rollout", "after %v, configuration %d waits for %s", took.Duration(), version, obstacle)
+		w.violate("Rollout", "after %v, configuration %d waits for %s", took.Duration(), config.Version, obstacle)
 	default:
-		w.loop.After(quota.Second/4, func() { w.awaitRollout(version, began) })
+		w.loop.After(quota.Second/4, func() { w.awaitRollout(config, began) })
 	}
 }
 
-// obstacleTo names a region or a key that keeps a configuration from being in effect, if there is one.
-func (w *World) obstacleTo(version uint64) string {
-	for _, r := range w.truth.Regions() {
-		if r.Confirmed < version {
+// obstacleTo names a region or a key that keeps a configuration from being in effect, if there is one. A region that
+// has joined since counts from the configuration that added it, which has its own deadline.
+func (w *World) obstacleTo(config *ledger.Config) string {
+	for _, share := range config.Shares {
+		if r := w.truth.Region(share.Region); r != nil && r.Confirmed < config.Version {
 			return r.Name
 		}
 	}

@@ -36,6 +36,19 @@ func TestAChangeThatNeedsRoomFinishes(t *testing.T) {
 	}
 }
 
+func TestARolloutWaitsOnlyForTheRegionsOfItsConfiguration(t *testing.T) {
+	w := newShop(t, "unit: minute, requests_per_unit: 100", "eu", "us")
+	earlier := w.truth.Current()
+	w.propose(ledger.AddRegion{Region: "sa", Weight: 1}, func() {})
+	w.pass(5 * quota.Second)
+	if have := w.obstacleTo(earlier); have != "" {
+		t.Errorf("the configuration from before sa joined waits for %s", have)
+	}
+	if have := w.obstacleTo(w.truth.Current()); have != "sa" {
+		t.Errorf("the configuration that adds sa, which has no agents, waits for %q", have)
+	}
+}
+
 const changeAt = 12 * quota.Second
 
 // drawChange draws a plan and its change, which is nil if a region joins.
