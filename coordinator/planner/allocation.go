@@ -13,6 +13,7 @@ type allocation struct {
 	weight      int64
 	rank        uint64
 	reachable   bool // it would probably confirm an assignment
+	unaccounted bool // see region.mayHaveUnaccountedTokens
 	drained     bool // it has given up its standing share: see drain.go
 	grant       grant
 	position
@@ -54,7 +55,7 @@ func (a *allocation) asks() bool          { return a.refusal != noRefusal }
 func (a *allocation) misses() bool        { return a.refusal == unsupplied }
 
 // assignable reports whether the region can get an assignment now.
-func (a *allocation) assignable() bool { return a.reachable && !a.inFlight() }
+func (a *allocation) assignable() bool { return a.reachable && !a.unaccounted && !a.inFlight() }
 
 // canGive reports whether anything can be recalled from the region now.
 func (a *allocation) canGive() bool {
@@ -134,6 +135,15 @@ func (p *position) arriving() quota.Capacity {
 		return p.holding.Flight.Lease
 	}
 	return p.share.Max(p.holding.Flight.Lease)
+}
+
+// creditInFlight returns the tokens that a lease in flight brings, and its epoch. Both are 0 for a release, after which
+// the bucket has no epoch that could show its arrival.
+func (p *position) creditInFlight() (quota.Tokens, quota.Epoch) {
+	if !p.inFlight() || p.holding.Flight.Release || p.holding.Flight.Credit == 0 {
+		return 0, 0
+	}
+	return p.holding.Flight.Credit, p.holding.Epoch
 }
 
 // awakeShare returns how much room the standing share needs, now and under the newest

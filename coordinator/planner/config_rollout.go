@@ -84,9 +84,35 @@ func (r *region) pushConfig(all []Push, l *ledger.Ledger, lr *ledger.Region) []P
 	}
 	r.rollout.pushed = lr.Offered
 	for _, a := range r.agents {
-		all = append(all, Push{r.name, a.name, quota.SyncResponse{Cluster: l.Cluster(), Config: configOf(l, lr.Offered)}})
+		all = append(all, Push{r.name, a.name, quota.SyncResponse{Cluster: l.Cluster(), Config: offerTo(l, lr)}})
 	}
 	return all
+}
+
+// offerTo returns the configuration that a region may adopt, with those that the ledger believes it to have.
+func offerTo(l *ledger.Ledger, lr *ledger.Region) *quota.Config {
+	c := configOf(l, lr.Offered)
+	switch {
+	case c == nil:
+	case lr.Confirmed > 0:
+		c.Accounted = append([]uint64{lr.Confirmed}, lr.Offers()...)
+	case lr.Late:
+		c.Accounted = lr.Offers()
+	default:
+		// The cluster is new or restored, and has reserved full shares. They cover whatever the region has.
+	}
+	return c
+}
+
+// mayHaveUnaccountedTokens reports whether a region that has joined late has yet to store its first offer. Until then
+// its buckets may be those from before a forced removal. A lease would keep their tokens, and a recall would put them
+// into the pool, although other regions have had them already.
+func (r *region) mayHaveUnaccountedTokens(lr *ledger.Region) bool {
+	if !lr.Late || lr.Confirmed > 0 {
+		return false
+	}
+	hasOffer := func(a agent) bool { return a.config >= lr.Offered }
+	return lr.Offered == 0 || !slices.ContainsFunc(r.agents, hasOffer)
 }
 
 // configOf returns a configuration as agents get it, nil if the ledger does not have it any more.

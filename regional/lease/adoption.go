@@ -84,18 +84,24 @@ func Adopt(region string, s bucket.State, cur, prev bucket.Adopted) (*Adoption, 
 		// Tokens that were prefetched before the loss may be used for a moment after it.
 		a.lost, a.emptyAt = s.Since, max(s.Owns, s.Since+bucket.PrefetchSpan)
 	}
-	if b.Late && s.First {
-		a.lost = cur.Since
-		a.emptyAt = cur.Since
-	}
-	if prev.Version == 0 && (!s.First || b.Late) {
-		a.unknown = true // from nothing: see Standing
-	}
-	if prev.Version != 0 {
+	switch {
+	case b.Late:
+		a.beginEmpty()
+	case prev.Version != 0:
 		a.follow(b, cur, prev)
+	case !s.First:
+		a.unknown = true // from nothing: see Standing
 	}
 	a.computeLimits()
 	return a, nil
+}
+
+// beginEmpty makes all standing shares begin without tokens at the adoption. That also cuts the records from before it.
+func (a *Adoption) beginEmpty() {
+	a.lost = max(a.lost, a.since)
+	a.emptyAt = max(a.emptyAt, a.since)
+	a.history = history{}
+	a.unknown = true
 }
 
 // follow notes what the region decided by before.
@@ -103,9 +109,7 @@ func (a *Adoption) follow(b blob, cur, prev bucket.Adopted) {
 	_, p, err := load(prev)
 	if err != nil {
 		// An agent of another version has written it. Nobody knows which shares have grown.
-		a.lost, a.emptyAt = max(a.lost, cur.Since), max(a.emptyAt, cur.Since)
-		a.history = history{}
-		a.unknown = true
+		a.beginEmpty()
 		return
 	}
 	a.prev = &p
@@ -176,7 +180,8 @@ func (a *Adoption) computeLimits() {
 //   - No rule counted the key before: the bucket started full. But if a version was skipped, it started
 //     empty, because that version may have counted the key.
 //
-// In all cases the bucket was empty when the region last lost its buckets.
+// In all cases the bucket was empty when the region last lost its buckets, or returned from a configuration that the
+// ledger had forgotten.
 func (a *Adoption) Standing(key quota.Key, l *rules.Limit, now quota.Micros) bucket.Standing {
 	if l.Whole {
 		return a.whole(l)

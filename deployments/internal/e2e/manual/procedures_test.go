@@ -42,16 +42,21 @@ func TestProceduresDoWhatTheyShow(t *testing.T) {
 	} {
 		t.Run(names[0], func(t *testing.T) {
 			t.Parallel()
-			playProcedures(t, i, names)
+			playProcedures(t, i, names, false)
 		})
 	}
+	t.Run("failover with automatic failback", func(t *testing.T) {
+		t.Parallel()
+		playProcedures(t, 9, []string{"failover"}, true)
+	})
 }
 
 // playProcedures sets up the cluster of docs/install.md, and runs the commands of the named pages on it, under load.
 // The processes, their settings, mTLS and Redis are real. testdata/procedures/machines.sh stands in for the machines,
 // ssh and systemd. Clusters that run at the same time need different numbers, from 0 to 9.
 // The outputs of docs/install.md are compared only if it is named, because docs/upgrade.md gets an older cluster.
-func playProcedures(t *testing.T, number int, names []string) {
+// With automaticFailback, the load does not avoid a lost region, although docs/failover.md asks for that.
+func playProcedures(t *testing.T, number int, names []string, automaticFailback bool) {
 	harness.SkipUnlessLinux(t, "loopback aliases, bash 4 and GNU sed")
 	redistest.SkipIfMissing(t)
 	var blocks []harness.Block
@@ -70,6 +75,7 @@ func playProcedures(t *testing.T, number int, names []string) {
 	prelude := fmt.Sprintf("PATH=%q:$PATH network=%s first_address=%d first_page=%s\nsource %q\nsource %q\n",
 		harness.Binaries(t), network, 1+20*number, names[0],
 		harness.Testdata("procedures/machines.sh"), harness.Testdata("procedures/checks.sh"))
+	prelude += fmt.Sprintf("automatic_failback=%t\n", automaticFailback)
 	runScript(t, dir, prelude+machinePaths.Replace(script))
 	for i, s := range shown {
 		shown[i].Varies = slices.Concat(s.Varies, clusterVaries)

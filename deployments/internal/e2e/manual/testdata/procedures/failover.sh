@@ -6,8 +6,10 @@ for name in eu-1 eu-2 c2; do on $name crash; done
 
 #@ **1. Move its traffic to the other regions
 evacuate_eu() { for name in eu-1 eu-2; do on $name touch evacuated; done; }
-move_traffic_back() { for name in eu-1 eu-2; do on $name rm evacuated; done; }
-evacuate_eu
+move_traffic_back() { for name in eu-1 eu-2; do on $name rm -f evacuated; done; }
+# With automatic failback, a lost region gets traffic again as soon as its agents are ready.
+evacuate_lost_eu() { if [[ $automatic_failback = false ]]; then evacuate_eu; fi; }
+evacuate_lost_eu
 
 #@ **2. See whether customers are denied
 await says 'quota held by eu' quoratectl doctor
@@ -33,7 +35,7 @@ for name in eu-1 eu-2; do on $name crash; done
 await says 'no leader' quoratectl cluster status --endpoints c1.example.com:7600 --timeout 2s
 
 #@ **1. Move the traffic away from any region
-evacuate_eu
+evacuate_lost_eu
 
 #@ **5. Empty the lost nodes
 for name in c2 c3; do on $name crash; done # as systemd does when a service does not stop
