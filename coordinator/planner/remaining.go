@@ -83,6 +83,7 @@ func (t *Term) tokensOutside(
 		p := positionIn(a, lr.Name)
 		if lr.Name == r.name {
 			most -= p.reserved().Burst
+			outside.Arriving, outside.Epoch = p.creditInFlight()
 			continue
 		}
 		other := t.regions[lr.Name]

@@ -8,6 +8,18 @@ import (
 	"github.com/quorate/quorate/coordinator/quota"
 )
 
+func TestAgentsHearOfTheCreditThatIsOnItsWay(t *testing.T) {
+	d := newDesk(t, document(100, "minute", 100, "0.9"), "eu", "us")
+	d.sync("us", uses(asks(shop, 100, 0, 5*quota.Token)))
+	d.sync("eu", uses(greedy(shop)))
+	d.round()
+	h := holdingOf(d.l.Account(shop), "eu")
+	have, _ := d.term.tokensOutside(d.at(), d.l, d.term.schedule.entries[shop], d.term.regions["eu"])
+	if h.Flight == nil || have.Arriving == 0 || have.Arriving != h.Flight.Credit || have.Epoch != h.Epoch {
+		t.Errorf("have %+v, want the credit and epoch of %+v", have, h)
+	}
+}
+
 // An agent is told what there is in the pool and in other regions of the keys that it has reported,
 // if others use them.
 func TestAgentsHearWhatThereIsElsewhere(t *testing.T) {

@@ -92,10 +92,24 @@ func accountOrOpening(l *ledger.Ledger, k quota.Key) *ledger.Account {
 
 // observeBucket takes what a region says of its bucket in a charge or a result.
 func (e *entry) observeBucket(now quota.Micros, l *ledger.Ledger, region string, b quota.BucketState) {
+	a := l.Account(e.key)
+	if overtakesRecall(a, region, b) {
+		return
+	}
 	d := e.ensureDemand(region)
 	d.reserve = b.Reserve
 	d.reserveUntil = now + reserveAge
-	d.bucket.observeState(now, b, holdingOf(l.Account(e.key), region).Epoch)
+	d.bucket.observeState(now, b, holdingOf(a, region).Epoch)
+}
+
+// overtakesRecall reports whether a region's bucket has shrunk by a recall that is not confirmed yet. Only the level
+// from before it has the tokens that are on their way back, which the new one would hide. a may be nil.
+func overtakesRecall(a *ledger.Account, region string, b quota.BucketState) bool {
+	if a == nil {
+		return false
+	}
+	p := positionIn(a, region)
+	return p.inFlight() && b.Epoch == p.holding.Epoch && b.Burst < p.lease().Burst
 }
 
 // ensureTraffic returns the key's traffic. It starts over when the limit has changed.

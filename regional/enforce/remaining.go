@@ -29,6 +29,22 @@ type otherRegions struct {
 	reach     reach
 	advice    quota.Advice
 	adviceFor time.Duration
+	// arriving and epoch are those of quota.Elsewhere.
+	arriving quota.Tokens
+	epoch    quota.Epoch
+}
+
+// arrivalAge is how long the credit of a lease counts as arriving. Later, a bucket without its epoch has probably had
+// the lease, and released it.
+const arrivalAge = time.Second
+
+// outsideOf returns the tokens that were outside of a bucket with this epoch. They include the credit of a lease that
+// it has yet to get, or that came after its level was read.
+func (r *otherRegions) outsideOf(epoch quota.Epoch, now time.Duration) quota.Tokens {
+	if epoch < r.epoch && now-r.at < arrivalAge {
+		return r.tokens + r.arriving
+	}
+	return r.tokens
 }
 
 // maxElsewhere is the largest number of keys. They take about 10 MB.
@@ -43,7 +59,7 @@ func (o *elsewhere) learn(now time.Duration, all []quota.Elsewhere) {
 	for _, x := range all {
 		others := otherRegions{
 			tokens: x.Tokens, at: now, nextFree: x.NextFree, advice: x.Advice, adviceFor: x.AdviceFor,
-			reach: reach{reachable: x.Reachable, unreachable: x.Unreachable},
+			reach: reach{reachable: x.Reachable, unreachable: x.Unreachable}, arriving: x.Arriving, epoch: x.Epoch,
 		}
 		if _, known := o.keys.Swap(x.Key, others); !known && o.count.Add(1) > maxElsewhere {
 			o.keys.Clear()
@@ -78,7 +94,7 @@ func (o *elsewhere) set(now time.Duration, it *item) {
 		it.reach.isFresh = true
 		most.Rate.Tokens = max(0, most.Rate.Tokens-it.v.Capacity.Rate.In(most.Rate.Per).Tokens)
 	}
-	it.elsewhere, _ = most.Refill(min(r.tokens, most.Burst), quota.MicrosOf(now-r.at))
+	it.elsewhere, _ = most.Refill(min(r.outsideOf(it.v.Epoch, now), most.Burst), quota.MicrosOf(now-r.at))
 	it.elsewhereKnown, it.nextFree = true, max(0, r.nextFree-(now-r.at))
 }
 

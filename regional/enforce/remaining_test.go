@@ -40,6 +40,21 @@ func TestRemainingIsThatOfTheWholeLimit(t *testing.T) {
 	}
 }
 
+func TestTheCreditOfALeaseCountsOnceOnItsWay(t *testing.T) {
+	w := newWorld(t, leaseRules)
+	twoRegions(w)
+	k := key(w, d("user=a"))
+	w.decide(5, d("user=a"))
+	w.e.SetElsewhere(w.now, []quota.Elsewhere{{Key: k, Tokens: 10 * quota.Token, Arriving: 20 * quota.Token, Epoch: 1}})
+	if have := w.decide(1, d("user=a", 0)).Statuses[0].Remaining; have != 30 {
+		t.Errorf("before the lease arrives: have %d left, want 30", have)
+	}
+	w.grant(k, 1, 1, 2, 20*quota.Token)
+	if have := w.decide(1, d("user=a")).Statuses[0].Remaining; have != 29 {
+		t.Errorf("after its first request: have %d left, want 29", have)
+	}
+}
+
 // A client is told to come back after a long time only where the tokens are gone everywhere.
 func TestRetryAfterKnowsOtherRegions(t *testing.T) {
 	const rules = `

@@ -183,6 +183,22 @@ func TestAnAgentFollowsAdvice(t *testing.T) {
 	}
 }
 
+// The region's lease refills a request within a second, so a few tokens elsewhere are usually not worth a wait.
+func TestADeclinedChargeWaitsForTheLastTokens(t *testing.T) {
+	for left, waits := range map[uint64]bool{2: true, 0: false} {
+		w := newRemoteWorldAt(t, quota.NewestVersion, remoteRules(15, "second", ""))
+		k := key(w.world, d("user=ann"))
+		w.grant(k, 1, 3, 5, 5*quota.Token)
+		w.want("the lease", false, w.decide(9, d("user=ann")))
+		r := w.begin(d("user=ann"))
+		w.e.SetElsewhere(w.now, []quota.Elsewhere{{Key: k, Tokens: quota.Whole(left)}})
+		r.answer(quota.ChargeDeclined)
+		if have := r.wait != nil; have != waits {
+			t.Errorf("with %d tokens elsewhere: it waits %t, want %t", left, have, waits)
+		}
+	}
+}
+
 func TestChargesFollowTheLimitAndNotTheRequests(t *testing.T) {
 	w := newRemoteWorld(t, "")
 	charges := 0
