@@ -86,6 +86,15 @@ var shareMutants = []Mutant{
 			New:  "			if r.Offered == 0 && r.Late {\n",
 		}},
 	}, {
+		Name:   "returning-region-starts-full",
+		Breaks: "A region that has missed its forced removal returns with its old tokens, which others have spent.",
+		Edits: []Edit{{
+			File: "regional/lease/blob.go",
+			Old:  "!slices.Contains(c.Accounted, cur.Version)",
+			New:  "slices.Contains(c.Accounted, 0)",
+		}},
+		Test: Test{"sim/internal/world", "TestARegionThatMissesItsRemovalReturnsWithEmptyShares"},
+	}, {
 		Name:   "shrunk-share-comes-back",
 		Breaks: "A share shrinks and grows again. A bucket that was not used meanwhile has all its old tokens.",
 		Edits: []Edit{{

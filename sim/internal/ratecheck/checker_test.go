@@ -65,6 +65,8 @@ func (s *fakeWorld) edit(requests int) {
 
 func (s *fakeWorld) admit(region int, tokens uint64) { s.Admit(region, ann, quota.Whole(tokens)) }
 
+func noShares(quota.Key) quota.Tokens { return 0 }
+
 func TestRefundsInAFixedWindowAreSpentOnce(t *testing.T) {
 	const window = ann + "##1764547200+60"
 	refund := func(s *fakeWorld, tokens uint64) { s.GiveBack(0, window, quota.Whole(tokens)) }
@@ -78,11 +80,11 @@ func TestRefundsInAFixedWindowAreSpentOnce(t *testing.T) {
 			refund(s, 6)
 		}, 6},
 		{"after a restore, up to what was spent", func(s *fakeWorld) {
-			s.Restored()
+			s.Restored(noShares)
 			refund(s, 11)
 		}, 20},
 		{"through a raise", func(s *fakeWorld) {
-			s.Restored()
+			s.Restored(noShares)
 			refund(s, 4)
 			s.Admit(0, window, 10*quota.Token)
 			s.edit(20)
@@ -156,7 +158,7 @@ func TestWhatIsLeftOfSixtyAMinute(t *testing.T) {
 			s.now += 9 * quota.Second
 		}, 3, "Worst"},
 		{"and gains the tokens of a new lease", func(s *fakeWorld) {
-			s.excuses[us] = tolerance.Forgotten
+			s.excuses[us] = tolerance.NewerThanBackup
 			s.admit(us, 20)
 			s.Credited(us, ann, 4*quota.Token)
 		}, 4, "Worst"},
@@ -165,7 +167,16 @@ func TestWhatIsLeftOfSixtyAMinute(t *testing.T) {
 			s.admit(us, 60)
 			s.excuses[eu] = nil
 		}, 2, "Bound"},
-		{"and so does one that hears of a lower limit", func(s *fakeWorld) {
+		{"a region that the ledger had forgotten brings nothing", func(s *fakeWorld) {
+			s.excuses[eu] = tolerance.Forgotten
+			s.admit(us, 60)
+			s.excuses[eu] = nil
+		}, 0, "Bound"},
+		{"a restore refills what is outside the standing shares", func(s *fakeWorld) {
+			s.admit(eu, 60)
+			s.Restored(func(quota.Key) quota.Tokens { return 54 * quota.Token })
+		}, 6, "Bound"},
+		{"a region that hears of a lower limit brings its bucket", func(s *fakeWorld) {
 			s.behind[eu] = true
 			s.edit(6)
 			s.admit(us, 5)

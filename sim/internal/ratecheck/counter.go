@@ -102,8 +102,8 @@ func (c *counter) applyEdit(e edit) {
 
 func (c *counter) newGauge() *gauge { return newGauge(c.limit.Capacity, c.limit.Window, c.DriftPPM) }
 
-// refreshRegion updates a region's state from the World. When its excuse ends or it learns of a lower limit, the gauges
-// are credited with its bucket, which they were not tracking.
+// refreshRegion updates a region's state from the World. When its excuse ends, the gauges are credited with its bucket,
+// which they were not tracking. When it learns of a lower limit, it keeps only what its bucket holds under that.
 func (c *counter) refreshRegion(region int) {
 	p := &c.parts[region]
 	was := *p
@@ -125,17 +125,36 @@ func (c *counter) refreshRegion(region int) {
 	p.unseen = max(p.unseen, c.World.Burst(region, c.key))
 	returns := was.excuse != nil && p.excuse == nil
 	hears := !was.heard && p.heard
-	now := c.World.Now()
 	if c.limit.Whole {
 		c.rejoinWhole(p, returns, hears)
 		return
 	}
-	if returns {
-		c.all.central.GiveBack(now, p.unseen)
+	switch {
+	case returns && beginsEmptyAfter(was.excuse):
+	case returns:
+		c.regain(p.unseen)
+	case hears && c.lowered != nil:
+		c.lowered.central.GiveBack(c.World.Now(), c.World.Burst(region, c.key))
 	}
-	if c.lowered != nil && (returns || hears) {
-		c.lowered.central.GiveBack(now, p.unseen)
+}
+
+// beginsEmptyAfter reports whether other regions get a region's share during an excuse, so that it must return without
+// tokens.
+func beginsEmptyAfter(excuse *tolerance.Tolerance) bool {
+	return excuse == tolerance.Forgotten || excuse == tolerance.CountedTwice
+}
+
+// regain credits the gauges of all regions with tokens that they were not tracking.
+func (c *counter) regain(tokens quota.Tokens) {
+	now := c.World.Now()
+	c.all.central.GiveBack(now, max(0, tokens))
+	if c.lowered != nil {
+		c.lowered.central.GiveBack(now, max(0, tokens))
 	}
+}
+
+func (c *counter) isStrictBucket() bool {
+	return !c.limit.Whole && c.limit.Window == 0 && !c.limit.InFixedWindows()
 }
 
 // followHeld sizes an excused region's gauge to its peak holding during the excuse.

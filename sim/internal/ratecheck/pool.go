@@ -14,7 +14,7 @@ import (
 // limit from the commit of the edit.
 func (c *Checker) Spend(k quota.Key, cost quota.Tokens, at quota.Micros) {
 	ctr := c.counterOf(k)
-	if ctr == nil || ctr.limit.Whole || ctr.limit.Window > 0 || ctr.limit.InFixedWindows() {
+	if ctr == nil || !ctr.isStrictBucket() {
 		c.World.Violate("Bound", k, "the pool pays %v of %s, which is no strict token bucket", cost, k)
 		return
 	}

@@ -17,7 +17,7 @@ var (
 		Name:   "a region has not heard of a lower rate",
 		Needs:  allOf(Edit),
 		Within: anyTime, // the promise Liveness bounds a recall
-		Amount: "the higher limit, until the region has the lower one and has given back its excess",
+		Amount: "the higher limit, until the region has the lower one and has returned its excess; then its bucket",
 		Row:    "| you lower a strict limit |",
 	})
 	FrozenClock = add(Tolerance{
@@ -29,21 +29,26 @@ var (
 	})
 	Forgotten = add(Tolerance{
 		Name:   "the ledger has forgotten a region",
-		Needs:  allOf(ForcedRemoval | Restore),
+		Needs:  allOf(ForcedRemoval | Restore), // of a backup that lacks the region
 		Amount: "the region's share or lease, until it has rules from the ledger that has forgotten it",
 		Row:    "| a partitioned region is removed by force |",
 	})
 	CountedTwice = add(Tolerance{
-		Name:   "a returning region's part counts twice",
-		Needs:  allOf(ForcedRemoval|Restore, Edit),
-		Within: anyTime, // until the limit has filled
-		Amount: "the region's standing share, for as long as the limit needs to fill",
+		Name:   "a missing region's part counts twice",
+		Needs:  allOf(Restore, Edit),
+		Amount: "the region's standing share, from the edit until it has rules from the restored cluster",
 		Row:    "a missing region's part then counts twice",
+	})
+	NewerThanBackup = add(Tolerance{
+		Name:   "a region has more than a restored cluster counts",
+		Needs:  allOf(Restore),
+		Amount: "the region's larger share, or its lease of a fixed window, until it has reconnected",
+		Row:    "newer than the backup",
 	})
 	Restored = add(Tolerance{
 		Name:   "a restore has forgotten use",
 		Needs:  allOf(Restore),
-		Amount: "one burst",
+		Amount: "one window, or what a bucket has outside the standing shares that Redis remembers",
 		Row:    "Recent usage of rate limits can be spent again",
 	})
 	Policy = add(Tolerance{

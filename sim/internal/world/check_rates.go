@@ -31,11 +31,8 @@ func (w *World) edited(b ledger.Batch) {
 	w.followResets(config)
 	w.audit.configs = append(w.audit.configs, config)
 	w.rates.Edited(config.Version, config.Rules(), w.sinceProposal(b))
-	if _, founds := b.Ops[0].(ledger.Found); founds {
-		return
-	}
 	for _, r := range w.regions {
-		r.excuses.missedEdit = r.excuses.missedEdit || r.hasUnknownShares()
+		r.noteMissedEdit()
 	}
 }
 
@@ -60,16 +57,14 @@ func (w rateWorld) Violate(promise string, k quota.Key, format string, args ...a
 
 func (w rateWorld) Excuse(region int, k quota.Key, l *rules.Limit) *tolerance.Tolerance {
 	r := w.regions[region]
-	if r.excuses.missedEdit && !r.hasUnknownShares() {
-		r.excuses.missedEdit = false
-		r.countTwice()
-	}
 	switch {
 	case l.Enforcement == rules.EnforcementLocalFirst && !r.isCounted():
 		return tolerance.Uncounted
 	case l.Whole:
-	case r.hasUnknownShares(), l.InFixedWindows() && r.hasLostClustersLease(k):
-		return tolerance.Forgotten
+	case r.hasUnknownShares() && r.excuses.givenAway != nil:
+		return r.excuses.givenAway
+	case r.hasUnknownShares() && r.exceedsRestoredShare(k), l.InFixedWindows() && r.hasLostClustersLease(k):
+		return tolerance.NewerThanBackup
 	case r.overdue() && !l.InFixedWindows(): // there the tokens of an ended session count as spent
 		return tolerance.FrozenClock
 	case r.disconnected() && r.holds(k, l) && w.tolerances.Permits(tolerance.Hold):
@@ -129,14 +124,18 @@ func (w rateWorld) OwedByFault(region int, k quota.Key) (owed quota.Tokens, caus
 	refilledTwice := max(0, -rec.Level-r.debt(k))
 	most := refilledTwice / quota.Tokens(len(r.agents))
 	cause = tolerance.UnknownDebt
-	if r.excuses.runsAbandoned {
+	switch othersUseStore := len(r.agents) > 1 && !r.down; {
+	case othersUseStore:
+		most = quota.MaxTokens
+		cause = tolerance.LoneAgent
+	case r.excuses.runsAbandoned:
 		most = quota.MaxTokens
 		cause = tolerance.AbandonedTake
 	}
 	for _, a := range r.agents {
 		owed += min(a.owed[k]-a.permittedDebt(k), most)
 	}
-	if r.excuses.runsAbandoned {
+	if cause == tolerance.AbandonedTake {
 		owed = min(owed, r.excuses.abandoned[k]+refilledTwice)
 	}
 	return owed, cause
@@ -144,10 +143,7 @@ func (w rateWorld) OwedByFault(region int, k quota.Key) (owed quota.Tokens, caus
 
 // permittedDebt returns how much of what an agent has counted in memory need not fit its region's bucket.
 func (a *agent) permittedDebt(k quota.Key) quota.Tokens {
-	r := a.region
-	_, maxDebt := r.w.rates.Highest(k)
-	othersUseStore := len(r.agents) > 1 && !r.down
-	if maxDebt > 0 || othersUseStore {
+	if _, maxDebt := a.region.w.rates.Highest(k); maxDebt > 0 {
 		return a.owed[k]
 	}
 	return min(a.owed[k], a.settled[k])
@@ -161,8 +157,8 @@ func (w rateWorld) Burst(region int, k quota.Key) quota.Tokens {
 func (w rateWorld) Held(region int, k quota.Key) (most quota.Capacity) {
 	r := w.regions[region]
 	for _, config := range w.audit.configs {
-		if _, l := config.Rules().LimitOf(k); l != nil {
-			most = ratecheck.Higher(l.StandingShare(r.name, config.Shares), most)
+		if r.decidesBy(config.Version) {
+			most = ratecheck.Higher(r.shareUnder(config, k), most)
 		}
 	}
 	last := r.excuses.leases[k]
@@ -179,23 +175,6 @@ func (w rateWorld) Overflow(k quota.Key) quota.Tokens {
 		return 0
 	}
 	return w.truth.Overflow(&acct.Account)
-}
-
-// countTwice allows for the tokens that a forgotten region has in its shares when it returns.
-func (r *region) countTwice() {
-	w := r.w
-	config := w.truth.Current()
-	returned := w.loop.Now()
-	w.rates.ForEachKey(func(k quota.Key) {
-		_, l := config.Rules().LimitOf(k)
-		if l == nil {
-			return
-		}
-		fills, _ := l.TimeTo(0, l.Burst)
-		if left := max(fills, l.Rate.Per) - (w.loop.Now() - returned); left > 0 {
-			w.rates.Allow(tolerance.CountedTwice, k, l.StandingShare(r.name, config.Shares).Burst, left)
-		}
-	})
 }
 
 // auditLease tells the auditor of a new lease, and of its tokens.

@@ -80,7 +80,13 @@ func (p port) MarkFirst(_ context.Context, incarnation string) error {
 	if err := p.reach(); err != nil {
 		return err
 	}
-	return p.a.region.store.MarkFirst(incarnation)
+	r := p.a.region
+	wasFirst := r.store.State(r.time()).First
+	err := r.store.MarkFirst(incarnation)
+	if err == nil && !wasFirst {
+		r.noteMarkedFirst()
+	}
+	return err
 }
 
 // Renew implements agentloop.Store.

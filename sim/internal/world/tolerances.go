@@ -135,8 +135,8 @@ type excuses struct {
 	// unknownUpTo is the newest configuration whose shares the ledger may have lost, through a forced removal or a
 	// restore. It is 0 without such a fault.
 	unknownUpTo uint64
-	// missedEdit is set if the configuration changed while the region had such shares.
-	missedEdit bool
+	// givenAway says why other regions have these shares. It is nil while a restored ledger reserves them.
+	givenAway *tolerance.Tolerance
 	// oldPrefetchUntil is when the tokens prefetched before the store's data loss expire.
 	oldPrefetchUntil quota.Micros
 	// recoveredAt is when the last store outage ended.
@@ -235,7 +235,7 @@ func (r *region) hasLostClustersLease(k quota.Key) bool {
 	rec, _ := r.store.Read(k)
 	hasOldLease := rec.Epoch > 0 && rec.Session < first
 	hasOldSession := r.store.State(r.time()).Session < first
-	return hasOldLease && hasOldSession && r.w.tolerances.Permits(tolerance.Forgotten)
+	return hasOldLease && hasOldSession && r.w.tolerances.Permits(tolerance.NewerThanBackup)
 }
 
 // decidesBefore reports whether the region's store or any of its agents uses a configuration older than config.
@@ -245,6 +245,23 @@ func (r *region) decidesBefore(config uint64) bool {
 		return true
 	}
 	return slices.ContainsFunc(r.agents, func(a *agent) bool { return isOlder(a.config()) })
+}
+
+// decidesBy reports whether the region's store or any of its agents uses a configuration.
+func (r *region) decidesBy(config uint64) bool {
+	uses := func(a *agent) bool {
+		inForce := a.enforcer.InForce()
+		return a.config() == config || inForce != nil && inForce.Version == config
+	}
+	return r.store.State(r.time()).Config == config || slices.ContainsFunc(r.agents, uses)
+}
+
+// shareUnder returns the region's standing share of a key under a configuration. It is zero if no rule counts the key.
+func (r *region) shareUnder(config *ledger.Config, k quota.Key) quota.Capacity {
+	if _, l := config.Rules().LimitOf(k); l != nil {
+		return l.StandingShare(r.name, config.Shares)
+	}
+	return quota.Capacity{}
 }
 
 // beginsBefore reports whether the region's first rules are in flight, and older than config.

@@ -60,6 +60,16 @@ func TestALoneAgentIsExcusedForFortySeconds(t *testing.T) {
 	wantLeft(t, eu, 102, "Bound")
 }
 
+func TestUseFromMemoryBesideTheStoreNeedsAStoreFailure(t *testing.T) {
+	w := begun(t, nearby("unit: minute, requests_per_unit: 100", 2, 2))
+	eu := w.region("eu")
+	eu.agents[0].owed[w.keys[0].key] = 5 * quota.Token
+	w.rates.Admit(eu.number, w.keys[0].key, 105*quota.Token)
+	if have := broken(w); have != "Excuse" {
+		t.Errorf("have %q broken, want Excuse", have)
+	}
+}
+
 func TestOnlyTwoEditsExcuseWhatAnAgentAdmitsOfANewKey(t *testing.T) {
 	const sliding = "unit: minute, requests_per_unit: 100, quota: {algorithm: sliding_window_log"
 	edits := []string{sliding + "}", sliding + ", standing_share: 0.5}"}

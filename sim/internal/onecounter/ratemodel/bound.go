@@ -41,13 +41,13 @@ func (m *Model) bound(whole life, from, to time.Duration) float64 {
 	case l[0].IsUnlimited():
 		return math.Inf(1)
 	case l[0].Enforcement == Strict:
-		return l.capacity(from, to) + whole.respent(from, to)
+		return l.capacity(from, to) + m.respent(whole, from, to)
 	case l[0].Enforcement == LocalFirst && len(l) == 1 && from >= m.reportedFrom:
 		rate := l[0].perSecond()
 		perRegion := float64(l[0].Burst) + rate*localFirstLag.Seconds()
 		return rate*(to-from).Seconds() + float64(m.regions)*perRegion
 	default: // no region admits more than the whole limit
-		return float64(m.regions) * (l.capacity(from, to) + whole.respent(from, to) + whole.regained(from, to))
+		return float64(m.regions) * (l.capacity(from, to) + m.respent(whole, from, to) + whole.regained(from, to))
 	}
 }
 
@@ -82,14 +82,23 @@ func (l life) capacity(from, to time.Duration) float64 {
 }
 
 // respent returns the standing shares that can be spent one extra time in a span, because the unit was lengthened.
-func (l life) respent(from, to time.Duration) (hits float64) {
+// It follows "Editing a rate limit" in docs/reference/failure-cases.md.
+func (m *Model) respent(l life, from, to time.Duration) (hits float64) {
 	for i := 1; i < len(l); i++ {
 		old, next := l[i-1], l[i]
 		if next.Unit > old.Unit && next.from <= to && from <= old.until+next.RefillTime() {
-			hits += float64(max(old.Burst, next.Burst))
+			hits += max(m.shares(old.Limit), m.shares(next.Limit))
 		}
 	}
 	return hits
+}
+
+// shares returns the tokens in the standing shares of a strict limit. For any other, it returns those of one region.
+func (m *Model) shares(l Limit) float64 {
+	if l.Enforcement != Strict || m.regions == 1 {
+		return float64(l.Burst)
+	}
+	return l.StandingShare * float64(l.Burst)
 }
 
 // regained returns what the raises in a span can give a second time, in a bucket that is not strict. A raise gives the
