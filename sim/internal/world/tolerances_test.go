@@ -51,10 +51,10 @@ func TestHoldExcusesOnlyWhatTheRegionHolds(t *testing.T) {
 
 func TestALoneAgentIsExcusedForFortySeconds(t *testing.T) {
 	w := begun(t, nearby("unit: minute, requests_per_unit: 100", 2, 2))
-	w.tolerances.Happen(tolerance.StoreTimeout)
 	eu := w.region("eu")
 	for _, after := range []quota.Micros{0, 40 * quota.Second, quota.Second} {
 		w.pass(after)
+		w.tolerances.Happen(tolerance.StoreTimeout)
 		eu.agents[0].owe(w.keys[0].key, quota.Token)
 	}
 	wantLeft(t, eu, 102, "Bound")
