@@ -9,8 +9,8 @@ import (
 	"github.com/quorate/quorate/regional/enforce"
 )
 
-// New clients spend their whole burst in one of two close regions, each request as soon as the last one is answered. Their
-// remote charges cross the leases that take over from them, and jitter lets these messages arrive in any order.
+// New clients spend their whole burst in one of two close regions, each request as soon as the last one is answered.
+// Their remote charges cross the leases that take over from them, and jitter lets these messages arrive in any order.
 func TestANewClientGetsTheirWholeBurstInARow(t *testing.T) {
 	const burst, clients = 15, 60
 	for _, tt := range []struct{ delay, commit, pause quota.Micros }{
