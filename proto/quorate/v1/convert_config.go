@@ -8,6 +8,7 @@ import (
 func FromConfig(c quota.Config) *Config {
 	m := &Config{
 		Version: c.Version, Sources: FromSources(c.Sources), Budgets: c.Budgets, ClusterVersion: uint32(c.Cluster),
+		Accounted: c.Accounted,
 	}
 	for _, s := range c.Shares {
 		m.Shares = append(m.Shares, &Share{Region: s.Region, Weight: s.Weight})
@@ -29,6 +30,7 @@ func ToConfig(m *Config) (c quota.Config, err error) {
 	}
 	c.Sources = ToSources(m.GetSources())
 	c.Budgets = m.GetBudgets()
+	c.Accounted = m.GetAccounted()
 	c.Cluster = quota.ClusterVersion(m.GetClusterVersion())
 	for i, s := range m.GetShares() {
 		if s.GetRegion() == "" || i > 0 && s.GetRegion() <= c.Shares[i-1].Region {

@@ -46,7 +46,7 @@ var (
 		Seq: 7, Cluster: "c1", Session: 3, TTL: 10 * time.Second, Trust: 50 * time.Second, Receipt: 1 << 41, First: true, Agents: 2,
 		Version: quota.ResilienceVersion, Held: 80 * time.Millisecond,
 		Config: &quota.Config{
-			Version: 9, Sources: []quota.Source{{Name: "a.yaml", Text: "domain: api"}},
+			Version: 9, Accounted: []uint64{7, 9}, Sources: []quota.Source{{Name: "a.yaml", Text: "domain: api"}},
 			Shares: quota.Shares{{Region: "eu", Weight: 0}, {Region: "us", Weight: quota.MaxWeight}},
 			Limits: []quota.KeyLimit{{Key: "api|user=1", Requests: 5, Per: 6}, {Key: "api|user=1", Reset: 7}},
 		},
@@ -55,7 +55,7 @@ var (
 		}},
 		Elsewhere: []quota.Elsewhere{{
 			Key: "api|user=1", Tokens: 12, NextFree: time.Second, Unreachable: 7, Reachable: 5,
-			Advice: quota.AdviseDeny, AdviceFor: time.Minute,
+			Advice: quota.AdviseDeny, AdviceFor: time.Minute, Arriving: 3, Epoch: 6,
 		}},
 		Remote: remoteCharges,
 		Look:   []quota.Key{"api|user=3"},
