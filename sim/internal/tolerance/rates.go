@@ -43,7 +43,7 @@ var (
 		Name:   "a region has more than a restored cluster counts",
 		Needs:  allOf(Restore),
 		Amount: "the region's larger share, or its lease of a fixed window, until it has reconnected",
-		Row:    "newer than the backup",
+		Row:    "its rules even if they allow more than the restored ones",
 	})
 	Restored = add(Tolerance{
 		Name:   "a restore has forgotten use",
