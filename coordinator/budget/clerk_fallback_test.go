@@ -1,6 +1,7 @@
 package budget
 
 import (
+	"cmp"
 	"context"
 	"strconv"
 	"testing"
@@ -231,4 +232,48 @@ func TestARefusalArrivesWhenThereIsALeader(t *testing.T) {
 			t.Errorf("after %s: have the events %+v, and settled is %v", name, have, eu.clerk.Settled())
 		}
 	}
+}
+
+func TestSeveralAgentsDivideOnlyTheStandingAllowance(t *testing.T) {
+	for name, tc := range map[string]struct {
+		agents, customLimit int
+		// want is each agent's part, or 0 for the whole grown allowance.
+		want int
+	}{
+		"the only agent": {agents: 1},
+		"two agents":     {agents: 2, want: 25},
+		"a custom limit": {agents: 2, customLimit: 2000, want: 50},
+	} {
+		w, eu, _ := newLocalWorld(t, limit(1000, "month", "algorithm: fixed_window"))
+		a := w.ask(1, user("ann"))
+		if tc.customLimit > 0 {
+			if err := w.amend(Change{Key: a.Key, Limit: new(tokens(tc.customLimit))}); err != nil {
+				t.Fatal(err)
+			}
+		}
+		eu.spend(300, 50, user("ann"))
+		w.pass(quota.Second)
+		grown, _ := w.books.Allowance("eu", a.Key)
+		if grown <= tokens(100) {
+			t.Fatalf("%s: the allowance has grown only to %v", name, grown)
+		}
+		eu.clerk.cfg.Agents = func() int { return tc.agents }
+		eu.wantHeadroom(name+" without a table", a, 0)
+		eu.inquire()()
+		eu.wantHeadroom(name, a, cmp.Or(tc.want, int(grown/quota.Token)))
+	}
+}
+
+func TestASlowStoreBringsSeveralAgentsNoGrownAllowance(t *testing.T) {
+	w, eu, _ := newLocalWorld(t, limit(1000, "month", "algorithm: fixed_window"))
+	eu.clerk.cfg.Agents = func() int { return 2 }
+	a := w.ask(1, user("ann"))
+	eu.wantHeadroom("without a table", a, 0)
+	eu.inquire()()
+
+	last := eu.clerk.outage.lines.lines[ShardOf(a.Key)].last
+	b := Batch{Shard: ShardOf(a.Key), ID: last + 1, Prev: last}
+	grown := Table{Exceptions: []Allowance{{string(a.Key), tokens(400)}}}
+	eu.clerk.outage.noteAnswer(&b, &Answer{Shard: b.Shard, To: b.ID, Last: b.ID, Table: grown})
+	eu.wantHeadroom("after the answer", a, 25)
 }

@@ -92,5 +92,5 @@ func (c *Clerk) noteAdded(now quota.Micros, shard int, added bool, err error) {
 		return
 	}
 	c.outage.unacked &^= Only(shard)
-	c.noteFlushed(shard)
+	c.noteFlushed(now, shard)
 }

@@ -21,7 +21,7 @@
 // In the region (lines.go, and the scripts of package redisbucket):
 //
 //	R1 Admit   if the unbooked usage (the open and the sealed entry) and the cost fit the allowance. An empty store
-//	           has no allowance.
+//	           has no allowance, and neither has one that may have lost writes (lines_restart.go).
 //	R2 Late    costs and refunds are added without a check. Unbooked usage stops at 0, so a refund frees nothing
 //	           before it is booked. A refund whose charge is not in the open entry gets an entry of its own.
 //	R3 Seal    all open entries into a batch with a random id, if there is no sealed one. It never changes, and any
@@ -57,8 +57,9 @@
 // of its plan and the balance, less the hint and the unbooked usage, plus the region's refunds (lines_refund.go). So
 // several regions can admit the same remainder. This needs a Mark, by which the leader says that the line's hints are
 // complete (planner_mark.go). Without one, only the allowance counts, as far as other regions have not spent it
-// (planner_overdrawn.go). Without the store, each agent decides from its cache (clerk_fallback.go). The books book both
-// kinds alike. A store may derive the hints of its own charges, and skip the leader's (Prediction).
+// (planner_overdrawn.go). Without the store, each agent decides from its cache (clerk_fallback.go), and keeps to its
+// part for a moment after that (clerk_recovery.go). The books book both kinds alike. A store may derive the hints of
+// its own charges, and skip the leader's (Prediction).
 //
 // # Invoices
 //

@@ -55,3 +55,18 @@ func TestAHandoverIsBookedOnce(t *testing.T) {
 		t.Errorf("the next agent has %+v", o)
 	}
 }
+
+func TestATableIsReadWhileAccountsAreBehindARename(t *testing.T) {
+	w, eu, _ := newLocalWorld(t, limit(1000, "month", "algorithm: fixed_window"))
+	old := w.ask(1, user("ann"))
+	eu.spend(300, 50, user("ann"))
+	w.pass(quota.Second)
+	w.edit(limit(1000, "month", "algorithm: fixed_window, counter: moved"))
+	if w.books.Behind() == 0 {
+		t.Fatal("no account is behind")
+	}
+	resp := w.planner.Answer(w.now, w.books, "eu", &Request{Read: Only(ShardOf(old.Key))})
+	if have := resp.Tables[0].Standing; len(have) != 1 || have[0] != (Allowance{string(old.Key), tokens(50)}) {
+		t.Errorf("have the standing allowances %v, want 50 for the old key", have)
+	}
+}

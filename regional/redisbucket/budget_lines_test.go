@@ -313,8 +313,8 @@ func TestLinesGoOnAfterARestartWithoutScripts(t *testing.T) {
 	if err := errors.Join(r.Save(), r.Restart(true)); err != nil {
 		t.Fatal(err)
 	}
-	if headroom, net := headroomOf(t, lines, "a#day"), book(t, flushed()); headroom != 7 || net["a#day"] != 3 {
-		t.Errorf("have room %d, booked %v", headroom, net)
+	if headroom, net := headroomOf(t, lines, "a#day"), book(t, flushed()); headroom != -3 || net["a#day"] != 3 {
+		t.Errorf("have room %d, booked %v; want the usage of 3 without an allowance", headroom, net)
 	}
 }
 
@@ -336,8 +336,8 @@ func TestLinesGoOnAfterAFailOver(t *testing.T) {
 	if len(all) != budget.Shards {
 		t.Fatalf("%d lines report to find out whether they were rolled back, want all", len(all))
 	}
-	if again := all[sealed[0].Shard]; headroom != 3 || !reflect.DeepEqual(again, sealed[0]) {
-		t.Errorf("have room %d and %+v, want 3 and %+v", headroom, again, sealed)
+	if again := all[sealed[0].Shard]; headroom != -7 || !reflect.DeepEqual(again, sealed[0]) {
+		t.Errorf("have room %d and %+v, want the usage of 7 without an allowance, and %+v", headroom, again, sealed)
 	}
 }
 

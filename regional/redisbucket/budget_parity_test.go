@@ -125,14 +125,17 @@ func (w *lineTwins) tick(by quota.Micros) {
 }
 
 func (w *lineTwins) setInStates(fields ...any) {
+	for shard := range twinLines.Each() {
+		w.do(append([]any{"hset", w.real.line(shard).state}, fields...)...)
+	}
+}
+
+func (w *lineTwins) do(words ...any) {
 	var p processor = w.real.s.client.Load()
 	if c := w.real.s.cluster; c != nil {
 		p = c.client
 	}
-	for shard := range twinLines.Each() {
-		words := append([]any{"hset", w.real.line(shard).state}, fields...)
-		w.must(p.Process(context.Background(), redis.NewCmd(context.Background(), words...)))
-	}
+	w.must(p.Process(context.Background(), redis.NewCmd(context.Background(), words...)))
 }
 
 func (w *lineTwins) must(err error) {
@@ -166,7 +169,7 @@ func (w *lineTwins) requestTime() quota.Micros {
 func (w *lineTwins) step() {
 	switch pick(w, "step",
 		"take", "take", "take", "together", "settle", "round", "round", "tick", "seal", "again", "add", "crowd",
-		"flush", "restart", "checks", "plain", "plain") {
+		"flush", "restart", "lose writes", "checks", "plain", "plain") {
 	case "plain":
 		w.plainChecks()
 	case "take":
@@ -200,6 +203,9 @@ func (w *lineTwins) step() {
 	case "restart":
 		w.setInStates("testrun", newPrefix()) // unique, because the state outlasts a history
 		w.ref.Restart()
+	case "lose writes":
+		w.ageAnswers()
+		w.ref.Distrust()
 	case "flush":
 		w.flush()
 	case "add":

@@ -57,8 +57,8 @@
 // # Budgets
 //
 // Limits of a day or more are counted in 64 lines (package budget), by the scripts budget_*.lua. They
-// compute the same as budget.Lines. A line needs no incarnation: data that is older than the books
-// gets a break from the coordinators. So it goes on after a restart, a fail-over or a moved slot.
+// compute the same as budget.Lines. A line outlives its incarnation: it keeps its usage, and gets a
+// break from the coordinators if it is older than the books. Until that answer it admits nothing.
 //
 //	<line>                  <prefix>line:<shard>, in a cluster <prefix>{<tag>}line. A hash:
 //	                        last, broke, sealed: ids of batches, 0 for none

@@ -20,10 +20,12 @@ func wholeAnswer() *quoratev1.LineAnswer {
 
 func TestEveryFieldOfAnAnswerArrives(t *testing.T) {
 	all := []*quoratev1.LineAnswer{wholeAnswer()}
+	all[0].Standing = []*quoratev1.Allowance{{Name: []byte("s"), Microtokens: 9}}
 	have, err := toRound(&quoratev1.BookResponse{Answers: all, Tables: all, Refused: [][]byte{[]byte("r")}, Again: 8})
 	want := []budget.Answer{{
 		Shard: 1, To: 2, Last: 3, Hints: []budget.Hint{{Key: "k", Used: 5, Lasts: 6, Next: 7}},
-		Table: budget.Table{Defaults: []budget.Allowance{{Name: "d", Tokens: 4}}, Exceptions: []budget.Allowance{{Name: "e", Tokens: budget.None}}},
+		Standing: []budget.Allowance{{Name: "s", Tokens: 9}},
+		Table:    budget.Table{Defaults: []budget.Allowance{{Name: "d", Tokens: 4}}, Exceptions: []budget.Allowance{{Name: "e", Tokens: budget.None}}},
 	}}
 	if err != nil || !reflect.DeepEqual(have, &budget.Response{Answers: want, Tables: want, Refused: []quota.Key{"r"}, Again: 8}) {
 		t.Errorf("have %+v, %v", have, err)

@@ -42,4 +42,30 @@ var localBudgetMutants = []Mutant{{
 		New:  "bridgesLoss := true ||",
 	}},
 	Test: Test{"coordinator/budget", "TestOnlyAStoreThatHasLostItsDataLeavesALocalFirstBudgetToMemory"},
+}, {
+	Name:   "old-data-is-trusted",
+	Breaks: "A store that may have lost writes admits by its old allowances and hints.",
+	Edits: []Edit{{
+		File: "coordinator/budget/lines_restart.go",
+		Old:  "ls.lowerTrust(untrusted)",
+		New:  "ls.lowerTrust(presumedDurable)",
+	}},
+}, {
+	Name:   "store-admits-what-is-in-memory",
+	Breaks: "The first agent back at its store spends the other agents' parts of a local-first budget again.",
+	Edits: []Edit{{
+		File: "coordinator/budget/clerk_recovery.go",
+		Old:  "if others == 0 {",
+		New:  "if others >= 0 {",
+	}},
+	Test: Test{"coordinator/budget", "TestMemoryAndTheStoreSpendARemainderOnce"},
+}, {
+	Name:   "snapshot-hides-a-temporary-limit",
+	Breaks: "A leader that has loaded a snapshot does not send the usage that a temporary limit had made negligible.",
+	Edits: []Edit{{
+		File: "coordinator/budget/state.go",
+		Old:  "opened.resumed = b.now",
+		New:  "opened.resumed = b.edited",
+	}},
+	Test: Test{"coordinator/budget", "TestHintsConverge"},
 }}

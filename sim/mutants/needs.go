@@ -34,6 +34,7 @@ var ownNeeds = map[string][]string{
 	"removed-override-empties-bystanders": {"routine edits beside bystanders"},
 
 	"credit-beside-a-growing-share":   {"edits of rules and weights"},
+	"old-data-is-trusted":             {"stores that lose data"},
 	"refund-on-expiry":                {"partitions"},
 	"demand-by-consumption":           {"steady demand after the healing"},
 	"half-windows":                    {"fixed windows"},

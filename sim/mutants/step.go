@@ -76,6 +76,15 @@ var stepMutants = []Mutant{
 		}},
 		Test: Test{"regional/enforce", "TestAStrictBudgetGoesOnFromItsUnreportedUsage"},
 	}, {
+		Name:   "grown-allowance-is-divided",
+		Breaks: "Without their store, several agents divide an allowance that has grown, and is probably spent.",
+		Edits: []Edit{{
+			File: "coordinator/budget/clerk_fallback.go",
+			Old:  "min(v.Allowance, c.outage.standingFor(a))",
+			New:  "max(v.Allowance, 0*c.outage.standingFor(a))",
+		}},
+		Test: Test{"coordinator/budget", "TestSeveralAgentsDivideOnlyTheStandingAllowance"},
+	}, {
 		Name:   "call-after-the-question",
 		Breaks: "A call is executed after its agent was told that it has charged nothing.",
 		Edits: []Edit{{

@@ -35,6 +35,7 @@ func fromAnswers(all []budget.Answer) (out []*quoratev1.LineAnswer) {
 		m := &quoratev1.LineAnswer{
 			Shard: uint32(a.Shard), To: a.To, Last: a.Last, Replaces: a.Replaces,
 			Defaults: fromAllowances(a.Table.Defaults), Exceptions: fromAllowances(a.Table.Exceptions),
+			Standing: fromAllowances(a.Standing),
 		}
 		if a.Mark.At > 0 || len(a.Mark.Classes) > 0 {
 			m.Mark = &quoratev1.HintMark{AtUs: int64(a.Mark.At), Classes: a.Mark.Classes}

@@ -1,0 +1,100 @@
+package budget
+
+import "github.com/quorate/quorate/coordinator/quota"
+
+// When the store recovers, it knows nothing of what agents have admitted from memory until each has flushed that. The
+// first agent back would spend the others' parts of a local-first budget again. So during the recovery it keeps to its
+// part: it lets the store decide, but sets aside for each other agent as much as it would then have spent itself.
+//
+// Say 1,000 were left, there are four agents, and this one has admitted 200 from memory. A request for 50 sets aside
+// 3 × 250, and just fits. The next one does not, until the recovery is over.
+//
+// All keys of a line recover if the store has not served it, and so does a key whose usage the agent has had in
+// memory. The latter covers an outage that is too short for a round to fail.
+
+// recoveryTakes is how long a recovery lasts. Other agents flush with their next round, which begins within
+// bookWithin, and takes a round trip to the leader.
+const recoveryTakes = 2 * quota.Second
+
+// recoveringLines has the end of each line's recovery.
+type recoveringLines struct {
+	// unreached are the lines whose last round the store has not answered. Their recoveries have no end yet.
+	unreached Set
+	until     [Shards]quota.Micros
+}
+
+func (r *recoveringLines) has(now quota.Micros, shard int) bool {
+	return r.unreached.Has(shard) || now < r.until[shard]
+}
+
+// extend begins the recovery of some lines anew.
+func (r *recoveringLines) extend(now quota.Micros, lines Set) {
+	for shard := range lines.Each() {
+		r.until[shard] = now + recoveryTakes
+	}
+}
+
+// noteReached starts the countdown for those of some lines that were unreached.
+func (r *recoveringLines) noteReached(now quota.Micros, reached Set) {
+	r.extend(now, r.unreached&reached)
+	r.unreached &^= reached
+}
+
+// recoveringKey is the recovery of one key.
+type recoveringKey struct {
+	until quota.Micros
+	// spent is what the agent has lately flushed, or admitted through the store in a recovery, by recoverySlot. It counts
+	// against the agent's part even if it is booked. Otherwise the first agent to report would get a part of the others'.
+	spent splitSum
+}
+
+// recoverySlot numbers the intervals of recoveryTakes. An amount counts in its own slot and in the next one.
+func recoverySlot(now quota.Micros) sealNumber { return sealNumber(now/recoveryTakes) + 1 }
+
+func (r *recoveringKey) add(now quota.Micros, tokens quota.Tokens) {
+	r.spent.drop(recoverySlot(now) - 1)
+	r.spent.add(tokens, recoverySlot(now))
+}
+
+// noteFlushed begins the recovery of a key whose usage has just moved from memory to the store.
+func (r *recoveringKey) noteFlushed(now quota.Micros, tokens quota.Tokens) {
+	if tokens > 0 {
+		r.until = now + recoveryTakes
+		r.add(now, tokens)
+	}
+}
+
+// spentOfPart returns what counts against the part of one of several agents, given its unflushed usage.
+func (ce *cacheEntry) spentOfPart(now quota.Micros, unflushed quota.Tokens) quota.Tokens {
+	lately := ce.recovery.spent.since(recoverySlot(now) - 1)
+	return add(add(unflushed, lately), ce.inFlight)
+}
+
+// keepToPart raises the Aside of an ask by the other agents' parts, if its key is recovering. The caller holds the
+// lock.
+func (c *Clerk) keepToPart(now quota.Micros, a *Ask, ce *cacheEntry) {
+	isRecovering := a.Aside > 0 || now < ce.recovery.until || c.recovering.has(now, ShardOf(a.Key))
+	if !isRecovering || !a.Fallback.LocalFirst || a.isUnchecked() || a.canNeverFit() {
+		return
+	}
+	others := quota.Tokens(c.cfg.Agents() - 1)
+	if others == 0 {
+		return
+	}
+	own := add(ce.spentOfPart(now, a.Aside), a.Need)
+	a.forOthers = others * min(own, (quota.MaxTokens-a.Aside)/others)
+	a.Aside += a.forOthers
+}
+
+// withoutOthers returns a verdict whose amounts leave out what its ask has set aside for other agents. Fits stays.
+func withoutOthers(a *Ask, v Verdict) Verdict {
+	v.Room += a.forOthers
+	v.Used -= a.forOthers
+	return v
+}
+
+// isDeniedForOthers reports whether an ask would have fitted but for the other agents' parts.
+// v is from withoutOthers.
+func isDeniedForOthers(a *Ask, v *Verdict) bool {
+	return a.forOthers > 0 && !v.Fits && !v.Crowded && a.Need <= v.Spendable(a.Limit)
+}

@@ -1,0 +1,126 @@
+package budget
+
+import (
+	"testing"
+
+	"github.com/quorate/quorate/coordinator/quota"
+)
+
+// fleet is several agents of one region. Each is a site with the region's name and store.
+type fleet []*site
+
+// newFleet gives a region further agents.
+func newFleet(first *site, agents int) fleet {
+	w := first.w
+	first.clerk.cfg.Agents = func() int { return agents }
+	f := fleet{first}
+	for len(f) < agents {
+		s := &site{w: w, name: first.name, lines: first.lines}
+		cfg := first.clerk.cfg
+		cfg.Store = s
+		s.clerk = NewClerk(cfg)
+		f = append(f, s)
+		w.sites = append(w.sites, s)
+	}
+	return f
+}
+
+func (f fleet) setStoreDown(isDown bool) {
+	for _, s := range f {
+		s.storeDown = isDown
+	}
+}
+
+// admits decides an ask as the enforcer does, without waiting.
+func (s *site) admits(a Ask) bool {
+	if !s.storeDown {
+		if o := s.decide(a); !o.NeedsMemory {
+			return o.Fits
+		}
+	}
+	return s.clerk.Alone(s.w.now, []Ask{a}, true)[0].Fits
+}
+
+// drain repeats an ask at each agent until it is denied, and returns how much is admitted.
+func (f fleet) drain(a Ask) (admitted quota.Tokens) {
+	for _, s := range f {
+		for s.admits(a) {
+			admitted += a.Cost
+		}
+	}
+	return admitted
+}
+
+// drainFor keeps draining for some time.
+func (f fleet) drainFor(d quota.Micros, a Ask) (admitted quota.Tokens) {
+	w := f[0].w
+	for end := w.now + d; w.now < end; w.pass(4 * step) {
+		admitted += f.drain(a)
+	}
+	return admitted
+}
+
+func TestMemoryAndTheStoreSpendARemainderOnce(t *testing.T) {
+	for name, outage := range map[string]func(f fleet, a Ask) (admitted quota.Tokens){
+		"a long outage": func(f fleet, a Ask) quota.Tokens {
+			f.setStoreDown(true)
+			return f.drainFor(5*quota.Second, a)
+		},
+		"an outage that no round meets": func(f fleet, a Ask) quota.Tokens {
+			f.setStoreDown(true)
+			return f.drain(a)
+		},
+		"the first agent has admitted nothing": func(f fleet, a Ask) quota.Tokens {
+			f.setStoreDown(true)
+			return f[1:].drainFor(3*quota.Second, a)
+		},
+		"the first agent reports a second earlier": func(f fleet, a Ask) quota.Tokens {
+			f.setStoreDown(true)
+			admitted := f.drainFor(3*quota.Second, a)
+			f[0].storeDown = false
+			return admitted + f[:1].drainFor(quota.Second, a)
+		},
+		"a store that has lost writes": func(f fleet, a Ask) quota.Tokens {
+			f[0].lines.Distrust()
+			return f.drain(a)
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			w, eu, _ := newLocalWorld(t, limit(1000, "month", withAllowances))
+			f := newFleet(eu, 4)
+			for _, s := range f {
+				s.admits(w.planAsk(0, "ann"))
+			}
+			a := w.planAsk(10, "ann")
+			admitted := outage(f, a)
+			f.setStoreDown(false)
+			admitted += f.drainFor(3*recoveryTakes, a)
+			if admitted != tokens(1000) {
+				t.Errorf("%v of 1000 are admitted", admitted)
+			}
+		})
+	}
+}
+
+func TestARecoveryLeavesEachAgentItsPartAndThenEnds(t *testing.T) {
+	for agents, part := range map[int]int{1: 1000, 4: 250} {
+		w, eu, _ := newLocalWorld(t, limit(1000, "month", withAllowances))
+		f := newFleet(eu, agents)
+		f.setStoreDown(true)
+		w.pass(2 * sweepEvery)
+		f.setStoreDown(false)
+
+		o := eu.decide(w.planAsk(50, "new"))
+		if !o.Fits || o.Used != tokens(50) {
+			t.Errorf("%d agents: have %+v for a customer whom no agent knows", agents, o)
+		}
+		a := w.planAsk(10, "ann")
+		admitted := f[:1].drain(a)
+		if admitted != tokens(part) {
+			t.Errorf("one of %d agents admits %v at once, want %d", agents, admitted, part)
+		}
+		if admitted += f[:1].drainFor(2*recoveryTakes, a); admitted != tokens(1000) {
+			t.Errorf("one of %d agents admits %v of 1000 in the end", agents, admitted)
+		}
+	}
+}

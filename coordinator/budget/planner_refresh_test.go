@@ -1,0 +1,53 @@
+package budget
+
+import (
+	"fmt"
+	"slices"
+	"testing"
+
+	"github.com/quorate/quorate/coordinator/quota"
+)
+
+func TestLostHintsReturnWithinSixHoursShardByShard(t *testing.T) {
+	w := newWorld(t, 1, limit(1000, "month", withAllowances), "eu", "us")
+	w.pass(quota.Second)
+	var lost []quota.Key
+	for i := range 6 * Shards {
+		a := w.ask(950, user(fmt.Sprint(i)))
+		lost = append(lost, a.Key)
+		if i%2 == 0 {
+			w.site("eu").take(a)
+		} else if err := w.amend(Change{Key: a.Key, Limit: new(tokens(7))}); err != nil {
+			t.Fatal(err)
+		}
+	}
+	negligible := w.ask(1, user("negligible"))
+	w.site("eu").take(negligible)
+	w.pass(3 * quota.Second)
+	us := w.site("us")
+	for i := range us.lines.lines {
+		clear(us.lines.lines[i].hints)
+	}
+
+	for turn := range Shards {
+		w.skip(refreshEvery/Shards - 2*PollFor)
+		w.pass(2 * PollFor)
+		var repaired Set
+		lost = slices.DeleteFunc(lost, func(k quota.Key) bool {
+			isRight := w.wrongHint(us, k) == ""
+			if isRight {
+				repaired |= Only(ShardOf(k))
+			}
+			return isRight
+		})
+		if repaired.Len() > 1 {
+			t.Errorf("turn %d has refreshed %d shards", turn, repaired.Len())
+		}
+	}
+	if len(lost) > 0 {
+		t.Errorf("%d hints are still missing, like that of %s", len(lost), lost[0])
+	}
+	if h, ok := us.lines.lines[ShardOf(negligible.Key)].hints[negligible.Key]; ok {
+		t.Errorf("%+v was sent, and does not matter", h)
+	}
+}

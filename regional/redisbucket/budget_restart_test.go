@@ -1,0 +1,55 @@
+package redisbucket
+
+import (
+	"testing"
+
+	"github.com/quorate/quorate/coordinator/budget"
+	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/regional/redisbucket/redistest"
+)
+
+func TestLinesFromASnapshotWaitForAnAnswerUnlessRedisIsDurable(t *testing.T) {
+	t.Parallel()
+	for _, isDurable := range []bool{false, true} {
+		r := &loggingRegion{t: t, server: redistest.Run(t), booked: map[quota.Key]quota.Tokens{}}
+		r.store = openAt(t, r.server.URL(), func(cfg *Config) { cfg.Durable = isDurable })
+		state(t, r.store)
+		giveTables(t, r.store.budgets, strictAllowance)
+		r.answer([]budget.Batch{r.sealAnnsLine()})
+		r.wantLogged("ann", 1, true)
+		if v := r.charge("ann", 1); !v.Logged { // so the snapshot has a view for both kinds of check
+			t.Fatalf("have %+v", v)
+		}
+		r.do("save")
+		if err := r.server.Restart(true); err != nil {
+			t.Fatal(err)
+		}
+		state(t, r.store)
+
+		wantServed := func(when string, want bool) {
+			t.Helper()
+			localFirst := r.charge("ann", 1)
+			strict := mustTake(t, r.store.budgets, strictCheck("ann", 1))[0]
+			for _, v := range []budget.Verdict{localFirst, strict} {
+				if v.Fits != want || v.Unready == want {
+					t.Errorf("durable %t, %s: have %+v, want Fits %t", isDurable, when, v, want)
+				}
+			}
+		}
+		wantServed("after the restart", isDurable)
+		r.answer([]budget.Batch{r.sealAnnsLine()})
+		wantServed("after the answer", true)
+		r.wantBooked("ann", map[bool]quota.Tokens{false: 4, true: 6}[isDurable])
+	}
+}
+
+// ageAnswers makes the lines look as in a new incarnation, without ending that of the buckets.
+func (w *lineTwins) ageAnswers() {
+	const script = `
+		if redis.call('HGET', KEYS[1], 'answered') then redis.call('HSET', KEYS[1], 'answered', 'earlier') end
+		return redis.call('PEXPIRE', KEYS[2], 0)`
+	for shard := range twinLines.Each() {
+		line := w.real.line(shard)
+		w.do("eval", script, 2, line.head, line.head+":view")
+	}
+}
