@@ -31,17 +31,21 @@ func (a *Auditor) checkLate(c *customerState, s *Step, plain sheet, waiting int6
 	c.followTimely(s, waiting)
 	known := len(c.covers)
 	refunds := waiting
+	unspent := waiting // the refunds so far that no late charge of this step has taken
 	var least, most int64
 	for _, charge := range s.Charges {
 		switch {
 		case charge.Net < 0:
 			refunds -= charge.Net
+			unspent -= charge.Net
 			c.uncover(-charge.Net)
 		case charge.Net > 0 && charge.Made < s.After.Running.Start:
 			v := c.coverOf(s, charge)
 			least += v.least
 			most += v.most
-			v.least = max(0, v.least-refunds) // a refund that came first may have waited for this charge
+			taken := min(v.least, unspent) // a refund that came first may have waited for this charge
+			v.least -= taken
+			unspent -= taken
 			c.covers = append(c.covers, v)
 		}
 	}

@@ -64,3 +64,26 @@ func TestARefundBeforeItsLateChargeLeavesRoomInThePeriod(t *testing.T) {
 		}
 	}
 }
+
+func TestARefundIsSubtractedFromOnlyOneLateCharge(t *testing.T) {
+	// The closed period has 60 left. A refund of 20 comes before two late charges of 30, so 20 are left again.
+	charge := Charge{Net: 30, Made: 15, Latest: 15}
+	for used, want := range map[int64]bool{25: false, 24: true} {
+		broken := false
+		a := New(func(string, string, ...any) { broken = true })
+		c := new(customerState)
+		s := Step{Now: 26, Charges: []Charge{{Net: -20, Made: 15}, charge, charge}, After: Statement{
+			Closed:  []Period{{Start: 10, End: 20, Limit: 100, Charged: 40}},
+			Running: Period{Start: 20, End: 30, Limit: 100},
+		}}
+		a.checkLate(c, &s, sheet{used: 40}, 0)
+		c.last = s.After
+
+		s.Charges = []Charge{{Net: 45, Made: 16, Latest: 16}}
+		s.After.Used = used
+		a.checkLate(c, &s, sheet{used: 45}, 0)
+		if broken != want {
+			t.Errorf("with %d used: broken is %t", used, broken)
+		}
+	}
+}
