@@ -3,15 +3,16 @@
 //
 //	Bound   In every span all regions together admit no more than the algorithm allows. The limit of a span is the highest one
 //	        since the books have checked the allowance of its last admission. A lower limit counts once the books say
-//	        that it is in force. Refunds are subtracted. Late costs, what several agents admit without their store, and
-//	        what a fault has lost are left out. A reset, a restore and another algorithm end all spans.
+//	        that it is in force. Refunds are subtracted. Late costs, one standing allowance for each outage of several
+//	        agents, and what a fault has lost are left out. A reset, a restore and another algorithm end all spans.
 //	Cap     From cluster version 12, a strict key's allowances fit what is left, or each region's next batch caps its
 //	        own. The limit comes from the rules, the requests and the amendments of records.
 //	Heard   A region admits no more of a local-first budget than was left when it last heard, and nothing beyond its
 //	        allowance until its hints are complete. Beyond the allowance, this takes the place of Bound.
-//	Part    Without its store, an agent admits at most its part of the allowance until its line has reported. Of a
-//	        local-first budget, that is its part of what was left when it last heard, or of the standing allowance.
-//	Booked  Each charge is booked once. Only a fault of its region loses one, and at most three allowances for each window.
+//	Part    Without its store, an agent admits at most its part of the allowance until its line has reported. Several
+//	        agents divide no more than the standing allowance. Of a local-first budget, each has its part of what was
+//	        left when it last heard, or of the standing allowance.
+//	Booked  Each charge is booked once. Only a fault of its region loses one, and at most two allowances for each window.
 //	Time    The time of the books is never far ahead of the true time.
 //
 // Left returns what a central limiter with the same bookings has left. Nothing here is safe for concurrent use.

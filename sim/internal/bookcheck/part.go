@@ -140,8 +140,18 @@ func (p *Part) GaveBack(a *budget.Ask) {
 	}
 }
 
-// Took checks an amount that the agent counted in memory. agents is the number of agents in its region.
-func (p *Part) Took(now quota.Micros, a *budget.Ask, net quota.Tokens, agents int) {
+// Division says how the agents of a region share a key without their store.
+type Division struct {
+	Agents int
+	// Standing is the most that they may divide of a strict budget.
+	Standing quota.Tokens
+}
+
+// KnowsUsage reports whether the agent has a complete hint of a local-first key, and must decide by it.
+func (p *Part) KnowsUsage(k quota.Key) bool { return p.keys[k] != nil && p.keys[k].mustUseHint }
+
+// Took checks an amount that the agent counted in memory.
+func (p *Part) Took(now quota.Micros, a *budget.Ask, net quota.Tokens, d Division) {
 	p.Asked(a)
 	t := p.keys[a.Key]
 	if t.spent == 0 || a.Expires > 0 && now-t.spentFrom >= a.Expires {
@@ -149,15 +159,18 @@ func (p *Part) Took(now quota.Micros, a *budget.Ask, net quota.Tokens, agents in
 		t.spentFrom = now
 	}
 	whole := p.tables[budget.ShardOf(a.Key)].allowance(a)
-	part := whole / quota.Tokens(agents)
+	var part quota.Tokens
 	if a.Fallback.LocalFirst {
 		whole = t.remainder(now, a, whole)
-		part = max(whole/quota.Tokens(agents), min(whole, quota.Token))
+		part = max(whole/quota.Tokens(d.Agents), min(whole, quota.Token))
 		part += min(p.credits[a.Key], t.spent)
+	} else {
+		whole = min(whole, d.Standing)
+		part = whole / quota.Tokens(d.Agents)
 	}
 	if a.Need > 0 && t.spent+a.Need > part {
 		p.violate("Part", "one of %d agents admits %v of %s from memory after %v, and its region has %v",
-			agents, a.Need, a.Key, t.spent, whole)
+			d.Agents, a.Need, a.Key, t.spent, whole)
 	}
 	t.spent = max(0, t.spent+net)
 }

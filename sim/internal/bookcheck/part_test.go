@@ -23,7 +23,7 @@ func TestAnAgentIsHeldToTheTableThatItHasReadLast(t *testing.T) {
 		for range 3 {
 			a := askOfAnn(quota.Token)
 			a.Class = "plan"
-			p.Took(2, a, a.Cost, 2)
+			p.Took(2, a, a.Cost, Division{Agents: 2, Standing: quota.MaxTokens})
 		}
 		if broken != 1 {
 			t.Errorf("%s: %d admissions break Part, want only the one beyond half of 4", name, broken)

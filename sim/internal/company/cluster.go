@@ -58,8 +58,12 @@ type Region interface {
 	IsHealthy() bool
 	// IsBehind reports whether its store or an agent decides by a configuration older than config.
 	IsBehind(config uint64) bool
-	// UnsoundLines returns the lines that may drop charges, or have an allowance that is already spent.
-	UnsoundLines() budget.Set
+	// RevokedLines returns the lines whose allowances the books may no longer reserve: after a removal, a restore, or a
+	// data loss that the store has not noticed.
+	RevokedLines() budget.Set
+	// Agents returns how many agents it has, and Owes whether one of them has unflushed usage of a key.
+	Agents() int
+	Owes(key quota.Key) bool
 	// Probe returns the store's verdict on each ask, and charges nothing. It returns nil without a session.
 	Probe(asks []budget.Ask) []budget.Verdict
 	// Stall makes the store unresponsive, and returns for how long. r decides whether it runs the queued calls
@@ -81,9 +85,12 @@ type Agent interface {
 	Settle(id string, req enforce.Request, done func(accepted bool))
 	// IsRemoved reports whether it considers its region removed, which lasts until its store has newer rules.
 	IsRemoved() bool
-	// IsAlone reports whether its region has never had another agent process, and its rules are the present cluster's.
-	// Only then does it know all that the region has admitted from memory. It requires that the agent has rules.
-	IsAlone() bool
+	// HasPresentRules reports whether its rules are not from before a restore. It requires that the agent has rules.
+	HasPresentRules() bool
+	// Peers returns by how many agents it divides.
+	Peers() int
+	// KnowsUsage reports whether it has been told all booked usage of a local-first key.
+	KnowsUsage(key quota.Key) bool
 }
 
 // Reply is the outcome of Agent.Check.

@@ -14,9 +14,9 @@ import (
 )
 
 // admit reports an admitted sale to the reconciler. span and known are as of the request.
-func (c *Company) admit(s sale, rule *rules.Rule, span int, known knowledge) {
+func (c *Company) admit(s sale, rule *rules.Rule, span int, known knowledge, by *invoicecheck.Admitter) {
 	cust := s.customer
-	key := quota.Key(rule.AppendBudgetKey(nil, s.asked.Domain, s.asked.Descriptors[0].Entries, 0))
+	key := s.keyUnder(rule)
 	a := invoicecheck.Admission{Key: string(key), Cost: int64(quota.Whole(s.estimate)), Span: span}
 	a.Checked = known.of(cust, key)
 	if c.rules.localFirst {
@@ -24,6 +24,7 @@ func (c *Company) admit(s sale, rule *rules.Rule, span int, known knowledge) {
 		cust.EndSpanIfDue(int64(c.clock.Wall()))
 		a.Region = s.region.Name()
 		a.ByRule = int64(rule.Limits[0].Burst)
+		a.By = by
 	}
 	switch {
 	case !c.tolerances.Permits(tolerance.OldAllowance):

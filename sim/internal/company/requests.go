@@ -7,6 +7,7 @@ import (
 
 	"github.com/quorate/quorate/coordinator/budget"
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/rules"
 	"github.com/quorate/quorate/regional/enforce"
 	"github.com/quorate/quorate/regional/settle"
 	"github.com/quorate/quorate/sim/internal/draw"
@@ -66,7 +67,8 @@ func (c *Company) serveCost(r Region, cust *customer, estimate uint64) {
 	stamp()
 	c.report.NotePlan(cust.key(), quota.Tokens(c.rules.limitsOf(cust)[plan]))
 	wasRemoved := a.IsRemoved()
-	wasUnsound := c.isUnsound(r, cust)
+	wasRevoked := c.isRevoked(r, cust)
+	by := c.beforeRequest(r, a, cust)
 	checked := cust.checked[r.Name()]
 	cust.asking++
 	unanswered := amounts{budget: -quota.Whole(s.estimate), meter: -quota.Whole(s.estimate)}
@@ -95,14 +97,13 @@ func (c *Company) serveCost(r Region, cust *customer, estimate uint64) {
 		s.noteOwed(cmp.Or(d.Charges.At, a.Wall()), s.reserved())
 		switch {
 		case d.Statuses[0].Rule.Shadow: // it has no bound
-		case d.Degraded && (c.rules.localFirst || !a.IsAlone()):
+		case d.Degraded && !a.HasPresentRules():
 			c.tolerances.Apply(tolerance.WithoutStore, cust.key())
-		case wasUnsound || c.isUnsound(r, cust):
+		case wasRevoked || c.isRevoked(r, cust):
 			c.tolerances.Apply(tolerance.LostCharge, cust.key())
-		case reply.FromMemory && c.rules.localFirst:
-			c.tolerances.Apply(tolerance.WithoutStore, cust.key())
 		default:
-			c.admit(s, d.Statuses[0].Rule, span, checked)
+			c.noteAnswer(by, r, a, s.keyUnder(d.Statuses[0].Rule), &reply)
+			c.admit(s, d.Statuses[0].Rule, span, checked, by)
 		}
 		if cust.meter != nil && !s.isFinal && reply.IsLate {
 			c.tolerances.Happen(tolerance.ClientFailure)
@@ -119,9 +120,9 @@ func (c *Company) serveCost(r Region, cust *customer, estimate uint64) {
 	})
 }
 
-// isUnsound reports whether a line of a customer may drop charges in a region, or have an allowance that is spent.
-func (c *Company) isUnsound(r Region, cust *customer) bool {
-	return r.UnsoundLines()&c.linesOf(cust) != 0
+// isRevoked reports whether a line of a customer may have an allowance in a region that the books no longer reserve.
+func (c *Company) isRevoked(r Region, cust *customer) bool {
+	return r.RevokedLines()&c.linesOf(cust) != 0
 }
 
 func (c *Company) linesOf(cust *customer) (all budget.Set) {
@@ -129,6 +130,11 @@ func (c *Company) linesOf(cust *customer) (all budget.Set) {
 		all |= budget.Only(budget.ShardOf(key))
 	}
 	return all
+}
+
+// keyUnder returns the key of the budget that a rule charges for the sale.
+func (s *sale) keyUnder(rule *rules.Rule) quota.Key {
+	return quota.Key(rule.AppendBudgetKey(nil, s.asked.Domain, s.asked.Descriptors[0].Entries, 0))
 }
 
 // amounts is what a call adds to a customer's budget and meter. Refunds are negative.

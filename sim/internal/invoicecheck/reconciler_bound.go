@@ -19,6 +19,7 @@ type bound struct {
 	// counted is how much of admitted counts against the limit of each tally.
 	counted map[tally]int64
 	moves
+	fallbacks
 	// unnamed sums the refunds without a reservation, which can count in any later span.
 	unnamed int64
 	// lost sums the costs that faults may have dropped in this span. They can be spent again.
@@ -50,6 +51,7 @@ func (cust *Customer) NewSpan() {
 		cust.admitted = 0
 		clear(cust.counted)
 		clear(cust.bookedAtMerge)
+		cust.fallbacks = fallbacks{}
 		cust.refunded = 0
 		cust.resets = 0
 		cust.lost = 0
@@ -90,7 +92,7 @@ func (cust *Customer) Refund(amount int64, named bool) {
 	}
 }
 
-// Admission is a cost that a region's store has admitted against its allowance for a key.
+// Admission is a cost that a region has admitted for a key.
 type Admission struct {
 	Key  string
 	Cost int64
@@ -101,6 +103,8 @@ type Admission struct {
 	Region string
 	// ByRule is the limit in the region's rules. It applies until the region learns of a custom limit.
 	ByRule int64
+	// By is set for a local-first budget.
+	By *Admitter
 }
 
 // Admit checks an admission.
@@ -110,12 +114,32 @@ func (cust *Customer) Admit(a Admission) {
 	}
 	t := cust.tallyOf(a.Key, a.Region)
 	cust.admitted += a.Cost
-	cust.counted[t] += a.Cost
-	spent := cust.counted[t] + cust.spentUnderMergedPlans(t)
-	if most := cust.boundFor(a); spent-cust.refunded-cust.unnamed > most+cust.resets*cust.peak+cust.lost {
-		cust.fail("Bound", "%v of %s are admitted and %v refunded, %v lost, with a limit and top-ups of %v, and %d resets",
-			tokens(spent), a.Key, tokens(cust.refunded+cust.unnamed), tokens(cust.lost), tokens(most), cust.resets)
+	if a.By != nil && a.By.FromMemory {
+		cust.admitFromMemory(t, a)
+		return
 	}
+	if a.By != nil {
+		cust.noteStoreAdmission(t, a)
+	}
+	cust.counted[t] += a.Cost
+	cust.checkBound(a, cust.counted[t]+cust.spentUnderMergedPlans(t))
+}
+
+// mostSpent returns how much may be admitted in this span, up to and including an admission.
+func (cust *Customer) mostSpent(a Admission) int64 {
+	return cust.boundFor(a) + cust.refunded + cust.unnamed + cust.resets*cust.peak + cust.lost
+}
+
+func (cust *Customer) checkBound(a Admission, spent int64) {
+	if spent > cust.mostSpent(a) {
+		cust.fail("Bound", "%v of %s are admitted and %v refunded, %v lost, with a limit and top-ups of %v, and %d resets",
+			tokens(spent), a.Key, tokens(cust.refunded+cust.unnamed), tokens(cust.lost), tokens(cust.boundFor(a)), cust.resets)
+	}
+}
+
+// MostFunded returns the highest limit that the customer has had, plus all their top-ups.
+func (cust *Customer) MostFunded() int64 {
+	return slices.Max(append([]int64{cust.peak}, cust.plans...)) + cust.funds
 }
 
 // checkPrepaid checks that a prepaid balance has paid exactly the invoices.
@@ -227,6 +251,7 @@ func (cust *Customer) Rename(from, to string) { cust.firstKey[to] = cust.tallyOf
 func (cust *Customer) Move(from, to string, s Statement) {
 	unbooked := max(0, cust.admitted-s.booked())
 	delete(cust.firstKey, to)
+	cust.known = nil
 	for t, counted := range maps.Clone(cust.counted) {
 		if t == cust.tallyOf(from, t.region) {
 			cust.counted[tally{to, t.region}] = max(0, counted-unbooked)

@@ -23,6 +23,8 @@ const (
 	HintParts = 200
 	// HintDelay is how long usage may take to reach the other regions of a healthy cluster.
 	HintDelay = 2 * quota.Second
+	// RecoveryTakes is how long, at least, agents keep to their parts after the store has recovered.
+	RecoveryTakes = 1500 * quota.Second / 1000
 )
 
 // HintClock returns how early a region may end the period of a local-first budget. Its store times that by a clock

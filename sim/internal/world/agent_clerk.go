@@ -6,7 +6,6 @@ import (
 
 	"github.com/quorate/quorate/coordinator/budget"
 	"github.com/quorate/quorate/coordinator/quota"
-	"github.com/quorate/quorate/coordinator/rules"
 	"github.com/quorate/quorate/regional/enforce"
 	"github.com/quorate/quorate/sim/internal/tolerance"
 )
@@ -40,6 +39,7 @@ func (c clerk) GiveUp(asks []budget.Ask) { c.r.clerk.GiveUp(asks) }
 func (c clerk) Follow(_ quota.Micros, asks []budget.Ask, verdicts []budget.Verdict, charged bool) []budget.Outcome {
 	for i := range asks {
 		c.r.part.Saw(c.r.now(), &asks[i], &verdicts[i])
+		delete(c.r.inOutage, asks[i].Key)
 	}
 	all := c.r.clerk.Follow(c.r.now(), asks, verdicts, charged)
 	for i := range asks {
@@ -73,7 +73,7 @@ func (c clerk) Alone(_ quota.Micros, asks []budget.Ask, charge bool) []budget.Ou
 		if !charged {
 			continue
 		}
-		if judged.caller == a.region.w.callerNow() && judged.at == r.now() {
+		if judged.caller == a.region.w.callerNow() && judged.at == r.now() && !a.isShadow(ask.Key) {
 			ask.Need = max(ask.Need, judged.need)
 			ask.Expires = judged.expires
 		}
@@ -81,8 +81,7 @@ func (c clerk) Alone(_ quota.Micros, asks []budget.Ask, charge bool) []budget.Ou
 			from.fromMemory = true
 		}
 		net := all[i].Net(&ask)
-		r.part.Took(r.now(), &ask, net, r.sharers())
-		a.region.lines.seen.TookAlone(a.name, &ask, &all[i].Verdict, a.rulesIfOnly())
+		r.checkFallback(&ask, &all[i].Verdict)
 		a.region.w.trackedNow().chargedBudget(ask.Key, net)
 	}
 	if charged {
@@ -100,14 +99,11 @@ type judgement struct {
 	expires quota.Micros
 }
 
-// rulesIfOnly returns the rules of an agent whose region has never had another one. It returns nil for other agents,
-// and for rules from before a restore.
-func (a *agent) rulesIfOnly() *rules.Set {
-	adopted := a.enforcer.InForce()
-	if len(a.region.agents) > 1 || a.lives > 1 || adopted.Version < a.region.w.founded {
-		return nil
-	}
-	return adopted.Set
+// isShadow reports whether the agent's newest rules have a budget in shadow mode. Its charge then follows no
+// judgement, although the request may have taken a look under older rules, to see whether it should wait.
+func (a *agent) isShadow(k quota.Key) bool {
+	rule, _ := a.enforcer.InForce().Set.BudgetOf(k)
+	return rule != nil && rule.Shadow
 }
 
 func (c clerk) Undo(_ quota.Micros, s budget.Stray) {
@@ -230,6 +226,7 @@ func (r *rounds) noteAdding(b budget.Batch) {
 func (r *rounds) noteHanding(handed []budget.Batch) {
 	r.a.region.lines.seen.Handing(r.a.name, handed)
 	for _, b := range handed {
+		r.a.region.w.observer.Bypassed(r.a.region.name, b.Entries...)
 		if r.adding[b.Shard].ID == b.ID {
 			delete(r.adding, b.Shard)
 		}

@@ -25,6 +25,8 @@ type budgets struct {
 	now quota.Micros
 	// tookOver is set if the last entry booked a handover.
 	tookOver bool
+	// standing bounds the regions' standing allowances.
+	standing standingBounds
 	// workload is nil without Plan.Explore.
 	workload *budgetWorkload
 	// overshoot is the checker's result.
@@ -139,6 +141,7 @@ func (w *World) apply(index uint64, b ledger.Batch) ledger.Result {
 		}
 		w.tracePosting(&post.Posting, booked)
 	}
+	w.budgets.standing.follow(w.truth.Current())
 	check.Edited(w.truth.Current().Rules(), w.truth.BooksAreBehind())
 	if books := w.truth.Books(); books != nil {
 		check.Windows(books.Windows())

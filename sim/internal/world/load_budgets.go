@@ -332,7 +332,7 @@ func (wl *budgetWorkload) forgive() {
 	wl.w.propose(ledger.Post{Posting: forgive}, func() { wl.w.count("budgets reset") })
 }
 
-// loseLines silently wipes a store's lines or rolls them back a few seconds, as in a Redis Cluster failover.
+// loseLines silently wipes a store's lines or rolls them back a few seconds, as a failover under redis_durable can.
 func (wl *budgetWorkload) loseLines() {
 	w := wl.w
 	r := wl.anyRegion()

@@ -28,6 +28,10 @@ type observer interface {
 	// that other regions can, after a forced removal. In both cases the entries must still be booked.
 	MayRespend(entries []budget.Entry)
 	Reassigned(entries []budget.Entry)
+	// Flushed says that a region's store has taken entries from an agent's memory. Bypassed says that it will not see
+	// them: they went to the leader, or are refunds that cancel usage in memory.
+	Flushed(region string, entries []budget.Entry)
+	Bypassed(region string, entries ...budget.Entry)
 	// Answered says that a region's store is about to apply the leader's answers.
 	Answered(region string, answers []budget.Answer)
 
@@ -51,6 +55,8 @@ func (noObserver) UndoneInDoubt(quota.Key, quota.Tokens)           {}
 func (noObserver) OnlyCopied(quota.Key, quota.Tokens)              {}
 func (noObserver) MayRespend([]budget.Entry)                       {}
 func (noObserver) Reassigned([]budget.Entry)                       {}
+func (noObserver) Flushed(string, []budget.Entry)                  {}
+func (noObserver) Bypassed(string, ...budget.Entry)                {}
 func (noObserver) Answered(string, []budget.Answer)                {}
 func (noObserver) Settling(string)                                 {}
 func (noObserver) Settled(string, enforce.Decision)                {}

@@ -64,7 +64,8 @@ func (l *lines) replicate() {
 	marks := maps.Clone(l.marks)
 	l.rollBack = func() {
 		l.rollBackMarks(marks)
-		l.loseStore()
+		l.loseStore(l.unreported())
+		l.loss.unnoticed++
 		l.revive(replica)
 		l.store = replica.Clone()
 		rolledBack()
@@ -82,10 +83,12 @@ func (l *lines) lose(all bool) {
 	}
 }
 
-// restart tells the lines that the store has a new incarnation.
+// restart tells the lines that the store has a new incarnation, after lose.
 func (l *lines) restart() {
 	if l != nil {
-		l.store.Restart()
+		l.store.Distrust()
+		l.loss.unanswered = budget.All
+		l.loss.unnoticed--
 	}
 }
 
@@ -152,6 +155,7 @@ func (p linesPort) Add(ctx context.Context, b budget.Batch) (bool, error) {
 		added = l.store.Add(l.time(), b)
 		if added {
 			w.count("budgets charged after an outage")
+			w.observer.Flushed(l.r.name, b.Entries)
 			for _, e := range b.Entries {
 				l.noteDelivery(e)
 			}

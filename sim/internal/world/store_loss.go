@@ -18,6 +18,10 @@ type loss struct {
 	unknown budget.Set
 	// revoked lines drop nothing, but may hold allowances from before a forced removal. They recover the same way.
 	revoked budget.Set
+	// unanswered lines have had no answer in the store's new incarnation. They must admit nothing.
+	unanswered budget.Set
+	// unnoticed counts the losses that began no incarnation, as under redis_durable. The lines then trust their old data.
+	unnoticed int
 	// sealedSince is the last such batch of each line, or 0.
 	sealedSince [budget.Shards]uint64
 }
@@ -29,20 +33,33 @@ func (l *lines) markForgotten() {
 	for _, t := range l.writes {
 		l.excuse(t, tolerance.ForgottenLine)
 	}
-	l.loseStore()
+	l.loseStore(unbooked(l.store))
 }
 
-// loseStore records that the store's current contents may never be booked.
-func (l *lines) loseStore() {
-	l.loss = loss{unsound: budget.All, unknown: l.loss.unknown}
+// loseStore records that some batches of the store, and all its ticketed writes, may never be booked.
+func (l *lines) loseStore(lost []budget.Batch) {
+	l.loss.unsound = budget.All
+	clear(l.loss.sealedSince[:])
 	for _, t := range l.writes {
 		l.markAtRisk(t)
 	}
-	for _, b := range unbooked(l.store) {
+	for _, b := range lost {
 		for _, e := range l.withoutTickets(&b) {
 			l.loseEntry(e, l.causeOfLoss(e))
 		}
 	}
+}
+
+// unreported returns the store's batches, except those that the books have booked and not yet answered.
+func (l *lines) unreported() []budget.Batch {
+	var last [budget.Shards]uint64
+	for _, line := range l.r.w.truth.Books().Snapshot().Lines {
+		if line.Region == l.r.name {
+			last[line.Shard] = line.Last
+		}
+	}
+	isBooked := func(b budget.Batch) bool { return b.ID != unsealedID && b.ID == last[b.Shard] }
+	return slices.DeleteFunc(unbooked(l.store), isBooked)
 }
 
 // withoutTickets returns the part of a batch of which no agent has kept a copy.
@@ -95,7 +112,8 @@ func (l *lines) revoke() {
 	if !l.r.w.isObserved() {
 		return
 	}
-	l.loss = loss{unsound: l.loss.unsound, unknown: l.loss.unknown, revoked: budget.All}
+	l.loss.revoked = budget.All
+	clear(l.loss.sealedSince[:])
 	for _, batch := range unbooked(l.store) {
 		l.observer().Reassigned(batch.Entries)
 	}
@@ -113,6 +131,7 @@ func (l *lines) noteSealed(batches []budget.Batch, id uint64) {
 // noteAnswers records the argument of Apply.
 func (l *lines) noteAnswers(answers []budget.Answer) {
 	for _, a := range answers {
+		l.loss.unanswered &^= budget.Only(a.Shard)
 		if a.Last == a.To && a.To == l.loss.sealedSince[a.Shard] {
 			l.loss.unsound &^= budget.Only(a.Shard)
 			l.loss.unknown &^= budget.Only(a.Shard)
@@ -123,6 +142,9 @@ func (l *lines) noteAnswers(answers []budget.Answer) {
 
 // noteCharge records an amount that the store adds to a line for an ask.
 func (l *lines) noteCharge(by *rounds, a *budget.Ask, amount quota.Tokens) {
+	if a.Need > 0 && l.loss.unanswered.Has(budget.ShardOf(a.Key)) {
+		l.r.w.violate("Bound", "%s admits %v of %s by a table from before its data loss", l.r.name, amount, a.Key)
+	}
 	switch e := a.Entry(amount); {
 	case amount == 0:
 	case !a.Ticket.IsZero():
@@ -159,15 +181,17 @@ func (l *lines) revive(replica *budget.Lines) {
 	}
 }
 
+// unsealedID is the id that unbooked gives to open entries.
+const unsealedID = 1
+
 // unbooked returns the next batch of each line, and then a batch of each with the entries that wait behind that.
 func unbooked(store *budget.Lines) []budget.Batch {
-	const anyID = 1
 	copied := store.Clone()
-	batches := copied.Seal(budget.All, budget.All, anyID)
+	batches := copied.Seal(budget.All, budget.All, unsealedID)
 	for _, b := range batches {
 		copied.Apply(0, []budget.Answer{{Shard: b.Shard, To: b.ID, Last: b.ID}})
 	}
-	return append(batches, copied.Seal(budget.All, budget.All, anyID)...)
+	return append(batches, copied.Seal(budget.All, budget.All, unsealedID)...)
 }
 
 // loseRemains excuses the usage that agents still hold at the end of the run for lines unknown to the books.

@@ -273,6 +273,7 @@ func (p linesPort) Flush(ctx context.Context, flushes []budget.Flush) ([]uint64,
 				l.r.w.count("budgets charged after an outage")
 				l.r.w.traceEntries(p.a.name, "flushes", f.Entries)
 				l.noteWrite(by, f.Ticket, f.Entries...)
+				l.observer().Flushed(l.r.name, f.Entries)
 				added[i]()
 			}
 		}

@@ -1,0 +1,94 @@
+package world
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/quorate/quorate/coordinator/budget"
+	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/rules"
+	"github.com/quorate/quorate/sim/internal/tolerance"
+)
+
+// The other checkers see a stale hint only if a request meets it. This one compares the state: what each region has
+// stored of each account, with what the leader would tell it now.
+
+// staleHint is a difference between a region's store and the books.
+type staleHint struct {
+	region string
+	key    quota.Key
+	what   string
+}
+
+// checkHints checks the promise Hints. It prolongs a run that ends while hints are on their way, for as long as a
+// rollout may take.
+func (w *World) checkHints() {
+	if w.budgets == nil || w.budgets.check == nil || w.truth.Books() == nil {
+		return
+	}
+	regions := slices.DeleteFunc(slices.Clone(w.regions), (*region).cannotReport)
+	stale := w.staleHints(regions)
+	for deadline := w.loop.Now() + tolerance.RolloutTakes; len(stale) > 0 && w.loop.Now() < deadline; {
+		w.loop.Run(w.loop.Now() + quota.Second)
+		stale = w.staleHints(slices.DeleteFunc(slices.Clone(regions), (*region).cannotReport))
+	}
+	for _, s := range stale {
+		w.violate("Hints", "%s has %s of %s", s.region, s.what, s.key)
+	}
+}
+
+// cannotReport reports whether a region lacks its store, its link, or a session in the store's present incarnation.
+func (r *region) cannotReport() bool {
+	session := r.w.session(r)
+	return r.down || r.excuses.isCut || session == nil || session.Incarnation != r.store.State(r.time()).Incarnation
+}
+
+func (w *World) staleHints(regions []*region) (all []staleHint) {
+	books := w.truth.Books()
+	var keys []quota.Key
+	for shard := range budget.Shards {
+		for u := range books.Usages(shard) {
+			if u.Counted != nil {
+				keys = append(keys, u.Key)
+			}
+		}
+	}
+	slices.Sort(keys)
+	for _, r := range regions {
+		for _, a := range w.budgets.reader.Answer(0, books, r.name, &budget.Request{Lookups: keys}).Lookups {
+			for _, want := range a.Hints {
+				if what := r.lines.compareHint(want, books.Usage(want.Key)); what != "" {
+					all = append(all, staleHint{r.name, want.Key, what})
+				}
+			}
+		}
+	}
+	return all
+}
+
+// compareHint says how the store's hint of a key differs from that of the books, and is empty if it may stay as it is.
+func (l *lines) compareHint(want budget.Hint, u budget.Usage) string {
+	verdicts, _ := l.store.Judge(l.time(), []budget.Ask{{Key: want.Key}})
+	have := verdicts[0]
+	if lastingTerms(have.Terms) != lastingTerms(want.Terms) {
+		return fmt.Sprintf("the terms %+v instead of %+v", have.Terms, want.Terms)
+	}
+	endsSoon := want.Lasts > 0 && want.Lasts < tolerance.HintClock(u.Counted.Rate.Per)
+	if !u.Counted.IsLocalFirstBudget() || !u.Counted.InFixedWindows() || endsSoon {
+		return ""
+	}
+	booked := have.Used + have.AbovePlan - (have.Allowance - have.Room)
+	total := want.Terms.Total(u.Limit)
+	isNearlySpent := total-want.Used <= total/10
+	if booked > want.Used || isNearlySpent && booked < want.Used {
+		return fmt.Sprintf("the usage %v instead of %v", booked, want.Used)
+	}
+	return ""
+}
+
+// lastingTerms returns the part of some terms that may not lag behind usage or time.
+func lastingTerms(t budget.Terms) budget.Terms {
+	t.Balance = min(t.Balance, 1)
+	t.Period = rules.Window{}
+	return t
+}
