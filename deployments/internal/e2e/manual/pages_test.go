@@ -171,7 +171,7 @@ func TestNamedFilesExist(t *testing.T) {
 	}
 }
 
-var manualPage = regexp.MustCompile(`\b(docs/(?:[a-z]+/)?(?:[a-z0-9-]+|README)\.md)(?:#([\w-]+))?`)
+var manualPage = regexp.MustCompile(`\b(docs/(?:[a-z-]+/)*(?:[a-z0-9-]+|README)\.md)(?:#([\w-]+))?`)
 
 // Comments, messages and samples name pages of the manual, and these are there.
 func TestPagesThatTheCodeNamesExist(t *testing.T) {
@@ -192,19 +192,29 @@ func TestPagesThatTheCodeNamesExist(t *testing.T) {
 // isPointer reports whether the page only says where its subject is now, for the links that releases have printed.
 func (p page) isPointer() bool { return len(strings.Fields(p.text)) < 100 && link.MatchString(p.text) }
 
-// Each directory of the manual lists its pages in its README, which is the only way to some of them.
+// indexOf returns the page that lists a page, and the link that it needs. That is the README of the page's directory.
+// A directory without one has its index beside it, like billing.md for billing/.
+func indexOf(path string) (index, target string) {
+	dir, name := filepath.Split(path)
+	above, dirName := filepath.Split(filepath.Clean(dir))
+	if name == "README.md" { // the directory above lists this one
+		return above + "README.md", dirName + "/" + name
+	}
+	if _, err := os.Stat(dir + "README.md"); err != nil {
+		return above + dirName + ".md", dirName + "/" + name
+	}
+	return dir + "README.md", name
+}
+
+// Each directory of the manual lists its pages in its index, which is the only way to some of them.
 func TestTheIndexHasEveryPage(t *testing.T) {
 	for _, p := range pages(t) {
-		dir, name := filepath.Split(p.path)
-		if name == "README.md" { // the directory above lists this one
-			dir, name = filepath.Split(filepath.Clean(dir))
-			name += "/README.md"
-		}
-		if !strings.HasPrefix(dir, "../docs/") || p.isPointer() {
+		index, target := indexOf(p.path)
+		if !strings.HasPrefix(index, "../docs/") || p.isPointer() {
 			continue
 		}
-		if index := readPage(t, dir+"README.md"); !strings.Contains(index.text, "]("+name+")") {
-			t.Errorf("add %s to %s", name, index.path)
+		if !strings.Contains(readPage(t, index).text, "]("+target+")") {
+			t.Errorf("add %s to %s", target, index)
 		}
 	}
 }
