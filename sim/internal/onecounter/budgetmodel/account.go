@@ -118,7 +118,7 @@ func (a *Account) charge(hits, limit int64) {
 	if a.open != nil {
 		a.open.paidSince += paid
 	}
-	if paid == 0 && !a.rule.HasPeriods() { // see "Refunds" in docs/reference/billing.md
+	if paid == 0 && !a.rule.HasPeriods() { // see "Refunds" in docs/reference/billing/costs.md
 		a.running().FromBalance = 0
 	}
 }

@@ -7,7 +7,7 @@ import (
 )
 
 // margin has the only two amounts by which a cluster may admit more than the counter has left: what a bucket has
-// refilled, and the lag of a local-first budget (docs/reference/billing.md). Both are 0 without usage.
+// refilled, and the lag of a local-first budget (docs/reference/billing/guarantees.md). Both are 0 without usage.
 type margin struct {
 	// peakLimit is the highest limit that the customer has had, and peakTotal the same with their balance.
 	peakLimit, peakTotal int64
@@ -15,7 +15,7 @@ type margin struct {
 	refilled    float64
 	planInDoubt bool
 	// unreportedClaim is a refund that a reversal takes, but that its region counts towards a raised plan until it
-	// reports: see "Reversing a top-up" in docs/reference/billing.md.
+	// reports: see "Reversing a top-up" in docs/reference/billing/customers.md.
 	unreportedClaim int64
 	// regions have admitted requests of the customer.
 	regions []string
