@@ -15,7 +15,7 @@ var LateUsage = add(Tolerance{
 	Name:   "an earlier period covers late usage",
 	Needs:  noFault,
 	Amount: "what the earlier periods had left, which need not count against the running period",
-	Row:    "takes no credit for what the plan included",
+	Row:    "prepaid credit does not pay for what their plan included",
 })
 
 const (

@@ -25,7 +25,7 @@ var (
 		Needs:  allOf(ClockFreeze),
 		Within: ReconnectTakes,
 		Amount: "the region's lease, while only the store's clock keeps its session alive",
-		Row:    "| a clock stands still",
+		Row:    "If a clock stands still, as in a suspended VM, a region keeps",
 	})
 	Forgotten = add(Tolerance{
 		Name:   "the ledger has forgotten a region",
@@ -37,19 +37,19 @@ var (
 		Name:   "a missing region's part counts twice",
 		Needs:  allOf(Restore, Edit),
 		Amount: "the region's standing share, from the edit until it has rules from the restored cluster",
-		Row:    "a missing region's part then counts twice",
+		Row:    "After such an edit, a missing region's part of a limit counts twice",
 	})
 	NewerThanBackup = add(Tolerance{
 		Name:   "a region has more than a restored cluster counts",
 		Needs:  allOf(Restore),
 		Amount: "the region's larger share, or its lease of a fixed window, until it has reconnected",
-		Row:    "its rules even if they allow more than the restored ones",
+		Row:    "its rules, even if they allow more than the restored ones",
 	})
 	Restored = add(Tolerance{
 		Name:   "a restore has forgotten use",
 		Needs:  allOf(Restore),
 		Amount: "one window, or what a bucket has outside the standing shares that Redis remembers",
-		Row:    "Recent usage of rate limits can be spent again",
+		Row:    "recent usage of rate limits can be spent again",
 	})
 	Policy = add(Tolerance{
 		Name:   "allow during an outage",
@@ -63,13 +63,13 @@ var (
 		Needs:  allOf(Disconnection),
 		Within: ReconnectTakes,
 		Amount: "the region's lease, while it has no session",
-		Row:    "With `hold`, the region keeps its last lease on top of the limit",
+		Row:    "| `hold` | keeps its last lease on top of the limit",
 	})
 	Debt = add(Tolerance{
 		Name:   "regions are in debt",
 		Needs:  noFault,
 		Amount: "what the regions owe of the key at that moment",
-		Row:    "| `max_debt`, `on_cold_start: admit` |",
+		Row:    "| the limit has `max_debt` or `on_cold_start: admit` |",
 	})
 	UnknownDebt = add(Tolerance{
 		Name:   "an agent without its store does not know a debt",
@@ -94,20 +94,20 @@ var (
 		Needs:  allOf(Edit),
 		Within: anyTime, // while the overflow lasts
 		Amount: "what was refunded while a raise had left room that a central bucket lacks",
-		Row:    "| refunds |",
+		Row:    "| a cost is refunded |",
 	})
 	KeptRefund = add(Tolerance{
 		Name:   "a refund reaches back before an edit or a restore",
 		Needs:  allOf(Edit | Restore),
 		Within: anyTime, // until the window ends
 		Amount: "the refund to a fixed window, up to what was spent in it",
-		Row:    "| refunds |",
+		Row:    "| a cost is refunded |",
 	})
 	Uncharged = add(Tolerance{
 		Name:   "an agent has ended without its store",
 		Needs:  allOf(AgentKill|AgentStop, StoreFailure),
 		Amount: "what the agent had admitted from memory, up to its region's bucket",
-		Row:    "what it admitted from memory is never charged to rate limits",
+		Row:    "What it admitted from memory is never charged to rate limits",
 	})
 	TwoEdits = add(Tolerance{
 		Name:   "a store has missed two edits",
@@ -120,7 +120,7 @@ var (
 		Needs:  allOf(StoreFailure),
 		Within: LoneFor,
 		Amount: "what an agent admits from memory while its neighbours can use the store, for LoneFor",
-		Row:    "they admit their parts on top of what the others admit through Redis",
+		Row:    "They admit their parts on top of what the others admit through Redis",
 	})
 )
 
@@ -146,7 +146,7 @@ var (
 		Needs:  allOf(Disconnection | Edit),
 		Within: ReconnectTakes,
 		Amount: "the whole limit in that region, until TroubleLasts after the fault",
-		Row:    "usage counts only in its own region if its report is lost",
+		Row:    "Usage counts only in its own region if its report is lost",
 	})
 	LostCount = add(Tolerance{
 		Name:   "a store has lost a region's own count",
@@ -173,7 +173,7 @@ var (
 		Needs:  allOf(StoreFailure),
 		Within: anyTime, // the debt waits until the region has adopted the rules under which it was made
 		Amount: "a millionth of a token, which is the burst of the bucket that takes the debt",
-		Row:    "each agent can admit its part on top of the overshoot bound",
+		Row:    "each agent can admit its part on top of the [overshoot bound]",
 	})
 	BoundedPart = add(Tolerance{
 		Name:   "an agent's part is an advance",
@@ -185,7 +185,7 @@ var (
 		Name:   "an agent's part begins full",
 		Needs:  allOf(StoreFailure),
 		Amount: "one bucket of the agent's part for each process",
-		Row:    "each agent can admit its part on top of the overshoot bound",
+		Row:    "each agent can admit its part on top of the [overshoot bound]",
 	})
 )
 
@@ -196,7 +196,7 @@ var (
 		Needs:  allOf(Disconnection | Edit),
 		Within: ReconnectTakes,
 		Amount: "the standing shares of the regions without a session",
-		Row:    "If it had lent its standing share to another region, it has it back",
+		Row:    "had lent its standing share to another region, it has it back",
 	})
 	Overdrawn = add(Tolerance{
 		Name:   "leases are being recalled",

@@ -8,7 +8,7 @@ var (
 		Needs:  allOf(StoreLoss),
 		Within: anyTime, // once for each time that a mark of that very settlement is lost
 		Amount: "that settlement once more: its difference on a budget, and its whole cost on a meter of final costs",
-		Row:    "a client repeated a settlement that Redis had forgotten",
+		Row:    "A client repeated a settlement that Redis had forgotten",
 	})
 	LateAnswer = add(Tolerance{
 		Name:   "a request is admitted after its caller's deadline",
@@ -20,7 +20,7 @@ var (
 		Name:   "an agent has stopped before its store answered a final cost",
 		Needs:  allOf(AgentStop, StoreFailure),
 		Amount: "that cost, which the meter may lack",
-		Row:    "final costs whose Redis call has no answer yet can go unbilled",
+		Row:    "final costs, can go unbilled if their Redis call has no answer yet",
 	})
 	AbandonedSettlement = add(Tolerance{
 		Name:   "a client has given up a settlement",

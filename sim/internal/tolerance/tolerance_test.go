@@ -17,8 +17,23 @@ func page(t *testing.T, name string) string {
 	return string(text)
 }
 
+// failureCases returns the text of all pages of Failure cases.
+func failureCases(t *testing.T) string {
+	t.Helper()
+	const dir = "reference/failure-cases/"
+	files, err := os.ReadDir("../../../docs/" + dir)
+	if err != nil {
+		t.Fatal(err)
+	}
+	var text strings.Builder
+	for _, file := range files {
+		text.WriteString(page(t, dir+file.Name()))
+	}
+	return text.String()
+}
+
 func TestEachToleranceHasItsRow(t *testing.T) {
-	rows := page(t, "reference/failure-cases.md") + page(t, "known-issues.md") + page(t, "reference/older-versions.md")
+	rows := failureCases(t) + page(t, "known-issues.md") + page(t, "reference/older-versions.md")
 	for _, one := range All() {
 		if one.Row == "" || !strings.Contains(rows, one.Row) {
 			t.Errorf("%s: the manual does not say %q; name its new row, or stop tolerating this", one.Name, one.Row)
