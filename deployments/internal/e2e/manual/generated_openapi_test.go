@@ -2,7 +2,6 @@ package manual
 
 import (
 	"cmp"
-	"fmt"
 	"iter"
 	"slices"
 	"strings"
@@ -13,10 +12,7 @@ import (
 	"github.com/quorate/quorate/deployments/internal/e2e/harness"
 )
 
-const (
-	agentOpenAPI       = "../regional/httpapi/openapi.yaml"
-	coordinatorOpenAPI = "../coordinator/internal/webapi/openapi.swagger.json"
-)
+const agentOpenAPI = "../regional/httpapi/openapi.yaml"
 
 // routesTable lists the routes of the agent's HTTP port.
 func routesTable(t *testing.T, _ string) string {
@@ -67,22 +63,6 @@ func headersTable(t *testing.T, _ string) string {
 	return markdownTable([]string{"header", "meaning"}, rows)
 }
 
-// coordinatorAPISections describes each operation of the coordinators' API.
-func coordinatorAPISections(t *testing.T, _ string) string {
-	var sections strings.Builder
-	for path, methods := range readOpenAPI(t, coordinatorOpenAPI).at("paths").entries() {
-		for method, operation := range methods.entries() {
-			fmt.Fprintf(&sections, "### %s %s\n\n%s\n\n", strings.ToUpper(method), path, operation.prose("summary"))
-			if method == "get" {
-				sections.WriteString(parametersTable(operation))
-			} else {
-				sections.WriteString(fieldsTable(operation.at("parameters").items()[0].at("schema")))
-			}
-		}
-	}
-	return sections.String()
-}
-
 func parametersTable(operation openAPI) string {
 	var rows [][]string
 	for _, p := range operation.at("parameters").items() {
@@ -104,7 +84,7 @@ func fieldsTable(schema openAPI) string {
 	isRequest := schema.text("additionalProperties") == "false"
 	var rows [][]string
 	for name, field := range schema.at("properties").entries() {
-		meaning := cmp.Or(field.prose("description"), field.prose("title"))
+		meaning := field.prose("description")
 		isRequired := slices.ContainsFunc(schema.at("required").items(), func(o openAPI) bool { return o.text() == name })
 		if isRequest && isRequired {
 			meaning = "Required. " + meaning
