@@ -19,7 +19,7 @@ import (
 // sizeLimits has the constant of each row, as DIR.NAME, and then the unit of the page if there is one.
 var sizeLimits = []struct{ what, constant string }{
 	{"all rule files together", "coordinator/rules.MaxBytes MiB"},
-	{"the same with YAML aliases written out", "coordinator/rules.expandedBytes MiB"},
+	{"all rule files together, with YAML aliases written out", "coordinator/rules.expandedBytes MiB"},
 	{"the full names of all descriptors in the rules", "coordinator/rules.idBytes MiB"},
 	{"limits in the rules", "coordinator/rules.limitCount"},
 	{"domains and descriptors in the rules", "coordinator/rules.descriptorCount"},
