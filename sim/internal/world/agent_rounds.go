@@ -247,7 +247,11 @@ func (r *rounds) send(round *agentloop.Round) {
 		postdate(&req, w.budgets.skipped-skipped)
 		r.a.region.lines.noteReport(l, &req)
 		l.book(region, incarnation, &req, func(resp *budget.Response, err error) {
-			w.send(nodeName, region, func() { r.end(round, resp, err) })
+			madeAt := w.truth.Books().Now()
+			w.send(nodeName, region, func() {
+				r.a.region.lines.noteAge(resp, w.wall()-madeAt)
+				r.end(round, resp, err)
+			})
 		})
 	})
 	r.after(quota.MicrosOf(w.plan.Timing.Answer), func() { r.end(round, nil, errNoAnswer) })

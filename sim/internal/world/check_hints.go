@@ -80,10 +80,24 @@ func (l *lines) compareHint(want budget.Hint, u budget.Usage) string {
 	booked := have.Used + have.AbovePlan - (have.Allowance - have.Room)
 	total := want.Terms.Total(u.Limit)
 	isNearlySpent := total-want.Used <= total/10
-	if booked > want.Used || isNearlySpent && booked < want.Used {
+	isTooHigh := booked > want.Used && !l.overlong.Has(budget.ShardOf(want.Key))
+	if isTooHigh || isNearlySpent && booked < want.Used {
 		return fmt.Sprintf("the usage %v instead of %v", booked, want.Used)
 	}
 	return ""
+}
+
+// noteAge takes a response that arrives, and the age of the books' time in it. A hint says how long its usage lasts, so
+// one that a skip of time has overtaken lasts that much too long. No real message takes an hour. resp may be nil.
+func (l *lines) noteAge(resp *budget.Response, age quota.Micros) {
+	if resp == nil || age < 3600*quota.Second {
+		return
+	}
+	for _, a := range resp.Answers {
+		if slices.ContainsFunc(a.Hints, func(h budget.Hint) bool { return h.Used > 0 }) {
+			l.overlong |= budget.Only(a.Shard)
+		}
+	}
 }
 
 // lastingTerms returns the part of some terms that may not lag behind usage or time.

@@ -23,6 +23,8 @@ type lines struct {
 	writes, reversals map[budget.Ticket]*ticketedWrite
 	// forgotAt is when the books last lost the lines, or -1.
 	forgotAt quota.Micros
+	// overlong has the lines whose hints may outlast their period: see noteAge.
+	overlong budget.Set
 	// sweeps lets the agents share their sweeps.
 	sweeps budget.SweepLog
 	// keptUntil is how long, in the books' time, they must keep the lines of a forcibly removed region, or 0.
