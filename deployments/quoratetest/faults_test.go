@@ -43,11 +43,11 @@ func TestRegionsGoOnWithoutTheCoordinator(t *testing.T) {
 	}
 }
 
-// Without its Redis a region serves its part of a rate, and its allowance of a budget. A rule can say otherwise.
+// Without its Redis a region still enforces a rate, and serves its allowance of a budget. A rule can say otherwise.
 func TestARegionWithoutRedis(t *testing.T) {
 	c := start(t, quoratetest.Config{Rules: "domain: shop\ndescriptors:\n" +
 		"- {key: user, rate_limit: {unit: hour, requests_per_unit: 5, quota: {on_store_failure: local}}}\n" +
-		"- {key: visitor, rate_limit: {unit: hour, requests_per_unit: 2}}\n" +
+		"- {key: visitor, rate_limit: {unit: hour, requests_per_unit: 2, quota: {cold_start_wait: 5s}}}\n" +
 		"- {key: budget, rate_limit: {unit: day, requests_per_unit: 100, quota: {cold_start_wait: 5s}}}\n" +
 		"- {key: open, rate_limit: {unit: hour, requests_per_unit: 100, quota: {on_store_failure: allow}}}\n"})
 	eu := c.Region("eu")
@@ -55,9 +55,10 @@ func TestARegionWithoutRedis(t *testing.T) {
 	if a, b := status(t, eu, "user=ann"), status(t, eu, "open=ann"); a != http.StatusTooManyRequests || b != http.StatusOK {
 		t.Errorf("without Redis: have %d and %d", a, b)
 	}
-	a, b := status(t, eu, "visitor=ann"), status(t, eu, "visitor=ann")
-	if a != http.StatusOK || b != http.StatusTooManyRequests {
-		t.Errorf("by default, one request passes without Redis: have %d and %d", a, b)
+	for i, want := range []int{http.StatusOK, http.StatusOK, http.StatusTooManyRequests} {
+		if have := status(t, eu, "visitor=ann"); have != want {
+			t.Errorf("by default, the limit of 2 holds without Redis: request %d has status %d", i+1, have)
+		}
 	}
 	if have := status(t, eu, "budget=ann"); have != http.StatusOK {
 		t.Errorf("a budget without Redis: have %d", have)

@@ -82,10 +82,11 @@ func TestAServerThatReturnsFromASnapshotIsNotTrusted(t *testing.T) {
 			}
 
 			refund := budget.Ask{Key: "ann", Class: "c", Cost: -7, Made: 1}
-			if v := mustTake(t, s.Budgets(), refund)[0]; v.Uncharged != 7 || v.Allowance != 100 {
+			// Only a durable server keeps its table. Any other decides like an empty one until it is answered.
+			if v := mustTake(t, s.Budgets(), refund)[0]; v.Uncharged != 7 || (v.Allowance == 100) != durable {
 				t.Errorf("without a ticket: have %+v, want the old line to refuse the refund", v)
 			}
-			if v := mustTake(t, s.Budgets(), withTicket(refund, 1))[0]; v.Uncharged != 0 {
+			if v := mustTake(t, s.Budgets(), withTicket(refund, 1))[0]; (v.Uncharged == 0) != durable || v.Unready == durable {
 				t.Errorf("with a ticket: have %+v", v)
 			}
 			book(t, s.Budgets())

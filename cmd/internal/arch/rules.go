@@ -26,7 +26,7 @@ var pure = map[string][]string{
 	"regional/bucket":              nil,
 	"regional/demand":              nil,
 	"regional/lease":               nil,
-	"regional/enforce":             nil,
+	"regional/enforce":             {"github.com/cespare/xxhash/v2"},
 	"regional/waitqueue":           nil,
 	"regional/settle":              nil,
 }
