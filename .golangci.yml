@@ -60,6 +60,7 @@ linters:
             - $gostd
             - go.yaml.in/yaml/v3
             - golang.org/x/text
+            - github.com/cespare/xxhash/v2
             - github.com/quorate/quorate/coordinator/quota
             - github.com/quorate/quorate/coordinator/rules
             - github.com/quorate/quorate/coordinator/budget

@@ -64,7 +64,7 @@ func (r *Region) poll(ctx context.Context) (wait time.Duration, err error) {
 		r.watch.failure.Store(&why)
 		r.leaseLeft.Store(0)
 		e.Lost(asked, r.cfg.Now()-asked)
-		return watchSoon, nil
+		return watchSoon, nil //nolint:nilerr // pollFailure reports it
 	}
 	r.watch.failure.Store(nil)
 	err = r.chargeDebts(ctx)

@@ -25,7 +25,10 @@ func TestEveryFieldOfAnAnswerArrives(t *testing.T) {
 	want := []budget.Answer{{
 		Shard: 1, To: 2, Last: 3, Hints: []budget.Hint{{Key: "k", Used: 5, Lasts: 6, Next: 7}},
 		Standing: []budget.Allowance{{Name: "s", Tokens: 9}},
-		Table:    budget.Table{Defaults: []budget.Allowance{{Name: "d", Tokens: 4}}, Exceptions: []budget.Allowance{{Name: "e", Tokens: budget.None}}},
+		Table: budget.Table{
+			Defaults:   []budget.Allowance{{Name: "d", Tokens: 4}},
+			Exceptions: []budget.Allowance{{Name: "e", Tokens: budget.None}},
+		},
 	}}
 	if err != nil || !reflect.DeepEqual(have, &budget.Response{Answers: want, Tables: want, Refused: []quota.Key{"r"}, Again: 8}) {
 		t.Errorf("have %+v, %v", have, err)

@@ -6,8 +6,8 @@ import (
 	"github.com/quorate/quorate/coordinator/ledger"
 )
 
-// checkSpend checks that a pool had what it has paid, and has paid for a region that may ask. later are the operations after
-// it in its entry. If they may have changed the pool, only package ratecheck can judge the payment.
+// checkSpend checks that a pool had what it has paid, and has paid for a region that may ask. later are the operations
+// after it in its entry. If they may have changed the pool, only package ratecheck can judge the payment.
 func (c *Checker) checkSpend(op ledger.Spend, later []ledger.Op) {
 	acct := c.ledger.Account(op.Key)
 	c.checkAccount(acct)

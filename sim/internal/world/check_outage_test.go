@@ -121,7 +121,7 @@ func TestClientsWithinTheirLimitsAreServedWithoutTheStore(t *testing.T) {
 		clients               int
 		mostDenied            float64
 	}{
-		{name: "a part below one hit", limit: "unit: minute, requests_per_unit: 10", perSecond: 0.1, clients: 15, mostDenied: 5},
+		{name: "below one hit", limit: "unit: minute, requests_per_unit: 10", perSecond: 0.1, clients: 15, mostDenied: 5},
 		{name: "no share", limit: "unit: second, requests_per_unit: 2", perSecond: 1.2, clients: 3, mostDenied: 25},
 		{name: "twice the share", limit: "unit: minute, requests_per_unit: 600", perSecond: 6, clients: 1, mostDenied: 5},
 		{

@@ -193,7 +193,8 @@ func (f *fullBucket) refilled(elapsed quota.Micros) (level, advance quota.Tokens
 }
 
 // reduce forgives the part of the debt that refill has since covered, as Outage.Reduce explains. What stays owed is the
-// amount missing from a full bucket, plus the advance. elapsed is for how long the bucket has refilled since its last use.
+// amount missing from a full bucket, plus the advance. elapsed is for how long the bucket has refilled since its last
+// use.
 func (f *fullBucket) reduce(now, elapsed, renewed quota.Micros) {
 	if f.sent == 0 && f.log == nil && f.part.Rate.Tokens > 0 && minAge(now, f.owedSince) <= renewed {
 		level, advance := f.refilled(elapsed)

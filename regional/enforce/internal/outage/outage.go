@@ -13,8 +13,8 @@
 // 50. Half of what each has seen is 75 together, but only 50 are left. Instead, a request that
 // would be denied waits longer for a slow store.
 //
-// That is on_store_failure: local. bucket_begins_full.go has local_full, and bucket_bounded.go has bounded. After a long
-// outage, catch_up.go keeps the store from handing out what other agents have not charged yet.
+// That is on_store_failure: local. bucket_begins_full.go has local_full, and bucket_bounded.go has bounded. After a
+// long outage, catch_up.go keeps the store from handing out what other agents have not charged yet.
 //
 // All times are of the agent's monotonic clock, unless a comment says otherwise.
 package outage

@@ -69,8 +69,8 @@ func (o *Outage) Probed(now time.Duration, agents int64, asks []bucket.Ask, verd
 }
 
 // followStore fits a bucket to the level of the store's. The agent does not know whose debt that is. So it assumes that
-// its own part of it is at least an even one, and at most all. If the store is at -40, and each of four parts is 45, the
-// bucket has between 5 and 35.
+// its own part of it is at least an even one, and at most all. If the store is at -40, and each of four parts is 45,
+// the bucket has between 5 and 35.
 func (b Buckets) followStore(a *bucket.Ask, level quota.Tokens) {
 	all := &b.outage.full
 	f := all.byKey[a.Key]
