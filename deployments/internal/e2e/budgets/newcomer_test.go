@@ -16,7 +16,7 @@ import (
 const newcomerRules = `domain: shop
 descriptors:
   - {key: customer, rate_limit: {unit: year, requests_per_unit: 10000, quota: {algorithm: fixed_window}}}
-  - {key: address, rate_limit: {unit: second, requests_per_unit: 100}}
+  - {key: address, rate_limit: {unit: second, requests_per_unit: 100, quota: {on_store_failure: local_full}}}
 `
 
 // TestAnAgentStartsWithoutRedis starts one agent with a wrong address of Redis, and one while Redis is down.
@@ -50,7 +50,7 @@ func TestAnAgentStartsWithoutRedis(t *testing.T) {
 	must(t, err)
 	_, err = newcomer.get("domain=shop&address=a", 1)
 	must(t, err)
-	// The region's share of the rate is 30, and two agents divide it.
+	// The region's share of the rate is 30, and two agents divide it. Under local_full, no other region pays for more.
 	if ans, err := newcomer.check("domain=shop&address=b", 16); err != nil || ans.admitted {
 		t.Errorf("more than its part of a rate: have %+v, %v", ans, err)
 	}
