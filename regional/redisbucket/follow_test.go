@@ -68,6 +68,9 @@ func testFollow(t *testing.T, durable, grows bool) {
 	if dropped.Load() != 1 || changes.Load() == 0 {
 		t.Errorf("%d entries count as dropped after %d changes, want 1", dropped.Load(), changes.Load())
 	}
+	if !durable {
+		book(t, s.Budgets()) // its lines are not trusted until they are answered
+	}
 	mustTake(t, s.Budgets(), spend("api|user=new", 1))
 	if have := book(t, s.Budgets()); len(have) != 1 || have["api|user=new"] != 1 {
 		t.Errorf("the new primary has %v", have)
