@@ -2,7 +2,7 @@
 await says 'q=500;' curl -si 'eu-1.example.com:8080/v1/check?domain=api&api_key=acme'
 says 500 quoratectl explain --domain api api_key=acme
 
-#@ A custom limit belongs to
+#@ A custom rate limit belongs to
 await says 'q=100;' curl -si 'eu-1.example.com:8080/v1/check?domain=api&api_key=acme'
 
 #@ The burst grows with the limit
