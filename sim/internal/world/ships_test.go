@@ -30,7 +30,7 @@ var notDrawn = map[string]string{
 	"Posting.Delivered":                 "how far the webhook has got; the auditor reads the events themselves",
 	"Posting.Done":                      "the same for single events",
 	"Posting.Forget":                    "only with more keys than the books can hold; the guarantees have its row",
-	"Change.Chosen":                     "an import of what Entry.Chosen brings, which overrides draw",
+	"on_store_failure: bounded":         "the default, which worlds have by naming no policy",
 	"Change.Version":                    "only refuses a change",
 	"Change.Revises":                    "only numbers a record anew",
 }
