@@ -64,13 +64,29 @@ func (w *World) mostStanding(region string, a *budget.Ask) quota.Tokens {
 	} else {
 		funded = max(funded, w.budgets.check.HighestLimit(a.Key))
 	}
-	return max(quota.Token, quota.Tokens(math.Ceil(class.fractions[region]*float64(funded))))
+	share := quota.Tokens(math.Ceil(class.fractions[region] * float64(funded)))
+	return max(quota.Token, share, w.budgets.standing.randomDefaults[a.Class])
 }
 
 // standingBounds follows the configurations of a run.
 type standingBounds struct {
 	last    *ledger.Config
 	classes map[string]*classBounds
+	// randomDefaults has the highest default allowance of each class that the run has put in the planner's place. Agents
+	// take a default for the standing allowance.
+	randomDefaults map[string]quota.Tokens
+}
+
+// noteRandomDefaults records the defaults that the run has appended to the planner's proposals.
+func (s *standingBounds) noteRandomDefaults(planned, tampered []budget.Booking) {
+	if s.randomDefaults == nil {
+		s.randomDefaults = map[string]quota.Tokens{}
+	}
+	for i := range planned {
+		for _, d := range tampered[i].Wishes.Defaults[len(planned[i].Wishes.Defaults):] {
+			s.randomDefaults[d.Name] = max(s.randomDefaults[d.Name], d.Tokens)
+		}
+	}
 }
 
 // classBounds has the highest values that a class of budgets has had.

@@ -88,10 +88,12 @@ func (l *leader) book(region, incarnation string, req *budget.Request, answer fu
 	if slices.ContainsFunc(req.Wants, func(w budget.Want) bool { return w.Least > 0 }) {
 		l.books.wanted = w.loop.Now()
 	}
+	planned := slices.Clone(round.Posting.Bookings)
 	w.budgets.workload.tamper(&round.Posting)
 	if w.company != nil {
 		w.company.Tamper(&round.Posting)
 	}
+	w.budgets.standing.noteRandomDefaults(planned, round.Posting.Bookings)
 	l.propose([]ledger.Op{ledger.Post{Posting: round.Posting}}, func(errs []error) {
 		finish(len(errs) > 0 && errs[0] == nil)
 	})
