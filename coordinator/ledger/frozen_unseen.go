@@ -81,7 +81,8 @@ func (t *accountTable) unseenOfKey(a *Account) *Account {
 	return t.unseen[a.split.limitID()]
 }
 
-// resplitUnseen is resplit for the accounts of unseen keys. It also opens those of new limits, and drops those of old ones.
+// resplitUnseen is resplit for the accounts of unseen keys. It also opens those of new limits, and drops those of old
+// ones.
 func (t *accountTable) resplitUnseen(now moment, used bool) {
 	t.dropRefilled(now)
 	if !used {
@@ -183,8 +184,8 @@ func (t *accountTable) keepUnseen(k quota.Key, clock quota.Micros) {
 	t.count(u)
 }
 
-// unseenBefore returns the account that stood for the keys of a new limit until now, nil if there is none. counted says that
-// an older rule counts them.
+// unseenBefore returns the account that stood for the keys of a new limit until now, nil if there is none. counted says
+// that an older rule counts them.
 func (t *accountTable) unseenBefore(s *split) (was *Account, counted bool) {
 	if was = t.unseen[s.idOf(s.Rule)]; s.Only != "" && was != nil {
 		return was, true
