@@ -49,14 +49,18 @@ func (t *task) keepsToPart(it *item) bool {
 	}
 }
 
-// releaseParts undoes reserveParts, after the store has not admitted the request.
-func (t *task) releaseParts(reserved []*item) {
+// endReservations commits what reserveParts has taken if the store has admitted the request, and else releases it.
+func (t *task) endReservations(reserved []*item, isAdmitted bool) {
 	if len(reserved) == 0 {
 		return
 	}
 	t.e.outage.Step(t.now, t.e.agents(), func(b outage.Buckets) {
 		for _, it := range reserved {
-			b.Release(&it.ask, t.onStoreFailure(it))
+			if isAdmitted {
+				b.Commit(&it.ask)
+			} else {
+				b.Release(&it.ask, t.onStoreFailure(it))
+			}
 		}
 	})
 }

@@ -212,3 +212,21 @@ func TestADryRunKnowsOfCredits(t *testing.T) {
 		w.want("the request", over, w.begin(d("user=ann")).finish())
 	}
 }
+
+func TestReservedTokensLeaveNoRoomForRefill(t *testing.T) {
+	for _, policy := range []string{"bounded", "local"} {
+		w := newWorld(t, `{domain: api, descriptors: [{key: user, rate_limit: {unit: second, requests_per_unit: 60,
+  quota: {standing_share: 1, on_store_failure: `+policy+`}}}]}`)
+		w.comeBack(4)
+		w.fail = ErrStoreDown
+		w.e.Lost(w.now, 0)
+		w.now += 70 * time.Second
+		w.fail = nil
+		w.slow = func() {
+			w.now += 500 * time.Millisecond
+			w.fail = ErrStoreDown
+			w.wantAll(policy+": a part of 15, less the 5 that wait for the store", 10)
+		}
+		w.want(policy+": the reserved tokens", false, w.decide(5, d("user=ann")))
+	}
+}

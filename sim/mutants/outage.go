@@ -36,4 +36,13 @@ var outageMutants = []Mutant{{
 		New:  "if o.hasPart() {",
 	}},
 	Test: Test{Package: "sim/internal/world", Name: "TestARestartedAgentGivesNoAdvance"},
+}, {
+	Name:   "refill-beside-a-reservation",
+	Breaks: "A bucket refills the tokens that wait for a slow store, and then gets them back as well.",
+	Edits: []Edit{{
+		File: "regional/enforce/internal/outage/catch_up.go",
+		Old:  "balance.Capacity.Burst-o.reserved[k]",
+		New:  "balance.Capacity.Burst",
+	}},
+	Test: Test{Package: "regional/enforce", Name: "TestReservedTokensLeaveNoRoomForRefill"},
 }}

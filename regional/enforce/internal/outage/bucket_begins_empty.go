@@ -138,6 +138,7 @@ func (b Buckets) balance(a *bucket.Ask) bucket.Balance {
 	if share.Burst == 0 {
 		balance.Holding = bucket.OnNothing
 	}
+	b.outage.leaveRoom(a.Key, &balance)
 	return balance
 }
 

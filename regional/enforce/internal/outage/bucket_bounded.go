@@ -127,6 +127,7 @@ func (b Buckets) boundedBalance(a BoundedAsk) bucket.Balance {
 	if isFirstUse {
 		balance.Level = min(balance.Level, o.Levels.partAt(b.Now, a.Ask, b.agents))
 	}
+	o.leaveRoom(a.Key, &balance)
 	return balance
 }
 

@@ -34,14 +34,20 @@ func (o *Outage) IsCatchingUp(now time.Duration) bool {
 }
 
 // Reserve takes an ask that its bucket admits from there, because the store is about to be asked for it. The policy is
-// local or bounded.
+// local or bounded. Commit or Release must follow.
 func (b Buckets) Reserve(a BoundedAsk, policy rules.OnStoreFailure) {
 	if policy == rules.OnStoreFailureBounded {
 		b.lowerBounded(a)
-		return
+	} else {
+		b.lowerLocal(a.Ask)
 	}
+	b.outage.reserved[a.Key] += a.Cost
+}
+
+// lowerLocal takes an ask from its bucket under on_store_failure: local, and owes nothing for it.
+func (b Buckets) lowerLocal(a *bucket.Ask) {
 	o := b.outage
-	balance := b.balance(a.Ask)
+	balance := b.balance(a)
 	d := o.localBucket(a.Key)
 	if d == nil && len(o.repaid) >= o.maxKeys {
 		return
@@ -50,19 +56,36 @@ func (b Buckets) Reserve(a BoundedAsk, policy rules.OnStoreFailure) {
 		d = &debt{}
 		o.repaid[a.Key] = d
 	}
-	v := bucket.Judge(b.perAgent(*a.Ask), balance, true)
+	v := bucket.Judge(b.perAgent(*a), balance, true)
 	d.setLevel(b.Now, &v, balance.Capacity.Burst)
 }
+
+// Commit makes a reservation final, after the store has admitted the ask.
+func (b Buckets) Commit(a *bucket.Ask) { b.outage.endReservation(a) }
 
 // Release undoes Reserve, after the store has not admitted the ask.
 func (b Buckets) Release(a *bucket.Ask, policy rules.OnStoreFailure) {
 	o := b.outage
+	o.endReservation(a)
 	if f := o.full.byKey[a.Key]; f != nil && policy == rules.OnStoreFailureBounded {
 		f.level += a.Cost
 	}
 	if d := o.localBucket(a.Key); d != nil && policy == rules.OnStoreFailureLocal {
 		d.level += a.Cost
 	}
+}
+
+func (o *Outage) endReservation(a *bucket.Ask) {
+	o.reserved[a.Key] -= a.Cost
+	if o.reserved[a.Key] <= 0 {
+		delete(o.reserved, a.Key)
+	}
+}
+
+// leaveRoom caps the refill of a bucket, so that its reserved tokens still fit when they are released. Otherwise a
+// bucket of 15 could refill the 5 that wait for a slow store, admit 15, and then admit those 5 as well.
+func (o *Outage) leaveRoom(k quota.Key, balance *bucket.Balance) {
+	balance.Level = min(balance.Level, max(0, balance.Capacity.Burst-o.reserved[k]))
 }
 
 // localBucket returns a key's bucket under on_store_failure: local, nil if it is unused.

@@ -51,7 +51,8 @@ type Outage struct {
 
 	mu         sync.Mutex
 	debts      map[quota.Key]*debt
-	repaid     map[quota.Key]*debt // buckets of `local` without a debt, while the store catches up
+	repaid     map[quota.Key]*debt        // buckets of `local` without a debt, while the store catches up
+	reserved   map[quota.Key]quota.Tokens // taken from buckets for store calls in flight, see Reserve
 	spell      spell
 	full       fullBuckets
 	asleep     sleepingShares
@@ -62,6 +63,7 @@ type Outage struct {
 // owes is called after the first debt, and when an outage ends with debts. It must not block.
 func New(maxKeys int, wake time.Duration, owes func()) *Outage {
 	o := &Outage{maxKeys: maxKeys, wake: wake, owes: owes, debts: map[quota.Key]*debt{}, repaid: map[quota.Key]*debt{}}
+	o.reserved = map[quota.Key]quota.Tokens{}
 	o.full = fullBuckets{byKey: map[quota.Key]*fullBucket{}, owing: map[quota.Key]*fullBucket{}}
 	return o
 }
