@@ -52,3 +52,12 @@ func TestTheAuditorAllowsForClocksOfWholeMicroseconds(t *testing.T) {
 		}
 	}
 }
+
+func TestTheZeroCapacityIsLowerThanAnyLimit(t *testing.T) {
+	limit := quota.Capacity{Rate: quota.Rate{Tokens: quota.Token, Per: quota.Second}, Burst: quota.Token}
+	for _, have := range []quota.Capacity{Higher(quota.Capacity{}, limit), Higher(limit, quota.Capacity{})} {
+		if have != limit {
+			t.Errorf("have %v, want %v", have, limit)
+		}
+	}
+}
