@@ -9,11 +9,13 @@ import (
 
 // After a long outage, the store holds tokens that agents have admitted from memory, and not charged yet. Until they
 // have, a strict token or leaky bucket admits a request only if the agent's own bucket does: see outage.IsCatchingUp.
+// So does one whose debt the agent cannot charge to a store that works in part: see outage.IsOverdue.
 
-// reserveParts takes the costs of the next store call from the agent's own buckets, if the store is catching up. It
+// reserveParts takes the costs of the next store call from the agent's own buckets, if the store may lack charges. It
 // returns the items that it has taken. ok is false if a bucket lacks its cost, and then the fallback must decide.
 func (t *task) reserveParts(g *group) (reserved []*item, ok bool) {
-	if !t.e.outage.IsCatchingUp(t.now) || g.shadow || !t.snap.letsStoreCatchUp() {
+	mayLackCharges := t.e.outage.IsCatchingUp(t.now) || t.e.outage.Owing()
+	if !mayLackCharges || g.shadow || !t.snap.letsStoreCatchUp() {
 		return nil, true
 	}
 	for _, it := range t.last.items {
@@ -38,6 +40,9 @@ func (t *task) reserveParts(g *group) (reserved []*item, ok bool) {
 func (t *task) keepsToPart(it *item) bool {
 	if it.ask.Cost <= 0 || it.ask.Settle || it.paidRemotely || it.budget || !isStrictBucket(it.limit) {
 		return false
+	}
+	if !t.e.outage.IsCatchingUp(t.now) {
+		return t.isBounded(it) && t.e.outage.IsOverdue(it.ask.Key, t.now)
 	}
 	switch t.onStoreFailure(it) {
 	case rules.OnStoreFailureBounded:

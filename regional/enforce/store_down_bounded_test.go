@@ -230,3 +230,22 @@ func TestReservedTokensLeaveNoRoomForRefill(t *testing.T) {
 		w.want(policy+": the reserved tokens", false, w.decide(5, d("user=ann")))
 	}
 }
+
+// Requests fail by turns, as if their other limit were on a lost node of a Redis Cluster. No poll succeeds.
+func TestAStoreThatWorksInPartDoesNotHandOutTheRefillOfMemory(t *testing.T) {
+	w := newBoundedWorld(t, 1)
+	admitted := 0
+	for range 600 {
+		w.now += 200 * time.Millisecond
+		w.fail = ErrStoreDown
+		admitted += w.passing(1, "user=ann")
+		w.hearLent()
+		w.fail = nil
+		admitted += w.passing(1, "user=ann")
+		w.want("a key without a debt", false, w.decide(1, d(fmt.Sprint("user=", w.now))))
+	}
+	if admitted < 60+115 || admitted > 60+120+60 {
+		t.Errorf("%d requests pass in two minutes, want a burst of 60, the refill of 120, and at most 60 more", admitted)
+	}
+	w.want("such a key has the store's whole bucket", false, w.decide(60, d("user=bob")))
+}

@@ -45,4 +45,13 @@ var outageMutants = []Mutant{{
 		New:  "balance.Capacity.Burst",
 	}},
 	Test: Test{Package: "regional/enforce", Name: "TestReservedTokensLeaveNoRoomForRefill"},
+}, {
+	Name:   "overdue-debt-is-spent-in-the-store",
+	Breaks: "While one node of a Redis Cluster is down, memory and another node hand out the same refill.",
+	Edits: []Edit{{
+		File: "regional/enforce/store_catch_up.go",
+		Old:  "t.e.outage.IsOverdue(it.ask.Key, t.now)",
+		New:  "false",
+	}},
+	Test: Test{Package: "regional/enforce", Name: "TestAStoreThatWorksInPartDoesNotHandOutTheRefillOfMemory"},
 }}

@@ -33,6 +33,15 @@ func (o *Outage) IsCatchingUp(now time.Duration) bool {
 	return now < time.Duration(o.catchUpUntil.Load()) || o.Down() && o.isLong(now)
 }
 
+// IsOverdue reports whether a key's bounded bucket refills while its debt cannot be charged, although the store answers
+// some calls. A Redis Cluster that has lost one node does so. A shared limit on another node is then admitted from
+// memory for the requests that also need the lost one, and the store would hand out the same refill to the others.
+func (o *Outage) IsOverdue(k quota.Key, now time.Duration) bool {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	return o.full.owing[k] != nil && o.spell.until == never && now >= o.refillOpensAt()
+}
+
 // Reserve takes an ask that its bucket admits from there, because the store is about to be asked for it. The policy is
 // local or bounded. Commit or Release must follow.
 func (b Buckets) Reserve(a BoundedAsk, policy rules.OnStoreFailure) {
