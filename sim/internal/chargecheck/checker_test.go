@@ -57,6 +57,7 @@ func TestARequestNeedsAPaymentOfItsOwn(t *testing.T) {
 	}{
 		{"a smaller take", func(s *story) { s.payment.Cost-- }, "its store has not"},
 		{"a take before the charge", func(s *story) { s.payment.At-- }, "no bucket has paid"},
+		{"a spend for no session", func(s *story) { s.payment.IsSpend = true }, "its store has not"},
 		{"two results for one take", func(s *story) { s.replies = 2 }, "no bucket has paid"},
 		{"no result", func(s *story) { s.replies = 0 }, "nobody has paid"},
 		{"two requests", func(s *story) { s.uses = 2 }, "another request"},

@@ -1,0 +1,49 @@
+package chargecheck
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/sim/internal/tolerance"
+	"github.com/quorate/quorate/sim/vclock"
+)
+
+func TestASecondCreditNeedsTheFirstToHaveEnded(t *testing.T) {
+	limit := quota.Capacity{Rate: quota.Rate{Tokens: quota.Token, Per: quota.Second}, Burst: 2 * quota.Token}
+	price := Price{Key: "api|user=ann", Cost: quota.Token, Limit: limit}
+	id := quota.ChargeID{Number: 1, Key: price.Key, Cost: price.Cost}
+	pay := func(c *Checker) { c.Assigned("eu", id, []*Payment{{Price: price, At: c.Clock.Now()}}) }
+	waive := func(c *Checker) { c.Waived("eu", id) }
+
+	for _, tt := range []struct {
+		reason string
+		after  quota.Micros
+		answer func(*Checker)
+		want   string // part of the violation, if any
+	}{
+		{"no answer", 0, func(*Checker) {}, "a second hit"},
+		{"a payment", 0, pay, ""},
+		{"a waiver once the limit can have filled", 2 * quota.Second, waive, ""},
+		{"an earlier waiver", 2*quota.Second - 1, waive, "is waived before"},
+	} {
+		var loop vclock.Loop
+		var violations []string
+		c := New(Config{Clock: &loop, Log: tolerance.NewLog(), Violate: func(format string, args ...any) {
+			violations = append(violations, fmt.Sprintf(format, args...))
+		}})
+		c.Credited("eu", price)
+		c.Credited("us", price)
+		loop.Run(tt.after)
+		c.Sent("eu", id)
+		c.Repays("eu", id)
+		tt.answer(c)
+		c.Credited("eu", price)
+
+		have := strings.Join(violations, "; ")
+		if !strings.Contains(have, tt.want) || tt.want == "" && have != "" {
+			t.Errorf("%s: have %q, want %q", tt.reason, have, tt.want)
+		}
+	}
+}
