@@ -124,6 +124,37 @@ func TestTheSameDataKeepsItsIncarnation(t *testing.T) {
 	}
 }
 
+// The coordinator opens a session for an incarnation, which ends before the agent has read that session in it.
+func TestReplacedNamesAnIncarnationThatEndedAsItGotItsSession(t *testing.T) {
+	for _, tt := range []struct {
+		reason string
+		// seen are the incarnations in their order. The renewal of b comes after the first renewAfter of them.
+		seen       []string
+		renewAfter int
+		// hadSession is another incarnation in which the agent has read a session.
+		hadSession, want string
+	}{
+		{"it ends after the renewal", []string{"a", "b", "c"}, 2, "a", "b"},
+		{"it ends before the renewal", []string{"a", "b", "c"}, 3, "a", "b"},
+		{"a later one has had a session since", []string{"a", "b", "c", "d"}, 4, "c", "c"},
+	} {
+		s := openAt(t, shared.URL(), nil)
+		state(t, s) // so that the connection is identified
+		s.history = history{}
+		for i, id := range tt.seen {
+			if err := s.recordIncarnation(id, id == tt.hadSession); err != nil {
+				t.Fatal(err)
+			}
+			if i+1 == tt.renewAfter {
+				_ = s.Renew(t.Context(), "b", 1, 0, 0) // the server has another incarnation
+			}
+		}
+		if have := s.Replaced(); have != tt.want {
+			t.Errorf("%s: have %q replaced, want %q", tt.reason, have, tt.want)
+		}
+	}
+}
+
 // The agent saw only the last of several lives with a session; it must name that
 // one, not the short one in between that the coordinator never heard of.
 func TestReplacedNamesTheIncarnationThatHadASession(t *testing.T) {
