@@ -61,7 +61,9 @@ func (b books) Collect(ctx context.Context, lines budget.Set) error {
 }
 
 func senderOf(from rpc.Sender) planner.Sender {
-	return planner.Sender{Cluster: from.Cluster, Region: from.Region, Incarnation: from.Incarnation}
+	return planner.Sender{
+		Cluster: from.Cluster, Region: from.Region, Incarnation: from.Incarnation, NextIncarnation: from.NextIncarnation,
+	}
 }
 
 // book answers one round.

@@ -123,16 +123,20 @@ func TestWhoMayBook(t *testing.T) {
 		t.Fatal(errs, err)
 	}
 	for _, tt := range []struct {
-		reason, cluster, region, store string
-		books, reads                   codes.Code
+		reason, cluster, region, store, next string
+		books, reads                         codes.Code
 	}{
-		{"the store of the session", "", "eu", "store-eu", codes.OK, codes.OK},
-		{"a second store", "", "eu", "other", codes.FailedPrecondition, codes.OK},
-		{"a region without a session", "", "us", "other", codes.OK, codes.OK},
-		{"an unknown region", "", "mars", "other", codes.NotFound, codes.NotFound},
-		{"another cluster", "other", "eu", "store-eu", codes.FailedPrecondition, codes.FailedPrecondition},
+		{"the store of the session", "", "eu", "store-eu", "", codes.OK, codes.OK},
+		{"a failover before the session has moved", "", "eu", "store-eu", "newer", codes.OK, codes.OK},
+		{"a failover after the session has moved", "", "eu", "older", "store-eu", codes.OK, codes.OK},
+		{"a second store", "", "eu", "other", "", codes.FailedPrecondition, codes.OK},
+		{"a second store after its failover", "", "eu", "other", "newer", codes.FailedPrecondition, codes.OK},
+		{"a region without a session", "", "us", "other", "", codes.OK, codes.OK},
+		{"an unknown region", "", "mars", "other", "", codes.NotFound, codes.NotFound},
+		{"another cluster", "other", "eu", "store-eu", "", codes.FailedPrecondition, codes.FailedPrecondition},
 	} {
 		from := &quoratev1.Sender{Cluster: tt.cluster, Region: tt.region, Agent: "a1", Incarnation: tt.store}
+		from.NextIncarnation = tt.next
 		if _, err := client.Book(t.Context(), &quoratev1.BookRequest{Sender: from, Batches: batches}); status.Code(err) != tt.books {
 			t.Errorf("%s books: have %v, want %v", tt.reason, err, tt.books)
 		}

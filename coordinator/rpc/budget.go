@@ -31,8 +31,9 @@ type Books interface {
 	Peek(read func(View)) error
 }
 
-// Sender is the cluster and region that an agent claims to belong to. Incarnation is the epoch of its store.
-type Sender struct{ Cluster, Region, Incarnation string }
+// Sender is the cluster and region that an agent claims to belong to. Incarnation is the epoch of its store, and
+// NextIncarnation the one that has just replaced it, if any.
+type Sender struct{ Cluster, Region, Incarnation, NextIncarnation string }
 
 // ErrSender means that an agent belongs to another cluster, or uses a different store from the rest of its region.
 var ErrSender = planner.ErrSender
@@ -90,7 +91,7 @@ func (b budgetService) sender(ctx context.Context, m *quoratev1.Sender, forStore
 		return Sender{}, ledger.ErrNeedsUpgrade
 	}
 	err := b.isAgent(ctx, agentID{m.GetRegion(), m.GetAgent()})
-	return Sender{m.GetCluster(), m.GetRegion(), m.GetIncarnation()}, err
+	return Sender{m.GetCluster(), m.GetRegion(), m.GetIncarnation(), m.GetNextIncarnation()}, err
 }
 
 // flush commits the regions' outstanding usage for the given lines. It gives up on slow or unavailable regions. The

@@ -69,11 +69,13 @@ type Region struct {
 	// transit is the part of it in the network. It is 0 unless the leader says how long it has held each sync.
 	transit atomic.Int64
 	// leaseLeft is how long the leases were still usable at the last reading, in quota.Micros. It is 0 if that failed.
-	leaseLeft  atomic.Int64
-	rules      adopter
-	watch      watch
-	roster     roster // guarded by the lock of rules
-	agentCount atomic.Pointer[agentCount]
+	leaseLeft atomic.Int64
+	// incarnation is the store's at the last successful reading, nil before the first.
+	incarnation atomic.Pointer[string]
+	rules       adopter
+	watch       watch
+	roster      roster // guarded by the lock of rules
+	agentCount  atomic.Pointer[agentCount]
 	// foreign is set when the store turns out to hold the data of another region or a later release, until it is read
 	// without error.
 	foreign atomic.Bool
@@ -122,10 +124,18 @@ func addToAverage(to *atomic.Int64, sample time.Duration) {
 
 func (r *Region) lastLeaseLeft() quota.Micros { return quota.Micros(r.leaseLeft.Load()) }
 
+func (r *Region) lastIncarnation() string {
+	if id := r.incarnation.Load(); id != nil {
+		return *id
+	}
+	return ""
+}
+
 // updateView passes the store's state to decisions. The store has answered, so if it has debts to be
 // charged, Watch charges them at once.
 func (r *Region) updateView(s bucket.State) {
 	r.leaseLeft.Store(int64(max(0, s.Deadline-s.Now)))
+	r.incarnation.Store(new(s.Incarnation))
 	r.cfg.Enforcer.SetView(enforce.View{
 		Region: s.Region, Now: s.Now, At: r.cfg.Now(), Agents: r.Agents(), RoundTrip: time.Duration(r.roundTrip.Load()),
 		Transit:  time.Duration(r.transit.Load()),

@@ -48,6 +48,8 @@ type Rounds struct {
 	// connected says that the leader has answered the last sync. incarnation is the store that the syncs speak for.
 	connected   bool
 	incarnation string
+	// nudgedFor is the last incarnation for which all lines were made due before a sync spoke for it.
+	nudgedFor string
 	// disconnectedUntil is the earliest time of the next round, as long as the agent is not connected.
 	disconnectedUntil quota.Micros
 	// prepared is the newest configuration that has had its preparation.
@@ -85,6 +87,33 @@ func (r *Rounds) Connected(incarnation string) {
 	}
 }
 
+// incarnationWatcher is a Local that sees a new incarnation of the store before the next sync does, as a Region does.
+type incarnationWatcher interface{ lastIncarnation() string }
+
+// nextIncarnation returns the store's incarnation if the answered syncs spoke for an earlier one, and otherwise "". The
+// caller holds the lock.
+func (r *Rounds) nextIncarnation() string {
+	w, ok := r.cfg.Local.(incarnationWatcher)
+	if !ok || r.incarnation == "" {
+		return ""
+	}
+	if id := w.lastIncarnation(); id != r.incarnation {
+		return id
+	}
+	return ""
+}
+
+// nudgeAfterLoss makes all lines due if the store has a new incarnation. None of them has allowances then, and one that
+// is left out of this round would have to wait for it, and then for its own.
+func (r *Rounds) nudgeAfterLoss() {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if id := r.nextIncarnation(); id != "" && id != r.nudgedFor {
+		r.nudgedFor = id
+		r.cfg.Clerk.Nudge(budget.All)
+	}
+}
+
 // Disconnected says that the link to the leader is closed.
 func (r *Rounds) Disconnected() {
 	r.mu.Lock()
@@ -119,6 +148,8 @@ func (r *Rounds) Next() quota.Micros {
 type Round struct {
 	// Request is for the leader. It is nil if there is nothing to send, or no connection.
 	Request *budget.Request
+	// NextIncarnation goes with Request. It is the store's incarnation, unless that is the one passed to Connected.
+	NextIncarnation string
 
 	sealed budget.Round
 	// err says what has failed before the request was sent.
@@ -129,6 +160,7 @@ type Round struct {
 // unknown outcome.
 func (r *Rounds) Begin(ctx context.Context) *Round {
 	round := new(Round)
+	r.nudgeAfterLoss()
 	wall := r.cfg.Wall() // before the store call, because the ages of copies are measured from here
 	round.err = r.timed(ctx, "seal what was spent", func(ctx context.Context) (err error) {
 		round.sealed, err = r.cfg.Clerk.Begin(ctx, r.cfg.Now())
@@ -149,6 +181,7 @@ func (r *Rounds) Begin(ctx context.Context) *Round {
 		round.sealed.Wall = wall
 		round.sealed.Leaving = r.departure != nil
 		round.Request = r.departure.trim(&round.sealed.Request)
+		round.NextIncarnation = r.nextIncarnation()
 	}
 	return round
 }

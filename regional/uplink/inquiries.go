@@ -18,7 +18,7 @@ func (r *rounds) inquire(ctx context.Context) {
 		if in == nil {
 			continue
 		}
-		if resp, err := r.book(ctx, &in.Request); err == nil { // rounds meet the same errors, and log them
+		if resp, err := r.book(ctx, &in.Request, ""); err == nil { // rounds meet the same errors, and log them
 			r.EndInquiry(in, resp)
 		}
 		_ = pause(ctx, agentloop.InquiryPause)

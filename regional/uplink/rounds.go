@@ -160,7 +160,7 @@ func (r *rounds) round(ctx context.Context) {
 	var resp *budget.Response
 	var err error
 	if round.Request != nil {
-		resp, err = r.book(ctx, round.Request)
+		resp, err = r.book(ctx, round.Request, round.NextIncarnation)
 	}
 	err = r.End(ctx, round, resp, err)
 	if (err != nil || resp != nil) && ctx.Err() == nil {
@@ -168,14 +168,16 @@ func (r *rounds) round(ctx context.Context) {
 	}
 }
 
-func (r *rounds) book(ctx context.Context, req *budget.Request) (*budget.Response, error) {
+func (r *rounds) book(ctx context.Context, req *budget.Request, nextIncarnation string) (*budget.Response, error) {
 	to := r.route.Load()
 	if to == nil {
 		return nil, errLinkClosed
 	}
 	ctx, cancel := context.WithTimeout(ctx, bookTimeout)
 	defer cancel()
-	m, err := to.link.classLists.book(ctx, quoratev1.NewBudgetClient(to.link.conn), r.sender(to), req)
+	from := r.sender(to)
+	from.NextIncarnation = nextIncarnation
+	m, err := to.link.classLists.book(ctx, quoratev1.NewBudgetClient(to.link.conn), from, req)
 	if err != nil {
 		return nil, fmt.Errorf("book at %s: %w", to.link.endpoint, err)
 	}

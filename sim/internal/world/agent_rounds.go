@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/quorate/quorate/coordinator/budget"
+	"github.com/quorate/quorate/coordinator/planner"
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/regional/agentloop"
 	"github.com/quorate/quorate/sim/internal/bookcheck"
@@ -234,7 +235,7 @@ func (r *rounds) send(round *agentloop.Round) {
 	w := r.a.region.w
 	region := r.a.region.name
 	l := r.leader
-	incarnation := r.incarnation
+	from := planner.Sender{Region: region, Incarnation: r.incarnation, NextIncarnation: round.NextIncarnation}
 	r.noteHanding(round.Request.Handed)
 	r.a.traceRound(round.Request)
 	if l == nil || r.isOutOfTime() { // disconnected or timed out while sealing
@@ -246,7 +247,7 @@ func (r *rounds) send(round *agentloop.Round) {
 		req := *round.Request
 		postdate(&req, w.budgets.skipped-skipped)
 		r.a.region.lines.noteReport(l, &req)
-		l.book(region, incarnation, &req, func(resp *budget.Response, err error) {
+		l.book(from, &req, func(resp *budget.Response, err error) {
 			madeAt := w.truth.Books().Now()
 			w.send(nodeName, region, func() {
 				r.a.region.lines.noteAge(resp, w.wall()-madeAt)
@@ -374,7 +375,8 @@ func (r *rounds) inquire() {
 		})
 	}
 	w.send(region, nodeName, func() {
-		l.book(region, r.incarnation, &in.Request, func(resp *budget.Response, _ error) {
+		from := planner.Sender{Region: region, Incarnation: r.incarnation}
+		l.book(from, &in.Request, func(resp *budget.Response, _ error) {
 			w.send(nodeName, region, func() { end(resp) })
 		})
 	})

@@ -57,13 +57,13 @@ func (l *leader) observeClock(region string, wall quota.Micros) {
 const awaitClocksFor = 10 * quota.Second
 
 // book answers a round.
-func (l *leader) book(region, incarnation string, req *budget.Request, answer func(*budget.Response, error)) {
+func (l *leader) book(from planner.Sender, req *budget.Request, answer func(*budget.Response, error)) {
 	w := l.w
 	if !l.leads() {
 		answer(nil, errNotLeader)
 		return
 	}
-	round, err := l.books.Open(l.ledger, planner.Sender{Region: region, Incarnation: incarnation}, req)
+	round, err := l.books.Open(l.ledger, from, req)
 	if err != nil {
 		answer(nil, err)
 		return
