@@ -27,9 +27,13 @@ func (e *Enforcer) bypassesStore(p *plan) bool {
 }
 
 // degrade records that the in-memory fallback decides the request, and matches it again if there are newer rules.
+// The region can have adopted those while the request waited, and the in-memory buckets follow them.
 func (t *task) degrade() {
+	adopted := t.e.snap.Load()
 	if newer := t.e.newerRules(); newer != nil {
 		t.planBy(t.e.newSnapshot(newer))
+	} else if adopted.Version > t.snap.Version {
+		t.planBy(adopted)
 	}
 	t.degraded = true
 }

@@ -3,6 +3,7 @@ package enforce
 import (
 	"fmt"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -248,4 +249,11 @@ func TestAStoreThatWorksInPartDoesNotHandOutTheRefillOfMemory(t *testing.T) {
 		t.Errorf("%d requests pass in two minutes, want a burst of 60, the refill of 120, and at most 60 more", admitted)
 	}
 	w.want("such a key has the store's whole bucket", false, w.decide(60, d("user=bob")))
+}
+
+// The agent forgets the bucket of a share that an edit has ended, so the old rules would find a new advance each time.
+func TestARequestThatHasWaitedGetsNoPartOfAShareThatHasEnded(t *testing.T) {
+	w := newBoundedWorld(t, 1)
+	w.slow = func() { w.adopt(strings.Replace(boundedRules, "standing_share: 1", "standing_share: 0", 1)) }
+	w.want("by the adopted rules", true, w.decide(5, d("user=ann")))
 }
