@@ -125,6 +125,7 @@ func (b *Books) chargeOne(charged []quota.Key, e Entry, began quota.Micros) []qu
 // refuse records a denied request, which may cause a customer.refused event.
 func (b *Books) refuse(denied Entry) {
 	a := b.open(denied.Key)
+	b.catchUpMeterOf(denied.Key, a)
 	b.apply(denied.Key, a, func() []Event { return a.refuse(&b.accountContext, denied) })
 	b.behaviour.requireFit(b, a) // the request may have named a smaller plan
 }

@@ -67,12 +67,18 @@ func (b *Books) finalMeterOf(a *account) *account {
 	return b.view(p.MeterKey(a.key))
 }
 
+// catchUpMeterOf applies a pending edit of the rules to the final meter of a budget. Call it before an operation that
+// checks the budget's thresholds, or the meter may still have its former name or period.
+func (b *Books) catchUpMeterOf(k quota.Key, a *account) {
+	if p, hasMeter := b.meters.ofBudget[a.limit.Class()]; hasMeter && b.lag.Shards != 0 {
+		b.caughtUp(p.MeterKey(k))
+	}
+}
+
 // applyCharge is apply for an operation that books an entry. If the account is a final meter, it then checks the
 // thresholds of the customer's budgets.
 func (b *Books) applyCharge(k quota.Key, a *account, operation func() []Event) {
-	if p, hasMeter := b.meters.ofBudget[a.limit.Class()]; hasMeter && b.lag.Shards != 0 {
-		b.caughtUp(p.MeterKey(k)) // the last edit may have renamed it
-	}
+	b.catchUpMeterOf(k, a)
 	b.apply(k, a, operation)
 	for _, p := range b.meters.ofMeter[a.limit.Class()] {
 		budget := b.caughtUp(p.BudgetKey(k))

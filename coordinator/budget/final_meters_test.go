@@ -114,6 +114,17 @@ func TestANewAnchorOfBothAccountsSendsNoWarningForAnEstimate(t *testing.T) {
 	w.wantWarnings(100) // the meter's period is no longer the budget's
 }
 
+func TestAnAmendmentRightAfterAnEditSendsNoWarningForAnEstimate(t *testing.T) {
+	monthly := meteredPlans(finalMeter, finalMeter)
+	w := newShop(t, quota.NewestVersion, strings.ReplaceAll(monthly, "unit: month", "unit: day"))
+	w.postChanges(Change{Key: annsCounter, Anchor: new(rules.Date(20260101))})
+	w.bookFree(85)
+	w.bookFinal(2)
+	w.edit(monthly)
+	w.postChanges(Change{Key: annsCounter, Anchor: new(rules.Date(0))})
+	w.wantWarnings()
+}
+
 func TestEstimatesCountWithoutOneFittingMeter(t *testing.T) {
 	daily := strings.Replace(finalMeter, "month", "day", 1)
 	thousands := strings.Replace(finalMeter, "counts:", "hits_per_request: 1000, counts:", 1)
