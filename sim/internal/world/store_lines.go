@@ -38,6 +38,8 @@ type lines struct {
 	marked map[string]string
 	// wipe empties the store, and rollBack reverts it to the last call of replicate.
 	wipe, rollBack func()
+	// replicatedIn is the incarnation of the store to which rollBack returns.
+	replicatedIn int
 }
 
 func newLines(r *region) *lines {
@@ -64,6 +66,7 @@ func (l *lines) replicate() {
 	replica := l.store.Clone()
 	rolledBack := l.seen.Replica()
 	marks := maps.Clone(l.marks)
+	l.replicatedIn = l.r.lives
 	l.rollBack = func() {
 		l.rollBackMarks(marks)
 		l.loseStore(l.unreported())
@@ -82,6 +85,9 @@ func (l *lines) lose(all bool) {
 		l.wipe()
 	default:
 		l.rollBack()
+		if l.replicatedIn != l.r.lives { // in Redis, a line names the incarnation of its last answer
+			l.store.Distrust()
+		}
 	}
 }
 
