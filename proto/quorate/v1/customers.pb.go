@@ -2053,8 +2053,8 @@ type UsageRow struct {
 	Id     string            `protobuf:"bytes,1,opt,name=id,proto3" json:"id,omitempty"`
 	Keys   map[string]string `protobuf:"bytes,2,rep,name=keys,proto3" json:"keys,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"bytes,2,opt,name=value"`
 	Budget string            `protobuf:"bytes,3,opt,name=budget,proto3" json:"budget,omitempty"`
-	// Without fixed windows it has no start and no end. Then charged is what counts against the limit now, and for a prepaid
-	// budget all that was ever charged.
+	// A prepaid budget has UTC months. Under a token bucket or a sliding window, it has no start and no end, and charged
+	// is what counts against the limit now.
 	Period *CustomerPeriod `protobuf:"bytes,4,opt,name=period,proto3" json:"period,omitempty"`
 	// True if the period has ended. Then the row's amounts never change.
 	Closed bool `protobuf:"varint,5,opt,name=closed,proto3" json:"closed,omitempty"`
@@ -2315,10 +2315,11 @@ type CustomerEvent struct {
 	Budget string `protobuf:"bytes,6,opt,name=budget,proto3" json:"budget,omitempty"`
 	// The threshold in percent of limit, 0 for other types.
 	Threshold uint32 `protobuf:"varint,7,opt,name=threshold,proto3" json:"threshold,omitempty"`
-	// Only budgets in fixed windows have periods.
+	// Only for fixed windows, and for the end of a prepaid budget's month.
 	PeriodStart *timestamppb.Timestamp `protobuf:"bytes,8,opt,name=period_start,json=periodStart,proto3" json:"period_start,omitempty"`
 	PeriodEnd   *timestamppb.Timestamp `protobuf:"bytes,9,opt,name=period_end,json=periodEnd,proto3" json:"period_end,omitempty"`
-	// For a prepaid budget, limit is the balance after the last top-up, and charged what is gone of that.
+	// For a prepaid budget, limit is the balance after the last top-up, and charged what is gone of that. At the end of
+	// its month, limit is 0, and charged is the month's usage.
 	Limit   float64 `protobuf:"fixed64,10,opt,name=limit,proto3" json:"limit,omitempty"`
 	Charged float64 `protobuf:"fixed64,11,opt,name=charged,proto3" json:"charged,omitempty"`
 	// The part of charged that the balance has paid.

@@ -63,10 +63,10 @@ meanings:
   CustomerEvent.domain: The domain of the rules.
   CustomerEvent.keys: The keys that name the customer.
   CustomerEvent.threshold: The threshold in percent of `limit`, and 0 for other types.
-  CustomerEvent.period_start: When the period began. Only budgets in fixed windows have periods.
+  CustomerEvent.period_start: When the period began. Only for fixed windows, and in `period.ended` of a prepaid budget.
   CustomerEvent.period_end: The first moment of the next period.
-  CustomerEvent.limit: The customer's limit. For a prepaid budget, it is the balance after the last top-up.
-  CustomerEvent.charged: What the period has charged. For a prepaid budget, it is what is gone of `limit`.
+  CustomerEvent.limit: The customer's limit. For a prepaid budget, it is the balance after the last top-up, but 0 in `period.ended`.
+  CustomerEvent.charged: What the period has charged. For a prepaid budget, it is what is gone of `limit`, except in `period.ended`.
   CustomerEvent.from_balance: The part of `charged` that the balance has paid.
   CustomerEvent.balance: What top-ups have left.
   CustomerEvent.shortened: At the end of a period, true if a restore from a backup has lost a part of its usage.
@@ -140,5 +140,5 @@ meanings:
   UsageRow.keys: The keys that name the customer.
   UsageRow.budget: The name of the limit or the counter, empty for the only limit of a rule.
   UsageRow.period: >-
-    The period and its amounts. Without fixed windows it has no `start` and no `end`. Then `charged` is what counts
-    against the limit now, and for a prepaid budget all that was ever charged.
+    The period and its amounts. A prepaid budget has UTC months. Under a token bucket or a sliding window, it has no
+    `start` and no `end`, and `charged` is what counts against the limit now.
