@@ -157,6 +157,21 @@ func TestARemoteChargePaysWithoutStoreOrSession(t *testing.T) {
 	}
 }
 
+func TestARequestThatTheStoreDecidesWhileItCatchesUpIsNotDegraded(t *testing.T) {
+	w := newCreditWorld(t)
+	w.e.Lost(w.now, 0)
+	w.now += 2 * time.Second
+	w.comeBack(4)
+	r := w.begin(d("user=ann"))
+	if len(r.charges) != 1 || r.charges[0].ID.Session != 0 {
+		t.Fatalf("have the charges %+v, want one of the fallback", r.charges)
+	}
+	r.answer(quota.ChargePaid)
+	if w.want("paid", false, r.finish()).Degraded {
+		t.Error("the answer says that the store was unavailable")
+	}
+}
+
 func TestOnlyAPaymentRenewsACredit(t *testing.T) {
 	w := newCreditWorld(t)
 	w.e.Remote().SetUp(false)

@@ -65,6 +65,7 @@ func (t *task) resumeWithoutStore() stage {
 		}
 	}
 	if errors.Is(t.err, errNotAsked) && !t.e.outage.Down() && !t.e.bypassesStore(&t.plan) {
+		t.degraded = false
 		return stageAsk // the store is only catching up, and can decide the request's other limits
 	}
 	return stageFallBack
