@@ -319,7 +319,7 @@ func (a *agent) admitFromMemory(c *caller, k quota.Key, l *rules.Limit, cost quo
 	}
 	if isFull {
 		a.owedFull[k] += cost
-		if !c.req.Settle { // settlements are never denied
+		if !c.req.Settle && !l.Settle { // these costs are never denied
 			m := ratecheck.FromMemory{Agent: a.name, Key: k, Cost: cost, Came: c.came}
 			m.Part = r.largestPart(k, a.local.Agents())
 			m.IsBounded = policy == rules.OnStoreFailureBounded
