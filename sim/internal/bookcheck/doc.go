@@ -13,6 +13,7 @@
 //	        agents divide no more than the standing allowance. Of a local-first budget, each has its part of what was
 //	        left when it last heard, or of the standing allowance.
 //	Booked  Each charge is booked once. Only a fault of its region loses one, and at most two allowances for each window.
+//	        What a refund has freed for another charge counts once.
 //	Time    The time of the books is never far ahead of the true time.
 //
 // Left returns what a central limiter with the same bookings has left. Nothing here is safe for concurrent use.

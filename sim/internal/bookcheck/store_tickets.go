@@ -69,6 +69,7 @@ func (s *Store) recovered(bk *budget.Booking) (all []*charge) {
 		for _, ch := range s.ticketed[t] {
 			if s.faults > 0 { // the store lost it, and may have admitted the same amount again
 				ch.checked = 0
+				ch.recovered = ch.hasTicket
 			}
 			all = append(all, ch)
 		}
