@@ -18,6 +18,8 @@ type staleHint struct {
 	region string
 	key    quota.Key
 	what   string
+	// isOverdue is set for usage that the store would have dropped by now, if its clock were not slow.
+	isOverdue bool
 }
 
 // checkHints checks the promise Hints. It prolongs a run that ends while hints are on their way, for as long as a
@@ -33,6 +35,10 @@ func (w *World) checkHints() {
 		stale = w.staleHints(slices.DeleteFunc(slices.Clone(regions), (*region).cannotReport))
 	}
 	for _, s := range stale {
+		if s.isOverdue {
+			w.tolerances.Apply(tolerance.SlowStoreClock, s.key)
+			continue
+		}
 		w.violate("Hints", "%s has %s of %s", s.region, s.what, s.key)
 	}
 }
@@ -57,8 +63,8 @@ func (w *World) staleHints(regions []*region) (all []staleHint) {
 	for _, r := range regions {
 		for _, a := range w.budgets.reader.Answer(0, books, r.name, &budget.Request{Lookups: keys}).Lookups {
 			for _, want := range a.Hints {
-				if what := r.lines.compareHint(want, books.Usage(want.Key)); what != "" {
-					all = append(all, staleHint{r.name, want.Key, what})
+				if what, isOverdue := r.lines.compareHint(want, books.Usage(want.Key)); what != "" {
+					all = append(all, staleHint{r.name, want.Key, what, isOverdue})
 				}
 			}
 		}
@@ -67,24 +73,26 @@ func (w *World) staleHints(regions []*region) (all []staleHint) {
 }
 
 // compareHint says how the store's hint of a key differs from that of the books, and is empty if it may stay as it is.
-func (l *lines) compareHint(want budget.Hint, u budget.Usage) string {
+// For isOverdue, see staleHint.
+func (l *lines) compareHint(want budget.Hint, u budget.Usage) (what string, isOverdue bool) {
 	verdicts, _ := l.store.Judge(l.time(), []budget.Ask{{Key: want.Key}})
 	have := verdicts[0]
 	if lastingTerms(have.Terms) != lastingTerms(want.Terms) {
-		return fmt.Sprintf("the terms %+v instead of %+v", have.Terms, want.Terms)
+		return fmt.Sprintf("the terms %+v instead of %+v", have.Terms, want.Terms), false
 	}
 	endsSoon := want.Lasts > 0 && want.Lasts < tolerance.HintClock(u.Counted.Rate.Per)
 	if !u.Counted.IsLocalFirstBudget() || !u.Counted.InFixedWindows() || endsSoon {
-		return ""
+		return "", false
 	}
 	booked := have.Used + have.AbovePlan - (have.Allowance - have.Room)
 	total := want.Terms.Total(u.Limit)
 	isNearlySpent := total-want.Used <= total/10
 	isTooHigh := booked > want.Used && !l.overlong.Has(budget.ShardOf(want.Key))
 	if isTooHigh || isNearlySpent && booked < want.Used {
-		return fmt.Sprintf("the usage %v instead of %v", booked, want.Used)
+		isOverdue = isTooHigh && have.Lasts > 0 && have.Lasts <= l.r.clock.Lag(have.Age)
+		return fmt.Sprintf("the usage %v instead of %v", booked, want.Used), isOverdue
 	}
-	return ""
+	return "", false
 }
 
 // noteAge takes a response that arrives, and the age of the books' time in it. A hint says how long its usage lasts, so

@@ -1,0 +1,54 @@
+package world
+
+import (
+	"testing"
+
+	"github.com/quorate/quorate/coordinator/budget"
+	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/sim/internal/tolerance"
+	"github.com/quorate/quorate/sim/vclock"
+)
+
+// A clock that is slow by 0.49 % loses 85 minutes in twelve days.
+func TestASlowClockExcusesAHintOnlyForTheTimeThatItHasLost(t *testing.T) {
+	const minute = 60 * quota.Second
+	const age = 12 * 24 * 60 * minute
+	for _, tt := range []struct {
+		reason string
+		ppm    int64
+		left   quota.Micros
+		want   string
+	}{
+		{"a right clock would have dropped it", -4900, 80 * minute, ""},
+		{"a right clock would keep it too", -4900, 90 * minute, "Hints"},
+		{"the clock is right", 0, 80 * minute, "Hints"},
+		{"the clock is fast", 4900, 80 * minute, "Hints"},
+	} {
+		w := newShop(t, monthlyHundred+", enforcement: local_first}", "eu")
+		eu := w.region("eu")
+		w.request(eu, 0, 1, "")
+		w.pass(10 * quota.Second)
+		w.tolerances.Happen(tolerance.ClockError)
+		shown := eu.time()
+		eu.clock = vclock.NewClock(0, tt.ppm)
+		eu.clock.Step(w.loop.Now(), shown-eu.time())
+
+		k := w.keys[0].account
+		stale := budget.Hint{Key: k, Used: quota.Whole(19), Lasts: age + tt.left, Next: age + tt.left}
+		storeHint(eu.lines, eu.lines.time()-age, stale)
+		w.checkHints()
+		if have := broken(w); have != tt.want {
+			t.Errorf("%s: have %q broken, want %q", tt.reason, have, tt.want)
+		}
+	}
+}
+
+// storeHint puts a hint into a store as of some time. The line stays in step with the books, so no resync follows.
+func storeHint(l *lines, at quota.Micros, h budget.Hint) {
+	shard := budget.ShardOf(h.Key)
+	only := budget.Only(shard)
+	next := l.store.Clone().Seal(only, only, 1)[0]
+	l.store.Seal(only, only, next.Prev)
+	answer := budget.Answer{Shard: shard, To: next.Prev, Last: next.Prev, Hints: []budget.Hint{h}, Mark: next.Mark}
+	l.store.Apply(at, []budget.Answer{answer})
+}
