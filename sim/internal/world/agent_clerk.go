@@ -109,6 +109,7 @@ func (a *agent) isShadow(k quota.Key) bool {
 func (c clerk) Undo(_ quota.Micros, s budget.Stray) {
 	c.r.strays[&s.Asks[0]] = c.r.a.region.w.trackedNow()
 	c.r.strayAsks[&s.Asks[0]] = s.Asks
+	c.r.abandonedAt[&s.Asks[0]] = c.r.a.region.w.loop.Now()
 	c.r.clerk.Undo(c.r.now(), s)
 	if _, isQueued := c.r.strayAsks[&s.Asks[0]]; !isQueued {
 		for i := range s.Asks {
@@ -122,13 +123,15 @@ func (r *rounds) undone(asks []budget.Ask, net []quota.Tokens, certain bool) {
 	a := r.a
 	a.traceUndone(asks, net, certain)
 	tr := r.strays[&asks[0]]
+	waited := a.region.w.loop.Now() - r.abandonedAt[&asks[0]]
+	delete(r.abandonedAt, &asks[0])
 	delete(r.strays, &asks[0])
 	delete(r.strayAsks, &asks[0])
 	if !certain {
 		a.region.w.count("calls undone in doubt")
 		tr.had(unknown)
 		for i := range asks {
-			r.checkDoubt(tr, &asks[i], net[i])
+			r.checkDoubt(tr, &asks[i], net[i], waited)
 		}
 	}
 	r.hasWaived = false
@@ -141,8 +144,9 @@ func (r *rounds) undone(asks []budget.Ask, net []quota.Tokens, certain bool) {
 	}
 }
 
-// checkDoubt checks the refund of an ask whose outcome the store cannot determine.
-func (r *rounds) checkDoubt(tr *trackedRequest, a *budget.Ask, givenBack quota.Tokens) {
+// checkDoubt checks the refund of an ask whose outcome the store cannot determine. waited is the time since the
+// agent gave up on its call.
+func (r *rounds) checkDoubt(tr *trackedRequest, a *budget.Ask, givenBack quota.Tokens, waited quota.Micros) {
 	w := r.a.region.w
 	seen := r.a.region.lines.seen
 	switch {
@@ -163,7 +167,7 @@ func (r *rounds) checkDoubt(tr *trackedRequest, a *budget.Ask, givenBack quota.T
 		return
 	case a.Cost <= 0 || a.Settles: // the agent has counted it again
 	case r.a.hasLeft || a.Made <= r.a.region.lines.knownFrom:
-		w.tolerances.Apply(tolerance.UntracedCall, a.Key)
+		w.tolerances.ApplySince(tolerance.UntracedCall, a.Key, waited)
 	default:
 		seen.Waived(a, givenBack)
 	}

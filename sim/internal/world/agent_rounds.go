@@ -25,6 +25,8 @@ type rounds struct {
 	strays map[*budget.Ask]*trackedRequest
 	// strayAsks maps the same keys to all asks of the stray.
 	strayAsks map[*budget.Ask][]budget.Ask
+	// abandonedAt maps them to the true time at which the agent gave up on the call.
+	abandonedAt map[*budget.Ask]quota.Micros
 	// hasWaived is set if the clerk waived a cost of the stray that it is undoing.
 	hasWaived bool
 	// issuedAt holds the true time at which each ticket was issued.
@@ -71,6 +73,7 @@ func (a *agent) newRounds() *rounds {
 	}
 	r := &rounds{a: a, life: a.lives, strays: map[*budget.Ask]*trackedRequest{}}
 	r.strayAsks = map[*budget.Ask][]budget.Ask{}
+	r.abandonedAt = map[*budget.Ask]quota.Micros{}
 	r.issuedAt = map[budget.Ticket]quota.Micros{}
 	r.adding = map[int]unconfirmed{}
 	r.part = bookcheck.NewPart(a.region.w.violate)
