@@ -25,12 +25,6 @@ func (c *Clock) Read(now quota.Micros) quota.Micros {
 	return c.origin + d + d/quota.PPM*quota.Micros(c.ppm) + d%quota.PPM*quota.Micros(c.ppm)/quota.PPM
 }
 
-// Lag returns how far the clock falls behind the true time while it advances by d. It is 0 unless the clock is slow.
-func (c *Clock) Lag(d quota.Micros) quota.Micros {
-	slow := float64(max(0, -c.ppm))
-	return quota.Micros(float64(d) * slow / (quota.PPM - slow))
-}
-
 // rebase sets since to now. The clock shows the same as before.
 func (c *Clock) rebase(now quota.Micros) { c.origin, c.since = c.Read(now), now }
 

@@ -89,10 +89,20 @@ func (l *lines) compareHint(want budget.Hint, u budget.Usage) (what string, isOv
 	isNearlySpent := total-want.Used <= total/10
 	isTooHigh := booked > want.Used && !l.overlong.Has(budget.ShardOf(want.Key))
 	if isTooHigh || isNearlySpent && booked < want.Used {
-		isOverdue = isTooHigh && have.Lasts > 0 && have.Lasts <= l.r.clock.Lag(have.Age)
+		isOverdue = isTooHigh && have.Lasts > 0 && have.Lasts <= l.r.clockLag(have.Age)
 		return fmt.Sprintf("the usage %v instead of %v", booked, want.Used), isOverdue
 	}
 	return "", false
+}
+
+// clockLag returns how far the store's clock falls behind the true time while it advances by d. It is 0 unless the
+// clock is slow.
+func (r *region) clockLag(d quota.Micros) quota.Micros {
+	advancesInASecond := r.clock.Read(r.w.loop.Now()+quota.Second) - r.time()
+	if advancesInASecond <= 0 || advancesInASecond >= quota.Second {
+		return 0
+	}
+	return quota.Micros(float64(d) * float64(quota.Second-advancesInASecond) / float64(advancesInASecond))
 }
 
 // noteAge takes a response that arrives, and the age of the books' time in it. A hint says how long its usage lasts, so
