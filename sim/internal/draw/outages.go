@@ -9,11 +9,14 @@ import (
 )
 
 // OnlyStoresFail is for the runs that the promise Outage judges: a strict bucket with default settings, whose stores
-// are down or slow, and no event that Guarantees excepts from that promise. They are a third of all runs with such
-// faults.
+// are down or slow, and no event that Guarantees excepts from that promise. They are over a third of all runs with
+// such faults.
 var OnlyStoresFail = add(Feature{
 	Name: "only stores fail", Not: all(Calm, Long, OlderVersion),
-	When: func(w *World) bool { return w.source("only stores fail").IntN(8) < 3 },
+	When: func(w *World) bool {
+		r := w.source("only stores fail")
+		return r.IntN(8) < 3 || r.IntN(16) == 0
+	},
 })
 
 // Outages of the first region. Overshoot that grows with their length, their number or the agents shows only in these.
