@@ -47,6 +47,16 @@ func (c *Checker) Waived(agent string, id quota.ChargeID) {
 	c.end(owed)
 }
 
+// Unpaid returns the sum of a key's credits that have not ended.
+func (c *Checker) Unpaid(k quota.Key) (sum quota.Tokens) {
+	for name, owed := range c.credits {
+		if name.key == k {
+			sum += owed.Cost
+		}
+	}
+	return sum
+}
+
 // Dropped records that an edit may have ended the limit of a credit.
 func (c *Checker) Dropped(agent string, k quota.Key) { delete(c.credits, creditName{agent, k}) }
 

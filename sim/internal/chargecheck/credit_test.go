@@ -21,12 +21,13 @@ func TestASecondCreditNeedsTheFirstToHaveEnded(t *testing.T) {
 		reason string
 		after  quota.Micros
 		answer func(*Checker)
-		want   string // part of the violation, if any
+		unpaid quota.Tokens // by both agents, after the answer
+		want   string       // part of the violation, if any
 	}{
-		{"no answer", 0, func(*Checker) {}, "a second hit"},
-		{"a payment", 0, pay, ""},
-		{"a waiver once the limit can have filled", 2 * quota.Second, waive, ""},
-		{"an earlier waiver", 2*quota.Second - 1, waive, "is waived before"},
+		{"no answer", 0, func(*Checker) {}, 2 * quota.Token, "a second hit"},
+		{"a payment", 0, pay, quota.Token, ""},
+		{"a waiver once the limit can have filled", 2 * quota.Second, waive, quota.Token, ""},
+		{"an earlier waiver", 2*quota.Second - 1, waive, quota.Token, "is waived before"},
 	} {
 		var loop vclock.Loop
 		var violations []string
@@ -39,6 +40,9 @@ func TestASecondCreditNeedsTheFirstToHaveEnded(t *testing.T) {
 		c.Sent("eu", id)
 		c.Repays("eu", id)
 		tt.answer(c)
+		if have := c.Unpaid(price.Key); have != tt.unpaid || c.Unpaid("api|user=bob") != 0 {
+			t.Errorf("%s: ann owes %v, want %v, and nothing of bob", tt.reason, have, tt.unpaid)
+		}
 		c.Credited("eu", price)
 
 		have := strings.Join(violations, "; ")

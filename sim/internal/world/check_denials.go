@@ -121,10 +121,7 @@ func (w *World) checkServed(k int) {
 	offered, wrong := ServedCounts(w.healed && w.plan.Served >= w.plan.Heal)
 	w.counts[offered] += int(t.served.offered.Floor())
 	w.counts[wrong] += int(t.served.wrong.Floor())
-	most := t.served.offered/tolerance.DeniedAtHalf + quota.Token
-	for _, owed := range t.owedAtStart {
-		most += owed
-	}
+	most := t.served.offered/tolerance.DeniedAtHalf + quota.Token + t.debtAtStart()
 	if t.served.wrong > most {
 		w.violate("Denials", "at half of its limit, %v of %v tokens of %s were wrongly denied",
 			t.served.wrong, t.served.offered, w.keys[k].key)

@@ -81,3 +81,27 @@ func TestAPlanLimitsItsWrongDenials(t *testing.T) {
 		}
 	}
 }
+
+func TestHitsOnCreditCountAsADebtUntilTheyAreRepaid(t *testing.T) {
+	w := healthyWorld(t, "unit: second, requests_per_unit: 2", 4, 60*quota.Second)
+	us := w.region("us")
+	us.outage(5*quota.Second, false)
+	w.happen(Event{Kind: plan.Cut, Region: "us"})
+	w.pass(2 * quota.Second)
+	var admitted quota.Tokens
+	for _, a := range us.agents {
+		if w.admits(a, 1) {
+			admitted += quota.Token
+		}
+	}
+	w.recordDebts()
+	if have := w.audit.keys[0].debtAtStart(); have != admitted || admitted == 0 {
+		t.Errorf("the debt is %v, and the region, which has no share, has admitted %v", have, admitted)
+	}
+	w.net.HealAll()
+	w.pass(40 * quota.Second)
+	w.recordDebts()
+	if have := w.audit.keys[0].debtAtStart(); have != 0 {
+		t.Errorf("the debt is still %v", have)
+	}
+}

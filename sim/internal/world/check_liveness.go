@@ -64,10 +64,7 @@ func (w *World) checkFinalDenials(k int) {
 		}
 	}
 	t := w.audit.keys[k]
-	most := t.finalOffered/tolerance.DeniedBelowLimit + 5*quota.Token
-	for _, owed := range t.owedAtStart { // it was admitted before, and all regions pay it back
-		most += owed
-	}
+	most := t.finalOffered/tolerance.DeniedBelowLimit + 5*quota.Token + t.debtAtStart()
 	if wants <= 0.75*limit.Steady(limit.Capacity).PerSecond() && t.finalWrong > most {
 		w.violate("Denials", "after healing, %v of %v tokens of %s were wrongly denied",
 			t.finalWrong, t.finalOffered, w.keys[k].key)

@@ -174,13 +174,16 @@ func (w *World) owed(k quota.Key) (sum quota.Tokens) {
 	return sum
 }
 
-// recordDebts records what each region owes when the measurement of its fair share begins.
+// recordDebts records what regions and agents owe when the measurement of fair shares begins.
 func (w *World) recordDebts() {
 	for i, k := range w.keys {
+		if k.account != "" {
+			continue
+		}
+		current := w.current(w.life(k))
+		w.audit.keys[i].creditsAtStart = w.charges.Unpaid(current)
 		for _, r := range w.regions {
-			if k.account == "" {
-				w.audit.keys[i].owedAtStart[r.name] = r.debt(w.current(w.life(k)))
-			}
+			w.audit.keys[i].owedAtStart[r.name] = r.debt(current)
 		}
 	}
 }
