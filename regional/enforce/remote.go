@@ -158,6 +158,9 @@ func stateOf(v *bucket.Verdict, at quota.Micros) quota.BucketState {
 }
 
 // isStrictBucket reports whether a limit is a token bucket that the regions divide.
-func isStrictBucket(l *rules.Limit) bool {
-	return !l.Whole && l.Window == 0 && !l.InFixedWindows() && l.Rate.Tokens > 0 && !l.IsBudget()
+func isStrictBucket(l *rules.Limit) bool { return !l.Whole && isBucket(l) }
+
+// isBucket reports whether a limit is a rate limit with a token or leaky bucket.
+func isBucket(l *rules.Limit) bool {
+	return l.Window == 0 && !l.InFixedWindows() && l.Rate.Tokens > 0 && !l.IsBudget()
 }

@@ -8,7 +8,7 @@ import (
 )
 
 // After a long outage, the store holds tokens that agents have admitted from memory, and not charged yet. Until they
-// have, a strict token or leaky bucket admits a request only if the agent's own bucket does: see outage.IsCatchingUp.
+// have, a token or leaky bucket admits a request only if the agent's own bucket does: see outage.IsCatchingUp.
 // So does one whose debt the agent cannot charge to a store that works in part: see outage.IsOverdue.
 
 // reserveParts takes the costs of the next store call from the agent's own buckets, if the store may lack charges. It
@@ -38,7 +38,7 @@ func (t *task) reserveParts(g *group) (reserved []*item, ok bool) {
 
 // keepsToPart reports whether the store may hold tokens of an item that were admitted from memory.
 func (t *task) keepsToPart(it *item) bool {
-	if it.ask.Cost <= 0 || it.ask.Settle || it.paidRemotely || it.budget || !isStrictBucket(it.limit) {
+	if it.ask.Cost <= 0 || it.ask.Settle || it.paidRemotely || it.budget || !isBucket(it.limit) {
 		return false
 	}
 	if !t.e.outage.IsCatchingUp(t.now) {

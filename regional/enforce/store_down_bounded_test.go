@@ -95,9 +95,12 @@ func TestAShareThatIsKnownToBeLentStaysSoWithoutTheLeader(t *testing.T) {
 }
 
 func TestAfterALongOutageAnAgentKeepsToItsPart(t *testing.T) {
-	for _, policy := range []string{"bounded", "local"} {
+	for _, policy := range []string{
+		"bounded, standing_share: 1", "local, standing_share: 1",
+		"local, enforcement: per_region", "local, enforcement: local_first",
+	} {
 		w := newWorld(t, `{domain: api, descriptors: [{key: user, rate_limit: {unit: minute, requests_per_unit: 60,
-  quota: {standing_share: 1, on_store_failure: `+policy+`}}}]}`)
+  quota: {on_store_failure: `+policy+`}}}]}`)
 		w.comeBack(4)
 		w.fail = ErrStoreDown
 		w.e.Lost(w.now, 0)
