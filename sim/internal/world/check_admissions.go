@@ -263,13 +263,19 @@ func (a *audit) checkReserved(r *region, k quota.Key, v bucket.Verdict) {
 	if v.Holding == bucket.OnStanding && (lr == nil || lr.Confirmed < w.truth.Current().Version) {
 		reserved = reserved.Add(w.lowered(acct)) // it was away, and uses its part of the old limit
 	}
-	if !reserved.Covers(v.Capacity.In(reserved.Rate.Per)) {
+	if !isWithinReserved(v.Capacity, reserved) {
 		if r.overdue() {
 			w.count("leases used after their end")
 			return
 		}
 		w.violateFor("Lease", k, "%s admits with %v of %s and the ledger counts %v", r.name, v.Capacity, k, reserved)
 	}
+}
+
+// isWithinReserved compares capacities at the precision of the region, which is a millionth of a token in its period.
+// After a change of unit, its sleeping share rounds a lease of 0.000002 a minute up to 0.000001 a second.
+func isWithinReserved(used, reserved quota.Capacity) bool {
+	return reserved.In(used.Rate.Per).Covers(used)
 }
 
 // entry checks the ledger after an entry was committed.
