@@ -46,7 +46,6 @@ var ownNeeds = map[string][]string{
 	"adopted-by-the-first":            {"edits of rules and weights", "two agents in each region"},
 	"full-again-in-each-outage":       {"on_store_failure: local_full"},
 	"outage-starts-full":              {"store outages", "on_store_failure: local"},
-	"unseen-keys-are-full":            {"edits of rules and weights"},
 	"refund-sent-again":               {"refunds of rates", "lost replies of stores"},
 	"refund-above-the-burst":          {"refunds of rates"},
 	"refund-frees-too-much":           {"settlements of rates", "sliding windows"},

@@ -17,7 +17,7 @@ var outageMutants = []Mutant{{
 		Old:  "debt == 0 && f.owed == 0",
 		New:  "f.owed == 0",
 	}},
-	Test: Test{Package: "sim/internal/world", Name: "TestFlapsDoNotRenewTheAdvanceOnALentShare"},
+	Test: Test{Package: "regional/enforce", Name: "TestOnlyTheStoresLevelRenewsAnAdvance"},
 }, {
 	Name:   "no-catch-up",
 	Breaks: "The first agent that finds the store again spends what the others have admitted from memory.",

@@ -41,6 +41,7 @@ var shareMutants = []Mutant{
 			Old:  "!u.idle(now.clock) || o.Tokens > 0 {",
 			New:  "false {",
 		}},
+		Test: Test{Package: "coordinator/ledger", Name: "TestAHiddenRuleReturnsNoSpentShares"},
 	}, {
 		Name:   "limit-of-one-key-starts-anew",
 		Breaks: "When a temporary limit is over, the key's account opens with a full pool, though the regions may have spent these tokens before.",

@@ -251,6 +251,7 @@ func TestARecoveredStoreDoesNotHandOutWhatMemoryHasSpent(t *testing.T) {
 		}
 		w.admits(w.region("eu").agents[0], 180)
 		w.admits(w.region("ap").agents[0], 180)
+		w.pass(millisecond) // a first debt makes each agent poll at once, and only one is to find the store
 		us.back()
 		us.agents[0].local.RefreshSoon()
 		for range 5 {
@@ -263,7 +264,7 @@ func TestARecoveredStoreDoesNotHandOutWhatMemoryHasSpent(t *testing.T) {
 	}
 }
 
-// The share of us is lent to eu, so its store never repays an advance. The client comes only while that store is down.
+// Most of the share of us is lent to eu. The client comes to us only while its store is down.
 func TestFlapsDoNotRenewTheAdvanceOnALentShare(t *testing.T) {
 	p := outagePlan("unit: second, requests_per_unit: 100", 2, 70*quota.Second)
 	p.Events = nil
