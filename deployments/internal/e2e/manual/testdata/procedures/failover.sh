@@ -15,7 +15,7 @@ evacuate_lost_eu
 await says 'quota held by eu' quoratectl doctor
 await says '^agents *ok *2 agents' quoratectl doctor
 
-#@ The tokens that it held count as spent
+#@ What it held of a rate limit counts as spent
 await says 200 check us-1 needs-both-shares 70
 
 #@ Start the region's Redis and coordinator
