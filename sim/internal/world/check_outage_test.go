@@ -265,7 +265,7 @@ func TestARecoveredStoreDoesNotHandOutWhatMemoryHasSpent(t *testing.T) {
 }
 
 // Most of the share of us is lent to eu. The client comes to us only while its store is down.
-func TestFlapsDoNotRenewTheAdvanceOnALentShare(t *testing.T) {
+func TestFlapsAddAtMostTheBurstOfALentShare(t *testing.T) {
 	p := outagePlan("unit: second, requests_per_unit: 100", 2, 70*quota.Second)
 	p.Events = nil
 	p.Deadline = 20 * millisecond
