@@ -246,7 +246,7 @@ func (l *Log) list(now quota.Micros, q Question) (all []Key) {
 		l.finds[rules.PartOfKey(q.Find)] = now + wantedFor
 	}
 	find := strings.ToLower(q.Find)
-	for _, e := range l.sorted(now, q.Order) {
+	for _, e := range l.listed(now, q.Order) {
 		if len(all) == q.Limit {
 			break
 		}
@@ -261,6 +261,21 @@ func (l *Log) list(now quota.Micros, q Question) (all []Key) {
 			all = append(all, k)
 		}
 	}
+	return all
+}
+
+// listed returns all entries in the order of a list. For Denied, that is by the count which the list shows: the score
+// is a rate, and lacks the reports since the last Tick.
+func (l *Log) listed(now quota.Micros, o Order) []*entry {
+	all := l.sorted(now, o)
+	if o != Denied {
+		return all
+	}
+	denied := make(map[*entry]float64, len(all))
+	for _, e := range all {
+		_, denied[e] = e.sum(60, secondOf(now))
+	}
+	slices.SortStableFunc(all, func(a, b *entry) int { return cmp.Compare(denied[b], denied[a]) })
 	return all
 }
 
