@@ -1,10 +1,12 @@
 package redisbucket
 
 import (
+	"strings"
 	"testing"
 
 	"github.com/quorate/quorate/coordinator/budget"
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/regional/enforce"
 	"github.com/quorate/quorate/regional/redisbucket/redistest"
 )
 
@@ -40,6 +42,51 @@ func TestLinesFromASnapshotWaitForAnAnswerUnlessRedisIsDurable(t *testing.T) {
 		r.answer([]budget.Batch{r.sealAnnsLine()})
 		wantServed("after the answer", true)
 		r.wantBooked("ann", map[bool]quota.Tokens{false: 4, true: 6}[isDurable])
+	}
+}
+
+// Nothing reads the region's state after the failover, so each call is the first to meet the promoted replica.
+func TestLinesOnAPromotedClusterNodeWaitForAnAnswer(t *testing.T) {
+	t.Parallel()
+	c := redistest.RunCluster(t, 3, true)
+	key := in(0, 1)[0] // on the first node
+	take := func(ask budget.Ask) func(*Store) (bool, error) {
+		return func(s *Store) (bool, error) {
+			res, err := s.Take(t.Context(), enforce.Take{Budgets: []budget.Ask{ask}})
+			return res.Admitted, err
+		}
+	}
+	var batchID uint64
+	add := func(s *Store) (bool, error) {
+		batchID++
+		charge := spend(key, 1)
+		batch := budget.Batch{Shard: budget.ShardOf(key), ID: batchID, Entries: []budget.Entry{charge.Entry(-1)}}
+		return s.budgets.Add(t.Context(), batch)
+	}
+	calls := map[string]func(*Store) (accepted bool, err error){
+		"a check":                   take(spend(key, 1)),
+		"a plain check":             take(strictCheck(key, 1)),
+		"a refund without a ticket": add,
+	}
+	stores := map[string]*Store{}
+	for name, call := range calls {
+		stores[name] = newStrictRegion(t, c.URL()).store
+		book(t, stores[name].budgets)
+		if accepted, err := call(stores[name]); !accepted || err != nil {
+			t.Fatalf("%s before the failover: have %t, %v", name, accepted, err)
+		}
+	}
+
+	replacePrimary(t, c)
+
+	for name, call := range calls {
+		eventually(t, "the new primary answers "+name, func() bool {
+			accepted, err := call(stores[name])
+			if accepted {
+				t.Errorf("%s is accepted, although the line may have lost writes", name)
+			}
+			return err == nil || strings.Contains(err.Error(), "ELSEWHERE")
+		})
 	}
 }
 

@@ -4,6 +4,7 @@
 --
 -- Names from prepended files: prelude.lua (apart).
 apart = true
+local NOT_ARRIVED = 'ELSEWHERE the partition has not arrived' -- see cluster_moves.go
 local function node()
   local id = redis.pcall('CLUSTER', 'MYID')
   if type(id) == 'string' then return id end

@@ -6,8 +6,8 @@
 -- misplaced gets the state's fields 'node' (where the partition was last verified) and 'of' (the region's incarnation).
 -- It returns an error reply, or nothing if the call may proceed. region.lua or here.lua calls it.
 --
--- Names from prepended files: prelude.lua (the variable misplaced) and node.lua (node).
+-- Names from prepended files: prelude.lua (the variable misplaced) and node.lua (node, NOT_ARRIVED).
 function misplaced(arrivedAt, of)
-  if arrivedAt ~= node() then return redis.error_reply('ELSEWHERE the partition has not arrived') end -- see cluster_moves.go
+  if arrivedAt ~= node() then return redis.error_reply(NOT_ARRIVED) end
   if of ~= table.remove(ARGV) then return redis.error_reply('ELSEWHERE the region has moved on from this partition') end
 end
