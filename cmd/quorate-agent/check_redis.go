@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"net"
+	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -58,6 +59,9 @@ func checkRedis(c *cobra.Command, o options, warnings []string) error {
 	case errors.As(err, new(net.Error)):
 		return cli.Fail(cli.Unavailable, err,
 			"Check the address, the firewall, and whether the server requires TLS (rediss://).")
+	case err != nil && strings.Contains(err.Error(), "CLUSTERDOWN"):
+		return cli.Fail(cli.Unavailable, err,
+			"A primary has failed or has just restarted, or a slot has no node. Run redis-cli --cluster check.")
 	case err != nil:
 		return cli.Fail(cli.No, err, "")
 	}

@@ -51,6 +51,17 @@ func TestCheckRedis(t *testing.T) {
 	}
 }
 
+func TestCheckRedisFindsAClusterThatIsDownUnreachable(t *testing.T) {
+	c := redistest.RunCluster(t, 3, false)
+	if _, err := c.Nodes[0].Do("CLUSTER", "DELSLOTS", "0"); err != nil {
+		t.Fatal(err)
+	}
+	code, stdout, stderr := run(t.Context(), "check-redis", "--redis", c.URL())
+	if code != cli.Unavailable || !strings.Contains(stderr, "redis-cli --cluster check") {
+		t.Errorf("have %d:\n%s%s", code, stdout, stderr)
+	}
+}
+
 func TestPasswordFilesAreReadForEachConnection(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "token")
 	write := func(text string) {

@@ -1,6 +1,7 @@
 package redisbucket
 
 import (
+	"errors"
 	"strings"
 	"testing"
 
@@ -88,6 +89,39 @@ func TestLinesOnAPromotedClusterNodeWaitForAnAnswer(t *testing.T) {
 			return err == nil || strings.Contains(err.Error(), "ELSEWHERE")
 		})
 	}
+}
+
+// A restarted node keeps its id, and answers CLUSTERDOWN for two seconds. The store connects to it in that time.
+func TestAClusterNodeFromASnapshotAdmitsNothing(t *testing.T) {
+	t.Parallel()
+	c := redistest.RunCluster(t, 3, false)
+	key := in(0, 1)[0] // on the first node
+	ofBudget := newStrictRegion(t, c.URL()).store
+	book(t, ofBudget.budgets)
+	ofRate := openAt(t, c.URL(), nil)
+	takes := map[*Store]enforce.Take{
+		ofBudget: {Budgets: []budget.Ask{spend(key, 1)}},
+		ofRate:   of(connected(t, ofRate), ask(key, 1, full(per(0, day, 10)))),
+	}
+	for s, request := range takes {
+		if !take(t, s, request).Admitted {
+			t.Fatalf("%+v is denied before the restart", request)
+		}
+	}
+	said(t, c.Nodes[0], "SAVE")
+	succeed(t, c.Nodes[0].Restart(true))
+
+	eventually(t, "the node answers both stores", func() bool {
+		hasAnswered := true
+		for s, request := range takes {
+			res, err := s.Take(t.Context(), request)
+			if res.Admitted {
+				t.Errorf("%+v is admitted from the snapshot", request)
+			}
+			hasAnswered = hasAnswered && (err == nil || errors.Is(err, enforce.ErrStale))
+		}
+		return hasAnswered
+	})
 }
 
 // ageAnswers makes the lines look as in a new incarnation, without ending that of the buckets.
