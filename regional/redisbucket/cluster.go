@@ -31,6 +31,7 @@ type clustered struct {
 	primaries   primaries                   // of the last check; guarded by reading
 	tidied      atomic.Uint32
 	denying     denyingKeys
+	stall       stall
 }
 
 // part is one partition.

@@ -71,6 +71,11 @@ func (c *clustered) apply(ctx context.Context, incarnation string, asks []bucket
 	if err != nil {
 		return nil, fmt.Errorf("apply in regional store: %w", err)
 	}
+	if c.stall.err() != nil {
+		var cancel context.CancelFunc
+		ctx, cancel = context.WithTimeout(ctx, c.s.cfg.Budget) // enough for the nodes that answer
+		defer cancel()
+	}
 	cmds := make([]redis.Cmder, len(asks))
 	var watched []int
 	for i := range asks {
