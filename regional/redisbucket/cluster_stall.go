@@ -15,7 +15,8 @@ import (
 // for a node that hangs would delay the discovery of its successor.
 const rereadTrips = 4
 
-// stall is a circuit breaker for the calls to all nodes, whose trial call, the reread, delays no caller. The zero value is closed.
+// stall is a circuit breaker for the calls to all nodes, whose trial call, the reread, runs in the background.
+// The zero value lets all calls through.
 type stall struct {
 	mu        sync.Mutex
 	cause     error         // nil if there is no stall

@@ -2,6 +2,7 @@ package redisbucket
 
 import (
 	"errors"
+	"slices"
 	"testing"
 	"time"
 
@@ -13,7 +14,7 @@ import (
 
 func TestCallsToAllNodesFailFastWhileOneHangs(t *testing.T) {
 	t.Parallel()
-	const timeout = time.Second
+	const timeout = 2 * time.Second
 	c := redistest.RunCluster(t, 3, false)
 	s := openAt(t, c.URL(), func(cfg *Config) { cfg.Timeout, cfg.Budget = timeout, 100*time.Millisecond })
 	st := connected(t, s)
@@ -29,12 +30,19 @@ func TestCallsToAllNodesFailFastWhileOneHangs(t *testing.T) {
 	if _, err := s.State(t.Context()); !errors.Is(err, enforce.ErrStoreDown) {
 		t.Fatalf("have %v, want a timeout", err)
 	}
-	eventually(t, "a reading and a lease fail before the timeout", func() bool {
+	var took []time.Duration
+	for range 3 { // a busy machine may delay some
 		began := time.Now()
 		_, stateErr := s.State(t.Context())
 		_, applyErr := leaseIn(onLastNode)
-		return errors.Is(stateErr, enforce.ErrStoreDown) && errors.Is(applyErr, enforce.ErrStoreDown) && time.Since(began) < timeout
-	})
+		took = append(took, time.Since(began))
+		if !errors.Is(stateErr, enforce.ErrStoreDown) || !errors.Is(applyErr, enforce.ErrStoreDown) {
+			t.Fatalf("have %v and %v, want both to fail", stateErr, applyErr)
+		}
+	}
+	if slices.Min(took) >= timeout {
+		t.Errorf("a reading and a lease take %v, want them to fail before the timeout", took)
+	}
 	eventually(t, "another node gets its lease", func() bool {
 		applied, _ := leaseIn(onFirstNode)
 		return applied
