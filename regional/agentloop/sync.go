@@ -7,6 +7,7 @@ import (
 
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/regional/bucket"
+	"github.com/quorate/quorate/regional/enforce"
 	"github.com/quorate/quorate/regional/lease"
 )
 
@@ -255,7 +256,7 @@ func (l *Loop) endAcked(x *exchange, err error) state {
 
 // end ends a sync. The keeper knows of err already, and so does Events.Problem if it is one.
 func (l *Loop) end(x *exchange, err error) state {
-	l.setLeaderUp(err == nil)
+	l.setLeaderUp(err == nil || errors.Is(err, enforce.ErrStoreDown)) // remote charges need no store
 	switch {
 	case x.storeErr != nil:
 		err = errors.Join(x.storeErr, err)

@@ -53,7 +53,7 @@ func newRemote(e *Enforcer, cfg *RemoteConfig) *Remote {
 	return &Remote{cfg: *cfg, e: e, client: client, credits: remotecharge.NewCredits(e.cfg.MaxLocalKeys, client)}
 }
 
-// SetUp says whether the last sync has succeeded. If not, requests make no charges.
+// SetUp says whether the leader can be reached. If not, requests make no charges.
 func (r *Remote) SetUp(isUp bool) { r.client.SetUp(isUp) }
 
 // Unsent returns the charges and results for the leader, each once.

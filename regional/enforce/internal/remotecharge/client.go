@@ -33,7 +33,7 @@ type Client struct {
 	byKey      map[quota.Key]keyLoad
 	byRule     map[string]int
 	unsent     []*Charge
-	// isUp is false from a failed sync or an unanswered charge until the leader is heard again.
+	// isUp is false after a broken stream, a refused sync or an unanswered charge, until the next sync or result.
 	isUp bool
 }
 
