@@ -32,8 +32,8 @@ type ChargeID struct {
 	Process uint64
 	// Number is unique within the process.
 	Number uint64
-	// Session is that of the region which sends or receives the charge. It is 0 for an agent that decides without its
-	// store, because the region's session ends some seconds into an outage.
+	// Session is that of the region which sends or receives the charge. It is 0 during an outage of the region's
+	// store, or of a part of it, because the session then ends after some seconds.
 	Session SessionID
 	Key     Key
 	Cost    Tokens

@@ -104,11 +104,9 @@ func (t *task) chargeRemotely() (next stage, ok bool) {
 	if !t.mayChargeRemotely() {
 		return 0, false
 	}
-	g := &t.enforced
 	denied, how := t.denials()
 	if how == byCharge {
-		if !g.again && slices.ContainsFunc(denied, (*item).isCached) {
-			t.askAgain(g) // a cached denial may be stale, and says nothing of the other limits
+		if t.discardCached(denied) {
 			return stageAsk, true
 		}
 		t.remote.withoutStore = false
@@ -116,13 +114,23 @@ func (t *task) chargeRemotely() (next stage, ok bool) {
 	}
 	switch how {
 	case byCharge:
-		t.observe(g, true)
+		t.observe(&t.enforced, true)
 		return stageAwaitCharge, true
 	case noRemedy:
 		return t.deny(), true
 	default:
 		return 0, false
 	}
+}
+
+// discardCached prepares a new store call if the cache has denied one of some items, and reports whether it has. Such a
+// denial may be stale, and says nothing of the other limits.
+func (t *task) discardCached(denied []*item) bool {
+	if t.enforced.again || !slices.ContainsFunc(denied, (*item).isCached) {
+		return false
+	}
+	t.askAgain(&t.enforced)
+	return true
 }
 
 func (it *item) isCached() bool { return it.answeredAt == 0 }
@@ -254,7 +262,7 @@ func (t *task) orderFor(it *item) remotecharge.Order {
 		Limit:  claim.Limit,
 		Within: t.timeLeft(t.remote.longestWait) - t.transit(),
 	}
-	if !t.remote.withoutStore {
+	if it.connected() {
 		m.ID.Session = claim.Session
 		m.Bucket = stateOf(&it.v, it.answeredAt)
 		m.Bucket.Reserve = t.e.remote.reserves.ForCharge(t.useOf(it), it.ask.Standing.Burst, t.e.agents())
@@ -281,6 +289,7 @@ func (t *task) awaitCharge(ctx context.Context) stage {
 		r.risks.Promise(ask.Key, -need(&ask))
 	}
 	t.remote.promised = nil
+	t.pauseDeniedKeys()
 	if ctx.Err() == nil {
 		t.askAgain(&t.enforced)
 	}

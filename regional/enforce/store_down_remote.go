@@ -3,10 +3,12 @@ package enforce
 import (
 	"context"
 	"errors"
+	"slices"
 	"time"
 
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/coordinator/rules"
+	"github.com/quorate/quorate/regional/bucket"
 	"github.com/quorate/quorate/regional/enforce/internal/outage"
 )
 
@@ -23,24 +25,51 @@ const longestPause = time.Second
 
 // chargeWithoutStore makes a remote charge for each limit that the fallback denies, and reports whether it has.
 func (t *task) chargeWithoutStore(ctx context.Context) bool {
-	if ctx.Err() != nil || !t.mayWait || !t.mayChargeRemotely() || !t.e.remote.client.IsUp() {
+	denied := t.payableDenials(ctx)
+	if len(denied) == 0 {
 		return false
-	}
-	var denied []*item
-	for _, it := range t.enforced.items {
-		switch {
-		case it.count.early != "", it.over() && !t.mayChargeWithoutStore(it):
-			return false
-		case it.over():
-			denied = append(denied, it)
-		}
 	}
 	t.remote.withoutStore = true
 	return t.openCharges(denied) == byCharge
 }
 
-// mayChargeWithoutStore reports whether a remote charge may pay for an item that the fallback denies.
-func (t *task) mayChargeWithoutStore(it *item) bool {
+// chargeWithoutSession makes the same charges for a request that the store has denied, if the leader answers but the
+// region has no session. That lasts for as long as one node of a Redis Cluster is down, because a renewal needs all
+// nodes. ok is false if the denial stands.
+func (t *task) chargeWithoutSession(ctx context.Context) (next stage, ok bool) {
+	if t.e.connected(t.snap.now()) {
+		return 0, false
+	}
+	denied := t.payableDenials(ctx)
+	isFinal := func(it *item) bool { return it.connected() || it.v.Holding == bucket.Denied }
+	if len(denied) == 0 || slices.ContainsFunc(denied, isFinal) {
+		return 0, false
+	}
+	if t.discardCached(denied) {
+		return stageAsk, true
+	}
+	t.remote.withoutStore = false
+	return stageAwaitCharge, t.openCharges(denied) == byCharge
+}
+
+// payableDenials returns the limits that deny a request, if charges without a session may pay for all of them.
+func (t *task) payableDenials(ctx context.Context) (denied []*item) {
+	if ctx.Err() != nil || !t.mayWait || !t.mayChargeRemotely() || !t.e.remote.client.IsUp() {
+		return nil
+	}
+	for _, it := range t.enforced.items {
+		switch {
+		case it.count.early != "", it.over() && !t.isPayable(it):
+			return nil
+		case it.over():
+			denied = append(denied, it)
+		}
+	}
+	return denied
+}
+
+// isPayable reports whether a charge without a session may pay for a denied item.
+func (t *task) isPayable(it *item) bool {
 	if !t.mayBePaidElsewhere(it) || !t.isPatient(it) || t.remote.chargeOf(it.ask.Key) != nil {
 		return false
 	}
@@ -57,13 +86,17 @@ func (t *task) mayBePaidElsewhere(it *item) bool {
 	return !wasDenied || since >= min(it.refillTime()/2, longestPause)
 }
 
-// resumeWithoutStore returns the stage after the results of such charges have come.
-func (t *task) resumeWithoutStore() stage {
+// pauseDeniedKeys begins that pause for the keys of the request's denied charges without a session.
+func (t *task) pauseDeniedKeys() {
 	for _, charge := range t.remote.charges {
-		if outcome, _ := charge.Outcome(); outcome == quota.ChargeDenied {
+		if outcome, _ := charge.Outcome(); outcome == quota.ChargeDenied && charge.ID.Session == 0 {
 			t.e.remote.risks.Spent(t.now, charge.ID.Key)
 		}
 	}
+}
+
+// resumeWithoutStore returns the stage after the results of the fallback's charges have come.
+func (t *task) resumeWithoutStore() stage {
 	if errors.Is(t.err, errNotAsked) && !t.e.outage.Down() && !t.e.bypassesStore(&t.plan) {
 		t.degraded = false
 		return stageAsk // the store is only catching up, and can decide the request's other limits

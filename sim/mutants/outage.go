@@ -54,4 +54,22 @@ var outageMutants = []Mutant{{
 		New:  "false",
 	}},
 	Test: Test{Package: "regional/enforce", Name: "TestAStoreThatWorksInPartDoesNotHandOutTheRefillOfMemory"},
+}, {
+	Name:   "no-charge-on-a-healthy-node",
+	Breaks: "While one node of a Redis Cluster is down, small limits deny all keys on the others.",
+	Edits: []Edit{{
+		File: "regional/enforce/store_down_remote.go",
+		Old:  "if t.e.connected(t.snap.now()) {",
+		New:  "if true {",
+	}},
+	Test: Test{Package: "regional/enforce", Name: "TestARemoteChargePaysForWhatTheStoreDeniesWithoutASession"},
+}, {
+	Name:   "store-failure-silences-the-leader",
+	Breaks: "A sync that fails in the store stops remote charges, although the leader answers.",
+	Edits: []Edit{{
+		File: "regional/agentloop/sync.go",
+		Old:  "errors.Is(err, enforce.ErrStoreDown)",
+		New:  "errors.Is(err, enforce.ErrStoreDown) && false",
+	}},
+	Test: Test{Package: "regional/agentloop", Name: "TestOnlyAFailureOfTheLeaderStopsRemoteCharges"},
 }}

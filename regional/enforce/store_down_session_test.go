@@ -1,0 +1,62 @@
+package enforce
+
+import (
+	"testing"
+	"time"
+
+	"github.com/quorate/quorate/coordinator/quota"
+)
+
+// newLapsedWorld has a store and a leader that answer, but no session, as while one node of a Redis Cluster is down.
+// The region has no share of its limit of 2 a minute.
+func newLapsedWorld(t *testing.T, cluster quota.ClusterVersion, options string) *remoteWorld {
+	w := newRemoteWorldAt(t, cluster, remoteRules(2, "minute", options))
+	w.now += time.Minute
+	return w
+}
+
+func TestARemoteChargePaysForWhatTheStoreDeniesWithoutASession(t *testing.T) {
+	w := newLapsedWorld(t, quota.NewestVersion, "")
+	share := w.takeBeside("org=acme", 0)
+	r := w.begin(d("user=ann"), d("org=acme"))
+	if len(r.charges) != 1 || r.charges[0].ID.Session != 0 {
+		t.Fatalf("have the charges %+v, want one without a session", r.charges)
+	}
+	r.answer(quota.ChargePaid)
+	if w.want("paid", false, r.finish()).Degraded {
+		t.Error("the answer says that the store was unavailable")
+	}
+	w.wantCounted("paid")
+	w.wantLevel("org=acme", share-1)
+}
+
+func TestADeniedChargeWithoutASessionPausesItsKey(t *testing.T) {
+	w := newLapsedWorld(t, quota.NewestVersion, "")
+	r := w.begin(d("user=ann"))
+	r.answer(quota.ChargeDenied)
+	w.want("denied", true, r.finish())
+	w.want("in the pause", true, w.begin(d("user=ann")).finish())
+	w.wantCounted("denied")
+
+	w.now += longestPause
+	if r = w.begin(d("user=ann")); len(r.charges) != 1 {
+		t.Errorf("have %d charges after the pause, want 1", len(r.charges))
+	}
+}
+
+func TestWhenADenialWithoutASessionStands(t *testing.T) {
+	partitioned := newLapsedWorld(t, quota.NewestVersion, "")
+	partitioned.e.Remote().SetUp(false)
+	for name, w := range map[string]*remoteWorld{
+		"no leader":           partitioned,
+		"an older cluster":    newLapsedWorld(t, quota.OutageVersion-1, ""),
+		"on_disconnect: deny": newLapsedWorld(t, quota.NewestVersion, "on_disconnect: deny"),
+		"another policy":      newLapsedWorld(t, quota.NewestVersion, "on_store_failure: deny"),
+	} {
+		r := w.begin(d("user=ann"))
+		w.want(name, true, r.finish())
+		if len(r.charges) != 0 {
+			t.Errorf("%s: have the charges %+v, want none", name, r.charges)
+		}
+	}
+}
