@@ -152,3 +152,16 @@ func (a *account) trimTimeline(dropped ...Period) {
 		}
 	}
 }
+
+// evictFromTimeline is trimTimeline for the oldest closed period. A stretch that reaches into a later period loses only
+// its amount. Its times stay, because the charge of a refund that was netted in it may still be on its way.
+func (newestVersion) evictFromTimeline(a *account, oldest Period) {
+	spansEnd := func(s Stretch) bool { return oldest.mayHave(s.From) && !oldest.mayHave(s.To) }
+	i := slices.IndexFunc(a.timeline, spansEnd)
+	if i < 0 {
+		a.trimTimeline(oldest)
+		return
+	}
+	a.timeline = slices.Clone(a.timeline[i:]) // a copy by rolledOver shares it
+	a.timeline[0].Net = 0
+}

@@ -35,3 +35,31 @@ func TestAWaitingRefundLeavesLaterChargesAloneWhenPeriodsBegin(t *testing.T) {
 		}
 	}
 }
+
+// A region nets the refund of a charge of 1, which is still in an agent's memory, against an earlier charge of 20. Both
+// arrive late, and the 20 are refunded after the period of their request has been evicted.
+func TestARefundFindsANettedChargeAfterAnEviction(t *testing.T) {
+	monthly := toppedUpAccount(t).limit
+	for version, want := range map[quota.ClusterVersion]int{quota.OutageVersion - 1: 1, quota.NewestVersion: 0} {
+		on := func(month time.Month, day int) *accountContext {
+			at := contextOn(t, monthly, month, day)
+			at.version = Config{Cluster: version}.behaviour()
+			return at
+		}
+		march := on(time.March, 9)
+		a := &account{limit: monthly, at: march.now}
+		a.charge(march, Entry{Net: tokens(5), Made: march.now}, never)
+		first, second := on(time.March, 31).now, on(time.April, 1).now
+		a.charge(on(time.April, 2), Entry{Net: tokens(19), Made: first, Netted: second}, never)
+		for _, month := range []time.Month{time.May, time.June} {
+			a.advance(on(month, 2))
+		}
+
+		july := on(time.July, 2)
+		a.charge(july, Entry{Net: tokens(1), Made: second}, never)
+		a.refund(july, Entry{Net: -tokens(20), Made: first})
+		if a.period.Charged != tokens(want) {
+			t.Errorf("version %d: July has charged %v, want %d", version, a.period.Charged, want)
+		}
+	}
+}

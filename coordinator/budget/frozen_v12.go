@@ -20,3 +20,6 @@ func (version12) noteImported(*account, quota.Tokens) {}
 
 // indexFinalMeters finds none, so estimates count towards all thresholds.
 func (version12) indexFinalMeters(*rules.Set) finalMeters { return finalMeters{} }
+
+// evictFromTimeline also removes a stretch that reaches into a later period, so a refund can miss a late charge.
+func (version12) evictFromTimeline(a *account, oldest Period) { a.trimTimeline(oldest) }
