@@ -293,8 +293,12 @@ func (w *World) checkRecall(acct *ledger.Account, t *tally) {
 		return
 	}
 	t.recalled++
-	takes := tolerance.RecallTakes + acct.Limit().Window // slots are given back when they are free
+	takes := tolerance.RecallTakes + longestSlotUse(acct.Limit().Window) // slots are given back when they are free
 	if t.recalled == int(takes/quota.Second) {
 		w.violate("Liveness", "after a minute, regions still have more of %s than its lowered limit", acct.Key)
 	}
 }
+
+// longestSlotUse returns how long an admission can hold its slot of a sliding window. The manual lets a slot come free
+// late by 1/64 of the window, and a clock be slow by 1 %.
+func longestSlotUse(window quota.Micros) quota.Micros { return window + window/64 + window/100 }

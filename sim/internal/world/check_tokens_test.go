@@ -29,3 +29,29 @@ func TestALowerLimitIsNotInForceIfItsRuleIsRemovedBefore(t *testing.T) {
 		t.Error("eu is held to 20, although nobody has recalled its lease of 30")
 	}
 }
+
+// With more than 64 slots in use, they come free in steps of 1/64 of the window, and the leader asks once a minute.
+func TestARecallMayWaitForSlotsThatComeFreeLate(t *testing.T) {
+	const window = ", unit: hour, quota: {algorithm: sliding_window_log}"
+	w := newShop(t, "requests_per_unit: 1000"+window, "eu", "us")
+	eu := w.region("eu")
+	w.request(eu, 0, 64, "")
+	for range 81 { // ends just after such a step has begun
+		w.pass(10 * quota.Second)
+		w.request(eu, 0, 1, "")
+	}
+	w.request(eu, 0, 100, "")
+	w.pass(quota.Second)
+	l := w.leaders[len(w.leaders)-1]
+	lower := ledger.SetRules{Sources: shopRules("requests_per_unit: 20" + window)}
+	l.propose([]ledger.Op{lower}, func([]error) { l.soon() })
+
+	w.pass(3665 * quota.Second)
+	if w.audit.keys[0].recalled == 0 {
+		t.Fatal("the recall has ended within the window and a minute")
+	}
+	w.pass(120 * quota.Second)
+	if w.audit.keys[0].recalled != 0 || len(w.audit.violations) > 0 {
+		t.Errorf("the recall has taken %d s so far, with the violations %v", w.audit.keys[0].recalled, w.audit.violations)
+	}
+}
