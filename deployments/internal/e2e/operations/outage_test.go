@@ -62,19 +62,13 @@ func bucketOf(requests uint64, per time.Duration) quota.Capacity {
 	return quota.Capacity{Rate: quota.Rate{Tokens: tokens, Per: quota.MicrosOf(per)}, Burst: tokens}
 }
 
-// The Redis of a region with twelve agents hangs, and then flaps. With QUORATE_LONG, it hangs for two minutes.
-func TestStrictLimitsKeepTheirBoundWhileRedisFails(t *testing.T) {
-	const agents = 12
-	const rules = `{domain: shop, descriptors: [
-  {key: tiny, rate_limit: {unit: second, requests_per_unit: 2}},
-  {key: small, rate_limit: {unit: second, requests_per_unit: 4}},
-  {key: large, rate_limit: {unit: minute, requests_per_unit: 600}}]}`
+// startThreeRegions returns the agents of us, which share a Redis, and one each of eu and ap. The leader is far.
+func startThreeRegions(t *testing.T, rules, redisURL string, agents int) (us, others []*harness.Agent) {
+	t.Helper()
 	c := harness.StartCoordinators(t, harness.Config{Regions: []string{"ap", "eu", "us"}, Rules: []string{rules}})
 	leader := harness.Link(t, c.Endpoints, 80*time.Millisecond).Addr()
-	redis := redistest.Run(t)
-	var us, others []*harness.Agent
 	for i := range agents {
-		us = append(us, c.StartAgent(t, fmt.Sprint("us-", i), redis.URL(), leader, "--trust-query"))
+		us = append(us, c.StartAgent(t, fmt.Sprint("us-", i), redisURL, leader, "--trust-query"))
 	}
 	for _, name := range []string{"eu-1", "ap-1"} {
 		others = append(others, c.StartAgent(t, name, redistest.Run(t).URL(), leader, "--trust-query", harness.PatientRedis))
@@ -82,6 +76,18 @@ func TestStrictLimitsKeepTheirBoundWhileRedisFails(t *testing.T) {
 	for _, a := range append(others, us...) {
 		harness.AwaitReady(t, a.URL())
 	}
+	return us, others
+}
+
+// The Redis of a region with twelve agents hangs, and then flaps. With QUORATE_LONG, it hangs for two minutes.
+func TestStrictLimitsKeepTheirBoundWhileRedisFails(t *testing.T) {
+	const agents = 12
+	const rules = `{domain: shop, descriptors: [
+  {key: tiny, rate_limit: {unit: second, requests_per_unit: 2}},
+  {key: small, rate_limit: {unit: second, requests_per_unit: 4}},
+  {key: large, rate_limit: {unit: minute, requests_per_unit: 600}}]}`
+	redis := redistest.Run(t)
+	us, others := startThreeRegions(t, rules, redis.URL(), agents)
 
 	clients := []*greedyClient{
 		{query: "tiny=ann", hits: 1, limit: bucketOf(2, time.Second)},
