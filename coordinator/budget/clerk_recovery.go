@@ -3,18 +3,20 @@ package budget
 import "github.com/quorate/quorate/coordinator/quota"
 
 // When the store recovers, it knows nothing of what agents have admitted from memory until each has flushed that. The
-// first agent back would spend the others' parts of a local-first budget again. So during the recovery it keeps to its
-// part: it lets the store decide, but sets aside for each other agent as much as it would then have spent itself.
+// first agent back would spend the others' parts of a budget again. So during the recovery it lets the store decide,
+// but sets aside an amount for each other agent.
 //
-// Say 1,000 were left, there are four agents, and this one has admitted 200 from memory. A request for 50 sets aside
-// 3 × 250, and just fits. The next one does not, until the recovery is over.
+// Of a local-first budget, that is as much as it would then have spent itself. Say 1,000 were left, there are four
+// agents, and this one has admitted 200 from memory. A request for 50 sets aside 3 × 250, and just fits. The next one
+// does not, until the recovery is over.
+//
+// Of a strict budget, it is only what the agent has admitted from memory. That amount counts against the allowance, so
+// a larger one would deny customers who are far from their limit. If a request does not fit beside it, the agent wants
+// an allowance for both.
 //
 // All keys of a line recover if the store has not served it, and so does a key whose usage the agent has had in
-// memory. The latter covers an outage that is too short for a round to fail.
-
-// recoveryTakes is how long a recovery lasts. Other agents flush with their next round, which begins within
-// bookWithin, and takes a round trip to the leader.
-const recoveryTakes = 2 * quota.Second
+// memory. The latter covers an outage that is too short for a round to fail. The leader is told of the recovery of
+// lines, so that it recalls no allowance meanwhile (planner_recovery.go).
 
 // recoveringLines has the end of each line's recovery.
 type recoveringLines struct {
@@ -25,6 +27,17 @@ type recoveringLines struct {
 
 func (r *recoveringLines) has(now quota.Micros, shard int) bool {
 	return r.unreached.Has(shard) || now < r.until[shard]
+}
+
+// longest returns how much longer the recovery lasts, of some lines that the store has just answered for.
+func (r *recoveringLines) longest(now quota.Micros, reached Set) (d quota.Micros) {
+	if r.unreached&reached != 0 {
+		return recoveryTakes
+	}
+	for shard := range reached.Each() {
+		d = max(d, r.until[shard]-now)
+	}
+	return min(d, recoveryTakes) // a request that began after this round can have extended it
 }
 
 // extend begins the recovery of some lines anew.
@@ -43,8 +56,9 @@ func (r *recoveringLines) noteReached(now quota.Micros, reached Set) {
 // recoveringKey is the recovery of one key.
 type recoveringKey struct {
 	until quota.Micros
-	// spent is what the agent has lately flushed, or admitted through the store in a recovery, by recoverySlot. It counts
-	// against the agent's part even if it is booked. Otherwise the first agent to report would get a part of the others'.
+	// spent is what the agent has lately flushed, by recoverySlot. For a local-first budget, it includes what the store
+	// has admitted in a recovery. It counts even if it is booked. Otherwise the first agent to report would get a part of
+	// the others'.
 	spent splitSum
 }
 
@@ -54,6 +68,10 @@ func recoverySlot(now quota.Micros) sealNumber { return sealNumber(now/recoveryT
 func (r *recoveringKey) add(now quota.Micros, tokens quota.Tokens) {
 	r.spent.drop(recoverySlot(now) - 1)
 	r.spent.add(tokens, recoverySlot(now))
+}
+
+func (r *recoveringKey) lately(now quota.Micros) quota.Tokens {
+	return r.spent.since(recoverySlot(now) - 1)
 }
 
 // noteFlushed begins the recovery of a key whose usage has just moved from memory to the store.
@@ -66,24 +84,37 @@ func (r *recoveringKey) noteFlushed(now quota.Micros, tokens quota.Tokens) {
 
 // spentOfPart returns what counts against the part of one of several agents, given its unflushed usage.
 func (ce *cacheEntry) spentOfPart(now quota.Micros, unflushed quota.Tokens) quota.Tokens {
-	lately := ce.recovery.spent.since(recoverySlot(now) - 1)
-	return add(add(unflushed, lately), ce.inFlight)
+	return add(add(unflushed, ce.recovery.lately(now)), ce.inFlight)
 }
 
 // keepToPart raises the Aside of an ask by the other agents' parts, if its key is recovering. The caller holds the
 // lock.
 func (c *Clerk) keepToPart(now quota.Micros, a *Ask, ce *cacheEntry) {
 	isRecovering := a.Aside > 0 || now < ce.recovery.until || c.recovering.has(now, ShardOf(a.Key))
-	if !isRecovering || !a.Fallback.LocalFirst || a.isUnchecked() || a.canNeverFit() {
+	if !isRecovering || a.isUnchecked() || a.canNeverFit() {
 		return
 	}
 	others := quota.Tokens(c.cfg.Agents() - 1)
 	if others == 0 {
 		return
 	}
-	own := add(ce.spentOfPart(now, a.Aside), a.Need)
+	own := add(a.Aside, ce.recovery.lately(now))
+	if a.Fallback.LocalFirst {
+		own = add(ce.spentOfPart(now, a.Aside), a.Need)
+	}
 	a.forOthers = others * min(own, (quota.MaxTokens-a.Aside)/others)
 	a.Aside += a.forOthers
+}
+
+// keepsToPart reports whether an ask of a local-first budget is held to its agent's part.
+func (a *Ask) keepsToPart() bool { return a.Fallback.LocalFirst && a.forOthers > 0 }
+
+// allowanceNeeded returns the smallest allowance that an ask fits.
+func (a *Ask) allowanceNeeded() quota.Tokens {
+	if a.Fallback.LocalFirst {
+		return a.Need
+	}
+	return add(a.Need, a.forOthers)
 }
 
 // withoutOthers returns a verdict whose amounts leave out what its ask has set aside for other agents. Fits stays.
@@ -93,8 +124,8 @@ func withoutOthers(a *Ask, v Verdict) Verdict {
 	return v
 }
 
-// isDeniedForOthers reports whether an ask would have fitted but for the other agents' parts.
+// isDeniedForOthers reports whether an ask of a local-first budget would have fitted but for the other agents' parts.
 // v is from withoutOthers.
 func isDeniedForOthers(a *Ask, v *Verdict) bool {
-	return a.forOthers > 0 && !v.Fits && !v.Crowded && a.Need <= v.Spendable(a.Limit)
+	return a.keepsToPart() && !v.Fits && !v.Crowded && a.Need <= v.Spendable(a.Limit)
 }

@@ -124,3 +124,46 @@ func TestARecoveryLeavesEachAgentItsPartAndThenEnds(t *testing.T) {
 		}
 	}
 }
+
+func TestMemoryAndTheStoreSpendAStrictBudgetOnce(t *testing.T) {
+	for _, agents := range []int{2, 6} {
+		for _, spentInUS := range []int{0, 700} {
+			for _, oneWay := range []quota.Micros{step, 120 * millisecond} {
+				w, eu, us := newStrictWorld(t, agents)
+				w.oneWay = oneWay
+				a := w.ask(10, user("ann"))
+				eu.setStoreDown(true)
+				admitted := tokens(us.spend(spentInUS, 10, user("ann")))
+				admitted += eu.drainFor(5*quota.Second, a)
+
+				eu[0].storeDown = false
+				admitted += eu[:1].drainFor(1500*millisecond, a)
+				eu.setStoreDown(false)
+				admitted += eu.drainFor(4*recoveryTakes, a)
+				if admitted != tokens(1000) {
+					t.Errorf("%d agents, %d spent in us, one way %v: %v of 1000 are admitted", agents, spentInUS, oneWay, admitted)
+				}
+			}
+		}
+	}
+}
+
+func TestARecoveryOfAStrictBudgetDeniesOnlyWhatOthersMayHaveAdmitted(t *testing.T) {
+	w, eu, _ := newStrictWorld(t, 4)
+	eu.setStoreDown(true)
+	w.pass(2 * sweepEvery)
+	if !eu[0].insist(quota.Second, w.ask(50, user("ann"))) {
+		t.Fatal("50 are denied from memory")
+	}
+	eu.setStoreDown(false)
+
+	if !eu[0].admits(w.ask(300, user("new"))) {
+		t.Error("a customer without usage in memory is denied the standing allowance")
+	}
+	if !eu[0].admits(w.ask(100, user("ann"))) {
+		t.Error("100 are denied, although 300 - 4 × 50 are left of the allowance")
+	}
+	if !eu[0].insist(quota.Second, w.ask(400, user("ann"))) {
+		t.Error("the allowance does not grow beside what is set aside")
+	}
+}

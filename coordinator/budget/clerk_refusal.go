@@ -28,7 +28,7 @@ type totals map[quota.Key]quota.Tokens
 // wantAllowance queues an urgent request for the allowance that an ask needs. It returns false if the queue is full.
 func (c *Clerk) wantAllowance(a *Ask, v *Verdict) bool {
 	w := a.want()
-	w.Least = a.Need
+	w.Least = a.allowanceNeeded()
 	w.Total = max(a.Need, a.Cost)
 	if !c.want(atOnce, w) {
 		return false
@@ -40,7 +40,7 @@ func (c *Clerk) wantAllowance(a *Ask, v *Verdict) bool {
 // refused reports whether a recent refusal also answers an ask.
 func (c *Clerk) refused(now quota.Micros, a *Ask, v *Verdict) bool {
 	r, ok := c.refusals[a.Key]
-	return ok && now < r.until && a.Need >= r.need && v.Terms.Total(a.Limit) <= r.total
+	return ok && now < r.until && a.allowanceNeeded() >= r.need && v.Terms.Total(a.Limit) <= r.total
 }
 
 // cacheRefusals caches the refusals in a response, and drops expired ones.

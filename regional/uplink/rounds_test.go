@@ -47,6 +47,12 @@ func TestDoubtsAndTheirAnswersArrive(t *testing.T) {
 	}
 }
 
+func TestARoundTellsOfItsRecovery(t *testing.T) {
+	if sent := fromRound(nil, &budget.Request{RecoversFor: 3}); sent.GetRecoversForUs() != 3 {
+		t.Errorf("have %v", sent)
+	}
+}
+
 func TestMalformedAnswersReachNoStore(t *testing.T) {
 	for reason, change := range map[string]func(*quoratev1.LineAnswer){
 		"no such shard":         func(m *quoratev1.LineAnswer) { m.Shard = budget.Shards },

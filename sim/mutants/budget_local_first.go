@@ -60,6 +60,24 @@ var localBudgetMutants = []Mutant{{
 	}},
 	Test: Test{"coordinator/budget", "TestMemoryAndTheStoreSpendARemainderOnce"},
 }, {
+	Name:   "store-admits-a-strict-part-again",
+	Breaks: "The first agent back at its store spends the other agents' parts of a strict budget again.",
+	Edits: []Edit{{
+		File: "coordinator/budget/clerk_recovery.go",
+		Old:  "own := add(a.Aside, ce.recovery.lately(now))",
+		New:  "own := a.Aside",
+	}},
+	Test: Test{"coordinator/budget", "TestMemoryAndTheStoreSpendAStrictBudgetOnce"},
+}, {
+	Name:   "recall-overtakes-a-flush",
+	Breaks: "Another region is granted what the agents of a recovering store have admitted from memory.",
+	Edits: []Edit{{
+		File: "coordinator/budget/planner_recovery.go",
+		Old:  "return current - max(0, o.entry.Net)",
+		New:  "return 0",
+	}},
+	Test: Test{"coordinator/budget", "TestNoOtherRegionGetsWhatAnAgentHasYetToFlush"},
+}, {
 	Name:   "snapshot-hides-a-temporary-limit",
 	Breaks: "A leader that has loaded a snapshot does not send the usage that a temporary limit had made negligible.",
 	Edits: []Edit{{

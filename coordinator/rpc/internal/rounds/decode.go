@@ -23,6 +23,10 @@ const (
 func Decode(m *quoratev1.BookRequest) (budget.Request, error) {
 	req := budget.Request{Read: budget.Set(m.GetRead()), Wall: quota.Micros(m.GetWallUs()), Leaving: m.GetLeaving()}
 	req.SentAfter = quota.Micros(m.GetSentAfterUs())
+	req.RecoversFor = quota.Micros(m.GetRecoversForUs())
+	if err := checkRange("recovers_for_us", m.GetRecoversForUs(), 0); err != nil {
+		return req, err
+	}
 	if err := checkRange("wall_us", m.GetWallUs(), 0); err != nil {
 		return req, err
 	}

@@ -18,7 +18,7 @@ const testKey = "api|user=ann"
 
 func fullRound() *quoratev1.BookRequest {
 	return &quoratev1.BookRequest{
-		Read: 6, WallUs: 7, Leaving: true,
+		Read: 6, WallUs: 7, Leaving: true, RecoversForUs: 12,
 		Batches: []*quoratev1.Batch{{
 			Shard: uint32(budget.ShardOf(testKey)), Id: 2, Prev: 1, First: true,
 			Entries: []*quoratev1.Spent{{Key: []byte(testKey), NetMicrotokens: -3, ChosenMicrotokens: 4}},
@@ -39,7 +39,7 @@ func TestEveryFieldOfARoundArrives(t *testing.T) {
 			},
 		},
 		Wants: []budget.Want{{Key: testKey, Least: 5, Total: 8, Chosen: 9}}, Read: 6, Wall: 7, Leaving: true,
-		Lookups: []quota.Key{testKey}, Doubts: []budget.Entry{{Key: testKey, Net: 10, Made: 11}},
+		Lookups: []quota.Key{testKey}, Doubts: []budget.Entry{{Key: testKey, Net: 10, Made: 11}}, RecoversFor: 12,
 	}
 	if have, err := Decode(fullRound()); err != nil || !reflect.DeepEqual(have, want) {
 		t.Errorf("have %+v, %v\nwant %+v", have, err, want)
@@ -56,6 +56,7 @@ func TestMalformedRoundsAreRefused(t *testing.T) {
 	}
 	for want, change := range map[string]func(round){
 		"wall_us":                  func(m round) { m.WallUs = -1 },
+		"recovers_for_us":          func(m round) { m.RecoversForUs = -1 },
 		"shard: 64 is above":       func(m round) { m.Batches[0].Shard = 64 },
 		"field id":                 func(m round) { m.Batches[0].Id = 0 },
 		"key: empty":               func(m round) { m.Batches[0].Entries[0].Key = nil },

@@ -233,7 +233,7 @@ func (s *scene) serveWithoutRedis(t *testing.T) {
 	must(t, s.eu.Save())
 	must(t, s.eu.Kill())
 	defer func() {
-		// Until each agent has added what it has counted, another one can confirm a smaller allowance for the region.
+		// Until both agents have flushed, each can only estimate what the other has admitted.
 		if must(t, s.eu.Restart(true)); !t.Failed() {
 			s.booked(t)
 		}
