@@ -69,6 +69,11 @@ func TestLateUsageUsesWhatItsPeriodsHadLeft(t *testing.T) {
 			w.report(6900, 0, 7)
 			w.want(7100, 100, 5000)
 		},
+		"however long ago they were": func(w lateWorld) {
+			w.skip((maxLatePeriods + 10) * day)
+			w.report(2100, 0, 1)
+			w.want(2100, 100, 5000)
+		},
 		"periods without a leader count one by one": func(w lateWorld) {
 			w.skip(4 * day)
 			w.report(4100, 0, 4)

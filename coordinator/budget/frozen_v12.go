@@ -23,3 +23,6 @@ func (version12) indexFinalMeters(*rules.Set) finalMeters { return finalMeters{}
 
 // evictFromTimeline also removes a stretch that reaches into a later period, so a refund can miss a late charge.
 func (version12) evictFromTimeline(a *account, oldest Period) { a.trimTimeline(oldest) }
+
+// endOfLatePeriods ignores the entry, so usage that is more than maxLatePeriods old is not covered.
+func (version12) endOfLatePeriods(a *account, _ quota.Micros) quota.Micros { return a.period.Start }
