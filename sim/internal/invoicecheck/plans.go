@@ -27,7 +27,7 @@ func (a *Auditor) MayHaveImportedPlan(name string) bool {
 // request has, and that no older request replaces it.
 func (a *Auditor) checkPlan(c *customerState, s *Step) {
 	p := &c.plan
-	if s.After.Uncounted || p.source == requested && c.last.IsIdle() {
+	if s.After.Uncounted || p.source != assumed && c.last.IsIdle() {
 		p.source = uncertain
 	}
 	hasRequests := len(s.Charges) > 0 || s.Denied > 0
