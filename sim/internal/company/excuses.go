@@ -73,7 +73,7 @@ func (c *Company) lose(cust *customer, amount quota.Tokens, cause *tolerance.Tol
 	if cust != nil {
 		if c.report.IsTraced(cust.key()) && amount != 0 {
 			name := cust.name + only(cust.kind == meter, meterSuffix)
-			c.report.Trace("%v of %s%s are excused: %s", amount, name, cause.Name)
+			c.report.Trace("%v of %s are excused: %s", amount, name, cause.Name)
 		}
 		cust.Lose(int64(amount))
 		c.tolerances.Apply(cause, cust.key())
