@@ -26,6 +26,7 @@ func (c chargedKeys) View(k quota.Key) remotecharge.View {
 		return remotecharge.View{Mode: remotecharge.LeasesOnly}
 	}
 	v := remotecharge.View{Limit: *a.Capacity(), Mode: e.traffic.Mode(now), Moving: e.index < 0}
+	v.Rationed = e.traffic.Rationed(now)
 	if t.sharesOutsleepPayment(now, l) {
 		pool := remotecharge.Bucket{Region: remotecharge.Pool, Capacity: a.Pool(), Level: a.Level(t.ledgerClock(now, l))}
 		v.Buckets = append(v.Buckets, pool)

@@ -15,6 +15,8 @@ type View struct {
 	Mode  Mode
 	// Buckets are those that may pay.
 	Buckets []Bucket
+	// Rationed are the regions whose charges would take the fair shares of others.
+	Rationed []string
 	// Moving says that capacity is on its way between buckets, so that some tokens may be in none of them.
 	Moving bool
 }
@@ -108,7 +110,8 @@ func (p *routing) route(c *charge) {
 	cost := c.ID.Cost
 	own := p.bucketOf(c.from.Region)
 	ownHasCost := own.Level-p.held >= cost
-	if p.Mode == LeasesOnly || c.Limit != p.Limit || own.Credited && ownHasCost {
+	needsLease := p.Mode == LeasesOnly || slices.Contains(p.Rationed, c.from.Region)
+	if needsLease || c.Limit != p.Limit || own.Credited && ownHasCost {
 		p.reply(c, quota.ChargeDeclined)
 		return
 	}

@@ -98,6 +98,8 @@ func TestWhoIsAsked(t *testing.T) {
 		{"not the sender", func(f *fixture) { f.ap.Level = quota.Token }, "us"},
 		{"the limit is spent", func(f *fixture) { f.us.Level, f.eu.Level = 0, 0 }, "1:denied"},
 		{"a lease brings the cost", func(f *fixture) { f.ap.Level, f.ap.Credited = quota.Token, true }, "1:declined"},
+		{"the sender is rationed", func(f *fixture) { f.view.Rationed = []string{"ap"} }, "1:declined"},
+		{"another region is rationed", func(f *fixture) { f.view.Rationed = []string{"eu"} }, "us"},
 		{"only leases serve the key", func(f *fixture) { f.view.Mode = LeasesOnly }, "1:declined"},
 		{"the limit has changed", func(f *fixture) { f.view.Limit.Burst++ }, "1:declined"},
 	} {

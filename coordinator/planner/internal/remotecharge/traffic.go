@@ -348,6 +348,20 @@ func (t *Traffic) Advice(now quota.Micros, region string, left quota.Tokens) (qu
 	return quota.NoAdvice, 0
 }
 
+// Rationed returns the regions that want more than their fair shares of a key that is far over its limit. Their charges
+// are declined, because an agent has advice only for a moment after its own report. t may be nil.
+func (t *Traffic) Rationed(now quota.Micros) (regions []string) {
+	if t == nil || !t.overload.isFar(now) || t.Mode(now).IsShared() || !t.suitsLeases(now) {
+		return nil
+	}
+	for _, load := range t.regions {
+		if now < load.rationedUntil {
+			regions = append(regions, load.name)
+		}
+	}
+	return regions
+}
+
 func (t *Traffic) isRationed(now quota.Micros, region string) bool {
 	load := t.loadOf(region)
 	return load != nil && now < load.rationedUntil

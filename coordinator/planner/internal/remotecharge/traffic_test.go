@@ -1,6 +1,7 @@
 package remotecharge
 
 import (
+	"slices"
 	"testing"
 
 	"github.com/quorate/quorate/coordinator/quota"
@@ -175,6 +176,28 @@ func TestARegionBeyondItsFairShareIsLeftToLeases(t *testing.T) {
 		c.Ration(c.now, "ap")
 		if have, _ := c.Advice(c.now+tt.after, tt.region, 0); have != tt.want {
 			t.Errorf("%s: have advice %d, want %d", tt.reason, have, tt.want)
+		}
+	}
+}
+
+func TestChargesAreRationedOnlyFarOverALimitThatCanBeDivided(t *testing.T) {
+	for _, tt := range []struct {
+		reason           string
+		limit, perSecond uint64
+		after            quota.Micros
+		want             bool
+	}{
+		{"far over the limit", 40, 120, 0, true},
+		{"a while ago", 40, 120, 3 * quota.Second, false},
+		{"a little over it", 40, 48, 0, false},
+		{"the limit is too small to divide", 2, 20, 0, false},
+	} {
+		c := newClient(tt.limit, 1)
+		c.send(600, quota.Micros(tt.perSecond), "ap", "eu")
+		c.Ration(c.now, "ap")
+		have := c.Rationed(c.now + tt.after)
+		if slices.Contains(have, "ap") != tt.want || slices.Contains(have, "eu") {
+			t.Errorf("%s: have %v", tt.reason, have)
 		}
 	}
 }
