@@ -35,10 +35,27 @@ func (c *Checker) Spend(k quota.Key, cost quota.Tokens, at quota.Micros) {
 // chargeAt is charge for an earlier time.
 func (c *counter) chargeAt(g *gauge, cost quota.Tokens, at quota.Micros) (over quota.Tokens) {
 	over = -g.central.(*history).insert(at, cost) - c.extra
-	if c.debt > 0 && over > 0 { // the regions may have repaid meanwhile what they owed then
-		over = max(-g.headroom(c.World.Now())-c.extra, over-c.debt*quota.Tokens(len(c.parts)))
+	if over <= 0 {
+		return over
+	}
+	// The regions may have repaid meanwhile a part of what they owed then.
+	overNow := -g.headroom(c.World.Now()) - c.extra
+	switch {
+	case c.debt > 0:
+		over = max(overNow, over-c.debt*quota.Tokens(len(c.parts)))
+	case c.anyRegionOwes():
+		over = overNow
 	}
 	return c.beyondDebts(over)
+}
+
+func (c *counter) anyRegionOwes() bool {
+	for region := range c.parts {
+		if c.World.Owed(region, c.key) > 0 {
+			return true
+		}
+	}
+	return false
 }
 
 // historyLength is how far back a payment can be inserted. An older one counts as made then, which is stricter.

@@ -20,6 +20,22 @@ func TestALatePaymentCountsAtTheTimeOfItsEntry(t *testing.T) {
 	}
 }
 
+// Under 60 a minute, a region admits 5 on debt at second 10. At second 12 it owes 3, and a payment commits.
+func TestALatePaymentIsJudgedWithTheDebtOfItsTime(t *testing.T) {
+	for tokens, want := range map[uint64]string{20: "", 21: "Bound"} {
+		s := newFakeWorld(t, 60)
+		s.now = 10 * quota.Second
+		s.owes[0] = 5 * quota.Token
+		s.admit(0, 45)
+		s.now = 12 * quota.Second
+		s.owes[0] = 3 * quota.Token
+		s.Spend(ann, quota.Whole(tokens), 10*quota.Second)
+		if s.broken != want {
+			t.Errorf("%d tokens: have %q broken, want %q", tokens, s.broken, want)
+		}
+	}
+}
+
 func TestAPoolIsHeldToALowerLimitBeforeAnyRegion(t *testing.T) {
 	for tokens, want := range map[uint64]string{10: "", 11: "Bound"} {
 		s := newFakeWorld(t, 60)
