@@ -24,6 +24,9 @@ type bound struct {
 	unnamed int64
 	// lost sums the costs that faults may have dropped in this span. They can be spent again.
 	lost int64
+	// outdated sums what regions have admitted in this span from a strict allowance that predates a lower limit. The books
+	// may have capped it already, and left the remainder to another region.
+	outdated int64
 	// unpaid sums the costs that were booked without a rule or a record, so that no balance has paid them.
 	unpaid int64
 	// peak is the highest limit so far. funds sums all top-ups, including those lost in a restore.
@@ -55,6 +58,7 @@ func (cust *Customer) NewSpan() {
 		cust.refunded = 0
 		cust.resets = 0
 		cust.lost = 0
+		cust.outdated = 0
 	}
 }
 
@@ -122,7 +126,14 @@ func (cust *Customer) Admit(a Admission) {
 		cust.noteStoreAdmission(t, a)
 	}
 	cust.counted[t] += a.Cost
-	cust.checkBound(a, cust.counted[t]+cust.spentUnderMergedPlans(t))
+	spent := cust.counted[t] + cust.spentUnderMergedPlans(t)
+	switch isStrict := a.Region == ""; {
+	case isStrict && cust.IsOutdated(a):
+		cust.outdated += a.Cost
+	case isStrict:
+		spent -= cust.outdated
+	}
+	cust.checkBound(a, spent)
 }
 
 // mostSpent returns how much may be admitted in this span, up to and including an admission.

@@ -40,6 +40,25 @@ func TestASpanEndsOnceWithItsPeriod(t *testing.T) {
 	checkLastToken(t, map[string]boundCase{"the period runs": at(9, 50), "it is over": at(10, 80)})
 }
 
+func TestAnOldAllowanceCountsOnlyAgainstTheOldLimit(t *testing.T) {
+	lower := func(cust *Customer) (before Moment) {
+		before = cust.Now()
+		cust.Offer(30)
+		cust.Export(2, "", Statement{Running: Period{Limit: 30}})
+		cust.Admit(Admission{Key: "calls", Cost: 20, Span: cust.Span(), Checked: before})
+		return before
+	}
+	checkLastToken(t, map[string]boundCase{
+		"a region that has heard": func(cust *Customer) Admission {
+			lower(cust)
+			return Admission{Key: "calls", Cost: 30, Checked: cust.Now()}
+		},
+		"one that has not": func(cust *Customer) Admission {
+			return Admission{Key: "calls", Cost: 80, Checked: lower(cust)}
+		},
+	})
+}
+
 func TestTheBoundAfterAMove(t *testing.T) {
 	move := func(region string, booked int64, last Admission) boundCase {
 		return func(cust *Customer) Admission {
