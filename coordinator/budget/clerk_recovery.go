@@ -70,6 +70,7 @@ func (r *recoveringKey) add(now quota.Micros, tokens quota.Tokens) {
 	r.spent.add(tokens, recoverySlot(now))
 }
 
+// lately returns the part of spent that still counts.
 func (r *recoveringKey) lately(now quota.Micros) quota.Tokens {
 	return r.spent.since(recoverySlot(now) - 1)
 }
@@ -106,8 +107,8 @@ func (c *Clerk) keepToPart(now quota.Micros, a *Ask, ce *cacheEntry) {
 	a.Aside += a.forOthers
 }
 
-// keepsToPart reports whether an ask of a local-first budget is held to its agent's part.
-func (a *Ask) keepsToPart() bool { return a.Fallback.LocalFirst && a.forOthers > 0 }
+// isHeldToPart reports whether an ask is of a local-first budget, and has set something aside for other agents.
+func (a *Ask) isHeldToPart() bool { return a.Fallback.LocalFirst && a.forOthers > 0 }
 
 // allowanceNeeded returns the smallest allowance that an ask fits.
 func (a *Ask) allowanceNeeded() quota.Tokens {
@@ -127,5 +128,5 @@ func withoutOthers(a *Ask, v Verdict) Verdict {
 // isDeniedForOthers reports whether an ask of a local-first budget would have fitted but for the other agents' parts.
 // v is from withoutOthers.
 func isDeniedForOthers(a *Ask, v *Verdict) bool {
-	return a.keepsToPart() && !v.Fits && !v.Crowded && a.Need <= v.Spendable(a.Limit)
+	return a.isHeldToPart() && !v.Fits && !v.Crowded && a.Need <= v.Spendable(a.Limit)
 }
