@@ -30,7 +30,9 @@ var (
 		Uncounted: 17, ShadowMode: true,
 		Obstacle: "it lacks a right",
 		Eviction: "allkeys-lru", Overload: "redis", Agents: 3, Newcomer: true, BlockSums: []uint64{0, 1 << 63},
-		Store:  quota.StoreReport{Server: "a1", Foreign: "c2", Dropped: time.Minute, NeedsScan: true, NoPersistence: true},
+		Store: quota.StoreReport{
+			Server: "a1", Foreign: "c2", Dropped: time.Minute, NeedsScan: true, NoPersistence: true, SoleCopy: true,
+		},
 		Wall:   1_800_000_000_000_000,
 		Levels: []quota.Level{{Key: "api|user=1", Tokens: -15}},
 		Activity: &quota.Activity{
