@@ -24,6 +24,7 @@ var releases = map[string]string{
 	"07559a02": "a5b42e9ac8bf977fb85375095bbfa72fd028e46ca05cbbd5ed5beb1b0e5f13ee",
 	"1a2c9c2d": "cf4d9fa49f96630098499057a38fe35e1a9a9de4e55241bdfb05740c8d149a0b",
 	"d24fc721": "931293d875e86f0b585600198dac14212c44efa76a42453bc6a4387216d34345",
+	"1e72dec5": "6540ccd339924e144c48866c56a365b847ce1a19ef7eb5dfff24e1e9a8355d88",
 }
 
 // corpus returns a release's documents and their recorded parse result.
@@ -163,6 +164,18 @@ func costsOf(set *Set) string {
 	return b.String()
 }
 
+// outagesOf dumps the settings added in release 1e72dec5, and the policies as its cluster version has them.
+func outagesOf(set *Set) string {
+	var b strings.Builder
+	for _, r := range set.Rules() {
+		fmt.Fprintf(&b, "%q: an override replaces all %t\n", r.ID, r.overrideReplacesAll)
+		for i, l := range r.Limits {
+			fmt.Fprintf(&b, "%q limit %d: without Redis %s\n", r.ID, i, l.StoreFailureAt(quota.OutageVersion))
+		}
+	}
+	return b.String()
+}
+
 func TestStoredRulesKeepTheirMeaning(t *testing.T) {
 	for release := range releases {
 		sources, want := corpus(t, release)
@@ -172,7 +185,7 @@ func TestStoredRulesKeepTheirMeaning(t *testing.T) {
 		}
 		// Each release's recorded output is a prefix of the current one.
 		meaning := meaningOf(set) + budgetsOf(set) + invoicesOf(set) + enforcementOf(set) + bansOf(set) + thresholdsOf(set)
-		meaning += costsOf(set)
+		meaning += costsOf(set) + outagesOf(set)
 		have := strings.Split(meaning, "\n")
 		for i, line := range strings.Split(strings.TrimSuffix(want, "\n"), "\n") {
 			if i >= len(have) || have[i] != line {

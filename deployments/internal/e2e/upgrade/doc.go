@@ -31,6 +31,7 @@
 // record of dropped charges, and in Redis the claim of its cluster. From 0.7.0 on, they have tickets, charge logs, and
 // a Redis Cluster with 12 partitions. From 0.8.0 on, they have meters of final costs, a removed override, and chunks of
 // tickets. From 0.9.0 on, they have a journal of edits, a reset rule, and keys that were charged remotely.
+// From 0.11.0 on, they have imported plans, periods with imported usage, and the rule keys of cluster version 13.
 //
 // The tests here open the data directories and the backup. TestFrozenSamples and TestFrozenSamplesOfBudgets
 // in regional/redisbucket open the Redis data. All set their clocks to the moment of the sample, so no lease, temporary

@@ -101,6 +101,7 @@ func TestFreeze(t *testing.T) {
 	s.addAndRemoveAnOverride(t)
 	s.resetARule(t)
 	s.chargeRemotely(t, "ann")
+	s.importAPlan(t, "acme")
 	s.extendABlock(t)
 	s.hammer(t, "eu", "scraper")
 	s.keepCoordinator(t, "log")
@@ -116,6 +117,7 @@ func TestFreeze(t *testing.T) {
 	s.reserveAndCancel(t, "us")
 	s.finalCosts(t, "later")
 	s.chargeRemotely(t, "later")
+	s.importAPlan(t, "later")
 	s.rareRecords(t)
 	s.awaitBooks(t)
 	err := s.ctl(t, s.release, "cluster", "backup", filepath.Join(s.out, "backup.json"))
@@ -267,9 +269,13 @@ func (s *story) applyRules(t *testing.T) {
 	t.Helper()
 	text := frozenRules + fmt.Sprintf(frozenBudgets, s.dayEnds.Format("15:04"))
 	text += fmt.Sprintf(frozenInvoices, s.edited) + frozenEnforcement + frozenFailover + frozenResilience
-	text += frozenFleet + frozenTeams + frozenStrictLimits + s.more
+	text += frozenFleet + frozenTeams + frozenStrictLimits + frozenPlans + s.more
 	operate(t, s.admin().ApplyRules, &quoratev1.ApplyRulesRequest{
-		Sources: []*quoratev1.Source{{Name: "shop.yaml", Text: text}, {Name: "vault.yaml", Text: frozenStrict}},
+		Sources: []*quoratev1.Source{
+			{Name: "shop.yaml", Text: text},
+			{Name: "vault.yaml", Text: frozenStrict},
+			{Name: "saas.yaml", Text: frozenOverrides},
+		},
 	})
 }
 

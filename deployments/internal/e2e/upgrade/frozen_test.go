@@ -38,6 +38,7 @@ var frozen = map[string]string{
 	"1a2c9c2d": "455a5b0eee73187d06e906ab7ec70b607e942c355ba634ddf41863e9cbf3099b",
 	"d24fc721": "fe920d8b8fccd1dcd50bc1bf12c0a76b00734bb2c2fa224398e2246bfe81b716",
 	"41fc1d2d": "581005536ab6f8efca51c1c3cfab6c4f3e68cea95624a7d71d251e73d60b9770",
+	"1e72dec5": "96f590c1f874903926842deaae74a6cda55b89b34e810468960ec6a9af672558",
 }
 
 // eachRelease runs a test on the archive of each release.
