@@ -13,7 +13,7 @@ import (
 // chartReleases has the commits of the releases, the oldest first.
 var chartReleases = []string{
 	"2816024", "1369d76a", "5409220f", "90ba8823", "ce427873", "3dd12798", "07559a02", "1a2c9c2d", "d24fc721",
-	"41fc1d2d",
+	"41fc1d2d", "1e72dec5",
 }
 
 func TestValuesOfEveryReleaseWork(t *testing.T) {

@@ -21,7 +21,7 @@ import (
 	"github.com/quorate/quorate/deployments/internal/e2e/harness"
 )
 
-const previousRelease = "41fc1d2d" // 0.10.0
+const previousRelease = "1e72dec5" // 0.11.0
 
 var (
 	kubeconfig    = flag.String("kubeconfig", "", "absolute path of a kubeconfig whose only context is the test cluster")

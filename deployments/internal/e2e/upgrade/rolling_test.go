@@ -42,6 +42,7 @@ var releases = []release{
 	{name: "0.8.0", commit: "1a2c9c2d", sells: true, renews: true, prepaidMonths: true, busy: true},
 	{name: "0.9.0", commit: "d24fc721", sells: true, renews: true, prepaidMonths: true, busy: true},
 	{name: "0.10.0", commit: "41fc1d2d", sells: true, renews: true, prepaidMonths: true, busy: true},
+	{name: "0.11.0", commit: "1e72dec5", sells: true, renews: true, prepaidMonths: true, busy: true},
 }
 
 // rollout is a cluster under load on its way from a release to the working tree.
