@@ -31,7 +31,7 @@ var (
 		Name:   "the ledger has forgotten a region",
 		Needs:  allOf(ForcedRemoval | Restore), // of a backup that lacks the region
 		Amount: "the region's share or lease, until it has rules from the ledger that has forgotten it",
-		Row:    "| a partitioned region is removed by force |",
+		Row:    "If a partitioned region is removed by force, it admits its standing shares on top of the limit",
 	})
 	CountedTwice = add(Tolerance{
 		Name:   "a missing region's part counts twice",
@@ -232,7 +232,7 @@ var (
 		Name:   "a caller cannot wait for a lease",
 		Needs:  noFault,
 		Amount: "a request whose deadline has ended its wait, if its tokens came within cold_start_wait",
-		Row:    "| the caller cannot wait for another region |",
+		Row:    "**The caller cannot wait for another region**",
 	})
 	EditedWindow = add(Tolerance{
 		Name:   "a fixed window recovers from an edit",

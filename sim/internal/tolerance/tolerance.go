@@ -29,8 +29,8 @@ type Tolerance struct {
 	Within quota.Micros
 	// Amount is the most that it excuses. The checker that applies it enforces this bound.
 	Amount string
-	// Row quotes the passage that documents it, from a page in docs/reference/failure-cases,
-	// docs/reference/older-versions.md or docs/known-issues.md. No other page is quoted, so those can be reworded freely.
+	// Row quotes the passage that documents it, from one of the pages that quotedPages lists in this package's test.
+	// No other page is quoted, so those can be reworded freely.
 	Row string
 }
 

@@ -17,23 +17,21 @@ func page(t *testing.T, name string) string {
 	return string(text)
 }
 
-// failureCases returns the text of all pages of Failure cases.
-func failureCases(t *testing.T) string {
-	t.Helper()
-	const dir = "reference/failure-cases/"
-	files, err := os.ReadDir("../../../docs/" + dir)
-	if err != nil {
-		t.Fatal(err)
-	}
-	var text strings.Builder
-	for _, file := range files {
-		text.WriteString(page(t, dir+file.Name()))
-	}
-	return text.String()
+// quotedPages are the pages below docs that a Row may quote.
+var quotedPages = []string{
+	"reference/failures.md",
+	"reference/accuracy.md",
+	"reference/rule-changes.md",
+	"internals/failure-cases.md",
+	"internals/older-versions.md",
+	"known-issues.md",
 }
 
 func TestEachToleranceHasItsRow(t *testing.T) {
-	rows := failureCases(t) + page(t, "known-issues.md") + page(t, "reference/older-versions.md")
+	var rows string
+	for _, name := range quotedPages {
+		rows += page(t, name)
+	}
 	for _, one := range All() {
 		if one.Row == "" || !strings.Contains(rows, one.Row) {
 			t.Errorf("%s: the manual does not say %q; name its new row, or stop tolerating this", one.Name, one.Row)

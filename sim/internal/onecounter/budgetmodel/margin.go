@@ -65,7 +65,7 @@ func (a *Account) Pass(d time.Duration) {
 }
 
 // mayRefillAsOtherPlan reports whether the customer's plan cannot be told from its limit, so that the higher plan
-// counts for refills: see "Editing a budget" in docs/reference/failure-cases/edits.md.
+// counts for refills: see docs/internals/failure-cases.md#editing-one-of-two-plans-with-the-same-limit.
 func (a *Account) mayRefillAsOtherPlan() bool {
 	if !a.rule.Plans || a.rule.HasPeriods() {
 		return false

@@ -2,7 +2,7 @@
 // counter.
 //
 // It is told what operators did and what callers were admitted. From that, bound.go computes the most that a key may
-// get, and due.go the least. Each departure from a single counter is one that docs/reference/failures.md or
+// get, and due.go the least. Each departure from a single counter is one that docs/reference/rule-changes.md or
 // docs/guarantees.md states.
 package ratemodel
 
