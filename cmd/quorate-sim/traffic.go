@@ -80,15 +80,16 @@ Caddy, Traefik, Cloudflare, CloudFront and others; and CSV with a header row. Co
 and syslog prefixes are ignored. The report names the format and the fields that it used.
 
 The keys remote_address, path, method, host and user are found in every format, and other
-keys in a field or header of the same name, or as name=value after the combined format.
+keys in a field or header of the same name, or as name=value at the end of a text line.
 --map selects another field, or a constant in double quotes. --map time=FIELD selects the
 timestamp. Paths, hosts and IP addresses are normalized as in /v1/check; if your gateway is
-Envoy, add --as-written. Name any load balancers with --trusted-proxies, so that the client
-is the last untrusted address in X-Forwarded-For.
+Envoy, add --as-written, with which a path also keeps its query. Name any load balancers
+with --trusted-proxies, so that the client is the last untrusted address in X-Forwarded-For.
 
 --map user=FIELD,else:remote_address counts by address only the requests without a user. If
 the rules have the keys user and anonymous, and the log names some user, a request without
-one is anonymous, as in the gateway samples.
+one is anonymous, as in the gateway samples. OPTIONS requests are taken for CORS preflights,
+which get no such fallback.
 
 Ctrl-C stops it early and prints the result so far. Exit code 1 means that more requests
 would be denied than --max-denied allows.`,
@@ -106,7 +107,7 @@ would be denied than --max-denied allows.`,
 	f.StringVar(&o.domain, "domain", "", "the domain of the requests, if the rules have several")
 	f.StringArrayVar(&o.fields, "map", nil, "map a descriptor key to a log field, as `KEY=FIELD`; may be repeated")
 	f.BoolVar(&o.asWritten, "as-written", false,
-		"do not normalize paths, hosts and IP addresses, as with requests from Envoy")
+		"do not normalize paths, hosts and IP addresses, and keep a path's query, as with requests from Envoy")
 	f.IntVar(&o.ipv6Bits, "ipv6-prefix-length", normal.IPv6Bits,
 		"prefix length in `BITS` by which IPv6 addresses are grouped, as in the agents")
 	f.StringSliceVar(&o.proxies, "trusted-proxies", nil,

@@ -36,6 +36,23 @@ func (f fallback) apply(values []string) {
 	}
 }
 
+// applyFallbacks adds the constants that a request needs. A CORS preflight gets none and is not anonymous, as in
+// /v1/check: a browser sends no credentials with it, even for a user who is logged in.
+func (s *shapes) applyFallbacks(r accesslog.Request) {
+	if !r.IsPreflight {
+		for _, f := range s.fallbacks {
+			f.apply(r.Values)
+		}
+		return
+	}
+	s.preflights++
+	if s.allAnonymous >= 0 {
+		r.Values[s.allAnonymous] = ""
+	}
+}
+
+func (s *shapes) hasFallback() bool { return len(s.fallbacks) > 0 || s.allAnonymous >= 0 }
+
 // addFallbacks reads the chain of fallbacks of a key, each like anonymous="true",remote_address. It adds the fields
 // that they name to from.
 func (s *shapes) addFallbacks(key string, chain, keys []string, from map[string]string) error {
@@ -116,6 +133,47 @@ type assumedFallback struct {
 	// count as anonymous. searched is how many requests were searched for one, if not all.
 	isInUse  bool
 	searched int
+}
+
+// userCount is how many requests of a region have a user, and how many count as anonymous.
+type userCount struct{ named, anonymous int }
+
+// add counts a request.
+func (c *userCount) add(a *assumedFallback, r accesslog.Request) {
+	switch {
+	case a == nil || !a.isInUse:
+	case r.Values[a.user] != "":
+		c.named++
+	case !r.IsPreflight:
+		c.anonymous++
+	}
+}
+
+// fewUsers is the share of requests with a user below which a log may lack the field. Even then some lines have one,
+// because nginx logs any name that a client sends for basic authentication.
+const fewUsers = 0.05
+
+// isDoubtful reports whether so few requests have a user that the others may not be anonymous.
+func (c *userCount) isDoubtful() bool {
+	return c.anonymous > c.named && (c.named <= 1 || share(c.named, c.named+c.anonymous) < fewUsers)
+}
+
+// userWarnings returns a warning for each region in whose logs almost no request has a user.
+func (t *totals) userWarnings() (all []string) {
+	for region, c := range t.users {
+		if !c.isDoubtful() {
+			continue
+		}
+		where := ""
+		if len(t.regions) > 1 {
+			where = " in " + t.regions[region]
+		}
+		a := t.shapes.anonymous
+		all = append(all, fmt.Sprintf("%s of %s requests%s have no %s, and were replayed as anonymous. "+
+			"If the log lacks that field, it is unknown which are anonymous. Name the field with %s.",
+			number(c.anonymous), number(c.named+c.anonymous), where, a.userKey, a.flag()))
+	}
+	return all
 }
 
 // findAnonymous returns the fallback that rules like those of the samples imply, or nil. from has the mapped keys.

@@ -76,3 +76,62 @@ func TestAFallbackWithoutEffectIsRefused(t *testing.T) {
 		}
 	}
 }
+
+// playText replays one log, from a file.
+func playText(t *testing.T, o Options, log string) *Report {
+	t.Helper()
+	o.Inputs = append(o.Inputs, Input{"eu", write(t, map[string]string{"log": log}) + "/log"})
+	r, err := Play(t.Context(), o)
+	must(t, err)
+	return r
+}
+
+func TestAPreflightHasNoFallback(t *testing.T) {
+	const limit = "rate_limit: {unit: hour, requests_per_unit: %d, quota: {enforcement: local_first}}"
+	user := fmt.Sprintf("- {key: user, "+limit+"}\n", 100)
+	address := fmt.Sprintf("- {key: remote_address, "+limit+"}\n", 15)
+	anonymous := fmt.Sprintf("- {key: anonymous, descriptors: [{key: remote_address, "+limit+"}]}\n", 4)
+	log := "time,method,user,ip\n"
+	for i := range 10 {
+		log += fmt.Sprintf("%d,OPTIONS,,192.0.2.1\n%[1]d,GET,ann,192.0.2.1\n", monday+i)
+	}
+	for _, c := range []struct {
+		reason, rules, mapped string
+		denied                int
+	}{
+		{"as in the samples", user + anonymous, "", 0},
+		{"the cap by address counts it", user + anonymous + address, "", 5},
+		{"written out", user + anonymous, `user=user,else:anonymous="true",remote_address`, 0},
+		{"the address in place of the user", user + strings.Replace(address, "15", "4", 1), "user=user,else:remote_address", 0},
+		{"all others are anonymous", anonymous, `anonymous="true"`, 6},
+	} {
+		r := playText(t, Options{Rules: document(c.rules), Map: strings.Fields(c.mapped)}, log)
+		if r.Denied != c.denied || !strings.Contains(fmt.Sprint(r.Assumed), "CORS preflights (10 of them)") {
+			t.Errorf("%s: have %d denied, want %d; assumed: %q", c.reason, r.Denied, c.denied, r.Assumed)
+		}
+	}
+}
+
+func TestAFewUsersDoNotSilenceTheWarningAboutAnonymousRequests(t *testing.T) {
+	api := ruleFile(t, "../../../deployments/rules/api.yaml")
+	logOf := func(named, anonymous int) string {
+		return "time,user,ip\n" + strings.Repeat(fmt.Sprint(monday, ",admin,192.0.2.1\n"), named) +
+			strings.Repeat(fmt.Sprint(monday, ",,192.0.2.2\n"), anonymous)
+	}
+	const warning = "it is unknown which are anonymous"
+	for _, c := range []struct {
+		named, anonymous int
+		isWarned         bool
+	}{{1, 600, true}, {1, 9, true}, {12, 600, true}, {60, 540, false}, {1, 0, false}} {
+		r := playText(t, Options{Rules: api}, logOf(c.named, c.anonymous))
+		if strings.Contains(fmt.Sprint(r.Warnings), warning) != c.isWarned {
+			t.Errorf("%+v: have %q", c, r.Warnings)
+		}
+	}
+	us := Input{"us", write(t, map[string]string{"log": logOf(50, 5)}) + "/log"}
+	r := playText(t, Options{Rules: api, Inputs: []Input{us}}, logOf(0, 20))
+	if have := fmt.Sprint(r.Warnings); !strings.Contains(have, "20 of 20 requests in eu have no user") ||
+		strings.Count(have, warning) != 1 {
+		t.Errorf("only one region logs users: have %s", have)
+	}
+}

@@ -44,7 +44,7 @@ func golden(t *testing.T, file string, have []byte) {
 
 // The logs have the same requests in the formats that gateways write when nobody has configured them.
 func TestReportOfEachFormat(t *testing.T) {
-	counts := regexp.MustCompile(`(?s)LIMITS.*?\n\n(Warnings|Read)`)
+	counts := regexp.MustCompile(`(?s)(LIMITS.*?)\n\n(?:Warnings|Read)`)
 	same := ""
 	for _, log := range []string{"nginx.log", "envoy.json", "envoy.log", "istio.log", "caddy.json", "gateway.csv"} {
 		t.Run(log, func(t *testing.T) {
@@ -57,7 +57,7 @@ func TestReportOfEachFormat(t *testing.T) {
 				t.Fatal(err)
 			}
 			golden(t, strings.ReplaceAll(log, ".", "-")+".golden", text.Bytes())
-			if have := counts.FindString(text.String()); same == "" {
+			if have := counts.FindStringSubmatch(text.String())[1]; same == "" {
 				same = have
 			} else if have != same {
 				t.Errorf("the same requests have another result than in the first format:\n%s", have)

@@ -1,6 +1,7 @@
 package traffic
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"io"
@@ -81,7 +82,8 @@ type source struct {
 // several gateways at the same time. A log is open only while it is needed.
 type merged struct {
 	stdin   io.Reader
-	time    string // the field with the time, or empty
+	done    <-chan struct{} // interrupts the reading
+	time    string          // the field with the time, or empty
 	dates   accesslog.DateOrder
 	proxies *caller.Addresses // nil if none is trusted
 	fields  []accesslog.Field
@@ -101,7 +103,7 @@ type regionRequest struct {
 
 // merge finds the first request of each log.
 func merge(o *Options, shapes *shapes) (*merged, error) {
-	m := &merged{stdin: o.Stdin, time: shapes.time, dates: o.DateOrder, fields: shapes.fields}
+	m := &merged{stdin: o.Stdin, done: o.done, time: shapes.time, dates: o.DateOrder, fields: shapes.fields}
 	if len(o.TrustedProxies) > 0 {
 		proxies, err := caller.NewAddresses(caller.AddressConfig{Trusted: o.TrustedProxies})
 		if err != nil {
@@ -149,6 +151,7 @@ func (m *merged) start(s *source) (err error) {
 		}
 		r, s.file = f, f
 	}
+	r = &interruptible{reader: r, done: m.done}
 	if s.log, err = accesslog.New(s.File, counting{r, &m.read}, m.time, m.fields); err != nil {
 		s.close()
 		return err
@@ -182,6 +185,35 @@ func (c counting) Read(p []byte) (int, error) {
 	n, err := c.Reader.Read(p)
 	*c.n += int64(n)
 	return n, err
+}
+
+// interruptible is a reader that fails once done is closed, even while it waits for a pipe or a terminal.
+type interruptible struct {
+	reader io.Reader
+	done   <-chan struct{}
+	buf    []byte // because an abandoned Read must not write into the caller's memory
+}
+
+func (r *interruptible) Read(p []byte) (int, error) {
+	select {
+	case <-r.done:
+		return 0, context.Canceled
+	default:
+	}
+	r.buf = slices.Grow(r.buf[:0], len(p))[:len(p)]
+	var n int
+	result := make(chan error, 1)
+	go func() { // ends with the Read, or with the process
+		var err error
+		n, err = r.reader.Read(r.buf)
+		result <- err
+	}()
+	select {
+	case <-r.done:
+		return 0, context.Canceled
+	case err := <-result:
+		return copy(p, r.buf[:n]), err
+	}
 }
 
 // first returns the time of the earliest request, 0 if there is none.

@@ -141,6 +141,7 @@ func (s *sieve) sift(ctx context.Context, o *Options, shapes *shapes) error {
 	if err != nil {
 		return err
 	}
+	defer logs.close()
 	for n := 0; ctx.Err() == nil; n++ {
 		r, region, err := logs.Next()
 		if errors.Is(err, io.EOF) {

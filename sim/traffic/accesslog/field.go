@@ -1,7 +1,6 @@
 package accesslog
 
 import (
-	"cmp"
 	"errors"
 	"fmt"
 	"net/netip"
@@ -21,15 +20,20 @@ type Field struct {
 	names []string
 	// constant is the value of every request, if there are no names.
 	constant string
-	// clean changes a field into the value that a gateway would send. It is nil for no change.
-	clean func(string) string
+	// isOneField is set if the user has named the field, and keepsQuery by AsWritten.
+	isOneField, keepsQuery bool
+}
+
+// AsWritten returns the field with values as Envoy sends them: a path then keeps its query, as in the header :path.
+func (f Field) AsWritten() Field {
+	f.keepsQuery = true
+	return f
 }
 
 // kind is something that most logs have, under different names.
 type kind struct {
 	keys  []string // of descriptors
 	names []string // of fields
-	clean func(string) string
 	form  normal.Form
 }
 
@@ -49,7 +53,7 @@ var (
 			},
 			form: normal.Address,
 		},
-		{keys: []string{"path", "uri", "url"}, names: paths, clean: path, form: normal.Path},
+		{keys: []string{"path", "uri", "url"}, names: paths, form: normal.Path},
 		{keys: []string{"method"}, names: methods},
 		{
 			keys: []string{"host", "authority", "hostname"},
@@ -77,6 +81,16 @@ var (
 	forwarded = []string{"http_x_forwarded_for", "x_forwarded_for", "request.headers.x_forwarded_for", "request_x_forwarded_for", "http_cf_connecting_ip", "http_x_real_ip"}
 )
 
+// headerFields returns the names under which logs have some headers of a request.
+func headerFields(headers ...string) (names []string) {
+	for _, header := range headers {
+		for _, before := range []string{"", "http_", "request_", "request.headers.", "requestheaders."} {
+			names = append(names, before+header)
+		}
+	}
+	return names
+}
+
 // ErrField means that a field was named in a way that no log can have.
 var ErrField = errors.New("no field")
 
@@ -94,14 +108,16 @@ func FieldFor(key, from string) (Field, error) {
 	name := plain(key)
 	i := slices.IndexFunc(kinds, func(k kind) bool { return slices.Contains(k.keys, name) })
 	if i >= 0 {
-		f.clean, f.Form = kinds[i].clean, kinds[i].form
+		f.Form = kinds[i].form
 	}
 	switch {
 	case from != "":
 		f.names = []string{plain(from)}
 		if j := slices.IndexFunc(kinds, func(k kind) bool { return k.keys[0] == f.names[0] }); j >= 0 {
-			f.names, f.clean, f.Form = append(f.names, kinds[j].names...), kinds[j].clean, kinds[j].form
+			f.names = append(f.names, kinds[j].names...)
+			f.Form = kinds[j].form
 		}
+		f.isOneField = len(f.names) == 1
 		return f, nil
 	case i >= 0:
 		f.names = slices.Clone(kinds[i].names)
@@ -145,16 +161,4 @@ func address(text string) string {
 		return text // IPv6 without port
 	}
 	return strings.Trim(text[:colon], "[]")
-}
-
-// path returns the path of a URL, without its query.
-func path(text string) string {
-	if i := strings.Index(text, "://"); i > 0 && text[0] != '/' {
-		text = text[i+3:]
-		text = text[len(text)-len(strings.TrimLeftFunc(text, func(r rune) bool { return r != '/' })):]
-	}
-	if i := strings.IndexAny(text, "?#"); i >= 0 {
-		text = text[:i]
-	}
-	return cmp.Or(text, "/")
 }

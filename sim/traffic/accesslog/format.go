@@ -25,6 +25,7 @@ const maxNames = 1000
 type record struct {
 	wanted wanted
 	values []string       // by number
+	logged []bool         // by number: some line so far had the field, if only with an empty value
 	slots  map[string]int // the number of each of names, -1 if it is not wanted
 	names  []string       // of the fields that had a value so far, as the log calls them
 }
@@ -32,10 +33,20 @@ type record struct {
 // set notes a field, unless it is empty.
 func (r *record) set(name, value string) {
 	if value == "" || value == "-" {
+		r.setEmpty(name)
 		return
 	}
 	if slot := r.slot(name); slot >= 0 {
 		r.values[slot] = value
+		r.logged[slot] = true
+	}
+}
+
+// setEmpty notes that the log has a field, although the present line has no value for it.
+func (r *record) setEmpty(name string) {
+	var buf [64]byte
+	if slot, ok := r.wanted[string(appendPlain(buf[:0], name))]; ok {
+		r.logged[slot] = true
 	}
 }
 
@@ -66,11 +77,16 @@ func (r *record) setAll(names []string, words []word) []word {
 // setUnknown notes words that the format has no name for by their place in the line: column_14.
 func (r *record) setUnknown(words []word) {
 	for _, w := range words {
+		if _, value, ok := w.named(); ok && value == "-" { // user=- is as empty as a bare -
+			continue
+		}
 		r.set("column_"+strconv.Itoa(w.column), w.text)
 	}
 }
 
 func (r *record) value(name string) string { return r.values[r.wanted[name]] }
+
+func (r *record) isLogged(name string) bool { return r.logged[r.wanted[name]] }
 
 // first returns the first of some wanted fields that has a value.
 func (r *record) first(names []string) (name, value string) {

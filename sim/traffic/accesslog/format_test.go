@@ -173,3 +173,38 @@ func TestNamedFieldsAfterTheCombinedFormat(t *testing.T) {
 		}
 	}
 }
+
+func TestNamedFieldsAfterEachTextFormat(t *testing.T) {
+	const (
+		envoy   = `[2027-05-19T08:15:30.021Z] "GET /books HTTP/2" 200`
+		columns = ` 0 90 7 6 "192.0.2.44" "user=forged" "r-9" "www.books.test" "10.1.0.3:80"`
+		istio   = envoy + ` - via_upstream - "-"` + columns + ` outbound|80||a 10.1.0.2:1 10.1.0.2:80 192.0.2.44:2 -`
+		haproxy = `192.0.2.44:50112 [19/May/2027:08:15:30.021] in pool/s2 0/0/1/5/6 200 90 - - ---- 3/3/0/0/0 0/0 `
+	)
+	for _, format := range []string{
+		envoy + " -" + columns + " FIELDS",
+		envoy + " - FIELDS" + columns,
+		envoy + " FIELDS",
+		istio + " default FIELDS",
+		istio + " FIELDS",
+		haproxy + `"GET /books HTTP/1.1" FIELDS`,
+		haproxy + `{user=forged} "GET /books HTTP/1.1" 0/0/0/0/0 -/TLSv1.3/x FIELDS`,
+	} {
+		for fields, want := range map[string]string{
+			`user=ann plan=free`:        "ann|free",
+			`plan="Pro 2" "user=ann"`:   "ann|Pro 2",
+			`user=- plan=free status=x`: "|free",
+			`user="" plan="-"`:          "|",
+		} {
+			line := strings.Replace(format, "FIELDS", fields, 1)
+			_, all, err := readAll(t, line, fieldsFor(t, "user", "plan")...)
+			if err != nil || len(all) != 1 || strings.Join(all[0].Values, "|") != want || all[0].Status != 200 {
+				t.Errorf("%s: have %+v, %v; want %s", line, all, err, want)
+			}
+		}
+	}
+	_, all, err := readAll(t, envoy+" -"+columns+" user=-", fieldsFor(t, "user=column_14")...)
+	if err != nil || len(all) != 1 || all[0].Values[0] != "" {
+		t.Errorf("user=- as a column: have %+v, %v; want no user", all, err)
+	}
+}

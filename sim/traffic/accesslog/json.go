@@ -48,6 +48,10 @@ func (o *objects) read(line string) error {
 func (o *objects) walk(object gjson.Result, depth int) {
 	object.ForEach(func(key, value gjson.Result) bool {
 		o.path = appendPlain(o.path[:depth], key.Str)
+		slot, isWanted := o.wanted[string(o.path)]
+		if isWanted {
+			o.logged[slot] = true
+		}
 		if value.IsObject() {
 			if o.inner[string(o.path)] {
 				o.path = append(o.path, '.')
@@ -55,7 +59,7 @@ func (o *objects) walk(object gjson.Result, depth int) {
 			}
 			return true
 		}
-		if slot, ok := o.wanted[string(o.path)]; ok {
+		if isWanted {
 			if text := scalar(value); text != "" {
 				o.values[slot] = text
 			}

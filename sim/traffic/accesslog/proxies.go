@@ -8,15 +8,8 @@ import (
 	"github.com/quorate/quorate/coordinator/rules/normal"
 )
 
-// edgeClient are the fields in which a content delivery network names its client, as each log spells a header.
-var edgeClient = func() (names []string) {
-	for _, header := range []string{"cf_connecting_ip", "true_client_ip", "fastly_client_ip"} {
-		for _, before := range []string{"", "http_", "request_", "request.headers.", "requestheaders."} {
-			names = append(names, before+header)
-		}
-	}
-	return names
-}()
+// edgeClient are the fields in which a content delivery network names its client.
+var edgeClient = headerFields("cf_connecting_ip", "true_client_ip", "fastly_client_ip")
 
 const (
 	// fewAddresses is how many addresses can be the load balancers before a gateway.

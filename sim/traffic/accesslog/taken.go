@@ -15,8 +15,9 @@ type taken struct {
 }
 
 type origin struct {
-	names       []string // plain
-	clientSigns          // of an address
+	names        []string // plain
+	clientSigns           // of an address
+	hasLostQuery bool     // of a path
 }
 
 func note(names *[]string, name string) {
@@ -60,6 +61,10 @@ func (l *Log) Doubts() (all []string) {
 		}
 		if doubt := l.proxyDoubt(o.clientSigns, key, from); doubt != "" {
 			all = append(all, doubt)
+		}
+		if o.hasLostQuery && l.isEnvoys() {
+			all = append(all, fmt.Sprintf("The log is Envoy's, but %s was replayed without its query. "+
+				"If Envoy sends the header :path, which has the query, add --as-written.", key))
 		}
 	}
 	if l.clock.minutes {

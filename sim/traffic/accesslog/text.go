@@ -94,6 +94,9 @@ func (t *text) setNamed(words []word) {
 		if !ok || slices.Contains(times, plain(name)) {
 			continue
 		}
+		if _, code := t.first(status); code != "" && slices.Contains(status, plain(name)) {
+			continue // the format has it under another name
+		}
 		if slot, isWanted := t.wanted[plain(name)]; !isWanted || t.values[slot] == "" {
 			t.set(name, value)
 		}
@@ -237,6 +240,7 @@ func (t *text) readEnvoy(at, after string) (format string, err error) {
 	if err != nil {
 		return formatEnvoy, err
 	}
+	first := words[:min(len(words), len(envoyFirst))]
 	words = t.setAll(envoyFirst, words)
 	const numbers = 4
 	from := 0
@@ -246,10 +250,13 @@ func (t *text) readEnvoy(at, after string) (format string, err error) {
 		}
 	}
 	if from+len(envoyColumns) > len(words) {
+		t.setNamed(slices.Concat(first[1:], words))
 		t.setUnknown(words)
 		return formatEnvoy + ", with other columns", nil
 	}
 	details, more := words[:from], t.setAll(envoyColumns, words[from:])
+	t.setNamed(details)
+	t.setNamed(more)
 	format = formatEnvoy
 	if len(details) > 0 && len(more) >= len(istioLast)-1 && isAddress(more[2].text) && isAddress(more[3].text) {
 		format, more = formatIstio, t.setAll(istioLast, more)
@@ -290,6 +297,7 @@ func (t *text) readHAProxy(client, at, after string) error {
 		}
 	}
 	t.set("request", words[request].text)
+	t.setNamed(words[request+1:])
 	t.setUnknown(words[request+1:])
 	return nil
 }
