@@ -79,7 +79,8 @@ func (t *totals) gapWarnings() (all []string) {
 		if g.outlastedBy != nil {
 			outcome = "It was not shortened, because usage of " + g.outlastedBy.ID + " still counts after it."
 		}
-		all = append(all, fmt.Sprintf("The logs have a gap of %s days, from %s to %s. %s", number(int((g.to-g.from)/oneDay)),
+		days := int((g.to - g.from + oneDay/2) / oneDay)
+		all = append(all, fmt.Sprintf("The logs have a gap of %s days, from %s to %s. %s", number(days),
 			utc(g.from).Format(time.DateTime), utc(g.to).Format(time.DateTime), outcome))
 	}
 	if more := len(t.gaps) - maxGapWarnings; more > 0 {

@@ -64,7 +64,7 @@ func TestALongGapIsSkipped(t *testing.T) {
 		must(t, err)
 		r, err := Play(t.Context(), Options{Rules: rules, Inputs: inputs})
 		must(t, err)
-		const warning = "a gap of 3,649 days, from 2025-12-15 00:00:00 to 2035-12-13 00:00:00. The replay shortened it"
+		const warning = "a gap of 3,650 days, from 2025-12-15 00:00:00 to 2035-12-13 00:00:00. The replay shortened it"
 		if r.Requests != 16 || r.Denied != 2+4 || !strings.Contains(fmt.Sprint(r.Warnings), warning) {
 			t.Errorf("%s: have %d of %d denied, and %q", files, r.Denied, r.Requests, r.Warnings)
 		}

@@ -13,9 +13,9 @@ import (
 // requests. These limits keep that to a fraction of a second. Virtual time counts too, because an idle cluster costs
 // about a second of CPU for each day.
 const (
-	batchSize     = 1024
+	batchSize     = 256
 	batchTime     = 30 * 60 * quota.Second
-	queuedBatches = 2
+	queuedBatches = 1
 )
 
 // batch is what the variants are handed at once.
