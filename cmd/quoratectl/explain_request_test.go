@@ -69,3 +69,37 @@ func TestExplainJudgesARequestAsAWhole(t *testing.T) {
 	s.check("us", both, http.StatusOK)
 	prints(bothKeys, `^Denied.* \(rule shop/with_extra\) is used up`)
 }
+
+func TestExplainSaysThatEnvoysValueMatchesNoRule(t *testing.T) {
+	t.Parallel()
+	s := startShopWith(t, `
+domain: shop
+enforcement: local_first
+descriptors:
+- {key: path, value: /search, rate_limit: &five {unit: hour, requests_per_unit: 5}}
+- {key: path, value: /export*, rate_limit: *five}
+- {key: plan, ignore_case: true, value: free, descriptors: [{key: path, value: /search, rate_limit: *five}]}
+- {key: ip, range: 192.0.2.0/24, rate_limit: *five}
+- {key: ip, value: 198.51.100.0/24, rate_limit: *five}
+- {key: masked_remote_address, value: "2001:db8::/64", rate_limit: *five}
+`)
+	for args, isUnmatched := range map[string]bool{
+		"path=/search?q=1":                         true,
+		"path=/search/":                            true,
+		"path=/search?q=1 plan=free":               true,
+		"ip=192.0.2.7 --descriptor path=/search?q": true,
+		"ip=198.51.100.7":                          true,
+		"path=/search":                             false,
+		"path=/export?all=1":                       false,
+		"path=/search plan=FREE":                   false,
+		"ip=192.0.2.7":                             false,
+		"masked_remote_address=2001:db8::5":        false,
+		"path=/other?q=1":                          false,
+	} {
+		_, out, notes := s.run(strings.Fields("explain --domain shop " + args)...)
+		if strings.Contains(out, "with its query: then no rule matches.\n") != isUnmatched ||
+			strings.Contains(notes, "unless it is from Envoy") != isUnmatched {
+			t.Errorf("%s: have %s%s; want a note on Envoy: %t", args, notes, out, isUnmatched)
+		}
+	}
+}

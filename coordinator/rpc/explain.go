@@ -189,6 +189,7 @@ func (x *explanation) addReadings(v View, domain string, typed []rules.Entry, o 
 	set := v.Ledger.Current().Rules()
 	readings := set.Readings(domain, typed)
 	x.resp.Notes = readingNotes(set, domain, typed, readings)
+	x.resp.OnlyNormalized = set.MatchesOnlyNormalized(domain, typed)
 	if len(readings) == 1 && sameEntries(typed, readings[0]) {
 		readings[0] = typed // the trace says if Envoy must send them in another order
 	}

@@ -52,6 +52,9 @@ func OfRequest(descriptors []Descriptor) Request {
 			cause := describeLimit(a.Limit, nil) + " cannot deny this request"
 			a = newAnswer(admitted, a.Limit, "Lifted"+x.where(where)+" by the rule "+by, cause, "")
 		}
+		if d.Response.GetOnlyNormalized() {
+			a.Notes = append(a.Notes, noteUnmatchedAsSent)
+		}
 		sentences = append(sentences, a.named(i))
 	}
 	whole := r.merge(descriptors).word()

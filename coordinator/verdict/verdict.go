@@ -63,11 +63,17 @@ type explanation struct {
 // Of words the leader's explanation of a descriptor. blocks are those that match the descriptor.
 func Of(response *quoratev1.ExplainResponse, blocks []*quoratev1.Block) Answer {
 	answer := explanation{ExplainResponse: response, blocks: blocks}.word()
+	if response.GetOnlyNormalized() {
+		answer.Notes = slices.Insert(answer.Notes, 0, noteUnmatchedAsSent)
+	}
 	if lifting := response.GetLifting(); lifting != nil {
 		answer.Notes = append(answer.Notes, describeLifting(lifting))
 	}
 	return answer
 }
+
+const noteUnmatchedAsSent = "This holds only for values from sources like request:path or client:ip. Envoy sends them " +
+	"as they are, and a path with its query: then no rule matches."
 
 // word returns the sentence with its rows and notes.
 func (x explanation) word() Answer {
