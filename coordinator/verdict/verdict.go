@@ -72,8 +72,8 @@ func Of(response *quoratev1.ExplainResponse, blocks []*quoratev1.Block) Answer {
 	return answer
 }
 
-const noteUnmatchedAsSent = "This holds only for values from sources like request:path or client:ip. Envoy sends them " +
-	"as they are, and a path with its query: then no rule matches."
+const noteUnmatchedAsSent = "This holds only for values from sources like request:path or client:ip. " +
+	"Envoy sends them as they are, and a path with its query: then no rule matches."
 
 // word returns the sentence with its rows and notes.
 func (x explanation) word() Answer {

@@ -102,7 +102,7 @@ func TestAPreflightHasNoFallback(t *testing.T) {
 		{"as in the samples", user + anonymous, "", 0},
 		{"the cap by address counts it", user + anonymous + address, "", 5},
 		{"written out", user + anonymous, `user=user,else:anonymous="true",remote_address`, 0},
-		{"the address in place of the user", user + strings.Replace(address, "15", "4", 1), "user=user,else:remote_address", 0},
+		{"by address instead", user + strings.Replace(address, "15", "4", 1), "user=user,else:remote_address", 0},
 		{"all others are anonymous", anonymous, `anonymous="true"`, 6},
 	} {
 		r := playText(t, Options{Rules: document(c.rules), Map: strings.Fields(c.mapped)}, log)

@@ -51,7 +51,7 @@ func TestAGatewaysOwnChecksAreNoRequests(t *testing.T) {
 		traefik = `{"time":1810714530,"DownstreamStatus":200,"RequestPath":%q}`
 	)
 	for _, format := range []string{haproxy, traefik} {
-		for target, requests := range map[string]int{check: 0, "/v1/check?domain=api&user=ann": 1, "/login?next=" + check: 1} {
+		for target, requests := range map[string]int{check: 0, "/v1/check?user=ann": 1, "/login?next=" + check: 1} {
 			line := fmt.Sprintf(format, target)
 			if l, all, err := readAll(t, line); err != nil || len(all) != requests || l.Other != 1-requests {
 				t.Errorf("%s: have %d requests, %v; want %d", line, len(all), err, requests)
