@@ -1,11 +1,14 @@
 package coordinator
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"testing"
+	"time"
 
 	"github.com/quorate/quorate/coordinator/budget"
+	"github.com/quorate/quorate/coordinator/internal/bubbletest"
 	"github.com/quorate/quorate/coordinator/ledger"
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/coordinator/rpc"
@@ -55,4 +58,39 @@ func TestSingleChangesShareAnEntryAndHaveTheirOwnOutcomes(t *testing.T) {
 			t.Errorf("have %d records", b.Records())
 		}
 	})
+}
+
+func TestRegionsHearOfAChangeWhoseOutcomeIsUnknown(t *testing.T) {
+	bubbletest.Run(t, testRegionsHearOfAChangeWhoseOutcomeIsUnknown)
+}
+
+func testRegionsHearOfAChangeWhoseOutcomeIsUnknown(t *testing.T) {
+	c := budgetCluster(t, 1)
+	term, err := c.leader().node.servedTerm()
+	if err != nil {
+		t.Fatal(err)
+	}
+	// poll sends an empty batch, whose answer has only the hints that the leader has queued.
+	poll := func() (hints int) {
+		req := c.spending(0)
+		req.Batches[0].Entries = nil
+		return len(c.book(req).GetAnswers()[0].GetHints())
+	}
+	for range 10 { // a new leader resends all hints at first
+		poll()
+		time.Sleep(time.Second)
+	}
+
+	m := &budget.Amendment{Changes: []budget.Change{{Key: ada, Limit: new(77 * quota.Token)}}}
+	entry := &amendments{done: make(chan struct{})}
+	term.with(func(now quota.Micros, l *ledger.Ledger) {
+		entry.posts = append(entry.posts, term.books.planner.Amend(now, rpc.UnixTime(), l.Books(), m))
+	})
+	expired, cancel := context.WithCancel(t.Context())
+	cancel()
+	term.amend(expired, entry)
+	if !errors.Is(entry.errs[0], rpc.ErrUnknown) {
+		t.Fatalf("have %v, want an unknown outcome", entry.errs[0])
+	}
+	eventually(t, "eu hears of the custom limit", func() bool { return poll() > 0 })
 }

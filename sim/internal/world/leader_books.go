@@ -104,7 +104,10 @@ func (l *leader) amend(change budget.Change) {
 	m := &budget.Amendment{At: l.wall(), Who: "billing", Changes: []budget.Change{change}}
 	post := l.books.Amend(l.booksNow(), l.wall(), l.ledger.Books(), m)
 	l.propose([]ledger.Op{ledger.Post{Posting: post}}, func(errs []error) {
-		if len(errs) > 0 && errs[0] == nil {
+		switch {
+		case len(errs) == 0:
+			l.books.MayHaveAmended(m)
+		case errs[0] == nil:
 			l.books.Amended(l.booksNow(), l.ledger.Books(), m)
 		}
 	})

@@ -1,5 +1,5 @@
 name: "random world"
-about: "two regions keep a custom limit of 3 after it was raised to 77"
+about: "a custom limit was committed although its proposal had timed out, and the leader told no region"
 seed: 381000560
 rules: |
   domain: api
