@@ -72,26 +72,9 @@ func newWorld(seed uint64, sources []quota.Source, names ...string) *world {
 		limits: map[quota.Key]quota.Limit{}, central: map[quota.Key]*central{},
 	}
 	var shares quota.Shares
-	for i, n := range names {
+	for _, n := range names {
 		shares = append(shares, quota.Share{Region: n, Weight: 1})
-		r := &toy{
-			name: n, incarnation: n + "-store", demand: map[quota.Key]func(float64) float64{}, cost: map[quota.Key]quota.Tokens{},
-			buckets: map[quota.Key]*bucket{},
-		}
-		if seed != 0 {
-			r.rand = rand.New(rand.NewPCG(seed, uint64(i)))
-		}
-		r.share = func(k quota.Key) quota.Capacity {
-			cfg := w.l.Config(r.config)
-			if cfg == nil {
-				return quota.Capacity{}
-			}
-			if _, limit := cfg.Rules().LimitOf(k); limit != nil {
-				return limit.StandingShare(n, cfg.Shares)
-			}
-			return quota.Capacity{}
-		}
-		w.regions = append(w.regions, r)
+		w.start(seed, n)
 	}
 	w.number = 1
 	w.apply(ledger.Found{Cluster: "test", Version: quota.NewestVersion, Shares: shares}, ledger.SetRules{Sources: sources})
@@ -99,6 +82,29 @@ func newWorld(seed uint64, sources []quota.Source, names ...string) *world {
 	w.run(3 * quota.Second) // sessions open, configurations are adopted, and shares may be put to sleep
 	w.entries, w.ops = 0, map[string]int{}
 	return w
+}
+
+// start starts the agent of a region.
+func (w *world) start(seed uint64, n string) *toy {
+	r := &toy{
+		name: n, incarnation: n + "-store", demand: map[quota.Key]func(float64) float64{},
+		cost: map[quota.Key]quota.Tokens{}, buckets: map[quota.Key]*bucket{},
+	}
+	if seed != 0 {
+		r.rand = rand.New(rand.NewPCG(seed, uint64(len(w.regions))))
+	}
+	r.share = func(k quota.Key) quota.Capacity {
+		cfg := w.l.Config(r.config)
+		if cfg == nil {
+			return quota.Capacity{}
+		}
+		if _, limit := cfg.Rules().LimitOf(k); limit != nil {
+			return limit.StandingShare(n, cfg.Shares)
+		}
+		return quota.Capacity{}
+	}
+	w.regions = append(w.regions, r)
+	return r
 }
 
 func (w *world) region(name string) *toy {

@@ -1,5 +1,5 @@
 name: "random world"
-about: "a region gets its new weight only after more than ten seconds"
+about: "the planner recalled full buckets again and again for tokens that a new region had room for, and so kept that region from its new weight"
 seed: 381001467
 rules: |
   domain: api
