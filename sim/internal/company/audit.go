@@ -115,7 +115,8 @@ func (c *Company) Applied(b ledger.Batch, res ledger.Result, tookOver bool) {
 	for _, owner := range regulars {
 		steps[owner] = &invoicecheck.Step{Meter: &invoicecheck.Meter{}}
 	}
-	concerned := false
+	// Any entry can emit events, such as an upgrade that closes periods. They may have expired by the next one.
+	concerned := c.books().Events().Last() > c.audit.cursor
 	heard := false
 	var booked []batchName
 	for i, op := range b.Ops {

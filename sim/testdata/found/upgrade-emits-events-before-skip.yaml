@@ -1,5 +1,5 @@
 name: "random world"
-about: "the periods of two customers end without an event"
+about: "the checker did not read the events of an upgrade, and a month had passed by the next entry"
 seed: 381002391
 rules: |
   domain: api
