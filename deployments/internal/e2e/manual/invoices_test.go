@@ -3,73 +3,160 @@
 package manual
 
 import (
-	"os/exec"
+	"fmt"
+	"regexp"
 	"strings"
 	"testing"
 
 	"github.com/quorate/quorate/deployments/internal/e2e/harness"
 )
 
-const invoiceColumns = "org,budget,period_start,period_end,closed,charged,corrected,from_balance," +
-	"corrected_to_balance,limit,imported"
-
-// Each customer is named after what happens to them:
-//
-//	across    reserves 4,000 from the balance in January, and settles 100 in February
-//	anchored  has a meter that gets the budget's anchor only in February
-//	estimate  is like across, but their meter has no row for January
-//	paged     has a January that ends between two pages of the export, and has imported usage
-//	prepaid   has a first month without a start
-const (
-	exportOfFebruary = `
-across,tokens,2026-01-01,2026-02-01,true,5000,0,4000,0,1000,0
-across,billed,2026-01-01,2026-02-01,true,1000,0,0,0,0,0
-anchored,tokens,2025-12-17,2026-01-17,true,3000,0,2000,0,500,0
-anchored,tokens,2026-01-17,2026-02-17,false,0,0,0,0,500,0
-anchored,billed,2026-01-01,2026-02-01,true,3000,0,0,0,0,0
-estimate,tokens,2026-01-01,2026-02-01,true,4000,0,3000,0,1000,0
-paged,tokens,2026-01-01,2026-02-01,false,1500,0,500,0,1000,300
-paged,billed,2026-01-01,2026-02-01,true,1500,0,0,0,0,0
-prepaid,tokens,,2026-02-01,true,70,0,70,0,0,0
-prepaid,billed,2026-01-01,2026-02-01,true,70,0,0,0,0,0
-steady,billed,2026-01-01,2026-02-01,true,12.5,0,0,0,0,0
-steady,,2026-01-05,2026-02-05,true,999,0,999,0,0,0`
-	exportOfApril = `
-across,tokens,2026-02-01,2026-03-01,true,0,3900,0,3900,1000,0
-across,billed,2026-02-01,2026-03-01,true,100,0,0,0,0,0
-anchored,tokens,2026-01-17,2026-02-17,true,40,0,0,0,500,0
-anchored,billed,2026-02-01,2026-02-17,true,40,0,0,0,0,0
-estimate,tokens,2026-02-01,2026-03-01,true,0,3900,0,3000,1000,0
-estimate,billed,2026-02-01,2026-03-01,true,100,0,0,0,0,0
-paged,tokens,2026-01-01,2026-02-01,true,1500,0,500,0,1000,300
-steady,billed,2026-02-01,2026-03-01,true,0,10,0,0,0,0
-steady,billed,2026-03-01,2026-04-01,true,30,0,0,0,0,0`
+var (
+	shortDate = regexp.MustCompile(`\b\d\d-\d\d\b`)
+	// exportColumns are those that the samples read.
+	exportColumns = strings.Fields("org budget period_start period_end closed charged limit from_balance corrected " +
+		"corrected_to_balance imported unplaced shortened away_at_start away_at_end")
 )
 
-func TestUseByDayStoresEachInvoiceOnce(t *testing.T) {
+// exportOf writes rows like "tokens 01-01 02-01 charged=5 limit=1000" as Ann's export. "-" is an empty cell.
+func exportOf(rows ...string) string {
+	text := strings.Join(exportColumns, ",") + "\n"
+	for _, row := range rows {
+		words := strings.Fields(shortDate.ReplaceAllString(row, "2026-${0}T00:00:00Z"))
+		cells := map[string]string{
+			"org": "ann", "budget": words[0], "period_start": words[1], "period_end": words[2], "closed": "true",
+			"shortened": "false", "away_at_start": "-", "away_at_end": "-",
+		}
+		for _, word := range words[3:] {
+			name, value, _ := strings.Cut(word, "=")
+			cells[name] = value
+		}
+		var line []string
+		for _, name := range exportColumns {
+			value, ok := cells[name]
+			if !ok {
+				value = "0"
+			}
+			line = append(line, strings.TrimSuffix(value, "-"))
+		}
+		text += strings.Join(line, ",") + "\n"
+	}
+	return text
+}
+
+// historyOf writes changes like "free 01-20" as Ann's history of plans. She begins with Pro.
+func historyOf(changes ...string) (lines string) {
+	terms := map[string]string{"free": "100,0", "team": "500,0.02", "pro": "1000,0.01", "metered": "0,0.03"}
+	for _, change := range append([]string{"pro 2025-01-01T00:00:00Z"}, changes...) {
+		plan, since, _ := strings.Cut(change, " ")
+		if len(since) == len("01-20") {
+			since = "2026-" + since + "T00:00:00Z"
+		}
+		lines += fmt.Sprintf("ann,%s,%s,%s\n", since, plan, terms[plan])
+	}
+	return lines
+}
+
+// brief joins Ann's lines, without her name, the year and the time.
+func brief(lines string) string {
+	return strings.NewReplacer("ann|2026-", "", " 00:00:00+00|", "|", "\n", " ").Replace(strings.TrimSpace(lines))
+}
+
+// The lines of want are the period's end, the overage, the plan, the amount, the carry and the note.
+var awkwardCustomers = []struct {
+	name, budget, meter string
+	changes, rows       []string
+	want                string
+}{
+	{"the balance has paid for a crashed call", "tokens", "billed", nil, []string{
+		"tokens 01-01 02-01 limit=1000 charged=1200 from_balance=200", "billed 01-01 02-01 charged=1000",
+		"tokens 02-01 03-01 limit=1000 charged=1300 from_balance=100", "billed 02-01 03-01 charged=1300",
+	}, "02-01|0|pro|0.00|200| 03-01|0|pro|0.00|0|"},
+	{"a call spans the end, and returns credit that an invoice has counted", "tokens", "billed", nil, []string{
+		"tokens 01-01 02-01 limit=1000 charged=1900 from_balance=400", "billed 01-01 02-01 charged=1500",
+		"tokens 02-01 03-01 limit=1000 corrected=300 corrected_to_balance=300", "billed 02-01 03-01 charged=100",
+		"tokens 03-01 04-01 limit=1000 charged=1300 from_balance=300", "billed 03-01 04-01 charged=1300",
+	}, "02-01|100|pro|1.00|0| 03-01|0|pro|0.00|-300| 04-01|300|pro|3.00|0|"},
+	{"each period lacks one of the rows", "tokens", "billed", nil, []string{
+		"tokens 01-01 02-01 limit=1000 charged=1200", "billed 02-01 03-01 charged=1200",
+	}, "02-01|0|pro|0.00|0| 03-01|200|pro|2.00|0|"},
+	{"a move to Free within the month", "tokens", "billed", []string{"free 01-20"}, []string{
+		"tokens 01-01 02-01 limit=100 charged=800", "billed 01-01 02-01 charged=800",
+		"tokens 02-01 03-01 limit=100 charged=130", "billed 02-01 03-01 charged=130",
+	}, "02-01|0|pro|0.00|0| 03-01|0|free|0.00|0|30 waived"},
+	{"a move to Team within the month", "tokens", "billed", []string{"team 01-20"}, []string{
+		"tokens 01-01 02-01 limit=500 charged=1100", "billed 01-01 02-01 charged=1100",
+	}, "02-01|100|pro|1.00|0|"},
+	{"a move to Team just after the end", "tokens", "billed", []string{"team 2026-02-01T01:05:00+01:00"}, []string{
+		"tokens 02-01 03-01 limit=500 charged=600", "billed 02-01 03-01 charged=600",
+	}, "03-01|100|team|2.00|0|"},
+	{"no request has named the new plan", "tokens", "billed", []string{"team 01-01", "pro 02-20"}, []string{
+		"tokens 01-01 02-01 limit=1000 charged=20", "billed 01-01 02-01 charged=600",
+		"tokens 02-01 03-01 limit=500 charged=900", "billed 02-01 03-01 charged=900",
+	}, "02-01|100|team|2.00|0| 03-01|0|pro|0.00|0|"},
+	{"custom limits: higher, lower, 0, and that of an old plan", "tokens", "none", []string{"team 01-01"}, []string{
+		"tokens 01-01 02-01 limit=2000 charged=2001", "tokens 02-01 03-01 limit=100 charged=102",
+		"tokens 03-01 04-01 limit=0 charged=3", "tokens 04-01 05-01 limit=1000 charged=1004",
+	}, "02-01|1|team|0.02|0| 03-01|2|team|0.04|0| 04-01|3|team|0.06|0| 05-01|4|team|0.08|0|"},
+	{"imported usage, decimals, and another budget", "tokens", "billed", nil, []string{
+		"tokens 01-01 02-01 limit=1000 charged=712.5 imported=300", "billed 01-01 02-01 charged=712.5",
+		"- 01-05 02-05 charged=999 from_balance=999",
+	}, "02-01|12.5|pro|0.13|0|"},
+	{"no meter, a budget without a name, and a late refund", "", "none", nil, []string{
+		"- 01-01 02-01 limit=1000 charged=1200 from_balance=50",
+		"- 02-01 03-01 limit=1000 corrected=80 corrected_to_balance=50",
+	}, "02-01|150|pro|1.50|0| 03-01|0|pro|0.00|30|"},
+	{"only a meter", "none", "billed", nil, []string{"billed 01-01 02-01 charged=1200"}, "02-01|200|pro|2.00|0|"},
+	{"a prepaid budget, whose first month lacks a start", "tokens", "billed", []string{"metered 01-01"}, []string{
+		"tokens - 02-01 charged=70 from_balance=70", "billed 01-01 02-01 charged=70",
+	}, "02-01|0|metered|0.00|0|"},
+	{"lost usage and unplaced refunds", "tokens", "none", nil, []string{
+		"tokens 01-01 02-01 limit=1000 charged=1200 unplaced=9 shortened=true",
+	}, "02-01|200|pro|2.00|0|9 of refunds unplaced, a restore has lost usage"},
+}
+
+func TestInvoicesOfAwkwardCustomers(t *testing.T) {
 	t.Parallel()
 	server := postgres(t)
-	shorten := strings.NewReplacer(" 00:00:00+00", "", "2026-", "", ": the periods of budget and meter differ", "")
-	for _, step := range []struct{ name, export, want string }{
-		{"an empty export", "", ""},
-		{"February", exportOfFebruary, "across|02-01|0 estimate|02-01|0 prepaid|02-01|0 steady|02-01|12.5 " +
-			"anchored|01-17|withheld paged|02-01|withheld"},
-		{"February again", exportOfFebruary, "anchored|01-17|withheld paged|02-01|withheld"},
-		{"April", exportOfApril, "across|03-01|0 anchored|02-17|40 estimate|03-01|0 paged|02-01|300 " +
-			"steady|03-01|0 steady|04-01|30"},
-		{"April again", exportOfApril, ""},
-		{"an old export", exportOfFebruary, ""},
-	} {
-		columns := `"` + strings.ReplaceAll(invoiceColumns, ",", `" text,"`) + `" text`
-		psql := exec.Command("psql", "-XqAt", "-h", server, "-U", "test", "-d", "postgres",
-			"-v", "columns="+columns, "-f", "invoices.sql")
-		psql.Dir = "usage-history"
-		psql.Env = append(psql.Environ(), "PGTZ=UTC")
-		psql.Stdin = strings.NewReader(invoiceColumns + step.export + "\n")
-		out, _, err := harness.Output(psql)
-		harness.Must(t, err)
-		if have := strings.Join(strings.Fields(shorten.Replace(string(out))), " "); have != step.want {
-			t.Errorf("%s:\nhave %s\nwant %s", step.name, have, step.want)
-		}
+	for i, c := range awkwardCustomers {
+		t.Run(c.name, func(t *testing.T) {
+			in := newInvoicer(t, server, fmt.Sprint("company", i), "org", c.budget, c.meter)
+			in.setHistory(t, historyOf(c.changes...))
+			in.expect(t, c.want, c.rows...)
+			in.expect(t, "", c.rows...)
+			in.expectOfScript(t, withoutNotes.ReplaceAllString(c.want, "|$1"), c.rows...)
+		})
 	}
+}
+
+// withoutNotes finds the note at the end of each line of a want.
+var withoutNotes = regexp.MustCompile(`\|\d+ [a-z ,]+($| \d\d-)`)
+
+// expect runs the job on some rows. A "…" in want stands for the rest of a reason.
+func (in invoicer) expect(t *testing.T, want string, rows ...string) string {
+	t.Helper()
+	lines, err := in.job(exportOf(rows...))
+	harness.Must(t, err)
+	pattern := "^" + strings.ReplaceAll(regexp.QuoteMeta(want), "…", "[^|]*") + "$"
+	if have := brief(lines); !regexp.MustCompile(pattern).MatchString(have) {
+		t.Errorf("the job prints\n%s\nwant\n%s", have, want)
+	}
+	return lines
+}
+
+func (in invoicer) expectOfScript(t *testing.T, want string, rows ...string) {
+	t.Helper()
+	lines, err := in.script(t, exportOf(rows...))
+	harness.Must(t, err)
+	if have := brief(withoutRemarks(lines)); have != want {
+		t.Errorf("the script prints\n%s\nwant\n%s", have, want)
+	}
+}
+
+// release runs the statement in the first withheld line, with an adjustment.
+func (in invoicer) release(t *testing.T, lines string, adjustment int) {
+	t.Helper()
+	statement := regexp.MustCompile(`INSERT .*, 0\)`).FindString(lines)
+	_, err := in.psql(strings.Replace(statement, ", 0)", fmt.Sprintf(", %d)", adjustment), 1))
+	harness.Must(t, err)
 }

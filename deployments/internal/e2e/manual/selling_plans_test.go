@@ -72,9 +72,13 @@ func checkInvoices(t *testing.T, dir string) {
 	}{
 		{"globex", "first", 100_000, 70_000, 3000},
 		{"globex", "second", 100_000, 0, 0},
+		{"hooli", "first", 250_000, 0, 0},
 		{"initech", "first", 10_000, 7000, 0},
 	} {
-		received := harness.Read(t, filepath.Join(dir, fmt.Sprintf("sk-%s.%s.received", c.org, c.month)))
+		received := ""
+		if c.org != "hooli" { // who has made no call
+			received = harness.Read(t, filepath.Join(dir, fmt.Sprintf("sk-%s.%s.received", c.org, c.month)))
+		}
 		overage := 0
 		for range strings.FieldsSeq(received) {
 			switch {
