@@ -5,6 +5,7 @@ package manual
 import (
 	"bytes"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"io"
 	"math/rand/v2"
@@ -172,6 +173,13 @@ func (co *company) playPeriod(t *testing.T, isFirst bool) {
 	co.forEach(t, func(_ int, c *customer) { c.playPeriod(t, isFirst) })
 	// The export has whole seconds, so the period must end in a later one than the last upgrade.
 	time.Sleep(time.Until(time.Now().Truncate(time.Second).Add(1100 * time.Millisecond)))
+	harness.Await(t, "all regions have reported", func() error { // a renewal waits for them only briefly
+		_, warnings, err := harness.Output(co.cluster.Command("usage", "--domain", co.domain))
+		if bytes.Contains(warnings, []byte("has been unavailable")) {
+			return errors.New(string(warnings))
+		}
+		return err
+	})
 	closed := make([]closedPeriod, len(co.customers))
 	co.forEach(t, func(i int, c *customer) { closed[i] = c.endPeriod(t) })
 
