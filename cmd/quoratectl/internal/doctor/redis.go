@@ -73,3 +73,23 @@ func checkPersistence(regions []*quoratev1.Region, hasBudgets bool) []check {
 		Advice: "Run CONFIG SET appendonly yes on all its servers, and add that setting to their configuration files",
 	}}
 }
+
+// checkSoleCopy warns of regions that enforce strict limits on a single Redis server with neither a replica nor
+// appendonly. It never reports success, because a server can hide both, and agents up to 0.11.0 do not report them.
+func checkSoleCopy(regions []*quoratev1.Region, limits []strictLimit) []check {
+	var names []string
+	for _, r := range regions {
+		if r.GetSoleCopy() && !r.GetRemoved() {
+			names = append(names, r.GetName())
+		}
+	}
+	if len(limits) == 0 || len(names) == 0 {
+		return nil
+	}
+	return []check{{
+		Check: "replica", OK: true,
+		Found: "Redis in " + strings.Join(names, ", ") + " has neither a replica nor appendonly, so after a restart " +
+			"strict limits start empty, and deny clients who are within their limits",
+		Advice: "Add a replica, or run CONFIG SET appendonly yes and add that setting to its configuration file",
+	}}
+}

@@ -34,3 +34,20 @@ func TestPersistenceIsAWarningAndOnlyWithBudgets(t *testing.T) {
 		wantCheck(t, f, "persistence", want)
 	}
 }
+
+func TestASoleCopyIsAWarningAndOnlyWithStrictLimits(t *testing.T) {
+	const warning = "replica true Redis in ap has neither a replica nor appendonly"
+	for limit, want := range map[string]string{
+		perMinute: warning,
+		perMinute + ", quota: {enforcement: strict}":      warning,
+		perMinute + ", quota: {enforcement: local_first}": "",
+		"unlimited: true": "",
+	} {
+		f := threeRegions(limit)
+		wantCheck(t, f, "replica", "")
+		for _, r := range f.Regions.GetRegions() {
+			r.SoleCopy = r.GetName() == "ap"
+		}
+		wantCheck(t, f, "replica", want)
+	}
+}
