@@ -18,6 +18,7 @@ import (
 	sdktrace "go.opentelemetry.io/otel/sdk/trace"
 	"golang.org/x/time/rate"
 
+	"github.com/quorate/quorate/coordinator/keepalive"
 	"github.com/quorate/quorate/regional"
 )
 
@@ -66,7 +67,7 @@ func startTracing(ctx context.Context, cfg *regional.Config) (stop func()) {
 
 func (t tracingEnv) client() otlptrace.Client {
 	if t.overGRPC {
-		return otlptracegrpc.NewClient()
+		return otlptracegrpc.NewClient(otlptracegrpc.WithDialOption(keepalive.ToOtherServer()))
 	}
 	return otlptracehttp.NewClient()
 }

@@ -26,6 +26,8 @@ type Server struct {
 	TLS func() *tls.Config
 
 	policy policy
+	// doubts receives when the connection must be confirmed: see state.isUnconfirmed. New sets it.
+	doubts chan struct{}
 }
 
 // ParseServer reads the URL of a server: xds://HOST:PORT?certs=DIR&server_name=NAME&node=ID. It sets all fields but TLS.

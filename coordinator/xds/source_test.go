@@ -3,6 +3,7 @@ package xds
 import (
 	"context"
 	"log/slog"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -12,6 +13,7 @@ import (
 
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/coordinator/xds/xdstest"
+	"github.com/quorate/quorate/sim/netproxy"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
@@ -23,6 +25,8 @@ type reader struct {
 	changed <-chan struct{}
 	inForce []quota.Source
 	problem string
+	// forbidden, if set, fails the test when a problem contains it.
+	forbidden string
 }
 
 func follow(t *testing.T, servers ...*xdstest.Server) *reader {
@@ -56,6 +60,9 @@ func (r *reader) await(problem string, want ...string) string {
 		r.problem = ""
 		if err != nil {
 			r.problem = err.Error()
+		}
+		if r.forbidden != "" && strings.Contains(r.problem, r.forbidden) {
+			r.t.Fatalf("have the problem %q", r.problem)
 		}
 		if err == nil || len(sources) > 0 {
 			r.inForce = sources
@@ -184,6 +191,45 @@ func TestConflictsAreNamed(t *testing.T) {
 		" takes precedence", "requests_per_unit: 4")
 	if n := strings.Count(r.problem, "\n"); n > 0 || strings.Contains(have, ": 3") || strings.Count(have, ": 1") != 1 {
 		t.Errorf("have the problem %q and\n%s", r.problem, have)
+	}
+}
+
+// The same edit is made at both servers, while the connection to the first is dead. Until that is replaced, their rules
+// seem to differ, but the operator has nothing to make equal.
+func TestALostConnectionIsNoConflict(t *testing.T) {
+	t.Parallel()
+	a, b := xdstest.New(t, nil), xdstest.New(t, nil)
+	link, err := netproxy.Listen(netproxy.Config{Target: a.Address})
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(link.Close)
+	edit := func(limit string) {
+		a.Set(DefaultNode, xdstest.Listener("http", xdstest.Route(t, "shop", limit)))
+		b.Set(DefaultNode, xdstest.Listener("http", xdstest.Route(t, "shop", limit)))
+	}
+	edit("user=1")
+	r := watch(t, Server{Address: link.Addr(), Node: DefaultNode}, Server{Address: b.Address, Node: DefaultNode})
+	r.await("", "requests_per_unit: 1")
+	awaitRulesOfAll(r)
+
+	link.Cut() // like a proxy that hangs, which keepalive cannot detect
+	edit("user=2")
+	r.forbidden = "different limits"
+	r.await("xds://"+link.Addr()+": no connection", "requests_per_unit: 1")
+	link.Heal()
+	r.await("", "requests_per_unit: 2")
+}
+
+// awaitRulesOfAll waits until the rules of every server count.
+func awaitRulesOfAll(r *reader) {
+	for range r.changed {
+		r.source.mu.Lock()
+		isComplete := !slices.ContainsFunc(r.source.settled, func(s state) bool { return !s.hasRules() })
+		r.source.mu.Unlock()
+		if isComplete {
+			return
+		}
 	}
 }
 

@@ -14,6 +14,7 @@ import (
 	"fmt"
 	"io"
 	"log"
+	"net"
 	"net/http"
 	"net/url"
 	"strconv"
@@ -93,9 +94,21 @@ func New(cfg Config) (*Client, error) {
 	cfg.Timeout = cmp.Or(cfg.Timeout, time.Second)
 	cfg.Log = cmp.Or(cfg.Log, log.Default())
 	if cfg.Transport == nil {
-		cfg.Transport = &http.Transport{MaxIdleConnsPerHost: 100, IdleConnTimeout: time.Minute}
+		cfg.Transport = newTransport()
 	}
 	return &Client{cfg: cfg, backlog: newBacklog(cfg.Log)}, nil
+}
+
+// newTransport returns the default transport. It drops a connection within 10 seconds after the agent's machine has
+// died: by TCP keepalive if it is idle, and by pings with HTTP/2, where a timeout does not end the connection.
+func newTransport() *http.Transport {
+	probes := net.KeepAliveConfig{Enable: true, Idle: 5 * time.Second, Interval: time.Second, Count: 5}
+	return &http.Transport{
+		MaxIdleConnsPerHost: 100, IdleConnTimeout: time.Minute,
+		DialContext:       (&net.Dialer{KeepAliveConfig: probes}).DialContext,
+		ForceAttemptHTTP2: true, // as without a dialer
+		HTTP2:             &http.HTTP2Config{SendPingTimeout: 5 * time.Second, PingTimeout: 5 * time.Second},
+	}
 }
 
 // maxReply bounds what is read of an answer.

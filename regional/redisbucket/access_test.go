@@ -14,9 +14,12 @@ import (
 	"net"
 	"os"
 	"path/filepath"
+	"strconv"
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/redis/go-redis/v9"
 
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/regional/bucket"
@@ -163,6 +166,56 @@ func (p *pki) issue(t *testing.T, name string) tls.Certificate {
 }
 
 func (p *pki) file(name string) string { return filepath.Join(p.dir, name) }
+
+// runWithTLS starts a Redis with a second port for TLS, and returns the URL of that.
+func runWithTLS(t *testing.T) (*redistest.Server, string) {
+	t.Helper()
+	p := newPKI(t)
+	p.issue(t, "server")
+	port, err := redistest.HoldPort()
+	succeed(t, err)
+	t.Cleanup(port.Release)
+	r := redistest.Run(t, "--tls-port", strconv.Itoa(port.Number), "--tls-auth-clients", "no",
+		"--tls-cert-file", p.file("server.crt"), "--tls-key-file", p.file("server.key"))
+	return r, "rediss://" + port.Addr() + "?skip_verify=true"
+}
+
+// Redis closes the idle connections, as its `timeout` does. The next call must not be sent on one of them.
+func TestAClosedTLSConnectionCostsNoCall(t *testing.T) {
+	t.Parallel()
+	r, url := runWithTLS(t)
+	for _, options := range []string{"protocol=2", "protocol=3", "protocol=3&min_idle_conns=2"} {
+		s := openAt(t, url+"&"+options, nil)
+		st := connected(t, s)
+		for range 3 {
+			take(t, s, of(st, ask("k", 1, kinds["token bucket"])))
+			succeed(t, second(r.Do("CLIENT", "KILL", "TYPE", "normal")))
+			if _, err := s.State(t.Context()); err != nil {
+				t.Fatalf("%s: %v", options, err)
+			}
+		}
+	}
+}
+
+// A connection that waits in a pool before its first command has TLS session tickets on its socket. It must neither be
+// discarded for that, nor hang the pool's check.
+func TestATLSConnectionThatWasNeverUsedIsKept(t *testing.T) {
+	t.Parallel()
+	_, url := runWithTLS(t)
+	for _, protocol := range []string{"2", "3"} {
+		s := openAt(t, url+"&min_idle_conns=1&protocol="+protocol, nil)
+		eventually(t, "a call on the waiting connection with RESP"+protocol, func() bool {
+			o := s.options()
+			o.OnConnect = nil
+			c := redis.NewClient(o) // without the login in the dial, as for a sentinel
+			defer c.Close()
+			eventually(t, "an idle connection", func() bool { return c.PoolStats().IdleConns > 0 })
+			state(t, s) // a round trip, after which Redis has sent the tickets
+			succeed(t, c.Ping(t.Context()).Err())
+			return c.PoolStats().StaleConns == 0 && c.PoolStats().Misses == 0
+		})
+	}
+}
 
 func TestTLS(t *testing.T) {
 	p := newPKI(t)

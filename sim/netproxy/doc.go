@@ -11,6 +11,8 @@
 // ones are accepted by the kernel. The proxy holds what was sent, as TCP would send it again, and
 // it arrives after Heal. So old messages can arrive late. Reset breaks all connections at once.
 //
+// HangUp closes the open connections, and DropPackets loses them without notice.
+//
 // SetLoss loses packets, which TCP sends again later, or breaks some connections. Throttle limits
 // the bytes a second. Both are for one direction. All random choices are the same for the same
 // seed.

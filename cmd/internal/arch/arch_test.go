@@ -221,7 +221,7 @@ func TestAdaptersDoNotImportAdapters(t *testing.T) {
 // sharedWithAgents are the packages of coordinator that regional may import.
 var sharedWithAgents = []string{
 	"coordinator/quota", "coordinator/rules", "coordinator/budget", "coordinator/identity", "coordinator/adminport",
-	"coordinator/dns",
+	"coordinator/dns", "coordinator/keepalive",
 	"coordinator/callercerts",
 }
 

@@ -8,6 +8,7 @@ var public = append([]string{
 	"coordinator/adminport",
 	"coordinator/dns",         // agents, coordinators and quoratectl share it
 	"coordinator/callercerts", // likewise
+	"coordinator/keepalive",   // likewise
 	"regional/agentloop",      // the simulator runs it, and cannot import regional/internal
 	"regional/waitqueue",      // likewise
 	"regional/settle",         // likewise

@@ -12,6 +12,7 @@ import (
 	"google.golang.org/grpc/status"
 
 	"github.com/quorate/quorate/coordinator/dns"
+	"github.com/quorate/quorate/coordinator/keepalive"
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
 
@@ -83,7 +84,7 @@ func (l *Leader) connect() (conn *grpc.ClientConn, err error) {
 		return l.conn, nil
 	}
 	conn, err = grpc.NewClient(address, grpc.WithTransportCredentials(l.creds),
-		grpc.WithDefaultCallOptions(grpc.MaxCallRecvMsgSize(maxResponseBytes)),
+		grpc.WithDefaultCallOptions(grpc.MaxCallRecvMsgSize(maxResponseBytes)), keepalive.ToCoordinator(),
 		dns.System().GRPC(), grpc.WithNoProxy(), grpc.WithConnectParams(grpc.ConnectParams{
 			Backoff:           backoff.Config{BaseDelay: retryDelay, Multiplier: 1.6, Jitter: 0.2, MaxDelay: time.Second},
 			MinConnectTimeout: attemptTimeout / 2,

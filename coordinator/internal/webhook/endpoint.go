@@ -19,6 +19,7 @@ import (
 	standard "github.com/standard-webhooks/standard-webhooks/libraries/go"
 
 	"github.com/quorate/quorate/coordinator/dns"
+	"github.com/quorate/quorate/coordinator/keepalive"
 )
 
 const (
@@ -49,7 +50,7 @@ func NewEndpoint(address, secrets string) (*Endpoint, error) {
 	}
 	transport := http.DefaultTransport.(*http.Transport).Clone()
 	transport.MaxIdleConnsPerHost = maxInFlight
-	transport.DialContext = dns.System().Dialer((&net.Dialer{Timeout: attemptTimeout}).DialContext)
+	transport.DialContext = dns.System().Dialer(dial)
 	e := &Endpoint{url: address, client: &http.Client{
 		Transport: transport, Timeout: attemptTimeout,
 		CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse },
@@ -64,6 +65,13 @@ func NewEndpoint(address, secrets string) (*Endpoint, error) {
 		e.signers = append(e.signers, signer)
 	}
 	return e, nil
+}
+
+// dial has its own timeout, because the transport goes on dialing after the attempt has ended.
+func dial(ctx context.Context, network, address string) (net.Conn, error) {
+	ctx, cancel := context.WithTimeout(ctx, attemptTimeout)
+	defer cancel()
+	return keepalive.Dial(ctx, network, address)
 }
 
 // Post sends one event. It returns a *Refusal for a non-2xx response.
