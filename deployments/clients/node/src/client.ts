@@ -1,5 +1,6 @@
 import { Backlog } from "./backlog.js";
 import { Flight, patiently, silence, type Silence } from "./flight.js";
+import { pollSockets } from "./sockets.js";
 import * as wire from "./wire.js";
 import { InvalidError } from "./wire.js";
 import type { Costs, Decision, Descriptors, Override, Reply, Settlement } from "./wire.js";
@@ -146,6 +147,7 @@ export class Client {
 
   async #exchange(path: string, body: string, timeoutMs: number, signal: AbortSignal): Promise<Reply | Silence> {
     const { url, token, fetch } = this.#config;
+    await pollSockets();
     const response = await fetch(url + path, {
       method: "POST",
       headers: {

@@ -8,7 +8,9 @@ A connection carries one call at a time, belongs to one process, and is closed i
 import asyncio
 import errno
 import os
+import socket
 import ssl
+import weakref
 from collections.abc import AsyncGenerator, Mapping
 from dataclasses import dataclass
 from typing import Any
@@ -16,6 +18,9 @@ from typing import Any
 import aiohttp
 import anyio
 import urllib3
+from aiohttp.connector import Connection
+from urllib3.connection import HTTPConnection
+from urllib3.util import wait_for_read
 
 from ._process import PerProcess
 from ._wire import SETTLE, Answer, was_shed
@@ -49,11 +54,28 @@ def _answer(url: str, status: int, headers: Mapping[str, str], body: bytes) -> A
     return answer
 
 
+def _socket_options() -> list[tuple[int, int, int | bytes]]:
+    """Returns urllib3's options with TCP keepalive, which ends an idle connection 10 s after the agent's machine died.
+
+    urllib3 would keep it for ever, while aiohttp drops all idle connections after 15 s.
+    """
+    options = [*HTTPConnection.default_socket_options, (socket.SOL_SOCKET, socket.SO_KEEPALIVE, 1)]
+    # macOS has TCP_KEEPALIVE in place of TCP_KEEPIDLE.
+    for name, value in {"TCP_KEEPIDLE": 5, "TCP_KEEPALIVE": 5, "TCP_KEEPINTVL": 1, "TCP_KEEPCNT": 5}.items():
+        if hasattr(socket, name):
+            options.append((socket.IPPROTO_TCP, getattr(socket, name), value))
+    return options
+
+
 class Blocking:
     """Threads can share it. The timeout holds for connecting, and for the answer."""
 
     def __init__(self, tls: ssl.SSLContext | None) -> None:
-        self._pools = PerProcess(lambda: urllib3.PoolManager(maxsize=IDLE_CONNECTIONS, ssl_context=tls, retries=False))
+        self._pools = PerProcess(
+            lambda: urllib3.PoolManager(
+                maxsize=IDLE_CONNECTIONS, ssl_context=tls, retries=False, socket_options=_socket_options()
+            )
+        )
 
     def post(self, url: str, headers: dict[str, str], body: bytes, seconds: float) -> Answer | Silence:
         pool = self._pools.get()
@@ -94,7 +116,25 @@ class _Connector(aiohttp.TCPConnector):
 
     def __init__(self, tls: ssl.SSLContext | None) -> None:
         self._process = os.getpid()
+        self._used: weakref.WeakSet[asyncio.Protocol] = weakref.WeakSet()
         super().__init__(limit=0, ssl=tls or True)
+
+    async def connect(self, *args: Any, **kwargs: Any) -> Connection:  # noqa: ANN401
+        """Skips the idle connections that the agent has closed while the event loop was blocked or not running."""
+        while True:
+            connection = await super().connect(*args, **kwargs)
+            if not self._has_ended(connection):
+                return connection
+            connection.close()
+
+    def _has_ended(self, connection: Connection) -> bool:
+        if connection.protocol is None or connection.transport is None:
+            return False
+        if connection.protocol not in self._used:  # a new one can be readable because of TLS session tickets
+            self._used.add(connection.protocol)
+            return False
+        idle = connection.transport.get_extra_info("socket")
+        return idle is not None and wait_for_read(idle, timeout=0)
 
     @property
     def inherited(self) -> bool:

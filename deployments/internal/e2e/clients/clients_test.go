@@ -76,6 +76,7 @@ func TestClients(t *testing.T) {
 			testUnbilledCallsAreLogged(t, node, 1, "node", "--input-type=module", "-e", nodeWithoutAgent, nobody)
 		},
 		"ending/node": func(t *testing.T) { observer.testEndings(t, node, []string{"node", "ending.js"}) },
+		"connections": func(t *testing.T) { testLostConnections(t, python, node, us) },
 		"preloaded":   func(t *testing.T) { testPreloadingServer(t, python, us) },
 		"restart":     func(t *testing.T) { testPlannedStop(t, programs) },
 		"retry-after": func(t *testing.T) { testWorkersPause(t, python, us) },

@@ -92,6 +92,7 @@ func installPython(t *testing.T, dir string) project {
 	copyTestdata(t, dir, "scenes.py")
 	copyTestdata(t, dir, "ending.py")
 	copyTestdata(t, dir, "sharing.py")
+	copyTestdata(t, dir, "connections.py")
 	copyTestdata(t, dir, "preloaded.py")
 	copyTestdata(t, dir, "program.py")
 	// the wheel brings its types
@@ -126,8 +127,9 @@ func installNode(t *testing.T, dir string) project {
 	copyTestdata(t, dir, "program.ts")
 	copyTestdata(t, dir, "scenes.cts")
 	copyTestdata(t, dir, "ending.ts")
+	copyTestdata(t, dir, "connections.ts")
 	harness.Run(t, dir, tool(t, "node/node_modules/.bin/tsc"), "--strict", "--skipLibCheck", "--module", "nodenext",
-		"--types", "node", "program.ts", "scenes.cts", "ending.ts")
+		"--types", "node", "program.ts", "scenes.cts", "ending.ts", "connections.ts")
 	return project{dir, func(program, _ string) []string { return []string{"node", program + ".js"} }}
 }
 
