@@ -1,8 +1,8 @@
 # Envoy Gateway with quorate's agent in place of envoyproxy/ratelimit. These are values of its Helm chart, and
 # docs/envoy-gateway.md has the steps. Set the image, the region and the coordinators.
 #
-# Your Redis settings stay: `rateLimit.backend`, and variables like REDIS_AUTH in `container.env`. That Redis must have
-# version 7 or later. Only a `patch` of your own is replaced: copy it into this one.
+# `rateLimit.backend` must be set already, to a Redis of version 7 or later. It stays, as do variables like REDIS_AUTH in
+# `container.env`. Only a `patch` of your own is replaced: copy it into this one.
 config:
   envoyGateway:
     provider:
@@ -40,5 +40,3 @@ config:
       # The first request of a user may wait for the coordinators. Unless you set failClosed, Envoy admits every request
       # whose check times out.
       timeout: 1s
-      # If you have had no global rate limit, name the Redis of this region:
-      # backend: {type: Redis, redis: {url: "redis.redis-system:6379"}}

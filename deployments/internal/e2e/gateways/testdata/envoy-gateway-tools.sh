@@ -26,6 +26,12 @@ kubectl() {
 
 helm() {
   [ "$4 $6 $7" = "--kube-context -n envoy-gateway-system" ]
+  if [[ $* == *" --set config.envoyGateway.rateLimit.backend.type=Redis "*.backend.redis.url=* ]]; then
+    touch "clusters/$5/backend"
+    return
+  fi
+  # Without a backend, Envoy Gateway serves no rules, and cannot start with our values.
+  [ -e "clusters/$5/backend" ] || { echo "rateLimit.backend is not set in $5" >&2; return 1; }
   case $1 in
   install) command helm template "$2" "$3" "${@:6}" >"clusters/$5/$2.yaml" ;;
   upgrade) cp "${@: -1}" "clusters/$5/$2.yaml" ;; # Envoy Gateway's chart, of which the test needs only the values
