@@ -1,8 +1,8 @@
 # Envoy Gateway with quorate's agent in place of envoyproxy/ratelimit. These are values of its Helm chart, and
 # docs/envoy-gateway.md has the steps. Set the image, the region and the coordinators.
 #
-# `rateLimit.backend` must be set already, to a Redis of version 7 or later. It stays, as do variables like REDIS_AUTH in
-# `container.env`. Only a `patch` of your own is replaced: copy it into this one.
+# `rateLimit.backend` must be set already, to a Redis of version 7 or later. It stays, as do variables like REDIS_AUTH
+# in `container.env`. Only a `patch` of your own is replaced: copy it into this one.
 config:
   envoyGateway:
     provider:

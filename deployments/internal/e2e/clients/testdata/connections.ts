@@ -1,5 +1,5 @@
-// connections.js URL reads lines with a number of seconds. It is idle for so long, makes four checks at once, and prints
-// how many have failed. Reading blocks its event loop, which then has not seen a connection end.
+// connections.js URL reads lines with a number of seconds. It is idle for so long, makes four checks at once, and
+// prints how many have failed. Reading blocks its event loop, which then has not seen a connection end.
 
 import { readSync, writeSync } from "node:fs";
 import { Client } from "quorate-client";
