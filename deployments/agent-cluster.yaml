@@ -14,5 +14,5 @@ redis: redis+cluster://redis-1:6379,redis-2:6379,redis-3:6379?partitions=12
 # Connections to each node.
 redis_pool_size: 20
 
-# The failover of a primary invalidates the region's leases, and buckets start
-# empty, unless you set redis_durable. Resharding preserves buckets.
+# The failover of a primary invalidates the region's leases. Rate limits keep
+# their counters if the replica is at most 10 s behind. Resharding preserves both.

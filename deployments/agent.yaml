@@ -25,7 +25,8 @@ tls_ca: /etc/quorate/ca.crt
 # agent-sentinel.yaml and agent-cluster.yaml cover Redis Sentinel and Redis Cluster.
 redis: redis://127.0.0.1:6379
 
-# Keep buckets across a Redis restart, if it has `appendonly yes`.
+# Trust Redis's data after a restart however old it is, also for budgets.
+# Rate limits keep recent counters without this.
 # redis_durable: true
 
 # The ACL user from redis-users.acl (change its passwords before you use it as an `aclfile`).

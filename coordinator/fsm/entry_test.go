@@ -44,7 +44,7 @@ func firstOps() ledger.Batch {
 	return ledger.Batch{Term: 3, At: 4, Stood: 17, Ops: []ledger.Op{
 		ledger.Found{Cluster: "c", Shares: quota.Shares{{Region: "eu", Weight: 2}}, After: ledger.Numbers{Config: 20, Session: 21}},
 		ledger.Lead{Node: "n1", Address: "n1:7600"},
-		ledger.OpenSession{Region: "eu", Incarnation: "i2"},
+		ledger.OpenSession{Region: "eu", Incarnation: "i2", Lineage: "i1"},
 		ledger.EndSession{Region: "eu", Session: 5},
 		ledger.MarkSilent{Region: "eu", Session: 5, Silent: true},
 		ledger.Assign{Region: "eu", Session: 5, Key: "api|user=a\xff", Prev: 6, Lease: lease, Credit: 10, Release: true},

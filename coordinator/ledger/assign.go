@@ -88,6 +88,6 @@ func (op Confirm) apply(l *Ledger) error {
 	if h == nil || h.Flight == nil || h.Epoch != op.Epoch {
 		return ErrNotInFlight
 	}
-	l.accounts.change(a, l.now(), func() { a.split.algorithm.confirm(a, h, op, r.Session.Incarnation) })
+	l.accounts.change(a, l.now(), func() { a.split.algorithm.confirm(a, h, op, r.Session.Counters()) })
 	return nil
 }

@@ -18,7 +18,7 @@ func (d *Draft) Assign(op Assign) {
 	d.change(d.now, func() { d.send(op, op.Prev) })
 }
 
-// Confirm applies the confirmation of an assignment in flight. incarnation is that of the region's session.
+// Confirm applies the confirmation of an assignment in flight. incarnation is Session.Counters of the region.
 func (d *Draft) Confirm(op Confirm, incarnation string) {
 	d.change(d.now, func() { d.split.algorithm.confirm(&d.Account, d.holding(op.Region), op, incarnation) })
 }

@@ -46,6 +46,9 @@ func appendRegion(b []byte, r *Region) []byte {
 	if s := r.Session; s != nil {
 		b = appendBool(appendText(appendUints(b, uint64(s.ID)), s.Incarnation), s.Silent)
 		b = appendUints(appendInts(b, int64(s.SilentSince)), uint64(s.Epochs))
+		if s.Lineage != "" {
+			b = appendText(appendLater(b, "lineage", 1), s.Lineage)
+		}
 	}
 	b = appendUints(appendBool(appendText(b, r.First), r.Late), r.Confirmed, r.Offered)
 	b = appendList(b, r.Earlier, binary.AppendUvarint)

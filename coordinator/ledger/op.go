@@ -35,7 +35,11 @@ type Upgrade struct {
 type Lead struct{ Node, Address string }
 
 // OpenSession gives a region without a session a new one.
-type OpenSession struct{ Region, Incarnation string }
+type OpenSession struct {
+	Region, Incarnation string
+	// Lineage is as in quota.Incarnation. It needs quota.ServingVersion.
+	Lineage string
+}
 
 // EndSession ends a region's session, and all its leases with it.
 type EndSession struct {

@@ -24,8 +24,8 @@ type slidingPool struct{}
 type Return struct {
 	At     quota.Micros
 	Tokens quota.Tokens
-	// From is the incarnation of the region that had these slots when its session ended. When the region is
-	// back, it says how many are in use. It is "" if nobody can say that.
+	// From is Session.Counters of the region that had these slots when its session ended. When the region is
+	// back with these counters, it says how many are in use. It is "" if nobody can say that.
 	From string
 }
 

@@ -1,6 +1,10 @@
 package ledger
 
-import "github.com/quorate/quorate/coordinator/quota"
+import (
+	"cmp"
+
+	"github.com/quorate/quorate/coordinator/quota"
+)
 
 // Session is a region's connection to the coordinators. All its leases end with it.
 type Session struct {
@@ -13,14 +17,20 @@ type Session struct {
 	SilentSince quota.Micros
 	// Epochs is the last epoch given to an assignment of this session.
 	Epochs quota.Epoch
+	// Lineage is as in quota.Incarnation.
+	Lineage string
 }
+
+// Counters names the counters in the session's store. All incarnations that have kept them give the same name, so each
+// can say how many slots of a sliding window an earlier one has left in use: see Return.From.
+func (s *Session) Counters() string { return cmp.Or(s.Lineage, s.Incarnation) }
 
 func (op OpenSession) apply(l *Ledger) error {
 	r := l.Region(op.Region)
 	switch {
 	case r == nil:
 		return ErrUnknownRegion
-	case op.Incarnation == "":
+	case op.Incarnation == "", op.Lineage != "" && !keepsCounters(l.Version()):
 		return ErrInvalid
 	case r.Session != nil:
 		return ErrSessionLive
@@ -31,7 +41,7 @@ func (op OpenSession) apply(l *Ledger) error {
 		return ErrOverdrawn
 	}
 	l.sessions++
-	r.Session = &Session{ID: l.sessions, Incarnation: op.Incarnation}
+	r.Session = &Session{ID: l.sessions, Incarnation: op.Incarnation, Lineage: op.Lineage}
 	if r.First == "" && !r.Late {
 		r.First = op.Incarnation
 	}
@@ -46,7 +56,7 @@ func (op EndSession) apply(l *Ledger) error {
 	if err != nil {
 		return err
 	}
-	incarnation, leaves := r.Session.Incarnation, l.Leaves(r) && !l.awaitsBooking(r)
+	incarnation, leaves := r.Session.Counters(), l.Leaves(r) && !l.awaitsBooking(r)
 	r.Session = nil
 	l.accounts.endLeases(r.Name, incarnation, leaves, l.now())
 	switch {

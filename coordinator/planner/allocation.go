@@ -9,7 +9,7 @@ import (
 // allocation is one region in a division: what it has of the key, what it needs, and what it should get.
 type allocation struct {
 	region      *region
-	incarnation string // of its session
+	incarnation string // ledger.Session.Counters
 	weight      int64
 	rank        uint64
 	reachable   bool // it would probably confirm an assignment

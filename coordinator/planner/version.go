@@ -15,3 +15,6 @@ func hasRemoteCharges(v quota.ClusterVersion) bool { return v >= quota.StrictVer
 
 // paysWithoutSession reports whether that includes the requests of a region whose store is unavailable.
 func paysWithoutSession(v quota.ClusterVersion) bool { return v >= quota.OutageVersion }
+
+// keepsCounters reports whether a new incarnation of a store can keep the counters of the one before it.
+func keepsCounters(v quota.ClusterVersion) bool { return v >= quota.ServingVersion }

@@ -100,8 +100,10 @@ func (r *Region) Saw(s bucket.State, agents int) {
 	if agents > 0 {
 		r.agents.Store(int64(agents))
 	}
+	// Until the new incarnation is adopted, Standing takes its counters for lost.
+	hasResumed := s.Lineage != "" && s.Incarnation != r.lastIncarnation()
 	r.updateView(s)
-	if s.Config > r.Config() {
+	if hasResumed || s.Config > r.Config() {
 		r.RefreshSoon()
 	}
 }

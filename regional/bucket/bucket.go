@@ -140,10 +140,27 @@ type State struct {
 	Prev      uint64
 	PrevSince quota.Micros
 	// Owns is when the region gets its standing shares, without tokens, if this is not the first
-	// incarnation. Other regions may be using them until then.
+	// incarnation. Other regions may be using them until then. An incarnation that keeps the counters (Store.Resume)
+	// keeps this time too, which is Always if the region has never lost any.
 	Owns quota.Micros
 	// Cluster has claimed the store, which holds its rules. It is empty if none has.
 	Cluster string
+	// Lineage is as in quota.Incarnation.
+	Lineage string
+}
+
+// Always is a time before all others, but not the zero value.
+const Always quota.Micros = 1
+
+// LostAt returns when the store has last lost its counters. ok is false if it never has.
+func (s *State) LostAt() (at quota.Micros, ok bool) {
+	switch {
+	case s.First, s.Owns == Always:
+		return 0, false
+	case s.Lineage != "":
+		return min(s.Owns, s.Since), true
+	}
+	return s.Since, true
 }
 
 // Adopted is an adopted configuration. Blob is encoded by the caller.

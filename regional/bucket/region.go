@@ -2,6 +2,7 @@ package bucket
 
 import (
 	"bytes"
+	"cmp"
 	"fmt"
 
 	"github.com/quorate/quorate/coordinator/quota"
@@ -27,6 +28,7 @@ func (s *Store) Incarnate(now quota.Micros, id string) {
 	r.Incarnation, r.Session, r.Deadline, r.Trust = id, 0, 0, 0
 	r.Wake, r.Woke, r.Began = now+s.wake, 0, 0
 	s.since, s.first, s.owns = now, false, now+s.wake
+	s.lineage = ""
 	// Start from the present time. The high-water mark of a clock that ran ahead would keep the
 	// buckets empty until that time.
 	s.high = now
@@ -34,13 +36,34 @@ func (s *Store) Incarnate(now quota.Micros, id string) {
 	s.prev.Since = min(s.prev.Since, now)
 }
 
+// Resume is Incarnate for data that is recent, as after a failover. The session is over, and its leases with it, so a
+// change of a lease that the data lacks does no harm. But the records still count, and a key without one is as full as
+// it was. Lent shares sleep until the next session, as after Drop.
+//
+// A store that has not got its standing shares since it last lost its counters has nothing to keep.
+func (s *Store) Resume(now quota.Micros, id string) {
+	owns, lineage := s.owns, s.counters()
+	if s.first {
+		owns = Always
+	}
+	s.Incarnate(now, id)
+	if owns < now {
+		s.owns = owns
+		s.lineage = lineage
+		s.region.Woke = s.region.Wake
+	}
+}
+
+// counters names the records that count. It changes with each incarnation that does not keep them.
+func (s *Store) counters() string { return cmp.Or(s.lineage, s.region.Incarnation) }
+
 // State returns the region's state and advances its high-water mark.
 func (s *Store) State(now quota.Micros) State {
 	s.high = max(s.high, now)
 	return State{
 		Now: s.high, Region: s.region, Since: s.since, First: s.first,
 		ConfigSince: s.config.Since, Prev: s.prev.Version, PrevSince: s.prev.Since,
-		Owns: s.owns,
+		Owns: s.owns, Lineage: s.lineage,
 	}
 }
 

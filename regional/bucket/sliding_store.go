@@ -131,7 +131,7 @@ func (s *Store) writeWindow(now quota.Micros, key quota.Key, rec Record, w slidi
 		life += leaseLife
 	}
 	life = min(life, maxLife)
-	s.records[key] = stored{Record: rec, log: w.Log, life: life, expires: now + life}
+	s.records[key] = stored{Record: rec, counters: s.counters(), log: w.Log, life: life, expires: now + life}
 }
 
 // Log returns the stored log of a sliding window. Do not change it.

@@ -19,6 +19,7 @@ type Store struct {
 	config  Adopted
 	prev    Adopted
 	owns    quota.Micros
+	lineage string       // as in State
 	wake    quota.Micros // how long after the last renewal the region's sleeping shares wake
 	// high is the latest time that a region operation has seen. Deadlines are compared with it, so
 	// that a clock that steps back does not revive a lease.
@@ -27,7 +28,8 @@ type Store struct {
 
 type stored struct {
 	Record
-	log      Log // of a sliding window
+	counters string // Store.counters when it was written
+	log      Log    // of a sliding window
 	noExpiry bool
 	life     quota.Micros // counted from the last write, or with noExpiry from the end of the session
 	expires  quota.Micros // Forever while its lease belongs to the region's session
@@ -87,7 +89,7 @@ func (s *Store) Sweep(now quota.Micros) []quota.Key {
 
 func (s *Store) find(key quota.Key) (Record, bool) {
 	r, ok := s.records[key]
-	if !ok || r.Incarnation != s.region.Incarnation {
+	if !ok || r.counters != s.counters() {
 		return Record{}, false
 	}
 	return r.Record, true
@@ -131,7 +133,7 @@ func (s *Store) write(now quota.Micros, key quota.Key, rec Record, inForce quota
 	if kept {
 		expires = Forever
 	}
-	s.records[key] = stored{Record: rec, noExpiry: kept, life: life, expires: expires}
+	s.records[key] = stored{Record: rec, counters: s.counters(), noExpiry: kept, life: life, expires: expires}
 }
 
 // Take asks all buckets at once. It charges all of them or none; a cost below 0 gives back, and a

@@ -38,7 +38,7 @@ type Adoption struct {
 	// every share may have grown since prev.
 	history history
 	unknown bool
-	// lost is when the present incarnation began, 0 if the region has never lost its buckets. They
+	// lost is when the region has last lost its buckets, 0 if it never has. They
 	// were empty at emptyAt, when nobody else used the region's shares any more.
 	lost, emptyAt quota.Micros
 
@@ -80,16 +80,17 @@ func Adopt(region string, s bucket.State, cur, prev bucket.Adopted) (*Adoption, 
 		since: cur.Since, history: b.history, Budgets: b.Budgets, Cluster: b.Cluster,
 	}
 	a.Unknown = !knows(a.Shares, region)
-	if !s.First {
+	lostAt, hasLost := s.LostAt()
+	if hasLost {
 		// Tokens that were prefetched before the loss may be used for a moment after it.
-		a.lost, a.emptyAt = s.Since, max(s.Owns, s.Since+bucket.PrefetchSpan)
+		a.lost, a.emptyAt = lostAt, max(s.Owns, lostAt+bucket.PrefetchSpan)
 	}
 	switch {
 	case b.Late:
 		a.beginEmpty()
 	case prev.Version != 0:
 		a.follow(b, cur, prev)
-	case !s.First:
+	case hasLost:
 		a.unknown = true // from nothing: see Standing
 	}
 	a.computeLimits()

@@ -39,6 +39,7 @@
 //     the replication id is not the one under which the data was written, a new incarnation begins.
 //     A new replication id of a server that was never a replica does not count.
 //     Where these ids are hidden, a new incarnation begins when an agent misses its own writes.
+//     It keeps the counters of rate limits if the data is recent (kept_counters.go).
 //   - A script is sent once. If the reply does not come, its rates count as spent, and its receipt says what it has
 //     charged to budgets (abandoned_call.go). Only after NOSCRIPT, which means that nothing ran, it is sent again.
 //   - Time is the server's TIME; no caller can pass one. If it is behind what the region has seen by

@@ -142,7 +142,7 @@ func TestReplacedNamesAnIncarnationThatEndedAsItGotItsSession(t *testing.T) {
 		state(t, s) // so that the connection is identified
 		s.history = history{}
 		for i, id := range tt.seen {
-			if err := s.recordIncarnation(id, id == tt.hadSession); err != nil {
+			if err := s.recordIncarnation(id, "", id == tt.hadSession); err != nil {
 				t.Fatal(err)
 			}
 			if i+1 == tt.renewAfter {
@@ -164,11 +164,11 @@ func TestReplacedNamesTheIncarnationThatHadASession(t *testing.T) {
 		session bool
 		want    string
 	}{{"a", true, ""}, {"b", false, "a"}, {"c", false, "a"}, {"d", true, "a"}, {"e", false, "d"}} {
-		if err := s.recordIncarnation(step.id, step.session); err != nil || s.Replaced() != step.want {
+		if err := s.recordIncarnation(step.id, "", step.session); err != nil || s.Replaced() != step.want {
 			t.Fatalf("at %s: want %q replaced, have %q, %v", step.id, step.want, s.Replaced(), err)
 		}
 	}
-	if err := s.recordIncarnation("b", false); !errors.Is(err, errNotUsable) || !strings.Contains(err.Error(), "two servers") {
+	if err := s.recordIncarnation("b", "", false); !errors.Is(err, errNotUsable) || !strings.Contains(err.Error(), "two servers") {
 		t.Errorf("one that was replaced must not come back: have %v", err)
 	}
 }

@@ -129,7 +129,12 @@ func (w *twins) incarnate() {
 	}
 	w.inc = w.real.history.current
 	w.past = append(w.past, w.inc)
-	w.ref.Incarnate(w.now, w.inc)
+	if lineageOf(w.inc) != "" {
+		w.ref.Resume(w.now, w.inc)
+	} else {
+		w.ref.Incarnate(w.now, w.inc)
+	}
+	w.real.KeepCounters(w.life%3 != 0)
 }
 
 // Keys of the random histories: monthly is a fixed window, and slides a sliding one.

@@ -42,7 +42,7 @@ var prefetchMutants = []Mutant{
 		Breaks: "A new incarnation of a store fills its shares while agents still use tokens that they prefetched from the old one.",
 		Edits: []Edit{{
 			File: "regional/lease/adoption.go",
-			Old:  "max(s.Owns, s.Since+bucket.PrefetchSpan)",
+			Old:  "max(s.Owns, lostAt+bucket.PrefetchSpan)",
 			New:  "s.Owns",
 		}},
 		Test: Test{"regional/lease", "TestStandingOfAMissingRecord"},

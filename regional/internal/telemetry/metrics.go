@@ -143,7 +143,7 @@ func newMetrics(reg prometheus.Registerer) *metrics {
 		config: gauge("quorate_config_version", "Version of the rules and share table in effect. "+
 			"Agents that stay behind the coordinator's version cannot reach it."),
 		first: gauge("quorate_first_incarnation",
-			"1 if the region's Redis has never lost its data; 0 if its buckets started empty in the current incarnation."),
+			"1 if the region's Redis has never lost its data; 0 if its buckets have started empty since its first start."),
 		deadline: gauge("quorate_lease_deadline_seconds", "Time until the region's leases expire unless renewed, "+
 			"as of the last read. Normally between about half the session TTL and the full TTL; at 0, "+
 			"each rule's on_disconnect applies."),
@@ -306,7 +306,7 @@ func (m *metrics) region(s bucket.State) {
 	}
 	m.deadline.Set(left)
 	first := 0.0
-	if s.First {
+	if _, hasLost := s.LostAt(); !hasLost {
 		first = 1
 	}
 	m.first.Set(first)

@@ -1,8 +1,8 @@
 -- Defines open and save, by which scripts load and store a rate limit's bucket (bucket.lua) without knowing whether it
 -- is a token bucket, a fixed window or a sliding window. Each algorithm provides two functions:
 --
---   open(b, record, lease, assignment)   sets holding, capacity and level. record is nil unless it is of
---                                        this incarnation, and lease is its lease, of any session
+--   open(b, record, lease, assignment)   sets holding, capacity and level. record is nil unless it
+--                                        counts, and lease is its lease, of any session
 --   save(b)                              writes the record
 --
 -- Redis recreates a script's closures on every call, so an algorithm is instantiated only when a bucket needs it.
@@ -18,10 +18,13 @@ local function algorithmNamed(name)
 end
 
 -- Loads the bucket at a Redis key. share is its configuration (share.lua), and assignment the lease that the caller is
--- about to apply, if any. A record of another incarnation counts as missing, and a corrupt one has no tokens.
+-- about to apply, if any. A corrupt record has no tokens. One of another incarnation counts as missing, unless the two
+-- have the same lineage: see kept_counters.go.
 local function open(key, share, assignment)
   local record, unreadable = read(key)
-  if record and record.incarnation ~= inc then record = nil end
+  if record and record.incarnation ~= inc and match(record.incarnation, '^[^~]*') ~= match(inc, '^[^~]*') then
+    record = nil
+  end
   if record and share.algorithm == 'sliding' and not record.fields.log then record, unreadable = nil, true end
   local lease = record and record.fields.lease and readLease(record.fields.lease)
   local b = {

@@ -3,7 +3,7 @@
 --
 --   key, share   what it was opened with
 --   algorithm    the functions of the share's algorithm
---   found        whether its key holds a record of this incarnation, or something unreadable
+--   found        whether its key holds a record that counts, or something unreadable
 --   fields       the named fields of that record. save writes them back
 --   lease        the record's lease if that is of the region's session, in any state; else false
 --   holding      what it is on

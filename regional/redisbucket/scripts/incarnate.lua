@@ -2,12 +2,13 @@
 -- in this server's life and history, and the clock is not behind it. Otherwise it begins a new one.
 -- KEYS: state
 -- ARGV: what the first line names. new, after and region are those of begin.lua. run, replid and
---   keeps are what server.go knows of the server.
+--   keeps are what server.go knows of the server. The data is recent if it was still in use at the time recent. If that
+--   is 0, it is recent if it was in use less than after ago.
 -- Reply: {incarnation, created, the incarnation before, how far its clock was ahead of this one}.
---   created is 1 for a new one, and 2 if it takes the place of data from before layout 1.
+--   created is 1 for a new one, 2 if it takes the place of data from before layout 1, and 4 if the data is recent.
 --   The last is 0 if the incarnation before has not ended for that reason. If the data belongs to
 --   another region, nothing changes, and the reply is {'', 0, that region, 0}.
-local new, run, replid, after, region, keeps = unpack(ARGV)
+local new, run, replid, after, region, keeps, recent = unpack(ARGV)
 local inc, ran, repl, hwm, owner = unpack(call('HMGET', KEYS[1], 'inc', 'run', 'repl', 'hwm', 'region'))
 if owner and owner ~= region then return { '', 0, owner, 0 } end
 if not layout then call('HSET', KEYS[1], 'layout', LAYOUT) end
@@ -21,6 +22,9 @@ if inc and (keeps == '2' or ran == run and (repl == replid or keeps == '1')) the
     return { inc, 0, '', 0 }
   end
 end
-begin(new, after, region, now)
+if recent == '0' then recent = now - after end
+local isRecent = inc and hwm + 0 >= recent + 0 and hwm - now <= BEHIND
+if isRecent then created = 4 end
+new = begin(new, after, region, now, isRecent)
 call('HSET', KEYS[1], 'run', run, 'repl', replid)
 return { new, created, before, ahead }

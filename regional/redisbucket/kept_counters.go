@@ -1,0 +1,68 @@
+package redisbucket
+
+import (
+	"strings"
+	"sync/atomic"
+
+	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/regional/bucket"
+)
+
+// A new server always begins a new incarnation, because it may lack the last writes. So leases end, and budgets are not
+// trusted. But if its data is recent, as after a failover to a replica, the counters of rate limits stay: see
+// bucket.Store.Resume. A key can then spend again what the lost writes had charged or lent.
+//
+// The id of such an incarnation is its lineage, a tilde and some random letters: after AAAA come AAAA~KQ and AAAA~ZD.
+// A record counts if its incarnation has the same lineage as the present one. In a Redis Cluster, each partition
+// decides for itself.
+//
+// Keeping the counters needs cluster version 14. An agent that has just started does not know the version when it first
+// connects, so each renewal of the session stores the permission in the region's state.
+
+// maxLag is how far the data may be behind an agent's last reading. A planned failover by Sentinel loses about a
+// second, and appendfsync everysec up to two.
+const maxLag = 10 * quota.Second
+
+// keptCounters is what an agent needs to decide whether a new server keeps the counters.
+type keptCounters struct {
+	isPermitted atomic.Bool
+	// recentFrom has, for each partition, the time on its clock at which data must still have been in use to be recent.
+	// It is 0 before the first reading.
+	recentFrom [maxPartitions]atomic.Int64
+}
+
+// KeepCounters says whether the cluster version permits keeping the counters through a failover. It is for quorate's
+// own use.
+func (s *Store) KeepCounters(isPermitted bool) { s.kept.isPermitted.Store(isPermitted) }
+
+// noteReading takes the state of partition p, which is 0 outside a cluster. Data from before the present incarnation is
+// never recent, or a server that restarts from one snapshot again and again would return the same tokens each time.
+func (k *keptCounters) noteReading(p int, st *bucket.State) {
+	k.recentFrom[p].Store(int64(max(st.Now-maxLag, st.Since)))
+}
+
+// lineageOf returns the lineage in the id of a server's or a partition's incarnation, or "" if it has kept no counters.
+func lineageOf(incarnation string) string {
+	if lineage, _, ok := strings.Cut(incarnation, "~"); ok {
+		return lineage
+	}
+	return ""
+}
+
+// compositeLineage returns the lineage of a cluster: the incarnation that the region would have if no partition had
+// failed over since it last lost its counters. It is "" if that is the present one.
+func compositeLineage(parts []partState) string {
+	earliest := make([]clock, len(parts))
+	hasKept := false
+	for p := range parts {
+		earliest[p].incarnation = parts[p].Incarnation
+		if lineage := parts[p].Lineage; lineage != "" {
+			earliest[p].incarnation = lineage
+			hasKept = true
+		}
+	}
+	if !hasKept {
+		return ""
+	}
+	return composite(earliest)
+}
