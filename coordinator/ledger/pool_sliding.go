@@ -220,6 +220,29 @@ func (a *Account) merge() {
 			at = i
 		}
 	}
+	a.mergeInto(at)
+}
+
+// makeRoomForReturn joins the two closest neighbours that have the same From, if the returns are about to be too many.
+// Otherwise the payments of an outage would make merge forget which slots the failed region can find again.
+func (a *Account) makeRoomForReturn() {
+	if len(a.returns) < maxReturns-1 { // one more stays free for the end of a session
+		return
+	}
+	gap := func(i int) quota.Micros { return a.returns[i].At - a.returns[i-1].At }
+	at := 0
+	for i := 1; i < len(a.returns); i++ {
+		if a.returns[i].From == a.returns[i-1].From && (at == 0 || gap(i) < gap(at)) {
+			at = i
+		}
+	}
+	if at > 0 {
+		a.mergeInto(at)
+	}
+}
+
+// mergeInto adds the return before the one with this index to it.
+func (a *Account) mergeInto(at int) {
 	early := a.returns[at-1]
 	a.returns = slices.Delete(slices.Clone(a.returns), at-1, at)
 	late := &a.returns[at-1]

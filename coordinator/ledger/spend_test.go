@@ -55,8 +55,6 @@ func TestSpendIsRefused(t *testing.T) {
 		{"no cost", documents[0], func(op *Spend) { op.Tokens = 0 }, ErrInvalid},
 		{"a refund", documents[0], func(op *Spend) { op.Tokens = -quota.Token }, ErrInvalid},
 		{"a part of the shares", documents[0], func(op *Spend) { op.Tokens = 91*quota.Token + 1 }, ErrCredit},
-		{"a fixed window", documents[5], func(op *Spend) { op.Key = bobs(7) }, ErrInvalid},
-		{"a sliding window", slidings[0], func(op *Spend) { op.Key += "##log+1" }, ErrInvalid},
 	} {
 		d := foundWith(t, tt.rules)
 		op := d.spending(1)
@@ -67,6 +65,63 @@ func TestSpendIsRefused(t *testing.T) {
 		if d.Hash() != untouched.Hash() {
 			t.Errorf("%s: the refusal has changed the state", tt.reason)
 		}
+	}
+}
+
+const bobsSlots quota.Key = "api|user=bob##log+1"
+
+func TestThePoolOfAWindowPaysFromVersion14(t *testing.T) {
+	for k, sources := range map[quota.Key][]quota.Source{bobs(7): documents[5], bobsSlots: slidings[0]} {
+		d := foundAt(t, quota.OutageVersion, sources)
+		op := d.spending(1)
+		op.Key = k
+		d.wantSpend("at version 13", op, ErrInvalid)
+		d.must(Upgrade{Version: quota.ServingVersion})
+		d.adoptAll()
+
+		all := op
+		all.Tokens = d.Opening(k).Level(d.Clock())
+		d.wantSpend("all of the pool", all, nil)
+		d.now += quota.Second / 2
+		d.wantSpend("in the same window", op, ErrCredit)
+		if k == bobsSlots {
+			d.now += quota.Second
+			d.wantSpend("after its slots have returned", all, nil)
+		}
+	}
+}
+
+func TestALineageFindsTheSlotsOfItsEndedSession(t *testing.T) {
+	for lineage, isFound := range map[string]bool{"": false, "another": false, "the same": true} {
+		d := foundWith(t, slidings[0])
+		old := d.Region("us").Session.Incarnation
+		if isFound {
+			lineage = old
+		}
+		share := d.Opening(bobsSlots).Share("us").Burst
+		lease := d.inWindow("us", bobsSlots, share+10*quota.Token, 10*quota.Token)
+		lease.Lease.Rate.Per = quota.Second
+		d.must(lease)
+		d.confirmed("us", bobsSlots, 0)
+		d.end("us")
+		for range 2 * maxReturns { // the payments of an outage must not make the pool forget whose slots those are
+			d.now += quota.Second / 100
+			d.must(Spend{Region: "us", Key: bobsSlots, Tokens: quota.Token / 10})
+		}
+		d.must(OpenSession{Region: "us", Incarnation: "new", Lineage: lineage})
+
+		d = d.restarted()
+		if lost := d.Account(bobsSlots).Lost(d.Region("us").Session.Counters()); (lost == 10*quota.Token) != isFound {
+			t.Errorf("lineage %q: the new session can find %v", lineage, lost)
+		}
+	}
+}
+
+func TestALineageNeedsVersion14(t *testing.T) {
+	d := foundAt(t, quota.OutageVersion, documents[0])
+	d.end("us")
+	if err := d.do(OpenSession{Region: "us", Incarnation: "new", Lineage: "old"}); !errors.Is(err, ErrInvalid) {
+		t.Errorf("have %v", err)
 	}
 }
 

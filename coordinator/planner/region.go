@@ -21,6 +21,8 @@ type region struct {
 	away map[string]*awayAgent
 	// newKeysWithoutStore paces the new keys of their remote charges.
 	newKeysWithoutStore pacer
+	// awayCounters is ledger.Session.Counters of the store that they have last reached. It outlasts that session.
+	awayCounters string
 
 	session         quota.SessionID
 	until           quota.Micros // when the session ends unless it is renewed

@@ -19,6 +19,9 @@ func (t *Term) takeRemoteCharges(now quota.Micros, l *ledger.Ledger, r *region, 
 			continue
 		}
 		keys = append(keys, res.ID.Key)
+		if res.Outcome == quota.ChargePaid {
+			t.debitPayment(now, l, r, res.ID)
+		}
 		if e := t.schedule.entries[res.ID.Key]; e != nil && res.Outcome != quota.ChargeDeclined {
 			e.observeBucket(now, l, r.name, res.Bucket)
 		}

@@ -38,7 +38,7 @@ func (c chargedKeys) View(k quota.Key) remotecharge.View {
 		}
 		p := positionIn(a, r.name)
 		v.Moving = v.Moving || p.inFlight()
-		if b := bucketOf(now, r, &p, e.demand(r.name)); b.Burst > 0 {
+		if b := bucketOf(now, a.Limit(), r, &p, e.demand(r.name)); b.Burst > 0 {
 			v.Buckets = append(v.Buckets, b)
 		}
 	}
@@ -46,9 +46,13 @@ func (c chargedKeys) View(k quota.Key) remotecharge.View {
 }
 
 // bucketOf estimates a region's bucket. d may be nil.
-func bucketOf(now quota.Micros, r *region, p *position, d *demand) remotecharge.Bucket {
+func bucketOf(now quota.Micros, limit quota.Limit, r *region, p *position, d *demand) remotecharge.Bucket {
 	b := remotecharge.Bucket{Region: r.name, Session: r.session, Capacity: p.lease()}
-	b.Level = countTokens(now, p, d, refillByLease).exact
+	refillSteadily := func(lease quota.Capacity, level quota.Tokens, elapsed quota.Micros) quota.Tokens {
+		lease.Rate = limit.Steady(lease) // the slots of a sliding window probably become free one by one
+		return refillByLease(lease, level, elapsed)
+	}
+	b.Level = countTokens(now, p, d, refillSteadily).exact
 	if p.inFlight() {
 		b.Capacity = p.arriving()
 		b.Credited = p.holding.Flight.Credit > 0

@@ -10,7 +10,8 @@ import (
 
 // An agent that cannot reach its store makes remote charges without a session: for requests that its part of the
 // region's share cannot pay, and to repay hits that it has admitted on credit. They never lead to a lease, which the
-// region could not store, and they are no sign that the store works.
+// region could not store, and they are no sign that the store works. Only they are made for windows too, and only they
+// can be approved from a tally (tallies.go).
 
 // These keep a flood of new clients in that region from delaying the leases of the others.
 const (
@@ -48,7 +49,8 @@ func (t *Term) takeChargeWithoutSession(
 	from := remotecharge.Sender{Region: r.name, Agent: agent}
 	limit := limitOf(l, k)
 	mayCharge := paysWithoutSession(l.Version()) && !l.Leaves(l.Region(r.name))
-	if !mayCharge || !takesRemoteCharges(l, k, limit) {
+	isWindow := hasTallies(l.Version()) && limit.Burst > 0 && windowLength(k, limit) > 0
+	if !mayCharge || !isWindow && !takesRemoteCharges(l, k, limit) {
 		t.charges.Decline(from, c.ID)
 		return
 	}
@@ -64,7 +66,10 @@ func (t *Term) takeChargeWithoutSession(
 		t.charges.Decline(from, c.ID)
 		return
 	}
-	if c.Purpose == quota.ForRequest {
+	switch {
+	case isWindow:
+		e.windowChargedAt = now
+	case c.Purpose == quota.ForRequest:
 		before := e.traffic.Mode(now)
 		e.ensureTraffic(limit).ChargedWithoutStore(now, c.ID.Cost)
 		if e.traffic.Mode(now) != before {

@@ -85,6 +85,9 @@ func (div *division) noteRationed() {
 // remembersPayersUntil returns when all buckets that have paid remote charges are full again. Until then the entry
 // stays, because nothing else knows their levels.
 func (div *division) remembersPayersUntil() quota.Micros {
+	if at := div.entry.windowChargedAt; at > 0 {
+		return at + min(windowLength(div.entry.key, div.limit), div.scale.idleAfter)
+	}
 	last := div.entry.traffic.LastCharge()
 	if last == 0 {
 		return 0

@@ -18,3 +18,7 @@ func paysWithoutSession(v quota.ClusterVersion) bool { return v >= quota.OutageV
 
 // keepsCounters reports whether a new incarnation of a store can keep the counters of the one before it.
 func keepsCounters(v quota.ClusterVersion) bool { return v >= quota.ServingVersion }
+
+// hasTallies reports whether the leader approves charges without a session that no bucket can pay, and whether windows
+// take such charges.
+func hasTallies(v quota.ClusterVersion) bool { return v >= quota.ServingVersion }

@@ -51,6 +51,9 @@ type RemoteCharge struct {
 	Bucket BucketState
 	// Purpose is set only in a charge without a session.
 	Purpose ChargePurpose
+	// StoreAway says that the sender's store, or a part of it, has just failed. Only then is anything stranded there, so
+	// that the leader may approve the charge.
+	StoreAway bool
 }
 
 // ChargePurpose says what a RemoteCharge pays for.
@@ -95,6 +98,9 @@ const (
 	ChargeDenied
 	// ChargeWaived ends an old credit without a payment, because nobody uses its key.
 	ChargeWaived
+	// ChargeApproved admits a charge without a session that no bucket could pay. The leader has counted it against what
+	// is stranded in the sender's store. It needs ServingVersion.
+	ChargeApproved
 )
 
 // Advice tells a region what to do with the requests for a key that its bucket denies. It never affects the bound.

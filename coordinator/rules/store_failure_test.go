@@ -35,17 +35,43 @@ func TestOnlyTheDefaultOfStrictBucketsBecomesBounded(t *testing.T) {
 	}
 }
 
-func TestBoundedNeedsVersion13AndAStrictBucket(t *testing.T) {
+func TestBoundedNeedsVersion13AndAStrictRateLimit(t *testing.T) {
 	const bounded = "on_store_failure: bounded"
 	set, err := parseWithQuota("minute", bounded)
 	if err != nil || set.Needs() != quota.OutageVersion {
 		t.Errorf("have %v, want rules that need version 13", err)
 	}
 	for unit, settings := range map[string]string{
-		"second": ", enforcement: local_first", "minute": ", algorithm: fixed_window", "month": "",
+		"second": ", enforcement: local_first", "minute": ", algorithm: fixed_window, enforcement: per_region", "month": "",
 	} {
 		if _, err := parseWithQuota(unit, bounded+settings); err == nil || !strings.Contains(err.Error(), "only with") {
 			t.Errorf("%s%s: have %v", unit, settings, err)
+		}
+	}
+}
+
+func TestStrictWindowsAreBoundedFromVersion14(t *testing.T) {
+	for _, algorithm := range []string{"algorithm: fixed_window", "algorithm: sliding_window_log"} {
+		for _, tt := range []struct{ written, before, after string }{
+			{"", "local", "bounded"},
+			{", on_store_failure: bounded", "local", "bounded"},
+			{", on_store_failure: local", "local", "local"},
+			{", on_store_failure: local_full", "local_full", "local_full"},
+			{", on_store_failure: deny", "deny", "deny"},
+			{", enforcement: per_region", "local_full", "local_full"},
+		} {
+			set, err := parseWithQuota("minute", algorithm+tt.written)
+			if err != nil {
+				t.Fatal(err)
+			}
+			l := set.Rules()[0].Limits[0]
+			before, after := l.StoreFailureAt(quota.OutageVersion), l.StoreFailureAt(quota.ServingVersion)
+			if before.String() != tt.before || after.String() != tt.after {
+				t.Errorf("%s %+v: have %v and %v", algorithm, tt, before, after)
+			}
+			if needs := set.Needs() == quota.ServingVersion; needs != strings.Contains(tt.written, "bounded") {
+				t.Errorf("%s%s needs version %d", algorithm, tt.written, set.Needs())
+			}
 		}
 	}
 }

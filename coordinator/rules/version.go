@@ -22,5 +22,8 @@ func defaultsToLocalFull(v quota.ClusterVersion) bool { return v >= quota.Enforc
 // defaultsToBounded reports whether strict token buckets default to `on_store_failure: bounded`.
 func defaultsToBounded(v quota.ClusterVersion) bool { return v >= quota.OutageVersion }
 
+// boundsWindows reports whether strict windows have `on_store_failure: bounded` too.
+func boundsWindows(v quota.ClusterVersion) bool { return v >= quota.ServingVersion }
+
 // pinsGenerations reports whether a key keeps its generation when it moves to a rule with a higher one.
 func pinsGenerations(v quota.ClusterVersion) bool { return v >= quota.StrictVersion }

@@ -141,7 +141,7 @@ func (r *Region) updateView(s bucket.State) {
 	r.cfg.Enforcer.SetView(enforce.View{
 		Region: s.Region, Now: s.Now, At: r.cfg.Now(), Agents: r.Agents(), RoundTrip: time.Duration(r.roundTrip.Load()),
 		Transit:  time.Duration(r.transit.Load()),
-		Newcomer: r.isUncounted(s),
+		Newcomer: r.isUncounted(s), Lineage: s.Lineage,
 	})
 	if r.cfg.Enforcer.Owing() > 0 {
 		r.watch.chargeDue.Store(true)

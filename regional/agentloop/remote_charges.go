@@ -1,10 +1,12 @@
 package agentloop
 
 import (
+	"errors"
 	"time"
 
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/regional/enforce"
+	"github.com/quorate/quorate/regional/lease"
 )
 
 // The loop only carries remote charges between the link and the enforcer. It calls no store for them, so they cannot
@@ -15,6 +17,13 @@ type remoteCharger interface {
 	remote() *enforce.Remote
 	syncTime() (roundTrip, transit time.Duration)
 	pollFailure() error
+	hasTallies() bool
+}
+
+// hasTallies reports whether the leader approves remote charges from tallies, which it debits with the region's usage.
+func (r *Region) hasTallies() bool {
+	a := r.cfg.Enforcer.InForce()
+	return a != nil && a.Cluster >= quota.ServingVersion
 }
 
 func (r *Region) remote() *enforce.Remote { return r.cfg.Enforcer.Remote() }
@@ -48,6 +57,17 @@ func (l *Loop) storeFailure() error {
 	return nil
 }
 
+// leavesLeaderUp reports whether remote charges would be answered after a sync has ended with err. They need neither the
+// store nor a session, for which a region may have to wait after a failover.
+func (l *Loop) leavesLeaderUp(err error) bool {
+	return err == nil || errors.Is(err, enforce.ErrStoreDown) || errors.Is(err, lease.ErrBusy) && l.hasTallies()
+}
+
+func (l *Loop) hasTallies() bool {
+	c, ok := l.cfg.Local.(remoteCharger)
+	return ok && c.hasTallies()
+}
+
 // setLeaderUp tells the requests whether a remote charge would be answered.
 func (l *Loop) setLeaderUp(isUp bool) {
 	if l.remote != nil {
@@ -64,10 +84,39 @@ func (l *Loop) sendRemoteCharges() {
 	if unsent.Len() == 0 || l.cfg.Link.String() == "" {
 		return
 	}
-	_ = l.cfg.Link.Send(quota.SyncRequest{ // Take reports a broken stream
+	req := l.newReport()
+	req.Remote = unsent
+	_ = l.cfg.Link.Send(req) // Take reports a broken stream
+}
+
+// newReport returns an empty message that is no sync, and gets no answer.
+func (l *Loop) newReport() quota.SyncRequest {
+	return quota.SyncRequest{
 		Region: l.cfg.Keeper.Region, Agent: l.cfg.Keeper.Agent,
-		Incarnation: quota.Incarnation{ID: l.seen.Incarnation}, Remote: unsent,
-	})
+		Incarnation: quota.Incarnation{ID: l.seen.Incarnation, Lineage: l.seen.Lineage},
+	}
+}
+
+// reportWithoutStore sends the usage that a sync cannot carry because the store is unavailable. Without it, the leader's
+// tallies would approve again what was admitted from memory, or by the healthy nodes of a Redis Cluster.
+func (l *Loop) reportWithoutStore() {
+	if !l.hasTallies() {
+		return
+	}
+	req := l.newReport()
+	req.StoreAway = true
+	req.Usage = l.cfg.Demand.Collect(l.now())
+	if len(req.Usage) > 0 && l.cfg.Link.Send(req) != nil {
+		l.cfg.Demand.Return(req.Usage)
+	}
+}
+
+// CarryCharges delivers results of remote charges, and sends the charges that wait. It is the only method that another
+// goroutine may call, and only while Step waits for the store: a store that hangs holds the loop for a second, just when
+// requests need the leader. It is for quorate's own use.
+func (l *Loop) CarryCharges(results []quota.ChargeResult) {
+	l.receiveRemoteCharges(quota.RemoteCharges{Results: results})
+	l.sendRemoteCharges()
 }
 
 func (l *Loop) receiveRemoteCharges(m quota.RemoteCharges) {

@@ -7,7 +7,6 @@ import (
 
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/regional/bucket"
-	"github.com/quorate/quorate/regional/enforce"
 	"github.com/quorate/quorate/regional/lease"
 )
 
@@ -126,6 +125,7 @@ func (l *Loop) request(ctx context.Context, x *exchange, r reading) state {
 // requestWithoutStore sends the reduced sync of an agent whose store is unavailable. It only asks which standing shares
 // are lent out, and for newer rules. why is the store's error.
 func (l *Loop) requestWithoutStore(ctx context.Context, x *exchange, why error) state {
+	l.reportWithoutStore()
 	if known, config, ok := l.cfg.Local.Away(); ok && ctx.Err() == nil {
 		if x.req, ok = l.keeper.Away(l.cfg.Clocks(), known, config); ok {
 			x.storeErr = why
@@ -256,7 +256,7 @@ func (l *Loop) endAcked(x *exchange, err error) state {
 
 // end ends a sync. The keeper knows of err already, and so does Events.Problem if it is one.
 func (l *Loop) end(x *exchange, err error) state {
-	l.setLeaderUp(err == nil || errors.Is(err, enforce.ErrStoreDown)) // remote charges need no store
+	l.setLeaderUp(l.leavesLeaderUp(err))
 	switch {
 	case x.storeErr != nil:
 		err = errors.Join(x.storeErr, err)

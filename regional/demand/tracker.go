@@ -147,6 +147,7 @@ func merge(sorted []quota.Usage) []quota.Usage {
 			u.Admitted, u.Denied = min(u.Admitted+old.Admitted, quota.MaxTokens), min(u.Denied+old.Denied, quota.MaxTokens)
 			u.Undecided, u.GaveBack = u.Undecided+old.Undecided, u.GaveBack || old.GaveBack
 			u.Largest, u.Window = max(u.Largest, old.Largest), max(u.Window, old.Window)
+			u.PaidElsewhere = min(u.PaidElsewhere+old.PaidElsewhere, quota.MaxTokens)
 			out[n-1] = u
 			continue
 		}

@@ -25,10 +25,15 @@ func (t *task) waitForSession() bool {
 	return t.now < time.Duration(t.e.newStoreUntil.Load()) && t.sleep(min(t.patience(), pollInterval/2), stageAsk)
 }
 
-// waitForRefill suspends a request if the agent's own buckets will admit it in time.
+// waitForRefill suspends a request if the agent's own buckets will admit it in time. It does not wait for a rate limit
+// that a remote charge can pay, because that needs the time, and is more certain.
 func (t *task) waitForRefill() bool {
-	since, wait := t.e.outage.Since(), t.untilLocalTokens()
-	helps := t.e.outage.Down() && t.now-since < firstMoments || slices.ContainsFunc(t.last.items, awaitsAllowance)
+	lacking := slices.DeleteFunc(slices.Clone(t.last.items), t.willChargeRemotely)
+	if len(lacking) < len(t.last.items) && t.storeAnswers() {
+		return false // after the charges, it decides the other limits
+	}
+	since, wait := t.e.outage.Since(), t.untilLocalTokensFor(lacking)
+	helps := t.e.outage.Down() && t.now-since < firstMoments || slices.ContainsFunc(lacking, awaitsAllowance)
 	if !helps || wait <= 0 || wait > t.patience() {
 		return false
 	}

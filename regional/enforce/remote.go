@@ -32,14 +32,15 @@ type RemoteConfig struct {
 
 // Remote is an enforcer's remote charges. It is safe for concurrent use, and for quorate's own use.
 type Remote struct {
-	cfg      RemoteConfig
-	e        *Enforcer
-	client   *remotecharge.Client
-	inbox    remotecharge.Inbox
-	reserves remotecharge.Reserves
-	risks    remotecharge.Risks
-	ahead    remotecharge.LeasesAhead
-	credits  *remotecharge.Credits
+	cfg       RemoteConfig
+	e         *Enforcer
+	client    *remotecharge.Client
+	inbox     remotecharge.Inbox
+	reserves  remotecharge.Reserves
+	risks     remotecharge.Risks
+	ahead     remotecharge.LeasesAhead
+	credits   *remotecharge.Credits
+	approvals *remotecharge.Approvals
 }
 
 // Remote returns the enforcer's remote charges, nil without Config.Remote.
@@ -50,7 +51,10 @@ func newRemote(e *Enforcer, cfg *RemoteConfig) *Remote {
 		return nil
 	}
 	client := remotecharge.NewClient(cfg.Process)
-	return &Remote{cfg: *cfg, e: e, client: client, credits: remotecharge.NewCredits(e.cfg.MaxLocalKeys, client)}
+	return &Remote{
+		cfg: *cfg, e: e, client: client,
+		credits: remotecharge.NewCredits(e.cfg.MaxLocalKeys, client), approvals: remotecharge.NewApprovals(e.cfg.MaxLocalKeys),
+	}
 }
 
 // SetUp says whether the leader can be reached. If not, requests make no charges.
@@ -59,17 +63,27 @@ func (r *Remote) SetUp(isUp bool) { r.client.SetUp(isUp) }
 // Unsent returns the charges and results for the leader, each once.
 func (r *Remote) Unsent() quota.RemoteCharges {
 	r.credits.Repay(r.cfg.Now(), repayer{r})
-	return quota.RemoteCharges{Charges: r.client.Unsent(r.cfg.Now()), Results: r.inbox.Unsent()}
+	charges := r.client.Unsent(r.cfg.Now())
+	for i := range charges {
+		charges[i].StoreAway = charges[i].ID.Session == 0 && r.e.outage.HasJustFailed(r.cfg.Now())
+	}
+	return quota.RemoteCharges{Charges: charges, Results: r.inbox.Unsent()}
 }
 
 // Receive takes a message of the leader. It calls wake with the Wait.Keys of the requests that have their result.
 func (r *Remote) Receive(m quota.RemoteCharges, wake func(quota.Key)) {
 	for _, res := range m.Results {
-		if c := r.client.Answer(res); c != nil {
-			wake(c.Signal())
-		} else if res.Outcome == quota.ChargePaid {
-			r.cfg.Count(res.ID, "lost")
+		c := r.client.Answer(res)
+		if c == nil {
+			if res.Outcome == quota.ChargePaid {
+				r.cfg.Count(res.ID, "lost")
+			}
+			continue
 		}
+		if res.Outcome == quota.ChargeApproved {
+			r.noteApproval(res.ID)
+		}
+		wake(c.Signal())
 	}
 	if len(m.Charges) > 0 {
 		r.inbox.Add(r.cfg.Now(), m.Charges)
@@ -98,7 +112,8 @@ func (r *Remote) pay(ctx context.Context, c quota.RemoteCharge) quota.ChargeResu
 		return quota.ChargeResult{ID: id, Outcome: quota.ChargeDeclined}
 	}
 	use := remotecharge.Use{Now: r.cfg.Now(), Key: id.Key, Limit: c.Limit}
-	ask := bucket.Ask{Key: id.Key, Standing: s.StandingAt(id.Key, s.now(), 0), Mode: bucket.ModeDeny}
+	clocks := r.e.clocks(s)
+	ask := bucket.Ask{Key: id.Key, Standing: s.StandingAt(id.Key, clocks.Store, clocks.Wall), Mode: bucket.ModeDeny}
 	reserve := r.reserves.ForCharge(use, ask.Standing.Burst, r.e.agents())
 	if reserve > 0 {
 		probe := r.take(ctx, s, id, ask)
@@ -130,7 +145,7 @@ func (r *Remote) mayPay(s *snapshot, c quota.RemoteCharge) bool {
 		return false
 	}
 	_, limit := s.Set.LimitOf(c.ID.Key)
-	if limit == nil || !isStrictBucket(limit) || limit.Capacity != c.Limit {
+	if limit == nil || !isStrictRate(limit) || limit.Capacity != c.Limit {
 		return false
 	}
 	return c.ID.Session == r.e.view.Load().Region.Session
@@ -156,6 +171,12 @@ func (r *Remote) take(ctx context.Context, s *snapshot, id quota.ChargeID, ask b
 func stateOf(v *bucket.Verdict, at quota.Micros) quota.BucketState {
 	return quota.BucketState{Level: v.Level, Burst: v.Capacity.Burst, Epoch: v.Epoch, At: at}
 }
+
+// isStrictRate reports whether a limit is a rate limit that the regions divide.
+func isStrictRate(l *rules.Limit) bool { return !l.Whole && (isBucket(l) || isWindow(l)) }
+
+// isWindow reports whether a limit is a rate limit with a fixed or sliding window.
+func isWindow(l *rules.Limit) bool { return (l.Window > 0 || l.InFixedWindows()) && !l.IsBudget() }
 
 // isStrictBucket reports whether a limit is a token bucket that the regions divide.
 func isStrictBucket(l *rules.Limit) bool { return !l.Whole && isBucket(l) }

@@ -36,6 +36,10 @@ type remoteState struct {
 	longestWait time.Duration
 	// withoutStore says that its last charges were made by the in-memory fallback.
 	withoutStore bool
+	// hasLeftFallback says that the fallback has sent it back to the store, and credited for which keys it has given a
+	// credit then.
+	hasLeftFallback bool
+	credited        []quota.Key
 }
 
 // chargeOf returns the request's charge for a key, nil if it has made none.
@@ -66,19 +70,22 @@ func (t *task) longestChargeWait(it *item) time.Duration {
 }
 
 // isPatient reports whether requests like this one can do without tokens in their own region.
-func (t *task) isPatient(it *item) bool {
+func (t *task) isPatient(it *item) bool { return isStrictBucket(it.limit) && t.canAwaitCharge(it) }
+
+// canAwaitCharge reports whether a remote charge could pay for an item in time, whatever its algorithm.
+func (t *task) canAwaitCharge(it *item) bool {
 	if !t.mayChargeRemotely() || it.needsLease || !t.isPlainCharge(it) {
 		return false
 	}
 	return t.longestChargeWait(it) >= max(minPatience, t.transit())
 }
 
-// isPlainCharge reports whether an item only takes tokens from a strict token bucket. Debts, refunds, delays, queues
-// and held leases all need a bucket in the region.
+// isPlainCharge reports whether an item only takes tokens from a rate limit. Debts, refunds, delays, queues and
+// held leases all need a bucket in the region.
 func (t *task) isPlainCharge(it *item) bool {
 	l, a, c := it.limit, &it.ask, it.count
 	switch {
-	case it.budget || !isStrictBucket(l) || len(a.Key) > quota.MaxChargedKey:
+	case it.budget || len(a.Key) > quota.MaxChargedKey:
 		return false
 	case l.Shape || l.OnColdStart == rules.OnColdStartAdmit || l.OnDisconnect == rules.OnDisconnectHold:
 		return false
@@ -279,7 +286,7 @@ func (t *task) awaitCharge(ctx context.Context) stage {
 		}
 		left := t.timeLeft(t.remote.longestWait)
 		if left <= 0 {
-			r.client.SetUp(false)
+			r.client.NoteUnanswered(r.cfg.Now(), charge, max(minPatience, 3*t.transit()))
 		} else if t.suspend([]quota.Key{charge.Signal()}, min(left, pollInterval), stageAwaitCharge) {
 			return stageSuspend
 		}
@@ -300,9 +307,11 @@ func (t *task) awaitCharge(ctx context.Context) stage {
 }
 
 // applyPayment sets and returns it.paidRemotely: whether a payment of the request may replace a take of the item now.
+// A credit that the request has got is as good.
 func (t *task) applyPayment(it *item) bool {
 	charge := t.remote.chargeOf(it.ask.Key)
-	it.paidRemotely = charge != nil && !it.budget && charge.Covers(t.e.remote.cfg.Now(), t.claimOf(it))
+	isCovered := charge != nil && !it.budget && charge.Covers(t.e.remote.cfg.Now(), t.claimOf(it))
+	it.paidRemotely = isCovered || slices.Contains(t.remote.credited, it.ask.Key)
 	return it.paidRemotely
 }
 
@@ -346,6 +355,9 @@ func (t *task) endCharges() {
 
 // userOf returns the item that a charge has paid for, nil if it has admitted nothing.
 func (t *task) userOf(charge *remotecharge.Charge) *item {
+	if slices.Contains(t.remote.credited, charge.ID.Key) {
+		return nil
+	}
 	for _, it := range t.enforced.items {
 		if it.ask.Key == charge.ID.Key && it.paidRemotely && it.count.charged {
 			return it
@@ -363,7 +375,7 @@ func (t *task) countCharge(charge *remotecharge.Charge) {
 		r.cfg.Count(charge.ID, "paid")
 	case !answered:
 		r.cfg.Count(charge.ID, "unanswered")
-	case outcome == quota.ChargePaid:
+	case outcome == quota.ChargePaid, outcome == quota.ChargeApproved:
 		r.cfg.Count(charge.ID, "lost")
 	case outcome == quota.ChargeDenied:
 		r.cfg.Count(charge.ID, "denied")

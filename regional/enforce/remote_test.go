@@ -31,7 +31,6 @@ func TestAPayerDeclines(t *testing.T) {
 		{"another session", "", func(c *quota.RemoteCharge) { c.ID.Session++ }},
 		{"another limit", "", func(c *quota.RemoteCharge) { c.Limit.Burst++ }},
 		{"no rule", "", func(c *quota.RemoteCharge) { c.ID.Key = "api|nobody=x" }},
-		{"a window", "algorithm: sliding_window_log", func(*quota.RemoteCharge) {}},
 		{"local first", "enforcement: local_first", func(*quota.RemoteCharge) {}},
 		{"a lapsed session", "on_disconnect: allow", func(*quota.RemoteCharge) { w.now += time.Minute }},
 		{"a store error", "on_store_failure: allow", func(*quota.RemoteCharge) { w.fail = ErrStoreDown }},

@@ -1,6 +1,7 @@
 package enforce
 
 import (
+	"errors"
 	"slices"
 
 	"github.com/quorate/quorate/coordinator/rules"
@@ -10,6 +11,48 @@ import (
 // After a long outage, the store holds tokens that agents have admitted from memory, and not charged yet. Until they
 // have, a token or leaky bucket admits a request only if the agent's own bucket does: see outage.IsCatchingUp.
 // So does one whose debt the agent cannot charge to a store that works in part: see outage.IsOverdue.
+// A bounded window goes on with remote charges meanwhile.
+//
+// That concerns only these rate limits. The store still decides the budgets of the same request, because an agent that
+// reaches its store fetches no allowances for its fallback.
+
+// storeAnswers reports whether a request has come to the fallback although the store could decide its other limits.
+func (t *task) storeAnswers() bool {
+	return errors.Is(t.err, errNotAsked) && !t.e.outage.Down() && !t.e.bypassesStore(&t.plan)
+}
+
+// isLeftToStore reports whether an item is a budget that the fallback denies, and that the store can still decide.
+func (t *task) isLeftToStore(it *item) bool { return it.budget && it.over() && t.storeAnswers() }
+
+// leaveBudgetsToStore prepares a store call for a request that the fallback denies, if the store can decide its budgets,
+// and credits can pay for its rate limits. It reports whether it has, which is at most once for a request.
+func (t *task) leaveBudgetsToStore() (ok bool) {
+	items := t.enforced.items
+	if t.remote.hasLeftFallback || !slices.ContainsFunc(items, t.isLeftToStore) || t.owesAny() {
+		return false
+	}
+	isDenied := func(it *item) bool {
+		return it.count.early != "" || it.over() && !it.budget && !t.mayGetCredit(it)
+	}
+	t.e.outage.Step(t.now, t.e.agents(), func(b outage.Buckets) {
+		if slices.ContainsFunc(items, isDenied) {
+			return
+		}
+		for _, it := range items {
+			if it.over() && !it.budget {
+				t.giveCredit(b, it)
+				t.remote.credited = append(t.remote.credited, it.ask.Key)
+			}
+		}
+		ok = true
+	})
+	if ok {
+		t.remote.hasLeftFallback = true
+		t.degraded = false
+		t.askAgain(&t.enforced)
+	}
+	return ok
+}
 
 // reserveParts takes the costs of the next store call from the agent's own buckets, if the store may lack charges. It
 // returns the items that it has taken. ok is false if a bucket lacks its cost, and then the fallback must decide.
@@ -17,6 +60,9 @@ func (t *task) reserveParts(g *group) (reserved []*item, ok bool) {
 	mayLackCharges := t.e.outage.IsCatchingUp(t.now) || t.e.outage.Owing()
 	if !mayLackCharges || g.shadow || !t.snap.letsStoreCatchUp() {
 		return nil, true
+	}
+	if slices.ContainsFunc(t.last.items, t.awaitsApprovals) {
+		return nil, false
 	}
 	for _, it := range t.last.items {
 		if t.keepsToPart(it) {
@@ -34,6 +80,15 @@ func (t *task) reserveParts(g *group) (reserved []*item, ok bool) {
 		ok = true
 	})
 	return reserved, ok
+}
+
+// awaitsApprovals reports whether an item is a window of which the store may hold tokens that the leader has approved.
+func (t *task) awaitsApprovals(it *item) bool {
+	if it.ask.Cost <= 0 || it.ask.Settle || it.paidRemotely || t.e.remote == nil || !isLongWindow(it.limit) {
+		return false
+	}
+	mayLackApprovals := t.e.agents() > 1 || t.e.remote.approvals.Len() > 0
+	return mayLackApprovals && t.hasBoundedPolicy(it) && t.e.outage.IsCatchingUp(t.now)
 }
 
 // keepsToPart reports whether the store may hold tokens of an item that were admitted from memory.

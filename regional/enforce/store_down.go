@@ -124,6 +124,9 @@ func (e *Enforcer) Settle(ctx context.Context) error {
 	if err := e.chargeDebts(ctx, s); err != nil {
 		return err
 	}
+	if err := e.chargeApprovals(ctx, s); err != nil {
+		return err
+	}
 	if err := e.probeDebts(ctx, s); err != nil {
 		return err
 	}
@@ -177,7 +180,12 @@ func (e *Enforcer) probeDebts(ctx context.Context, s *snapshot) error {
 
 // Owing returns the number of keys with a debt: they were admitted while the store was away, and
 // are not charged yet.
-func (e *Enforcer) Owing() int { return e.outage.Debts() }
+func (e *Enforcer) Owing() int {
+	if e.remote == nil {
+		return e.outage.Debts()
+	}
+	return e.outage.Debts() + e.remote.approvals.Len()
+}
 
 // Untracked returns how many requests on_store_failure: local_full has admitted without counting them, because the
 // agent had Config.MaxLocalKeys keys.

@@ -2,7 +2,6 @@ package enforce
 
 import (
 	"context"
-	"errors"
 	"slices"
 	"time"
 
@@ -10,15 +9,17 @@ import (
 	"github.com/quorate/quorate/coordinator/rules"
 	"github.com/quorate/quorate/regional/bucket"
 	"github.com/quorate/quorate/regional/enforce/internal/outage"
+	"github.com/quorate/quorate/regional/enforce/internal/remotecharge"
 )
 
 // Under on_store_failure: bounded, the first of these that can pays for a request:
 //
 //  1. the agent's part of the region's share;
-//  2. a remote charge. It names no session, because the region's ends some seconds into the outage;
+//  2. a remote charge. It names no session, because the region's ends some seconds into the outage. If no bucket can
+//     pay it, the leader approves it from a tally of what is stranded in this region (store_down_approvals.go);
 //  3. a credit of one hit, if no remote charge can be made or none is answered. A remote charge repays it later.
 //
-// Only the first and the last can exceed the limit: by the part's burst, and by one hit.
+// Each can exceed the limit only by a constant: docs/guarantees.md adds them up.
 
 // longestPause bounds for how long a key makes no charge after the leader has denied one.
 const longestPause = time.Second
@@ -59,6 +60,7 @@ func (t *task) payableDenials(ctx context.Context) (denied []*item) {
 	}
 	for _, it := range t.enforced.items {
 		switch {
+		case it.count.early == "" && t.isLeftToStore(it):
 		case it.count.early != "", it.over() && !t.isPayable(it):
 			return nil
 		case it.over():
@@ -68,9 +70,12 @@ func (t *task) payableDenials(ctx context.Context) (denied []*item) {
 	return denied
 }
 
+// willChargeRemotely reports whether the fallback would make a charge for an item that it denies now.
+func (t *task) willChargeRemotely(it *item) bool { return t.isPayable(it) && t.e.remote.client.IsUp() }
+
 // isPayable reports whether a charge without a session may pay for a denied item.
 func (t *task) isPayable(it *item) bool {
-	if !t.mayBePaidElsewhere(it) || !t.isPatient(it) || t.remote.chargeOf(it.ask.Key) != nil {
+	if !t.mayBePaidElsewhere(it) || !t.canAwaitCharge(it) || t.remote.chargeOf(it.ask.Key) != nil {
 		return false
 	}
 	return t.timeLeft(t.longestChargeWait(it)) > t.transit()
@@ -79,11 +84,17 @@ func (t *task) isPayable(it *item) bool {
 // mayBePaidElsewhere reports whether an item may get a remote charge or a credit. After the leader has denied a charge,
 // its key gets neither for half of the time in which the cost refills, so that a spent client does not occupy it.
 func (t *task) mayBePaidElsewhere(it *item) bool {
-	if t.e.remote == nil || t.admissionPolicy(it) != rules.OnStoreFailureBounded || !isStrictBucket(it.limit) {
+	if t.e.remote == nil || !t.hasBoundedPolicy(it) || t.admissionPolicy(it) == rules.OnStoreFailureDeny {
 		return false
 	}
 	since, wasDenied := t.e.remote.risks.SinceSpent(t.now, it.ask.Key)
-	return !wasDenied || since >= min(it.refillTime()/2, longestPause)
+	refill, _ := remotecharge.Steady(it.limit.Capacity).TimeTo(0, it.ask.Cost)
+	return !wasDenied || since >= min(refill.Duration()/2, longestPause)
+}
+
+// hasBoundedPolicy reports whether an item is a strict rate limit with on_store_failure: bounded.
+func (t *task) hasBoundedPolicy(it *item) bool {
+	return isStrictRate(it.limit) && it.limit.StoreFailureAt(t.snap.Cluster) == rules.OnStoreFailureBounded
 }
 
 // pauseDeniedKeys begins that pause for the keys of the request's denied charges without a session.
@@ -97,9 +108,9 @@ func (t *task) pauseDeniedKeys() {
 
 // resumeWithoutStore returns the stage after the results of the fallback's charges have come.
 func (t *task) resumeWithoutStore() stage {
-	if errors.Is(t.err, errNotAsked) && !t.e.outage.Down() && !t.e.bypassesStore(&t.plan) {
+	if t.storeAnswers() {
 		t.degraded = false
-		return stageAsk // the store is only catching up, and can decide the request's other limits
+		return stageAsk // it can decide the request's other limits
 	}
 	return stageFallBack
 }
@@ -126,9 +137,11 @@ func (it *item) hit() quota.Tokens { return it.limit.Cost(quota.Token) }
 func (t *task) giveCredit(b outage.Buckets, it *item) {
 	r := t.e.remote
 	a := &it.ask
-	b.BeginSaving(a)
+	if t.isBounded(it) {
+		b.BeginSaving(a)
+	}
 	allCredits := a.Cost * quota.Tokens(t.e.agents()) * quota.Tokens(max(1, len(t.snap.Shares)))
-	age, _ := it.limit.TimeTo(-min(allCredits, quota.MaxTokens), it.limit.Burst)
+	age, _ := remotecharge.Steady(it.limit.Capacity).TimeTo(-min(allCredits, quota.MaxTokens), it.limit.Burst)
 	r.credits.Give(t.now, a.Key, a.Cost, t.now+age.Duration())
 	r.cfg.Count(quota.ChargeID{Key: a.Key, Cost: a.Cost}, "credit")
 	r.cfg.Send()
@@ -148,7 +161,7 @@ type repayer struct{ *Remote }
 
 func (r repayer) LimitOf(k quota.Key) (ruleID string, c quota.Capacity, ok bool) {
 	rule, limit := r.e.InForce().Set.LimitOf(k)
-	if limit == nil || !isStrictBucket(limit) {
+	if limit == nil || !isStrictRate(limit) || limit.InFixedWindows() && hasEnded(k, r.e.cfg.Wall()) {
 		return "", c, false
 	}
 	if rule != nil { // an override needs no rule

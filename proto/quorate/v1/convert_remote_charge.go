@@ -10,7 +10,7 @@ func fromRemoteCharges(r quota.RemoteCharges) (charges []*RemoteCharge, results 
 	for _, c := range r.Charges {
 		charges = append(charges, &RemoteCharge{
 			Id: fromChargeID(c.ID), Limit: FromCapacity(c.Limit), WithinUs: max(0, c.Within.Microseconds()),
-			Bucket: fromBucketState(c.Bucket), Purpose: uint32(c.Purpose),
+			Bucket: fromBucketState(c.Bucket), Purpose: uint32(c.Purpose), StoreAway: c.StoreAway,
 		})
 	}
 	for _, res := range r.Results {
@@ -40,12 +40,13 @@ func toRemoteCharge(m *RemoteCharge) (quota.RemoteCharge, error) {
 	within, withinErr := ToDuration("within_us", m.GetWithinUs())
 	bucket, bucketErr := toBucketState(m.GetBucket())
 	c := quota.RemoteCharge{ID: id, Limit: limit, Within: within, Bucket: bucket, Purpose: quota.ChargePurpose(purpose)}
+	c.StoreAway = m.GetStoreAway()
 	return c, errors.Join(idErr, limitErr, withinErr, bucketErr)
 }
 
 func toChargeResult(m *ChargeResult) (quota.ChargeResult, error) {
 	outcome := m.GetOutcome()
-	if outcome > uint32(quota.ChargeWaived) {
+	if outcome > uint32(quota.ChargeApproved) {
 		return quota.ChargeResult{}, malformed("outcome", "%d is unknown", outcome)
 	}
 	id, idErr := toChargeID(m.GetId())

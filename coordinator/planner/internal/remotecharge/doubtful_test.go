@@ -33,3 +33,5 @@ func TestAPayerThatDoesNotAnswerIsCountedOnce(t *testing.T) {
 		}
 	}
 }
+
+func (onePayer) Tally(string, quota.RemoteCharge) Tally { return nil }

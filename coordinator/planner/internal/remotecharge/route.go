@@ -120,7 +120,7 @@ func (p *routing) route(c *charge) {
 	}
 	left := p.left()
 	refilled, _ := p.Limit.Refill(left, c.arrivedAt+grace-p.now)
-	switch payer := p.choose(c); {
+	switch payer := p.choose(c, c.mayBePaidBy); {
 	case payer != nil:
 		p.ask(p.now, c, payer)
 	case !p.Mode.IsShared() && (left >= cost || p.Moving), left >= cost && !p.Moving && p.isScattered(c):
@@ -134,22 +134,34 @@ func (p *routing) route(c *charge) {
 }
 
 // routeWithoutSession is route for an agent that cannot reach its store. No lease could help it, so the key's mode does
-// not matter. A repayment is never held, because the agent tries again later, and requests come first.
+// not matter. Real tokens pay first, and then the tally of what is stranded. A repayment is never held, because the agent
+// tries again later, and requests come first.
 func (p *routing) routeWithoutSession(c *charge) {
-	if c.Limit != p.Limit {
-		p.reply(c, quota.ChargeDeclined)
+	cost := c.ID.Cost
+	hasSameLimit := c.Limit == p.Limit
+	if payer := p.choose(c, c.isPromising); payer != nil && hasSameLimit {
+		p.ask(p.now, c, payer)
 		return
 	}
 	left := p.left() - max(0, p.bucketOf(c.from.Region).Level)
+	if tally := p.keys.Tally(c.from.Region, c.RemoteCharge); tally != nil {
+		if tally.Approve(p.now, cost) {
+			p.reply(c, quota.ChargeApproved)
+			return
+		}
+		left += tally.Level(p.now)
+	}
 	refilled, _ := p.Limit.Refill(left, c.arrivedAt+grace-p.now)
 	isLate := p.now >= min(c.arrivedAt+grace, c.deadline-p.pool.commitTime)
-	switch payer := p.choose(c); {
+	switch payer := p.choose(c, c.mayBePaidBy); {
+	case !hasSameLimit:
+		p.reply(c, quota.ChargeDeclined)
 	case payer != nil:
 		p.ask(p.now, c, payer)
-	case isLate, refilled < c.ID.Cost, c.Purpose != quota.ForRequest:
+	case isLate, refilled < cost, c.Purpose != quota.ForRequest:
 		p.reply(c, quota.ChargeDenied)
 	default:
-		p.held += c.ID.Cost
+		p.held += cost
 	}
 }
 
@@ -192,11 +204,11 @@ func (p *routing) left() quota.Tokens {
 	return sum
 }
 
-// choose returns the best bucket that can pay in time, nil if there is none.
-func (p *routing) choose(c *charge) (best *Bucket) {
+// choose returns the best bucket of some regions that can pay in time, nil if there is none.
+func (p *routing) choose(c *charge, among func(region string) bool) (best *Bucket) {
 	for i := range p.Buckets {
 		b := &p.Buckets[i]
-		if !c.mayBePaidBy(b.Region) || b.Level-b.Reserve < c.ID.Cost {
+		if !among(b.Region) || b.Level-b.Reserve < c.ID.Cost {
 			continue
 		}
 		if denial := c.lastDenial(b.Region); denial != nil && p.now-denial.sentAt < RouteEvery {

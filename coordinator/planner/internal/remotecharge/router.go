@@ -20,6 +20,16 @@ type Keys interface {
 	View(k quota.Key) View
 	// MoveLeases says that only a lease can serve some request for the key.
 	MoveLeases(k quota.Key)
+	// Tally returns the tally that may approve a region's charge without a session, or nil.
+	Tally(region string, c quota.RemoteCharge) Tally
+}
+
+// Tally counts what is stranded of a key in a region whose store is unavailable.
+type Tally interface {
+	// Level returns the tokens that it can give.
+	Level(now quota.Micros) quota.Tokens
+	// Approve takes a cost if it has that much, and reports whether it has.
+	Approve(now quota.Micros, cost quota.Tokens) bool
 }
 
 // Sender is the origin of a charge.
@@ -67,6 +77,11 @@ type charge struct {
 // reach. But it may have recovered since a credit was given.
 func (c *charge) mayBePaidBy(region string) bool {
 	return region != c.from.Region || c.Purpose != quota.ForRequest
+}
+
+// isPromising reports whether a region is another one than the sender's, and has not denied the charge.
+func (c *charge) isPromising(region string) bool {
+	return region != c.from.Region && c.lastDenial(region) == nil
 }
 
 // lastDenial returns the last attempt that a bucket has denied, or nil.

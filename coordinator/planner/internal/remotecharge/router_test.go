@@ -320,3 +320,5 @@ func TestARegionWithoutItsStoreLeavesRoomForTheChargesOfOthers(t *testing.T) {
 		t.Error("the charge of another region is declined")
 	}
 }
+
+func (*fixture) Tally(string, quota.RemoteCharge) Tally { return nil }

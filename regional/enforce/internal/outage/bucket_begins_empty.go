@@ -120,7 +120,7 @@ func (b Buckets) balance(a *bucket.Ask) bucket.Balance {
 	balance := bucket.Balance{Holding: bucket.OnStanding, Capacity: share}
 	isCatchingUp := b.outage.IsCatchingUp(b.Now.Duration())
 	d := b.outage.debts[a.Key]
-	if d == nil && isCatchingUp {
+	if d == nil && isCatchingUp && !a.Standing.Sliding { // a sliding window's log ends with its debt
 		d = b.outage.repaid[a.Key]
 	}
 	switch {

@@ -48,6 +48,7 @@ type Outage struct {
 
 	answeredAt   atomic.Int64 // about when the store has last answered
 	catchUpUntil atomic.Int64 // see IsCatchingUp
+	doubtUntil   atomic.Int64 // see HasJustFailed
 
 	mu         sync.Mutex
 	debts      map[quota.Key]*debt
@@ -78,6 +79,7 @@ func (o *Outage) Since() time.Duration { return time.Duration(o.since.Load()) }
 func (o *Outage) Begin(now, waited time.Duration, noneAsleep bool) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
+	o.doubtUntil.Store(int64(now + waited + doubtTime))
 	if !o.down.Load() {
 		o.since.Store(int64(now + waited))
 		o.spell.begin(o.Since())

@@ -35,6 +35,8 @@ type Client struct {
 	unsent     []*Charge
 	// isUp is false after a broken stream, a refused sync or an unanswered charge, until the next sync or result.
 	isUp bool
+	// results counts the results that have come.
+	results uint64
 }
 
 // keyLoad is the sum of a key's open charges.
@@ -46,10 +48,12 @@ type keyLoad struct {
 // Charge is a request's remote charge for one limit. Its methods other than Signal may be called once it is closed.
 type Charge struct {
 	quota.RemoteCharge
-	rule     string
-	askedAt  time.Duration
-	answered bool
-	outcome  quota.ChargeOutcome
+	rule    string
+	askedAt time.Duration
+	// resultsBefore is Client.results when it was opened.
+	resultsBefore uint64
+	answered      bool
+	outcome       quota.ChargeOutcome
 }
 
 // NewClient returns a client that is not up. process must differ from that of all other agents, past and present.
@@ -64,6 +68,18 @@ func (c *Client) SetUp(isUp bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.isUp = isUp
+}
+
+// NoteUnanswered says that a request has stopped waiting for a charge. The leader then counts as down, so that other
+// requests wait for leases instead. A request without a session has no such choice. So its charge counts only if it has
+// had enough time, and no other result has come meanwhile.
+func (c *Client) NoteUnanswered(now time.Duration, charge *Charge, enough time.Duration) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	isSilent := now-charge.askedAt >= enough && c.results == charge.resultsBefore
+	if isSilent || charge.ID.Session != 0 {
+		c.isUp = false
+	}
 }
 
 // IsUp reports whether the leader answers.
@@ -99,7 +115,7 @@ func (c *Client) Open(now time.Duration, orders ...Order) []*Charge {
 		c.lastNumber++
 		o.ID.Process = c.process
 		o.ID.Number = c.lastNumber
-		charges[i] = &Charge{RemoteCharge: o.RemoteCharge, rule: o.Rule, askedAt: now}
+		charges[i] = &Charge{RemoteCharge: o.RemoteCharge, rule: o.Rule, askedAt: now, resultsBefore: c.results}
 		c.open[o.ID] = charges[i]
 		load := c.byKey[o.ID.Key]
 		c.byKey[o.ID.Key] = keyLoad{load.charges + 1, load.tokens + o.ID.Cost}
@@ -134,6 +150,7 @@ func (c *Client) Answer(res quota.ChargeResult) *Charge {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.isUp = true
+	c.results++
 	charge := c.open[res.ID]
 	if charge == nil {
 		return nil
@@ -183,7 +200,10 @@ func (c *Charge) Outcome() (outcome quota.ChargeOutcome, ok bool) { return c.out
 // MayBePaid reports whether a bucket has paid the charge, or may have without saying so.
 func (c *Charge) MayBePaid() bool { return !c.answered || c.isPaid() }
 
-func (c *Charge) isPaid() bool { return c.outcome == quota.ChargePaid }
+// isPaid reports whether a bucket has paid the charge, or the leader has approved it.
+func (c *Charge) isPaid() bool {
+	return c.outcome == quota.ChargePaid || c.outcome == quota.ChargeApproved
+}
 
 // Claim is what a request needs a payment for.
 type Claim struct {

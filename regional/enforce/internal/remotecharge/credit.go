@@ -73,7 +73,8 @@ func (c *Credits) Give(now time.Duration, k quota.Key, cost quota.Tokens, oldAt 
 
 // Repayer is what Credits needs to know and to tell while it repays. Its methods must not call Credits.
 type Repayer interface {
-	// LimitOf returns the rule and the limit of a key. ok is false if it is no strict token bucket any more.
+	// LimitOf returns the rule and the limit of a key. ok is false if it is no strict rate limit any more, or if its
+	// window is over.
 	LimitOf(k quota.Key) (rule string, limit quota.Capacity, ok bool)
 	// Ended is told of each credit that ends. If it was paid, id is that of the charge.
 	Ended(id quota.ChargeID, isPaid bool)
@@ -124,16 +125,24 @@ func (c *Credits) finish(now time.Duration, owed *credit, r Repayer) (isOver boo
 	c.client.Close(charge)
 	owed.charge = nil
 	switch charge.outcome {
-	case quota.ChargePaid, quota.ChargeWaived:
+	case quota.ChargePaid, quota.ChargeApproved, quota.ChargeWaived:
 		delete(c.byKey, owed.key)
 		r.Ended(charge.ID, charge.isPaid())
 	case quota.ChargeDenied:
-		refill, _ := charge.Limit.TimeTo(0, owed.cost)
+		refill, _ := Steady(charge.Limit).TimeTo(0, owed.cost)
 		c.retry(owed, now+min(max(refill.Duration(), shortestRetry), longestRetry))
 	default:
 		c.retry(owed, now+quota.PaymentLife)
 	}
 	return true
+}
+
+// Steady returns a limit as a token bucket. A window, which has no rate, gets the one that spreads its tokens evenly.
+func Steady(limit quota.Capacity) quota.Capacity {
+	if limit.Rate.Tokens == 0 {
+		limit.Rate.Tokens = limit.Burst
+	}
+	return limit
 }
 
 func (c *Credits) retry(owed *credit, at time.Duration) {

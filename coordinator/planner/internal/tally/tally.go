@@ -1,0 +1,188 @@
+// Package tally lets the leader approve requests of a region whose store is unavailable. What that region holds of a
+// key is then stranded: the ledger keeps it from the others, and nobody can spend it. A tally is a small token bucket in
+// the leader's memory that stands in for it. It refills at the stranded rate. It is debited with what the leader
+// approves, and with all else that comes out of the region's holding, such as what its agents admit from memory.
+//
+//	Invariant: at each approval, all that has been debited since the tally began fits its burst and its refill.
+//
+// Say a region holds 10 a second. The tally starts with 20 tokens. If the agents admit 3 a second from memory, it
+// approves 7 a second more. If they admit a burst of 180, it approves nothing for 16 seconds.
+//
+// A tally is not replicated, so a new leader begins anew. Nothing here is safe for concurrent use.
+package tally
+
+import (
+	"maps"
+
+	"github.com/quorate/quorate/coordinator/quota"
+)
+
+const (
+	// A tally's burst is the largest of burstTime of its rate, burstHits, and the largest cost that it was asked for. It
+	// is never more than the region holds.
+	burstTime = 2 * quota.Second
+	burstHits = 2 * quota.Token
+
+	// idleLife is how long a full tally stays after its last use. It is longer than the pause between two reports.
+	idleLife = 3 * quota.Second
+	// savingLife replaces idleLife for a tally that has saved up for a large cost, so that the client's retry finds it.
+	savingLife = 60 * quota.Second
+
+	// maxTallies bounds the memory.
+	maxTallies = 1 << 17
+)
+
+// ID names the tally of one key in one region.
+type ID struct {
+	Region string
+	Key    quota.Key
+}
+
+// Holding is what the ledger reserves of a key for a region.
+type Holding struct {
+	// Capacity of a window is its tokens, and the rate that spreads them evenly over its length.
+	quota.Capacity
+	// Left is an estimate of the tokens in the region's store.
+	Left quota.Tokens
+	// Window is the length of a fixed or sliding window, and 0 for a bucket.
+	Window quota.Micros
+}
+
+// Tally is the count of one key in one region.
+type Tally struct {
+	capacity quota.Capacity
+	level    quota.Tokens // at the time at; negative while the region is ahead of its rate
+	at       quota.Micros
+	began    quota.Micros
+	largest  quota.Tokens // the largest cost that it was asked for
+
+	// Some of a window's tokens were spent before the tally began. So until firstWindowEnd, the bucket only sets the pace,
+	// and the tally gives no more than rest.
+	rest           quota.Tokens
+	firstWindowEnd quota.Micros
+
+	keepUntil quota.Micros
+}
+
+// usualBurst returns the burst of a tally that has seen no large cost.
+func usualBurst(h Holding) quota.Tokens {
+	return min(h.Burst, max(h.Rate.In(burstTime).Tokens, burstHits))
+}
+
+func newTally(now quota.Micros, h Holding) *Tally {
+	return &Tally{
+		level: min(h.Left, usualBurst(h)), at: now, began: now,
+		rest: min(h.Left+usualBurst(h), h.Burst), firstWindowEnd: now + h.Window, keepUntil: now + h.Window,
+	}
+}
+
+// Follow sizes the tally for the region's present holding.
+func (t *Tally) Follow(now quota.Micros, h Holding) {
+	capacity := quota.Capacity{Rate: h.Rate, Burst: min(h.Burst, max(usualBurst(h), t.largest))}
+	if capacity != t.capacity {
+		t.take(now, 0)
+		t.capacity = capacity
+	}
+}
+
+// take refills the tally, and takes some tokens. It applies the burst last, because a report covers the time of the
+// refill. A level above the burst is left of a lease that has ended. It stays, to serve the client while the pool begins
+// to refill.
+func (t *Tally) take(now quota.Micros, tokens quota.Tokens) {
+	uncapped := quota.Capacity{Rate: t.capacity.Rate, Burst: min(max(t.level, t.capacity.Burst+tokens), quota.MaxTokens)}
+	level, unspent := uncapped.Refill(t.level, now-t.at)
+	t.level = max(level-tokens, -quota.MaxTokens)
+	t.at = now - unspent
+	t.rest = max(0, t.rest-tokens)
+}
+
+// Level returns the tokens that the tally can give now.
+func (t *Tally) Level(now quota.Micros) quota.Tokens {
+	t.take(now, 0)
+	if now < t.firstWindowEnd {
+		return max(0, min(t.level, t.rest))
+	}
+	return max(0, t.level)
+}
+
+// Approve takes a cost if the tally has it, and reports whether it has.
+func (t *Tally) Approve(now quota.Micros, cost quota.Tokens) bool {
+	if t.Level(now) < cost {
+		return false
+	}
+	t.take(now, cost)
+	return true
+}
+
+// Debit takes tokens that the region has spent within the last span. If that began before the tally did, the refill of
+// that time covers a part of them.
+func (t *Tally) Debit(now quota.Micros, tokens quota.Tokens, span quota.Micros) {
+	earlier := max(0, span-(now-t.began))
+	covered := min(tokens, t.capacity.Rate.In(earlier).Tokens)
+	t.take(now, tokens-covered)
+	t.rest = max(0, t.rest-covered)
+}
+
+// Repay takes tokens that a lease has brought to the region. They pay off a debt, because the region spends them on top
+// of its rate. They are never approved, so they raise the level to 0 at most.
+func (t *Tally) Repay(now quota.Micros, tokens quota.Tokens) {
+	t.take(now, 0)
+	t.level = max(t.level, min(0, t.level+tokens))
+	t.rest = min(t.rest+tokens, quota.MaxTokens)
+}
+
+// isFull reports whether a new tally would give no more than this one.
+func (t *Tally) isFull(now quota.Micros) bool {
+	level, _ := t.capacity.Refill(t.level, now-t.at)
+	return level >= t.capacity.Burst
+}
+
+// Table has the tallies of one term that are in use or in debt. The zero value is empty.
+type Table struct {
+	LowLevels LowLevels
+
+	byID   map[ID]*Tally
+	tidyAt quota.Micros
+}
+
+// Find returns a tally, or nil if there is none.
+func (all *Table) Find(id ID) *Tally { return all.byID[id] }
+
+// IsCrowded reports whether the table is half full. The other half should be left to keys that have charges.
+func (all *Table) IsCrowded() bool { return len(all.byID) >= maxTallies/2 }
+
+// Open returns a tally that is sized for a holding and a cost, which may be 0. It begins one if there is none, and returns
+// nil if the table is full.
+func (all *Table) Open(now quota.Micros, id ID, h Holding, cost quota.Tokens) *Tally {
+	t := all.byID[id]
+	if t == nil {
+		if len(all.byID) >= maxTallies {
+			return nil
+		}
+		if all.byID == nil {
+			all.byID = map[ID]*Tally{}
+		}
+		t = newTally(now, h)
+		all.byID[id] = t
+	}
+	t.largest = max(t.largest, cost)
+	t.Follow(now, h)
+	t.keepUntil = max(t.keepUntil, now+idleLife)
+	if cost > usualBurst(h) {
+		t.keepUntil = max(t.keepUntil, now+savingLife)
+	}
+	return t
+}
+
+// Tidy forgets the tallies that are idle and full. One without a rate never fills, so it stays for as long as its key
+// isInUse anywhere. Otherwise each flap of a store would forgive a debt. Call it from time to time.
+func (all *Table) Tidy(now quota.Micros, isInUse func(quota.Key) bool) {
+	if now < all.tidyAt {
+		return
+	}
+	all.tidyAt = now + idleLife
+	all.LowLevels.forgetOld(now)
+	maps.DeleteFunc(all.byID, func(id ID, t *Tally) bool {
+		return now >= t.keepUntil && (t.isFull(now) || t.capacity.Rate.Tokens <= 0 && !isInUse(id.Key))
+	})
+}

@@ -1,0 +1,141 @@
+package tally
+
+import (
+	"testing"
+
+	"pgregory.net/rapid"
+
+	"github.com/quorate/quorate/coordinator/quota"
+)
+
+const (
+	second = quota.Second
+	token  = quota.Token
+)
+
+var ann = ID{Region: "us", Key: "api|user=ann"}
+
+// perSecond returns a full holding of a bucket.
+func perSecond(rate, burst quota.Tokens) Holding {
+	c := quota.Capacity{Rate: quota.Rate{Tokens: rate * token, Per: second}, Burst: burst * token}
+	return Holding{Capacity: c, Left: c.Burst}
+}
+
+// drain returns how many single hits a tally approves at once.
+func drain(t *Tally, now quota.Micros) (hits int) {
+	for t.Approve(now, token) {
+		hits++
+	}
+	return hits
+}
+
+func TestWhatATallyStartsWith(t *testing.T) {
+	spent := perSecond(10, 600)
+	spent.Left = 3 * token
+	slow := Holding{Capacity: quota.Capacity{Rate: quota.Rate{Tokens: token, Per: 60 * second}, Burst: 10 * token}}
+	slow.Left = slow.Burst
+	for reason, tt := range map[string]struct {
+		holding Holding
+		want    int
+	}{
+		"two seconds":               {perSecond(10, 600), 20},
+		"two hits":                  {slow, 2},
+		"at most the holding":       {perSecond(10, 5), 5},
+		"at most what is unspent":   {spent, 3},
+		"nothing without a holding": {Holding{}, 0},
+	} {
+		var all Table
+		if have := drain(all.Open(0, ann, tt.holding, token), 0); have != tt.want {
+			t.Errorf("%s: have %d, want %d", reason, have, tt.want)
+		}
+	}
+}
+
+func TestATallySavesUpForALargeCost(t *testing.T) {
+	var all Table
+	if all.Open(0, ann, perSecond(10, 600), 100*token).Approve(0, 100*token) {
+		t.Error("the first large cost is approved")
+	}
+	all.Tidy(30*second, func(quota.Key) bool { return false })
+	if !all.Open(30*second, ann, perSecond(10, 600), 100*token).Approve(30*second, 100*token) {
+		t.Error("its retry is denied")
+	}
+}
+
+func TestUsageFromMemoryIsRepaidFirst(t *testing.T) {
+	var all Table
+	count := all.Open(0, ann, perSecond(10, 600), 0)
+	count.Debit(0, 180*token, 0)
+	all.Tidy(10*second, func(quota.Key) bool { return false })
+	if all.Find(ann) != count || count.Approve(16*second, token) || !count.Approve(17*second, token) {
+		t.Error("want the first approval after 16 seconds")
+	}
+}
+
+func TestAFirstWindowGivesOnlyItsRest(t *testing.T) {
+	h := Holding{Capacity: quota.Capacity{Rate: quota.Rate{Tokens: 60 * token, Per: 60 * second}, Burst: 60 * token}}
+	h.Left = 10 * token
+	h.Window = 60 * second
+	var all Table
+	var first, next int
+	for now := quota.Micros(0); now < h.Window; now += second {
+		first += drain(all.Open(now, ann, h, token), now)
+	}
+	for now := h.Window; now < 2*h.Window; now += second {
+		next += drain(all.Open(now, ann, h, token), now)
+	}
+	if first != 12 || next != 61 {
+		t.Errorf("have %d and %d, want the rest and a burst, and then the whole holding", first, next)
+	}
+}
+
+func TestADebtWithoutARateLastsAsLongAsItsKey(t *testing.T) {
+	var all Table
+	count := all.Open(0, ann, perSecond(2, 2), 0)
+	count.Debit(0, 4*token, 0)
+	count.Follow(0, Holding{}) // its lease is recalled
+	all.Tidy(10*second, func(quota.Key) bool { return true })
+	if all.Find(ann) == nil {
+		t.Error("the debt is forgiven")
+	}
+	all.Tidy(20*second, func(quota.Key) bool { return false })
+	if all.Find(ann) != nil {
+		t.Error("the tally of an unused key stays")
+	}
+}
+
+func TestALeaseRepaysADebtAndNoMore(t *testing.T) {
+	var all Table
+	count := all.Open(0, ann, perSecond(1, 60), 0)
+	count.Debit(0, 10*token, 0)
+	count.Repay(0, 50*token)
+	if have := drain(count, second); have != 1 {
+		t.Errorf("have %d, want the refill of a second", have)
+	}
+}
+
+// However often a tally is forgotten and begun again, approvals and debits together fit one bucket at each approval.
+func TestApprovalsFitTheRateOfTheHolding(t *testing.T) {
+	rapid.Check(t, func(t *rapid.T) {
+		rate := quota.Tokens(rapid.IntRange(1, 20).Draw(t, "rate"))
+		h := perSecond(rate, 100)
+		var all Table
+		var now quota.Micros
+		var spent quota.Tokens
+		for range rapid.IntRange(1, 200).Draw(t, "steps") {
+			now += quota.Micros(rapid.IntRange(0, 40).Draw(t, "tenths")) * second / 10
+			all.Tidy(now, func(quota.Key) bool { return false })
+			count := all.Open(now, ann, h, 0)
+			if used := quota.Tokens(rapid.IntRange(-50, 50).Draw(t, "used")) * token; used > 0 {
+				count.Debit(now, used, 0)
+				spent += used
+				continue
+			}
+			hits := drain(count, now)
+			spent += quota.Tokens(hits) * token
+			if most := h.Rate.In(now + 2*second).Tokens; hits > 0 && spent > most {
+				t.Fatalf("%v are spent after %v, and %v may be", spent, now.Duration(), most)
+			}
+		}
+	})
+}

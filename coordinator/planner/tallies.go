@@ -1,0 +1,163 @@
+package planner
+
+import (
+	"github.com/quorate/quorate/coordinator/ledger"
+	"github.com/quorate/quorate/coordinator/planner/internal/remotecharge"
+	"github.com/quorate/quorate/coordinator/planner/internal/tally"
+	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/rules"
+)
+
+// If no bucket can pay a charge without a session, the leader approves it from a tally of what is stranded in the
+// region. This file says what a region holds, and debits its tallies with all that it spends otherwise.
+
+// Tally implements remotecharge.Keys.
+func (c chargedKeys) Tally(region string, charge quota.RemoteCharge) remotecharge.Tally {
+	r := c.term.regions[region]
+	if r == nil || !charge.StoreAway || limitOf(c.ledger, charge.ID.Key).Capacity != charge.Limit {
+		return nil
+	}
+	if found := c.term.openTally(c.now, c.ledger, r, charge.ID.Key, charge.ID.Cost); found != nil {
+		return found
+	}
+	return nil
+}
+
+// openTally returns a region's tally of a key, or nil if it cannot have one.
+func (t *Term) openTally(now quota.Micros, l *ledger.Ledger, r *region, k quota.Key, cost quota.Tokens) *tally.Tally {
+	if !hasTallies(l.Version()) {
+		return nil
+	}
+	a := accountOrOpening(l, k)
+	if a == nil || a.Orphaned() {
+		return nil
+	}
+	return t.tallies.Open(now, tally.ID{Region: r.name, Key: k}, t.strandedHolding(now, l, a, r), cost)
+}
+
+// strandedHolding returns what the ledger keeps from all other regions: this one's lease while that lasts, and then its
+// share. A negative pool means that others still use a part of that.
+func (t *Term) strandedHolding(now quota.Micros, l *ledger.Ledger, a *ledger.Account, r *region) tally.Holding {
+	h := tally.Holding{Capacity: a.Reserved(r.name), Window: windowLength(a.Key, a.Limit())}
+	pool := a.Pool()
+	h.Rate.Tokens = max(0, h.Rate.Tokens+min(0, pool.Rate.Tokens))
+	h.Burst = max(0, h.Burst+min(0, pool.Burst))
+	if h.Window == 0 {
+		h.Left = t.leftInBucket(now, l, a, r, h.Burst)
+		return h
+	}
+	if r.awayCounters != "" {
+		h.Burst += a.Lost(r.awayCounters) // the slots of a lease that has ended stay out of the pool for a window
+	}
+	h.Rate = quota.Rate{Tokens: h.Burst, Per: h.Window}
+	h.Left = t.leftInWindow(now, a, r, h)
+	return h
+}
+
+// windowLength returns the length of a key's fixed or sliding window, and 0 for a bucket.
+func windowLength(k quota.Key, limit quota.Limit) quota.Micros {
+	return max(limit.Window, rules.WindowOf(k).Length())
+}
+
+// leftInBucket estimates the tokens in a region's bucket, which has this burst.
+func (t *Term) leftInBucket(
+	now quota.Micros, l *ledger.Ledger, a *ledger.Account, r *region, burst quota.Tokens,
+) quota.Tokens {
+	e := t.schedule.entries[a.Key]
+	if e == nil {
+		return burst
+	}
+	by := strategyOf(a.Key, a.Limit())
+	if l.Region(r.name).Session == nil {
+		return e.strandedIn(now, a, r, by)
+	}
+	p := positionIn(a, r.name)
+	return countTokens(now, &p, e.demand(r.name), by.refill).exact
+}
+
+// leftInWindow estimates the tokens that a region has not spent of a window. Nothing refills them, so an estimate that is
+// too high would exceed the limit.
+func (t *Term) leftInWindow(now quota.Micros, a *ledger.Account, r *region, h tally.Holding) quota.Tokens {
+	if now-r.heard > h.Window {
+		return h.Burst // the store has been unavailable for all of this window
+	}
+	d := t.schedule.demand(a.Key, r.name)
+	if d == nil || d.bucket.at == 0 || d.bucket.doubtful {
+		if level, ok := t.tallies.LowLevels.Find(now, tally.ID{Region: r.name, Key: a.Key}); ok {
+			return min(level, h.Burst)
+		}
+		return h.Burst / 2
+	}
+	if now-d.lastRequest > h.Window {
+		return h.Burst
+	}
+	p := positionIn(a, r.name)
+	return min(h.Burst, countTokens(now, &p, d, noRefill).exact)
+}
+
+// noteLowLevel remembers a report of a window that is more than half spent.
+func (t *Term) noteLowLevel(now quota.Micros, l *ledger.Ledger, r *region, u quota.Usage, limit quota.Limit) {
+	if u.Level >= u.Burst/2 || !hasTallies(l.Version()) {
+		return
+	}
+	if length := windowLength(u.Key, limit); length > 0 {
+		t.tallies.LowLevels.Note(now, tally.ID{Region: r.name, Key: u.Key}, u.Level, length)
+	}
+}
+
+// takeUsageWithoutStore takes the report of an agent that cannot reach its store. Each key gets its tally now, or a client
+// could spend the agents' parts first, and the same tokens from a new tally afterwards.
+func (t *Term) takeUsageWithoutStore(now quota.Micros, l *ledger.Ledger, r *region, usage []quota.Usage) {
+	for _, u := range usage {
+		if spentOfHolding(u) > 0 && !t.tallies.IsCrowded() {
+			t.openTally(now, l, r, u.Key, 0)
+		}
+	}
+	t.debitUsage(now, l, r, usage)
+}
+
+// debitUsage debits a region's tallies with a report. That includes the usage in a store that works, because it may do so
+// only for some agents, or for a moment.
+func (t *Term) debitUsage(now quota.Micros, l *ledger.Ledger, r *region, usage []quota.Usage) {
+	for _, u := range usage {
+		if found := t.findTally(now, l, r, u.Key); found != nil {
+			found.Debit(now, spentOfHolding(u), quota.MicrosOf(u.Window))
+		}
+	}
+}
+
+// spentOfHolding returns the part of a report that the region's store or its agents' parts have paid.
+func spentOfHolding(u quota.Usage) quota.Tokens {
+	return min(max(0, u.Admitted-u.Undecided-u.PaidElsewhere), quota.MaxTokens)
+}
+
+// debitPayment debits a region's tally with a remote charge that its store has paid for another region.
+func (t *Term) debitPayment(now quota.Micros, l *ledger.Ledger, r *region, id quota.ChargeID) {
+	if found := t.findTally(now, l, r, id.Key); found != nil {
+		found.Debit(now, id.Cost, 0)
+	}
+}
+
+// tallyAssignment enters the tokens that an assignment has brought to a region's store, or taken from it.
+func (t *Term) tallyAssignment(now quota.Micros, l *ledger.Ledger, r *region, applied quota.Applied) {
+	found := t.findTally(now, l, r, applied.Key)
+	if found == nil {
+		return
+	}
+	found.Debit(now, applied.Surrendered, 0)
+	if flight := holdingOf(l.Account(applied.Key), r.name).Flight; flight != nil {
+		found.Repay(now, flight.Credit)
+	}
+}
+
+// findTally returns a region's tally of a key, sized for its present holding, or nil if it has none.
+func (t *Term) findTally(now quota.Micros, l *ledger.Ledger, r *region, k quota.Key) *tally.Tally {
+	found := t.tallies.Find(tally.ID{Region: r.name, Key: k})
+	if found == nil {
+		return nil
+	}
+	if a := accountOrOpening(l, k); a != nil {
+		found.Follow(now, t.strandedHolding(now, l, a, r))
+	}
+	return found
+}

@@ -1,0 +1,80 @@
+package remotecharge
+
+import (
+	"maps"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/regional/bucket"
+)
+
+// Approvals has what the leader has approved of windows, until the region's store is charged with it. The store still
+// holds those tokens, and would hand them out again in the same window. It is safe for concurrent use.
+type Approvals struct {
+	maxKeys int
+
+	mu       sync.Mutex
+	byKey    map[quota.Key]approvals
+	forgetAt time.Duration // when a full table next looks for expired keys
+}
+
+// approvals are those of one key. Each counts for the length of the window.
+type approvals struct {
+	log    bucket.Log
+	length quota.Micros
+}
+
+func (a approvals) inWindow(now time.Duration) quota.Tokens {
+	return quota.MaxTokens - a.log.Balance(quota.MicrosOf(now), a.length, quota.MaxTokens, 0).Level
+}
+
+// Approved is what was approved of a key within its last window, which has this length.
+type Approved struct {
+	Key    quota.Key
+	Tokens quota.Tokens
+	Length quota.Micros
+}
+
+// NewApprovals returns an empty table for up to maxKeys keys.
+func NewApprovals(maxKeys int) *Approvals {
+	return &Approvals{maxKeys: maxKeys, byKey: map[quota.Key]approvals{}}
+}
+
+// Add records approvals. Those of a new key are dropped if the table is full.
+func (t *Approvals) Add(now time.Duration, all ...Approved) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	if len(t.byKey) >= t.maxKeys && now >= t.forgetAt {
+		t.forgetAt = now + time.Second
+		maps.DeleteFunc(t.byKey, func(_ quota.Key, a approvals) bool { return a.inWindow(now) == 0 })
+	}
+	for _, a := range all {
+		earlier, isKnown := t.byKey[a.Key]
+		if isKnown || len(t.byKey) < t.maxKeys {
+			t.byKey[a.Key] = approvals{earlier.log.Admit(quota.MicrosOf(now), a.Length, a.Tokens), a.Length}
+		}
+	}
+}
+
+// TakeAll empties the table, and returns the approvals that still count, sorted by key.
+func (t *Approvals) TakeAll(now time.Duration) (all []Approved) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	for _, k := range slices.Sorted(maps.Keys(t.byKey)) {
+		a := t.byKey[k]
+		if tokens := a.inWindow(now); tokens > 0 {
+			all = append(all, Approved{k, tokens, a.length})
+		}
+	}
+	clear(t.byKey)
+	return all
+}
+
+// Len returns the number of keys.
+func (t *Approvals) Len() int {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	return len(t.byKey)
+}

@@ -1,0 +1,68 @@
+package enforce
+
+import (
+	"context"
+	"fmt"
+	"slices"
+
+	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/rules"
+	"github.com/quorate/quorate/regional/bucket"
+	"github.com/quorate/quorate/regional/enforce/internal/remotecharge"
+)
+
+// When no bucket can pay a remote charge, the leader approves it from a tally of what is stranded in this region's
+// store. A window's tokens are still there when the store recovers, so the agent charges it with these approvals.
+//
+// A bucket is not charged. It has wasted most of the refill that the approvals stand for, so the debt would lock the
+// client out.
+
+// tallyBurstTime is how much of its rate a tally gives at once. It can give all of a window that is no longer, so a
+// charge would not lower that window's bound.
+const tallyBurstTime = 2 * quota.Second
+
+// isLongWindow reports whether a limit is a window whose approvals are charged to the store.
+func isLongWindow(l *rules.Limit) bool { return isWindow(l) && l.Rate.Per > tallyBurstTime }
+
+// noteApproval records a charge that the leader has approved.
+func (r *Remote) noteApproval(id quota.ChargeID) {
+	_, limit := r.e.InForce().Set.LimitOf(id.Key)
+	if limit == nil || !isLongWindow(limit) {
+		return
+	}
+	r.approvals.Add(r.cfg.Now(), remotecharge.Approved{Key: id.Key, Tokens: id.Cost, Length: limit.Rate.Per})
+	if !r.e.outage.Down() {
+		r.e.cfg.Owes()
+	}
+}
+
+// chargeApprovals charges the store with the approvals that still count in their windows.
+func (e *Enforcer) chargeApprovals(ctx context.Context, s *snapshot) error {
+	if e.remote == nil {
+		return nil
+	}
+	clocks := e.clocks(s)
+	due := slices.DeleteFunc(e.remote.approvals.TakeAll(clocks.Mono), func(a remotecharge.Approved) bool {
+		_, limit := s.Set.LimitOf(a.Key)
+		return limit == nil || hasEnded(a.Key, clocks.Wall)
+	})
+	for len(due) > 0 {
+		charges := make([]bucket.Charge, min(len(due), chargeBatch))
+		for i := range charges {
+			k := due[i].Key
+			charges[i] = bucket.Charge{Key: k, Tokens: due[i].Tokens, Standing: s.StandingAt(k, clocks.Store, clocks.Wall)}
+		}
+		if err := e.cfg.Store.Charge(ctx, s.Incarnation, charges); err != nil {
+			e.remote.approvals.Add(clocks.Mono, due...)
+			return fmt.Errorf("charge %d approvals to the regional store: %w", len(charges), err)
+		}
+		due = due[len(charges):]
+	}
+	return nil
+}
+
+// hasEnded reports whether a key is that of a fixed window which is over.
+func hasEnded(k quota.Key, wall quota.Micros) bool {
+	window := rules.WindowOf(k)
+	return !window.IsZero() && window.End <= wall
+}
