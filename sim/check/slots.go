@@ -1,6 +1,10 @@
 package check
 
-import "github.com/quorate/quorate/coordinator/quota"
+import (
+	"slices"
+
+	"github.com/quorate/quorate/coordinator/quota"
+)
 
 // Slots is an exact sliding window: it limits what is admitted in any window of one length. Like
 // Meter and Ideal for a bucket, it can measure admissions or admit requests; use one value for
@@ -36,6 +40,17 @@ func (s *Slots) Admit(at quota.Micros, cost quota.Tokens) {
 	s.inUse += cost
 	s.admitted += cost
 	s.worst = min(s.worst, s.limit-s.inUse)
+}
+
+// Insert counts an admission of cost at a time before the latest one. It does not change Worst.
+func (s *Slots) Insert(at quota.Micros, cost quota.Tokens) {
+	n := len(s.log)
+	for n > 0 && s.log[n-1].Sent > at {
+		n--
+	}
+	s.log = slices.Insert(s.log, n, Admission{Cost: cost, Sent: at})
+	s.inUse += cost
+	s.admitted += cost
 }
 
 // GiveBack frees slots of the latest admissions after a refund, as many as are left.

@@ -67,9 +67,76 @@ var outageMutants = []Mutant{{
 	Name:   "store-failure-silences-the-leader",
 	Breaks: "A sync that fails in the store stops remote charges, although the leader answers.",
 	Edits: []Edit{{
-		File: "regional/agentloop/sync.go",
+		File: "regional/agentloop/remote_charges.go",
 		Old:  "errors.Is(err, enforce.ErrStoreDown)",
 		New:  "errors.Is(err, enforce.ErrStoreDown) && false",
 	}},
 	Test: Test{Package: "regional/agentloop", Name: "TestOnlyAFailureOfTheLeaderStopsRemoteCharges"},
+}, {
+	Name:   "outage-denies-everything",
+	Breaks: "Without Redis, a bounded limit fails closed.",
+	Edits: []Edit{{
+		File: "regional/enforce/store_down_admit.go",
+		Old:  "if t.timeout == deadlineTooShort && !it.budget",
+		New:  "if (t.timeout == deadlineTooShort || t.hasBoundedPolicy(it)) && !it.budget",
+	}},
+}, {
+	Name:   "no-tally",
+	Breaks: "The leader approves nothing, so a client is denied while their tokens are in a lease of the failed region.",
+	Edits: []Edit{{
+		File: "coordinator/planner/tallies.go",
+		Old:  "if r == nil || !charge.StoreAway",
+		New:  "if true || r == nil || !charge.StoreAway",
+	}},
+}, {
+	Name:   "tally-of-the-whole-limit",
+	Breaks: "The leader approves at the rate of the whole limit, of which other regions are spending their parts.",
+	Edits: []Edit{{
+		File: "coordinator/planner/tallies.go",
+		Old:  "Capacity: a.Reserved(r.name),",
+		New:  "Capacity: a.Limit().Capacity,",
+	}},
+}, {
+	Name:   "tally-ignores-usage",
+	Breaks: "The leader approves what the agents have already admitted from memory.",
+	Edits: []Edit{{
+		File: "coordinator/planner/tallies.go",
+		Old:  "found.Debit(now, spentOfHolding(u),",
+		New:  "found.Debit(now, 0,",
+	}},
+}, {
+	Name:   "approvals-are-spent-again",
+	Breaks: "A Redis that recovers hands out the tokens of a window that the leader has approved meanwhile.",
+	Edits: []Edit{{
+		File: "regional/enforce/remote.go",
+		Old:  "if res.Outcome == quota.ChargeApproved {",
+		New:  "if false {",
+	}},
+	Test: Test{Package: "sim/internal/world", Name: "TestAnOutageAddsLittleToAWindow"},
+}, {
+	Name:   "tally-forgets-a-spent-window",
+	Breaks: "With one region, the leader approves the tokens of a window that the client has spent before the outage.",
+	Edits: []Edit{{
+		File: "coordinator/planner/tallies.go",
+		Old:  "if u.Level >= u.Burst/2 ||",
+		New:  "if true ||",
+	}},
+	Test: Test{Package: "sim/internal/world", Name: "TestAnOutageAddsLittleToAWindow"},
+}, {
+	Name:   "part-renewed-by-each-charge",
+	Breaks: "While Redis catches up, an agent gets its part of a sliding window again whenever it has charged its debt.",
+	Edits: []Edit{{
+		File: "regional/enforce/internal/outage/bucket_begins_empty.go",
+		Old:  "isCatchingUp && !a.Standing.Sliding {",
+		New:  "isCatchingUp {",
+	}},
+	Test: Test{Package: "sim/internal/world", Name: "TestASlidingWindowsPartIsNotRenewedWhileTheStoreCatchesUp"},
+}, {
+	Name:   "failover-voids-the-records",
+	Breaks: "After a failover to a complete replica, the records are void, and a key without one is full.",
+	Edits: []Edit{{
+		File: "regional/bucket/store.go",
+		Old:  "r.counters != s.counters()",
+		New:  "r.Incarnation != s.region.Incarnation",
+	}},
 }}

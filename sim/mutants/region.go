@@ -55,7 +55,7 @@ var regionMutants = []Mutant{
 		Breaks: "The buckets of an older incarnation still count, though they do not contain what was spent later.",
 		Edits: []Edit{{
 			File: "regional/bucket/store.go",
-			Old:  "if !ok || r.Incarnation != s.region.Incarnation {",
+			Old:  "if !ok || r.counters != s.counters() {",
 			New:  "if !ok {",
 		}},
 		Test: Test{"regional/bucket", "TestARecordOfAnotherIncarnationCountsForNothing"},
@@ -68,7 +68,7 @@ var regionMutants = []Mutant{
 			New:  "	r.Incarnation = id\n",
 		}, {
 			File: "regional/bucket/store.go",
-			Old:  "if !ok || r.Incarnation != s.region.Incarnation {",
+			Old:  "if !ok || r.counters != s.counters() {",
 			New:  "if !ok {",
 		}},
 	}, {

@@ -32,11 +32,11 @@ var slidingMutants = []Mutant{
 		Breaks: "A region that has lost its store's data does not know that its old slots are in use, and the ledger believes it.",
 		Edits: []Edit{{
 			File: "coordinator/ledger/session.go",
-			Old:  "incarnation, leaves := r.Session.Incarnation, l.Leaves(r)",
+			Old:  "incarnation, leaves := r.Session.Counters(), l.Leaves(r)",
 			New:  "incarnation, leaves := r.Name, l.Leaves(r)",
 		}, {
 			File: "coordinator/ledger/assign.go",
-			Old:  "confirm(a, h, op, r.Session.Incarnation)",
+			Old:  "confirm(a, h, op, r.Session.Counters())",
 			New:  "confirm(a, h, op, r.Name)",
 		}},
 		Test: Test{"coordinator/ledger", "TestARegionThatIsBackFindsItsSlots"},

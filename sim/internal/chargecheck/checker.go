@@ -154,6 +154,12 @@ func (c *Checker) Assigned(agent string, id quota.ChargeID, learned []*Payment) 
 	}
 }
 
+// Approved records that a leader tells an agent that a charge needs no payment. The approval then admits one request,
+// as a payment does. Whether the leader may give it is not judged here.
+func (c *Checker) Approved(agent string, id quota.ChargeID, limit quota.Capacity) {
+	c.Assigned(agent, id, []*Payment{{Price: Price{id.Key, id.Cost, limit}, At: c.Clock.Now()}})
+}
+
 // Use is a request that is admitted by a payment.
 type Use struct {
 	Price

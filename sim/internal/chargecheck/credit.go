@@ -41,7 +41,11 @@ func (c *Checker) Waived(agent string, id quota.ChargeID) {
 		return
 	}
 	owed := asked.repays
-	if fills, _ := owed.Limit.TimeTo(0, owed.Limit.Burst); c.Clock.Now()-owed.givenAt < fills {
+	fills, hasRate := owed.Limit.TimeTo(0, owed.Limit.Burst)
+	if !hasRate {
+		fills = owed.Limit.Rate.Per // of a window
+	}
+	if c.Clock.Now()-owed.givenAt < fills {
 		c.Violate("the credit of %s for %s is waived before its limit can have filled", agent, id.Key)
 	}
 	c.end(owed)
@@ -57,7 +61,7 @@ func (c *Checker) Unpaid(k quota.Key) (sum quota.Tokens) {
 	return sum
 }
 
-// Dropped records that an edit may have ended the limit of a credit.
+// Dropped records that the limit of a credit may have ended, by an edit or with its window.
 func (c *Checker) Dropped(agent string, k quota.Key) { delete(c.credits, creditName{agent, k}) }
 
 func (c *Checker) end(owed *credit) {

@@ -8,9 +8,9 @@ import (
 	"github.com/quorate/quorate/sim/internal/plan"
 )
 
-// OnlyStoresFail is for the runs that the promise Outage judges: a strict bucket with default settings, whose stores
-// are down or slow, and no event that Guarantees excepts from that promise. They are over a third of all runs with
-// such faults.
+// OnlyStoresFail is for the runs that the promises Outage and Serving judge: a strict rate limit with default settings,
+// whose stores are down or slow, and no event that Guarantees excepts from these promises. They are over a third of all
+// runs with such faults.
 var OnlyStoresFail = add(Feature{
 	Name: "only stores fail", Not: all(Calm, Long, OlderVersion),
 	When: func(w *World) bool {
@@ -18,6 +18,26 @@ var OnlyStoresFail = add(Feature{
 		return r.IntN(8) < 3 || r.IntN(16) == 0
 	},
 })
+
+var (
+	// SteadyCustomers ask for half of their limits, from before the first outage on. The promise Serving judges them.
+	SteadyCustomers = add(Feature{Name: "steady customers through outages", Needs: all(OnlyStoresFail)})
+	// OneRegion leaves no other region that could pay for a failed one. The workload of budgets needs two.
+	OneRegion = add(Feature{
+		Name: "a single region", OneIn: 3, Needs: all(OnlyStoresFail), Not: all(ManyRegions, Budgets),
+	})
+)
+
+// Failovers of a store, which keep its counters from quota.ServingVersion on.
+var (
+	CompleteFailovers = add(Feature{
+		Name: "failovers to complete replicas", OneIn: 3, Not: all(Calm, SoundStores),
+	})
+	LaggingFailovers = add(Feature{
+		Name: "failovers to lagging replicas", OneIn: 2,
+		When: func(w *World) bool { return w.Faults.Resets > 0 },
+	})
+)
 
 // Outages of the first region. Overshoot that grows with their length, their number or the agents shows only in these.
 var (

@@ -14,8 +14,8 @@ import (
 // limit from the commit of the edit.
 func (c *Checker) Spend(k quota.Key, cost quota.Tokens, at quota.Micros) {
 	ctr := c.counterOf(k)
-	if ctr == nil || !ctr.isStrictBucket() {
-		c.World.Violate("Bound", k, "the pool pays %v of %s, which is no strict token bucket", cost, k)
+	if ctr == nil || ctr.limit.Whole {
+		c.World.Violate("Bound", k, "the pool pays %v of %s, which is no strict rate limit", cost, k)
 		return
 	}
 	ctr.refresh()
@@ -34,7 +34,11 @@ func (c *Checker) Spend(k quota.Key, cost quota.Tokens, at quota.Micros) {
 
 // chargeAt is charge for an earlier time.
 func (c *counter) chargeAt(g *gauge, cost quota.Tokens, at quota.Micros) (over quota.Tokens) {
-	over = -g.central.(*history).insert(at, cost) - c.extra
+	if slots, ok := g.central.(*check.Slots); ok {
+		slots.Insert(at, cost)
+		return c.beyondDebts(-g.headroom(c.World.Now()) - c.extra)
+	}
+	over = -g.central.(*history).insert(at, cost) - g.refunded - c.extra
 	if over <= 0 {
 		return over
 	}

@@ -154,6 +154,12 @@ var (
 		Amount: "one burst in that region",
 		Row:    "Local-first buckets start full",
 	})
+	LostWrites = add(Tolerance{
+		Name:   "a replica that takes over lacks the last writes",
+		Needs:  allOf(StoreLoss),
+		Amount: "what those writes have charged or lent, and the rate of a lost loan for at most 60 seconds",
+		Row:    "a key can spend again what the lost writes had charged or lent",
+	})
 	Raised = add(Tolerance{
 		Name:   "a limit that each region has whole is raised",
 		Needs:  allOf(Edit),
@@ -180,6 +186,12 @@ var (
 		Needs:  allOf(StoreFailure),
 		Amount: "one bucket of the agent's part, until the agent has read the store again, and one hit on credit",
 		Row:    "by the region's part of the burst, plus one hit for each agent",
+	})
+	Approved = add(Tolerance{
+		Name:   "the leader approves what no bucket can pay",
+		Needs:  allOf(StoreFailure),
+		Amount: "the tally's burst for each leader, and the rate that the region has held",
+		Row:    "the leader approves the request from a *tally*",
 	})
 	FullPart = add(Tolerance{
 		Name:   "an agent's part begins full",

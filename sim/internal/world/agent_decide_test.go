@@ -6,6 +6,7 @@ import (
 	"github.com/quorate/quorate/coordinator/ledger"
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/coordinator/rules"
+	"github.com/quorate/quorate/regional/enforce"
 )
 
 // A request waits for a refill in memory. Meanwhile its bucket becomes a fixed window, and the next minute begins.
@@ -17,7 +18,9 @@ func TestARequestIsAuditedInTheWindowThatHasCountedIt(t *testing.T) {
 	us := w.region("us")
 	us.outage(60*quota.Second, false)
 	w.request(us, 0, 20, "")
-	w.request(us, 0, 1, "")
+	waits := w.requestFor(0, 1)
+	waits.Reserves = true // it makes no remote charge, and so waits for the refill
+	us.agents[0].decide(waits, func(enforce.Decision, bool) {})
 	w.propose(ledger.SetRules{Sources: nearby(window, 1, 1).Rules}, func() {})
 	w.pass(100 * millisecond)
 	w.unixZero += 60 * quota.Second

@@ -245,6 +245,10 @@ func (a *audit) checkReserved(r *region, k quota.Key, v bucket.Verdict) {
 		if r.hasUnknownShares() {
 			return
 		}
+		if r.hasLostLoan(k) {
+			w.tolerances.Continue(tolerance.LostWrites, k)
+			return
+		}
 		if st := r.store.State(r.time()); st.Now >= st.Wake {
 			// Its shares have woken, perhaps before the ledger knows it. No other region uses them,
 			// because none trusts any more that they sleep.
@@ -315,6 +319,7 @@ func (a *audit) watchLedger() {
 func (a *audit) countOp(op ledger.Op) {
 	switch op := op.(type) {
 	case ledger.Assign:
+		a.w.approvals.noteLease(op.Region, op.Key, op.Lease)
 		acct := a.w.truth.Account(op.Key)
 		if op.Release && !releasesOverdrawnSafely(a.w.truth.Version()) && acct != nil && acct.Overdrawn() {
 			a.released[op.Key] = a.w.loop.Now() + tolerance.Recent

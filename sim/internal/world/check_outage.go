@@ -9,17 +9,18 @@ import (
 	"github.com/quorate/quorate/sim/internal/tolerance"
 )
 
-// This file checks the promise Outage: while a region's store is down or slow, a client gets ahead of a strict token or
-// leaky bucket by at most that region's part of the burst, plus one hit for each agent. It knows only the rules and the
-// callers' answers, and applies no tolerance. It judges a run up to the first exception of the promise.
+// This file checks the promise Outage: while a region's store is down or slow, a client gets ahead of a strict rate
+// limit by at most the constant that Guarantees states. It knows only the rules and the callers' answers, and applies no
+// tolerance. It judges a run up to the first exception of the promise.
 
-// outageExceptions are the faults that Guarantees excepts, apart from a network that loses the coordinators.
-const outageExceptions = tolerance.AgentKill | tolerance.AgentStop | tolerance.StoreLoss | tolerance.Edit |
+// outageExceptions are the faults that Guarantees excepts, apart from lost writes and a network that loses the
+// coordinators.
+const outageExceptions = tolerance.AgentKill | tolerance.AgentStop | tolerance.Edit |
 	tolerance.Removal | tolerance.Restore | tolerance.Partition | tolerance.Election | tolerance.OldVersion |
 	tolerance.ClockError | tolerance.ClockFreeze | tolerance.Suspension
 
 func (w *World) hasOutageException() bool {
-	return w.tolerances.HasHappened(outageExceptions) || w.mayLoseCoordinators()
+	return w.tolerances.HasHappened(outageExceptions) || w.hasLostWrites || w.mayLoseCoordinators()
 }
 
 // checkOutages judges the promise at the end of a run.
@@ -32,12 +33,12 @@ func (w *World) checkOutages() {
 	for _, k := range slices.Sorted(maps.Keys(w.served)) {
 		s := w.served[k]
 		l := s.firstLimit
-		if s.judged == 0 || !keepsBoundWithoutStore(l) || s.hasLateCost {
+		if s.judged == 0 || !w.keepsBoundWithoutStore(l) || s.hasLateCost {
 			continue
 		}
 		isJudged = true
-		over := looseLimit{Capacity: l.Capacity}.overshoot(s.admissions[:s.judged], 0)
-		if most := w.mostAhead(l); over > most {
+		over := looseLimit{Capacity: l.Capacity, window: l.Window}.overshoot(s.admissions[:s.judged], 0)
+		if most := w.mostAhead(k, l); over > most {
 			w.violate("Outage", "callers have got %v more of %s than its limit, and the promise is %v", over, k, most)
 		}
 	}
@@ -53,10 +54,10 @@ func (w *World) mayLoseCoordinators() bool {
 	return network.Loss+network.Late+log.Lost+log.Unknown > 0 || longestSync > quota.Second
 }
 
-// keepsBoundWithoutStore reports whether a limit is a strict bucket, and has no setting that gives up the bound.
-func keepsBoundWithoutStore(l *rules.Limit) bool {
+// keepsBoundWithoutStore reports whether a limit is strict, and has no setting that gives up the bound.
+func (w *World) keepsBoundWithoutStore(l *rules.Limit) bool {
 	switch {
-	case l.Whole, l.Window > 0, l.InFixedWindows(), tolerance.PermittedDebt(l) > 0:
+	case l.Whole, l.IsBudget(), isWindow(l) && !w.isApprovable(l), tolerance.PermittedDebt(l) > 0:
 		return false
 	case l.OnStoreFailure == rules.OnStoreFailureAllow, l.OnStoreFailure == rules.OnStoreFailureLocalFull:
 		return false
@@ -64,21 +65,55 @@ func keepsBoundWithoutStore(l *rules.Limit) bool {
 	return l.OnDisconnect != rules.OnDisconnectAllow && l.OnDisconnect != rules.OnDisconnectHold
 }
 
+// isApprovable reports whether the leader may approve requests under a limit from a tally.
+func (w *World) isApprovable(l *rules.Limit) bool {
+	version := w.truth.Version()
+	return version >= quota.ServingVersion && l.StoreFailureAt(version) == rules.OnStoreFailureBounded
+}
+
 // mostAhead adds up the promise for the regions that have answered a caller from memory.
-func (w *World) mostAhead(l *rules.Limit) (most quota.Tokens) {
+func (w *World) mostAhead(k quota.Key, l *rules.Limit) (most quota.Tokens) {
+	for _, r := range w.regions {
+		if !r.hasDegraded {
+			continue
+		}
+		most += l.Cost(quota.Token) * quota.Tokens(len(r.agents))
+		if !isWindow(l) {
+			most += w.partOfBurst(r, l)
+		}
+		if w.isApprovable(l) {
+			most += r.addedByTally(k, l)
+		}
+	}
+	return most
+}
+
+// partOfBurst returns the burst of a region's standing share.
+func (w *World) partOfBurst(r *region, l *rules.Limit) quota.Tokens {
 	shares := w.plan.InitialShares()
 	standing := l.Standing
 	if len(shares) == 1 {
 		standing = max(standing, l.Alone)
 	}
-	for _, r := range w.regions {
-		if !r.hasDegraded {
-			continue
-		}
-		weight, total := l.WeightOf(r.name, shares)
-		part := float64(standing) / quota.PPM * float64(weight) / float64(max(1, total))
-		most += quota.Tokens(float64(l.Burst) * part)
-		most += l.Cost(quota.Token) * quota.Tokens(len(r.agents))
+	weight, total := l.WeightOf(r.name, shares)
+	part := float64(standing) / quota.PPM * float64(weight) / float64(max(1, total))
+	return quota.Tokens(float64(l.Burst) * part)
+}
+
+// addedByTally returns what approvals add to the promise for a region, which can hold as much as the whole limit.
+func (r *region) addedByTally(k quota.Key, l *rules.Limit) quota.Tokens {
+	whole := steady(l, l.Capacity)
+	unreported := whole.Rate.In(quota.Second).Tokens
+	most := tallyBurst(whole, r.w.approvals.largest[holder{r.name, k}]) + unreported
+	longestOutage := r.longestOutage
+	if r.down {
+		longestOutage = max(longestOutage, r.w.loop.Now()-r.downSince)
+	}
+	switch {
+	case !isWindow(l):
+		most += min(whole.Rate.In(11*quota.Second).Tokens, l.Burst)
+	case l.Window > 0 && longestOutage > l.Window:
+		most += l.Burst
 	}
 	return most
 }

@@ -306,6 +306,9 @@ func (a *agent) admitFromMemory(c *caller, k quota.Key, l *rules.Limit, cost quo
 	r := a.region
 	w := a.region.w
 	policy := l.StoreFailureAt(a.enforcer.InForce().Cluster)
+	if policy == rules.OnStoreFailureBounded && isWindow(l) { // its part starts empty, and counts against the Bound
+		policy = rules.OnStoreFailureLocal
+	}
 	isFull := d.Degraded && (policy == rules.OnStoreFailureLocalFull || policy == rules.OnStoreFailureBounded)
 	// If only the store's answer was lost, the cost is audited there. The agent's bucket still refills by its part.
 	hasRefilled := isFull && c.takenOf(k) > 0
@@ -427,6 +430,7 @@ func (a *agent) charge(incarnation string, charges []bucket.Charge) error {
 		return err
 	}
 	for i, c := range charges {
+		r.unreplicated.noteSpent(c.Key, c.Tokens)
 		if owed := a.owedFull[c.Key]; owed > 0 && c.Tokens > 0 && r.w.rates != nil {
 			r.w.rates.Charged(r.number, c.Key, min(owed, tokensConsumed(c, before[i], level(c))))
 			delete(a.owedFull, c.Key)

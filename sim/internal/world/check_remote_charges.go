@@ -61,11 +61,19 @@ func (a *agent) countCharge(id quota.ChargeID, outcome string) {
 	switch c := w.callerNow(); {
 	case outcome == "credit":
 		a.noteCredit(c, id)
+	case outcome == "waived" && a.hasLeftWindow(id.Key):
+		w.charges.Dropped(a.name, id.Key)
 	case outcome == "waived" && w.tolerances.HasHappened(tolerance.Edit|tolerance.Restore): // its limit may be gone
 		w.charges.Dropped(a.name, id.Key)
 	case c != nil:
 		a.noteOutcome(&c.remote, id, outcome)
 	}
+}
+
+// hasLeftWindow reports whether a key is that of a fixed window which is over by the agent's clock.
+func (a *agent) hasLeftWindow(k quota.Key) bool {
+	window := rules.WindowOf(k)
+	return !window.IsZero() && window.End <= a.wall()
 }
 
 // An agent's side of remote charges: what a request lacks, and what a region has paid, are read from the store's calls.
@@ -236,6 +244,9 @@ func (a *agent) auditSent(m quota.RemoteCharges) []*chargecheck.Payment {
 	checker := a.region.w.charges
 	for _, c := range m.Charges {
 		checker.Sent(a.name, c.ID)
+		if c.ID.Session == 0 {
+			a.region.w.noteApprovable(a.region.name, c)
+		}
 		if c.Purpose != quota.ForRequest {
 			checker.Repays(a.name, c.ID)
 		}
@@ -280,11 +291,15 @@ func (l *leader) auditPush(p *planner.Push, learned []*chargecheck.Payment) {
 		l.w.checkNoEdit(c.ID.Key, c.Limit, l.ledger.Current())
 	}
 	for _, res := range p.Remote.Results {
-		if res.Outcome == quota.ChargePaid {
+		switch res.Outcome {
+		case quota.ChargePaid:
 			l.w.charges.Assigned(p.Agent, res.ID, learned)
-		}
-		if res.Outcome == quota.ChargeWaived {
+		case quota.ChargeApproved:
+			l.checkApproval(p.Region, res.ID)
+			l.w.charges.Approved(p.Agent, res.ID, l.w.approvals.limits[res.ID])
+		case quota.ChargeWaived:
 			l.w.charges.Waived(p.Agent, res.ID)
+		default:
 		}
 	}
 }

@@ -2,7 +2,6 @@ package world
 
 import (
 	"fmt"
-	"slices"
 
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/regional/bucket"
@@ -23,6 +22,13 @@ type region struct {
 	roster []string // of the store
 	lives  int
 	down   bool // the store does not answer
+	// downSince is when the present or the last outage began, and longestOutage the longest that has ended.
+	downSince, longestOutage quota.Micros
+	// failedAt is when the store has last failed a call.
+	failedAt     quota.Micros
+	unreplicated unreplicated
+	// keepsCountersSince is since when a failover may keep the store's counters, or 0.
+	keepsCountersSince quota.Micros
 	// hasDegraded says that a caller has got an answer from the in-memory fallback.
 	hasDegraded bool
 	// pausedUntil is the earliest time at which the store executes a call of a process.
@@ -40,7 +46,7 @@ func (w *World) newRegion(p Region) *region {
 	r := &region{
 		w: w, name: p.Name, number: len(w.regions), clock: w.newClock(), store: w.newStore(),
 		applied: map[quota.Key]quota.Applied{}, written: map[quota.Key]lastWrite{},
-		excuses: excuses{leases: map[quota.Key]quota.Assignment{}},
+		excuses: excuses{leases: map[quota.Key]quota.Assignment{}, lostLoans: map[quota.Key]quota.Micros{}},
 	}
 	r.lines = newLines(r)
 	r.incarnate()
@@ -50,9 +56,8 @@ func (w *World) newRegion(p Region) *region {
 		a.start(w.between(0, quota.Second))
 	}
 	w.every(7*quota.Second, func() bool { return !w.healed }, func() {
-		if w.plan.Faults.Resets > 0 { // only reset uses it
-			r.backup = r.store.Clone()
-			r.lines.replicate()
+		if w.plan.Faults.Resets > 0 { // only resets and lagging failovers use it
+			r.replicate()
 		}
 	})
 	return r
@@ -78,6 +83,7 @@ func (r *region) reset(empty bool) {
 	r.w.count("store resets")
 	r.w.tolerances.Happen(tolerance.StoreLoss)
 	r.w.forgive(r)
+	r.w.hasLostWrites = true
 	r.trouble(0)
 	died := r.store.State(r.time()).Incarnation
 	for _, a := range r.agents {
@@ -86,14 +92,13 @@ func (r *region) reset(empty bool) {
 			a.died = died
 		}
 	}
-	// If no agent remembers the region's newest rules, older ones would be used. That is not promised.
-	remembered := slices.ContainsFunc(r.agents, func(a *agent) bool { return a.record.Version == r.store.State(r.time()).Config })
-	if !empty && r.backup != nil && remembered {
+	if !empty && r.backup != nil && r.remembersRules() {
 		r.w.count("stores rolled back")
 		r.store = r.backup.Clone()
 		r.lines.lose(false)
 	} else {
 		r.store = r.w.newStore()
+		r.keepsCountersSince = 0
 		r.lines.lose(true)
 	}
 	r.lines.restart()
@@ -109,7 +114,7 @@ func (r *region) outage(d quota.Micros, frozen bool) {
 	r.w.count("store outages")
 	r.w.tolerances.Happen(tolerance.StoreOutage)
 	r.w.note("store of %s does not answer%s", r.name, only(frozen, ", and its clock stands"))
-	r.down = true
+	r.fail()
 	if frozen {
 		r.w.count("store clocks frozen")
 		r.w.tolerances.Happen(tolerance.ClockFreeze)
@@ -118,8 +123,17 @@ func (r *region) outage(d quota.Micros, frozen bool) {
 	r.w.loop.After(d, r.back)
 }
 
+// fail makes the store unreachable until back.
+func (r *region) fail() {
+	if !r.down {
+		r.down = true
+		r.downSince = r.w.loop.Now()
+	}
+}
+
 func (r *region) back() {
 	if r.down {
+		r.longestOutage = max(r.longestOutage, r.w.loop.Now()-r.downSince)
 		r.w.note("store of %s answers", r.name)
 		r.excuses.recoveredAt = r.w.loop.Now()
 		r.trouble(0)

@@ -24,6 +24,7 @@ type port struct{ a *agent }
 func (p port) reach() error {
 	if p.a.region.down {
 		p.a.region.w.count("store calls failed")
+		p.a.region.failedAt = p.a.region.w.loop.Now()
 		return enforce.ErrStoreDown
 	}
 	return nil
@@ -34,6 +35,7 @@ func (p port) reply() error {
 	w := p.a.region.w
 	if w.faults.LostReplies > 0 && w.rand.Float64() < w.faults.LostReplies {
 		w.count("store replies lost")
+		p.a.region.failedAt = w.loop.Now()
 		w.tolerances.Happen(tolerance.StoreTimeout)
 		p.a.region.trouble(0)
 		return enforce.ErrStoreDown
@@ -105,6 +107,7 @@ func (p port) Renew(
 		return err
 	}
 	p.a.died = ""
+	r.notePermission(p.a.mayKeepCounters)
 	return nil
 }
 
@@ -152,6 +155,7 @@ func (r *region) apply(incarnation string, ask bucket.ApplyAsk) (quota.Applied, 
 		if before.Session != a.Session || before.Epoch < a.Epoch {
 			w.checkApplied(r, a)
 			r.auditLease(a)
+			r.unreplicated.noteApplied(a, applied, ask.Standing.Capacity)
 		}
 		had := r.applied[a.Key]
 		w.assigned(r.name, a, applied, had.Session == a.Session && had.Epoch == a.Epoch)
@@ -275,6 +279,7 @@ func (p port) call(ctx context.Context, patience quota.Micros, execute func()) (
 		return c, nil
 	}
 	w.tolerances.Happen(tolerance.StoreTimeout)
+	p.a.region.failedAt = giveUpAt
 	w.running.sleepUntil(giveUpAt)
 	if !c.lost {
 		w.count("store replies late")

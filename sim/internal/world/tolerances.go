@@ -147,6 +147,8 @@ type excuses struct {
 	abandoned map[quota.Key]quota.Tokens
 	// leases holds the last lease applied for each key.
 	leases map[quota.Key]quota.Assignment
+	// lostLoans says for each key until when the store may not know that its share is lent.
+	lostLoans map[quota.Key]quota.Micros
 	// isCut and troubledUntil mark when the leader may miss the region's reports.
 	isCut         bool
 	troubledUntil quota.Micros

@@ -1,0 +1,213 @@
+package world
+
+import (
+	"fmt"
+	"testing"
+	"time"
+
+	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/rules"
+	"github.com/quorate/quorate/regional/enforce"
+	"github.com/quorate/quorate/sim/internal/draw"
+	"github.com/quorate/quorate/sim/internal/plan"
+	"github.com/quorate/quorate/sim/workload"
+)
+
+const servingRequests = "requests that the promise Serving judges"
+
+// smallLimits are those whose agents' parts are smallest.
+var smallLimits = map[string]string{
+	"10 a second":           "unit: second, requests_per_unit: 10",
+	"2 a second":            "unit: second, requests_per_unit: 2",
+	"240 a minute":          "unit: minute, requests_per_unit: 240",
+	"60 in a fixed minute":  "unit: minute, requests_per_unit: 60, quota: {algorithm: fixed_window}",
+	"240 in a fixed minute": "unit: minute, requests_per_unit: 240, quota: {algorithm: fixed_window}",
+	"4 in any second":       "unit: second, requests_per_unit: 4, quota: {algorithm: sliding_window_log}",
+	"240 in any minute":     "unit: minute, requests_per_unit: 240, quota: {algorithm: sliding_window_log}",
+}
+
+// servingPlan has steady customers in us, which is 160 ms from the leader. They are active for 12 seconds before its
+// store fails, so they hold leases.
+func servingPlan(limit string, regions, agents int, outage quota.Micros) Plan {
+	p := outagePlan(limit, agents, outage+20*quota.Second)
+	p.Regions = p.Regions[:regions]
+	p.Faults.Network.Delay = 80 * millisecond
+	p.Features = append(p.Features, draw.SteadyCustomers.Name)
+	from := p.Start + 12*quota.Second
+	p.Events = []Event{{At: from, Kind: plan.Outage, Region: "us"}, {At: from + outage, Kind: plan.Back, Region: "us"}}
+	return p
+}
+
+func TestSteadyCustomersAreServedThroughAnOutage(t *testing.T) {
+	for event, shape := range map[string]func(limit string) Plan{
+		"three regions":             func(limit string) Plan { return servingPlan(limit, 3, 4, 15*quota.Second) },
+		"one region, twelve agents": func(limit string) Plan { return servingPlan(limit, 1, 12, 15*quota.Second) },
+		"longer than a window":      func(limit string) Plan { return servingPlan(limit, 1, 2, 80*quota.Second) },
+		"flaps": func(limit string) Plan {
+			p := servingPlan(limit, 3, 4, 30*quota.Second)
+			flap(&p, 3*quota.Second, 3*quota.Second)
+			return p
+		},
+	} {
+		for name, limit := range smallLimits {
+			t.Run(event+"/"+name, func(t *testing.T) {
+				t.Parallel()
+				if r := keeps(t, shape(limit), 1); r.Counts[servingRequests] < 12 {
+					t.Errorf("the promise has judged %d requests", r.Counts[servingRequests])
+				}
+			})
+		}
+	}
+}
+
+func TestThePromiseServingNoticesDenials(t *testing.T) {
+	w := begun(t, servingPlan(smallLimits["2 a second"], 1, 4, 8*quota.Second))
+	w.loop.At(w.plan.Events[0].At, func() { w.net.Cut(nodeName, "us") }) // unknown to the checker
+	w.run()
+	if have := broken(w); have != "Serving" {
+		t.Errorf("have %q broken, want Serving", have)
+	}
+}
+
+func TestOnlyVersion14Approves(t *testing.T) {
+	for _, version := range []quota.ClusterVersion{quota.OutageVersion, quota.ServingVersion} {
+		p := servingPlan(smallLimits["2 a second"], 1, 4, 8*quota.Second)
+		p.ClusterVersion = version
+		p.Load = []Load{{Region: "us", Curve: workload.Steady(4)}}
+		if have := keeps(t, p, 1).Counts["approvals from a tally"]; (have > 0) != (version == quota.ServingVersion) {
+			t.Errorf("version %d: %d approvals", version, have)
+		}
+	}
+}
+
+// A greedy client has the only region to themselves. Neither what they have spent before an outage, nor what is approved
+// during it, is theirs again in the same window.
+func TestAnOutageAddsLittleToAWindow(t *testing.T) {
+	for _, algorithm := range []string{"fixed_window", "sliding_window_log"} {
+		for _, startsAfter := range []time.Duration{0, 12 * time.Second} {
+			limit := fmt.Sprintf("unit: hour, requests_per_unit: 3600, quota: {algorithm: %s}", algorithm)
+			p := servingPlan(limit, 1, 4, 60*quota.Second)
+			p.Features = p.Features[:1]
+			p.Load = []Load{
+				{Region: "us", Cost: 100, Curve: workload.Burst(40, startsAfter, 4*time.Second)},
+				{Region: "us", Curve: workload.Steady(3)},
+				{Region: "us", Cost: 10, Curve: workload.Burst(400, 72*time.Second, 6*time.Second)},
+			}
+			const most = 3600 + 100 + 4 + 1 // the largest cost, a hit for each agent, and a second of the rate
+			have := keeps(t, p, 1).Keys[0].Admitted.Floor()
+			if have < 3500 || have > most-50 {
+				t.Errorf("%s from %v: have %d requests, want 3,600 and hardly more", algorithm, startsAfter, have)
+			}
+		}
+	}
+}
+
+// The rate limit's part is below one hit, so it needs a remote charge or a credit while the store catches up. The store
+// has to decide the quota then, of which the agent has no allowance in memory.
+func TestARateLimitWithAQuotaIsServedRightAfterAnOutage(t *testing.T) {
+	for _, timeout := range []quota.Micros{quota.Second, 20 * millisecond} {
+		p := outagePlan("", 4, 10*quota.Second)
+		p.Rules[0].Text = `{domain: shop, descriptors: [{key: user, rate_limits: [
+			{name: quota, unit: month, requests_per_unit: 100000, quota: {algorithm: fixed_window}},
+			{name: rate, unit: second, requests_per_unit: 5}]}]}`
+		p.Deadline = timeout
+		first := addClients(&p, 20)
+		w := begun(t, p)
+		w.loop.Run(p.Start + 4*quota.Second)
+		us := w.region("us")
+		us.back()
+		w.pass(250 * millisecond) // each agent has polled
+		var served int
+		for i := range 20 {
+			us.agents[i%4].decide(w.requestFor(first+i, 1), func(d enforce.Decision, ok bool) {
+				if ok && !d.Over {
+					served++
+				}
+			})
+			w.pass(100 * millisecond)
+		}
+		w.pass(quota.Second)
+		if served != 20 || broken(w) != "" {
+			t.Errorf("with a timeout of %v: %d of 20 are served; %v", timeout.Duration(), served, w.audit.violations)
+		}
+	}
+}
+
+func TestACompleteReplicaKeepsTheCounters(t *testing.T) {
+	for _, algorithm := range []string{"token_bucket", "fixed_window", "sliding_window_log"} {
+		limit := fmt.Sprintf("unit: hour, requests_per_unit: 1000, quota: {algorithm: %s}", algorithm)
+		w := healthyWorld(t, limit, 2, 60*quota.Second)
+		us := w.region("us")
+		served := func(requests int) (hits int) {
+			for i := range requests {
+				if w.admits(us.agents[i%2], 10) {
+					hits += 10
+				}
+				w.pass(100 * millisecond)
+			}
+			return hits
+		}
+		before := served(40)
+		us.failOver(completeReplica)
+		w.pass(3 * quota.Second)
+		after := served(50)
+		total := before + after + served(40)
+		if _, over := finish(t, w); after < 400 || total > 1010 || over > 0 && algorithm == "token_bucket" {
+			t.Errorf("%s: %d before, %d of 500 after the failover, %d of 1,000 in all", algorithm, before, after, total)
+		}
+	}
+}
+
+// While the store catches up, each debt is charged at once. That must not free the slots of the agent's part.
+func TestASlidingWindowsPartIsNotRenewedWhileTheStoreCatchesUp(t *testing.T) {
+	const limit = "unit: second, unit_multiplier: 4, requests_per_unit: 40, " +
+		"quota: {algorithm: sliding_window_log, standing_share: 0.9}"
+	w := healthyWorld(t, limit, 2, 20*quota.Second)
+	us := w.region("us")
+	ask := func(times int) (admitted int) {
+		for range times {
+			req := w.requestFor(0, 2)
+			req.Reserves = true // so that only the part can pay
+			us.agents[0].decide(req, func(d enforce.Decision, ok bool) {
+				if ok && !d.Over {
+					admitted += 2
+				}
+			})
+			w.pass(10 * millisecond)
+		}
+		return admitted
+	}
+	us.outage(6*quota.Second, false)
+	w.pass(5900 * millisecond)
+	if have := ask(150); have == 0 || have > 6 {
+		t.Errorf("have %d hits, want the agent's part at most", have)
+	}
+}
+
+func TestARetryWaitsForItsLeaseAfterAnotherLimitHasDeniedTheRequest(t *testing.T) {
+	p := outagePlan("", 1, 10*quota.Second)
+	p.Events = nil
+	p.Rules[0].Text = `{domain: shop, descriptors: [
+		{key: ip, rate_limit: {unit: second, requests_per_unit: 1, quota: {enforcement: local_first}}},
+		{key: user, rate_limit: {unit: minute, requests_per_unit: 5, quota: {algorithm: sliding_window_log}}}]}`
+	w := begun(t, p)
+	w.loop.Run(p.Start)
+	admits := func(descriptors ...enforce.Descriptor) (admitted bool) {
+		w.region("us").agents[0].decide(enforce.Request{Domain: "shop", Descriptors: descriptors},
+			func(d enforce.Decision, ok bool) { admitted = ok && !d.Over })
+		return admitted
+	}
+	ip := enforce.Descriptor{Entries: []rules.Entry{{Key: "ip", Value: "a"}}}
+	user := w.requestFor(0, 1).Descriptors[0]
+	if !admits(ip) || admits(ip, user) {
+		t.Fatal("the limit of the address does not deny its second request")
+	}
+	w.pass(2 * quota.Second)
+	var isServed bool
+	w.region("us").agents[0].decide(enforce.Request{Domain: "shop", Descriptors: []enforce.Descriptor{ip, user}},
+		func(d enforce.Decision, ok bool) { isServed = ok && !d.Over })
+	w.pass(quota.Second)
+	if !isServed {
+		t.Error("the retry is denied, although both limits have room")
+	}
+}
