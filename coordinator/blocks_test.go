@@ -90,7 +90,7 @@ func TestBlocksThatAreRefused(t *testing.T) {
 		want string
 	}{
 		{before, blocksOfUsers(1), codes.FailedPrecondition, "cluster version 4"},
-		{c, blocksOfUsers(0), codes.InvalidArgument, "specify at least one"},
+		{c, blocksOfUsers(0), codes.InvalidArgument, "invalid request: `keys` is missing or empty; specify"},
 		{c, blocksOfUsers(50_001), codes.FailedPrecondition, "at most 50000"},
 		{c, ended, codes.InvalidArgument, "specify a later one"},
 		{c, wrong, codes.InvalidArgument, "key 2 cannot be blocked"},

@@ -21,10 +21,10 @@ const blocksPerPage = 1000
 // ListBlocks implements quoratev1.BlocksServer. The page token is the last key of the previous page.
 func (s blocksService) ListBlocks(ctx context.Context, req *quoratev1.ListBlocksRequest) (*quoratev1.ListBlocksResponse, error) {
 	if req.GetDomain() == "" && len(req.GetEntries()) > 0 {
-		return nil, s.toStatus(malformed("entries", "needs a domain"))
+		return nil, s.toStatus(invalidField("entries", "needs a domain"))
 	}
 	if req.GetDomain() == "" && len(req.GetKeys()) > 0 {
-		return nil, s.toStatus(malformed("keys", "needs a domain"))
+		return nil, s.toStatus(invalidField("keys", "needs a domain"))
 	}
 	var blocks ledger.Blocks
 	var set *rules.Set

@@ -24,7 +24,7 @@ func (s blocksService) RemoveBlocks(
 	}
 	return s.change(ctx, "lift the bans of "+req.GetRule(), req, func(e *blocksEdit, all [][]rules.Entry) error {
 		if len(all) > 0 {
-			return malformed("rule", "lifts all bans of a rule; specify either keys or a rule")
+			return invalidField("rule", "lifts all bans of a rule; specify either keys or a rule")
 		}
 		return e.liftBansOfRule(req.GetDomain(), req.GetRule())
 	})
@@ -91,7 +91,7 @@ func bansToLift(matches []bansearch.Match[quota.Key]) []quota.Key {
 // liftBansOfRule lifts all bans issued by a rule. The rule's ID may omit its domain.
 func (e *blocksEdit) liftBansOfRule(domain, rule string) error {
 	if domain == "" {
-		return malformed("rule", "needs a domain")
+		return invalidField("rule", "needs a domain")
 	}
 	authors := []string{banAuthor(rule), banAuthor(domain + "/" + rule), rule} // the last is the form shown in listings
 	others := map[string]bool{}

@@ -98,7 +98,12 @@ func (s *Server) notLeader(err error) error {
 	return with.Err()
 }
 
-// malformed returns the error for an invalid field of a request.
+// invalidField returns the error for an invalid field of a request to the admin API.
+func invalidField(field, format string, args ...any) error {
+	return fmt.Errorf("%w: `%s` %s", billing.ErrRequest, field, fmt.Sprintf(format, args...))
+}
+
+// malformed returns the error for an invalid field of an agent's message.
 func malformed(field, format string, args ...any) error {
 	return fmt.Errorf("%w: field %s: %s", quoratev1.ErrMalformed, field, fmt.Sprintf(format, args...))
 }
