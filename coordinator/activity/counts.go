@@ -9,7 +9,7 @@ const Span = 128
 type counts struct {
 	newest           int64 // the newest second that has a slot
 	admitted, denied [Span]float32
-	// shadow has the denials of agents in shadow mode once more. It is nil until there are some.
+	// shadow has the denials that shadow mode has admitted once more. It is nil until there are some.
 	shadow *counts
 }
 
@@ -62,7 +62,7 @@ func (c *counts) addFrom(from sender, now, window quota.Micros, admitted, denied
 	c.shadow.add(now, window, 0, denied)
 }
 
-// shadowDenied returns the part of sum's denials that agents in shadow mode have admitted anyway.
+// shadowDenied returns the part of sum's denials that shadow mode has admitted anyway.
 func (c *counts) shadowDenied(n, to int64) float64 {
 	if c == nil {
 		return 0

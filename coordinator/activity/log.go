@@ -24,6 +24,7 @@ const (
 // Log is the memory of one leader. It is safe for concurrent use.
 type Log struct {
 	mu      sync.Mutex
+	set     *rules.Set           // as of the last Tick
 	keys    map[quota.Key]*entry // by nameOf
 	regions map[string]*region
 	rules   map[string]ruleCounts // requests, by the id of the rule
@@ -161,8 +162,10 @@ func (l *Log) region(now quota.Micros, name string) *region {
 // sender is where a report comes from.
 type sender struct {
 	region string
-	// isShadow says that the agent is in shadow mode: it counts denials, but admits the requests.
+	// isShadow says that shadow mode has admitted the requests that the report counts as denied.
 	isShadow bool
+	// enforced are the requests that the agent has really denied, as its message lists them.
+	enforced []quota.Denial
 }
 
 // Report takes the usage and the activity in a message that arrives now.
@@ -177,6 +180,7 @@ func (l *Log) Report(now quota.Micros, req quota.SyncRequest) {
 		l.usage(sent, quota.MicrosOf(req.Usage[i].Window), from, &req.Usage[i])
 	}
 	if req.Activity != nil {
+		from.enforced = req.Activity.Latest
 		l.activity(sent, from, req.Agent, req.Activity)
 		l.denials(sent, quota.MicrosOf(req.Activity.Window), from, req.Activity.Denials)
 		l.latest(sent, req.Region, req.Activity.Latest)
@@ -235,6 +239,9 @@ func (l *Log) count(now, window quota.Micros, from sender, u *quota.Usage) *entr
 	p := e.place(from.region)
 	if p.counts == nil {
 		p.counts = newCounts(now)
+	}
+	if u.Denied > 0 && !from.isShadow {
+		from.isShadow = l.isOverage(e, from.enforced)
 	}
 	p.counts.addFrom(from, now, window, tokens(u.Admitted-u.Undecided), tokens(u.Denied))
 	return e

@@ -18,7 +18,7 @@ type Order int
 // The orders.
 const (
 	Used   Order = iota // nearest to the limit first
-	Denied              // most denied first
+	Denied              // most denied first, and what only shadow mode counts as denied last
 	Asked               // most asked for first, whether admitted or not
 )
 
@@ -64,7 +64,7 @@ type Key struct {
 	Used float64
 	// AskedPerS are the tokens a second that requests ask for. Denied were denied in the last minute.
 	AskedPerS, Denied float64
-	// ShadowDenied is the part of Denied that agents in shadow mode have admitted anyway.
+	// ShadowDenied is the part of Denied that shadow mode has admitted anyway, by a rule or in agents.
 	ShadowDenied float64
 	// Budget is what is booked of a budget. It is nil for a rate.
 	Budget *budget.Usage
@@ -273,7 +273,7 @@ func (l *Log) listed(now quota.Micros, o Order) []*entry {
 	}
 	denied := make(map[*entry]float64, len(all))
 	for _, e := range all {
-		_, denied[e] = e.sum(60, secondOf(now))
+		denied[e] = e.weightedDenials(secondOf(now))
 	}
 	slices.SortStableFunc(all, func(a, b *entry) int { return cmp.Compare(denied[b], denied[a]) })
 	return all
@@ -285,10 +285,7 @@ func (e *entry) view(now quota.Micros) Key {
 		k.Budget = new(e.budget)
 	}
 	k.Domain, k.Descriptor = describe(e.key)
-	_, k.Denied = e.sum(60, secondOf(now))
-	for _, p := range e.places {
-		k.ShadowDenied += p.counts.shadowDenied(60, secondOf(now))
-	}
+	k.Denied, k.ShadowDenied = e.denied(secondOf(now))
 	admitted, denied := e.sum(5, e.lastSecond(now))
 	k.AskedPerS = (admitted + denied) / 5
 	return k

@@ -26,6 +26,7 @@ type facts struct {
 func (l *Log) Tick(now, wall quota.Micros, led *ledger.Ledger, contacts []planner.Contact) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
+	l.set = led.Current().Rules()
 	l.contact(now, led, contacts)
 	names := l.names()
 	for k, e := range l.keys {
@@ -160,7 +161,7 @@ func (e *entry) score(now quota.Micros) {
 	newest := secondOf(now)
 	age := min(newest-secondOf(e.since)+1, 60)
 	admitted, denied := e.sum(60, newest)
-	e.scores[Denied] = denied / float64(age)
+	e.scores[Denied] = e.weightedDenials(newest) / float64(age)
 	e.scores[Asked] = (admitted + denied) / float64(age)
 	if period := int64(period(e.limit) / quota.Second); period <= 60 && !e.limit.InFixedWindows() && !e.isWhole() {
 		n := max(period, 5)

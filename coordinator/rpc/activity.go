@@ -107,10 +107,13 @@ func keyActivityOf(k activity.Key, regions []string) *quoratev1.KeyActivity {
 	return m
 }
 
-// isShadow reports whether all denials of a key were admitted anyway. Counts are spread over seconds, so less than half
-// a token is left from rounding.
+// isShadow reports whether all denials of a key were admitted anyway. The Rule of a counter is any of its plans, and
+// says nothing about this customer.
 func isShadow(k activity.Key) bool {
-	return k.Rule.Shadow || k.ShadowDenied > 0 && k.Denied-k.ShadowDenied < 0.5
+	if k.Denied == 0 {
+		return k.Rule.Shadow && k.Limit.Counter == ""
+	}
+	return k.ShadowDenied == k.Denied
 }
 
 // nameOfLimit returns the name in the document, "" if there is none.
