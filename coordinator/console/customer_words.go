@@ -111,9 +111,9 @@ func describeAccount(resp *quoratev1.GetCustomerResponse) account {
 		out.Doubts = append(out.Doubts, "Part of the record has no effect: "+why+".")
 	}
 	for _, r := range resp.GetRegions() {
-		region := share{Name: r.GetRegion(), May: number(math.Floor(r.GetAllowance()))}
+		region := share{Name: r.GetRegion(), May: amount(allowance(b, r.GetAllowance()))}
 		if out.LocalFirst {
-			region.May = number(left(b))
+			region.May = amount(left(b))
 		}
 		if r.GetAwaySince() != nil {
 			region.Away = formatTimestamp(r.GetAwaySince())
@@ -149,8 +149,8 @@ func describePlan(c *quoratev1.Customer) string {
 
 func figures(c *quoratev1.Customer) []figure {
 	b := usageOf(c)
-	credit := figure{"Balance", number(balance(b)), "covers usage beyond the limit, and carries over"}
-	remaining := figure{"Left", number(left(b)), "across all regions"}
+	credit := figure{"Balance", amount(balance(b)), "covers usage beyond the limit, and carries over"}
+	remaining := figure{"Left", amount(left(b)), "across all regions"}
 	switch {
 	case balance(b) < 0:
 		credit.Note = "overdrawn by late charges"
@@ -162,12 +162,12 @@ func figures(c *quoratev1.Customer) []figure {
 	if b.GetPrepaid() {
 		return []figure{credit}
 	}
-	all := []figure{{"Used", number(spent(b)), "of " + number(c.GetLimit())}, credit, remaining}
+	all := []figure{{"Used", amount(spent(b)), "of " + number(c.GetLimit())}, credit, remaining}
 	if c.GetLimit() > 0 {
 		all[0].Note += " (" + percent(usedOf(b)) + ")"
 	}
 	if b.GetMeter() {
-		all = []figure{{"Used", number(spent(b)), "in this period"}}
+		all = []figure{{"Used", amount(spent(b)), "in this period"}}
 	}
 	if end := c.GetPeriod().GetEnd(); end != nil {
 		all = append(all, figure{"Renews", end.AsTime().Format("2 Jan"), end.AsTime().Format("2006, at 15:04 UTC")})
@@ -222,11 +222,11 @@ func describePeriod(p *quoratev1.CustomerPeriod) period {
 		notes = append(notes, "Some of its usage was lost in a restore.")
 	}
 	if n := p.GetUnplaced(); n > 0 {
-		notes = append(notes, "Refunds of "+number(n)+" matched no charge.")
+		notes = append(notes, "Refunds of "+amount(n)+" matched no charge.")
 	}
 	for _, x := range p.GetCorrections() {
 		notes = append(notes, "Corrects the period from "+x.GetPeriodStart().AsTime().Format("2 Jan 2006")+": "+
-			number(x.GetRefunded())+" refunded, "+number(x.GetToBalance())+" of it to the balance.")
+			amount(x.GetRefunded())+" refunded, "+amount(x.GetToBalance())+" of it to the balance.")
 	}
 	if end.Year() != start.Year() {
 		layout += " 2006"
@@ -239,7 +239,7 @@ func describePeriod(p *quoratev1.CustomerPeriod) period {
 	}
 	return period{
 		When: when, Note: strings.Join(notes, " "),
-		Limit: number(p.GetLimit()), Charged: number(math.Ceil(p.GetCharged())), FromBalance: number(math.Ceil(p.GetFromBalance())),
+		Limit: number(p.GetLimit()), Charged: amount(p.GetCharged()), FromBalance: amount(p.GetFromBalance()),
 		Used: round((p.GetCharged() - p.GetFromBalance()) / max(p.GetLimit(), 1)),
 	}
 }
@@ -257,9 +257,10 @@ func edits(history []*quoratev1.CustomerEdit) (all []edit, text string) {
 		case e.GetRenewalId() != "":
 			lines = append([]string{"Began a new period (" + e.GetRenewalId() + ")"}, lines...)
 		case e.GetTopUp() > 0:
-			lines = []string{"Topped up " + number(e.GetTopUp()) + " (" + e.GetTopUpId() + ")"}
+			lines = []string{"Topped up " + amount(e.GetTopUp()) + " (" + e.GetTopUpId() + ")"}
 		case e.GetTopUpId() != "":
-			lines = []string{"Deducted " + number(math.Abs(e.GetTopUp())) + " from the balance (" + e.GetTopUpId() + ")"}
+			deducted := amount(math.Abs(e.GetTopUp()))
+			lines = []string{"Deducted " + deducted + " from the balance (" + e.GetTopUpId() + ")"}
 		case len(lines) == 0 && i == 0:
 			lines = []string{"Created the record"}
 		case len(lines) == 0:

@@ -49,7 +49,7 @@ type key struct {
 	Used   float64 `json:"used"`
 	Asked  float64 `json:"asked"`
 	Denied float64 `json:"denied"`
-	// Shadow says that all denials were admitted anyway. ShadowDenied counts those of agents in shadow mode.
+	// Shadow says that all denials were admitted anyway. ShadowDenied counts those that were.
 	Shadow       bool    `json:"shadow,omitempty"`
 	ShadowDenied float64 `json:"shadow_denied,omitempty"`
 	// Algorithm is that of the limit, for example token_bucket.
@@ -74,7 +74,7 @@ type limit struct {
 	Budget  *budget `json:"budget,omitempty"`
 }
 
-// budget is what is booked of a limit that the coordinators count, in whole tokens.
+// budget is what is booked of a limit that the coordinators count, in tokens.
 type budget struct {
 	Used    float64 `json:"used"`
 	Left    float64 `json:"left"`
@@ -129,6 +129,7 @@ func (s *Server) activityOfPage(r *http.Request) (_ *quoratev1.ActivityResponse,
 
 // defaultKey returns the most denied key of the last minute, or nil if nothing was denied; then the leader charts the
 // busiest one. The key that is shown stays until another one has clearly more denials, so that the chart does not flap.
+// What shadow mode has admitted counts only while nothing is really denied.
 func (s *Server) defaultKey(ctx context.Context, shown []byte) ([]byte, error) {
 	const clearlyMore = 1.5
 	if s.cfg.Featured != "" {
@@ -139,15 +140,28 @@ func (s *Server) defaultKey(ctx context.Context, shown []byte) ([]byte, error) {
 	if err != nil || len(a.GetKeys()) == 0 {
 		return nil, err
 	}
-	byDenied := func(x, y *quoratev1.KeyActivity) int { return cmp.Compare(x.GetDenied(), y.GetDenied()) }
+	denied := (*quoratev1.KeyActivity).GetDenied
+	isReallyDenied := func(k *quoratev1.KeyActivity) bool { return math.Round(reallyDenied(k)) > 0 }
+	if slices.ContainsFunc(a.GetKeys(), isReallyDenied) {
+		denied = reallyDenied
+	}
+	byDenied := func(x, y *quoratev1.KeyActivity) int { return cmp.Compare(denied(x), denied(y)) }
 	most := slices.MaxFunc(a.GetKeys(), byDenied)
 	switch {
-	case math.Round(most.GetDenied()) == 0:
+	case math.Round(denied(most)) == 0:
 		return nil, nil
-	case len(shown) > 0 && most.GetDenied() < clearlyMore*a.GetChart().GetKey().GetDenied():
+	case len(shown) > 0 && denied(most) < clearlyMore*denied(a.GetChart().GetKey()):
 		return shown, nil
 	}
 	return most.GetKey(), nil
+}
+
+// reallyDenied returns the denials of a key that shadow mode has not admitted.
+func reallyDenied(k *quoratev1.KeyActivity) float64 {
+	if k.GetShadow() { // leaders before 0.12.0 leave a shadow rule out of ShadowDenied
+		return 0
+	}
+	return k.GetDenied() - k.GetShadowDenied()
 }
 
 func (s *Server) state(w http.ResponseWriter, r *http.Request) {
@@ -188,7 +202,7 @@ func (s *Server) state(w http.ResponseWriter, r *http.Request) {
 		charted = c.GetRegions()
 	}
 	for _, one := range a.GetRegions() {
-		out.Regions = append(out.Regions, s.region(one, charted))
+		out.Regions = append(out.Regions, s.region(one, charted, a.GetChart().GetKey().GetBudget()))
 	}
 	for _, k := range a.GetKeys() {
 		out.Keys = append(out.Keys, keyFrom(k))
@@ -199,7 +213,8 @@ func (s *Server) state(w http.ResponseWriter, r *http.Request) {
 	answer(w, out)
 }
 
-func (s *Server) region(a *quoratev1.RegionActivity, chart []*quoratev1.ChartRegion) region {
+// region describes a region, with its part of the chart. b is nil unless that shows a budget.
+func (s *Server) region(a *quoratev1.RegionActivity, chart []*quoratev1.ChartRegion, b *quoratev1.BudgetUsage) region {
 	r := region{
 		Name: a.GetRegion(), Joined: a.GetJoined(), Away: float64(a.GetAwayUs()) / 1e6, Keeps: float64(a.GetKeepsUs()) / 1e6,
 		Requests: round(a.GetAdmittedPerS() + a.GetDeniedPerS()), Versions: a.GetVersions(),
@@ -226,7 +241,7 @@ func (s *Server) region(a *quoratev1.RegionActivity, chart []*quoratev1.ChartReg
 		}
 		r.Part = c.GetPartPerS() // not rounded, because the page multiplies it for a limit by the minute
 		r.Own = c.GetOwnPerS()
-		r.May = math.Floor(c.GetAllowance())
+		r.May = allowance(b, c.GetAllowance())
 		for i, n := range c.GetAdmitted() {
 			r.Admitted = append(r.Admitted, round(float64(n)))
 			r.Denied = append(r.Denied, round(float64(c.GetDenied()[i])))

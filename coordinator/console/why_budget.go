@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/verdict"
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
 
@@ -31,22 +32,22 @@ func factsOfBudget(l *quoratev1.ExplainedLimit) []detail {
 // sayUse describes a budget's usage and remainder, without a full stop. suffix is inserted after the usage.
 func sayUse(b *quoratev1.BudgetUsage, suffix string) string {
 	if b.GetPrepaid() {
-		return "The balance is " + number(balance(b))
+		return "The balance is " + amount(balance(b))
 	}
 	if b.GetMeter() {
-		return number(spent(b)) + " are counted"
+		return amount(spent(b)) + " are counted"
 	}
-	used := fmt.Sprintf("%s of %s are used%s", number(spent(b)), number(tokens(b.GetLimitMicrotokens())), suffix)
+	used := fmt.Sprintf("%s of %s are used%s", amount(spent(b)), number(tokens(b.GetLimitMicrotokens())), suffix)
 	if balance(b) > 0 && left(b) > 0 {
-		return fmt.Sprintf("%s, and %s are left with the balance of %s", used, number(left(b)), number(balance(b)))
+		return fmt.Sprintf("%s, and %s are left with the balance of %s", used, amount(left(b)), amount(balance(b)))
 	}
-	return used + ", and " + number(left(b)) + " are left"
+	return used + ", and " + amount(left(b)) + " are left"
 }
 
 // sayTerms summarizes a customer's quota, like "custom 20,000 a month + 5,000 balance".
 func sayTerms(b *quoratev1.BudgetUsage) string {
 	if b.GetPrepaid() {
-		return "prepaid, " + number(balance(b)) + " balance"
+		return "prepaid, " + amount(balance(b)) + " balance"
 	}
 	if b.GetMeter() {
 		return "metered per " + periodName(b.GetPeriod())
@@ -56,20 +57,20 @@ func sayTerms(b *quoratev1.BudgetUsage) string {
 		text = "custom " + text
 	}
 	if balance(b) > 0 {
-		text += " + " + number(balance(b)) + " balance"
+		text += " + " + amount(balance(b)) + " balance"
 	}
 	return text
 }
 
 // formatLimit formats an amount per period, where period is like "month" or "2 weeks".
-func formatLimit(amount float64, period string) string {
+func formatLimit(limit float64, period string) string {
 	switch {
 	case strings.Contains(period, " "):
-		return number(amount) + " in " + period
+		return number(limit) + " in " + period
 	case period == "hour":
-		return number(amount) + " an hour"
+		return number(limit) + " an hour"
 	}
-	return number(amount) + " a " + period
+	return number(limit) + " a " + period
 }
 
 // periodName returns "month" for "month", and "period of 2 weeks" for "2 weeks".
@@ -88,10 +89,13 @@ func periodOf(unit string, multiplier uint32) string {
 	return unit
 }
 
-func balance(b *quoratev1.BudgetUsage) float64 { return math.Floor(tokens(b.GetBalanceMicrotokens())) }
+func balance(b *quoratev1.BudgetUsage) float64 { return tokens(b.GetBalanceMicrotokens()) }
 
-// left returns a budget's remaining tokens, rounded down like X-RateLimit-Remaining.
-func left(b *quoratev1.BudgetUsage) float64 { return math.Floor(tokens(b.GetLeftMicrotokens())) }
+// left returns a budget's remaining tokens, as `quoratectl explain` shows them.
+func left(b *quoratev1.BudgetUsage) float64 {
+	_, rest := verdict.Amounts(b)
+	return tokens(int64(rest))
+}
 
 // usedOf returns the fraction of a budget that is used.
 func usedOf(b *quoratev1.BudgetUsage) float64 {
@@ -101,7 +105,32 @@ func usedOf(b *quoratev1.BudgetUsage) float64 {
 	return tokens(b.GetUsedMicrotokens()) / max(tokens(b.GetLimitMicrotokens()), 1)
 }
 
-// spent returns a budget's usage, rounded up so that spent and left add up to the limit.
-func spent(b *quoratev1.BudgetUsage) float64 { return math.Ceil(tokens(b.GetUsedMicrotokens())) }
+// spent returns a budget's usage, as `quoratectl explain` shows it.
+func spent(b *quoratev1.BudgetUsage) float64 {
+	used, _ := verdict.Amounts(b)
+	return tokens(int64(used))
+}
+
+// allowance rounds a region's part of a budget down: to hundredths if the budget is seen to count fractions, like the
+// cents of a balance in dollars, and otherwise to whole tokens.
+func allowance(b *quoratev1.BudgetUsage, part float64) float64 {
+	if rest := left(b); rest == math.Floor(rest) {
+		return math.Floor(part)
+	}
+	return math.Floor(math.Round(part*1e6)/1e4) / 100
+}
+
+// amount formats tokens with commas, and with the decimals that they have, like 1,499.2.
+func amount(x float64) string {
+	exact := quota.Tokens(math.Round(math.Abs(x) * float64(quota.Token)))
+	text := number(float64(exact.Floor()))
+	if _, decimals, ok := strings.Cut(exact.String(), "."); ok {
+		text += "." + decimals
+	}
+	if x < 0 {
+		return "-" + text
+	}
+	return text
+}
 
 func tokens(microtokens int64) float64 { return float64(microtokens) / float64(quota.Token) }

@@ -60,6 +60,17 @@ func TestListAndPanelShowLimitAndBalance(t *testing.T) {
 			"prepaid, 1,200 balance", "Usage: The balance is 1,200 /",
 		},
 		{
+			&quoratev1.BudgetUsage{Prepaid: true, BalanceMicrotokens: -900_000},
+			"prepaid, -0.9 balance", "Usage: The balance is -0.9 /",
+		},
+		{
+			&quoratev1.BudgetUsage{
+				Period: "month", WindowEndUs: 1,
+				LimitMicrotokens: 1500e6, UsedMicrotokens: 1499.2e6, LeftMicrotokens: 0.8e6,
+			},
+			"1,500 a month", "Usage: 1,499.2 of 1,500 are used (100 %), and 0.8 are left /",
+		},
+		{
 			&quoratev1.BudgetUsage{Prepaid: true, BalanceMicrotokens: -300e6},
 			"prepaid, -300 balance", "Usage: The balance is -300 /",
 		},

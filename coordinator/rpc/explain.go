@@ -143,6 +143,7 @@ func (x *explanation) beginRequest(run *rules.DryRun) {
 }
 
 func (x *explanation) addLimit(m *quoratev1.ExplainedLimit, l *rules.Limit) {
+	m.HitMicrotokens = int64(l.Cost(quota.Token))
 	x.resp.Limits = append(x.resp.Limits, m)
 	x.requests[len(x.requests)-1].limits[m] = l
 }

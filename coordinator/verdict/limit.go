@@ -11,10 +11,7 @@ import (
 
 // limitOf returns the limit that decides a region's dry run, or nil if no rule matches. v may be nil.
 func (x explanation) limitOf(v *quoratev1.Verdict) *quoratev1.ExplainedLimit {
-	limits := x.GetLimits()
-	if at := int(v.GetPosition()); at < len(x.descriptors) {
-		limits = x.descriptors[at].Response.GetLimits()
-	}
+	limits := x.limitsOf(v)
 	if len(limits) == 0 {
 		return nil
 	}
@@ -34,6 +31,28 @@ func (x explanation) limitOf(v *quoratev1.Verdict) *quoratev1.ExplainedLimit {
 	return slices.MaxFunc(limits, byRank)
 }
 
+// limitsOf returns the limits of the descriptor that decides a region's dry run.
+func (x explanation) limitsOf(v *quoratev1.Verdict) []*quoratev1.ExplainedLimit {
+	if at := int(v.GetPosition()); at < len(x.descriptors) {
+		return x.descriptors[at].Response.GetLimits()
+	}
+	return x.GetLimits()
+}
+
+// hasBudget reports whether the descriptor that decides a dry run has a budget that is not a meter.
+func (x explanation) hasBudget(v *quoratev1.Verdict) bool {
+	return slices.ContainsFunc(x.limitsOf(v), func(l *quoratev1.ExplainedLimit) bool {
+		return l.GetBudget() != nil && !l.GetBudget().GetMeter()
+	})
+}
+
+// isOverage reports whether a rule in shadow mode admits a dry run beyond its budget. If all agents of the region are
+// in shadow mode, it is more likely their dry run that does.
+func isOverage(l *quoratev1.ExplainedLimit, v *quoratev1.Verdict) bool {
+	isByAgents := v.GetShadowAgents() > 0 && v.GetShadowAgents() == v.GetAgents()
+	return v.GetReason() == reasonShadow && !isByAgents && l.GetBudget() != nil && isUsedUp(l)
+}
+
 func oneIf(condition bool) int64 {
 	if condition {
 		return 1
@@ -50,13 +69,6 @@ func demandIn(l *quoratev1.ExplainedLimit, region string) *quoratev1.RegionDeman
 	}
 	return nil
 }
-
-// leftOf returns the whole tokens that all regions together have left of a limit.
-func leftOf(l *quoratev1.ExplainedLimit) (left int64, known bool) {
-	return wholeTokens(l.GetLeftMicrotokens()), l != nil && l.LeftMicrotokens != nil
-}
-
-func wholeTokens(microtokens int64) int64 { return max(0, microtokens/int64(quota.Token)) }
 
 // temporaryOf returns the temporary limit or else the custom rate limit that replaces the rule's limit, or nil.
 func temporaryOf(l *quoratev1.ExplainedLimit) (custom *quoratev1.TemporaryLimit) {

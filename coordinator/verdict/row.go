@@ -51,10 +51,10 @@ const probablyAdmitted = "probably admitted"
 
 // prospect says what becomes of a request that has to wait for a larger share of a limit.
 func prospect(l *quoratev1.ExplainedLimit) string {
-	switch left, known := leftOf(l); {
-	case !known:
+	switch {
+	case !isLeftKnown(l):
 		return "undecided"
-	case left == 0:
+	case isUsedUp(l):
 		return "probably denied"
 	}
 	return probablyAdmitted
@@ -62,6 +62,9 @@ func prospect(l *quoratev1.ExplainedLimit) string {
 
 // describeAdmission says why a region admits a request, or how many more it can admit without asking the leader.
 func describeAdmission(l *quoratev1.ExplainedLimit, v *quoratev1.Verdict) string {
+	if isOverage(l, v) {
+		return "in overage (shadow)"
+	}
 	if text, isSpecial := admissions[v.GetReason()]; isSpecial {
 		return text
 	}

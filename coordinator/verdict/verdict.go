@@ -237,12 +237,12 @@ func (x explanation) undecided(all []*quoratev1.Verdict) Answer {
 	head := capitalize(prospect(l)) + x.where(all)
 	cause := "the region's share of " + describeLimit(l, v) + " is empty, so a request waits for more"
 	advice := ""
-	switch left, known := leftOf(l); {
-	case known && left == 0:
+	switch left := leftOf(l); {
+	case isUsedUp(l):
 		cause = describeLimit(l, v) + " is used up"
 		advice = adviceFor(reasonExhausted, l, v)
-	case known:
-		cause += fmt.Sprintf(" of the %d left", left)
+	case left > 0:
+		cause += fmt.Sprintf(" of the %s left", left)
 	}
 	return newAnswer(undecided, l, head, cause, advice)
 }
@@ -260,9 +260,13 @@ func (x explanation) admitted(all []*quoratev1.Verdict) Answer {
 	how := admitted
 	var cause, advice string
 	switch {
+	case isOverage(l, v):
+		cause = describeLimit(l, v) + " is used up, and shadow mode serves and counts the overage"
 	case v.GetReason() == reasonShadow:
 		cause = describeLimit(l, v) + " would deny it" + x.where(shadowed) + ", but shadow mode is on"
-		advice = "to enforce it, turn off shadow mode in the rule or the agents"
+		if !x.hasBudget(v) { // a plan that bills overage is in shadow mode for good
+			advice = "to enforce it, turn off shadow mode in the rule or the agents"
+		}
 	case l == nil || v.GetReason() == reasonNoRule:
 		cause = "no rule matches, so no limit applies"
 	case l.GetUnlimited():
@@ -274,8 +278,8 @@ func (x explanation) admitted(all []*quoratev1.Verdict) Answer {
 		advice = adviceFor(v.GetReason(), l, v)
 	default:
 		cause = "within " + describeLimit(l, v)
-		if left, known := leftOf(l); known && left > 0 {
-			cause += fmt.Sprintf(", with %d left", left)
+		if left := leftOf(l); left > 0 {
+			cause += fmt.Sprintf(", with %s left", left)
 		}
 	}
 	if silent := x.withOutcome(outcomeUnknown); len(silent) > 0 {

@@ -49,6 +49,16 @@ func deniedInEU(descriptor, reason string, age time.Duration) func(*response) {
 	}
 }
 
+// monthly makes the limit a quota of 900 a month, of which some microtokens are left.
+func monthly(left int64) func(*response) {
+	return func(x *response) {
+		x.Limits[0].LeftMicrotokens = &left
+		x.Limits[0].Budget = &quoratev1.BudgetUsage{
+			LimitMicrotokens: 900e6, LeftMicrotokens: left, Period: "month", WindowEndUs: newYear * 1e6,
+		}
+	}
+}
+
 func incomplete(x *response) {
 	x.Incomplete = true
 	x.Limits = nil
@@ -58,6 +68,7 @@ func TestTheAnswerIsWhatTheRegionsSay(t *testing.T) {
 	const (
 		limit     = "the limit of 5 per minute (rule shop/user)"
 		raise     = "; raise it for good with `quoratectl customers set --rate`, or for a while with `quoratectl limits set`."
+		quota     = "the quota of 900 per month (rule shop/user)"
 		exhausted = "the limit is used up (global_exhausted)"
 		share     = "admitted: 1 left in its share"
 	)
@@ -80,6 +91,38 @@ func TestTheAnswerIsWhatTheRegionsSay(t *testing.T) {
 			eu: admits("within_lease"), us: admits("shadow"), rowOfEU: share,
 			sentence: "Admitted: " + limit + " would deny it in us, but shadow mode is on; " +
 				"to enforce it, turn off shadow mode in the rule or the agents.",
+		},
+		"overage": {
+			eu: admits("shadow"), us: admits("shadow"), changes: []func(*response){monthly(0)},
+			sentence: "Admitted: " + quota + " is used up, and shadow mode serves and counts the overage.",
+			rowOfEU:  "admitted: in overage (shadow)",
+		},
+		"a shadow quota with an empty allowance": {
+			eu: admits("shadow"), us: admits(""), changes: []func(*response){monthly(5e6)},
+			sentence: "Admitted: " + quota + " would deny it in eu, but shadow mode is on.",
+			rowOfEU:  "admitted: it would be denied without shadow mode",
+		},
+		"a quota that is used up during a rollout": {
+			eu: &dryRun{Outcome: outcomeAdmits, Reason: "shadow", Agents: 2, ShadowAgents: 2}, us: admits(""),
+			changes:  []func(*response){monthly(0)},
+			sentence: "Admitted: " + quota + " would deny it in eu, but shadow mode is on.",
+			rowOfEU:  "admitted: it would be denied without shadow mode",
+		},
+		"90 cents are left": {
+			eu: &dryRun{Outcome: outcomeWouldAsk}, us: admits(""), changes: []func(*response){monthly(900_000)},
+			sentence: "Probably admitted in eu: the region's share of " + quota +
+				" is empty, so a request waits for more of the 0.9 left.",
+			rowOfEU: "probably admitted: its share is empty, so it would ask for more",
+		},
+		"a bucket has less than a token, but many hits": {
+			eu: &dryRun{Outcome: outcomeWouldAsk}, us: admits(""),
+			changes: []func(*response){func(x *response) {
+				x.Limits[0].LeftMicrotokens = new(int64(900_000))
+				x.Limits[0].HitMicrotokens = 1000
+			}},
+			sentence: "Probably admitted in eu: the region's share of " + limit +
+				" is empty, so a request waits for more.",
+			rowOfEU: "probably admitted: its share is empty, so it would ask for more",
 		},
 		"used up": {
 			eu: usedUp(), us: usedUp(), rowOfEU: "denied: " + exhausted + "; retry in 12 seconds",

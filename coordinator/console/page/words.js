@@ -78,7 +78,7 @@ function sentence(state, { names, seconds }, unit) {
 // shadowNote is a further sentence if shadow mode has admitted some of the denials of a key or a rule.
 export function shadowNote({ denied, shadow, shadow_denied }) {
   if (denied && shadow) return ' Shadow mode admits these requests anyway.'
-  return shadow_denied ? ` Agents in shadow mode admitted ${number(shadow_denied)} of the last minute's denials anyway.` : ''
+  return shadow_denied ? ` Shadow mode admitted ${number(shadow_denied)} of the last minute's denials anyway.` : ''
 }
 
 // says is the line below a region's name.

@@ -9,7 +9,6 @@ import (
 	"github.com/quorate/quorate/cmd/internal/output"
 	"github.com/quorate/quorate/cmd/quoratectl/internal/budgetview"
 	"github.com/quorate/quorate/cmd/quoratectl/internal/show"
-	"github.com/quorate/quorate/coordinator/quota"
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
 
@@ -29,7 +28,7 @@ type topKey struct {
 	// Shadow is set if the rule or the agents are in shadow mode (dry run), so that the denied requests were in fact
 	// admitted.
 	Shadow bool `json:"shadow"`
-	// ShadowDenied is the part of Denied that agents in shadow mode have admitted.
+	// ShadowDenied is the part of Denied that shadow mode has admitted.
 	ShadowDenied float64 `json:"shadow_denied_last_minute,omitempty"`
 	// Budget is the same as in `usage`, and is omitted for a rate limit.
 	Budget *budgetview.BudgetUse `json:"budget,omitempty"`
@@ -79,7 +78,7 @@ func (result TopList) Draw(w io.Writer) error {
 		case k.Budget.Meter:
 			used = k.Budget.Used.String() + " counted"
 		default:
-			used += fmt.Sprintf(" (%d left)", quota.Tokens(k.Budget.Left).Floor())
+			used += fmt.Sprintf(" (%s left)", k.Budget.Rounded().Left)
 		}
 		regions := strings.Join(k.Regions, ",")
 		rows = append(rows, []string{k.Domain, k.Descriptor, k.Limit, used, show.PerSecond(k.Asked), denied, regions})
