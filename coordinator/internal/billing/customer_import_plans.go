@@ -121,15 +121,59 @@ func commonValues(values map[string][]string) map[string]string {
 }
 
 func unknownPlanWarning(plan map[string]string, values map[string][]string, counter string) string {
-	var given, known []string
-	for _, key := range slices.Sorted(maps.Keys(plan)) {
-		given = append(given, fmt.Sprintf("%s=%.60s", key, Escaped(plan[key])))
-	}
+	var known []string
 	for _, key := range slices.Sorted(maps.Keys(values)) {
 		known = append(known, key+"="+strings.Join(values[key], ","))
 	}
-	return fmt.Sprintf("the budget %s has no plan %s, so the row is imported without it; the rules have %.200s",
-		counter, strings.Join(given, " "), strings.Join(known, " "))
+	text := fmt.Sprintf("the budget %s has no plan %s, "+withoutPlan+"; the rules have %.200s",
+		counter, describeRowPlan(plan), strings.Join(known, " "))
+	if keys := differOnlyInCase(plan, values); len(keys) > 0 {
+		text += ". Only the case differs: correct the file, or set `ignore_case: true` on the key " +
+			strings.Join(keys, " and ")
+	}
+	return text
+}
+
+// withoutPlan is in each warning about a plan that is not imported. By this text, quoratectl merges them into one for
+// each plan.
+const withoutPlan = "so the row is imported without it"
+
+func describeRowPlan(plan map[string]string) string {
+	var pairs []string
+	for _, key := range slices.Sorted(maps.Keys(plan)) {
+		pairs = append(pairs, fmt.Sprintf("%s=%.60s", key, Escaped(plan[key])))
+	}
+	return strings.Join(pairs, " ")
+}
+
+// differOnlyInCase returns the keys whose values the rules spell in another case. It returns none if some value is
+// unknown even then.
+func differOnlyInCase(plan map[string]string, values map[string][]string) (keys []string) {
+	for _, key := range slices.Sorted(maps.Keys(plan)) {
+		isAlike := func(value string) bool { return strings.EqualFold(value, strings.TrimSpace(plan[key])) }
+		switch {
+		case slices.Contains(values[key], plan[key]):
+		case slices.ContainsFunc(values[key], isAlike):
+			keys = append(keys, key)
+		default:
+			return nil
+		}
+	}
+	return keys
+}
+
+// warnOfZeroPlan warns if a row names a plan with a limit of 0. An account stores a plan as its limit, and 0 stands for
+// none.
+func (p *planKeys) warnOfZeroPlan(row *quoratev1.CustomerRow, found *foundCustomer) {
+	l := found.Limit
+	if l == nil || l.Counter == "" || l.Burst > 0 || l.IsMeter() || l.Prepaid() {
+		return
+	}
+	if plan := planIn(row, p.values[l.Class()]); len(plan) > 0 {
+		found.warnings = append(found.warnings, fmt.Sprintf("the plan %s has a limit of 0, which cannot be stored, "+
+			withoutPlan+"; the budget %s shows the customer's previous plan, or else the smallest other one. "+
+			"Requests that name the plan still get its limit of 0", describeRowPlan(plan), l.Counter))
+	}
 }
 
 // reconcilePlan drops the plan from a row's change unless the import may set it and the account has another. It warns
