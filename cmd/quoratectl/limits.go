@@ -291,6 +291,9 @@ func changeLimit[Q limitRequest](t *tool, c *cobra.Command, call adminCall[Q, *q
 	result := limitview.ToLimitChange(a, t.awaitRegions(c.Context(), show.ToOutstanding(a.GetOutstanding())))
 	t.warnOfBlocks(c, q.GetKey().GetDomain(), keysIn(q.GetKey().GetEntries()))
 	result.Removed = c.Name() == "rm"
+	if key := q.GetKey(); !result.Removed {
+		t.warnOfOtherLimits(c, key.GetDomain(), key.GetEntries(), limitsChangedBy(key, a, c.Name() == "reset"))
+	}
 	return t.print(c, result, result.Draw)
 }
 
