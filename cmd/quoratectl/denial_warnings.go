@@ -10,7 +10,6 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/quorate/quorate/cmd/internal/output"
-	"github.com/quorate/quorate/coordinator/rules"
 	"github.com/quorate/quorate/coordinator/verdict"
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
@@ -98,7 +97,7 @@ func (t *tool) denialsByOtherLimits(
 		}
 	}
 	for _, d := range x.GetDenials() {
-		l := denyingLimit(set, d)
+		l := verdict.DenyingLimit(set, d)
 		if l == nil || !verdict.IsRecent(d) {
 			continue
 		}
@@ -118,18 +117,6 @@ func idOfLimit(rule, name, counter string) limitID {
 		return limitID{counter: counter}
 	}
 	return limitID{rule: rule, name: name}
-}
-
-// denyingLimit returns the limit of a denial. That is nil for a block, or if the rules no longer have it.
-func denyingLimit(set *rules.Set, d *quoratev1.Denial) *rules.Limit {
-	for _, r := range set.Rules() {
-		for i := range r.Limits {
-			if r.ID == d.GetRule() && r.Limits[i].Name == d.GetLimitName() {
-				return &r.Limits[i]
-			}
-		}
-	}
-	return nil
 }
 
 func otherLimitWarning(domain string, d *quoratev1.Denial) string {

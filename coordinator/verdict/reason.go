@@ -3,6 +3,7 @@ package verdict
 import (
 	"time"
 
+	"github.com/quorate/quorate/coordinator/rules"
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
 
@@ -120,6 +121,18 @@ func adviceFor(name string, l *quoratev1.ExplainedLimit, v *quoratev1.Verdict) s
 
 // Cause says in a sentence why a recorded request was denied.
 func Cause(d *quoratev1.Denial) string { return capitalize(reasonOf(d.GetReason()).then) + "." }
+
+// DenyingLimit returns the limit of a recorded denial. That is nil for a block, or if the rules no longer have it.
+func DenyingLimit(set *rules.Set, d *quoratev1.Denial) *rules.Limit {
+	for _, r := range set.Rules() {
+		for i := range r.Limits {
+			if r.ID == d.GetRule() && r.Limits[i].Name == d.GetLimitName() {
+				return &r.Limits[i]
+			}
+		}
+	}
+	return nil
+}
 
 // IsRecent reports whether a recorded denial is young enough to be part of the verdict.
 func IsRecent(d *quoratev1.Denial) bool { return ageOf(d) < 5*time.Minute }
