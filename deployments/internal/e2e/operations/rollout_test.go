@@ -48,6 +48,16 @@ func TestTheToolsFollowARollout(t *testing.T) {
 	awaitLines(t, c, "regions ls", `REGION .* RULES`)
 }
 
+func TestDoctorWarnsOfARedisWithoutAReplicaOrAppendonly(t *testing.T) {
+	t.Parallel()
+	const rules = `{domain: edge, descriptors: [{key: user, rate_limit: {unit: hour, requests_per_unit: 20}}]}`
+	c := harness.StartCoordinators(t, harness.Config{Regions: []string{"eu", "us"}, Rules: []string{rules}})
+	c.StartAgent(t, "eu-1", redistest.Run(t, "--appendonly", "yes").URL(), c.Endpoints, harness.PatientRedis)
+	c.StartAgent(t, "us-1", redistest.Run(t).URL(), c.Endpoints, harness.PatientRedis)
+	awaitLines(t, c, "doctor", `regions +ok +2 regions`,
+		`replica +warning +Redis in us has neither a replica nor appendonly, .*`)
+}
+
 func TestAnAgentWarnsOfHeadersInShadowMode(t *testing.T) {
 	t.Parallel()
 	const (
