@@ -138,7 +138,10 @@ func (r *Remote) mayPay(s *snapshot, c quota.RemoteCharge) bool {
 		return false
 	}
 	outage := r.e.outage
-	if outage.Down() || outage.Owes(c.ID.Key) || outage.OwesFull(c.ID.Key) {
+	if outage.Down() {
+		return false
+	}
+	if debt := outage.DebtOf(c.ID.Key); debt.Local || debt.Unsent {
 		return false
 	}
 	if s.letsStoreCatchUp() && outage.IsCatchingUp(r.cfg.Now()) {

@@ -10,7 +10,7 @@ import (
 
 // After a long outage, the store holds tokens that agents have admitted from memory, and not charged yet. Until they
 // have, a token or leaky bucket admits a request only if the agent's own bucket does: see outage.IsCatchingUp.
-// So does one whose debt the agent cannot charge to a store that works in part: see outage.IsOverdue.
+// So does one whose debt the agent cannot charge to a store that works in part: see outage.RefillsInMemory.
 // A bounded window goes on with remote charges meanwhile.
 //
 // That concerns only these rate limits. The store still decides the budgets of the same request, because an agent that
@@ -57,7 +57,7 @@ func (t *task) leaveBudgetsToStore() (ok bool) {
 // reserveParts takes the costs of the next store call from the agent's own buckets, if the store may lack charges. It
 // returns the items that it has taken. ok is false if a bucket lacks its cost, and then the fallback must decide.
 func (t *task) reserveParts(g *group) (reserved []*item, ok bool) {
-	mayLackCharges := t.e.outage.IsCatchingUp(t.now) || t.e.outage.Owing()
+	mayLackCharges := t.e.outage.IsCatchingUp(t.now) || t.e.outage.HasDebts()
 	if !mayLackCharges || g.shadow || !t.snap.letsStoreCatchUp() {
 		return nil, true
 	}
@@ -97,11 +97,11 @@ func (t *task) keepsToPart(it *item) bool {
 		return false
 	}
 	if !t.e.outage.IsCatchingUp(t.now) {
-		return t.isBounded(it) && t.e.outage.IsOverdue(it.ask.Key, t.now)
+		return t.isBounded(it) && t.e.outage.RefillsInMemory(t.now) && t.e.outage.DebtOf(it.ask.Key).Optimistic
 	}
 	switch t.onStoreFailure(it) {
 	case rules.OnStoreFailureBounded:
-		return t.e.agents() > 1 || t.e.outage.Unsettled(it.ask.Key)
+		return t.e.agents() > 1 || t.e.outage.DebtOf(it.ask.Key).Optimistic
 	case rules.OnStoreFailureLocal:
 		return t.e.agents() > 1 // owesAny covers the agent's own debts
 	default:

@@ -143,7 +143,7 @@ func (e *Enforcer) clocks(s *snapshot) outage.Clocks {
 }
 
 func (e *Enforcer) chargeDebts(ctx context.Context, s *snapshot) error {
-	for e.outage.Owing() {
+	for e.outage.HasDebts() {
 		charges := e.outage.BeginCharges(s.Adoption, e.clocks(s), chargeBatch)
 		if len(charges) == 0 {
 			return nil // another call is charging them
@@ -160,7 +160,7 @@ func (e *Enforcer) chargeDebts(ctx context.Context, s *snapshot) error {
 // probeBatch is how many keys one call to the store probes.
 const probeBatch = 64
 
-// probeDebts reads which of the charged debts the store has repaid, so that their keys can get a new advance.
+// probeDebts reads which of the charged debts the store has repaid, so that their keys can get a new initial burst.
 func (e *Enforcer) probeDebts(ctx context.Context, s *snapshot) error {
 	clocks := e.clocks(s)
 	asks := e.outage.DueProbes(s.Adoption, clocks, probeBatch)

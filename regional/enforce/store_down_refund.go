@@ -17,7 +17,7 @@ import (
 // use.
 func (e *Enforcer) RefundRates(now time.Duration, req Request) (refunded bool) {
 	s, err := e.rules(&req)
-	if err != nil || !e.outage.Owing() {
+	if err != nil || !e.outage.HasDebts() {
 		return false
 	}
 	t := e.newTask(now, s, &req)

@@ -56,7 +56,7 @@ var localFullMutants = []Mutant{{
 	Name:   "full-again-in-each-outage",
 	Breaks: "An agent forgets its bucket when the store is charged, so a store that comes and goes gives further bursts.",
 	Edits: []Edit{{
-		File: "regional/enforce/internal/outage/bucket_begins_full.go",
+		File: "regional/enforce/internal/outage/bucket_local_full.go",
 		Old:  "f.owed == 0 && f.keepUntil+quota.Second <= quota.MicrosOf(now)",
 		New:  "f.owed == 0",
 	}},
@@ -72,7 +72,7 @@ var localFullMutants = []Mutant{{
 	Name:   "full-refills-while-lent",
 	Breaks: "An agent's bucket refills from a share that another region has borrowed.",
 	Edits: []Edit{{
-		File: "regional/enforce/internal/outage/bucket_begins_full.go",
+		File: "regional/enforce/internal/outage/bucket_local_full.go",
 		Old:  "		refill.Rate.Tokens = 0\n",
 		New:  "",
 	}},
@@ -81,9 +81,9 @@ var localFullMutants = []Mutant{{
 	Name:   "full-advance-never-repaid",
 	Breaks: "After a long outage, a customer far below the limit still owes the first burst.",
 	Edits: []Edit{{
-		File: "regional/enforce/internal/outage/bucket_begins_full.go",
-		Old:  "f.advance - repaid",
-		New:  "f.advance",
+		File: "regional/enforce/internal/outage/bucket_optimistic.go",
+		Old:  "f.surplus - repaid",
+		New:  "f.surplus",
 	}},
 	Test: Test{Package: "regional/enforce", Name: "TestLocalFullChargesNoAdvanceThatUnusedRefillHasRepaid"},
 }}

@@ -50,7 +50,7 @@ var outageMutants = []Mutant{{
 	Breaks: "While one node of a Redis Cluster is down, memory and another node hand out the same refill.",
 	Edits: []Edit{{
 		File: "regional/enforce/store_catch_up.go",
-		Old:  "t.e.outage.IsOverdue(it.ask.Key, t.now)",
+		Old:  "t.e.outage.RefillsInMemory(t.now)",
 		New:  "false",
 	}},
 	Test: Test{Package: "regional/enforce", Name: "TestAStoreThatWorksInPartDoesNotHandOutTheRefillOfMemory"},
@@ -126,7 +126,7 @@ var outageMutants = []Mutant{{
 	Name:   "part-renewed-by-each-charge",
 	Breaks: "While Redis catches up, an agent gets its part of a sliding window again whenever it has charged its debt.",
 	Edits: []Edit{{
-		File: "regional/enforce/internal/outage/bucket_begins_empty.go",
+		File: "regional/enforce/internal/outage/bucket_local.go",
 		Old:  "isCatchingUp && !a.Standing.Sliding {",
 		New:  "isCatchingUp {",
 	}},

@@ -84,7 +84,7 @@ var regionMutants = []Mutant{
 		Name:   "outage-starts-full",
 		Breaks: "When the store fails, the agent's own buckets start full, in addition to those in the store.",
 		Edits: []Edit{{
-			File: "regional/enforce/internal/outage/bucket_begins_empty.go",
+			File: "regional/enforce/internal/outage/bucket_local.go",
 			Old:  "share.Refill(0, b.Now-max(quota.MicrosOf(b.outage.Since()), usableFrom))",
 			New:  "share.Refill(share.Burst, b.Now-max(quota.MicrosOf(b.outage.Since()), usableFrom))",
 		}},

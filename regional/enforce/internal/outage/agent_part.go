@@ -14,9 +14,10 @@ func (b Buckets) partOf(a *bucket.Ask) quota.Capacity {
 	return part
 }
 
-// fullPartOf is partOf for on_store_failure: local_full, which rounds a burst below one token up to one, because it
-// would admit nothing. The rate keeps the limit's proportion: under 10 a minute with a burst of 10, it is 1 a minute.
-func (b Buckets) fullPartOf(a *bucket.Ask, limit quota.Capacity) quota.Capacity {
+// localFullPartOf is partOf for on_store_failure: local_full, which rounds a burst below one token up to one,
+// because it would admit nothing. The rate keeps the limit's proportion: under 10 a minute with a burst of 10, it is 1
+// a minute.
+func (b Buckets) localFullPartOf(a *bucket.Ask, limit quota.Capacity) quota.Capacity {
 	part := b.partOf(a)
 	if part.Burst >= quota.Token || limit.Burst < quota.Token {
 		return part

@@ -8,8 +8,8 @@ import (
 	"github.com/quorate/quorate/regional/bucket"
 )
 
-// This file has the buckets of on_store_failure: bounded. Like those of local_full, they start with the agent's part of
-// the region's share, although the store's bucket may be empty. That advance is all that they can add to the limit:
+// This file implements on_store_failure: bounded, the default. A bucket starts with the agent's part of the region's
+// share, although the store's bucket may be empty. That initial burst is all that it can add to the limit:
 //
 //	Invariant: the agents' buckets together hold at most one standing burst more than the store's would, if it had
 //	been charged with all that they have admitted.
@@ -82,11 +82,11 @@ func (o *Outage) awakeAt(k quota.Key) time.Duration {
 	return min(lentUntil, s.awakeFrom)
 }
 
-// refillTime returns for how long a bucket has refilled since its last use.
-func (o *Outage) refillTime(k quota.Key, f *fullBucket, now quota.Micros) quota.Micros {
-	if !f.isBounded {
-		return now - f.at
-	}
+// bounded is the policy of an optimistic bucket that keeps the invariant above.
+type bounded struct{}
+
+// refillTime counts only the time within a long spell in which the agent has had a part, and the share was not lent.
+func (bounded) refillTime(o *Outage, k quota.Key, f *optimisticBucket, now quota.Micros) quota.Micros {
 	until := min(now.Duration(), o.spell.until)
 	if until < o.refillOpensAt() || !o.hasPart() {
 		return 0
@@ -95,11 +95,16 @@ func (o *Outage) refillTime(k quota.Key, f *fullBucket, now quota.Micros) quota.
 	return quota.MicrosOf(max(0, until-from))
 }
 
+func (bounded) noteUse(all *optimisticBuckets, f *optimisticBucket) { all.probeSoon(f) }
+
+// isExpired is always false: only a probe that finds the store's bucket out of debt evicts a bounded one.
+func (bounded) isExpired(*optimisticBucket, time.Duration) bool { return false }
+
 // BoundedAsk is an ask for a bucket of on_store_failure: bounded.
 type BoundedAsk struct {
 	*bucket.Ask
-	// SavesUpTo lets a bucket that is too small for a hit save its refill for one. It must be 0 while the key can get a
-	// credit, because the bound has room for only one hit beyond the part.
+	// SavesUpTo lets a bucket that is too small for a hit save its refill for one. It must be 0 while the key can get an
+	// unpaid hit, because the bound has room for only one hit beyond the part.
 	SavesUpTo quota.Tokens
 }
 
@@ -107,10 +112,10 @@ type BoundedAsk struct {
 func (b Buckets) boundedBalance(a BoundedAsk) bucket.Balance {
 	o := b.outage
 	part := b.partOf(a.Ask)
-	f := o.full.byKey[a.Key]
+	f := o.optimistic.byKey[a.Key]
 	if f == nil {
-		f = &fullBucket{isBounded: true}
-		if o.membership.joined { // else it may replace a process that has had the advance
+		f = &optimisticBucket{policy: bounded{}}
+		if o.membership.joined { // else it may replace a process that has had the initial burst
 			f.level = part.Burst
 		}
 	}
@@ -123,7 +128,7 @@ func (b Buckets) boundedBalance(a BoundedAsk) bucket.Balance {
 	if isFirstUse { // the store has had the refill that an earlier spell has saved
 		level = min(level, part.Burst)
 	}
-	balance.Level, balance.Unspent = balance.Capacity.Refill(level, o.refillTime(a.Key, f, b.Now))
+	balance.Level, balance.Unspent = balance.Capacity.Refill(level, f.policy.refillTime(o, a.Key, f, b.Now))
 	if isFirstUse {
 		balance.Level = min(balance.Level, o.Levels.partAt(b.Now, a.Ask, b.agents))
 	}
@@ -148,20 +153,21 @@ func (b Buckets) JudgeBounded(a BoundedAsk) bucket.Verdict {
 }
 
 func (o *Outage) hasRoomFor(k quota.Key) bool {
-	return len(o.full.byKey) < o.maxKeys || o.full.byKey[k] != nil
+	return len(o.optimistic.byKey) < o.maxKeys || o.optimistic.byKey[k] != nil
 }
 
 // ChargeBounded takes an ask from its bucket, and adds it to what the store is owed.
 func (b Buckets) ChargeBounded(a BoundedAsk) bucket.Verdict {
-	return b.charge(a.Ask, b.boundedBalance(a), true)
+	return b.charge(a.Ask, b.boundedBalance(a), bounded{})
 }
 
-// RefundBounded is RefundFull for such a bucket.
+// RefundBounded returns tokens to a bucket, up to what is owed and not yet sent. The rest is reported as Uncharged. If
+// nothing can be refunded, the result is judged, the earlier verdict.
 func (b Buckets) RefundBounded(a BoundedAsk, judged bucket.Verdict) bucket.Verdict {
 	return b.refund(*a.Ask, b.boundedBalance(a), judged)
 }
 
-// BeginSaving fixes the level of a bucket whose key is about to get a credit, so that it saves only later refill.
+// BeginSaving fixes the level of a bucket whose key is about to get an unpaid hit, so that it saves only later refill.
 func (b Buckets) BeginSaving(a *bucket.Ask) {
 	probe := *a
 	probe.Cost = 0
@@ -172,16 +178,16 @@ func (b Buckets) BeginSaving(a *bucket.Ask) {
 
 // lowerBounded takes an ask from its bucket, and owes nothing for it.
 func (b Buckets) lowerBounded(a BoundedAsk) {
-	all := &b.outage.full
+	all := &b.outage.optimistic
 	if !b.outage.hasRoomFor(a.Key) {
 		return
 	}
 	v := bucket.Judge(b.perAgent(*a.Ask), b.boundedBalance(a), true)
 	f := all.byKey[a.Key]
 	if f == nil {
-		f = &fullBucket{}
+		f = &optimisticBucket{}
 		all.byKey[a.Key] = f
 	}
-	f.isBounded = true
+	f.policy = bounded{}
 	b.note(f, a.Ask, &v)
 }

@@ -33,13 +33,14 @@ func (o *Outage) IsCatchingUp(now time.Duration) bool {
 	return now < time.Duration(o.catchUpUntil.Load()) || o.Down() && o.isLong(now)
 }
 
-// IsOverdue reports whether a key's bounded bucket refills while its debt cannot be charged, although the store answers
-// some calls. A Redis Cluster that has lost one node does so. A shared limit on another node is then admitted from
-// memory for the requests that also need the lost one, and the store would hand out the same refill to the others.
-func (o *Outage) IsOverdue(k quota.Key, now time.Duration) bool {
+// RefillsInMemory reports whether a spell is open, and has lasted long enough for bounded buckets to refill. That can
+// hold although the store answers some calls, as a Redis Cluster does that has lost one node. A shared limit on another
+// node is then admitted from memory for the requests that also need the lost one. While its debt cannot be charged, the
+// store would hand out the same refill to the others.
+func (o *Outage) RefillsInMemory(now time.Duration) bool {
 	o.mu.Lock()
 	defer o.mu.Unlock()
-	return o.full.owing[k] != nil && o.spell.until == never && now >= o.refillOpensAt()
+	return o.spell.until == never && now >= o.refillOpensAt()
 }
 
 // Reserve takes an ask that its bucket admits from there, because the store is about to be asked for it. The policy is
@@ -76,7 +77,7 @@ func (b Buckets) Commit(a *bucket.Ask) { b.outage.endReservation(a) }
 func (b Buckets) Release(a *bucket.Ask, policy rules.OnStoreFailure) {
 	o := b.outage
 	o.endReservation(a)
-	if f := o.full.byKey[a.Key]; f != nil && policy == rules.OnStoreFailureBounded {
+	if f := o.optimistic.byKey[a.Key]; f != nil && policy == rules.OnStoreFailureBounded {
 		f.level += a.Cost
 	}
 	if d := o.localBucket(a.Key); d != nil && policy == rules.OnStoreFailureLocal {

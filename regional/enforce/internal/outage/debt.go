@@ -53,27 +53,42 @@ func (d *debt) tooEarly(k quota.Key, a *lease.Adoption) bool {
 	return d.config > a.Version && l == nil
 }
 
-// startOwing notes that a key has got a debt, and updateOwing that one has lost it. The caller holds the lock.
-func (o *Outage) startOwing() {
-	if !o.owing.Swap(true) {
-		o.owes()
+// noteNewDebt notes that a key has got a debt, and updateHasDebts that one has lost it. The caller holds the lock.
+func (o *Outage) noteNewDebt() {
+	if !o.hasDebts.Swap(true) {
+		o.chargeSoon()
 	}
 }
 
-func (o *Outage) updateOwing() { o.owing.Store(len(o.debts)+len(o.full.owing) > 0) }
+func (o *Outage) updateHasDebts() { o.hasDebts.Store(len(o.debts)+len(o.optimistic.owing) > 0) }
 
-// Owes reports whether a key has a debt under on_store_failure: local. OwesFull covers local_full.
-func (o *Outage) Owes(k quota.Key) bool {
+// KeyDebt says what kind of debt a key has. It can have both kinds, after an edit of its policy.
+type KeyDebt struct {
+	// Local is a debt under on_store_failure: local. The store must not decide the key until it is charged.
+	Local bool
+	// Optimistic is a debt under bounded or local_full, which does not keep requests from the store.
+	Optimistic bool
+	// Unsent says that some of the optimistic debt is not on its way to the store yet, so a refund can still lower it.
+	Unsent bool
+}
+
+// DebtOf returns what the store is owed for one key. It takes the lock, so a hot path asks HasDebts first.
+func (o *Outage) DebtOf(k quota.Key) KeyDebt {
 	o.mu.Lock()
 	defer o.mu.Unlock()
-	return o.debts[k] != nil
+	owed := KeyDebt{Local: o.debts[k] != nil}
+	if f := o.optimistic.owing[k]; f != nil {
+		owed.Optimistic = true
+		owed.Unsent = f.owed > f.sent
+	}
+	return owed
 }
 
 // Debts returns the number of keys with a debt.
 func (o *Outage) Debts() int {
 	o.mu.Lock()
 	defer o.mu.Unlock()
-	return len(o.debts) + len(o.full.owing)
+	return len(o.debts) + len(o.optimistic.owing)
 }
 
 // Reduce forgives the part of each debt that refill has since covered. Call it while the region has no session. renewed
@@ -95,8 +110,8 @@ func (o *Outage) Reduce(now time.Duration, renewed quota.Micros) {
 			d.owed = min(d.owed, max(0, d.burst-d.level)+d.earlier-d.unused)
 		}
 	}
-	for k, f := range o.full.owing {
-		f.reduce(quota.MicrosOf(now), o.refillTime(k, f, quota.MicrosOf(now)), renewed)
+	for k, f := range o.optimistic.owing {
+		f.reduce(quota.MicrosOf(now), f.policy.refillTime(o, k, f, quota.MicrosOf(now)), renewed)
 	}
 }
 
@@ -127,7 +142,7 @@ func (o *Outage) BeginCharges(a *lease.Adoption, c Clocks, n int) []bucket.Charg
 			charges = append(charges, bucket.Charge{Key: k, Tokens: d.due(), Standing: a.StandingAt(k, c.Store, c.Wall)})
 		}
 	}
-	return o.beginFullCharges(charges, a, c, n)
+	return o.beginOptimisticCharges(charges, a, c, n)
 }
 
 // EndCharges completes BeginCharges. If the store was charged, the debts are cleared. Otherwise they can be sent again.
@@ -136,7 +151,7 @@ func (o *Outage) EndCharges(charges []bucket.Charge, charged bool) {
 	defer o.mu.Unlock()
 	for _, c := range charges {
 		if d := o.debts[c.Key]; d == nil || !d.charging {
-			o.endFullCharge(c.Key, o.full.owing[c.Key], charged)
+			o.endOptimisticCharge(c.Key, o.optimistic.owing[c.Key], charged)
 			continue
 		}
 		o.debts[c.Key].charging = false
@@ -146,5 +161,5 @@ func (o *Outage) EndCharges(charges []bucket.Charge, charged bool) {
 			delete(o.debts, c.Key)
 		}
 	}
-	o.updateOwing()
+	o.updateHasDebts()
 }

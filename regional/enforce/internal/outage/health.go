@@ -33,13 +33,13 @@ func (o *Outage) End(now time.Duration) {
 	if now-time.Duration(o.answeredAt.Load()) >= answerPrecision {
 		o.answeredAt.Store(int64(now))
 	}
-	if isDown && o.down.CompareAndSwap(true, false) && o.owing.Load() {
-		o.owes()
+	if isDown && o.down.CompareAndSwap(true, false) && o.hasDebts.Load() {
+		o.chargeSoon()
 	}
 }
 
-// Owing reports whether any usage that was admitted from memory is still to be charged to the store.
-func (o *Outage) Owing() bool { return o.owing.Load() }
+// HasDebts reports whether the store is still to be charged for any key. DebtOf answers for one.
+func (o *Outage) HasDebts() bool { return o.hasDebts.Load() }
 
 // Ahead returns the newer rules that the coordinator has sent during an outage, or nil. They apply only while Down.
 func (o *Outage) Ahead() *lease.Adoption { return o.ahead.Load() }

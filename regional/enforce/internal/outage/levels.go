@@ -11,8 +11,8 @@ import (
 )
 
 // Levels remembers what the store has last said of the keys with on_store_failure: bounded, so that a client who has
-// spent their limit gets no advance. The bound does not depend on it, so one key may displace another. Every request
-// writes to it, without a lock. It grows to 512 KiB, and the zero value is empty.
+// spent their limit gets no initial burst. The bound does not depend on it, so one key may displace another. Every
+// request writes to it, without a lock. It grows to 512 KiB, and the zero value is empty.
 type Levels struct {
 	pages [pageSize]atomic.Pointer[levelPage]
 }

@@ -1,20 +1,25 @@
-// Package outage is the in-memory fallback for rate limits while the region's store is unavailable. Each key has one
-// token bucket, with the region's standing share divided by its live agents. It is empty when the outage begins.
+// Package outage is the in-memory fallback for rate limits while the region's store is unavailable. Agents cannot
+// coordinate then, so each has a bucket for each key, with its part of the region's standing share: of 90 a second,
+// each of 3 agents gets 30. What a bucket admits is a debt, which is charged to the store when it recovers.
 //
-//	store answers ──Begin──► down ──End──► recovered: keys without a debt
-//	                          │                use the store again
-//	                          └─ Charge ─► debt ──BeginCharges, EndCharges──► charged
+//	store answers ──Begin──► down ──End──► store answers again
+//	                          │
+//	                          └─ admitted ─► debt ──BeginCharges, EndCharges──► charged
 //
-// A debt is what the agent has admitted from memory. Its key is decided here until the store is charged, because the
-// store's bucket still holds those tokens. Other keys need no state: their level is the refill since the outage began.
+// An agent cannot know what the store's bucket holds, because other agents may have spent it since its last answer. The
+// policies of on_store_failure differ in what they assume:
 //
-// A bucket does not begin with a part of the level that the store reported last, because other
-// agents may have spent that since. Say agent A has seen 100 tokens. Then agent B takes 50 and sees
-// 50. Half of what each has seen is 75 together, but only 50 are left. Instead, a request that
-// would be denied waits longer for a slow store.
+//   - bounded, the default, starts with the agent's part, or with less if the store has last reported less (levels.go).
+//     That initial burst is all that it can add to the limit, however often the store fails. A bucket refills only in a
+//     long outage, and starts afresh only when the store has repaid its debt (bucket_bounded.go, probe.go).
+//   - local_full starts full too, but is renewed by time alone, and needs no word from the coordinator. It prefers
+//     availability to a bound (bucket_local_full.go).
+//   - local starts empty, so it never exceeds the limit, and denies the first requests of an outage. A key with a debt
+//     is decided here until the store is charged (bucket_local.go). Windows under bounded use these buckets, too.
 //
-// That is on_store_failure: local. bucket_begins_full.go has local_full, and bucket_bounded.go has bounded. After a
-// long outage, catch_up.go keeps the store from handing out what other agents have not charged yet.
+// The first two share their type of bucket (bucket_optimistic.go). A request that a bounded bucket denies can still be
+// admitted by a remote charge, or as an unpaid hit: package enforce decides that. After a long outage, catch_up.go
+// keeps the store from handing out what other agents have not charged yet.
 //
 // All times are of the agent's monotonic clock, unless a comment says otherwise.
 package outage
@@ -35,38 +40,62 @@ type Outage struct {
 	Denials Denials
 	Levels  Levels
 
-	maxKeys int
-	wake    time.Duration
-	owes    func()
+	maxKeys    int
+	wake       time.Duration
+	chargeSoon func()
 
 	// These are read without mu, so that a request pays no lock while the store answers.
-	down   atomic.Bool                    // there is an outage
-	owing  atomic.Bool                    // there are debts
-	since  atomic.Int64                   // when the outage began; stored under mu
-	ahead  atomic.Pointer[lease.Adoption] // of this outage, see SetAhead; stored under mu
-	agents atomic.Int64                   // of this outage, see Agents; stored under mu
+	down     atomic.Bool                    // there is an outage
+	hasDebts atomic.Bool                    // there are debts
+	since    atomic.Int64                   // when the outage began; stored under mu
+	ahead    atomic.Pointer[lease.Adoption] // of this outage, see SetAhead; stored under mu
+	agents   atomic.Int64                   // of this outage, see Agents; stored under mu
 
 	answeredAt   atomic.Int64 // about when the store has last answered
 	catchUpUntil atomic.Int64 // see IsCatchingUp
 	doubtUntil   atomic.Int64 // see HasJustFailed
 
 	mu         sync.Mutex
-	debts      map[quota.Key]*debt
+	debts      map[quota.Key]*debt        // buckets of `local` with a debt
 	repaid     map[quota.Key]*debt        // buckets of `local` without a debt, while the store catches up
 	reserved   map[quota.Key]quota.Tokens // taken from buckets for store calls in flight, see Reserve
 	spell      spell
-	full       fullBuckets
+	optimistic optimisticBuckets
 	asleep     sleepingShares
 	membership membership
 }
 
-// New returns the state of an agent whose store answers. At most maxKeys keys can have a debt. wake is quota.Timing.WakeAfter.
-// owes is called after the first debt, and when an outage ends with debts. It must not block.
-func New(maxKeys int, wake time.Duration, owes func()) *Outage {
-	o := &Outage{maxKeys: maxKeys, wake: wake, owes: owes, debts: map[quota.Key]*debt{}, repaid: map[quota.Key]*debt{}}
-	o.reserved = map[quota.Key]quota.Tokens{}
-	o.full = fullBuckets{byKey: map[quota.Key]*fullBucket{}, owing: map[quota.Key]*fullBucket{}}
-	return o
+// New returns the state of an agent whose store answers. At most maxKeys keys can have a debt. wake is
+// quota.Timing.WakeAfter. chargeSoon is called after the first debt, and when an outage ends with debts. It must not
+// block.
+func New(maxKeys int, wake time.Duration, chargeSoon func()) *Outage {
+	return &Outage{
+		maxKeys:    maxKeys,
+		wake:       wake,
+		chargeSoon: chargeSoon,
+		debts:      map[quota.Key]*debt{},
+		repaid:     map[quota.Key]*debt{},
+		reserved:   map[quota.Key]quota.Tokens{},
+		optimistic: optimisticBuckets{
+			byKey: map[quota.Key]*optimisticBucket{},
+			owing: map[quota.Key]*optimisticBucket{},
+		},
+	}
+}
+
+// Buckets gives access to the agent's in-memory buckets at one instant. It is valid only inside the callback of Step.
+type Buckets struct {
+	Now    quota.Micros
+	outage *Outage
+	agents quota.Tokens // that divide the standing share
+}
+
+// Step calls f with all buckets locked, so that f can check several and then charge all or none, as the store does. If
+// now is before the start of the outage, that start is used instead.
+func (o *Outage) Step(now time.Duration, agents int64, f func(Buckets)) {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	f(Buckets{Now: quota.MicrosOf(max(now, o.Since())), outage: o, agents: quota.Tokens(agents)})
 }
 
 // Since returns when the present or the last outage began.

@@ -10,9 +10,9 @@ import (
 	"github.com/quorate/quorate/regional/lease"
 )
 
-// While the store works, time alone cannot renew the advance of a bounded bucket. The share may be lent meanwhile, so
-// that the store repays nothing, and each outage would add another burst to its debt. So the agent reads the store's
-// level, and forgets the bucket once that is no longer negative. Usually the first probe does it.
+// While the store works, time alone cannot renew the initial burst of a bounded bucket. The share may be lent
+// meanwhile, so that the store repays nothing, and each outage would add another burst to its debt. So the agent reads
+// the store's level, and forgets the bucket once that is no longer negative. Usually the first probe does it.
 
 const (
 	// These bound the time until a key that is still in debt is probed again.
@@ -20,7 +20,7 @@ const (
 	longestProbePause  = 60 * quota.Second
 )
 
-func (all *fullBuckets) probeSoon(f *fullBucket) {
+func (all *optimisticBuckets) probeSoon(f *optimisticBucket) {
 	f.probeAt = 0
 	all.probeAt = 0
 }
@@ -30,12 +30,12 @@ func (o *Outage) DueProbes(a *lease.Adoption, c Clocks, n int) (asks []bucket.As
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	now := quota.MicrosOf(c.Mono)
-	if now < o.full.probeAt || o.IsCatchingUp(c.Mono) { // until then, the store may lack the charges of other agents
+	if now < o.optimistic.probeAt || o.IsCatchingUp(c.Mono) { // until then, the store may lack the charges of other agents
 		return nil
 	}
 	next := bucket.Forever + now
-	for k, f := range o.full.byKey {
-		if !f.isBounded {
+	for k, f := range o.optimistic.byKey {
+		if f.policy != (bounded{}) {
 			continue
 		}
 		next = min(next, f.probeAt)
@@ -44,7 +44,7 @@ func (o *Outage) DueProbes(a *lease.Adoption, c Clocks, n int) (asks []bucket.As
 		}
 		standing := a.StandingAt(k, c.Store, c.Wall)
 		if standing.Burst == 0 || standing.Sliding || standing.Lasts > 0 { // an edit has ended its share
-			delete(o.full.byKey, k)
+			delete(o.optimistic.byKey, k)
 			continue
 		}
 		asks = append(asks, bucket.Ask{Key: k, Standing: standing})
@@ -53,7 +53,7 @@ func (o *Outage) DueProbes(a *lease.Adoption, c Clocks, n int) (asks []bucket.As
 			break
 		}
 	}
-	o.full.probeAt = next
+	o.optimistic.probeAt = next
 	slices.SortFunc(asks, func(x, y bucket.Ask) int { return cmp.Compare(x.Key, y.Key) })
 	return asks
 }
@@ -72,9 +72,9 @@ func (o *Outage) Probed(now time.Duration, agents int64, asks []bucket.Ask, verd
 // its own part of it is at least an even one, and at most all. If the store is at -40, and each of four parts is 45,
 // the bucket has between 5 and 35.
 func (b Buckets) followStore(a *bucket.Ask, level quota.Tokens) {
-	all := &b.outage.full
+	all := &b.outage.optimistic
 	f := all.byKey[a.Key]
-	if f == nil || !f.isBounded {
+	if f == nil || f.policy != (bounded{}) {
 		return
 	}
 	debt := max(0, -level)

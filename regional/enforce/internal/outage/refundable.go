@@ -9,8 +9,8 @@ import (
 // has not begun to send to the store. It changes nothing, so a caller can check several keys and then refund all or
 // none. It is 0 for the policies allow and deny, which keep no bucket.
 func (b Buckets) Refundable(k quota.Key, policy rules.OnStoreFailure) quota.Tokens {
-	beginsFull := policy == rules.OnStoreFailureLocalFull || policy == rules.OnStoreFailureBounded
-	if f := b.outage.full.owing[k]; f != nil && beginsFull {
+	isOptimistic := policy == rules.OnStoreFailureLocalFull || policy == rules.OnStoreFailureBounded
+	if f := b.outage.optimistic.owing[k]; f != nil && isOptimistic {
 		return f.owed - f.sent
 	}
 	if d := b.outage.debts[k]; d != nil && !d.charging && policy == rules.OnStoreFailureLocal {

@@ -13,21 +13,6 @@ import (
 // the limit is never exceeded. With a share of 10 a second and 2 agents, each has its first token after 200 ms. What it
 // admits is recorded as the key's debt, and charged to the store after recovery.
 
-// Buckets gives access to the agent's in-memory buckets at one instant. It is valid only inside the callback of Step.
-type Buckets struct {
-	Now    quota.Micros
-	outage *Outage
-	agents quota.Tokens // that divide the standing share
-}
-
-// Step calls f with all buckets locked, so that f can check several and then charge all or none, as the store does. If
-// now is before the start of the outage, that start is used instead.
-func (o *Outage) Step(now time.Duration, agents int64, f func(Buckets)) {
-	o.mu.Lock()
-	defer o.mu.Unlock()
-	f(Buckets{Now: quota.MicrosOf(max(now, o.Since())), outage: o, agents: quota.Tokens(agents)})
-}
-
 // Judge returns the answer of a policy to an ask, and charges nothing.
 func (b Buckets) Judge(a *bucket.Ask, policy rules.OnStoreFailure) bucket.Verdict {
 	switch policy {
@@ -58,7 +43,7 @@ func (b Buckets) Charge(a *bucket.Ask, judged bucket.Verdict) bucket.Verdict {
 		// A request with several new keys may exceed the maximum by their number.
 		d = &debt{since: b.Now}
 		o.debts[a.Key] = d
-		o.startOwing()
+		o.noteNewDebt()
 	} else if balance.Level >= balance.Capacity.Burst {
 		d.noteUnused(b.Now, balance.Capacity)
 	}
@@ -90,7 +75,7 @@ func (b Buckets) Refund(a bucket.Ask, judged bucket.Verdict) bucket.Verdict {
 	}
 	if d.owed += a.Cost; d.owed == 0 {
 		delete(o.debts, a.Key)
-		o.updateOwing()
+		o.updateHasDebts()
 	}
 	return v
 }
