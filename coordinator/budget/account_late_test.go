@@ -141,7 +141,7 @@ func TestLateUsageOfStrictBudgetsAndOlderClustersCountsInTheRunningPeriod(t *tes
 	}
 }
 
-func TestAPartitionOfDaysTakesNoCredit(t *testing.T) {
+func TestAPartitionOfDaysLeavesTheBalanceAlone(t *testing.T) {
 	w := newLateWorld(t, quota.NewestVersion, "local_first")
 	w.site("eu").cut = true
 	for range 5 {

@@ -7,8 +7,8 @@ import (
 	"github.com/quorate/quorate/coordinator/quota"
 )
 
-// creditWorld returns a world with the plans free (1,000) and pro (50,000), in which ann has a balance of 5,000.
-func creditWorld(t *testing.T, settings string) (*world, *site) {
+// prepaidWorld returns a world with the plans free (1,000) and pro (50,000), in which ann has a balance of 5,000.
+func prepaidWorld(t *testing.T, settings string) (*world, *site) {
 	w := newWorld(t, 1, twoPlans("a", settings, settings), "eu")
 	w.pass(quota.Second)
 	if err := w.amend(Change{Key: w.askUnder("pro", 0).Key, ID: "order", TopUp: tokens(5000)}); err != nil {
@@ -23,7 +23,7 @@ func (w *world) askUnder(plan string, cost int) Ask {
 	return w.ask(cost, customer("plan="+plan+",user=ann")...)
 }
 
-func TestADowngradeTakesNoCreditForEarlierUsage(t *testing.T) {
+func TestADowngradeChargesNoEarlierUsageToTheBalance(t *testing.T) {
 	inMemory := func(s *site, a Ask) Outcome {
 		a.Need = 0
 		return s.clerk.Alone(s.w.now, []Ask{a}, true)[0]
@@ -48,7 +48,7 @@ func TestADowngradeTakesNoCreditForEarlierUsage(t *testing.T) {
 		}},
 	} {
 		t.Run(name, func(t *testing.T) {
-			w, eu := creditWorld(t, path.settings)
+			w, eu := prepaidWorld(t, path.settings)
 			large := w.askUnder("pro", 3000)
 			large.Reserves = true
 			refund := w.askUnder("pro", -500)

@@ -149,20 +149,20 @@ func describePlan(c *quoratev1.Customer) string {
 
 func figures(c *quoratev1.Customer) []figure {
 	b := usageOf(c)
-	credit := figure{"Balance", amount(balance(b)), "covers usage beyond the limit, and carries over"}
+	prepaid := figure{"Balance", amount(balance(b)), "covers usage beyond the limit, and carries over"}
 	remaining := figure{"Left", amount(left(b)), "across all regions"}
 	switch {
 	case balance(b) < 0:
-		credit.Note = "overdrawn by late charges"
+		prepaid.Note = "overdrawn by late charges"
 	case b.GetPrepaid():
-		credit.Note = "remaining prepaid credit"
+		prepaid.Note = "remaining prepaid credit"
 	case balance(b) > 0 && left(b) > 0:
 		remaining.Note = "limit and balance combined"
 	}
 	if b.GetPrepaid() {
-		return []figure{credit}
+		return []figure{prepaid}
 	}
-	all := []figure{{"Used", amount(spent(b)), "of " + number(c.GetLimit())}, credit, remaining}
+	all := []figure{{"Used", amount(spent(b)), "of " + number(c.GetLimit())}, prepaid, remaining}
 	if c.GetLimit() > 0 {
 		all[0].Note += " (" + percent(usedOf(b)) + ")"
 	}

@@ -77,7 +77,7 @@ func (j *journal) leaveGaps(s *step, clock quota.Micros) {
 		j.widenGap(everyLimit, gap{at: s.now.clock, lasts: s.lasts})
 	}
 	for _, c := range s.changes {
-		g := gap{version: s.version, at: s.lastAdvance(), lasts: c.lasts}
+		g := gap{version: s.version, at: s.lastStepAt(), lasts: c.lasts}
 		switch {
 		case j.isOver(g, clock):
 		case c.limit.isOwn():

@@ -232,7 +232,7 @@ func (j *journal) traceBack(t *timeline, newest counted, clock quota.Micros) kno
 // ifRecent returns c, or nil if it has expired. lasts is the longest inUseFor of the key's later limits, which can keep
 // c alive for longer than c.lasts.
 func (j *journal) ifRecent(c *change, lasts, clock quota.Micros) *change {
-	if c == nil || j.timeLeft(c.version(), c.edit.lastAdvance(), max(c.lasts, lasts), clock) == 0 {
+	if c == nil || j.timeLeft(c.version(), c.edit.lastStepAt(), max(c.lasts, lasts), clock) == 0 {
 		return nil
 	}
 	return c

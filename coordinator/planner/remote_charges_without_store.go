@@ -9,13 +9,13 @@ import (
 )
 
 // An agent that cannot reach its store makes remote charges without a session: for requests that its part of the
-// region's share cannot pay, and to repay hits that it has admitted on credit. They never lead to a lease, which the
+// region's share cannot pay, and to repay its unpaid hits. They never lead to a lease, which the
 // region could not store, and they are no sign that the store works. Only they are made for windows too, and only they
 // can be approved from a tally (tallies.go).
 
 // These keep a flood of new clients in that region from delaying the leases of the others.
 const (
-	// withoutStoreInterval is how often its charges may bring a new key. The agent admits further ones on credit.
+	// withoutStoreInterval is how often its charges may bring a new key. The agent admits further ones unpaid.
 	withoutStoreInterval = quota.Second / 1000
 	// withoutStoreDelay is how long the planner may take to look at such a key.
 	withoutStoreDelay = quota.Second

@@ -35,12 +35,12 @@ func TestAChargeNeedsNoSessionFromVersion13(t *testing.T) {
 	}
 }
 
-func TestOnlyAnOldCreditOfAnUnusedKeyIsWaived(t *testing.T) {
+func TestOnlyAnOldUnpaidHitOfAnUnusedKeyIsWaived(t *testing.T) {
 	d := newChargeDesk(t, document(2, "minute", 2, "0.9"))
 	d.charge("ap", withoutSession(quota.ForOldCredit))
 	d.wantSent("an unused key", "waived")
 	d.charge("ap", withoutSession(quota.ForCredit))
-	d.wantSent("a recent credit", "paid")
+	d.wantSent("a recent unpaid hit", "paid")
 	d.charge("ap", withoutSession(quota.ForOldCredit))
 	d.wantSent("a key in use", "paid")
 }

@@ -62,7 +62,7 @@ type ChargePurpose uint8
 const (
 	// ForRequest pays for a request that waits.
 	ForRequest ChargePurpose = iota
-	// ForCredit repays a hit that an agent has admitted on credit. The agent's own region may pay that, too.
+	// ForCredit repays a hit that an agent has admitted unpaid. The agent's own region may pay that, too.
 	ForCredit
 	// ForOldCredit is ForCredit after so long that an unused limit has refilled the hit. The leader may waive it.
 	ForOldCredit
@@ -96,7 +96,7 @@ const (
 	ChargePaid
 	// ChargeDenied means that there were too few tokens.
 	ChargeDenied
-	// ChargeWaived ends an old credit without a payment, because nobody uses its key.
+	// ChargeWaived ends an old unpaid hit without a payment, because nobody uses its key.
 	ChargeWaived
 	// ChargeApproved admits a charge without a session that no bucket could pay. The leader has counted it against what
 	// is stranded in the sender's store. It needs ServingVersion.

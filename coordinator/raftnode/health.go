@@ -89,8 +89,8 @@ func (r *replicas) of(id raft.ServerID, term uint64) replica {
 	return replica{}
 }
 
-// advancedWithin reports whether a follower that is behind has stored entries within the last d.
-func (r *replicas) advancedWithin(d time.Duration) bool {
+// progressedWithin reports whether a follower that is behind has stored entries within the last d.
+func (r *replicas) progressedWithin(d time.Duration) bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	return time.Since(r.catchingUp) < d

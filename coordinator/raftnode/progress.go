@@ -37,7 +37,7 @@ func (p *progress) note(busy bool) {
 // Progresses reports whether the state machine is applying an entry or has just done so, or whether a follower is
 // catching up. If the quorum depends on that follower, commits wait for it, and another leader would be no faster.
 func (n *Node) Progresses() bool {
-	if n.replicas.advancedWithin(n.cfg.Timeouts.Stall) {
+	if n.replicas.progressedWithin(n.cfg.Timeouts.Stall) {
 		return true
 	}
 	p := &n.progress

@@ -35,8 +35,8 @@ func (o *offenders) withCounter(fn func(now time.Duration, c *strikes.Counter)) 
 	fn(o.now(), o.counter)
 }
 
-// advanceTerm discards the strikes of earlier terms, because another leader may have pardoned them.
-func (o *offenders) advanceTerm(term uint64) {
+// enterTerm discards the strikes of earlier terms, because another leader may have pardoned them.
+func (o *offenders) enterTerm(term uint64) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	if term > o.term {
@@ -84,7 +84,7 @@ func (s bansService) ReportOffenders(
 	if sender.GetCluster() != cluster {
 		return nil, s.toStatus(fmt.Errorf("%w: this is cluster %s, not %q", ErrSender, cluster, sender.GetCluster()))
 	}
-	s.offenders.advanceTerm(term)
+	s.offenders.enterTerm(term)
 	limits := banningLimits(set)
 	for _, m := range req.GetOffenders() {
 		// The agent's rules may differ from the leader's, which are authoritative.

@@ -63,7 +63,7 @@ func TestDialectChoosesDefaults(t *testing.T) {
 			"token_bucket, counts denied to -50", 1,
 		},
 		{
-			"only buckets have advances", envoyproxy, limit("unit: day, quota: {on_cold_start: admit}"),
+			"only buckets have overdrafts", envoyproxy, limit("unit: day, quota: {on_cold_start: admit}"),
 			"token_bucket, counts denied to -50", 1,
 		},
 		{"its own debt", envoyproxy, limit("unit: day, quota: {max_debt: 7}"), "token_bucket, counts denied to -7", 1},

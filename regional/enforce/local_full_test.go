@@ -162,8 +162,8 @@ func TestWhatLocalFullChargesAfterALongOutage(t *testing.T) {
 	w.wantPassing("a strict key owes one more burst at most", 1, "user=greedy")
 }
 
-// The first burst is an advance on the store's record. A client who leaves refill unused has repaid it.
-func TestLocalFullChargesNoAdvanceThatUnusedRefillHasRepaid(t *testing.T) {
+// The first burst is a surplus over the store's record. A client who leaves refill unused has repaid it.
+func TestLocalFullChargesNoSurplusThatUnusedRefillHasRepaid(t *testing.T) {
 	w := newWorld(t, localFullRules, func(c *Config) { c.WakeAfter = time.Minute })
 	w.now += time.Second
 	w.fail = ErrStoreDown

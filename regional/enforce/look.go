@@ -74,8 +74,8 @@ func (t *task) look(ctx context.Context) error {
 		switch {
 		case it.v.Admitted:
 			it.state = fits
-		case maxAdvance(it) > 0:
-			it.state = advanced
+		case maxOverdraft(it) > 0:
+			it.state = onOverdraft
 		default:
 			it.state = short
 			t.lookAtRefusal(it)
@@ -122,7 +122,7 @@ func (t *task) lookLocally() {
 		b.Now = quota.MicrosOf(t.now) // also before the outage began: a look has not waited for that
 		for _, it := range t.enforced.items {
 			v := t.judgeLocally(b, it, t.onStoreFailure(it))
-			v.Admitted = v.Admitted || t.mayGetCredit(it)
+			v.Admitted = v.Admitted || t.mayAdmitUnpaid(it)
 			it.setVerdict(&v, local)
 		}
 	})

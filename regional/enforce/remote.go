@@ -39,7 +39,7 @@ type Remote struct {
 	reserves  remotecharge.Reserves
 	risks     remotecharge.Risks
 	ahead     remotecharge.LeasesAhead
-	credits   *remotecharge.Credits
+	unpaid    *remotecharge.UnpaidHits
 	approvals *remotecharge.Approvals
 }
 
@@ -53,7 +53,8 @@ func newRemote(e *Enforcer, cfg *RemoteConfig) *Remote {
 	client := remotecharge.NewClient(cfg.Process)
 	return &Remote{
 		cfg: *cfg, e: e, client: client,
-		credits: remotecharge.NewCredits(e.cfg.MaxLocalKeys, client), approvals: remotecharge.NewApprovals(e.cfg.MaxLocalKeys),
+		unpaid:    remotecharge.NewUnpaidHits(e.cfg.MaxLocalKeys, client),
+		approvals: remotecharge.NewApprovals(e.cfg.MaxLocalKeys),
 	}
 }
 
@@ -62,7 +63,7 @@ func (r *Remote) SetUp(isUp bool) { r.client.SetUp(isUp) }
 
 // Unsent returns the charges and results for the leader, each once.
 func (r *Remote) Unsent() quota.RemoteCharges {
-	r.credits.Repay(r.cfg.Now(), repayer{r})
+	r.unpaid.Repay(r.cfg.Now(), repayer{r})
 	charges := r.client.Unsent(r.cfg.Now())
 	for i := range charges {
 		charges[i].StoreAway = charges[i].ID.Session == 0 && r.e.outage.HasJustFailed(r.cfg.Now())

@@ -36,10 +36,10 @@ type remoteState struct {
 	longestWait time.Duration
 	// withoutStore says that its last charges were made by the in-memory fallback.
 	withoutStore bool
-	// hasLeftFallback says that the fallback has sent it back to the store, and credited for which keys it has given a
-	// credit then.
+	// hasLeftFallback says that the fallback has sent it back to the store, and unpaidKeys for which keys it has
+	// admitted an unpaid hit then.
 	hasLeftFallback bool
-	credited        []quota.Key
+	unpaidKeys      []quota.Key
 }
 
 // chargeOf returns the request's charge for a key, nil if it has made none.
@@ -307,11 +307,11 @@ func (t *task) awaitCharge(ctx context.Context) stage {
 }
 
 // applyPayment sets and returns it.paidRemotely: whether a payment of the request may replace a take of the item now.
-// A credit that the request has got is as good.
+// An unpaid hit that the request has got is as good.
 func (t *task) applyPayment(it *item) bool {
 	charge := t.remote.chargeOf(it.ask.Key)
 	isCovered := charge != nil && !it.budget && charge.Covers(t.e.remote.cfg.Now(), t.claimOf(it))
-	it.paidRemotely = isCovered || slices.Contains(t.remote.credited, it.ask.Key)
+	it.paidRemotely = isCovered || slices.Contains(t.remote.unpaidKeys, it.ask.Key)
 	return it.paidRemotely
 }
 
@@ -355,7 +355,7 @@ func (t *task) endCharges() {
 
 // userOf returns the item that a charge has paid for, nil if it has admitted nothing.
 func (t *task) userOf(charge *remotecharge.Charge) *item {
-	if slices.Contains(t.remote.credited, charge.ID.Key) {
+	if slices.Contains(t.remote.unpaidKeys, charge.ID.Key) {
 		return nil
 	}
 	for _, it := range t.enforced.items {

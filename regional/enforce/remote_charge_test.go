@@ -289,7 +289,7 @@ func TestAPaymentIsLostIfAnotherLimitDeniesMeanwhile(t *testing.T) {
 	w.wantLevel("user=ann", 0)
 }
 
-func TestAFailedAdvanceRefundsNoPayment(t *testing.T) {
+func TestAFailedOverdraftRefundsNoPayment(t *testing.T) {
 	w := newRemoteWorld(t, "")
 	r := w.beginCharge(d("eager=x"))
 	w.takeBeside("eager=x", 300*quota.Token)
@@ -300,7 +300,7 @@ func TestAFailedAdvanceRefundsNoPayment(t *testing.T) {
 	w.wantLevel("user=ann", 0)
 }
 
-// overdraftTaken is a store in which other requests use up each advance first.
+// overdraftTaken is a store in which other requests use up each overdraft first.
 type overdraftTaken struct{ *world }
 
 func (s overdraftTaken) Take(ctx context.Context, t Take) (TakeResult, error) {

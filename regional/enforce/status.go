@@ -69,7 +69,7 @@ func (it *item) reason() Reason {
 		return DelayTooLong
 	case it.basis == local:
 		return StoreDegraded
-	case it.state == advanced:
+	case it.state == onOverdraft:
 		return ColdStart
 	case it.v.Holding == bucket.OnHold, it.v.Holding == bucket.Denied, it.v.Holding == bucket.Allowed:
 		return CoordinatorUnreachable

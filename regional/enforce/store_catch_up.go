@@ -25,14 +25,14 @@ func (t *task) storeAnswers() bool {
 func (t *task) isLeftToStore(it *item) bool { return it.budget && it.over() && t.storeAnswers() }
 
 // leaveBudgetsToStore prepares a store call for a request that the fallback denies, if the store can decide its budgets,
-// and credits can pay for its rate limits. It reports whether it has, which is at most once for a request.
+// and unpaid hits cover its rate limits. It reports whether it has, which is at most once for a request.
 func (t *task) leaveBudgetsToStore() (ok bool) {
 	items := t.enforced.items
 	if t.remote.hasLeftFallback || !slices.ContainsFunc(items, t.isLeftToStore) || t.owesAny() {
 		return false
 	}
 	isDenied := func(it *item) bool {
-		return it.count.early != "" || it.over() && !it.budget && !t.mayGetCredit(it)
+		return it.count.early != "" || it.over() && !it.budget && !t.mayAdmitUnpaid(it)
 	}
 	t.e.outage.Step(t.now, t.e.agents(), func(b outage.Buckets) {
 		if slices.ContainsFunc(items, isDenied) {
@@ -40,8 +40,8 @@ func (t *task) leaveBudgetsToStore() (ok bool) {
 		}
 		for _, it := range items {
 			if it.over() && !it.budget {
-				t.giveCredit(b, it)
-				t.remote.credited = append(t.remote.credited, it.ask.Key)
+				t.admitUnpaid(b, it)
+				t.remote.unpaidKeys = append(t.remote.unpaidKeys, it.ask.Key)
 			}
 		}
 		ok = true

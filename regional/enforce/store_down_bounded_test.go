@@ -38,7 +38,7 @@ func (w *world) hearLent(keys ...quota.Key) {
 func TestABoundedPartRefillsAtItsOwnRateOnceTheOutageIsLong(t *testing.T) {
 	w := newBoundedWorld(t, 1)
 	w.fail = ErrStoreDown
-	w.wantAll("the advance", 60)
+	w.wantAll("the initial burst", 60)
 	w.hearLent()
 	w.now += 1200 * time.Millisecond
 	w.wantAll("other agents may not have noticed yet", 0)
@@ -53,7 +53,7 @@ func TestABoundedPartStartsFromWhatTheAgentHasSeen(t *testing.T) {
 	w.wantAll("half of the rest", 5)
 }
 
-func TestOnlyTheStoresLevelRenewsAnAdvance(t *testing.T) {
+func TestOnlyTheStoresLevelRenewsTheInitialBurst(t *testing.T) {
 	w := newBoundedWorld(t, 1)
 	k := key(w, d("user=ann"))
 	w.grant(k, 1, 0, 1, 0) // the share is lent, so the store repays nothing
@@ -88,7 +88,7 @@ func TestAShareThatIsKnownToBeLentStaysSoWithoutTheLeader(t *testing.T) {
 		w.comeBack(1)
 		w.now += time.Second
 		w.fail = ErrStoreDown
-		w.wantAll("the advance", 60)
+		w.wantAll("the initial burst", 60)
 		w.now += 10 * time.Second
 		w.wantAll(fmt.Sprint("lent: ", isLent), want)
 	}
@@ -123,14 +123,14 @@ func TestKeysBeyondTheTableGetNoBoundedPart(t *testing.T) {
 	w.wantAll("the first was charged and forgotten", 60)
 }
 
-// newCreditWorld has no store, and no share of its limit of 2 a minute.
-func newCreditWorld(t *testing.T) *remoteWorld {
+// newUnpaidHitWorld has no store, and no share of its limit of 2 a minute.
+func newUnpaidHitWorld(t *testing.T) *remoteWorld {
 	w := newRemoteWorldAt(t, quota.NewestVersion, remoteRules(2, "minute", ""))
 	w.fail = ErrStoreDown
 	return w
 }
 
-// answerRepayment lets the agent repay its one credit, and returns the purpose of that charge.
+// answerRepayment lets the agent repay its one unpaid hit, and returns the purpose of that charge.
 func (w *remoteWorld) answerRepayment(outcome quota.ChargeOutcome) quota.ChargePurpose {
 	w.t.Helper()
 	charges := w.e.Remote().Unsent().Charges
@@ -149,7 +149,7 @@ func TestARemoteChargePaysWithoutStoreOrSession(t *testing.T) {
 		quota.ChargeDenied:   {"denied"},
 		quota.ChargeDeclined: {"credit", "declined"},
 	} {
-		w := newCreditWorld(t)
+		w := newUnpaidHitWorld(t)
 		r := w.begin(d("user=ann"))
 		if len(r.charges) != 1 || r.charges[0].ID.Session != 0 {
 			t.Fatalf("have the charges %+v, want one without a session", r.charges)
@@ -161,7 +161,7 @@ func TestARemoteChargePaysWithoutStoreOrSession(t *testing.T) {
 }
 
 func TestARequestThatTheStoreDecidesWhileItCatchesUpIsNotDegraded(t *testing.T) {
-	w := newCreditWorld(t)
+	w := newUnpaidHitWorld(t)
 	w.e.Lost(w.now, 0)
 	w.now += 2 * time.Second
 	w.comeBack(4)
@@ -175,15 +175,15 @@ func TestARequestThatTheStoreDecidesWhileItCatchesUpIsNotDegraded(t *testing.T) 
 	}
 }
 
-func TestOnlyAPaymentRenewsACredit(t *testing.T) {
-	w := newCreditWorld(t)
+func TestOnlyAPaymentAllowsAnotherUnpaidHit(t *testing.T) {
+	w := newUnpaidHitWorld(t)
 	w.e.Remote().SetUp(false)
 	ask := func(what string, over bool, hits uint64) {
 		t.Helper()
 		w.want(what, over, w.begin(d("user=ann", hits)).finish())
 	}
 	ask("more than a hit", true, 2)
-	ask("the credit", false, 1)
+	ask("the unpaid hit", false, 1)
 	ask("a second one", true, 1)
 
 	w.now += 10 * time.Second
@@ -195,7 +195,7 @@ func TestOnlyAPaymentRenewsACredit(t *testing.T) {
 	w.answerRepayment(quota.ChargeDenied)
 	w.now += 30 * time.Second
 	if purpose := w.answerRepayment(quota.ChargePaid); purpose != quota.ForCredit {
-		t.Errorf("a credit of 40 s is repaid with the purpose %d", purpose)
+		t.Errorf("an unpaid hit of 40 s is repaid with the purpose %d", purpose)
 	}
 	w.e.Remote().SetUp(false)
 	ask("after the payment", false, 1)
@@ -203,13 +203,13 @@ func TestOnlyAPaymentRenewsACredit(t *testing.T) {
 	w.now += time.Hour
 	w.e.Remote().SetUp(true)
 	if purpose := w.answerRepayment(quota.ChargeWaived); purpose != quota.ForOldCredit {
-		t.Errorf("a credit of an hour is repaid with the purpose %d", purpose)
+		t.Errorf("an unpaid hit of an hour is repaid with the purpose %d", purpose)
 	}
 	w.wantCounted("credit", "repaid", "credit", "waived")
 }
 
-func TestAnUnpaidCreditDeniesNothingThatABucketPays(t *testing.T) {
-	w := newCreditWorld(t)
+func TestAnUnpaidHitDeniesNothingThatABucketPays(t *testing.T) {
+	w := newUnpaidHitWorld(t)
 	w.timeLeft = 20 * time.Millisecond
 	w.want("a caller who cannot wait", false, w.begin(d("user=ann")).finish())
 	w.timeLeft = time.Second
@@ -219,8 +219,8 @@ func TestAnUnpaidCreditDeniesNothingThatABucketPays(t *testing.T) {
 	w.want("one who can", false, r.finish())
 }
 
-func TestADryRunKnowsOfCredits(t *testing.T) {
-	w := newCreditWorld(t)
+func TestADryRunKnowsOfUnpaidHits(t *testing.T) {
+	w := newUnpaidHitWorld(t)
 	w.e.Remote().SetUp(false)
 	for _, over := range []bool{false, true} {
 		look, err := w.e.Look(t.Context(), w.now, Request{Domain: "api", Descriptors: []Descriptor{d("user=ann")}})
@@ -269,7 +269,7 @@ func TestAStoreThatWorksInPartDoesNotHandOutTheRefillOfMemory(t *testing.T) {
 	w.want("such a key has the store's whole bucket", false, w.decide(60, d("user=bob")))
 }
 
-// The agent forgets the bucket of a share that an edit has ended, so the old rules would find a new advance each time.
+// The agent forgets the bucket of a share that an edit has ended, so the old rules would find a new burst each time.
 func TestARequestThatHasWaitedGetsNoPartOfAShareThatHasEnded(t *testing.T) {
 	w := newBoundedWorld(t, 1)
 	w.slow = func() { w.adopt(strings.Replace(boundedRules, "standing_share: 1", "standing_share: 0", 1)) }

@@ -17,7 +17,7 @@ import (
 //  1. the agent's part of the region's share;
 //  2. a remote charge. It names no session, because the region's ends some seconds into the outage. If no bucket can
 //     pay it, the leader approves it from a tally of what is stranded in this region (store_down_approvals.go);
-//  3. a credit of one hit, if no remote charge can be made or none is answered. A remote charge repays it later.
+//  3. one unpaid hit, if no remote charge can be made or none is answered. A remote charge repays it later.
 //
 // Each can exceed the limit only by a constant: docs/guarantees.md adds them up.
 
@@ -81,8 +81,9 @@ func (t *task) isPayable(it *item) bool {
 	return t.timeLeft(t.longestChargeWait(it)) > t.transit()
 }
 
-// mayBePaidElsewhere reports whether an item may get a remote charge or a credit. After the leader has denied a charge,
-// its key gets neither for half of the time in which the cost refills, so that a spent client does not occupy it.
+// mayBePaidElsewhere reports whether an item may get a remote charge or an unpaid hit. After the leader has denied a
+// charge, its key gets neither for half of the time in which the cost refills, so that a spent client does not occupy
+// it.
 func (t *task) mayBePaidElsewhere(it *item) bool {
 	if t.e.remote == nil || !t.hasBoundedPolicy(it) || t.admissionPolicy(it) == rules.OnStoreFailureDeny {
 		return false
@@ -115,8 +116,8 @@ func (t *task) resumeWithoutStore() stage {
 	return stageFallBack
 }
 
-// mayGetCredit reports whether an item that nothing has paid for may be admitted all the same.
-func (t *task) mayGetCredit(it *item) bool {
+// mayAdmitUnpaid reports whether an item that nothing has paid for may be admitted all the same.
+func (t *task) mayAdmitUnpaid(it *item) bool {
 	a := &it.ask
 	if !t.mayBePaidElsewhere(it) || it.count.early != "" || len(a.Key) > quota.MaxChargedKey {
 		return false
@@ -126,23 +127,23 @@ func (t *task) mayGetCredit(it *item) bool {
 			return false
 		}
 	}
-	return a.Cost > 0 && a.Cost <= it.hit() && t.e.remote.credits.MayGive(a.Key)
+	return a.Cost > 0 && a.Cost <= it.hit() && t.e.remote.unpaid.MayAdd(a.Key)
 }
 
 // hit returns the cost of one hit.
 func (it *item) hit() quota.Tokens { return it.limit.Cost(quota.Token) }
 
-// giveCredit records that an item is admitted on credit. The credit is old when an unused limit has had the time to
-// fill, and then to refill a hit for every agent of every region.
-func (t *task) giveCredit(b outage.Buckets, it *item) {
+// admitUnpaid records that an item is admitted before its payment. The hit is old when an unused limit has had the time
+// to fill, and then to refill a hit for every agent of every region.
+func (t *task) admitUnpaid(b outage.Buckets, it *item) {
 	r := t.e.remote
 	a := &it.ask
 	if t.isBounded(it) {
 		b.BeginSaving(a)
 	}
-	allCredits := a.Cost * quota.Tokens(t.e.agents()) * quota.Tokens(max(1, len(t.snap.Shares)))
-	age, _ := remotecharge.Steady(it.limit.Capacity).TimeTo(-min(allCredits, quota.MaxTokens), it.limit.Burst)
-	r.credits.Give(t.now, a.Key, a.Cost, t.now+age.Duration())
+	allUnpaid := a.Cost * quota.Tokens(t.e.agents()) * quota.Tokens(max(1, len(t.snap.Shares)))
+	age, _ := remotecharge.Steady(it.limit.Capacity).TimeTo(-min(allUnpaid, quota.MaxTokens), it.limit.Burst)
+	r.unpaid.Add(t.now, a.Key, a.Cost, t.now+age.Duration())
 	r.cfg.Count(quota.ChargeID{Key: a.Key, Cost: a.Cost}, "credit")
 	r.cfg.Send()
 }
@@ -150,7 +151,7 @@ func (t *task) giveCredit(b outage.Buckets, it *item) {
 // boundedAsk returns what an item asks of its in-memory bucket.
 func (t *task) boundedAsk(it *item) outage.BoundedAsk {
 	a := outage.BoundedAsk{Ask: &it.ask}
-	if t.e.remote == nil || t.e.remote.credits.Owes(it.ask.Key) {
+	if t.e.remote == nil || t.e.remote.unpaid.Has(it.ask.Key) {
 		a.SavesUpTo = it.hit()
 	}
 	return a

@@ -72,7 +72,7 @@ func (h *storedHint) addTo(v *budget.Verdict, limit quota.Tokens, now quota.Micr
 	}
 	v.Used = bounded(v.Used + booked)
 	v.AbovePlan = h.terms.AbovePlan(limit, booked)
-	if !v.LocalFirst { // otherwise it is part of the script's refund credit
+	if !v.LocalFirst { // otherwise it is part of the script's refund offset
 		v.Used -= v.AbovePlan
 	}
 }

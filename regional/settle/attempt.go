@@ -51,8 +51,8 @@ type attempt struct {
 	// chargedHere is true if the estimate may be in this agent's memory, so that its rate limits may be refunded early.
 	chargedHere bool
 	notBefore   quota.Micros // see awaitsCharge; 0 before it has its mark
-	// credits are what it has given to Config.CreditRefund.
-	credits []credit
+	// offsets are what it has given to Config.CreditRefund.
+	offsets []refundOffset
 }
 
 // newAttempt returns an attempt with one more mark, for some id.

@@ -13,11 +13,11 @@ import (
 // failures. So the agent that has charged refunds early, before it has written the mark. The rest of the settlement is
 // deferred as usual. If another attempt wins the mark, that one applies all of it, and the early refund is reversed.
 //
-// Budgets only get a temporary credit, which counts for admission and is never billed. Whichever agent receives the
+// Budgets only get a temporary offset, which counts for admission and is never billed. Whichever agent receives the
 // settlement grants it: behind a load balancer, each gets about as many refunds as it has admitted estimates.
 
-// credit is the refund of a deferred attempt to one budget.
-type credit struct {
+// refundOffset is the refund of a deferred attempt to one budget.
+type refundOffset struct {
 	key    quota.Key
 	amount quota.Tokens
 }
@@ -42,23 +42,23 @@ func (s *Settler) refundEarly(a *attempt) {
 		a.req.RatesRefunded = true
 		s.refunded[name] = a
 	}
-	if s.cfg.CreditRefund == nil || a.req.ChargedBy == "" { // only an estimate in some agent's memory is credited
+	if s.cfg.CreditRefund == nil || a.req.ChargedBy == "" { // only an estimate in some agent's memory is offset
 		return
 	}
 	for _, account := range a.req.Accounts {
 		if d := a.req.Descriptors[account.Descriptor]; d.Refund && !account.Final {
 			amount := quota.Whole(*d.Hits) / quota.Tokens(max(1, account.Hits))
 			s.cfg.CreditRefund(account.Key, amount)
-			a.credits = append(a.credits, credit{account.Key, amount})
+			a.offsets = append(a.offsets, refundOffset{account.Key, amount})
 			s.refunded[name] = a
 		}
 	}
 }
 
-// withdrawCredits removes the temporary credits of an attempt that has ended.
-func (s *Settler) withdrawCredits(a *attempt) {
-	for _, c := range a.credits {
-		s.cfg.CreditRefund(c.key, -c.amount)
+// withdrawOffsets removes the temporary offsets of an attempt that has ended.
+func (s *Settler) withdrawOffsets(a *attempt) {
+	for _, offset := range a.offsets {
+		s.cfg.CreditRefund(offset.key, -offset.amount)
 	}
 }
 

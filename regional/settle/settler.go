@@ -127,7 +127,7 @@ func (s *Settler) Settle(ctx context.Context, id string, req enforce.Request) (e
 // finish applies an attempt that has won its mark. For any other, it reverses the early refund.
 func (s *Settler) finish(ctx context.Context, a *attempt, outcome string) (enforce.Decision, error) {
 	s.cfg.Count(outcome)
-	defer s.withdrawCredits(a)
+	defer s.withdrawOffsets(a)
 	if outcome == settled {
 		return s.cfg.Apply(context.WithoutCancel(ctx), a.req) // nobody else will
 	}
@@ -175,24 +175,24 @@ func (s *Settler) Retry(ctx context.Context) (dropped int, refusals []error) {
 			if a.adopted == 0 { // the coordinators offer the others again
 				dropped++
 			}
-			s.advanceQueue(true)
+			s.rotateQueue(true)
 			continue
 		}
 		outcome, err := a.claim(ctx, s.cfg.Marks)
 		if err != nil {
 			failures++
-			s.advanceQueue(false)
+			s.rotateQueue(false)
 			continue
 		}
 		failures = 0
 		if outcome == settled && s.awaitsCharge(a) {
-			s.advanceQueue(false)
+			s.rotateQueue(false)
 			continue
 		}
 		if _, err := s.finish(ctx, a, outcome); err != nil && !errors.Is(err, ErrRepeated) {
 			refusals = append(refusals, err)
 		}
-		s.advanceQueue(true)
+		s.rotateQueue(true)
 		if a.adopted != 0 {
 			s.cfg.Finished(a.adopted)
 		}
@@ -206,8 +206,8 @@ func (s *Settler) first() *attempt {
 	return s.queue[0]
 }
 
-// advanceQueue drops the first attempt if it has ended, and otherwise moves it to the back.
-func (s *Settler) advanceQueue(ended bool) {
+// rotateQueue drops the first attempt if it has ended, and otherwise moves it to the back.
+func (s *Settler) rotateQueue(ended bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	a := s.queue[0]

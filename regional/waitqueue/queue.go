@@ -149,7 +149,7 @@ func (t *ticket) giveWay() bool {
 		return false
 	}
 	t.queue.tickets.MoveAfter(t.at, elder)
-	t.queue.advance()
+	t.queue.promoteNext()
 	return true
 }
 
@@ -232,7 +232,7 @@ func (t *ticket) leave(now time.Duration) enforce.Decision {
 	wasHead := q.tickets.Front() == t.at
 	q.remove(t)
 	if wasHead {
-		q.advance()
+		q.promoteNext()
 	}
 	if q.isIdle(now) {
 		delete(qs.byName, t.name)
@@ -241,8 +241,8 @@ func (t *ticket) leave(now time.Duration) enforce.Decision {
 	return q.denial
 }
 
-// advance lets the first ticket take over from a head that has left.
-func (q *queue) advance() {
+// promoteNext lets the first ticket take over from a head that has left.
+func (q *queue) promoteNext() {
 	q.supply = nil
 	next := q.tickets.Front()
 	if next == nil {

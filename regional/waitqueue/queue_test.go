@@ -63,7 +63,7 @@ type plainQueue struct {
 	told map[*ticket]bool
 }
 
-func (p *plainQueue) advance() {
+func (p *plainQueue) promoteNext() {
 	if len(p.tickets) > 0 {
 		p.told[p.tickets[0]] = true
 		p.judged[p.tickets[0]] = true
@@ -109,7 +109,7 @@ func (c *comparison) step(kind, n int) {
 		p.tickets = slices.Delete(p.tickets, i, i+1)
 		p.denied = p.denied && i > 0
 	}
-	p.advance()
+	p.promoteNext()
 }
 
 func TestAQueueTellsWhatAPlainOneTells(t *testing.T) {

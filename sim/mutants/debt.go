@@ -42,7 +42,7 @@ var debtMutants = []Mutant{
 		Name:   "advance-without-end",
 		Breaks: "With on_cold_start: admit, a region may owe any amount before its first lease.",
 		Edits: []Edit{{
-			File: "regional/enforce/advance.go",
+			File: "regional/enforce/overdraft.go",
 			Old:  "max(it.limit.Burst-it.v.Capacity.Burst, it.ask.Debt)",
 			New:  "quota.MaxTokens",
 		}},

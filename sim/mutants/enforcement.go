@@ -78,14 +78,14 @@ var localFullMutants = []Mutant{{
 	}},
 	Test: Test{Package: "regional/enforce", Name: "TestLocalFullGainsNothingWhileItsShareIsLent"},
 }, {
-	Name:   "full-advance-never-repaid",
+	Name:   "full-surplus-never-repaid",
 	Breaks: "After a long outage, a customer far below the limit still owes the first burst.",
 	Edits: []Edit{{
 		File: "regional/enforce/internal/outage/bucket_optimistic.go",
 		Old:  "f.surplus - repaid",
 		New:  "f.surplus",
 	}},
-	Test: Test{Package: "regional/enforce", Name: "TestLocalFullChargesNoAdvanceThatUnusedRefillHasRepaid"},
+	Test: Test{Package: "regional/enforce", Name: "TestLocalFullChargesNoSurplusThatUnusedRefillHasRepaid"},
 }}
 
 // generationMutants let a rate that has ended count again, or begin one anew that has not ended.

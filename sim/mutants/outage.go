@@ -2,22 +2,22 @@ package mutants
 
 // outageMutants break on_store_failure: bounded.
 var outageMutants = []Mutant{{
-	Name:   "credit-without-repayment",
-	Breaks: "An agent gives a key further hits on credit, although nobody has paid the first.",
+	Name:   "unpaid-hits-without-end",
+	Breaks: "An agent gives a key further unpaid hits, although nobody has paid the first.",
 	Edits: []Edit{{
-		File: "regional/enforce/internal/remotecharge/credit.go",
-		Old:  "c.byKey[k] == nil && len(c.byKey) < c.maxKeys",
-		New:  "len(c.byKey) < c.maxKeys",
+		File: "regional/enforce/internal/remotecharge/unpaid_hits.go",
+		Old:  "u.byKey[k] == nil && len(u.byKey) < u.maxKeys",
+		New:  "len(u.byKey) < u.maxKeys",
 	}},
 }, {
-	Name:   "advance-renewed-despite-debt",
+	Name:   "burst-renewed-despite-debt",
 	Breaks: "An agent forgets its bucket although the store is in debt, so each outage gives another burst.",
 	Edits: []Edit{{
 		File: "regional/enforce/internal/outage/probe.go",
 		Old:  "debt == 0 && f.owed == 0",
 		New:  "f.owed == 0",
 	}},
-	Test: Test{Package: "regional/enforce", Name: "TestOnlyTheStoresLevelRenewsAnAdvance"},
+	Test: Test{Package: "regional/enforce", Name: "TestOnlyTheStoresLevelRenewsTheInitialBurst"},
 }, {
 	Name:   "no-catch-up",
 	Breaks: "The first agent that finds the store again spends what the others have admitted from memory.",
@@ -28,14 +28,14 @@ var outageMutants = []Mutant{{
 	}},
 	Test: Test{Package: "sim/internal/world", Name: "TestARecoveredStoreDoesNotHandOutWhatMemoryHasSpent"},
 }, {
-	Name:   "advance-for-a-newcomer",
+	Name:   "burst-for-a-newcomer",
 	Breaks: "An agent that starts during an outage gives a spent client another burst.",
 	Edits: []Edit{{
 		File: "regional/enforce/internal/outage/bucket_bounded.go",
 		Old:  "if o.membership.joined {",
 		New:  "if o.hasPart() {",
 	}},
-	Test: Test{Package: "sim/internal/world", Name: "TestARestartedAgentGivesNoAdvance"},
+	Test: Test{Package: "sim/internal/world", Name: "TestARestartedAgentGivesNoInitialBurst"},
 }, {
 	Name:   "refill-beside-a-reservation",
 	Breaks: "A bucket refills the tokens that wait for a slow store, and then gets them back as well.",

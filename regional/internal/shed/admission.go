@@ -21,14 +21,14 @@ type QueueConfig struct {
 	Backpressure bool
 }
 
-// AdmissionQueue is where the requests of one front end, gRPC or HTTP, wait for a credit from the Gate. It has a FIFO
+// AdmissionQueue is where the requests of one front end, gRPC or HTTP, wait for a permit from the Gate. It has a FIFO
 // for each priority, so that a flood of checks does not delay settlements. It is safe for concurrent use.
 //
 // A front end calls Arrive before it reads a request, may call Refuses to shed it before the costly decoding, and
 // calls Enter before it decides it.
 type AdmissionQueue struct {
 	gate *Gate
-	pool *creditPool
+	pool *permitPool
 	cfg  QueueConfig
 	// shedding says that one of the FIFOs sheds. It can be read without the gate's lock.
 	shedding atomic.Bool
@@ -55,7 +55,7 @@ func (g *Gate) NewQueue(cfg QueueConfig) *AdmissionQueue {
 	return a
 }
 
-func (p *creditPool) newQueue(cfg QueueConfig) *AdmissionQueue {
+func (p *permitPool) newQueue(cfg QueueConfig) *AdmissionQueue {
 	a := &AdmissionQueue{gate: p.gate, pool: p, cfg: cfg}
 	for kind := range kinds {
 		a.byKind[kind] = fifo{kind: kind, highWater: cfg.Capacity * 7 / 8}
@@ -91,7 +91,7 @@ func (a *AdmissionQueue) Refuses(kind Kind) bool {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	q.rollPeriod(g.now())
-	ahead := len(q.waiters) + q.expected - a.pool.credits
+	ahead := len(q.waiters) + q.expected - a.pool.permits
 	if !q.shedding || ahead < q.targetLength() {
 		q.expected++
 		return false
@@ -120,8 +120,8 @@ func (a *AdmissionQueue) join(ctx context.Context, kind Kind, offered time.Durat
 	if !g.running {
 		return nil, nil
 	}
-	if a.pool.credits > 0 {
-		a.pool.spendCredit()
+	if a.pool.permits > 0 {
+		a.pool.spendPermit()
 		q.admitted++
 		return nil, nil
 	}

@@ -3,14 +3,14 @@
 // mistaken for a Redis outage. If a queue does not drain, its excess is shed: answered with ErrOverloaded.
 //
 //	gRPC ──► AdmissionQueue ──┐
-//	                          ├── one credit each ──► [queue of a congested shard] ──► decision ──► Redis
+//	                          ├── one permit each ──► [queue of a congested shard] ──► decision ──► Redis
 //	HTTP ──► AdmissionQueue ──┘          ▲                         ▲                                  │
 //	                                     └───────── Gate ──────────┴──── headroom in the next batch ──┘
 //
-// A credit is the permission to start one decision. The Gate issues credits in scheduling rounds, which have nothing to
+// A permit lets one decision start. The Gate issues permits in scheduling rounds, which have nothing to
 // do with a budget's Round. It issues no more than fit into the next Redis batch, and between rounds it waits at a
 // Barrier until the CPU has caught up. So the slower of the two sets the pace, and there is no capacity to configure.
-// Credits are not returned, so a request that goes on to wait for tokens holds up no other.
+// Permits are not returned, so a request that goes on to wait for tokens holds up no other.
 //
 // A queue absorbs a burst, or a pause of Redis. It begins to shed when it is long and has not been empty for a second,
 // as in CoDel, or when a check has spent half of its timeout in it. It stops when it sheds less than about 5 %.

@@ -53,7 +53,7 @@ type waiter struct {
 	arrived time.Duration
 	// softDeadline is when it is shed if its queue is shedding. It is not after hardDeadline.
 	softDeadline time.Duration
-	// hardDeadline is when it must leave the queue, either shed or admitted without a credit.
+	// hardDeadline is when it must leave the queue, either shed or admitted without a permit.
 	hardDeadline time.Duration
 }
 
@@ -93,7 +93,7 @@ func (q *fifo) targetLength() int {
 }
 
 // expire removes the waiters that are past a deadline or above highWater, and returns those that are shed. Unless the
-// queue is shedding, two kinds are admitted without a credit instead: costs and settlements, which must be billed,
+// queue is shedding, two kinds are admitted without a permit instead: costs and settlements, which must be billed,
 // and checks that were delayed by a Redis stall, which their rule's on_store_failure should decide.
 func (q *fifo) expire(now time.Duration, lastStall stall) (rejected []waiter) {
 	excess := len(q.waiters) - q.highWater

@@ -12,13 +12,13 @@ import (
 var ErrOverloaded = errors.New("overloaded: the request was not decided")
 
 const (
-	// creditsPerProcessor keeps a processor busy for a few milliseconds.
-	creditsPerProcessor = 64
+	// permitsPerProcessor keeps a processor busy for a few milliseconds.
+	permitsPerProcessor = 64
 	// A decision spans four or five rounds, which can exceed a short timeout such as Envoy's default of 20 ms. So while
-	// requests that may queue for less than shortMaxWait are shed, rounds have fewer credits and end sooner. Otherwise
+	// requests that may queue for less than shortMaxWait are shed, rounds have fewer permits and end sooner. Otherwise
 	// the admitted requests would time out too.
 	shortMaxWait                  = 25 * time.Millisecond
-	shortRoundCreditsPerProcessor = 16
+	shortRoundPermitsPerProcessor = 16
 	// pollInterval is the pause between two rounds while Redis has no headroom.
 	pollInterval = time.Millisecond
 )
@@ -36,23 +36,23 @@ type Config struct {
 	Shards Shards
 }
 
-// Gate is the scheduler that limits how fast an agent starts decisions. Each round, it issues credits to the
-// admission queues, one for each request that may start. With 2 processors a round has 128 credits, but only 40 if
+// Gate is the scheduler that limits how fast an agent starts decisions. Each round, it issues permits to the
+// admission queues, one for each request that may start. With 2 processors a round has 128 permits, but only 40 if
 // the next Redis batch has headroom for 40. It admits everything while Run is not running.
 type Gate struct {
 	cfg Config
-	// fullRound is the number of credits in a round if Redis has enough headroom.
+	// fullRound is the number of permits in a round if Redis has enough headroom.
 	fullRound int
 	start     time.Time
 	wake      chan struct{}
 	waited    waitTimes   // since the last report
 	congested atomic.Bool // some shard is
 
-	mu        sync.Mutex // also guards the credit pools and the admission queues
+	mu        sync.Mutex // also guards the permit pools and the admission queues
 	newRound  sync.Cond
 	running   bool
 	lastRound time.Duration
-	pool      creditPool // for the agent as a whole
+	pool      permitPool // for the agent as a whole
 	shards    []shard    // empty for a single server
 
 	shed          [kinds]int // requests shed since the last report
@@ -63,7 +63,7 @@ type Gate struct {
 func New(cfg Config) *Gate {
 	g := &Gate{
 		cfg:       cfg,
-		fullRound: creditsPerProcessor * cfg.Processors,
+		fullRound: permitsPerProcessor * cfg.Processors,
 		start:     time.Now(),
 		wake:      make(chan struct{}, 1),
 	}
@@ -80,7 +80,7 @@ func New(cfg Config) *Gate {
 
 func (g *Gate) now() time.Duration { return time.Since(g.start) }
 
-// Run hands out credits until ctx ends. Then it admits all that still queue.
+// Run hands out permits until ctx ends. Then it admits all that still queue.
 func (g *Gate) Run(ctx context.Context) {
 	defer g.stop()
 	for {
@@ -125,10 +125,10 @@ func (g *Gate) askForRound() {
 	}
 }
 
-// round renews the credits, and serves the queues. redisIsFull says that no server has headroom.
+// round renews the permits, and serves the queues. redisIsFull says that no server has headroom.
 func (g *Gate) round() (redisIsFull, shardHasWaiters bool) {
 	g.mu.Lock()
-	credits, batch := g.pool.sizeOfRound()
+	permits, batch := g.pool.sizeOfRound()
 	g.mu.Unlock()
 	headroom, stalled := g.cfg.Headroom(batch)
 	g.mu.Lock()
@@ -141,7 +141,7 @@ func (g *Gate) round() (redisIsFull, shardHasWaiters bool) {
 	g.running = true
 	g.lastRound = now
 	shardHasWaiters = g.serveShards(now)
-	if waiting := g.pool.round(now, min(headroom, credits), stalled); waiting {
+	if waiting := g.pool.round(now, min(headroom, permits), stalled); waiting {
 		g.askForRound()
 	}
 	g.newRound.Broadcast()

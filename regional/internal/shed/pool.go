@@ -6,34 +6,34 @@ import (
 	"time"
 )
 
-// creditPool holds the credits of the current round for one resource, and the admission queues that compete for them.
+// permitPool holds the permits of the current round for one resource, and the admission queues that compete for them.
 // The agent as a whole has one, and so has each shard of a Redis Cluster. The gate's lock guards it.
-type creditPool struct {
+type permitPool struct {
 	gate     *Gate
 	queues   []*AdmissionQueue
 	turn     int   // index of the admission queue that is served next
-	credits  int   // left in this round; 0 while any request waits
-	lowWater int   // at this many credits the next round is requested, so that they seldom run out
+	permits  int   // left in this round; 0 while any request waits
+	lowWater int   // at this many permits the next round is requested, so that they seldom run out
 	stall    stall // the resource's most recent one
 }
 
-// sizeOfRound returns the maximum credits of the next round, and how many requests may wait for the next Redis batch.
-func (p *creditPool) sizeOfRound() (credits, batch int) {
+// sizeOfRound returns the maximum permits of the next round, and how many requests may wait for the next Redis batch.
+func (p *permitPool) sizeOfRound() (permits, batch int) {
 	if !slices.ContainsFunc(p.queues, (*AdmissionQueue).shedsShortDeadlines) {
 		return p.gate.fullRound, math.MaxInt
 	}
-	credits = shortRoundCreditsPerProcessor * p.gate.cfg.Processors
-	return credits, 2 * credits
+	permits = shortRoundPermitsPerProcessor * p.gate.cfg.Processors
+	return permits, 2 * permits
 }
 
-// round replaces the credits, sheds the requests that have waited too long, and admits others in order of priority. It
+// round replaces the permits, sheds the requests that have waited too long, and admits others in order of priority. It
 // reports whether any still wait.
-func (p *creditPool) round(now time.Duration, credits int, stalled time.Duration) (waiting bool) {
+func (p *permitPool) round(now time.Duration, permits int, stalled time.Duration) (waiting bool) {
 	if stalled > 0 {
 		p.stall = stall{from: now - stalled, until: now}
 	}
-	p.credits = max(0, credits)
-	p.lowWater = p.credits / 4
+	p.permits = max(0, permits)
+	p.lowWater = p.permits / 4
 	for _, a := range p.queues {
 		a.expire(now)
 	}
@@ -47,9 +47,9 @@ func (p *creditPool) round(now time.Duration, credits int, stalled time.Duration
 	return waiting
 }
 
-// serve spends credits on one kind of requests. It goes round-robin, so that a flood over HTTP does not starve gRPC.
-func (p *creditPool) serve(kind Kind) {
-	for empty := 0; empty < len(p.queues) && p.credits > 0; {
+// serve spends permits on one kind of requests. It goes round-robin, so that a flood over HTTP does not starve gRPC.
+func (p *permitPool) serve(kind Kind) {
+	for empty := 0; empty < len(p.queues) && p.permits > 0; {
 		q := &p.queues[p.turn].byKind[kind]
 		p.turn = (p.turn + 1) % len(p.queues)
 		if len(q.waiters) == 0 {
@@ -57,19 +57,19 @@ func (p *creditPool) serve(kind Kind) {
 			continue
 		}
 		empty = 0
-		p.spendCredit()
+		p.spendPermit()
 		q.admitOldest()
 	}
 }
 
-func (p *creditPool) spendCredit() {
-	p.credits--
-	if p.credits == p.lowWater {
+func (p *permitPool) spendPermit() {
+	p.permits--
+	if p.permits == p.lowWater {
 		p.gate.askForRound()
 	}
 }
 
-func (p *creditPool) releaseAll() {
+func (p *permitPool) releaseAll() {
 	for _, a := range p.queues {
 		a.releaseAll()
 	}

@@ -38,7 +38,7 @@ const (
 
 // shard paces the requests for one primary while it is congested.
 type shard struct {
-	creditPool
+	permitPool
 	congested      atomic.Bool
 	congestedUntil time.Duration
 }
@@ -55,12 +55,12 @@ func (g *Gate) serveShards(now time.Duration) (waiting bool) {
 		if !g.cfg.Shards.Exists(i) && !s.congested.Load() {
 			continue
 		}
-		credits, batch := s.sizeOfRound()
+		permits, batch := s.sizeOfRound()
 		headroom, stalled := g.cfg.Shards.Headroom(i, batch)
 		if headroom > 0 && !s.congested.Load() {
 			continue
 		}
-		hasWaiters := s.round(now, min(headroom, credits), stalled)
+		hasWaiters := s.round(now, min(headroom, permits), stalled)
 		if hasWaiters || headroom <= 0 {
 			s.congestedUntil = now + congestedFor
 		}
@@ -104,7 +104,7 @@ func (a *AdmissionQueue) enterShard(ctx context.Context, shard int, kind Kind, o
 
 // joinShard is join for the queue of a shard. A full queue must not stop the front end from reading, since that would
 // delay the requests for other shards. So a check that overflows it is shed at once, unless the shard has stalled.
-// Any other overflow is admitted without a credit.
+// Any other overflow is admitted without a permit.
 func (a *AdmissionQueue) joinShard(
 	ctx context.Context, shard int, kind Kind, offered time.Duration,
 ) (<-chan error, error) {

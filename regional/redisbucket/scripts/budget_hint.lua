@@ -67,11 +67,11 @@ end
 
 -- Returns how much more a key can be charged until its usage reaches cap, as far as the region knows. A custom limit or
 -- a balance shifts cap: with a rule's limit of 100, a cap of 120 and a balance of 50, usage may reach 170. unbooked is
--- the region's usage before the request, credit the refund credit to subtract, and change what the request's earlier
+-- the region's usage before the request, offset the refund offset to subtract, and change what the request's earlier
 -- asks have added.
-local function headroomUpTo(cap, budget, terms, unbooked, credit, change)
+local function headroomUpTo(cap, budget, terms, unbooked, offset, change)
   local booked, customer = hintOf(budget)
   local _, total = limitsOf(customer, terms)
-  local used = add(add(unbooked, booked) - credit, change)
+  local used = add(add(unbooked, booked) - offset, change)
   return max(0, add(cap, total - terms.limit) - used)
 end

@@ -28,9 +28,9 @@ type account struct {
 	chosenAt        quota.Micros  // time of the request that chose the plan
 	at              quota.Micros  // the time to which the account has advanced
 	strict, lenient central
-	// credits are refunds that matched no charge in lenient. They may offset charges made up to reach.
-	credits []booking
-	reach   quota.Micros
+	// unmatchedRefunds are refunds that matched no charge in lenient. They may offset charges made up to reach.
+	unmatchedRefunds []booking
+	reach            quota.Micros
 	// period is the last fixed window. It closes at its end, even if the key has another algorithm by then.
 	period rules.Window
 	// deleted is set if the idle account was deleted after a plan was chosen, so any entry may choose the next.
@@ -43,7 +43,7 @@ type account struct {
 func (a account) clone() account {
 	a.strict = slices.Clone(a.strict)
 	a.lenient = slices.Clone(a.lenient)
-	a.credits = slices.Clone(a.credits)
+	a.unmatchedRefunds = slices.Clone(a.unmatchedRefunds)
 	return a
 }
 

@@ -13,8 +13,8 @@ type Part struct {
 	violate func(promise, format string, args ...any)
 	keys    map[quota.Key]*keyView
 	tables  [budget.Shards]tableView
-	// credits holds the refunds buffered in the agent. A local-first budget may spend them.
-	credits map[quota.Key]quota.Tokens
+	// queuedRefunds holds the refunds buffered in the agent. A local-first budget may spend them.
+	queuedRefunds map[quota.Key]quota.Tokens
 }
 
 // tableView bounds the allowances that an agent may use for a line.
@@ -62,7 +62,7 @@ type datedHint struct {
 // NewPart returns the checker for a new agent process.
 func NewPart(violate func(promise, format string, args ...any)) *Part {
 	return &Part{
-		violate: violate, keys: map[quota.Key]*keyView{}, credits: map[quota.Key]quota.Tokens{},
+		violate: violate, keys: map[quota.Key]*keyView{}, queuedRefunds: map[quota.Key]quota.Tokens{},
 	}
 }
 
@@ -128,9 +128,9 @@ func (p *Part) Reported(lines budget.Set) {
 	}
 }
 
-// Credit records a refund buffered in the agent. A negative amount withdraws it.
-func (p *Part) Credit(k quota.Key, amount quota.Tokens) {
-	p.credits[k] += amount
+// QueueRefund records a refund buffered in the agent. A negative amount withdraws it.
+func (p *Part) QueueRefund(k quota.Key, amount quota.Tokens) {
+	p.queuedRefunds[k] += amount
 }
 
 // GaveBack records that the agent has undone a charge in memory, because another limit denied its request.
@@ -163,7 +163,7 @@ func (p *Part) Took(now quota.Micros, a *budget.Ask, net quota.Tokens, d Divisio
 	if a.Fallback.LocalFirst {
 		whole = t.remainder(now, a, whole)
 		part = max(whole/quota.Tokens(d.Agents), min(whole, quota.Token))
-		part += min(p.credits[a.Key], t.spent)
+		part += min(p.queuedRefunds[a.Key], t.spent)
 	} else {
 		whole = min(whole, d.Standing)
 		part = whole / quota.Tokens(d.Agents)

@@ -44,7 +44,7 @@ type Checker struct {
 	charges map[chargeName]*charge
 	// unreported has the payments of each agent that no result has named yet, oldest first.
 	unreported map[string][]*Payment
-	credits    map[creditName]*credit // that are unpaid
+	unpaid     map[unpaidHitName]*unpaidHit
 }
 
 // Price is what a request lacks, or what a bucket has paid.
@@ -79,15 +79,15 @@ type charge struct {
 	sentAt quota.Micros
 	// payment is the first that a leader has assigned to it, or nil.
 	payment *Payment
-	// repays is the credit that it is for, or nil.
-	repays *credit
+	// repays is the unpaid hit that it is for, or nil.
+	repays *unpaidHit
 }
 
 // New returns a checker that has seen nothing.
 func New(c Config) *Checker {
 	return &Checker{
 		Config: c, charges: map[chargeName]*charge{}, unreported: map[string][]*Payment{},
-		credits: map[creditName]*credit{},
+		unpaid: map[unpaidHitName]*unpaidHit{},
 	}
 }
 

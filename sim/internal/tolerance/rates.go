@@ -182,9 +182,9 @@ var (
 		Row:    "each agent can admit its part on top of the [overshoot bound]",
 	})
 	BoundedPart = add(Tolerance{
-		Name:   "an agent's part is an advance",
+		Name:   "an agent's part starts full",
 		Needs:  allOf(StoreFailure),
-		Amount: "one bucket of the agent's part, until the agent has read the store again, and one hit on credit",
+		Amount: "one bucket of the agent's part, until the agent has read the store again, and one unpaid hit",
 		Row:    "by the region's part of the burst, plus one hit for each agent",
 	})
 	Approved = add(Tolerance{

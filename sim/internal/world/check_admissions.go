@@ -54,7 +54,7 @@ type tally struct {
 	admitted        map[string]quota.Tokens // by region
 	final           map[string]quota.Tokens // by region, while liveness is measured
 	owedAtStart     map[string]quota.Tokens // by region, debts when that began
-	creditsAtStart  quota.Tokens            // the agents' unpaid credits then
+	unpaidAtStart   quota.Tokens            // the agents' unpaid hits then
 	// retried is what tolerance.CannotWait has counted as served, by window.
 	retried map[rules.Window]quota.Tokens
 	// givenBack was refunded, and uncharged was settled and not charged.
@@ -63,7 +63,7 @@ type tally struct {
 
 // debtAtStart returns what was admitted before the measurement of liveness began, and is paid for after that.
 func (t *tally) debtAtStart() quota.Tokens {
-	sum := t.creditsAtStart
+	sum := t.unpaidAtStart
 	for _, owed := range t.owedAtStart {
 		sum += owed
 	}

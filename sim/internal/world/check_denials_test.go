@@ -82,7 +82,7 @@ func TestAPlanLimitsItsWrongDenials(t *testing.T) {
 	}
 }
 
-func TestHitsOnCreditCountAsADebtUntilTheyAreRepaid(t *testing.T) {
+func TestUnpaidHitsCountAsADebtUntilTheyAreRepaid(t *testing.T) {
 	w := healthyWorld(t, "unit: second, requests_per_unit: 2", 4, 60*quota.Second)
 	us := w.region("us")
 	us.outage(5*quota.Second, false)

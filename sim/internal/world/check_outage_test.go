@@ -202,7 +202,7 @@ func healthyWorld(t *testing.T, limit string, agents int, lasts quota.Micros) *W
 	return w
 }
 
-func TestAClientWhoHasSpentTheirLimitGetsNoAdvance(t *testing.T) {
+func TestAClientWhoHasSpentTheirLimitGetsNoInitialBurst(t *testing.T) {
 	w := healthyWorld(t, "unit: minute, requests_per_unit: 600", 4, 10*quota.Second)
 	us := w.region("us")
 	w.admits(w.region("eu").agents[0], 180)
@@ -218,7 +218,7 @@ func TestAClientWhoHasSpentTheirLimitGetsNoAdvance(t *testing.T) {
 	}
 }
 
-func TestARestartedAgentGivesNoAdvance(t *testing.T) {
+func TestARestartedAgentGivesNoInitialBurst(t *testing.T) {
 	w := healthyWorld(t, "unit: hour, requests_per_unit: 600", 1, 90*quota.Second)
 	us := w.region("us")
 	for _, region := range []string{"eu", "ap", "us"} {

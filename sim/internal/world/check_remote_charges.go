@@ -60,7 +60,7 @@ func (a *agent) countCharge(id quota.ChargeID, outcome string) {
 	w.note("%s: remote charge of %v of %s: %s", a.name, id.Cost, id.Key, outcome)
 	switch c := w.callerNow(); {
 	case outcome == "credit":
-		a.noteCredit(c, id)
+		a.noteUnpaidHit(c, id)
 	case outcome == "waived" && a.hasLeftWindow(id.Key):
 		w.charges.Dropped(a.name, id.Key)
 	case outcome == "waived" && w.tolerances.HasHappened(tolerance.Edit|tolerance.Restore): // its limit may be gone

@@ -102,8 +102,8 @@ func TestAnOutageAddsLittleToAWindow(t *testing.T) {
 	}
 }
 
-// The rate limit's part is below one hit, so it needs a remote charge or a credit while the store catches up. The store
-// has to decide the quota then, of which the agent has no allowance in memory.
+// The rate limit's part is below one hit, so it needs a remote charge or an unpaid hit while the store catches up. The
+// store has to decide the quota then, of which the agent has no allowance in memory.
 func TestARateLimitWithAQuotaIsServedRightAfterAnOutage(t *testing.T) {
 	for _, timeout := range []quota.Micros{quota.Second, 20 * millisecond} {
 		p := outagePlan("", 4, 10*quota.Second)

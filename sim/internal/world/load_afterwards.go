@@ -181,7 +181,7 @@ func (w *World) recordDebts() {
 			continue
 		}
 		current := w.current(w.life(k))
-		w.audit.keys[i].creditsAtStart = w.charges.Unpaid(current)
+		w.audit.keys[i].unpaidAtStart = w.charges.Unpaid(current)
 		for _, r := range w.regions {
 			w.audit.keys[i].owedAtStart[r.name] = r.debt(current)
 		}

@@ -74,7 +74,7 @@ type charge struct {
 }
 
 // mayBePaidBy reports whether a region's bucket may pay. That of the sender has just denied the request, or is out of
-// reach. But it may have recovered since a credit was given.
+// reach. But it may have recovered since an unpaid hit was admitted.
 func (c *charge) mayBePaidBy(region string) bool {
 	return region != c.from.Region || c.Purpose != quota.ForRequest
 }
@@ -137,7 +137,7 @@ func (r *Router) isFull(from Sender, id quota.ChargeID) bool {
 	return len(r.open[id.Key]) >= perKey || r.byRule[from.Rule] >= perRule || r.byRegion[from.Region] >= maxOpenPerRegion
 }
 
-// Waive answers a charge for an old credit that needs no payment.
+// Waive answers a charge for an old unpaid hit that needs no payment.
 func (r *Router) Waive(to Sender, id quota.ChargeID) {
 	r.replies = append(r.replies, Reply{to, quota.ChargeResult{ID: id, Outcome: quota.ChargeWaived}})
 }

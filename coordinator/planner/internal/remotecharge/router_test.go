@@ -301,7 +301,7 @@ func TestWhoIsAskedForARegionWithoutItsStore(t *testing.T) {
 	}{
 		{"no lease could help", quota.ForRequest, func(f *fixture) { f.view.Mode = LeasesOnly }, "us"},
 		{"its own tokens are out of reach", quota.ForRequest, onlyTheSender, "1:denied"},
-		{"its store may be back for a credit", quota.ForCredit, onlyTheSender, "ap"},
+		{"its store may be back for an unpaid hit", quota.ForCredit, onlyTheSender, "ap"},
 		{"the limit has changed", quota.ForCredit, func(f *fixture) { f.view.Limit.Burst++ }, "1:declined"},
 	} {
 		f := newFixture(t, minute)

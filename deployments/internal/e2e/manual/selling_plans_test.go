@@ -67,8 +67,8 @@ func checkInvoices(t *testing.T, dir string) {
 	t.Helper()
 	var want []string
 	for _, c := range []struct {
-		org, month             string
-		plan, imported, credit int
+		org, month              string
+		plan, imported, balance int
 	}{
 		{"globex", "first", 100_000, 70_000, 3000},
 		{"globex", "second", 100_000, 0, 0},
@@ -84,8 +84,8 @@ func checkInvoices(t *testing.T, dir string) {
 			switch {
 			case c.imported < c.plan:
 				c.plan--
-			case c.credit > 0:
-				c.credit--
+			case c.balance > 0:
+				c.balance--
 			default:
 				overage++
 			}

@@ -63,7 +63,7 @@ func TestASmallLimitServesAndHoldsWhileAClusterNodeHangs(t *testing.T) {
 	time.Sleep(2 * time.Second)
 	endLoad()
 
-	// A third of the keys are on the node that hangs, and get credits. A busy machine can make a payment late.
+	// A third of the keys are on the node that hangs, and get unpaid hits. A busy machine can make a payment late.
 	t.Logf("%d of %d new clients were served", served.Load(), newClients)
 	if served.Load() < newClients/2 {
 		t.Error("want at least half")

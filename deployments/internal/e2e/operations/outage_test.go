@@ -113,7 +113,7 @@ func TestStrictLimitsKeepTheirBoundWhileRedisFails(t *testing.T) {
 	time.Sleep(3 * time.Second)
 	harness.Must(t, redis.Pause())
 	time.Sleep(hangs)
-	for i := range 3 { // each is beyond the one credit of its agent
+	for i := range 3 { // each is beyond the one unpaid hit of its agent
 		harness.Await(t, "a new client is served without Redis", func() error {
 			if have := us[0].Check(t, "domain=shop&tiny=bob"); have.Status != http.StatusOK {
 				return fmt.Errorf("request %d has status %d", i, have.Status)

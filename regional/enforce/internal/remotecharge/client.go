@@ -1,6 +1,6 @@
 // Package remotecharge is an agent's side of remote charges, by which one other bucket of a strict limit pays for a
 // request that this region's bucket denies. Client has the charges of this agent's requests, Inbox those that other
-// regions ask it to pay, and Reserves what it keeps from them. Risks keeps lost payments rare. Credits has the hits
+// regions ask it to pay, and Reserves what it keeps from them. Risks keeps lost payments rare. UnpaidHits has the hits
 // that were admitted before their payment.
 //
 // Invariant: a payment admits only the request that has asked for it, in the same session and under the same limit,

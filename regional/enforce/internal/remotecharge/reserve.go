@@ -16,8 +16,8 @@ const (
 	maxMemory = time.Minute
 	// denialWeight is how many times a denied request counts, because it shows that the reserve was too small.
 	denialWeight = 4
-	// maxCreditRequests bounds history.credit.
-	maxCreditRequests = 8
+	// maxNetReceivedRequests bounds history.netReceived.
+	maxNetReceivedRequests = 8
 
 	// Reserves remembers about the last shardCount * generationSize keys of each kind, in at most 6 MB.
 	shardCount     = 32
@@ -70,8 +70,8 @@ func (g *generations) put(hash uint64, h history) {
 type history struct {
 	demand float64 // decays exponentially
 	at     time.Duration
-	// credit is what others have paid for this region, less what it has paid for them.
-	credit quota.Tokens
+	// netReceived is what others have paid for this region, less what it has paid for them.
+	netReceived quota.Tokens
 	// chargedUntil is when the buckets have refilled after the key's last remote charge, in either direction.
 	chargedUntil time.Duration
 }
@@ -150,7 +150,7 @@ func (r *Reserves) Decided(u Use, cost quota.Tokens, admitted bool) (charged boo
 // Received notes that another bucket has paid for a request of this region.
 func (r *Reserves) Received(u Use, cost quota.Tokens) {
 	r.update(u, func(h history) history {
-		h.credit = max(h.credit, min(h.credit+cost, maxCreditRequests*cost))
+		h.netReceived = max(h.netReceived, min(h.netReceived+cost, maxNetReceivedRequests*cost))
 		return h
 	})
 }
@@ -158,7 +158,7 @@ func (r *Reserves) Received(u Use, cost quota.Tokens) {
 // Paid notes that this region has paid for another.
 func (r *Reserves) Paid(u Use, cost quota.Tokens) {
 	r.update(u, func(h history) history {
-		h.credit = max(0, h.credit-cost)
+		h.netReceived = max(0, h.netReceived-cost)
 		return h
 	})
 }
@@ -168,7 +168,7 @@ func (r *Reserves) Paid(u Use, cost quota.Tokens) {
 func (r *Reserves) ForCharge(u Use, share quota.Tokens, agents int64) quota.Tokens {
 	h := r.update(u, func(h history) history {
 		if u.Now >= h.chargedUntil {
-			h.credit = 0
+			h.netReceived = 0
 		}
 		h.chargedUntil = u.Now + max(u.fillTime(), 2*minMemory)
 		return h
@@ -176,5 +176,5 @@ func (r *Reserves) ForCharge(u Use, share quota.Tokens, agents int64) quota.Toke
 	r.extendCharged(h.chargedUntil)
 	perFill := h.demand * float64(agents) * min(1, float64(u.fillTime())/float64(u.memory()))
 	need := quota.Tokens(math.Round(min(perFill, float64(share))/float64(quota.Token))) * quota.Token
-	return max(0, need-h.credit)
+	return max(0, need-h.netReceived)
 }

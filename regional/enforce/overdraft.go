@@ -8,7 +8,7 @@ import (
 	"github.com/quorate/quorate/coordinator/rules"
 )
 
-// An advance is an overdraft: tokens that a region admits on credit, before its first lease of a key has arrived.
+// An overdraft is what a region admits beyond its tokens, before its first lease of a key has arrived.
 //
 // If a request needs more tokens of a key than the region has, it waits for the lease
 // (wait.go). The lease may come too late: it takes a round trip to the coordinator, and Envoy
@@ -21,16 +21,16 @@ import (
 //
 //	B + R*W + n*B
 //
-// in any time W. A region that owes tokens admits only further advances within the same bound. So
+// in any time W. A region that owes tokens admits only further overdrafts within the same bound. So
 // in the long run the regions admit no more than the rate R.
 //
-// The store has no operation for advances. The request is sent again as a late cost (bucket.Ask.Settle), with the
+// The store has no operation for overdrafts. The request is sent again as a late cost (bucket.Ask.Settle), with the
 // overdraft as its maximum debt. If concurrent requests have used up the overdraft meanwhile, the store charges only a
 // part. The request is then denied, and that part is refunded.
 
-// maxAdvance returns how far below zero the bucket of a denied item may fall. It returns 0 if the item is not eligible
-// for an advance, or if its cost would not fit even then.
-func maxAdvance(it *item) quota.Tokens {
+// maxOverdraft returns how far below zero the bucket of a denied item may fall. It returns 0 if the item is not
+// eligible for an overdraft, or if its cost would not fit even then.
+func maxOverdraft(it *item) quota.Tokens {
 	if it.limit.OnColdStart != rules.OnColdStartAdmit || !it.prospect.FirstLease || it.ask.Cost <= 0 {
 		return 0
 	}
@@ -41,20 +41,20 @@ func maxAdvance(it *item) quota.Tokens {
 	return maxDebt
 }
 
-// mayAdvance reports whether every limit that denies the request would admit it with an advance.
-func (t *task) mayAdvance() bool {
-	stillDenies := func(it *item) bool { return it.count.early != "" || it.over() && maxAdvance(it) == 0 }
+// mayOverdraw reports whether every limit that denies the request would admit it with an overdraft.
+func (t *task) mayOverdraw() bool {
+	stillDenies := func(it *item) bool { return it.count.early != "" || it.over() && maxOverdraft(it) == 0 }
 	return !slices.ContainsFunc(t.enforced.items, stillDenies)
 }
 
-// advance is the stage that retries a denied request, with an overdraft for each limit that denied it.
-func (t *task) advance(ctx context.Context) stage {
+// overdraw is the stage that retries a denied request, with an overdraft for each limit that denied it.
+func (t *task) overdraw(ctx context.Context) stage {
 	g := &t.enforced
 	before := map[*item]*question{}
 	for _, it := range g.items {
 		if it.over() {
 			q := *it.question
-			q.ask.Settle, q.ask.Debt = true, maxAdvance(it)
+			q.ask.Settle, q.ask.Debt = true, maxOverdraft(it)
 			before[it], it.question = it.question, &q
 		}
 	}
@@ -66,7 +66,7 @@ func (t *task) advance(ctx context.Context) stage {
 		if it.question = q; it.v.Uncharged > 0 {
 			it.state, it.v.Uncharged, it.prospect.Coming, it.count.charged = short, 0, true, false
 		} else if !it.over() {
-			it.state = advanced
+			it.state = onOverdraft
 		}
 	}
 	if t.err != nil {

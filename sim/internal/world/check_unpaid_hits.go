@@ -7,8 +7,8 @@ import (
 	"github.com/quorate/quorate/sim/internal/tolerance"
 )
 
-// The in-memory fallback makes remote charges and gives credits without a store call, so the auditor takes their costs
-// from the product. If one is less than its request's, the rest counts as admitted from the agent's own bucket.
+// The in-memory fallback makes remote charges and admits unpaid hits without a store call, so the auditor takes their
+// costs from the product. If one is less than its request's, the rest counts as admitted from the agent's own bucket.
 
 // fallbackMoment is a time at which a request has woken the sync loop without a denial of the store.
 type fallbackMoment struct {
@@ -29,14 +29,14 @@ func (c *remoteCharges) addWithoutStore(agent string, id quota.ChargeID) *remote
 	return charge
 }
 
-// noteCredit checks a hit that an agent admits before its payment.
-func (a *agent) noteCredit(c *caller, id quota.ChargeID) {
+// noteUnpaidHit checks a hit that an agent admits before its payment.
+func (a *agent) noteUnpaidHit(c *caller, id quota.ChargeID) {
 	w := a.region.w
 	_, l := a.enforcer.InForce().Set.LimitOf(id.Key)
 	if l != nil && id.Cost > l.Cost(quota.Token) {
-		w.violate("Payment", "%s admits %v of %s on credit, which is more than a hit", a.name, id.Cost, id.Key)
+		w.violate("Payment", "%s admits %v of %s unpaid, which is more than a hit", a.name, id.Cost, id.Key)
 	}
 	w.tolerances.Apply(tolerance.BoundedPart, id.Key)
-	w.charges.Credited(a.name, priceBy(a.enforcer.InForce().Set, id.Key, id.Cost))
+	w.charges.AdmittedUnpaid(a.name, priceBy(a.enforcer.InForce().Set, id.Key, id.Cost))
 	c.taken = append(c.taken, taken{id.Key, id.Cost})
 }
