@@ -15,8 +15,8 @@ func (o *Outage) Down() bool { return o.down.Load() }
 // doubtTime is longer than a catch-up, and than the pause between two polls of a store that hangs in part.
 const doubtTime = 3 * time.Second
 
-// HasJustFailed reports whether there is an outage, or has been one a moment ago. That holds throughout while one node of
-// a Redis Cluster is down, although each answer of another node ends the outage.
+// HasJustFailed reports whether there is an outage, or has been one a moment ago. That holds throughout while one node
+// of a Redis Cluster is down, although each answer of another node ends the outage.
 func (o *Outage) HasJustFailed(now time.Duration) bool {
 	return o.Down() || now < time.Duration(o.doubtUntil.Load())
 }
