@@ -26,6 +26,10 @@ func everyOp() ledger.Batch {
 			set.Restored = quota.Generations{Unused: 9, Rates: []quota.Generation{rate}}
 			b.Ops[i] = set
 		}
+		if open, ok := op.(ledger.OpenSession); ok {
+			open.Lineage = "i1"
+			b.Ops[i] = open
+		}
 	}
 	found := b.Ops[0].(ledger.Found)
 	found.Version = quota.DialectVersion
@@ -44,7 +48,7 @@ func firstOps() ledger.Batch {
 	return ledger.Batch{Term: 3, At: 4, Stood: 17, Ops: []ledger.Op{
 		ledger.Found{Cluster: "c", Shares: quota.Shares{{Region: "eu", Weight: 2}}, After: ledger.Numbers{Config: 20, Session: 21}},
 		ledger.Lead{Node: "n1", Address: "n1:7600"},
-		ledger.OpenSession{Region: "eu", Incarnation: "i2", Lineage: "i1"},
+		ledger.OpenSession{Region: "eu", Incarnation: "i2"},
 		ledger.EndSession{Region: "eu", Session: 5},
 		ledger.MarkSilent{Region: "eu", Session: 5, Silent: true},
 		ledger.Assign{Region: "eu", Session: 5, Key: "api|user=a\xff", Prev: 6, Lease: lease, Credit: 10, Release: true},
