@@ -6,11 +6,13 @@ import (
 	"net"
 	"sync/atomic"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	rls "github.com/envoyproxy/go-control-plane/envoy/service/ratelimit/v3"
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/credentials/insecure"
 	"google.golang.org/grpc/status"
 
 	"github.com/quorate/quorate/coordinator/quota"
@@ -33,7 +35,32 @@ func (c *clerk) ShouldRateLimit(ctx context.Context, r *rls.RateLimitRequest) (*
 	return &rls.RateLimitResponse{OverallCode: code}, err
 }
 
-// world of one region whose agents are clerks.
+// pipeListener accepts connections in memory. Unlike gRPC's bufconn, it works in a bubble under the race detector.
+type pipeListener chan net.Conn
+
+func (l pipeListener) dial(context.Context, string) (net.Conn, error) {
+	client, server := net.Pipe()
+	l <- server
+	return client, nil
+}
+
+func (l pipeListener) Accept() (net.Conn, error) {
+	conn, ok := <-l
+	if !ok {
+		return nil, net.ErrClosed
+	}
+	return conn, nil
+}
+
+func (l pipeListener) Close() error {
+	close(l)
+	return nil
+}
+
+func (pipeListener) Addr() net.Addr { return &net.UnixAddr{Name: "pipe"} }
+
+// clerks returns a world of one region whose agents are clerks. They are reached through memory, so that a test can run
+// in virtual time, where a busy machine neither lets a request time out nor spreads a burst over seconds.
 func clerks(t *testing.T, answers ...func(context.Context, int64) (rls.RateLimitResponse_Code, error)) (*World, []*clerk) {
 	t.Helper()
 	w := &World{opts: Options{Seed: 1}.withDefaults(), start: time.Now()}
@@ -41,18 +68,17 @@ func clerks(t *testing.T, answers ...func(context.Context, int64) (rls.RateLimit
 	var all []*clerk
 	for _, answer := range answers {
 		c := &clerk{answer: answer}
-		listener, err := net.Listen("tcp", "127.0.0.1:0")
-		if err != nil {
-			t.Fatal(err)
-		}
+		listener := make(pipeListener, 1)
 		server := grpc.NewServer()
 		rls.RegisterRateLimitServiceServer(server, c)
 		go func() { _ = server.Serve(listener) }() // ends with Stop
 		t.Cleanup(server.Stop)
-		conn, err := w.dialOperator(listener.Addr().String())
+		conn, err := grpc.NewClient("passthrough:///clerk",
+			grpc.WithContextDialer(listener.dial), grpc.WithTransportCredentials(insecure.NewCredentials()))
 		if err != nil {
 			t.Fatal(err)
 		}
+		w.closers = append(w.closers, conn.Close)
 		r.Agents = append(r.Agents, &Agent{conn: conn, process: &process{}})
 		all = append(all, c)
 	}
@@ -91,6 +117,10 @@ func always(code rls.RateLimitResponse_Code) func(context.Context, int64) (rls.R
 }
 
 func TestLoadCountsWhatBecameOfItsRequests(t *testing.T) {
+	synctest.Test(t, loadCountsWhatBecameOfItsRequests)
+}
+
+func loadCountsWhatBecameOfItsRequests(t *testing.T) {
 	fails := func(context.Context, int64) (rls.RateLimitResponse_Code, error) {
 		return rls.RateLimitResponse_UNKNOWN, status.Error(codes.Unavailable, "away")
 	}
@@ -139,6 +169,10 @@ func TestLoadCountsWhatBecameOfItsRequests(t *testing.T) {
 }
 
 func TestLoadDropsWhatItCannotSend(t *testing.T) {
+	synctest.Test(t, loadDropsWhatItCannotSend)
+}
+
+func loadDropsWhatItCannotSend(t *testing.T) {
 	w, all := clerks(t, func(ctx context.Context, _ int64) (rls.RateLimitResponse_Code, error) {
 		<-ctx.Done() // never answers in time
 		return rls.RateLimitResponse_OK, ctx.Err()
