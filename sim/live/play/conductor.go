@@ -32,6 +32,9 @@ type conductor struct {
 	rounds uint64        // how many have begun
 	round  time.Duration // when this one began
 
+	// whole ends only with the run. The scenario's events begin under it, so that one that is late, for example because
+	// an election is slow on a busy machine, delays the healing and is not left out.
+	whole  context.Context
 	ctx    context.Context // ends when everything heals
 	heal   context.CancelFunc
 	faults sync.WaitGroup
@@ -60,6 +63,7 @@ func newConductor(s *stage, w *live.World, out io.Writer) *conductor {
 
 // again begins a round: everything that the stage says happens from now on, until healAll.
 func (c *conductor) again(ctx context.Context) {
+	c.whole = ctx
 	c.ctx, c.heal = context.WithCancel(ctx)
 	c.rounds, c.round = c.rounds+1, c.now()
 	c.begin()
@@ -107,8 +111,8 @@ type fault struct {
 	on string
 	// length is how long it lasts, unless everything heals earlier. 0 is no time.
 	length time.Duration
-	// patient faults wait until another fault of the same process or store is over. Others are
-	// skipped.
+	// patient faults are the scenario's events. They wait until another fault of the same process or store is over, and
+	// begin even if the healing has. Others are skipped in both cases.
 	patient bool
 	begin   func() error
 	end     func(lasted time.Duration) error // nil for none
@@ -116,7 +120,11 @@ type fault struct {
 
 // inflict injects a fault and returns when it is over.
 func (c *conductor) inflict(f fault) {
-	free, ok := c.claim(f.on, f.patient)
+	ctx := c.ctx
+	if f.patient {
+		ctx = c.whole
+	}
+	free, ok := c.claim(ctx, f.on, f.patient)
 	if !ok {
 		return
 	}
@@ -139,10 +147,10 @@ func (c *conductor) inflict(f fault) {
 }
 
 // claim reserves a name for one fault. ok is false if the name is in use and the caller does not
-// wait, or if everything heals.
-func (c *conductor) claim(name string, wait bool) (free func(), ok bool) {
+// wait, or if ctx ends.
+func (c *conductor) claim(ctx context.Context, name string, wait bool) (free func(), ok bool) {
 	if name == "" {
-		return func() {}, c.ctx.Err() == nil
+		return func() {}, ctx.Err() == nil
 	}
 	c.mu.Lock()
 	one, known := c.busy[name]
@@ -154,7 +162,7 @@ func (c *conductor) claim(name string, wait bool) (free func(), ok bool) {
 	free = func() { <-one }
 	select {
 	case one <- struct{}{}:
-		return free, c.ctx.Err() == nil || release(free)
+		return free, ctx.Err() == nil || release(free)
 	default:
 	}
 	if !wait {
@@ -163,7 +171,7 @@ func (c *conductor) claim(name string, wait bool) (free func(), ok bool) {
 	select {
 	case one <- struct{}{}:
 		return free, true
-	case <-c.ctx.Done():
+	case <-ctx.Done():
 		return nil, false
 	}
 }
@@ -175,21 +183,27 @@ func release(free func()) bool {
 }
 
 // wait returns after d, or when everything heals.
-func (c *conductor) wait(d time.Duration) (ok bool) {
+func (c *conductor) wait(d time.Duration) (ok bool) { return sleep(c.ctx, d) }
+
+// sleep returns after d. ok is false if ctx has ended.
+func sleep(ctx context.Context, d time.Duration) (ok bool) {
 	timer := time.NewTimer(d)
 	defer timer.Stop()
 	select {
 	case <-timer.C:
-		return c.ctx.Err() == nil
-	case <-c.ctx.Done():
+		return ctx.Err() == nil
+	case <-ctx.Done():
 		return false
 	}
 }
 
-// at calls do at a time of the load.
+// at calls do at a time of the load, unless that time is after the faults.
 func (c *conductor) at(at quota.Micros, do func()) {
+	if at >= c.stage.faults {
+		return
+	}
 	c.faults.Go(func() {
-		if c.wait(c.round + at.Duration() - c.now()) {
+		if sleep(c.whole, c.round+at.Duration()-c.now()) {
 			do()
 		}
 	})

@@ -29,6 +29,8 @@
 // because Raft takes proposals only from the leader; lost, unknown and duplicate, because Raft and
 // TCP do not allow them.
 //
+// An event that is due before the healing happens even if it is late, and the healing waits for it.
+//
 // When everything has healed, every region must get its fair share after three TTLs. If one does
 // not, it is measured again, at most twice, and the report says so: this machine may have been too
 // busy. A scenario that does not heal by itself is healed at its end.

@@ -55,7 +55,7 @@ func (c *conductor) begin() {
 	if f.Resets > 0 && f.Edits == 0 { // save the states that stores restart with
 		c.every(7*quota.Second, 8, func(*rand.Rand) {
 			for _, r := range c.world.Regions() {
-				if free, ok := c.claim("store of "+r.Name, false); ok {
+				if free, ok := c.claim(c.ctx, "store of "+r.Name, false); ok {
 					_ = r.SaveStore() // on an error the store keeps its older state
 					free()
 				}
@@ -192,7 +192,12 @@ func (c *conductor) edit(r *rand.Rand) {
 		text = fmt.Sprintf("%s weighs %d", region, weight)
 		change = func(ctx context.Context) error { return c.setWeight(ctx, region, weight) }
 	}
-	c.inflict(fault{what: "edits", text: text, on: "rules", patient: true, begin: func() error {
+	free, ok := c.claim(c.ctx, "rules", true)
+	if !ok {
+		return
+	}
+	defer free()
+	c.inflict(fault{what: "edits", text: text, begin: func() error {
 		c.mu.Lock()
 		c.edited = true
 		c.mu.Unlock()

@@ -67,6 +67,7 @@ func (r *run) play(ctx context.Context) (Report, error) {
 	}
 	watch := r.world.Watch(leases)
 	defer watch.Stop()
+	awaitFirstSight(ctx, watch)
 	r.series = newSeries(r.tracks, watch)
 	sampling, stop := context.WithCancel(ctx)
 	defer stop()
@@ -81,6 +82,15 @@ func (r *run) play(ctx context.Context) (Report, error) {
 	stop()
 	sampler.Wait()
 	return r.report(ctx.Err() != nil, watch.Sight()), errors.Join(err, r.conductor.problem())
+}
+
+// awaitFirstSight waits until a watch has seen a leader. Otherwise it would not notice that an early event replaces it.
+func awaitFirstSight(ctx context.Context, watch *live.Watch) {
+	ctx, cancel := context.WithTimeout(ctx, slowest)
+	defer cancel()
+	for watch.Sight().Term == 0 && ctx.Err() == nil {
+		sleep(ctx, 5*time.Millisecond)
+	}
 }
 
 // round plays the scenario once. It returns an error if no further round is possible.
@@ -119,13 +129,14 @@ func (r *run) load(plan []sim.Load) (loads []*live.Load, err error) {
 	for _, l := range plan {
 		r.streams++
 		requests := sim.NewRequests(l, r.seed, r.streams)
-		one, err := r.world.Load(live.LoadSpec{Region: l.Region, Requests: func() (live.Request, bool) {
+		next := func() (live.Request, bool) {
 			at, key, cost, ok := requests.Next()
 			if !ok {
 				return live.Request{}, false
 			}
 			return live.Request{At: at.Duration(), Track: r.tracks[key], Cost: cost}, true
-		}})
+		}
+		one, err := r.world.Load(live.LoadSpec{Region: l.Region, Requests: next, Timeout: r.patience})
 		if err != nil {
 			return loads, err
 		}
@@ -186,12 +197,5 @@ func (r *run) tally() (all []live.Tally) {
 
 // until waits for a time of the load. ok is false if ctx ends earlier.
 func (r *run) until(ctx context.Context, at time.Duration) (ok bool) {
-	timer := time.NewTimer(at - r.conductor.now())
-	defer timer.Stop()
-	select {
-	case <-timer.C:
-		return true
-	case <-ctx.Done():
-		return false
-	}
+	return sleep(ctx, at-r.conductor.now())
 }

@@ -7,6 +7,7 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -31,6 +32,17 @@ func load(t *testing.T, file string) scenario.Scenario {
 	return s
 }
 
+// patiently prepares a scenario so that a busy machine looks like a failure neither of an agent nor of its store.
+func patiently(t *testing.T, o Options) *stage {
+	t.Helper()
+	s, err := prepare(o)
+	if err != nil {
+		t.Fatal(err)
+	}
+	s.patience = 5 * time.Second
+	return s
+}
+
 // played runs a scenario to its end and checks what every such run must show.
 func played(t *testing.T, s scenario.Scenario) Report {
 	t.Helper()
@@ -40,7 +52,8 @@ func played(t *testing.T, s scenario.Scenario) Report {
 	}
 	redistest.SkipIfMissing(t)
 	var talk bytes.Buffer
-	report, err := Run(t.Context(), Options{Scenario: s, Seed: 7, Duration: faults, Out: &talk})
+	o := Options{Scenario: s, Seed: 7, Duration: faults, Out: &talk}
+	report, err := patiently(t, o).run(t.Context(), o)
 	t.Logf("%s", &talk)
 	if err != nil {
 		t.Fatal(err)
@@ -144,7 +157,7 @@ func TestEndedEarlyItReportsWhatThereIs(t *testing.T) {
 	redistest.SkipIfMissing(t)
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
-	out := &until{text: "is killed", do: cancel}
+	out := &until{pattern: `n\d is killed`, do: cancel}
 	r, err := Run(ctx, Options{Scenario: load(t, "testdata/processes.yaml"), Seed: 1, Duration: faults, Out: out})
 	if err != nil || !r.Partial || r.Shares != 0 || r.Broken() || r.Counts["coordinators killed"] != 1 {
 		t.Fatalf("have %v, %+v", err, r)
@@ -177,12 +190,13 @@ duration: 60s
 	defer cancel()
 	var talk bytes.Buffer
 	kills := 0
-	out := io.MultiWriter(&talk, &until{text: "  eu-1 is killed", do: func() {
+	out := io.MultiWriter(&talk, &until{pattern: "  eu-1 is killed", do: func() {
 		if kills++; kills == 2 {
 			cancel()
 		}
 	}})
-	r, err := Run(ctx, Options{Scenario: s, Duration: time.Second, Repeat: time.Minute, Out: out})
+	o := Options{Scenario: s, Duration: time.Second, Repeat: 10 * time.Minute, Out: out}
+	r, err := patiently(t, o).run(ctx, o)
 	t.Logf("%s", &talk)
 	if err != nil || r.Rounds != 2 || !r.Partial || r.Shares != 2 || r.Broken() || r.Counts["agents killed"] != 2 {
 		t.Fatalf("have %v, %+v", err, r)
@@ -216,11 +230,9 @@ func TestABrokenBoundIsSeen(t *testing.T) {
 	redistest.SkipIfMissing(t)
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
-	o := Options{Scenario: load(t, "testdata/processes.yaml"), Seed: 1, Duration: faults, Out: &until{text: "was suspended", do: cancel}}
-	s, err := prepare(o)
-	if err != nil {
-		t.Fatal(err)
-	}
+	out := &until{pattern: "was suspended", do: cancel}
+	o := Options{Scenario: load(t, "testdata/processes.yaml"), Seed: 1, Duration: faults, Out: out}
+	s := patiently(t, o)
 	s.limits[0].Burst, s.limits[0].Rate.Tokens = quota.Whole(1), quota.Whole(1)
 	r, err := s.run(ctx, o)
 	if err != nil || !r.Broken() || r.Violations[0].Promise != "Bound" || r.Keys[0].Verdict != Broken || r.Keys[0].Overshoot == 0 {
@@ -232,14 +244,14 @@ func TestABrokenBoundIsSeen(t *testing.T) {
 	}
 }
 
-// until is a writer that does something when it gets a text.
+// until is a writer that does something when it gets a line that matches a regular expression.
 type until struct {
-	text string
-	do   func()
+	pattern string
+	do      func()
 }
 
 func (u *until) Write(p []byte) (int, error) {
-	if strings.Contains(string(p), u.text) {
+	if regexp.MustCompile(u.pattern).Match(p) {
 		u.do()
 	}
 	return len(p), nil

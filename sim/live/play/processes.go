@@ -41,7 +41,7 @@ func (c *conductor) find(on string) (p process, ok bool) {
 	var leader *live.Coordinator
 	if on == scenario.Leader || on == scenario.Follower {
 		var err error
-		if leader, err = c.world.AwaitLeader(c.ctx); err != nil {
+		if leader, err = c.world.AwaitLeader(c.whole); err != nil {
 			c.failed("find a "+on, err)
 			return p, false
 		}

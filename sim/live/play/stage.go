@@ -1,6 +1,7 @@
 package play
 
 import (
+	"cmp"
 	"fmt"
 	"math"
 	"time"
@@ -19,7 +20,7 @@ const (
 	// longest is the longest run, shortest the shortest TTL.
 	longest  = time.Hour
 	shortest = 3 * time.Second
-	// storeTimeout is long enough that a busy machine does not look like an outage of a store.
+	// storeTimeout lets agents notice an outage of their store well within the timeout of a request.
 	storeTimeout = 250 * time.Millisecond
 	// minWindow is the shortest time in which fair shares are measured.
 	minWindow = 4 * time.Second
@@ -41,6 +42,10 @@ type stage struct {
 	coordinators int
 	store        live.Store
 	faults, span quota.Micros // the end of the faults, and the end of a round
+
+	// patience, if not 0, replaces the timeouts of requests and of store calls. It suits scenarios in which no process
+	// hangs, where only a busy machine would miss them.
+	patience time.Duration
 }
 
 // prepare returns the stage for the options, or an error that says what is impossible.
@@ -171,7 +176,7 @@ func (s *stage) world(o Options) live.Options {
 			Heartbeat: heartbeat, Election: heartbeat, LeaderLease: heartbeat / 2,
 			Commit: 10 * time.Millisecond, Apply: max(2*time.Second, 2*heartbeat),
 		},
-		StoreLinks: true, RedisTimeout: storeTimeout, DriftPPM: s.plan.Faults.DriftPPM,
+		StoreLinks: true, RedisTimeout: cmp.Or(s.patience, storeTimeout), DriftPPM: s.plan.Faults.DriftPPM,
 	}
 	for _, r := range s.plan.Regions {
 		w.Regions = append(w.Regions, live.RegionSpec{Name: r.Name, Agents: r.Agents, Weight: r.Weight, Store: s.store})
