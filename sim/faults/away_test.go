@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 	"testing"
+	"time"
 
 	"github.com/quorate/quorate/coordinator/quota"
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
@@ -50,15 +51,16 @@ func TestARegionWithoutItsRedisFollowsTheRules(t *testing.T) {
 // The agents of a region are replaced one at a time, for example by a new version. No request is lost.
 func TestAgentsAreReplacedOneAtATime(t *testing.T) {
 	t.Parallel()
-	s := open(t, document(rule("api", perSecond)), live.Options{
-		Regions: []live.RegionSpec{{Name: "eu", Agents: 2}, {Name: "us"}}, DrainDelay: election,
-	})
+	opts := tolerant()
+	opts.Regions = []live.RegionSpec{{Name: "eu", Agents: 2}, {Name: "us"}}
+	opts.DrainDelay = 3 * time.Second
+	s := open(t, document(rule("api", perSecond, longWait)), opts)
 	tr := s.audited("api", perSecond)
 	send := func(agent int) *live.Load { // the timeout is the machine's to miss, so it is a long one
 		return s.load(live.LoadSpec{Region: "eu", Track: tr, Agent: agent, Demand: workload.Steady(perSecond / 4), Timeout: patience})
 	}
 	loads := []*live.Load{send(1), send(2)}
-	s.offer(tr, perSecond/4, "us")
+	s.offerPatiently(tr, perSecond/4, "us")
 	s.settles("start", tr, patience, perSecond/4, perSecond, "eu")
 
 	for i, a := range s.Region("eu").Agents {

@@ -23,7 +23,7 @@ const longWait = "cold_start_wait: 5s"
 // tolerant returns the options of two regions in which a busy machine does not look like a failure of Redis or of
 // the coordinators.
 func tolerant() live.Options {
-	return live.Options{Regions: twoRegions(), Timing: quota.DefaultTiming(), RedisTimeout: 5 * time.Second}
+	return live.Options{Regions: twoRegions(), Timing: quota.DefaultTiming(), RedisTimeout: patientRedis}
 }
 
 // A page has more requests than the region's standing share of 45, and all of them are admitted.

@@ -9,7 +9,6 @@ import (
 
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 	"github.com/quorate/quorate/sim/live"
-	"github.com/quorate/quorate/sim/workload"
 )
 
 // sessions are the sessions of all regions, as the leader has them.
@@ -32,8 +31,7 @@ func TestK93LastAgentEndsInOrder(t *testing.T) {
 	s := open(t, document(rule("api", perSecond)), live.Options{DrainDelay: 3 * time.Second})
 	tr := s.audited("api", perSecond)
 	s.offer(tr, perSecond, "ap", "us")
-	// The timeout is the machine's to miss, so it is a long one.
-	leaving := s.load(live.LoadSpec{Region: "eu", Track: tr, Demand: workload.Steady(perSecond), Timeout: patience})
+	leaving := s.offerPatiently(tr, perSecond, "eu")
 	s.recovers("start", tr, patience, all...)
 
 	eu := s.Region("eu").Agent(0)
@@ -49,7 +47,7 @@ func TestK93LastAgentEndsInOrder(t *testing.T) {
 	if !eu.Running() {
 		t.Error("the agent was gone before anybody could see that it is not ready")
 	}
-	leaving.Stop()
+	stop(leaving)
 	if counts := tr.Tally().Regions["eu"]; counts.Failed+counts.Dropped != 0 {
 		t.Errorf("%v requests failed, %v dropped", counts.Failed, counts.Dropped)
 	}

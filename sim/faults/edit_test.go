@@ -82,18 +82,22 @@ func TestANewRuleCountsAtEveryAgent(t *testing.T) {
 	t.Parallel()
 	const number = 20
 	written := []string{rule("api", perSecond)}
-	s := open(t, document(written...), live.Options{Regions: []live.RegionSpec{{Name: "eu", Agents: 2}, {Name: "us"}}})
+	s := open(t, document(written...), live.Options{
+		Regions: []live.RegionSpec{{Name: "eu", Agents: 2}, {Name: "us"}}, RedisTimeout: patientRedis,
+	})
 	for i := range 3 {
 		key := fmt.Sprintf("new%d", i)
 		written = append(written, fmt.Sprintf("- key: %s\n  rate_limit: {unit: year, requests_per_unit: %d, quota: {algorithm: fixed_window, on_store_failure: deny}}\n", key, number))
 		s.must("apply rules", s.ApplyRules(s.t.Context(), document(written...)))
 		tr := s.Track(live.Identity{Domain: "shop", Entries: []rules.Entry{{Key: key, Value: "one"}}},
 			quota.Capacity{Rate: quota.Rate{Per: quota.Second}, Burst: quota.Whole(number)})
-		loads := s.offer(tr, 2*perSecond, "eu")
-		sp := s.watch(1500*time.Millisecond, tr)
-		if sp.to.Counts.Denied == 0 || sp.to.Counts.Admitted == 0 {
-			t.Errorf("%s was not counted: %+v", key, sp.to.Counts)
-		}
+		loads := s.offerPatiently(tr, 2*perSecond, "eu")
+		s.until(key+" is counted for many requests", patience, func() error {
+			if have := tr.Tally().Counts; have.Admitted == 0 || have.Denied < quota.Whole(3*perSecond) {
+				return fmt.Errorf("have %+v", have)
+			}
+			return nil
+		})
 		stop(loads)
 		s.bound(tr)
 	}

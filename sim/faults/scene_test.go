@@ -41,6 +41,9 @@ func raft(election time.Duration) coordinator.RaftTimeouts {
 // patience is the deadline of what has none of its own.
 const patience = time.Minute
 
+// patientRedis is a timeout with which a busy machine does not look like a failure of Redis.
+const patientRedis = 5 * time.Second
+
 // long is what `make long` sets.
 var long = os.Getenv("QUORATE_LONG") != ""
 
@@ -122,6 +125,15 @@ func (s *scene) offer(tr *live.Track, rate float64, regions ...string) (loads []
 	return loads
 }
 
+// offerPatiently is offer with callers who wait for their answers, so that a busy machine loses none.
+func (s *scene) offerPatiently(tr *live.Track, rate float64, regions ...string) (loads []*live.Load) {
+	s.t.Helper()
+	for _, r := range regions {
+		loads = append(loads, s.load(live.LoadSpec{Region: r, Track: tr, Demand: workload.Steady(rate), Timeout: patience}))
+	}
+	return loads
+}
+
 func (s *scene) load(spec live.LoadSpec) *live.Load {
 	s.t.Helper()
 	l, err := s.Load(spec)
@@ -160,6 +172,20 @@ func (s *scene) until(what string, within time.Duration, try func() error) time.
 		}
 		<-tick.C
 	}
+}
+
+// awaitResults waits until a region has as many results as it has had requests so far. On a busy machine, earlier
+// requests would otherwise be counted in the next span.
+func (s *scene) awaitResults(tr *live.Track, region string) {
+	s.t.Helper()
+	offered := tr.Tally().Regions[region].Offered
+	s.until("the requests so far have results", patience, func() error {
+		c := tr.Tally().Regions[region]
+		if have := c.Admitted + c.Denied + c.Failed + c.Dropped; have < offered {
+			return fmt.Errorf("have %v of %v", have, offered)
+		}
+		return nil
+	})
 }
 
 // span is what happened between two tallies.

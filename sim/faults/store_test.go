@@ -78,6 +78,9 @@ func TestAgentAndStoreFaults(t *testing.T) {
 		return nil
 	})
 	s.watch(500*time.Millisecond, tracks["local"])
+	for _, tr := range tracks {
+		s.awaitResults(tr, "eu")
+	}
 	from := map[string]live.Tally{}
 	for p, tr := range tracks {
 		from[p] = tr.Tally()
@@ -87,8 +90,6 @@ func TestAgentAndStoreFaults(t *testing.T) {
 	for p, tr := range tracks {
 		spans[p] = span{from[p], tr.Tally()}
 	}
-	s.must("resume Redis", eu.Redis().Resume())
-	paused := time.Since(pause) + time.Second
 	s.between("Redis paused: local", spans["local"], "eu", 0.5*share, 2*share)
 	s.between("Redis paused: deny", spans["deny"], "eu", 0, 0)
 	s.between("Redis paused: allow", spans["allow"], "eu", 0.8*1.5*rate, math.Inf(1))
@@ -101,6 +102,9 @@ func TestAgentAndStoreFaults(t *testing.T) {
 	if over := tracks["local"].AuditRegion("eu", from["local"].At, limit(share)).Certain; over != 0 {
 		t.Errorf("Redis paused: local: admitted %v more than the standing share of %d", over, share)
 	}
+	// Only now, because the audit above counts whatever has been admitted until it runs.
+	s.must("resume Redis", eu.Redis().Resume())
+	paused := time.Since(pause) + time.Second
 	s.loud(eu.Agent(0), "allow", "on_store_failure_allow")
 	back("Redis goes on", 10*time.Second)
 

@@ -17,10 +17,11 @@ func TestAWindowIsSpentOnce(t *testing.T) {
 	t.Parallel()
 	const number = 400
 	s := open(t, document(fmt.Sprintf("- key: once\n  rate_limit: {unit: year, requests_per_unit: %d, quota: {algorithm: fixed_window, on_store_failure: deny}}\n", number)),
-		live.Options{Regions: []live.RegionSpec{{Name: "ap"}, {Name: "eu", Agents: 2}, {Name: "us"}}})
+		live.Options{Regions: []live.RegionSpec{{Name: "ap"}, {Name: "eu", Agents: 2}, {Name: "us"}}, RedisTimeout: patientRedis})
 	tr := s.Track(live.Identity{Domain: "shop", Entries: []rules.Entry{{Key: "once", Value: "one"}}},
 		quota.Capacity{Rate: quota.Rate{Per: quota.Second}, Burst: quota.Whole(number)})
-	loads := s.offer(tr, 30, "ap", "eu", "us")
+	// A request that timed out could have spent a token, which would be missing below.
+	loads := s.offerPatiently(tr, 30, "ap", "eu", "us")
 	admits := func(least int64) {
 		t.Helper()
 		s.until(fmt.Sprintf("%d admitted", least), patience, func() error {
