@@ -39,6 +39,10 @@ func (t *Term) openTally(now quota.Micros, l *ledger.Ledger, r *region, k quota.
 // share. A negative pool means that others still use a part of that.
 func (t *Term) strandedHolding(now quota.Micros, l *ledger.Ledger, a *ledger.Account, r *region) tally.Holding {
 	h := tally.Holding{Capacity: a.Reserved(r.name), Window: windowLength(a.Key, a.Limit())}
+	if held := holdingOf(a, r.name); held.Flight != nil {
+		h.Arriving = held.Flight.Credit
+		h.Epoch = held.Epoch
+	}
 	pool := a.Pool()
 	h.Rate.Tokens = max(0, h.Rate.Tokens+min(0, pool.Rate.Tokens))
 	h.Burst = max(0, h.Burst+min(0, pool.Burst))
@@ -138,15 +142,10 @@ func (t *Term) debitPayment(now quota.Micros, l *ledger.Ledger, r *region, id qu
 	}
 }
 
-// tallyAssignment enters the tokens that an assignment has brought to a region's store, or taken from it.
-func (t *Term) tallyAssignment(now quota.Micros, l *ledger.Ledger, r *region, applied quota.Applied) {
-	found := t.findTally(now, l, r, applied.Key)
-	if found == nil {
-		return
-	}
-	found.Debit(now, applied.Surrendered, 0)
-	if flight := holdingOf(l.Account(applied.Key), r.name).Flight; flight != nil {
-		found.Repay(now, flight.Credit)
+// debitSurrender debits a region's tally with the tokens that an assignment has taken from its store.
+func (t *Term) debitSurrender(now quota.Micros, l *ledger.Ledger, r *region, applied quota.Applied) {
+	if found := t.findTally(now, l, r, applied.Key); found != nil {
+		found.Debit(now, applied.Surrendered, 0)
 	}
 }
 

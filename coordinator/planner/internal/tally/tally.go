@@ -46,6 +46,9 @@ type Holding struct {
 	Left quota.Tokens
 	// Window is the length of a fixed or sliding window, and 0 for a bucket.
 	Window quota.Micros
+	// Arriving is the credit of the region's assignment in flight, which has this Epoch.
+	Arriving quota.Tokens
+	Epoch    quota.Epoch
 }
 
 // Tally is the count of one key in one region.
@@ -55,6 +58,7 @@ type Tally struct {
 	at       quota.Micros
 	began    quota.Micros
 	largest  quota.Tokens // the largest cost that it was asked for
+	credited quota.Epoch  // the last assignment whose credit it has counted
 
 	// Some of a window's tokens were spent before the tally began. So until firstWindowEnd, the bucket only sets the pace,
 	// and the tally gives no more than rest.
@@ -71,13 +75,17 @@ func usualBurst(h Holding) quota.Tokens {
 
 func newTally(now quota.Micros, h Holding) *Tally {
 	return &Tally{
-		level: min(h.Left, usualBurst(h)), at: now, began: now,
+		level: min(h.Left, usualBurst(h)), at: now, began: now, credited: h.Epoch,
 		rest: min(h.Left+usualBurst(h), h.Burst), firstWindowEnd: now + h.Window, keepUntil: now + h.Window,
 	}
 }
 
-// Follow sizes the tally for the region's present holding.
+// Follow sizes the tally for the region's present holding, and counts a credit that is new.
 func (t *Tally) Follow(now quota.Micros, h Holding) {
+	if h.Epoch > t.credited {
+		t.credited = h.Epoch
+		t.repay(h.Arriving)
+	}
 	capacity := quota.Capacity{Rate: h.Rate, Burst: min(h.Burst, max(usualBurst(h), t.largest))}
 	if capacity != t.capacity {
 		t.take(now, 0)
@@ -123,10 +131,10 @@ func (t *Tally) Debit(now quota.Micros, tokens quota.Tokens, span quota.Micros) 
 	t.rest = max(0, t.rest-covered)
 }
 
-// Repay takes tokens that a lease has brought to the region. They pay off a debt, because the region spends them on top
-// of its rate. They are never approved, so they raise the level to 0 at most.
-func (t *Tally) Repay(now quota.Micros, tokens quota.Tokens) {
-	t.take(now, 0)
+// repay takes the credit of an assignment, which is the region's even if its store fails before it arrives. The tokens
+// pay off a debt, because the region spends them on top of its rate. They are never approved, so they raise the level
+// to 0 at most.
+func (t *Tally) repay(tokens quota.Tokens) {
 	t.level = max(t.level, min(0, t.level+tokens))
 	t.rest = min(t.rest+tokens, quota.MaxTokens)
 }

@@ -108,9 +108,17 @@ func TestALeaseRepaysADebtAndNoMore(t *testing.T) {
 	var all Table
 	count := all.Open(0, ann, perSecond(1, 60), 0)
 	count.Debit(0, 10*token, 0)
-	count.Repay(0, 50*token)
+	inFlight := perSecond(1, 60)
+	inFlight.Arriving = 50 * token
+	inFlight.Epoch = 7
+	count.Follow(second, inFlight)
 	if have := drain(count, second); have != 1 {
 		t.Errorf("have %d, want the refill of a second", have)
+	}
+	count.Debit(second, 10*token, 0)
+	count.Follow(second, inFlight)
+	if have := drain(count, 2*second); have != 0 {
+		t.Errorf("have %d: the same credit has counted twice", have)
 	}
 }
 
