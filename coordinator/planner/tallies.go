@@ -79,8 +79,8 @@ func (t *Term) leftInBucket(
 	return countTokens(now, &p, e.demand(r.name), by.refill).exact
 }
 
-// leftInWindow estimates the tokens that a region has not spent of a window. Nothing refills them, so an estimate that is
-// too high would exceed the limit.
+// leftInWindow estimates the tokens that a region has not spent of a window. Nothing refills them, so an estimate that
+// is too high would exceed the limit.
 func (t *Term) leftInWindow(now quota.Micros, a *ledger.Account, r *region, h tally.Holding) quota.Tokens {
 	if now-r.heard > h.Window {
 		return h.Burst // the store has been unavailable for all of this window
@@ -109,8 +109,8 @@ func (t *Term) noteLowLevel(now quota.Micros, l *ledger.Ledger, r *region, u quo
 	}
 }
 
-// takeUsageWithoutStore takes the report of an agent that cannot reach its store. Each key gets its tally now, or a client
-// could spend the agents' parts first, and the same tokens from a new tally afterwards.
+// takeUsageWithoutStore takes the report of an agent that cannot reach its store. Each key gets its tally now, or a
+// client could spend the agents' parts first, and the same tokens from a new tally afterwards.
 func (t *Term) takeUsageWithoutStore(now quota.Micros, l *ledger.Ledger, r *region, usage []quota.Usage) {
 	for _, u := range usage {
 		if spentOfHolding(u) > 0 && !t.tallies.IsCrowded() {
@@ -120,8 +120,8 @@ func (t *Term) takeUsageWithoutStore(now quota.Micros, l *ledger.Ledger, r *regi
 	t.debitUsage(now, l, r, usage)
 }
 
-// debitUsage debits a region's tallies with a report. That includes the usage in a store that works, because it may do so
-// only for some agents, or for a moment.
+// debitUsage debits a region's tallies with a report. That includes the usage in a store that works, because it may do
+// so only for some agents, or for a moment.
 func (t *Term) debitUsage(now quota.Micros, l *ledger.Ledger, r *region, usage []quota.Usage) {
 	for _, u := range usage {
 		if found := t.findTally(now, l, r, u.Key); found != nil {

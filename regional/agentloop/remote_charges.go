@@ -57,8 +57,8 @@ func (l *Loop) storeFailure() error {
 	return nil
 }
 
-// leavesLeaderUp reports whether remote charges would be answered after a sync has ended with err. They need neither the
-// store nor a session, for which a region may have to wait after a failover.
+// leavesLeaderUp reports whether remote charges would be answered after a sync has ended with err. They need neither
+// the store nor a session, for which a region may have to wait after a failover.
 func (l *Loop) leavesLeaderUp(err error) bool {
 	return err == nil || errors.Is(err, enforce.ErrStoreDown) || errors.Is(err, lease.ErrBusy) && l.hasTallies()
 }
@@ -97,8 +97,8 @@ func (l *Loop) newReport() quota.SyncRequest {
 	}
 }
 
-// reportWithoutStore sends the usage that a sync cannot carry because the store is unavailable. Without it, the leader's
-// tallies would approve again what was admitted from memory, or by the healthy nodes of a Redis Cluster.
+// reportWithoutStore sends the usage that a sync cannot carry because the store is unavailable. Without it, the
+// leader's tallies would approve again what was admitted from memory, or by the healthy nodes of a Redis Cluster.
 func (l *Loop) reportWithoutStore() {
 	if !l.hasTallies() {
 		return
@@ -112,8 +112,8 @@ func (l *Loop) reportWithoutStore() {
 }
 
 // CarryCharges delivers results of remote charges, and sends the charges that wait. It is the only method that another
-// goroutine may call, and only while Step waits for the store: a store that hangs holds the loop for a second, just when
-// requests need the leader. It is for quorate's own use.
+// goroutine may call, and only while Step waits for the store: a store that hangs holds the loop for a second, just
+// when requests need the leader. It is for quorate's own use.
 func (l *Loop) CarryCharges(results []quota.ChargeResult) {
 	l.receiveRemoteCharges(quota.RemoteCharges{Results: results})
 	l.sendRemoteCharges()

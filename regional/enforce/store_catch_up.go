@@ -24,8 +24,8 @@ func (t *task) storeAnswers() bool {
 // isLeftToStore reports whether an item is a budget that the fallback denies, and that the store can still decide.
 func (t *task) isLeftToStore(it *item) bool { return it.budget && it.over() && t.storeAnswers() }
 
-// leaveBudgetsToStore prepares a store call for a request that the fallback denies, if the store can decide its budgets,
-// and unpaid hits cover its rate limits. It reports whether it has, which is at most once for a request.
+// leaveBudgetsToStore prepares a store call for a request that the fallback denies, if the store can decide its
+// budgets, and unpaid hits cover its rate limits. It reports whether it has, which is at most once for a request.
 func (t *task) leaveBudgetsToStore() (ok bool) {
 	items := t.enforced.items
 	if t.remote.hasLeftFallback || !slices.ContainsFunc(items, t.isLeftToStore) || t.owesAny() {

@@ -168,7 +168,8 @@ func TestReplacedNamesTheIncarnationThatHadASession(t *testing.T) {
 			t.Fatalf("at %s: want %q replaced, have %q, %v", step.id, step.want, s.Replaced(), err)
 		}
 	}
-	if err := s.recordIncarnation("b", "", false); !errors.Is(err, errNotUsable) || !strings.Contains(err.Error(), "two servers") {
+	if err := s.recordIncarnation("b", "", false); !errors.Is(err, errNotUsable) ||
+		!strings.Contains(err.Error(), "two servers") {
 		t.Errorf("one that was replaced must not come back: have %v", err)
 	}
 }

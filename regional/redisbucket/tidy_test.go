@@ -53,7 +53,9 @@ func TestRecordsGetALifetimeAfterTheirSession(t *testing.T) {
 	}
 
 	// The next session begins, and much happens before somebody tidies up.
-	if _, err := s.run(ctx, s.scripts.renew, []string{s.names().state}, st.Incarnation, 6, int64(st.Now+600*quota.Second), int64(st.Now+600*quota.Second), s.wakeAfter(), 0); err != nil {
+	until := int64(st.Now + 600*quota.Second)
+	renewal := []any{st.Incarnation, 6, until, until, s.wakeAfter(), 0}
+	if _, err := s.run(ctx, s.scripts.renew, []string{s.names().state}, renewal...); err != nil {
 		t.Fatal(err)
 	}
 	st = state(t, s)

@@ -15,7 +15,10 @@ var (
 	bucketState   = quota.BucketState{Level: -4, Burst: 5, Reserve: 6, Epoch: 7, At: 8}
 	remoteCharges = quota.RemoteCharges{
 		Charges: []quota.RemoteCharge{
-			{ID: chargeID, Limit: capacity, Within: time.Second, Bucket: bucketState, Purpose: quota.ForOldCredit, StoreAway: true},
+			{
+				ID: chargeID, Limit: capacity, Within: time.Second, Bucket: bucketState, Purpose: quota.ForOldCredit,
+				StoreAway: true,
+			},
 		},
 		Results: []quota.ChargeResult{
 			{ID: chargeID, Outcome: quota.ChargePaid, Bucket: bucketState},

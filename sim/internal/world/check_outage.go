@@ -10,8 +10,8 @@ import (
 )
 
 // This file checks the promise Outage: while a region's store is down or slow, a client gets ahead of a strict rate
-// limit by at most the constant that Guarantees states. It knows only the rules and the callers' answers, and applies no
-// tolerance. It judges a run up to the first exception of the promise.
+// limit by at most the constant that Guarantees states. It knows only the rules and the callers' answers, and applies
+// no tolerance. It judges a run up to the first exception of the promise.
 
 // outageExceptions are the faults that Guarantees excepts, apart from lost writes and a network that loses the
 // coordinators.

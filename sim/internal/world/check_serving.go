@@ -70,8 +70,8 @@ func (w *World) beginSteadyCustomers() {
 	}
 }
 
-// halfOfLimits returns the time between two requests at half of the lowest of some limits. ok is false unless the promise
-// holds for all of them.
+// halfOfLimits returns the time between two requests at half of the lowest of some limits. ok is false unless the
+// promise holds for all of them.
 func (w *World) halfOfLimits(limits []rules.Limit) (interval quota.Micros, ok bool) {
 	for i := range limits {
 		l := &limits[i]
@@ -123,6 +123,8 @@ func (c *steadyCustomer) judge(a *agent, sentAt quota.Micros, isServed bool) {
 	case isServed:
 	case c.region.hasFailedNeighbour(sentAt):
 		w.count("denials of steady customers while the stores of two regions fail")
+	case w.endsShortenedSleep():
+		w.count("denials of steady customers at the end of a shortened sleep of shares")
 	case took >= shortestWait && c.outlasted <= c.judged/oneInOutlasted:
 		c.outlasted++
 		w.count("charges of steady customers that outlast their wait")
@@ -141,6 +143,19 @@ func (r *region) hasFailedNeighbour(at quota.Micros) bool {
 	})
 }
 
+// endsShortenedSleep reports whether the shares of a region with a session are about to wake, in a world that wakes
+// them sooner than the product does. No pool pays then. With the product's timing, that session has ended before.
+func (w *World) endsShortenedSleep() bool {
+	const soon = 5 * quota.Second
+	if w.plan.Timing.WakeAfter >= quota.DefaultTiming().WakeAfter {
+		return false
+	}
+	return slices.ContainsFunc(w.regions, func(r *region) bool {
+		st := r.store.State(r.time())
+		return w.session(r) != nil && st.Now+soon >= st.Wake
+	})
+}
+
 // isPromised reports whether the promise covers a request that the customer sends now.
 func (c *steadyCustomer) isPromised() bool {
 	r := c.region
@@ -148,8 +163,8 @@ func (c *steadyCustomer) isPromised() bool {
 	return r.down && wasActive && !r.w.chargesOutlastWaits()
 }
 
-// chargesOutlastWaits reports whether a charge that goes to the leader, and on to another region, can take longer than a
-// request waits. That wait grows with the round trip.
+// chargesOutlastWaits reports whether a charge that goes to the leader, and on to another region, can take longer than
+// a request waits. That wait grows with the round trip.
 func (w *World) chargesOutlastWaits() bool {
 	network, log := w.plan.Faults.Network, w.plan.Faults.Log
 	roundTrip := 2 * (network.Delay + network.Jitter)

@@ -60,6 +60,17 @@ func TestSteadyCustomersAreServedThroughAnOutage(t *testing.T) {
 	}
 }
 
+// The store is back for less than a round trip at a time. So the leader hears of the region, and no answer is stored.
+// The session has to end before the shares wake, because the pool, which has most of this limit, would stop paying.
+func TestSteadyCustomersAreServedWhileNoAnswerIsStored(t *testing.T) {
+	const limit = "unit: minute, requests_per_unit: 60, quota: {algorithm: fixed_window, standing_share: 0.1}"
+	p := servingPlan(limit, 1, 5, 80*quota.Second)
+	flap(&p, 1500*millisecond, 150*millisecond)
+	if r := keeps(t, p, 1); r.Counts[servingRequests] < 60 {
+		t.Errorf("the promise has judged %d requests", r.Counts[servingRequests])
+	}
+}
+
 func TestThePromiseServingNoticesDenials(t *testing.T) {
 	w := begun(t, servingPlan(smallLimits["2 a second"], 1, 4, 8*quota.Second))
 	w.loop.At(w.plan.Events[0].At, func() { w.net.Cut(nodeName, "us") }) // unknown to the checker
@@ -80,8 +91,8 @@ func TestOnlyVersion14Approves(t *testing.T) {
 	}
 }
 
-// A greedy client has the only region to themselves. Neither what they have spent before an outage, nor what is approved
-// during it, is theirs again in the same window.
+// A greedy client has the only region to themselves. Neither what they have spent before an outage, nor what is
+// approved during it, is theirs again in the same window.
 func TestAnOutageAddsLittleToAWindow(t *testing.T) {
 	for _, algorithm := range []string{"fixed_window", "sliding_window_log"} {
 		for _, startsAfter := range []time.Duration{0, 12 * time.Second} {

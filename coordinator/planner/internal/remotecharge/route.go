@@ -134,8 +134,8 @@ func (p *routing) route(c *charge) {
 }
 
 // routeWithoutSession is route for an agent that cannot reach its store. No lease could help it, so the key's mode does
-// not matter. Real tokens pay first, and then the tally of what is stranded. A repayment is never held, because the agent
-// tries again later, and requests come first.
+// not matter. Real tokens pay first, and then the tally of what is stranded. A repayment is never held, because the
+// agent tries again later, and requests come first.
 func (p *routing) routeWithoutSession(c *charge) {
 	cost := c.ID.Cost
 	hasSameLimit := c.Limit == p.Limit

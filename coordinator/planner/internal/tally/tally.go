@@ -1,6 +1,6 @@
 // Package tally lets the leader approve requests of a region whose store is unavailable. What that region holds of a
-// key is then stranded: the ledger keeps it from the others, and nobody can spend it. A tally is a small token bucket in
-// the leader's memory that stands in for it. It refills at the stranded rate. It is debited with what the leader
+// key is then stranded: the ledger keeps it from the others, and nobody can spend it. A tally is a small token bucket
+// in the leader's memory that stands in for it. It refills at the stranded rate. It is debited with what the leader
 // approves, and with all else that comes out of the region's holding, such as what its agents admit from memory.
 //
 //	Invariant: at each approval, all that has been debited since the tally began fits its burst and its refill.
@@ -94,8 +94,8 @@ func (t *Tally) Follow(now quota.Micros, h Holding) {
 }
 
 // take refills the tally, and takes some tokens. It applies the burst last, because a report covers the time of the
-// refill. A level above the burst is left of a lease that has ended. It stays, to serve the client while the pool begins
-// to refill.
+// refill. A level above the burst is left of a lease that has ended. It stays, to serve the client while the pool
+// begins to refill.
 func (t *Tally) take(now quota.Micros, tokens quota.Tokens) {
 	uncapped := quota.Capacity{Rate: t.capacity.Rate, Burst: min(max(t.level, t.capacity.Burst+tokens), quota.MaxTokens)}
 	level, unspent := uncapped.Refill(t.level, now-t.at)
@@ -159,8 +159,8 @@ func (all *Table) Find(id ID) *Tally { return all.byID[id] }
 // IsCrowded reports whether the table is half full. The other half should be left to keys that have charges.
 func (all *Table) IsCrowded() bool { return len(all.byID) >= maxTallies/2 }
 
-// Open returns a tally that is sized for a holding and a cost, which may be 0. It begins one if there is none, and returns
-// nil if the table is full.
+// Open returns a tally that is sized for a holding and a cost, which may be 0. It begins one if there is none, and
+// returns nil if the table is full.
 func (all *Table) Open(now quota.Micros, id ID, h Holding, cost quota.Tokens) *Tally {
 	t := all.byID[id]
 	if t == nil {
