@@ -114,44 +114,72 @@ func TestOvershootDoesNotGrowWithAnOutageItsFlapsOrTheAgents(t *testing.T) {
 	}
 }
 
+// The steady clients are active before the outage, so they hold leases. A short outage cannot hide its first seconds in
+// an average.
 func TestClientsWithinTheirLimitsAreServedWithoutTheStore(t *testing.T) {
+	const monthly = "{name: quota, unit: month, requests_per_unit: 100000, quota: {algorithm: fixed_window}}"
+	situations := []struct {
+		name     string
+		regions  int
+		outage   quota.Micros
+		hasQuota bool
+	}{
+		{name: "a minute", regions: 3, outage: 60 * quota.Second},
+		{name: "8 seconds", regions: 3, outage: 8 * quota.Second},
+		{name: "one region", regions: 1, outage: 8 * quota.Second},
+		{name: "with a quota", regions: 3, outage: 8 * quota.Second, hasQuota: true},
+	}
 	for _, tt := range []struct {
 		name, limit, override string
 		perSecond             float64 // 60 % of the limit
 		clients               int
-		mostDenied            float64
+		mostDenied            float64 // arrivals are random, and three in a row are more than a tally of two hits
 	}{
 		{name: "below one hit", limit: "unit: minute, requests_per_unit: 10", perSecond: 0.1, clients: 15, mostDenied: 5},
-		{name: "no share", limit: "unit: second, requests_per_unit: 2", perSecond: 1.2, clients: 3, mostDenied: 25},
-		{name: "twice the share", limit: "unit: minute, requests_per_unit: 600", perSecond: 6, clients: 1, mostDenied: 5},
+		{name: "no share", limit: "unit: second, requests_per_unit: 2", perSecond: 1.2, clients: 3, mostDenied: 1},
+		{name: "twice the share", limit: "unit: minute, requests_per_unit: 600", perSecond: 6, clients: 1, mostDenied: 1},
 		{
 			name: "a large override", limit: "unit: second, requests_per_unit: 2", override: "400/second",
-			perSecond: 240, clients: 1, mostDenied: 5,
+			perSecond: 240, clients: 1, mostDenied: 1,
 		},
 	} {
-		t.Run(tt.name, func(t *testing.T) {
-			p := outagePlan(tt.limit, 4, 60*quota.Second)
-			steady := addClients(&p, tt.clients)
-			for k := steady; k < len(p.Keys); k++ {
-				p.Load = append(p.Load, Load{Region: "us", Key: k, Curve: workload.Steady(tt.perSecond)})
+		for _, in := range situations {
+			if in.hasQuota && tt.override != "" {
+				continue // a request cannot override one of several limits
 			}
-			if tt.override != "" {
-				p.Keys[steady].Override, _ = rules.ParseOverride(tt.override)
-				p.Duration = p.Start + 20*quota.Second
-			}
-			newcomers := addClients(&p, 20)
-			for k := newcomers; k < len(p.Keys); k++ {
-				at := time.Duration(k-newcomers) * 900 * time.Millisecond
-				p.Load = append(p.Load, Load{Region: "us", Key: k, Curve: workload.Burst(1, at, time.Millisecond)})
-			}
-			r := keeps(t, p, 1)
-			if have := percentDenied(r.Keys[steady:newcomers]); have > tt.mostDenied {
-				t.Errorf("%.1f %% of steady clients' requests are denied, want at most %v", have, tt.mostDenied)
-			}
-			if have := percentDenied(r.Keys[newcomers:]); have != 0 {
-				t.Errorf("%.1f %% of new clients are denied", have)
-			}
-		})
+			t.Run(tt.name+"/"+in.name, func(t *testing.T) {
+				t.Parallel()
+				const before = 6 * quota.Second
+				p := outagePlan(tt.limit, 4, before+in.outage)
+				p.Regions = p.Regions[:in.regions]
+				p.Events[0].At += before
+				p.Deadline = quota.Second
+				if in.hasQuota {
+					const rule = "{domain: shop, descriptors: [{key: user, rate_limits: [{name: rate, %s}, %s]}]}"
+					p.Rules[0].Text = fmt.Sprintf(rule, tt.limit, monthly)
+				}
+				steady := addClients(&p, tt.clients)
+				for k := steady; k < len(p.Keys); k++ {
+					p.Load = append(p.Load, Load{Region: "us", Key: k, Curve: workload.Steady(tt.perSecond)})
+				}
+				if tt.override != "" {
+					p.Keys[steady].Override, _ = rules.ParseOverride(tt.override)
+					p.Duration = min(p.Duration, p.Start+20*quota.Second)
+				}
+				newcomers := addClients(&p, 20)
+				for k := newcomers; k < len(p.Keys); k++ {
+					at := before.Duration() + time.Duration(k-newcomers)*350*time.Millisecond
+					p.Load = append(p.Load, Load{Region: "us", Key: k, Curve: workload.Burst(1, at, time.Millisecond)})
+				}
+				r := keeps(t, p, 1)
+				if have := percentDenied(r.Keys[steady:newcomers]); have > tt.mostDenied {
+					t.Errorf("%.1f %% of steady clients' requests are denied, want at most %v", have, tt.mostDenied)
+				}
+				if have := percentDenied(r.Keys[newcomers:]); have != 0 {
+					t.Errorf("%.1f %% of new clients are denied", have)
+				}
+			})
+		}
 	}
 }
 
