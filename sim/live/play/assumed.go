@@ -31,6 +31,13 @@ func (c *conductor) storeBack(region string, after time.Duration) {
 	c.outages[region] += after
 }
 
+// rewound records that a region goes on with a replica or a snapshot, which may lack the last writes.
+func (c *conductor) rewound(region string) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.rewinds[region]++
+}
+
 // killed records that an agent of a region has died and may have owed tokens to its store.
 func (c *conductor) killed(region string) {
 	c.mu.Lock()

@@ -51,13 +51,14 @@ type conductor struct {
 	outages  map[string]time.Duration   // by region, how long it was without its store
 	back     map[string]time.Time       // by region, when its store came back; in the future while it is away
 	owing    map[string]int             // by region, agents killed that may owe their store something
+	rewinds  map[string]int             // by region, how often its store may have lost its last writes
 }
 
 func newConductor(s *stage, w *live.World, out io.Writer) *conductor {
 	return &conductor{
 		stage: s, world: w, out: out, start: time.Now(), counts: map[string]int{}, busy: map[string]chan struct{}{},
 		away: map[string][]time.Duration{}, outages: map[string]time.Duration{}, owing: map[string]int{},
-		back: map[string]time.Time{}, cuts: newCuts(),
+		back: map[string]time.Time{}, rewinds: map[string]int{}, cuts: newCuts(),
 	}
 }
 

@@ -136,7 +136,12 @@ func (c *conductor) reset(region string, keep, patient bool) {
 	}
 	c.inflict(fault{
 		what: "store resets", text: fmt.Sprintf("the Redis of %s restarts %s", region, with), on: "store of " + region, patient: patient,
-		begin: func() error { return r.ResetStore(keep) },
+		begin: func() error {
+			if keep {
+				c.rewound(region)
+			}
+			return r.ResetStore(keep)
+		},
 	})
 }
 

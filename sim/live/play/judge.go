@@ -3,6 +3,7 @@ package play
 import (
 	"fmt"
 	"math"
+	"slices"
 	"time"
 
 	"github.com/quorate/quorate/coordinator/quota"
@@ -69,8 +70,10 @@ func (c *conductor) allowed(k int, p policies) (sum quota.Tokens) {
 			sum += earns(share, outage)
 		}
 		if _, was := c.outages[r.Name]; was && p.bounded {
-			sum += share.Burst + c.limits[k].Cost(quota.Token)*quota.Tokens(r.Agents)
+			sum += share.Burst + c.limits[k].Cost(quota.Token)*quota.Tokens(r.Agents) + c.addedByTally(k)
 		}
+		// The counters stay, so what the lost writes had charged or lent is spent again. A loan ends within a minute.
+		sum += quota.Tokens(c.rewinds[r.Name]) * earns(share, time.Minute)
 		if !p.local {
 			continue
 		}
@@ -84,6 +87,19 @@ func (c *conductor) allowed(k int, p policies) (sum quota.Tokens) {
 		}
 	}
 	return sum
+}
+
+// addedByTally returns what the leader's approvals add to the bound of an outage: the tally's burst, a second of usage
+// that is not reported yet, and what a lease refills meanwhile.
+func (s *stage) addedByTally(k int) quota.Tokens {
+	limit := &s.limits[k]
+	refill := func(d quota.Micros) quota.Tokens { return limit.Rate.In(d).Tokens }
+	hits := uint32(2)
+	for _, l := range slices.Concat(s.plan.Load, s.plan.Final) {
+		hits = max(hits, l.Cost, l.MostCost)
+	}
+	tally := max(refill(2*quota.Second), limit.Cost(quota.Whole(uint64(hits))))
+	return min(tally, limit.Burst) + refill(quota.Second) + min(refill(11*quota.Second), limit.Burst)
 }
 
 // Verdict says whether the Bound of a key was kept.

@@ -211,6 +211,7 @@ func (c *conductor) failOver(region string) {
 			ctx, cancel := context.WithTimeout(context.Background(), slowest)
 			defer cancel()
 			c.storeGone(region)
+			c.rewound(region)
 			err := r.FailOver(ctx)
 			c.storeBack(region, time.Since(began))
 			if err == nil {

@@ -3,8 +3,8 @@ about: |
   Each region has a primary, a replica and three Sentinels. The primary of eu is
   killed, and that of ap is stopped until the other one has its place. A replica may
   have less than its primary had confirmed, so that a fail-over ends an incarnation
-  of the region's data, as a restart does: the region opens a new session and
-  starts with no tokens.
+  of the region's data, as a restart does: the region opens a new session,
+  without its leases. It keeps its counters, because the replica's data is recent.
 limit: {rate: 600, burst: 600, standing_share: 0.2}
 regions:
   - {name: ap, agents: 2}
