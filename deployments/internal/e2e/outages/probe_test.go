@@ -1,0 +1,105 @@
+package outages
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"sync"
+	"testing"
+	"time"
+)
+
+// probe finds the times at which the machine does not keep up. It asks the coordinator and the agents in turn for
+// /healthz, which touches neither Redis nor a limit. A late answer means that this test or that process got no CPU.
+// Then clients do not send evenly, and the links, which run in this process, take longer than their round trips.
+type probe struct {
+	mu sync.Mutex
+	// delays has, for each answer, the time from when its request was due.
+	delays []span
+}
+
+const (
+	probeEvery = 50 * time.Millisecond
+	// maxProbeDelay is what a request can bear at each step: a remote charge has about ten, and half a second to spare.
+	maxProbeDelay = 50 * time.Millisecond
+)
+
+// startProbe probes some admin addresses until the test ends.
+func startProbe(t *testing.T, addrs []string) *probe {
+	p := &probe{}
+	var running sync.WaitGroup
+	t.Cleanup(running.Wait)
+	running.Go(func() {
+		for i := 0; t.Context().Err() == nil; i++ {
+			due := time.Now().Add(probeEvery)
+			time.Sleep(probeEvery)
+			_, _ = get("http://"+addrs[i%len(addrs)]+"/healthz", nil) // only the time counts, and agents may restart
+			p.mu.Lock()
+			p.delays = append(p.delays, span{due, time.Now()})
+			p.mu.Unlock()
+		}
+	})
+	return p
+}
+
+// wasLate reports whether a probe was late, from a second before a request until its timeout.
+func (p *probe) wasLate(a answer) bool {
+	around := span{a.sent.Add(-time.Second), a.sent.Add(a.timeout)}
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return slices.ContainsFunc(p.delays, func(delay span) bool {
+		return delay.length() > maxProbeDelay && delay.overlaps(around)
+	})
+}
+
+// p99 returns the delay that 99 % of the probes have kept.
+func (p *probe) p99() time.Duration {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	var all []time.Duration
+	for _, delay := range p.delays {
+		all = append(all, delay.length())
+	}
+	slices.Sort(all)
+	return all[len(all)*99/100]
+}
+
+// wantServed is a subtest. It passes only if at most a percentage of some requests were denied, have failed or were
+// answered too late. If there are more only because of those during which the probe was late, it gives no verdict.
+func (s *site) wantServed(name string, all []answer, percent float64) {
+	s.t.Run(name, func(t *testing.T) {
+		if len(all) == 0 {
+			t.Fatal("no request was sent")
+		}
+		most := int(percent * float64(len(all)) / 100)
+		denied := slices.DeleteFunc(slices.Clone(all), answer.isServed)
+		certain := slices.DeleteFunc(slices.Clone(denied), s.probe.wasLate)
+		t.Logf("%d of %d were denied, %d of them while the machine kept up; want at most %d\n%s",
+			len(denied), len(all), len(certain), most, listOf(denied, all[0].sent))
+		switch {
+		case len(certain) > most:
+			t.Fail()
+		case len(denied) > most:
+			giveUp(t, "the machine was too busy for a verdict")
+		}
+	})
+}
+
+// giveUp skips a test that the machine has kept from a verdict. In a long run, which needs an idle machine, it fails.
+func giveUp(t *testing.T, why string) {
+	t.Helper()
+	if isLong {
+		t.Fatal(why)
+	}
+	t.Skip(why)
+}
+
+// listOf describes the first answers, with their times from start. The time of day shows where windows end.
+func listOf(all []answer, start time.Time) string {
+	var text strings.Builder
+	for _, a := range all[:min(len(all), 20)] {
+		fmt.Fprintf(&text, "%5.1f s: at %s, %s has %d %s after %d ms\n", a.sent.Sub(start).Seconds(),
+			a.sent.Format("15:04:05.0"), a.entry, a.status, a.reason, a.answered.Sub(a.sent).Milliseconds())
+	}
+	return text.String()
+}
