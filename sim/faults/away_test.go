@@ -23,26 +23,31 @@ func TestARegionWithoutItsRedisFollowsTheRules(t *testing.T) {
 	eu := s.Region("eu")
 	s.must("pause Redis", eu.PauseStore())
 	s.settles("eu serves its share from memory", tr, patience, perSecond/4, perSecond/2, "eu")
-	admin := s.leader().Admin()
-	_, err := admin.ApplyRules(t.Context(), &quoratev1.ApplyRulesRequest{
-		Sources: []*quoratev1.Source{{Name: "rules.yaml", Text: document(rule("api", perSecond/10))}},
+	s.atLeader("lower the limit", func(admin quoratev1.AdminClient) error {
+		_, err := admin.ApplyRules(t.Context(), &quoratev1.ApplyRulesRequest{
+			Sources: []*quoratev1.Source{{Name: "rules.yaml", Text: document(rule("api", perSecond/10))}},
+		})
+		return err
 	})
-	s.must("lower the limit", err)
 	s.settles("eu follows the lower limit", tr, patience, 1, perSecond/20, "eu")
 	s.until("the operator hears of that", patience, func() error {
-		answer, err := admin.GetRules(t.Context(), &quoratev1.GetRulesRequest{})
+		answer, err := s.leader().Admin().GetRules(t.Context(), &quoratev1.GetRulesRequest{})
 		if o := answer.GetOutstanding(); err == nil && !slices.Equal(o.GetWithoutRedis(), []string{"eu"}) {
 			err = fmt.Errorf("have %v", o)
 		}
 		return err
 	})
-	_, err = admin.RemoveRegion(t.Context(), &quoratev1.RemoveRegionRequest{Name: "eu", Force: true})
-	s.must("remove eu", err)
+	s.atLeader("remove eu", func(admin quoratev1.AdminClient) error {
+		_, err := admin.RemoveRegion(t.Context(), &quoratev1.RemoveRegionRequest{Name: "eu", Force: true})
+		return err
+	})
 	s.settles("eu has no part of the limit", tr, patience, 0, 0, "eu")
 
 	s.must("resume Redis", eu.ResumeStore(t.Context()))
-	_, err = admin.AddRegion(t.Context(), &quoratev1.AddRegionRequest{Name: "eu", Weight: 1})
-	s.must("add eu", err)
+	s.atLeader("add eu", func(admin quoratev1.AdminClient) error {
+		_, err := admin.AddRegion(t.Context(), &quoratev1.AddRegionRequest{Name: "eu", Weight: 1})
+		return err
+	})
 	s.must("take the edit back", s.ApplyRules(t.Context(), document(rule("api", perSecond))))
 	s.recovers("eu is back", tr, patience, "eu")
 	s.bound(tr)

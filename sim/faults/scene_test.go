@@ -11,9 +11,13 @@ import (
 	"testing"
 	"time"
 
+	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/status"
+
 	"github.com/quorate/quorate/coordinator"
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/coordinator/rules"
+	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 	"github.com/quorate/quorate/regional/redisbucket/redistest"
 	"github.com/quorate/quorate/sim/check"
 	"github.com/quorate/quorate/sim/live"
@@ -364,6 +368,19 @@ func (s *scene) leader() *live.Coordinator {
 		s.t.Fatal(err)
 	}
 	return c
+}
+
+// atLeader makes a call that must succeed. Like quoratectl, it follows the leader, which a busy machine can depose at
+// any time.
+func (s *scene) atLeader(what string, call func(quoratev1.AdminClient) error) {
+	s.t.Helper()
+	s.until(what, patience, func() error {
+		err := call(s.leader().Admin())
+		if code := status.Code(err); code != codes.FailedPrecondition && code != codes.Unavailable {
+			s.must(what, err)
+		}
+		return err
+	})
 }
 
 func (s *scene) must(what string, err error) {

@@ -150,9 +150,9 @@ func TestWorldSurvivesItsFaults(t *testing.T) {
 	admits(t, tr, "us", 100)
 
 	w.Isolate(next, true)
-	ctx, cancel := context.WithTimeout(t.Context(), 20*time.Second)
-	defer cancel()
 	until(t, "another leader", func() bool {
+		ctx, cancel := context.WithTimeout(t.Context(), 5*time.Second)
+		defer cancel()
 		status, err := w.Leader(ctx)
 		return err == nil && status != next
 	})
