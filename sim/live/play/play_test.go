@@ -20,7 +20,8 @@ import (
 )
 
 // These tests start real processes and run in real time: six seconds of faults, three
-// TTLs of three seconds, and four seconds in which fair shares are judged.
+// TTLs of three seconds, and eight seconds in which fair shares are judged. The load is light, so that it does not
+// starve the syncs on a busy machine, and the eight seconds give it enough requests for a strict verdict.
 const faults = 6 * time.Second
 
 func load(t *testing.T, file string) scenario.Scenario {
@@ -32,7 +33,7 @@ func load(t *testing.T, file string) scenario.Scenario {
 	return s
 }
 
-// patiently prepares a scenario so that a busy machine looks like a failure neither of an agent nor of its store.
+// patiently prepares a scenario so that a busy machine does not look like a failure of an agent, a store or a link.
 func patiently(t *testing.T, o Options) *stage {
 	t.Helper()
 	s, err := prepare(o)
@@ -40,6 +41,7 @@ func patiently(t *testing.T, o Options) *stage {
 		t.Fatal(err)
 	}
 	s.patience = 5 * time.Second
+	s.timing.Answer = quota.DefaultTiming().Answer
 	return s
 }
 

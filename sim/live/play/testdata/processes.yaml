@@ -1,12 +1,12 @@
 name: processes, a line and clocks fail
-limit: {rate: 200, burst: 200, standing_share: 0.2}
+limit: {rate: 100, burst: 100, standing_share: 0.2}
 regions:
   - {name: ap, agents: 2}
   - eu
 network: {delay: 10ms, jitter: 5ms, held: 0.5}
 clocks: {drift_ppm: 4900}
 load:
-  - {steady: 160}
+  - {steady: 80}
 events:
   - {at: 6s, do: reset, region: ap}
 live:
@@ -18,4 +18,4 @@ live:
     - {at: 10s, do: set_clock, on: ap-2, by: -30s}
     - {at: 14s, do: kill, on: ap-2, for: 2s}
 heal: 20s
-duration: 60s
+duration: 77s

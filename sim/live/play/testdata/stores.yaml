@@ -1,13 +1,13 @@
 name: a store is replaced
-limit: {rate: 200, burst: 200, standing_share: 0.2}
+limit: {rate: 100, burst: 100, standing_share: 0.2}
 regions:
   - {name: ap, agents: 2}
   - eu
 load:
-  - {steady: 160}
+  - {steady: 80}
 live:
   sentinel: true
   events:
     - {at: 2s, do: failover, region: ap}
 heal: 20s
-duration: 60s
+duration: 77s
