@@ -48,7 +48,7 @@ func (c *greedyClient) wantAtMost(t *testing.T, most float64) {
 	t.Helper()
 	all := c.all()
 	admitted := admittedHits(all)
-	excess := c.limit.excess(all)
+	excess := c.excess()
 	t.Logf("%s: %d admitted, %.1f too many of at most %.1f", all[0].entry, admitted, excess, most)
 	if excess > most || admitted < c.limit.requests/2 {
 		t.Errorf("%s has got %d hits, %.1f too many; want at least %d, and at most %.1f too many",
@@ -84,7 +84,7 @@ func TestStrictLimitsKeepTheirBoundWhileRedisFails(t *testing.T) {
 			s := startSite(t, layout{
 				descriptors: descriptorsOf(limits...), redis: redis.URL(), agents: agents, version: version,
 			})
-			var greedy []*greedyClient
+			greedy := []*greedyClient{s.startGreedyInUS(large, "leased")}
 			for _, l := range limits {
 				greedy = append(greedy, s.startGreedy(l, "greedy"))
 			}

@@ -167,24 +167,34 @@ type greedyClient struct {
 	largestCost int
 }
 
-// startGreedy starts a client who asks in all regions. They spend a limit per minute within warmUp, by requests for a
-// thirtieth of it. They also send single hits, for which an agent's part or a tally has room sooner.
+func (c *greedyClient) excess() float64 { return c.limit.excess(c.all()) }
+
+// startGreedy starts a client who asks in all regions.
 func (s *site) startGreedy(l limit, name string) *greedyClient {
+	if s.isOneRegion {
+		return s.startGreedyInUS(l, name)
+	}
+	return s.startGreedyAt(l, name, s.others)
+}
+
+// startGreedyInUS starts a client who asks only in us, so that all their tokens are leased to the Redis that fails.
+func (s *site) startGreedyInUS(l limit, name string) *greedyClient { return s.startGreedyAt(l, name, s.us) }
+
+// startGreedyAt starts a client who asks in us, and at some more agents. They spend a limit per minute within warmUp,
+// by requests for a thirtieth of it. They also send single hits, for which an agent's part or a tally has room sooner.
+func (s *site) startGreedyAt(l limit, name string, more []*harness.Agent) *greedyClient {
 	c := &greedyClient{limit: l, largestCost: 1}
 	entry := l.of(name)
 	inUS := flow{entry: entry, agents: s.us, perSecond: 1.5 * l.perSecond()}
-	elsewhere := flow{entry: entry, agents: s.others, perSecond: l.perSecond() / 2}
+	further := flow{entry: entry, agents: more, perSecond: l.perSecond() / 2}
 	if l.per > time.Second {
 		c.largestCost = l.requests / 30
 		inUS.perSecond = l.perSecond()
-		elsewhere = flow{entry: entry, agents: s.others, perSecond: 1.5, hits: c.largestCost}
+		further = flow{entry: entry, agents: more, perSecond: 1.5, hits: c.largestCost}
 		s.start(&c.history, flow{entry: entry, agents: s.us, perSecond: 2, hits: c.largestCost})
 	}
-	if s.isOneRegion {
-		elsewhere.agents = s.us
-	}
 	s.start(&c.history, inUS)
-	s.start(&c.history, elsewhere)
+	s.start(&c.history, further)
 	return c
 }
 

@@ -115,9 +115,9 @@ func measureEvent(t *testing.T, redis failingRedis) []string {
 	for _, l := range append(windows, ofStrict.steady...) {
 		s.start(&inAllRegions, flow{entry: l.of("everywhere"), agents: s.oneOfEachRegion(), perSecond: l.perSecond() / 2})
 	}
-	greedy := []*greedyClient{
-		s.startGreedy(ofStrict.steady[0], "greedy"),
-		s.startGreedy(ofLocalFirst.steady[0], "greedy"),
+	var greedy [][2]*greedyClient
+	for _, l := range []limit{ofStrict.steady[0], ofLocalFirst.steady[0]} {
+		greedy = append(greedy, [2]*greedyClient{s.startGreedy(l, "greedy"), s.startGreedyInUS(l, "leased")})
 	}
 
 	time.Sleep(warmUp)
@@ -134,8 +134,8 @@ func measureEvent(t *testing.T, redis failingRedis) []string {
 		t.Logf("%d of %d were denied\n%s", len(denied), len(all), listOf(denied, event.from))
 		cells = append(cells, fmt.Sprintf("%d of %d", len(denied), len(all)))
 	}
-	for _, c := range greedy {
-		cells = append(cells, fmt.Sprintf("%.0f", c.limit.excess(c.all())))
+	for _, pair := range greedy {
+		cells = append(cells, fmt.Sprintf("%.0f", max(pair[0].excess(), pair[1].excess())))
 	}
 	return append(cells, milliseconds(s.probe.p99()))
 }
