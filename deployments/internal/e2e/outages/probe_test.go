@@ -22,6 +22,8 @@ const (
 	probeEvery = 50 * time.Millisecond
 	// maxProbeDelay is what a request can bear at each step: a remote charge has about ten, and half a second to spare.
 	maxProbeDelay = 50 * time.Millisecond
+	// standstill is a delay with which syncs fail. That is a second event, and its effects outlast it.
+	standstill = time.Second
 )
 
 // startProbe probes some admin addresses until the test ends.
@@ -42,12 +44,16 @@ func startProbe(t *testing.T, addrs []string) *probe {
 	return p
 }
 
-// wasLate reports whether a probe was late, from a second before a request until its timeout.
+// wasLate reports whether a probe was late, from a second before a request until its timeout, or whether the
+// machine has stood still at any time before.
 func (p *probe) wasLate(a answer) bool {
 	around := span{a.sent.Add(-time.Second), a.sent.Add(a.timeout)}
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	return slices.ContainsFunc(p.delays, func(delay span) bool {
+		if delay.length() > standstill {
+			return delay.from.Before(around.to)
+		}
 		return delay.length() > maxProbeDelay && delay.overlaps(around)
 	})
 }
@@ -75,7 +81,7 @@ func (s *site) wantServed(name string, all []answer, percent float64) {
 		denied := slices.DeleteFunc(slices.Clone(all), answer.isServed)
 		certain := slices.DeleteFunc(slices.Clone(denied), s.probe.wasLate)
 		t.Logf("%d of %d were denied, %d of them while the machine kept up; want at most %d\n%s",
-			len(denied), len(all), len(certain), most, listOf(denied, all[0].sent))
+			len(denied), len(all), len(certain), most, listOf(certain, all[0].sent))
 		switch {
 		case len(certain) > most:
 			t.Fail()
