@@ -215,6 +215,32 @@ func TestAnEmptiedShareGetsNoCharge(t *testing.T) {
 	d.wantSent("us is nearer, but empty", "eu")
 }
 
+func TestARepeatedReadingIsNoSecondVisit(t *testing.T) {
+	rate := quota.Rate{Tokens: quota.Token, Per: quota.Second}
+	limit := quota.Limit{Capacity: quota.Capacity{Rate: rate, Burst: 10 * quota.Token}}
+	for _, tt := range []struct {
+		reason        string
+		region        string
+		first, second quota.Micros // the times of the readings
+		want          bool
+	}{
+		{"a request that was observed late", "eu", 7, 7, true},
+		{"a later request", "eu", 7, 8, false},
+		{"another region", "us", 7, 7, false},
+		{"readings without a time", "eu", 0, 0, false},
+	} {
+		var v visits
+		u := quota.Usage{Key: "k", Admitted: quota.Token, Burst: 3 * quota.Token, Patient: true, At: tt.first}
+		if !v.absorb(quota.Second, "eu", u, limit) {
+			t.Fatalf("%s: the first report is no visit", tt.reason)
+		}
+		u.At = tt.second
+		if have := v.absorb(quota.Second+1, tt.region, u, limit); have != tt.want {
+			t.Errorf("%s: absorbed %t, want %t", tt.reason, have, tt.want)
+		}
+	}
+}
+
 func TestVisitsAreBounded(t *testing.T) {
 	var v visits
 	const keyBytes = 4096

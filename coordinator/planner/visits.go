@@ -22,6 +22,12 @@ type visit struct {
 	at     quota.Micros // when the bucket had that level, at the earliest
 }
 
+// isRepeatedBy reports whether a report shows the same reading of the bucket, so that its client has not returned.
+// Concurrent requests are observed in any order, and a sync between them reports the last one's level twice.
+func (v visit) isRepeatedBy(region string, u quota.Usage) bool {
+	return u.At != 0 && region == v.region && u.At == v.bucket.At && u.Level == v.bucket.Level
+}
+
 // visits has the most recent visits.
 type visits struct {
 	young, old map[quota.Key]visit
@@ -48,7 +54,7 @@ func (v *visits) absorb(now quota.Micros, region string, u quota.Usage, limit qu
 	}
 	s := scaleOf(limit)
 	if last, ok := v.find(u.Key); ok && seconds(now-last.at) < max(seconds(s.idleAfter), s.fillTime) {
-		return false
+		return last.isRepeatedBy(region, u)
 	}
 	if v.young == nil || v.bytes >= maxVisitBytes {
 		*v = visits{young: map[quota.Key]visit{}, old: v.young}

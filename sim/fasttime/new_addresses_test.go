@@ -63,12 +63,7 @@ func TestASecondLoginIsDecidedInAPartitionedRegion(t *testing.T) {
 func TestOnlyCallersWithAShortDeadlineGetLeasesAhead(t *testing.T) {
 	t.Parallel()
 	everywhere(t, func(w *world) {
-		const (
-			addresses = 30
-			// The odd microsecond keeps the syncs that one address causes from falling between the first three requests of
-			// another. The leader would see that address in two reports, and rightly lease to it as a client who returns.
-			apart = 35*ms + time.Microsecond
-		)
+		const addresses = 30
 		hurried := &callers{w: w, patience: envoyWaits}
 		patient := &callers{w: w, patience: time.Second}
 		for i := range addresses {
@@ -80,8 +75,8 @@ func TestOnlyCallersWithAShortDeadlineGetLeasesAhead(t *testing.T) {
 					time.Sleep(time.Second)
 					c.send(region, address)
 				})
-				time.Sleep(apart)
 			}
+			time.Sleep(70 * ms)
 		}
 		hurried.wantNoneDenied("with a deadline of 20 ms")
 		patient.wantNoneDenied("with a deadline of 1 s")
