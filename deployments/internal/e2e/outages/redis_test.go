@@ -90,8 +90,7 @@ func startWatchedPair(t *testing.T, downAfter time.Duration) watchedPair {
 	t.Helper()
 	w := redistest.RunSentinels(t, 1, 3)
 	for _, sentinel := range w.Sentinels {
-		do(t, sentinel, "SENTINEL", "SET", w.Name,
-			"down-after-milliseconds", milliseconds(downAfter), "failover-timeout", milliseconds(2*detection))
+		do(t, sentinel, "SENTINEL", "SET", w.Name, "down-after-milliseconds", milliseconds(downAfter))
 	}
 	return watchedPair{w, t, w.Servers[0], w.Servers[1]}
 }
