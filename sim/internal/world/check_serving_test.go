@@ -60,6 +60,16 @@ func TestSteadyCustomersAreServedThroughAnOutage(t *testing.T) {
 	}
 }
 
+// One agent has more charges open for this customer than it would while it can wait for leases.
+func TestAFastSteadyCustomerIsServed(t *testing.T) {
+	p := servingPlan("unit: second, requests_per_unit: 600, quota: {standing_share: 0.1}", 1, 1, 3*quota.Second)
+	p.Faults.Network.Delay = 120 * millisecond
+	p.Duration = p.Events[1].At + quota.Second
+	if r := keeps(t, p, 1); r.Counts[servingRequests] < 800 {
+		t.Errorf("the promise has judged %d requests", r.Counts[servingRequests])
+	}
+}
+
 // The store is back for less than a round trip at a time. So the leader hears of the region, and no answer is stored.
 // The session has to end before the shares wake, because the pool, which has most of this limit, would stop paying.
 func TestSteadyCustomersAreServedWhileNoAnswerIsStored(t *testing.T) {

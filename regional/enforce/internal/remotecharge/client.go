@@ -23,6 +23,13 @@ const (
 	maxOpen        = 1024
 )
 
+// Without a session there is no lease to wait for, so such requests get more room. At a round trip of 250 ms, it is
+// enough for 1,000 a second of one key.
+const (
+	maxSessionlessPerKey  = 256
+	maxSessionlessPerRule = 768
+)
+
 // Client has an agent's open charges. It is safe for concurrent use.
 type Client struct {
 	process uint64
@@ -127,7 +134,11 @@ func (c *Client) Open(now time.Duration, orders ...Order) []*Charge {
 
 // isFull reports whether the key or the rule of an order has as many open charges as it may.
 func (c *Client) isFull(o Order) bool {
-	return c.byKey[o.ID.Key].charges >= maxOpenPerKey || c.byRule[o.Rule] >= maxOpenPerRule
+	perKey, perRule := maxOpenPerKey, maxOpenPerRule
+	if o.ID.Session == 0 {
+		perKey, perRule = maxSessionlessPerKey, maxSessionlessPerRule
+	}
+	return c.byKey[o.ID.Key].charges >= perKey || c.byRule[o.Rule] >= perRule
 }
 
 // Unsent returns the charges to send, each once.

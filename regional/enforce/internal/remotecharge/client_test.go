@@ -128,6 +128,20 @@ func TestOpenChargesAreBounded(t *testing.T) {
 	}
 }
 
+func TestChargesWithoutASessionHaveMoreRoom(t *testing.T) {
+	for keys, want := range map[int]int{1: maxSessionlessPerKey, maxOpen: maxSessionlessPerRule} {
+		c := NewClient(1)
+		for i := range maxOpen {
+			charge := chargeFor(quota.Key(fmt.Sprint(i % keys)))
+			charge.ID.Session = 0
+			c.openOne(0, "user", charge)
+		}
+		if have := len(c.Unsent(0)); have != want {
+			t.Errorf("%d keys: have %d, want %d", keys, have, want)
+		}
+	}
+}
+
 func TestAStuckLoopQueuesNoMoreCharges(t *testing.T) {
 	c := NewClient(1)
 	for range maxOpen {
