@@ -51,3 +51,21 @@ func TestLostHintsReturnWithinSixHoursShardByShard(t *testing.T) {
 		t.Errorf("%+v was sent, and does not matter", h)
 	}
 }
+
+// The day of the edit is over before the account catches up with it. The regions' hints would last for the month.
+func TestAnEditThatEndsAPeriodReplacesItsHints(t *testing.T) {
+	w := newWorld(t, 1, limit(1000, "month", withAllowances), "eu", "us")
+	w.pass(quota.Second)
+	a := w.ask(950, user("ann"))
+	w.site("eu").take(a)
+	w.pass(3 * quota.Second)
+	if used := w.site("us").lines.lines[ShardOf(a.Key)].hints[a.Key].Used; used != tokens(950) {
+		t.Fatalf("us has the usage %v before the edit", used)
+	}
+	w.edit(limit(1000, "day", withAllowances))
+	w.skip(24 * 3600 * quota.Second)
+	w.pass(2 * PollFor)
+	if used := w.site("us").lines.lines[ShardOf(a.Key)].hints[a.Key].Used; used != 0 {
+		t.Errorf("us still has the usage %v", used)
+	}
+}
