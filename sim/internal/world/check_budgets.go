@@ -297,26 +297,43 @@ func (w *World) reportBudget(k *KeyReport, account quota.Key) {
 	}
 }
 
+// closingAccount is an account before an entry that deletes it if it is idle.
+type closingAccount struct {
+	budget.Usage
+	chosenAt quota.Micros
+}
+
 // closing returns the accounts that an entry would delete if they are idle, before it is applied.
-func (w *World) closing(b ledger.Batch) map[quota.Key]budget.Usage {
-	all := map[quota.Key]budget.Usage{}
+func (w *World) closing(b ledger.Batch) map[quota.Key]closingAccount {
+	all := map[quota.Key]closingAccount{}
 	for _, op := range b.Ops {
 		post, _ := op.(ledger.Post)
 		for _, k := range post.Close {
-			all[k] = w.truth.Books().Usage(k)
+			all[k] = closingAccount{w.truth.Books().Usage(k), planChosenAt(w.truth.Books(), k)}
 		}
 	}
 	return all
 }
 
 // wasDeleted reports whether the entry deleted an account that closing returned. The workload's postings can close and
-// reopen an account at once, which is visible only as a lost plan.
-func (w *World) wasDeleted(before budget.Usage) bool {
+// reopen an account at once, which is visible only as a lost plan, or as one that an older request has chosen.
+func (w *World) wasDeleted(before closingAccount) bool {
 	books := w.truth.Books()
 	if !hasAccount(books, before.Key) {
 		return true
 	}
-	return before.Used == 0 && books.Usage(before.Key).Limit != before.Limit
+	hasLostPlan := books.Usage(before.Key).Limit != before.Limit || planChosenAt(books, before.Key) < before.chosenAt
+	return before.Used == 0 && hasLostPlan
+}
+
+// planChosenAt returns the time of the request that has chosen an account's plan, or 0.
+func planChosenAt(books *budget.Books, key quota.Key) quota.Micros {
+	for _, a := range books.AppendAccounts(nil, budget.ShardOf(key)) {
+		if a.Key == key {
+			return a.ChosenAt
+		}
+	}
+	return 0
 }
 
 func hasAccount(books *budget.Books, key quota.Key) bool {
