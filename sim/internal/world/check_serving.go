@@ -35,7 +35,8 @@ type steadyCustomer struct {
 	interval quota.Micros
 	// agent is the only one that the customer asks. If it is nil, they ask any.
 	agent *agent
-	// servedSince is when their first request was admitted, or 0.
+	// servedSince is when their first request was admitted, or 0. A denial by a working store sets it back: a limit that
+	// is too small for its regions denies without any outage, and the agent repeats such a denial for a moment.
 	servedSince quota.Micros
 	// judged counts their requests under the promise, and outlasted those that were denied after their whole wait.
 	judged, outlasted int
@@ -99,12 +100,17 @@ func (c *steadyCustomer) send() {
 	}
 	sentAt := w.loop.Now()
 	isJudged := c.isPromised()
+	storeWorks := !r.down
 	call := a.newCaller(c.request)
 	call.ctx = deadline{context.Background(), w, sentAt + servingTimeout}
 	call.done = func(d enforce.Decision, ok bool) {
 		isServed := ok && !d.Over
 		if isServed && c.servedSince == 0 {
 			c.servedSince = sentAt
+		}
+		if !isServed && storeWorks && !r.down {
+			c.servedSince = 0
+			w.count("denials of steady customers while their store works")
 		}
 		if isJudged && !w.hasOutageException() {
 			c.judge(a, sentAt, isServed)
