@@ -17,7 +17,9 @@ func TestAWindowIsSpentOnce(t *testing.T) {
 	t.Parallel()
 	const number = 400
 	s := open(t, document(fmt.Sprintf("- key: once\n  rate_limit: {unit: year, requests_per_unit: %d, quota: {algorithm: fixed_window, on_store_failure: deny}}\n", number)),
-		live.Options{Regions: []live.RegionSpec{{Name: "ap"}, {Name: "eu", Agents: 2}, {Name: "us"}}, RedisTimeout: patientRedis})
+		live.Options{
+			Regions: []live.RegionSpec{{Name: "ap"}, {Name: "eu", Agents: 2}, {Name: "us"}}, RedisTimeout: patientRedis,
+		})
 	tr := s.Track(live.Identity{Domain: "shop", Entries: []rules.Entry{{Key: "once", Value: "one"}}},
 		quota.Capacity{Rate: quota.Rate{Per: quota.Second}, Burst: quota.Whole(number)})
 	// A request that timed out could have spent a token, which would be missing below.
