@@ -1,7 +1,7 @@
 package manual
 
 import (
-	"cmp"
+	"fmt"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -54,6 +54,22 @@ func gameDayTable(m *markdown) {
 	m.sources(f)
 }
 
+func redisEventsTable(m *markdown) {
+	f := results(m.t, "redis-events.txt")
+	m.header("event", "duration, s", "wrong denials, %: `strict`", "with 200 ms", "windows", "in all regions",
+		"`local_first`", "with 200 ms", "overshoot, requests: `strict`", "`local_first`")
+	for _, line := range f.all(`^.*  \d+ of \d+  .*$`) {
+		row := cells(line[0])
+		for i, cell := range row[1:] {
+			if denied, sent, ok := strings.Cut(cell, " of "); ok {
+				row[1+i] = fmt.Sprintf("%.1f", 100*f.number(denied)/f.number(sent))
+			}
+		}
+		m.cells(row[:len(row)-1]...) // without the probe
+	}
+	m.sources(f)
+}
+
 // sweepTotals are those of all sweeps in a file.
 type sweepTotals struct{ runs, hours, failed, known float64 }
 
@@ -99,38 +115,11 @@ func simulationsTable(m *markdown) {
 	m.line("| runs | %s, with %s simulated hours |", rounded(s.runs), rounded(s.hours))
 	m.line("| runs that failed a check | %.0f |", s.failed)
 	m.line("| runs that met a known limitation, like starving callers | %.0f |", s.known)
+	const withoutFaults = `^  default settings, no Redis faults: in `
+	m.line("| runs without Redis faults in which callers saw a strict limit with default settings exceeded | %s of %s |",
+		rounded(sweep.sum(withoutFaults+`(\d+)`)), rounded(sweep.sum(withoutFaults+`\d+ of (\d+)`)))
 	m.line("| injected bugs that are found | %d of %d; %d by simulations |", bugs.found, bugs.all, bugs.bySimulation)
 	m.sources(sweep, mutants)
-}
-
-// seenOvershoot is what callers got beyond their limits, in the runs that had one kind of key.
-type seenOvershoot struct{ runs, overshot, worstBursts float64 }
-
-// The kinds of keys and of runs that a sweep tells apart.
-const (
-	defaultKeys, lenientKeys = "default settings", "with allow, hold or debts"
-	soundRedis, faultyRedis  = "no Redis faults", "with Redis faults"
-)
-
-// overshootOf adds up all sweeps in a file.
-func overshootOf(f figures, keys, redis string) (o seenOvershoot) {
-	for _, row := range f.all(`^  ` + keys + `, ` + redis + `: in (\d+) of (\d+) runs(?:, at most (\S+) bursts)?`) {
-		o.overshot += f.number(row[1])
-		o.runs += f.number(row[2])
-		o.worstBursts = max(o.worstBursts, f.number(cmp.Or(row[3], "0")))
-	}
-	return o
-}
-
-func overshootTable(m *markdown) {
-	f := results(m.t, "sweep.txt")
-	m.header("limits", "runs", "runs with overshoot", "worst overshoot, bursts")
-	for _, keys := range []string{defaultKeys, lenientKeys} {
-		for _, redis := range []string{soundRedis, faultyRedis} {
-			o := overshootOf(f, keys, redis)
-			m.line("| %s, %s | %s | %s | %.1f |", keys, redis, rounded(o.runs), rounded(o.overshot), o.worstBursts)
-		}
-	}
 }
 
 func TestAScenarioKeepsEachRecordedFailure(t *testing.T) {
