@@ -178,7 +178,9 @@ func (s *site) startGreedy(l limit, name string) *greedyClient {
 }
 
 // startGreedyInUS starts a client who asks only in us, so that all their tokens are leased to the Redis that fails.
-func (s *site) startGreedyInUS(l limit, name string) *greedyClient { return s.startGreedyAt(l, name, s.us) }
+func (s *site) startGreedyInUS(l limit, name string) *greedyClient {
+	return s.startGreedyAt(l, name, s.us)
+}
 
 // startGreedyAt starts a client who asks in us, and at some more agents. They spend a limit per minute within warmUp,
 // by requests for a thirtieth of it. They also send single hits, for which an agent's part or a tally has room sooner.
