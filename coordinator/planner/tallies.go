@@ -87,8 +87,8 @@ func (t *Term) leftInWindow(now quota.Micros, a *ledger.Account, r *region, h ta
 	}
 	d := t.schedule.demand(a.Key, r.name)
 	if d == nil || d.bucket.at == 0 || d.bucket.doubtful {
-		if level, ok := t.tallies.LowLevels.Find(now, tally.ID{Region: r.name, Key: a.Key}); ok {
-			return min(level, h.Burst)
+		if spent, ok := t.tallies.LowLevels.Spent(now, tally.ID{Region: r.name, Key: a.Key}); ok {
+			return max(0, h.Burst-spent)
 		}
 		return h.Burst / 2
 	}
@@ -99,13 +99,15 @@ func (t *Term) leftInWindow(now quota.Micros, a *ledger.Account, r *region, h ta
 	return min(h.Burst, countTokens(now, &p, d, noRefill).exact)
 }
 
-// noteLowLevel remembers a report of a window that is more than half spent.
+// noteLowLevel remembers a report of a window that is more than half spent, until a later one has more tokens.
 func (t *Term) noteLowLevel(now quota.Micros, l *ledger.Ledger, r *region, u quota.Usage, limit quota.Limit) {
+	id := tally.ID{Region: r.name, Key: u.Key}
 	if u.Level >= u.Burst/2 || !hasTallies(l.Version()) {
+		t.tallies.LowLevels.Forget(id)
 		return
 	}
 	if length := windowLength(u.Key, limit); length > 0 {
-		t.tallies.LowLevels.Note(now, tally.ID{Region: r.name, Key: u.Key}, u.Level, length)
+		t.tallies.LowLevels.Note(now, id, u.Burst-max(0, u.Level), length)
 	}
 }
 

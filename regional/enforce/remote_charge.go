@@ -269,7 +269,7 @@ func (t *task) orderFor(it *item) remotecharge.Order {
 		Limit:  claim.Limit,
 		Within: t.timeLeft(t.remote.longestWait) - t.transit(),
 	}
-	if it.connected() {
+	if it.connected() && !isWindow(it.limit) {
 		m.ID.Session = claim.Session
 		m.Bucket = stateOf(&it.v, it.answeredAt)
 		m.Bucket.Reserve = t.e.remote.reserves.ForCharge(t.useOf(it), it.ask.Standing.Burst, t.e.agents())
@@ -286,7 +286,8 @@ func (t *task) awaitCharge(ctx context.Context) stage {
 		}
 		left := t.timeLeft(t.remote.longestWait)
 		if left <= 0 {
-			r.client.NoteUnanswered(r.cfg.Now(), charge, max(minPatience, 3*t.transit()))
+			leasesArrive := charge.ID.Session != 0 && !t.e.outage.Down()
+			r.client.NoteUnanswered(r.cfg.Now(), charge, max(minPatience, 3*t.transit()), leasesArrive)
 		} else if t.suspend([]quota.Key{charge.Signal()}, min(left, pollInterval), stageAwaitCharge) {
 			return stageSuspend
 		}

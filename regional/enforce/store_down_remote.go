@@ -41,8 +41,22 @@ func (t *task) chargeWithoutSession(ctx context.Context) (next stage, ok bool) {
 	if t.e.connected(t.snap.now()) {
 		return 0, false
 	}
+	return t.chargeStoreDenials(ctx, (*item).connected)
+}
+
+// chargeInPlaceOfLeases makes them for windows already while the session lasts, if a part of the store has just failed.
+// A window makes no charge in a session, and no lease arrives without all nodes.
+func (t *task) chargeInPlaceOfLeases(ctx context.Context) (next stage, ok bool) {
+	if !t.e.outage.HasJustFailed(t.now) {
+		return 0, false
+	}
+	return t.chargeStoreDenials(ctx, func(it *item) bool { return !isWindow(it.limit) })
+}
+
+// chargeStoreDenials makes a charge without a session for each limit that the store has denied, unless one isExempt.
+func (t *task) chargeStoreDenials(ctx context.Context, isExempt func(*item) bool) (next stage, ok bool) {
 	denied := t.payableDenials(ctx)
-	isFinal := func(it *item) bool { return it.connected() || it.v.Holding == bucket.Denied }
+	isFinal := func(it *item) bool { return isExempt(it) || it.v.Holding == bucket.Denied }
 	if len(denied) == 0 || slices.ContainsFunc(denied, isFinal) {
 		return 0, false
 	}

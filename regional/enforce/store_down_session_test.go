@@ -30,6 +30,27 @@ func TestARemoteChargePaysForWhatTheStoreDeniesWithoutASession(t *testing.T) {
 	w.wantLevel("org=acme", share-1)
 }
 
+// The key is on a healthy node of a Redis Cluster, and the session has not ended yet.
+func TestAWindowDoesNotWaitForALeaseWhileAPartOfTheStoreFails(t *testing.T) {
+	for _, fails := range []bool{false, true} {
+		w := newRemoteWorldAt(t, quota.NewestVersion, remoteRules(2, "minute", "algorithm: fixed_window"))
+		if fails {
+			w.e.Lost(w.now, 0)
+			w.want("another key", false, w.begin(d("org=acme")).finish())
+		}
+		r := w.begin(d("user=ann"))
+		if hasCharge := len(r.charges) == 1 && r.charges[0].ID.Session == 0; hasCharge != fails {
+			t.Fatalf("a node fails: %v; have the charges %+v", fails, r.charges)
+		}
+		if fails {
+			r.answer(quota.ChargePaid)
+			if w.want("paid", false, r.finish()).Degraded {
+				t.Error("the store has not decided the request")
+			}
+		}
+	}
+}
+
 func TestADeniedChargeWithoutASessionPausesItsKey(t *testing.T) {
 	w := newLapsedWorld(t, quota.NewestVersion, "")
 	r := w.begin(d("user=ann"))

@@ -60,6 +60,20 @@ func TestSteadyCustomersAreServedThroughAnOutage(t *testing.T) {
 	}
 }
 
+// The last report before the outage shows that the standing share is nearly spent. The lease of the whole window
+// follows.
+func TestALeaseJustBeforeAnOutageIsStrandedToo(t *testing.T) {
+	for before := 14 * quota.Second; before <= 22*quota.Second; before += quota.Second {
+		p := servingPlan(smallLimits["60 in a fixed minute"], 1, 12, 15*quota.Second)
+		p.Features = []string{draw.SteadyCustomers.Name}
+		p.Start = 25 * quota.Second
+		p.Events[0].At = p.Start + before
+		p.Events[1].At = p.Events[0].At + 15*quota.Second
+		p.Duration = p.Events[1].At + quota.Second
+		keeps(t, p, 1)
+	}
+}
+
 // One agent has more charges open for this customer than it would while it can wait for leases.
 func TestAFastSteadyCustomerIsServed(t *testing.T) {
 	p := servingPlan("unit: second, requests_per_unit: 600, quota: {standing_share: 0.1}", 1, 1, 3*quota.Second)

@@ -17,24 +17,28 @@ type LowLevels struct {
 }
 
 type lowLevel struct {
-	level quota.Tokens
+	spent quota.Tokens
 	until quota.Micros
 }
 
-// Note takes a level that a region has reported. It counts for the length of the window.
-func (all *LowLevels) Note(now quota.Micros, id ID, level quota.Tokens, window quota.Micros) {
+// Note takes how many tokens a region has reported as spent. Unlike the level, that stays true if its lease changes. It
+// counts for the length of the window.
+func (all *LowLevels) Note(now quota.Micros, id ID, spent quota.Tokens, window quota.Micros) {
 	if all.byID == nil {
 		all.byID = map[ID]lowLevel{}
 	}
 	if _, isKnown := all.byID[id]; isKnown || len(all.byID) < maxLowLevels {
-		all.byID[id] = lowLevel{max(0, level), now + window}
+		all.byID[id] = lowLevel{spent, now + window}
 	}
 }
 
-// Find returns the last low level. ok is false if there has been none within a window.
-func (all *LowLevels) Find(now quota.Micros, id ID) (level quota.Tokens, ok bool) {
+// Forget drops a low level that no longer holds.
+func (all *LowLevels) Forget(id ID) { delete(all.byID, id) }
+
+// Spent returns the tokens that were spent at the last low level. ok is false if there has been none within a window.
+func (all *LowLevels) Spent(now quota.Micros, id ID) (spent quota.Tokens, ok bool) {
 	low, ok := all.byID[id]
-	return low.level, ok && now < low.until
+	return low.spent, ok && now < low.until
 }
 
 func (all *LowLevels) forgetOld(now quota.Micros) {

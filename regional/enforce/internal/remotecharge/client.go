@@ -78,13 +78,13 @@ func (c *Client) SetUp(isUp bool) {
 }
 
 // NoteUnanswered says that a request has stopped waiting for a charge. The leader then counts as down, so that other
-// requests wait for leases instead. A request without a session has no such choice. So its charge counts only if it has
+// requests wait for leases instead. Unless leasesArrive, they have no such choice. Then a charge counts only if it has
 // had enough time, and no other result has come meanwhile.
-func (c *Client) NoteUnanswered(now time.Duration, charge *Charge, enough time.Duration) {
+func (c *Client) NoteUnanswered(now time.Duration, charge *Charge, enough time.Duration, leasesArrive bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	isSilent := now-charge.askedAt >= enough && c.results == charge.resultsBefore
-	if isSilent || charge.ID.Session != 0 {
+	if isSilent || leasesArrive {
 		c.isUp = false
 	}
 }

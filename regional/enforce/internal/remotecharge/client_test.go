@@ -185,3 +185,16 @@ func TestARequestOpensAllItsChargesOrNone(t *testing.T) {
 		t.Error("the charge of the other key is open")
 	}
 }
+
+// A hasty request may have made its charge just before the store failed. That says nothing of the leader.
+func TestAnUnansweredChargeStopsOthersOnlyIfLeasesArrive(t *testing.T) {
+	for _, leasesArrive := range []bool{true, false} {
+		c := NewClient(1)
+		c.SetUp(true)
+		charge := c.openOne(0, "user", chargeFor("ann"))
+		c.NoteUnanswered(100*time.Millisecond, charge, time.Second, leasesArrive)
+		if c.IsUp() == leasesArrive {
+			t.Errorf("leases arrive: %v, and the leader is up: %v", leasesArrive, c.IsUp())
+		}
+	}
+}
