@@ -33,12 +33,17 @@ func (t *task) waitForRefill() bool {
 		return false // after the charges, it decides the other limits
 	}
 	since, wait := t.e.outage.Since(), t.untilLocalTokensFor(lacking)
-	helps := t.e.outage.Down() && t.now-since < firstMoments || slices.ContainsFunc(lacking, awaitsAllowance)
-	if !helps || wait <= 0 || wait > t.patience() {
+	asksLeader := slices.ContainsFunc(lacking, awaitsAllowance)
+	helps := t.e.outage.Down() && t.now-since < firstMoments || asksLeader
+	patience := t.patience()
+	if asksLeader && t.snap.outwaitsHungStore() { // a hung store has already taken half of the usual wait
+		patience = t.patienceBy(t.longestWait)
+	}
+	if !helps || wait <= 0 || wait > patience {
 		return false
 	}
 	// The refill may not come, as when the share is lent. So each look comes later than the one before.
-	backoff := min(t.waited/4, t.patience())
+	backoff := min(t.waited/4, patience)
 	if !t.sleep(max(wait, backoff), stageFallBack) {
 		return false
 	}
@@ -51,10 +56,15 @@ func awaitsAllowance(it *item) bool { return it.budget && it.account.Alone && it
 
 // patience returns how much longer a request may wait for its last take.
 func (t *task) patience() time.Duration {
+	return t.patienceBy(func(it *item) time.Duration { return it.limit.ColdStartWait })
+}
+
+// patienceBy is patience, if each item permits some wait in all.
+func (t *task) patienceBy(waitOf func(*item) time.Duration) time.Duration {
 	most, anyWaits := rules.MaxColdStartWait, false
 	for _, it := range t.last.items {
 		if !it.limit.Whole { // such a rate needs no wait, and does not forbid that of another limit
-			most = min(most, it.limit.ColdStartWait)
+			most = min(most, waitOf(it))
 			anyWaits = true
 		}
 	}

@@ -62,6 +62,9 @@ func (s *snapshot) fallbackKnowsUsage() bool { return s.Cluster >= quota.Resilie
 // budgetsSurviveSlowStore reports whether on_store_failure decides a budget after storeTooSlow. If not, it denies.
 func (s *snapshot) budgetsSurviveSlowStore() bool { return s.Cluster >= quota.ResilienceVersion }
 
+// outwaitsHungStore reports whether the fallback's wait for an allowance grows with the round trip too.
+func (s *snapshot) outwaitsHungStore() bool { return s.Cluster >= quota.ServingVersion }
+
 // reportsTimeouts reports whether decisions can have Decision.TimedOut.
 func (s *snapshot) reportsTimeouts() bool { return s.Cluster >= quota.ResilienceVersion }
 

@@ -137,6 +137,7 @@ func TestPlansAreServedRightAfterRedisIsBack(t *testing.T) {
 	}
 	s.stopClients()
 
+	s.wantServed("steady customers without Redis", steady.sentIn(during...), 1)
 	s.wantServed("new customers without Redis", newcomers.sentIn(during...), 5)
 	s.wantServed("new customers afterwards", newcomers.sentIn(after...), 5)
 	s.wantServed("steady customers afterwards", steady.sentIn(after...), 5)
