@@ -1,6 +1,8 @@
 package world
 
 import (
+	"slices"
+
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/coordinator/rules"
 	"github.com/quorate/quorate/sim/internal/chargecheck"
@@ -20,9 +22,14 @@ func (c *remoteCharges) noteWithoutStore(now quota.Micros, set *rules.Set) {
 	c.withoutStore = append(c.withoutStore, fallbackMoment{now, set})
 }
 
-// addWithoutStore adds a charge that the fallback has made, at the earliest at the first of these moments.
+// addWithoutStore adds a charge that the fallback has made, at the earliest at the first of these moments whose rules
+// count its key. A reset can give the request another key while it waits.
 func (c *remoteCharges) addWithoutStore(agent string, id quota.ChargeID) *remoteCharge {
-	first := c.withoutStore[0]
+	countsKey := func(m fallbackMoment) bool {
+		_, limit := m.rules.LimitOf(id.Key)
+		return limit != nil
+	}
+	first := c.withoutStore[max(0, slices.IndexFunc(c.withoutStore, countsKey))]
 	use := chargecheck.Use{Price: priceBy(first.rules, id.Key, id.Cost), Agent: agent, AskedAt: first.at}
 	charge := &remoteCharge{use: use}
 	c.made = append(c.made, charge)
