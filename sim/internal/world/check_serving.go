@@ -33,6 +33,8 @@ type steadyCustomer struct {
 	request  enforce.Request
 	name     string
 	interval quota.Micros
+	// hasWindow says that one of their limits is a sliding window, which has no burst to spare.
+	hasWindow bool
 	// agent is the only one that the customer asks. If it is nil, they ask any.
 	agent *agent
 	// servedSince is when their first request was admitted, or 0. A denial by a working store sets it back: a limit that
@@ -66,6 +68,7 @@ func (w *World) beginSteadyCustomers() {
 		entries[len(entries)-1].Value = c.name
 		c.region = r
 		c.interval = interval
+		c.hasWindow = slices.ContainsFunc(k.rule.Limits, func(l rules.Limit) bool { return l.Window > 0 })
 		c.request = enforce.Request{Domain: k.Domain, Hits: 1, Descriptors: []enforce.Descriptor{{Entries: entries}}}
 		w.loop.After(w.between(0, interval/2), c.send)
 	}
@@ -129,6 +132,8 @@ func (c *steadyCustomer) judge(a *agent, sentAt quota.Micros, isServed bool) {
 	case isServed:
 	case c.region.hasFailedNeighbour(sentAt):
 		w.count("denials of steady customers while the stores of two regions fail")
+	case c.hasWindow && took > 0 && w.plan.Faults.Network.Duplicate > 0: // no real stream repeats a charge or a report
+		w.count("denials of steady customers whose window is charged for repeated messages")
 	case w.endsShortenedSleep():
 		w.count("denials of steady customers at the end of a shortened sleep of shares")
 	case took >= shortestWait && c.outlasted <= c.judged/oneInOutlasted:
