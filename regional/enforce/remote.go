@@ -66,7 +66,9 @@ func (r *Remote) Unsent() quota.RemoteCharges {
 	r.unpaid.Repay(r.cfg.Now(), repayer{r})
 	charges := r.client.Unsent(r.cfg.Now())
 	for i := range charges {
-		charges[i].StoreAway = charges[i].ID.Session == 0 && r.e.outage.HasJustFailed(r.cfg.Now())
+		c := &charges[i]
+		mayBeStranded := c.StoreAway || c.Purpose != quota.ForRequest
+		c.StoreAway = mayBeStranded && r.e.outage.HasJustFailed(r.cfg.Now())
 	}
 	return quota.RemoteCharges{Charges: charges, Results: r.inbox.Unsent()}
 }

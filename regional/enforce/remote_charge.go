@@ -268,6 +268,8 @@ func (t *task) orderFor(it *item) remotecharge.Order {
 		ID:     quota.ChargeID{Key: claim.Key, Cost: claim.Cost},
 		Limit:  claim.Limit,
 		Within: t.timeLeft(t.remote.longestWait) - t.transit(),
+		// A store that answers in a session can spend all that the region holds, so no tally may stand in for it.
+		StoreAway: !it.connected(),
 	}
 	if it.connected() && !isWindow(it.limit) {
 		m.ID.Session = claim.Session

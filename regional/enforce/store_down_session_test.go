@@ -43,6 +43,9 @@ func TestAWindowDoesNotWaitForALeaseWhileAPartOfTheStoreFails(t *testing.T) {
 			t.Fatalf("a node fails: %v; have the charges %+v", fails, r.charges)
 		}
 		if fails {
+			if r.charges[0].StoreAway {
+				t.Error("the leader may approve the charge, although nothing is stranded")
+			}
 			r.answer(quota.ChargePaid)
 			if w.want("paid", false, r.finish()).Degraded {
 				t.Error("the store has not decided the request")
