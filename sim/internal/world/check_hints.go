@@ -106,9 +106,9 @@ func (r *region) clockLag(d quota.Micros) quota.Micros {
 }
 
 // noteAge takes a response that arrives, and the age of the books' time in it. A hint says how long its usage lasts, so
-// one that a skip of time has overtaken lasts that much too long. No real message takes an hour. resp may be nil.
+// one that a skip of time has overtaken lasts that much too long. No message takes two minutes. resp may be nil.
 func (l *lines) noteAge(resp *budget.Response, age quota.Micros) {
-	if resp == nil || age < 3600*quota.Second {
+	if resp == nil || age < 120*quota.Second {
 		return
 	}
 	for _, a := range resp.Answers {

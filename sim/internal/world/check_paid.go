@@ -28,6 +28,8 @@ type trackedRequest struct {
 	stored map[quota.Key]quota.Tokens
 	// paid is the sum of held.
 	paid payment
+	// unpaid is what was admitted as unpaid hits. The checker of remote charges follows their repayment.
+	unpaid quota.Tokens
 	// paidRemotely is the part of paid.rates that a remote charge has paid, which needs no store in this region.
 	paidRemotely quota.Tokens
 	// waived is how much its budgets may be undercharged because of in-doubt calls.
@@ -306,6 +308,8 @@ func (tr *trackedRequest) checkPaid() {
 		due.rates = paid.rates
 	case paidOtherwise:
 		due.rates = min(due.rates, tr.paidRemotely)
+	default: // the store has decided the other limits
+		due.rates -= min(due.rates, tr.unpaid)
 	}
 	if paid != due {
 		tr.region.w.violate("Paid", "the request of %v for %s in %s (denied: %v) has paid %v of budgets and %v of rates, "+

@@ -46,4 +46,7 @@ func (a *agent) noteUnpaidHit(c *caller, id quota.ChargeID) {
 	w.tolerances.Apply(tolerance.BoundedPart, id.Key)
 	w.charges.AdmittedUnpaid(a.name, priceBy(a.enforcer.InForce().Set, id.Key, id.Cost))
 	c.taken = append(c.taken, taken{id.Key, id.Cost})
+	if c.tracked != nil {
+		c.tracked.unpaid += id.Cost
+	}
 }
