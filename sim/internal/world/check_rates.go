@@ -337,6 +337,10 @@ func (a *agent) admitFromMemory(c *caller, k quota.Key, l *rules.Limit, cost quo
 		w.tolerances.Apply(tolerance.LostCount, k)
 		return
 	}
+	if d.Prefetched && l.OnDisconnect == rules.OnDisconnectHold && w.loop.Now() < r.excuses.oldPrefetchUntil {
+		w.count("prefetched tokens of a held lease that its store has lost") // that lease has paid for them
+		return
+	}
 	if d.Degraded {
 		a.owe(k, cost)
 		r.excuseTwoEdits(k, cost)
