@@ -85,29 +85,32 @@ func (t *Term) leftInWindow(now quota.Micros, a *ledger.Account, r *region, h ta
 	if now-r.heard > h.Window {
 		return h.Burst // the store has been unavailable for all of this window
 	}
-	d := t.schedule.demand(a.Key, r.name)
-	if d == nil || d.bucket.at == 0 || d.bucket.doubtful {
-		if spent, ok := t.tallies.LowLevels.Spent(now, tally.ID{Region: r.name, Key: a.Key}); ok {
-			return max(0, h.Burst-spent)
-		}
-		return h.Burst / 2
+	spent, isLow := t.tallies.LowLevels.Spent(now, tally.ID{Region: r.name, Key: a.Key})
+	unspent := h.Burst
+	if isLow {
+		unspent = max(0, h.Burst-spent)
 	}
-	if now-d.lastRequest > h.Window {
+	d := t.schedule.demand(a.Key, r.name)
+	isUnknown := d == nil || d.bucket.at == 0 || d.bucket.doubtful
+	switch {
+	case isUnknown && isLow:
+		return unspent
+	case isUnknown:
+		return h.Burst / 2
+	case now-d.lastRequest > h.Window:
 		return h.Burst
 	}
 	p := positionIn(a, r.name)
-	return min(h.Burst, countTokens(now, &p, d, noRefill).exact)
+	return min(unspent, countTokens(now, &p, d, noRefill).exact) // the planner's count errs upwards
 }
 
-// noteLowLevel remembers a report of a window that is more than half spent, until a later one has more tokens.
+// noteLowLevel remembers a report of a window that is more than half spent.
 func (t *Term) noteLowLevel(now quota.Micros, l *ledger.Ledger, r *region, u quota.Usage, limit quota.Limit) {
-	id := tally.ID{Region: r.name, Key: u.Key}
 	if u.Level >= u.Burst/2 || !hasTallies(l.Version()) {
-		t.tallies.LowLevels.Forget(id)
 		return
 	}
 	if length := windowLength(u.Key, limit); length > 0 {
-		t.tallies.LowLevels.Note(now, id, u.Burst-max(0, u.Level), length)
+		t.tallies.LowLevels.Note(now, tally.ID{Region: r.name, Key: u.Key}, u.Burst-u.Level, length)
 	}
 }
 
@@ -147,7 +150,7 @@ func (t *Term) debitPayment(now quota.Micros, l *ledger.Ledger, r *region, id qu
 // debitSurrender debits a region's tally with the tokens that an assignment has taken from its store.
 func (t *Term) debitSurrender(now quota.Micros, l *ledger.Ledger, r *region, applied quota.Applied) {
 	if found := t.findTally(now, l, r, applied.Key); found != nil {
-		found.Debit(now, applied.Surrendered, 0)
+		found.Surrender(now, applied.Surrendered)
 	}
 }
 

@@ -32,9 +32,6 @@ func (all *LowLevels) Note(now quota.Micros, id ID, spent quota.Tokens, window q
 	}
 }
 
-// Forget drops a low level that no longer holds.
-func (all *LowLevels) Forget(id ID) { delete(all.byID, id) }
-
 // Spent returns the tokens that were spent at the last low level. ok is false if there has been none within a window.
 func (all *LowLevels) Spent(now quota.Micros, id ID) (spent quota.Tokens, ok bool) {
 	low, ok := all.byID[id]

@@ -64,6 +64,9 @@ type Tally struct {
 	// and the tally gives no more than rest.
 	rest           quota.Tokens
 	firstWindowEnd quota.Micros
+	// held is the region's part of the window, which rest follows. Credits would not do, because the slots of a sliding
+	// window leave a region without a surrender.
+	held quota.Tokens
 
 	keepUntil quota.Micros
 }
@@ -77,11 +80,14 @@ func newTally(now quota.Micros, h Holding) *Tally {
 	return &Tally{
 		level: min(h.Left, usualBurst(h)), at: now, began: now, credited: h.Epoch,
 		rest: min(h.Left+usualBurst(h), h.Burst), firstWindowEnd: now + h.Window, keepUntil: now + h.Window,
+		held: h.Burst,
 	}
 }
 
 // Follow sizes the tally for the region's present holding, and counts a credit that is new.
 func (t *Tally) Follow(now quota.Micros, h Holding) {
+	t.rest += h.Burst - t.held
+	t.held = h.Burst
 	if h.Epoch > t.credited {
 		t.credited = h.Epoch
 		t.repay(h.Arriving)
@@ -101,7 +107,7 @@ func (t *Tally) take(now quota.Micros, tokens quota.Tokens) {
 	level, unspent := uncapped.Refill(t.level, now-t.at)
 	t.level = max(level-tokens, -quota.MaxTokens)
 	t.at = now - unspent
-	t.rest = max(0, t.rest-tokens)
+	t.rest = max(t.rest-tokens, -quota.MaxTokens)
 }
 
 // Level returns the tokens that the tally can give now.
@@ -128,7 +134,14 @@ func (t *Tally) Debit(now quota.Micros, tokens quota.Tokens, span quota.Micros) 
 	earlier := max(0, span-(now-t.began))
 	covered := min(tokens, t.capacity.Rate.In(earlier).Tokens)
 	t.take(now, tokens-covered)
-	t.rest = max(0, t.rest-covered)
+	t.rest -= covered
+}
+
+// Surrender takes tokens that the region has given back. Follow has them for a window's rest.
+func (t *Tally) Surrender(now quota.Micros, tokens quota.Tokens) {
+	rest := t.rest
+	t.take(now, tokens)
+	t.rest = rest
 }
 
 // repay takes the credit of an assignment, which is the region's even if its store fails before it arrives. The tokens
@@ -136,7 +149,6 @@ func (t *Tally) Debit(now quota.Micros, tokens quota.Tokens, span quota.Micros) 
 // to 0 at most.
 func (t *Tally) repay(tokens quota.Tokens) {
 	t.level = max(t.level, min(0, t.level+tokens))
-	t.rest = min(t.rest+tokens, quota.MaxTokens)
 }
 
 // isFull reports whether a new tally would give no more than this one.

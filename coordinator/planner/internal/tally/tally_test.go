@@ -147,3 +147,24 @@ func TestApprovalsFitTheRateOfTheHolding(t *testing.T) {
 		}
 	})
 }
+
+// A lease of a sliding window shrinks without a surrender, and grows again with a credit.
+func TestSlotsThatLeaveAndReturnAddNothingToAWindow(t *testing.T) {
+	holding := func(slots, arriving quota.Tokens, epoch quota.Epoch) Holding {
+		c := quota.Capacity{Rate: quota.Rate{Tokens: slots * token, Per: 60 * second}, Burst: slots * token}
+		return Holding{Capacity: c, Left: 10 * token, Window: 60 * second, Arriving: arriving * token, Epoch: epoch}
+	}
+	var all Table
+	count := all.Open(0, ann, holding(60, 0, 0), token)
+	for epoch := range quota.Epoch(5) {
+		count.Follow(0, holding(50, 0, 0))
+		count.Follow(0, holding(60, 10, epoch+1))
+	}
+	var have int
+	for now := quota.Micros(0); now < 60*second; now += second {
+		have += drain(count, now)
+	}
+	if have != 12 {
+		t.Errorf("have %d, want the 10 that were left, and a burst of 2", have)
+	}
+}
