@@ -121,7 +121,7 @@ var outageMutants = []Mutant{{
 		Old:  "if u.Level >= u.Burst/2 ||",
 		New:  "if true ||",
 	}},
-	Test: Test{Package: "sim/internal/world", Name: "TestAnOutageAddsLittleToAWindow"},
+	Test: Test{Package: "sim/internal/world", Name: "TestAWindowThatWasSpentBeforeAnOutageStaysSpent"},
 }, {
 	Name:   "part-renewed-by-each-charge",
 	Breaks: "While Redis catches up, an agent gets its part of a sliding window again whenever it has charged its debt.",

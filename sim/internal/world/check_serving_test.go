@@ -137,6 +137,21 @@ func TestAnOutageAddsLittleToAWindow(t *testing.T) {
 	}
 }
 
+// The region has the whole window as its share, so the planner has nothing to give, and does not follow the key.
+func TestAWindowThatWasSpentBeforeAnOutageStaysSpent(t *testing.T) {
+	const limit = "unit: hour, requests_per_unit: 3600, quota: {algorithm: fixed_window, standing_share: 1}"
+	p := servingPlan(limit, 1, 4, 60*quota.Second)
+	p.Features = p.Features[:1]
+	p.Load = []Load{
+		{Region: "us", Cost: 100, Curve: workload.Burst(40, 0, 4*time.Second)},
+		{Region: "us", Curve: workload.Step(0, 3, 14*time.Second)},
+	}
+	const most = 3600 + 2 + 4 + 1 // the tally's burst, a hit for each agent, and a second of the rate
+	if have := keeps(t, p, 1).Keys[0].Admitted.Floor(); have < 3600 || have > most {
+		t.Errorf("have %d requests, want 3,600 to %d", have, most)
+	}
+}
+
 // The rate limit's part is below one hit, so it needs a remote charge or an unpaid hit while the store catches up. The
 // store has to decide the quota then, of which the agent has no allowance in memory.
 func TestARateLimitWithAQuotaIsServedRightAfterAnOutage(t *testing.T) {
