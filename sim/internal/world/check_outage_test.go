@@ -114,6 +114,16 @@ func TestOvershootDoesNotGrowWithAnOutageItsFlapsOrTheAgents(t *testing.T) {
 	}
 }
 
+// addNewcomers adds 20 clients who send one request each, from some time on. It returns the number of the first.
+func addNewcomers(p *Plan, from time.Duration) (first int) {
+	first = addClients(p, 20)
+	for k := first; k < len(p.Keys); k++ {
+		at := from + time.Duration(k-first)*350*time.Millisecond
+		p.Load = append(p.Load, Load{Region: "us", Key: k, Curve: workload.Burst(1, at, time.Millisecond)})
+	}
+	return first
+}
+
 // The steady clients are active before the outage, so they hold leases. A short outage cannot hide its first seconds in
 // an average.
 func TestClientsWithinTheirLimitsAreServedWithoutTheStore(t *testing.T) {
@@ -166,11 +176,7 @@ func TestClientsWithinTheirLimitsAreServedWithoutTheStore(t *testing.T) {
 					p.Keys[steady].Override, _ = rules.ParseOverride(tt.override)
 					p.Duration = min(p.Duration, p.Start+20*quota.Second)
 				}
-				newcomers := addClients(&p, 20)
-				for k := newcomers; k < len(p.Keys); k++ {
-					at := before.Duration() + time.Duration(k-newcomers)*350*time.Millisecond
-					p.Load = append(p.Load, Load{Region: "us", Key: k, Curve: workload.Burst(1, at, time.Millisecond)})
-				}
+				newcomers := addNewcomers(&p, before.Duration())
 				r := keeps(t, p, 1)
 				if have := percentDenied(r.Keys[steady:newcomers]); have > tt.mostDenied {
 					t.Errorf("%.1f %% of steady clients' requests are denied, want at most %v", have, tt.mostDenied)
