@@ -18,7 +18,7 @@ func (a *Agent) decideWithin(ctx context.Context, req enforce.Request, most time
 	if err := a.authorize(ctx, &req); err != nil { // before it joins a queue, whose denials it would see
 		return enforce.Decision{}, err
 	}
-	within, cancel := context.WithTimeout(ctx, most)
+	within, cancel := context.WithTimeout(ctx, longestHold(ctx, most))
 	defer cancel()
 	req.Waits = true
 	hasAsked := false
@@ -61,6 +61,20 @@ func (a *Agent) decideWithin(ctx context.Context, req enforce.Request, most time
 	}
 	d.Delay = a.holdBack(within, d.Delay)
 	return d, ctx.Err()
+}
+
+// answerTime is the most that a held request leaves of its caller's timeout, for the last attempt and the answer.
+const answerTime = 100 * time.Millisecond
+
+// longestHold shortens a wait so that its answer arrives before the caller's deadline, because a gateway that fails
+// open admits a request whose denial comes too late. Like a wait for a lease, it leaves a quarter of a short timeout.
+func longestHold(ctx context.Context, most time.Duration) time.Duration {
+	deadline, ok := ctx.Deadline()
+	if !ok {
+		return most
+	}
+	left := time.Until(deadline)
+	return min(most, left-min(left/4, answerTime))
 }
 
 // turnAway answers a request that was behind others, and has never asked. If it asked now, it could get the tokens that

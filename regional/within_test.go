@@ -224,3 +224,57 @@ func TestAnAgentThatStopsKeepsTheTurnsOfAShapedLimit(t *testing.T) {
 		all.Wait()
 	})
 }
+
+// A gateway that fails open admits a request whose denial comes after its timeout.
+func TestAWaitEndsBeforeItsCallersTimeout(t *testing.T) {
+	const timeout = 250 * time.Millisecond
+	for _, tt := range []struct {
+		why, share string
+		isBehind   bool
+	}{
+		{"the limit is used up", "1", false},
+		{"the limit is used up, and another request waits", "1", true},
+		{"the share is used up", "0.5", false},
+		{"the share is used up, and another request waits", "0.5", true},
+	} {
+		t.Run(tt.why, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				a := agentWithoutTokens(t, tt.share)
+				var head sync.WaitGroup
+				defer head.Wait()
+				if tt.isBehind {
+					head.Go(func() { postJSON(t, a, "/v1/check", waitFor20s) })
+					time.Sleep(time.Second)
+				}
+
+				ctx, cancel := context.WithTimeout(t.Context(), timeout)
+				defer cancel()
+				descriptor := Descriptor{Entries: []Entry{{Key: "k", Value: "x"}}}
+				req := enforce.Request{Domain: "ai", Descriptors: []Descriptor{descriptor}}
+				began := time.Now()
+				d, err := a.decideWithin(ctx, req, 2*time.Second)
+				if took := time.Since(began); err != nil || !d.Over || took > timeout*3/4 {
+					t.Errorf("have over=%t and the error %v after %v", d.Over, err, took)
+				}
+			})
+		})
+	}
+}
+
+// agentWithoutTokens returns an agent in which k=x has spent a standing share of 8 a minute.
+func agentWithoutTokens(t *testing.T, share string) *Agent {
+	t.Helper()
+	store, err := storeWithRules("here", `
+domain: ai
+descriptors:
+- {key: k, rate_limit: {unit: minute, requests_per_unit: 8, quota: {standing_share: `+share+`}}}`)
+	if err != nil {
+		t.Fatal(err)
+	}
+	a := settlingAgent(t, store)
+	time.Sleep(2 * time.Minute)
+	for range 8 {
+		postJSON(t, a, "/v1/check", checkBody("k", 1))
+	}
+	return a
+}

@@ -301,7 +301,7 @@ components:
           maximum: 30000
           description: >-
             How long the agent may hold the request until it can pass. It denies at once if the limit cannot serve the request in that
-            time, or if 4096 requests are already waiting.
+            time, or if 4096 requests are already waiting. The wait ends up to 100 ms before the caller's timeout.
         reserve: {type: boolean, description: "Return a reservation, with which /v1/settle corrects the cost."}
     SettleReservation:
       type: object
