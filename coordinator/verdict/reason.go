@@ -23,6 +23,8 @@ const (
 	adviceIncomplete  = "add the other keys of a request to see whether it is admitted now"
 	adviceWholeKey    = "explain those keys to see whether they are admitted now"
 	adviceAnotherRule = "explain those keys to see their limit"
+
+	adviceBalanceDiffers = "a top-up or the latest usage is still on its way, so explain again in a few seconds"
 )
 
 // reason words one reason for a denial.

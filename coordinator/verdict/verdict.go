@@ -12,6 +12,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/quorate/quorate/coordinator/quota"
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
 
@@ -151,7 +152,12 @@ func (x explanation) denied(all []*quoratev1.Verdict) Answer {
 	l := x.limitOf(v)
 	head := "Denied" + x.where(all)
 	cause := reasonOf(v.GetReason()).now
+	advice := adviceFor(v.GetReason(), l, v)
 	switch reason := v.GetReason(); {
+	case reason == reasonExhausted && hasBalanceForAHit(l):
+		head += " for now"
+		cause = fmt.Sprintf("%s is %s at the leader, but used up in the region", describeLimit(l, v), leftOf(l))
+		advice = adviceBalanceDiffers
 	case reason == reasonExhausted:
 		head += exhaustedUntil(l, all)
 		cause = describeLimit(l, v) + " is used up"
@@ -168,7 +174,14 @@ func (x explanation) denied(all []*quoratev1.Verdict) Answer {
 		head = "Denied" + x.where(all)
 		cause = "in " + v.GetRegion() + ", " + cause
 	}
-	return newAnswer(denied, l, head, cause, adviceFor(v.GetReason(), l, v))
+	return newAnswer(denied, l, head, cause, advice)
+}
+
+// hasBalanceForAHit reports whether the leader's books have enough of a prepaid balance for one hit. A region can still
+// deny, until it has heard of a top-up, or has reported its last usage. Advice to top up could then credit twice.
+func hasBalanceForAHit(l *quoratev1.ExplainedLimit) bool {
+	hit := cmp.Or(l.GetHitMicrotokens(), int64(quota.Token))
+	return l.GetBudget().GetPrepaid() && l.GetLeftMicrotokens() >= hit
 }
 
 // exhaustedUntil says when a limit that is used up admits the next request.

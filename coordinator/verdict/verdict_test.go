@@ -59,6 +59,15 @@ func monthly(left int64) func(*response) {
 	}
 }
 
+// prepaid makes the limit a balance of some microtokens, of which a hit costs a cent.
+func prepaid(left int64) func(*response) {
+	return func(x *response) {
+		x.Limits[0].LeftMicrotokens = &left
+		x.Limits[0].HitMicrotokens = 10_000
+		x.Limits[0].Budget = &quoratev1.BudgetUsage{Prepaid: true, LeftMicrotokens: left, BalanceMicrotokens: left}
+	}
+}
+
 func incomplete(x *response) {
 	x.Incomplete = true
 	x.Limits = nil
@@ -153,6 +162,16 @@ func TestTheAnswerIsWhatTheRegionsSay(t *testing.T) {
 			}},
 			sentence: "Denied until 1 Jan 2027, 00:00 UTC: the quota of 900 per month (rule shop/user) is used up; raise it " +
 				"with `quoratectl customers set --limit`, or add credit with `quoratectl customers top-up`.",
+		},
+		"a balance below one hit": {
+			eu: usedUp(), us: usedUp(), changes: []func(*response){prepaid(9_999)}, rowOfEU: "denied: " + exhausted,
+			sentence: "Denied until the next top-up: the prepaid balance (rule shop/user) is used up; " +
+				"add credit with `quoratectl customers top-up`.",
+		},
+		"a top-up that has not reached a region": {
+			eu: usedUp(), us: admits(""), changes: []func(*response){prepaid(900_000)}, rowOfEU: "denied: " + exhausted,
+			sentence: "Denied in eu for now: the prepaid balance (rule shop/user) is 0.9 at the leader, but used up " +
+				"in the region; a top-up or the latest usage is still on its way, so explain again in a few seconds.",
 		},
 		"a local-first quota": {
 			eu: admits(""), us: admits(""), rowOfEU: "admitted: it may spend all that is left, as far as it knows",
