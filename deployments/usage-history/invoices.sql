@@ -143,16 +143,14 @@ CREATE INDEX ON due (org);
 ANALYZE due;
 
 -- 3. Withhold what cannot be computed. A problem holds up the customer's later periods too, because they need its
--- carry. A period that waits is added to the next one.
+-- carry. A period that waits is invoiced together with the next one.
 
 CREATE TEMPORARY TABLE verdicts AS
-SELECT org, period_end, last_carry,
+SELECT org, period_end, last_carry, periods_differ, inherits,
     CASE
         WHEN plan IS NULL THEN 'plan_history has no plan for this period; add it'
         WHEN is_released OR price = 0 THEN NULL
-        WHEN away_at_start IS NOT NULL AND (used > included OR away_at_end IS NOT NULL) AND NOT EXISTS (
-            SELECT FROM due e  -- the period before, which would be added to this one
-            WHERE e.org = d.org AND e.period_end = d.period_start AND e.away_at_end IS NOT NULL AND NOT e.is_released)
+        WHEN away_at_start IS NOT NULL AND (used > included OR away_at_end IS NOT NULL) AND NOT inherits
             THEN 'it has late usage from ' || away_at_start || ', which an earlier period may have included; ' || how
         WHEN shortened AND EXISTS (SELECT FROM invoices i WHERE i.org = d.org AND i.period_end > d.period_start)
             THEN 'a restore has reopened it, so a part of it is invoiced already; ' || how
@@ -164,11 +162,16 @@ SELECT org, period_end, last_carry,
             THEN away_at_end || ' had not reported at its end; wait for the next period''s invoice, or ' || how
     END AS waits
 FROM due d,
-    format('release it with INSERT INTO releases VALUES (%L, %L, 0), where 0 is the usage to add', org, period_end) how;
+    format('release it with INSERT INTO releases VALUES (%L, %L, 0), where 0 is the usage to add', org, period_end) how,
+    LATERAL (  -- late usage first takes what the period before has left
+        SELECT count(*) > 0 AS inherits FROM due e
+        WHERE e.org = d.org AND e.period_end = d.period_start AND e.away_at_end IS NOT NULL AND NOT e.is_released
+    ) i;
 CREATE INDEX ON verdicts (org);
 ANALYZE verdicts;
 
--- 4. Invoice the rest in order. Credit pays first, and what is left of it is carried to the next period.
+-- 4. Invoice the rest in order. Periods of budget and meter that differ count as one, up to their common end. Credit
+-- pays first, and what is left of it is carried to the next period.
 
 DO $$
 DECLARE
@@ -177,29 +180,39 @@ DECLARE
     invoiced_until timestamptz;
     total record;
     terms history;
+    unused numeric;  -- what the period before has left of its included amount, if it has waited for late usage
+    excess numeric;
     carry numeric;
     prepaid numeric;
     overage numeric;
 BEGIN
     FOR period IN
-        SELECT * FROM verdicts v
-        WHERE waits IS NULL AND NOT EXISTS (
-            SELECT FROM verdicts e WHERE e.org = v.org AND e.period_end <= v.period_end AND e.problem IS NOT NULL)
+        SELECT * FROM verdicts JOIN (
+            SELECT org, max(period_end) AS ready_until FROM verdicts v
+            WHERE waits IS NULL AND NOT EXISTS (
+                SELECT FROM verdicts e WHERE e.org = v.org AND e.period_end <= v.period_end AND e.problem IS NOT NULL)
+            GROUP BY org
+        ) r USING (org)
+        WHERE period_end <= ready_until AND NOT periods_differ
         ORDER BY org, period_end
     LOOP
         IF period.org IS DISTINCT FROM customer THEN
             customer := period.org;
             invoiced_until := '-infinity';
+            unused := 0;
             carry := coalesce(period.last_carry, 0);
         END IF;
-        SELECT greatest(0, sum(used - included)) AS excess, sum(credit) AS credit, min(period_start) AS period_start,
+        SELECT sum(used - included) - CASE WHEN bool_or(inherits) THEN unused ELSE 0 END AS net,
+            sum(credit) AS credit, min(period_start) AS period_start,
             sum(unplaced) AS unplaced, bool_or(shortened) AS shortened
-        INTO total FROM due
+        INTO total FROM due JOIN verdicts USING (org, period_end)
         WHERE org = customer AND period_end > invoiced_until AND period_end <= period.period_end;
         SELECT * INTO terms FROM pg_temp.plan_of(customer, total.period_start, period.period_end);
 
-        prepaid := least(total.excess, greatest(0, carry + total.credit));
-        overage := total.excess - prepaid;
+        excess := greatest(0, total.net);
+        unused := CASE WHEN period.waits IS NULL THEN 0 ELSE excess - total.net END;
+        prepaid := least(excess, greatest(0, carry + total.credit));
+        overage := excess - prepaid;
         carry := carry + total.credit - prepaid;
         invoiced_until := period.period_end;
         INSERT INTO invoices (org, period_end, tokens, plan, amount, carry, note)

@@ -30,6 +30,7 @@ func TestInvoicesOverSeveralNights(t *testing.T) {
 	story("different periods", "billed", differentPeriods)
 	story("a partition, and the next period", "none", partitionIsAddedUp)
 	story("a partition, and a release", "none", partitionIsReleased)
+	story("a partition after an excess", "none", excessBeforeAPartitionStays)
 	story("a restore", "none", restoreReopensAPeriod)
 	story("a database of 0.11.0", "billed", databaseOfTheRelease)
 }
@@ -95,7 +96,7 @@ const (
 
 func partitionIsAddedUp(t *testing.T, in invoicer) {
 	in.expect(t, "02-01|withheld: eu had not reported at its end…", partitionedJanuary)
-	in.expect(t, "03-01|50|pro|0.50|0|", partitionedJanuary, lateFebruary)
+	in.expect(t, "02-01|0|pro|0.00|0| 03-01|50|pro|0.50|0|", partitionedJanuary, lateFebruary)
 	in.expectOfScript(t, "02-01|withheld 03-01|withheld", partitionedJanuary, lateFebruary)
 }
 
@@ -104,6 +105,17 @@ func partitionIsReleased(t *testing.T, in invoicer) {
 	in.expect(t, "02-01|0|pro|0.00|0|", partitionedJanuary)
 	in.release(t, in.expect(t, "03-01|withheld: it has late usage from eu…", lateFebruary), -600)
 	in.expect(t, "03-01|150|pro|1.50|0|", lateFebruary)
+}
+
+// Late usage can only belong to an earlier period, so what February has left does not pay for January.
+func excessBeforeAPartitionStays(t *testing.T, in invoicer) {
+	in.expect(t, "02-01|500|pro|5.00|0| 03-01|0|pro|0.00|0| 04-01|100|pro|1.00|0| "+
+		"05-01|0|pro|0.00|0| 06-01|7|pro|0.07|0|",
+		"tokens 01-01 02-01 limit=1000 charged=1500 away_at_end=eu",
+		"tokens 02-01 03-01 limit=1000 charged=200 away_at_start=eu away_at_end=eu",
+		"tokens 03-01 04-01 limit=1000 charged=1900 away_at_start=eu away_at_end=eu",
+		"tokens 04-01 05-01 limit=1000 charged=200 away_at_start=eu",
+		"tokens 05-01 06-01 limit=1000 charged=1007")
 }
 
 func restoreReopensAPeriod(t *testing.T, in invoicer) {
