@@ -163,9 +163,10 @@ SELECT org, period_end, last_carry, periods_differ, inherits,
     END AS waits
 FROM due d,
     format('release it with INSERT INTO releases VALUES (%L, %L, 0), where 0 is the usage to add', org, period_end) how,
-    LATERAL (  -- late usage first takes what the period before has left
+    LATERAL (  -- late usage first takes what the period before has left, unless a lower price may apply to the rest
         SELECT count(*) > 0 AS inherits FROM due e
         WHERE e.org = d.org AND e.period_end = d.period_start AND e.away_at_end IS NOT NULL AND NOT e.is_released
+            AND e.price >= d.price
     ) i;
 CREATE INDEX ON verdicts (org);
 ANALYZE verdicts;
@@ -185,6 +186,7 @@ DECLARE
     carry numeric;
     prepaid numeric;
     overage numeric;
+    waived numeric;
 BEGIN
     FOR period IN
         SELECT * FROM verdicts JOIN (
@@ -203,6 +205,7 @@ BEGIN
             carry := coalesce(period.last_carry, 0);
         END IF;
         SELECT sum(used - included) - CASE WHEN bool_or(inherits) THEN unused ELSE 0 END AS net,
+            greatest(0, sum(used - included) FILTER (WHERE price > 0)) AS billable,
             sum(credit) AS credit, min(period_start) AS period_start,
             sum(unplaced) AS unplaced, bool_or(shortened) AS shortened
         INTO total FROM due JOIN verdicts USING (org, period_end)
@@ -212,13 +215,14 @@ BEGIN
         excess := greatest(0, total.net);
         unused := CASE WHEN period.waits IS NULL THEN 0 ELSE excess - total.net END;
         prepaid := least(excess, greatest(0, carry + total.credit));
-        overage := excess - prepaid;
+        overage := least(excess - prepaid, total.billable);
+        waived := excess - prepaid - overage;
         carry := carry + total.credit - prepaid;
         invoiced_until := period.period_end;
         INSERT INTO invoices (org, period_end, tokens, plan, amount, carry, note)
-        VALUES (customer, period.period_end, CASE WHEN terms.price > 0 THEN overage ELSE 0 END, terms.plan,
+        VALUES (customer, period.period_end, overage, terms.plan,
             round(overage * terms.price, 2), carry, concat_ws(', ',
-                CASE WHEN terms.price = 0 AND overage > 0 THEN overage || ' waived' END,
+                CASE WHEN waived > 0 THEN waived || ' waived' END,
                 CASE WHEN total.unplaced > 0 THEN total.unplaced || ' of refunds unplaced' END,
                 CASE WHEN total.shortened THEN 'a restore has lost usage' END));
     END LOOP;

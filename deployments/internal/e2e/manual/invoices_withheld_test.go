@@ -31,6 +31,9 @@ func TestInvoicesOverSeveralNights(t *testing.T) {
 	story("a partition, and the next period", "none", partitionIsAddedUp)
 	story("a partition, and a release", "none", partitionIsReleased)
 	story("a partition after an excess", "none", excessBeforeAPartitionStays)
+	story("a partition, and an upgrade from Free", "none", partitionOnFree)
+	story("a partition, and other prices", "none", partitionBetweenPrices)
+	story("different periods, and an upgrade from Free", "billed", differentPeriodsOnFree)
 	story("a restore", "none", restoreReopensAPeriod)
 	story("a database of 0.11.0", "billed", databaseOfTheRelease)
 }
@@ -116,6 +119,39 @@ func excessBeforeAPartitionStays(t *testing.T, in invoicer) {
 		"tokens 03-01 04-01 limit=1000 charged=1900 away_at_start=eu away_at_end=eu",
 		"tokens 04-01 05-01 limit=1000 charged=200 away_at_start=eu",
 		"tokens 05-01 06-01 limit=1000 charged=1007")
+}
+
+func partitionOnFree(t *testing.T, in invoicer) {
+	in.setHistory(t, historyOf("free 01-01", "pro 02-01", "free 03-01", "pro 04-01"))
+	in.expect(t, "02-01|0|free|0.00|0|20 waived 03-01|0|pro|0.00|0|",
+		"tokens 01-01 02-01 limit=100 charged=120 away_at_end=eu",
+		"tokens 02-01 03-01 limit=1000 charged=1000 away_at_start=eu")
+
+	// Any part of April's excess can be from March, and so be free.
+	lines := in.expect(t, "04-01|withheld: eu had not…|withheld: it has late usage from eu…",
+		"tokens 03-01 04-01 limit=100 charged=60 away_at_end=eu",
+		"tokens 04-01 05-01 limit=1000 charged=1300 away_at_start=eu")
+	_, april, _ := strings.Cut(lines, "\n")
+	in.release(t, april, -50)
+	in.expect(t, "04-01|0|free|0.00|0| 05-01|250|pro|2.50|0|")
+}
+
+// A further token costs twice as much on Team as on Pro.
+func partitionBetweenPrices(t *testing.T, in invoicer) {
+	in.setHistory(t, historyOf("team 01-01", "pro 02-01", "team 04-01"))
+	in.expect(t, "02-01|100|team|2.00|0| 03-01|30|pro|0.30|0|",
+		"tokens 01-01 02-01 limit=500 charged=600 away_at_end=eu",
+		"tokens 02-01 03-01 limit=1000 charged=1030 away_at_start=eu")
+	in.expect(t, "04-01|withheld: eu had not…|withheld: it has late usage from eu…",
+		"tokens 03-01 04-01 limit=1000 charged=1000 away_at_end=eu",
+		"tokens 04-01 05-01 limit=500 charged=600 away_at_start=eu")
+}
+
+func differentPeriodsOnFree(t *testing.T, in invoicer) {
+	in.setHistory(t, historyOf("free 01-01", "pro 02-01"))
+	in.expect(t, "03-01|5|pro|0.05|0|20 waived",
+		"tokens 01-01 01-17 limit=100 charged=120", "billed 01-01 02-01 charged=120",
+		"tokens 01-17 03-01 limit=1000 charged=1005", "billed 02-01 03-01 charged=1005")
 }
 
 func restoreReopensAPeriod(t *testing.T, in invoicer) {
