@@ -114,6 +114,7 @@ $$;
 CREATE TEMPORARY TABLE due AS
 SELECT c.*, p.plan, p.price, r.org IS NOT NULL AS is_released, c.tokens + coalesce(r.adjustment, 0) AS used,
     greatest(0, l.included - coalesce(c.imported, 0)) AS included, d.periods_differ,
+    p.included AS plan_included, l.included AS granted,
     (SELECT carry FROM invoices i WHERE i.org = c.org ORDER BY i.period_end DESC LIMIT 1) AS last_carry
 FROM (
     SELECT org, period_end, min(period_start) AS period_start, sum(tokens) AS tokens, sum(credit) AS credit,
@@ -134,6 +135,8 @@ CROSS JOIN LATERAL (  -- the export's limit is a custom one, or that of the last
     SELECT CASE
         WHEN NOT has_budget THEN CASE WHEN periods_differ THEN 0 ELSE p.included END
         WHEN "limit" IS NULL THEN 0  -- an older copy has subtracted it
+        -- An account cannot store a plan of 0, so it shows the limit of another plan.
+        WHEN p.included = 0 AND "limit" IN (SELECT DISTINCT included FROM history) THEN 0
         WHEN "limit" NOT IN (SELECT included FROM history h WHERE h.org = c.org) THEN "limit"
         WHEN charged > p.included THEN greatest("limit", p.included)  -- it may be custom, and equal an old plan's
         ELSE p.included
@@ -152,6 +155,9 @@ SELECT org, period_end, last_carry, periods_differ, inherits,
         WHEN is_released OR price = 0 THEN NULL
         WHEN away_at_start IS NOT NULL AND (used > included OR away_at_end IS NOT NULL) AND NOT inherits
             THEN 'it has late usage from ' || away_at_start || ', which an earlier period may have included; ' || how
+        WHEN plan_included = 0 AND granted > 0 AND used > 0
+            THEN 'its limit is ' || "limit" || ', but its plan includes ' || plan_included
+                || '; correct plan_history or, to include ' || granted || ', ' || how
         WHEN shortened AND EXISTS (SELECT FROM invoices i WHERE i.org = d.org AND i.period_end > d.period_start)
             THEN 'a restore has reopened it, so a part of it is invoiced already; ' || how
     END AS problem,

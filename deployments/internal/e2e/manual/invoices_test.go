@@ -107,6 +107,9 @@ var awkwardCustomers = []struct {
 		"- 02-01 03-01 limit=1000 corrected=80 corrected_to_balance=50",
 	}, "02-01|150|pro|1.50|0| 03-01|0|pro|0.00|30|"},
 	{"only a meter", "none", "billed", nil, []string{"billed 01-01 02-01 charged=1200"}, "02-01|200|pro|2.00|0|"},
+	{"a plan that includes 0, under the limit of the one before", "tokens", "none", []string{"metered 01-01"}, []string{
+		"tokens 01-01 02-01 limit=1000 charged=300",
+	}, "02-01|300|metered|9.00|0|"},
 	{"a prepaid budget, whose first month lacks a start", "tokens", "billed", []string{"metered 01-01"}, []string{
 		"tokens - 02-01 charged=70 from_balance=70", "billed 01-01 02-01 charged=70",
 	}, "02-01|0|metered|0.00|0|"},

@@ -34,6 +34,7 @@ func TestInvoicesOverSeveralNights(t *testing.T) {
 	story("a partition, and an upgrade from Free", "none", partitionOnFree)
 	story("a partition, and other prices", "none", partitionBetweenPrices)
 	story("different periods, and an upgrade from Free", "billed", differentPeriodsOnFree)
+	story("a plan that includes 0", "none", planIncludesNothing)
 	story("a restore", "none", restoreReopensAPeriod)
 	story("a database of 0.11.0", "billed", databaseOfTheRelease)
 }
@@ -152,6 +153,24 @@ func differentPeriodsOnFree(t *testing.T, in invoicer) {
 	in.expect(t, "03-01|5|pro|0.05|0|20 waived",
 		"tokens 01-01 01-17 limit=100 charged=120", "billed 01-01 02-01 charged=120",
 		"tokens 01-17 03-01 limit=1000 charged=1005", "billed 02-01 03-01 charged=1005")
+}
+
+// An account cannot store a plan of 0, so Ann's export has the limit of Free, which she has never had.
+func planIncludesNothing(t *testing.T, in invoicer) {
+	const (
+		metered = "ann,2025-01-01T00:00:00Z,metered,0,0.03\n"
+		january = "tokens 01-01 02-01 limit=100 charged=300"
+		custom  = "tokens 02-01 03-01 limit=250 charged=300"
+	)
+	in.setHistory(t, metered)
+	in.expect(t, "02-01|withheld: its limit is 100, but its plan includes 0…", january)
+	in.expectOfScript(t, "02-01|withheld", january)
+
+	in.setHistory(t, metered+"bob,2025-01-01T00:00:00Z,free,100,0\n")
+	lines := in.expect(t, "02-01|300|metered|9.00|0| 03-01|withheld: its limit is 250…", january, custom)
+	in.expectOfScript(t, "02-01|300|metered|9.00|0| 03-01|withheld", january, custom)
+	in.release(t, lines, 0)
+	in.expect(t, "03-01|50|metered|1.50|0|")
 }
 
 func restoreReopensAPeriod(t *testing.T, in invoicer) {
