@@ -119,7 +119,9 @@ SELECT c.*, p.plan, p.price, r.org IS NOT NULL AS is_released, c.tokens + coales
 FROM (
     SELECT org, period_end, min(period_start) AS period_start, sum(tokens) AS tokens, sum(credit) AS credit,
         bool_or(NOT is_meter) AS has_budget, sum(charged) FILTER (WHERE NOT is_meter) AS charged,
-        sum("limit") AS "limit", sum(imported) AS imported, max(unplaced) AS unplaced, bool_or(shortened) AS shortened,
+        sum("limit") AS "limit",
+        sum(imported) FILTER (WHERE NOT is_meter OR :'budget' = 'none') AS imported,
+        max(unplaced) AS unplaced, bool_or(shortened) AS shortened,
         max(away_at_start) AS away_at_start, max(away_at_end) AS away_at_end
     FROM closed_periods c
     WHERE NOT EXISTS (SELECT FROM invoices i WHERE i.org = c.org AND i.period_end >= c.period_end)

@@ -110,6 +110,12 @@ var awkwardCustomers = []struct {
 	{"a plan that includes 0, under the limit of the one before", "tokens", "none", []string{"metered 01-01"}, []string{
 		"tokens 01-01 02-01 limit=1000 charged=300",
 	}, "02-01|300|metered|9.00|0|"},
+	{"usage is imported into the budget and the meter", "tokens", "billed", nil, []string{
+		"tokens 01-01 02-01 limit=1000 charged=400 imported=700", "billed 01-01 02-01 charged=400 imported=700",
+	}, "02-01|100|pro|1.00|0|"},
+	{"usage is imported, and there is only a meter", "none", "billed", nil, []string{
+		"billed 01-01 02-01 charged=400 imported=700",
+	}, "02-01|100|pro|1.00|0|"},
 	{"a prepaid budget, whose first month lacks a start", "tokens", "billed", []string{"metered 01-01"}, []string{
 		"tokens - 02-01 charged=70 from_balance=70", "billed 01-01 02-01 charged=70",
 	}, "02-01|0|metered|0.00|0|"},
