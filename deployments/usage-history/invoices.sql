@@ -119,7 +119,7 @@ SELECT c.*, p.plan, p.price, r.org IS NOT NULL AS is_released, c.tokens + coales
 FROM (
     SELECT org, period_end, min(period_start) AS period_start, sum(tokens) AS tokens, sum(credit) AS credit,
         bool_or(NOT is_meter) AS has_budget, sum(charged) FILTER (WHERE NOT is_meter) AS charged,
-        sum("limit") AS "limit",
+        sum("limit") FILTER (WHERE NOT is_meter) AS "limit",
         sum(imported) FILTER (WHERE NOT is_meter OR :'budget' = 'none') AS imported,
         max(unplaced) AS unplaced, bool_or(shortened) AS shortened,
         max(away_at_start) AS away_at_start, max(away_at_end) AS away_at_end
@@ -137,6 +137,7 @@ CROSS JOIN LATERAL (  -- the export's limit is a custom one, or that of the last
     SELECT CASE
         WHEN NOT has_budget THEN CASE WHEN periods_differ THEN 0 ELSE p.included END
         WHEN "limit" IS NULL THEN 0  -- an older copy has subtracted it
+        WHEN "limit" = 0 THEN p.included  -- it may be a suspension
         -- An account cannot store a plan of 0, so it shows the limit of another plan.
         WHEN p.included = 0 AND "limit" IN (SELECT DISTINCT included FROM history) THEN 0
         WHEN "limit" NOT IN (SELECT included FROM history h WHERE h.org = c.org) THEN "limit"
@@ -157,7 +158,7 @@ SELECT org, period_end, last_carry, periods_differ, inherits,
         WHEN is_released OR price = 0 THEN NULL
         WHEN away_at_start IS NOT NULL AND (used > included OR away_at_end IS NOT NULL) AND NOT inherits
             THEN 'it has late usage from ' || away_at_start || ', which an earlier period may have included; ' || how
-        WHEN plan_included = 0 AND granted > 0 AND used > 0
+        WHEN 0 IN ("limit", plan_included) AND granted > 0 AND used > 0
             THEN 'its limit is ' || "limit" || ', but its plan includes ' || plan_included
                 || '; correct plan_history or, to include ' || granted || ', ' || how
         WHEN shortened AND EXISTS (SELECT FROM invoices i WHERE i.org = d.org AND i.period_end > d.period_start)
@@ -215,6 +216,7 @@ BEGIN
         SELECT sum(used - included) - CASE WHEN bool_or(inherits) THEN unused ELSE 0 END AS net,
             greatest(0, sum(used - included) FILTER (WHERE price > 0)) AS billable,
             sum(credit) AS credit, min(period_start) AS period_start,
+            sum(plan_included - granted) FILTER (WHERE "limit" IS NOT NULL) AS lowered,
             sum(unplaced) AS unplaced, bool_or(shortened) AS shortened
         INTO total FROM due JOIN verdicts USING (org, period_end)
         WHERE org = customer AND period_end > invoiced_until AND period_end <= period.period_end;
@@ -231,6 +233,7 @@ BEGIN
         VALUES (customer, period.period_end, overage, terms.plan,
             round(overage * terms.price, 2), carry, concat_ws(', ',
                 CASE WHEN waived > 0 THEN waived || ' waived' END,
+                CASE WHEN excess > 0 AND total.lowered > 0 THEN total.lowered || ' less included than in the plan' END,
                 CASE WHEN total.unplaced > 0 THEN total.unplaced || ' of refunds unplaced' END,
                 CASE WHEN total.shortened THEN 'a restore has lost usage' END));
     END LOOP;

@@ -12,6 +12,7 @@ import (
 	"net/http"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -230,15 +231,20 @@ func (co *company) invoice(t *testing.T) map[string][]string {
 	return lines
 }
 
+var waivedNote = regexp.MustCompile(`\|(\d+) waived`)
+
 // audit compares the line of a period with the books.
 func (c *customer) audit(t *testing.T, line string, p closedPeriod) {
 	var invoiced, carry, waived int
 	var planName, amount string
 	cells := strings.SplitN(line, "|", 3)
 	rest := strings.ReplaceAll(cells[2], "|", " ")
-	if _, err := fmt.Sscan(rest+" 0", &invoiced, &planName, &amount, &carry, &waived); err != nil {
+	if _, err := fmt.Sscan(rest, &invoiced, &planName, &amount, &carry); err != nil {
 		t.Errorf("%s: %v", line, err)
 		return
+	}
+	if note := waivedNote.FindStringSubmatch(line); note != nil {
+		waived, _ = strconv.Atoi(note[1]) // it has only digits
 	}
 	c.invoiced += invoiced
 	c.waived += waived

@@ -94,10 +94,10 @@ var awkwardCustomers = []struct {
 		"tokens 01-01 02-01 limit=1000 charged=20", "billed 01-01 02-01 charged=600",
 		"tokens 02-01 03-01 limit=500 charged=900", "billed 02-01 03-01 charged=900",
 	}, "02-01|100|team|2.00|0| 03-01|0|pro|0.00|0|"},
-	{"custom limits: higher, lower, 0, and that of an old plan", "tokens", "none", []string{"team 01-01"}, []string{
+	{"custom limits: higher, lower, and that of an old plan", "tokens", "none", []string{"team 01-01"}, []string{
 		"tokens 01-01 02-01 limit=2000 charged=2001", "tokens 02-01 03-01 limit=100 charged=102",
-		"tokens 03-01 04-01 limit=0 charged=3", "tokens 04-01 05-01 limit=1000 charged=1004",
-	}, "02-01|1|team|0.02|0| 03-01|2|team|0.04|0| 04-01|3|team|0.06|0| 05-01|4|team|0.08|0|"},
+		"tokens 04-01 05-01 limit=1000 charged=1004",
+	}, "02-01|1|team|0.02|0| 03-01|2|team|0.04|0|400 less included than in the plan 05-01|4|team|0.08|0|"},
 	{"imported usage, decimals, and another budget", "tokens", "billed", nil, []string{
 		"tokens 01-01 02-01 limit=1000 charged=712.5 imported=300", "billed 01-01 02-01 charged=712.5",
 		"- 01-05 02-05 charged=999 from_balance=999",

@@ -35,6 +35,7 @@ func TestInvoicesOverSeveralNights(t *testing.T) {
 	story("a partition, and other prices", "none", partitionBetweenPrices)
 	story("different periods, and an upgrade from Free", "billed", differentPeriodsOnFree)
 	story("a plan that includes 0", "none", planIncludesNothing)
+	story("a limit of 0", "billed", limitOfZero)
 	story("a restore", "none", restoreReopensAPeriod)
 	story("a database of 0.11.0", "billed", databaseOfTheRelease)
 }
@@ -171,6 +172,21 @@ func planIncludesNothing(t *testing.T, in invoicer) {
 	in.expectOfScript(t, "02-01|300|metered|9.00|0| 03-01|withheld", january, custom)
 	in.release(t, lines, 0)
 	in.expect(t, "03-01|50|metered|1.50|0|")
+}
+
+// A temporary limit of 0 suspends Ann from January until March. In April, 0 is her contract.
+func limitOfZero(t *testing.T, in invoicer) {
+	rows := []string{
+		"tokens 01-01 02-01 limit=0 charged=800", "billed 01-01 02-01 charged=800", "tokens 02-01 03-01 limit=0",
+	}
+	lines := in.expect(t, "02-01|withheld: its limit is 0, but its plan includes 1000…|withheld: it follows…",
+		rows...)
+	in.expectOfScript(t, "02-01|withheld 03-01|withheld", rows...)
+	in.release(t, lines, 0)
+	in.expect(t, "02-01|0|pro|0.00|0| 03-01|0|pro|0.00|0|", rows...)
+
+	in.setHistory(t, historyOf("metered 04-01"))
+	in.expect(t, "05-01|3|metered|0.09|0|", "tokens 04-01 05-01 limit=0 charged=3", "billed 04-01 05-01 charged=3")
 }
 
 func restoreReopensAPeriod(t *testing.T, in invoicer) {
