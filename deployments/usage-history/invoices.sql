@@ -40,7 +40,8 @@ ALTER TABLE closed_periods
     ADD IF NOT EXISTS unplaced numeric,
     ADD IF NOT EXISTS shortened boolean,
     ADD IF NOT EXISTS away_at_start text,
-    ADD IF NOT EXISTS away_at_end text;
+    ADD IF NOT EXISTS away_at_end text,
+    ADD IF NOT EXISTS refunded numeric;
 
 BEGIN;
 LOCK TABLE invoices IN EXCLUSIVE MODE;  -- one run at a time; readers go on
@@ -77,7 +78,8 @@ SELECT coalesce(:"key", '') AS org, budget <> :'budget' AS is_meter,
     sum(unplaced::numeric) AS unplaced,
     bool_or(shortened::boolean) AS shortened,
     max(away_at_start) AS away_at_start,
-    max(away_at_end) AS away_at_end
+    max(away_at_end) AS away_at_end,
+    sum(corrected::numeric - corrected_to_balance::numeric) FILTER (WHERE budget = :'counted') AS refunded
 FROM export
 WHERE budget IN (:'budget', :'counted')
 GROUP BY 1, 2, 3;
@@ -121,7 +123,7 @@ FROM (
         bool_or(NOT is_meter) AS has_budget, sum(charged) FILTER (WHERE NOT is_meter) AS charged,
         sum("limit") FILTER (WHERE NOT is_meter) AS "limit",
         sum(imported) FILTER (WHERE NOT is_meter OR :'budget' = 'none') AS imported,
-        max(unplaced) AS unplaced, bool_or(shortened) AS shortened,
+        sum(refunded) AS refunded, max(unplaced) AS unplaced, bool_or(shortened) AS shortened,
         max(away_at_start) AS away_at_start, max(away_at_end) AS away_at_end
     FROM closed_periods c
     WHERE NOT EXISTS (SELECT FROM invoices i WHERE i.org = c.org AND i.period_end >= c.period_end)
@@ -217,7 +219,7 @@ BEGIN
             greatest(0, sum(used - included) FILTER (WHERE price > 0)) AS billable,
             sum(credit) AS credit, min(period_start) AS period_start,
             sum(plan_included - granted) FILTER (WHERE "limit" IS NOT NULL) AS lowered,
-            sum(unplaced) AS unplaced, bool_or(shortened) AS shortened
+            sum(refunded) AS refunded, sum(unplaced) AS unplaced, bool_or(shortened) AS shortened
         INTO total FROM due JOIN verdicts USING (org, period_end)
         WHERE org = customer AND period_end > invoiced_until AND period_end <= period.period_end;
         SELECT * INTO terms FROM pg_temp.plan_of(customer, total.period_start, period.period_end);
@@ -234,6 +236,7 @@ BEGIN
             round(overage * terms.price, 2), carry, concat_ws(', ',
                 CASE WHEN waived > 0 THEN waived || ' waived' END,
                 CASE WHEN excess > 0 AND total.lowered > 0 THEN total.lowered || ' less included than in the plan' END,
+                CASE WHEN total.refunded > 0 THEN total.refunded || ' credited for refunds of earlier periods' END,
                 CASE WHEN total.unplaced > 0 THEN total.unplaced || ' of refunds unplaced' END,
                 CASE WHEN total.shortened THEN 'a restore has lost usage' END));
     END LOOP;

@@ -105,7 +105,7 @@ var awkwardCustomers = []struct {
 	{"no meter, a budget without a name, and a late refund", "", "none", nil, []string{
 		"- 01-01 02-01 limit=1000 charged=1200 from_balance=50",
 		"- 02-01 03-01 limit=1000 corrected=80 corrected_to_balance=50",
-	}, "02-01|150|pro|1.50|0| 03-01|0|pro|0.00|30|"},
+	}, "02-01|150|pro|1.50|0| 03-01|0|pro|0.00|30|30 credited for refunds of earlier periods"},
 	{"only a meter", "none", "billed", nil, []string{"billed 01-01 02-01 charged=1200"}, "02-01|200|pro|2.00|0|"},
 	{"a plan that includes 0, under the limit of the one before", "tokens", "none", []string{"metered 01-01"}, []string{
 		"tokens 01-01 02-01 limit=1000 charged=300",
