@@ -9,6 +9,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/quorate/quorate/cmd/internal/cli"
 	"github.com/quorate/quorate/cmd/internal/output"
 	"github.com/quorate/quorate/coordinator/verdict"
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
@@ -58,6 +59,9 @@ func (c changedLimits) includes(l *quoratev1.ExplainedLimit) bool {
 // warnOfOtherLimits names the limits that have recently denied a client, and that a command has not changed.
 func (t *tool) warnOfOtherLimits(c *cobra.Command, domain string, entries []*quoratev1.Entry, changed changedLimits) {
 	all, err := t.denialsByOtherLimits(c.Context(), domain, entries, changed)
+	if cli.CodeOf(err) == cli.NotPermitted { // the role billing may change a record, but may not call Explain
+		return
+	}
 	if err != nil {
 		fmt.Fprintln(c.ErrOrStderr(), "warning: cannot check for denials by other rules; see quoratectl explain:",
 			output.Line(err.Error()))

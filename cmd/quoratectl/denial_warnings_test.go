@@ -1,13 +1,20 @@
 package main
 
 import (
+	"bytes"
 	"fmt"
+	"net"
 	"net/http"
 	"regexp"
 	"strings"
 	"testing"
 
+	"google.golang.org/grpc"
+	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/status"
+
 	"github.com/quorate/quorate/cmd/internal/cli"
+	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
 
 const overlappingRules = `
@@ -73,6 +80,30 @@ func TestChangesNameAnotherLimitThatDenies(t *testing.T) {
 		}
 		if code != cli.OK || have != c.want {
 			t.Errorf("%s: have the exit code %d and\n%swant %q", c.command, code, stderr, c.want)
+		}
+	}
+}
+
+// A billing certificate may set a record, but may not call Explain.
+func TestAFailedCheckForDenialsWarnsUnlessItIsNotPermitted(t *testing.T) {
+	t.Parallel()
+	for refusal, wantWarning := range map[codes.Code]bool{codes.PermissionDenied: false, codes.Internal: true} {
+		l, err := net.Listen("tcp", "127.0.0.1:0")
+		if err != nil {
+			t.Fatal(err)
+		}
+		server := grpc.NewServer(grpc.UnknownServiceHandler(func(any, grpc.ServerStream) error {
+			return status.Error(refusal, "no")
+		}))
+		quoratev1.RegisterCustomersServer(server, fakeCustomers{})
+		t.Cleanup(server.Stop)
+		go func() { _ = server.Serve(l) }() // until Stop
+
+		var out, stderr bytes.Buffer
+		args := strings.Fields("customers set --domain shop org=acme --limit 50 --endpoints " + l.Addr().String())
+		code := cli.Run(t.Context(), newRoot(), args, &out, &stderr)
+		if code != cli.OK || strings.Contains(stderr.String(), "cannot check for denials") != wantWarning {
+			t.Errorf("%s: have the exit code %d and\n%swant a warning: %t", refusal, code, &stderr, wantWarning)
 		}
 	}
 }
