@@ -30,6 +30,6 @@ redis_tls_server_name: redis.internal
 redis_timeout: 25ms
 
 # A failover invalidates the region's leases, which are then fetched again.
-# Buckets that the new primary lacks start empty. Give the servers
+# Rate limits keep their counters if the replica is at most 10 s behind. Give the servers
 # `min-replicas-to-write 1` and `min-replicas-max-lag 2`, so that a partitioned primary
 # stops accepting writes.
