@@ -222,10 +222,12 @@ func (co *company) invoice(t *testing.T) map[string][]string {
 	lines := map[string][]string{}
 	for line := range strings.Lines(ofJob) {
 		line = strings.TrimSpace(line)
-		if !slices.Contains(scriptLines, withoutRemarks(line)) {
-			t.Errorf("the guide's script lacks the job's line %s", line)
-		}
 		name, _, _ := strings.Cut(line, "|")
+		if !slices.Contains(scriptLines, withoutRemarks(line)) {
+			ofCustomer := regexp.MustCompile(`(?m)^` + name + `[|,].*`)
+			t.Errorf("the guide's script lacks the job's line %s\n%s", line,
+				strings.Join(ofCustomer.FindAllString(ofScript+export+history, -1), "\n"))
+		}
 		lines[name] = append(lines[name], line)
 	}
 	return lines

@@ -29,6 +29,8 @@ type customer struct {
 	// plan is the index of the plan that requests name, and billedPlan that of the largest in the running period.
 	plan, billedPlan int
 	history          string
+	// planSince is the time of the history's last line.
+	planSince time.Time
 	// customLimit is 0 if there is none.
 	customLimit int
 	running     []reservation
@@ -44,6 +46,10 @@ type customer struct {
 }
 
 func (c *customer) setPlan(plan int, since time.Time) {
+	if earliest := c.planSince.Add(time.Microsecond); since.Before(earliest) { // the time is the history's key
+		since = earliest
+	}
+	c.planSince = since
 	c.plan = plan
 	c.billedPlan = max(c.billedPlan, plan)
 	p := c.plans[plan]
