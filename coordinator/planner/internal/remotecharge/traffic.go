@@ -48,6 +48,10 @@ const (
 	// slowLeasePeriods is the same for a slow limit, as a multiple of the time after which its key is idle.
 	slowLeasePeriods = 5
 
+	// minDenyTime is the shortest time for which AdviseDeny holds. An agent gets its next advice with the answer to its
+	// next report, which may take longer than the backlog of a fast limit needs to drain.
+	minDenyTime = quota.Second
+
 	// A limit of up to strandedRequests gets no leases for strandedTime after a store has failed.
 	strandedRequests = 32
 	strandedTime     = 10 * quota.Second
@@ -339,7 +343,7 @@ func (t *Traffic) Advice(now quota.Micros, region string, left quota.Tokens) (qu
 	case mode.IsShared():
 		return quota.AdviseCharge, retryTime
 	case t.overload.isFar(now) && t.isSpent(left) && t.exceedsShare(region):
-		return quota.AdviseDeny, t.overload.until - now
+		return quota.AdviseDeny, max(t.overload.until-now, minDenyTime)
 	case mode == LeasesOnly:
 		return quota.AdviseLease, t.hastyUntil - now
 	case t.isRationed(now, region) && t.suitsLeases(now): // its charges would take the fair shares of the others

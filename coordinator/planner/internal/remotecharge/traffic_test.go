@@ -158,6 +158,17 @@ func TestOnlyRegionsThatOverloadAKeyDenyLocally(t *testing.T) {
 	want("no share holds a request", "ap", false)
 }
 
+func TestTheAdviceToDenyLastsUntilTheNextReport(t *testing.T) {
+	for _, limit := range []quota.Micros{10, 100, 1000} {
+		c := newClient(uint64(limit), 1)
+		c.send(int(5*3*limit), 3*limit, everywhere...)
+		advice, duration := c.Advice(c.now, "ap", 0)
+		if advice != quota.AdviseDeny || duration < quota.Second {
+			t.Errorf("at %d a second: have advice %d for %v", limit, advice, duration.Duration())
+		}
+	}
+}
+
 func TestARegionBeyondItsFairShareIsLeftToLeases(t *testing.T) {
 	for _, tt := range []struct {
 		reason string
