@@ -43,6 +43,9 @@ func (t *Term) strandedHolding(now quota.Micros, l *ledger.Ledger, a *ledger.Acc
 		h.Arriving = held.Flight.Credit
 		h.Epoch = held.Epoch
 	}
+	if seconds(now-r.failedOver.at) < scaleOf(a.Limit()).fillTime {
+		h.Voided = r.failedOver.tokens[a.Key]
+	}
 	pool := a.Pool()
 	h.Rate.Tokens = max(0, h.Rate.Tokens+min(0, pool.Rate.Tokens))
 	h.Burst = max(0, h.Burst+min(0, pool.Burst))

@@ -1,12 +1,12 @@
 // Package tally lets the leader approve requests of a region whose store is unavailable. What that region holds of a
 // key is then stranded: the ledger keeps it from the others, and nobody can spend it. A tally is a small token bucket
-// in the leader's memory that stands in for it. It refills at the stranded rate. It is debited with what the leader
-// approves, and with all else that comes out of the region's holding, such as what its agents admit from memory.
+// in the leader's memory that stands in for it. It refills at the stranded rate. All else that comes out of the region's
+// holding, such as what its agents admit from memory, is a debt that this refill pays first.
 //
-//	Invariant: at each approval, all that has been debited since the tally began fits its burst and its refill.
+//	Invariant: approvals fit the tally's burst, and the refill that the region's other usage leaves.
 //
 // Say a region holds 10 a second. The tally starts with 20 tokens. If the agents admit 3 a second from memory, it
-// approves 7 a second more. If they admit a burst of 180, it approves nothing for 16 seconds.
+// approves 7 a second more. If they admit a burst of 180, it approves no more than its 20 for 18 seconds.
 //
 // A tally is not replicated, so a new leader begins anew. Nothing here is safe for concurrent use.
 package tally
@@ -44,6 +44,9 @@ type Holding struct {
 	quota.Capacity
 	// Left is an estimate of the tokens in the region's store.
 	Left quota.Tokens
+	// Voided is what the region's lease had when a recent failover ended it. The client has not spent these tokens, so a
+	// tally starts with them although they are not Left.
+	Voided quota.Tokens
 	// Window is the length of a fixed or sliding window, and 0 for a bucket.
 	Window quota.Micros
 	// Arriving is the credit of the region's assignment in flight, which has this Epoch.
@@ -54,7 +57,8 @@ type Holding struct {
 // Tally is the count of one key in one region.
 type Tally struct {
 	capacity quota.Capacity
-	level    quota.Tokens // at the time at; negative while the region is ahead of its rate
+	level    quota.Tokens // at the time at
+	debt     quota.Tokens // how far the region's other usage is ahead of its rate then
 	at       quota.Micros
 	began    quota.Micros
 	largest  quota.Tokens // the largest cost that it was asked for
@@ -78,7 +82,7 @@ func usualBurst(h Holding) quota.Tokens {
 
 func newTally(now quota.Micros, h Holding) *Tally {
 	return &Tally{
-		level: min(h.Left, usualBurst(h)), at: now, began: now, credited: h.Epoch,
+		level: min(h.Left+h.Voided, usualBurst(h)), at: now, began: now, credited: h.Epoch,
 		rest: min(h.Left+usualBurst(h), h.Burst), firstWindowEnd: now + h.Window, keepUntil: now + h.Window,
 		held: h.Burst,
 	}
@@ -90,33 +94,34 @@ func (t *Tally) Follow(now quota.Micros, h Holding) {
 	t.held = h.Burst
 	if h.Epoch > t.credited {
 		t.credited = h.Epoch
-		t.repay(h.Arriving)
+		// A credit is the region's even if its store fails first. The region spends it on top of its rate.
+		t.debt = max(0, t.debt-h.Arriving)
 	}
 	capacity := quota.Capacity{Rate: h.Rate, Burst: min(h.Burst, max(usualBurst(h), t.largest))}
 	if capacity != t.capacity {
-		t.take(now, 0)
+		t.refill(now)
 		t.capacity = capacity
 	}
 }
 
-// take refills the tally, and takes some tokens. It applies the burst last, because a report covers the time of the
-// refill. A level above the burst is left of a lease that has ended. It stays, to serve the client while the pool
-// begins to refill.
-func (t *Tally) take(now quota.Micros, tokens quota.Tokens) {
-	uncapped := quota.Capacity{Rate: t.capacity.Rate, Burst: min(max(t.level, t.capacity.Burst+tokens), quota.MaxTokens)}
-	level, unspent := uncapped.Refill(t.level, now-t.at)
-	t.level = max(level-tokens, -quota.MaxTokens)
+// refill pays the debt, and raises the level with what is left. A level above the burst is left of a lease that has
+// ended. It stays, to serve the client while the pool begins to refill.
+func (t *Tally) refill(now quota.Micros) {
+	room := min(t.debt+max(0, t.capacity.Burst-t.level), quota.MaxTokens)
+	gain, unspent := quota.Capacity{Rate: t.capacity.Rate, Burst: room}.Refill(0, now-t.at)
+	repaid := min(gain, t.debt)
+	t.debt -= repaid
+	t.level += gain - repaid
 	t.at = now - unspent
-	t.rest = max(t.rest-tokens, -quota.MaxTokens)
 }
 
 // Level returns the tokens that the tally can give now.
 func (t *Tally) Level(now quota.Micros) quota.Tokens {
-	t.take(now, 0)
+	t.refill(now)
 	if now < t.firstWindowEnd {
 		return max(0, min(t.level, t.rest))
 	}
-	return max(0, t.level)
+	return t.level
 }
 
 // Approve takes a cost if the tally has it, and reports whether it has.
@@ -124,7 +129,8 @@ func (t *Tally) Approve(now quota.Micros, cost quota.Tokens) bool {
 	if t.Level(now) < cost {
 		return false
 	}
-	t.take(now, cost)
+	t.level -= cost
+	t.lowerRest(cost)
 	return true
 }
 
@@ -133,27 +139,24 @@ func (t *Tally) Approve(now quota.Micros, cost quota.Tokens) bool {
 func (t *Tally) Debit(now quota.Micros, tokens quota.Tokens, span quota.Micros) {
 	earlier := max(0, span-(now-t.began))
 	covered := min(tokens, t.capacity.Rate.In(earlier).Tokens)
-	t.take(now, tokens-covered)
-	t.rest -= covered
+	t.owe(now, tokens-covered)
+	t.lowerRest(tokens)
 }
 
 // Surrender takes tokens that the region has given back. Follow has them for a window's rest.
-func (t *Tally) Surrender(now quota.Micros, tokens quota.Tokens) {
-	rest := t.rest
-	t.take(now, tokens)
-	t.rest = rest
+func (t *Tally) Surrender(now quota.Micros, tokens quota.Tokens) { t.owe(now, tokens) }
+
+// owe adds to the debt before it refills, because a report covers the time of that refill.
+func (t *Tally) owe(now quota.Micros, tokens quota.Tokens) {
+	t.debt = min(t.debt+tokens, quota.MaxTokens)
+	t.refill(now)
 }
 
-// repay takes the credit of an assignment, which is the region's even if its store fails before it arrives. The tokens
-// pay off a debt, because the region spends them on top of its rate. They are never approved, so they raise the level
-// to 0 at most.
-func (t *Tally) repay(tokens quota.Tokens) {
-	t.level = max(t.level, min(0, t.level+tokens))
-}
+func (t *Tally) lowerRest(tokens quota.Tokens) { t.rest = max(t.rest-tokens, -quota.MaxTokens) }
 
 // isFull reports whether a new tally would give no more than this one.
 func (t *Tally) isFull(now quota.Micros) bool {
-	level, _ := t.capacity.Refill(t.level, now-t.at)
+	level, _ := t.capacity.Refill(t.level-t.debt, now-t.at)
 	return level >= t.capacity.Burst
 }
 

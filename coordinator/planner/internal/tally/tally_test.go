@@ -32,6 +32,8 @@ func drain(t *Tally, now quota.Micros) (hits int) {
 func TestWhatATallyStartsWith(t *testing.T) {
 	spent := perSecond(10, 600)
 	spent.Left = 3 * token
+	failedOver := spent
+	failedOver.Voided = 10 * token
 	slow := Holding{Capacity: quota.Capacity{Rate: quota.Rate{Tokens: token, Per: 60 * second}, Burst: 10 * token}}
 	slow.Left = slow.Burst
 	for reason, tt := range map[string]struct {
@@ -42,6 +44,7 @@ func TestWhatATallyStartsWith(t *testing.T) {
 		"two hits":                  {slow, 2},
 		"at most the holding":       {perSecond(10, 5), 5},
 		"at most what is unspent":   {spent, 3},
+		"what a failover has taken": {failedOver, 13},
 		"nothing without a holding": {Holding{}, 0},
 	} {
 		var all Table
@@ -66,9 +69,12 @@ func TestUsageFromMemoryIsRepaidFirst(t *testing.T) {
 	var all Table
 	count := all.Open(0, ann, perSecond(10, 600), 0)
 	count.Debit(0, 180*token, 0)
+	if have := drain(count, 0); have != 20 {
+		t.Errorf("have %d, want the burst, which other usage does not take", have)
+	}
 	all.Tidy(10*second, func(quota.Key) bool { return false })
-	if all.Find(ann) != count || count.Approve(16*second, token) || !count.Approve(17*second, token) {
-		t.Error("want the first approval after 16 seconds")
+	if all.Find(ann) != count || count.Approve(18*second, token) || drain(count, 19*second) != 10 {
+		t.Error("want the next approvals after 18 seconds")
 	}
 }
 
@@ -107,6 +113,7 @@ func TestADebtWithoutARateLastsAsLongAsItsKey(t *testing.T) {
 func TestALeaseRepaysADebtAndNoMore(t *testing.T) {
 	var all Table
 	count := all.Open(0, ann, perSecond(1, 60), 0)
+	drain(count, 0)
 	count.Debit(0, 10*token, 0)
 	inFlight := perSecond(1, 60)
 	inFlight.Arriving = 50 * token
@@ -122,27 +129,30 @@ func TestALeaseRepaysADebtAndNoMore(t *testing.T) {
 	}
 }
 
-// However often a tally is forgotten and begun again, approvals and debits together fit one bucket at each approval.
+// However often a tally is forgotten and begun again, approvals fit one burst and the refill that other usage leaves.
 func TestApprovalsFitTheRateOfTheHolding(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		rate := quota.Tokens(rapid.IntRange(1, 20).Draw(t, "rate"))
 		h := perSecond(rate, 100)
 		var all Table
 		var now quota.Micros
-		var spent quota.Tokens
+		var approved, ahead, unused quota.Tokens
 		for range rapid.IntRange(1, 200).Draw(t, "steps") {
-			now += quota.Micros(rapid.IntRange(0, 40).Draw(t, "tenths")) * second / 10
+			elapsed := quota.Micros(rapid.IntRange(0, 40).Draw(t, "tenths")) * second / 10
+			used := max(0, quota.Tokens(rapid.IntRange(-50, 50).Draw(t, "used"))*token)
+			now += elapsed
+			ahead -= h.Rate.In(elapsed).Tokens
+			unused += max(0, -ahead)
+			ahead = max(0, ahead) + used
+
 			all.Tidy(now, func(quota.Key) bool { return false })
 			count := all.Open(now, ann, h, 0)
-			if used := quota.Tokens(rapid.IntRange(-50, 50).Draw(t, "used")) * token; used > 0 {
-				count.Debit(now, used, 0)
-				spent += used
-				continue
+			count.Debit(now, used, 0)
+			if rapid.Bool().Draw(t, "asks") {
+				approved += quota.Tokens(drain(count, now)) * token
 			}
-			hits := drain(count, now)
-			spent += quota.Tokens(hits) * token
-			if most := h.Rate.In(now + 2*second).Tokens; hits > 0 && spent > most {
-				t.Fatalf("%v are spent after %v, and %v may be", spent, now.Duration(), most)
+			if most := unused + h.Rate.In(2*second).Tokens; approved > most {
+				t.Fatalf("%v are approved after %v, and %v may be", approved, now.Duration(), most)
 			}
 		}
 	})
