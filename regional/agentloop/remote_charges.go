@@ -60,7 +60,8 @@ func (l *Loop) storeFailure() error {
 // leavesLeaderUp reports whether remote charges would be answered after a sync has ended with err. They need neither
 // the store nor a session, for which a region may have to wait after a failover.
 func (l *Loop) leavesLeaderUp(err error) bool {
-	return err == nil || errors.Is(err, enforce.ErrStoreDown) || errors.Is(err, lease.ErrBusy) && l.hasTallies()
+	awaitsSession := errors.Is(err, lease.ErrBusy) || errors.Is(err, lease.ErrSecondStore)
+	return err == nil || errors.Is(err, enforce.ErrStoreDown) || awaitsSession && l.hasTallies()
 }
 
 func (l *Loop) hasTallies() bool {

@@ -1,0 +1,203 @@
+# generated from seed 410000492 at commit ad3df4e1a5fa
+name: "random world"
+about: "after two quick failovers the leader refused a new session, and the agent made no remote charges"
+seed: 410000492
+rules: |
+  domain: api
+  descriptors:
+    - {key: client, rate_limit: {unit: second, requests_per_unit: 20, quota: {algorithm: token_bucket, standing_share: 0, burst: 40}}}
+keys:
+  - {domain: api, descriptor: {client: ann}}
+  - {domain: api, descriptor: {client: bob}}
+regions:
+  - {name: ap, weight: 3, agents: 1}
+network: {delay: 75ms, jitter: 80ms}
+log: {commit: 1ms, jitter: 40ms}
+faults: {outages: 10s, lost_replies: 0.093924174826202, nonsense: 1}
+features:
+  - "a single region"
+  - "a store that flaps"
+  - "agents that renew every second"
+  - "failovers to complete replicas"
+  - "lost replies of stores"
+  - "on_store_failure by default"
+  - "only stores fail"
+  - "planners that talk nonsense"
+  - "slow stores"
+  - "steady customers through outages"
+  - "store outages"
+wake_after: 22s
+settle: 5s
+duration: 48s
+load:
+  - {region: ap, key: "client=ann", points: [[0s, 2], [5s, 2], [5s, 50], [5.5s, 50]], every: 5.5s}
+  - {region: ap, key: "client=bob", points: [[0s, 2], [5s, 2], [5s, 50], [5.5s, 50]], every: 5.5s, cost: [1, 3]}
+events:
+  - {at: 6.204612s, do: outage, region: ap}
+  - {at: 6.548389s, do: back, region: ap}
+  - {at: 6.794451s, do: outage, region: ap}
+  - {at: 7.103694s, do: back, region: ap}
+  - {at: 7.281575s, do: outage, region: ap}
+  - {at: 7.52876s, do: back, region: ap}
+  - {at: 7.72471s, do: outage, region: ap}
+  - {at: 8.077278s, do: back, region: ap}
+  - {at: 8.248797s, do: outage, region: ap}
+  - {at: 8.544714s, do: back, region: ap}
+  - {at: 8.712827s, do: outage, region: ap}
+  - {at: 8.947627s, do: back, region: ap}
+  - {at: 9.140229s, do: outage, region: ap}
+  - {at: 9.461344s, do: back, region: ap}
+  - {at: 9.695269s, do: outage, region: ap}
+  - {at: 9.973825s, do: back, region: ap}
+  - {at: 10.22027s, do: outage, region: ap}
+  - {at: 10.4935s, do: back, region: ap}
+  - {at: 10.665592s, do: outage, region: ap}
+  - {at: 10.916749s, do: back, region: ap}
+  - {at: 11.088866s, do: outage, region: ap}
+  - {at: 11.365619s, do: back, region: ap}
+  - {at: 11.56489s, do: outage, region: ap}
+  - {at: 11.801959s, do: back, region: ap}
+  - {at: 11.968482s, do: outage, region: ap}
+  - {at: 12.265234s, do: back, region: ap}
+  - {at: 12.428766s, do: outage, region: ap}
+  - {at: 12.798883s, do: back, region: ap}
+  - {at: 12.968461s, do: outage, region: ap}
+  - {at: 13.199983s, do: back, region: ap}
+  - {at: 13.407147s, do: outage, region: ap}
+  - {at: 13.72034s, do: back, region: ap}
+  - {at: 13.938236s, do: outage, region: ap}
+  - {at: 14.177508s, do: back, region: ap}
+  - {at: 14.348052s, do: outage, region: ap}
+  - {at: 14.685634s, do: back, region: ap}
+  - {at: 14.883s, do: outage, region: ap}
+  - {at: 15.161667s, do: back, region: ap}
+  - {at: 15.379052s, do: outage, region: ap}
+  - {at: 15.676912s, do: back, region: ap}
+  - {at: 15.861371s, do: outage, region: ap}
+  - {at: 16.227991s, do: back, region: ap}
+  - {at: 16.449289s, do: outage, region: ap}
+  - {at: 16.741355s, do: back, region: ap}
+  - {at: 16.952667s, do: outage, region: ap}
+  - {at: 17.235994s, do: back, region: ap}
+  - {at: 17.396865s, do: outage, region: ap}
+  - {at: 17.642137s, do: back, region: ap}
+  - {at: 17.836092s, do: outage, region: ap}
+  - {at: 18.137948s, do: back, region: ap}
+  - {at: 18.385805s, do: outage, region: ap}
+  - {at: 18.654866s, do: back, region: ap}
+  - {at: 18.869077s, do: outage, region: ap}
+  - {at: 19.101771s, do: back, region: ap}
+  - {at: 19.257292s, do: outage, region: ap}
+  - {at: 19.524481s, do: back, region: ap}
+  - {at: 19.763707s, do: outage, region: ap}
+  - {at: 20.126706s, do: back, region: ap}
+  - {at: 20.32698s, do: outage, region: ap}
+  - {at: 20.616742s, do: back, region: ap}
+  - {at: 20.824184s, do: outage, region: ap}
+  - {at: 21.097751s, do: back, region: ap}
+  - {at: 21.315578s, do: outage, region: ap}
+  - {at: 21.589208s, do: back, region: ap}
+  - {at: 21.803331s, do: outage, region: ap}
+  - {at: 22.115363s, do: back, region: ap}
+  - {at: 22.337497s, do: outage, region: ap}
+  - {at: 22.688524s, do: back, region: ap}
+  - {at: 22.886863s, do: outage, region: ap}
+  - {at: 23.210185s, do: back, region: ap}
+  - {at: 23.449733s, do: outage, region: ap}
+  - {at: 23.79902s, do: back, region: ap}
+  - {at: 24.00081s, do: outage, region: ap}
+  - {at: 24.292292s, do: back, region: ap}
+  - {at: 24.488465s, do: outage, region: ap}
+  - {at: 24.831725s, do: back, region: ap}
+  - {at: 25.06091s, do: outage, region: ap}
+  - {at: 25.291782s, do: back, region: ap}
+  - {at: 25.503586s, do: outage, region: ap}
+  - {at: 25.836741s, do: back, region: ap}
+  - {at: 26.014256s, do: outage, region: ap}
+  - {at: 26.366666s, do: back, region: ap}
+  - {at: 26.558595s, do: outage, region: ap}
+  - {at: 26.896701s, do: back, region: ap}
+  - {at: 27.116429s, do: outage, region: ap}
+  - {at: 27.377067s, do: back, region: ap}
+  - {at: 27.576799s, do: outage, region: ap}
+  - {at: 27.918019s, do: back, region: ap}
+  - {at: 28.098118s, do: outage, region: ap}
+  - {at: 28.346002s, do: back, region: ap}
+  - {at: 28.496854s, do: outage, region: ap}
+  - {at: 28.828059s, do: back, region: ap}
+  - {at: 29.077157s, do: outage, region: ap}
+  - {at: 29.363198s, do: back, region: ap}
+  - {at: 29.568211s, do: outage, region: ap}
+  - {at: 29.880407s, do: back, region: ap}
+  - {at: 30.036427s, do: outage, region: ap}
+  - {at: 30.345516s, do: back, region: ap}
+  - {at: 30.580566s, do: outage, region: ap}
+  - {at: 30.829755s, do: back, region: ap}
+  - {at: 31.013299s, do: outage, region: ap}
+  - {at: 31.256912s, do: back, region: ap}
+  - {at: 31.419809s, do: outage, region: ap}
+  - {at: 31.669614s, do: back, region: ap}
+  - {at: 31.820651s, do: outage, region: ap}
+  - {at: 32.078144s, do: back, region: ap}
+  - {at: 32.305411s, do: outage, region: ap}
+  - {at: 32.572359s, do: back, region: ap}
+  - {at: 32.736802s, do: outage, region: ap}
+  - {at: 33.106255s, do: back, region: ap}
+  - {at: 33.32978s, do: outage, region: ap}
+  - {at: 33.56658s, do: back, region: ap}
+  - {at: 33.797258s, do: outage, region: ap}
+  - {at: 34.122037s, do: back, region: ap}
+  - {at: 34.363258s, do: outage, region: ap}
+  - {at: 34.700272s, do: back, region: ap}
+  - {at: 34.854678s, do: outage, region: ap}
+  - {at: 35.123424s, do: back, region: ap}
+  - {at: 35.350364s, do: outage, region: ap}
+  - {at: 35.69098s, do: back, region: ap}
+  - {at: 35.878796s, do: outage, region: ap}
+  - {at: 36.172002s, do: back, region: ap}
+  - {at: 36.372567s, do: outage, region: ap}
+  - {at: 36.632024s, do: back, region: ap}
+  - {at: 36.802446s, do: outage, region: ap}
+  - {at: 37.041004s, do: back, region: ap}
+  - {at: 37.289892s, do: outage, region: ap}
+  - {at: 37.64063s, do: back, region: ap}
+  - {at: 37.877633s, do: outage, region: ap}
+  - {at: 38.23902s, do: back, region: ap}
+  - {at: 38.446549s, do: outage, region: ap}
+  - {at: 38.816562s, do: back, region: ap}
+  - {at: 39.003653s, do: outage, region: ap}
+  - {at: 39.306181s, do: back, region: ap}
+  - {at: 39.52261s, do: outage, region: ap}
+  - {at: 39.760235s, do: back, region: ap}
+  - {at: 39.921436s, do: outage, region: ap}
+  - {at: 40.24413s, do: back, region: ap}
+  - {at: 40.428245s, do: outage, region: ap}
+  - {at: 40.737388s, do: back, region: ap}
+  - {at: 40.912692s, do: outage, region: ap}
+  - {at: 41.140167s, do: back, region: ap}
+  - {at: 41.306857s, do: outage, region: ap}
+  - {at: 41.618204s, do: back, region: ap}
+  - {at: 41.820394s, do: outage, region: ap}
+  - {at: 42.1374s, do: back, region: ap}
+  - {at: 42.359255s, do: outage, region: ap}
+  - {at: 42.600109s, do: back, region: ap}
+  - {at: 42.831056s, do: outage, region: ap}
+  - {at: 43.057483s, do: back, region: ap}
+  - {at: 43.269843s, do: outage, region: ap}
+  - {at: 43.599383s, do: back, region: ap}
+  - {at: 43.790955s, do: outage, region: ap}
+  - {at: 44.075171s, do: back, region: ap}
+  - {at: 44.324915s, do: outage, region: ap}
+  - {at: 44.585564s, do: back, region: ap}
+  - {at: 44.802591s, do: outage, region: ap}
+  - {at: 45.074296s, do: back, region: ap}
+  - {at: 45.304396s, do: outage, region: ap}
+  - {at: 45.603279s, do: back, region: ap}
+  - {at: 45.79574s, do: outage, region: ap}
+  - {at: 46.05435s, do: back, region: ap}
+  - {at: 46.252447s, do: outage, region: ap}
+  - {at: 46.527836s, do: back, region: ap}
+  - {at: 46.720479s, do: outage, region: ap}
+  - {at: 47.054445s, do: back, region: ap}
+  - {at: 47.207745s, do: outage, region: ap}
+  - {at: 47.480557s, do: back, region: ap}
