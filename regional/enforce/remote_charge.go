@@ -269,9 +269,9 @@ func (t *task) orderFor(it *item) remotecharge.Order {
 		Limit:  claim.Limit,
 		Within: t.timeLeft(t.remote.longestWait) - t.transit(),
 		// A store that answers in a session can spend all that the region holds, so no tally may stand in for it.
-		StoreAway: !it.connected(),
+		StoreAway: !it.connected() || t.repaysOutage(it),
 	}
-	if it.connected() && !isWindow(it.limit) {
+	if !m.StoreAway && !isWindow(it.limit) {
 		m.ID.Session = claim.Session
 		m.Bucket = stateOf(&it.v, it.answeredAt)
 		m.Bucket.Reserve = t.e.remote.reserves.ForCharge(t.useOf(it), it.ask.Standing.Burst, t.e.agents())

@@ -58,7 +58,7 @@ func (e *Enforcer) Alone(now time.Duration) bool { return e.outage.Isolated(now)
 
 // SetAsleep tells the enforcer what the coordinator has answered to the last call of Away. It ignores the answer if that call
 // was in an earlier outage: the answer leaves out the keys that were known then.
-func (e *Enforcer) SetAsleep(s quota.Asleep) { e.outage.SetAsleep(s) }
+func (e *Enforcer) SetAsleep(s quota.Asleep) { e.outage.SetAsleep(s, e.agents()) }
 
 // SetAhead passes newer rules than the region has adopted. They count until the store answers. Then the
 // region returns to its own rules until it has adopted these. The next outage also begins with its own rules.
@@ -121,6 +121,7 @@ func (e *Enforcer) Settle(ctx context.Context) error {
 	if s == nil || s.borrowed {
 		return nil
 	}
+	e.outage.ForgiveWasted(e.view.Load().At, e.agents(), s.Set)
 	if err := e.chargeDebts(ctx, s); err != nil {
 		return err
 	}

@@ -275,3 +275,29 @@ func TestARequestThatHasWaitedGetsNoPartOfAShareThatHasEnded(t *testing.T) {
 	w.slow = func() { w.adopt(strings.Replace(boundedRules, "standing_share: 1", "standing_share: 0", 1)) }
 	w.want("by the adopted rules", true, w.decide(5, d("user=ann")))
 }
+
+// The session outlasts the outage. Of two agents, this one admits its whole part, which is 5 a second.
+func TestADebtIsForgivenOnlyForRefillThatNoAgentCouldSpend(t *testing.T) {
+	const doc = `{domain: api, descriptors: [{key: user, rate_limit: {unit: second, requests_per_unit: 10,
+  quota: {standing_share: 1}}}]}`
+	for agentsAway, want := range map[int]quota.Tokens{1: -30 * quota.Token, 2: 5 * quota.Token} {
+		w := newWorld(t, doc, func(c *Config) { c.WakeAfter = time.Minute })
+		w.connect(1)
+		w.comeBack(2)
+		w.fail = ErrStoreDown
+		admitted := w.passing(10, "user=ann")
+		for range 8 {
+			w.e.Away()
+			w.e.SetAsleep(quota.Asleep{Session: 1, Epoch: 1, Agents: agentsAway})
+			w.now += time.Second
+			w.e.Lost(w.now, 0)
+			admitted += w.passing(10, "user=ann")
+		}
+		w.comeBack(2)
+		k := key(w, d("user=ann"))
+		have := w.level(k, w.e.Adoption().StandingAt(k, w.time(), 0))
+		if admitted != 40 || have != want {
+			t.Errorf("%d agents away: %d are admitted, and the store has %v, want %v", agentsAway, admitted, have, want)
+		}
+	}
+}

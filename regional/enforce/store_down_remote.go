@@ -44,13 +44,21 @@ func (t *task) chargeWithoutSession(ctx context.Context) (next stage, ok bool) {
 	return t.chargeStoreDenials(ctx, (*item).connected)
 }
 
-// chargeInPlaceOfLeases makes them for windows already while the session lasts, if a part of the store has just failed.
-// A window makes no charge in a session, and no lease arrives without all nodes.
-func (t *task) chargeInPlaceOfLeases(ctx context.Context) (next stage, ok bool) {
+// chargeAfterFailure makes them already while the session lasts, if the store or a part of it has just failed. That
+// serves a bucket that repays the outage, and any window: it makes no charge in a session, and no lease arrives without
+// all nodes.
+func (t *task) chargeAfterFailure(ctx context.Context) (next stage, ok bool) {
 	if !t.e.outage.HasJustFailed(t.now) {
 		return 0, false
 	}
-	return t.chargeStoreDenials(ctx, func(it *item) bool { return !isWindow(it.limit) })
+	return t.chargeStoreDenials(ctx, func(it *item) bool { return !isWindow(it.limit) && !t.repaysOutage(it) })
+}
+
+// repaysOutage reports whether the store's bucket is in debt for what the agents have just admitted from memory. Nobody
+// can spend its refill then, as in the outage. The leader's tally has that usage too, so it approves only a client
+// who is within their limit.
+func (t *task) repaysOutage(it *item) bool {
+	return it.v.Level < 0 && !isWindow(it.limit) && t.snap.hasTallies() && t.e.outage.HasJustFailed(t.now)
 }
 
 // chargeStoreDenials makes a charge without a session for each limit that the store has denied, unless one isExempt.

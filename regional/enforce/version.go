@@ -65,6 +65,9 @@ func (s *snapshot) budgetsSurviveSlowStore() bool { return s.Cluster >= quota.Re
 // outwaitsHungStore reports whether the fallback's wait for an allowance grows with the round trip too.
 func (s *snapshot) outwaitsHungStore() bool { return s.Cluster >= quota.ServingVersion }
 
+// hasTallies reports whether the leader approves remote charges that no bucket can pay.
+func (s *snapshot) hasTallies() bool { return s.Cluster >= quota.ServingVersion }
+
 // reportsTimeouts reports whether decisions can have Decision.TimedOut.
 func (s *snapshot) reportsTimeouts() bool { return s.Cluster >= quota.ResilienceVersion }
 

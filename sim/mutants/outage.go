@@ -132,6 +132,51 @@ var outageMutants = []Mutant{{
 	}},
 	Test: Test{Package: "sim/internal/world", Name: "TestASlidingWindowsPartIsNotRenewedWhileTheStoreCatchesUp"},
 }, {
+	Name:   "wasted-refill-is-charged",
+	Breaks: "After an outage of seconds, Redis is charged for refill that it has wasted, and locks a steady client out.",
+	Edits: []Edit{{
+		File: "regional/enforce/internal/outage/wasted_refill.go",
+		Old:  "if idleFor <= 0 {",
+		New:  "if true {",
+	}},
+	Test: Test{Package: "regional/enforce", Name: "TestADebtIsForgivenOnlyForRefillThatNoAgentCouldSpend"},
+}, {
+	Name:   "lone-agent-is-forgiven",
+	Breaks: "An agent that has lost Redis alone is forgiven the refill that the other agents have spent there.",
+	Edits: []Edit{{
+		File: "regional/enforce/internal/outage/sleeping.go",
+		Old:  "int64(answer.Agents) >= agents",
+		New:  "true",
+	}},
+	Test: Test{Package: "regional/enforce", Name: "TestADebtIsForgivenOnlyForRefillThatNoAgentCouldSpend"},
+}, {
+	Name:   "debt-of-an-outage-is-final",
+	Breaks: "While a bucket repays an outage, its denials are final, although other regions could pay.",
+	Edits: []Edit{{
+		File: "regional/enforce/store_down_remote.go",
+		Old:  "return it.v.Level < 0 &&",
+		New:  "return false &&",
+	}},
+	Test: Test{Package: "sim/internal/world", Name: "TestSteadyCustomersAreServedAfterABriefOutage"},
+}, {
+	Name:   "tally-forgets-a-failover",
+	Breaks: "A tally starts empty right after a failover has ended the client's lease.",
+	Edits: []Edit{{
+		File: "coordinator/planner/internal/tally/tally.go",
+		Old:  "h.Left+h.Voided",
+		New:  "h.Left",
+	}},
+	Test: Test{Package: "sim/internal/world", Name: "TestSteadyCustomersAreServedInAnOutageRightAfterAFailover"},
+}, {
+	Name:   "refused-session-stops-charges",
+	Breaks: "An agent makes no remote charges while its region waits for the session of an earlier Redis to expire.",
+	Edits: []Edit{{
+		File: "regional/agentloop/remote_charges.go",
+		Old:  " || errors.Is(err, lease.ErrSecondStore)",
+		New:  "",
+	}},
+	Test: Test{Package: "sim/internal/world", Name: "TestSteadyCustomersAreServedWhileTheLeaderRefusesASession"},
+}, {
 	Name:   "failover-voids-the-records",
 	Breaks: "After a failover to a complete replica, the records are void, and a key without one is full.",
 	Edits: []Edit{{

@@ -13,7 +13,10 @@ import (
 	"github.com/quorate/quorate/sim/workload"
 )
 
-const servingRequests = "requests that the promise Serving judges"
+const (
+	servingRequests = "requests that the promise Serving judges"
+	deniedByStore   = "denials of steady customers while their store works"
+)
 
 // smallLimits are those whose agents' parts are smallest.
 var smallLimits = map[string]string{
@@ -57,6 +60,52 @@ func TestSteadyCustomersAreServedThroughAnOutage(t *testing.T) {
 				}
 			})
 		}
+	}
+}
+
+// The session outlasts the outage, and the store's bucket has had room for only one second of its refill.
+func TestSteadyCustomersAreServedAfterABriefOutage(t *testing.T) {
+	for _, tt := range []struct{ regions, agents int }{{1, 1}, {1, 2}, {1, 4}, {3, 1}, {3, 2}} {
+		for _, name := range []string{"10 a second", "2 a second"} {
+			p := servingPlan(smallLimits[name], tt.regions, tt.agents, 8*quota.Second)
+			if have := keeps(t, p, 1).Counts[deniedByStore]; have > 0 {
+				t.Errorf("%s, %+v: %d denials", name, tt, have)
+			}
+		}
+	}
+}
+
+// A failover ends the leases, and the outage begins before the new ones have any tokens.
+func TestSteadyCustomersAreServedInAnOutageRightAfterAFailover(t *testing.T) {
+	const slowRefill = "unit: second, requests_per_unit: 1, quota: {standing_share: 0, burst: 40}"
+	for _, limit := range []string{slowRefill, smallLimits["4 in any second"]} {
+		for i := range quota.Micros(10) {
+			p := servingPlan(limit, 3, 4, 4*quota.Second)
+			p.Events[0].At += i * 190 * millisecond
+			p.Duration = p.Events[1].At
+			w := begun(t, p)
+			failoverAt := p.Events[0].At - (100+i*160)*millisecond
+			w.loop.At(failoverAt, func() { w.region("us").failOver(completeReplica) })
+			finish(t, w)
+		}
+	}
+}
+
+// No agent has seen the store of the open session die, so the region has to wait until that session expires.
+func TestSteadyCustomersAreServedWhileTheLeaderRefusesASession(t *testing.T) {
+	p := servingPlan("unit: second, requests_per_unit: 20, quota: {standing_share: 0}", 1, 1, 8*quota.Second)
+	p.Start = p.Events[0].At
+	p.Duration = p.Events[1].At
+	flap(&p, 300*millisecond, 200*millisecond)
+	p.Start -= 12 * quota.Second
+	w := begun(t, p)
+	w.loop.At(p.Events[0].At+100*millisecond, func() {
+		us := w.region("us")
+		us.failOver(completeReplica)
+		us.agents[0].died = ""
+	})
+	if r, _ := finish(t, w); r.Counts[servingRequests] < 40 || r.Counts[deniedByStore] > 0 {
+		t.Errorf("%d requests are judged, and %d others denied", r.Counts[servingRequests], r.Counts[deniedByStore])
 	}
 }
 

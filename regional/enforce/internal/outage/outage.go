@@ -63,6 +63,7 @@ type Outage struct {
 	optimistic optimisticBuckets
 	asleep     sleepingShares
 	membership membership
+	idle       idleStore
 }
 
 // New returns the state of an agent whose store answers. At most maxKeys keys can have a debt. wake is
@@ -118,6 +119,7 @@ func (o *Outage) Begin(now, waited time.Duration, noneAsleep bool) {
 			o.asleep.awakeFrom = o.Since() + o.wake
 		}
 		o.membership = membership{joined: o.membership.joined}
+		o.idle = idleStore{failedAt: o.Since()}
 		o.agents.Store(0)
 		o.ahead.Store(nil) // the region may have adopted other rules since the last outage
 		o.down.Store(true)

@@ -59,8 +59,8 @@ const (
 )
 
 // SetAsleep records the coordinator's list of lent shares. The list is incremental to what Asleep returned, so it is
-// ignored unless Asleep was called in this outage.
-func (o *Outage) SetAsleep(answer quota.Asleep) {
+// ignored unless Asleep was called in this outage. agents is how many the region has.
+func (o *Outage) SetAsleep(answer quota.Asleep, agents int64) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	s := &o.asleep
@@ -68,6 +68,7 @@ func (o *Outage) SetAsleep(answer quota.Asleep) {
 		return
 	}
 	o.updateMembership(answer)
+	o.idle.update(int64(answer.Agents) >= agents)
 	if s.keys == nil || answer.Session != 0 && answer.Session != s.known.Session {
 		s.keys = make(map[quota.Key]bool, len(answer.Keys))
 	}
@@ -94,6 +95,7 @@ func (o *Outage) StillDown(now time.Duration) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	o.membership.stillDown(now)
+	o.idle.failedAt = now
 	s := &o.asleep
 	switch s.update {
 	case noUpdate:
