@@ -58,6 +58,10 @@ type part struct {
 	owed quota.Tokens
 	// countedDebt is what is left of the debt that the region had when it was excused.
 	countedDebt quota.Tokens
+	// isRepaying says that a charge for an outage may have left the region in debt. repaidBy is when it was next seen
+	// without one.
+	isRepaying bool
+	repaidBy   quota.Micros
 }
 
 func (c *counter) applyEdit(e edit) {
@@ -117,6 +121,7 @@ func (c *counter) refreshRegion(region int) {
 	}
 	c.followHeld(region)
 	c.followDebt(region)
+	c.followRepayment(region)
 	c.followExcusedDebt(region, was.excuse != nil)
 	if was.isFullyCounted() && p.isFullyCounted() {
 		p.unseen = 0
@@ -186,6 +191,15 @@ func (c *counter) followDebt(region int) {
 		owed := min(p.owed, c.World.Owed(region, c.key))
 		c.lowered.central.GiveBack(c.World.Now(), p.owed-owed)
 		p.owed = owed
+	}
+}
+
+// followRepayment notes when a region has repaid an outage, because a pool's payment can date from before.
+func (c *counter) followRepayment(region int) {
+	p := &c.parts[region]
+	if p.isRepaying && c.World.Owed(region, c.key) == 0 {
+		p.isRepaying = false
+		p.repaidBy = c.World.Now()
 	}
 }
 

@@ -89,6 +89,7 @@ func (c *Checker) Charged(region int, k quota.Key, tokens quota.Tokens) {
 	}
 	ctr.spent += tokens
 	ctr.refreshRegion(region)
+	ctr.parts[region].isRepaying = c.World.Owed(region, k) > 0
 	if ctr.parts[region].excuse == nil {
 		ctr.all.central.Admit(c.World.Now(), tokens)
 	}

@@ -42,20 +42,20 @@ func (c *counter) chargeAt(g *gauge, cost quota.Tokens, at quota.Micros) (over q
 	if over <= 0 {
 		return over
 	}
-	// The regions may have repaid meanwhile a part of what they owed then.
+	// The regions may have repaid meanwhile some or all of what they owed then.
 	overNow := -g.headroom(c.World.Now()) - c.extra
 	switch {
 	case c.debt > 0:
 		over = max(overNow, over-c.debt*quota.Tokens(len(c.parts)))
-	case c.anyRegionOwes():
+	case c.anyRegionOwedSince(at):
 		over = overNow
 	}
 	return c.beyondDebts(over)
 }
 
-func (c *counter) anyRegionOwes() bool {
-	for region := range c.parts {
-		if c.World.Owed(region, c.key) > 0 {
+func (c *counter) anyRegionOwedSince(at quota.Micros) bool {
+	for region, p := range c.parts {
+		if p.repaidBy > at || c.World.Owed(region, c.key) > 0 {
 			return true
 		}
 	}

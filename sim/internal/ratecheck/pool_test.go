@@ -47,3 +47,19 @@ func TestAPoolIsHeldToALowerLimitBeforeAnyRegion(t *testing.T) {
 		}
 	}
 }
+
+// Under 60 a minute, an outage leaves a region with a debt of 5 at second 10. It is repaid when a payment commits.
+func TestALatePaymentIsJudgedWithADebtThatIsRepaidSince(t *testing.T) {
+	for tokens, want := range map[uint64]string{6: "", 7: "Bound"} {
+		s := newFakeWorld(t, 60)
+		s.now = 10 * quota.Second
+		s.owes[0] = 5 * quota.Token
+		s.Charged(0, ann, 59*quota.Token)
+		s.now = 15 * quota.Second
+		s.owes[0] = 0
+		s.Spend(ann, quota.Whole(tokens), 10*quota.Second)
+		if s.broken != want {
+			t.Errorf("%d tokens: have %q broken, want %q", tokens, s.broken, want)
+		}
+	}
+}
