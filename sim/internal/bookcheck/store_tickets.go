@@ -33,9 +33,25 @@ func (s *Store) Flushing(agent string, f *budget.Flush) (added func(), ended fun
 		}
 		for i := 0; unanswered && i < len(charges); i++ {
 			charges[i].excused = true // the world checks that its copy is kept
+			own.unanswered = append(own.unanswered, charges[i])
 		}
 	}
 	return added, ended
+}
+
+// forgetUnanswered handles an agent's exit. Nobody in the region knows a flush that has not reached the store, so it can
+// be admitted again, even if the books recover it from a copy.
+func (s *Store) forgetUnanswered(agent string) {
+	if s.agents[agent] == nil {
+		return
+	}
+	for _, l := range s.agents[agent] {
+		for _, ch := range l.unanswered {
+			if !ch.hasTicket && ch.booked == 0 {
+				ch.checked = 0
+			}
+		}
+	}
 }
 
 // LoseCopy records that an agent exited while holding the copy of an unconfirmed write.
