@@ -152,6 +152,9 @@ func (c *Company) Applied(b ledger.Batch, res ledger.Result, tookOver bool) {
 		c.noteImportedPlan(owner, steps[owner])
 	}
 	c.reconcile(books)
+	if tookOver { // a handover is booked after the entry's batches, so the next ones cap its keys
+		return
+	}
 	for _, name := range booked {
 		c.checkCaps(name)
 	}

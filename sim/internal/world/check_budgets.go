@@ -146,7 +146,9 @@ func (w *World) apply(index uint64, b ledger.Batch) ledger.Result {
 	if books := w.truth.Books(); books != nil {
 		check.Windows(books.Windows())
 	}
-	check.CheckCaps(bookedRegion, bookedLines)
+	if !w.budgets.tookOver { // a handover is booked after the entry's batches, so the next ones cap its keys
+		check.CheckCaps(bookedRegion, bookedLines)
+	}
 	return res
 }
 
