@@ -1,6 +1,7 @@
 package world
 
 import (
+	"github.com/quorate/quorate/coordinator/ledger"
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/coordinator/rules"
 	"github.com/quorate/quorate/sim/internal/ratecheck"
@@ -15,10 +16,13 @@ import (
 // approvals is the state of that check.
 type approvals struct {
 	leases  map[holder]quota.Capacity // the highest so far
+	credits map[holder]quota.Tokens   // the largest of a lease
 	largest map[holder]quota.Tokens   // the largest cost of a charge
 	buckets map[approver]*approvalBucket
 	// limits has the limit that each recent charge has named. An edit can come between its approval and the message.
 	limits map[quota.ChargeID]quota.Capacity
+	// sentAt is when each charge was sent whose store had just failed. The network may deliver it much later.
+	sentAt map[quota.ChargeID]quota.Micros
 }
 
 // holder is a region that has a part of a key, and approver a leader that approves its charges.
@@ -41,14 +45,16 @@ type approvalBucket struct {
 
 func newApprovals() approvals {
 	return approvals{
-		leases: map[holder]quota.Capacity{}, largest: map[holder]quota.Tokens{},
-		buckets: map[approver]*approvalBucket{}, limits: map[quota.ChargeID]quota.Capacity{},
+		leases: map[holder]quota.Capacity{}, credits: map[holder]quota.Tokens{}, largest: map[holder]quota.Tokens{},
+		buckets: map[approver]*approvalBucket{},
+		limits:  map[quota.ChargeID]quota.Capacity{}, sentAt: map[quota.ChargeID]quota.Micros{},
 	}
 }
 
-func (a *approvals) noteLease(region string, k quota.Key, lease quota.Capacity) {
-	h := holder{region, k}
-	a.leases[h] = ratecheck.Higher(a.leases[h], lease)
+func (a *approvals) noteAssign(op ledger.Assign) {
+	h := holder{op.Region, op.Key}
+	a.leases[h] = ratecheck.Higher(a.leases[h], op.Lease)
+	a.credits[h] = max(a.credits[h], op.Credit)
 }
 
 // noteApprovable takes a charge without a session that a region sends.
@@ -56,6 +62,9 @@ func (w *World) noteApprovable(region string, c quota.RemoteCharge) {
 	a := &w.approvals
 	h := holder{region, c.ID.Key}
 	a.largest[h] = max(a.largest[h], c.ID.Cost)
+	if c.StoreAway {
+		a.sentAt[c.ID] = w.loop.Now()
+	}
 	a.limits[c.ID] = c.Limit
 	w.loop.After(5*quota.Second, func() { delete(a.limits, c.ID) })
 }
@@ -64,9 +73,10 @@ func (w *World) noteApprovable(region string, c quota.RemoteCharge) {
 func (l *leader) checkApproval(region string, id quota.ChargeID) {
 	w := l.w
 	w.count("approvals from a tally")
-	w.tolerances.Apply(tolerance.Approved, id.Key)
+	sentAt, isStoreAway := w.approvals.sentAt[id]
+	w.tolerances.ApplySince(tolerance.Approved, id.Key, w.loop.Now()-sentAt)
 	_, limit := l.ledger.Current().Rules().LimitOf(id.Key)
-	if id.Session != 0 || l.ledger.Version() < quota.ServingVersion || limit == nil || limit.Whole {
+	if !isStoreAway || l.ledger.Version() < quota.ServingVersion || limit == nil || limit.Whole {
 		w.violate("Approval", "the leader approves a charge of %s that must be paid", id.Key)
 		return
 	}
@@ -91,7 +101,9 @@ func (l *leader) checkApproval(region string, id quota.ChargeID) {
 func (w *World) mostHeld(h holder, limit *rules.Limit) quota.Capacity {
 	held := w.approvals.leases[h]
 	for _, config := range w.audit.configs {
-		held = ratecheck.Higher(held, w.region(h.region).shareUnder(config, h.key))
+		share := w.region(h.region).shareUnder(config, h.key)
+		share.Burst += w.approvals.credits[h] // the share can be full when a credit arrives
+		held = ratecheck.Higher(held, share)
 	}
 	if limit.Window > 0 && w.counts["sessions ended"] > 0 { // the slots of earlier leases may not have returned yet
 		held.Burst = w.loosestLimit(h.key).Burst
