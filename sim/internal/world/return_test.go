@@ -118,3 +118,18 @@ func TestARestoreExcusesOnlyThePoolOfABucket(t *testing.T) {
 	w.restoreNow()
 	wantLeft(t, w.region("eu"), uint64(unspent+10), "Bound")
 }
+
+// The shares of eu and us shrink from 45 to 30 each.
+func TestAnEditBeforeAnyRegionHasReconnectedExcusesWhatItGivesAway(t *testing.T) {
+	w := newShop(t, "unit: hour, requests_per_unit: 100", "eu", "us")
+	w.region("eu").spendAll()
+	w.happen(Event{Kind: plan.Cut, Region: "eu"})
+	w.happen(Event{Kind: plan.Cut, Region: "us"})
+	w.restoreNow()
+	w.pass(5 * quota.Second)
+	w.propose(ledger.AddRegion{Region: "ap", Weight: 1}, func() {})
+	w.pass(5 * quota.Second)
+	if have, _ := w.rates.Headroom(w.keys[0].key); have.Floor() != 10+30 {
+		t.Errorf("the auditor permits %v, want the pool and what the shares have lost", have)
+	}
+}
