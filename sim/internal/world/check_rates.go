@@ -133,7 +133,12 @@ func (w rateWorld) OwedByFault(region int, k quota.Key) (owed quota.Tokens, caus
 		cause = tolerance.AbandonedTake
 	}
 	for _, a := range r.agents {
-		owed += min(a.owed[k]-a.permittedDebt(k), most)
+		mostOfAgent := most
+		if missed := a.owedAtFailure[k]; cause != tolerance.AbandonedTake && missed > most {
+			mostOfAgent = missed // the others have used the store without this charge, before it failed again
+			cause = tolerance.LoneAgent
+		}
+		owed += min(a.owed[k]-a.permittedDebt(k), mostOfAgent)
 	}
 	if cause == tolerance.AbandonedTake {
 		owed = min(owed, r.excuses.abandoned[k]+refilledTwice)

@@ -2,6 +2,7 @@ package world
 
 import (
 	"fmt"
+	"maps"
 
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/regional/bucket"
@@ -24,7 +25,7 @@ type region struct {
 	down   bool // the store does not answer
 	// downSince is when the present or the last outage began, and longestOutage the longest that has ended.
 	downSince, longestOutage quota.Micros
-	// failedAt is when the store has last failed a call.
+	// failedAt is when the store has last failed a call, or failed over.
 	failedAt     quota.Micros
 	unreplicated unreplicated
 	// keepsCountersSince is since when a failover may keep the store's counters, or 0.
@@ -125,9 +126,15 @@ func (r *region) outage(d quota.Micros, frozen bool) {
 
 // fail makes the store unreachable until back.
 func (r *region) fail() {
-	if !r.down {
-		r.down = true
-		r.downSince = r.w.loop.Now()
+	if r.down {
+		return
+	}
+	r.down = true
+	r.downSince = r.w.loop.Now()
+	if len(r.agents) > 1 {
+		for _, a := range r.agents {
+			a.owedAtFailure = maps.Clone(a.owed)
+		}
 	}
 }
 

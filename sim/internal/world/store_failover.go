@@ -91,24 +91,26 @@ func (r *region) failOver(to replica) {
 	w.count(either(to == completeReplica, "failovers to complete replicas", "failovers to lagging replicas"))
 	w.tolerances.Happen(tolerance.StoreLoss) // budgets trust no new server
 	r.trouble(0)
+	r.failedAt = w.loop.Now() // its leases end, even if no call fails
 	for _, a := range r.agents {
 		a.died = cmp.Or(a.died, r.store.State(r.time()).Incarnation)
 	}
-	r.store = r.backup.Clone()
-	r.lines.lose(false)
-	r.lines.restart()
 	r.lives++
-	r.roster = nil
-	r.store.Resume(r.time(), fmt.Sprintf("%s/%d", r.name, r.lives))
-	w.note("store of %s is incarnation %d, from a replica of %v", r.name, r.lives, r.unreplicated.since.Duration())
+	promoted := r.backup.Clone()
+	promoted.Resume(r.time(), fmt.Sprintf("%s/%d", r.name, r.lives))
 	switch {
-	case r.store.State(r.time()).Lineage == "": // it has had no session since it lost its counters
+	case promoted.State(r.time()).Lineage == "": // it has had no session since it lost its counters
 		w.hasLostWrites = true
-		w.forgive(r)
+		w.forgive(r) // reads the debts of the old store
 	case to == laggingReplica:
 		w.hasLostWrites = true
 		r.excuseLostWrites()
 	}
+	r.store = promoted
+	r.lines.lose(false)
+	r.lines.restart()
+	r.roster = nil
+	w.note("store of %s is incarnation %d, from a replica of %v", r.name, r.lives, r.unreplicated.since.Duration())
 }
 
 // mayKeepCounters reports whether a renewal of the region's session has permitted that, as in package redisbucket.

@@ -8,6 +8,7 @@ import (
 	"github.com/quorate/quorate/coordinator/ledger"
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/coordinator/rules"
+	"github.com/quorate/quorate/regional/bucket"
 	"github.com/quorate/quorate/regional/enforce"
 	"github.com/quorate/quorate/sim/internal/plan"
 	"github.com/quorate/quorate/sim/internal/tolerance"
@@ -58,6 +59,36 @@ func TestALoneAgentIsExcusedForFortySeconds(t *testing.T) {
 		eu.agents[0].owe(w.keys[0].key, quota.Token)
 	}
 	wantLeft(t, eu, 102, "Bound")
+}
+
+func TestALoneAgentStaysExcusedWhenTheStoreFailsBeforeItsCharge(t *testing.T) {
+	w := begun(t, nearby("unit: minute, requests_per_unit: 100", 2, 2))
+	eu := w.region("eu")
+	w.tolerances.Happen(tolerance.StoreTimeout)
+	eu.agents[0].owe(w.keys[0].key, 2*quota.Token)
+	eu.fail()
+	eu.agents[0].owe(w.keys[0].key, 5*quota.Token)
+	wantLeft(t, eu, 102, "Bound")
+}
+
+// The store has had no session since its reset, so its replica keeps nothing.
+func TestAFailoverWithoutCountersForgivesTheDebtOfTheOldStore(t *testing.T) {
+	w := begun(t, nearby("unit: hour, requests_per_unit: 100, quota: {max_debt: 5}", 2, 1))
+	eu := w.region("eu")
+	k := w.keys[0].key
+	w.happen(Event{Kind: plan.Cut, Region: "eu"})
+	eu.replicate()
+	eu.reset(false)
+	w.pass(2 * quota.Second)
+	debt := bucket.Charge{Key: k, Tokens: 5 * quota.Token, Standing: eu.adoption().StandingAt(k, eu.time(), 0)}
+	if err := eu.store.Charge(eu.time(), eu.store.State(eu.time()).Incarnation, []bucket.Charge{debt}); err != nil {
+		t.Fatal(err)
+	}
+	w.rates.Admit(eu.number, k, debt.Tokens)
+	eu.failOver(completeReplica)
+	if have := w.counts["debts lost with their store"]; have != 1 || w.counts["store resets"] != 1 {
+		t.Errorf("%d debts are forgiven in %d resets, want one of each", have, w.counts["store resets"])
+	}
 }
 
 func TestUseFromMemoryBesideTheStoreNeedsAStoreFailure(t *testing.T) {

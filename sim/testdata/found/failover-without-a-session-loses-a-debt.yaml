@@ -1,6 +1,5 @@
-# See ../../../docs/known-issues.md#a-held-lease-after-a-lagging-failover
 name: "random world"
-about: "under on_disconnect: hold, a region admits a token more than the checker allows after a replica has lost its debt"
+about: "a failover kept no counters, and the auditor looked for the lost debt in the new store"
 seed: 400020199
 rules: |
   domain: api
