@@ -76,6 +76,17 @@ func TestSteadyClientsAreServedWhileTheOnlyRegionFailsOver(t *testing.T) {
 	o.wantBoundKept(o.during.length())
 }
 
+// The session outlasts the hang, and Redis has had room for only one second of the refill that the agents have spent.
+func TestSteadyClientsAreServedAfterABriefHang(t *testing.T) {
+	t.Parallel()
+	redis := hangingServer(t, 6*time.Second)
+	o := playOutage(t, layout{redis: redis.url, agents: 2, isOneRegion: true}, redis.fail)
+	withRecovery := span{o.during.from, time.Now()}
+	o.wantServed("callers with a second", o.patient.sentIn(withRecovery), 1)
+	o.wantServed("callers who cannot wait", o.hasty.sentIn(withRecovery), 5)
+	o.wantBoundKept(o.during.length())
+}
+
 func TestSteadyClientsAreServedWhileRedisFlaps(t *testing.T) {
 	t.Parallel()
 	const phase = 3 * time.Second
