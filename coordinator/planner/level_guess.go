@@ -150,6 +150,9 @@ type tokenCount struct {
 // returning returns how many tokens the region is about to give back.
 func (c tokenCount) returning() int64 { return max(0, c.reported-c.has) }
 
+// withReturning returns the tokens of a region that does not apply its recall, as when its store has failed.
+func (c tokenCount) withReturning() quota.Tokens { return c.exact + quota.Whole(uint64(c.returning())) }
+
 // countTokens estimates a region's tokens from its last report and later credit. d is nil if it has not reported.
 func countTokens(now quota.Micros, p *position, d *demand, refill refill) tokenCount {
 	lease := p.lease()

@@ -39,7 +39,6 @@ type region struct {
 
 	rollout    rollout
 	lastLeases lastLeases // empty while it has a session that is not ending
-	failedOver lastLeases // the leases that the last failover of its store has ended
 
 	flights map[quota.Key]*flight
 	unsent  []quota.Key

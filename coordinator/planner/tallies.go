@@ -35,6 +35,23 @@ func (t *Term) openTally(now quota.Micros, l *ledger.Ledger, r *region, k quota.
 	return t.tallies.Open(now, tally.ID{Region: r.name, Key: k}, t.strandedHolding(now, l, a, r), cost)
 }
 
+// tallyEndingLeases begins tallies before a failure of the store ends the region's leases, while the planner still knows
+// what is left in them. A later tally would start too low for a steady client of a slow bucket or a sliding window.
+func (t *Term) tallyEndingLeases(now quota.Micros, l *ledger.Ledger, r *region) {
+	for k := range t.schedule.entries {
+		a := l.Account(k)
+		if a == nil || !holdingOf(a, r.name).Leased || a.InFixedWindow() || t.tallies.IsCrowded() {
+			continue
+		}
+		if limit := a.Limit(); limit.Window == 0 && !tally.IsSlow(limit.Rate) {
+			continue
+		}
+		if opened := t.openTally(now, l, r, k, 0); opened != nil {
+			opened.Keep(now)
+		}
+	}
+}
+
 // strandedHolding returns what the ledger keeps from all other regions: this one's lease while that lasts, and then its
 // share. A negative pool means that others still use a part of that.
 func (t *Term) strandedHolding(now quota.Micros, l *ledger.Ledger, a *ledger.Account, r *region) tally.Holding {
@@ -42,9 +59,6 @@ func (t *Term) strandedHolding(now quota.Micros, l *ledger.Ledger, a *ledger.Acc
 	if held := holdingOf(a, r.name); held.Flight != nil {
 		h.Arriving = held.Flight.Credit
 		h.Epoch = held.Epoch
-	}
-	if seconds(now-r.failedOver.at) < scaleOf(a.Limit()).fillTime {
-		h.Voided = r.failedOver.tokens[a.Key]
 	}
 	pool := a.Pool()
 	h.Rate.Tokens = max(0, h.Rate.Tokens+min(0, pool.Rate.Tokens))
@@ -79,7 +93,7 @@ func (t *Term) leftInBucket(
 		return e.strandedIn(now, a, r, by)
 	}
 	p := positionIn(a, r.name)
-	return countTokens(now, &p, e.demand(r.name), by.refill).exact
+	return countTokens(now, &p, e.demand(r.name), by.refill).withReturning()
 }
 
 // leftInWindow estimates the tokens that a region has not spent of a window. Nothing refills them, so an estimate that
@@ -104,7 +118,7 @@ func (t *Term) leftInWindow(now quota.Micros, a *ledger.Account, r *region, h ta
 		return h.Burst
 	}
 	p := positionIn(a, r.name)
-	return min(unspent, countTokens(now, &p, d, noRefill).exact) // the planner's count errs upwards
+	return min(unspent, countTokens(now, &p, d, noRefill).withReturning()) // the planner's count errs upwards
 }
 
 // noteLowLevel remembers a report of a window that is more than half spent.

@@ -15,6 +15,14 @@ type lastLeases struct {
 	tokens map[quota.Key]quota.Tokens
 }
 
+// noteExpiry takes a region whose session is about to end because it was not renewed.
+func (t *Term) noteExpiry(now quota.Micros, l *ledger.Ledger, r *region) {
+	r.lastLeases = t.schedule.leasesOf(now, l, r.name)
+	if r.storeAwayAt > r.heard {
+		t.tallyEndingLeases(now, l, r)
+	}
+}
+
 // leasesOf returns the unspent tokens of all leases of a region.
 func (b *schedule) leasesOf(now quota.Micros, l *ledger.Ledger, region string) lastLeases {
 	last := lastLeases{at: now, tokens: map[quota.Key]quota.Tokens{}}
@@ -24,8 +32,7 @@ func (b *schedule) leasesOf(now quota.Micros, l *ledger.Ledger, region string) l
 			continue
 		}
 		if p := positionIn(a, region); p.held {
-			count := countTokens(now, &p, e.demand(region), strategyOf(k, a.Limit()).refill)
-			last.tokens[k] = count.exact + quota.Whole(uint64(count.returning()))
+			last.tokens[k] = countTokens(now, &p, e.demand(region), strategyOf(k, a.Limit()).refill).withReturning()
 		}
 	}
 	return last

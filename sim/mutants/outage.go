@@ -159,12 +159,12 @@ var outageMutants = []Mutant{{
 	}},
 	Test: Test{Package: "sim/internal/world", Name: "TestSteadyCustomersAreServedAfterABriefOutage"},
 }, {
-	Name:   "tally-forgets-a-failover",
-	Breaks: "A tally starts empty right after a failover has ended the client's lease.",
+	Name:   "tally-forgets-an-ended-lease",
+	Breaks: "The tally of a slow limit starts empty after a failure of Redis has ended the client's lease.",
 	Edits: []Edit{{
-		File: "coordinator/planner/internal/tally/tally.go",
-		Old:  "h.Left+h.Voided",
-		New:  "h.Left",
+		File: "coordinator/planner/tallies.go",
+		Old:  "opened.Keep(now)",
+		New:  "opened.Approve(now, opened.Level(now))",
 	}},
 	Test: Test{Package: "sim/internal/world", Name: "TestSteadyCustomersAreServedInAnOutageRightAfterAFailover"},
 }, {

@@ -77,16 +77,28 @@ func TestSteadyCustomersAreServedAfterABriefOutage(t *testing.T) {
 
 // A failover ends the leases, and the outage begins before the new ones have any tokens.
 func TestSteadyCustomersAreServedInAnOutageRightAfterAFailover(t *testing.T) {
-	const slowRefill = "unit: second, requests_per_unit: 1, quota: {standing_share: 0, burst: 40}"
-	for _, limit := range []string{slowRefill, smallLimits["4 in any second"]} {
-		for i := range quota.Micros(10) {
-			p := servingPlan(limit, 3, 4, 4*quota.Second)
-			p.Events[0].At += i * 190 * millisecond
+	const slowRefill = "unit: minute, requests_per_unit: 20, quota: {standing_share: 0}"
+	const slowWindow = "unit: minute, requests_per_unit: 10, quota: {algorithm: sliding_window_log}"
+	for limit, regions := range map[string]int{slowRefill: 3, slowWindow: 1, smallLimits["4 in any second"]: 3} {
+		for i := range quota.Micros(12) {
+			p := servingPlan(limit, regions, 4, 50*quota.Second)
+			p.Events[0].At += i * 510 * millisecond
 			p.Duration = p.Events[1].At
 			w := begun(t, p)
-			failoverAt := p.Events[0].At - (100+i*160)*millisecond
+			failoverAt := p.Events[0].At - 260*millisecond
 			w.loop.At(failoverAt, func() { w.region("us").failOver(completeReplica) })
 			finish(t, w)
+		}
+	}
+}
+
+// The session ends between two requests, and the region has no share to fall back on.
+func TestSlowSteadyCustomersAreServedWhenTheirLeaseEnds(t *testing.T) {
+	for i := range quota.Micros(4) {
+		p := servingPlan("unit: minute, requests_per_unit: 10, quota: {standing_share: 0}", 1, 4, 70*quota.Second)
+		p.Events[0].At += (40 + 3*i) * quota.Second
+		if r := keeps(t, p, 1); r.Counts[servingRequests] < 2 {
+			t.Errorf("the promise has judged %d requests", r.Counts[servingRequests])
 		}
 	}
 }

@@ -25,8 +25,8 @@ const (
 
 	// idleLife is how long a full tally stays after its last use. It is longer than the pause between two reports.
 	idleLife = 3 * quota.Second
-	// savingLife replaces idleLife for a tally that has saved up for a large cost, so that the client's retry finds it.
-	savingLife = 60 * quota.Second
+	// longLife replaces idleLife for a tally that has more than a new one would start with.
+	longLife = 60 * quota.Second
 
 	// maxTallies bounds the memory.
 	maxTallies = 1 << 17
@@ -44,9 +44,6 @@ type Holding struct {
 	quota.Capacity
 	// Left is an estimate of the tokens in the region's store.
 	Left quota.Tokens
-	// Voided is what the region's lease had when a recent failover ended it. The client has not spent these tokens, so a
-	// tally starts with them although they are not Left.
-	Voided quota.Tokens
 	// Window is the length of a fixed or sliding window, and 0 for a bucket.
 	Window quota.Micros
 	// Arriving is the credit of the region's assignment in flight, which has this Epoch.
@@ -80,9 +77,12 @@ func usualBurst(h Holding) quota.Tokens {
 	return min(h.Burst, max(h.Rate.In(burstTime).Tokens, burstHits))
 }
 
+// newTally starts with burstTime of the rate. Under a slow limit that is less than burstHits, and a client who has spent
+// the limit gets no more.
 func newTally(now quota.Micros, h Holding) *Tally {
+	level := min(h.Rate.In(burstTime).Tokens+h.Left, usualBurst(h))
 	return &Tally{
-		level: min(h.Left+h.Voided, usualBurst(h)), at: now, began: now, credited: h.Epoch,
+		level: level, at: now, began: now, credited: h.Epoch,
 		rest: min(h.Left+usualBurst(h), h.Burst), firstWindowEnd: now + h.Window, keepUntil: now + h.Window,
 		held: h.Burst,
 	}
@@ -154,6 +154,12 @@ func (t *Tally) owe(now quota.Micros, tokens quota.Tokens) {
 
 func (t *Tally) lowerRest(tokens quota.Tokens) { t.rest = max(t.rest-tokens, -quota.MaxTokens) }
 
+// Keep lets the tally stay for a minute, even if it is idle and full.
+func (t *Tally) Keep(now quota.Micros) { t.keepUntil = max(t.keepUntil, now+longLife) }
+
+// IsSlow reports whether a rate is so low that a new tally depends on what is left in the region.
+func IsSlow(r quota.Rate) bool { return r.In(burstTime).Tokens < burstHits }
+
 // isFull reports whether a new tally would give no more than this one.
 func (t *Tally) isFull(now quota.Micros) bool {
 	level, _ := t.capacity.Refill(t.level-t.debt, now-t.at)
@@ -192,7 +198,7 @@ func (all *Table) Open(now quota.Micros, id ID, h Holding, cost quota.Tokens) *T
 	t.Follow(now, h)
 	t.keepUntil = max(t.keepUntil, now+idleLife)
 	if cost > usualBurst(h) {
-		t.keepUntil = max(t.keepUntil, now+savingLife)
+		t.Keep(now) // it saves up for the client's retry
 	}
 	return t
 }

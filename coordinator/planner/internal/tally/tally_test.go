@@ -31,10 +31,9 @@ func drain(t *Tally, now quota.Micros) (hits int) {
 
 func TestWhatATallyStartsWith(t *testing.T) {
 	spent := perSecond(10, 600)
-	spent.Left = 3 * token
-	failedOver := spent
-	failedOver.Voided = 10 * token
-	slow := Holding{Capacity: quota.Capacity{Rate: quota.Rate{Tokens: token, Per: 60 * second}, Burst: 10 * token}}
+	spent.Left = 0
+	slowSpent := Holding{Capacity: quota.Capacity{Rate: quota.Rate{Tokens: token, Per: 60 * second}, Burst: 10 * token}}
+	slow := slowSpent
 	slow.Left = slow.Burst
 	for reason, tt := range map[string]struct {
 		holding Holding
@@ -43,8 +42,8 @@ func TestWhatATallyStartsWith(t *testing.T) {
 		"two seconds":               {perSecond(10, 600), 20},
 		"two hits":                  {slow, 2},
 		"at most the holding":       {perSecond(10, 5), 5},
-		"at most what is unspent":   {spent, 3},
-		"what a failover has taken": {failedOver, 13},
+		"even if all is spent":      {spent, 20},
+		"no hit that is spent":      {slowSpent, 0},
 		"nothing without a holding": {Holding{}, 0},
 	} {
 		var all Table
