@@ -56,6 +56,7 @@ func (t *Term) tallyEndingLeases(now quota.Micros, l *ledger.Ledger, r *region) 
 // share. A negative pool means that others still use a part of that.
 func (t *Term) strandedHolding(now quota.Micros, l *ledger.Ledger, a *ledger.Account, r *region) tally.Holding {
 	h := tally.Holding{Capacity: a.Reserved(r.name), Window: windowLength(a.Key, a.Limit())}
+	h.IsSliding = a.Limit().Window > 0
 	if held := holdingOf(a, r.name); held.Flight != nil {
 		h.Arriving = held.Flight.Credit
 		h.Epoch = held.Epoch
@@ -102,10 +103,9 @@ func (t *Term) leftInWindow(now quota.Micros, a *ledger.Account, r *region, h ta
 	if now-r.heard > h.Window {
 		return h.Burst // the store has been unavailable for all of this window
 	}
-	spent, isLow := t.tallies.LowLevels.Spent(now, tally.ID{Region: r.name, Key: a.Key})
-	unspent := h.Burst
-	if isLow {
-		unspent = max(0, h.Burst-spent)
+	unspent, isLow := t.tallies.LowLevels.Unspent(now, tally.ID{Region: r.name, Key: a.Key}, h)
+	if !isLow {
+		unspent = h.Burst
 	}
 	d := t.schedule.demand(a.Key, r.name)
 	isUnknown := d == nil || d.bucket.at == 0 || d.bucket.doubtful
@@ -126,9 +126,26 @@ func (t *Term) noteLowLevel(now quota.Micros, l *ledger.Ledger, r *region, u quo
 	if u.Level >= u.Burst/2 || !hasTallies(l.Version()) {
 		return
 	}
-	if length := windowLength(u.Key, limit); length > 0 {
-		t.tallies.LowLevels.Note(now, tally.ID{Region: r.name, Key: u.Key}, u.Burst-u.Level, length)
+	id := tally.ID{Region: r.name, Key: u.Key}
+	switch length := windowLength(u.Key, limit); {
+	case length == 0:
+	case limit.Window == 0 && t.tallies.LowLevels.Has(id) && r.hasAppliedNewer(l, u):
+		t.tallies.LowLevels.Debit(id, spentOfHolding(u))
+	default:
+		t.tallies.LowLevels.Note(now, id, u, length)
 	}
+}
+
+// hasAppliedNewer reports whether a report predates the region's present lease, so that its level lacks the credit.
+func (r *region) hasAppliedNewer(l *ledger.Ledger, u quota.Usage) bool {
+	a := l.Account(u.Key)
+	if a == nil {
+		return false
+	}
+	held := holdingOf(a, r.name)
+	f := r.flights[u.Key]
+	isApplied := held.Flight == nil || f != nil && f.applied != nil
+	return isApplied && u.Epoch < held.Epoch
 }
 
 // takeUsageWithoutStore takes the report of an agent that cannot reach its store. Each key gets its tally now, or a
@@ -164,10 +181,18 @@ func (t *Term) debitPayment(now quota.Micros, l *ledger.Ledger, r *region, id qu
 	}
 }
 
-// debitSurrender debits a region's tally with the tokens that an assignment has taken from its store.
-func (t *Term) debitSurrender(now quota.Micros, l *ledger.Ledger, r *region, applied quota.Applied) {
-	if found := t.findTally(now, l, r, applied.Key); found != nil {
-		found.Surrender(now, applied.Surrendered)
+// tallyApplied takes the credit or the surrender of an assignment that a region has applied.
+func (t *Term) tallyApplied(now quota.Micros, l *ledger.Ledger, r *region, applied quota.Applied) {
+	id := tally.ID{Region: r.name, Key: applied.Key}
+	found := t.tallies.Find(id)
+	a := l.Account(applied.Key)
+	if a == nil || found == nil && !t.tallies.LowLevels.Has(id) {
+		return
+	}
+	h := t.strandedHolding(now, l, a, r)
+	t.tallies.LowLevels.Applied(id, h, applied.Surrendered)
+	if found != nil {
+		found.Applied(now, h, applied.Surrendered)
 	}
 }
 

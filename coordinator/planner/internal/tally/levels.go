@@ -13,31 +13,48 @@ const maxLowLevels = 1 << 16
 // such a key at once if it has nothing to give, as in a cluster of one region. A tally would then approve what the
 // client has already spent. The zero value is empty.
 type LowLevels struct {
-	byID map[ID]lowLevel
+	byID map[ID]*rest
 }
 
-type lowLevel struct {
-	spent quota.Tokens
-	until quota.Micros
-}
-
-// Note takes how many tokens a region has reported as spent. Unlike the level, that stays true if its lease changes. It
-// counts for the length of the window.
-func (all *LowLevels) Note(now quota.Micros, id ID, spent quota.Tokens, window quota.Micros) {
+// Note takes a report of a window with this length, and remembers it for that long.
+func (all *LowLevels) Note(now quota.Micros, id ID, u quota.Usage, window quota.Micros) {
 	if all.byID == nil {
-		all.byID = map[ID]lowLevel{}
+		all.byID = map[ID]*rest{}
 	}
-	if _, isKnown := all.byID[id]; isKnown || len(all.byID) < maxLowLevels {
-		all.byID[id] = lowLevel{spent, now + window}
+	if all.byID[id] != nil || len(all.byID) < maxLowLevels {
+		all.byID[id] = &rest{tokens: u.Level, until: now + window, held: u.Burst, credited: u.Epoch}
 	}
 }
 
-// Spent returns the tokens that were spent at the last low level. ok is false if there has been none within a window.
-func (all *LowLevels) Spent(now quota.Micros, id ID) (spent quota.Tokens, ok bool) {
-	low, ok := all.byID[id]
-	return low.spent, ok && now < low.until
+// Has reports whether a low level is remembered.
+func (all *LowLevels) Has(id ID) bool { return all.byID[id] != nil }
+
+// Debit lowers a remembered level by some usage.
+func (all *LowLevels) Debit(id ID, tokens quota.Tokens) {
+	if low := all.byID[id]; low != nil {
+		low.add(-tokens)
+	}
+}
+
+// Applied takes the assignment in flight of a holding, after the region has applied it.
+func (all *LowLevels) Applied(id ID, h Holding, surrendered quota.Tokens) {
+	if low := all.byID[id]; low != nil {
+		low.follow(h)
+		low.surrender(h, surrendered)
+	}
+}
+
+// Unspent returns the last low level, with what the region has got since. ok is false if there has been none within a
+// window.
+func (all *LowLevels) Unspent(now quota.Micros, id ID, h Holding) (tokens quota.Tokens, ok bool) {
+	low := all.byID[id]
+	if low == nil || now >= low.until {
+		return 0, false
+	}
+	low.follow(h)
+	return min(max(0, low.tokens), h.Burst), true
 }
 
 func (all *LowLevels) forgetOld(now quota.Micros) {
-	maps.DeleteFunc(all.byID, func(_ ID, low lowLevel) bool { return now >= low.until })
+	maps.DeleteFunc(all.byID, func(_ ID, low *rest) bool { return now >= low.until })
 }

@@ -45,7 +45,8 @@ type Holding struct {
 	// Left is an estimate of the tokens in the region's store.
 	Left quota.Tokens
 	// Window is the length of a fixed or sliding window, and 0 for a bucket.
-	Window quota.Micros
+	Window    quota.Micros
+	IsSliding bool
 	// Arriving is the credit of the region's assignment in flight, which has this Epoch.
 	Arriving quota.Tokens
 	Epoch    quota.Epoch
@@ -59,15 +60,10 @@ type Tally struct {
 	at       quota.Micros
 	began    quota.Micros
 	largest  quota.Tokens // the largest cost that it was asked for
-	credited quota.Epoch  // the last assignment whose credit it has counted
 
-	// Some of a window's tokens were spent before the tally began. So until firstWindowEnd, the bucket only sets the pace,
-	// and the tally gives no more than rest.
-	rest           quota.Tokens
-	firstWindowEnd quota.Micros
-	// held is the region's part of the window, which rest follows. Credits would not do, because the slots of a sliding
-	// window leave a region without a surrender.
-	held quota.Tokens
+	// Some of a window's tokens were spent before the tally began. So in its first window, the bucket only sets the pace,
+	// and the tally gives no more than the rest.
+	rest rest
 
 	keepUntil quota.Micros
 }
@@ -80,23 +76,16 @@ func usualBurst(h Holding) quota.Tokens {
 // newTally starts with burstTime of the rate. Under a slow limit that is less than burstHits, and a client who has spent
 // the limit gets no more.
 func newTally(now quota.Micros, h Holding) *Tally {
-	level := min(h.Rate.In(burstTime).Tokens+h.Left, usualBurst(h))
 	return &Tally{
-		level: level, at: now, began: now, credited: h.Epoch,
-		rest: min(h.Left+usualBurst(h), h.Burst), firstWindowEnd: now + h.Window, keepUntil: now + h.Window,
-		held: h.Burst,
+		level: min(h.Rate.In(burstTime).Tokens+h.Left, usualBurst(h)), at: now, began: now, keepUntil: now + h.Window,
+		rest: rest{tokens: min(h.Left+usualBurst(h), h.Burst), until: now + h.Window, held: h.Burst, credited: h.Epoch},
 	}
 }
 
-// Follow sizes the tally for the region's present holding, and counts a credit that is new.
+// Follow sizes the tally for the region's present holding. A new credit pays the debt, because the region spends it on
+// top of its rate.
 func (t *Tally) Follow(now quota.Micros, h Holding) {
-	t.rest += h.Burst - t.held
-	t.held = h.Burst
-	if h.Epoch > t.credited {
-		t.credited = h.Epoch
-		// A credit is the region's even if its store fails first. The region spends it on top of its rate.
-		t.debt = max(0, t.debt-h.Arriving)
-	}
+	t.debt = max(0, t.debt-t.rest.follow(h))
 	capacity := quota.Capacity{Rate: h.Rate, Burst: min(h.Burst, max(usualBurst(h), t.largest))}
 	if capacity != t.capacity {
 		t.refill(now)
@@ -118,8 +107,8 @@ func (t *Tally) refill(now quota.Micros) {
 // Level returns the tokens that the tally can give now.
 func (t *Tally) Level(now quota.Micros) quota.Tokens {
 	t.refill(now)
-	if now < t.firstWindowEnd {
-		return max(0, min(t.level, t.rest))
+	if now < t.rest.until {
+		return max(0, min(t.level, t.rest.tokens))
 	}
 	return t.level
 }
@@ -130,7 +119,7 @@ func (t *Tally) Approve(now quota.Micros, cost quota.Tokens) bool {
 		return false
 	}
 	t.level -= cost
-	t.lowerRest(cost)
+	t.rest.add(-cost)
 	return true
 }
 
@@ -140,19 +129,21 @@ func (t *Tally) Debit(now quota.Micros, tokens quota.Tokens, span quota.Micros) 
 	earlier := max(0, span-(now-t.began))
 	covered := min(tokens, t.capacity.Rate.In(earlier).Tokens)
 	t.owe(now, tokens-covered)
-	t.lowerRest(tokens)
+	t.rest.add(-tokens)
 }
 
-// Surrender takes tokens that the region has given back. Follow has them for a window's rest.
-func (t *Tally) Surrender(now quota.Micros, tokens quota.Tokens) { t.owe(now, tokens) }
+// Applied takes the assignment in flight of a holding, after the region has applied it.
+func (t *Tally) Applied(now quota.Micros, h Holding, surrendered quota.Tokens) {
+	t.Follow(now, h)
+	t.owe(now, surrendered)
+	t.rest.surrender(h, surrendered)
+}
 
 // owe adds to the debt before it refills, because a report covers the time of that refill.
 func (t *Tally) owe(now quota.Micros, tokens quota.Tokens) {
 	t.debt = min(t.debt+tokens, quota.MaxTokens)
 	t.refill(now)
 }
-
-func (t *Tally) lowerRest(tokens quota.Tokens) { t.rest = max(t.rest-tokens, -quota.MaxTokens) }
 
 // Keep lets the tally stay for a minute, even if it is idle and full.
 func (t *Tally) Keep(now quota.Micros) { t.keepUntil = max(t.keepUntil, now+longLife) }

@@ -161,7 +161,9 @@ func TestApprovalsFitTheRateOfTheHolding(t *testing.T) {
 func TestSlotsThatLeaveAndReturnAddNothingToAWindow(t *testing.T) {
 	holding := func(slots, arriving quota.Tokens, epoch quota.Epoch) Holding {
 		c := quota.Capacity{Rate: quota.Rate{Tokens: slots * token, Per: 60 * second}, Burst: slots * token}
-		return Holding{Capacity: c, Left: 10 * token, Window: 60 * second, Arriving: arriving * token, Epoch: epoch}
+		return Holding{
+			Capacity: c, Left: 10 * token, Window: 60 * second, IsSliding: true, Arriving: arriving * token, Epoch: epoch,
+		}
 	}
 	var all Table
 	count := all.Open(0, ann, holding(60, 0, 0), token)
@@ -175,5 +177,33 @@ func TestSlotsThatLeaveAndReturnAddNothingToAWindow(t *testing.T) {
 	}
 	if have != 12 {
 		t.Errorf("have %d, want the 10 that were left, and a burst of 2", have)
+	}
+}
+
+// The region reports 4 of 40 left. Its lease then shrinks to 3, grows by a credit of 10, and gets room without tokens.
+func TestTheRestOfAFixedWindowFollowsItsTokens(t *testing.T) {
+	holding := func(burst, credit quota.Tokens, epoch quota.Epoch) Holding {
+		c := quota.Capacity{Rate: quota.Rate{Tokens: burst * token, Per: 60 * second}, Burst: burst * token}
+		return Holding{Capacity: c, Left: 4 * token, Window: 60 * second, Arriving: credit * token, Epoch: epoch}
+	}
+	var all Table
+	count := all.Open(0, ann, holding(40, 0, 1), token)
+	all.LowLevels.Note(0, ann, quota.Usage{Level: 4 * token, Burst: 40 * token, Epoch: 1}, 60*second)
+	for _, step := range []struct {
+		holding     Holding
+		surrendered quota.Tokens
+	}{{holding(3, 0, 2), token}, {holding(13, 10, 3), 0}, {holding(60, 0, 4), 0}} {
+		count.Applied(0, step.holding, step.surrendered)
+		all.LowLevels.Applied(ann, step.holding, step.surrendered)
+	}
+	if have, _ := all.LowLevels.Unspent(0, ann, holding(60, 0, 0)); have != 13*token {
+		t.Errorf("have %v unspent, want 13", have)
+	}
+	var have int
+	for now := quota.Micros(0); now < 60*second; now += second {
+		have += drain(count, now)
+	}
+	if have != 15 {
+		t.Errorf("have %d approvals, want these 13, and a burst of 2", have)
 	}
 }
