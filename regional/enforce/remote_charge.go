@@ -231,7 +231,7 @@ func (it *item) mayFind(tokens quota.Tokens, roundTrip time.Duration) bool {
 // remains.
 func (t *task) openCharges(denied []*item) (how remedy) {
 	r := t.e.remote
-	others := t.reliedOn()
+	others := slices.DeleteFunc(t.reliedOn(), func(it *item) bool { return slices.Contains(denied, it) })
 	if !t.takeRisk(denied, others) {
 		for _, it := range denied {
 			how = max(how, it.remedyWithoutCharge())

@@ -301,3 +301,32 @@ func TestADebtIsForgivenOnlyForRefillThatNoAgentCouldSpend(t *testing.T) {
 		}
 	}
 }
+
+func TestADenialFromBeforeAnOutagePausesNoChargeInIt(t *testing.T) {
+	w := newRemoteWorldAt(t, quota.NewestVersion, remoteRules(2, "minute", "algorithm: sliding_window_log"))
+	w.e.Lost(w.now, 0)
+	w.comeBack(1)
+	before := w.begin(d("user=ann"))
+	if len(before.charges) != 1 || before.charges[0].StoreAway {
+		t.Fatalf("have the charges %+v, want one that no tally may pay", before.charges)
+	}
+	w.fail = ErrStoreDown
+	w.e.Lost(w.now, 0)
+	before.answer(quota.ChargeDenied)
+	before.finish()
+	if during := w.begin(d("user=ann")); len(during.charges) != 1 || !during.charges[0].StoreAway {
+		t.Errorf("have the charges %+v, want one for the tally", during.charges)
+	}
+}
+
+// Each of twelve agents has one token of the team's limit, and the first request relies on it.
+func TestAPartThatIsPromisedGetsACharge(t *testing.T) {
+	w := newUnpaidHitWorld(t)
+	w.comeBack(12)
+	w.fail = ErrStoreDown
+	first := w.begin(d("user=ann"), d("team=a"))
+	second := w.begin(d("user=bob"), d("team=a"))
+	if len(first.charges) != 1 || len(second.charges) != 2 {
+		t.Errorf("have %d and %d charges, want 1 and 2", len(first.charges), len(second.charges))
+	}
+}

@@ -24,11 +24,17 @@ import (
 // longestPause bounds for how long a key makes no charge after the leader has denied one.
 const longestPause = time.Second
 
-// chargeWithoutStore makes a remote charge for each limit that the fallback denies, and reports whether it has.
+// chargeWithoutStore makes a remote charge for each limit that the fallback denies, and reports whether it has. It adds
+// the request's other limits whose parts are promised to requests that already wait.
 func (t *task) chargeWithoutStore(ctx context.Context) bool {
 	denied := t.payableDenials(ctx)
 	if len(denied) == 0 {
 		return false
+	}
+	for _, it := range t.reliedOn() {
+		if t.snap.hasTallies() && t.isPayable(it) && !t.hasTokensLeft(it) {
+			denied = append(denied, it)
+		}
 	}
 	t.remote.withoutStore = true
 	return t.openCharges(denied) == byCharge
@@ -120,10 +126,12 @@ func (t *task) hasBoundedPolicy(it *item) bool {
 	return isStrictRate(it.limit) && it.limit.StoreFailureAt(t.snap.Cluster) == rules.OnStoreFailureBounded
 }
 
-// pauseDeniedKeys begins that pause for the keys of the request's denied charges without a session.
+// pauseDeniedKeys begins that pause for the keys of the request's denied charges without a session. One from before an
+// outage does not count in it, because no tally was asked.
 func (t *task) pauseDeniedKeys() {
 	for _, charge := range t.remote.charges {
-		if outcome, _ := charge.Outcome(); outcome == quota.ChargeDenied && charge.ID.Session == 0 {
+		isOutdated := !charge.StoreAway && t.e.outage.Down()
+		if outcome, _ := charge.Outcome(); outcome == quota.ChargeDenied && charge.ID.Session == 0 && !isOutdated {
 			t.e.remote.risks.Spent(t.now, charge.ID.Key)
 		}
 	}
