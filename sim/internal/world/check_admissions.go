@@ -319,7 +319,7 @@ func (a *audit) watchLedger() {
 func (a *audit) countOp(op ledger.Op) {
 	switch op := op.(type) {
 	case ledger.Assign:
-		a.w.approvals.noteAssign(op)
+		a.w.noteAssign(op)
 		acct := a.w.truth.Account(op.Key)
 		if op.Release && !releasesOverdrawnSafely(a.w.truth.Version()) && acct != nil && acct.Overdrawn() {
 			a.released[op.Key] = a.w.loop.Now() + tolerance.Recent

@@ -1,6 +1,8 @@
 package world
 
 import (
+	"slices"
+
 	"github.com/quorate/quorate/coordinator/ledger"
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/coordinator/rules"
@@ -18,7 +20,10 @@ type approvals struct {
 	leases  map[holder]quota.Capacity // the highest so far
 	credits map[holder]quota.Tokens   // the largest of a lease
 	largest map[holder]quota.Tokens   // the largest cost of a charge
-	buckets map[approver]*approvalBucket
+	// emptyRoom is how far a lease of a fixed window that was nonsense has exceeded its credit. The planner's own leases
+	// grow only by their tokens, so a tally takes that room for tokens, as after an election.
+	emptyRoom map[holder]quota.Tokens
+	buckets   map[approver]*approvalBucket
 	// limits has the limit that each recent charge has named. An edit can come between its approval and the message.
 	limits map[quota.ChargeID]quota.Capacity
 	// sentAt is when each charge was sent whose store had just failed. The network may deliver it much later.
@@ -46,13 +51,18 @@ type approvalBucket struct {
 func newApprovals() approvals {
 	return approvals{
 		leases: map[holder]quota.Capacity{}, credits: map[holder]quota.Tokens{}, largest: map[holder]quota.Tokens{},
-		buckets: map[approver]*approvalBucket{},
-		limits:  map[quota.ChargeID]quota.Capacity{}, sentAt: map[quota.ChargeID]quota.Micros{},
+		emptyRoom: map[holder]quota.Tokens{}, buckets: map[approver]*approvalBucket{},
+		limits: map[quota.ChargeID]quota.Capacity{}, sentAt: map[quota.ChargeID]quota.Micros{},
 	}
 }
 
-func (a *approvals) noteAssign(op ledger.Assign) {
+func (w *World) noteAssign(op ledger.Assign) {
+	a := &w.approvals
 	h := holder{op.Region, op.Key}
+	isMadeUp := func(l *leader) bool { return slices.Contains(l.madeUp, op) }
+	if !rules.WindowOf(op.Key).IsZero() && slices.ContainsFunc(w.leaders, isMadeUp) {
+		a.emptyRoom[h] = max(a.emptyRoom[h], op.Lease.Burst-op.Credit)
+	}
 	a.leases[h] = ratecheck.Higher(a.leases[h], op.Lease)
 	a.credits[h] = max(a.credits[h], op.Credit)
 }

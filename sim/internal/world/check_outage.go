@@ -105,6 +105,7 @@ func (r *region) addedByTally(k quota.Key, l *rules.Limit) quota.Tokens {
 	whole := steady(l, l.Capacity)
 	unreported := whole.Rate.In(quota.Second).Tokens
 	most := tallyBurst(whole, r.w.approvals.largest[holder{r.name, k}]) + unreported
+	most += r.w.approvals.emptyRoom[holder{r.name, k}]
 	longestOutage := r.longestOutage
 	if r.down {
 		longestOutage = max(longestOutage, r.w.loop.Now()-r.downSince)

@@ -33,7 +33,7 @@ type steadyCustomer struct {
 	request  enforce.Request
 	name     string
 	interval quota.Micros
-	// hasWindow says that one of their limits is a sliding window, which has no burst to spare.
+	// hasWindow says that one of their limits is a window, which has no burst to spare.
 	hasWindow bool
 	// agent is the only one that the customer asks. If it is nil, they ask any.
 	agent *agent
@@ -68,7 +68,7 @@ func (w *World) beginSteadyCustomers() {
 		entries[len(entries)-1].Value = c.name
 		c.region = r
 		c.interval = interval
-		c.hasWindow = slices.ContainsFunc(k.rule.Limits, func(l rules.Limit) bool { return l.Window > 0 })
+		c.hasWindow = slices.ContainsFunc(k.rule.Limits, func(l rules.Limit) bool { return isWindow(&l) })
 		c.request = enforce.Request{Domain: k.Domain, Hits: 1, Descriptors: []enforce.Descriptor{{Entries: entries}}}
 		w.loop.After(w.between(0, interval/2), c.send)
 	}
