@@ -58,6 +58,9 @@ func (op EndSession) apply(l *Ledger) error {
 	}
 	incarnation, leaves := r.Session.Counters(), l.Leaves(r) && !l.awaitsBooking(r)
 	r.Session = nil
+	if keepsCounters(l.Version()) {
+		l.accounts.makeRoomForReturns(r.Name, l.now())
+	}
 	l.accounts.endLeases(r.Name, incarnation, leaves, l.now())
 	switch {
 	case leaves:
@@ -66,6 +69,15 @@ func (op EndSession) apply(l *Ledger) error {
 		l.resplit(true) // no region decides by the older rules any more
 	}
 	return nil
+}
+
+// makeRoomForReturns precedes endLeases, so that the slots of a second ended session are not merged with others.
+func (t *accountTable) makeRoomForReturns(region string, now moment) {
+	for _, a := range t.byKey {
+		if len(a.returns) > 1 && a.holding(region) != nil {
+			t.change(a, now, a.makeRoomForReturn)
+		}
+	}
 }
 
 func (t *accountTable) endLeases(region, incarnation string, leaves bool, now moment) {

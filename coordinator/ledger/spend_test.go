@@ -117,6 +117,28 @@ func TestALineageFindsTheSlotsOfItsEndedSession(t *testing.T) {
 	}
 }
 
+// The payments have filled the returns, and the last one is the closest to the end of the first session.
+func TestALineageFindsTheSlotsOfTwoEndedSessions(t *testing.T) {
+	d := foundWith(t, slidings[0])
+	lineage := d.Region("us").Session.Incarnation
+	for range 2 * maxReturns {
+		d.now += quota.Second / 100
+		d.must(Spend{Region: "us", Key: bobsSlots, Tokens: quota.Token / 10})
+	}
+	for _, next := range []string{"second", "third"} {
+		lease := d.inWindow("us", bobsSlots, d.Account(bobsSlots).Share("us").Burst+10*quota.Token, 10*quota.Token)
+		lease.Lease.Rate.Per = quota.Second
+		d.must(lease)
+		d.now += quota.Second / 1000
+		d.end("us")
+		d.must(OpenSession{Region: "us", Incarnation: next, Lineage: lineage})
+		d.now += quota.Second / 10
+	}
+	if lost := d.Account(bobsSlots).Lost(lineage); lost != 20*quota.Token {
+		t.Errorf("the third session can find %v, want 20", lost)
+	}
+}
+
 func TestALineageNeedsVersion14(t *testing.T) {
 	d := foundAt(t, quota.OutageVersion, documents[0])
 	d.end("us")
