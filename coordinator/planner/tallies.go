@@ -190,9 +190,13 @@ func (t *Term) tallyApplied(now quota.Micros, l *ledger.Ledger, r *region, appli
 		return
 	}
 	h := t.strandedHolding(now, l, a, r)
-	t.tallies.LowLevels.Applied(id, h, applied.Surrendered)
+	surrendered := applied.Surrendered
+	if p := positionIn(a, r.name); a.Overdrawn() && p.inFlight() { // nobody gets the tokens that only fill the pool's gap
+		surrendered = min(surrendered, max(0, h.Burst-p.arriving().Burst))
+	}
+	t.tallies.LowLevels.Applied(id, h, surrendered)
 	if found != nil {
-		found.Applied(now, h, applied.Surrendered)
+		found.Applied(now, h, surrendered)
 	}
 }
 

@@ -103,6 +103,21 @@ func TestSlowSteadyCustomersAreServedWhenTheirLeaseEnds(t *testing.T) {
 	}
 }
 
+// The customers hold the share of another region, whose session ends. us then surrenders tokens that no pool can keep.
+func TestSteadyCustomersAreServedAfterTheirRegionHasReturnedALentShare(t *testing.T) {
+	p := servingPlan("unit: second, requests_per_unit: 4, quota: {burst: 40}", 2, 4, 0)
+	p.Regions[1].Weight = 5
+	other := p.Regions[1].Name
+	at := func(second quota.Micros) quota.Micros { return p.Start + second*quota.Second }
+	p.Events = []Event{
+		{At: at(100), Kind: plan.Outage, Region: other}, {At: at(108), Kind: plan.Outage, Region: "us"},
+		{At: at(112), Kind: plan.Back, Region: other}, {At: at(114), Kind: plan.Back, Region: "us"},
+		{At: at(124), Kind: plan.Outage, Region: "us"},
+	}
+	p.Duration = at(132)
+	keeps(t, p, 1)
+}
+
 // No agent has seen the store of the open session die, so the region has to wait until that session expires.
 func TestSteadyCustomersAreServedWhileTheLeaderRefusesASession(t *testing.T) {
 	p := servingPlan("unit: second, requests_per_unit: 20, quota: {standing_share: 0}", 1, 1, 8*quota.Second)
