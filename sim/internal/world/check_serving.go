@@ -146,11 +146,17 @@ func (c *steadyCustomer) judge(a *agent, sentAt quota.Micros, isServed bool) {
 }
 
 // hasFailedNeighbour reports whether another region's store has failed too, shortly before some time or since. The
-// promise is about one region's. The other may hold the customer's tokens, and pays for nobody until it has caught up.
+// promise is about one region's. The other may hold the customer's tokens, and pays for nobody until it has a session,
+// and has caught up.
 func (r *region) hasFailedNeighbour(at quota.Micros) bool {
 	const catchUp = 3 * quota.Second
 	return slices.ContainsFunc(r.w.regions, func(other *region) bool {
-		return other != r && other.failedAt > 0 && other.failedAt+catchUp > at
+		if other == r || other.failedAt == 0 {
+			return false
+		}
+		session := r.w.session(other)
+		hasSession := session != nil && session.Incarnation == other.store.State(other.time()).Incarnation
+		return !hasSession || other.failedAt+catchUp > at
 	})
 }
 

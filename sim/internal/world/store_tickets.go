@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/quorate/quorate/coordinator/budget"
+	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/sim/internal/bookcheck"
 	"github.com/quorate/quorate/sim/internal/company"
 	"github.com/quorate/quorate/sim/internal/tolerance"
@@ -153,6 +154,9 @@ func (l *lines) doubtParked() {
 	}
 }
 
+// stillRestoring is World.restoredAt until the restored books have their first batch.
+const stillRestoring quota.Micros = -1
+
 // notePosting records a committed posting of the region. booked holds the lines whose batch it booked.
 func (l *lines) notePosting(p *budget.Posting, booked budget.Set) {
 	for _, bk := range p.Bookings {
@@ -169,6 +173,10 @@ func (l *lines) notePosting(p *budget.Posting, booked budget.Set) {
 		}
 	}
 	l.traceCopies(p)
+	w := l.r.w
+	if w.restoredAt == stillRestoring && len(p.Bookings) > 0 {
+		w.restoredAt = w.truth.Books().Now()
+	}
 	for _, sent := range p.Copies {
 		written := budget.Ticket{Series: sent.Ticket.Series, Number: cmp.Or(sent.Reverses, sent.Ticket.Number)}
 		t := l.writes[written]
@@ -177,6 +185,9 @@ func (l *lines) notePosting(p *budget.Posting, booked budget.Set) {
 			continue
 		}
 		t.isParked = true
+		if p.Now-sent.Age < w.restoredAt { // by a wrong clock, a later write can seem to be from before the restore
+			l.excuse(t, tolerance.ForgottenLine)
+		}
 		if sent.Reverses != 0 {
 			l.reversals[sent.Ticket] = t
 		}
