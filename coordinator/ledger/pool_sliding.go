@@ -223,16 +223,22 @@ func (a *Account) merge() {
 	a.mergeInto(at)
 }
 
-// makeRoomForReturn joins the two closest neighbours that have the same From, if the returns are about to be too many.
-// Otherwise the payments of an outage would make merge forget which slots the failed region can find again.
+// makeRoomForReturn joins two neighbours that have the same From, if the returns are about to be too many. Otherwise the
+// payments of an outage would make merge forget which slots the failed region can find again.
+//
+// It delays the fewest slots for the shortest time. To join the closest ones would postpone the latest return with each
+// payment, and nearly double the time for which a steady client's slots are in use.
 func (a *Account) makeRoomForReturn() {
 	if len(a.returns) < maxReturns-1 { // one more stays free for the end of a session
 		return
 	}
-	gap := func(i int) quota.Micros { return a.returns[i].At - a.returns[i-1].At }
+	delay := func(i int) float64 {
+		early := a.returns[i-1]
+		return float64(early.Tokens) * float64(a.returns[i].At-early.At)
+	}
 	at := 0
 	for i := 1; i < len(a.returns); i++ {
-		if a.returns[i].From == a.returns[i-1].From && (at == 0 || gap(i) < gap(at)) {
+		if a.returns[i].From == a.returns[i-1].From && (at == 0 || delay(i) < delay(at)) {
 			at = i
 		}
 	}

@@ -91,6 +91,17 @@ func TestThePoolOfAWindowPaysFromVersion14(t *testing.T) {
 	}
 }
 
+// The pool has 90 slots of a window of a second.
+func TestThePoolOfAWindowPaysForTwoThirdsOfItsSlots(t *testing.T) {
+	d := foundWith(t, slidings[0])
+	for i := range 600 {
+		d.now += quota.Second / 60
+		if err := d.do(Spend{Region: "us", Key: bobsSlots, Tokens: quota.Token}); err != nil {
+			t.Fatalf("payment %d: %v", i, err)
+		}
+	}
+}
+
 func TestALineageFindsTheSlotsOfItsEndedSession(t *testing.T) {
 	for lineage, isFound := range map[string]bool{"": false, "another": false, "the same": true} {
 		d := foundWith(t, slidings[0])
