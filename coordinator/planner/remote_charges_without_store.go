@@ -5,6 +5,7 @@ import (
 
 	"github.com/quorate/quorate/coordinator/ledger"
 	"github.com/quorate/quorate/coordinator/planner/internal/remotecharge"
+	"github.com/quorate/quorate/coordinator/planner/internal/tally"
 	"github.com/quorate/quorate/coordinator/quota"
 )
 
@@ -55,7 +56,8 @@ func (t *Term) takeChargeWithoutSession(
 		return
 	}
 	e := t.schedule.entries[k]
-	if e == nil && l.Account(k) == nil && c.Purpose == quota.ForOldCredit {
+	isUnused := e == nil && l.Account(k) == nil && t.tallies.Find(tally.ID{Region: r.name, Key: k}) == nil
+	if isUnused && c.Purpose == quota.ForOldCredit {
 		t.charges.Waive(from, c.ID)
 		return
 	}

@@ -83,9 +83,11 @@ func newTally(now quota.Micros, h Holding) *Tally {
 }
 
 // Follow sizes the tally for the region's present holding. A new credit pays the debt, because the region spends it on
-// top of its rate.
+// top of its rate. That of a sliding window does not, because its slots are the rate.
 func (t *Tally) Follow(now quota.Micros, h Holding) {
-	t.debt = max(0, t.debt-t.rest.follow(h))
+	if credit := t.rest.follow(h); !h.IsSliding {
+		t.debt = max(0, t.debt-credit)
+	}
 	capacity := quota.Capacity{Rate: h.Rate, Burst: min(h.Burst, max(usualBurst(h), t.largest))}
 	if capacity != t.capacity {
 		t.refill(now)

@@ -207,3 +207,20 @@ func TestTheRestOfAFixedWindowFollowsItsTokens(t *testing.T) {
 		t.Errorf("have %d approvals, want these 13, and a burst of 2", have)
 	}
 }
+
+// After a failover, a region gets its own slots again as a credit.
+func TestACreditPaysNoDebtOfASlidingWindow(t *testing.T) {
+	h := perSecond(1, 60)
+	h.Window = 60 * second
+	h.IsSliding = true
+	var all Table
+	count := all.Open(0, ann, h, 0)
+	drain(count, 60*second)
+	count.Debit(60*second, 50*token, 0)
+	h.Arriving = 50 * token
+	h.Epoch = 7
+	count.Follow(60*second, h)
+	if have := drain(count, 100*second); have != 0 {
+		t.Errorf("have %d approvals, want none before the slots are free", have)
+	}
+}

@@ -1,0 +1,209 @@
+# generated from seed 440000292 at commit devel
+name: "random world"
+about: "after a failover, a sliding window's own slots came as a credit, and paid the tally's debt"
+seed: 440000292
+rules: |
+  domain: api
+  descriptors:
+    - {key: client, rate_limit: {unit: second, unit_multiplier: 15, requests_per_unit: 40, quota: {algorithm: sliding_window_log, standing_share: 0.3}}}
+keys:
+  - {domain: api, descriptor: {client: ann}}
+  - {domain: api, descriptor: {client: bob}}
+regions:
+  - {name: ap, weight: 1, agents: 1}
+network: {duplicate: 0.10259042935951214}
+faults: {outages: 10s, lost_replies: 0.08182832536670814, nonsense: 1}
+features:
+  - "a single region"
+  - "a store that flaps"
+  - "an outage of minutes"
+  - "failovers to complete replicas"
+  - "lost replies of stores"
+  - "on_store_failure by default"
+  - "only stores fail"
+  - "planners that talk nonsense"
+  - "repeated messages"
+  - "sliding windows"
+  - "steady customers through outages"
+  - "store outages"
+wake_after: 22s
+settle: 0s
+duration: 2m48s
+load:
+  - {region: ap, key: "client=ann", points: [[0s, 2], [1s, 2], [1s, 50], [1.5s, 50]], every: 1.5s}
+  - {region: ap, key: "client=bob", points: [[0s, 2], [1s, 2], [1s, 50], [1.5s, 50]], every: 1.5s, cost: [1, 3]}
+events:
+  - {at: 4.326985s, do: outage, region: ap}
+  - {at: 4.659537s, do: back, region: ap}
+  - {at: 4.900599s, do: outage, region: ap}
+  - {at: 5.200517s, do: back, region: ap}
+  - {at: 5.448501s, do: outage, region: ap}
+  - {at: 5.789186s, do: back, region: ap}
+  - {at: 6.035697s, do: outage, region: ap}
+  - {at: 6.358019s, do: back, region: ap}
+  - {at: 6.58625s, do: outage, region: ap}
+  - {at: 6.908903s, do: back, region: ap}
+  - {at: 7.067385s, do: outage, region: ap}
+  - {at: 7.347753s, do: back, region: ap}
+  - {at: 7.507167s, do: outage, region: ap}
+  - {at: 7.875695s, do: back, region: ap}
+  - {at: 8.124514s, do: outage, region: ap}
+  - {at: 8.422182s, do: back, region: ap}
+  - {at: 8.644539s, do: outage, region: ap}
+  - {at: 8.898729s, do: back, region: ap}
+  - {at: 9.129041s, do: outage, region: ap}
+  - {at: 9.38686s, do: back, region: ap}
+  - {at: 9.579249s, do: outage, region: ap}
+  - {at: 9.944491s, do: back, region: ap}
+  - {at: 10.193809s, do: outage, region: ap}
+  - {at: 10.494626s, do: back, region: ap}
+  - {at: 10.704467s, do: outage, region: ap}
+  - {at: 11.034924s, do: back, region: ap}
+  - {at: 11.239616s, do: outage, region: ap}
+  - {at: 11.583481s, do: back, region: ap}
+  - {at: 11.784612s, do: outage, region: ap}
+  - {at: 12.102089s, do: back, region: ap}
+  - {at: 12.318564s, do: outage, region: ap}
+  - {at: 12.655845s, do: back, region: ap}
+  - {at: 12.856584s, do: outage, region: ap}
+  - {at: 13.134594s, do: back, region: ap}
+  - {at: 13.319743s, do: outage, region: ap}
+  - {at: 13.605948s, do: back, region: ap}
+  - {at: 13.845096s, do: outage, region: ap}
+  - {at: 14.214516s, do: back, region: ap}
+  - {at: 14.39532s, do: outage, region: ap}
+  - {at: 14.662682s, do: back, region: ap}
+  - {at: 14.834269s, do: outage, region: ap}
+  - {at: 15.187455s, do: back, region: ap}
+  - {at: 15.368439s, do: outage, region: ap}
+  - {at: 15.648579s, do: back, region: ap}
+  - {at: 15.838438s, do: outage, region: ap}
+  - {at: 16.064021s, do: back, region: ap}
+  - {at: 16.312039s, do: outage, region: ap}
+  - {at: 16.582057s, do: back, region: ap}
+  - {at: 16.738278s, do: outage, region: ap}
+  - {at: 16.978268s, do: back, region: ap}
+  - {at: 17.22706s, do: outage, region: ap}
+  - {at: 17.516956s, do: back, region: ap}
+  - {at: 17.758488s, do: outage, region: ap}
+  - {at: 17.990547s, do: back, region: ap}
+  - {at: 18.198313s, do: outage, region: ap}
+  - {at: 18.546925s, do: back, region: ap}
+  - {at: 18.763398s, do: outage, region: ap}
+  - {at: 19.128276s, do: back, region: ap}
+  - {at: 19.366321s, do: outage, region: ap}
+  - {at: 19.674688s, do: back, region: ap}
+  - {at: 19.838599s, do: outage, region: ap}
+  - {at: 20.134425s, do: back, region: ap}
+  - {at: 20.340466s, do: outage, region: ap}
+  - {at: 20.701728s, do: back, region: ap}
+  - {at: 20.887568s, do: outage, region: ap}
+  - {at: 21.119937s, do: back, region: ap}
+  - {at: 21.368526s, do: outage, region: ap}
+  - {at: 21.615132s, do: back, region: ap}
+  - {at: 21.775554s, do: outage, region: ap}
+  - {at: 22.092082s, do: back, region: ap}
+  - {at: 22.32025s, do: outage, region: ap}
+  - {at: 22.636355s, do: back, region: ap}
+  - {at: 22.858084s, do: outage, region: ap}
+  - {at: 23.202369s, do: back, region: ap}
+  - {at: 23.415304s, do: outage, region: ap}
+  - {at: 23.739944s, do: back, region: ap}
+  - {at: 23.936939s, do: outage, region: ap}
+  - {at: 24.188673s, do: back, region: ap}
+  - {at: 24.41456s, do: outage, region: ap}
+  - {at: 24.756705s, do: back, region: ap}
+  - {at: 24.997629s, do: outage, region: ap}
+  - {at: 25.223626s, do: back, region: ap}
+  - {at: 25.416957s, do: outage, region: ap}
+  - {at: 25.705061s, do: back, region: ap}
+  - {at: 25.882926s, do: outage, region: ap}
+  - {at: 26.142044s, do: back, region: ap}
+  - {at: 26.308938s, do: outage, region: ap}
+  - {at: 26.555756s, do: back, region: ap}
+  - {at: 26.724746s, do: outage, region: ap}
+  - {at: 27.032989s, do: back, region: ap}
+  - {at: 27.234552s, do: outage, region: ap}
+  - {at: 27.460645s, do: back, region: ap}
+  - {at: 27.639793s, do: outage, region: ap}
+  - {at: 27.88028s, do: back, region: ap}
+  - {at: 28.081011s, do: outage, region: ap}
+  - {at: 28.38093s, do: back, region: ap}
+  - {at: 28.602184s, do: outage, region: ap}
+  - {at: 28.92213s, do: back, region: ap}
+  - {at: 29.156094s, do: outage, region: ap}
+  - {at: 29.482377s, do: back, region: ap}
+  - {at: 29.722623s, do: outage, region: ap}
+  - {at: 29.972333s, do: back, region: ap}
+  - {at: 30.214322s, do: outage, region: ap}
+  - {at: 30.461236s, do: back, region: ap}
+  - {at: 30.658829s, do: outage, region: ap}
+  - {at: 30.98759s, do: back, region: ap}
+  - {at: 31.218357s, do: outage, region: ap}
+  - {at: 31.57826s, do: back, region: ap}
+  - {at: 31.790022s, do: outage, region: ap}
+  - {at: 32.113825s, do: back, region: ap}
+  - {at: 32.279776s, do: outage, region: ap}
+  - {at: 32.649091s, do: back, region: ap}
+  - {at: 32.828755s, do: outage, region: ap}
+  - {at: 33.191299s, do: back, region: ap}
+  - {at: 33.343795s, do: outage, region: ap}
+  - {at: 33.580964s, do: back, region: ap}
+  - {at: 33.7899s, do: outage, region: ap}
+  - {at: 34.08283s, do: back, region: ap}
+  - {at: 34.249526s, do: outage, region: ap}
+  - {at: 34.564639s, do: back, region: ap}
+  - {at: 34.764399s, do: outage, region: ap}
+  - {at: 35.135291s, do: back, region: ap}
+  - {at: 35.298926s, do: outage, region: ap}
+  - {at: 35.628168s, do: back, region: ap}
+  - {at: 35.790774s, do: outage, region: ap}
+  - {at: 36.071636s, do: back, region: ap}
+  - {at: 36.25962s, do: outage, region: ap}
+  - {at: 36.527279s, do: back, region: ap}
+  - {at: 36.740508s, do: outage, region: ap}
+  - {at: 37.084303s, do: back, region: ap}
+  - {at: 37.298887s, do: outage, region: ap}
+  - {at: 37.659847s, do: back, region: ap}
+  - {at: 37.815844s, do: outage, region: ap}
+  - {at: 38.17826s, do: back, region: ap}
+  - {at: 38.349758s, do: outage, region: ap}
+  - {at: 38.592575s, do: back, region: ap}
+  - {at: 38.744796s, do: outage, region: ap}
+  - {at: 39.058369s, do: back, region: ap}
+  - {at: 39.235485s, do: outage, region: ap}
+  - {at: 39.492268s, do: back, region: ap}
+  - {at: 39.724115s, do: outage, region: ap}
+  - {at: 40.014606s, do: back, region: ap}
+  - {at: 40.168378s, do: outage, region: ap}
+  - {at: 40.446313s, do: back, region: ap}
+  - {at: 40.61949s, do: outage, region: ap}
+  - {at: 40.909798s, do: back, region: ap}
+  - {at: 41.079013s, do: outage, region: ap}
+  - {at: 41.421903s, do: back, region: ap}
+  - {at: 41.669061s, do: outage, region: ap}
+  - {at: 42.029416s, do: back, region: ap}
+  - {at: 42.205992s, do: outage, region: ap}
+  - {at: 42.447963s, do: back, region: ap}
+  - {at: 42.673829s, do: outage, region: ap}
+  - {at: 43.011479s, do: back, region: ap}
+  - {at: 43.204641s, do: outage, region: ap}
+  - {at: 43.489064s, do: back, region: ap}
+  - {at: 43.726518s, do: outage, region: ap}
+  - {at: 44.057753s, do: back, region: ap}
+  - {at: 44.272541s, do: outage, region: ap}
+  - {at: 44.55787s, do: back, region: ap}
+  - {at: 44.787131s, do: outage, region: ap}
+  - {at: 45.115049s, do: back, region: ap}
+  - {at: 45.281223s, do: outage, region: ap}
+  - {at: 45.598356s, do: back, region: ap}
+  - {at: 45.787464s, do: outage, region: ap}
+  - {at: 46.117836s, do: back, region: ap}
+  - {at: 46.282536s, do: outage, region: ap}
+  - {at: 46.539312s, do: back, region: ap}
+  - {at: 46.750558s, do: outage, region: ap}
+  - {at: 47.11256s, do: back, region: ap}
+  - {at: 47.300844s, do: outage, region: ap}
+  - {at: 47.643463s, do: back, region: ap}
+  - {at: 21.073936s, do: outage, region: ap}
+  - {at: 2m21.073936s, do: back, region: ap}
