@@ -265,11 +265,10 @@ func (t *task) openCharges(denied []*item) (how remedy) {
 func (t *task) orderFor(it *item) remotecharge.Order {
 	claim := t.claimOf(it)
 	m := quota.RemoteCharge{
-		ID:     quota.ChargeID{Key: claim.Key, Cost: claim.Cost},
-		Limit:  claim.Limit,
-		Within: t.timeLeft(t.remote.longestWait) - t.transit(),
-		// A store that answers in a session can spend all that the region holds, so no tally may stand in for it.
-		StoreAway: !it.connected() || t.repaysOutage(it),
+		ID:        quota.ChargeID{Key: claim.Key, Cost: claim.Cost},
+		Limit:     claim.Limit,
+		Within:    t.timeLeft(t.remote.longestWait) - t.transit(),
+		StoreAway: t.isStranded(it),
 	}
 	if !m.StoreAway && !isWindow(it.limit) {
 		m.ID.Session = claim.Session

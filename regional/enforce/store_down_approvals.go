@@ -12,31 +12,45 @@ import (
 )
 
 // When no bucket can pay a remote charge, the leader approves it from a tally of what is stranded in this region's
-// store. A window's tokens are still there when the store recovers, so the agent charges it with these approvals.
+// store. These tokens are still there when the store recovers, so the agent charges it with the approvals.
 //
-// A bucket is not charged. It has wasted most of the refill that the approvals stand for, so the debt would lock the
-// client out.
+// A bucket that fills within seconds is not charged. It has wasted most of the refill that the approvals stand for, so
+// the debt would lock the client out. A slower one could collect the refill of many flaps.
 
 // tallyBurstTime is how much of its rate a tally gives at once. It can give all of a window that is no longer, so a
 // charge would not lower that window's bound.
 const tallyBurstTime = 2 * quota.Second
 
+// leaseRefillTime is for how long a lease can refill in a store that is down, before its session has ended.
+const leaseRefillTime = 11 * quota.Second
+
 // isLongWindow reports whether a limit is a window whose approvals are charged to the store.
 func isLongWindow(l *rules.Limit) bool { return isWindow(l) && l.Rate.Per > tallyBurstTime }
+
+// approvalsCountFor returns for how long the approvals of a limit stay due. It is 0 if they are not charged.
+func approvalsCountFor(l *rules.Limit) quota.Micros {
+	switch {
+	case isLongWindow(l):
+		return l.Rate.Per
+	case !isWindow(l) && l.Burst > l.Rate.In(leaseRefillTime).Tokens:
+		return leaseRefillTime
+	}
+	return 0
+}
 
 // noteApproval records a charge that the leader has approved.
 func (r *Remote) noteApproval(id quota.ChargeID) {
 	_, limit := r.e.InForce().Set.LimitOf(id.Key)
-	if limit == nil || !isLongWindow(limit) {
+	if limit == nil || approvalsCountFor(limit) == 0 {
 		return
 	}
-	r.approvals.Add(r.cfg.Now(), remotecharge.Approved{Key: id.Key, Tokens: id.Cost, Length: limit.Rate.Per})
+	r.approvals.Add(r.cfg.Now(), remotecharge.Approved{Key: id.Key, Tokens: id.Cost, Length: approvalsCountFor(limit)})
 	if !r.e.outage.Down() {
 		r.e.cfg.Owes()
 	}
 }
 
-// chargeApprovals charges the store with the approvals that still count in their windows.
+// chargeApprovals charges the store with the approvals that still count.
 func (e *Enforcer) chargeApprovals(ctx context.Context, s *snapshot) error {
 	if e.remote == nil {
 		return nil
@@ -44,7 +58,7 @@ func (e *Enforcer) chargeApprovals(ctx context.Context, s *snapshot) error {
 	clocks := e.clocks(s)
 	due := slices.DeleteFunc(e.remote.approvals.TakeAll(clocks.Mono), func(a remotecharge.Approved) bool {
 		_, limit := s.Set.LimitOf(a.Key)
-		return limit == nil || hasEnded(a.Key, clocks.Wall)
+		return limit == nil || hasEnded(a.Key, clocks.Wall) || !isWindow(limit) && !e.hasSessionFromBeforeOutage()
 	})
 	for len(due) > 0 {
 		charges := make([]bucket.Charge, min(len(due), chargeBatch))
@@ -59,6 +73,13 @@ func (e *Enforcer) chargeApprovals(ctx context.Context, s *snapshot) error {
 		due = due[len(charges):]
 	}
 	return nil
+}
+
+// hasSessionFromBeforeOutage reports whether the region's leases have outlasted the last outage. Otherwise their refill
+// is lost, and no bucket has kept it.
+func (e *Enforcer) hasSessionFromBeforeOutage() bool {
+	v := e.view.Load()
+	return e.connected(v.Now) && v.Now-v.Region.Began >= quota.MicrosOf(v.At-e.outage.Since())
 }
 
 // hasEnded reports whether a key is that of a fixed window which is over.

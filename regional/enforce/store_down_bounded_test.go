@@ -310,10 +310,12 @@ func TestADenialFromBeforeAnOutagePausesNoChargeInIt(t *testing.T) {
 	if len(before.charges) != 1 || before.charges[0].StoreAway {
 		t.Fatalf("have the charges %+v, want one that no tally may pay", before.charges)
 	}
-	w.fail = ErrStoreDown
-	w.e.Lost(w.now, 0)
 	before.answer(quota.ChargeDenied)
 	before.finish()
+	if paused := w.begin(d("user=ann")); len(paused.charges) != 0 {
+		t.Errorf("have the charges %+v while the store works, want none", paused.charges)
+	}
+	w.fail = ErrStoreDown
 	if during := w.begin(d("user=ann")); len(during.charges) != 1 || !during.charges[0].StoreAway {
 		t.Errorf("have the charges %+v, want one for the tally", during.charges)
 	}

@@ -60,6 +60,10 @@ func (t *task) chargeAfterFailure(ctx context.Context) (next stage, ok bool) {
 	return t.chargeStoreDenials(ctx, func(it *item) bool { return !isWindow(it.limit) && !t.repaysOutage(it) })
 }
 
+// isStranded reports whether a tally may stand in for what the region holds of an item. It may not for a store that
+// answers in a session, and can spend all of that.
+func (t *task) isStranded(it *item) bool { return !it.connected() || t.repaysOutage(it) }
+
 // repaysOutage reports whether the store's bucket is in debt for what the agents have just admitted from memory. Nobody
 // can spend its refill then, as in the outage. The leader's tally has that usage too, so it approves only a client
 // who is within their limit.
@@ -116,7 +120,7 @@ func (t *task) mayBePaidElsewhere(it *item) bool {
 	if t.e.remote == nil || !t.hasBoundedPolicy(it) || t.admissionPolicy(it) == rules.OnStoreFailureDeny {
 		return false
 	}
-	since, wasDenied := t.e.remote.risks.SinceSpent(t.now, it.ask.Key)
+	since, wasDenied := t.e.remote.risks.SinceSpent(t.now, pauseKey(it.ask.Key, t.isStranded(it)))
 	refill, _ := remotecharge.Steady(it.limit.Capacity).TimeTo(0, it.ask.Cost)
 	return !wasDenied || since >= min(refill.Duration()/2, longestPause)
 }
@@ -126,15 +130,22 @@ func (t *task) hasBoundedPolicy(it *item) bool {
 	return isStrictRate(it.limit) && it.limit.StoreFailureAt(t.snap.Cluster) == rules.OnStoreFailureBounded
 }
 
-// pauseDeniedKeys begins that pause for the keys of the request's denied charges without a session. One from before an
-// outage does not count in it, because no tally was asked.
+// pauseDeniedKeys begins that pause for the keys of the request's denied charges without a session.
 func (t *task) pauseDeniedKeys() {
 	for _, charge := range t.remote.charges {
-		isOutdated := !charge.StoreAway && t.e.outage.Down()
-		if outcome, _ := charge.Outcome(); outcome == quota.ChargeDenied && charge.ID.Session == 0 && !isOutdated {
-			t.e.remote.risks.Spent(t.now, charge.ID.Key)
+		if outcome, _ := charge.Outcome(); outcome == quota.ChargeDenied && charge.ID.Session == 0 {
+			t.e.remote.risks.Spent(t.now, pauseKey(charge.ID.Key, charge.StoreAway))
 		}
 	}
+}
+
+// pauseKey returns the key under which a denied charge is remembered. One that no tally could pay must not pause those
+// of the next outage, so it gets a key that no limit has.
+func pauseKey(k quota.Key, isStoreAway bool) quota.Key {
+	if isStoreAway {
+		return k
+	}
+	return "\x00" + k
 }
 
 // resumeWithoutStore returns the stage after the results of the fallback's charges have come.

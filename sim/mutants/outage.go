@@ -177,6 +177,33 @@ var outageMutants = []Mutant{{
 	}},
 	Test: Test{Package: "sim/internal/world", Name: "TestSteadyCustomersAreServedWhileTheLeaderRefusesASession"},
 }, {
+	Name:   "lease-keeps-approved-refill",
+	Breaks: "While Redis flaps, a lease collects the refill that the leader has approved, up to its whole burst.",
+	Edits: []Edit{{
+		File: "regional/enforce/store_down_approvals.go",
+		Old:  "return leaseRefillTime\n",
+		New:  "return 0\n",
+	}},
+	Test: Test{Package: "sim/internal/world", Name: "TestFlapsLetNoLeaseKeepWhatWasApproved"},
+}, {
+	Name:   "used-key-is-waived",
+	Breaks: "The leader waives unpaid hits of a key without an account, although the client spends all of its limit.",
+	Edits: []Edit{{
+		File: "coordinator/planner/remote_charges_without_store.go",
+		Old:  "Key: k}) == nil",
+		New:  "Key: k + \"?\"}) == nil",
+	}},
+	Test: Test{Package: "sim/internal/world", Name: "TestNoUnpaidHitIsWaivedWhileItsKeyIsInUse"},
+}, {
+	Name:   "payments-postpone-their-slots",
+	Breaks: "Each payment of a sliding window's pool delays the return of the earlier ones, until it has no free slot.",
+	Edits: []Edit{{
+		File: "coordinator/ledger/pool_sliding.go",
+		Old:  "return float64(early.Tokens) * float64(",
+		New:  "return float64(",
+	}},
+	Test: Test{Package: "coordinator/ledger", Name: "TestThePoolOfAWindowPaysForTwoThirdsOfItsSlots"},
+}, {
 	Name:   "failover-voids-the-records",
 	Breaks: "After a failover to a complete replica, the records are void, and a key without one is full.",
 	Edits: []Edit{{

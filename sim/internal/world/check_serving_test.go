@@ -213,6 +213,31 @@ func TestAnOutageAddsLittleToAWindow(t *testing.T) {
 	}
 }
 
+// The store is never up for long enough to hand out its lease, which refills through all flaps.
+func TestFlapsLetNoLeaseKeepWhatWasApproved(t *testing.T) {
+	p := servingPlan("unit: second, requests_per_unit: 1, quota: {standing_share: 0, burst: 40}", 1, 2, 40*quota.Second)
+	p.Features = p.Features[:1]
+	p.Load = []Load{{Region: "us", Curve: workload.Steady(20)}}
+	p.Start += 5 * quota.Second
+	flap(&p, 3*quota.Second, 1200*millisecond)
+	p.Start -= 5 * quota.Second
+	p.Duration += 10 * quota.Second
+	if r := keeps(t, p, 1); r.Counts["approvals from a tally"] < 20 {
+		t.Errorf("have %d approvals", r.Counts["approvals from a tally"])
+	}
+}
+
+// The region's share is the whole limit, so the key has no account, although the client spends all of it.
+func TestNoUnpaidHitIsWaivedWhileItsKeyIsInUse(t *testing.T) {
+	p := servingPlan("unit: second, requests_per_unit: 2, quota: {standing_share: 1}", 1, 2, 40*quota.Second)
+	p.Features = p.Features[:1]
+	p.Deadline = 20 * millisecond
+	p.Load = []Load{{Region: "us", Curve: workload.Steady(8)}}
+	if _, over := finish(t, begun(t, p)); over < 2 {
+		t.Errorf("the client is only %d ahead, so no hit was unpaid", over)
+	}
+}
+
 // The region has the whole window as its share, so the planner has nothing to give, and does not follow the key.
 func TestAWindowThatWasSpentBeforeAnOutageStaysSpent(t *testing.T) {
 	const limit = "unit: hour, requests_per_unit: 3600, quota: {algorithm: fixed_window, standing_share: 1}"

@@ -10,8 +10,8 @@ import (
 	"github.com/quorate/quorate/regional/bucket"
 )
 
-// Approvals has what the leader has approved of windows, until the region's store is charged with it. The store still
-// holds those tokens, and would hand them out again in the same window. It is safe for concurrent use.
+// Approvals has what the leader has approved, until the region's store is charged with it. The store still holds those
+// tokens, and would hand them out again. It is safe for concurrent use.
 type Approvals struct {
 	maxKeys int
 
@@ -20,7 +20,7 @@ type Approvals struct {
 	forgetAt time.Duration // when a full table next looks for expired keys
 }
 
-// approvals are those of one key. Each counts for the length of the window.
+// approvals are those of one key. Each counts for the same length of time.
 type approvals struct {
 	log    bucket.Log
 	length quota.Micros
@@ -30,7 +30,7 @@ func (a approvals) inWindow(now time.Duration) quota.Tokens {
 	return quota.MaxTokens - a.log.Balance(quota.MicrosOf(now), a.length, quota.MaxTokens, 0).Level
 }
 
-// Approved is what was approved of a key within its last window, which has this length.
+// Approved is what was approved of a key within the last span of this length.
 type Approved struct {
 	Key    quota.Key
 	Tokens quota.Tokens
