@@ -33,8 +33,8 @@ type steadyCustomer struct {
 	request  enforce.Request
 	name     string
 	interval quota.Micros
-	// hasWindow says that one of their limits is a window, which has no burst to spare.
-	hasWindow bool
+	// hasNoSpare says that one of their limits is a window, or so slow that its tally has only two hits.
+	hasNoSpare bool
 	// agent is the only one that the customer asks. If it is nil, they ask any.
 	agent *agent
 	// servedSince is when their first request was admitted, or 0. A denial by a working store sets it back: a limit that
@@ -68,7 +68,8 @@ func (w *World) beginSteadyCustomers() {
 		entries[len(entries)-1].Value = c.name
 		c.region = r
 		c.interval = interval
-		c.hasWindow = slices.ContainsFunc(k.rule.Limits, func(l rules.Limit) bool { return isWindow(&l) })
+		hasWindow := slices.ContainsFunc(k.rule.Limits, func(l rules.Limit) bool { return isWindow(&l) })
+		c.hasNoSpare = hasWindow || interval >= 2*quota.Second
 		c.request = enforce.Request{Domain: k.Domain, Hits: 1, Descriptors: []enforce.Descriptor{{Entries: entries}}}
 		w.loop.After(w.between(0, interval/2), c.send)
 	}
@@ -102,7 +103,7 @@ func (c *steadyCustomer) send() {
 		a = r.anyAgent(w.rand)
 	}
 	sentAt := w.loop.Now()
-	isJudged := c.isPromised()
+	isJudged := c.isPromised() && a.renewed != 0 // an agent that has just started has no leader yet
 	storeWorks := !r.down
 	call := a.newCaller(c.request)
 	call.ctx = deadline{context.Background(), w, sentAt + servingTimeout}
@@ -132,8 +133,8 @@ func (c *steadyCustomer) judge(a *agent, sentAt quota.Micros, isServed bool) {
 	case isServed:
 	case c.region.hasFailedNeighbour(sentAt):
 		w.count("denials of steady customers while the stores of two regions fail")
-	case c.hasWindow && took > 0 && w.plan.Faults.Network.Duplicate > 0: // no real stream repeats a charge or a report
-		w.count("denials of steady customers whose window is charged for repeated messages")
+	case c.hasNoSpare && took > 0 && w.plan.Faults.Network.Duplicate > 0: // no real stream repeats a charge or a report
+		w.count("denials of steady customers whose limit is charged for repeated messages")
 	case w.endsShortenedSleep():
 		w.count("denials of steady customers at the end of a shortened sleep of shares")
 	case took >= shortestWait && c.outlasted <= c.judged/oneInOutlasted:
@@ -169,7 +170,10 @@ func (w *World) endsShortenedSleep() bool {
 	}
 	return slices.ContainsFunc(w.regions, func(r *region) bool {
 		st := r.store.State(r.time())
-		return w.session(r) != nil && st.Now+soon >= st.Wake
+		// The leader learns of a stored answer only with the next sync, for which a flap may leave no time.
+		flapsFor := w.loop.Now() - r.steadyUntil
+		hasFlappedLong := r.failedAt+soon > w.loop.Now() && flapsFor+soon >= quota.MicrosOf(w.plan.Timing.WakeAfter)
+		return w.session(r) != nil && (st.Now+soon >= st.Wake || hasFlappedLong)
 	})
 }
 

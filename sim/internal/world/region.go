@@ -25,7 +25,9 @@ type region struct {
 	down   bool // the store does not answer
 	// downSince is when the present or the last outage began, and longestOutage the longest that has ended.
 	downSince, longestOutage quota.Micros
-	// failedAt is when the store has last failed a call, or failed over.
+	// steadyUntil is when the last time ended in which the store was up for two seconds.
+	steadyUntil quota.Micros
+	// failedAt is when the store has last failed a call or failed over, or when the region has got a session after that.
 	failedAt     quota.Micros
 	unreplicated unreplicated
 	// keepsCountersSince is since when a failover may keep the store's counters, or 0.
@@ -131,6 +133,9 @@ func (r *region) fail() {
 	}
 	r.down = true
 	r.downSince = r.w.loop.Now()
+	if r.downSince-r.excuses.recoveredAt >= 2*quota.Second {
+		r.steadyUntil = r.downSince
+	}
 	if len(r.agents) > 1 {
 		for _, a := range r.agents {
 			a.owedAtFailure = maps.Clone(a.owed)
