@@ -226,3 +226,17 @@ func TestAKeyThatNoRulesHaveCountedIsNotAdmitted(t *testing.T) {
 		t.Errorf("have %q broken", s.broken)
 	}
 }
+
+// A request that another region has paid for comes between two that have waited for a paused store.
+func TestAPaidRequestDoesNotStopTheRefillOfAPart(t *testing.T) {
+	s := newFakeWorld(t, 60)
+	part := quota.Capacity{Rate: quota.Rate{Tokens: quota.Token, Per: quota.Second}, Burst: 6 * quota.Token}
+	s.now = 12 * quota.Second
+	for _, m := range []struct{ second, cost uint64 }{{12, 0}, {10, 6}, {11, 2}} {
+		came := quota.Micros(m.second) * quota.Second
+		s.AdmitFromMemory(FromMemory{Agent: "eu-1", Key: ann, Cost: quota.Whole(m.cost), Came: came, Part: part})
+	}
+	if s.broken != "" {
+		t.Errorf("have %q broken", s.broken)
+	}
+}

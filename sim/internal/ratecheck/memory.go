@@ -48,7 +48,9 @@ func (c *Checker) AdmitFromMemory(m FromMemory) {
 		g.raise(g.used, highest) // the bucket refills by its present part since its last use
 	}
 	g.used = max(g.used, m.Came)
-	g.central.Admit(m.Came, m.Cost)
+	if m.Cost > 0 { // else the agent's bucket is untouched, and still refills for requests that have waited longer
+		g.central.Admit(m.Came, m.Cost)
+	}
 	if over := -g.headroom(c.World.Now()) - ctr.debt; over > 0 {
 		ctr.exceeded(over, "an agent's part of "+m.Part.String(), m.Agent, m.Cost)
 	}

@@ -33,7 +33,7 @@ type steadyCustomer struct {
 	request  enforce.Request
 	name     string
 	interval quota.Micros
-	// hasNoSpare says that one of their limits is a window, or so slow that its tally has only two hits.
+	// hasNoSpare says that one of their limits is a window, or so small that its tally has only two hits.
 	hasNoSpare bool
 	// agent is the only one that the customer asks. If it is nil, they ask any.
 	agent *agent
@@ -42,6 +42,8 @@ type steadyCustomer struct {
 	servedSince quota.Micros
 	// judged counts their requests under the promise, and outlasted those that were denied after their whole wait.
 	judged, outlasted int
+	// deniedAt is when the last of those was denied after a wait. The agent repeats that denial for up to a second.
+	deniedAt quota.Micros
 }
 
 var _ = activity(draw.SteadyCustomers, (*World).beginSteadyCustomers)
@@ -69,7 +71,7 @@ func (w *World) beginSteadyCustomers() {
 		c.region = r
 		c.interval = interval
 		hasWindow := slices.ContainsFunc(k.rule.Limits, func(l rules.Limit) bool { return isWindow(&l) })
-		c.hasNoSpare = hasWindow || interval >= 2*quota.Second
+		c.hasNoSpare = hasWindow || interval >= quota.Second
 		c.request = enforce.Request{Domain: k.Domain, Hits: 1, Descriptors: []enforce.Descriptor{{Entries: entries}}}
 		w.loop.After(w.between(0, interval/2), c.send)
 	}
@@ -129,8 +131,12 @@ func (c *steadyCustomer) judge(a *agent, sentAt quota.Micros, isServed bool) {
 	w.count("requests that the promise Serving judges")
 	c.judged++
 	took := w.loop.Now() - sentAt
+	if isServed {
+		return
+	}
 	switch {
-	case isServed:
+	case took == 0 && c.deniedAt > 0 && sentAt-c.deniedAt < min(c.interval, quota.Second):
+		w.count("denials of steady customers that repeat another")
 	case c.region.hasFailedNeighbour(sentAt):
 		w.count("denials of steady customers while the stores of two regions fail")
 	case c.hasNoSpare && took > 0 && w.plan.Faults.Network.Duplicate > 0: // no real stream repeats a charge or a report
@@ -143,6 +149,9 @@ func (c *steadyCustomer) judge(a *agent, sentAt quota.Micros, isServed bool) {
 	default:
 		w.violate("Serving", "%s denies the customer %q at half of their limit, %v into an outage, after %v",
 			a.name, c.name, (sentAt - c.region.downSince).Duration(), took.Duration())
+	}
+	if took > 0 {
+		c.deniedAt = w.loop.Now()
 	}
 }
 
