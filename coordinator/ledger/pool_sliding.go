@@ -223,8 +223,8 @@ func (a *Account) merge() {
 	a.mergeInto(at)
 }
 
-// makeRoomForReturn joins two neighbours that have the same From, if the returns are about to be too many. Otherwise the
-// payments of an outage would make merge forget which slots the failed region can find again.
+// makeRoomForReturn joins two neighbours that have the same From, if the returns are about to be too many. Otherwise
+// the payments of an outage would make merge forget which slots the failed region can find again.
 //
 // It delays the fewest slots for the shortest time. To join the closest ones would postpone the latest return with each
 // payment, and nearly double the time for which a steady client's slots are in use.

@@ -35,7 +35,7 @@ func (t *Term) openTally(now quota.Micros, l *ledger.Ledger, r *region, k quota.
 	return t.tallies.Open(now, tally.ID{Region: r.name, Key: k}, t.strandedHolding(now, l, a, r), cost)
 }
 
-// tallyEndingLeases begins tallies before a failure of the store ends the region's leases, while the planner still knows
+// tallyEndingLeases begins tallies before a failure of the store ends the region's leases, while the planner knows
 // what is left in them. A later tally would start too low for a steady client of a slow bucket or a sliding window.
 func (t *Term) tallyEndingLeases(now quota.Micros, l *ledger.Ledger, r *region) {
 	for k := range t.schedule.entries {

@@ -39,8 +39,8 @@ func (s *Store) Flushing(agent string, f *budget.Flush) (added func(), ended fun
 	return added, ended
 }
 
-// forgetUnanswered handles an agent's exit. Nobody in the region knows a flush that has not reached the store, so it can
-// be admitted again, even if the books recover it from a copy.
+// forgetUnanswered handles an agent's exit. Nobody in the region knows a flush that has not reached the store, so it
+// can be admitted again, even if the books recover it from a copy.
 func (s *Store) forgetUnanswered(agent string) {
 	if s.agents[agent] == nil {
 		return

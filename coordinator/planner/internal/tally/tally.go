@@ -1,7 +1,7 @@
 // Package tally lets the leader approve requests of a region whose store is unavailable. What that region holds of a
 // key is then stranded: the ledger keeps it from the others, and nobody can spend it. A tally is a small token bucket
-// in the leader's memory that stands in for it. It refills at the stranded rate. All else that comes out of the region's
-// holding, such as what its agents admit from memory, is a debt that this refill pays first.
+// in the leader's memory that stands in for it. It refills at the stranded rate. All else that comes out of the
+// region's holding, such as what its agents admit from memory, is a debt that this refill pays first.
 //
 //	Invariant: approvals fit the tally's burst, and the refill that the region's other usage leaves.
 //
@@ -73,8 +73,8 @@ func usualBurst(h Holding) quota.Tokens {
 	return min(h.Burst, max(h.Rate.In(burstTime).Tokens, burstHits))
 }
 
-// newTally starts with burstTime of the rate. Under a slow limit that is less than burstHits, and a client who has spent
-// the limit gets no more.
+// newTally starts with burstTime of the rate. Under a slow limit that is less than burstHits, and a client who has
+// spent the limit gets no more.
 func newTally(now quota.Micros, h Holding) *Tally {
 	return &Tally{
 		level: min(h.Rate.In(burstTime).Tokens+h.Left, usualBurst(h)), at: now, began: now, keepUntil: now + h.Window,
