@@ -272,6 +272,9 @@ func (r *rounds) end(round *agentloop.Round, resp *budget.Response, unanswered e
 		return
 	}
 	r.open = nil
+	if round.Request != nil {
+		r.a.region.excuses.isUnanswered = resp == nil
+	}
 	if resp != nil {
 		r.a.traceHints(resp)
 		r.part.Heard(r.now(), resp, true)

@@ -43,6 +43,7 @@ type tally struct {
 	meters
 	limit           quota.Capacity
 	windows         map[rules.Window]*meters // if the limit counts in fixed windows
+	usedInFaults    map[rules.Window]bool    // those that had requests before the healing
 	recalled        int                      // for how many seconds regions had more than a lowered limit
 	offered, denied quota.Tokens
 	deniedByOthers  quota.Tokens // the part of denied for which another limit of the rule is named
@@ -162,7 +163,7 @@ func (w *World) reservedRate(r *region) quota.Rate {
 func (a *audit) offered(r *region, k int, win rules.Window, cost quota.Tokens) {
 	t := a.keys[k]
 	t.offered += cost
-	a.servedAt(k).offered += cost
+	a.servedAt(k, win).offered += cost
 	if a.w.measures() {
 		t.finalOffered += cost
 	}
@@ -214,7 +215,7 @@ func (a *audit) wrongly(r *region, k int, at moment, cost quota.Tokens, reason s
 	if a.w.measures() || a.w.plan.Served > 0 && now >= a.w.plan.Served {
 		a.w.tolerances.Apply(tolerance.MovingDemand, a.w.keys[k].key)
 	}
-	a.servedAt(k).wrong += cost
+	a.servedAt(k, at.window).wrong += cost
 	if a.w.measures() {
 		t.finalWrong += cost
 	}

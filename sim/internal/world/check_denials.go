@@ -94,12 +94,24 @@ func (w *World) checkDenials() {
 // served holds a customer's offered and wrongly denied tokens since Plan.Served.
 type served struct{ offered, wrong quota.Tokens }
 
-// servedAt returns the counters for a request to key k. Before Plan.Served, they are discarded.
-func (a *audit) servedAt(k int) *served {
-	if from := a.w.plan.Served; from == 0 || a.w.loop.Now() < from {
+// servedAt returns the counters for a request to key k. Before Plan.Served, they are discarded. So are those of a fixed
+// window that was in use before the healing: a fault may have lost its tokens, and a slow clock stays in it for longer.
+func (a *audit) servedAt(k int, win rules.Window) *served {
+	t := a.keys[k]
+	if from := a.w.plan.Served; from == 0 || a.w.loop.Now() < from || t.usedInFaults[win] {
 		return &served{}
 	}
-	return &a.keys[k].served
+	return &t.served
+}
+
+// noteUsedWindows records the fixed windows that have had requests. It is called at the healing.
+func (a *audit) noteUsedWindows() {
+	for _, t := range a.keys {
+		t.usedInFaults = map[rules.Window]bool{}
+		for win := range t.windows {
+			t.usedInFaults[win] = true
+		}
+	}
 }
 
 // ServedCounts returns the names of the counters for measured and for wrongly denied requests.

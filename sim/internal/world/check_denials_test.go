@@ -105,3 +105,17 @@ func TestUnpaidHitsCountAsADebtUntilTheyAreRepaid(t *testing.T) {
 		t.Errorf("the debt is still %v", have)
 	}
 }
+
+func TestOnlyWindowsThatTheFaultsHaveNotTouchedMustServe(t *testing.T) {
+	w := newShop(t, "unit: minute, requests_per_unit: 20, quota: {algorithm: fixed_window}", "eu", "us")
+	touched := w.keys[0].window(w.wall())
+	next := w.keys[0].window(w.wall() + 60*quota.Second)
+	w.audit.offered(w.region("eu"), 0, touched, quota.Token)
+	w.heal()
+	w.plan.Served = w.loop.Now()
+	w.audit.offered(w.region("eu"), 0, touched, quota.Token)
+	w.audit.offered(w.region("eu"), 0, next, 2*quota.Token)
+	if have := w.audit.keys[0].served.offered; have != 2*quota.Token {
+		t.Errorf("%v tokens are judged, want the 2 of the next window", have)
+	}
+}

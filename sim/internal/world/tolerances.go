@@ -115,6 +115,9 @@ func (r *region) lastingFaults() (lasting tolerance.Fault) {
 	if w.session(r) == nil || r.disconnected() || r.decidesBefore(w.truth.Current().Version) {
 		lasting |= untilSynced
 	}
+	if r.excuses.isUnanswered { // syncs renew the session, but only these answers bring a customer's limit
+		lasting |= tolerance.CustomerEdit
+	}
 	for _, a := range r.agents {
 		if a.stopping {
 			lasting |= tolerance.AgentStop
@@ -152,6 +155,8 @@ type excuses struct {
 	// isCut and troubledUntil mark when the leader may miss the region's reports.
 	isCut         bool
 	troubledUntil quota.Micros
+	// isUnanswered is set while the region's latest round of budgets has had no answer.
+	isUnanswered bool
 }
 
 // freeze is an interval in which a clock was frozen.

@@ -8,6 +8,7 @@ import (
 	"github.com/quorate/quorate/coordinator/ledger"
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/coordinator/rules"
+	"github.com/quorate/quorate/regional/agentloop"
 	"github.com/quorate/quorate/regional/bucket"
 	"github.com/quorate/quorate/regional/enforce"
 	"github.com/quorate/quorate/sim/internal/plan"
@@ -352,5 +353,26 @@ func TestARemovedRegionEnforcesNoOlderLimit(t *testing.T) {
 	w.checkNoEdit(w.keys[0].key, limit, newest)
 	if have := broken(w); have != "Payment" {
 		t.Errorf("while eu enforces the older limit: have %q broken, want Payment", have)
+	}
+}
+
+func TestACustomersOldLimitIsExcusedUntilARoundIsAnswered(t *testing.T) {
+	w := newShop(t, "unit: month, requests_per_unit: 100", "eu", "us")
+	eu := w.region("eu")
+	isExcused := func() bool { return eu.lastingFaults()&tolerance.CustomerEdit != 0 }
+	w.pass(5 * quota.Second)
+	if isExcused() {
+		t.Error("a healthy region is excused")
+	}
+	rounds := eu.agents[0].rounds
+	rounds.open = &agentloop.Round{Request: &budget.Request{}}
+	rounds.end(rounds.open, nil, errNoAnswer)
+	if !isExcused() {
+		t.Error("the region is not excused after a lost answer")
+	}
+	w.request(eu, 0, 1, "")
+	w.pass(5 * quota.Second)
+	if isExcused() {
+		t.Error("the region is still excused after an answer")
 	}
 }
