@@ -3,6 +3,8 @@ package fasttime
 import (
 	"testing"
 	"time"
+
+	"github.com/quorate/quorate/coordinator/quota"
 )
 
 func TestAnOutageOfTheStoreDeniesNoVisitor(t *testing.T) {
@@ -24,29 +26,40 @@ func TestAnOutageOfTheStoreDeniesNoVisitor(t *testing.T) {
 	}
 }
 
-// By default, an outage adds the agent's part to the Bound: here a burst of 30, however often the store goes away.
-func TestAStoreThatComesAndGoesAddsOnePartToTheBound(t *testing.T) {
+// By default, an outage adds a constant to the Bound, however often the store goes away.
+func TestAStoreThatComesAndGoesAddsAConstantToTheBound(t *testing.T) {
 	t.Parallel()
 	const doc = `
 domain: api
 descriptors:
 - {key: service, rate_limit: {unit: second, requests_per_unit: 100}}
 `
-	for _, losesData := range []bool{false, true} {
-		run(t, doc, func(w *world) {
-			w.loads()
-			time.Sleep(10 * time.Second)
-			eu := w.regions["eu"].redis
-			every(300*time.Millisecond, 12*time.Second, func(int) {
-				eu.stop()
-				time.Sleep(300 * time.Millisecond)
-				if losesData {
-					eu.restart()
-				} else {
-					eu.restore()
-				}
+	// The rows of "Strict limits while Redis is down" in docs/guarantees.md.
+	const part, unpaidHit, tallyBurst, unreported, leaseRefill = 30, 1, 100, 100, 100
+	for _, tt := range []struct {
+		version quota.ClusterVersion
+		lasts   time.Duration
+		excess  uint64
+	}{
+		{quota.ServingVersion - 1, 12 * time.Second, part},
+		{quota.ServingVersion, 90 * time.Second, part + unpaidHit + tallyBurst + unreported + leaseRefill},
+	} {
+		for _, losesData := range []bool{false, true} {
+			runAt(t, doc, tt.version, func(w *world) {
+				w.loads()
+				time.Sleep(10 * time.Second)
+				eu := w.regions["eu"].redis
+				every(300*time.Millisecond, tt.lasts, func(int) {
+					eu.stop()
+					time.Sleep(300 * time.Millisecond)
+					if losesData {
+						eu.restart()
+					} else {
+						eu.restore()
+					}
+				})
+				w.bound(capacity(100, 100+tt.excess), 0)
 			})
-			w.bound(capacity(100, 100+30), 0)
-		})
+		}
 	}
 }

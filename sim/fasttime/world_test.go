@@ -24,8 +24,9 @@ import (
 type world struct {
 	t         *testing.T
 	timeouts  coordinator.RaftTimeouts
-	timing    quota.Timing // zero is the default
-	network   *network     // who reaches whom
+	version   quota.ClusterVersion // 0 is the newest
+	timing    quota.Timing         // zero is the default
+	network   *network             // who reaches whom
 	transport transport
 	nodes     []*node
 	regions   map[string]*region
@@ -95,10 +96,22 @@ func run(t *testing.T, doc string, play func(w *world)) {
 // in some regions only.
 func runWith(t *testing.T, doc string, timeouts coordinator.RaftTimeouts, started []string, play func(w *world)) {
 	t.Helper()
+	runPrepared(t, doc, started, func(w *world) { w.timeouts = timeouts }, play)
+}
+
+// runAt is run in a cluster of the given version.
+func runAt(t *testing.T, doc string, version quota.ClusterVersion, play func(w *world)) {
+	t.Helper()
+	runPrepared(t, doc, all, func(w *world) { w.version = version }, play)
+}
+
+// runPrepared lets prepare change the world's settings before anything starts.
+func runPrepared(t *testing.T, doc string, started []string, prepare, play func(w *world)) {
+	t.Helper()
 	synctest.Test(t, func(t *testing.T) {
 		network := newNetwork()
 		w := newWorld(t, network, network)
-		w.timeouts = timeouts
+		prepare(w)
 		defer w.close()
 		w.begin(doc, started)
 		play(w)
@@ -183,7 +196,8 @@ func (w *world) addNode(host, dir string) {
 		Node: host, DataDir: dir, RaftAddr: host + ":7601", GRPCAddr: host + ":7600",
 		InitialCluster: "n1=n1:7601,n2=n2:7601,n3=n3:7601", Regions: map[string]int64{"ap": 1, "eu": 1, "us": 1},
 		Listen: w.transport.listen, DialRaft: w.raftDialer(host), RaftTimeouts: w.timeouts, Timing: w.timing,
-		Logger: slog.New(w.witness.hear(host, w.logger(host).Handler())),
+		ClusterVersion: w.version,
+		Logger:         slog.New(w.witness.hear(host, w.logger(host).Handler())),
 	}}
 	w.nodes = append(w.nodes, n)
 	w.start(n)
