@@ -68,8 +68,9 @@ func TestTheMinimalRightsAreEnoughAndAllNeeded(t *testing.T) {
 	}
 	user := func(c *Config) { c.Prefix, c.Username, c.Password = prefix, "agent", "pw" }
 	everything(t, openAt(t, r.URL(), user))
-	if left, err := r.Do("EXISTS", prefix+"probe"); err != nil || left != "0" {
-		t.Errorf("asking for rights left its key behind: %q, %v", left, err)
+	// The key lives for a millisecond, which may not have passed yet.
+	if left, err := r.Do("PTTL", prefix+"probe"); err != nil || left != "-2" && left != "0" && left != "1" {
+		t.Errorf("asking for rights left its key behind, with a PTTL of %q, %v", left, err)
 	}
 	for _, p := range probes(prefix, false) {
 		without, again := "-"+p.right[1:], []string{p.right}
