@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"sync"
 	"testing"
 	"time"
 
@@ -19,8 +20,9 @@ const meteredPlan = `{domain: api, descriptors: [{key: user, rate_limits: [
   {name: billed, unit: month, quota: {meter: true, counts: final}},
   {name: daily, unit: day, quota: {meter: true, counts: final}}]}]}`
 
-func TestAFinalMeterFollowsThePeriodsOfItsBudget(t *testing.T) {
-	t.Parallel()
+// newMeteredCluster returns a cluster with meteredPlan, whose meter has counted 77 for ann.
+func newMeteredCluster(t *testing.T) *cluster {
+	t.Helper()
 	c := newCluster(t, 1)
 	c.rules(meteredPlan)
 	const meterKey = "api|user=ann#billed"
@@ -30,6 +32,12 @@ func TestAFinalMeterFollowsThePeriodsOfItsBudget(t *testing.T) {
 		Shard: uint32(shard), Id: last + 1, Prev: last,
 		Entries: []*quoratev1.Spent{{Key: []byte(meterKey), NetMicrotokens: int64(quota.Whole(77))}},
 	}}})
+	return c
+}
+
+func TestAFinalMeterFollowsThePeriodsOfItsBudget(t *testing.T) {
+	t.Parallel()
+	c := newMeteredCluster(t)
 	ctx, conn := t.Context(), dial(t, c.leader())
 	customers, periods := quoratev1.NewCustomersClient(conn), quoratev1.NewPeriodsClient(conn)
 	ann := map[string]string{"user": "ann"}
@@ -91,7 +99,6 @@ func TestAFinalMeterFollowsThePeriodsOfItsBudget(t *testing.T) {
 
 	var warnings string
 	for i := range budget.KeptPeriods {
-		time.Sleep(time.Second) // periods begin at whole seconds
 		warnings += renew("", fmt.Sprint(i))
 	}
 	if !strings.Contains(warnings, "(charged 77, from the balance 0) of the meter billed") {
@@ -103,4 +110,32 @@ func TestAFinalMeterFollowsThePeriodsOfItsBudget(t *testing.T) {
 
 	must(customers.RemoveCustomer(ctx, &quoratev1.RemoveCustomerRequest{Domain: "api", Keys: ann}))
 	wantAnchors("removed", 0, 0, 0)
+}
+
+// An export has whole seconds, so two periods that ended in the same one would get one invoice.
+func TestConcurrentRenewalsEndPeriodsInDifferentSeconds(t *testing.T) {
+	t.Parallel()
+	c := newMeteredCluster(t)
+	periods := quoratev1.NewPeriodsClient(dial(t, c.leader()))
+	var callers sync.WaitGroup
+	for i := range budget.KeptPeriods {
+		callers.Go(func() {
+			req := &quoratev1.RenewCustomerRequest{
+				Domain: "api", Keys: map[string]string{"user": "ann"}, Id: fmt.Sprint(i),
+			}
+			if _, err := periods.RenewCustomer(t.Context(), req); err != nil {
+				t.Error(err)
+			}
+		})
+	}
+	callers.Wait()
+
+	for _, key := range []quota.Key{"api|user=ann#plan", "api|user=ann#billed"} {
+		var closed []budget.Period
+		c.leader().node.fsm.View(func(l *ledger.Ledger) { closed = l.Books().Usage(key).Customer.Closed })
+		inOneSecond := func(p budget.Period) bool { return p.Start/quota.Second == p.End/quota.Second }
+		if len(closed) != budget.KeptPeriods || slices.ContainsFunc(closed, inOneSecond) {
+			t.Errorf("%s has the closed periods %+v", key, closed)
+		}
+	}
 }

@@ -10,6 +10,7 @@ package billing
 import (
 	"context"
 	"strings"
+	"sync"
 	"time"
 	"unicode"
 
@@ -56,10 +57,14 @@ type View struct {
 }
 
 // Service implements the customer RPCs.
-type Service struct{ leader Leader }
+type Service struct {
+	leader Leader
+	// renewals maps the key of each account that is being renewed to a channel that is closed afterwards.
+	renewals sync.Map
+}
 
 // New returns a Service backed by leader.
-func New(leader Leader) *Service { return &Service{leader} }
+func New(leader Leader) *Service { return &Service{leader: leader} }
 
 func unixTime() quota.Micros { return quota.Micros(time.Now().UnixMicro()) }
 

@@ -1,0 +1,68 @@
+package billing
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	"github.com/quorate/quorate/coordinator/quota"
+)
+
+// Exports print times in whole seconds, and invoices identify a period by its start or its end. So a renewal must not
+// end a period in the second in which it began, and waits for the next second instead.
+
+// commitMargin is how long before a period's regular end a renewal could be committed after it.
+const commitMargin = quota.Second / 10
+
+// lockRenewals waits until no other renewal of the account is in progress.
+func (s *Service) lockRenewals(ctx context.Context, account quota.Key) (unlock func(), err error) {
+	done := make(chan struct{})
+	for {
+		other, busy := s.renewals.LoadOrStore(account, done)
+		if !busy {
+			break
+		}
+		select {
+		case <-other.(chan struct{}):
+		case <-ctx.Done():
+			return nil, ctx.Err()
+		}
+	}
+	return func() {
+		s.renewals.Delete(account)
+		close(done)
+	}, nil
+}
+
+// awaitFreeSecond waits out a second in which a period of the budget or its meters begins.
+func (s *Service) awaitFreeSecond(ctx context.Context, found foundCustomer) error {
+	now, err := s.leader.Now(ctx)
+	if err != nil {
+		return err
+	}
+	var wait quota.Micros
+	err = s.leader.Peek(func(v View) {
+		for _, account := range slices.Concat([]Budget{found.Budget}, found.meters) {
+			period := account.Usage(v).Window
+			wait = max(wait, untilSecondAfter(period.Start, now), untilSecondAfter(period.End, now))
+		}
+	})
+	if err != nil || wait == 0 {
+		return err
+	}
+	select {
+	case <-time.After(wait.Duration()):
+		return nil
+	case <-ctx.Done():
+		return ctx.Err()
+	}
+}
+
+// untilSecondAfter returns the time until the second of a boundary is over, or 0 if that second is not imminent.
+func untilSecondAfter(boundary, now quota.Micros) quota.Micros {
+	second := boundary - boundary%quota.Second
+	if now < second-commitMargin {
+		return 0
+	}
+	return max(0, second+quota.Second-now)
+}
