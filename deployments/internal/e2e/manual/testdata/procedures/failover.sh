@@ -12,6 +12,7 @@ evacuate_lost_eu() { if [[ $automatic_failback = false ]]; then evacuate_eu; fi;
 evacuate_lost_eu
 
 #@ **2. See whether customers are denied
+await says 'n2 .* is not responding to the leader' quoratectl doctor
 await says 'quota held by eu' quoratectl doctor
 await says '^agents *ok *2 agents' quoratectl doctor
 
