@@ -140,7 +140,12 @@ func (c *conductor) reset(region string, keep, patient bool) {
 			if keep {
 				c.rewound(region)
 			}
-			return r.ResetStore(keep)
+			// The agents have no store until it has started again, so a restart is also a short outage.
+			began := time.Now()
+			c.storeGone(region)
+			err := r.ResetStore(keep)
+			c.storeBack(region, time.Since(began))
+			return err
 		},
 	})
 }

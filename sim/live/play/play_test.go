@@ -230,19 +230,31 @@ func TestABrokenBoundIsSeen(t *testing.T) {
 		t.Skip("starts a process per node and runs in real time")
 	}
 	redistest.SkipIfMissing(t)
-	ctx, cancel := context.WithCancel(t.Context())
-	defer cancel()
-	out := &until{pattern: "was suspended", do: cancel}
-	o := Options{Scenario: load(t, "testdata/processes.yaml"), Seed: 1, Duration: faults, Out: out}
-	s := patiently(t, o)
-	s.limits[0].Burst, s.limits[0].Rate.Tokens = quota.Whole(1), quota.Whole(1)
-	r, err := s.run(ctx, o)
-	if err != nil || !r.Broken() || r.Violations[0].Promise != "Bound" || r.Keys[0].Verdict != Broken || r.Keys[0].Overshoot == 0 {
-		t.Fatalf("have %v, %+v", err, r)
-	}
-	var page bytes.Buffer
-	if err := r.Write(&page); err != nil || !strings.Contains(page.String(), "\nBROKEN: Bound at ") {
-		t.Errorf("have %v, %s", err, &page)
+	// A restart of Redis is an outage, which has a larger bound.
+	for promise, restartsRedis := range map[string]bool{"Bound": false, "Worst": true} {
+		t.Run(promise, func(t *testing.T) {
+			t.Parallel()
+			ctx, cancel := context.WithCancel(t.Context())
+			defer cancel()
+			out := &until{pattern: "was suspended", do: cancel}
+			o := Options{Scenario: load(t, "testdata/processes.yaml"), Seed: 1, Duration: faults, Out: out}
+			if !restartsRedis {
+				o.Scenario.Plan.Events = nil
+			}
+			s := patiently(t, o)
+			s.limits[0].Burst, s.limits[0].Rate.Tokens = quota.Whole(1), quota.Whole(1)
+			r, err := s.run(ctx, o)
+			if err != nil || !r.Broken() || r.Violations[0].Promise != promise {
+				t.Fatalf("have %v, %+v", err, r)
+			}
+			if key := r.Keys[0]; key.Verdict != Broken || key.Overshoot == 0 {
+				t.Errorf("have %+v, want a broken bound with an overshoot", key)
+			}
+			var page bytes.Buffer
+			if err := r.Write(&page); err != nil || !strings.Contains(page.String(), "\nBROKEN: "+promise+" at ") {
+				t.Errorf("have %v, %s", err, &page)
+			}
+		})
 	}
 }
 
