@@ -1,6 +1,7 @@
 package outages
 
 import (
+	"encoding/json"
 	"fmt"
 	"io"
 	"math"
@@ -11,7 +12,6 @@ import (
 	"time"
 
 	"github.com/quorate/quorate/deployments/internal/e2e/harness"
-	"github.com/quorate/quorate/regional/headers"
 	"github.com/quorate/quorate/regional/httpapi"
 )
 
@@ -121,7 +121,8 @@ func (f flow) send(i int) answer {
 	if f.clients > 1 {
 		a.entry += fmt.Sprint(i % f.clients)
 	}
-	url := fmt.Sprintf("%s/v1/check?domain=shop&%s&hits=%d", f.agents[i%len(f.agents)].URL(), a.entry, a.hits)
+	agent := f.agents[i%len(f.agents)]
+	url := fmt.Sprintf("%s/v1/check?domain=shop&%s&hits=%d&body=true", agent.URL(), a.entry, a.hits)
 	resp, err := get(url, http.Header{
 		"Authorization": {"Bearer " + harness.ClientToken},
 		httpapi.Timeout: {milliseconds(f.timeout)},
@@ -132,8 +133,17 @@ func (f flow) send(i int) answer {
 		return a
 	}
 	a.status = resp.Status
-	a.reason = resp.Header.Get(headers.Reason)
+	a.reason = reasonOf(resp)
 	return a
+}
+
+// reasonOf returns the reason of a denial or an admission.
+func reasonOf(resp harness.Response) string {
+	var body struct{ Reason string }
+	if err := json.Unmarshal([]byte(resp.Body), &body); err != nil {
+		return resp.Body
+	}
+	return body.Reason
 }
 
 // get is harness.Get for any goroutine.

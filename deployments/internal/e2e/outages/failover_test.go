@@ -3,6 +3,7 @@ package outages
 import (
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -114,18 +115,31 @@ func (f *failover) wantCountersKept() {
 
 // wantCountersEmpty checks that most new clients are denied, as they are when the region has no tokens.
 func (f *failover) wantCountersEmpty() {
-	if have := admittedHits(f.newcomers.all()); have > 20 {
-		f.t.Errorf("%d of 40 new clients were admitted, so the counters were kept", have)
-	}
+	f.t.Run("empty counters", func(t *testing.T) {
+		all := f.newcomers.all()
+		certain := slices.DeleteFunc(slices.Clone(all), f.probe.hasTimedOut)
+		switch {
+		case admittedHits(certain) > 20:
+			t.Errorf("%d of 40 new clients were admitted, so the counters were kept\n%s",
+				admittedHits(all), listOf(certain, all[0].sent))
+		case admittedHits(all) > 20:
+			giveUp(t, "the machine was so busy that new clients were admitted without Redis")
+		}
+	})
 }
 
-// wantExcess checks that a customer has got at most so many hits beyond the small limit.
-func (f *failover) wantExcess(c *customers, h *history, most int) {
+// wantExcess checks that a customer has got at most so many hits beyond the small limit. If the machine has caused an
+// outage for this customer, the bound of an outage is added.
+func (f *failover) wantExcess(c *customers, h *history, hits int) {
 	all := h.all()
+	most := float64(hits)
+	if slices.ContainsFunc(all, f.probe.hasTimedOut) {
+		most += f.bound(&greedyClient{limit: c.small, largestCost: all[0].hits}, f.after.length())
+	}
 	have := c.small.excess(all)
-	f.t.Logf("%s: %d admitted, %.1f too many", all[0].entry, admittedHits(all), have)
-	if have > float64(most) {
-		f.t.Errorf("%s has got %.1f too many, want at most %d", all[0].entry, have, most)
+	f.t.Logf("%s: %d admitted, %.1f too many of at most %.1f", all[0].entry, admittedHits(all), have, most)
+	if have > most {
+		f.t.Errorf("%s has got %.1f too many, want at most %.1f", all[0].entry, have, most)
 	}
 }
 

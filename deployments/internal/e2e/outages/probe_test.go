@@ -7,6 +7,8 @@ import (
 	"sync"
 	"testing"
 	"time"
+
+	"github.com/quorate/quorate/regional/enforce"
 )
 
 // probe finds the times at which the machine does not keep up. It asks the coordinator and the agents in turn for
@@ -56,6 +58,12 @@ func (p *probe) wasLate(a answer) bool {
 		}
 		return delay.length() > maxProbeDelay && delay.overlaps(around)
 	})
+}
+
+// hasTimedOut reports whether a request was decided without Redis while the machine did not keep up. For a Redis that
+// is running, this means that the machine has caused an outage of its own.
+func (p *probe) hasTimedOut(a answer) bool {
+	return a.reason == string(enforce.StoreDegraded) && p.wasLate(a)
 }
 
 // p99 returns the delay that 99 % of the probes have kept.
