@@ -33,6 +33,10 @@ quoratectl() { unfiltered_quoratectl "$@" | grep -v '^shop '; }
 #@ ## Change rules
 eval "$(declare -f unfiltered_quoratectl | sed '1s/^unfiltered_//')"
 
+#@ First see what would change
+# The estimate leaves out the last seconds, for which regions may still report.
+await says 'denied about' quoratectl rules diff api.yaml
+
 #@ ## Roll back
 await_rules
 await says 'q=60;' curl -si 'eu-1.example.com:8080/v1/check?domain=api&remote_address=192.0.2.1'
