@@ -362,3 +362,19 @@ func TestARetryWaitsForItsLeaseAfterAnotherLimitHasDeniedTheRequest(t *testing.T
 		t.Error("the retry is denied, although both limits have room")
 	}
 }
+
+// The returning store is charged with all approvals at once, so for a window it has fewer than half of its slots free.
+// The second outage lasts a whole window, and begins at any time of the next three.
+func TestSteadyCustomersOfASlidingWindowAreServedInASecondOutage(t *testing.T) {
+	const window = 15 * quota.Second
+	const limit = "unit: second, unit_multiplier: 15, requests_per_unit: 40, quota: {algorithm: sliding_window_log}"
+	for pause := quota.Second; pause < 3*window; pause += 2 * quota.Second {
+		t.Run(fmt.Sprint("after ", pause.Duration()), func(t *testing.T) {
+			p := servingPlan(limit, 1, 4, 9*quota.Second)
+			again := p.Events[1].At + pause
+			p.Events = append(p.Events, Event{At: again, Kind: plan.Outage, Region: "us"})
+			p.Duration = again + window + quota.Second
+			keeps(t, p, 1)
+		})
+	}
+}

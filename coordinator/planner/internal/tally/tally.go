@@ -27,6 +27,10 @@ const (
 	idleLife = 3 * quota.Second
 	// longLife replaces idleLife for a tally that has more than a new one would start with.
 	longLife = 60 * quota.Second
+	// windowsAfterApproval is how long the tally of a sliding window outlives an approval. The returning store is charged
+	// with all approvals at once, which lowers its level for one window, and LowLevels remembers that for another. A new
+	// tally would start from that level, and run out.
+	windowsAfterApproval = 2
 
 	// maxTallies bounds the memory.
 	maxTallies = 1 << 17
@@ -66,6 +70,8 @@ type Tally struct {
 	rest rest
 
 	keepUntil quota.Micros
+	// approvalLife is how long it stays after an approval, even if it is idle and full.
+	approvalLife quota.Micros
 }
 
 // usualBurst returns the burst of a tally that has seen no large cost.
@@ -76,10 +82,14 @@ func usualBurst(h Holding) quota.Tokens {
 // newTally starts with burstTime of the rate. Under a slow limit that is less than burstHits, and a client who has
 // spent the limit gets no more.
 func newTally(now quota.Micros, h Holding) *Tally {
-	return &Tally{
+	t := &Tally{
 		level: min(h.Rate.In(burstTime).Tokens+h.Left, usualBurst(h)), at: now, began: now, keepUntil: now + h.Window,
 		rest: rest{tokens: min(h.Left+usualBurst(h), h.Burst), until: now + h.Window, held: h.Burst, credited: h.Epoch},
 	}
+	if h.IsSliding {
+		t.approvalLife = windowsAfterApproval * h.Window
+	}
+	return t
 }
 
 // Follow sizes the tally for the region's present holding. A new credit pays the debt, because the region spends it on
@@ -122,6 +132,7 @@ func (t *Tally) Approve(now quota.Micros, cost quota.Tokens) bool {
 	}
 	t.level -= cost
 	t.rest.add(-cost)
+	t.keepUntil = max(t.keepUntil, now+t.approvalLife)
 	return true
 }
 

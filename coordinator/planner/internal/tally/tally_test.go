@@ -224,3 +224,23 @@ func TestACreditPaysNoDebtOfASlidingWindow(t *testing.T) {
 		t.Errorf("have %d approvals, want none before the slots are free", have)
 	}
 }
+
+func TestOnlyTheTallyOfASlidingWindowOutlivesItsApprovals(t *testing.T) {
+	for _, isSliding := range []bool{true, false} {
+		h := perSecond(4, 60)
+		h.Window = 15 * second
+		h.IsSliding = isSliding
+		var all Table
+		all.Open(0, ann, h, token).Approve(0, token)
+		isKept := func(now quota.Micros) bool {
+			all.Tidy(now, func(quota.Key) bool { return true })
+			return all.Find(ann) != nil
+		}
+		if have := isKept(25 * second); have != isSliding {
+			t.Errorf("sliding %t: kept in the second window is %t", isSliding, have)
+		}
+		if isKept(30 * second) {
+			t.Errorf("sliding %t: it stays after two windows", isSliding)
+		}
+	}
+}
