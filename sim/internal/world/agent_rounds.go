@@ -37,7 +37,7 @@ type rounds struct {
 	part   *bookcheck.Part
 	judged map[quota.Key]judgement
 	// inOutage is what the agent has admitted of each strict key from memory, since the store last answered for it.
-	inOutage map[quota.Key]quota.Tokens
+	inOutage map[quota.Key]spentFromMemory
 	// peers has the names of the other agents that it has seen in the roster.
 	peers map[string]bool
 	// responses counts the responses that acknowledged batches.
@@ -77,7 +77,7 @@ func (a *agent) newRounds() *rounds {
 	r.issuedAt = map[budget.Ticket]quota.Micros{}
 	r.adding = map[int]unconfirmed{}
 	r.part = bookcheck.NewPart(a.region.w.violate)
-	r.inOutage = map[quota.Key]quota.Tokens{}
+	r.inOutage = map[quota.Key]spentFromMemory{}
 	r.peers = map[string]bool{}
 	r.judged = map[quota.Key]judgement{}
 	r.clerk = budget.NewClerk(budget.ClerkConfig{

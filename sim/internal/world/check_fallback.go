@@ -33,12 +33,27 @@ func (r *rounds) checkFallback(a *budget.Ask, v *budget.Verdict) {
 		w.observer.Bypassed(region.name, a.Entry(net))
 	case a.Need > 0 && !a.LocalFirst && !by.IsAlone:
 		part := d.Standing / quota.Tokens(d.Agents)
-		by.Excused = max(0, min(net, part-r.inOutage[a.Key]))
-		r.inOutage[a.Key] += net
+		spent := r.inOutage[a.Key].inWindowOf(a)
+		by.Excused = max(0, min(net, part-spent))
+		r.inOutage[a.Key] = spentFromMemory{tokens: spent + net, lastAt: a.Made}
 		w.tolerances.Apply(tolerance.WithoutStore, a.Key)
 		w.observer.MayRespend([]budget.Entry{a.Entry(by.Excused)})
 	}
 	region.lines.seen.TookAlone(by, a, v)
+}
+
+// spentFromMemory is what an agent has admitted of a key in one outage.
+type spentFromMemory struct {
+	tokens quota.Tokens
+	lastAt quota.Micros
+}
+
+// inWindowOf returns the tokens, or 0 if no window can hold both an ask and any of them.
+func (s spentFromMemory) inWindowOf(a *budget.Ask) quota.Tokens {
+	if a.Expires > 0 && a.Made-s.lastAt >= a.Expires {
+		return 0
+	}
+	return s.tokens
 }
 
 // presentRules returns the agent's rules, or nil if they are from before a restore.

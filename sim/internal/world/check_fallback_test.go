@@ -102,3 +102,20 @@ descriptors:
 		}
 	}
 }
+
+func TestChargesInMemoryUseUpAnAgentsPartForOneWindow(t *testing.T) {
+	const day = 24 * 3600 * quota.Second
+	spent := spentFromMemory{tokens: 12 * quota.Token, lastAt: day}
+	for reason, tt := range map[string]struct {
+		ask  budget.Ask
+		want quota.Tokens
+	}{
+		"within the window":      {budget.Ask{Made: 2*day - 1, Expires: day}, spent.tokens},
+		"a window later":         {budget.Ask{Made: 2 * day, Expires: day}, 0},
+		"a bucket has no window": {budget.Ask{Made: 9 * day}, spent.tokens},
+	} {
+		if have := spent.inWindowOf(&tt.ask); have != tt.want {
+			t.Errorf("%s: have %v, want %v", reason, have, tt.want)
+		}
+	}
+}
