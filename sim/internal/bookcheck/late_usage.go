@@ -1,6 +1,8 @@
 package bookcheck
 
 import (
+	"math"
+
 	"github.com/quorate/quorate/coordinator/budget"
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/coordinator/rules"
@@ -27,6 +29,7 @@ func (h *history) notePeriodEnd(now quota.Micros) {
 		return
 	}
 	h.closed = closedPeriod{Window: h.period, span: h.span}
+	h.covered = 0
 	if h.carriedAt < h.period.Start-tolerance.BooksClock {
 		h.closed.used = h.lenient.used()
 	}
@@ -50,6 +53,22 @@ func (h *history) cover(e budget.Entry) quota.Tokens {
 	covered := min(e.Net, left)
 	last.used += covered
 	return covered
+}
+
+// refundCovered lets unmatched refunds of the running period free later usage, as far as they can have cancelled covered
+// charges. A refund without a reservation does not say which charge it is for, so it frees quota for as long as the
+// period has other usage.
+func (h *history) refundCovered() {
+	for i := range h.unmatchedRefunds {
+		refund := &h.unmatchedRefunds[i]
+		if refund.made < h.period.Start {
+			continue
+		}
+		most := min(refund.tokens, float64(h.covered))
+		freed := most - h.lenient.free(most, math.MaxInt64)
+		refund.tokens -= freed
+		h.covered -= quota.Tokens(freed)
+	}
 }
 
 // periodsIn returns how many periods can overlap the time before the start of one. Months differ in length, and so do

@@ -9,16 +9,43 @@ import (
 	"github.com/quorate/quorate/sim/internal/tolerance"
 )
 
-func TestLateUsageIsExemptOnlyAsFarAsItsPeriodHadSomeLeft(t *testing.T) {
-	const (
-		day  = 24 * 3600 * quota.Second
-		text = "{domain: shop, descriptors: [{key: user, rate_limit: " +
-			"{unit: day, requests_per_unit: 100, quota: {algorithm: fixed_window, enforcement: local_first}}}]}"
-	)
+// dailyAccount is a key with a local-first budget of 100 a day, from a Monday's noon on.
+type dailyAccount struct {
+	*Checker
+	now quota.Micros
+}
+
+const wholeDay = 24 * 3600 * quota.Second
+
+func newDailyAccount(t *testing.T) *dailyAccount {
+	t.Helper()
+	const text = "{domain: shop, descriptors: [{key: user, rate_limit: " +
+		"{unit: day, requests_per_unit: 100, quota: {algorithm: fixed_window, enforcement: local_first}}}]}"
 	set, err := rules.Parse([]quota.Source{{Name: "shop.yaml", Text: text}})
 	if err != nil {
 		t.Fatal(err)
 	}
+	a := &dailyAccount{now: someNoon}
+	a.Checker = New(Config{
+		Wall:    func() quota.Micros { return a.now },
+		Violate: func(string, string, ...any) {}, // no store has charged the entries
+		Ignores: func(quota.Key) bool { return false },
+		Log:     tolerance.NewLog(),
+		Plans:   noPlans,
+		Version: func() quota.ClusterVersion { return quota.NewestVersion },
+	})
+	a.Posted(&budget.Posting{Now: a.now}, 0, false)
+	a.Edited(set, false)
+	return a
+}
+
+func (a *dailyAccount) post(tokens int64, made quota.Micros) {
+	entries := []budget.Entry{{Key: ann, Net: quota.Tokens(tokens) * quota.Token, Made: made}}
+	bookings := []budget.Booking{{Shard: budget.ShardOf(ann), ID: 1, Entries: entries}}
+	a.Posted(&budget.Posting{Now: a.now, Region: "eu", Bookings: bookings}, budget.All, false)
+}
+
+func TestLateUsageIsExemptOnlyAsFarAsItsPeriodHadSomeLeft(t *testing.T) {
 	for name, tc := range map[string]struct {
 		// Monday's usage is booked in time. The late entries are booked on Tuesday, and begin age before Monday's.
 		monday   int64
@@ -30,31 +57,34 @@ func TestLateUsageIsExemptOnlyAsFarAsItsPeriodHadSomeLeft(t *testing.T) {
 		"Monday covers a part":    {monday: 70, late: []int64{50}, mostLeft: 80},
 		"Monday covers it once":   {monday: 70, late: []int64{30, 30}, mostLeft: 70},
 		"a refund has freed some": {monday: 70, late: []int64{-10, 50}, mostLeft: 100},
-		"Sunday covers its limit": {monday: 70, late: []int64{150}, age: day, mostLeft: 80},
+		"Sunday covers its limit": {monday: 70, late: []int64{150}, age: wholeDay, mostLeft: 80},
 	} {
-		now := someNoon
-		c := New(Config{
-			Wall:    func() quota.Micros { return now },
-			Violate: func(string, string, ...any) {}, // no store has charged the entries
-			Ignores: func(quota.Key) bool { return false },
-			Log:     tolerance.NewLog(),
-			Plans:   noPlans,
-			Version: func() quota.ClusterVersion { return quota.NewestVersion },
-		})
-		book := func(tokens int64, made quota.Micros) {
-			entries := []budget.Entry{{Key: ann, Net: quota.Tokens(tokens) * quota.Token, Made: made}}
-			bookings := []budget.Booking{{Shard: budget.ShardOf(ann), ID: 1, Entries: entries}}
-			c.Posted(&budget.Posting{Now: now, Region: "eu", Bookings: bookings}, budget.All, false)
-		}
-		c.Posted(&budget.Posting{Now: now}, 0, false)
-		c.Edited(set, false)
-		book(tc.monday, someNoon)
-		now += day
+		c := newDailyAccount(t)
+		c.post(tc.monday, someNoon)
+		c.now += wholeDay
 		for _, tokens := range tc.late {
-			book(tokens, someNoon-tc.age)
+			c.post(tokens, someNoon-tc.age)
 		}
 		if _, most := c.Left(ann, quota.Whole(100)); most != quota.Whole(tc.mostLeft) {
 			t.Errorf("%s: at most %v are left on Tuesday, want %d", name, most, tc.mostLeft)
+		}
+	}
+}
+
+// Tuesday is billed for 9 of its own, and perhaps for late usage that Monday covers. A refund of 20 exceeds both.
+func TestARefundFreesLaterUsageOnlyAsFarAsItCancelsCoveredCharges(t *testing.T) {
+	for late, mostLeft := range map[int64]uint64{0: 95, 2: 97} {
+		c := newDailyAccount(t)
+		c.post(50, someNoon)
+		c.now += wholeDay
+		c.post(late, someNoon)
+		c.post(9, c.now)
+		c.post(-20, c.now)
+		c.now += 10 * quota.Second
+		c.post(4, c.now)
+		c.post(1, c.now)
+		if _, most := c.Left(ann, quota.Whole(100)); most != quota.Whole(mostLeft) {
+			t.Errorf("with %d late: at most %v are left, want %d", late, most, mostLeft)
 		}
 	}
 }
