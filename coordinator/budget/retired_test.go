@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/rules"
 )
 
 func planCounted(counter string) string {
@@ -138,6 +139,36 @@ func TestTermsLeaveAfterARestoreAlthoughAnotherLeaderAnswersTheFirstBatch(t *tes
 	w.elect()
 	us.cut = false
 	w.pass(10 * quota.Second)
+	if have := w.regionsWithHint(old); len(have) > 0 {
+		t.Errorf("%v still have the old terms", have)
+	}
+}
+
+// The retry of that answer is built while us needs the hints of old keys, but its batch has already retired them.
+func TestTermsLeaveAfterARestoreAlthoughAnEditFollowsALostAnswer(t *testing.T) {
+	w, old := newRestoredWorld(t)
+	oldRules := w.cfg.Rules
+	w.eraseIn(domainOf(old), "user=bob") // so the first answer replaces all hints
+	w.site("eu").cut = true              // so the log keeps the retired key
+	w.edit(planCounted("new, was: old"))
+	w.pass(5 * quota.Second)
+	w.books.remove(old)
+	us := w.site("us")
+	us.round = nil
+	us.clerk.Nudge(All)
+	us.lastRound(false)
+
+	w.cfg.Older = []*rules.Set{oldRules}
+	w.follow()
+	if !w.books.needsOldHints(w.books.region("us")) {
+		t.Fatal("us needs no hints of old keys")
+	}
+	us.cut = false
+	w.pass(10 * quota.Second)
+	w.site("eu").cut = false
+	w.cfg.Older = nil
+	w.follow()
+	w.pass(25 * quota.Second)
 	if have := w.regionsWithHint(old); len(have) > 0 {
 		t.Errorf("%v still have the old terms", have)
 	}
