@@ -3,6 +3,7 @@ package world
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"slices"
 
 	"github.com/quorate/quorate/coordinator/quota"
@@ -140,7 +141,7 @@ func (r *region) excuseLostWrites() {
 	lost := r.unreplicated
 	now := w.loop.Now()
 	w.rates.StoreLost(r.number)
-	for _, k := range w.rates.Keys() {
+	for _, k := range slices.Sorted(maps.Keys(lost.spent)) {
 		tokens := lost.spent[k]
 		if lost.lent[k] {
 			tokens += r.shareUnder(w.truth.Current(), k).Rate.In(now - lost.since + lostLoanLife).Tokens

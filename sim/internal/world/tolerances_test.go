@@ -92,6 +92,19 @@ func TestAFailoverWithoutCountersForgivesTheDebtOfTheOldStore(t *testing.T) {
 	}
 }
 
+// The region has surrendered its share of a key that no request has been admitted for.
+func TestALaggingReplicaExcusesAKeyBeforeItsFirstAdmission(t *testing.T) {
+	w := begun(t, nearby("unit: hour, requests_per_unit: 100", 2, 1))
+	eu := w.region("eu")
+	k := w.keys[0].key + "-new"
+	eu.replicate()
+	eu.unreplicated.noteSpent(k, 45*quota.Token)
+	eu.failOver(laggingReplica)
+	if have, _ := w.rates.Headroom(k); have < 145*quota.Token || have >= 146*quota.Token {
+		t.Errorf("%v tokens may exist, want the limit and the 45 that were lost", have)
+	}
+}
+
 func TestUseFromMemoryBesideTheStoreNeedsAStoreFailure(t *testing.T) {
 	w := begun(t, nearby("unit: minute, requests_per_unit: 100", 2, 2))
 	eu := w.region("eu")
