@@ -5,6 +5,7 @@ import (
 
 	"github.com/quorate/quorate/coordinator/budget"
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/rules"
 )
 
 func TestARefundMayWaitIfItsWindowMayHaveFreedAll(t *testing.T) {
@@ -43,5 +44,30 @@ func TestAChargeFromAFastClockLeavesAnOlderRefundToItsOwnCharge(t *testing.T) {
 	}
 	if have := h.lenient.used(); have != 42 {
 		t.Errorf("at least %d are used, want 42", have)
+	}
+}
+
+// The account's last period is from before it became a bucket, and ends at midnight.
+func TestAPeriodThatEndsWithoutARuleMayFreeABucket(t *testing.T) {
+	edit := func(c *dailyAccount, descriptor string) {
+		set, err := rules.Parse([]quota.Source{{Name: "shop.yaml", Text: "{domain: shop, descriptors: [" + descriptor + "]}"}})
+		if err != nil {
+			t.Fatal(err)
+		}
+		c.Posted(&budget.Posting{Now: c.now}, 0, false)
+		c.Edited(set, false)
+	}
+	const bucket = "{key: user, rate_limit: {unit: day, requests_per_unit: 100, quota: {algorithm: token_bucket}}}"
+	const untilMidnight = wholeDay - someNoon%wholeDay
+	for absence, mayBeFree := range map[quota.Micros]bool{untilMidnight - 1: false, untilMidnight: true} {
+		c := newDailyAccount(t)
+		c.post(90, someNoon)
+		edit(c, bucket)
+		edit(c, "{key: other}")
+		c.now += absence
+		edit(c, bucket)
+		if _, most := c.Left(ann, quota.Whole(100)); (most >= quota.Whole(100)) != mayBeFree {
+			t.Errorf("after %v without a rule, at most %v are left", absence.Duration(), most)
+		}
 	}
 }
