@@ -62,6 +62,7 @@ func (c *Company) reconcile(books *budget.Books) {
 		}
 		c.exportMeter(books, cust.meter)
 		c.noteMove(books, cust)
+		c.noteForgottenNames(books, cust)
 		c.noteDeadlines(cust)
 	}
 	c.logAbandoned()
@@ -181,6 +182,19 @@ func (c *Company) noteMove(books *budget.Books, cust *customer) {
 	default:
 		c.report.Count("customers held to one limit under two names")
 		cust.Rename(string(from[0]), string(to[0]))
+	}
+}
+
+// noteForgottenNames tells the reconciler if an edit has stranded a renamed account. The books then reserve nothing for
+// the allowances under its former names.
+func (c *Company) noteForgottenNames(books *budget.Books, cust *customer) {
+	if !c.rules.stranded {
+		return
+	}
+	for _, key := range cust.counts {
+		if cust.ForgetFormerNames(string(key), statementOf(books.Usage(key))) {
+			c.tolerances.Apply(tolerance.ForgottenName, cust.key())
+		}
 	}
 }
 
