@@ -50,7 +50,8 @@ func TestAChargeFromAFastClockLeavesAnOlderRefundToItsOwnCharge(t *testing.T) {
 // The account's last period is from before it became a bucket, and ends at midnight.
 func TestAPeriodThatEndsWithoutARuleMayFreeABucket(t *testing.T) {
 	edit := func(c *dailyAccount, descriptor string) {
-		set, err := rules.Parse([]quota.Source{{Name: "shop.yaml", Text: "{domain: shop, descriptors: [" + descriptor + "]}"}})
+		text := "{domain: shop, descriptors: [" + descriptor + "]}"
+		set, err := rules.Parse([]quota.Source{{Name: "shop.yaml", Text: text}})
 		if err != nil {
 			t.Fatal(err)
 		}
