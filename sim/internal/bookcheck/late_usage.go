@@ -56,8 +56,8 @@ func (h *history) cover(e budget.Entry) quota.Tokens {
 }
 
 // refundCovered lets unmatched refunds of the running period free later usage, as far as they can have cancelled
-// covered charges. A refund without a reservation does not say which charge it is for, so it frees quota for as long as the
-// period has other usage.
+// covered charges. A refund without a reservation does not say which charge it is for, so it frees quota for as long
+// as the period has other usage.
 func (h *history) refundCovered() {
 	for i := range h.unmatchedRefunds {
 		refund := &h.unmatchedRefunds[i]
