@@ -31,6 +31,8 @@ type account struct {
 	// unmatchedRefunds are refunds that matched no charge in lenient. They may offset charges made up to reach.
 	unmatchedRefunds []booking
 	reach            quota.Micros
+	// freedEarly is what such refunds have taken off other charges than the one being booked.
+	freedEarly float64
 	// covered is the late usage that the running period has billed, and that lenient lacks. See late_usage.go.
 	covered quota.Tokens
 	// period is the last fixed window. It closes at its end, even if the key has another algorithm by then.

@@ -47,28 +47,47 @@ func TestAChargeFromAFastClockLeavesAnOlderRefundToItsOwnCharge(t *testing.T) {
 	}
 }
 
+const dailyBucket = "{key: user, rate_limit: {unit: day, requests_per_unit: 100, quota: {algorithm: token_bucket}}}"
+
+// edit replaces the rules by one descriptor.
+func (a *dailyAccount) edit(t *testing.T, descriptor string) {
+	t.Helper()
+	text := "{domain: shop, descriptors: [" + descriptor + "]}"
+	set, err := rules.Parse([]quota.Source{{Name: "shop.yaml", Text: text}})
+	if err != nil {
+		t.Fatal(err)
+	}
+	a.Posted(&budget.Posting{Now: a.now}, 0, false)
+	a.Edited(set, false)
+}
+
 // The account's last period is from before it became a bucket, and ends at midnight.
 func TestAPeriodThatEndsWithoutARuleMayFreeABucket(t *testing.T) {
-	edit := func(c *dailyAccount, descriptor string) {
-		text := "{domain: shop, descriptors: [" + descriptor + "]}"
-		set, err := rules.Parse([]quota.Source{{Name: "shop.yaml", Text: text}})
-		if err != nil {
-			t.Fatal(err)
-		}
-		c.Posted(&budget.Posting{Now: c.now}, 0, false)
-		c.Edited(set, false)
-	}
-	const bucket = "{key: user, rate_limit: {unit: day, requests_per_unit: 100, quota: {algorithm: token_bucket}}}"
 	const untilMidnight = wholeDay - someNoon%wholeDay
 	for absence, mayBeFree := range map[quota.Micros]bool{untilMidnight - 1: false, untilMidnight: true} {
 		c := newDailyAccount(t)
 		c.post(90, someNoon)
-		edit(c, bucket)
-		edit(c, "{key: other}")
+		c.edit(t, dailyBucket)
+		c.edit(t, "{key: other}")
 		c.now += absence
-		edit(c, bucket)
+		c.edit(t, dailyBucket)
 		if _, most := c.Left(ann, quota.Whole(100)); (most >= quota.Whole(100)) != mayBeFree {
 			t.Errorf("after %v without a rule, at most %v are left", absence.Duration(), most)
 		}
+	}
+}
+
+// The books keep the 5, which refill, and take the whole refund off the late charges.
+func TestAWaitingRefundMayOutlastTheRefillOfALaterCharge(t *testing.T) {
+	c := newDailyAccount(t)
+	c.post(0, someNoon) // it gets a period
+	c.edit(t, dailyBucket)
+	c.post(-9, someNoon-2)
+	c.post(5, someNoon+1)
+	c.post(2, someNoon-3)
+	c.now += wholeDay / 10
+	c.post(50, someNoon-3)
+	if _, most := c.Left(ann, quota.Whole(100)); most != quota.Whole(57)+rounding {
+		t.Errorf("at most %v are left, want 57", most)
 	}
 }
