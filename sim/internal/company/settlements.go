@@ -158,6 +158,8 @@ func (c *Company) refundUnnamed(s sale, actual uint64) {
 		case reply.OK && reply.Decision.Statuses[0].Rule != nil:
 			cust.RefundUnnamed(unnamed)
 			s.noteOwed(cmp.Or(reply.Decision.Charges.At, a.Wall()), adds)
+		case reply.OK && s.isFinal && c.wasStranded: // a call of the store before the edit may have charged the meter
+			c.lose(cust.meter, adds.meter, tolerance.StrandedInvoice)
 		case !reply.AgentExited: // it was refused, or no rule counts it
 			cust.owe(amounts{meter: -adds.meter})
 		}
