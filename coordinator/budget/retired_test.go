@@ -123,8 +123,9 @@ func TestTermsLeaveARegionThatWasAwayRightAfterARestore(t *testing.T) {
 	}
 }
 
-func TestTermsLeaveAfterARestoreAlthoughAnotherLeaderAnswersTheFirstBatch(t *testing.T) {
-	w, old := newRestoredWorld(t)
+// renameAndLoseFirstAnswer retires a key in a restored world. Then us has its first batch booked, and gets no answer.
+func (w *world) renameAndLoseFirstAnswer(old quota.Key) *site {
+	w.t.Helper()
 	w.edit(planCounted("new, was: old"))
 	w.pass(5 * quota.Second)
 	w.books.remove(old)
@@ -133,8 +134,14 @@ func TestTermsLeaveAfterARestoreAlthoughAnotherLeaderAnswersTheFirstBatch(t *tes
 	us.clerk.Nudge(All)
 	us.lastRound(false)
 	if w.books.region("us").lines[ShardOf(old)].at == 0 {
-		t.Fatal("the first batch is not booked")
+		w.t.Fatal("the first batch is not booked")
 	}
+	return us
+}
+
+func TestTermsLeaveAfterARestoreAlthoughAnotherLeaderAnswersTheFirstBatch(t *testing.T) {
+	w, old := newRestoredWorld(t)
+	us := w.renameAndLoseFirstAnswer(old)
 
 	w.elect()
 	us.cut = false
@@ -144,19 +151,13 @@ func TestTermsLeaveAfterARestoreAlthoughAnotherLeaderAnswersTheFirstBatch(t *tes
 	}
 }
 
-// The retry of that answer is built while us needs the hints of old keys, but its batch has already retired them.
+// The retry of the answer is built while us needs the hints of old keys, but its batch has already retired them.
 func TestTermsLeaveAfterARestoreAlthoughAnEditFollowsALostAnswer(t *testing.T) {
 	w, old := newRestoredWorld(t)
 	oldRules := w.cfg.Rules
 	w.eraseIn(domainOf(old), "user=bob") // so the first answer replaces all hints
 	w.site("eu").cut = true              // so the log keeps the retired key
-	w.edit(planCounted("new, was: old"))
-	w.pass(5 * quota.Second)
-	w.books.remove(old)
-	us := w.site("us")
-	us.round = nil
-	us.clerk.Nudge(All)
-	us.lastRound(false)
+	us := w.renameAndLoseFirstAnswer(old)
 
 	w.cfg.Older = []*rules.Set{oldRules}
 	w.follow()
