@@ -5,7 +5,6 @@ import (
 
 	"github.com/quorate/quorate/coordinator/budget"
 	"github.com/quorate/quorate/coordinator/quota"
-	"github.com/quorate/quorate/coordinator/rules"
 )
 
 func TestARefundMayWaitIfItsWindowMayHaveFreedAll(t *testing.T) {
@@ -48,18 +47,6 @@ func TestAChargeFromAFastClockLeavesAnOlderRefundToItsOwnCharge(t *testing.T) {
 }
 
 const dailyBucket = "{key: user, rate_limit: {unit: day, requests_per_unit: 100, quota: {algorithm: token_bucket}}}"
-
-// edit replaces the rules by one descriptor.
-func (a *dailyAccount) edit(t *testing.T, descriptor string) {
-	t.Helper()
-	text := "{domain: shop, descriptors: [" + descriptor + "]}"
-	set, err := rules.Parse([]quota.Source{{Name: "shop.yaml", Text: text}})
-	if err != nil {
-		t.Fatal(err)
-	}
-	a.Posted(&budget.Posting{Now: a.now}, 0, false)
-	a.Edited(set, false)
-}
 
 // The account's last period is from before it became a bucket, and ends at midnight.
 func TestAPeriodThatEndsWithoutARuleMayFreeABucket(t *testing.T) {

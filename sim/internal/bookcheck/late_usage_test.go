@@ -19,12 +19,6 @@ const wholeDay = 24 * 3600 * quota.Second
 
 func newDailyAccount(t *testing.T) *dailyAccount {
 	t.Helper()
-	const text = "{domain: shop, descriptors: [{key: user, rate_limit: " +
-		"{unit: day, requests_per_unit: 100, quota: {algorithm: fixed_window, enforcement: local_first}}}]}"
-	set, err := rules.Parse([]quota.Source{{Name: "shop.yaml", Text: text}})
-	if err != nil {
-		t.Fatal(err)
-	}
 	a := &dailyAccount{now: someNoon}
 	a.Checker = New(Config{
 		Wall:    func() quota.Micros { return a.now },
@@ -34,9 +28,21 @@ func newDailyAccount(t *testing.T) *dailyAccount {
 		Plans:   noPlans,
 		Version: func() quota.ClusterVersion { return quota.NewestVersion },
 	})
+	a.edit(t, "{key: user, rate_limit: "+
+		"{unit: day, requests_per_unit: 100, quota: {algorithm: fixed_window, enforcement: local_first}}}")
+	return a
+}
+
+// edit replaces the rules by one descriptor.
+func (a *dailyAccount) edit(t *testing.T, descriptor string) {
+	t.Helper()
+	text := "{domain: shop, descriptors: [" + descriptor + "]}"
+	set, err := rules.Parse([]quota.Source{{Name: "shop.yaml", Text: text}})
+	if err != nil {
+		t.Fatal(err)
+	}
 	a.Posted(&budget.Posting{Now: a.now}, 0, false)
 	a.Edited(set, false)
-	return a
 }
 
 func (a *dailyAccount) post(tokens int64, made quota.Micros) {

@@ -273,9 +273,9 @@ func (cust *Customer) Move(from, to string, s Statement) {
 
 // ForgetFormerNames records that an edit has stranded a key's account. If the key was renamed, that rename becomes a
 // Move, and the result is true.
-func (cust *Customer) ForgetFormerNames(key string, s Statement) (hadAny bool) {
-	first, hadAny := cust.firstKey[key]
-	if !hadAny || first == key {
+func (cust *Customer) ForgetFormerNames(key string, s Statement) bool {
+	first := cust.tallyOf(key, "").key
+	if first == key {
 		return false
 	}
 	cust.Move(first, key, s)
