@@ -3,9 +3,12 @@ package redisbucket
 import (
 	"errors"
 	"fmt"
+	"math/rand/v2"
 	"reflect"
 	"slices"
 	"testing"
+
+	"github.com/sony/gobreaker/v2"
 
 	"github.com/quorate/quorate/coordinator/budget"
 	"github.com/quorate/quorate/coordinator/quota"
@@ -106,6 +109,82 @@ func TestAReceiptClaimsNoRefundThatWasRefused(t *testing.T) {
 	lost, _ := s.Take(t.Context(), both(st, ask("all", 0, tenADay), budget.Ask{Key: "ann", Cost: -7, Made: 1}))
 	if net, err := chargedBy(t, lost); !errors.Is(err, budget.ErrUnknown) {
 		t.Errorf("a line without a table has refunded %v, %v; want a doubt", net, err)
+	}
+}
+
+func TestUsageIsHandedOverIfItsFlushWasNeverSent(t *testing.T) {
+	t.Parallel()
+	r := redistest.Run(t)
+	killDuringARound(t, openAt(t, r.URL(), nil), r)
+}
+
+func TestUsageIsHandedOverIfItsFlushToAClusterWasNeverSent(t *testing.T) {
+	t.Parallel()
+	c := redistest.RunCluster(t, 1, false)
+	killDuringARound(t, openAt(t, c.URL(), nil), c.Nodes[0])
+}
+
+// killDuringARound checks that an agent hands over what it admits between the death of Redis and the end of a round.
+// A copy would be billed only when Redis is back, and the agent's successor would admit that usage again.
+func killDuringARound(t *testing.T, s *Store, server *redistest.Server) {
+	t.Helper()
+	connected(t, s)
+	giveTables(t, s.Budgets(), 100)
+	clerk := budget.NewClerk(budget.ClerkConfig{
+		Store: s.Budgets(), Agents: func() int { return 1 }, Rand: rand.Uint64, Wake: func() {},
+		Version: func() quota.ClusterVersion { return quota.NewestVersion },
+	})
+	round, err := clerk.Begin(t.Context(), 0)
+	if err := errors.Join(err, server.Kill()); err != nil {
+		t.Fatal(err)
+	}
+	awaitRefusedConnection(t, s)
+	a := spend("ann", 7)
+	a.Limit = 100
+	a.Fallback = budget.Fallback{LocalFirst: true, Standing: 100}
+	if o := clerk.Alone(0, []budget.Ask{a}, true)[0]; !o.Fits {
+		t.Fatalf("the fallback denies: %+v", o)
+	}
+	_ = clerk.End(t.Context(), 0, &round, nil)
+
+	last, _ := clerk.Begin(t.Context(), 0)
+	clerk.HandOver(0, &last)
+	if len(last.Copies) > 0 || len(last.Handed) != 1 || last.Handed[0].Entries[0].Net != 7 {
+		t.Errorf("have the handover %+v and the copies %+v, want 7 and no copy", last.Handed, last.Copies)
+	}
+}
+
+// awaitRefusedConnection waits until the store has no connection left to its dead server.
+func awaitRefusedConnection(t *testing.T, s *Store) {
+	t.Helper()
+	repeat(t, func() error {
+		_, err := s.Budgets().Take(t.Context(), []budget.Ask{spend("ann", 1)})
+		if unreachable(err) || errors.Is(err, gobreaker.ErrOpenState) {
+			return nil
+		}
+		return err
+	})
+}
+
+func TestAFlushWithoutAnAnswerIsNotTakenForRefused(t *testing.T) {
+	t.Parallel()
+	p := newProxy(t, redistest.Run(t).Addr())
+	s := openAt(t, p.url(), nil)
+	giveTables(t, s.Budgets(), 100)
+	flush := func(number uint64) ([]uint64, error) {
+		f := budget.Flush{Ticket: budget.Ticket{Series: 42, Number: number}, Shard: budget.ShardOf("ann"), Position: 2,
+			Entries: []budget.Entry{{Key: "ann", Net: 7}}}
+		return s.budgets.Flush(t.Context(), []budget.Flush{f})
+	}
+	if positions, err := flush(1); err != nil || positions[0] != 2 {
+		t.Fatalf("have %v, %v; want the position 2", positions, err)
+	}
+	p.cut.Store(1)
+	if positions, err := flush(2); err == nil {
+		t.Errorf("have %v, want an error, because Redis has added the flush", positions)
+	}
+	if have := book(t, s.Budgets())["ann"]; have != 14 {
+		t.Errorf("Redis has %d, want 14", have)
 	}
 }
 
