@@ -125,7 +125,7 @@ func TestUsageIsHandedOverIfItsFlushToAClusterWasNeverSent(t *testing.T) {
 }
 
 // killDuringARound checks that an agent hands over what it admits between the death of Redis and the end of a round.
-// A copy would be billed only when Redis is back, and the agent's successor would admit that usage again.
+// A copy would be billed only when Redis is back.
 func killDuringARound(t *testing.T, s *Store, server *redistest.Server) {
 	t.Helper()
 	connected(t, s)
