@@ -22,10 +22,10 @@ import (
 
 var (
 	recordSeeds = flag.String("record", "", "record the Raft logs of these seeds, separated by commas")
-	recordDir   = flag.String("record-dir", "../../../coordinator/fsm/testdata/logs", "where recorded logs are written")
+	recordDir   = flag.String("record-dir", "../../../coordinator/ledger/testdata/logs", "where to write the logs")
 )
 
-// recordedLog and recordedEntry are the file format that coordinator/fsm/recorded_test.go describes and reads.
+// recordedLog and recordedEntry are the file format that coordinator/ledger/recorded_test.go describes and reads.
 type recordedLog struct {
 	Entries []recordedEntry
 	Hash    []byte
@@ -37,7 +37,7 @@ type recordedEntry struct {
 	Hash  uint16
 }
 
-// TestRecordLogs adds the logs of some seeds to those that package fsm replays.
+// TestRecordLogs adds the logs of some seeds to those that package ledger replays.
 func TestRecordLogs(t *testing.T) {
 	if *recordSeeds == "" {
 		t.Skip("it records Raft logs, with -record SEED,SEED")

@@ -1,4 +1,4 @@
-package fsm
+package ledger_test
 
 import (
 	"bytes"
@@ -7,7 +7,6 @@ import (
 	"encoding/binary"
 	"encoding/gob"
 	"fmt"
-	"io"
 	"os"
 	"path/filepath"
 	"slices"
@@ -16,13 +15,14 @@ import (
 
 	"github.com/hashicorp/raft"
 
+	"github.com/quorate/quorate/coordinator/fsm"
 	"github.com/quorate/quorate/coordinator/ledger"
 )
 
 // testdata/logs has Raft logs that simulations of a release have written, at every cluster version. They keep the
 // meaning of stored entries fixed, also of those that no leader writes any more. A file's name begins with the version
 // at which its log begins, and a second version is the one to which it is upgraded midway. The files tests-*
-// have the entries that tests of package ledger applied in release 0.12.0, for edits that no simulation makes.
+// have the entries that tests of this package applied in release 0.12.0, for edits that no simulation makes.
 //
 // A recording is never written again. If it replays to another state, so does a user's data directory: fix the code.
 // A release adds its own with this command, and appends the lines that it prints to SHA256SUMS:
@@ -68,7 +68,7 @@ func TestEveryRecordingHasAChecksum(t *testing.T) {
 // replay applies a log. Before an upgrade and at the end, it goes on from a snapshot, as a restarted node does.
 func replay(t *testing.T, log recordedLog) {
 	t.Helper()
-	f := NewStopping(func(err error) { t.Fatal(err) })
+	f := fsm.NewStopping(func(err error) { t.Fatal(err) })
 	for _, e := range log.Entries {
 		if upgrades(t, e) {
 			f = restarted(t, f)
@@ -76,7 +76,7 @@ func replay(t *testing.T, log recordedLog) {
 		f.Apply(&raft.Log{Index: e.Index, Data: e.Data})
 		hash := f.Last().Hash
 		if have := binary.BigEndian.Uint16(hash[:]); have != e.Hash {
-			batch, _ := Decode(e.Data)
+			batch, _ := fsm.Decode(e.Data)
 			t.Fatalf("after entry %d, the hash begins with %04x, want %04x: %+v", e.Index, have, e.Hash, batch)
 		}
 	}
@@ -87,7 +87,7 @@ func replay(t *testing.T, log recordedLog) {
 
 func upgrades(t *testing.T, e recordedEntry) bool {
 	t.Helper()
-	batch, err := Decode(e.Data)
+	batch, err := fsm.Decode(e.Data)
 	if err != nil {
 		t.Fatalf("entry %d: %v", e.Index, err)
 	}
@@ -98,10 +98,18 @@ func upgrades(t *testing.T, e recordedEntry) bool {
 }
 
 // restarted returns a new FSM with a snapshot of f.
-func restarted(t *testing.T, f *FSM) *FSM {
+func restarted(t *testing.T, f *fsm.FSM) *fsm.FSM {
 	t.Helper()
-	restored := NewStopping(func(err error) { t.Fatal(err) })
-	if err := restored.Restore(io.NopCloser(bytes.NewReader(persisted(t, f)))); err != nil {
+	snapshot, err := f.Snapshot()
+	if err != nil {
+		t.Fatal(err)
+	}
+	var stored memorySink
+	if err := snapshot.Persist(&stored); err != nil {
+		t.Fatal(err)
+	}
+	restored := fsm.NewStopping(func(err error) { t.Fatal(err) })
+	if err := restored.Restore(&stored); err != nil {
 		t.Fatalf("after entry %d: %v", f.Last().Index, err)
 	}
 	if have, want := restored.Last(), f.Last(); have != want {
@@ -109,6 +117,12 @@ func restarted(t *testing.T, f *FSM) *FSM {
 	}
 	return restored
 }
+
+type memorySink struct{ bytes.Buffer }
+
+func (*memorySink) ID() string    { return "" }
+func (*memorySink) Cancel() error { return nil }
+func (*memorySink) Close() error  { return nil }
 
 // recordedChecksums returns the SHA-256 of each recording, by the name of its file.
 func recordedChecksums(t *testing.T) map[string]string {
