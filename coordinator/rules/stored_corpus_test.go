@@ -25,6 +25,7 @@ var releases = map[string]string{
 	"1a2c9c2d": "cf4d9fa49f96630098499057a38fe35e1a9a9de4e55241bdfb05740c8d149a0b",
 	"d24fc721": "931293d875e86f0b585600198dac14212c44efa76a42453bc6a4387216d34345",
 	"1e72dec5": "6540ccd339924e144c48866c56a365b847ce1a19ef7eb5dfff24e1e9a8355d88",
+	"99cd2b25": "21348d4d8ef27ff51485f9d9b6491a89be5e0decd85ff63e7217fdf50e2a423b",
 }
 
 // corpus returns a release's documents and their recorded parse result.
