@@ -44,7 +44,7 @@ func (n *Node) adminServer(page http.Handler) *http.Server {
 // names of people or addresses. With TLS only those may see them who have a certificate, and this port asks for
 // none.
 func (n *Node) console() (page http.Handler, stop func()) {
-	if n.cfg.ServerTLS != nil || n.cfg.GRPCTLS != nil {
+	if n.cfg.ServerTLS != nil {
 		return http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
 			http.Error(w, "This cluster uses certificates. Run `quoratectl console` with your certificate to open this page.",
 				http.StatusForbidden)

@@ -111,23 +111,6 @@ type Config struct {
 	Registerer prometheus.Registerer
 	// Version is reported in quorate_build_info and in the status.
 	Version string
-
-	// RulesDir is a directory of rule documents.
-	//
-	// Deprecated: Set Rules to a rulefiles.Dir.
-	RulesDir string
-	// RulesPoll is how often RulesDir is read without a sign of a change. Default 3 s.
-	//
-	// Deprecated: Set Rules to a rulefiles.Dir.
-	RulesPoll time.Duration
-	// RaftServerTLS and RaftClientTLS, both or neither, secure RaftAddr with certificates that name no node.
-	//
-	// Deprecated: Use ServerTLS and ClientTLS, with which no node can pass for another.
-	RaftServerTLS, RaftClientTLS *tls.Config
-	// GRPCTLS secures GRPCAddr with certificates that name no role: every client that it accepts may do everything.
-	//
-	// Deprecated: Use ServerTLS and ClientTLS.
-	GRPCTLS *tls.Config
 }
 
 // ErrConfig means that a configuration cannot work; the text lists every problem.
@@ -183,7 +166,6 @@ func (c Config) Validate() error {
 		bad("raft: %w", err)
 	}
 	c.validateTLS(bad)
-	c.validateDeprecated(bad)
 	c.validateBilling(bad)
 	if c.Drain < 0 {
 		bad("drain: %s is negative", c.Drain)
@@ -295,7 +277,6 @@ func (c Config) withDefaults() Config {
 	if c.Version == "" {
 		c.Version = "unknown"
 	}
-	c.Rules = c.ruleSource()
 	return c
 }
 

@@ -70,8 +70,6 @@ type options struct {
 
 	Revoked string `key:"revoked_file" usage:"file of revoked identities (like operator/ann) or certificate serial numbers, one per line; reread without a restart"`
 
-	Deprecated deprecatedTLS
-
 	Heartbeat time.Duration `key:"raft_heartbeat" usage:"heartbeat timeout, after which a follower starts a leader election; above 2s, leases can expire during a failover"`
 	Apply     time.Duration `key:"raft_apply" usage:"commit timeout, after which the outcome of a change is unknown"`
 	Stall     time.Duration `key:"raft_stall" usage:"stop the node if a disk write or a commit takes longer (default: 5 times raft_heartbeat, at least 10s)"`
@@ -102,6 +100,7 @@ func command() *cobra.Command {
 	root.Example = "  quorate-coordinator --node c1 --data-dir /var/lib/quorate --initial-cluster c1=c1:7601,c2=c2:7601,c3=c3:7601 --regions us=1,eu=1\n" +
 		"  QUORATE_NODE=c1 quorate-coordinator --config coordinator.yaml"
 	s := settings.New(&o)
+	s.Refuse(settings.RemovedTLS("raft_tls", "grpc_tls"))
 	s.Attach(root)
 	root.RunE = func(c *cobra.Command, _ []string) error {
 		if err := s.Load(); err != nil {
@@ -146,7 +145,7 @@ func (o options) node(log *slog.Logger, revoked *identity.Revocations) (*coordin
 	if err != nil {
 		return nil, cli.Fail(cli.Usage, err, whatToDo)
 	}
-	if open := tlsfiles.Exposed(o.Deprecated.uncovered(o.RaftAddr, o.GRPCAddr)...); cfg.ServerTLS == nil && len(open) > 0 {
+	if open := tlsfiles.Exposed(o.RaftAddr, o.GRPCAddr); cfg.ServerTLS == nil && len(open) > 0 {
 		log.Warn("TLS is disabled: anyone who can reach these addresses can change all limits. "+
 			"Use certificates (quoratectl certs init), or listen on 127.0.0.1 only", "addresses", open)
 	}
@@ -184,7 +183,6 @@ func (o options) config(files *tlsfiles.Store, log *slog.Logger) (coordinator.Co
 	}
 	source, wrong := o.ruleSource(files)
 	cfg.Rules, cfg.Dialect, err = source, rules.Dialect(o.Dialect), errors.Join(err, wrong)
-	err = errors.Join(err, o.Deprecated.secure(&cfg, files))
 	cfg.Restore, wrong = o.backup(log)
 	err = errors.Join(err, wrong)
 	return cfg, errors.Join(err, cfg.Validate())

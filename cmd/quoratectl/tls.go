@@ -1,7 +1,6 @@
 package main
 
 import (
-	"crypto/tls"
 	"log/slog"
 	"time"
 
@@ -22,7 +21,7 @@ type tlsFiles struct {
 // credentials also returns when the certificates in the files expire.
 func (f tlsFiles) credentials() (credentials.TransportCredentials, map[string]time.Time, error) {
 	files := tlsfiles.New(slog.New(slog.DiscardHandler))
-	client, err := f.client(files)
+	_, client, err := files.Mutual(tlsfiles.Files(f))
 	if err != nil {
 		return nil, nil, cli.Fail(cli.Usage, err,
 			"Pass --tls-cert, --tls-key and --tls-ca, or set QUORATE_TLS_CERT, QUORATE_TLS_KEY and QUORATE_TLS_CA.")
@@ -31,15 +30,4 @@ func (f tlsFiles) credentials() (credentials.TransportCredentials, map[string]ti
 		return insecure.NewCredentials(), nil, nil
 	}
 	return credentials.NewTLS(client), files.Expiry(), nil
-}
-
-// client returns nil if no file is named. A CA alone, or with a certificate that has no identity, is for
-// coordinators with the settings grpc_tls_*.
-func (f tlsFiles) client(files *tlsfiles.Store) (*tls.Config, error) {
-	named := tlsfiles.Files(f)
-	if f.CA != "" && (f.Cert == "") == (f.Key == "") && !files.Identifies(named) {
-		return files.Anonymous(named)
-	}
-	_, client, err := files.Mutual(named)
-	return client, err
 }

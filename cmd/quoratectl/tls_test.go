@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"crypto/tls"
 	"errors"
-	"log/slog"
 	"net"
 	"os"
 	"path/filepath"
@@ -16,8 +15,6 @@ import (
 	"google.golang.org/grpc/credentials"
 
 	"github.com/quorate/quorate/cmd/internal/cli"
-	"github.com/quorate/quorate/cmd/internal/tlsfiles"
-	"github.com/quorate/quorate/cmd/internal/tlsfiles/tlsfilestest"
 	"github.com/quorate/quorate/coordinator/identity/identitytest"
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
@@ -41,7 +38,7 @@ func TestTLS(t *testing.T) {
 		{"both sides known to each other", []string{"--tls-ca", ca.Cert, "--tls-cert", cert, "--tls-key", key}, cli.OK, "rules version 3"},
 		{"a server of another CA", []string{"--tls-ca", foreign.Cert, "--tls-cert", cert, "--tls-key", key}, cli.Unavailable, "authentication handshake failed"},
 		{"no TLS", nil, cli.Unavailable, "also pass your certificate"},
-		{"no client certificate", []string{"--tls-ca", ca.Cert}, cli.Unavailable, "also pass your certificate"},
+		{"no client certificate", []string{"--tls-ca", ca.Cert}, cli.Usage, "Pass --tls-cert, --tls-key and --tls-ca"},
 		{"no CA", []string{"--tls-cert", cert, "--tls-key", key}, cli.Usage, "all three or none"},
 		{"half a pair", []string{"--tls-ca", ca.Cert, "--tls-cert", cert}, cli.Usage, "all three or none"},
 		{
@@ -53,7 +50,10 @@ func TestTLS(t *testing.T) {
 			"a certificate that has expired", []string{"--tls-ca", ca.Cert, "--tls-cert", expired + ".crt", "--tls-key",
 				expired + ".key"}, cli.Usage, "expired.crt expired on 20",
 		},
-		{"a certificate without a role", []string{"--tls-ca", ca.Cert, "--tls-cert", ca.Cert, "--tls-key", ca.Key}, cli.OK, "rules version 3"}, // this server asks for none
+		{
+			"a certificate without a role", []string{"--tls-ca", ca.Cert, "--tls-cert", ca.Cert, "--tls-key", ca.Key},
+			cli.Usage, "quoratectl certs issue",
+		},
 	} {
 		var out, stderr bytes.Buffer
 		args := append([]string{"rules", "get", "--timeout", "500ms", "--endpoints", address}, c.args...)
@@ -70,28 +70,23 @@ func TestTLS(t *testing.T) {
 	}
 }
 
-// Coordinators with the settings grpc_tls_* have certificates that name their hosts, and no identity.
-func TestTLSWithoutIdentities(t *testing.T) {
-	here, elsewhere := tlsfilestest.Anonymous(t, "127.0.0.1"), tlsfilestest.Anonymous(t, "127.0.0.2")
-	for _, c := range []struct {
-		name           string
-		server, client tlsfiles.Files
-		code           int
-		want           string
-	}{
-		{"mutual", here, here, cli.OK, "rules version 3"},
-		{"only the server has a certificate", tlsfiles.Files{Cert: here.Cert, Key: here.Key}, tlsfiles.Files{CA: here.CA}, cli.OK, "rules version 3"},
-		{"the certificate of another host", elsewhere, elsewhere, cli.Unavailable, "valid for 127.0.0.2"},
+func TestTLSVariablesWithoutAnIdentityStopTheCommand(t *testing.T) {
+	ca := identitytest.New(t)
+	for want, env := range map[string]map[string]string{
+		"set all three or none":  {"QUORATE_TLS_CA": ca.Cert},
+		"quoratectl certs issue": {"QUORATE_TLS_CA": ca.Cert, "QUORATE_TLS_CERT": ca.Cert, "QUORATE_TLS_KEY": ca.Key},
 	} {
-		secure, err := tlsfiles.New(slog.New(slog.DiscardHandler)).Server(c.server)
-		if err != nil {
-			t.Fatal(err)
-		}
-		var out, stderr bytes.Buffer
-		args := append([]string{"rules", "get", "--endpoints", serveTLS(t, secure)}, tlsfilestest.Flags("--tls", c.client)...)
-		if code := cli.Run(t.Context(), newRoot(), args, &out, &stderr); code != c.code || !strings.Contains(stderr.String(), c.want) {
-			t.Errorf("%s: have %d %s, want %d %s", c.name, code, stderr.String(), c.code, c.want)
-		}
+		t.Run(want, func(t *testing.T) {
+			for name, value := range env {
+				t.Setenv(name, value)
+			}
+			var out, stderr bytes.Buffer
+			args := []string{"rules", "get", "--endpoints", serveTLS(t, ca.Server("coordinator/n1"))}
+			code := cli.Run(t.Context(), newRoot(), args, &out, &stderr)
+			if code != cli.Usage || !strings.Contains(stderr.String(), want) {
+				t.Errorf("have %d %s", code, &stderr)
+			}
+		})
 	}
 }
 

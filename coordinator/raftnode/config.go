@@ -44,8 +44,6 @@ type Config struct {
 	// ServerTLS and ClientTLS, both or neither, make all connections mutual TLS. A node's certificate
 	// must name the node, see package identity.
 	ServerTLS, ClientTLS *tls.Config
-	// AnonymousTLS says that certificates name no node: each one that ServerTLS accepts is good for any.
-	AnonymousTLS bool
 	// Revoked lists the certificates of nodes that are refused, also on open connections.
 	Revoked *identity.Revocations
 	// Dial opens a connection to another node. The default uses TCP and resolves the name at

@@ -217,7 +217,7 @@ func (s *stream) objection(h, mine hello, peer *tls.Conn) string {
 	if own := string(memberID(mine.Node, mine.Directory)); h.Purpose == purposeRaft && h.For != own {
 		return fmt.Sprintf("this is not member %s, but %s", h.For, own)
 	}
-	if peer != nil && !s.cfg.AnonymousTLS {
+	if peer != nil {
 		return s.impostor(h.Node, peer.ConnectionState())
 	}
 	return ""

@@ -23,8 +23,7 @@
 // key_file, the path of a file with the secret. secret:"url" is for URLs that can have a
 // password: they have a flag, and only the password is hidden.
 //
-// The tag deprecated:"tls_cert" names the setting that replaces this one. A deprecated setting
-// works as before, but help does not show it, and Load warns if it is set.
+// A setting that no longer exists can be made an error wherever it is set: see Refuse.
 //
 // Unknown keys, repeated keys, wrong types and missing values are errors with file, line and
 // column. Load reports all of them at once.

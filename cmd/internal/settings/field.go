@@ -18,7 +18,6 @@ import (
 // field is one setting.
 type field struct {
 	key, usage string
-	successor  string // the key that replaces this one, "" unless it is deprecated
 	secret     secrecy
 	value      reflect.Value // in the settings struct
 	origin     string        // where the value comes from
@@ -35,8 +34,11 @@ const (
 	url            // a URL: shown without its password
 )
 
-func (f *field) env() string  { return envPrefix + strings.ToUpper(f.key) }
-func (f *field) flag() string { return strings.ReplaceAll(f.key, "_", "-") }
+func (f *field) env() string  { return envOf(f.key) }
+func (f *field) flag() string { return flagOf(f.key) }
+
+func envOf(key string) string  { return envPrefix + strings.ToUpper(key) }
+func flagOf(key string) string { return strings.ReplaceAll(key, "_", "-") }
 
 // fieldsOf returns the settings of the struct v and the structs in it. It panics if a tag or a type
 // is wrong.
@@ -47,7 +49,7 @@ func fieldsOf(v reflect.Value) []*field {
 		key, tagged := t.Tag.Lookup("key")
 		switch {
 		case tagged:
-			f := &field{key: key, usage: t.Tag.Get("usage"), successor: t.Tag.Get("deprecated"), value: v.Field(i), origin: "default"}
+			f := &field{key: key, usage: t.Tag.Get("usage"), value: v.Field(i), origin: "default"}
 			switch s := t.Tag.Get("secret"); s {
 			case "":
 			case "true":

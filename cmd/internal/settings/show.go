@@ -17,8 +17,6 @@ type Setting struct {
 	Value  any    `json:"value"`
 	Origin string `json:"origin"`
 	Env    string `json:"env"`
-	// ReplacedBy is the key to use instead of a deprecated one.
-	ReplacedBy string `json:"replaced_by,omitempty"`
 
 	text string
 }
@@ -27,7 +25,7 @@ type Setting struct {
 func (s *Settings) Effective() []Setting {
 	list := make([]Setting, len(s.fields))
 	for i, f := range s.fields {
-		list[i] = Setting{Key: f.key, Value: f.shown(), Origin: f.origin, Env: f.env(), ReplacedBy: f.successor, text: f.text()}
+		list[i] = Setting{Key: f.key, Value: f.shown(), Origin: f.origin, Env: f.env(), text: f.text()}
 		if text, ok := list[i].Value.(string); ok {
 			list[i].text = text
 		}
@@ -58,9 +56,6 @@ func (s *Settings) command() *cobra.Command {
 				}
 				var rows [][]string
 				for _, e := range result.Settings {
-					if e.ReplacedBy != "" && e.Origin == "default" {
-						continue
-					}
 					row := []string{e.Key, e.text}
 					if origin {
 						row = append(row, e.Origin)
