@@ -136,14 +136,6 @@ func (r *ruleDenials) bursts(now quota.Micros, name denialName) []Burst {
 	return all
 }
 
-// Denials returns the latest n of some descriptors, the newest first.
-//
-// Deprecated: Use DenialsInBursts.
-func (l *Log) Denials(now quota.Micros, wanted func(quota.Key) bool, n int) (all []Denial) {
-	all, _ = l.DenialsInBursts(now, wanted)
-	return all[:min(len(all), n)]
-}
-
 // DenialsInBursts returns the denials of some descriptors, and the bursts of each. Both have the newest first.
 func (l *Log) DenialsInBursts(now quota.Micros, wanted func(quota.Key) bool) (all []Denial, _ map[Denial][]Burst) {
 	l.mu.Lock()

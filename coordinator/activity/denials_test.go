@@ -23,19 +23,23 @@ func TestAFloodOfDenialsIsBoundedAndHidesNoOtherRule(t *testing.T) {
 	for i := range 10 * denialsOfRule {
 		deny(8*quota.Second, "address", fmt.Sprint("api|address=", i))
 	}
+	denials := func(now quota.Micros, wanted func(quota.Key) bool) []Denial {
+		all, _ := l.DenialsInBursts(now, wanted)
+		return all
+	}
 	acme := func(k quota.Key) bool { return strings.Contains(string(k), "acme") }
 	everybody := func(quota.Key) bool { return true }
-	if have := l.Denials(9*quota.Second, acme, 5); len(have) != 1 || have[0].Count != 4 || have[0].Last != 6*quota.Second {
+	if have := denials(9*quota.Second, acme); len(have) != 1 || have[0].Count != 4 || have[0].Last != 6*quota.Second {
 		t.Errorf("acme has %+v", have)
 	}
-	if n := len(l.Denials(9*quota.Second, everybody, 1<<20)); n < denialsOfRule || n > 2*denialsOfRule {
+	if n := len(denials(9*quota.Second, everybody)); n < denialsOfRule || n > 2*denialsOfRule {
 		t.Errorf("%d are kept", n)
 	}
-	if have := l.Denials(denialsFor+6*quota.Second, acme, 5); len(have) > 0 {
+	if have := denials(denialsFor+6*quota.Second, acme); len(have) > 0 {
 		t.Errorf("after a day, acme has %+v", have)
 	}
 	l.Forget(acme)
-	if have := l.Denials(9*quota.Second, acme, 5); len(have) > 0 {
+	if have := denials(9*quota.Second, acme); len(have) > 0 {
 		t.Errorf("after an erasure, acme has %+v", have)
 	}
 }
