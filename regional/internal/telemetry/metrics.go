@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
-	dto "github.com/prometheus/client_model/go"
 
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/coordinator/rules"
@@ -165,7 +164,7 @@ func newMetrics(reg prometheus.Registerer) *metrics {
 	}
 	reg.MustRegister(
 		m.decisions, m.unbounded, m.limit, m.standing, m.requests, m.duration, m.delay, m.settled, m.uncharged,
-		m.prefetched, allowanceDecisions(m.prefetched), m.waited, m.unknown, m.unmatched, m.remote,
+		m.prefetched, m.waited, m.unknown, m.unmatched, m.remote,
 		m.config, m.first, m.deadline, m.ready, m.blocks,
 	)
 	m.admissions.Store(new(map[*rules.Rule]*admissionCounters))
@@ -363,16 +362,4 @@ func (m *metrics) publishDomains(domains []string) {
 	for _, domain := range domains[:min(len(domains), maxIdleLimits)] {
 		m.unmatched.WithLabelValues(EscapeControls(domain))
 	}
-}
-
-// allowanceDecisions exports the counter of prefetched decisions under its deprecated name.
-func allowanceDecisions(prefetched prometheus.Counter) prometheus.Collector {
-	return prometheus.NewCounterFunc(prometheus.CounterOpts{
-		Name: "quorate_allowance_decisions_total",
-		Help: "Deprecated: the same as quorate_prefetched_decisions_total.",
-	}, func() float64 {
-		var m dto.Metric
-		_ = prefetched.Write(&m) // a counter has no error
-		return m.GetCounter().GetValue()
-	})
 }

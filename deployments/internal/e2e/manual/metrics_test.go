@@ -62,7 +62,9 @@ func TestNamedMetricsExist(t *testing.T) {
 		}
 	}
 	for _, p := range pages(t) {
-		note(p.path, p.text)
+		if p.path != "../CHANGELOG.md" { // which also names those that were removed
+			note(p.path, p.text)
+		}
 	}
 	for _, path := range []string{"prometheus/alerts.yaml", "grafana/quorate.json"} {
 		text, err := os.ReadFile(path)
