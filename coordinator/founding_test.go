@@ -80,7 +80,8 @@ func TestAClusterOf271c4cdGoesOnWithItsRulesAndRegions(t *testing.T) {
 func TestDataOf271c4cdNeedsNoRecovery(t *testing.T) {
 	m := &member{cfg: Config{Node: "n1", DataDir: t.TempDir(), RaftAddr: ":1", GRPCAddr: ":2", InitialCluster: "n1=127.0.0.1:1"}}
 	formerData(t, map[string]string{"n1": "one/n1"})(&m.cfg)
-	if _, err := idle(t, m).Recover(t.Context(), true); !errors.Is(err, raftnode.ErrRecover) || !strings.Contains(err.Error(), "needs no recovery") {
+	if _, err := idle(t, m).RecoverWithout(t.Context(), nil, true); !errors.Is(err, raftnode.ErrRecover) ||
+		!strings.Contains(err.Error(), "needs no recovery") {
 		t.Errorf("have %v", err)
 	}
 }

@@ -71,7 +71,8 @@ func TestANodeStopsAtStoredRulesThatItCannotRead(t *testing.T) {
 		}
 	}
 	m.cfg.Timing.TTL = time.Second // Recover waits for it
-	if _, err := idle(t, m).Recover(t.Context(), false); err == nil || !strings.Contains(err.Error(), "leaky_buck3t") {
+	if _, err := idle(t, m).RecoverWithout(t.Context(), nil, false); err == nil ||
+		!strings.Contains(err.Error(), "leaky_buck3t") {
 		t.Errorf("recover: have %v, want it to name the mistake", err)
 	}
 
@@ -126,7 +127,8 @@ func TestANodeStopsAtADamagedEntryAndSaysWhatToDo(t *testing.T) {
 		}
 	}
 	m.cfg.Timing.TTL = time.Second // Recover waits for it
-	if _, err := idle(t, m).Recover(t.Context(), false); err == nil || !strings.Contains(err.Error(), "checksum") {
+	if _, err := idle(t, m).RecoverWithout(t.Context(), nil, false); err == nil ||
+		!strings.Contains(err.Error(), "checksum") {
 		t.Errorf("recover: have %v, want it to name the checksum", err)
 	}
 

@@ -28,7 +28,7 @@ var (
 type admission struct {
 	barrier *shed.Barrier
 	gate    *shed.Gate
-	grpc    *shed.Door
+	grpc    *shed.AdmissionQueue
 	http    *shed.AdmissionQueue
 	monitor *shed.Monitor
 	keysOf  func(enforce.Request) []quota.Key
@@ -54,7 +54,7 @@ func (a *Agent) newAdmission() (admission, error) {
 	return admission{
 		barrier: barrier,
 		gate:    gate,
-		grpc:    &shed.Door{AdmissionQueue: gate.NewQueue(grpcQueue)},
+		grpc:    gate.NewQueue(grpcQueue),
 		http:    gate.NewQueue(httpQueue),
 		monitor: monitor,
 		keysOf:  a.keysOf,
@@ -111,7 +111,7 @@ func (ad *admission) enter(ctx context.Context, req *enforce.Request, offered ti
 	}
 	queue := ad.http
 	if _, overGRPC := peer.FromContext(ctx); overGRPC {
-		queue = ad.grpc.AdmissionQueue
+		queue = ad.grpc
 	}
 	return ad.pass(ctx, queue, req, shed.KindOf(req), offered)
 }

@@ -68,7 +68,7 @@ func TestPlansThatMakeNoSenseAreRefused(t *testing.T) {
 		"regrets":                   func(p *Plan) { p.Load[0].Afterwards = "regret" },
 		"no time":                   func(p *Plan) { p.Duration = 0 },
 	} {
-		p := Swarm(1)
+		p := shortPlan()
 		p.Load = []Load{{Region: "ap", Curve: workload.Steady(1)}}
 		change(&p)
 		if _, err := Run(p, 1); err == nil {

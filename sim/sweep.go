@@ -15,7 +15,7 @@ import (
 // Sweep is what many runs found together.
 type Sweep struct {
 	Seeds int `json:"seeds"`
-	// LongWorlds are the seeds with a world of many hours, see Long.
+	// LongWorlds are the seeds with a world of many hours, see LongEvery.
 	LongWorlds int     `json:"long_worlds"`
 	SimHours   float64 `json:"sim_hours"`
 	Violations int     `json:"violations"` // runs that broke a promise

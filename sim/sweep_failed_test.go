@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/sim/internal/draw"
 )
 
 func TestASweepListsMoreFailedSeedsThanItKeepsReports(t *testing.T) {
@@ -32,8 +33,15 @@ func TestASweepAddsUpTheOvershootThatCallersSaw(t *testing.T) {
 	}
 }
 
+// shortPlan draws a short run that has only a rate limit.
+func shortPlan() Plan {
+	return planOf(draw.Plan(1, draw.Switches{
+		draw.Long: false, draw.Calm: false, draw.Budgets: false, draw.Company: false,
+	}))
+}
+
 func TestASweepCountsTimeFromTheStartOfTheLoad(t *testing.T) {
-	p := Swarm(1)
+	p := shortPlan()
 	p.WrongDenials = new(quota.Tokens(-1)) // which every run exceeds
 	s, err := RunSweep(t.Context(), SweepOptions{First: 1, Seeds: 1, Plan: func(uint64) Plan { return p }})
 	if err != nil || len(s.Failed) != 1 || p.Start == 0 {

@@ -74,8 +74,8 @@ type place struct {
 	key          quota.Key    // of level: each fixed window has its own
 	reported     quota.Micros // when demand or a booking came last, 0 for never
 	part, own    float64      // what the region may admit now, and its standing share, in tokens a second
-	// Of a budget: the region's allowance, and the cost of the last request that it has denied.
-	allowance, denial quota.Tokens
+	// Of a budget: the region's allowance.
+	allowance quota.Tokens
 }
 
 // region is one region as a whole.

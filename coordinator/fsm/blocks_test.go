@@ -23,7 +23,7 @@ func TestBlocksSurviveTheSnapshot(t *testing.T) {
 	found := ledger.Found{Cluster: "c", Version: quota.NewestVersion}
 	l.Apply(1, ledger.Batch{Ops: []ledger.Op{found, wholeSetBlocks()}})
 	var file bytes.Buffer
-	if err := WriteSnapshot(&file, l.Snapshot()); err != nil {
+	if err := writeState(&file, l.Snapshot()); err != nil {
 		t.Fatal(err)
 	}
 	have, err := ReadSnapshot(&file)

@@ -23,7 +23,7 @@ func TestASnapshotKeepsTheJournalAndTheBasisOfACustomRate(t *testing.T) {
 		setRule(500),
 	}})
 	var file bytes.Buffer
-	if err := WriteSnapshot(&file, l.Snapshot()); err != nil {
+	if err := writeState(&file, l.Snapshot()); err != nil {
 		t.Fatal(err)
 	}
 	state, err := ReadSnapshot(&file)

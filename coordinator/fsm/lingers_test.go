@@ -17,7 +17,7 @@ func TestASnapshotKeepsARegionThatLingers(t *testing.T) {
 		ledger.RemoveRegion{Region: "us"},
 	}})
 	var file bytes.Buffer
-	if err := WriteSnapshot(&file, l.Snapshot()); err != nil {
+	if err := writeState(&file, l.Snapshot()); err != nil {
 		t.Fatal(err)
 	}
 	state, err := ReadSnapshot(&file)

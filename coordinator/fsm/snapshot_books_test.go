@@ -5,6 +5,7 @@ import (
 	"crypto/sha256"
 	"encoding/binary"
 	"fmt"
+	"io"
 	"reflect"
 	"testing"
 
@@ -61,7 +62,7 @@ func manyBooks() *budget.State {
 func written(t testing.TB, books *budget.State) []byte {
 	t.Helper()
 	var out bytes.Buffer
-	if err := WriteSnapshot(&out, ledger.State{Books: books}); err != nil {
+	if err := writeState(&out, ledger.State{Books: books}); err != nil {
 		t.Fatal(err)
 	}
 	return out.Bytes()
@@ -157,4 +158,9 @@ func FuzzRecordOfBooks(f *testing.F) {
 		}
 		_, _ = budget.Restore(*want, cfg) // must not panic
 	})
+}
+
+// writeState writes the snapshot of a state whose books are all in memory.
+func writeState(w io.Writer, s ledger.State) error {
+	return writeSnapshot(w, s, func(out *frameWriter) error { return writeBooks(out, s.Books) })
 }

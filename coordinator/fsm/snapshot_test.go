@@ -188,7 +188,7 @@ func FuzzReadSnapshot(f *testing.F) {
 		batch, _ := Decode(data)
 		m.ledger.Apply(uint64(i+1), batch)
 		var out bytes.Buffer
-		if err := WriteSnapshot(&out, m.ledger.Snapshot()); err != nil {
+		if err := writeState(&out, m.ledger.Snapshot()); err != nil {
 			f.Fatal(err)
 		}
 		f.Add(out.Bytes())

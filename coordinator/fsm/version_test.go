@@ -53,7 +53,7 @@ func TestAVersionOfTheFutureIsNotRead(t *testing.T) {
 		}
 	}
 	var snap bytes.Buffer
-	if err := WriteSnapshot(&snap, ledger.State{Version: future}); err != nil {
+	if err := writeState(&snap, ledger.State{Version: future}); err != nil {
 		t.Fatal(err)
 	}
 	if _, err := ReadSnapshot(&snap); !errors.Is(err, ErrFormat) {

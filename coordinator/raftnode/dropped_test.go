@@ -24,7 +24,7 @@ func recoverApart(t *testing.T) (c *cluster, survivor *member, lost []*member) {
 		c.propose("lost")
 	}
 	survivor.cfg.FSM = &list{}
-	if _, err := Recover(t.Context(), survivor.cfg, false); err != nil {
+	if _, err := RecoverWithout(t.Context(), survivor.cfg, nil, false); err != nil {
 		t.Fatal(err)
 	}
 	return c, survivor, lost
@@ -57,7 +57,7 @@ func testDroppedMembers(t *testing.T, startsFenced bool) {
 	}
 	m := lost[0]
 	m.cfg.FSM = &list{}
-	if _, err := Recover(t.Context(), m.cfg, true); !errors.Is(err, ErrRecover) {
+	if _, err := RecoverWithout(t.Context(), m.cfg, nil, true); !errors.Is(err, ErrRecover) {
 		t.Errorf("a second recovery: have %v", err)
 	}
 

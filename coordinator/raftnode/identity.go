@@ -52,7 +52,7 @@ func identify(cfg Config, store raft.StableStore, joined bool) (*directories, er
 	return &directories{own: own, store: store, dropped: dropped{store: store, ids: strings.Fields(ids)}}, err
 }
 
-// hasJoined reports whether a node has data of a cluster: a log, or only a snapshot after Recover.
+// hasJoined reports whether a node has data of a cluster: a log, or only a snapshot after a recovery.
 func hasJoined(logs raft.LogStore, snaps raft.SnapshotStore) (bool, error) {
 	last, err := logs.LastIndex()
 	if err != nil {

@@ -225,7 +225,8 @@ func testTheLastNodeGoesOnAlone(t *testing.T) {
 	keeps, lost := c.members[0], c.members[1:]
 	c.stop(keeps)
 	keeps.cfg.FSM = &list{}
-	if _, err := Recover(t.Context(), keeps.cfg, false); !errors.Is(err, ErrRecover) || !strings.Contains(err.Error(), "Start this node as usual") {
+	if _, err := RecoverWithout(t.Context(), keeps.cfg, nil, false); !errors.Is(err, ErrRecover) ||
+		!strings.Contains(err.Error(), "Start this node as usual") {
 		t.Errorf("while the others run: have %v", err)
 	}
 	for _, m := range lost {
@@ -233,7 +234,7 @@ func testTheLastNodeGoesOnAlone(t *testing.T) {
 		lose(t, m)
 	}
 	for _, check := range []bool{true, false} {
-		r, err := Recover(t.Context(), keeps.cfg, check)
+		r, err := RecoverWithout(t.Context(), keeps.cfg, nil, check)
 		if err != nil || r.Index == 0 || len(r.Members) != 3 {
 			t.Fatalf("have %+v, %v", r, err)
 		}
@@ -249,7 +250,7 @@ func testTheLastNodeGoesOnAlone(t *testing.T) {
 	c.agree("[a b c]")
 	empty := lost[0].cfg
 	empty.DataDir, empty.FSM = t.TempDir(), &list{}
-	if _, err := Recover(t.Context(), empty, true); !errors.Is(err, ErrRecover) {
+	if _, err := RecoverWithout(t.Context(), empty, nil, true); !errors.Is(err, ErrRecover) {
 		t.Errorf("an empty directory: have %v", err)
 	}
 }
@@ -280,7 +281,7 @@ func testNobodyGoesOnAloneBesideAStranger(t *testing.T) {
 		}
 	}()
 	keeps.cfg.FSM = &list{}
-	if _, err := Recover(t.Context(), keeps.cfg, false); !errors.Is(err, ErrRecover) ||
+	if _, err := RecoverWithout(t.Context(), keeps.cfg, nil, false); !errors.Is(err, ErrRecover) ||
 		!strings.Contains(err.Error(), "including TLS") {
 		t.Errorf("have %v", err)
 	}

@@ -22,15 +22,12 @@ type Recovered struct {
 	Members     []string // the members that it had, this node included
 }
 
-// Recover makes a node the only member of its cluster, after the majority has been lost for good. The node
+// RecoverWithout makes a node the only member of its cluster, after the majority has been lost for good. The node
 // must not run. What only the lost nodes had is lost. With check it changes nothing. It refuses if the
 // nodes that run are a majority together with this one, because then they need no recovery.
-func Recover(ctx context.Context, cfg Config, check bool) (r Recovered, err error) {
-	return RecoverWithout(ctx, cfg, nil, check)
-}
-
-// RecoverWithout is Recover for a cluster in which the nodes named in lost may hang: they accept connections, but do
-// not answer. The caller vouches that they never run again with their data, because they would be a second cluster.
+//
+// The nodes named in lost may hang: they accept connections, but do not answer. The caller vouches that they never run
+// again with their data, because they would be a second cluster.
 func RecoverWithout(ctx context.Context, cfg Config, lost []string, check bool) (r Recovered, err error) {
 	cfg, err = cfg.withDefaults()
 	if err != nil {

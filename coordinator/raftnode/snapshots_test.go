@@ -44,7 +44,8 @@ func TestDamagedSnapshotSaysWhatToDo(t *testing.T) {
 	if err := m.open(t.Context()); !errors.Is(err, ErrDataDir) || !strings.Contains(err.Error(), "quoratectl cluster replace n1") {
 		t.Errorf("open: have %v, want %v and what to do", err, ErrDataDir)
 	}
-	if _, err := Recover(context.Background(), m.cfg, true); !errors.Is(err, ErrDataDir) || !strings.Contains(err.Error(), "recover another node") {
+	if _, err := RecoverWithout(context.Background(), m.cfg, nil, true); !errors.Is(err, ErrDataDir) ||
+		!strings.Contains(err.Error(), "recover another node") {
 		t.Errorf("recover: have %v, want %v and what to do", err, ErrDataDir)
 	}
 }
@@ -96,7 +97,7 @@ func TestASnapshotOfAnotherVersionSaysWhatToDo(t *testing.T) {
 	c.stop(m)
 	m.cfg.FSM = &otherVersion{}
 	_, opened := Open(t.Context(), m.cfg)
-	_, recovered := Recover(t.Context(), m.cfg, false)
+	_, recovered := RecoverWithout(t.Context(), m.cfg, nil, false)
 	for _, err := range []error{opened, recovered} {
 		if !errors.Is(err, ErrDataDir) || !strings.Contains(err.Error(), "start that version again") || strings.Contains(err.Error(), "damaged") {
 			t.Errorf("have %v, want %v and what to do", err, ErrDataDir)

@@ -112,9 +112,10 @@ func TestEachFileIsReadOrNamed(t *testing.T) {
 }
 
 func TestASecretBesideAConfigMapIsNotKept(t *testing.T) {
-	sources, err := rulefiles.Read(folderOf(t, map[string]string{
+	found, err := rulefiles.Reader{}.Read(folderOf(t, map[string]string{
 		"m.yaml": "apiVersion: v1\nkind: Secret\nstringData: {password: sesame}\n---\n" + configMap + "  token: sesame\n" + asBlock("a.yaml", asYAML("a")),
 	}))
+	sources := found.Sources
 	if err != nil || len(sources) != 1 || strings.Contains(sources[0].Text, "sesame") {
 		t.Errorf("have %q, %v, want only the rules", sources, err)
 	}

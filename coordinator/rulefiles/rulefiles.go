@@ -46,18 +46,6 @@ type Found struct {
 	Skipped rules.Problems
 }
 
-// Read is Reader.Read for the zero Reader, and returns only the sources.
-func Read(paths ...string) ([]quota.Source, error) {
-	found, err := Reader{}.Read(paths...)
-	return found.Sources, err
-}
-
-// Reread is Reader.Reread for the zero Reader, and returns only the sources.
-func Reread(old []quota.Source, paths ...string) ([]quota.Source, error) {
-	found, err := Reader{}.Reread(old, paths...)
-	return found.Sources, err
-}
-
 // Read reads the documents at the paths.
 func (r Reader) Read(paths ...string) (Found, error) { return r.read(nil, paths) }
 

@@ -52,7 +52,8 @@ func TestRead(t *testing.T) {
 		{"a directory without documents", []string{"empty"}, nil, "read rules: empty: no *.yaml or *.yml files"},
 		{"more than may be", []string{"large"}, nil, filepath.Join("large", "b.yaml") + ": the documents exceed 4 MiB"},
 	} {
-		sources, err := Read(c.paths...)
+		found, err := Reader{}.Read(c.paths...)
+		sources := found.Sources
 		var have []string
 		for _, s := range sources {
 			have = append(have, filepath.ToSlash(s.Name)+"="+s.Text)
@@ -74,7 +75,8 @@ func TestK42KubernetesVolumeIsReadOnce(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	sources, err := Read(dir)
+	found, err := Reader{}.Read(dir)
+	sources := found.Sources
 	if err != nil || len(sources) != 2 || sources[0].Name != filepath.Join(dir, "a.yaml") || sources[1].Name != filepath.Join(dir, "b.yml") {
 		t.Errorf("have %v, %v, want a.yaml and b.yml", sources, err)
 	}

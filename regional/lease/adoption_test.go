@@ -399,12 +399,12 @@ func TestRecordOfAConfiguration(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	have, err := Decode(text)
+	have, err := decodeConfig(text)
 	if err != nil || fmt.Sprint(have) != fmt.Sprint(c) {
 		t.Errorf("have %v, %v\nwant %v", have, err, c)
 	}
 	newer := strings.Replace(string(text), `"format":1`, `"format":1,"extra":1`, 1)
-	if have, err := Decode([]byte(newer)); err != nil || fmt.Sprint(have) != fmt.Sprint(c) {
+	if have, err := decodeConfig([]byte(newer)); err != nil || fmt.Sprint(have) != fmt.Sprint(c) {
 		t.Errorf("a newer agent has written it: have %v, %v", have, err)
 	}
 	for name, bad := range map[string]string{
@@ -416,7 +416,7 @@ func TestRecordOfAConfiguration(t *testing.T) {
 		"more":           string(text) + "{}",
 		"negative time":  strings.Replace(string(text), `"at_us":0`, `"at_us":-5`, 1),
 	} {
-		if _, err := Decode([]byte(bad)); !errors.Is(err, ErrConfig) {
+		if _, err := decodeConfig([]byte(bad)); !errors.Is(err, ErrConfig) {
 			t.Errorf("%s: have %v", name, err)
 		}
 	}
@@ -537,4 +537,10 @@ func TestAnEditOfOneLimitLeavesTheOthers(t *testing.T) {
 			}
 		}
 	}
+}
+
+// decodeConfig returns the configuration in a record made by Encode.
+func decodeConfig(text []byte) (quota.Config, error) {
+	b, err := decode(text)
+	return b.config(), err
 }

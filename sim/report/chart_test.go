@@ -75,7 +75,7 @@ func TestNumbersFitTheAxis(t *testing.T) {
 }
 
 func TestBrokenPromisesAreNamed(t *testing.T) {
-	plan := sim.Swarm(1)
+	plan := sim.Draw(1)
 	result, err := sim.Run(plan, 1)
 	if err != nil {
 		t.Fatal(err)

@@ -43,9 +43,6 @@ type AdmissionQueue struct {
 	shardWaiters atomic.Int64
 }
 
-// Door is an AdmissionQueue under the type name that the released field envoyrls.Config.Door must keep.
-type Door struct{ *AdmissionQueue }
-
 // NewQueue adds the admission queue of a front end. Call it before Run.
 func (g *Gate) NewQueue(cfg QueueConfig) *AdmissionQueue {
 	a := g.pool.newQueue(cfg)
