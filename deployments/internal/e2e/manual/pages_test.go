@@ -189,9 +189,6 @@ func TestPagesThatTheCodeNamesExist(t *testing.T) {
 	}
 }
 
-// isPointer reports whether the page only says where its subject is now, for the links that releases have printed.
-func (p page) isPointer() bool { return len(strings.Fields(p.text)) < 100 && link.MatchString(p.text) }
-
 // indexOf returns the page that lists a page, and the link that it needs. That is the README of the page's directory.
 // A directory without one has its index beside it, like billing.md for billing/.
 func indexOf(path string) (index, target string) {
@@ -210,7 +207,7 @@ func indexOf(path string) (index, target string) {
 func TestTheIndexHasEveryPage(t *testing.T) {
 	for _, p := range pages(t) {
 		index, target := indexOf(p.path)
-		if !strings.HasPrefix(index, "../docs/") || p.isPointer() {
+		if !strings.HasPrefix(index, "../docs/") {
 			continue
 		}
 		if !strings.Contains(readPage(t, index).text, "]("+target+")") {
