@@ -28,8 +28,8 @@ func median(values []float64) float64 {
 }
 
 // add runs an experiment in a child process.
-func (r *runs) add(ctx context.Context, program, name string, extraFlags ...string) error {
-	cmd := exec.CommandContext(ctx, program, slices.Concat(os.Args[1:], extraFlags, []string{"-child", name})...)
+func (r *runs) add(ctx context.Context, program, name string) error {
+	cmd := exec.CommandContext(ctx, program, slices.Concat(os.Args[1:], []string{"-child", name})...)
 	cmd.Stderr = os.Stderr
 	cmd.Cancel = func() error { return cmd.Process.Signal(os.Interrupt) } // so that it removes its files
 	cmd.WaitDelay = 5 * time.Second
@@ -60,11 +60,10 @@ func compare(ctx context.Context, o options, e experiment) (c comparison, err er
 		if err := c.current.add(ctx, self, e.name); err != nil {
 			return c, err
 		}
-		if o.baseline == "" || e.withoutBaseline {
+		if o.baseline == "" {
 			continue
 		}
-		fewerEdits := fmt.Sprint("-edits=", o.edits/10) // 0.7.0 keeps every version of the rules in memory
-		if err := c.baseline.add(ctx, o.baseline, e.name, fewerEdits); err != nil {
+		if err := c.baseline.add(ctx, o.baseline, e.name); err != nil {
 			return c, err
 		}
 		if !slices.EqualFunc(c.current[0], c.baseline[0], func(a, b figure) bool { return a.Name == b.Name }) {

@@ -13,13 +13,11 @@ type experiment struct {
 	run  func(context.Context, options) ([]figure, error)
 	// once says that it is not repeated, because it is long or does not depend on the machine's speed.
 	once bool
-	// withoutBaseline says that it would take the baseline many minutes.
-	withoutBaseline bool
 }
 
 var experiments = []experiment{
 	{name: "edit", run: measureEdit},
-	{name: "edit-tenfold", run: measureTenfoldEdit, once: true, withoutBaseline: true},
+	{name: "edit-tenfold", run: measureTenfoldEdit, once: true},
 	{name: "heap", run: measureHeap, once: true},
 	{name: "traffic", run: measureTraffic, once: true},
 	{name: "books-records", run: measureRecords},

@@ -1,8 +1,8 @@
-// Costbench gives the leading coordinator fixed amounts of work, and prints what they cost beside an older release.
-// `make bench-coordinator` runs it. It needs Linux.
+// Costbench gives the leading coordinator fixed amounts of work, and prints what they cost, optionally beside another
+// build of it. `make bench-coordinator` runs it. It needs Linux.
 //
-// It uses only names that 0.7.0 exports, so that the same source also builds in that release's tree. Each experiment
-// runs in a process of its own, in turns for the two builds, and fails unless the measured event has happened.
+// Each experiment runs in a process of its own, in turns for the two builds, and fails unless the measured event has
+// happened.
 package main
 
 import (
@@ -45,10 +45,10 @@ func main() {
 	live.Main()
 	var o options
 	flag.StringVar(&o.only, "only", "", "run the experiments whose names match this regular expression")
-	flag.StringVar(&o.baseline, "baseline", "", "path to a costbench binary built from another release")
+	flag.StringVar(&o.baseline, "baseline", "", "path to a costbench binary built from another commit")
 	flag.IntVar(&o.rounds, "rounds", 3, "number of runs of each quick experiment; the median is reported")
 	flag.Float64Var(&o.scale, "scale", 1, "scale factor for rule counts and durations")
-	flag.IntVar(&o.edits, "edits", 1000, "number of edits in the heap experiment; the baseline runs a tenth as many")
+	flag.IntVar(&o.edits, "edits", 1000, "number of edits in the heap experiment")
 	flag.IntVar(&o.customers, "customers", 200_000, "number of customers in the billing experiments")
 	flag.IntVar(&o.nodes, "nodes", 3, "number of coordinators in the billing experiments")
 	child := flag.String("child", "", "run this one experiment, and print its figures as JSON")
