@@ -21,7 +21,6 @@ $(REDIS8)/installed:
 	@touch $@
 
 # A tool is a file that has its version in the name.
-$(APIDIFF):       package := golang.org/x/exp/cmd/apidiff
 $(BUF):           package := github.com/bufbuild/buf/cmd/buf
 $(GOLANGCI_LINT): package := github.com/golangci/golangci-lint/v2/cmd/golangci-lint
 tool          = $(notdir $(package))
@@ -30,9 +29,8 @@ compile_tool  = GOBIN=$(CURDIR)/$@.part/bin $(GO) install $(package)@v$(tool_ver
 download_tool = micromamba create -y -q -p $(CURDIR)/$@.part -c conda-forge $(tool)=$(tool_version)
 
 # Go needs minutes to compile buf and golangci-lint, so they come from conda-forge if micromamba is there.
-$(APIDIFF):              get_tool = $(compile_tool)
 $(BUF) $(GOLANGCI_LINT): get_tool = $(if $(shell command -v micromamba),$(download_tool),$(compile_tool))
-$(APIDIFF) $(BUF) $(GOLANGCI_LINT):
+$(BUF) $(GOLANGCI_LINT):
 	rm -rf $@.part
 	$(get_tool)
 	mv $@.part/bin/$(tool) $@
@@ -150,4 +148,4 @@ chromium:
 .PHONY: tools proxies systemd
 tools: proxies systemd chromium postgresql $(PROMTOOL) $(ZONES) $(VALKEY)/installed $(REDIS8)/installed $(GATEWAYS)/installed $(LITELLM)/installed
 tools: $(SCHEMATHESIS)/installed $(CLIENT_TOOLS)/python/installed $(CLIENT_TOOLS)/node/installed $(CHART_TOOLS)/installed
-tools: $(APIDIFF) $(BUF) $(GOLANGCI_LINT) ## Build: install every tool that the other targets need (as root on Debian)
+tools: $(BUF) $(GOLANGCI_LINT) ## Build: install every tool that the other targets need (as root on Debian)

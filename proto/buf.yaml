@@ -3,4 +3,4 @@ lint:
   use: [STANDARD]
   except: [RPC_REQUEST_RESPONSE_UNIQUE, RPC_RESPONSE_STANDARD_NAME, SERVICE_SUFFIX]
 breaking:
-  use: [FILE]
+  use: [WIRE_JSON]

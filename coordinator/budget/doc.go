@@ -99,8 +99,7 @@
 //	the rest     the books: shards, lines, allowances and renames; begin with books.go, booking.go and charge.go
 //
 // The clerk with its lines shares only message*.go, *entry.go, store.go and terms.go with the planner and the books. An
-// account needs only these and digest.go. A test compiles each part without the others.
-// They are one package because their types are released.
+// account needs only these and digest.go.
 //
 // The bound of a strict budget does not depend on the Planner, because the books cut every allowance that it proposes
 // to what is left, and those that it leaves alone when less is left. Nor does it depend on hints, which tell regions

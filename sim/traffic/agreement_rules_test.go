@@ -14,6 +14,7 @@ import (
 
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/coordinator/rules"
+	"github.com/quorate/quorate/coordinator/rules/rulestest"
 )
 
 var (
@@ -97,13 +98,11 @@ var keysWithoutEffect = []string{
 	"denial_log_values", "detailed_metric", "metadata", "value_to_metric", "notify_at", "was", "override_replaces",
 }
 
-// keysWithEffect returns the other keys in the list of released names.
+// keysWithEffect returns the other keys.
 func keysWithEffect(t *testing.T) (keys []string) {
-	list, err := os.ReadFile(repository + "/cmd/internal/compat/lists/rules.txt")
-	must(t, err)
-	for line := range strings.Lines(string(list)) {
-		if key := strings.Fields(line)[1]; !slices.Contains(keysWithoutEffect, key) {
-			keys = append(keys, key)
+	for _, key := range rulestest.Keys(t, repository) {
+		if !slices.Contains(keysWithoutEffect, key.Name) {
+			keys = append(keys, key.Name)
 		}
 	}
 	return keys

@@ -78,16 +78,18 @@ func valuesWith(chart string, settings map[string]any) map[string]any {
 	return map[string]any{"regions": map[string]int{"us": 1}, "settings": settings}
 }
 
-// recordedSettings returns a binary's settings, from the list that `make record-names` keeps complete.
-func recordedSettings(t *testing.T, binary string) (keys []string) {
+var variableInHelp = regexp.MustCompile(`\bQUORATE_([A-Z0-9_]+)[);]`)
+
+// settingsInHelp returns a binary's settings, also those that name the file of a secret.
+func settingsInHelp(t *testing.T, binary string) (keys []string) {
 	t.Helper()
-	for line := range strings.Lines(output(t, "cat", "../cmd/internal/compat/lists/settings.txt")) {
-		if key, ok := strings.CutPrefix(strings.TrimSpace(line), binary+" "); ok {
+	for _, m := range variableInHelp.FindAllStringSubmatch(output(t, released(t, "/*/"+binary), "--help"), -1) {
+		if key := strings.ToLower(m[1]); key != "config" {
 			keys = append(keys, key)
 		}
 	}
 	if len(keys) < 20 {
-		t.Fatalf("only the settings %q of %s are recorded", keys, binary)
+		t.Fatalf("the help of %s has only the settings %q", binary, keys)
 	}
 	return keys
 }
@@ -120,7 +122,7 @@ func TestEverySettingPassesThroughItsChart(t *testing.T) {
 	for _, chart := range []string{"agent", "coordinator"} {
 		defaults := settingsRead(t, "quorate-"+chart, nil, nil)
 		plain, files := map[string]any{}, map[string]any{}
-		for _, key := range recordedSettings(t, "quorate-"+chart) {
+		for _, key := range settingsInHelp(t, "quorate-"+chart) {
 			if standard, ok := defaults[key]; ok {
 				plain[key] = awkwardValue(standard.Value)
 			} else {

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/quorate/quorate/coordinator/rules/rulestest"
 	"github.com/quorate/quorate/regional"
 )
 
@@ -28,45 +29,26 @@ func (p page) lists(t *testing.T, section string, want []string) {
 	}
 	for _, name := range slices.Sorted(maps.Keys(have)) {
 		if !slices.Contains(want, name) {
-			t.Errorf("%s: `%s` under %q is not known: correct it, or run `make record-names` if it is new", p.path, name, section)
+			t.Errorf("%s: `%s` under %q is not known: correct or remove it", p.path, name, section)
 		}
 	}
-}
-
-// recorded returns the lines of a list of the compatibility check, as words. `make record-names` keeps the lists complete.
-func recorded(t *testing.T, list string) (lines [][]string) {
-	t.Helper()
-	for line := range strings.Lines(readPage(t, "../cmd/internal/compat/lists/"+list+".txt").text) {
-		lines = append(lines, strings.Fields(line))
-	}
-	return lines
-}
-
-// namesOf returns the second words of the lines that begin with this one.
-func namesOf(lines [][]string, first string) (names []string) {
-	for _, words := range lines {
-		if words[0] == first {
-			names = append(names, words[1])
-		}
-	}
-	return slices.Compact(names)
 }
 
 func TestReferenceHasEveryRuleKey(t *testing.T) {
-	p, keys := readPage(t, referenceDir+"rules.md"), recorded(t, "rules")
-	p.lists(t, "Keys of a document", namesOf(keys, "document"))
-	p.lists(t, "Keys of a descriptor", namesOf(keys, "descriptor"))
-	p.lists(t, "Keys of a limit", append(namesOf(keys, "rate_limit"), namesOf(keys, "rate_limits")...))
-	p.lists(t, "Keys of quota", namesOf(keys, "quota"))
-	for _, words := range keys {
-		if len(words) != 3 {
-			continue
-		}
-		key, value := words[1], words[2]
-		if !strings.Contains(p.text, asCode(value)) && !strings.Contains(p.text, asCode(key+": "+value)) {
-			t.Errorf("%s: add the value `%s` to the row of `%s`", p.path, value, key)
+	p := readPage(t, referenceDir+"rules.md")
+	names := map[string][]string{}
+	for _, key := range rulestest.Keys(t, "..") {
+		names[key.Mapping] = append(names[key.Mapping], key.Name)
+		for _, value := range key.Choices {
+			if !strings.Contains(p.text, asCode(value)) && !strings.Contains(p.text, asCode(key.Name+": "+value)) {
+				t.Errorf("%s: add the value `%s` to the row of `%s`", p.path, value, key.Name)
+			}
 		}
 	}
+	p.lists(t, "Keys of a document", names["document"])
+	p.lists(t, "Keys of a descriptor", names["descriptor"])
+	p.lists(t, "Keys of a limit", slices.Concat(names["rate_limit"], names["rate_limits"]))
+	p.lists(t, "Keys of quota", names["quota"])
 }
 
 // mentions fails unless the page has each of the names as code.
@@ -82,23 +64,18 @@ func (p page) mentions(t *testing.T, names []string) {
 	}
 }
 
-// The generators do not see deprecated settings, or the metrics that a binary adds to those of its package.
+// The generator does not see the metrics that a binary adds to those of its package.
 func TestReferenceHasWhatIsNotGenerated(t *testing.T) {
-	settings := readPage(t, referenceDir+"settings.md")
-	metrics := readPage(t, referenceDir+"metrics.md")
-	for _, program := range []string{"quorate-agent", "quorate-coordinator"} {
-		settings.mentions(t, namesOf(recorded(t, "settings"), program))
-		metrics.mentions(t, namesOf(recorded(t, "metrics"), program))
-	}
+	readPage(t, referenceDir+"metrics.md").mentions(t, inSource(t, "cmd/internal/tlsfiles", `"(quorate_\w+)"`))
 }
 
-// The console and the profiles have one row each, for all that is below them.
+// The console and the profiles have one row each, for all that is below them. The routes of the coordinators' API are
+// generated.
 func TestReferenceHasEveryRoute(t *testing.T) {
-	below := regexp.MustCompile(`^(/console/|/debug/pprof/).*`)
-	var paths []string
-	for _, words := range recorded(t, "routes") {
-		path := strings.Replace(words[len(words)-1], "//", "/", 1) // the ports redirect one to the other
-		paths = append(paths, below.ReplaceAllString(path, "$1"))
+	const route = `\.Handle(?:Func)?\("(?:[A-Z]+ )?(/[^"{]*)`
+	paths := slices.Concat(inSource(t, "coordinator", route), inSource(t, "regional/httpapi", route))
+	if len(paths) == 0 {
+		t.Fatal("found no routes in the code: tell this test where they have moved")
 	}
 	slices.Sort(paths)
 	p := readPage(t, referenceDir+"http-api.md")
