@@ -156,10 +156,14 @@ func testFrozen(t *testing.T, url string, f frozenRegion, special ...string) {
 		unseen = slices.DeleteFunc(unseen, func(field string) bool {
 			return strings.Contains(string(text), "|"+field+"=") || field == "released" && rec.Released
 		})
-		if _, limit := adopted.Set.LimitOf(key); err != nil || !found || rec.Incarnation != st.Incarnation || limit == nil {
+		if _, limit := adopted.Set.LimitOf(key); err != nil || !found || limit == nil {
 			t.Errorf("%s: have the record %+v and the limit %v, %v", name, rec, limit, err)
 		}
-		ask(key, 0)
+		level := ask(key, 0).Verdicts[0].Level
+		isKept := st.Lineage != "" && level.Floor() == rec.Level.Floor()
+		if rec.Incarnation != st.Incarnation && !isKept {
+			t.Errorf("%s: the record %+v does not count in the incarnation %s: have %v", name, rec, st.Incarnation, level)
+		}
 	}
 	if unreadable := count(t, s.metrics.unreadable); unreadable > 0 || len(unseen) > 0 || len(f.Customers) == 0 {
 		t.Errorf("%v records are unreadable, none has the fields %v, and there are %d customers", unreadable, unseen, len(f.Customers))

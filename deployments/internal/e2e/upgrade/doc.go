@@ -32,6 +32,7 @@
 // a Redis Cluster with 12 partitions. From 0.8.0 on, they have meters of final costs, a removed override, and chunks of
 // tickets. From 0.9.0 on, they have a journal of edits, a reset rule, and keys that were charged remotely.
 // From 0.11.0 on, they have imported plans, periods with imported usage, and the rule keys of cluster version 13.
+// From 0.12.0 on, they have sessions with a lineage, and in Redis the counters that a restart has kept.
 //
 // The tests here open the data directories and the backup. TestFrozenSamples and TestFrozenSamplesOfBudgets
 // in regional/redisbucket open the Redis data. All set their clocks to the moment of the sample, so no lease, temporary

@@ -87,6 +87,7 @@ func TestFreeze(t *testing.T) {
 	s.found(t, map[string]string{"eu": single.URL(), "us": parted.URL() + frozenPartitions})
 
 	s.closingCustomers(t)
+	s.keepCounters(t, map[string]*redistest.Server{"eu": single, "us": parted.Nodes[0]})
 	s.firstCustomers(t)
 	s.firstPayers(t)
 	s.invoices(t, "")
@@ -269,7 +270,7 @@ func (s *story) applyRules(t *testing.T) {
 	t.Helper()
 	text := frozenRules + fmt.Sprintf(frozenBudgets, s.dayEnds.Format("15:04"))
 	text += fmt.Sprintf(frozenInvoices, s.edited) + frozenEnforcement + frozenFailover + frozenResilience
-	text += frozenFleet + frozenTeams + frozenStrictLimits + frozenPlans + s.more
+	text += frozenFleet + frozenTeams + frozenStrictLimits + frozenPlans + frozenServing + s.more
 	operate(t, s.admin().ApplyRules, &quoratev1.ApplyRulesRequest{
 		Sources: []*quoratev1.Source{
 			{Name: "shop.yaml", Text: text},

@@ -39,6 +39,7 @@ var frozen = map[string]string{
 	"d24fc721": "fe920d8b8fccd1dcd50bc1bf12c0a76b00734bb2c2fa224398e2246bfe81b716",
 	"41fc1d2d": "581005536ab6f8efca51c1c3cfab6c4f3e68cea95624a7d71d251e73d60b9770",
 	"1e72dec5": "96f590c1f874903926842deaae74a6cda55b89b34e810468960ec6a9af672558",
+	"99cd2b25": "1ed0bf9368e5880de6d128eb24f9bb8331962ce2297d244541ec8764ccd90b4a",
 }
 
 // eachRelease runs a test on the archive of each release.
