@@ -162,6 +162,21 @@ func TestADeniedCostCountsOnceIfTheRulesChangeDuringItsWait(t *testing.T) {
 	w.wantCounted("api|late=a", 700)
 }
 
+func TestADeniedCostCountsWholeIfTheRegionIsRemovedDuringItsWait(t *testing.T) {
+	w := newAccountWorld(t, "")
+	w.onAwait = func(quota.Key) error {
+		w.onAwait = nil
+		w.version = w.e.Adoption().Version
+		w.shares = quota.Shares{{Region: "us", Weight: 1}}
+		w.adopt(accountRules)
+		return nil
+	}
+	if dec := w.gateway(1, d("calls=a"), d("late=a", 700)); dec.Statuses[1].Reason != UnknownRegion {
+		t.Errorf("have %+v", dec)
+	}
+	w.wantCounted("api|late=a", 700)
+}
+
 func TestACostAfterAProbeReachesMetersAndShadowBudgets(t *testing.T) {
 	w := newAccountWorld(t, "")
 	w.gateway(0, d("rate=a", 0))

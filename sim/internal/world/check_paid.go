@@ -274,7 +274,7 @@ func (tr *trackedRequest) due() (due payment) {
 			cost = -cost
 		}
 		switch {
-		case tr.isSpent(i) && s.Rule != nil && s.Reason != enforce.UnknownRegion:
+		case tr.isSpent(i) && s.Rule != nil && !tr.cameToRemovedRegion(&s):
 			due.budgets += quota.Whole(*d.Hits)
 		case tr.decision.Over:
 		case isMeterRule(s.Rule):
@@ -289,6 +289,11 @@ func (tr *trackedRequest) due() (due payment) {
 		}
 	}
 	return due
+}
+
+// cameToRemovedRegion reports whether a spent cost is free, because its region was removed before it charged any of it.
+func (tr *trackedRequest) cameToRemovedRegion(s *enforce.Status) bool {
+	return s.Reason == enforce.UnknownRegion && tr.held[spentKey] == 0
 }
 
 // checkPaid checks that a request has paid all its limits once if it was admitted, and only its spent costs if it

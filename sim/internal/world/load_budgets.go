@@ -272,8 +272,11 @@ func (tr *trackedRequest) isSpent(i int) bool {
 
 // hasSpent reports whether the request rightly keeps its charge to a key after a denial.
 func (tr *trackedRequest) hasSpent(k quota.Key) bool {
-	return tr.isSpent(0) && k == quota.Key(draw.Domain+"|"+draw.CostsAfterKeys[0]+"=ann")
+	return tr.isSpent(0) && k == spentKey
 }
+
+// spentKey is that of the budget with `costs: after`.
+var spentKey = quota.Key(draw.Domain + "|" + draw.CostsAfterKeys[0] + "=ann")
 
 var _ = workloadActivity(draw.BudgetRecords, (*budgetWorkload).amend, 2*quota.Second, 8*quota.Second)
 
