@@ -323,10 +323,19 @@ func (p *slotPlan) fillSlots() {
 		}
 		worthGrowing := s.active() && more > 0 && (more >= band || s.low && (s.misses() || more >= band/10))
 		belowShare := s.leased() && !s.holding.Lease.Covers(s.share)
-		if worthGrowing || belowShare {
+		if worthGrowing && !p.wouldOvertake(s) || belowShare {
 			p.assignSlots(s, max(target, s.floor()[burst]))
 		}
 	}
+}
+
+// wouldOvertake reports whether a region saves for a request, while one before it in the queue still awaits its room.
+// Its lease must not grow then. It would keep the slots of its last turn, which the other region gets only when they
+// expire above a smaller lease.
+func (p *slotPlan) wouldOvertake(s *slots) bool {
+	return s.saves(p.now) && slices.ContainsFunc(p.near, func(other *slots) bool {
+		return p.awaitsRoom(other.allocation) && p.comparePositions(other.allocation, s.allocation) < 0
+	})
 }
 
 // openWithLease opens an account after the ledger has rejected a credit, because the pool may have fewer slots than

@@ -32,6 +32,31 @@ func TestNoWaitingCallerStarves(t *testing.T) {
 	}
 }
 
+// Two of three regions can hold a costly call at once. They must not pass the turn back and forth.
+func TestASmallSlidingWindowStarvesNoRegion(t *testing.T) {
+	p := nearby("unit: minute, requests_per_unit: 5, quota: {algorithm: sliding_window_log, standing_share: 0.3}", 3, 2)
+	p.Keys = []Key{{Domain: "shop", Entries: []rules.Entry{{Key: "user", Value: draw.Partner}}}}
+	p.Heal = p.Start
+	p.Duration = p.Heal + 1500*quota.Second
+	w, err := newWorld(p, 1)
+	if err != nil {
+		t.Fatal(err)
+	}
+	crew := workerGroup{w: w, key: w.keys[0], cheap: 1, costly: []uint32{2, 2, 2}}
+	for _, r := range w.regions {
+		hall := newWaitingRoom(r)
+		for i, cost := range []uint32{1, 1, 2} {
+			one := &worker{agent: r.agents[i/2], key: crew.key, hall: hall, cost: cost, pause: millisecond}
+			one.patience = crew.patienceIn(r)
+			w.loop.At(p.Start+w.between(0, 60*quota.Second), one.begin)
+			w.atEnd(one.finish)
+		}
+	}
+	if r := w.run(); len(r.Violations) > 0 {
+		t.Errorf("have %v", r.Violations)
+	}
+}
+
 func TestStarvingInFixedWindowsIsAKnownFinding(t *testing.T) {
 	p := nearby("unit: minute, requests_per_unit: 60, quota: {algorithm: fixed_window}", 3, 2)
 	p.Faults.Network.Delay = 75 * millisecond
