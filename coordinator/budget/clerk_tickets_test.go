@@ -45,3 +45,35 @@ func TestASlowClockDoesNotAgeTheCopiesOfAnAgentThatNoLeaderHasAnswered(t *testin
 		t.Errorf("have %+v, want one copy that is about %v old", parked, sendCopyAfter.Duration())
 	}
 }
+
+// The backup may have the write, but it has no tickets.
+func TestALeaderThatIsAheadParksNoCopyFromBeforeARestore(t *testing.T) {
+	for name, tc := range map[string]struct {
+		age      quota.Micros
+		isParked bool
+	}{
+		"a write from before the restore": {age: 15 * quota.Second},
+		"a write from after it":           {age: 3 * quota.Second, isParked: true},
+	} {
+		w := newWorld(t, 1, limit(100, "day", "algorithm: fixed_window"), "eu")
+		w.restore(Posting{Now: began + w.now, Restored: true})
+		agents := began + w.now + 20*quota.Second
+		const ahead = 50 * quota.Second
+		key := w.ask(1, user("ann")).Key
+		first := Request{Wall: agents, Batches: []Batch{{Shard: ShardOf(key), ID: 1, First: true}}}
+		w.post(w.planner.Receive(0, agents+ahead, w.books, "eu", &first))
+
+		const later = 5 * quota.Second
+		ticket := Ticket{Series: 7, Number: 1}
+		entry := Entry{Key: key, Net: quota.Token, Made: agents + later - tc.age}
+		second := Request{
+			Wall: agents + later, SentAfter: agents + later + ahead, Released: []Ticket{{Series: ticket.Series}},
+			Copies: []TicketCopy{{Ticket: ticket, Shard: ShardOf(key), Entries: []Entry{entry}, Age: tc.age}},
+		}
+		w.post(w.planner.Receive(later, agents+later+ahead, w.books, "eu", &second))
+		register := &w.books.region("eu").tickets
+		if have := register.awaitsBatch(ShardOf(key)); have != tc.isParked || !register.hasSeen(ticket) {
+			t.Errorf("%s: parked %t, seen %t; want %t and true", name, have, register.hasSeen(ticket), tc.isParked)
+		}
+	}
+}
