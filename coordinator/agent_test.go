@@ -29,8 +29,8 @@ type agent struct {
 	// keeps makes the agent apply no assignment that makes a lease smaller. It collects them in kept.
 	keeps bool
 	kept  []quota.Assignment
-	// old makes the agent name no protocol number, as those of release 0.1.0.
-	old bool
+	// protocol, if set, is that of an older release.
+	protocol quota.ClusterVersion
 
 	mu       sync.Mutex
 	req      quota.SyncRequest // what the next request says
@@ -125,8 +125,8 @@ func (a *agent) attempt(usage []quota.Usage) error {
 	a.mu.Unlock()
 	sent := time.Now()
 	m := quoratev1.FromRequest(req)
-	if a.old {
-		m.Protocol = 0
+	if a.protocol != 0 {
+		m.Protocol = uint32(a.protocol)
 	}
 	if err := a.stream.Send(m); err != nil && !errors.Is(err, io.EOF) {
 		return err

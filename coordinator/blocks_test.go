@@ -13,7 +13,6 @@ import (
 
 	"github.com/quorate/quorate/coordinator/backup"
 	"github.com/quorate/quorate/coordinator/internal/bubbletest"
-	"github.com/quorate/quorate/coordinator/quota"
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
 
@@ -79,60 +78,50 @@ func testBlocksOutliveTheirLeaderAndTheirCluster(t *testing.T) {
 func TestBlocksThatAreRefused(t *testing.T) {
 	t.Parallel()
 	c := newCluster(t, 1)
-	before := newCluster(t, 1, func(cfg *Config) { cfg.ClusterVersion = quota.BudgetVersion })
 	c.rules(document)
 	ended, wrong := blocksOfUsers(1), blocksOfUsers(3)
 	ended.Until, wrong.Keys[1].Entries[0].Value = timestamppb.New(time.Now().Add(-time.Minute)), ""
 	for _, row := range []struct {
-		in   *cluster
 		q    *quoratev1.AddBlocksRequest
 		code codes.Code
 		want string
 	}{
-		{before, blocksOfUsers(1), codes.FailedPrecondition, "cluster version 4"},
-		{c, blocksOfUsers(0), codes.InvalidArgument, "invalid request: `keys` is missing or empty; specify"},
-		{c, blocksOfUsers(50_001), codes.FailedPrecondition, "at most 50000"},
-		{c, ended, codes.InvalidArgument, "specify a later one"},
-		{c, wrong, codes.InvalidArgument, "key 2 cannot be blocked"},
+		{blocksOfUsers(0), codes.InvalidArgument, "invalid request: `keys` is missing or empty; specify"},
+		{blocksOfUsers(50_001), codes.FailedPrecondition, "at most 50000"},
+		{ended, codes.InvalidArgument, "specify a later one"},
+		{wrong, codes.InvalidArgument, "key 2 cannot be blocked"},
 	} {
-		_, err := quoratev1.NewBlocksClient(dial(t, row.in.leader())).AddBlocks(t.Context(), row.q)
-		if status.Code(err) != row.code || !strings.Contains(err.Error(), row.want) || len(row.in.blocks().GetBlocks()) > 0 {
+		_, err := quoratev1.NewBlocksClient(dial(t, c.leader())).AddBlocks(t.Context(), row.q)
+		if status.Code(err) != row.code || !strings.Contains(err.Error(), row.want) || len(c.blocks().GetBlocks()) > 0 {
 			t.Errorf("have %v, want %q and no block", err, row.want)
 		}
 	}
 }
 
 func TestAListOnlyExtendsBlocks(t *testing.T) {
-	for _, version := range []quota.ClusterVersion{quota.EnforcementVersion, quota.FailoverVersion} {
-		t.Run(fmt.Sprint("version ", version), func(t *testing.T) {
-			t.Parallel()
-			c := newCluster(t, 1, func(cfg *Config) { cfg.ClusterVersion = version })
-			c.rules(document)
-			now := time.Now().Truncate(time.Second)
-			block := func(users int, reason string, lasts time.Duration) {
-				q := blocksOfUsers(users)
-				q.Reason = reason
-				q.ExtendOnly = reason == "feed"
-				q.Until = timestamppb.New(now.Add(lasts))
-				if _, err := quoratev1.NewBlocksClient(dial(t, c.leader())).AddBlocks(t.Context(), q); err != nil {
-					t.Fatal(err)
-				}
-			}
-			block(3, "feed", 2*time.Hour)
-			block(2, "spam", time.Hour)
-			block(1, "fraud", 9*time.Hour)
-			block(4, "feed", 5*time.Hour)
-			var have []string
-			for _, b := range c.blocks().GetBlocks() {
-				have = append(have, fmt.Sprint(b.GetReason(), " ", b.GetUntil().AsTime().Sub(now).Hours()))
-			}
-			want := "fraud 9, spam 5, feed 5, feed 5"
-			if version < quota.FailoverVersion {
-				want = "fraud 9, spam 1, feed 5, feed 5"
-			}
-			if strings.Join(have, ", ") != want {
-				t.Errorf("version %d: have %q, want %s", version, have, want)
-			}
-		})
+	t.Parallel()
+	c := newCluster(t, 1)
+	c.rules(document)
+	now := time.Now().Truncate(time.Second)
+	block := func(users int, reason string, lasts time.Duration) {
+		q := blocksOfUsers(users)
+		q.Reason = reason
+		q.ExtendOnly = reason == "feed"
+		q.Until = timestamppb.New(now.Add(lasts))
+		if _, err := quoratev1.NewBlocksClient(dial(t, c.leader())).AddBlocks(t.Context(), q); err != nil {
+			t.Fatal(err)
+		}
+	}
+	block(3, "feed", 2*time.Hour)
+	block(2, "spam", time.Hour)
+	block(1, "fraud", 9*time.Hour)
+	block(4, "feed", 5*time.Hour)
+	var have []string
+	for _, b := range c.blocks().GetBlocks() {
+		have = append(have, fmt.Sprint(b.GetReason(), " ", b.GetUntil().AsTime().Sub(now).Hours()))
+	}
+	want := "fraud 9, spam 5, feed 5, feed 5"
+	if strings.Join(have, ", ") != want {
+		t.Errorf("have %q, want %s", have, want)
 	}
 }

@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"github.com/quorate/quorate/coordinator/internal/bubbletest"
-	"github.com/quorate/quorate/coordinator/quota"
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
 
@@ -23,17 +22,15 @@ func (c *cluster) droppedWarnings() int {
 
 func TestTheExportWarnsOfDroppedCharges(t *testing.T) {
 	for _, tt := range []struct {
-		reason  string
-		version quota.ClusterVersion
-		ago     time.Duration
-		want    int
+		reason string
+		ago    time.Duration
+		want   int
 	}{
-		{"in the period", quota.NewestVersion, time.Millisecond, 1},
-		{"in an earlier period", quota.NewestVersion, 40 * 24 * time.Hour, 0},
-		{"before the upgrade", quota.FailoverVersion, time.Millisecond, 0},
+		{"in the period", time.Millisecond, 1},
+		{"in an earlier period", 40 * 24 * time.Hour, 0},
 	} {
 		test := func(t *testing.T) {
-			c := newCluster(t, 3, func(cfg *Config) { cfg.ClusterVersion = tt.version })
+			c := newCluster(t, 3)
 			c.rules(monthly)
 			c.book(c.spending(7))
 			eu := newAgent(t, c, "eu", "eu-1")

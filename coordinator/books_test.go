@@ -2,7 +2,6 @@ package coordinator
 
 import (
 	"context"
-	"strings"
 	"testing"
 	"time"
 
@@ -146,16 +145,6 @@ func TestWhoMayBook(t *testing.T) {
 		if _, err := client.Due(t.Context(), &quoratev1.DueRequest{Sender: from}); status.Code(err) != tt.books {
 			t.Errorf("%s polls: have %v, want %v", tt.reason, err, tt.books)
 		}
-	}
-}
-
-func TestAClusterWithoutBudgetsBooksNothing(t *testing.T) {
-	t.Parallel()
-	c := newCluster(t, 1, func(cfg *Config) { cfg.ClusterVersion = quota.DialectVersion })
-	c.rules(monthly)
-	_, err := quoratev1.NewBudgetClient(dial(t, c.leader())).Book(t.Context(), &quoratev1.BookRequest{Sender: fromEU(), Read: 1})
-	if status.Code(err) != codes.FailedPrecondition || !strings.Contains(err.Error(), "cluster upgrade") {
-		t.Errorf("have %v, want the way to the upgrade", err)
 	}
 }
 

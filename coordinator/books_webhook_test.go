@@ -8,12 +8,9 @@ import (
 	"testing"
 
 	"github.com/prometheus/client_golang/prometheus/testutil"
-
-	"github.com/quorate/quorate/coordinator/ledger"
-	"github.com/quorate/quorate/coordinator/quota"
 )
 
-func TestTheLogRemembersSingleEventsOnlyAfterTheUpgrade(t *testing.T) {
+func TestTheLogRemembersSingleEvents(t *testing.T) {
 	t.Parallel()
 	receiver := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		var event struct{ Threshold int }
@@ -23,7 +20,6 @@ func TestTheLogRemembersSingleEventsOnlyAfterTheUpgrade(t *testing.T) {
 	}))
 	t.Cleanup(receiver.Close)
 	c := newCluster(t, 1, func(cfg *Config) {
-		cfg.ClusterVersion = quota.CustomerVersion
 		cfg.WebhookURL = receiver.URL
 		cfg.WebhookSecret = "whsec_dGhlIHNlY3JldCBvZiB0aGlzIHRlc3Qu"
 	})
@@ -36,12 +32,6 @@ func TestTheLogRemembersSingleEventsOnlyAfterTheUpgrade(t *testing.T) {
 		isMarked := n.serving.Load().events().Delivered > 0
 		return delivered == 1 && isMarked && s.Waiting == 1 && strings.Contains(s.Problem, "404")
 	})
-	if q := n.serving.Load().events(); len(q.Done) > 0 {
-		t.Fatalf("before the upgrade: have %v", q.Done)
-	}
-	if errs, err := n.Propose(t.Context(), ledger.Upgrade{Version: quota.InvoiceVersion}); err != nil || errs[0] != nil {
-		t.Fatal(err, errs)
-	}
 	eventually(t, "the log has the delivered one", func() bool {
 		q := n.serving.Load().events()
 		return q.Awaits(q.Events[0].ID) && !q.Awaits(q.Events[1].ID)

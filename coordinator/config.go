@@ -55,8 +55,8 @@ type Config struct {
 	InitialCluster string
 	// Regions has the initial weight of each region, the same on all nodes of a new cluster. Later it does not matter.
 	Regions map[string]int64
-	// ClusterVersion is the version of a new cluster, the same on all its nodes. Zero means the newest, or that of
-	// the backup in Restore. Agents of an older release need an older one. Later it does not matter.
+	// ClusterVersion holds the cluster version: a new cluster begins with it, and the leader does not raise an older
+	// one beyond it. All nodes need the same. Zero means the newest, and so does a value below quota.OldestVersion.
 	ClusterVersion quota.ClusterVersion
 	// Restore, when set, lets a new cluster go on in the place of a lost one, with the regions of the backup. All
 	// nodes need it. Later it does not matter.
@@ -66,7 +66,7 @@ type Config struct {
 	// cluster has rules.
 	Rules RuleSource
 	// Dialect is for the documents of Rules that name none, and is stored with them. If it is zero, those of xDS servers
-	// have rules.DialectEnvoyproxy from quota.DialectVersion on.
+	// have rules.DialectEnvoyproxy.
 	Dialect rules.Dialect
 	// WhyNoRules is for a program that applies the rules itself. If it is set, nodes and agents are not ready before the
 	// cluster has rules, and give its error as the reason. It returns nil while it knows none.
@@ -111,6 +111,9 @@ type Config struct {
 	Registerer prometheus.Registerer
 	// Version is reported in quorate_build_info and in the status.
 	Version string
+
+	// upgradeDelay replaces the constant of that name in tests.
+	upgradeDelay time.Duration
 }
 
 // ErrConfig means that a configuration cannot work; the text lists every problem.
@@ -174,12 +177,9 @@ func (c Config) Validate() error {
 }
 
 func (c Config) validateVersion(bad func(string, ...any)) {
-	switch v := c.foundingVersion(); {
-	case v > quota.NewestVersion:
-		bad("cluster-version: %d is unknown; use a version from %d to %d", v, quota.FirstVersion, quota.NewestVersion)
-	case c.Restore != nil && v < c.Restore.Version.OrFirst():
-		bad("cluster-version: %d is older than version %d of the backup, and downgrades are not supported; "+
-			"remove the setting", v, c.Restore.Version)
+	if c.ClusterVersion > quota.NewestVersion {
+		bad("cluster-version: %d is unknown; use a version from %d to %d",
+			c.ClusterVersion, quota.OldestVersion, quota.NewestVersion)
 	}
 }
 
@@ -290,15 +290,12 @@ func sharesOf(weights map[string]int64) quota.Shares {
 	return out
 }
 
-// foundingVersion returns the version of a new cluster.
+// foundingVersion returns the version of a new cluster. A backup is restored at its own, and migrated afterwards.
 func (c Config) foundingVersion() quota.ClusterVersion {
-	switch {
-	case c.ClusterVersion != 0:
-		return c.ClusterVersion
-	case c.Restore != nil:
+	if c.Restore != nil {
 		return c.Restore.Version.OrFirst()
 	}
-	return quota.NewestVersion
+	return c.highestVersion()
 }
 
 // founding returns the first operations of a new cluster.
@@ -329,13 +326,9 @@ func (c Config) foundingWith(message string) []ledger.Op {
 	return ops
 }
 
-// foundingText says with what this node would begin a new cluster. Nodes compare it, and those that know only the
-// first version do not name it.
+// foundingText says with what this node would begin a new cluster. Nodes compare it.
 func (c Config) foundingText() string {
-	if v := c.foundingVersion(); isNamedAtFounding(v) {
-		return fmt.Sprintf("%s at --cluster-version %d", c.foundingContent(), v)
-	}
-	return c.foundingContent()
+	return fmt.Sprintf("%s at --cluster-version %d", c.foundingContent(), c.foundingVersion())
 }
 
 func (c Config) foundingContent() string {

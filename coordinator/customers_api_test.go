@@ -13,21 +13,6 @@ import (
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
 
-func TestRecordsNeedTheirVersion(t *testing.T) {
-	t.Parallel()
-	c := newCluster(t, 1, atFirstVersion)
-	c.rules(monthly)
-	client := quoratev1.NewCustomersClient(dial(t, c.leader()))
-	_, set := client.SetCustomer(t.Context(), &quoratev1.SetCustomerRequest{Domain: "api", Keys: map[string]string{"user": "ann"}})
-	_, export := client.ExportUsage(t.Context(), &quoratev1.ExportUsageRequest{Domain: "api"})
-	_, events := client.ListEvents(t.Context(), &quoratev1.ListEventsRequest{})
-	for _, err := range []error{set, export, events} {
-		if status.Code(err) != codes.FailedPrecondition || !strings.Contains(err.Error(), "version 4") {
-			t.Errorf("have %v, want a hint to upgrade", err)
-		}
-	}
-}
-
 func TestConcurrentCallersChangeARecordOnce(t *testing.T) {
 	t.Parallel()
 	client := quoratev1.NewCustomersClient(dial(t, budgetCluster(t, 1).leader()))

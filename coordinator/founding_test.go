@@ -57,9 +57,17 @@ func TestAClusterOf271c4cdGoesOnWithItsRulesAndRegions(t *testing.T) {
 					t.Errorf("%s would begin with %s, %v", m.cfg.Node, text, err)
 				}
 			}
+			agents := []*agent{newAgent(t, c, "ap", "a1"), newAgent(t, c, "eu", "e1"), newAgent(t, c, "us", "u1")}
+			eventually(t, "the data is migrated", func() bool {
+				served := false
+				for _, a := range agents {
+					served = a.answered() || served
+				}
+				return served
+			})
 			want := quota.Shares{{Region: "ap", Weight: tt.ap}, {Region: "eu", Weight: 2}, {Region: "idle"}, {Region: "us", Weight: 1}}
 			c.leader().node.fsm.View(func(l *ledger.Ledger) {
-				if have := l.Current(); l.Cluster() != tt.cluster || l.Version() != quota.FirstVersion || len(have.Sources) != 2 || !slices.Equal(have.Shares, want) {
+				if have := l.Current(); l.Cluster() != tt.cluster || l.Version() != quota.NewestVersion || len(have.Sources) != 2 || !slices.Equal(have.Shares, want) {
 					t.Errorf("have cluster %s of version %d with %v and %v", l.Cluster(), l.Version(), have.Shares, have.Sources)
 				}
 			})

@@ -26,6 +26,9 @@ func (n *Node) servedTerm() (*term, error) {
 	if t := n.serving.Load(); t != nil {
 		return t, nil
 	}
+	if why := n.whyNotMigrated(); why != nil {
+		return nil, why
+	}
 	if !n.opened.Load() { // Raft has not started yet
 		return nil, rpc.ErrNotLeader
 	}
@@ -40,6 +43,10 @@ func (n *Node) servedTerm() (*term, error) {
 func (n *Node) Sync(ctx context.Context, req quota.SyncRequest, fresh bool) (quota.SyncResponse, error) {
 	n.noteReach(req)
 	t, err := n.servedTerm()
+	if errors.Is(err, rpc.ErrMigrating) { // the stream stays open, which shows that the region is there
+		refusal := &quota.Refusal{Code: quota.RefusedBusy, Message: err.Error()}
+		return quota.SyncResponse{Seq: req.Seq, Cluster: n.cluster(), Refusal: refusal}, nil
+	}
 	if err != nil {
 		return quota.SyncResponse{}, err
 	}
@@ -53,6 +60,9 @@ func (n *Node) Sync(ctx context.Context, req quota.SyncRequest, fresh bool) (quo
 // Report implements rpc.Node.
 func (n *Node) Report(req quota.SyncRequest) error {
 	t, err := n.servedTerm()
+	if errors.Is(err, rpc.ErrMigrating) { // as in Sync
+		return nil
+	}
 	if err != nil {
 		return err
 	}
@@ -188,6 +198,9 @@ func (n *Node) Status() rpc.Status {
 	s.BooksTime = n.booksTime()
 	s.StuckRegions = n.stuckRegions()
 	s.DiskProblem = n.diskProblem()
+	if why := n.whyNotMigrated(); why != nil {
+		s.MigrationProblem = why.Error()
+	}
 	for _, m := range r.Members {
 		s.Members = append(s.Members, rpc.Member{ID: m.ID, Node: m.Node, Address: m.Address, Voter: m.Voter, Answers: m.Answers})
 	}

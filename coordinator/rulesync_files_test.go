@@ -41,7 +41,8 @@ func TestADirectoryMergesDomainsAndNamesWhatItSkipsOnce(t *testing.T) {
 func withLongDomain(name string) func(*Config) {
 	return func(cfg *Config) {
 		cfg.Restore = &backup.Backup{
-			Format: backup.Format, Cluster: "lost", Config: 1, Regions: cfg.Regions, Rules: []backup.Document{{Name: "long.yaml", Text: domain(name)}},
+			Format: backup.Format, Cluster: "lost", Config: 1, Version: quota.NewestVersion, Regions: cfg.Regions,
+			Rules: []backup.Document{{Name: "long.yaml", Text: domain(name)}},
 		}
 	}
 }

@@ -10,6 +10,9 @@ import (
 	"testing"
 	"time"
 
+	"github.com/hashicorp/raft"
+	raftboltdb "github.com/hashicorp/raft-boltdb/v2"
+
 	"github.com/quorate/quorate/coordinator/fsm"
 	"github.com/quorate/quorate/coordinator/ledger"
 	"github.com/quorate/quorate/coordinator/quota"
@@ -53,13 +56,40 @@ func storedRules(m *member) (sources []quota.Source) {
 	return sources
 }
 
+// replaceInRules is replaceInLog for the entries that set rules, which get valid checksums.
+func replaceInRules(t *testing.T, m *member, from, to string) {
+	t.Helper()
+	check := func(err error) {
+		t.Helper()
+		if err != nil {
+			t.Fatal(err)
+		}
+	}
+	store, err := raftboltdb.NewBoltStore(filepath.Join(m.cfg.DataDir, raftnode.LogFile))
+	check(err)
+	defer store.Close()
+	var entry raft.Log
+	for index := uint64(1); store.GetLog(index, &entry) == nil; index++ {
+		if !bytes.Contains(entry.Data, []byte(from)) {
+			continue
+		}
+		b, err := fsm.Decode(entry.Data)
+		check(err)
+		source := &b.Ops[0].(ledger.SetRules).Sources[0]
+		source.Text = strings.ReplaceAll(source.Text, from, to)
+		entry.Data, err = fsm.Encode(b)
+		check(err)
+		check(store.StoreLog(&entry))
+	}
+}
+
 func TestANodeStopsAtStoredRulesThatItCannotRead(t *testing.T) {
 	t.Parallel()
-	c := newCluster(t, 1, atFirstVersion) // it has no checksums
+	c := newCluster(t, 1)
 	m := c.members[0]
 	c.rules(document)
 	c.kill(m)
-	replaceInLog(t, m, "leaky_bucket", "leaky_buck3t")
+	replaceInRules(t, m, "leaky_bucket", "leaky_buck3t")
 
 	err := runUntilItStops(t, m)
 	if !errors.Is(err, ledger.ErrRules) {
@@ -77,7 +107,7 @@ func TestANodeStopsAtStoredRulesThatItCannotRead(t *testing.T) {
 	}
 
 	// Nothing is lost for a node that can read them.
-	replaceInLog(t, m, "leaky_buck3t", "leaky_bucket")
+	replaceInRules(t, m, "leaky_buck3t", "leaky_bucket")
 	c.start(m)
 	if have := storedRules(c.leader()); len(have) != 1 || have[0].Text != document {
 		t.Errorf("have the rules %v", have)
@@ -87,19 +117,15 @@ func TestANodeStopsAtStoredRulesThatItCannotRead(t *testing.T) {
 // A program can propose any rules. Those that the ledger has refused stay refused, and stop no node.
 func TestRulesThatWereRefusedStopNoNode(t *testing.T) {
 	t.Parallel()
-	c := newCluster(t, 1, atFirstVersion)
+	c := newCluster(t, 1)
 	m := c.members[0]
 	c.rules(document)
 	broken := []quota.Source{{Name: "a.yaml", Text: "domain: [a"}}
-	later := []quota.Source{{Name: "a.yaml", Text: "domain: a\ndialect: envoyproxy\n"}}
 	origin := ledger.Origin{Who: "program"}
 	errs, err := c.leader().node.Propose(t.Context(),
-		ledger.SetRules{Sources: broken}, ledger.SetRules{Sources: broken, Origin: origin}, ledger.SetRules{Sources: later, Origin: origin})
-	if err != nil || !errors.Is(errs[0], ledger.ErrRules) || !errors.Is(errs[1], ledger.ErrRules) || !errors.Is(errs[2], ledger.ErrNeedsUpgrade) {
+		ledger.SetRules{Sources: broken}, ledger.SetRules{Sources: broken, Origin: origin})
+	if err != nil || !errors.Is(errs[0], ledger.ErrRules) || !errors.Is(errs[1], ledger.ErrRules) {
 		t.Fatalf("have %v, %v", errs, err)
-	}
-	if _, err := m.node.Propose(t.Context(), ledger.Upgrade{Version: quota.NewestVersion}); err != nil {
-		t.Fatal(err)
 	}
 	c.kill(m)
 	c.start(m)

@@ -16,7 +16,7 @@ import (
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
 
-func atFirstVersion(cfg *Config) { cfg.ClusterVersion = quota.FirstVersion }
+func atOldestVersion(cfg *Config) { cfg.ClusterVersion = quota.OldestVersion }
 
 // upgrade asks the leader for an upgrade, once.
 func (c *cluster) upgrade(version quota.ClusterVersion) (*quoratev1.UpgradeResponse, error) {
@@ -52,10 +52,10 @@ func TestAnUpgradeWaitsForAllAndThenRefusesOldAgents(t *testing.T) {
 }
 
 func testAnUpgradeWaitsForAllAndThenRefusesOldAgents(t *testing.T) {
-	c := newCluster(t, 3, atFirstVersion, func(cfg *Config) { cfg.Regions["drained"] = 0 })
+	c := newCluster(t, 3, atOldestVersion, func(cfg *Config) { cfg.Regions["drained"] = 0 })
 	c.rules(document)
 	eu, old, us := newAgent(t, c, "eu", "e1"), newAgent(t, c, "eu", "e2"), newAgent(t, c, "us", "u1")
-	old.old = true
+	old.protocol = quota.OldestVersion
 	c.blocked([]*agent{eu, old}, "agent e2", "region us")
 
 	away := c.followers(c.leader())[0]
@@ -78,20 +78,20 @@ func testAnUpgradeWaitsForAllAndThenRefusesOldAgents(t *testing.T) {
 	}
 	c.agree()
 	away.node.fsm.View(func(l *ledger.Ledger) {
-		if h := l.History(); len(h) != 2 || !strings.HasPrefix(h[1].Origin.Change, "cluster version 1 → ") {
+		if h := l.History(); len(h) != 2 || !strings.HasPrefix(h[1].Origin.Change, "cluster version 14 → ") {
 			t.Errorf("have the history %+v, want the rules and one upgrade", h)
 		}
 	})
 
 	eventually(t, "the old agent is refused", func() bool { return old.sync() == nil && old.refused != nil })
-	if r := old.refused; r.Code != quota.RefusedTooOld || !strings.Contains(r.Message, "it supports cluster version 1") {
+	if r := old.refused; r.Code != quota.RefusedTooOld || !strings.Contains(r.Message, "it works at cluster version 14") {
 		t.Errorf("have the refusal %+v", r)
 	}
 	eu.must()
 }
 
 func TestTheVersionOfANewCluster(t *testing.T) {
-	old, newer := &backup.Backup{Cluster: "c"}, &backup.Backup{Cluster: "c", Version: quota.DialectVersion}
+	old, newer := &backup.Backup{Cluster: "c"}, &backup.Backup{Cluster: "c", Version: quota.NewestVersion}
 	for _, tt := range []struct {
 		reason  string
 		setting quota.ClusterVersion
@@ -99,11 +99,11 @@ func TestTheVersionOfANewCluster(t *testing.T) {
 		want    quota.ClusterVersion // 0 for an error
 	}{
 		{"the newest by default", 0, nil, quota.NewestVersion},
-		{"an older one for older agents", quota.FirstVersion, nil, quota.FirstVersion},
+		{"that of the previous release", quota.OldestVersion, nil, quota.OldestVersion},
+		{"an older one is ignored", quota.OldestVersion - 1, nil, quota.NewestVersion},
 		{"a backup that names none", 0, old, quota.FirstVersion},
-		{"a backup that names one", 0, newer, quota.DialectVersion},
-		{"raised while it is restored", quota.DialectVersion, old, quota.DialectVersion},
-		{"never lowered", quota.FirstVersion, newer, 0},
+		{"a backup is restored at its own, whatever the setting", quota.OldestVersion, old, quota.FirstVersion},
+		{"and never lowered", quota.OldestVersion, newer, quota.NewestVersion},
 		{"unknown", quota.NewestVersion + 1, nil, 0},
 	} {
 		cfg := Config{

@@ -24,9 +24,9 @@ regions:
   us: 1
   eu: 1
 
-# The version of a new cluster is the newest. Agents of release 0.1.0 need 1; later use
-# `quoratectl cluster upgrade`.
-# cluster_version: 1
+# The leader raises the cluster version 24 hours after an upgrade, which ends the way back to the previous
+# release. This holds it, until you remove the setting or run `quoratectl cluster upgrade`.
+# cluster_version: 14
 
 # Hot reload: the leader applies its rules directory on every change. Without it use `quoratectl rules apply`.
 # Invalid rules are rejected, and logged with file, line and column; a

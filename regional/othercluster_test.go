@@ -20,7 +20,7 @@ func startCluster(t *testing.T, name string, version uint64) (c *coordinator, bu
 	c.config = rules
 	c.amend = func(req quota.SyncRequest, resp *quota.SyncResponse) {
 		resp.Cluster = name
-		resp.Version = quota.ResilienceVersion
+		resp.Version = quota.NewestVersion
 		if req.StoreAway && req.Config > 0 && req.Config < version {
 			resp.Config = &rules
 		}

@@ -39,7 +39,7 @@ type options struct {
 	DataDir        string           `key:"data_dir" usage:"directory for the Raft log and snapshots; each node needs its own"`
 	InitialCluster string           `key:"initial_cluster" usage:"nodes that bootstrap a new cluster, with their Raft addresses, as NODE=HOST:PORT,…; the same on all of them; a node that joins later uses it to discover the cluster"`
 	Regions        map[string]int64 `key:"regions" usage:"regions of a new cluster with their weights, as us=1,eu=1; the same on all nodes; use quoratectl regions to change them later"`
-	ClusterVersion int              `key:"cluster_version" usage:"version of a new cluster, the same on all nodes; set it only if agents of an older release must connect (default: the newest, or that of the backup)"`
+	ClusterVersion int              `key:"cluster_version" usage:"hold the cluster at this version, the same on all nodes, to keep the way back to the previous release (default: the newest, 24 hours after all processes support it)"`
 	Restore        string           `key:"restore" usage:"backup file from quoratectl cluster backup, to restore a lost cluster into a new one; every node needs the file"`
 	RestoreMaxMiB  int              `key:"restore_max_mib" usage:"maximum uncompressed size of a backup, in MiB"`
 	RestoreWait    bool             `key:"restore_wait" usage:"make a new node wait until the restore file exists; the receive command writes it"`
@@ -177,7 +177,7 @@ func (o options) config(files *tlsfiles.Store, log *slog.Logger) (coordinator.Co
 	}
 	if o.ClusterVersion < 0 || o.ClusterVersion > int(quota.NewestVersion) {
 		err = errors.Join(err, fmt.Errorf("cluster-version: %d is unknown; use a version from %d to %d", o.ClusterVersion,
-			quota.FirstVersion, quota.NewestVersion))
+			quota.OldestVersion, quota.NewestVersion))
 	} else {
 		cfg.ClusterVersion = quota.ClusterVersion(o.ClusterVersion)
 	}

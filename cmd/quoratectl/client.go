@@ -23,8 +23,6 @@ var (
 	errNoEndpoints = errors.New("no endpoints configured")
 	errNoLeader    = errors.New("the cluster currently has no leader")
 	errFollower    = errors.New("not the leader") // and has said who does
-
-	errUnknownRequest = errors.New("the server does not support this request")
 )
 
 // maxMessage bounds the bytes of a message. A list of many leases is large.
@@ -72,6 +70,11 @@ func askService[C, Q, A any](
 			within = min(within, t.Timeout/2)
 		}
 		attempt, done := context.WithTimeout(ctx, within)
+		if err := t.checkLeaderRelease(attempt, conn); err != nil {
+			done()
+			_ = conn.Close()
+			return none, err
+		}
 		answer, err := call(client(conn), attempt, q)
 		done()
 		_ = conn.Close() // an error does not matter after the answer
@@ -238,7 +241,7 @@ func refusal(err error) error {
 	case codes.PermissionDenied, codes.Unauthenticated:
 		return cli.Fail(cli.NotPermitted, text, "")
 	case codes.Unimplemented:
-		return cli.Fail(cli.Unavailable, errUnknownRequest,
+		return cli.Fail(cli.Unavailable, errors.New("the server does not support this request"),
 			"Check that the endpoint is a coordinator, and runs this release.")
 	}
 	return cli.Fail(cli.Unavailable, fmt.Errorf("server error (%s): %w", s.Code(), text), "")

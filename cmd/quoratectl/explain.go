@@ -84,7 +84,7 @@ func (t *tool) explain(
 		if err != nil {
 			return limitview.Explanation{}, err
 		}
-		denying, err := t.blocksOf(c.Context(), &quoratev1.ListBlocksRequest{Domain: domain, Entries: entries})
+		denying, err := t.listBlocks(c.Context(), &quoratev1.ListBlocksRequest{Domain: domain, Entries: entries})
 		if err != nil {
 			return limitview.Explanation{}, err
 		}

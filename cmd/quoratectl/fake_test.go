@@ -76,7 +76,7 @@ func startCluster() (*fakeCluster, error) {
 			{ConfigVersion: 9, Time: "2026-12-02T10:00:00Z", Who: "bob@laptop", Change: "region eu: weight 2"},
 		},
 	}
-	c.limits, c.versions.cluster = firstLimits(), 1
+	c.limits, c.versions.cluster = firstLimits(), 14
 	c.past = map[uint64][]*quoratev1.Source{3: c.sources}
 	// Each cluster has an address of its own, so that nobody takes the port of a node that has stopped.
 	// All addresses have the same length, because columns of golden tables depend on it.
@@ -89,6 +89,7 @@ func startCluster() (*fakeCluster, error) {
 		}
 		n := &fakeNode{cluster: c, name: name, address: l.Addr().String(), server: grpc.NewServer(grpc.MaxRecvMsgSize(16 << 20))} // as the coordinator's
 		quoratev1.RegisterAdminServer(n.server, n)
+		quoratev1.RegisterBackupsServer(n.server, fakeBackups{node: n})
 		quoratev1.RegisterClusterServer(n.server, fakeUpgrades{node: n})
 		quoratev1.RegisterAccountsServer(n.server, fakeUsage{node: n})
 		quoratev1.RegisterCustomersServer(n.server, fakeCustomers{})
@@ -157,10 +158,11 @@ func (c *fakeCluster) set(word string, args ...string) error {
 		var err error
 		c.drains, err = strconv.Atoi(args[0])
 		return err
-	case word == "old": // these nodes, or the agent e1, know only version 1
+	case word == "old": // these nodes, or the agent e1, know only version 14
 		c.versions.old = args
-	case word == "budgets":
-		c.versions.cluster = 3
+	case word == "version" && len(args) == 1:
+		_, err := fmt.Sscan(args[0], &c.versions.cluster)
+		return err
 	case word == "break":
 		c.broken = true
 	case word == "refuse" && len(args) == 2:
@@ -243,12 +245,18 @@ func (n *fakeNode) Activity(ctx context.Context, q *quoratev1.ActivityRequest) (
 	}, nil
 }
 
-func (n *fakeNode) Backup(ctx context.Context, _ *quoratev1.BackupRequest) (*quoratev1.BackupResponse, error) {
-	if err := n.lead(ctx); err != nil {
-		return nil, err
+type fakeBackups struct {
+	quoratev1.UnimplementedBackupsServer
+	node *fakeNode
+}
+
+func (f fakeBackups) Stream(_ *quoratev1.StreamRequest, out grpc.ServerStreamingServer[quoratev1.BackupPart]) error {
+	if err := f.node.lead(out.Context()); err != nil {
+		return err
 	}
-	defer n.cluster.mu.Unlock()
-	return &quoratev1.BackupResponse{Json: []byte(`{"format": 1, "cluster": "c", "config_version": 9, "regions": {"us": 1}, "rules": []}`)}, nil
+	defer f.node.cluster.mu.Unlock()
+	const text = `{"format": 1, "cluster": "c", "config_version": 9, "regions": {"us": 1}, "rules": []}`
+	return out.Send(&quoratev1.BackupPart{Json: []byte(text)})
 }
 
 func (n *fakeNode) GetRules(ctx context.Context, q *quoratev1.GetRulesRequest) (*quoratev1.GetRulesResponse, error) {
@@ -263,7 +271,7 @@ func (n *fakeNode) GetRules(ctx context.Context, q *quoratev1.GetRulesRequest) (
 		}
 		return &quoratev1.GetRulesResponse{RulesVersion: v, Sources: c.past[v]}, nil
 	}
-	a := &quoratev1.GetRulesResponse{RulesVersion: c.version, ConfigVersion: 9, Sources: c.sources, Budgets: c.versions.cluster >= 3}
+	a := &quoratev1.GetRulesResponse{RulesVersion: c.version, ConfigVersion: 9, Sources: c.sources}
 	if c.lags > 0 {
 		c.lags--
 		a.Outstanding = &quoratev1.Outstanding{Regions: []string{"eu"}}
@@ -421,9 +429,8 @@ func (n *fakeNode) NodeStatus(ctx context.Context, _ *quoratev1.NodeStatusReques
 		Node: n.name, Cluster: "c1", Role: "follower", Leader: c.leader, Term: 4, AppliedIndex: 120, CommitIndex: 120,
 		StateHash: "00c0ffee00c0ffee", Version: "v0.1.0", Ready: c.leader != "", Accounts: 1,
 	}
-	if !slices.Contains(c.versions.old, n.name) {
-		a.ClusterVersion, a.Protocol = c.versions.cluster, 2
-	}
+	a.ClusterVersion = c.versions.cluster
+	a.Protocol = c.versions.protocolOf(n.name)
 	for _, m := range c.members {
 		a.Members = append(a.Members, &quoratev1.Member{Id: m.GetId(), Node: m.GetNode(), RaftAddress: m.GetRaftAddress(), Voter: true, Answers: c.leader == n.name && m.GetAnswers()})
 	}

@@ -46,7 +46,10 @@ func (n *fakeNode) Explain(ctx context.Context, q *quoratev1.ExplainRequest) (*q
 	for _, e := range q.GetEntries() {
 		words = append(words, e.GetKey()+"="+e.GetValue())
 	}
-	a := &quoratev1.ExplainResponse{RulesVersion: n.cluster.version, Considered: []string{"user: " + strings.Join(words, " ")}}
+	a := &quoratev1.ExplainResponse{
+		RulesVersion: n.cluster.version, DenialsSinceUs: 1_796_720_100e6,
+		Considered: []string{"user: " + strings.Join(words, " ")},
+	}
 	for _, e := range q.GetEntries() {
 		a.Keys = append(a.Keys, e.GetKey())
 	}
@@ -67,6 +70,10 @@ func (n *fakeNode) Explain(ctx context.Context, q *quoratev1.ExplainRequest) (*q
 		}
 		for i, d := range a.Limits[0].GetDemand() {
 			d.Verdict = a.Verdicts[i]
+			if further := len(q.GetFurther()); further > 0 {
+				whole := &quoratev1.RequestVerdict{Verdict: d.GetVerdict(), LiftedBy: make([]string, 1+further)}
+				a.RequestVerdicts = append(a.RequestVerdicts, whole)
+			}
 		}
 	}
 	if q.GetEntries()[0].GetKey() == "customer" {

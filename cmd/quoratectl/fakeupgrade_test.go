@@ -4,16 +4,20 @@ import (
 	"context"
 	"slices"
 
-	"google.golang.org/grpc/codes"
-	"google.golang.org/grpc/status"
-
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
 
-// fakeVersions is the version state of a fakeCluster. Nodes and agents not listed in old support version 2.
+// fakeVersions is the version state of a fakeCluster. Nodes and agents not listed in old support version 15.
 type fakeVersions struct {
 	cluster uint32
 	old     []string
+}
+
+func (v fakeVersions) protocolOf(node string) uint32 {
+	if slices.Contains(v.old, node) {
+		return 14
+	}
+	return 15
 }
 
 type fakeUpgrades struct {
@@ -28,14 +32,14 @@ func (f fakeUpgrades) PreviewUpgrade(ctx context.Context, _ *quoratev1.PreviewUp
 	defer f.node.cluster.mu.Unlock()
 	v := f.node.cluster.versions
 	if slices.Contains(v.old, f.node.name) {
-		return nil, status.Error(codes.Unimplemented, "unknown service")
+		return &quoratev1.UpgradeResponse{From: v.cluster, To: v.cluster}, nil
 	}
-	a := &quoratev1.UpgradeResponse{From: v.cluster, To: 2}
-	if v.cluster == 1 {
-		a.Changes = []*quoratev1.VersionChange{{Version: 2, Text: "One thing changes."}, {Version: 2, Text: "So does another."}}
+	a := &quoratev1.UpgradeResponse{From: v.cluster, To: 15}
+	if v.cluster == 14 {
+		a.Changes = []*quoratev1.VersionChange{{Version: 15, Text: "One thing changes."}, {Version: 15, Text: "So does another."}}
 	}
 	for _, name := range v.old {
-		o := &quoratev1.UpgradeObstacle{Kind: "coordinator", Name: name, Protocol: 1, Reason: "supports only version 1"}
+		o := &quoratev1.UpgradeObstacle{Kind: "coordinator", Name: name, Protocol: 14, Reason: "supports only version 14"}
 		if name == "e1" {
 			o.Kind = "agent"
 			o.Region = "eu"

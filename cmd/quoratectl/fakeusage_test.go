@@ -2,10 +2,6 @@ package main
 
 import (
 	"context"
-	"slices"
-
-	"google.golang.org/grpc/codes"
-	"google.golang.org/grpc/status"
 
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
@@ -19,11 +15,12 @@ func fakeBudgets() []*quoratev1.BudgetUsage {
 	return []*quoratev1.BudgetUsage{
 		{
 			Key: "api|user=zoe##counter+plan", Descriptor_: "user=zoe", Counter: "plan", Algorithm: "token_bucket", Period: "2 weeks",
-			LimitMicrotokens: 100e6, UsedMicrotokens: 120.5e6,
+			LimitMicrotokens: 100e6, UsedMicrotokens: 120.5e6, ChargedMicrotokens: 120.5e6,
 		},
 		{
 			Key: "api|user=ann#monthly", Descriptor_: "user=ann", Rule: "api/user", LimitName: "monthly", Algorithm: "fixed_window", Period: "month",
-			LimitMicrotokens: 10_000e6, UsedMicrotokens: 7400e6, LeftMicrotokens: 2600e6, WindowStartUs: 1_796_083_200e6, WindowEndUs: 1_798_761_600e6,
+			LimitMicrotokens: 10_000e6, UsedMicrotokens: 7400e6, ChargedMicrotokens: 7400e6,
+			LeftMicrotokens: 2600e6, WindowStartUs: 1_796_083_200e6, WindowEndUs: 1_798_761_600e6,
 		},
 	}
 }
@@ -45,8 +42,6 @@ func (f fakeUsage) ListUsage(ctx context.Context, q *quoratev1.ListUsageRequest)
 		a.Away = fakeAway()
 	}
 	switch n := len(q.GetPage()); {
-	case slices.Contains(f.node.cluster.versions.old, f.node.name):
-		return nil, status.Error(codes.Unimplemented, "unknown service")
 	case q.GetDomain() != "api":
 	case len(q.GetEntries()) > 0:
 		a.Budgets = all[1:]

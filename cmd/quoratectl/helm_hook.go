@@ -24,8 +24,7 @@ type hostResolver interface {
 
 // helmHookCommand wraps the checks in the charts' pre-upgrade hooks, because the image has no shell.
 //
-// A values file may pin an image that predates this command. The charts therefore pass --version, which makes an older
-// quoratectl ignore its arguments and succeed. It would reject any other flag, so do not add one.
+// The charts pass --version, which puts the release into the log of the hook.
 func helmHookCommand(resolver hostResolver) *cobra.Command {
 	var printVersion bool
 	c := &cobra.Command{

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"io"
 	"net"
+	"sync/atomic"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -28,10 +29,13 @@ type tool struct {
 	names    *dns.Cache
 	creds    credentials.TransportCredentials
 	expiry   map[string]time.Time // of the certificates in the files of TLS
+	// acceptsLeader is set once checkLeaderRelease has passed. Copies of the tool share it.
+	acceptsLeader *atomic.Bool
 }
 
 func newRoot() *cobra.Command {
 	t := &tool{Endpoints: []string{"localhost:7600"}, Timeout: 5 * time.Second, names: dns.System()}
+	t.acceptsLeader = new(atomic.Bool)
 	root := cli.Root("quoratectl", "Inspect and manage a quorate cluster",
 		"Inspects a quorate cluster, and manages its rate limits, quotas, customers and regions.\n\n"+
 			"Exit codes: 0 success or no difference, 1 negative result, 2 bad usage or input, 3 unreachable or failed,\n"+

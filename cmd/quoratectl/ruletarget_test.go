@@ -16,20 +16,18 @@ func TestPartsThatClash(t *testing.T) {
 	const pay, search = "{key: path, value: /pay}", "{key: path, value: /search}"
 	for _, tt := range []struct {
 		reason, name string
-		cluster      quota.ClusterVersion
 		given        files
 		want         string // in the warnings and the error
 	}{
-		{"an update", "", quota.TeamsVersion, files{part("a", pay+","+search)}, "[] <nil>"},
-		{"a new part", "", quota.TeamsVersion, files{part("b", search)}, "[] <nil>"},
-		{"a descriptor moves", "", quota.TeamsVersion, files{part("a", search), part("b", pay)}, "[] <nil>"},
-		{"the same name", "", quota.TeamsVersion, files{part("a", search)}, "[] nothing was changed"},
-		{"the same name, in an older cluster", "", quota.FleetVersion, files{part("a", search)}, `--name "a".] <nil>`},
-		{"the same name, on purpose", "a", quota.TeamsVersion, files{part("a", search)}, "(path=/pay)] <nil>"},
-		{"merge is forgotten", "", quota.TeamsVersion, files{{Name: "a", Text: "domain: edge"}}, "nothing was changed"},
-		{"another name", "", quota.TeamsVersion, files{part("b", pay)}, "already has path=/pay"},
+		{"an update", "", files{part("a", pay+","+search)}, "[] <nil>"},
+		{"a new part", "", files{part("b", search)}, "[] <nil>"},
+		{"a descriptor moves", "", files{part("a", search), part("b", pay)}, "[] <nil>"},
+		{"the same name", "", files{part("a", search)}, "[] nothing was changed"},
+		{"the same name, on purpose", "a", files{part("a", search)}, "(path=/pay)] <nil>"},
+		{"merge is forgotten", "", files{{Name: "a", Text: "domain: edge"}}, "nothing was changed"},
+		{"another name", "", files{part("b", pay)}, "already has path=/pay"},
 	} {
-		have := fmt.Sprint(ruleTarget{name: tt.name}.checkParts(files{part("a", pay)}, tt.given, tt.cluster))
+		have := fmt.Sprint(ruleTarget{name: tt.name}.checkParts(files{part("a", pay)}, tt.given))
 		if !strings.Contains(have, tt.want) {
 			t.Errorf("%s: have %s, want %s", tt.reason, have, tt.want)
 		}

@@ -7,26 +7,15 @@ import (
 	"github.com/quorate/quorate/coordinator/quota"
 )
 
-func TestAJumpRollsNoShardOverBeforeVersion5(t *testing.T) {
-	w := newWorldAt(t, quota.CustomerVersion, 1, limit(100, "day", "algorithm: fixed_window"), "eu")
-	w.pass(quota.Second)
-	w.site("eu").spend(10, 10, user("ann"))
-	w.tamper = func(p *Posting) {
-		if p.Needs() > quota.CustomerVersion {
-			t.Fatalf("the cluster would refuse %+v", p)
-		}
-	}
-	w.skip(monthAfter(began, 1) - began - w.now - 10*quota.Second)
-	w.site("eu").spend(20, 10, user("ann"))
-	w.pass(2 * quota.Second)
-}
-
 func TestARestoreOfVersion4MarksItsPeriodsAfterTheUpgrade(t *testing.T) {
 	w := newWorldAt(t, quota.CustomerVersion, 1, limit(1000, "day", "algorithm: fixed_window"), "eu")
 	w.pass(quota.Second)
 	w.site("eu").spend(40, 40, user("ann"))
 	w.pass(2 * quota.Second)
 	backup := w.backup()
+	for i := range backup.Windows { // a leader of version 4 named no earlier window
+		backup.Windows[i].Earlier = 0
+	}
 	w.pass(5 * quota.Second)
 	backup.Absences = Restoration(backup.Now, began+w.now)
 	if backup.Needs() > quota.CustomerVersion {
@@ -39,14 +28,6 @@ func TestARestoreOfVersion4MarksItsPeriodsAfterTheUpgrade(t *testing.T) {
 	u := w.books.Usage("shop|user=ann")
 	if closed := u.Customer.Closed; len(closed) != 1 || !closed[0].Shortened || u.Period().Shortened {
 		t.Errorf("have %+v and %+v", closed, u.Period())
-	}
-}
-
-func TestAnOlderClusterTakesNoHandover(t *testing.T) {
-	w, eu := outageOfEU(t, quota.CustomerVersion)
-	eu.lastRound(true)
-	if owed, _ := eu.clerk.Owed(); len(owed) != 1 || owed[0].Net != tokens(50) || w.books.Usage(owed[0].Key).Used != 0 {
-		t.Errorf("%v is owed, want the 50 that the log must name", owed)
 	}
 }
 

@@ -1,7 +1,6 @@
 package console
 
 import (
-	"encoding/json"
 	"fmt"
 	"net/url"
 	"reflect"
@@ -106,13 +105,5 @@ func TestAPeriodNamesTheRegionsThatWereAway(t *testing.T) {
 	}
 	if have != want {
 		t.Errorf("have %+v", have)
-	}
-}
-
-func TestACustomerOfAnOldClusterIsNotKnown(t *testing.T) {
-	var have trouble
-	body := call(t, startStory(t, 4), Config{}, "GET", "/console/account?domain=shop&key.customer=ann").Body.Bytes()
-	if err := json.Unmarshal(body, &have); err != nil || have.Refused || !strings.HasSuffix(have.Problem, errTooOld.Error()) {
-		t.Errorf("have %s, %v", body, err)
 	}
 }

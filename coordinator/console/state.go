@@ -158,9 +158,6 @@ func (s *Server) defaultKey(ctx context.Context, shown []byte) ([]byte, error) {
 
 // reallyDenied returns the denials of a key that shadow mode has not admitted.
 func reallyDenied(k *quoratev1.KeyActivity) float64 {
-	if k.GetShadow() { // leaders before 0.12.0 leave a shadow rule out of ShadowDenied
-		return 0
-	}
 	return k.GetDenied() - k.GetShadowDenied()
 }
 

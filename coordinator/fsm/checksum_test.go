@@ -9,38 +9,15 @@ import (
 	"github.com/hashicorp/raft"
 
 	"github.com/quorate/quorate/coordinator/ledger"
-	"github.com/quorate/quorate/coordinator/quota"
 )
 
 func checked(t testing.TB, b ledger.Batch) []byte {
 	t.Helper()
-	entry, err := EncodeAt(b, quota.EnforcementVersion)
+	entry, err := Encode(b)
 	if err != nil {
 		t.Fatal(err)
 	}
 	return entry
-}
-
-func TestOnlyAClusterThatKnowsChecksumsGetsThem(t *testing.T) {
-	const old, knows = quota.ScaleVersion, quota.EnforcementVersion
-	for reason, c := range map[string]struct {
-		op      ledger.Op
-		cluster quota.ClusterVersion
-		want    bool
-	}{
-		"an older cluster":         {ledger.Drop{Key: "a"}, old, false},
-		"an upgrade to an old one": {ledger.Upgrade{Version: old}, quota.FirstVersion, false},
-		"the upgrade":              {ledger.Upgrade{Version: knows}, old, true},
-		"a new cluster":            {ledger.Found{Cluster: "c", Version: knows}, quota.FirstVersion, true},
-		"all that follows":         {ledger.Drop{Key: "a"}, knows, true},
-	} {
-		b := ledger.Batch{Term: 1, Ops: []ledger.Op{c.op}}
-		entry, err := EncodeAt(b, c.cluster)
-		plain, _ := Encode(b)
-		if err != nil || fitsChecksum(entry) != c.want || bytes.Equal(entry, plain) == c.want {
-			t.Errorf("%s: have %x, %v", reason, entry, err)
-		}
-	}
 }
 
 func TestEveryChangedByteIsNoticed(t *testing.T) {

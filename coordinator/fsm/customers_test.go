@@ -39,7 +39,7 @@ func customerBooks() *budget.State {
 
 func TestStoredCustomersOpenWhole(t *testing.T) {
 	want := ledger.Batch{Ops: []ledger.Op{ledger.Post{Posting: customerPosting()}}}
-	entry, err := Encode(want)
+	entry, err := encodeUnchecked(want)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -3,6 +3,7 @@ package fsm
 import (
 	"encoding/hex"
 	"errors"
+	"hash/crc32"
 	"os"
 	"path/filepath"
 	"reflect"
@@ -111,9 +112,20 @@ func TestEveryOperationSurvivesTheEntry(t *testing.T) {
 	}
 }
 
+// encodeUnchecked returns an entry of format 1, which leaders wrote before cluster version 7.
+func encodeUnchecked(b ledger.Batch) ([]byte, error) {
+	data, err := Encode(b)
+	if err != nil {
+		return nil, err
+	}
+	const checksumField = 2 + crc32.Size
+	data[1] = Format
+	return data[:len(data)-checksumField], nil
+}
+
 // The bytes of format 1 are on disks: they never change.
 func TestEntryBytesAreCompatibleForEver(t *testing.T) {
-	data, err := Encode(firstOps())
+	data, err := encodeUnchecked(firstOps())
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -146,7 +158,7 @@ func fromGolden(t testing.TB, name string) []byte {
 }
 
 func TestWhatIsNoEntryIsRefused(t *testing.T) {
-	good, err := Encode(everyOp())
+	good, err := encodeUnchecked(everyOp())
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -86,7 +86,7 @@ func TestBooksSurviveTheSnapshotInSmallRecords(t *testing.T) {
 
 // The bytes of cluster version 3 are on disks: they never change.
 func TestBytesOfBooksAreCompatibleForEver(t *testing.T) {
-	entry, err := Encode(ledger.Batch{Ops: []ledger.Op{ledger.Post{Posting: wholePosting()}}})
+	entry, err := encodeUnchecked(ledger.Batch{Ops: []ledger.Op{ledger.Post{Posting: wholePosting()}}})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -215,21 +215,19 @@ func TestARenameIsRefusedIfOwnRatesOutgrowTheirRoom(t *testing.T) {
 func TestTheLimitsThatAnEditEndsAreCounted(t *testing.T) {
 	for _, c := range []struct {
 		name, after string
-		version     quota.ClusterVersion
 		want        int
 	}{
-		{"a rename", "{name: b, MINUTE}", quota.NewestVersion, 0},
-		{"a rename in an older cluster", "{name: b, MINUTE}", quota.TeamsVersion, 1},
-		{"an ambiguous rename", "{name: b, MINUTE}, {name: c, MINUTE}", quota.NewestVersion, 1},
-		{"another unit", "{name: a, MONTH}", quota.NewestVersion, 1},
+		{"a rename", "{name: b, MINUTE}", 0},
+		{"an ambiguous rename", "{name: b, MINUTE}, {name: c, MINUTE}", 1},
+		{"another unit", "{name: a, MONTH}", 1},
 	} {
-		d := foundAt(t, c.version, orgLimits("{name: a, MINUTE}"))
+		d := foundAt(t, quota.NewestVersion, orgLimits("{name: a, MINUTE}"))
 		d.limitAcme(byName{"a": 7, "leftover": 8}, 1)
 		next, err := rules.Accepted(orgLimits(c.after))
 		if err != nil {
 			t.Fatal(err)
 		}
-		if have := d.Current().LimitsEndedBy(next, c.version); have != c.want {
+		if have := d.Current().LimitsEndedBy(next); have != c.want {
 			t.Errorf("%s ends %d limits, want %d", c.name, have, c.want)
 		}
 	}

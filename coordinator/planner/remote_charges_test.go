@@ -117,15 +117,6 @@ func TestTheLeaderDeclinesCharges(t *testing.T) {
 	}
 }
 
-func TestVersion11DeclinesCharges(t *testing.T) {
-	l := ledger.New()
-	shares := quota.Shares{{Region: "ap", Weight: 1}, {Region: "eu", Weight: 1}}
-	l.Apply(1, ledger.Batch{Ops: []ledger.Op{ledger.Found{Cluster: "test", Version: quota.TeamsVersion, Shares: shares}}})
-	d := &chargeDesk{desk: newDeskOf(t, l, tenAMinute, "ap", "eu")}
-	d.charge("ap")
-	d.wantSent("at version 11", "declined")
-}
-
 func TestAChargeWithAHugeKeyReachesNoOtherRegion(t *testing.T) {
 	d := newChargeDesk(t, tenAMinute)
 	padding := quota.Key(strings.Repeat("x", quota.MaxChargedKey))

@@ -16,23 +16,20 @@ func withoutSession(purpose quota.ChargePurpose) func(*quota.RemoteCharge) {
 	}
 }
 
-func TestAChargeNeedsNoSessionFromVersion13(t *testing.T) {
-	outcomes := map[quota.ClusterVersion]string{quota.StrictVersion: "declined", quota.OutageVersion: "paid"}
-	for version, want := range outcomes {
-		l := ledger.New()
-		shares := quota.Shares{{Region: "ap", Weight: 1}, {Region: "eu", Weight: 1}}
-		l.Apply(1, ledger.Batch{Ops: []ledger.Op{ledger.Found{Cluster: "test", Version: version, Shares: shares}}})
-		d := &chargeDesk{desk: newDeskOf(t, l, document(2, "minute", 2, "0.9"), "ap", "eu")}
-		req := d.request("ap")
-		d.commit(ledger.EndSession{Region: "ap", Session: d.session("ap")})
-		req.Seq = 0
-		req.Remote.Charges = []quota.RemoteCharge{{
-			ID: quota.ChargeID{Number: 1, Key: shop, Cost: quota.Token}, Limit: limitOf(l, shop).Capacity,
-			Within: quota.PaymentLife,
-		}}
-		d.term.Report(d.at(), l, req)
-		d.wantSent(fmt.Sprint("at version ", version), want)
-	}
+func TestAChargeNeedsNoSession(t *testing.T) {
+	l := ledger.New()
+	shares := quota.Shares{{Region: "ap", Weight: 1}, {Region: "eu", Weight: 1}}
+	l.Apply(1, ledger.Batch{Ops: []ledger.Op{ledger.Found{Cluster: "test", Version: quota.NewestVersion, Shares: shares}}})
+	d := &chargeDesk{desk: newDeskOf(t, l, document(2, "minute", 2, "0.9"), "ap", "eu")}
+	req := d.request("ap")
+	d.commit(ledger.EndSession{Region: "ap", Session: d.session("ap")})
+	req.Seq = 0
+	req.Remote.Charges = []quota.RemoteCharge{{
+		ID: quota.ChargeID{Number: 1, Key: shop, Cost: quota.Token}, Limit: limitOf(l, shop).Capacity,
+		Within: quota.PaymentLife,
+	}}
+	d.term.Report(d.at(), l, req)
+	d.wantSent("without a session", "paid")
 }
 
 func TestOnlyAnOldUnpaidHitOfAnUnusedKeyIsWaived(t *testing.T) {

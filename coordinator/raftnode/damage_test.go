@@ -5,6 +5,8 @@ import (
 	"testing"
 
 	"github.com/hashicorp/raft"
+
+	"github.com/quorate/quorate/coordinator/internal/bubbletest"
 )
 
 func refuseBad(c *Config) {
@@ -55,8 +57,12 @@ func TestANodeDoesNotStartWithADamagedLog(t *testing.T) {
 	}
 }
 
+// In virtual time, because another leader would send the entry intact.
 func TestALeaderStopsRatherThanSendADamagedEntry(t *testing.T) {
-	t.Parallel()
+	bubbletest.Run(t, testALeaderStopsRatherThanSendADamagedEntry)
+}
+
+func testALeaderStopsRatherThanSendADamagedEntry(t *testing.T) {
 	c := newCluster(t, 3, refuseBad)
 	behind := c.followers(c.leader())[0]
 	c.kill(behind)

@@ -37,7 +37,7 @@ func testANodeThatIsTooOldTakesNoPart(t *testing.T) {
 	waiting := asOld(c.newcomer(4))
 	version.Store(2)
 	c.start(old, waiting)
-	const text = "is too old: it supports cluster version 1, and the cluster has version 2"
+	const text = "is too old: it works at cluster version 1, and version 2 is required"
 	for what, try := range map[string]func() error{
 		"it dials": func() error {
 			_, err := old.node.stream.Dial(memberAddress(n1.node.id, n1.cfg.Bind), askTimeout)

@@ -25,13 +25,7 @@ func (s *Server) addOwnAccess(ctx context.Context, resp *quoratev1.NodeStatusRes
 		return
 	}
 	caller, _ := s.scopeOf(ctx)
-	report := callercerts.ForScope(s.callerCerts.Report(), caller.Scope)
-	resp.Access = report
-	if s.cfg.Revoked != nil {
-		resp.Revocations = &quoratev1.RevocationStatus{
-			Entries: report.GetEntries(), Digest: report.GetDigest(), Problem: report.GetProblem(),
-		}
-	}
+	resp.Access = callercerts.ForScope(s.callerCerts.Report(), caller.Scope)
 }
 
 // setAccess records an agent's report. nil means that it has not changed.

@@ -23,6 +23,7 @@ func (a adminService) NodeStatus(
 		TimeZoneData: s.TimeZoneData, TimeZones: s.TimeZones, StuckRegions: s.StuckRegions,
 		ClusterVersion: uint32(a.version()), Protocol: uint32(quota.NewestVersion),
 		Webhook: s.Webhook.message(), CrowdedRules: s.CrowdedRules, DiskProblem: s.DiskProblem,
+		MigrationProblem: s.MigrationProblem,
 	}
 	a.addOwnAccess(ctx, resp)
 	if s.HeadroomOK {

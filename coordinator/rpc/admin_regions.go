@@ -13,6 +13,9 @@ import (
 func (a adminService) ListRegions(
 	ctx context.Context, _ *quoratev1.ListRegionsRequest,
 ) (*quoratev1.ListRegionsResponse, error) {
+	if m := a.migration(); m != nil {
+		return a.listRegionsBefore(m), nil
+	}
 	resp := &quoratev1.ListRegionsResponse{Development: a.cfg.Development}
 	resp.Refused, resp.Certificates = a.streams.list()
 	evictions := a.streams.evictions()
@@ -129,6 +132,9 @@ func (a adminService) DrainRegion(
 func (a adminService) RemoveRegion(
 	ctx context.Context, req *quoratev1.RemoveRegionRequest,
 ) (*quoratev1.RegionChange, error) {
+	if m := a.migration(); m != nil && req.GetForce() {
+		return a.removeRegionBefore(ctx, m, req)
+	}
 	if err := a.checkRemoval(ctx, req); err != nil {
 		return nil, err
 	}

@@ -10,7 +10,7 @@ import (
 	v1 "github.com/quorate/quorate/proto/quorate/v1"
 )
 
-func TestOldAndSilentAgentsAreUnknownAndGetNoSecret(t *testing.T) {
+func TestASilentAgentIsUnknownAndGetsNoSecret(t *testing.T) {
 	t.Parallel()
 	n, _, conn := serve(t)
 	n.apply(ledger.SetRules{Sources: []quota.Source{{Name: "shop.yaml", Text: `{domain: shop, descriptors: [
@@ -30,15 +30,8 @@ func TestOldAndSilentAgentsAreUnknownAndGetNoSecret(t *testing.T) {
 		}
 	}
 	token := &v1.Entry{Key: "token", Value: "secret"}
-	old := open(t, conn)
-	wantAnswered(old, request(1, "old"))
-	wantUnknown(unknownTooOld, token)
-
 	silent := open(t, conn)
-	first := request(1, "new")
-	first.AnswersDryRuns = true
-	wantAnswered(silent, first)
-	wantAnswered(old, request(2, "old"))
+	wantAnswered(silent, request(1, "new"))
 	wantUnknown(unknownTooLong, &v1.Entry{Key: strings.Repeat("k", maxDryRunBytes)})
 	wantUnknown(unknownLate, token, &v1.Entry{Key: "misspelt", Value: "secret"})
 	m, err := silent.Recv()
@@ -70,7 +63,7 @@ func TestTheReasonIsAVerdictOrARecordedDenial(t *testing.T) {
 	}
 }
 
-func TestTheAgentThatEnforcesIsAskedAndAnOldOneJudgesNoWholeRequest(t *testing.T) {
+func TestTheAgentThatEnforcesIsAsked(t *testing.T) {
 	t.Parallel()
 	n, _, conn := serve(t)
 	n.apply(ledger.SetRules{Sources: []quota.Source{{Name: "shop.yaml", Text: `{domain: shop, descriptors: [
@@ -78,13 +71,12 @@ func TestTheAgentThatEnforcesIsAskedAndAnOldOneJudgesNoWholeRequest(t *testing.T
 	for _, name := range []string{"enforcing", "shadow"} {
 		stream := open(t, conn)
 		first := request(1, name)
-		first.AnswersDryRuns = true
 		first.ShadowMode = name == "shadow"
 		stream.Send(first)
 		if _, err := stream.Recv(); err != nil {
 			t.Fatal(err)
 		}
-		go func() { // answers as an agent of 0.10.0 does
+		go func() {
 			for m, err := stream.Recv(); err == nil; m, err = stream.Recv() {
 				verdict := &v1.Verdict{Outcome: v1.Verdict_OUTCOME_ADMITS, Reason: name}
 				stream.Send(&v1.SyncRequest{DryRunAnswer: &v1.DryRunAnswer{Id: m.GetDryRun().GetId(), Verdict: verdict}})
@@ -105,7 +97,7 @@ func TestTheAgentThatEnforcesIsAskedAndAnOldOneJudgesNoWholeRequest(t *testing.T
 		if alone.GetReason() != "enforcing" || alone.GetAgents() != 2 || alone.GetShadowAgents() != 1 {
 			t.Errorf("the descriptor: have %v", alone)
 		}
-		if !whole.GetAgentTooOld() || whole.GetVerdict().GetOutcome() != v1.Verdict_OUTCOME_UNSPECIFIED {
+		if whole.GetVerdict().GetReason() != "enforcing" {
 			t.Errorf("the request: have %v", whole)
 		}
 		return

@@ -24,6 +24,7 @@ var codesOf = []struct {
 	{ErrNotApplied, codes.Unavailable},
 	{ErrUnknown, codes.Unavailable},
 	{ErrTooLarge, codes.InvalidArgument},
+	{ErrMigrating, codes.FailedPrecondition},
 	{ErrRuleSource, codes.FailedPrecondition},
 	{ErrSender, codes.FailedPrecondition},
 	{ErrMember, codes.FailedPrecondition},

@@ -53,7 +53,7 @@ type Node interface {
 type View struct {
 	Ledger *ledger.Ledger
 	Term   *planner.Term
-	// Budgets is the planner of Ledger.Books. It is of no use while they are nil.
+	// Budgets is the planner of Ledger.Books.
 	Budgets *budget.Planner
 	// Activity has what the regions have admitted and denied lately.
 	Activity *activity.Log
@@ -86,6 +86,8 @@ type Status struct {
 	RulesProblem string
 	// DiskProblem says why the node waits for disk space before it starts. It is empty if it does not.
 	DiskProblem string
+	// MigrationProblem says for what this leader waits before it migrates old data. It is empty if it does not wait.
+	MigrationProblem string
 	// StuckRegions have an agent that reaches this follower, but not the leader.
 	StuckRegions []string
 	// TimeZoneData says where the node's time zones come from. TimeZones has a digest of each zone that the rules name.
@@ -111,6 +113,8 @@ var (
 	ErrNotLeader = errors.New("this node is not the leader")
 	// ErrNotReady means that this node has just been elected and does not serve yet.
 	ErrNotReady = errors.New("this node has just been elected and is catching up; try again")
+	// ErrMigrating means that the leader waits for regions before it migrates old data. The text says for which.
+	ErrMigrating = errors.New("the leader has to migrate data of an older release, and waits for the regions")
 	// ErrNotApplied means that a proposal was not and will not be applied.
 	ErrNotApplied = errors.New("the change was not applied; try again")
 	// ErrUnknown means that a proposal may or may not be applied, now or later.

@@ -101,18 +101,16 @@ func renamedLimits(before, after *ledger.Config) (names []string) {
 
 func TestARefusedRuleResetWritesNoLogEntry(t *testing.T) {
 	for _, c := range []struct {
-		cluster           quota.ClusterVersion
 		rule, limit, want string
 	}{
-		{quota.NewestVersion, "shop/org", "", "shop/org is a budget"},
-		{quota.NewestVersion, "shop/user", "d", "shop/user (d) is a budget"},
-		{quota.NewestVersion, "shop#override", "", "overrides of requests"},
-		{quota.NewestVersion, "shop/free", "", "is unlimited"},
-		{quota.NewestVersion, "shop/user", "x", "has no limit named"},
-		{quota.NewestVersion, "shop/usr", "", "there is no rule"},
-		{quota.TeamsVersion, "shop/user", "", "needs an upgrade"},
+		{"shop/org", "", "shop/org is a budget"},
+		{"shop/user", "d", "shop/user (d) is a budget"},
+		{"shop#override", "", "overrides of requests"},
+		{"shop/free", "", "is unlimited"},
+		{"shop/user", "x", "has no limit named"},
+		{"shop/usr", "", "there is no rule"},
 	} {
-		n, _, conn := serveAt(t, c.cluster)
+		n, _, conn := serve(t)
 		n.apply(rulesToReset)
 		index := n.ledger.Index()
 		req := &quoratev1.ResetRuleRequest{Domain: "shop", Rule: c.rule, LimitName: c.limit}

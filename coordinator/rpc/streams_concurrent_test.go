@@ -3,6 +3,8 @@ package rpc
 import (
 	"sync"
 	"testing"
+
+	"github.com/quorate/quorate/coordinator/quota"
 )
 
 // A report can be handled concurrently with a sync on the same stream, and both carry the agent's warnings.
@@ -14,7 +16,9 @@ func TestConcurrentRequestsOfAStreamNoteItsWarnings(t *testing.T) {
 		set   func(*stream, string)
 		field *string
 	}{
-		{"Redis is away", s.setObstacle, &st.obstacle},
+		{"lacks +scan", func(st *stream, text string) {
+			s.setObstacle(st, &quota.SyncRequest{Seq: 1, Obstacle: text})
+		}, &st.obstacle},
 		{"allkeys-lru", s.setEviction, &st.eviction},
 		{"redis", s.setOverload, &st.overload},
 	} {

@@ -57,31 +57,6 @@ func TestWhichEnforcementALimitAndItsOverridesHave(t *testing.T) {
 	}
 }
 
-func TestTheDefaultOfOnStoreFailure(t *testing.T) {
-	const local, full, deny = OnStoreFailureLocal, OnStoreFailureLocalFull, OnStoreFailureDeny
-	for reason, c := range map[string]struct {
-		limit         string
-		before, after OnStoreFailure
-	}{
-		"a token bucket":  {tenPerMinute, local, full},
-		"a written local": {tenPerMinute + ", quota: {on_store_failure: local}", local, local},
-		"a written deny":  {tenPerMinute + ", quota: {on_store_failure: deny}", deny, deny},
-		"a limit of 0":    {"unit: minute, requests_per_unit: 0", local, local},
-		"a strict window": {window, local, local},
-		"a window for each region": {
-			tenPerMinute + ", quota: {algorithm: fixed_window, enforcement: per_region}", full, full,
-		},
-		"a budget": {"unit: day, requests_per_unit: 10, quota: {algorithm: token_bucket}", local, local},
-	} {
-		l := parseSingleRule(t, "", c.limit).Rules()[0].Limits[0]
-		before := l.StoreFailureAt(quota.ScaleVersion)
-		after := l.StoreFailureAt(quota.EnforcementVersion)
-		if before != c.before || after != c.after {
-			t.Errorf("%s: have %s and then %s, want %s and %s", reason, before, after, c.before, c.after)
-		}
-	}
-}
-
 func TestSmallShares(t *testing.T) {
 	three := quota.Shares{{Region: "ap", Weight: 1}, {Region: "eu", Weight: 1}, {Region: "us", Weight: 1}}
 	draining := append(three[:3:3], quota.Share{Region: "za"})

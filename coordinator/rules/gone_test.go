@@ -122,7 +122,7 @@ func TestIdentityNames(t *testing.T) {
 	}
 }
 
-func TestLoweredBudgets(t *testing.T) {
+func TestLoweredSlowBuckets(t *testing.T) {
 	parse := func(limit string) *Set {
 		t.Helper()
 		set, err := Parse([]quota.Source{{Name: "a.yaml", Text: "domain: a\ndescriptors: [{key: user, rate_limit: {" + limit + "}}]"}})
@@ -132,18 +132,18 @@ func TestLoweredBudgets(t *testing.T) {
 		return set
 	}
 	const window = ", quota: {algorithm: fixed_window}"
+	const slow = "unit: hour, requests_per_unit: 1, quota: {burst: "
 	for _, tt := range []struct{ reason, old, new, want string }{
-		{"by the day", "unit: day, requests_per_unit: 7", "unit: day, requests_per_unit: 6", "a/user from 7 to 6 tokens"},
-		{"to nothing", "unit: month, requests_per_unit: 1000", "unit: month, requests_per_unit: 0", "a/user from 1000 to 0 tokens"},
-		{"only the burst", "unit: month, requests_per_unit: 1000", "unit: month, requests_per_unit: 1000, quota: {burst: 10}", "a/user from 1000 to 10 tokens"},
-		{"a credit that takes centuries to refill", "unit: month, requests_per_unit: 1, quota: {burst: 10000}", "unit: month, requests_per_unit: 1, quota: {burst: 100}", "a/user from 10000 to 100 tokens"},
+		{"a burst that takes days to refill", slow + "100}", slow + "50}", "a/user from 100 to 50 tokens"},
+		{"a budget keeps its usage", "unit: day, requests_per_unit: 7", "unit: day, requests_per_unit: 6", ""},
+		{"a larger burst", slow + "50}", slow + "100}", ""},
 		{"raised", "unit: day, requests_per_unit: 6", "unit: day, requests_per_unit: 7", ""},
 		{"by the hour it is soon full again", "unit: hour, requests_per_unit: 7", "unit: hour, requests_per_unit: 6", ""},
 		{"a small burst is soon full again", "unit: day, requests_per_unit: 900, quota: {burst: 9}", "unit: day, requests_per_unit: 900, quota: {burst: 5}", ""},
 		{"a window keeps its count", "unit: day, requests_per_unit: 7" + window, "unit: day, requests_per_unit: 6" + window, ""},
 		{"a new window begins a new count", "unit: day, requests_per_unit: 7", "unit: day, requests_per_unit: 6" + window, ""},
 	} {
-		if have := strings.Join(LoweredBudgets(parse(tt.old), parse(tt.new)), "; "); have != tt.want {
+		if have := strings.Join(LoweredOnLeases(parse(tt.old), parse(tt.new)), "; "); have != tt.want {
 			t.Errorf("%s: have %q, want %q", tt.reason, have, tt.want)
 		}
 	}

@@ -261,18 +261,3 @@ func TestAnOverrideForSeveralUnitsIsInItsKey(t *testing.T) {
 		}
 	})
 }
-
-func TestOlderClustersTakeOnlyOverridesOfOneUnit(t *testing.T) {
-	for text, refused := range map[string]bool{"7/10m": true, "7/2d": true, "7/60s": false, "7/hour": false} {
-		o, err := ParseOverride(text)
-		if err != nil {
-			t.Fatal(err)
-		}
-		if err := o.Check(0); refused != (err != nil) || refused && !strings.Contains(err.Error(), "cluster upgrade") {
-			t.Errorf("%s: have %v", text, err)
-		}
-		if err := o.Check(quota.CustomerVersion); err != nil {
-			t.Errorf("%s: have %v", text, err)
-		}
-	}
-}

@@ -88,7 +88,14 @@ func TestRulesThatKeepLimitsBesideAnOverride(t *testing.T) {
 		"1/day":  {"api/model", "api/plan=pro|token"},
 	} {
 		o, _ := ParseOverride(text)
-		if have := set.KeepingLimits(o, quota.InvoiceVersion); !slices.Equal(have, want) {
+		var have []string
+		for _, r := range set.Rules() {
+			if !r.NoOverride && len(o.Kept(r)) > 0 {
+				have = append(have, r.ID)
+			}
+		}
+		slices.Sort(have)
+		if !slices.Equal(have, want) {
 			t.Errorf("%s: have %q, want %q", text, have, want)
 		}
 	}

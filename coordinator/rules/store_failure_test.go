@@ -13,25 +13,28 @@ func parseWithQuota(unit, settings string) (*Set, error) {
 	return Parse([]quota.Source{{Name: "a.yaml", Text: text}})
 }
 
-func TestOnlyTheDefaultOfStrictBucketsBecomesBounded(t *testing.T) {
-	for _, tt := range []struct{ unit, settings, before, after string }{
-		{"minute", "", "local_full", "bounded"},
-		{"minute", "algorithm: leaky_bucket", "local_full", "bounded"},
-		{"minute", "on_store_failure: local_full", "local_full", "local_full"},
-		{"minute", "on_store_failure: local", "local", "local"},
-		{"minute", "enforcement: local_first", "local_full", "local_full"},
-		{"minute", "algorithm: fixed_window", "local", "local"},
-		{"month", "", "local", "local"},
+func TestThePolicyWithoutRedis(t *testing.T) {
+	for _, tt := range []struct{ unit, settings, want string }{
+		{"minute", "", "bounded"},
+		{"minute", "algorithm: leaky_bucket", "bounded"},
+		{"minute", "on_store_failure: local_full", "local_full"},
+		{"minute", "on_store_failure: local", "local"},
+		{"minute", "on_store_failure: deny", "deny"},
+		{"minute", "enforcement: local_first", "local_full"},
+		{"minute", "algorithm: fixed_window", "bounded"},
+		{"month", "", "local"},
 	} {
 		set, err := parseWithQuota(tt.unit, tt.settings)
 		if err != nil {
 			t.Fatal(err)
 		}
-		l := set.Rules()[0].Limits[0]
-		before, after := l.StoreFailureAt(quota.StrictVersion), l.StoreFailureAt(quota.OutageVersion)
-		if before.String() != tt.before || after.String() != tt.after {
-			t.Errorf("%+v: have %v and %v", tt, before, after)
+		if have := set.Rules()[0].Limits[0].StoreFailure(); have.String() != tt.want {
+			t.Errorf("%+v: have %v", tt, have)
 		}
+	}
+	zero := parseSingleRule(t, "", "unit: minute, requests_per_unit: 0").Rules()[0].Limits[0]
+	if have := zero.StoreFailure(); have != OnStoreFailureLocal {
+		t.Errorf("a limit of 0: have %v", have)
 	}
 }
 
@@ -50,24 +53,22 @@ func TestBoundedNeedsVersion13AndAStrictRateLimit(t *testing.T) {
 	}
 }
 
-func TestStrictWindowsAreBoundedFromVersion14(t *testing.T) {
+func TestStrictWindowsAreBounded(t *testing.T) {
 	for _, algorithm := range []string{"algorithm: fixed_window", "algorithm: sliding_window_log"} {
-		for _, tt := range []struct{ written, before, after string }{
-			{"", "local", "bounded"},
-			{", on_store_failure: bounded", "local", "bounded"},
-			{", on_store_failure: local", "local", "local"},
-			{", on_store_failure: local_full", "local_full", "local_full"},
-			{", on_store_failure: deny", "deny", "deny"},
-			{", enforcement: per_region", "local_full", "local_full"},
+		for _, tt := range []struct{ written, want string }{
+			{"", "bounded"},
+			{", on_store_failure: bounded", "bounded"},
+			{", on_store_failure: local", "local"},
+			{", on_store_failure: local_full", "local_full"},
+			{", on_store_failure: deny", "deny"},
+			{", enforcement: per_region", "local_full"},
 		} {
 			set, err := parseWithQuota("minute", algorithm+tt.written)
 			if err != nil {
 				t.Fatal(err)
 			}
-			l := set.Rules()[0].Limits[0]
-			before, after := l.StoreFailureAt(quota.OutageVersion), l.StoreFailureAt(quota.ServingVersion)
-			if before.String() != tt.before || after.String() != tt.after {
-				t.Errorf("%s %+v: have %v and %v", algorithm, tt, before, after)
+			if have := set.Rules()[0].Limits[0].StoreFailure(); have.String() != tt.want {
+				t.Errorf("%s %+v: have %v", algorithm, tt, have)
 			}
 			if needs := set.Needs() == quota.ServingVersion; needs != strings.Contains(tt.written, "bounded") {
 				t.Errorf("%s%s needs version %d", algorithm, tt.written, set.Needs())

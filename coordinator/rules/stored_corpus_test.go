@@ -121,7 +121,7 @@ func enforcementOf(set *Set) string {
 		fmt.Fprintf(&b, "%q: ignores the case of %q\n", r.ID, r.caselessText())
 		for i, l := range r.Limits {
 			fmt.Fprintf(&b, "%q limit %d: %s, whole %v, without Redis %s\n",
-				r.ID, i, l.Enforcement, l.Whole, l.StoreFailureAt(quota.EnforcementVersion))
+				r.ID, i, l.Enforcement, l.Whole, policyBeforeMigration(&l, quota.EnforcementVersion))
 		}
 	}
 	return b.String()
@@ -171,7 +171,7 @@ func outagesOf(set *Set) string {
 	for _, r := range set.Rules() {
 		fmt.Fprintf(&b, "%q: an override replaces all %t\n", r.ID, r.overrideReplacesAll)
 		for i, l := range r.Limits {
-			fmt.Fprintf(&b, "%q limit %d: without Redis %s\n", r.ID, i, l.StoreFailureAt(quota.OutageVersion))
+			fmt.Fprintf(&b, "%q limit %d: without Redis %s\n", r.ID, i, policyBeforeMigration(&l, quota.OutageVersion))
 		}
 	}
 	return b.String()
@@ -209,4 +209,18 @@ func TestStoredRulesOfTheLargestSize(t *testing.T) {
 			t.Errorf("%s: %v", reason, err)
 		}
 	}
+}
+
+// policyBeforeMigration returns what on_store_failure was at an old cluster version. The migration changes only the
+// default of strict rate limits.
+func policyBeforeMigration(l *Limit, v quota.ClusterVersion) OnStoreFailure {
+	policy := l.StoreFailure()
+	switch {
+	case policy != OnStoreFailureBounded:
+	case l.windowed() && v < quota.ServingVersion:
+		return OnStoreFailureLocal
+	case v < quota.OutageVersion && !l.storeFailureWritten:
+		return OnStoreFailureLocalFull
+	}
+	return policy
 }

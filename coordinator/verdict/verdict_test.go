@@ -264,13 +264,9 @@ func TestTheAnswerIsWhatTheRegionsSay(t *testing.T) {
 	}
 }
 
-func TestOnlyOldCoordinatorsAreCalledOld(t *testing.T) {
+func TestWithoutVerdictsTheAnswerIsUnknown(t *testing.T) {
 	x := explained(admits(""), admits(""))
 	x.Verdicts = nil
-	if have := Of(x, nil).Sentence; !strings.Contains(have, "too old") {
-		t.Errorf("regions without dry runs: have %q", have)
-	}
-	x.Limits[0].Demand = nil
 	if have := Of(x, nil).Sentence; !strings.HasPrefix(have, "Unknown: no region") {
 		t.Errorf("no regions: have %q", have)
 	}
@@ -309,29 +305,5 @@ func TestTheLimitThatDeniesDecides(t *testing.T) {
 	slices.SortFunc(all, Compare)
 	if !strings.HasPrefix(all[0].Sentence, "Denied") || !strings.HasPrefix(all[2].Sentence, "Admitted") {
 		t.Errorf("have the order %+v", all)
-	}
-}
-
-func TestAnOlderClusterJudgesEachDescriptorAloneAndSaysSo(t *testing.T) {
-	for why, change := range map[string]func(*response){
-		"the leader is older than 0.11.0": func(*response) {},
-		"the agents in us are older than 0.11.0": func(x *response) {
-			x.DenialsSinceUs = newYear * 1e6
-			x.RequestVerdicts = []*quoratev1.RequestVerdict{
-				{Verdict: x.GetVerdicts()[0], LiftedBy: []string{"", "shop/vip"}},
-				{Verdict: &dryRun{Region: "us"}, AgentTooOld: true},
-			}
-		},
-	} {
-		first := explained(admits(""), admits(""))
-		change(first)
-		have := OfRequest([]Descriptor{{Response: first}, {Response: explained(admits(""), denies("zero_limit", 0))}})
-		worst := have.Answers[0]
-		if !strings.HasPrefix(worst.Sentence, "[user=ann] Denied in us") || len(have.Answers) != 2 || have.DryRuns != nil {
-			t.Errorf("%s: have %+v", why, have)
-		}
-		if len(worst.Notes) != 1 || !strings.Contains(worst.Notes[0], why) {
-			t.Errorf("%s: have the notes %q", why, worst.Notes)
-		}
 	}
 }

@@ -25,15 +25,15 @@ descriptors:
 
 // newInvoicedWorld returns a world with invoicedRules.
 func newInvoicedWorld(t *testing.T) *budgetWorld {
-	return newWorldOf(t, quota.NewestVersion, invoicedRules)
+	return newWorldOf(t, invoicedRules)
 }
 
-// newWorldOf returns a world with some rules and limits of single keys, in a cluster of a version.
-func newWorldOf(t *testing.T, cluster quota.ClusterVersion, doc string, limits ...quota.KeyLimit) *budgetWorld {
-	w := newBudgetWorldAt(t, cluster)
+// newWorldOf returns a world with some rules and limits of single keys.
+func newWorldOf(t *testing.T, doc string, limits ...quota.KeyLimit) *budgetWorld {
+	w := newBudgetWorld(t)
 	c := quota.Config{
 		Version: 2, Sources: []quota.Source{{Name: "rules.yaml", Text: doc}}, Shares: w.shares,
-		Budgets: true, Cluster: cluster, Limits: limits,
+		Budgets: true, Cluster: quota.NewestVersion, Limits: limits,
 	}
 	blob, err := lease.Encode(c, "eu", w.e.Adoption())
 	if err := errors.Join(err, w.store.Adopt(w.time(), "i1", c.Version, blob)); err != nil {

@@ -20,7 +20,7 @@ func TestTheCallAfterASettlement(t *testing.T) {
 		"strict, and it will not":      {key: "user=ann", hits: 981, over: true},
 	} {
 		t.Run(name, func(t *testing.T) {
-			w := newWorldOf(t, quota.NewestVersion, countedRules)
+			w := newWorldOf(t, countedRules)
 			reserved := w.wall()
 			w.want("the estimate", false, w.decide(600, d(tc.key)))
 			w.book()
@@ -83,7 +83,7 @@ func TestAReversedTopUpKeepsItsRefund(t *testing.T) {
 }
 
 func TestNoRefundIsRecoveredWithoutItsReservation(t *testing.T) {
-	w := newWorldOf(t, quota.NewestVersion, `domain: api
+	w := newWorldOf(t, `domain: api
 descriptors:
   - key: org
     rate_limits:

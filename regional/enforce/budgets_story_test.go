@@ -27,7 +27,7 @@ descriptors:
 //	rounds                the clerk runs rounds until it has nothing left to report
 func TestBudgetStories(t *testing.T) {
 	transcript.Test(t, "testdata/budgets/*.txt", func(s *transcript.Story) func(transcript.Command) {
-		w := newWorldOf(s.T, quota.NewestVersion, budgetStoryRules)
+		w := newWorldOf(s.T, budgetStoryRules)
 		w.book()
 		w.onAwait = nil // only the story runs rounds
 		return (&budgetStory{Story: s, w: w, healthy: w.e.cfg.Store}).run

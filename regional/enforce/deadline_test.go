@@ -4,8 +4,6 @@ import (
 	"context"
 	"testing"
 	"time"
-
-	"github.com/quorate/quorate/coordinator/quota"
 )
 
 // silentStore answers no take whose caller is out of time, and says that it has been silent for some time.
@@ -35,15 +33,15 @@ func (w *world) decideTooLate(req Request) Decision {
 }
 
 func TestOnlyASilentStoreBeginsAnOutage(t *testing.T) {
-	timeOutOnSpentBuckets(t, quota.NewestVersion, 10)
+	timeOutOnSpentBuckets(t, 10)
 }
 
 // timeOutOnSpentBuckets checks which timeouts begin an outage. Before that, it sends some requests to a limit of 10.
-func timeOutOnSpentBuckets(t *testing.T, cluster quota.ClusterVersion, requests int) {
+func timeOutOnSpentBuckets(t *testing.T, requests int) {
 	for unanswered, isOutage := range map[time.Duration]bool{0: false, OutageAfter - 1: false, OutageAfter: true} {
 		for _, key := range []string{"user=a", "bucket=a", "fixed=a", "sliding=a"} {
 			logged := false
-			w := newWorldAt(t, cluster, localFullRules, func(c *Config) {
+			w := newWorld(t, localFullRules, func(c *Config) {
 				c.Store = silentStore{c.Store, unanswered}
 				c.Failed = func(error) { logged = true }
 			})
@@ -135,7 +133,7 @@ func TestAllWaitsEndByOneDeadline(t *testing.T) {
 func TestABudgetWaitsAsLongAsARateLimitIfItsCallerAllows(t *testing.T) {
 	for hasDeadline, want := range map[bool]time.Duration{true: 900 * time.Millisecond, false: 500 * time.Millisecond} {
 		w := &remoteWorld{}
-		newBudgetWorldWith(t, quota.NewestVersion, func(b *budgetWorld, c *Config) {
+		newBudgetWorldWith(t, func(b *budgetWorld, c *Config) {
 			w.configure(c)
 			c.Clerk = b.clerk
 			c.Store = jointStore{c.Store, b}

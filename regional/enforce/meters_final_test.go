@@ -58,7 +58,7 @@ func TestAFinalMeterCountsTheActualCostOnce(t *testing.T) {
 	} {
 		for _, actual := range []int64{0, 100, 400, 900} {
 			t.Run(fmt.Sprint(name, " ", actual), func(t *testing.T) {
-				w := newWorldOf(t, quota.NewestVersion, finalRules)
+				w := newWorldOf(t, finalRules)
 				w.decide(7, d("org=a"))
 				w.now += time.Second
 				settlement := w.reserve(400, uint64(actual), d("org=a"), d("model=m"), d("model=m"))
@@ -102,7 +102,7 @@ func TestAFinalCostWithoutAnAnswerIsNeverBookedTwice(t *testing.T) {
 		"it never ran, and nobody knows":      {outcome: budget.ErrUnknown},
 	} {
 		t.Run(name, func(t *testing.T) {
-			w := newWorldOf(t, quota.NewestVersion, finalRules)
+			w := newWorldOf(t, finalRules)
 			settlement := w.reserve(400, 100, d("org=a"))
 			store.Store = w.e.cfg.Store
 			w.e.cfg.Store = store
@@ -122,7 +122,7 @@ func TestAFinalCostWithoutAnAnswerIsNeverBookedTwice(t *testing.T) {
 func TestAnEditOfCountsBeforeTheSettlementBillsNothingTwice(t *testing.T) {
 	plain := strings.ReplaceAll(finalRules, ", counts: final", "")
 	for _, edit := range [][2]string{{plain, finalRules}, {finalRules, plain}, {finalRules, "domain: api"}} {
-		w := newWorldOf(t, quota.NewestVersion, edit[0])
+		w := newWorldOf(t, edit[0])
 		settlement := w.reserve(400, 100, d("org=a"))
 		w.version = w.e.Adoption().Version
 		w.adopt(edit[1])

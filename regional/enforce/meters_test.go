@@ -23,7 +23,7 @@ descriptors:
 `
 
 func TestAMeterCountsExactlyWhatIsServed(t *testing.T) {
-	w := newWorldOf(t, quota.NewestVersion, planRules)
+	w := newWorldOf(t, planRules)
 	w.onAwait = func(k quota.Key) error { t.Errorf("a request waits for %s", k); return nil }
 	served := int64(0)
 	for range 6 {
@@ -48,7 +48,7 @@ func TestAMeterCountsExactlyWhatIsServed(t *testing.T) {
 }
 
 func TestAMeterCountsBeyondEveryLimit(t *testing.T) {
-	w := newWorldOf(t, quota.NewestVersion, planRules)
+	w := newWorldOf(t, planRules)
 	for range 2 {
 		w.want("a large cost", false, w.decide(4_000_000_000, d("model=large")))
 		w.book()
@@ -57,7 +57,7 @@ func TestAMeterCountsBeyondEveryLimit(t *testing.T) {
 }
 
 func TestAMeterIsSettled(t *testing.T) {
-	w := newWorldOf(t, quota.NewestVersion, planRules)
+	w := newWorldOf(t, planRules)
 	for actual, want := range map[uint64]int64{30: 30, 250: 250} {
 		entry := "model=m" + quota.Whole(actual).String()
 		if dec := w.decide(100, d(entry)); !dec.Statuses[0].Charged() {
@@ -69,7 +69,7 @@ func TestAMeterIsSettled(t *testing.T) {
 }
 
 func TestAMeterCountsWithoutTheStore(t *testing.T) {
-	w := newWorldOf(t, quota.NewestVersion, planRules)
+	w := newWorldOf(t, planRules)
 	w.late = ErrStoreDown // the store has charged it, and does not say so
 	w.want("a lost answer", false, w.decide(2, d("model=large")))
 	w.late, w.fail = nil, ErrStoreDown
@@ -82,7 +82,7 @@ func TestAMeterCountsWithoutTheStore(t *testing.T) {
 }
 
 func TestAMeterCountsBeforeItsLineHasATable(t *testing.T) {
-	w := newWorldOf(t, quota.NewestVersion, planRules)
+	w := newWorldOf(t, planRules)
 	w.lines = budget.Lines{}
 	w.want("an empty store", false, w.decide(7, d("model=large")))
 	w.book()
@@ -90,7 +90,7 @@ func TestAMeterCountsBeforeItsLineHasATable(t *testing.T) {
 }
 
 func TestAMeterCountsNoDryRunAndNoCallerWhoHasGone(t *testing.T) {
-	w := newWorldOf(t, quota.NewestVersion, planRules)
+	w := newWorldOf(t, planRules)
 	req := Request{Domain: "api", Descriptors: []Descriptor{d("model=large")}}
 	if dec, err := w.e.Look(context.Background(), w.now, req); err != nil || dec.Over {
 		t.Fatalf("have %+v, %v", dec, err)
@@ -110,7 +110,7 @@ descriptors:
 `
 
 func TestAnOverrideReplacesOnlyItsOwnKind(t *testing.T) {
-	checkOverrides(t, quota.NewestVersion, []overrideCase{
+	checkOverrides(t, []overrideCase{
 		{"the budget counts beside a rate", "org=a", "5000/minute", 100, false, 100},
 		{"and denies", "org=a", "5000/minute", 2000, true, 0},
 		{"by the number of its key", "org=low", "5000/minute", 100, true, 0},
@@ -128,11 +128,11 @@ type overrideCase struct {
 	used            int64
 }
 
-func checkOverrides(t *testing.T, cluster quota.ClusterVersion, cases []overrideCase) {
+func checkOverrides(t *testing.T, cases []overrideCase) {
 	lowered := quota.KeyLimit{Key: "api|org=low#month", Requests: 50, Per: rules.UnitMonth.Period()}
 	for _, c := range cases {
 		t.Run(c.name, func(t *testing.T) {
-			w := newWorldOf(t, cluster, overriddenRules, lowered)
+			w := newWorldOf(t, overriddenRules, lowered)
 			asked := d(c.entry)
 			asked.Override, _ = rules.ParseOverride(c.override)
 			if _, l, k := w.e.Adoption().Set.Overridden("api", asked.Entries, asked.Override); !l.IsBudget() {
@@ -188,7 +188,7 @@ func TestAlternativesCountOnceInASharedMeter(t *testing.T) {
 	} {
 		for _, settings := range []string{"", "counts: final"} {
 			t.Run(name+" "+settings, func(t *testing.T) {
-				w := newWorldOf(t, quota.NewestVersion, poolRules(true, settings))
+				w := newWorldOf(t, poolRules(true, settings))
 				for range 8 {
 					call(w)
 					w.book()
@@ -200,7 +200,7 @@ func TestAlternativesCountOnceInASharedMeter(t *testing.T) {
 }
 
 func TestOrdinaryRulesAddUpInASharedMeter(t *testing.T) {
-	w := newWorldOf(t, quota.NewestVersion, poolRules(false, ""))
+	w := newWorldOf(t, poolRules(false, ""))
 	w.decide(300, d("pool=included|org=a"), d("pool=extra|org=a"))
 	w.wantCounted(w.meterOf(d("pool=extra|org=a")), 600)
 }

@@ -65,7 +65,7 @@ func TestNoRemoteChargeWhileAnotherLimitDenies(t *testing.T) {
 		{"it can never admit", "second", 299, 2000, 0},
 		{"it has the cost", "minute", 1, 1, 1},
 	} {
-		w := newRemoteWorldAt(t, quota.NewestVersion, remoteRules(10, tt.unit, ""))
+		w := newRemoteWorldOf(t, remoteRules(10, tt.unit, ""))
 		w.decide(1, d("user=ann", 3), d("org=acme", 300-tt.left))
 		if r := w.begin(d("user=ann"), d("org=acme", tt.cost)); len(r.charges) != tt.want {
 			t.Errorf("%s: have %d charges, want %d", tt.reason, len(r.charges), tt.want)
@@ -92,7 +92,6 @@ func TestACachedDenialMakesNoRemoteCharge(t *testing.T) {
 
 // Such requests get the same answer after the same time as without remote charges, and cause the same reports.
 func TestHastyRequestsMakeNoRemoteCharge(t *testing.T) {
-	const lastWithoutRemoteCharges = 11
 	for _, tt := range []struct {
 		options, entries string
 		timeLeft         time.Duration
@@ -117,7 +116,8 @@ func TestHastyRequestsMakeNoRemoteCharge(t *testing.T) {
 		tt.req.Descriptors = []Descriptor{d(tt.entries)}
 		w := newRemoteWorld(t, tt.options)
 		w.timeLeft = tt.timeLeft
-		plain := newRemoteWorldAt(t, lastWithoutRemoteCharges, remoteRules(10, "minute", tt.options))
+		plain := newRemoteWorld(t, tt.options)
+		plain.e.Remote().SetUp(false)
 		plain.timeLeft = tt.timeLeft
 		for range 12 {
 			r := w.beginRequest(tt.req)
@@ -139,7 +139,7 @@ func TestAHugeKeyMakesNoRemoteCharge(t *testing.T) {
 	for range 8 {
 		rule = fmt.Sprintf("descriptors: [{key: %s, %s}]", name, rule)
 	}
-	w := newRemoteWorldAt(t, quota.NewestVersion, "domain: api\n"+rule)
+	w := newRemoteWorldOf(t, "domain: api\n"+rule)
 	if r := w.begin(d(strings.Repeat(name+"=x|", 7) + name + "=x")); len(r.charges) > 0 || r.wait == nil {
 		t.Errorf("have %+v, want a wait for a lease", r)
 	}
@@ -186,7 +186,7 @@ func TestAnAgentFollowsAdvice(t *testing.T) {
 // The region's lease refills a request within a second, so a few tokens elsewhere are usually not worth a wait.
 func TestADeclinedChargeWaitsForTheLastTokens(t *testing.T) {
 	for left, waits := range map[uint64]bool{2: true, 0: false} {
-		w := newRemoteWorldAt(t, quota.NewestVersion, remoteRules(15, "second", ""))
+		w := newRemoteWorldOf(t, remoteRules(15, "second", ""))
 		k := key(w.world, d("user=ann"))
 		w.grant(k, 1, 3, 5, 5*quota.Token)
 		w.want("the lease", false, w.decide(9, d("user=ann")))
@@ -254,7 +254,7 @@ func TestRedisFailsAfterAPayment(t *testing.T) {
 func TestALostPaymentCostsNoBudget(t *testing.T) {
 	for delay, used := range map[time.Duration]int64{remoteRoundTrip: 1, time.Second: 0} {
 		w := &remoteWorld{}
-		budgets := newBudgetWorldWith(t, quota.NewestVersion, func(b *budgetWorld, c *Config) {
+		budgets := newBudgetWorldWith(t, func(b *budgetWorld, c *Config) {
 			w.configure(c)
 			c.Clerk = b.clerk
 			c.Store = jointStore{c.Store, b}

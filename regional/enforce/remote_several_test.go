@@ -126,7 +126,7 @@ func TestPaymentsThatAreUsedDoNotCountAsLost(t *testing.T) {
 func TestAQuotaRuleWithAnAlternativePreventsNoCharge(t *testing.T) {
 	doc := remoteRules(10, "minute", "") +
 		"  - {key: or, quota_mode: true, rate_limit: {requests_per_unit: 100, unit: minute}}\n"
-	w := newRemoteWorldAt(t, quota.NewestVersion, doc)
+	w := newRemoteWorldOf(t, doc)
 	r := w.beginCharge(d("either=x"), d("or=x"))
 	r.answer(quota.ChargePaid)
 	w.want("the alternative pays", false, r.finish())

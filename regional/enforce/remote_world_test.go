@@ -35,12 +35,12 @@ descriptors:
 
 // newRemoteWorld has a limit of 10 a minute for users.
 func newRemoteWorld(t testing.TB, options string, set ...func(*Config)) *remoteWorld {
-	return newRemoteWorldAt(t, quota.NewestVersion, remoteRules(10, "minute", options), set...)
+	return newRemoteWorldOf(t, remoteRules(10, "minute", options), set...)
 }
 
-func newRemoteWorldAt(t testing.TB, cluster quota.ClusterVersion, doc string, set ...func(*Config)) *remoteWorld {
+func newRemoteWorldOf(t testing.TB, doc string, set ...func(*Config)) *remoteWorld {
 	w := &remoteWorld{}
-	newWorldAt(t, cluster, doc, append(set, w.configure)...)
+	newWorld(t, doc, append(set, w.configure)...)
 	w.sync(1)
 	return w
 }

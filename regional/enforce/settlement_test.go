@@ -363,7 +363,7 @@ func TestAConcealedSettlementHasNoSecretAndChargesTheSameKeys(t *testing.T) {
 	raised := quota.KeyLimit{
 		Key: quota.Key("api|token==" + rules.Digest("secret_raised") + "#rate"), Requests: 99, Per: 60 * quota.Second,
 	}
-	w := newWorldOf(t, quota.NewestVersion, secretRules, raised)
+	w := newWorldOf(t, secretRules, raised)
 	entry := rapid.SampledFrom([]string{
 		"token=secret", "token=secret_raised", "token=pro_secret", "token=pro_secret_own", "token=", "mail=Secret",
 		"token=secret" + strings.Repeat("x", 2000), "path=/a", "path==" + rules.Digest("a"), "unknown=a", "token=trial_a",

@@ -27,17 +27,3 @@ descriptors:
 		t.Errorf("a settlement must find the same rule: have %+v, %v", settlement, err)
 	}
 }
-
-func TestAConcealedDirectoryNeedsNoSource(t *testing.T) {
-	w := newWorld(t, `
-domain: api
-descriptors:
-  - {key: path, value: /a/*, rate_limit: {unit: hour, requests_per_unit: 2}}
-`)
-	sourced := d("path=/a", 1)
-	sourced.Sources = []rules.Source{{Key: "path", Form: normal.Directory}}
-	have := w.e.Conceal(Request{Domain: "api", Settle: true, Descriptors: []Descriptor{sourced}}).Descriptors[0]
-	if have.Sources != nil || have.Entries[0].Value != "/a/" {
-		t.Errorf("an older agent cannot resolve %+v", have)
-	}
-}

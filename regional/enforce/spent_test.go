@@ -34,7 +34,7 @@ descriptors:
 var accountKinds = []string{"strict", "local", "open", "bucket", "sliding", "soft", "meter"}
 
 func newAccountWorld(t *testing.T, head string) *budgetWorld {
-	return newWorldOf(t, quota.NewestVersion, head+accountRules)
+	return newWorldOf(t, head+accountRules)
 }
 
 func keyOfKind(kind string) quota.Key { return quota.Key("api|" + kind + "=a") }
@@ -128,9 +128,6 @@ func TestOnlyMaxDebtCapsASettlement(t *testing.T) {
 		w.settleReserved(kind+"=a", 0, 0, 5000)
 		w.wantCounted(keyOfKind(kind), want)
 	}
-	old := newBudgetWorldAt(t, quota.TeamsVersion-1)
-	old.settleReserved("model=a", 0, 0, 50_000)
-	old.wantCounted("api|model=a", 20_000)
 }
 
 func TestDeniedCostsAddUpToWholeHits(t *testing.T) {
@@ -274,11 +271,4 @@ func TestOnlyAnOperatorsBlockKeepsALateCostFree(t *testing.T) {
 			})
 		}
 	}
-}
-
-func TestABanKeepsALateCostFreeUntilTheUpgrade(t *testing.T) {
-	w := newWorldOf(t, quota.StrictVersion-1, accountRules)
-	w.block(quota.Block{Key: "api|late=a#ban"})
-	w.gateway(700, d("late=a"))
-	w.wantCounted("api|late=a", 0)
 }

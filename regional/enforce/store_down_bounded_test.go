@@ -125,7 +125,7 @@ func TestKeysBeyondTheTableGetNoBoundedPart(t *testing.T) {
 
 // newUnpaidHitWorld has no store, and no share of its limit of 2 a minute.
 func newUnpaidHitWorld(t *testing.T) *remoteWorld {
-	w := newRemoteWorldAt(t, quota.NewestVersion, remoteRules(2, "minute", ""))
+	w := newRemoteWorldOf(t, remoteRules(2, "minute", ""))
 	w.fail = ErrStoreDown
 	return w
 }
@@ -303,7 +303,7 @@ func TestADebtIsForgivenOnlyForRefillThatNoAgentCouldSpend(t *testing.T) {
 }
 
 func TestADenialFromBeforeAnOutagePausesNoChargeInIt(t *testing.T) {
-	w := newRemoteWorldAt(t, quota.NewestVersion, remoteRules(2, "minute", "algorithm: sliding_window_log"))
+	w := newRemoteWorldOf(t, remoteRules(2, "minute", "algorithm: sliding_window_log"))
 	w.e.Lost(w.now, 0)
 	w.comeBack(1)
 	before := w.begin(d("user=ann"))

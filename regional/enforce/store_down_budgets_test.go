@@ -28,7 +28,7 @@ const resilientRules = localFullRules + `
 
 // newResilientWorld returns a world in which requests get no rounds while they wait, as without a leader.
 func newResilientWorld(t *testing.T) *budgetWorld {
-	w := newWorldOf(t, quota.NewestVersion, resilientRules)
+	w := newWorldOf(t, resilientRules)
 	w.book()
 	w.onAwait = nil
 	return w

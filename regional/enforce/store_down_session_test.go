@@ -9,14 +9,14 @@ import (
 
 // newLapsedWorld has a store and a leader that answer, but no session, as while one node of a Redis Cluster is down.
 // The region has no share of its limit of 2 a minute.
-func newLapsedWorld(t *testing.T, cluster quota.ClusterVersion, options string) *remoteWorld {
-	w := newRemoteWorldAt(t, cluster, remoteRules(2, "minute", options))
+func newLapsedWorld(t *testing.T, options string) *remoteWorld {
+	w := newRemoteWorldOf(t, remoteRules(2, "minute", options))
 	w.now += time.Minute
 	return w
 }
 
 func TestARemoteChargePaysForWhatTheStoreDeniesWithoutASession(t *testing.T) {
-	w := newLapsedWorld(t, quota.NewestVersion, "")
+	w := newLapsedWorld(t, "")
 	share := w.takeBeside("org=acme", 0)
 	r := w.begin(d("user=ann"), d("org=acme"))
 	if len(r.charges) != 1 || r.charges[0].ID.Session != 0 {
@@ -33,7 +33,7 @@ func TestARemoteChargePaysForWhatTheStoreDeniesWithoutASession(t *testing.T) {
 // The key is on a healthy node of a Redis Cluster, and the session has not ended yet.
 func TestAWindowDoesNotWaitForALeaseWhileAPartOfTheStoreFails(t *testing.T) {
 	for _, fails := range []bool{false, true} {
-		w := newRemoteWorldAt(t, quota.NewestVersion, remoteRules(2, "minute", "algorithm: fixed_window"))
+		w := newRemoteWorldOf(t, remoteRules(2, "minute", "algorithm: fixed_window"))
 		if fails {
 			w.e.Lost(w.now, 0)
 			w.want("another key", false, w.begin(d("org=acme")).finish())
@@ -55,7 +55,7 @@ func TestAWindowDoesNotWaitForALeaseWhileAPartOfTheStoreFails(t *testing.T) {
 }
 
 func TestADeniedChargeWithoutASessionPausesItsKey(t *testing.T) {
-	w := newLapsedWorld(t, quota.NewestVersion, "")
+	w := newLapsedWorld(t, "")
 	r := w.begin(d("user=ann"))
 	r.answer(quota.ChargeDenied)
 	w.want("denied", true, r.finish())
@@ -69,13 +69,12 @@ func TestADeniedChargeWithoutASessionPausesItsKey(t *testing.T) {
 }
 
 func TestWhenADenialWithoutASessionStands(t *testing.T) {
-	partitioned := newLapsedWorld(t, quota.NewestVersion, "")
+	partitioned := newLapsedWorld(t, "")
 	partitioned.e.Remote().SetUp(false)
 	for name, w := range map[string]*remoteWorld{
 		"no leader":           partitioned,
-		"an older cluster":    newLapsedWorld(t, quota.OutageVersion-1, ""),
-		"on_disconnect: deny": newLapsedWorld(t, quota.NewestVersion, "on_disconnect: deny"),
-		"another policy":      newLapsedWorld(t, quota.NewestVersion, "on_store_failure: deny"),
+		"on_disconnect: deny": newLapsedWorld(t, "on_disconnect: deny"),
+		"another policy":      newLapsedWorld(t, "on_store_failure: deny"),
 	} {
 		r := w.begin(d("user=ann"))
 		w.want(name, true, r.finish())

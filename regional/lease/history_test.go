@@ -20,7 +20,6 @@ const anHour = 3600 * quota.Second
 // editedRegion adopts one edit after the other, with the generations that the coordinators would give them.
 type editedRegion struct {
 	*region
-	cluster     quota.ClusterVersion
 	algorithm   string
 	version     uint64
 	rules       *rules.Set
@@ -28,7 +27,7 @@ type editedRegion struct {
 }
 
 func newEditedRegion(t testing.TB, algorithm string) *editedRegion {
-	return &editedRegion{region: newRegion(t, true), cluster: quota.NewestVersion, algorithm: algorithm}
+	return &editedRegion{region: newRegion(t, true), algorithm: algorithm}
 }
 
 // limit returns a limit by the hour, of which the region's standing share is a quarter.
@@ -50,10 +49,10 @@ func (r *editedRegion) publish(descriptors ...string) quota.Config {
 	if err != nil {
 		r.t.Fatal(err)
 	}
-	r.generations = set.GenerationsAt(r.cluster, r.rules, r.generations, r.version)
+	r.generations = set.GenerationsAt(quota.NewestVersion, r.rules, r.generations, r.version)
 	set.Stamp(r.generations.Rates)
 	r.rules = set
-	c.Cluster = r.cluster
+	c.Cluster = quota.NewestVersion
 	c.Generations = r.generations.Rates
 	return c
 }
@@ -200,22 +199,17 @@ func (r *editedRegion) wantSmallestShares(rt *rapid.T, tenant string, adopted []
 }
 
 // No time passes between these edits. So a key has at most the smallest share that it has had, whichever versions the
-// region skips, and whichever agents write and read. A key that no edit concerns keeps its whole share. With
-// the newest version alone, each key has exactly its smallest share.
+// region skips, and whichever agents write and read. A key that no edit concerns keeps its whole share. Unless a record
+// lacks its groups, each key has exactly its smallest share.
 func TestRandomEditsBringNoTokensAndSpareBystanders(t *testing.T) {
 	tenants := []string{"acme", "ace", "act", "ape", "apex", "base", "globex", "a" + strings.Repeat("e", 300)}
 	rapid.Check(t, func(rt *rapid.T) {
 		r := newEditedRegion(t, rapid.SampledFrom(algorithms).Draw(rt, "algorithm"))
 		mixed := rapid.Bool().Draw(rt, "mixed agents")
-		upgradeAt := rapid.SampledFrom([]int{0, 0, 3, 7}).Draw(rt, "edits before the upgrade")
-		isExact := !mixed && upgradeAt == 0
-		r.cluster = quota.TeamsVersion
+		isExact := !mixed
 		var adopted []*Adoption
 		var descriptors []string
 		for step := range rapid.IntRange(3, 7).Draw(rt, "edits") {
-			if step == upgradeAt {
-				r.cluster = quota.NewestVersion
-			}
 			if step > 0 && rapid.IntRange(0, 3).Draw(rt, "skips") == 3 {
 				r.publish(r.drawRules(rt)...)
 			}
@@ -254,20 +248,16 @@ func TestAKeyThatMovesToAnEqualLimitKeepsItsShare(t *testing.T) {
 }
 
 func TestAHashedOverrideThatReturnsBringsNoTokens(t *testing.T) {
-	for _, first := range []quota.ClusterVersion{quota.TeamsVersion, quota.NewestVersion} {
-		r := newEditedRegion(t, "token_bucket")
-		withAnn := func(requests int) string {
-			const format = "{key: tenant, descriptors: [{key: user, %s}, {key: user, value: ann, hash_value: true, %s}]}"
-			return fmt.Sprintf(format, r.limit(100), r.limit(requests))
-		}
-		r.cluster = first
-		r.edit(withAnn(20))
-		r.edit(r.tenant("", 100))
-		r.edit(r.tenant("", 100))
-		r.cluster = quota.NewestVersion
-		r.edit(withAnn(400))
-		r.wantTokens("globex", 5)
+	r := newEditedRegion(t, "token_bucket")
+	withAnn := func(requests int) string {
+		const format = "{key: tenant, descriptors: [{key: user, %s}, {key: user, value: ann, hash_value: true, %s}]}"
+		return fmt.Sprintf(format, r.limit(100), r.limit(requests))
 	}
+	r.edit(withAnn(20))
+	r.edit(r.tenant("", 100))
+	r.edit(r.tenant("", 100))
+	r.edit(withAnn(400))
+	r.wantTokens("globex", 5)
 }
 
 func TestAValueThatLeavesItsOwnRuleIsNewToAHashedPattern(t *testing.T) {

@@ -14,7 +14,7 @@ import (
 )
 
 func answerOf(cluster string) *quota.SyncResponse {
-	return &quota.SyncResponse{Cluster: cluster, Version: quota.ResilienceVersion}
+	return &quota.SyncResponse{Cluster: cluster, Version: quota.NewestVersion}
 }
 
 // agentOf returns the store of an agent that has read the state, and then heard an answer.
@@ -87,7 +87,6 @@ func testOneOwner(t *testing.T, url string) {
 }
 
 func TestWhoClaimsARedis(t *testing.T) {
-	old := &quota.SyncResponse{Cluster: "new", Version: quota.FailoverVersion}
 	refusal := answerOf("new")
 	refusal.Refusal = &quota.Refusal{Code: quota.RefusedUnknownRegion}
 	for _, tt := range []struct {
@@ -97,10 +96,8 @@ func TestWhoClaimsARedis(t *testing.T) {
 		want   string
 	}{
 		{"the first cluster", false, answerOf("new"), "new"},
-		{"not before version 9", false, old, ""},
 		{"not an agent that is refused", false, refusal, ""},
 		{"a reinstalled cluster, at once", true, answerOf("new"), "new"},
-		{"also one of an older version", true, old, "new"},
 		{"but not if it refuses the agent", true, refusal, "former"},
 	} {
 		prefix := newPrefix()

@@ -11,8 +11,7 @@ import (
 )
 
 // classLists has the list of classes that the leader has last sent for each line, with the leader's digest of it. Both
-// sides then send the digest instead, so that unused local-first budgets cause no cross-region traffic. A leader
-// before 0.8.0 sends no digests, and so gets full lists.
+// sides then send the digest instead, so that unused local-first budgets cause no cross-region traffic.
 type classLists struct {
 	mu     sync.Mutex
 	byLine [budget.Shards]classList

@@ -73,8 +73,8 @@ func (r *rounds) logLoss() {
 		return
 	}
 	log := r.u.cfg.Logger
-	log.Error("charges were lost: neither the region's Redis nor the coordinators accepted them; "+
-		"the coordinators require cluster version 5 or later to do so", "keys", len(lost), "calls_not_undone", strays)
+	log.Error("charges were lost: neither the region's Redis nor the coordinators accepted them",
+		"keys", len(lost), "calls_not_undone", strays)
 	for _, e := range lost[:min(len(lost), loggedLosses)] {
 		if e.Net != 0 {
 			log.Error("a charge was lost", "key", e.Key, "hits", e.Net.String())

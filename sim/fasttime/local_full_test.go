@@ -3,8 +3,6 @@ package fasttime
 import (
 	"testing"
 	"time"
-
-	"github.com/quorate/quorate/coordinator/quota"
 )
 
 func TestAnOutageOfTheStoreDeniesNoVisitor(t *testing.T) {
@@ -36,30 +34,21 @@ descriptors:
 `
 	// The rows of "Strict limits while Redis is down" in docs/guarantees.md.
 	const part, unpaidHit, tallyBurst, unreported, leaseRefill = 30, 1, 100, 100, 100
-	for _, tt := range []struct {
-		version quota.ClusterVersion
-		lasts   time.Duration
-		excess  uint64
-	}{
-		{quota.ServingVersion - 1, 12 * time.Second, part},
-		{quota.ServingVersion, 90 * time.Second, part + unpaidHit + tallyBurst + unreported + leaseRefill},
-	} {
-		for _, losesData := range []bool{false, true} {
-			runAt(t, doc, tt.version, func(w *world) {
-				w.loads()
-				time.Sleep(10 * time.Second)
-				eu := w.regions["eu"].redis
-				every(300*time.Millisecond, tt.lasts, func(int) {
-					eu.stop()
-					time.Sleep(300 * time.Millisecond)
-					if losesData {
-						eu.restart()
-					} else {
-						eu.restore()
-					}
-				})
-				w.bound(capacity(100, 100+tt.excess), 0)
+	for _, losesData := range []bool{false, true} {
+		run(t, doc, func(w *world) {
+			w.loads()
+			time.Sleep(10 * time.Second)
+			eu := w.regions["eu"].redis
+			every(300*time.Millisecond, 90*time.Second, func(int) {
+				eu.stop()
+				time.Sleep(300 * time.Millisecond)
+				if losesData {
+					eu.restart()
+				} else {
+					eu.restore()
+				}
 			})
-		}
+			w.bound(capacity(100, 100+part+unpaidHit+tallyBurst+unreported+leaseRefill), 0)
+		})
 	}
 }

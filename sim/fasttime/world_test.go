@@ -24,9 +24,8 @@ import (
 type world struct {
 	t         *testing.T
 	timeouts  coordinator.RaftTimeouts
-	version   quota.ClusterVersion // 0 is the newest
-	timing    quota.Timing         // zero is the default
-	network   *network             // who reaches whom
+	timing    quota.Timing // zero is the default
+	network   *network     // who reaches whom
 	transport transport
 	nodes     []*node
 	regions   map[string]*region
@@ -97,12 +96,6 @@ func run(t *testing.T, doc string, play func(w *world)) {
 func runWith(t *testing.T, doc string, timeouts coordinator.RaftTimeouts, started []string, play func(w *world)) {
 	t.Helper()
 	runPrepared(t, doc, started, func(w *world) { w.timeouts = timeouts }, play)
-}
-
-// runAt is run in a cluster of the given version.
-func runAt(t *testing.T, doc string, version quota.ClusterVersion, play func(w *world)) {
-	t.Helper()
-	runPrepared(t, doc, all, func(w *world) { w.version = version }, play)
 }
 
 // runPrepared lets prepare change the world's settings before anything starts.
@@ -196,8 +189,7 @@ func (w *world) addNode(host, dir string) {
 		Node: host, DataDir: dir, RaftAddr: host + ":7601", GRPCAddr: host + ":7600",
 		InitialCluster: "n1=n1:7601,n2=n2:7601,n3=n3:7601", Regions: map[string]int64{"ap": 1, "eu": 1, "us": 1},
 		Listen: w.transport.listen, DialRaft: w.raftDialer(host), RaftTimeouts: w.timeouts, Timing: w.timing,
-		ClusterVersion: w.version,
-		Logger:         slog.New(w.witness.hear(host, w.logger(host).Handler())),
+		Logger: slog.New(w.witness.hear(host, w.logger(host).Handler())),
 	}}
 	w.nodes = append(w.nodes, n)
 	w.start(n)

@@ -92,14 +92,5 @@ var chargeLogMutants = []Mutant{
 			New:  "",
 		}},
 		Test: Test{"regional/redisbucket", "TestBothScriptsAgreeOnLeases"},
-	}, {
-		Name:   "strict-log-before-upgrade",
-		Breaks: "Strict checks are logged while older agents may share the Redis.",
-		Edits: []Edit{{
-			File: "coordinator/budget/clerk_version.go",
-			Old:  "if a.LocalFirst {",
-			New:  "if true {",
-		}},
-		Test: Test{"coordinator/budget", "TestStrictChecksAreLoggedAfterTheUpgrade"},
 	},
 }

@@ -38,8 +38,8 @@ var meterMutants = []Mutant{{
 	Breaks: "The cost that a settlement adds is lost with the data of Redis.",
 	Edits: []Edit{{
 		File: "coordinator/budget/clerk_tickets.go",
-		Old:  "a.Reserved && ticketsSettledCosts(c.cfg.Version())",
-		New:  "false",
+		Old:  "(a.Reserves || a.Reserved)",
+		New:  "a.Reserves",
 	}},
 }, {
 	Name:   "handover-drops-the-estimate",

@@ -118,8 +118,8 @@ var outageMutants = []Mutant{{
 	Breaks: "With one region, the leader approves the tokens of a window that the client has spent before the outage.",
 	Edits: []Edit{{
 		File: "coordinator/planner/tallies.go",
-		Old:  "if u.Level >= u.Burst/2 ||",
-		New:  "if true ||",
+		Old:  "if u.Level >= u.Burst/2 {",
+		New:  "if true {",
 	}},
 	Test: Test{Package: "sim/internal/world", Name: "TestAWindowThatWasSpentBeforeAnOutageStaysSpent"},
 }, {

@@ -40,8 +40,6 @@
 //	wake_after: 35s                # after this time without an answer a region uses its sleeping
 //	                               # shares again; default 1m, at least 20s
 //	deadline: 20ms                 # how long callers wait for an answer; default: until it comes
-//	cluster_version: 2             # default: that of a new cluster. Before 3, leases also serve
-//	                               # the limits of a day or more
 //	settle: 5s                     # how long the cluster runs before the load; default 5s
 //	duration: 90s                  # of the load
 //

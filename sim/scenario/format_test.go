@@ -93,20 +93,18 @@ wrong_denials: 0
 	}
 }
 
-// A limit by the day is a budget, unless the scenario names a cluster version from before them.
-func TestTheClusterVersionDecidesWhoCounts(t *testing.T) {
-	const text = "limit: {rate: 20, unit: day}\nregions: [eu, us]\nload: [{region: eu, burst: {requests: 30, at: 0s, for: 5s}}]\nduration: 7s\n"
-	for more, want := range map[string]bool{"": true, "cluster_version: 2\n": false} {
-		s, err := Parse("day.yaml", text+more)
-		if err != nil {
-			t.Fatal(err)
-		}
-		r, err := sim.Run(s.Plan, 1)
-		if err != nil {
-			t.Fatal(err)
-		}
-		if k := r.Keys[0]; k.Budget != want || k.Admitted != 20*quota.Token || r.Broken() || !strings.Contains(Format(s.Plan, 1), more) {
-			t.Errorf("%q: have budget %v, %v admitted, %v; want %v and 20", more, k.Budget, k.Admitted, r.Violations, want)
-		}
+func TestALimitByTheDayIsABudget(t *testing.T) {
+	const text = "limit: {rate: 20, unit: day}\nregions: [eu, us]\n" +
+		"load: [{region: eu, burst: {requests: 30, at: 0s, for: 5s}}]\nduration: 7s\n"
+	s, err := Parse("day.yaml", text)
+	if err != nil {
+		t.Fatal(err)
+	}
+	r, err := sim.Run(s.Plan, 1)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if k := r.Keys[0]; !k.Budget || k.Admitted != 20*quota.Token || r.Broken() {
+		t.Errorf("have budget %v, %v admitted, %v; want 20", k.Budget, k.Admitted, r.Violations)
 	}
 }

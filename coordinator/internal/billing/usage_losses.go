@@ -57,7 +57,7 @@ func (p *periodFilter) warnOfLosses(period rules.Window) {
 				formatUTC(l.End))
 		default:
 			p.warn("%s has dropped charges between %s and %s, because its Redis lost data or was split: "+
-				"some usage may not be billed, and refunds can be missing before cluster version 10, "+
+				"some usage may not be billed, and refunds can be missing "+
 				"if an agent was killed or stopped in a partition, or if quorate_budget_unprotected_total has grown",
 				l.region, formatUTC(l.Start), formatUTC(l.End))
 		}

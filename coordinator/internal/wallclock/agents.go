@@ -19,7 +19,7 @@ type agent struct{ region, id string }
 // reading is an agent's wall clock, and the monotonic time at which it arrived.
 type reading struct{ wall, at quota.Micros }
 
-// Observe records the wall clock of an agent. Agents up to release 0.8.0 report 0, which is ignored.
+// Observe records the wall clock of an agent. 0 stands for no reading.
 func (a *Agents) Observe(now quota.Micros, region, id string, wall quota.Micros) {
 	if wall <= 0 {
 		return

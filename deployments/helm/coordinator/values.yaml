@@ -89,7 +89,7 @@ recover:
 # true upgrades without checking that the cluster is healthy and that `rules` are valid. You also need it to change the
 # coordinators' addresses or CA. The check is the Job RELEASE-check, and Helm 4 prints why it has failed. It needs your
 # `serviceAccountName` to exist already. In a service mesh it needs native sidecars, or it never ends. Nothing is checked
-# at an install, a restore or Argo CD's first sync, or with an image older than 0.7.0.
+# at an install, a restore or Argo CD's first sync.
 skipUpgradeCheck: false
 
 # Restricts who may connect to the coordinators, besides the pods of this release. The lists take NetworkPolicy peers.

@@ -28,8 +28,7 @@ const (
 //
 // For semantics around ctx use and closing/ending streaming RPCs, please refer to https://pkg.go.dev/google.golang.org/grpc/?tab=doc#ClientConn.NewStream.
 //
-// Backups is for operators. It is served by the leader, and has the errors of Admin. A leader of
-// release 0.1.0 answers UNIMPLEMENTED.
+// Backups is for operators. It is served by the leader, and has the errors of Admin.
 type BackupsClient interface {
 	// Stream is Admin.Backup in parts. The backup is whole only if the stream ends without an error.
 	Stream(ctx context.Context, in *StreamRequest, opts ...grpc.CallOption) (grpc.ServerStreamingClient[BackupPart], error)
@@ -66,8 +65,7 @@ type Backups_StreamClient = grpc.ServerStreamingClient[BackupPart]
 // All implementations must embed UnimplementedBackupsServer
 // for forward compatibility.
 //
-// Backups is for operators. It is served by the leader, and has the errors of Admin. A leader of
-// release 0.1.0 answers UNIMPLEMENTED.
+// Backups is for operators. It is served by the leader, and has the errors of Admin.
 type BackupsServer interface {
 	// Stream is Admin.Backup in parts. The backup is whole only if the stream ends without an error.
 	Stream(*StreamRequest, grpc.ServerStreamingServer[BackupPart]) error

@@ -29,7 +29,7 @@ const (
 //
 // For semantics around ctx use and closing/ending streaming RPCs, please refer to https://pkg.go.dev/google.golang.org/grpc/?tab=doc#ClientConn.NewStream.
 //
-// Bans takes the denials of rate limits that have `ban`, which needs cluster version 9. Agents get the bans as blocks.
+// Bans takes the denials of rate limits that have `ban`. Agents get the bans as blocks.
 type BansClient interface {
 	// ReadBanClock returns the clock by which this node counts denials. An agent reads it before each report, so that
 	// neither its own clock nor a late report can move denials of different seconds into one.
@@ -70,7 +70,7 @@ func (c *bansClient) ReportOffenders(ctx context.Context, in *ReportOffendersReq
 // All implementations must embed UnimplementedBansServer
 // for forward compatibility.
 //
-// Bans takes the denials of rate limits that have `ban`, which needs cluster version 9. Agents get the bans as blocks.
+// Bans takes the denials of rate limits that have `ban`. Agents get the bans as blocks.
 type BansServer interface {
 	// ReadBanClock returns the clock by which this node counts denials. An agent reads it before each report, so that
 	// neither its own clock nor a late report can move denials of different seconds into one.

@@ -28,8 +28,7 @@ const (
 //
 // For semantics around ctx use and closing/ending streaming RPCs, please refer to https://pkg.go.dev/google.golang.org/grpc/?tab=doc#ClientConn.NewStream.
 //
-// BlockFeed is served by the leader, if its protocol is 4 or later. The blocks are divided into 64 shards, and a
-// change sends only its shards. A cluster before version 4 has no blocks.
+// BlockFeed is served by the leader. The blocks are divided into 64 shards, and a change sends only its shards.
 type BlockFeedClient interface {
 	// Follow returns the shards that the agent does not have. If it has all, the answer waits for a change, for a few
 	// seconds at most. A request also confirms that the agent decides by the shards that it names.
@@ -58,8 +57,7 @@ func (c *blockFeedClient) Follow(ctx context.Context, in *FollowRequest, opts ..
 // All implementations must embed UnimplementedBlockFeedServer
 // for forward compatibility.
 //
-// BlockFeed is served by the leader, if its protocol is 4 or later. The blocks are divided into 64 shards, and a
-// change sends only its shards. A cluster before version 4 has no blocks.
+// BlockFeed is served by the leader. The blocks are divided into 64 shards, and a change sends only its shards.
 type BlockFeedServer interface {
 	// Follow returns the shards that the agent does not have. If it has all, the answer waits for a change, for a few
 	// seconds at most. A request also confirms that the agent decides by the shards that it names.

@@ -83,7 +83,6 @@ type AddBlocksRequest struct {
 	// extend_only is for lists: a key that is blocked already keeps its reason, and its end if that is later.
 	ExtendOnly bool `protobuf:"varint,6,opt,name=extend_only,json=extendOnly,proto3" json:"extend_only,omitempty"`
 	// for_s is how many seconds the blocks last, whatever the caller's clock says. It takes precedence over until.
-	// Coordinators before 0.10.0 ignore it, so set until as well while you have those.
 	ForS          int64 `protobuf:"varint,7,opt,name=for_s,json=forS,proto3" json:"for_s,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache

@@ -33,8 +33,8 @@ const (
 // Blocks is served by the leader, and has the errors of Admin. A block is a domain and some entries. It denies every
 // request with a descriptor that has all these entries, in any order and beside any others.
 //
-// A change is made for all its keys or for none, and may be sent again. It is refused with FAILED_PRECONDITION in a
-// cluster before version 4, and if there would be more than 50,000 blocks.
+// A change is made for all its keys or for none, and may be sent again. It is refused with FAILED_PRECONDITION if there
+// would be more than 50,000 blocks.
 type BlocksClient interface {
 	// AddBlocks blocks keys. A key that is blocked already gets the new end and reason, unless extend_only is set.
 	AddBlocks(ctx context.Context, in *AddBlocksRequest, opts ...grpc.CallOption) (*BlocksChange, error)
@@ -90,8 +90,8 @@ func (c *blocksClient) ListBlocks(ctx context.Context, in *ListBlocksRequest, op
 // Blocks is served by the leader, and has the errors of Admin. A block is a domain and some entries. It denies every
 // request with a descriptor that has all these entries, in any order and beside any others.
 //
-// A change is made for all its keys or for none, and may be sent again. It is refused with FAILED_PRECONDITION in a
-// cluster before version 4, and if there would be more than 50,000 blocks.
+// A change is made for all its keys or for none, and may be sent again. It is refused with FAILED_PRECONDITION if there
+// would be more than 50,000 blocks.
 type BlocksServer interface {
 	// AddBlocks blocks keys. A key that is blocked already gets the new end and reason, unless extend_only is set.
 	AddBlocks(context.Context, *AddBlocksRequest) (*BlocksChange, error)

@@ -29,8 +29,7 @@ const (
 //
 // For semantics around ctx use and closing/ending streaming RPCs, please refer to https://pkg.go.dev/google.golang.org/grpc/?tab=doc#ClientConn.NewStream.
 //
-// Cluster is for operators. It is served by the leader, and has the errors of Admin. A leader that knows only
-// cluster version 1 answers UNIMPLEMENTED.
+// Cluster is for operators. It is served by the leader, and has the errors of Admin.
 type ClusterClient interface {
 	// Upgrade raises the cluster version with one log entry. It changes nothing if the answer has obstacles, or if
 	// the cluster has that version already. A version is never lowered.
@@ -71,8 +70,7 @@ func (c *clusterClient) PreviewUpgrade(ctx context.Context, in *PreviewUpgradeRe
 // All implementations must embed UnimplementedClusterServer
 // for forward compatibility.
 //
-// Cluster is for operators. It is served by the leader, and has the errors of Admin. A leader that knows only
-// cluster version 1 answers UNIMPLEMENTED.
+// Cluster is for operators. It is served by the leader, and has the errors of Admin.
 type ClusterServer interface {
 	// Upgrade raises the cluster version with one log entry. It changes nothing if the answer has obstacles, or if
 	// the cluster has that version already. A version is never lowered.
@@ -180,8 +178,7 @@ const (
 //
 // For semantics around ctx use and closing/ending streaming RPCs, please refer to https://pkg.go.dev/google.golang.org/grpc/?tab=doc#ClientConn.NewStream.
 //
-// Leadership is for operators. It is served by the leader, and has the errors of Admin. Coordinators before 0.10.0
-// answer UNIMPLEMENTED.
+// Leadership is for operators. It is served by the leader, and has the errors of Admin.
 type LeadershipClient interface {
 	// Transfer is Admin.StepDown with a chosen successor, which must be a healthy voter. Another node can still win the
 	// election, so read Admin.NodeStatus afterwards.
@@ -210,8 +207,7 @@ func (c *leadershipClient) Transfer(ctx context.Context, in *TransferRequest, op
 // All implementations must embed UnimplementedLeadershipServer
 // for forward compatibility.
 //
-// Leadership is for operators. It is served by the leader, and has the errors of Admin. Coordinators before 0.10.0
-// answer UNIMPLEMENTED.
+// Leadership is for operators. It is served by the leader, and has the errors of Admin.
 type LeadershipServer interface {
 	// Transfer is Admin.StepDown with a chosen successor, which must be a healthy voter. Another node can still win the
 	// election, so read Admin.NodeStatus afterwards.

@@ -144,9 +144,9 @@ type SetCustomerRequest struct {
 	IfVersion *uint64 `protobuf:"varint,7,opt,name=if_version,json=ifVersion,proto3,oneof" json:"if_version,omitempty"`
 	// Why, in at most 200 characters.
 	Reason string `protobuf:"bytes,8,opt,name=reason,proto3" json:"reason,omitempty"`
-	// The customer's custom rate limit, like "5000/minute", in place of the rule's rate with that period. For several periods
-	// write "100/second, 5000/minute". It belongs to one rule, so the keys include the plan. Absent, it stays as it is;
-	// "" removes it. It needs cluster version 5.
+	// The customer's custom rate limit, like "5000/minute", in place of the rule's rate with that period. For several
+	// periods write "100/second, 5000/minute". It belongs to one rule, so the keys include the plan. Absent, it stays as
+	// it is; "" removes it.
 	Rate          *string `protobuf:"bytes,9,opt,name=rate,proto3,oneof" json:"rate,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache

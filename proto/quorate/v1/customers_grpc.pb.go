@@ -42,8 +42,7 @@ const (
 // value are enough. A value that the rules hide is answered as "=" and its digest, which requests accept too. If a
 // descriptor has a key twice, the second one is written "key#2".
 //
-// Amounts are in the unit that the rule counts, like requests or tokens. Every call may be sent again. A cluster before version 4 answers
-// FAILED_PRECONDITION.
+// Amounts are in the unit that the rule counts, like requests or tokens. Every call may be sent again.
 type CustomersClient interface {
 	// Makes or changes a customer's record. What was used stays.
 	SetCustomer(ctx context.Context, in *SetCustomerRequest, opts ...grpc.CallOption) (*CustomerChange, error)
@@ -163,8 +162,7 @@ func (c *customersClient) ListEvents(ctx context.Context, in *ListEventsRequest,
 // value are enough. A value that the rules hide is answered as "=" and its digest, which requests accept too. If a
 // descriptor has a key twice, the second one is written "key#2".
 //
-// Amounts are in the unit that the rule counts, like requests or tokens. Every call may be sent again. A cluster before version 4 answers
-// FAILED_PRECONDITION.
+// Amounts are in the unit that the rule counts, like requests or tokens. Every call may be sent again.
 type CustomersServer interface {
 	// Makes or changes a customer's record. What was used stays.
 	SetCustomer(context.Context, *SetCustomerRequest) (*CustomerChange, error)
@@ -434,8 +432,7 @@ const (
 //
 // For semantics around ctx use and closing/ending streaming RPCs, please refer to https://pkg.go.dev/google.golang.org/grpc/?tab=doc#ClientConn.NewStream.
 //
-// Periods changes the periods of customers. It names them as Customers does. A cluster before version 5 answers
-// FAILED_PRECONDITION.
+// Periods changes the periods of customers. It names them as Customers does.
 type PeriodsClient interface {
 	// Closes a customer's running period now and begins a new one, once for each id. The present moment becomes their anchor.
 	RenewCustomer(ctx context.Context, in *RenewCustomerRequest, opts ...grpc.CallOption) (*CustomerChange, error)
@@ -463,8 +460,7 @@ func (c *periodsClient) RenewCustomer(ctx context.Context, in *RenewCustomerRequ
 // All implementations must embed UnimplementedPeriodsServer
 // for forward compatibility.
 //
-// Periods changes the periods of customers. It names them as Customers does. A cluster before version 5 answers
-// FAILED_PRECONDITION.
+// Periods changes the periods of customers. It names them as Customers does.
 type PeriodsServer interface {
 	// Closes a customer's running period now and begins a new one, once for each id. The present moment becomes their anchor.
 	RenewCustomer(context.Context, *RenewCustomerRequest) (*CustomerChange, error)

@@ -87,7 +87,7 @@ type DryRun struct {
 	Override string `protobuf:"bytes,4,opt,name=override,proto3" json:"override,omitempty"`
 	// aliases are further entries that only blocks match, such as the blocked network of a hashed IP address.
 	Aliases []*DryRunEntry `protobuf:"bytes,5,rep,name=aliases,proto3" json:"aliases,omitempty"`
-	// further has the other descriptors of the request, without id, domain and further. Agents before 0.11.0 ignore it.
+	// further has the other descriptors of the request, without id, domain and further.
 	Further       []*DryRun `protobuf:"bytes,6,rep,name=further,proto3" json:"further,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -234,8 +234,7 @@ type DryRunAnswer struct {
 	Verdict *Verdict `protobuf:"bytes,2,opt,name=verdict,proto3" json:"verdict,omitempty"`
 	// limits has a verdict for each limit, if the rule has several.
 	Limits []*Verdict `protobuf:"bytes,3,rep,name=limits,proto3" json:"limits,omitempty"`
-	// lifted_by has an element for each descriptor: the rule that lifts its limits in this request, or nothing. Agents
-	// before 0.11.0 send none, which shows that they have judged only the first descriptor.
+	// lifted_by has an element for each descriptor: the rule that lifts its limits in this request, or nothing.
 	LiftedBy      []string `protobuf:"bytes,4,rep,name=lifted_by,json=liftedBy,proto3" json:"lifted_by,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -320,7 +319,7 @@ type Verdict struct {
 	// position is that of the descriptor that decides, from 0.
 	Position uint32 `protobuf:"varint,10,opt,name=position,proto3" json:"position,omitempty"`
 	// agents counts those of the region, and shadow_agents those of them in shadow mode. If there are others, the verdict
-	// is by one of these. Coordinators before 0.11.0 set neither.
+	// is by one of these.
 	Agents        uint32 `protobuf:"varint,11,opt,name=agents,proto3" json:"agents,omitempty"`
 	ShadowAgents  uint32 `protobuf:"varint,12,opt,name=shadow_agents,json=shadowAgents,proto3" json:"shadow_agents,omitempty"`
 	unknownFields protoimpl.UnknownFields

@@ -28,7 +28,7 @@ const (
 //
 // For semantics around ctx use and closing/ending streaming RPCs, please refer to https://pkg.go.dev/google.golang.org/grpc/?tab=doc#ClientConn.NewStream.
 //
-// Erasures removes what the cluster knows of customers. A cluster before version 5 answers FAILED_PRECONDITION.
+// Erasures removes what the cluster knows of customers.
 type ErasuresClient interface {
 	// Removes all that has the customer's keys, in any position: records, use, closed periods, events, custom rate limits, temporary
 	// limits and blocks. It cannot be undone, and may be sent again. docs/erasure.md says what remains.
@@ -57,7 +57,7 @@ func (c *erasuresClient) EraseCustomer(ctx context.Context, in *EraseCustomerReq
 // All implementations must embed UnimplementedErasuresServer
 // for forward compatibility.
 //
-// Erasures removes what the cluster knows of customers. A cluster before version 5 answers FAILED_PRECONDITION.
+// Erasures removes what the cluster knows of customers.
 type ErasuresServer interface {
 	// Removes all that has the customer's keys, in any position: records, use, closed periods, events, custom rate limits, temporary
 	// limits and blocks. It cannot be undone, and may be sent again. docs/erasure.md says what remains.

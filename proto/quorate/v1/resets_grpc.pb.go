@@ -28,7 +28,7 @@ const (
 //
 // For semantics around ctx use and closing/ending streaming RPCs, please refer to https://pkg.go.dev/google.golang.org/grpc/?tab=doc#ClientConn.NewStream.
 //
-// Resets refills rate limits. A cluster before version 12 answers FAILED_PRECONDITION.
+// Resets refills rate limits.
 type ResetsClient interface {
 	// Gives each key of a rule's rate limits one more burst, with each call. Budgets and the overrides of requests are
 	// refused with INVALID_ARGUMENT. Call it when no edit is outstanding: a region that skips a configuration starts its
@@ -58,7 +58,7 @@ func (c *resetsClient) ResetRule(ctx context.Context, in *ResetRuleRequest, opts
 // All implementations must embed UnimplementedResetsServer
 // for forward compatibility.
 //
-// Resets refills rate limits. A cluster before version 12 answers FAILED_PRECONDITION.
+// Resets refills rate limits.
 type ResetsServer interface {
 	// Gives each key of a rule's rate limits one more burst, with each call. Budgets and the overrides of requests are
 	// refused with INVALID_ARGUMENT. Call it when no edit is outstanding: a region that skips a configuration starts its

@@ -31,7 +31,7 @@ type ListUsageRequest struct {
 	Entries []*Entry `protobuf:"bytes,2,rep,name=entries,proto3" json:"entries,omitempty"`
 	// page is the next_page of the last answer, and empty at first. Any leader accepts it.
 	Page []byte `protobuf:"bytes,3,opt,name=page,proto3" json:"page,omitempty"`
-	// period is as in ExportUsageRequest. All but the current one need cluster version 4.
+	// period is as in ExportUsageRequest.
 	Period string `protobuf:"bytes,4,opt,name=period,proto3" json:"period,omitempty"`
 	// below asks for pages of all accounts whose keys include the entries, in any position. An entry without a key stands
 	// for its value under any key.
@@ -129,7 +129,7 @@ type ListUsageResponse struct {
 	// warnings and key_names are as in ExportUsageResponse.
 	Warnings []string `protobuf:"bytes,6,rep,name=warnings,proto3" json:"warnings,omitempty"`
 	KeyNames []string `protobuf:"bytes,7,rep,name=key_names,json=keyNames,proto3" json:"key_names,omitempty"`
-	// below is that of the request. A leader of release 0.2.0 ignores it, and leaves this false.
+	// below is that of the request.
 	Below         bool `protobuf:"varint,8,opt,name=below,proto3" json:"below,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache

@@ -28,8 +28,7 @@ const (
 //
 // For semantics around ctx use and closing/ending streaming RPCs, please refer to https://pkg.go.dev/google.golang.org/grpc/?tab=doc#ClientConn.NewStream.
 //
-// Accounts is served by the leader, and has the errors of Admin. A cluster before version 3 answers
-// FAILED_PRECONDITION, and a leader of release 0.1.0 UNIMPLEMENTED.
+// Accounts is served by the leader, and has the errors of Admin.
 type AccountsClient interface {
 	// ListUsage returns the budgets of one customer, or a page of the accounts of a domain. Before the first page
 	// the leader books what the regions have spent.
@@ -58,8 +57,7 @@ func (c *accountsClient) ListUsage(ctx context.Context, in *ListUsageRequest, op
 // All implementations must embed UnimplementedAccountsServer
 // for forward compatibility.
 //
-// Accounts is served by the leader, and has the errors of Admin. A cluster before version 3 answers
-// FAILED_PRECONDITION, and a leader of release 0.1.0 UNIMPLEMENTED.
+// Accounts is served by the leader, and has the errors of Admin.
 type AccountsServer interface {
 	// ListUsage returns the budgets of one customer, or a page of the accounts of a domain. Before the first page
 	// the leader books what the regions have spent.

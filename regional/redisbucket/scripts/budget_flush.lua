@@ -6,8 +6,8 @@
 -- ARGV: the expected position, the field and the number of the ticket, then the entries as chargeListed reads them.
 -- Reply: {the line's position, or '0' if it has no table that it trusts; 1 if the line was corrupt and reset}.
 --
--- Names from prepended files: prelude.lua (clock, LAYOUT_3), layout.lua (layout), budget_line.lua (readLine,
--- isUntrusted), budget_entry.lua (writeOpen, writeTickets) and budget_open.lua (readOpen, chargeListed).
+-- Names from prepended files: prelude.lua (clock), budget_line.lua (readLine, isUntrusted), budget_entry.lua
+-- (writeOpen, writeTickets) and budget_open.lua (readOpen, chargeListed).
 local expected, field, number = ARGV[1], ARGV[2], ARGV[3]
 local line = readLine(readOpen, 2)
 if line.last == '0' or isUntrusted(call('HGET', KEYS[2], 'answered')) then return { '0', line.lost and 1 or 0 } end
@@ -15,6 +15,6 @@ local position = line.batch ~= '0' and line.batch or line.last
 if position == expected then
   chargeListed(line, 4, clock())
   writeOpen(line)
-  writeTickets(line, field, number, layout == LAYOUT_3)
+  writeTickets(line, field, number)
 end
 return { position, 0 }

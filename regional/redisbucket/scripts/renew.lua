@@ -1,11 +1,10 @@
 -- Lets the region use a session's leases until deadline, but not after trust. The same session can
 -- only gain time. A newer session replaces it, and the region has all its shares again.
 -- KEYS: state
--- ARGV: what the first line names. after is how long from now until sleeping shares wake. keep is 1 if the next
---   incarnation may keep the counters (begin.lua), and otherwise 0.
+-- ARGV: what the first line names. after is how long from now until sleeping shares wake.
 -- Reply: {code}; 1 renewed, 0 other incarnation, -1 old session, -2 not renewed for too long, and
 --   the session is over.
-local incarnation, session, deadline, trust, after, keep = unpack(ARGV)
+local incarnation, session, deadline, trust, after = unpack(ARGV)
 local inc, current, ends, least, hwm, trusted, wake, owns, kept =
   unpack(call('HMGET', KEYS[1], 'inc', 'session', 'deadline', 'min', 'hwm', 'trust', 'wake', 'owns', 'keep'))
 if inc ~= incarnation then return { 0 } end
@@ -23,5 +22,5 @@ end
 trust = math.max(trusted, trust)
 deadline = math.max(ends, math.min(deadline, trust))
 call('HSET', KEYS[1], 'deadline', int(deadline), 'trust', int(trust), 'wake', int(high + after))
-if keep ~= (kept or '0') then call('HSET', KEYS[1], 'keep', keep) end
+if kept ~= '1' then call('HSET', KEYS[1], 'keep', '1') end -- see kept_counters.go
 return { 1 }

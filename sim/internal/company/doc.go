@@ -28,5 +28,4 @@
 //	reconcile.go    shows invoicecheck.Reconciler the admitted requests and the export
 //	allowances.go   which limit each region must know, and that its allowances fit
 //	excuses.go      the amounts that a fault may have lost or repeated
-//	version.go      what older cluster versions lack
 package company

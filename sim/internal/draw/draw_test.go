@@ -1,7 +1,6 @@
 package draw
 
 import (
-	"slices"
 	"testing"
 
 	"github.com/quorate/quorate/coordinator/rules"
@@ -21,9 +20,6 @@ func TestEachFeatureIsDrawnAndLeftOut(t *testing.T) {
 			t.Errorf("%d of %d worlds have %s", n, seeds, name)
 		}
 	}
-	if n := worlds[OlderVersion.Name]; n < seeds/12 || n > seeds/8 {
-		t.Errorf("%d of %d worlds begin with an older version, want a tenth", n, seeds)
-	}
 }
 
 // The ledger would reject invalid rules, and the edit would be skipped silently.
@@ -33,15 +29,9 @@ func TestAllRulesThatAreDrawnAreValid(t *testing.T) {
 		if err := p.Validate(); err != nil {
 			t.Fatalf("seed %d: %v", seed, err)
 		}
-		waitsForUpgrade := slices.Contains(p.Features, ChangedEnforcement.Name)
-		for i, sources := range append(p.Edited, p.Rules) {
-			set, err := rules.Parse(sources)
-			if err != nil {
+		for _, sources := range append(p.Edited, p.Rules) {
+			if _, err := rules.Parse(sources); err != nil {
 				t.Fatalf("seed %d: %v in\n%s", seed, err, sources[0].Text)
-			}
-			mayWait := waitsForUpgrade && i < len(p.Edited)
-			if p.ClusterVersion != 0 && set.Needs() > p.ClusterVersion && !mayWait {
-				t.Fatalf("seed %d: version %d cannot have\n%s", seed, p.ClusterVersion, sources[0].Text)
 			}
 		}
 	}

@@ -15,8 +15,7 @@ type Auditor struct {
 	names map[string]uint64
 	// The last restore lost the interval from lostFrom to lostUntil, which is 0 until a region reports.
 	lostFrom, lostUntil int64
-	// KeepsGaps is set if backups include the intervals lost by earlier restores. earlierGaps are the last backup's.
-	KeepsGaps   bool
+	// earlierGaps are the intervals that earlier restores had lost at the last backup.
 	earlierGaps []Period
 }
 
@@ -34,8 +33,6 @@ type customerState struct {
 	namingUnit string
 	// uncountedSince is when the customer stopped matching a rule, or 0 while one matches.
 	uncountedSince int64
-	// movedBackTo is where the current period's start last moved backwards to.
-	movedBackTo int64
 	// closed holds all closed periods, and corrected their total corrections. Both are keyed by start time.
 	closed    map[int64]Period
 	corrected map[int64]Correction
@@ -108,7 +105,7 @@ func (a *Auditor) Backup(now int64) (restore func()) {
 		saved[name] = &copied
 	}
 	var gaps []Period
-	if a.KeepsGaps && a.lostFrom != 0 {
+	if a.lostFrom != 0 {
 		gaps = append(slices.Clone(a.earlierGaps), Period{Start: a.lostFrom, End: cmp.Or(a.lostUntil, now)})
 	}
 	return func() {

@@ -47,7 +47,7 @@ func TestImportedUseEndsOnlyAtABoundaryOfTheNewCalendar(t *testing.T) {
 		var broken []string
 		a := New(func(promise, _ string, _ ...any) { broken = append(broken, promise) })
 		february := Statement{Running: Period{Start: 31 * day, End: 59 * day}, Used: 44}
-		a.Step("ann", Step{Now: 40 * day, Order: Order{Brings: true, Used: 44}, After: february})
+		a.Step("ann", Step{Now: 40 * day, Order: Order{Brings: true, Used: 44}, Imported: 44, After: february})
 
 		midnight := now - now%day
 		unused := Statement{Running: Period{Start: midnight, End: midnight + day}}

@@ -5,8 +5,8 @@ import (
 	"slices"
 )
 
-// checkDated checks the amounts of a step whose entries have timestamps.
-func (a *Auditor) checkDated(c *customerState, s *Step, ended []Period) {
+// checkSheet checks the amounts of a step whose entries have timestamps.
+func (a *Auditor) checkSheet(c *customerState, s *Step, ended []Period) {
 	want := c.opening(s, len(ended) > 0)
 	unplaced := c.last.Running.Unplaced
 	for _, p := range ended {

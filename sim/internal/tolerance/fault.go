@@ -32,10 +32,6 @@ const (
 	Removal
 	ForcedRemoval
 	Restore
-	// OldVersion is a cluster version before the newest.
-	OldVersion
-	// UndatedVersion is one before 7, whose entries have no times, and whose agents hand nothing over when they stop.
-	UndatedVersion
 	// ClientFailure is a client that crashes, or stops retrying.
 	ClientFailure
 
@@ -46,26 +42,24 @@ const (
 )
 
 var faultNames = map[Fault]string{
-	Partition:      "a partition",
-	BadNetwork:     "a bad network",
-	Election:       "an election",
-	StoreOutage:    "a store outage",
-	StoreTimeout:   "a store timeout",
-	StoreLoss:      "a store's data loss",
-	NewStore:       "a new store",
-	AgentKill:      "a killed agent",
-	AgentStop:      "a stopped agent",
-	ClockError:     "a wrong clock",
-	ClockFreeze:    "a frozen clock",
-	Suspension:     "a suspended agent",
-	Edit:           "an edit",
-	CustomerEdit:   "a change of a customer",
-	Removal:        "a region's removal",
-	ForcedRemoval:  "a removal by force",
-	Restore:        "a restore",
-	OldVersion:     "an older cluster version",
-	UndatedVersion: "a cluster version before 7",
-	ClientFailure:  "a failed client",
+	Partition:     "a partition",
+	BadNetwork:    "a bad network",
+	Election:      "an election",
+	StoreOutage:   "a store outage",
+	StoreTimeout:  "a store timeout",
+	StoreLoss:     "a store's data loss",
+	NewStore:      "a new store",
+	AgentKill:     "a killed agent",
+	AgentStop:     "a stopped agent",
+	ClockError:    "a wrong clock",
+	ClockFreeze:   "a frozen clock",
+	Suspension:    "a suspended agent",
+	Edit:          "an edit",
+	CustomerEdit:  "a change of a customer",
+	Removal:       "a region's removal",
+	ForcedRemoval: "a removal by force",
+	Restore:       "a restore",
+	ClientFailure: "a failed client",
 }
 
 func (f Fault) String() string {

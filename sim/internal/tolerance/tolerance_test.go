@@ -23,7 +23,6 @@ var quotedPages = []string{
 	"reference/accuracy.md",
 	"reference/rule-changes.md",
 	"internals/failure-cases.md",
-	"internals/older-versions.md",
 	"known-issues.md",
 }
 

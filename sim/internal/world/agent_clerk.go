@@ -197,15 +197,7 @@ func (r *rounds) orphanStrays(e exitTolerances) {
 }
 
 // waived implements ClerkConfig.Waived.
-func (r *rounds) waived(int) {
-	r.hasWaived = true
-	observer := r.a.region.w.observer
-	for _, b := range r.adding {
-		for _, e := range b.Entries { // a cost may be lost, and a refund may count twice
-			observer.MayLose(tolerance.UnsureDelivery, budget.Entry{Key: e.Key, Net: max(e.Net, -e.Net)})
-		}
-	}
-}
+func (r *rounds) waived(int) { r.hasWaived = true }
 
 // unconfirmed is a batch that the store has not acknowledged, with the time of the first attempt.
 type unconfirmed struct {

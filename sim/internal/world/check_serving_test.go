@@ -180,17 +180,6 @@ func TestThePromiseServingNoticesDenials(t *testing.T) {
 	}
 }
 
-func TestOnlyVersion14Approves(t *testing.T) {
-	for _, version := range []quota.ClusterVersion{quota.OutageVersion, quota.ServingVersion} {
-		p := servingPlan(smallLimits["2 a second"], 1, 4, 8*quota.Second)
-		p.ClusterVersion = version
-		p.Load = []Load{{Region: "us", Curve: workload.Steady(4)}}
-		if have := keeps(t, p, 1).Counts["approvals from a tally"]; (have > 0) != (version == quota.ServingVersion) {
-			t.Errorf("version %d: %d approvals", version, have)
-		}
-	}
-}
-
 // A greedy client has the only region to themselves. Neither what they have spent before an outage, nor what is
 // approved during it, is theirs again in the same window.
 func TestAnOutageAddsLittleToAWindow(t *testing.T) {

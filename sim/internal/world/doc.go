@@ -14,7 +14,6 @@
 //	process.go          goroutines that the event loop runs one at a time
 //	report*.go          the results; trace.go tells a run event by event
 //	player.go           a run without checkers, whose requests come from outside
-//	version.go          what older cluster versions lack
 //
 // The models, which drive the production code as its adapters do:
 //

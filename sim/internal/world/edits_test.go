@@ -218,6 +218,9 @@ func (e *edits) run(c transcript.Command) {
 				e.quota += setting[0] + ": " + setting[1] + ", "
 			}
 		}
+		if e.unit == "day" || e.unit == "month" { // otherwise it would be a budget, which has no leases
+			e.quota += "on_disconnect: hold, "
+		}
 		e.begin(strings.Split(cmp.Or(c.Args["regions"], "eu,us"), ","), int(e.Number(cmp.Or(c.Args["agents"], "1"))))
 	case "use":
 		n := e.Number(c.Words[2])
@@ -316,7 +319,7 @@ func (e *edits) rules() []quota.Source {
 }
 
 func (e *edits) begin(regions []string, agents int) {
-	p := Plan{Name: "edits", Duration: 1, Timing: quota.DefaultTiming(), Rules: e.rules(), ClusterVersion: quota.FirstVersion}
+	p := Plan{Name: "edits", Duration: 1, Timing: quota.DefaultTiming(), Rules: e.rules()}
 	for _, r := range regions {
 		p.Regions = append(p.Regions, Region{Name: r, Weight: 1, Agents: agents})
 	}

@@ -66,7 +66,7 @@ func recordRun(t *testing.T, w *World) []*recordedLog {
 			cluster = w.truth
 			logs = append(logs, &recordedLog{})
 		}
-		data, err := fsm.EncodeAt(b, cluster.Version())
+		data, err := fsm.Encode(b)
 		if err != nil {
 			t.Fatal(err)
 		}

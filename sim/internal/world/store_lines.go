@@ -170,7 +170,6 @@ func (p linesPort) Add(ctx context.Context, b budget.Batch) (bool, error) {
 		}
 		if twice := executed(l.time(), added); twice {
 			w.count("budgets charged again after an outage")
-			w.observer.MayRepeat(tolerance.AddedTwice, b.Entries...)
 		}
 	}); err != nil {
 		return false, err

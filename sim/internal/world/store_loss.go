@@ -90,19 +90,25 @@ func (l *lines) causeOfLoss(e budget.Entry) *tolerance.Tolerance {
 	return l.causeOfLostRefund(e.Key)
 }
 
-// causeOfLostRefund returns the tolerance for a refund or a delivery without a ticket.
+// causeOfLostRefund returns the tolerance for a refund or a delivery without a ticket, or nil if nothing excuses its
+// loss.
 func (l *lines) causeOfLostRefund(k quota.Key) *tolerance.Tolerance {
 	if l.loss.unknown.Has(budget.ShardOf(k)) {
 		return tolerance.ForgottenLine
 	}
-	return tolerance.OlderFailover
+	return nil
 }
 
 func (l *lines) loseEntry(e budget.Entry, cause *tolerance.Tolerance) {
-	if e.Net != 0 && !l.observer().RequiresTickets(e.Key) {
-		l.r.w.tolerances.Apply(cause, e.Key)
-		l.observer().MayLose(cause, e)
+	if e.Net == 0 || l.observer().RequiresTickets(e.Key) {
+		return
 	}
+	if cause == nil {
+		l.r.w.violate("Overbilled", "%s loses %v of %s, of which no agent has a copy", l.r.name, e.Net, e.Key)
+		return
+	}
+	l.r.w.tolerances.Apply(cause, e.Key)
+	l.observer().MayLose(cause, e)
 }
 
 // revoke records that the books reassigned the region's allowances, but still accept its batches.

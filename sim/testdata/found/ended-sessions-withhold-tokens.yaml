@@ -15,10 +15,8 @@ network: {delay: 20ms, duplicate: 0.09335822701973863, held: 0.9472923878191901}
 log: {jitter: 1ms, unknown: 0.12127506857191739}
 clocks: {drift_ppm: 4900}
 faults: {elections: 30s, loyal: 0.9185186049145416, outages: 10s, limits: 8s, nonsense: 0.5}
-cluster_version: 1
 features:
   - "agents that renew every second"
-  - "an older cluster version that is upgraded"
   - "customers at half of their limits"
   - "deposed leaders that go on"
   - "drifting clocks"

@@ -19,10 +19,8 @@ log: {jitter: 1ms, lost: 0.08960961148188192, unknown: 0.0753322835852101}
 clocks: {drift_ppm: 4900}
 faults: {partitions: 15s, kills: 10s, edits: 15s}
 prefetch: true
-cluster_version: 11
 features:
   - "a store that flaps"
-  - "an older cluster version that is upgraded"
   - "changes of algorithm"
   - "drifting clocks"
   - "edits of rules and weights"

@@ -23,10 +23,8 @@ regions:
 network: {delay: 1ms, jitter: 80ms, duplicate: 0.02986189252971553}
 log: {commit: 1ms, unknown: 0.03368075720109712}
 faults: {loyal: 0.75749348371815, partitions: 1h0m0s, resets: 1h0m0s, outages: 2h0m0s, edits: 2h0m0s}
-cluster_version: 5
 explore: true
 features:
-  - "an older cluster version that is upgraded"
   - "budgets"
   - "crowds that share a rate"
   - "days that pass at once"

@@ -24,11 +24,9 @@ regions:
 network: {delay: 1ms, jitter: 80ms, loss: 0.00017057308606560073, late: 0.09939482198512146, held: 0.11676841346969502}
 log: {jitter: 40ms, unknown: 0.09187349292513997}
 faults: {elections: 30s, partitions: 5s, lost_replies: 0.0974769054124435, edits: 5s, nonsense: 1}
-cluster_version: 4
 explore: true
 features:
   - "a region that joins"
-  - "an older cluster version that is upgraded"
   - "budgets"
   - "crowds that share a rate"
   - "days that pass at once"

@@ -15,9 +15,7 @@ network: {delay: 75ms, jitter: 80ms, loss: 0.029895827276878555}
 log: {jitter: 40ms}
 faults: {loyal: 0.38383835115367126, resets: 10s, lost_replies: 0.02407164919024847, edits: 15s, limits: 3s}
 prefetch: true
-cluster_version: 1
 features:
-  - "an older cluster version that is upgraded"
   - "edits of rules and weights"
   - "idle regions"
   - "lost messages"

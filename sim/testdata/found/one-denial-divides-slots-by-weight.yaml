@@ -20,10 +20,8 @@ network: {delay: 75ms, jitter: 2.5s, loss: 0.007282835972509094, late: 0.0534738
 log: {jitter: 300ms}
 clocks: {drift_ppm: 4900}
 faults: {loyal: 0.6089162905855952, partitions: 5s, kills: 10s, edits: 15s, limits: 3s, nonsense: 0.5}
-cluster_version: 6
 features:
   - "agents that renew every second"
-  - "an older cluster version that is upgraded"
   - "customers at half of their limits"
   - "drifting clocks"
   - "edits of rules and weights"

@@ -26,10 +26,8 @@ network: {delay: 75ms, duplicate: 0.023749639733755077, late: 0.0557415324563953
 log: {jitter: 300ms, unknown: 0.11032700194849182}
 faults: {elections: 30s, loyal: 0.7369333751250333, lost_replies: 0.08990351371858708, kills: 10s, edits: 5s, nonsense: 0.5}
 prefetch: true
-cluster_version: 9
 explore: true
 features:
-  - "an older cluster version that is upgraded"
   - "budgets"
   - "days that pass at once"
   - "deposed leaders that go on"

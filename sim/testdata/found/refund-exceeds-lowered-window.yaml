@@ -15,11 +15,9 @@ regions:
 network: {duplicate: 0.033006014029143715}
 log: {commit: 5ms, jitter: 300ms, lost: 0.04229575235073835}
 faults: {elections: 30s, partitions: 5s, steps: 15s, edits: 5s, limits: 8s, nonsense: 0.5}
-cluster_version: 2
 features:
   - "a region that joins"
   - "agents that renew every second"
-  - "an older cluster version that is upgraded"
   - "clocks that are set"
   - "edits of rules and weights"
   - "elections"

@@ -20,10 +20,8 @@ regions:
 network: {jitter: 1.5s, duplicate: 0.17702692330364114, late: 0.05863444282562226}
 log: {commit: 5ms, lost: 0.16785381733889249, unknown: 0.19466343044445186}
 faults: {elections: 30s, partitions: 15s, outages: 10s, frozen: 0.5, kills: 10s, nonsense: 0.5}
-cluster_version: 3
 explore: true
 features:
-  - "an older cluster version that is upgraded"
   - "budgets"
   - "crowds that share a rate"
   - "customers who take all everywhere"

@@ -21,12 +21,10 @@ regions:
   - {name: eu, weight: 2, agents: 2}
 network: {delay: 20ms, jitter: 80ms, loss: 0.00926509586308216, duplicate: 0.08117512256700728, held: 0.046462748310692525}
 faults: {loyal: 0.6456276074808522, partitions: 20m0s, steps: 1h0m0s, edits: 20m0s, limits: 11m12s}
-cluster_version: 7
 explore: true
 features:
   - "a region that joins"
   - "agents that stop as planned"
-  - "an older cluster version that is upgraded"
   - "budgets"
   - "callers who send in a row"
   - "changes of algorithm"

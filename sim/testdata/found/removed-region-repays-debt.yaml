@@ -21,12 +21,10 @@ regions:
 network: {delay: 1ms, jitter: 2ms, loss: 0.033116419576194656, duplicate: 0.0542851761123282}
 log: {commit: 1ms, unknown: 0.06975988697111539}
 faults: {elections: 8s, loyal: 0.04766364845336468, partitions: 15s, lost_replies: 0.09583824976133218}
-cluster_version: 4
 explore: true
 features:
   - "agents that renew every second"
   - "agents that stop as planned"
-  - "an older cluster version that is upgraded"
   - "budgets"
   - "cold_start_wait"
   - "customers who take all everywhere"

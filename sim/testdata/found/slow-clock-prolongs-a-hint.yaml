@@ -16,12 +16,10 @@ network: {delay: 75ms, jitter: 2ms, late: 0.010524161546403885}
 log: {commit: 1ms, jitter: 40ms, lost: 0.03354373924792669}
 clocks: {drift_ppm: 4900}
 faults: {loyal: 0.5581641000725569, resets: 1h0m0s, lost_replies: 0.05061082213896269}
-cluster_version: 9
 company: true
 features:
   - "a company"
   - "a meter of final costs"
-  - "an older cluster version that is upgraded"
   - "anchors"
   - "changes of plan"
   - "customers with their own limits"

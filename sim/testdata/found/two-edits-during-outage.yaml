@@ -16,10 +16,8 @@ network: {delay: 75ms, jitter: 2ms}
 log: {jitter: 1ms}
 clocks: {drift_ppm: 4900}
 faults: {loyal: 0.15408643524184584, outages: 10s, kills: 10s, edits: 5s}
-cluster_version: 7
 features:
   - "agents that renew every second"
-  - "an older cluster version that is upgraded"
   - "changes of algorithm"
   - "drifting clocks"
   - "edits of rules and weights"

@@ -21,12 +21,10 @@ network: {loss: 0.26659494295191366, held: 0.850148949453979}
 log: {commit: 1ms, jitter: 40ms}
 clocks: {drift_ppm: 4900}
 faults: {elections: 3s, partitions: 5s, outages: 10s, frozen: 0.5, lost_replies: 0.06426379312258795, kills: 10s, limits: 8s, nonsense: 0.5}
-cluster_version: 3
 explore: true
 features:
   - "a region that joins"
   - "a store that flaps"
-  - "an older cluster version that is upgraded"
   - "budgets"
   - "crowds that share a rate"
   - "customers who take all everywhere"

@@ -16,12 +16,10 @@ log: {commit: 5ms, jitter: 40ms}
 clocks: {drift_ppm: 4900}
 faults: {elections: 8s, partitions: 5s, limits: 3s, nonsense: 0.5}
 prefetch: true
-cluster_version: 6
 company: true
 features:
   - "a company"
   - "agents that stop as planned"
-  - "an older cluster version that is upgraded"
   - "changes of plan"
   - "days that pass at once"
   - "drifting clocks"

@@ -23,11 +23,9 @@ network: {jitter: 80ms, loss: 0.013051259948815936, duplicate: 0.003921352938186
 log: {jitter: 1ms}
 faults: {elections: 3s, resets: 20s, edits: 5s, limits: 3s}
 prefetch: true
-cluster_version: 4
 explore: true
 features:
   - "a store that flaps"
-  - "an older cluster version that is upgraded"
   - "budgets"
   - "callers who send in a row"
   - "crowds that share a rate"

@@ -18,9 +18,7 @@ network: {delay: 1ms, jitter: 2.5s, loss: 0.2698357315554272, late: 0.0158614120
 log: {jitter: 40ms, lost: 0.10585051028556756, unknown: 0.0011571143011315011}
 clocks: {drift_ppm: 4900}
 faults: {loyal: 0.7530138667603793, steps: 15s, nonsense: 1}
-cluster_version: 3
 features:
-  - "an older cluster version that is upgraded"
   - "callers with deadlines"
   - "clocks that are set"
   - "drifting clocks"

@@ -17,9 +17,7 @@ network: {delay: 20ms, jitter: 400ms, loss: 0.025037429735312523, duplicate: 0.0
 log: {commit: 1ms, jitter: 40ms}
 clocks: {drift_ppm: 4900}
 faults: {elections: 8s, loyal: 0.8950735819943105, lost_replies: 0.09457379133147786, kills: 10s, steps: 15s, edits: 15s, limits: 3s}
-cluster_version: 3
 features:
-  - "an older cluster version that is upgraded"
   - "clocks that are set"
   - "customers at half of their limits"
   - "deposed leaders that go on"

@@ -8,8 +8,8 @@ import (
 
 func TestARegionShowsTheVersionOfItsRules(t *testing.T) {
 	for _, tt := range []struct {
-		latest        *uint64 // nil from a leader up to release 0.9.0
-		config, rules uint64  // of the region
+		latest        *uint64
+		config, rules uint64 // of the region
 		want          string
 	}{
 		{new(uint64(3)), 9, 3, "version 3"},
@@ -17,9 +17,6 @@ func TestARegionShowsTheVersionOfItsRules(t *testing.T) {
 		{new(uint64(3)), 7, 2, "version 2 (version 3 pending)"},
 		{new(uint64(3)), 0, 0, "none (version 3 pending)"},
 		{new(uint64(0)), 9, 0, "none"},
-		{nil, 9, 0, "latest"},
-		{nil, 7, 0, "outdated"},
-		{nil, 0, 0, "none"},
 	} {
 		r := &quoratev1.Region{ConfigConfirmed: tt.config, RulesVersion: tt.rules}
 		if have := rulesOf(r, &quoratev1.ListRegionsResponse{ConfigVersion: 9, RulesVersion: tt.latest}); have != tt.want {

@@ -14,7 +14,7 @@ const maxClockSkew = 90 * time.Second
 const clocksRunbook = "coordinator/runbook.md#quoratebookstimewrong"
 
 // checkClocks compares the time by which billing periods end with the clocks of the nodes and of this machine. It
-// reports only problems, because nodes up to 0.8.0 do not say their time.
+// reports only problems.
 func checkClocks(f Facts) []check {
 	nodes := f.Status.Nodes
 	leader := slices.IndexFunc(nodes, func(n health.Node) bool { return n.Role == "leader" && !n.BooksTime.IsZero() })

@@ -6,7 +6,7 @@ import (
 )
 
 // checkEviction reports regions whose Redis may evict keys. It never reports success, because a server can hide its
-// policy, and agents up to 0.2.0 do not report it.
+// policy.
 func checkEviction(regions []*quoratev1.Region, budgets bool) []check {
 	var problems []string
 	for _, r := range regions {

@@ -70,9 +70,6 @@ func TestDoctorSaysWhatAFailoverWouldCost(t *testing.T) {
 			wantCheck(t, threeRegions(tt.limit), "zero shares", tt.zero)
 		})
 	}
-	old := threeRegions(monthly)
-	old.Rules.ClusterVersion = uint32(quota.FailoverVersion - 1)
-	wantCheck(t, old, "enforcement", "after `quoratectl cluster upgrade`")
 }
 
 func TestManyRulesTakeFewLines(t *testing.T) {

@@ -7,8 +7,7 @@ import (
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
 
-// checkOverload reports agents that are shedding load. It never reports success, because agents up to 0.5.0 do not
-// report overload.
+// checkOverload reports agents that are shedding load. It never reports success.
 func checkOverload(regions []*quoratev1.Region) (all []check) {
 	for _, kind := range []struct{ check, bottleneck, cause, advice string }{
 		{"agent load", "agent", "agents lack CPU", "Add agents or CPU, or limit floods at the gateway"},

@@ -9,8 +9,7 @@ import (
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
 
-// checkSplitRedis reports regions whose agents use more than one Redis server (split brain). It never reports success,
-// because agents up to 0.5.0 do not report their server.
+// checkSplitRedis reports regions whose agents use more than one Redis server (split brain). It never reports success.
 func checkSplitRedis(regions []*quoratev1.Region) []check {
 	var problems []string
 	for _, r := range regions {
@@ -55,7 +54,7 @@ func describeAgents(values map[string]string, format string) (groups []string) {
 }
 
 // checkPersistence warns of regions that count budgets in a Redis without appendonly. It never reports success, because
-// a server can hide the setting, and agents up to 0.10.0 do not report it.
+// a server can hide the setting.
 func checkPersistence(regions []*quoratev1.Region, hasBudgets bool) []check {
 	var names []string
 	for _, r := range regions {
@@ -75,7 +74,7 @@ func checkPersistence(regions []*quoratev1.Region, hasBudgets bool) []check {
 }
 
 // checkSoleCopy warns of regions that enforce strict limits on a single Redis server with neither a replica nor
-// appendonly. It never reports success, because a server can hide both, and agents up to 0.11.0 do not report them.
+// appendonly. It never reports success, because a server can hide both.
 func checkSoleCopy(regions []*quoratev1.Region, limits []strictLimit) []check {
 	var names []string
 	for _, r := range regions {

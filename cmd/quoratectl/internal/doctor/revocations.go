@@ -111,7 +111,7 @@ func unknownLists(regions *quoratev1.ListRegionsResponse) findings {
 	}
 	for _, a := range regions.GetCertificates() {
 		if name := agentName(a.GetRegion(), a.GetAgent()); !reported[name] {
-			unknown.add(name, "unknown (a Go library without Config.Revoked, or an agent or leader up to 0.8.0)")
+			unknown.add(name, "unknown (a Go library without Config.Revoked)")
 		}
 	}
 	return unknown

@@ -69,13 +69,10 @@ func describeOutdated(r *quoratev1.Region, latest uint64) string {
 
 // describeRules summarizes rules that all regions have, except those that have never had an agent.
 func describeRules(a *quoratev1.ListRegionsResponse, unserved []string) string {
-	name := "the latest version" // a leader up to release 0.9.0 does not report the number
-	if a != nil && a.RulesVersion != nil {
-		if a.GetRulesVersion() == 0 {
-			return "none yet: apply them with quoratectl rules apply FILE"
-		}
-		name = fmt.Sprintf("version %d", a.GetRulesVersion())
+	if a.GetRulesVersion() == 0 {
+		return "none yet: apply them with quoratectl rules apply FILE"
 	}
+	name := fmt.Sprintf("version %d", a.GetRulesVersion())
 	switch {
 	case len(unserved) > 0:
 		return name + ", which " + strings.Join(unserved, ", ") + " will get when an agent connects"

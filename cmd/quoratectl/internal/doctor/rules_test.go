@@ -18,7 +18,6 @@ func TestDoctorNamesTheVersionOfTheRules(t *testing.T) {
 		{"it has old weights", new(uint64(3)), 8, 3, "false us has rules version 3, but not the latest change"},
 		{"it lacks the first rules", new(uint64(1)), 7, 0, "false us has no rules yet"},
 		{"there are none", new(uint64(0)), 9, 0, "true none yet"},
-		{"an older leader", nil, 9, 0, "true the latest version in all regions"},
 	} {
 		t.Run(tt.reason, func(t *testing.T) {
 			us := &quoratev1.Region{

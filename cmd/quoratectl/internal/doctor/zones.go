@@ -9,8 +9,7 @@ import (
 )
 
 // checkZones compares the nodes' time zone databases. A difference is a problem only if it affects a zone in the rules,
-// because period boundaries would then depend on which node is the leader. Releases up to 0.2.0 do not report their
-// data.
+// because period boundaries would then depend on which node is the leader.
 func checkZones(nodes []health.Node) []check {
 	byData := map[string][]string{}
 	digests := map[string]string{}

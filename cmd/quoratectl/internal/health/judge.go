@@ -60,6 +60,8 @@ func (s *Status) checkNode(n *Node) {
 	case len(n.Members) == 0:
 		s.addProblem("%s is waiting to join: quoratectl cluster replace %s if its disk was lost, "+
 			"or cluster add %s if it is new", n.Node, n.Node, n.Node)
+	case n.MigrationProblem != "":
+		s.addProblem("%s is not ready: %s", n.Node, n.MigrationProblem)
 	case !n.Ready:
 		s.addProblem("%s is not ready", n.Node)
 	}

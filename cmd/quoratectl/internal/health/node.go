@@ -41,17 +41,19 @@ type Node struct {
 	// WorstHeadroom is the smallest margin to the overshoot bound in any usage report, or null if there were none. A
 	// negative value means that the bound was exceeded.
 	WorstHeadroom *show.Tokens `json:"worst_headroom_tokens"`
-	// TimeZoneData is the source of the node's time zone database. It is empty for releases up to 0.2.0.
+	// TimeZoneData is the source of the node's time zone database.
 	TimeZoneData string `json:"time_zone_data,omitempty"`
 
 	Zones        map[string]string        `json:"-"` // digests of the zones in the rules
 	Certificates []*x509.Certificate      `json:"-"` // presented by the node
 	Webhook      *quoratev1.WebhookStatus `json:"-"` // nil unless the node is the leader and has a webhook
 	CrowdedRules []string                 `json:"-"` // set only on the leader
-	Clock        time.Time                `json:"-"` // zero up to release 0.8.0
+	Clock        time.Time                `json:"-"`
 	BooksTime    time.Time                `json:"-"` // by which billing periods end; zero without accounts
 	StuckRegions []string                 `json:"-"` // they reach this follower, but not the leader
 	DiskProblem  string                   `json:"-"` // why it waits for disk space
+
+	MigrationProblem string `json:"-"` // for what the leader waits before it migrates old data
 
 	Access *quoratev1.AccessReport `json:"-"` // nil unless the node identifies its callers
 }
@@ -63,7 +65,7 @@ type Member struct {
 	RaftAddress string `json:"raft_address"`
 	Voter       bool   `json:"voter"`
 	// Answers is set if the member is healthy: it responds to the leader, and has recently stored the whole log. Only
-	// the leader reports it. Up to release 0.9.0, responding was enough.
+	// the leader reports it.
 	Answers bool `json:"answers"`
 }
 

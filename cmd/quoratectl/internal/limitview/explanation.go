@@ -29,11 +29,11 @@ type Explanation struct {
 	Blocks []Block `json:"blocks,omitempty"`
 	// Denials are the customer's most recent denials.
 	Denials []denial `json:"denials,omitempty"`
-	// DenialsSince is since when the leader has all denials by these rules. Coordinators before 0.11.0 do not say.
+	// DenialsSince is since when the leader has all denials by these rules.
 	DenialsSince time.Time `json:"denials_complete_since,omitzero"`
-	// Verdicts are the regions' dry runs of each descriptor alone. Coordinators before 0.9.0 send none.
+	// Verdicts are the regions' dry runs of each descriptor alone.
 	Verdicts []dryRun `json:"verdicts,omitempty"`
-	// RequestVerdicts are their dry runs of the whole request. With several descriptors, they need 0.11.0 everywhere.
+	// RequestVerdicts are their dry runs of the whole request.
 	RequestVerdicts []dryRun `json:"request_verdicts,omitempty"`
 	// Incomplete is set if a descriptor would match a rule with further keys.
 	Incomplete bool `json:"incomplete,omitempty"`

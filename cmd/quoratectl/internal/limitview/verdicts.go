@@ -52,7 +52,7 @@ func toRequestDryRun(m *quoratev1.Verdict) dryRun {
 	return run
 }
 
-// outcomeOf returns "" for the missing verdict of an older coordinator.
+// outcomeOf returns "" for a missing verdict.
 func outcomeOf(m *quoratev1.Verdict) string {
 	if m == nil {
 		return ""
@@ -111,7 +111,7 @@ func drawAnswer(w io.Writer, a verdict.Answer) error {
 	return output.Columns(w, []string{"REGION", "VERDICT", "DETAILS"}, rows)
 }
 
-// dryRun returns the region's verdict on this limit alone. An older coordinator only sends a reason for denials.
+// dryRun returns the region's verdict on this limit alone.
 func (d demand) dryRun() string {
 	switch d.Outcome {
 	case outcomeAdmits:

@@ -42,7 +42,6 @@ spec:
       containers:
         {{- range $name, $command := .checks }}
         - name: {{ $name }}
-          # An image older than 0.7.0 only prints its version.
           command: [quoratectl, helm-hook, {{ $release.Name }}.{{ $release.Namespace }}.svc, --version, --]
           args: {{ toJson $command }}
           {{- pick $main "image" "env" "volumeMounts" "securityContext" | toYaml | nindent 10 }}

@@ -12,11 +12,15 @@ Where `lookup` finds nothing, as in Argo CD, all replicas and all rules are chec
 
 {{- /* The wait outlasts a cached address of a pod that has just restarted. */}}
 {{- $status := list "quoratectl" "cluster" "status" "--wait=40s" }}
+{{- /* Unlike that command, this one fails if the leader is too old for a rolling upgrade. */}}
+{{- $version := list "quoratectl" "regions" "ls" "--timeout=40s" }}
 {{- if lt $replicas (int64 .Values.replicas) }}
   {{- $beforeGrowing := dict "Release" .Release "Values" (merge (dict "replicas" $replicas) .Values) }}
-  {{- $status = append $status (print "--endpoints=" (include "quorate-coordinator.endpoints" $beforeGrowing)) }}
+  {{- $endpoints := print "--endpoints=" (include "quorate-coordinator.endpoints" $beforeGrowing) }}
+  {{- $status = append $status $endpoints }}
+  {{- $version = append $version $endpoints }}
 {{- end }}
-{{- $checks := dict "cluster" $status }}
+{{- $checks := dict "cluster" $status "version" $version }}
 
 {{- /* Unchanged rules stay in effect even if a newer release would refuse them, so they must not stop its upgrade. */}}
 {{- $liveRules := (lookup "v1" "ConfigMap" .Release.Namespace (print .Release.Name "-rules")).data }}

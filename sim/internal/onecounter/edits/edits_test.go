@@ -9,8 +9,6 @@ import (
 	"strings"
 	"sync/atomic"
 	"testing"
-
-	"github.com/quorate/quorate/coordinator/quota"
 )
 
 var (
@@ -22,7 +20,6 @@ var (
 	shrinks   = flag.Int64("shrink", 5, "number of failures to shrink")
 	cases     = flag.String("cases", "testdata/*.txt", "files that TestFixedSeries plays")
 	events    = flag.Bool("events", false, "print each step, answer and event of TestFixedSeries")
-	version   = flag.Uint("cluster-version", 0, "cluster version; by default the newest")
 )
 
 // profileOf follows the flags. Without them, a quarter of the seeds focus, and another quarter dip.
@@ -44,13 +41,13 @@ func seriesCount() uint64 {
 }
 
 func TestRandomSeries(t *testing.T) {
-	o := Options{ClusterVersion: quota.ClusterVersion(*version)}
+	var o Options
 	var admissions, claims, failures, played, paid, several atomic.Int64
 	t.Cleanup(func() {
 		t.Logf("%d series from seed %d: %d admissions and %d patient customers were judged, and %d series failed",
 			seriesCount(), *from, admissions.Load(), claims.Load(), failures.Load())
 		t.Logf("remote charges have admitted %d requests, and %d requests made several", paid.Load(), several.Load())
-		if played.Load() >= 12 && *version == 0 && *algorithm == "" && min(paid.Load(), several.Load()) == 0 {
+		if played.Load() >= 12 && *algorithm == "" && min(paid.Load(), several.Load()) == 0 {
 			t.Error("the series prove nothing about remote charges")
 		}
 	})
@@ -94,7 +91,7 @@ func TestFixedSeries(t *testing.T) {
 	if err != nil || len(files) == 0 {
 		t.Fatalf("no file matches %s: %v", *cases, err)
 	}
-	o := Options{ClusterVersion: quota.ClusterVersion(*version)}
+	var o Options
 	if *events {
 		o.Trace = os.Stdout
 	}
@@ -114,22 +111,16 @@ func TestFixedSeries(t *testing.T) {
 	}
 }
 
-// Cluster version 11 keeps its behaviour, so it shows that the test can fail.
-func TestTheFaultsOfVersion11AreFoundAndShrunk(t *testing.T) {
-	o := Options{ClusterVersion: quota.TeamsVersion}
-	for file, want := range map[string]Kind{
-		"spent_under_hidden_rule.txt": Overshoot,
-		"raised_by_override.txt":      Shortfall,
-	} {
-		needless := step{verb: drainRegion, region: "nowhere"}
-		series := append(readSeries(t, filepath.Join("testdata", file)), needless)
-		have := Play(series, o).Failure
-		if have == nil || have.Kind != want {
-			t.Fatalf("%s: have %v, want %s", file, have, want)
-		}
-		if short := Shrink(series, o, have); slices.Contains(short, needless) || Play(short, o).Failure == nil {
-			t.Errorf("%s shrinks to:\n%v", file, short)
-		}
+func TestALostEditIsFoundAndShrunk(t *testing.T) {
+	o := Options{losesEdits: true}
+	needless := step{verb: drainRegion, region: "nowhere"}
+	series := append(readSeries(t, filepath.Join("testdata", "raised_by_override.txt")), needless)
+	have := Play(series, o).Failure
+	if have == nil {
+		t.Fatal("the series passes")
+	}
+	if short := Shrink(series, o, have); slices.Contains(short, needless) || Play(short, o).Failure == nil {
+		t.Errorf("the series shrinks to:\n%v", short)
 	}
 }
 

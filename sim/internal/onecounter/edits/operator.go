@@ -21,6 +21,9 @@ func (r *run) operate(s step) error {
 	case setRule, removeRule, rollBack:
 		r.rules = r.rules.after(s)
 		r.model.SetRules(r.rules.current)
+		if r.losesEdits {
+			return nil
+		}
 		return r.cluster.Commit(ledger.SetRules{Sources: documents(r.rules.current)})
 	case setTemporary, removeTemporary, setCustom, removeCustom, resetKey, resetRule:
 		return r.editKey(s)
