@@ -64,10 +64,26 @@ func (p *process) replace(binaries string) error {
 	if err := p.stop(stopGrace); err != nil {
 		return err
 	}
-	p.mu.Lock()
-	p.binaries = binaries
-	p.mu.Unlock()
+	p.install(binaries)
 	return p.start()
+}
+
+func (p *process) install(binaries string) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.binaries = binaries
+}
+
+// Install makes all coordinators and agents run from other binaries when they restart: see Options.Binaries.
+func (w *World) Install(binaries string) {
+	for _, c := range w.Coordinators() {
+		c.process.install(binaries)
+	}
+	for _, r := range w.Regions() {
+		for _, a := range r.Agents {
+			a.process.install(binaries)
+		}
+	}
 }
 
 // ReplaceCoordinator shuts a node down and starts it with its data from other binaries: see

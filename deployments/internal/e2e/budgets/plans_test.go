@@ -26,18 +26,17 @@ const twoPlans = `
     {name: month, unit: month, requests_per_unit: 1000000, quota: {algorithm: fixed_window, counter: calls}}]}]},
   {key: ip, rate_limit: {unit: second, requests_per_unit: 100000}}`
 
-// TestAPlanIsOneThing plays overrides, own rates and meters on a cluster that begins at version 4.
+// TestAPlanIsOneThing plays overrides, own rates and meters.
 func TestAPlanIsOneThing(t *testing.T) {
 	t.Parallel()
-	atVersion4 := func(int) []string { return []string{"--cluster-version=4"} }
-	c := newCluster(t, harness.Config{Regions: []string{"eu"}, Flags: atVersion4})
+	c := newCluster(t, harness.Config{Regions: []string{"eu"}})
 	c.eu = redistest.Run(t)
 	c.startAgent(t, "eu-1", c.eu.URL(), c.Endpoints)
 	for _, story := range []struct {
 		name string
 		play func(firm)
 	}{
-		{"an override leaves the budget from the upgrade on", overridesAndUpgrade},
+		{"an override leaves the budget", overriddenRate},
 		{"a customer buys a rate", boughtRate},
 		{"a rule without a budget has own rates", rateWithoutBudget},
 		{"meters count what is served", meteredModels},
@@ -61,15 +60,7 @@ func (f firm) args(line string) []string { return append(strings.Fields(line), "
 
 const meters = `{key: model, rate_limit: {unit: month, quota: {meter: true}}}`
 
-func overridesAndUpgrade(f firm) {
-	f.sell(twoPlans)
-	f.passes("plan=free&org=early&override=5000/hour", 2000)
-	f.refuses([]string{"rules", "apply", f.document(twoPlans + "," + meters)}, "cluster version 5")
-	f.refuses(f.args("customers set plan=pro org=acme --rate 5000/hour"), "cluster version 5")
-
-	stdout, _, err := f.ctl("cluster", "upgrade", "--yes")
-	must(f.t, err)
-	f.says("the upgrade", string(stdout), "of less than a day: shop/plan=free|org, shop/plan=pro|org.")
+func overriddenRate(f firm) {
 	f.sell(twoPlans + "," + meters)
 	f.denies("plan=free&org=late&override=5000/hour", 2000)
 	f.passes("plan=free&org=late&override=5000/hour", 700)
@@ -196,8 +187,6 @@ func manyRates(f firm) {
 	f.do(f.t, "cluster", "backup", backup)
 	f.Coordinators[0].Stop(f.t)
 	must(f.t, os.RemoveAll(filepath.Join(f.Dir, "data", "n1")))
-	args := f.Coordinators[0].Args
-	f.Coordinators[0].Args = args[:len(args)-1] // without the first cluster version
 	f.Coordinators[0].Start(f.t, "--restore", backup)
 	f.roundTrip("10001 customers: 0 new, 0 changed, 10001 unchanged")
 	f.run("customers get org=o77", "1077/hour")

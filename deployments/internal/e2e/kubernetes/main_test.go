@@ -8,7 +8,7 @@
 //	kind load image-archive bin/release/*_image.tar
 //	make test-kubernetes TEST_KUBECONFIG=/tmp/kind.yaml IMAGE=ghcr.io/quorate/quorate:VERSION
 //
-// VERSION is in the archive's name. The upgrade also needs PREVIOUS_IMAGE, built from the commit previousRelease.
+// VERSION is in the archive's name. The upgrade also needs PREVIOUS_IMAGE, built from the commit harness.PreviousRelease.
 //
 // Each scenario installs quorate in a new namespace, changes nothing outside it, and deletes it. To run only one, add
 // KUBERNETES_FLAGS='-run /recover'. A failure of CoreDNS would hit the whole cluster, so package install tests that.
@@ -21,12 +21,10 @@ import (
 	"github.com/quorate/quorate/deployments/internal/e2e/harness"
 )
 
-const previousRelease = "1e72dec5" // 0.11.0
-
 var (
 	kubeconfig    = flag.String("kubeconfig", "", "absolute path of a kubeconfig whose only context is the test cluster")
 	image         = flag.String("image", "", "the image of the working tree")
-	previousImage = flag.String("previous-image", "", "the image of commit "+previousRelease)
+	previousImage = flag.String("previous-image", "", "the image of commit "+harness.PreviousRelease)
 	envoyImage    = flag.String("envoy-image", "envoyproxy/envoy:v1.40.0", "an image with Envoy")
 )
 

@@ -12,9 +12,9 @@ const quoratePods = "quorate-coordinator,quorate-agent"
 
 func upgradeAndRollBack(n *namespace) {
 	if *previousImage == "" {
-		n.t.Skip("name the image of commit " + previousRelease + " in PREVIOUS_IMAGE")
+		n.t.Skip("name the image of commit " + harness.PreviousRelease + " in PREVIOUS_IMAGE")
 	}
-	oldCharts := harness.ReleasedCharts(n.t, previousRelease)
+	oldCharts := harness.ReleasedCharts(n.t, harness.PreviousRelease)
 	coordinators, agents := n.installations()
 	for _, chart := range []installation{coordinators, agents} {
 		n.run(chart.secrets)

@@ -6,7 +6,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/deployments/internal/e2e/harness"
 	"github.com/quorate/quorate/regional/redisbucket/redistest"
 )
@@ -28,9 +27,6 @@ func (s *site) bound(c *greedyClient, outage time.Duration) float64 {
 	most := float64(s.agents) // credits
 	if isBucket {
 		most += math.Floor(s.share() * burst) // the agents' parts
-	}
-	if s.version != 0 && s.version < quota.ServingVersion {
-		return most
 	}
 	most += min(max(2*rate, 2, float64(c.largestCost)), burst) // the tally's burst
 	most += rate                                               // usage that is not reported yet
@@ -71,43 +67,36 @@ func TestTheBoundIsThatOfGuarantees(t *testing.T) {
 
 // The Redis of a region hangs for longer than its session lasts, and then flaps. Meanwhile, new clients send a request
 // that only another region can pay for. In the first second of each hang, the sync loop waits for Redis, and the agent
-// must carry these remote charges all the same, at every cluster version.
+// must carry these remote charges all the same.
 func TestStrictLimitsKeepTheirBoundWhileRedisFails(t *testing.T) {
 	t.Parallel()
-	for version, agents := range map[quota.ClusterVersion]int{quota.ServingVersion - 1: 4, quota.NewestVersion: 12} {
-		t.Run(fmt.Sprint("version ", int(version)), func(t *testing.T) {
-			t.Parallel()
-			tiny := strict(2, time.Second, tokenBucket)
-			large := strict(600, time.Minute, tokenBucket)
-			limits := []limit{tiny, strict(4, time.Second, tokenBucket), large}
-			redis := redistest.Run(t)
-			s := startSite(t, layout{
-				descriptors: descriptorsOf(limits...), redis: redis.URL(), agents: agents, version: version,
-			})
-			greedy := []*greedyClient{s.startGreedyInUS(large, "leased")}
-			for _, l := range limits {
-				greedy = append(greedy, s.startGreedy(l, "greedy"))
-			}
-			var newcomers, costly history
-			s.start(&newcomers, flow{entry: tiny.of("new"), clients: everNew, agents: s.us, perSecond: 6})
-			// An agent's part is at most 45, and it admits only one hit unpaid.
-			s.start(&costly, flow{entry: large.of("new"), clients: everNew, agents: s.us, perSecond: 12, hits: 100})
+	tiny := strict(2, time.Second, tokenBucket)
+	large := strict(600, time.Minute, tokenBucket)
+	limits := []limit{tiny, strict(4, time.Second, tokenBucket), large}
+	redis := redistest.Run(t)
+	s := startSite(t, layout{descriptors: descriptorsOf(limits...), redis: redis.URL(), agents: 12})
+	greedy := []*greedyClient{s.startGreedyInUS(large, "leased")}
+	for _, l := range limits {
+		greedy = append(greedy, s.startGreedy(l, "greedy"))
+	}
+	var newcomers, costly history
+	s.start(&newcomers, flow{entry: tiny.of("new"), clients: everNew, agents: s.us, perSecond: 6})
+	// An agent's part is at most 45, and it admits only one hit unpaid.
+	s.start(&costly, flow{entry: large.of("new"), clients: everNew, agents: s.us, perSecond: 12, hits: 100})
 
-			time.Sleep(warmUp)
-			hangs := []span{timed(func() { hang(t, redis, lengthen(12*time.Second, 2*time.Minute)) })}
-			for _, down := range []time.Duration{2 * time.Second, 500 * time.Millisecond, 2 * time.Second} {
-				time.Sleep(2 * time.Second)
-				hangs = append(hangs, timed(func() { hang(t, redis, down) }))
-			}
-			time.Sleep(2 * time.Second)
-			s.stopClients()
+	time.Sleep(warmUp)
+	hangs := []span{timed(func() { hang(t, redis, lengthen(12*time.Second, 2*time.Minute)) })}
+	for _, down := range []time.Duration{2 * time.Second, 500 * time.Millisecond, 2 * time.Second} {
+		time.Sleep(2 * time.Second)
+		hangs = append(hangs, timed(func() { hang(t, redis, down) }))
+	}
+	time.Sleep(2 * time.Second)
+	s.stopClients()
 
-			s.wantServed("new clients", newcomers.sentIn(hangs...), 1)
-			s.wantServed("requests that another region must pay for", costly.sentIn(hangs...), 1)
-			for _, c := range greedy {
-				c.wantAtMost(t, s.bound(c, hangs[0].length()))
-			}
-		})
+	s.wantServed("new clients", newcomers.sentIn(hangs...), 1)
+	s.wantServed("requests that another region must pay for", costly.sentIn(hangs...), 1)
+	for _, c := range greedy {
+		c.wantAtMost(t, s.bound(c, hangs[0].length()))
 	}
 }
 

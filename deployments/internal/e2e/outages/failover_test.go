@@ -8,7 +8,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/deployments/internal/e2e/harness"
 	"github.com/quorate/quorate/regional/redisbucket/redistest"
 )
@@ -39,7 +38,7 @@ type failover struct {
 }
 
 // playFailover lets Redis fail when lag has passed since its dropWrites.
-func playFailover(t *testing.T, redis failingRedis, lag time.Duration, version quota.ClusterVersion) *failover {
+func playFailover(t *testing.T, redis failingRedis, lag time.Duration) *failover {
 	t.Helper()
 	f := &failover{}
 	limits := []limit{loginLimit}
@@ -49,7 +48,7 @@ func playFailover(t *testing.T, redis failingRedis, lag time.Duration, version q
 		limits = append(limits, c.small, c.large)
 	}
 	f.site = startSite(t, layout{
-		descriptors: descriptorsOf(limits...), redis: redis.url, agents: 2, version: version,
+		descriptors: descriptorsOf(limits...), redis: redis.url, agents: 2,
 		flags: []string{harness.PatientRedis},
 	})
 
@@ -159,7 +158,7 @@ func TestCompleteDataKeepsTheCounters(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			f := playFailover(t, start(t), 0, quota.NewestVersion)
+			f := playFailover(t, start(t), 0)
 			f.wantCountersKept()
 			f.wantNoExcess()
 		})
@@ -168,7 +167,7 @@ func TestCompleteDataKeepsTheCounters(t *testing.T) {
 
 func TestALaggingReplicaReturnsOnlyWhatItHasMissed(t *testing.T) {
 	t.Parallel()
-	f := playFailover(t, crashUnderSentinel(t, detection), 5*time.Second, quota.NewestVersion)
+	f := playFailover(t, crashUnderSentinel(t, detection), 5*time.Second)
 	for _, c := range f.customers {
 		f.wantExcess(c, &c.early, 0)
 		f.wantExcess(c, &c.late, admittedHits(c.late.sentIn(f.lost)))
@@ -181,14 +180,7 @@ func TestALaggingReplicaReturnsOnlyWhatItHasMissed(t *testing.T) {
 
 func TestOldDataKeepsNoCounters(t *testing.T) {
 	t.Parallel()
-	f := playFailover(t, serverWithSnapshot(t), 13*time.Second, quota.NewestVersion)
-	f.wantCountersEmpty()
-	f.wantNoExcess()
-}
-
-func TestAFailoverKeepsNoCountersBeforeTheUpgrade(t *testing.T) {
-	t.Parallel()
-	f := playFailover(t, plannedSentinelFailover(t), 0, quota.ServingVersion-1)
+	f := playFailover(t, serverWithSnapshot(t), 13*time.Second)
 	f.wantCountersEmpty()
 	f.wantNoExcess()
 }
@@ -198,31 +190,26 @@ func TestStrictBudgetsServeAfterARegionRestarts(t *testing.T) {
 	t.Parallel()
 	const budget = `{key: customer,
   rate_limit: {unit: month, requests_per_unit: 100000, quota: {algorithm: fixed_window}}}`
-	for _, version := range []quota.ClusterVersion{quota.ServingVersion - 1, quota.NewestVersion} {
-		t.Run(fmt.Sprint("version ", int(version)), func(t *testing.T) {
-			t.Parallel()
-			redis := redistest.Run(t, "--appendonly", "yes")
-			s := startSite(t, layout{descriptors: []string{budget}, redis: redis.URL(), agents: 2, version: version})
-			checks := flow{entry: "customer=", clients: 5, agents: s.us, perSecond: 5, requests: 20}
-			s.start(&history{}, checks)
-			s.clients.Wait()
+	redis := redistest.Run(t, "--appendonly", "yes")
+	s := startSite(t, layout{descriptors: []string{budget}, redis: redis.URL(), agents: 2})
+	checks := flow{entry: "customer=", clients: 5, agents: s.us, perSecond: 5, requests: 20}
+	s.start(&history{}, checks)
+	s.clients.Wait()
 
-			for _, a := range s.us {
-				a.Stop(t)
-			}
-			_, _ = redis.Do("SHUTDOWN") // it closes the connection without a reply
-			harness.Must(t, redis.Restart(true))
-			for _, a := range s.us {
-				a.Start(t)
-			}
-			for _, a := range s.us {
-				harness.AwaitReady(t, a.URL())
-			}
-			var after history
-			checks.requests = 70
-			s.start(&after, checks)
-			s.clients.Wait()
-			s.wantServed("checks", after.all(), 7.2) // 5 of 70
-		})
+	for _, a := range s.us {
+		a.Stop(t)
 	}
+	_, _ = redis.Do("SHUTDOWN") // it closes the connection without a reply
+	harness.Must(t, redis.Restart(true))
+	for _, a := range s.us {
+		a.Start(t)
+	}
+	for _, a := range s.us {
+		harness.AwaitReady(t, a.URL())
+	}
+	var after history
+	checks.requests = 70
+	s.start(&after, checks)
+	s.clients.Wait()
+	s.wantServed("checks", after.all(), 7.2) // 5 of 70
 }

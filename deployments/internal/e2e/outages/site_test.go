@@ -9,7 +9,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/deployments/internal/e2e/harness"
 	"github.com/quorate/quorate/regional/redisbucket/redistest"
 )
@@ -27,8 +26,6 @@ type layout struct {
 	flags  []string
 	// isOneRegion leaves out eu and ap.
 	isOneRegion bool
-	// version is the cluster version. Zero means the newest.
-	version quota.ClusterVersion
 }
 
 // site is a running cluster and its clients. us is 160 ms away from the coordinator, eu 80 ms and ap 240 ms.
@@ -57,9 +54,6 @@ func startSite(t *testing.T, l layout) *site {
 	if l.isOneRegion {
 		cfg.Regions = []string{"us"}
 		roundTrip = 2 * time.Millisecond
-	}
-	if l.version != 0 {
-		cfg.Flags = func(int) []string { return []string{fmt.Sprint("--cluster-version=", int(l.version))} }
 	}
 	c := harness.StartCoordinators(t, cfg)
 	s := &site{layout: l, t: t}

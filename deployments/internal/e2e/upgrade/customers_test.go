@@ -48,19 +48,23 @@ type customers struct {
 	monthly []*live.Track
 }
 
-func startCustomers(t *testing.T, w *live.World) *customers {
-	t.Helper()
+func newCustomers(w *live.World) *customers {
 	c := &customers{world: w}
 	c.greedy = c.track("greedy", "ann", perSecond, time.Second)
 	c.modest = c.track("modest", "ann", 10000, time.Second)
 	for _, customer := range []string{"large", "small"} {
 		c.monthly = append(c.monthly, c.trackMonthly("bucket", customer), c.trackMonthly("window", customer))
 	}
-	for i, r := range w.Regions() {
+	return c
+}
+
+// startLoad lets the greedy and the modest customer ask until the test ends.
+func (c *customers) startLoad(t *testing.T) {
+	t.Helper()
+	for i, r := range c.world.Regions() {
 		c.load(t, live.LoadSpec{Region: r.Name, Track: c.modest, Demand: workload.Steady(20)})
 		c.load(t, live.LoadSpec{Region: r.Name, Requests: byTurns(c.greedy, i)})
 	}
-	return c
 }
 
 func (c *customers) track(key, value string, requests uint64, per time.Duration) *live.Track {

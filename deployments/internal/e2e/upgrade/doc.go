@@ -1,15 +1,18 @@
-// Package upgrade tests that what a release has stored opens whole, and that a running cluster of
-// each release can be upgraded. It has only tests.
+// Package upgrade tests that what a release has stored opens whole, and that a cluster of an older release can be
+// upgraded. It has only tests.
 //
-// # The rolling upgrade
+// # Upgrades
 //
-// make test-upgrade runs TestRollingUpgrade, which has the build tag upgrade. It builds each
-// release from the git history into .cache/releases. Three coordinators and two regions of it serve
-// audited load, while one process after the other is replaced by a build of the working tree. From 0.2.0
-// on, customers with records and balances are in the middle of their months, and their export must not change.
-// From 0.3.0 on, they have open reservations, which must settle rightly. From 0.6.0 on, one region has a Redis
-// Cluster, and customers who spend during all steps must be billed exactly.
-// In TestRollingUpgradeWithSnapshots, old and new nodes also catch up from each other's snapshots.
+// make test-upgrade runs the tests with the build tag upgrade. They build releases from the git history into
+// .cache/releases, and start three coordinators and two regions of each.
+//
+// In TestRollingUpgrade, the previous release serves audited load, while one process after the other is replaced by a
+// build of the working tree. Customers with records, balances and open reservations are in the middle of their months,
+// and must be billed exactly. In TestRollingUpgradeWithSnapshots, old and new nodes also catch up from each other's
+// snapshots.
+//
+// The tests TestStopReplaceStart… kill a cluster of 0.1.0 or 0.6.0 with usage that only its Redis knows, and start the
+// working tree on its data.
 //
 // # Frozen samples
 //
@@ -47,7 +50,7 @@
 //
 //	go test -tags upgrade -run TestFreeze ./deployments/internal/e2e/upgrade -freeze COMMIT
 //
-// It builds the commit, plays the story on its binaries and real redis-servers, and writes the
-// archive. That takes a few minutes, because it waits until Raft takes a snapshot by itself. Add
-// the checksum that it prints to the list in frozen_test.go, and the release to that in rolling_test.go.
+// It builds the commit, plays the story on its binaries and real redis-servers, and writes the archive. That takes a
+// few minutes, because it waits until Raft takes a snapshot by itself. Add the checksum that it prints to the list in
+// frozen_test.go, and make the commit harness.PreviousRelease.
 package upgrade

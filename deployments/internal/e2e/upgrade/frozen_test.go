@@ -86,7 +86,13 @@ func testDataDirectory(t *testing.T, archive fs.FS, name string, snapshots int) 
 	want := readAnswers(t, archive, name)
 	conn := startAt(t, want, coordinator.Config{DataDir: dir})
 	have := ask(t, quoratev1.NewAdminClient(conn), want.Customers)
-	compare(t, have, want, documents, regions, temporaryLimits, history, sessions, leases)
+	have.withoutMigration(t, want)
+	compare(t, have, want, documents, regions, temporaryLimits, history)
+	if !want.hasBudgets() {
+		compareCarriedOver(t, have, want)
+		return
+	}
+	compare(t, have, want, sessions, leases)
 	for i, c := range want.Customers {
 		// What the regions have is in their Redis, and regional/redisbucket compares it.
 		account := have.Customers[i].Explained.m.GetAccount()
@@ -108,6 +114,7 @@ func compareBooks(t *testing.T, conn grpc.ClientConnInterface, want answers, mor
 		return
 	}
 	have := answers{Books: askBooks(t, conn, want.Books.Payers)}
+	have.Books.withoutPrepaidMonths(t, want)
 	compare(t, have, want, append(more, records, use, edits, invoices, closedPeriods, blocks)...)
 	repeatTopUps(t, conn, want.Books.Payers)
 }
@@ -123,6 +130,9 @@ func TestABackupOpensWhole(t *testing.T) {
 		conn := startAt(t, want, coordinator.Config{DataDir: t.TempDir(), Restore: b})
 		have := ask(t, quoratev1.NewAdminClient(conn), want.Customers)
 		compare(t, have, want, documents, regions, temporaryLimits, limitsOfCustomers)
+		if version := have.version(); version != want.migratedVersion() {
+			t.Errorf("the cluster has version %d, want %d", version, want.migratedVersion())
+		}
 		compareBooks(t, conn, want)
 	})
 }
@@ -158,6 +168,9 @@ func startAt(t *testing.T, sample answers, cfg coordinator.Config) *grpc.ClientC
 	must(t, err)
 	t.Cleanup(func() { must(t, conn.Close()) })
 	admin := quoratev1.NewAdminClient(conn)
+	agents, stopAgents := context.WithCancel(t.Context())
+	defer stopAgents()
+	hasAgents := false
 	for deadline := time.After(time.Minute); ; {
 		select {
 		case err := <-ended:
@@ -166,8 +179,13 @@ func startAt(t *testing.T, sample answers, cfg coordinator.Config) *grpc.ClientC
 			t.Fatal("the coordinator does not become ready")
 		case <-time.After(10 * time.Millisecond):
 		}
-		if status, err := admin.NodeStatus(t.Context(), &quoratev1.NodeStatusRequest{}); err == nil && status.GetReady() {
+		status, _ := admin.NodeStatus(t.Context(), &quoratev1.NodeStatusRequest{})
+		if status.GetReady() {
 			return conn
+		}
+		if status.GetMigrationProblem() != "" && !hasAgents {
+			hasAgents = true
+			connectRegions(agents, t, conn, sample)
 		}
 	}
 }

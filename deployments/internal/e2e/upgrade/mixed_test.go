@@ -31,7 +31,8 @@ const subscribers = 300
 // TestRollingUpgradeWithSnapshots has nodes of the last release and of the working tree catch up from each other's
 // snapshots, while regions book usage. Their state hashes must be equal after each step.
 func TestRollingUpgradeWithSnapshots(t *testing.T) {
-	r := &rollout{old: released(t, releases[len(releases)-1].commit), next: present(t)}
+	r := &rollout{old: released(t, harness.PreviousRelease), next: present(t)}
+	t.Parallel() // after the builds, which would starve a cluster under load
 	rules := func(name string) string { return customerRules(t) + busyRules + fmt.Sprintf(subscriberRule, name) }
 	rename := func(name string) func(*testing.T) {
 		return func(t *testing.T) { must(t, r.ApplyRules(t.Context(), rules(name))) }
@@ -41,7 +42,8 @@ func TestRollingUpgradeWithSnapshots(t *testing.T) {
 		Regions: []live.RegionSpec{{Name: "eu", Store: live.StoreRedis}, {Name: "us", Store: live.StoreRedis}},
 	})
 	r.pending = []string{"n1", "n2", "n3"}
-	r.customers = startCustomers(t, r.World)
+	r.customers = newCustomers(r.World)
+	r.startLoad(t)
 	r.startBusyCustomers(t)
 
 	for _, step := range []step{

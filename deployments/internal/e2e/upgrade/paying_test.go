@@ -17,7 +17,7 @@ import (
 	"github.com/quorate/quorate/sim/live"
 )
 
-// payingRules continues customerRules for a release that has customers' records.
+// payingRules continues customerRules.
 const payingRules = `  - key: plan
     rate_limit: {unit: month, requests_per_unit: 10, quota: {algorithm: fixed_window, notify_at: [100%]}}
   - {key: credit, rate_limit: {quota: {prepaid: true}}}
@@ -104,25 +104,6 @@ func charged(b *books, track *live.Track) (sum quota.Tokens) {
 // exportIsTheSame compares the books with those of the old release. No monthly customer has asked since.
 func (r *rollout) exportIsTheSame(t *testing.T) {
 	compare(t, r.export(t), r.exported, records, use, edits, invoices, events)
-}
-
-// exportGetsMonths is exportIsTheSame for the newest cluster version, in which the period of a prepaid budget ends.
-func (r *rollout) exportGetsMonths(t *testing.T) {
-	var now answers
-	harness.Await(t, "prepaid periods have an end", func() error {
-		now = r.export(t)
-		for _, row := range now.Books.Usage.m.GetRows() {
-			if row.GetKeys()["credit"] == "" {
-				continue
-			}
-			if row.GetPeriod().GetEnd() == nil {
-				return fmt.Errorf("have %v", row)
-			}
-			row.Period.End = nil
-		}
-		return nil
-	})
-	compare(t, now, r.exported, records, use, edits, invoices, events)
 }
 
 func (r *rollout) topUpsCountOnce(t *testing.T) { repeatTopUps(t, r.dialLeader(t), r.payers) }

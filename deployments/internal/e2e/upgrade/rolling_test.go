@@ -19,32 +19,6 @@ import (
 	"github.com/quorate/quorate/sim/live"
 )
 
-// release is a commit that users run.
-type release struct {
-	name, commit string
-	// sells says that it has customers' records and balances, and renews that it has renewals, too.
-	sells, renews bool
-	// prepaidMonths says that its export divides prepaid budgets into months.
-	prepaidMonths bool
-	// busy says that budgets have load during all steps, and that us has a Redis Cluster.
-	busy bool
-}
-
-// releases are what TestRollingUpgrade begins with.
-var releases = []release{
-	{name: "0.1.0", commit: "2816024"},
-	{name: "0.2.0", commit: "1369d76a", sells: true},
-	{name: "0.3.0", commit: "5409220f", sells: true, renews: true},
-	{name: "0.4.0", commit: "90ba8823", sells: true, renews: true, prepaidMonths: true},
-	{name: "0.5.0", commit: "ce427873", sells: true, renews: true, prepaidMonths: true},
-	{name: "0.6.0", commit: "3dd12798", sells: true, renews: true, prepaidMonths: true, busy: true},
-	{name: "0.7.0", commit: "07559a02", sells: true, renews: true, prepaidMonths: true, busy: true},
-	{name: "0.8.0", commit: "1a2c9c2d", sells: true, renews: true, prepaidMonths: true, busy: true},
-	{name: "0.9.0", commit: "d24fc721", sells: true, renews: true, prepaidMonths: true, busy: true},
-	{name: "0.10.0", commit: "41fc1d2d", sells: true, renews: true, prepaidMonths: true, busy: true},
-	{name: "0.11.0", commit: "1e72dec5", sells: true, renews: true, prepaidMonths: true, busy: true},
-}
-
 // rollout is a cluster under load on its way from a release to the working tree.
 type rollout struct {
 	cluster
@@ -60,92 +34,24 @@ type rollout struct {
 	busy         map[*live.Track]*live.Load
 }
 
-// TestRollingUpgrade upgrades a cluster of each release under load, one process at a time. Old
+// TestRollingUpgrade upgrades a cluster of the previous release under load, one process at a time. Old
 // and new processes meet in every way: one region has a new agent before any coordinator is new, and
 // the other one has old agents until all coordinators are.
 func TestRollingUpgrade(t *testing.T) {
-	next := present(t)
-	for _, from := range releases {
-		old := released(t, from.commit) // before any cluster has load, which a compiler would starve
-		r := &rollout{old: old, next: next}
-		if from.renews {
-			r = &rollout{old: withClientToken(t, old), next: withClientToken(t, next)}
-		}
-		t.Run(from.name, func(t *testing.T) {
-			t.Parallel()
-			r.play(t, from)
-		})
-	}
-}
-
-type step struct {
-	name string
-	do   func(*testing.T)
-}
-
-func (r *rollout) steps(from release) []step {
-	spend := step{"monthly customers use a part of their limits", r.spendAPart}
-	replace := []step{
-		{"an agent, under old coordinators", r.agent("eu", 0)},
-		{"a follower", r.follower},
-		{"the cluster version stays while the leader is old", r.upgradeIsRefused},
-		{"a new node leads old ones", r.newNodeLeads},
-		{"the cluster version stays while followers are old", r.upgradeIsRefused},
-		{"the other followers", func(t *testing.T) { r.follower(t); r.follower(t) }},
-		{"the last old agent of a region", r.agent("eu", 1)},
-		{"an agent, under new coordinators", r.agent("us", 0)},
-		{"the cluster version stays while an agent is old", r.upgradeIsRefused},
-		{"the last agent", r.agent("us", 1)},
-	}
-	raise := step{"the cluster version is raised", r.upgrade}
-	refuse := step{"an old agent is refused", r.oldAgentIsRefused}
-	finish := step{"monthly customers get the rest of their limits, and no more", r.spendTheRest}
-	if !from.sells {
-		return slices.Concat([]step{spend}, replace, []step{raise, refuse, finish})
-	}
-	exact := step{"the invoices are exact", r.invoicesAreExact}
-	same := step{"the export is that of the old release", r.exportIsTheSame}
-	upgraded := step{"prepaid budgets get months, and the export is otherwise the same", r.exportGetsMonths}
-	if from.prepaidMonths {
-		upgraded = same
-	}
-	before := []step{{"customers buy plans and top up", r.sellPlans}, spend}
-	after := []step{same, raise, upgraded, {"old top-ups count once", r.topUpsCountOnce}}
-	if from.renews {
-		before = append(before, step{"customers reserve, and one is renewed", r.holdReservations})
-		after = append(after, step{"reservations settle rightly", r.reservationsSettleRightly})
-	}
-	if from.busy {
-		before = append(before, step{"busy customers begin", r.startBusyCustomers})
-		after = append(after, step{"busy customers are billed exactly", r.busyCustomersAreBilled})
-	}
-	return slices.Concat(before, []step{exact}, replace, after, []step{refuse, finish, exact})
-}
-
-func (r *rollout) play(t *testing.T, from release) {
-	rules := customerRules(t)
-	if from.sells {
-		rules += payingRules
-	}
-	if from.renews {
-		rules += reservingRules
-	}
-	us := live.RegionSpec{Name: "us", Agents: 2, Store: live.StoreRedis}
-	if from.busy {
-		rules += busyRules
-		us.RedisURL = redistest.RunCluster(t, 3, false).URL()
-	}
+	r := &rollout{old: withClientToken(t, released(t, harness.PreviousRelease)), next: withClientToken(t, present(t))}
+	t.Parallel() // after the builds, which would starve a cluster under load
 	r.cluster = startCluster(t, live.Options{
-		Binaries: string(r.old), Rules: rules,
+		Binaries: string(r.old), Rules: customerRules(t) + payingRules + reservingRules + busyRules,
 		Regions: []live.RegionSpec{
 			{Name: "eu", Agents: 2, Store: live.StoreRedis},
-			us,
+			{Name: "us", Agents: 2, Store: live.StoreRedis, RedisURL: redistest.RunCluster(t, 3, false).URL()},
 		},
 	})
 	r.pending = []string{"eu-1", "eu-2", "n1", "n2", "n3", "us-1", "us-2"}
-	r.customers = startCustomers(t, r.World)
+	r.customers = newCustomers(r.World)
+	r.startLoad(t)
 
-	for _, step := range r.steps(from) {
+	for _, step := range r.rollingSteps() {
 		if !t.Run(step.name, func(t *testing.T) {
 			step.do(t)
 			r.passReservations(t)
@@ -157,6 +63,53 @@ func (r *rollout) play(t *testing.T, from release) {
 		}
 	}
 	r.report(t)
+}
+
+type step struct {
+	name string
+	do   func(*testing.T)
+}
+
+func (r *rollout) rollingSteps() []step {
+	return []step{
+		{"customers buy plans and top up", r.sellPlans},
+		{"monthly customers use a part of their limits", r.spendAPart},
+		{"customers reserve, and one is renewed", r.holdReservations},
+		{"busy customers begin", r.startBusyCustomers},
+		{"the invoices are exact", r.invoicesAreExact},
+
+		{"an agent, under old coordinators", r.agent("eu", 0)},
+		{"a follower", r.follower},
+		{"the cluster version stays while the leader is old", r.upgradeIsRefused},
+		{"a new node leads old ones", r.newNodeLeads},
+		{"the cluster version stays while followers are old", r.upgradeIsRefused},
+		{"the other followers", func(t *testing.T) { r.follower(t); r.follower(t) }},
+		{"the last old agent of a region", r.agent("eu", 1)},
+		{"an agent, under new coordinators", r.agent("us", 0)},
+		{"the cluster version stays while an agent is old", r.upgradeIsRefused},
+		{"the last agent", r.agent("us", 1)},
+		{"a coordinator and an agent go back, and forth again", r.goBackAndForth},
+
+		{"the export is that of the old release", r.exportIsTheSame},
+		{"the cluster version is raised", r.upgrade},
+		{"the export is still that of the old release", r.exportIsTheSame},
+		{"old top-ups count once", r.topUpsCountOnce},
+		{"reservations settle rightly", r.reservationsSettleRightly},
+		{"busy customers are billed exactly", r.busyCustomersAreBilled},
+		{"an old agent is refused", r.oldAgentIsRefused},
+		{"monthly customers get the rest of their limits, and no more", r.spendTheRest},
+		{"the invoices are exact", r.invoicesAreExact},
+	}
+}
+
+// goBackAndForth shows that the previous release can still read all that the new one has written.
+func (r *rollout) goBackAndForth(t *testing.T) {
+	for _, b := range []binaries{r.old, r.next} {
+		must(t, r.ReplaceCoordinator(t.Context(), r.Coordinators()[0], string(b)))
+		must(t, r.ReplaceAgent(t.Context(), r.Region("us").Agent(0), string(b)))
+		r.areServed(t)
+		r.nodesAgree(t)
+	}
 }
 
 func (r *rollout) isOld(name string) bool { return slices.Contains(r.pending, name) }
@@ -239,6 +192,10 @@ func (r *rollout) upgradeIsRefused(t *testing.T) {
 func (r *rollout) upgrade(t *testing.T) {
 	// agents may be between two leaders
 	harness.Await(t, "quoratectl cluster upgrade succeeds", func() error { return r.tryUpgrade(t) })
+	r.hasNewestVersion(t)
+}
+
+func (r *rollout) hasNewestVersion(t *testing.T) {
 	harness.Await(t, "all nodes have the newest version", func() error {
 		for _, status := range r.statuses(t) {
 			if v := quota.ClusterVersion(status.GetClusterVersion()); v != quota.NewestVersion {

@@ -1,0 +1,105 @@
+package upgrade
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"testing"
+
+	"google.golang.org/grpc"
+
+	"github.com/quorate/quorate/coordinator/quota"
+	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
+)
+
+// A sample has the answers from before its migration. This file names all that the migration may change in them.
+
+func (a answers) version() quota.ClusterVersion {
+	return quota.ClusterVersion(a.Status.m.GetClusterVersion()).OrFirst()
+}
+
+func (a answers) hasBudgets() bool { return a.version() >= quota.BudgetVersion }
+
+// migratedVersion returns the version at which the data of a sample is served.
+func (a answers) migratedVersion() quota.ClusterVersion {
+	if a.version() < quota.OldestVersion {
+		return quota.NewestVersion
+	}
+	return a.version()
+}
+
+// withoutMigration removes the edit and the configuration that a migration adds.
+func (a answers) withoutMigration(t *testing.T, sample answers) {
+	t.Helper()
+	if a.version() != sample.migratedVersion() {
+		t.Errorf("the cluster has version %d, want %d", a.version(), sample.migratedVersion())
+	}
+	if a.version() == sample.version() {
+		return
+	}
+	change := fmt.Sprintf("cluster version %d → %d", sample.version(), a.version())
+	i := slices.IndexFunc(a.Edits.m.GetEdits(), func(e *quoratev1.Edit) bool { return e.GetChange() == change })
+	if i < 0 {
+		t.Fatalf("the history lacks %q", change)
+	}
+	a.Edits.m.Edits = slices.Delete(a.Edits.m.GetEdits(), i, i+1)
+	a.Rules.m.ConfigVersion--
+}
+
+// withoutPrepaidMonths removes the dates that the period of a prepaid budget gets, if it had none in the sample.
+func (b *books) withoutPrepaidMonths(t *testing.T, sample answers) {
+	t.Helper()
+	if sample.version() >= quota.EnforcementVersion {
+		return
+	}
+	for _, row := range b.Usage.m.GetRows() {
+		for _, old := range sample.Books.Usage.m.GetRows() {
+			if old.GetId() == row.GetId() && old.GetPeriod().GetEnd() == nil {
+				row.Period.Start = old.GetPeriod().GetStart()
+				row.Period.End = nil
+			}
+		}
+	}
+}
+
+// compareCarriedOver checks the coordinators' half of the usage that 0.1.0 counted on leases. The other half is what
+// the regions' buckets lack. They report it from their Redis, which TestStopReplaceStartFromTheFirstRelease checks.
+func compareCarriedOver(t *testing.T, have, want answers) {
+	t.Helper()
+	compare(t, have, want, limitsOfCustomers)
+	for i, c := range want.Customers {
+		old := c.Explained.m
+		budget := have.Customers[i].Explained.m.GetBudget()
+		if budget == nil {
+			t.Errorf("%s=%s has no budget", c.Key, c.Value)
+			continue
+		}
+		if old.GetAlgorithm() != "token_bucket" { // the regions know all usage of a window
+			if budget.GetUsedMicrotokens() != 0 {
+				t.Errorf("%s=%s would be counted twice: %v", c.Key, c.Value, budget)
+			}
+			continue
+		}
+		used := budget.GetUsedMicrotokens()
+		for _, h := range old.GetAccount().GetHolders() {
+			used += h.GetLease().GetBurstMicrotokens()
+		}
+		for _, d := range old.GetDemand() {
+			used -= d.GetLevelMicrotokens()
+		}
+		if left := (budget.GetLimitMicrotokens() - used) / int64(quota.Token); left != c.Left {
+			t.Errorf("%s=%s has %d left, want %d", c.Key, c.Value, left, c.Left)
+		}
+	}
+}
+
+// connectRegions sends one sync for each region of a sample, and keeps the streams open until ctx ends.
+func connectRegions(ctx context.Context, t *testing.T, conn grpc.ClientConnInterface, sample answers) {
+	t.Helper()
+	for _, r := range sample.Regions.m.GetRegions() {
+		stream, err := quoratev1.NewLeaseClient(conn).Sync(ctx)
+		must(t, err)
+		request := quota.SyncRequest{Seq: 1, Region: r.GetName(), Agent: "new", Incarnation: quota.Incarnation{ID: "redis"}}
+		must(t, stream.Send(quoratev1.FromRequest(request)))
+	}
+}
