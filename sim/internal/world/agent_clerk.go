@@ -36,6 +36,10 @@ func (c clerk) Prepare(_ quota.Micros, asks []budget.Ask) {
 
 func (c clerk) GiveUp(asks []budget.Ask) { c.r.clerk.GiveUp(asks) }
 
+func (c clerk) Withholds(_ quota.Micros, a budget.Ask, v budget.Verdict) bool {
+	return c.r.clerk.Withholds(c.r.now(), a, v)
+}
+
 func (c clerk) Follow(_ quota.Micros, asks []budget.Ask, verdicts []budget.Verdict, charged bool) []budget.Outcome {
 	for i := range asks {
 		c.r.part.Saw(c.r.now(), &asks[i], &verdicts[i])

@@ -20,7 +20,8 @@ type region struct {
 	backup *bucket.Store // an older state, for a fail-over that rolls back
 	lines  *lines        // nil in a world without budgets
 	agents []*agent
-	roster []string // of the store
+	roster []string              // of the store
+	probes map[string]probeTally // of the store, by rule
 	lives  int
 	down   bool // the store does not answer
 	// downSince is when the present or the last outage began, and longestOutage the longest that has ended.
@@ -77,6 +78,7 @@ func (r *region) time() quota.Micros { return r.clock.Read(r.w.loop.Now()) }
 func (r *region) incarnate() {
 	r.lives++
 	r.roster = nil
+	r.probes = nil
 	r.store.Incarnate(r.time(), fmt.Sprintf("%s/%d", r.name, r.lives))
 }
 
