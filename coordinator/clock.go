@@ -131,7 +131,7 @@ func (t *term) awaitStart(ctx context.Context) (at quota.Micros, err error) {
 	return at, err
 }
 
-// confirmedClock implements rpc.Clock, with the optional method Start.
+// confirmedClock implements rpc.Clock.
 type confirmedClock struct{ node *Node }
 
 func (c confirmedClock) Now(ctx context.Context) (quota.Micros, error) {

@@ -175,7 +175,7 @@ func (s *Server) banDue(ctx context.Context) {
 		s.dismiss(due)
 		return
 	}
-	start, err := s.startTime(ctx)
+	start, err := s.cfg.Clock.Start(ctx)
 	if err != nil {
 		s.dismiss(due)
 		return

@@ -48,7 +48,7 @@ func (a adminService) setLimit(ctx context.Context, key *quoratev1.KeyName, req 
 		if err != nil {
 			return op, err
 		}
-		start, err := a.startTime(ctx)
+		start, err := a.cfg.Clock.Start(ctx)
 		if err != nil {
 			return op, err
 		}

@@ -47,6 +47,8 @@ type Node interface {
 	AddNode(node string) error
 	RemoveNode(member string) error
 	StepDown() error
+	// StepDownTo is StepDown with a named successor.
+	StepDownTo(node string) error
 }
 
 // View is the state that Read and Edit show.

@@ -102,6 +102,7 @@ func (n *node) Activity(activity.Question) (activity.View, error) {
 
 func (n *node) AddNode(string) error    { return n.err }
 func (n *node) RemoveNode(string) error { return ErrMember }
+func (n *node) StepDownTo(string) error { return n.err }
 func (n *node) StepDown() error         { return n.err }
 
 func (n *node) Status() Status { return Status{Node: "n1", Role: "follower"} }

@@ -7,47 +7,30 @@ import (
 	"github.com/quorate/quorate/regional/bucket"
 )
 
-// usageReporter is a Local that supports local-first rate limits, as Region does. Each region admits those from its own
-// bucket, and must learn what the others have spent. So each sync carries this agent's usage to the leader, and the
-// answer brings that of other regions. Unreported usage makes a sync due after a second.
-type usageReporter interface {
-	// usageDue returns how long the next sync may wait, never if there is nothing to report.
-	usageDue() quota.Micros
-	reportUsage(*quota.SyncRequest)
-	receiveUsage(ctx context.Context, a *quota.UseAnswer, sent bucket.State) error
-}
+// Each region admits local-first rate limits from its own bucket, and must learn what the others have spent. So each
+// sync carries this agent's usage to the leader, and the answer brings that of other regions. Unreported usage makes a
+// sync due after a second.
 
-// noUsage stands in for a Local that is no usageReporter.
-type noUsage struct{}
-
-func (noUsage) usageDue() quota.Micros                                             { return never }
-func (noUsage) reportUsage(*quota.SyncRequest)                                     {}
-func (noUsage) receiveUsage(context.Context, *quota.UseAnswer, bucket.State) error { return nil }
-
-func usageReporterOf(l Local) usageReporter {
-	if r, ok := l.(usageReporter); ok {
-		return r
-	}
-	return noUsage{}
-}
-
-func (r *Region) usageDue() quota.Micros {
+// UsageDue implements Local.
+func (r *Region) UsageDue() quota.Micros {
 	if wait, ok := r.cfg.Enforcer.UseDue(r.cfg.Now()); ok {
 		return quota.MicrosOf(wait)
 	}
 	return never
 }
 
-func (r *Region) reportUsage(req *quota.SyncRequest) { r.cfg.Enforcer.ReportUse(r.cfg.Now(), req) }
+// ReportUsage implements Local.
+func (r *Region) ReportUsage(req *quota.SyncRequest) { r.cfg.Enforcer.ReportUse(r.cfg.Now(), req) }
 
-func (r *Region) receiveUsage(ctx context.Context, a *quota.UseAnswer, sent bucket.State) error {
+// ReceiveUsage implements Local.
+func (r *Region) ReceiveUsage(ctx context.Context, a *quota.UseAnswer, sent bucket.State) error {
 	return r.cfg.Enforcer.HearUse(ctx, r.cfg.Now(), a, sent)
 }
 
 // checkUsageTimer makes a sync due if unreported usage has waited long enough. Otherwise it returns the time until
 // then.
 func (l *Loop) checkUsageTimer() quota.Micros {
-	wait := l.usage.usageDue()
+	wait := l.cfg.Local.UsageDue()
 	if wait > 0 {
 		return wait
 	}
@@ -61,7 +44,7 @@ func (l *Loop) receiveUsage(ctx context.Context, s *applying) {
 		return
 	}
 	if err := l.timed(ctx, "store the use of other regions", func(ctx context.Context) error {
-		return l.usage.receiveUsage(ctx, s.message.Use, s.open.state)
+		return l.cfg.Local.ReceiveUsage(ctx, s.message.Use, s.open.state)
 	}); err != nil {
 		l.problem(err)
 	}

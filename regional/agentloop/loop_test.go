@@ -3,12 +3,14 @@ package agentloop
 import (
 	"context"
 	"errors"
+	"math"
 	"testing"
 	"time"
 
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/regional/bucket"
 	"github.com/quorate/quorate/regional/demand"
+	"github.com/quorate/quorate/regional/enforce"
 	"github.com/quorate/quorate/regional/lease"
 )
 
@@ -95,6 +97,18 @@ func (m *machine) Drop(_ context.Context, s quota.SessionID) error {
 func (l *local) Config() uint64              { return l.adopted }
 func (l *local) Saw(bucket.State, int)       {}
 func (l *local) Elsewhere([]quota.Elsewhere) {}
+
+func (*local) HasRules() bool                  { return false }
+func (*local) LastIncarnation() string         { return "" }
+func (*local) LastLeaseLeft() quota.Micros     { return 0 }
+func (*local) PollFailure() error              { return nil }
+func (*local) SawRoundTrip(_, _ time.Duration) {}
+func (*local) SyncTime() (_, _ time.Duration)  { return 0, 0 }
+func (*local) Remote() *enforce.Remote         { return nil }
+func (*local) UsageDue() quota.Micros          { return math.MaxInt64 }
+func (*local) ReportUsage(*quota.SyncRequest)  {}
+
+func (*local) ReceiveUsage(context.Context, *quota.UseAnswer, bucket.State) error { return nil }
 
 func (l *local) Adopt(_ context.Context, _ string, c quota.Config) error {
 	l.adopted = c.Version

@@ -29,22 +29,14 @@ type outbox struct {
 	dueAt quota.Micros
 }
 
-// isPressing reports whether some demand should not wait for the next renewal. A demand.Tracker knows which can.
-func isPressing(d Demand) bool {
-	if tracker, ok := d.(interface{ Pressing() bool }); ok {
-		return tracker.Pressing()
-	}
-	return d.Changed() > 0
-}
-
 // forSync says what waits for the next sync.
 func (o *outbox) forSync(d Demand) lease.Pending {
-	return lease.Pending{Usage: isPressing(d), Urgent: o.urgent, Applied: o.due}
+	return lease.Pending{Usage: d.Pressing(), Urgent: o.urgent, Applied: o.due}
 }
 
 // forEarlyReport says what is worth an extra message while a sync awaits its answer.
 func (o *outbox) forEarlyReport(d Demand) lease.Pending {
-	return lease.Pending{Usage: isPressing(d), Urgent: o.urgent, Applied: o.fresh}
+	return lease.Pending{Usage: d.Pressing(), Urgent: o.urgent, Applied: o.fresh}
 }
 
 // dueBy makes a sync due at a time, unless one is planned before.

@@ -6,6 +6,7 @@ import (
 
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/regional/bucket"
+	"github.com/quorate/quorate/regional/enforce"
 	"github.com/quorate/quorate/regional/lease"
 )
 
@@ -74,11 +75,36 @@ type Local interface {
 	Elsewhere([]quota.Elsewhere)
 	// Levels returns what the region has left of some keys, without those that no rule counts.
 	Levels(context.Context, []quota.Key) ([]quota.Level, error)
+
+	// HasRules reports whether the agent has rules, without which it has no usage to report.
+	HasRules() bool
+	// LastIncarnation returns the store's incarnation as it was last read, which can be before a sync sees it.
+	LastIncarnation() string
+	// LastLeaseLeft returns lease.Pending.LeaseLeft, which includes the renewals of other agents.
+	LastLeaseLeft() quota.Micros
+	// PollFailure returns why the store is known to be unavailable, or nil. A sync then leaves it to the polls, because
+	// remote charges would wait behind its timeout.
+	PollFailure() error
+
+	// SawRoundTrip takes the time of a sync, and how long the leader has held it. SyncTime returns
+	// quota.SyncRequest.RoundTrip and Transit.
+	SawRoundTrip(took, held time.Duration)
+	SyncTime() (roundTrip, transit time.Duration)
+	// Remote returns the agent's remote charges, nil if it makes none.
+	Remote() *enforce.Remote
+
+	// UsageDue returns how long the next sync may wait, or math.MaxInt64 without usage of local-first rate limits.
+	// ReportUsage adds that usage to a sync, and ReceiveUsage takes that of other regions from its answer.
+	UsageDue() quota.Micros
+	ReportUsage(*quota.SyncRequest)
+	ReceiveUsage(ctx context.Context, a *quota.UseAnswer, sent bucket.State) error
 }
 
 // Demand counts what the region needs from the coordinator, as a demand.Tracker does.
 type Demand interface {
 	Changed() int
+	// Pressing reports whether some demand should not wait for the next renewal.
+	Pressing() bool
 	Collect(now quota.Micros) []quota.Usage
 	Return([]quota.Usage)
 }

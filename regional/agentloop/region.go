@@ -17,11 +17,15 @@ import (
 // RegionStore is what a Region needs of the region's store. Its errors are those of Store.
 type RegionStore interface {
 	State(ctx context.Context) (bucket.State, error)
+	// Probe is a reading that is good enough to notice changes, and may be cheaper than State.
+	Probe(ctx context.Context) (bucket.State, error)
 	// Config returns the adopted configuration and the previous one; Version is 0 if there is none.
 	Config(ctx context.Context) (current, prev bucket.Adopted, err error)
 	// Adopt stores a newer configuration and keeps the one before it.
 	Adopt(ctx context.Context, incarnation string, version uint64, blob []byte) error
 	Take(ctx context.Context, t enforce.Take) (enforce.TakeResult, error)
+	// Roster removes some entries of the list of agents, adds one unless it is empty, and returns all, in one atomic step.
+	Roster(ctx context.Context, remove []string, add string) ([]string, error)
 }
 
 // RegionConfig sets up a Region. All fields but Agent are required.
@@ -86,7 +90,7 @@ type Region struct {
 func NewRegion(cfg RegionConfig) *Region {
 	r := &Region{cfg: cfg, rules: adopter{sem: make(chan struct{}, 1)}, roster: roster{agent: cfg.Agent}}
 	if cfg.Agent != "" {
-		r.roster.store, _ = cfg.Store.(RosterStore)
+		r.roster.store = cfg.Store
 	}
 	r.agentCount.Store(&agentCount{})
 	return r
@@ -101,15 +105,15 @@ func (r *Region) Saw(s bucket.State, agents int) {
 		r.agents.Store(int64(agents))
 	}
 	// Until the new incarnation is adopted, Standing takes its counters for lost.
-	hasResumed := s.Lineage != "" && s.Incarnation != r.lastIncarnation()
+	hasResumed := s.Lineage != "" && s.Incarnation != r.LastIncarnation()
 	r.updateView(s)
 	if hasResumed || s.Config > r.Config() {
 		r.RefreshSoon()
 	}
 }
 
-// sawRoundTrip takes the time of a sync, and how long the leader has held it. Only the sync loop calls it.
-func (r *Region) sawRoundTrip(took, held time.Duration) {
+// SawRoundTrip takes the time of a sync, and how long the leader has held it. Only the sync loop calls it.
+func (r *Region) SawRoundTrip(took, held time.Duration) {
 	addToAverage(&r.roundTrip, took)
 	if held > 0 {
 		addToAverage(&r.transit, max(took-held, time.Microsecond))
@@ -124,9 +128,10 @@ func addToAverage(to *atomic.Int64, sample time.Duration) {
 	to.Store(average + (int64(sample)-average)/4)
 }
 
-func (r *Region) lastLeaseLeft() quota.Micros { return quota.Micros(r.leaseLeft.Load()) }
+func (r *Region) LastLeaseLeft() quota.Micros { return quota.Micros(r.leaseLeft.Load()) }
 
-func (r *Region) lastIncarnation() string {
+// LastIncarnation implements Local.
+func (r *Region) LastIncarnation() string {
 	if id := r.incarnation.Load(); id != nil {
 		return *id
 	}

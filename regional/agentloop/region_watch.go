@@ -6,7 +6,6 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/quorate/quorate/regional/bucket"
 	"github.com/quorate/quorate/regional/enforce"
 )
 
@@ -64,7 +63,7 @@ func (r *Region) poll(ctx context.Context) (wait time.Duration, err error) {
 		r.watch.failure.Store(&why)
 		r.leaseLeft.Store(0)
 		e.Lost(asked, r.cfg.Now()-asked)
-		return watchSoon, nil //nolint:nilerr // pollFailure reports it
+		return watchSoon, nil //nolint:nilerr // PollFailure reports it
 	}
 	r.watch.failure.Store(nil)
 	err = r.chargeDebts(ctx)
@@ -74,8 +73,8 @@ func (r *Region) poll(ctx context.Context) (wait time.Duration, err error) {
 	return watchEvery, err
 }
 
-// pollFailure returns the error of the last poll if the store has not answered since, and otherwise nil.
-func (r *Region) pollFailure() error {
+// PollFailure returns the error of the last poll if the store has not answered since, and otherwise nil.
+func (r *Region) PollFailure() error {
 	why := r.watch.failure.Load()
 	if why == nil {
 		return nil
@@ -86,21 +85,12 @@ func (r *Region) pollFailure() error {
 	return *why
 }
 
-// prober is a RegionStore with a cheaper reading than State, which is good enough to notice changes.
-type prober interface {
-	Probe(context.Context) (bucket.State, error)
-}
-
 // pollReader returns how a poll reads the state. Only a full reading may end an outage.
 func (r *Region) pollReader() stateReader {
-	store, ok := r.cfg.Store.(prober)
-	if !ok {
-		return r.cfg.Store.State
-	}
 	if _, _, down := r.cfg.Enforcer.Away(); down || r.cfg.Enforcer.Owing() > 0 {
 		return r.cfg.Store.State
 	}
-	return store.Probe
+	return r.cfg.Store.Probe
 }
 
 // chargeDebts charges the store, which has answered, with its debts.

@@ -21,12 +21,6 @@ import (
 //
 // Entries age by the reader's successful beats, and not by a clock. So an outage of the store removes nobody.
 
-// RosterStore is a RegionStore with a roster. With any other, only the leader counts agents.
-type RosterStore interface {
-	// Roster removes some entries, adds one unless it is empty, and returns all, in one atomic step.
-	Roster(ctx context.Context, remove []string, add string) ([]string, error)
-}
-
 const (
 	// entryFormat has the agent's name, the number by which it divides, and a time that changes with each beat. Agents
 	// of different releases share it, so later ones may only append to it.
@@ -41,8 +35,8 @@ const (
 
 // roster is what one agent knows of the roster.
 type roster struct {
-	// store is nil if the agent keeps no entry: it has no name, or a custom store has no roster.
-	store RosterStore
+	// store is nil if the agent keeps no entry, because it has no name.
+	store RegionStore
 	agent string
 	// unchanged has the entries of the last answer, and for how many beats each has been there.
 	unchanged map[string]int

@@ -87,17 +87,13 @@ func (r *Rounds) Connected(incarnation string) {
 	}
 }
 
-// incarnationWatcher is a Local that sees a new incarnation of the store before the next sync does, as a Region does.
-type incarnationWatcher interface{ lastIncarnation() string }
-
 // nextIncarnation returns the store's incarnation if the answered syncs spoke for an earlier one, and otherwise "". The
 // caller holds the lock.
 func (r *Rounds) nextIncarnation() string {
-	w, ok := r.cfg.Local.(incarnationWatcher)
-	if !ok || r.incarnation == "" {
+	if r.incarnation == "" {
 		return ""
 	}
-	if id := w.lastIncarnation(); id != r.incarnation {
+	if id := r.cfg.Local.LastIncarnation(); id != r.incarnation {
 		return id
 	}
 	return ""

@@ -12,7 +12,7 @@ type watchedLeases struct {
 	left quota.Micros
 }
 
-func (w watchedLeases) lastLeaseLeft() quota.Micros { return w.left }
+func (w watchedLeases) LastLeaseLeft() quota.Micros { return w.left }
 
 func TestAnIdleAgentLeavesRenewalsToOthersWhileTheyAreFresh(t *testing.T) {
 	usable := quota.MicrosOf(quota.DefaultTiming().Usable())

@@ -49,7 +49,7 @@ func (l *Loop) begin(ctx context.Context) state {
 		l.closeLink(err)
 		return l.end(x, err)
 	}
-	if why := l.storeFailure(); why != nil {
+	if why := l.cfg.Local.PollFailure(); why != nil {
 		return l.requestWithoutStore(ctx, x, why)
 	}
 	r := l.read(ctx)
@@ -103,8 +103,8 @@ func (l *Loop) request(ctx context.Context, x *exchange, r reading) state {
 		Usage: l.cfg.Demand.Collect(r.at.Mono), Applied: l.outbox.unconfirmed(),
 		Replaces: l.cfg.Store.Replaced(), Config: l.cfg.Local.Config(),
 	})
-	l.usage.reportUsage(&x.req)
-	x.req.RoundTrip, x.req.Transit = l.syncTime()
+	l.cfg.Local.ReportUsage(&x.req)
+	x.req.RoundTrip, x.req.Transit = l.cfg.Local.SyncTime()
 	x.state = r.state
 	l.seen = r.state
 	l.cfg.Local.Saw(l.seen, l.status.Agents)

@@ -12,7 +12,7 @@ import (
 
 // This file has the state through which agents that share a store coordinate. It mirrors package redisbucket.
 
-// Roster implements agentloop.RosterStore. It is for quorate's own use.
+// Roster implements agentloop.RegionStore. It is for quorate's own use.
 func (s *Store) Roster(ctx context.Context, remove []string, add string) (entries []string, err error) {
 	err = s.do(ctx, func(*bucket.Store, quota.Micros) error {
 		for _, entry := range remove {

@@ -3,6 +3,7 @@ package uplink
 import (
 	"context"
 	"errors"
+	"math"
 	"net"
 	"sync"
 	"sync/atomic"
@@ -291,6 +292,18 @@ func (l *local) Ahead(c quota.Config) error {
 }
 
 func (l *local) Elsewhere([]quota.Elsewhere) {}
+
+func (*local) HasRules() bool                  { return false }
+func (*local) LastIncarnation() string         { return "" }
+func (*local) LastLeaseLeft() quota.Micros     { return 0 }
+func (*local) PollFailure() error              { return nil }
+func (*local) SawRoundTrip(_, _ time.Duration) {}
+func (*local) SyncTime() (_, _ time.Duration)  { return 0, 0 }
+func (*local) Remote() *enforce.Remote         { return nil }
+func (*local) UsageDue() quota.Micros          { return math.MaxInt64 }
+func (*local) ReportUsage(*quota.SyncRequest)  {}
+
+func (*local) ReceiveUsage(context.Context, *quota.UseAnswer, bucket.State) error { return nil }
 
 func (l *local) Levels(_ context.Context, keys []quota.Key) (all []quota.Level, err error) {
 	for _, k := range keys {
