@@ -14,27 +14,23 @@ import (
 // blocks are the agent's blocks, and their copy in the region's store.
 type blocks struct {
 	*blocklist.List
-	store    blocklist.Store // nil if the region's store keeps no copy
+	store    blocklist.Store // keeps the region's copy
 	timeout  time.Duration   // of one sync in the background
 	observer *telemetry.Observer
 }
 
 // newBlocks needs the store, the enforcer and the observer.
 func (a *Agent) newBlocks() *blocks {
-	b := &blocks{observer: a.observer, timeout: a.cfg.storeTimeout()}
+	b := &blocks{store: a.store, observer: a.observer, timeout: a.cfg.storeTimeout()}
 	b.List = blocklist.New(func(index *rules.Blocks, n int) {
 		a.enforcer.SetBlocks(index)
 		a.observer.BlocksChanged(n)
 	})
-	b.store = a.capabilities.Blocks
 	return b
 }
 
 // sync compares the blocks with their copy. Its error says that the store did not answer.
 func (b *blocks) sync(ctx context.Context) error {
-	if b.store == nil {
-		return nil
-	}
 	err := b.Sync(ctx, b.store)
 	if err == nil || errors.Is(err, enforce.ErrStoreDown) {
 		return err
@@ -50,7 +46,7 @@ const watchEvery = time.Second
 func (b *blocks) watch(ctx context.Context) {
 	tick := time.NewTicker(watchEvery)
 	defer tick.Stop()
-	for b.store != nil {
+	for {
 		select {
 		case <-ctx.Done():
 			return

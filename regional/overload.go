@@ -12,7 +12,6 @@ import (
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/regional/enforce"
 	"github.com/quorate/quorate/regional/internal/shed"
-	"github.com/quorate/quorate/regional/redisbucket"
 )
 
 var (
@@ -43,14 +42,9 @@ func (a *Agent) newAdmission() (admission, error) {
 	if err != nil {
 		return admission{}, err
 	}
-	cfg := shed.Config{Processors: runtime.GOMAXPROCS(0), AwaitCPU: barrier.Wait, Headroom: unlimitedHeadroom}
-	if s, ok := a.store.(pacedStore); ok {
-		cfg.Headroom = s.Room
-	}
-	if s, ok := a.store.(shardedStore); ok {
-		cfg.Shards = s.Shards()
-	}
-	gate := shed.New(cfg)
+	gate := shed.New(shed.Config{
+		Processors: runtime.GOMAXPROCS(0), AwaitCPU: barrier.Wait, Headroom: a.store.Room, Shards: a.store.Shards(),
+	})
 	return admission{
 		barrier: barrier,
 		gate:    gate,
@@ -60,23 +54,6 @@ func (a *Agent) newAdmission() (admission, error) {
 		keysOf:  a.keysOf,
 	}, nil
 }
-
-// pacedStore is a store that knows when it is saturated.
-type pacedStore interface {
-	Room(batch int) (takes int, stalled time.Duration)
-}
-
-// shardedStore is a store that knows the load of each of its servers.
-type shardedStore interface {
-	Shards() shed.Shards
-}
-
-var (
-	_ pacedStore   = (*redisbucket.Store)(nil)
-	_ shardedStore = (*redisbucket.Store)(nil)
-)
-
-func unlimitedHeadroom(batch int) (int, time.Duration) { return batch, 0 }
 
 func (a *Agent) keysOf(req enforce.Request) []quota.Key {
 	return a.enforcer.AppendKeys(nil, time.Since(a.start), req)

@@ -221,17 +221,6 @@ func TestARefusalDoesNotUseUpAReservation(t *testing.T) {
 	})
 }
 
-// A program's own store has no marks.
-func TestASettlementCountsOnceAtAnAgentWithAnyStore(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		a := settlingAgent(t, struct{ Store }{settlingStore(t)})
-		body := settleBody(postJSON(t, a, "/v1/check", checkBody("rate", 30)).Reservation, 50)
-		if have := postJSON(t, a, "/v1/settle", body).Outcome + " " + postJSON(t, a, "/v1/settle", body).Outcome; have != "settled repeated" || left(t, a, "rate") != 950 {
-			t.Errorf("have %s, and %d left", have, left(t, a, "rate"))
-		}
-	})
-}
-
 func TestAReservationGivesBackOnlyWhatWasTaken(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		store := settlingStore(t)

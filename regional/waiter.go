@@ -56,11 +56,7 @@ func (w *waiter) Await() error { return until(w, w.woken) }
 func (w *waiter) Wake() { w.woken <- struct{}{} }
 
 // Go starts a goroutine that ends within twice claimTimeout.
-func (w *waiter) Go(look func()) {
-	if w.agent.claims.store != nil {
-		go look()
-	}
-}
+func (w *waiter) Go(look func()) { go look() }
 
 // until returns an error if the wait ends before an event.
 func until[T any](w *waiter, event <-chan T) error {
@@ -87,8 +83,8 @@ var errManyClaims = errors.New("too many claims in progress")
 
 // claims are an agent's dealings with other agents about the order of waits.
 type claims struct {
-	store         contract.Claims // nil if the region's store has no claims
-	holder        string          // this agent's name in a claim
+	store         contract.Claims
+	holder        string // this agent's name in a claim
 	places, calls *semaphore.Weighted
 }
 
@@ -103,9 +99,6 @@ func newClaims(store contract.Claims) *claims {
 
 // claim is waitqueue.Caller.Claim.
 func (c *claims) claim(name string, age, life time.Duration) (time.Duration, error) {
-	if c.store == nil {
-		return 0, nil
-	}
 	if !c.places.TryAcquire(1) {
 		return 0, errManyClaims
 	}

@@ -43,14 +43,11 @@ type checkpoint struct {
 
 // claimSweep claims the sweep that is due, if any, and puts it off if another agent has swept lately.
 func (c *Clerk) claimSweep(ctx context.Context, now quota.Micros) SweepClaim {
-	if c.sweepStore == nil {
-		return SweepClaim{}
-	}
 	every, ok := c.beginClaim(now)
 	if !ok {
 		return SweepClaim{}
 	}
-	claim, err := c.sweepStore.ClaimSweep(ctx, every-claimEarly)
+	claim, err := c.cfg.Store.ClaimSweep(ctx, every-claimEarly)
 	if err != nil { // the agent sweeps for itself, and so finds the lines that are unavailable
 		return SweepClaim{}
 	}
@@ -116,7 +113,7 @@ func (c *Clerk) finishSweep(ctx context.Context, r *Round, healthy bool) {
 	}
 	c.mu.Unlock()
 
-	if c.sweepStore != nil && finished {
-		_ = c.sweepStore.FinishSweep(ctx, r.claim.Begun, booked) // the next sweep covers these charges, too
+	if finished {
+		_ = c.cfg.Store.FinishSweep(ctx, r.claim.Begun, booked) // the next sweep covers these charges, too
 	}
 }

@@ -1,17 +1,6 @@
 package budget
 
-import (
-	"context"
-
-	"github.com/quorate/quorate/coordinator/quota"
-)
-
-// SweepStore is a Store that also keeps the region's SweepLog. With any other, each agent sweeps for itself.
-type SweepStore interface {
-	// ClaimSweep and FinishSweep are SweepLog.Claim and SweepLog.Finish, on the store's clock.
-	ClaimSweep(ctx context.Context, every quota.Micros) (SweepClaim, error)
-	FinishSweep(ctx context.Context, number uint64, booked Set) error
-}
+import "github.com/quorate/quorate/coordinator/quota"
 
 // SweepLog lets one agent at a time make a region's sweep, the periodic round that reports all lines, so that the
 // leader's work does not grow with the number of agents. It is the in-memory reference for Redis. A store may lose it

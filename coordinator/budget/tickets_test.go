@@ -166,7 +166,7 @@ func TestAFlushWithoutAnAnswerIsBilledOnce(t *testing.T) {
 		t.Run(delay.Duration().String(), func(t *testing.T) {
 			w, eu := outageOfEU(t, quota.NewestVersion)
 			store := &delayedFlush{site: eu}
-			eu.clerk.ticketStore = store
+			eu.clerk.cfg.Store = store
 			eu.storeDown = false
 			for store.run == nil {
 				w.pass(step)

@@ -128,6 +128,7 @@ func addToAverage(to *atomic.Int64, sample time.Duration) {
 	to.Store(average + (int64(sample)-average)/4)
 }
 
+// LastLeaseLeft implements Local.
 func (r *Region) LastLeaseLeft() quota.Micros { return quota.Micros(r.leaseLeft.Load()) }
 
 // LastIncarnation implements Local.

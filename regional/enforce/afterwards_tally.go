@@ -24,15 +24,6 @@ import (
 //
 // So apart from probes, no admitted request causes an extra call, nor does one without an explicit cost.
 
-// TallyStore is a Store that also keeps a Tally for each rule. With any other Store, each agent knows only the
-// probes that it has seen itself.
-type TallyStore interface {
-	// AddTally adds to the tally of the rule with an ID, as Tally.Add does. It returns the sum, and the time since
-	// probes were last added. A tally is created by its first probe, and expires TallyLife after its last one. Without
-	// a tally the result is zero.
-	AddTally(ctx context.Context, rule string, more Tally) (sum Tally, age time.Duration, err error)
-}
-
 // Tally counts a rule's probes (Looks), and its requests with an explicit cost (Charges) since the first probe.
 type Tally struct{ Looks, Charges int64 }
 
@@ -64,8 +55,8 @@ func (t Tally) spent() bool { return t.Looks > 0 && 2*t.Looks >= t.Charges }
 
 // probeTallies holds an agent's tallies for all rules. It is safe for concurrent use.
 type probeTallies struct {
-	rules  sync.Map   // *ruleTally by rule ID
-	store  TallyStore // nil if the store has no tallies
+	rules  sync.Map // *ruleTally by rule ID
+	store  Store
 	failed func(error)
 }
 

@@ -7,18 +7,16 @@ import (
 	"time"
 )
 
-// tallies is a region with several agents, whose store has tallies.
+// tallies is a region with several agents, which counts their calls for tallies.
 type tallies struct {
 	*world
 	agents []*Enforcer
-	sums   map[string]Tally
-	last   map[string]time.Duration
 	calls  int
 	broken error
 }
 
 func newTallies(t *testing.T, agents int) *tallies {
-	r := &tallies{world: newWorld(t, afterwardsRules), sums: map[string]Tally{}, last: map[string]time.Duration{}}
+	r := &tallies{world: newWorld(t, afterwardsRules)}
 	for range agents {
 		e := New(Config{Store: r, Wall: r.wall, Copies: true})
 		e.Adopt(r.e.Adoption())
@@ -32,16 +30,7 @@ func (r *tallies) AddTally(_ context.Context, rule string, more Tally) (Tally, t
 	if r.calls++; r.broken != nil {
 		return Tally{}, 0, r.broken
 	}
-	if r.now-r.last[rule] >= TallyLife {
-		delete(r.sums, rule)
-	}
-	if more.Looks > 0 {
-		r.last[rule] = r.now
-	} else if r.sums[rule].Looks == 0 {
-		return Tally{}, 0, nil
-	}
-	r.sums[rule] = r.sums[rule].Add(more)
-	return r.sums[rule], r.now - r.last[rule], nil
+	return r.probes.add(r.now, rule, more)
 }
 
 // ask asks an agent as Envoy does, 50 µs after the last request.

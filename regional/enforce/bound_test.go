@@ -205,6 +205,10 @@ func (instant) Take(_ context.Context, t Take) (TakeResult, error) {
 	return res, nil
 }
 
+func (instant) AddTally(context.Context, string, Tally) (Tally, time.Duration, error) {
+	return Tally{}, 0, nil
+}
+
 func (instant) Charge(context.Context, string, []bucket.Charge) error { return nil }
 
 func BenchmarkDecide(b *testing.B) {

@@ -50,6 +50,3 @@ func (b budgets) ClaimSweep(ctx context.Context, every quota.Micros) (claim budg
 func (b budgets) FinishSweep(ctx context.Context, number uint64, booked budget.Set) error {
 	return b.do(ctx, func(*budget.Lines, quota.Micros) { b.s.sweeps.Finish(number, booked) })
 }
-
-// TakesBudgets says that Take decides enforce.Take.Budgets.
-func (s *Store) TakesBudgets() {}

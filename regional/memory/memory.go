@@ -34,10 +34,7 @@ type Store struct {
 	stopped atomic.Bool
 }
 
-var (
-	_ contract.Store       = (*Store)(nil)
-	_ contract.BudgetStore = budgets{}
-)
+var _ contract.Store = (*Store)(nil)
 
 // server is the state that all connections to a store share.
 type server struct {

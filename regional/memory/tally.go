@@ -18,7 +18,7 @@ type tally struct {
 
 func (t tally) age(now quota.Micros) time.Duration { return max(0, now-t.last).Duration() }
 
-// AddTally implements enforce.TallyStore.
+// AddTally implements enforce.Store.
 func (s *Store) AddTally(ctx context.Context, rule string, more enforce.Tally) (sum enforce.Tally, age time.Duration, err error) {
 	err = s.do(ctx, func(_ *bucket.Store, now quota.Micros) error {
 		t := s.tallies[rule]

@@ -10,10 +10,6 @@ import (
 	"github.com/quorate/quorate/regional/enforce"
 )
 
-// TakesBudgets is a marker method. It tells package enforce that Take checks enforce.Take.Budgets too, so that a
-// request's rate limits and budgets need only one call.
-func (s *Store) TakesBudgets() {}
-
 // Take implements budget.Store. It checks and charges budgets through Store.Take, without rate limits and with the
 // longer timeout (Patient). A Redis Cluster charges one partition after another, so if a later one denies the request,
 // the earlier charges (Strays) are refunded here.

@@ -21,7 +21,7 @@ import (
 // halfway, and this one writes only in its last step.
 var tallyScript = assemble(stripShebang, "tally")
 
-// AddTally implements enforce.TallyStore. It adds to a rule's counts, and returns the region's totals and the time
+// AddTally implements enforce.Store. It adds to a rule's counts, and returns the region's totals and the time
 // since the last probe. It takes Config.Timeout at most.
 func (s *Store) AddTally(ctx context.Context, rule string, more enforce.Tally) (sum enforce.Tally, age time.Duration, err error) {
 	ctx, cancel := context.WithTimeout(ctx, s.cfg.Timeout)

@@ -17,12 +17,31 @@ var stepMutants = []Mutant{
 		Breaks: "A request charges its rates, then asks its budgets, and gives the rates back if these deny.",
 		Edits: []Edit{{
 			File: "regional/enforce/budgets.go",
-			Old:  "t.e.cfg.Clerk != nil {\n		res, outcomes",
-			New:  "len(take.Asks) == 0 {\n		res, outcomes",
-		}, {
-			File: "regional/enforce/deprecated.go",
-			Old:  "	if !allFit(outcomes) {",
-			New:  "	if !ok {",
+			Old:  "	res, outcomes, err := t.e.callWithClerk(ctx, now, take)\n",
+			New: `	rates := take
+	rates.Budgets = nil
+	rates.Asks = slices.Clone(take.Asks)
+	var first TakeResult
+	if len(rates.Asks) > 0 {
+		if first, err = t.e.callStore(ctx, rates); err != nil {
+			return first, err
+		}
+	}
+	rest := take
+	if first.Admitted {
+		rest.Asks = nil
+	}
+	res, outcomes, err := t.e.callWithClerk(ctx, now, rest)
+	if first.Admitted {
+		res.Verdicts = first.Verdicts
+	}
+	if first.Admitted && !res.Admitted {
+		for i := range rates.Asks {
+			rates.Asks[i].Cost = -rates.Asks[i].Cost
+		}
+		_, _ = t.e.callStore(context.WithoutCancel(ctx), rates)
+	}
+`,
 		}},
 	}, {
 		Name:   "script-charges-rates-of-a-spent-budget",

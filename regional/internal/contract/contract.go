@@ -1,12 +1,7 @@
-// Package contract defines everything that an agent needs from its region's store in order to decide and bill as
-// documented. The built-in stores assert Store and BudgetStore at compile time, so tests on the in-memory store run the
-// same code as production does on Redis.
+// Package contract defines everything that an agent needs from its region's store. regional.Store is this contract. It
+// has a package of its own so that the built-in stores, which package regional imports, can assert it.
 //
-// The exported regional.Store is only the Core of this contract, because a released interface cannot grow. Adapt finds
-// out what else a custom store implements. To add a capability, add it to Store and to Adapt.
-//
-// The contract omits what only makes sense for a remote server: cheaper polling, backpressure, diagnostics, and the
-// check that no other cluster owns the server.
+// No part is optional, and none is found by type assertion, so a wrapper that embeds the interface loses nothing.
 package contract
 
 import (
@@ -20,42 +15,44 @@ import (
 	"github.com/quorate/quorate/regional/enforce"
 	"github.com/quorate/quorate/regional/internal/blocklist"
 	"github.com/quorate/quorate/regional/internal/once"
+	"github.com/quorate/quorate/regional/internal/shed"
 )
 
 // Store is a complete regional store. It is safe for concurrent use, and each call returns by its context's deadline.
 type Store interface {
-	Core
-	Budgets
-	AtomicBudgets
-	CarryOver
-	Claims
-	once.Marks
-	blocklist.Store
-	enforce.TallyStore
-	agentloop.RosterStore
-}
-
-// BudgetStore is what the method Budgets of a complete store returns.
-type BudgetStore interface {
-	budget.TicketStore
-	budget.SweepStore
-}
-
-// Core holds the buckets of rate limits, the leases and the rules. Every store implements it.
-type Core interface {
 	enforce.Store
 	agentloop.Store
 	agentloop.RegionStore
-}
+	once.Marks
+	blocklist.Store
+	CarryOver
+	Claims
+	Server
 
-// Budgets holds the region's allowances, and the usage that it has not reported yet.
-type Budgets interface {
+	// Budgets returns the region's allowances, and the usage that it has not reported yet.
 	Budgets() budget.Store
+	// Read returns the record of a key as it is stored.
+	Read(ctx context.Context, key quota.Key) (bucket.Record, bool, error)
+	// Close is called once, when the agent has stopped.
+	Close() error
 }
 
-// AtomicBudgets marks a store whose Take also decides enforce.Take.Budgets, in the same atomic step as the rate limits.
-type AtomicBudgets interface {
-	TakesBudgets()
+// Server is the load, the health and the upkeep of the servers behind a store.
+type Server interface {
+	// Room is shed.Config.Headroom, and Shards is shed.Config.Shards.
+	Room(batch int) (takes int, stalled time.Duration)
+	Shards() shed.Shards
+	// Problem returns why the server has refused the last call that failed, nil if it has not.
+	Problem() error
+	// Eviction returns the policy by which a server may evict keys, "" if none is known.
+	Eviction() string
+	// Heard says that the leader of the agent's cluster has sent a message. When it returns, the store refuses all
+	// calls unless that cluster may use it.
+	Heard(context.Context, *quota.SyncResponse)
+	// Report returns the store's status for a sync.
+	Report() quota.StoreReport
+	// DeleteLeftovers deletes the hints of former customers. It is called every few seconds.
+	DeleteLeftovers(ctx context.Context) error
 }
 
 // CarryOver moves customers' usage from buckets to budgets, when a cluster is upgraded to a version with budgets.

@@ -24,9 +24,9 @@ import (
 
 // region is a store whose calls and answers can get lost, and counts what its agents settle.
 type region struct {
-	marks   ownMarks
 	lose    atomic.Pointer[func() (call, answer bool)]
 	mu      sync.Mutex
+	marks   Table
 	settled map[string]int // by the value of the first entry
 }
 
@@ -43,16 +43,18 @@ func (r *region) comeBack() {
 	r.lose.Store(&never)
 }
 
-func (r *region) Mark(ctx context.Context, name, value string) (string, error) {
+func (r *region) Mark(_ context.Context, name, value string) (string, error) {
 	call, answer := (*r.lose.Load())()
 	if call {
 		return "", enforce.ErrStoreDown
 	}
-	first, err := r.marks.Mark(ctx, name, value)
+	r.mu.Lock()
+	first := r.marks.Mark(time.Now(), name, value)
+	r.mu.Unlock()
 	if answer {
 		return "", enforce.ErrStoreDown
 	}
-	return first, err
+	return first, nil
 }
 
 func (r *region) count(job string) int {

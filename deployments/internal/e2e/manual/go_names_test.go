@@ -86,6 +86,7 @@ func useMiddleware(agent *regional.Agent) {
 }
 
 var (
+	_ regional.Store = struct{ regional.Store }{}
 	_ regional.Store = struct{ *memory.Store }{}
 	_ regional.Store = struct{ *redisbucket.Store }{}
 )
