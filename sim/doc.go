@@ -12,7 +12,7 @@
 // chargecheck, bookcheck and invoicecheck audit rates, the ledger, remote charges, budgets and invoices, and package
 // tolerance lists what they let pass.
 //
-// A Plan describes a run: regions, rules, load, faults. The same plan and seed give the same run,
+// A plan.Plan describes a run: regions, rules, load, faults. The same plan and seed give the same run,
 // event by event. Draw draws plans from seeds; package scenario reads one from a file. Run returns
 // a Report: what was admitted, what went wrong, and which promise was broken, if any. A Player gets its
 // requests from outside instead, for example from an access log.

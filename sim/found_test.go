@@ -5,13 +5,14 @@ import (
 	"testing"
 
 	"github.com/quorate/quorate/sim"
+	"github.com/quorate/quorate/sim/findings"
 	"github.com/quorate/quorate/sim/scenario"
 )
 
 // Each file is a world that once broke a promise, as `quorate-sim replay` printed it. It stays the same when the
 // generator changes.
 func TestWorldsThatOnceBrokeAPromise(t *testing.T) {
-	runEach(t, "testdata/found", func(t *testing.T, about string, broken []sim.Violation) {
+	runEach(t, "testdata/found", func(t *testing.T, about string, broken []findings.Violation) {
 		t.Helper()
 		for _, v := range broken {
 			t.Errorf("%s: %s is broken at %v: %s", about, v.Promise, v.At.Duration(), v.What)
@@ -24,7 +25,7 @@ func TestWorldsThatStillBreakAPromise(t *testing.T) {
 	if open, _ := filepath.Glob("testdata/open/*.yaml"); len(open) == 0 {
 		t.Skip("no scenario is open")
 	}
-	runEach(t, "testdata/open", func(t *testing.T, about string, broken []sim.Violation) {
+	runEach(t, "testdata/open", func(t *testing.T, about string, broken []findings.Violation) {
 		t.Helper()
 		if len(broken) == 0 {
 			t.Errorf("it passes now: if its cause is fixed, move it to testdata/found (%s)", about)
@@ -33,7 +34,7 @@ func TestWorldsThatStillBreakAPromise(t *testing.T) {
 }
 
 // runEach runs each scenario of a directory as a subtest, and lets check judge it.
-func runEach(t *testing.T, dir string, check func(t *testing.T, about string, broken []sim.Violation)) {
+func runEach(t *testing.T, dir string, check func(t *testing.T, about string, broken []findings.Violation)) {
 	t.Helper()
 	files, err := filepath.Glob(filepath.Join(dir, "*.yaml"))
 	if err != nil || len(files) == 0 {

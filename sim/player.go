@@ -6,6 +6,7 @@ import (
 
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/regional/enforce"
+	"github.com/quorate/quorate/sim/internal/plan"
 	"github.com/quorate/quorate/sim/internal/world"
 )
 
@@ -15,8 +16,8 @@ type Player struct{ player *world.Player }
 
 // NewPlayer returns a cluster that is ready for requests from a Unix time on. It uses the regions,
 // rules, faults and timing of the plan, and needs no keys and no load. The times of events count from then.
-func NewPlayer(p Plan, from quota.Micros) (*Player, error) {
-	player, err := world.NewPlayer(p.internal(), from)
+func NewPlayer(p plan.Plan, from quota.Micros) (*Player, error) {
+	player, err := world.NewPlayer(p, from)
 	if err != nil {
 		return nil, err
 	}

@@ -7,6 +7,7 @@ import (
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/coordinator/rules"
 	"github.com/quorate/quorate/regional/enforce"
+	"github.com/quorate/quorate/sim/internal/plan"
 )
 
 // A player admits a whole limit at once from its first request on, also of a limit whose refill takes
@@ -14,8 +15,8 @@ import (
 func TestPlayer(t *testing.T) {
 	const midnight = 1_765_756_800 * quota.Second
 	for _, algorithm := range []string{"token_bucket", "fixed_window", "sliding_window_log"} {
-		p, err := NewPlayer(Plan{
-			Regions: []Region{{Name: "eu", Weight: 1, Agents: 1}, {Name: "us", Weight: 1, Agents: 1}},
+		p, err := NewPlayer(plan.Plan{
+			Regions: []plan.Region{{Name: "eu", Weight: 1, Agents: 1}, {Name: "us", Weight: 1, Agents: 1}},
 			Rules: []quota.Source{{Name: "a.yaml", Text: fmt.Sprintf(
 				"domain: a\ndescriptors: [{key: user, rate_limit: {unit: day, requests_per_unit: 60, quota: {algorithm: %s, standing_share: 0.5}}}]", algorithm)}},
 		}, midnight-100*quota.Second)

@@ -1,26 +1,31 @@
 package sim
 
-import "github.com/quorate/quorate/coordinator/quota"
+import (
+	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/sim/findings"
+	"github.com/quorate/quorate/sim/internal/plan"
+	"github.com/quorate/quorate/sim/internal/world"
+)
 
 // Report is what a run found.
 type Report struct {
 	Plan string `json:"plan"`
 	Seed uint64 `json:"seed"`
 	// SimSeconds is the virtual time that passed.
-	SimSeconds float64           `json:"sim_seconds"`
-	Keys       []KeyReport       `json:"keys"`
-	Violations []Violation       `json:"violations"`
-	Entries    int               `json:"log_entries"`
-	Messages   int               `json:"messages"`
-	Events     uint64            `json:"events"`
-	Counts     Counts            `json:"counts"`
-	Hash       string            `json:"hash"` // of the ledger at the end, and so of the run
-	Cells      map[string][]Cell `json:"-"`
-	Leases     []LeaseChange     `json:"-"` // with Plan.KeepLeases
+	SimSeconds float64                    `json:"sim_seconds"`
+	Keys       []findings.KeyReport       `json:"keys"`
+	Violations []findings.Violation       `json:"violations"`
+	Entries    int                        `json:"log_entries"`
+	Messages   int                        `json:"messages"`
+	Events     uint64                     `json:"events"`
+	Counts     Counts                     `json:"counts"`
+	Hash       string                     `json:"hash"` // of the ledger at the end, and so of the run
+	Cells      map[string][]findings.Cell `json:"-"`
+	Leases     []findings.LeaseChange     `json:"-"` // with Plan.KeepLeases
 	// Features are those of the plan, or those that the seed has drawn for it.
 	Features []string `json:"features,omitempty"`
 	// Known are the broken promises whose cause the guarantees name as a known finding. They are not in Violations.
-	Known []Violation `json:"known,omitempty"`
+	Known []findings.Violation `json:"known,omitempty"`
 	// KeySeconds is the sum of the times for which each key was audited. Tolerated says for how many of them each
 	// tolerance of the checkers has applied.
 	KeySeconds int    `json:"key_seconds"`
@@ -37,82 +42,31 @@ type Report struct {
 // Counts say how often something happened.
 type Counts map[string]int
 
-// KeyReport is what a run found for one key.
-type KeyReport struct {
-	Key      quota.Key    `json:"key"`
-	Offered  quota.Tokens `json:"offered_micro"`
-	Admitted quota.Tokens `json:"admitted_micro"`
-	Denied   quota.Tokens `json:"denied_micro"`
-	Ideal    quota.Tokens `json:"ideal_micro"`
-	// WrongDenials is the part of Denied that one central limiter would have admitted, see
-	// check.Reference.
-	WrongDenials quota.Tokens `json:"wrong_denials_micro"`
-	// GivenBack is the part of Admitted that was refunded. Uncharged is the part of Offered that
-	// was settled and could not be charged.
-	GivenBack quota.Tokens `json:"given_back_micro,omitempty"`
-	Uncharged quota.Tokens `json:"uncharged_micro,omitempty"`
-	// Overshoot is the worst of all windows, 0 if the Bound was kept.
-	Overshoot quota.Tokens `json:"overshoot_micro"`
-	// Regions is what each region admitted. Limit is the limit of the key.
-	Regions map[string]quota.Tokens `json:"regions_micro"`
-	Limit   quota.Limit             `json:"-"`
-	// MaxDebt is how far below zero a region's bucket may be.
-	MaxDebt quota.Tokens `json:"-"`
-	// Budget says that the coordinators count the limit, so that the regions have no leases of it.
-	Budget bool `json:"budget,omitempty"`
-	// Windows is what was admitted in each fixed window, in their order. The other figures are sums
-	// over the windows.
-	Windows []quota.Tokens `json:"windows_micro,omitempty"`
-}
-
-// Utilization returns Admitted as a part of what one central bucket would have admitted of the same
-// requests, 1 if that is nothing.
-func (k KeyReport) Utilization() float64 {
-	if k.Ideal == 0 {
-		return 1
-	}
-	return float64(k.Admitted) / float64(k.Ideal)
-}
-
 // Broken reports whether any promise was broken.
 func (r Report) Broken() bool { return len(r.Violations) > 0 }
 
 // SinceStart returns the report with the times of its violations counted from the start of the plan's load, as traces
 // show them.
-func (r Report) SinceStart(p *Plan) Report {
-	shift := func(v Violation) Violation {
-		v.At -= p.Start
-		return v
-	}
-	r.Violations = each(r.Violations, shift)
-	r.Known = each(r.Known, shift)
+func (r Report) SinceStart(p *plan.Plan) Report {
+	r.Violations = since(p.Start, r.Violations)
+	r.Known = since(p.Start, r.Known)
 	return r
 }
 
-// Violation is a promise that was broken. Promise is an invariant of package
-// ledger (I1 … I8), or Bound, Worst, Lease, Tokens, Debt, Edit, Rollout, Bystander, Anew,
-// Denials, Liveness, Booked, Paid,
-// Innocent, Time or Exact, see Run.
-type Violation struct {
-	Promise string       `json:"promise"`
-	At      quota.Micros `json:"at_us"`
-	What    string       `json:"what"`
-	// Key is the key or the customer that it concerns, if there is one.
-	Key quota.Key `json:"key,omitempty"`
+func since(start quota.Micros, all []findings.Violation) (shifted []findings.Violation) {
+	for _, v := range all {
+		v.At -= start
+		shifted = append(shifted, v)
+	}
+	return shifted
 }
 
-// LeaseChange is a lease that a region has applied.
-type LeaseChange struct {
-	At     quota.Micros
-	Region string
-	Key    quota.Key
-	Lease  quota.Capacity
-}
-
-// Cell is one second of one region.
-type Cell struct {
-	Offered, Admitted quota.Tokens
-	// Lease is the rate of the first key that the ledger reserved for the region when the second
-	// began.
-	Lease quota.Rate
+func reportOf(p *plan.Plan, seed uint64, r *world.Report) Report {
+	return Report{
+		Plan: p.Name, Seed: seed, SimSeconds: float64(p.Duration) / float64(quota.Second), Features: r.Features,
+		Entries: r.Entries, Messages: r.Messages, Events: r.Events, Counts: r.Counts, Hash: r.Hash, Cells: r.Cells,
+		KeySeconds: r.Tolerances.KeySeconds, Tolerated: r.Tolerances.Applied,
+		Waited: r.Waited, WaitedShare: float64(r.Waited) / float64(max(r.Decided, 1)),
+		SeenOvershoot: r.SeenOvershoot, Keys: r.Keys, Violations: r.Violations, Known: r.Known, Leases: r.Leases,
+	}
 }

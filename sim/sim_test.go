@@ -56,20 +56,20 @@ func TestASeedReplaysARunEventByEvent(t *testing.T) {
 }
 
 func TestPlansThatMakeNoSenseAreRefused(t *testing.T) {
-	for reason, change := range map[string]func(p *Plan){
-		"no regions":                func(p *Plan) { p.Regions = nil },
-		"two regions of one name":   func(p *Plan) { p.Regions[1].Name = p.Regions[0].Name },
-		"a region without agents":   func(p *Plan) { p.Regions[0].Agents = 0 },
-		"load of an unknown region": func(p *Plan) { p.Load[0].Region = "mars" },
-		"load of an unknown key":    func(p *Plan) { p.Load[0].Key = 9 },
-		"an event elsewhere":        func(p *Plan) { p.Events = []Event{{Kind: Cut, Region: "mars"}} },
-		"a key that no rule limits": func(p *Plan) { p.Keys[0].Domain = "other" },
-		"rules that do not parse":   func(p *Plan) { p.Rules[0].Text = "domain: [" },
-		"regrets":                   func(p *Plan) { p.Load[0].Afterwards = "regret" },
-		"no time":                   func(p *Plan) { p.Duration = 0 },
+	for reason, change := range map[string]func(p *plan.Plan){
+		"no regions":                func(p *plan.Plan) { p.Regions = nil },
+		"two regions of one name":   func(p *plan.Plan) { p.Regions[1].Name = p.Regions[0].Name },
+		"a region without agents":   func(p *plan.Plan) { p.Regions[0].Agents = 0 },
+		"load of an unknown region": func(p *plan.Plan) { p.Load[0].Region = "mars" },
+		"load of an unknown key":    func(p *plan.Plan) { p.Load[0].Key = 9 },
+		"an event elsewhere":        func(p *plan.Plan) { p.Events = []plan.Event{{Kind: plan.Cut, Region: "mars"}} },
+		"a key that no rule limits": func(p *plan.Plan) { p.Keys[0].Domain = "other" },
+		"rules that do not parse":   func(p *plan.Plan) { p.Rules[0].Text = "domain: [" },
+		"regrets":                   func(p *plan.Plan) { p.Load[0].Afterwards = "regret" },
+		"no time":                   func(p *plan.Plan) { p.Duration = 0 },
 	} {
 		p := shortPlan()
-		p.Load = []Load{{Region: "ap", Curve: workload.Steady(1)}}
+		p.Load = []plan.Load{{Region: "ap", Curve: workload.Steady(1)}}
 		change(&p)
 		if _, err := Run(p, 1); err == nil {
 			t.Errorf("%s: accepted", reason)
@@ -77,30 +77,9 @@ func TestPlansThatMakeNoSenseAreRefused(t *testing.T) {
 	}
 }
 
-// The plan of the packages below internal has all fields of the released one, and both conversions copy each.
-func TestAPlanSurvivesItsConversion(t *testing.T) {
-	used := map[string]bool{}
-	for seed := range uint64(200) {
-		p := Draw(seed)
-		p.Lower = p.Rules
-		p.KeepLeases = true
-		if again := planOf(p.internal()); !reflect.DeepEqual(again, p) {
-			t.Fatalf("seed %d: have %+v, want %+v", seed, again, p)
-		}
-		for field, value := range reflect.ValueOf(p).Fields() {
-			used[field.Name] = used[field.Name] || !value.IsZero()
-		}
-	}
-	for field := range reflect.TypeFor[plan.Plan]().Fields() {
-		if !used[field.Name] {
-			t.Errorf("no released plan has had %s", field.Name)
-		}
-	}
-}
-
 // with returns the generator for the worlds that have some features, or have them not.
-func with(fixed draw.Switches) func(seed uint64) Plan {
-	return func(seed uint64) Plan { return planOf(draw.Plan(seed, fixed)) }
+func with(fixed draw.Switches) func(seed uint64) plan.Plan {
+	return func(seed uint64) plan.Plan { return draw.Plan(seed, fixed) }
 }
 
 func TestSweepsAddUp(t *testing.T) {

@@ -9,6 +9,7 @@ import (
 
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/sim/internal/draw"
+	"github.com/quorate/quorate/sim/internal/plan"
 	"github.com/quorate/quorate/sim/internal/tolerance"
 )
 
@@ -85,7 +86,7 @@ type SweepOptions struct {
 	// StopAtFirst ends the sweep with the first broken promise.
 	StopAtFirst bool
 	// Plan makes the plan of a seed. Default Draw.
-	Plan func(seed uint64) Plan
+	Plan func(seed uint64) plan.Plan
 	// Progress is called after each run with the runs and virtual hours that are
 	// done. It may be nil.
 	Progress func(runs int, hours float64)

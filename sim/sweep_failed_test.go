@@ -5,14 +5,16 @@ import (
 	"testing"
 
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/sim/findings"
 	"github.com/quorate/quorate/sim/internal/draw"
+	"github.com/quorate/quorate/sim/internal/plan"
 )
 
 func TestASweepListsMoreFailedSeedsThanItKeepsReports(t *testing.T) {
 	var parts [2]Sweep
 	var want []uint64
 	for seed := range uint64(3 * maxFailed) {
-		parts[seed%2].add(Report{Seed: seed, Violations: []Violation{{Promise: "Bound"}}})
+		parts[seed%2].add(Report{Seed: seed, Violations: []findings.Violation{{Promise: "Bound"}}})
 		want = append(want, seed)
 	}
 	parts[0].Add(parts[1])
@@ -34,16 +36,16 @@ func TestASweepAddsUpTheOvershootThatCallersSaw(t *testing.T) {
 }
 
 // shortPlan draws a short run that has only a rate limit.
-func shortPlan() Plan {
-	return planOf(draw.Plan(1, draw.Switches{
+func shortPlan() plan.Plan {
+	return draw.Plan(1, draw.Switches{
 		draw.Long: false, draw.Calm: false, draw.Budgets: false, draw.Company: false,
-	}))
+	})
 }
 
 func TestASweepCountsTimeFromTheStartOfTheLoad(t *testing.T) {
 	p := shortPlan()
 	p.WrongDenials = new(quota.Tokens(-1)) // which every run exceeds
-	s, err := RunSweep(t.Context(), SweepOptions{First: 1, Seeds: 1, Plan: func(uint64) Plan { return p }})
+	s, err := RunSweep(t.Context(), SweepOptions{First: 1, Seeds: 1, Plan: func(uint64) plan.Plan { return p }})
 	if err != nil || len(s.Failed) != 1 || p.Start == 0 {
 		t.Fatalf("have %d failed runs that start at %d: %v", len(s.Failed), p.Start, err)
 	}

@@ -13,6 +13,7 @@ import (
 
 	"github.com/quorate/quorate/cmd/internal/cli"
 	"github.com/quorate/quorate/sim"
+	"github.com/quorate/quorate/sim/findings"
 	"github.com/quorate/quorate/sim/report"
 )
 
@@ -183,7 +184,8 @@ func TestInterruptedSweepPrintsWhatItHas(t *testing.T) {
 }
 
 func TestReportOfABrokenPromise(t *testing.T) {
-	s := report.Sweep{Sweep: sim.Sweep{Seeds: 4, Violations: 1, Failed: []sim.Report{{Seed: 9, Violations: []sim.Violation{{Promise: "Bound", What: "3 tokens more"}}}}}}
+	failed := sim.Report{Seed: 9, Violations: []findings.Violation{{Promise: "Bound", What: "3 tokens more"}}}
+	s := report.Sweep{Sweep: sim.Sweep{Seeds: 4, Violations: 1, Failed: []sim.Report{failed}}}
 	data, err := json.Marshal(s)
 	if err != nil {
 		t.Fatal(err)

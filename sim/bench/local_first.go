@@ -8,6 +8,7 @@ import (
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/regional/enforce"
 	"github.com/quorate/quorate/sim"
+	"github.com/quorate/quorate/sim/internal/plan"
 )
 
 // localFirst is the name of quorate with `enforcement: local_first`.
@@ -27,7 +28,7 @@ func (d *decisions) offer(request) bool {
 
 // playLocalFirst lets the production packages decide the requests of a plan under a local-first rate. It also
 // returns the part of them that waited for another region.
-func playLocalFirst(p sim.Plan, seed uint64) (*decisions, float64, error) {
+func playLocalFirst(p plan.Plan, seed uint64) (*decisions, float64, error) {
 	const from = 1_800_000_000 * quota.Second // any Unix time
 	player, err := sim.NewPlayer(asLocalFirst(p), from)
 	if err != nil {
@@ -55,7 +56,7 @@ func playLocalFirst(p sim.Plan, seed uint64) (*decisions, float64, error) {
 }
 
 // asLocalFirst returns a plan for a Player, whose times count from the start of the load.
-func asLocalFirst(p sim.Plan) sim.Plan {
+func asLocalFirst(p plan.Plan) plan.Plan {
 	source := p.Rules[0]
 	source.Text = leaseKeys.ReplaceAllString(source.Text, "enforcement: local_first}")
 	p.Rules = []quota.Source{source}

@@ -7,8 +7,8 @@ import (
 
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/coordinator/rules"
-	"github.com/quorate/quorate/sim"
 	"github.com/quorate/quorate/sim/check"
+	"github.com/quorate/quorate/sim/internal/plan"
 )
 
 // request is one request of a workload.
@@ -23,7 +23,7 @@ type request struct {
 type stream struct {
 	request
 	order int
-	from  *sim.Requests
+	from  *plan.Requests
 }
 
 type streams []*stream
@@ -49,10 +49,10 @@ func (s *stream) next() bool {
 
 // each calls f with the requests of a plan in the order of time. They are the same that sim.Run
 // sends.
-func each(p sim.Plan, seed uint64, f func(request)) {
+func each(p plan.Plan, seed uint64, f func(request)) {
 	var all streams
 	for i, l := range p.Load {
-		s := &stream{order: i, from: sim.NewRequests(l, seed, uint64(i+1))}
+		s := &stream{order: i, from: plan.NewRequests(l, seed, uint64(i+1))}
 		for r := range p.Regions {
 			if p.Regions[r].Name == l.Region {
 				s.region = r
@@ -138,13 +138,13 @@ type cut struct {
 }
 
 // cutsOf returns the cuts of a plan.
-func cutsOf(p sim.Plan) (all []cut) {
+func cutsOf(p plan.Plan) (all []cut) {
 	for _, e := range p.Events {
-		region := slices.IndexFunc(p.Regions, func(r sim.Region) bool { return r.Name == e.Region })
+		region := slices.IndexFunc(p.Regions, func(r plan.Region) bool { return r.Name == e.Region })
 		switch e.Kind {
-		case sim.Cut:
+		case plan.Cut:
 			all = append(all, cut{region, e.At, p.Duration})
-		case sim.Mend:
+		case plan.Mend:
 			all[len(all)-1].to = e.At
 		}
 	}
@@ -153,7 +153,7 @@ func cutsOf(p sim.Plan) (all []cut) {
 
 const gossipEvery = quota.Second / 10
 
-func newGossip(c quota.Capacity, p sim.Plan) *gossip {
+func newGossip(c quota.Capacity, p plan.Plan) *gossip {
 	return &gossip{buckets: newBuckets(c), regions: len(p.Regions), cuts: cutsOf(p), since: map[[2]int]quota.Tokens{}, next: gossipEvery}
 }
 
@@ -209,7 +209,7 @@ func (g *gossip) offer(r request) bool {
 }
 
 // limitOf returns the limit of a plan. All its keys have the same.
-func limitOf(p sim.Plan) (quota.Capacity, error) {
+func limitOf(p plan.Plan) (quota.Capacity, error) {
 	set, err := rules.Parse(p.Rules)
 	if err != nil {
 		return quota.Capacity{}, err
@@ -218,7 +218,7 @@ func limitOf(p sim.Plan) (quota.Capacity, error) {
 }
 
 // measure sends all requests of a plan to a system and audits what it admits.
-func measure(p sim.Plan, seed uint64, limit quota.Capacity, s system) Result {
+func measure(p plan.Plan, seed uint64, limit quota.Capacity, s system) Result {
 	var out Result
 	meters, ideals, references := map[int]*check.Meter{}, map[int]*check.Ideal{}, map[int]check.Reference{}
 	var offered, admitted, ideal, wrong quota.Tokens

@@ -6,8 +6,8 @@ import (
 
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/coordinator/rules"
-	"github.com/quorate/quorate/sim"
 	"github.com/quorate/quorate/sim/fault"
+	"github.com/quorate/quorate/sim/internal/plan"
 	"github.com/quorate/quorate/sim/netsim"
 	"github.com/quorate/quorate/sim/replog"
 	"github.com/quorate/quorate/sim/workload"
@@ -23,7 +23,7 @@ type Workload struct {
 	// NoWrongDenials is true if quorate must not deny a request that one central bucket would have
 	// admitted.
 	NoWrongDenials bool
-	Plan           sim.Plan
+	Plan           plan.Plan
 	// Step is the time of a change of demand, 0 for none. The time to the fair share counts from
 	// then, in the regions of Steps.
 	Step  time.Duration
@@ -48,8 +48,8 @@ type spec struct {
 	more     string // further keys of the quota block
 }
 
-func (s spec) plan(name string, regions ...string) sim.Plan {
-	p := sim.Plan{
+func (s spec) plan(name string, regions ...string) plan.Plan {
+	p := plan.Plan{
 		Name: name, Start: start, Duration: start + 60*quota.Second, KeepLeases: true,
 		Faults: fault.Plan{
 			Network: netsim.Faults{Delay: oneWay},
@@ -63,10 +63,10 @@ descriptors:
       unit: %s
       quota: {burst: %d, standing_share: %g%s}
 `, s.rate, s.unit, s.burst, s.standing, s.more)}},
-		Keys: []sim.Key{{Domain: "bench", Entries: []rules.Entry{{Key: "tenant", Value: "acme"}}}},
+		Keys: []plan.Key{{Domain: "bench", Entries: []rules.Entry{{Key: "tenant", Value: "acme"}}}},
 	}
 	for _, r := range regions {
-		p.Regions = append(p.Regions, sim.Region{Name: r, Weight: 1, Agents: 1})
+		p.Regions = append(p.Regions, plan.Region{Name: r, Weight: 1, Agents: 1})
 	}
 	return p
 }
@@ -74,8 +74,8 @@ descriptors:
 // thousand is a limit of 1000 a second, with a burst of one second.
 var thousand = spec{rate: 1000, unit: "second", burst: 1000, standing: 0.9}
 
-func load(p *sim.Plan, region string, c workload.Curve) {
-	p.Load = append(p.Load, sim.Load{Region: region, Curve: c, Cost: 1})
+func load(p *plan.Plan, region string, c workload.Curve) {
+	p.Load = append(p.Load, plan.Load{Region: region, Curve: c, Cost: 1})
 }
 
 // Workloads returns all workloads.
@@ -164,10 +164,12 @@ func Workloads() (all []Workload) {
 		p.Duration = start + 30*quota.Second
 		p.Keys = nil
 		for i := range keys {
-			p.Keys = append(p.Keys, sim.Key{Domain: "bench", Entries: []rules.Entry{{Key: "tenant", Value: fmt.Sprintf("t%d", i)}}})
+			p.Keys = append(p.Keys, plan.Key{
+				Domain: "bench", Entries: []rules.Entry{{Key: "tenant", Value: fmt.Sprintf("t%d", i)}},
+			})
 		}
 		for i, part := range []float64{0.8, 0.15, 0.05} {
-			p.Load = append(p.Load, sim.Load{Region: three[i], Keys: keys, Curve: workload.Steady(5000 * part), Cost: 1})
+			p.Load = append(p.Load, plan.Load{Region: three[i], Keys: keys, Curve: workload.Steady(5000 * part), Cost: 1})
 		}
 		add(Workload{Name: p.Name, About: "a hundred thousand users, of whom a few dozen are over their limit", Plan: p})
 	}
@@ -176,9 +178,11 @@ func Workloads() (all []Workload) {
 		p := spec{rate: 100, unit: "minute", burst: 100, standing: 0.9}.plan("new users, a page each", three...)
 		p.Keys = nil
 		for i := range users {
-			p.Keys = append(p.Keys, sim.Key{Domain: "bench", Entries: []rules.Entry{{Key: "tenant", Value: fmt.Sprintf("u%d", i)}}})
+			p.Keys = append(p.Keys, plan.Key{
+				Domain: "bench", Entries: []rules.Entry{{Key: "tenant", Value: fmt.Sprintf("u%d", i)}},
+			})
 			page := workload.Burst(40, time.Duration(i)*190*time.Millisecond, 100*time.Millisecond)
-			p.Load = append(p.Load, sim.Load{Region: three[i%len(three)], Key: i, Curve: page, Cost: 1})
+			p.Load = append(p.Load, plan.Load{Region: three[i%len(three)], Key: i, Curve: page, Cost: 1})
 		}
 		add(Workload{Name: p.Name, About: "each makes 40 requests in 100 ms, and may make 100 a minute", NoWrongDenials: true, Plan: p})
 	}
@@ -188,9 +192,11 @@ func Workloads() (all []Workload) {
 		p.Duration = start + 300*quota.Second
 		p.Keys = nil
 		for i := range users {
-			p.Keys = append(p.Keys, sim.Key{Domain: "bench", Entries: []rules.Entry{{Key: "tenant", Value: fmt.Sprintf("u%d", i)}}})
+			p.Keys = append(p.Keys, plan.Key{
+				Domain: "bench", Entries: []rules.Entry{{Key: "tenant", Value: fmt.Sprintf("u%d", i)}},
+			})
 			visit := workload.Burst(12, time.Duration(i)*250*time.Millisecond, 20*time.Second)
-			p.Load = append(p.Load, sim.Load{Region: three[i%len(three)], Key: i, Curve: visit, Cost: 1})
+			p.Load = append(p.Load, plan.Load{Region: three[i%len(three)], Key: i, Curve: visit, Cost: 1})
 		}
 		add(Workload{Name: p.Name, About: "each user makes 12 requests in 20 s in one region, and may make 20 a minute", NoWrongDenials: true, Plan: p})
 	}
@@ -200,7 +206,10 @@ func Workloads() (all []Workload) {
 		for _, r := range three {
 			load(&p, r, workload.Steady(500))
 		}
-		p.Events = []sim.Event{{At: start + 30*quota.Second, Kind: sim.Cut, Region: "eu"}, {At: start + 90*quota.Second, Kind: sim.Mend, Region: "eu"}}
+		p.Events = []plan.Event{
+			{At: start + 30*quota.Second, Kind: plan.Cut, Region: "eu"},
+			{At: start + 90*quota.Second, Kind: plan.Mend, Region: "eu"},
+		}
 		add(Workload{Name: p.Name, About: "for a minute, while each region asks for half of the limit", Plan: p})
 	}
 	{
@@ -216,7 +225,7 @@ func Workloads() (all []Workload) {
 		s := spec{rate: 100, unit: "second", burst: 100, standing: 0.9}
 		p := s.plan("costs from 1 to burst", three...)
 		for i, part := range []float64{0.8, 0.15, 0.05} {
-			p.Load = append(p.Load, sim.Load{Region: three[i], Curve: workload.Steady(3 * part), Cost: 1, MostCost: 100})
+			p.Load = append(p.Load, plan.Load{Region: three[i], Curve: workload.Steady(3 * part), Cost: 1, MostCost: 100})
 		}
 		add(Workload{Name: p.Name, About: "single requests of up to the whole burst, at 1.5x", Plan: p})
 	}

@@ -8,6 +8,8 @@ import (
 
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/sim"
+	"github.com/quorate/quorate/sim/findings"
+	"github.com/quorate/quorate/sim/internal/draw"
 )
 
 func TestChart(t *testing.T) {
@@ -75,12 +77,12 @@ func TestNumbersFitTheAxis(t *testing.T) {
 }
 
 func TestBrokenPromisesAreNamed(t *testing.T) {
-	plan := sim.Draw(1)
+	plan := draw.Plan(1, draw.Switches{draw.Long: false, draw.Budgets: false, draw.Company: false})
 	result, err := sim.Run(plan, 1)
 	if err != nil {
 		t.Fatal(err)
 	}
-	result.Violations = []sim.Violation{{Promise: "Bound", At: plan.Start + 3*quota.Second, What: "7 tokens more"}}
+	result.Violations = []findings.Violation{{Promise: "Bound", At: plan.Start + 3*quota.Second, What: "7 tokens more"}}
 	var b bytes.Buffer
 	if err := (Run{Plan: plan, Result: result}).Write(&b); err != nil {
 		t.Fatal(err)
@@ -117,7 +119,9 @@ every state of interest was reached
 		t.Errorf("have\n%s\nwant\n%s", b.String(), want)
 	}
 	s.Violations, s.Partial, s.Unreached = 1, true, []string{"releases"}
-	s.Failed = []sim.Report{{Seed: 7, Violations: []sim.Violation{{Promise: "I1", At: quota.Second, What: "too much"}}}}
+	s.Failed = []sim.Report{
+		{Seed: 7, Violations: []findings.Violation{{Promise: "I1", At: quota.Second, What: "too much"}}},
+	}
 	b.Reset()
 	if err := s.Write(&b); err != nil {
 		t.Fatal(err)

@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"github.com/quorate/quorate/coordinator/quota"
-	"github.com/quorate/quorate/sim"
+	"github.com/quorate/quorate/sim/internal/plan"
 	"github.com/quorate/quorate/sim/workload"
 )
 
@@ -137,7 +137,7 @@ func (p *page) steady() {
 
 // steadyFrom returns when the leases of a plan have no more reason to change. ok is false if there
 // is no such time, or if the run has not recorded its leases.
-func steadyFrom(p sim.Plan) (from quota.Micros, ok bool) {
+func steadyFrom(p plan.Plan) (from quota.Micros, ok bool) {
 	f := p.Faults
 	calm := f.Calm()
 	calm.Network, calm.Log = f.Network, f.Log

@@ -8,12 +8,13 @@ import (
 
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/sim"
+	"github.com/quorate/quorate/sim/internal/plan"
 )
 
 // Run is one run with its plan.
 type Run struct {
 	About  string // from the scenario, empty for a random plan
-	Plan   sim.Plan
+	Plan   plan.Plan
 	Result sim.Report
 }
 
@@ -35,7 +36,7 @@ func (r Run) Write(out io.Writer) error {
 type page struct {
 	strings.Builder
 	about  string
-	plan   sim.Plan
+	plan   plan.Plan
 	result sim.Report
 	more   []Mark // additional events on the time axis
 }
@@ -188,7 +189,7 @@ type mark struct {
 // marks returns the events of the plan and the time of healing.
 func (p *page) marks() (all []mark) {
 	events := slices.Clone(p.plan.Events)
-	slices.SortStableFunc(events, func(a, b sim.Event) int { return int(a.At - b.At) })
+	slices.SortStableFunc(events, func(a, b plan.Event) int { return int(a.At - b.At) })
 	for _, e := range events {
 		all = append(all, mark{at: e.At - p.plan.Start, text: strings.TrimSpace(string(e.Kind) + " " + e.Region)})
 	}

@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"github.com/quorate/quorate/coordinator/quota"
-	"github.com/quorate/quorate/sim"
+	"github.com/quorate/quorate/sim/findings"
 )
 
 // charts draws one chart for all regions together, and one for each.
@@ -85,7 +85,7 @@ func (p *page) series(region string, columns, step int, per quota.Micros, line b
 	cells := p.result.Cells[region]
 	cells = cells[min(int(p.plan.Start/quota.Second), len(cells)):]
 	for i := range columns {
-		var sum sim.Cell
+		var sum findings.Cell
 		n := 0
 		for _, c := range cells[min(i*step, len(cells)):min((i+1)*step, len(cells))] {
 			sum.Offered += c.Offered

@@ -8,6 +8,7 @@ import (
 
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/sim"
+	"github.com/quorate/quorate/sim/findings"
 )
 
 // totals prints the sums of all keys, and whether every promise was kept.
@@ -37,7 +38,7 @@ func (p *page) windows() {
 
 // sums prints the results of all requests, and returns the worst overshoot of a key.
 func (p *page) sums() quota.Tokens {
-	var sum sim.KeyReport
+	var sum findings.KeyReport
 	for _, k := range p.result.Keys {
 		sum.Offered += k.Offered
 		sum.Admitted += k.Admitted
@@ -104,7 +105,7 @@ func (p *page) counts() {
 
 // wrongDenials returns how many tokens were denied although one central bucket would have admitted
 // them.
-func wrongDenials(sum sim.KeyReport) string {
+func wrongDenials(sum findings.KeyReport) string {
 	if sum.WrongDenials == 0 {
 		return "0"
 	}

@@ -6,12 +6,12 @@ import (
 	"time"
 
 	"github.com/quorate/quorate/coordinator/rules"
-	"github.com/quorate/quorate/sim"
+	"github.com/quorate/quorate/sim/findings"
 )
 
 // TraceFlags returns the flags of quorate-sim run and replay that trace what led to a violation. Its time is as in
 // sim.Report.SinceStart.
-func TraceFlags(v sim.Violation) string {
+func TraceFlags(v findings.Violation) string {
 	const leadUp = 30 * time.Second
 	until := v.At.Duration().Truncate(time.Second) + time.Second
 	if v.Key != "" {

@@ -1,5 +1,5 @@
 // Package scenario reads simulated runs that people write: a limit, regions, demand over time, and
-// faults. Parse turns the text into a sim.Plan. Format writes any plan as such a text, so that a
+// faults. Parse turns the text into a plan.Plan. Format writes any plan as such a text, so that a
 // plan drawn from a seed can be kept, changed and run again.
 //
 // A scenario is one YAML document. Times have a unit (250ms, 1m30s) and count from the beginning of

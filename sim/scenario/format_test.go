@@ -6,6 +6,7 @@ import (
 
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/sim"
+	"github.com/quorate/quorate/sim/internal/plan"
 )
 
 // What a seed has drawn can be kept as a scenario: it runs the same.
@@ -80,7 +81,7 @@ wrong_denials: 0
 	if have := Format(again.Plan, again.Seed); have != text {
 		t.Errorf("have\n%s\nwant\n%s", have, text)
 	}
-	for _, p := range []sim.Plan{s.Plan, again.Plan} {
+	for _, p := range []plan.Plan{s.Plan, again.Plan} {
 		r, err := sim.Run(p, 1)
 		if err != nil {
 			t.Fatal(err)

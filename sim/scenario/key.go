@@ -5,17 +5,17 @@ import (
 	"strings"
 
 	"github.com/quorate/quorate/coordinator/rules"
-	"github.com/quorate/quorate/sim"
+	"github.com/quorate/quorate/sim/internal/plan"
 )
 
 // maxKeys is the largest number of keys in a plan: each has its own auditor.
 const maxKeys = 1_000_000
 
 // keys reads the keys of the requests.
-func (r *reader) keys(f field, set *rules.Set, p *sim.Plan) (groups []group) {
+func (r *reader) keys(f field, set *rules.Set, p *plan.Plan) (groups []group) {
 	taken := map[string]bool{}
 	for _, item := range r.list(f, "key") {
-		one := sim.Key{}
+		one := plan.Key{}
 		if domains := set.Domains(); len(domains) == 1 {
 			one.Domain = domains[0]
 		}
@@ -70,7 +70,7 @@ func (r *reader) keys(f field, set *rules.Set, p *sim.Plan) (groups []group) {
 }
 
 // limitOf returns the limit against which a key is audited, nil for none.
-func limitOf(set *rules.Set, k sim.Key) *rules.Limit {
+func limitOf(set *rules.Set, k plan.Key) *rules.Limit {
 	if !k.Override.IsZero() {
 		_, l, _ := set.Overridden(k.Domain, k.Entries, k.Override)
 		return l

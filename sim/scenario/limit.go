@@ -11,7 +11,7 @@ import (
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/coordinator/rules"
 	"github.com/quorate/quorate/coordinator/rules/strictyaml"
-	"github.com/quorate/quorate/sim"
+	"github.com/quorate/quorate/sim/internal/plan"
 )
 
 // `limit` is short for a rule document with one descriptor, and one key:
@@ -29,7 +29,7 @@ var (
 )
 
 // limits reads the rules and the keys of the requests, in either form.
-func (r *reader) limits(f field, there map[string]field, p *sim.Plan) []group {
+func (r *reader) limits(f field, there map[string]field, p *plan.Plan) []group {
 	limit, short := there["limit"]
 	text, long := there["rules"]
 	switch {
@@ -40,7 +40,7 @@ func (r *reader) limits(f field, there map[string]field, p *sim.Plan) []group {
 		if k, ok := there["keys"]; ok {
 			k.KeyProblem("`keys` belong to `rules`; a `limit` has one key, %s=%s", descriptor, tenant)
 		}
-		p.Keys = []sim.Key{{Domain: domain, Entries: []rules.Entry{{Key: descriptor, Value: tenant}}}}
+		p.Keys = []plan.Key{{Domain: domain, Entries: []rules.Entry{{Key: descriptor, Value: tenant}}}}
 		r.short(limit, there["edits"], p)
 		return []group{{name: descriptor + "=" + tenant, count: 1}}
 	case long:
@@ -93,7 +93,7 @@ func (r *reader) document(f field, to *[]quota.Source) *rules.Set {
 }
 
 // short makes rule documents from `limit` and its edits.
-func (r *reader) short(f, edits field, p *sim.Plan) {
+func (r *reader) short(f, edits field, p *plan.Plan) {
 	limit := r.settings(f, p, true)
 	if limit == nil {
 		return
@@ -124,7 +124,7 @@ func (r *reader) short(f, edits field, p *sim.Plan) {
 }
 
 // settings reads the keys of `limit`, or of an edit of it.
-func (r *reader) settings(f field, p *sim.Plan, whole bool) map[string]field {
+func (r *reader) settings(f field, p *plan.Plan, whole bool) map[string]field {
 	known := keys{}
 	for _, name := range append(slices.Collect(maps.Keys(rateKeys)), quotaKeys...) {
 		known[name] = func(field) {}
@@ -195,7 +195,7 @@ func (r *reader) written(f field, limit map[string]field) (*rules.Set, quota.Sou
 }
 
 // edits reads the documents that replace the first one.
-func (r *reader) edits(f field, set *rules.Set, p *sim.Plan) {
+func (r *reader) edits(f field, set *rules.Set, p *plan.Plan) {
 	if !f.Exists() {
 		return
 	}
@@ -212,7 +212,7 @@ func (r *reader) edits(f field, set *rules.Set, p *sim.Plan) {
 
 // compare reports an edit that raises the limit of a key, or counts its requests in another way. Wrong
 // denials and real processes are judged by the first limit alone. Plans that are drawn or explored may do it.
-func (r *reader) compare(f field, first, edited *rules.Set, p *sim.Plan) {
+func (r *reader) compare(f field, first, edited *rules.Set, p *plan.Plan) {
 	if p.Explore || p.Features != nil {
 		return
 	}

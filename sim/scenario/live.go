@@ -9,7 +9,7 @@ import (
 
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/coordinator/rules"
-	"github.com/quorate/quorate/sim"
+	"github.com/quorate/quorate/sim/internal/plan"
 )
 
 // Live is the part of a scenario for real processes only.
@@ -109,7 +109,7 @@ func (r *reader) live(f field, s *Scenario) {
 	slices.SortStableFunc(l.Events, func(a, b LiveEvent) int { return int(a.At - b.At) })
 }
 
-func (r *reader) liveEvent(f field, p *sim.Plan) (LiveEvent, bool) {
+func (r *reader) liveEvent(f field, p *plan.Plan) (LiveEvent, bool) {
 	e := LiveEvent{Path: f.Path()}
 	var words []string
 	for _, k := range slices.Sorted(maps.Keys(liveKeys)) {
@@ -185,7 +185,7 @@ var coordinators = func() (names []string) {
 }()
 
 // process reads the name of a process.
-func (r *reader) process(f field, p *sim.Plan) string {
+func (r *reader) process(f field, p *plan.Plan) string {
 	known := append([]string{Leader, Follower}, coordinators...)
 	for _, one := range p.Regions {
 		for i := range one.Agents {

@@ -7,7 +7,7 @@ import (
 	"go.yaml.in/yaml/v3"
 
 	"github.com/quorate/quorate/coordinator/quota"
-	"github.com/quorate/quorate/sim"
+	"github.com/quorate/quorate/sim/internal/plan"
 	"github.com/quorate/quorate/sim/workload"
 )
 
@@ -17,7 +17,7 @@ type group struct {
 	first, count int
 }
 
-func (r *reader) loads(f field, p *sim.Plan, groups []group) (all []sim.Load) {
+func (r *reader) loads(f field, p *plan.Plan, groups []group) (all []plan.Load) {
 	if f.IsNull() {
 		f.Want("a list of loads")
 	}
@@ -28,7 +28,7 @@ func (r *reader) loads(f field, p *sim.Plan, groups []group) (all []sim.Load) {
 }
 
 // goOn returns the default final load: steady, with the demand at the time of healing.
-func goOn(p *sim.Plan) (final []sim.Load) {
+func goOn(p *plan.Plan) (final []plan.Load) {
 	for _, l := range p.Load {
 		l.Curve = workload.Steady(l.Curve.At((p.Heal - p.Start).Duration()))
 		final = append(final, l)
@@ -40,9 +40,9 @@ func goOn(p *sim.Plan) (final []sim.Load) {
 var demands = []string{"steady", "step", "flash", "burst", "follow_the_sun", "points"}
 
 // load reads one item: a load for each of its regions and keys.
-func (r *reader) load(f field, p *sim.Plan, groups []group) (all []sim.Load) {
+func (r *reader) load(f field, p *plan.Plan, groups []group) (all []plan.Load) {
 	regions, asked := names(p), groups
-	one := sim.Load{Cost: 1}
+	one := plan.Load{Cost: 1}
 	var curve func(regions int) []workload.Curve // one for all, or one for each
 	there := r.mapping(f, keys{
 		"region": func(f field) { regions = r.some(f, names(p)) },
@@ -56,7 +56,7 @@ func (r *reader) load(f field, p *sim.Plan, groups []group) (all []sim.Load) {
 		},
 		"cost": func(f field) { one.Cost, one.MostCost = r.cost(f) },
 		"afterwards": func(f field) {
-			one.Afterwards = sim.Afterwards(word(f, []string{string(sim.Refund), string(sim.Settle)}))
+			one.Afterwards = plan.Afterwards(word(f, []string{string(plan.Refund), string(plan.Settle)}))
 		},
 		"in_a_row":       func(f field) { one.InARow = int(whole(f, 1, mostDemand)) },
 		"pause":          r.micros(&one.Pause),

@@ -11,6 +11,7 @@ import (
 	"github.com/quorate/quorate/coordinator/rules"
 	"github.com/quorate/quorate/sim"
 	"github.com/quorate/quorate/sim/fault"
+	"github.com/quorate/quorate/sim/internal/plan"
 	"github.com/quorate/quorate/sim/netsim"
 	"github.com/quorate/quorate/sim/replog"
 	"github.com/quorate/quorate/sim/workload"
@@ -62,8 +63,9 @@ func TestEveryKeyIsRead(t *testing.T) {
 		t.Errorf("have about %q, seed %d, name %q", s.About, s.Seed, s.Plan.Name)
 	}
 	p, sec := s.Plan, quota.Second
-	if want := []sim.Region{{Name: "eu", Weight: 1, Agents: 1}, {Name: "us", Weight: 2, Agents: 3}}; !reflect.DeepEqual(p.Regions, want) {
-		t.Errorf("regions: have %v, want %v", p.Regions, want)
+	wantRegions := []plan.Region{{Name: "eu", Weight: 1, Agents: 1}, {Name: "us", Weight: 2, Agents: 3}}
+	if !reflect.DeepEqual(p.Regions, wantRegions) {
+		t.Errorf("regions: have %v, want %v", p.Regions, wantRegions)
 	}
 	want := fault.Plan{
 		Network:  netsim.Faults{Delay: 75_000, Jitter: 5_000, Loss: 0.1, Duplicate: 0.2},
@@ -84,13 +86,14 @@ func TestEveryKeyIsRead(t *testing.T) {
 	if p.Timing.WakeAfter != 35*time.Second {
 		t.Errorf("shares wake after %v", p.Timing.WakeAfter)
 	}
-	if want := []sim.Event{{At: 13 * sec, Kind: sim.Cut, Region: "eu"}, {At: 23 * sec, Kind: sim.Elect}}; !reflect.DeepEqual(p.Events, want) {
-		t.Errorf("events: have %v, want %v", p.Events, want)
+	wantEvents := []plan.Event{{At: 13 * sec, Kind: plan.Cut, Region: "eu"}, {At: 23 * sec, Kind: plan.Elect}}
+	if !reflect.DeepEqual(p.Events, wantEvents) {
+		t.Errorf("events: have %v, want %v", p.Events, wantEvents)
 	}
 	sun := workload.FollowTheSun(2, 1, 2, 24*time.Second)
 	flash := workload.Flash(1, 9, 5*time.Second, 2*time.Second)
 	flash.Period = 10 * time.Second
-	loads := []sim.Load{
+	loads := []plan.Load{
 		{Region: "eu", Curve: workload.Steady(0.5), Cost: 1, MostCost: 9},
 		{Region: "us", Curve: workload.Step(1, 2, 20*time.Second), Cost: 4},
 		{Region: "eu", Curve: workload.Step(1, 2, 20*time.Second), Cost: 4},
@@ -106,8 +109,11 @@ func TestEveryKeyIsRead(t *testing.T) {
 	if !reflect.DeepEqual(p.Load, loads) {
 		t.Errorf("load: have %+v, want %+v", p.Load, loads)
 	}
-	if want := []sim.Load{{Region: "eu", Curve: workload.Steady(1), Cost: 1}, {Region: "us", Curve: workload.Steady(1), Cost: 1}}; !reflect.DeepEqual(p.Final, want) {
-		t.Errorf("final: have %+v, want %+v", p.Final, want)
+	wantFinal := []plan.Load{
+		{Region: "eu", Curve: workload.Steady(1), Cost: 1}, {Region: "us", Curve: workload.Steady(1), Cost: 1},
+	}
+	if !reflect.DeepEqual(p.Final, wantFinal) {
+		t.Errorf("final: have %+v, want %+v", p.Final, wantFinal)
 	}
 	for i, standing := range []int64{200_000, 500_000} {
 		set, err := rules.Parse(append(p.Edited[:1:1], p.Rules)[1-i])
@@ -157,7 +163,7 @@ load:
 		t.Errorf("keys: have %s, want %s", have, want)
 	}
 	// Without final, the demand of the moment of healing goes on.
-	final := []sim.Load{
+	final := []plan.Load{
 		{Region: "eu", Key: 1, Keys: 3, Cost: 1, Curve: workload.Steady(4)},
 		{Region: "us", Key: 0, Cost: 1, Curve: workload.Steady(1)},
 		{Region: "us", Key: 1, Keys: 3, Cost: 1, Curve: workload.Steady(1)},

@@ -7,7 +7,7 @@ import (
 	"go.yaml.in/yaml/v3"
 
 	"github.com/quorate/quorate/coordinator/quota"
-	"github.com/quorate/quorate/sim"
+	"github.com/quorate/quorate/sim/internal/plan"
 )
 
 const (
@@ -16,9 +16,9 @@ const (
 	maxAgents   = 100
 )
 
-func (r *reader) regions(f field, p *sim.Plan) {
+func (r *reader) regions(f field, p *plan.Plan) {
 	for _, item := range r.list(f, "region") {
-		one := sim.Region{Weight: 1, Agents: 1}
+		one := plan.Region{Weight: 1, Agents: 1}
 		if item.Value.Kind == yaml.ScalarNode {
 			one.Name = text(item)
 		} else {
@@ -39,7 +39,7 @@ func (r *reader) regions(f field, p *sim.Plan) {
 	}
 }
 
-func names(p *sim.Plan) (all []string) {
+func names(p *plan.Plan) (all []string) {
 	for _, r := range p.Regions {
 		all = append(all, r.Name)
 	}
@@ -47,9 +47,9 @@ func names(p *sim.Plan) (all []string) {
 }
 
 // region reads the name of an existing region.
-func (r *reader) region(f field, p *sim.Plan) string { return word(f, names(p)) }
+func (r *reader) region(f field, p *plan.Plan) string { return word(f, names(p)) }
 
-func (r *reader) faults(f field, p *sim.Plan) {
+func (r *reader) faults(f field, p *plan.Plan) {
 	all := &p.Faults
 	there := r.mapping(f, keys{
 		"elections": r.micros(&all.Elections), "loyal": r.part(&all.Loyal), "partitions": r.micros(&all.Partitions), "resets": r.micros(&all.Resets),
@@ -62,21 +62,22 @@ func (r *reader) faults(f field, p *sim.Plan) {
 }
 
 // kinds are the events. The value is true if they need a region.
-var kinds = map[sim.Kind]bool{
-	sim.Elect: false, sim.Edit: false, sim.Raise: false, sim.Expire: false,
-	sim.Cut: true, sim.Mend: true, sim.Reset: true, sim.Outage: true, sim.Back: true, sim.Kill: true, sim.Join: true,
+var kinds = map[plan.Kind]bool{
+	plan.Elect: false, plan.Edit: false, plan.Raise: false, plan.Expire: false,
+	plan.Cut: true, plan.Mend: true, plan.Reset: true, plan.Outage: true, plan.Back: true,
+	plan.Kill: true, plan.Join: true,
 }
 
-func (r *reader) events(f field, p *sim.Plan) {
+func (r *reader) events(f field, p *plan.Plan) {
 	var words []string
 	for _, k := range slices.Sorted(maps.Keys(kinds)) {
 		words = append(words, string(k))
 	}
 	for _, item := range f.List() {
-		var e sim.Event
+		var e plan.Event
 		there := r.mapping(item, keys{
 			"at":     func(f field) { e.At = p.Start + duration(f) },
-			"do":     func(f field) { e.Kind = sim.Kind(word(f, words)) },
+			"do":     func(f field) { e.Kind = plan.Kind(word(f, words)) },
 			"region": func(f field) { e.Region = r.region(f, p) },
 		})
 		if there == nil {

@@ -9,6 +9,7 @@ import (
 	"github.com/quorate/quorate/coordinator/ledger"
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/coordinator/rules"
+	"github.com/quorate/quorate/sim/findings"
 	"github.com/quorate/quorate/sim/internal/tolerance"
 )
 
@@ -80,7 +81,7 @@ func (t *tally) in(win rules.Window) *meters {
 }
 
 // sum adds up all windows of the tally.
-func (t *tally) sum(k *KeyReport) {
+func (t *tally) sum(k *findings.KeyReport) {
 	add := func(m *meters) {
 		k.Admitted += m.admitted
 		k.Ideal += m.ideal.Admitted()

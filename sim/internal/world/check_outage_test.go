@@ -8,6 +8,7 @@ import (
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/coordinator/rules"
 	"github.com/quorate/quorate/regional/enforce"
+	"github.com/quorate/quorate/sim/findings"
 	"github.com/quorate/quorate/sim/internal/draw"
 	"github.com/quorate/quorate/sim/internal/plan"
 	"github.com/quorate/quorate/sim/workload"
@@ -61,7 +62,7 @@ func finish(t *testing.T, w *World) (r Report, over int64) {
 }
 
 // percentDenied returns how much of what some keys have asked for was wrongly denied.
-func percentDenied(keys []KeyReport) float64 {
+func percentDenied(keys []findings.KeyReport) float64 {
 	var wrong, offered quota.Tokens
 	for _, k := range keys {
 		wrong += k.WrongDenials

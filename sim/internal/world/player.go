@@ -7,6 +7,7 @@ import (
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/regional/bucket"
 	"github.com/quorate/quorate/regional/enforce"
+	"github.com/quorate/quorate/sim/findings"
 )
 
 // Player is a World that gets its requests from outside, for example from an access log. Its memory
@@ -77,7 +78,7 @@ func (p *Player) sweep(region int) {
 }
 
 // Finish waits for the pending decisions, and returns the violations.
-func (p *Player) Finish() []Violation {
+func (p *Player) Finish() []findings.Violation {
 	for p.waiting > 0 {
 		p.w.loop.Run(p.w.loop.Now() + quota.Second)
 	}

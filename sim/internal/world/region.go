@@ -6,6 +6,7 @@ import (
 
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/regional/bucket"
+	"github.com/quorate/quorate/sim/findings"
 	"github.com/quorate/quorate/sim/internal/tolerance"
 	"github.com/quorate/quorate/sim/vclock"
 )
@@ -37,8 +38,8 @@ type region struct {
 	hasDegraded bool
 	// pausedUntil is the earliest time at which the store executes a call of a process.
 	pausedUntil quota.Micros
-	loyal       *leader // a deposed leader that the region still asks, nil for none
-	cells       []Cell  // one for each second
+	loyal       *leader         // a deposed leader that the region still asks, nil for none
+	cells       []findings.Cell // one for each second
 	// applied is the last assignment of each key that an agent has applied, to tell repeats.
 	applied map[quota.Key]quota.Applied
 	// written is for the promise Kept.

@@ -8,7 +8,7 @@ import (
 
 	"github.com/quorate/quorate/coordinator/quota"
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
-	"github.com/quorate/quorate/sim"
+	"github.com/quorate/quorate/sim/internal/plan"
 	"github.com/quorate/quorate/sim/live"
 	"github.com/quorate/quorate/sim/scenario"
 )
@@ -67,7 +67,7 @@ func (c *conductor) begin() {
 // lasts returns how long a cut or an outage of the plan lasts: until an event ends it, or until
 // everything heals.
 func (c *conductor) lasts(i int) time.Duration {
-	end := map[sim.Kind]sim.Kind{sim.Cut: sim.Mend, sim.Outage: sim.Back}[c.plan.Events[i].Kind]
+	end := map[plan.Kind]plan.Kind{plan.Cut: plan.Mend, plan.Outage: plan.Back}[c.plan.Events[i].Kind]
 	until := c.stage.faults
 	for _, e := range c.plan.Events {
 		if e.Kind == end && e.Region == c.plan.Events[i].Region && e.At >= c.plan.Events[i].At {
@@ -78,24 +78,24 @@ func (c *conductor) lasts(i int) time.Duration {
 }
 
 // happen executes an event that runs in virtual time have, too.
-func (c *conductor) happen(e sim.Event, length time.Duration) {
+func (c *conductor) happen(e plan.Event, length time.Duration) {
 	switch e.Kind {
-	case sim.Elect:
+	case plan.Elect:
 		if p, ok := c.find(scenario.Leader); ok {
 			c.kill(p, time.Duration(float64(downFor)*c.factor), true)
 		}
-	case sim.Cut:
+	case plan.Cut:
 		c.cut(e.Region, "", length, true)
-	case sim.Reset:
+	case plan.Reset:
 		c.reset(e.Region, false, true)
-	case sim.Outage:
+	case plan.Outage:
 		c.outage(e.Region, length, true)
-	case sim.Kill:
+	case plan.Kill:
 		a := c.world.Region(e.Region).Agent(0)
 		c.kill(process{node: a, name: a.Name, agent: a}, time.Second, true)
-	case sim.Edit:
+	case plan.Edit:
 		c.edit(rand.New(rand.NewPCG(c.seed, uint64(e.At))))
-	case sim.Mend, sim.Back: // the Cut or Outage ends by itself, see lasts
+	case plan.Mend, plan.Back: // the Cut or Outage ends by itself, see lasts
 	default:
 		c.failed(string(e.Kind), fmt.Errorf("%w: no such event", ErrOptions))
 	}

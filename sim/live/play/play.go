@@ -8,7 +8,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/quorate/quorate/sim"
+	"github.com/quorate/quorate/sim/internal/plan"
 	"github.com/quorate/quorate/sim/live"
 )
 
@@ -125,10 +125,10 @@ func (r *run) round(ctx context.Context) error {
 }
 
 // load starts loads. Their requests are the same as in virtual time with the same seed.
-func (r *run) load(plan []sim.Load) (loads []*live.Load, err error) {
-	for _, l := range plan {
+func (r *run) load(planned []plan.Load) (loads []*live.Load, err error) {
+	for _, l := range planned {
 		r.streams++
-		requests := sim.NewRequests(l, r.seed, r.streams)
+		requests := plan.NewRequests(l, r.seed, r.streams)
 		next := func() (live.Request, bool) {
 			at, key, cost, ok := requests.Next()
 			if !ok {

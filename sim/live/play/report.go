@@ -8,6 +8,8 @@ import (
 
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/sim"
+	"github.com/quorate/quorate/sim/findings"
+	"github.com/quorate/quorate/sim/internal/plan"
 	"github.com/quorate/quorate/sim/live"
 )
 
@@ -31,7 +33,7 @@ type Report struct {
 	// Utilization is the first key's.
 	Utilization float64 `json:"utilization"`
 	// Violations are the promises that were broken: Bound, Worst or Liveness.
-	Violations []sim.Violation `json:"violations"`
+	Violations []findings.Violation `json:"violations"`
 	// Shares is how many fair shares were judged, for all regions and keys. SharesUnjudged is how
 	// many others had too few requests for that.
 	Shares         int `json:"shares_judged"`
@@ -54,9 +56,9 @@ type Report struct {
 	DecisionP99US int64   `json:"decision_p99_us"`
 	Events        []Event `json:"events"`
 
-	plan  sim.Plan // as it was played
+	plan  plan.Plan // as it was played
 	marks []mark
-	cells map[string][]sim.Cell
+	cells map[string][]findings.Cell
 }
 
 // Calm is what was requested while fair shares were measured, when nothing failed.
@@ -90,7 +92,7 @@ type Region struct {
 // Key is one key of a Report. Its Overshoot is certain, see check.Report.
 type Key struct {
 	Name string `json:"name"`
-	sim.KeyReport
+	findings.KeyReport
 	// Failed got no decision, and Dropped was never sent.
 	Failed  quota.Tokens `json:"failed_micro"`
 	Dropped quota.Tokens `json:"dropped_micro"`
@@ -124,7 +126,8 @@ func (r *run) report(partial bool, sight live.Sight) Report {
 	out := Report{
 		Plan: r.plan.Name, About: r.About, Seed: r.seed, DurationS: round(took), Rounds: int(r.conductor.rounds), Partial: partial,
 		Coordinators: r.coordinators, Store: string(r.store), TTLS: r.timing.TTL.Seconds(),
-		Violations: []sim.Violation{}, LeaderChanges: sight.Changes, Windows: r.measured, Calm: r.calm, Memory: r.memories(),
+		Violations: []findings.Violation{}, LeaderChanges: sight.Changes, Windows: r.measured,
+		Calm: r.calm, Memory: r.memories(),
 		WallClockAheadMS: float64(r.world.WallClockAhead().Microseconds()) / 1000,
 		plan:             r.plan, cells: r.series.cells,
 	}
@@ -157,7 +160,9 @@ func (r *run) report(partial bool, sight live.Sight) Report {
 		}
 		out.Shares++
 		if s.missed() {
-			out.Violations = append(out.Violations, sim.Violation{Promise: "Liveness", At: s.at, What: fmt.Sprintf("of %s %v", out.Keys[s.key].Name, s.share)})
+			out.Violations = append(out.Violations, findings.Violation{
+				Promise: "Liveness", At: s.at, What: fmt.Sprintf("of %s %v", out.Keys[s.key].Name, s.share),
+			})
 		}
 	}
 	return out
@@ -190,7 +195,7 @@ func (r *run) key(k int, t live.Tally, out *Report) Key {
 	key := Key{
 		Name: strings.Join(names, ","), Failed: t.Counts.Failed, Dropped: t.Counts.Dropped,
 		Possible: audit.Possible, Allowed: allowed, Verdict: verdict,
-		KeyReport: sim.KeyReport{
+		KeyReport: findings.KeyReport{
 			Key:     r.set.Match(one.Domain, one.Entries).Key(one.Domain, one.Entries, 0),
 			Offered: t.Counts.Offered, Admitted: t.Counts.Admitted, Denied: t.Counts.Denied, Ideal: t.Ideal,
 			WrongDenials: t.WrongDenials, Overshoot: audit.Certain,
@@ -201,7 +206,9 @@ func (r *run) key(k int, t live.Tally, out *Report) Key {
 		key.Regions[name] = c.Admitted
 	}
 	broken := func(promise, format string, args ...any) {
-		out.Violations = append(out.Violations, sim.Violation{Promise: promise, At: out.plan.Duration, What: fmt.Sprintf(format, args...)})
+		out.Violations = append(out.Violations, findings.Violation{
+			Promise: promise, At: out.plan.Duration, What: fmt.Sprintf(format, args...),
+		})
 	}
 	if verdict == Broken && allowed == 0 {
 		broken("Bound", "%v tokens more of %s than B + R*W in some window", audit.Certain, key.Name)

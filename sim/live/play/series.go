@@ -6,7 +6,8 @@ import (
 	"time"
 
 	"github.com/quorate/quorate/coordinator/quota"
-	"github.com/quorate/quorate/sim"
+	"github.com/quorate/quorate/sim/findings"
+	"github.com/quorate/quorate/sim/internal/plan"
 	"github.com/quorate/quorate/sim/live"
 )
 
@@ -20,16 +21,16 @@ type series struct {
 	watch  *live.Watch // has leases only if there is one key
 
 	mu    sync.Mutex
-	cells map[string][]sim.Cell
+	cells map[string][]findings.Cell
 	last  map[string]live.Counts
 }
 
 func newSeries(tracks []*live.Track, watch *live.Watch) *series {
-	return &series{tracks: tracks, watch: watch, cells: map[string][]sim.Cell{}, last: map[string]live.Counts{}}
+	return &series{tracks: tracks, watch: watch, cells: map[string][]findings.Cell{}, last: map[string]live.Counts{}}
 }
 
 // note adds the last second of the regions.
-func (s *series) note(regions []sim.Region) {
+func (s *series) note(regions []plan.Region) {
 	sums := map[string]live.Counts{}
 	for _, t := range s.tracks {
 		t.AddTo(sums)
@@ -39,7 +40,7 @@ func (s *series) note(regions []sim.Region) {
 	defer s.mu.Unlock()
 	for _, r := range regions {
 		now, before := sums[r.Name], s.last[r.Name]
-		s.cells[r.Name] = append(s.cells[r.Name], sim.Cell{
+		s.cells[r.Name] = append(s.cells[r.Name], findings.Cell{
 			Offered: now.Offered - before.Offered, Admitted: now.Admitted - before.Admitted, Lease: leases[r.Name].Capacity.Rate,
 		})
 	}

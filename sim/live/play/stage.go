@@ -9,7 +9,7 @@ import (
 	"github.com/quorate/quorate/coordinator"
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/coordinator/rules"
-	"github.com/quorate/quorate/sim"
+	"github.com/quorate/quorate/sim/internal/plan"
 	"github.com/quorate/quorate/sim/live"
 	"github.com/quorate/quorate/sim/netproxy"
 	"github.com/quorate/quorate/sim/scenario"
@@ -30,8 +30,8 @@ const (
 // the beginning of the load, or of the round if the scenario is repeated.
 type stage struct {
 	scenario.Scenario
-	plan   sim.Plan // its Start is 0 and it heals
-	factor float64  // of all times
+	plan   plan.Plan // its Start is 0 and it heals
+	factor float64   // of all times
 	timing quota.Timing
 	set    *rules.Set
 	limits []rules.Limit // by key
@@ -132,7 +132,7 @@ func (s *stage) scale(d time.Duration) {
 
 func (s *stage) times(m quota.Micros) quota.Micros { return quota.Micros(float64(m) * s.factor) }
 
-func (s *stage) loads(all []sim.Load) (scaled []sim.Load) {
+func (s *stage) loads(all []plan.Load) (scaled []plan.Load) {
 	for _, l := range all {
 		c := workload.Curve{Period: s.times(quota.MicrosOf(l.Curve.Period)).Duration(), Requests: l.Curve.Requests}
 		for _, p := range l.Curve.Points {

@@ -12,6 +12,7 @@ import (
 	"slices"
 
 	"github.com/quorate/quorate/sim"
+	"github.com/quorate/quorate/sim/internal/plan"
 	"github.com/quorate/quorate/sim/mutants"
 )
 
@@ -23,7 +24,7 @@ func main() {
 	with := listFlag("with", "leave out the worlds without this feature")
 	without := listFlag("without", "leave out the worlds with this feature")
 	flag.Parse()
-	isWanted := func(p *sim.Plan) bool {
+	isWanted := func(p *plan.Plan) bool {
 		has := func(feature string) bool { return slices.Contains(p.Features, feature) }
 		lacks := func(feature string) bool { return !has(feature) }
 		if slices.ContainsFunc(*with, lacks) || slices.ContainsFunc(*without, has) {
@@ -48,8 +49,8 @@ func listFlag(name, usage string) *[]string {
 	return &values
 }
 
-func run(first uint64, seeds int, isWanted func(*sim.Plan) bool) error {
-	draw := func(seed uint64) sim.Plan {
+func run(first uint64, seeds int, isWanted func(*plan.Plan) bool) error {
+	draw := func(seed uint64) plan.Plan {
 		p := sim.Draw(seed)
 		if !isWanted(&p) {
 			p.Duration, p.Heal, p.Served = 1, 0, 0 // it ends before anything happens
