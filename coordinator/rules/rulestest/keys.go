@@ -61,14 +61,15 @@ func Keys(t testing.TB, repository string) (found []Key) {
 
 var quotedWord = regexp.MustCompile(`"([a-z][a-z0-9_]*)"`)
 
-// quotedWords returns the words in quotes in the files of a package, without its tests.
+// quotedWords returns the words in quotes in the files of a package and of those directly below it, without tests.
 func quotedWords(t testing.TB, dir string) (words []string) {
 	t.Helper()
 	files, err := filepath.Glob(filepath.Join(dir, "*.go"))
 	if err != nil || len(files) == 0 {
 		t.Fatalf("found no Go files in %s: %v", dir, err)
 	}
-	for _, file := range files {
+	below, _ := filepath.Glob(filepath.Join(dir, "*", "*.go")) // the pattern is as valid as the one above
+	for _, file := range slices.Concat(files, below) {
 		if strings.HasSuffix(file, "_test.go") {
 			continue
 		}
