@@ -32,11 +32,6 @@ func (b budgets) Apply(ctx context.Context, answers []budget.Answer) error {
 	return b.do(ctx, func(ls *budget.Lines, now quota.Micros) { ls.Apply(now, answers) })
 }
 
-func (b budgets) Add(ctx context.Context, batch budget.Batch) (added bool, err error) {
-	err = b.do(ctx, func(ls *budget.Lines, now quota.Micros) { added = ls.Add(now, batch) })
-	return added, err
-}
-
 func (b budgets) Flush(ctx context.Context, flushes []budget.Flush) (positions []uint64, err error) {
 	err = b.do(ctx, func(ls *budget.Lines, now quota.Micros) { positions = ls.Flush(now, flushes) })
 	return positions, err

@@ -27,8 +27,12 @@ func TestBudgetsStopAndEmptyWithTheStore(t *testing.T) {
 		t.Fatal(err)
 	}
 	wantRoom("with a table", true, 7)
-	if added, err := lines.Add(ctx, budget.Batch{Shard: shard, ID: 3, Entries: []budget.Entry{{Key: asks[0].Key, Net: 2}}}); err != nil || !added {
-		t.Fatalf("add: have %v, %v", added, err)
+	flush := budget.Flush{
+		Ticket: budget.Ticket{Series: 1, Number: 1}, Shard: shard, Position: 2,
+		Entries: []budget.Entry{{Key: asks[0].Key, Net: 2}},
+	}
+	if positions, err := lines.Flush(ctx, []budget.Flush{flush}); err != nil || !flush.IsAddedAt(positions[0]) {
+		t.Fatalf("flush: have %v, %v", positions, err)
 	}
 	s.Stop(true)
 	if _, reached, err := lines.Seal(ctx, budget.All, 0, 4); !errors.Is(err, enforce.ErrStoreDown) || reached != 0 {

@@ -2,7 +2,6 @@ package memory
 
 import (
 	"context"
-	"math/rand/v2"
 
 	"github.com/quorate/quorate/coordinator/budget"
 	"github.com/quorate/quorate/coordinator/quota"
@@ -33,7 +32,7 @@ func (s *Store) CarryOver(ctx context.Context, _ string, budgetOf func(quota.Key
 func (s *Store) carry(now quota.Micros, b *bucket.Store, budgetOf func(quota.Key) (budget.Entry, bucket.Standing)) (done bool) {
 	var ready [budget.Shards]bool
 	for shard := range ready {
-		ready[shard] = s.lines.Add(now, budget.Batch{Shard: shard, ID: rand.Uint64()})
+		ready[shard] = s.lines.Add(now, shard, nil)
 	}
 	var entries [budget.Shards][]budget.Entry
 	var e budget.Entry
@@ -50,7 +49,7 @@ func (s *Store) carry(now quota.Micros, b *bucket.Store, budgetOf func(quota.Key
 		return ready[shard]
 	})
 	for shard := range entries {
-		s.lines.Add(now, budget.Batch{Shard: shard, ID: rand.Uint64(), Entries: entries[shard]})
+		s.lines.Add(now, shard, entries[shard])
 	}
 	return done
 }

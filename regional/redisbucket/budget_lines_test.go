@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"reflect"
+	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -153,8 +154,21 @@ func TestLargeBatchesAndAnswers(t *testing.T) {
 		}
 		return batches[0].Entries
 	}
-	if ok, err := lines.Add(t.Context(), added); !ok || err != nil {
-		t.Fatal(ok, err)
+	ticket := budget.Ticket{Series: 1}
+	flush := func(entries []budget.Entry) {
+		t.Helper()
+		ticket.Number++
+		f := budget.Flush{Ticket: ticket, Shard: shard, Entries: entries}
+		for range 2 { // the first call finds the line's position
+			positions, err := lines.Flush(t.Context(), []budget.Flush{f})
+			if err != nil || positions[0] == 0 {
+				t.Fatal(positions, err)
+			}
+			f.Position = positions[0]
+		}
+	}
+	for part := range slices.Chunk(added.Entries, 500) {
+		flush(part)
 	}
 	if have := round(10, answer); !reflect.DeepEqual(have, added.Entries) {
 		t.Errorf("the batch has %d entries, or other ones", len(have))
@@ -165,10 +179,7 @@ func TestLargeBatchesAndAnswers(t *testing.T) {
 	if round(11, ending); headroomOf(t, lines, "a#15999") != 10 {
 		t.Error("the last exception has not ended")
 	}
-	full := budget.Batch{Shard: shard, ID: 2, Entries: []budget.Entry{{Key: quota.Key("a#" + strings.Repeat("x", 64*(budget.MaxOpenKnown-1)-2)), Net: 1}}}
-	if _, err := lines.Add(t.Context(), full); err != nil {
-		t.Fatal(err)
-	}
+	flush([]budget.Entry{{Key: quota.Key("a#" + strings.Repeat("x", 64*(budget.MaxOpenKnown-1)-2)), Net: 1}})
 	if last, over := mustTake(t, lines, spend("a#1", 1))[0], mustTake(t, lines, spend("a#2", 1))[0]; !last.Fits || !over.Crowded {
 		t.Errorf("the last place for a known key: %+v, and one more: %+v", last, over)
 	}
@@ -291,8 +302,9 @@ func TestLinesRefuseANewerLayout(t *testing.T) {
 	do(t, s, "HSET", s.names().state, "layout", "4")
 	_, takeErr := lines.Take(ctx, []budget.Ask{spend("a#day", 1)})
 	_, reached, sealErr := lines.Seal(ctx, budget.All, budget.All, 1)
-	_, addErr := lines.Add(ctx, budget.Batch{ID: 1})
-	for op, err := range map[string]error{"take": takeErr, "seal": sealErr, "add": addErr, "apply": lines.Apply(ctx, []budget.Answer{{To: 1}})} {
+	_, flushErr := lines.Flush(ctx, []budget.Flush{{Ticket: budget.Ticket{Series: 1, Number: 1}, Position: 1}})
+	applyErr := lines.Apply(ctx, []budget.Answer{{To: 1}})
+	for op, err := range map[string]error{"take": takeErr, "seal": sealErr, "flush": flushErr, "apply": applyErr} {
 		if !errors.Is(err, bucket.UnknownLayout("4")) || !errors.Is(err, enforce.ErrStoreDown) || reached != 0 {
 			t.Errorf("%s: have %v", op, err)
 		}

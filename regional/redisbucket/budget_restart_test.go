@@ -57,17 +57,15 @@ func TestLinesOnAPromotedClusterNodeWaitForAnAnswer(t *testing.T) {
 			return res.Admitted, err
 		}
 	}
-	var batchID uint64
-	add := func(s *Store) (bool, error) {
-		batchID++
-		charge := spend(key, 1)
-		batch := budget.Batch{Shard: budget.ShardOf(key), ID: batchID, Entries: []budget.Entry{charge.Entry(-1)}}
-		return s.budgets.Add(t.Context(), batch)
+	flush := func(s *Store) (bool, error) {
+		f := budget.Flush{Ticket: budget.Ticket{Series: 1, Number: 1}, Shard: budget.ShardOf(key)}
+		positions, err := s.budgets.Flush(t.Context(), []budget.Flush{f})
+		return err == nil && positions[0] != 0, err
 	}
 	calls := map[string]func(*Store) (accepted bool, err error){
-		"a check":                   take(spend(key, 1)),
-		"a plain check":             take(strictCheck(key, 1)),
-		"a refund without a ticket": add,
+		"a check":       take(spend(key, 1)),
+		"a plain check": take(strictCheck(key, 1)),
+		"a flush":       flush,
 	}
 	stores := map[string]*Store{}
 	for name, call := range calls {

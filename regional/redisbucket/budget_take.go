@@ -1,12 +1,11 @@
 package redisbucket
 
 import (
-	"cmp"
 	"context"
 	"errors"
-	"math/rand/v2"
 
 	"github.com/quorate/quorate/coordinator/budget"
+	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/regional/enforce"
 )
 
@@ -33,12 +32,11 @@ func (b *budgetStore) refund(ctx context.Context, s budget.Stray) error {
 	if err != nil {
 		return err
 	}
-	for i, tokens := range net { // they can be in different lines
-		e := s.Asks[i].Entry(-tokens)
-		refund := budget.Batch{Shard: budget.ShardOf(e.Key), ID: cmp.Or(rand.Uint64(), 1), Entries: []budget.Entry{e}}
-		if _, err := b.Add(ctx, refund); err != nil {
-			return err
-		}
+	var refunds []budget.Ask
+	for i, tokens := range net {
+		a := &s.Asks[i]
+		refunds = append(refunds, budget.Ask{Key: a.Key, Class: a.Class, Cost: -tokens, Most: quota.MaxTokens, Made: a.Made})
 	}
-	return nil
+	_, err = b.s.Take(ctx, enforce.Take{Budgets: refunds, Patient: true})
+	return err
 }

@@ -86,7 +86,6 @@
 //	                        A customer's terms follow as " own limit burst balance anchor", and " start end"
 //	                        if their period is not the rule's; then it lives for years. A key with logged
 //	                        charges has a running total here instead: see budget_total.lua
-//	<line>:added:<id>       string with a lifetime: when Add has added this batch
 //	<prefix>call:<id>:...   string with a lifetime: the receipt of a call that has charged budgets,
 //	                        see abandoned_call.go
 //	<prefix>carry-over      exists while records of leases hold usage of budgets, in a cluster in each

@@ -1,5 +1,5 @@
--- Shared functions of the scripts that add already incurred usage to a line: budget_add.lua, budget_flush.lua and
--- budget_move.lua. These check no allowance, so they read less of the line than a take does.
+-- Shared functions of the scripts that add already incurred usage to a line: budget_flush.lua and budget_move.lua.
+-- These check no allowance, so they read less of the line than a take does.
 --
 -- Amounts are micro-tokens, and times microseconds. Names from prepended files: prelude.lua (call), budget_line.lua
 -- (entryHashes, id, amount), budget_total.lua (totalIn) and budget_entry.lua (entryOf, adoptLogged, charge).

@@ -64,14 +64,12 @@ func (s *Store) LoseCopy(t budget.Ticket) {
 	}
 }
 
-// resume assigns a new ID to sealed charges that the store rejected, and reports whether there were any.
-func (l *line) resume(id uint64) bool {
-	if !l.refused {
-		return false
+// resume assigns a new ID to sealed charges that the store rejected, if there are any.
+func (l *line) resume(id uint64) {
+	if l.refused {
+		l.refused = false
+		l.sealedID = id
 	}
-	l.refused = false
-	l.sealedID = id
-	return true
 }
 
 // recovered returns the charges that a booking recovers from parked copies.

@@ -203,32 +203,10 @@ func (r *rounds) orphanStrays(e exitTolerances) {
 // waived implements ClerkConfig.Waived.
 func (r *rounds) waived(int) { r.hasWaived = true }
 
-// unconfirmed is a batch that the store has not acknowledged, with the time of the first attempt.
-type unconfirmed struct {
-	budget.Batch
-	since quota.Micros
-}
-
-// noteAdding records a call of Add. A batch may be replaced only tolerance.DeliverFor after its first attempt.
-func (r *rounds) noteAdding(b budget.Batch) {
-	sent, isOpen := r.adding[b.Shard]
-	if sent.ID == b.ID {
-		return
-	}
-	if isOpen && r.now()-sent.since >= tolerance.DeliverFor {
-		r.a.region.w.count("budgets waived after an outage")
-		r.a.region.lines.seen.GaveUp(r.a.name, &b)
-	}
-	r.adding[b.Shard] = unconfirmed{b, r.began}
-}
-
 // noteHanding records the batches that go to the leader instead of the store.
 func (r *rounds) noteHanding(handed []budget.Batch) {
 	r.a.region.lines.seen.Handing(r.a.name, handed)
 	for _, b := range handed {
 		r.a.region.w.observer.Bypassed(r.a.region.name, b.Entries...)
-		if r.adding[b.Shard].ID == b.ID {
-			delete(r.adding, b.Shard)
-		}
 	}
 }

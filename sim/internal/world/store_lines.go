@@ -152,34 +152,6 @@ func (p linesPort) Apply(ctx context.Context, answers []budget.Answer) error {
 	return err
 }
 
-func (p linesPort) Add(ctx context.Context, b budget.Batch) (bool, error) {
-	l := p.a.region.lines
-	w := p.a.region.w
-	adding := p.a.rounds.adding
-	p.a.rounds.noteAdding(b)
-	executed := l.seen.Adding(p.a.name, &b)
-	var added bool
-	if _, err := p.call(ctx, longStoreTimeout, func() {
-		added = l.store.Add(l.time(), b)
-		if added {
-			w.count("budgets charged after an outage")
-			w.observer.Flushed(l.r.name, b.Entries)
-			for _, e := range b.Entries {
-				l.noteDelivery(e)
-			}
-		}
-		if twice := executed(l.time(), added); twice {
-			w.count("budgets charged again after an outage")
-		}
-	}); err != nil {
-		return false, err
-	}
-	if added {
-		delete(adding, b.Shard)
-	}
-	return added, nil
-}
-
 // The log of sweeps survives the loss of the lines, as in a Redis Cluster that loses another node than the log's. That
 // is the harder case, because a lost log grants the next sweep at once.
 

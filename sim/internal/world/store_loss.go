@@ -160,13 +160,6 @@ func (l *lines) noteCharge(by *rounds, a *budget.Ask, amount quota.Tokens) {
 	}
 }
 
-// noteDelivery records an entry added by Store.Add.
-func (l *lines) noteDelivery(e budget.Entry) {
-	if l.loss.unsound.Has(budget.ShardOf(e.Key)) {
-		l.loseEntry(e, l.causeOfLostRefund(e.Key))
-	}
-}
-
 // revive excuses the entries of a promoted replica that the books may still accept. Its other lines are behind the
 // books, so nothing in them may be booked again.
 func (l *lines) revive(replica *budget.Lines) {
