@@ -60,7 +60,7 @@ func newRecorder() *recorder {
 	}
 	r.Handler = Handler(Config{
 		Decide: decide, Region: "north", TrustQuery: func(*http.Request) bool { return r.trusted },
-		EscapedSource: log("escaped_source"), UnknownSource: log("unknown_source"), InvalidHeader: log("invalid_header"),
+		EscapedSource: log("escaped_source"),
 		Wait: func(ctx context.Context, req enforce.Request, most time.Duration) (enforce.Decision, error) {
 			r.wait = most
 			return decide(ctx, req)

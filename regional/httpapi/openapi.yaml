@@ -221,7 +221,7 @@ components:
     Delay: {description: "How long the caller must delay a shaped request, in milliseconds.", schema: *count}
     Explain: {description: "The outcome of each descriptor, if the request asks for it.", schema: *string}
     Unmatched: {description: "The indexes of the descriptors that match no rule, like `0, 2`.", schema: *string}
-    Warning: {description: "A likely mistake in the query: escaped_source or unknown_source and the key, or invalid_header and its name.", schema: *string}
+    Warning: {description: "A likely mistake in the query: escaped_source and the key.", schema: *string}
 
   responses:
     Denied:

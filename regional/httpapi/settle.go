@@ -43,7 +43,7 @@ func (cfg *Config) settle(w http.ResponseWriter, r *http.Request) {
 		fail(w, err)
 		return
 	}
-	cfg.warn(w, s.Domain, s.mistakes)
+	cfg.warnOfEscapedSource(w, s.Domain, s.escapedKey)
 	// The cost is spent, also if the client does not wait for the answer.
 	ctx := context.WithoutCancel(r.Context())
 	if deadline, ok := r.Context().Deadline(); ok {

@@ -20,8 +20,8 @@ const (
 // settlement is what a request to /v1/settle asks for.
 type settlement struct {
 	enforce.Request
-	id       string // the same for all that count once together, empty if it counts each time
-	mistakes mistakes
+	id         string // the same for all that count once together, empty if it counts each time
+	escapedKey string // of the sources
 }
 
 // readSettlement reads a request from its URL, from a form or from JSON.
@@ -114,7 +114,7 @@ func (cfg *Config) parseSettleQuery(raw string, from *sources) (s settlement, er
 	values, _ := url.ParseQuery(raw) // parseSettle says what is wrong
 	if !values.Has("reservation") || values.Has("domain") {
 		s.Request, err = parseSettle(raw, from)
-		s.mistakes = from.mistakes
+		s.escapedKey = from.escapedKey
 		return s, err
 	}
 	actual, err := strconv.ParseUint(values.Get("actual"), 10, 64)

@@ -128,18 +128,6 @@ func TestAFallbackCountsInPlaceOfAMissingValue(t *testing.T) {
 	}
 }
 
-func TestAMisspeltFallbackGetsAWarning(t *testing.T) {
-	for query, warns := range map[string]bool{
-		"user=header:X-User,or:ip=1": true, "user=header:X-User|ip=1": true, "user=header:X-User,else:ip=1": false,
-	} {
-		r := ask(handler(admitted, nil), "GET", "/v1/check?domain=api&"+query, "")
-		r.Body.Close()
-		if have := r.Header.Get(warning); r.StatusCode != 200 || strings.HasPrefix(have, "invalid_header") != warns {
-			t.Errorf("%s: have %d with the warning %q", query, r.StatusCode, have)
-		}
-	}
-}
-
 // A client whose text reaches the query unescaped cannot choose its own limit or cost.
 func TestHitsAndOverrideNeedPermission(t *testing.T) {
 	ask := gateway(t)

@@ -7,7 +7,7 @@ import (
 )
 
 // A mistaken source is in every request of its gateway, and some values that look like one are intended, like
-// user=client:42. So each mistake is logged once an hour, and cannot keep another one out of the log meanwhile.
+// user=client%3A42. So each mistake is logged once an hour, and cannot keep another one out of the log meanwhile.
 const (
 	sourceLogEvery = time.Hour
 	// maxSourceLines bounds the lines and the memory for that hour, because callers choose domains and keys.
@@ -15,7 +15,7 @@ const (
 )
 
 // sourceMistake is one line of the log.
-type sourceMistake struct{ message, domain, key string }
+type sourceMistake struct{ domain, key string }
 
 // sourceLog remembers the mistakes that were logged since a time.
 type sourceLog struct {
@@ -39,27 +39,12 @@ func (l *sourceLog) isDue(now time.Time, m sourceMistake) bool {
 	return true
 }
 
-func (o *Observer) logSource(domain, key, message string) {
-	m := sourceMistake{message: message, domain: fmt.Sprintf("%.128s", domain), key: fmt.Sprintf("%.128s", key)}
-	if o.sources.isDue(time.Now(), m) {
-		o.log.Warn(message, "domain", m.domain, "key", m.key)
-	}
-}
-
 // EscapedSource logs that a query has a source as plain text, but not each time.
 func (o *Observer) EscapedSource(domain, key string) {
-	o.logSource(domain, key, "a query has a value like header%3AX-User: the escaped colon makes it a literal, "+
-		"so all such requests share one bucket; leave the colon unescaped, or POST the value itself as JSON")
-}
-
-// UnknownSource logs that a query has a value which only resembles a source, but not each time.
-func (o *Observer) UnknownSource(domain, key string) {
-	o.logSource(domain, key, "a query has a value like client:IP or query:api_key, which is not a source but a literal, "+
-		"so all such requests share one bucket; see docs/reference/gateways.md#plain-http")
-}
-
-// InvalidHeader logs that a query names a header field which no request can have, but not each time.
-func (o *Observer) InvalidHeader(domain, key string) {
-	o.logSource(domain, key, "a query has an invalid name after header:, so all such requests share one bucket; "+
-		"write a fallback like header:X-User,else:remote_address=client:ip")
+	m := sourceMistake{domain: fmt.Sprintf("%.128s", domain), key: fmt.Sprintf("%.128s", key)}
+	if o.sources.isDue(time.Now(), m) {
+		o.log.Warn("a query has a value like header%3AX-User: the escaped colon makes it a literal, "+
+			"so all such requests share one bucket; leave the colon unescaped, or POST the value itself as JSON",
+			"domain", m.domain, "key", m.key)
+	}
 }
