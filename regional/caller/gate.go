@@ -165,6 +165,7 @@ func (g *Gate[T]) request(call T) (enforce.Request, error) {
 			req.Descriptors = append(req.Descriptors, d)
 		}
 	}
+	req.DropDuplicates()
 	return req, nil
 }
 

@@ -175,3 +175,21 @@ func TestWaitHasItsOwnDecision(t *testing.T) {
 		t.Errorf("have %d, a wait of %v, %q", r.StatusCode, most, body)
 	}
 }
+
+func TestAQueryChargesEqualDescriptorsOnce(t *testing.T) {
+	for query, want := range map[string]int{
+		"user=header:X-User,else:ip=7&descriptor=ip%3D7":     1,
+		"a=1&b=2&descriptor=b%3D2%26a%3D1":                   1,
+		"descriptor=a%3D1&descriptor=b%3D1&descriptor=a%3D1": 2,
+		"a=1&b=2&descriptor=a%3D1":                           2,
+		"a=1&a=1&a=2&descriptor=a%3D1%26a%3D2%26a%3D2":       2,
+	} {
+		for _, target := range queryTargets {
+			r := newRecorder()
+			w := post(r, target+query, "")
+			if have := len(r.last.Descriptors); w.Code != 200 || have != want {
+				t.Errorf("%s: have %d with %d descriptors, want %d", target+query, w.Code, have, want)
+			}
+		}
+	}
+}

@@ -97,3 +97,18 @@ func TestElseNeedsAKeyAfterIt(t *testing.T) {
 		t.Errorf("have %v", err)
 	}
 }
+
+func TestTheMiddlewareChargesEqualDescriptorsOnce(t *testing.T) {
+	ip := ClientIP("ip", addresses(t), caller.Refuse)
+	have := 0
+	decide := func(_ context.Context, r enforce.Request) (enforce.Decision, error) {
+		have = len(r.Descriptors)
+		return enforce.Decision{}, nil
+	}
+	keys := [][]Key{{Header("user", "X-User", caller.Else), ip}, {ip}}
+	r := httptest.NewRequest(http.MethodGet, "/", nil)
+	middleware(t, Config{Decide: decide, Descriptors: keys}).ServeHTTP(httptest.NewRecorder(), r)
+	if have != 1 {
+		t.Errorf("an anonymous request has %d descriptors, want 1", have)
+	}
+}
