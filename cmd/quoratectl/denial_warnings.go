@@ -32,8 +32,11 @@ type changedLimits struct {
 // limitsChangedBy returns what `limits set` or `limits reset` has changed.
 func limitsChangedBy(key *quoratev1.KeyName, a *quoratev1.LimitChange, isReset bool) changedLimits {
 	name := cmp.Or(key.GetLimitName(), a.GetLimit().GetLimitName())
-	isWholeRule := name == "" || isReset && key.GetLimitName() == ""
-	return changedLimits{rates: isWholeRule, budgets: isWholeRule, name: name}
+	if isReset && key.GetLimitName() == "" {
+		keepsBudgets := slices.ContainsFunc(a.GetNotes(), isKeptBudget)
+		return changedLimits{rates: true, budgets: !keepsBudgets}
+	}
+	return changedLimits{rates: name == "", budgets: name == "", name: name}
 }
 
 // limitsChangedByRow returns what `customers set` has changed.

@@ -202,8 +202,9 @@ func (t *tool) limitsReset() *cobra.Command {
 	c := &cobra.Command{
 		Use: "reset {--domain DOMAIN key=value...|--rule RULE}", Short: "Reset a customer's usage, or a whole rate limit",
 		Long: "Resets one customer's usage, so that their next request finds a full bucket. It resets and lists\n" +
-			"all limits of the rule, or only the one named by --limit. The reset of a budget cannot be\n" +
-			"undone, and exports still include what was charged.\n\n" +
+			"the rule's rate limits, or only the limit named by --limit. A budget is reset only if --limit\n" +
+			"names it, or the rule has no rate limit. That cannot be undone, and exports still include what\n" +
+			"was charged. The budget of a request's override is named by its unit, like --limit month.\n\n" +
 			"With --rule, it gives every key of that rule's rate limits one more burst, for example after a\n" +
 			"limit was lowered by mistake. This cannot be undone, and does not apply to budgets or to the\n" +
 			"overrides of requests. With mTLS, it requires the operator role.\n" +
@@ -273,6 +274,9 @@ func printNotes(c *cobra.Command, notes []string) {
 
 // isWarning reports whether one of the leader's notes is about a value that no request has.
 func isWarning(note string) bool { return strings.HasPrefix(note, "warning: ") }
+
+// isKeptBudget reports whether one of the leader's notes names a budget that a reset has left alone.
+func isKeptBudget(note string) bool { return strings.HasPrefix(note, "the budget of ") }
 
 // limitRequest is a request that changes the limit of a key.
 type limitRequest interface{ GetKey() *quoratev1.KeyName }

@@ -58,7 +58,8 @@ func (a adminService) setLimit(ctx context.Context, key *quoratev1.KeyName, req 
 	}))
 }
 
-// ResetLimit implements quoratev1.AdminServer. Without the name of a limit it resets all limits of the rule.
+// ResetLimit implements quoratev1.AdminServer. Without the name of a limit it resets the rule's rate limits, or its
+// budgets if it has no rate limit. Forgiving a budget cannot be undone, so it is never a side effect.
 func (a adminService) ResetLimit(ctx context.Context, req *quoratev1.ResetLimitRequest) (*quoratev1.LimitChange, error) {
 	return a.eachReading(ctx, req.GetKey(), func(key *quoratev1.KeyName) (*quoratev1.LimitChange, error) {
 		return a.resetLimit(ctx, &quoratev1.ResetLimitRequest{Key: key, Reason: req.GetReason()})
@@ -67,26 +68,26 @@ func (a adminService) ResetLimit(ctx context.Context, req *quoratev1.ResetLimitR
 
 func (a adminService) resetLimit(ctx context.Context, req *quoratev1.ResetLimitRequest) (resp *quoratev1.LimitChange, err error) {
 	var budgets budgetReset
-	var names []string
+	var names, notes []string
+	var hasBooks bool
 	if err := a.read(ctx, func(v View) {
+		hasBooks = v.Ledger.Books() != nil
 		budgets = findBudgetReset(v.Ledger, req.GetKey())
 		names = resetNames(v.Ledger, req.GetKey(), budgets)
+		notes = keptBudgetNotes(v.Ledger, req.GetKey(), budgets)
 	}); err != nil {
 		return nil, err
 	}
-	if budgets.whole {
+	if len(budgets.keys) > 0 {
 		resp, err = a.forgive(ctx, budgets, req.GetReason())
 	} else {
-		both := len(budgets.keys) > 0
-		resp, err = a.resetRates(ctx, req, both) // first, because there may be no place for it
-		if err == nil && both {
-			_, err = a.forgive(ctx, budgets, req.GetReason())
-		}
+		resp, err = a.resetRates(ctx, req, hasBooks)
 	}
 	if err != nil {
 		return nil, err
 	}
 	resp.ResetLimits = names
+	resp.Notes = notes
 	return resp, nil
 }
 

@@ -157,7 +157,8 @@ func TestAResetForgivesBudgetsAndTakesNoPlaceForThem(t *testing.T) {
 		reset  []quota.Key
 		slots  int
 	}{
-		{"all limits of the rule", shopKey("", "user=bob"), []quota.Key{daily, override, monthlyOverride}, 1},
+		{"only the rate limits of a rule that has both", shopKey("", "user=bob"), nil, 1},
+		{"an override by its unit", shopKey("month", "user=bob"), []quota.Key{monthlyOverride}, 0},
 		{"one budget", shopKey("d", "user=bob"), []quota.Key{daily, override}, 0},
 		{"one rate", shopKey("s", "user=bob"), nil, 1},
 		{"a counter", shopKey("", "user=bob", "plan=free"), []quota.Key{counter}, 0},

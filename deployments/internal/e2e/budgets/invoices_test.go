@@ -241,7 +241,8 @@ func repeatedChanges(f firm) {
 	if r := f.charged("acme", 0)[0]; r.Limit != 100000 {
 		f.t.Errorf("before their first request, the export has %+v", r)
 	}
-	f.run("limits reset plan=pro org=acme", "reset: fast, 600 per minute", "reset: year, 100000 per year")
+	f.run("limits reset plan=pro org=acme", "reset: fast, 600 per minute")
+	f.run("limits reset plan=pro org=acme --limit year", "reset: year, 100000 per year")
 }
 
 func restoredPeriods(f firm) {
