@@ -45,7 +45,7 @@ admin_addr: 127.0.0.1:6070
 # Proxies in front of the gateways that call /v1/check, so that client:ip skips their IP addresses.
 # trusted_proxies: [10.0.0.0/8]
 
-# client:ip groups IPv6 addresses by this prefix, because a client can use any address in its network.
+# client:ip and remote_address group IPv6 addresses by this prefix, because a client can use any address in its network.
 # ipv6_prefix_length: 64
 
 # How long a shutdown keeps serving while /readyz fails. A load balancer that polls

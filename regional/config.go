@@ -92,7 +92,7 @@ type Config struct {
 	// TrustedProxies are the proxies before the gateways that ask /v1/check, as addresses or networks.
 	// The value client:ip is the last address of X-Forwarded-For that is none of them.
 	TrustedProxies []string
-	// IPv6Bits is how many bits of an IPv6 address client:ip counts. Default 64.
+	// IPv6Bits is how many bits of an IPv6 address count in client:ip and remote_address. Default 64.
 	IPv6Bits int
 	// Headers are added to RLS replies. /v1/check always has the full set and uses only Epoch.
 	Headers headers.Style

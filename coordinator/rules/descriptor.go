@@ -97,6 +97,7 @@ func (b *builder) descriptor(item field, domain string, parent *node, depth int)
 	if nested := fields.Get("descriptors"); b.admit(n) && nested.Exists() {
 		b.descriptors(nested, domain, n, depth+1)
 	}
+	n.asEnvoyproxy = n.hasOnlyEnvoyproxy(rule.dialect)
 }
 
 // emptyValueHint explains why a descriptor with an empty value is a duplicate of one without a value.

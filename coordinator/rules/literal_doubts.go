@@ -34,7 +34,11 @@ func (n *node) literalWarning() string {
 	if n.ranged || n.value == "" {
 		return ""
 	}
-	if network, ok := normal.ParseNetwork(n.value); ok && n.key == "remote_address" && !network.IsSingleIP() {
+	network, isNetwork := normal.ParseNetwork(n.value)
+	if isNetwork && n.key == remoteAddressKey && !n.asEnvoyproxy { // it matches in any spelling
+		return ""
+	}
+	if isNetwork && n.key == remoteAddressKey && !network.IsSingleIP() {
 		return fmt.Sprintf("Envoy sends single addresses as `remote_address`, and none equals %s; use `range: %s`, "+
 			"with `share_threshold: true` if they all share one count", quoted(n.value), network)
 	}
@@ -58,7 +62,7 @@ func (n *node) literalWarning() string {
 }
 
 // isFromEnvoy reports whether Envoy sends the client's address under this key.
-func isFromEnvoy(key string) bool { return key == "remote_address" || key == maskedAddressKey }
+func isFromEnvoy(key string) bool { return key == remoteAddressKey || key == maskedAddressKey }
 
 const (
 	expandAdvice = "replace it with its value, or expand it first, for example with envsubst"

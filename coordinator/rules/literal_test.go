@@ -39,7 +39,6 @@ func TestAValueThatMatchesNothingGetsAWarning(t *testing.T) {
 		`ip=10.0.0.1 10.0.0.2`:              `"10.0.0.1", "10.0.0.2"`,
 		`ip=10.0.0.4-10.0.0.8`:              "one descriptor for each `range`: \"10.0.0.4/30\", \"10.0.0.8/32\"",
 		`ip=10.0.0.0/255.255.0.0`:           "`range: \"10.0.0.0/16\"`",
-		`remote_address=10.0.0.0/8`:         "`range: 10.0.0.0/8`",
 		`status=500-599`:                    `"5*"`,
 		`tenant=${TENANT:-x}`:               "envsubst",
 		`tenant=eu-$TENANT`:                 "envsubst",
@@ -48,7 +47,6 @@ func TestAValueThatMatchesNothingGetsAWarning(t *testing.T) {
 		`plan=!free`:                        "a negation",
 		"plan=free\u200b":                   "`value: \"free\"`",
 		`plan= `:                            "replace it with the value that requests send",
-		`remote_address=2001:DB8::5`:        "`value: \"2001:db8::5\"`",
 		`plan=free `:                        "`value: \"free\"`",
 	} {
 		key, value, _ := strings.Cut(entry, "=")
@@ -67,7 +65,8 @@ func TestOrdinaryValuesGetNoWarning(t *testing.T) {
 		"user=auth0|17ab", "user=a+b@shop.test",
 		`user=CORP\dave`, "org=Lee, Inc.", "org=Smith & Sons (UK)", "subject=CN=a,O=b", "month=2026-01", "region=eu-west-1",
 		"agent=Mozilla/5.0 (X11; Linux) (KHTML, like Gecko)", "id=123e4567-e89b-12d3-a456-426614174000", "token=YWI=",
-		"route=GET /orders", "method=/shop.Orders/List", "price=$5",
+		"route=GET /orders", "method=/shop.Orders/List", "price=$5", "remote_address=10.0.0.0/8",
+		"remote_address=2001:DB8::5",
 	} {
 		key, value, _ := strings.Cut(entry, "=")
 		if have := parseDescriptors(t, fmt.Sprintf("- {key: %q, value: %q}", key, value)).Doubts(); len(have) > 0 {

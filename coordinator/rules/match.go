@@ -26,6 +26,8 @@ type Set struct {
 	strict map[string]*Rule
 	// caseless has the keys with ignore_case by domain. It is nil if there are none.
 	caseless map[string]caselessKeys
+	// These say that some node has the flag of the same name.
+	hasPaths, hasCapitals, hasNetworks bool
 }
 
 // node is one descriptor of a document, or the domain itself (the root). The tree has the
@@ -46,6 +48,11 @@ type node struct {
 	caseless, asksCaseless bool
 	// ranged says that value is the pattern of a `range`, and hasRanges that some child has one.
 	ranged, hasRanges bool
+	// hasPaths says that some child matches paths in any case, and hasCapitals that such a child is not in lowercase
+	// ASCII. hasNetworks says that some `remote_address` child has a network or an IPv6 address as its value.
+	hasPaths, hasCapitals, hasNetworks bool
+	// asEnvoyproxy says that the descriptor and all below it have the dialect envoyproxy, so values count as sent.
+	asEnvoyproxy bool
 	// Only roots have hides, unmatched and comparison. hides has the keys whose values are hidden
 	// anywhere in the domain. unmatched is the rule for overrides if no other rule matches.
 	hides      map[string]bool

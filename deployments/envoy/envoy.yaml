@@ -97,9 +97,7 @@ static_resources:
                                         string_match: {exact: ""}
                                         treat_missing_header_as_empty: true
                                 - remote_address: {}
-                            # The cap for all requests of an address. An IPv6 client has many addresses. To count its
-                            # network, take {masked_remote_address: {v6_prefix_mask_len: 64}} here and above, and
-                            # masked_remote_address in the rules.
+                            # The cap for all requests of an address. The agent counts an IPv6 /64 as one address.
                             - actions: [{remote_address: {}}]
                           # How long Envoy waits for the agent. The first requests of a user may wait for the
                           # coordinators, all others take a few milliseconds. The default of 20 ms is too short.

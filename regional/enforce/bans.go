@@ -35,7 +35,8 @@ func (t *task) isOffence(it *item) bool {
 func (t *task) banKey(c *count) (k quota.Key, ok bool) {
 	for i, d := range t.plan.descriptors {
 		if d.claim >= 0 && &t.counts[d.claim] == c {
-			return t.snap.Set.BanKey(t.req.Domain, t.req.Descriptors[i].Entries)
+			set, sent := t.snap.Set, &t.req.Descriptors[i]
+			return set.BanKey(t.req.Domain, set.Offender(t.req.Domain, sent.Entries, sent.Sources, t.e.cfg.IPv6Bits))
 		}
 	}
 	return "", false

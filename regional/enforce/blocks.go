@@ -19,13 +19,13 @@ func denyBlocked(e *Enforcer, s *snapshot, req *Request, into *Decision) bool {
 	if blocks == nil || req.Settle {
 		return false
 	}
-	blocked := func(d Descriptor) bool { _, is := blockStatus(e, blocks, s.Set, req.Domain, &d); return is }
+	blocked := func(d Descriptor) bool { _, is := blockStatus(e, blocks, s.Set, req, &d); return is }
 	if !slices.ContainsFunc(req.Descriptors, blocked) {
 		return false
 	}
 	d := Decision{Statuses: into.Statuses[:0]}
 	for i := range req.Descriptors {
-		status, is := blockStatus(e, blocks, s.Set, req.Domain, &req.Descriptors[i])
+		status, is := blockStatus(e, blocks, s.Set, req, &req.Descriptors[i])
 		if !is {
 			entries := s.Set.Folded(req.Domain, req.Descriptors[i].Entries)
 			status = Status{Rule: s.Set.Match(req.Domain, entries), Reason: NotAsked}
@@ -43,7 +43,7 @@ func denyBlocked(e *Enforcer, s *snapshot, req *Request, into *Decision) bool {
 }
 
 // blockStatus returns the status of a descriptor if it is blocked. If several blocks deny it, the one that ends last counts.
-func blockStatus(e *Enforcer, blocks *rules.Blocks, set *rules.Set, domain string, d *Descriptor) (s Status, is bool) {
+func blockStatus(e *Enforcer, blocks *rules.Blocks, set *rules.Set, req *Request, d *Descriptor) (s Status, is bool) {
 	if d.Refund {
 		return s, false
 	}
@@ -56,12 +56,12 @@ func blockStatus(e *Enforcer, blocks *rules.Blocks, set *rules.Set, domain strin
 	if d.DryRun != nil {
 		blocks.EachOfDryRun(set, d.DryRun, note)
 	} else {
-		blocks.EachUnder(set, domain, d.Entries, note)
+		e.eachBlock(blocks, set, req, d, note)
 	}
 	if !s.Never && s.Retry == 0 {
 		return s, false
 	}
-	s.Over, s.Reason, s.Rule = true, Blocked, blocks.Rule(domain)
+	s.Over, s.Reason, s.Rule = true, Blocked, blocks.Rule(req.Domain)
 	if s.Limit = &s.Rule.Limits[0]; s.Never {
 		s.Retry = maxWait(s.Limit)
 	}
@@ -69,11 +69,29 @@ func blockStatus(e *Enforcer, blocks *rules.Blocks, set *rules.Set, domain strin
 	return s, true
 }
 
+// eachBlock calls found for the blocks of a descriptor, as it was sent and as it is counted, until that returns false.
+func (e *Enforcer) eachBlock(
+	blocks *rules.Blocks, set *rules.Set, req *Request, d *Descriptor, found func(quota.Block) bool,
+) {
+	more := true
+	blocks.EachUnder(set, req.Domain, d.Entries, func(b quota.Block) bool {
+		more = found(b)
+		return more
+	})
+	if !more || d.Digests != nil || !set.HasAliases(d.Entries) {
+		return
+	}
+	if req.AnyOrder {
+		set.ArrangeFrom(req.Domain, d.Entries, d.Sources)
+	}
+	blocks.EachOfAliases(set, req.Domain, d.Entries, d.Sources, e.cfg.IPv6Bits, found)
+}
+
 // isBlockedByOperator reports whether a block other than a ban denies a request.
 func isBlockedByOperator(e *Enforcer, s *snapshot, req *Request) (is bool) {
 	blocks := e.blocks.Load()
 	for i := range req.Descriptors {
-		blocks.EachUnder(s.Set, req.Domain, req.Descriptors[i].Entries, func(b quota.Block) bool {
+		e.eachBlock(blocks, s.Set, req, &req.Descriptors[i], func(b quota.Block) bool {
 			is = is || !rules.IsBan(b.Key) && !b.Over(e.cfg.Wall())
 			return !is
 		})

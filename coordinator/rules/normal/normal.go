@@ -1,8 +1,8 @@
 // Package normal normalizes paths, hosts and IP addresses, so that a client cannot evade a limit by writing them
 // differently.
 //
-// It is shared by the agent's sources, the middleware, rules, commands and log replay. Values from Envoy and literal
-// values are never normalized.
+// It is shared by the agent's sources, the middleware, rules, commands and log replay. Of the values from Envoy and
+// literal values, only those of remote_address are normalized.
 package normal
 
 import (

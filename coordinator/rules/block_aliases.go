@@ -1,0 +1,56 @@
+package rules
+
+import (
+	"slices"
+
+	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/rules/internal/caseless"
+)
+
+// Blocks match a request as it was sent, but the rules may count it under another spelling: /Login as /login, and an
+// IPv6 address as its network. Offences add up under that spelling, and so the ban has it too.
+
+// HasAliases reports whether a request's entries may be counted under another spelling. It allocates nothing.
+func (s *Set) HasAliases(entries []Entry) bool {
+	return s != nil && (s.mayRecase(entries) || slices.ContainsFunc(entries, isIPv6Client))
+}
+
+// Offender returns the entries for BanKey, given a request's arranged entries.
+func (s *Set) Offender(domain string, entries []Entry, sources []Source, ipv6Bits int) []Entry {
+	return s.clientEntries(domain, s.recased(domain, entries, sources), sources, ipv6Bits)
+}
+
+// recased returns arranged entries with their paths in the case of the rule, and all else unresolved.
+func (s *Set) recased(domain string, entries []Entry, sources []Source) []Entry {
+	if s == nil || !s.mayRecase(entries) {
+		return entries
+	}
+	recased := slices.Clone(entries)
+	for i, e := range s.Resolve(domain, entries, sources) {
+		sent := entries[i].Value
+		counted := e.Value[:min(len(e.Value), len(sent))] // the rule may add a trailing slash
+		if isPath(sent) && caseless.Path(counted) == caseless.Path(sent) {
+			recased[i].Value = counted
+		}
+	}
+	return recased
+}
+
+// EachOfAliases is EachUnder for the other spellings of a request's arranged entries. The network of an address finds
+// only bans, because an operator's block of one address must not deny its neighbours.
+func (b *Blocks) EachOfAliases(
+	s *Set, domain string, entries []Entry, sources []Source, ipv6Bits int, found func(quota.Block) bool,
+) {
+	more := true
+	recased := s.recased(domain, entries, sources)
+	if !slices.Equal(recased, entries) {
+		b.EachUnder(s, domain, recased, func(block quota.Block) bool {
+			more = found(block)
+			return more
+		})
+	}
+	client := s.clientEntries(domain, recased, sources, ipv6Bits)
+	if more && !slices.Equal(client, recased) {
+		b.EachUnder(s, domain, client, func(block quota.Block) bool { return !IsBan(block.Key) || found(block) })
+	}
+}
