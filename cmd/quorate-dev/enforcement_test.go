@@ -21,7 +21,7 @@ descriptors:
     rate_limit: {unit: minute, requests_per_unit: 5}
   - key: masked_remote_address
     rate_limit: {unit: hour, requests_per_unit: 10, quota: {enforcement: local_first}}
-  - {key: masked_remote_address, value: 198.51.100.9, rate_limit: {unlimited: true}}
+  - {key: masked_remote_address, value: 198.51.100.9, dialect: envoyproxy, rate_limit: {unlimited: true}}
 `
 
 func TestQuoratectlKnowsEachEnforcement(t *testing.T) {

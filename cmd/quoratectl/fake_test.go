@@ -295,7 +295,7 @@ func (n *fakeNode) PreviewRules(ctx context.Context, q *quoratev1.PreviewRulesRe
 
 // preview answers like the coordinator. Each edit takes the limit of 12 keys away.
 func (c *fakeCluster) preview(documents []*quoratev1.Source) (*quoratev1.ApplyRulesResponse, error) {
-	if _, err := rules.Parse(quoratev1.ToSources(documents)); err != nil {
+	if _, _, err := (rules.Input{AllowIneffective: true}).Parse(quoratev1.ToSources(documents)); err != nil {
 		return nil, status.Error(codes.InvalidArgument, err.Error())
 	}
 	a := &quoratev1.ApplyRulesResponse{RulesVersion: c.version, ConfigVersion: 9}

@@ -83,7 +83,10 @@ func (t *tool) rulesValidate() *cobra.Command {
 			if err != nil {
 				return err
 			}
-			set, _, err := flags.input.Parse(docs.Sources)
+			set, _, err := flags.parse(docs.Sources)
+			if err == nil {
+				err = rules.VetParts(set)
+			}
 			var found rules.Problems
 			if err != nil && !errors.As(err, &found) {
 				return cli.Fail(cli.Usage, err, "")

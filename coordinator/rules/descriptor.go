@@ -38,6 +38,8 @@ func (b *builder) descriptor(item field, domain string, parent *node, depth int)
 		enforcement: b.documentEnforcement.Enforcement, costs: b.documentCosts,
 		overrideReplacesAll: b.documentReplacesAll,
 	}
+	n.shadow = rule.Shadow
+	n.quotaMode = rule.QuotaMode
 	if override.Exists() {
 		rule.NoOverride = !override.Bool()
 	}
@@ -83,16 +85,8 @@ func (b *builder) descriptor(item field, domain string, parent *node, depth int)
 			parent.add(n)
 		}
 	}
-	if n.emptyValue {
-		b.doubt(n, "an empty `value` matches every value of %s, not only requests without one; fill it in, "+
-			"or remove `value` if this descriptor is for all of them", quoted(n.key))
-	}
 	if limit.Exists() || limits.Exists() {
 		b.limits(rule, limit, limits)
-	}
-	if !limit.Exists() && !limits.Exists() && (rule.Shadow || rule.QuotaMode) {
-		b.doubt(n, "`shadow_mode` and `quota_mode` have no effect on a descriptor without a limit; "+
-			"set them on the nested descriptors that have limits")
 	}
 	if nested := fields.Get("descriptors"); b.admit(n) && nested.Exists() {
 		b.descriptors(nested, domain, n, depth+1)

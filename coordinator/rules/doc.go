@@ -1,7 +1,7 @@
 // Package rules parses and validates rule documents (YAML), finds the rule of a
 // request and makes the key of the bucket that counts the request.
 //
-// Documents of envoyproxy/ratelimit load unchanged. quorate adds the keys `quota`,
+// Documents of envoyproxy/ratelimit load unchanged in its dialect. quorate adds the keys `quota`,
 // `unit_multiplier` and `rate_limits`, among others. If one document has a mistake,
 // all are refused, and the error lists every problem with file and line.
 //

@@ -20,7 +20,7 @@ func TestExample(t *testing.T) {
 		{"a key in another alphabet", "[{key: ключ, " + limit + "}]", "shop [ключ=к1]"},
 		{"a key that ends like none", "[{key: key_, " + limit + "}]", "shop [key_=1]"},
 	} {
-		set, err := Parse([]quota.Source{{Name: "rules.yaml", Text: "domain: shop\ndescriptors: " + c.descriptors}})
+		set, err := Accepted([]quota.Source{{Name: "rules.yaml", Text: "domain: shop\ndescriptors: " + c.descriptors}})
 		if err != nil {
 			t.Fatalf("%s: %v", c.name, err)
 		}
@@ -32,7 +32,7 @@ func TestExample(t *testing.T) {
 }
 
 func TestPath(t *testing.T) {
-	set, err := Parse([]quota.Source{{Name: "rules.yaml", Text: `domain: shop
+	set, _, err := Input{AllowIneffective: true}.Parse([]quota.Source{{Name: "rules.yaml", Text: `domain: shop
 descriptors:
   - key: plan
     value: free

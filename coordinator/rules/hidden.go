@@ -3,34 +3,15 @@ package rules
 import (
 	"fmt"
 	"strings"
-
-	"github.com/quorate/quorate/coordinator/rules/strictyaml"
 )
 
-// HiddenDescriptors warns about descriptors that never match, because a sibling pattern takes all their values. It
-// omits those that are hidden in one of the known sets too. Doubts includes all of them.
-func (s *Set) HiddenDescriptors(known ...*Set) (warnings Problems) {
-	skip := map[string]bool{}
-	for _, other := range known {
-		other.eachHidden(func(id string, _, _ *node) { skip[id] = true })
+// hiddenFlaw finds a descriptor that never matches, because a sibling pattern takes all its values.
+func (n *node) hiddenFlaw() string {
+	by := n.hiddenBy()
+	if by == nil {
+		return ""
 	}
-	s.eachHidden(func(id string, hidden, by *node) {
-		if !skip[id] && len(warnings) < strictyaml.MaxProblems {
-			warnings = append(warnings, Problem{File: hidden.file, Line: hidden.line, Message: hiddenWarning(hidden, by)})
-		}
-	})
-	return warnings
-}
-
-// eachHidden visits each hidden descriptor with its ID, and the pattern that hides it.
-func (s *Set) eachHidden(visit func(id string, hidden, by *node)) {
-	for _, domain := range s.Domains() {
-		s.domains[domain].walk(func(n *node) {
-			if by := n.hiddenBy(); by != nil {
-				visit(n.id(domain), n, by)
-			}
-		})
-	}
+	return hiddenWarning(n, by)
 }
 
 // hiddenBy returns the sibling pattern that takes every value of the descriptor, or nil.

@@ -22,6 +22,9 @@ type Input struct {
 	InForce *Set
 	// OverrideReplacesAll sets `override_replaces: all` in documents that omit the field.
 	OverrideReplacesAll bool
+	// AllowIneffective accepts descriptors that cannot do what they say. It is for xDS, and for callers who call Vet
+	// themselves once they know the rules in effect.
+	AllowIneffective bool
 }
 
 // builder returns a builder that gives documents the fields that these options imply.
@@ -36,7 +39,11 @@ func (in Input) Parse(sources []quota.Source) (set *Set, stored []quota.Source, 
 	b.allowed = allowedAfter(in.InForce)
 	b.inForce = in.InForce
 	set, err = b.read(sources)
-	if err == nil {
+	switch {
+	case err != nil:
+	case in.AllowIneffective:
+		err = vet(in.InForce, set, nil)
+	default:
 		err = Vet(in.InForce, set)
 	}
 	if err != nil {

@@ -28,6 +28,9 @@ func (s *Set) literalDoubts() (all Problems) {
 
 // literalWarning returns a warning with a suggested fix if the descriptor or domain is unlikely to match, or else "".
 func (n *node) literalWarning() string {
+	if n.variableFlaw() != "" || n.maskFlaw() != "" {
+		return ""
+	}
 	if notation.IsUnexpandedName(n.key) {
 		return fmt.Sprintf("the name %s looks like %s; %s", quoted(n.key), notation.Unexpanded, expandAdvice)
 	}
@@ -42,12 +45,8 @@ func (n *node) literalWarning() string {
 		return fmt.Sprintf("Envoy sends single addresses as `remote_address`, and none equals %s; use `range: %s`, "+
 			"with `share_threshold: true` if they all share one count", quoted(n.value), network)
 	}
-	if sent := withPrefixLength(Entry{n.key, n.value}); sent.Value != n.value {
-		return fmt.Sprintf("Envoy sends `%s` with a prefix length, and never as %s; use `value: %s`",
-			n.key, quoted(n.value), sent.Value)
-	}
-	if sent := canonicalValue(Entry{n.key, n.value}); sent != n.value && isFromEnvoy(n.key) && !n.hash {
-		return fmt.Sprintf("Envoy never sends the address as %s; use `value: %q`", quoted(n.value), sent)
+	if warning := n.spellingWarning(); warning != "" {
+		return warning
 	}
 	guess := notation.Of(n.key, n.value)
 	subject := quoted(n.value)
@@ -59,6 +58,14 @@ func (n *node) literalWarning() string {
 		subject = "the value"
 	}
 	return fmt.Sprintf("%s looks like %s, but is matched literally; %s", subject, guess.Kind, adviceForRule(guess))
+}
+
+// spellingWarning finds an IPv6 address that Envoy spells differently.
+func (n *node) spellingWarning() string {
+	if sent := canonicalValue(Entry{n.key, n.value}); sent != n.value && isFromEnvoy(n.key) && !n.hash {
+		return fmt.Sprintf("Envoy never sends the address as %s; use `value: %q`", quoted(n.value), sent)
+	}
+	return ""
 }
 
 // isFromEnvoy reports whether Envoy sends the client's address under this key.

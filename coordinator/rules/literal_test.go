@@ -10,7 +10,8 @@ import (
 
 func parseDescriptors(t testing.TB, descriptors string) *Set {
 	t.Helper()
-	set, err := Parse([]quota.Source{{Name: "a.yaml", Text: "domain: shop\ndescriptors:\n" + descriptors}})
+	sources := []quota.Source{{Name: "a.yaml", Text: "domain: shop\ndescriptors:\n" + descriptors}}
+	set, _, err := Input{AllowIneffective: true}.Parse(sources)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -38,6 +38,10 @@ type node struct {
 	pieces []string
 	// emptyValue says that `value` is written but empty, which means the same as none.
 	emptyValue bool
+	// shadow and quotaMode are as written, even without a limit.
+	shadow, quotaMode bool
+	// hasParts says of a root that some document of the domain has `merge: true`.
+	hasParts bool
 	// share is share_threshold: all values that match the pattern share one bucket.
 	share bool
 	// valued is value_to_metric: metrics of rules at and below this node show its value.

@@ -35,5 +35,7 @@ func (b *builder) root(docRoot *node, domain field, isPart bool) *node {
 	if b.set.domains[docRoot.key] == nil {
 		b.set.domains[docRoot.key] = docRoot
 	}
-	return b.set.domains[docRoot.key]
+	root := b.set.domains[docRoot.key]
+	root.hasParts = root.hasParts || isPart
+	return root
 }

@@ -148,7 +148,7 @@ type fataler interface {
 // load parses one document that must be right.
 func load(t fataler, text string) *Set {
 	t.Helper()
-	set, err := Parse([]quota.Source{{Name: "rules.yaml", Text: text}})
+	set, _, err := Input{AllowIneffective: true}.Parse([]quota.Source{{Name: "rules.yaml", Text: text}})
 	if err != nil {
 		t.Fatalf("parse:\n%v\n%s", err, text)
 	}

@@ -4,7 +4,9 @@ import "fmt"
 
 // UnknownReplaces warns about rules that replace a name which no rule of their domain has. Another part of the domain
 // may have it, so the result holds only if the set has all parts. Doubts includes these warnings.
-func (s *Set) UnknownReplaces() (warnings Problems) {
+func (s *Set) UnknownReplaces() Problems { return problemsOf(s.replacesFlaws()) }
+
+func (s *Set) replacesFlaws() (all []flaw) {
 	names := map[Entry]bool{}
 	limits := map[Entry]bool{}
 	for _, r := range s.Rules() {
@@ -18,14 +20,14 @@ func (s *Set) UnknownReplaces() (warnings Problems) {
 			if names[Entry{r.Domain, name}] {
 				continue
 			}
-			why := "and no rule of this domain has that name"
+			why := "and no rule of this domain has that name; correct it, or remove it from `replaces`"
 			if limits[Entry{r.Domain, name}] {
 				why = "which is one of several limits in `rate_limits`: " +
 					"only a whole rule with the `name` of its `rate_limit` can be replaced"
 			}
 			message := fmt.Sprintf("%s replaces %s, %s", quoted(r.ID), quoted(name), why)
-			warnings = append(warnings, Problem{File: r.node.file, Line: r.node.line, Message: message})
+			all = append(all, flaw{flawID{descriptor: r.ID, replaces: name}, r.node, message})
 		}
 	}
-	return warnings
+	return all
 }

@@ -216,7 +216,7 @@ func TestADirectoryPatternMatchesItsDirectory(t *testing.T) {
 		for _, value := range c.values {
 			descriptors = append(descriptors, "key: path, value: "+value)
 		}
-		set, err := Parse(documentWithLimits(descriptors...))
+		set, err := Accepted(documentWithLimits(descriptors...))
 		if err != nil {
 			t.Fatal(err)
 		}

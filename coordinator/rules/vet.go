@@ -1,5 +1,7 @@
 package rules
 
+import "slices"
+
 // Documents are read in up to three steps:
 //
 //	                                               Accepted  AcceptedHere  Parse
@@ -9,8 +11,8 @@ package rules
 //
 // Logs, snapshots, backups and Redis hold documents that an earlier release accepted, so the first step must never
 // reject or reinterpret them. It may only add new fields and validate those. Every other new check belongs in
-// stricter, which sees fully parsed rules and so cannot change their meaning. The size limits in size.go are the
-// exception: Parse stops as soon as one is exceeded.
+// stricter or in flawChecks, which see fully parsed rules and so cannot change their meaning. The size limits in
+// size.go are the exception: Parse stops as soon as one is exceeded.
 
 // stricter lists the checks that apply to new rules but not to stored ones. Each returns an error message with a
 // suggested fix, or "".
@@ -18,8 +20,16 @@ var stricter = []func(*Rule) (message string){longRuleNames}
 
 // Vet runs the checks that Parse performs and Accepted skips, but only on added or changed rules, so that an existing
 // rule never blocks an unrelated edit. The error is of type Problems.
-func Vet(old, new *Set) error {
-	var problems Problems
+func Vet(old, new *Set) error { return vet(old, new, refusedFlaws(old, new)) }
+
+// VetParts is Vet without a cluster, whose other parts of a domain may have the names that `replaces` uses.
+func VetParts(given *Set) error {
+	mayBeElsewhere := func(f flaw) bool { return f.replaces != "" && given.domains[f.node.rule.Domain].hasParts }
+	return vet(nil, given, slices.DeleteFunc(refusedFlaws(nil, given), mayBeElsewhere))
+}
+
+func vet(old, new *Set, refused []flaw) error {
+	problems := problemsOf(refused)
 	for _, domain := range new.Domains() {
 		var oldRoot *node
 		if old != nil {

@@ -101,7 +101,7 @@ func read(resources []*anypb.Any, with policy) ([]document, error) {
 		}
 		sources = append(sources, quota.Source{Name: m.GetName(), Text: string(text)})
 	}
-	_, err := rules.Parse(sources)
+	_, _, err := rules.Input{AllowIneffective: true}.Parse(sources)
 	var problems rules.Problems
 	if !errors.As(err, &problems) {
 		return set, err

@@ -24,7 +24,7 @@ func TestEveryValidFileIsReplayedInTwoRegions(t *testing.T) {
 - {key: user, rate_limit: *limit}`, "[15 10 15]"},
 		{"shadow mode by a merge key", `- &trial {key: other, shadow_mode: true, rate_limit: {` + five + `}}
 - {<<: *trial, key: user}`, "[15 10 15]"},
-		{"empty keys", "- key: other\n  rate_limit:\n- {key: user, value: , rate_limit: {" + five + ", unlimited: false}}",
+		{"empty keys", "- key: other\n  rate_limit:\n- {key: user, rate_limit: {" + five + ", unlimited: false}}",
 			"[15 10 15]"},
 		{"weights of other regions", `- key: user
   rate_limit: {unit: hour, requests_per_unit: 5, quota: {weights: {ap: 1, us: 1}}}`, "[15 10 15]"},

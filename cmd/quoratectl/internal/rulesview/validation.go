@@ -35,8 +35,9 @@ type Validation struct {
 
 func ToValidation(set *rules.Set, found, skipped rules.Problems) Validation {
 	result := Validation{Valid: len(found) == 0, Problems: toProblems(found), found: found}
-	result.Warnings = toProblems(slices.Concat(skipped, set.Doubts()))
+	result.Warnings = toProblems(skipped)
 	if result.Valid {
+		result.Warnings = toProblems(slices.Concat(skipped, set.Doubts()))
 		result.Rules = len(set.Rules())
 	}
 	return result
