@@ -21,7 +21,7 @@ descriptors:
 
 const allowlist = `
 - {key: remote_address, range: 192.0.2.0/27, rate_limit: &lifts {unlimited: true, replaces: [{name: anonymous}]}}
-- {key: remote_address, value: 203.0.113.0/24, rate_limit: *lifts}
+- {key: remote_address, value: 203.0.113.0/24, dialect: envoyproxy, rate_limit: *lifts}
 `
 
 func TestExplainJudgesARequestAsAWhole(t *testing.T) {
