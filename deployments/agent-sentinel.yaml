@@ -1,4 +1,5 @@
 # An agent with Redis Sentinel, TLS and its own ACL user.
+# Set `appendonly yes` on the primary and its replicas, because a primary that restarts empty wipes them.
 # See agent.yaml for the other settings.
 
 region: us

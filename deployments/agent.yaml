@@ -20,8 +20,8 @@ tls_ca: /etc/quorate/ca.crt
 # revoked_file: /etc/quorate/revoked
 
 # `quorate-agent check-redis --config agent.yaml` tests the server.
-# The region's Redis, of version 7 or later. Give it `maxmemory-policy noeviction`:
-# an evicted bucket can come back with all its tokens. unix:///run/redis.sock is a socket;
+# The region's Redis, of version 7 or later. Give it `maxmemory-policy noeviction` and `appendonly yes`,
+# or an eviction or a restart loses its counters. unix:///run/redis.sock is a socket;
 # agent-sentinel.yaml and agent-cluster.yaml cover Redis Sentinel and Redis Cluster.
 redis: redis://127.0.0.1:6379
 

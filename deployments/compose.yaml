@@ -39,8 +39,8 @@ x-agent: &agent
 x-redis: &redis
   image: redis:8
   restart: always
-  # A Redis that evicts buckets would let too many requests pass.
-  command: [redis-server, --maxmemory-policy, noeviction]
+  # A Redis that evicts buckets would let too many requests pass. Without appendonly, a restart would lose them.
+  command: [redis-server, --maxmemory-policy, noeviction, --appendonly, "yes"]
 
 services:
   coordinator-1:
@@ -65,8 +65,12 @@ services:
     <<: *agent
     environment: {<<: *region, QUORATE_REGION: eu, QUORATE_REDIS: "redis://redis-eu:6379"}
     ports: ["127.0.0.1:8090:8080", "127.0.0.1:8091:8081"]
-  redis-us: *redis
-  redis-eu: *redis
+  redis-us:
+    <<: *redis
+    volumes: ["redis-us:/data"]
+  redis-eu:
+    <<: *redis
+    volumes: ["redis-eu:/data"]
 
   prometheus:
     image: prom/prometheus:v3.5.0
@@ -90,4 +94,4 @@ configs:
       apiVersion: 1
       providers: [{name: quorate, options: {path: /dashboards}}]
 
-volumes: {coordinator-1: , coordinator-2: , coordinator-3: }
+volumes: {coordinator-1: , coordinator-2: , coordinator-3: , redis-us: , redis-eu: }

@@ -17,7 +17,7 @@ func (t *tool) doctorCommand() *cobra.Command {
 		Long: "Queries all --endpoints, and prints one line per check: ok, warning, or WRONG with a suggested fix.\n" +
 			"Exit code 1 means that a check is WRONG; warnings do not change it.\n\n" +
 			"For a region's Redis, it checks only that all agents reach the same server, that it is not\n" +
-			"overloaded and cannot evict keys, and that it has a replica or appendonly where limits need them;\n" +
+			"overloaded and cannot evict keys, and that it has appendonly on where limits need it;\n" +
 			"see the agents' logs and metrics for more.",
 		RunE: func(c *cobra.Command, _ []string) error {
 			if err := t.load(); err != nil {

@@ -14,6 +14,4 @@ type StoreReport struct {
 	NeedsScan bool
 	// NoPersistence is set if a Redis server says that appendonly is off.
 	NoPersistence bool
-	// SoleCopy is set if the region has a single Redis server, which says that it has neither a replica nor appendonly.
-	SoleCopy bool
 }

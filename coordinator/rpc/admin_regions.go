@@ -24,7 +24,6 @@ func (a adminService) ListRegions(
 	foreign := a.streams.foreignClaims()
 	needsScan := a.streams.regionsWhere(func(u redisUse) bool { return u.needsScan })
 	noPersistence := a.streams.regionsWhere(func(u redisUse) bool { return u.noPersistence })
-	soleCopy := a.streams.regionsWhere(func(u redisUse) bool { return u.soleCopy })
 	uncounted := a.streams.uncounted()
 	shadow := a.streams.shadowAgents()
 	caller, _ := a.scopeOf(ctx)
@@ -44,7 +43,7 @@ func (a adminService) ListRegions(
 				Leases: leases[r.Name], Draining: weights[r.Name] == 0, Removed: v.Ledger.Leaves(r),
 				Eviction: evictions[r.Name], UncountedPpm: uncounted[r.Name], Overloads: overloads[r.Name],
 				RedisServers: split[r.Name], ForeignRedis: foreign[r.Name], NeedsScan: needsScan[r.Name],
-				ShadowAgents: shadow[r.Name], NoPersistence: noPersistence[r.Name], SoleCopy: soleCopy[r.Name],
+				ShadowAgents: shadow[r.Name], NoPersistence: noPersistence[r.Name],
 			}
 			if confirmed := v.Ledger.Config(r.Confirmed); confirmed != nil {
 				m.RulesVersion = confirmed.RulesVersion

@@ -23,7 +23,6 @@ type redisUse struct {
 	server, foreign string
 	needsScan       bool
 	noPersistence   bool
-	soleCopy        bool
 	// since and lastReport are when this server was first and last reported.
 	since, lastReport time.Time
 }
@@ -39,7 +38,6 @@ func (s *streams) setRedis(st *stream, req *quota.SyncRequest) {
 	use := redisUse{foreign: sanitize(req.Store.Foreign), since: time.Now(), lastReport: time.Now()}
 	use.needsScan = req.Store.NeedsScan
 	use.noPersistence = req.Store.NoPersistence
-	use.soleCopy = req.Store.SoleCopy
 	if !req.StoreAway {
 		use.server = sanitize(req.Store.Server)
 	}

@@ -2,17 +2,14 @@ package redisbucket
 
 import "time"
 
-// notePersistence records if a primary's INFO says that appendonly is off. Operators need to know, because Redis holds
-// the usage of budgets until it is booked. A server that hides the setting may be durable in its own way.
-//
-// It also records whether a single server has no replica either, so that its restart loses all counters.
+// notePersistence records if a primary's INFO says that appendonly is off. Operators need to know, because a crash then
+// loses the counters, and the usage of budgets that is not booked yet. A replica is no substitute: a primary that
+// restarts before it is replaced comes back empty, and its replicas copy that. A server that hides the setting may be
+// durable in its own way.
 func (s *Store) notePersistence(info map[string]string) {
-	lacksAppendonly := info["aof_enabled"] == "0"
-	if lacksAppendonly {
+	if info["aof_enabled"] == "0" {
 		s.unpersisted.Store(new(time.Since(s.start)))
 	}
-	isSingle := s.cluster == nil && !s.sharded()
-	s.soleCopy.Store(isSingle && lacksAppendonly && info["connected_slaves"] == "0")
 }
 
 // lacksPersistence reports whether a primary has lately said that appendonly is off. As for Eviction, the nodes of a

@@ -39,7 +39,6 @@ func (s *Store) Report() (r quota.StoreReport) {
 
 	r.NeedsScan = s.budgets.leftovers.needsScan.Load()
 	r.NoPersistence = s.lacksPersistence()
-	r.SoleCopy = s.soleCopy.Load()
 	if at := s.dropped.Load(); at != nil && time.Since(*at) < reportDroppedFor {
 		r.Dropped = max(time.Microsecond, time.Since(*at))
 	}

@@ -6,7 +6,7 @@ coordinators: []
 #  - quorate-0.quorate.default.svc:7600
 
 # The region's Redis, of version 7 or later, as a URL: redis://HOST:6379. To try it out, `built-in` starts one
-# that loses its data when it restarts. A URL with a password belongs in a secret: see `settings`.
+# that loses its data when its pod is replaced. A URL with a password belongs in a secret: see `settings`.
 redis: ""
 # Changing these restarts the built-in Redis, so set them when you install. On a busy node, it needs `resources`.
 builtInRedis:

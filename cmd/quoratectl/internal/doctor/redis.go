@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/quorate/quorate/coordinator/rules"
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
 
@@ -53,42 +54,36 @@ func describeAgents(values map[string]string, format string) (groups []string) {
 	return groups
 }
 
-// checkPersistence warns of regions that count budgets in a Redis without appendonly. It never reports success, because
-// a server can hide the setting.
-func checkPersistence(regions []*quoratev1.Region, hasBudgets bool) []check {
+// checkPersistence warns of regions that keep strict limits or budgets in a Redis without appendonly, with or without
+// replicas. It never reports success, because a server can hide the setting.
+func checkPersistence(regions []*quoratev1.Region, inEffect *quoratev1.GetRulesResponse) []check {
 	var names []string
 	for _, r := range regions {
-		if r.GetNoPersistence() {
+		if r.GetNoPersistence() && !r.GetRemoved() {
 			names = append(names, r.GetName())
 		}
 	}
-	if !hasBudgets || len(names) == 0 {
+	var effects []string
+	if rulesHaveStrictRates(inEffect, regions) {
+		effects = append(effects, "empties strict limits, which then deny clients who are within them")
+	}
+	if rulesHaveBudgets(inEffect) {
+		effects = append(effects, "loses the usage of budgets that the region has not reported yet")
+	}
+	if len(names) == 0 || len(effects) == 0 {
 		return nil
 	}
 	return []check{{
 		Check: "persistence", OK: true,
-		Found: "Redis in " + strings.Join(names, ", ") + " has appendonly off, so a restart loses the usage of budgets " +
-			"that the region has not reported yet",
+		Found: "Redis in " + strings.Join(names, ", ") + " has appendonly off, so even with a replica, a restart " +
+			strings.Join(effects, ", and "),
 		Advice: "Run CONFIG SET appendonly yes on all its servers, and add that setting to their configuration files",
 	}}
 }
 
-// checkSoleCopy warns of regions that enforce strict limits on a single Redis server with neither a replica nor
-// appendonly. It never reports success, because a server can hide both.
-func checkSoleCopy(regions []*quoratev1.Region, limits []strictLimit) []check {
-	var names []string
-	for _, r := range regions {
-		if r.GetSoleCopy() && !r.GetRemoved() {
-			names = append(names, r.GetName())
-		}
-	}
-	if len(limits) == 0 || len(names) == 0 {
-		return nil
-	}
-	return []check{{
-		Check: "replica", OK: true,
-		Found: "Redis in " + strings.Join(names, ", ") + " has neither a replica nor appendonly, so after a restart " +
-			"strict limits start empty, and deny clients who are within their limits",
-		Advice: "Add a replica, or run CONFIG SET appendonly yes and add that setting to its configuration file",
-	}}
+// rulesHaveStrictRates reports whether any rate limit is strict. It is false for rules that do not parse.
+func rulesHaveStrictRates(inEffect *quoratev1.GetRulesResponse, regions []*quoratev1.Region) bool {
+	set, err := rules.Accepted(quoratev1.ToSources(inEffect.GetSources()))
+	isRateLimit := func(l strictLimit) bool { return !l.IsBudget() }
+	return err == nil && slices.ContainsFunc(strictLimits(set, weightsOf(regions)), isRateLimit)
 }

@@ -24,30 +24,20 @@ func TestDoctorNamesAgentsAtTheWrongRedis(t *testing.T) {
 	}
 }
 
-func TestPersistenceIsAWarningAndOnlyWithBudgets(t *testing.T) {
-	for limit, want := range map[string]string{perMinute: "", monthly: "persistence true Redis in ap has appendonly off"} {
+func TestPersistenceIsAWarningForStrictLimitsAndBudgets(t *testing.T) {
+	const warning = "persistence true Redis in ap has appendonly off, so even with a replica, a restart "
+	for limit, want := range map[string]string{
+		monthly:   warning + "loses the usage of budgets",
+		perMinute: warning + "empties strict limits",
+		perMinute + ", quota: {enforcement: strict}":      warning + "empties strict limits",
+		perMinute + ", quota: {enforcement: local_first}": "",
+		"unlimited: true": "",
+	} {
 		f := threeRegions(limit)
 		wantCheck(t, f, "persistence", "")
 		for _, r := range f.Regions.GetRegions() {
 			r.NoPersistence = r.GetName() == "ap"
 		}
 		wantCheck(t, f, "persistence", want)
-	}
-}
-
-func TestASoleCopyIsAWarningAndOnlyWithStrictLimits(t *testing.T) {
-	const warning = "replica true Redis in ap has neither a replica nor appendonly"
-	for limit, want := range map[string]string{
-		perMinute: warning,
-		perMinute + ", quota: {enforcement: strict}":      warning,
-		perMinute + ", quota: {enforcement: local_first}": "",
-		"unlimited: true": "",
-	} {
-		f := threeRegions(limit)
-		wantCheck(t, f, "replica", "")
-		for _, r := range f.Regions.GetRegions() {
-			r.SoleCopy = r.GetName() == "ap"
-		}
-		wantCheck(t, f, "replica", want)
 	}
 }

@@ -70,8 +70,12 @@ spec:
           {{- with (.Values.builtInRedis).resources }}
           resources: {{ toJson . }}
           {{- end }}
-          command: [redis-server, --maxmemory-policy, noeviction, --save, ""]
+          command: [redis-server, --maxmemory-policy, noeviction, --save, "", --appendonly, "yes", --dir, /data]
+          volumeMounts:
+            - {name: data, mountPath: /data}
           ports:
             - {name: redis, containerPort: 6379}
           securityContext: {allowPrivilegeEscalation: false, capabilities: {drop: [ALL]}}
+      volumes:
+        - {name: data, emptyDir: {}}
 {{- end }}

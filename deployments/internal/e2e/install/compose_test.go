@@ -74,7 +74,8 @@ func TestCompose(t *testing.T) {
 		case strings.HasPrefix(s.Image, "ghcr.io/quorate/quorate:"):
 			c.run(name, c.command(name, s.Command, s.Environment, mounts))
 		case strings.HasPrefix(s.Image, "redis:"):
-			redis := &container{Cmd: exec.Command(s.Command[0], append(s.Command[1:], "--bind", c.addresses[name], "--save", "")...)}
+			args := slices.Concat(s.Command[1:], []string{"--bind", c.addresses[name], "--save", "", "--dir", t.TempDir()})
+			redis := &container{Cmd: exec.Command(s.Command[0], args...)}
 			c.run(name, redis)
 		}
 	}

@@ -5,6 +5,7 @@ package install
 import (
 	"maps"
 	"path/filepath"
+	"strings"
 	"testing"
 
 	"github.com/quorate/quorate/deployments/internal/e2e/harness"
@@ -35,9 +36,22 @@ func TestUnchangedValuesKeepTheObjectsOfTheLastRelease(t *testing.T) {
 		flags := []string{"--values", podValues, "--set", values + ",image=pinned"}
 		now := objects(t, chart, flags...)
 		for name, want := range objectsAt(t, filepath.Join(old, chart), flags...) {
+			if name == "Deployment/q-redis" && !strings.Contains(want, "--appendonly") {
+				continue // the changelog announces this restart
+			}
 			if have := now[name]; have != want {
 				t.Errorf("%s: have\n%s\nwant\n%s", name, have, want)
 			}
+		}
+	}
+}
+
+func TestTheBuiltInRedisKeepsItsDataThroughARestart(t *testing.T) {
+	t.Parallel()
+	redis := objects(t, "agent", "--set", someAgents)["Deployment/q-redis"]
+	for _, want := range []string{"--appendonly", "mountPath", "emptyDir"} {
+		if !strings.Contains(redis, want) {
+			t.Errorf("want %s in\n%s", want, redis)
 		}
 	}
 }

@@ -48,14 +48,16 @@ func TestTheToolsFollowARollout(t *testing.T) {
 	awaitLines(t, c, "regions ls", `REGION .* RULES`)
 }
 
-func TestDoctorWarnsOfARedisWithoutAReplicaOrAppendonly(t *testing.T) {
+func TestDoctorWarnsOfARedisWithoutAppendonly(t *testing.T) {
 	t.Parallel()
 	const rules = `{domain: edge, descriptors: [{key: user, rate_limit: {unit: hour, requests_per_unit: 20}}]}`
 	c := harness.StartCoordinators(t, harness.Config{Regions: []string{"eu", "us"}, Rules: []string{rules}})
 	c.StartAgent(t, "eu-1", redistest.Run(t, "--appendonly", "yes").URL(), c.Endpoints, harness.PatientRedis)
-	c.StartAgent(t, "us-1", redistest.Run(t).URL(), c.Endpoints, harness.PatientRedis)
+	primary := redistest.Run(t)
+	harness.Must(t, redistest.Run(t).ReplicaOf(primary)) // a primary that restarts at once wipes it
+	c.StartAgent(t, "us-1", primary.URL(), c.Endpoints, harness.PatientRedis)
 	awaitLines(t, c, "doctor", `regions +ok +2 regions`,
-		`replica +warning +Redis in us has neither a replica nor appendonly, .*`)
+		`persistence +warning +Redis in us has appendonly off, .*`)
 }
 
 func TestAnAgentWarnsOfHeadersInShadowMode(t *testing.T) {

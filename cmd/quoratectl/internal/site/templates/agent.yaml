@@ -14,7 +14,7 @@ tls_ca: {{ quote (path $dir "ca.crt") }}
 # The list of `quoratectl certs revoke`. It must be the same on all machines, and is reread without a restart.
 revoked_file: {{ quote (path $dir "revoked") }}
 
-# The region's Redis, of version 7 or later, with `maxmemory-policy noeviction`.
+# The region's Redis, of version 7 or later, with `maxmemory-policy noeviction` and `appendonly yes`.
 # `quorate-agent check-redis --config agent.yaml` tests it.
 redis: {{ quote $a.Redis }}
 # redis_username: quorate
