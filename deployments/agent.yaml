@@ -29,6 +29,9 @@ redis: redis://127.0.0.1:6379
 # Rate limits keep recent counters without this.
 # redis_durable: true
 
+# Start a new region on a Redis that evicts keys, although evicted clients get fresh limits.
+# redis_allow_eviction: true
+
 # The ACL user from redis-users.acl (change its passwords before you use it as an `aclfile`).
 # Without a user name, the agent authenticates as `default`, which has all permissions.
 # redis_username: quorate

@@ -51,6 +51,8 @@ type Config struct {
 	RedisAccess redisbucket.Access
 	// RedisDurable says that Redis keeps its data when it restarts: see redisbucket.Config.
 	RedisDurable bool
+	// RedisAllowEviction lets a new region start on a Redis that evicts keys, whose clients then get fresh limits.
+	RedisAllowEviction bool
 	// RedisPoolSize is how many connections the agent opens. Default 10 per CPU.
 	RedisPoolSize int
 	// RedisTimeout is how long a request waits for Redis before the rules' on_store_failure decides.
@@ -224,7 +226,10 @@ func (c Config) Validate() error {
 // redis returns the store's configuration without the fields that only New sets. Validate checks the
 // prefix itself.
 func (c Config) redis() redisbucket.Config {
-	return redisbucket.Config{URL: c.Redis, Access: c.RedisAccess, PoolSize: c.RedisPoolSize, Durable: c.RedisDurable, Budget: c.RedisTimeout, WakeAfter: c.Timing.WakeAfter}
+	return redisbucket.Config{
+		URL: c.Redis, Access: c.RedisAccess, PoolSize: c.RedisPoolSize, Durable: c.RedisDurable,
+		AllowEviction: c.RedisAllowEviction, Budget: c.RedisTimeout, WakeAfter: c.Timing.WakeAfter,
+	}
 }
 
 // storeTimeout bounds a call of the store that is no decision. An embedded store answers nothing while it compiles

@@ -23,7 +23,7 @@ func attachRedis(root *cobra.Command, s *settings.Settings, o *options) {
 		Use: "check-redis", Short: "Check whether a Redis server is compatible", Args: cobra.NoArgs,
 		Long: "check-redis connects with an agent's settings, exercises a rate limit and a budget, and logs the\n" +
 			"warnings that an agent would. It uses temporary keys, so it is safe to run against a live\n" +
-			"region.\n\n" +
+			"region. It fails on a server that evicts keys, unless redis_allow_eviction is set.\n\n" +
 			"Exit codes: 0 the server is compatible, 1 it is not, 3 it is unreachable.",
 		Example: "  quorate-agent check-redis --redis rediss://cache.example.com:6379 --redis-password-file token\n" +
 			"  quorate-agent check-redis --config agent.yaml",
@@ -50,6 +50,7 @@ func checkRedis(c *cobra.Command, o options, warnings []string) error {
 	access, err := o.Redis.access(tlsfiles.New(log))
 	cfg := redisbucket.Config{
 		URL: o.Redis.URL, Access: access, Region: o.Region, Prefix: o.Redis.Prefix, Durable: o.Redis.Durable, PoolSize: o.Redis.PoolSize, Logger: log,
+		AllowEviction: o.Redis.AllowEviction,
 	}
 	if err := errors.Join(err, cfg.Validate()); err != nil {
 		return cli.Fail(cli.Usage, err, whatToDo)

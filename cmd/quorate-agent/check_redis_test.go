@@ -17,6 +17,7 @@ import (
 func TestCheckRedis(t *testing.T) {
 	r := redistest.Run(t)
 	stopped := redistest.Run(t)
+	evicting := redistest.Run(t, "--maxmemory", "64mb", "--maxmemory-policy", "allkeys-lfu")
 	for _, words := range []string{"ACL SETUSER few on >pw ~* +@all -zadd", "HSET taken:state region us", "CONFIG SET maxmemory-policy volatile-lru"} {
 		if _, err := r.Do(strings.Fields(words)...); err != nil {
 			t.Fatal(err)
@@ -31,7 +32,9 @@ func TestCheckRedis(t *testing.T) {
 		want         string
 	}{
 		{"it works", "--redis " + r.URL(), cli.OK, ", one server."},
-		{"a warning is no failure", "--redis " + r.URL(), cli.OK, "set maxmemory-policy noeviction"},
+		{"without maxmemory, a policy is only a warning", "--redis " + r.URL(), cli.OK, "set maxmemory-policy noeviction"},
+		{"it evicts", "--redis " + evicting.URL(), cli.No, "it has maxmemory-policy allkeys-lfu"},
+		{"that is allowed", "--redis-allow-eviction --redis " + evicting.URL(), cli.OK, ", one server."},
 		{"a right is missing", "--redis redis://few:pw@" + r.Addr(), cli.No, "ACL SETUSER few +zadd"},
 		{"a wrong password", "--redis redis://few:other@" + r.Addr(), cli.No, "authentication failed"},
 		{"another region is there", "--region eu --redis-prefix taken: --redis " + r.URL(), cli.No, "us"},

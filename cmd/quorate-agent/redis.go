@@ -26,6 +26,7 @@ type redisOptions struct {
 	AnyHost          bool          `key:"redis_tls_skip_hostname" usage:"verify the CA of the Redis certificate, but not its host name"`
 	Anyone           bool          `key:"redis_tls_insecure_skip_verify" usage:"do not verify the Redis certificate; an attacker on the network can then read and change all limits"`
 	Durable          bool          `key:"redis_durable" usage:"trust Redis's data after a restart or failover however old it is, also for budgets; rate limits keep recent counters without this"`
+	AllowEviction    bool          `key:"redis_allow_eviction" usage:"start a new region on a Redis that evicts keys when it is full; evicted clients get fresh limits, and evicted usage is not billed"`
 	PoolSize         int           `key:"redis_pool_size" usage:"connection pool size, per node with Redis Cluster (default: 10 per CPU)"`
 	Timeout          time.Duration `key:"redis_timeout" usage:"how long a request waits for Redis before on_store_failure applies; if that would deny it, it waits up to 250ms (default: 25ms)"`
 

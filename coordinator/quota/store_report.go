@@ -2,7 +2,7 @@ package quota
 
 import "time"
 
-// StoreReport is what an agent knows of the Redis that it uses. No lease or allowance depends on it.
+// StoreReport is what an agent knows of the Redis that it uses. Except for RefusesEviction, it is for people.
 type StoreReport struct {
 	// Server tells two Redis servers apart, also if one has a copy of the other's data. It is empty if it is unknown.
 	Server string
@@ -14,4 +14,11 @@ type StoreReport struct {
 	NeedsScan bool
 	// NoPersistence is set if a Redis server says that appendonly is off.
 	NoPersistence bool
+	// RefusesEviction is set if a Redis server evicts keys when it is full, and the agent's settings do not allow that.
+	// The leader then opens no session for a region that has never had one.
+	RefusesEviction bool
 }
+
+// EvictionAdvice ends the messages that refuse a Redis for its maxmemory-policy.
+const EvictionAdvice = "a client whose counter is evicted gets a fresh limit: " +
+	"set maxmemory-policy noeviction on all its servers, or accept that with redis_allow_eviction"

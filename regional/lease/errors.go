@@ -32,6 +32,8 @@ var (
 	ErrBusy = errors.New("coordinator is busy")
 	// ErrNoRules: the cluster waits for its first rules.
 	ErrNoRules = errors.New("the coordinators wait for their first rules")
+	// ErrEviction: the region has never had a session, and its Redis evicts keys.
+	ErrEviction = errors.New("redis evicts keys")
 	// ErrRefused: refused for a reason that this version does not know.
 	ErrRefused = errors.New("refused")
 )
@@ -47,6 +49,8 @@ func refused(region, incarnation string, r quota.Refusal) error {
 		return fmt.Errorf("open session: %w: %s; check the agent's list of coordinators", ErrWrongCluster, r.Message)
 	case quota.RefusedNoRules:
 		return fmt.Errorf("open session: %w: %s", ErrNoRules, r.Message)
+	case quota.RefusedEviction:
+		return fmt.Errorf("open session: %w: %s", ErrEviction, r.Message)
 	case quota.RefusedBusy:
 		return fmt.Errorf("open session: %w: %s", ErrBusy, r.Message)
 	}

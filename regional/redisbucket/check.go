@@ -46,6 +46,9 @@ func Check(ctx context.Context, cfg Config) (about string, err error) {
 	if err := errors.Join(s.tryRate(ctx, st), s.tryBudget(ctx), s.trySpread(ctx), s.checkOwner(ctx, prefix), s.removeTrial(context.WithoutCancel(ctx))); err != nil {
 		return "", cmp.Or(s.Problem(), err)
 	}
+	if err := s.checkEviction(); err != nil {
+		return "", err
+	}
 	return about, nil
 }
 

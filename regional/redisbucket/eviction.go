@@ -4,6 +4,8 @@ import (
 	"strconv"
 	"sync"
 	"time"
+
+	"github.com/quorate/quorate/coordinator/quota"
 )
 
 // eviction records that a Redis server of the region has a maxmemory-policy that may evict keys. Operators need to
@@ -26,8 +28,13 @@ func (s *Store) noteEviction(sv server) {
 	if policy != "noeviction" || mayBeProxy {
 		s.safeChecks.Store(-1) // the check that may be under way does not count
 	}
-	if policy != "" && policy != "noeviction" {
-		s.eviction.Store(&eviction{policy: policy, seen: time.Since(s.start)})
+	if policy == "" || policy == "noeviction" {
+		return
+	}
+	e := &eviction{policy: policy, seen: time.Since(s.start)}
+	s.eviction.Store(e)
+	if sv.info["maxmemory"] != "0" { // a server that hides its limit has one
+		s.evicting.Store(e)
 	}
 }
 
@@ -42,8 +49,24 @@ func (s *Store) neverEvicts() bool { return s.safeChecks.Load() > 0 }
 
 // Eviction returns the maxmemory-policy of a server of the region that may evict keys, "" if none is known. It follows
 // a change within a few times CheckEvery, as long as State is called.
-func (s *Store) Eviction() string {
-	e := s.eviction.Load()
+func (s *Store) Eviction() string { return s.currentPolicy(s.eviction.Load()) }
+
+// refusesEviction is quota.StoreReport.RefusesEviction.
+func (s *Store) refusesEviction() bool {
+	return !s.cfg.AllowEviction && s.currentPolicy(s.evicting.Load()) != ""
+}
+
+// checkEviction fails if any server that the store has examined evicts keys, unless that is allowed.
+func (s *Store) checkEviction() error {
+	e := s.evicting.Load()
+	if e == nil || s.cfg.AllowEviction {
+		return nil
+	}
+	return unusable("it has maxmemory-policy " + e.policy + ", and " + quota.EvictionAdvice)
+}
+
+// currentPolicy returns the policy of an observation, or "" if that is nil or has expired.
+func (s *Store) currentPolicy(e *eviction) string {
 	if e == nil || time.Duration(s.checked.Load())-e.seen > evictionChecks*s.cfg.CheckEvery {
 		return ""
 	}

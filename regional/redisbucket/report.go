@@ -39,6 +39,7 @@ func (s *Store) Report() (r quota.StoreReport) {
 
 	r.NeedsScan = s.budgets.leftovers.needsScan.Load()
 	r.NoPersistence = s.lacksPersistence()
+	r.RefusesEviction = s.refusesEviction()
 	if at := s.dropped.Load(); at != nil && time.Since(*at) < reportDroppedFor {
 		r.Dropped = max(time.Microsecond, time.Since(*at))
 	}

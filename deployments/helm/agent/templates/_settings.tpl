@@ -3,7 +3,7 @@ The text of a setting, as its variable must have it. It takes the key and the va
 YAML 1.1, where `no` is false and every number has a fraction. What that may have changed is refused.
 */}}
 {{- define "quorate-agent.setting" }}
-{{- $switches := list "trust_query" "metadata" "envoyproxy_metrics" "reflection" "shadow_mode" "exact" "shed_load" "quota_mode" "redis_durable" "redis_tls_skip_hostname" "redis_tls_insecure_skip_verify" }}
+{{- $switches := list "trust_query" "metadata" "envoyproxy_metrics" "reflection" "shadow_mode" "exact" "shed_load" "quota_mode" "redis_durable" "redis_allow_eviction" "redis_tls_skip_hostname" "redis_tls_insecure_skip_verify" }}
 {{- $durations := list "drain_delay" "drain" "redis_timeout" }}
 {{- $key := .key }}
 {{- if kindIs "invalid" .value }}
