@@ -137,3 +137,32 @@ func TestK54SentinelsReplaceThePrimary(t *testing.T) {
 		})
 	}
 }
+
+// The sentinel that leads a failover announces it only when the other replica has resynchronised. The old primary is
+// writable until then, and what is written to it is lost.
+func TestAPlannedFailoverIsFollowedBeforeItIsAnnounced(t *testing.T) {
+	t.Parallel()
+	w := redistest.RunSentinels(t, 2, 1)
+	sentinel := w.Sentinels[0]
+	said(t, sentinel, "SENTINEL", "SET", w.Name, "failover-timeout", "600000", "down-after-milliseconds", "600000")
+	// The other replica never finishes, so that the verdict does not depend on the machine's speed.
+	for _, replica := range w.Servers[1:] {
+		said(t, replica, "ACL", "SETUSER", "default", "-psync", "-sync")
+	}
+	s := openAt(t, w.URL(), nil)
+	old := connected(t, s)
+	eventually(t, "the sentinel finds the replica fit", func() bool {
+		_, err := sentinel.Do("SENTINEL", "FAILOVER", w.Name)
+		return err == nil
+	})
+
+	var st bucket.State
+	eventually(t, "an answer of the new primary", func() bool {
+		var err error
+		st, err = s.State(t.Context())
+		return err == nil && st.Incarnation != old.Incarnation
+	})
+	if flags, err := sentinel.Do("SENTINEL", "MASTER", w.Name); !strings.Contains(flags, "failover_in_progress") {
+		t.Errorf("the failover has ended first: %s, %v", flags, err)
+	}
+}

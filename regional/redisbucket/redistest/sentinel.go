@@ -62,6 +62,11 @@ func StartWatched(opts Options, replicas, sentinels int) (w *Watched, err error)
 			}
 		}
 	}
+	if replicas > 1 {
+		if err := w.restoreSyncDelay(); err != nil {
+			return w, err
+		}
+	}
 	opts.sentinel = fmt.Sprintf("sentinel monitor %[1]s 127.0.0.1 %[2]s %[3]d\nsentinel down-after-milliseconds %[1]s 500\nsentinel failover-timeout %[1]s 3000\n",
 		w.Name, w.Servers[0].Port(), sentinels/2+1)
 	for i := range sentinels {
@@ -75,6 +80,17 @@ func StartWatched(opts Options, replicas, sentinels int) (w *Watched, err error)
 		w.Sentinels = append(w.Sentinels, s)
 	}
 	return w, w.settle(replicas, sentinels)
+}
+
+// restoreSyncDelay gives the servers Redis's default, once the replicas have their first copy. The delay shapes a
+// failover, because a sentinel announces the new primary only when the other replicas have resynchronised.
+func (w *Watched) restoreSyncDelay() error {
+	for _, s := range w.Servers {
+		if _, err := s.Do("CONFIG", "SET", "repl-diskless-sync-delay", "5"); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // settle waits until every sentinel knows all replicas and all other sentinels:
