@@ -43,7 +43,8 @@
 //   - A script is sent once. If the reply does not come, its rates count as spent, and its receipt says what it has
 //     charged to budgets (abandoned_call.go). Only after NOSCRIPT, which means that nothing ran, it is sent again.
 //   - Time is the server's TIME; no caller can pass one. If it is behind what the region has seen by
-//     more than bucket.MaxBehind, a new incarnation begins at the time it shows.
+//     more than bucket.MaxBehind, a new incarnation begins at the time it shows. Up to a minute, it keeps the
+//     counters.
 //   - Every key that a script touches is passed in KEYS.
 //   - The record counts prefetched tokens until they expire (prefetch.go of package bucket). When
 //     requests share a call, one of them prefetches for all. If its caller has gone, these tokens

@@ -59,7 +59,7 @@ func newMetrics(reg prometheus.Registerer) metrics {
 		clockSteps: prometheus.NewCounter(prometheus.CounterOpts{
 			Name: "quorate_store_clock_steps_total",
 			Help: "Times the regional store's clock went backwards by more than a second. " +
-				"Each invalidates all leases and empties the buckets: check time synchronisation on that host.",
+				"Each invalidates all leases, and beyond a minute empties the buckets: check time synchronisation on that host.",
 		}),
 		unreadable: prometheus.NewCounter(prometheus.CounterOpts{
 			Name: "quorate_store_unreadable_records_total",

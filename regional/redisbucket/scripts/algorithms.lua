@@ -17,13 +17,28 @@ local function algorithmNamed(name)
   return algorithms[name]
 end
 
+-- Moves the times of an earlier incarnation's record back to before the present one began, if the clock has gone back
+-- since it was written. Otherwise the bucket would not refill until the clock has caught up, for up to a minute. The
+-- record is at least that old, so this adds no tokens.
+local function rewind(record)
+  local rewound, since = unpack(call('HMGET', KEYS[1], 'rewound', 'since'))
+  if not rewound then return end
+  local latest, fields = since - 1, record.fields
+  local function earlier(t, rest) return int(min(t + 0, latest)) .. rest end
+  record.at = min(record.at, latest)
+  local sum, newest, cost, others = match(fields.log or '', '^(%d+) (%d+)( %d+ )(.*)$')
+  if sum then fields.log = sum .. ' ' .. earlier(newest, cost) .. string.gsub(others, '(%d+)( %d+;)', earlier) end
+  local tokens, till = match(fields.prefetched or '', '^(%d+) (%d+)$')
+  if tokens then fields.prefetched = tokens .. ' ' .. int(min(till + 0, latest + BEHIND)) end
+end
+
 -- Loads the bucket at a Redis key. share is its configuration (share.lua), and assignment the lease that the caller is
 -- about to apply, if any. A corrupt record has no tokens. One of another incarnation counts as missing, unless the two
 -- have the same lineage: see kept_counters.go.
 local function open(key, share, assignment)
   local record, unreadable = read(key)
-  if record and record.incarnation ~= inc and match(record.incarnation, '^[^~]*') ~= match(inc, '^[^~]*') then
-    record = nil
+  if record and record.incarnation ~= inc then
+    if match(record.incarnation, '^[^~]*') == match(inc, '^[^~]*') then rewind(record) else record = nil end
   end
   if record and share.algorithm == 'sliding' and not record.fields.log then record, unreadable = nil, true end
   local lease = record and record.fields.lease and readLease(record.fields.lease)

@@ -3,21 +3,24 @@
 -- cannot revive the old leases. It returns the id of the incarnation, which it makes from the random text new.
 --
 -- All bucket records become void, unless the data isRecent and the field 'keep' permits them to stay: see
--- kept_counters.go.
+-- kept_counters.go. If they stay although the clock is behind them, the field 'rewound' tells algorithms.lua so.
 --
 -- after is how long other regions may still use this region's lent standing shares. In a Redis Cluster (apart), the
 -- hash is that of one partition, which is unusable until seal.lua joins it to the region's new incarnation.
 --
--- Times are microseconds. Names from prepended files: prelude.lua (call, int, match, apart) and node.lua (node).
+-- Times are microseconds. Names from prepended files: prelude.lua (call, int, match, apart, BEHIND) and node.lua (node).
+local MAX_SKEW = 60000000 + BEHIND -- how far the clock may be behind data that is recent
+
 local function begin(new, after, region, now, isRecent)
-  local ended, minSession, config, since, prev, prevsince, inc, keep, owns, first = unpack(call('HMGET', KEYS[1],
-    'session', 'min', 'cfg', 'cfgsince', 'prev', 'prevsince', 'inc', 'keep', 'owns', 'first'))
+  local ended, minSession, config, since, prev, prevsince, inc, keep, owns, first, hwm = unpack(call('HMGET', KEYS[1],
+    'session', 'min', 'cfg', 'cfgsince', 'prev', 'prevsince', 'inc', 'keep', 'owns', 'first', 'hwm'))
   if ended and ended ~= '0' then minSession = math.max(minSession, ended + 1) end
   if first == '1' then owns = '1' end -- bucket.Always
   local woke = '0'
   if isRecent and keep == '1' and owns + 0 < now then
     new = match(inc, '^[^~]*') .. '~' .. string.sub(new, 1, 8)
     woke = int(now + after)
+    if hwm - now > BEHIND then call('HSET', KEYS[1], 'rewound', '1') end
   else
     owns = int(now + after)
   end

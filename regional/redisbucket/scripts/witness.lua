@@ -11,7 +11,7 @@
 --   is 0 if Redis has no state of this region.
 --
 -- Counters and after are microseconds. 'hwm' is the latest time that the region has recorded. Names from prepended
--- files: prelude.lua (call, clock, int) and begin.lua (begin).
+-- files: prelude.lua (call, clock, int) and begin.lua (begin, MAX_SKEW).
 local seen, new, after, region, life, lag = unpack(ARGV)
 local owner, since, hwm = unpack(call('HMGET', KEYS[1], 'region', 'since', 'hwm'))
 if owner ~= region then return { 0, 0 } end
@@ -22,7 +22,7 @@ if counter < seen and since <= seen then -- a newer incarnation would already co
 elseif seen == 0 and now - hwm > after + 0 then
   code = 2
 end
-local isRecent = code == 1 and seen - counter <= lag + 0 and hwm - now <= BEHIND
+local isRecent = code == 1 and seen - counter <= lag + 0 and hwm - now <= MAX_SKEW
 if code > 0 then begin(new, after, region, now, isRecent) end
 counter = math.max(now, counter + 1, seen, since)
 call('SET', KEYS[2], int(counter), 'PX', life)
