@@ -87,6 +87,13 @@ $(CLIENT_TOOLS)/node/installed: deployments/clients/node/package.json
 	cd $(@D) && npm install --cache npm --ignore-scripts --no-package-lock --no-audit --no-fund
 	@touch $@
 
+# The fetch of the newest Node differs from that of the oldest one that the client supports.
+$(NEWEST_NODE)/installed:
+	@command -v micromamba >/dev/null || { echo "The newest Node comes from conda-forge, which needs micromamba."; exit 1; }
+	rm -rf $(@D)
+	micromamba create -y -q -p $(CURDIR)/$(@D) -c conda-forge nodejs=$(NEWEST_NODE:$(CLIENT_TOOLS)/node-%=%)
+	@touch $@
+
 # venv makes a folder with a package of PyPI. Python compiles the few of its modules that are used when it imports them.
 define venv
 python3 -m venv --without-pip $(1)
@@ -148,4 +155,5 @@ chromium:
 .PHONY: tools proxies systemd
 tools: proxies systemd chromium postgresql $(PROMTOOL) $(ZONES) $(VALKEY)/installed $(REDIS8)/installed $(GATEWAYS)/installed $(LITELLM)/installed
 tools: $(SCHEMATHESIS)/installed $(CLIENT_TOOLS)/python/installed $(CLIENT_TOOLS)/node/installed $(CHART_TOOLS)/installed
+tools: $(NEWEST_NODE)/installed
 tools: $(BUF) $(GOLANGCI_LINT) ## Build: install every tool that the other targets need (as root on Debian)

@@ -163,6 +163,9 @@ func TestPortsWithTLS(t *testing.T) {
 	defer conn.Close()
 	eventually("HTTP", func() bool {
 		resp, err := web.Get("https://" + host + ":8080/healthz")
+		if err == nil && resp.ProtoMajor != 1 {
+			t.Errorf("have %s, where a client's timeout does not end a dead connection", resp.Proto)
+		}
 		return err == nil && resp.Body.Close() == nil
 	})
 	eventually("gRPC", func() bool {

@@ -1,5 +1,6 @@
 import { Backlog } from "./backlog.js";
 import { Flight, patiently, silence, type Silence } from "./flight.js";
+import { fetchOverHttp1 } from "./http1.js";
 import { pollSockets } from "./sockets.js";
 import * as wire from "./wire.js";
 import { InvalidError } from "./wire.js";
@@ -25,7 +26,7 @@ export interface Config {
    * flood must not switch the limit off. Settlements, and calls of wait() that may wait, do not count. Default 512.
    */
   maxInFlight?: number;
-  /** For certificates or tracing. */
+  /** For certificates or tracing. Behind a TLS proxy, keep it on HTTP/1.1, as with undici's `allowH2: false`. */
   fetch?: (url: string, init: RequestInit) => Promise<Response>;
   /**
    * Gets a line when the agent stops answering or answers again, for each lost settlement, and for each reservation
@@ -48,7 +49,7 @@ export class Client {
 
   /** Checks the settings, and does not connect. */
   constructor(config: Config) {
-    const { url, domain, onFailure, timeoutMs = 1000, fetch = (...call) => globalThis.fetch(...call) } = config;
+    const { url, domain, onFailure, timeoutMs = 1000, fetch = fetchOverHttp1 } = config;
     const { maxInFlight = 512 } = config;
     const token = (config.token ?? "").trim(); // it often comes from a file
     const problems = Object.entries({
