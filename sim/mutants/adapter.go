@@ -17,8 +17,8 @@ var adapterMutants = []Mutant{
 		Breaks: "The run_id alone decides whether a store has lost data. So a fail-over to a replica and back is not noticed.",
 		Edits: []Edit{{
 			File: "regional/redisbucket/scripts/incarnate.lua",
-			Old:  "if inc and (keeps == '2' or ran == run and (repl == replid or keeps == '1')) then",
-			New:  "if inc and ran == run then",
+			Old:  "local isTrusted = keeps == '2' or ran == run and (repl == replid or keeps == '1')",
+			New:  "local isTrusted = ran == run",
 		}},
 		Test: Test{"regional/redisbucket", "TestLostContinuityBeginsANewIncarnation"},
 	}, {
