@@ -1,7 +1,6 @@
 package enforce
 
 import (
-	"fmt"
 	"testing"
 	"time"
 
@@ -110,24 +109,6 @@ func TestAStoreThatComesAndGoesGivesNoFurtherBursts(t *testing.T) {
 			t.Errorf("%s: %d requests pass in ten outages of four seconds in all, want 10", key, admitted)
 		}
 	}
-}
-
-func TestLocalFullAdmitsKeysBeyondItsCapacity(t *testing.T) {
-	w := newWorld(t, localFullRules, func(c *Config) { c.MaxLocalKeys = 3 })
-	w.fail = ErrStoreDown
-	for i := range 5 {
-		w.want("a new key", false, w.decide(1, d(fmt.Sprint("user=", i))))
-	}
-	if have := w.e.Untracked(); have != 2 {
-		t.Errorf("%d requests are counted as untracked, want 2", have)
-	}
-	w.wantPassing("a known key keeps its limit", 9, "user=0")
-
-	w.comeBack(1)
-	w.now += 2 * time.Minute
-	w.connect(1)
-	w.fail = ErrStoreDown
-	w.wantPassing("full buckets were evicted", 10, "user=4")
 }
 
 func TestLocalFullGainsNothingWhileItsShareIsLent(t *testing.T) {

@@ -56,7 +56,7 @@ var localFullMutants = []Mutant{{
 	Name:   "full-again-in-each-outage",
 	Breaks: "An agent forgets its bucket when the store is charged, so a store that comes and goes gives further bursts.",
 	Edits: []Edit{{
-		File: "regional/enforce/internal/outage/bucket_local_full.go",
+		File: "regional/enforce/internal/outage/eviction.go",
 		Old:  "f.owed == 0 && f.keepUntil+quota.Second <= quota.MicrosOf(now)",
 		New:  "f.owed == 0",
 	}},

@@ -71,9 +71,9 @@ func registerUncounted(reg prometheus.Registerer, e *enforce.Enforcer) {
 		}),
 		prometheus.NewCounterFunc(prometheus.CounterOpts{
 			Name: "quorate_fallback_untracked_total",
-			Help: "Requests admitted uncounted by on_store_failure: local_full because the agent's key table was " +
-				"full during a Redis outage.",
-		}, func() float64 { return float64(e.Untracked()) }),
+			Help: "Buckets of on_store_failure: local_full that were evicted with their usage during a Redis outage, " +
+				"because the agent's key table was full. The fullest go first.",
+		}, func() float64 { return float64(e.Evicted()) }),
 		prometheus.NewGaugeFunc(prometheus.GaugeOpts{
 			Name: "quorate_debt_keys",
 			Help: "Keys admitted during a Redis outage and not yet charged to Redis. " +

@@ -82,7 +82,8 @@ func (o *Outage) awakeAt(k quota.Key) time.Duration {
 	return min(lentUntil, s.awakeFrom)
 }
 
-// bounded is the policy of an optimistic bucket that keeps the invariant above.
+// bounded is the policy of an optimistic bucket that keeps the invariant above. Only a probe that finds the store's
+// bucket out of debt drops one.
 type bounded struct{}
 
 // refillTime counts only the time within a long spell in which the agent has had a part, and the share was not lent.
@@ -96,9 +97,6 @@ func (bounded) refillTime(o *Outage, k quota.Key, f *optimisticBucket, now quota
 }
 
 func (bounded) noteUse(all *optimisticBuckets, f *optimisticBucket) { all.probeSoon(f) }
-
-// isExpired is always false: only a probe that finds the store's bucket out of debt evicts a bounded one.
-func (bounded) isExpired(*optimisticBucket, time.Duration) bool { return false }
 
 // BoundedAsk is an ask for a bucket of on_store_failure: bounded.
 type BoundedAsk struct {
@@ -152,8 +150,10 @@ func (b Buckets) JudgeBounded(a BoundedAsk) bucket.Verdict {
 	return v
 }
 
+// hasRoomFor does not count the buckets of local_full, so that a flood of their keys leaves strict limits alone.
 func (o *Outage) hasRoomFor(k quota.Key) bool {
-	return len(o.optimistic.byKey) < o.maxKeys || o.optimistic.byKey[k] != nil
+	all := &o.optimistic
+	return len(all.byKey)-len(all.evictable.buckets) < o.maxKeys || all.byKey[k] != nil
 }
 
 // ChargeBounded takes an ask from its bucket, and adds it to what the store is owed.
@@ -178,16 +178,9 @@ func (b Buckets) BeginSaving(a *bucket.Ask) {
 
 // lowerBounded takes an ask from its bucket, and owes nothing for it.
 func (b Buckets) lowerBounded(a BoundedAsk) {
-	all := &b.outage.optimistic
 	if !b.outage.hasRoomFor(a.Key) {
 		return
 	}
 	v := bucket.Judge(b.perAgent(*a.Ask), b.boundedBalance(a), true)
-	f := all.byKey[a.Key]
-	if f == nil {
-		f = &optimisticBucket{}
-		all.byKey[a.Key] = f
-	}
-	f.policy = bounded{}
-	b.note(f, a.Ask, &v)
+	b.note(b.open(a.Key, bounded{}), a.Ask, &v)
 }

@@ -1,9 +1,6 @@
 package outage
 
 import (
-	"maps"
-	"time"
-
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/regional/bucket"
 )
@@ -22,12 +19,6 @@ func (localFull) refillTime(_ *Outage, _ quota.Key, f *optimisticBucket, now quo
 }
 
 func (localFull) noteUse(*optimisticBuckets, *optimisticBucket) {}
-
-// isExpired allows a second more, because a request that has waited for the store is older than now, and must still
-// find the bucket.
-func (localFull) isExpired(f *optimisticBucket, now time.Duration) bool {
-	return f.owed == 0 && f.keepUntil+quota.Second <= quota.MicrosOf(now)
-}
 
 // localFullBalance computes the current level of an ask's bucket. It does not refill while the share is known to be
 // lent out.
@@ -54,8 +45,7 @@ func (b Buckets) JudgeLocalFull(a *bucket.Ask, limit *quota.Limit) bucket.Verdic
 	return bucket.Judge(b.perAgent(*a), b.localFullBalance(a, limit), false)
 }
 
-// ChargeLocalFull takes an ask from its bucket, and adds it to what the store is owed. If the table of buckets is
-// full, a new key fails open: nothing is recorded, and its next request finds a full bucket again.
+// ChargeLocalFull takes an ask from its bucket, and adds it to what the store is owed.
 func (b Buckets) ChargeLocalFull(a *bucket.Ask, limit *quota.Limit) bucket.Verdict {
 	return b.charge(a, b.localFullBalance(a, limit), localFull{})
 }
@@ -63,27 +53,4 @@ func (b Buckets) ChargeLocalFull(a *bucket.Ask, limit *quota.Limit) bucket.Verdi
 // RefundLocalFull is RefundBounded for a bucket of local_full.
 func (b Buckets) RefundLocalFull(a bucket.Ask, limit *quota.Limit, judged bucket.Verdict) bucket.Verdict {
 	return b.refund(a, b.localFullBalance(&a, limit), judged)
-}
-
-// forgetEvery is the interval between evictions.
-const forgetEvery = 5 * time.Second
-
-// Forget evicts the buckets of local_full that are full again and owe nothing. Call it from time to time.
-func (o *Outage) Forget(now time.Duration) {
-	o.mu.Lock()
-	defer o.mu.Unlock()
-	if now < o.optimistic.forgetAt {
-		return
-	}
-	o.optimistic.forgetAt = now + forgetEvery
-	maps.DeleteFunc(o.optimistic.byKey, func(_ quota.Key, f *optimisticBucket) bool {
-		return f.policy.isExpired(f, now)
-	})
-}
-
-// Untracked returns how many requests were admitted uncounted, because the table of buckets was full.
-func (o *Outage) Untracked() int64 {
-	o.mu.Lock()
-	defer o.mu.Unlock()
-	return o.optimistic.untracked
 }

@@ -2,7 +2,6 @@ package outage
 
 import (
 	"cmp"
-	"time"
 
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/regional/bucket"
@@ -19,14 +18,14 @@ type policy interface {
 	refillTime(o *Outage, k quota.Key, f *optimisticBucket, now quota.Micros) quota.Micros
 	// noteUse is called after each charge and refund.
 	noteUse(all *optimisticBuckets, f *optimisticBucket)
-	// isExpired reports whether enough time has passed to evict a bucket, so that its key starts afresh.
-	isExpired(f *optimisticBucket, now time.Duration) bool
 }
 
 // optimisticBucket is the in-memory bucket of one key, with the usage that is still to be charged to the store.
 type optimisticBucket struct {
 	// policy is that of its last charge. If an edit changes the policy of a key, the key keeps its level and its debt.
 	policy policy
+	key    quota.Key
+	slot   int // in evictable, under localFull
 
 	part  quota.Capacity
 	level quota.Tokens // at the time at
@@ -48,32 +47,41 @@ type optimisticBucket struct {
 	surplus quota.Tokens
 }
 
-// optimisticBuckets holds the buckets of all keys with bounded or local_full.
+// optimisticBuckets holds the buckets of all keys with bounded or local_full. Each policy has room for maxKeys.
 type optimisticBuckets struct {
-	byKey map[quota.Key]*optimisticBucket
-	owing map[quota.Key]*optimisticBucket // those that owe something
-	// untracked counts the requests that were admitted uncounted, because byKey had reached maxKeys.
-	untracked int64
-	forgetAt  time.Duration // when Forget next evicts buckets
-	probeAt   quota.Micros  // no probe is due before
+	byKey     map[quota.Key]*optimisticBucket
+	owing     map[quota.Key]*optimisticBucket // those that owe something
+	evictable evictable
+	probeAt   quota.Micros // no probe is due before
+}
+
+// open returns the bucket of a key, which it creates if need be, and gives it the policy p.
+func (b Buckets) open(k quota.Key, p policy) *optimisticBucket {
+	all := &b.outage.optimistic
+	f := all.byKey[k]
+	if f == nil {
+		f = &optimisticBucket{key: k, policy: bounded{}}
+		all.byKey[k] = f
+	}
+	switch {
+	case f.policy == p:
+	case p == localFull{}:
+		b.outage.makeRoom(b.Now)
+		all.evictable.add(f)
+	default:
+		all.evictable.remove(f)
+	}
+	f.policy = p
+	return f
 }
 
 // charge is ChargeBounded or ChargeLocalFull, for a bucket with this balance.
 func (b Buckets) charge(a *bucket.Ask, balance bucket.Balance, p policy) bucket.Verdict {
-	all := &b.outage.optimistic
 	v := bucket.Judge(b.perAgent(*a), balance, true)
-	f := all.byKey[a.Key]
-	switch {
-	case v.Uncharged == a.Cost:
+	if v.Uncharged == a.Cost {
 		return v
-	case f == nil && len(all.byKey) >= b.outage.maxKeys:
-		all.untracked++
-		return v
-	case f == nil:
-		f = &optimisticBucket{}
-		all.byKey[a.Key] = f
 	}
-	f.policy = p
+	f := b.open(a.Key, p)
 	b.note(f, a, &v)
 	if a.Standing.Sliding {
 		f.log = f.log.Admit(b.Now, a.Standing.Rate.Per, a.Cost-v.Uncharged)
@@ -81,7 +89,7 @@ func (b Buckets) charge(a *bucket.Ask, balance bucket.Balance, p policy) bucket.
 	if f.owed == 0 {
 		f.owedSince = b.Now
 		f.surplus = f.part.Burst
-		all.owing[a.Key] = f
+		b.outage.optimistic.owing[a.Key] = f
 		b.outage.noteNewDebt()
 	}
 	f.owed = min(f.owed+a.Cost-v.Uncharged, quota.MaxTokens)
