@@ -5,10 +5,10 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/quorate/quorate/coordinator/internal/wallclock"
 	"github.com/quorate/quorate/coordinator/ledger"
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/coordinator/rpc"
+	"github.com/quorate/quorate/coordinator/wallclock"
 )
 
 // All that cannot be undone goes by one confirmed time: closing a period, renewing, erasing, and ending a temporary
@@ -17,7 +17,8 @@ import (
 //	wall clock ──► without glitches (wallclock) ──► capped by the regions' clocks (budget.Planner.Time)
 //
 // Both guards err towards the past, which is safe for ending things but not for beginning them. Agents compare the end
-// of a ban with their own clocks, so a duration counts from the start time instead: see awaitStart.
+// of a ban with the cluster's time, which is the median of all clocks, so a duration counts from the start time
+// instead: see awaitStart.
 
 // awaitClocksFor is how long a new leader waits for the clock of any region, before it trusts its own.
 const awaitClocksFor = 10 * quota.Second
@@ -65,9 +66,18 @@ func (n *Node) watchClock(ctx context.Context) error {
 // observeClock takes the clock of an agent from its sync. An idle region sends no budget rounds that would bring it.
 func (t *term) observeClock(now quota.Micros, l *ledger.Ledger, req *quota.SyncRequest) {
 	if isOwnAgent(l, req) {
-		t.books.ObserveClock(now, req.Region, req.Wall)
-		t.clocks.Observe(now, req.Region, req.Agent, req.Wall)
+		t.books.ObserveClock(now, req)
+		t.clocks.Observe(now, req)
 	}
+}
+
+// clusterTime returns quota.SyncResponse.Time. The caller holds the term's lock.
+func (t *term) clusterTime(now quota.Micros, l *ledger.Ledger, req *quota.SyncRequest) quota.Micros {
+	if !isOwnAgent(l, req) {
+		return 0
+	}
+	wall, jump := t.node.clock()
+	return t.clocks.ClusterTime(now, wall+jump)
 }
 
 func isOwnAgent(l *ledger.Ledger, req *quota.SyncRequest) bool {

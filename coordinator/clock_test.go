@@ -13,9 +13,9 @@ import (
 	"google.golang.org/grpc/status"
 
 	"github.com/quorate/quorate/coordinator/internal/bubbletest"
-	"github.com/quorate/quorate/coordinator/internal/wallclock"
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/coordinator/rpc"
+	"github.com/quorate/quorate/coordinator/wallclock"
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
 

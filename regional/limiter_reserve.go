@@ -46,7 +46,7 @@ func (a *asker) reserve(ctx context.Context, req Request, n int) (Reservation, e
 	err := a.askToTheEnd(&memory.ctx, req, &r.decision)
 	if d := req.Descriptors[0]; err == nil && !r.decision.Over {
 		r.settling = &settling{asker: a, domain: req.Domain, descriptor: Descriptor{Entries: slices.Clone(d.Entries), Override: d.Override}}
-		r.settling.charged = settle.Reserve(&r.decision, wall())
+		r.settling.charged = settle.Reserve(&r.decision, a.agent.clock.Now())
 	}
 	return r, err
 }

@@ -38,7 +38,7 @@ func TestTheBooksKeepTimeForADayBesideWrongClocks(t *testing.T) {
 		for minute := range quota.Micros(24 * 60) {
 			truth := began + minute*60*quota.Second
 			now := truth - began + minute*tt.gainPerMinute
-			c.observe(now, "eu", truth+tt.agentsOff)
+			c.observe(now, "eu", truth+tt.agentsOff, 0)
 			post, _ := c.posting(now, truth+tt.leaderOff, books)
 			if ahead := post.Now - truth; ahead < 0 || ahead > clockSlack {
 				t.Fatalf("%s: after %d minutes the books are %v ahead", name, minute, ahead.Duration())
@@ -98,11 +98,11 @@ func TestAfterARestoreNothingIsBookedUntilTheTimeIsConfirmed(t *testing.T) {
 	w.post(Posting{Now: began + w.now, Restored: true})
 	wall := began + w.now + 20*quota.Second
 	var c clock
-	c.observe(0, "eu", wall)
+	c.observe(0, "eu", wall, 0)
 	if _, doubtful := c.posting(0, wall, w.books); !doubtful {
 		t.Error("one region of four can end the gap at the backup's time")
 	}
-	c.observe(0, "us", wall)
+	c.observe(0, "us", wall, 0)
 	if post, doubtful := c.posting(0, wall, w.books); doubtful || post.Now != wall {
 		t.Errorf("with two regions: have time %d, doubtful %v; want %d", post.Now, doubtful, wall)
 	}
@@ -113,7 +113,7 @@ func TestAFastLeaderClockDoesNotPostponeTheEndOfARestore(t *testing.T) {
 	w.post(Posting{Now: began + w.now, Restored: true})
 	agents := began + w.now + 20*quota.Second
 	var c clock
-	c.observe(0, "eu", agents)
+	c.observe(0, "eu", agents, 0)
 	post, _ := c.posting(0, agents+50*quota.Second, w.books)
 	if ahead := post.Now - agents; ahead < 0 || ahead > clockReportDelay {
 		t.Errorf("the restore ends %v after the agents' time, want at most a second", ahead.Duration())
@@ -136,13 +136,24 @@ func TestAfterDowntimeTheLeaderTrustsTheRegionsOrItself(t *testing.T) {
 		"nobody reports in time": {trustsOwn: true, want: wall},
 	} {
 		p := NewPlanner()
-		p.ObserveClock(0, "eu", tt.region)
+		p.ObserveClock(0, &quota.SyncRequest{Region: "eu", Wall: tt.region})
 		if tt.trustsOwn {
 			p.TrustOwnClock()
 		}
 		if have, doubtful := p.Time(0, wall, w.books); have != tt.want || doubtful != tt.wantIsDoubtful {
 			t.Errorf("%s: have %v after the stop, doubtful %t", name, (have - stopped).Duration(), doubtful)
 		}
+	}
+}
+
+func TestAnAgentThatFollowsTheLeadersClockDoesNotConfirmIt(t *testing.T) {
+	w := newestWorld(t, limit(100, "day", "algorithm: fixed_window"))
+	right := w.books.now
+	ahead := right + 40*day
+	p := NewPlanner()
+	p.ObserveClock(0, &quota.SyncRequest{Region: "eu", Wall: right, Time: ahead})
+	if post := p.Receive(0, ahead, w.books, "eu", &Request{Wall: ahead}); post.Now != right+clockSlack {
+		t.Errorf("the books are %v ahead", (post.Now - right).Duration())
 	}
 }
 
@@ -167,7 +178,7 @@ func TestARegionGetsAllHintsWhenItsClockIsSetBack(t *testing.T) {
 	} {
 		us.lastSeen = step.now
 		us.lines[7].resendFrom = never
-		p.clock.observe(step.now, "us", start+step.now+step.ahead)
+		p.clock.observe(step.now, "us", start+step.now+step.ahead, 0)
 		p.resendAfterClockSteps(step.now)
 		if have := us.lines[7].resendFrom <= 0; have != step.want {
 			t.Errorf("%s: resends all is %t, want %t", step.name, have, step.want)

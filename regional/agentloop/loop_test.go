@@ -46,7 +46,7 @@ func newMachine() *machine {
 	m.store.Incarnate(m.now, "i1")
 	m.loop = New(Config{
 		Keeper: lease.Config{Region: "eu", Agent: "eu-1", Timing: quota.DefaultTiming(), Rand: func() float64 { return 0 }},
-		Link:   m, Store: m, Local: &m.local, Demand: m.demand, Clocks: m.clocks,
+		Link:   m, Store: m, Local: &m.local, Demand: m.demand, Clocks: m.clocks, Time: newWrongMachine(0).Clock,
 		Events: Events{
 			Synced:  func(_ time.Duration, err error) { m.syncs = append(m.syncs, err) },
 			Problem: func(error) {}, Renewed: func(quota.SessionID) {},

@@ -157,6 +157,7 @@ func (s dropping) step(ctx context.Context, l *Loop) (state, quota.Micros) {
 func (l *Loop) send(x *exchange) state {
 	l.sendRemoteCharges() // before the report of their requests, which would start a lease
 	x.sent = l.now()
+	l.cfg.Time.report(&x.req)
 	if err := l.cfg.Link.Send(x.req); err != nil {
 		return l.endDisconnected(x, err)
 	}

@@ -12,7 +12,6 @@ import (
 	"math"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/regional/enforce"
@@ -56,10 +55,8 @@ var errOtherRegion = errors.New("the reservation belongs to another region")
 var errChanged = fmt.Errorf("%w: reservation: truncated or modified; send it exactly as /v1/check returned it",
 	ErrBadRequest)
 
-func wall() quota.Micros { return quota.Micros(time.Now().UnixMicro()) }
-
 // newReservation returns the reservation for a check that is yet to be decided, and marks that as one that reserves.
-func newReservation(region string, req *enforce.Request) (*reservation, error) {
+func newReservation(region string, wall quota.Micros, req *enforce.Request) (*reservation, error) {
 	estimates := costs{isList: true}
 	var descriptors []map[string]string
 	for _, d := range req.Descriptors {
@@ -77,7 +74,7 @@ func newReservation(region string, req *enforce.Request) (*reservation, error) {
 	r := &reservation{Nonce: rand.Text(), Region: region, Estimate: estimates.of(0)}
 	r.Waived = math.MaxUint64 // so that the id has its whole length
 	r.HasFinal = true
-	r.At = wall()
+	r.At = wall
 	req.Reserves = true
 	r.Request, _ = json.Marshal(fields) // it has only text
 	if estimates.differ() {
@@ -106,8 +103,8 @@ func overrideField(descriptors []enforce.Descriptor) any {
 }
 
 // admitted notes what d has charged. An id that has no room for its accounts goes by the rules when it is settled.
-func (r *reservation) admitted(d enforce.Decision) {
-	charged := settle.Reserve(&d, wall())
+func (r *reservation) admitted(d enforce.Decision, wall quota.Micros) {
+	charged := settle.Reserve(&d, wall)
 	r.Waived = charged.Waived
 	r.At = charged.At
 	r.Accounts = charged.Accounts

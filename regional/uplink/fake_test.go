@@ -15,6 +15,7 @@ import (
 
 	"github.com/quorate/quorate/coordinator/quota"
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
+	"github.com/quorate/quorate/regional/agentloop"
 	"github.com/quorate/quorate/regional/bucket"
 	"github.com/quorate/quorate/regional/demand"
 	"github.com/quorate/quorate/regional/enforce"
@@ -366,6 +367,7 @@ func startWith(t *testing.T, store *memory, cfg Config) *agent {
 		Region: "eu", Agent: "eu-1", Coordinators: cfg.Coordinators, Timing: cfg.Timing,
 		Dial: cfg.Dial, Clocks: cfg.Clocks, names: cfg.names,
 		Store: a.store, Local: a.local, Demand: a.demand, Logger: testLog(t),
+		Time: agentloop.NewClock(func() (monotonic, wall quota.Micros) { return 0, 0 }),
 	})
 	ctx, cancel := context.WithCancel(context.Background())
 	a.cancel = cancel

@@ -62,7 +62,7 @@ func newRounds(u *Uplink) *rounds {
 		InForce:      b.InForce,
 		Now:          b.Now,
 		Mono:         b.Now,
-		Wall:         func() quota.Micros { return quota.Micros(time.Now().UnixMicro()) },
+		Wall:         u.cfg.Time.Now,
 		WithTimeout:  context.WithTimeout,
 		StoreTimeout: u.cfg.StoreTimeout,
 		Wake:         func() { signal(b.Wake) },

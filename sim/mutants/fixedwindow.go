@@ -11,6 +11,14 @@ var windowMutants = []Mutant{
 			New:  "	case later(since) || true:\n",
 		}},
 	}, {
+		Name:   "window-by-the-own-clock",
+		Breaks: "An agent selects fixed windows by its machine's clock, however wrong that is.",
+		Edits: []Edit{{
+			File: "regional/agentloop/clock.go",
+			Old:  "offset != 0 && !isAbout(wall, carried, carried)",
+			New:  "false",
+		}},
+	}, {
 		Name:   "window-share-grows-with-tokens",
 		Breaks: "A standing share that grows during a window gets tokens for this window, which others may have spent.",
 		Edits: []Edit{{

@@ -41,6 +41,7 @@ var ownNeeds = map[string][]string{
 	"half-windows":                    {"fixed windows"},
 	"doubt-refunds-earlier-usage":     {"lost replies of stores"},
 	"repaid-debt-returns":             {"lowered rates"},
+	"window-by-the-own-clock":         {"clocks that are set"},
 	"raise-gives-nothing":             {"raised rates"},
 	"overflow-stays":                  {"raised rates"},
 	"adopted-by-the-first":            {"edits of rules and weights", "two agents in each region"},

@@ -18,6 +18,7 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
+	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/coordinator/rules"
 	"github.com/quorate/quorate/regional/enforce"
 )
@@ -66,6 +67,7 @@ func (r *region) count(job string) int {
 // agent runs a settler until stop, or the end of the test.
 func (r *region) agent(t *testing.T) (s *Settler, stop func()) {
 	s = New(Config{
+		Wall:  func() quota.Micros { return quota.Micros(time.Now().UnixMicro()) },
 		Marks: r, Logger: slog.New(slog.DiscardHandler), Registerer: prometheus.NewRegistry(),
 		Apply: func(_ context.Context, req enforce.Request) (enforce.Decision, error) {
 			r.mu.Lock()

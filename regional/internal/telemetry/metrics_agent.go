@@ -41,11 +41,11 @@ func registerShadowMode(reg prometheus.Registerer, enabled bool) {
 	reg.MustRegister(gauge)
 }
 
-// registerClock exports the clock that selects fixed windows.
+// registerClock exports the clock of the machine, which the agent may not follow.
 func registerClock(reg prometheus.Registerer, wall func() quota.Micros) {
 	reg.MustRegister(prometheus.NewGaugeFunc(prometheus.GaugeOpts{
 		Name: "quorate_clock_timestamp_seconds",
-		Help: "This agent's clock in Unix time, which determines the current fixed window. " +
+		Help: "The clock of this agent's machine, in Unix time. " +
 			"Compare it with timestamp() of this metric to measure the skew from Prometheus.",
 	}, func() float64 { return wall().Duration().Seconds() }))
 }

@@ -15,6 +15,7 @@ type moment struct {
 
 func (w *World) moment(a *agent, k int) moment {
 	wall := a.wall()
+	w.checkAgentTime(a, wall)
 	return moment{w.keys[k].window(wall), w.audit.keys[k].references.at(wall)}
 }
 

@@ -3,7 +3,6 @@ package world
 import (
 	"cmp"
 	"maps"
-	"math/rand/v2"
 	"slices"
 
 	"github.com/quorate/quorate/coordinator/ledger"
@@ -12,31 +11,6 @@ import (
 	"github.com/quorate/quorate/sim/findings"
 	"github.com/quorate/quorate/sim/internal/tolerance"
 )
-
-const (
-	// unixZero is the Unix time when the run of a Plan begins: half a minute into an hour.
-	unixZero = (1_764_547_200 + 30) * quota.Second
-	// driftSkew and stepSkew are the largest errors of an agent's wall clock, if clocks drift and
-	// if they are set. So two of them differ by less than lease.Skew.
-	driftSkew, stepSkew = quota.Second, 25 * quota.Second
-)
-
-// wall is the agent's wall clock, in Unix time.
-func (a *agent) wall() quota.Micros { return a.region.w.unixZero + a.region.w.loop.Now() + a.skew }
-
-// setWall gives the agent's wall clock another error. Leases use other clocks, which may show any
-// time.
-func (w *World) setWall(a *agent) {
-	switch {
-	case w.plan.Faults.Steps > 0:
-		a.skew = quota.Micros(w.skewRand.Int64N(int64(2*stepSkew))) - stepSkew
-	case w.plan.Faults.DriftPPM > 0:
-		a.skew = quota.Micros(w.skewRand.Int64N(int64(2*driftSkew))) - driftSkew
-	}
-}
-
-// newSkewRand returns a random source of its own, so that worlds without windows do not change.
-func newSkewRand(seed uint64) *rand.Rand { return rand.New(rand.NewPCG(seed, 0x77a11c10c5)) }
 
 // window returns the fixed window of the key at a wall-clock time, zero if the key has none.
 func (k *key) window(wall quota.Micros) rules.Window {

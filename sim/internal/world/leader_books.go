@@ -40,17 +40,44 @@ func (l *leader) openBooks() {
 }
 
 // booksNow returns now plus the time skipped during the term.
-func (l *leader) booksNow() quota.Micros { return l.now() + l.w.budgets.skipped - l.books.skipped }
+func (l *leader) booksNow() quota.Micros {
+	if l.books == nil {
+		return l.now()
+	}
+	return l.now() + l.w.budgets.skipped - l.books.skipped
+}
 
-func (l *leader) wall() quota.Micros { return l.w.wall() + l.books.skew }
+func (l *leader) wall() quota.Micros {
+	if l.books == nil {
+		return l.w.wall()
+	}
+	return l.w.wall() + l.books.skew
+}
 
 func (l *leader) leads() bool { return l.memory != nil && !l.gone }
 
-// observeClock takes the clock of an agent from its sync.
-func (l *leader) observeClock(region string, wall quota.Micros) {
-	if l.books != nil && l.leads() && l.ledger.Region(region) != nil {
-		l.books.ObserveClock(l.booksNow(), region, wall)
+// observeClock takes the clocks of an agent from its sync. skipped is the time that the world has skipped since the
+// sync was sent, for which no message is on its way.
+func (l *leader) observeClock(req quota.SyncRequest, skipped quota.Micros) {
+	if !l.leads() || l.ledger.Region(req.Region) == nil {
+		return
 	}
+	req.Wall += skipped
+	if req.Time > 0 {
+		req.Time += skipped
+	}
+	l.clocks.Observe(l.booksNow(), &req)
+	if l.books != nil {
+		l.books.ObserveClock(l.booksNow(), &req)
+	}
+}
+
+// clusterTime returns quota.SyncResponse.Time.
+func (l *leader) clusterTime(region string) quota.Micros {
+	if l.ledger.Region(region) == nil {
+		return 0
+	}
+	return l.clocks.ClusterTime(l.booksNow(), l.wall())
 }
 
 // awaitClocksFor is how long a new leader waits for the clock of any region.

@@ -66,6 +66,7 @@ func TestStopReplaceStartWithOpenReservations(t *testing.T) {
 		{"customers buy plans and top up", r.sellPlans},
 		{"monthly customers use a part of their limits", r.spendAPart},
 		{"customers reserve, and one is renewed", r.holdReservations},
+		{"another customer reserves", r.passReservations},
 		{"the new quoratectl refuses the old leader", r.oldLeaderIsRefused},
 		{"it takes a backup all the same", r.backUp},
 		{"the coordinators crash, and customers go on", r.spendWithoutCoordinators},

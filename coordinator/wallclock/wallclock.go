@@ -1,6 +1,6 @@
 // Package wallclock hides short glitches of a machine's wall clock. What the leader does by the date, such as closing a
 // billing period, cannot be undone, while waiting only delays it. So a jump that the monotonic clock did not make is
-// followed only once it has lasted.
+// followed only once it has lasted. The package also compares the clocks of all machines, to find the cluster's time.
 package wallclock
 
 import (

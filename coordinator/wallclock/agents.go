@@ -10,28 +10,35 @@ import (
 // forgetAfter is how long the clock of a silent agent still counts.
 const forgetAfter = 60 * quota.Second
 
-// Agents holds the wall clocks that agents have lately reported, so that they can correct a leader whose time is
-// behind. In its methods, now is a monotonic time. The zero value is ready, and is not safe for concurrent use.
-type Agents struct{ readings map[agent]reading }
+// Agents holds the wall clocks that agents have lately reported, so that they can correct each other and the leader.
+// In its methods, now is a monotonic time. The zero value is ready, and is not safe for concurrent use.
+type Agents struct {
+	readings map[agent]reading
+	cluster  clusterTime
+}
 
 type agent struct{ region, id string }
 
-// reading is an agent's wall clock, and the monotonic time at which it arrived.
-type reading struct{ wall, at quota.Micros }
+// reading is an agent's wall clock, the time that it follows, and the monotonic time at which both arrived.
+type reading struct{ wall, followed, at quota.Micros }
 
-// Observe records the wall clock of an agent. 0 stands for no reading.
-func (a *Agents) Observe(now quota.Micros, region, id string, wall quota.Micros) {
-	if wall <= 0 {
+// Observe records the clocks in an agent's sync.
+func (a *Agents) Observe(now quota.Micros, req *quota.SyncRequest) {
+	if req.Wall <= 0 {
 		return
 	}
 	if a.readings == nil {
 		a.readings = map[agent]reading{}
 	}
-	key := agent{region: region, id: id}
+	key := agent{region: req.Region, id: req.Agent}
 	if _, isKnown := a.readings[key]; !isKnown {
 		a.forgetSilent(now)
+		a.cluster.recountAt = now
 	}
-	a.readings[key] = reading{wall: wall, at: now}
+	a.readings[key] = reading{wall: req.Wall, followed: req.Time, at: now}
+	if a.cluster.offset == 0 && req.Time > 0 {
+		a.cluster.offset = req.Time - now
+	}
 }
 
 func (a *Agents) forgetSilent(now quota.Micros) {

@@ -1,0 +1,47 @@
+package wallclock
+
+import (
+	"testing"
+
+	"github.com/quorate/quorate/coordinator/quota"
+)
+
+func TestTheClusterTime(t *testing.T) {
+	const epoch, hour, unset = 1_800_000_000, 3600, -1
+	// All values are seconds. But for at, they are errors: of the leader's clock, of the agent's, of the time that the agent
+	// follows, and of the answer.
+	type sync struct {
+		at                           quota.Micros
+		agent                        string
+		leader, wall, followed, want quota.Micros
+	}
+	for name, syncs := range map[string][]sync{
+		"one of two agents is behind": {{20, "a", 0, 0, unset, 0}, {21, "b", 0, -hour, unset, 0}},
+		"it reports first":            {{1, "b", 0, -hour, unset, -hour}, {1, "a", 0, 0, unset, 0}, {2, "b", 0, -hour, -hour, 0}},
+		"the only agent starts ahead": {{1, "a", 0, hour, unset, 0}, {20, "a", 0, hour, 0, 0}},
+		"the only agent jumps":        {{20, "a", 0, 0, unset, 0}, {21, "a", 0, hour, 0, 0}, {22, "a", 0, -hour, 0, 0}},
+		"the leader jumps":            {{20, "a", 0, 0, unset, 0}, {21, "a", hour, 0, 0, 0}, {22, "a", -hour, 0, 0, 0}},
+		"a new leader is ahead":       {{1, "a", hour, 0, unset, 0}, {20, "a", hour, 0, 0, 0}},
+		"a new leader is behind":      {{1, "a", -hour, 0, 0, 0}, {20, "a", -hour, 0, 0, 0}},
+		"all clocks are set":          {{20, "a", 0, 0, unset, 0}, {21, "a", hour, hour, 0, hour}},
+		"a new leader hears the wrong clocks first": {
+			{1, "a", 0, hour, 0, 0}, {1, "b", 0, hour, 0, 0}, {2, "c", 0, 0, 0, 0}, {2, "d", 0, 0, 0, 0}, {20, "a", 0, hour, 0, 0},
+		},
+		"two agents correct the leader": {
+			{1, "a", -hour, 0, unset, -hour}, {20, "b", -hour, 0, unset, 0}, {21, "a", -hour, 0, -hour, 0},
+		},
+	} {
+		var agents Agents
+		for _, s := range syncs {
+			unix := func(off quota.Micros) quota.Micros { return (epoch + s.at + off) * quota.Second }
+			req := quota.SyncRequest{Region: "eu", Agent: s.agent, Wall: unix(s.wall)}
+			if s.followed != unset {
+				req.Time = unix(s.followed)
+			}
+			agents.Observe(s.at*quota.Second, &req)
+			if have := agents.ClusterTime(s.at*quota.Second, unix(s.leader)); have != unix(s.want) {
+				t.Errorf("%s, at %d s: off by %v, want %d s", name, s.at, (have - unix(0)).Duration(), s.want)
+			}
+		}
+	}
+}
