@@ -24,6 +24,7 @@ type machine struct {
 	loop   *Loop
 	demand *demand.Tracker
 	store  *bucket.Store
+	fence  Fence
 
 	now       quota.Micros
 	suspended quota.Micros // how far the other clocks are ahead of the monotonic one
@@ -47,6 +48,7 @@ func newMachine() *machine {
 	m.loop = New(Config{
 		Keeper: lease.Config{Region: "eu", Agent: "eu-1", Timing: quota.DefaultTiming(), Rand: func() float64 { return 0 }},
 		Link:   m, Store: m, Local: &m.local, Demand: m.demand, Clocks: m.clocks, Time: newWrongMachine(0).Clock,
+		Fence: &m.fence,
 		Events: Events{
 			Synced:  func(_ time.Duration, err error) { m.syncs = append(m.syncs, err) },
 			Problem: func(error) {}, Renewed: func(quota.SessionID) {},

@@ -63,6 +63,9 @@ func (r *Region) poll(ctx context.Context) (wait time.Duration, err error) {
 		r.watch.failure.Store(&why)
 		r.leaseLeft.Store(0)
 		e.Lost(asked, r.cfg.Now()-asked)
+		if errors.Is(why, ErrFenced) {
+			e.Fenced()
+		}
 		return watchSoon, nil //nolint:nilerr // PollFailure reports it
 	}
 	r.watch.failure.Store(nil)

@@ -1,6 +1,7 @@
 package lease
 
 import (
+	"cmp"
 	"fmt"
 
 	"github.com/quorate/quorate/coordinator/quota"
@@ -152,6 +153,9 @@ func (k *Keeper) Away(now Clock, known quota.Asleep, config uint64) (req quota.S
 	}
 	return req, true
 }
+
+// BelongsTo names the cluster of an agent that has only been refused so far, so that it may send Away.
+func (k *Keeper) BelongsTo(cluster string) { k.cluster = cmp.Or(k.cluster, cluster) }
 
 // Beside returns a message that may be sent while a sync waits for its answer. It reports changes,
 // renews nothing and gets no answer (Seq 0). ok is false if no sync is open, if the region has no

@@ -367,7 +367,8 @@ func startWith(t *testing.T, store *memory, cfg Config) *agent {
 		Region: "eu", Agent: "eu-1", Coordinators: cfg.Coordinators, Timing: cfg.Timing,
 		Dial: cfg.Dial, Clocks: cfg.Clocks, names: cfg.names,
 		Store: a.store, Local: a.local, Demand: a.demand, Logger: testLog(t),
-		Time: agentloop.NewClock(func() (monotonic, wall quota.Micros) { return 0, 0 }),
+		Fence: new(agentloop.Fence),
+		Time:  agentloop.NewClock(func() (monotonic, wall quota.Micros) { return 0, 0 }),
 	})
 	ctx, cancel := context.WithCancel(context.Background())
 	a.cancel = cancel

@@ -12,11 +12,10 @@ import (
 // bookkeeper drives planner.Bookkeeper from the event loop, as package coordinator does from goroutines.
 type bookkeeper struct {
 	planner.Bookkeeper
-	skipped quota.Micros // before the term began
-	skew    quota.Micros // the error of its wall clock
-	polls   []heldPoll
-	looks   int          // generation of the last scheduled sweep, which cancels earlier ones
-	lookAt  quota.Micros // its true time; 0 if none is scheduled
+	skew   quota.Micros // the error of its wall clock
+	polls  []heldPoll
+	looks  int          // generation of the last scheduled sweep, which cancels earlier ones
+	lookAt quota.Micros // its true time; 0 if none is scheduled
 	// wanted and ticked are the true times of the last want and the last tick.
 	wanted, ticked quota.Micros
 }
@@ -31,7 +30,7 @@ type heldPoll struct {
 // openBooks starts the term's bookkeeper.
 func (l *leader) openBooks() {
 	if b := l.w.budgets; b != nil {
-		l.books = &bookkeeper{Bookkeeper: planner.NewBookkeeper(), skipped: b.skipped, skew: b.workload.leaderSkew()}
+		l.books = &bookkeeper{Bookkeeper: planner.NewBookkeeper(), skew: b.workload.leaderSkew()}
 		l.w.loop.After(budget.TickEvery, l.tick)
 		if l.books.skew <= stepSkew { // a node does not trust a clock that has just jumped
 			l.w.loop.After(awaitClocksFor, l.books.TrustOwnClock)
@@ -40,12 +39,7 @@ func (l *leader) openBooks() {
 }
 
 // booksNow returns now plus the time skipped during the term.
-func (l *leader) booksNow() quota.Micros {
-	if l.books == nil {
-		return l.now()
-	}
-	return l.now() + l.w.budgets.skipped - l.books.skipped
-}
+func (l *leader) booksNow() quota.Micros { return l.now() + l.w.unixZero - l.unixZero }
 
 func (l *leader) wall() quota.Micros {
 	if l.books == nil {
@@ -72,12 +66,13 @@ func (l *leader) observeClock(req quota.SyncRequest, skipped quota.Micros) {
 	}
 }
 
-// clusterTime returns quota.SyncResponse.Time.
+// clusterTime returns quota.SyncResponse.Time less World.unixZero, which link.Take adds again. So the answer is not on
+// its way for the time that is skipped meanwhile.
 func (l *leader) clusterTime(region string) quota.Micros {
 	if l.ledger.Region(region) == nil {
 		return 0
 	}
-	return l.clocks.ClusterTime(l.booksNow(), l.wall())
+	return l.clocks.ClusterTime(l.booksNow(), l.wall()) - l.w.unixZero
 }
 
 // awaitClocksFor is how long a new leader waits for the clock of any region.

@@ -24,12 +24,9 @@ func (a *agent) wall() quota.Micros { return a.time.Now() }
 // newTime returns the time of day of a new process. The days that a world skips pass on both of its clocks.
 func (a *agent) newTime() *agentloop.Clock {
 	w := a.region.w
+	began := w.unixZero
 	return agentloop.NewClock(func() (monotonic, wall quota.Micros) {
-		monotonic = a.clocks().Mono
-		if w.budgets != nil {
-			monotonic += w.budgets.skipped
-		}
-		return monotonic, w.wall() + a.skew
+		return a.clocks().Mono + w.unixZero - began, w.wall() + a.skew
 	})
 }
 

@@ -6,8 +6,8 @@ import (
 	"github.com/quorate/quorate/coordinator/quota"
 )
 
-// sessionLife is longer than a session lives without a renewal: see quota.Timing. An election can double that.
-const sessionLife = 40 * time.Second
+// SessionLife is longer than a session lives without a renewal: see quota.Timing. An election can double that.
+const SessionLife = 40 * time.Second
 
 // sleepingShares tracks, during a store outage, which of the region's standing shares are asleep (lent to other
 // regions). The in-memory fallback must not spend those, or their tokens would be used twice. The store normally has
@@ -16,10 +16,11 @@ const sessionLife = 40 * time.Second
 // All shares are awake again once the region's session has ended and the other regions have returned them, or after
 // Timing.WakeAfter without word of an open session.
 //
-// Renewing a session needs the store. So if the session is still open sessionLife into the outage, other agents do
+// Renewing a session needs the store. So if the session is still open SessionLife into the outage, other agents do
 // reach the store, and spend the region's whole share there. This agent is then isolated, and has no part of any share.
 type sleepingShares struct {
 	isolated  bool          // only this agent does not reach the store
+	fenced    bool          // the session was with another store for SessionLife before the outage
 	emptyFrom time.Duration // when the isolation ended, and all buckets restarted empty
 	awakeFrom time.Duration // when all shares are awake, on the monotonic clock
 	known     quota.Asleep  // the coordinator's last answer
@@ -104,7 +105,8 @@ func (o *Outage) StillDown(now time.Duration) {
 			s.isolated, s.emptyFrom = false, now
 		}
 	case sessionOpen:
-		s.awakeFrom, s.isolated = now+o.wake, now-o.Since() > sessionLife
+		s.awakeFrom = now + o.wake
+		s.isolated = s.fenced || now-o.Since() > SessionLife
 	}
 	s.update = noUpdate
 }
@@ -130,6 +132,13 @@ func (o *Outage) Asleep() quota.Asleep {
 	known := o.asleep.known
 	known.Newcomer = o.membership.needsGrant()
 	return known
+}
+
+// Fenced records that the present outage is one of a second store, whose agent need not wait to be isolated.
+func (o *Outage) Fenced() {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	o.asleep.fenced = true
 }
 
 // Isolated reports whether other agents of the region reach the store, and this one does not.

@@ -1,0 +1,93 @@
+package regional
+
+import (
+	"context"
+
+	"github.com/quorate/quorate/coordinator/budget"
+	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/regional/agentloop"
+	"github.com/quorate/quorate/regional/bucket"
+	"github.com/quorate/quorate/regional/enforce"
+)
+
+// fencedStore fails like an unreachable store while its fence is closed, in all calls that count usage or end an outage.
+type fencedStore struct {
+	Store
+	fence *agentloop.Fence
+}
+
+// State still reads the store, to find out when the fence may open.
+func (s *fencedStore) State(ctx context.Context) (bucket.State, error) {
+	state, err := s.Store.State(ctx)
+	if err != nil {
+		return state, err
+	}
+	s.fence.Saw(&state)
+	return state, s.fence.Err()
+}
+
+func (s *fencedStore) Probe(ctx context.Context) (bucket.State, error) {
+	if err := s.fence.Err(); err != nil {
+		return bucket.State{}, err
+	}
+	return s.Store.Probe(ctx)
+}
+
+func (s *fencedStore) Take(ctx context.Context, t enforce.Take) (enforce.TakeResult, error) {
+	if err := s.fence.Err(); err != nil {
+		return enforce.TakeResult{}, err
+	}
+	return s.Store.Take(ctx, t)
+}
+
+func (s *fencedStore) Charge(ctx context.Context, incarnation string, charges []bucket.Charge) error {
+	if err := s.fence.Err(); err != nil {
+		return err
+	}
+	return s.Store.Charge(ctx, incarnation, charges)
+}
+
+func (s *fencedStore) Mark(ctx context.Context, name, value string) (first string, err error) {
+	if err := s.fence.Err(); err != nil {
+		return "", err
+	}
+	return s.Store.Mark(ctx, name, value)
+}
+
+func (s *fencedStore) Budgets() budget.Store { return &fencedBudgets{s.Store.Budgets(), s.fence} }
+
+// fencedBudgets is fencedStore for budgets.
+type fencedBudgets struct {
+	budget.Store
+	fence *agentloop.Fence
+}
+
+func (s *fencedBudgets) Take(ctx context.Context, asks []budget.Ask) ([]budget.Verdict, error) {
+	if err := s.fence.Err(); err != nil {
+		return nil, err
+	}
+	return s.Store.Take(ctx, asks)
+}
+
+func (s *fencedBudgets) Seal(
+	ctx context.Context, lines, force budget.Set, id uint64,
+) (batches []budget.Batch, reached budget.Set, err error) {
+	if err := s.fence.Err(); err != nil {
+		return nil, 0, err
+	}
+	return s.Store.Seal(ctx, lines, force, id)
+}
+
+func (s *fencedBudgets) Flush(ctx context.Context, flushes []budget.Flush) (positions []uint64, err error) {
+	if err := s.fence.Err(); err != nil {
+		return nil, err
+	}
+	return s.Store.Flush(ctx, flushes)
+}
+
+func (s *fencedBudgets) ClaimSweep(ctx context.Context, every quota.Micros) (budget.SweepClaim, error) {
+	if err := s.fence.Err(); err != nil {
+		return budget.SweepClaim{}, err
+	}
+	return s.Store.ClaimSweep(ctx, every)
+}
