@@ -248,7 +248,7 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "The clock of agent {{ $labels.instance }} is skewed by {{ $value | humanizeDuration }}. Its customers' daily and monthly quotas reset too early or too late."
+          summary: "The clock of agent {{ $labels.instance }} is skewed by {{ $value | humanizeDuration }}. It follows the cluster's time, so customers are not affected while most clocks are right."
           runbook_url: https://github.com/quorate/quorate/blob/main/coordinator/runbook.md#quorateclockwrong
       # A node without a leader has an old time, which other alerts report.
       - alert: QuorateBooksTimeWrong
