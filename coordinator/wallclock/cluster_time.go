@@ -23,7 +23,7 @@ type clusterTime struct {
 }
 
 // ClusterTime returns the Unix time that agents follow: the median of their clocks and own, the leader's. now counts
-// from the start of the term.
+// from the start of the term. It is 0 if no agent has reported lately, because the leader's clock alone may be wrong.
 //
 // Of two middle clocks it takes that which is nearer to the cluster's time so far, so a region's only agent and the
 // leader do not follow each other's jumps. In a new cluster it takes the earlier one, as the books do.
@@ -33,6 +33,9 @@ func (a *Agents) ClusterTime(now, own quota.Micros) quota.Micros {
 		return now + t.offset
 	}
 	a.forgetSilent(now)
+	if len(a.readings) == 0 {
+		return 0
+	}
 	offsets := []quota.Micros{own - now}
 	for _, r := range a.readings {
 		vote := r.wall

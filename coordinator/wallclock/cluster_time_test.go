@@ -6,6 +6,16 @@ import (
 	"github.com/quorate/quorate/coordinator/quota"
 )
 
+func TestALeaderWithoutAgentsDoesNotSetTheClusterTime(t *testing.T) {
+	const epoch, day = 1_800_000_000 * quota.Second, 86_400 * quota.Second
+	var agents Agents
+	agents.Observe(0, &quota.SyncRequest{Agent: "a", Wall: epoch})
+	late := 2 * forgetAfter
+	if have := agents.ClusterTime(late, epoch+late+day); have != 0 {
+		t.Errorf("the leader's clock alone gives the time %d", have)
+	}
+}
+
 func TestTheClusterTime(t *testing.T) {
 	const epoch, hour, unset = 1_800_000_000, 3600, -1
 	// All values are seconds. But for at, they are errors: of the leader's clock, of the agent's, of the time that the agent

@@ -69,10 +69,11 @@ func (l *leader) observeClock(req quota.SyncRequest, skipped quota.Micros) {
 // clusterTime returns quota.SyncResponse.Time less World.unixZero, which link.Take adds again. So the answer is not on
 // its way for the time that is skipped meanwhile.
 func (l *leader) clusterTime(region string) quota.Micros {
-	if l.ledger.Region(region) == nil {
+	unix := l.clocks.ClusterTime(l.booksNow(), l.wall())
+	if unix == 0 || l.ledger.Region(region) == nil {
 		return 0
 	}
-	return l.clocks.ClusterTime(l.booksNow(), l.wall()) - l.w.unixZero
+	return unix - l.w.unixZero
 }
 
 // awaitClocksFor is how long a new leader waits for the clock of any region.
