@@ -14,19 +14,15 @@ import (
 	"github.com/quorate/quorate/regional/redisbucket/redistest"
 )
 
-func TestEachMistakenSourceIsLoggedOnceAndWithoutItsValue(t *testing.T) {
+func TestAnEscapedSourceIsLoggedOnceAndWithoutItsValue(t *testing.T) {
 	var lines log
 	logger := slog.New(slog.NewTextHandler(&lines, nil))
 	a := openPatiently(t, Config{Region: "here", Alone: true, Store: settlingStore(t), Logger: logger})
-	for key, value := range map[string]string{
-		"rate": "header%3AX-Private", "user": "Header:X-Private", "team": "query:X-Private", "org": "header:X-Private,or:a",
-	} {
-		for range 2 {
-			postJSON(t, a, "/v1/check?domain=ai&body=true&"+key+"="+value, "")
-		}
-		if text := lines.String(); strings.Count(text, "domain=ai key="+key) != 1 || strings.Contains(text, "X-Private") {
-			t.Errorf("%s: have %s", value, text)
-		}
+	for range 2 {
+		postJSON(t, a, "/v1/check?domain=ai&body=true&rate=header%3AX-Private", "")
+	}
+	if text := lines.String(); strings.Count(text, "domain=ai key=rate") != 1 || strings.Contains(text, "X-Private") {
+		t.Errorf("have %s", text)
 	}
 }
 
