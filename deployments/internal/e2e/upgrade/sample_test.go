@@ -17,7 +17,7 @@ func (m message[M]) MarshalJSON() ([]byte, error) { return protojson.Marshal(m.m
 
 func (m *message[M]) UnmarshalJSON(text []byte) error {
 	m.m, _ = m.m.ProtoReflect().New().Interface().(M)
-	return protojson.Unmarshal(text, m.m)
+	return protojson.UnmarshalOptions{DiscardUnknown: true}.Unmarshal(text, m.m) // a sample may have reserved fields
 }
 
 // answers is what a coordinator tells operators at one moment. It is the format of answers.json, so
