@@ -12,7 +12,7 @@ func TestACopyAgesByItsTransitAndNotByClockSkew(t *testing.T) {
 		"the request is delayed":      {transit: 20 * quota.Second},
 		"both":                        {behind: 39 * quota.Second, transit: 20 * quota.Second},
 	} {
-		w, eu := ticketWorld(t, quota.NewestVersion)
+		w, eu := ticketWorld(t)
 		reserve, _ := w.reservation()
 		eu.decide(reserve)
 		writtenAt := began + w.now
@@ -32,7 +32,7 @@ func TestACopyAgesByItsTransitAndNotByClockSkew(t *testing.T) {
 }
 
 func TestASlowClockDoesNotAgeTheCopiesOfAnAgentThatNoLeaderHasAnswered(t *testing.T) {
-	w, eu := ticketWorld(t, quota.NewestVersion)
+	w, eu := ticketWorld(t)
 	eu.clerk = NewClerk(eu.clerk.cfg)
 	reserve, _ := w.reservation()
 	eu.decide(reserve)

@@ -8,7 +8,7 @@ import (
 )
 
 func TestAStoppingAgentWaivesAFinalCostThatMayYetRun(t *testing.T) {
-	w, eu := ticketWorld(t, quota.NewestVersion)
+	w, eu := ticketWorld(t)
 	waived := 0
 	eu.clerk.cfg.Waived = func(entries int) { waived += entries }
 	cost := w.ask(100, user("ann"))

@@ -13,8 +13,8 @@ import (
 )
 
 // ticketWorld returns a world in which ann has used 500 of a monthly 1,000,000.
-func ticketWorld(t *testing.T, version quota.ClusterVersion) (*world, *site) {
-	w := newWorldAt(t, version, 1, limit(1_000_000, "month", "algorithm: fixed_window"), "eu", "us")
+func ticketWorld(t *testing.T) (*world, *site) {
+	w := newWorldAt(t, quota.NewestVersion, 1, limit(1_000_000, "month", "algorithm: fixed_window"), "eu", "us")
 	w.pass(quota.Second)
 	eu := w.site("eu")
 	eu.decide(w.ask(500, user("ann")))
@@ -84,7 +84,7 @@ func (w *world) wantBilled(want int) {
 func TestReservationsAreExactThroughAnyFailovers(t *testing.T) {
 	for seed := range uint64(12) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
-			w, eu := ticketWorld(t, quota.NewestVersion)
+			w, eu := ticketWorld(t)
 			for range seed {
 				w.rand.Uint64()
 			}
@@ -124,7 +124,7 @@ func TestReservationsAreExactThroughAnyFailovers(t *testing.T) {
 func TestAnAbandonedReservationCostsNothing(t *testing.T) {
 	for _, runs := range []string{"never", "before the stop", "long after the stop"} {
 		t.Run(runs, func(t *testing.T) {
-			w, eu := ticketWorld(t, quota.NewestVersion)
+			w, eu := ticketWorld(t)
 			reserve, _ := w.reservation()
 			run := eu.abandon(reserve)
 			if runs == "before the stop" { // and another agent reports it
@@ -185,7 +185,7 @@ func TestAFlushWithoutAnAnswerIsBilledOnce(t *testing.T) {
 }
 
 func TestALargeOutageIsFlushedInParts(t *testing.T) {
-	w, eu := ticketWorld(t, quota.NewestVersion)
+	w, eu := ticketWorld(t)
 	var keys []quota.Key
 	for i := 0; len(keys) < 2*flushSlots+1; i++ {
 		if a := w.ask(1, user(fmt.Sprint(i))); ShardOf(a.Key) == 0 {
@@ -203,7 +203,7 @@ func TestALargeOutageIsFlushedInParts(t *testing.T) {
 }
 
 func TestCopiesStayBoundedInAPartition(t *testing.T) {
-	w, eu := ticketWorld(t, quota.NewestVersion)
+	w, eu := ticketWorld(t)
 	unprotected := 0
 	eu.clerk.cfg.Unprotected = func() { unprotected++ }
 	eu.cut = true
@@ -239,7 +239,7 @@ func parkLostRefund(w *world, eu *site) {
 }
 
 func TestARegionThatIsRemovedByForceLeavesNoRefundParked(t *testing.T) {
-	w, eu := ticketWorld(t, quota.NewestVersion)
+	w, eu := ticketWorld(t)
 	parkLostRefund(w, eu)
 	w.books.AwaitReturn("eu")
 	w.weigh("eu", -1)
@@ -247,7 +247,7 @@ func TestARegionThatIsRemovedByForceLeavesNoRefundParked(t *testing.T) {
 }
 
 func TestAnErasureReachesParkedCopies(t *testing.T) {
-	w, eu := ticketWorld(t, quota.NewestVersion)
+	w, eu := ticketWorld(t)
 	parkLostRefund(w, eu)
 	reg := &w.books.region("eu").tickets
 	if reg.parkedBytes == 0 {
@@ -284,7 +284,7 @@ func TestACopyIsIgnoredIfTheBooksMayHaveForgottenItsTicket(t *testing.T) {
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
-			w, eu := ticketWorld(t, quota.NewestVersion)
+			w, eu := ticketWorld(t)
 			reserve, _ := w.reservation()
 			eu.decide(reserve)
 			eu.cut = true
@@ -315,7 +315,7 @@ func TestTicketSetsEqualPlainSets(t *testing.T) {
 }
 
 func TestTheCostThatASettlementAddsSurvivesALossOfData(t *testing.T) {
-	w, eu := ticketWorld(t, quota.NewestVersion)
+	w, eu := ticketWorld(t)
 	extra := w.ask(300, user("ann"))
 	extra.Settles = true
 	extra.Reserved = true

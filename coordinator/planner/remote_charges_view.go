@@ -133,7 +133,7 @@ func (e *entry) observeTraffic(now quota.Micros, l *ledger.Ledger, region string
 		return false
 	}
 	a := accountOrOpening(l, e.key)
-	if a == nil || !takesRemoteCharges(l, e.key, a.Limit()) {
+	if a == nil || !takesRemoteCharges(e.key, a.Limit()) {
 		return false
 	}
 	report := remotecharge.Report{Region: region, Usage: u, Share: a.Share(region)}
