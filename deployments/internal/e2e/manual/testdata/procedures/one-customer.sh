@@ -12,7 +12,7 @@ spend eu-1 api_key globex 300
 #@ A bug in a customer's client
 spend eu-1 api_key initech 100
 
-#@ If the rule has several limits
+#@ This resets all rate limits of the rule
 await spend eu-1 api_key initech 90
 
 #@ It reaches all connected regions
