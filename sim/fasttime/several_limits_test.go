@@ -54,8 +54,9 @@ func TestASecondSmallLimitAddsFewWrongDenials(t *testing.T) {
 	t.Parallel()
 	runFar(t, ledFromUS, severalLimits, func(w *world) {
 		c := &callers{w: w, patience: time.Second}
-		central := c.sendAtRandom(capacity(5, 5), 4, 2*time.Minute, descriptor("ip", "a"), descriptor("key", "a"))
-		c.wantWrongBelow(5, central, "80 % of two limits")
+		const lasts = 8 * time.Minute // the rate of denials varies with the order of goroutines, so it needs a large sample
+		central := c.sendAtRandom(capacity(5, 5), 4, lasts, descriptor("ip", "a"), descriptor("key", "a"))
+		c.wantWrongBelow(3.5, central, "80 % of two limits")
 	})
 }
 
