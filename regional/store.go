@@ -44,6 +44,14 @@ type syncedStore struct {
 	carrier *carrier
 }
 
+func (s *syncedStore) State(ctx context.Context) (bucket.State, error) {
+	state, err := s.Store.State(ctx)
+	if err == nil {
+		s.carrier.storeHasRules.Store(state.Config > 0)
+	}
+	return state, err
+}
+
 func (s *syncedStore) Apply(ctx context.Context, incarnation string, asks []bucket.ApplyAsk) ([]quota.Applied, error) {
 	done, err := s.Store.Apply(ctx, incarnation, s.carrier.holdBack(asks))
 	for i := range asks {

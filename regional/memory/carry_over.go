@@ -16,6 +16,9 @@ func (s *Store) ExpectBudgets(ctx context.Context, config uint64) error {
 	})
 }
 
+// CarryOverLacks returns nothing, because this store has no permissions.
+func (*Store) CarryOverLacks(context.Context) (advice string, err error) { return "", nil }
+
 // CarryOver is that of package redisbucket, and for quorate's own use.
 func (s *Store) CarryOver(ctx context.Context, _ string, budgetOf func(quota.Key) (budget.Entry, bucket.Standing)) (done bool, err error) {
 	err = s.do(ctx, func(b *bucket.Store, now quota.Micros) error {

@@ -59,6 +59,8 @@ type Server interface {
 type CarryOver interface {
 	// ExpectBudgets records that the buckets hold such usage, if config is still the adopted configuration.
 	ExpectBudgets(ctx context.Context, config uint64) error
+	// CarryOverLacks returns advice on how to grant a permission that CarryOver needs, or "" if none is missing.
+	CarryOverLacks(ctx context.Context) (advice string, err error)
 	// CarryOver moves the usage of the keys for which budgetOf returns an entry. Call it until it is done.
 	CarryOver(
 		ctx context.Context, incarnation string, budgetOf func(quota.Key) (budget.Entry, bucket.Standing),
