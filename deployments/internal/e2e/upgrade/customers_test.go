@@ -4,6 +4,7 @@ package upgrade
 
 import (
 	"fmt"
+	"slices"
 	"testing"
 	"time"
 
@@ -122,29 +123,45 @@ func (c *customers) ask(t *testing.T, enough func(*live.Track, live.Counts) bool
 // a standing share, so it is in the ledger and in Redis. The ledger has never heard of a small one.
 var parts = map[string]map[string]uint64{"large": {"eu": perMonth / 2, "us": 100}, "small": {"eu": 30, "us": 50}}
 
-// spendAPart lets the monthly customers ask for their parts.
+// spendAPart lets the monthly customers ask for their parts. An old release denies them until it has spread a new
+// balance, so those who get less than half ask again.
 func (c *customers) spendAPart(t *testing.T) {
-	for _, track := range c.monthly {
-		for region, tokens := range parts[track.Identity.Entries[0].Value] {
-			var n uint64
-			c.load(t, live.LoadSpec{Region: region, Requests: func() (live.Request, bool) {
-				n++
-				return live.Request{At: time.Duration(n) * 10 * time.Millisecond, Track: track, Cost: monthlyCost}, n <= tokens/monthlyCost
-			}})
+	const rounds = 10
+	wanting := slices.Clone(c.monthly)
+	for round := uint64(1); len(wanting) > 0; round++ {
+		if round > rounds {
+			t.Fatalf("%s has spent only %v", name(wanting[0]), wanting[0].Tally().Counts.Admitted)
 		}
-	}
-	for _, track := range c.monthly {
-		part := parts[track.Identity.Entries[0].Value]
-		asked := quota.Whole(part["eu"] + part["us"])
-		harness.Await(t, name(track)+" has all answers", func() error {
-			if n := track.Tally().Counts; n.Admitted+n.Denied+n.Failed < asked {
-				return fmt.Errorf("in micro-tokens: %+v", n)
-			}
-			return nil
+		for _, track := range wanting {
+			c.askForPart(t, track)
+		}
+		for _, track := range wanting {
+			harness.Await(t, name(track)+" has all answers", func() error {
+				if n := track.Tally().Counts; n.Admitted+n.Denied+n.Failed < quota.Whole(round*partOf(track)) {
+					return fmt.Errorf("in micro-tokens: %+v", n)
+				}
+				return nil
+			})
+		}
+		wanting = slices.DeleteFunc(wanting, func(track *live.Track) bool {
+			return track.Tally().Counts.Admitted >= quota.Whole(partOf(track))/2
 		})
-		if have := track.Tally().Counts.Admitted; have < asked/2 {
-			t.Errorf("%s has spent only %v", name(track), have)
-		}
+	}
+}
+
+func partOf(track *live.Track) (tokens uint64) {
+	part := parts[track.Identity.Entries[0].Value]
+	return part["eu"] + part["us"]
+}
+
+func (c *customers) askForPart(t *testing.T, track *live.Track) {
+	for region, tokens := range parts[track.Identity.Entries[0].Value] {
+		var n uint64
+		c.load(t, live.LoadSpec{Region: region, Requests: func() (live.Request, bool) {
+			n++
+			at := time.Duration(n) * 10 * time.Millisecond
+			return live.Request{At: at, Track: track, Cost: monthlyCost}, n <= tokens/monthlyCost
+		}})
 	}
 }
 
