@@ -39,6 +39,9 @@ func TestUnchangedValuesKeepTheObjectsOfTheLastRelease(t *testing.T) {
 			if name == "Deployment/q-redis" && !strings.Contains(want, "--appendonly") {
 				continue // the changelog announces this restart
 			}
+			if strings.Contains(want, "helm.sh/hook: pre-upgrade") {
+				continue // each upgrade creates it anew
+			}
 			if have := now[name]; have != want {
 				t.Errorf("%s: have\n%s\nwant\n%s", name, have, want)
 			}

@@ -63,6 +63,7 @@ func TestValuesReachTheirObjects(t *testing.T) {
 		"key: spot",
 		"OTEL_SERVICE_NAME", "QUORATE_LOG_FORMAT value: text", "mountPath: /zones", "configMap: name: zones",
 	}
+	firstCheck, _, _ := strings.Cut(coordinator["Job/q-check"], "- args: - quoratectl - regions - ls")
 	for _, tt := range []struct {
 		object string
 		want   []string
@@ -79,7 +80,8 @@ func TestValuesReachTheirObjects(t *testing.T) {
 			"claimName: safe", "containers: - image: uploader", "initContainers: - command: - quoratectl",
 			"suspend: false",
 		}},
-		{coordinator["Job/q-check"], extras},
+		{firstCheck, extras},
+		{coordinator["Job/q-check"], []string{"- args: - quoratectl - regions - ls"}},
 		{agent["Job/q-check"], []string{"imagePullSecrets", "pool: core", "key: url name: redis optional: true"}},
 		{agent["Deployment/q"], placed},
 		{agent["Deployment/q"], extras},
