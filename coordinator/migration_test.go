@@ -114,7 +114,8 @@ func testAMigrationToBudgetsWaitsForEveryRegion(t *testing.T) {
 	us.req.StoreAway = true
 	old.protocol = quota.FirstVersion
 	eventually(t, "the old agent is refused", func() bool { return old.sync() == nil && old.refused != nil })
-	if r := old.refused; r.Code != quota.RefusedTooOld || !strings.Contains(r.Message, "stop all coordinators and agents") {
+	if r := old.refused; r.Code != quota.RefusedTooOld ||
+		!strings.Contains(r.Message, "stop all coordinators and agents") {
 		t.Errorf("the old agent is told %+v", r)
 	}
 	old.close()

@@ -23,7 +23,8 @@ func TestExplainKnowsWhatAllRegionsHaveUsed(t *testing.T) {
 	}
 	eventually(t, "eu knows of all 9", func() bool { return explain("user=ann").Limits[0].Budget.Used == "9" })
 	x := explain("user=ann")
-	if one := x.Limits[0]; x.Over || one.Key != string(ann) || one.Budget.Left != "291" || one.Budget.WindowEndUS <= int64(machineTime()) || !one.Now.AdmitsOne {
+	if one := x.Limits[0]; x.Over || one.Key != string(ann) || one.Budget.Left != "291" ||
+		one.Budget.WindowEndUS <= int64(machineTime()) || !one.Now.AdmitsOne {
 		t.Errorf("have %+v with %+v", one, one.Budget)
 	}
 	if _, header, _ := eu.get(t, eu.http+"/v1/check?domain=api&user=ann"); header.Get("X-RateLimit-Remaining") != "290" {

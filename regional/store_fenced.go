@@ -10,7 +10,8 @@ import (
 	"github.com/quorate/quorate/regional/enforce"
 )
 
-// fencedStore fails like an unreachable store while its fence is closed, in all calls that count usage or end an outage.
+// fencedStore fails like an unreachable store while its fence is closed, in all calls that count usage or end an
+// outage.
 type fencedStore struct {
 	Store
 	fence *agentloop.Fence

@@ -36,7 +36,9 @@ func (f fakeUpgrades) PreviewUpgrade(ctx context.Context, _ *quoratev1.PreviewUp
 	}
 	a := &quoratev1.UpgradeResponse{From: v.cluster, To: 15}
 	if v.cluster == 14 {
-		a.Changes = []*quoratev1.VersionChange{{Version: 15, Text: "One thing changes."}, {Version: 15, Text: "So does another."}}
+		a.Changes = []*quoratev1.VersionChange{
+			{Version: 15, Text: "One thing changes."}, {Version: 15, Text: "So does another."},
+		}
 	}
 	for _, name := range v.old {
 		o := &quoratev1.UpgradeObstacle{Kind: "coordinator", Name: name, Protocol: 14, Reason: "supports only version 14"}

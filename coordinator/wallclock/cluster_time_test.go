@@ -18,8 +18,8 @@ func TestALeaderWithoutAgentsDoesNotSetTheClusterTime(t *testing.T) {
 
 func TestTheClusterTime(t *testing.T) {
 	const epoch, hour, unset = 1_800_000_000, 3600, -1
-	// All values are seconds. But for at, they are errors: of the leader's clock, of the agent's, of the time that the agent
-	// follows, and of the answer.
+	// All values are seconds. But for at, they are errors: of the leader's clock, of the agent's, of the time that the
+	// agent follows, and of the answer.
 	type sync struct {
 		at                           quota.Micros
 		agent                        string
@@ -27,7 +27,9 @@ func TestTheClusterTime(t *testing.T) {
 	}
 	for name, syncs := range map[string][]sync{
 		"one of two agents is behind": {{20, "a", 0, 0, unset, 0}, {21, "b", 0, -hour, unset, 0}},
-		"it reports first":            {{1, "b", 0, -hour, unset, -hour}, {1, "a", 0, 0, unset, 0}, {2, "b", 0, -hour, -hour, 0}},
+		"it reports first": {
+			{1, "b", 0, -hour, unset, -hour}, {1, "a", 0, 0, unset, 0}, {2, "b", 0, -hour, -hour, 0},
+		},
 		"the only agent starts ahead": {{1, "a", 0, hour, unset, 0}, {20, "a", 0, hour, 0, 0}},
 		"the only agent jumps":        {{20, "a", 0, 0, unset, 0}, {21, "a", 0, hour, 0, 0}, {22, "a", 0, -hour, 0, 0}},
 		"the leader jumps":            {{20, "a", 0, 0, unset, 0}, {21, "a", hour, 0, 0, 0}, {22, "a", -hour, 0, 0, 0}},
@@ -35,7 +37,8 @@ func TestTheClusterTime(t *testing.T) {
 		"a new leader is behind":      {{1, "a", -hour, 0, 0, 0}, {20, "a", -hour, 0, 0, 0}},
 		"all clocks are set":          {{20, "a", 0, 0, unset, 0}, {21, "a", hour, hour, 0, hour}},
 		"a new leader hears the wrong clocks first": {
-			{1, "a", 0, hour, 0, 0}, {1, "b", 0, hour, 0, 0}, {2, "c", 0, 0, 0, 0}, {2, "d", 0, 0, 0, 0}, {20, "a", 0, hour, 0, 0},
+			{1, "a", 0, hour, 0, 0}, {1, "b", 0, hour, 0, 0}, {2, "c", 0, 0, 0, 0}, {2, "d", 0, 0, 0, 0},
+			{20, "a", 0, hour, 0, 0},
 		},
 		"two agents correct the leader": {
 			{1, "a", -hour, 0, unset, -hour}, {20, "b", -hour, 0, unset, 0}, {21, "a", -hour, 0, -hour, 0},

@@ -19,10 +19,10 @@ var ErrFenced = fmt.Errorf("%w: the region's session is with another Redis, so t
 // Fence cuts an agent off from a second store, such as an old primary that stays writable. That store goes on refilling
 // the region's standing shares, which the store with the session does too.
 //
-// After a failover, the leader refuses the new store only until the old one's session has expired. If it refuses a store
-// for longer than a session can live, other agents renew the session in another. The fence then closes, and the agent
-// behaves as one that alone has lost its store. It opens when the store is replaced or gets the session, and when the
-// region has no session.
+// After a failover, the leader refuses the new store only until the old one's session has expired. If it refuses a
+// store for longer than a session can live, other agents renew the session in another. The fence then closes, and the
+// agent behaves as one that alone has lost its store. It opens when the store is replaced or gets the session, and when
+// the region has no session.
 //
 // Whoever calls the store asks Err first, and passes each full reading to Saw. The zero value is open, and is safe for
 // concurrent use.

@@ -8,7 +8,8 @@
 //	kind load image-archive bin/release/*_image.tar
 //	make test-kubernetes TEST_KUBECONFIG=/tmp/kind.yaml IMAGE=ghcr.io/quorate/quorate:VERSION
 //
-// VERSION is in the archive's name. The upgrade also needs PREVIOUS_IMAGE, built from the commit harness.PreviousRelease.
+// VERSION is in the archive's name. The upgrade also needs PREVIOUS_IMAGE, built from the commit
+// harness.PreviousRelease.
 //
 // Each scenario installs quorate in a new namespace, changes nothing outside it, and deletes it. To run only one, add
 // KUBERNETES_FLAGS='-run /recover'. A failure of CoreDNS would hit the whole cluster, so package install tests that.
