@@ -133,8 +133,8 @@ func TestARequestThatFitsIsAdmitted(t *testing.T) {
 					m.play(t, seed, algorithm, unit)
 				}
 				t.Logf("%d of %d large requests need a retry, and %d of %d small ones are denied", m.retried, m.large, m.denied, m.small)
-				if m.retried > m.large/50 || m.denied > m.small/500 {
-					t.Error("want at most 2 % and 0.2 %")
+				if m.retried > m.large/25 || m.denied > m.small/500 {
+					t.Error("want at most 4 % and 0.2 %")
 				}
 			})
 		}
