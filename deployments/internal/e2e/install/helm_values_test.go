@@ -80,8 +80,10 @@ func TestValuesReachTheirObjects(t *testing.T) {
 			"claimName: safe", "containers: - image: uploader", "initContainers: - command: - quoratectl",
 			"suspend: false",
 		}},
-		{firstCheck, extras},
-		{coordinator["Job/q-check"], []string{"- args: - quoratectl - regions - ls"}},
+		{firstCheck, []string{"OTEL_SERVICE_NAME", "QUORATE_LOG_FORMAT value: text", "mountPath: /zones"}},
+		{coordinator["Job/q-check"], []string{
+			"key: spot", "configMap: name: zones", "- args: - quoratectl - regions - ls",
+		}},
 		{agent["Job/q-check"], []string{"imagePullSecrets", "pool: core", "key: url name: redis optional: true"}},
 		{agent["Deployment/q"], placed},
 		{agent["Deployment/q"], extras},
