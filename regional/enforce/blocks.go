@@ -61,7 +61,9 @@ func blockStatus(e *Enforcer, blocks *rules.Blocks, set *rules.Set, req *Request
 	if !s.Never && s.Retry == 0 {
 		return s, false
 	}
-	s.Over, s.Reason, s.Rule = true, Blocked, blocks.Rule(req.Domain)
+	s.Over = true
+	s.Reason = Blocked
+	s.Rule = blocks.Rule(req.Domain)
 	if s.Limit = &s.Rule.Limits[0]; s.Never {
 		s.Retry = maxWait(s.Limit)
 	}
