@@ -2,11 +2,13 @@ package regional
 
 import (
 	"bytes"
+	"encoding/base64"
 	"errors"
 	"fmt"
 	"io/fs"
 	"os"
 	"path/filepath"
+	"strings"
 	"testing"
 
 	"google.golang.org/grpc"
@@ -150,5 +152,37 @@ func TestAnErasureFindsAnAccountFromBeforeItsKeyWasHashed(t *testing.T) {
 	c.edit(t, ledger.SetRules{Sources: []quota.Source{{Name: "api.yaml", Text: hashedPlan}}})
 	if first, second := c.erase("user", "ann"), c.erase("user", "ann"); first != 1 || second != 0 {
 		t.Errorf("two erasures find %d and %d accounts, want 1 and 0", first, second)
+	}
+}
+
+func TestAReservationHoldsDigestsOnceAllAgentsCanSettleIt(t *testing.T) {
+	t.Parallel()
+	const plans = `{domain: api, descriptors: [{key: user, value: "secret-*", hash_value: true, descriptors: [
+  {key: model, rate_limit: {unit: hour, requests_per_unit: 1000, quota: {enforcement: per_region}}}]}]}`
+	const check = `{"domain": "api", "hits": 900, "reserve": true,
+  "descriptors": [{"model": "m", "user": "secret-canary"}, {"usr": "secret-canary"}]}`
+	for _, version := range []quota.ClusterVersion{quota.ServingVersion, quota.DefaultsVersion} {
+		t.Run(fmt.Sprint(version), func(t *testing.T) {
+			t.Parallel()
+			c := startSettlingCluster(t, version)
+			c.edit(t, ledger.SetRules{Sources: []quota.Source{{Name: "api.yaml", Text: plans}}})
+			a := c.startAgent()
+			var id string
+			reserves := func() bool {
+				id = postJSON(t, a.Agent, "/v1/check", check).Reservation
+				return id != ""
+			}
+			eventually(t, "the reservation is admitted", reserves)
+			_, encoded, _ := strings.Cut(id, ".")
+			contents, err := base64.RawURLEncoding.DecodeString(encoded)
+			c.must(err)
+			if have, want := bytes.Contains(contents, []byte("canary")), version < quota.DefaultsVersion; have != want {
+				t.Errorf("the reservation is %s; want that it has the secret: %t", contents, want)
+			}
+			postJSON(t, a.Agent, "/v1/settle", settleBody(id, 10))
+			if !reserves() {
+				t.Error("the refund has not reached the rate limit")
+			}
+		})
 	}
 }

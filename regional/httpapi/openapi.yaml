@@ -333,7 +333,8 @@ components:
       maxLength: 32768
       description: >-
         A reservation ID, valid at any agent in the same region. It does not expire, and records which descriptors were charged.
-        It contains the values of the request and is not signed: do not log it, and never accept one from a customer.
+        It contains the values of the request, or their digests if they are hashed, and is not signed:
+        do not log it, and never accept one from a customer.
 
     Allowed:
       type: object

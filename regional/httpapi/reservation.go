@@ -14,6 +14,7 @@ import (
 	"strings"
 
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/rules"
 	"github.com/quorate/quorate/regional/enforce"
 	"github.com/quorate/quorate/regional/settle"
 )
@@ -38,6 +39,15 @@ type reservation struct {
 	ChargedBy string `json:"c,omitempty"`
 	// Request has domain, descriptors and override, as the body of a check has them.
 	Request json.RawMessage `json:"q"`
+	// Digests has a list for each descriptor, and is nil if Request has all values. The list of a descriptor whose
+	// secrets were removed has all its entries, in the order of its rule. The others are empty.
+	Digests [][]entryDigest `json:"h,omitempty"`
+}
+
+// entryDigest is an entry of a descriptor from enforce.Enforcer.Conceal. Digest is empty if its value is no secret.
+type entryDigest struct {
+	Key    string `json:"k"`
+	Digest string `json:"h,omitempty"`
 }
 
 const (
@@ -45,6 +55,8 @@ const (
 	reservationHead = "r1."
 	// listsHead begins an id with Estimates, so that an agent which would overlook them refuses it.
 	listsHead = "r2."
+	// digestsHead begins an id with Digests, for the same reason.
+	digestsHead = "r3."
 	// maxReservation bounds an id, so that it fits into a body or a URL.
 	maxReservation = 32 << 10
 )
@@ -55,8 +67,8 @@ var errOtherRegion = errors.New("the reservation belongs to another region")
 var errChanged = fmt.Errorf("%w: reservation: truncated or modified; send it exactly as /v1/check returned it",
 	ErrBadRequest)
 
-// newReservation returns the reservation for a check that is yet to be decided, and marks that as one that reserves.
-func newReservation(region string, wall quota.Micros, req *enforce.Request) (*reservation, error) {
+// newReservation returns the reservation for a check that is yet to be decided.
+func newReservation(region string, wall quota.Micros, req enforce.Request) (*reservation, error) {
 	estimates := costs{isList: true}
 	var descriptors []map[string]string
 	for _, d := range req.Descriptors {
@@ -75,7 +87,7 @@ func newReservation(region string, wall quota.Micros, req *enforce.Request) (*re
 	r.Waived = math.MaxUint64 // so that the id has its whole length
 	r.HasFinal = true
 	r.At = wall
-	req.Reserves = true
+	r.Digests = digestsOf(req.Descriptors)
 	r.Request, _ = json.Marshal(fields) // it has only text
 	if estimates.differ() {
 		r.Estimates = estimates.values
@@ -86,6 +98,46 @@ func newReservation(region string, wall quota.Micros, req *enforce.Request) (*re
 			ErrBadRequest, n, maxReservation)
 	}
 	return r, nil
+}
+
+// digestsOf returns reservation.Digests.
+func digestsOf(descriptors []enforce.Descriptor) (all [][]entryDigest) {
+	for i, d := range descriptors {
+		for j, digest := range d.Digests {
+			if all == nil {
+				all = make([][]entryDigest, len(descriptors))
+			}
+			all[i] = append(all[i], entryDigest{d.Entries[j].Key, digest})
+		}
+	}
+	return all
+}
+
+// restoreDigests gives the descriptors of a settlement their digests, and their entries the order that goes with them.
+func (r *reservation) restoreDigests(descriptors []enforce.Descriptor) error {
+	if len(r.Digests) > len(descriptors) {
+		return errChanged
+	}
+	for i, list := range r.Digests {
+		if len(list) == 0 {
+			continue
+		}
+		d := &descriptors[i]
+		sorted := d.Entries
+		if len(list) != len(sorted) {
+			return errChanged
+		}
+		d.Entries = nil
+		for _, entry := range list {
+			at := slices.IndexFunc(sorted, func(e rules.Entry) bool { return e.Key == entry.Key })
+			if at < 0 {
+				return errChanged
+			}
+			d.Entries = append(d.Entries, sorted[at])
+			d.Digests = append(d.Digests, entry.Digest)
+		}
+	}
+	return nil
 }
 
 // overrideField returns the overrides as a body has them: nil for none, one text if all are equal, or else a list.
@@ -118,17 +170,18 @@ func (r *reservation) admitted(d enforce.Decision, wall quota.Micros) {
 func (r *reservation) id() string {
 	b, _ := json.Marshal(r) // it has only text, numbers and valid JSON
 	head := reservationHead
-	if len(r.Estimates) > 0 {
+	switch {
+	case r.Digests != nil:
+		head = digestsHead
+	case len(r.Estimates) > 0:
 		head = listsHead
 	}
 	return head + base64.RawURLEncoding.EncodeToString(binary.BigEndian.AppendUint32(b, crc32.ChecksumIEEE(b)))
 }
 
 func parseReservation(id string) (*reservation, error) {
-	text, ok := strings.CutPrefix(id, reservationHead)
-	if !ok {
-		text, ok = strings.CutPrefix(id, listsHead)
-	}
+	name, text, _ := strings.Cut(id, ".")
+	ok := slices.Contains([]string{reservationHead, listsHead, digestsHead}, name+".")
 	b, err := base64.RawURLEncoding.DecodeString(text)
 	r, n := new(reservation), len(b)-crc32.Size
 	if !ok || err != nil || n < 0 || crc32.ChecksumIEEE(b[:n]) != binary.BigEndian.Uint32(b[n:]) || json.Unmarshal(b[:n], r) != nil {
@@ -151,6 +204,9 @@ func (r *reservation) settlement(actual costs) (enforce.Request, error) {
 	}
 	req, err := settlementOf(req, estimate, actual)
 	if err != nil {
+		return req, err
+	}
+	if err := r.restoreDigests(req.Descriptors); err != nil {
 		return req, err
 	}
 	settle.Reservation{Waived: r.Waived, At: r.At, Accounts: r.Accounts, HasFinal: r.HasFinal}.Complete(&req)
