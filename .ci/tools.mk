@@ -23,6 +23,7 @@ $(REDIS8)/installed:
 # A tool is a file that has its version in the name.
 $(BUF):           package := github.com/bufbuild/buf/cmd/buf
 $(GOLANGCI_LINT): package := github.com/golangci/golangci-lint/v2/cmd/golangci-lint
+$(GOVULNCHECK):   package := golang.org/x/vuln/cmd/govulncheck
 tool          = $(notdir $(package))
 tool_version  = $(@F:$(tool)-v%=%)
 compile_tool  = GOBIN=$(CURDIR)/$@.part/bin $(GO) install $(package)@v$(tool_version)
@@ -30,7 +31,8 @@ download_tool = micromamba create -y -q -p $(CURDIR)/$@.part -c conda-forge $(to
 
 # Go needs minutes to compile buf and golangci-lint, so they come from conda-forge if micromamba is there.
 $(BUF) $(GOLANGCI_LINT): get_tool = $(if $(shell command -v micromamba),$(download_tool),$(compile_tool))
-$(BUF) $(GOLANGCI_LINT):
+$(GOVULNCHECK):          get_tool = $(compile_tool)
+$(BUF) $(GOLANGCI_LINT) $(GOVULNCHECK):
 	rm -rf $@.part
 	$(get_tool)
 	mv $@.part/bin/$(tool) $@

@@ -14,6 +14,7 @@ jobs:
         with: {fetch-depth: 0}   # the version comes from the tag
       - uses: actions/setup-go@v6
         with: {go-version-file: go.mod}
+      - run: make vulncheck
       - run: make reproducible PLATFORMS="linux/amd64 linux/arm64 darwin/arm64"
       - run: make client-packages
       - name: publish the images
