@@ -5,5 +5,5 @@ file=$(mktemp)
 trap 'rm "$file"' EXIT
 
 quoratectl usage --domain api --period all -o csv --for program > "$file"
-columns=$(head -n 1 "$file" | sed 's/[^,]*/"&" text/g')
+columns=$(LC_ALL=C awk -f columns.awk "$file")
 psql -X -q --single-transaction -v ON_ERROR_STOP=1 -v day="$day" -v columns="$columns" -f load-usage.sql < "$file"
