@@ -124,6 +124,16 @@ func (s *Store) Adopt(now quota.Micros, incarnation string, version uint64, blob
 	return nil
 }
 
+// Rewrite replaces the blobs of the adopted configuration and of the one before it. It changes nothing if the store has
+// another incarnation or other versions by now.
+func (s *Store) Rewrite(incarnation string, current, prev Adopted) {
+	if s.region.Incarnation != incarnation || s.config.Version != current.Version || s.prev.Version != prev.Version {
+		return
+	}
+	s.config.Blob = bytes.Clone(current.Blob)
+	s.prev.Blob = bytes.Clone(prev.Blob)
+}
+
 // Config returns the adopted configuration and the one before it.
 func (s *Store) Config() (current, prev Adopted) { return s.config, s.prev }
 

@@ -236,6 +236,14 @@ func (s *Store) Adopt(ctx context.Context, incarnation string, version uint64, b
 	return s.do(ctx, func(b *bucket.Store, now quota.Micros) error { return b.Adopt(now, incarnation, version, blob) })
 }
 
+// Rewrite implements regional.Store.
+func (s *Store) Rewrite(ctx context.Context, incarnation string, current, prev bucket.Adopted) error {
+	return s.do(ctx, func(b *bucket.Store, _ quota.Micros) error {
+		b.Rewrite(incarnation, current, prev)
+		return nil
+	})
+}
+
 // Config implements regional.Store.
 func (s *Store) Config(ctx context.Context) (current, prev bucket.Adopted, err error) {
 	err = s.do(ctx, func(b *bucket.Store, _ quota.Micros) error { current, prev = b.Config(); return nil })

@@ -23,6 +23,7 @@ type Store interface {
 	enforce.Store
 	agentloop.Store
 	agentloop.RegionStore
+	agentloop.Rewriter
 	once.Marks
 	blocklist.Store
 	CarryOver

@@ -80,7 +80,6 @@ func TestErasure(t *testing.T) {
 
 	awayProcess.Start(t)
 	c.awaitRules(t)
-	c.apply(t, erasureRules+"- {key: next, rate_limit: {unit: second, requests_per_unit: 5}}\n") // see config:prev
 	must(t, harness.Retry(func() error {
 		for _, s := range stores {
 			if keys := keysWith(t, s, leaver); len(keys) > 0 {
