@@ -175,7 +175,8 @@ func (r *envReader) url(withTLS bool) string {
 			r.bad("REDIS_URL", "for Sentinel, list the primary's name and then the Sentinels: NAME,HOST:26379,HOST:26379")
 			return ""
 		}
-		return scheme + "+sentinel://" + strings.Join(hosts[1:], ",") + "/" + url.PathEscape(hosts[0])
+		primary := strings.ReplaceAll(url.PathEscape(hosts[0]), "@", "%40")
+		return scheme + "+sentinel://" + strings.Join(hosts[1:], ",") + "/" + primary
 	default:
 		r.bad("REDIS_TYPE", fmt.Sprintf("%q is not one of SINGLE, SENTINEL, CLUSTER", kind))
 		return ""

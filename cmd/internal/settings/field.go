@@ -235,11 +235,11 @@ func redactHTTP(rest string) string {
 	return host + tail
 }
 
+var schemePrefix = regexp.MustCompile(`^[^:]*://`)
+
 func redactPassword(text string) string {
-	scheme, rest, ok := strings.Cut(text, "://")
-	if !ok {
-		return text
-	}
+	scheme := schemePrefix.FindString(text) // empty if it is missing
+	rest := text[len(scheme):]
 	at := strings.LastIndexByte(rest, '@')
 	if at < 0 {
 		return text
@@ -248,7 +248,7 @@ func redactPassword(text string) string {
 	if password {
 		user += ":(secret)"
 	}
-	return scheme + "://" + user + rest[at:]
+	return scheme + user + rest[at:]
 }
 
 // Problem is one mistake in a file, a variable or a flag.

@@ -244,6 +244,7 @@ func TestSecretsComeFromFilesAndAreNeverShown(t *testing.T) {
 
 func TestRedact(t *testing.T) {
 	for _, c := range []struct{ name, text, want string }{
+		{"no scheme", "app:pw@cache:6379", "app:(secret)@cache:6379"},
 		{"user and password", "redis://me:pw@host:6379/0", "redis://me:(secret)@host:6379/0"},
 		{"password alone", "redis://:pw@host", "redis://:(secret)@host"},
 		{"an at sign in the password", "redis://:p@w@host", "redis://:(secret)@host"},

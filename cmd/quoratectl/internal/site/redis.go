@@ -26,9 +26,9 @@ func (s *Site) addRedis(specs []string) error {
 		case strings.Contains(spec, "@") || strings.Contains(spec, "password="):
 			return errors.New("--redis: omit the user and password; set them in agent.yaml instead")
 		case !redisURL.MatchString(url):
-			return fmt.Errorf("--redis %s: expected REGION=URL, like us=redis://redis-us.example.com:6379", spec)
+			return errors.New("--redis: expected REGION=URL, like us=redis://redis-us.example.com:6379")
 		case !slices.Contains(s.Regions, region):
-			return fmt.Errorf("--redis %s: --agents has no such region, only %s", spec, strings.Join(s.Regions, ", "))
+			return fmt.Errorf("--redis %s=…: --agents has no such region, only %s", region, strings.Join(s.Regions, ", "))
 		case urls[region] != "":
 			return fmt.Errorf("--redis: region %s is specified twice, but can have only one Redis", region)
 		}
@@ -58,8 +58,8 @@ func (s *Site) checkRedis(a, b Agent) error {
 		return fmt.Errorf("the agents of %s need one Redis that all of them can reach; specify it with --redis %[1]s=URL",
 			a.Region)
 	case a.Region != b.Region && shared:
-		return fmt.Errorf("%s and %s would share %s, but each region needs its own; specify it with --redis %[2]s=URL",
-			a.Region, b.Region, a.Redis)
+		return fmt.Errorf("%s and %s would share a Redis, but each region needs its own; specify it with --redis %[2]s=URL",
+			a.Region, b.Region)
 	}
 	return nil
 }

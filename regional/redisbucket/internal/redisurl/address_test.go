@@ -1,9 +1,14 @@
 package redisurl
 
 import (
+	"fmt"
+	"net/url"
 	"reflect"
+	"slices"
 	"strings"
 	"testing"
+
+	"pgregory.net/rapid"
 )
 
 func TestURLs(t *testing.T) {
@@ -32,6 +37,10 @@ func TestURLs(t *testing.T) {
 			Address{Kind: Cluster, Hosts: []string{"a:6379", "b:1", "[::1]:6379", "10.0.0.1:2"}, Password: "pw"}, "",
 		},
 		{"rediss+cluster://a/0", Address{Kind: Cluster, Hosts: []string{"a:6379"}, TLS: true}, ""},
+		{"unix:///run/redis@1.sock", Address{Network: "unix", Hosts: []string{"/run/redis@1.sock"}}, ""},
+		{"redis://:/s3cret@h", Address{}, "%2F"},
+		{"redis://ann:12?s3cret@h", Address{}, "%3F"},
+		{"redis+cluster://a,:s3cret", Address{}, "position 2"},
 		{"", Address{}, "unknown scheme"},
 		{"localhost:6379", Address{}, "add redis:// before it"},
 		{"s3cret@localhost", Address{}, "add redis:// before it"},
@@ -96,10 +105,33 @@ func FuzzParseURL(f *testing.F) {
 	})
 }
 
-// Up to its ?, this password looks like a port.
-func TestAPasswordWithAQuestionMarkIsNotShown(t *testing.T) {
-	_, err := parseSingle("redis://ann:12?hush@127.0.0.1:6379")
-	if err == nil || strings.Contains(err.Error(), "hush") || !strings.Contains(err.Error(), "%3F") {
-		t.Errorf("have %v", err)
+// A URL yields its password whole, or an error that has no part of it.
+func TestNoPartOfAPasswordIsShown(t *testing.T) {
+	forms := []string{
+		"redis://:PASSWORD@h", "rediss://app:PASSWORD@h:1/2?pool_size=3", "redis://app:PASSWORD@h/x", "redis://PASSWORD@h:x",
+		"unix://app:PASSWORD@/run/redis.sock", "redis+sentinel://app:PASSWORD@a,b/m/1", "rediss+sentinel://:PASSWORD@a/m",
+		"redis+cluster://:PASSWORD@a,b", "rediss+cluster://app:PASSWORD@a:1?partitions=2", ":PASSWORD@h",
+		"redis://h?password=PASSWORD", "redis+cluster://h?partitions=2&password=PASSWORD", "http://:PASSWORD@h",
 	}
+	marks := []string{"Zq", "7391"} // the second looks like a port or a database
+	pieces := append(strings.Split(`/?#@:,%&=+;[] "\`, ""), "://", "Zq", "7391", "Zq", "7391")
+	rapid.Check(t, func(t *rapid.T) {
+		password := strings.Join(rapid.SliceOfN(rapid.SampledFrom(pieces), 1, 6).Draw(t, "password"), "")
+		for _, form := range forms {
+			a, err := Parse(strings.Replace(form, "PASSWORD", password, 1))
+			shown := fmt.Sprint(a.Hosts, a.Primary, a.DB, a.Refused)
+			if err != nil {
+				shown = err.Error()
+			}
+			if slices.ContainsFunc(marks, func(mark string) bool { return strings.Contains(shown, mark) }) {
+				t.Fatalf("%s shows %s", form, shown)
+			}
+		}
+		for _, form := range []string{"redis://:%s@h", "unix://:%s@/s", "redis+sentinel://:%s@h/m", "redis+cluster://:%s@h"} {
+			escaped := strings.ReplaceAll(url.QueryEscape(password), "+", "%20")
+			if a, err := Parse(fmt.Sprintf(form, escaped)); err != nil || a.Password != password {
+				t.Fatalf("%s: have the password %q, %v", form, a.Password, err)
+			}
+		}
+	})
 }

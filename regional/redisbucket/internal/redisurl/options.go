@@ -33,15 +33,10 @@ type Options struct {
 // maxPartitions is the default of partitions, and its largest value: a line of budgets cannot be divided.
 const maxPartitions = budget.Shards
 
-var errCutPassword = errors.New("has an @ after its ?: write a ? in the password as %3F")
-
 // parseOptions reads the query of a URL for a store at a.
 func (a *Address) parseOptions(query string) error {
 	if query == "" {
 		return nil
-	}
-	if a.Kind != Single && strings.Contains(query, "@") {
-		return errCutPassword
 	}
 	q, _ := url.ParseQuery(query) // go-redis skips malformed pairs, too
 	if text := q.Get("sharded"); q.Has("sharded") {
@@ -63,11 +58,8 @@ func (a *Address) parseOptions(query string) error {
 		scheme = "rediss"
 	}
 	o, err := redis.ParseURL(scheme + "://host?" + q.Encode())
-	if err != nil && strings.Contains(query, "@") { // err would show the rest of the password
-		return errCutPassword
-	}
 	if err != nil {
-		return fmt.Errorf("cannot be used: %s", strings.TrimPrefix(err.Error(), "redis: "))
+		return fmt.Errorf("has an unknown or invalid option: %s", firstBadOption(scheme, query))
 	}
 	if q.Get("db") != "" {
 		a.DB = o.DB
@@ -79,6 +71,22 @@ func (a *Address) parseOptions(query string) error {
 		}
 	}
 	return nil
+}
+
+// firstBadOption returns the name of the first option that go-redis refuses. Its own error would show values, and later
+// names, which can be the rest of a password with an &.
+func firstBadOption(scheme, query string) string {
+	for pair := range strings.SplitSeq(query, "&") {
+		name, value, _ := strings.Cut(pair, "=")
+		if pair == "" || name == "sharded" || name == "partitions" {
+			continue
+		}
+		value, _ = url.QueryUnescape(value) // empty if it is malformed
+		if _, err := redis.ParseURL(scheme + "://host?" + url.Values{name: {value}}.Encode()); err != nil {
+			return name
+		}
+	}
+	return ""
 }
 
 // takePartitions reads the option partitions, and takes it out of q.
