@@ -11,5 +11,5 @@
 // choose what happens if a value is missing (case K90). A forwarded address counts only if trusted
 // proxies sent it (K88). An IPv6 network is one caller (K89). Values are
 // counted as gateways send them, so that a caller has one bucket everywhere. Only bytes that are not UTF-8
-// are replaced. The rules say which values are secrets (hash_value, K97).
+// are percent-encoded. The rules say which values are secrets (hash_value, K97).
 package caller

@@ -5,11 +5,11 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
-	"strings"
 	"sync/atomic"
 	"time"
 
 	"github.com/quorate/quorate/coordinator/rules"
+	"github.com/quorate/quorate/coordinator/rules/normal"
 	"github.com/quorate/quorate/regional/enforce"
 )
 
@@ -186,7 +186,7 @@ func (g *Gate[T]) descriptor(call T, keys []Key[T]) (enforce.Descriptor, error) 
 		default: // Else
 			continue
 		}
-		value = strings.ToValidUTF8(value, "\uFFFD") // as gateways are counted
+		value = normal.Text(value) // as gateways are counted
 		d.Entries = append(d.Entries, rules.Entry{Key: k.Name, Value: value})
 		if form := k.form(call); form != 0 {
 			d.Sources = append(d.Sources, rules.Source{Key: k.Name, Form: form})

@@ -117,7 +117,7 @@ func (c *Client) reserve(ctx context.Context, r Request) (Decision, error) {
 }
 
 func (c *Client) question(r Request) map[string]any {
-	question := map[string]any{"domain": c.cfg.Domain, "descriptors": r.Descriptors}
+	question := map[string]any{"domain": c.cfg.Domain, "descriptors": inUTF8(r.Descriptors)}
 	if r.Hits != nil && *r.Hits != 1 { // the field needs the token
 		question["hits"] = *r.Hits
 	}

@@ -18,6 +18,7 @@ import (
 	"google.golang.org/protobuf/encoding/protowire"
 	"google.golang.org/protobuf/proto"
 
+	"github.com/quorate/quorate/coordinator/rules/normal"
 	"github.com/quorate/quorate/regional/enforce"
 )
 
@@ -119,7 +120,7 @@ func FuzzPartsOfJSON(f *testing.F) {
 	f.Fuzz(func(t *testing.T, text []byte) {
 		have := partsOfJSON(text)
 		var m rls.RateLimitRequest
-		if protojson.Unmarshal(valid(text), &m) == nil && have != partsOf(&m) {
+		if protojson.Unmarshal(normal.JSON(text), &m) == nil && have != partsOf(&m) {
 			t.Fatalf("want %+v, have %+v", partsOf(&m), have)
 		}
 	})

@@ -3,7 +3,6 @@ package envoyrls
 import (
 	"bytes"
 	"context"
-	"encoding/json"
 	"strings"
 	"testing"
 	"time"
@@ -14,7 +13,6 @@ import (
 	"google.golang.org/grpc/encoding"
 	"google.golang.org/grpc/mem"
 	"google.golang.org/grpc/metadata"
-	"google.golang.org/protobuf/encoding/protojson"
 
 	"github.com/quorate/quorate/coordinator/rules"
 	"github.com/quorate/quorate/regional/enforce"
@@ -30,7 +28,8 @@ func TestEveryValueIsDecided(t *testing.T) {
 	}})
 	long := strings.Repeat("x", 8<<20) // an Envoy takes no more from a client
 	for sent, want := range map[string]string{
-		"": "", "\x00\x01\t": "\x00\x01\t", "ann\xff": "ann\uFFFD", "\xc3\xc3(": "\uFFFD(", "\xed\xa0\x80": "\uFFFD", long: long,
+		"": "", "\x00\x01\t": "\x00\x01\t", "ann\xff": "ann%FF", "\xc3\xc3(": "%C3%C3(", "\xed\xa0\x80": "%ED%A0%80",
+		long: long,
 	} {
 		// protobuf for Go writes no such text, but Envoy does: so a text of the same length is replaced.
 		stands := strings.Repeat("V", len(sent))
@@ -48,20 +47,6 @@ func TestEveryValueIsDecided(t *testing.T) {
 		have = ""
 		if _, _, err := s.JSON(t.Context(), []byte(`{"domain":"d","descriptors":[{"entries":[{"key":"a","value":"`+sent+`"}]}]}`)); err != nil || have != want {
 			t.Errorf("%q as JSON: have %q, %v", sent, have, err)
-		}
-	}
-}
-
-func TestTextInJSON(t *testing.T) {
-	for sent, want := range map[string]string{
-		`\ud83d\ude00`: "😀", `\uD83D`: "\uFFFD", `\ude00\ud83d.`: "\uFFFD\uFFFD.", `\\ud83d \"\u00e4\n`: "\\ud83d \"ä\n",
-	} {
-		have := ""
-		if err := json.Unmarshal(valid([]byte(`"`+sent+`"`)), &have); err != nil || have != want {
-			t.Errorf("%s: have %q, %v, want %q", sent, have, err, want)
-		}
-		if err := protojson.Unmarshal(valid([]byte(`{"domain":"`+sent+`"}`)), new(rls.RateLimitRequest)); err != nil {
-			t.Errorf("%s: %v", sent, err)
 		}
 	}
 }

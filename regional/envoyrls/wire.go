@@ -2,9 +2,10 @@ package envoyrls
 
 import (
 	"errors"
-	"strings"
 
 	"google.golang.org/protobuf/encoding/protowire"
+
+	"github.com/quorate/quorate/coordinator/rules/normal"
 )
 
 // tag is the number of a field and its type on the wire. Every tag that is written fits in one byte.
@@ -93,12 +94,12 @@ func (f *field) cut(m []byte) (rest []byte, err error) {
 
 // text returns the field's string. If it equals was, it returns was, so that equal strings in
 // successive requests need no new memory. Clients can send any bytes in a header field, and Envoy passes
-// them on. An error would let such a request pass uncounted, so text replaces what is not UTF-8.
+// them on. An error would let such a request pass uncounted, so text encodes what is not UTF-8.
 func (f *field) text(was string) string {
 	if was == string(f.bytes) {
 		return was
 	}
-	return strings.ToValidUTF8(string(f.bytes), "\uFFFD")
+	return normal.Text(string(f.bytes))
 }
 
 // appendNumber appends a field. It leaves out zero, which is the default.

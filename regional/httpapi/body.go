@@ -16,6 +16,7 @@ import (
 	"time"
 
 	"github.com/quorate/quorate/coordinator/rules"
+	"github.com/quorate/quorate/coordinator/rules/normal"
 	"github.com/quorate/quorate/regional/enforce"
 )
 
@@ -83,7 +84,7 @@ func readObject(body []byte, known []string) *object {
 	o := &object{}
 	var raw json.RawMessage
 	body = bytes.TrimPrefix(body, []byte("\uFEFF")) // Windows saves files with a byte order mark
-	if err := json.Unmarshal(body, &raw); err != nil {
+	if err := json.Unmarshal(normal.JSON(body), &raw); err != nil {
 		o.fail("the body is not JSON: %w", err)
 		return o
 	}

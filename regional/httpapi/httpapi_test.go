@@ -197,7 +197,7 @@ func TestParseCheck(t *testing.T) {
 		"an override as people type it": {"domain=api&user=1&override=10/minute", enforce.Request{
 			Domain: "api", Descriptors: []enforce.Descriptor{{Entries: []rules.Entry{{Key: "user", Value: "1"}}, Override: own}}}},
 		"bytes that are not UTF-8": {"domain=api&user=ann%ff&descriptor=user%3D%25ff", enforce.Request{Domain: "api", Descriptors: []enforce.Descriptor{
-			{Entries: []rules.Entry{{Key: "user", Value: "ann\uFFFD"}}}, {Entries: []rules.Entry{{Key: "user", Value: "\uFFFD"}}}}}},
+			{Entries: []rules.Entry{{Key: "user", Value: "ann%FF"}}}, {Entries: []rules.Entry{{Key: "user", Value: "%FF"}}}}}},
 		"a key without value": {"domain=api&user", enforce.Request{Domain: "api", Descriptors: []enforce.Descriptor{
 			{Entries: []rules.Entry{{Key: "user"}}}}}},
 	} {

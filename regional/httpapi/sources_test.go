@@ -70,7 +70,7 @@ func TestValuesFromWhatGatewaysSend(t *testing.T) {
 	if code, have, detail := ask("p=request:path", "X-Forwarded-Uri", "/login#1"); code != 200 || have != "p=/login" {
 		t.Errorf("a fragment: have %d %q %s", code, have, detail)
 	}
-	if code, have, detail := ask("user=header:X-User", "X-User", "ann\xff"); code != 200 || have != "user=ann\uFFFD" {
+	if code, have, detail := ask("user=header:X-User", "X-User", "ann\xff"); code != 200 || have != "user=ann%FF" {
 		t.Errorf("a name that is not UTF-8: have %d %q %s", code, have, detail)
 	}
 	for query, c := range map[string]struct {
