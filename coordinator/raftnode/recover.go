@@ -46,8 +46,7 @@ func RecoverWithout(ctx context.Context, cfg Config, lost []string, check bool) 
 			"with only these in --initial-cluster",
 			ErrRecover, former.Release)
 	}
-	logger := newRaftLogger(cfg.Logger)
-	snaps, err := raft.NewFileSnapshotStoreWithLogger(cfg.DataDir, snapshotsKept, logger)
+	snaps, err := openSnapshotFiles(cfg)
 	if err != nil {
 		return r, fmt.Errorf("recover: %w: %w", ErrDataDir, err)
 	}
@@ -63,7 +62,7 @@ func RecoverWithout(ctx context.Context, cfg Config, lost []string, check bool) 
 		return r, fmt.Errorf("recover: %w", err)
 	}
 	conf := raft.DefaultConfig()
-	conf.LocalID, conf.Logger = memberID(cfg.Node, directories.own), logger
+	conf.LocalID, conf.Logger = memberID(cfg.Node, directories.own), newRaftLogger(cfg.Logger)
 	_, trans := raft.NewInmemTransport("")
 	defer trans.Close()
 	var last raft.Configuration
