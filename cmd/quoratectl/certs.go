@@ -105,13 +105,19 @@ func (t *tool) certsIssue() *cobra.Command {
 	c := &cobra.Command{
 		Use: "issue ROLE/NAME...", Short: "Issue certificates for coordinators, agents and operators",
 		Long: "Issues a certificate for each argument:\n\n" +
-			"  coordinator/NODE   a coordinator; NODE is its --node\n" +
-			"  agent/REGION/NAME  an agent of one region; several agents of a region can share it\n" +
-			"  operator/NAME      a user who may change rules and regions\n" +
-			"  support/NAME       a user who may set temporary limits for individual customers\n" +
-			"  billing/NAME       a service that may only read and change customer records, and block customers\n" +
-			"  reader/NAME        a user with read-only access\n" +
-			"  client/NAME        an application that may only send rate limit checks and costs to agents\n\n" +
+			"  coordinator/NODE   a coordinator, which holds all data; NODE is its --node\n" +
+			"  agent/REGION/NAME  an agent, which may act for its region and read the rules; a region's agents\n" +
+			"                     can share it\n" +
+			"  reader/NAME        a user who may read everything, including customers' usage, and take backups\n" +
+			"  support/NAME       a reader who may also give any amount of prepaid credit; set, reset and remove\n" +
+			"                     customers' limits; block and unblock them; renew their periods; and set,\n" +
+			"                     import and remove their records\n" +
+			"  operator/NAME      a user who may do all that, and also change rules, regions, nodes and the\n" +
+			"                     cluster version, erase customers, and send costs and refunds to agents\n" +
+			"  billing/NAME       a service that may read usage and events; give any amount of prepaid credit;\n" +
+			"                     read, set, import and remove customer records; renew periods; and block,\n" +
+			"                     unblock and erase customers\n" +
+			"  client/NAME        an application that may send checks, costs, overrides and refunds to agents\n\n" +
 			"To restrict operator, support, billing or reader to one domain, write ROLE/DOMAIN/NAME, like\n" +
 			"operator/shop/ci.\n\n" +
 			"To rotate a certificate, issue it again with --force and replace the old files. Coordinators and\n" +
