@@ -33,8 +33,15 @@ func (n *Node) adminServer(page http.Handler) *http.Server {
 	mux.Handle("GET /{$}", page)
 	mux.Handle("GET /console/", page)
 	mux.Handle("GET /debug/pprof/", adminport.Profiles())
+	port := http.NewServeMux()
+	port.Handle("/", adminport.LocalOnly(mux))
+	if n.cfg.Insecure {
+		port.Handle("GET /{$}", page)
+		port.Handle("GET /console/", page)
+	}
+	own := []string{n.cfg.GRPCAdvertise, n.cfg.RaftAdvertise, n.cfg.AdminAddr}
 	return &http.Server{
-		Handler:           adminport.Guard(mux, n.cfg.AdminHosts, n.cfg.GRPCAdvertise, n.cfg.RaftAdvertise, n.cfg.AdminAddr),
+		Handler:           adminport.Guard(port, n.cfg.AdminHosts, own...),
 		ReadHeaderTimeout: 5 * time.Second, ReadTimeout: 10 * time.Second,
 		IdleTimeout: time.Minute, MaxHeaderBytes: 16 << 10,
 	}

@@ -77,6 +77,8 @@ type Config struct {
 	// verify the certificates of clients, which say what a client may do. Without TLS everybody may do
 	// everything.
 	ServerTLS, ClientTLS *tls.Config
+	// Insecure serves the console on AdminAddr to other hosts, too. With ServerTLS that port has no console.
+	Insecure bool
 	// Revoked lists the certificates that all ports refuse, also on open connections. It needs ServerTLS.
 	Revoked *identity.Revocations
 	// AuditLogger gets the audit log: administrative changes and backups. The default is Logger.

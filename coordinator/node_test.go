@@ -203,7 +203,7 @@ func testHealthAndDrain(t *testing.T) {
 		return resp.StatusCode, string(body)
 	}
 	defer client.CloseIdleConnections()
-	for _, path := range []string{"/livez", "/healthz", "/readyz", "/debug/pprof/cmdline"} {
+	for _, path := range []string{"/livez", "/healthz", "/readyz"} {
 		if code, body := get(path); code != http.StatusOK {
 			t.Errorf("%s: have %d %s", path, code, body)
 		}

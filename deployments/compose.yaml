@@ -23,6 +23,7 @@ x-coordinator: &coordinator
     QUORATE_RULES_SHARED: "true"   # edits between `down` and `up` take effect too, after two minutes
     QUORATE_DATA_DIR: /var/lib/quorate
     QUORATE_ADMIN_ADDR: ":7680"
+    QUORATE_INSECURE: "true"   # no certificates: every container of this project can change all limits
     # For quoratectl: docker compose exec coordinator-1 quoratectl cluster status
     QUORATE_ENDPOINTS: &coordinators coordinator-1:7600,coordinator-2:7600,coordinator-3:7600
 

@@ -37,18 +37,19 @@ regions:
 # Or those of Envoy Gateway, see docs/gateways.md#envoy-gateway.
 # rules: xds://envoy-gateway:18001?certs=/certs
 
-# Listen and advertise addresses. Metrics and profiles are unauthenticated, so the
-# admin port listens on loopback.
+# Listen and advertise addresses. With `admin_addr: ":7680"`, other hosts get
+# metrics and health checks.
 raft_addr: ":7601"
 grpc_addr: ":7600"
 grpc_advertise: coordinator-1:7600
 admin_addr: 127.0.0.1:7680
 
-# This node's mTLS certificate, from `quoratectl certs issue coordinator/n1`. Without
-# TLS, anyone who can reach these addresses can change all limits.
+# This node's mTLS certificate, from `quoratectl certs issue coordinator/n1`.
 tls_cert: /etc/quorate/coordinator-n1.crt
 tls_key: /etc/quorate/coordinator-n1.key
 tls_ca: /etc/quorate/ca.crt
+# Without them the node listens only on loopback, unless you accept the risk, as in a service mesh.
+# insecure: true
 # Revoked identities or serial numbers, one per line. The file must exist, and is reread without a restart.
 # revoked_file: /etc/quorate/revoked
 

@@ -26,8 +26,23 @@ const (
 // adminPage returns the answer of the admin port to a request that names a host.
 func adminPage(a *Agent, host, path string) *httptest.ResponseRecorder {
 	w := httptest.NewRecorder()
-	a.admin.Handler.ServeHTTP(w, httptest.NewRequest(http.MethodGet, "http://"+host+path, nil))
+	r := httptest.NewRequest(http.MethodGet, "http://"+host+path, nil)
+	r.RemoteAddr = "127.0.0.1:1"
+	a.admin.Handler.ServeHTTP(w, r)
 	return w
+}
+
+func TestOtherHostsGetOnlyMetricsFromTheAdminPort(t *testing.T) {
+	a, _, _ := telling(t, "domain: shop", 0)
+	for path, want := range map[string]int{"/metrics": 200, "/rlconfig": 403, "/v1/explain": 403, "/debug/pprof/": 403} {
+		r := httptest.NewRequest(http.MethodGet, "http://localhost"+path, nil)
+		r.RemoteAddr = "192.0.2.1:1"
+		w := httptest.NewRecorder()
+		a.admin.Handler.ServeHTTP(w, r)
+		if w.Code != want {
+			t.Errorf("%s: have %d, want %d", path, w.Code, want)
+		}
+	}
 }
 
 func TestWithManyRulesMetricsFollowTheTraffic(t *testing.T) {

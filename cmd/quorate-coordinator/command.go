@@ -54,7 +54,7 @@ type options struct {
 	RaftAdvertise string   `key:"raft_advertise" usage:"address advertised to Raft peers (default: the one in initial_cluster, or raft_addr)"`
 	GRPCAddr      string   `key:"grpc_addr" usage:"listen address for agents and quoratectl"`
 	GRPCAdvertise string   `key:"grpc_advertise" usage:"address advertised to agents (default: grpc_addr, with the host of raft_advertise if it has none)"`
-	AdminAddr     string   `key:"admin_addr" usage:"listen address for metrics, health checks and pprof, without authentication; :7680 exposes it on all interfaces; empty disables it"`
+	AdminAddr     string   `key:"admin_addr" usage:"listen address for metrics, health checks and pprof; with :7680, other hosts get metrics and health checks; empty disables it"`
 	AdminHosts    []string `key:"admin_hosts" usage:"host names that admin_addr accepts, like a.example.com,*.example.net; IP addresses, localhost and service names (*.svc, *.local, *.internal) are always accepted"`
 	APIAddr       string   `key:"api_addr" usage:"listen address of the billing HTTP API, like :7690; loopback only without TLS; empty disables it"`
 	Reflection    bool     `key:"reflection" usage:"enable gRPC server reflection"`
@@ -67,6 +67,8 @@ type options struct {
 	Cert string `key:"tls_cert" usage:"PEM certificate of this node, from quoratectl certs issue; enables mTLS for peers, agents and quoratectl"`
 	Key  string `key:"tls_key" usage:"PEM private key of that certificate"`
 	CA   string `key:"tls_ca" usage:"PEM CA certificate that verifies all nodes, agents and operators"`
+
+	Insecure bool `key:"insecure" usage:"serve raft_addr, grpc_addr and the console to other hosts without TLS, as in Compose or a service mesh; anyone who reaches them can change all limits"`
 
 	Revoked string `key:"revoked_file" usage:"file of revoked identities (like operator/ann) or certificate serial numbers, one per line; reread without a restart"`
 
@@ -97,7 +99,9 @@ func command() *cobra.Command {
 			"A node is ready (/readyz) when it knows a leader. With --rules the cluster must also\n"+
 			"have rules, and until then agents are not ready either. If the first rules are\n"+
 			"invalid or missing, /readyz, the log and quoratectl doctor say why.")
-	root.Example = "  quorate-coordinator --node c1 --data-dir /var/lib/quorate --initial-cluster c1=c1:7601,c2=c2:7601,c3=c3:7601 --regions us=1,eu=1\n" +
+	root.Example = "  quorate-coordinator --node c1 --data-dir /var/lib/quorate \\\n" +
+		"    --initial-cluster c1=c1:7601,c2=c2:7601,c3=c3:7601 --regions us=1,eu=1 \\\n" +
+		"    --tls-cert certs/coordinator-c1.crt --tls-key certs/coordinator-c1.key --tls-ca certs/ca.crt\n" +
 		"  QUORATE_NODE=c1 quorate-coordinator --config coordinator.yaml"
 	s := settings.New(&o)
 	s.Refuse(settings.RemovedTLS("raft_tls", "grpc_tls"))
@@ -145,10 +149,6 @@ func (o options) node(log *slog.Logger, revoked *identity.Revocations) (*coordin
 	if err != nil {
 		return nil, cli.Fail(cli.Usage, err, whatToDo)
 	}
-	if open := tlsfiles.Exposed(o.RaftAddr, o.GRPCAddr); cfg.ServerTLS == nil && len(open) > 0 {
-		log.Warn("TLS is disabled: anyone who can reach these addresses can change all limits. "+
-			"Use certificates (quoratectl certs init), or listen on 127.0.0.1 only", "addresses", open)
-	}
 	registry := prometheus.NewRegistry()
 	registry.MustRegister(files, collectors.NewGoCollector(), collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}))
 	cfg.Logger, cfg.Registerer, cfg.Version = log, registry, version.String()
@@ -173,8 +173,9 @@ func (o options) config(files *tlsfiles.Store, log *slog.Logger) (coordinator.Co
 		RaftTimeouts: coordinator.RaftTimeouts{Heartbeat: o.Heartbeat, Apply: o.Apply, Stall: o.Stall, Transfer: o.Drain},
 		Drain:        o.Drain,
 		APIAddr:      o.APIAddr, WebhookURL: o.WebhookURL, WebhookSecret: o.WebhookSecret,
-		WebhookEvents: o.WebhookEvents, LocalFirstKeys: o.LocalFirstKeys,
+		WebhookEvents: o.WebhookEvents, LocalFirstKeys: o.LocalFirstKeys, Insecure: o.Insecure,
 	}
+	err = errors.Join(err, o.checkExposure())
 	if o.ClusterVersion < 0 || o.ClusterVersion > int(quota.NewestVersion) {
 		err = errors.Join(err, fmt.Errorf("cluster-version: %d is unknown; use a version from %d to %d", o.ClusterVersion,
 			quota.OldestVersion, quota.NewestVersion))
@@ -186,6 +187,17 @@ func (o options) config(files *tlsfiles.Store, log *slog.Logger) (coordinator.Co
 	cfg.Restore, wrong = o.backup(log)
 	err = errors.Join(err, wrong)
 	return cfg, errors.Join(err, cfg.Validate())
+}
+
+// checkExposure refuses to serve other hosts without TLS, unless the operator has accepted that.
+func (o options) checkExposure() error {
+	open := tlsfiles.Exposed(o.RaftAddr, o.GRPCAddr)
+	if o.Cert != "" || o.Insecure || len(open) == 0 {
+		return nil
+	}
+	return fmt.Errorf("without TLS, anyone who can reach %s could change all limits; set tls_cert, tls_key and tls_ca "+
+		"(quoratectl certs init), or set raft_addr and grpc_addr to 127.0.0.1:PORT. If a service mesh or a private "+
+		"network protects these ports, set `insecure: true` (--insecure)", strings.Join(open, " or "))
 }
 
 // ruleSource returns the source that --rules names, nil for "".
@@ -202,6 +214,9 @@ func (o options) ruleSource(files *tlsfiles.Store) (coordinator.RuleSource, erro
 	var servers []xds.Server
 	for text := range strings.SplitSeq(o.Rules, ",") {
 		s, err := xds.ParseServer(text)
+		if err != nil && strings.Contains(o.Rules, "@") { // err would quote a password
+			return nil, errors.New("rules: invalid xDS server URL; use xds://HOST:PORT, without a user or password")
+		}
 		if err == nil && s.Certs != "" {
 			s.TLS, err = files.Client(tlsfiles.Files{
 				Cert: filepath.Join(s.Certs, "tls.crt"), Key: filepath.Join(s.Certs, "tls.key"), CA: filepath.Join(s.Certs, "ca.crt"),

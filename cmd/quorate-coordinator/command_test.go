@@ -44,6 +44,7 @@ func TestMistakesAreUsageErrors(t *testing.T) {
 			[]string{`rules: "xds://eg" has no host and port; use xds://HOST:PORT`},
 		},
 		{"an xDS server whose certificates are not there", []string{"--rules", "xds://eg:18001?certs=/gone"}, []string{"rules: ", "/gone/tls.crt"}},
+		{"an xDS server with a password", []string{"--rules", "xds://a:b@eg:1"}, []string{"rules: invalid xDS server URL"}},
 		{"a log level that does not exist", []string{"--log-level", "loud"}, []string{"loud"}},
 	} {
 		code, _, stderr := run(t.Context(), tt.args...)
@@ -58,8 +59,7 @@ func TestMistakesAreUsageErrors(t *testing.T) {
 	}
 }
 
-// Every start says that there is no TLS, unless only this machine reaches the ports.
-func TestPortsWithoutTLSAreNamed(t *testing.T) {
+func TestPortsWithoutTLSAreNotExposed(t *testing.T) {
 	ca := identitytest.New(t)
 	cert, key := ca.Files("coordinator/n1")
 	secure := []string{"--tls-cert", cert, "--tls-key", key, "--tls-ca", ca.Cert}
@@ -70,10 +70,9 @@ func TestPortsWithoutTLSAreNamed(t *testing.T) {
 		want               string
 	}{
 		{"on this machine only", "127.0.0.1:0", "localhost:0", nil, cli.OK, ""},
-		{
-			"for everybody", "127.0.0.1:0", ":0", nil, cli.OK,
-			"TLS is disabled: anyone who can reach these addresses can change all limits",
-		},
+		{"gRPC for everybody", "127.0.0.1:0", ":0", nil, cli.Usage, "without TLS, anyone who can reach :0 could"},
+		{"Raft for everybody", "[::]:0", "127.0.0.1:0", nil, cli.Usage, "set `insecure: true`"},
+		{"accepted", ":0", ":0", []string{"--insecure"}, cli.OK, ""},
 		{"with TLS", ":0", ":0", secure, cli.OK, ""},
 		{
 			"with the certificate of another node", ":0", ":0", append(secure, "--node", "n2"), cli.Usage,

@@ -33,6 +33,7 @@ func recoverCommand(o *options, s *settings.Settings) *cobra.Command {
 			if err := s.Load(); err != nil {
 				return cli.Fail(cli.Usage, err, "See quorate-coordinator recover --help.")
 			}
+			o.Insecure = true // a recovery opens no port
 			n, err := o.node(slog.New(slog.DiscardHandler), nil)
 			if err != nil {
 				return err

@@ -1,5 +1,6 @@
 // Package adminport has what the admin ports of agents and coordinators share. They have no authentication, so they show
-// no secret, and do not answer a web page that has pointed its own DNS name at them (DNS rebinding).
+// no secret, give other hosts only metrics and health checks, and do not answer a web page that has pointed its own DNS
+// name at them (DNS rebinding).
 package adminport
 
 import (
@@ -30,7 +31,7 @@ func Guard(next http.Handler, hosts []string, own ...string) http.Handler {
 	}
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		switch path, name := r.URL.Path, nameOf(r.Host); {
-		case path == "/livez" || path == "/healthz" || path == "/readyz":
+		case isHealthCheck(path):
 		case path == "/metrics" && len(hosts) == 0 && !onLoopback(r):
 		case !accepts(known, name):
 			http.Error(w, fmt.Sprintf("This port does not accept the host name %.253q. "+
@@ -40,6 +41,30 @@ func Guard(next http.Handler, hosts []string, own ...string) http.Handler {
 		}
 		next.ServeHTTP(w, r)
 	})
+}
+
+// LocalOnly answers 403 to other hosts, except for metrics and health checks. It trusts no header. Both ends of the
+// connection must be on loopback, because a mesh's sidecar forwards other hosts' requests from a loopback address.
+func LocalOnly(next http.Handler) http.Handler {
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		isOpen := r.URL.Path == "/metrics" || isHealthCheck(r.URL.Path)
+		isLocal := fromLoopback(r) && onLoopback(r)
+		if !isOpen && !isLocal {
+			http.Error(w, "This port gives other hosts only /metrics and health checks. "+
+				"Connect to localhost, for example with kubectl port-forward or ssh -L.", http.StatusForbidden)
+			return
+		}
+		next.ServeHTTP(w, r)
+	})
+}
+
+func isHealthCheck(path string) bool {
+	return path == "/livez" || path == "/healthz" || path == "/readyz"
+}
+
+func fromLoopback(r *http.Request) bool {
+	peer, err := netip.ParseAddrPort(r.RemoteAddr)
+	return err == nil && peer.Addr().IsLoopback()
 }
 
 // nameOf returns a host without port, brackets and final dot, in lower case.

@@ -52,6 +52,32 @@ func TestOnlyNamesThatNoStrangerOwnsGetAnAnswer(t *testing.T) {
 	}
 }
 
+func TestOtherHostsGetOnlyMetricsAndHealthChecks(t *testing.T) {
+	for _, tt := range []struct {
+		reason, from, arrivesAt, path string
+		want                          int
+	}{
+		{"a scrape", "10.4.0.9:1", "10.4.0.7", "/metrics", http.StatusOK},
+		{"a probe", "10.4.0.9:1", "10.4.0.7", "/readyz", http.StatusOK},
+		{"another host", "10.4.0.9:1", "10.4.0.7", "/rlconfig", http.StatusForbidden},
+		{"a path below an open one", "10.4.0.9:1", "10.4.0.7", "/metrics/../rlconfig", http.StatusForbidden},
+		{"a sidecar", "127.0.0.6:1", "10.4.0.7", "/v1/explain", http.StatusForbidden},
+		{"a routed loopback address", "10.4.0.9:1", "127.0.0.1", "/", http.StatusForbidden},
+		{"a port forward", "127.0.0.1:1", "127.0.0.1", "/debug/pprof/", http.StatusOK},
+		{"a port forward over IPv6", "[::1]:1", "::1", "/rlconfig", http.StatusOK},
+	} {
+		ctx := context.WithValue(t.Context(), http.LocalAddrContextKey, &net.TCPAddr{IP: net.ParseIP(tt.arrivesAt)})
+		r := httptest.NewRequestWithContext(ctx, http.MethodGet, "http://localhost"+tt.path, nil)
+		r.RemoteAddr = tt.from
+		r.Header.Set("X-Forwarded-For", "127.0.0.1")
+		w := httptest.NewRecorder()
+		LocalOnly(http.HandlerFunc(func(http.ResponseWriter, *http.Request) {})).ServeHTTP(w, r)
+		if w.Code != tt.want {
+			t.Errorf("%s: have %d, want %d", tt.reason, w.Code, tt.want)
+		}
+	}
+}
+
 func TestTheCommandLineHasNoArguments(t *testing.T) {
 	defer func(was []string) { os.Args = was }(os.Args)
 	os.Args = []string{"quorate-agent", "--redis", "redis://app:sesame@cache"}

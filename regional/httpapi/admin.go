@@ -25,8 +25,8 @@ type AdminConfig struct {
 	Explain func(ctx context.Context, domain string, d enforce.Descriptor) (any, error)
 }
 
-// Admin returns the admin port's handler. It has no authentication: bind it to
-// an address that only operators reach.
+// Admin returns the admin port's handler. It has no authentication: wrap it in
+// adminport.LocalOnly.
 func Admin(cfg AdminConfig) http.Handler {
 	mux := http.NewServeMux()
 	mux.Handle("GET /metrics", cfg.Metrics)

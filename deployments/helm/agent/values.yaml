@@ -44,7 +44,7 @@ resources:
 # what the check needs.
 skipUpgradeCheck: false
 
-# Restricts who may connect to the agents. Only they can then reach the built-in Redis. The lists take NetworkPolicy peers.
+# Restricts who may connect to the agents. The lists take NetworkPolicy peers. The built-in Redis always has a policy.
 networkPolicy:
   enabled: false
   clients: []      # for HTTP and gRPC; empty admits everybody

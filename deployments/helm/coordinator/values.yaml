@@ -29,7 +29,8 @@ enforcement: ""
 # coordinators. IP addresses stay readable. Changing it restarts the counters.
 hashValues: false
 
-# The secret with the certificates. Without it (""), anyone who can reach a coordinator can change all limits.
+# The secret with the certificates. Without it (""), the chart sets `insecure`, and anyone who can reach a
+# coordinator can change all limits.
 certificates: quorate-certificates
 # Standard TLS Secrets (tls.crt, tls.key and ca.crt), as cert-manager makes them. They replace `certificates`.
 tlsSecrets:

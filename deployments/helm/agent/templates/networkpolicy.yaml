@@ -1,6 +1,6 @@
 {{- $policy := .Values.networkPolicy | default dict }}
-{{- if $policy.enabled }}
 {{- $labels := printf "{app.kubernetes.io/name: quorate-agent, app.kubernetes.io/instance: %q}" .Release.Name }}
+{{- if $policy.enabled }}
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:
@@ -18,6 +18,8 @@ spec:
     - ports: [{port: 6070}]
       from: {{ toJson . }}
     {{- end }}
+{{- end }}
+{{- /* The built-in Redis has no password. */}}
 {{- if eq .Values.redis "built-in" }}
 {{- $redis := printf "{app.kubernetes.io/name: redis, app.kubernetes.io/instance: %q}" .Release.Name }}
 ---
@@ -32,5 +34,4 @@ spec:
   ingress:
     - ports: [{port: 6379}]
       from: [{podSelector: {matchLabels: {{ $labels }}}}]
-{{- end }}
 {{- end }}

@@ -3,7 +3,7 @@ The text of a setting, as its variable must have it. It takes the key and the va
 YAML 1.1, where `no` is false and every number has a fraction. What that may have changed is refused.
 */}}
 {{- define "quorate-coordinator.setting" }}
-{{- $switches := list "restore_wait" "merge_domains" "rules_shared" "reflection" }}
+{{- $switches := list "restore_wait" "merge_domains" "rules_shared" "reflection" "insecure" }}
 {{- $durations := list "raft_heartbeat" "raft_apply" "raft_stall" "drain" }}
 {{- $key := .key }}
 {{- if kindIs "invalid" .value }}

@@ -192,6 +192,8 @@ spec:
 # For `kubectl exec {{ .Release.Name }}-0 -- quoratectl …`. The coordinator has flags instead.
 - {name: QUORATE_TLS_CERT, value: /certificates/operator-kubernetes.crt}
 - {name: QUORATE_TLS_KEY, value: /certificates/operator-kubernetes.key}
+{{- else }}
+- {name: QUORATE_INSECURE, value: "true"}
 {{- end }}
 - {name: QUORATE_ENDPOINTS, value: {{ include "quorate-coordinator.endpoints" . | quote }}}
 {{- end }}

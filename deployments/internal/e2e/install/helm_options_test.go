@@ -32,6 +32,7 @@ func TestOptionsOfTheCharts(t *testing.T) {
 			"Deployment/q has minReadySeconds: 40 replicas: 3", "Deployment/q lacks GOMEMLIMIT",
 			"Service/q-headless has clusterIP: None", "Job/q-check has helm.sh/hook: pre-upgrade helm",
 			"NetworkPolicy/q is absent", "PodMonitor/q is absent",
+			"NetworkPolicy/q-redis has quorate-agent ports: - port: 6379",
 		}},
 		{"agent", "autoscaled=true,minReadySeconds=0,skipUpgradeCheck=true", facts{
 			"Deployment/q lacks replicas", "Deployment/q has minReadySeconds: 0", "Job/q-check is absent",
@@ -54,6 +55,9 @@ func TestOptionsOfTheCharts(t *testing.T) {
 			`StatefulSet/q has GOMEMLIMIT value: "900000000"`, "Job/q-check lacks validate", "Job/q-recover is absent",
 			"NetworkPolicy/q is absent", "PodMonitor/q is absent", "PrometheusRule/q is absent",
 		}},
+		{"coordinator", "certificates=", facts{`StatefulSet/q has QUORATE_INSECURE value: "true"`}},
+		{"coordinator", "certificates=mine", facts{"StatefulSet/q lacks QUORATE_INSECURE"}},
+		{"coordinator", tlsSecrets, facts{"StatefulSet/q lacks QUORATE_INSECURE"}},
 		{"coordinator", "rules.a=b,settings.merge_domains=true", facts{
 			"ConfigMap/q-check has a: b", "Job/q-check has configMap: name: q-check",
 			"Job/q-check has validate - /rules - --merge-domains=$(QUORATE_MERGE_DOMAINS)",

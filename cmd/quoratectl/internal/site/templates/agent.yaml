@@ -21,7 +21,7 @@ redis: {{ quote $a.Redis }}
 # redis_password_file: {{ quote (path $dir "redis-password") }}
 
 # For HTTP clients and for Envoy. Anyone who can reach these ports can spend a customer's limit, so allow only your
-# gateways and applications. The admin port is unauthenticated too.
+# gateways and applications.
 http_addr: {{ quote ($s.Listen $a.Machine $a.HTTP) }}
 grpc_addr: {{ quote ($s.Listen $a.Machine $a.GRPC) }}
 admin_addr: {{ quote ($s.ListenLocally $a.Machine $a.Admin) }}

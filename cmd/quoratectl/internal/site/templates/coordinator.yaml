@@ -13,7 +13,7 @@ regions:
   {{ quote . }}: 1
 {{- end }}
 
-# For agents and quoratectl, for the other coordinators, and for metrics. The last one is unauthenticated.
+# For agents and quoratectl, for the other coordinators, and for metrics.
 grpc_addr: {{ quote ($s.Listen $c.Machine $c.GRPC) }}
 grpc_advertise: {{ quote ($c.Address $c.GRPC) }}
 raft_addr: {{ quote ($s.Listen $c.Machine $c.Raft) }}
