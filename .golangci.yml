@@ -62,6 +62,7 @@ linters:
             - golang.org/x/text
             - github.com/cespare/xxhash/v2
             - github.com/quorate/quorate/coordinator/quota
+            - github.com/quorate/quorate/coordinator/shell
             - github.com/quorate/quorate/coordinator/rules
             - github.com/quorate/quorate/coordinator/budget
             - github.com/quorate/quorate/coordinator/fairshare

@@ -10,6 +10,7 @@ import (
 	"github.com/quorate/quorate/coordinator/ledger"
 	"github.com/quorate/quorate/coordinator/raftnode"
 	"github.com/quorate/quorate/coordinator/rules"
+	"github.com/quorate/quorate/coordinator/shell"
 )
 
 // watchLog fails when the state machine has met an entry that it cannot read.
@@ -36,7 +37,8 @@ func (n *Node) adviseOnDamage(err error) error {
 }
 
 func (n *Node) howToReplace() string {
-	return "start this node with an empty data directory and run `quoratectl cluster replace " + n.cfg.Node + "`, " +
+	return "start this node with an empty data directory and run `quoratectl cluster replace " +
+		shell.Quote(n.cfg.Node) + "`, " +
 		"or, if no other node is running, start all nodes with empty data directories and --restore"
 }
 

@@ -67,8 +67,11 @@ func TestExplainCommand(t *testing.T) {
 	}{
 		{"plain", "shop", []rules.Entry{{Key: "api_key", Value: "k1"}}, "--domain shop api_key=k1"},
 		{"a path", "shop", []rules.Entry{{Key: "path", Value: "/api/1"}}, "--domain shop path=/api/1"},
-		{"quotes and spaces", "my shop", []rules.Entry{{Key: "who", Value: "o'neill"}}, `--domain 'my shop' 'who=o'\''neill'`},
-		{"a reserved name", "shop", []rules.Entry{{Key: "domain", Value: "a&b"}}, `--domain shop 'domain=a&b'`},
+		{
+			"quotes and spaces", "my shop", []rules.Entry{{Key: "who", Value: "o'neill"}},
+			`--domain 'my shop' who='o'\''neill'`,
+		},
+		{"a reserved name", "shop", []rules.Entry{{Key: "domain", Value: "a&b"}}, `--domain shop domain='a&b'`},
 	} {
 		s := &session{cluster: &quoratetest.Cluster{CoordinatorAddr: "127.0.0.1:7600"}}
 		if have, want := s.command("explain", c.domain, c.entries), "quoratectl explain "+c.words; have != want {

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/quorate/quorate/coordinator/console"
+	"github.com/quorate/quorate/coordinator/shell"
 	"github.com/quorate/quorate/deployments/quoratetest"
 	"github.com/quorate/quorate/regional/httpapi"
 )
@@ -62,5 +63,6 @@ func (s *session) example(r *quoratetest.Region) string {
 	if len(entries) == 0 {
 		return ""
 	}
-	return fmt.Sprintf("curl -i '%s/v1/check?%s'", strings.TrimPrefix(shown(r.URL), "http://"), httpapi.Query(domain, entries))
+	agent := strings.TrimPrefix(shown(r.URL), "http://")
+	return "curl -i " + shell.Quote(agent+"/v1/check?"+httpapi.Query(domain, entries))
 }

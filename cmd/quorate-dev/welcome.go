@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/quorate/quorate/coordinator/rules"
+	"github.com/quorate/quorate/coordinator/shell"
 )
 
 // welcome prints commands to try. The lines have no comments, because zsh would take a pasted
@@ -63,13 +64,13 @@ func limits(r *rules.Rule, regions int) string {
 
 // command returns a quoratectl command about a descriptor.
 func (s *session) command(verb, domain string, entries []rules.Entry) string {
-	words := []string{quote(quoratectl()), verb}
+	words := []string{shell.Quote(quoratectl()), verb}
 	if _, port, _ := net.SplitHostPort(s.cluster.CoordinatorAddr); port != "7600" {
 		words = append(words, "--endpoints", shown(s.cluster.CoordinatorAddr))
 	}
-	words = append(words, "--domain", quote(domain))
+	words = append(words, "--domain", shell.Quote(domain))
 	for _, e := range entries {
-		words = append(words, quote(e.String()))
+		words = append(words, shell.Join(e.String()))
 	}
 	return strings.Join(words, " ")
 }
@@ -86,17 +87,6 @@ func quoratectl() string {
 		return name
 	}
 	return beside
-}
-
-// quote quotes a word for a shell, if necessary.
-func quote(word string) string {
-	plain := func(r rune) bool {
-		return r >= 'a' && r <= 'z' || r >= 'A' && r <= 'Z' || r >= '0' && r <= '9' || strings.ContainsRune("_-./:=@%+,", r)
-	}
-	if word != "" && !strings.ContainsFunc(word, func(r rune) bool { return !plain(r) }) {
-		return word
-	}
-	return "'" + strings.ReplaceAll(word, "'", `'\''`) + "'"
 }
 
 // shown returns an address or URL with localhost instead of 127.0.0.1.

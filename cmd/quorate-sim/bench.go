@@ -8,7 +8,6 @@ import (
 	"io"
 	"os"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -20,6 +19,7 @@ import (
 	"github.com/quorate/quorate/cmd/internal/logging"
 	"github.com/quorate/quorate/cmd/internal/output"
 	"github.com/quorate/quorate/cmd/internal/version"
+	"github.com/quorate/quorate/coordinator/shell"
 	"github.com/quorate/quorate/sim"
 	"github.com/quorate/quorate/sim/bench"
 	"github.com/quorate/quorate/sim/report"
@@ -214,18 +214,8 @@ func commandLine(command string, flags *pflag.FlagSet) string {
 			between = "="
 		}
 		for _, v := range values {
-			words = append(words, "--"+f.Name+between+quoted(v))
+			words = append(words, "--"+f.Name+between+shell.Join(v))
 		}
 	})
 	return strings.Join(words, " ")
-}
-
-var plain = regexp.MustCompile(`^[A-Za-z0-9_./=+-]+$`)
-
-// quoted quotes a word for a shell, if necessary.
-func quoted(word string) string {
-	if plain.MatchString(word) {
-		return word
-	}
-	return "'" + strings.ReplaceAll(word, "'", `'\''`) + "'"
 }

@@ -13,6 +13,7 @@ import (
 	"github.com/quorate/quorate/cmd/internal/output"
 	"github.com/quorate/quorate/cmd/internal/version"
 	"github.com/quorate/quorate/coordinator/rules"
+	"github.com/quorate/quorate/coordinator/shell"
 	"github.com/quorate/quorate/sim/live/play"
 	"github.com/quorate/quorate/sim/report"
 	"github.com/quorate/quorate/sim/scenario"
@@ -85,7 +86,8 @@ func (l *livePlay) run(c *cobra.Command, file string) error {
 		return cli.Fail(cli.Unavailable, err, "")
 	}
 	whole := liveResult{
-		Report: result, Origin: report.Here(version.Commit(), began), Command: commandLine("live "+quoted(file), c.Flags()),
+		Report: result, Origin: report.Here(version.Commit(), began),
+		Command: commandLine("live "+shell.Quote(file), c.Flags()),
 	}
 	if failed := output.Write(c.OutOrStdout(), l.format, whole, whole.write); failed != nil {
 		return errors.Join(err, failed)

@@ -101,7 +101,7 @@ func TestABanWithFurtherKeysIsNamedUntilTheBansOfItsRuleAreLifted(t *testing.T) 
 	if err := os.WriteFile(file, []byte(banRules+exemption), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	s.expectOutput("rules apply --yes "+file, 0, "new rules do not lift bans", "ip=192.0.2.1", `--rule "shop/ip"`)
+	s.expectOutput("rules apply --yes "+file, 0, "new rules do not lift bans", "ip=192.0.2.1", "--rule shop/ip")
 
 	s.expectOutput("block --domain shop requests=free org=mal", 0, "blocked")
 	s.expectOutput("unblock --domain shop --rule shop/ip ip=192.0.2.1", 2, "without keys")

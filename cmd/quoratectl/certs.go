@@ -17,6 +17,7 @@ import (
 	"github.com/quorate/quorate/cmd/internal/cli"
 	"github.com/quorate/quorate/cmd/internal/smallfile"
 	"github.com/quorate/quorate/coordinator/identity"
+	"github.com/quorate/quorate/coordinator/shell"
 )
 
 const day = 24 * time.Hour
@@ -209,11 +210,11 @@ func (o *certs) issue(ca *identity.Authority, text string, hosts []string) (issu
 	case identity.Agent:
 		program = "quorate-agent --region " + id.Region
 	case identity.Client:
-		m.Use = fmt.Sprintf("curl --cert %s --key %s --cacert %s", m.Cert, m.Key, o.path("ca.crt"))
+		m.Use = shell.Join("curl", "--cert", m.Cert, "--key", m.Key, "--cacert", o.path("ca.crt"))
 		return m, nil
 	default:
 	}
-	m.Use = fmt.Sprintf("%s --tls-cert %s --tls-key %s --tls-ca %s", program, m.Cert, m.Key, o.path("ca.crt"))
+	m.Use = program + " " + shell.Join("--tls-cert", m.Cert, "--tls-key", m.Key, "--tls-ca", o.path("ca.crt"))
 	return m, nil
 }
 

@@ -11,6 +11,7 @@ import (
 
 	"github.com/quorate/quorate/cmd/internal/cli"
 	"github.com/quorate/quorate/cmd/internal/output"
+	"github.com/quorate/quorate/coordinator/shell"
 	"github.com/quorate/quorate/coordinator/verdict"
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
@@ -136,5 +137,5 @@ func otherLimitWarning(domain string, d *quoratev1.Denial) string {
 		args = append(args, key+"="+d.GetKeys()[key])
 	}
 	return fmt.Sprintf("this does not change %s, which has denied these keys in the last five minutes. "+
-		"To see that limit: quoratectl explain --domain %s", limit, shellWords(args))
+		"To see that limit: quoratectl explain --domain %s", limit, shell.Join(args...))
 }

@@ -18,6 +18,7 @@ import (
 	"github.com/quorate/quorate/cmd/quoratectl/internal/show"
 	"github.com/quorate/quorate/coordinator/rules"
 	"github.com/quorate/quorate/coordinator/rules/typed"
+	"github.com/quorate/quorate/coordinator/shell"
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
 
@@ -123,27 +124,15 @@ func permanentLimitHint(domain string, args []string) string {
 	keys := "key=value"
 	flag := "--rate 200/minute"
 	if last := len(args) - 1; last > 0 && !strings.Contains(args[last], "=") {
-		keys = shellWords(args[:last])
+		keys = shell.Join(args[:last]...)
 		if n, period, err := typed.Rate(args[last]); err == nil && period >= 24*time.Hour {
 			flag = fmt.Sprint("--limit ", n)
 		} else if err == nil {
-			flag = "--rate " + shellWords(args[last:])
+			flag = "--rate " + shell.Quote(args[last])
 		}
 	}
 	return fmt.Sprintf("For a permanent limit, use: quoratectl customers set --domain %s %s %s",
-		cmp.Or(domain, "DOMAIN"), keys, flag)
-}
-
-// shellWords formats arguments so that they can be pasted into a shell.
-func shellWords(args []string) string {
-	words := make([]string, len(args))
-	for i, arg := range args {
-		words[i] = show.ShellQuote(arg)
-		if key, value, isPair := strings.Cut(arg, "="); isPair {
-			words[i] = show.ShellQuote(key) + "=" + show.ShellQuote(value)
-		}
-	}
-	return strings.Join(words, " ")
+		shell.Quote(cmp.Or(domain, "DOMAIN")), keys, flag)
 }
 
 // lasting is a flag for a time that can be days: 90m, 24h, 3d or 1d12h.

@@ -10,6 +10,7 @@ import (
 
 	"github.com/quorate/quorate/cmd/internal/cli"
 	"github.com/quorate/quorate/cmd/quoratectl/internal/health"
+	"github.com/quorate/quorate/coordinator/shell"
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
 
@@ -33,9 +34,9 @@ func (t *tool) regionsRm() *cobra.Command {
 			name := args[0]
 			a, err := changeRegion(t, c, name, quoratev1.AdminClient.RemoveRegion, &quoratev1.RemoveRegionRequest{Name: name, Force: force, Message: message})
 			if cli.CodeOf(err) == cli.No {
-				hint := fmt.Sprintf(forceHint, name)
+				hint := fmt.Sprintf(forceHint, shell.Quote(name))
 				if r, err := t.findRegion(c.Context(), name); err != nil || r.GetSession() != 0 { // else it cannot be drained
-					hint = fmt.Sprintf("First run quoratectl regions drain %s.\n", name) + hint
+					hint = fmt.Sprintf("First run quoratectl regions drain %s.\n", shell.Quote(name)) + hint
 				}
 				return cli.Fail(cli.No, err, hint)
 			}
@@ -94,7 +95,7 @@ func (t *tool) awaitRegion(c *cobra.Command, name string, wait time.Duration, mi
 			return r, nil
 		}
 		if r.GetSession() == 0 && !health.AwaitsBooking(r) { // nothing comes of waiting
-			return nil, cli.Fail(cli.No, errors.New(what), fmt.Sprintf(forceHint, name))
+			return nil, cli.Fail(cli.No, errors.New(what), fmt.Sprintf(forceHint, shell.Quote(name)))
 		}
 		if what != last || time.Since(printed) >= 10*time.Second {
 			fmt.Fprintf(c.ErrOrStderr(), "waiting: %s\n", what)
@@ -102,7 +103,7 @@ func (t *tool) awaitRegion(c *cobra.Command, name string, wait time.Duration, mi
 		}
 		if !sleep(ctx, 200*time.Millisecond) {
 			return nil, cli.Fail(cli.No, errors.New(what),
-				"It continues in the background; see quoratectl regions ls.\n"+fmt.Sprintf(forceHint, name))
+				"It continues in the background; see quoratectl regions ls.\n"+fmt.Sprintf(forceHint, shell.Quote(name)))
 		}
 	}
 }

@@ -7,6 +7,7 @@ import (
 
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/coordinator/rules"
+	"github.com/quorate/quorate/coordinator/shell"
 )
 
 // maxEarlier bounds the configurations that are kept for a region that adopts none.
@@ -159,7 +160,7 @@ func (ro *roster) leavesRoom(next *Config) error {
 	}
 	return fmt.Errorf("%w: the others need a share of a limit that %s holds. "+
 		"Wait until it recovers, or stop all its agents and remove it with quoratectl regions rm %s --force",
-		ErrAway, strings.Join(away, " or "), away[0])
+		ErrAway, strings.Join(away, " or "), shell.Quote(away[0]))
 }
 
 // rollOut tries which regions can adopt a configuration, one after the other, as fits will decide. It reports whether

@@ -12,6 +12,8 @@ import (
 	"syscall"
 
 	"github.com/hashicorp/raft"
+
+	"github.com/quorate/quorate/coordinator/shell"
 )
 
 // presence is what a recovery finds at the address of another voter.
@@ -61,7 +63,7 @@ func (s *stream) nobodyElse(servers []raft.Server, self raft.ServerID, lost []st
 		if f.presence == hung && !named {
 			return fmt.Errorf("%w: %s accepts connections, but does not answer (%w). Check this node's settings, "+
 				"including TLS. If the unresponsive nodes will never run again with their data, add --lost %s",
-				ErrRecover, f.node, f.err, strings.Join(nodes[hung], ","))
+				ErrRecover, f.node, f.err, shell.Quote(strings.Join(nodes[hung], ",")))
 		}
 	}
 	return nil

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/quorate/quorate/coordinator/rules"
+	"github.com/quorate/quorate/coordinator/shell"
 	"github.com/quorate/quorate/sim/findings"
 )
 
@@ -17,8 +18,7 @@ func TraceFlags(v findings.Violation) string {
 	if v.Key != "" {
 		// The last entry also selects the requests that reach a budget through a plan.
 		entries := strings.Split(rules.EntriesOf(v.Key), "|")
-		about := strings.ReplaceAll(entries[len(entries)-1], "'", `'\''`)
-		return fmt.Sprintf("--about '%s' --until %v", about, until)
+		return fmt.Sprintf("--about %s --until %v", shell.Quote(entries[len(entries)-1]), until)
 	}
 	if until <= leadUp {
 		return fmt.Sprintf("--trace --until %v", until)

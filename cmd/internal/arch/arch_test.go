@@ -222,7 +222,7 @@ func TestAdaptersDoNotImportAdapters(t *testing.T) {
 var sharedWithAgents = []string{
 	"coordinator/quota", "coordinator/rules", "coordinator/budget", "coordinator/identity", "coordinator/adminport",
 	"coordinator/dns", "coordinator/keepalive",
-	"coordinator/callercerts",
+	"coordinator/callercerts", "coordinator/shell",
 }
 
 func TestImportsPointDown(t *testing.T) {

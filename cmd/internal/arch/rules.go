@@ -17,6 +17,7 @@ var pure = map[string][]string{
 	"coordinator/rules/strictyaml": {"go.yaml.in/yaml/v3"},
 	"coordinator/rules/normal":     {"net/netip", "net/url"},
 	"coordinator/rules/typed":      nil,
+	"coordinator/shell":            nil,
 	"coordinator/budget":           nil,
 	"coordinator/fairshare":        nil,
 	"coordinator/ledger":           nil,

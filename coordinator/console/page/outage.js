@@ -19,6 +19,14 @@ const noQuorum = {
 }
 
 /**
+ * shellQuote is shell.Quote for the browser.
+ * @param {string} text
+ */
+function shellQuote(text) {
+  return /^[\w@:.,+/-]+$/.test(text) ? text : `'${text.replaceAll("'", "'\\''")}'`
+}
+
+/**
  * @param {ClusterState} cluster
  * @returns {Notice | null}
  */
@@ -30,7 +38,7 @@ function lostRegions(cluster) {
     says: `Under strict limits, customers in healthy regions are being denied when they need quota held by ${list(lost)}. ` +
       'If only Redis is down there, restore it. Otherwise, unless this is a planned drain or will be over soon, ' +
       'move the traffic away, stop all agents there, and only then run:',
-    command: lost.map(name => `quoratectl regions rm ${name} --force`).join('; '),
+    command: lost.map(name => `quoratectl regions rm ${shellQuote(name)} --force`).join('; '),
   }
 }
 

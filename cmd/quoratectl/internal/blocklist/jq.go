@@ -13,6 +13,7 @@ import (
 
 	"github.com/quorate/quorate/cmd/quoratectl/internal/sheet"
 	"github.com/quorate/quorate/coordinator/rules/normal"
+	"github.com/quorate/quorate/coordinator/shell"
 )
 
 // maxPaths and maxNesting limit the number and depth of the paths in a suggested jq filter.
@@ -47,7 +48,7 @@ func unsupportedJSONError(text, key string) error {
 		filter = strings.Join(search.paths, ", ") + " | values"
 	}
 	return fmt.Errorf("this JSON is neither a list of values nor rows that have %q. Extract the values, "+
-		"check that you want all of them, and pass them with --file -:\n  jq -r '%s' FILE", key, filter)
+		"check that you want all of them, and pass them with --file -:\n  jq -r %s FILE", key, shell.Quote(filter))
 }
 
 // hasColumn reports whether an object, or any object in an array, has a scalar value for key.

@@ -8,6 +8,7 @@ import (
 	"strconv"
 
 	"github.com/quorate/quorate/cmd/internal/output"
+	"github.com/quorate/quorate/coordinator/shell"
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
 
@@ -38,7 +39,7 @@ func (result Drain) Draw(w io.Writer) error {
 	}
 	const warning = "It still holds unspent tokens of these rules, which their clients lose if its agents stop.\n" +
 		"Send its traffic elsewhere, and drain it again. For the keys, see quoratectl leases ls --region %s.\n\n"
-	if _, err := fmt.Fprintf(w, warning, result.Region); err != nil {
+	if _, err := fmt.Fprintf(w, warning, shell.Quote(result.Region)); err != nil {
 		return err
 	}
 	var rows [][]string

@@ -7,6 +7,7 @@ import (
 
 	"github.com/quorate/quorate/cmd/quoratectl/internal/health"
 	"github.com/quorate/quorate/cmd/quoratectl/internal/show"
+	"github.com/quorate/quorate/coordinator/shell"
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
 
@@ -22,7 +23,7 @@ func checkLostRegions(regions []*quoratev1.Region, limits []strictLimit, nodes [
 				continue // reported by checkPartialPartitions instead
 			}
 			lost = append(lost, r.GetName())
-			commands = append(commands, "quoratectl regions rm "+r.GetName()+" --force")
+			commands = append(commands, "quoratectl regions rm "+shell.Quote(r.GetName())+" --force")
 		default:
 		}
 	}
@@ -80,5 +81,5 @@ func quorumAdvice(survivor health.Node, reachable []health.Node) string {
 	return fmt.Sprintf("To fix this, restart %s. If they are lost for good, stop %s and run this on it: "+
 		"quorate-coordinator recover --config FILE --lost %s (see docs/failover.md#quorum-is-lost). "+
 		"On Kubernetes, follow docs/kubernetes.md#quorum-is-lost instead",
-		strings.Join(lost, ", "), survivor.Node, strings.Join(lost, ","))
+		strings.Join(lost, ", "), survivor.Node, shell.Quote(strings.Join(lost, ",")))
 }

@@ -5,6 +5,8 @@ import (
 	"maps"
 	"slices"
 	"strings"
+
+	"github.com/quorate/quorate/coordinator/shell"
 )
 
 // Judge compares the statuses that the nodes reported, and lists the cluster's problems.
@@ -59,7 +61,7 @@ func (s *Status) checkNode(n *Node) {
 		s.addProblem("%s is starting", n.Node)
 	case len(n.Members) == 0:
 		s.addProblem("%s is waiting to join: quoratectl cluster replace %s if its disk was lost, "+
-			"or cluster add %s if it is new", n.Node, n.Node, n.Node)
+			"or cluster add %[2]s if it is new", n.Node, shell.Quote(n.Node))
 	case n.MigrationProblem != "":
 		s.addProblem("%s is not ready: %s", n.Node, n.MigrationProblem)
 	case !n.Ready:
@@ -149,7 +151,7 @@ func (s *Status) compareWith(leader *Node) {
 		case n.Reachable && n.Role == "follower" && n.AppliedIndex+maxLag < leader.AppliedIndex:
 			s.addProblem("%s is %d Raft entries behind; see its log for the cause. "+
 				"If it does not catch up, replace it: quoratectl cluster replace %s",
-				n.Node, leader.AppliedIndex-n.AppliedIndex, n.Node)
+				n.Node, leader.AppliedIndex-n.AppliedIndex, shell.Quote(n.Node))
 		case !n.Reachable && allSeen:
 			s.addProblem("all members respond at other addresses, so %s may be the address of a node that was removed: "+
 				"remove it from --endpoints", n.Endpoint)

@@ -5,7 +5,7 @@ import (
 	"path"
 	"strings"
 
-	"github.com/quorate/quorate/cmd/quoratectl/internal/show"
+	"github.com/quorate/quorate/coordinator/shell"
 )
 
 // Folder is one output directory, with instructions for using it.
@@ -24,14 +24,14 @@ func (s *Site) Folders(dir string) (all []Folder) {
 	billing := path.Join(dir, BillingFolder)
 	first := s.Coordinators[0]
 	call := fmt.Sprintf("curl --cacert %s --cert %s --key %s %s",
-		show.ShellQuote(path.Join(billing, "ca.crt")),
-		show.ShellQuote(path.Join(billing, "billing-system.crt")),
-		show.ShellQuote(path.Join(billing, "billing-system.key")),
-		show.ShellQuote("https://"+first.Address(first.API)+"/v1/events"))
+		shell.Quote(path.Join(billing, "ca.crt")),
+		shell.Quote(path.Join(billing, "billing-system.crt")),
+		shell.Quote(path.Join(billing, "billing-system.key")),
+		shell.Quote("https://"+first.Address(first.API)+"/v1/events"))
 	return append(all,
 		Folder{
 			Path: path.Join(dir, OperatorFolder), For: "you; its ctl is quoratectl for this cluster",
-			Commands: []string{show.ShellQuote(path.Join(dir, OperatorFolder, "ctl")) + " doctor"},
+			Commands: []string{shell.Quote(path.Join(dir, OperatorFolder, "ctl")) + " doctor"},
 		},
 		Folder{
 			Path: billing, For: "your billing system: its certificate, and the secret that signs webhooks",
@@ -68,22 +68,22 @@ func (s *Site) machineFolder(dir string, m Machine) Folder {
 		if strings.Contains(m.Host, ":") {
 			target = "root@[" + m.Host + "]"
 		}
-		files := show.ShellQuote(f.Path)
+		files := shell.Quote(f.Path)
 		if s.Packaged(m) { // the package has already created the directory
 			files += "/*"
 		}
-		f.Commands = append(f.Commands, "scp -rp "+files+" "+show.ShellQuote(target+":"+s.ConfigDir(m)))
+		f.Commands = append(f.Commands, "scp -rp "+files+" "+shell.Quote(target+":"+s.ConfigDir(m)))
 	}
 	if s.Packaged(m) {
 		start := fmt.Sprintf("chown -R quorate %s && systemctl enable --now quorate-%s",
 			s.ConfigDir(m), strings.Join(programs, " quorate-"))
-		f.Commands = append(f.Commands, "ssh "+remote+" "+show.ShellQuote(start))
+		f.Commands = append(f.Commands, "ssh "+remote+" "+shell.Quote(start))
 		return f
 	}
 	for _, p := range programs {
-		start := fmt.Sprintf("quorate-%s --config %s", p, show.ShellQuote(path.Join(s.ConfigDir(m), p+".yaml")))
+		start := fmt.Sprintf("quorate-%s --config %s", p, shell.Quote(path.Join(s.ConfigDir(m), p+".yaml")))
 		if !s.Local {
-			start = "ssh " + remote + " " + show.ShellQuote(start)
+			start = "ssh " + remote + " " + shell.Quote(start)
 		}
 		f.Commands = append(f.Commands, start+" &")
 	}
