@@ -1,8 +1,6 @@
 package rules
 
 import (
-	"fmt"
-
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/coordinator/rules/strictyaml"
 )
@@ -51,26 +49,4 @@ func (l *Limit) contradicts(c costTiming) bool {
 func (l *Limit) setCosts(c costTiming) {
 	l.costs = c
 	l.AsksFirst = l.AsksFirst || c == costsBefore
-}
-
-// UndeclaredCosts returns a warning for each budget, meter and prepaid balance in the envoyproxy dialect that does not
-// say when its costs arrive. Doubts includes them.
-func (s *Set) UndeclaredCosts() (all Problems) {
-	for _, r := range s.Rules() {
-		for i := range r.Limits {
-			l := &r.Limits[i]
-			if !l.IsBudget() || !r.dialect.countsDenied(l) || len(all) == strictyaml.MaxProblems {
-				continue
-			}
-			risk := "it charges denied requests that cost more than 1"
-			if l.meter || l.prepaid || r.Shadow {
-				risk = "it can miss costs that Envoy reports after the response"
-			}
-			text := fmt.Sprintf("%s does not say when its costs arrive, so %s. Next to `domain` or in its `quota`, set "+
-				"`costs: before` (the same as `settle: false`) if requests state their cost up front, or `costs: after` "+
-				"if it follows the response", quoted(limitID(r, *l)), risk)
-			all = append(all, Problem{File: r.File, Line: r.Line, Message: text})
-		}
-	}
-	return all
 }

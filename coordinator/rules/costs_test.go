@@ -67,19 +67,6 @@ func TestInvalidCostsAreRefused(t *testing.T) {
 	}
 }
 
-func TestAnAccountInTheDialectWarnsUnlessItDeclaresItsCosts(t *testing.T) {
-	for _, account := range []string{
-		"unit: month, requests_per_unit: 5, quota: {", "unit: month, quota: {meter: true, ", "quota: {prepaid: true, ",
-	} {
-		for keys, want := range map[string]int{"": 1, "costs: before": 0, "costs: after": 0, "settle: false": 0} {
-			text := oneRule("dialect: envoyproxy\n", "rate_limit: {"+account+keys+"}}")[0].Text
-			if have := load(t, text).Doubts(); len(have) != want {
-				t.Errorf("%s: have %v, want %d warnings", text, have, want)
-			}
-		}
-	}
-}
-
 func TestDiffShowsCosts(t *testing.T) {
 	with := func(costs string) *Set { return load(t, oneRule("costs: "+costs+"\n", hourlyWith(""))[0].Text) }
 	if have := Diff(with("before"), with("after")); len(have) != 1 || have[0].Detail != "costs before → after" {

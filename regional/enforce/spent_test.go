@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"strings"
 	"testing"
 
 	"github.com/quorate/quorate/coordinator/budget"
@@ -130,10 +131,10 @@ func TestOnlyMaxDebtCapsASettlement(t *testing.T) {
 	}
 }
 
-func TestDeniedCostsAddUpToWholeHits(t *testing.T) {
-	for _, kind := range []string{"strict", "local"} {
+func TestAGuessOnlyUsesUpTheRestOfABudget(t *testing.T) {
+	for _, kind := range []string{"strict", "local", "capped"} {
 		w := newAccountWorld(t, "")
-		for _, step := range []struct{ hits, want uint64 }{{1, 1}, {700, 701}, {1, 702}, {700, 1402}, {700, 2000}} {
+		for _, step := range []struct{ hits, want uint64 }{{1, 1}, {700, 701}, {1, 702}, {700, 1000}, {700, 1000}} {
 			w.gateway(0, d(kind+"=a", step.hits))
 			w.clerk.Nudge(budget.All)
 			w.book()
@@ -141,7 +142,93 @@ func TestDeniedCostsAddUpToWholeHits(t *testing.T) {
 				t.Errorf("%s has used %v, want %d", kind, have, step.want)
 			}
 		}
+		w.wantStatus(w.gateway(0, d(kind+"=a", 0)), true, GlobalExhausted, 0)
 	}
+}
+
+// guesses has the two reasons to suppose that a cost is spent. Each returns a world, and how its gateway sends a cost.
+var guesses = map[string]func(*testing.T) (*budgetWorld, func(uint32, ...Descriptor) Decision){
+	"dialect": func(t *testing.T) (*budgetWorld, func(uint32, ...Descriptor) Decision) {
+		w := newAccountWorld(t, "")
+		return w, w.gateway
+	},
+	"probes": func(t *testing.T) (*budgetWorld, func(uint32, ...Descriptor) Decision) {
+		withoutDialect := strings.NewReplacer("dialect: envoyproxy", "",
+			"1000, quota: {enforcement: local_first", "1000, quota: {algorithm: fixed_window, enforcement: local_first",
+			"month, requests_per_unit: 1000}}", "month, requests_per_unit: 1000, quota: {algorithm: fixed_window}}}")
+		w := newWorldOf(t, withoutDialect.Replace(accountRules))
+		return w, func(hits uint32, ds ...Descriptor) Decision {
+			for _, probe := range ds {
+				probe.Hits = new(uint64(0))
+				w.gateway(0, probe)
+			}
+			return w.gateway(hits, ds...)
+		}
+	},
+}
+
+func TestAGuessIsNotBilledIfAnotherLimitDenies(t *testing.T) {
+	for guess, start := range guesses {
+		for _, kind := range accountKinds {
+			for _, storeErr := range []error{nil, ErrStoreDown} {
+				t.Run(fmt.Sprint(guess, " ", kind, " ", storeErr), func(t *testing.T) {
+					w, send := start(t)
+					w.fail = storeErr
+					w.want("a limit of 0", true, send(700, d("closed=a"), d(kind+"=a")))
+					w.want("a rate limit", true, send(700, d("calls=a"), d(kind+"=a")))
+					w.fail = nil
+					w.book()
+					w.wantCounted(keyOfKind(kind), 0)
+				})
+			}
+		}
+	}
+}
+
+func TestAGuessReachesNoMeterAndNoShadowBudget(t *testing.T) {
+	for guess, start := range guesses {
+		for _, kind := range []string{"rate", "strict", "local", "bucket", "sliding"} {
+			t.Run(guess+" "+kind, func(t *testing.T) {
+				w, send := start(t)
+				for i := range 4 {
+					w.want("a cost of 700", i > 0, send(700, d(kind+"=a"), d("meter=a"), d("soft=a")))
+				}
+				refills := kind == "bucket"
+				w.want("the next probe", !refills, w.gateway(0, d(kind+"=a", 0)))
+				w.wantCounted("api|meter=a", 700)
+				w.wantCounted("api|soft=a", 700)
+				if kind != "rate" {
+					w.wantCounted(keyOfKind(kind), 1000)
+				}
+			})
+		}
+	}
+}
+
+func TestAGuessTakesNothingFromACustomerWithABalance(t *testing.T) {
+	for guess, start := range guesses {
+		for _, kind := range []string{"credit", "localcredit", "strict", "local"} {
+			t.Run(guess+" "+kind, func(t *testing.T) {
+				w, send := start(t)
+				w.amend(budget.Change{Key: keyOfKind(kind), ID: "order", TopUp: quota.Whole(500)})
+				w.want("more than plan and balance", true, send(2000, d(kind+"=a")))
+				w.wantCounted(keyOfKind(kind), 0)
+				w.want("the whole balance", false, w.decide(500, d(kind+"=a")))
+			})
+		}
+	}
+}
+
+func TestADeniedReservationOrWaitUsesNothingUp(t *testing.T) {
+	w := newAccountWorld(t, "")
+	for _, req := range []Request{{Reserves: true}, {Waits: true}} {
+		req.Domain = "api"
+		req.Descriptors = []Descriptor{d("local=a", 2000)}
+		if dec, err := w.e.Decide(t.Context(), w.now, req); err != nil || !dec.Over {
+			t.Errorf("have %+v, %v", dec, err)
+		}
+	}
+	w.wantCounted("api|local=a", 0)
 }
 
 func TestADeniedCostCountsOnceIfTheRulesChangeDuringItsWait(t *testing.T) {
@@ -172,14 +259,6 @@ func TestADeniedCostCountsWholeIfTheRegionIsRemovedDuringItsWait(t *testing.T) {
 		t.Errorf("have %+v", dec)
 	}
 	w.wantCounted("api|late=a", 700)
-}
-
-func TestACostAfterAProbeReachesMetersAndShadowBudgets(t *testing.T) {
-	w := newAccountWorld(t, "")
-	w.gateway(0, d("rate=a", 0))
-	w.gateway(700, d("rate=a"), d("closed=a"), d("meter=a"), d("soft=a"))
-	w.wantCounted("api|meter=a", 700)
-	w.wantCounted("api|soft=a", 700)
 }
 
 // cancellableStore refuses calls whose context has ended, as Redis's client does.

@@ -24,7 +24,7 @@ func soonest(d enforce.Decision, cost uint64) (wait time.Duration) {
 // lease, its store or the coordinator can bring them at any moment. But a cost that counts although it is denied would
 // deepen its own debt.
 func certain(s *enforce.Status, cost uint64) bool {
-	deepensDebt := cost > 1 && s.Limit != nil && s.Limit.CountsDenied
+	deepensDebt := cost > 1 && s.Limit != nil && s.Limit.CountsDenied && !s.Limit.IsBudget()
 	return s.Reason.Scope() != "region" || s.Reason == enforce.DelayTooLong || deepensDebt
 }
 
