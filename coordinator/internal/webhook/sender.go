@@ -22,8 +22,6 @@ const (
 	// retryPenalty is how long each failed retry delays all other retries. It limits failing retries to ten per second,
 	// however many events the receiver rejects.
 	retryPenalty = 100 * time.Millisecond
-	// GiveUpAfter is the age at which a failing event is dropped.
-	GiveUpAfter = 72 * time.Hour
 	// pollInterval is how often the sender reads the queue and commits its progress.
 	pollInterval = 250 * time.Millisecond
 	// maxMarkSpans limits the number of spans per call to Mark.
@@ -220,17 +218,13 @@ func (s *Sender) handleResult(r result) {
 		s.retriesInFlight--
 	}
 	s.breaker.observe(now, r.event.Key, r.err)
-	switch {
-	case r.err == nil:
-		s.finish(d.id)
-		s.Tried(Delivered, nil)
-	case s.age(r.event) >= GiveUpAfter:
-		s.finish(d.id)
-		s.Tried(Dropped, r.err)
-	default:
+	if r.err != nil {
 		s.scheduleRetry(now, d, r.err)
 		s.Tried(Failed, r.err)
+		return
 	}
+	s.finish(d.id)
+	s.Tried(Delivered, nil)
 }
 
 // scheduleRetry returns a failed delivery to the backlog, with exponential backoff.

@@ -279,16 +279,18 @@ func TestRepeatsAreSpreadAndGetRarer(t *testing.T) {
 	})
 }
 
-func TestAnEventThatFailsForThreeDaysIsDropped(t *testing.T) {
+func TestAFailingEventIsRetriedAsLongAsItIsKept(t *testing.T) {
 	withHarness(t, func(h *harness) {
 		h.failFor("unknown", &Refusal{Status: http.StatusNotFound})
 		h.emit("unknown", 1, 0)
 		h.emit("known", 1, 0)
-		h.advance(GiveUpAfter)
+		h.advance(budget.KeepEvents.Duration() - time.Hour)
 		h.elect()
 		h.advance(time.Minute)
+		h.failFor("nobody", nil)
+		h.advance(2 * maxBackoff)
 		h.stop()
-		if h.outcomes[Dropped] != 1 || h.outcomes[Delivered] != 1 || h.queue.Delivered != h.queue.Last() {
+		if h.outcomes[Failed] == 0 || h.outcomes[Delivered] != 2 || h.queue.Delivered != h.queue.Last() {
 			t.Errorf("have %v, and the mark %d", h.outcomes, h.queue.Delivered)
 		}
 	})
