@@ -85,14 +85,12 @@ func (t *term) keepBooks(ctx context.Context) {
 	defer close(t.books.ended)
 	tick := time.NewTicker(budget.TickEvery.Duration())
 	defer tick.Stop()
-	var fullMeters fullMeterLog
 	for {
 		select {
 		case <-ctx.Done():
 			return
 		case <-tick.C:
 			t.tickBooks(ctx)
-			fullMeters.update(t.node)
 		case <-t.books.sweep:
 		}
 		t.turnBehind(ctx)

@@ -3,7 +3,6 @@ package coordinator
 import (
 	"fmt"
 	"slices"
-	"strings"
 	"sync"
 	"testing"
 	"time"
@@ -66,13 +65,9 @@ func TestAFinalMeterFollowsThePeriodsOfItsBudget(t *testing.T) {
 	importRows := func(rows ...*quoratev1.CustomerRow) {
 		must(customers.ImportCustomers(ctx, &quoratev1.ImportCustomersRequest{Domain: "api", Rows: rows}))
 	}
-	var evicted []*quoratev1.MeterPeriod
-	renew := func(name, id string) (warnings string) {
+	renew := func(name, id string) {
 		req := &quoratev1.RenewCustomerRequest{Domain: "api", Keys: ann, Budget: name, Id: id}
-		resp, err := periods.RenewCustomer(ctx, req)
-		must(resp, err)
-		evicted = append(evicted, resp.GetEvictedMeterPeriods()...)
-		return strings.Join(resp.GetWarnings(), "\n")
+		must(periods.RenewCustomer(ctx, req))
 	}
 
 	must(customers.SetCustomer(ctx, &quoratev1.SetCustomerRequest{
@@ -97,15 +92,12 @@ func TestAFinalMeterFollowsThePeriodsOfItsBudget(t *testing.T) {
 		t.Error("the budget is not renewed, because its meter was renewed first")
 	}
 
-	var warnings string
 	for i := range budget.KeptPeriods {
-		warnings += renew("", fmt.Sprint(i))
+		renew("", fmt.Sprint(i))
 	}
-	if !strings.Contains(warnings, "(charged 77, from the balance 0) of the meter billed") {
-		t.Errorf("have the warnings %q, and the meter keeps %+v", warnings, usage("billed").Customer.Closed)
-	}
-	if len(evicted) != 1 || evicted[0].GetBudget() != "billed" || evicted[0].GetPeriod().GetCharged() != 77 {
-		t.Errorf("the renewals have returned %v, want the meter's period with 77", evicted)
+	closed := usage("billed").Customer.Closed
+	if len(closed) != 1+budget.KeptPeriods || closed[0].Charged != quota.Whole(77) {
+		t.Errorf("the meter keeps %+v, want its period with 77 and the last empty ones", closed)
 	}
 
 	must(customers.RemoveCustomer(ctx, &quoratev1.RemoveCustomerRequest{Domain: "api", Keys: ann}))

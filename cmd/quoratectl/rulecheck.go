@@ -83,7 +83,7 @@ func (t *tool) rulesValidate() *cobra.Command {
 			if err != nil {
 				return err
 			}
-			set, _, err := flags.parse(docs.Sources, rules.Defaults{})
+			set, _, err := flags.parse(docs.Sources)
 			if err == nil {
 				err = rules.VetParts(set)
 			}

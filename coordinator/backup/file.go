@@ -101,7 +101,8 @@ func (f *file) check(s *stream) error {
 	if err := f.checkSum(s); err != nil {
 		return err
 	}
-	return cmp.Or(f.checkContent(), f.checkBlocks(), f.checkTombstones(), f.checkAccounts())
+	return cmp.Or(f.checkContent(), f.checkBlocks(), f.checkTombstones(), f.checkLines(), f.checkEvents(),
+		f.checkAccounts())
 }
 
 func (f *file) checkSum(s *stream) error {

@@ -130,14 +130,38 @@ func TestLateUsageUsesWhatItsPeriodsHadLeft(t *testing.T) {
 	}
 }
 
-func TestLateUsageOfStrictBudgetsAndOlderClustersCountsInTheRunningPeriod(t *testing.T) {
+func TestLateUsageOfOlderClustersCountsInTheRunningPeriod(t *testing.T) {
 	for v, enforcement := range map[quota.ClusterVersion]string{
-		quota.NewestVersion: "strict", quota.TeamsVersion: "local_first",
+		quota.ServingVersion: "strict", quota.TeamsVersion: "local_first",
 	} {
 		w := newLateWorld(t, v, enforcement)
 		w.live(3)
 		w.report(1800, 0, 2)
 		w.want(1800, 1000, 4200)
+	}
+}
+
+func TestLateUsageOfAStrictBudgetCostsNothingAndIsNotSpentTwice(t *testing.T) {
+	for name, tc := range map[string]struct {
+		lastDay quota.Micros
+		left    int
+	}{
+		"all of it is from the day before": {0, 6000},
+		"some of it may be from today":     {1, 5600},
+	} {
+		t.Run(name, func(t *testing.T) {
+			w := newLateWorld(t, quota.NewestVersion, "strict")
+			w.live(1)
+			w.report(400, 0, tc.lastDay)
+			w.want(400, 0, 5000)
+			w.reload()
+			have := w.site("us").spend(1000, 100, user("ann"))
+			w.pass(2 * quota.Second)
+			w.want(1400, 1000, 5000)
+			if have += w.site("us").spend(10_000, 100, user("ann")); have != tc.left {
+				t.Errorf("have admitted %d more, want %d", have, tc.left)
+			}
+		})
 	}
 }
 

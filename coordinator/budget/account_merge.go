@@ -31,9 +31,12 @@ func (a *account) prepareMove(t *accountContext, next *rules.Limit) {
 // its balance.
 func (a *account) takeForMerge(t *accountContext, successor *account) (used quota.Tokens, bought Customer) {
 	a.refill(t)
-	used = a.used
+	used = add(a.used, a.heldAt(t))
 	a.used = 0
 	a.slots = nil
+	if a.customer != nil {
+		a.customer.Doubtful = 0
+	}
 	if a.customer != nil && (a.customer.Record == nil || successor.customerOrZero().Record == nil) {
 		bought = a.customer.takePurchases()
 	}
@@ -51,7 +54,16 @@ func (a *account) absorb(t *accountContext, used quota.Tokens, bought Customer, 
 	for _, refund := range bought.Waiting {
 		a.awaitCharge(refund)
 	}
+	t.version.placeMergedRefunds(t, a)
 	return events
+}
+
+// placeMergedRefunds retries the refunds that have waited in the old account. If they came while the budget was
+// removed, the successor has their charges already.
+func (newestVersion) placeMergedRefunds(t *accountContext, a *account) {
+	if a.hasPeriod() {
+		a.retryRefunds(t, 0)
+	}
 }
 
 // takePurchases removes the record, the balance and the ids of top-ups, and returns them.

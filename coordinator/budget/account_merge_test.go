@@ -60,7 +60,7 @@ func TestALaterRenameLeavesThePeriodsOfAMergedAccount(t *testing.T) {
 	w, _ := plansToMerge(t)
 	w.edit(twoPlans("a", "counter: c", "counter: c"))
 	finishEdit(t, w.books)
-	for range KeptPeriods + 1 {
+	for range KeptPeriods + 2 {
 		w.now += month
 		post, _ := w.planner.clock.posting(w.now, began+w.now, w.books)
 		post.Turn = All

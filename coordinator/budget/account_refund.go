@@ -103,7 +103,7 @@ func (a *account) closedCharges(closed []Period) (sum quota.Tokens) {
 func (a *account) refundRunning(t *accountContext, made quota.Micros, refund quota.Tokens) quota.Tokens {
 	refund = min(refund, a.runningCharges())
 	covered := a.customerOrZero().refundLate(a.period.Period, made, refund)
-	a.period.add(-covered, 0)
+	t.version.addToPeriod(&a.period.Period, -covered, 0)
 	a.bill(t, a.chosen, covered-refund)
 	return refund
 }

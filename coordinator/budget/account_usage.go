@@ -48,7 +48,7 @@ func (a *account) usedAt(t *accountContext) quota.Tokens {
 	case a.used == 0:
 		return 0
 	case a.hasPeriod() && (a.limit == nil || a.limit.InFixedWindows()):
-		if a.periodHasEnded(t) {
+		if a.periodHasEnded(t) && t.version.endFreesUsage(a) {
 			return 0
 		}
 		return a.used
@@ -80,7 +80,8 @@ func (a *account) expiredSlots(t *accountContext) (n int) {
 
 // leftAt returns what is left of an account's limit and balance. Late costs or a lowered limit take it below 0.
 func (a *account) leftAt(t *accountContext) quota.Tokens {
-	return leftOf(a.capacity().Burst, a.usedAt(t), a.customerOrZero().Balance)
+	used, balance := a.withHolds(t, a.chosen)
+	return leftOf(a.capacity().Burst, used, balance)
 }
 
 // refill frees what the limit's algorithm has given back since the account last changed. Call rollOver first.

@@ -23,6 +23,16 @@ func (q Queue) Awaits(id uint64) bool {
 	return len(later) == 0 || later[0].First > id
 }
 
+// Undelivered returns the events that the webhook is not yet done with, for a backup. Without a webhook, that is all.
+func (q Queue) Undelivered() (all []Event) {
+	for e := range q.Since(q.Delivered) {
+		if q.Awaits(e.ID) && !q.IsErased(e) {
+			all = append(all, e)
+		}
+	}
+	return all
+}
+
 // Finish returns the queue after the webhook is done with some more events. The spans must be sorted by First. Spans
 // with no event between them become one, so Done has at most one for each event that waits.
 func (q Queue) Finish(more []Span) Queue {

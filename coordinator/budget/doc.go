@@ -32,7 +32,8 @@
 //
 // In the books (books.go, booking.go). Every answer comes from a committed entry.
 //
-//	R6 Book    a batch if it follows the line's last one. A table changes only then.
+//	R6 Book    a batch if it follows the line's last one, or one that the books have lost (numbering.go). A table
+//	           changes only then.
 //	R7 Cap     A region holds the larger of its allowances now and before its last batch. A new allowance is at most
 //	           what is left of the limit, less what the other regions hold, and less what any region holds under
 //	           another name of the budget (rename_reserve.go).
@@ -71,13 +72,14 @@
 //	V3 Close   A closed period never changes. A refund for it is a correction, which frees no quota.
 //	V4 Fund    A balance is top-ups, less what it has paid, plus what came back. An id counts once.
 //	V5 Keep    An edit that renames a budget moves its accounts (rename.go). Others are kept, and counted as stranded.
+//	           A closed period keeps its name, and stays until it can have been invoiced (account_retention.go).
 //	V6 Notify  An event happens once. Its deduplication key follows from key, period and type (account_event.go).
 //	           A threshold waits for the plan to be known, and for a meter's final costs (final_meters.go).
 //	V7 Erase   An erased key gets no account from what a region has spent before it knew of that (erasure.go).
 //	V8 Date    An entry says when it was made, and under which plan (entry.go). A refund lowers only charges made by
 //	           its time, and waits for them if need be. The newest request chooses the plan, and an edit of that
 //	           plan reaches the account (plans.go).
-//	V9 Cover   Late usage of a local-first fixed window first uses what its own periods had left (account_late.go).
+//	V9 Cover   Late usage of a fixed window first uses what its own periods had left (account_late.go).
 //
 // # Size
 //

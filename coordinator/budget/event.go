@@ -43,6 +43,19 @@ func restoreEvents(q Queue) eventLog {
 	return l
 }
 
+// restoreBackup appends the events of a backup, once: a restore may repeat its postings.
+func (l *eventLog) restoreBackup(events []Event) {
+	for _, e := range events {
+		if e.ID > l.queue.Last() {
+			l.queue.push(e)
+			l.sum += e.digest()
+		}
+	}
+}
+
+// Invalid reports whether an event from a backup is malformed.
+func (e Event) Invalid() bool { return e.ID == 0 || e.Key == "" || e.Period.hasInvalidCarry() }
+
 // note stages an event for the next publish.
 func (l *eventLog) note(e Event) { l.noted = append(l.noted, e) }
 
@@ -97,6 +110,7 @@ func (e Event) digest() uint64 {
 	h := digest(e.Key, int64(e.ID), int64(e.Percent), int64(p.Start), int64(p.End), int64(p.Limit), int64(p.Charged),
 		int64(p.Paid), int64(e.Balance))
 	h = mixUnlessZero(h, int64(p.Imported))
+	h = mixUnlessZero(h, p.ChargedCarry, p.PaidCarry)
 	return mixUnlessZero(h, int64(e.Occasion), int64(e.Needed), int64(e.Corrected), int64(e.CorrectedToBalance))
 }
 

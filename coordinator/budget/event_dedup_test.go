@@ -12,6 +12,7 @@ func TestADayAndAMonthThatBeginTogetherHaveDifferentEvents(t *testing.T) {
 	}
 	w.skip(monthAfter(began, 1) - began)
 	daily := charge()
+	w.hand(Entry{Key: "shop|user=ann", Net: -tokens(60), Made: began + w.now}) // so that the account keeps no period
 	for range KeptPeriods + 1 {
 		w.skip(day)
 	}

@@ -7,8 +7,8 @@ import (
 
 // Frozen: logs of cluster version 12 and older must keep their meaning.
 
-// version12 is the behaviour of cluster version 12, as overrides of newestVersion (see version.go).
-type version12 struct{ newestVersion }
+// version12 is the behaviour of cluster version 12, as overrides of version14 (see version.go).
+type version12 struct{ version14 }
 
 // assumesPlan takes the smallest plan for a fact, so imported usage can reach its thresholds.
 func (version12) assumesPlan(*accountContext, *account) bool { return false }

@@ -190,7 +190,7 @@ func TestAChargeThatComesAfterItsRuleHasGoneStaysInTheExport(t *testing.T) {
 	const ann = quota.Key("shop|user=ann")
 	w := newestWorld(t, "domain: shop")
 	w.hand((&Ask{Key: ann, Made: began + w.now}).Entry(tokens(40)))
-	w.skip(keepUninvoiced + day)
+	w.skip(KeepUninvoiced + day)
 	w.pass(3 * quota.Second)
 	if net, _ := w.invoiced(ann); net != tokens(40) {
 		t.Errorf("%v are invoiced", net)
@@ -307,7 +307,7 @@ func TestARefundSparesAPeriodThatEndedBeforeItsCharge(t *testing.T) {
 	} {
 		a := &account{used: tc.running, customer: &Customer{Closed: []Period{ahead, between}}}
 		a.period = Running{Period: Period{Window: rules.Window{Start: 30}, Charged: tc.running}, Calendar: noCalendar}
-		rest := a.placeRefund(&accountContext{}, 35, 26)
+		rest := a.placeRefund(&accountContext{version: newestVersion{}}, 35, 26)
 		have := a.customer.uncorrected(between).Charged
 		if rest != 0 || a.period.Charged != tc.wantRunning || have != tc.wantBetween {
 			t.Errorf("%s: %d are unplaced, and the periods have %d and %d", name, rest, have, a.period.Charged)

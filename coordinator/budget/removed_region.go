@@ -13,8 +13,7 @@ import (
 //	batch 1  was sealed when the region lost its link. Its answer replaces the table and the hints that the store has.
 //	batch 2  has all that was spent from then until that answer.
 //
-// Both are booked into the running period, without the customers who were erased meanwhile. A backup has no lines,
-// so a restored cluster books nothing of such a region.
+// Both are booked into the running period, without the customers who were erased meanwhile.
 
 const (
 	// KeepRemoved is how long the books wait for a region that was removed by force.
@@ -29,7 +28,9 @@ func (b *Books) AwaitReturn(name string) {
 	kept := &region{name: name, deferred: r.deferred, tickets: r.tickets, keptUntil: b.now + KeepRemoved}
 	for i := range r.lines {
 		booked := &r.lines[i]
-		kept.lines[i] = bookedLine{last: booked.last, at: booked.at, erasure: booked.erasure, owes: batchesToReturn}
+		kept.lines[i] = bookedLine{
+			last: booked.last, at: booked.at, number: booked.number, erasure: booked.erasure, owes: batchesToReturn,
+		}
 	}
 	b.removed = append(b.removed, kept)
 }

@@ -122,7 +122,6 @@ func TestPeriodsThatEndWithoutARemovedRegionNameIt(t *testing.T) {
 	}
 }
 
-// A backup does not say which batches it has, so the doubt goes in the customer's favour.
 func TestARestoredClusterBooksNothingTwiceOfARemovedRegion(t *testing.T) {
 	w := withPartitionedEU(t)
 	key := askOf(w, "leaver", 0).Key
@@ -136,7 +135,7 @@ func TestARestoredClusterBooksNothingTwiceOfARemovedRegion(t *testing.T) {
 	w.pass(5 * quota.Second)
 	eu.take(askOf(w, "leaver", 1))
 	w.pass(2 * quota.Second)
-	if have := w.books.Usage(key).Period().Charged; have != tokens(131) {
-		t.Errorf("%v are charged, want the 130 of the backup and 1 since", have)
+	if have := w.books.Usage(key).Period().Charged; have != tokens(151) {
+		t.Errorf("%v are charged, want the 130 of the backup, the 20 that eu has held, and 1 since", have)
 	}
 }

@@ -90,7 +90,9 @@ func newRestoredWorld(t *testing.T) (*world, quota.Key) {
 	t.Helper()
 	w, old := newRetiringWorld(t, quota.NewestVersion)
 	us := w.site("us")
-	w.restore(w.backup())
+	backup := w.backup()
+	backup.Positions = nil // so that the lines get a break
+	w.restore(backup)
 	w.pass(quota.Second)
 	us.round = nil
 	us.clerk.Nudge(All)

@@ -27,15 +27,15 @@ func (ms Moves) To(from string) string {
 }
 
 // Then composes ms with the moves of the next edit. Earlier moves are retained because regions may still report usage
-// under old keys.
-func (ms Moves) Then(old, new *Set) Moves {
+// under old keys. A move to a class that the new rules lack is retained only if hasAccounts says so of that class.
+func (ms Moves) Then(old, new *Set, hasAccounts func(class string) bool) Moves {
 	edit := MovesOf(old, new)
 	all := map[string]string{}
 	for _, m := range ms {
 		if to := edit.To(m.To); to != "" {
 			m.To = to
 		}
-		if !new.hasClass(m.From) && new.hasClass(m.To) {
+		if !new.hasClass(m.From) && (new.hasClass(m.To) || hasAccounts(m.To)) {
 			all[m.From] = m.To
 		}
 	}
@@ -168,6 +168,9 @@ func (s *Set) rulesByID() map[string]*Rule {
 	}
 	return all
 }
+
+// HasBudget reports whether the set, which may be nil, has the budget of a class. It is for quorate's own use.
+func (s *Set) HasBudget(class string) bool { return s.hasClass(class) }
 
 func (s *Set) hasClass(class string) bool {
 	if s == nil {

@@ -96,11 +96,12 @@ func TestMovesFollowLaterEdits(t *testing.T) {
 	a := shopWith(t, perOrg("a/month/"))
 	b := shopWith(t, perOrg("b/month/"))
 	c := shopWith(t, perOrg("c/month/"))
-	twice := MovesOf(a, b).Then(b, c)
+	none := func(string) bool { return false }
+	twice := MovesOf(a, b).Then(b, c, none)
 	if want := (Moves{{"shop/org#a", "shop/org#c"}, {"shop/org#b", "shop/org#c"}}); !slices.Equal(twice, want) {
 		t.Errorf("after two edits: have %v, want %v", twice, want)
 	}
-	if back, want := MovesOf(a, b).Then(b, a), (Moves{{"shop/org#b", "shop/org#a"}}); !slices.Equal(back, want) {
+	if back, want := MovesOf(a, b).Then(b, a, none), (Moves{{"shop/org#b", "shop/org#a"}}); !slices.Equal(back, want) {
 		t.Errorf("after a rollback: have %v, want %v", back, want)
 	}
 }

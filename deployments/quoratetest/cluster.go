@@ -149,11 +149,9 @@ func Start(ctx context.Context, cfg Config) (*Cluster, error) {
 	if cfg.Rules != "" {
 		cfg.Documents = append(document(cfg.Rules), cfg.Documents...)
 	}
-	_, documents, err := rules.ParseNew(cfg.Documents)
-	if err != nil {
+	if _, err := rules.Parse(cfg.Documents); err != nil {
 		return nil, err
 	}
-	cfg.Documents = documents
 	if len(cfg.Regions) == 0 {
 		cfg.Regions = []RegionConfig{{Name: "us"}, {Name: "eu"}}
 	}
@@ -333,8 +331,7 @@ func (c *Cluster) SetRules(ctx context.Context, text string) error {
 
 // SetDocuments is SetRules for several documents.
 func (c *Cluster) SetDocuments(ctx context.Context, documents []quota.Source) error {
-	_, documents, err := rules.ParseNew(documents)
-	if err != nil {
+	if _, err := rules.Parse(documents); err != nil {
 		return err
 	}
 	version, err := c.edit(ctx, documents)

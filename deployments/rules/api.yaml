@@ -39,6 +39,7 @@ descriptors:
       unit: month
       requests_per_unit: 1000000
       quota:
+        algorithm: fixed_window
         enforcement: local_first
         time_zone: Europe/Berlin
 

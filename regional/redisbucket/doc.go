@@ -64,6 +64,7 @@
 //
 //	<line>                  <prefix>line:<shard>, in a cluster <prefix>{<tag>}line. A hash:
 //	                        last, broke, sealed: ids of batches, 0 for none
+//	                        lastNumber: what the books have numbered last
 //	                        turn: which of the next two is open; the other is sealed, or absent
 //	                        era: the batch whose answer was the latest break
 //	                        leftovers: 1 while hints of earlier eras may remain

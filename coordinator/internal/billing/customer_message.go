@@ -35,9 +35,12 @@ func customLimit(n quota.Tokens) *uint32 {
 func customerPeriod(p budget.Period, c *budget.Customer, absences budget.Absences) *quoratev1.CustomerPeriod {
 	m := &quoratev1.CustomerPeriod{
 		Start: Timestamp(p.Start), End: Timestamp(p.End),
-		Limit: requests(p.Limit), Charged: requests(p.Charged), FromBalance: requests(p.Paid),
+		Limit: requests(p.Limit), Charged: p.TotalCharged().Float(), FromBalance: p.TotalPaid().Float(),
 		AwayAtStart: absences.At(p.Start), AwayAtEnd: absences.At(p.End), Shortened: p.Shortened,
 		Unplaced: requests(p.Unplaced), Overdrawn: requests(p.Overdrawn), Imported: requests(p.Imported),
+	}
+	if p.HasBalance {
+		m.ClosingBalance = new(requests(p.Balance))
 	}
 	for _, x := range c.CorrectionsIn(p) {
 		m.Corrections = append(m.Corrections, correction(x))
@@ -57,7 +60,7 @@ func customerMessage(u budget.Usage, absences budget.Absences) *quoratev1.Custom
 	limit, left := effectiveLimit(u)
 	m := &quoratev1.Customer{
 		Id: string(u.Key), Domain: account.domain, Keys: account.keys, Budget: account.budget, Per: periodName(u.Counted),
-		Balance: requests(u.Customer.Balance), Limit: requests(limit), Used: requests(u.Used), Left: requests(left),
+		Balance: requests(u.Customer.Balance), Limit: requests(limit), Used: u.TotalUsed().Float(), Left: requests(left),
 	}
 	m.Meter = u.Counted != nil && u.Counted.IsMeter()
 	if !u.Window.IsZero() {

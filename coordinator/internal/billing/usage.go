@@ -163,15 +163,14 @@ func BudgetUsage(rule *rules.Rule, u budget.Usage) *quoratev1.BudgetUsage {
 
 // briefUsage is like BudgetUsage, but omits the descriptive fields that exports do not need.
 func briefUsage(account accountID, u budget.Usage) *quoratev1.BudgetUsage {
-	period := u.Period()
 	limit, left := effectiveLimit(u)
 	m := &quoratev1.BudgetUsage{
 		Key: Escaped(string(u.Key)), Keys: account.keys, Name: account.budget,
-		LimitMicrotokens: int64(limit), UsedMicrotokens: int64(u.Used), LeftMicrotokens: int64(left),
+		LimitMicrotokens: int64(limit), LeftMicrotokens: int64(left),
 		WindowStartUs: int64(u.Window.Start), WindowEndUs: int64(u.Window.End),
-		BalanceMicrotokens: int64(u.Customer.Balance), ChargedMicrotokens: int64(period.Charged),
-		FromBalanceMicrotokens: int64(period.Paid),
+		BalanceMicrotokens: int64(u.Customer.Balance),
 	}
+	setSums(m, u.TotalUsed(), u.Period())
 	l := u.Counted
 	if l == nil {
 		return m
@@ -183,6 +182,16 @@ func briefUsage(account accountID, u budget.Usage) *quoratev1.BudgetUsage {
 	}
 	m.Meter = l.IsMeter()
 	return m
+}
+
+// setSums sets the amounts of m that can have a carry.
+func setSums(m *quoratev1.BudgetUsage, used quota.Total, p budget.Period) {
+	m.UsedMicrotokens = int64(used.Tokens)
+	m.UsedCarry = used.Carry
+	m.ChargedMicrotokens = int64(p.Charged)
+	m.ChargedCarry = p.ChargedCarry
+	m.FromBalanceMicrotokens = int64(p.Paid)
+	m.FromBalanceCarry = p.PaidCarry
 }
 
 // Describe returns the entries of k, both formatted for display and as a map.

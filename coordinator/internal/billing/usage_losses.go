@@ -10,8 +10,14 @@ import (
 // loss is an interval in which usage was dropped. The affected customers are unknown.
 type loss struct {
 	rules.Window
-	// region is the region whose Redis lost data, or "" for a restore.
-	region string
+	// cause is zero for a restore.
+	cause budget.Absence
+}
+
+// searchedPeriod is a period of the budget with some class.
+type searchedPeriod struct {
+	class string
+	rules.Window
 }
 
 // lossesOf merges restore gaps and dropped charges into one loss per incident. Drops that start within a gap are
@@ -25,41 +31,50 @@ func lossesOf(gaps []rules.Window, absences budget.Absences) (all []loss) {
 		if !x.Dropped {
 			continue
 		}
-		i := slices.IndexFunc(gaps, func(gap rules.Window) bool { return gap.Start <= x.At && x.At <= gap.End })
+		_, isEviction := x.EvictedClass()
+		i := slices.IndexFunc(gaps, func(gap rules.Window) bool {
+			return gap.Start <= x.At && x.At <= gap.End && !isEviction
+		})
 		if last, ok := latest[x.Region]; i < 0 && ok && x.At <= all[last].End {
 			i = last
 		}
 		if i < 0 {
 			i = len(all)
 			latest[x.Region] = i
-			all = append(all, loss{Window: rules.Window{Start: x.At}, region: x.Region})
+			all = append(all, loss{Window: rules.Window{Start: x.At}, cause: x})
 		}
 		all[i].End = max(all[i].End, x.Until)
 	}
 	return all
 }
 
-// warnOfLosses adds a warning for each loss that overlaps period. A zero End means that the period is still open.
-func (p *periodFilter) warnOfLosses(period rules.Window) {
-	if p.searched[period] {
+// warnOfLosses adds a warning for each loss that overlaps a period of the budget with some class. A zero End means that
+// the period is still open.
+func (p *periodFilter) warnOfLosses(class string, period rules.Window) {
+	if p.searched[searchedPeriod{class, period}] {
 		return
 	}
 	if p.searched == nil {
-		p.searched = map[rules.Window]bool{}
+		p.searched = map[searchedPeriod]bool{}
 	}
-	p.searched[period] = true
+	p.searched[searchedPeriod{class, period}] = true
 	for _, l := range p.losses {
 		overlaps := period.Start <= l.End && (period.End == 0 || l.Start < period.End)
+		evicted, isEviction := l.cause.EvictedClass()
 		switch {
-		case !overlaps:
-		case l.region == "":
-			p.warn("a backup was restored, so usage and refunds between %s and %s are missing", formatUTC(l.Start),
-				formatUTC(l.End))
+		case !overlaps, isEviction && evicted != class:
+		case isEviction:
+			p.warn("the budget %s has had more than %d customers without a record, so the smallest have lost their usage "+
+				"between %s and %s, which is not billed; give paying customers a record, or check their keys for a flood",
+				className(class), budget.MaxAccounts, formatUTC(l.Start), formatUTC(l.End))
+		case l.cause.Region == "":
+			p.warn("a backup was restored, so usage and refunds between %s and %s are missing, "+
+				"unless a region had yet to report them", formatUTC(l.Start), formatUTC(l.End))
 		default:
-			p.warn("%s has dropped charges between %s and %s, because its Redis lost data or was split: "+
-				"some usage may not be billed, and refunds can be missing "+
+			p.warn("%s has dropped charges between %s and %s, because its Redis lost data or was split, "+
+				"or a recovered coordinator lacked them: some usage may not be billed, and refunds can be missing "+
 				"if an agent was killed or stopped in a partition, or if quorate_budget_unprotected_total has grown",
-				l.region, formatUTC(l.Start), formatUTC(l.End))
+				l.cause.Region, formatUTC(l.Start), formatUTC(l.End))
 		}
 	}
 }

@@ -20,7 +20,7 @@ func TestEachIncidentIsOneLoss(t *testing.T) {
 		{Region: "us", At: 100, Until: 400, Dropped: true}, // reconnected late
 		{Region: "eu", At: 300, Until: 310, Dropped: true},
 	}) {
-		have += fmt.Sprintf("[%s %d %d]", l.region, l.Start, l.End)
+		have += fmt.Sprintf("[%s %d %d]", l.cause.Region, l.Start, l.End)
 	}
 	if want := "[ 100 400][eu 10 35][us 15 20][eu 300 310]"; have != want {
 		t.Errorf("have %s, want %s", have, want)

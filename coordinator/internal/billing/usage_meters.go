@@ -20,7 +20,6 @@ type meterAudit struct {
 	// used are the pairs with rows on the page, in the order of their first row. It has the same pairs as diverged.
 	used     []rules.MeterPair
 	diverged map[rules.MeterPair]*examples
-	full     examples
 }
 
 type partner struct {
@@ -64,9 +63,6 @@ func (a *meterAudit) readPartners(books *budget.Books, u *budget.Usage) {
 
 // check examines one row of the export.
 func (a *meterAudit) check(k quota.Key, p selectedPeriod) {
-	if p.NearlyFull() {
-		a.full.add(fmt.Sprintf("in the period until %s, %s", formatUTC(p.End), Fullness(k, p.Period)))
-	}
 	for _, other := range a.partners[k] {
 		if a.diverged[other.pair] == nil {
 			a.diverged[other.pair] = &examples{}
@@ -89,9 +85,6 @@ func (p selectedPeriod) divergesFrom(other budget.Period) bool {
 }
 
 func (a *meterAudit) warnings() (all []string) {
-	if len(a.full.first) > 0 {
-		all = append(all, a.full.String()+": "+FullAdvice)
-	}
 	for _, p := range a.used {
 		advice := p.Mismatch()
 		if customers := a.diverged[p]; len(customers.first) > 0 {

@@ -2,7 +2,6 @@ package billing
 
 import (
 	"cmp"
-	"errors"
 	"fmt"
 	"math"
 	"slices"
@@ -14,9 +13,6 @@ import (
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/coordinator/rules"
 )
-
-// ErrNotKept is returned when no budget in the domain still retains the requested periods.
-var ErrNotKept = errors.New("the period is no longer retained")
 
 // maxWarnings limits the warnings per page, because a domain can have thousands of budgets.
 const maxWarnings = 20
@@ -45,7 +41,7 @@ type periodFilter struct {
 	losses      []loss
 	meters      meterAudit
 	// searched is the set of periods that warnOfLosses has already checked.
-	searched map[rules.Window]bool
+	searched map[searchedPeriod]bool
 }
 
 // windowKey is the cache key of windowBefore.
@@ -149,15 +145,18 @@ type selectedPeriod struct {
 	closed bool
 }
 
-// hasAmounts reports whether a period of a customer has anything to invoice or to credit.
-func hasAmounts(p budget.Period, c *budget.Customer) bool {
-	return p.Charged != 0 || p.Unplaced != 0 || len(c.CorrectionsIn(p)) > 0
+// maxRows bounds the length of apply's result.
+func (p *periodFilter) maxRows(u *budget.Usage) int {
+	if p.kind == allPeriods || p.kind == periodsOfMonth {
+		return 1 + len(u.Customer.Closed)
+	}
+	return 1
 }
 
 // apply returns the account's matching periods, oldest first.
 func (p *periodFilter) apply(u budget.Usage) (all []selectedPeriod) {
 	closed := u.Customer.Closed
-	open := u.Counted != nil || u.Running != budget.Running{} && hasAmounts(u.Period(), &u.Customer)
+	open := u.Counted != nil || u.Running != budget.Running{} && u.Customer.HasAmounts(u.Period())
 	matches := func(rules.Window) bool { return true }
 	switch p.kind {
 	case currentPeriod:
@@ -172,13 +171,12 @@ func (p *periodFilter) apply(u budget.Usage) (all []selectedPeriod) {
 		open = open || u.Period().Charged != 0
 	default:
 		matches, _ = p.matcher(u.Counted)
-		mayHaveDropped := len(closed) == budget.KeptPeriods && u.Counted != nil
-		if mayHaveDropped && p.reachesBefore(u.Counted, closed[0].Start) {
-			p.warn("some customers' periods for %s are no longer retained: each keeps the last %d", p.text, budget.KeptPeriods)
+		if len(closed) >= budget.KeptPeriods && u.Counted != nil {
+			p.warnOfDropped(u.Counted, closed[0])
 		}
 	}
 	for _, c := range closed {
-		if matches(c.Window) && (hasAmounts(c, &u.Customer) || u.Customer.Record != nil) {
+		if matches(c.Window) && (u.Customer.HasAmounts(c) || u.Customer.Record != nil) {
 			all = append(all, selectedPeriod{c, true})
 		}
 	}
@@ -190,58 +188,6 @@ func (p *periodFilter) apply(u budget.Usage) (all []selectedPeriod) {
 		all = append(all, selectedPeriod{u.Period(), false})
 	}
 	return all
-}
-
-// checkRetention warns about budgets that no longer retain the requested periods. It goes by the rules, because the
-// accounts of former customers are gone. It returns ErrNotKept if none of the budgets can have such a period.
-func (p *periodFilter) checkRetention(all []rules.Budget) error {
-	if p.kind == currentPeriod || p.asOf == 0 {
-		return nil
-	}
-	var windowed, expired int
-	for _, b := range all {
-		l := b.Limit
-		name := Escaped(strings.TrimSuffix(b.Limit.Class(), "#"))
-		if !l.InFixedWindows() {
-			if !l.Prepaid() {
-				p.warn("the budget %s has no closed periods: they need `algorithm: fixed_window`", name)
-			}
-			continue
-		}
-		windowed++
-		if p.kind < periodOfDate {
-			continue
-		}
-		oldest := p.asOf + 1
-		for range 1 + budget.KeptPeriods {
-			oldest = p.windowBefore(l, oldest).Start
-		}
-		if !p.reachesBefore(l, oldest) {
-			continue
-		}
-		p.warn("the budget %s keeps %d closed periods, since %s, so some or all of %s is missing",
-			name, budget.KeptPeriods, formatUTC(oldest), p.text)
-		if l.TakesAnchor() {
-			oldest = p.windowBefore(l, oldest).Start
-		}
-		if last := p.latestStart(l); last < oldest {
-			expired++
-		}
-	}
-	if expired > 0 && expired == windowed {
-		return fmt.Errorf("%w: %s. Older periods are only in earlier exports and backups", ErrNotKept,
-			strings.Join(p.warnings, "; "))
-	}
-	return nil
-}
-
-// latestStart returns the latest possible start of a window that the requested date or month selects.
-func (p *periodFilter) latestStart(l *rules.Limit) quota.Micros {
-	_, from := p.matcher(l)
-	if p.kind == periodsOfMonth {
-		return from + quota.MicrosOf(p.date.AddDate(0, 1, 0).Sub(p.date)) - 1
-	}
-	return from
 }
 
 // formatUTC formats a time for a warning.

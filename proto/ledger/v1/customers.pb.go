@@ -267,7 +267,9 @@ type Customer struct {
 	Late     []*LateUsage `protobuf:"bytes,20,rep,name=late,proto3" json:"late,omitempty"`
 	Payments []*Pending   `protobuf:"bytes,21,rep,name=payments,proto3" json:"payments,omitempty"`
 	// plan_imported is from cluster version 13 on.
-	PlanImported  bool `protobuf:"varint,22,opt,name=plan_imported,json=planImported,proto3" json:"plan_imported,omitempty"`
+	PlanImported bool `protobuf:"varint,22,opt,name=plan_imported,json=planImported,proto3" json:"plan_imported,omitempty"`
+	// doubtful is from cluster version 15 on.
+	Doubtful      int64 `protobuf:"varint,23,opt,name=doubtful,proto3" json:"doubtful,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -426,6 +428,13 @@ func (x *Customer) GetPlanImported() bool {
 		return x.PlanImported
 	}
 	return false
+}
+
+func (x *Customer) GetDoubtful() int64 {
+	if x != nil {
+		return x.Doubtful
+	}
+	return 0
 }
 
 type LateUsage struct {
@@ -905,7 +914,13 @@ type Period struct {
 	// overdrawn is from cluster version 9 on.
 	Overdrawn int64 `protobuf:"varint,9,opt,name=overdrawn,proto3" json:"overdrawn,omitempty"`
 	// imported is from cluster version 13 on.
-	Imported      int64 `protobuf:"varint,10,opt,name=imported,proto3" json:"imported,omitempty"`
+	Imported int64 `protobuf:"varint,10,opt,name=imported,proto3" json:"imported,omitempty"`
+	// The rest is from cluster version 15 on. A carry is the whole tokens that its sum has beyond 2^53 micro-tokens.
+	ChargedCarry   int64  `protobuf:"varint,11,opt,name=charged_carry,json=chargedCarry,proto3" json:"charged_carry,omitempty"`
+	PaidCarry      int64  `protobuf:"varint,12,opt,name=paid_carry,json=paidCarry,proto3" json:"paid_carry,omitempty"`
+	ClosingBalance *int64 `protobuf:"zigzag64,13,opt,name=closing_balance,json=closingBalance,proto3,oneof" json:"closing_balance,omitempty"`
+	// closed_as is the key under which the period closed, if its account has been renamed since.
+	ClosedAs      []byte `protobuf:"bytes,14,opt,name=closed_as,json=closedAs,proto3" json:"closed_as,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1008,6 +1023,34 @@ func (x *Period) GetImported() int64 {
 		return x.Imported
 	}
 	return 0
+}
+
+func (x *Period) GetChargedCarry() int64 {
+	if x != nil {
+		return x.ChargedCarry
+	}
+	return 0
+}
+
+func (x *Period) GetPaidCarry() int64 {
+	if x != nil {
+		return x.PaidCarry
+	}
+	return 0
+}
+
+func (x *Period) GetClosingBalance() int64 {
+	if x != nil && x.ClosingBalance != nil {
+		return *x.ClosingBalance
+	}
+	return 0
+}
+
+func (x *Period) GetClosedAs() []byte {
+	if x != nil {
+		return x.ClosedAs
+	}
+	return nil
 }
 
 type Absence struct {
@@ -1217,7 +1260,7 @@ const file_ledger_v1_customers_proto_rawDesc = "" +
 	"\n" +
 	"\b_versionB\b\n" +
 	"\x06_limitB\t\n" +
-	"\a_anchor\"\x8d\x05\n" +
+	"\a_anchor\"\xa9\x05\n" +
 	"\bCustomer\x121\n" +
 	"\x06record\x18\x01 \x01(\v2\x19.ledger.v1.CustomerRecordR\x06record\x12\x18\n" +
 	"\abalance\x18\x02 \x01(\x12R\abalance\x12\x12\n" +
@@ -1237,7 +1280,8 @@ const file_ledger_v1_customers_proto_rawDesc = "" +
 	"\amissing\x18\x0f \x03(\v2\x12.ledger.v1.PendingR\amissing\x12(\n" +
 	"\x04late\x18\x14 \x03(\v2\x14.ledger.v1.LateUsageR\x04late\x12.\n" +
 	"\bpayments\x18\x15 \x03(\v2\x12.ledger.v1.PendingR\bpayments\x12#\n" +
-	"\rplan_imported\x18\x16 \x01(\bR\fplanImported\"M\n" +
+	"\rplan_imported\x18\x16 \x01(\bR\fplanImported\x12\x1a\n" +
+	"\bdoubtful\x18\x17 \x01(\x03R\bdoubtful\"M\n" +
 	"\tLateUsage\x12\x13\n" +
 	"\x05in_us\x18\x01 \x01(\x03R\x04inUs\x12\x13\n" +
 	"\x05of_us\x18\x02 \x01(\x03R\x04ofUs\x12\x16\n" +
@@ -1279,7 +1323,7 @@ const file_ledger_v1_customers_proto_rawDesc = "" +
 	"\x02id\x18\x01 \x01(\x06R\x02id\x12\x16\n" +
 	"\x06tokens\x18\x02 \x01(\x12R\x06tokens\x12\x18\n" +
 	"\amissing\x18\x03 \x01(\x03R\amissing\x12\x14\n" +
-	"\x05terms\x18\x04 \x01(\x06R\x05terms\"\x8f\x02\n" +
+	"\x05terms\x18\x04 \x01(\x06R\x05terms\"\xb2\x03\n" +
 	"\x06Period\x12\x19\n" +
 	"\bstart_us\x18\x01 \x01(\x03R\astartUs\x12\x15\n" +
 	"\x06end_us\x18\x02 \x01(\x03R\x05endUs\x12\x14\n" +
@@ -1291,7 +1335,13 @@ const file_ledger_v1_customers_proto_rawDesc = "" +
 	"\tlatest_us\x18\b \x01(\x03R\blatestUs\x12\x1c\n" +
 	"\toverdrawn\x18\t \x01(\x03R\toverdrawn\x12\x1a\n" +
 	"\bimported\x18\n" +
-	" \x01(\x03R\bimported\"k\n" +
+	" \x01(\x03R\bimported\x12#\n" +
+	"\rcharged_carry\x18\v \x01(\x03R\fchargedCarry\x12\x1d\n" +
+	"\n" +
+	"paid_carry\x18\f \x01(\x03R\tpaidCarry\x12,\n" +
+	"\x0fclosing_balance\x18\r \x01(\x12H\x00R\x0eclosingBalance\x88\x01\x01\x12\x1b\n" +
+	"\tclosed_as\x18\x0e \x01(\fR\bclosedAsB\x12\n" +
+	"\x10_closing_balance\"k\n" +
 	"\aAbsence\x12\x13\n" +
 	"\x05at_us\x18\x01 \x01(\x03R\x04atUs\x12\x16\n" +
 	"\x06region\x18\x02 \x01(\tR\x06region\x12\x19\n" +
@@ -1361,6 +1411,7 @@ func file_ledger_v1_customers_proto_init() {
 		return
 	}
 	file_ledger_v1_customers_proto_msgTypes[1].OneofWrappers = []any{}
+	file_ledger_v1_customers_proto_msgTypes[9].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{

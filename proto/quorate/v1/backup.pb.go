@@ -66,7 +66,9 @@ type BackupPart struct {
 	// release is that of the leader, for the file. Only the first part has it.
 	Release string `protobuf:"bytes,2,opt,name=release,proto3" json:"release,omitempty"`
 	// accounts are the next elements of that list.
-	Accounts      []string `protobuf:"bytes,3,rep,name=accounts,proto3" json:"accounts,omitempty"`
+	Accounts []string `protobuf:"bytes,3,rep,name=accounts,proto3" json:"accounts,omitempty"`
+	// events are the next elements of the file's list "events", which json lacks too. They all come before the accounts.
+	Events        []string `protobuf:"bytes,4,rep,name=events,proto3" json:"events,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -122,18 +124,26 @@ func (x *BackupPart) GetAccounts() []string {
 	return nil
 }
 
+func (x *BackupPart) GetEvents() []string {
+	if x != nil {
+		return x.Events
+	}
+	return nil
+}
+
 var File_quorate_v1_backup_proto protoreflect.FileDescriptor
 
 const file_quorate_v1_backup_proto_rawDesc = "" +
 	"\n" +
 	"\x17quorate/v1/backup.proto\x12\n" +
 	"quorate.v1\"\x0f\n" +
-	"\rStreamRequest\"V\n" +
+	"\rStreamRequest\"n\n" +
 	"\n" +
 	"BackupPart\x12\x12\n" +
 	"\x04json\x18\x01 \x01(\fR\x04json\x12\x18\n" +
 	"\arelease\x18\x02 \x01(\tR\arelease\x12\x1a\n" +
-	"\baccounts\x18\x03 \x03(\tR\baccounts2H\n" +
+	"\baccounts\x18\x03 \x03(\tR\baccounts\x12\x16\n" +
+	"\x06events\x18\x04 \x03(\tR\x06events2H\n" +
 	"\aBackups\x12=\n" +
 	"\x06Stream\x12\x19.quorate.v1.StreamRequest\x1a\x16.quorate.v1.BackupPart0\x01B7Z5github.com/quorate/quorate/proto/quorate/v1;quoratev1b\x06proto3"
 

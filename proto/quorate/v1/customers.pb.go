@@ -760,13 +760,9 @@ type CustomerChange struct {
 	// Why the change may not do what was meant.
 	Warnings []string `protobuf:"bytes,3,rep,name=warnings,proto3" json:"warnings,omitempty"`
 	// The part of a top-up below 0 that the balance did not have.
-	Missing float64 `protobuf:"fixed64,4,opt,name=missing,proto3" json:"missing,omitempty"`
-	// The periods with usage that a renewal has evicted within 35 days of their end. Exports no longer have them.
-	EvictedPeriods []*CustomerPeriod `protobuf:"bytes,5,rep,name=evicted_periods,json=evictedPeriods,proto3" json:"evicted_periods,omitempty"`
-	// The same of the meters that were renewed with the budget.
-	EvictedMeterPeriods []*MeterPeriod `protobuf:"bytes,6,rep,name=evicted_meter_periods,json=evictedMeterPeriods,proto3" json:"evicted_meter_periods,omitempty"`
-	unknownFields       protoimpl.UnknownFields
-	sizeCache           protoimpl.SizeCache
+	Missing       float64 `protobuf:"fixed64,4,opt,name=missing,proto3" json:"missing,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
 }
 
 func (x *CustomerChange) Reset() {
@@ -827,73 +823,6 @@ func (x *CustomerChange) GetMissing() float64 {
 	return 0
 }
 
-func (x *CustomerChange) GetEvictedPeriods() []*CustomerPeriod {
-	if x != nil {
-		return x.EvictedPeriods
-	}
-	return nil
-}
-
-func (x *CustomerChange) GetEvictedMeterPeriods() []*MeterPeriod {
-	if x != nil {
-		return x.EvictedMeterPeriods
-	}
-	return nil
-}
-
-type MeterPeriod struct {
-	state protoimpl.MessageState `protogen:"open.v1"`
-	// The name of the meter.
-	Budget        string          `protobuf:"bytes,1,opt,name=budget,proto3" json:"budget,omitempty"`
-	Period        *CustomerPeriod `protobuf:"bytes,2,opt,name=period,proto3" json:"period,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
-}
-
-func (x *MeterPeriod) Reset() {
-	*x = MeterPeriod{}
-	mi := &file_quorate_v1_customers_proto_msgTypes[9]
-	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
-	ms.StoreMessageInfo(mi)
-}
-
-func (x *MeterPeriod) String() string {
-	return protoimpl.X.MessageStringOf(x)
-}
-
-func (*MeterPeriod) ProtoMessage() {}
-
-func (x *MeterPeriod) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_v1_customers_proto_msgTypes[9]
-	if x != nil {
-		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
-		if ms.LoadMessageInfo() == nil {
-			ms.StoreMessageInfo(mi)
-		}
-		return ms
-	}
-	return mi.MessageOf(x)
-}
-
-// Deprecated: Use MeterPeriod.ProtoReflect.Descriptor instead.
-func (*MeterPeriod) Descriptor() ([]byte, []int) {
-	return file_quorate_v1_customers_proto_rawDescGZIP(), []int{9}
-}
-
-func (x *MeterPeriod) GetBudget() string {
-	if x != nil {
-		return x.Budget
-	}
-	return ""
-}
-
-func (x *MeterPeriod) GetPeriod() *CustomerPeriod {
-	if x != nil {
-		return x.Period
-	}
-	return nil
-}
-
 type ImportCustomersRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// The domain of the rules.
@@ -910,7 +839,7 @@ type ImportCustomersRequest struct {
 
 func (x *ImportCustomersRequest) Reset() {
 	*x = ImportCustomersRequest{}
-	mi := &file_quorate_v1_customers_proto_msgTypes[10]
+	mi := &file_quorate_v1_customers_proto_msgTypes[9]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -922,7 +851,7 @@ func (x *ImportCustomersRequest) String() string {
 func (*ImportCustomersRequest) ProtoMessage() {}
 
 func (x *ImportCustomersRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_v1_customers_proto_msgTypes[10]
+	mi := &file_quorate_v1_customers_proto_msgTypes[9]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -935,7 +864,7 @@ func (x *ImportCustomersRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ImportCustomersRequest.ProtoReflect.Descriptor instead.
 func (*ImportCustomersRequest) Descriptor() ([]byte, []int) {
-	return file_quorate_v1_customers_proto_rawDescGZIP(), []int{10}
+	return file_quorate_v1_customers_proto_rawDescGZIP(), []int{9}
 }
 
 func (x *ImportCustomersRequest) GetDomain() string {
@@ -990,7 +919,7 @@ type CustomerRow struct {
 
 func (x *CustomerRow) Reset() {
 	*x = CustomerRow{}
-	mi := &file_quorate_v1_customers_proto_msgTypes[11]
+	mi := &file_quorate_v1_customers_proto_msgTypes[10]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1002,7 +931,7 @@ func (x *CustomerRow) String() string {
 func (*CustomerRow) ProtoMessage() {}
 
 func (x *CustomerRow) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_v1_customers_proto_msgTypes[11]
+	mi := &file_quorate_v1_customers_proto_msgTypes[10]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1015,7 +944,7 @@ func (x *CustomerRow) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CustomerRow.ProtoReflect.Descriptor instead.
 func (*CustomerRow) Descriptor() ([]byte, []int) {
-	return file_quorate_v1_customers_proto_rawDescGZIP(), []int{11}
+	return file_quorate_v1_customers_proto_rawDescGZIP(), []int{10}
 }
 
 func (x *CustomerRow) GetKeys() map[string]string {
@@ -1117,7 +1046,7 @@ type ImportCustomersResponse struct {
 
 func (x *ImportCustomersResponse) Reset() {
 	*x = ImportCustomersResponse{}
-	mi := &file_quorate_v1_customers_proto_msgTypes[12]
+	mi := &file_quorate_v1_customers_proto_msgTypes[11]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1129,7 +1058,7 @@ func (x *ImportCustomersResponse) String() string {
 func (*ImportCustomersResponse) ProtoMessage() {}
 
 func (x *ImportCustomersResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_v1_customers_proto_msgTypes[12]
+	mi := &file_quorate_v1_customers_proto_msgTypes[11]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1142,7 +1071,7 @@ func (x *ImportCustomersResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ImportCustomersResponse.ProtoReflect.Descriptor instead.
 func (*ImportCustomersResponse) Descriptor() ([]byte, []int) {
-	return file_quorate_v1_customers_proto_rawDescGZIP(), []int{12}
+	return file_quorate_v1_customers_proto_rawDescGZIP(), []int{11}
 }
 
 func (x *ImportCustomersResponse) GetCreated() uint32 {
@@ -1248,7 +1177,7 @@ type RowProblem struct {
 
 func (x *RowProblem) Reset() {
 	*x = RowProblem{}
-	mi := &file_quorate_v1_customers_proto_msgTypes[13]
+	mi := &file_quorate_v1_customers_proto_msgTypes[12]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1260,7 +1189,7 @@ func (x *RowProblem) String() string {
 func (*RowProblem) ProtoMessage() {}
 
 func (x *RowProblem) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_v1_customers_proto_msgTypes[13]
+	mi := &file_quorate_v1_customers_proto_msgTypes[12]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1273,7 +1202,7 @@ func (x *RowProblem) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RowProblem.ProtoReflect.Descriptor instead.
 func (*RowProblem) Descriptor() ([]byte, []int) {
-	return file_quorate_v1_customers_proto_rawDescGZIP(), []int{13}
+	return file_quorate_v1_customers_proto_rawDescGZIP(), []int{12}
 }
 
 func (x *RowProblem) GetRow() uint32 {
@@ -1333,7 +1262,7 @@ type Customer struct {
 
 func (x *Customer) Reset() {
 	*x = Customer{}
-	mi := &file_quorate_v1_customers_proto_msgTypes[14]
+	mi := &file_quorate_v1_customers_proto_msgTypes[13]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1345,7 +1274,7 @@ func (x *Customer) String() string {
 func (*Customer) ProtoMessage() {}
 
 func (x *Customer) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_v1_customers_proto_msgTypes[14]
+	mi := &file_quorate_v1_customers_proto_msgTypes[13]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1358,7 +1287,7 @@ func (x *Customer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Customer.ProtoReflect.Descriptor instead.
 func (*Customer) Descriptor() ([]byte, []int) {
-	return file_quorate_v1_customers_proto_rawDescGZIP(), []int{14}
+	return file_quorate_v1_customers_proto_rawDescGZIP(), []int{13}
 }
 
 func (x *Customer) GetId() string {
@@ -1496,7 +1425,7 @@ type CustomerPeriod struct {
 	AwayAtStart []string `protobuf:"bytes,6,rep,name=away_at_start,json=awayAtStart,proto3" json:"away_at_start,omitempty"`
 	// The regions that were partitioned when it ended. Some of their use in it is charged in a later period.
 	AwayAtEnd []string `protobuf:"bytes,7,rep,name=away_at_end,json=awayAtEnd,proto3" json:"away_at_end,omitempty"`
-	// True if the cluster was restored from a backup that lacks a part of the period. That part's use is not in charged.
+	// True if the cluster was restored from a backup that lacks a part of the period. What was reported in that part is not in charged.
 	Shortened bool `protobuf:"varint,8,opt,name=shortened,proto3" json:"shortened,omitempty"`
 	// The refunds that came in this period for reservations of closed ones. They are not part of charged.
 	Corrections []*Correction `protobuf:"bytes,9,rep,name=corrections,proto3" json:"corrections,omitempty"`
@@ -1505,14 +1434,16 @@ type CustomerPeriod struct {
 	// The part of from_balance that a prepaid balance lacked at the end of the period, or lacks now. The next top-up repays it.
 	Overdrawn float64 `protobuf:"fixed64,11,opt,name=overdrawn,proto3" json:"overdrawn,omitempty"`
 	// The usage that an import has brought into this period. It counts against the limit, and is not in charged.
-	Imported      float64 `protobuf:"fixed64,12,opt,name=imported,proto3" json:"imported,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	Imported float64 `protobuf:"fixed64,12,opt,name=imported,proto3" json:"imported,omitempty"`
+	// The balance when the period closed. It is not set while it runs, or if it closed before cluster version 15.
+	ClosingBalance *float64 `protobuf:"fixed64,13,opt,name=closing_balance,json=closingBalance,proto3,oneof" json:"closing_balance,omitempty"`
+	unknownFields  protoimpl.UnknownFields
+	sizeCache      protoimpl.SizeCache
 }
 
 func (x *CustomerPeriod) Reset() {
 	*x = CustomerPeriod{}
-	mi := &file_quorate_v1_customers_proto_msgTypes[15]
+	mi := &file_quorate_v1_customers_proto_msgTypes[14]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1524,7 +1455,7 @@ func (x *CustomerPeriod) String() string {
 func (*CustomerPeriod) ProtoMessage() {}
 
 func (x *CustomerPeriod) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_v1_customers_proto_msgTypes[15]
+	mi := &file_quorate_v1_customers_proto_msgTypes[14]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1537,7 +1468,7 @@ func (x *CustomerPeriod) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CustomerPeriod.ProtoReflect.Descriptor instead.
 func (*CustomerPeriod) Descriptor() ([]byte, []int) {
-	return file_quorate_v1_customers_proto_rawDescGZIP(), []int{15}
+	return file_quorate_v1_customers_proto_rawDescGZIP(), []int{14}
 }
 
 func (x *CustomerPeriod) GetStart() *timestamppb.Timestamp {
@@ -1624,6 +1555,13 @@ func (x *CustomerPeriod) GetImported() float64 {
 	return 0
 }
 
+func (x *CustomerPeriod) GetClosingBalance() float64 {
+	if x != nil && x.ClosingBalance != nil {
+		return *x.ClosingBalance
+	}
+	return 0
+}
+
 // What was given back of a period's charges after it had closed.
 type Correction struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -1640,7 +1578,7 @@ type Correction struct {
 
 func (x *Correction) Reset() {
 	*x = Correction{}
-	mi := &file_quorate_v1_customers_proto_msgTypes[16]
+	mi := &file_quorate_v1_customers_proto_msgTypes[15]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1652,7 +1590,7 @@ func (x *Correction) String() string {
 func (*Correction) ProtoMessage() {}
 
 func (x *Correction) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_v1_customers_proto_msgTypes[16]
+	mi := &file_quorate_v1_customers_proto_msgTypes[15]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1665,7 +1603,7 @@ func (x *Correction) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Correction.ProtoReflect.Descriptor instead.
 func (*Correction) Descriptor() ([]byte, []int) {
-	return file_quorate_v1_customers_proto_rawDescGZIP(), []int{16}
+	return file_quorate_v1_customers_proto_rawDescGZIP(), []int{15}
 }
 
 func (x *Correction) GetPeriodStart() *timestamppb.Timestamp {
@@ -1709,7 +1647,7 @@ type CustomerRegion struct {
 
 func (x *CustomerRegion) Reset() {
 	*x = CustomerRegion{}
-	mi := &file_quorate_v1_customers_proto_msgTypes[17]
+	mi := &file_quorate_v1_customers_proto_msgTypes[16]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1721,7 +1659,7 @@ func (x *CustomerRegion) String() string {
 func (*CustomerRegion) ProtoMessage() {}
 
 func (x *CustomerRegion) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_v1_customers_proto_msgTypes[17]
+	mi := &file_quorate_v1_customers_proto_msgTypes[16]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1734,7 +1672,7 @@ func (x *CustomerRegion) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CustomerRegion.ProtoReflect.Descriptor instead.
 func (*CustomerRegion) Descriptor() ([]byte, []int) {
-	return file_quorate_v1_customers_proto_rawDescGZIP(), []int{17}
+	return file_quorate_v1_customers_proto_rawDescGZIP(), []int{16}
 }
 
 func (x *CustomerRegion) GetRegion() string {
@@ -1779,7 +1717,7 @@ type CustomerEdit struct {
 
 func (x *CustomerEdit) Reset() {
 	*x = CustomerEdit{}
-	mi := &file_quorate_v1_customers_proto_msgTypes[18]
+	mi := &file_quorate_v1_customers_proto_msgTypes[17]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1791,7 +1729,7 @@ func (x *CustomerEdit) String() string {
 func (*CustomerEdit) ProtoMessage() {}
 
 func (x *CustomerEdit) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_v1_customers_proto_msgTypes[18]
+	mi := &file_quorate_v1_customers_proto_msgTypes[17]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1804,7 +1742,7 @@ func (x *CustomerEdit) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CustomerEdit.ProtoReflect.Descriptor instead.
 func (*CustomerEdit) Descriptor() ([]byte, []int) {
-	return file_quorate_v1_customers_proto_rawDescGZIP(), []int{18}
+	return file_quorate_v1_customers_proto_rawDescGZIP(), []int{17}
 }
 
 func (x *CustomerEdit) GetTime() *timestamppb.Timestamp {
@@ -1886,7 +1824,7 @@ type ExportUsageRequest struct {
 
 func (x *ExportUsageRequest) Reset() {
 	*x = ExportUsageRequest{}
-	mi := &file_quorate_v1_customers_proto_msgTypes[19]
+	mi := &file_quorate_v1_customers_proto_msgTypes[18]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1898,7 +1836,7 @@ func (x *ExportUsageRequest) String() string {
 func (*ExportUsageRequest) ProtoMessage() {}
 
 func (x *ExportUsageRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_v1_customers_proto_msgTypes[19]
+	mi := &file_quorate_v1_customers_proto_msgTypes[18]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1911,7 +1849,7 @@ func (x *ExportUsageRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ExportUsageRequest.ProtoReflect.Descriptor instead.
 func (*ExportUsageRequest) Descriptor() ([]byte, []int) {
-	return file_quorate_v1_customers_proto_rawDescGZIP(), []int{19}
+	return file_quorate_v1_customers_proto_rawDescGZIP(), []int{18}
 }
 
 func (x *ExportUsageRequest) GetDomain() string {
@@ -1976,7 +1914,7 @@ type ExportUsageResponse struct {
 
 func (x *ExportUsageResponse) Reset() {
 	*x = ExportUsageResponse{}
-	mi := &file_quorate_v1_customers_proto_msgTypes[20]
+	mi := &file_quorate_v1_customers_proto_msgTypes[19]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1988,7 +1926,7 @@ func (x *ExportUsageResponse) String() string {
 func (*ExportUsageResponse) ProtoMessage() {}
 
 func (x *ExportUsageResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_v1_customers_proto_msgTypes[20]
+	mi := &file_quorate_v1_customers_proto_msgTypes[19]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2001,7 +1939,7 @@ func (x *ExportUsageResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ExportUsageResponse.ProtoReflect.Descriptor instead.
 func (*ExportUsageResponse) Descriptor() ([]byte, []int) {
-	return file_quorate_v1_customers_proto_rawDescGZIP(), []int{20}
+	return file_quorate_v1_customers_proto_rawDescGZIP(), []int{19}
 }
 
 func (x *ExportUsageResponse) GetRows() []*UsageRow {
@@ -2072,7 +2010,7 @@ type UsageRow struct {
 
 func (x *UsageRow) Reset() {
 	*x = UsageRow{}
-	mi := &file_quorate_v1_customers_proto_msgTypes[21]
+	mi := &file_quorate_v1_customers_proto_msgTypes[20]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2084,7 +2022,7 @@ func (x *UsageRow) String() string {
 func (*UsageRow) ProtoMessage() {}
 
 func (x *UsageRow) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_v1_customers_proto_msgTypes[21]
+	mi := &file_quorate_v1_customers_proto_msgTypes[20]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2097,7 +2035,7 @@ func (x *UsageRow) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use UsageRow.ProtoReflect.Descriptor instead.
 func (*UsageRow) Descriptor() ([]byte, []int) {
-	return file_quorate_v1_customers_proto_rawDescGZIP(), []int{21}
+	return file_quorate_v1_customers_proto_rawDescGZIP(), []int{20}
 }
 
 func (x *UsageRow) GetId() string {
@@ -2178,7 +2116,7 @@ type ListEventsRequest struct {
 
 func (x *ListEventsRequest) Reset() {
 	*x = ListEventsRequest{}
-	mi := &file_quorate_v1_customers_proto_msgTypes[22]
+	mi := &file_quorate_v1_customers_proto_msgTypes[21]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2190,7 +2128,7 @@ func (x *ListEventsRequest) String() string {
 func (*ListEventsRequest) ProtoMessage() {}
 
 func (x *ListEventsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_v1_customers_proto_msgTypes[22]
+	mi := &file_quorate_v1_customers_proto_msgTypes[21]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2203,7 +2141,7 @@ func (x *ListEventsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListEventsRequest.ProtoReflect.Descriptor instead.
 func (*ListEventsRequest) Descriptor() ([]byte, []int) {
-	return file_quorate_v1_customers_proto_rawDescGZIP(), []int{22}
+	return file_quorate_v1_customers_proto_rawDescGZIP(), []int{21}
 }
 
 func (x *ListEventsRequest) GetAfter() string {
@@ -2242,7 +2180,7 @@ type ListEventsResponse struct {
 
 func (x *ListEventsResponse) Reset() {
 	*x = ListEventsResponse{}
-	mi := &file_quorate_v1_customers_proto_msgTypes[23]
+	mi := &file_quorate_v1_customers_proto_msgTypes[22]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2254,7 +2192,7 @@ func (x *ListEventsResponse) String() string {
 func (*ListEventsResponse) ProtoMessage() {}
 
 func (x *ListEventsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_v1_customers_proto_msgTypes[23]
+	mi := &file_quorate_v1_customers_proto_msgTypes[22]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2267,7 +2205,7 @@ func (x *ListEventsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListEventsResponse.ProtoReflect.Descriptor instead.
 func (*ListEventsResponse) Descriptor() ([]byte, []int) {
-	return file_quorate_v1_customers_proto_rawDescGZIP(), []int{23}
+	return file_quorate_v1_customers_proto_rawDescGZIP(), []int{22}
 }
 
 func (x *ListEventsResponse) GetEvents() []*CustomerEvent {
@@ -2340,7 +2278,7 @@ type CustomerEvent struct {
 
 func (x *CustomerEvent) Reset() {
 	*x = CustomerEvent{}
-	mi := &file_quorate_v1_customers_proto_msgTypes[24]
+	mi := &file_quorate_v1_customers_proto_msgTypes[23]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2352,7 +2290,7 @@ func (x *CustomerEvent) String() string {
 func (*CustomerEvent) ProtoMessage() {}
 
 func (x *CustomerEvent) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_v1_customers_proto_msgTypes[24]
+	mi := &file_quorate_v1_customers_proto_msgTypes[23]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2365,7 +2303,7 @@ func (x *CustomerEvent) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CustomerEvent.ProtoReflect.Descriptor instead.
 func (*CustomerEvent) Descriptor() ([]byte, []int) {
-	return file_quorate_v1_customers_proto_rawDescGZIP(), []int{24}
+	return file_quorate_v1_customers_proto_rawDescGZIP(), []int{23}
 }
 
 func (x *CustomerEvent) GetType() string {
@@ -2584,17 +2522,12 @@ const file_quorate_v1_customers_proto_rawDesc = "" +
 	"\tKeysEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
 	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01B\r\n" +
-	"\v_if_version\"\xa4\x02\n" +
+	"\v_if_version\"\xc6\x01\n" +
 	"\x0eCustomerChange\x120\n" +
 	"\bcustomer\x18\x01 \x01(\v2\x14.quorate.v1.CustomerR\bcustomer\x12\x18\n" +
 	"\achanged\x18\x02 \x01(\bR\achanged\x12\x1a\n" +
 	"\bwarnings\x18\x03 \x03(\tR\bwarnings\x12\x18\n" +
-	"\amissing\x18\x04 \x01(\x01R\amissing\x12C\n" +
-	"\x0fevicted_periods\x18\x05 \x03(\v2\x1a.quorate.v1.CustomerPeriodR\x0eevictedPeriods\x12K\n" +
-	"\x15evicted_meter_periods\x18\x06 \x03(\v2\x17.quorate.v1.MeterPeriodR\x13evictedMeterPeriods\"Y\n" +
-	"\vMeterPeriod\x12\x16\n" +
-	"\x06budget\x18\x01 \x01(\tR\x06budget\x122\n" +
-	"\x06period\x18\x02 \x01(\v2\x1a.quorate.v1.CustomerPeriodR\x06period\"\x8e\x01\n" +
+	"\amissing\x18\x04 \x01(\x01R\amissingJ\x04\b\x05\x10\x06J\x04\b\x06\x10\aR\x0fevicted_periodsR\x15evicted_meter_periods\"\x8e\x01\n" +
 	"\x16ImportCustomersRequest\x12\x16\n" +
 	"\x06domain\x18\x01 \x01(\tR\x06domain\x12+\n" +
 	"\x04rows\x18\x02 \x03(\v2\x17.quorate.v1.CustomerRowR\x04rows\x12\x17\n" +
@@ -2666,7 +2599,7 @@ const file_quorate_v1_customers_proto_rawDesc = "" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
 	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01B\f\n" +
 	"\n" +
-	"_own_limit\"\xb5\x03\n" +
+	"_own_limit\"\xf7\x03\n" +
 	"\x0eCustomerPeriod\x120\n" +
 	"\x05start\x18\x01 \x01(\v2\x1a.google.protobuf.TimestampR\x05start\x12,\n" +
 	"\x03end\x18\x02 \x01(\v2\x1a.google.protobuf.TimestampR\x03end\x12\x14\n" +
@@ -2680,7 +2613,9 @@ const file_quorate_v1_customers_proto_rawDesc = "" +
 	"\bunplaced\x18\n" +
 	" \x01(\x01R\bunplaced\x12\x1c\n" +
 	"\toverdrawn\x18\v \x01(\x01R\toverdrawn\x12\x1a\n" +
-	"\bimported\x18\f \x01(\x01R\bimported\"\xc1\x01\n" +
+	"\bimported\x18\f \x01(\x01R\bimported\x12,\n" +
+	"\x0fclosing_balance\x18\r \x01(\x01H\x00R\x0eclosingBalance\x88\x01\x01B\x12\n" +
+	"\x10_closing_balance\"\xc1\x01\n" +
 	"\n" +
 	"Correction\x12=\n" +
 	"\fperiod_start\x18\x01 \x01(\v2\x1a.google.protobuf.TimestampR\vperiodStart\x129\n" +
@@ -2799,7 +2734,7 @@ func file_quorate_v1_customers_proto_rawDescGZIP() []byte {
 	return file_quorate_v1_customers_proto_rawDescData
 }
 
-var file_quorate_v1_customers_proto_msgTypes = make([]protoimpl.MessageInfo, 36)
+var file_quorate_v1_customers_proto_msgTypes = make([]protoimpl.MessageInfo, 35)
 var file_quorate_v1_customers_proto_goTypes = []any{
 	(*RenewCustomerRequest)(nil),    // 0: quorate.v1.RenewCustomerRequest
 	(*SetCustomerRequest)(nil),      // 1: quorate.v1.SetCustomerRequest
@@ -2810,99 +2745,95 @@ var file_quorate_v1_customers_proto_goTypes = []any{
 	(*RemoveCustomerRequest)(nil),   // 6: quorate.v1.RemoveCustomerRequest
 	(*TopUpCustomerRequest)(nil),    // 7: quorate.v1.TopUpCustomerRequest
 	(*CustomerChange)(nil),          // 8: quorate.v1.CustomerChange
-	(*MeterPeriod)(nil),             // 9: quorate.v1.MeterPeriod
-	(*ImportCustomersRequest)(nil),  // 10: quorate.v1.ImportCustomersRequest
-	(*CustomerRow)(nil),             // 11: quorate.v1.CustomerRow
-	(*ImportCustomersResponse)(nil), // 12: quorate.v1.ImportCustomersResponse
-	(*RowProblem)(nil),              // 13: quorate.v1.RowProblem
-	(*Customer)(nil),                // 14: quorate.v1.Customer
-	(*CustomerPeriod)(nil),          // 15: quorate.v1.CustomerPeriod
-	(*Correction)(nil),              // 16: quorate.v1.Correction
-	(*CustomerRegion)(nil),          // 17: quorate.v1.CustomerRegion
-	(*CustomerEdit)(nil),            // 18: quorate.v1.CustomerEdit
-	(*ExportUsageRequest)(nil),      // 19: quorate.v1.ExportUsageRequest
-	(*ExportUsageResponse)(nil),     // 20: quorate.v1.ExportUsageResponse
-	(*UsageRow)(nil),                // 21: quorate.v1.UsageRow
-	(*ListEventsRequest)(nil),       // 22: quorate.v1.ListEventsRequest
-	(*ListEventsResponse)(nil),      // 23: quorate.v1.ListEventsResponse
-	(*CustomerEvent)(nil),           // 24: quorate.v1.CustomerEvent
-	nil,                             // 25: quorate.v1.RenewCustomerRequest.KeysEntry
-	nil,                             // 26: quorate.v1.SetCustomerRequest.KeysEntry
-	nil,                             // 27: quorate.v1.GetCustomerRequest.KeysEntry
-	nil,                             // 28: quorate.v1.RemoveCustomerRequest.KeysEntry
-	nil,                             // 29: quorate.v1.TopUpCustomerRequest.KeysEntry
-	nil,                             // 30: quorate.v1.CustomerRow.KeysEntry
-	nil,                             // 31: quorate.v1.Customer.KeysEntry
-	nil,                             // 32: quorate.v1.Customer.RateKeysEntry
-	nil,                             // 33: quorate.v1.ExportUsageRequest.KeysEntry
-	nil,                             // 34: quorate.v1.UsageRow.KeysEntry
-	nil,                             // 35: quorate.v1.CustomerEvent.KeysEntry
-	(*timestamppb.Timestamp)(nil),   // 36: google.protobuf.Timestamp
+	(*ImportCustomersRequest)(nil),  // 9: quorate.v1.ImportCustomersRequest
+	(*CustomerRow)(nil),             // 10: quorate.v1.CustomerRow
+	(*ImportCustomersResponse)(nil), // 11: quorate.v1.ImportCustomersResponse
+	(*RowProblem)(nil),              // 12: quorate.v1.RowProblem
+	(*Customer)(nil),                // 13: quorate.v1.Customer
+	(*CustomerPeriod)(nil),          // 14: quorate.v1.CustomerPeriod
+	(*Correction)(nil),              // 15: quorate.v1.Correction
+	(*CustomerRegion)(nil),          // 16: quorate.v1.CustomerRegion
+	(*CustomerEdit)(nil),            // 17: quorate.v1.CustomerEdit
+	(*ExportUsageRequest)(nil),      // 18: quorate.v1.ExportUsageRequest
+	(*ExportUsageResponse)(nil),     // 19: quorate.v1.ExportUsageResponse
+	(*UsageRow)(nil),                // 20: quorate.v1.UsageRow
+	(*ListEventsRequest)(nil),       // 21: quorate.v1.ListEventsRequest
+	(*ListEventsResponse)(nil),      // 22: quorate.v1.ListEventsResponse
+	(*CustomerEvent)(nil),           // 23: quorate.v1.CustomerEvent
+	nil,                             // 24: quorate.v1.RenewCustomerRequest.KeysEntry
+	nil,                             // 25: quorate.v1.SetCustomerRequest.KeysEntry
+	nil,                             // 26: quorate.v1.GetCustomerRequest.KeysEntry
+	nil,                             // 27: quorate.v1.RemoveCustomerRequest.KeysEntry
+	nil,                             // 28: quorate.v1.TopUpCustomerRequest.KeysEntry
+	nil,                             // 29: quorate.v1.CustomerRow.KeysEntry
+	nil,                             // 30: quorate.v1.Customer.KeysEntry
+	nil,                             // 31: quorate.v1.Customer.RateKeysEntry
+	nil,                             // 32: quorate.v1.ExportUsageRequest.KeysEntry
+	nil,                             // 33: quorate.v1.UsageRow.KeysEntry
+	nil,                             // 34: quorate.v1.CustomerEvent.KeysEntry
+	(*timestamppb.Timestamp)(nil),   // 35: google.protobuf.Timestamp
 }
 var file_quorate_v1_customers_proto_depIdxs = []int32{
-	25, // 0: quorate.v1.RenewCustomerRequest.keys:type_name -> quorate.v1.RenewCustomerRequest.KeysEntry
-	26, // 1: quorate.v1.SetCustomerRequest.keys:type_name -> quorate.v1.SetCustomerRequest.KeysEntry
-	27, // 2: quorate.v1.GetCustomerRequest.keys:type_name -> quorate.v1.GetCustomerRequest.KeysEntry
-	14, // 3: quorate.v1.GetCustomerResponse.customer:type_name -> quorate.v1.Customer
-	36, // 4: quorate.v1.GetCustomerResponse.as_of:type_name -> google.protobuf.Timestamp
-	17, // 5: quorate.v1.GetCustomerResponse.regions:type_name -> quorate.v1.CustomerRegion
-	15, // 6: quorate.v1.GetCustomerResponse.closed_periods:type_name -> quorate.v1.CustomerPeriod
-	18, // 7: quorate.v1.GetCustomerResponse.edits:type_name -> quorate.v1.CustomerEdit
-	18, // 8: quorate.v1.GetCustomerResponse.rate_edit:type_name -> quorate.v1.CustomerEdit
-	14, // 9: quorate.v1.ListCustomersResponse.customers:type_name -> quorate.v1.Customer
-	28, // 10: quorate.v1.RemoveCustomerRequest.keys:type_name -> quorate.v1.RemoveCustomerRequest.KeysEntry
-	29, // 11: quorate.v1.TopUpCustomerRequest.keys:type_name -> quorate.v1.TopUpCustomerRequest.KeysEntry
-	14, // 12: quorate.v1.CustomerChange.customer:type_name -> quorate.v1.Customer
-	15, // 13: quorate.v1.CustomerChange.evicted_periods:type_name -> quorate.v1.CustomerPeriod
-	9,  // 14: quorate.v1.CustomerChange.evicted_meter_periods:type_name -> quorate.v1.MeterPeriod
-	15, // 15: quorate.v1.MeterPeriod.period:type_name -> quorate.v1.CustomerPeriod
-	11, // 16: quorate.v1.ImportCustomersRequest.rows:type_name -> quorate.v1.CustomerRow
-	30, // 17: quorate.v1.CustomerRow.keys:type_name -> quorate.v1.CustomerRow.KeysEntry
-	13, // 18: quorate.v1.ImportCustomersResponse.problems:type_name -> quorate.v1.RowProblem
-	13, // 19: quorate.v1.ImportCustomersResponse.warnings:type_name -> quorate.v1.RowProblem
-	31, // 20: quorate.v1.Customer.keys:type_name -> quorate.v1.Customer.KeysEntry
-	15, // 21: quorate.v1.Customer.period:type_name -> quorate.v1.CustomerPeriod
-	32, // 22: quorate.v1.Customer.rate_keys:type_name -> quorate.v1.Customer.RateKeysEntry
-	36, // 23: quorate.v1.CustomerPeriod.start:type_name -> google.protobuf.Timestamp
-	36, // 24: quorate.v1.CustomerPeriod.end:type_name -> google.protobuf.Timestamp
-	16, // 25: quorate.v1.CustomerPeriod.corrections:type_name -> quorate.v1.Correction
-	36, // 26: quorate.v1.Correction.period_start:type_name -> google.protobuf.Timestamp
-	36, // 27: quorate.v1.Correction.period_end:type_name -> google.protobuf.Timestamp
-	36, // 28: quorate.v1.CustomerRegion.away_since:type_name -> google.protobuf.Timestamp
-	36, // 29: quorate.v1.CustomerEdit.time:type_name -> google.protobuf.Timestamp
-	33, // 30: quorate.v1.ExportUsageRequest.keys:type_name -> quorate.v1.ExportUsageRequest.KeysEntry
-	21, // 31: quorate.v1.ExportUsageResponse.rows:type_name -> quorate.v1.UsageRow
-	36, // 32: quorate.v1.ExportUsageResponse.as_of:type_name -> google.protobuf.Timestamp
-	34, // 33: quorate.v1.UsageRow.keys:type_name -> quorate.v1.UsageRow.KeysEntry
-	15, // 34: quorate.v1.UsageRow.period:type_name -> quorate.v1.CustomerPeriod
-	24, // 35: quorate.v1.ListEventsResponse.events:type_name -> quorate.v1.CustomerEvent
-	36, // 36: quorate.v1.CustomerEvent.time:type_name -> google.protobuf.Timestamp
-	35, // 37: quorate.v1.CustomerEvent.keys:type_name -> quorate.v1.CustomerEvent.KeysEntry
-	36, // 38: quorate.v1.CustomerEvent.period_start:type_name -> google.protobuf.Timestamp
-	36, // 39: quorate.v1.CustomerEvent.period_end:type_name -> google.protobuf.Timestamp
-	1,  // 40: quorate.v1.Customers.SetCustomer:input_type -> quorate.v1.SetCustomerRequest
-	2,  // 41: quorate.v1.Customers.GetCustomer:input_type -> quorate.v1.GetCustomerRequest
-	4,  // 42: quorate.v1.Customers.ListCustomers:input_type -> quorate.v1.ListCustomersRequest
-	6,  // 43: quorate.v1.Customers.RemoveCustomer:input_type -> quorate.v1.RemoveCustomerRequest
-	7,  // 44: quorate.v1.Customers.TopUpCustomer:input_type -> quorate.v1.TopUpCustomerRequest
-	10, // 45: quorate.v1.Customers.ImportCustomers:input_type -> quorate.v1.ImportCustomersRequest
-	19, // 46: quorate.v1.Customers.ExportUsage:input_type -> quorate.v1.ExportUsageRequest
-	22, // 47: quorate.v1.Customers.ListEvents:input_type -> quorate.v1.ListEventsRequest
-	0,  // 48: quorate.v1.Periods.RenewCustomer:input_type -> quorate.v1.RenewCustomerRequest
-	8,  // 49: quorate.v1.Customers.SetCustomer:output_type -> quorate.v1.CustomerChange
-	3,  // 50: quorate.v1.Customers.GetCustomer:output_type -> quorate.v1.GetCustomerResponse
-	5,  // 51: quorate.v1.Customers.ListCustomers:output_type -> quorate.v1.ListCustomersResponse
-	8,  // 52: quorate.v1.Customers.RemoveCustomer:output_type -> quorate.v1.CustomerChange
-	8,  // 53: quorate.v1.Customers.TopUpCustomer:output_type -> quorate.v1.CustomerChange
-	12, // 54: quorate.v1.Customers.ImportCustomers:output_type -> quorate.v1.ImportCustomersResponse
-	20, // 55: quorate.v1.Customers.ExportUsage:output_type -> quorate.v1.ExportUsageResponse
-	23, // 56: quorate.v1.Customers.ListEvents:output_type -> quorate.v1.ListEventsResponse
-	8,  // 57: quorate.v1.Periods.RenewCustomer:output_type -> quorate.v1.CustomerChange
-	49, // [49:58] is the sub-list for method output_type
-	40, // [40:49] is the sub-list for method input_type
-	40, // [40:40] is the sub-list for extension type_name
-	40, // [40:40] is the sub-list for extension extendee
-	0,  // [0:40] is the sub-list for field type_name
+	24, // 0: quorate.v1.RenewCustomerRequest.keys:type_name -> quorate.v1.RenewCustomerRequest.KeysEntry
+	25, // 1: quorate.v1.SetCustomerRequest.keys:type_name -> quorate.v1.SetCustomerRequest.KeysEntry
+	26, // 2: quorate.v1.GetCustomerRequest.keys:type_name -> quorate.v1.GetCustomerRequest.KeysEntry
+	13, // 3: quorate.v1.GetCustomerResponse.customer:type_name -> quorate.v1.Customer
+	35, // 4: quorate.v1.GetCustomerResponse.as_of:type_name -> google.protobuf.Timestamp
+	16, // 5: quorate.v1.GetCustomerResponse.regions:type_name -> quorate.v1.CustomerRegion
+	14, // 6: quorate.v1.GetCustomerResponse.closed_periods:type_name -> quorate.v1.CustomerPeriod
+	17, // 7: quorate.v1.GetCustomerResponse.edits:type_name -> quorate.v1.CustomerEdit
+	17, // 8: quorate.v1.GetCustomerResponse.rate_edit:type_name -> quorate.v1.CustomerEdit
+	13, // 9: quorate.v1.ListCustomersResponse.customers:type_name -> quorate.v1.Customer
+	27, // 10: quorate.v1.RemoveCustomerRequest.keys:type_name -> quorate.v1.RemoveCustomerRequest.KeysEntry
+	28, // 11: quorate.v1.TopUpCustomerRequest.keys:type_name -> quorate.v1.TopUpCustomerRequest.KeysEntry
+	13, // 12: quorate.v1.CustomerChange.customer:type_name -> quorate.v1.Customer
+	10, // 13: quorate.v1.ImportCustomersRequest.rows:type_name -> quorate.v1.CustomerRow
+	29, // 14: quorate.v1.CustomerRow.keys:type_name -> quorate.v1.CustomerRow.KeysEntry
+	12, // 15: quorate.v1.ImportCustomersResponse.problems:type_name -> quorate.v1.RowProblem
+	12, // 16: quorate.v1.ImportCustomersResponse.warnings:type_name -> quorate.v1.RowProblem
+	30, // 17: quorate.v1.Customer.keys:type_name -> quorate.v1.Customer.KeysEntry
+	14, // 18: quorate.v1.Customer.period:type_name -> quorate.v1.CustomerPeriod
+	31, // 19: quorate.v1.Customer.rate_keys:type_name -> quorate.v1.Customer.RateKeysEntry
+	35, // 20: quorate.v1.CustomerPeriod.start:type_name -> google.protobuf.Timestamp
+	35, // 21: quorate.v1.CustomerPeriod.end:type_name -> google.protobuf.Timestamp
+	15, // 22: quorate.v1.CustomerPeriod.corrections:type_name -> quorate.v1.Correction
+	35, // 23: quorate.v1.Correction.period_start:type_name -> google.protobuf.Timestamp
+	35, // 24: quorate.v1.Correction.period_end:type_name -> google.protobuf.Timestamp
+	35, // 25: quorate.v1.CustomerRegion.away_since:type_name -> google.protobuf.Timestamp
+	35, // 26: quorate.v1.CustomerEdit.time:type_name -> google.protobuf.Timestamp
+	32, // 27: quorate.v1.ExportUsageRequest.keys:type_name -> quorate.v1.ExportUsageRequest.KeysEntry
+	20, // 28: quorate.v1.ExportUsageResponse.rows:type_name -> quorate.v1.UsageRow
+	35, // 29: quorate.v1.ExportUsageResponse.as_of:type_name -> google.protobuf.Timestamp
+	33, // 30: quorate.v1.UsageRow.keys:type_name -> quorate.v1.UsageRow.KeysEntry
+	14, // 31: quorate.v1.UsageRow.period:type_name -> quorate.v1.CustomerPeriod
+	23, // 32: quorate.v1.ListEventsResponse.events:type_name -> quorate.v1.CustomerEvent
+	35, // 33: quorate.v1.CustomerEvent.time:type_name -> google.protobuf.Timestamp
+	34, // 34: quorate.v1.CustomerEvent.keys:type_name -> quorate.v1.CustomerEvent.KeysEntry
+	35, // 35: quorate.v1.CustomerEvent.period_start:type_name -> google.protobuf.Timestamp
+	35, // 36: quorate.v1.CustomerEvent.period_end:type_name -> google.protobuf.Timestamp
+	1,  // 37: quorate.v1.Customers.SetCustomer:input_type -> quorate.v1.SetCustomerRequest
+	2,  // 38: quorate.v1.Customers.GetCustomer:input_type -> quorate.v1.GetCustomerRequest
+	4,  // 39: quorate.v1.Customers.ListCustomers:input_type -> quorate.v1.ListCustomersRequest
+	6,  // 40: quorate.v1.Customers.RemoveCustomer:input_type -> quorate.v1.RemoveCustomerRequest
+	7,  // 41: quorate.v1.Customers.TopUpCustomer:input_type -> quorate.v1.TopUpCustomerRequest
+	9,  // 42: quorate.v1.Customers.ImportCustomers:input_type -> quorate.v1.ImportCustomersRequest
+	18, // 43: quorate.v1.Customers.ExportUsage:input_type -> quorate.v1.ExportUsageRequest
+	21, // 44: quorate.v1.Customers.ListEvents:input_type -> quorate.v1.ListEventsRequest
+	0,  // 45: quorate.v1.Periods.RenewCustomer:input_type -> quorate.v1.RenewCustomerRequest
+	8,  // 46: quorate.v1.Customers.SetCustomer:output_type -> quorate.v1.CustomerChange
+	3,  // 47: quorate.v1.Customers.GetCustomer:output_type -> quorate.v1.GetCustomerResponse
+	5,  // 48: quorate.v1.Customers.ListCustomers:output_type -> quorate.v1.ListCustomersResponse
+	8,  // 49: quorate.v1.Customers.RemoveCustomer:output_type -> quorate.v1.CustomerChange
+	8,  // 50: quorate.v1.Customers.TopUpCustomer:output_type -> quorate.v1.CustomerChange
+	11, // 51: quorate.v1.Customers.ImportCustomers:output_type -> quorate.v1.ImportCustomersResponse
+	19, // 52: quorate.v1.Customers.ExportUsage:output_type -> quorate.v1.ExportUsageResponse
+	22, // 53: quorate.v1.Customers.ListEvents:output_type -> quorate.v1.ListEventsResponse
+	8,  // 54: quorate.v1.Periods.RenewCustomer:output_type -> quorate.v1.CustomerChange
+	46, // [46:55] is the sub-list for method output_type
+	37, // [37:46] is the sub-list for method input_type
+	37, // [37:37] is the sub-list for extension type_name
+	37, // [37:37] is the sub-list for extension extendee
+	0,  // [0:37] is the sub-list for field type_name
 }
 
 func init() { file_quorate_v1_customers_proto_init() }
@@ -2914,17 +2845,18 @@ func file_quorate_v1_customers_proto_init() {
 	file_quorate_v1_customers_proto_msgTypes[1].OneofWrappers = []any{}
 	file_quorate_v1_customers_proto_msgTypes[6].OneofWrappers = []any{}
 	file_quorate_v1_customers_proto_msgTypes[7].OneofWrappers = []any{}
-	file_quorate_v1_customers_proto_msgTypes[11].OneofWrappers = []any{}
+	file_quorate_v1_customers_proto_msgTypes[10].OneofWrappers = []any{}
+	file_quorate_v1_customers_proto_msgTypes[13].OneofWrappers = []any{}
 	file_quorate_v1_customers_proto_msgTypes[14].OneofWrappers = []any{}
-	file_quorate_v1_customers_proto_msgTypes[18].OneofWrappers = []any{}
-	file_quorate_v1_customers_proto_msgTypes[21].OneofWrappers = []any{}
+	file_quorate_v1_customers_proto_msgTypes[17].OneofWrappers = []any{}
+	file_quorate_v1_customers_proto_msgTypes[20].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_quorate_v1_customers_proto_rawDesc), len(file_quorate_v1_customers_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   36,
+			NumMessages:   35,
 			NumExtensions: 0,
 			NumServices:   2,
 		},

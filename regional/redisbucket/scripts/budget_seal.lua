@@ -7,7 +7,7 @@
 --   at most CHUNK. budget_page.lua reads the rest.
 -- Reply: for each batch {the index of its line in this call, its id, the id that it follows (last), the id set by the
 --   last full resync (broke), 1 if the line was corrupt and reset, its number of entries, the line's sync marker, the
---   schema version, the charge log, the keys of the first entries, these entries}.
+--   schema version, the charge log, the number of last, the keys of the first entries, these entries}.
 --
 -- Names from prepended files: prelude.lua (call, clock, int, LAYOUT), layout.lua (layout), budget_line.lua (readLine,
 -- entryHashes, hasLostAllowances, serverLife, id, amount, delete) and budget_list.lua (list).
@@ -17,8 +17,8 @@ local life = serverLife()
 -- Reads the head of a line, the hash at KEYS[k]. Its field 'turn' (0 or 1) says which of the two hashes of entries is
 -- open, 'sealed' is the id of the unanswered batch or '0', and 'exceptions' counts the per-key allowances.
 local function read(k)
-  local openIndex, batch, last, broke, perKeyCount, mark, answered, serial, lostWrites = unpack(call('HMGET', KEYS[k],
-    'turn', 'sealed', 'last', 'broke', 'exceptions', 'mark', 'answered', 'serial', 'lostWrites'))
+  local openIndex, batch, last, broke, perKeyCount, mark, answered, serial, lostWrites, lastNumber = unpack(call('HMGET',
+    KEYS[k], 'turn', 'sealed', 'last', 'broke', 'exceptions', 'mark', 'answered', 'serial', 'lostWrites', 'lastNumber'))
   local open, sealed = entryHashes(k, openIndex)
   batch = id(batch)
   local count = amount(call('HGET', batch == '0' and open or sealed, '#count'))
@@ -32,7 +32,7 @@ local function read(k)
   return {
     openIndex = openIndex, batch = batch, last = id(last), broke = id(broke), open = open, sealed = sealed,
     count = count, needsTable = needsTable, mark = mark or '', log = log, serial = amount(serial),
-    hasLostWrites = lostWrites == '1',
+    hasLostWrites = lostWrites == '1', lastNumber = lastNumber or '0',
   }
 end
 
@@ -69,7 +69,7 @@ for i = 1, #forced do
     left = left - listed
     reply[#reply + 1] = {
       i, line.batch, line.last, line.broke, line.lost and 1 or 0, line.count, line.mark, layout or LAYOUT,
-      line.log or '', list(line.sealed, 1, listed),
+      line.log or '', line.lastNumber, list(line.sealed, 1, listed),
     }
   end
 end

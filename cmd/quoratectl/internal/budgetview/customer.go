@@ -28,7 +28,7 @@ type Customer struct {
 	Balance  show.Tokens `json:"balance"`
 	// Limit is the effective limit. Used excludes what the prepaid balance covered, and Left includes the balance.
 	Limit show.Tokens `json:"limit"`
-	Used  show.Tokens `json:"used"`
+	Used  quota.Total `json:"used"`
 	Left  show.Tokens `json:"left"`
 	Per   string      `json:"per"`
 	// Period is null unless the budget uses fixed windows.
@@ -46,13 +46,15 @@ type customerPeriod struct {
 	Start       *time.Time  `json:"start"`
 	End         *time.Time  `json:"end"`
 	Limit       show.Tokens `json:"limit"`
-	Charged     show.Tokens `json:"charged"`
-	FromBalance show.Tokens `json:"from_balance"`
+	Charged     quota.Total `json:"charged"`
+	FromBalance quota.Total `json:"from_balance"`
 	AwayAtStart []string    `json:"away_at_start"`
 	AwayAtEnd   []string    `json:"away_at_end"`
 	// Shortened is set if a restore lost part of the period's usage.
 	Shortened   bool        `json:"shortened"`
 	Corrections corrections `json:"corrections"`
+	// ClosingBalance is null while the period runs, and if it closed before cluster version 15.
+	ClosingBalance *show.Tokens `json:"closing_balance"`
 }
 
 // fromRequests converts an amount in requests, the unit of the Customers service, to tokens.
@@ -62,9 +64,9 @@ func ToCustomer(m *quoratev1.Customer) Customer {
 	c := Customer{
 		Account: m.GetId(), Domain: m.GetDomain(), Keys: m.GetKeys(), Budget: m.GetBudget(), Version: m.GetVersion(),
 		Anchor:  m.GetAnchor(),
-		Balance: fromRequests(m.GetBalance()), Limit: fromRequests(m.GetLimit()), Used: fromRequests(m.GetUsed()),
-		Left: fromRequests(m.GetLeft()),
-		Per:  m.GetPer(), Period: toCustomerPeriod(m.GetPeriod()), NoEffect: m.GetNoEffect(),
+		Balance: fromRequests(m.GetBalance()), Limit: fromRequests(m.GetLimit()),
+		Used: quota.TotalOfFloat(m.GetUsed()), Left: fromRequests(m.GetLeft()),
+		Per: m.GetPer(), Period: toCustomerPeriod(m.GetPeriod()), NoEffect: m.GetNoEffect(),
 		Rate: m.GetRate(), RateKeys: m.GetRateKeys(), Meter: m.GetMeter(),
 	}
 	if m != nil {
@@ -77,11 +79,16 @@ func toCustomerPeriod(m *quoratev1.CustomerPeriod) *customerPeriod {
 	if m == nil {
 		return nil
 	}
-	return &customerPeriod{
-		show.ToTime(m.GetStart()), show.ToTime(m.GetEnd()), fromRequests(m.GetLimit()), fromRequests(m.GetCharged()),
-		fromRequests(m.GetFromBalance()),
-		show.NotNull(m.GetAwayAtStart()), show.NotNull(m.GetAwayAtEnd()), m.GetShortened(), toCorrections(m.GetCorrections()),
+	p := &customerPeriod{
+		Start: show.ToTime(m.GetStart()), End: show.ToTime(m.GetEnd()), Limit: fromRequests(m.GetLimit()),
+		Charged: quota.TotalOfFloat(m.GetCharged()), FromBalance: quota.TotalOfFloat(m.GetFromBalance()),
+		AwayAtStart: show.NotNull(m.GetAwayAtStart()), AwayAtEnd: show.NotNull(m.GetAwayAtEnd()),
+		Shortened: m.GetShortened(), Corrections: toCorrections(m.GetCorrections()),
 	}
+	if m.ClosingBalance != nil {
+		p.ClosingBalance = new(fromRequests(m.GetClosingBalance()))
+	}
+	return p
 }
 
 // KeysText formats keys as a sorted list, like "org=acme, user=ann".
@@ -164,29 +171,11 @@ type CustomerChange struct {
 	Warnings []string `json:"warnings"`
 	// Missing is the shortfall of a negative top-up that exceeded the balance.
 	Missing show.Tokens `json:"missing"`
-	// EvictedPeriods are the recent periods with usage that a renewal has removed from the exports.
-	EvictedPeriods []*customerPeriod `json:"evicted_periods,omitempty"`
-	// EvictedMeterPeriods is the same for the meters that were renewed with the budget.
-	EvictedMeterPeriods []meterPeriod `json:"evicted_meter_periods,omitempty"`
-}
-
-type meterPeriod struct {
-	Budget string          `json:"budget"`
-	Period *customerPeriod `json:"period"`
 }
 
 func ToCustomerChange(a *quoratev1.CustomerChange) CustomerChange {
-	var evicted []*customerPeriod
-	for _, p := range a.GetEvictedPeriods() {
-		evicted = append(evicted, toCustomerPeriod(p))
-	}
-	var evictedMeters []meterPeriod
-	for _, p := range a.GetEvictedMeterPeriods() {
-		evictedMeters = append(evictedMeters, meterPeriod{p.GetBudget(), toCustomerPeriod(p.GetPeriod())})
-	}
 	return CustomerChange{
 		a.GetChanged(), ToCustomer(a.GetCustomer()), show.NotNull(a.GetWarnings()), fromRequests(a.GetMissing()),
-		evicted, evictedMeters,
 	}
 }
 
@@ -211,15 +200,15 @@ func (c Customer) allKeys() map[string]string {
 	return c.Keys
 }
 
-// left formats the remaining quota, or returns "" if no budget limits the customer.
 // amount formats an amount of the customer's budget. It is empty if they have only a custom rate limit.
-func (c Customer) amount(n show.Tokens) string {
-	if c.hasNoBudget() && n == 0 {
+func (c Customer) amount(n fmt.Stringer) string {
+	if c.hasNoBudget() && n.String() == "0" {
 		return ""
 	}
 	return n.String()
 }
 
+// left formats the remaining quota, or returns "" if no budget limits the customer.
 func (c Customer) left() string {
 	if c.Meter || c.hasNoBudget() {
 		return ""

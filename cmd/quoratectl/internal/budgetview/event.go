@@ -10,6 +10,7 @@ import (
 	"github.com/quorate/quorate/cmd/internal/output"
 	"github.com/quorate/quorate/cmd/quoratectl/internal/listing"
 	"github.com/quorate/quorate/cmd/quoratectl/internal/show"
+	"github.com/quorate/quorate/coordinator/quota"
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
 
@@ -27,8 +28,8 @@ type Event struct {
 	PeriodStart *time.Time  `json:"period_start"`
 	PeriodEnd   *time.Time  `json:"period_end"`
 	Limit       show.Tokens `json:"limit"`
-	Charged     show.Tokens `json:"charged"`
-	FromBalance show.Tokens `json:"from_balance"`
+	Charged     quota.Total `json:"charged"`
+	FromBalance quota.Total `json:"from_balance"`
 	Balance     show.Tokens `json:"balance"`
 	// Needed is the amount that a denied request required.
 	Needed show.Tokens `json:"needed"`
@@ -44,7 +45,7 @@ func ToEvent(m *quoratev1.CustomerEvent) Event {
 	return Event{
 		m.GetType(), m.GetId(), show.ToTime(m.GetTime()), m.GetDomain(), m.GetKeys(), m.GetBudget(), m.GetThreshold(),
 		show.ToTime(m.GetPeriodStart()), show.ToTime(m.GetPeriodEnd()),
-		fromRequests(m.GetLimit()), fromRequests(m.GetCharged()), fromRequests(m.GetFromBalance()),
+		fromRequests(m.GetLimit()), quota.TotalOfFloat(m.GetCharged()), quota.TotalOfFloat(m.GetFromBalance()),
 		fromRequests(m.GetBalance()),
 		fromRequests(m.GetNeeded()), m.GetShortened(), fromRequests(m.GetCorrected()),
 		fromRequests(m.GetCorrectedToBalance()), fromRequests(m.GetImported()),

@@ -149,6 +149,10 @@ func toBatch(m *quoratev1.Batch, seen keySet) (budget.Batch, error) {
 	if err := checkRange("mark.at_us", m.GetMark().GetAtUs(), 0); err != nil {
 		return b, err
 	}
+	b.PrevNumber = m.GetPrevNumber()
+	if b.PrevNumber > uint64(quota.MaxTokens) {
+		return b, malformed("prev_number", "it must be below 2^53")
+	}
 	b.Mark = budget.Mark{At: quota.Micros(m.GetMark().GetAtUs()), Classes: m.GetMark().GetClasses()}
 	for _, s := range m.GetTickets() { // validated by the books
 		b.Tickets = append(b.Tickets, budget.TicketSet{Series: s.GetSeries(), Bounds: s.GetBounds()})

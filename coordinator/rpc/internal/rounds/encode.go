@@ -33,7 +33,7 @@ func Encode(r budget.Response) *quoratev1.BookResponse {
 func fromAnswers(all []budget.Answer) (out []*quoratev1.LineAnswer) {
 	for _, a := range all {
 		m := &quoratev1.LineAnswer{
-			Shard: uint32(a.Shard), To: a.To, Last: a.Last, Replaces: a.Replaces,
+			Shard: uint32(a.Shard), To: a.To, Last: a.Last, LastNumber: a.LastNumber, Replaces: a.Replaces,
 			Defaults: fromAllowances(a.Table.Defaults), Exceptions: fromAllowances(a.Table.Exceptions),
 			Standing: fromAllowances(a.Standing),
 		}

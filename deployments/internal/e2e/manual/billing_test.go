@@ -37,8 +37,7 @@ func billingPages(t *testing.T, names ...string) (p page, dir string) {
 		arguments := strings.TrimPrefix(command, "bin/quorate-dev ")
 		return strings.Replace(development, "shop.yaml", "--api-port 7690 "+arguments, 1)
 	})
-	p.text = budgetEnforcement.ReplaceAllString(p.text, "${1}cold_start_wait: 5s, enforcement")
-	return p, dir
+	return p.edited(t, "algorithm: fixed_window", "algorithm: fixed_window, cold_start_wait: 5s"), dir
 }
 
 // edited replaces a text that a page must have.
@@ -49,6 +48,3 @@ func (p page) edited(t *testing.T, old, replacement string) page {
 	}
 	return page{p.path, strings.ReplaceAll(p.text, old, replacement)}
 }
-
-// budgetEnforcement matches the `quota` of a budget, up to its enforcement.
-var budgetEnforcement = regexp.MustCompile(`(quota: \{[^{}\n]*)enforcement`)

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/quorate/quorate/coordinator/budget"
 	"github.com/quorate/quorate/deployments/internal/e2e/harness"
 )
 
@@ -28,7 +29,7 @@ func startShop(t *testing.T) *harness.Cluster {
 	return c
 }
 
-func TestARenewalReturnsThePeriodThatItEvicts(t *testing.T) {
+func TestAPeriodWithUsageOutlastsManyRenewals(t *testing.T) {
 	t.Parallel()
 	c := startShop(t)
 	agent := c.StartAgent(t, "eu-1", "embedded", c.Endpoints, harness.PatientRedis)
@@ -45,23 +46,12 @@ func TestARenewalReturnsThePeriodThatItEvicts(t *testing.T) {
 		}
 		return nil
 	})
-	// A repeated id evicts nothing, and the last renewal evicts an empty period.
-	for _, id := range []string{"1", "2", "3", "3", "evicts", "5"} {
-		renew := c.Command("customers", "renew", "--domain", "shop", "customer=ann", "--id", id, "-o", "json")
-		stdout, stderr, err := harness.Output(renew)
-		harness.Must(t, err)
-		var have struct {
-			Evicted []struct{ Limit, Charged float64 } `json:"evicted_periods"`
-		}
-		harness.Must(t, json.Unmarshal(stdout, &have))
-		want := "[]"
-		if id == "evicts" {
-			want = "[{900 70}]"
-		}
-		warns := strings.Contains(string(stderr), "charged 70")
-		if fmt.Sprint(have.Evicted) != want || warns != (want != "[]") {
-			t.Errorf("renewal %s: have %v and %q, want %s", id, have.Evicted, stderr, want)
-		}
+	for id := range budget.KeptPeriods + 1 {
+		c.Ctl(t, "customers", "renew", "--domain", "shop", "customer=ann", "--id", fmt.Sprint(id))
+	}
+	export := c.Ctl(t, "usage", "--domain", "shop", "--period", "all", "-o", "csv")
+	if strings.Count(export, ",true,900,") != budget.KeptPeriods+1 || !strings.Contains(export, ",true,900,70,") {
+		t.Errorf("have the export %s", export)
 	}
 }
 

@@ -123,8 +123,6 @@ meanings:
   ListCustomersResponse.customers: >-
     The customers, in an order that depends only on their ids. A page can be empty without being the last one.
   ListEventsResponse.events: The events, the oldest first.
-  MeterPeriod: A period of a meter.
-  MeterPeriod.period: What the meter has counted in it.
   RemoveBlocksRequest.domain: The domain of the rules.
   RemoveBlocksRequest.keys: Whom to unblock.
   RemoveBlocksRequest.reason: Why, for the coordinators' log.

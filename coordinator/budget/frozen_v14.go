@@ -1,0 +1,50 @@
+package budget
+
+import (
+	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/rules"
+)
+
+// Frozen: logs of cluster version 14 and older must keep their meaning.
+
+// version14 is the behaviour of cluster versions 13 and 14, as overrides of newestVersion (see version.go).
+type version14 struct{ newestVersion }
+
+// numberBatch gives no numbers, so every mismatch of batch ids is a break.
+func (version14) numberBatch(*Books, *region, *Booking) {}
+
+// addToPeriod stops at quota.MaxTokens.
+func (version14) addToPeriod(p *Period, net, paid quota.Tokens) {
+	p.Charged = max(min(0, p.Charged), add(p.Charged, net))
+	p.Paid = max(0, add(p.Paid, paid))
+}
+
+// awaitsInvoice retains no period beyond the last KeptPeriods.
+func (version14) awaitsInvoice(*accountContext, *account, Period, quota.Micros) bool { return false }
+
+func (version14) announcesEnd(_ *accountContext, a *account) bool { return a.notifies() }
+
+func (version14) withClosingBalance(_ *account, p Period) Period { return p }
+
+func (version14) coversLateUsage(a *account) bool {
+	return newestVersion{}.coversLateUsage(a) && a.limit.IsLocalFirstBudget()
+}
+
+// Version 14 differs in edits of the rules:
+
+// keepClosedNames lets closed periods take the new name.
+func (version14) keepClosedNames(*Books, quota.Key, *account) {}
+
+// noteEdit forgets the former names of a budget that is removed.
+func (version14) noteEdit(b *Books, was *rules.Set) (moved bool) {
+	return b.setMoves(b.moves.Then(was, b.cfg.Rules, func(string) bool { return false }))
+}
+
+// placeMergedRefunds lets them wait for the next charge.
+func (version14) placeMergedRefunds(*accountContext, *account) {}
+
+// The last period of a former fixed window refills its token bucket, if it ends while the budget is removed.
+
+func (version14) leaveCalendar(*account) {}
+
+func (version14) endFreesUsage(a *account) bool { return a.limit == nil || a.limit.InFixedWindows() }

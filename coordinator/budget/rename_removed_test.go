@@ -1,0 +1,66 @@
+package budget
+
+import (
+	"testing"
+
+	"github.com/quorate/quorate/coordinator/quota"
+)
+
+const withoutBudgets = "{domain: shop, descriptors: [{key: other}]}"
+
+func (w *world) editAll(documents ...string) {
+	for _, document := range documents {
+		w.edit(document)
+		finishEdit(w.t, w.books)
+		w.reload()
+	}
+}
+
+func TestARefundFindsItsChargeAfterARenameAndARemoval(t *testing.T) {
+	for name, isRemovedAtRefund := range map[string]bool{"while it is removed": true, "when it is back": false} {
+		t.Run(name, func(t *testing.T) {
+			w := newestWorld(t, namedLimit("calls"))
+			refund := Entry{Key: "shop|user=ann#calls", Net: -tokens(39), Made: began + w.now}
+			w.chargeNow(refund.Key, tokens(40))
+			w.editAll(namedLimit("requests"), withoutBudgets, "domain: shop")
+			if isRemovedAtRefund {
+				w.hand(refund)
+			}
+			w.editAll(namedLimit("requests"))
+			if !isRemovedAtRefund {
+				w.hand(refund)
+			}
+			if net, unplaced := w.invoiced("shop|user=ann#requests"); net != tokens(1) || unplaced != 0 {
+				t.Errorf("have invoiced %v of 1, and %v are unplaced", net, unplaced)
+			}
+		})
+	}
+}
+
+func TestAClosedPeriodKeepsItsName(t *testing.T) {
+	w := newestWorld(t, namedLimit("calls"))
+	w.chargeNow("shop|user=ann#calls", tokens(70))
+	w.skip(31 * day)
+	w.editAll(namedLimit("requests"))
+	w.chargeNow("shop|user=ann#requests", tokens(5))
+	w.skip(31 * day)
+	w.editAll(namedLimit("hits"))
+	closed := w.books.Usage("shop|user=ann#hits").Customer.Closed
+	if len(closed) != 2 || closed[0].ClosedAs != "shop|user=ann#calls" || closed[1].ClosedAs != "shop|user=ann#requests" {
+		t.Errorf("have %+v", closed)
+	}
+}
+
+func TestTheLastPeriodOfAFormerWindowDoesNotRefillARemovedBucket(t *testing.T) {
+	bucket := limit(100, "month", "algorithm: token_bucket")
+	w := newestWorld(t, limit(100, "day", "algorithm: fixed_window"))
+	w.chargeNow("shop|user=ann", tokens(90))
+	w.editAll(bucket, withoutBudgets)
+	w.skip(day)
+	w.pass(quota.Second)
+	w.editAll(bucket)
+	u := w.books.Usage("shop|user=ann")
+	if u.Used < tokens(86) || len(u.Customer.Closed) != 1 || u.Customer.Closed[0].Charged != tokens(90) {
+		t.Errorf("have %+v", u)
+	}
+}
