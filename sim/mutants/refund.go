@@ -39,14 +39,32 @@ var refundMutants = []Mutant{{
 	Breaks: "R7: regions may spend a customer's balance twice.",
 	Edits: []Edit{{
 		File: "coordinator/budget/account_usage.go",
-		Old:  "	return leftOf(a.capacity().Burst, a.usedAt(t), a.customerOrZero().Balance)\n",
-		New:  "	return leftOf(a.capacity().Burst, a.usedAt(t), 2*a.customerOrZero().Balance)\n",
+		Old:  "	return leftOf(a.capacity().Burst, used, balance)\n",
+		New:  "	return leftOf(a.capacity().Burst, used, 2*balance)\n",
 	}, {
 		File: "coordinator/budget/account.go",
-		Old:  "a.usedAt(t), a.customerOrZero().Balance)",
-		New:  "a.usedAt(t), 2*a.customerOrZero().Balance)",
+		Old:  "Burst, used, balance)",
+		New:  "Burst, used, 2*balance)",
 	}},
 	Test: Test{"coordinator/budget", "TestRandomCompanies"},
+}, {
+	Name:   "restore-drops-what-regions-hold",
+	Breaks: "V2: restored books answer a store that is ahead of them with a break, which drops its usage.",
+	Edits: []Edit{{
+		File: "coordinator/budget/numbering.go",
+		Old:  "return booked.number != 0 && prevNumber > booked.number",
+		New:  "return false",
+	}},
+	Test: Test{"coordinator/budget", "TestARestoreBooksWhatTheRegionsHoldOnce"},
+}, {
+	Name:   "late-usage-frees-a-strict-budget",
+	Breaks: "R7: an earlier period covers what was served in this one, so a strict budget admits it again.",
+	Edits: []Edit{{
+		File: "coordinator/budget/account_late.go",
+		Old:  "		c.Doubtful = add(c.Doubtful, covered)\n",
+		New:  "",
+	}},
+	Test: Test{"coordinator/budget", "TestLateUsageOfAStrictBudgetCostsNothingAndIsNotSpentTwice"},
 }}
 
 // stallMutants are those that need a store which is away for a moment.

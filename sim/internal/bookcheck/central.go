@@ -90,9 +90,8 @@ func (a *account) setLimit(l *rules.Limit, now quota.Micros) (recounts bool) {
 		return false
 	}
 	recounts = a.lastLimit != nil && !sameAlgorithm(a.lastLimit, l)
-	hasPeriodEnded := a.at < a.period.End && a.period.End <= now // without a rule, that frees all usage
 	switch {
-	case isReadded && (recounts || hasPeriodEnded || now-a.at >= uncountedRetention):
+	case isReadded && (recounts || now-a.at >= uncountedRetention):
 		a.strict = a.strict.at(now)
 		a.lenient = nil
 		recounts = true

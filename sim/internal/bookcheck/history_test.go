@@ -49,16 +49,16 @@ func TestAChargeFromAFastClockLeavesAnOlderRefundToItsOwnCharge(t *testing.T) {
 const dailyBucket = "{key: user, rate_limit: {unit: day, requests_per_unit: 100, quota: {algorithm: token_bucket}}}"
 
 // The account's last period is from before it became a bucket, and ends at midnight.
-func TestAPeriodThatEndsWithoutARuleMayFreeABucket(t *testing.T) {
+func TestAPeriodThatEndsWithoutARuleFreesNoBucket(t *testing.T) {
 	const untilMidnight = wholeDay - someNoon%wholeDay
-	for absence, mayBeFree := range map[quota.Micros]bool{untilMidnight - 1: false, untilMidnight: true} {
+	for _, absence := range []quota.Micros{untilMidnight - 1, untilMidnight} {
 		c := newDailyAccount(t)
 		c.post(90, someNoon)
 		c.edit(t, dailyBucket)
 		c.edit(t, "{key: other}")
 		c.now += absence
 		c.edit(t, dailyBucket)
-		if _, most := c.Left(ann, quota.Whole(100)); (most >= quota.Whole(100)) != mayBeFree {
+		if _, most := c.Left(ann, quota.Whole(100)); most >= quota.Whole(100) {
 			t.Errorf("after %v without a rule, at most %v are left", absence.Duration(), most)
 		}
 	}

@@ -76,6 +76,7 @@ func (a *Auditor) Step(name string, s Step) {
 	c.followRetention(&s)
 	ended := a.checkPeriods(c, &s)
 	a.checkAmounts(c, &s, ended)
+	a.checkHeld(c, &s)
 	a.checkImported(c, &s, ended)
 	a.checkPlan(c, &s)
 	a.checkEvents(c, &s, ended)
@@ -124,11 +125,17 @@ func (a *Auditor) fail(promise string, c *customerState, format string, args ...
 func (a *Auditor) checkPeriods(c *customerState, s *Step) (ended []Period) {
 	all := append(slices.Clone(s.After.Closed), s.After.Running)
 	for i, p := range all {
-		if i > 0 && p.Start != all[i-1].End {
+		mayLackEmptyOnes := i <= len(s.After.Closed)-keptPeriods
+		if i > 0 && (p.Start < all[i-1].End || p.Start > all[i-1].End && !mayLackEmptyOnes) {
 			a.fail("Tile", c, "the period %+v follows %+v", p, all[i-1])
 		}
 		if p.Charged < 0 || p.Paid < 0 || p.Paid > p.Charged {
 			a.fail("Close", c, "the period %+v has impossible amounts", p)
+		}
+	}
+	for _, p := range c.last.Closed {
+		if p.Charged != 0 && s.Now-p.End < keptUninvoiced && !slices.Contains(s.After.Closed, p) {
+			a.fail("Keep", c, "the period %+v is gone at %v", p, Date(s.Now))
 		}
 	}
 	if len(s.After.Closed) == 0 && !c.isInUse() { // periods without amounts need not be kept
@@ -195,8 +202,7 @@ func isBoundary(c *Calendar, at int64) bool { return c != nil && c.next(at-1) ==
 // followRetention expires the closed periods and unplaced refunds of a customer who has no record, and has matched no
 // rule for 100 days.
 func (c *customerState) followRetention(s *Step) {
-	const keptUncounted = 100 * 24 * 3600 * 1_000_000
-	isDue := c.uncountedSince != 0 && s.Now-c.uncountedSince >= keptUncounted
+	isDue := c.uncountedSince != 0 && s.Now-c.uncountedSince >= keptUninvoiced
 	if isDue && !c.last.HasRecord && s.After.Running.Start == 0 {
 		c.last.Closed = nil
 		if !s.After.HasRecord && s.After.Running.Unplaced == 0 && len(s.Charges) == 0 {

@@ -27,7 +27,11 @@ func (a *Auditor) checkSheet(c *customerState, s *Step, ended []Period) {
 		}
 	}
 	c.recent = append(c.recent, s.Charges...)
-	isLate := s.CoversLate && a.checkLate(c, s, c.booked(want, s, collected), max(0, unplaced))
+	if len(s.Merged) > 0 {
+		a.checkMerge(c, s, want, have, unplaced)
+		return
+	}
+	isLate := a.checkLate(c, s, c.booked(want, s, collected), max(0, unplaced))
 	if isLate || unplaced != 0 || s.After.Running.Unplaced != 0 {
 		a.checkUnplaced(c, s, want, have, unplaced)
 		return
@@ -36,6 +40,30 @@ func (a *Auditor) checkSheet(c *customerState, s *Step, ended []Period) {
 		s = c.withWaitingRefundsLast(*s)
 	}
 	a.compare(c, s, c.booked(want, s, collected), have)
+}
+
+// checkMerge checks the step in which an account gets the usage and the refunds of its former names.
+func (a *Auditor) checkMerge(c *customerState, s *Step, before, after sheet, unplaced int64) {
+	var costs, refunds, booked int64
+	for _, charge := range s.Merged {
+		costs += max(0, charge.Net)
+		refunds += max(0, -charge.Net)
+		if charge.Net < 0 {
+			c.recent = append(c.recent, charge)
+		}
+	}
+	for _, charge := range s.Charges {
+		booked += charge.Net
+	}
+	c.timely -= refunds
+	c.uncover(refunds)
+	refunded := before.owed() + booked - after.owed() + s.After.Running.Unplaced - unplaced
+	if refunded < 0 || refunded > refunds || after.used > before.used+costs+max(0, booked) {
+		a.fail("Bill", c, "after the merge of %+v the period has %+v, from %+v", s.Merged, after, before)
+	}
+	if after.funds() != before.funds() {
+		a.fail("Fund", c, "after the merge of %+v there is %+v, from %+v", s.Merged, after, before)
+	}
 }
 
 // withWaitingRefundsLast returns the step in its other valid order. The part of a refund that has no charge in the

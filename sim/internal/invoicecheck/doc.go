@@ -10,9 +10,10 @@
 //	        A refund is taken off, or is shown as unplaced. It is not unplaced while the period has its charge.
 //	Close   A closed period never changes, and none is below 0. A refund for one is a correction that frees no quota.
 //	        Exactly the periods of which a restore has lost a part are marked.
+//	Keep    A closed period with an amount stays in the export for 100 days.
 //	Fund    A balance is top-ups, less what it has paid, plus what came back. An id counts once.
-//	Late    Late usage of a local-first budget first uses, once, what its own periods had left. That part takes neither
-//	        quota nor balance, and its refund frees neither.
+//	Late    Late usage first uses, once, what its own periods had left. That part takes neither quota nor balance, and
+//	        its refund frees neither. It is held only if some of it may be from the running period.
 //	Tell    Each end of a period, each threshold and each refusal has one event, whose name survives a restore.
 //	        A threshold waits until the plan is known, and until a meter of final costs has reached it too.
 //	Plan    An import sets a plan that no request has named, and no other. No older request replaces it.

@@ -5,9 +5,9 @@ import (
 	"slices"
 )
 
-// Late usage of a local-first budget is charged to the running period, but takes neither quota nor balance as far as
-// the periods in which it was served had some left. An entry does not say how its usage was spread over time, so this
-// file checks a range. At least the period of its newest request covers it, and at most all periods since its oldest.
+// Late usage is charged to the running period, but takes neither quota nor balance as far as the periods in which it
+// was served had some left. An entry does not say how its usage was spread over time, so this file checks a range. At
+// least the period of its newest request covers it, and at most all periods since its oldest.
 
 // lateUsage is the auditor's record of a customer's late usage.
 type lateUsage struct {
@@ -108,9 +108,7 @@ func (c *customerState) uncover(refund int64) {
 // coverOf returns the cover of a charge that began before the running period.
 func (c *customerState) coverOf(s *Step, charge Charge) cover {
 	v := cover{in: s.After.Running.Start, from: charge.Made, to: cmp.Or(charge.Latest, s.Now)}
-	kept := append(slices.Clone(s.After.Closed), s.After.Running)
-	forgotten := Period{End: kept[0].Start, Limit: s.After.Running.Limit}
-	for _, p := range append([]Period{forgotten}, s.After.Closed...) {
+	for _, p := range s.After.earlierPeriods() {
 		if !v.touches(p) {
 			continue
 		}
@@ -123,6 +121,32 @@ func (c *customerState) coverOf(s *Step, charge Charge) cover {
 		v.most = min(charge.Net, v.most+c.mostLeftIn(s, p, charge.Plan))
 	}
 	return v
+}
+
+// earlierPeriods returns the closed periods, and an unused one for each span of which none is kept.
+func (s *Statement) earlierPeriods() (all []Period) {
+	var end int64
+	for _, p := range append(slices.Clone(s.Closed), s.Running) {
+		if end < p.Start {
+			all = append(all, Period{Start: end, End: p.Start, Limit: s.Running.Limit})
+		}
+		all = append(all, p)
+		end = p.End
+	}
+	return all[:len(all)-1]
+}
+
+// checkHeld checks that no more is held than earlier periods can have covered of entries that reach into this one.
+func (a *Auditor) checkHeld(c *customerState, s *Step) {
+	var most int64
+	for _, v := range c.covers {
+		if v.in == s.After.Running.Start && v.to >= v.in {
+			most += v.most
+		}
+	}
+	if s.After.Held > most {
+		a.fail("Late", c, "%v are held, and only %v can be in doubt", tokens(s.After.Held), tokens(most))
+	}
 }
 
 func (c *customerState) leastLeftIn(p Period) int64 {

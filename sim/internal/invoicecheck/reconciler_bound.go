@@ -271,17 +271,6 @@ func (cust *Customer) Move(from, to string, s Statement) {
 	cust.counted[tally{key: to}] = cust.admitted - unbooked
 }
 
-// ForgetFormerNames records that an edit has stranded a key's account. If the key was renamed, that rename becomes a
-// Move, and the result is true.
-func (cust *Customer) ForgetFormerNames(key string, s Statement) bool {
-	first := cust.tallyOf(key, "").key
-	if first == key {
-		return false
-	}
-	cust.Move(first, key, s)
-	return true
-}
-
 func (s *Statement) booked() int64 { return s.Used + s.Running.Paid }
 
 // MergePlans records that an edit gave two strict plans a shared counter. exports holds their statements.

@@ -84,18 +84,6 @@ func TestTheBoundAfterAMove(t *testing.T) {
 			cust.Admit(Admission{Key: "b", Cost: 20})
 			return Admission{Key: "a", Cost: 30}
 		},
-		"forgotten names keep only what is booked": func(cust *Customer) Admission {
-			cust.Rename("a", "b")
-			cust.Admit(Admission{Key: "a", Cost: 50})
-			cust.ForgetFormerNames("b", Statement{Used: 40})
-			cust.Admit(Admission{Key: "a", Cost: 20})
-			return Admission{Key: "b", Cost: 60}
-		},
-		"a key without former names forgets nothing": func(cust *Customer) Admission {
-			cust.Admit(Admission{Key: "a", Cost: 50})
-			cust.ForgetFormerNames("a", Statement{Used: 40})
-			return Admission{Key: "a", Cost: 50}
-		},
 		"only what is booked moves":          move("", 60, Admission{Key: "new", Cost: 40}),
 		"an import does not count":           move("", 95, Admission{Key: "new", Cost: 30}),
 		"the former key keeps its own count": move("", 60, Admission{Key: "former", Cost: 30}),

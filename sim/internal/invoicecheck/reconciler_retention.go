@@ -2,8 +2,12 @@ package invoicecheck
 
 import "slices"
 
-// keptPeriods is the number of closed periods that the export retains per account.
-const keptPeriods = 3
+const (
+	// keptPeriods is the number of closed periods that the export retains of any account.
+	keptPeriods = 3
+	// keptUninvoiced is how long it retains a period with an amount, and an account that no rule counts.
+	keptUninvoiced = 100 * 24 * 3600 * 1_000_000
+)
 
 // retention tracks the periods that age out of the export. Refunds of their charges may stay unplaced.
 type retention struct {

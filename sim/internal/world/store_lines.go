@@ -21,7 +21,9 @@ type lines struct {
 	loss  loss
 	// writes holds all ticketed writes. reversals indexes the reversed ones by the reversal's ticket.
 	writes, reversals map[budget.Ticket]*ticketedWrite
-	// forgotAt is when the books last lost the lines, or -1.
+	// numbered has the lines of which the books know a batch, and its number.
+	numbered budget.Set
+	// forgotAt is when the books last lost the lines or their tickets, or -1.
 	forgotAt quota.Micros
 	// overlong has the lines whose hints may outlast their period: see noteAge.
 	overlong budget.Set

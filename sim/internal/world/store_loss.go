@@ -26,22 +26,72 @@ type loss struct {
 	sealedSince [budget.Shards]uint64
 }
 
-// markForgotten records that the books lost all lines, or rolled them back.
+// markForgotten records that the books lost all lines.
 func (l *lines) markForgotten() {
-	l.loss.unknown = budget.All
+	l.numbered = 0
+	l.forget(budget.All)
+}
+
+// forget records that the books lost their tickets, and cannot take what the store has in some lines.
+func (l *lines) forget(lost budget.Set) {
+	l.loss.unknown |= lost
 	l.forgotAt = l.r.w.loop.Now()
-	for _, t := range l.writes {
-		l.excuse(t, tolerance.ForgottenLine)
+	held := map[budget.Ticket]bool{}
+	var dropped []budget.Batch
+	for _, b := range unbooked(l.store) {
+		if lost.Has(b.Shard) {
+			dropped = append(dropped, b)
+			continue
+		}
+		for ticket := range bookcheck.Tickets(b.Tickets) {
+			held[ticket] = true
+		}
 	}
-	l.loseStore(unbooked(l.store))
+	for ticket, t := range l.writes {
+		t.lacksCopy = true
+		if !held[ticket] || t.isReversed {
+			l.excuse(t, tolerance.ForgottenLine)
+			l.markAtRisk(t)
+		}
+	}
+	l.loseLines(lost, dropped)
+}
+
+// backUp returns the function for a restore. The restored books must book all that the store holds, in the lines that
+// had a number and that the store has not lost since.
+func (l *lines) backUp() (restored func()) {
+	numbered := l.numbered
+	isBackedUp := map[*ticketedWrite]bool{}
+	for _, t := range l.writes {
+		isBackedUp[t] = t.isBooked
+	}
+	return func() {
+		l.numbered = numbered
+		lost := ^numbered | l.loss.unsound
+		if lost != budget.All {
+			l.r.w.count("restores that must book what a region holds")
+		}
+		l.seen.Restored(lost)
+		l.forget(lost)
+		for _, t := range l.writes {
+			t.mayBeBookedAgain = t.isBooked && !isBackedUp[t]
+		}
+	}
 }
 
 // loseStore records that some batches of the store, and all its ticketed writes, may never be booked.
 func (l *lines) loseStore(lost []budget.Batch) {
-	l.loss.unsound = budget.All
-	clear(l.loss.sealedSince[:])
 	for _, t := range l.writes {
 		l.markAtRisk(t)
+	}
+	l.loseLines(budget.All, lost)
+}
+
+// loseLines makes some lines unsound, and excuses some batches as far as they have no tickets.
+func (l *lines) loseLines(lines budget.Set, lost []budget.Batch) {
+	l.loss.unsound |= lines
+	for shard := range lines.Each() {
+		l.loss.sealedSince[shard] = 0
 	}
 	for _, b := range lost {
 		for _, e := range l.withoutTickets(&b) {
@@ -169,7 +219,7 @@ func (l *lines) revive(replica *budget.Lines) {
 	batches := unbooked(replica)
 	for _, line := range l.r.w.truth.Books().Snapshot().Lines {
 		b := batches[line.Shard]
-		follows := b.Prev == line.Last || b.ID == line.Last
+		follows := b.Prev == line.Last || b.ID == line.Last || b.PrevNumber > line.Number
 		if line.Region != l.r.name || !follows {
 			continue
 		}
