@@ -37,7 +37,7 @@ func TestRandomCompaniesAtVersion4(t *testing.T) {
 
 // The stories in testdata/frozen begin at version 4. The others named here are the same as at the newest version.
 func TestStoriesAtVersion4(t *testing.T) {
-	for _, name := range []string{"frozen/*", "edits", "faults", "first_round", "plans", "prepaid"} {
+	for _, name := range []string{"frozen/*", "edits", "version14/faults", "first_round", "plans", "prepaid"} {
 		playStories(t, quota.CustomerVersion, "testdata/"+name+".txt")
 	}
 }

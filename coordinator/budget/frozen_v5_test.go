@@ -38,7 +38,7 @@ func TestAccountsThatCatchUpEndAsIfAnEditHadVisitedThem(t *testing.T) {
 func TestRandomCompaniesAtVersion5(t *testing.T) { randomCompanies(t, quota.InvoiceVersion, *worlds/6) }
 
 func TestStoriesAtVersion5(t *testing.T) {
-	for _, name := range []string{"moves", "periods"} {
+	for _, name := range []string{"moves", "version14/periods"} {
 		playStories(t, quota.InvoiceVersion, "testdata/"+name+".txt")
 	}
 }

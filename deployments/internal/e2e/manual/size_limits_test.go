@@ -74,7 +74,7 @@ var sizeLimits = []struct{ what, constant string }{
 	{"a customer's top-up ids", "coordinator/budget.KeptTopUps"},
 	{"the edits of a record", "coordinator/budget.KeptEdits"},
 	{"days that an account is kept after its rule is removed", "coordinator/budget.keepUncounted days"},
-	{"the same, if it has closed periods", "coordinator/budget.keepUninvoiced days"},
+	{"the same, if it has closed periods", "coordinator/budget.KeepUninvoiced days"},
 	{"events", "coordinator/budget.MaxEvents"},
 	{"days that an event is kept", "coordinator/budget.KeepEvents days"},
 	{"a request's value, in bytes", "coordinator/rules.maxValue"},
