@@ -51,12 +51,8 @@ async def tokens_are_refunded_and_calls_are_not() -> None:
 
 
 def hook_with(**variables: str) -> quorate._PROXY_Quorate:
-    before = dict(os.environ)
-    os.environ.update(variables)
-    try:
+    with mock.patch.dict(os.environ, variables):
         return quorate._PROXY_Quorate()
-    finally:
-        os.environ.update(before)
 
 
 def attachments_cost_a_flat_estimate() -> None:
@@ -120,7 +116,18 @@ async def a_stop_settles_what_litellm_has_not_booked() -> None:
     assert await ask_after_refund("max") is None
 
 
+async def calls_fail_closed_unless_told_otherwise() -> None:
+    with socket.socket() as unused:
+        unused.bind(("127.0.0.1", 0))
+        url = f"http://127.0.0.1:{unused.getsockname()[1]}"
+        assert await status(hook_with(QUORATE_URL=url), "joe") == 503
+        assert await status(hook_with(QUORATE_URL=url, QUORATE_FAIL_OPEN="true"), "joe") == 200
+
+
 async def main() -> None:
+    await calls_fail_closed_unless_told_otherwise()
+    with mock.patch.dict(QUESTION, max_tokens=10**18):
+        assert await status(quorate.hook, "ida") == 429
     await a_settlement_outlasts_a_proxy_and_a_freeze()
     await a_stop_settles_what_litellm_has_not_booked()
     await settlements_outlast_an_outage()
@@ -141,6 +148,7 @@ async def main() -> None:
         ("QUORATE_URL", "127.0.0.1:8080"),
         ("QUORATE_URL", "http://ann:hush@127.0.0.1"),
         ("QUORATE_COUNT_CALLS", "users"),
+        ("QUORATE_FAIL_OPEN", "maybe"),
     ]:
         try:
             hook_with(**{name: value})
