@@ -13,6 +13,8 @@ import (
 	"time"
 
 	rls "github.com/envoyproxy/go-control-plane/envoy/service/ratelimit/v3"
+	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/status"
 	"google.golang.org/protobuf/types/known/wrapperspb"
 
 	"github.com/quorate/quorate/regional/enforce"
@@ -268,7 +270,7 @@ func TestCasesOverEnvoysMessages(t *testing.T) {
 		absurd := descriptors("user=absurd")
 		absurd[0].HitsAddend = wrapperspb.UInt64(math.MaxUint64)
 		resp, err := a.rls.ShouldRateLimit(t.Context(), &rls.RateLimitRequest{Domain: "api", Descriptors: absurd})
-		if err != nil || !over(resp) {
+		if status.Code(err) != codes.InvalidArgument {
 			t.Errorf("absurd hits: have %v, %v", resp, err)
 		}
 		if resp := a.ask(t, 0, "nothing=1"); over(resp) {

@@ -38,7 +38,7 @@ var (
 	ErrStopped = errors.New("the rate limit agent has stopped")
 	// ErrNoRule: no rule matches, and the limiter is strict.
 	ErrNoRule = errors.New("no rate limit rule matches")
-	// ErrArgument: the limiter has a wrong argument, or the cost is negative; the text says which.
+	// ErrArgument: the limiter has a wrong argument, or the cost is negative or too large; the text says which.
 	ErrArgument = errors.New("invalid rate limiter usage")
 )
 

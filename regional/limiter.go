@@ -69,10 +69,10 @@ func (l *Limiter) Override(o Override) *Limiter {
 // Allow is AllowN with a cost of 1.
 func (l *Limiter) Allow(ctx context.Context) (Decision, error) { return l.AllowN(ctx, 1) }
 
-// AllowN takes n tokens now or none. n is the cost in requests. 0 takes nothing, and is denied while nothing
-// is left. More than the limit's burst is always denied. It waits only for the region's store and,
-// once per key, at most the rule's cold_start_wait. An error means that nothing was decided: see
-// Agent.Decide. It can also be ErrNoRule (of a strict limiter), or ErrArgument for a negative cost.
+// AllowN takes n tokens now or none. n is the cost in requests. 0 takes nothing, and is denied while nothing is left.
+// More than the limit's burst is always denied. It waits only for the region's store and, once per key, at most the
+// rule's cold_start_wait. An error means that nothing was decided: see Agent.Decide. It can also be ErrNoRule (of a
+// strict limiter), or ErrArgument for a cost that is negative or above enforce.MaxCost.
 //
 // It does not wait for the turn in a shaped limit. If the decision is not Over, hold the work back
 // for its Delay. Wait does that.
@@ -84,9 +84,9 @@ func (l *Limiter) AllowN(ctx context.Context, n int) (d Decision, err error) {
 // AllowInto is AllowN with the memory of an old decision, like Agent.DecideInto. With prefetched
 // tokens it allocates nothing.
 func (l *Limiter) AllowInto(ctx context.Context, n int, d *Decision) error {
-	if n < 0 {
+	if err := checkCost(n); err != nil {
 		*d = Decision{}
-		return negative(n)
+		return err
 	}
 	return l.allow(ctx, l.request(n), d)
 }
@@ -128,8 +128,8 @@ func (l *Limiter) Wait(ctx context.Context) error { return l.WaitN(ctx, 1) }
 // Waits for the same descriptor in one process are served in their order, and only the first of them
 // asks. It can outlast ctx as ReserveN does.
 func (l *Limiter) WaitN(ctx context.Context, n int) error {
-	if n < 0 {
-		return negative(n)
+	if err := checkCost(n); err != nil {
+		return err
 	}
 	return l.wait(ctx, l.identity, l.request(n), n)
 }
@@ -143,8 +143,8 @@ func (l *Limiter) Reserve(ctx context.Context) (Reservation, error) { return l.R
 // If ctx ends while the store is asked, ReserveN waits up to a second longer for the answer. So it has taken tokens exactly if the
 // reservation is OK, unless the store fails or the rule counts denied costs.
 func (l *Limiter) ReserveN(ctx context.Context, n int) (Reservation, error) {
-	if n < 0 {
-		return Reservation{cost: n}, negative(n)
+	if err := checkCost(n); err != nil {
+		return Reservation{cost: n}, err
 	}
 	return l.reserve(ctx, l.request(n), n)
 }
@@ -189,4 +189,13 @@ func (a *asker) askToTheEnd(ctx *lingering, req Request, d *Decision) error {
 	return a.ask(ctx, req, d)
 }
 
-func negative(n int) error { return fmt.Errorf("%w: a cost of %d", ErrArgument, n) }
+// checkCost returns ErrArgument if a cost is negative, or above enforce.MaxCost.
+func checkCost(n int) error {
+	if n < 0 {
+		return fmt.Errorf("%w: a cost of %d", ErrArgument, n)
+	}
+	if err := enforce.CheckCost(uint64(n)); err != nil {
+		return fmt.Errorf("%w: %w", ErrArgument, err)
+	}
+	return nil
+}

@@ -143,8 +143,8 @@ func (l *Keyed[K]) end(c *call) {
 
 // request returns the request of a call. It uses the memory of c.
 func (l *Keyed[K]) request(c *call, n int) (Request, error) {
-	if n < 0 {
-		return Request{}, negative(n)
+	if err := checkCost(n); err != nil {
+		return Request{}, err
 	}
 	c.hits = uint64(n)
 	c.descriptor[0] = Descriptor{Entries: c.entries, Hits: &c.hits, Override: l.override}

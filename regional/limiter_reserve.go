@@ -1,6 +1,7 @@
 package regional
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"math"
@@ -84,11 +85,12 @@ func (r Reservation) Decision() Decision { return r.decision }
 //
 // A reservation can be settled once, also if that fails: after an error of Agent.Decide it is
 // unknown whether it was. The error can also be ErrArgument: the reservation is not OK, it was
-// settled before, or actual is negative.
+// settled before, or actual is negative or too large.
 func (r Reservation) Settle(ctx context.Context, actual int) (Decision, error) {
+	if err := checkCost(actual); err != nil {
+		return Decision{}, err
+	}
 	switch {
-	case actual < 0:
-		return Decision{}, negative(actual)
 	case r.settling == nil:
 		return Decision{}, fmt.Errorf("%w: nothing was reserved", ErrArgument)
 	case !r.settling.done.CompareAndSwap(false, true):
@@ -103,8 +105,8 @@ func (r Reservation) Settle(ctx context.Context, actual int) (Decision, error) {
 
 // settleEstimate is settlement for an estimate that may not have been charged.
 func (a *asker) settleEstimate(ctx context.Context, domain string, descriptors []Descriptor, estimate, actual int) (Decision, error) {
-	if estimate < 0 || actual < 0 {
-		return Decision{}, negative(min(estimate, actual))
+	if err := cmp.Or(checkCost(estimate), checkCost(actual)); err != nil {
+		return Decision{}, err
 	}
 	if waived := int(a.agent.waivers.use(domain, &descriptors[0], uint64(estimate))); actual < estimate {
 		estimate = max(actual, estimate-waived)

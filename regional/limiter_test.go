@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"math"
 	"strings"
 	"testing"
 	"testing/synctest"
@@ -130,6 +131,8 @@ func TestLimiterErrors(t *testing.T) {
 		"keyed: strict without a rule": {two(strictly.Strict().Allow(ctx, 1)), ErrNoRule},
 		"a negative cost":              {two(limiter(t, a, "user", "1").AllowN(ctx, -1)), ErrArgument},
 		"to wait for a negative cost":  {limiter(t, a, "user", "1").WaitN(ctx, -1), ErrArgument},
+		"too large a cost":             {two(limiter(t, a, "user", "1").AllowN(ctx, math.MaxInt)), ErrArgument},
+		"to reserve such a cost":       {two(limiter(t, a, "user", "1").ReserveN(ctx, math.MaxInt)), ErrArgument},
 		"strict without a rule":        {two(limiter(t, a, "nobody", "1").Strict().Allow(ctx)), ErrNoRule},
 		"strict with a rule":           {two(limiter(t, a, "free", "1").Strict().Allow(ctx)), nil},
 		"a context that has ended":     {two(limiter(t, a, "user", "1").Allow(gone)), context.Canceled},

@@ -153,6 +153,9 @@ func (g *Gate[T]) request(call T) (enforce.Request, error) {
 	var hits *uint64
 	if g.cfg.Cost != nil {
 		n := g.cfg.Cost(call)
+		if err := enforce.CheckCost(n); err != nil { // as an error of Decide, it could fail open
+			return req, &RefusedError{Err: err}
+		}
 		hits = &n
 	}
 	for _, keys := range g.cfg.Descriptors {

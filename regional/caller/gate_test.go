@@ -100,7 +100,7 @@ func TestCost(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, cost = range []uint64{0, 1, 1 << 40} {
+	for _, cost = range []uint64{0, 1, 1 << 33} {
 		if _, err := g.Ask(t.Context(), nil); err != nil {
 			t.Fatal(err)
 		}

@@ -77,14 +77,19 @@ func BearerToken(authorization string) string {
 
 // RefusedError says why a call is refused as invalid.
 type RefusedError struct {
-	Name string // of the key
+	Name string // of the key, or empty if the cost is refused
 	Err  error
 }
 
 // ErrMissing: the call has no value for a key.
 var ErrMissing = errors.New("missing")
 
-func (e *RefusedError) Error() string { return fmt.Sprintf("rate limit key %q: %v", e.Name, e.Err) }
+func (e *RefusedError) Error() string {
+	if e.Name == "" {
+		return fmt.Sprintf("rate limit: %v", e.Err)
+	}
+	return fmt.Sprintf("rate limit key %q: %v", e.Name, e.Err)
+}
 
 // Unwrap returns Err.
 func (e *RefusedError) Unwrap() error { return e.Err }

@@ -125,7 +125,7 @@ func TestK10K11OverridesThatCannotAdmit(t *testing.T) {
 		"zero of an open rule":  {with(t, "0/day", "open=a"), 1, ZeroLimit},
 		"zero where none is":    {with(t, "0/day", "free=a"), 1, ZeroLimit},
 		"more than the burst":   {with(t, "3/day", "user=a"), 4, BurstExceeded},
-		"absurdly much of it":   {with(t, "4294967295/second", "user=a", math.MaxUint64), 1, BurstExceeded},
+		"absurdly much of it":   {with(t, "4294967295/second", "user=a", MaxCost), 1, BurstExceeded},
 		"more, where none is":   {with(t, "3/day", "nobody=a"), 4, BurstExceeded},
 		"more than the others'": {with(t, "1/day", "many=a"), 2, BurstExceeded},
 	} {

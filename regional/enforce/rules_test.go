@@ -87,11 +87,11 @@ func TestK11CostAboveBurstIsNeverSatisfiable(t *testing.T) {
 	w.want("nothing was spent", false, w.decide(10, d("user=a")))
 }
 
-// S3: weights up to 2^64-1 are denied like any other that is too large.
+// S3: weights up to MaxCost are denied like any other that is too large.
 func TestAbsurdHitsSaturate(t *testing.T) {
 	w := newWorld(t, standingRules)
-	w.want("largest", true, w.decide(1, d("user=a", math.MaxUint64)))
-	w.want("largest, twice", true, w.decide(math.MaxUint32, d("user=a", math.MaxUint64), d("user=a", math.MaxUint64), d("user=a")))
+	w.want("largest", true, w.decide(1, d("user=a", MaxCost)))
+	w.want("largest, twice", true, w.decide(math.MaxUint32, d("user=a", MaxCost), d("user=a", MaxCost), d("user=a")))
 	w.want("nothing was spent", false, w.decide(10, d("user=a")))
 }
 

@@ -3,10 +3,10 @@ package httpapi
 import (
 	"encoding/json"
 	"fmt"
-	"math"
 	"slices"
 
 	"github.com/quorate/quorate/coordinator/rules"
+	"github.com/quorate/quorate/regional/enforce"
 )
 
 // The fields hits, estimate, actual and override have one value for all descriptors, or a list with one for each.
@@ -64,14 +64,14 @@ func (o *object) elements(name string) (list []json.RawMessage, isList bool) {
 func (o *object) costs(name string) costs {
 	list, isList := o.elements(name)
 	if !isList {
-		if n := o.number(name, math.MaxUint64); n != nil {
+		if n := o.number(name, enforce.MaxCost); n != nil {
 			return oneCost(*n)
 		}
 		return costs{}
 	}
 	c := costs{isList: true}
 	for i, raw := range list {
-		c.values = append(c.values, o.whole(fmt.Sprintf("%s[%d]", name, i), raw, math.MaxUint64))
+		c.values = append(c.values, o.whole(fmt.Sprintf("%s[%d]", name, i), raw, enforce.MaxCost))
 	}
 	return c
 }

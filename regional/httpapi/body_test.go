@@ -77,7 +77,7 @@ func TestABodyAsksWhatAQueryAsks(t *testing.T) {
 	for body, query := range map[string]string{
 		`{"domain":"d","descriptors":[{"b":"2","a":""}]}`:                           "domain=d&a=&b=2",
 		` {"descriptors": [ {"a": "1"}, {"hits": "x"} ], "domain": "d", "hits": 0}`: "domain=d&a=1&descriptor=hits%3Dx&hits=0",
-		`{"domain":"d","descriptors":[{"a":"1"}],"hits":18446744073709551615}`:      "domain=d&a=1&hits=18446744073709551615",
+		`{"domain":"d","descriptors":[{"a":"1"}],"hits":9007199254}`:                "domain=d&a=1&hits=9007199254",
 		`{"domain":"d","descriptors":[{"a":"1"}],"hits":12.0,"reserve":false}`:      "domain=d&a=1&hits=12",
 		`{"domain":"d","descriptors":[{"a":"1"}],"override":"7/hour"}`:              "domain=d&a=1&override=7/hour",
 		`{"domain":"d","descriptors":[{"a":"1"}],"wait_ms":1500}`:                   "domain=d&a=1&wait=1.5s",

@@ -132,6 +132,7 @@ func TestStatusOfErrors(t *testing.T) {
 		"no rules yet is ours":     {enforce.ErrNoConfig, 503},
 		"empty domain is theirs":   {enforce.ErrEmptyDomain, 400},
 		"no descriptors is theirs": {fmt.Errorf("decide: %w", enforce.ErrNoDescriptors), 400},
+		"a huge cost is theirs":    {enforce.CheckCost(enforce.MaxCost + 1), 400},
 		"too many are theirs":      {fmt.Errorf("decide: %w", enforce.ErrTooManyDescriptors), 400},
 		"S5: our failure is ours":  {errors.New("boom"), 500},
 		"client has gone":          {context.Canceled, 499},

@@ -266,7 +266,7 @@ components:
       type: integer
       format: int64
       minimum: 0
-      maximum: 18446744073709551615
+      maximum: 9007199254
       description: A cost. Use 0 to check without charging.
     Override:
       type: string

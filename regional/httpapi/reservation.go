@@ -202,6 +202,9 @@ func (r *reservation) settlement(actual costs) (enforce.Request, error) {
 	if len(r.Estimates) > 0 {
 		estimate = costs{values: r.Estimates, isList: true}
 	}
+	for i, hits := range estimate.values { // 0.12.0 took larger estimates, and charged this much
+		estimate.values[i] = min(hits, enforce.MaxCost)
+	}
 	req, err := settlementOf(req, estimate, actual)
 	if err != nil {
 		return req, err

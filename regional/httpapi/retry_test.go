@@ -206,7 +206,7 @@ descriptors:
 // K83: what can never be served says so, and does not invite a loop.
 func TestK83NeverSatisfiableIsToldTheWholeWindow(t *testing.T) {
 	f := newFrontEnd(t, "domain: api\ndescriptors: [{key: user, rate_limit: {unit: minute, requests_per_unit: 5, quota: {standing_share: 1}}}, {key: none, rate_limit: {unit: minute, requests_per_unit: 0}}]")
-	for _, query := range []string{"user=a&hits=6", "user=a&hits=18446744073709551615", "none=a"} {
+	for _, query := range []string{"user=a&hits=6", "user=a&hits=9007199254", "none=a"} {
 		if code, retry := f.check(query, time.Minute); code != http.StatusTooManyRequests || retry != time.Minute {
 			t.Errorf("%s: have %d, Retry-After %v", query, code, retry)
 		}

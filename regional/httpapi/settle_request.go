@@ -118,9 +118,10 @@ func (cfg *Config) parseSettleQuery(raw string, from *sources) (s settlement, er
 		return s, err
 	}
 	actual, err := strconv.ParseUint(values.Get("actual"), 10, 64)
-	if err != nil || len(values) != 2 || len(values["reservation"])+len(values["actual"]) != 2 {
-		return s, fmt.Errorf("%w: expected only reservation=ID&actual=N, where N is an integer from 0 to 2^64-1",
-			ErrBadRequest)
+	isAlone := len(values) == 2 && len(values["reservation"])+len(values["actual"]) == 2
+	if err != nil || actual > enforce.MaxCost || !isAlone {
+		return s, fmt.Errorf("%w: expected only reservation=ID&actual=N, where N is an integer from 0 to %d",
+			ErrBadRequest, enforce.MaxCost)
 	}
 	return cfg.reserved(values.Get("reservation"), oneCost(actual))
 }
@@ -159,8 +160,9 @@ func parseSettle(raw string, from *sources) (enforce.Request, error) {
 			continue
 		}
 		n, err := strconv.ParseUint(v, 10, 64)
-		if err != nil || *amount != nil {
-			return enforce.Request{}, fmt.Errorf("%w: %q: expected a single integer from 0 to 2^64-1", ErrBadRequest, part)
+		if err != nil || n > enforce.MaxCost || *amount != nil {
+			return enforce.Request{}, fmt.Errorf("%w: %q: expected a single integer from 0 to %d",
+				ErrBadRequest, part, enforce.MaxCost)
 		}
 		*amount = &n
 	}

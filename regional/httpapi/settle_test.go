@@ -36,7 +36,7 @@ func TestSettle(t *testing.T) {
 		{"less than estimated", "/v1/settle?domain=api&user=a&estimate=80&actual=20", Settled{Refunded: 60}, 10},
 		{"two descriptors: the one with the least room", "/v1/settle?domain=api&descriptor=user%3Da&descriptor=plain%3Da&estimate=0&actual=120", Settled{Charged: 60, Uncharged: 60}, 0},
 		{"an entry called estimate", "/v1/settle?domain=api&descriptor=estimate%3D1&estimate=0&actual=1", Settled{Charged: 1}, 0},
-		{"costs beyond any limit", "/v1/settle?domain=api&user=b&estimate=18446744073709551615&actual=18446744073709551615", Settled{}, 100},
+		{"costs beyond any limit", "/v1/settle?domain=api&user=b&estimate=9007199254&actual=9007199254", Settled{}, 100},
 	} {
 		r := ask(f.handler, "POST", tc.target, "")
 		var have Settled
@@ -110,7 +110,7 @@ func TestParseSettleSaysWhatIsWrong(t *testing.T) {
 
 func FuzzParseSettle(f *testing.F) {
 	f.Add("domain=api&user=42&estimate=10&actual=7")
-	f.Add("domain=api&descriptor=a%3Db%26c%3Dd&actual=1&estimate=18446744073709551615")
+	f.Add("domain=api&descriptor=a%3Db%26c%3Dd&actual=1&estimate=9007199254")
 	f.Fuzz(func(t *testing.T, query string) {
 		req, err := parseSettle(query, nil)
 		switch {
@@ -125,4 +125,31 @@ func FuzzParseSettle(f *testing.F) {
 			}
 		}
 	})
+}
+
+func TestACostThatDoesNotFitIsABadRequest(t *testing.T) {
+	f := newFrontEnd(t, settleDoc)
+	const check = `{"domain": "api", "descriptors": [{"user": "a"}], `
+	for _, cost := range []string{"9007199255", "18446744073709551615"} {
+		for _, tc := range []struct{ method, target, body string }{
+			{"GET", "/v1/check?domain=api&user=a&hits=" + cost, ""},
+			{"POST", "/v1/check", check + `"hits": [` + cost + `]}`},
+			{"POST", "/v1/check", check + `"reserve": true, "hits": ` + cost + `}`},
+			{"POST", "/v1/settle?domain=api&user=a&estimate=1&actual=" + cost, ""},
+			{"POST", "/v1/settle?domain=api&user=a&actual=1&estimate=" + cost, ""},
+			{"POST", "/v1/settle?reservation=any&actual=" + cost, ""},
+			{"POST", "/v1/settle", check + `"estimate": 1, "actual": ` + cost + `}`},
+		} {
+			r := httptest.NewRequest(tc.method, tc.target, strings.NewReader(tc.body))
+			r.Header.Set("Content-Type", jsonType)
+			w := httptest.NewRecorder()
+			f.handler.ServeHTTP(w, r)
+			if w.Code != http.StatusBadRequest || !strings.Contains(w.Body.String(), "9007199254") {
+				t.Errorf("%+v: have %d %s", tc, w.Code, w.Body)
+			}
+		}
+	}
+	if code, _ := f.check("user=a&hits=100", time.Minute); code != http.StatusOK {
+		t.Errorf("something was charged: have %d", code)
+	}
 }
