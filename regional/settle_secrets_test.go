@@ -101,7 +101,7 @@ func (c *settlingCluster) erase(key, value string) (accounts uint32) {
 	conn, err := grpc.NewClient(c.addr, grpc.WithTransportCredentials(insecure.NewCredentials()))
 	c.must(err)
 	defer conn.Close()
-	req := &quoratev1.EraseCustomerRequest{Domain: "api", Keys: map[string]string{key: value}}
+	req := &quoratev1.EraseCustomerRequest{Domain: "api", Keys: map[string]string{key: value}, Force: true}
 	resp, err := quoratev1.NewErasuresClient(conn).EraseCustomer(c.t.Context(), req)
 	c.must(err)
 	return resp.GetAccounts()

@@ -23,6 +23,19 @@ func TestEraseWarnsOfARunningPeriodWithUsage(t *testing.T) {
 	if strings.Contains(said, "warning") {
 		t.Errorf("the period is closed, but the preview says:\n%s", said)
 	}
+	s.expect(cli.OK, "customers erase user=ann --yes", "erased: accounts")
+}
 
-	s.expect(cli.OK, "customers erase customer=bob --yes", "had usage, which is in no later export: customer=bob 7\n")
+func TestEraseNeedsForceToDestroyMoney(t *testing.T) {
+	t.Parallel()
+	s := startShop(t)
+	s.check("eu", "customer=bob&hits=7", http.StatusOK)
+	s.expect(cli.OK, "customers top-up customer=cat 500 --id order", "500")
+
+	for who, has := range map[string]string{"customer=bob": "usage in a running period", "customer=cat": "a balance"} {
+		why := "the customer has " + has + ", which would be lost"
+		s.expect(cli.No, "customers erase --yes "+who, "nothing was erased: "+why)
+		s.expect(cli.OK, "customers erase --dry-run "+who, "the erasure will be refused: "+why)
+		s.expect(cli.OK, "customers erase --yes --force "+who, "erased: accounts 1")
+	}
 }

@@ -48,5 +48,6 @@ func TestCommandsFindACustomerWhoseKeyIgnoresCase(t *testing.T) {
 			t.Errorf("usage %s: have %q, want %q", args, have, want)
 		}
 	}
-	expectOutput("erased: accounts 2, records 2", "customers", "erase", "--yes", "--domain", "shop", "customer=Ann")
+	expectOutput("erased: accounts 2, records 2", "customers", "erase", "--yes", "--force",
+		"--domain", "shop", "customer=Ann")
 }

@@ -40,6 +40,7 @@ var codesOf = []struct {
 	{billing.ErrNoBudget, codes.NotFound},
 	{billing.ErrRequest, codes.InvalidArgument},
 	{billing.ErrHasBalance, codes.FailedPrecondition},
+	{billing.ErrNeedsForce, codes.FailedPrecondition},
 	{billing.ErrStrands, codes.FailedPrecondition},
 	{billing.ErrNotKept, codes.OutOfRange},
 	{budget.ErrRecordVersion, codes.Aborted},

@@ -45,8 +45,9 @@ func (c *customer) changeKey(ctx context.Context, step budgetmodel.Step) (err er
 		c.noteCtl("unblock", "")
 		_, err = c.shop.blocks.RemoveBlocks(ctx, &quoratev1.RemoveBlocksRequest{Domain: c.Domain, Keys: blocked})
 	case budgetmodel.Erase:
-		c.noteCtl("customers erase", "--yes")
-		_, err = c.shop.erasures.EraseCustomer(ctx, &quoratev1.EraseCustomerRequest{Domain: c.Domain, Keys: c.keys()})
+		c.noteCtl("customers erase", "--yes --force")
+		req := &quoratev1.EraseCustomerRequest{Domain: c.Domain, Keys: c.keys(), Force: true}
+		_, err = c.shop.erasures.EraseCustomer(ctx, req)
 	default:
 		err = c.changeRecord(ctx, step)
 	}

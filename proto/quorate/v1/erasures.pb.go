@@ -34,7 +34,9 @@ type EraseCustomerRequest struct {
 	// is set. A dry run ignores it.
 	MaxAccounts uint32 `protobuf:"varint,4,opt,name=max_accounts,json=maxAccounts,proto3" json:"max_accounts,omitempty"`
 	// Why, for the coordinator's log, in at most 200 characters. Do not name the customer in it.
-	Reason        string `protobuf:"bytes,5,opt,name=reason,proto3" json:"reason,omitempty"`
+	Reason string `protobuf:"bytes,5,opt,name=reason,proto3" json:"reason,omitempty"`
+	// Needed if an account with exactly these keys has a balance, or usage in its running period. Both are lost.
+	Force         bool `protobuf:"varint,6,opt,name=force,proto3" json:"force,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -102,6 +104,13 @@ func (x *EraseCustomerRequest) GetReason() string {
 		return x.Reason
 	}
 	return ""
+}
+
+func (x *EraseCustomerRequest) GetForce() bool {
+	if x != nil {
+		return x.Force
+	}
+	return false
 }
 
 // What is removed, or would be. All numbers are 0 if the cluster does not know the customer.
@@ -233,13 +242,14 @@ var File_quorate_v1_erasures_proto protoreflect.FileDescriptor
 const file_quorate_v1_erasures_proto_rawDesc = "" +
 	"\n" +
 	"\x19quorate/v1/erasures.proto\x12\n" +
-	"quorate.v1\"\xfb\x01\n" +
+	"quorate.v1\"\x91\x02\n" +
 	"\x14EraseCustomerRequest\x12\x16\n" +
 	"\x06domain\x18\x01 \x01(\tR\x06domain\x12>\n" +
 	"\x04keys\x18\x02 \x03(\v2*.quorate.v1.EraseCustomerRequest.KeysEntryR\x04keys\x12\x17\n" +
 	"\adry_run\x18\x03 \x01(\bR\x06dryRun\x12!\n" +
 	"\fmax_accounts\x18\x04 \x01(\rR\vmaxAccounts\x12\x16\n" +
-	"\x06reason\x18\x05 \x01(\tR\x06reason\x1a7\n" +
+	"\x06reason\x18\x05 \x01(\tR\x06reason\x12\x14\n" +
+	"\x05force\x18\x06 \x01(\bR\x05force\x1a7\n" +
 	"\tKeysEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
 	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01\"\xbd\x02\n" +

@@ -43,7 +43,7 @@ func denialsOfACustomer(s *stall) {
 	if err := s.explains("other", []string{"LAST", "DENIED"}); err == nil {
 		s.firm.t.Error("another customer has denials")
 	}
-	s.orders("erase", entries{"org": "acme"}, nil)
+	s.orders("erase", entries{"org": "acme"}, map[string]any{"force": true})
 	if err := s.explains("acme", []string{"LAST", "DENIED"}); err == nil {
 		s.firm.t.Error("an erased customer has denials")
 	}

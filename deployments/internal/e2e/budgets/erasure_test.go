@@ -70,6 +70,7 @@ func TestErasure(t *testing.T) {
 	awayProcess.Kill(t)
 	c.refusesToErase(t, "would erase: accounts")
 	c.refusesToErase(t, "the maximum is 2", "--yes", "--max-accounts", "2")
+	c.refusesToErase(t, "has a balance and usage in a running period", "--yes")
 	answer := c.eraseByHTTP(t)
 	if want := "records 1, closed 1, events 2, limits 2, blocks 1, balance 70, pending [us]"; answer != want {
 		t.Errorf("the erasure has %s, want %s", answer, want)
@@ -187,7 +188,7 @@ func (c *cluster) eraseByHTTP(t *testing.T) string {
 		Closed                                   float64  `json:"closed_periods"`
 		Pending                                  []string `json:"pending_regions"`
 	}
-	must(t, c.callAPI(&a, "/v1/customers/erase", `{"domain": "api", "keys": {"org": "`+leaver+`"}}`))
+	must(t, c.callAPI(&a, "/v1/customers/erase", `{"domain": "api", "keys": {"org": "`+leaver+`"}, "force": true}`))
 	return fmt.Sprintf("records %v, closed %v, events %v, limits %v, blocks %v, balance %v, pending %v",
 		a.Records, a.Closed, a.Events, a.Limits, a.Blocks, a.Balance, a.Pending)
 }

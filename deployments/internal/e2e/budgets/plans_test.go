@@ -190,7 +190,7 @@ func manyRates(f firm) {
 	f.Coordinators[0].Start(f.t, "--restore", backup)
 	f.roundTrip("10001 customers: 0 new, 0 changed, 10001 unchanged")
 	f.run("customers get org=o77", "1077/hour")
-	f.run("customers erase org=o77 --yes")
+	f.run("customers erase org=o77 --yes --force")
 	f.roundTrip("10000 customers: 0 new, 0 changed, 10000 unchanged")
 }
 

@@ -210,7 +210,7 @@ func erasureInAStall(s *stall) {
 		eachOrg(6, func(_ int, org string) {
 			s.hold("us-1", 100, entries{"org": org})
 			s.hold("us-2", 100, entries{"org": org})
-			s.orders("erase", entries{"org": org}, nil)
+			s.orders("erase", entries{"org": org}, map[string]any{"force": true})
 		})
 		eachOrg(2, func(i int, _ string) { s.hold(fmt.Sprint("us-", 1+i), 5, entries{"org": "stays"}) })
 	})

@@ -61,7 +61,7 @@ func (tr *trial) erase(o *org) {
 		})
 		return err
 	}))
-	tr.check(tr.change("erase", "api", entries{"org": o.name}, nil))
+	tr.check(tr.change("erase", "api", entries{"org": o.name}, map[string]any{"force": true}))
 }
 
 // edit renames the counter, the plan or the cap of a key.

@@ -197,9 +197,11 @@ func (co *company) playPeriod(t *testing.T, isFirst bool) {
 	co.forEach(t, func(_ int, c *customer) {
 		if c.rng.IntN(12) == 0 {
 			c.isErased = true
-			if warnings := c.order(t, "erase", fields{}).Warnings; len(warnings) > 0 {
-				t.Errorf("the erasure of %s warns: %q", c.name, warnings)
+			preview := c.order(t, "erase", fields{"dry_run": true, "force": true}) // they may have credit left
+			if len(preview.Warnings) > 0 {
+				t.Errorf("the erasure of %s warns: %q", c.name, preview.Warnings)
 			}
+			c.order(t, "erase", fields{"force": true})
 			c.count("erased")
 		}
 	})

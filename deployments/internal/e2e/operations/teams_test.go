@@ -157,7 +157,8 @@ func (c *sharedCluster) testConcurrentApplies(t *testing.T) {
 func (c *sharedCluster) testAuditLog(t *testing.T) {
 	for _, command := range []string{
 		"rules rollback 2 --yes", "customers rm --domain eg customer=zoe --force", "customers import --domain eg -",
-		"customers erase --domain eg customer=new --yes", "cluster backup " + filepath.Join(c.Dir, "backup.json"),
+		"customers erase --domain eg customer=new --yes --force",
+		"cluster backup " + filepath.Join(c.Dir, "backup.json"),
 	} {
 		wantText(t, c.run("operator/root", command, "customer,balance\nnew,8888\n"), "exit 0")
 	}

@@ -175,7 +175,7 @@ func (s *story) erase(t *testing.T, who string) {
 	s.pay(t, "us", who, 30)
 	s.awaitBooks(t)
 	operate(t, quoratev1.NewErasuresClient(s.conn).EraseCustomer, &quoratev1.EraseCustomerRequest{
-		Domain: "shop", Keys: keysOf(who), Reason: "their wish",
+		Domain: "shop", Keys: keysOf(who), Reason: "their wish", Force: true,
 	})
 	delete(s.payers, who)
 	s.awaitRegions(t)

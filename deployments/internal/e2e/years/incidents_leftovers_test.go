@@ -36,7 +36,7 @@ func leftovers(s *seller) {
 	s.wantAdmitted("us", ann.request(5000))
 	s.flush()
 	for _, a := range []account{ann, bob} {
-		s.ctl("customers", "erase", "--domain", a.domain, a.String(), "--yes")
+		s.ctl("customers", "erase", "--domain", a.domain, a.String(), "--yes", "--force")
 	}
 	s.propagate()
 	s.travel(s.tomorrow().Add(day))
