@@ -293,7 +293,7 @@ components:
         descriptors: {$ref: "#/components/schemas/Descriptors"}
         hits:
           $ref: "#/components/schemas/Costs"
-          description: The cost, 1 by default, or a list with one for each descriptor. Other values require the client token or trust_query.
+          description: The cost, 1 by default and at most 9,007,199,254, or a list with one for each descriptor. Other values require the client token or trust_query.
         override: {$ref: "#/components/schemas/Overrides"}
         wait_ms:
           type: integer
