@@ -166,7 +166,9 @@ func (s *session) reader() rulefiles.Reader {
 // parse takes the result of reading the files. It returns their rules, and the documents to apply.
 func (s *session) parse(read []quota.Source, unread error) (set *rules.Set, documents []quota.Source, err error) {
 	if err = unread; err == nil {
-		set, documents, err = s.input.Parse(read)
+		input := s.input
+		input.Defaults = &rules.Defaults{}
+		set, documents, err = input.Parse(read)
 	}
 	s.mistake.Store(new(err))
 	return set, documents, err

@@ -31,7 +31,7 @@ descriptors:
   rate_limits:
   - {name: burst, unit: second, requests_per_unit: 5}
   - {name: daily, unit: day, requests_per_unit: 50}
-  - {name: yearly, unit: year, requests_per_unit: 500}
+  - {name: yearly, unit: year, requests_per_unit: 500, quota: {algorithm: token_bucket}}
 - key: plan
   value: free
   descriptors: [{key: user, rate_limit: {unit: year, requests_per_unit: 100, quota: {algorithm: fixed_window, counter: plan}}}]

@@ -83,7 +83,7 @@ func (t *tool) rulesValidate() *cobra.Command {
 			if err != nil {
 				return err
 			}
-			set, _, err := flags.parse(docs.Sources)
+			set, _, err := flags.parse(docs.Sources, rules.Defaults{})
 			if err == nil {
 				err = rules.VetParts(set)
 			}

@@ -51,19 +51,21 @@ func (f *ruleFlags) read(c *cobra.Command, args []string) (rulefiles.Found, erro
 }
 
 // parse accepts ineffective descriptors, because the rules in effect decide whether they are refused.
-func (f *ruleFlags) parse(sources []quota.Source) (set *rules.Set, stored []quota.Source, err error) {
+func (f *ruleFlags) parse(sources []quota.Source, defaults rules.Defaults) (*rules.Set, []quota.Source, error) {
 	input := f.input
+	input.Defaults = &defaults
 	input.AllowIneffective = true
 	return input.Parse(sources)
 }
 
-// readValid reads documents and fails if they are not valid. It returns them as the cluster stores them.
+// readValid reads documents and fails if they are not valid. It returns them as the leader gets them,
+// which adds the defaults, and knows which keys are hashed.
 func (f *ruleFlags) readValid(c *cobra.Command, args []string) ([]quota.Source, *rules.Set, error) {
 	found, err := f.read(c, args)
 	if err != nil {
 		return nil, nil, err
 	}
-	given, stored, err := f.parse(found.Sources)
+	given, stored, err := f.parse(found.Sources, rules.Defaults{Unwritten: true, AllowSecrets: true})
 	if err != nil {
 		return nil, nil, cli.Fail(cli.Usage, fmt.Errorf("the documents are not valid:\n%w", err), "")
 	}

@@ -27,7 +27,7 @@ func (t *tool) topCommand() *cobra.Command {
 			"Denials marked (shadow) were admitted anyway, because the rule or the agent is in shadow mode\n" +
 			"(dry run), as for a customer in overage. With --sort denied, they follow the real denials.\n" +
 			"For usage quotas, `quoratectl usage` also lists idle customers.",
-		Example: "  quoratectl top --sort denied\n  quoratectl top --watch --find api_key=acme",
+		Example: "  quoratectl top --sort denied\n  quoratectl top --watch --find account=acme",
 		RunE: func(c *cobra.Command, _ []string) error {
 			if err := t.load(); err != nil {
 				return err

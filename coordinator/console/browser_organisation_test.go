@@ -36,13 +36,14 @@ descriptors:
     rate_limit: {unit: year, requests_per_unit: 50000, quota: {algorithm: fixed_window, counter: tokens}}
 - key: org
   descriptors:
-  - {key: api_key, rate_limit: {unit: year, requests_per_unit: 20000, quota: {algorithm: fixed_window}}}
+  - {key: api_key, hash_value: false,
+     rate_limit: {unit: year, requests_per_unit: 20000, quota: {algorithm: fixed_window}}}
   - {key: model, rate_limit: {unit: year, quota: {meter: true}}}
   - {key: images, value: all, rate_limit: {unit: year, requests_per_unit: 500, quota: {algorithm: fixed_window}}}
 - key: team
   descriptors:
   - {key: secret, hash_value: true, rate_limit: {unit: year, requests_per_unit: 900, quota: {algorithm: fixed_window}}}
-- {key: session, rate_limit: {unit: minute, requests_per_unit: 5}}
+- {key: session, hash_value: false, rate_limit: {unit: minute, requests_per_unit: 5}}
 `
 
 const longKey = "a-key-whose-owner-gave-it-a-very-long-name_0123456789012345678901234567890123456789"

@@ -17,7 +17,7 @@ func TestACustomerWithoutABudgetIsExplainedAndFound(t *testing.T) {
 	w := startLiveConsole(t, `
 domain: api
 descriptors:
-- {key: user, rate_limit: {unit: month, requests_per_unit: 1000}}
+- {key: user, rate_limit: {unit: month, requests_per_unit: 1000, quota: {algorithm: token_bucket}}}
 ---
 domain: shop
 strict: true

@@ -113,7 +113,7 @@ func TestAClusterWithoutBudgetsHearsNothingOfBilling(t *testing.T) {
 	w := startLiveConsole(t, `
 domain: shop
 descriptors:
-- {key: api_key, rate_limit: {unit: minute, requests_per_unit: 5}}
+- {key: api_key, hash_value: false, rate_limit: {unit: minute, requests_per_unit: 5}}
 `)
 	const noBilling = `!/budget|billing|balance|invoice|prepaid|meter/i.test(document.body.innerText)`
 	w.check("eu", "api_key=quiet")
@@ -142,7 +142,7 @@ func TestDeniedKeysOfEveryKindOfLimitAreListed(t *testing.T) {
 domain: shop
 descriptors:
 - {key: strict, rate_limit: {unit: hour, requests_per_unit: 4}}
-- {key: budget, rate_limit: {unit: month, requests_per_unit: 4}}
+- {key: budget, rate_limit: {unit: month, requests_per_unit: 4, quota: {algorithm: token_bucket}}}
 - {key: banned, rate_limit: {unit: hour, requests_per_unit: 0}}
 - {key: email, hash_value: true, rate_limit: {unit: hour, requests_per_unit: 4, quota: {enforcement: local_first}}}
 - key: window

@@ -37,7 +37,7 @@ func (s *Server) subjectOfKey(ctx context.Context, id []byte) (sub subject, err 
 	return sub, err
 }
 
-// subjectOfText explains a text like "api_key=acme, path=/" in the domain before it, or else in the most relevant one.
+// subjectOfText explains a text like "account=acme, path=/" in the domain before it, or else in the most relevant one.
 // set must have a domain.
 func (s *Server) subjectOfText(ctx context.Context, set *rules.Set, text string) (subject, error) {
 	domains, entries := readTyped(set, text)

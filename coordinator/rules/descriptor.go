@@ -27,13 +27,13 @@ func (b *builder) descriptor(item field, domain string, parent *node, depth int)
 	at, share, hash, override := fields.Get("key"), fields.Get("share_threshold"), fields.Get("hash_value"), fields.Get("allow_override")
 	n := &node{
 		file: b.file, line: item.Value.Line, parent: parent,
-		valued: fields.Get("value_to_metric").Bool(), share: share.Bool(), hash: hash.Bool(),
+		valued: fields.Get("value_to_metric").Bool(), share: share.Bool(), hash: hash.Bool(), hashWritten: hash.Exists(),
 	}
 	rule := &Rule{
 		Domain: domain, File: n.file, Line: n.line, node: n,
 		Shadow: fields.Get("shadow_mode").Bool(), QuotaMode: fields.Get("quota_mode").Bool(),
 		DetailedMetric: fields.Get("detailed_metric").Bool(), ValueToMetric: n.valued,
-		DenialLogValues: fields.Get("denial_log_values").Bool(), HashValue: n.hash, ShareThreshold: n.share,
+		DenialLogValues: fields.Get("denial_log_values").Bool(), ShareThreshold: n.share,
 		NoOverride: b.noOverride, Metadata: metadata(fields.Get("metadata")), dialect: b.dialect(fields, b.documentDialect),
 		enforcement: b.documentEnforcement.Enforcement, costs: b.documentCosts,
 		overrideReplacesAll: b.documentReplacesAll,
@@ -52,6 +52,8 @@ func (b *builder) descriptor(item field, domain string, parent *node, depth int)
 	}
 	n.emptyValue = sound && n.value == "" && fields.Get("value").Exists()
 	b.ignoreCase(n, domain, fields.Get("ignore_case"), fields.Get("value"))
+	b.chooseHashing(n, domain, item)
+	rule.HashValue = n.hash
 	limit, limits := fields.Get("rate_limit"), fields.Get("rate_limits")
 	if limit.IsNull() {
 		limit = field{} // Envoy Gateway writes it for a descriptor without a limit

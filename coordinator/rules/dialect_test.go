@@ -35,8 +35,7 @@ func TestDialectChoosesDefaults(t *testing.T) {
 		doubts                         int
 	}{
 		{"no dialect, by the hour", "", limit("unit: hour"), "token_bucket", 0},
-		{"no dialect, by the day", "", limit("unit: day"), "token_bucket", 1},
-		{"no dialect, 24 hours", "", limit("unit: hour, unit_multiplier: 24"), "token_bucket", 1},
+		{"no dialect, by the day", "", limit("unit: day"), "token_bucket", 0},
 		{"a bucket on purpose", "", limit("unit: day, quota: {algorithm: token_bucket}"), "token_bucket", 0},
 		{"nothing is admitted either way", "", "rate_limit: {requests_per_unit: 0, unit: day}", "token_bucket", 0},
 		{"by the hour", envoyproxy, limit("unit: hour"), "token_bucket, counts denied to -50", 0},
@@ -45,7 +44,7 @@ func TestDialectChoosesDefaults(t *testing.T) {
 		{"by the year", envoyproxy, limit("unit: year"), window, 0},
 		{"one of several", envoyproxy, "rate_limits: [{name: m, unit: month, requests_per_unit: 50}]", window, 0},
 		{"the rule says it", "", "dialect: envoyproxy, " + limit("unit: month"), window, 0},
-		{"the rule says otherwise", envoyproxy, "dialect: quorate, " + limit("unit: month"), "token_bucket", 1},
+		{"the rule says otherwise", envoyproxy, "dialect: quorate, " + limit("unit: month"), "token_bucket", 0},
 		{
 			"its own algorithm", envoyproxy, limit("unit: day, quota: {algorithm: token_bucket}"),
 			"token_bucket, counts denied to -50", 0,

@@ -31,7 +31,8 @@
 // its own bucket for all regions together. It has no standing shares, because nobody knew
 // the limit before the request. Regions serve it from leases only.
 //
-// The dialect of a document or a rule chooses defaults of its limits (dialect.go).
+// The dialect of a document or a rule chooses defaults of its limits (dialect.go). Defaults that came
+// with a later release are written into the text before it is stored (defaults.go).
 //
 // A Set never changes after Parse and may be shared.
 package rules

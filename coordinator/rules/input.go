@@ -25,6 +25,8 @@ type Input struct {
 	// AllowIneffective accepts descriptors that cannot do what they say. It is for xDS, and for callers who call Vet
 	// themselves once they know the rules in effect.
 	AllowIneffective bool
+	// Defaults is nil for text that must stay as it is: in a rollback, or in a cluster before quota.DefaultsVersion.
+	Defaults *Defaults
 }
 
 // builder returns a builder that gives documents the fields that these options imply.
@@ -35,43 +37,76 @@ func (in Input) builder() *builder {
 // Parse is like the Parse function, with these options. It also returns the documents to store, with the options
 // written into their text. Line numbers in problems and rules refer to sources.
 func (in Input) Parse(sources []quota.Source) (set *Set, stored []quota.Source, err error) {
+	defaults := newDefaulter(in.Defaults, in.InForce)
 	b := in.builder()
+	b.defaults = defaults
 	b.allowed = allowedAfter(in.InForce)
 	b.inForce = in.InForce
 	set, err = b.read(sources)
-	switch {
-	case err != nil:
-	case in.AllowIneffective:
-		err = vet(in.InForce, set, nil)
-	default:
-		err = Vet(in.InForce, set)
+	if defaults != nil && defaults.err != nil {
+		return nil, nil, defaults.err
+	}
+	if err == nil {
+		err = in.vet(set)
 	}
 	if err != nil {
 		return nil, nil, err
 	}
-	if len(b.implied) == 0 {
-		return set, sources, nil
+	rereader := func() *builder {
+		again := in.builder()
+		again.defaults = defaults
+		again.anywhere = true
+		return again
 	}
-	stored = slices.Clone(sources)
+	stored = sources
+	if implied := b.implied; len(implied) > 0 {
+		b = rereader()
+		stored, err = b.writeImplied(sources, implied, set)
+	}
+	if err == nil && defaults != nil && !defaults.Unwritten {
+		stored, err = writeDefaults(stored, b.additions, set, rereader)
+	}
+	if err != nil {
+		return nil, nil, err
+	}
+	return set, stored, nil
+}
+
+func (in Input) vet(set *Set) error {
+	if in.Defaults != nil && !in.Defaults.AllowSecrets {
+		if err := refuseSecrets(in.InForce, set); err != nil {
+			return err
+		}
+	}
+	if in.AllowIneffective {
+		return vet(in.InForce, set, nil)
+	}
+	return Vet(in.InForce, set)
+}
+
+// writeImplied returns the documents with their implied keys, which are by file. It reads the result, which must have
+// the rules of want.
+func (b *builder) writeImplied(
+	sources []quota.Source, implied map[string][]impliedKey, want *Set,
+) ([]quota.Source, error) {
+	stored := slices.Clone(sources)
 	var last impliedKey
 	for i, src := range stored {
-		if keys := b.implied[src.Name]; len(keys) > 0 {
+		if keys := implied[src.Name]; len(keys) > 0 {
 			stored[i].Text = insertKeys(src.Text, keys)
 			last = keys[0]
 		}
 	}
 	// insertKeys does not handle every YAML syntax, so verify its output.
-	b = in.builder()
-	b.anywhere = true
-	if reparsed, err := b.read(stored); err != nil || len(b.implied) > 0 || len(Diff(set, reparsed)) > 0 {
-		return nil, nil, Problems{
+	if reparsed, err := b.read(stored); err != nil || len(b.implied) > 0 || len(Diff(want, reparsed)) > 0 {
+		return nil, Problems{
 			{
 				Message: "the " + last.key + " cannot be added to these documents automatically; add `" + last.key + ": " +
 					last.value + "` next to each `domain`",
 			},
 		}
 	}
-	return set, stored, nil
+	return stored, nil
 }
 
 // Parse calls Input.Parse with d as the default dialect.

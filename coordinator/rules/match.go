@@ -48,6 +48,8 @@ type node struct {
 	valued bool
 	// hash is hash_value: keys have the digest of the value.
 	hash bool
+	// hashWritten says that the descriptor has `hash_value`, whether true or false.
+	hashWritten bool
 	// caseless says that the key ignores case, so that value is folded. asksCaseless says that it is written here.
 	caseless, asksCaseless bool
 	// ranged says that value is the pattern of a `range`, and hasRanges that some child has one.

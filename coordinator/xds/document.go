@@ -49,8 +49,8 @@ func convert(messages []*configv3.RateLimitDescriptor, p policy) (all []descript
 				d.Other[key] = true
 			}
 		}
-		if p.hashes(m) {
-			d.Other["hash_value"] = true
+		if p.setsHashValue(m) {
+			d.Other["hash_value"] = p.hashValue == "true"
 		}
 		if meta := m.GetMetadata(); meta != nil {
 			d.Other["metadata"] = meta.AsMap()

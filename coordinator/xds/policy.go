@@ -16,16 +16,23 @@ import (
 type policy struct {
 	algorithm, onDisconnect, onStoreFailure, enforcement, costs string // of `quota`
 
-	hashValue bool
+	hashValue string // "true", "false", or "" for the cluster's default
 }
 
 // addressKeys are the keys under which Envoy sends a client's IP address or network.
 var addressKeys = []string{"remote_address", "masked_remote_address"}
 
-// hashes reports whether a descriptor gets `hash_value`. One with a value counts nothing that the rules do not show
-// anyway. Addresses stay readable, because their digests are easy to reverse, and cannot be compared with a network.
-func (p policy) hashes(m *configv3.RateLimitDescriptor) bool {
-	return p.hashValue && m.GetValue() == "" && !slices.Contains(addressKeys, m.GetKey())
+// setsHashValue reports whether a descriptor gets the URL's `hash_value`. One with a value counts nothing that the
+// rules do not show anyway. Addresses stay readable, because their digests are easy to reverse, and cannot be compared
+// with a network.
+func (p policy) setsHashValue(m *configv3.RateLimitDescriptor) bool {
+	if slices.Contains(addressKeys, m.GetKey()) {
+		return false
+	}
+	if p.hashValue == "false" {
+		return m.GetValue() != m.GetKey()
+	}
+	return p.hashValue == "true" && m.GetValue() == ""
 }
 
 // field returns where a parameter of the URL is kept, nil if it is no key of `quota`.

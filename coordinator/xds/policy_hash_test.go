@@ -15,8 +15,11 @@ func TestTheURLHashesValuesThatAreNoAddresses(t *testing.T) {
 	shop := xdstest.Route(t, "shop", "api_key=1", "remote_address=1", "masked_remote_address=1", "method=1")
 	shop.Descriptors[3].Value = "GET"
 	tenant := &configv3.RateLimitDescriptor{Key: "tenant", Descriptors: xdstest.Route(t, "", "user=1").GetDescriptors()}
+	// Envoy Gateway has a key without a value in one route, and repeats it as its value in another.
+	fixed := xdstest.Route(t, "fixed", "api_key=1")
+	fixed.Descriptors[0].Value = "api_key"
 	server := xdstest.New(t, nil)
-	server.Set(DefaultNode, xdstest.Listener("web", shop, tenant))
+	server.Set(DefaultNode, xdstest.Listener("web", shop, tenant, fixed))
 
 	route := rules.Entry{Key: "shop", Value: "shop"}
 	secrets := map[string]bool{"k1": true, "acme": true, "ann": true}
@@ -25,9 +28,10 @@ func TestTheURLHashesValuesThatAreNoAddresses(t *testing.T) {
 		{route, {Key: "remote_address", Value: "192.0.2.7"}},
 		{route, {Key: "masked_remote_address", Value: "192.0.2.0"}},
 		{route, {Key: "method", Value: "GET"}},
+		{{Key: "fixed", Value: "fixed"}, {Key: "api_key", Value: "api_key"}},
 		{{Key: "tenant", Value: "acme"}, {Key: "user", Value: "ann"}},
 	}
-	for query, hashes := range map[string]bool{"": false, "?hash_value=false": false, "?hash_value=true": true} {
+	for query, hashes := range map[string]bool{"": true, "?hash_value=false": false, "?hash_value=true": true} {
 		t.Run(query, func(t *testing.T) {
 			t.Parallel()
 			s, err := ParseServer(Scheme + server.Address + query)
@@ -36,7 +40,7 @@ func TestTheURLHashesValuesThatAreNoAddresses(t *testing.T) {
 			}
 			r := watch(t, s)
 			r.await("", "key: tenant")
-			set, err := rules.Parse(r.inForce)
+			set, _, err := rules.Input{Defaults: &rules.Defaults{HashAll: true}}.Parse(r.inForce)
 			if err != nil {
 				t.Fatal(err)
 			}

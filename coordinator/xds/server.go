@@ -32,7 +32,7 @@ type Server struct {
 
 // ParseServer reads the URL of a server: xds://HOST:PORT?certs=DIR&server_name=NAME&node=ID. It sets all fields but TLS.
 // The parameters algorithm, costs, enforcement, on_disconnect and on_store_failure are those of `quota`, for all its
-// limits. With hash_value=true, descriptors without a value get that key, unless they count IP addresses.
+// limits. hash_value is that of its descriptors, in place of the default, unless they count IP addresses.
 func ParseServer(text string) (Server, error) {
 	bad := func(why string) (Server, error) {
 		return Server{}, fmt.Errorf("%q %s; use xds://HOST:PORT, or xds://HOST:PORT?certs=DIR for TLS", text, why)
@@ -62,7 +62,7 @@ func ParseServer(text string) (Server, error) {
 			if values[0] != "true" && values[0] != "false" {
 				return Server{}, fmt.Errorf("%q: hash_value must be true or false, not %q", text, values[0])
 			}
-			s.policy.hashValue = values[0] == "true"
+			s.policy.hashValue = values[0]
 		case s.policy.field(key) != nil:
 			*s.policy.field(key) = values[0]
 		default:

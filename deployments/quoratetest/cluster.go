@@ -149,9 +149,11 @@ func Start(ctx context.Context, cfg Config) (*Cluster, error) {
 	if cfg.Rules != "" {
 		cfg.Documents = append(document(cfg.Rules), cfg.Documents...)
 	}
-	if _, err := rules.Parse(cfg.Documents); err != nil {
+	_, documents, err := rules.ParseNew(cfg.Documents)
+	if err != nil {
 		return nil, err
 	}
+	cfg.Documents = documents
 	if len(cfg.Regions) == 0 {
 		cfg.Regions = []RegionConfig{{Name: "us"}, {Name: "eu"}}
 	}
@@ -331,7 +333,8 @@ func (c *Cluster) SetRules(ctx context.Context, text string) error {
 
 // SetDocuments is SetRules for several documents.
 func (c *Cluster) SetDocuments(ctx context.Context, documents []quota.Source) error {
-	if _, err := rules.Parse(documents); err != nil {
+	_, documents, err := rules.ParseNew(documents)
+	if err != nil {
 		return err
 	}
 	version, err := c.edit(ctx, documents)

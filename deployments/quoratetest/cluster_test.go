@@ -25,7 +25,7 @@ func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 
 // oneOf returns a document by which each value of a key has one request a day.
 func oneOf(key string) string {
-	return "domain: shop\ndescriptors: [{key: " + key + ", rate_limit: {unit: day, requests_per_unit: 1, quota: {cold_start_wait: 5s}}}]\n"
+	return "domain: shop\ndescriptors: [{key: " + key + ", rate_limit: {unit: day, requests_per_unit: 1, quota: {algorithm: token_bucket, cold_start_wait: 5s}}}]\n"
 }
 
 func start(t *testing.T, cfg quoratetest.Config) *quoratetest.Cluster {
@@ -72,7 +72,7 @@ func admitted(t *testing.T, r *quoratetest.Region, query string) {
 
 // One region can use the whole limit, and then the other has nothing.
 func TestAWholeLimitInOneRegion(t *testing.T) {
-	c := start(t, quoratetest.Config{Rules: "domain: shop\ndescriptors: [{key: user, rate_limit: {unit: month, requests_per_unit: 100, quota: {cold_start_wait: 2s}}}]\n"})
+	c := start(t, quoratetest.Config{Rules: "domain: shop\ndescriptors: [{key: user, rate_limit: {unit: month, requests_per_unit: 100, quota: {algorithm: token_bucket, cold_start_wait: 2s}}}]\n"})
 	for range 100 {
 		admitted(t, c.Region("us"), "user=ann")
 	}

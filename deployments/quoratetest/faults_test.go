@@ -10,7 +10,7 @@ import (
 
 // A region that is cut off goes on with its part, and so do all when the coordinator is stopped. Both come back.
 func TestRegionsGoOnWithoutTheCoordinator(t *testing.T) {
-	c := start(t, quoratetest.Config{Rules: "domain: shop\ndescriptors: [{key: user, rate_limit: {unit: day, requests_per_unit: 100000}}]\n"})
+	c := start(t, quoratetest.Config{Rules: "domain: shop\ndescriptors: [{key: user, rate_limit: {unit: day, requests_per_unit: 100000, quota: {algorithm: token_bucket}}}]\n"})
 	eu := c.Region("eu")
 	connected := func(what string, want bool) {
 		t.Helper()
@@ -48,7 +48,8 @@ func TestARegionWithoutRedis(t *testing.T) {
 	c := start(t, quoratetest.Config{Rules: "domain: shop\ndescriptors:\n" +
 		"- {key: user, rate_limit: {unit: hour, requests_per_unit: 5, quota: {on_store_failure: local}}}\n" +
 		"- {key: visitor, rate_limit: {unit: hour, requests_per_unit: 2, quota: {cold_start_wait: 5s}}}\n" +
-		"- {key: budget, rate_limit: {unit: day, requests_per_unit: 100, quota: {cold_start_wait: 5s}}}\n" +
+		"- {key: budget, rate_limit: {unit: day, requests_per_unit: 100, " +
+		"quota: {algorithm: token_bucket, cold_start_wait: 5s}}}\n" +
 		"- {key: open, rate_limit: {unit: hour, requests_per_unit: 100, quota: {on_store_failure: allow}}}\n"})
 	eu := c.Region("eu")
 	eu.StopRedis(true)

@@ -19,7 +19,7 @@ func TestWhatACustomerHasLeft(t *testing.T) {
 	c := start(t, quoratetest.Config{Rules: `
 domain: shop
 descriptors:
-- {key: customer, rate_limit: {unit: year, requests_per_unit: 1000000}}
+- {key: customer, rate_limit: {unit: year, requests_per_unit: 1000000, quota: {algorithm: token_bucket}}}
 - {key: budget, rate_limit: {unit: year, requests_per_unit: 1000000, quota: {algorithm: fixed_window}}}
 - {key: login, rate_limit: {unit: day, requests_per_unit: 1000000, quota: {algorithm: sliding_window_log}}}
 `})

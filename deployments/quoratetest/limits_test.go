@@ -19,7 +19,7 @@ func TestTemporaryLimits(t *testing.T) {
 	c, err := quoratetest.Start(ctx, quoratetest.Config{Rules: `
 domain: shop
 descriptors:
-- {key: user, rate_limit: {unit: day, requests_per_unit: 100, quota: {cold_start_wait: 5s}}}
+- {key: user, rate_limit: {unit: day, requests_per_unit: 100, quota: {algorithm: token_bucket, cold_start_wait: 5s}}}
 - {key: visit, rate_limit: {unit: day, requests_per_unit: 100, quota: {algorithm: sliding_window_log, cold_start_wait: 5s}}}
 - {key: login, rate_limit: {unit: hour, requests_per_unit: 100, quota: {algorithm: sliding_window_log, cold_start_wait: 5s}}}
 - {key: quota, rate_limit: {unit: year, requests_per_unit: 100, quota: {algorithm: fixed_window, cold_start_wait: 5s}}}

@@ -18,12 +18,13 @@ const planRules = `
 domain: llm
 descriptors:
   - {key: calls, rate_limit: {name: plan, unit: hour, unit_multiplier: 20, requests_per_unit: 5}}
-  - {key: tokens, rate_limit: {name: plan, unit: year, requests_per_unit: 5000, quota: {cold_start_wait: 5s}}}
+  - {key: tokens, rate_limit: {name: plan, unit: year, requests_per_unit: 5000,
+      quota: {algorithm: token_bucket, cold_start_wait: 5s}}}
   - {key: credit, rate_limit: {name: balance, quota: {prepaid: true, cold_start_wait: 5s}}}
   - key: org
     rate_limits:
       - {name: burst, unit: hour, requests_per_unit: 10}
-      - {name: yearly, unit: year, requests_per_unit: 900, quota: {cold_start_wait: 5s}}
+      - {name: yearly, unit: year, requests_per_unit: 900, quota: {algorithm: token_bucket, cold_start_wait: 5s}}
 ---
 domain: exact
 strict: true

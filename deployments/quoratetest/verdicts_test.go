@@ -33,7 +33,7 @@ descriptors:
 - {key: local, rate_limit: &local {unit: hour, requests_per_unit: 4, quota: {enforcement: local_first}}}
 - {key: token, hash_value: true, rate_limit: *local}
 - {key: token, value: "pro_*", hash_value: true, rate_limit: *local}
-- {key: vip, value: secret, hash_value: true, rate_limit: *local}
+- {key: vip, value: secret, hash_value: true, dialect: envoyproxy, rate_limit: *local}
 - {key: ip, hash_value: true, rate_limit: *local}
 - {key: office, range: 10.9.0.0/16, rate_limit: *local}
 - {key: file, value: "a*", share_threshold: true, rate_limit: *local}

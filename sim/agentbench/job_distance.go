@@ -41,7 +41,7 @@ func farJobs() []job {
 // twoSmallRates are smallRate and apiKeyRule. A page exceeds the region's share of both.
 const twoSmallRates limits = "api_key"
 
-const apiKeyRule = "- {key: api_key, rate_limit: {unit: minute, requests_per_unit: 12}}\n"
+const apiKeyRule = "- {key: api_key, hash_value: false, rate_limit: {unit: minute, requests_per_unit: 12}}\n"
 
 // newAddressAndKey returns a request whose address and API key are both new.
 func newAddressAndKey(r *rand.Rand) load.Request {

@@ -13,10 +13,11 @@ import (
 const Rules = `
 domain: bench
 descriptors:
-- {key: user, rate_limit: {unit: second, requests_per_unit: 1000000000, quota: {standing_share: 1}}}
-- {key: address, rate_limit: {unit: second, requests_per_unit: 1000000000, quota: {standing_share: 1}}}
-- {key: path, rate_limit: {unit: second, requests_per_unit: 1000000000, quota: {standing_share: 1}}}
-- {key: spent, rate_limit: {unit: day, requests_per_unit: 1, quota: {standing_share: 1}}}
+- {key: user, rate_limit: {unit: second, requests_per_unit: 1000000000,
+   quota: &bucket {algorithm: token_bucket, standing_share: 1}}}
+- {key: address, rate_limit: {unit: second, requests_per_unit: 1000000000, quota: *bucket}}
+- {key: path, rate_limit: {unit: second, requests_per_unit: 1000000000, quota: *bucket}}
+- {key: spent, rate_limit: {unit: day, requests_per_unit: 1, quota: *bucket}}
 `
 
 // Workload is a kind of requests, drawn from a fixed seed, with the way on which they go.

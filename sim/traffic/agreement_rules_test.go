@@ -213,7 +213,7 @@ func randomRules(t *testing.T, r *rand.Rand) []quota.Source {
 			limit, isNamed := randomLimits(r, name, names)
 			next := slices.Clone(sources)
 			next[r.IntN(4)/3].Text += "- " + nested(ruleEntries[i], append(someOf(r, descriptorKeys), limit)) + "\n"
-			_, err := rules.Parse(next)
+			_, _, err := rules.ParseNew(next)
 			if err != nil && attempt == 1000 {
 				t.Fatal(err)
 			}

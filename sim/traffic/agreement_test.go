@@ -27,7 +27,7 @@ func TestAgentExplainAndReplayAgree(t *testing.T) {
 	for _, file := range slices.Concat(sampleFiles(t), guideFiles(t), randomFiles(t)) {
 		t.Run(file.name, func(t *testing.T) {
 			t.Parallel()
-			set, err := rules.Parse(file.sources)
+			set, _, err := rules.ParseNew(file.sources)
 			must(t, err)
 			for _, domain := range set.Domains() {
 				if g := newGateway(set, domain, xxhash.Sum64String(file.name)); len(g.paths) > 0 {

@@ -13,6 +13,7 @@ import (
 const secondsOfDay = 86400
 
 func TestLogsShorterThanABudgetsPeriodAreWarnedOf(t *testing.T) {
+	const bucket = "{unit: month, requests_per_unit: 1000, quota: {algorithm: token_bucket}}"
 	const monthly = "{unit: month, requests_per_unit: 1000, quota: {algorithm: fixed_window}}"
 	const daily = "{unit: day, requests_per_unit: 1000, quota: {algorithm: fixed_window}}"
 	// The days count from 15 December.
@@ -25,8 +26,8 @@ func TestLogsShorterThanABudgetsPeriodAreWarnedOf(t *testing.T) {
 		{"two halves of months", monthly, []float64{0, 17, 33}, true},
 		{"all of January", monthly, []float64{16, 30, 48}, false},
 		{"January is a gap", monthly, []float64{16, 49}, true},
-		{"a week of a bucket", "{unit: month, requests_per_unit: 1000}", []float64{0, 7}, true},
-		{"a bucket's period", "{unit: month, requests_per_unit: 1000}", []float64{0, 15, 31}, false},
+		{"a week of a bucket", bucket, []float64{0, 7}, true},
+		{"a bucket's period", bucket, []float64{0, 15, 31}, false},
 		{"a week of 14 days", "{unit: day, unit_multiplier: 14, requests_per_unit: 1000}", []float64{0, 7}, true},
 		{"a day, but for minutes", daily, []float64{0.001, 0.999}, false},
 		{"half a day", daily, []float64{0, 0.5}, true},

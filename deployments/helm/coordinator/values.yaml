@@ -25,9 +25,9 @@ xds: []
 # The enforcement of the limits from Envoy Gateway, and from each xDS server whose `quota` names none: strict (the
 # default), local_first or per_region. Take local_first if they limit your own clients, so that a failover denies nobody.
 enforcement: ""
-# true counts the values of those limits, such as API keys, under their digests, so that they reach neither Redis nor the
-# coordinators. IP addresses stay readable. Changing it restarts the counters.
-hashValues: false
+# The values of those limits, such as API keys, are counted under their digests, except for IP addresses. false keeps
+# them readable. true also hashes those that the cluster already counts in plain text. A change restarts their counters.
+hashValues: null
 
 # The secret with the certificates. Without it (""), the chart sets `insecure`, and anyone who can reach a
 # coordinator can change all limits.

@@ -21,26 +21,27 @@ import (
 const _ = grpc.SupportPackageIsVersion9
 
 const (
-	Admin_GetRules_FullMethodName     = "/quorate.v1.Admin/GetRules"
-	Admin_ListEdits_FullMethodName    = "/quorate.v1.Admin/ListEdits"
-	Admin_ApplyRules_FullMethodName   = "/quorate.v1.Admin/ApplyRules"
-	Admin_PreviewRules_FullMethodName = "/quorate.v1.Admin/PreviewRules"
-	Admin_SetLimit_FullMethodName     = "/quorate.v1.Admin/SetLimit"
-	Admin_ResetLimit_FullMethodName   = "/quorate.v1.Admin/ResetLimit"
-	Admin_RemoveLimit_FullMethodName  = "/quorate.v1.Admin/RemoveLimit"
-	Admin_ListLimits_FullMethodName   = "/quorate.v1.Admin/ListLimits"
-	Admin_ListRegions_FullMethodName  = "/quorate.v1.Admin/ListRegions"
-	Admin_AddRegion_FullMethodName    = "/quorate.v1.Admin/AddRegion"
-	Admin_DrainRegion_FullMethodName  = "/quorate.v1.Admin/DrainRegion"
-	Admin_RemoveRegion_FullMethodName = "/quorate.v1.Admin/RemoveRegion"
-	Admin_ListLeases_FullMethodName   = "/quorate.v1.Admin/ListLeases"
-	Admin_Explain_FullMethodName      = "/quorate.v1.Admin/Explain"
-	Admin_NodeStatus_FullMethodName   = "/quorate.v1.Admin/NodeStatus"
-	Admin_Activity_FullMethodName     = "/quorate.v1.Admin/Activity"
-	Admin_Backup_FullMethodName       = "/quorate.v1.Admin/Backup"
-	Admin_AddNode_FullMethodName      = "/quorate.v1.Admin/AddNode"
-	Admin_RemoveNode_FullMethodName   = "/quorate.v1.Admin/RemoveNode"
-	Admin_StepDown_FullMethodName     = "/quorate.v1.Admin/StepDown"
+	Admin_GetRules_FullMethodName      = "/quorate.v1.Admin/GetRules"
+	Admin_ListEdits_FullMethodName     = "/quorate.v1.Admin/ListEdits"
+	Admin_ApplyRules_FullMethodName    = "/quorate.v1.Admin/ApplyRules"
+	Admin_PreviewRules_FullMethodName  = "/quorate.v1.Admin/PreviewRules"
+	Admin_CompleteRules_FullMethodName = "/quorate.v1.Admin/CompleteRules"
+	Admin_SetLimit_FullMethodName      = "/quorate.v1.Admin/SetLimit"
+	Admin_ResetLimit_FullMethodName    = "/quorate.v1.Admin/ResetLimit"
+	Admin_RemoveLimit_FullMethodName   = "/quorate.v1.Admin/RemoveLimit"
+	Admin_ListLimits_FullMethodName    = "/quorate.v1.Admin/ListLimits"
+	Admin_ListRegions_FullMethodName   = "/quorate.v1.Admin/ListRegions"
+	Admin_AddRegion_FullMethodName     = "/quorate.v1.Admin/AddRegion"
+	Admin_DrainRegion_FullMethodName   = "/quorate.v1.Admin/DrainRegion"
+	Admin_RemoveRegion_FullMethodName  = "/quorate.v1.Admin/RemoveRegion"
+	Admin_ListLeases_FullMethodName    = "/quorate.v1.Admin/ListLeases"
+	Admin_Explain_FullMethodName       = "/quorate.v1.Admin/Explain"
+	Admin_NodeStatus_FullMethodName    = "/quorate.v1.Admin/NodeStatus"
+	Admin_Activity_FullMethodName      = "/quorate.v1.Admin/Activity"
+	Admin_Backup_FullMethodName        = "/quorate.v1.Admin/Backup"
+	Admin_AddNode_FullMethodName       = "/quorate.v1.Admin/AddNode"
+	Admin_RemoveNode_FullMethodName    = "/quorate.v1.Admin/RemoveNode"
+	Admin_StepDown_FullMethodName      = "/quorate.v1.Admin/StepDown"
 )
 
 // AdminClient is the client API for Admin service.
@@ -64,6 +65,8 @@ type AdminClient interface {
 	ApplyRules(ctx context.Context, in *ApplyRulesRequest, opts ...grpc.CallOption) (*ApplyRulesResponse, error)
 	// PreviewRules answers as ApplyRules would, and changes nothing.
 	PreviewRules(ctx context.Context, in *PreviewRulesRequest, opts ...grpc.CallOption) (*ApplyRulesResponse, error)
+	// CompleteRules returns documents as ApplyRules would store them, with the defaults written into their text.
+	CompleteRules(ctx context.Context, in *CompleteRulesRequest, opts ...grpc.CallOption) (*CompleteRulesResponse, error)
 	// SetLimit gives a single key another number of requests for a time.
 	SetLimit(ctx context.Context, in *SetLimitRequest, opts ...grpc.CallOption) (*LimitChange, error)
 	// ResetLimit forgives what a single key has spent.
@@ -136,6 +139,16 @@ func (c *adminClient) PreviewRules(ctx context.Context, in *PreviewRulesRequest,
 	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
 	out := new(ApplyRulesResponse)
 	err := c.cc.Invoke(ctx, Admin_PreviewRules_FullMethodName, in, out, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
+func (c *adminClient) CompleteRules(ctx context.Context, in *CompleteRulesRequest, opts ...grpc.CallOption) (*CompleteRulesResponse, error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	out := new(CompleteRulesResponse)
+	err := c.cc.Invoke(ctx, Admin_CompleteRules_FullMethodName, in, out, cOpts...)
 	if err != nil {
 		return nil, err
 	}
@@ -323,6 +336,8 @@ type AdminServer interface {
 	ApplyRules(context.Context, *ApplyRulesRequest) (*ApplyRulesResponse, error)
 	// PreviewRules answers as ApplyRules would, and changes nothing.
 	PreviewRules(context.Context, *PreviewRulesRequest) (*ApplyRulesResponse, error)
+	// CompleteRules returns documents as ApplyRules would store them, with the defaults written into their text.
+	CompleteRules(context.Context, *CompleteRulesRequest) (*CompleteRulesResponse, error)
 	// SetLimit gives a single key another number of requests for a time.
 	SetLimit(context.Context, *SetLimitRequest) (*LimitChange, error)
 	// ResetLimit forgives what a single key has spent.
@@ -372,6 +387,9 @@ func (UnimplementedAdminServer) ApplyRules(context.Context, *ApplyRulesRequest) 
 }
 func (UnimplementedAdminServer) PreviewRules(context.Context, *PreviewRulesRequest) (*ApplyRulesResponse, error) {
 	return nil, status.Error(codes.Unimplemented, "method PreviewRules not implemented")
+}
+func (UnimplementedAdminServer) CompleteRules(context.Context, *CompleteRulesRequest) (*CompleteRulesResponse, error) {
+	return nil, status.Error(codes.Unimplemented, "method CompleteRules not implemented")
 }
 func (UnimplementedAdminServer) SetLimit(context.Context, *SetLimitRequest) (*LimitChange, error) {
 	return nil, status.Error(codes.Unimplemented, "method SetLimit not implemented")
@@ -510,6 +528,24 @@ func _Admin_PreviewRules_Handler(srv interface{}, ctx context.Context, dec func(
 	}
 	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
 		return srv.(AdminServer).PreviewRules(ctx, req.(*PreviewRulesRequest))
+	}
+	return interceptor(ctx, in, info, handler)
+}
+
+func _Admin_CompleteRules_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
+	in := new(CompleteRulesRequest)
+	if err := dec(in); err != nil {
+		return nil, err
+	}
+	if interceptor == nil {
+		return srv.(AdminServer).CompleteRules(ctx, in)
+	}
+	info := &grpc.UnaryServerInfo{
+		Server:     srv,
+		FullMethod: Admin_CompleteRules_FullMethodName,
+	}
+	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
+		return srv.(AdminServer).CompleteRules(ctx, req.(*CompleteRulesRequest))
 	}
 	return interceptor(ctx, in, info, handler)
 }
@@ -824,6 +860,10 @@ var Admin_ServiceDesc = grpc.ServiceDesc{
 		{
 			MethodName: "PreviewRules",
 			Handler:    _Admin_PreviewRules_Handler,
+		},
+		{
+			MethodName: "CompleteRules",
+			Handler:    _Admin_CompleteRules_Handler,
 		},
 		{
 			MethodName: "SetLimit",

@@ -34,10 +34,10 @@ const plans = `
         rate_limit: {unit: month, requests_per_unit: 2000000, quota: {algorithm: fixed_window, counter: tokens}}
   - key: org
     descriptors:
-      - key: api_key
+      - key: key_name
         rate_limit: {name: Cap, unit: month, requests_per_unit: 1500000, quota: {algorithm: fixed_window}}
       - key: model
-        rate_limit: {name: Tokens by model, unit: month, quota: {meter: true}}
+        rate_limit: {name: Tokens by model, unit: month, quota: {meter: true, counts: final}}
 `
 
 const (
@@ -77,7 +77,7 @@ func (c call) body() string {
 	all := []string{
 		descriptor("requests", "pro", "org", organisation, 1),
 		descriptor("tokens", "pro", "org", organisation, c.tokens),
-		descriptor("org", organisation, "api_key", c.key, c.tokens),
+		descriptor("org", organisation, "key_name", c.key, c.tokens),
 		descriptor("org", organisation, "model", c.model, c.tokens),
 	}
 	return fmt.Sprintf(`{"domain": %q, "descriptors": [%s]}`, domain, strings.Join(all, ", "))

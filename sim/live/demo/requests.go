@@ -25,7 +25,7 @@ descriptors:
   - key: api
     value: public
     rate_limit: {name: Public API, unit: second, requests_per_unit: %d, quota: {burst: %d}}
-  - key: api_key
+  - key: key_name
     rate_limit: {name: Per API key, unit: second, requests_per_unit: 20}
   - key: address
     rate_limit: {name: Logins, unit: minute, requests_per_unit: 5}
@@ -33,7 +33,7 @@ descriptors:
     hash_value: true
     rate_limit: {name: Password resets, unit: hour, requests_per_unit: 10}
   - key: team
-    rate_limit: {name: Exports, unit: day, requests_per_unit: 200}
+    rate_limit: {name: Exports, unit: day, requests_per_unit: 200, quota: {algorithm: token_bucket}}
   - key: customer
     rate_limit: {name: Monthly plan, unit: month, requests_per_unit: %d, quota: {algorithm: fixed_window}}
   - key: project
@@ -49,9 +49,9 @@ var others = []struct {
 	region, key, value string
 	perSecond          float64
 }{
-	{virginia, "api_key", "acme", 18}, {frankfurt, "api_key", "acme", 7}, {tokyo, "api_key", "acme", 2},
-	{frankfurt, "api_key", "northwind", 9}, {virginia, "api_key", "northwind", 5},
-	{tokyo, "api_key", "lumen", 7}, {virginia, "api_key", "globex", 2},
+	{virginia, "key_name", "acme", 18}, {frankfurt, "key_name", "acme", 7}, {tokyo, "key_name", "acme", 2},
+	{frankfurt, "key_name", "northwind", 9}, {virginia, "key_name", "northwind", 5},
+	{tokyo, "key_name", "lumen", 7}, {virginia, "key_name", "globex", 2},
 	{tokyo, "address", "203.0.113.7", 0.6}, {frankfurt, "address", "198.51.100.24", 0.02},
 	{virginia, "email", "mira@example.com", 0.05}, {frankfurt, "team", "search", 1}, {virginia, "team", "support", 0.2},
 	{virginia, "customer", "contoso", 4}, {frankfurt, "customer", "contoso", 2}, {virginia, "customer", "fabrikam", 3},

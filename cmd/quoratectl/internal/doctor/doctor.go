@@ -120,6 +120,7 @@ func leaderChecks(f Facts) []check {
 	all = append(all, checkPartialPartitions(f.Status, regions.GetRegions())...)
 	all = append(all, checkLimits(f.Rules, regions.GetRegions(), nodes)...)
 	all = append(all, checkUnlikelyLimits(f.Rules, f.Limits)...)
+	all = append(all, checkCredentials(f.Rules)...)
 	all = append(all, checkStranded(f.Rules)...)
 	return all
 }

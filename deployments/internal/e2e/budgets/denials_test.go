@@ -13,7 +13,8 @@ import (
 
 // denialsOfACustomer lets each kind of limit deny a request, and asks quoratectl for the reasons.
 func denialsOfACustomer(s *stall) {
-	const below = "{key: org, descriptors: [{key: api_key, rate_limit: {unit: year, requests_per_unit: 100}}, " +
+	const below = "{key: org, descriptors: [{key: key_name, rate_limit: {unit: year, requests_per_unit: 100, " +
+		"quota: {algorithm: token_bucket}}}, " +
 		"{key: route, rate_limit: {unit: hour, requests_per_unit: 0}}]}"
 	document := s.firm.document(tokenPlan("free", 10_000) + ", " + below)
 	text, err := os.ReadFile(document)
@@ -21,7 +22,7 @@ func denialsOfACustomer(s *stall) {
 	must(s.firm.t, os.WriteFile(document, append(text, "strict: true\n"...), 0o600))
 	s.do(s.firm.t, "rules", "apply", document)
 	s.awaitRules(s.firm.t)
-	s.hold("us-1", 100, entries{"org": "acme", "api_key": "k1"})
+	s.hold("us-1", 100, entries{"org": "acme", "key_name": "k1"})
 	s.hold("us-1", 300, entries{"tokens": "free", "org": "acme"})
 	for _, denied := range []struct {
 		agent   string
@@ -29,7 +30,7 @@ func denialsOfACustomer(s *stall) {
 		entries entries
 		row     string
 	}{
-		{"us-1", 50, entries{"org": "acme", "api_key": "k1"}, "us api_key=k1 global_exhausted"},
+		{"us-1", 50, entries{"org": "acme", "key_name": "k1"}, "us key_name=k1 global_exhausted"},
 		{"eu-1", 1, entries{"org": "acme", "route": "chat"}, "eu route=chat zero_limit"},
 		{"us-2", 9800, entries{"tokens": "free", "org": "acme"}, "us tokens=free global_exhausted"},
 		{"eu-1", 20_000, entries{"tokens": "free", "org": "acme"}, "eu tokens=free burst_exceeded"},

@@ -30,7 +30,7 @@ descriptors:
   - {name: second, unit: second, requests_per_unit: 600}
   - {name: year, unit: year, requests_per_unit: 3000, quota: {algorithm: fixed_window, notify_at: [1%]}}
   descriptors:
-  - key: api_key
+  - key: key_name
     hash_value: true
     rate_limit: {unit: year, requests_per_unit: 900, quota: {algorithm: fixed_window}}
 - key: model
@@ -110,7 +110,7 @@ func (c *cluster) serveOrganisation(t *testing.T, org string) {
 	c.do(t, "block", "--domain", "api", "org="+org, "model=huge")
 	for _, a := range c.agents {
 		for query, hits := range map[string]int{
-			"org=" + org: 10, "org=" + org + "&api_key=shared": 1, "org=" + org + "&api_key=" + a.name: 1,
+			"org=" + org: 10, "org=" + org + "&key_name=shared": 1, "org=" + org + "&key_name=" + a.name: 1,
 			"model=small&org=" + org: 1,
 		} {
 			_, err := a.get("domain=api&"+query, hits)

@@ -119,7 +119,7 @@ func (t tariff) rules() string {
 	}
 	return under("tokens", t.free, fmt.Sprintf(fixed, 60_000, counter)) +
 		under("tokens", "pro", fmt.Sprintf(fixed, 900_000, counter)) + under("credit", "prepaid", "quota: {prepaid: true}") +
-		"{key: org, descriptors: [{key: api_key, rate_limit: {" + t.cap + fmt.Sprintf(fixed, 5_000_000, "") + "}}, " +
+		"{key: org, descriptors: [{key: key_name, rate_limit: {" + t.cap + fmt.Sprintf(fixed, 5_000_000, "") + "}}, " +
 		"{key: model, rate_limit: {unit: year, quota: {meter: true}}}]}"
 }
 
@@ -200,7 +200,7 @@ func (tr *trial) request(r *rand.Rand, a *agent) {
 		defer tr.gates[a].RUnlock()
 	}
 	accounts := []entries{
-		o.account(), {"org": o.name, "api_key": fmt.Sprint("k", r.IntN(3))}, {"org": o.name, "model": fmt.Sprint(r.IntN(2))},
+		o.account(), {"org": o.name, "key_name": fmt.Sprint("k", r.IntN(3))}, {"org": o.name, "model": fmt.Sprint(r.IntN(2))},
 	}
 	descriptors := []entries{o.account(), accounts[1], accounts[2]}
 	tr.locked(func() {

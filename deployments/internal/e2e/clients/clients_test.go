@@ -12,8 +12,10 @@ import (
 // Each rule has a key of its own. Only paced and shaped get anything back during the tests.
 const testRules = `domain: tests
 descriptors:
-  - {key: few, rate_limit: {unit: year, requests_per_unit: 3, quota: {standing_share: 0, cold_start_wait: 5s}}}
-  - {key: tokens, rate_limit: {unit: year, requests_per_unit: 1000, quota: {standing_share: 0, cold_start_wait: 5s}}}
+  - {key: few, rate_limit: {unit: year, requests_per_unit: 3,
+      quota: {algorithm: token_bucket, standing_share: 0, cold_start_wait: 5s}}}
+  - {key: tokens, rate_limit: {unit: year, requests_per_unit: 1000,
+      quota: {algorithm: token_bucket, standing_share: 0, cold_start_wait: 5s}}}
   - key: sold
     rate_limit: {unit: year, requests_per_unit: 1000, quota: {algorithm: fixed_window, cold_start_wait: 5s}}
   - {key: closed, rate_limit: {unit: minute, requests_per_unit: 0}}

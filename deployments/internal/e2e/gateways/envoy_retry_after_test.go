@@ -18,7 +18,8 @@ const twoLimits = `domain: models
 enforcement: local_first
 descriptors:
   - {key: team, value: either, quota_mode: true, rate_limit: &hourly {unit: hour, requests_per_unit: 1}}
-  - {key: plan, value: either, quota_mode: true, rate_limit: &yearly {unit: year, requests_per_unit: 1}}
+  - {key: plan, value: either, quota_mode: true, rate_limit: &yearly {unit: year, requests_per_unit: 1,
+      quota: {algorithm: token_bucket}}}
   - {key: team, rate_limit: *hourly}
   - {key: plan, rate_limit: *yearly}
 `

@@ -21,8 +21,9 @@ import (
 // Users and addresses have the same limit, so that either one denies the fourth request.
 const threeRequests = `domain: api
 descriptors:
-  - {key: user, rate_limit: {unit: day, requests_per_unit: 3, quota: {cold_start_wait: 5s}}}
-  - {key: remote_address, rate_limit: {unit: day, requests_per_unit: 3, quota: {cold_start_wait: 5s}}}
+  - {key: user, rate_limit: {unit: day, requests_per_unit: 3, quota: {algorithm: token_bucket, cold_start_wait: 5s}}}
+  - {key: remote_address, rate_limit: {unit: day, requests_per_unit: 3,
+      quota: {algorithm: token_bucket, cold_start_wait: 5s}}}
 `
 
 const uploadBytes = 3 << 20

@@ -226,13 +226,13 @@ func (c client) send(method, url string, fields ...string) (status int, header h
 const fewRequests = `domain: api
 descriptors:
   - key: user
-    rate_limit: {unit: day, requests_per_unit: 3, quota: {cold_start_wait: 5s}}
+    rate_limit: {unit: day, requests_per_unit: 3, quota: {algorithm: token_bucket, cold_start_wait: 5s}}
   - key: anonymous
     descriptors:
       - key: remote_address
-        rate_limit: {unit: day, requests_per_unit: 2, quota: {cold_start_wait: 5s}}
+        rate_limit: {unit: day, requests_per_unit: 2, quota: {algorithm: token_bucket, cold_start_wait: 5s}}
   - key: remote_address
-    rate_limit: {unit: day, requests_per_unit: 7, quota: {cold_start_wait: 5s}}
+    rate_limit: {unit: day, requests_per_unit: 7, quota: {algorithm: token_bucket, cold_start_wait: 5s}}
 `
 
 // Each gateway runs in two regions, which share the limits of users.

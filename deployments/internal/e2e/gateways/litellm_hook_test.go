@@ -17,8 +17,10 @@ func TestLiteLLMHookDoesNotFailOpen(t *testing.T) {
 	c := cluster(t, `
 domain: budgets
 descriptors:
-  - {key: user, rate_limit: {unit: year, requests_per_unit: 1000, quota: {standing_share: 0, cold_start_wait: 5s}}}
-  - {key: user_calls, rate_limit: {unit: year, requests_per_unit: 3, quota: {standing_share: 0, cold_start_wait: 5s}}}
+  - {key: user, rate_limit: {unit: year, requests_per_unit: 1000,
+      quota: {algorithm: token_bucket, standing_share: 0, cold_start_wait: 5s}}}
+  - {key: user_calls, rate_limit: {unit: year, requests_per_unit: 3,
+      quota: {algorithm: token_bucket, standing_share: 0, cold_start_wait: 5s}}}
 `)
 	proxy := application(t, func(w http.ResponseWriter, r *http.Request) {
 		if r.Header.Get("Authorization") != "" {

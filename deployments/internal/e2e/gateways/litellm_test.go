@@ -45,9 +45,12 @@ func TestLiteLLMSharesBudgets(t *testing.T) {
 	}
 	// Nothing is refilled during the test, and one region can get everything.
 	const organisation, team, user = 20_000, 10_000, 4_000
-	c := cluster(t, strings.NewReplacer("100000000", strconv.Itoa(organisation), "5000000", strconv.Itoa(team),
-		"{algorithm: fixed_window}", "{algorithm: fixed_window, standing_share: 0, cold_start_wait: 5s}",
-		"unit: minute", "unit: day", "50000", strconv.Itoa(user)+"\n      quota: {cold_start_wait: 5s}").Replace(string(text)))
+	const onDemand = "quota: {standing_share: 0, cold_start_wait: 5s}"
+	c := cluster(t, strings.NewReplacer(
+		"100000000", strconv.Itoa(organisation)+"\n        "+onDemand, "5000000", strconv.Itoa(team)+"\n      "+onDemand,
+		"unit: minute", "unit: day",
+		"50000", strconv.Itoa(user)+"\n      quota: {algorithm: token_bucket, cold_start_wait: 5s}",
+	).Replace(string(text)))
 	held := newHeldCalls()
 	model, books := application(t, held.before(t, standIn())), newHookBooks()
 	hasty := litellm // gives estimates back at once, as the other does after ten minutes

@@ -93,6 +93,8 @@ func TestOptionsOfTheCharts(t *testing.T) {
 			"CronJob/q-backup lacks key: ca.crt", "CronJob/q-backup has configMap: name: cas",
 		}},
 		{"agent", "trustedCAs=cas", facts{"Job/q-check has name: cas optional: true"}},
+		{"coordinator", "envoyGateway=true", facts{"StatefulSet/q lacks hash_value"}},
+		{"coordinator", "envoyGateway=true,hashValues=false", facts{"StatefulSet/q has certs=/certs&hash_value=false"}},
 		{"coordinator", "envoyGateway=true,hashValues=true,xds[0].address=a:1,xds[1].address=b:2," +
 			"xds[1].quota.hash_value=no", facts{
 			"StatefulSet/q has certs=/certs&hash_value=true,xds://a:1?hash_value=true,xds://b:2?hash_value=no -",

@@ -17,8 +17,8 @@ func TestTemporaryLimitsSurviveARestore(t *testing.T) {
 	rules, saved := filepath.Join(dir, "shop.yaml"), filepath.Join(dir, "backup.json")
 	if err := os.WriteFile(rules, []byte(`domain: shop
 descriptors:
-- {key: user, rate_limit: {unit: day, requests_per_unit: 100}}
-- {key: token, hash_value: true, rate_limits: [{name: d, unit: day, requests_per_unit: 100}, {name: m, unit: minute, requests_per_unit: 10}]}
+- {key: user, rate_limit: {unit: day, requests_per_unit: 100, quota: {algorithm: token_bucket}}}
+- {key: token, hash_value: true, rate_limits: [{name: d, unit: day, requests_per_unit: 100, quota: {algorithm: token_bucket}}, {name: m, unit: minute, requests_per_unit: 10}]}
 `), 0o600); err != nil {
 		t.Fatal(err)
 	}

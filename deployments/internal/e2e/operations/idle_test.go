@@ -13,7 +13,8 @@ import (
 func TestAnIdleAgentRarelyWakesUp(t *testing.T) {
 	harness.SkipUnlessLinux(t, "/proc")
 	t.Parallel()
-	const rules = `{domain: shop, descriptors: [{key: user, rate_limit: {unit: month, requests_per_unit: 1000}}]}`
+	const rules = `{domain: shop, descriptors: [{key: user, rate_limit: {unit: month, requests_per_unit: 1000,
+		quota: {algorithm: token_bucket}}}]}`
 	const mostPerSecond = 160
 	regions := harness.Start(t, rules, harness.PatientRedis).Regions()
 	average := func() (wakeUps float64) {

@@ -15,7 +15,7 @@ func TestTopMarksTheDenialsOfAgentsInShadowMode(t *testing.T) {
 	const rules = `{domain: edge, descriptors: [
 		{key: local, rate_limit: {unit: hour, requests_per_unit: 2, quota: {enforcement: local_first}}},
 		{key: strict, rate_limit: {unit: hour, requests_per_unit: 2}},
-		{key: budget, rate_limit: {unit: month, requests_per_unit: 2}}]}`
+		{key: budget, rate_limit: {unit: month, requests_per_unit: 2, quota: {algorithm: token_bucket}}}]}`
 	c := harness.StartCoordinators(t, harness.Config{Regions: []string{"us"}, Rules: []string{rules}})
 	redis := redistest.Run(t).URL()
 	// await sends requests until a command's output matches each pattern.

@@ -29,7 +29,7 @@ func TestRulesLoad(t *testing.T) {
 		}
 		sources = append(sources, quota.Source{Name: file, Text: string(text)})
 	}
-	set, err := rules.Parse(sources)
+	set, _, err := rules.ParseNew(sources)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -52,7 +52,7 @@ func TestNoSampleGetsAWarning(t *testing.T) {
 	files, err := filepath.Glob("rules/*.yaml")
 	harness.Must(t, err)
 	for _, file := range append(files, "clients/partner/rules/partner.yaml", "../coordinator/rules/testdata/sample.yaml") {
-		set, err := rules.Parse([]quota.Source{{Name: file, Text: harness.Read(t, file)}})
+		set, _, err := rules.ParseNew([]quota.Source{{Name: file, Text: harness.Read(t, file)}})
 		harness.Must(t, err)
 		for _, warning := range set.Doubts() {
 			t.Error(warning)

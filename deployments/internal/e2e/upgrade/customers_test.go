@@ -33,7 +33,7 @@ func customerRules(t *testing.T) string {
 descriptors:
   - {key: greedy, rate_limit: {unit: second, requests_per_unit: %d}}
   - {key: modest, rate_limit: {unit: second, requests_per_unit: 10000}}
-  - {key: bucket, rate_limit: {unit: month, requests_per_unit: %d}}
+  - {key: bucket, rate_limit: {unit: month, requests_per_unit: %d, quota: {algorithm: token_bucket}}}
   - {key: window, rate_limit: {unit: month, requests_per_unit: %[2]d, quota: {algorithm: fixed_window, align: calendar, time_zone: %s}}}
 `, perSecond, perMonth, zone)
 }

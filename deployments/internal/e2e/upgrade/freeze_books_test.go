@@ -27,9 +27,10 @@ const frozenBudgets = `  - key: customer
     rate_limit: {unit: day, requests_per_unit: 1000, quota: {algorithm: fixed_window, starts: %q}}
   - key: berlin
     rate_limit: {unit: month, requests_per_unit: 1000, quota: {algorithm: fixed_window, time_zone: Europe/Berlin}}
-  - {key: drip, rate_limit: {unit: month, requests_per_unit: 1000}}
+  - {key: drip, rate_limit: {unit: month, requests_per_unit: 1000, quota: {algorithm: token_bucket}}}
   - {key: rolling, rate_limit: {unit: week, requests_per_unit: 1000, quota: {algorithm: sliding_window_log}}}
-  - {key: secret, hash_value: true, rate_limit: {unit: month, requests_per_unit: 1000}}
+  - {key: secret, hash_value: true, rate_limit: {unit: month, requests_per_unit: 1000,
+      quota: {algorithm: token_bucket}}}
   - {key: credit, rate_limit: {quota: {prepaid: true}}}
 `
 

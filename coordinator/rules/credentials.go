@@ -1,0 +1,212 @@
+package rules
+
+import (
+	"fmt"
+	"regexp"
+	"slices"
+	"strconv"
+
+	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/rules/strictyaml"
+)
+
+// A descriptor without `hash_value` is hashed if its key is named like a credential, or is hashed elsewhere in its
+// domain. But hashing changes the keys of counters and accounts, so a key that the cluster already counts in plain text
+// stays so until an operator sets `hash_value: true`.
+
+// credentialName matches keys like api_key, X-Api-Key and accessToken, but not api_key_id or tokens.
+var credentialName = regexp.MustCompile(`(^|[^A-Za-z])(?i:` + credentialWords + `)$|` +
+	`[a-z](ApiKey|APIKey|AccessKey|SecretKey|Token|Secret|Password|Cookie|Session(I[dD])?)$`)
+
+const credentialWords = `(api|access|secret)[-_. ]?key|(access|auth)?token|secret|passw(or)?d|authorization|bearer|jwt|` +
+	`credentials?|cookie|session([-_. ]?id)?`
+
+// ClearKeys is a set of descriptor keys whose values are stored in plain text.
+type ClearKeys map[domainKey]bool
+
+type domainKey struct{ domain, key string }
+
+// Add adds the descriptor keys whose values can be read in the key of an account or a custom limit.
+func (c ClearKeys) Add(k quota.Key) {
+	id, err := DecodeBudgetKey(k)
+	if err != nil {
+		return
+	}
+	for _, p := range id.Parts {
+		if p.Digest == "" && !p.Pattern && p.Value != "" && p.Value != p.Key {
+			c[domainKey{id.Domain, p.Key}] = true
+		}
+	}
+}
+
+// keepsValues reports whether keys have the values that match the descriptor, or their digests. A value that repeats
+// its key is Envoy Gateway's way to write none, and it uses the same keys for real values in other routes.
+func (n *node) keepsValues() bool { return n.parent != nil && !n.share && n.value != n.key }
+
+// chooseHashing applies the default of `hash_value` to a descriptor, whose mapping is item.
+func (b *builder) chooseHashing(n *node, domain string, item field) {
+	d := b.defaults
+	if !d.appliesTo(domain) {
+		return
+	}
+	hashed := explicitSetting{domain: domain, hashedKey: n.key}
+	if n.hash {
+		d.noted[hashed] = true
+	}
+	if n.hashWritten || !n.keepsValues() {
+		return
+	}
+	// The digest of an address is easy to reverse, and cannot be compared with a network.
+	isAddress := n.key == remoteAddressKey || n.key == maskedAddressKey
+	isCredential := d.known[hashed] || d.HashAll && n.open() && !isAddress || credentialName.MatchString(n.key)
+	if isCredential && !d.staysClear(domain, n) {
+		n.hash = true
+		b.add(addition{to: item.Value, settings: []Entry{{"hash_value", "true"}}})
+	}
+}
+
+// staysClear reports whether hashing a descriptor could move a counter or an account. The most similar descriptor in
+// effect decides, so that a domain can have a key both ways.
+func (d *defaulter) staysClear(domain string, n *node) bool {
+	if same := d.inForce.counterpart(domain, n); same != nil && same.keepsValues() {
+		return !same.hash
+	}
+	if d.usage == nil {
+		d.usage = d.inForce.keyUsage()
+	}
+	if isClear, isUsed := d.usage.byPath[n.keyPath(domain)]; isUsed {
+		return isClear
+	}
+	if d.usage.clear[domainKey{domain, n.key}] {
+		return true
+	}
+	if d.StoredInClear != nil && d.stored == nil && d.err == nil {
+		d.stored, d.err = d.StoredInClear()
+	}
+	return d.stored[domainKey{domain, n.key}]
+}
+
+// counterpart returns the descriptor with the same keys and values as n, which is of another set, or nil.
+func (s *Set) counterpart(domain string, n *node) *node {
+	if !s.HasDomain(domain) {
+		return nil
+	}
+	same := s.domains[domain]
+	for _, step := range n.path() {
+		same = same.exact[Entry{step.key, step.value}]
+		if same == nil {
+			return nil
+		}
+	}
+	return same
+}
+
+// keyUsage says which keys a rule set counts in plain text.
+type keyUsage struct {
+	// byPath has an entry for each node.keyPath, which is true if any descriptor with that path is not hashed.
+	byPath map[string]bool
+	clear  ClearKeys
+}
+
+func (s *Set) keyUsage() *keyUsage {
+	u := &keyUsage{byPath: map[string]bool{}, clear: ClearKeys{}}
+	for _, domain := range s.Domains() {
+		s.domains[domain].walk(func(n *node) {
+			if !n.keepsValues() {
+				return
+			}
+			path := n.keyPath(domain)
+			u.byPath[path] = u.byPath[path] || !n.hash
+			if !n.hash {
+				u.clear[domainKey{domain, n.key}] = true
+			}
+		})
+	}
+	return u
+}
+
+// keyPath identifies the descriptors that can take over each other's counters: those with the same sequence of keys.
+func (n *node) keyPath(domain string) string {
+	path := strconv.AppendQuote(nil, domain)
+	for _, step := range n.path() {
+		path = strconv.AppendQuote(path, step.key)
+	}
+	return string(path)
+}
+
+// ClearCredentials returns a line for each key that is not hashed only because the cluster had counted it before.
+func (s *Set) ClearCredentials() (lines []string) {
+	for _, domain := range s.Domains() {
+		root := s.domains[domain]
+		seen := map[string]bool{}
+		root.walk(func(n *node) {
+			if n.hash || n.hashWritten || !n.keepsValues() || seen[n.key] {
+				return
+			}
+			if root.hides[n.key] || credentialName.MatchString(n.key) {
+				seen[n.key] = true
+				lines = append(lines, fmt.Sprintf("%s:%d: %s in the domain %s", n.file, n.line, quoted(n.key), quoted(domain)))
+			}
+		})
+	}
+	return lines
+}
+
+// showsSecret reports whether the descriptor's `value` is one value of a key that its domain hashes.
+func (n *node) showsSecret(root *node) bool {
+	isPublic := n.hashWritten && !n.hash
+	return root.hides[n.key] && n.keepsValues() && !n.open() && !isPublic
+}
+
+// secretAdvice never quotes the value.
+func secretAdvice(domain, key string) string {
+	return fmt.Sprintf("%s is hashed, but rules are stored in plain text, so this `value` would be readable. "+
+		"If it is a secret, remove this descriptor, and give it a custom limit with `quoratectl customers set` in the "+
+		"domain %s. If it is not, set `hash_value: false` here", quoted(key), quoted(domain))
+}
+
+// refuseSecrets refuses the new and changed descriptors that show a secret, except in the dialect envoyproxy, whose
+// files must load unchanged. old may be nil.
+func refuseSecrets(old, new *Set) error {
+	var problems Problems
+	var isUnchanged func(id string) bool
+	for _, domain := range new.Domains() {
+		root := new.domains[domain]
+		root.walk(func(n *node) {
+			if !n.showsSecret(root) || (flaw{node: n}).isTolerated() || len(problems) == strictyaml.MaxProblems {
+				return
+			}
+			if same := old.counterpart(domain, n); same != nil && same.hash == n.hash {
+				if isUnchanged == nil {
+					isUnchanged = unchangedRules(old, new)
+				}
+				if !n.hasRule(func(r *Rule) bool { return !isUnchanged(r.ID) }) {
+					return
+				}
+			}
+			problems = append(problems, Problem{File: n.file, Line: n.line, Message: secretAdvice(domain, n.key)})
+		})
+	}
+	if len(problems) > 0 {
+		return problems.Sorted()
+	}
+	return nil
+}
+
+// secretDoubts warns of the secrets that refuseSecrets tolerates. A file can list thousands of them, so the warning is
+// given once for a key and file.
+func (s *Set) secretDoubts() (all Problems) {
+	for _, domain := range s.names {
+		root := s.domains[domain]
+		root.walk(func(n *node) {
+			if !n.hashWritten || !n.showsSecret(root) {
+				return
+			}
+			p := Problem{File: n.file, Line: n.line, Message: secretAdvice(domain, n.key)}
+			if !slices.ContainsFunc(all, func(o Problem) bool { return o.File == p.File && o.Message == p.Message }) {
+				all = append(all, p)
+			}
+		})
+	}
+	return all
+}
