@@ -39,7 +39,6 @@ descriptors:
       unit: month
       requests_per_unit: 1000000
       quota:
-        algorithm: fixed_window
         enforcement: local_first
         time_zone: Europe/Berlin
 

@@ -8,18 +8,16 @@ descriptors:
       - name: plan
         unit: month
         requests_per_unit: 100000000
-        quota: {algorithm: fixed_window}
       # Invoice this meter. Unlike the budget, it never counts an estimate.
       - name: billed
         unit: month
-        quota: {meter: true, counts: final}
+        quota: {meter: true}
 
   # 5 million tokens a day.
   - key: team
     rate_limit:
       unit: day
       requests_per_unit: 5000000
-      quota: {algorithm: fixed_window}
 
   # 50,000 tokens a minute.
   - key: user

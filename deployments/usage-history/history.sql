@@ -5,7 +5,7 @@ CREATE TABLE usage_history (
     period_start timestamptz NOT NULL,
     budget       text,
     org          text,
-    api_key      text,
+    key_name     text,
     model        text,
     used         numeric     NOT NULL
 );

@@ -3,8 +3,8 @@ LOCK TABLE usage_history IN EXCLUSIVE MODE;  -- one load at a time; readers go o
 CREATE TEMPORARY TABLE export (:columns);
 \copy export FROM pstdin WITH (FORMAT csv, HEADER)
 
-INSERT INTO usage_history (day, account, period_start, budget, org, api_key, model, used)
-SELECT :'day'::date, account, period_start::timestamptz, budget, org, api_key, model, charged::numeric - known
+INSERT INTO usage_history (day, account, period_start, budget, org, key_name, model, used)
+SELECT :'day'::date, account, period_start::timestamptz, budget, org, key_name, model, charged::numeric - known
 FROM export, LATERAL (
     SELECT coalesce(sum(h.used), 0) AS known
     FROM usage_history h

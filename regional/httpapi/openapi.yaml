@@ -326,7 +326,7 @@ components:
         actual: *actual
         reserved:
           type: boolean
-          description: "The check had `reserve`, so meters with `counts: final` get the whole actual cost, not the difference."
+          description: "The check had `reserve`, so meters get the whole actual cost, not the difference."
     Reservation:
       type: string
       minLength: 1

@@ -37,7 +37,8 @@ func billingPages(t *testing.T, names ...string) (p page, dir string) {
 		arguments := strings.TrimPrefix(command, "bin/quorate-dev ")
 		return strings.Replace(development, "shop.yaml", "--api-port 7690 "+arguments, 1)
 	})
-	return p.edited(t, "algorithm: fixed_window", "algorithm: fixed_window, cold_start_wait: 5s"), dir
+	p.text = budgetEnforcement.ReplaceAllString(p.text, "${1}cold_start_wait: 5s, enforcement")
+	return p, dir
 }
 
 // edited replaces a text that a page must have.
@@ -48,3 +49,6 @@ func (p page) edited(t *testing.T, old, replacement string) page {
 	}
 	return page{p.path, strings.ReplaceAll(p.text, old, replacement)}
 }
+
+// budgetEnforcement matches the `quota` of a budget, up to its enforcement.
+var budgetEnforcement = regexp.MustCompile(`(quota: \{[^{}\n]*)enforcement`)

@@ -45,7 +45,7 @@ type exampleServer struct {
 func startExampleServer(t *testing.T) (s exampleServer) {
 	dir := t.TempDir()
 	p := readPage(t, referenceDir+"http-api.md")
-	for _, b := range p.edited(t, "fixed_window,", "fixed_window, cold_start_wait: 5s,").blocks() {
+	for _, b := range p.edited(t, "quota: {enforcement", "quota: {cold_start_wait: 5s, enforcement").blocks() {
 		switch b.Language {
 		case "yaml":
 			harness.Write(t, dir, "api.yaml", b.Text)

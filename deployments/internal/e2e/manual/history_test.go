@@ -22,7 +22,7 @@ const threeDays = `use() {
   curl -sf -o /dev/null localhost:8080/v1/check -H 'Authorization: Bearer test' -H 'Content-Type: application/json' \
     -d '{"domain": "api", "hits": '$2', "reserve": '${4:-false}',
       "descriptors": [{"plan": "pro", "org": "'"$1"'"},
-      {"org": "'"$1"'", "api_key": "production"}, {"org": "'"$1"'", "model": "'$3'"}]}'
+      {"org": "'"$1"'", "key_name": "production"}, {"org": "'"$1"'", "model": "'$3'"}]}'
 }
 bash load-usage.sh 2026-03-15
 quoratectl customers set --domain api plan=pro org=acme --limit 4300

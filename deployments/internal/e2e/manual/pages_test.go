@@ -101,7 +101,7 @@ func TestRulesOnPagesAreValid(t *testing.T) {
 			if strings.HasPrefix(text, "- ") {
 				text = "domain: page\ndescriptors:\n" + text
 			}
-			if _, err := rules.Parse([]quota.Source{{Name: "example", Text: text}}); err != nil {
+			if _, _, err := rules.ParseNew([]quota.Source{{Name: "example", Text: text}}); err != nil {
 				t.Errorf("%s:%d: %v", p.path, b.Line, err)
 			}
 		}

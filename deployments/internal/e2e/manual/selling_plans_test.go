@@ -23,7 +23,7 @@ for i in $(seq 7); do chat sk-globex model=large; done
 for org in globex initech; do bin/quoratectl customers renew --domain api org=$org --id invoice-205; done
 bin/quoratectl usage --domain api --period all -o csv > usage.csv
 python3 invoice.py > invoices.txt
-bin/quoratectl customers set --domain api plan=pro org=globex api_key=production --rate 1/minute
+bin/quoratectl customers set --domain api plan=pro org=globex key_name=production --rate 1/minute
 until curl -s -H 'X-API-Key: sk-globex' localhost:8000/docs | grep -q 'Too many requests for this'; do sleep 0.1; done
 test "$(curl -s -H 'X-Plan: pro' -H 'X-Org: acme' -X POST -o /dev/null -w '%{http_code}' localhost:8000/chat)" = 401
 ` + "```\n"

@@ -25,7 +25,7 @@ for host in {us,eu}-{1,2}.example.com; do install_on $host quorate-agent; done
 declare -A old_ports=([us]=8081 [eu]=8091)
 start_old_service() {
   cat >"$machines/old/edge.yaml" <<RULES
-{domain: edge, enforcement: per_region, descriptors: [{key: api_key, rate_limit: {unit: minute, requests_per_unit: 60}}]}
+{domain: edge, enforcement: per_region, descriptors: [{key: project, rate_limit: {unit: minute, requests_per_unit: 60}}]}
 RULES
   on old start_service quorate-dev --host "${addresses[old]}" --coordinator-port 0 --console-port 0 --api-port 0 \
     --ready-file started edge.yaml
@@ -63,7 +63,7 @@ static_resources:
             - name: application
               domains: ["*"]
               routes: [{match: {prefix: /}, route: {cluster: application}}]
-              rate_limits: [{actions: [{request_headers: {header_name: x-api-key, descriptor_key: api_key}}]}]
+              rate_limits: [{actions: [{request_headers: {header_name: x-project, descriptor_key: project}}]}]
           http_filters:
 $(cat "${@:2}" | sed 's/^/          /')
           - name: envoy.filters.http.router
@@ -105,7 +105,7 @@ CLUSTER
 
 # admitted REGION KEY COUNT sends requests through the region's Envoy, and prints how many got a 200.
 admitted() {
-  curl -s -w '%{http_code}\n' -H "X-Api-Key: $2" "edge-$1.example.com:10080/[1-$3]" | grep -c '^200$' || true
+  curl -s -w '%{http_code}\n' -H "X-Project: $2" "edge-$1.example.com:10080/[1-$3]" | grep -c '^200$' || true
 }
 is_admitted() { test "$(admitted "$@")" = "$3"; }
 

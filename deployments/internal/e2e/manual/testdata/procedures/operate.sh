@@ -17,10 +17,10 @@ spend() {
     -d '{"domain": "api", "descriptors": ['"$descriptor"'], "hits_addend": '"$4}" "$1.example.com:8080/json"
 }
 
-spend us-1 api_key acme 100
-says 429 send us-1 api_key=acme 3
-spend us-1 api_key globex 40
-spend eu-1 api_key globex 30
+spend us-1 account acme 100
+says 429 send us-1 account=acme 3
+spend us-1 account globex 40
+spend eu-1 account globex 30
 spend eu-1 remote_address 203.0.113.7 200
 await says 'acme .* 3  *us' quoratectl top
 await says 'globex .* \(eu,us\|us,eu\)' quoratectl top

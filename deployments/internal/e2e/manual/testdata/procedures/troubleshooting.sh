@@ -1,8 +1,8 @@
 #@ ## Explain a denial
 # The rules, send and spend are those of operate.sh.
-spend us-1 api_key umbrella 100
-says 429429429 send us-1 api_key=umbrella 3
-await says 'global_exhausted  *3' quoratectl explain --domain api api_key=umbrella
+spend us-1 account umbrella 100
+says 429429429 send us-1 account=umbrella 3
+await says 'global_exhausted  *3' quoratectl explain --domain api account=umbrella
 
 #@ **Then check the cluster.**
 set_eviction() {
