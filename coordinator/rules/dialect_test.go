@@ -32,50 +32,49 @@ func TestDialectChoosesDefaults(t *testing.T) {
 	limit := func(settings string) string { return "rate_limit: {requests_per_unit: 50, " + settings + "}" }
 	for _, c := range []struct {
 		reason, head, descriptor, want string
-		doubts                         int
 	}{
-		{"no dialect, by the hour", "", limit("unit: hour"), "token_bucket", 0},
-		{"no dialect, by the day", "", limit("unit: day"), "token_bucket", 0},
-		{"a bucket on purpose", "", limit("unit: day, quota: {algorithm: token_bucket}"), "token_bucket", 0},
-		{"nothing is admitted either way", "", "rate_limit: {requests_per_unit: 0, unit: day}", "token_bucket", 0},
-		{"by the hour", envoyproxy, limit("unit: hour"), "token_bucket, counts denied to -50", 0},
-		{"by the day", envoyproxy, limit("unit: day"), window, 0},
-		{"by the week", envoyproxy, limit("unit: week"), window, 0},
-		{"by the year", envoyproxy, limit("unit: year"), window, 0},
-		{"one of several", envoyproxy, "rate_limits: [{name: m, unit: month, requests_per_unit: 50}]", window, 0},
-		{"the rule says it", "", "dialect: envoyproxy, " + limit("unit: month"), window, 0},
-		{"the rule says otherwise", envoyproxy, "dialect: quorate, " + limit("unit: month"), "token_bucket", 0},
+		{"no dialect, by the hour", "", limit("unit: hour"), "token_bucket"},
+		{"no dialect, by the day", "", limit("unit: day"), "token_bucket"},
+		{"a bucket on purpose", "", limit("unit: day, quota: {algorithm: token_bucket}"), "token_bucket"},
+		{"nothing is admitted either way", "", "rate_limit: {requests_per_unit: 0, unit: day}", "token_bucket"},
+		{"by the hour", envoyproxy, limit("unit: hour"), "token_bucket, counts denied to -50"},
+		{"by the day", envoyproxy, limit("unit: day"), window},
+		{"by the week", envoyproxy, limit("unit: week"), window},
+		{"by the year", envoyproxy, limit("unit: year"), window},
+		{"one of several", envoyproxy, "rate_limits: [{name: m, unit: month, requests_per_unit: 50}]", window},
+		{"the rule says it", "", "dialect: envoyproxy, " + limit("unit: month"), window},
+		{"the rule says otherwise", envoyproxy, "dialect: quorate, " + limit("unit: month"), "token_bucket"},
 		{
 			"its own algorithm", envoyproxy, limit("unit: day, quota: {algorithm: token_bucket}"),
-			"token_bucket, counts denied to -50", 0,
+			"token_bucket, counts denied to -50",
 		},
 		{
 			"a named window keeps its keys", envoyproxy, limit("unit: day, quota: {algorithm: fixed_window}"),
-			"fixed_window calendar, standing 100000, counts denied to -50", 0,
+			"fixed_window calendar, standing 100000, counts denied to -50",
 		},
 		{
 			"its own alignment", envoyproxy, limit("unit: day, quota: {align: calendar, standing_share: 1}"),
-			"fixed_window calendar, standing 1000000, counts denied to -50", 0,
+			"fixed_window calendar, standing 1000000, counts denied to -50",
 		},
 		{
 			"only buckets have a burst", envoyproxy, limit("unit: day, quota: {burst: 5}"),
-			"token_bucket, counts denied to -50", 0,
+			"token_bucket, counts denied to -50",
 		},
 		{
 			"only buckets have overdrafts", envoyproxy, limit("unit: day, quota: {on_cold_start: admit}"),
-			"token_bucket, counts denied to -50", 0,
+			"token_bucket, counts denied to -50",
 		},
-		{"its own debt", envoyproxy, limit("unit: day, quota: {max_debt: 7}"), "token_bucket, counts denied to -7", 0},
-		{"costs are not spent yet", envoyproxy, limit("unit: hour, quota: {settle: false}"), "token_bucket", 0},
-		{"costs are never denied", envoyproxy, limit("unit: day, quota: {settle: true, max_debt: 7}"), "token_bucket", 0},
+		{"its own debt", envoyproxy, limit("unit: day, quota: {max_debt: 7}"), "token_bucket, counts denied to -7"},
+		{"costs are not spent yet", envoyproxy, limit("unit: hour, quota: {settle: false}"), "token_bucket"},
+		{"costs are never denied", envoyproxy, limit("unit: day, quota: {settle: true, max_debt: 7}"), "token_bucket"},
 	} {
 		set, err := Parse(oneRule(c.head, c.descriptor))
 		if err != nil {
 			t.Errorf("%s: %v", c.reason, err)
 			continue
 		}
-		if have := describeCounting(&set.Rules()[0].Limits[0]); have != c.want || len(set.Doubts()) != c.doubts {
-			t.Errorf("%s: have %q and doubts %v, want %q and %d", c.reason, have, set.Doubts(), c.want, c.doubts)
+		if have := describeCounting(&set.Rules()[0].Limits[0]); have != c.want || len(set.Doubts()) > 0 {
+			t.Errorf("%s: have %q and doubts %v, want %q and none", c.reason, have, set.Doubts(), c.want)
 		}
 		want := quota.FirstVersion
 		if strings.Contains(c.head+c.descriptor, "dialect") {
