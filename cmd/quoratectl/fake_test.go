@@ -95,6 +95,7 @@ func startCluster() (*fakeCluster, error) {
 		quoratev1.RegisterCustomersServer(n.server, fakeCustomers{})
 		quoratev1.RegisterPeriodsServer(n.server, fakeCustomers{})
 		quoratev1.RegisterErasuresServer(n.server, fakeErasures{})
+		quoratev1.RegisterHeldRulesServer(n.server, fakeHeldRules{})
 		quoratev1.RegisterResetsServer(n.server, fakeResets{})
 		quoratev1.RegisterBlocksServer(n.server, fakeBlocks{})
 		c.nodes[name] = n

@@ -28,7 +28,7 @@ func TestCommandsFindACustomerWhoseKeyIgnoresCase(t *testing.T) {
 	}
 	expectOutput("version 1", "customers", "set", "--domain", "shop", "customer=Ann", "--limit", "70")
 	edited := write("shop.yaml", strings.Replace(budgetRules, "{key: customer,", caseless, 1))
-	expectOutput("the edit strands 1 record", "rules", "apply", edited)
+	expectOutput("the edit strands 1 account", "rules", "apply", edited)
 	expectOutput("ignore_case none → customer", "rules", "apply", "--strand-accounts", edited)
 	s.eventually("the rules are in force", "true", func() string {
 		if _, _, stderr := s.run("rules", "get"); strings.Contains(stderr, "in force now") {

@@ -42,6 +42,7 @@ var codesOf = []struct {
 	{billing.ErrHasBalance, codes.FailedPrecondition},
 	{billing.ErrNeedsForce, codes.FailedPrecondition},
 	{billing.ErrStrands, codes.FailedPrecondition},
+	{errNotHeld, codes.FailedPrecondition},
 	{billing.ErrNotKept, codes.OutOfRange},
 	{budget.ErrRecordVersion, codes.Aborted},
 	{budget.ErrRecords, codes.FailedPrecondition},

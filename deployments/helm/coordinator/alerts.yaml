@@ -101,7 +101,7 @@ groups:
         for: 2m
         labels: {severity: warning}
         annotations:
-          summary: "The rules that {{ $labels.instance }} should load are not in effect, probably because they are invalid. The old limits still apply."
+          summary: "The rules that {{ $labels.instance }} should load are not in effect. They are invalid, or would strand accounts and wait for `quoratectl rules accept`. The old limits still apply."
           runbook_url: https://github.com/quorate/quorate/blob/main/coordinator/runbook.md#quoratemistakeinrules
       # The metric resets to 0 when a node restarts.
       - alert: QuorateNoBackup

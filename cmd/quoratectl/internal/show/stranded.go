@@ -33,7 +33,8 @@ func (s *Stranded) Sum() string {
 
 // String describes what an edit would strand.
 func (s *Stranded) String() string {
-	lines := []string{"the edit strands " + s.Sum() + ": no rule applies to them afterwards"}
+	lines := []string{fmt.Sprintf("the edit strands %s with a total balance of %s: no budget counts them afterwards",
+		Plural(int(s.Accounts), "account"), s.Balance)}
 	for _, text := range s.Advice {
 		lines = append(lines, output.Line(text))
 	}
@@ -47,5 +48,5 @@ const MoveHint = "`quoratectl customers ls -o csv` lists them, and `quoratectl c
 // Refusal returns the error for an edit that would strand records.
 func (s *Stranded) Refusal() error {
 	return cli.Fail(cli.No, errors.New("nothing was changed; "+s.String()),
-		"To apply it anyway, add --strand-accounts. The records are kept: "+MoveHint+".")
+		"To apply it anyway, add --strand-accounts. Records are kept: "+MoveHint+".")
 }

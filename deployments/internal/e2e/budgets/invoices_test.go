@@ -160,7 +160,7 @@ func usualEdits(f firm) {
 func strandingEdits(f firm) {
 	sellsToAnn(f)
 	two := "{key: customer, rate_limits: [{name: a, " + yearlyLimit("%s") + "}, {name: b, " + yearlyLimit("") + "}]}"
-	f.refuses([]string{"rules", "apply", "--yes", f.document(fmt.Sprintf(two, ""))}, "1 record", "700", `was: ""`)
+	f.refuses([]string{"rules", "apply", "--yes", f.document(fmt.Sprintf(two, ""))}, "1 account", "700", `was: ""`)
 	for _, edit := range []string{
 		strings.Replace(yearly(""), "customer", "customer, hash_value: true", 1),
 		"{key: customer, rate_limit: {unit: hour, requests_per_unit: 1000}}",
