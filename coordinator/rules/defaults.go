@@ -26,6 +26,8 @@ type Defaults struct {
 	StoredInClear func() (ClearKeys, error)
 	// AllowSecrets accepts a `value` that is the secret of a hashed key.
 	AllowSecrets bool
+	// KeepMeters leaves out `counts: final`. It is for the simulator, which also runs the meters of older clusters.
+	KeepMeters bool
 	// Unwritten leaves the defaults out of the returned text. It is for a client, whose leader will write them.
 	Unwritten bool
 }
@@ -128,7 +130,7 @@ func (l *Limit) fitsCalendar() bool {
 
 // defaultToFinalCosts makes a meter count final costs. block is its `quota` field.
 func (b *builder) defaultToFinalCosts(rule *Rule, l *Limit, block field) {
-	if b.defaults.appliesTo(rule.Domain) && !l.final {
+	if b.defaults.appliesTo(rule.Domain) && !b.defaults.KeepMeters && !l.final {
 		l.final = true
 		b.add(addition{to: block.Value, settings: []Entry{{"counts", "final"}}})
 	}

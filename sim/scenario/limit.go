@@ -22,6 +22,9 @@ const (
 )
 
 var (
+	// asInACluster reads rules with a cluster's defaults. A meter counts estimates unless it says otherwise, because saved
+	// runs have both kinds.
+	asInACluster = rules.Input{Defaults: &rules.Defaults{KeepMeters: true}}
 	// rateKeys are the keys of `limit` that belong to rate_limit, with their names there.
 	rateKeys = map[string]string{"rate": "requests_per_unit", "unit": "unit", "unit_multiplier": "unit_multiplier"}
 	// quotaKeys are the keys that belong to its quota block.
@@ -69,7 +72,7 @@ func (r *reader) document(f field, to *[]quota.Source) *rules.Set {
 	if text == "" {
 		return nil
 	}
-	set, err := rules.Parse([]quota.Source{{Text: text}})
+	set, stored, err := asInACluster.Parse([]quota.Source{{Text: text}})
 	var found rules.Problems
 	switch {
 	case errors.As(err, &found):
@@ -88,7 +91,7 @@ func (r *reader) document(f field, to *[]quota.Source) *rules.Set {
 		f.Problem("in the rule document: %v", err)
 		return nil
 	}
-	*to = []quota.Source{{Name: set.Domains()[0] + ".yaml", Text: text}}
+	*to = []quota.Source{{Name: set.Domains()[0] + ".yaml", Text: stored[0].Text}}
 	return set
 }
 
@@ -177,10 +180,10 @@ func (r *reader) written(f field, limit map[string]field) (*rules.Set, quota.Sou
 		return nil, quota.Source{}
 	}
 	source := quota.Source{Name: domain + ".yaml", Text: string(text)}
-	set, err := rules.Parse([]quota.Source{source})
+	set, stored, err := asInACluster.Parse([]quota.Source{source})
 	var found rules.Problems
 	if !errors.As(err, &found) {
-		return set, source
+		return set, stored[0]
 	}
 	for _, one := range found {
 		at := f

@@ -2,7 +2,7 @@ name: a daily budget is used in one region, and a day later in another
 about: |
   An export makes 1000 requests, which is all of a day, in eu. The next one runs
   in us. The tokens that eu has refilled in the meantime follow.
-limit: {rate: 1000, unit: day}
+limit: {rate: 1000, unit: day, algorithm: token_bucket}
 regions: [eu, us]
 network: {delay: 20ms}
 log: {commit: 10ms}

@@ -2,7 +2,7 @@ name: a daily budget is spent in two regions, one after the other
 about: |
   A team may make 1,000 requests a day. us uses half of them within a minute and
   stops. 30 s later eu wants the rest, and gets it.
-limit: {rate: 1000, unit: day}
+limit: {rate: 1000, unit: day, algorithm: token_bucket}
 regions:
   - {name: eu, agents: 2}
   - {name: us, agents: 2}

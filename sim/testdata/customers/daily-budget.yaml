@@ -2,7 +2,7 @@ name: a new user spends a daily budget at once
 about: |
   A user may make 20 requests a day and makes all of them in 2 s. All are
   admitted, although half of them are the standing share of eu.
-limit: {rate: 20, unit: day}
+limit: {rate: 20, unit: day, algorithm: token_bucket}
 regions:
   - eu
   - {name: us, agents: 2}

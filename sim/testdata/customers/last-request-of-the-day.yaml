@@ -2,7 +2,7 @@ name: a small daily budget is spent to the last request
 about: |
   A team may make 100 requests a day. us makes half of them at once, and eu the
   other half some seconds later. All are admitted: eu gets the last token too.
-limit: {rate: 100, unit: day}
+limit: {rate: 100, unit: day, algorithm: token_bucket}
 regions:
   - eu
   - us

@@ -3,7 +3,7 @@ about: |
   A customer may make a million requests a month. Its users make 5 a second in
   three regions, and at night a batch makes 20,000 in 100 s in one of them.
   Nobody is denied.
-limit: {rate: 1000000, unit: month}
+limit: {rate: 1000000, unit: month, algorithm: token_bucket}
 regions:
   - ap
   - {name: eu, agents: 2}

@@ -2,7 +2,7 @@ name: a customer gets twice the limit for a moment
 about: |
   A customer has used 9000 of 10000 tokens a month. Somebody doubles the limit,
   and takes it back 10 s later. Then 1000 more are there, and not another month.
-limit: {rate: 10000, unit: month}
+limit: {rate: 10000, unit: month, algorithm: token_bucket}
 regions: [eu, us]
 network: {delay: 20ms}
 log: {commit: 10ms}
