@@ -50,7 +50,7 @@ func (n *Node) migrate(ctx context.Context, t *term) {
 		n.rpc.EndStreams(rpc.ErrNotLeader)
 		return
 	}
-	to := n.migrationTarget()
+	to := n.migrationTarget(from)
 	if _, err := t.commitOne(ctx, n.cfg.upgradeOp(from, to, "migration")); err != nil {
 		n.log.Warn("failed to migrate the data of an older release; retrying", slog.Any("error", err))
 		return
@@ -60,7 +60,13 @@ func (n *Node) migrate(ctx context.Context, t *term) {
 
 // migrationTarget returns the version to which older data goes. There is no way back from a migration, so that is the
 // newest one, unless a setting holds it, or a member of the previous release could not follow.
-func (n *Node) migrationTarget() quota.ClusterVersion {
+//
+// Data from before budgets stops short of the newest version, which changes the algorithm of long limits. The regions
+// must first move their usage out of the buckets, and the usual upgrade a day later leaves them the time.
+func (n *Node) migrationTarget(from quota.ClusterVersion) quota.ClusterVersion {
+	if from < quota.BudgetVersion {
+		return quota.OldestVersion
+	}
 	to := n.cfg.highestVersion()
 	for _, protocol := range n.raft.Protocols() {
 		to = min(to, quota.ClusterVersion(protocol))

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"log/slog"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/quorate/quorate/coordinator/internal/audit"
@@ -47,10 +46,15 @@ func (n *Node) upgradeRules(ctx context.Context) {
 func (n *Node) rulesLackDefaults() bool {
 	var history []ledger.Edit
 	n.fsm.View(func(l *ledger.Ledger) { history = l.History() })
-	upgrade := fmt.Sprintf("cluster version %d →", quota.DefaultsVersion-1)
-	isUpgrade := func(e ledger.Edit) bool { return e.Rules == 0 && strings.HasPrefix(e.Origin.Change, upgrade) }
 	isDefaults := func(e ledger.Edit) bool { return e.Rules > 0 && e.Origin.Message == defaultsMessage }
-	return slices.ContainsFunc(history, isUpgrade) && !slices.ContainsFunc(history, isDefaults)
+	return slices.ContainsFunc(history, reachesDefaults) && !slices.ContainsFunc(history, isDefaults)
+}
+
+// reachesDefaults reports whether an edit is an upgrade or a migration from before quota.DefaultsVersion to it.
+func reachesDefaults(e ledger.Edit) bool {
+	var from, to quota.ClusterVersion
+	_, err := fmt.Sscanf(e.Origin.Change, "cluster version %d → %d", &from, &to)
+	return err == nil && e.Rules == 0 && from < quota.DefaultsVersion && quota.DefaultsVersion <= to
 }
 
 // writeDefaults makes one attempt at the edit, unless it would change nothing.

@@ -78,7 +78,9 @@ func TestStoredRulesGetTheDefaultsOnceAndKeepTheirUsage(t *testing.T) {
 			t.Error("the same file changes the rules")
 		}
 
-		rollback := &quoratev1.ApplyRulesRequest{Sources: []*quoratev1.Source{{Name: "api.yaml", Text: plainRules}}, Verbatim: true}
+		rollback := &quoratev1.ApplyRulesRequest{
+			Sources: []*quoratev1.Source{{Name: "api.yaml", Text: plainRules}}, Verbatim: true,
+		}
 		if _, err := admin(t, m).ApplyRules(t.Context(), rollback); err != nil {
 			t.Fatal(err)
 		}
@@ -88,6 +90,14 @@ func TestStoredRulesGetTheDefaultsOnceAndKeepTheirUsage(t *testing.T) {
 		c.rules(plainRules + other)
 		time.Sleep(5 * time.Second)
 		c.awaitDocuments(plainRules + other)
+	})
+}
+
+func TestMigratedRulesGetTheDefaults(t *testing.T) {
+	bubbletest.Run(t, func(t *testing.T) {
+		withPlainRules := func(cfg *Config) { cfg.Restore.Rules[0].Text = plainRules }
+		c := newCluster(t, 1, withDataOf(quota.OldestVersion-1), withPlainRules)
+		c.awaitDocuments(plainRulesAfterUpgrade)
 	})
 }
 

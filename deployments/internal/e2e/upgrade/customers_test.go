@@ -22,7 +22,8 @@ const (
 	monthlyCost = 10
 )
 
-// customerRules returns the rules of the customers. Their calendar month does not end during the test.
+// customerRules returns the rules of the customers. Their calendar month does not end during the test. The bucket
+// names no algorithm, so the newest cluster version makes it a fixed window.
 func customerRules(t *testing.T) string {
 	t.Helper()
 	zone := "UTC"
@@ -33,7 +34,7 @@ func customerRules(t *testing.T) string {
 descriptors:
   - {key: greedy, rate_limit: {unit: second, requests_per_unit: %d}}
   - {key: modest, rate_limit: {unit: second, requests_per_unit: 10000}}
-  - {key: bucket, rate_limit: {unit: month, requests_per_unit: %d, quota: {algorithm: token_bucket}}}
+  - {key: bucket, rate_limit: {unit: month, requests_per_unit: %d}}
   - {key: window, rate_limit: {unit: month, requests_per_unit: %[2]d, quota: {algorithm: fixed_window, align: calendar, time_zone: %s}}}
 `, perSecond, perMonth, zone)
 }

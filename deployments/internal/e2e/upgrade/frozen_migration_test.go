@@ -3,16 +3,21 @@ package upgrade
 import (
 	"context"
 	"fmt"
+	"io/fs"
+	"math"
 	"slices"
 	"testing"
+	"time"
 
 	"google.golang.org/grpc"
 
+	"github.com/quorate/quorate/coordinator"
 	"github.com/quorate/quorate/coordinator/quota"
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
 
 // A sample has the answers from before its migration. This file names all that the migration may change in them.
+// The tests that compare everything hold the cluster at quota.OldestVersion, because the newest one edits the rules.
 
 func (a answers) version() quota.ClusterVersion {
 	return quota.ClusterVersion(a.Status.m.GetClusterVersion()).OrFirst()
@@ -20,19 +25,11 @@ func (a answers) version() quota.ClusterVersion {
 
 func (a answers) hasBudgets() bool { return a.version() >= quota.BudgetVersion }
 
-// migratedVersion returns the version at which the data of a sample is served.
-func (a answers) migratedVersion() quota.ClusterVersion {
-	if a.version() < quota.OldestVersion {
-		return quota.NewestVersion
-	}
-	return a.version()
-}
-
 // withoutMigration removes the edit and the configuration that a migration adds.
 func (a answers) withoutMigration(t *testing.T, sample answers) {
 	t.Helper()
-	if a.version() != sample.migratedVersion() {
-		t.Errorf("the cluster has version %d, want %d", a.version(), sample.migratedVersion())
+	if a.version() != quota.OldestVersion {
+		t.Errorf("the cluster has version %d, want %d", a.version(), quota.OldestVersion)
 	}
 	if a.version() == sample.version() {
 		return
@@ -44,6 +41,41 @@ func (a answers) withoutMigration(t *testing.T, sample answers) {
 	}
 	a.Edits.m.Edits = slices.Delete(a.Edits.m.GetEdits(), i, i+1)
 	a.Rules.m.ConfigVersion--
+}
+
+func TestTheBooksOutlastTheNewestVersion(t *testing.T) {
+	eachRelease(t, func(t *testing.T, archive fs.FS) {
+		want := readAnswers(t, archive, "snapshot")
+		if want.Books == nil {
+			return
+		}
+		conn := startAt(t, want, coordinator.Config{DataDir: copyData(t, archive, "snapshot")})
+		if want.version() >= quota.OldestVersion { // no migration has raised it
+			connectRegions(t.Context(), t, conn, want)
+			time.Sleep(5 * time.Second) // a new leader first waits for more agents
+			resp, err := quoratev1.NewClusterClient(conn).Upgrade(t.Context(), &quoratev1.UpgradeRequest{})
+			if !resp.GetChanged() {
+				t.Fatalf("have %v, %v", resp, err)
+			}
+		}
+		time.Sleep(5 * time.Second) // the edit waits for the regions to adopt the upgrade
+		have := ask(t, quoratev1.NewAdminClient(conn), want.Customers)
+		if slices.Equal(documents(have), documents(want)) {
+			t.Error("the rules have not got the defaults")
+		}
+		have.Books = askBooks(t, conn, want.Books.Payers)
+		compare(t, have, want, records, use, edits, charges, closedPeriods, events, blocks)
+	})
+}
+
+// charges is invoices without the dates, which the account of a former token bucket gains.
+func charges(a answers) (lines []string) {
+	for _, row := range a.Books.Usage.m.GetRows() {
+		p := row.GetPeriod()
+		lines = append(lines, fmt.Sprintf("%s is charged %v, of which %v from the balance, closed: %v",
+			row.GetId(), math.Ceil(p.GetCharged()), p.GetFromBalance(), row.GetClosed()))
+	}
+	return lines
 }
 
 // withoutPrepaidMonths removes the dates that the period of a prepaid budget gets, if it had none in the sample.

@@ -75,16 +75,22 @@ func TestADataDirectoryWithASnapshotOpensWhole(t *testing.T) {
 	eachRelease(t, func(t *testing.T, archive fs.FS) { testDataDirectory(t, archive, "snapshot", 1) })
 }
 
-func testDataDirectory(t *testing.T, archive fs.FS, name string, snapshots int) {
+// copyData returns a copy of a sample's data directory.
+func copyData(t *testing.T, archive fs.FS, name string) string {
+	t.Helper()
 	data, err := fs.Sub(archive, name+"/data")
 	must(t, err)
-	if found, err := fs.Glob(data, "snapshots/*/state.bin"); err != nil || len(found) != snapshots {
-		t.Fatalf("the sample has the snapshots %v, want %d: %v", found, snapshots, err)
-	}
 	dir := t.TempDir()
 	must(t, os.CopyFS(dir, data))
+	return dir
+}
+
+func testDataDirectory(t *testing.T, archive fs.FS, name string, snapshots int) {
+	if found, err := fs.Glob(archive, name+"/data/snapshots/*/state.bin"); err != nil || len(found) != snapshots {
+		t.Fatalf("the sample has the snapshots %v, want %d: %v", found, snapshots, err)
+	}
 	want := readAnswers(t, archive, name)
-	conn := startAt(t, want, coordinator.Config{DataDir: dir})
+	conn := startAt(t, want, coordinator.Config{DataDir: copyData(t, archive, name), ClusterVersion: quota.OldestVersion})
 	have := ask(t, quoratev1.NewAdminClient(conn), want.Customers)
 	have.withoutMigration(t, want)
 	compare(t, have, want, documents, regions, temporaryLimits, history)
@@ -127,11 +133,11 @@ func TestABackupOpensWhole(t *testing.T) {
 		b, err := backup.Read(text)
 		must(t, err)
 		want := readAnswers(t, archive, "snapshot")
-		conn := startAt(t, want, coordinator.Config{DataDir: t.TempDir(), Restore: b})
+		conn := startAt(t, want, coordinator.Config{DataDir: t.TempDir(), Restore: b, ClusterVersion: quota.OldestVersion})
 		have := ask(t, quoratev1.NewAdminClient(conn), want.Customers)
 		compare(t, have, want, documents, regions, temporaryLimits, limitsOfCustomers)
-		if version := have.version(); version != want.migratedVersion() {
-			t.Errorf("the cluster has version %d, want %d", version, want.migratedVersion())
+		if version := have.version(); version != quota.OldestVersion {
+			t.Errorf("the cluster has version %d, want %d", version, quota.OldestVersion)
 		}
 		compareBooks(t, conn, want)
 	})

@@ -106,4 +106,9 @@ func (r *rollout) exportIsTheSame(t *testing.T) {
 	compare(t, r.export(t), r.exported, records, use, edits, invoices, events)
 }
 
+// amountsAreTheSame is exportIsTheSame after the upgrade, which gives the periods of token buckets their dates.
+func (r *rollout) amountsAreTheSame(t *testing.T) {
+	compare(t, r.export(t), r.exported, records, use, edits, charges, events)
+}
+
 func (r *rollout) topUpsCountOnce(t *testing.T) { repeatTopUps(t, r.dialLeader(t), r.payers) }

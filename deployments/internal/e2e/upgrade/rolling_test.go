@@ -92,7 +92,7 @@ func (r *rollout) rollingSteps() []step {
 
 		{"the export is that of the old release", r.exportIsTheSame},
 		{"the cluster version is raised", r.upgrade},
-		{"the export is still that of the old release", r.exportIsTheSame},
+		{"the amounts are still those of the old release", r.amountsAreTheSame},
 		{"old top-ups count once", r.topUpsCountOnce},
 		{"reservations settle rightly", r.reservationsSettleRightly},
 		{"busy customers are billed exactly", r.busyCustomersAreBilled},
@@ -192,18 +192,30 @@ func (r *rollout) upgradeIsRefused(t *testing.T) {
 func (r *rollout) upgrade(t *testing.T) {
 	// agents may be between two leaders
 	harness.Await(t, "quoratectl cluster upgrade succeeds", func() error { return r.tryUpgrade(t) })
-	r.hasNewestVersion(t)
+	r.hasVersion(quota.NewestVersion)(t)
+	admin := quoratev1.NewAdminClient(r.dialLeader(t))
+	harness.Await(t, "the monthly bucket is a fixed window", func() error {
+		have, err := admin.GetRules(t.Context(), &quoratev1.GetRulesRequest{})
+		const want = "{key: bucket, rate_limit: {unit: month, quota: {algorithm: fixed_window}"
+		if err == nil && !strings.Contains(have.GetSources()[0].GetText(), want) {
+			return fmt.Errorf("have %v", have)
+		}
+		return err
+	})
 }
 
-func (r *rollout) hasNewestVersion(t *testing.T) {
-	harness.Await(t, "all nodes have the newest version", func() error {
-		for _, status := range r.statuses(t) {
-			if v := quota.ClusterVersion(status.GetClusterVersion()); v != quota.NewestVersion {
-				return fmt.Errorf("%s has version %d", status.GetNode(), v)
+// hasVersion returns the step that waits until all nodes have a cluster version.
+func (r *rollout) hasVersion(want quota.ClusterVersion) func(*testing.T) {
+	return func(t *testing.T) {
+		harness.Await(t, fmt.Sprint("all nodes have version ", want), func() error {
+			for _, status := range r.statuses(t) {
+				if v := quota.ClusterVersion(status.GetClusterVersion()); v != want {
+					return fmt.Errorf("%s has version %d", status.GetNode(), v)
+				}
 			}
-		}
-		return nil
-	})
+			return nil
+		})
+	}
 }
 
 // startOldAgent starts an agent of eu, and waits until its log matches the pattern why.
