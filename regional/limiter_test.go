@@ -86,7 +86,7 @@ func TestAllow(t *testing.T) {
 			{"what is left", limiter(t, a, "user", "1"), 1, false, 0},
 			{"an empty bucket", limiter(t, a, "user", "1"), 1, true, 0},
 			{"more than ever fits", limiter(t, a, "user", "3"), 4, true, 3},
-			{"more than 2^32", limiter(t, a, "user", "3"), 1 << 40, true, 3},
+			{"more than 2^32", limiter(t, a, "user", "3"), 1 << 33, true, 3},
 			{"a zero limit", limiter(t, a, "zero", "1"), 1, true, 0},
 			{"no rule", limiter(t, a, "nobody", "1"), 1, false, 0},
 		} {

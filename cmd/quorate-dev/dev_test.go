@@ -171,7 +171,7 @@ func TestRulesAreFollowedFromTheFirstMistakeToCtrlC(t *testing.T) {
 		t.Errorf("after a wrong edit: want 429, have %d", us)
 	}
 	write(t, dir, "shop.yaml", "domain: shop\n")
-	p.says(t, `(?m)^applied: shop added \(a domain without rules\), shop/api_key removed \(1 per day\)$`)
+	p.says(t, `(?m)^applied: shop added \(a domain without rules\), shop/api_key removed \(1 per day; hash_value api_key\)$`)
 	if us := status(t, "http://"+pasted[0][1]); us != http.StatusOK {
 		t.Errorf("after the rule is gone: want 200, have %d", us)
 	}

@@ -90,7 +90,7 @@ func TestResentChangesSayWhatHasHappened(t *testing.T) {
 		{"renew customer=ann --id c", 1, 1, cli.OK, "the renewal c was applied;", "already"},
 		{"import " + rows, 3, 3, cli.OK, "2 new, 0 changed, 0 unchanged", "warning"}, // after two dry runs
 		{"erase customer=ann --dry-run", 1, 1, cli.OK, "would erase: accounts 1", "retried"},
-		{"erase customer=ann --yes", 1, 1, cli.OK, "erased: all data with these keys", "have no data"},
+		{"erase customer=ann --yes --force", 1, 1, cli.OK, "erased: all data with these keys", "have no data"},
 		{"erase customer=ann --yes", 0, 0, cli.OK, "have no data with these keys", "retried"},
 		{"erase customer=bob --yes -o json", 1, 1, cli.OK, `"resent": true`, "have no data"},
 		{"erase customer=cat --yes", 1, 1000, cli.Unavailable, unknown, "have no data"},

@@ -18,8 +18,8 @@ import (
 var credentialName = regexp.MustCompile(`(^|[^A-Za-z])(?i:` + credentialWords + `)$|` +
 	`[a-z](ApiKey|APIKey|AccessKey|SecretKey|Token|Secret|Password|Cookie|Session(I[dD])?)$`)
 
-const credentialWords = `(api|access|secret)[-_. ]?key|(access|auth)?token|secret|passw(or)?d|authorization|bearer|jwt|` +
-	`credentials?|cookie|session([-_. ]?id)?`
+const credentialWords = `(api|access|secret)[-_. ]?key|(access|auth)?token|secret|passw(or)?d|authorization|` +
+	`bearer|jwt|credentials?|cookie|session([-_. ]?id)?`
 
 // ClearKeys is a set of descriptor keys whose values are stored in plain text.
 type ClearKeys map[domainKey]bool

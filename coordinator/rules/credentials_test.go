@@ -68,7 +68,8 @@ func TestWhichDescriptorsAreHashed(t *testing.T) {
 		stored := ClearKeys{}
 		stored.Add(quota.Key(c.stored))
 		defaults := &Defaults{HashAll: c.hashAll, StoredInClear: func() (ClearKeys, error) { return stored, nil }}
-		_, sources, err := Input{InForce: mustAccept(t, apiDocument(c.inForce)), Defaults: defaults}.Parse(apiDocument(c.given))
+		input := Input{InForce: mustAccept(t, apiDocument(c.inForce)), Defaults: defaults}
+		_, sources, err := input.Parse(apiDocument(c.given))
 		if err != nil {
 			t.Errorf("%s: %v", name, err)
 			continue
@@ -118,8 +119,9 @@ func TestASecretInARuleIsRefused(t *testing.T) {
 }
 
 func TestCredentialsInClearAreNamed(t *testing.T) {
-	set := mustAccept(t, apiDocument(`{key: token}, {key: token, value: "a*"}, {key: secret, hash_value: false}, {key: user}`))
-	if have, want := set.ClearCredentials(), []string{"api.yaml:1: `token` in the domain `api`"}; !slices.Equal(have, want) {
+	const descriptors = `{key: token}, {key: token, value: "a*"}, {key: secret, hash_value: false}, {key: user}`
+	want := []string{"api.yaml:1: `token` in the domain `api`"}
+	if have := mustAccept(t, apiDocument(descriptors)).ClearCredentials(); !slices.Equal(have, want) {
 		t.Errorf("have %q, want %q", have, want)
 	}
 }

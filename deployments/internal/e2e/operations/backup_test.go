@@ -18,7 +18,9 @@ func TestTemporaryLimitsSurviveARestore(t *testing.T) {
 	if err := os.WriteFile(rules, []byte(`domain: shop
 descriptors:
 - {key: user, rate_limit: {unit: day, requests_per_unit: 100, quota: {algorithm: token_bucket}}}
-- {key: token, hash_value: true, rate_limits: [{name: d, unit: day, requests_per_unit: 100, quota: {algorithm: token_bucket}}, {name: m, unit: minute, requests_per_unit: 10}]}
+- {key: token, hash_value: true, rate_limits: [
+   {name: d, unit: day, requests_per_unit: 100, quota: {algorithm: token_bucket}},
+   {name: m, unit: minute, requests_per_unit: 10}]}
 `), 0o600); err != nil {
 		t.Fatal(err)
 	}

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
+	"regexp"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -202,6 +203,9 @@ func TestARegionLearnsThatATemporaryLimitEndedBeforeASnapshot(t *testing.T) {
 
 	us.Stop(t)
 	_ = c.Command("limits", "rm", "--domain", "shop", s.entry, "--timeout", "2s").Run() // us cannot confirm it
+	c.Coordinators[1].Kill(t)
+	c.Coordinators[2].Kill(t)
+	c.Coordinators[0].Stop(t)
 	recoverFirstNode(t, c)
 	us.Start(t)
 	// A request would fetch the hint, so the test looks into Redis first.
@@ -215,13 +219,38 @@ func TestARegionLearnsThatATemporaryLimitEndedBeforeASnapshot(t *testing.T) {
 	})
 }
 
-// recoverFirstNode loses two of three coordinators. The survivor starts from a snapshot.
+func TestARecoveryBillsWhatARegionHasServedWithoutALeader(t *testing.T) {
+	t.Parallel()
+	c := harness.StartCoordinators(t, harness.Config{Nodes: 3, Regions: []string{"us"}, Rules: []string{monthlyPlans}})
+	us := c.StartAgent(t, "us-1", redistest.Run(t).URL(), c.Endpoints, harness.PatientRedis)
+	harness.AwaitReady(t, us.URL())
+	s := &spender{entry: "local_first=ann"}
+	book := func(total int64) {
+		s.spendUpTo(t, us, total)
+		s.awaitBooked(t, c)
+	}
+	book(50)
+	book(100)
+	c.Coordinators[0].Stop(t)
+	book(150)
+	book(200) // the region has had the answer to the batch before, which the survivor lacks
+	c.Coordinators[1].Kill(t)
+	c.Coordinators[2].Kill(t)
+	s.spendUpTo(t, us, 900)
+
+	recoverFirstNode(t, c)
+	// The region still holds the batch up to 200, if its answer was lost with the leader.
+	isRight := regexp.MustCompile(`"used": (800|850),`)
+	harness.Await(t, "all is billed once, but what only the lost nodes had booked", func() error {
+		have, _, err := harness.Output(c.Command("usage", "--domain", "shop", s.entry, "-o", "json"))
+		return errors.Join(err, expect(isRight.Match(have), string(have)))
+	})
+}
+
+// recoverFirstNode makes the first of three stopped coordinators the only one. It starts from a snapshot.
 func recoverFirstNode(t *testing.T, c *harness.Cluster) {
 	t.Helper()
 	survivor := c.Coordinators[0]
-	c.Coordinators[1].Kill(t)
-	c.Coordinators[2].Kill(t)
-	survivor.Stop(t)
 	command := []string{harness.Binary(t, "quorate-coordinator"), "recover", "--lost", "n2,n3", "--yes"}
 	harness.Run(t, c.Dir, append(command, survivor.Args...)...)
 	survivor.Start(t)

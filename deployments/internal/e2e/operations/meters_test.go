@@ -144,33 +144,20 @@ func TestAChangedRowOfAnImportBeatsAnUnchangedOne(t *testing.T) {
 	}
 }
 
-func TestAFullMeterWarns(t *testing.T) {
+func TestAMeterIsExactBeyondNineBillion(t *testing.T) {
 	t.Parallel()
 	s := startMeteredShop(t, finalMeter)
-	doctor := func() string {
-		out, _, _ := harness.Output(s.Command("doctor")) // other checks decide its exit code
-		_, meters, _ := strings.Cut(string(out), "\nmeters")
-		return meters
-	}
-	for _, step := range []struct {
-		requests int
-		want     string
-	}{{8, ""}, {1, "org=acme#billed is 89 % full"}, {2, "org=acme#billed is full"}} {
-		for range step.requests {
-			s.agent.Check(t, "domain=api&org=acme&hits=900000000")
-		}
-		s.awaitExport(step.want)
-		harness.Must(t, hasWarning(doctor(), step.want))
-		harness.Await(t, "the leader warns", func() error {
-			_, logged, _ := strings.Cut(s.Coordinators[0].Log(t), "a meter is full")
-			return hasWarning(logged, step.want)
+	awaitCharged := func(period string, want int) {
+		harness.Await(t, fmt.Sprint("the export has ", want), func() error {
+			have := s.Ctl(t, "usage", "--domain", "api", "--period", period, "-o", "json")
+			return expect(strings.Contains(have, fmt.Sprintf(`"charged": %d,`, want)), have)
 		})
 	}
-	s.Ctl(t, "customers", "renew", "--domain", "api", "org=acme", "--id", "early")
-	harness.Must(t, hasWarning(doctor(), ""))
-	s.awaitExport("")
-	s.awaitExport("org=acme#billed is full", "--period", "previous")
-	if have := strings.Count(s.Coordinators[0].Log(t), "a meter is full"); have != 2 {
-		t.Errorf("the leader has warned %d times, want 2", have)
+	const cost, requests = 4_000_000_001, 3
+	for i := range requests {
+		s.agent.Check(t, fmt.Sprint("domain=api&org=acme&hits=", cost))
+		awaitCharged("current", (i+1)*cost)
 	}
+	s.Ctl(t, "customers", "renew", "--domain", "api", "org=acme", "--id", "early")
+	awaitCharged("previous", requests*cost)
 }
