@@ -2,7 +2,7 @@ module github.com/quorate/quorate
 
 go 1.26.0
 
-toolchain go1.26.12
+toolchain go1.26.8
 
 require (
 	charm.land/bubbletea/v2 v2.1.1
