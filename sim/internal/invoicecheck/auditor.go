@@ -134,7 +134,8 @@ func (a *Auditor) checkPeriods(c *customerState, s *Step) (ended []Period) {
 		}
 	}
 	for _, p := range c.last.Closed {
-		if p.Charged != 0 && s.Now-p.End < keptUninvoiced && !slices.Contains(s.After.Closed, p) {
+		mustBeKept := !s.IsOlder && p.Charged != 0 && s.Now-p.End < keptUninvoiced
+		if mustBeKept && !slices.Contains(s.After.Closed, p) {
 			a.fail("Keep", c, "the period %+v is gone at %v", p, Date(s.Now))
 		}
 	}

@@ -31,7 +31,8 @@ func (a *Auditor) checkSheet(c *customerState, s *Step, ended []Period) {
 		a.checkMerge(c, s, want, have, unplaced)
 		return
 	}
-	isLate := a.checkLate(c, s, c.booked(want, s, collected), max(0, unplaced))
+	coversLate := !s.IsOlder || !s.IsStrict
+	isLate := coversLate && a.checkLate(c, s, c.booked(want, s, collected), max(0, unplaced))
 	if isLate || unplaced != 0 || s.After.Running.Unplaced != 0 {
 		a.checkUnplaced(c, s, want, have, unplaced)
 		return

@@ -24,7 +24,6 @@ var notDrawn = map[string]string{
 	"algorithm: sliding_window_counter": "another name of sliding_window_log",
 	"hits_per_request":                  "another way to write the number of a limit",
 	"ledger.Lead":                       "the leader's address, for redirects",
-	"ledger.Upgrade":                    "every world begins at the newest version; the ledger's recorded logs replay it",
 	"ban":                               "it only sets blocks",
 	"ledger.SetBlocks":                  "a block denies before any limit is asked",
 	"ledger.ResetRule":                  "the model test in onecounter/edits draws it, but without faults",
