@@ -115,7 +115,7 @@ func (c *cluster) round(r *region, keys []quota.Key) (hasNews bool) {
 		c.fail(err)
 		for _, a := range resp.GetAnswers() {
 			r.lastBatch[a.Shard] = a.Last
-			r.isReset[a.Shard] = a.Last != a.To
+			r.isReset[a.Shard] = a.Last != a.To || a.GetReplaces()
 			hasNews = hasNews || a.Last != a.To || len(a.Hints)+len(a.Defaults)+len(a.Exceptions) > 0
 		}
 		hasNews = hasNews || resp.GetAgain() != 0

@@ -26,6 +26,9 @@ type contract struct {
 	day int
 	// closed is the period that has ended, if one has.
 	closed *bill
+	// late is the part of used that the closed period has covered. It lowers what is left only if the region has
+	// reported it in one entry with newer usage, which depends on when it sealed its last batch before the partition.
+	late int
 }
 
 // bill is the amounts of one period.
@@ -146,7 +149,8 @@ func (co *company) tells(a *agent, c *contract) error {
 	if c.day == 0 {
 		limit = c.left() // the balance
 	}
-	if ans.limit != limit || ans.remaining != c.left() {
+	isRight := ans.remaining == c.left() || ans.remaining == c.left()+c.late
+	if ans.limit != limit || !isRight {
 		return fmt.Errorf("%s tells %s that %d of %d remain, with %s; want %d of %d", a.name, c.name(), ans.remaining, ans.limit, ans.Reason, c.left(), limit)
 	}
 	if c.day == 0 {

@@ -166,7 +166,7 @@ func strandingEdits(f firm) {
 		"{key: customer, rate_limit: {unit: hour, requests_per_unit: 1000}}",
 		strings.Replace(yearly(""), "customer", "client", 1), yearly(", on_disconnect: hold"),
 	} {
-		f.refuses([]string{"rules", "apply", "--yes", f.document(edit)}, "1 record", "700", "--strand-accounts")
+		f.refuses([]string{"rules", "apply", "--yes", f.document(edit)}, "1 account", "700", "--strand-accounts")
 	}
 	f.sell(fmt.Sprintf(two, ""), "--yes", "--strand-accounts")
 	f.refuses([]string{"doctor"}, "no rule applies to 1 record with a total balance of 700")

@@ -383,6 +383,11 @@ func (co *company) endPeriod(t *testing.T) {
 	for _, cu := range co.customers {
 		cu.used += unheard
 	}
+	for _, c := range co.contracts {
+		if slices.Contains(co.customers, c.customer) {
+			c.late = unheard
+		}
+	}
 	co.awaitRules(t)
 	co.audit(t)
 }
