@@ -180,3 +180,21 @@ func TestAPartitionOfDaysLeavesTheBalanceAlone(t *testing.T) {
 	w.pass(5 * quota.Second)
 	w.want(3000, 0, 5000)
 }
+
+func TestWhatIsHeldBecomesUsageUnderAnotherAlgorithm(t *testing.T) {
+	for _, algorithm := range []string{"sliding_window_log", "token_bucket"} {
+		t.Run(algorithm, func(t *testing.T) {
+			w := newLateWorld(t, quota.NewestVersion, "strict")
+			w.live(1)
+			w.report(600, 0, 1)
+			if u := w.books.Usage(lateKey); u.Held != tokens(600) || u.Used != 0 {
+				t.Fatalf("before the edit: have %+v", u)
+			}
+			w.editAll(limit(1000, "day", "algorithm: "+algorithm))
+			w.pass(quota.Second)
+			if u := w.books.Usage(lateKey); u.Held != 0 || u.Used < tokens(599) || u.Used > tokens(600) {
+				t.Errorf("have %+v", u)
+			}
+		})
+	}
+}

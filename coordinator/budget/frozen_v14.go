@@ -45,6 +45,6 @@ func (version14) placeMergedRefunds(*accountContext, *account) {}
 
 // The last period of a former fixed window refills its token bucket, if it ends while the budget is removed.
 
-func (version14) leaveCalendar(*account) {}
+func (version14) leaveCalendar(*accountContext, *account) {}
 
 func (version14) endFreesUsage(a *account) bool { return a.limit == nil || a.limit.InFixedWindows() }

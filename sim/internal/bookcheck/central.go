@@ -35,6 +35,8 @@ type account struct {
 	freedEarly float64
 	// covered is the late usage that the running period has billed, and that lenient lacks. See late_usage.go.
 	covered quota.Tokens
+	// held is the most of lenient that earlier periods have covered. It counts only until the running period ends.
+	held quota.Tokens
 	// period is the last fixed window. It closes at its end, even if the key has another algorithm by then.
 	period rules.Window
 	// deleted is set if the idle account was deleted after a plan was chosen, so any entry may choose the next.
