@@ -111,7 +111,9 @@ type RecordChange struct {
 	BroughtUsed    int64  `protobuf:"varint,12,opt,name=brought_used,json=broughtUsed,proto3" json:"brought_used,omitempty"`
 	Revises        bool   `protobuf:"varint,20,opt,name=revises,proto3" json:"revises,omitempty"`
 	// imports_plan is from cluster version 13 on.
-	ImportsPlan   bool `protobuf:"varint,21,opt,name=imports_plan,json=importsPlan,proto3" json:"imports_plan,omitempty"`
+	ImportsPlan bool `protobuf:"varint,21,opt,name=imports_plan,json=importsPlan,proto3" json:"imports_plan,omitempty"`
+	// plan is from cluster version 15 on.
+	Plan          uint64 `protobuf:"fixed64,22,opt,name=plan,proto3" json:"plan,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -242,6 +244,13 @@ func (x *RecordChange) GetImportsPlan() bool {
 		return x.ImportsPlan
 	}
 	return false
+}
+
+func (x *RecordChange) GetPlan() uint64 {
+	if x != nil {
+		return x.Plan
+	}
+	return 0
 }
 
 type Customer struct {
@@ -921,6 +930,10 @@ type Period struct {
 	ClosingBalance *int64 `protobuf:"zigzag64,13,opt,name=closing_balance,json=closingBalance,proto3,oneof" json:"closing_balance,omitempty"`
 	// closed_as is the key under which the period closed, if its account has been renamed since.
 	ClosedAs      []byte `protobuf:"bytes,14,opt,name=closed_as,json=closedAs,proto3" json:"closed_as,omitempty"`
+	HasStatement  bool   `protobuf:"varint,15,opt,name=has_statement,json=hasStatement,proto3" json:"has_statement,omitempty"`
+	Plan          string `protobuf:"bytes,16,opt,name=plan,proto3" json:"plan,omitempty"`
+	Included      int64  `protobuf:"varint,17,opt,name=included,proto3" json:"included,omitempty"`
+	Entitlement   int64  `protobuf:"varint,18,opt,name=entitlement,proto3" json:"entitlement,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1051,6 +1064,34 @@ func (x *Period) GetClosedAs() []byte {
 		return x.ClosedAs
 	}
 	return nil
+}
+
+func (x *Period) GetHasStatement() bool {
+	if x != nil {
+		return x.HasStatement
+	}
+	return false
+}
+
+func (x *Period) GetPlan() string {
+	if x != nil {
+		return x.Plan
+	}
+	return ""
+}
+
+func (x *Period) GetIncluded() int64 {
+	if x != nil {
+		return x.Included
+	}
+	return 0
+}
+
+func (x *Period) GetEntitlement() int64 {
+	if x != nil {
+		return x.Entitlement
+	}
+	return 0
 }
 
 type Absence struct {
@@ -1239,7 +1280,7 @@ const file_ledger_v1_customers_proto_rawDesc = "" +
 	"\x05at_us\x18\x01 \x01(\x03R\x04atUs\x12\x10\n" +
 	"\x03who\x18\x02 \x01(\tR\x03who\x12\x16\n" +
 	"\x06reason\x18\x03 \x01(\tR\x06reason\x121\n" +
-	"\achanges\x18\x04 \x03(\v2\x17.ledger.v1.RecordChangeR\achanges\"\xb3\x03\n" +
+	"\achanges\x18\x04 \x03(\v2\x17.ledger.v1.RecordChangeR\achanges\"\xc7\x03\n" +
 	"\fRecordChange\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\fR\x03key\x12\x1d\n" +
 	"\aversion\x18\x02 \x01(\x04H\x00R\aversion\x88\x01\x01\x12\x19\n" +
@@ -1256,7 +1297,8 @@ const file_ledger_v1_customers_proto_rawDesc = "" +
 	"\x0fbrought_balance\x18\v \x01(\x12R\x0ebroughtBalance\x12!\n" +
 	"\fbrought_used\x18\f \x01(\x03R\vbroughtUsed\x12\x18\n" +
 	"\arevises\x18\x14 \x01(\bR\arevises\x12!\n" +
-	"\fimports_plan\x18\x15 \x01(\bR\vimportsPlanB\n" +
+	"\fimports_plan\x18\x15 \x01(\bR\vimportsPlan\x12\x12\n" +
+	"\x04plan\x18\x16 \x01(\x06R\x04planB\n" +
 	"\n" +
 	"\b_versionB\b\n" +
 	"\x06_limitB\t\n" +
@@ -1323,7 +1365,7 @@ const file_ledger_v1_customers_proto_rawDesc = "" +
 	"\x02id\x18\x01 \x01(\x06R\x02id\x12\x16\n" +
 	"\x06tokens\x18\x02 \x01(\x12R\x06tokens\x12\x18\n" +
 	"\amissing\x18\x03 \x01(\x03R\amissing\x12\x14\n" +
-	"\x05terms\x18\x04 \x01(\x06R\x05terms\"\xb2\x03\n" +
+	"\x05terms\x18\x04 \x01(\x06R\x05terms\"\xa9\x04\n" +
 	"\x06Period\x12\x19\n" +
 	"\bstart_us\x18\x01 \x01(\x03R\astartUs\x12\x15\n" +
 	"\x06end_us\x18\x02 \x01(\x03R\x05endUs\x12\x14\n" +
@@ -1340,7 +1382,11 @@ const file_ledger_v1_customers_proto_rawDesc = "" +
 	"\n" +
 	"paid_carry\x18\f \x01(\x03R\tpaidCarry\x12,\n" +
 	"\x0fclosing_balance\x18\r \x01(\x12H\x00R\x0eclosingBalance\x88\x01\x01\x12\x1b\n" +
-	"\tclosed_as\x18\x0e \x01(\fR\bclosedAsB\x12\n" +
+	"\tclosed_as\x18\x0e \x01(\fR\bclosedAs\x12#\n" +
+	"\rhas_statement\x18\x0f \x01(\bR\fhasStatement\x12\x12\n" +
+	"\x04plan\x18\x10 \x01(\tR\x04plan\x12\x1a\n" +
+	"\bincluded\x18\x11 \x01(\x03R\bincluded\x12 \n" +
+	"\ventitlement\x18\x12 \x01(\x03R\ventitlementB\x12\n" +
 	"\x10_closing_balance\"k\n" +
 	"\aAbsence\x12\x13\n" +
 	"\x05at_us\x18\x01 \x01(\x03R\x04atUs\x12\x16\n" +

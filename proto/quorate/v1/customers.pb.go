@@ -1417,7 +1417,7 @@ type CustomerPeriod struct {
 	End *timestamppb.Timestamp `protobuf:"bytes,2,opt,name=end,proto3" json:"end,omitempty"`
 	// The limit at the end of the period, or now.
 	Limit float64 `protobuf:"fixed64,3,opt,name=limit,proto3" json:"limit,omitempty"`
-	// All costs less their refunds, also what a reset has forgiven.
+	// All final costs less their refunds, also what a reset has forgiven. The estimates of running calls are not in it.
 	Charged float64 `protobuf:"fixed64,4,opt,name=charged,proto3" json:"charged,omitempty"`
 	// The part of charged that the balance has paid.
 	FromBalance float64 `protobuf:"fixed64,5,opt,name=from_balance,json=fromBalance,proto3" json:"from_balance,omitempty"`
@@ -1437,8 +1437,15 @@ type CustomerPeriod struct {
 	Imported float64 `protobuf:"fixed64,12,opt,name=imported,proto3" json:"imported,omitempty"`
 	// The balance when the period closed. It is not set while it runs, or if it closed before cluster version 15.
 	ClosingBalance *float64 `protobuf:"fixed64,13,opt,name=closing_balance,json=closingBalance,proto3,oneof" json:"closing_balance,omitempty"`
-	unknownFields  protoimpl.UnknownFields
-	sizeCache      protoimpl.SizeCache
+	// The largest plan that the customer has had in the period. It is empty without a counter.
+	Plan string `protobuf:"bytes,14,opt,name=plan,proto3" json:"plan,omitempty"`
+	// The part of charged that the customer's limits include. It and overage are not set if the period has no statement:
+	// it began before cluster version 15, or its budget has become a token bucket or a sliding window.
+	Included *float64 `protobuf:"fixed64,15,opt,name=included,proto3,oneof" json:"included,omitempty"`
+	// The part of charged that is neither included nor paid from the balance. An invoice is this times the price.
+	Overage       *float64 `protobuf:"fixed64,16,opt,name=overage,proto3,oneof" json:"overage,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
 }
 
 func (x *CustomerPeriod) Reset() {
@@ -1558,6 +1565,27 @@ func (x *CustomerPeriod) GetImported() float64 {
 func (x *CustomerPeriod) GetClosingBalance() float64 {
 	if x != nil && x.ClosingBalance != nil {
 		return *x.ClosingBalance
+	}
+	return 0
+}
+
+func (x *CustomerPeriod) GetPlan() string {
+	if x != nil {
+		return x.Plan
+	}
+	return ""
+}
+
+func (x *CustomerPeriod) GetIncluded() float64 {
+	if x != nil && x.Included != nil {
+		return *x.Included
+	}
+	return 0
+}
+
+func (x *CustomerPeriod) GetOverage() float64 {
+	if x != nil && x.Overage != nil {
+		return *x.Overage
 	}
 	return 0
 }
@@ -2271,7 +2299,11 @@ type CustomerEvent struct {
 	Corrected          float64 `protobuf:"fixed64,16,opt,name=corrected,proto3" json:"corrected,omitempty"`
 	CorrectedToBalance float64 `protobuf:"fixed64,17,opt,name=corrected_to_balance,json=correctedToBalance,proto3" json:"corrected_to_balance,omitempty"`
 	// The usage that an import has brought into the period. It counts against the limit, and is not in charged.
-	Imported      float64 `protobuf:"fixed64,18,opt,name=imported,proto3" json:"imported,omitempty"`
+	Imported float64 `protobuf:"fixed64,18,opt,name=imported,proto3" json:"imported,omitempty"`
+	// As in CustomerPeriod.
+	Plan          string   `protobuf:"bytes,19,opt,name=plan,proto3" json:"plan,omitempty"`
+	Included      *float64 `protobuf:"fixed64,20,opt,name=included,proto3,oneof" json:"included,omitempty"`
+	Overage       *float64 `protobuf:"fixed64,21,opt,name=overage,proto3,oneof" json:"overage,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2428,6 +2460,27 @@ func (x *CustomerEvent) GetCorrectedToBalance() float64 {
 func (x *CustomerEvent) GetImported() float64 {
 	if x != nil {
 		return x.Imported
+	}
+	return 0
+}
+
+func (x *CustomerEvent) GetPlan() string {
+	if x != nil {
+		return x.Plan
+	}
+	return ""
+}
+
+func (x *CustomerEvent) GetIncluded() float64 {
+	if x != nil && x.Included != nil {
+		return *x.Included
+	}
+	return 0
+}
+
+func (x *CustomerEvent) GetOverage() float64 {
+	if x != nil && x.Overage != nil {
+		return *x.Overage
 	}
 	return 0
 }
@@ -2599,7 +2652,7 @@ const file_quorate_v1_customers_proto_rawDesc = "" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
 	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01B\f\n" +
 	"\n" +
-	"_own_limit\"\xf7\x03\n" +
+	"_own_limit\"\xe4\x04\n" +
 	"\x0eCustomerPeriod\x120\n" +
 	"\x05start\x18\x01 \x01(\v2\x1a.google.protobuf.TimestampR\x05start\x12,\n" +
 	"\x03end\x18\x02 \x01(\v2\x1a.google.protobuf.TimestampR\x03end\x12\x14\n" +
@@ -2614,8 +2667,14 @@ const file_quorate_v1_customers_proto_rawDesc = "" +
 	" \x01(\x01R\bunplaced\x12\x1c\n" +
 	"\toverdrawn\x18\v \x01(\x01R\toverdrawn\x12\x1a\n" +
 	"\bimported\x18\f \x01(\x01R\bimported\x12,\n" +
-	"\x0fclosing_balance\x18\r \x01(\x01H\x00R\x0eclosingBalance\x88\x01\x01B\x12\n" +
-	"\x10_closing_balance\"\xc1\x01\n" +
+	"\x0fclosing_balance\x18\r \x01(\x01H\x00R\x0eclosingBalance\x88\x01\x01\x12\x12\n" +
+	"\x04plan\x18\x0e \x01(\tR\x04plan\x12\x1f\n" +
+	"\bincluded\x18\x0f \x01(\x01H\x01R\bincluded\x88\x01\x01\x12\x1d\n" +
+	"\aoverage\x18\x10 \x01(\x01H\x02R\aoverage\x88\x01\x01B\x12\n" +
+	"\x10_closing_balanceB\v\n" +
+	"\t_includedB\n" +
+	"\n" +
+	"\b_overage\"\xc1\x01\n" +
 	"\n" +
 	"Correction\x12=\n" +
 	"\fperiod_start\x18\x01 \x01(\v2\x1a.google.protobuf.TimestampR\vperiodStart\x129\n" +
@@ -2684,7 +2743,7 @@ const file_quorate_v1_customers_proto_rawDesc = "" +
 	"\vnext_cursor\x18\x02 \x01(\tR\n" +
 	"nextCursor\x12\x12\n" +
 	"\x04more\x18\x03 \x01(\bR\x04more\x12\x16\n" +
-	"\x06missed\x18\x04 \x01(\bR\x06missed\"\xac\x05\n" +
+	"\x06missed\x18\x04 \x01(\bR\x06missed\"\x99\x06\n" +
 	"\rCustomerEvent\x12\x12\n" +
 	"\x04type\x18\x01 \x01(\tR\x04type\x12\x0e\n" +
 	"\x02id\x18\x02 \x01(\tR\x02id\x12.\n" +
@@ -2705,10 +2764,16 @@ const file_quorate_v1_customers_proto_rawDesc = "" +
 	"\tshortened\x18\x0f \x01(\bR\tshortened\x12\x1c\n" +
 	"\tcorrected\x18\x10 \x01(\x01R\tcorrected\x120\n" +
 	"\x14corrected_to_balance\x18\x11 \x01(\x01R\x12correctedToBalance\x12\x1a\n" +
-	"\bimported\x18\x12 \x01(\x01R\bimported\x1a7\n" +
+	"\bimported\x18\x12 \x01(\x01R\bimported\x12\x12\n" +
+	"\x04plan\x18\x13 \x01(\tR\x04plan\x12\x1f\n" +
+	"\bincluded\x18\x14 \x01(\x01H\x00R\bincluded\x88\x01\x01\x12\x1d\n" +
+	"\aoverage\x18\x15 \x01(\x01H\x01R\aoverage\x88\x01\x01\x1a7\n" +
 	"\tKeysEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
-	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x012\x95\x05\n" +
+	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01B\v\n" +
+	"\t_includedB\n" +
+	"\n" +
+	"\b_overage2\x95\x05\n" +
 	"\tCustomers\x12I\n" +
 	"\vSetCustomer\x12\x1e.quorate.v1.SetCustomerRequest\x1a\x1a.quorate.v1.CustomerChange\x12N\n" +
 	"\vGetCustomer\x12\x1e.quorate.v1.GetCustomerRequest\x1a\x1f.quorate.v1.GetCustomerResponse\x12T\n" +
@@ -2850,6 +2915,7 @@ func file_quorate_v1_customers_proto_init() {
 	file_quorate_v1_customers_proto_msgTypes[14].OneofWrappers = []any{}
 	file_quorate_v1_customers_proto_msgTypes[17].OneofWrappers = []any{}
 	file_quorate_v1_customers_proto_msgTypes[20].OneofWrappers = []any{}
+	file_quorate_v1_customers_proto_msgTypes[23].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
