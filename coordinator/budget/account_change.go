@@ -52,14 +52,15 @@ type Change struct {
 	// Renewal is the idempotency id of a renewal, which closes the running period now, with its old limit, and starts a
 	// new one.
 	Renewal string
-	// Chosen sets the limit of the customer's plan, unless it is 0.
+	// Chosen and Plan are as in Entry. They set the customer's plan, unless both are 0.
 	Chosen quota.Tokens
+	Plan   rules.PlanID
 	// Brought is imported, unless the account has had such an import already.
 	Brought Brought
 	// Revises forces a new version of the record. It is set when only the customer's rate limit changes, which the ledger
 	// stores.
 	Revises bool
-	// ImportsPlan says that Chosen comes from an import, whose file may be stale. It then replaces only a plan that is
+	// ImportsPlan says that the plan comes from an import, whose file may be stale. It then replaces only a plan that is
 	// assumed, or that an earlier import has set.
 	ImportsPlan bool
 }
@@ -126,17 +127,23 @@ func (c *Change) renewalTerms() uint64 {
 	return digest("limit", int64(*c.Limit)) | 1
 }
 
+// NamesPlan reports whether the change sets the customer's plan.
+func (c *Change) NamesPlan() bool { return c.entry().namesPlan() }
+
+// entry returns an entry with the plan of a change.
+func (c *Change) entry() Entry { return Entry{Key: c.Key, Chosen: c.Chosen, Plan: c.Plan} }
+
 func validLimit(n quota.Tokens) bool { return n == None || 0 <= n && n <= MaxLimit && n == whole(n) }
 
 // needsInvoices reports whether a change has a field that only quota.InvoiceVersion and later ones know.
 func (c *Change) needsInvoices() bool {
-	return c.AnchorTime != 0 || c.Renewal != "" || c.Chosen != 0 || c.Brought != Brought{} || c.Revises
+	return c.AnchorTime != 0 || c.Renewal != "" || c.NamesPlan() || c.Brought != Brought{} || c.Revises
 }
 
 func (c *Change) invalid() bool {
 	hasDate := c.Anchor != nil && *c.Anchor != 0
 	switch {
-	case c.Key == "":
+	case c.Key == "", c.Plan > rules.MaxPlanID:
 		return true
 	case outside(0, c.Chosen, c.Brought.Used), outside(-quota.MaxTokens, c.Brought.Balance, c.TopUp):
 		return true
@@ -146,7 +153,7 @@ func (c *Change) invalid() bool {
 		return true
 	case !c.AnchorTime.Valid(), c.AnchorTime != 0 && !hasDate:
 		return true
-	case c.Remove && c.needsInvoices(), c.ImportsPlan && c.Chosen == 0:
+	case c.Remove && c.needsInvoices(), c.ImportsPlan && !c.NamesPlan():
 		return true
 	}
 	return (c.ID == "") != (c.TopUp == 0) // a top-up has both
@@ -190,17 +197,21 @@ func outOfRange(balance quota.Tokens) error {
 func (a *account) amend(t *accountContext, c *Change, r revision, limit *rules.Limit) []Event {
 	events := a.advance(t)
 	if c.Remove {
+		a.noteReplacedLimit(t, None)
 		a.removeRecord()
 	} else {
+		a.noteReplacedLimit(t, r.record.Limit)
 		events = append(events, a.setRecord(t, c, r)...)
 	}
 	a.setLimit(t, limit)
 	events = append(events, a.rollOver(t)...)
 	if r.used > 0 {
-		a.ensurePeriod()
+		a.ensurePeriod(t)
 		a.addUsage(t, r.used)
+		a.take(r.used)
 		t.version.noteImported(a, r.used)
 	}
+	a.restate()
 	return append(events, a.checkThresholds(t)...)
 }
 
@@ -214,6 +225,10 @@ func (newestVersion) noteImported(a *account, used quota.Tokens) {
 func (a *account) setRecord(t *accountContext, c *Change, r revision) (events []Event) {
 	limitBefore := a.included(a.chosen)
 	customer := a.ensureCustomer()
+	customBefore := None
+	if customer.Record != nil {
+		customBefore = customer.Record.Limit
+	}
 	customer.Record = r.record
 	customer.Former = nil
 	customer.Balance = r.balance
@@ -222,9 +237,13 @@ func (a *account) setRecord(t *accountContext, c *Change, r revision) (events []
 	}
 	t.version.rememberTerms(t, c, customer)
 	if c.Renewal != "" {
+		closing := *r.record // the new custom limit is for the next period
+		closing.Limit = customBefore
+		customer.Record = &closing
 		events = a.renew(t, limitBefore)
+		customer.Record = r.record
 	}
-	if c.Chosen > 0 {
+	if c.NamesPlan() {
 		t.version.storePlan(t, a, c, r.plan)
 	}
 	return events
@@ -232,13 +251,17 @@ func (a *account) setRecord(t *accountContext, c *Change, r revision) (events []
 
 // storePlan gives an account with a record the plan of a change, as a request that is made now would.
 func (newestVersion) storePlan(t *accountContext, a *account, c *Change, p planLimit) {
-	isNamed := a.chosen != 0 && !a.customer.PlanImported
+	isNamed := a.hasPlan() && !a.customer.PlanImported
 	if c.ImportsPlan && isNamed {
 		return
 	}
 	a.setPlan(p)
 	a.chosenAt = t.now
 	a.customer.PlanImported = c.ImportsPlan
+	a.refreshPlans(t)
+	if !c.ImportsPlan {
+		a.notePlan(t, Entry{Chosen: c.Chosen, Plan: c.Plan, Latest: t.now})
+	}
 }
 
 // rememberTerms stores two details of a change that was just applied: the part of a negative top-up that the balance
@@ -293,7 +316,7 @@ func (m *Amendment) revise(c *Change, has *Customer) revision {
 	if has.Record != nil {
 		*r.record = *has.Record
 	}
-	r.plan = planLimit{highest: c.Chosen}
+	r.plan = c.entry().plan()
 	r.setTerms(c)
 	edit := Edit{At: m.At, Who: m.Who, Reason: m.Reason, ID: c.ID, Renewal: c.Renewal}
 	if c.ID != "" {

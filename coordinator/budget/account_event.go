@@ -64,23 +64,14 @@ func (a *account) gauge(t *accountContext) (p Period, used quota.Tokens) {
 	return Period{Limit: a.capacity().Burst, Charged: a.used}, a.used
 }
 
-// withoutEstimates caps the usage of a gauge at the period's final costs and imported usage, if a meter has those
-// costs. So a reservation of 8,500 that is settled at 200 never counts as more than 200.
-func (a *account) withoutEstimates(t *accountContext, used quota.Tokens) quota.Tokens {
-	meter := t.relatives.finalMeterOf(a)
-	if meter == nil {
-		return used
-	}
-	meter = meter.rolledOver(t)
-	if meter.period.End != a.period.End { // the two have different anchors
-		return used
-	}
-	return min(used, add(meter.period.Charged, a.period.Imported))
+// withoutEstimates returns the final costs among the usage of a gauge. Holds are no part of that usage.
+func (newestVersion) withoutEstimates(_ *accountContext, _ *account, used quota.Tokens) quota.Tokens {
+	return used
 }
 
 // assumesPlan reports whether an account has the smallest plan's limit only because nobody has named its plan yet.
 func (newestVersion) assumesPlan(t *accountContext, a *account) bool {
-	return a.chosen == 0 && a.ownLimit() == None && t.relatives.hasSeveralPlans(a)
+	return !a.hasPlan() && a.ownLimit() == None && t.relatives.hasSeveralPlans(a)
 }
 
 // checkThresholds returns an event for each threshold that the account has newly reached. Call advance first. Events
@@ -94,7 +85,7 @@ func (a *account) checkThresholds(t *accountContext) (events []Event) {
 		return nil
 	}
 	p, used := a.gauge(t)
-	used = a.withoutEstimates(t, used)
+	used = t.version.withoutEstimates(t, a, used)
 	c := a.customerOrZero()
 	halved := !a.limit.InFixedWindows() && used < p.Limit/200*quota.Tokens(c.Told)
 	rearms := p.Limit != c.ToldOf || halved

@@ -8,8 +8,8 @@ import (
 )
 
 // When a budget is renamed, each account moves to a new key, its successor. If that key already has an account, the two
-// are merged: the successor gets the usage, the balance and the record. The billing periods stay with the old account,
-// so no invoice changes.
+// are merged: the successor gets the usage, the holds, the balance and the record. The billing periods stay with the
+// old account, so no invoice changes.
 //
 // For example, merging usage of 300 into a successor with 100 counts 400 against its limit, while the old key is still
 // invoiced 300 and the new one 100.
@@ -22,8 +22,10 @@ func (a *account) prepareMove(t *accountContext, next *rules.Limit) {
 	}
 	if !next.Chosen() {
 		a.setPlan(planLimit{})
+		a.statement.Newest = nil
 	} else if a.limit != nil && !a.limit.Chosen() {
 		a.setPlan(planLimit{highest: a.limit.Burst})
+		a.statement.Newest = nil
 	}
 }
 
@@ -31,7 +33,8 @@ func (a *account) prepareMove(t *accountContext, next *rules.Limit) {
 // its balance.
 func (a *account) takeForMerge(t *accountContext, successor *account) (used quota.Tokens, bought Customer) {
 	a.refill(t)
-	used = add(a.used, a.heldAt(t))
+	a.keepIncluded(t)
+	used = add(a.used, a.doubtfulAt(t))
 	a.used = 0
 	a.slots = nil
 	if a.customer != nil {
@@ -50,6 +53,8 @@ func (a *account) absorb(t *accountContext, used quota.Tokens, bought Customer, 
 	a.ensureCustomer().addPurchases(bought)
 	a.setLimit(t, limit)
 	events := a.rollOver(t)
+	a.keepIncluded(t) // the merged usage must not turn its own into overage
+	a.take(used)
 	a.addUsage(t, used)
 	for _, refund := range bought.Waiting {
 		a.awaitCharge(refund)
@@ -128,7 +133,7 @@ func (a *account) absorbRefund(t *accountContext, refund mergedRefund) []Event {
 	events := a.advance(t)
 	// The refund of a charge from an earlier period frees no quota in this one.
 	if refund.made >= a.period.Start {
-		a.addUsage(t, -refund.toLimit)
+		a.take(a.addUsage(t, -refund.toLimit))
 	}
 	if refund.toBalance > 0 {
 		c := a.ensureCustomer()

@@ -11,8 +11,8 @@ import (
 // A refund names the time of its charge. That charge is in the period of that time, or in a later one if it was booked
 // late. So the refund goes to the first of these periods that has something left:
 //
-//   - A closed period never changes, so there it is a correction: it returns what the balance had paid, and frees no
-//     quota in the running period.
+//   - A closed period never changes, so there it is a correction: it goes to the balance as far as that period was not
+//     included in the plan, and frees no quota in the running period.
 //   - In the running period it lowers what is charged, and the customer can spend that again.
 //
 // For example, a customer reserves 300 on 31 January, of which the limit covers 200 and the balance pays 100. On
@@ -30,7 +30,7 @@ type Correction struct {
 	Of rules.Window `json:"of"`
 	In quota.Micros `json:"in_us"`
 	// Refunded is never more than was charged in the closed period, in all its corrections together. ToBalance is the
-	// part of it that the balance has got back, and never more than it had paid.
+	// part of it that the balance has got back, and never more than that period's excess.
 	Refunded  quota.Tokens `json:"refunded"`
 	ToBalance quota.Tokens `json:"to_balance,omitempty"`
 }
@@ -68,14 +68,15 @@ func (a *account) placeRefund(t *accountContext, made quota.Micros, amount quota
 
 	remaining := placed
 	for _, p := range likely {
-		remaining -= a.correct(p, made, remaining)
+		remaining -= a.correct(t, p, made, remaining)
 	}
 	remaining -= a.refundRunning(t, made, remaining)
 	for _, p := range slices.Backward(fallback) {
-		remaining -= a.correct(p, made, remaining)
+		remaining -= a.correct(t, p, made, remaining)
 	}
 
 	a.addToTimeline(Stretch{From: made, To: made, Net: -placed})
+	a.restate()
 	returned := a.customerOrZero().Balance - balanceBefore
 	a.cancelPayments(made, returned)
 	a.collectMissing(made, returned)
@@ -143,18 +144,30 @@ func (c *Customer) uncorrected(p Period) Period {
 
 // correct records a refund as a correction of the closed period p, up to its uncorrected charges. It returns the amount
 // recorded.
-func (a *account) correct(p Period, made quota.Micros, refund quota.Tokens) quota.Tokens {
+func (a *account) correct(t *accountContext, p Period, made quota.Micros, refund quota.Tokens) quota.Tokens {
 	c := a.customer
+	invoiced := a.creditableOverage(t, p)
 	p = c.uncorrected(p)
 	refund = min(refund, p.Charged)
 	if refund <= 0 {
 		return 0
 	}
 	covered := c.refundLate(p, made, refund)
-	toBalance := max(0, min(refund-covered, p.Paid))
+	toBalance := max(0, min(refund-covered, add(p.Paid, invoiced)))
 	c.Balance = add(c.Balance, toBalance)
 	c.addCorrection(Correction{Of: p.Window, In: a.period.Start, Refunded: refund, ToBalance: toBalance})
 	return refund
+}
+
+// creditableOverage returns the overage of a closed period that a correction turns into credit, since its invoice
+// stands. That includes late usage which was too much for the period, and went into a later one. A meter has no
+// balance, and nobody invoices the overshoot of a plain limit.
+func (a *account) creditableOverage(t *accountContext, p Period) quota.Tokens {
+	isMeter := a.limit != nil && a.limit.IsMeter()
+	if !p.HasStatement || isMeter || a.isPrepaid() || !a.isBilled(t) {
+		return 0
+	}
+	return add(p.TotalOverage().Tokens, a.customer.uncoveredAfter(p))
 }
 
 func (c *Customer) addCorrection(x Correction) {

@@ -30,12 +30,14 @@ func (a *account) retained(t *accountContext, last Period) (kept []Period) {
 	return slices.Concat(kept, closed[older:], []Period{last})
 }
 
-// awaitsInvoice reports whether a closed period must be kept at some time, however many have followed it. An account
-// without a rule may have been a billed one.
+// awaitsInvoice reports whether a closed period must be kept at some time, however many have followed it.
 func (newestVersion) awaitsInvoice(t *accountContext, a *account, p Period, now quota.Micros) bool {
-	c := a.customerOrZero()
-	isBilled := c.Record != nil || a.limit == nil || t.relatives.hasBilledBudget(a)
-	return isBilled && c.HasAmounts(p) && now-p.End < KeepUninvoiced
+	return a.isBilled(t) && a.customerOrZero().HasAmounts(p) && now-p.End < KeepUninvoiced
+}
+
+// isBilled reports whether somebody may invoice an account. One without a rule may have been a billed one.
+func (a *account) isBilled(t *accountContext) bool {
+	return a.customerOrZero().Record != nil || a.limit == nil || t.relatives.hasBilledBudget(a)
 }
 
 // HasAmounts reports whether a period has anything to invoice or to credit.

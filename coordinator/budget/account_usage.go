@@ -34,7 +34,7 @@ func (a *account) capacityUnder(chosen quota.Tokens) quota.Capacity {
 	case n != None && a.limit.Rate.Tokens != 0 && a.limit.Rate.Tokens != a.limit.Burst:
 		return a.limit.ForCustomer(n).Capacity
 	case n != None:
-	case chosen == 0 || !a.limit.Chosen():
+	case chosen == 0 && a.planID == 0, !a.limit.Chosen():
 		return a.limit.Capacity
 	default:
 		n = chosen
@@ -144,3 +144,12 @@ func (a *account) setLimit(t *accountContext, l *rules.Limit) {
 
 // whole rounds down to whole tokens.
 func whole(n quota.Tokens) quota.Tokens { return n - n%quota.Token }
+
+// servesOverage reports whether the account's present plan or budget has `overage: true`, or its plan is in shadow
+// mode.
+func (a *account) servesOverage() bool {
+	if plan := a.statement.Newest; plan != nil {
+		return plan.ServesOverage
+	}
+	return a.limit != nil && !a.limit.Chosen() && a.limit.ServesOverage()
+}

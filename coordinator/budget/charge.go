@@ -41,7 +41,7 @@ func (newestVersion) earlyRefunds(entries []Entry) (early, rest []Entry) {
 	chargedFrom := map[quota.Key]quota.Micros{}
 	for _, e := range entries {
 		// With recovered copies, a key can have several charges.
-		if from, ok := chargedFrom[e.Key]; e.Net > 0 && (!ok || e.Made < from) {
+		if from, ok := chargedFrom[e.Key]; e.Net > 0 && !e.isHold() && (!ok || e.Made < from) {
 			chargedFrom[e.Key] = e.Made
 		}
 	}
@@ -51,7 +51,7 @@ func (newestVersion) earlyRefunds(entries []Entry) (early, rest []Entry) {
 // refundsBefore separates the refunds that were made before their key's time.
 func refundsBefore(chargedFrom map[quota.Key]quota.Micros, entries []Entry) (early, rest []Entry) {
 	for _, e := range entries {
-		if e.isRefund() && e.Made < chargedFrom[e.Key] {
+		if e.isRefund() && !e.isHold() && e.Made < chargedFrom[e.Key] {
 			early = append(early, e)
 		} else {
 			rest = append(rest, e)
@@ -72,7 +72,7 @@ func (b *Books) choosePlans(entries []Entry) {
 }
 
 func (b *Books) choosePlan(e Entry) {
-	if e.Chosen == 0 {
+	if !e.namesPlan() {
 		return
 	}
 	b.open(e.Key) // which may move its account
@@ -83,7 +83,7 @@ func (b *Books) choosePlan(e Entry) {
 
 // namesAnotherPlan reports whether an entry may have another plan than the account that it is booked into.
 func (b *Books) namesAnotherPlan(e Entry) bool {
-	if e.Chosen == 0 {
+	if !e.namesPlan() {
 		return false
 	}
 	a := b.account(e.Key)
@@ -109,11 +109,11 @@ func (b *Books) chargeOne(charged []quota.Key, e Entry, began quota.Micros) []qu
 		return charged
 	}
 	to := b.open(successor)
-	if e.isRefund() && a.hasPeriod() {
+	if e.isRefund() && !e.isHold() && a.hasPeriod() {
 		e.Net = -b.refundMerged(e, a, successor, to)
 	}
 	b.applyCharge(successor, to, func() []Event {
-		if e.Net > 0 && a.hasPeriod() {
+		if e.Net > 0 && !e.isHold() && a.hasPeriod() {
 			b.behaviour.undateCharge(to, e)
 		}
 		return to.book(&b.accountContext, e, began)

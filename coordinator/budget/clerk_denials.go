@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/rules"
 )
 
 // pendingDenials holds the denials that the books have not acknowledged, one for each key. The books need them to emit
@@ -62,10 +63,7 @@ func (u *pendingDenials) addTo(wants map[quota.Key]Want, lines Set) {
 			w = u.wants[k]
 		}
 		denial := u.wants[k]
-		if denial.Made > w.Made { // it came while the round was being sealed, perhaps under a larger plan
-			w.Chosen = denial.Chosen
-			w.Made = denial.Made
-		}
+		w.takePlanOf(denial) // it may have come while the round was being sealed, under a larger plan
 		w.Denied = max(w.Denied, denial.Denied)
 		wants[k] = w
 	}
@@ -119,7 +117,17 @@ type probes map[quota.Key]probe
 
 type probe struct {
 	chosen quota.Tokens
+	plan   rules.PlanID
 	at     quota.Micros
+}
+
+// ReportPlan has the leader learn the plan of a request that charges nothing, and needs no verdict of the store.
+func (c *Clerk) ReportPlan(now quota.Micros, a Ask) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.probes.shouldReport(now, &a, &Verdict{Fits: true}) {
+		c.want(soon, a.want())
+	}
 }
 
 // shouldReport reports whether to send the plan of an ask to the leader, and if so records that.
@@ -128,7 +136,7 @@ func (ps probes) shouldReport(now quota.Micros, a *Ask, v *Verdict) bool {
 	if a.Cost != 0 && !isDeniedPlan || a.want().Made == 0 {
 		return false
 	}
-	if p, sent := ps[a.Key]; sent && p.chosen == a.Chosen && now-p.at < hintAge {
+	if p, sent := ps[a.Key]; sent && p.chosen == a.Chosen && p.plan == a.Plan && now-p.at < hintAge {
 		return false
 	}
 	if len(ps) >= maxWants {
@@ -137,6 +145,6 @@ func (ps probes) shouldReport(now quota.Micros, a *Ask, v *Verdict) bool {
 	if len(ps) >= maxWants {
 		return false
 	}
-	ps[a.Key] = probe{a.Chosen, now}
+	ps[a.Key] = probe{a.Chosen, a.Plan, now}
 	return true
 }

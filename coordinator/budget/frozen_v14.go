@@ -1,6 +1,9 @@
 package budget
 
 import (
+	"maps"
+	"slices"
+
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/coordinator/rules"
 )
@@ -30,7 +33,61 @@ func (version14) coversLateUsage(a *account) bool {
 	return newestVersion{}.coversLateUsage(a) && a.limit.IsLocalFirstBudget()
 }
 
+func (version14) keepsStatements() bool { return false }
+
+// understood drops holds and the names of plans. A region can have them if the cluster was restored from a backup of
+// version 14. Final costs are booked as usual.
+func (version14) understood(req *Request) *Request {
+	older := *req
+	older.Batches = batchesOfVersion14(req.Batches)
+	older.Handed = batchesOfVersion14(req.Handed)
+	older.Copies = slices.Clone(req.Copies)
+	for i := range older.Copies {
+		older.Copies[i].Entries = entriesOfVersion14(older.Copies[i].Entries)
+	}
+	older.Wants = slices.Clone(req.Wants)
+	for i := range older.Wants {
+		older.Wants[i].Plan = 0
+	}
+	return &older
+}
+
+func batchesOfVersion14(batches []Batch) []Batch {
+	batches = slices.Clone(batches)
+	for i := range batches {
+		batches[i].Entries = entriesOfVersion14(batches[i].Entries)
+	}
+	return batches
+}
+
+func entriesOfVersion14(entries []Entry) []Entry {
+	if !needDefaults(entries) {
+		return entries
+	}
+	entries = slices.Clone(entries)
+	for i := range entries {
+		e := &entries[i]
+		if e.isHold() {
+			e.Net = 0
+		}
+		e.Plan = 0
+		e.Until = 0
+	}
+	return entries
+}
+
 // Version 14 differs in edits of the rules:
+
+// indexPlans ignores whether a plan serves overage, so an edit of shadow mode visits no account.
+func (version14) indexPlans(set *rules.Set) planIndex {
+	x := newestVersion{}.indexPlans(set)
+	for _, plans := range slices.Concat(slices.Collect(maps.Values(x.byClass)), slices.Collect(maps.Values(x.byKey))) {
+		for i := range plans {
+			plans[i].ServesOverage = false
+		}
+	}
+	return x
+}
 
 // keepClosedNames lets closed periods take the new name.
 func (version14) keepClosedNames(*Books, quota.Key, *account) {}

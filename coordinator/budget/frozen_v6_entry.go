@@ -13,11 +13,11 @@ func (e Entry) isDated() bool { return e.Made != 0 }
 
 func (form6) namesCharge(quota.Tokens) bool { return false }
 
-func (form6) replaces(Entry, quota.Tokens, quota.Micros) bool { return true }
+func (form6) replaces(Entry, bool, quota.Micros) bool { return true }
 
 func (form6) isMadeBy(Entry, quota.Micros) bool { return false }
 
-func (form6) hasWrongTimes(e Entry) bool { return e.Latest != 0 || e.Netted != 0 }
+func (form6) hasWrongTimes(e Entry) bool { return e.Latest != 0 || e.Netted != 0 || e.Until != 0 }
 
 func (form6) merged(times, Entry) times { return times{} }
 

@@ -1,55 +1,86 @@
 package budget
 
 import (
-	"maps"
+	"cmp"
 	"slices"
 
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/rules"
 )
 
-// LargerPlans says how much of a store's entry was used under plans with a higher limit than the entry's own, by that
-// limit. Say a customer uses 3,000 under a plan of 50,000, and then 1 under a plan of 1,000. Their entry has 3,001 and
-// the small plan, so their balance would pay 2,001. With {50,000: 3,000} it is reported as two entries, and the balance
-// pays 1. Usage from before an upgrade needs no such record, because the books bill it under the larger plan anyway.
+// OtherPlans says how much of a store's entry was used under other plans than the entry's own, or under a higher limit.
+// Say a customer uses 3,000 under a plan of 50,000, and then 1 under a plan of 1,000. Their entry has 3,001 and the
+// small plan, so their balance would pay 2,001. With the 3,000 in here it is reported as two entries, and the larger
+// plan includes them. Usage under a lower limit of the same plan needs no such record.
 //
-// Its amounts are positive, and it is never modified. budget_plans.lua mirrors it. It is for quorate's own use.
-type LargerPlans map[quota.Tokens]quota.Tokens
+// It is sorted by limit and plan, its amounts are positive, and it is never modified. budget_plans.lua mirrors it. It
+// is for quorate's own use.
+type OtherPlans []PlanUsage
 
-// maxLargerPlans bounds LargerPlans. Beyond it, the smallest plan joins the next one, which favours the customer.
-const maxLargerPlans = 3
+// PlanUsage is the part of an entry that was used under one plan and limit. Its fields are as in Entry.
+type PlanUsage struct {
+	Chosen quota.Tokens
+	Plan   rules.PlanID
+	Net    quota.Tokens
+	// Latest is kept only with a Plan.
+	Latest quota.Micros
+}
 
-// After returns the larger plans after an amount is added to the entry before, whose plan is then chosen.
-func (p LargerPlans) After(before, added Entry, chosen quota.Tokens) LargerPlans {
-	if added.Chosen == before.Chosen || before.Chosen == 0 && len(p) == 0 {
+func (u PlanUsage) compare(other PlanUsage) int {
+	return cmp.Or(cmp.Compare(u.Chosen, other.Chosen), cmp.Compare(u.Plan, other.Plan))
+}
+
+// maxOtherPlans bounds OtherPlans. Beyond it, the smallest limit joins the next one, which favours the customer.
+const maxOtherPlans = 3
+
+// After returns the other plans after an amount is added to the entry before. after has the entry's plan from then on.
+func (p OtherPlans) After(before, added, after Entry) OtherPlans {
+	if added.hasPlanOf(before) || !before.namesPlan() && len(p) == 0 {
 		return p
 	}
-	next := LargerPlans{}
-	ownUsage := max(0, before.Net)
-	for limit, usage := range p {
-		next[limit] = usage
-		ownUsage = max(0, ownUsage-usage)
+	before.Net = max(0, before.Net)
+	for _, u := range p {
+		before.Net = max(0, before.Net-u.Net)
 	}
-	next[before.Chosen] = add(next[before.Chosen], ownUsage)
-	next[added.Chosen] = add(next[added.Chosen], added.Net)
-	maps.DeleteFunc(next, func(limit, usage quota.Tokens) bool { return limit <= chosen || usage <= 0 })
-	if len(next) > maxLargerPlans {
-		limits := slices.Sorted(maps.Keys(next))
-		next[limits[1]] = add(next[limits[1]], next[limits[0]])
-		delete(next, limits[0])
+	next := slices.Clone(p).with(before).with(added)
+	next = slices.DeleteFunc(next, func(u PlanUsage) bool {
+		isOwnPlan := u.Plan == after.Plan || u.Plan == 0
+		return u.Net <= 0 || isOwnPlan && u.Chosen <= after.Chosen
+	})
+	if len(next) > maxOtherPlans {
+		next[1].Net = add(next[1].Net, next[0].Net)
+		next = next[1:]
 	}
 	return next
 }
 
-// AppendSplit appends an entry to a batch as one entry for each plan, the largest first. All have the same times, so
-// the last one chooses the account's plan.
-func (p LargerPlans) AppendSplit(batch []Entry, e Entry) []Entry {
-	if len(p) == 0 || !e.isDated() {
+// with adds an entry to the usage under its plan, in place.
+func (p OtherPlans) with(e Entry) OtherPlans {
+	u := PlanUsage{Chosen: e.Chosen, Plan: e.Plan}
+	i, has := slices.BinarySearchFunc(p, u, PlanUsage.compare)
+	if !has {
+		p = slices.Insert(p, i, u)
+	}
+	p[i].Net = add(p[i].Net, e.Net)
+	if e.Plan != 0 {
+		p[i].Latest = max(p[i].Latest, e.Latest)
+	}
+	return p
+}
+
+// AppendSplit appends an entry to a batch as one entry for each plan. Its own comes last, and so chooses the account's.
+func (p OtherPlans) AppendSplit(batch []Entry, e Entry) []Entry {
+	if !e.isDated() {
 		return append(batch, e)
 	}
-	for _, limit := range slices.Backward(slices.Sorted(maps.Keys(p))) {
+	for _, u := range slices.Backward(p) {
 		part := e
-		part.Chosen = limit
-		part.Net = min(p[limit], e.Net) // a refund may have named another plan than its charge
+		part.Chosen = u.Chosen
+		part.Plan = u.Plan
+		if u.Plan != 0 {
+			part.Latest = u.Latest
+		}
+		part.Net = min(u.Net, e.Net) // a refund may have named another plan than its charge
 		if part.Net > 0 {
 			batch = append(batch, part)
 			e.Net -= part.Net
@@ -58,17 +89,17 @@ func (p LargerPlans) AppendSplit(batch []Entry, e Entry) []Entry {
 	return append(batch, e)
 }
 
-// trackPlans returns the larger plans of a line's entry after an amount is added. Each becomes an entry of the batch,
-// so it takes slots like one, and a full line tracks no further ones.
-func (es *entries) trackPlans(old entry, added Entry, chosen quota.Tokens) LargerPlans {
+// trackPlans returns the other plans of a line's entry after an amount is added. Each becomes an entry of the batch, so
+// it takes slots like one, and a full line tracks no further ones.
+func (es *entries) trackPlans(old entry, added Entry, next entry) OtherPlans {
 	if !added.isDated() || old.made == 0 {
-		return old.larger
+		return old.others
 	}
-	larger := old.larger.After(Entry{Net: old.net, Chosen: old.chosen}, added, chosen)
-	growth := len(larger) - len(old.larger)
+	others := old.others.After(old.named(added.Key), added, next.named(added.Key))
+	growth := len(others) - len(old.others)
 	if growth > 0 && es.slots >= MaxOpenKnown {
-		return old.larger
+		return old.others
 	}
 	es.slots += growth * slotsOf(added.Key)
-	return larger
+	return others
 }

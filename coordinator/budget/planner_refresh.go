@@ -23,5 +23,6 @@ func hintMatters(b *Books, a *account) bool {
 	if a.customerOrZero().Record != nil {
 		return true
 	}
-	return a.limit.IsLocalFirstBudget() && a.usedAt(&b.accountContext) > a.funded()/hintSteps
+	used, _ := a.withHolds(&b.accountContext, a.chosen)
+	return a.limit.IsLocalFirstBudget() && used > a.funded()/hintSteps
 }

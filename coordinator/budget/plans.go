@@ -8,15 +8,17 @@ import (
 	"github.com/quorate/quorate/coordinator/rules"
 )
 
-// Where plans share a counter, an account knows its plan only by the limit that the last request named. When an edit or
-// a temporary limit changes that plan, this file maps the account's number to the new one:
+// Where plans share a counter, an account has the plan that its last request named. When an edit or a temporary limit
+// changes that plan, this file gives the account the new limit. If the plan is removed, the account keeps its limit,
+// and gets allowances by the smallest plan until its next request.
+//
+// Requests from before cluster version 15 name only the limit. Their accounts follow as far as that tells the plan:
 //
 //	before            after             an account of 1,000 gets
 //	pro 1,000         pro 50            50
 //	pro, team 1,000   pro 50            allowances by 50, and all else by 1,000, until its next request
-//	pro 1,000         no pro, or pro 0  the same, with allowances by the smallest plan
 //
-// plans_former.go does the same for entries that still name an old number.
+// plans_former.go does the same for such entries, if they name an old limit.
 
 // planIndex has the results of rules.Set.Plans.
 type planIndex struct {
@@ -48,7 +50,38 @@ func (x planIndex) keepsPlansOf(was planIndex) bool {
 	return true
 }
 
-func isSamePlan(x, y rules.Plan) bool { return x.Rule == y.Rule && x.Limit.Burst == y.Limit.Burst }
+func isSamePlan(x, y rules.Plan) bool {
+	return x.Rule == y.Rule && x.Limit.Burst == y.Limit.Burst && x.ServesOverage == y.ServesOverage
+}
+
+// planWithID returns one of some plans, or nil.
+func planWithID(plans []rules.Plan, id rules.PlanID) *rules.Plan {
+	for i := range plans {
+		if plans[i].Limit.PlanID() == id {
+			return &plans[i]
+		}
+	}
+	return nil
+}
+
+// planOf implements relatives.
+func (b *Books) planOf(a *account, id rules.PlanID) (Plan, bool) {
+	p := planWithID(b.plans.of(a.key, a.limit.Class()), id)
+	if p == nil {
+		return Plan{}, false
+	}
+	return Plan{ID: id, Name: p.Name, Size: p.Size, Limit: p.Limit.Burst, ServesOverage: p.ServesOverage}, true
+}
+
+// limitOfPlan returns the limit that the plan with an id has among some. named is the limit that it last had.
+func limitOfPlan(plans []rules.Plan, id rules.PlanID, named quota.Tokens) planLimit {
+	if p := planWithID(plans, id); p != nil {
+		return planLimit{id: id, highest: p.Limit.Burst}
+	}
+	removed := spanOf([]quota.Tokens{noPlan}, named, plans)
+	removed.id = id
+	return removed
+}
 
 func hasPlanOfLimit(plans []rules.Plan, limit quota.Tokens) bool {
 	return slices.ContainsFunc(plans, func(p rules.Plan) bool { return p.Limit.Burst == limit })
@@ -81,6 +114,9 @@ func (e planEdit) leadsTo(old, next rules.Plan) bool {
 
 // apply returns what an account's plan limit becomes.
 func (e planEdit) apply(had planLimit) planLimit {
+	if had.id != 0 {
+		return e.applyByName(had)
+	}
 	isKnown := hasPlanOfLimit(e.was, had.highest)
 	if (isKnown || had.lowest != 0) && slices.EqualFunc(e.was, e.now, isSamePlan) {
 		return had
@@ -105,6 +141,26 @@ func (e planEdit) apply(had planLimit) planLimit {
 		limits = append(limits, noPlan)
 	}
 	return spanOf(limits, had.highest, e.now)
+}
+
+// applyByName is apply for an account that knows its plan. If that is a wildcard, a new rule may take the customer, so
+// their allowances go by the smallest such rule until their next request.
+func (e planEdit) applyByName(had planLimit) planLimit {
+	next := limitOfPlan(e.now, had.id, had.highest)
+	old := planWithID(e.was, had.id)
+	if old == nil || !old.Wildcard {
+		return next
+	}
+	lowest := min(cmp.Or(next.lowest, next.highest), cmp.Or(had.lowest, next.highest))
+	for _, p := range e.now {
+		if e.leadsTo(*old, p) && p.Limit.Burst > 0 {
+			lowest = min(lowest, p.Limit.Burst)
+		}
+	}
+	if lowest < next.highest {
+		next.lowest = lowest
+	}
+	return next
 }
 
 // mayBe reports whether a plan with this limit can be the customer's.
@@ -139,10 +195,11 @@ func spanOf(limits []quota.Tokens, named quota.Tokens, plans []rules.Plan) planL
 // followPlans maps the plan of an account that has its current limit. was are the plans that it had.
 func (b *Books) followPlans(a *account, was []rules.Plan) {
 	now := b.plans.of(a.key, a.limit.Class())
-	if a.chosen == 0 || now == nil {
+	if !a.hasPlan() || now == nil {
 		return
 	}
-	if next := (planEdit{was, now}).apply(a.plan()); next != a.plan() {
+	next := planEdit{was, now}.apply(a.plan())
+	if next != a.plan() || a.hasStalePlans(&b.accountContext) {
 		b.change(a.key, a, func() { a.followPlan(&b.accountContext, next) })
 		b.behaviour.requireFit(b, a)
 	}

@@ -287,6 +287,7 @@ func (c *ParkedCopy) digest() uint64 {
 	}
 	for _, e := range c.Entries {
 		h = mix(h, int64(digest(e.Key, int64(e.Net), int64(e.Chosen), int64(e.Made), int64(e.Latest), int64(e.Netted))))
+		h = mixUnlessZero(h, int64(e.Plan), int64(e.Until))
 	}
 	return h
 }

@@ -9,7 +9,7 @@ import "github.com/quorate/quorate/coordinator/quota"
 // form holds the operations that differ between the two formats of an entry.
 type form interface {
 	namesCharge(net quota.Tokens) bool
-	replaces(e Entry, chosen quota.Tokens, at quota.Micros) bool
+	replaces(e Entry, hasPlan bool, at quota.Micros) bool
 	isMadeBy(e Entry, at quota.Micros) bool
 	hasWrongTimes(e Entry) bool
 	merged(had times, e Entry) times

@@ -27,6 +27,9 @@ type Config struct {
 	cluster quota.ClusterVersion
 }
 
+// Cluster returns the cluster version of the newest configuration.
+func (c *Config) Cluster() quota.ClusterVersion { return c.cluster }
+
 // KeyLimit is the limit of a single key for a time, or a customer's own rate. No result depends on Origin, nor on the
 // time in Until: the leader removes the limit when its time is over.
 type KeyLimit struct {

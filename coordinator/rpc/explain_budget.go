@@ -65,7 +65,7 @@ func explainBudget(v View, m *quoratev1.ExplainedLimit, b billing.Budget, fresh 
 // budgetOutage is outageOf for a budget. It returns "" if the region has no outage that concerns the budget.
 func budgetOutage(v View, l *rules.Limit, region string, away []*quoratev1.AwayRegion) string {
 	isAway := slices.ContainsFunc(away, func(a *quoratev1.AwayRegion) bool { return a.GetRegion() == region })
-	if !isAway || l.IsMeter() {
+	if !isAway || l.NeverDenies() {
 		return ""
 	}
 	c := contactOf(v.Term.Contacts(v.Now), region)

@@ -97,7 +97,7 @@ func verdictOn(l *rules.Limit, answer *quoratev1.DryRunAnswer) *quoratev1.Verdic
 	if i := slices.IndexFunc(answer.GetLimits(), isAboutLimit); i >= 0 {
 		return answer.GetLimits()[i]
 	}
-	if l.IsMeter() && whole.GetLimitName() != "" { // another limit of its rule has decided
+	if l.NeverDenies() && whole.GetLimitName() != "" { // another limit of its rule has decided
 		return &quoratev1.Verdict{Region: whole.GetRegion(), Outcome: quoratev1.Verdict_OUTCOME_ADMITS}
 	}
 	return whole // for example a block

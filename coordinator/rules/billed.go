@@ -1,13 +1,13 @@
 package rules
 
 // IsBilled reports whether a budget is of a kind that somebody invoices: a meter, a shadow budget, or one with
-// `counter` or `notify_at`. Its accounts keep their closed periods longer, and announce their ends. It is false for the
-// zero Budget.
+// `counter`, `overage` or `notify_at`. Its accounts keep their closed periods longer, and announce their ends. It is
+// false for the zero Budget.
 func (b Budget) IsBilled() bool {
 	l := b.Limit
 	if l == nil {
 		return false
 	}
 	isShadow := b.Rule != nil && b.Rule.Shadow
-	return l.meter || isShadow || l.Counter != "" || len(l.notifyAt) > 0
+	return l.NeverDenies() || isShadow || l.Counter != "" || len(l.notifyAt) > 0
 }

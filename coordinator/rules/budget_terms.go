@@ -9,7 +9,7 @@ import (
 	"github.com/quorate/quorate/coordinator/rules/strictyaml"
 )
 
-// This file handles the billing settings of a budget: prepaid balances and notification thresholds.
+// This file handles the billing settings of a budget: prepaid balances, overage and notification thresholds.
 
 // maxThresholds caps the length of notify_at, and maxPercent caps each threshold.
 const maxThresholds, maxPercent = 8, 1000
@@ -23,6 +23,12 @@ var prepaidKeys = []string{
 // Prepaid reports whether customers spend only from their balances, with no period or limit. In other respects a
 // prepaid budget is a bucket that never refills.
 func (l *Limit) Prepaid() bool { return l.prepaid }
+
+// ServesOverage reports whether the budget has `overage: true`: what exceeds it is served, and counted for the invoice.
+func (l *Limit) ServesOverage() bool { return l.overage }
+
+// NeverDenies reports whether the limit only records usage, because it is a meter or serves overage.
+func (l *Limit) NeverDenies() bool { return l.meter || l.overage }
 
 // NotifyAt returns the usage percentages that trigger an event, in ascending order. The caller must not modify the
 // slice.
@@ -39,7 +45,7 @@ func (l *Limit) ForCustomer(requests quota.Tokens) Limit {
 // IsFinal reports whether a customer record cannot raise the budget's limit. This holds for an override, which has a
 // separate account, and for a limit of 0 that disables a plan or a single key.
 func (l *Limit) IsFinal() bool {
-	return l.Override || l.Burst <= 0 && !l.meter && (l.Counter != "" || l.temporary)
+	return l.Override || l.Burst <= 0 && !l.NeverDenies() && (l.Counter != "" || l.temporary)
 }
 
 // prepay finishes parsing a limit with `prepaid: true`. It rejects the unwanted fields, which would set a period.
@@ -63,6 +69,19 @@ func (l *Limit) prepay(q strictyaml.Fields, unwanted ...field) {
 			"deny or allow")
 	}
 	l.check(q)
+}
+
+// overage parses the `overage` field. The rest of the limit must already be parsed.
+func (b *builder) overage(f field, l *Limit) {
+	l.overage = b.since(quota.DefaultsVersion, f).Bool()
+	switch {
+	case !l.overage || l.Rate.Per == 0:
+	case !l.IsBudget():
+		f.KeyProblem("`overage` requires a period of a day or longer, without `shape` or `on_disconnect: hold`; remove it")
+	case !l.InFixedWindows():
+		f.KeyProblem("`overage` is billed by period, so it requires `algorithm: fixed_window`, without `burst` or " +
+			"`max_debt`")
+	}
 }
 
 // notify parses the `notify_at` field. The rest of the limit must already be parsed.

@@ -80,9 +80,9 @@ func (l *Limit) strictBudgetWarning(document Enforcement) string {
 		"more: a partitioned region can deny customers who have quota left. In its `quota`, set " + advice
 }
 
-// isStrictBudgetByDefault excludes meters and limits of 0, whose decisions do not depend on the enforcement mode.
+// isStrictBudgetByDefault excludes the limits whose decisions do not depend on the enforcement mode.
 func (l *Limit) isStrictBudgetByDefault() bool {
-	if l.Rate.Per < quota.MicrosOf(day) || l.enforcementWritten || l.IsMeter() {
+	if l.Rate.Per < quota.MicrosOf(day) || l.enforcementWritten || l.NeverDenies() {
 		return false
 	}
 	return l.prepaid || l.RequestsPerUnit > 0

@@ -55,7 +55,7 @@ func TestUsageBeforeADowngradeKeepsItsPlan(t *testing.T) {
 	}
 }
 
-func TestAnEntryTracksAtMostThreeLargerPlans(t *testing.T) {
+func TestAnEntryTracksAtMostThreeOtherPlans(t *testing.T) {
 	t.Parallel()
 	r := newLoggingRegion(t)
 	for _, plan := range []quota.Tokens{500, 400, 30, 20, 10} {
@@ -64,11 +64,12 @@ func TestAnEntryTracksAtMostThreeLargerPlans(t *testing.T) {
 	r.wantPlans([][2]quota.Tokens{{500, 1}, {400, 1}, {30, 2}, {10, 1}}...)
 }
 
-func FuzzParseLargerPlans(f *testing.F) {
+func FuzzParseOtherPlans(f *testing.F) {
 	f.Add("900 30 2000 500 ")
+	f.Add("0:77:1800000000000000 30 900:12:0 5 ")
 	f.Add("9007199254740992 1 -1")
 	f.Fuzz(func(t *testing.T, text string) {
-		plans, _ := parseLargerPlans(text)
+		plans, _ := parseOtherPlans(text)
 		var sum quota.Tokens
 		for _, e := range plans.AppendSplit(nil, budget.Entry{Net: 100, Made: 1}) {
 			if e.Net < 0 || e.Chosen < 0 || e.Chosen > quota.MaxTokens {

@@ -205,8 +205,8 @@ func (p *plainCall) planBudget(a *budget.Ask, nextKind byte) {
 	p.plan = p.plan.shorts(p.hintIndex[a.Key], p.viewIndex[shard], p.lineIndex[shard], field, life)
 	p.plan = p.plan.long(budget.ClassID(a.Class))
 	p.plan = append(p.plan, byte(flag(!a.LocalFirst)))
-	p.plan = p.plan.doubles(exact(a.Cost), exact(a.Need), exact(a.Limit), exact(a.Chosen), exact(a.Made))
-	p.plan = p.plan.doubles(exact(a.Expires), exact(a.Aside), exact(a.Fallback.WindowEnd-a.Made))
+	p.plan = p.plan.doubles(exact(a.Cost), exact(a.Need), exact(a.Limit), exact(a.Chosen), exactPlan(a.Plan))
+	p.plan = p.plan.doubles(exact(a.Made), exact(a.Expires), exact(a.Aside), exact(a.Fallback.WindowEnd-a.Made))
 	p.plan = append(p.plan, nextKind)
 
 	const twoLongs = 8

@@ -42,10 +42,20 @@ func customerPeriod(p budget.Period, c *budget.Customer, absences budget.Absence
 	if p.HasBalance {
 		m.ClosingBalance = new(requests(p.Balance))
 	}
+	m.Plan = p.Plan
+	m.Included, m.Overage = statementOf(p)
 	for _, x := range c.CorrectionsIn(p) {
 		m.Corrections = append(m.Corrections, correction(x))
 	}
 	return m
+}
+
+// statementOf returns two amounts of a period for the API, or nil if it has no statement.
+func statementOf(p budget.Period) (included, overage *float64) {
+	if !p.HasStatement {
+		return nil, nil
+	}
+	return new(requests(p.Included)), new(p.TotalOverage().Float())
 }
 
 func correction(x budget.Correction) *quoratev1.Correction {

@@ -46,7 +46,7 @@ func LinesOf(all []Budget) (lines budget.Set) {
 }
 
 // Usage returns the committed usage, with the limit that a request for b would get. For a counter or an override, the
-// books store only the limit of the last request. A custom limit takes precedence.
+// books have the limit of the last request. A custom limit takes precedence.
 func (b Budget) Usage(v View) budget.Usage {
 	u := v.Ledger.Books().Usage(b.Key)
 	if b.Limit == nil {
@@ -56,6 +56,7 @@ func (b Budget) Usage(v View) budget.Usage {
 		u.Limit = b.Limit.Burst
 	}
 	u.Counted = b.Limit
+	u.ServesOverage = b.Limit.ServesOverage() || b.Limit.Counter != "" && b.Rule != nil && b.Rule.Shadow
 	if u.Customer.Record != nil {
 		u.Counted = b.Limit.AnchoredAt(u.Customer.Record.Anchor)
 	}
@@ -168,7 +169,7 @@ func briefUsage(account accountID, u budget.Usage) *quoratev1.BudgetUsage {
 		Key: Escaped(string(u.Key)), Keys: account.keys, Name: account.budget,
 		LimitMicrotokens: int64(limit), LeftMicrotokens: int64(left),
 		WindowStartUs: int64(u.Window.Start), WindowEndUs: int64(u.Window.End),
-		BalanceMicrotokens: int64(u.Customer.Balance),
+		BalanceMicrotokens: int64(u.Customer.Balance), ServesOverage: u.ServesOverage,
 	}
 	setSums(m, u.TotalUsed(), u.Period())
 	l := u.Counted
@@ -184,7 +185,7 @@ func briefUsage(account accountID, u budget.Usage) *quoratev1.BudgetUsage {
 	return m
 }
 
-// setSums sets the amounts of m that can have a carry.
+// setSums sets the usage of m, and the sums and the statement of its period.
 func setSums(m *quoratev1.BudgetUsage, used quota.Total, p budget.Period) {
 	m.UsedMicrotokens = int64(used.Tokens)
 	m.UsedCarry = used.Carry
@@ -192,6 +193,11 @@ func setSums(m *quoratev1.BudgetUsage, used quota.Total, p budget.Period) {
 	m.ChargedCarry = p.ChargedCarry
 	m.FromBalanceMicrotokens = int64(p.Paid)
 	m.FromBalanceCarry = p.PaidCarry
+	m.Plan = p.Plan
+	m.IncludedMicrotokens = nil
+	if p.HasStatement {
+		m.IncludedMicrotokens = new(int64(p.Included))
+	}
 }
 
 // Describe returns the entries of k, both formatted for display and as a map.

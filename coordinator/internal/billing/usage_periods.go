@@ -39,7 +39,6 @@ type periodFilter struct {
 	windowCache map[windowKey]rules.Window
 	warnings    []string
 	losses      []loss
-	meters      meterAudit
 	// searched is the set of periods that warnOfLosses has already checked.
 	searched map[searchedPeriod]bool
 }

@@ -126,6 +126,7 @@ descriptors:
         time_zone: Europe/Berlin # default UTC
         counter: quarter        # limits with this name share one count for each account
         starts: February 1 06:00 # also sunday, 17 or "06:00"; default: midnight, Monday, 1 January
+        overage: false          # true serves what exceeds the limit, and counts it for the invoice
         notify_at: [80%, 100%]  # an event when a customer has used so much
         was: season             # takes the accounts of the limit or counter that had this name
 

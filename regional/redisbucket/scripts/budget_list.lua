@@ -6,7 +6,7 @@
 
 local fields = {} -- caches the names of index fields, for all lines of a call
 
--- Returns the keys and the stored entries numbered from..to. The caller asks for at most CHUNK. An entry with larger
+-- Returns the keys and the stored entries numbered from..to. The caller asks for at most CHUNK. An entry with other
 -- plans (budget_plans.lua) is followed by '|' and their text.
 local function list(hash, from, to)
   if from > to then return {}, {} end

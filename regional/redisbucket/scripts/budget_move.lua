@@ -31,7 +31,7 @@ if used ~= 0 then
   local line = readLine(readOpen, 2)
   -- Retry later if the line has no table yet, since its first answer would drop the cost, or if it is full.
   if line.last == '0' or line.slots >= MAX_OPEN then return { LATER } end
-  charge(line, wholeEntryOf(line, ARGV[3], KEYS[11]), add(used, 0), ARGV[4] + 0, 0, 0, now, 0)
+  charge(line, wholeEntryOf(line, ARGV[3], KEYS[11]), add(used, 0), ARGV[4] + 0, 0, 0, 0, now, 0)
   writeOpen(line)
 end
 delete(key)

@@ -2,7 +2,8 @@
 -- These check no allowance, so they read less of the line than a take does.
 --
 -- Amounts are micro-tokens, and times microseconds. Names from prepended files: prelude.lua (call), budget_line.lua
--- (entryHashes, id, amount), budget_total.lua (totalIn) and budget_entry.lua (entryOf, adoptLogged, charge).
+-- (entryHashes, id, amount, requireLayout), budget_total.lua (totalIn) and budget_entry.lua (entryOf, adoptLogged,
+-- charge, hold).
 
 -- Reads the line at KEYS[k]: the ids of its last booked and its sealed batch ('0' for none), the Redis key of its open
 -- entries, their count, and how many slots of the line's capacity they use.
@@ -24,14 +25,18 @@ local function wholeEntryOf(line, key, hint)
   return entry
 end
 
--- Charges the entries from ARGV[from] on, in memory; the caller stores them with writeOpen. Each has six arguments:
--- key, net, chosen, requestTime, latest and netted, which budget_entry.lua explains. Their hints are the last KEYS.
+-- Charges the entries from ARGV[from] on, in memory; the caller stores them with writeOpen. Each has eight arguments:
+-- key, net, chosen, plan, requestTime, latest, netted and holdUntil, which budget_entry.lua explains. Their hints are
+-- the last KEYS.
 local function chargeListed(line, from, now)
-  local hint = #KEYS - (#ARGV - from + 1) / 6
-  for a = from, #ARGV, 6 do
+  local hint = #KEYS - (#ARGV - from + 1) / 8
+  for a = from, #ARGV, 8 do
     hint = hint + 1
-    local entry = wholeEntryOf(line, ARGV[a], KEYS[hint])
-    charge(line, entry, ARGV[a + 1] + 0, ARGV[a + 2] + 0, ARGV[a + 3] + 0, ARGV[a + 4] + 0, now, 0)
-    entry.netted = max(entry.netted, ARGV[a + 5] + 0)
+    local key, net, chosen, plan, requestTime, latest, netted, holdUntil = unpack(ARGV, a, a + 7)
+    if plan ~= '0' or holdUntil ~= '0' then requireLayout(LAYOUT_4) end
+    local entry = wholeEntryOf(line, key, KEYS[hint])
+    local enter = holdUntil == '0' and charge or hold
+    enter(line, entry, net + 0, chosen + 0, plan + 0, requestTime + 0, latest + 0, now, 0, holdUntil + 0)
+    entry.netted = max(entry.netted, netted + 0)
   end
 end

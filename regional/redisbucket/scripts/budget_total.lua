@@ -7,12 +7,14 @@
 --   open, openAt                    the usage logged in that batch, and when it last changed
 --   chosen, first, latest           the plan and the request times of that usage, as in an entry (budget_entry.lua)
 --   sealed, sealedAt                the usage logged in the batch before it, if that was not booked yet
+--   plan                            the id of the plan whose limit chosen is; it is left out if it is 0
 --
 -- Both formats are binary, because Lua is slow at formatting and parsing numbers. Amounts are micro-tokens, and times
 -- microseconds. Names from prepended files: prelude.lua (call, MAX).
 local TOTAL_MARKER = 1 -- the first byte of a running total; that of a hint is a digit
 local TOTAL = '<Bsdddddsddddddd' -- the marker, and the fields above
-local LOG_ITEM = '<dddddddsI4c0' -- see logItem in budget_log.go
+local TOTAL_OF_PLAN = '<Bsdddddsdddddddd'
+local LOG_PLAN, LOG_ITEM = '<dd', '<dddddddsI4c0' -- see logItem in budget_log.go
 
 -- Returns the fields of a running total from used on, as they are now. No round visits a total to say that its usage is
 -- sealed or booked: the next reader sees that from the line's serial number. value may also be a hint, or false. It
@@ -21,10 +23,11 @@ local function readTotal(value, era, serial, hasSealedBatch)
   if not value or string.byte(value) ~= TOTAL_MARKER then
     local hintEra, used, lasts, falls, at, terms = match(value or '', '^(%d+) (%d+) (%d+) (%d+) (%d+)([%d ]*)$')
     if hintEra ~= era then used, lasts, falls, at, terms = 0, 0, 0, 0, '' end
-    return used + 0, lasts + 0, falls + 0, at + 0, terms, 0, 0, 0, 0, 0, 0, 0
+    return used + 0, lasts + 0, falls + 0, at + 0, terms, 0, 0, 0, 0, 0, 0, 0, 0
   end
   local _, writtenEra, writtenSerial, used, lasts, falls, at, terms, open, openAt, chosen, first, latest,
-    sealed, sealedAt = struct.unpack(TOTAL, value)
+    sealed, sealedAt, planAt = struct.unpack(TOTAL, value)
+  local plan = planAt <= #value and struct.unpack('<d', value, planAt) or 0
   local batchesSince = serial - writtenSerial
   if batchesSince ~= 0 then
     used = used + sealed
@@ -38,16 +41,16 @@ local function readTotal(value, era, serial, hasSealedBatch)
   end
   if used > MAX then used = MAX end
   if writtenEra ~= era then lasts, terms = 0, '' end
-  return used, lasts, falls, at, terms, open, openAt, chosen, first, latest, sealed, sealedAt
+  return used, lasts, falls, at, terms, open, openAt, chosen, first, latest, sealed, sealedAt, plan
 end
 
 -- Returns the running total in the value of a hint's key as a table, or nothing if the value has another form.
 local function totalIn(value, era, serial, hasSealedBatch)
   if type(value) ~= 'string' or string.byte(value) ~= TOTAL_MARKER then return end
-  local isReadable, used, lasts, falls, at, terms, open, openAt, chosen, first, latest, sealed, sealedAt =
+  local isReadable, used, lasts, falls, at, terms, open, openAt, chosen, first, latest, sealed, sealedAt, plan =
     pcall(readTotal, value, era, tonumber(serial) or 0, hasSealedBatch)
   return isReadable and {
-    used = used, lasts = lasts, falls = falls, at = at, terms = terms,
+    used = used, lasts = lasts, falls = falls, at = at, terms = terms, plan = plan,
     open = open, openAt = openAt, chosen = chosen, first = first, latest = latest, sealed = sealed, sealedAt = sealedAt,
   }
 end

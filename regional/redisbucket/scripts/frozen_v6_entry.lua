@@ -17,8 +17,8 @@ do
     if not entry.at then readDated(entry, text .. ' 0 0 0 0') end
   end
 
-  function put(line, entry, cost, chosen, requestTime, latest, now, expires)
-    local change = putDated(line, entry, cost, chosen, requestTime, latest, now, expires)
+  function put(line, entry, cost, chosen, plan, requestTime, latest, now, expires)
+    local change = putDated(line, entry, cost, chosen, plan, requestTime, latest, now, expires)
     if requestTime == 0 then entry.chosen = chosen end
     if entry.requestTime == 0 then entry.first, entry.latest = 0, 0 end
     return change

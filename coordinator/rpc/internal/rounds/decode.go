@@ -7,6 +7,7 @@ import (
 
 	"github.com/quorate/quorate/coordinator/budget"
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/rules"
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
 
@@ -67,7 +68,7 @@ func Decode(m *quoratev1.BookRequest) (budget.Request, error) {
 		total := w.GetTotalMicrotokens()
 		chosen := w.GetChosenMicrotokens()
 		err = cmp.Or(err, checkRange("least_microtokens", least, 0), checkRange("total_microtokens", total, 0),
-			checkRange("chosen_microtokens", chosen, 0))
+			checkRange("chosen_microtokens", chosen, 0), checkRange("plan", int64(w.GetPlan()), 0))
 		if err != nil {
 			return req, fmt.Errorf("decode wants[%d]: %w", i, err)
 		}
@@ -77,7 +78,7 @@ func Decode(m *quoratev1.BookRequest) (budget.Request, error) {
 		}
 		req.Wants = append(req.Wants, budget.Want{
 			Key: k, Least: quota.Tokens(least), Total: quota.Tokens(total), Chosen: quota.Tokens(chosen),
-			Denied: quota.Tokens(denied), Made: quota.Micros(w.GetMadeUs()),
+			Denied: quota.Tokens(denied), Made: quota.Micros(w.GetMadeUs()), Plan: rules.PlanID(w.GetPlan()),
 		})
 	}
 	err := cmp.Or(addLookups(&req, m), addCopies(&req, m))
@@ -165,7 +166,8 @@ func toBatch(m *quoratev1.Batch, seen keySet) (budget.Batch, error) {
 		netted := e.GetNettedUs()
 		k, err := decodeKey(e.GetKey(), budget.Only(b.Shard))
 		err = cmp.Or(err, checkRange("made_us", made, 0), checkRange("latest_us", latest, 0),
-			checkRange("netted_us", netted, 0))
+			checkRange("netted_us", netted, 0), checkRange("until_us", e.GetUntilUs(), 0),
+			checkRange("plan", int64(e.GetPlan()), 0))
 		err = cmp.Or(err, seen.checkIfVersion6(e, b.Shard))
 		net := e.GetNetMicrotokens()
 		chosen := e.GetChosenMicrotokens()
@@ -180,6 +182,7 @@ func toBatch(m *quoratev1.Batch, seen keySet) (budget.Batch, error) {
 		b.Entries = append(b.Entries, budget.Entry{
 			Key: k, Net: quota.Tokens(net), Chosen: quota.Tokens(chosen),
 			Made: quota.Micros(made), Latest: quota.Micros(latest), Netted: quota.Micros(netted),
+			Plan: rules.PlanID(e.GetPlan()), Until: quota.Micros(e.GetUntilUs()),
 		})
 	}
 	return b, nil

@@ -7,9 +7,28 @@ import (
 	"github.com/quorate/quorate/coordinator/rules"
 )
 
-// A budget counts the estimates of open reservations, and a meter of final costs in the same rule does not. Where a
-// budget has such a meter, its thresholds wait until both accounts have reached them (account.withoutEstimates). Either
-// can be booked first, so this file lets each booking find the other account.
+// Frozen: logs of cluster versions 13 and 14 must keep their meaning.
+//
+// There a budget counts the estimates of open reservations, and a meter of final costs in the same rule does not. Where
+// a budget has such a meter, its thresholds wait until both accounts have reached them. Either can be booked first, so
+// this file lets each booking find the other account.
+
+// withoutEstimates caps the usage of a gauge at the period's final costs and imported usage, if a meter has those
+// costs. So a reservation of 8,500 that is settled at 200 never counts as more than 200.
+func (version14) withoutEstimates(t *accountContext, a *account, used quota.Tokens) quota.Tokens {
+	meter := t.relatives.finalMeterOf(a)
+	if meter == nil {
+		return used
+	}
+	meter = meter.rolledOver(t)
+	if meter.period.End != a.period.End { // the two have different anchors
+		return used
+	}
+	return min(used, add(meter.period.Charged, a.period.Imported))
+}
+
+// indexFinalMeters finds none, because estimates are holds.
+func (newestVersion) indexFinalMeters(*rules.Set) finalMeters { return finalMeters{} }
 
 // finalMeters indexes the budgets whose thresholds go by a meter. It is immutable.
 type finalMeters struct {
@@ -20,14 +39,14 @@ type finalMeters struct {
 
 // indexFinalMeters finds the fixed-window budgets with thresholds that have exactly one final meter of the same period
 // and unit. All plans of a counter must have that meter, or it would lack a part of their usage.
-func (newestVersion) indexFinalMeters(set *rules.Set) finalMeters {
+func (version14) indexFinalMeters(set *rules.Set) finalMeters {
 	x := finalMeters{ofBudget: map[string]rules.MeterPair{}, ofMeter: map[string][]rules.MeterPair{}}
 	if set == nil {
 		return x
 	}
 	pairs := map[string][]rules.MeterPair{}
 	for _, p := range set.MeterPairs() {
-		if p.Budget.InFixedWindows() && len(p.Budget.NotifyAt()) > 0 && p.Mismatch() == "" {
+		if p.Budget.InFixedWindows() && len(p.Budget.NotifyAt()) > 0 && p.IsAlike() {
 			pairs[p.Budget.Class()] = append(pairs[p.Budget.Class()], p)
 		}
 	}

@@ -1,0 +1,115 @@
+package backup
+
+import (
+	"errors"
+	"fmt"
+	"net/url"
+	"strconv"
+	"strings"
+
+	"github.com/quorate/quorate/coordinator/budget"
+	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/rules"
+)
+
+// From cluster version 15 on, an account has these fields for its budget.Statement and its holds:
+//
+//	statement=FORGIVEN,TAKEN                if the running period has a statement
+//	replaced=LIMIT,AT
+//	tier=LIMIT,USED                         for each tier
+//	newest=ID,SIZE,LIMIT,OVERAGE,NAME       OVERAGE is 0 or 1, and NAME is escaped as in the query of a URL
+//	largest=ID,SIZE,LIMIT,OVERAGE,NAME
+//	hold=FROM,UNTIL,TOKENS                  for each sum of holds
+
+var errField = errors.New("unknown or malformed field")
+
+// appendStatement appends these fields, each with a space after it.
+func (a *Account) appendStatement(text []byte) []byte {
+	s := &a.Statement
+	if a.Running.HasStatement {
+		text = fmt.Appendf(text, "statement=%d,%d ", s.Forgiven, s.Taken)
+	}
+	if s.ReplacedAt != 0 {
+		text = fmt.Appendf(text, "replaced=%d,%d ", s.Replaced, s.ReplacedAt)
+	}
+	for _, t := range s.Tiers {
+		text = fmt.Appendf(text, "tier=%d,%d ", t.Limit, t.Used)
+	}
+	text = appendPlan(text, "newest", s.Newest)
+	text = appendPlan(text, "largest", s.Largest)
+	for _, h := range a.Holds {
+		text = fmt.Appendf(text, "hold=%d,%d,%d ", h.From, h.Until, h.Tokens)
+	}
+	return text
+}
+
+func appendPlan(text []byte, field string, p *budget.Plan) []byte {
+	if p == nil {
+		return text
+	}
+	overage := 0
+	if p.ServesOverage {
+		overage = 1
+	}
+	return fmt.Appendf(text, "%s=%d,%d,%d,%d,%s ", field, p.ID, p.Size, p.Limit, overage, url.QueryEscape(p.Name))
+}
+
+func (a *Account) readStatementField(name, values string) (err error) {
+	s := &a.Statement
+	fields := strings.Split(values, ",")
+	switch name {
+	case "statement":
+		a.Running.HasStatement = true
+		return readNumbers(fields, (*int64)(&s.Forgiven), (*int64)(&s.Taken))
+	case "replaced":
+		return readNumbers(fields, (*int64)(&s.Replaced), (*int64)(&s.ReplacedAt))
+	case "tier":
+		var t budget.Tier
+		err = readNumbers(fields, (*int64)(&t.Limit), (*int64)(&t.Used))
+		s.Tiers = append(s.Tiers, t)
+	case "newest":
+		s.Newest, err = readPlan(fields)
+	case "largest":
+		s.Largest, err = readPlan(fields)
+	case "hold":
+		var h budget.Hold
+		err = readNumbers(fields, (*int64)(&h.From), (*int64)(&h.Until), (*int64)(&h.Tokens))
+		a.Holds = append(a.Holds, h)
+	default:
+		return errField
+	}
+	return err
+}
+
+func readPlan(fields []string) (*budget.Plan, error) {
+	var id, size, limit, overage int64
+	last := len(fields) - 1
+	numbersErr := readNumbers(fields[:last], &id, &size, &limit, &overage)
+	name, nameErr := url.QueryUnescape(fields[last])
+	plan := &budget.Plan{
+		ID: rules.PlanID(id), Name: name, Size: quota.Tokens(size), Limit: quota.Tokens(limit), ServesOverage: overage != 0,
+	}
+	return plan, errors.Join(numbersErr, nameErr)
+}
+
+func readNumbers(fields []string, into ...*int64) (err error) {
+	if len(fields) != len(into) {
+		return errField
+	}
+	for i := 0; i < len(fields) && err == nil; i++ {
+		*into[i], err = strconv.ParseInt(fields[i], 10, 64)
+	}
+	return err
+}
+
+// statementBytes returns about how large the fields are.
+func (a *Account) statementBytes() int {
+	const perField = 60
+	n := perField * (len(a.Statement.Tiers) + len(a.Holds))
+	for _, p := range []*budget.Plan{a.Statement.Newest, a.Statement.Largest} {
+		if p != nil {
+			n += perField + len(p.Name)
+		}
+	}
+	return n
+}

@@ -1,0 +1,360 @@
+package budget
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/rules"
+)
+
+// A period's statement divides its final costs into three parts:
+//
+//	Included  the smaller of Charged and the entitlement
+//	Paid      the smaller of the rest and the credit, which is the balance plus what it has paid in this period
+//	Overage   what remains, and is invoiced
+//
+// It is computed again after each change, from sums and maxima, so the order of the reports does not matter. A top-up
+// pays for earlier excess of its period, and an upgrade returns what the balance has paid.
+//
+// The entitlement is the limit of the period's largest plan, or the custom limit. A higher limit that has ended adds at
+// most what was used under it. Otherwise a mistyped billion would make the whole month free.
+
+// Statement is what the statement of a running period is computed from, beside the period's sums.
+type Statement struct {
+	// Newest is the account's plan, and Largest the largest one that a request has named after the period's first hour.
+	// Either may be nil. Newest outlasts the period.
+	Newest, Largest *Plan
+	// Replaced is the custom limit that was last lowered or removed, at ReplacedAt. It is 0 if a first one was set then.
+	// Usage from before that time counts under it or the plan, however late it is reported. Both outlast the period.
+	Replaced   quota.Tokens
+	ReplacedAt quota.Micros
+	// Tiers are sorted by limit.
+	Tiers []Tier
+	// Forgiven is what had been included when the limit last started again.
+	Forgiven quota.Tokens
+	// Taken is what has used up the limit since then without being in the tiers, such as imported usage.
+	Taken quota.Tokens
+}
+
+// Plan is what an account knows of a plan, even after its rule is gone. It is immutable. The fields are as in
+// rules.Plan.
+type Plan struct {
+	ID            rules.PlanID
+	Name          string
+	Size, Limit   quota.Tokens
+	ServesOverage bool
+}
+
+// Tier is the final costs that were made under one limit.
+type Tier struct{ Limit, Used quota.Tokens }
+
+const (
+	// keptTiers bounds them. Beyond it, the smallest limit joins the next one, which favours the customer.
+	keptTiers = 4
+	// firstHour is how long a plan may linger into a period without becoming the period's plan.
+	firstHour = 3600 * quota.Second
+	// keepReplaced is how long a replaced limit survives further changes, for the reports of a partitioned region.
+	keepReplaced = 24 * 3600 * quota.Second
+)
+
+// keepsStatements reports whether a period that begins now gets a statement.
+func (newestVersion) keepsStatements() bool { return true }
+
+// endPeriod drops what belongs to the running period.
+func (s *Statement) endPeriod() {
+	*s = Statement{Newest: s.Newest, Replaced: s.Replaced, ReplacedAt: s.ReplacedAt}
+}
+
+func (p *Plan) id() rules.PlanID {
+	if p == nil {
+		return 0
+	}
+	return p.ID
+}
+
+// largerPlan returns the larger of two plans, either of which may be nil. One that serves overage outranks any that
+// does not. The name decides between equal ones, so that their order does not.
+func largerPlan(x, y *Plan) *Plan {
+	switch {
+	case x == nil || y == nil:
+		return cmp.Or(x, y)
+	case x.ServesOverage != y.ServesOverage:
+		if x.ServesOverage {
+			return x
+		}
+		return y
+	case cmp.Or(cmp.Compare(x.Size, y.Size), cmp.Compare(x.Name, y.Name)) >= 0:
+		return x
+	}
+	return y
+}
+
+// lookUpPlan returns a plan as the rules have it now. If they lack it, it returns what the account knows of it, or else
+// a plan without a name that has the limit named.
+func (a *account) lookUpPlan(t *accountContext, id rules.PlanID, named quota.Tokens) *Plan {
+	var known *Plan
+	switch id {
+	case 0:
+		return nil
+	case a.statement.Newest.id():
+		known = a.statement.Newest
+	case a.statement.Largest.id():
+		known = a.statement.Largest
+	}
+	p, inRules := t.relatives.planOf(a, id)
+	switch {
+	case known != nil && (!inRules || p == *known):
+		return known
+	case !inRules:
+		return &Plan{ID: id, Size: named, Limit: named}
+	}
+	return new(p)
+}
+
+// refreshPlans updates the plans of the statement, after a change of the account's plan or of the rules.
+func (a *account) refreshPlans(t *accountContext) {
+	s := &a.statement
+	newest := a.lookUpPlan(t, a.planID, a.chosen)
+	s.Largest = a.lookUpPlan(t, s.Largest.id(), 0)
+	s.Newest = newest
+}
+
+// hasStalePlans reports whether refreshPlans would change anything.
+func (a *account) hasStalePlans(t *accountContext) bool {
+	s := &a.statement
+	return a.lookUpPlan(t, a.planID, a.chosen) != s.Newest || a.lookUpPlan(t, s.Largest.id(), 0) != s.Largest
+}
+
+// notePlan records that the customer has had the plan of an entry.
+func (a *account) notePlan(t *accountContext, e Entry) {
+	s := &a.statement
+	isInPeriod := max(e.Made, e.Latest) >= a.period.Start+firstHour
+	if a.period.HasStatement && isInPeriod && e.Plan != s.Largest.id() {
+		s.Largest = largerPlan(s.Largest, a.lookUpPlan(t, e.Plan, e.Chosen))
+	}
+}
+
+// noteUsage adds a part of an entry to the tier of the limit under which it was served.
+func (a *account) noteUsage(t *accountContext, e Entry, used quota.Tokens) {
+	if a.period.HasStatement && used > 0 {
+		a.statement.addToTier(Tier{Limit: a.limitOfEntry(t, e), Used: used})
+	}
+}
+
+// limitOfEntry returns the limit under which an entry was served. In doubt, it is the higher one.
+func (a *account) limitOfEntry(t *accountContext, e Entry) quota.Tokens {
+	s := &a.statement
+	ofRule := e.Chosen
+	if !e.namesPlan() {
+		ofRule = a.ruleLimit()
+		if last := len(s.Tiers) - 1; last >= 0 && e.Made <= t.edited { // the edit may have lowered the rule
+			ofRule = max(ofRule, s.Tiers[last].Limit)
+		}
+	}
+	custom := a.customLimit()
+	switch {
+	case a.isPrepaid():
+		return 0
+	case s.ReplacedAt != 0 && e.Made <= s.ReplacedAt:
+		return max(ofRule, custom, s.Replaced)
+	case custom != None:
+		return custom
+	}
+	return ofRule
+}
+
+// customLimit is ownLimit, also for an account whose rule is gone.
+func (a *account) customLimit() quota.Tokens {
+	if r := a.customerOrZero().Record; r != nil {
+		return r.Limit
+	}
+	return None
+}
+
+// noteReplacedLimit is called before the custom limit becomes next, which may be None.
+func (a *account) noteReplacedLimit(t *accountContext, next quota.Tokens) {
+	s := &a.statement
+	custom := a.customLimit()
+	isRaised := custom != None && next > custom
+	if !a.period.HasStatement || next == custom || isRaised {
+		return
+	}
+	if t.now-s.ReplacedAt > keepReplaced {
+		s.Replaced = 0
+	}
+	s.Replaced = max(s.Replaced, custom)
+	s.ReplacedAt = t.now
+}
+
+func (s *Statement) addToTier(added Tier) {
+	byLimit := func(x, y Tier) int { return cmp.Compare(x.Limit, y.Limit) }
+	if i, has := slices.BinarySearchFunc(s.Tiers, added, byLimit); has {
+		s.Tiers[i].Used = add(s.Tiers[i].Used, added.Used)
+	} else {
+		s.Tiers = slices.Insert(s.Tiers, i, added)
+	}
+	if len(s.Tiers) > keptTiers {
+		s.Tiers[1].Used = add(s.Tiers[1].Used, s.Tiers[0].Used)
+		s.Tiers = s.Tiers[1:]
+	}
+}
+
+// ruleLimit returns the account's limit, as if it had no custom one.
+func (a *account) ruleLimit() quota.Tokens {
+	switch {
+	case a.limit == nil:
+		return a.period.Limit
+	case a.hasPlan() && a.limit.Chosen():
+		return a.chosen
+	}
+	return a.limit.Burst
+}
+
+// periodPlan returns the plan of the running period, or nil.
+func (a *account) periodPlan() *Plan { return largerPlan(a.statement.Largest, a.statement.Newest) }
+
+// periodLimit returns the limit that covers the whole running period.
+func (a *account) periodLimit() quota.Tokens {
+	plan := a.periodPlan()
+	switch {
+	case a.isPrepaid():
+		return 0
+	case a.customLimit() != None:
+		return a.customLimit()
+	case plan == nil, a.limit != nil && !a.limit.Chosen():
+		return a.ruleLimit()
+	case a.planID == 0: // the newest request has named only its limit
+		return max(plan.Limit, a.chosen)
+	}
+	return plan.Limit
+}
+
+// entitlement returns how much of the running period's costs its own limits include.
+func (a *account) entitlement() quota.Tokens {
+	s := &a.statement
+	amount := max(0, a.periodLimit()-s.Taken)
+	for _, tier := range s.Tiers {
+		amount = max(amount, min(tier.Limit-s.Taken, add(amount, tier.Used)))
+	}
+	return add(amount, s.Forgiven)
+}
+
+// includable is entitlement, with the late usage that earlier periods cover.
+func (a *account) includable() quota.Tokens {
+	return add(a.entitlement(), a.customerOrZero().coveredIn(a.period.Start))
+}
+
+// restate has the balance pay as much of the running period's excess as it can, and no more than there is. A prepaid
+// budget needs none of that, because its balance pays everything.
+func (a *account) restate() {
+	if more := a.unpaid(); more != 0 {
+		c := a.ensureCustomer()
+		c.Balance = add(c.Balance, -more)
+		c.Paid = max(0, add(c.Paid, more))
+		a.used = max(0, add(a.used, -more))
+		newestVersion{}.addToPeriod(&a.period.Period, 0, more)
+	}
+}
+
+// unpaid returns what restate takes from the balance. It is negative if the balance gets something back.
+func (a *account) unpaid() quota.Tokens {
+	p := &a.period
+	balance := max(0, a.customerOrZero().Balance)
+	if !p.HasStatement || a.isPrepaid() || balance == 0 && p.Paid == 0 {
+		return 0
+	}
+	excess := p.TotalCharged().Sub(p.TotalPaid()).Add(-a.includable())
+	return max(-p.Paid, min(excess.Tokens, balance))
+}
+
+// restated is restate for readers, who may come after an edit that has raised a limit without visiting its accounts.
+// The result is read-only.
+func (a *account) restated() *account {
+	if a.unpaid() == 0 {
+		return a
+	}
+	copied := *a
+	copied.customer = a.customer.clone()
+	copied.restate()
+	return &copied
+}
+
+// withStatement completes a copy of the running period.
+func (a *account) withStatement(p Period) Period {
+	if !p.HasStatement {
+		return p
+	}
+	if plan := a.periodPlan(); plan != nil {
+		p.Plan = plan.Name
+	}
+	p.Entitlement = a.entitlement()
+	p.Included = max(0, min(p.TotalCharged().Sub(p.TotalPaid()).Tokens, a.includable()))
+	return p
+}
+
+// keepIncluded makes what the running period has included so far final, whatever becomes of its limit. That limit
+// counts as used up by as much.
+func (a *account) keepIncluded(t *accountContext) {
+	if !a.period.HasStatement {
+		return
+	}
+	a.restate()
+	s := &a.statement
+	own := max(0, a.runningPeriod(t).Included-a.customerOrZero().coveredIn(a.period.Start))
+	s.Taken = add(s.Taken, max(0, own-s.Forgiven))
+	s.Forgiven = own
+	s.Tiers = nil
+}
+
+// take notes usage that counts against the limit, but is billed elsewhere.
+func (a *account) take(used quota.Tokens) {
+	if a.period.HasStatement {
+		a.statement.Taken = max(0, add(a.statement.Taken, used))
+	}
+}
+
+func (s *Statement) digest(h uint64) uint64 {
+	for i, p := range []*Plan{s.Newest, s.Largest} {
+		if p == nil {
+			continue
+		}
+		h = digest(p.Name, int64(h), int64(i), int64(p.ID), int64(p.Size), int64(p.Limit))
+		if p.ServesOverage {
+			h = mix(h, 1)
+		}
+	}
+	for _, tier := range s.Tiers {
+		h = mix(mix(h, int64(tier.Limit)), int64(tier.Used))
+	}
+	if s.Forgiven != 0 || s.Taken != 0 {
+		h = digest("forgiven", int64(h), int64(s.Forgiven), int64(s.Taken))
+	}
+	if s.ReplacedAt != 0 {
+		h = digest("replaced", int64(h), int64(s.Replaced), int64(s.ReplacedAt))
+	}
+	return h
+}
+
+// IsZero reports whether the statement has nothing to store.
+func (s Statement) IsZero() bool {
+	hasPlans := s.Newest != nil || s.Largest != nil
+	return !hasPlans && len(s.Tiers) == 0 && s.Forgiven == 0 && s.Taken == 0 && s.ReplacedAt == 0
+}
+
+func (s Statement) invalid() bool {
+	isInvalid := func(tier Tier) bool { return outside(0, tier.Limit, tier.Used) }
+	if len(s.Tiers) > keptTiers || slices.ContainsFunc(s.Tiers, isInvalid) {
+		return true
+	}
+	return s.Newest.invalid() || s.Largest.invalid() || outside(0, s.Forgiven, s.Taken, s.Replaced)
+}
+
+func (p *Plan) invalid() bool {
+	return p != nil && (p.ID == 0 || p.ID > rules.MaxPlanID || outside(0, p.Size, p.Limit))
+}
+
+func (s Statement) clone() Statement {
+	s.Tiers = slices.Clone(s.Tiers)
+	return s
+}
