@@ -96,6 +96,8 @@ type Config struct {
 	TrustedProxies []string
 	// IPv6Bits is how many bits of an IPv6 address count in client:ip and remote_address. Default 64.
 	IPv6Bits int
+	// HoldFor is how long the estimate of a reservation counts against a budget if it is never settled. Default an hour.
+	HoldFor time.Duration
 	// Headers are added to RLS replies. /v1/check always has the full set and uses only Epoch.
 	Headers headers.Style
 	// Metadata adds the deciding rules to RLS replies as dynamic metadata.
@@ -206,6 +208,10 @@ func (c Config) Validate() error {
 	if _, err := caller.NewAddresses(caller.AddressConfig{Trusted: c.TrustedProxies, IPv6Bits: c.IPv6Bits}); err != nil {
 		bad("trusted-proxies: %w", err)
 	}
+	if c.HoldFor != 0 && (c.HoldFor < minHoldFor || c.HoldFor > maxHoldFor) {
+		bad("hold-for: %v is out of range; expected %v to %v, and more than your longest call",
+			c.HoldFor, minHoldFor, maxHoldFor)
+	}
 	if c.NearLimitRatio != nil && *c.NearLimitRatio < 0 {
 		bad("near-limit-ratio: %v is negative; expected a fraction of the limit, like 0.8", *c.NearLimitRatio)
 	}
@@ -280,3 +286,6 @@ func (c Config) withDefaults() Config {
 func printable(s string) bool {
 	return utf8.ValidString(s) && !strings.ContainsFunc(s, func(r rune) bool { return r < 0x20 || r == 0x7f })
 }
+
+// The range of Config.HoldFor.
+const minHoldFor, maxHoldFor = time.Second, 30 * 24 * time.Hour

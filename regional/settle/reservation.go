@@ -18,7 +18,7 @@ type Reservation struct {
 	At quota.Micros
 	// Accounts are the budgets that were charged. It is nil in the ids of release 0.3.0 and older.
 	Accounts []enforce.Account
-	// HasFinal says that some meter has left the estimate out. It stands in for Account.Final if Accounts is dropped.
+	// HasFinal says that some account has held the estimate, or left it out. It stands in for Accounts if that is dropped.
 	HasFinal bool
 }
 
@@ -31,7 +31,7 @@ func Reserve(d *enforce.Decision, wall quota.Micros) Reservation {
 			r.Waived |= 1 << i
 		}
 	}
-	r.HasFinal = slices.ContainsFunc(r.Accounts, func(a enforce.Account) bool { return a.Final })
+	r.HasFinal = slices.ContainsFunc(r.Accounts, func(a enforce.Account) bool { return a.Final || a.Until != 0 })
 	unfit := func(a enforce.Account) bool { return !utf8.ValidString(string(a.Key)) } // JSON would change it
 	if len(r.Accounts) > enforce.MaxAccounts || slices.ContainsFunc(r.Accounts, unfit) {
 		r.Accounts = nil

@@ -34,7 +34,7 @@ type gap struct {
 
 // isLong reports whether a limit can be used up, and takes a day or more to reset.
 func isLong(l rules.Limit) bool {
-	return l.Rate.Per >= oneDay && l.RequestsPerUnit > 0 && !l.IsMeter() && !l.Prepaid()
+	return l.Rate.Per >= oneDay && l.RequestsPerUnit > 0 && !l.NeverDenies() && !l.Prepaid()
 }
 
 // longLimits calls f with each such limit of the rules that requests have matched so far.

@@ -65,7 +65,7 @@ func hasStrictLimit(statuses []enforce.Status) bool {
 			continue
 		}
 		isShadow := s.Rule != nil && s.Rule.Shadow
-		if !isShadow && !l.IsMeter() && s.Reason != enforce.ZeroLimit {
+		if !isShadow && !l.NeverDenies() && s.Reason != enforce.ZeroLimit {
 			return true
 		}
 	}

@@ -36,6 +36,8 @@ func (c clerk) Prepare(_ quota.Micros, asks []budget.Ask) {
 
 func (c clerk) GiveUp(asks []budget.Ask) { c.r.clerk.GiveUp(asks) }
 
+func (c clerk) ReportPlan(_ quota.Micros, a budget.Ask) { c.r.clerk.ReportPlan(c.r.now(), a) }
+
 func (c clerk) Withholds(_ quota.Micros, a budget.Ask, v budget.Verdict) bool {
 	return c.r.clerk.Withholds(c.r.now(), a, v)
 }

@@ -4,7 +4,7 @@ YAML 1.1, where `no` is false and every number has a fraction. What that may hav
 */}}
 {{- define "quorate-agent.setting" }}
 {{- $switches := list "trust_query" "metadata" "envoyproxy_metrics" "reflection" "shadow_mode" "exact" "shed_load" "quota_mode" "redis_durable" "redis_allow_eviction" "redis_tls_skip_hostname" "redis_tls_insecure_skip_verify" }}
-{{- $durations := list "drain_delay" "drain" "redis_timeout" }}
+{{- $durations := list "drain_delay" "drain" "hold_for" "redis_timeout" }}
 {{- $key := .key }}
 {{- if kindIs "invalid" .value }}
 {{- else if and (kindIs "bool" .value) (has $key $switches) }}
