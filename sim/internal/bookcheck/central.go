@@ -4,6 +4,7 @@ import (
 	"math"
 	"slices"
 
+	"github.com/quorate/quorate/coordinator/budget"
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/coordinator/rules"
 )
@@ -37,6 +38,8 @@ type account struct {
 	covered quota.Tokens
 	// held is the most of lenient that earlier periods have covered. It counts only until the running period ends.
 	held quota.Tokens
+	// holds are the booked entries of holds and their releases.
+	holds []budget.Entry
 	// period is the last fixed window. It closes at its end, even if the key has another algorithm by then.
 	period rules.Window
 	// deleted is set if the idle account was deleted after a plan was chosen, so any entry may choose the next.
@@ -50,6 +53,7 @@ func (a account) clone() account {
 	a.strict = slices.Clone(a.strict)
 	a.lenient = slices.Clone(a.lenient)
 	a.unmatchedRefunds = slices.Clone(a.unmatchedRefunds)
+	a.holds = slices.Clone(a.holds)
 	return a
 }
 

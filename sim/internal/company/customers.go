@@ -23,6 +23,10 @@ type customer struct {
 	pro bool
 	// asking counts in-flight requests, and open counts unsettled reservations.
 	asking, open int
+	// holds are those of their reservations that may yet expire.
+	holds []*hold
+	// alsoChecks is set if half of their requests are plain checks, which a refund can follow.
+	alsoChecks bool
 	// meter is their second account, nil if they have none.
 	meter *customer
 	// checked is each region's knowledge of the customer, by its name. movedAt is when they moved to each later key.
@@ -58,6 +62,8 @@ func (c *Company) anyRegular() *customer { return c.customers[c.rand.IntN(len(re
 
 func (c *Company) signUp(name string, kind customerKind) {
 	cust := c.newCustomer(c.reconciler.Customer(name), name, kind)
+	cust.alsoChecks = c.has(draw.UnnamedRefunds) && kind != guest && c.rand.IntN(2) == 0
+	cust.Final = !cust.alsoChecks && !c.has(draw.OlderVersion)
 	c.openMeter(cust)
 	c.customers = append(c.customers, cust)
 }
@@ -72,8 +78,8 @@ func (c *Company) newCustomer(audited *invoicecheck.Customer, name string, kind 
 	return cust
 }
 
-// A customer's meter is a second account, so it is reconciled as a customer of its own. If edits let it count
-// estimates at times, it gets a budget's tolerances. Otherwise see invoicecheck.Customer.Final.
+// A customer's meter is a second account, so it is reconciled as a customer of its own. See
+// invoicecheck.Customer.Final, unless edits let it count estimates at times, or plain checks are refunded.
 
 // meterSuffix follows a customer's name in that of their meter.
 const meterSuffix = "'s meter"
@@ -84,7 +90,7 @@ func (c *Company) openMeter(cust *customer) {
 		return
 	}
 	cust.meter = c.newCustomer(c.reconciler.Customer(cust.name+meterSuffix), cust.name, meter)
-	cust.meter.Final = !c.has(draw.MeterEdits)
+	cust.meter.Final = !cust.alsoChecks && !c.has(draw.MeterEdits)
 }
 
 // ownerOf returns the customer or meter that a key belongs to, or nil if it is not a company key.

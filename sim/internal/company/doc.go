@@ -19,7 +19,7 @@
 //	billing.go      the billing system: custom limits, anchors, renewals, top-ups, edits of rules
 //	imports.go      its imports of plans, balances and usage
 //	customers.go    the kinds of customers, and how they sign up; erasure.go has how they leave
-//	requests.go     reservations; settlements.go has their actual costs
+//	requests.go     reservations and checks; settlements.go has their actual costs, and holds.go their estimates
 //	faults.go       the faults that are timed to hit its requests
 //
 // What it checks:

@@ -15,14 +15,26 @@ import (
 // MayLose records that a fault may drop the entries.
 func (c *Company) MayLose(cause *tolerance.Tolerance, entries ...budget.Entry) {
 	for _, e := range entries {
-		c.lose(c.ownerOf(e.Key), e.Net, cause)
+		c.loseEntry(e, cause)
 	}
 }
 
 // MayRepeat records that the entries may be booked twice.
 func (c *Company) MayRepeat(cause *tolerance.Tolerance, entries ...budget.Entry) {
 	for _, e := range entries {
-		c.lose(c.ownerOf(e.Key), -e.Net, cause)
+		e.Net = -e.Net
+		c.loseEntry(e, cause)
+	}
+}
+
+// loseEntry records that a fault may drop an entry. A lost hold can be spent again, and excuses nothing in an invoice.
+func (c *Company) loseEntry(e budget.Entry, cause *tolerance.Tolerance) {
+	switch cust := c.ownerOf(e.Key); {
+	case e.Until == 0:
+		c.lose(cust, e.Net, cause)
+	case cust != nil:
+		cust.Revoke(int64(e.Net))
+		c.tolerances.Apply(cause, cust.key())
 	}
 }
 
@@ -45,7 +57,7 @@ func (c *Company) Reassigned(entries []budget.Entry) {
 	}
 }
 
-// RequiresTickets reports whether a key is that of a meter of final costs. No loss without a ticket is excused there.
+// RequiresTickets reports whether a key is only charged final costs. No loss of one without a ticket is excused.
 func (c *Company) RequiresTickets(key quota.Key) bool {
 	cust := c.ownerOf(key)
 	return cust != nil && cust.Final
@@ -53,18 +65,22 @@ func (c *Company) RequiresTickets(key quota.Key) bool {
 
 // UndoneInDoubt records an in-doubt amount, which is resolved in the customer's favour. The fault is the call's own
 // timeout, however long a partition delayed the resolution.
-func (c *Company) UndoneInDoubt(key quota.Key, amount quota.Tokens) {
-	if cust := c.ownerOf(key); cust != nil {
-		c.tolerances.Continue(tolerance.Unanswered, cust.key())
-		cust.Waive(int64(amount))
-		cust.Refund(int64(amount), false)
+func (c *Company) UndoneInDoubt(e budget.Entry) {
+	cust := c.ownerOf(e.Key)
+	if cust == nil {
+		return
+	}
+	c.tolerances.Continue(tolerance.Unanswered, cust.key())
+	cust.Refund(int64(e.Net), false)
+	if e.Until == 0 {
+		cust.Waive(int64(e.Net))
 	}
 }
 
-// OnlyCopied records that the books have had an amount only as a copy. It is missing if its customer is erased.
-func (c *Company) OnlyCopied(key quota.Key, amount quota.Tokens) {
-	if cust := c.ownerOf(key); cust != nil {
-		cust.NoteCopied(int64(amount))
+// OnlyCopied records that the books have had an entry only as a copy. It is missing if its customer is erased.
+func (c *Company) OnlyCopied(e budget.Entry) {
+	if cust := c.ownerOf(e.Key); cust != nil && e.Until == 0 {
+		cust.NoteCopied(int64(e.Net))
 	}
 }
 

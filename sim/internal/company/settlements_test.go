@@ -44,7 +44,7 @@ func TestOnlyAFinalCostMayBeBilledAfterItsRuleHasGone(t *testing.T) {
 		keys := []quota.Key{"firm|customer=meg"}
 		meg := &customer{Customer: reconciler.Customer("meg"), name: "meg", counts: keys}
 		meg.meter = &customer{Customer: reconciler.Customer("meter"), name: "meter", counts: keys}
-		c.refundUnnamed(sale{customer: meg, region: strandedRegion{}, estimate: 12, isFinal: isFinal}, 9)
+		c.settleByDescriptors(sale{customer: meg, region: strandedRegion{}, estimate: 12, isFinal: isFinal}, 9)
 		const excuse = "9 of meter are excused: an edit has stranded an account"
 		if slices.Contains(log.lines, excuse) != isFinal || len(log.lines) > 1 {
 			t.Errorf("final %t: have %q", isFinal, log.lines)

@@ -15,6 +15,8 @@ type Auditor struct {
 	names map[string]uint64
 	// The last restore lost the interval from lostFrom to lostUntil, which is 0 until a region reports.
 	lostFrom, lostUntil int64
+	// olderUntil is the time of the last step before cluster version 15, or 0.
+	olderUntil int64
 	// earlierGaps are the intervals that earlier restores had lost at the last backup.
 	earlierGaps []Period
 }
@@ -45,6 +47,8 @@ type customerState struct {
 	// wasMetered is Step.isMetered of the last step.
 	wasMetered bool
 	plan       planState
+	line       lineState
+	holds      holdState
 	lateUsage
 	eventState
 }
@@ -73,9 +77,14 @@ func (a *Auditor) Step(name string, s Step) {
 	if s.Order.ID != "" {
 		c.ids[s.Order.ID] = true
 	}
+	if s.IsOlder {
+		a.olderUntil = max(a.olderUntil, s.Now)
+	}
 	c.followRetention(&s)
 	ended := a.checkPeriods(c, &s)
+	c.beginLine(&s, ended)
 	a.checkAmounts(c, &s, ended)
+	a.checkLine(c, &s)
 	a.checkHeld(c, &s)
 	a.checkImported(c, &s, ended)
 	a.checkPlan(c, &s)
@@ -97,6 +106,8 @@ func (a *Auditor) Backup(now int64) (restore func()) {
 		copied.ids = maps.Clone(c.ids)
 		copied.covers = slices.Clone(c.covers)
 		copied.recent = slices.Clone(c.recent)
+		copied.line = c.line.clone()
+		copied.holds.sums = maps.Clone(c.holds.sums)
 		copied.eventState = c.eventState.clone()
 		copied.plan.importedAt = 0 // a backup does not date plans
 		if running := c.last.Running; running.Shortened && running.Start != c.shortenedBefore {
@@ -129,7 +140,7 @@ func (a *Auditor) checkPeriods(c *customerState, s *Step) (ended []Period) {
 		if i > 0 && (p.Start < all[i-1].End || p.Start > all[i-1].End && !mayLackEmptyOnes) {
 			a.fail("Tile", c, "the period %+v follows %+v", p, all[i-1])
 		}
-		if p.Charged < 0 || p.Paid < 0 || p.Paid > p.Charged {
+		if p.hasImpossibleAmounts() {
 			a.fail("Close", c, "the period %+v has impossible amounts", p)
 		}
 	}
@@ -163,6 +174,13 @@ func (a *Auditor) checkPeriods(c *customerState, s *Step) (ended []Period) {
 	return ended
 }
 
+func (p Period) hasImpossibleAmounts() bool {
+	if p.HasStatement && p.Included+p.Paid+p.Overage != p.Charged {
+		return true
+	}
+	return min(p.Charged, p.Paid, p.Included, p.Overage) < 0 || p.Paid > p.Charged
+}
+
 func (a *Auditor) isShortened(p Period) bool {
 	touches := func(gap Period) bool {
 		return gap.Start != 0 && (p.End == 0 || p.End > gap.Start) && (gap.End == 0 || p.Start < gap.End)
@@ -184,7 +202,9 @@ func (a *Auditor) checkSuccession(c *customerState, s *Step, ended []Period) {
 	}
 	first := ended[0]
 	startMoved := first.Start != was.Start && c.isInUse() && was.Start != 0
-	if startMoved || first.Charged != was.Charged || first.Paid != was.Paid {
+	planChanged := first.Plan != was.Plan && was.Charged != 0
+	amountsChanged := first.Charged != was.Charged || first.Paid != was.Paid || first.Included != was.Included
+	if startMoved || planChanged || amountsChanged {
 		a.fail("Bill", c, "the running period %+v has closed as %+v", was, first)
 	}
 	for i, p := range ended {

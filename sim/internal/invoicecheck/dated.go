@@ -37,10 +37,24 @@ func (a *Auditor) checkSheet(c *customerState, s *Step, ended []Period) {
 		a.checkUnplaced(c, s, want, have, unplaced)
 		return
 	}
+	if s.After.Running.HasStatement {
+		a.compareWithoutPayments(c, s, c.booked(want, s, collected), have)
+		return
+	}
 	if !have.equals(c.booked(want, s, collected)) {
 		s = c.withWaitingRefundsLast(*s)
 	}
 	a.compare(c, s, c.booked(want, s, collected), have)
+}
+
+// compareWithoutPayments is compare for a period with a statement.
+func (a *Auditor) compareWithoutPayments(c *customerState, s *Step, want, have sheet) {
+	want = want.withoutPayments()
+	have = have.withoutPayments()
+	if want.used <= have.used && have.used <= want.used+c.line.excessAtReset {
+		want.used = have.used
+	}
+	a.compare(c, s, want, have)
 }
 
 // checkMerge checks the step in which an account gets the usage and the refunds of its former names.
@@ -59,7 +73,7 @@ func (a *Auditor) checkMerge(c *customerState, s *Step, before, after sheet, unp
 	c.timely -= refunds
 	c.uncover(refunds)
 	refunded := before.owed() + booked - after.owed() + s.After.Running.Unplaced - unplaced
-	if refunded < 0 || refunded > refunds || after.used > before.used+costs+max(0, booked) {
+	if refunded < 0 || refunded > refunds || after.used+after.paid > before.used+before.paid+costs+max(0, booked) {
 		a.fail("Bill", c, "after the merge of %+v the period has %+v, from %+v", s.Merged, after, before)
 	}
 	if after.funds() != before.funds() {

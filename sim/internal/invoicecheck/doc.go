@@ -1,5 +1,6 @@
 // Package invoicecheck audits what a company's customers are charged, as an accountant would: from what the company
-// has done and what its export says. It imports no other package of this module, so it shares no code with the books.
+// has done and what its export says. Of this module it imports only package bookkeeper, so it shares no code with
+// the books.
 //
 // After each log entry it gets a Step: what has happened to a customer, and their statement afterwards. It
 // checks these guarantees:
@@ -12,10 +13,13 @@
 //	        Exactly the periods of which a restore has lost a part are marked.
 //	Keep    A closed period with an amount stays in the export for 100 days.
 //	Fund    A balance is top-ups, less what it has paid, plus what came back. An id counts once.
+//	Line    A period's charges are included as far as a book-keeper can seat them. The balance pays the rest while it
+//	        lasts, and only then is there overage. The period has the name of its largest plan.
+//	Hold    An estimate is held until it is released or expires, and reaches no period.
 //	Late    Late usage first uses, once, what its own periods had left. That part takes neither quota nor balance, and
 //	        its refund frees neither. It is held only if some of it may be from the running period.
 //	Tell    Each end of a period, each threshold and each refusal has one event, whose name survives a restore.
-//	        A threshold waits until the plan is known, and until a meter of final costs has reached it too.
+//	        A threshold waits until the plan is known, and until final costs have reached it.
 //	Plan    An import sets a plan that no request has named, and no other. No older request replaces it.
 //
 // A Reconciler sees each request and each settlement as well, and so checks the whole path from an agent to the export:
@@ -28,7 +32,8 @@
 //
 // It also checks that a customer's invoices, less their corrections, add up to what their requests have really cost.
 // Otherwise they are Overbilled or Underbilled. A fault excuses only the amounts that it may have hit, and only in its
-// own direction: see Customer.Lose. On a meter of final costs, only Customer.Repeat excuses too much.
+// own direction: see Customer.Lose. If all costs of an account are settled reservations, only Customer.Repeat excuses
+// too much.
 //
 // Amounts are micro-tokens, and times are Unix times in microseconds.
 package invoicecheck

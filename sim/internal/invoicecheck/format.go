@@ -50,6 +50,9 @@ func (p Period) String() string {
 	f.date("until", p.End)
 	f.add(true, "limit %v, charged %v", tokens(p.Limit), tokens(p.Charged))
 	f.amount("paid", p.Paid)
+	f.amount("included", p.Included)
+	f.amount("overage", p.Overage)
+	f.add(p.Plan != "", "plan %s", p.Plan)
 	f.amount("unplaced", p.Unplaced)
 	f.add(p.Shortened, "shortened")
 	return f.text()
@@ -71,6 +74,7 @@ func (s Statement) String() string {
 	var f fields
 	f.add(true, "running %v", s.Running)
 	f.amount("used", s.Used)
+	f.amount("held", s.Held)
 	f.amount("balance", s.Balance)
 	f.amount("missing", s.Missing)
 	f.add(len(s.Corrections) > 0, "corrections %v", corrections(s.Corrections))

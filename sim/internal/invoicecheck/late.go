@@ -56,7 +56,7 @@ func (a *Auditor) checkLate(c *customerState, s *Step, plain sheet, waiting int6
 	}
 	taken := s.After.booked()
 	covered := plain.used + plain.paid - taken
-	if covered < least-refunds || covered > most+waiting {
+	if covered < least-refunds-c.line.excessAtReset || covered > most+waiting {
 		a.fail("Late", c, "earlier periods have covered %v of %+v, instead of %v to %v: %+v",
 			tokens(covered), s.Charges, tokens(least-refunds), tokens(most+waiting), s.After)
 	}
@@ -64,7 +64,7 @@ func (a *Auditor) checkLate(c *customerState, s *Step, plain sheet, waiting int6
 		a.fail("Late", c, "after %+v only %v count, although %v were served in this period",
 			s.Charges, tokens(taken), tokens(c.timely))
 	}
-	if len(c.covers) == known+1 && refunds == 0 {
+	if len(c.covers) == known+1 && refunds == 0 && c.line.excessAtReset == 0 {
 		c.covers[known].least = covered
 		c.covers[known].most = covered
 	}
@@ -118,7 +118,7 @@ func (c *customerState) coverOf(s *Step, charge Charge) cover {
 		if p.Charged == 0 { // it can stand for any number of unused periods
 			v.most = charge.Net
 		}
-		v.most = min(charge.Net, v.most+c.mostLeftIn(s, p, charge.Plan))
+		v.most = min(charge.Net, v.most+c.mostLeftIn(s, p, charge))
 	}
 	return v
 }
@@ -136,21 +136,32 @@ func (s *Statement) earlierPeriods() (all []Period) {
 	return all[:len(all)-1]
 }
 
-// checkHeld checks that no more is held than earlier periods can have covered of entries that reach into this one.
-func (a *Auditor) checkHeld(c *customerState, s *Step) {
-	var most int64
+// mostInDoubt returns how much earlier periods can have covered of the entries that reach into the running one.
+func (c *customerState) mostInDoubt(s *Step) (most int64) {
 	for _, v := range c.covers {
 		if v.in == s.After.Running.Start && v.to >= v.in {
 			most += v.most
 		}
 	}
-	if s.After.Held > most {
-		a.fail("Late", c, "%v are held, and only %v can be in doubt", tokens(s.After.Held), tokens(most))
+	return most
+}
+
+// coveredIn returns the range of the late usage that earlier periods have covered in the one with some start.
+func (c *customerState) coveredIn(start int64) (sum bounds) {
+	for _, v := range c.covers {
+		if v.in == start {
+			sum.least += v.least
+			sum.most += v.most
+		}
 	}
+	return sum
 }
 
 func (c *customerState) leastLeftIn(p Period) int64 {
 	left := p.Limit - (p.Charged - p.Paid)
+	if p.HasStatement {
+		left = c.line.entitlements[p.Start].least - p.Included
+	}
 	for _, v := range c.covers {
 		if v.touches(p) {
 			left -= v.most
@@ -159,12 +170,17 @@ func (c *customerState) leastLeftIn(p Period) int64 {
 	return max(0, left)
 }
 
-func (c *customerState) mostLeftIn(s *Step, p Period, plan int64) int64 {
+func (c *customerState) mostLeftIn(s *Step, p Period, charge Charge) int64 {
 	limit := p.Limit
 	if s.After.ByPlan {
-		limit = max(limit, plan)
+		limit = max(limit, charge.Plan)
 	}
-	left := limit - (p.Charged - p.Paid) + c.corrected[p.Start].Refunded + s.After.Corrections[p.Start].Refunded
+	used := p.Charged - p.Paid
+	if p.HasStatement {
+		limit = max(limit, c.line.entitlements[p.Start].most, c.line.limitsOf(charge).most)
+		used = p.Included
+	}
+	left := limit - used + c.corrected[p.Start].Refunded + s.After.Corrections[p.Start].Refunded
 	for _, v := range c.covers {
 		switch {
 		case v.in == p.Start:

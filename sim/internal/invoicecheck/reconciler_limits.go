@@ -20,6 +20,15 @@ func (cust *Customer) SetCustomLimit(limit int64) { cust.custom = &limit }
 // RemoveCustomLimit puts the customer back on their plan.
 func (cust *Customer) RemoveCustomLimit() { cust.custom = nil }
 
+// Terms returns what the customer is granted now.
+func (cust *Customer) Terms() Terms {
+	t := Terms{Rule: slices.Min(cust.plans), HasCustom: cust.custom != nil}
+	if t.HasCustom {
+		t.Custom = *cust.custom
+	}
+	return t
+}
+
 // limitIn returns the limit of an account. The statement only says which of the offered plans the requests have chosen,
 // which checkPlan verifies. If it names none, the smallest counts.
 func (cust *Customer) limitIn(s *Statement) int64 {
@@ -49,7 +58,7 @@ func (cust *Customer) checkLimit(s *Statement) {
 // Left returns what an account has left of its limit and its balance, after its last Export.
 func (cust *Customer) Left(account string) int64 {
 	s := cust.accounts[account]
-	return max(0, cust.limitIn(&s)-s.Used) + s.Balance
+	return max(0, max(0, cust.limitIn(&s)-s.Used)+s.Balance-s.Held)
 }
 
 // Ask records a request under one of the plans of Offer. at is on the agent's clock.
@@ -71,7 +80,7 @@ func (cust *Customer) ForgetPlan() { cust.newest = 0 }
 
 // IsIdle reports whether a customer has no record, no use and no closed period.
 func (s *Statement) IsIdle() bool {
-	return !s.HasRecord && s.Used == 0 && s.Running.Charged == 0 && len(s.Closed) == 0
+	return !s.HasRecord && s.Used+s.Held == 0 && s.Running.Charged == 0 && len(s.Closed) == 0
 }
 
 // checkPlan checks that the plan was not chosen by a request older than the newest booked one.

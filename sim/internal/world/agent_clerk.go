@@ -179,7 +179,7 @@ func (r *rounds) checkDoubt(tr *trackedRequest, a *budget.Ask, givenBack quota.T
 	}
 	amount := max(a.Cost, -a.Cost)
 	tr.waive(amount)
-	w.observer.UndoneInDoubt(a.Key, amount)
+	w.observer.UndoneInDoubt(a.Entry(amount))
 }
 
 // orphanStrays records that the agent exits before undoing its strays.
@@ -194,7 +194,7 @@ func (r *rounds) orphanStrays(e exitTolerances) {
 			if a.Final {
 				pending = a.Cost // what would have completed it
 			}
-			observer.MayLose(e.strays, budget.Entry{Key: a.Key, Net: pending})
+			observer.MayLose(e.strays, a.Entry(pending))
 		}
 	}
 	owed, _ := r.owedBesidesCopies()

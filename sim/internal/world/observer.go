@@ -20,9 +20,9 @@ type observer interface {
 	// MayLoseCalls says that a region's requests and settlements in flight may or may not take effect.
 	MayLoseCalls(cause *tolerance.Tolerance, region string)
 	// UndoneInDoubt says that an agent refunds an amount, without knowing whether the store has charged it.
-	UndoneInDoubt(key quota.Key, amount quota.Tokens)
+	UndoneInDoubt(e budget.Entry)
 	// OnlyCopied says that the books have had an amount only as a copy, which an erasure of its key deletes.
-	OnlyCopied(key quota.Key, amount quota.Tokens)
+	OnlyCopied(e budget.Entry)
 
 	// MayRespend says that a store may lack the entries, so that its region can spend their costs again. Reassigned says
 	// that other regions can, after a forced removal. In both cases the entries must still be booked.
@@ -51,8 +51,8 @@ type noObserver struct{}
 func (noObserver) MayLose(*tolerance.Tolerance, ...budget.Entry)   {}
 func (noObserver) MayRepeat(*tolerance.Tolerance, ...budget.Entry) {}
 func (noObserver) MayLoseCalls(*tolerance.Tolerance, string)       {}
-func (noObserver) UndoneInDoubt(quota.Key, quota.Tokens)           {}
-func (noObserver) OnlyCopied(quota.Key, quota.Tokens)              {}
+func (noObserver) UndoneInDoubt(budget.Entry)                      {}
+func (noObserver) OnlyCopied(budget.Entry)                         {}
 func (noObserver) MayRespend([]budget.Entry)                       {}
 func (noObserver) Reassigned([]budget.Entry)                       {}
 func (noObserver) Flushed(string, []budget.Entry)                  {}

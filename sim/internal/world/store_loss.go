@@ -1,7 +1,6 @@
 package world
 
 import (
-	"maps"
 	"slices"
 
 	"github.com/quorate/quorate/coordinator/budget"
@@ -117,17 +116,21 @@ func (l *lines) withoutTickets(b *budget.Batch) (rest []budget.Entry) {
 	if len(b.Tickets) == 0 {
 		return b.Entries
 	}
-	sums := map[quota.Key]quota.Tokens{}
+	add := func(e budget.Entry, net quota.Tokens) {
+		i := slices.IndexFunc(rest, func(sum budget.Entry) bool { return sum.Key == e.Key && sum.Until == e.Until })
+		if i < 0 {
+			i = len(rest)
+			rest = append(rest, budget.Entry{Key: e.Key, Until: e.Until})
+		}
+		rest[i].Net += net
+	}
 	for _, e := range b.Entries {
-		sums[e.Key] += e.Net
+		add(e, e.Net)
 	}
 	for ticket := range bookcheck.Tickets(b.Tickets) {
 		for _, e := range l.writes[ticket].entries {
-			sums[e.Key] -= e.Net
+			add(e, -e.Net)
 		}
-	}
-	for _, k := range slices.Sorted(maps.Keys(sums)) {
-		rest = append(rest, budget.Entry{Key: k, Net: sums[k]})
 	}
 	return rest
 }
@@ -150,7 +153,9 @@ func (l *lines) causeOfLostRefund(k quota.Key) *tolerance.Tolerance {
 }
 
 func (l *lines) loseEntry(e budget.Entry, cause *tolerance.Tolerance) {
-	if e.Net == 0 || l.observer().RequiresTickets(e.Key) {
+	isRelease := e.Until != 0 && e.Net < 0 // its hold expires instead
+	needsTicket := e.Until == 0 && l.observer().RequiresTickets(e.Key)
+	if e.Net == 0 || isRelease || needsTicket {
 		return
 	}
 	if cause == nil {

@@ -1,0 +1,108 @@
+package bookkeeper
+
+import "cmp"
+
+// Plan is one of the plans that share a counter.
+type Plan struct {
+	Name          string
+	Limit         int64
+	ServesOverage bool
+}
+
+// outranks reports whether p is the larger plan. One that serves overage is larger than any that does not.
+func (p Plan) outranks(other Plan) bool {
+	if p.ServesOverage != other.ServesOverage {
+		return p.ServesOverage
+	}
+	return cmp.Or(cmp.Compare(p.Limit, other.Limit), cmp.Compare(p.Name, other.Name)) > 0
+}
+
+// Line is the statement of a period.
+type Line struct {
+	Plan                                    string
+	Charged, Included, FromBalance, Overage int64
+	// Balance is the credit that remains.
+	Balance int64
+}
+
+// Customer keeps the books of one customer. The zero value is a new one.
+type Customer struct {
+	// Custom is their custom limit, or nil.
+	Custom *int64
+	// Temporary has the temporary limits of plans, by name.
+	Temporary map[string]int64
+	// Missing is the part of the chargebacks that the credit has lacked.
+	Missing int64
+
+	// credit includes what the running period would take of it.
+	credit int64
+	// plan is that of the last call. It outlasts the period.
+	plan    Plan
+	largest Plan
+	charged int64
+	seats   Seats
+}
+
+// Call records a call with its final cost, which is 0 if it has crashed. A plan that the customer has had only in the
+// first hour of a period is not the period's plan.
+func (c *Customer) Call(plan Plan, cost int64, isInFirstHour bool) {
+	c.plan = plan
+	if !isInFirstHour && plan.outranks(c.largest) {
+		c.largest = plan
+	}
+	c.charged += cost
+	c.seats.Serve(cost, c.limitOf(plan))
+}
+
+func (c *Customer) limitOf(plan Plan) int64 {
+	if c.Custom != nil {
+		return *c.Custom
+	}
+	if limit, isSet := c.Temporary[plan.Name]; isSet {
+		return limit
+	}
+	return plan.Limit
+}
+
+// Refund takes back a cost of the running period.
+func (c *Customer) Refund(amount int64) { c.charged -= amount }
+
+// Import records usage that another system has billed.
+func (c *Customer) Import(used int64) { c.seats.Imported += used }
+
+// TopUp adds credit.
+func (c *Customer) TopUp(amount int64) { c.credit += amount }
+
+// Chargeback takes back credit, as far as it is unspent.
+func (c *Customer) Chargeback(amount int64) {
+	taken := min(amount, c.Line().Balance)
+	c.credit -= taken
+	c.Missing += amount - taken
+}
+
+// Reset starts the limit again. What was included stays so.
+func (c *Customer) Reset() { c.seats = Seats{Forgiven: c.Line().Included} }
+
+// Line returns the statement of the running period.
+func (c *Customer) Line() Line {
+	plan := c.plan
+	if c.largest.outranks(plan) {
+		plan = c.largest
+	}
+	l := Line{Plan: plan.Name, Charged: c.charged}
+	l.Included = min(c.charged, c.seats.Entitlement(c.limitOf(plan)))
+	l.FromBalance = min(c.charged-l.Included, c.credit)
+	l.Overage = c.charged - l.Included - l.FromBalance
+	l.Balance = c.credit - l.FromBalance
+	return l
+}
+
+// Close ends the running period, and returns its statement.
+func (c *Customer) Close() Line {
+	l := c.Line()
+	c.credit = l.Balance
+	c.largest = Plan{}
+	c.charged = 0
+	c.seats = Seats{}
+	return l
+}

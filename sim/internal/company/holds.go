@@ -1,0 +1,98 @@
+package company
+
+import (
+	"slices"
+
+	"github.com/quorate/quorate/coordinator/budget"
+	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/regional/enforce"
+	"github.com/quorate/quorate/sim/internal/invoicecheck"
+)
+
+// From cluster version 15, the estimate of a reservation is a hold. It is owed by nobody, but counts for the overshoot
+// bound. That bound covers the calls that settle in time, so the estimate of any other can be spent again once it is due.
+
+// hold is the estimate of a reservation that has not been settled in time yet.
+type hold struct {
+	until quota.Micros
+	// amount is the part of the estimate that no settlement has returned.
+	amount quota.Tokens
+}
+
+// openHold notes the hold of an admitted reservation, if its budget has taken one.
+func (s *sale) openHold(d *enforce.Decision) {
+	isHeld := func(a enforce.Account) bool { return a.Until != 0 }
+	if i := slices.IndexFunc(d.Charges.Accounts, isHeld); i >= 0 {
+		s.hold = &hold{until: d.Charges.Accounts[i].Until, amount: quota.Whole(s.estimate)}
+		s.customer.holds = append(s.customer.holds, s.hold)
+	}
+}
+
+// returnUnused tells the reconciler what a settlement frees of an estimate.
+func (s *sale) returnUnused(actual uint64, isNamed bool) {
+	unused := quota.Whole(s.estimate - min(actual, s.estimate))
+	s.customer.Refund(int64(unused), isNamed)
+	if s.hold != nil {
+		s.hold.amount -= unused
+	}
+}
+
+// noteSettled closes the hold of a sale, if the region's store has got its cost in time.
+func (c *Company) noteSettled(s *sale, d *enforce.Decision) {
+	switch {
+	case s.hold == nil:
+	case d.Degraded || c.isDue(s.hold):
+		c.report.Count("holds that are settled late")
+	default:
+		s.hold.amount = 0
+	}
+}
+
+func (c *Company) isDue(h *hold) bool { return h.until <= max(c.clock.Wall(), c.books().Now()) }
+
+// expireHolds lets a customer spend the holds again that are due.
+func (c *Company) expireHolds(cust *customer) {
+	for _, h := range cust.holds {
+		if c.isDue(h) {
+			cust.Refund(int64(h.amount), true)
+			h.amount = 0
+		}
+	}
+	cust.holds = slices.DeleteFunc(cust.holds, func(h *hold) bool { return h.amount == 0 })
+}
+
+// readHold adds an entry of holds and releases to steps.
+func (c *Company) readHold(e budget.Entry, steps map[string]*invoicecheck.Step) {
+	owner := c.audit.owners[e.Key]
+	s := steps[owner]
+	h := invoicecheck.Hold{Net: int64(e.Net), Until: int64(e.Until)}
+	if e.Until == budget.OldestHolds {
+		h.Until = 0
+	}
+	if c.rules.stranded && e.Key != c.rules.account(owner) {
+		s.HoldsApart = append(s.HoldsApart, h)
+	} else {
+		s.Holds = append(s.Holds, h)
+	}
+	cust := c.ownerOf(e.Key)
+	if cust == nil {
+		return
+	}
+	if !slices.Contains(cust.counts, e.Key) {
+		c.audit.forwarded = append(c.audit.forwarded, cust)
+	}
+	if cause := c.strandedBy(cust, e.Key); cause != nil {
+		c.tolerances.Apply(cause, cust.key())
+		cust.Revoke(int64(e.Net))
+	}
+}
+
+// readExpiry marks the steps of the customers whose overdue holds a posting drops.
+func (c *Company) readExpiry(shards budget.Set, steps map[string]*invoicecheck.Step) {
+	for _, owner := range regulars {
+		if shards.Has(budget.ShardOf(c.rules.account(owner))) {
+			c.report.Count("expiries of holds")
+			steps[owner].Expires = true
+		}
+	}
+}

@@ -1,0 +1,212 @@
+package invoicecheck
+
+import (
+	"cmp"
+	"maps"
+	"math"
+	"slices"
+
+	"github.com/quorate/quorate/sim/bookkeeper"
+)
+
+// This file checks the statement of the running period after each step. An entry adds up the requests of some time, in
+// which the customer's limit can have changed. So there are two book-keepers: one assumes the lowest limit of that time,
+// and one the highest.
+
+const (
+	// firstHour is how long a plan may linger into a period without becoming the period's plan.
+	firstHour = 3600 * 1_000_000
+	// keptLimits is the number of limits in a period that the books keep apart. Beyond it, they assume higher ones.
+	keptLimits = 4
+)
+
+// bounds is the range of an amount.
+type bounds struct{ least, most int64 }
+
+// lineState is what the auditor needs for a customer's statements.
+type lineState struct {
+	// terms has each change of the terms, oldest first.
+	terms []datedTerms
+	// entitlements has what each period could include at its last step, by its start.
+	entitlements map[int64]bounds
+	runningLine
+}
+
+// runningLine is the part of lineState that ends with the period.
+type runningLine struct {
+	least, most bookkeeper.Seats
+	// largest is the limit of the largest plan that a request has named after the first hour.
+	largest bounds
+	// limits are those under which some usage may have been served.
+	limits []int64
+	// excessAtReset is the overage that resets have taken out of the usage. A later payment of it lowers no usage.
+	excessAtReset int64
+}
+
+type datedTerms struct {
+	since int64
+	Terms
+}
+
+func (l lineState) clone() lineState {
+	l.terms = slices.Clone(l.terms)
+	l.entitlements = maps.Clone(l.entitlements)
+	l.limits = slices.Clone(l.limits)
+	return l
+}
+
+// limitOf returns the limit of a request that names a plan, or 0.
+func (t Terms) limitOf(plan int64) int64 {
+	if t.HasCustom {
+		return t.Custom
+	}
+	return cmp.Or(plan, t.Rule)
+}
+
+// limitsOf returns the range of the limits under which an entry was served.
+func (l *lineState) limitsOf(charge Charge) bounds {
+	b := bounds{least: math.MaxInt64}
+	isSettled := true
+	for _, t := range slices.Backward(l.terms) {
+		b.least = min(b.least, t.limitOf(charge.Plan))
+		if t.since < charge.Made {
+			break
+		}
+		isSettled = false
+	}
+	b.most = b.least
+	if !isSettled || charge.Plan == 0 { // only a plan tells the books how high the rule was
+		b.most = max(charge.Plan, l.highestLimit())
+	}
+	return b
+}
+
+func (l *lineState) highestLimit() (highest int64) {
+	for _, t := range l.terms {
+		highest = max(highest, t.Rule, t.Custom)
+	}
+	return highest
+}
+
+// beginLine follows the end of a period, the terms and the order of a step.
+func (c *customerState) beginLine(s *Step, ended []Period) {
+	l := &c.line
+	if n := len(l.terms); n == 0 || l.terms[n-1].Terms != s.Terms {
+		l.terms = append(l.terms, datedTerms{s.Now, s.Terms})
+	}
+	was := c.last.Running
+	if len(ended) > 0 || c.endsUnkept(s) {
+		l.runningLine = runningLine{}
+		was = Period{}
+	}
+	if c.last.IsIdle() { // the account may have been deleted
+		l.least = bookkeeper.Seats{}
+		l.largest.least = 0
+	}
+	if s.Order.Resets {
+		covered := c.coveredIn(was.Start)
+		l.least = bookkeeper.Seats{Forgiven: max(0, was.Included-covered.most)}
+		l.most = bookkeeper.Seats{Forgiven: max(0, was.Included-covered.least)}
+		l.excessAtReset += was.Overage
+	}
+	l.least.Imported += s.Order.Used
+	l.most.Imported += s.Order.Used
+	for _, charge := range s.Merged { // it counts against the limit, but turns nothing into overage
+		l.least.Imported += max(0, charge.Net)
+		l.most.Forgiven = max(l.most.Forgiven, was.Included)
+	}
+}
+
+// checkLine checks how the running period's charges are divided. Call it after checkAmounts.
+func (a *Auditor) checkLine(c *customerState, s *Step) {
+	p := s.After.Running
+	a.checkHasStatement(c, s)
+	if !p.HasStatement {
+		return
+	}
+	c.seatCharges(s)
+	plan := c.line.planOf(s)
+	entitlement := c.line.entitlement(s, plan)
+	if c.line.entitlements == nil {
+		c.line.entitlements = map[int64]bounds{}
+	}
+	c.line.entitlements[p.Start] = entitlement
+
+	covered := c.coveredIn(p.Start)
+	least := min(p.Charged, entitlement.least+covered.least)
+	most := min(p.Charged, entitlement.most+covered.most)
+	if p.Included < least || p.Included > most {
+		a.fail("Line", c, "after %+v and %+v the period %+v should include %v to %v",
+			s.Order, s.Charges, p, tokens(least), tokens(most))
+	}
+	if p.Overage > 0 && s.After.Balance > 0 {
+		a.fail("Line", c, "the period %+v has overage beside a balance of %v", p, tokens(s.After.Balance))
+	}
+	named, isKnown := s.Plans[p.Plan]
+	if s.HasPlans && p.Charged > 0 && (!isKnown || named < plan.least || named > plan.most) {
+		a.fail("Line", c, "the period %+v should have a plan of %v to %v", p, tokens(plan.least), tokens(plan.most))
+	}
+}
+
+// checkHasStatement checks that exactly the periods from cluster version 15 on have a statement.
+func (a *Auditor) checkHasStatement(c *customerState, s *Step) {
+	p := s.After.Running
+	isNewer := a.olderUntil == 0 || p.Start > a.olderUntil+firstHour
+	if s.IsOlder && p.HasStatement || isNewer && !p.HasStatement && p.Charged != 0 {
+		a.fail("Line", c, "the period %+v has a statement: %t", p, p.HasStatement)
+	}
+}
+
+// seatCharges shows the charges of a step to both book-keepers.
+func (c *customerState) seatCharges(s *Step) {
+	l := &c.line
+	start := s.After.Running.Start
+	for _, charge := range s.Charges {
+		l.largest.most = max(l.largest.most, charge.Plan)
+		if charge.Net >= 0 && max(charge.Made, charge.Latest) >= start+firstHour && !s.After.Uncounted {
+			l.largest.least = max(l.largest.least, charge.Plan)
+		}
+		if charge.Net <= 0 {
+			continue
+		}
+		limit := l.limitsOf(charge)
+		if s.After.Uncounted {
+			limit = bounds{most: max(charge.Plan, l.highestLimit())}
+		}
+		if charge.Made >= start { // earlier periods cover none of it
+			l.least.Serve(charge.Net, limit.least)
+		}
+		l.most.Serve(charge.Net, limit.most)
+		l.limits = append(l.limits, limit.least, limit.most)
+	}
+	slices.Sort(l.limits)
+	l.limits = slices.Compact(l.limits)
+}
+
+// planOf returns the range of the limit of the period's plan. Reconciler.checkPlan has verified the present one.
+func (l *lineState) planOf(s *Step) bounds {
+	if !s.HasPlans {
+		return bounds{s.Terms.Rule, s.Terms.Rule}
+	}
+	present := bounds{s.Terms.Rule, slices.Max(slices.Collect(maps.Values(s.Plans)))}
+	if s.After.ByPlan {
+		present = bounds{s.After.Running.Limit, s.After.Running.Limit}
+	}
+	plan := bounds{max(present.least, l.largest.least), max(present.most, l.largest.most)}
+	if s.SmallerPlanMayLead {
+		plan.least = s.Terms.Rule
+	}
+	return plan
+}
+
+// entitlement returns the range of what the running period's own limits include.
+func (l *lineState) entitlement(s *Step, plan bounds) bounds {
+	own := bounds{s.Terms.limitOf(plan.least), s.Terms.limitOf(plan.most)}
+	if s.After.Uncounted {
+		own = bounds{most: max(plan.most, l.highestLimit())}
+	}
+	if len(l.limits) > keptLimits {
+		own.most = max(own.most, slices.Max(l.limits))
+	}
+	return bounds{l.least.Entitlement(own.least), l.most.Entitlement(own.most)}
+}
