@@ -240,6 +240,16 @@ func (a *account) entitlement() quota.Tokens {
 	return add(amount, s.Forgiven)
 }
 
+// highestEntitlement is entitlement, if each limit of the period had been used up. Late usage may have done that.
+func (a *account) highestEntitlement() quota.Tokens {
+	s := &a.statement
+	highest := a.periodLimit()
+	for _, tier := range s.Tiers {
+		highest = max(highest, tier.Limit)
+	}
+	return add(max(0, highest-s.Taken), s.Forgiven)
+}
+
 // includable is entitlement, with the late usage that earlier periods cover.
 func (a *account) includable() quota.Tokens {
 	return add(a.entitlement(), a.customerOrZero().coveredIn(a.period.Start))
@@ -288,7 +298,7 @@ func (a *account) withStatement(p Period) Period {
 	if plan := a.periodPlan(); plan != nil {
 		p.Plan = plan.Name
 	}
-	p.Entitlement = a.entitlement()
+	p.Entitlement = a.highestEntitlement()
 	p.Included = max(0, min(p.TotalCharged().Sub(p.TotalPaid()).Tokens, a.includable()))
 	return p
 }

@@ -451,6 +451,7 @@ type LateUsage struct {
 	InUs          int64                  `protobuf:"varint,1,opt,name=in_us,json=inUs,proto3" json:"in_us,omitempty"`
 	OfUs          int64                  `protobuf:"varint,2,opt,name=of_us,json=ofUs,proto3" json:"of_us,omitempty"`
 	Tokens        int64                  `protobuf:"varint,3,opt,name=tokens,proto3" json:"tokens,omitempty"`
+	Limit         int64                  `protobuf:"varint,4,opt,name=limit,proto3" json:"limit,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -502,6 +503,13 @@ func (x *LateUsage) GetOfUs() int64 {
 func (x *LateUsage) GetTokens() int64 {
 	if x != nil {
 		return x.Tokens
+	}
+	return 0
+}
+
+func (x *LateUsage) GetLimit() int64 {
+	if x != nil {
+		return x.Limit
 	}
 	return 0
 }
@@ -1323,11 +1331,12 @@ const file_ledger_v1_customers_proto_rawDesc = "" +
 	"\x04late\x18\x14 \x03(\v2\x14.ledger.v1.LateUsageR\x04late\x12.\n" +
 	"\bpayments\x18\x15 \x03(\v2\x12.ledger.v1.PendingR\bpayments\x12#\n" +
 	"\rplan_imported\x18\x16 \x01(\bR\fplanImported\x12\x1a\n" +
-	"\bdoubtful\x18\x17 \x01(\x03R\bdoubtful\"M\n" +
+	"\bdoubtful\x18\x17 \x01(\x03R\bdoubtful\"c\n" +
 	"\tLateUsage\x12\x13\n" +
 	"\x05in_us\x18\x01 \x01(\x03R\x04inUs\x12\x13\n" +
 	"\x05of_us\x18\x02 \x01(\x03R\x04ofUs\x12\x16\n" +
-	"\x06tokens\x18\x03 \x01(\x03R\x06tokens\"U\n" +
+	"\x06tokens\x18\x03 \x01(\x03R\x06tokens\x12\x14\n" +
+	"\x05limit\x18\x04 \x01(\x03R\x05limit\"U\n" +
 	"\aPending\x12\x17\n" +
 	"\amade_us\x18\x01 \x01(\x03R\x06madeUs\x12\x16\n" +
 	"\x06tokens\x18\x02 \x01(\x03R\x06tokens\x12\x19\n" +
