@@ -299,13 +299,13 @@ func TestLinesRefuseANewerLayout(t *testing.T) {
 	s := openAt(t, shared.URL(), nil)
 	lines, ctx := s.Budgets(), t.Context()
 	giveTables(t, lines, 10)
-	do(t, s, "HSET", s.names().state, "layout", "4")
+	do(t, s, "HSET", s.names().state, "layout", "5")
 	_, takeErr := lines.Take(ctx, []budget.Ask{spend("a#day", 1)})
 	_, reached, sealErr := lines.Seal(ctx, budget.All, budget.All, 1)
 	_, flushErr := lines.Flush(ctx, []budget.Flush{{Ticket: budget.Ticket{Series: 1, Number: 1}, Position: 1}})
 	applyErr := lines.Apply(ctx, []budget.Answer{{To: 1}})
 	for op, err := range map[string]error{"take": takeErr, "seal": sealErr, "flush": flushErr, "apply": applyErr} {
-		if !errors.Is(err, bucket.UnknownLayout("4")) || !errors.Is(err, enforce.ErrStoreDown) || reached != 0 {
+		if !errors.Is(err, bucket.UnknownLayout("5")) || !errors.Is(err, enforce.ErrStoreDown) || reached != 0 {
 			t.Errorf("%s: have %v", op, err)
 		}
 	}

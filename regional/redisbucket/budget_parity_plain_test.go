@@ -14,7 +14,7 @@ import (
 // perhapsPlain mostly allows an ask to be logged, if a clerk would.
 func (w *lineTwins) perhapsPlain(a budget.Ask) budget.Ask {
 	spends := 0 < a.Cost && a.Cost <= a.Need
-	if spends && a.Made != 0 && !a.Settles && a.Ticket.IsZero() {
+	if spends && a.Made != 0 && !a.Settles && a.Until == 0 && a.Ticket.IsZero() {
 		a.MayLog = pick(w, "may log", true, true, true, false)
 		a.Expires = pick(w, "window", 32*day, 32*day, 10*minute, 0)
 		a.Fallback.WindowEnd = twinsBegin + pick(w, "window end", 10*minute, day)
@@ -54,11 +54,13 @@ func (w *lineTwins) plainChecks() {
 func (w *lineTwins) plainCheck() (asks []budget.Ask) {
 	for _, k := range pick(w, "keys", twinKeys[:1], twinKeys[:2], twinKeys[2:3], twinKeys[3:]) {
 		cost := pick[quota.Tokens](w, "cost", 1, 2, 3, 1, 2, quota.MaxTokens/4)
-		asks = append(asks, w.perhapsPlain(budget.Ask{
+		a := budget.Ask{
 			Key: k, Class: pick(w, "class", "free", "paid"), Cost: cost, Need: cost, Chosen: w.amount("chosen"),
 			Limit: pick[quota.Tokens](w, "limit", 2000, quota.MaxTokens), Made: w.requestTime(),
 			LocalFirst: rapid.Bool().Draw(w.t, "local first"),
-		}))
+		}
+		a.Plan = w.plan(&a)
+		asks = append(asks, w.perhapsPlain(a))
 	}
 	return asks
 }

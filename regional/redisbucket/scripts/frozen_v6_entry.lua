@@ -2,8 +2,8 @@
 -- 0), and a stored entry has only four numbers: "net unbooked chosen at". This file wraps functions of budget_entry.lua
 -- to read and write that format, as frozen_v6_entry.go does in package budget.
 --
--- An entry that gets an undated cost loses its request times, and an undated refund is simply subtracted from it.
--- Entries with only dated costs are not affected.
+-- An entry that gets an undated cost loses its request times and its plan's id, and an undated refund is simply
+-- subtracted from it. Entries with only dated costs are not affected.
 --
 -- Amounts are micro-tokens, and times microseconds. Names from prepended files: budget_entry.lua (FOUR, and the four
 -- local functions that are reassigned here).
@@ -20,7 +20,7 @@ do
   function put(line, entry, cost, chosen, plan, requestTime, latest, now, expires)
     local change = putDated(line, entry, cost, chosen, plan, requestTime, latest, now, expires)
     if requestTime == 0 then entry.chosen = chosen end
-    if entry.requestTime == 0 then entry.first, entry.latest = 0, 0 end
+    if entry.requestTime == 0 then entry.first, entry.latest, entry.plan = 0, 0, 0 end
     return change
   end
 
