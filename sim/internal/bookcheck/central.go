@@ -38,6 +38,8 @@ type account struct {
 	covered quota.Tokens
 	// held is the most of lenient that earlier periods have covered. It counts only until the running period ends.
 	held quota.Tokens
+	// credit is the most that corrections have added to the balance, for the overage of closed periods.
+	credit quota.Tokens
 	// holds are the booked entries of holds and their releases.
 	holds []budget.Entry
 	// period is the last fixed window. It closes at its end, even if the key has another algorithm by then.

@@ -14,6 +14,7 @@ func (c *Checker) amend(m *budget.Amendment) {
 		h := c.historyOf(change.Key)
 		h.advance(c.now)
 		h.hadRecord = true
+		h.mayBeBilled = true
 		h.custom = change.Limit
 		if change.Remove || *change.Limit == budget.None {
 			h.custom = nil

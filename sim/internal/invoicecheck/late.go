@@ -118,6 +118,7 @@ func (c *customerState) coverOf(s *Step, charge Charge) cover {
 		if p.Charged == 0 { // it can stand for any number of unused periods
 			v.most = charge.Net
 		}
+		c.line.noteLateLimit(p, charge)
 		v.most = min(charge.Net, v.most+c.mostLeftIn(s, p, charge))
 	}
 	return v
@@ -177,7 +178,7 @@ func (c *customerState) mostLeftIn(s *Step, p Period, charge Charge) int64 {
 	}
 	used := p.Charged - p.Paid
 	if p.HasStatement {
-		limit = max(limit, c.line.entitlements[p.Start].most, c.line.limitsOf(charge).most)
+		limit = max(limit, c.line.entitlements[p.Start].most)
 		used = p.Included
 	}
 	left := limit - used + c.corrected[p.Start].Refunded + s.After.Corrections[p.Start].Refunded

@@ -27,7 +27,7 @@ type bounds struct{ least, most int64 }
 type lineState struct {
 	// terms has each change of the terms, oldest first.
 	terms []datedTerms
-	// entitlements has what each period could include at its last step, by its start.
+	// entitlements has what each period can include of late usage as well, by its start.
 	entitlements map[int64]bounds
 	runningLine
 }
@@ -88,6 +88,14 @@ func (l *lineState) highestLimit() (highest int64) {
 	return highest
 }
 
+// noteLateLimit records that a closed period has had the limit of a late entry.
+func (l *lineState) noteLateLimit(p Period, charge Charge) {
+	if b, isKnown := l.entitlements[p.Start]; isKnown {
+		b.most = max(b.most, l.limitsOf(charge).most)
+		l.entitlements[p.Start] = b
+	}
+}
+
 // beginLine follows the end of a period, the terms and the order of a step.
 func (c *customerState) beginLine(s *Step, ended []Period) {
 	l := &c.line
@@ -130,7 +138,8 @@ func (a *Auditor) checkLine(c *customerState, s *Step) {
 	if c.line.entitlements == nil {
 		c.line.entitlements = map[int64]bounds{}
 	}
-	c.line.entitlements[p.Start] = entitlement
+	highest := slices.Max(append([]int64{0}, c.line.limits...))
+	c.line.entitlements[p.Start] = bounds{entitlement.least, max(entitlement.most, c.line.most.Entitlement(highest))}
 
 	covered := c.coveredIn(p.Start)
 	least := min(p.Charged, entitlement.least+covered.least)
@@ -143,7 +152,8 @@ func (a *Auditor) checkLine(c *customerState, s *Step) {
 		a.fail("Line", c, "the period %+v has overage beside a balance of %v", p, tokens(s.After.Balance))
 	}
 	named, isKnown := s.Plans[p.Plan]
-	if s.HasPlans && p.Charged > 0 && (!isKnown || named < plan.least || named > plan.most) {
+	mayLackName := p.Plan == "" && a.olderUntil != 0
+	if s.HasPlans && p.Charged > 0 && !mayLackName && (!isKnown || named < plan.least || named > plan.most) {
 		a.fail("Line", c, "the period %+v should have a plan of %v to %v", p, tokens(plan.least), tokens(plan.most))
 	}
 }
@@ -163,7 +173,8 @@ func (c *customerState) seatCharges(s *Step) {
 	start := s.After.Running.Start
 	for _, charge := range s.Charges {
 		l.largest.most = max(l.largest.most, charge.Plan)
-		if charge.Net >= 0 && max(charge.Made, charge.Latest) >= start+firstHour && !s.After.Uncounted {
+		isAfterFirstHour := max(charge.Made, charge.Latest) >= start+firstHour
+		if charge.Net >= 0 && charge.NamesPlan && isAfterFirstHour && !s.After.Uncounted {
 			l.largest.least = max(l.largest.least, charge.Plan)
 		}
 		if charge.Net <= 0 {
