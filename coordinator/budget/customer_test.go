@@ -238,9 +238,15 @@ func (c *company) audit() {
 		c.t.Fatalf("the periods have %v, and charged was %v", sums, c.charged)
 	}
 	for _, name := range customers {
-		left := c.books.Usage(c.ask(0, user(name)).Key).Left()
-		if have := c.sites[c.rand.IntN(len(c.sites))].spend(1e6, 32, user(name)); tokens(have) != left {
-			c.t.Fatalf("%s has spent %d of %v that were left", name, have, left)
+		k := c.ask(0, user(name)).Key
+		u := c.books.Usage(k)
+		most := u.Left()
+		if u.Period().HasStatement && u.Customer.Balance > 0 { // the balance pays only beyond a limit that was lowered
+			most = max(most, c.highest[k]-u.Used+u.Customer.Balance)
+		}
+		have := tokens(c.sites[c.rand.IntN(len(c.sites))].spend(1e6, 32, user(name)))
+		if have < u.Left() || have > most {
+			c.t.Fatalf("%s has spent %v of %v that were left", name, have, u.Left())
 		}
 	}
 }

@@ -64,8 +64,8 @@ func TestADowngradeChargesNoEarlierUsageToTheBalance(t *testing.T) {
 			path.then(eu)
 			w.pass(6 * quota.Second)
 			a := w.books.account(small.Key)
-			if a.period.Charged != tokens(2607) || a.period.Paid != tokens(7) || a.chosen != small.Chosen {
-				t.Errorf("have %+v under the plan %v, want 2607 charged and 7 paid under free", a.period, a.chosen)
+			if a.period.Charged != tokens(2607) || a.period.Paid != 0 || a.chosen != small.Chosen {
+				t.Errorf("have %+v under the plan %v, want 2607 charged and nothing paid under free", a.period, a.chosen)
 			}
 		})
 	}

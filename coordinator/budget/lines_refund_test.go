@@ -93,7 +93,9 @@ func TestALocalFirstRegionSpendsNoRefundThatTheBooksWithhold(t *testing.T) {
 		"a reservation is refunded twice": {rules: plans, refunds: []int{1000, 1000}, atOnce: 1000},
 		"its top-up is reversed":          {rules: prepaid, topUp: -1000, refunds: []int{1000}},
 		"a part of it is reversed":        {rules: prepaid, topUp: -300, refunds: []int{1000}, later: 700},
-		"a larger plan has covered it":    {rules: plans, underPro: 2000, topUp: 70, refunds: []int{500}, atOnce: 70},
+		"a larger plan has covered it": { // and what she then spends of the balance, too
+			rules: plans, underPro: 2000, topUp: 70, refunds: []int{500}, atOnce: 70, later: 70,
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			x := newRollout(t, 1, tc.rules)

@@ -65,8 +65,10 @@ func (w *world) wantPlan(lowest, highest int) {
 }
 
 func TestAnEditOfAPlanReachesItsCustomers(t *testing.T) {
+	named := map[string]int{"one of two equals": 500, "and then the other": 200, "disabled": 0, "and enabled lower": 50}
 	for name, c := range map[string]struct {
-		plans           []string
+		plans []string
+		// These are for an account that knows only the limit of its plan. named has them if the name says more.
 		lowest, highest int
 	}{
 		"lowered":             {[]string{"pro=9000", "pro=3010"}, 3010, 3010},
@@ -82,14 +84,20 @@ func TestAnEditOfAPlanReachesItsCustomers(t *testing.T) {
 		"and enabled lower":   {[]string{"pro=9000", "pro=0", "pro=50"}, 50, 100},
 		"split off":           {[]string{"p*=9000", "p*=9000 pro=500"}, 500, 9000},
 	} {
-		t.Run(name, func(t *testing.T) {
-			w := newProWorld(t, quota.NewestVersion, ofCalls, "free=100 "+c.plans[0])
-			for _, plans := range c.plans[1:] {
-				w.editPlans(ofCalls, "free=100 "+plans)
-			}
-			w.wantPlan(c.lowest, c.highest)
-			w.wantFitAfterOneRound(annsCounter, max(0, c.lowest-3000))
-		})
+		for _, version := range []quota.ClusterVersion{quota.ServingVersion, quota.NewestVersion} {
+			t.Run(fmt.Sprint(name, " at ", version), func(t *testing.T) {
+				w := newProWorld(t, version, ofCalls, "free=100 "+c.plans[0])
+				for _, plans := range c.plans[1:] {
+					w.editPlans(ofCalls, "free=100 "+plans)
+				}
+				if limit, isExact := named[name]; isExact && version == quota.NewestVersion {
+					c.lowest = limit
+					c.highest = limit
+				}
+				w.wantPlan(c.lowest, c.highest)
+				w.wantFitAfterOneRound(annsCounter, max(0, c.lowest-3000))
+			})
+		}
 	}
 }
 
@@ -137,8 +145,16 @@ func TestATemporaryLimitOfAPlanHoldsForANewCustomer(t *testing.T) {
 }
 
 func TestALateEntryNeitherRestoresAnOldLimitNorCostsBalance(t *testing.T) {
-	for plans, highest := range map[string]int{"free=100": 500, "team=9000": 9000} {
-		w := newProWorld(t, quota.NewestVersion, ofCalls, plans+" pro=9000")
+	for _, c := range []struct {
+		version quota.ClusterVersion
+		other   string
+		highest int
+	}{
+		{quota.ServingVersion, "free=100", 500}, {quota.ServingVersion, "team=9000", 9000},
+		{quota.NewestVersion, "team=9000", 500},
+	} {
+		plans := c.other
+		w := newProWorld(t, c.version, ofCalls, plans+" pro=9000")
 		w.mustAmend(Change{Key: annsCounter, ID: "order", TopUp: tokens(7)})
 		late := w.ask(40, customer("plan=pro,user=ann")...)
 		w.site("us").cut = true
@@ -154,7 +170,7 @@ func TestALateEntryNeitherRestoresAnOldLimitNorCostsBalance(t *testing.T) {
 		w.site("us").cut = false
 		w.pass(3 * quota.Second)
 
-		w.wantPlan(500, highest)
+		w.wantPlan(500, c.highest)
 		if u := w.books.Usage(annsCounter); u.Used != tokens(3040) || u.Customer.Balance != tokens(7) {
 			t.Errorf("%s: %v are used, and the balance is %v", plans, u.Used, u.Customer.Balance)
 		}
@@ -167,7 +183,7 @@ func TestALateEntryNeitherRestoresAnOldLimitNorCostsBalance(t *testing.T) {
 }
 
 func TestTheNextRequestEndsTheDoubtWhileAnotherRegionLags(t *testing.T) {
-	w := newProWorld(t, quota.NewestVersion, ofCalls, "pro=9000 team=9000")
+	w := newProWorld(t, quota.ServingVersion, ofCalls, "pro=9000 team=9000")
 	w.cfg.Adopted = map[string]uint64{"us": w.cfg.Version}
 	w.editPlans(ofCalls, "pro=9000 team=500")
 	w.pass(3 * quota.Second)

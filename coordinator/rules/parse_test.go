@@ -86,7 +86,7 @@ func TestSampleSaysWhatItSays(t *testing.T) {
 			},
 			RequestsPerUnit: 1000000, Unit: UnitMonth, Multiplier: 3, Counter: "quarter", ColdStartWait: DefaultColdStartWait,
 			Algorithm: FixedWindow, TimeZone: "Europe/Berlin", phase: phase{month: 1, second: 6 * 3600}, notifyAt: []uint32{80, 100},
-			renamed: true, was: "season",
+			renamed: true, was: "season", plan: planIDOf(""),
 		}}},
 		{ID: "shop/wallet", Domain: "shop", Limits: []Limit{{
 			Limit: quota.Limit{Capacity: quota.Capacity{Rate: quota.Rate{Per: 365 * 86400 * quota.Second}}, Standing: DefaultStanding},

@@ -87,7 +87,7 @@ func TestNoRefundIsRecoveredWithoutItsReservation(t *testing.T) {
 descriptors:
   - key: org
     rate_limits:
-      - {name: plan, unit: month, requests_per_unit: 900000, quota: {algorithm: fixed_window, enforcement: local_first}}
+      - {name: plan, unit: month, requests_per_unit: 9000000, quota: {algorithm: sliding_window_log}}
       - {name: all, unit: month, quota: {meter: true}}
 `)
 	w.decide(50_000, d("org=a"))

@@ -62,7 +62,7 @@ func TestAFinalMeterCountsTheActualCostOnce(t *testing.T) {
 				w.decide(7, d("org=a"))
 				w.now += time.Second
 				settlement := w.reserve(400, uint64(actual), d("org=a"), d("model=m"), d("model=m"))
-				w.wantCounted("api|org=a#plan", 407)
+				w.wantCounted("api|org=a#plan", 7)
 				w.wantCounted("api|org=a#billed", 7)
 				w.wantCounted("api|model=m", 0)
 

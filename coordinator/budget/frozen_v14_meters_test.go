@@ -74,7 +74,7 @@ func (w *world) wantWarnings(limits ...int64) {
 func TestAnEstimateNeitherSendsNorUsesUpAWarning(t *testing.T) {
 	for _, last := range []string{"the budget", "the meter"} {
 		t.Run(last+" is booked last", func(t *testing.T) {
-			w := newShop(t, quota.NewestVersion, meteredPlans(finalMeter, finalMeter))
+			w := newShop(t, quota.ServingVersion, meteredPlans(finalMeter, finalMeter))
 			w.bookFree(85)
 			w.bookFinal(2)
 			w.bookFree(-83)
@@ -93,7 +93,7 @@ func TestAnEstimateNeitherSendsNorUsesUpAWarning(t *testing.T) {
 }
 
 func TestImportedUsageCountsWithTheMeter(t *testing.T) {
-	w := newShop(t, quota.NewestVersion, meteredPlans(finalMeter, finalMeter))
+	w := newShop(t, quota.ServingVersion, meteredPlans(finalMeter, finalMeter))
 	w.postChanges(Change{Key: annsCounter, Brought: Brought{Used: tokens(70)}})
 	w.bookFree(25)
 	w.bookFinal(9)
@@ -103,7 +103,7 @@ func TestImportedUsageCountsWithTheMeter(t *testing.T) {
 }
 
 func TestANewAnchorOfBothAccountsSendsNoWarningForAnEstimate(t *testing.T) {
-	w := newShop(t, quota.NewestVersion, meteredPlans(finalMeter, finalMeter))
+	w := newShop(t, quota.ServingVersion, meteredPlans(finalMeter, finalMeter))
 	w.bookFree(85)
 	anchor := new(rules.Date(20260117))
 	w.postChanges(Change{Key: annsCounter, Anchor: anchor}, Change{Key: annsMeter, Anchor: anchor})
@@ -116,7 +116,7 @@ func TestANewAnchorOfBothAccountsSendsNoWarningForAnEstimate(t *testing.T) {
 
 func TestAnAmendmentRightAfterAnEditSendsNoWarningForAnEstimate(t *testing.T) {
 	monthly := meteredPlans(finalMeter, finalMeter)
-	w := newShop(t, quota.NewestVersion, strings.ReplaceAll(monthly, "unit: month", "unit: day"))
+	w := newShop(t, quota.ServingVersion, strings.ReplaceAll(monthly, "unit: month", "unit: day"))
 	w.postChanges(Change{Key: annsCounter, Anchor: new(rules.Date(20260101))})
 	w.bookFree(85)
 	w.bookFinal(2)
@@ -136,12 +136,12 @@ func TestEstimatesCountWithoutOneFittingMeter(t *testing.T) {
 		free, pro string
 	}{
 		"version 12":            {quota.StrictVersion, finalMeter, finalMeter},
-		"one plan lacks it":     {quota.NewestVersion, "", finalMeter},
-		"another period":        {quota.NewestVersion, daily, daily},
-		"another unit":          {quota.NewestVersion, thousands, thousands},
-		"it counts estimates":   {quota.NewestVersion, estimates, estimates},
-		"there are two":         {quota.NewestVersion, two, two},
-		"each plan has its own": {quota.NewestVersion, ownKey, ownKey},
+		"one plan lacks it":     {quota.ServingVersion, "", finalMeter},
+		"another period":        {quota.ServingVersion, daily, daily},
+		"another unit":          {quota.ServingVersion, thousands, thousands},
+		"it counts estimates":   {quota.ServingVersion, estimates, estimates},
+		"there are two":         {quota.ServingVersion, two, two},
+		"each plan has its own": {quota.ServingVersion, ownKey, ownKey},
 	} {
 		t.Run(name, func(t *testing.T) {
 			w := newShop(t, c.version, meteredPlans(c.free, c.pro))
@@ -156,7 +156,7 @@ func TestThresholdsGoByTheMeterAfterAnUpgradeAndUnderATemporaryLimit(t *testing.
 		"requests_per_unit: 100, quota: {algorithm: fixed_window, notify_at: [80]}}, " +
 		"{name: billed, unit: month, quota: {meter: true, counts: final}}]}]}"
 	w := newShop(t, quota.StrictVersion, document)
-	w.upgradeTo(quota.NewestVersion)
+	w.upgradeTo(quota.ServingVersion)
 	w.limits = []quota.KeyLimit{{Key: "shop|user=bob#plan", Requests: 50, Per: 30 * day}}
 	w.follow()
 	book := func(k quota.Key) { w.bookEntry(Entry{Key: k, Net: tokens(85), Made: w.books.Now()}) }
