@@ -76,7 +76,8 @@
 //	<line>:0, <line>:1      hashes of entries. <key>: "net unbooked chosen at"; #1, #2...: the keys in the
 //	                        order of their first charge; #count; #places, against budget.MaxOpen. From cluster
 //	                        version 7 on, " requestTime first latest netted" follows, and from version 15 on perhaps
-//	                        " plan". "<key>#%h<time>" has the holds that expire then. A refund can have an entry
+//	                        " plan". "<key>#%h<n>" has the holds that expire at its netted, and "<key>#%h-<time>" the
+//	                        releases of sealed ones. A refund can have an entry
 //	                        under budget.LateKey. "#r<start> <key>" is what such refunds free in the period with
 //	                        that start, "#rb<start> <key>" what they may return to a balance,
 //	                        and #refunds says that there are such fields. "#t<series>" has the
