@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/rules"
 )
 
 const lateKey = quota.Key("shop|user=ann")
@@ -196,5 +197,19 @@ func TestWhatIsHeldBecomesUsageUnderAnotherAlgorithm(t *testing.T) {
 				t.Errorf("have %+v", u)
 			}
 		})
+	}
+}
+
+func TestAPeriodThatIsNotKeptEndsNoEarlierOne(t *testing.T) {
+	w := newLateWorld(t, quota.NewestVersion, "strict")
+	w.live(1)
+	w.report(1, 0, 0)
+	a := w.books.account(lateKey)
+	full := Period{Window: rules.Window{Start: day, End: 2 * day}, Limit: tokens(1000), Charged: tokens(1000)}
+	a.ensureCustomer().Closed = []Period{full}
+	const renewed = 2*day + quota.Second // the period since the full one had no amount
+	all := a.periodsBetween(day+hour, renewed, Entry{})
+	if len(all) != 2 || all[0] != full || all[1].Start != full.End {
+		t.Errorf("have %+v", all)
 	}
 }
