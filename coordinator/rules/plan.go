@@ -41,7 +41,7 @@ func (r *Rule) planName() string {
 			values = append(values, n.value)
 		}
 	}
-	return strings.Join(values, " ")
+	return strings.ToValidUTF8(strings.Join(values, " "), "\uFFFD") // it is stored and exported as text
 }
 
 // newPlanID returns the id of a rule's plan of a counter. If one of the earlier plans has the same digest, as plan=pro
