@@ -62,15 +62,15 @@ var invoiceMutants = []Mutant{{
 	Breaks: "V2: a reset takes the charges off the invoice.",
 	Edits: []Edit{{
 		File: "coordinator/budget/account.go",
-		Old:  "	events := a.rollOver(t)\n	a.used = 0\n",
-		New:  "	events := a.rollOver(t)\n	a.period.add(-a.usedAt(t), 0)\n	a.used = 0\n",
+		Old:  "	a.statement.Taken = 0\n",
+		New:  "	a.statement.Taken = 0\n	a.period.add(-a.usedAt(t), 0)\n",
 	}},
 }, {
 	Name:   "late-refund-makes-room",
 	Breaks: "V3: a refund for a closed period counts in the running one.",
 	Edits: []Edit{{
 		File: "coordinator/budget/account_refund.go",
-		Old:  "	for _, p := range likely {\n		remaining -= a.correct(p, made, remaining)\n	}\n",
+		Old:  "	for _, p := range likely {\n		remaining -= a.correct(t, p, made, remaining)\n	}\n",
 		New:  "",
 	}},
 }, {
@@ -175,7 +175,7 @@ var invoiceMutants = []Mutant{{
 	Breaks: "V6: a threshold goes by the budget's estimates, although a meter has the final costs.",
 	Edits: []Edit{{
 		File: "coordinator/budget/account_event.go",
-		Old:  "	used = a.withoutEstimates(t, used)\n",
+		Old:  "	used = t.version.withoutEstimates(t, a, used)\n",
 		New:  "",
 	}},
 	Test: Test{"coordinator/budget", "TestAnEstimateNeitherSendsNorUsesUpAWarning"},

@@ -14,8 +14,10 @@ var costly = []*draw.Feature{draw.Long, draw.Company, draw.Budgets}
 
 // groupNeeds has the mutants that all need a feature.
 var groupNeeds = map[*draw.Feature][]Mutant{
-	draw.Budgets:        slices.Concat(budgetMutants, stepMutants, localBudgetMutants),
-	draw.Company:        slices.Concat(invoiceMutants, refundMutants, stallMutants, ticketMutants, meterMutants),
+	draw.Budgets: slices.Concat(budgetMutants, stepMutants, localBudgetMutants),
+	draw.Company: slices.Concat(
+		invoiceMutants, refundMutants, stallMutants, ticketMutants, meterMutants, statementMutants,
+	),
 	draw.FinalMeter:     meterMutants,
 	draw.Stalls:         stallMutants,
 	draw.OnlyStoresFail: outageMutants,

@@ -15,8 +15,8 @@ var refundMutants = []Mutant{{
 	Breaks: "V8: an old settlement or a late report puts a customer back on their former plan.",
 	Edits: []Edit{{
 		File: "coordinator/budget/account_charge.go",
-		Old:  "	if e.Chosen > 0 && e.form().replaces(e, a.chosen, a.chosenAt) {\n",
-		New:  "	if e.Chosen > 0 {\n",
+		Old:  "	if e.namesPlan() && e.form().replaces(e, a.hasPlan(), a.chosenAt) {\n",
+		New:  "	if e.namesPlan() {\n",
 	}},
 }, {
 	Name:   "erasure-ends-with-two-batches",

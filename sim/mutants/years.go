@@ -6,7 +6,7 @@ var yearsMutants = []Mutant{{
 	Breaks: "V9: what a period had left covers late usage again and again.",
 	Edits: []Edit{{
 		File: "coordinator/budget/account_late.go",
-		Old:  "		if u.Of == p.Start {\n			used += u.Tokens\n		}\n",
+		Old:  "			used += u.Tokens\n",
 		New:  "",
 	}},
 	Test: Test{"coordinator/budget", "TestLateUsageUsesWhatItsPeriodsHadLeft"},
