@@ -98,8 +98,19 @@ func (f firm) post(route, body string) (status int, answer string) {
 	return resp.StatusCode, compact.String()
 }
 
-// serves waits until a request is admitted, and returns its reservation.
-func (f firm) serves(entries string, hits int) (reservation string) {
+// serves waits until a plain check is admitted.
+func (f firm) serves(entries string, hits int) {
+	f.t.Helper()
+	f.admits(entries, hits, false)
+}
+
+// reserves waits until an estimate is admitted, and returns its reservation.
+func (f firm) reserves(entries string, hits int) (reservation string) {
+	f.t.Helper()
+	return f.admits(entries, hits, true)
+}
+
+func (f firm) admits(entries string, hits int, reserve bool) (reservation string) {
 	f.t.Helper()
 	descriptor := map[string]string{}
 	for e := range strings.SplitSeq(entries, "&") {
@@ -107,7 +118,7 @@ func (f firm) serves(entries string, hits int) (reservation string) {
 		descriptor[key] = value
 	}
 	body, _ := json.Marshal(map[string]any{"domain": f.domain, "descriptors": []any{descriptor}, "hits": hits,
-		"reserve": true})
+		"reserve": reserve})
 	must(f.t, harness.Retry(func() error {
 		ans, err := f.agents[0].send(http.MethodPost, "/v1/check", bytes.NewReader(body))
 		if err == nil && !ans.admitted {
@@ -142,6 +153,7 @@ type invoiceRow struct {
 	End                     time.Time `json:"period_end"`
 	Limit, Charged, Balance float64
 	FromBalance             float64 `json:"from_balance"`
+	Included, Overage       float64
 	Closed, Shortened       bool
 	Corrections             []struct {
 		Start     time.Time `json:"period_start"`

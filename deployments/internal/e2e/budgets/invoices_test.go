@@ -32,8 +32,8 @@ func TestInvoicesCanBeSigned(t *testing.T) {
 		play func(firm)
 	}{
 		{"calls with millions of rows are refused in little memory", oversizedCalls},
-		{"a refund after the day's end is a correction", lateRefund},
-		{"a refund after a renewal is a correction", refundAfterRenewal},
+		{"a call belongs to the day of its settlement", settlementAfterTheEnd},
+		{"a hold outlasts a renewal", settlementAfterARenewal},
 		{"a new anchor moves only the end", newAnchor},
 		{"usual edits keep the account", usualEdits},
 		{"other edits are refused, or strand records in the open", strandingEdits},
@@ -54,7 +54,7 @@ func yearlyLimit(more string) string {
 	return "unit: year, requests_per_unit: 1000, quota: {algorithm: fixed_window, time_zone: " + zone + more + "}"
 }
 
-func lateRefund(f firm) {
+func settlementAfterTheEnd(f firm) {
 	daily := func(starts time.Time) string {
 		return "{key: customer, rate_limit: {unit: day, requests_per_unit: 1000, quota: {algorithm: fixed_window, " +
 			starts.UTC().Format(`starts: "15:04:05"}}}`)
@@ -62,8 +62,9 @@ func lateRefund(f firm) {
 	f.sell(daily(time.Now().Add(time.Hour)))
 	f.run("customers top-up customer=bob 500 --id order-1")
 	f.serves("customer=bob", 1000)
-	ann, bob := f.serves("customer=ann", 800), f.serves("customer=bob", 400)
-	f.charged("bob", 1400)
+	f.serves("customer=ann", 150)
+	ann, bob := f.reserves("customer=ann", 800), f.reserves("customer=bob", 400)
+	f.charged("bob", 1000)
 	// The edit must be in force before the new end comes, also on a busy machine.
 	must(f.t, harness.Retry(func() error {
 		end := time.Now().Add(3 * time.Second)
@@ -74,33 +75,33 @@ func lateRefund(f firm) {
 		}
 		return nil
 	}))
-	f.serves("customer=ann", 1000)
+	f.serves("customer=ann", 200)
+	f.denies("customer=ann", 1)
 	f.settles(ann, 100)
 	f.settles(bob, 0)
+	f.serves("customer=ann", 800) // the day before has included the call
 	f.denies("customer=ann", 1)
-	rows := f.charged("ann", 800, 1000)
-	if x := rows[1].Corrections; len(x) != 1 || x[0].Refunded != 700 || !x[0].Start.Equal(rows[0].Start) {
+	if rows := f.charged("ann", 150, 1100); rows[1].Included != 1100 {
 		f.t.Errorf("ann has %+v", rows)
 	}
-	f.denies("customer=ann", 1)
-	if rows := f.charged("bob", 1400, 0); rows[1].Balance != 500 || rows[1].Corrections[0].ToBalance != 400 {
+	if rows := f.charged("bob", 1000, 0); rows[1].Balance != 500 {
 		f.t.Errorf("bob has %+v", rows)
 	}
 }
 
-func refundAfterRenewal(f firm) {
+func settlementAfterARenewal(f firm) {
 	f.sell(yearly(""))
-	before := f.serves("customer=ann", 600)
+	before := f.reserves("customer=ann", 600)
 	f.run("customers renew customer=ann --id invoice-1 --limit 2000", "a new period has begun")
-	after := f.serves("customer=ann", 300)
+	after := f.reserves("customer=ann", 300)
 	f.settles(before, 100)
 	f.settles(after, 200)
 	code, answer := f.post("/v1/customers/renew",
 		`{"domain": "`+f.domain+`", "keys": {"customer": "ann"}, "id": "invoice-1", "limit": 2000}`)
 	f.says(fmt.Sprint("a repeated renewal, with ", code), answer, `"changed":false`)
-	rows := f.charged("ann", 600, 200)
+	rows := f.charged("ann", 0, 300)
 	whole := rows[1].End.Sub(rows[1].Start) > 364*24*time.Hour
-	if !whole || !rows[0].End.Equal(rows[1].Start) || rows[0].Limit != 1000 || rows[1].Corrections[0].Refunded != 500 {
+	if !whole || !rows[0].End.Equal(rows[1].Start) || rows[0].Limit != 1000 {
 		f.t.Errorf("have %+v", rows)
 	}
 	f.told("period.ended")
@@ -208,12 +209,14 @@ func overage(f firm) {
 	for range 10 {
 		f.serves("customer=ann", 4)
 	}
-	f.settles(f.serves("customer=ann", 30), 10)
+	f.settles(f.reserves("customer=ann", 30), 10)
 	denied := `{"domain": "` + f.domain + `", "descriptors": [{"customer": "ann"}, {"banned": "yes"}]}`
 	if ans, err := f.agents[0].send(http.MethodPost, "/v1/check", strings.NewReader(denied)); err != nil || ans.admitted {
 		f.t.Fatalf("have %+v, %v", ans, err)
 	}
-	f.charged("ann", 50)
+	if r := f.charged("ann", 50)[0]; r.Included != 20 || r.Overage != 30 {
+		f.t.Errorf("have %+v", r)
+	}
 	f.told("150%")
 }
 

@@ -135,7 +135,7 @@ func meteredModels(f firm) {
 	ask(`{"model":"large"}`, 1, true)
 	ask(`{"model":"large"},{"ip":"a"}`, 20, true)
 	ask(`{"model":"large"},{"ip":"a"}`, 999_999, false)
-	f.settles(f.serves("model=large", 5000), 300)
+	f.settles(f.reserves("model=large", 5000), 300)
 	f.charged("large", 321)
 	f.run("usage model=large", "meter")
 	f.refuses(f.args("customers set model=large --limit 5"), "is a meter")

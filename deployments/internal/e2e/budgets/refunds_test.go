@@ -73,8 +73,17 @@ func (s *stall) check(err error) {
 
 // hold reserves an estimate, and asks until that is admitted.
 func (s *stall) hold(agent string, hits int, descriptors ...entries) (reservation string) {
+	return s.admits(agent, hits, true, descriptors)
+}
+
+// serves is hold for a plain check.
+func (s *stall) serves(agent string, hits int, descriptors ...entries) {
+	s.admits(agent, hits, false, descriptors)
+}
+
+func (s *stall) admits(agent string, hits int, reserve bool, descriptors []entries) (reservation string) {
 	s.check(harness.Retry(func() error {
-		ans, err := s.agent(agent).reserve(s.firm.domain, hits, descriptors...)
+		ans, err := s.agent(agent).ask(s.firm.domain, hits, reserve, descriptors)
 		if err == nil && !ans.admitted {
 			return fmt.Errorf("%s denies %d of %v with %s", agent, hits, descriptors, ans.Reason)
 		}
@@ -155,7 +164,7 @@ func (s *stall) settlesAround(endPeriod func(customer entries)) {
 func renewalsInAStall(s *stall) {
 	s.firm.sell(orgBudget)
 	eachOrg(12, func(_ int, org string) {
-		s.hold("us-1", 1000, entries{"org": org})
+		s.serves("us-1", 1000, entries{"org": org})
 		s.owes(org, 1000)
 	})
 	s.isBilled()
@@ -166,14 +175,14 @@ func renewalsInAStall(s *stall) {
 		s.check(s.stores["us"].Resume())
 	})
 	eachOrg(12, func(_ int, org string) {
-		ans, err := s.agent("us-1").reserve(s.firm.domain, 400, entries{"org": org})
+		ans, err := s.agent("us-1").ask(s.firm.domain, 400, false, []entries{{"org": org}})
 		if s.check(err); ans.admitted {
 			s.owes(org, 400)
 		}
 		s.orders("renew", entries{"org": org}, map[string]any{"id": "invoice-1"})
 	})
 	resumed.Wait()
-	s.hold("us-1", 7, entries{"org": "last"}) // so that the export is not right only because the rest is yet to come
+	s.serves("us-1", 7, entries{"org": "last"}) // so that the export is not right only because the rest is yet to come
 	s.owes("last", 7)
 	s.isBilled()
 }
@@ -184,14 +193,14 @@ func settlementOfAnOldPlan(s *stall) {
 		free, pro := entries{"tokens": "free", "org": org}, entries{"tokens": "pro", "org": org}
 		s.orders("top-up", entries{"org": org}, map[string]any{"id": "order-1", "amount": 5000})
 		old := s.hold("us-1", 2000, free)
-		s.hold("us-1", 50_000, pro)
+		s.serves("us-1", 50_000, pro)
 		actual := []int{300, 2500, 1900}[i]
 		s.settles("us-2", old, actual)
 		s.owes(org, 50_000+actual)
 	})
 	s.links["eu"].Cut()
-	s.hold("eu-1", 100, entries{"tokens": "free", "org": "cut"})
-	s.hold("us-1", 50_000, entries{"tokens": "pro", "org": "cut"})
+	s.serves("eu-1", 100, entries{"tokens": "free", "org": "cut"})
+	s.serves("us-1", 50_000, entries{"tokens": "pro", "org": "cut"})
 	s.owes("cut", 50_100)
 	s.links["eu"].Heal()
 	for _, r := range s.isBilled() {
@@ -204,15 +213,15 @@ func settlementOfAnOldPlan(s *stall) {
 
 func erasureInAStall(s *stall) {
 	s.firm.sell(orgBudget)
-	eachOrg(6, func(_ int, org string) { s.hold("us-1", 1000, entries{"org": org}) })
+	eachOrg(6, func(_ int, org string) { s.serves("us-1", 1000, entries{"org": org}) })
 	open := s.hold("eu-1", 1000, entries{"org": "org0"})
 	s.stalled(func() {
 		eachOrg(6, func(_ int, org string) {
-			s.hold("us-1", 100, entries{"org": org})
-			s.hold("us-2", 100, entries{"org": org})
+			s.serves("us-1", 100, entries{"org": org})
+			s.serves("us-2", 100, entries{"org": org})
 			s.orders("erase", entries{"org": org}, map[string]any{"force": true})
 		})
-		eachOrg(2, func(i int, _ string) { s.hold(fmt.Sprint("us-", 1+i), 5, entries{"org": "stays"}) })
+		eachOrg(2, func(i int, _ string) { s.serves(fmt.Sprint("us-", 1+i), 5, entries{"org": "stays"}) })
 	})
 	s.owes("stays", 10)
 	s.isBilled()
@@ -242,8 +251,8 @@ func stopInAStall(s *stall) {
 	held := make([]string, 8)
 	eachOrg(len(held), func(i int, org string) {
 		held[i] = s.hold("us-1", 2000, entries{"org": org})
-		s.hold("us-1", 5000, entries{"org": org})
-		s.owes(org, 7000)
+		s.serves("us-1", 5000, entries{"org": org})
+		s.owes(org, 5000)
 	})
 	s.isBilled()
 	must(s.firm.t, s.stores["us"].Pause())
@@ -254,7 +263,7 @@ func stopInAStall(s *stall) {
 		if i%2 == 0 {
 			s.settles("us-2", held[i], 300)
 		}
-		s.owes(org, -1700)
+		s.owes(org, 300)
 	})
 	s.processes["us-1"].Stop(s.firm.t)
 	must(s.firm.t, s.stores["us"].Resume())
@@ -271,7 +280,7 @@ func stopInAStall(s *stall) {
 
 func costAboveThePlan(s *stall) {
 	s.firm.sell(tokenPlan("free", 10_000))
-	s.hold("eu-1", 300, entries{"tokens": "free", "org": "acme"})
+	s.serves("eu-1", 300, entries{"tokens": "free", "org": "acme"})
 	must(s.firm.t, harness.Retry(func() error {
 		ans, err := s.agent("eu-1").check("domain="+s.firm.domain+"&tokens=free&org=acme", 20_000)
 		newYear := time.Until(time.Date(time.Now().UTC().Year()+1, 1, 1, 0, 1, 0, 0, time.UTC))
@@ -287,11 +296,10 @@ func takeBackOfAReservation(s *stall) {
 	acme := entries{"org": "acme"}
 	s.orders("top-up", acme, map[string]any{"id": "order-1", "amount": 1000})
 	open := s.hold("eu-1", 800, acme)
-	s.owes("acme", 800)
 	s.isBilled()
 	s.orders("top-up", acme, map[string]any{"id": "chargeback-1", "amount": -1000})
 	s.settles("eu-1", open, 100)
-	s.owes("acme", -700)
+	s.owes("acme", 100)
 	s.isBilled()
 	s.firm.run("customers get org=acme", "balance     0")
 	s.firm.run("usage -o csv --period "+time.Now().UTC().Format("2006-01"), ",false,0,100,100,")

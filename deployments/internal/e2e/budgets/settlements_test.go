@@ -29,33 +29,31 @@ type drill struct {
 type drillCase struct {
 	name string
 	play func(*drill)
-	// budgetsAreExact says that no estimate may be left in a budget either.
-	budgetsAreExact bool
 }
 
 // The cases of a group share a site, and run in turn.
 var drillGroups = map[string][]drillCase{
 	"failover": {
-		{"retry", (*drill).settleAtBothAgents, true},
-		{"kill-idle", (*drill).killIdleAgent, true},
-		{"kill-busy", (*drill).killBusyAgent, false},
-		{"kill-between", (*drill).killAfterMarks, false},
+		{"retry", (*drill).settleAtBothAgents},
+		{"kill-idle", (*drill).killIdleAgent},
+		{"kill-busy", (*drill).killBusyAgent},
+		{"kill-between", (*drill).killAfterMarks},
 	},
 	"one-agent": {
-		{"kill-only", (*drill).killOnlyAgent, false},
-		{"stall", (*drill).stallOnlyAgent, false},
-		{"kill-deferred", (*drill).killWithDeferredSettlements, false},
+		{"kill-only", (*drill).killOnlyAgent},
+		{"stall", (*drill).stallOnlyAgent},
+		{"kill-deferred", (*drill).killWithDeferredSettlements},
 	},
 	"data-loss": {
-		{"redis-lost", (*drill).loseRedisUnderLoad, false},
-		{"restore", (*drill).restoreWithOpenReservations, false},
-		{"retry-lost", (*drill).repeatWithoutMarks, false},
+		{"redis-lost", (*drill).loseRedisUnderLoad},
+		{"restore", (*drill).restoreWithOpenReservations},
+		{"retry-lost", (*drill).repeatWithoutMarks},
 	},
 }
 
-// TestFinalMetersNeverOverbill lets agents, Redis and the coordinator fail between reservations and their settlements.
-// The meters with `counts: final` must equal the application's own count, except for the calls that a case excuses.
-func TestFinalMetersNeverOverbill(t *testing.T) {
+// TestSettlementsNeverOverbill lets agents, Redis and the coordinator fail between reservations and their settlements.
+// The budgets and the meters must equal the application's own count, except for the calls that a case excuses.
+func TestSettlementsNeverOverbill(t *testing.T) {
 	t.Parallel()
 	var groups sync.WaitGroup
 	for name, cases := range drillGroups {
@@ -77,9 +75,7 @@ func playDrills(t *testing.T, cases []drillCase) {
 			d.drain()
 			d.awaitReports()
 			want := d.statements(meterSuffix)
-			if c.budgetsAreExact {
-				maps.Copy(want, d.statements(""))
-			}
+			maps.Copy(want, d.statements(""))
 			d.compare(want)
 		})
 		if !passed {

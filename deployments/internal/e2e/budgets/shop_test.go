@@ -57,7 +57,11 @@ type entries = map[string]string
 
 // reserve asks once for an estimate.
 func (a *agent) reserve(domain string, hits int, descriptors ...entries) (answer, error) {
-	body, _ := json.Marshal(map[string]any{"domain": domain, "descriptors": descriptors, "hits": hits, "reserve": true})
+	return a.ask(domain, hits, true, descriptors)
+}
+
+func (a *agent) ask(domain string, hits int, reserve bool, descriptors []entries) (answer, error) {
+	body, _ := json.Marshal(map[string]any{"domain": domain, "descriptors": descriptors, "hits": hits, "reserve": reserve})
 	return a.send(http.MethodPost, "/v1/check", bytes.NewReader(body))
 }
 

@@ -101,9 +101,9 @@ func (st *statement) add(c clientCall, amount int, in incident) {
 func (s *site) statementsOf(calls []clientCall, in incident) statements {
 	all := statements{}
 	for _, c := range calls {
-		all.of(c.customer).add(c, c.budget, in)
+		all.of(c.customer).add(c, c.cost, in)
 		if s.hasMeters && !strings.HasPrefix(c.customer, "unmetered") {
-			all.of(c.customer+meterSuffix).add(c, c.meter, in)
+			all.of(c.customer+meterSuffix).add(c, c.cost, in)
 		}
 	}
 	return all

@@ -49,18 +49,16 @@ const (
 	settlement  callKind = "settlement"
 )
 
-// amounts are what a call asks to add to the customer's accounts. A refund is negative.
-type amounts struct{ budget, meter int }
-
 // clientCall is what a client knows of one call to an agent.
 type clientCall struct {
 	kind     callKind
 	customer string
-	amounts
+	// cost is what it adds to the customer's accounts.
+	cost           int
 	agent          *agent
 	sent, answered time.Time
 	answer         answer
-	// accepted says that the customer owes the amounts.
+	// accepted says that the customer owes the cost.
 	accepted bool
 }
 
@@ -106,11 +104,11 @@ func (tr *traffic) request(w workload, n int) {
 	cost := 100 + rand.N(100) // unequal, so that a lost call does not cancel a doubled one
 	if w.estimate == 0 {
 		check := func(a *agent) (answer, error) { return a.check("domain=site&"+customer, cost) }
-		tr.call(plainCheck, customer, amounts{cost, cost}, check)
+		tr.call(plainCheck, customer, cost, check)
 		return
 	}
 	reserve := func(a *agent) (answer, error) { return a.reserve("site", w.estimate, w.customer(n)) }
-	held := tr.call(reservation, customer, amounts{w.estimate, 0}, reserve)
+	held := tr.call(reservation, customer, 0, reserve)
 	if !held.accepted {
 		return
 	}
@@ -118,7 +116,7 @@ func (tr *traffic) request(w workload, n int) {
 	tr.running.Go(func() {
 		time.Sleep(settleAfter)
 		err := harness.Retry(func() error {
-			if tr.site.t.Failed() || tr.call(settlement, customer, amounts{cost - w.estimate, cost}, settle).accepted {
+			if tr.site.t.Failed() || tr.call(settlement, customer, cost, settle).accepted {
 				return nil
 			}
 			return fmt.Errorf("no agent takes a settlement of %s", customer)
@@ -130,11 +128,11 @@ func (tr *traffic) request(w workload, n int) {
 }
 
 // call sends a call to any agent, and records it. An agent may shed it, but must answer.
-func (tr *traffic) call(kind callKind, customer string, adds amounts, send func(*agent) (answer, error)) clientCall {
+func (tr *traffic) call(kind callKind, customer string, cost int, send func(*agent) (answer, error)) clientCall {
 	s := tr.site
 	s.routing.RLock()
 	defer s.routing.RUnlock()
-	c := clientCall{kind: kind, customer: customer, amounts: adds, sent: time.Now()}
+	c := clientCall{kind: kind, customer: customer, cost: cost, sent: time.Now()}
 	c.agent = s.agents[rand.N(len(s.agents))]
 	ans, err := send(c.agent)
 	c.answered = time.Now()

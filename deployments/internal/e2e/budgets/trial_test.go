@@ -165,20 +165,16 @@ func (o *org) account() entries {
 	return entries{"org": o.name}
 }
 
-// book notes what a call has added to some accounts. One without an answer may have counted or not. A call that an
-// agent has undone in doubt can also count less.
-func (tr *trial) book(o *org, accounts []entries, n int, unanswered, doubtful bool) {
+// book notes what a settlement has added to some accounts. One that is in doubt may have counted or not.
+func (tr *trial) book(o *org, accounts []entries, cost int, isInDoubt bool) {
 	tr.locked(func() {
-		least, most := n, n
-		if unanswered {
-			least, most = min(0, n), max(0, n)
-		}
-		if doubtful {
-			least -= max(n, -n)
+		least := cost
+		if isInDoubt {
+			least = 0
 		}
 		for _, keys := range accounts {
 			o.least[nameOf(keys)] += least
-			o.most[nameOf(keys)] += most
+			o.most[nameOf(keys)] += cost
 		}
 	})
 }
@@ -214,25 +210,20 @@ func (tr *trial) request(r *rand.Rand, a *agent) {
 	})
 	estimate := 1 + r.IntN(1500)
 	ans, err := a.reserve("api", estimate, descriptors...)
-	doubtful := tr.doomed.Load() == a
 	if ans.Unmatched != nil { // the region does not have the plan's name yet, or not any more
 		accounts = accounts[1:]
 	}
-	switch {
-	case errors.Is(err, syscall.ECONNREFUSED):
-	case err != nil || doubtful && !ans.admitted:
-		tr.book(o, accounts, estimate, true, doubtful)
-	case ans.admitted:
-		tr.served.Add(1)
-		tr.book(o, accounts, estimate, false, doubtful)
-		actual := []int{0, r.IntN(estimate), r.IntN(estimate), estimate + r.IntN(300)}[r.IntN(4)]
-		takes := []time.Duration{0, 300 * time.Millisecond, 2 * time.Second, 9 * time.Second}[r.IntN(4)]
-		tr.answers.Go(func() {
-			time.Sleep(takes)
-			unanswered, doubtful := tr.finish(o, a, ans.Reservation, actual)
-			tr.book(o, accounts, actual-estimate, unanswered, doubtful)
-		})
+	if err != nil || !ans.admitted {
+		return
 	}
+	tr.served.Add(1)
+	actual := []int{0, r.IntN(estimate), r.IntN(estimate), estimate + r.IntN(300)}[r.IntN(4)]
+	takes := []time.Duration{0, 300 * time.Millisecond, 2 * time.Second, 9 * time.Second}[r.IntN(4)]
+	tr.answers.Go(func() {
+		time.Sleep(takes)
+		unanswered, doubtful := tr.finish(o, a, ans.Reservation, actual)
+		tr.book(o, accounts, actual, unanswered || doubtful)
+	})
 }
 
 // finish settles at any agent of a's region, until one answers. Only an agent that is killed may lose that.
