@@ -37,9 +37,6 @@ const (
 	storeAwayAge = 2 * quota.Second
 )
 
-// lifetime returns how long a session lives after the leadership check that renewed it.
-func lifetime(t quota.Timing) quota.Micros { return quota.MicrosOf(t.TTL + t.Guard) }
-
 // reconnectTime returns how long agents may take to connect to a new leader: twice their longest
 // backoff (package lease).
 func reconnectTime(t quota.Timing) quota.Micros { return quota.MicrosOf(t.TTL) / 4 }

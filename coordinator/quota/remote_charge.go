@@ -5,6 +5,9 @@ import "time"
 // PaymentLife is how long after a RemoteCharge was made its payment can admit the request.
 const PaymentLife = time.Second
 
+// TallyBurstTime is how much of its rate a tally approves at once: see ChargeApproved.
+const TallyBurstTime = 2 * Second
+
 // MaxChargedKey is the length in bytes of the longest key in a RemoteCharge, so that all open charges fit into one
 // message. The leader ignores longer ones, or one region could break the streams of the others.
 const MaxChargedKey = 1024

@@ -49,6 +49,9 @@ func (t Timing) Validate() error {
 // its leases: TTL*(1-2*rho) - delta, never negative.
 func (t Timing) Usable() time.Duration { return max(0, t.Sure(t.TTL)-t.Delta) }
 
+// Lifetime returns how long a session lives after the leadership check that renewed it.
+func (t Timing) Lifetime() Micros { return MicrosOf(t.TTL + t.Guard) }
+
 // Sure returns how much time has passed at least on every clock when one clock has measured d:
 // d*(1-2*rho).
 func (t Timing) Sure(d time.Duration) time.Duration {

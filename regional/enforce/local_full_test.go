@@ -112,7 +112,7 @@ func TestAStoreThatComesAndGoesGivesNoFurtherBursts(t *testing.T) {
 }
 
 func TestLocalFullGainsNothingWhileItsShareIsLent(t *testing.T) {
-	w := newWorld(t, localFullRules, func(c *Config) { c.WakeAfter = time.Minute })
+	w := newWorld(t, localFullRules, withDefaultTiming)
 	w.fail = ErrStoreDown
 	w.wantPassing("before the leader has answered", 10, "user=lent")
 	w.wantPassing("before the leader has answered", 10, "user=own")
@@ -126,7 +126,7 @@ func TestLocalFullGainsNothingWhileItsShareIsLent(t *testing.T) {
 
 // A client who kept to the limit through a long outage must not find a debt afterwards, and one who did not must.
 func TestWhatLocalFullChargesAfterALongOutage(t *testing.T) {
-	w := newWorld(t, localFullRules, func(c *Config) { c.WakeAfter = time.Minute })
+	w := newWorld(t, localFullRules, withDefaultTiming)
 	w.now += time.Second
 	w.fail = ErrStoreDown
 	for range 100 {
@@ -145,7 +145,7 @@ func TestWhatLocalFullChargesAfterALongOutage(t *testing.T) {
 
 // The first burst is a surplus over the store's record. A client who leaves refill unused has repaid it.
 func TestLocalFullChargesNoSurplusThatUnusedRefillHasRepaid(t *testing.T) {
-	w := newWorld(t, localFullRules, func(c *Config) { c.WakeAfter = time.Minute })
+	w := newWorld(t, localFullRules, withDefaultTiming)
 	w.now += time.Second
 	w.fail = ErrStoreDown
 	w.wantPassing("a rush at the beginning", 10, "user=gone")
@@ -160,7 +160,7 @@ func TestLocalFullChargesNoSurplusThatUnusedRefillHasRepaid(t *testing.T) {
 
 func TestARequestDoesNotSpinOnARefillThatIsLent(t *testing.T) {
 	w := newWorld(t, `{domain: api, descriptors: [{key: user, rate_limit: {unit: second, requests_per_unit: 100000,
-  quota: {standing_share: 1, on_store_failure: local_full}}}]}`, func(c *Config) { c.WakeAfter = time.Minute })
+  quota: {standing_share: 1, on_store_failure: local_full}}}]}`, withDefaultTiming)
 	w.fail = ErrStoreDown
 	w.want("the burst", false, w.decide(100000, d("user=lent")))
 	w.e.Away()

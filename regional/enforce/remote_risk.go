@@ -75,7 +75,7 @@ func (t *task) takeRisk(denied, others []*item) bool {
 // wasJustSpent reports whether a limit has denied a request for good, more recently than either it or the charged limit
 // refills a request's cost. That always holds for a client who hammers it.
 func (t *task) wasJustSpent(threat, charged *item) bool {
-	since, ok := t.e.remote.risks.SinceSpent(t.now, threat.ask.Key)
+	since, ok := t.e.remote.spent.Since(t.now, threat.ask.Key)
 	return ok && since < max(threat.refillTime(), charged.refillTime())
 }
 
@@ -110,7 +110,7 @@ func (t *task) noteSpentLimits() {
 	}
 	for _, it := range items {
 		if it.isSpentGlobally() {
-			t.e.remote.risks.Spent(t.now, it.ask.Key)
+			t.e.remote.spent.Note(t.now, it.ask.Key)
 		} else {
 			it.isBystander = true
 		}

@@ -309,7 +309,7 @@ func TestFallbackDebtAndSettle(t *testing.T) {
 // A call was more expensive than estimated while the key's share slept, and the next one was cheaper after it woke. The
 // store refuses a negative charge, and with it those of all other keys.
 func TestARefundWithoutTheStoreLeavesNoNegativeDebt(t *testing.T) {
-	w := newWorld(t, fallbackRules, func(c *Config) { c.WakeAfter = time.Minute })
+	w := newWorld(t, fallbackRules, withDefaultTiming)
 	w.debts = true
 	w.fail = ErrStoreDown
 	w.decide(1, d("user=a"))

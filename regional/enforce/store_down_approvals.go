@@ -17,18 +17,13 @@ import (
 // A bucket that fills within seconds is not charged. It has wasted most of the refill that the approvals stand for, so
 // the debt would lock the client out. A slower one could collect the refill of many flaps.
 
-// tallyBurstTime is how much of its rate a tally gives at once. It can give all of a window that is no longer, so a
-// charge would not lower that window's bound.
-const tallyBurstTime = 2 * quota.Second
-
-// leaseRefillTime is for how long a lease can refill in a store that is down, before its session has ended.
-const leaseRefillTime = 11 * quota.Second
-
-// isLongWindow reports whether a limit is a window whose approvals are charged to the store.
-func isLongWindow(l *rules.Limit) bool { return isWindow(l) && l.Rate.Per > tallyBurstTime }
+// isLongWindow reports whether a limit is a window whose approvals are charged to the store. A tally can give all of a
+// shorter one at once, so a charge would not lower its bound.
+func isLongWindow(l *rules.Limit) bool { return isWindow(l) && l.Rate.Per > quota.TallyBurstTime }
 
 // approvalsCountFor returns for how long the approvals of a limit stay due. It is 0 if they are not charged.
-func approvalsCountFor(l *rules.Limit) quota.Micros {
+func (e *Enforcer) approvalsCountFor(l *rules.Limit) quota.Micros {
+	leaseRefillTime := e.cfg.Timing.Lifetime() // a lease refills in a store that is down until its session has ended
 	switch {
 	case isLongWindow(l):
 		return l.Rate.Per
@@ -41,10 +36,14 @@ func approvalsCountFor(l *rules.Limit) quota.Micros {
 // noteApproval records a charge that the leader has approved.
 func (r *Remote) noteApproval(id quota.ChargeID) {
 	_, limit := r.e.InForce().Set.LimitOf(id.Key)
-	if limit == nil || approvalsCountFor(limit) == 0 {
+	if limit == nil {
 		return
 	}
-	r.approvals.Add(r.cfg.Now(), remotecharge.Approved{Key: id.Key, Tokens: id.Cost, Length: approvalsCountFor(limit)})
+	length := r.e.approvalsCountFor(limit)
+	if length == 0 {
+		return
+	}
+	r.approvals.Add(r.cfg.Now(), remotecharge.Approved{Key: id.Key, Tokens: id.Cost, Length: length})
 	if !r.e.outage.Down() {
 		r.e.cfg.Owes()
 	}

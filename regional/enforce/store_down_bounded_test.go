@@ -15,7 +15,7 @@ const boundedRules = `{domain: api, descriptors: [{key: user, rate_limit: {unit:
   quota: {standing_share: 1}}}]}`
 
 func newBoundedWorld(t *testing.T, agents int, set ...func(*Config)) *world {
-	w := newWorld(t, boundedRules, append(set, func(c *Config) { c.WakeAfter = time.Minute })...)
+	w := newWorld(t, boundedRules, append(set, withDefaultTiming)...)
 	w.comeBack(agents)
 	return w
 }
@@ -281,7 +281,7 @@ func TestADebtIsForgivenOnlyForRefillThatNoAgentCouldSpend(t *testing.T) {
 	const doc = `{domain: api, descriptors: [{key: user, rate_limit: {unit: second, requests_per_unit: 10,
   quota: {standing_share: 1}}}]}`
 	for agentsAway, want := range map[int]quota.Tokens{1: -30 * quota.Token, 2: 5 * quota.Token} {
-		w := newWorld(t, doc, func(c *Config) { c.WakeAfter = time.Minute })
+		w := newWorld(t, doc, withDefaultTiming)
 		w.connect(1)
 		w.comeBack(2)
 		w.fail = ErrStoreDown

@@ -22,7 +22,7 @@ descriptors:
 		{"a client who spends all refill still owes", 100 * time.Millisecond, -20 * quota.Token},
 		{"one who spends half has repaid", 200 * time.Millisecond, 9 * quota.Token},
 	} {
-		w := newWorld(t, withLocalFallback(limit), func(c *Config) { c.WakeAfter = time.Minute })
+		w := newWorld(t, withLocalFallback(limit), withDefaultTiming)
 		w.want("into debt", false, w.decide(30, d("user=a")))
 		w.fail = ErrStoreDown
 		w.decide(1, d("user=a"))

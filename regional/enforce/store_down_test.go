@@ -203,7 +203,7 @@ func TestFallbackKeysAreBounded(t *testing.T) {
 // K66: an outage much longer than the time to full. Had the admissions been
 // charged in time, the bucket would be empty now; it is, and it is no deeper in debt.
 func TestK66LongOutageIsNotChargedToTheTimeAfter(t *testing.T) {
-	w := newWorld(t, fallbackRules, func(c *Config) { c.WakeAfter = time.Minute })
+	w := newWorld(t, fallbackRules, withDefaultTiming)
 	w.fail = ErrStoreDown
 	w.decide(1, d("user=a"))
 	w.tell(1, 0, false) // no share sleeps
@@ -246,7 +246,7 @@ func TestFallbackOnALeaseAllIsCharged(t *testing.T) {
 // Only this agent did not reach the store. The region's lease was renewed meanwhile, and has ended by
 // now: the record can have had room for all that it gained on it.
 func TestFallbackAfterALeaseThatHasEndedAllIsCharged(t *testing.T) {
-	w := newWorld(t, fallbackRules, func(c *Config) { c.WakeAfter = time.Minute })
+	w := newWorld(t, fallbackRules, withDefaultTiming)
 	w.connect(1)
 	w.fail = ErrStoreDown
 	w.decide(1, d("user=a"))
@@ -364,7 +364,7 @@ func TestARefundWhileDebtsAreCharged(t *testing.T) {
 // After an outage, another agent may renew the session before this one reads the state. A customer who has kept to his limit
 // is not blocked for as long as the outage was.
 func TestAnotherAgentFindsTheStoreFirst(t *testing.T) {
-	w := newWorld(t, fallbackRules, func(c *Config) { c.WakeAfter = time.Minute })
+	w := newWorld(t, fallbackRules, withDefaultTiming)
 	w.fail = ErrStoreDown
 	w.decide(1, d("user=a"))
 	w.tell(1, 0, false) // no share sleeps
@@ -389,7 +389,7 @@ func TestAnotherAgentFindsTheStoreFirst(t *testing.T) {
 func TestDebtsOfOneAgentWhileAnotherHasLeases(t *testing.T) {
 	var due [2]quota.Tokens
 	for i := range due {
-		w := newWorld(t, fallbackRules, func(c *Config) { c.WakeAfter = time.Minute })
+		w := newWorld(t, fallbackRules, withDefaultTiming)
 		w.debts = true
 		k := key(w, d("user=a"))
 		w.fail = ErrStoreDown

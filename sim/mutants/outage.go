@@ -49,9 +49,9 @@ var outageMutants = []Mutant{{
 	Name:   "overdue-debt-is-spent-in-the-store",
 	Breaks: "While one node of a Redis Cluster is down, memory and another node hand out the same refill.",
 	Edits: []Edit{{
-		File: "regional/enforce/store_catch_up.go",
-		Old:  "t.e.outage.RefillsInMemory(t.now)",
-		New:  "false",
+		File: "regional/enforce/internal/outage/catch_up.go",
+		Old:  "(isCatchingUp || refillsInMemory)",
+		New:  "(isCatchingUp || refillsInMemory && false)",
 	}},
 	Test: Test{Package: "regional/enforce", Name: "TestAStoreThatWorksInPartDoesNotHandOutTheRefillOfMemory"},
 }, {
@@ -59,8 +59,8 @@ var outageMutants = []Mutant{{
 	Breaks: "While one node of a Redis Cluster is down, small limits deny all keys on the others.",
 	Edits: []Edit{{
 		File: "regional/enforce/store_down_remote.go",
-		Old:  "if t.e.connected(t.snap.now()) {",
-		New:  "if true {",
+		Old:  "case !it.connected():",
+		New:  "case false:",
 	}},
 	Test: Test{Package: "regional/enforce", Name: "TestARemoteChargePaysForWhatTheStoreDeniesWithoutASession"},
 }, {
@@ -154,8 +154,8 @@ var outageMutants = []Mutant{{
 	Breaks: "While a bucket repays an outage, its denials are final, although other regions could pay.",
 	Edits: []Edit{{
 		File: "regional/enforce/store_down_remote.go",
-		Old:  "return it.v.Level < 0 &&",
-		New:  "return false &&",
+		Old:  " || it.v.Level < 0):",
+		New:  "):",
 	}},
 	Test: Test{Package: "sim/internal/world", Name: "TestSteadyCustomersAreServedAfterABriefOutage"},
 }, {

@@ -93,8 +93,8 @@ var regionMutants = []Mutant{
 		Breaks: "The agent's own buckets refill from when the first unanswered request was sent, while the store still gave the same tokens to others.",
 		Edits: []Edit{{
 			File: "regional/enforce/internal/outage/outage.go",
-			Old:  "o.since.Store(int64(now + waited))",
-			New:  "o.since.Store(int64(now))",
+			Old:  "o.becomeDown(now+waited, ",
+			New:  "o.becomeDown(now, ",
 		}},
 		Test: Test{"regional/enforce", "TestBoundWhileTheStoreIsSlow"},
 	}, {

@@ -79,8 +79,8 @@ var sleepMutants = []Mutant{
 		Breaks: "A new leader assumes that all regions have just stored an answer.",
 		Edits: []Edit{{
 			File: "coordinator/planner/term.go",
-			Old:  "			r.startSession(id, now+lifetime(t.timing))\n		} else",
-			New:  "			r.startSession(id, now+lifetime(t.timing))\n			r.answerStored = now + 1\n		} else",
+			Old:  "			r.startSession(id, now+t.timing.Lifetime())\n		} else",
+			New:  "			r.startSession(id, now+t.timing.Lifetime())\n			r.answerStored = now + 1\n		} else",
 		}},
 		Test: Test{"coordinator/planner", "TestARepeatedRequestGivesNoMoreTrust"},
 	}, {

@@ -18,9 +18,8 @@ import (
 )
 
 const (
-	// A tally's burst is the largest of burstTime of its rate, burstHits, and the largest cost that it was asked for. It
-	// is never more than the region holds.
-	burstTime = 2 * quota.Second
+	// A tally's burst is the largest of quota.TallyBurstTime of its rate, burstHits, and the largest cost that it was
+	// asked for. It is never more than the region holds.
 	burstHits = 2 * quota.Token
 
 	// idleLife is how long a full tally stays after its last use. It is longer than the pause between two reports.
@@ -76,14 +75,15 @@ type Tally struct {
 
 // usualBurst returns the burst of a tally that has seen no large cost.
 func usualBurst(h Holding) quota.Tokens {
-	return min(h.Burst, max(h.Rate.In(burstTime).Tokens, burstHits))
+	return min(h.Burst, max(h.Rate.In(quota.TallyBurstTime).Tokens, burstHits))
 }
 
-// newTally starts with burstTime of the rate. Under a slow limit that is less than burstHits, and a client who has
-// spent the limit gets no more.
+// newTally starts with quota.TallyBurstTime of the rate. Under a slow limit that is less than burstHits, and a client
+// who has spent the limit gets no more.
 func newTally(now quota.Micros, h Holding) *Tally {
 	t := &Tally{
-		level: min(h.Rate.In(burstTime).Tokens+h.Left, usualBurst(h)), at: now, began: now, keepUntil: now + h.Window,
+		level: min(h.Rate.In(quota.TallyBurstTime).Tokens+h.Left, usualBurst(h)),
+		at:    now, began: now, keepUntil: now + h.Window,
 		rest: rest{tokens: min(h.Left+usualBurst(h), h.Burst), until: now + h.Window, held: h.Burst, credited: h.Epoch},
 	}
 	if h.IsSliding {
@@ -162,7 +162,7 @@ func (t *Tally) owe(now quota.Micros, tokens quota.Tokens) {
 func (t *Tally) Keep(now quota.Micros) { t.keepUntil = max(t.keepUntil, now+longLife) }
 
 // IsSlow reports whether a rate is so low that a new tally depends on what is left in the region.
-func IsSlow(r quota.Rate) bool { return r.In(burstTime).Tokens < burstHits }
+func IsSlow(r quota.Rate) bool { return r.In(quota.TallyBurstTime).Tokens < burstHits }
 
 // isFull reports whether a new tally would give no more than this one.
 func (t *Tally) isFull(now quota.Micros) bool {

@@ -24,23 +24,36 @@ const (
 
 // isLong reports whether the present outage is long. It counts from the store's last answer, because an idle agent
 // notices a failure only at its next poll.
-func (o *Outage) isLong(now time.Duration) bool {
-	return now-time.Duration(o.answeredAt.Load()) > longOutage
+func (h *health) isLong(now time.Duration) bool {
+	return now-time.Duration(h.answeredAt.Load()) > longOutage
 }
 
-// IsCatchingUp reports whether the store may lack the debts of a long outage. It takes no lock.
-func (o *Outage) IsCatchingUp(now time.Duration) bool {
-	return now < time.Duration(o.catchUpUntil.Load()) || o.Down() && o.isLong(now)
+// IsCatchingUp reports whether the store may lack the debts of a long outage. That holds from its first second until
+// catchUpTime into Recovering, and never while the store is Healthy. It takes no lock.
+func (h *health) IsCatchingUp(now time.Duration) bool {
+	return now < time.Duration(h.catchUpUntil.Load()) || h.Down() && h.isLong(now)
 }
 
-// RefillsInMemory reports whether a spell is open, and has lasted long enough for bounded buckets to refill. That can
-// hold although the store answers some calls, as a Redis Cluster does that has lost one node. A shared limit on another
-// node is then admitted from memory for the requests that also need the lost one. While its debt cannot be charged, the
-// store would hand out the same refill to the others.
-func (o *Outage) RefillsInMemory(now time.Duration) bool {
-	o.mu.Lock()
-	defer o.mu.Unlock()
-	return o.spell.until == never && now >= o.refillOpensAt()
+// MayHoldSpentTokens reports whether the store's bucket of a key may still have tokens that some of the region's agents
+// have admitted from memory. A request must then fit this agent's bucket too.
+//
+// Besides a catch-up, that holds for a debt which cannot be charged while its bucket refills. Say a Redis Cluster has
+// lost one node. A shared limit on another node is then admitted from memory for the requests that also need the lost
+// one, and the store would hand out the same refill to the others.
+func (o *Outage) MayHoldSpentTokens(now time.Duration, k quota.Key, policy rules.OnStoreFailure, agents int64) bool {
+	isCatchingUp := o.IsCatchingUp(now)
+	othersMayOwe := isCatchingUp && agents > 1
+	switch policy {
+	case rules.OnStoreFailureLocal:
+		return othersMayOwe // a key with a debt of this agent does not reach the store
+	case rules.OnStoreFailureBounded:
+		o.mu.Lock()
+		defer o.mu.Unlock()
+		refillsInMemory := o.spell.until == never && now >= o.refillOpensAt()
+		return othersMayOwe || o.optimistic.owing[k] != nil && (isCatchingUp || refillsInMemory)
+	default:
+		return false
+	}
 }
 
 // Reserve takes an ask that its bucket admits from there, because the store is about to be asked for it. The policy is

@@ -62,13 +62,15 @@ func (o *Outage) noteNewDebt() {
 
 func (o *Outage) updateHasDebts() { o.hasDebts.Store(len(o.debts)+len(o.optimistic.owing) > 0) }
 
+// HasDebts reports whether the store is still to be charged for any key. It takes no lock.
+func (o *Outage) HasDebts() bool { return o.hasDebts.Load() }
+
 // KeyDebt says what kind of debt a key has. It can have both kinds, after an edit of its policy.
 type KeyDebt struct {
 	// Local is a debt under on_store_failure: local. The store must not decide the key until it is charged.
 	Local bool
-	// Optimistic is a debt under bounded or local_full, which does not keep requests from the store.
-	Optimistic bool
-	// Unsent says that some of the optimistic debt is not on its way to the store yet, so a refund can still lower it.
+	// Unsent says that some of a debt under bounded or local_full is not on its way to the store yet, so a refund can
+	// still lower it. Such a debt does not keep requests from the store.
 	Unsent bool
 }
 
@@ -78,7 +80,6 @@ func (o *Outage) DebtOf(k quota.Key) KeyDebt {
 	defer o.mu.Unlock()
 	owed := KeyDebt{Local: o.debts[k] != nil}
 	if f := o.optimistic.owing[k]; f != nil {
-		owed.Optimistic = true
 		owed.Unsent = f.owed > f.sent
 	}
 	return owed

@@ -54,3 +54,6 @@ func (o *Outage) hasPart() bool { return o.membership.joined || o.membership.beg
 
 // emptyAt returns when the in-memory buckets began to fill: at the start of the outage or of the grant, if later.
 func (o *Outage) emptyAt() time.Duration { return max(o.Since(), o.membership.from) }
+
+// Agents returns how many agents the coordinator has counted in this outage, 0 for none.
+func (o *Outage) Agents() int { return int(o.agents.Load()) }

@@ -2,9 +2,7 @@
 // coordinate then, so each has a bucket for each key, with its part of the region's standing share: of 90 a second,
 // each of 3 agents gets 30. What a bucket admits is a debt, which is charged to the store when it recovers.
 //
-//	store answers ──Begin──► down ──End──► store answers again
-//	                          │
-//	                          └─ admitted ─► debt ──BeginCharges, EndCharges──► charged
+// Begin and End move the agent between the three states of its store: healthy, down and recovering (health.go).
 //
 // An agent cannot know what the store's bucket holds, because other agents may have spent it since its last answer. The
 // policies of on_store_failure differ in what they assume:
@@ -33,9 +31,11 @@ import (
 	"github.com/quorate/quorate/regional/lease"
 )
 
-// Outage is one agent's fallback state: whether the store is down and since when, and the debts that this or earlier
-// outages have left. One value serves for the agent's lifetime. It is safe for concurrent use.
+// Outage is one agent's fallback: the State of its store, and the debts that this or earlier outages have left. One
+// value serves for the agent's lifetime. It is safe for concurrent use.
 type Outage struct {
+	health
+
 	// Denials and Levels are filled while the store is healthy, and are not reset by Begin.
 	Denials Denials
 	Levels  Levels
@@ -45,15 +45,9 @@ type Outage struct {
 	chargeSoon func()
 
 	// These are read without mu, so that a request pays no lock while the store answers.
-	down     atomic.Bool                    // there is an outage
 	hasDebts atomic.Bool                    // there are debts
-	since    atomic.Int64                   // when the outage began; stored under mu
 	ahead    atomic.Pointer[lease.Adoption] // of this outage, see SetAhead; stored under mu
 	agents   atomic.Int64                   // of this outage, see Agents; stored under mu
-
-	answeredAt   atomic.Int64 // about when the store has last answered
-	catchUpUntil atomic.Int64 // see IsCatchingUp
-	doubtUntil   atomic.Int64 // see HasJustFailed
 
 	mu         sync.Mutex
 	debts      map[quota.Key]*debt        // buckets of `local` with a debt
@@ -99,9 +93,6 @@ func (o *Outage) Step(now time.Duration, agents int64, f func(Buckets)) {
 	f(Buckets{Now: quota.MicrosOf(max(now, o.Since())), outage: o, agents: quota.Tokens(agents)})
 }
 
-// Since returns when the present or the last outage began.
-func (o *Outage) Since() time.Duration { return time.Duration(o.since.Load()) }
-
 // Begin starts an outage, unless one is in progress. A store call made at now has failed after waited. The buckets fill
 // only from now + waited, because until then the store may have given the refill to other requests. noneAsleep says
 // that no standing share was lent out just before. Otherwise all count as lent until the coordinator says which are, or
@@ -109,9 +100,7 @@ func (o *Outage) Since() time.Duration { return time.Duration(o.since.Load()) }
 func (o *Outage) Begin(now, waited time.Duration, noneAsleep bool) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
-	o.doubtUntil.Store(int64(now + waited + doubtTime))
-	if !o.down.Load() {
-		o.since.Store(int64(now + waited))
+	o.becomeDown(now+waited, func() {
 		o.spell.begin(o.Since())
 		clear(o.repaid)
 		o.asleep = sleepingShares{earlier: o.asleep.lastList()}
@@ -122,7 +111,13 @@ func (o *Outage) Begin(now, waited time.Duration, noneAsleep bool) {
 		o.idle = idleStore{failedAt: o.Since()}
 		o.agents.Store(0)
 		o.ahead.Store(nil) // the region may have adopted other rules since the last outage
-		o.down.Store(true)
+	})
+}
+
+// End records that the store has answered. If that ends an outage with debts, it asks for them to be charged.
+func (o *Outage) End(now time.Duration) {
+	if o.becomeRecovering(now) && o.HasDebts() {
+		o.chargeSoon()
 	}
 }
 
@@ -131,8 +126,11 @@ func (o *Outage) Begin(now, waited time.Duration, noneAsleep bool) {
 func (o *Outage) SetAhead(a *lease.Adoption) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
-	if o.down.Load() {
+	if o.Down() {
 		o.ahead.Store(a)
 		o.asleep.newRules = true
 	}
 }
+
+// Ahead returns the newer rules that the coordinator has sent during an outage, or nil. They apply only while Down.
+func (o *Outage) Ahead() *lease.Adoption { return o.ahead.Load() }

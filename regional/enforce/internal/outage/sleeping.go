@@ -65,7 +65,7 @@ func (o *Outage) SetAsleep(answer quota.Asleep, agents int64) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	s := &o.asleep
-	if !o.down.Load() || !s.asked {
+	if !o.Down() || !s.asked {
 		return
 	}
 	o.updateMembership(answer)
@@ -145,5 +145,5 @@ func (o *Outage) Fenced() {
 func (o *Outage) Isolated(now time.Duration) bool {
 	o.mu.Lock()
 	defer o.mu.Unlock()
-	return o.down.Load() && o.asleep.isolated && now < o.asleep.awakeFrom
+	return o.Down() && o.asleep.isolated && now < o.asleep.awakeFrom
 }

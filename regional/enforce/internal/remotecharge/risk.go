@@ -8,7 +8,7 @@ import (
 	"github.com/quorate/quorate/coordinator/quota"
 )
 
-// maxRiskKeys bounds the spent keys and the keys with losses. Beyond it, they are forgotten.
+// maxRiskKeys bounds the keys with losses, and those of a KeyTimes. Beyond it, they are forgotten.
 const maxRiskKeys = 16_384
 
 // Risks has what an agent needs to keep lost payments rare, for requests with several limits. It is safe for concurrent
@@ -17,7 +17,6 @@ type Risks struct {
 	mu sync.Mutex
 	// promised has the tokens that requests will take from this region's buckets once their payments have come.
 	promised map[quota.Key]quota.Tokens
-	spentAt  map[quota.Key]time.Duration
 	losses   map[quota.Key]loss
 }
 
@@ -66,24 +65,6 @@ func (r *Risks) Promised(k quota.Key) quota.Tokens {
 	return r.promised[k]
 }
 
-// Spent notes that a key has denied a request, and has too few tokens in all regions together.
-func (r *Risks) Spent(now time.Duration, k quota.Key) {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	if r.spentAt == nil || len(r.spentAt) >= maxRiskKeys {
-		r.spentAt = map[quota.Key]time.Duration{}
-	}
-	r.spentAt[k] = now
-}
-
-// SinceSpent returns the time since the last call of Spent for a key. ok is false if none is remembered.
-func (r *Risks) SinceSpent(now time.Duration, k quota.Key) (since time.Duration, ok bool) {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	at, ok := r.spentAt[k]
-	return now - at, ok
-}
-
 // Stake counts some payments as lost until Release. If one of their keys cannot afford that, it counts none, and
 // returns false.
 func (r *Risks) Stake(now time.Duration, stakes []Stake) bool {
@@ -120,4 +101,29 @@ func (r *Risks) Release(s Stake) {
 	} else {
 		delete(r.losses, s.Key)
 	}
+}
+
+// KeyTimes remembers when something has last happened to each key. It is safe for concurrent use, and the zero value is
+// empty.
+type KeyTimes struct {
+	mu sync.Mutex
+	at map[quota.Key]time.Duration
+}
+
+// Note records that it has happened to a key now.
+func (t *KeyTimes) Note(now time.Duration, k quota.Key) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	if t.at == nil || len(t.at) >= maxRiskKeys {
+		t.at = map[quota.Key]time.Duration{}
+	}
+	t.at[k] = now
+}
+
+// Since returns the time since the last call of Note for a key. ok is false if none is remembered.
+func (t *KeyTimes) Since(now time.Duration, k quota.Key) (since time.Duration, ok bool) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	at, ok := t.at[k]
+	return now - at, ok
 }
