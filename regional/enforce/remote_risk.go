@@ -13,10 +13,13 @@ import (
 //
 //   - each limit probably has the tokens, after those of the requests that already wait;
 //   - no other limit that is nearly empty here has just been spent globally;
-//   - the charged limit can afford to lose the payment.
+//   - the charged limit can afford to lose the payment, if another limit is a threat to it.
 
 // lossShare is the part of a limit's rate that the agents of all regions together may lose in payments at risk.
 const lossShare = 0.03
+
+// minThreatTime is how long a limit stays a threat at least, after the leader has denied its charge.
+const minThreatTime = 10 * time.Second
 
 // reliedOn returns the limits, other than the denied ones, whose tokens a request will take after its payments.
 func (t *task) reliedOn() (others []*item) {
@@ -35,6 +38,24 @@ func (t *task) hasTokensLeft(it *item) bool {
 	return it.leftOfLimit() >= t.e.remote.risks.Promised(it.ask.Key)+need(&it.ask)
 }
 
+// isThreat reports whether a limit may deny a request after the payments for its other limits. Without a session, every
+// limit is nearly empty here and relies on the leader, so only the leader's answers tell a bot from an honest client.
+func (t *task) isThreat(it *item, kind chargeKind) bool {
+	if kind == withSession || !it.over() && t.routeOf(it) == viaSession {
+		return t.isNearlyEmpty(it)
+	}
+	r := t.e.remote
+	limit := remotecharge.Steady(it.limit.Capacity)
+	fillTime, _ := limit.TimeTo(0, limit.Burst)
+	wasDenied := func(keys *remotecharge.KeyTimes) bool {
+		since, ok := keys.Since(t.now, it.ask.Key)
+		return ok && since < max(minThreatTime, fillTime.Duration())
+	}
+	pending, _ := r.client.Pending(it.ask.Key)
+	isOverbooked := pending+it.ask.Cost > limit.Burst // a denial is on its way
+	return isOverbooked || wasDenied(&r.spent) || wasDenied(&r.spentElsewhere)
+}
+
 // isNearlyEmpty reports whether the region may lack a limit's tokens when a payment arrives. An agent sees only its own
 // requests, and assumes that each of the region's agents has as many.
 func (t *task) isNearlyEmpty(it *item) bool {
@@ -43,7 +64,7 @@ func (t *task) isNearlyEmpty(it *item) bool {
 }
 
 // takeRisk reports whether a request may make charges for its denied limits, and then stakes those that may be lost.
-func (t *task) takeRisk(denied, others []*item) bool {
+func (t *task) takeRisk(denied, others []*item, kind chargeKind) bool {
 	if len(denied)+len(others) == 1 {
 		return true
 	}
@@ -52,7 +73,7 @@ func (t *task) takeRisk(denied, others []*item) bool {
 	}
 	var stakes []remotecharge.Stake
 	for _, threat := range slices.Concat(denied, others) {
-		if !t.isNearlyEmpty(threat) {
+		if !t.isThreat(threat, kind) {
 			continue
 		}
 		for _, charged := range denied {

@@ -141,3 +141,43 @@ func TestARequestIsDeniedAtOnceIfOpenChargesClaimAllThatIsLeft(t *testing.T) {
 		t.Errorf("have %+v and the wait %+v", r.Decision, r.wait)
 	}
 }
+
+// newOutageWorld has no store, and its agent no part of the team's limit. Users have none of their 2 a second.
+func newOutageWorld(t *testing.T) *remoteWorld {
+	w := newRemoteWorldOf(t, `{domain: api, descriptors: [
+		{key: user, rate_limit: {requests_per_unit: 2, unit: second}},
+		{key: team, rate_limit: {requests_per_unit: 200, unit: second, quota: {standing_share: 0}}}]}`)
+	w.fail = ErrStoreDown
+	return w
+}
+
+func TestWithoutTheStoreUsersDoNotQueueForTheLimitThatTheyShare(t *testing.T) {
+	w := newOutageWorld(t)
+	for i := range 50 {
+		w.wantCharges(fmt.Sprint("user ", i), 2, w.begin(d(fmt.Sprint("user=", i)), d("team=a")))
+	}
+}
+
+func TestWithoutTheStoreABotWastesLittleOfASharedLimit(t *testing.T) {
+	w := newOutageWorld(t)
+	var wasted int
+	for range 40 { // round trips
+		var open []*openRequest
+		for range 50 {
+			if r := w.begin(d("user=bot"), d("team=a")); r.wait != nil && len(r.charges) == 2 {
+				open = append(open, r)
+			}
+		}
+		w.now += 200 * time.Millisecond
+		for _, r := range open {
+			r.answerCharge(0, quota.ChargeDenied)
+			r.answerCharge(1, quota.ChargePaid)
+			wasted++
+		}
+	}
+	const most = 2 + 2 + 8*200*lossShare/3 // a burst before the first denial, one at stake, and 8 seconds of recovery
+	if wasted == 0 || wasted > most {
+		t.Errorf("the bot has wasted %d payments, want 1 to %v", wasted, most)
+	}
+	w.wantCharges("an honest user", 2, w.begin(d("user=ann"), d("team=a")))
+}
