@@ -18,7 +18,8 @@ type region struct {
 	heard         quota.Micros // the last message of the live store; at first the start of the term
 	reconnectedAt quota.Micros // when a message came after a long silence
 	// away has the agents that have lately reported that they do not reach the store, by name.
-	away map[string]*awayAgent
+	away   map[string]*awayAgent
+	outage storeOutage
 	// newKeysWithoutStore paces the new keys of their remote charges.
 	newKeysWithoutStore pacer
 	// awayCounters is ledger.Session.Counters of the store that they have last reached. It outlasts that session.

@@ -118,6 +118,7 @@ func (t *Term) tokensOutside(
 	if e.traffic != nil {
 		e.advise(now, l, a, r.name, &outside)
 	}
+	t.adviseTally(now, l, a, r.name, &outside)
 	if isCharged || outside.Advice != quota.NoAdvice {
 		return outside, true
 	}

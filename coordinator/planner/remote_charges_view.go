@@ -22,12 +22,20 @@ func (c chargedKeys) View(k quota.Key) remotecharge.View {
 	t, l, now := c.term, c.ledger, c.now
 	e := t.schedule.entries[k]
 	a := accountOrOpening(l, k)
-	if e == nil || a == nil || !isAtEase(l, a) {
+	if e == nil || a == nil || a.Orphaned() {
 		return remotecharge.View{Mode: remotecharge.LeasesOnly}
 	}
 	v := remotecharge.View{Limit: *a.Capacity(), Mode: e.traffic.Mode(now), Moving: e.index < 0}
 	v.Rationed = e.traffic.Rationed(now)
-	if t.sharesOutsleepPayment(now, l) {
+	v.Stranded = t.strandedHolders(now, l, a)
+	if !isAtEase(l, a) {
+		v.Mode = remotecharge.LeasesOnly
+	}
+	isSettled := l.IsSettled(a)
+	if !isSettled {
+		v.Limit = newestCapacity(l, a)
+	}
+	if (isSettled || l.PaysDuringEdit(a)) && t.sharesOutsleepPayment(now, l) {
 		pool := remotecharge.Bucket{Region: remotecharge.Pool, Capacity: a.Pool(), Level: a.Level(t.ledgerClock(now, l))}
 		v.Buckets = append(v.Buckets, pool)
 	}
@@ -38,11 +46,21 @@ func (c chargedKeys) View(k quota.Key) remotecharge.View {
 		}
 		p := positionIn(a, r.name)
 		v.Moving = v.Moving || p.inFlight()
-		if b := bucketOf(now, a.Limit(), r, &p, e.demand(r.name)); b.Burst > 0 {
+		hasLimit := isSettled || lr.Confirmed == l.Current().Version
+		if b := bucketOf(now, a.Limit(), r, &p, e.demand(r.name)); b.Burst > 0 && hasLimit && !r.isStillDown(now) {
 			v.Buckets = append(v.Buckets, b)
 		}
 	}
 	return v
+}
+
+// newestCapacity returns a key's limit by the newest rules. Its account has a higher one while a lowered limit is
+// rolled out.
+func newestCapacity(l *ledger.Ledger, a *ledger.Account) quota.Capacity {
+	if _, limit := l.Current().Rules().LimitOf(a.Key); limit != nil {
+		return limit.Capacity
+	}
+	return *a.Capacity()
 }
 
 // bucketOf estimates a region's bucket. d may be nil.

@@ -19,6 +19,7 @@ type lastLeases struct {
 func (t *Term) noteExpiry(now quota.Micros, l *ledger.Ledger, r *region) {
 	r.lastLeases = t.schedule.leasesOf(now, l, r.name)
 	if r.storeAwayAt > r.heard {
+		r.awayCounters = l.Region(r.name).Session.Counters() // its clients may have left before any agent has said that
 		t.tallyEndingLeases(now, l, r)
 	}
 }

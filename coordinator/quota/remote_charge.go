@@ -46,7 +46,8 @@ type ChargeID struct {
 // from the pool, or sends a charge of its own to another region.
 type RemoteCharge struct {
 	ID ChargeID
-	// Limit is the key's global limit by the sender's rules. A receiver that has another one does not pay.
+	// Limit is the key's global limit by the sender's rules. A receiver that has another one does not pay. But
+	// the leader decides a charge without a session by the newest limit, which an agent without its store learns late.
 	Limit Capacity
 	// Within is how long the receiver may take.
 	Within time.Duration
@@ -55,7 +56,7 @@ type RemoteCharge struct {
 	// Purpose is set only in a charge without a session.
 	Purpose ChargePurpose
 	// StoreAway says that the sender's store, or a part of it, has just failed. Only then is anything stranded there, so
-	// that the leader may approve the charge.
+	// that the leader may approve the charge from the sender's own tally.
 	StoreAway bool
 }
 
@@ -95,7 +96,7 @@ type ChargeOutcome uint8
 const (
 	// ChargeDeclined means that the receiver cannot decide the charge. The request may wait for a lease instead.
 	ChargeDeclined ChargeOutcome = iota
-	// ChargePaid means that one bucket was charged the whole cost.
+	// ChargePaid means that one bucket was charged the whole cost, or that another region is told to charge its own.
 	ChargePaid
 	// ChargeDenied means that there were too few tokens.
 	ChargeDenied
@@ -104,6 +105,9 @@ const (
 	// ChargeApproved admits a charge without a session that no bucket could pay. The leader has counted it against what
 	// is stranded in the sender's store. It needs ServingVersion.
 	ChargeApproved
+	// ChargeDebited answers no charge of its receiver. The leader has approved another region's from the tally of the
+	// receiver's, whose store must be charged as after ChargeApproved. It needs DefaultsVersion.
+	ChargeDebited
 )
 
 // Advice tells a region what to do with the requests for a key that its bucket denies. It never affects the bound.
@@ -118,4 +122,7 @@ const (
 	AdviseLease
 	// AdviseDeny means that the key is far over its limit, and the region over its part.
 	AdviseDeny
+	// AdviseTally means that tokens of the key are stranded in another region, whose store is down. No lease can bring
+	// them, but a charge without a session can be approved from that region's tally.
+	AdviseTally
 )

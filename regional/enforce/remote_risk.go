@@ -139,7 +139,7 @@ func (t *task) noteSpentLimits() {
 }
 
 func (it *item) isSpentGlobally() bool {
-	if it.state != short || !it.connected() || it.count.quota {
+	if it.state != short || !it.connected() || it.count.quota || it.advice == quota.AdviseTally {
 		return false
 	}
 	return it.advice == quota.AdviseDeny || it.leftOfLimit() < need(&it.ask)

@@ -12,7 +12,8 @@ import (
 )
 
 // When no bucket can pay a remote charge, the leader approves it from a tally of what is stranded in this region's
-// store. These tokens are still there when the store recovers, so the agent charges it with the approvals.
+// store. These tokens are still there when the store recovers, so the agent charges it with the approvals. That
+// includes those for requests in other regions, of which the leader tells one agent.
 //
 // A bucket that fills within seconds is not charged. It has wasted most of the refill that the approvals stand for, so
 // the debt would lock the client out. A slower one could collect the refill of many flaps.

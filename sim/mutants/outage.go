@@ -85,16 +85,16 @@ var outageMutants = []Mutant{{
 	Breaks: "The leader approves nothing, so a client is denied while their tokens are in a lease of the failed region.",
 	Edits: []Edit{{
 		File: "coordinator/planner/tallies.go",
-		Old:  "if r == nil || !charge.StoreAway",
-		New:  "if true || r == nil || !charge.StoreAway",
+		Old:  "if r == nil {",
+		New:  "if true {",
 	}},
 }, {
 	Name:   "tally-of-the-whole-limit",
 	Breaks: "The leader approves at the rate of the whole limit, of which other regions are spending their parts.",
 	Edits: []Edit{{
 		File: "coordinator/planner/tallies.go",
-		Old:  "Capacity: a.Reserved(r.name),",
-		New:  "Capacity: a.Limit().Capacity,",
+		Old:  "held := a.Reserved(r.name)",
+		New:  "held := a.Limit().Capacity",
 	}},
 }, {
 	Name:   "tally-ignores-usage",

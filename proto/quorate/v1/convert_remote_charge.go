@@ -46,7 +46,7 @@ func toRemoteCharge(m *RemoteCharge) (quota.RemoteCharge, error) {
 
 func toChargeResult(m *ChargeResult) (quota.ChargeResult, error) {
 	outcome := m.GetOutcome()
-	if outcome > uint32(quota.ChargeApproved) {
+	if outcome > uint32(quota.ChargeDebited) {
 		return quota.ChargeResult{}, malformed("outcome", "%d is unknown", outcome)
 	}
 	id, idErr := toChargeID(m.GetId())
@@ -90,7 +90,7 @@ func toBucketState(m *BucketState) (quota.BucketState, error) {
 
 // toAdvice ignores advice that this release does not know.
 func toAdvice(n uint32) quota.Advice {
-	if n > uint32(quota.AdviseDeny) {
+	if n > uint32(quota.AdviseTally) {
 		return quota.NoAdvice
 	}
 	return quota.Advice(n)

@@ -156,8 +156,8 @@ func (c *Checker) Assigned(agent string, id quota.ChargeID, learned []*Payment) 
 
 // Approved records that a leader tells an agent that a charge needs no payment. The approval then admits one request,
 // as a payment does. Whether the leader may give it is not judged here.
-func (c *Checker) Approved(agent string, id quota.ChargeID, limit quota.Capacity) {
-	c.Assigned(agent, id, []*Payment{{Price: Price{id.Key, id.Cost, limit}, At: c.Clock.Now()}})
+func (c *Checker) Approved(agent string, id quota.ChargeID) {
+	c.Assigned(agent, id, []*Payment{{Price: Price{Key: id.Key, Cost: id.Cost}, At: c.Clock.Now()}})
 }
 
 // Use is a request that is admitted by a payment.
@@ -191,7 +191,7 @@ func (c *Checker) flawOf(asked *charge, id quota.ChargeID, u Use) string {
 		return "nobody has paid"
 	case asked.payment.used:
 		return "has admitted another request"
-	case asked.payment.Price != u.Price:
+	case asked.payment.Key != u.Key, asked.payment.Cost != u.Cost, id.Session != 0 && asked.payment.Limit != u.Limit:
 		return "was paid for another key, cost or limit"
 	case id.Session != 0 && id.Session < u.Session:
 		return "belongs to an earlier session"

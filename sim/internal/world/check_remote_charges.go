@@ -36,10 +36,8 @@ func (a *agent) newRemoteConfig() *enforce.RemoteConfig {
 			return (quota.Micros(at.UnixMicro()) - w.loop.Now()).Duration()
 		},
 		Send: func() {
-			if c := w.callerNow(); c != nil && c.remote.isJustDenied {
-				a.auditCharges(&c.remote)
-			} else if c != nil {
-				c.remote.noteWithoutStore(w.loop.Now(), a.enforcer.InForce().Set)
+			if c := w.callerNow(); c != nil {
+				a.noteCharges(&c.remote)
 			}
 			a.stepping.in(0)
 		},
@@ -159,6 +157,14 @@ func isAlternative(set *rules.Set, k quota.Key) bool {
 	return rule != nil && rule.QuotaMode
 }
 
+// noteCharges takes a request that wakes the sync loop. Without a session, it may also charge limits that do not deny.
+func (a *agent) noteCharges(c *remoteCharges) {
+	c.noteWithoutStore(a.region.w.loop.Now(), a.enforcer.InForce().Set)
+	if c.isJustDenied {
+		a.auditCharges(c)
+	}
+}
+
 // auditCharges checks that a request makes remote charges only while rate limits alone deny it, and once for a limit.
 // It expects a charge for each of them.
 func (a *agent) auditCharges(c *remoteCharges) {
@@ -244,9 +250,7 @@ func (a *agent) auditSent(m quota.RemoteCharges) []*chargecheck.Payment {
 	checker := a.region.w.charges
 	for _, c := range m.Charges {
 		checker.Sent(a.name, c.ID)
-		if c.ID.Session == 0 {
-			a.region.w.noteApprovable(a.region.name, c)
-		}
+		a.region.w.noteApprovable(c)
 		if c.Purpose != quota.ForRequest {
 			checker.Repays(a.name, c.ID)
 		}
@@ -288,15 +292,18 @@ func (a *agent) auditChargeOutcome(c *caller, charge *remoteCharge, d *enforce.D
 // auditPush checks the remote charges and results in a message. learned are the payments that have just become known.
 func (l *leader) auditPush(p *planner.Push, learned []*chargecheck.Payment) {
 	for _, c := range p.Remote.Charges {
-		l.w.checkNoEdit(c.ID.Key, c.Limit, l.ledger.Current())
+		l.w.checkNewestLimit(c.ID.Key, c.Limit, l.ledger.Current())
+		if !l.w.mayNeedTallies(c.ID.Key) {
+			l.w.checkNoEdit(c.ID.Key, c.Limit, l.ledger.Current())
+		}
 	}
 	for _, res := range p.Remote.Results {
 		switch res.Outcome {
 		case quota.ChargePaid:
 			l.w.charges.Assigned(p.Agent, res.ID, learned)
 		case quota.ChargeApproved:
-			l.checkApproval(p.Region, res.ID)
-			l.w.charges.Approved(p.Agent, res.ID, l.w.approvals.limits[res.ID])
+			l.checkOwnApproval(p.Region, res.ID)
+			l.w.charges.Approved(p.Agent, res.ID)
 		case quota.ChargeWaived:
 			l.w.charges.Waived(p.Agent, res.ID)
 		default:
@@ -324,7 +331,9 @@ func (a *audit) spent(op ledger.Spend) {
 	at := a.entryTime()
 	config := w.truth.Current()
 	w.note("log: the pool pays %v of %s for %s, as of %v", op.Tokens, op.Key, op.Region, at.Duration())
-	w.checkNoEdit(op.Key, priceBy(config.Rules(), op.Key, op.Tokens).Limit, config)
+	if op.Session != 0 {
+		w.checkNoEdit(op.Key, priceBy(config.Rules(), op.Key, op.Tokens).Limit, config)
+	}
 	w.checkSharesSlept(op.Key, at)
 	if w.rates != nil {
 		w.rates.Spend(op.Key, op.Tokens, at)
@@ -344,12 +353,16 @@ func (a *audit) entryTime() quota.Micros {
 	return now
 }
 
-// checkNoEdit checks that a key is charged remotely under its newest limit, and that no connected region still has
-// another. It asks the stores, because the ledger's view of a rollout is what it judges.
-func (w *World) checkNoEdit(k quota.Key, limit quota.Capacity, newest *ledger.Config) {
+// checkNewestLimit checks that a key is charged remotely under its newest limit.
+func (w *World) checkNewestLimit(k quota.Key, limit quota.Capacity, newest *ledger.Config) {
 	if want := priceBy(newest.Rules(), k, 0).Limit; limit != want {
 		w.violate("Payment", "%s is charged remotely under %v, and its limit is %v", k, limit, want)
 	}
+}
+
+// checkNoEdit checks that no connected region still has another limit than that of a charge in a session. It asks the
+// stores, because the ledger's view of a rollout is what it judges.
+func (w *World) checkNoEdit(k quota.Key, limit quota.Capacity, newest *ledger.Config) {
 	for _, r := range w.regions {
 		adoption := r.adoption()
 		enforcesNothing := adoption == nil || adoption.Unknown // a removed region denies everything

@@ -12,7 +12,7 @@ import (
 // The in-memory fallback makes remote charges and admits unpaid hits without a store call, so the auditor takes their
 // costs from the product. If one is less than its request's, the rest counts as admitted from the agent's own bucket.
 
-// fallbackMoment is a time at which a request has woken the sync loop without a denial of the store.
+// fallbackMoment is a time at which a request has woken the sync loop.
 type fallbackMoment struct {
 	at    quota.Micros
 	rules *rules.Set

@@ -36,6 +36,9 @@ type region struct {
 	keepsCountersSince quota.Micros
 	// hasDegraded says that a caller has got an answer from the in-memory fallback.
 	hasDegraded bool
+	// hasLentTally says that its tally has approved a request in another region.
+	hasLentTally bool
+	outageReport outageReport
 	// pausedUntil is the earliest time at which the store executes a call of a process.
 	pausedUntil quota.Micros
 	loyal       *leader         // a deposed leader that the region still asks, nil for none

@@ -9,6 +9,8 @@
 // move. Both work on estimates, and a wrong one costs only time or tokens. The bound needs one invariant:
 //
 //	Each result ChargePaid follows one successful take of the charge's key and cost, made after the charge arrived.
+//
+// While a region's store is down, its tally may stand in for the take. Then that region gets ChargeDebited.
 package remotecharge
 
 import "github.com/quorate/quorate/coordinator/quota"

@@ -34,4 +34,4 @@ func TestAPayerThatDoesNotAnswerIsCountedOnce(t *testing.T) {
 	}
 }
 
-func (onePayer) Tally(string, quota.RemoteCharge) Tally { return nil }
+func (onePayer) Tally(string, quota.ChargeID) Tally { return nil }

@@ -20,8 +20,8 @@ type Keys interface {
 	View(k quota.Key) View
 	// MoveLeases says that only a lease can serve some request for the key.
 	MoveLeases(k quota.Key)
-	// Tally returns the tally that may approve a region's charge without a session, or nil.
-	Tally(region string, c quota.RemoteCharge) Tally
+	// Tally returns a region's tally for the key and the cost of a charge, or nil if it cannot have one.
+	Tally(region string, id quota.ChargeID) Tally
 }
 
 // Tally counts what is stranded of a key in a region whose store is unavailable.
@@ -35,7 +35,7 @@ type Tally interface {
 // Sender is the origin of a charge.
 type Sender struct{ Region, Agent, Rule string }
 
-// Forward is a charge for a region. Reply is a result for the agent that has asked.
+// Forward is a charge for a region. Reply is a result for an agent.
 type (
 	Forward struct {
 		Region string

@@ -302,7 +302,8 @@ func TestWhoIsAskedForARegionWithoutItsStore(t *testing.T) {
 		{"no lease could help", quota.ForRequest, func(f *fixture) { f.view.Mode = LeasesOnly }, "us"},
 		{"its own tokens are out of reach", quota.ForRequest, onlyTheSender, "1:denied"},
 		{"its store may be back for an unpaid hit", quota.ForCredit, onlyTheSender, "ap"},
-		{"the limit has changed", quota.ForCredit, func(f *fixture) { f.view.Limit.Burst++ }, "1:declined"},
+		{"the limit has changed", quota.ForCredit, func(f *fixture) { f.view.Limit.Burst++ }, "us"},
+		{"the limit is gone", quota.ForCredit, func(f *fixture) { f.view = View{} }, "1:declined"},
 	} {
 		f := newFixture(t, minute)
 		f.chargeWithoutStore(tt.purpose)
@@ -321,4 +322,4 @@ func TestARegionWithoutItsStoreLeavesRoomForTheChargesOfOthers(t *testing.T) {
 	}
 }
 
-func (*fixture) Tally(string, quota.RemoteCharge) Tally { return nil }
+func (*fixture) Tally(string, quota.ChargeID) Tally { return nil }

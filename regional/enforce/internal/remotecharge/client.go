@@ -4,7 +4,8 @@
 // that were admitted before their payment.
 //
 // Invariant: a payment admits only the request that has asked for it, in the same session and under the same limit,
-// within quota.PaymentLife. It never enters a bucket, so one that is not used is lost.
+// within quota.PaymentLife. It never enters a bucket, so one that is not used is lost. Without a session, the leader
+// chooses the limit.
 package remotecharge
 
 import (
@@ -224,10 +225,12 @@ type Claim struct {
 	Limit   quota.Capacity
 }
 
-// Covers reports whether the charge was paid, and may still admit its request. One without a session is valid in any.
+// Covers reports whether the charge was paid, and may still admit its request. One without a session is valid in any,
+// and under any limit.
 func (c *Charge) Covers(now time.Duration, claim Claim) bool {
 	if c.ID.Session == 0 {
 		claim.Session = 0
+		claim.Limit = c.Limit
 	}
 	paid := Claim{Session: c.ID.Session, Key: c.ID.Key, Cost: c.ID.Cost, Limit: c.Limit}
 	return c.isPaid() && claim == paid && now-c.askedAt < quota.PaymentLife
