@@ -98,7 +98,7 @@ func addHalfLoad(w *World, r *rand.Rand) {
 }
 
 func (w *World) changesShares() bool {
-	return w.Has(Edits) || w.Has(RemovedRegions) || w.Has(Restores) || w.Has(JoiningRegion)
+	return w.Has(Edits) || w.Has(Raise) || w.Has(RemovedRegions) || w.Has(Restores) || w.Has(JoiningRegion)
 }
 
 func addSteadyDemand(w *World, r *rand.Rand) {

@@ -326,9 +326,9 @@ func TestThePromiseOutageNoticesWhatLocalFullAdmits(t *testing.T) {
 	finish(t, w)
 
 	s := w.served[w.keys[0].key]
-	asBounded := *s.firstLimit
+	asBounded := *s.limit
 	asBounded.OnStoreFailure = rules.OnStoreFailureBounded
-	s.firstLimit = &asBounded
+	s.limit = &asBounded
 	w.checkOutages()
 	if have := broken(w); have != "Outage" {
 		t.Errorf("have %q broken, want Outage", have)

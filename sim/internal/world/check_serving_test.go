@@ -2,6 +2,8 @@ package world
 
 import (
 	"fmt"
+	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -14,8 +16,9 @@ import (
 )
 
 const (
-	servingRequests = "requests that the promise Serving judges"
-	deniedByStore   = "denials of steady customers while their store works"
+	servingRequests  = "requests that the promise Serving judges"
+	deniedByStore    = "denials of steady customers while their store works"
+	besideANeighbour = "denials of steady customers while a second store has just failed or recovered"
 )
 
 // smallLimits are those whose agents' parts are smallest.
@@ -365,5 +368,84 @@ func TestSteadyCustomersOfASlidingWindowAreServedInASecondOutage(t *testing.T) {
 			p.Duration = again + window + quota.Second
 			keeps(t, p, 1)
 		})
+	}
+}
+
+// The customer who moves asks eu, from when the leader has heard of the outage.
+func TestSteadyCustomersAreServedWhateverElseHappensInAnOutage(t *testing.T) {
+	failTogether := func(p *Plan) {
+		for _, region := range []string{"eu", "ap"} {
+			p.Events = append(p.Events,
+				Event{At: p.Events[0].At, Kind: plan.Outage, Region: region},
+				Event{At: p.Events[1].At, Kind: plan.Back, Region: region})
+		}
+	}
+	for event, shape := range map[string]func(p *Plan){
+		"a move":            func(p *Plan) { p.Features = append(p.Features, draw.MovingCustomers.Name) },
+		"all stores fail":   failTogether,
+		"a custom rate":     func(p *Plan) { p.Features = append(p.Features, draw.Raise.Name, draw.MovingCustomers.Name) },
+		"a raise of a rule": raiseRule,
+	} {
+		for name, limit := range smallLimits {
+			t.Run(event+"/"+name, func(t *testing.T) {
+				t.Parallel()
+				p := servingPlan(limit, 3, 2, 25*quota.Second)
+				shape(&p)
+				r := keeps(t, p, 1)
+				if r.Counts[servingRequests] < 20 || r.Counts[besideANeighbour] > 1 {
+					t.Errorf("%d requests are judged, and %d excused", r.Counts[servingRequests], r.Counts[besideANeighbour])
+				}
+				if slices.Contains(p.Features, draw.Raise.Name) && r.Counts["raises during an outage"] != 1 {
+					t.Error("no limit was raised")
+				}
+			})
+		}
+	}
+}
+
+// raiseRule makes the plan's limit ten times as high during its outage.
+func raiseRule(p *Plan) {
+	p.Features = append(p.Features, draw.Raise.Name)
+	raised := p.Rules[0]
+	raised.Text = strings.Replace(raised.Text, "requests_per_unit: ", "requests_per_unit: 1", 1)
+	p.Edited = [][]quota.Source{{raised}}
+}
+
+func TestSteadyCustomersWhoShareALimitAreServed(t *testing.T) {
+	for _, algorithm := range []string{"token_bucket", "sliding_window_log"} {
+		for seed := range uint64(6) { // they stay with one agent or not, and move or not
+			t.Run(fmt.Sprint(algorithm, "/", seed), func(t *testing.T) {
+				t.Parallel()
+				p := servingPlan(smallLimits["2 a second"], 3, 2, 15*quota.Second)
+				p.Rules = append(p.Rules, draw.TenantRules(algorithm))
+				p.Features = []string{draw.EagerRenewals.Name, draw.SharedLimit.Name, draw.MovingCustomers.Name}
+				p.Duration = p.Events[1].At + quota.Second
+				if r := keeps(t, p, seed); r.Counts[servingRequests] < 200 {
+					t.Errorf("the promise has judged %d requests", r.Counts[servingRequests])
+				}
+			})
+		}
+	}
+}
+
+// The client has a lease of nearly the whole window in us, and then asks only eu. The recall of that lease is waiting
+// when the store recovers, and any agent of us may apply it.
+func TestAClientWhoMovesGetsNoWindowTwice(t *testing.T) {
+	for _, algorithm := range []string{"fixed_window", "sliding_window_log"} {
+		for _, outage := range []quota.Micros{6, 8, 30} {
+			for _, delay := range []quota.Micros{millisecond, 80 * millisecond} {
+				limit := fmt.Sprintf("unit: minute, unit_multiplier: 2, requests_per_unit: 1200, quota: {algorithm: %s}", algorithm)
+				p := servingPlan(limit, 3, 4, outage*quota.Second)
+				p.Faults.Network.Delay = delay
+				p.Features = p.Features[:1]
+				p.Load = []Load{
+					{Region: "us", Curve: workload.Burst(300, 0, 12*time.Second)},
+					{Region: "eu", Curve: workload.Step(0, 30, 13*time.Second)},
+					{Region: "eu", Cost: 10, Curve: workload.Burst(400, (12+outage).Duration()*1e6, 10*time.Second)},
+				}
+				r := keeps(t, p, 1)
+				t.Logf("%s %d %d: admitted %d, approvals %d", algorithm, outage, delay, r.Keys[0].Admitted.Floor(), r.Counts["approvals from another region's tally"])
+			}
+		}
 	}
 }

@@ -39,6 +39,8 @@ type region struct {
 	// hasLentTally says that its tally has approved a request in another region.
 	hasLentTally bool
 	outageReport outageReport
+	// knownDownAt is when the leader has first heard of the present or the last outage.
+	knownDownAt quota.Micros
 	// pausedUntil is the earliest time at which the store executes a call of a process.
 	pausedUntil quota.Micros
 	loyal       *leader         // a deposed leader that the region still asks, nil for none

@@ -21,9 +21,9 @@ type servedKey struct {
 	admissions []check.Admission
 	// hasLateCost is set if a settlement has charged the key, which needs no tokens.
 	hasLateCost bool
-	// judged is how many admissions came before any exception of the promise Outage, under firstLimit.
-	judged     int
-	firstLimit *rules.Limit
+	// judged is how many admissions came before any exception of the promise Outage, and limit the highest of those.
+	judged int
+	limit  *rules.Limit
 }
 
 // noteServed records an admitted cost, or a refund if it is negative.
@@ -33,7 +33,7 @@ func (w *World) noteServed(c *caller, k quota.Key, l *rules.Limit, cost quota.To
 	}
 	s := w.served[k]
 	if s == nil {
-		s = &servedKey{firstLimit: l}
+		s = &servedKey{limit: l}
 		w.served[k] = s
 	}
 	if cost < 0 {
@@ -42,8 +42,12 @@ func (w *World) noteServed(c *caller, k quota.Key, l *rules.Limit, cost quota.To
 	}
 	s.hasLateCost = s.hasLateCost || c.req.Settle
 	s.admissions = append(s.admissions, check.Admission{Cost: cost, Sent: c.came, Answered: w.loop.Now()})
-	if !w.hasOutageException() {
-		s.judged = len(s.admissions)
+	if w.hasOutageException() {
+		return
+	}
+	s.judged = len(s.admissions)
+	if _, raised := w.truth.Current().Rules().LimitOf(k); raised != nil {
+		s.limit = raised
 	}
 }
 
