@@ -29,6 +29,7 @@ type region struct {
 	until           quota.Micros // when the session ends unless it is renewed
 	answerStored    quota.Micros // when the leader made the newest answer that the region has stored, 0 if unknown
 	storeWorkedAt   quota.Micros // when the region last proved that its store works, or its session began
+	storeReadAt     quota.Micros // when an agent last synced after it had read the store
 	storeAwayAt     quota.Micros // when an agent last reported that it does not reach the region's store
 	awayConfig      uint64       // the configuration by which it decided then
 	sessionOpenedAt quota.Micros // when the session began, if that was in this term

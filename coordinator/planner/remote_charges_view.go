@@ -47,7 +47,7 @@ func (c chargedKeys) View(k quota.Key) remotecharge.View {
 		p := positionIn(a, r.name)
 		v.Moving = v.Moving || p.inFlight()
 		hasLimit := isSettled || lr.Confirmed == l.Current().Version
-		if b := bucketOf(now, a.Limit(), r, &p, e.demand(r.name)); b.Burst > 0 && hasLimit && !r.isStillDown(now) {
+		if b := bucketOf(now, a.Limit(), r, &p, e.demand(r.name)); b.Burst > 0 && hasLimit && !r.lacksAgents(now) {
 			v.Buckets = append(v.Buckets, b)
 		}
 	}

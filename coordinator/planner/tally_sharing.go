@@ -21,29 +21,41 @@ type storeOutage struct {
 	until quota.Micros
 }
 
-// noteOutage takes the report of an agent that has been without the store since some time. It does not count if the
-// store has worked for another agent well after that.
-func (r *region) noteOutage(now quota.Micros, agent string, since quota.Micros) {
-	if r.storeWorkedAt < since+routeAge {
-		r.outage = storeOutage{agent: agent, until: now + awayReportAge}
+// noteOutage takes the sync of an agent that cannot reach the store. It does not count if the store has answered another
+// agent well after this one has lost it.
+func (r *region) noteOutage(now quota.Micros, l *ledger.Ledger, req quota.SyncRequest) {
+	a := r.away[req.Agent]
+	switch {
+	case req.Leaving && req.Agent == r.outage.agent:
+		r.outage = storeOutage{}
+	case a == nil, r.storeReadAt > a.since+routeAge:
+	case req.Config == 0, l.Version() < quota.DefaultsVersion: // it has no rules, or is of 0.12.0, so it cannot charge
+	default:
+		r.outage = storeOutage{agent: req.Agent, until: now + awayReportAge}
 	}
 }
 
 // isDown reports whether the region's store is down, or has been a moment ago.
 func (r *region) isDown(now quota.Micros) bool { return now < r.outage.until }
 
-// isStillDown reports whether the store has not answered the agent since, so that it cannot pay a charge.
-func (r *region) isStillDown(now quota.Micros) bool {
-	return r.isDown(now) && r.away[r.outage.agent] != nil
+// lacksAgents reports whether the region is down, and some agent has not found the store again. Until all have, the
+// store may lack charges, and pays for no other region.
+func (r *region) lacksAgents(now quota.Micros) bool { return r.isDown(now) && len(r.away) > 0 }
+
+// awaitsApprovals reports whether the assignment of a window must wait, because an agent may not have charged the store
+// with its approvals yet. Another agent would return these tokens to the pool, and nothing refills a window to repay
+// them.
+func (t *Term) awaitsApprovals(now quota.Micros, l *ledger.Ledger, r *region, k quota.Key) bool {
+	if !r.lacksAgents(now) || t.tallies.Find(tally.ID{Region: r.name, Key: k}) == nil {
+		return false
+	}
+	return windowLength(k, limitOf(l, k)) > quota.TallyBurstTime
 }
 
 // strandedHolders returns an agent of each region whose store is down, if other regions may need what these hold of a key.
 // They may if the key is in use there, or if over a third of its limit is. Otherwise its leases move as ever, and a
 // limit that a failed region has only its share of costs the leader no charge.
 func (t *Term) strandedHolders(now quota.Micros, l *ledger.Ledger, a *ledger.Account) (holders []remotecharge.Sender) {
-	if l.Version() < quota.DefaultsVersion { // an agent of 0.12.0 would not charge its store
-		return nil
-	}
 	var isInUse bool
 	var rate float64
 	var burst quota.Tokens
@@ -57,6 +69,9 @@ func (t *Term) strandedHolders(now quota.Micros, l *ledger.Ledger, a *ledger.Acc
 		held := r.strandedCapacity(l, a)
 		rate += held.Rate.PerSecond()
 		burst += held.Burst
+	}
+	if len(holders) == 0 {
+		return nil
 	}
 	limit := a.Limit()
 	isMuch := burst > limit.Burst/3 || windowLength(a.Key, limit) == 0 && rate > limit.Rate.PerSecond()/3

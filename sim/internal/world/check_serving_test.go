@@ -428,23 +428,31 @@ func TestSteadyCustomersWhoShareALimitAreServed(t *testing.T) {
 	}
 }
 
-// The client has a lease of nearly the whole window in us, and then asks only eu. The recall of that lease is waiting
-// when the store recovers, and any agent of us may apply it.
+// The client has a lease of most of the window in us, and then asks only eu. The recall of that lease is waiting when
+// the store recovers. Only the agent that gets it finds the store at once, and the others have most of the approvals.
 func TestAClientWhoMovesGetsNoWindowTwice(t *testing.T) {
 	for _, algorithm := range []string{"fixed_window", "sliding_window_log"} {
-		for _, outage := range []quota.Micros{6, 8, 30} {
-			for _, delay := range []quota.Micros{millisecond, 80 * millisecond} {
-				limit := fmt.Sprintf("unit: minute, unit_multiplier: 2, requests_per_unit: 1200, quota: {algorithm: %s}", algorithm)
-				p := servingPlan(limit, 3, 4, outage*quota.Second)
-				p.Faults.Network.Delay = delay
-				p.Features = p.Features[:1]
-				p.Load = []Load{
-					{Region: "us", Curve: workload.Burst(300, 0, 12*time.Second)},
-					{Region: "eu", Curve: workload.Step(0, 30, 13*time.Second)},
-					{Region: "eu", Cost: 10, Curve: workload.Burst(400, (12+outage).Duration()*1e6, 10*time.Second)},
+		for _, outage := range []time.Duration{9 * time.Second, 30 * time.Second} {
+			const limit = "unit: minute, unit_multiplier: 2, requests_per_unit: 1200, quota: {algorithm: %s}"
+			p := servingPlan(fmt.Sprintf(limit, algorithm), 3, 4, quota.MicrosOf(outage))
+			p.Faults.Network.Delay = 10 * millisecond
+			p.Features = p.Features[:1]
+			p.Load = []Load{
+				{Region: "us", Curve: workload.Burst(300, 10*time.Second, 2*time.Second)},
+				{Region: "eu", Curve: workload.Step(0, 60, 12*time.Second)},
+				{Region: "eu", Cost: 10, Curve: workload.Burst(200, 12*time.Second+outage, 10*time.Second)},
+			}
+			w := begun(t, p)
+			w.loop.At(p.Events[1].At-1, func() {
+				for _, a := range w.region("us").agents[1:] {
+					a.watching.set = false
+					a.watching.in(1400 * millisecond)
 				}
-				r := keeps(t, p, 1)
-				t.Logf("%s %d %d: admitted %d, approvals %d", algorithm, outage, delay, r.Keys[0].Admitted.Floor(), r.Counts["approvals from another region's tally"])
+			})
+			r, _ := finish(t, w)
+			have, approved := r.Keys[0].Admitted.Floor(), r.Counts["approvals from another region's tally"]
+			if have > 1200+20 || approved < 20 {
+				t.Errorf("%s, %v: have %d requests and %d approvals, want about 1,200", algorithm, outage, have, approved)
 			}
 		}
 	}
