@@ -175,7 +175,7 @@ func TestSpendOpensNoAccountInAFullLedger(t *testing.T) {
 	d.wantSpend("a key with an account", d.spending(1), nil)
 }
 
-func TestThePoolPaysNothingDuringAnEditOfItsLimit(t *testing.T) {
+func TestThePoolPaysNoSessionDuringAnEditOfItsLimit(t *testing.T) {
 	const otherRule = "  - {key: ip, rate_limit: {unit: second, requests_per_unit: 5}}\n"
 	edit := func(text string) Op { return SetRules{Sources: []quota.Source{{Name: "api.yaml", Text: text}}} }
 	customRate := func(k quota.Key) Op {
@@ -204,6 +204,25 @@ func TestThePoolPaysNothingDuringAnEditOfItsLimit(t *testing.T) {
 			}
 			d.wantSpend(tt.reason+", afterwards", d.spending(1), nil)
 		}
+	}
+}
+
+func TestThePoolPaysWithoutASessionWhileARaiseIsRolledOut(t *testing.T) {
+	for _, tt := range []struct {
+		reason   string
+		version  quota.ClusterVersion
+		requests int
+		want     error
+	}{
+		{"raised", quota.DefaultsVersion, 200, nil},
+		{"lowered, so that the pool has tokens of the old limit", quota.DefaultsVersion, 30, ErrInFlight},
+		{"raised at version 14", quota.ServingVersion, 200, ErrInFlight},
+	} {
+		d := foundAt(t, tt.version, documents[0])
+		d.must(SetRules{Sources: []quota.Source{{Name: "api.yaml", Text: document(tt.requests, "second", 0.1)}}})
+		op := d.spending(1)
+		op.Session = 0
+		d.wantSpend(tt.reason, op, tt.want)
 	}
 }
 

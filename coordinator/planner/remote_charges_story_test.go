@@ -26,6 +26,7 @@ func TestRemoteChargeStories(t *testing.T) {
 
 var outcomeNames = []string{
 	quota.ChargeDeclined: "declined", quota.ChargePaid: "paid", quota.ChargeDenied: "denied", quota.ChargeWaived: "waived",
+	quota.ChargeApproved: "approved", quota.ChargeDebited: "debited",
 }
 
 type chargeStory struct {

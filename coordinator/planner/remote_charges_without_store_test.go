@@ -44,8 +44,10 @@ func TestOnlyAnOldUnpaidHitOfAnUnusedKeyIsWaived(t *testing.T) {
 
 func TestAFloodWithoutTheStoreLeavesItsRuleToOtherRegions(t *testing.T) {
 	d := newChargeDesk(t, tenAMinute)
+	d.sync("ap", withoutStore(1))
 	for i := range 5000 {
 		d.charge("ap", withoutSession(quota.ForRequest), func(c *quota.RemoteCharge) {
+			c.StoreAway = true
 			c.ID.Key = quota.Key(fmt.Sprint("shop|user=", i))
 		})
 	}

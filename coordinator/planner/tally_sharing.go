@@ -15,10 +15,9 @@ import (
 
 // storeOutage is what a region's agents have last said of its store. The zero value means that it works.
 type storeOutage struct {
-	// agent has reported it, and is told of the approvals.
-	agent string
-	// until is when the report expires. It outlasts the recovery, because the leases take some seconds to follow.
-	until quota.Micros
+	// agent has reported it last, and is told of the approvals.
+	agent      string
+	reportedAt quota.Micros
 }
 
 // noteOutage takes the sync of an agent that cannot reach the store. It does not count if the store has answered another
@@ -31,12 +30,14 @@ func (r *region) noteOutage(now quota.Micros, l *ledger.Ledger, req quota.SyncRe
 	case a == nil, r.storeReadAt > a.since+routeAge:
 	case req.Config == 0, l.Version() < quota.DefaultsVersion: // it has no rules, or is of 0.12.0, so it cannot charge
 	default:
-		r.outage = storeOutage{agent: req.Agent, until: now + awayReportAge}
+		r.outage = storeOutage{agent: req.Agent, reportedAt: now}
 	}
 }
 
-// isDown reports whether the region's store is down, or has been a moment ago.
-func (r *region) isDown(now quota.Micros) bool { return now < r.outage.until }
+// isDown reports whether the region's store is down, or has been a moment ago. Its leases take that long to follow.
+func (r *region) isDown(now quota.Micros) bool {
+	return r.outage.agent != "" && now-r.outage.reportedAt < awayReportAge
+}
 
 // lacksAgents reports whether the region is down, and some agent has not found the store again. Until all have, the
 // store may lack charges, and pays for no other region.
@@ -64,8 +65,12 @@ func (t *Term) strandedHolders(now quota.Micros, l *ledger.Ledger, a *ledger.Acc
 		if r == nil || !r.isDown(now) || l.Leaves(lr) {
 			continue
 		}
+		found := t.tallies.Find(tally.ID{Region: r.name, Key: a.Key})
+		if found != nil && found.HasReturnedSince(r.outage.reportedAt) {
+			continue
+		}
 		holders = append(holders, remotecharge.Sender{Region: r.name, Agent: r.outage.agent})
-		isInUse = isInUse || t.tallies.Find(tally.ID{Region: r.name, Key: a.Key}) != nil
+		isInUse = isInUse || found != nil
 		held := r.strandedCapacity(l, a)
 		rate += held.Rate.PerSecond()
 		burst += held.Burst

@@ -83,3 +83,29 @@ func TestWhenADenialWithoutASessionStands(t *testing.T) {
 		}
 	}
 }
+
+func TestAWindowIsChargedAtOnceIfItsTokensAreStrandedElsewhere(t *testing.T) {
+	w := newRemoteWorldOf(t, remoteRules(2, "minute", "algorithm: sliding_window_log"))
+	advice := quota.Elsewhere{Key: key(w.world, d("user=ann")), Advice: quota.AdviseTally, AdviceFor: time.Minute}
+	w.e.SetElsewhere(w.now, []quota.Elsewhere{advice})
+	r := w.wantCharges("advised", 1, w.begin(d("user=ann")))
+	if c := r.charges[0]; c.ID.Session != 0 || c.StoreAway {
+		t.Errorf("have the charge %+v, want one without a session, and nothing stranded here", c)
+	}
+	r.answer(quota.ChargePaid)
+	w.want("paid", false, r.finish())
+	if w.e.Owing() != 0 {
+		t.Error("this region's store is to be charged too")
+	}
+}
+
+func TestTheStoreIsChargedWithWhatItsTallyHasPaidElsewhere(t *testing.T) {
+	w := newRemoteWorldOf(t, remoteRules(100, "minute", "algorithm: sliding_window_log, standing_share: 0.9"))
+	id := quota.ChargeID{Process: 8, Number: 1, Key: key(w.world, d("user=ann")), Cost: 2 * quota.Token}
+	w.e.Remote().Receive(quota.RemoteCharges{Results: []quota.ChargeResult{{ID: id, Outcome: quota.ChargeDebited}}}, nil)
+	if err := w.e.Settle(t.Context()); err != nil {
+		t.Fatal(err)
+	}
+	w.wantLevel("user=ann", 28)
+	w.wantCounted("paid_for_other")
+}

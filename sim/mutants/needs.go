@@ -88,6 +88,12 @@ var ownNeeds = map[string][]string{
 	"final-cost-has-no-ticket":        {"stores that lose data"},
 	"settlement-races-its-copy":       {"stalls of stores with two agents"},
 
+	"every-open-charge-is-at-stake": {"customers who share a limit"},
+	"tally-serves-only-its-region":  {"customers who move"},
+	"tally-advice-is-ignored":       {"customers who move", "sliding windows"},
+	"an-edit-stops-the-tally":       {"a raise during an outage"},
+	"an-edit-closes-the-pool":       {"a raise during an outage"},
+
 	"lost-payment-is-not-counted": {"two rates in a rule"},
 	"payment-counts-twice":        {"repeated messages"},
 	"pool-pays-without-a-commit":  {"lost proposals"},

@@ -211,4 +211,80 @@ var outageMutants = []Mutant{{
 		Old:  "r.counters != s.counters()",
 		New:  "r.Incarnation != s.region.Incarnation",
 	}},
+}, {
+	Name:   "every-open-charge-is-at-stake",
+	Breaks: "Without Redis, the users of a shared limit get only one user's burst in each round trip.",
+	Edits: []Edit{{
+		File: "regional/enforce/remote_risk.go",
+		Old:  "if kind == withSession || ",
+		New:  "if true || ",
+	}},
+}, {
+	Name:   "nothing-is-at-stake",
+	Breaks: "Without Redis, a bot that hammers its own spent limit drains the one that it shares.",
+	Edits: []Edit{{
+		File: "regional/enforce/remote_risk.go",
+		Old:  "return isOverbooked || wasDenied(&r.spent)",
+		New:  "return isOverbooked && false || wasDenied(&r.spentElsewhere)",
+	}},
+	Test: Test{Package: "regional/enforce", Name: "TestWithoutTheStoreABotWastesLittleOfASharedLimit"},
+}, {
+	Name:   "tally-serves-only-its-region",
+	Breaks: "A client who leaves a region without Redis is denied, because their tokens stay there.",
+	Edits: []Edit{{
+		File: "coordinator/planner/tally_sharing.go",
+		Old:  "if len(holders) == 0 {",
+		New:  "if true {",
+	}},
+}, {
+	Name:   "tally-advice-is-ignored",
+	Breaks: "A healthy region makes no charge for a window whose tokens are in a region without Redis.",
+	Edits: []Edit{{
+		File: "regional/enforce/store_down_remote.go",
+		Old:  "case it.advice == quota.AdviseTally:",
+		New:  "case false:",
+	}},
+}, {
+	Name:   "an-edit-stops-the-tally",
+	Breaks: "After a raise, nothing pays for a region without Redis until that is back.",
+	Edits: []Edit{{
+		File: "coordinator/planner/tallies.go",
+		Old:  "if a == nil || a.Orphaned() {",
+		New:  "if a == nil || !l.IsSettled(a) {",
+	}},
+}, {
+	Name:   "an-edit-closes-the-pool",
+	Breaks: "After a raise, the pool pays nothing for a region without Redis, which has only its old share.",
+	Edits: []Edit{{
+		File: "coordinator/ledger/spend.go",
+		Old:  "if !paysDuringEdits(l.Version()) ||",
+		New:  "if true ||",
+	}},
+}, {
+	Name:   "debits-are-spent-again",
+	Breaks: "A Redis that recovers hands out the tokens that its tally has approved in other regions.",
+	Edits: []Edit{{
+		File: "regional/enforce/remote.go",
+		Old:  "r.noteApproval(res.ID)\n\t\t\tr.cfg.Count(",
+		New:  "r.cfg.Count(",
+	}},
+	Test: Test{Package: "sim/internal/world", Name: "TestAClientWhoMovesGetsNoWindowTwice"},
+}, {
+	Name:   "recall-overtakes-the-approvals",
+	Breaks: "The first agent that finds Redis again returns the tokens that another one has yet to charge.",
+	Edits: []Edit{{
+		File: "coordinator/planner/tally_sharing.go",
+		Old:  "if !r.lacksAgents(now) ||",
+		New:  "if true ||",
+	}},
+	Test: Test{Package: "sim/internal/world", Name: "TestAClientWhoMovesGetsNoWindowTwice"},
+}, {
+	Name:   "lone-agent-lends-the-tally",
+	Breaks: "While one agent lacks Redis, other regions are approved what its neighbours spend there.",
+	Edits: []Edit{{
+		File: "coordinator/planner/tally_sharing.go",
+		Old:  "case a == nil, r.storeReadAt > a.since+routeAge:",
+		New:  "case a == nil:",
+	}},
+	Test: Test{Package: "coordinator/planner", Name: "TestWhenATallyPaysForAnotherRegion"},
 }}

@@ -171,8 +171,8 @@ var remoteChargeMutants = []Mutant{
 		Breaks: "A pool pays from a share that its region may be using again.",
 		Edits: []Edit{{
 			File: "coordinator/planner/remote_charges_view.go",
-			Old:  "if t.sharesOutsleepPayment(now, l) {",
-			New:  "if true {",
+			Old:  " && t.sharesOutsleepPayment(now, l) {",
+			New:  " {",
 		}},
 		Test: Test{"coordinator/planner", "TestThePoolPaysNothingFromAShareThatMayHaveWoken"},
 	}, {

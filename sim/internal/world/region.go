@@ -36,8 +36,8 @@ type region struct {
 	keepsCountersSince quota.Micros
 	// hasDegraded says that a caller has got an answer from the in-memory fallback.
 	hasDegraded bool
-	// hasLentTally says that its tally has approved a request in another region.
-	hasLentTally bool
+	// hasApproved says that its tally has approved a request, in any region.
+	hasApproved  bool
 	outageReport outageReport
 	// knownDownAt is when the leader has first heard of the present or the last outage.
 	knownDownAt quota.Micros

@@ -68,6 +68,9 @@ type Tally struct {
 	// and the tally gives no more than the rest.
 	rest rest
 
+	// returnedAt is when the region has last applied an assignment of a sliding window.
+	returnedAt quota.Micros
+
 	keepUntil quota.Micros
 	// approvalLife is how long it stays after an approval, even if it is idle and full.
 	approvalLife quota.Micros
@@ -150,7 +153,14 @@ func (t *Tally) Applied(now quota.Micros, h Holding, surrendered quota.Tokens) {
 	t.Follow(now, h)
 	t.owe(now, surrendered)
 	t.rest.surrender(h, surrendered)
+	if h.IsSliding {
+		t.returnedAt = now
+	}
 }
+
+// HasReturnedSince reports whether the region has given back free slots of a sliding window after some time. Those are
+// no debt, so the tally would refill, and add its burst to them.
+func (t *Tally) HasReturnedSince(at quota.Micros) bool { return t.returnedAt > at }
 
 // owe adds to the debt before it refills, because a report covers the time of that refill.
 func (t *Tally) owe(now quota.Micros, tokens quota.Tokens) {
