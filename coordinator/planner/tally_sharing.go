@@ -20,8 +20,8 @@ type storeOutage struct {
 	reportedAt quota.Micros
 }
 
-// noteOutage takes the sync of an agent that cannot reach the store. It does not count if the store has answered another
-// agent well after this one has lost it.
+// noteOutage takes the sync of an agent that cannot reach the store. It does not count if the store has answered
+// another agent well after this one has lost it.
 func (r *region) noteOutage(now quota.Micros, l *ledger.Ledger, req quota.SyncRequest) {
 	a := r.away[req.Agent]
 	switch {
@@ -53,9 +53,9 @@ func (t *Term) awaitsApprovals(now quota.Micros, l *ledger.Ledger, r *region, k 
 	return windowLength(k, limitOf(l, k)) > quota.TallyBurstTime
 }
 
-// strandedHolders returns an agent of each region whose store is down, if other regions may need what these hold of a key.
-// They may if the key is in use there, or if over a third of its limit is. Otherwise its leases move as ever, and a
-// limit that a failed region has only its share of costs the leader no charge.
+// strandedHolders returns an agent of each region whose store is down, if other regions may need what these hold of a
+// key. They may if the key is in use there, or if over a third of its limit is held there. Otherwise the rest serves a
+// client at half of the limit, and the key's leases move as ever. So most keys cost the leader no further charge.
 func (t *Term) strandedHolders(now quota.Micros, l *ledger.Ledger, a *ledger.Account) (holders []remotecharge.Sender) {
 	var isInUse bool
 	var rate float64

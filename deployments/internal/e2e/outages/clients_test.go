@@ -7,6 +7,7 @@ import (
 	"math"
 	"math/rand/v2"
 	"net/http"
+	"net/url"
 	"slices"
 	"sync"
 	"time"
@@ -83,6 +84,11 @@ type flow struct {
 	clients   int
 	agents    []*harness.Agent
 	perSecond float64
+	// shared is a second descriptor, which is the same for all clients.
+	shared string
+	// movesTo, if set, replaces agents from movesAt on.
+	movesTo []*harness.Agent
+	movesAt time.Time
 	// requests ends the flow. Without it, the flow runs until stopClients.
 	requests int
 	// hits is the cost of each request, by default 1. timeout is patient by default.
@@ -121,9 +127,16 @@ func (f flow) send(i int) answer {
 	if f.clients > 1 {
 		a.entry += fmt.Sprint(i % f.clients)
 	}
-	agent := f.agents[i%len(f.agents)]
-	url := fmt.Sprintf("%s/v1/check?domain=shop&%s&hits=%d&body=true", agent.URL(), a.entry, a.hits)
-	resp, err := get(url, http.Header{
+	agents := f.agents
+	if f.movesTo != nil && a.sent.After(f.movesAt) {
+		agents = f.movesTo
+	}
+	descriptors := a.entry
+	if f.shared != "" {
+		descriptors += "&descriptor=" + url.QueryEscape(f.shared)
+	}
+	check := fmt.Sprintf("%s/v1/check?domain=shop&%s&hits=%d&body=true", agents[i%len(agents)].URL(), descriptors, a.hits)
+	resp, err := get(check, http.Header{
 		"Authorization": {"Bearer " + harness.ClientToken},
 		httpapi.Timeout: {milliseconds(f.timeout)},
 	})
@@ -147,8 +160,8 @@ func reasonOf(resp harness.Response) string {
 }
 
 // get is harness.Get for any goroutine.
-func get(url string, header http.Header) (harness.Response, error) {
-	req, err := http.NewRequest(http.MethodGet, url, nil)
+func get(address string, header http.Header) (harness.Response, error) {
+	req, err := http.NewRequest(http.MethodGet, address, nil)
 	if err != nil {
 		return harness.Response{}, err
 	}

@@ -52,7 +52,7 @@ func TestRecordRedisEvents(t *testing.T) {
 	fmt.Fprintf(&text, "go test ./deployments/internal/e2e/outages -run RecordRedisEvents -record\n\n")
 	fmt.Fprintf(&text, "Wrong denials of all requests, from the event until %v after it. ", aftermath)
 	fmt.Fprintf(&text, "Excess is in requests, under 600 a minute.\n")
-	fmt.Fprintf(&text, "The probe asks the processes for /healthz, and shows how busy the machine was.\n\n")
+	fmt.Fprintf(&text, "The probe pings an idle process, and shows how busy the machine was.\n\n")
 	table := tabwriter.NewWriter(&text, 0, 0, 2, ' ', 0)
 	fmt.Fprintln(table, measuredColumns)
 	for _, event := range measuredEvents {

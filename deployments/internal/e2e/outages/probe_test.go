@@ -9,11 +9,13 @@ import (
 	"time"
 
 	"github.com/quorate/quorate/regional/enforce"
+	"github.com/quorate/quorate/regional/redisbucket/redistest"
 )
 
-// probe finds the times at which the machine does not keep up. It asks the coordinator and the agents in turn for
-// /healthz, which touches neither Redis nor a limit. A late answer means that this test or that process got no CPU.
-// Then clients do not send evenly, and the links, which run in this process, take longer than their round trips.
+// probe finds the times at which the machine does not keep up. It pings a Redis that nothing else uses, so a late
+// answer means that this test or that idle process got no CPU. Then clients do not send evenly, and the links, which
+// run in this process, take longer than their round trips. It asks no process of quorate, or a stall of the product
+// would excuse itself.
 type probe struct {
 	mu sync.Mutex
 	// delays has, for each answer, the time from when its request was due.
@@ -28,16 +30,18 @@ const (
 	standstill = time.Second
 )
 
-// startProbe probes some admin addresses until the test ends.
-func startProbe(t *testing.T, addrs []string) *probe {
+// startProbe probes until the test ends.
+func startProbe(t *testing.T) *probe {
+	t.Helper()
+	idle := redistest.Run(t)
 	p := &probe{}
 	var running sync.WaitGroup
 	t.Cleanup(running.Wait)
 	running.Go(func() {
-		for i := 0; t.Context().Err() == nil; i++ {
+		for t.Context().Err() == nil {
 			due := time.Now().Add(probeEvery)
 			time.Sleep(probeEvery)
-			_, _ = get("http://"+addrs[i%len(addrs)]+"/healthz", nil) // only the time counts, and agents may restart
+			_, _ = idle.Do("PING") // only the time counts
 			p.mu.Lock()
 			p.delays = append(p.delays, span{due, time.Now()})
 			p.mu.Unlock()

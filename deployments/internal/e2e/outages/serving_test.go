@@ -2,6 +2,7 @@ package outages
 
 import (
 	"fmt"
+	"strings"
 	"testing"
 	"time"
 
@@ -122,6 +123,83 @@ func TestSteadyClientsAreServedWhileOneAgentLosesRedis(t *testing.T) {
 		}
 		c.wantAtMost(t, o.bound(c, 0)+onTop)
 	}
+}
+
+// These clients do not keep to one key, one region and one limit.
+func TestClientsWhoShareMoveOrAreRaisedAreServedWhileRedisHangs(t *testing.T) {
+	t.Parallel()
+	const tenant = "{key: tenant, rate_limit: {unit: second, requests_per_unit: 60}}"
+	ofUser := strict(2, time.Second, tokenBucket)
+	ofVIP := strict(10, time.Second, tokenBucket)
+	raised := func(times int) (descriptors []string) {
+		for _, algorithm := range algorithms {
+			const rule = "{key: raised_%s, rate_limit: {unit: minute, requests_per_unit: %d, quota: {algorithm: %[1]s}}}"
+			descriptors = append(descriptors, fmt.Sprintf(rule, algorithm, 240*times))
+		}
+		return append(append(descriptors, tenant), descriptorsOf(usualLimits...)...)
+	}
+	redis := redistest.Run(t)
+	s := startSite(t, layout{descriptors: raised(1), redis: redis.URL(), agents: 2})
+
+	var sharing, besideBots, moving, ofRaised history
+	users := flow{entry: ofUser.of("user"), shared: "tenant=acme", clients: 30, agents: s.us, perSecond: 30}
+	s.start(&sharing, users)
+	users.entry = ofUser.of("neighbour")
+	users.shared = "tenant=globex"
+	s.start(&besideBots, users)
+	s.start(&history{}, flow{entry: ofUser.of("bot"), shared: users.shared, clients: 3, agents: s.us, perSecond: 60})
+	for _, l := range usualLimits {
+		s.start(&moving, flow{
+			entry: l.of("moving"), agents: s.us, perSecond: l.perSecond() / 2,
+			movesTo: s.others[:1], movesAt: time.Now().Add(warmUp + time.Second),
+		})
+	}
+	s.start(&ofRaised, flow{entry: ofVIP.of("vip"), agents: s.us, perSecond: 5})
+	for _, algorithm := range algorithms {
+		s.start(&ofRaised, flow{entry: "raised_" + algorithm + "=ann", agents: s.us, perSecond: 2})
+	}
+
+	time.Sleep(warmUp)
+	during := timed(func() {
+		end := time.Now().Add(lengthen(16*time.Second, 45*time.Second))
+		harness.Must(t, redis.Pause())
+		time.Sleep(2 * time.Second)
+		harness.Write(t, s.cluster.Dir, "rules/0.yaml", documentOf(raised(2)))
+		s.cluster.Ctl(t, "limits", "set", "--domain", "shop", ofVIP.of("vip"), "20/second", "--for", "1h")
+		time.Sleep(time.Until(end))
+		if rules := s.cluster.Ctl(t, "rules", "get"); !strings.Contains(rules, "requests_per_unit: 480") {
+			t.Errorf("the rules were not raised in the outage:\n%s", rules)
+		}
+	})
+	harness.Must(t, redis.Resume())
+	s.stopClients()
+
+	s.wantServed("users who share a limit", sharing.sentIn(during), 1)
+	s.wantServed("the same beside bots", besideBots.sentIn(during), 1)
+	s.wantServed("clients who move", moving.sentIn(during), 3)
+	s.wantServed("clients whose limits are raised", ofRaised.sentIn(during), 1)
+}
+
+func TestSteadyClientsAreServedWhileRedisHangsInAllRegions(t *testing.T) {
+	t.Parallel()
+	redis := redistest.Run(t)
+	s := startSite(t, layout{descriptors: descriptorsOf(usualLimits...), redis: redis.URL(), agents: 2, othersFail: true})
+	var steady history
+	for _, l := range usualLimits {
+		s.startSteady(&steady, l, patient)
+	}
+	time.Sleep(warmUp)
+	during := timed(func() {
+		for _, other := range s.othersRedis {
+			harness.Must(t, other.Pause())
+		}
+		hang(t, redis, lengthen(18*time.Second, 45*time.Second))
+	})
+	for _, other := range s.othersRedis {
+		harness.Must(t, other.Resume())
+	}
+	s.stopClients()
+	s.wantServed("callers with a second", steady.sentIn(during), 1)
 }
 
 // An agent's part of the rate limit is below one request, and the quota has room. When Redis is back, the two limits

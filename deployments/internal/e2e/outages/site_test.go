@@ -26,13 +26,18 @@ type layout struct {
 	flags  []string
 	// isOneRegion leaves out eu and ap.
 	isOneRegion bool
+	// othersFail says that the Redis servers of eu and ap fail too, so that their agents have the default timeout.
+	othersFail bool
 }
 
 // site is a running cluster and its clients. us is 160 ms away from the coordinator, eu 80 ms and ap 240 ms.
 // A single region is 2 ms away.
 type site struct {
 	layout
-	t *testing.T
+	t       *testing.T
+	cluster *harness.Cluster
+	// othersRedis has the Redis of each other region.
+	othersRedis []*redistest.Server
 	// us are the agents that share the Redis that fails. others has one agent of each other region.
 	us, others []*harness.Agent
 	probe      *probe
@@ -48,7 +53,7 @@ func startSite(t *testing.T, l layout) *site {
 	t.Helper()
 	cfg := harness.Config{
 		Regions: []string{"ap", "eu", "us"},
-		Rules:   []string{"{domain: shop, descriptors: [" + strings.Join(l.descriptors, ",\n") + "]}"},
+		Rules:   []string{documentOf(l.descriptors)},
 	}
 	roundTrip := 160 * time.Millisecond
 	if l.isOneRegion {
@@ -56,7 +61,7 @@ func startSite(t *testing.T, l layout) *site {
 		roundTrip = 2 * time.Millisecond
 	}
 	c := harness.StartCoordinators(t, cfg)
-	s := &site{layout: l, t: t}
+	s := &site{layout: l, t: t, cluster: c}
 
 	leader := harness.Link(t, c.Endpoints, roundTrip).Addr()
 	for i := range l.agents {
@@ -69,20 +74,27 @@ func startSite(t *testing.T, l layout) *site {
 	if !l.isOneRegion {
 		other := func(name string, roundTrip time.Duration) *harness.Agent {
 			leader := harness.Link(t, c.Endpoints, roundTrip).Addr()
-			return c.StartAgent(t, name, redistest.Run(t).URL(), leader, harness.PatientRedis)
+			redis := redistest.Run(t)
+			s.othersRedis = append(s.othersRedis, redis)
+			if l.othersFail {
+				return c.StartAgent(t, name, redis.URL(), leader)
+			}
+			return c.StartAgent(t, name, redis.URL(), leader, harness.PatientRedis)
 		}
 		s.others = []*harness.Agent{other("eu-1", 80*time.Millisecond), other("ap-1", 240*time.Millisecond)}
 	}
 
-	probed := []string{c.Coordinators[0].AdminAddr}
 	for _, a := range slices.Concat(s.us, s.others) {
 		harness.AwaitReady(t, a.URL())
-		probed = append(probed, a.AdminAddr)
 	}
-	s.probe = startProbe(t, probed)
+	s.probe = startProbe(t)
 	s.running, s.stop = context.WithCancel(t.Context())
 	t.Cleanup(s.stopClients)
 	return s
+}
+
+func documentOf(descriptors []string) string {
+	return "{domain: shop, descriptors: [" + strings.Join(descriptors, ",\n") + "]}"
 }
 
 // stopClients returns when all requests are answered.
