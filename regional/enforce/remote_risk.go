@@ -53,7 +53,7 @@ func (t *task) isThreat(it *item, kind chargeKind) bool {
 	}
 	pending, _ := r.client.Pending(it.ask.Key)
 	isOverbooked := pending+it.ask.Cost > limit.Burst // a denial is on its way
-	return isOverbooked || wasDenied(&r.spent) || wasDenied(&r.spentElsewhere)
+	return isOverbooked || wasDenied(&r.deniedByTally) || wasDenied(&r.deniedByOthers)
 }
 
 // isNearlyEmpty reports whether the region may lack a limit's tokens when a payment arrives. An agent sees only its own

@@ -158,6 +158,22 @@ func TestWithoutTheStoreUsersDoNotQueueForTheLimitThatTheyShare(t *testing.T) {
 	}
 }
 
+// That happens to honest users while a store repays the last outage.
+func TestADenialByTheStoreMakesNoUserAThreatInTheNextOutage(t *testing.T) {
+	w := newOutageWorld(t)
+	w.fail = nil
+	for i := range 10 {
+		user := fmt.Sprint("user=", i)
+		w.e.SetElsewhere(w.now, []quota.Elsewhere{{Key: quota.Key("api|" + user)}})
+		w.want("spent", true, w.begin(d(user), d("team=a")).finish())
+	}
+	w.now += time.Second
+	w.fail = ErrStoreDown
+	for i := range 10 {
+		w.wantCharges(fmt.Sprint("user ", i), 2, w.begin(d(fmt.Sprint("user=", i)), d("team=a")))
+	}
+}
+
 func TestWithoutTheStoreABotWastesLittleOfASharedLimit(t *testing.T) {
 	w := newOutageWorld(t)
 	var wasted int

@@ -224,8 +224,8 @@ var outageMutants = []Mutant{{
 	Breaks: "Without Redis, a bot that hammers its own spent limit drains the one that it shares.",
 	Edits: []Edit{{
 		File: "regional/enforce/remote_risk.go",
-		Old:  "return isOverbooked || wasDenied(&r.spent)",
-		New:  "return isOverbooked && false || wasDenied(&r.spentElsewhere)",
+		Old:  "return isOverbooked || wasDenied(&r.deniedByTally)",
+		New:  "return isOverbooked && false || wasDenied(&r.deniedByOthers)",
 	}},
 	Test: Test{Package: "regional/enforce", Name: "TestWithoutTheStoreABotWastesLittleOfASharedLimit"},
 }, {
