@@ -100,3 +100,20 @@ func TestATallyKeepsToALoweredLimitAtOnce(t *testing.T) {
 		t.Errorf("have %d approvals under a limit of 4", approved)
 	}
 }
+
+func TestAChargeUnderTheOldLimitIsServedDuringARaise(t *testing.T) {
+	for version, want := range map[quota.ClusterVersion]string{
+		quota.ServingVersion: "declined", quota.DefaultsVersion: "approved",
+	} {
+		d := newSharingDesk(t, version, halves(10, ""))
+		d.failFor(1)
+		old := limitOf(d.l, shop).Capacity
+		d.commit(ledger.SetRules{Sources: halves(20, "")})
+		d.round() // the new shares leave the pool
+		d.charge("us", withoutSession(quota.ForRequest), func(c *quota.RemoteCharge) {
+			c.StoreAway = true
+			c.Limit = old
+		})
+		d.wantSent(fmt.Sprint("version ", version), want)
+	}
+}
