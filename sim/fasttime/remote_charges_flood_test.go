@@ -63,6 +63,50 @@ descriptors:
 	})
 }
 
+// Without their Redis, agents make a remote charge for most new keys of the flood. A customer in us has the same rule,
+// and cannot wait for a charge, so only a lease serves them. With two failed regions, us is also told to use tallies.
+func TestAFloodDuringAnOutageDelaysNoLeaseOfAnotherRegion(t *testing.T) {
+	t.Parallel()
+	const doc = `
+domain: api
+descriptors:
+  - {key: customer, rate_limit: {unit: minute, requests_per_unit: 200, quota: {algorithm: sliding_window_log}}}
+`
+	const sentInTwoCommits = 8 // a lease waits for the batch before it, and a commit takes 80 ms
+	for _, failed := range [][]string{{"ap"}, {"ap", "eu"}} {
+		runFar(t, ledFromUS, doc, func(w *world) {
+			for _, name := range failed {
+				w.regions[name].redis.stop()
+			}
+			time.Sleep(15 * time.Second)
+			deniedOf := func(name string) int {
+				customer := &callers{w: w, patience: 20 * ms}
+				customer.sendEvery(time.Second/50, 100, "us", descriptor("customer", name))
+				customer.open.Wait()
+				return customer.denied
+			}
+			usual := deniedOf("ann")
+
+			flood := &callers{w: w, patience: time.Second}
+			flood.open.Go(func() {
+				every(10*ms, 3*time.Second, func(wave int) {
+					for i := range 15 {
+						flood.send("ap", descriptor("customer", fmt.Sprint(wave, ".", i)))
+					}
+				})
+			})
+			time.Sleep(time.Second)
+			denied := deniedOf("bob")
+			flood.open.Wait()
+			paid := w.remoteCharges("paid")
+			w.t.Logf("without Redis in %v: %d of 100 are denied, and %d before the flood", failed, denied, usual)
+			if denied > usual+sentInTwoCommits || paid < 1000 {
+				w.t.Errorf("want as few denials, beside a flood of charges: %v were paid", paid)
+			}
+		})
+	}
+}
+
 // Of 900 pages, 4,500 requests must wait. That is more than an agent lets wait for leases (4,096) and remote charges.
 func TestAnotherRuleIsChargedRemotelyWhileTooManyRequestsWait(t *testing.T) {
 	t.Parallel()
