@@ -160,16 +160,20 @@ func TestWithoutTheStoreUsersDoNotQueueForTheLimitThatTheyShare(t *testing.T) {
 
 // That happens to honest users while a store repays the last outage.
 func TestADenialByTheStoreMakesNoUserAThreatInTheNextOutage(t *testing.T) {
-	w := newOutageWorld(t)
-	w.fail = nil
-	for i := range 10 {
+	const users = 30 // the team's stakes would hold 10
+	w := newRemoteWorldOf(t, `{domain: api, descriptors: [
+		{key: user, rate_limit: {requests_per_unit: 10, unit: second}},
+		{key: team, rate_limit: {requests_per_unit: 200, unit: second, quota: {standing_share: 0}}}]}`)
+	for i := range users {
 		user := fmt.Sprint("user=", i)
-		w.e.SetElsewhere(w.now, []quota.Elsewhere{{Key: quota.Key("api|" + user)}})
-		w.want("spent", true, w.begin(d(user), d("team=a")).finish())
+		w.takeBeside(user, 3*quota.Token)
+		spent := quota.Elsewhere{Key: quota.Key("api|" + user), Advice: quota.AdviseDeny, AdviceFor: time.Millisecond}
+		w.e.SetElsewhere(w.now, []quota.Elsewhere{spent})
+		w.want("spent", true, w.begin(d(user), d("team=a")).Decision)
 	}
-	w.now += time.Second
+	w.now += 200 * time.Millisecond
 	w.fail = ErrStoreDown
-	for i := range 10 {
+	for i := range users {
 		w.wantCharges(fmt.Sprint("user ", i), 2, w.begin(d(fmt.Sprint("user=", i)), d("team=a")))
 	}
 }
