@@ -403,6 +403,17 @@ func TestSteadyCustomersAreServedWhateverElseHappensInAnOutage(t *testing.T) {
 	}
 }
 
+// The store of eu fails before the region has its first rules, so its agents are not ready.
+func TestNoCustomerMovesToARegionWithoutRules(t *testing.T) {
+	p := servingPlan(smallLimits["10 a second"], 3, 1, 15*quota.Second)
+	p.Features = append(p.Features, draw.MovingCustomers.Name)
+	p.Events = append(p.Events,
+		Event{At: 0, Kind: plan.Outage, Region: "eu"}, Event{At: p.Events[1].At, Kind: plan.Back, Region: "eu"})
+	if r := keeps(t, p, 1); r.Counts[servingRequests] < 200 {
+		t.Errorf("the promise has judged %d requests", r.Counts[servingRequests])
+	}
+}
+
 // raiseRule makes the plan's limit ten times as high during its outage.
 func raiseRule(p *Plan) {
 	p.Features = append(p.Features, draw.Raise.Name)

@@ -123,12 +123,17 @@ func (c *steadyCustomer) chooseRegion() {
 	w := home.w
 	now := w.loop.Now()
 	switch {
-	case c.moves && home.isKnownDownSince(now):
+	case c.moves && home.isKnownDownSince(now) && w.regions[1].isReady():
 		c.asks = w.regions[1]
 	case c.asks != home && !home.down && now-home.excuses.recoveredAt > 2*activeBefore:
 		c.asks = home
 		c.servedSince = 0
 	}
+}
+
+// isReady reports whether all of a region's agents have rules. A load balancer sends it nothing before.
+func (r *region) isReady() bool {
+	return !slices.ContainsFunc(r.agents, func(a *agent) bool { return a.enforcer == nil || a.enforcer.InForce() == nil })
 }
 
 // send makes one request, and schedules the next.
