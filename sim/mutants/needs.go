@@ -92,7 +92,6 @@ var ownNeeds = map[string][]string{
 	"tally-serves-only-its-region":  {"customers who move"},
 	"tally-advice-is-ignored":       {"customers who move", "sliding windows"},
 	"an-edit-stops-the-tally":       {"a raise during an outage"},
-	"an-edit-closes-the-pool":       {"a raise during an outage"},
 
 	"lost-payment-is-not-counted": {"two rates in a rule"},
 	"payment-counts-twice":        {"repeated messages"},

@@ -260,6 +260,7 @@ var outageMutants = []Mutant{{
 		Old:  "if !paysDuringEdits(l.Version()) ||",
 		New:  "if true ||",
 	}},
+	Test: Test{Package: "sim/internal/world", Name: "TestSteadyCustomersAreServedWhateverElseHappensInAnOutage"},
 }, {
 	Name:   "debits-are-spent-again",
 	Breaks: "A Redis that recovers hands out the tokens that its tally has approved in other regions.",
