@@ -213,3 +213,14 @@ func TestAPeriodThatIsNotKeptEndsNoEarlierOne(t *testing.T) {
 		t.Errorf("have %+v", all)
 	}
 }
+
+func TestAnAgentWhoseClockIsBehindSpendsOnlyWhatTheLastPeriodHadLeft(t *testing.T) {
+	w := newLateWorld(t, quota.NewestVersion, "strict")
+	w.report(700, 0, 0)
+	w.live(1)
+	justBefore := w.books.Usage(lateKey).Period().Start - quota.Second
+	for range 2 {
+		w.hand(Entry{Key: lateKey, Net: tokens(200), Made: justBefore, Latest: justBefore})
+	}
+	w.want(400, 100, 5000)
+}
