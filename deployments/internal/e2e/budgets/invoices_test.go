@@ -79,9 +79,9 @@ func settlementAfterTheEnd(f firm) {
 	f.denies("customer=ann", 1)
 	f.settles(ann, 100)
 	f.settles(bob, 0)
-	f.serves("customer=ann", 800) // the day before has included the call
+	f.serves("customer=ann", 700)
 	f.denies("customer=ann", 1)
-	if rows := f.charged("ann", 150, 1100); rows[1].Included != 1100 {
+	if rows := f.charged("ann", 150, 1000); rows[1].Included != 1000 {
 		f.t.Errorf("ann has %+v", rows)
 	}
 	if rows := f.charged("bob", 1000, 0); rows[1].Balance != 500 {

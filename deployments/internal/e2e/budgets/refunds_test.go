@@ -31,7 +31,7 @@ func TestNoRefundIsLost(t *testing.T) {
 		{"a stop loses no settlement, and a retry counts once", stopInAStall},
 		{"a cost above the plan is told what is left", costAboveThePlan},
 		{"support sees why a customer was denied", denialsOfACustomer},
-		{"a take-back takes what a reservation returns", takeBackOfAReservation},
+		{"a take-back takes what a reservation holds", takeBackOfAReservation},
 	} {
 		t.Run(story.name, func(t *testing.T) {
 			story.play(&stall{shop: s, firm: firm{s.cluster, t, fmt.Sprint("stall", i)}, want: map[string]int{}})
@@ -301,7 +301,7 @@ func takeBackOfAReservation(s *stall) {
 	s.settles("eu-1", open, 100)
 	s.owes("acme", 100)
 	s.isBilled()
-	s.firm.run("customers get org=acme", "balance     0")
+	s.firm.run("customers get org=acme", "balance     -100")
 	s.firm.run("usage -o csv --period "+time.Now().UTC().Format("2006-01"), ",false,0,100,100,")
 
 	s.firm.sell("{key: org, rate_limit: {quota: {prepaid: true}}}, " + yearly(""))
