@@ -25,7 +25,7 @@ func (t *tool) topCommand() *cobra.Command {
 			"two minutes. The list resets when the leader changes. `quoratectl console` shows the same with a chart.\n" +
 			"For local_first and per_region limits, agents report only their heavy hitters, so counts can be too low.\n" +
 			"Denials marked (shadow) were admitted anyway, because the rule or the agent is in shadow mode\n" +
-			"(dry run), as for a customer in overage. With --sort denied, they follow the real denials.\n" +
+			"(dry run). With --sort denied, they follow the real denials.\n" +
 			"For usage quotas, `quoratectl usage` also lists idle customers.",
 		Example: "  quoratectl top --sort denied\n  quoratectl top --watch --find account=acme",
 		RunE: func(c *cobra.Command, _ []string) error {

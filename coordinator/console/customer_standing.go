@@ -13,7 +13,7 @@ import (
 type service string
 
 const (
-	servedInOverage service = "overage" // shadow mode admits them
+	servedInOverage service = "overage" // their plan or shadow mode admits them
 	servedPerhaps   service = "perhaps" // it depends on what their requests say
 )
 
@@ -31,7 +31,14 @@ func (s *Server) addPlan(ctx context.Context, out *account, set *rules.Set, doma
 	if len(plans) == 1 && name(plans[0]) != "" && !b.GetOwnLimit() && !b.GetPrepaid() {
 		out.Says += " It is the limit of " + name(plans[0]) + "."
 	}
+	if b.GetServesOverage() {
+		out.Says += " Requests beyond it are served, and counted as overage."
+	}
 	if !out.Spent {
+		return
+	}
+	if b.GetServesOverage() {
+		out.Served = servedInOverage
 		return
 	}
 	explained, err := askEach(plans, func(plan customer) (*quoratev1.ExplainResponse, error) {

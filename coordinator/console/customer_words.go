@@ -81,6 +81,10 @@ type period struct {
 	FromBalance string  `json:"from_balance"`
 	Used        float64 `json:"used"`
 	Note        string  `json:"note"`
+	// Plan is empty without a counter. Included and Overage are empty if the period has no statement.
+	Plan     string `json:"plan,omitempty"`
+	Included string `json:"included,omitempty"`
+	Overage  string `json:"overage,omitempty"`
 }
 
 func where(c customer) string {
@@ -160,11 +164,17 @@ func figures(c *quoratev1.Customer) []figure {
 		remaining.Note = "limit and balance combined"
 	}
 	if b.GetPrepaid() {
+		if c.GetHeld() > 0 {
+			prepaid.Note += "; " + sayHeld(b)
+		}
 		return []figure{prepaid}
 	}
 	all := []figure{{"Used", amount(spent(b)), "of " + number(c.GetLimit())}, prepaid, remaining}
 	if c.GetLimit() > 0 {
 		all[0].Note += " (" + percent(usedOf(b)) + ")"
+	}
+	if c.GetHeld() > 0 {
+		all[0].Note += "; " + sayHeld(b)
 	}
 	if b.GetMeter() {
 		all = []figure{{"Used", amount(spent(b)), "in this period"}}
@@ -237,11 +247,16 @@ func describePeriod(p *quoratev1.CustomerPeriod) period {
 	} else if p.GetStart() == nil {
 		when = "until " + end.Format("2 Jan 2006")
 	}
-	return period{
-		When: when, Note: strings.Join(notes, " "),
+	out := period{
+		Plan: p.GetPlan(), When: when, Note: strings.Join(notes, " "),
 		Limit: number(p.GetLimit()), Charged: amount(p.GetCharged()), FromBalance: amount(p.GetFromBalance()),
 		Used: round((p.GetCharged() - p.GetFromBalance()) / max(p.GetLimit(), 1)),
 	}
+	if p.Included != nil {
+		out.Included = amount(p.GetIncluded())
+		out.Overage = amount(p.GetOverage())
+	}
+	return out
 }
 
 // edits describes the changes to a record, newest first, and returns a footer.

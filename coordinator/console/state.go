@@ -59,6 +59,8 @@ type key struct {
 	Terms    string `json:"terms,omitempty"`
 	// Meter says that the key has no limit, so that Used means nothing.
 	Meter bool `json:"meter,omitempty"`
+	// ServesOverage says that its budget denies nothing when it is used up.
+	ServesOverage bool `json:"serves_overage,omitempty"`
 	// Regions had requests for it in the last minute.
 	Regions []string `json:"regions,omitempty"`
 	// Enforcement is local_first or per_region, and empty for a strict limit.
@@ -285,6 +287,7 @@ func (k *key) takeTerms(domain string, b *quoratev1.BudgetUsage) {
 	if b != nil {
 		k.Customer, k.Terms = customerOf(domain, b).query(), sayTerms(b)
 		k.Meter = b.GetMeter()
+		k.ServesOverage = b.GetServesOverage()
 	}
 }
 

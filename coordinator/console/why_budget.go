@@ -17,6 +17,9 @@ func factsOfBudget(l *quoratev1.ExplainedLimit) []detail {
 		return []detail{{"Usage", sayUse(b, "") + " in this period"}}
 	}
 	facts := []detail{{"Usage", sayUse(b, " ("+percent(usedOf(b))+")")}}
+	if b.GetHeldMicrotokens() > 0 {
+		facts = append(facts, detail{"Estimates", sayHeld(b)})
+	}
 	if end := b.GetWindowEndUs(); end > 0 {
 		facts = append(facts, detail{"Resets", clock(end / int64(quota.Second))})
 	}
@@ -42,6 +45,11 @@ func sayUse(b *quoratev1.BudgetUsage, suffix string) string {
 		return fmt.Sprintf("%s, and %s are left with the balance of %s", used, amount(left(b)), amount(balance(b)))
 	}
 	return used + ", and " + amount(left(b)) + " are left"
+}
+
+// sayHeld describes the estimates of unsettled reservations.
+func sayHeld(b *quoratev1.BudgetUsage) string {
+	return amount(tokens(b.GetHeldMicrotokens())) + " held for running calls"
 }
 
 // sayTerms summarizes a customer's quota, like "custom 20,000 a month + 5,000 balance".

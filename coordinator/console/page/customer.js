@@ -70,8 +70,9 @@ function drawBudget(a) {
   $('amount').hidden = a.used === null
   $('amount').style.setProperty('--used', a.used * 100 + '%')
   say($('as-of'), `Usage as of ${a.as_of}.`)
-  lines('periods', a.periods, p => html('li', {}, html('div', { class: 'when' }, html('b', {}, p.when), ' ', html('small', {}, p.open ? 'now' : 'closed'), bar(p.used)),
-    labelled('Charged', p.charged), ...a.kind === 'meter' ? [] : [labelled('From balance', p.from_balance), labelled('Limit', p.limit)],
+  lines('periods', a.periods, p => html('li', {}, html('div', { class: 'when' }, html('b', {}, p.when), ' ', html('small', {}, (p.open ? 'now' : 'closed') + (p.plan ? `, plan ${p.plan}` : '')), bar(p.used)),
+    labelled('Charged', p.charged), ...a.kind === 'meter' ? [] : [labelled('Limit', p.limit), labelled('Included', p.included ?? '–'),
+      labelled('From balance', p.from_balance), labelled('Overage', p.overage ?? '–')],
     ...(p.note ? [html('p', {}, p.note)] : [])))
   say($('periods-say'), a.periods_say)
   const mayWhileAway = r => a.local_first ? 'what was left then' : `at most ${r.may}`

@@ -152,7 +152,8 @@ function slow(limit, away) {
 function budget(limit, regions) {
   const { says, left } = limit.budget, away = regions.filter(r => r.away).map(r => r.name)
   blank('slow', `${Math.round(limit.used * 100)} % is used`, `${says} across all regions.`, '', limit.used)
-  const may = limit.enforcement ? 'Each region may spend all that is left, as far as it knows.'
+  const may = limit.serves_overage ? 'Requests beyond the quota are served, and counted as overage.'
+    : limit.enforcement ? 'Each region may spend all that is left, as far as it knows.'
     : `Without coordination, ${list(regions.map((r, i) => `${r.name} ${i ? '' : 'may spend '}${r.may.toLocaleString('en')}`))}.`
   say($('happens'), (left ? may + shadowNote(limit) : exhausted(limit)) + (away.length ? ` Usage in ${list(away)} is counted later.` : ''))
 }
@@ -160,6 +161,7 @@ function budget(limit, regions) {
 // exhausted says what becomes of the requests for a budget that has nothing left.
 function exhausted(limit) {
   if (limit.shadow) return 'The quota is used up. Shadow mode admits further requests, and counts the overage.'
+  if (limit.serves_overage) return 'The quota is used up. Further requests are served, and counted as overage.'
   if (!limit.denied || limit.shadow_denied) return 'Nothing is left of the quota.' + shadowNote(limit)
   return 'The quota is exhausted, so every region denies requests.'
 }

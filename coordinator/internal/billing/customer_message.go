@@ -71,6 +71,7 @@ func customerMessage(u budget.Usage, absences budget.Absences) *quoratev1.Custom
 	m := &quoratev1.Customer{
 		Id: string(u.Key), Domain: account.domain, Keys: account.keys, Budget: account.budget, Per: periodName(u.Counted),
 		Balance: requests(u.Customer.Balance), Limit: requests(limit), Used: u.TotalUsed().Float(), Left: requests(left),
+		Held: requests(u.Held), ServesOverage: u.ServesOverage,
 	}
 	m.Meter = u.Counted != nil && u.Counted.IsMeter()
 	if !u.Window.IsZero() {

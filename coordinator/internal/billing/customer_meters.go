@@ -8,9 +8,9 @@ import (
 	"github.com/quorate/quorate/coordinator/rules"
 )
 
-// A budget enforces a plan, and a meter with `counts: final` in the same rule is what gets invoiced. They are two
-// accounts, whose periods must agree. So the meter follows its budget: it gets the same anchor, renewal and removal in
-// the same log entry, and a request need not say which of the two it means.
+// A budget and a meter in the same rule are two accounts, whose periods must agree if an invoice combines them. So the
+// meter follows its budget: it gets the same anchor, renewal and removal in the same log entry, and a request need not
+// say which of the two it means.
 
 // termsOf returns the limit that applies to b.
 func termsOf(set *rules.Set, b Budget) *rules.Limit {

@@ -170,6 +170,7 @@ func briefUsage(account accountID, u budget.Usage) *quoratev1.BudgetUsage {
 		LimitMicrotokens: int64(limit), LeftMicrotokens: int64(left),
 		WindowStartUs: int64(u.Window.Start), WindowEndUs: int64(u.Window.End),
 		BalanceMicrotokens: int64(u.Customer.Balance), ServesOverage: u.ServesOverage,
+		HeldMicrotokens: int64(u.Held),
 	}
 	setSums(m, u.TotalUsed(), u.Period())
 	l := u.Counted

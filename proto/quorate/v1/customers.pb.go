@@ -1255,7 +1255,11 @@ type Customer struct {
 	// The keys of the descriptor that has the custom rate limit. With a counter, they also name the plan.
 	RateKeys map[string]string `protobuf:"bytes,21,rep,name=rate_keys,json=rateKeys,proto3" json:"rate_keys,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"bytes,2,opt,name=value"`
 	// True if the budget is a meter. It denies nothing, and limit and left are 0.
-	Meter         bool `protobuf:"varint,22,opt,name=meter,proto3" json:"meter,omitempty"`
+	Meter bool `protobuf:"varint,22,opt,name=meter,proto3" json:"meter,omitempty"`
+	// The estimates of unsettled reservations. They count in used and left, but not in balance or in the period.
+	Held float64 `protobuf:"fixed64,23,opt,name=held,proto3" json:"held,omitempty"`
+	// True if the customer's present plan denies nothing when its limit is used up.
+	ServesOverage bool `protobuf:"varint,24,opt,name=serves_overage,json=servesOverage,proto3" json:"serves_overage,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1405,6 +1409,20 @@ func (x *Customer) GetRateKeys() map[string]string {
 func (x *Customer) GetMeter() bool {
 	if x != nil {
 		return x.Meter
+	}
+	return false
+}
+
+func (x *Customer) GetHeld() float64 {
+	if x != nil {
+		return x.Held
+	}
+	return 0
+}
+
+func (x *Customer) GetServesOverage() bool {
+	if x != nil {
+		return x.ServesOverage
 	}
 	return false
 }
@@ -2031,7 +2049,9 @@ type UsageRow struct {
 	// What can still be spent, of the limit and the balance together. Absent in a closed period.
 	Left *float64 `protobuf:"fixed64,22,opt,name=left,proto3,oneof" json:"left,omitempty"`
 	// What top-ups have left. Absent in a closed period.
-	Balance       *float64 `protobuf:"fixed64,23,opt,name=balance,proto3,oneof" json:"balance,omitempty"`
+	Balance *float64 `protobuf:"fixed64,23,opt,name=balance,proto3,oneof" json:"balance,omitempty"`
+	// As in Customer. Absent in a closed period.
+	Held          *float64 `protobuf:"fixed64,24,opt,name=held,proto3,oneof" json:"held,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2125,6 +2145,13 @@ func (x *UsageRow) GetLeft() float64 {
 func (x *UsageRow) GetBalance() float64 {
 	if x != nil && x.Balance != nil {
 		return *x.Balance
+	}
+	return 0
+}
+
+func (x *UsageRow) GetHeld() float64 {
+	if x != nil && x.Held != nil {
+		return *x.Held
 	}
 	return 0
 }
@@ -2625,7 +2652,7 @@ const file_quorate_v1_customers_proto_rawDesc = "" +
 	"\n" +
 	"RowProblem\x12\x10\n" +
 	"\x03row\x18\x01 \x01(\rR\x03row\x12\x18\n" +
-	"\amessage\x18\x02 \x01(\tR\amessage\"\xfc\x04\n" +
+	"\amessage\x18\x02 \x01(\tR\amessage\"\xb7\x05\n" +
 	"\bCustomer\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12\x16\n" +
 	"\x06domain\x18\x02 \x01(\tR\x06domain\x122\n" +
@@ -2644,7 +2671,9 @@ const file_quorate_v1_customers_proto_rawDesc = "" +
 	"\tno_effect\x18\x0e \x01(\tR\bnoEffect\x12\x12\n" +
 	"\x04rate\x18\x14 \x01(\tR\x04rate\x12?\n" +
 	"\trate_keys\x18\x15 \x03(\v2\".quorate.v1.Customer.RateKeysEntryR\brateKeys\x12\x14\n" +
-	"\x05meter\x18\x16 \x01(\bR\x05meter\x1a7\n" +
+	"\x05meter\x18\x16 \x01(\bR\x05meter\x12\x12\n" +
+	"\x04held\x18\x17 \x01(\x01R\x04held\x12%\n" +
+	"\x0eserves_overage\x18\x18 \x01(\bR\rservesOverage\x1a7\n" +
 	"\tKeysEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
 	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01\x1a;\n" +
@@ -2716,7 +2745,7 @@ const file_quorate_v1_customers_proto_rawDesc = "" +
 	"\x05as_of\x18\x03 \x01(\v2\x1a.google.protobuf.TimestampR\x04asOf\x12!\n" +
 	"\faway_regions\x18\x04 \x03(\tR\vawayRegions\x12\x1a\n" +
 	"\bwarnings\x18\x05 \x03(\tR\bwarnings\x12\x1b\n" +
-	"\tkey_names\x18\x06 \x03(\tR\bkeyNames\"\xf0\x02\n" +
+	"\tkey_names\x18\x06 \x03(\tR\bkeyNames\"\x92\x03\n" +
 	"\bUsageRow\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x122\n" +
 	"\x04keys\x18\x02 \x03(\v2\x1e.quorate.v1.UsageRow.KeysEntryR\x04keys\x12\x16\n" +
@@ -2726,14 +2755,16 @@ const file_quorate_v1_customers_proto_rawDesc = "" +
 	"\x05meter\x18\x14 \x01(\bR\x05meter\x12\x17\n" +
 	"\x04used\x18\x15 \x01(\x01H\x00R\x04used\x88\x01\x01\x12\x17\n" +
 	"\x04left\x18\x16 \x01(\x01H\x01R\x04left\x88\x01\x01\x12\x1d\n" +
-	"\abalance\x18\x17 \x01(\x01H\x02R\abalance\x88\x01\x01\x1a7\n" +
+	"\abalance\x18\x17 \x01(\x01H\x02R\abalance\x88\x01\x01\x12\x17\n" +
+	"\x04held\x18\x18 \x01(\x01H\x03R\x04held\x88\x01\x01\x1a7\n" +
 	"\tKeysEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
 	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01B\a\n" +
 	"\x05_usedB\a\n" +
 	"\x05_leftB\n" +
 	"\n" +
-	"\b_balance\"^\n" +
+	"\b_balanceB\a\n" +
+	"\x05_held\"^\n" +
 	"\x11ListEventsRequest\x12\x14\n" +
 	"\x05after\x18\x01 \x01(\tR\x05after\x12\x16\n" +
 	"\x06domain\x18\x02 \x01(\tR\x06domain\x12\x1b\n" +

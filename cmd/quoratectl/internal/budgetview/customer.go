@@ -40,6 +40,9 @@ type Customer struct {
 	RateKeys map[string]string `json:"rate_keys,omitempty"`
 	// Meter is set if the budget counts usage without limiting it. Limit and Left are then 0.
 	Meter bool `json:"meter,omitempty"`
+	// Held and ServesOverage are as in BudgetUse.
+	Held          show.Tokens `json:"held"`
+	ServesOverage bool        `json:"serves_overage,omitempty"`
 }
 
 type customerPeriod struct {
@@ -55,6 +58,7 @@ type customerPeriod struct {
 	Corrections corrections `json:"corrections"`
 	// ClosingBalance is null while the period runs, and if it closed before cluster version 15.
 	ClosingBalance *show.Tokens `json:"closing_balance"`
+	Statement
 }
 
 // fromRequests converts an amount in requests, the unit of the Customers service, to tokens.
@@ -68,6 +72,7 @@ func ToCustomer(m *quoratev1.Customer) Customer {
 		Used: quota.TotalOfFloat(m.GetUsed()), Left: fromRequests(m.GetLeft()),
 		Per: m.GetPer(), Period: toCustomerPeriod(m.GetPeriod()), NoEffect: m.GetNoEffect(),
 		Rate: m.GetRate(), RateKeys: m.GetRateKeys(), Meter: m.GetMeter(),
+		Held: fromRequests(m.GetHeld()), ServesOverage: m.GetServesOverage(),
 	}
 	if m != nil {
 		c.OwnLimit = m.OwnLimit
@@ -84,6 +89,7 @@ func toCustomerPeriod(m *quoratev1.CustomerPeriod) *customerPeriod {
 		Charged: quota.TotalOfFloat(m.GetCharged()), FromBalance: quota.TotalOfFloat(m.GetFromBalance()),
 		AwayAtStart: show.NotNull(m.GetAwayAtStart()), AwayAtEnd: show.NotNull(m.GetAwayAtEnd()),
 		Shortened: m.GetShortened(), Corrections: toCorrections(m.GetCorrections()),
+		Statement: statementOf(m.GetPlan(), m.Included, m.Overage),
 	}
 	if m.ClosingBalance != nil {
 		p.ClosingBalance = new(fromRequests(m.GetClosingBalance()))

@@ -102,11 +102,18 @@ func (d CustomerDetails) Draw(w io.Writer) error {
 		record = fmt.Sprint("version ", d.Version)
 	}
 	used := d.Used.String()
-	period := ""
+	var period, statement string
 	if p := d.Period; p != nil {
 		used = formatUsed(d.Used, p.FromBalance)
 		span := show.TimeText(p.Start) + " to " + cmp.Or(show.TimeText(p.End), "no end")
 		period = strings.Join(withRemarks([]string{span}, p.Shortened, p.Corrections), "; ")
+	}
+	if d.Period != nil && !d.Meter {
+		statement = d.Period.summary()
+	}
+	left := d.left()
+	if d.ServesOverage {
+		left += "; more is served as overage"
 	}
 	var allowances []string
 	for _, r := range d.Regions {
@@ -114,14 +121,18 @@ func (d CustomerDetails) Draw(w io.Writer) error {
 	}
 	head := slices.DeleteFunc([][]string{
 		{"customer", d.Name()}, {"record", record}, {"no effect", d.NoEffect}, {"limit", d.limit()}, {"rate", d.rate()},
-		{"rate set", d.RateEdit.String()}, {"anchor", d.Anchor}, {"period", period},
-		{"used", used}, {"balance", d.Balance.String()}, {"left", d.left()}, {"allowances", strings.Join(allowances, ", ")},
+		{"rate set", d.RateEdit.String()}, {"anchor", d.Anchor}, {"period", period}, {"statement", statement},
+		{"used", used}, {"estimates", heldText(d.Held)}, {"balance", d.Balance.String()}, {"left", left},
+		{"allowances", strings.Join(allowances, ", ")},
 	}, func(line []string) bool { return line[1] == "" })
-	periods := [][]string{{"CLOSED PERIOD", "LIMIT", "CHARGED", "FROM BALANCE", "UNAVAILABLE AT END"}}
+	periods := [][]string{
+		{"CLOSED PERIOD", "PLAN", "LIMIT", "CHARGED", "INCLUDED", "FROM BALANCE", "OVERAGE", "UNAVAILABLE AT END"},
+	}
 	for _, p := range d.ClosedPeriods {
 		periods = append(periods, withRemarks([]string{
 			show.TimeText(p.Start) + " to " + show.TimeText(p.End),
-			p.Limit.String(), p.Charged.String(), p.FromBalance.String(), strings.Join(p.AwayAtEnd, ", "),
+			p.Plan, p.Limit.String(), p.Charged.String(), optional(p.Included), p.FromBalance.String(),
+			optional(p.Overage), strings.Join(p.AwayAtEnd, ", "),
 		}, p.Shortened, p.Corrections))
 	}
 	edits := [][]string{{"CHANGED", "BY", "LIMIT", "ANCHOR", "TOP-UP", "REASON"}}

@@ -39,6 +39,7 @@ type Event struct {
 	CorrectedToBalance show.Tokens `json:"corrected_to_balance"`
 	// Imported is the usage that an import has brought into the period. It is not part of Charged.
 	Imported show.Tokens `json:"imported"`
+	Statement
 }
 
 func ToEvent(m *quoratev1.CustomerEvent) Event {
@@ -49,6 +50,7 @@ func ToEvent(m *quoratev1.CustomerEvent) Event {
 		fromRequests(m.GetBalance()),
 		fromRequests(m.GetNeeded()), m.GetShortened(), fromRequests(m.GetCorrected()),
 		fromRequests(m.GetCorrectedToBalance()), fromRequests(m.GetImported()),
+		statementOf(m.GetPlan(), m.Included, m.Overage),
 	}
 }
 
@@ -63,6 +65,9 @@ func (e Event) cells() []string {
 		summary = "refused " + e.Needed.String()
 	case e.Shortened:
 		summary += ", shortened"
+	}
+	if e.hasOverage() {
+		summary += ", overage " + e.Overage.String()
 	}
 	return []string{e.ID, show.TimeText(e.Time), e.Domain, Customer{Keys: e.Keys, Budget: e.Budget}.Name(), summary,
 		e.chargedText(), e.Limit.String(), e.Balance.String()}

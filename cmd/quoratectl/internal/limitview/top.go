@@ -77,6 +77,8 @@ func (result TopList) Draw(w io.Writer) error {
 		case k.Budget == nil:
 		case k.Budget.Meter:
 			used = k.Budget.Used.String() + " counted"
+		case k.Budget.ServesOverage && k.Budget.Left == 0:
+			used += " (in overage)"
 		default:
 			used += fmt.Sprintf(" (%s left)", k.Budget.Rounded().Left)
 		}
