@@ -51,6 +51,9 @@ admin_addr: 127.0.0.1:6070
 # client:ip and remote_address group IPv6 addresses by this prefix, because a client can use any address in its network.
 # ipv6_prefix_length: 64
 
+# How long the estimate of an unsettled reservation counts against a budget. Set it above your longest call.
+# hold_for: 1h
+
 # How long a shutdown keeps serving while /readyz fails. A load balancer that polls
 # /readyz needs two of its intervals to notice; the default is 0s, for gRPC clients
 # like Envoy, which are told to go elsewhere before the port closes. It must fit

@@ -8,10 +8,6 @@ descriptors:
       - name: plan
         unit: month
         requests_per_unit: 100000000
-      # Invoice this meter. Unlike the budget, it never counts an estimate.
-      - name: billed
-        unit: month
-        quota: {meter: true}
 
   # 5 million tokens a day.
   - key: team

@@ -1,10 +1,8 @@
-# See README.md. The arguments go to psql, like -v meter=none.
-set -euo pipefail
+# See README.md. The arguments go to psql, like -v budget=requests.
+set -eu
 file=$(mktemp)
 trap 'rm "$file"' EXIT
 
 quoratectl usage --domain "${DOMAIN:-api}" --period all -o csv --for program > "$file"
 columns=$(LC_ALL=C awk -f columns.awk "$file")
-# A customer's key can have escape codes, which must not reach the terminal.
-psql -XqAt -v columns="$columns" "$@" -f invoices.sql < "$file" |
-  LC_ALL=C sed -E $'s/[[:cntrl:]]|\xc2[\x80-\x9f]/?/g'
+psql -XqAt -v columns="$columns" -v key=org -v budget=tokens -v since=-infinity "$@" -f invoices.sql < "$file"

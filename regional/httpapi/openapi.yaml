@@ -326,13 +326,13 @@ components:
         actual: *actual
         reserved:
           type: boolean
-          description: "The check had `reserve`, so meters get the whole actual cost, not the difference."
+          description: "The check had `reserve`. Budgets then release `estimate` from their oldest holds, and they and meters are charged the whole actual cost. Without it, the difference corrects an earlier charge."
     Reservation:
       type: string
       minLength: 1
       maxLength: 32768
       description: >-
-        A reservation ID, valid at any agent in the same region. It does not expire, and records which descriptors were charged.
+        A reservation ID, valid at any agent in the same region. It can be settled even after its hold has expired, and records which descriptors were charged.
         It contains the values of the request, or their digests if they are hashed, and is not signed:
         do not log it, and never accept one from a customer.
 

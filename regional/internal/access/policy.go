@@ -78,7 +78,7 @@ func New(cfg Config) *Policy {
 		refusals: prometheus.NewCounterVec(prometheus.CounterOpts{
 			Name: "quorate_auth_refusals_total",
 			Help: "Requests refused because of their client token or certificate. " +
-				"A refused settlement leaves its estimate billed.",
+				"A refused settlement leaves its call unbilled.",
 		}, []string{"reason"}),
 	}
 	for _, why := range []reason{noCredential, wrongToken, notPermitted, revoked, expired} {

@@ -38,7 +38,7 @@ func (o *Observer) NewClerk(cfg budget.ClerkConfig) *CountingClerk {
 		unprotected: prometheus.NewCounter(prometheus.CounterOpts{
 			Name: "quorate_budget_unprotected_total",
 			Help: "Reservations and refunds that this agent kept no copy of because a long partition filled its " +
-				"buffer. If Redis loses data before the region reports them, customers may be billed their estimates.",
+				"buffer. If Redis loses data before the region reports them, calls may go unbilled and refunds be lost.",
 		}),
 	}
 	o.registerer.MustRegister(c.crowded, c.undone, c.doubtful, c.unprotected)
