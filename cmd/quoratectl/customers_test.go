@@ -103,7 +103,7 @@ func TestACustomerFromSignupToRemoval(t *testing.T) {
 	s.expect(cli.OK, "customers get customer=ann", "allows 0, which a record cannot override")
 	s.expect(cli.OK, "limits rm customer=ann", "")
 
-	s.expect(cli.No, "customers rm customer=ann", "has a balance of 400")
+	s.expect(cli.No, "customers rm customer=ann", "has a balance of 500") // the limit of 3000 includes all usage
 	s.expect(cli.OK, "customers set customer=ann --limit rule --anchor rule", "1000 per year, from the rule, balance 400")
 	s.expect(cli.OK, "customers rm customer=ann --force", "the record was removed")
 	s.expect(cli.OK, "customers rm customer=ann", "has no record")

@@ -50,7 +50,7 @@ const otherQueries = `` +
 	`$ psql -Atc "SELECT model, sum(used) FROM usage_history WHERE account ~ 'acme.model' GROUP BY 1 ORDER BY 1"
 large|2400
 small|3500
-$ psql -Atc "SELECT sum(used) FROM usage_history WHERE account ~ 'acme.*billed' GROUP BY period_start ORDER BY 1"
+$ psql -Atc "SELECT sum(used) FROM usage_history WHERE account ~ 'acme.*tokens' GROUP BY period_start ORDER BY 1"
 900
 5000
 $ psql -Atc "SELECT DISTINCT day, org, used FROM usage_history WHERE org <> 'acme' ORDER BY used"

@@ -3,10 +3,10 @@
 package manual
 
 import (
+	"cmp"
 	"fmt"
 	"math/rand/v2"
 	"testing"
-	"time"
 )
 
 // plan is what a company sells. Its price is in cents for each further token.
@@ -19,6 +19,8 @@ type plan struct {
 type reservation struct {
 	agent, id string
 	cost      int
+	// planLimit and customLimit are those at its start.
+	planLimit, customLimit int
 }
 
 // customer acts at random, and keeps the company's own books from what was served and paid.
@@ -26,38 +28,44 @@ type customer struct {
 	*company
 	name string
 	rng  *rand.Rand
-	// plan is the index of the plan that requests name, and billedPlan that of the largest in the running period.
-	plan, billedPlan int
-	history          string
-	// planSince is the time of the history's last line.
-	planSince time.Time
-	// customLimit is 0 if there is none.
-	customLimit int
-	running     []reservation
-	orders      int
-	isErased    bool
+	// plan is the index of the customer's plan. largestNamed is that of the largest one that a request or `set` has
+	// named in the running period. An import does not count, because it can be a mistake.
+	plan, largestNamed int
+	// customLimit is 0 if there is none. highestCustom is the highest that the customer has had.
+	customLimit, highestCustom int
+	running                    []reservation
+	orders                     int
+	isErased                   bool
 
-	// These are of the running period.
-	imported, used int
-	// bought is the credit that the customer has paid for, including what a chargeback has found missing.
-	bought int
-	// These are sums over the closed periods.
-	excess, invoiced, waived int
+	books books
+	// history has the requests so far, for the message of a failure.
+	history []string
 }
 
-func (c *customer) setPlan(plan int, since time.Time) {
-	if earliest := c.planSince.Add(time.Microsecond); since.Before(earliest) { // the time is the history's key
-		since = earliest
-	}
-	c.planSince = since
+// book has the regions report. A report that spans a change of the limit would count under the higher one.
+func (c *customer) book(t *testing.T) { c.flush(t, c.domain, c.key, c.name) }
+
+func (c *customer) setPlan(t *testing.T, plan int) {
+	c.book(t)
 	c.plan = plan
-	c.billedPlan = max(c.billedPlan, plan)
-	p := c.plans[plan]
-	c.history += fmt.Sprintf("%s,%s,%s,%d,0.%02d\n", c.name, since.Format(preciseTime), p.name, p.included, p.cents)
+	c.largestNamed = max(c.largestNamed, plan)
+	c.post(t, c.api+"/v1/customers/set", fields{
+		"domain": c.domain, "keys": fields{c.key: c.name, "plan": c.plans[plan].name},
+	})
 }
 
-// preciseTime has the six decimals that PostgreSQL keeps.
-const preciseTime = "2006-01-02T15:04:05.000000Z07:00"
+// limit returns the limit of a request.
+func (c *customer) limit() int { return cmp.Or(c.customLimit, c.plans[c.plan].included) }
+
+func (c *customer) periodPlan() plan { return c.plans[max(c.largestNamed, c.plan)] }
+
+func (c *customer) periodLimit() int { return cmp.Or(c.customLimit, c.periodPlan().included) }
+
+func (c *customer) post(t *testing.T, url string, body fields) answer {
+	a := post(t, url, body)
+	c.history = append(c.history, fmt.Sprintf("%s %.150s: %t", url, fmt.Sprint(body), a.Allowed))
+	return a
+}
 
 // playPeriod settles the calls of the period before among its other actions. Some customers do nothing else.
 func (c *customer) playPeriod(t *testing.T, isFirst bool) {
@@ -65,38 +73,45 @@ func (c *customer) playPeriod(t *testing.T, isFirst bool) {
 	c.running = nil
 	for actions := c.rng.IntN(12); actions > 0 || len(earlier) > 0; {
 		if c.rng.IntN(actions+len(earlier)) < len(earlier) {
+			c.book(t)
 			c.settle(t, earlier[0])
+			c.book(t)
 			earlier = earlier[1:]
 			continue
 		}
 		actions--
-		c.act(t, isFirst, len(earlier)+len(c.running) > 0)
+		c.act(t, isFirst)
 	}
 }
 
-func (c *customer) act(t *testing.T, isFirstPeriod, hasRunningCalls bool) {
+func (c *customer) act(t *testing.T, isFirstPeriod bool) {
 	switch n := c.rng.IntN(100); {
 	case n < 12:
 		c.topUp(t, 1+c.rng.IntN(c.plans[c.plan].included))
-	case n < 15 && !hasRunningCalls: // or their refunds would lower what is missing
-		c.topUp(t, -1-c.rng.IntN(c.plans[c.plan].included))
+	case n < 15:
+		c.chargeBack(t, 1+c.rng.IntN(c.plans[c.plan].included))
 	case n < 20 && c.plan < len(c.plans)-1:
-		c.setPlan(c.plan+1, time.Now())
+		c.setPlan(t, c.plan+1)
 	case n < 22 && c.plan > 0 && isFirstPeriod: // the others are within their first hour
-		c.setPlan(c.rng.IntN(c.plan), time.Now())
+		c.setPlan(t, c.rng.IntN(c.plan))
 	case n >= 22 && n < 24:
-		c.customLimit = 1 + 2*c.rng.IntN(c.plans[c.plan].included) // an odd number is no plan's
+		c.book(t)
+		c.customLimit = 1 + c.rng.IntN(2*c.plans[c.plan].included)
+		c.highestCustom = max(c.highestCustom, c.customLimit)
 		c.order(t, "set", fields{"limit": c.customLimit})
-	case n < 45 || c.meter == "none":
+	case n < 45 || !c.reserves:
 		c.check(t)
 	default:
 		c.reserve(t)
 	}
 }
 
+func (c *customer) anyAgent() string { return []string{c.eu, c.us}[c.rng.IntN(2)] }
+
 func (c *customer) cost() int { return 2 + c.rng.IntN(c.plans[c.plan].included*2/3) }
 
 func (c *customer) request(more fields) fields {
+	c.largestNamed = max(c.largestNamed, c.plan)
 	more["domain"] = c.domain
 	more["descriptors"] = []fields{{"plan": c.plans[c.plan].name, c.key: c.name}}
 	return more
@@ -104,28 +119,31 @@ func (c *customer) request(more fields) fields {
 
 // check makes a call of a known cost, and sometimes refunds it.
 func (c *customer) check(t *testing.T) {
-	agent := c.agents[c.rng.IntN(len(c.agents))]
+	agent := c.anyAgent()
 	cost := c.cost()
 	isRefunded := c.rng.IntN(6) == 0
+	served := tokens{cost, c.limit()}
 	switch {
-	case !post(t, agent+"/v1/check", c.request(fields{"hits": cost})).Allowed:
+	case !c.post(t, agent+"/v1/check", c.request(fields{"hits": cost})).Allowed:
 		c.count("denied")
 	case isRefunded:
-		post(t, agent+"/v1/settle", c.request(fields{"estimate": cost, "actual": 0}))
+		c.post(t, agent+"/v1/settle", c.request(fields{"estimate": cost, "actual": 0}))
+		c.books.calls = append(c.books.calls, servedCall{most: served})
 		c.count("refunded")
 	default:
-		c.used += cost
+		c.books.calls = append(c.books.calls, servedCall{served, served})
+		c.books.charged += cost
 	}
 }
 
 // reserve makes a call that crashes, runs into the next period, or is settled now.
 func (c *customer) reserve(t *testing.T) {
-	agent := c.agents[c.rng.IntN(len(c.agents))]
+	agent := c.anyAgent()
 	estimate := c.cost()
 	cost := c.rng.IntN(estimate * 5 / 4)
 	fate := c.rng.IntN(6)
-	answer := post(t, agent+"/v1/check", c.request(fields{"hits": estimate, "reserve": true}))
-	call := reservation{agent, answer.Reservation, cost}
+	answer := c.post(t, agent+"/v1/check", c.request(fields{"hits": estimate, "reserve": true}))
+	call := reservation{agent, answer.Reservation, cost, c.plans[c.plan].included, c.customLimit}
 	switch {
 	case !answer.Allowed:
 		c.count("denied")
@@ -140,14 +158,32 @@ func (c *customer) reserve(t *testing.T) {
 }
 
 func (c *customer) settle(t *testing.T, call reservation) {
-	post(t, call.agent+"/v1/settle", fields{"reservation": call.id, "actual": call.cost})
-	c.used += call.cost
+	c.post(t, call.agent+"/v1/settle", fields{"reservation": call.id, "actual": call.cost})
+	least := tokens{call.cost, cmp.Or(c.customLimit, call.planLimit)}
+	most := least
+	if c.customLimit != call.customLimit {
+		most.limit = max(call.planLimit, c.highestCustom)
+	}
+	c.books.calls = append(c.books.calls, servedCall{least, most})
+	c.books.charged += call.cost
 }
 
 func (c *customer) topUp(t *testing.T, amount int) {
-	answer := c.order(t, "top-up", fields{"amount": amount, "id": c.nextID()})
-	c.bought += amount + int(answer.Missing)
-	if answer.Missing > 0 {
+	c.order(t, "top-up", fields{"amount": amount, "id": c.nextID()})
+	c.books.credit += amount
+}
+
+// chargeBack reverses credit, which must take only what the period has not needed so far.
+func (c *customer) chargeBack(t *testing.T, amount int) {
+	c.book(t)
+	missing := int(c.order(t, "top-up", fields{"amount": -amount, "id": c.nextID()}).Missing)
+	lacks := func(included int) int { return max(0, amount-c.books.credit+c.books.paid(included)) }
+	least, most := c.books.included(c.periodLimit())
+	if missing < lacks(most) || missing > lacks(least) {
+		t.Errorf("%s: %d of %d are missing, want %d to %d\n%+v", c.name, missing, amount, lacks(most), lacks(least), c.books)
+	}
+	c.books.credit -= amount - missing
+	if missing > 0 {
 		c.count("missing")
 	}
 }
@@ -160,33 +196,14 @@ func (c *customer) nextID() string {
 func (c *customer) order(t *testing.T, route string, more fields) answer {
 	more["domain"] = c.domain
 	more["keys"] = fields{c.key: c.name}
-	return post(t, c.api+"/v1/customers/"+route, more)
+	return c.post(t, c.api+"/v1/customers/"+route, more)
 }
 
-// closedPeriod is what the books say of a period.
-type closedPeriod struct {
-	plan   plan
-	excess int
-	// spent is the credit that has left the balance in all periods so far.
-	spent int
-}
-
-// endPeriod renews, and then sometimes downgrades, as the guide says.
-func (c *customer) endPeriod(t *testing.T) closedPeriod {
-	balance := int(c.order(t, "renew", fields{"id": c.nextID()}).Customer.Balance)
-	closed := closedPeriod{plan: c.plans[c.billedPlan], spent: c.bought - balance}
-	included := closed.plan.included
-	if c.customLimit > 0 {
-		included = c.customLimit
-	}
-	closed.excess = max(0, c.used-max(0, included-c.imported))
-	c.excess += closed.excess
-	c.used = 0
-	c.imported = 0
+// beginPeriod sometimes downgrades right after a renewal, as the guide says.
+func (c *customer) beginPeriod(t *testing.T) {
 	if c.plan > 0 && c.rng.IntN(5) == 0 {
-		c.setPlan(c.rng.IntN(c.plan), time.Now())
+		c.setPlan(t, c.rng.IntN(c.plan))
 		c.count("downgraded")
 	}
-	c.billedPlan = c.plan
-	return closed
+	c.largestNamed = c.plan
 }

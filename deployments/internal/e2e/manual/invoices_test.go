@@ -3,169 +3,95 @@
 package manual
 
 import (
-	"fmt"
-	"regexp"
+	"bufio"
+	"io"
 	"strings"
 	"testing"
 
 	"github.com/quorate/quorate/deployments/internal/e2e/harness"
 )
 
-var (
-	shortDate = regexp.MustCompile(`\b\d\d-\d\d\b`)
-	// exportColumns are those that the samples read.
-	exportColumns = strings.Fields("org budget period_start period_end closed charged limit from_balance corrected " +
-		"corrected_to_balance imported unplaced shortened away_at_start away_at_end")
+const (
+	// exportHeader has the columns that the job reads, and a key whose name is SQL.
+	exportHeader = `org,account,budget,period_start,period_end,closed,plan,overage,""" text); DROP TABLE invoices; --"` + "\n"
+	january      = "2026-01-01T00:00:00Z,2026-02-01T00:00:00Z"
 )
 
-// exportOf writes rows like "tokens 01-01 02-01 charged=5 limit=1000" as Ann's export. "-" is an empty cell.
-func exportOf(rows ...string) string {
-	text := strings.Join(exportColumns, ",") + "\n"
-	for _, row := range rows {
-		words := strings.Fields(shortDate.ReplaceAllString(row, "2026-${0}T00:00:00Z"))
-		cells := map[string]string{
-			"org": "ann", "budget": words[0], "period_start": words[1], "period_end": words[2], "closed": "true",
-			"shortened": "false", "away_at_start": "-", "away_at_end": "-",
-		}
-		for _, word := range words[3:] {
-			name, value, _ := strings.Cut(word, "=")
-			cells[name] = value
-		}
-		var line []string
-		for _, name := range exportColumns {
-			value, ok := cells[name]
-			if !ok {
-				value = "0"
-			}
-			line = append(line, strings.TrimSuffix(value, "-"))
-		}
-		text += strings.Join(line, ",") + "\n"
-	}
-	return text
+// nights are runs of the job on one database. want has no year and no time.
+var nights = []struct{ name, before, rows, arguments, want string }{
+	{name: "an empty export"},
+	{name: "only closed periods of the budget", want: "ann|02-01|pro|12.5|0.13\n", rows: `
+ann,a,tokens,` + january + `,true,pro,12.5,
+ann,a,tokens,2026-02-01T00:00:00Z,2026-03-01T00:00:00Z,false,pro,7,
+ann,m,,` + january + `,true,,999,`},
+	{name: "a period is invoiced once", rows: `ann,a,tokens,` + january + `,true,pro,12.5,`},
+	{
+		name: "a restore has reopened it", rows: `ann,a,tokens,2026-01-01T00:00:00Z,2026-02-05T00:00:00Z,true,pro,20,`,
+		want: "ann|02-05|pro|20|skipped: the period was invoiced with another end\n",
+	},
+	{
+		name: "no statement", rows: `bo,b,tokens,` + january + `,true,,,`,
+		want: "bo|02-01|||skipped: the period has no statement\n",
+	},
+	{name: "since", rows: `bo,b,tokens,` + january + `,true,,,`, arguments: "-v since=2026-02-01"},
+	{
+		name: "no price", rows: `cy,c,tokens,` + january + `,true,max,3,`,
+		want: "cy|02-01|max|3|skipped: quorate.prices lacks the plan\n",
+	},
+	{
+		name: "the price is added", before: "INSERT INTO quorate.prices VALUES ('max', 2), ('', 1)",
+		rows: `cy,c,tokens,` + january + `,true,max,3,`, want: "cy|02-01|max|3|6.00\n",
+	},
+	{
+		name: "a meter without a name, in a period without a start", rows: `di,d,,,2026-02-01T00:00:00Z,true,,4,`,
+		arguments: "-v budget=", want: "di|02-01||4|4.00\n",
+	},
+	{
+		name: "a key stays text", rows: "\"x\x1b[2J\u009b|0\nann'); --\",e,tokens," + january + ",true,pro,0,",
+		want: "x?[2J??0?ann'); --|02-01|pro|0|0.00\n",
+	},
 }
 
-// historyOf writes changes like "free 01-20" as Ann's history of plans. She begins with Pro.
-func historyOf(changes ...string) (lines string) {
-	terms := map[string]string{"free": "100,0", "team": "500,0.02", "pro": "1000,0.01", "metered": "0,0.03"}
-	for _, change := range append([]string{"pro 2025-01-01T00:00:00Z"}, changes...) {
-		plan, since, _ := strings.Cut(change, " ")
-		if len(since) == len("01-20") {
-			since = "2026-" + since + "T00:00:00Z"
-		}
-		lines += fmt.Sprintf("ann,%s,%s,%s\n", since, plan, terms[plan])
-	}
-	return lines
-}
-
-// brief joins Ann's lines, without her name, the year and the time.
-func brief(lines string) string {
-	return strings.NewReplacer("ann|2026-", "", " 00:00:00+00|", "|", "\n", " ").Replace(strings.TrimSpace(lines))
-}
-
-// The lines of want are the period's end, the overage, the plan, the amount, the carry and the note.
-var awkwardCustomers = []struct {
-	name, budget, meter string
-	changes, rows       []string
-	want                string
-}{
-	{"the balance has paid for a crashed call", "tokens", "billed", nil, []string{
-		"tokens 01-01 02-01 limit=1000 charged=1200 from_balance=200", "billed 01-01 02-01 charged=1000",
-		"tokens 02-01 03-01 limit=1000 charged=1300 from_balance=100", "billed 02-01 03-01 charged=1300",
-	}, "02-01|0|pro|0.00|200| 03-01|0|pro|0.00|0|"},
-	{"a call spans the end, and returns credit that an invoice has counted", "tokens", "billed", nil, []string{
-		"tokens 01-01 02-01 limit=1000 charged=1900 from_balance=400", "billed 01-01 02-01 charged=1500",
-		"tokens 02-01 03-01 limit=1000 corrected=300 corrected_to_balance=300", "billed 02-01 03-01 charged=100",
-		"tokens 03-01 04-01 limit=1000 charged=1300 from_balance=300", "billed 03-01 04-01 charged=1300",
-	}, "02-01|100|pro|1.00|0| 03-01|0|pro|0.00|-300| 04-01|300|pro|3.00|0|"},
-	{"each period lacks one of the rows", "tokens", "billed", nil, []string{
-		"tokens 01-01 02-01 limit=1000 charged=1200", "billed 02-01 03-01 charged=1200",
-	}, "02-01|0|pro|0.00|0| 03-01|200|pro|2.00|0|"},
-	{"a move to Free within the month", "tokens", "billed", []string{"free 01-20"}, []string{
-		"tokens 01-01 02-01 limit=100 charged=800", "billed 01-01 02-01 charged=800",
-		"tokens 02-01 03-01 limit=100 charged=130", "billed 02-01 03-01 charged=130",
-	}, "02-01|0|pro|0.00|0| 03-01|0|free|0.00|0|30 waived"},
-	{"a move to Team within the month", "tokens", "billed", []string{"team 01-20"}, []string{
-		"tokens 01-01 02-01 limit=500 charged=1100", "billed 01-01 02-01 charged=1100",
-	}, "02-01|100|pro|1.00|0|"},
-	{"a move to Team just after the end", "tokens", "billed", []string{"team 2026-02-01T01:05:00+01:00"}, []string{
-		"tokens 02-01 03-01 limit=500 charged=600", "billed 02-01 03-01 charged=600",
-	}, "03-01|100|team|2.00|0|"},
-	{"no request has named the new plan", "tokens", "billed", []string{"team 01-01", "pro 02-20"}, []string{
-		"tokens 01-01 02-01 limit=1000 charged=20", "billed 01-01 02-01 charged=600",
-		"tokens 02-01 03-01 limit=500 charged=900", "billed 02-01 03-01 charged=900",
-	}, "02-01|100|team|2.00|0| 03-01|0|pro|0.00|0|"},
-	{"custom limits: higher, lower, and that of an old plan", "tokens", "none", []string{"team 01-01"}, []string{
-		"tokens 01-01 02-01 limit=2000 charged=2001", "tokens 02-01 03-01 limit=100 charged=102",
-		"tokens 04-01 05-01 limit=1000 charged=1004",
-	}, "02-01|1|team|0.02|0| 03-01|2|team|0.04|0|400 less included than in the plan 05-01|4|team|0.08|0|"},
-	{"imported usage, decimals, and another budget", "tokens", "billed", nil, []string{
-		"tokens 01-01 02-01 limit=1000 charged=712.5 imported=300", "billed 01-01 02-01 charged=712.5",
-		"- 01-05 02-05 charged=999 from_balance=999",
-	}, "02-01|12.5|pro|0.13|0|"},
-	{"no meter, a budget without a name, and a late refund", "", "none", nil, []string{
-		"- 01-01 02-01 limit=1000 charged=1200 from_balance=50",
-		"- 02-01 03-01 limit=1000 corrected=80 corrected_to_balance=50",
-	}, "02-01|150|pro|1.50|0| 03-01|0|pro|0.00|30|30 credited for refunds of earlier periods"},
-	{"only a meter", "none", "billed", nil, []string{"billed 01-01 02-01 charged=1200"}, "02-01|200|pro|2.00|0|"},
-	{"a plan that includes 0, under the limit of the one before", "tokens", "none", []string{"metered 01-01"}, []string{
-		"tokens 01-01 02-01 limit=1000 charged=300",
-	}, "02-01|300|metered|9.00|0|"},
-	{"usage is imported into the budget and the meter", "tokens", "billed", nil, []string{
-		"tokens 01-01 02-01 limit=1000 charged=400 imported=700", "billed 01-01 02-01 charged=400 imported=700",
-	}, "02-01|100|pro|1.00|0|"},
-	{"usage is imported, and there is only a meter", "none", "billed", nil, []string{
-		"billed 01-01 02-01 charged=400 imported=700",
-	}, "02-01|100|pro|1.00|0|"},
-	{"a prepaid budget, whose first month lacks a start", "tokens", "billed", []string{"metered 01-01"}, []string{
-		"tokens - 02-01 charged=70 from_balance=70", "billed 01-01 02-01 charged=70",
-	}, "02-01|0|metered|0.00|0|"},
-	{"lost usage and unplaced refunds", "tokens", "none", nil, []string{
-		"tokens 01-01 02-01 limit=1000 charged=1200 unplaced=9 shortened=true",
-	}, "02-01|200|pro|2.00|0|9 of refunds unplaced, a restore has lost usage"},
-}
-
-func TestInvoicesOfAwkwardCustomers(t *testing.T) {
+// The company has a table called invoices too, and a backup reads all tables meanwhile.
+func TestInvoicesOverSeveralNights(t *testing.T) {
 	t.Parallel()
-	server := postgres(t)
-	for i, c := range awkwardCustomers {
-		t.Run(c.name, func(t *testing.T) {
-			in := newInvoicer(t, server, fmt.Sprint("company", i), "org", c.budget, c.meter)
-			in.setHistory(t, historyOf(c.changes...))
-			in.expect(t, c.want, c.rows...)
-			in.expect(t, "", c.rows...)
-			in.expectOfScript(t, withoutNotes.ReplaceAllString(c.want, "|$1"), c.rows...)
-		})
+	in := newInvoicer(t, postgres(t), "company", "('pro', 0.01)")
+	in.query(t, "CREATE TABLE invoices AS SELECT 9 AS total")
+	in.holdLocks(t, "LOCK quorate.invoices, quorate.prices IN ACCESS SHARE MODE; LOCK invoices")
+	for _, night := range nights {
+		if night.before != "" {
+			in.query(t, night.before)
+		}
+		lines, err := in.job(t, exportHeader+strings.TrimSpace(night.rows), strings.Fields(night.arguments)...)
+		have := strings.NewReplacer("2026-", "", " 00:00:00+00", "").Replace(lines)
+		if err != nil || have != night.want {
+			t.Errorf("%s: have %q, %v; want %q", night.name, have, err, night.want)
+		}
+	}
+	if have, want := in.query(t, "SELECT count(*), sum(amount) FROM quorate.invoices"), "4|10.13\n"; have != want {
+		t.Errorf("the table has %q, want %q", have, want)
+	}
+	_, err := in.job(t, exportHeader+"ann,a,calls,"+january+",true,pro,1,")
+	if err == nil || !strings.Contains(err.Error(), "-v budget=NAME") {
+		t.Errorf("an export without the budget gives %v", err)
 	}
 }
 
-// withoutNotes finds the note at the end of each line of a want.
-var withoutNotes = regexp.MustCompile(`\|\d+ [a-z ,]+($| \d\d-)`)
-
-// expect runs the job on some rows. A "…" in want stands for the rest of a reason.
-func (in invoicer) expect(t *testing.T, want string, rows ...string) string {
+// holdLocks keeps a transaction with some statements open until the test ends.
+func (in invoicer) holdLocks(t *testing.T, statements string) {
 	t.Helper()
-	lines, err := in.job(exportOf(rows...))
+	psql := in.command("psql", "-XqAt", "-v", "ON_ERROR_STOP=on")
+	stdin, err := psql.StdinPipe()
 	harness.Must(t, err)
-	pattern := "^" + strings.ReplaceAll(regexp.QuoteMeta(want), "…", "[^|]*") + "$"
-	if have := brief(lines); !regexp.MustCompile(pattern).MatchString(have) {
-		t.Errorf("the job prints\n%s\nwant\n%s", have, want)
-	}
-	return lines
-}
-
-func (in invoicer) expectOfScript(t *testing.T, want string, rows ...string) {
-	t.Helper()
-	lines, err := in.script(t, exportOf(rows...))
+	stdout, err := psql.StdoutPipe()
 	harness.Must(t, err)
-	if have := brief(withoutRemarks(lines)); have != want {
-		t.Errorf("the script prints\n%s\nwant\n%s", have, want)
-	}
-}
-
-// release runs the statement in the first withheld line, with an adjustment.
-func (in invoicer) release(t *testing.T, lines string, adjustment int) {
-	t.Helper()
-	statement := regexp.MustCompile(`INSERT .*, 0\)`).FindString(lines)
-	_, err := in.psql(strings.Replace(statement, ", 0)", fmt.Sprintf(", %d)", adjustment), 1))
+	harness.Must(t, psql.Start())
+	t.Cleanup(func() {
+		_ = stdin.Close() // psql then ends
+		_ = psql.Wait()
+	})
+	_, err = io.WriteString(stdin, "BEGIN; "+statements+"; SELECT 'locked';\n")
+	harness.Must(t, err)
+	_, err = bufio.NewReader(stdout).ReadString('\n')
 	harness.Must(t, err)
 }

@@ -16,13 +16,13 @@ import (
 )
 
 // twoMoreInvoices follows the page on invoices. Globex uses more in a second month than the import had left of the
-// first, and Initech gets their first invoice. Pro's rate limit must deny, although its budget is in shadow mode, and
-// a client must not choose their own plan.
+// first, and Initech gets their first invoice. Pro's rate limit must deny, although its budget serves overage, and a
+// client must not choose their own plan.
 const twoMoreInvoices = "```sh" + `
+month=second
 for i in $(seq 7); do chat sk-globex model=large; done
 for org in globex initech; do bin/quoratectl customers renew --domain api org=$org --id invoice-205; done
 bin/quoratectl usage --domain api --period all -o csv > usage.csv
-python3 invoice.py > invoices.txt
 bin/quoratectl customers set --domain api plan=pro org=globex key_name=production --rate 1/minute
 until curl -s -H 'X-API-Key: sk-globex' localhost:8000/docs | grep -q 'Too many requests for this'; do sleep 0.1; done
 test "$(curl -s -H 'X-Plan: pro' -H 'X-Org: acme' -X POST -o /dev/null -w '%{http_code}' localhost:8000/chat)" = 401
@@ -48,7 +48,6 @@ export PYTHONPATH='`+client+`' '`+harness.PythonCache+`' PATH=$PATH:/usr/sbin
 sed -i.page 's|http://localhost:[0-9]*|http://localhost:8080|; s|domain="api",|& timeout=60,|' app.py
 `+nginxOfTheTest)
 	p = p.edited(t, `chat?$2" | wc -w`, `chat?$2" | tee -a "$1.$month.received" | wc -w`)
-	p = p.edited(t, "$ python3 invoice.py\n", "$ python3 invoice.py; month=second\n")
 	p = p.edited(t, "# Erase a customer's data\n", twoMoreInvoices)
 	play(t, dir, p, 300)
 	checkInvoices(t, dir)
@@ -93,9 +92,8 @@ func checkInvoices(t *testing.T, dir string) {
 		want = append(want, fmt.Sprint(c.org, " ", overage))
 	}
 	var have []string
-	line := regexp.MustCompile(`(\w+) until \S+ (\d+) extra tokens`)
-	for _, m := range line.FindAllStringSubmatch(harness.Read(t, filepath.Join(dir, "invoices.txt")), -1) {
-		have = append(have, m[1]+" "+m[2])
+	for _, row := range closedRows(t, harness.Read(t, filepath.Join(dir, "usage.csv"))) {
+		have = append(have, row["org"]+" "+row["overage"])
 	}
 	if !slices.Equal(have, want) {
 		t.Errorf("the invoices have the overage %q, want %q", have, want)
