@@ -92,6 +92,12 @@ func (l leader) used(t *testing.T) (used int) {
 	return used
 }
 
+func (l leader) held(t *testing.T) (held int) {
+	t.Helper()
+	l.books(t, func(b *budget.Books) { held = int(b.Usage(ann).Held / quota.Token) })
+	return held
+}
+
 // agent starts an agent of a region, with a Redis or with another store, and waits until it is ready.
 func (l leader) agent(t *testing.T, region, redis string, store Store) *running {
 	t.Helper()

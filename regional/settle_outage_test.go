@@ -46,7 +46,9 @@ func TestSettledReservationsDoNotExhaustAPlanWithoutRedis(t *testing.T) {
 	if err := redis.Restart(false); err != nil {
 		t.Fatal(err)
 	}
-	eventually(t, "the actual costs are booked", func() bool { return a.settler.Waiting() == 0 && l.used(t) == 34_000 })
+	eventually(t, "the actual costs are booked", func() bool {
+		return a.settler.Waiting() == 0 && l.used(t) == 4000 && l.held(t) == 30_000
+	})
 }
 
 // outageScene has two agents whose store is down. Each has all ten tokens of the key `rate` in memory.

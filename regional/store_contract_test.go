@@ -59,7 +59,7 @@ func TestEveryStoreBillsWhatItAdmits(t *testing.T) {
 				d, err := a.Decide(t.Context(), reservation)
 				return err == nil && !d.Over
 			})
-			eventually(t, "it is booked", func() bool { return l.used(t) == 1 })
+			eventually(t, "it is booked", func() bool { return l.held(t) == 1 })
 			l.books(t, func(b *budget.Books) {
 				hasSeen := func(r budget.RegionTickets) bool { return len(r.Seen) > 0 }
 				if !slices.ContainsFunc(b.Snapshot().Tickets, hasSeen) {
