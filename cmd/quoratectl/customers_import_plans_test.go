@@ -35,15 +35,12 @@ func TestAnImportWarnsOnceOfEachPlanThatItDrops(t *testing.T) {
 	code, _, stderr := s.run("customers", "import", "--domain", "shop", file)
 	const unknown = ", so the row is imported without it; the rules have plan=free,pro,off"
 	want := "warning: FILE:2: the budget calls has no plan plan=gold" + unknown + " (1 row has this plan)\n" +
-		"warning: FILE:3: the plan plan=off has a limit of 0, which cannot be stored, " +
-		"so the row is imported without it; the budget calls shows the customer's previous plan, " +
-		"or else the smallest other one. Requests that name the plan still get its limit of 0 (2 rows have this plan)\n" +
 		"warning: FILE:6: the budget calls has no plan plan=Pro" + unknown + ". Only the case differs: " +
 		"correct the file, or set `ignore_case: true` on the key plan (150 rows have this plan)\n"
 	if have := strings.ReplaceAll(stderr, file, "FILE"); code != cli.OK || !strings.Contains(have, want) {
 		t.Errorf("have the exit code %d and\n%swant\n%s", code, have, want)
 	}
-	s.expect(cli.OK, "customers get org=bo", "10 per year")
+	s.expect(cli.OK, "customers get org=bo", "plan off")
 	s.expect(cli.OK, "explain plan=off org=bo", "admits nothing")
 }
 

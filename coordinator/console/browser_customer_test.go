@@ -128,7 +128,7 @@ func TestCustomerInARealCluster(t *testing.T) {
 	ctx := s.asBilling()
 	customers := quoratev1.NewCustomersClient(s.conn)
 	s.View = browsertest.Open(t, browsertest.Start(t), s.server.URL+"/console/customer?domain=shop&key.customer=ann")
-	s.awaitText("periods", "closed Charged 4,500 From balance 500 Limit 4,000")
+	s.awaitText("periods", "closed Charged 4,500 Limit 4,000 Included 4,000 From balance 500 Overage 0")
 	must(customers.SetCustomer(ctx, &quoratev1.SetCustomerRequest{Domain: "shop", Keys: ann, Limit: new(uint32(20_000)), Reason: "upgraded"}))
 	s.spend("eu", "customer=ann&hits=7400")
 	s.awaitText("figures", "Used 7,400 of 20,000 (37 %)", "Balance 2,000", "Left 14,600")
@@ -179,7 +179,7 @@ func (s shop) searchAndMarkup() {
 	s.openCustomerPage(chromedp.Click(`#accounts a[href*="wallet"]`))
 	s.awaitText("title", "wallet="+xssPayload)
 	s.awaitText("edits", "Topped up 300 ("+xssPayload+")")
-	s.awaitText("periods", "now Charged 0 From balance 0 Limit none")
+	s.awaitText("periods", "now Charged 0 Limit none Included 0 From balance 0 Overage 0")
 	s.Picture("customer-prepaid")
 	if s.Is(`window.hacked || document.querySelector('main img')`) {
 		s.t.Error("a value has become a part of the page")

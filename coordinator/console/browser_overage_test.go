@@ -28,6 +28,14 @@ descriptors:
 - key: plan
   value: pro
   descriptors: [{key: org, shadow_mode: true, rate_limit: {unit: year, requests_per_unit: 100, quota: *plan}}]
+- key: plan
+  value: max
+  descriptors:
+  - key: org
+    rate_limit:
+      unit: year
+      requests_per_unit: 500
+      quota: {enforcement: local_first, counter: calls, hits_per_request: 10, overage: true}
 `})
 	if err != nil {
 		t.Fatal(err)
@@ -53,11 +61,14 @@ descriptors:
 		return `document.getElementById('` + id + `').textContent.includes('` + text + `')`
 	}
 
+	check("plan=max&org=cy&hits=5700", http.StatusOK)
+	v.Await("a plan with overage denies nothing", has("happens", "served, and counted as overage"))
+	v.Show(1440, 900, "light")
+
 	check("plan=pro&org=acme&hits=1000", http.StatusOK)
 	check("plan=pro&org=acme&hits=500", http.StatusOK)
 	v.Await("the overage is marked", has("keys", "50 (shadow)")+" && "+has("happens", "counts the overage"))
 	v.Await("the panel agrees", has("why", "serves and counts the overage")+" && !"+has("why", "turn off"))
-	v.Show(1440, 900, "light")
 	v.Picture("overage-desk-light")
 
 	check("plan=free&org=bo&hits=92", http.StatusOK)

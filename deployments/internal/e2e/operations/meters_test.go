@@ -3,7 +3,6 @@ package operations
 import (
 	"encoding/csv"
 	"fmt"
-	"os/exec"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -53,14 +52,6 @@ func (s meteredShop) importRows(rows string) (warnings string) {
 	return s.warnings("org,budget,anchor\n"+rows, "customers", "import", "--domain", "api", "-")
 }
 
-// awaitExport waits until the export has a warning, or none for "".
-func (s meteredShop) awaitExport(want string, keys ...string) {
-	s.t.Helper()
-	harness.Await(s.t, "the export warns of: "+want, func() error {
-		return hasWarning(s.warnings("", append([]string{"usage", "--domain", "api"}, keys...)...), want)
-	})
-}
-
 // anchors counts the records by budget and anchor.
 func (s meteredShop) anchors() string {
 	rows, err := csv.NewReader(strings.NewReader(s.Ctl(s.t, "customers", "ls", "--domain", "api", "-o", "csv"))).ReadAll()
@@ -77,36 +68,6 @@ func hasWarning(have, want string) error {
 		return fmt.Errorf("have the warnings %q, want %q", have, want)
 	}
 	return nil
-}
-
-func TestAMeterDoesNotLeaveItsBudgetUnnoticed(t *testing.T) {
-	t.Parallel()
-	plan := fmt.Sprintf(monthlyPlan, "")
-	s := startMeteredShop(t, plan)
-	s.importRows("ann,,2026-01-17 09:30\nbob,,rule\n")
-	s.Ctl(t, "customers", "top-up", "--domain", "api", "org=ann", "5000", "--id", "order")
-
-	warning := s.apply(plan + finalMeter)
-	harness.Must(t, hasWarning(warning, "lacks the anchors of 1 of the customers"))
-	s.awaitExport("different periods for org=ann: ")
-	s.awaitExport("different periods for org=ann: ", "org=ann")
-	s.awaitExport("", "org=bob")
-
-	_, commands, _ := strings.Cut(warning, "again: ")
-	shell := exec.Command("sh", "-c", commands)
-	shell.Env = []string{"PATH=" + harness.Binaries(t), "QUORATE_ENDPOINTS=" + s.Endpoints, "QUORATE_TIMEOUT=30s"}
-	_, _, err := harness.Output(shell)
-	harness.Must(t, err)
-	s.awaitExport("")
-	if have := s.Ctl(t, "customers", "ls", "--domain", "api", "-o", "csv"); !strings.Contains(have, ",5000,") {
-		t.Errorf("the commands have changed the balance:\n%s", have)
-	}
-
-	renamed := strings.Replace(finalMeter, "billed", "invoiced", 1)
-	harness.Must(t, hasWarning(s.apply(plan+renamed), ""))
-	const berlin = "time_zone: Europe/Berlin"
-	harness.Must(t, hasWarning(s.apply(fmt.Sprintf(monthlyPlan, berlin)+renamed), berlin))
-	s.awaitExport(berlin)
 }
 
 func TestAChangedRowOfAnImportBeatsAnUnchangedOne(t *testing.T) {

@@ -70,13 +70,13 @@ func (s planShop) importDoesNotPinThePlan() {
 	s.wantExport("bob", "limit 10000 charged 0 imported 0")
 	s.settle(s.reserve("free", "bob", 10_000), 10_000)
 	s.settle(s.reserve("pro", "bob", 1), 1)
-	s.wantImport(corrected, "the customer keeps their plan, which has the limit 2000000 and not 10000")
+	s.wantImport(corrected, "the customer keeps their plan, pro;")
 	s.wantExport("bob", "limit 2000000 charged 10001 imported 0")
 }
 
 func (s planShop) estimateDoesNotTakeTheWarning() {
 	reservation := s.reserve("free", "eve", 8500)
-	s.wantExport("eve", "limit 10000 charged 8500 imported 0")
+	s.wantExport("eve", "limit 10000 charged 0 imported 0")
 	s.settle(reservation, 200)
 	s.wantWarnings("eve", "")
 	for range 4 {

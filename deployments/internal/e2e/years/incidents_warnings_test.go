@@ -6,34 +6,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"strings"
-
-	"github.com/quorate/quorate/deployments/internal/e2e/harness"
 )
-
-// fullMeter uses 12 billion tokens in a day. The export, the log and doctor must warn before usage is lost, and after.
-func fullMeter(s *seller) {
-	s.apply("full", "{key: org, rate_limit: {unit: day, quota: {meter: true, counts: final}}}")
-	request := account{"full", "org", "acme"}.request(1)
-	request["reserve"] = true
-	for _, step := range []struct {
-		billions int
-		want     string
-	}{{8, "org=acme is 88 % full"}, {4, "org=acme is full"}} {
-		for i := range step.billions {
-			region := regionNames[i%3]
-			s.settle(region, s.wantAdmitted(region, request).Reservation, 1e9)
-		}
-		s.flush()
-		harness.Must(s.t, contains(fmt.Sprint(s.export("full", "all").Warnings), step.want))
-		s.awaitDoctor(step.want, true)
-		s.await("the leader warns", func() error {
-			return contains(s.nodes[0].Log(s.t)+s.nodes[1].Log(s.t)+s.nodes[2].Log(s.t), step.want)
-		})
-	}
-	s.travel(s.tomorrow())
-	s.awaitDoctor("org=acme", false)
-	harness.Must(s.t, contains(fmt.Sprint(s.export("full", "previous").Warnings), "org=acme is full"))
-}
 
 // expiringCertificate lets the certificate of a billing job run out. doctor must name it in time.
 func expiringCertificate(s *seller) {

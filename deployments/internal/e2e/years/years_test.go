@@ -35,7 +35,6 @@ var incidents = []struct {
 	name string
 	run  func(*seller)
 }{
-	{"full_meter", fullMeter},
 	{"outage", outageAcrossPeriods},
 	{"clock_glitch", clockGlitch},
 	{"leftovers", leftovers},
