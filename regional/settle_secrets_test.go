@@ -67,7 +67,7 @@ func (c *settlingCluster) awaitUsed(user string, want uint64) {
 	c.t.Helper()
 	key := quota.Key("api|user==" + rules.Digest(user))
 	eventually(c.t, fmt.Sprint(user, " has used ", want), func() (ok bool) {
-		c.books(c.t, func(b *budget.Books) { ok = b.Usage(key).Used == quota.Whole(want) })
+		c.books(c.t, func(b *budget.Books) { ok = b.Usage(key).TotalUsed().Tokens == quota.Whole(want) })
 		return ok
 	})
 }
@@ -120,6 +120,7 @@ func TestHashedValuesReachNoCoordinatorsStorage(t *testing.T) {
 	handed := Descriptor{Entries: []rules.Entry{{Key: "user", Value: "secret-handed"}}}
 	byDescriptors, err := enforce.Settlement(Request{Domain: "api", Descriptors: []Descriptor{handed}}, 500, 200)
 	c.must(err)
+	byDescriptors.AfterReserve = true
 	if _, err := a.settler.Settle(t.Context(), "key", byDescriptors); !errors.Is(err, once.ErrDeferred) {
 		t.Fatalf("have %v, want %v", err, once.ErrDeferred)
 	}

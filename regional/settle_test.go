@@ -157,13 +157,19 @@ func TestNothingIsGivenBackWithoutTheStore(t *testing.T) {
 }
 
 const billedPlan = `{domain: api, descriptors: [{key: user, rate_limits: [
-  {name: plan, unit: year, requests_per_unit: 100000, quota: {algorithm: fixed_window, enforcement: local_first}},
+  {name: plan, unit: year, requests_per_unit: 100000, quota: {algorithm: fixed_window, enforcement: local_first%s}},
   {name: billed, unit: year, quota: {meter: true, counts: final}}]}]}`
 
 func TestEveryWayToSettleBillsTheFinalCost(t *testing.T) {
 	t.Parallel()
+	t.Run("denies", func(t *testing.T) { settleInEveryWay(t, fmt.Sprintf(billedPlan, "")) })
+	t.Run("overage", func(t *testing.T) { settleInEveryWay(t, fmt.Sprintf(billedPlan, ", overage: true")) })
+}
+
+func settleInEveryWay(t *testing.T, plan string) {
+	t.Parallel()
 	c := startSettlingCluster(t, quota.NewestVersion)
-	c.edit(t, ledger.SetRules{Sources: []quota.Source{{Name: "api.yaml", Text: billedPlan}}})
+	c.edit(t, ledger.SetRules{Sources: []quota.Source{{Name: "api.yaml", Text: plan}}})
 	a := c.startAgent()
 	const who = `{"domain": "api", "descriptors": [{"user": "ann"}], `
 	check := func(reserve bool) (r reply) {
@@ -177,8 +183,9 @@ func TestEveryWayToSettleBillsTheFinalCost(t *testing.T) {
 		t.Helper()
 		eventually(t, fmt.Sprint(billed, " are billed"), func() (ok bool) {
 			c.books(t, func(b *budget.Books) {
+				u := b.Usage(ann + "#plan")
 				ok = b.Usage(ann+"#billed").Used == quota.Whole(billed) &&
-					b.Usage(ann+"#plan").Used == quota.Whole(billed+unsettled)
+					u.Used == quota.Whole(billed) && u.Held == quota.Whole(unsettled)
 			})
 			return ok
 		})
