@@ -13,8 +13,9 @@ import (
 
 const (
 	// exportHeader has the columns that the job reads, and a key whose name is SQL.
-	exportHeader = `org,account,budget,period_start,period_end,closed,plan,overage,""" text); DROP TABLE invoices; --"` + "\n"
-	january      = "2026-01-01T00:00:00Z,2026-02-01T00:00:00Z"
+	exportHeader = `org,account,budget,period_start,period_end,closed,plan,overage,` +
+		`""" text); DROP TABLE invoices; --"` + "\n"
+	january = "2026-01-01T00:00:00Z,2026-02-01T00:00:00Z"
 )
 
 // nights are runs of the job on one database. want has no year and no time.

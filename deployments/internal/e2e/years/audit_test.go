@@ -21,7 +21,7 @@ type invoice struct {
 
 func (i invoice) String() string { return fmt.Sprintf("%s, %s", i.account, i.period) }
 
-// isInvoiced is false for the budget of meteredPlan, which has estimates.
+// isInvoiced is false for the budget of meteredPlan, whose meter has the same amounts.
 func isInvoiced(budget string) bool { return budget != "plan" }
 
 // audit compares the export and the webhook's events with the customers' own books. It ends a test that has failed,

@@ -14,7 +14,7 @@ type customer struct {
 	anchor   string
 	limit    int // 0 if prepaid
 	strict   bool
-	// buys tops up a low balance. reserves sends estimates, and is invoiced from a meter of final costs.
+	// buys tops up a low balance. reserves sends estimates, and is invoiced from a meter.
 	buys, reserves bool
 	// pause is the least time between two visits.
 	pause time.Duration
