@@ -35,6 +35,7 @@ func (a *account) hold(t *accountContext, e Entry) []Event {
 	a.notePlan(t, e)
 	if e.Until != OldestHolds || e.Net >= 0 {
 		a.addHold(e.Until, e.Net)
+		a.noteHeldLimit(t, e)
 		return events
 	}
 	unreleased := a.releaseOldest(-e.Net)

@@ -127,3 +127,16 @@ func TestOverdueHoldsAreMergedWithoutLosingAny(t *testing.T) {
 		t.Errorf("have %v in %d sums", held, len(a.holds))
 	}
 }
+
+func TestACallKeepsTheLimitThatHasAdmittedIt(t *testing.T) {
+	w := newHoldWorld(t)
+	settle := w.site("eu").holdFor(600, hour)
+	w.pass(2 * quota.Second)
+	w.edit(limit(10, "month", "algorithm: fixed_window"))
+	w.pass(2 * quota.Second)
+	settle(500)
+	w.pass(2 * quota.Second)
+	if p := w.books.Usage(w.ask(0, user("ann")).Key).Period(); p.Included != tokens(500) {
+		t.Errorf("have %+v", p)
+	}
+}
