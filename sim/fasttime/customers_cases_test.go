@@ -86,7 +86,7 @@ func TestKnownHistoriesSeeOneCounter(t *testing.T) {
 			everyone(model.Reserve, 30), ruleEdit(model.Resize, 0), everyone(model.Settle, 200)),
 		"a temporary limit of 0 comes before a late cost": script(local,
 			everyone(model.Reserve, 30), everyone(model.SetTemporary, 0), everyone(model.Settle, 200)),
-		"a reversed top-up claims a refund": script(local,
+		"a top-up is reversed under a hold": script(local,
 			everyone(model.TopUp, 500), everyone(model.Reserve, 100), everyone(model.TopUp, -500),
 			slices.Concat(everyone(model.Settle, 80), exceed)),
 		"a downgrade whose first request is denied": script(strictPlans,

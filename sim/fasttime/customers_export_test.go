@@ -71,8 +71,10 @@ func (c *customer) compareExport(rows []*quoratev1.UsageRow) error {
 		switch {
 		case row.GetPeriod().GetUnplaced() != 0:
 			return fmt.Errorf("%w: a refund has found no charge: %v", errExport, row)
+		case len(row.GetPeriod().GetCorrections()) > 0:
+			return fmt.Errorf("%w: a closed period was charged an estimate: %v", errExport, row)
 		case row.GetMeter():
-			metered += p.Charged - p.Corrected
+			metered += p.Charged
 		case p != budgetmodel.Period{}:
 			periods = append(periods, p)
 			used += p.Charged - p.FromBalance
@@ -81,10 +83,14 @@ func (c *customer) compareExport(rows []*quoratev1.UsageRow) error {
 
 	c.catchUp()
 	least, most := c.account.Used()
+	isAsExpected := func(have, want budgetmodel.Period) bool {
+		difference := have.FromBalance - want.FromBalance
+		return have.Charged == want.Charged && max(difference, -difference) <= c.account.CreditInDoubt()
+	}
 	switch {
 	case metered != c.account.Metered():
 		return fmt.Errorf("%w: the meter has %d, want %d", errExport, metered, c.account.Metered())
-	case c.rule.HasPeriods() && !slices.Equal(periods, c.account.Periods()):
+	case c.rule.HasPeriods() && !slices.EqualFunc(periods, c.account.Periods(), isAsExpected):
 		return fmt.Errorf("%w: have %+v, want %+v", errExport, periods, c.account.Periods())
 	case !c.rule.HasPeriods() && (used < least || used > most):
 		return fmt.Errorf("%w: %d count against the limit, want %d to %d", errExport, used, least, most)
@@ -95,10 +101,5 @@ func (c *customer) compareExport(rows []*quoratev1.UsageRow) error {
 // periodOf rounds up, so that a fraction which is billed by mistake shows.
 func periodOf(row *quoratev1.CustomerPeriod) budgetmodel.Period {
 	hits := func(amount float64) int64 { return int64(math.Ceil(amount)) }
-	p := budgetmodel.Period{Charged: hits(row.GetCharged()), FromBalance: hits(row.GetFromBalance())}
-	for _, correction := range row.GetCorrections() {
-		p.Corrected += hits(correction.GetRefunded())
-		p.CorrectedToBalance += hits(correction.GetToBalance())
-	}
-	return p
+	return budgetmodel.Period{Charged: hits(row.GetCharged()), FromBalance: hits(row.GetFromBalance())}
 }

@@ -190,6 +190,9 @@ func (c *customerState) seatCharges(s *Step) {
 		l.most.Serve(charge.Net, limit.most)
 		l.limits = append(l.limits, limit.least, limit.most)
 	}
+	if len(s.Holds) > 0 && !s.HasPlans { // the books note their limit, which their costs will not name
+		l.limits = append(l.limits, l.highestLimit())
+	}
 	slices.Sort(l.limits)
 	l.limits = slices.Compact(l.limits)
 }

@@ -1,6 +1,10 @@
 package budgetmodel
 
-import "slices"
+import (
+	"slices"
+
+	"github.com/quorate/quorate/sim/bookkeeper"
+)
 
 // Account is one customer's counter.
 type Account struct {
@@ -16,6 +20,9 @@ type Account struct {
 	// used counts against the limit. It excludes what the balance has paid.
 	used    int64
 	balance int64
+	// held is the estimates of the open reservations, if the rule has periods.
+	held  int64
+	seats bookkeeper.Seats
 	// periods ends with the running one.
 	periods []Period
 	metered int64
@@ -24,11 +31,7 @@ type Account struct {
 }
 
 // Period is a row of the export.
-type Period struct {
-	Charged, FromBalance int64
-	// Corrected is what was refunded in this period for closed ones.
-	Corrected, CorrectedToBalance int64
-}
+type Period struct{ Charged, FromBalance int64 }
 
 // NewAccount returns the account of a new customer. It follows later edits of the rule.
 func NewAccount(rule *Rule) *Account {
@@ -80,7 +83,7 @@ func (a *Account) Left() int64 {
 	if a.IsSuspended() {
 		return 0
 	}
-	return max(0, a.leftOfLimit()+a.balance)
+	return max(0, a.leftOfLimit()+a.balance-a.held)
 }
 
 // LeftOnSmallestPlan is Left for a customer whose plan no request has named yet. Regions hold their parts of this.
@@ -115,6 +118,8 @@ func (a *Account) charge(hits, limit int64) {
 	a.balance -= paid
 	a.running().Charged += hits
 	a.running().FromBalance += paid
+	a.seats.Serve(hits, limit)
+	a.restate()
 	if a.open != nil {
 		a.open.paidSince += paid
 	}
@@ -132,6 +137,8 @@ func (a *Account) EndMonth() {
 
 func (a *Account) closePeriod() {
 	a.used = 0
+	a.seats = bookkeeper.Seats{}
+	a.margin.endPeriod()
 	a.periods = append(a.periods, Period{})
 }
 

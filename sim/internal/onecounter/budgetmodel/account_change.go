@@ -45,7 +45,7 @@ func (a *Account) Change(s Step) {
 		*a = *NewAccount(a.rule)
 		a.plan = plan
 	case Reset:
-		a.used = 0
+		a.reset()
 	case SetTemporary:
 		a.temporary[a.plan] = s.N
 	case EndTemporary:
@@ -72,6 +72,7 @@ func (a *Account) changeRecord(s Step) {
 	case ImportUsed:
 		a.hadUsedImport = true
 		a.used += a.ImportedUsage(s)
+		a.seats.Imported += a.ImportedUsage(s)
 	case MoveAnchor:
 		a.record.hasAnchor = true
 	case Renew, EndPeriod:

@@ -6,25 +6,24 @@ import (
 	"time"
 )
 
-// margin has the only two amounts by which a cluster may admit more than the counter has left: what a bucket has
-// refilled, and the lag of a local-first budget (docs/reference/billing/guarantees.md). Both are 0 without usage.
+// margin has the only amounts by which a cluster may admit more than the counter has left: what a bucket has refilled,
+// the lag of a local-first budget, and the credit that a higher limit has saved. All are 0 without usage.
 type margin struct {
 	// peakLimit is the highest limit that the customer has had, and peakTotal the same with their balance.
 	peakLimit, peakTotal int64
 	// refilled is an upper bound, because the model does not know when a charge was booked.
 	refilled    float64
 	planInDoubt bool
-	// unreportedClaim is a refund that a reversal takes, but that its region counts towards a raised plan until it
-	// reports: see "Reversing a top-up" in docs/reference/billing/customers.md.
-	unreportedClaim int64
+	// savedNow and savedBefore are that credit, in the running period and in earlier ones.
+	savedNow, savedBefore int64
+	// mostForgiven is the most that resets have left included in the running period.
+	mostForgiven int64
 	// regions have admitted requests of the customer.
 	regions []string
 }
 
 const (
 	year = 365 * 24 * time.Hour
-	// reportTime is the longest that a healthy region keeps usage unreported.
-	reportTime = 2 * time.Second
 	// lagDivisor makes the lag 0.5 % of the limit.
 	lagDivisor = 200
 )
@@ -42,9 +41,12 @@ func (m *margin) noteUsage(region string) {
 func (a *Account) noteCollected(hits int64) {
 	m := &a.margin
 	m.refilled += min(m.refilled, float64(hits))
-	if a.rule.LocalFirst && a.leftOfLimit() > 0 {
-		m.unreportedClaim = hits
-	}
+}
+
+func (m *margin) endPeriod() {
+	m.savedBefore += m.savedNow
+	m.savedNow = 0
+	m.mostForgiven = 0
 }
 
 // Pass lets time pass. Call it before and after each change of the account or its rule.
@@ -59,9 +61,7 @@ func (a *Account) Pass(d time.Duration) {
 	}
 	m.peakTotal = max(m.peakTotal, m.peakLimit+a.balance)
 	m.refilled += a.refillIn(d)
-	if d >= reportTime {
-		m.unreportedClaim = 0
-	}
+	a.restate()
 }
 
 // mayRefillAsOtherPlan reports whether the customer's plan cannot be told from its limit, so that the higher plan
@@ -96,5 +96,5 @@ func (a *Account) Most(region string, within time.Duration) int64 {
 	if a.rule.LocalFirst && usedElsewhere {
 		most += a.margin.peakTotal / lagDivisor
 	}
-	return most + a.margin.unreportedClaim
+	return most + a.CreditInDoubt() + a.recyclable()
 }

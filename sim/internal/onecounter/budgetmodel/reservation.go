@@ -4,8 +4,9 @@ import "slices"
 
 type reservation struct {
 	estimate int64
-	period   int // an index into Account.periods
-	metered  bool
+	// limit is the customer's at that time.
+	limit   int64
+	metered bool
 	// plan and planLimit are those of the request.
 	plan      string
 	planLimit int64
@@ -22,11 +23,15 @@ type reservation struct {
 func (a *Account) Reserve(region string, estimate int64) {
 	a.margin.noteUsage(region)
 	a.open = &reservation{
-		estimate: estimate, period: len(a.periods) - 1, metered: a.rule.Metered,
+		estimate: estimate, limit: a.Limit(), metered: a.rule.Metered,
 		plan: a.plan, planLimit: a.limitOf(a.plan),
 		accountName: a.rule.accountName(), removals: len(a.rule.removedAs),
 	}
-	a.charge(estimate, a.Limit())
+	if a.rule.HasPeriods() {
+		a.held += estimate
+	} else {
+		a.charge(estimate, a.Limit())
+	}
 }
 
 // IsReservationStranded reports whether the budget was renamed and then removed since the last reservation. Its
@@ -42,7 +47,7 @@ func (a *Account) IsReservationStranded() bool {
 // RefundDependsOnReport reports whether the balance has paid for requests before the last reservation. A refund then
 // returns that first, unless it is in the same report as its reservation, and just cancels a part of it.
 func (a *Account) RefundDependsOnReport() bool {
-	return a.open != nil && a.running().FromBalance > a.open.paidSince
+	return a.open != nil && !a.rule.HasPeriods() && a.running().FromBalance > a.open.paidSince
 }
 
 // Settle settles the last reservation. It does nothing if the customer has been erased since.
@@ -55,9 +60,14 @@ func (a *Account) Settle(actual int64) {
 	if r.metered {
 		a.metered += actual
 	}
-	if actual > r.estimate {
+	switch {
+	case a.rule.HasPeriods():
+		a.held -= r.estimate
+		a.margin.noteLimit(r.planLimit)
+		a.charge(actual, min(r.limit, a.Limit()))
+	case actual > r.estimate:
 		a.charge(actual-r.estimate, a.limitForLateCost(r))
-	} else {
+	default:
 		a.refund(r, r.estimate-actual)
 	}
 }
@@ -70,23 +80,16 @@ func (a *Account) limitForLateCost(r *reservation) int64 {
 	return max(a.Limit(), r.planLimit, a.limitOf(r.plan))
 }
 
-// refund returns to the balance first. For a closed period it is a correction, which frees nothing of the limit.
+// refund returns to the balance first.
 func (a *Account) refund(r *reservation, hits int64) {
-	if !a.rule.HasPeriods() {
-		a.running().FromBalance = max(a.running().FromBalance, min(hits, r.paidSince))
-	}
-	toBalance := min(hits, a.periods[r.period].FromBalance)
+	running := a.running()
+	running.FromBalance = max(running.FromBalance, min(hits, r.paidSince))
+	toBalance := min(hits, running.FromBalance)
 	a.balance += toBalance
 	collected := max(0, min(toBalance, r.claimed, a.balance))
 	a.balance -= collected
 	a.noteCollected(collected)
 
-	running := a.running()
-	if r.period < len(a.periods)-1 {
-		running.Corrected += hits
-		running.CorrectedToBalance += toBalance
-		return
-	}
 	a.used = max(0, a.used-(hits-toBalance))
 	running.Charged -= hits
 	running.FromBalance -= toBalance
