@@ -38,9 +38,9 @@ descriptors:
 
 // offer is what a company sells. Its plans are sorted by size.
 type offer struct {
-	domain, key, budget string
-	reserves            bool
-	plans               []plan
+	rules, domain, key, budget string
+	reserves                   bool
+	plans                      []plan
 }
 
 // company sells plans on a real cluster.
@@ -55,7 +55,8 @@ type company struct {
 	seen map[string]int
 }
 
-// Two companies play their customers through three periods. RAPID_SEED repeats the customers' choices.
+// Two companies play their customers through some periods, each with an incident.
+// RAPID_SEED repeats the customers' choices.
 func TestInvoicesEqualTheCompanysBooks(t *testing.T) {
 	t.Parallel()
 	seed, _ := strconv.ParseUint(os.Getenv("RAPID_SEED"), 10, 64)
@@ -63,21 +64,30 @@ func TestInvoicesEqualTheCompanysBooks(t *testing.T) {
 		seed = rand.Uint64()
 	}
 	t.Logf("RAPID_SEED=%d", seed)
-	s := startSeller(t, []string{guideRules(t, map[string]int{"team": 40_000}), mapRules}, harness.PatientRedis)
 	server := postgres(t)
 
 	for _, c := range []struct {
 		offer
 		customers int
 		cases     string
+		// incidents has one for each period. A plain check can be lost with Redis's data.
+		incidents []incident
 	}{
 		{
-			offer{"api", "org", "tokens", true, []plan{{"free", 10_000, 0}, {"team", 40_000, 3}, {"pro", 100_000, 2}}}, 200,
-			"crashed spanning prepaid denied refunded missing downgraded erased billed",
+			offer{
+				guideRules(t, map[string]int{"team": 40_000}), "api", "org", "tokens", true,
+				[]plan{{"free", 10_000, 0}, {"team", 40_000, 3}, {"pro", 100_000, 2}},
+			},
+			200, "crashed spanning prepaid denied refunded missing downgraded erased billed",
+			[]incident{(*company).partitionAndRename, (*company).loseRedis, (*company).restore},
 		},
 		{
-			offer{"maps", "tenant", "calls", false, []plan{{"hobby", 300, 0}, {"startup", 2000, 7}, {"business", 9000, 5}}},
+			offer{
+				mapRules, "maps", "tenant", "calls", false,
+				[]plan{{"hobby", 300, 0}, {"startup", 2000, 7}, {"business", 9000, 5}},
+			},
 			60, "denied refunded downgraded erased billed",
+			[]incident{(*company).restore, (*company).partitionAndRename},
 		},
 	} {
 		t.Run(c.domain, func(t *testing.T) {
@@ -87,10 +97,11 @@ func TestInvoicesEqualTheCompanysBooks(t *testing.T) {
 				prices = append(prices, fmt.Sprintf("('%s', 0.%02d)", p.name, p.cents))
 			}
 			in := newInvoicer(t, server, c.domain, strings.Join(prices, ", "))
+			s := startSeller(t, []string{c.rules}, harness.PatientRedis)
 			co := &company{seller: s, invoicer: in, offer: c.offer, seen: map[string]int{}}
 			co.enrol(t, c.customers, seed)
-			for period := range 3 {
-				co.playPeriod(t, period == 0)
+			for period, incident := range c.incidents {
+				co.playPeriod(t, period == 0, incident)
 			}
 			t.Log(co.seen)
 			if co.seen["in doubt"]*10 > co.seen["exact"] {
@@ -148,8 +159,11 @@ func (co *company) forEach(t *testing.T, act func(*customer)) {
 	}
 }
 
-func (co *company) playPeriod(t *testing.T, isFirst bool) {
+func (co *company) playPeriod(t *testing.T, isFirst bool, play incident) {
 	co.forEach(t, func(c *customer) { c.playPeriod(t, isFirst) })
+	co.export(t, co.domain)
+	co.meet(t, play)
+	co.forEach(t, func(c *customer) { c.call(t) })
 	co.export(t, co.domain) // a renewal waits for the regions only briefly
 	co.forEach(t, func(c *customer) { c.order(t, "renew", fields{"id": c.nextID()}) })
 

@@ -106,6 +106,15 @@ func (c *customer) act(t *testing.T, isFirstPeriod bool) {
 	}
 }
 
+// call makes a request of the kind that the company usually gets.
+func (c *customer) call(t *testing.T) {
+	if c.reserves {
+		c.reserve(t)
+	} else {
+		c.check(t)
+	}
+}
+
 func (c *customer) anyAgent() string { return []string{c.eu, c.us}[c.rng.IntN(2)] }
 
 func (c *customer) cost() int { return 2 + c.rng.IntN(c.plans[c.plan].included*2/3) }

@@ -53,7 +53,11 @@ func (in invoicer) job(t *testing.T, export string, arguments ...string) (string
 }
 
 // closedRows returns the closed periods of an export, with their cells by column.
-func closedRows(t *testing.T, export string) (rows []map[string]string) {
+func closedRows(t *testing.T, export string) []map[string]string {
+	return exportRows(t, export, "true")
+}
+
+func exportRows(t *testing.T, export, closed string) (rows []map[string]string) {
 	t.Helper()
 	records, err := csv.NewReader(strings.NewReader(export)).ReadAll()
 	harness.Must(t, err)
@@ -62,7 +66,7 @@ func closedRows(t *testing.T, export string) (rows []map[string]string) {
 		for i, name := range records[0] {
 			row[name] = record[i]
 		}
-		if row["closed"] == "true" {
+		if row["closed"] == closed {
 			rows = append(rows, row)
 		}
 	}

@@ -2,10 +2,9 @@
 
 package manual
 
-// books are a company's own for one customer's running period. They share no code and no formula with quorate.
-//
-// A limit of N is the seats 1 to N, and imported tokens sit on the first ones. Every other token may take a free seat
-// of the limit under which it was served, or of the period's limit. It takes the highest. A seated token is included.
+import "github.com/quorate/quorate/sim/bookkeeper"
+
+// books are a company's own for one customer's running period. They share no code with quorate's.
 type books struct {
 	calls                     []servedCall
 	imported, charged, credit int
@@ -28,22 +27,11 @@ func (b *books) included(periodLimit int) (least, most int) {
 }
 
 func (b *books) seat(all []tokens, periodLimit int) (seated int) {
-	highest := periodLimit
+	seats := bookkeeper.Seats{Imported: int64(b.imported)}
 	for _, some := range all {
-		highest = max(highest, some.limit)
+		seats.Serve(int64(some.count), int64(some.limit))
 	}
-	isTaken := make([]bool, highest+1)
-	for _, some := range all {
-		standing := some.count
-		for seat := max(some.limit, periodLimit); seat > b.imported && standing > 0; seat-- {
-			if !isTaken[seat] {
-				isTaken[seat] = true
-				standing--
-				seated++
-			}
-		}
-	}
-	return min(seated, b.charged)
+	return min(int(seats.Entitlement(int64(periodLimit))), b.charged)
 }
 
 // paid returns what the credit pays.

@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"io"
 	"net/http"
+	"path/filepath"
 	"strings"
 	"sync"
 	"testing"
@@ -31,7 +32,8 @@ type seller struct {
 
 func startSeller(t *testing.T, rules []string, agentFlags ...string) *seller {
 	t.Helper()
-	s := &seller{Cluster: harness.StartCoordinators(t, harness.Config{Regions: []string{"eu", "us"}, Rules: rules})}
+	s := &seller{Cluster: harness.StartCoordinators(t, harness.Config{Regions: []string{"eu", "us"}})}
+	s.applyRules(t, rules...)
 	s.api = "http://" + s.Coordinators[0].APIAddr
 	s.usRedis = redistest.Run(t)
 	s.euLink = harness.Link(t, s.Endpoints, 0)
@@ -40,6 +42,15 @@ func startSeller(t *testing.T, rules []string, agentFlags ...string) *seller {
 	harness.AwaitReady(t, s.us)
 	harness.AwaitReady(t, s.eu)
 	return s
+}
+
+func (s *seller) applyRules(t *testing.T, documents ...string) {
+	t.Helper()
+	harness.Write(t, s.Dir, "rules.yaml", strings.Join(documents, "\n---\n"))
+	harness.Await(t, "the rules are applied", func() error {
+		_, _, err := harness.Output(s.Command("rules", "apply", "--yes", filepath.Join(s.Dir, "rules.yaml")))
+		return err
+	})
 }
 
 // guideRules returns the billing guide's rules with more plans that serve overage, like "team", 40000.
