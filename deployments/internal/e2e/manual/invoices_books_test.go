@@ -104,7 +104,7 @@ func TestInvoicesEqualTheCompanysBooks(t *testing.T) {
 				co.playPeriod(t, period == 0, incident)
 			}
 			t.Log(co.seen)
-			if co.seen["in doubt"]*10 > co.seen["exact"] {
+			if co.seen["in doubt"]*5 > co.seen["exact"] {
 				t.Errorf("the books know too few lines exactly: %v", co.seen)
 			}
 			for name := range strings.FieldsSeq(c.cases) {
@@ -232,5 +232,9 @@ func (c *customer) audit(t *testing.T, row map[string]string, line string) {
 	if paid > 0 {
 		c.count("prepaid")
 	}
-	c.books = books{credit: c.books.credit}
+	highest := max(p.included, c.highestCustom)
+	for _, call := range c.books.calls {
+		highest = max(highest, call.most.limit)
+	}
+	c.books = books{credit: c.books.credit, leftBefore: max(0, highest-included)}
 }

@@ -75,6 +75,7 @@ func (c *customer) playPeriod(t *testing.T, isFirst bool) {
 		if c.rng.IntN(actions+len(earlier)) < len(earlier) {
 			c.book(t)
 			c.settle(t, earlier[0])
+			c.books.mayBeLate += earlier[0].cost
 			c.book(t)
 			earlier = earlier[1:]
 			continue

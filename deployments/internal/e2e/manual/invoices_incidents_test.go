@@ -21,10 +21,15 @@ func (co *company) meet(t *testing.T, play incident) {
 	co.forEach(t, func(c *customer) { c.call(t) })
 	play(co, t, func() {
 		co.forEach(t, func(c *customer) {
-			for _, call := range c.running {
-				c.settle(t, call)
-			}
+			running := c.running
 			c.running = nil
+			for _, call := range running {
+				if call.customLimit == c.customLimit {
+					c.settle(t, call)
+				} else { // its whole report would count under the higher limit
+					c.running = append(c.running, call)
+				}
+			}
 			c.call(t)
 		})
 	})

@@ -8,6 +8,9 @@ import "github.com/quorate/quorate/sim/bookkeeper"
 type books struct {
 	calls                     []servedCall
 	imported, charged, credit int
+	// mayBeLate is the cost of the calls that began in the period before. If their region has been unavailable lately,
+	// what that period had left can include them, which is at most leftBefore.
+	mayBeLate, leftBefore int
 }
 
 // servedCall has the least that the customer is promised, and the most that doubt may give them. They differ if the
@@ -23,7 +26,8 @@ func (b *books) included(periodLimit int) (least, most int) {
 		promised = append(promised, call.least)
 		possible = append(possible, call.most)
 	}
-	return b.seat(promised, periodLimit), b.seat(possible, periodLimit)
+	most = min(b.charged, b.seat(possible, periodLimit)+min(b.mayBeLate, b.leftBefore))
+	return b.seat(promised, periodLimit), most
 }
 
 func (b *books) seat(all []tokens, periodLimit int) (seated int) {
