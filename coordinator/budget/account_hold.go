@@ -33,14 +33,17 @@ func (h Hold) invalid() bool {
 func (a *account) hold(t *accountContext, e Entry) []Event {
 	events := a.prepare(t, a.withoutOtherPlan(e))
 	a.notePlan(t, e)
-	if e.Until != OldestHolds || e.Net >= 0 {
+	switch {
+	case e.Until != OldestHolds:
 		a.addHold(e.Until, e.Net)
 		a.noteHeldLimit(t, e)
-		return events
-	}
-	unreleased := a.releaseOldest(-e.Net)
-	if unreleased > 0 && !a.period.HasStatement { // the estimate may have been charged, before the upgrade
-		a.placeRefund(t, e.Made, unreleased)
+	case e.Net < 0:
+		unreleased := a.releaseOldest(-e.Net)
+		if unreleased > 0 && !a.period.HasStatement { // the estimate may have been charged, before the upgrade
+			a.placeRefund(t, e.Made, unreleased)
+		}
+	case len(a.holds) > 0: // it undoes a release that was sent twice, and has taken the holds of other calls
+		a.addHold(a.holds[0].Until, e.Net)
 	}
 	return events
 }

@@ -140,3 +140,16 @@ func TestACallKeepsTheLimitThatHasAdmittedIt(t *testing.T) {
 		t.Errorf("have %+v", p)
 	}
 }
+
+func TestAnUndoneReleaseLeavesTheHoldsOfOtherCalls(t *testing.T) {
+	w := newHoldWorld(t)
+	w.site("eu").holdFor(100, hour)
+	w.site("eu").holdFor(300, hour)
+	w.pass(2 * quota.Second)
+	for _, net := range []int{-100, -100, 100} {
+		w.bookEntry(Entry{Key: w.ask(0, user("ann")).Key, Net: tokens(net), Made: w.books.Now(), Until: OldestHolds})
+	}
+	if holds := w.books.account(w.ask(0, user("ann")).Key).holds; len(holds) != 1 || holds[0].Tokens != tokens(300) {
+		t.Errorf("have %+v", holds)
+	}
+}

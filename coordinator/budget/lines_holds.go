@@ -35,7 +35,7 @@ func listedHold(e Entry) Entry {
 func (es *entries) hold(now quota.Micros, e Entry, expires quota.Micros) quota.Tokens {
 	name := es.holdsFor(e)
 	change := e.Net
-	if e.Net < 0 {
+	if e.Net < 0 || e.Until == OldestHolds {
 		change = 0
 		if open := es.byKey[name]; open.netted == e.Until {
 			change = max(e.Net, -open.net)

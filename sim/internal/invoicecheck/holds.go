@@ -62,9 +62,9 @@ func (h *holdState) follow(s *Step) {
 }
 
 func (h *holdState) add(hold Hold) {
-	if hold.Until == 0 { // it can have released any of them
+	if hold.Until == 0 { // it can have changed any of them
 		for until, sum := range h.sums {
-			h.sums[until] = bounds{sum.least + hold.Net, sum.most}
+			h.sums[until] = bounds{sum.least + min(0, hold.Net), sum.most + max(0, hold.Net)}
 		}
 		return
 	}

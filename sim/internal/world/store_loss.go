@@ -117,6 +117,7 @@ func (l *lines) withoutTickets(b *budget.Batch) (rest []budget.Entry) {
 		return b.Entries
 	}
 	add := func(e budget.Entry, net quota.Tokens) {
+		e.Until = min(e.Until, budget.OldestHolds) // a store can move overdue holds to a later time
 		i := slices.IndexFunc(rest, func(sum budget.Entry) bool { return sum.Key == e.Key && sum.Until == e.Until })
 		if i < 0 {
 			i = len(rest)
