@@ -55,9 +55,13 @@ func TestAnImportStoresWhatTheFileMeansOrNothing(t *testing.T) {
 			"--plan 'Free=LIMIT'", "",
 		},
 		{
-			"Windows-1252", "org;limit;D\xe9but\nb\xe4r;7\xa0500;02.03.25\n", "--column anchor=Début", "`bär`",
-			"bär 7500 2025-03-02",
+			"Windows-1252", "org;limit;D\xe9but\nb\xe4r;7\xa0500;02.03.25\n",
+			"--column anchor=Début --encoding windows-1252", "1 new", "bär 7500 2025-03-02",
 		},
+		{"a key that is not UTF-8", "org,limit\no1,4\nDvo\xf8\xe1k,5\n", "", ":3: org: `Dvo", ""},
+		{"a header that is not", "org,D\xe9but\no1,2025-03-02\n", "--column anchor=Début", "--encoding", ""},
+		{"a filtered cell that is not", "org,limit,s\no1,4,gek\xfcndigt\n", "--where s!=gekündigt", "--encoding", ""},
+		{"an ignored cell that is not", "org,limit,Stra\xdfe\no1,4,K\xf6ln\n", "", "1 new", "o1 4"},
 		{"another encoding", "org,limit\n\xa3\xf3d\x9f,5\n", "--encoding windows-1250", "1 new", "Łódź 5"},
 		{"an object in JSON", `{"org":"o1","meta":{"quota":"70"}}`, "--column limit=meta.quota", "1 new", "o1 70"},
 		{

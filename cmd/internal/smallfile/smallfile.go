@@ -8,6 +8,8 @@ import (
 	"fmt"
 	"io"
 	"os"
+
+	"github.com/quorate/quorate/coordinator/textfile"
 )
 
 // Limit is a maximum file size in bytes. It is a multiple of 1 KiB.
@@ -30,7 +32,7 @@ func (l Limit) String() string {
 // ErrTooLarge means that a file exceeds its limit.
 var ErrTooLarge = errors.New("is too large")
 
-// Read returns the content of a file. An oversized regular file is rejected without being read.
+// Read returns the text of a file, in UTF-8. An oversized regular file is rejected without being read.
 func Read(path string, limit Limit) ([]byte, error) {
 	f, err := os.Open(path)
 	if err != nil {
@@ -60,7 +62,7 @@ func readInto(text *bytes.Buffer, r io.Reader, name string, limit Limit) ([]byte
 	case n > int64(limit):
 		return nil, tooLarge(name, limit)
 	}
-	return text.Bytes(), nil
+	return io.ReadAll(textfile.NewReader(text, nil))
 }
 
 func tooLarge(name string, limit Limit) error {

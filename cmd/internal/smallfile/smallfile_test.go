@@ -39,3 +39,11 @@ func TestAStreamIsReadOnlyToItsLimit(t *testing.T) {
 		t.Errorf("have %v after %d bytes", err, stream.read)
 	}
 }
+
+func TestASecretFromWindowsIsDecoded(t *testing.T) {
+	for _, file := range []string{"\ufeffpw", "\xff\xfep\x00w\x00"} {
+		if have, err := ReadAll(strings.NewReader(file), "password", Secret); err != nil || string(have) != "pw" {
+			t.Errorf("%q: have %q, %v", file, have, err)
+		}
+	}
+}

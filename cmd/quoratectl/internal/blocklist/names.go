@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"regexp"
 	"strings"
-	"unicode/utf8"
 
 	"github.com/quorate/quorate/cmd/quoratectl/internal/sheet"
 	"github.com/quorate/quorate/coordinator/rules"
@@ -20,6 +19,7 @@ var (
 	// extraColumn matches the start of another column or a comment after a value.
 	extraColumn = regexp.MustCompile(`[,;\t]|  | [#|(]| // | - | -- |^[|│]`)
 
+	errNotUTF8 = errors.New("the line is not valid UTF-8; save the file as UTF-8 plain text")
 	errColumns = errors.New("the line has several columns or a comment. Keep only the values, " +
 		"or add a header that names the key. A value with a comma, a semicolon or a bracket needs double quotes")
 )
@@ -128,8 +128,8 @@ func isGuarded(text string) bool {
 // parseValue parses a cell the way an import parses a customer's key. It accepts only UTF-8, because these commands
 // have no --encoding flag.
 func parseValue(keys *sheet.Keys, c sheet.Cell) (string, error) {
-	if !c.InUTF8() || !utf8.ValidString(c.Raw()) {
-		return "", errors.New("the line is not valid UTF-8; save the file as UTF-8 plain text")
+	if !c.InUTF8() {
+		return "", errNotUTF8
 	}
 	return keys.Value(c)
 }

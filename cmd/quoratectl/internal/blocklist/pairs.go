@@ -6,6 +6,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"unicode/utf8"
 
 	"github.com/quorate/quorate/cmd/quoratectl/internal/sheet"
 	"github.com/quorate/quorate/coordinator/ledger"
@@ -21,6 +22,9 @@ var (
 
 // parsePairs parses a line like `plan=free, user=mallory`.
 func parsePairs(line string) ([][]rules.Entry, error) {
+	if !utf8.ValidString(line) {
+		return nil, errNotUTF8
+	}
 	var entries []rules.Entry
 	pairs := strings.Fields(line)
 	for i, pair := range pairs {

@@ -42,7 +42,6 @@ func TestTablesOfDatabases(t *testing.T) {
 			`2: org=a note=the "big", 3" limit=5`,
 		},
 		{"a backslash before the closing quote", `org,note,limit` + "\n" + `a,"C:\",5`, `2: org=a note=C:\ limit=5`},
-		{"Windows-1252", "org;limit;gr\xf6\xdfe\nk\xf6ln;5;\x80\n", "2: org=köln limit=5 größe=€"},
 		{"a block of Markdown", "```csv\norg,limit\na,5\n```\n", "3: org=a limit=5"},
 		{"a comment above JSON", "// plans\n{\"org\": \"a\"}\n", "the file has other text before the JSON"},
 		{"a path", `{"org":"a","plan":{"limit":"5"}}`, `1: org=a plan={"limit":"5"} plan.limit=5`},
@@ -196,7 +195,7 @@ func TestAColumnOfNumbersIsJudgedAsAWhole(t *testing.T) {
 	checkColumns(t, map[string]string{
 		"35.000 | 2.000.000": "35000 | 2000000", "35,000 | 2,000,000": "35000", "35.000 | 750": "35000 | 750",
 		"35.000 | 7000.000": "35 | 7000", "35,000 | 7,00": "35 | 7", "35.000 | 7000": "! could be 35000, or 35",
-		"35.000 | 2.000.000 | 2,000,000": "! could be | 2000000", "35\xa0000 | =\"70\"": "35000 | 70",
+		"35.000 | 2.000.000 | 2,000,000": "! could be | 2000000", "35\u00a0000 | =\"70\"": "35000 | 70",
 	}, column(decimalComma, true, ""))
 	checkColumns(t, map[string]string{"35.000 | 35,000 | 2,000,000": "35000 | 35 | ! non-negative integer"},
 		column(typedText, true, ","))
@@ -210,12 +209,12 @@ func TestAColumnOfNumbersIsJudgedAsAWhole(t *testing.T) {
 func TestAColumnOfKeysIsJudgedAsAWhole(t *testing.T) {
 	checkColumns(t, map[string]string{
 		`="0042" | ="a""b" | ="Total" | '0042 | x`: `0042 | a"b | Total | 0042`,
-		"'ada | 'bo":                    "ada | bo",
-		"'tis | bo":                     "'tis | bo",
-		"'ada":                          "! text prefix",
-		"'ada' | 'bo'":                  "! single quotes",
-		"j\xf6rg | o\x92neil | mÃ¼ller": "jörg | o’neil | ! garbled",
-		"\xe8\xe2\xe0\xed | k\x9aln":    "! --encoding | ! --encoding",
+		"'ada | 'bo":                 "ada | bo",
+		"'tis | bo":                  "'tis | bo",
+		"'ada":                       "! text prefix",
+		"'ada' | 'bo'":               "! single quotes",
+		"j\xf6rg | o\x92neil":        "! --encoding | ! --encoding",
+		"\xe8\xe2\xe0\xed | k\x9aln": "! --encoding | ! --encoding",
 	}, func(texts []string) []string {
 		var k Keys
 		return parseColumn("", typedText, texts, k.Observe, func(c Cell) string { return outcome(k.Value(c)) })

@@ -121,7 +121,7 @@ func jsonCell(name string, value []byte) Cell {
 		c.kind = jsonString
 		_ = json.Unmarshal(value, &c.text)
 		if !utf8.Valid(value) { // Unmarshal has silently replaced the invalid bytes
-			c.flaw = unknownEncoding
+			c.text = string(value[1 : len(value)-1])
 		}
 	case 'n':
 		c.text = ""

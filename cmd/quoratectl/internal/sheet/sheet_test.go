@@ -47,7 +47,7 @@ func TestFilesAsTheyAreSaved(t *testing.T) {
 	for _, tt := range []struct{ reason, file, want string }{
 		{"a byte order mark", "\ufeff" + plain, rows},
 		{"UTF-16 with tabs", utf16(unicode.LittleEndian, unicode.UseBOM), rows},
-		{"UTF-16 without a mark", utf16(unicode.BigEndian, unicode.IgnoreBOM), rows},
+		{"UTF-16 without a mark", utf16(unicode.BigEndian, unicode.IgnoreBOM), "the file is not UTF-8"},
 		{"carriage returns", strings.ReplaceAll(plain, "\n", "\r"), rows},
 		{"a title, and semicolons", "Plans, \"all\n\nlimit;org\n5;a,b\n;\n", "4: limit=5 org=a,b"},
 		{"joined files", plain + "org,limit\nx,7", rows + " / 5: org=x limit=7"},
@@ -127,7 +127,7 @@ func TestValues(t *testing.T) {
 	checkCells(t, typedText, value, map[string]string{
 		" org-1 ": "org-1", "007": "007", "12e45": "12e45", "'=A1": "=A1", "'twas": "'twas", "'Total": "Total", "'4.1E+12": "4.1E+12",
 		"4.1E+12": "! rounded", "4,1E+12": "! rounded", "#NAME?": "! an error", "Total": "! a sum",
-		"4711.0": "! rewritten", "',07\t'+": ",07\t+", "m\xfcller": "müller",
+		"4711.0": "! rewritten", "',07\t'+": ",07\t+", "m\xfcller": "! --encoding",
 	})
 	checkCells(t, jsonString, value, map[string]string{" Total": " Total", "'=A1": "'=A1"})
 	checkCells(t, jsonNumber, value, map[string]string{"12345678901234567890": "12345678901234567890", "1.5": "! in quotes"})
