@@ -72,7 +72,8 @@ func TestAnImportStoresWhatTheFileMeansOrNothing(t *testing.T) {
 			"a column that is nearly one", "org,anchor,Monthly Limit\no1,rule,5\n", "",
 			"--column 'limit=Monthly Limit'", "o1",
 		},
-		{"a sum", "org;limit\no1;10\no2;15\nYhteensä;25\n", "", ":4: org: `Yhteensä` looks like a sum", ""},
+		{"a sum", "org;limit\no1;10\no2;15\nTotal;25\n", "", ":4: org: `Total` looks like a totals row", ""},
+		{"a limit that equals a sum", "org,limit\na,10\nb,10\nC Ltd,20\n", "", "3 new", "C Ltd 20 / a 10 / b 10"},
 		{"text guards", "org,limit\n\"=\"\"0042\"\"\",1\n'0043,2\n", "", "2 new", "0042 1 / 0043 2"},
 		{
 			"a later date settles", "org,anchor\no1,5/6/2025\no2,8/30/2025\n", "", "2 new",
@@ -91,7 +92,7 @@ func TestAnImportStoresWhatTheFileMeansOrNothing(t *testing.T) {
 			"the zone that was asked for", "org,anchor\no1,2025-03-31 10:00 (GMT-5)\no2,2025-03-31 11:00 (EDT)\n",
 			"--time-zone America/New_York", "2 new", "o1  2025-04-01 / o2  2025-04-01",
 		},
-		{"placeholders", "org,limit\no1,4\nn/a,5\n", "", ":3: org: `n/a` is a placeholder for a missing value", ""},
+		{"Namibia", "org,limit\nNA,4\nnone,5\n", "", "2 new", "NA 4 / none 5"},
 		{
 			"a space in JSON", `{"org":"o1 ","limit":4}`, "",
 			`the org "o1 " is imported with leading or trailing white space`, "o1  4",

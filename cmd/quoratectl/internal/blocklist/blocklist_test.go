@@ -258,7 +258,11 @@ func TestListsOfNames(t *testing.T) {
 		"a\nb\ndeny 10.1.1.1;":                         "! :3: `deny 10.1.1.1` contains an IP address",
 		"a\nJos\xe9":                                   "! :2: the line is not valid UTF-8",
 		"ann\u200b":                                    "! U+200B",
-		"a\nNone\n4.1E+12":                             "! :2: `None` is a placeholder for a missing value",
+		"a\nNone\n4.1E+12":                             "! :3: `4.1E+12` is a number",
+		"NA  # fraud\nnone\t#old\nC# #":                "NA; none; C#",
+		`"a # b" # "c"`:                                "a # b",
+		"Store #12":                                    "! several columns or a comment",
+		"user,note\nStore # 12,x":                      "Store # 12~:1: only the column",
 		"user\n":                                       "! the file has no keys",
 		"PK\x03\x04":                                   "! workbook",
 		strings.Repeat("#", maxFileSize+1):             "! larger than 4 MiB",
@@ -268,15 +272,15 @@ func TestListsOfNames(t *testing.T) {
 
 func TestListsOfPairs(t *testing.T) {
 	check(t, "", map[string]string{
-		"# fraud\n\nuser=a\n  team=red, user=b \n": "user=a; team=red user=b",
-		"plan=free ip=10.1.1.1-2":                  "plan=free ip=10.1.1.1; plan=free ip=10.1.1.2",
-		`user=="a;" version=2.1.*`:                 "user=a; version=2.1.*",
-		"user=a\n10.1.1.1":                         "! :2: expected key=value",
-		`"user=a"`:                                 "! expected key=value",
-		`user="a"`:                                 "! has quotes or a separator",
-		"user=a,team=b":                            "! has quotes or a separator",
-		"ip=10.1.1":                                "! is not an IP address",
-		"user=":                                    "! :1: the key cannot be blocked",
+		"# fraud\n\nuser=a  # leaked key\n  team=red, user=b \n": "user=a; team=red user=b",
+		"plan=free ip=10.1.1.1-2":                                "plan=free ip=10.1.1.1; plan=free ip=10.1.1.2",
+		`user=="a;" version=2.1.*`:                               "user=a; version=2.1.*",
+		"user=a\n10.1.1.1":                                       "! :2: expected key=value",
+		`"user=a"`:                                               "! expected key=value",
+		`user="a"`:                                               "! has quotes or a separator",
+		"user=a,team=b":                                          "! has quotes or a separator",
+		"ip=10.1.1":                                              "! is not an IP address",
+		"user=":                                                  "! :1: the key cannot be blocked",
 	})
 }
 

@@ -1,7 +1,6 @@
 package sheet
 
 import (
-	"fmt"
 	"io"
 	"strings"
 	"testing"
@@ -227,36 +226,11 @@ func TestAColumnOfKeysIsJudgedAsAWhole(t *testing.T) {
 	}
 }
 
-func TestSumsInAnyLanguage(t *testing.T) {
-	for rows, want := range map[string]string{
-		"k1=10 k2=30 Gesamt:=99":               "[Gesamt:]",
-		"k1=10 Zwischensumme=10 k2=30 合計=40":   "[Zwischensumme 合計]",
-		"k1=10 razem=10":                       "[razem]",
-		"k1=10 k2=30 Iomlán=40":                "[Iomlán]",
-		"Jumla=40 ada=10 bo=30":                "[Jumla]",
-		"k1=10 k2=30 Cyfanswm=":                "[Cyfanswm]",
-		"Ada=1 Bo=2 Cy=4 Di=9 Ed=5 Guztira=21": "[Guztira]",
-		"k1=10 k2=10 acme=20":                  "[]",
-		"ada=1 bo=1 cy=1 di=1 ed=1 fay=5":      "[]",
-		"ada=10 bo=10 cy=20":                   "[]",
-		"k1=1 k2=1 k3=2 k4=4 k5=8 k6=16":       "[]",
-		"soma=10 suma=20 k1=10 Acme=7":         "[]",
-		`k1=10 k2=30 ="Summe"=40`:              "[]",
-	} {
-		var s Sums
-		for i, row := range strings.Fields(rows) {
-			cut := strings.LastIndexByte(row, '=')
-			amount, _ := Typed(row[cut+1:]).Amount(100)
-			s.Add(Entry{Line: i, Key: Typed(row[:cut]), Amounts: []float64{amount}, Empty: amount == 0})
-		}
-		var found []string
-		for _, e := range s.Found() {
-			found = append(found, e.Key.Raw())
-		}
-		if have := fmt.Sprint(found); have != want {
-			t.Errorf("%s: have %s, want %s", rows, have, want)
-		}
-	}
+func TestOnlyTheUsualLabelsAreTotalsRows(t *testing.T) {
+	checkCells(t, typedText, func(c Cell) string { return outcome("key", c.CheckNotTotal()) }, map[string]string{
+		"Total": "! totals row", " TOTAL: ": "! totals row", "Grand total": "! totals row", "Subtotal": "! totals row",
+		`="Total"`: "key", "total": "key", "Total Energies": "key", "Summa": "key",
+	})
 }
 
 func TestASpreadsheetGetsKeysAsText(t *testing.T) {

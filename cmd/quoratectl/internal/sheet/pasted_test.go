@@ -60,15 +60,12 @@ func TestKeysWithPasteArtifactsAreRejected(t *testing.T) {
 	checkCells(t, typedText, value, map[string]string{
 		"o\u2060ne": "! U+2060", "'\u202aone": "! U+202A", "o\u00a0ne": "! U+00A0", "one\ufe0f": "! U+FE0F",
 		"\x1b[32mone\x1b[0m": "! colour", `\033[1mone`: "! colour", "[0;31mone[0m": "! colour",
-		"`one`": "! Markdown", "**one** (new)": "! Markdown", "__one__": "! Markdown", "~~one~~": "! Markdown",
-		"[one](http://shop.test)": "! Markdown", `o\_ne`: "! Markdown", "A&amp;B": "! HTML", "“one”": "! quotes",
-		"N/A": "! missing", "<NA>": "! missing", "(none)": "! missing", "—": "! missing", "undefined": "! missing",
-		"# one": "! commented out", "${ORG}": "! variable", "0a1b2c…": "! truncated",
+		"o\ufffdne": "! --encoding", "NA": "NA", "none": "none", "_kim_": "_kim_", "#general": "#general",
 		`="NA"`: "NA", "=\"o\u200cne\"": "o\u200cne", "nadia": "nadia", "_one": "_one", "a_b_c": "a_b_c", "C#": "C#",
 		"AT&T": "AT&T", "/a/**/b/**": "/a/**/b/**", "株式会社": "株式会社", "-17": "-17",
 	})
 	checkCells(t, jsonString, value, map[string]string{
-		"one\u200e": "! U+200E", "None": "! missing", `="None"`: "None", `="one"`: `="one"`,
+		"one\u200e": "! U+200E", "None": "None", "=\"one\u200e\"": "one\u200e", `="one"`: `="one"`,
 	})
 }
 

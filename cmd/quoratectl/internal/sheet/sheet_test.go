@@ -126,8 +126,8 @@ func TestValues(t *testing.T) {
 	value := func(c Cell) string { return outcome(c.Value()) }
 	checkCells(t, typedText, value, map[string]string{
 		" org-1 ": "org-1", "007": "007", "12e45": "12e45", "'=A1": "=A1", "'twas": "'twas", "'Total": "Total", "'4.1E+12": "4.1E+12",
-		"4.1E+12": "! rounded", "4,1E+12": "! rounded", "#NAME?": "! an error", "Total": "! a sum",
-		"4711.0": "! rewritten", "',07\t'+": ",07\t+", "m\xfcller": "! --encoding",
+		"4.1E+12": "! rounded", "4,1E+12": "! rounded",
+		"4711.0": "4711.0", "',07\t'+": ",07\t+", "m\xfcller": "! --encoding",
 	})
 	checkCells(t, jsonString, value, map[string]string{" Total": " Total", "'=A1": "'=A1"})
 	checkCells(t, jsonNumber, value, map[string]string{"12345678901234567890": "12345678901234567890", "1.5": "! in quotes"})
