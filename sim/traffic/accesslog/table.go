@@ -5,12 +5,14 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+
+	"github.com/quorate/quorate/coordinator/textfile"
 )
 
 // table is a format whose columns have their names from a line above: CSV, or the W3C format of CloudFront and IIS.
 type table struct {
 	format string
-	comma  byte // 0 for a tab or a space, whichever the line has
+	comma  string // empty for a tab or a space, whichever the line has
 	names  []string
 	cells  []string // memory for those of a line
 }
@@ -33,18 +35,24 @@ func tableOf(line string, times []string) *table {
 	if names, ok := strings.CutPrefix(line, "#Fields:"); ok {
 		return &table{format: formatW3C, names: strings.Fields(names)}
 	}
-	var best *table
-	for _, comma := range []byte{',', ';', '\t', '|', ' '} {
+	comma, fit := textfile.FindSeparator(" ", func(comma string) textfile.Fit {
 		names, err := splitCells(nil, line, comma)
 		hasTime := slices.ContainsFunc(names, func(name string) bool { return slices.Contains(times, plain(name)) })
-		if err != nil || len(names) < 2 || !hasTime || comma == ' ' && (best != nil || !areNames(names)) || message.MatchString(line) {
-			continue
+		switch {
+		case err != nil || len(names) < 2 || !hasTime:
+			return textfile.Fit{}
+		case comma != " ":
+			return textfile.Fit{Known: 1, Cells: len(names)}
+		case areNames(names):
+			return textfile.Fit{Known: 1} // names can contain spaces, so any other separator is better
 		}
-		if best == nil || len(names) > len(best.names) {
-			best = &table{format: formatCSV, comma: comma, names: names}
-		}
+		return textfile.Fit{}
+	})
+	if fit.Known == 0 || message.MatchString(line) {
+		return nil
 	}
-	return best
+	names, _ := splitCells(nil, line, comma) // it has just succeeded
+	return &table{format: formatCSV, comma: comma, names: names}
 }
 
 func areNames(cells []string) bool {
@@ -53,7 +61,7 @@ func areNames(cells []string) bool {
 
 // withoutTime returns the error for a line that looks like a header but has none of the names of a time, or nil.
 func withoutTime(line string) error {
-	for _, comma := range []byte{',', ';', '\t'} {
+	for _, comma := range textfile.Separators {
 		if names, err := splitCells(nil, line, comma); err == nil && len(names) > 1 && areNames(names) {
 			return fmt.Errorf("no time column found; specify one with --map time=FIELD: %.300s", strings.Join(names, ", "))
 		}
@@ -101,7 +109,7 @@ func (t *table) read(line string, r *record) (err error) {
 }
 
 // splitCells appends the cells of a line to dst, without the spaces around them. In quotes, two quotes stand for one.
-func splitCells(dst []string, line string, comma byte) ([]string, error) {
+func splitCells(dst []string, line string, comma string) ([]string, error) {
 	for more := true; more && len(dst) < maxNames; {
 		var cell string
 		if line = strings.TrimLeft(line, " "); strings.HasPrefix(line, `"`) {
@@ -110,9 +118,9 @@ func splitCells(dst []string, line string, comma byte) ([]string, error) {
 				return dst, errUnfinished
 			}
 			cell = strings.ReplaceAll(line[1:end], `""`, `"`)
-			_, line, more = strings.Cut(line[end+1:], string(comma))
+			_, line, more = strings.Cut(line[end+1:], comma)
 		} else {
-			cell, line, more = strings.Cut(line, string(comma))
+			cell, line, more = strings.Cut(line, comma)
 		}
 		dst = append(dst, strings.TrimSpace(cell))
 	}

@@ -1,51 +1,35 @@
 package accesslog
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"math"
 	"regexp"
 	"strconv"
 	"strings"
-	"time"
 
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/textfile/dates"
 )
 
 // DateOrder says how to read a date like 3/4/2026. The zero value takes the order from the log's first date, and
 // refuses a log if both orders are possible.
-type DateOrder string
+type DateOrder = dates.Order
 
 // The orders.
 const (
-	DayFirst   DateOrder = "dmy"
-	MonthFirst DateOrder = "mdy"
+	DayFirst   = dates.DayFirst
+	MonthFirst = dates.MonthFirst
 )
-
-// layouts are the ways to write a time: each date with each time of day and each zone. Go accepts fractions of a
-// second after all of them.
-var layouts = func() (all []string) {
-	for _, date := range []string{
-		"2006-1-2T", "2/Jan/2006:", "2006-1-2 ", "2006/1/2 ", "2006.1.2 ", "2.1.2006 ", "2.1.06 ", "2/Jan/2006 ", "2 Jan 2006 ", "2-Jan-2006 ", "2-Jan-06 ",
-		"Jan 2 2006 ", "January 2 2006 ", "2 January 2006 ", "Mon 2 Jan 2006 ",
-	} {
-		for _, day := range []string{"15:04:05", "3:04:05 PM", "15:04", "3:04 PM"} {
-			for _, zone := range []string{"Z07:00", " Z07:00", "Z0700", " Z0700", "Z07", ""} {
-				all = append(all, date+day+zone)
-			}
-		}
-	}
-	return append(all, "20060102150405", "20060102T150405Z07")
-}()
 
 // clock reads the times of one log.
 type clock struct {
 	order  DateOrder
-	layout string // of the last time
+	column dates.Column
 	text   string // the last time
 	at     quota.Micros
 	grain  quota.Micros // of at: a second or a minute if the text has no smaller part, or else 0
-	misses int          // how many texts in a row had no layout
 
 	// What some time was: without a time zone, only a minute, a number of days, a number too small for a Unix time.
 	noZone, minutes, days, small bool
@@ -73,86 +57,49 @@ func (c *clock) read(text string) (at, grain quota.Micros, err error) {
 	return at, grain, nil
 }
 
-var (
-	onlyDate = regexp.MustCompile(`^\d{1,4}[-./]\d\d?[-./]\d{2,4}$`)
-	rounded  = regexp.MustCompile(`^\d[.,]\d{1,8}E\+\d+$`)
-	// plainer removes what people and programs add to the layouts.
-	plainer = strings.NewReplacer(" +0000 UTC", "Z", " UTC", "Z", " GMT", "Z", " @ ", " ", ", ", " ", "  ", " ", "\u202f", " ", "\u00a0", " ", "am", "AM", "pm", "PM")
-)
+var rounded = regexp.MustCompile(`^\d[.,]\d{1,8}E\+\d+$`)
 
 func (c *clock) parse(text string) (at, grain quota.Micros, err error) {
-	t, err := time.Parse(c.layout, text)
-	if c.layout == "" || err != nil {
-		const compact = len("20060102150405")
-		if number, err := strconv.ParseFloat(strings.Replace(text, ",", ".", 1), 64); err == nil && (len(text) != compact || !strings.HasPrefix(text, "20")) {
+	isCompact := len(text) == len("20060102150405") && strings.HasPrefix(text, "20")
+	if !isCompact && !strings.Contains(text, ":") {
+		if number, err := strconv.ParseFloat(strings.Replace(text, ",", ".", 1), 64); err == nil {
 			return c.fromNumber(number, text)
 		}
-		if t, err = c.search(text); err != nil {
-			return 0, 0, err
-		}
 	}
-	c.misses = 0
-	c.noZone = c.noZone || !strings.Contains(c.layout, "Z07")
-	switch {
-	case t.Year() < 1970 || t.Year() > 2286:
-		return 0, 0, errTime
-	case !strings.Contains(c.layout, "05"):
-		c.minutes, grain = true, 60*quota.Second
-	case t.Nanosecond() == 0 && !strings.Contains(text[max(0, strings.IndexByte(text, ':')):], ".0"):
+	t, err := c.parseDate(text)
+	if err != nil {
+		return 0, 0, err
+	}
+	c.noZone = c.noZone || !t.HasZone
+	switch t.Precision {
+	case dates.Minute:
+		c.minutes = true
+		grain = 60 * quota.Second
+	case dates.Second:
 		grain = quota.Second
+	default:
 	}
 	return quota.Micros(t.UnixMicro()), grain, nil
 }
 
-// search finds the layout of a text. It gives up on a column in which it has found none for long.
-func (c *clock) search(text string) (time.Time, error) {
-	text, err := c.yearFirst(plainer.Replace(text))
-	if err != nil {
-		return time.Time{}, err
+// parseDate parses a date with a time of day. The first that fits only one order sets the order of the log.
+func (c *clock) parseDate(text string) (dates.Time, error) {
+	c.column.Among = []dates.Order{c.order}
+	if c.order == "" {
+		c.column.Among = []dates.Order{MonthFirst, DayFirst}
 	}
-	if t, err := time.Parse(c.layout, text); err == nil && c.layout != "" {
-		return t, nil
-	}
-	if onlyDate.MatchString(text) {
-		return time.Time{}, fmt.Errorf("%w, because it has no time of day", errTime)
-	}
-	if c.misses++; c.misses <= judgeFrom {
-		for _, layout := range layouts {
-			if t, err := time.Parse(layout, text); err == nil {
-				c.layout = layout
-				return t, nil
-			}
-		}
-	}
-	return time.Time{}, errTime
-}
-
-var yearLast = regexp.MustCompile(`^(\d\d?)[/-](\d\d?)[/-](\d{4}|\d\d)( .*)$`)
-
-// yearFirst rewrites a date like 3/4/2026, and leaves others as they are.
-func (c *clock) yearFirst(text string) (string, error) {
-	m := yearLast.FindStringSubmatch(text)
-	if m == nil {
-		return text, nil
-	}
-	month, _ := strconv.Atoi(m[1]) // these are digits
-	day, _ := strconv.Atoi(m[2])
+	t, err := c.column.Parse(text)
+	_, isAmbiguous := errors.AsType[*dates.OrderError](err)
 	switch {
-	case c.order != "" || month == day:
-	case month > 12:
-		c.order = DayFirst
-	case day > 12:
-		c.order = MonthFirst
-	default:
-		return "", errOrder
+	case isAmbiguous && strings.Contains(text, ":"):
+		return t, errOrder
+	case isAmbiguous, err == nil && t.Precision == dates.Day:
+		return t, fmt.Errorf("%w, because it has no time of day", errTime)
+	case err != nil, t.Year() < 1970, t.Year() > 2286:
+		return t, errTime
 	}
-	if c.order == DayFirst {
-		month, day = day, month
-	}
-	if len(m[3]) == 2 {
-		m[3] = "20" + m[3]
-	}
-	return fmt.Sprintf("%s-%d-%d%s", m[3], month, day, m[4]), nil
+	c.order = cmp.Or(c.order, t.Order)
+	return t, nil
 }
 
 // Spreadsheets count days from 30 December 1899.

@@ -7,6 +7,8 @@ import (
 	"time"
 
 	"golang.org/x/text/encoding/charmap"
+
+	"github.com/quorate/quorate/coordinator/textfile/dates"
 )
 
 func TestTablesOfDatabases(t *testing.T) {
@@ -161,7 +163,7 @@ func TestAColumnOfDatesIsJudgedAsAWhole(t *testing.T) {
 	}, dateColumn("anchor", Dates{}))
 	checkColumns(t, map[string]string{
 		"5/6/2025 | 2/28/2025 | 2025-02-03 | 05/06/25": "2025-06-05 | ! in the order dmy | 2025-02-03 | 2025-06-05",
-	}, dateColumn("anchor", Dates{Order: DayFirst}))
+	}, dateColumn("anchor", Dates{Column: dates.Column{Order: dates.DayFirst}}))
 }
 
 func TestAHeaderNamesTheZone(t *testing.T) {
@@ -176,7 +178,7 @@ func TestAHeaderNamesTheZone(t *testing.T) {
 		}, dateColumn(header, Dates{}))
 	}
 	checkColumns(t, map[string]string{"2025-06-30 23:30": "2025-07-01T07:30:00Z"},
-		dateColumn("Start (PST)", Dates{Zone: time.FixedZone("", -8*3600)}))
+		dateColumn("Start (PST)", Dates{Column: dates.Column{Zone: time.FixedZone("", -8*3600)}}))
 }
 
 func TestAColumnOfNumbersIsJudgedAsAWhole(t *testing.T) {

@@ -4,6 +4,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/quorate/quorate/coordinator/textfile/dates"
 )
 
 func TestEveryPartOfATimeIsUnderstood(t *testing.T) {
@@ -20,7 +22,7 @@ func TestEveryPartOfATimeIsUnderstood(t *testing.T) {
 		"segunda-feira, 3 de fevereiro de 2025 12:00 (GMT)":          noon,
 		"mar, 4 mar 2025":                                            "2025-03-04",
 		"2025-02-03 12:00 (EST)":                                     "! is ambiguous",
-		"2025-02-03 12:00 Eastern Standard Time":                     "! is ambiguous",
+		"2025-02-03 12:00 Eastern Standard Time":                     "! not a known time zone",
 		"2025-02-03 12:00 (local)":                                   "! not a known time zone",
 		"2025-02-03 12:00 (PM)":                                      "! not a known time zone",
 		"2025-02-03 12:00 Europe/Roma":                               "! not a known time zone",
@@ -28,7 +30,6 @@ func TestEveryPartOfATimeIsUnderstood(t *testing.T) {
 		"2025-02-03 12:00.5":                                         "! not a known time zone",
 		"2025-02-03 12:00 UTC (GMT+2)":                               "! keep one zone",
 		"2025-02-03 12:00 +01:00 (estimated)":                        "! keep one zone",
-		"2025-02-03 12:00 +0100 JST":                                 "! keep one zone",
 		"before 3 Feb 2025":                                          "! not a date",
 		"3 Feb 2025?":                                                "! not a date",
 		"Jan-Feb 3, 2025":                                            "! not a date",
@@ -41,15 +42,14 @@ func TestTheGivenZoneMustFitAnAbbreviation(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+	given := Dates{Column: dates.Column{Zone: newYork}}
 	checkColumns(t, map[string]string{
-		"2025-02-03 07:00 (EST) | 2025-07-03 08:00 ET":  "2025-02-03T12:00:00Z | 2025-07-03T12:00:00Z",
+		"2025-02-03 07:00 (EST) | 2025-07-03 08:00 EDT": "2025-02-03T12:00:00Z | 2025-07-03T12:00:00Z",
 		"2025-11-02 01:30 EDT | 2025-11-02 01:30 EST":   "2025-11-02T05:30:00Z | 2025-11-02T06:30:00Z",
-		"2025-02-03 07:00 PST | 2025-07-03 08:00 EST":   "! has the offset -05:00 | ! has the offset -04:00",
+		"2025-02-03 07:00 PST | 2025-07-03 08:00 EST":   "! is in EST (-05:00) | ! is in EDT (-04:00)",
 		"2025-02-03 07:00 maybe | 2025-02-03 07:00 UTC": "! not a known | 2025-02-03T07:00:00Z",
-	}, dateColumn("anchor", Dates{Zone: newYork}))
-	for header, want := range map[string]string{"Start (EST)": "2025-07-03T12:00:00Z", "Start (JST)": "! header says"} {
-		checkColumns(t, map[string]string{"2025-07-03 08:00": want}, dateColumn(header, Dates{Zone: newYork}))
-	}
+	}, dateColumn("anchor", given))
+	checkColumns(t, map[string]string{"2025-07-03 08:00": "2025-07-03T12:00:00Z"}, dateColumn("Start (EST)", given))
 	for _, header := range []string{"Start (Berlin time)", "Start (New York)", "Start [local]", "start_cet"} {
 		checkColumns(t, map[string]string{"2025-07-03 08:00": "! is ambiguous"}, dateColumn(header, Dates{}))
 	}

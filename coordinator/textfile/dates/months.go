@@ -1,4 +1,4 @@
-package sheet
+package dates
 
 import (
 	"regexp"
