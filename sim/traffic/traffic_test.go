@@ -30,7 +30,7 @@ func lines(user string, seconds ...int) string {
 }
 
 // write writes files into a new folder, and returns it.
-func write(t *testing.T, files map[string]string) string {
+func write(t testing.TB, files map[string]string) string {
 	t.Helper()
 	dir := t.TempDir()
 	for name, text := range files {

@@ -13,6 +13,8 @@ type Part struct {
 	violate func(promise, format string, args ...any)
 	keys    map[quota.Key]*keyView
 	tables  [budget.Shards]tableView
+	// spending holds the keys of each line that may have spent anything, so that a round need not visit all keys.
+	spending [budget.Shards][]*keyView
 	// queuedRefunds holds the refunds buffered in the agent. A local-first budget may spend them.
 	queuedRefunds map[quota.Key]quota.Tokens
 }
@@ -121,10 +123,11 @@ func (p *Part) Replaced(tables []budget.Answer) {
 
 // Reported records that the lines had a batch acknowledged, or have nothing to report.
 func (p *Part) Reported(lines budget.Set) {
-	for k, t := range p.keys {
-		if lines.Has(budget.ShardOf(k)) {
+	for shard := range lines.Each() {
+		for _, t := range p.spending[shard] {
 			t.spent = 0
 		}
+		p.spending[shard] = nil
 	}
 }
 
@@ -154,6 +157,10 @@ func (p *Part) KnowsUsage(k quota.Key) bool { return p.keys[k] != nil && p.keys[
 func (p *Part) Took(now quota.Micros, a *budget.Ask, net quota.Tokens, d Division) {
 	p.Asked(a)
 	t := p.keys[a.Key]
+	if t.spent == 0 {
+		shard := budget.ShardOf(a.Key)
+		p.spending[shard] = append(p.spending[shard], t)
+	}
 	if t.spent == 0 || a.Expires > 0 && now-t.spentFrom >= a.Expires {
 		t.spent = 0
 		t.spentFrom = now
