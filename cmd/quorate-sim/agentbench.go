@@ -9,7 +9,6 @@ import (
 	"time"
 
 	"github.com/spf13/cobra"
-	"github.com/spf13/pflag"
 
 	"github.com/quorate/quorate/cmd/internal/cli"
 	"github.com/quorate/quorate/cmd/internal/logging"
@@ -21,17 +20,13 @@ import (
 
 // agentBenchOptions are the flags of `bench-agent`.
 type agentBenchOptions struct {
-	workloads   []string
-	systems     []string
-	concurrency []int
-	fullLoad    bool
-	rounds      int
-	time        time.Duration
-	peer        string
-	profile     string
-	binaries    string
-	jobs        jobOptions
-	format      output.Format
+	workloads []string
+	systems   []string
+	rounds    int
+	peer      string
+	binaries  string
+	jobs      jobOptions
+	format    output.Format
 }
 
 func agentBenchCommand() *cobra.Command {
@@ -39,7 +34,7 @@ func agentBenchCommand() *cobra.Command {
 	c := &cobra.Command{
 		Use:   "bench-agent",
 		Short: "Benchmark an agent's throughput, latency and CPU cost",
-		Long: `bench-agent first runs end-to-end jobs, which include the CPU time of all processes. The
+		Long: `bench-agent runs end-to-end jobs, which include the CPU time of all processes. The
 "real job" is a rate limit plus a monthly quota per customer, in three regions with three
 coordinators. Its variants are "real job at 150 a second", "rate alone",
 "real job with records" and "rates on a cluster". "visitors" sends new IP addresses to a
@@ -65,42 +60,25 @@ A summary shows their ratios to --peer and --baseline.
 A round with a denied request or a decision without Redis is marked NOT CLEAN.
 Use --binaries for figures that you publish: this program's own coordinators log more.
 
-Then it sends requests over gRPC and HTTP to one real agent with a real redis-server or
-Redis Cluster, with and without prefetched tokens, and with budgets that a real coordinator
-books. For comparison it also measures an RLS handler that decides nothing, an agent that
-makes one script call for each request, and with --peer another RLS server. It prints
-decisions per second, decisions per second of CPU time (server and Redis), latencies at
-full load, at half and at a tenth of it, and the work of Redis. All values are medians over
-the rounds. A round takes about 2 minutes.
-
-Without --workload, only "hot key" and "10k keys" are measured in full. The others get the
-median of --concurrency and fewer systems, and some only full load.
-
 The --peer command gets its Redis in $REDIS (host:port, with commas for a cluster), single
-or cluster in $REDIS_TYPE, the gRPC port to open in $PORT, and that of /json in $HTTP_PORT.
-It is skipped for workloads that it does not support. sim/agentbench/ratelimit.sh runs
+or cluster in $REDIS_TYPE, the gRPC port to open in $PORT, and a free one in $HTTP_PORT.
+It is skipped for jobs that it does not support. sim/agentbench/ratelimit.sh runs
 envoyproxy/ratelimit with its cheapest settings, and with the rules in $PEER_RULES.
 
 On a busy machine, use only the ratios.`,
 		Example: `  quorate-sim bench-agent
   quorate-sim bench-agent --workload 'real job' --binaries bin --job-time 2s --warm-up 2s --profiles profiles
-  quorate-sim bench-agent --workload 'hot key' --concurrency 50 --rounds 5 -o json
-  quorate-sim bench-agent --workload '10k keys' --concurrency 200 --system quorate --full-load-only --cpuprofile cpu.pprof`,
+  quorate-sim bench-agent --workload modes --rounds 5 -o json`,
 		Args: cobra.NoArgs,
 		RunE: func(c *cobra.Command, _ []string) error { return runAgentBench(c, o) },
 	}
 	f := c.Flags()
-	f.StringArrayVar(&o.workloads, "workload", nil, "run only the job or workload with this `NAME`; may be repeated")
+	f.StringArrayVar(&o.workloads, "workload", nil, "run only the job with this `NAME`; may be repeated")
 	f.StringArrayVar(&o.systems, "system", nil,
-		"measure only the system with this `NAME`, and skip in-process measurements; may be repeated")
-	f.BoolVar(&o.fullLoad, "full-load-only", false, "skip the measurements at half and a tenth of peak throughput")
-	f.IntSliceVar(&o.concurrency, "concurrency", []int{1, 50, 200}, "numbers of concurrent callers")
+		"measure only the system with this `NAME`; may be repeated")
 	f.IntVar(&o.rounds, "rounds", 7, "number of times to repeat each measurement")
-	f.DurationVar(&o.time, "time", time.Second, "duration of one measurement of a workload")
 	f.StringVar(&o.peer, "peer", "", "also measure the RLS server started by this shell `COMMAND`; "+
 		"it gets its Redis in $REDIS and the port to open in $PORT")
-	f.StringVar(&o.profile, "cpuprofile", "", "also write a CPU profile of the agent to `FILE`, for go tool pprof; "+
-		"with --system, of the last agent in the table; workloads then ignore --binaries")
 	f.StringVar(&o.binaries, "binaries", "", "run the quorate-agent and quorate-coordinator in this `DIR`")
 	o.jobs.addFlags(f)
 	output.AddFlag(c, f, &o.format)
@@ -112,17 +90,11 @@ On a busy machine, use only the ratios.`,
 	return c
 }
 
-func agentSystemNames() []string { return append(slices.Clone(agentbench.Systems), agentbench.Peer) }
+func agentSystemNames() []string { return []string{agentbench.Quorate, agentbench.Peer} }
 
-func agentWorkloadNames() (names []string) {
-	names = append(agentbench.Jobs(), modesGroup)
-	for _, w := range agentbench.Workloads() {
-		names = append(names, w.Name)
-	}
-	return names
-}
+func agentWorkloadNames() []string { return append(agentbench.Jobs(), modesGroup) }
 
-func (o agentBenchOptions) validate(flags *pflag.FlagSet) error {
+func (o agentBenchOptions) validate() error {
 	usage := func(format string, args ...any) error {
 		return cli.Fail(cli.Usage, fmt.Errorf(format, args...), "See quorate-sim bench-agent --help.")
 	}
@@ -142,22 +114,10 @@ func (o agentBenchOptions) validate(flags *pflag.FlagSet) error {
 		return usage("--system %s: specify its command with --peer", agentbench.Peer)
 	case o.rounds < 1:
 		return usage("--rounds %d: must be at least 1", o.rounds)
-	case o.time < 10*time.Millisecond:
-		return usage("--time %s: must be at least 10ms", o.time)
-	case len(o.concurrency) == 0 || slices.Min(o.concurrency) < 1:
-		return usage("--concurrency: specify one or more positive numbers")
 	case o.jobs.time < 10*time.Millisecond:
 		return usage("--job-time %s: must be at least 10ms", o.jobs.time)
 	case o.jobs.customers < 1:
 		return usage("--customers %d: must be at least 1", o.jobs.customers)
-	case o.jobs.profiles != "" && len(o.jobNames()) == 0:
-		return usage("--profiles is for jobs; a workload takes --cpuprofile")
-	case o.profile != "" && o.onlyJobs():
-		return usage("--cpuprofile is for workloads; a job takes --profiles")
-	case flags.Changed("time") && o.onlyJobs():
-		return usage("--time is for workloads; a job takes --job-time")
-	case flags.Changed("concurrency") && o.onlyJobs():
-		return usage("--concurrency is for workloads; a job has its own number of callers")
 	}
 	if err := checkBinaries(o.binaries); err != nil {
 		return usage("--binaries %s: %w; make build puts the binaries in bin", o.binaries, err)
@@ -170,7 +130,7 @@ func (o agentBenchOptions) validate(flags *pflag.FlagSet) error {
 
 func runAgentBench(c *cobra.Command, o agentBenchOptions) error {
 	o.workloads = expandGroup(o.workloads)
-	if err := o.validate(c.Flags()); err != nil {
+	if err := o.validate(); err != nil {
 		return err
 	}
 	if o.binaries != "" { // with "." the programs would be looked for in $PATH
@@ -179,26 +139,11 @@ func runAgentBench(c *cobra.Command, o agentBenchOptions) error {
 	if o.jobs.baseline != "" {
 		o.jobs.baseline, _ = filepath.Abs(o.jobs.baseline)
 	}
-	cfg := agentbench.Config{
-		Workloads: agentbench.Workloads(), Systems: o.systems, Concurrency: o.concurrency, FullLoadOnly: o.fullLoad, Abridged: len(o.workloads) == 0,
-		Rounds: o.rounds, Time: o.time, Profile: o.profile, Peer: o.peer,
-	}
-	if o.profile == "" { // only this program's own agent writes that profile
-		cfg.Binaries = o.binaries
-	}
-	if len(o.workloads) > 0 {
-		cfg.Workloads = slices.DeleteFunc(cfg.Workloads, func(w agentbench.Workload) bool { return !slices.Contains(o.workloads, w.Name) })
-	}
 	stderr := c.ErrOrStderr()
-	cfg.PeerLeftOut = func(workload,
-		why string) {
-		fmt.Fprintf(stderr, "The peer is skipped for %q: %s.\n", workload, why)
-	}
 	jobs := o.jobConfig()
-	jobs.PeerLeftOut = cfg.PeerLeftOut
+	jobs.PeerLeftOut = func(job, why string) { fmt.Fprintf(stderr, "The peer is skipped for %q: %s.\n", job, why) }
 	if logging.Terminal(stderr) {
 		jobs.Progress = func(what string) { fmt.Fprintf(stderr, "\r\x1b[K%s", what) }
-		cfg.Progress = func(done, all int, what string) { fmt.Fprintf(stderr, "\r\x1b[K%d/%d %s", done, all, what) }
 		defer fmt.Fprint(stderr, "\r\x1b[K")
 	}
 	began := time.Now()
@@ -211,12 +156,7 @@ func runAgentBench(c *cobra.Command, o agentBenchOptions) error {
 	if err == nil {
 		traceFloods, err = agentbench.RunTraceFloods(c.Context(), jobs)
 	}
-	var results []agentbench.Result
-	switch {
-	case err != nil:
-	case !o.onlyJobs():
-		results, err = agentbench.Run(c.Context(), cfg)
-	case len(jobResults)+len(floods)+len(traceFloods) == 0:
+	if err == nil && len(jobResults)+len(floods)+len(traceFloods) == 0 {
 		err = errors.New("none of the systems can run these jobs")
 	}
 	if err == nil {
@@ -225,15 +165,9 @@ func runAgentBench(c *cobra.Command, o agentBenchOptions) error {
 	if err != nil {
 		return cli.Fail(cli.Unavailable, errors.Join(errors.New("nothing was measured"), err), "")
 	}
-	var inProcess []agentbench.Process
-	if len(o.systems) == 0 && !o.onlyJobs() {
-		if inProcess, err = agentbench.InProcess(o.rounds, o.time/5); err != nil {
-			return err
-		}
-	}
 	all := agentbench.Report{
 		Origin: report.Here(version.Commit(), began), Command: commandLine("bench-agent", c.Flags()), Rounds: o.rounds,
-		Jobs: jobResults, Floods: floods, TraceFloods: traceFloods, Results: results, InProcess: inProcess,
+		Jobs: jobResults, Floods: floods, TraceFloods: traceFloods,
 	}
 	return output.Write(c.OutOrStdout(), o.format, all, all.WriteTable)
 }

@@ -11,7 +11,7 @@ import (
 	"github.com/quorate/quorate/sim/agentbench"
 )
 
-// jobOptions are the `bench-agent` flags that apply only to jobs.
+// jobOptions are the `bench-agent` flags that shape a job.
 type jobOptions struct {
 	customers int
 	time      time.Duration
@@ -52,12 +52,6 @@ func (o agentBenchOptions) jobNames() []string {
 		return agentbench.Jobs()
 	}
 	return slices.DeleteFunc(agentbench.Jobs(), func(name string) bool { return !slices.Contains(o.workloads, name) })
-}
-
-// onlyJobs reports whether --workload names jobs and nothing else.
-func (o agentBenchOptions) onlyJobs() bool {
-	isWorkload := func(name string) bool { return !slices.Contains(agentbench.Jobs(), name) }
-	return len(o.workloads) > 0 && !slices.ContainsFunc(o.workloads, isWorkload)
 }
 
 func (o agentBenchOptions) jobConfig() agentbench.JobConfig {

@@ -24,7 +24,7 @@ func TestBenchAgentRealJob(t *testing.T) {
 	if err := json.Unmarshal([]byte(stdout), &have); code != cli.OK || err != nil {
 		t.Fatalf("have code %d, stderr %q, %v", code, stderr, err)
 	}
-	if len(have.Jobs) != 1 || len(have.Results) != 0 || len(have.InProcess) != 0 {
+	if len(have.Jobs) != 1 {
 		t.Fatalf("want the one row, have %+v", have)
 	}
 	row := have.Jobs[0]

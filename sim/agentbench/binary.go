@@ -8,14 +8,13 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"strconv"
 	"syscall"
 	"time"
 
 	"github.com/quorate/quorate/regional/redisbucket/redistest"
 )
 
-// programs says what runs the servers of a benchmark: see Config.
+// programs says what runs the servers of a benchmark: see JobConfig.
 type programs struct{ peer, binaries string }
 
 // startBinary runs the quorate-agent in dir with the settings of agentConfig, and waits until it is ready.
@@ -39,7 +38,7 @@ func startBinary(ctx context.Context, dir string, r role) (*process, error) {
 	cfg := agentConfig(r)
 	p.cmd = exec.Command(filepath.Join(dir, "quorate-agent"),
 		"--region", cfg.Region, "--agent", cfg.Agent, "--coordinators", cmp.Or(r.coordinator, unanswered),
-		"--redis", cfg.Redis, "--redis-timeout", cfg.RedisTimeout.String(), "--exact="+strconv.FormatBool(cfg.Exact),
+		"--redis", cfg.Redis, "--redis-timeout", cfg.RedisTimeout.String(),
 		"--grpc-addr", p.grpc, "--http-addr", p.http, "--admin-addr", p.admin, "--log-level", "error")
 	p.cmd.Env = []string{} // variables of this machine would be settings
 	p.cmd.Stderr = os.Stderr

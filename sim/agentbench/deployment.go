@@ -142,7 +142,7 @@ func (d *deployment) Ask(ctx context.Context, caller int, r load.Request) (load.
 	if d.far {
 		regions = 1 // the first is that of the callers
 	}
-	return d.servers[caller%regions].clients[byGRPC].Ask(ctx, caller/regions, r)
+	return d.servers[caller%regions].client.Ask(ctx, caller/regions, r)
 }
 
 // Close implements load.Client. The connections end with stop.

@@ -92,8 +92,8 @@ func (d *deployment) callFromAfar() error {
 	if err != nil {
 		return err
 	}
-	near := s.clients[byGRPC]
-	s.clients[byGRPC] = client
+	near := s.client
+	s.client = client
 	return near.Close()
 }
 

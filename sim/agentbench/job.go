@@ -40,13 +40,10 @@ const peerRules = `
 domain: bench
 descriptors:
 - {key: user, rate_limit: {unit: second, requests_per_unit: 1000000000}}
-- {key: address, rate_limit: {unit: second, requests_per_unit: 1000000000}}
-- {key: path, rate_limit: {unit: second, requests_per_unit: 1000000000}}
-- {key: spent, rate_limit: {unit: day, requests_per_unit: 1, quota: {algorithm: token_bucket}}}
 - {key: customer_minute, rate_limit: {unit: minute, requests_per_unit: 6000}}
-- {key: customer_month, rate_limit: {unit: month, requests_per_unit: 100000, quota: {algorithm: token_bucket}}}
+- {key: customer_month, rate_limit: {unit: month, requests_per_unit: 100000}}
 - {key: large_minute, rate_limit: {unit: minute, requests_per_unit: 6000000}}
-- {key: large_month, rate_limit: {unit: month, requests_per_unit: 100000000, quota: {algorithm: token_bucket}}}
+- {key: large_month, rate_limit: {unit: month, requests_per_unit: 100000000}}
 - {key: visitor, rate_limit: {unit: minute, requests_per_unit: 6000}}
 - {key: remote_address, rate_limit: {unit: minute, requests_per_unit: 10}}
 `

@@ -40,7 +40,7 @@ func (d *deployment) loadedRegions() (all []load.Client) {
 		return []load.Client{d}
 	}
 	for _, s := range d.servers {
-		all = append(all, s.clients[byGRPC])
+		all = append(all, s.client)
 	}
 	return all
 }
@@ -107,7 +107,7 @@ func (d *deployment) measure(ctx context.Context, plan load.Plan) (JobRound, err
 		return JobRound{}, err
 	}
 	used := after.since(before)
-	if err := checkUsage(d.system, Workload{}, used); err != nil {
+	if err := checkUsage(d.system, used); err != nil {
 		return JobRound{}, err
 	}
 	n := float64(len(got.Took))

@@ -24,8 +24,10 @@ type JobConfig struct {
 	Time   time.Duration
 	// WarmUp bounds the time before the first round, in which each customer makes one request in each region.
 	WarmUp time.Duration
-	// Peer and Binaries are those of Config.
-	Peer, Binaries string
+	// Peer, if set, is the shell command of another RLS server that is measured, too: see startPeer.
+	Peer string
+	// Binaries, if set, is a directory with quorate-agent and quorate-coordinator, which replace this program's own.
+	Binaries string
 	// Baseline, if set, is a directory like Binaries with another release, which some jobs are compared with.
 	Baseline string
 	// Profiles, if set, is a directory. It gets CPU profiles of an agent and of the leading coordinator for each job,

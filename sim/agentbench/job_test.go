@@ -84,7 +84,7 @@ func TestTheWarmUpUsesEveryKeyInEveryRegion(t *testing.T) {
 	regions := []keysAsked{{}, {}, {}}
 	d := deployment{setup: inRegions, warm: map[limits]int{}}
 	for _, region := range regions {
-		d.servers = append(d.servers, &system{clients: map[route]load.Client{byGRPC: region}})
+		d.servers = append(d.servers, &system{client: region})
 	}
 	if err := d.warmUp(t.Context(), job{limits: rateAndBudget, keys: keys, callers: 1}, time.Hour); err != nil {
 		t.Fatal(err)

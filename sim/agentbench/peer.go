@@ -22,7 +22,7 @@ var errPeerSilent = errors.New("start peer: nothing is listening")
 //	REDIS       host:port of its Redis, or those of all primaries with commas between them
 //	REDIS_TYPE  single or cluster
 //	PORT        the gRPC port, which it must open within ten seconds
-//	HTTP_PORT   the port of POST /json, which it may open within a second after that
+//	HTTP_PORT   a free port, in case it must serve HTTP too
 //	PEER_RULES  a directory whose ratelimit/config has the benchmark's rules, as envoyproxy/ratelimit reads them
 func startPeer(command string, redis nodes) (*process, error) {
 	grpcPort, err := redistest.HoldPort()
@@ -59,9 +59,6 @@ func startPeer(command string, redis nodes) (*process, error) {
 	}
 	if !opens(p.grpc, 10*time.Second) {
 		return nil, errors.Join(fmt.Errorf("%w at %s: does %q listen on $PORT?", errPeerSilent, p.grpc, command), p.stop())
-	}
-	if opens(httpPort.Addr(), time.Second) {
-		p.http = httpPort.Addr()
 	}
 	return p, nil
 }

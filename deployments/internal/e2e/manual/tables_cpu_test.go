@@ -35,20 +35,9 @@ func scaleTable(m *markdown) {
 
 func agentTable(m *markdown) {
 	f := results(m.t, "bench-agent.txt")
-	const perCPU, toPeer = 1, 10
-	m.header("workload", "decisions per CPU second of agent and Redis", "relative to envoyproxy/ratelimit",
-		"the same, with `exact: true`")
-	for _, workload := range []string{"hot key, 50 callers", "10k keys, 1 caller", "10k keys, 50 callers"} {
-		block := "\n" + strings.TrimSuffix(workload, "s") + "s\n"
-		ours := f.columns(block, "quorate")
-		exact := f.columns(block, "quorate, exact")
-		m.line("| %s | %s | %.1f | %.1f |", workload, grouped(ours[perCPU]), f.number(ours[toPeer]), f.number(exact[toPeer]))
-	}
-	m.sources(f)
-	m.line("In process, a decision from prefetched tokens takes %s ns, and a sharded map of `rate.Limiter` %s ns.",
-		f.one(`with prefetched tokens +(\d+)`), f.one(`the sharded map, one key +(\d+)`))
 	m.line("In three regions, a plan takes %s times the CPU if every customer has a record.",
 		f.columns("", "real job with records, to quorate, no records")[0])
+	m.sources(f)
 }
 
 func floodsTable(m *markdown) {

@@ -4,13 +4,9 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io"
 	"maps"
 	"math/rand/v2"
-	"net/http"
-	"net/http/httptest"
 	"slices"
-	"strings"
 	"sync"
 	"testing"
 	"time"
@@ -82,45 +78,5 @@ func TestAnErrorEndsTheRun(t *testing.T) {
 		if !errors.Is(err, broken) {
 			t.Errorf("rate %v: want %v, have %v", rate, broken, err)
 		}
-	}
-}
-
-func TestHTTPClients(t *testing.T) {
-	const (
-		check = "GET /v1/check?domain=d&a=1&descriptor=b%3D2 "
-		json  = `POST /json {"domain":"d","descriptors":[{"entries":[{"key":"a","value":"1"}]},{"entries":[{"key":"b","value":"2"}]}]}`
-	)
-	for _, tt := range []struct {
-		reason      string
-		dial        func(string) Client
-		request     string
-		status      int
-		limit, body string
-		want        Answer
-		wantErr     bool
-	}{
-		{reason: "a limit in the header", dial: Check, request: check, status: 200, limit: "5", want: Admitted},
-		{reason: "no limit in the header", dial: Check, request: check, status: 200, want: Unlimited},
-		{reason: "too many", dial: Check, request: check, status: 429, want: Denied},
-		{reason: "a limit in the body", dial: JSON, request: json, status: 200, body: `{"statuses":[{"currentLimit":{}}]}`, want: Admitted},
-		{reason: "no limit in the body", dial: JSON, request: json, status: 200, body: `{"statuses":[{}]}`, want: Unlimited},
-		{reason: "no decision", dial: JSON, request: json, status: 400, wantErr: true},
-	} {
-		server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-			body, _ := io.ReadAll(r.Body)
-			if have := r.Method + " " + r.RequestURI + " " + string(body); have != tt.request {
-				t.Errorf("%s: want %s, have %s", tt.reason, tt.request, have)
-			}
-			w.Header().Set("X-RateLimit-Limit", tt.limit)
-			w.WriteHeader(tt.status)
-			io.WriteString(w, tt.body)
-		}))
-		c := tt.dial(strings.TrimPrefix(server.URL, "http://"))
-		have, err := c.Ask(t.Context(), 0, Request{Domain: "d", Entries: []Entry{{"a", "1"}, {"b", "2"}}})
-		if have != tt.want || (err != nil) != tt.wantErr {
-			t.Errorf("%s: want %v, have %v, %v", tt.reason, tt.want, have, err)
-		}
-		c.Close()
-		server.Close()
 	}
 }
