@@ -12,12 +12,10 @@ import (
 // time, and take a quarter of the time of a decision on a hot key.
 const collectPercent = 400
 
-// With more than crowd goroutines, most of the memory belongs to requests that wait. Five times that would be too much,
-// so the heap grows by crowdedBytes only, or by leastPercent if that is more.
+// Five times a large heap would be too much, so it grows by maxGrowthBytes, or by leastPercent if that is more.
 const (
-	crowd        = 400
-	crowdedBytes = 64 << 20
-	leastPercent = 50
+	maxGrowthBytes = 64 << 20
+	leastPercent   = 50
 )
 
 // TuneProcess sets the garbage collector for a process that only runs an agent, like quorate-agent.
@@ -33,7 +31,7 @@ func TuneProcess() {
 func tuneCollector(present int) {
 	live := []runtimemetrics.Sample{{Name: "/gc/heap/live:bytes"}, {Name: "/gc/scan/stack:bytes"}}
 	runtimemetrics.Read(live)
-	percent := percentFor(runtime.NumGoroutine(), live[0].Value.Uint64()+live[1].Value.Uint64())
+	percent := percentFor(live[0].Value.Uint64() + live[1].Value.Uint64())
 	if percent != present {
 		debug.SetGCPercent(percent)
 	}
@@ -41,10 +39,7 @@ func tuneCollector(present int) {
 	runtime.AddCleanup(garbage, tuneCollector, percent)
 }
 
-func percentFor(goroutines int, liveBytes uint64) int {
-	if goroutines <= crowd {
-		return collectPercent
-	}
-	percent := 100 * crowdedBytes / max(1, liveBytes)
+func percentFor(liveBytes uint64) int {
+	percent := 100 * maxGrowthBytes / max(1, liveBytes)
 	return int(min(max(leastPercent, percent), collectPercent))
 }

@@ -15,6 +15,11 @@ import (
 
 // importRecords gives each customer a record, with one of four plans and one of 28 billing days.
 func importRecords(ctx context.Context, world *live.World, customers int) error {
+	return importRows(ctx, world, 0, customers, recordOf)
+}
+
+// importRows imports the rows of the new customers with the numbers from begin to before end.
+func importRows(ctx context.Context, world *live.World, begin, end int, rowOf func(int) *quoratev1.CustomerRow) error {
 	leader, err := world.AwaitLeader(ctx)
 	if err != nil {
 		return err
@@ -25,10 +30,10 @@ func importRecords(ctx context.Context, world *live.World, customers int) error 
 	}
 	defer func() { _ = conn.Close() }()
 	const rowsOfACall = 5000
-	for first := 0; first < customers; first += rowsOfACall {
+	for first := begin; first < end; first += rowsOfACall {
 		req := &quoratev1.ImportCustomersRequest{Domain: "bench"}
-		for n := first; n < min(first+rowsOfACall, customers); n++ {
-			req.Rows = append(req.Rows, recordOf(n))
+		for n := first; n < min(first+rowsOfACall, end); n++ {
+			req.Rows = append(req.Rows, rowOf(n))
 		}
 		answer, err := quoratev1.NewCustomersClient(conn).ImportCustomers(ctx, req)
 		if err != nil {
