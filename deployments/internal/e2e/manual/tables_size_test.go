@@ -18,23 +18,14 @@ func busyKeysTable(m *markdown) {
 func rulesTable(m *markdown) {
 	f := results(m.t, "bench-cost.txt")
 	m.header("what", "result")
-	for _, row := range []string{
-		"rollout in 3 regions, CPU ms", "rollout in 30 regions, CPU ms", "rollout among ten times the rules, CPU ms",
-		"cross-region bytes for a check, one budget", "cross-region bytes for a check, 1,000 unused budgets",
+	for _, row := range [][2]string{
+		{"rollout in 3 regions, CPU ms", "regions=3/rates=2000"},
+		{"rollout in 30 regions, CPU ms", "regions=30/rates=2000"},
+		{"rollout among ten times the rules, CPU ms", "regions=30/rates=20000"},
+		{"cross-region bytes for a check, one budget", "unused=0"},
+		{"cross-region bytes for a check, 1,000 unused budgets", "unused=1000"},
 	} {
-		m.cells(row, rounded(f.number(f.columns("", row)[0])))
-	}
-	m.sources(f)
-}
-
-func customerTable(m *markdown) {
-	f := results(m.t, "bench-growth.txt")
-	m.header("CPU µs for one customer", "among 100,000", "among a million")
-	for _, row := range []string{"booking with a record", "booking without a record", "backup", "restore"} {
-		among := func(customers string) string {
-			return rounded(f.number(f.columns("-customers "+customers+"\n", row+", CPU µs")[0]))
-		}
-		m.cells(row, among("100000"), among("1000000"))
+		m.cells(row[0], rounded(f.number(f.one(row[1]+`(?:-\d+)?\s+\d+\s+(\S+)`))))
 	}
 	m.sources(f)
 }

@@ -37,7 +37,6 @@ var generatedParts = map[string]map[string]func(*markdown){
 		"soak":      soakTable,
 		"busy-keys": busyKeysTable,
 		"rules":     rulesTable,
-		"customer":  customerTable,
 		"million":   millionTable,
 		"events":    eventsTable,
 	},

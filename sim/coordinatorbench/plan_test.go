@@ -1,4 +1,4 @@
-package main
+package coordinatorbench_test
 
 import (
 	"fmt"
@@ -13,6 +13,8 @@ const customersPerCall = 5000
 
 // plan is the name of the one budget of all customers. It is a part of their keys.
 type plan string
+
+const usualPlan plan = "plan"
 
 func (p plan) document() string {
 	return fmt.Sprintf("domain: bench\ndescriptors:\n- {key: user, rate_limits: [{name: %s, unit: month, "+

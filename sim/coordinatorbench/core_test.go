@@ -1,4 +1,4 @@
-package main
+package coordinatorbench_test
 
 import (
 	"cmp"
@@ -106,9 +106,9 @@ func (c *core) sweep() {
 
 // round books a batch of each of a region's lines, with one token for each key. It reports whether the answers had any
 // hints or allowances, or have reset a line.
-func (c *core) round(region string, keys []quota.Key, wants ...budget.Want) (hasNews bool) {
+func (c *core) round(region string, keys []quota.Key) (hasNews bool) {
 	last := c.lastBatch[region]
-	req := &budget.Request{Wall: epoch + c.now, Wants: wants}
+	req := &budget.Request{Wall: epoch + c.now}
 	for shard, id := range last {
 		req.Batches = append(req.Batches, budget.Batch{Shard: shard, ID: id + 1, Prev: id})
 	}

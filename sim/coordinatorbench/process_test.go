@@ -1,16 +1,23 @@
-package main
+package coordinatorbench_test
 
 import (
 	"os"
 	"runtime"
+	"testing"
 	"time"
 
 	"github.com/quorate/quorate/sim/agentbench"
+	"github.com/quorate/quorate/sim/live"
 )
+
+func TestMain(m *testing.M) {
+	live.Main()
+	os.Exit(m.Run())
+}
 
 // ownCPU returns the CPU time of this process, including its garbage collections.
 func ownCPU() time.Duration {
-	cpu, _ := agentbench.CPUTime(os.Getpid()) // runAll has checked that it works
+	cpu, _ := agentbench.CPUTime(os.Getpid()) // without Linux, the figures are 0
 	return cpu
 }
 
@@ -22,7 +29,7 @@ func cpuMillis(work func()) float64 {
 	return float64(ownCPU()-before) / float64(time.Millisecond)
 }
 
-// ownHeap is liveHeap for this process.
+// ownHeap returns the bytes in use. It takes two garbage collections to empty a sync.Pool.
 func ownHeap() float64 {
 	var m runtime.MemStats
 	runtime.GC()

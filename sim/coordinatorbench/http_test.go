@@ -1,4 +1,4 @@
-package main
+package coordinatorbench_test
 
 import (
 	"context"
@@ -49,12 +49,4 @@ func readNumber(ctx context.Context, adminAddr, path, label string) (float64, er
 		return 0, fmt.Errorf("%s%s has no %s", adminAddr, path, label)
 	}
 	return strconv.ParseFloat(found[1], 64)
-}
-
-// liveHeap returns the bytes that a process has in use. It takes two garbage collections to empty a sync.Pool.
-func liveHeap(ctx context.Context, adminAddr string) (bytes float64, err error) {
-	for i := 0; i < 2 && err == nil; i++ {
-		bytes, err = readNumber(ctx, adminAddr, "/debug/pprof/heap?gc=1&debug=1", "# HeapAlloc =")
-	}
-	return bytes, err
 }

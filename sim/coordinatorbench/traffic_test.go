@@ -1,4 +1,4 @@
-package main
+package coordinatorbench_test
 
 import (
 	"context"
@@ -8,6 +8,7 @@ import (
 	"math/rand/v2"
 	"net"
 	"sync/atomic"
+	"testing"
 	"time"
 
 	"github.com/quorate/quorate/sim/live"
@@ -17,21 +18,30 @@ import (
 // checksPerSecond is the traffic of three regions together.
 const checksPerSecond = 150
 
-// measureTraffic counts the bytes between real agents and their leader, for the checks of one local-first budget.
-func measureTraffic(ctx context.Context, o options) ([]figure, error) {
-	alone, err := bytesPerCheck(ctx, o, 1)
-	if err != nil {
-		return nil, err
+// BenchmarkCostOfTraffic counts the bytes between real agents and their leader, for the checks of one local-first
+// budget.
+func BenchmarkCostOfTraffic(b *testing.B) {
+	for _, unused := range []int{0, 1000} {
+		b.Run(fmt.Sprint("unused=", unused), func(b *testing.B) {
+			bytes, err := bytesPerCheck(b.Context(), 10*checksPerSecond, 1+unused)
+			if err != nil {
+				b.Fatal(err)
+			}
+			b.ReportMetric(bytes, "bytes/check")
+			b.ReportMetric(0, "ns/op")
+		})
 	}
-	amongMany, err := bytesPerCheck(ctx, o, 1+o.scaled(1000))
-	return []figure{
-		{"cross-region bytes for a check, one budget", alone},
-		{"cross-region bytes for a check, 1,000 unused budgets", amongMany},
-		{"1,000 unused budgets, times one budget", amongMany / alone},
-	}, err
 }
 
-func bytesPerCheck(ctx context.Context, o options, budgets int) (bytes float64, err error) {
+// With full lists of classes, 200 unused budgets take more than ten times the bytes. A busy machine has fewer rounds.
+func TestUnusedBudgetsCauseNoCrossRegionTraffic(t *testing.T) {
+	bytes, err := bytesPerCheck(t.Context(), 3*checksPerSecond, 200)
+	if err != nil || bytes > 600 {
+		t.Errorf("a check takes %.0f bytes, want about 160; error: %v", bytes, err)
+	}
+}
+
+func bytesPerCheck(ctx context.Context, checks, budgets int) (bytes float64, err error) {
 	const oneWay = 40 * time.Millisecond
 	world, err := live.Start(ctx, live.Options{
 		Coordinators: 1, Delay: netproxy.Delay{Min: oneWay, Max: oneWay}, RedisTimeout: 2 * time.Second,
@@ -56,7 +66,6 @@ func bytesPerCheck(ctx context.Context, o options, budgets int) (bytes float64, 
 	if err := world.ApplyRules(ctx, localFirstBudgets(budgets)); err != nil {
 		return 0, err
 	}
-	checks := o.scaled(10) * checksPerSecond
 	if err := counter.awaitQuiet(ctx); err != nil {
 		return 0, err
 	}

@@ -1,4 +1,4 @@
-package main
+package coordinatorbench_test
 
 import (
 	"fmt"
@@ -9,10 +9,6 @@ import (
 
 // ruleSize is a number of strict rate limits and of strict budgets.
 type ruleSize struct{ rates, budgets int }
-
-func (o options) ruleSize(rates int) ruleSize {
-	return ruleSize{rates: max(2, o.scaled(rates)), budgets: o.scaled(rates / 10)}
-}
 
 // sources returns one document for each of up to 100 teams. edit is added to the first rate limit of the first team.
 func (s ruleSize) sources(edit int) (all []quota.Source) {
@@ -37,15 +33,6 @@ func (s ruleSize) sources(edit int) (all []quota.Source) {
 		all = append(all, quota.Source{Name: fmt.Sprintf("team%03d.yaml", team), Text: text.String()})
 	}
 	return all
-}
-
-// text is sources as one file.
-func (s ruleSize) text(edit int) string {
-	var documents []string
-	for _, source := range s.sources(edit) {
-		documents = append(documents, source.Text)
-	}
-	return strings.Join(documents, "---\n")
 }
 
 // localFirstBudgets returns n domains with a monthly budget each.

@@ -1,8 +1,8 @@
-package main
+package coordinatorbench_test
 
 import (
-	"context"
 	"fmt"
+	"testing"
 
 	"github.com/quorate/quorate/coordinator/budget"
 	"github.com/quorate/quorate/coordinator/ledger"
@@ -10,34 +10,16 @@ import (
 	"github.com/quorate/quorate/coordinator/rules"
 )
 
-// measureSnapshot measures a snapshot of customers with records and allowances.
-func measureSnapshot(_ context.Context, o options) ([]figure, error) {
+func TestASnapshotHasOneShardInMemory(t *testing.T) {
 	c := newCore(3, usualPlan.sources())
 	empty := ownHeap()
-	c.addRecords(o.customers)
+	c.addRecords(10_000)
 	full := ownHeap()
-
-	var counting snapshotSink
-	writing := cpuMillis(func() { c.snapshot(&counting) })
-	weighing := snapshotSink{weighEvery: 1 + counting.bytes/8}
-	c.snapshot(&weighing)
-	return []figure{
-		{"snapshot, CPU µs", 1000 * writing / float64(o.customers)},
-		{"extra live heap during a snapshot, %", 100 * (weighing.peak - full) / (full - empty)},
-	}, c.err
-}
-
-// measureUpkeep measures a rename and pending wants, with a tenth of the customers.
-func measureUpkeep(_ context.Context, o options) ([]figure, error) {
-	customers := max(1, o.customers/10)
-	c := newCore(3, usualPlan.sources())
-	c.addRecords(customers)
-	each := 1000 / float64(customers)
-	figures := []figure{
-		{"rename, until all allowances have followed, CPU µs", cpuMillis(func() { c.rename(customers) }) * each},
+	sink := snapshotSink{weighEvery: 1 << 20}
+	c.snapshot(&sink)
+	if extra := (sink.peak - full) / (full - empty); c.err != nil || extra <= 0 || extra > 0.25 {
+		t.Errorf("a snapshot adds %.2f of the heap, want at most 0.25; error: %v", extra, c.err)
 	}
-	c.wantTooMuch(min(customers, 8000))
-	return append(figures, figure{"empty round with up to 8,000 hopeless wants, CPU ms", c.roundMillis(nil)}), c.err
 }
 
 // addRecords gives each customer a record, usage, and an allowance in each region.
@@ -74,36 +56,6 @@ func (c *core) settle() {
 			hasNews = c.round(name, nil) || hasNews
 		}
 	}
-}
-
-const renamedPlan plan = "monthly"
-
-func (c *core) rename(customers int) {
-	c.commit(ledger.SetRules{Sources: renamedPlan.sources()})
-	books := c.ledger.Books()
-	for books.Behind() != 0 && c.err == nil {
-		c.commit(ledger.Post{Posting: budget.Posting{Turn: books.NextTurn(books.Behind())}})
-	}
-	c.settle()
-	c.rollOut(c.regions, adoptionsPerEntry)
-	c.settle()
-	for range budget.Shards { // each posting without bookings finds one shard free of old allowances
-		c.commit(ledger.Post{})
-	}
-	if last := renamedPlan.key(customers - 1); books.Usage(last).Customer.Record == nil {
-		c.fail(fmt.Errorf("the rename has not moved the record to %s", last))
-	}
-}
-
-// wantTooMuch has requests wait for more than their customers' limits.
-func (c *core) wantTooMuch(customers int) {
-	const cost = 2_000_000 * quota.Token
-	var wants []budget.Want
-	for n := range customers {
-		wants = append(wants, budget.Want{Key: renamedPlan.key(n), Least: cost, Total: cost, Made: epoch + c.now})
-	}
-	c.round(c.regions[1], nil, wants...)
-	c.settle()
 }
 
 func (c *core) snapshot(sink *snapshotSink) {
