@@ -203,7 +203,11 @@ func writeBench(stderr io.Writer, o benchOptions, all bench.Comparison) error {
 // commandLine returns the command that repeats the measurement from the source code. Without
 // -buildvcs=true the result would not name the commit.
 func commandLine(command string, flags *pflag.FlagSet) string {
-	words := []string{"go run -buildvcs=true ./cmd/quorate-sim " + command}
+	words := []string{"go run -buildvcs=true"}
+	if strings.HasPrefix(command, "bench-") {
+		words = append(words, "-tags simtools")
+	}
+	words = append(words, "./cmd/quorate-sim", command)
 	flags.Visit(func(f *pflag.Flag) {
 		values := []string{f.Value.String()}
 		if list, ok := f.Value.(pflag.SliceValue); ok {

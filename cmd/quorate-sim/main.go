@@ -17,8 +17,12 @@ func main() {
 	// The commands `live` and `bench-…` start this program again as their servers. In such a process,
 	// one of these two functions runs the server and does not return.
 	live.Main()
-	agentbench.Main()
-	os.Exit(cli.Main(root()))
+	c := root()
+	if hasTools {
+		agentbench.Main()
+		c.AddCommand(toolCommands()...)
+	}
+	os.Exit(cli.Main(c))
 }
 
 func root() *cobra.Command {
@@ -27,8 +31,8 @@ func root() *cobra.Command {
 admitted requests with those that one central token bucket would admit.
 
 Exit codes: 0 all guarantees held, 1 one was violated, 2 bad usage, 3 a component failed.`)
-	c.AddCommand(liveCommand(), mutantsCommand())
+	c.AddCommand(liveCommand())
 	c.AddCommand(runCommand(), replayCommand(), sweepCommand(), reportCommand())
-	c.AddCommand(benchCommand(), agentBenchCommand(), coordinatorBenchCommand(), trafficCommand())
+	c.AddCommand(benchCommand(), trafficCommand())
 	return c
 }

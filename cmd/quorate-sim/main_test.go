@@ -30,7 +30,9 @@ func TestMain(m *testing.M) {
 
 func run(ctx context.Context, args ...string) (code int, stdout, stderr string) {
 	var out, talk bytes.Buffer
-	code = cli.Run(ctx, root(), args, &out, &talk)
+	c := root()
+	c.AddCommand(toolCommands()...)
+	code = cli.Run(ctx, c, args, &out, &talk)
 	return code, out.String(), talk.String()
 }
 

@@ -1,0 +1,5 @@
+//go:build !simtools
+
+package main
+
+const hasTools = false
