@@ -11,7 +11,6 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/quorate/quorate/cmd/internal/cli"
-	"github.com/quorate/quorate/cmd/internal/logging"
 	"github.com/quorate/quorate/cmd/internal/output"
 	"github.com/quorate/quorate/cmd/quorate-sim/internal/gameday"
 	"github.com/quorate/quorate/sim/live"
@@ -22,7 +21,6 @@ func liveCommand() *cobra.Command {
 	o := demo.Options{}
 	s := &livePlay{}
 	var report, store string
-	var plain bool
 	c := &cobra.Command{
 		Use:   "live [SCENARIO]",
 		Short: "Enforce limits on real processes on this machine, under load and faults",
@@ -47,7 +45,7 @@ report is the same as that of run. Events go to standard error. The same seed gi
 same requests and faults, but the results differ a little. With --repeat, live loops the
 scenario on the same processes, and reports their memory usage.
 
-Without a scenario, live shows a live view on a terminal, and elsewhere one line a second.
+Without a scenario, live prints one line a second.
 It runs until Ctrl-C, and then prints the results. All processes listen on 127.0.0.1 and
 exit with live.`,
 		Example: `  quorate-sim live
@@ -83,11 +81,10 @@ exit with live.`,
 				return cli.Fail(cli.Usage, err, "See quorate-sim live --help.")
 			}
 			// If standard output gets the JSON, all other output goes to standard error.
-			o.Out, o.Input = c.OutOrStdout(), os.Stdin
+			o.Out = c.OutOrStdout()
 			if report == "-" {
 				o.Out = c.ErrOrStderr()
 			}
-			o.View = !plain && logging.Terminal(o.Out) && logging.Terminal(os.Stdin)
 			return runLive(c.Context(), o, report, c.OutOrStdout())
 		},
 	}
@@ -102,7 +99,6 @@ exit with live.`,
 	f.StringVar(&report, "json", "", "write the result as JSON to `FILE`, - for standard output")
 	f.StringVar(&store, "store", "auto", "the regions' stores: auto, redis or embedded")
 	f.StringVar(&o.Keep, "keep", "", "keep stores and logs in this `DIR`, which must be empty")
-	f.BoolVar(&plain, "plain", false, "print one line per second, even on a terminal")
 	f.IntVar(&s.options.Coordinators, "coordinators", 0, "with a scenario: 3 or 5 nodes; default is the scenario's, or 3")
 	f.BoolVar(&s.options.Sentinel, "sentinel", false,
 		"with a scenario: run a Redis primary, a replica and Sentinels in each region")

@@ -21,7 +21,7 @@ import (
 
 // Flags of `live` that work only for the demo, or only for a scenario.
 var (
-	demoFlags     = []string{"rate", "burst", "json", "store", "plain", "console-addr"}
+	demoFlags     = []string{"rate", "burst", "json", "store", "console-addr"}
 	scenarioFlags = []string{"coordinators", "sentinel", "repeat", "output"}
 )
 

@@ -58,15 +58,7 @@ func play(ctx context.Context, world *live.World, o Options) (Summary, error) {
 		twins: twins,
 	}
 	var showing sync.WaitGroup
-	var shown error
-	showing.Go(func() {
-		if o.View {
-			shown = view(playing, o.Input, o.Out, camera, end)
-			end() // without its view the demo has no purpose
-			return
-		}
-		lines(playing, o.Out, camera)
-	})
+	showing.Go(func() { lines(playing, o.Out, camera) })
 	showing.Go(func() { callModels(playing, world) })
 	showing.Go(func() { visitors.come(playing, world) })
 	showing.Go(func() { twins.call(playing, world) })
@@ -93,5 +85,5 @@ func play(ctx context.Context, world *live.World, o Options) (Summary, error) {
 	summary.Failover = twins.summary()
 	waits.collectAll(world)
 	summary.Waits = waits.summary()
-	return summary, shown
+	return summary, nil
 }

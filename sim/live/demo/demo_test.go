@@ -11,8 +11,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/charmbracelet/x/ansi"
-
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/coordinator/rules"
 	"github.com/quorate/quorate/sim/live"
@@ -42,12 +40,12 @@ func golden(t *testing.T, name, have string) {
 	}
 }
 
-// scene is a demo after 40 of its 60 seconds.
+// scene is a demo after 40 seconds.
 func scene() frame {
 	return frame{
-		elapsed: 40 * time.Second, duration: time.Minute, page: "http://localhost:7680/",
-		limit: Options{Rate: 400, Burst: 200}.limit(),
-		sight: live.Sight{Leader: "n2", Term: 4, Leading: true, Changes: 1},
+		elapsed: 40 * time.Second,
+		limit:   Options{Rate: 400, Burst: 200}.limit(),
+		sight:   live.Sight{Leader: "n2", Term: 4, Leading: true, Changes: 1},
 		rows: []row{
 			{name: "Tokyo", demand: 120, lease: 125.4, admitted: 119.6},
 			{name: "Frankfurt", demand: 300, lease: 13.3, admitted: 13, denied: 287, cut: true},
@@ -56,46 +54,14 @@ func scene() frame {
 		total:    row{name: "all", demand: 840, lease: 388.7, admitted: 380.6, denied: 458, failed: 1},
 		failover: FailoverSummary{Requests: 170, StrictDenied: 80},
 		visitors: VisitorSummary{Pages: 79, Admitted: 632, PageP50US: 2400},
-		tally: live.Tally{
-			Counts: live.Counts{Offered: quota.Whole(32_000), Admitted: quota.Whole(15_500)},
-			Ideal:  quota.Whole(16_000), Headroom: quota.Whole(50),
-		},
-		events: []Event{{25 * time.Second, "leader n1 killed"}, {37 * time.Second, "Frankfurt cut off from all coordinators"}},
+		events:   []Event{{25 * time.Second, "leader n1 killed"}, {37 * time.Second, "Frankfurt cut off from all coordinators"}},
 	}
 }
 
 func TestFrameIsDrawn(t *testing.T) {
 	f := scene()
-	golden(t, "view.txt", ansi.Strip(f.draw(90)))
 	f.sight.Leading = false
 	golden(t, "line.txt", f.line()+"\n")
-}
-
-func TestDrawingFitsAnySize(t *testing.T) {
-	for _, width := range []int{0, 1, 20, 80, 500} {
-		f := scene()
-		f.total.admitted, f.tally.Headroom = 1e6, -quota.Token // beyond both ends of the bars
-		if f.draw(width) == "" {
-			t.Errorf("nothing drawn at width %d", width)
-		}
-	}
-}
-
-func TestHeadroomIsBelowZeroOnlyWhenProven(t *testing.T) {
-	for _, tt := range []struct {
-		reason           string
-		headroom, proven quota.Tokens
-		want             quota.Tokens
-	}{
-		{"what is left", 5 * quota.Token, 0, 5 * quota.Token},
-		{"answers that arrived together prove nothing", -3 * quota.Token, 0, 0},
-		{"a proven overshoot shows", 5 * quota.Token, 2 * quota.Token, -2 * quota.Token},
-	} {
-		f := frame{tally: live.Tally{Headroom: tt.headroom}, overshoot: tt.proven}
-		if have := f.headroom(); have != tt.want {
-			t.Errorf("%s: have %v, want %v", tt.reason, have, tt.want)
-		}
-	}
 }
 
 func TestSummaryIsWritten(t *testing.T) {

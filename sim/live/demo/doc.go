@@ -5,7 +5,7 @@
 // and an organisation calls language models with several API keys. That one limit is strict. Visitors with
 // ever new addresses have a small limit with local_first, and never wait.
 //
-//	script ──► live.World ──► tallies ──► frame ──► view (terminal) or lines
+//	script ──► live.World ──► tallies ──► frame ──► lines
 //	                                        └─────► Summary
 //
 // The figures come from the World's auditor, which sees only admitted requests. The leases come

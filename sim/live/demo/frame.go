@@ -7,20 +7,16 @@ import (
 	"github.com/quorate/quorate/sim/live"
 )
 
-// frame is the data of one picture.
+// frame is the data of one line.
 type frame struct {
-	elapsed, duration time.Duration
-	limit             quota.Capacity
-	sight             live.Sight
-	rows              []row // one per region
-	total             row
-	tally             live.Tally
-	// overshoot is what the last audit has proven.
-	overshoot quota.Tokens
-	visitors  VisitorSummary
-	failover  FailoverSummary
-	events    []Event
-	page      string // the address of the web page
+	elapsed  time.Duration
+	limit    quota.Capacity
+	sight    live.Sight
+	rows     []row // one per region
+	total    row
+	visitors VisitorSummary
+	failover FailoverSummary
+	events   []Event
 }
 
 // row is one region's figures, per second over the last second.
@@ -52,29 +48,6 @@ type camera struct {
 	twins    *twins
 	page     string
 	past     []live.Tally
-	// An audit reads all admissions, so it is done only now and then.
-	overshoot quota.Tokens
-	nextAudit time.Time
-}
-
-// headroom returns what can be admitted now. The meter counts an admission when its answer arrives,
-// so its value can be slightly negative while the limit is used up. Only an audit can prove an
-// overshoot.
-func (f frame) headroom() quota.Tokens {
-	if f.overshoot > 0 {
-		return -f.overshoot
-	}
-	return max(0, f.tally.Headroom)
-}
-
-func (c *camera) audit() quota.Tokens {
-	start := time.Now()
-	if start.Before(c.nextAudit) {
-		return c.overshoot
-	}
-	c.overshoot = c.track.Audit().Certain
-	c.nextAudit = start.Add(max(5*time.Second, 50*time.Since(start)))
-	return c.overshoot
 }
 
 // span is the time over which rates are measured.
@@ -91,9 +64,9 @@ func (c *camera) take() frame {
 	}
 	c.past = append(c.past, now)
 	f := frame{
-		elapsed: min(time.Since(c.script.start), c.options.length()), duration: c.options.Duration,
-		limit: c.options.limit(), sight: c.watch.Sight(), tally: now, events: c.script.history(), page: c.page,
-		overshoot: c.audit(), visitors: c.visitors.summary(), failover: c.twins.summary(),
+		elapsed: min(time.Since(c.script.start), c.options.length()),
+		limit:   c.options.limit(), sight: c.watch.Sight(), events: c.script.history(),
+		visitors: c.visitors.summary(), failover: c.twins.summary(),
 	}
 	seconds := max((now.At - before.At).Duration().Seconds(), 0.001)
 	for _, r := range c.world.Regions() {
@@ -104,11 +77,8 @@ func (c *camera) take() frame {
 			one.movedTo = to.Name
 		}
 		f.rows = append(f.rows, one)
-		f.total.lease += one.lease
 	}
-	lease := f.total.lease
 	f.total = rates("all", before.Counts, now.Counts, seconds)
-	f.total.lease = lease
 	return f
 }
 

@@ -26,11 +26,8 @@ type Options struct {
 	Keep string
 	// Console is the address of the web page. If its port is in use, the page gets a free one.
 	Console string
-	// Out gets a line each second, or with View a live view, which needs a terminal.
-	Out  io.Writer
-	View bool
-	// Input is the terminal's input, for keys in the view.
-	Input io.Reader
+	// Out gets a line each second.
+	Out io.Writer
 
 	dayEnds time.Time // see firstDay
 }
