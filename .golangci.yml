@@ -61,6 +61,7 @@ linters:
             - go.yaml.in/yaml/v3
             - golang.org/x/text
             - github.com/cespare/xxhash/v2
+            - github.com/hashicorp/golang-lru/v2/simplelru
             - github.com/quorate/quorate/coordinator/quota
             - github.com/quorate/quorate/coordinator/shell
             - github.com/quorate/quorate/coordinator/rules

@@ -131,10 +131,25 @@ func TestAnAgentForgetsTheKeysThatItHasNotUsedForLongest(t *testing.T) {
 		ms.touch(&Ask{Key: quota.Key(strconv.Itoa(i))}).used++
 	}
 	newest := ms.find(quota.Key(strconv.Itoa(maxCacheEntries - 1)))
-	if len(ms.byID) != maxCacheEntries || ms.find("0") != nil ||
+	if ms.byID.Len() != maxCacheEntries || ms.find("0") != nil ||
 		ms.find("busy").used != maxCacheEntries || newest.used != 1 {
 		t.Errorf("have %d keys: the oldest %v, the busy %v, the newest %v",
-			len(ms.byID), ms.find("0"), ms.find("busy"), newest)
+			ms.byID.Len(), ms.find("0"), ms.find("busy"), newest)
+	}
+}
+
+func BenchmarkUsageCache(b *testing.B) {
+	for _, keys := range []int{10_000, 2 * maxCacheEntries} {
+		b.Run(strconv.Itoa(keys), func(b *testing.B) {
+			all := make([]Ask, keys)
+			for i := range all {
+				all[i].Key = quota.Key(strconv.Itoa(i))
+			}
+			cache := newUsageCache()
+			for i := 0; b.Loop(); i++ {
+				cache.touch(&all[i%keys])
+			}
+		})
 	}
 }
 

@@ -8,9 +8,10 @@ package strikes
 
 import (
 	"cmp"
-	"container/list"
 	"slices"
 	"time"
+
+	"github.com/hashicorp/golang-lru/v2/simplelru"
 
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/coordinator/rules"
@@ -31,13 +32,11 @@ type Verdict struct {
 
 // Counter counts the strikes of one leader. All times are by one monotonic clock. It is not safe for concurrent use.
 type Counter struct {
-	records map[quota.Offender]*list.Element
-	recent  list.List // of *record, the most recently denied first
+	records *simplelru.LRU[quota.Offender, *record]
 	due     []Verdict
 }
 
 type record struct {
-	offender quota.Offender
 	// from is when the count begins: at the end of the last ban, or at a pardon.
 	from time.Duration
 	// seconds has the strikes, and the seconds that may still become strikes. It is sorted.
@@ -51,7 +50,10 @@ func (s second) isStrike(ban rules.Ban) bool { return int(s.denials) >= ban.Thre
 func secondsIn(d time.Duration) int32 { return int32(d / time.Second) }
 
 // New returns a counter without strikes.
-func New() *Counter { return &Counter{records: map[quota.Offender]*list.Element{}} }
+func New() *Counter {
+	records, _ := simplelru.NewLRU[quota.Offender, *record](maxOffenders, nil) // fails only without a size
+	return &Counter{records: records}
+}
 
 // Add counts one denial. From a verdict until the end of its ban, the offender's denials do not count.
 func (c *Counter) Add(now time.Duration, o quota.Offender, ban rules.Ban, deniedAt time.Duration) {
@@ -83,7 +85,7 @@ func (c *Counter) TakeDue() []Verdict {
 // Pardon restarts the count of some keys, under all limits. Earlier denials that are still on their way do not count.
 func (c *Counter) Pardon(now time.Duration, includes func(quota.Key) bool) {
 	c.due = slices.DeleteFunc(c.due, func(v Verdict) bool { return includes(v.Key) })
-	for o := range c.records {
+	for _, o := range c.records.Keys() {
 		if includes(o.Key) {
 			c.Restart(now, o)
 		}
@@ -92,23 +94,18 @@ func (c *Counter) Pardon(now time.Duration, includes func(quota.Key) bool) {
 
 // Restart restarts the count of one offender, as for a verdict that could not be carried out.
 func (c *Counter) Restart(now time.Duration, o quota.Offender) {
-	if e := c.records[o]; e != nil {
-		e.Value.(*record).restart(now)
+	if r, ok := c.records.Peek(o); ok {
+		r.restart(now)
 	}
 }
 
 // touch returns the record of an offender, which it adds if there is none, and makes it the most recent one.
 func (c *Counter) touch(o quota.Offender) *record {
-	if e := c.records[o]; e != nil {
-		c.recent.MoveToFront(e)
-		return e.Value.(*record)
+	r, ok := c.records.Get(o)
+	if !ok {
+		r = new(record)
+		c.records.Add(o, r)
 	}
-	if len(c.records) == maxOffenders {
-		oldest := c.recent.Remove(c.recent.Back()).(*record)
-		delete(c.records, oldest.offender)
-	}
-	r := &record{offender: o}
-	c.records[o] = c.recent.PushFront(r)
 	return r
 }
 

@@ -114,8 +114,8 @@ func TestAFloodIsBoundedAndHidesNoOffender(t *testing.T) {
 			c.Add(now, quota.Offender{Key: quota.Key(fmt.Sprint(second, i))}, ban, now)
 		}
 	}
-	if len(c.records) != maxOffenders || c.recent.Len() != maxOffenders {
-		t.Errorf("have %d records, and %d in the list", len(c.records), c.recent.Len())
+	if c.records.Len() != maxOffenders {
+		t.Errorf("have %d records", c.records.Len())
 	}
 	if have := c.TakeDue(); !slices.Equal(have, []Verdict{{mal, ban}}) {
 		t.Errorf("have %v", have)

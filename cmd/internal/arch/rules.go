@@ -18,7 +18,7 @@ var pure = map[string][]string{
 	"coordinator/rules/normal":     {"net/netip", "net/url"},
 	"coordinator/rules/typed":      nil,
 	"coordinator/shell":            nil,
-	"coordinator/budget":           nil,
+	"coordinator/budget":           {"github.com/hashicorp/golang-lru/v2/simplelru"},
 	"coordinator/fairshare":        nil,
 	"coordinator/ledger":           nil,
 	"coordinator/planner":          nil,
