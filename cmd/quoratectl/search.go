@@ -4,12 +4,13 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"slices"
 	"time"
 
 	"google.golang.org/grpc/status"
 
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
+
+	"github.com/quorate/quorate/coordinator/leaderconn"
 )
 
 // leaderSearch picks the endpoints to try for one request, and records why each one failed.
@@ -19,7 +20,7 @@ type leaderSearch struct {
 	deadline time.Time
 	backoff  time.Duration // before the next round
 
-	queue, tried []string // in the current round
+	round leaderconn.Round
 	// failures holds the errors of the current round, and previousFailures those of the round before.
 	failures, previousFailures []error
 	// leader is the latest hint from a follower. connectErrors holds the last dial error for each address.
@@ -31,7 +32,7 @@ func (t *tool) searchLeader() *leaderSearch {
 	t.names.Prefetch(t.Endpoints...)
 	return &leaderSearch{
 		tool: t, deadline: time.Now().Add(t.Timeout), backoff: 50 * time.Millisecond,
-		queue: t.Endpoints, connectErrors: map[string]error{},
+		round: leaderconn.NewRound(t.Endpoints...), connectErrors: map[string]error{},
 	}
 }
 
@@ -40,13 +41,11 @@ func (s *leaderSearch) left() time.Duration { return max(0, time.Until(s.deadlin
 
 // next returns the next address to try, or the error that ends the search.
 func (s *leaderSearch) next(ctx context.Context) (string, error) {
-	for len(s.queue) > 0 || s.beginRound(ctx) {
-		target := s.queue[0]
-		s.queue = s.queue[1:]
-		if slices.Contains(s.tried, target) {
-			continue
-		}
-		s.tried = append(s.tried, target)
+	target, ok := s.round.Next()
+	if !ok && s.beginRound(ctx) {
+		target, ok = s.round.Next()
+	}
+	if ok {
 		s.deadline = s.deadline.Add(s.tool.awaitDNS(ctx, target))
 		return target, nil
 	}
@@ -69,8 +68,7 @@ func (s *leaderSearch) beginRound(ctx context.Context) bool {
 		return false
 	}
 	s.backoff = min(2*s.backoff, time.Second)
-	s.queue = s.tool.Endpoints
-	s.tried = nil
+	s.round = leaderconn.NewRound(s.tool.Endpoints...)
 	s.previousFailures = s.failures
 	s.failures = nil
 	return true
@@ -105,5 +103,5 @@ func (s *leaderSearch) redirected(target string, redirect error) {
 		return
 	}
 	s.failed(target, fmt.Errorf("%w (redirected to %s)", errFollower, address))
-	s.queue = append([]string{address}, s.queue...)
+	s.round.Redirect(address)
 }

@@ -60,7 +60,7 @@ var adapters = []string{
 var generated = []string{
 	"proto", "coordinator/fsm", "coordinator/rpc", "coordinator/console", "coordinator/internal/webapi", "regional/uplink", "cmd/quoratectl", "sim",
 	"coordinator/internal/billing", "cmd/quorate-sim/internal/gameday", "coordinator/callercerts",
-	"coordinator/verdict",
+	"coordinator/verdict", "coordinator/leaderconn",
 }
 
 // unlinked lists the packages that a binary must not contain.
