@@ -55,7 +55,9 @@ func (o options) backup(log *slog.Logger) (*backup.Backup, error) {
 	b, err := o.openBackup(log)
 	switch {
 	case o.startedBefore() && err == nil:
-		log.Info("the data directory is not empty; if it contains a cluster, the backup in `restore` is ignored")
+		log.Warn("the data directory is not empty; if it contains a cluster, the backup in `restore` is ignored",
+			slog.String("advice", "to restore it, start all coordinators with empty data directories; "+
+				"otherwise remove the setting"))
 	case o.startedBefore():
 		log.Warn("the backup in `restore` cannot be read; remove the setting unless this is a new cluster",
 			slog.Any("error", err))
