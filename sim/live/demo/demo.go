@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"strings"
 	"sync"
 	"time"
 
@@ -47,6 +48,7 @@ func play(ctx context.Context, world *live.World, o Options) (Summary, error) {
 		return Summary{}, err
 	}
 	defer page.Close()
+	fmt.Fprintf(o.Out, "for quoratectl: export QUORATE_ENDPOINTS=%s\n", strings.Join(endpointsOf(world), ","))
 	loads, err := load(world, o, track)
 	if err != nil {
 		return Summary{}, err
