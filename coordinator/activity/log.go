@@ -62,7 +62,10 @@ type entry struct {
 	wanted quota.Micros // somebody looks at it until then
 	places []*place     // by region
 	scores [3]float64   // by Order
-	facts               // as of the last Tick
+	// paidElsewhere is what remote charges have paid since the last Tick, the last of them at paidAt.
+	paidElsewhere quota.Tokens
+	paidAt        quota.Micros
+	facts         // as of the last Tick
 }
 
 // place is what is known of a key in one region.
@@ -195,6 +198,10 @@ func (l *Log) usage(now, window quota.Micros, from sender, u *quota.Usage) *entr
 		p := e.place(from.region)
 		p.noteLevel(now, u)
 		p.reported = now
+		if u.PaidElsewhere > 0 {
+			e.paidElsewhere = min(e.paidElsewhere+u.PaidElsewhere, quota.MaxTokens)
+			e.paidAt = now
+		}
 	}
 	return e
 }

@@ -46,6 +46,7 @@ export const question = () => ({ sort: sortedBy() === 'rules' ? 'asked' : sorted
 // The panel is asked at other moments than the list. The row of its key shows its figures, so that the two agree.
 let explained = null
 export const agreeWith = key => { explained = key }
+export const usedOf = key => explained?.id === key.id ? explained.used : key.used
 
 // keep gives the places of keys that are gone to new ones.
 function keep(order, keys) {

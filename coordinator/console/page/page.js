@@ -3,7 +3,7 @@ import { banOf } from './bans.js'
 import { blockOf } from './block.js'
 import { ceiling, draw, group, unitOf, width } from './chart.js'
 import { History } from './history.js'
-import { agreeWith, drawList, markSelected, onChoice, onTurn, question, typed } from './list.js'
+import { agreeWith, drawList, markSelected, onChoice, onTurn, question, typed, usedOf } from './list.js'
 import { sayTraffic, trafficOfKey, trafficOfRule } from './traffic.js'
 import { showOutage } from './outage.js'
 import { drawReason } from './why.js'
@@ -144,7 +144,8 @@ function blocked(sentence) {
 
 // slow shows a limit by the hour or day. It changes too slowly for a chart of two minutes.
 function slow(limit, away) {
-  blank('slow', `${Math.round(limit.used * 100)} % is used`, `About ${number(limit.burst * (1 - limit.used))} of ${number(limit.burst)} are left across all regions.`, '', limit.used)
+  const used = usedOf(limit)
+  blank('slow', `${Math.round(used * 100)} % is used`, `About ${number(limit.burst * (1 - used))} of ${number(limit.burst)} are left across all regions.`, '', used)
   say($('happens'), 'Each region has a share, and enforces it locally.' + (away.length ? ` Usage in ${list(away)} is unknown.` : ''))
 }
 
