@@ -23,6 +23,7 @@ func (t *tool) topCommand() *cobra.Command {
 		Use: "top", Short: "List the keys that are used most, denied most, or nearest to their limits", Args: cobra.NoArgs,
 		Long: "Lists the keys that are nearest to their limits across all regions, among those used in the last\n" +
 			"two minutes. The list resets when the leader changes. `quoratectl console` shows the same with a chart.\n" +
+			"Demand and denials are in hits: a request counts with its cost. `explain` counts denied requests.\n" +
 			"For local_first and per_region limits, agents report only their heavy hitters, so counts can be too low.\n" +
 			"Denials marked (shadow) were admitted anyway, because the rule or the agent is in shadow mode\n" +
 			"(dry run). With --sort denied, they follow the real denials.\n" +

@@ -130,7 +130,7 @@ func (s shop) readOrganisation() {
 	s.awaitText("keys-pages", "1 to 10 of 12")
 	s.awaitText("rates", "requests=pro custom 5,000 a minute, instead of 600 a minute",
 		"requests=free 60 a minute no recent")
-	const inUse = `/^requests=pro .* Used now .* Denied in a minute 0 requests=free/
+	const inUse = `/^requests=pro .* Used now .* Denied hits in a minute 0 requests=free/
 		.test(document.getElementById('rates').innerText.replace(/\s+/g, ' '))`
 	for deadline := time.Now().Add(time.Minute); !s.Is(inUse); time.Sleep(100 * time.Millisecond) {
 		if time.Now().After(deadline) {

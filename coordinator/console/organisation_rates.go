@@ -44,7 +44,7 @@ func (r rateLimit) row() row {
 		out.Used = new(round(k.GetUsed()))
 		out.Figures = []figure{
 			{Name: "Used now", Value: percent(k.GetUsed())},
-			{Name: "Denied in a minute", Value: number(k.GetDenied()) + shadowMark(k)},
+			{Name: "Denied hits in a minute", Value: number(k.GetDenied()) + shadowMark(k)},
 		}
 	}
 	return out

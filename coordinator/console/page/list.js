@@ -65,7 +65,7 @@ export function drawList(state, now) {
   say($('second'), rules ? '' : 'Limit')
   say($('third'), rules ? 'Not denied' : 'Used now')
   const gone = state.regions.filter(absent).map(r => r.name), lacks = gone.length ? ` Requests in ${list(gone)} are missing.` : ''
-  say($('fourth'), gone.length ? ' in a minute, at least' : ' in a minute')
+  say($('fourth'), ` ${rules ? 'requests' : 'hits'} in a minute${gone.length ? ', at least' : ''}`)
   const watchBans = rows => followBans([state.limit, ...rows].filter(Boolean).map(k => k.id), find)
   if (rules) watchBans([])
   if (rules) return drawRules(pageOf(state.rules.filter(r => r.rule.toLowerCase().includes(find.toLowerCase())), state.asked), lacks)
@@ -102,11 +102,12 @@ export function drawList(state, now) {
   markSelected(selected)
   const below = rows.some(k => k.denied && k.used <= .97 && !banOf(k.id))
     ? ' A key below 100 % has denials if it was full earlier, if a region had used its share, or if a request was too large: select it to see which.' : ''
+  const hits = rows.some(k => k.denied) ? ' A request counts with its cost in hits.' : ''
   say($('found'), (rows.length ? find ? 'Matching keys that were used lately, or whose limits have not refilled yet.'
     : 'The busiest of the keys that were used lately, or whose limits have not refilled yet.'
     : state.asked.page ? 'There are no more keys on this page.'
     : find ? 'No key in the list matches. Press Enter to see which limit applies.'
-    : 'Keys appear here with their first request.') + lacks + below)
+    : 'Keys appear here with their first request.') + hits + lacks + below)
 }
 
 const deniedCell = () => html('td', { class: 'n' }, html('span'), html('small', { class: 'soft' }))

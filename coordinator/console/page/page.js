@@ -81,6 +81,7 @@ function live(limit, now) {
   events(state.coordinators)
   const names = drawn.regions.map(r => r.name), seconds = past.last(width() + 6, unit.smooth, names, ceiling(limit, unit))
   draw(drawn, unit, seconds, fresh)
+  say($('legend-unit'), state.limit ? 'In hits' : 'In requests')
   const traffic = limit.traffic ? sayTraffic(regions, limit) : happens(state, { names, seconds }, unit, now)
   say($('happens'), traffic + shadowNote(limit))
 }

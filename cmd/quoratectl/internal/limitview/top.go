@@ -85,6 +85,6 @@ func (result TopList) Draw(w io.Writer) error {
 		regions := strings.Join(k.Regions, ",")
 		rows = append(rows, []string{k.Domain, k.Descriptor, k.Limit, used, show.PerSecond(k.Asked), denied, regions})
 	}
-	header := []string{"DOMAIN", "KEY", "LIMIT", "USED", "DEMAND/S", "DENIED IN A MINUTE", "REGIONS"}
+	header := []string{"DOMAIN", "KEY", "LIMIT", "USED", "DEMAND/S", "DENIED HITS/MINUTE", "REGIONS"}
 	return output.Columns(w, header, rows)
 }
