@@ -242,10 +242,13 @@ func (e *entry) chart(now quota.Micros, from, to int64) (*Chart, int64) {
 
 // list returns the first keys in an order.
 func (l *Log) list(now quota.Micros, q Question) (all []Key) {
-	if q.Find != "" && (len(l.finds) < maxFinds || l.finds[rules.PartOfKey(q.Find)] > 0) {
-		l.finds[rules.PartOfKey(q.Find)] = now + wantedFor
+	find := q.Find
+	sought := searchFor(find)
+	for _, part := range append([]string{rules.PartOfKey(find)}, sought.encoded...) {
+		if find != "" && (len(l.finds) < maxFinds || l.finds[part] > 0) {
+			l.finds[part] = now + wantedFor
+		}
 	}
-	find := strings.ToLower(q.Find)
 	for _, e := range l.listed(now, q.Order) {
 		if len(all) == q.Limit {
 			break
@@ -254,7 +257,7 @@ func (l *Log) list(now quota.Micros, q Question) (all []Key) {
 			continue
 		}
 		k := e.view(now)
-		if find == "" || strings.Contains(strings.ToLower(k.Domain+" "+k.Descriptor+" "+k.Rule.Name+" "+k.Limit.Name), find) {
+		if find == "" || sought.matches(k) {
 			if find != "" {
 				e.wanted = now + wantedFor
 			}

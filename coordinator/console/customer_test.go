@@ -45,6 +45,7 @@ func TestASearchCanBeginWithADomain(t *testing.T) {
 		"user=Acme, Inc., all,":    "[api shop] user=Acme, Inc.;all=;",
 		"user=Mozilla (a, b c=d)":  "[api shop] user=Mozilla (a, b c=d);",
 		"user=CN=a,O=b, all=1":     "[api shop] user=CN=a,O=b;all=1;",
+		"shop user=ann lee  all=1": "[shop] user=ann lee;all=1;",
 		"user=ann":                 "[api shop] user=ann;",
 		" shop user=ann, plan=pro": "[shop] user=ann;plan=pro;",
 		"api, user = ann lee":      "[api] user=ann lee;",

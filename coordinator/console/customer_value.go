@@ -103,12 +103,16 @@ func shownCustomer(set *rules.Set, domain string, entries []*quoratev1.Entry) cu
 	return customerWith(domain, shown)
 }
 
-// shownValue returns value, or its digest if a rule hashes this key, so that secrets never appear in a URL.
+// shownValue returns value, or its digest if it is too long or a rule hashes this key. So secrets never appear in a
+// URL.
 func shownValue(set *rules.Set, domain, key, value string) string {
 	if rules.DigestIn(value) != "" {
 		return value
 	}
 	value = foldedValue(set, domain, key, value)
+	if rules.IsTooLong(value) {
+		return "=" + rules.Digest(value)
+	}
 	for _, rule := range set.Rules() {
 		for depth, e := range rule.Path() {
 			if rule.Domain == domain && e.Key == key && rule.Shown(depth, value) != value {

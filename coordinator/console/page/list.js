@@ -103,11 +103,13 @@ export function drawList(state, now) {
   const below = rows.some(k => k.denied && k.used <= .97 && !banOf(k.id))
     ? ' A key below 100 % has denials if it was full earlier, if a region had used its share, or if a request was too large: select it to see which.' : ''
   const hits = rows.some(k => k.denied) ? ' A request counts with its cost in hits.' : ''
+  const digests = rows.some(k => /=[0-9a-f]{32}(,|$)/.test(k.text))
+    ? ' A value is shown as its digest if its rule hashes it, or if it is longer than 256 bytes.' : ''
   say($('found'), (rows.length ? find ? 'Matching keys that were used lately, or whose limits have not refilled yet.'
     : 'The busiest of the keys that were used lately, or whose limits have not refilled yet.'
     : state.asked.page ? 'There are no more keys on this page.'
     : find ? 'No key in the list matches. Press Enter to see which limit applies.'
-    : 'Keys appear here with their first request.') + hits + lacks + below)
+    : 'Keys appear here with their first request.') + hits + digests + lacks + below)
 }
 
 const deniedCell = () => html('td', { class: 'n' }, html('span'), html('small', { class: 'soft' }))
