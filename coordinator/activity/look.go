@@ -342,7 +342,7 @@ func describe(k quota.Key) (domain, descriptor string) {
 // the direction of a text.
 func printable(text string) string {
 	all := []rune(strings.Map(func(r rune) rune {
-		if unicode.IsPrint(r) {
+		if unicode.IsGraphic(r) {
 			return r
 		}
 		return '�'

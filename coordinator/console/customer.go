@@ -74,13 +74,24 @@ func (c customer) String() string {
 	for _, e := range c.entries() {
 		parts = append(parts, e.GetKey()+"="+e.GetValue())
 	}
-	text := strings.Join(parts, ", ")
-	if !strings.ContainsFunc(text, func(r rune) bool { return !strconv.IsPrint(r) }) {
-		return text
-	}
-	quoted := strconv.Quote(text)
-	return quoted[1 : len(quoted)-1]
+	return visible(strings.Join(parts, ", "))
 }
+
+// visible escapes the characters that a page would not show, such as those that change the direction of a text.
+func visible(text string) string {
+	var out strings.Builder
+	for _, r := range text {
+		if strconv.IsGraphic(r) {
+			out.WriteRune(r)
+		} else {
+			out.WriteString(strings.Trim(strconv.QuoteRune(r), "'"))
+		}
+	}
+	return out.String()
+}
+
+// quoted puts a name into a message as it was typed.
+func quoted(name string) string { return `"` + visible(name) + `"` }
 
 func (s *Server) getCustomer(ctx context.Context, c customer) (*quoratev1.GetCustomerResponse, error) {
 	return askService(ctx, s.cfg.Cluster, quoratev1.NewCustomersClient, quoratev1.CustomersClient.GetCustomer,

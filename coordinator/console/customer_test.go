@@ -27,6 +27,9 @@ func TestCustomerQueryRoundTrips(t *testing.T) {
 	if have := (customer{keys: map[string]string{"user": "ann\u202e\n"}}).String(); have != `user=ann\u202e\n` {
 		t.Errorf("characters that do not print: have %q", have)
 	}
+	if name := "O\"Neil\u00a0\\"; !strings.Contains(nobodyHas(name), name) {
+		t.Errorf("a name is not as it was typed: have %s", nobodyHas(name))
+	}
 	if have := customerOf("shop", &quoratev1.BudgetUsage{Keys: want.keys, Override: true}).query(); have != "" {
 		t.Errorf("a limit that requests bring has the page %s", have)
 	}

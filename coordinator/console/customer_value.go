@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-	"strconv"
 
 	"github.com/quorate/quorate/coordinator/rules"
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
@@ -138,6 +137,6 @@ func (h holder) listed() listed {
 
 // nobodyHas returns the message for a search without results.
 func nobodyHas(value string) string {
-	return "No customer has the value " + strconv.Quote(value) + ": there is no record, usage or block for it. " +
+	return "No customer has the value " + quoted(value) + ": there is no record, usage or block for it. " +
 		"The search needs the whole value, and is case-sensitive."
 }
