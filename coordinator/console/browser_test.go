@@ -182,6 +182,9 @@ func testLoss(t *testing.T, browser context.Context) {
 	v.Await("the leader answers again", back)
 	server.Close()
 	v.Await("it says how old it is", `document.getElementById('health-says').textContent === 'No current data' && `+old)
+	if v.Is(`/responds in|keep enforcing/.test(document.body.innerText)`) {
+		t.Error("the page claims to know how the regions are")
+	}
 }
 
 func testEmpty(t *testing.T, browser context.Context) {

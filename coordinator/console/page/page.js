@@ -94,15 +94,16 @@ function tell(says, warn) {
   say($('spoken'), says.replace(/ for \d+ \w+/, ''))        // read aloud once, not each second
 }
 
-// crew says who takes part. A demo has buttons that cut a region off or stop the leader.
-function crew(state) {
+// crew says who takes part, and nothing about the regions if the state is old.
+// A demo has buttons that cut a region off or stop the leader.
+function crew(state, isOld = false) {
   const word = { leads: ' (leader)', follows: '', stopped: ' (unhealthy)', unknown: ' (unknown)' }
   fill($('coordinators'), state.coordinators, c => c.name, () => html('li'), (li, c) => { li.className = c.state; say(li, c.name + word[c.state]) })
   fill($('regions'), state.regions, r => r.name, () => html('li', {}, html('span'), html('span', { class: 'soft' }), html('button', { class: 'do' })), (li, r) => {
     const [name, answers, cut] = li.children
-    li.className = !r.joined ? 'unknown' : r.away ? 'stopped' : 'good'
-    say(name, r.away && r.joined ? `${r.name} unreachable for ${time(r.away)}` : r.name)
-    say(answers, !r.joined ? ' has no agent yet' : r.away || r.answer === null ? '' : ` responds in ${r.answer < 0.1 ? 'under 0.1' : r.answer.toFixed(1)} ms`)
+    li.className = !r.joined || isOld ? 'unknown' : r.away ? 'stopped' : 'good'
+    say(name, r.away && r.joined && !isOld ? `${r.name} unreachable for ${time(r.away)}` : r.name)
+    say(answers, isOld ? ' (unknown)' : !r.joined ? ' has no agent yet' : r.away || r.answer === null ? '' : ` responds in ${r.answer < 0.1 ? 'under 0.1' : r.answer.toFixed(1)} ms`)
     cut.hidden = !state.faults
     say(cut, r.cut ? 'Reconnect' : 'Partition')
     cut.setAttribute('aria-label', `${r.cut ? 'Reconnect' : 'Partition'} ${r.name}`)
@@ -190,7 +191,7 @@ function lost(news, now) {
     led = ''
   }
   state = { ...state, coordinators: news.coordinators.length ? news.coordinators : state.coordinators.map(c => ({ ...c, state: 'unknown' })) }
-  crew(state)
+  crew(state, true)
   say($('happens'), `Showing data from ${time((now - heard) / 1000)} ago. ${text}`)
   document.body.classList.add('lost')
 }

@@ -12,10 +12,10 @@ const denies = (denied, unit) => denied * unit.scale >= (unit.scale > 1 ? 1 : 10
 // leaderless is true if coordinators answer, and none of them knows a leader.
 export const leaderless = coordinators => coordinators.some(c => c.state === 'follows') && !coordinators.some(c => c.state === 'leads')
 
-// missing says why there are no new figures, and what the regions do meanwhile.
+// missing says why there are no new figures.
 export const missing = news => leaderless(news.coordinators)
   ? ['The coordinators have no leader', 'After a few seconds without a leader, each region falls back to its standing share of each strict limit.']
-  : ['No current data', `${news.cause} The regions keep enforcing limits locally.`]
+  : ['No current data', `${news.cause} The state of the regions is unknown.`]
 
 // health says in one sentence how the cluster is.
 export function health(state) {
