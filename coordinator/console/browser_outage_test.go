@@ -6,6 +6,8 @@ import (
 	"context"
 	"testing"
 
+	"github.com/chromedp/chromedp"
+
 	"github.com/quorate/quorate/coordinator/console/browsertest"
 )
 
@@ -17,6 +19,10 @@ func testOutage(t *testing.T, browser context.Context) {
 	impact := shows("in healthy regions are being denied")
 	v.Await("it names the removal", impact+" && "+shows("quoratectl regions rm Frankfurt --force"))
 	v.Picture("outage")
+	s.set(func(s *story) { s.cut = "Frankfurt" })
+	v.Do(chromedp.Navigate(serve(t, s, Config{Faults: s})))
+	v.Await("a demo names its button instead", shows("Press Reconnect")+" && !"+shows("regions rm"))
+	s.set(func(s *story) { s.cut = "" })
 	s.set(func(s *story) { s.second = 90 + 66 })
 	v.Await("the notice is gone", "!"+impact)
 	s.set(func(s *story) { s.leaderless = true })

@@ -4,7 +4,7 @@ import { $, list, say } from './dom.js'
 import { leaderless } from './words.js'
 
 /**
- * @typedef {{ regions?: { name: string, joined: boolean, away: number }[], coordinators: { state: string }[] }} ClusterState
+ * @typedef {{ regions?: { name: string, joined: boolean, away: number, cut: boolean }[], faults?: boolean, coordinators: { state: string }[] }} ClusterState
  * @typedef {{ says: string, command: string }} Notice
  */
 
@@ -34,9 +34,10 @@ function lostRegions(cluster) {
   const joined = (cluster.regions ?? []).filter(r => r.joined)
   const lost = joined.filter(r => r.away >= graceSeconds).map(r => r.name)
   if (!lost.length || lost.length === joined.length) return null
+  const impact = `Under strict limits, customers in healthy regions are being denied when they need quota held by ${list(lost)}. `
+  if (cluster.faults) return { says: impact + (joined.some(r => r.cut) ? 'Press Reconnect to end the partition.' : ''), command: '' }
   return {
-    says: `Under strict limits, customers in healthy regions are being denied when they need quota held by ${list(lost)}. ` +
-      'If only Redis is down there, restore it. Otherwise, unless this is a planned drain or will be over soon, ' +
+    says: impact + 'If only Redis is down there, restore it. Otherwise, unless this is a planned drain or will be over soon, ' +
       'move the traffic away, stop all agents there, and only then run:',
     command: lost.map(name => `quoratectl regions rm ${shellQuote(name)} --force`).join('; '),
   }
@@ -53,5 +54,6 @@ export function showOutage(cluster, silentSeconds) {
   $('outage').hidden = !notice
   if (!notice) return
   say($('outage-says'), notice.says)
+  $('outage-command').hidden = !notice.command
   say($('outage-command'), notice.command)
 }
