@@ -122,7 +122,11 @@ func (s *Server) account(w http.ResponseWriter, r *http.Request) {
 	out := account{Text: c.String(), Where: c.domain, Doubts: []string{}}
 	set, _ := s.rules(r.Context()) // organisationOf has reported an error
 	if err == nil {
-		out = describeAccount(resp)
+		temporary, temporaryErr := s.temporaryLimit(r.Context(), set, c.domain, resp.GetCustomer())
+		out = describeAccount(resp, temporary)
+		if temporaryErr != nil {
+			out.Doubts = append(out.Doubts, "It is unknown whether the limit is a temporary one. "+sayCause(temporaryErr))
+		}
 		shown := customerOf(c.domain, usageOf(resp.GetCustomer())).query()
 		isShown := func(candidate row) bool { return candidate.Customer == shown }
 		if i := slices.IndexFunc(org.Budgets, isShown); i >= 0 {

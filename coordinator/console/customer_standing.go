@@ -1,10 +1,13 @@
 package console
 
 import (
+	"cmp"
 	"context"
+	"maps"
 	"slices"
 	"strings"
 
+	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/coordinator/rules"
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
@@ -67,6 +70,35 @@ func (s *Server) addPlan(ctx context.Context, out *account, set *rules.Set, doma
 		out.Served = servedPerhaps
 		out.Says += " Another rule, such as " + explained[lifted].GetLifting().GetFirst() + ", can admit requests beyond it."
 	}
+}
+
+// temporaryLimit words the end of a budget's temporary limit, like "until 6 Jan 2027, 15:04 UTC, instead of 20 a
+// month". It returns "" if there is none. set may be nil.
+func (s *Server) temporaryLimit(
+	ctx context.Context, set *rules.Set, domain string, c *quoratev1.Customer,
+) (string, error) {
+	if set == nil {
+		return "", nil
+	}
+	all, err := ask(ctx, s.cfg.Cluster, quoratev1.AdminClient.ListLimits, &quoratev1.ListLimitsRequest{Domain: domain})
+	for _, t := range all.GetLimits() {
+		isInEffect := t.GetLimit() != "" && t.GetNoEffect() == "" // a reset has no limit
+		if !isInEffect || float64(t.GetKeyLimit().GetRequests()) != c.GetLimit() {
+			continue
+		}
+		key := quota.Key(t.GetKeyLimit().GetKey())
+		_, l, _ := set.Replaced(quota.KeyLimit{Key: key, Per: quota.Micros(t.GetKeyLimit().GetPerUs())}) // nil after an edit
+		if l == nil || !l.IsBudget() || cmp.Or(l.Counter, l.Name) != c.GetBudget() {
+			continue
+		}
+		isOfCustomer := func(account quota.Key) bool {
+			return maps.Equal(customerWith(descriptorOf(account)).keys, c.GetKeys())
+		}
+		if slices.ContainsFunc(set.AccountsOf(rules.EntriesOf(key)), isOfCustomer) {
+			return "until " + clock(t.GetUntilS()) + ", instead of " + formatLimit(float64(l.RequestsPerUnit), c.GetPer()), nil
+		}
+	}
+	return "", err
 }
 
 // isShadowed reports whether shadow mode admits a request in some region, and none denies it.

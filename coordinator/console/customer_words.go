@@ -94,12 +94,12 @@ func where(c customer) string {
 	return c.domain + " · " + c.budget
 }
 
-func describeAccount(resp *quoratev1.GetCustomerResponse) account {
+func describeAccount(resp *quoratev1.GetCustomerResponse, temporary string) account {
 	c := resp.GetCustomer()
 	b := usageOf(c)
 	who := customerOf(c.GetDomain(), b)
 	out := account{
-		Text: who.String(), Where: where(who), Says: describePlan(c), Figures: figures(c),
+		Text: who.String(), Where: where(who), Says: describePlan(c, temporary), Figures: figures(c),
 		AsOf: resp.GetAsOf().AsTime().Format("15:04:05 UTC"), Doubts: []string{}, Regions: []share{},
 		LocalFirst: resp.GetLocalFirst(),
 	}
@@ -131,8 +131,8 @@ func describeAccount(resp *quoratev1.GetCustomerResponse) account {
 	return out
 }
 
-// describePlan describes the customer's limit, and where it is defined.
-func describePlan(c *quoratev1.Customer) string {
+// describePlan describes the customer's limit, and where it is defined. temporary is from Server.temporaryLimit.
+func describePlan(c *quoratev1.Customer, temporary string) string {
 	b := usageOf(c)
 	text := formatLimit(c.GetLimit(), c.GetPer()) + ", set by the rules."
 	switch {
@@ -144,6 +144,8 @@ func describePlan(c *quoratev1.Customer) string {
 		text = "A meter: it tracks usage per " + periodName(c.GetPer()) + ", and never denies."
 	case b.GetOwnLimit():
 		text = formatLimit(c.GetLimit(), c.GetPer()) + ", a custom limit."
+	case temporary != "":
+		text = formatLimit(c.GetLimit(), c.GetPer()) + " " + temporary + "."
 	}
 	if c.GetAnchor() != "" && c.GetNoEffect() == "" {
 		text += " Periods are counted from " + formatAnchor(c.GetAnchor()) + "."
