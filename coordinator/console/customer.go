@@ -135,6 +135,8 @@ func (s *Server) account(w http.ResponseWriter, r *http.Request) {
 		org.Budgets = slices.DeleteFunc(org.Budgets, isShown)
 		org.Meters = slices.DeleteFunc(org.Meters, isShown)
 	}
+	markBlocked(org.Keys, blocks)
+	markBlocked(org.Rates, blocks)
 	out.Organisation = org
 	out.UsedUp = org.describeExhausted(set, c.domain, denials.GetDenials())
 	out.Denials, out.DenialsSay = s.describeDenials(r.Context(), denials)
@@ -142,7 +144,8 @@ func (s *Server) account(w http.ResponseWriter, r *http.Request) {
 		out.DenialsSay = ""
 		out.Doubts = append(out.Doubts, "The latest denials are unavailable. "+sayCause(denialsErr))
 	}
-	out.Blocks = blocks
+	out.Blocks = describeBlocks(blocks)
+	out.Blocked = slices.ContainsFunc(blocks, c.isBlockedBy)
 	if blocksErr != nil {
 		out.BlocksProblem = describeBlocksError(blocksErr)
 	}

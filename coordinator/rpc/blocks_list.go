@@ -115,6 +115,9 @@ func blocksOfClient(
 			found[m.Ban] = true
 		}
 	}
+	if req.GetBelow() {
+		addBlocks(bans, req.GetDomain(), blocks, now)
+	}
 	for _, m := range bans.Find(client) {
 		found[m.Ban] = true
 	}
@@ -144,6 +147,17 @@ func searchableBans(set *rules.Set, domain string, blocks ledger.Blocks, now quo
 		index.Add(b.Key, entries)
 	}
 	return index
+}
+
+// addBlocks adds the unexpired blocks that operators have set in a domain to an index of its bans.
+func addBlocks(index *bansearch.Index[quota.Key], domain string, blocks ledger.Blocks, now quota.Micros) {
+	prefix := blockPrefix(domain)
+	for b := range blocks.At(now) {
+		if !rules.IsBan(b.Key) && strings.HasPrefix(string(b.Key), prefix) {
+			_, entries, _ := rules.BlockedBy(b.Key) // validated when it was stored
+			index.Add(b.Key, entries)
+		}
+	}
 }
 
 // indexOf indexes the unexpired blocks in the same way as agents do.

@@ -24,8 +24,9 @@ const change = c => html('li', {}, html('div', {}, ...c.lines.map(line => html('
   ...(c.message ? [html('q', {}, c.message)] : []), html('p', {}, `${c.when}. ${c.by}`))
 
 function standing(a) {
-  if (a.blocks.length) return ['Blocked', true]
+  if (a.blocked) return ['Blocked', true]
   if (a.spent && !a.served) return ['Quota exhausted', true]
+  if (a.blocks.length) return ['Partly blocked', true]
   if (a.used_up) return ['A key is exhausted', true]
   if (a.served === 'perhaps') return ['Over quota, may still be served', true]
   if (a.served && !a.blocks_problem) return ['Over quota, still served', false]
@@ -78,7 +79,7 @@ function drawBudget(a) {
   const mayWhileAway = r => a.local_first ? 'what was left then' : `at most ${r.may}`
   lines('regions', a.regions, r => html('li', { class: r.away ? 'away' : '' }, html('b', {}, r.name),
     html('span', {}, r.away ? `unreachable since ${r.away}` : ''), html('div', { class: 'n' }, r.away ? mayWhileAway(r) : r.may)))
-  say($('regions-say'), !a.regions.length ? 'There is no region yet.' : a.blocks.length ? 'The block takes precedence in every region that has received it.'
+  say($('regions-say'), !a.regions.length ? 'There is no region yet.' : a.blocked ? 'The block takes precedence in every region that has received it.'
     : a.served ? 'Nothing is left of the quota. Requests that are admitted beyond it need no allowance.'
     : a.local_first ? 'The budget is local-first: each region may spend all that is left, as far as it knows.'
     : 'An allowance is what a region may spend without coordination. Connected regions renew it while quota remains.')

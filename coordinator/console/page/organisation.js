@@ -15,6 +15,7 @@ function line(row) {
   const name = html(row.customer ? 'a' : 'b', {}, row.text)
   if (row.customer) linkTo(name, row.customer)
   const what = html('div', { class: 'what' }, name, ' ', html('small', {}, row.terms))
+  if (row.block) what.append(html('small', { class: 'blocked' }, row.block))
   if (row.used !== null) what.append(bar(row.used))
   const figures = row.figures.map(f => labelled(f.name, f.value))
   return html('li', {}, what, ...figures.length ? figures : [html('small', { class: 'idle' }, 'no recent requests')])

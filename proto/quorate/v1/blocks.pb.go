@@ -366,7 +366,9 @@ type ListBlocksRequest struct {
 	// including those with further keys. A network finds the bans of the addresses in it.
 	Keys map[string]string `protobuf:"bytes,4,rep,name=keys,proto3" json:"keys,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"bytes,2,opt,name=value"`
 	// only_bans leaves out the blocks that operators have set.
-	OnlyBans      bool `protobuf:"varint,5,opt,name=only_bans,json=onlyBans,proto3" json:"only_bans,omitempty"`
+	OnlyBans bool `protobuf:"varint,5,opt,name=only_bans,json=onlyBans,proto3" json:"only_bans,omitempty"`
+	// below, with keys, also asks for the client's blocks with further keys, such as one API key of an organisation.
+	Below         bool `protobuf:"varint,6,opt,name=below,proto3" json:"below,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -432,6 +434,13 @@ func (x *ListBlocksRequest) GetKeys() map[string]string {
 func (x *ListBlocksRequest) GetOnlyBans() bool {
 	if x != nil {
 		return x.OnlyBans
+	}
+	return false
+}
+
+func (x *ListBlocksRequest) GetBelow() bool {
+	if x != nil {
+		return x.Below
 	}
 	return false
 }
@@ -634,13 +643,14 @@ const file_quorate_v1_blocks_proto_rawDesc = "" +
 	"\vlifted_bans\x18\x06 \x01(\x05R\n" +
 	"liftedBans\x12%\n" +
 	"\x0eremaining_bans\x18\a \x01(\x05R\rremainingBans\x120\n" +
-	"\x05until\x18\b \x01(\v2\x1a.google.protobuf.TimestampR\x05until\"\xff\x01\n" +
+	"\x05until\x18\b \x01(\v2\x1a.google.protobuf.TimestampR\x05until\"\x95\x02\n" +
 	"\x11ListBlocksRequest\x12\x16\n" +
 	"\x06domain\x18\x01 \x01(\tR\x06domain\x12+\n" +
 	"\aentries\x18\x02 \x03(\v2\x11.quorate.v1.EntryR\aentries\x12\x12\n" +
 	"\x04page\x18\x03 \x01(\tR\x04page\x12;\n" +
 	"\x04keys\x18\x04 \x03(\v2'.quorate.v1.ListBlocksRequest.KeysEntryR\x04keys\x12\x1b\n" +
-	"\tonly_bans\x18\x05 \x01(\bR\bonlyBans\x1a7\n" +
+	"\tonly_bans\x18\x05 \x01(\bR\bonlyBans\x12\x14\n" +
+	"\x05below\x18\x06 \x01(\bR\x05below\x1a7\n" +
 	"\tKeysEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
 	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01\"\\\n" +
