@@ -30,6 +30,8 @@ type state struct {
 	Try     string      `json:"try,omitempty"`
 	// Rule is the rule that the chart shows if there is no Limit.
 	Rule string `json:"rule,omitempty"`
+	// Linkable is set if the search text may stand in the URL.
+	Linkable bool `json:"linkable"`
 }
 
 type coordinator struct {
@@ -203,12 +205,16 @@ func (s *Server) state(w http.ResponseWriter, r *http.Request) {
 	for _, one := range a.GetRegions() {
 		out.Regions = append(out.Regions, s.region(one, charted, a.GetChart().GetKey().GetBudget()))
 	}
+	var shown []string
 	for _, k := range a.GetKeys() {
 		out.Keys = append(out.Keys, keyFrom(k))
+		shown = append(shown, k.GetDescriptor_())
 	}
 	for _, t := range a.GetRules() {
 		out.Rules = append(out.Rules, ruleTotalFrom(t))
+		shown = append(shown, t.GetRule())
 	}
+	out.Linkable = s.isLinkable(r.Context(), r.FormValue("find"), shown...)
 	answer(w, out)
 }
 

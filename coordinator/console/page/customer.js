@@ -1,10 +1,10 @@
 import { $, failed, get, html, lines, linkTo, say, showError } from './dom.js'
 import { bar, drawOrganisation, labelled } from './organisation.js'
 import { pager } from './pager.js'
+import { allowInURL, currentView, keepView } from './view.js'
 import { time } from './words.js'
 
-// The URL identifies a customer, or just a domain. Hashed values may appear in it only as digests, so search text is
-// never put into the URL.
+// The URL identifies a customer, or a search. Hashed values may appear in it only as digests.
 const params = new URLSearchParams(location.search)
 const keys = [...params].filter(([name]) => name.startsWith('key.')).map(([name, value]) => `${name.slice(4)}=${value}`)
 
@@ -100,7 +100,7 @@ async function poll() {
   } else if (lastSuccessAt !== null) {
     warn(`Showing data from ${time((performance.now() - lastSuccessAt) / 1000)} ago. ${response.cause || sentence(response.problem)}`, response)
   } else if (response.refused && !params.has('budget')) {
-    return search(keys.join(', '), params.get('domain') ?? '', response)        // the URL may lack the domain or the budget
+    return search(keys.join(', '), params.get('domain') ?? '', { refusal: response })        // the URL may lack the domain or the budget
   } else {
     warn(unknown(response), response)
   }
@@ -110,24 +110,30 @@ async function poll() {
 document.onvisibilitychange = () => { if (!document.hidden) poll() }
 
 // search lists a customer's budgets, and opens the budget if there is only one. Without search text it lists records.
-// refusal explains why the URL matched no customer. pages holds the cursor of each page, up to the one to show.
+// refusal explains why the URL matched no customer. pages holds the cursor of each page, up to the one to show. isStep
+// is set if the user has just asked, so that Back returns to what was shown before.
 let searches = 0, turnPage
 const showPages = pager($('accounts-pages'), by => turnPage(by))
-async function search(find, domain, refusal, pages = [{ page: '', first: 1 }]) {
+async function search(find, domain, { refusal, isStep = false, pages = [{ page: '', first: 1 }] } = {}) {
   const { page, first } = pages.at(-1)
   const searchId = ++searches
   const response = await ask('accounts', { find, domain, page })
   const accounts = response.accounts ?? []
   if (searchId !== searches) return
   if (response.problem && !response.refused) { // for example during an election
-    setTimeout(() => searchId === searches && search(find, domain, refusal, pages), 2000)
+    setTimeout(() => searchId === searches && search(find, domain, { refusal, pages }), 2000)
   }
   const next = { page: response.next, first: first + accounts.length }
-  turnPage = by => search(find, domain, refusal, by > 0 ? [...pages, next] : pages.slice(0, -1))
+  turnPage = by => search(find, domain, { refusal, isStep: true, pages: by > 0 ? [...pages, next] : pages.slice(0, -1) })
   showPages({ first, last: next.first - 1, more: !!response.next })
   const only = find && accounts.length === 1 && !(refusal && domain)
-  if (only) return location[refusal ? 'replace' : 'assign']('customer?' + accounts[0].customer)
+  if (only) $('find').value = history.state?.find ?? '' // Back may show this page as it is now
+  if (only) return location[isStep ? 'assign' : 'replace']('customer?' + accounts[0].customer)
   polling = false
+  if (!refusal) keepView({ domain, find, pages: pages.length > 1 ? JSON.stringify(pages) : '' }, isStep)
+  if (response.linkable) allowInURL(find)
+  document.title = 'Customers · quorate'
+  document.body.classList.remove('lost')
   showDomains(response.domains ?? [], domain)
   warn(response.problem ? unknown(response) : refusal && accounts.length < 2 ? unknown(refusal) : '', response)
   showAccount(false)
@@ -148,9 +154,16 @@ function showDomains(domains, chosen) {
   $('domain').value = domains.includes(chosen) ? chosen : ''
 }
 
-const searchTyped = () => search($('find').value.trim(), $('domain').value)
+const searchTyped = () => search($('find').value.trim(), $('domain').value, { isStep: true })
 $('search').onsubmit = e => { e.preventDefault(); searchTyped() }
 $('domain').onchange = searchTyped
 
+function restoreSearch() {
+  const { find = '', domain = '', pages } = currentView()
+  $('find').value = find
+  search(find, domain, history.state?.pages ? { pages: JSON.parse(pages) } : {})
+}
+
+window.onpopstate = () => location.reload() // the entry may be that of a customer, or of a search
 if (polling) poll()
-else search('', params.get('domain') ?? '')
+else restoreSearch()

@@ -41,6 +41,16 @@ export function typed() {
   page = 0
 }
 const sortedBy = () => document.querySelector('[name=sort]:checked').value
+// listView is the list's part of the page's view, and restoreList its inverse. Defaults are empty.
+export const listView = () => ({ sort: sortedBy() === 'used' ? '' : sortedBy(), find, page: page ? String(page + 1) : '' })
+export function restoreList(view) {
+  const orders = [...document.querySelectorAll('[name=sort]')]
+  const order = orders.find(input => input.value === view.sort) ?? orders[0]
+  order.checked = true
+  find = view.find ?? ''
+  $('find').value = find
+  page = Math.max(0, (parseInt(view.page) || 1) - 1)
+}
 export const question = () => ({ sort: sortedBy() === 'rules' ? 'asked' : sortedBy(), find, page, limit: (page + 1) * pageSize + 1 })
 
 // The panel is asked at other moments than the list. The row of its key shows its figures, so that the two agree.

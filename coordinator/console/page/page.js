@@ -3,9 +3,10 @@ import { banOf } from './bans.js'
 import { blockOf } from './block.js'
 import { ceiling, draw, group, unitOf, width } from './chart.js'
 import { History } from './history.js'
-import { agreeWith, drawList, markSelected, onChoice, onTurn, question, typed, usedOf } from './list.js'
+import { agreeWith, drawList, listView, markSelected, onChoice, onTurn, question, restoreList, typed, usedOf } from './list.js'
 import { sayTraffic, trafficOfKey, trafficOfRule } from './traffic.js'
 import { showOutage } from './outage.js'
+import { allowInURL, currentView, keepView } from './view.js'
 import { drawReason } from './why.js'
 import { absent, happens, health, leaderless, missing, shadowNote, time, versions } from './words.js'
 
@@ -38,6 +39,7 @@ function show(news, now) {
   if (news.asked.key !== chosen) return // the user has chosen another key meanwhile
   $('demo').hidden = !news.faults
   if (news.problem) return lost(news, now)
+  if (news.linkable) allowInURL(news.asked.find)
   heard = now
   document.body.classList.remove('lost')
   showError('')
@@ -204,9 +206,29 @@ function select(id, aloud = false) {
   if (!entered) again(aloud)
 }
 
-function chart(id) {
+function chart(id, isStep = true) {
   chosen = id
+  remember(isStep)
   poll()
+}
+
+// remember puts the user's choices into the URL. All keystrokes of one search are one step for Back.
+let isTyping = false
+function remember(isStep) {
+  if (isStep) isTyping = false
+  keepView({ key: chosen, ask: entered ?? '', ...listView() }, isStep)
+}
+
+// restore shows the view of the URL.
+function restore() {
+  const view = currentView()
+  clearTimeout(typing)
+  isTyping = false
+  restoreList(view)
+  chosen = view.key ?? ''
+  entered = view.ask || null
+  if (chosen) select(chosen)
+  return poll().then(() => again())
 }
 
 // The reason is asked for when a key is selected, and again while it is shown.
@@ -218,10 +240,11 @@ async function why(aloud) {
     : { text: '', says: ['Select a key in the list, or type one in the search box and press Enter.'] }
   if (turn !== explaining) return
   answered = turn
+  if (reason.linkable) allowInURL(query.find)
   agreeWith(reason.row)
   drawList(state, performance.now())
   drawReason(reason)
-  if (entered && reason.chart && reason.chart !== chosen) chart(reason.chart)
+  if (entered && reason.chart && reason.chart !== chosen) chart(reason.chart, false)
   if (aloud) say($('answered'), `${reason.text}: ${reason.says[0]}`)
 }
 const again = aloud => { if (!document.hidden && state) why(aloud) }
@@ -263,16 +286,26 @@ async function press(path, query) {
 }
 $('stop').onclick = () => { $('stop').disabled = true; press('stop') }
 $('back').onclick = () => { entered = null; chart('') }
-$('sort').onchange = () => { typed(); poll() }
-onTurn(poll)
+$('sort').onchange = () => { typed(); remember(true); poll() }
+onTurn(() => { remember(true); poll() })
 let typing
 $('find').oninput = () => {
   clearTimeout(typing)
-  typing = setTimeout(() => { typed(); poll() }, 300)
+  typing = setTimeout(() => {
+    typed()
+    remember(!isTyping)
+    isTyping = true
+    poll()
+  }, 300)
 }
 $('find').onkeydown = e => {
   if (e.key !== 'Enter' || !$('find').value.trim()) return
+  clearTimeout(typing)
+  typed()
   entered = $('find').value.trim()
+  remember(!isTyping)
+  isTyping = false
+  poll()
   again(true)
 }
 const shortcut = e => e.key === '/' && !e.target.matches('input')
@@ -280,4 +313,5 @@ document.onkeydown = e => { if (shortcut(e)) e.preventDefault() }      // some b
 document.onkeyup = e => { if (shortcut(e)) $('find').focus() }
 
 blank('loading', 'Loading …')
-poll().then(() => { changes(); again() })
+window.onpopstate = restore
+restore().then(changes)
