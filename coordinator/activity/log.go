@@ -56,16 +56,14 @@ func New() *Log {
 
 // entry is one key.
 type entry struct {
-	key    quota.Key // of the newest fixed window, and as it is since the last reset
-	since  quota.Micros
-	whole  quota.Micros // all requests since then are counted
-	wanted quota.Micros // somebody looks at it until then
-	places []*place     // by region
-	scores [3]float64   // by Order
-	// paidElsewhere is what remote charges have paid since the last Tick, the last of them at paidAt.
-	paidElsewhere quota.Tokens
-	paidAt        quota.Micros
-	facts         // as of the last Tick
+	key        quota.Key // of the newest fixed window, and as it is since the last reset
+	since      quota.Micros
+	whole      quota.Micros // all requests since then are counted
+	wanted     quota.Micros // somebody looks at it until then
+	places     []*place     // by region
+	scores     [3]float64   // by Order
+	facts                   // as of the last Tick
+	admissions admissions
 }
 
 // place is what is known of a key in one region.
@@ -198,10 +196,7 @@ func (l *Log) usage(now, window quota.Micros, from sender, u *quota.Usage) *entr
 		p := e.place(from.region)
 		p.noteLevel(now, u)
 		p.reported = now
-		if u.PaidElsewhere > 0 {
-			e.paidElsewhere = min(e.paidElsewhere+u.PaidElsewhere, quota.MaxTokens)
-			e.paidAt = now
-		}
+		e.admissions.add(u)
 	}
 	return e
 }

@@ -130,34 +130,12 @@ func (e *entry) read(now quota.Micros, led *ledger.Ledger, regions []string) {
 			share, has = old, old
 		}
 		p.part, p.own = e.perSecond(has), e.perSecond(share)
-		e.debitPayer(now, p, has)
-		if p.counts != nil || p.key == e.key {
-			e.spent += max(0, p.burst-p.levelAt(now, has.Rate))
+		if p.counts != nil {
+			level, _ := quota.Capacity{Rate: has.Rate, Burst: p.burst}.Refill(p.level, now-p.at)
+			e.spent += max(0, p.burst-level)
 		}
 	}
-	e.paidElsewhere = 0
-	e.spent = max(0, e.spent-led.Overflow(a))
-}
-
-// debitPayer takes what remote charges have paid from the bucket of a region that has not reported since. A region
-// reports only its own requests, so one that merely pays for others would seem to have all its share left.
-func (e *entry) debitPayer(now quota.Micros, p *place, has quota.Capacity) {
-	if e.paidElsewhere == 0 || p.reported >= e.paidAt {
-		return
-	}
-	level := has.Burst
-	if p.key == e.key {
-		level = min(level, p.levelAt(now, has.Rate))
-	}
-	paid := min(e.paidElsewhere, max(0, level))
-	e.paidElsewhere -= paid
-	p.noteLevel(now, &quota.Usage{Key: e.key, Level: level - paid, Burst: has.Burst})
-}
-
-// levelAt estimates the level of the region's bucket, which has refilled since it was noted.
-func (p *place) levelAt(now quota.Micros, rate quota.Rate) quota.Tokens {
-	level, _ := quota.Capacity{Rate: rate, Burst: p.burst}.Refill(p.level, now-p.at)
-	return level
+	e.spent = max(0, e.spent-led.Overflow(a), e.spentByAdmissions(now))
 }
 
 // windowOver reports whether the key is that of a fixed window that has ended. The next one has used nothing yet.
