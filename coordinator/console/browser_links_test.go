@@ -65,7 +65,8 @@ func (w liveConsole) openCopiedLink() {
 
 func (w liveConsole) followTrafficLinks(admin quoratev1.AdminClient) {
 	w.search(strings.Repeat("n", 300))
-	w.Await("a long value finds its row", `/^note==\w+$/.test([...document.querySelectorAll('#keys button')].map(b => b.textContent))`)
+	w.Await("a long value finds its row",
+		`/^note==\w+$/.test([...document.querySelectorAll('#keys button')].map(b => b.textContent))`)
 	w.shows("#found", "longer than 256 bytes")
 	w.search("token=hunter2" + kb.Enter)
 	w.hasURL("key=")
@@ -120,13 +121,16 @@ func (w liveConsole) followCustomerLinks(conn *grpc.ClientConn) {
 	w.Picture("partly-blocked")
 
 	w.search("team" + kb.Enter)
-	w.Await("the URL and the title leave the customer", `!location.search.includes('key.') && document.title.startsWith('Customers')`)
+	w.Await("the URL and the title leave the customer",
+		`!location.search.includes('key.') && document.title.startsWith('Customers')`)
 	w.search("note=none" + kb.Enter)
 	w.hasURL("find=note=none")
 	w.openCopiedLink()
-	w.Await("a link has the search", `document.querySelector('#find').value === 'note=none' && !document.querySelector('#problem').hidden`)
+	w.Await("a link has the search",
+		`document.querySelector('#find').value === 'note=none' && !document.querySelector('#problem').hidden`)
 	w.search("acme" + kb.Enter)
 	w.shows("#title", "org=acme")
 	w.Is(`history.back()`)
-	w.Await("Back restores the search", `location.search.includes('find=note') && document.querySelector('#problem')?.checkVisibility()`)
+	w.Await("Back restores the search",
+		`location.search.includes('find=note') && document.querySelector('#problem')?.checkVisibility()`)
 }

@@ -125,7 +125,7 @@ func (s *Server) account(w http.ResponseWriter, r *http.Request) {
 		temporary, temporaryErr := s.temporaryLimit(r.Context(), set, c.domain, resp.GetCustomer())
 		out = describeAccount(resp, temporary)
 		if temporaryErr != nil {
-			out.Doubts = append(out.Doubts, "It is unknown whether the limit is a temporary one. "+sayCause(temporaryErr))
+			out.Doubts = append(out.Doubts, "Temporary limits are unavailable. "+sayCause(temporaryErr))
 		}
 		shown := customerOf(c.domain, usageOf(resp.GetCustomer())).query()
 		isShown := func(candidate row) bool { return candidate.Customer == shown }

@@ -87,7 +87,8 @@ func (s *Server) temporaryLimit(
 			continue
 		}
 		key := quota.Key(t.GetKeyLimit().GetKey())
-		_, l, _ := set.Replaced(quota.KeyLimit{Key: key, Per: quota.Micros(t.GetKeyLimit().GetPerUs())}) // nil after an edit
+		per := quota.Micros(t.GetKeyLimit().GetPerUs())
+		_, l, _ := set.Replaced(quota.KeyLimit{Key: key, Per: per}) // nil after an edit
 		if l == nil || !l.IsBudget() || cmp.Or(l.Counter, l.Name) != c.GetBudget() {
 			continue
 		}
@@ -95,7 +96,8 @@ func (s *Server) temporaryLimit(
 			return maps.Equal(customerWith(descriptorOf(account)).keys, c.GetKeys())
 		}
 		if slices.ContainsFunc(set.AccountsOf(rules.EntriesOf(key)), isOfCustomer) {
-			return "until " + clock(t.GetUntilS()) + ", instead of " + formatLimit(float64(l.RequestsPerUnit), c.GetPer()), nil
+			usual := formatLimit(float64(l.RequestsPerUnit), c.GetPer())
+			return "until " + clock(t.GetUntilS()) + ", instead of " + usual, nil
 		}
 	}
 	return "", err

@@ -24,7 +24,8 @@ func (s *Set) RatesBelow(domain string, entries []Entry) (all []*Rule) {
 		}
 		isFurther := func(n *node) bool { return n.identifiesCustomer() && !hasEntryFor(entries, n.key) }
 		hasRate := len(r.budgetIndexes()) < len(r.Limits)
-		if r.Domain == domain && hasRate && !slices.ContainsFunc(entries, isMissing) && slices.ContainsFunc(path, isFurther) {
+		isBelow := !slices.ContainsFunc(entries, isMissing) && slices.ContainsFunc(path, isFurther)
+		if r.Domain == domain && hasRate && isBelow {
 			all = append(all, r)
 		}
 	}

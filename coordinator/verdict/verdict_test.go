@@ -170,17 +170,20 @@ func TestTheAnswerIsWhatTheRegionsSay(t *testing.T) {
 		},
 		"a top-up that has not reached a region": {
 			eu: usedUp(), us: admits(""), changes: []func(*response){prepaid(900_000)}, rowOfEU: "denied: " + exhausted,
-			sentence: "Denied in eu for now: the prepaid balance (rule shop/user) has 0.9 left at the leader, but none " +
-				"in the region; a top-up or the latest usage is still on its way, so explain again in a few seconds.",
+			sentence: "Denied in eu for now: the prepaid balance (rule shop/user) has 0.9 left at the leader, " +
+				"but none in the region; " +
+				"a top-up or the latest usage is still on its way, so explain again in a few seconds.",
 		},
 		"a top-up of a monthly quota that has not reached a region": {
 			eu: usedUp(), us: admits(""), changes: []func(*response){func(x *response) {
-				x.Limits[0].Budget = &quoratev1.BudgetUsage{LimitMicrotokens: 20e6, Period: "month", BalanceMicrotokens: 50e6}
+				x.Limits[0].Budget = &quoratev1.BudgetUsage{LimitMicrotokens: 20e6, Period: "month"}
+				x.Limits[0].Budget.BalanceMicrotokens = 50e6
 				x.Limits[0].LeftMicrotokens = new(int64(50e6))
 			}},
 			rowOfEU: "denied: " + exhausted + "; retry in 12 seconds",
-			sentence: "Denied in eu for now: the quota of 20 per month (rule shop/user) has 50 left at the leader, but none " +
-				"in the region; a top-up or the latest usage is still on its way, so explain again in a few seconds.",
+			sentence: "Denied in eu for now: the quota of 20 per month (rule shop/user) has 50 left at the leader, " +
+				"but none in the region; " +
+				"a top-up or the latest usage is still on its way, so explain again in a few seconds.",
 		},
 		"a local-first quota": {
 			eu: admits(""), us: admits(""), rowOfEU: "admitted: it may spend all that is left, as far as it knows",

@@ -34,7 +34,7 @@ func (k Descriptor) checkRatesAreNotBelow(descriptors []string, text string) err
 		}
 		ids = append(ids, rule.ID)
 		if how := rule.AdviseRate(k.Config.Sources, k.Entries, rates); how != "" {
-			advice = append(advice, "\n  to replace "+rule.ID+", "+how)
+			advice = append(advice, "\nto replace "+rule.ID+", "+how)
 		}
 	}
 	if len(ids) == 0 {
