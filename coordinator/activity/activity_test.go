@@ -22,6 +22,7 @@ descriptors:
   - {key: day, rate_limit: {unit: day, requests_per_unit: 100}}
   - {key: window, rate_limit: {unit: minute, requests_per_unit: 100, quota: {algorithm: fixed_window}}}
   - {key: email, rate_limit: {unit: minute, requests_per_unit: 10}, hash_value: true}
+  - {key: hour, rate_limit: {unit: hour, requests_per_unit: 100}}
 `
 	ttl = 10 * quota.Second
 )

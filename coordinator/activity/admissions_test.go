@@ -10,7 +10,7 @@ import (
 func TestWhatAnotherRegionHasPaidIsUsed(t *testing.T) {
 	l := start(t)
 	l.pass(1, map[string][]quota.Usage{"us": {{
-		Key: "shop|day=a", Window: time.Second, Admitted: quota.Whole(80), PaidElsewhere: quota.Whole(30),
+		Key: "shop|hour=a", Window: time.Second, Admitted: quota.Whole(80), PaidElsewhere: quota.Whole(30),
 		Burst: quota.Whole(50),
 	}}})
 	l.pass(3, nil)

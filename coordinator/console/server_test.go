@@ -136,7 +136,7 @@ func TestFiguresOfARateLimit(t *testing.T) {
 	shadow.Shadow = true
 	partlyShadow := key(1, 4, 5)
 	partlyShadow.ShadowDenied = 3
-	const traffic = "Last minute: 5 admitted and 4 denied"
+	const traffic = "Last minute: 5 hits admitted and 4 denied"
 	for _, tt := range []struct {
 		name  string
 		limit *quoratev1.ExplainedLimit
@@ -145,7 +145,7 @@ func TestFiguresOfARateLimit(t *testing.T) {
 	}{
 		{"all is used", plain, chart(key(1, 4, 5)), traffic},
 		{"not counted yet", left, &quoratev1.ActivityResponse{}, "Left: 3 across all regions"},
-		{"a new leader", plain, since(20, chart(key(1, 4, 1))), "Last minute: at least 5 admitted and 4 denied"},
+		{"a new leader", plain, since(20, chart(key(1, 4, 1))), "Last minute: at least 5 hits admitted and 4 denied"},
 		{"a region is partitioned", plain, away(chart(key(0.7, 4, 5)), "us"),
 			"Partitioned: us, with 30 % of the limit / " + traffic + ", not counting us"},
 		{"the limit was raised a moment ago", raised, chart(key(0.1, 4, 5)),
