@@ -145,7 +145,7 @@ func (s *Server) account(w http.ResponseWriter, r *http.Request) {
 		out.Doubts = append(out.Doubts, "The latest denials are unavailable. "+sayCause(denialsErr))
 	}
 	out.Blocks = describeBlocks(blocks)
-	out.Blocked = slices.ContainsFunc(blocks, c.isBlockedBy)
+	out.Blocked = slices.ContainsFunc(blocks, func(b *quoratev1.Block) bool { return c.isBlockedBy(set, b) })
 	if blocksErr != nil {
 		out.BlocksProblem = describeBlocksError(blocksErr)
 	}

@@ -48,7 +48,7 @@ type account struct {
 	// DenialsSay says since when they are complete. It is empty if the lookup has failed.
 	DenialsSay string `json:"denials_say"`
 	// Blocks is empty if the customer is not blocked, or if the lookup failed with BlocksProblem.
-	// Blocked is set if one of them denies all the customer's requests, and not only those with further keys.
+	// Blocked is set if one of them concerns the customer, and not only one of their keys.
 	Blocks        []edit `json:"blocks"`
 	Blocked       bool   `json:"blocked"`
 	BlocksProblem string `json:"blocks_problem,omitempty"`
