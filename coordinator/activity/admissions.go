@@ -10,8 +10,6 @@ type admissions struct {
 	spent   quota.Tokens // as of at
 	at      quota.Micros
 	pending quota.Tokens // admitted since at
-	// hasRemoteCharges is set once another region has paid. Until then, the levels say it all.
-	hasRemoteCharges bool
 }
 
 func (a *admissions) add(u *quota.Usage) {
@@ -19,7 +17,6 @@ func (a *admissions) add(u *quota.Usage) {
 		*a = admissions{key: u.Key}
 	}
 	a.pending = min(a.pending+u.Admitted-u.Undecided, quota.MaxTokens)
-	a.hasRemoteCharges = a.hasRemoteCharges || u.PaidElsewhere > 0
 }
 
 // spentByAdmissions returns what is spent of the whole limit at least.
@@ -32,8 +29,5 @@ func (e *entry) spentByAdmissions(now quota.Micros) quota.Tokens {
 	a.spent = min(max(0, a.spent+a.pending), e.limit.Burst)
 	a.pending = 0
 	a.at = now
-	if !a.hasRemoteCharges {
-		return 0
-	}
 	return a.spent
 }
