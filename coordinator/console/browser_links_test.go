@@ -64,7 +64,8 @@ func (w liveConsole) openCopiedLink() {
 }
 
 func (w liveConsole) followTrafficLinks(admin quoratev1.AdminClient) {
-	w.search(strings.Repeat("n", 300))
+	w.Is(`document.querySelector('#find').value = 'n'.repeat(299)`) // each keystroke is slow
+	w.Do(chromedp.SendKeys("#find", "n"))
 	w.Await("a long value finds its row",
 		`/^note==\w+$/.test([...document.querySelectorAll('#keys button')].map(b => b.textContent))`)
 	w.shows("#found", "longer than 256 bytes")
