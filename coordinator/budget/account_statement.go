@@ -142,7 +142,7 @@ func (a *account) noteUsage(t *accountContext, e Entry, used quota.Tokens) {
 	}
 }
 
-// noteHeldLimit opens a tier for the limit of a hold whose cost will name none. That limit may end before the call does.
+// noteHeldLimit opens a tier for the limit of a hold whose cost will name none. It may end before the call does.
 func (a *account) noteHeldLimit(t *accountContext, e Entry) {
 	if a.period.HasStatement && e.Net > 0 && a.inFixedWindows() && !a.limit.Chosen() {
 		a.statement.addToTier(Tier{Limit: a.limitOfEntry(t, e)})

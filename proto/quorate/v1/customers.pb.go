@@ -2327,9 +2327,11 @@ type CustomerEvent struct {
 	CorrectedToBalance float64 `protobuf:"fixed64,17,opt,name=corrected_to_balance,json=correctedToBalance,proto3" json:"corrected_to_balance,omitempty"`
 	// The usage that an import has brought into the period. It counts against the limit, and is not in charged.
 	Imported float64 `protobuf:"fixed64,18,opt,name=imported,proto3" json:"imported,omitempty"`
-	// As in CustomerPeriod.
-	Plan          string   `protobuf:"bytes,19,opt,name=plan,proto3" json:"plan,omitempty"`
-	Included      *float64 `protobuf:"fixed64,20,opt,name=included,proto3,oneof" json:"included,omitempty"`
+	// The largest plan that the customer has had in the period.
+	Plan string `protobuf:"bytes,19,opt,name=plan,proto3" json:"plan,omitempty"`
+	// The part of charged that the customer's limits include. It and overage are not set without a statement.
+	Included *float64 `protobuf:"fixed64,20,opt,name=included,proto3,oneof" json:"included,omitempty"`
+	// The part of charged that is neither included nor paid from the balance.
 	Overage       *float64 `protobuf:"fixed64,21,opt,name=overage,proto3,oneof" json:"overage,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache

@@ -10,8 +10,8 @@ import (
 )
 
 // This file checks the statement of the running period after each step. An entry adds up the requests of some time, in
-// which the customer's limit can have changed. So there are two book-keepers: one assumes the lowest limit of that time,
-// and one the highest.
+// which the customer's limit can have changed. So there are two book-keepers: one assumes the lowest limit of that
+// time, and one the highest.
 
 const (
 	// firstHour is how long a plan may linger into a period without becoming the period's plan.
