@@ -43,18 +43,11 @@ linters:
         pure:
           list-mode: strict
           files:
-            - "**/coordinator/quota/*.go"
-            - "**/coordinator/rules/*.go"
-            - "**/coordinator/budget/*.go"
-            - "**/coordinator/fairshare/*.go"
-            - "**/coordinator/ledger/*.go"
-            - "**/coordinator/planner/*.go"
-            - "**/regional/bucket/*.go"
-            - "**/regional/demand/*.go"
-            - "**/regional/lease/*.go"
-            - "**/regional/enforce/*.go"
-            - "**/coordinator/{quota,rules,budget,fairshare,ledger,planner}/internal/**"
-            - "**/regional/{bucket,demand,lease,enforce}/internal/**"
+            - "**/{coordinator,regional}/core/**"
+            - "**/coordinator/{quota,rules}/*.go"
+            - "**/coordinator/rules/internal/**"
+            - "**/regional/{bucket,enforce}/**"
+            - "!**/coordinator/core/fsm/**" # an adapter
             - "!$test"
           allow:
             - $gostd
@@ -62,16 +55,12 @@ linters:
             - golang.org/x/text
             - github.com/cespare/xxhash/v2
             - github.com/hashicorp/golang-lru/v2/simplelru
+            - github.com/quorate/quorate/coordinator/core
             - github.com/quorate/quorate/coordinator/quota
-            - github.com/quorate/quorate/coordinator/shell
             - github.com/quorate/quorate/coordinator/rules
-            - github.com/quorate/quorate/coordinator/budget
-            - github.com/quorate/quorate/coordinator/fairshare
-            - github.com/quorate/quorate/coordinator/ledger
-            - github.com/quorate/quorate/coordinator/planner/internal
+            - github.com/quorate/quorate/coordinator/text/shell
             - github.com/quorate/quorate/regional/bucket
-            - github.com/quorate/quorate/regional/demand
-            - github.com/quorate/quorate/regional/lease
+            - github.com/quorate/quorate/regional/core
             - github.com/quorate/quorate/regional/enforce
           deny:
             - {pkg: "net", desc: a pure package has no socket}

@@ -10,8 +10,8 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/prometheus/client_golang/prometheus/promhttp"
 
-	"github.com/quorate/quorate/coordinator/adminport"
 	"github.com/quorate/quorate/coordinator/console"
+	"github.com/quorate/quorate/coordinator/transport/adminport"
 )
 
 // adminServer serves metrics, health, profiles and the console. It has no authentication.

@@ -5,11 +5,11 @@ import (
 	"slices"
 	"time"
 
-	"github.com/quorate/quorate/coordinator/budget"
-	"github.com/quorate/quorate/coordinator/ledger"
-	"github.com/quorate/quorate/coordinator/planner"
+	"github.com/quorate/quorate/coordinator/core/budget"
+	"github.com/quorate/quorate/coordinator/core/ledger"
+	"github.com/quorate/quorate/coordinator/core/planner"
+	"github.com/quorate/quorate/coordinator/internal/rpc"
 	"github.com/quorate/quorate/coordinator/quota"
-	"github.com/quorate/quorate/coordinator/rpc"
 )
 
 // books implements rpc.Books.

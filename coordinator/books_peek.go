@@ -3,7 +3,7 @@ package coordinator
 import (
 	"time"
 
-	"github.com/quorate/quorate/coordinator/rpc"
+	"github.com/quorate/quorate/coordinator/internal/rpc"
 )
 
 // Peek waits while accounts are behind. That ends by itself, or with the term.

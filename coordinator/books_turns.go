@@ -6,9 +6,9 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/quorate/quorate/coordinator/budget"
-	"github.com/quorate/quorate/coordinator/ledger"
-	"github.com/quorate/quorate/coordinator/rpc"
+	"github.com/quorate/quorate/coordinator/core/budget"
+	"github.com/quorate/quorate/coordinator/core/ledger"
+	"github.com/quorate/quorate/coordinator/internal/rpc"
 )
 
 // A turn brings the accounts of a few shards up to date: it closes the periods that have ended, and lets accounts catch

@@ -4,7 +4,7 @@ import (
 	"context"
 	"testing"
 
-	"github.com/quorate/quorate/coordinator/budget"
+	"github.com/quorate/quorate/coordinator/core/budget"
 )
 
 // largeShards need a turn each.

@@ -5,10 +5,10 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/quorate/quorate/coordinator/ledger"
+	"github.com/quorate/quorate/coordinator/core/ledger"
+	"github.com/quorate/quorate/coordinator/core/wallclock"
+	"github.com/quorate/quorate/coordinator/internal/rpc"
 	"github.com/quorate/quorate/coordinator/quota"
-	"github.com/quorate/quorate/coordinator/rpc"
-	"github.com/quorate/quorate/coordinator/wallclock"
 )
 
 // All that cannot be undone goes by one confirmed time: closing a period, renewing, erasing, and ending a temporary

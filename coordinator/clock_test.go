@@ -12,10 +12,10 @@ import (
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
 
+	"github.com/quorate/quorate/coordinator/core/wallclock"
 	"github.com/quorate/quorate/coordinator/internal/bubbletest"
+	"github.com/quorate/quorate/coordinator/internal/rpc"
 	"github.com/quorate/quorate/coordinator/quota"
-	"github.com/quorate/quorate/coordinator/rpc"
-	"github.com/quorate/quorate/coordinator/wallclock"
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
 

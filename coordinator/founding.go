@@ -5,7 +5,7 @@ import (
 	"log/slog"
 
 	"github.com/quorate/quorate/coordinator/backup"
-	"github.com/quorate/quorate/coordinator/ledger"
+	"github.com/quorate/quorate/coordinator/core/ledger"
 )
 
 // founding returns the first operations of a new cluster, and a function that logs that they are applied. What the

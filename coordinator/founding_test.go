@@ -9,10 +9,10 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/quorate/quorate/coordinator/core/ledger"
 	"github.com/quorate/quorate/coordinator/internal/bubbletest"
-	"github.com/quorate/quorate/coordinator/ledger"
+	"github.com/quorate/quorate/coordinator/internal/raftnode"
 	"github.com/quorate/quorate/coordinator/quota"
-	"github.com/quorate/quorate/coordinator/raftnode"
 )
 
 // formerData gives nodes the data directories that 271c4cd has written. Package former describes them.
@@ -21,7 +21,7 @@ func formerData(t *testing.T, samples map[string]string) func(*Config) {
 		if samples[cfg.Node] == "" {
 			return
 		}
-		all, err := zip.OpenReader("raftnode/internal/former/testdata/271c4cd.zip")
+		all, err := zip.OpenReader("internal/raftnode/internal/former/testdata/271c4cd.zip")
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -7,11 +7,11 @@ import (
 	"strings"
 	"time"
 
-	"github.com/quorate/quorate/coordinator/activity"
-	"github.com/quorate/quorate/coordinator/ledger"
+	"github.com/quorate/quorate/coordinator/core/activity"
+	"github.com/quorate/quorate/coordinator/core/ledger"
+	"github.com/quorate/quorate/coordinator/internal/raftnode"
+	"github.com/quorate/quorate/coordinator/internal/rpc"
 	"github.com/quorate/quorate/coordinator/quota"
-	"github.com/quorate/quorate/coordinator/raftnode"
-	"github.com/quorate/quorate/coordinator/rpc"
 )
 
 // setTerm sets the term that this node serves, nil for none.
@@ -40,7 +40,7 @@ func (n *Node) servedTerm() (*term, error) {
 }
 
 // Sync implements rpc.Node.
-func (n *Node) Sync(ctx context.Context, req quota.SyncRequest, fresh bool) (quota.SyncResponse, error) {
+func (n backend) Sync(ctx context.Context, req quota.SyncRequest, fresh bool) (quota.SyncResponse, error) {
 	n.noteReach(req)
 	t, err := n.servedTerm()
 	if errors.Is(err, rpc.ErrMigrating) { // the stream stays open, which shows that the region is there
@@ -58,7 +58,7 @@ func (n *Node) Sync(ctx context.Context, req quota.SyncRequest, fresh bool) (quo
 }
 
 // Report implements rpc.Node.
-func (n *Node) Report(req quota.SyncRequest) error {
+func (n backend) Report(req quota.SyncRequest) error {
 	t, err := n.servedTerm()
 	if errors.Is(err, rpc.ErrMigrating) { // as in Sync
 		return nil
@@ -71,7 +71,7 @@ func (n *Node) Report(req quota.SyncRequest) error {
 }
 
 // Gone implements rpc.Node.
-func (n *Node) Gone(region, agent string) {
+func (n backend) Gone(region, agent string) {
 	t, err := n.servedTerm()
 	if err != nil {
 		return
@@ -82,7 +82,7 @@ func (n *Node) Gone(region, agent string) {
 
 // Read implements rpc.Node. It checks the leadership after reading. This proves that the
 // state was not older than the call.
-func (n *Node) Read(ctx context.Context, read func(rpc.View)) error {
+func (n backend) Read(ctx context.Context, read func(rpc.View)) error {
 	t, err := n.servedTerm()
 	if err != nil {
 		return err
@@ -100,7 +100,7 @@ func (t *term) view(read func(rpc.View)) {
 }
 
 // Activity implements rpc.Node.
-func (n *Node) Activity(q activity.Question) (activity.View, error) {
+func (n backend) Activity(q activity.Question) (activity.View, error) {
 	t, err := n.servedTerm()
 	if err != nil {
 		return activity.View{}, err
@@ -110,7 +110,7 @@ func (n *Node) Activity(q activity.Question) (activity.View, error) {
 
 // Edit implements rpc.Node. It needs no leadership check: a committed entry stays committed,
 // even if the term is over.
-func (n *Node) Edit(ctx context.Context, op ledger.Op, read func(rpc.View, ledger.Result)) error {
+func (n backend) Edit(ctx context.Context, op ledger.Op, read func(rpc.View, ledger.Result)) error {
 	t, err := n.servedTerm()
 	if err != nil {
 		return err
@@ -131,7 +131,7 @@ func (n *Node) Edit(ctx context.Context, op ledger.Op, read func(rpc.View, ledge
 
 // Propose commits operations and returns one error for each, nil if it was applied. After
 // rpc.ErrUnknown the operations may or may not be applied.
-func (n *Node) Propose(ctx context.Context, ops ...ledger.Op) ([]error, error) {
+func (n backend) Propose(ctx context.Context, ops ...ledger.Op) ([]error, error) {
 	t, err := n.servedTerm()
 	if err != nil {
 		return nil, err
@@ -145,7 +145,7 @@ const maxRollout = 2 * time.Second
 
 // Turn implements rpc.Node. A region that skips a configuration begins with little of the limits that are new to it:
 // others may have used them before. So one edit after the other waits for the rollout of the last one, but not for long.
-func (n *Node) Turn(ctx context.Context) (done func(), err error) {
+func (n backend) Turn(ctx context.Context) (done func(), err error) {
 	none := func() {}
 	t, err := n.servedTerm()
 	if err != nil {
@@ -171,7 +171,7 @@ func (n *Node) Turn(ctx context.Context) (done func(), err error) {
 
 // Hint implements rpc.Node. The ledger has the address of its last leader. The address is
 // used only if Raft names the same leader.
-func (n *Node) Hint() rpc.Hint {
+func (n backend) Hint() rpc.Hint {
 	if !n.opened.Load() {
 		return rpc.Hint{}
 	}
@@ -185,7 +185,7 @@ func (n *Node) Hint() rpc.Hint {
 }
 
 // Status implements rpc.Node.
-func (n *Node) Status() rpc.Status {
+func (n backend) Status() rpc.Status {
 	r, hint, last := n.raftStatus(), n.Hint(), n.fsm.Last()
 	s := rpc.Status{
 		Node: r.Node, Role: r.Role, Leader: r.Leader, LeaderAddress: hint.Address,
@@ -249,20 +249,20 @@ func (n *Node) raftStatus() raftnode.Status {
 }
 
 // AddNode implements rpc.Node.
-func (n *Node) AddNode(node string) error {
+func (n backend) AddNode(node string) error {
 	return n.changeMembers(func() error { return n.raft.Add(node) })
 }
 
 // RemoveNode implements rpc.Node.
-func (n *Node) RemoveNode(member string) error {
+func (n backend) RemoveNode(member string) error {
 	return n.changeMembers(func() error { return n.raft.Remove(member) })
 }
 
 // StepDown implements rpc.Node.
-func (n *Node) StepDown() error { return n.changeMembers(n.raft.StepDown) }
+func (n backend) StepDown() error { return n.changeMembers(n.raft.StepDown) }
 
 // StepDownTo is StepDown with a chosen successor, for the Leadership service.
-func (n *Node) StepDownTo(node string) error {
+func (n backend) StepDownTo(node string) error {
 	return n.changeMembers(func() error { return n.raft.StepDownTo(node) })
 }
 

@@ -17,7 +17,7 @@ import (
 	"google.golang.org/grpc/credentials/insecure"
 	"google.golang.org/grpc/status"
 
-	"github.com/quorate/quorate/coordinator/rpc"
+	"github.com/quorate/quorate/coordinator/internal/rpc"
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
 

@@ -11,7 +11,7 @@ import (
 
 	"github.com/anishathalye/porcupine"
 
-	"github.com/quorate/quorate/coordinator/rpc"
+	"github.com/quorate/quorate/coordinator/internal/rpc"
 )
 
 // shift is how long operators work on one cluster, or longer until they have heard
@@ -106,7 +106,7 @@ func linearizable(t *testing.T, seed uint64) {
 }
 
 // unchecked is a node that answers reads without proving that it leads.
-type unchecked struct{ *Node }
+type unchecked struct{ backend }
 
 func (u unchecked) Read(_ context.Context, read func(rpc.View)) error {
 	t := newTerm(u.Node, 0)
@@ -123,7 +123,7 @@ func TestReadsOfADeposedLeaderAreFound(t *testing.T) {
 	o := h.operator(t, c.endpoints()...)
 	first := o.look(t)
 	old := c.leader()
-	server := rpc.New(rpc.Config{}, unchecked{old.node})
+	server := rpc.New(rpc.Config{}, unchecked{old.node.backend()})
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)

@@ -10,9 +10,9 @@ import (
 
 	"golang.org/x/time/rate"
 
-	"github.com/quorate/quorate/coordinator/ledger"
+	"github.com/quorate/quorate/coordinator/core/ledger"
+	"github.com/quorate/quorate/coordinator/internal/rpc"
 	"github.com/quorate/quorate/coordinator/quota"
-	"github.com/quorate/quorate/coordinator/rpc"
 )
 
 // A release serves only at quota.OldestVersion or later. A leader that finds older data, in its log or from a backup,

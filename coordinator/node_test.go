@@ -16,10 +16,10 @@ import (
 	healthv1 "google.golang.org/grpc/health/grpc_health_v1"
 	"google.golang.org/grpc/status"
 
+	"github.com/quorate/quorate/coordinator/core/ledger"
 	"github.com/quorate/quorate/coordinator/internal/bubbletest"
-	"github.com/quorate/quorate/coordinator/ledger"
+	"github.com/quorate/quorate/coordinator/internal/rpc"
 	"github.com/quorate/quorate/coordinator/quota"
-	"github.com/quorate/quorate/coordinator/rpc"
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
 
@@ -83,7 +83,7 @@ func testK75FollowersSayWhereTheLeaderIs(t *testing.T) {
 }
 
 // K73: a session that is not renewed lives as long as it was promised, and then ends.
-// How soon after it is in the tests of sim/fasttime, in virtual time.
+// How soon after it is in the tests of sim/internal/fasttime, in virtual time.
 func TestK73SessionEndsInTime(t *testing.T) { bubbletest.Run(t, testK73SessionEndsInTime) }
 
 func testK73SessionEndsInTime(t *testing.T) {

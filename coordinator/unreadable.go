@@ -6,11 +6,11 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/quorate/quorate/coordinator/fsm"
-	"github.com/quorate/quorate/coordinator/ledger"
-	"github.com/quorate/quorate/coordinator/raftnode"
+	"github.com/quorate/quorate/coordinator/core/fsm"
+	"github.com/quorate/quorate/coordinator/core/ledger"
+	"github.com/quorate/quorate/coordinator/internal/raftnode"
 	"github.com/quorate/quorate/coordinator/rules"
-	"github.com/quorate/quorate/coordinator/shell"
+	"github.com/quorate/quorate/coordinator/text/shell"
 )
 
 // watchLog fails when the state machine has met an entry that it cannot read.

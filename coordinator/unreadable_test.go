@@ -13,10 +13,10 @@ import (
 	"github.com/hashicorp/raft"
 	raftboltdb "github.com/hashicorp/raft-boltdb/v2"
 
-	"github.com/quorate/quorate/coordinator/fsm"
-	"github.com/quorate/quorate/coordinator/ledger"
+	"github.com/quorate/quorate/coordinator/core/fsm"
+	"github.com/quorate/quorate/coordinator/core/ledger"
+	"github.com/quorate/quorate/coordinator/internal/raftnode"
 	"github.com/quorate/quorate/coordinator/quota"
-	"github.com/quorate/quorate/coordinator/raftnode"
 )
 
 // replaceInLog changes a word in the log of a node that does not run.

@@ -7,9 +7,9 @@ import (
 	"log/slog"
 	"time"
 
-	"github.com/quorate/quorate/coordinator/ledger"
+	"github.com/quorate/quorate/coordinator/core/ledger"
+	"github.com/quorate/quorate/coordinator/internal/rpc"
 	"github.com/quorate/quorate/coordinator/quota"
-	"github.com/quorate/quorate/coordinator/rpc"
 )
 
 const (
@@ -88,7 +88,7 @@ func (n *Node) upgradeWhenDue(ctx context.Context) {
 // upgrade makes one attempt, and logs its outcome.
 func (n *Node) upgrade(ctx context.Context, from, to quota.ClusterVersion) {
 	op := n.cfg.upgradeOp(from, to, "all coordinators and agents support it")
-	errs, err := n.Propose(ctx, op)
+	errs, err := n.backend().Propose(ctx, op)
 	if err == nil {
 		err = errs[0]
 	}

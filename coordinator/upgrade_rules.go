@@ -7,8 +7,8 @@ import (
 	"slices"
 	"time"
 
+	"github.com/quorate/quorate/coordinator/core/ledger"
 	"github.com/quorate/quorate/coordinator/internal/audit"
-	"github.com/quorate/quorate/coordinator/ledger"
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/coordinator/rules"
 )
@@ -59,7 +59,7 @@ func reachesDefaults(e ledger.Edit) bool {
 
 // writeDefaults makes one attempt at the edit, unless it would change nothing.
 func (n *Node) writeDefaults(ctx context.Context) error {
-	done, err := n.Turn(ctx)
+	done, err := n.backend().Turn(ctx)
 	if err != nil {
 		return err
 	}
@@ -72,7 +72,7 @@ func (n *Node) writeDefaults(ctx context.Context) error {
 	}
 	changes := rules.Diff(old.Rules(), set)
 	o := n.cfg.origin(defaultsMessage, rules.Summary(changes))
-	errs, err := n.Propose(ctx, ledger.SetRules{Sources: sources, IfVersion: &old.RulesVersion, Origin: o})
+	errs, err := n.backend().Propose(ctx, ledger.SetRules{Sources: sources, IfVersion: &old.RulesVersion, Origin: o})
 	if err != nil {
 		return err
 	}

@@ -5,8 +5,8 @@ import (
 	"time"
 
 	"github.com/quorate/quorate/coordinator/internal/bubbletest"
+	"github.com/quorate/quorate/coordinator/internal/rpc"
 	"github.com/quorate/quorate/coordinator/quota"
-	"github.com/quorate/quorate/coordinator/rpc"
 )
 
 func TestOnlyThePreviousReleaseMixesWithThisOne(t *testing.T) {

@@ -3,8 +3,8 @@ package coordinator
 import (
 	"time"
 
+	"github.com/quorate/quorate/coordinator/core/ledger"
 	"github.com/quorate/quorate/coordinator/internal/zonedata"
-	"github.com/quorate/quorate/coordinator/ledger"
 	"github.com/quorate/quorate/coordinator/rules"
 )
 

@@ -13,10 +13,10 @@ import (
 	"time"
 
 	node "github.com/quorate/quorate/coordinator"
-	"github.com/quorate/quorate/coordinator/budget"
-	"github.com/quorate/quorate/coordinator/ledger"
+	"github.com/quorate/quorate/coordinator/core/budget"
+	"github.com/quorate/quorate/coordinator/core/ledger"
+	"github.com/quorate/quorate/coordinator/nodetest"
 	"github.com/quorate/quorate/coordinator/quota"
-	"github.com/quorate/quorate/coordinator/rpc"
 	"github.com/quorate/quorate/regional/memory"
 	"github.com/quorate/quorate/regional/redisbucket/redistest"
 )
@@ -33,7 +33,7 @@ descriptors:
 
 // leader is a real coordinator with the regions eu and us, and the rules monthlyBudget.
 type leader struct {
-	*node.Node
+	nodetest.Backend
 	addr string
 }
 
@@ -71,19 +71,21 @@ func startLeader(t *testing.T, edits ...func(*node.Config)) leader {
 			t.Error("the coordinator has failed")
 		}
 	})
-	l := leader{n, addr}
+	l := leader{nodetest.Of(n), addr}
 	l.edit(t, ledger.SetRules{Sources: []quota.Source{{Name: "api.yaml", Text: monthlyBudget}}})
 	return l
 }
 
 func (l leader) edit(t *testing.T, op ledger.Op) {
 	t.Helper()
-	eventually(t, fmt.Sprintf("%T", op), func() bool { return l.Edit(t.Context(), op, func(rpc.View, ledger.Result) {}) == nil })
+	eventually(t, fmt.Sprintf("%T", op),
+		func() bool { return l.Edit(t.Context(), op, func(nodetest.View, ledger.Result) {}) == nil })
 }
 
 func (l leader) books(t *testing.T, read func(*budget.Books)) {
 	t.Helper()
-	eventually(t, "read the books", func() bool { return l.Read(t.Context(), func(v rpc.View) { read(v.Ledger.Books()) }) == nil })
+	eventually(t, "read the books",
+		func() bool { return l.Read(t.Context(), func(v nodetest.View) { read(v.Ledger.Books()) }) == nil })
 }
 
 func (l leader) used(t *testing.T) (used int) {

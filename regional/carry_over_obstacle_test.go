@@ -5,9 +5,9 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/quorate/quorate/regional/agentloop"
 	"github.com/quorate/quorate/regional/bucket"
-	"github.com/quorate/quorate/regional/lease"
+	"github.com/quorate/quorate/regional/core/agentloop"
+	"github.com/quorate/quorate/regional/core/lease"
 )
 
 // restrictedStore has rules if config is above 0, and a user who may not scan.

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/quorate/quorate/regional/httpapi"
+	"github.com/quorate/quorate/regional/internal/httpapi"
 	"github.com/quorate/quorate/regional/redisbucket/redistest"
 )
 

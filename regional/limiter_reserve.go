@@ -9,8 +9,8 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/quorate/quorate/regional/core/settle"
 	"github.com/quorate/quorate/regional/enforce"
-	"github.com/quorate/quorate/regional/settle"
 )
 
 // Reservation is the result of ReserveN: its tokens, or nothing.

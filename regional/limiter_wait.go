@@ -8,9 +8,9 @@ import (
 	"slices"
 	"time"
 
+	"github.com/quorate/quorate/regional/core/waitqueue"
 	"github.com/quorate/quorate/regional/enforce"
 	"github.com/quorate/quorate/regional/headers"
-	"github.com/quorate/quorate/regional/waitqueue"
 )
 
 // The reasons why a wait is denied; see DeniedError.

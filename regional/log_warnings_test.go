@@ -10,7 +10,7 @@ import (
 
 	rls "github.com/envoyproxy/go-control-plane/envoy/service/ratelimit/v3"
 
-	"github.com/quorate/quorate/regional/httpapi"
+	"github.com/quorate/quorate/regional/internal/httpapi"
 	"github.com/quorate/quorate/regional/redisbucket/redistest"
 )
 

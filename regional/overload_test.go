@@ -14,7 +14,7 @@ import (
 	"google.golang.org/grpc/status"
 
 	"github.com/quorate/quorate/coordinator/quota"
-	"github.com/quorate/quorate/regional/httpapi"
+	"github.com/quorate/quorate/regional/internal/httpapi"
 	"github.com/quorate/quorate/regional/internal/shed"
 	"github.com/quorate/quorate/regional/redisbucket"
 	"github.com/quorate/quorate/regional/redisbucket/redistest"

@@ -14,9 +14,9 @@ import (
 	"time"
 
 	node "github.com/quorate/quorate/coordinator"
-	"github.com/quorate/quorate/coordinator/ledger"
+	"github.com/quorate/quorate/coordinator/core/ledger"
 	"github.com/quorate/quorate/coordinator/quota"
-	"github.com/quorate/quorate/regional/httpapi"
+	"github.com/quorate/quorate/regional/internal/httpapi"
 	"github.com/quorate/quorate/regional/memory"
 	"github.com/quorate/quorate/regional/redisbucket/redistest"
 )

@@ -9,10 +9,10 @@ import (
 	"testing"
 	"time"
 
-	"github.com/quorate/quorate/coordinator/budget"
+	"github.com/quorate/quorate/coordinator/core/budget"
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/coordinator/rules"
-	"github.com/quorate/quorate/regional/lease"
+	"github.com/quorate/quorate/regional/core/lease"
 	"github.com/quorate/quorate/regional/memory"
 	"github.com/quorate/quorate/regional/redisbucket"
 	"github.com/quorate/quorate/regional/redisbucket/redistest"

@@ -3,10 +3,10 @@ package regional
 import (
 	"context"
 
-	"github.com/quorate/quorate/coordinator/budget"
+	"github.com/quorate/quorate/coordinator/core/budget"
 	"github.com/quorate/quorate/coordinator/quota"
-	"github.com/quorate/quorate/regional/agentloop"
 	"github.com/quorate/quorate/regional/bucket"
+	"github.com/quorate/quorate/regional/core/agentloop"
 	"github.com/quorate/quorate/regional/enforce"
 )
 

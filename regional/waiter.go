@@ -9,8 +9,8 @@ import (
 	"golang.org/x/sync/semaphore"
 
 	"github.com/quorate/quorate/coordinator/rules"
+	"github.com/quorate/quorate/regional/core/waitqueue"
 	"github.com/quorate/quorate/regional/internal/contract"
-	"github.com/quorate/quorate/regional/waitqueue"
 )
 
 // waiter is the waitqueue.Caller of a goroutine.

@@ -5,9 +5,9 @@ import (
 	"errors"
 	"time"
 
+	"github.com/quorate/quorate/regional/core/waitqueue"
 	"github.com/quorate/quorate/regional/enforce"
 	"github.com/quorate/quorate/regional/internal/waiting"
-	"github.com/quorate/quorate/regional/waitqueue"
 )
 
 // decideWithin is decideFor, but holds the request until it is admitted and its turn has come, for at

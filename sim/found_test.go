@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"github.com/quorate/quorate/sim"
-	"github.com/quorate/quorate/sim/findings"
+	"github.com/quorate/quorate/sim/check/findings"
 	"github.com/quorate/quorate/sim/scenario"
 )
 

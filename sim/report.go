@@ -2,7 +2,7 @@ package sim
 
 import (
 	"github.com/quorate/quorate/coordinator/quota"
-	"github.com/quorate/quorate/sim/findings"
+	"github.com/quorate/quorate/sim/check/findings"
 	"github.com/quorate/quorate/sim/internal/plan"
 	"github.com/quorate/quorate/sim/internal/world"
 )

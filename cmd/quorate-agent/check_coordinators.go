@@ -19,7 +19,7 @@ import (
 	"github.com/quorate/quorate/cmd/internal/cli"
 	"github.com/quorate/quorate/cmd/internal/settings"
 	"github.com/quorate/quorate/cmd/internal/tlsfiles"
-	"github.com/quorate/quorate/coordinator/dns"
+	"github.com/quorate/quorate/coordinator/transport/dns"
 )
 
 // leaseService is registered only with a coordinator's health server, which tells it apart from other gRPC servers.

@@ -18,7 +18,7 @@ import (
 	sdktrace "go.opentelemetry.io/otel/sdk/trace"
 	"golang.org/x/time/rate"
 
-	"github.com/quorate/quorate/coordinator/keepalive"
+	"github.com/quorate/quorate/coordinator/transport/keepalive"
 	"github.com/quorate/quorate/regional"
 )
 

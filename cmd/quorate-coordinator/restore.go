@@ -9,19 +9,15 @@ import (
 	"io/fs"
 	"log/slog"
 	"os"
-	"path/filepath"
 	"time"
 
 	"github.com/klauspost/compress/gzip"
 
+	"github.com/quorate/quorate/coordinator"
 	"github.com/quorate/quorate/coordinator/backup"
-	"github.com/quorate/quorate/coordinator/raftnode"
 )
 
-func (o options) startedBefore() bool {
-	_, err := os.Stat(filepath.Join(o.DataDir, raftnode.LogFile))
-	return err == nil
-}
+func (o options) startedBefore() bool { return coordinator.HasLog(o.DataDir) }
 
 // awaitBackup waits for the restore file if the node is new and restore_wait is set. It returns false if ctx is done
 // first.

@@ -15,7 +15,6 @@ import (
 	"github.com/quorate/quorate/cmd/internal/cli"
 	"github.com/quorate/quorate/coordinator/backup"
 	"github.com/quorate/quorate/coordinator/quota"
-	"github.com/quorate/quorate/coordinator/raftnode"
 )
 
 var discardLogger = slog.New(slog.DiscardHandler)
@@ -86,7 +85,7 @@ func TestANodeThatHasStartedNeitherWaitsNorReceives(t *testing.T) {
 	o.DataDir = t.TempDir()
 	o.Restore = filepath.Join(o.DataDir, "restore")
 	o.RestoreWait = true
-	if err := os.WriteFile(filepath.Join(o.DataDir, raftnode.LogFile), nil, 0o600); err != nil {
+	if err := os.WriteFile(filepath.Join(o.DataDir, "raft.db"), nil, 0o600); err != nil {
 		t.Fatal(err)
 	}
 	canceled, cancel := context.WithCancel(t.Context())

@@ -8,9 +8,8 @@ import (
 	"time"
 
 	"github.com/quorate/quorate/coordinator/console"
-	"github.com/quorate/quorate/coordinator/shell"
+	"github.com/quorate/quorate/coordinator/text/shell"
 	"github.com/quorate/quorate/deployments/quoratetest"
-	"github.com/quorate/quorate/regional/httpapi"
 )
 
 // stoppedFor is how long the button stops the coordinator.
@@ -64,5 +63,5 @@ func (s *session) example(r *quoratetest.Region) string {
 		return ""
 	}
 	agent := strings.TrimPrefix(shown(r.URL), "http://")
-	return "curl -i " + shell.Quote(agent+"/v1/check?"+httpapi.Query(domain, entries))
+	return "curl -i " + shell.Quote(agent+"/v1/check?"+checkQuery(domain, entries))
 }

@@ -10,7 +10,7 @@ import (
 	"strings"
 
 	"github.com/quorate/quorate/coordinator/rules"
-	"github.com/quorate/quorate/coordinator/shell"
+	"github.com/quorate/quorate/coordinator/text/shell"
 )
 
 // welcome prints commands to try. The lines have no comments, because zsh would take a pasted

@@ -14,7 +14,7 @@ import (
 	"github.com/quorate/quorate/cmd/internal/logging"
 	"github.com/quorate/quorate/cmd/internal/output"
 	"github.com/quorate/quorate/cmd/internal/version"
-	"github.com/quorate/quorate/sim/agentbench"
+	"github.com/quorate/quorate/sim/bench/agentbench"
 	"github.com/quorate/quorate/sim/report"
 )
 
@@ -62,7 +62,7 @@ Use --binaries for figures that you publish: this program's own coordinators log
 
 The --peer command gets its Redis in $REDIS (host:port, with commas for a cluster), single
 or cluster in $REDIS_TYPE, the gRPC port to open in $PORT, and a free one in $HTTP_PORT.
-It is skipped for jobs that it does not support. sim/agentbench/ratelimit.sh runs
+It is skipped for jobs that it does not support. sim/bench/agentbench/ratelimit.sh runs
 envoyproxy/ratelimit with its cheapest settings, and with the rules in $PEER_RULES.
 
 On a busy machine, use only the ratios.`,

@@ -8,7 +8,7 @@ import (
 
 	"github.com/spf13/pflag"
 
-	"github.com/quorate/quorate/sim/agentbench"
+	"github.com/quorate/quorate/sim/bench/agentbench"
 )
 
 // jobOptions are the `bench-agent` flags that shape a job.

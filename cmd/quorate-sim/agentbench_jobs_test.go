@@ -9,7 +9,7 @@ import (
 
 	"github.com/quorate/quorate/cmd/internal/cli"
 	"github.com/quorate/quorate/regional/redisbucket/redistest"
-	"github.com/quorate/quorate/sim/agentbench"
+	"github.com/quorate/quorate/sim/bench/agentbench"
 )
 
 // Runs a short round on nine real processes. Each kind of process must use some CPU, and the parts must add up to the

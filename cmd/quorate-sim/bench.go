@@ -19,7 +19,7 @@ import (
 	"github.com/quorate/quorate/cmd/internal/logging"
 	"github.com/quorate/quorate/cmd/internal/output"
 	"github.com/quorate/quorate/cmd/internal/version"
-	"github.com/quorate/quorate/coordinator/shell"
+	"github.com/quorate/quorate/coordinator/text/shell"
 	"github.com/quorate/quorate/sim"
 	"github.com/quorate/quorate/sim/bench"
 	"github.com/quorate/quorate/sim/report"

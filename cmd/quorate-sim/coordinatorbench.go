@@ -10,8 +10,8 @@ import (
 	"github.com/quorate/quorate/cmd/internal/cli"
 	"github.com/quorate/quorate/cmd/internal/output"
 	"github.com/quorate/quorate/cmd/internal/version"
-	"github.com/quorate/quorate/coordinator/budget"
-	"github.com/quorate/quorate/sim/coordinatorbench"
+	"github.com/quorate/quorate/coordinator/core/budget"
+	"github.com/quorate/quorate/sim/bench/coordinatorbench"
 	"github.com/quorate/quorate/sim/report"
 )
 

@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"github.com/quorate/quorate/cmd/internal/cli"
-	"github.com/quorate/quorate/sim/coordinatorbench"
+	"github.com/quorate/quorate/sim/bench/coordinatorbench"
 )
 
 // A short run on real processes. How fast they are is no matter of a test.

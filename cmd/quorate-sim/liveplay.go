@@ -13,7 +13,7 @@ import (
 	"github.com/quorate/quorate/cmd/internal/output"
 	"github.com/quorate/quorate/cmd/internal/version"
 	"github.com/quorate/quorate/coordinator/rules"
-	"github.com/quorate/quorate/coordinator/shell"
+	"github.com/quorate/quorate/coordinator/text/shell"
 	"github.com/quorate/quorate/sim/live/play"
 	"github.com/quorate/quorate/sim/report"
 	"github.com/quorate/quorate/sim/scenario"

@@ -11,7 +11,7 @@ import (
 	"testing"
 
 	"github.com/quorate/quorate/cmd/internal/cli"
-	"github.com/quorate/quorate/sim/agentbench"
+	"github.com/quorate/quorate/sim/bench/agentbench"
 	"github.com/quorate/quorate/sim/live"
 	"github.com/quorate/quorate/sim/live/demo"
 )

@@ -11,8 +11,8 @@ import (
 	"google.golang.org/grpc/credentials/insecure"
 
 	"github.com/quorate/quorate/coordinator/backup"
-	"github.com/quorate/quorate/coordinator/dns"
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/transport/dns"
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
 

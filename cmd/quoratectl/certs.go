@@ -17,7 +17,7 @@ import (
 	"github.com/quorate/quorate/cmd/internal/cli"
 	"github.com/quorate/quorate/cmd/internal/smallfile"
 	"github.com/quorate/quorate/coordinator/identity"
-	"github.com/quorate/quorate/coordinator/shell"
+	"github.com/quorate/quorate/coordinator/text/shell"
 )
 
 const day = 24 * time.Hour

@@ -11,8 +11,8 @@ import (
 
 	"github.com/quorate/quorate/cmd/internal/cli"
 	"github.com/quorate/quorate/cmd/internal/output"
-	"github.com/quorate/quorate/coordinator/shell"
-	"github.com/quorate/quorate/coordinator/verdict"
+	"github.com/quorate/quorate/coordinator/console/verdict"
+	"github.com/quorate/quorate/coordinator/text/shell"
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
 

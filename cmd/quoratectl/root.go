@@ -14,7 +14,7 @@ import (
 	"github.com/quorate/quorate/cmd/internal/output"
 	"github.com/quorate/quorate/cmd/internal/settings"
 	"github.com/quorate/quorate/cmd/quoratectl/internal/listing"
-	"github.com/quorate/quorate/coordinator/dns"
+	"github.com/quorate/quorate/coordinator/transport/dns"
 )
 
 // tool has the settings and the connection data that all commands need.

@@ -10,7 +10,7 @@ import (
 
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 
-	"github.com/quorate/quorate/coordinator/leaderconn"
+	"github.com/quorate/quorate/coordinator/transport/leaderconn"
 )
 
 // leaderSearch picks the endpoints to try for one request, and records why each one failed.

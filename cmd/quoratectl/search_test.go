@@ -11,7 +11,7 @@ import (
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
 
-	"github.com/quorate/quorate/coordinator/dns"
+	"github.com/quorate/quorate/coordinator/transport/dns"
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
 

@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/quorate/quorate/coordinator/budget"
+	"github.com/quorate/quorate/coordinator/core/budget"
 )
 
 // Line is the last booked batch of one shard of a region, from cluster version 15 on. It is a text, because tools like

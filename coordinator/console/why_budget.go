@@ -5,8 +5,8 @@ import (
 	"math"
 	"strings"
 
+	"github.com/quorate/quorate/coordinator/console/verdict"
 	"github.com/quorate/quorate/coordinator/quota"
-	"github.com/quorate/quorate/coordinator/verdict"
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
 

@@ -5,9 +5,9 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/quorate/quorate/coordinator/console/verdict"
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/coordinator/rules"
-	"github.com/quorate/quorate/coordinator/verdict"
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
 

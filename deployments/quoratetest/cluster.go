@@ -31,10 +31,10 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"github.com/quorate/quorate/coordinator"
-	"github.com/quorate/quorate/coordinator/ledger"
-	"github.com/quorate/quorate/coordinator/planner"
+	"github.com/quorate/quorate/coordinator/core/ledger"
+	"github.com/quorate/quorate/coordinator/core/planner"
+	"github.com/quorate/quorate/coordinator/nodetest"
 	"github.com/quorate/quorate/coordinator/quota"
-	"github.com/quorate/quorate/coordinator/rpc"
 	"github.com/quorate/quorate/coordinator/rules"
 	"github.com/quorate/quorate/regional"
 	"github.com/quorate/quorate/regional/memory"
@@ -209,7 +209,7 @@ func (c *Cluster) start(ctx context.Context, cfg Config) error {
 		return err
 	}
 	// Start the agents later, so that they find the leader and the rules at once.
-	leads := func() (bool, error) { return c.node.Load().Read(ctx, func(rpc.View) {}) == nil, nil }
+	leads := func() (bool, error) { return c.backend().Read(ctx, func(nodetest.View) {}) == nil, nil }
 	if err := c.until(ctx, "the coordinator is the leader", leads); err != nil {
 		return err
 	}
@@ -240,7 +240,7 @@ func (c *Cluster) awaitService(ctx context.Context, version uint64) error {
 		return err
 	}
 	return c.until(ctx, "the regions have their shares", func() (shares bool, err error) {
-		err = c.node.Load().Read(ctx, func(v rpc.View) {
+		err = c.backend().Read(ctx, func(v nodetest.View) {
 			shares = !slices.ContainsFunc(v.Term.Contacts(v.Now), func(c planner.Contact) bool { return !c.Shares })
 		})
 		return shares && err == nil, nil
@@ -351,9 +351,12 @@ func (c *Cluster) SetDocuments(ctx context.Context, documents []quota.Source) er
 	return nil
 }
 
+// backend returns the state of the coordinator that runs now.
+func (c *Cluster) backend() nodetest.Backend { return nodetest.Of(c.node.Load()) }
+
 // Documents returns the documents in force. It fails while the coordinator is stopped.
 func (c *Cluster) Documents(ctx context.Context) (documents []quota.Source, err error) {
-	err = c.node.Load().Read(ctx, func(v rpc.View) { documents = v.Ledger.Current().Sources })
+	err = c.backend().Read(ctx, func(v nodetest.View) { documents = v.Ledger.Current().Sources })
 	if err != nil {
 		return nil, fmt.Errorf("read rules: %w", err)
 	}
@@ -363,11 +366,10 @@ func (c *Cluster) Documents(ctx context.Context) (documents []quota.Source, err 
 // edit replaces the documents and returns the version of the configuration.
 func (c *Cluster) edit(ctx context.Context, documents []quota.Source) (version uint64, err error) {
 	err = c.until(ctx, "the coordinator accepts the rules", func() (bool, error) {
-		err := c.node.Load().Edit(ctx, ledger.SetRules{Sources: documents}, func(_ rpc.View, r ledger.Result) { version = r.Config })
-		for _, again := range []error{rpc.ErrNotLeader, rpc.ErrNotReady, rpc.ErrNotApplied, rpc.ErrUnknown} {
-			if errors.Is(err, again) { // it is safe to set the same documents twice
-				return false, nil
-			}
+		op := ledger.SetRules{Sources: documents}
+		err := c.backend().Edit(ctx, op, func(_ nodetest.View, r ledger.Result) { version = r.Config })
+		if nodetest.IsTemporary(err) { // it is safe to set the same documents twice
+			return false, nil
 		}
 		return err == nil, err
 	})
@@ -378,7 +380,7 @@ func (c *Cluster) edit(ctx context.Context, documents []quota.Source) (version u
 func (c *Cluster) awaitAdoption(ctx context.Context, version uint64) error {
 	return c.until(ctx, "all regions enforce the rules", func() (bool, error) {
 		behind := false
-		err := c.node.Load().Read(ctx, func(v rpc.View) {
+		err := c.backend().Read(ctx, func(v nodetest.View) {
 			for _, r := range c.Regions {
 				known := v.Ledger.Region(r.Name) // nil when an operator has removed it
 				behind = behind || known != nil && known.Confirmed < version && !r.IsCut()

@@ -15,7 +15,6 @@ import (
 	"google.golang.org/protobuf/types/known/wrapperspb"
 
 	"github.com/quorate/quorate/deployments/quoratetest"
-	"github.com/quorate/quorate/regional/problem"
 )
 
 const mailRules = `
@@ -55,7 +54,9 @@ func TestUnitMultiplierTravelsBothWays(t *testing.T) {
 func TestOnlyViolatedPoliciesAreListed(t *testing.T) {
 	t.Parallel()
 	us := startCluster(t, quoratetest.Config{Rules: mailRules}).Regions[0]
-	var denial problem.Problem
+	var denial struct {
+		ViolatedPolicies []string `json:"violated-policies"`
+	}
 	var left string
 	for _, query := range []string{"sender=kim", "sender=kim", "sender=kim&descriptor=list%3Dnews"} {
 		resp, err := http.Get(us.URL + "/v1/check?domain=mail&" + query)

@@ -8,9 +8,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/quorate/quorate/coordinator/ledger"
+	"github.com/quorate/quorate/coordinator/core/ledger"
+	"github.com/quorate/quorate/coordinator/nodetest"
 	"github.com/quorate/quorate/coordinator/quota"
-	"github.com/quorate/quorate/coordinator/rpc"
 	"github.com/quorate/quorate/regional"
 )
 
@@ -130,7 +130,7 @@ func (r recall) session(region string) quota.SessionID {
 }
 
 func (r recall) read(f func(l *ledger.Ledger)) {
-	if err := r.cluster.node.Load().Read(r.Context(), func(v rpc.View) { f(v.Ledger) }); err != nil {
+	if err := r.cluster.backend().Read(r.Context(), func(v nodetest.View) { f(v.Ledger) }); err != nil {
 		r.Fatal(err)
 	}
 }

@@ -5,7 +5,7 @@ import (
 
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/regional/bucket"
-	"github.com/quorate/quorate/regional/bucket/buckettest"
+	"github.com/quorate/quorate/regional/internal/buckettest"
 )
 
 func TestCases(t *testing.T) {

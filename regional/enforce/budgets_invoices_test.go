@@ -7,9 +7,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/quorate/quorate/coordinator/budget"
+	"github.com/quorate/quorate/coordinator/core/budget"
 	"github.com/quorate/quorate/coordinator/quota"
-	"github.com/quorate/quorate/regional/lease"
+	"github.com/quorate/quorate/regional/core/lease"
 )
 
 const invoicedRules = `domain: api

@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/quorate/quorate/coordinator/budget"
+	"github.com/quorate/quorate/coordinator/core/budget"
 )
 
 func TestALocalFirstBudgetIsSpentToTheLastTokenWithoutAWait(t *testing.T) {

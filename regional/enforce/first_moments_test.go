@@ -7,7 +7,7 @@ import (
 
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/regional/bucket"
-	"github.com/quorate/quorate/regional/lease"
+	"github.com/quorate/quorate/regional/core/lease"
 )
 
 const hundredADay = "domain: api\ndescriptors: [{key: user, rate_limit: {unit: day, requests_per_unit: 100}}]\n"

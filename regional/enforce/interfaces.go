@@ -6,10 +6,10 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/quorate/quorate/coordinator/budget"
+	"github.com/quorate/quorate/coordinator/core/budget"
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/regional/bucket"
-	"github.com/quorate/quorate/regional/demand"
+	"github.com/quorate/quorate/regional/core/demand"
 )
 
 // Errors of the Store port.

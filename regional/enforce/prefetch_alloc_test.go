@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/quorate/quorate/regional/demand"
+	"github.com/quorate/quorate/regional/core/demand"
 )
 
 // Not under the race detector, where a sync.Pool forgets things on purpose.

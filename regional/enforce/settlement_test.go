@@ -14,7 +14,7 @@ import (
 
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/coordinator/rules"
-	"github.com/quorate/quorate/regional/demand"
+	"github.com/quorate/quorate/regional/core/demand"
 	"github.com/quorate/quorate/regional/enforce/internal/outage"
 )
 

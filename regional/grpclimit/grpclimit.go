@@ -30,7 +30,7 @@ import (
 	"github.com/quorate/quorate/regional/caller"
 	"github.com/quorate/quorate/regional/enforce"
 	"github.com/quorate/quorate/regional/headers"
-	"github.com/quorate/quorate/regional/problem"
+	"github.com/quorate/quorate/regional/internal/problem"
 )
 
 // Config says how calls are counted.

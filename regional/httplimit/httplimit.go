@@ -28,8 +28,8 @@ import (
 	"github.com/quorate/quorate/regional/caller"
 	"github.com/quorate/quorate/regional/enforce"
 	"github.com/quorate/quorate/regional/headers"
+	"github.com/quorate/quorate/regional/internal/problem"
 	"github.com/quorate/quorate/regional/internal/webgate"
-	"github.com/quorate/quorate/regional/problem"
 )
 
 // Config says how requests are counted.

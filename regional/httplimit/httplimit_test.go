@@ -15,7 +15,7 @@ import (
 	"github.com/quorate/quorate/regional/caller"
 	"github.com/quorate/quorate/regional/enforce"
 	"github.com/quorate/quorate/regional/headers"
-	"github.com/quorate/quorate/regional/httpapi"
+	"github.com/quorate/quorate/regional/internal/httpapi"
 )
 
 // served is what is behind the middleware.

@@ -11,7 +11,7 @@ import (
 
 	"github.com/quorate/quorate/regional/caller"
 	"github.com/quorate/quorate/regional/enforce"
-	"github.com/quorate/quorate/regional/httpapi"
+	"github.com/quorate/quorate/regional/internal/httpapi"
 )
 
 func TestTheMiddlewareAndTheQueryHaveTheSameNormalForms(t *testing.T) {

@@ -7,8 +7,8 @@ import (
 
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/coordinator/rules"
+	"github.com/quorate/quorate/regional/core/lease"
 	"github.com/quorate/quorate/regional/enforce"
-	"github.com/quorate/quorate/regional/lease"
 )
 
 // The cases in arithmetic_test.go and algorithms_test.go are about what a limit means,

@@ -7,7 +7,7 @@ import (
 	"sync"
 	"testing"
 
-	"github.com/quorate/quorate/coordinator/budget"
+	"github.com/quorate/quorate/coordinator/core/budget"
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/regional/bucket"
 	"github.com/quorate/quorate/regional/redisbucket/redistest"

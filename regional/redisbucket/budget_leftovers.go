@@ -8,7 +8,7 @@ import (
 
 	"github.com/redis/go-redis/v9"
 
-	"github.com/quorate/quorate/coordinator/budget"
+	"github.com/quorate/quorate/coordinator/core/budget"
 )
 
 // A full resync begins a new era of a line, in which its earlier hints do not count. The leader overwrites those of the

@@ -11,7 +11,7 @@ import (
 
 	"github.com/redis/go-redis/v9"
 
-	"github.com/quorate/quorate/coordinator/dns"
+	"github.com/quorate/quorate/coordinator/transport/dns"
 	"github.com/quorate/quorate/regional/redisbucket/redistest"
 )
 

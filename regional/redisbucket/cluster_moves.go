@@ -5,7 +5,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/quorate/quorate/coordinator/budget"
+	"github.com/quorate/quorate/coordinator/core/budget"
 )
 
 // This file tells a slot migration from a failover in a Redis Cluster. Both bring a partition (the region's keys in one

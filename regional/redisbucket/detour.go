@@ -3,7 +3,7 @@ package redisbucket
 import (
 	"time"
 
-	"github.com/quorate/quorate/coordinator/budget"
+	"github.com/quorate/quorate/coordinator/core/budget"
 )
 
 // A group that the script for plain checks has not served takes a detour: a second round trip, to the general script. A

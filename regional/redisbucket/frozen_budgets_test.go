@@ -7,11 +7,11 @@ import (
 	"path/filepath"
 	"testing"
 
-	"github.com/quorate/quorate/coordinator/budget"
+	"github.com/quorate/quorate/coordinator/core/budget"
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/coordinator/rules"
+	"github.com/quorate/quorate/regional/core/lease"
 	"github.com/quorate/quorate/regional/internal/blocklist"
-	"github.com/quorate/quorate/regional/lease"
 	"github.com/quorate/quorate/regional/redisbucket/redistest"
 )
 

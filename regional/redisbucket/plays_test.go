@@ -8,7 +8,7 @@ import (
 
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/regional/bucket"
-	"github.com/quorate/quorate/regional/bucket/buckettest"
+	"github.com/quorate/quorate/regional/internal/buckettest"
 )
 
 const playStart = 1_700_000_000 * quota.Second

@@ -4,7 +4,7 @@ import (
 	"context"
 	"strconv"
 
-	"github.com/quorate/quorate/coordinator/budget"
+	"github.com/quorate/quorate/coordinator/core/budget"
 	"github.com/quorate/quorate/coordinator/quota"
 )
 

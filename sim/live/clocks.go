@@ -4,7 +4,7 @@ import (
 	"sync"
 
 	"github.com/quorate/quorate/coordinator/quota"
-	"github.com/quorate/quorate/regional/uplink"
+	"github.com/quorate/quorate/regional"
 )
 
 // ClockStep says by how much the clocks of an agent's machine change, in microseconds. If only Real
@@ -26,7 +26,7 @@ func (c *clocks) drift(ppm int64) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.ppm = ppm
-	c.origin, _, _ = uplink.ReadClocks()
+	c.origin, _, _ = regional.ReadClocks()
 }
 
 func (c *clocks) step(s ClockStep) {
@@ -39,7 +39,7 @@ func (c *clocks) step(s ClockStep) {
 
 // read implements regional.Config.Clocks.
 func (c *clocks) read() (mono, boot, realtime quota.Micros) {
-	mono, boot, realtime = uplink.ReadClocks()
+	mono, boot, realtime = regional.ReadClocks()
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	drifted := (mono - c.origin) * quota.Micros(c.ppm) / quota.PPM

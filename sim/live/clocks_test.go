@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/quorate/quorate/coordinator/quota"
-	"github.com/quorate/quorate/regional/uplink"
+	"github.com/quorate/quorate/regional"
 )
 
 func TestClocksAreTheMachinesAndWhatTheyAreSetTo(t *testing.T) {
@@ -20,9 +20,9 @@ func TestClocksAreTheMachinesAndWhatTheyAreSetTo(t *testing.T) {
 	} {
 		c := &clocks{}
 		c.step(tt.step)
-		m0, b0, r0 := uplink.ReadClocks()
+		m0, b0, r0 := regional.ReadClocks()
 		m, b, r := c.read()
-		m1, b1, r1 := uplink.ReadClocks()
+		m1, b1, r1 := regional.ReadClocks()
 		within := func(name string, lo, have, hi quota.Micros) {
 			if have < lo || have > hi {
 				t.Errorf("%s: the %s clock reads %d, want %d … %d", tt.reason, name, have, lo, hi)
@@ -38,9 +38,9 @@ func TestDriftIsFromThenOn(t *testing.T) {
 	c := &clocks{}
 	c.drift(4_900)
 	c.origin -= 1000 * quota.Second // a while ago
-	before, _, _ := uplink.ReadClocks()
+	before, _, _ := regional.ReadClocks()
 	have, _, _ := c.read()
-	after, _, _ := uplink.ReadClocks()
+	after, _, _ := regional.ReadClocks()
 	want := 1000 * quota.Second * 4_900 / quota.PPM
 	if off := have - before; off < want || off > want+(after-before)+quota.MicrosOf(time.Millisecond) {
 		t.Errorf("after 1000 s the clock is %v fast, want %v", off.Duration(), want.Duration())

@@ -10,7 +10,7 @@ import (
 	"google.golang.org/grpc"
 
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
-	"github.com/quorate/quorate/sim/netproxy"
+	"github.com/quorate/quorate/sim/live/netproxy"
 )
 
 // stopGrace is how long a node may take to shut down.

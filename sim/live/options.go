@@ -9,7 +9,7 @@ import (
 
 	"github.com/quorate/quorate/coordinator"
 	"github.com/quorate/quorate/coordinator/quota"
-	"github.com/quorate/quorate/sim/netproxy"
+	"github.com/quorate/quorate/sim/live/netproxy"
 )
 
 // Options describe a World. The zero value has three coordinators, the regions ap, eu and us with

@@ -14,7 +14,7 @@ import (
 	"google.golang.org/grpc/backoff"
 
 	"github.com/quorate/quorate/regional/redisbucket/redistest"
-	"github.com/quorate/quorate/sim/netproxy"
+	"github.com/quorate/quorate/sim/live/netproxy"
 )
 
 // quickly is the reconnect policy of all connections to nodes: a node that came back is used at

@@ -10,7 +10,7 @@ import (
 
 	"github.com/quorate/quorate/regional"
 	"github.com/quorate/quorate/regional/redisbucket/redistest"
-	"github.com/quorate/quorate/sim/netproxy"
+	"github.com/quorate/quorate/sim/live/netproxy"
 )
 
 // store is a region's Redis: embedded in the region's only agent, one server, or a pair of servers

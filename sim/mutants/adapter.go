@@ -38,7 +38,7 @@ var adapterMutants = []Mutant{
 		Name:   "lost-rules-stay-lost",
 		Breaks: "A Redis that restarts with older data keeps its older rules.",
 		Edits: []Edit{{
-			File: "regional/agentloop/region_adopt.go",
+			File: "regional/core/agentloop/region_adopt.go",
 			Old:  "if lease.HasLostRules(s, r.rules.record.Version) {",
 			New:  "if false {",
 		}},

@@ -5,7 +5,7 @@ var localBudgetMutants = []Mutant{{
 	Name:   "missing-hint-is-unused",
 	Breaks: "A line admits local-first budgets as soon as it has a table, before its hints are complete.",
 	Edits: []Edit{{
-		File: "coordinator/budget/lines.go",
+		File: "coordinator/core/budget/lines.go",
 		Old:  "slices.Contains(l.mark.Classes, ClassID(a.Class))",
 		New:  "!v.Unready",
 	}},
@@ -13,7 +13,7 @@ var localBudgetMutants = []Mutant{{
 	Name:   "usage-stays-in-its-region",
 	Breaks: "The leader tells no other region of a booking, so each admits the whole of a local-first budget.",
 	Edits: []Edit{{
-		File: "coordinator/budget/planner_hints.go",
+		File: "coordinator/core/budget/planner_hints.go",
 		Old:  "matters && r != from && !pr.silent(now)",
 		New:  "matters && r == from && !pr.silent(now)",
 	}},
@@ -29,7 +29,7 @@ var localBudgetMutants = []Mutant{{
 	Name:   "each-agent-has-the-whole-remainder",
 	Breaks: "Without the store, each agent of a region admits all that a customer has left.",
 	Edits: []Edit{{
-		File: "coordinator/budget/clerk_fallback.go",
+		File: "coordinator/core/budget/clerk_fallback.go",
 		Old:  "max(remainder/agents,",
 		New:  "max(remainder,",
 	}},
@@ -37,16 +37,16 @@ var localBudgetMutants = []Mutant{{
 	Name:   "new-region-decides-from-memory",
 	Breaks: "A region that has never reported admits a local-first budget without knowing custom limits.",
 	Edits: []Edit{{
-		File: "coordinator/budget/clerk_cache.go",
+		File: "coordinator/core/budget/clerk_cache.go",
 		Old:  "bridgesLoss := ce.known ||",
 		New:  "bridgesLoss := true ||",
 	}},
-	Test: Test{"coordinator/budget", "TestOnlyAStoreThatHasLostItsDataLeavesALocalFirstBudgetToMemory"},
+	Test: Test{"coordinator/core/budget", "TestOnlyAStoreThatHasLostItsDataLeavesALocalFirstBudgetToMemory"},
 }, {
 	Name:   "old-data-is-trusted",
 	Breaks: "A store that may have lost writes admits by its old allowances and hints.",
 	Edits: []Edit{{
-		File: "coordinator/budget/lines_restart.go",
+		File: "coordinator/core/budget/lines_restart.go",
 		Old:  "ls.lowerTrust(untrusted)",
 		New:  "ls.lowerTrust(presumedDurable)",
 	}},
@@ -54,36 +54,36 @@ var localBudgetMutants = []Mutant{{
 	Name:   "store-admits-what-is-in-memory",
 	Breaks: "The first agent back at its store spends the other agents' parts of a local-first budget again.",
 	Edits: []Edit{{
-		File: "coordinator/budget/clerk_recovery.go",
+		File: "coordinator/core/budget/clerk_recovery.go",
 		Old:  "if others == 0 {",
 		New:  "if others >= 0 {",
 	}},
-	Test: Test{"coordinator/budget", "TestMemoryAndTheStoreSpendARemainderOnce"},
+	Test: Test{"coordinator/core/budget", "TestMemoryAndTheStoreSpendARemainderOnce"},
 }, {
 	Name:   "store-admits-a-strict-part-again",
 	Breaks: "The first agent back at its store spends the other agents' parts of a strict budget again.",
 	Edits: []Edit{{
-		File: "coordinator/budget/clerk_recovery.go",
+		File: "coordinator/core/budget/clerk_recovery.go",
 		Old:  "own := add(a.Aside, ce.recovery.lately(now))",
 		New:  "own := a.Aside",
 	}},
-	Test: Test{"coordinator/budget", "TestMemoryAndTheStoreSpendAStrictBudgetOnce"},
+	Test: Test{"coordinator/core/budget", "TestMemoryAndTheStoreSpendAStrictBudgetOnce"},
 }, {
 	Name:   "recall-overtakes-a-flush",
 	Breaks: "Another region is granted what the agents of a recovering store have admitted from memory.",
 	Edits: []Edit{{
-		File: "coordinator/budget/planner_recovery.go",
+		File: "coordinator/core/budget/planner_recovery.go",
 		Old:  "return current - max(0, o.entry.Net)",
 		New:  "return 0",
 	}},
-	Test: Test{"coordinator/budget", "TestNoOtherRegionGetsWhatAnAgentHasYetToFlush"},
+	Test: Test{"coordinator/core/budget", "TestNoOtherRegionGetsWhatAnAgentHasYetToFlush"},
 }, {
 	Name:   "snapshot-hides-a-temporary-limit",
 	Breaks: "A leader that has loaded a snapshot does not send the usage that a temporary limit had made negligible.",
 	Edits: []Edit{{
-		File: "coordinator/budget/state.go",
+		File: "coordinator/core/budget/state.go",
 		Old:  "opened.resumed = b.now",
 		New:  "opened.resumed = b.edited",
 	}},
-	Test: Test{"coordinator/budget", "TestHintsConverge"},
+	Test: Test{"coordinator/core/budget", "TestHintsConverge"},
 }}

@@ -5,7 +5,7 @@ var localFirstMutants = []Mutant{{
 	Name:   "leader-sees-one-region",
 	Breaks: "The leader takes a key's last region for its only one, and so tells no region of the others.",
 	Edits: []Edit{{
-		File: "coordinator/planner/internal/localfirst/count_reports.go",
+		File: "coordinator/core/planner/internal/localfirst/count_reports.go",
 		Old:  "		b.usedBy = multipleRegions\n",
 		New:  "		b.usedBy = by\n",
 	}},
@@ -13,7 +13,7 @@ var localFirstMutants = []Mutant{{
 	Name:   "reported-use-counts-too-often",
 	Breaks: "The leader counts each report four times, so customers below the limit are denied.",
 	Edits: []Edit{{
-		File: "coordinator/planner/internal/localfirst/count_reports.go",
+		File: "coordinator/core/planner/internal/localfirst/count_reports.go",
 		Old:  "b.fullAt+use.Used",
 		New:  "b.fullAt+4*use.Used",
 	}},

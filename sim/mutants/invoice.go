@@ -5,7 +5,7 @@ var invoiceMutants = []Mutant{{
 	Name:   "anchor-moves-the-start",
 	Breaks: "V1: a new calendar gives a period that is in use another start.",
 	Edits: []Edit{{
-		File: "coordinator/budget/account_period.go",
+		File: "coordinator/core/budget/account_period.go",
 		Old:  "	return rules.Window{Start: w.Start, End: next.End}, true\n",
 		New:  "	return next, true\n",
 	}},
@@ -13,7 +13,7 @@ var invoiceMutants = []Mutant{{
 	Name:   "new-key-opened-before-its-account-moves",
 	Breaks: "V5: a charge opens the new key of an account that is behind, so the account is merged instead of moved.",
 	Edits: []Edit{{
-		File: "coordinator/budget/books_accounts.go",
+		File: "coordinator/core/budget/books_accounts.go",
 		Old:  "	b.catchUpSourcesOf(k)\n",
 		New:  "",
 	}},
@@ -21,7 +21,7 @@ var invoiceMutants = []Mutant{{
 	Name:   "backup-without-shortened",
 	Breaks: "A backup drops the mark of a period that an earlier restore has shortened.",
 	Edits: []Edit{{
-		File: "coordinator/budget/state.go",
+		File: "coordinator/core/budget/state.go",
 		Old:  "a.hasPeriod() && a.runningPeriod(&b.accountContext).Shortened",
 		New:  "false",
 	}},
@@ -29,7 +29,7 @@ var invoiceMutants = []Mutant{{
 	Name:   "anchor-without-its-minutes",
 	Breaks: "V1: periods begin at the full hour before their anchor.",
 	Edits: []Edit{{
-		File: "coordinator/budget/account_period.go",
+		File: "coordinator/core/budget/account_period.go",
 		Old:  "		return anchor.Time.PastHour()\n",
 		New:  "		return 0\n",
 	}},
@@ -37,7 +37,7 @@ var invoiceMutants = []Mutant{{
 	Name:   "renewal-counts-again",
 	Breaks: "V1: a renewal closes a period each time that it is sent.",
 	Edits: []Edit{{
-		File: "coordinator/budget/account_change.go",
+		File: "coordinator/core/budget/account_change.go",
 		Old:  "earlier.Tokens == c.TopUp, renewed:",
 		New:  "earlier.Tokens == c.TopUp, renewed && false:",
 	}},
@@ -45,7 +45,7 @@ var invoiceMutants = []Mutant{{
 	Name:   "charge-into-an-ended-period",
 	Breaks: "V2: a charge is booked before the period that has ended is closed.",
 	Edits: []Edit{{
-		File: "coordinator/budget/account_charge.go",
+		File: "coordinator/core/budget/account_charge.go",
 		Old:  "	events := a.advance(t)\n	a.choosePlan(t, e)\n",
 		New:  "	var events []Event\n	a.refill(t)\n	a.choosePlan(t, e)\n",
 	}},
@@ -53,7 +53,7 @@ var invoiceMutants = []Mutant{{
 	Name:   "removal-erases-charges",
 	Breaks: "V2: removing a record takes from the invoice what its balance has paid.",
 	Edits: []Edit{{
-		File: "coordinator/budget/account_change.go",
+		File: "coordinator/core/budget/account_change.go",
 		Old:  "	c.Record = nil\n",
 		New:  "	c.Record = nil\n	a.period.add(-a.period.Paid, -a.period.Paid)\n",
 	}},
@@ -61,7 +61,7 @@ var invoiceMutants = []Mutant{{
 	Name:   "reset-erases-charges",
 	Breaks: "V2: a reset takes the charges off the invoice.",
 	Edits: []Edit{{
-		File: "coordinator/budget/account.go",
+		File: "coordinator/core/budget/account.go",
 		Old:  "	a.statement.Taken = 0\n",
 		New:  "	a.statement.Taken = 0\n	a.period.add(-a.usedAt(t), 0)\n",
 	}},
@@ -69,7 +69,7 @@ var invoiceMutants = []Mutant{{
 	Name:   "late-refund-makes-room",
 	Breaks: "V3: a refund for a closed period counts in the running one.",
 	Edits: []Edit{{
-		File: "coordinator/budget/account_refund.go",
+		File: "coordinator/core/budget/account_refund.go",
 		Old:  "	for _, p := range likely {\n		remaining -= a.correct(t, p, made, remaining)\n	}\n",
 		New:  "",
 	}},
@@ -77,7 +77,7 @@ var invoiceMutants = []Mutant{{
 	Name:   "correction-keeps-the-credit",
 	Breaks: "V3: a correction does not return what the balance has paid.",
 	Edits: []Edit{{
-		File: "coordinator/budget/account_refund.go",
+		File: "coordinator/core/budget/account_refund.go",
 		Old:  "	c.Balance = add(c.Balance, toBalance)\n",
 		New:  "",
 	}},
@@ -85,7 +85,7 @@ var invoiceMutants = []Mutant{{
 	Name:   "corrections-without-end",
 	Breaks: "V3: each correction may be as large as its period, whatever earlier ones took.",
 	Edits: []Edit{{
-		File: "coordinator/budget/account_refund.go",
+		File: "coordinator/core/budget/account_refund.go",
 		Old:  "			p.Charged -= x.Refunded\n",
 		New:  "",
 	}},
@@ -93,7 +93,7 @@ var invoiceMutants = []Mutant{{
 	Name:   "restore-marks-nothing",
 	Breaks: "V3: no period says that a restore has shortened it.",
 	Edits: []Edit{{
-		File: "coordinator/budget/booking.go",
+		File: "coordinator/core/budget/booking.go",
 		Old:  "		b.lost = gap{Start: p.Now}\n",
 		New:  "		b.lost = gap{}\n",
 	}},
@@ -101,7 +101,7 @@ var invoiceMutants = []Mutant{{
 	Name:   "removed-customer-keeps-balance",
 	Breaks: "V4: a removed customer keeps their balance.",
 	Edits: []Edit{{
-		File: "coordinator/budget/account_change.go",
+		File: "coordinator/core/budget/account_change.go",
 		Old:  "	c.Balance = 0\n",
 		New:  "",
 	}},
@@ -109,7 +109,7 @@ var invoiceMutants = []Mutant{{
 	Name:   "removal-forgets-ids",
 	Breaks: "V4: a top-up counts again after its record was removed.",
 	Edits: []Edit{{
-		File: "coordinator/budget/account_change.go",
+		File: "coordinator/core/budget/account_change.go",
 		Old:  "	c.Former = c.Record.TopUps\n",
 		New:  "	c.Former = nil\n",
 	}},
@@ -117,7 +117,7 @@ var invoiceMutants = []Mutant{{
 	Name:   "take-back-overdraws",
 	Breaks: "V4: taking back more than is left leaves a debt.",
 	Edits: []Edit{{
-		File: "coordinator/budget/account_change.go",
+		File: "coordinator/core/budget/account_change.go",
 		Old:  "t.Tokens+t.Missing)",
 		New:  "t.Tokens)",
 	}},
@@ -125,7 +125,7 @@ var invoiceMutants = []Mutant{{
 	Name:   "import-counts-again",
 	Breaks: "V4: a repeated import brings its balance again.",
 	Edits: []Edit{{
-		File: "coordinator/budget/account_change.go",
+		File: "coordinator/core/budget/account_change.go",
 		Old:  "!had && c.Brought.Balance != 0",
 		New:  "(had || !had) && c.Brought.Balance != 0",
 	}},
@@ -133,7 +133,7 @@ var invoiceMutants = []Mutant{{
 	Name:   "accounts-stay-behind",
 	Breaks: "V5: accounts do not follow a budget that is renamed.",
 	Edits: []Edit{{
-		File: "coordinator/budget/follow.go",
+		File: "coordinator/core/budget/follow.go",
 		Old:  "	b.fallBehind(was, moved)\n",
 		New:  "	b.fallBehind(was, moved && false)\n",
 	}},
@@ -141,7 +141,7 @@ var invoiceMutants = []Mutant{{
 	Name:   "former-keys-are-lost",
 	Breaks: "V5: what regions report under a former key does not reach the account.",
 	Edits: []Edit{{
-		File: "coordinator/budget/charge.go",
+		File: "coordinator/core/budget/charge.go",
 		Old:  "	successor := b.successorOf(e.Key)\n",
 		New:  "	successor := quota.Key(\"\")\n",
 	}},
@@ -149,7 +149,7 @@ var invoiceMutants = []Mutant{{
 	Name:   "period-named-by-its-charges",
 	Breaks: "V6: the name of a period's end depends on its sum, so a restore changes it.",
 	Edits: []Edit{{
-		File: "coordinator/budget/account_period.go",
+		File: "coordinator/core/budget/account_period.go",
 		Old:  "dedupKey(\"ended\", int64(p.Start))",
 		New:  "dedupKey(\"ended\", int64(p.Start), int64(p.Charged))",
 	}},
@@ -157,7 +157,7 @@ var invoiceMutants = []Mutant{{
 	Name:   "refused-again-and-again",
 	Breaks: "V6: each denied request is an event.",
 	Edits: []Edit{{
-		File: "coordinator/budget/account_event.go",
+		File: "coordinator/core/budget/account_event.go",
 		Old:  "	c.Refused = next\n",
 		New:  "",
 	}},
@@ -165,7 +165,7 @@ var invoiceMutants = []Mutant{{
 	Name:   "refused-only-once",
 	Breaks: "V6: a customer who is refused again after a top-up has no event.",
 	Edits: []Edit{{
-		File: "coordinator/budget/account_event.go",
+		File: "coordinator/core/budget/account_event.go",
 		Old:  "int64(period), int64(c.Funding))",
 		New:  "int64(period))",
 	}},
@@ -174,25 +174,25 @@ var invoiceMutants = []Mutant{{
 	Name:   "estimate-reaches-a-threshold",
 	Breaks: "V6: a threshold goes by the budget's estimates, although a meter has the final costs.",
 	Edits: []Edit{{
-		File: "coordinator/budget/account_event.go",
+		File: "coordinator/core/budget/account_event.go",
 		Old:  "	used = t.version.withoutEstimates(t, a, used)\n",
 		New:  "",
 	}},
-	Test: Test{"coordinator/budget", "TestAnEstimateNeitherSendsNorUsesUpAWarning"},
+	Test: Test{"coordinator/core/budget", "TestAnEstimateNeitherSendsNorUsesUpAWarning"},
 }, {
 	Name:   "import-overrules-a-request",
 	Breaks: "V8: a stale import replaces the plan that a request has named.",
 	Edits: []Edit{{
-		File: "coordinator/budget/account_change.go",
+		File: "coordinator/core/budget/account_change.go",
 		Old:  "	if c.ImportsPlan && isNamed {\n",
 		New:  "	if c.ImportsPlan && isNamed && false {\n",
 	}},
-	Test: Test{"coordinator/budget", "TestWhoChoosesThePlan"},
+	Test: Test{"coordinator/core/budget", "TestWhoChoosesThePlan"},
 }, {
 	Name:   "idle-periods-never-close",
 	Breaks: "V6: the leader rolls no shard over, so the periods of idle customers have no event.",
 	Edits: []Edit{{
-		File: "coordinator/budget/planner_sweep.go",
+		File: "coordinator/core/budget/planner_sweep.go",
 		Old:  "	post.Turn |= s.dueRollovers(b, at)\n",
 		New:  "",
 	}},

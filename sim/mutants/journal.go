@@ -6,71 +6,71 @@ var journalMutants = []Mutant{
 		Name:   "journal-loses-a-moved-key",
 		Breaks: "The journal does not follow a key to its earlier rule, so it misses what the key has spent there.",
 		Edits: []Edit{{
-			File: "coordinator/ledger/journal_replay.go",
+			File: "coordinator/core/ledger/journal_replay.go",
 			Old:  "			name = ruleChange.ruleLimit()\n",
 		}},
-		Test: Test{"coordinator/ledger", "TestAHiddenRuleReturnsNoSpentShares"},
+		Test: Test{"coordinator/core/ledger", "TestAHiddenRuleReturnsNoSpentShares"},
 	}, {
 		Name:   "journal-ignores-precedence",
 		Breaks: "A key that matched several old rules gets the past of the last one.",
 		Edits: []Edit{{
-			File: "coordinator/ledger/journal_change.go",
+			File: "coordinator/core/ledger/journal_change.go",
 			Old:  "c.order < other.order",
 			New:  "c.order > other.order",
 		}},
-		Test: Test{"coordinator/ledger", "TestANewAccountIsAsIfItsKeyHadAlwaysHadOne"},
+		Test: Test{"coordinator/core/ledger", "TestANewAccountIsAsIfItsKeyHadAlwaysHadOne"},
 	}, {
 		Name:   "journal-skips-new-weights",
 		Breaks: "New accounts get the tokens of shares that a change of weights has taken away.",
 		Edits: []Edit{{
-			File: "coordinator/ledger/journal_replay.go",
+			File: "coordinator/core/ledger/journal_replay.go",
 			Old:  "j.general[first:]",
 			New:  "j.general[first:first]",
 		}},
-		Test: Test{"coordinator/ledger", "TestAForgottenChangeOfWeightsEmptiesAllLimits"},
+		Test: Test{"coordinator/core/ledger", "TestAForgottenChangeOfWeightsEmptiesAllLimits"},
 	}, {
 		Name:   "journal-forgets-an-absent-region",
 		Breaks: "An edit is forgotten although an unavailable region still has the old limit.",
 		Edits: []Edit{{
-			File: "coordinator/ledger/journal.go",
+			File: "coordinator/core/ledger/journal.go",
 			Old:  "j.last().oldest >= version",
 			New:  "j.last().version >= version",
 		}},
-		Test: Test{"coordinator/ledger", "TestAnEditStaysUntilAnUnavailableRegionHasIt"},
+		Test: Test{"coordinator/core/ledger", "TestAnEditStaysUntilAnUnavailableRegionHasIt"},
 	}, {
 		Name:   "full-journal-returns-tokens",
 		Breaks: "A limit whose edits no longer fit into the journal starts with a full pool.",
 		Edits: []Edit{{
-			File: "coordinator/ledger/journal.go",
+			File: "coordinator/core/ledger/journal.go",
 			Old:  "		j.leaveGaps(s, clock)\n",
 		}},
-		Test: Test{"coordinator/ledger", "TestAFullJournalEmptiesOnlyTheEditedLimits"},
+		Test: Test{"coordinator/core/ledger", "TestAFullJournalEmptiesOnlyTheEditedLimits"},
 	}, {
 		Name:   "upgrade-returns-tokens",
 		Breaks: "An upgrade forgets the edits before it.",
 		Edits: []Edit{{
-			File: "coordinator/ledger/frozen_upgrade.go",
+			File: "coordinator/core/ledger/frozen_upgrade.go",
 			Old:  "		t.leaveGapsAtUpgrade(now)\n",
 		}},
-		Test: Test{"coordinator/ledger", "TestAnUpgradeReturnsNoTokens"},
+		Test: Test{"coordinator/core/ledger", "TestAnUpgradeReturnsNoTokens"},
 	}, {
 		Name:   "replay-brings-overflow-again",
 		Breaks: "An account that has spent its overflow is deleted, and the journal gives it to the next one.",
 		Edits: []Edit{{
-			File: "coordinator/ledger/account_table.go",
+			File: "coordinator/core/ledger/account_table.go",
 			Old:  ">= t.maxOpeningOverflow(a, now)",
 			New:  ">= 0",
 		}},
-		Test: Test{"coordinator/ledger", "TestAnOverflowIsSpentOnce"},
+		Test: Test{"coordinator/core/ledger", "TestAnOverflowIsSpentOnce"},
 	}, {
 		Name:   "custom-rate-follows-its-rule",
 		Breaks: "A custom rate loses tokens when its rule is lowered.",
 		Edits: []Edit{{
-			File: "coordinator/ledger/key_limits.go",
+			File: "coordinator/core/ledger/key_limits.go",
 			Old:  "	k.Basis = basis\n",
 			New:  "	k.Basis = 0\n",
 		}},
-		Test: Test{"coordinator/ledger", "TestACustomRateKeepsItsSharesWhenItsRuleChanges"},
+		Test: Test{"coordinator/core/ledger", "TestACustomRateKeepsItsSharesWhenItsRuleChanges"},
 	}, {
 		Name:   "moved-key-is-reset",
 		Breaks: "A key is reset when it moves to a rule with a higher generation.",
@@ -84,10 +84,10 @@ var journalMutants = []Mutant{
 		Name:   "moved-key-grows-with-others",
 		Breaks: "A key that moves to an equal limit lacks tokens, like its neighbours whose shares have grown.",
 		Edits: []Edit{{
-			File: "regional/lease/growth_cases.go",
+			File: "regional/core/lease/growth_cases.go",
 			Old:  "max(c.Value.At, lg.Rest.At) <=",
 			New:  "c.Value.At <=",
 		}},
-		Test: Test{"regional/lease", "TestAKeyThatMovesToAnEqualLimitKeepsItsShare"},
+		Test: Test{"regional/core/lease", "TestAKeyThatMovesToAnEqualLimitKeepsItsShare"},
 	},
 }

@@ -29,7 +29,7 @@ var meterMutants = []Mutant{{
 	Name:   "late-final-cost-is-refunded",
 	Breaks: "A final cost that Redis has answered late is refunded, although nothing has charged it again.",
 	Edits: []Edit{{
-		File: "coordinator/budget/clerk_undo.go",
+		File: "coordinator/core/budget/clerk_undo.go",
 		Old:  "toRefund[i] = 0\n",
 		New:  "toRefund[i] = net[i]\n",
 	}},
@@ -37,7 +37,7 @@ var meterMutants = []Mutant{{
 	Name:   "final-cost-has-no-ticket",
 	Breaks: "The cost that a settlement adds is lost with the data of Redis.",
 	Edits: []Edit{{
-		File: "coordinator/budget/clerk_tickets.go",
+		File: "coordinator/core/budget/clerk_tickets.go",
 		Old:  "(a.Reserves || a.Reserved)",
 		New:  "a.Reserves",
 	}},
@@ -45,25 +45,25 @@ var meterMutants = []Mutant{{
 	Name:   "handover-drops-the-estimate",
 	Breaks: "A settlement that another agent adopts adds only its difference to a meter of final costs.",
 	Edits: []Edit{{
-		File: "regional/settle/handover.go",
+		File: "regional/core/settle/handover.go",
 		Old:  "out.Estimate = d.Estimate\n\t\tfor _, e := range d.Entries {\n\t\t\tout.Entries = append(out.Entries, [2]",
 		New:  "for _, e := range d.Entries {\n\t\t\tout.Entries = append(out.Entries, [2]",
 	}},
-	Test: Test{"regional/settle", "TestAHandoverKeepsTheEstimate"},
+	Test: Test{"regional/core/settle", "TestAHandoverKeepsTheEstimate"},
 }, {
 	Name:   "adopts-without-rules",
 	Breaks: "An agent adopts a handed-over settlement before it has rules, and loses it.",
 	Edits: []Edit{{
-		File: "regional/settle/wiring.go",
+		File: "regional/core/settle/wiring.go",
 		Old:  "e.Adoption() != nil",
 		New:  "true",
 	}},
-	Test: Test{"regional/settle", "TestAnOfferBeforeTheRulesLosesNoSettlement"},
+	Test: Test{"regional/core/settle", "TestAnOfferBeforeTheRulesLosesNoSettlement"},
 }, {
 	Name:   "settlement-races-its-copy",
 	Breaks: "An agent applies a deferred settlement without the second mark, so the adopter of its copy does too.",
 	Edits: []Edit{{
-		File: "regional/settle/copy.go",
+		File: "regional/core/settle/copy.go",
 		Old:  "\ta.marks = marks\n",
 		New:  "",
 	}},

@@ -67,11 +67,11 @@ var outageMutants = []Mutant{{
 	Name:   "store-failure-silences-the-leader",
 	Breaks: "A sync that fails in the store stops remote charges, although the leader answers.",
 	Edits: []Edit{{
-		File: "regional/agentloop/remote_charges.go",
+		File: "regional/core/agentloop/remote_charges.go",
 		Old:  "errors.Is(err, enforce.ErrStoreDown)",
 		New:  "errors.Is(err, enforce.ErrStoreDown) && false",
 	}},
-	Test: Test{Package: "regional/agentloop", Name: "TestOnlyAFailureOfTheLeaderStopsRemoteCharges"},
+	Test: Test{Package: "regional/core/agentloop", Name: "TestOnlyAFailureOfTheLeaderStopsRemoteCharges"},
 }, {
 	Name:   "outage-denies-everything",
 	Breaks: "Without Redis, a bounded limit fails closed.",
@@ -84,7 +84,7 @@ var outageMutants = []Mutant{{
 	Name:   "no-tally",
 	Breaks: "The leader approves nothing, so a client is denied while their tokens are in a lease of the failed region.",
 	Edits: []Edit{{
-		File: "coordinator/planner/tallies.go",
+		File: "coordinator/core/planner/tallies.go",
 		Old:  "if r == nil {",
 		New:  "if true {",
 	}},
@@ -92,7 +92,7 @@ var outageMutants = []Mutant{{
 	Name:   "tally-of-the-whole-limit",
 	Breaks: "The leader approves at the rate of the whole limit, of which other regions are spending their parts.",
 	Edits: []Edit{{
-		File: "coordinator/planner/tallies.go",
+		File: "coordinator/core/planner/tallies.go",
 		Old:  "held := a.Reserved(r.name)",
 		New:  "held := a.Limit().Capacity",
 	}},
@@ -100,7 +100,7 @@ var outageMutants = []Mutant{{
 	Name:   "tally-ignores-usage",
 	Breaks: "The leader approves what the agents have already admitted from memory.",
 	Edits: []Edit{{
-		File: "coordinator/planner/tallies.go",
+		File: "coordinator/core/planner/tallies.go",
 		Old:  "found.Debit(now, spentOfHolding(u),",
 		New:  "found.Debit(now, 0,",
 	}},
@@ -117,7 +117,7 @@ var outageMutants = []Mutant{{
 	Name:   "tally-forgets-a-spent-window",
 	Breaks: "With one region, the leader approves the tokens of a window that the client has spent before the outage.",
 	Edits: []Edit{{
-		File: "coordinator/planner/tallies.go",
+		File: "coordinator/core/planner/tallies.go",
 		Old:  "if u.Level >= u.Burst/2 {",
 		New:  "if true {",
 	}},
@@ -162,7 +162,7 @@ var outageMutants = []Mutant{{
 	Name:   "tally-forgets-an-ended-lease",
 	Breaks: "The tally of a slow limit starts empty after a failure of Redis has ended the client's lease.",
 	Edits: []Edit{{
-		File: "coordinator/planner/tallies.go",
+		File: "coordinator/core/planner/tallies.go",
 		Old:  "opened.Keep(now)",
 		New:  "opened.Approve(now, opened.Level(now))",
 	}},
@@ -171,7 +171,7 @@ var outageMutants = []Mutant{{
 	Name:   "refused-session-stops-charges",
 	Breaks: "An agent makes no remote charges while its region waits for the session of an earlier Redis to expire.",
 	Edits: []Edit{{
-		File: "regional/agentloop/remote_charges.go",
+		File: "regional/core/agentloop/remote_charges.go",
 		Old:  " || errors.Is(err, lease.ErrSecondStore)",
 		New:  "",
 	}},
@@ -189,7 +189,7 @@ var outageMutants = []Mutant{{
 	Name:   "used-key-is-waived",
 	Breaks: "The leader waives unpaid hits of a key without an account, although the client spends all of its limit.",
 	Edits: []Edit{{
-		File: "coordinator/planner/remote_charges_without_store.go",
+		File: "coordinator/core/planner/remote_charges_without_store.go",
 		Old:  "Key: k}) == nil",
 		New:  "Key: k + \"?\"}) == nil",
 	}},
@@ -198,11 +198,11 @@ var outageMutants = []Mutant{{
 	Name:   "payments-postpone-their-slots",
 	Breaks: "Each payment of a sliding window's pool delays the return of the earlier ones, until it has no free slot.",
 	Edits: []Edit{{
-		File: "coordinator/ledger/pool_sliding.go",
+		File: "coordinator/core/ledger/pool_sliding.go",
 		Old:  "return float64(early.Tokens) * float64(",
 		New:  "return float64(",
 	}},
-	Test: Test{Package: "coordinator/ledger", Name: "TestThePoolOfAWindowPaysForTwoThirdsOfItsSlots"},
+	Test: Test{Package: "coordinator/core/ledger", Name: "TestThePoolOfAWindowPaysForTwoThirdsOfItsSlots"},
 }, {
 	Name:   "failover-voids-the-records",
 	Breaks: "After a failover to a complete replica, the records are void, and a key without one is full.",
@@ -232,7 +232,7 @@ var outageMutants = []Mutant{{
 	Name:   "tally-serves-only-its-region",
 	Breaks: "A client who leaves a region without Redis is denied, because their tokens stay there.",
 	Edits: []Edit{{
-		File: "coordinator/planner/tally_sharing.go",
+		File: "coordinator/core/planner/tally_sharing.go",
 		Old:  "if len(holders) == 0 {",
 		New:  "if true {",
 	}},
@@ -248,7 +248,7 @@ var outageMutants = []Mutant{{
 	Name:   "an-edit-stops-the-tally",
 	Breaks: "After a raise, nothing pays for a region without Redis until that is back.",
 	Edits: []Edit{{
-		File: "coordinator/planner/tallies.go",
+		File: "coordinator/core/planner/tallies.go",
 		Old:  "if a == nil || a.Orphaned() {",
 		New:  "if a == nil || !l.IsSettled(a) {",
 	}},
@@ -256,7 +256,7 @@ var outageMutants = []Mutant{{
 	Name:   "an-edit-closes-the-pool",
 	Breaks: "After a raise, the pool pays nothing for a region without Redis, which has only its old share.",
 	Edits: []Edit{{
-		File: "coordinator/ledger/spend.go",
+		File: "coordinator/core/ledger/spend.go",
 		Old:  "if !paysDuringEdits(l.Version()) ||",
 		New:  "if true ||",
 	}},
@@ -274,7 +274,7 @@ var outageMutants = []Mutant{{
 	Name:   "recall-overtakes-the-approvals",
 	Breaks: "The first agent that finds Redis again returns the tokens that another one has yet to charge.",
 	Edits: []Edit{{
-		File: "coordinator/planner/tally_sharing.go",
+		File: "coordinator/core/planner/tally_sharing.go",
 		Old:  "if !r.lacksAgents(now) ||",
 		New:  "if true ||",
 	}},
@@ -283,9 +283,9 @@ var outageMutants = []Mutant{{
 	Name:   "lone-agent-lends-the-tally",
 	Breaks: "While one agent lacks Redis, other regions are approved what its neighbours spend there.",
 	Edits: []Edit{{
-		File: "coordinator/planner/tally_sharing.go",
+		File: "coordinator/core/planner/tally_sharing.go",
 		Old:  "case a == nil, r.storeReadAt > a.since+routeAge:",
 		New:  "case a == nil:",
 	}},
-	Test: Test{Package: "coordinator/planner", Name: "TestWhenATallyPaysForAnotherRegion"},
+	Test: Test{Package: "coordinator/core/planner", Name: "TestWhenATallyPaysForAnotherRegion"},
 }}

@@ -32,29 +32,29 @@ var prefetchMutants = []Mutant{
 		Name:   "prefetched-and-reconfigured",
 		Breaks: "A region confirms a smaller share while its agents have prefetched more tokens than that.",
 		Edits: []Edit{{
-			File: "regional/lease/prefetched.go",
+			File: "regional/core/lease/prefetched.go",
 			Old:  "left(s.Now, s.ConfigSince) > 0",
 			New:  "left(s.Now, s.ConfigSince) > bucket.PrefetchSpan",
 		}},
-		Test: Test{"regional/lease", "TestAConfigurationIsConfirmedWhenPrefetchedTokensAreOver"},
+		Test: Test{"regional/core/lease", "TestAConfigurationIsConfirmedWhenPrefetchedTokensAreOver"},
 	}, {
 		Name:   "prefetched-and-lost",
 		Breaks: "A new incarnation of a store fills its shares while agents still use tokens that they prefetched from the old one.",
 		Edits: []Edit{{
-			File: "regional/lease/adoption.go",
+			File: "regional/core/lease/adoption.go",
 			Old:  "max(s.Owns, lostAt+bucket.PrefetchSpan)",
 			New:  "s.Owns",
 		}},
-		Test: Test{"regional/lease", "TestStandingOfAMissingRecord"},
+		Test: Test{"regional/core/lease", "TestStandingOfAMissingRecord"},
 	}, {
 		Name:   "prefetched-and-replaced",
 		Breaks: "The session of a lost store is replaced while agents still use tokens that they prefetched from it.",
 		Edits: []Edit{{
-			File: "regional/lease/prefetched.go",
+			File: "regional/core/lease/prefetched.go",
 			Old:  "	return left(s.Now, s.Since)\n",
 			New:  "	return 0 * left(s.Now, s.Since)\n",
 		}},
-		Test: Test{"regional/lease", "TestALostStoreIsReplacedWhenItsPrefetchedTokensAreOver"},
+		Test: Test{"regional/core/lease", "TestALostStoreIsReplacedWhenItsPrefetchedTokensAreOver"},
 	}, {
 		Name:   "prefetched-without-end",
 		Breaks: "An agent uses prefetched tokens without a time limit.",

@@ -14,7 +14,7 @@ var refundMutants = []Mutant{{
 	Name:   "last-entry-chooses-the-plan",
 	Breaks: "V8: an old settlement or a late report puts a customer back on their former plan.",
 	Edits: []Edit{{
-		File: "coordinator/budget/account_charge.go",
+		File: "coordinator/core/budget/account_charge.go",
 		Old:  "	if e.namesPlan() && e.form().replaces(e, a.hasPlan(), a.chosenAt) {\n",
 		New:  "	if e.namesPlan() {\n",
 	}},
@@ -22,7 +22,7 @@ var refundMutants = []Mutant{{
 	Name:   "erasure-ends-with-two-batches",
 	Breaks: "V7: what an agent delivers after its region has confirmed an erasure brings the customer back.",
 	Edits: []Edit{{
-		File: "coordinator/budget/erasure.go",
+		File: "coordinator/core/budget/erasure.go",
 		Old:  "	if !e.form().isMadeBy(e, es.latest) {\n",
 		New:  "	if true {\n",
 	}},
@@ -38,33 +38,33 @@ var refundMutants = []Mutant{{
 	Name:   "balance-leaves-twice-its-room",
 	Breaks: "R7: regions may spend a customer's balance twice.",
 	Edits: []Edit{{
-		File: "coordinator/budget/account_usage.go",
+		File: "coordinator/core/budget/account_usage.go",
 		Old:  "	return leftOf(a.capacity().Burst, used, balance)\n",
 		New:  "	return leftOf(a.capacity().Burst, used, 2*balance)\n",
 	}, {
-		File: "coordinator/budget/account.go",
+		File: "coordinator/core/budget/account.go",
 		Old:  "Burst, used, balance)",
 		New:  "Burst, used, 2*balance)",
 	}},
-	Test: Test{"coordinator/budget", "TestRandomCompanies"},
+	Test: Test{"coordinator/core/budget", "TestRandomCompanies"},
 }, {
 	Name:   "restore-drops-what-regions-hold",
 	Breaks: "V2: restored books answer a store that is ahead of them with a break, which drops its usage.",
 	Edits: []Edit{{
-		File: "coordinator/budget/numbering.go",
+		File: "coordinator/core/budget/numbering.go",
 		Old:  "return booked.number != 0 && prevNumber > booked.number",
 		New:  "return false",
 	}},
-	Test: Test{"coordinator/budget", "TestARestoreBooksWhatTheRegionsHoldOnce"},
+	Test: Test{"coordinator/core/budget", "TestARestoreBooksWhatTheRegionsHoldOnce"},
 }, {
 	Name:   "late-usage-frees-a-strict-budget",
 	Breaks: "R7: an earlier period covers what was served in this one, so a strict budget admits it again.",
 	Edits: []Edit{{
-		File: "coordinator/budget/account_late.go",
+		File: "coordinator/core/budget/account_late.go",
 		Old:  "		c.Doubtful = add(c.Doubtful, covered)\n",
 		New:  "",
 	}},
-	Test: Test{"coordinator/budget", "TestLateUsageOfAStrictBudgetCostsNothingAndIsNotSpentTwice"},
+	Test: Test{"coordinator/core/budget", "TestLateUsageOfAStrictBudgetCostsNothingAndIsNotSpentTwice"},
 }}
 
 // stallMutants are those that need a store which is away for a moment.
@@ -72,7 +72,7 @@ var stallMutants = []Mutant{{
 	Name:   "refund-waits-for-no-charge",
 	Breaks: "V8: a refund that overtakes its charge, which is in an agent's memory, is never taken off.",
 	Edits: []Edit{{
-		File: "coordinator/budget/account_charge.go",
+		File: "coordinator/core/budget/account_charge.go",
 		Old:  "	a.retryRefunds(t, e.Made)\n",
 		New:  "",
 	}},
@@ -80,7 +80,7 @@ var stallMutants = []Mutant{{
 	Name:   "undo-without-its-time",
 	Breaks: "V8: the undo of a denied request does not name its charge, so it is lost if the period has ended meanwhile.",
 	Edits: []Edit{{
-		File: "coordinator/budget/clerk_undo.go",
+		File: "coordinator/core/budget/clerk_undo.go",
 		Old:  "			change := open.add(now, a.Entry(-tokens), a.Expires)\n",
 		New:  "			change := open.add(now, Entry{Key: a.Key, Net: -tokens}, a.Expires)\n",
 	}},
@@ -88,7 +88,7 @@ var stallMutants = []Mutant{{
 	Name:   "stop-drops-deferred-settlements",
 	Breaks: "V2: an agent that stops without its store leaves its settlements with nobody.",
 	Edits: []Edit{{
-		File: "coordinator/budget/clerk_deferred.go",
+		File: "coordinator/core/budget/clerk_deferred.go",
 		Old:  "	c.outbox.unacked = append(c.outbox.unacked, all...)\n",
 		New:  "",
 	}},

@@ -6,7 +6,7 @@ var regionMutants = []Mutant{
 		Name:   "adopted-by-the-first",
 		Breaks: "Rules count as adopted by a region as soon as its first agent decides by them.",
 		Edits: []Edit{{
-			File: "coordinator/planner/config_rollout.go",
+			File: "coordinator/core/planner/config_rollout.go",
 			Old:  "slices.MinFunc(r.agents",
 			New:  "slices.MaxFunc(r.agents",
 		}},
@@ -46,7 +46,7 @@ var regionMutants = []Mutant{
 		Name:   "every-life-is-the-first",
 		Breaks: "An agent marks each incarnation of the store as the region's first, so that its buckets start full.",
 		Edits: []Edit{{
-			File: "regional/lease/keeper.go",
+			File: "regional/core/lease/keeper.go",
 			Old:  "First: r.First,",
 			New:  "First: true,",
 		}},
@@ -79,7 +79,7 @@ var regionMutants = []Mutant{
 			Old:  "	if s.region.Incarnation != incarnation {\n		return fmt.Errorf(\"adopt configuration",
 			New:  "	if false {\n		return fmt.Errorf(\"adopt configuration",
 		}},
-		Test: Test{"regional/lease", "TestScenarios"},
+		Test: Test{"regional/core/lease", "TestScenarios"},
 	}, {
 		Name:   "outage-starts-full",
 		Breaks: "When the store fails, the agent's own buckets start full, in addition to those in the store.",
@@ -110,7 +110,7 @@ var regionMutants = []Mutant{
 		Name:   "claim-ignored",
 		Breaks: "The head of a queue asks although an older wait at another agent claims the tokens.",
 		Edits: []Edit{{
-			File: "regional/waitqueue/claim.go",
+			File: "regional/core/waitqueue/claim.go",
 			Old:  "		if left == 0 {\n",
 			New:  "		if left >= 0 {\n",
 		}},
@@ -119,7 +119,7 @@ var regionMutants = []Mutant{
 		Name:   "short-wait-overtakes",
 		Breaks: "A wait that has no chance asks once, and gets the tokens that the head of its queue has been saving.",
 		Edits: []Edit{{
-			File: "regional/waitqueue/wait.go",
+			File: "regional/core/waitqueue/wait.go",
 			Old:  "	return d, isFree\n",
 			New:  "	return d, true\n",
 		}},
@@ -128,7 +128,7 @@ var regionMutants = []Mutant{
 		Name:   "savings-given-away",
 		Breaks: "The tokens that a region saves for a costly call go to cheap calls of other regions.",
 		Edits: []Edit{{
-			File: "coordinator/planner/saving.go",
+			File: "coordinator/core/planner/saving.go",
 			Old:  "{ return s.cost > 0 && ",
 			New:  "{ return s.cost < 0 && ",
 		}},

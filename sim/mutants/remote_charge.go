@@ -68,7 +68,7 @@ var remoteChargeMutants = []Mutant{
 		Name:   "payment-counts-twice",
 		Breaks: "The leader passes on a payment again when its result is repeated.",
 		Edits: []Edit{{
-			File: "coordinator/planner/internal/remotecharge/router.go",
+			File: "coordinator/core/planner/internal/remotecharge/router.go",
 			Old:  "\tdelete(r.attempts, res.ID)\n",
 			New:  "",
 		}},
@@ -137,7 +137,7 @@ var remoteChargeMutants = []Mutant{
 		Name:   "pool-pays-without-a-commit",
 		Breaks: "A payment of the pool counts although its entry may be lost.",
 		Edits: []Edit{{
-			File: "coordinator/planner/internal/remotecharge/pool.go",
+			File: "coordinator/core/planner/internal/remotecharge/pool.go",
 			Old:  "errs != nil && errs[i] == nil",
 			New:  "(errs == nil || errs[i] == nil)",
 		}},
@@ -145,7 +145,7 @@ var remoteChargeMutants = []Mutant{
 		Name:   "pool-pays-for-nothing",
 		Breaks: "A pool keeps the tokens that it pays.",
 		Edits: []Edit{{
-			File: "coordinator/ledger/spend.go",
+			File: "coordinator/core/ledger/spend.go",
 			Old:  "a.level -= op.Tokens",
 			New:  "",
 		}},
@@ -153,7 +153,7 @@ var remoteChargeMutants = []Mutant{
 		Name:   "pool-pays-more-than-it-has",
 		Breaks: "The ledger accepts a payment beyond the tokens of the pool.",
 		Edits: []Edit{{
-			File: "coordinator/ledger/spend.go",
+			File: "coordinator/core/ledger/spend.go",
 			Old:  "case op.Tokens > a.Level(l.clock):",
 			New:  "case false:",
 		}},
@@ -161,25 +161,25 @@ var remoteChargeMutants = []Mutant{
 		Name:   "pool-pays-for-an-ended-session",
 		Breaks: "The ledger accepts a payment for a session that has ended.",
 		Edits: []Edit{{
-			File: "coordinator/ledger/spend.go",
+			File: "coordinator/core/ledger/spend.go",
 			Old:  "if op.Session == 0 && paysWithoutSession",
 			New:  "if paysWithoutSession",
 		}},
-		Test: Test{"coordinator/ledger", "TestSpendIsRefused"},
+		Test: Test{"coordinator/core/ledger", "TestSpendIsRefused"},
 	}, {
 		Name:   "pool-pays-from-a-woken-share",
 		Breaks: "A pool pays from a share that its region may be using again.",
 		Edits: []Edit{{
-			File: "coordinator/planner/remote_charges_view.go",
+			File: "coordinator/core/planner/remote_charges_view.go",
 			Old:  " && t.sharesOutsleepPayment(now, l) {",
 			New:  " {",
 		}},
-		Test: Test{"coordinator/planner", "TestThePoolPaysNothingFromAShareThatMayHaveWoken"},
+		Test: Test{"coordinator/core/planner", "TestThePoolPaysNothingFromAShareThatMayHaveWoken"},
 	}, {
 		Name:   "charge-during-an-edit",
 		Breaks: "A limit is charged remotely while some regions still enforce its old number.",
 		Edits: []Edit{{
-			File: "coordinator/ledger/spend.go",
+			File: "coordinator/core/ledger/spend.go",
 			Old:  "if len(l.configs) == 1 {",
 			New:  "if len(l.configs) >= 1 {",
 		}},

@@ -15,7 +15,7 @@ var sessionMutants = []Mutant{
 		Name:   "new-leader-keeps-old-timers",
 		Breaks: "A new leader counts sessions from their last log entry, though renewals are not in the log.",
 		Edits: []Edit{{
-			File: "coordinator/planner/term.go",
+			File: "coordinator/core/planner/term.go",
 			Old:  "if s := lr.Session; s != nil && s.Silent {",
 			New:  "if s := lr.Session; s != nil {",
 		}},
@@ -23,20 +23,20 @@ var sessionMutants = []Mutant{
 		Name:   "renews-what-is-ending",
 		Breaks: "A session is renewed although its end has been proposed.",
 		Edits: []Edit{{
-			File: "coordinator/planner/region.go",
+			File: "coordinator/core/planner/region.go",
 			Old:  "return s.ID == r.session && r.ending != s.ID && !s.Silent",
 			New:  "return s.ID == r.session && !s.Silent",
 		}},
-		Test: Test{"coordinator/planner", "TestDropEndsTheSessionAtOnce"},
+		Test: Test{"coordinator/core/planner", "TestDropEndsTheSessionAtOnce"},
 	}, {
 		Name:   "renews-what-is-silent",
 		Breaks: "A silent session is renewed without a log entry. The next leader still counts it as silent.",
 		Edits: []Edit{{
-			File: "coordinator/planner/region.go",
+			File: "coordinator/core/planner/region.go",
 			Old:  "r.ending != s.ID && !s.Silent && r.mark == markKnown",
 			New:  "r.ending != s.ID",
 		}, {
-			File: "coordinator/planner/sync.go",
+			File: "coordinator/core/planner/sync.go",
 			Old:  "	case (s.Silent || r.mark == markOpen) && !req.Leaving:\n",
 			New:  "	case false:\n",
 		}},
@@ -44,11 +44,11 @@ var sessionMutants = []Mutant{
 		Name:   "sync-replaces-a-live-session",
 		Breaks: "A late or repeated sync without a session opens a new session, though there is a live one.",
 		Edits: []Edit{{
-			File: "coordinator/planner/sync.go",
+			File: "coordinator/core/planner/sync.go",
 			Old:  "	case s == nil && opens:\n",
 			New:  "	case s == nil && opens, s != nil && req.Session == 0 && s.Incarnation == id && !req.Leaving:\n",
 		}, {
-			File: "coordinator/ledger/session.go",
+			File: "coordinator/core/ledger/session.go",
 			Old:  "	case r.Session != nil:\n		return ErrSessionLive\n",
 			New:  "	case r.Session != nil && r.Session.Incarnation != op.Incarnation:\n		return ErrSessionLive\n	case r.Session != nil:\n		_ = EndSession{r.Name, r.Session.ID}.apply(l)\n",
 		}},
@@ -56,16 +56,16 @@ var sessionMutants = []Mutant{
 		Name:   "expiry-from-receive",
 		Breaks: "The region counts its deadline from the answer, not from before the sync.",
 		Edits: []Edit{{
-			File: "regional/lease/keeper.go",
+			File: "regional/core/lease/keeper.go",
 			Old:  "Deadline: s.store + k.usable,",
 			New:  "Deadline: s.store + elapsed + k.usable,",
 		}},
-		Test: Test{"regional/lease", "TestScenarios"},
+		Test: Test{"regional/core/lease", "TestScenarios"},
 	}, {
 		Name:   "expiry-by-another-sync",
 		Breaks: "A late answer counts as the answer to the current sync.",
 		Edits: []Edit{{
-			File: "regional/lease/keeper.go",
+			File: "regional/core/lease/keeper.go",
 			Old:  "if k.open == nil || r.Seq != k.open.seq {",
 			New:  "if k.open == nil {",
 		}},
@@ -73,7 +73,7 @@ var sessionMutants = []Mutant{
 		Name:   "wall-clock-expiry",
 		Breaks: "The deadline comes from the agent's wall clock and is compared with the store's clock.",
 		Edits: []Edit{{
-			File: "regional/lease/keeper.go",
+			File: "regional/core/lease/keeper.go",
 			Old:  "Deadline: s.store + k.usable,",
 			New:  "Deadline: s.clock.Real + k.usable,",
 		}},

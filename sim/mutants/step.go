@@ -64,7 +64,7 @@ var stepMutants = []Mutant{
 		Name:   "pending-stray-counts-as-uncharged",
 		Breaks: "A call that the store has not answered yet is taken to have charged nothing.",
 		Edits: []Edit{{
-			File: "coordinator/budget/clerk_undo.go",
+			File: "coordinator/core/budget/clerk_undo.go",
 			Old:  "		case err == nil:\n",
 			New:  "		case err == nil || errors.Is(err, ErrPending):\n",
 		}},
@@ -72,16 +72,16 @@ var stepMutants = []Mutant{
 		Name:   "doubt-goes-against-the-customer",
 		Breaks: "A call of which nobody knows what became of it stays charged.",
 		Edits: []Edit{{
-			File: "coordinator/budget/clerk_undo.go",
+			File: "coordinator/core/budget/clerk_undo.go",
 			Old:  "net[i] = max(0, a.Cost)",
 			New:  "net[i] = 0 * a.Cost",
 		}},
-		Test: Test{"coordinator/budget", "TestDoubtWaivesOnlyTheDoubtfulRequest"},
+		Test: Test{"coordinator/core/budget", "TestDoubtWaivesOnlyTheDoubtfulRequest"},
 	}, {
 		Name:   "doubt-refunds-earlier-usage",
 		Breaks: "A call that a store has lost with its data is refunded, although it was never booked.",
 		Edits: []Edit{{
-			File: "coordinator/budget/clerk_undo.go",
+			File: "coordinator/core/budget/clerk_undo.go",
 			Old:  "			net[i] = 0\n",
 			New:  "",
 		}},
@@ -89,7 +89,7 @@ var stepMutants = []Mutant{
 		Name:   "pause-renews-the-allowance",
 		Breaks: "Without its store, an agent ignores what it has admitted and not yet reported.",
 		Edits: []Edit{{
-			File: "coordinator/budget/clerk_fallback.go",
+			File: "coordinator/core/budget/clerk_fallback.go",
 			Old:  "v.Allowance-unreported-",
 			New:  "v.Allowance-0*unreported-",
 		}},
@@ -98,11 +98,11 @@ var stepMutants = []Mutant{
 		Name:   "grown-allowance-is-divided",
 		Breaks: "Without their store, several agents divide an allowance that has grown, and is probably spent.",
 		Edits: []Edit{{
-			File: "coordinator/budget/clerk_fallback.go",
+			File: "coordinator/core/budget/clerk_fallback.go",
 			Old:  "min(v.Allowance, c.outage.standingFor(a))",
 			New:  "max(v.Allowance, 0*c.outage.standingFor(a))",
 		}},
-		Test: Test{"coordinator/budget", "TestSeveralAgentsDivideOnlyTheStandingAllowance"},
+		Test: Test{"coordinator/core/budget", "TestSeveralAgentsDivideOnlyTheStandingAllowance"},
 	}, {
 		Name:   "call-after-the-question",
 		Breaks: "A call is executed after its agent was told that it has charged nothing.",
@@ -134,7 +134,7 @@ var stepMutants = []Mutant{
 		Name:   "handover-is-dropped",
 		Breaks: "An agent that stops takes a handover for booked when the leader has answered at all.",
 		Edits: []Edit{{
-			File: "coordinator/budget/clerk_round.go",
+			File: "coordinator/core/budget/clerk_round.go",
 			Old:  "	if resp.Taken {\n",
 			New:  "	if len(r.Handed) > 0 {\n",
 		}},
@@ -142,11 +142,11 @@ var stepMutants = []Mutant{
 		Name:   "handover-is-booked-twice",
 		Breaks: "The books do not know a handover that comes again.",
 		Edits: []Edit{{
-			File: "coordinator/budget/handover.go",
+			File: "coordinator/core/budget/handover.go",
 			Old:  "len(handed) == 0 || b.hasTaken(handed[0].ID) {",
 			New:  "len(handed) == 0 {",
 		}},
-		Test: Test{"coordinator/budget", "TestAHandoverIsBookedOnce"},
+		Test: Test{"coordinator/core/budget", "TestAHandoverIsBookedOnce"},
 	}, {
 		Name:   "evicted-exceptions-go-unnoticed",
 		Breaks: "A line whose per-key allowances are gone serves its keys by the default.",

@@ -6,7 +6,7 @@ var ticketMutants = []Mutant{
 		Name:   "refund-has-no-ticket",
 		Breaks: "Only reservations get a ticket, so a Redis that returns with old data loses refunds.",
 		Edits: []Edit{{
-			File: "coordinator/budget/clerk_tickets.go",
+			File: "coordinator/core/budget/clerk_tickets.go",
 			Old:  "needsTicket := isReservedCost || a.Cost < 0\n",
 			New:  "needsTicket := isReservedCost\n",
 		}},
@@ -14,7 +14,7 @@ var ticketMutants = []Mutant{
 		Name:   "copy-waits-for-one-batch",
 		Breaks: "A copy is charged with the next batch, although its write can be in the one after that.",
 		Edits: []Edit{{
-			File: "coordinator/budget/planner_tickets.go",
+			File: "coordinator/core/budget/planner_tickets.go",
 			Old:  "return c.Waited && !hasTicket(",
 			New:  "return !hasTicket(",
 		}},
@@ -22,7 +22,7 @@ var ticketMutants = []Mutant{
 		Name:   "copy-of-a-booked-ticket-is-parked",
 		Breaks: "The books take a copy although they have seen its ticket.",
 		Edits: []Edit{{
-			File: "coordinator/budget/tickets.go",
+			File: "coordinator/core/budget/tickets.go",
 			Old:  "return !reg.hasSeen(c.Ticket) && ",
 			New:  "return ",
 		}},
@@ -30,37 +30,37 @@ var ticketMutants = []Mutant{
 		Name:   "flush-ignores-its-position",
 		Breaks: "A delayed flush is added after the books have charged its copy.",
 		Edits: []Edit{{
-			File: "coordinator/budget/store.go",
+			File: "coordinator/core/budget/store.go",
 			Old:  "position != 0 && position == f.Position",
 			New:  "position != 0",
 		}},
-		Test: Test{"coordinator/budget", "TestAFlushWithoutAnAnswerIsBilledOnce"},
+		Test: Test{"coordinator/core/budget", "TestAFlushWithoutAnAnswerIsBilledOnce"},
 	}, {
 		Name:   "reversal-counts-without-its-call",
 		Breaks: "An abandoned reservation is refunded although Redis has never run it.",
 		Edits: []Edit{{
-			File: "coordinator/budget/tickets.go",
+			File: "coordinator/core/budget/tickets.go",
 			Old:  "if reg.hasSeen(c.reversed()) {",
 			New:  "if c.Reverses != 0 {",
 		}},
-		Test: Test{"coordinator/budget", "TestAnAbandonedReservationCostsNothing"},
+		Test: Test{"coordinator/core/budget", "TestAnAbandonedReservationCostsNothing"},
 	}, {
 		Name:   "slow-clock-ages-a-copy",
 		Breaks: "The slow clock of an agent that no leader has answered passes for transit time.",
 		Edits: []Edit{{
-			File: "coordinator/budget/planner_tickets.go",
+			File: "coordinator/core/budget/planner_tickets.go",
 			Old:  "if r.SentAfter == 0 {",
 			New:  "if r.SentAfter < 0 {",
 		}},
-		Test: Test{"coordinator/budget", "TestASlowClockDoesNotAgeTheCopiesOfAnAgentThatNoLeaderHasAnswered"},
+		Test: Test{"coordinator/core/budget", "TestASlowClockDoesNotAgeTheCopiesOfAnAgentThatNoLeaderHasAnswered"},
 	}, {
 		Name:   "restore-ends-by-a-fast-clock",
 		Breaks: "A leader whose clock is ahead ends a restore late, and drops the copies from that time.",
 		Edits: []Edit{{
-			File: "coordinator/budget/planner_clock.go",
+			File: "coordinator/core/budget/planner_clock.go",
 			Old:  "min(post.Now, c.agentTime(",
 			New:  "max(post.Now, c.agentTime(",
 		}},
-		Test: Test{"coordinator/budget", "TestAFastLeaderClockDoesNotPostponeTheEndOfARestore"},
+		Test: Test{"coordinator/core/budget", "TestAFastLeaderClockDoesNotPostponeTheEndOfARestore"},
 	},
 }

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/quorate/quorate/coordinator/quota"
-	"github.com/quorate/quorate/sim/fault"
+	"github.com/quorate/quorate/sim/internal/fault"
 	"github.com/quorate/quorate/sim/internal/plan"
 	"github.com/quorate/quorate/sim/workload"
 )

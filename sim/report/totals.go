@@ -8,7 +8,7 @@ import (
 
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/sim"
-	"github.com/quorate/quorate/sim/findings"
+	"github.com/quorate/quorate/sim/check/findings"
 )
 
 // totals prints the sums of all keys, and whether every promise was kept.

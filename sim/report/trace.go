@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"github.com/quorate/quorate/coordinator/rules"
-	"github.com/quorate/quorate/coordinator/shell"
-	"github.com/quorate/quorate/sim/findings"
+	"github.com/quorate/quorate/coordinator/text/shell"
+	"github.com/quorate/quorate/sim/check/findings"
 )
 
 // TraceFlags returns the flags of quorate-sim run and replay that trace what led to a violation. Its time is as in

@@ -4,7 +4,7 @@ import (
 	"testing"
 
 	"github.com/quorate/quorate/coordinator/quota"
-	"github.com/quorate/quorate/sim/findings"
+	"github.com/quorate/quorate/sim/check/findings"
 )
 
 func TestTraceFlagsEndJustAfterTheViolation(t *testing.T) {

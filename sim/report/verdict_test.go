@@ -4,7 +4,7 @@ import (
 	"testing"
 
 	"github.com/quorate/quorate/sim"
-	"github.com/quorate/quorate/sim/findings"
+	"github.com/quorate/quorate/sim/check/findings"
 )
 
 func TestARunWithAKnownFindingHasNotKeptEveryPromise(t *testing.T) {

@@ -10,10 +10,10 @@ import (
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/coordinator/rules"
 	"github.com/quorate/quorate/sim"
-	"github.com/quorate/quorate/sim/fault"
+	"github.com/quorate/quorate/sim/internal/fault"
+	"github.com/quorate/quorate/sim/internal/netsim"
 	"github.com/quorate/quorate/sim/internal/plan"
-	"github.com/quorate/quorate/sim/netsim"
-	"github.com/quorate/quorate/sim/replog"
+	"github.com/quorate/quorate/sim/internal/replog"
 	"github.com/quorate/quorate/sim/workload"
 )
 

@@ -15,8 +15,8 @@ import (
 	"google.golang.org/grpc/test/bufconn"
 
 	"github.com/quorate/quorate/coordinator"
+	"github.com/quorate/quorate/coordinator/console/verdict"
 	"github.com/quorate/quorate/coordinator/quota"
-	"github.com/quorate/quorate/coordinator/verdict"
 	v1 "github.com/quorate/quorate/proto/quorate/v1"
 	"github.com/quorate/quorate/regional"
 	"github.com/quorate/quorate/regional/enforce"

@@ -6,9 +6,9 @@ import (
 	"slices"
 	"time"
 
+	"github.com/quorate/quorate/coordinator/core/strikes"
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/coordinator/rules"
-	"github.com/quorate/quorate/coordinator/strikes"
 	"github.com/quorate/quorate/regional/enforce"
 )
 

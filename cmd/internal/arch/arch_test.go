@@ -85,33 +85,51 @@ func in(name string, list []string) string {
 	return ""
 }
 
-// withInternal returns pure, with those of the packages that are internal to a pure one. They may import what it may.
-func withInternal(names []string) map[string][]string {
-	all := maps.Clone(pure)
+// isPure reports whether the path of a package says that it is pure.
+func isPure(name string) bool {
+	return in(name, slices.Concat(core, pureAPI)) != "" && in(name, slices.Concat(adapters, testHelpers)) == ""
+}
+
+// purePackages returns the pure ones among the packages, each with the libraries that it may import.
+func purePackages(names []string) map[string][]string {
+	all := map[string][]string{}
 	for _, name := range names {
-		for owner, extra := range pure {
-			if within(name, owner+"/internal") {
-				all[name] = extra
+		if !isPure(name) {
+			continue
+		}
+		all[name] = nil
+		for owner, allowed := range libraries {
+			if within(name, owner) {
+				all[name] = append(all[name], allowed...)
 			}
 		}
 	}
 	return all
 }
 
-func TestPackagesInternalToAPureOneArePure(t *testing.T) {
+func TestThePathSaysWhichPackagesArePure(t *testing.T) {
 	for name, want := range map[string]bool{
-		"regional/enforce/internal/cache": true, "regional/enforce/internal": true,
-		"regional/internal/cache": false, "regional/bucket/buckettest": false,
+		"regional/core/new": true, "coordinator/core/planner/internal/new": true, "coordinator/rules/normal": true,
+		"regional/internal/cache": false, "regional/internal/buckettest": false, "coordinator/core/fsm": false,
 	} {
-		if _, have := withInternal([]string{name})[name]; have != want {
+		if have := isPure(name); have != want {
 			t.Errorf("%s: have %t", name, have)
+		}
+	}
+}
+
+func TestTheListedPurePackagesExist(t *testing.T) {
+	all := load(t)
+	for _, name := range slices.Concat(pureAPI, testHelpers, slices.Collect(maps.Keys(libraries))) {
+		if _, ok := all[name]; !ok {
+			t.Errorf("%s is missing", name)
 		}
 	}
 }
 
 func TestPurePackagesImportOnlyPureThings(t *testing.T) {
 	all := load(t)
-	pure := withInternal(ours(all))
+	pure := purePackages(ours(all))
 	for name, extra := range pure {
 		p, ok := all[name]
 		if !ok || len(p.GoFiles) == 0 {
@@ -133,7 +151,7 @@ func TestPurePackagesImportOnlyPureThings(t *testing.T) {
 
 func TestPurePackagesHaveNoClockAndNoGoroutine(t *testing.T) {
 	all := load(t)
-	for name := range withInternal(ours(all)) {
+	for name := range purePackages(ours(all)) {
 		for _, f := range all[name].GoFiles {
 			for _, problem := range impurities(t, filepath.Join(all[name].Dir, f), nil) {
 				t.Error(problem)
@@ -220,9 +238,8 @@ func TestAdaptersDoNotImportAdapters(t *testing.T) {
 
 // sharedWithAgents are the packages of coordinator that regional may import.
 var sharedWithAgents = []string{
-	"coordinator/quota", "coordinator/rules", "coordinator/budget", "coordinator/identity", "coordinator/adminport",
-	"coordinator/dns", "coordinator/keepalive",
-	"coordinator/callercerts", "coordinator/shell",
+	"coordinator/quota", "coordinator/rules", "coordinator/identity", "coordinator/transport", "coordinator/text",
+	"coordinator/core/budget",
 }
 
 func TestImportsPointDown(t *testing.T) {

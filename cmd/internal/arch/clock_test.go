@@ -16,15 +16,18 @@ var wallClock = []string{"Unix", "UnixMilli", "UnixMicro", "UnixNano", "RFC3339"
 
 // forPeople are the files that write times for people and their programs, or read when a temporary limit or a block ends.
 var forPeople = []string{
-	"coordinator/rpc/fixedwindow.go", "coordinator/rpc/streams.go", "coordinator/rpc/origin.go", "coordinator/rpc/limits.go",
+	"coordinator/internal/rpc/fixedwindow.go", "coordinator/internal/rpc/streams.go", "coordinator/internal/rpc/origin.go",
+	"coordinator/internal/rpc/limits.go",
 	"coordinator/identity/connections.go", // certificates expire by the wall clock
-	"coordinator/callercerts/expiry.go", "coordinator/callercerts/report.go", "coordinator/callercerts/tracker.go",
+	"coordinator/identity/callercerts/expiry.go", "coordinator/identity/callercerts/report.go",
+	"coordinator/identity/callercerts/tracker.go",
 	// These make or convert the confirmed time, which no session or lease depends on.
 	"coordinator/clock.go", "coordinator/books_webhook.go", "coordinator/internal/billing/customer_renew.go",
-	"coordinator/rpc/blocks.go", "coordinator/rpc/blocks_list.go",
+	"coordinator/internal/rpc/blocks.go", "coordinator/internal/rpc/blocks_list.go",
 	"coordinator/internal/billing/service.go", "coordinator/internal/billing/customer_message.go",
 	"coordinator/internal/billing/usage_periods.go", "coordinator/console/customer_denials.go",
-	"coordinator/internal/billing/rate_message.go", "coordinator/verdict/reason.go", "coordinator/verdict/words.go",
+	"coordinator/internal/billing/rate_message.go", "coordinator/console/verdict/reason.go",
+	"coordinator/console/verdict/words.go",
 	"coordinator/console/changes.go", "coordinator/console/why.go", "coordinator/internal/webhook/endpoint.go", "coordinator/internal/webhook/sender.go",
 }
 
@@ -46,7 +49,7 @@ func wallClocks(t *testing.T, file string, src any) (found []string) {
 
 // K81: a wall clock that steps on the leader, by an hour in either direction,
 // ends no session and gives nothing away twice: nothing of the coordinator reads
-// it. (What a step on an agent does is in regional/lease/testdata.)
+// it. (What a step on an agent does is in regional/core/lease/testdata.)
 func TestK81TheCoordinatorReadsNoWallClock(t *testing.T) {
 	if have := wallClocks(t, "x.go", `package x; import "time"; var a, b = time.Now().UnixNano(), time.Unix(1, 0)`); len(have) != 2 {
 		t.Fatalf("the test of the test: have %q", have)

@@ -6,30 +6,28 @@ const module = "github.com/quorate/quorate/"
 // systemTests is the home of the tests that run samples, pages and whole clusters.
 const systemTests = "deployments/internal/e2e"
 
-// pure lists the pure packages. Each may import the standard library, other pure packages, and the
-// packages listed here. What is in the folder internal of a pure package is pure, too.
-var pure = map[string][]string{
-	"coordinator/quota": nil,
+// core lists the folders whose packages are pure, apart from the adapters among them.
+var core = []string{"coordinator/core", "regional/core"}
+
+// pureAPI lists the pure packages outside core, with their subpackages. The core imports them, and so do others.
+var pureAPI = []string{
+	"coordinator/quota", "coordinator/rules", "coordinator/text/shell", "regional/bucket", "regional/enforce",
+}
+
+// testHelpers lists the subpackages of pure packages that only tests import.
+var testHelpers = []string{"coordinator/rules/rulestest"}
+
+// libraries lists what a pure package and its subpackages may import, beside the standard library and other pure
+// packages.
+var libraries = map[string][]string{
 	"coordinator/rules": {
 		"go.yaml.in/yaml/v3", "golang.org/x/text/cases", "golang.org/x/text/unicode/norm",
 		"golang.org/x/text/unicode/rangetable",
 	},
-	"coordinator/rules/strictyaml": {"go.yaml.in/yaml/v3"},
-	"coordinator/rules/normal":     {"net/netip", "net/url"},
-	"coordinator/rules/typed":      nil,
-	"coordinator/shell":            nil,
-	"coordinator/budget":           {"github.com/hashicorp/golang-lru/v2/simplelru"},
-	"coordinator/fairshare":        nil,
-	"coordinator/ledger":           nil,
-	"coordinator/planner":          nil,
-	"coordinator/activity":         nil,
-	"regional/agentloop":           nil,
-	"regional/bucket":              nil,
-	"regional/demand":              nil,
-	"regional/lease":               nil,
-	"regional/enforce":             {"github.com/cespare/xxhash/v2"},
-	"regional/waitqueue":           nil,
-	"regional/settle":              nil,
+	"coordinator/rules/normal": {"net/netip", "net/url"},
+	"coordinator/core/budget":  {"github.com/hashicorp/golang-lru/v2/simplelru"},
+	"coordinator/core/strikes": {"github.com/hashicorp/golang-lru/v2/simplelru"},
+	"regional/enforce":         {"github.com/cespare/xxhash/v2"},
 }
 
 // impure lists packages of the standard library that pure packages may not import, including their
@@ -51,16 +49,19 @@ var impureCalls = map[string][]string{
 
 // adapters lists the packages that know one technology each. Their subpackages belong to them.
 var adapters = []string{
-	"coordinator/fsm", "coordinator/raftnode", "coordinator/rpc", "coordinator/rulefiles", "coordinator/xds", "coordinator/console",
-	"regional/uplink", "regional/redisbucket", "regional/memory", "regional/envoyrls", "regional/httpapi",
+	"coordinator/core/fsm", "coordinator/internal/raftnode", "coordinator/internal/rpc", "coordinator/rulefiles",
+	"coordinator/xds", "coordinator/console",
+	"regional/internal/uplink", "regional/redisbucket", "regional/memory", "regional/internal/envoyrls",
+	"regional/internal/httpapi",
 	"regional/httplimit", "regional/grpclimit",
 }
 
 // generated lists the packages that may import the types generated from proto/.
 var generated = []string{
-	"proto", "coordinator/fsm", "coordinator/rpc", "coordinator/console", "coordinator/internal/webapi", "regional/uplink", "cmd/quoratectl", "sim",
-	"coordinator/internal/billing", "cmd/quorate-sim/internal/gameday", "coordinator/callercerts",
-	"coordinator/verdict", "coordinator/leaderconn",
+	"proto", "coordinator/core/fsm", "coordinator/internal/rpc", "coordinator/console", "coordinator/internal/webapi",
+	"regional/internal/uplink", "cmd/quoratectl", "sim",
+	"coordinator/internal/billing", "cmd/quorate-sim/internal/gameday", "coordinator/identity/callercerts",
+	"coordinator/console/verdict", "coordinator/transport/leaderconn",
 }
 
 // unlinked lists the packages that a binary must not contain.

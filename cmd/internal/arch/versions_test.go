@@ -16,11 +16,12 @@ import (
 // entries, or read snapshots, backups and the rules in them.
 var storedDataReaders = []string{
 	"coordinator/quota/version.go", "coordinator/migration.go", "coordinator/restore.go",
-	"coordinator/ledger/*", "coordinator/fsm/*", "coordinator/backup/*", "coordinator/rules/*", "coordinator/budget/*",
+	"coordinator/core/ledger/*", "coordinator/core/fsm/*", "coordinator/backup/*", "coordinator/rules/*",
+	"coordinator/core/budget/*",
 }
 
 // liveCode lists the exceptions among those: the agent's and the leader's side of budgets.
-var liveCode = []string{"coordinator/budget/clerk*", "coordinator/budget/planner*"}
+var liveCode = []string{"coordinator/core/budget/clerk*", "coordinator/core/budget/planner*"}
 
 func TestOnlyStoredDataHasOldVersions(t *testing.T) {
 	all := load(t)

@@ -9,7 +9,7 @@ import (
 	"io"
 	"os"
 
-	"github.com/quorate/quorate/coordinator/textfile"
+	"github.com/quorate/quorate/coordinator/text/textfile"
 )
 
 // Limit is a maximum file size in bytes. It is a multiple of 1 KiB.

@@ -14,8 +14,8 @@ import (
 	"time"
 	"unicode"
 
-	"github.com/quorate/quorate/coordinator/budget"
-	"github.com/quorate/quorate/coordinator/ledger"
+	"github.com/quorate/quorate/coordinator/core/budget"
+	"github.com/quorate/quorate/coordinator/core/ledger"
 	"github.com/quorate/quorate/coordinator/quota"
 )
 

@@ -3,7 +3,7 @@ package billing
 import (
 	"slices"
 
-	"github.com/quorate/quorate/coordinator/budget"
+	"github.com/quorate/quorate/coordinator/core/budget"
 	"github.com/quorate/quorate/coordinator/rules"
 )
 

@@ -5,7 +5,7 @@ package headroom
 import (
 	"maps"
 
-	"github.com/quorate/quorate/coordinator/ledger"
+	"github.com/quorate/quorate/coordinator/core/ledger"
 	"github.com/quorate/quorate/coordinator/quota"
 )
 

@@ -10,7 +10,7 @@ import (
 	"google.golang.org/grpc/credentials"
 	"google.golang.org/grpc/status"
 
-	"github.com/quorate/quorate/coordinator/leaderconn"
+	"github.com/quorate/quorate/coordinator/transport/leaderconn"
 )
 
 const (

@@ -18,8 +18,8 @@ import (
 
 	standard "github.com/standard-webhooks/standard-webhooks/libraries/go"
 
-	"github.com/quorate/quorate/coordinator/dns"
-	"github.com/quorate/quorate/coordinator/keepalive"
+	"github.com/quorate/quorate/coordinator/transport/dns"
+	"github.com/quorate/quorate/coordinator/transport/keepalive"
 )
 
 const (

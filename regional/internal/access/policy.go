@@ -17,10 +17,10 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
-	"github.com/quorate/quorate/coordinator/callercerts"
 	"github.com/quorate/quorate/coordinator/identity"
+	"github.com/quorate/quorate/coordinator/identity/callercerts"
 	"github.com/quorate/quorate/regional/enforce"
-	"github.com/quorate/quorate/regional/problem"
+	"github.com/quorate/quorate/regional/internal/problem"
 )
 
 // Config sets up a Policy.

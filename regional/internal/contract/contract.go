@@ -8,10 +8,10 @@ import (
 	"context"
 	"time"
 
-	"github.com/quorate/quorate/coordinator/budget"
+	"github.com/quorate/quorate/coordinator/core/budget"
 	"github.com/quorate/quorate/coordinator/quota"
-	"github.com/quorate/quorate/regional/agentloop"
 	"github.com/quorate/quorate/regional/bucket"
+	"github.com/quorate/quorate/regional/core/agentloop"
 	"github.com/quorate/quorate/regional/enforce"
 	"github.com/quorate/quorate/regional/internal/blocklist"
 	"github.com/quorate/quorate/regional/internal/once"

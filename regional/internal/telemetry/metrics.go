@@ -10,8 +10,8 @@ import (
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/coordinator/rules"
 	"github.com/quorate/quorate/regional/bucket"
+	"github.com/quorate/quorate/regional/core/lease"
 	"github.com/quorate/quorate/regional/enforce"
-	"github.com/quorate/quorate/regional/lease"
 )
 
 // metrics are the agent's own. Their labels come from the rule document and from this package, which

@@ -8,9 +8,9 @@ import (
 	"github.com/prometheus/client_golang/prometheus/promauto"
 	"google.golang.org/grpc"
 
+	"github.com/quorate/quorate/regional/core/lease"
 	"github.com/quorate/quorate/regional/enforce"
-	"github.com/quorate/quorate/regional/envoyrls"
-	"github.com/quorate/quorate/regional/lease"
+	"github.com/quorate/quorate/regional/internal/envoyrls"
 )
 
 // envoyproxyMetrics are the metrics of envoyproxy/ratelimit, with the names and labels that it gives them in

@@ -19,10 +19,10 @@ import (
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/coordinator/rules"
 	"github.com/quorate/quorate/regional/bucket"
+	"github.com/quorate/quorate/regional/core/lease"
 	"github.com/quorate/quorate/regional/enforce"
-	"github.com/quorate/quorate/regional/envoyrls"
-	"github.com/quorate/quorate/regional/lease"
-	"github.com/quorate/quorate/regional/uplink"
+	"github.com/quorate/quorate/regional/internal/envoyrls"
+	"github.com/quorate/quorate/regional/internal/uplink"
 )
 
 // Config sets up an Observer.

@@ -36,7 +36,7 @@ local function fixedWindow()
     if kept and b.holding ~= DENIED and b.holding ~= ALLOWED then useLease(b, lease) end
   end
 
-  -- The agent supplies the record's TTL: see regional/lease/fixedwindow.go.
+  -- The agent supplies the record's TTL: see regional/core/lease/fixedwindow.go.
   local function save(b)
     b.fields.spent = int(b.spent)
     write(b.key, format(HEAD, b.level, b.at, inc), b.fields, 'PX', lifetime(b.share.lasts))

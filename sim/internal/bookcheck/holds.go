@@ -1,7 +1,7 @@
 package bookcheck
 
 import (
-	"github.com/quorate/quorate/coordinator/budget"
+	"github.com/quorate/quorate/coordinator/core/budget"
 	"github.com/quorate/quorate/coordinator/quota"
 )
 

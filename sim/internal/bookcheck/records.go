@@ -1,6 +1,6 @@
 package bookcheck
 
-import "github.com/quorate/quorate/coordinator/budget"
+import "github.com/quorate/quorate/coordinator/core/budget"
 
 // amend follows the custom limits of a committed amendment, which may be nil.
 func (c *Checker) amend(m *budget.Amendment) {

@@ -3,7 +3,7 @@ package bookcheck
 import (
 	"iter"
 
-	"github.com/quorate/quorate/coordinator/budget"
+	"github.com/quorate/quorate/coordinator/core/budget"
 )
 
 // Flushing records that an agent flushes its in-memory usage. Call added if the store accepts it, and ended when the

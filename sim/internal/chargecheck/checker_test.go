@@ -7,7 +7,7 @@ import (
 
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/sim/internal/tolerance"
-	"github.com/quorate/quorate/sim/vclock"
+	"github.com/quorate/quorate/sim/internal/vclock"
 )
 
 // story is a charge of agent eu, which agent us pays.

@@ -1,7 +1,7 @@
 package company
 
 import (
-	"github.com/quorate/quorate/coordinator/budget"
+	"github.com/quorate/quorate/coordinator/core/budget"
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/sim/internal/invoicecheck"
 	"github.com/quorate/quorate/sim/internal/tolerance"

@@ -4,7 +4,7 @@ import (
 	"math/rand/v2"
 
 	"github.com/quorate/quorate/coordinator/quota"
-	"github.com/quorate/quorate/sim/fault"
+	"github.com/quorate/quorate/sim/internal/fault"
 )
 
 // Calm worlds have no faults, so that nearly every denial below a limit is a bug.

@@ -6,7 +6,7 @@ import (
 	"math"
 	"slices"
 
-	"github.com/quorate/quorate/sim/bookkeeper"
+	"github.com/quorate/quorate/sim/check/bookkeeper"
 )
 
 // This file checks the statement of the running period after each step. An entry adds up the requests of some time, in

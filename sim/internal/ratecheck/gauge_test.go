@@ -6,7 +6,7 @@ import (
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/regional/bucket"
 	"github.com/quorate/quorate/sim/check"
-	"github.com/quorate/quorate/sim/vclock"
+	"github.com/quorate/quorate/sim/internal/vclock"
 )
 
 // A bucket on a fast clock has, right after a request, a micro-token or so more than

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/quorate/quorate/coordinator/quota"
-	"github.com/quorate/quorate/sim/vclock"
+	"github.com/quorate/quorate/sim/internal/vclock"
 	"github.com/quorate/quorate/sim/workload"
 )
 

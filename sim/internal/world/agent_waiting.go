@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/regional/core/waitqueue"
 	"github.com/quorate/quorate/regional/enforce"
-	"github.com/quorate/quorate/regional/waitqueue"
 )
 
 // never is later than the end of any run.

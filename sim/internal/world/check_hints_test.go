@@ -3,10 +3,10 @@ package world
 import (
 	"testing"
 
-	"github.com/quorate/quorate/coordinator/budget"
+	"github.com/quorate/quorate/coordinator/core/budget"
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/sim/internal/tolerance"
-	"github.com/quorate/quorate/sim/vclock"
+	"github.com/quorate/quorate/sim/internal/vclock"
 )
 
 // A clock that is slow by 0.49 % loses 85 minutes in twelve days.

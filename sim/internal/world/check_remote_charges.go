@@ -6,9 +6,9 @@ import (
 	"sort"
 	"time"
 
-	"github.com/quorate/quorate/coordinator/fairshare"
-	"github.com/quorate/quorate/coordinator/ledger"
-	"github.com/quorate/quorate/coordinator/planner"
+	"github.com/quorate/quorate/coordinator/core/fairshare"
+	"github.com/quorate/quorate/coordinator/core/ledger"
+	"github.com/quorate/quorate/coordinator/core/planner"
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/coordinator/rules"
 	"github.com/quorate/quorate/regional/bucket"

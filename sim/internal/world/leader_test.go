@@ -4,7 +4,7 @@ import (
 	"testing"
 
 	"github.com/quorate/quorate/coordinator/quota"
-	"github.com/quorate/quorate/sim/fault"
+	"github.com/quorate/quorate/sim/internal/fault"
 )
 
 // Two agents that have something to say every few milliseconds, each when it has its

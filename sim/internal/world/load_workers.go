@@ -6,8 +6,8 @@ import (
 
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/coordinator/rules"
+	"github.com/quorate/quorate/regional/core/waitqueue"
 	"github.com/quorate/quorate/regional/enforce"
-	"github.com/quorate/quorate/regional/waitqueue"
 	"github.com/quorate/quorate/sim/internal/draw"
 	"github.com/quorate/quorate/sim/internal/ratecheck"
 	"github.com/quorate/quorate/sim/internal/tolerance"

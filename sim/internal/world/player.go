@@ -3,11 +3,11 @@ package world
 import (
 	"errors"
 
-	"github.com/quorate/quorate/coordinator/ledger"
+	"github.com/quorate/quorate/coordinator/core/ledger"
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/regional/bucket"
 	"github.com/quorate/quorate/regional/enforce"
-	"github.com/quorate/quorate/sim/findings"
+	"github.com/quorate/quorate/sim/check/findings"
 )
 
 // Player is a World that gets its requests from outside, for example from an access log. Its memory

@@ -15,17 +15,17 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/quorate/quorate/coordinator/fsm"
-	"github.com/quorate/quorate/coordinator/ledger"
+	"github.com/quorate/quorate/coordinator/core/fsm"
+	"github.com/quorate/quorate/coordinator/core/ledger"
 	"github.com/quorate/quorate/sim/internal/draw"
 )
 
 var (
 	recordSeeds = flag.String("record", "", "record the Raft logs of these seeds, separated by commas")
-	recordDir   = flag.String("record-dir", "../../../coordinator/ledger/testdata/logs", "where to write the logs")
+	recordDir   = flag.String("record-dir", "../../../coordinator/core/ledger/testdata/logs", "where to write the logs")
 )
 
-// recordedLog and recordedEntry are the file format that coordinator/ledger/recorded_test.go describes and reads.
+// recordedLog and recordedEntry are the file format that coordinator/core/ledger/recorded_test.go describes and reads.
 type recordedLog struct {
 	Entries []recordedEntry
 	Hash    []byte

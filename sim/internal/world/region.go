@@ -6,9 +6,9 @@ import (
 
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/regional/bucket"
-	"github.com/quorate/quorate/sim/findings"
+	"github.com/quorate/quorate/sim/check/findings"
 	"github.com/quorate/quorate/sim/internal/tolerance"
-	"github.com/quorate/quorate/sim/vclock"
+	"github.com/quorate/quorate/sim/internal/vclock"
 )
 
 // region is a regional store with its clock, and the agents that share it.

@@ -12,8 +12,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/quorate/quorate/coordinator/budget"
-	"github.com/quorate/quorate/coordinator/ledger"
+	"github.com/quorate/quorate/coordinator/core/budget"
+	"github.com/quorate/quorate/coordinator/core/ledger"
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/regional/enforce"
 	"github.com/quorate/quorate/sim/internal/draw"
@@ -144,7 +144,7 @@ func nodesOf(t *testing.T, dir string) (nodes []ast.Node) {
 // operations returns the types of package ledger that have a method apply.
 func operations(t *testing.T) (names []string) {
 	t.Helper()
-	for _, n := range nodesOf(t, "coordinator/ledger") {
+	for _, n := range nodesOf(t, "coordinator/core/ledger") {
 		f, isFunc := n.(*ast.FuncDecl)
 		if !isFunc || f.Recv == nil || f.Name.Name != "apply" {
 			continue

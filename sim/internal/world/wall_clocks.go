@@ -4,7 +4,7 @@ import (
 	"math/rand/v2"
 
 	"github.com/quorate/quorate/coordinator/quota"
-	"github.com/quorate/quorate/regional/agentloop"
+	"github.com/quorate/quorate/regional/core/agentloop"
 	"github.com/quorate/quorate/sim/internal/draw"
 )
 

@@ -4,7 +4,7 @@ import (
 	"sync"
 
 	"github.com/quorate/quorate/sim/live"
-	"github.com/quorate/quorate/sim/netproxy"
+	"github.com/quorate/quorate/sim/live/netproxy"
 	"github.com/quorate/quorate/sim/scenario"
 )
 

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/quorate/quorate/sim/live"
-	"github.com/quorate/quorate/sim/netproxy"
+	"github.com/quorate/quorate/sim/live/netproxy"
 	"github.com/quorate/quorate/sim/scenario"
 )
 

@@ -8,7 +8,7 @@ import (
 
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/sim"
-	"github.com/quorate/quorate/sim/findings"
+	"github.com/quorate/quorate/sim/check/findings"
 	"github.com/quorate/quorate/sim/internal/plan"
 	"github.com/quorate/quorate/sim/live"
 )

@@ -11,7 +11,7 @@ import (
 	"github.com/quorate/quorate/coordinator/rules"
 	"github.com/quorate/quorate/sim/internal/plan"
 	"github.com/quorate/quorate/sim/live"
-	"github.com/quorate/quorate/sim/netproxy"
+	"github.com/quorate/quorate/sim/live/netproxy"
 	"github.com/quorate/quorate/sim/scenario"
 	"github.com/quorate/quorate/sim/workload"
 )

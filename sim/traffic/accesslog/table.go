@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/quorate/quorate/coordinator/textfile"
+	"github.com/quorate/quorate/coordinator/text/textfile"
 )
 
 // table is a format whose columns have their names from a line above: CSV, or the W3C format of CloudFront and IIS.

@@ -10,7 +10,7 @@ import (
 	"strings"
 
 	"github.com/quorate/quorate/coordinator/quota"
-	"github.com/quorate/quorate/coordinator/textfile/dates"
+	"github.com/quorate/quorate/coordinator/text/textfile/dates"
 )
 
 // DateOrder says how to read a date like 3/4/2026. The zero value takes the order from the log's first date, and

@@ -7,7 +7,7 @@ import (
 
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 	"github.com/quorate/quorate/sim/live"
-	"github.com/quorate/quorate/sim/netproxy"
+	"github.com/quorate/quorate/sim/live/netproxy"
 )
 
 // The regions, by role. The lost region's customers fail over to the survivor. The bystander's never move.

@@ -13,7 +13,7 @@ import (
 
 	"github.com/quorate/quorate/cmd/quoratectl/internal/sheet"
 	"github.com/quorate/quorate/coordinator/rules/normal"
-	"github.com/quorate/quorate/coordinator/shell"
+	"github.com/quorate/quorate/coordinator/text/shell"
 )
 
 // maxPaths and maxNesting limit the number and depth of the paths in a suggested jq filter.

@@ -9,7 +9,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/quorate/quorate/cmd/quoratectl/internal/sheet"
-	"github.com/quorate/quorate/coordinator/ledger"
+	"github.com/quorate/quorate/coordinator/core/ledger"
 	"github.com/quorate/quorate/coordinator/rules"
 	"github.com/quorate/quorate/coordinator/rules/normal"
 )

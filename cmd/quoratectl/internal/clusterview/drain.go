@@ -8,7 +8,7 @@ import (
 	"strconv"
 
 	"github.com/quorate/quorate/cmd/internal/output"
-	"github.com/quorate/quorate/coordinator/shell"
+	"github.com/quorate/quorate/coordinator/text/shell"
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
 

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/quorate/quorate/coordinator/callercerts"
+	"github.com/quorate/quorate/coordinator/identity/callercerts"
 )
 
 // callerExpiries returns the expiry of the certificates that the callers of all coordinators and agents use.

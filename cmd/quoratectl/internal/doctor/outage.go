@@ -7,7 +7,7 @@ import (
 
 	"github.com/quorate/quorate/cmd/quoratectl/internal/health"
 	"github.com/quorate/quorate/cmd/quoratectl/internal/show"
-	"github.com/quorate/quorate/coordinator/shell"
+	"github.com/quorate/quorate/coordinator/text/shell"
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
 

@@ -8,7 +8,7 @@ import (
 	"github.com/quorate/quorate/cmd/internal/tlsfiles"
 	"github.com/quorate/quorate/cmd/quoratectl/internal/health"
 	"github.com/quorate/quorate/cmd/quoratectl/internal/show"
-	"github.com/quorate/quorate/coordinator/callercerts"
+	"github.com/quorate/quorate/coordinator/identity/callercerts"
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
 

@@ -11,9 +11,9 @@ import (
 	"github.com/quorate/quorate/cmd/internal/output"
 	"github.com/quorate/quorate/cmd/quoratectl/internal/budgetview"
 	"github.com/quorate/quorate/cmd/quoratectl/internal/show"
+	"github.com/quorate/quorate/coordinator/console/verdict"
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/coordinator/rules"
-	"github.com/quorate/quorate/coordinator/verdict"
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
 

@@ -5,7 +5,7 @@ import (
 	"io"
 
 	"github.com/quorate/quorate/cmd/internal/output"
-	"github.com/quorate/quorate/coordinator/verdict"
+	"github.com/quorate/quorate/coordinator/console/verdict"
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
 

@@ -8,7 +8,7 @@ import (
 
 	"golang.org/x/text/encoding/charmap"
 
-	"github.com/quorate/quorate/coordinator/textfile/dates"
+	"github.com/quorate/quorate/coordinator/text/textfile/dates"
 )
 
 func TestTablesOfDatabases(t *testing.T) {

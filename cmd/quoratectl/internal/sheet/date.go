@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/quorate/quorate/coordinator/textfile/dates"
+	"github.com/quorate/quorate/coordinator/text/textfile/dates"
 )
 
 var unixTime = regexp.MustCompile(`^(\d{9,10}|\d{12,13})(?:[.,]\d+)?$`)

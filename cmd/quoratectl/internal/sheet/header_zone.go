@@ -6,7 +6,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/quorate/quorate/coordinator/textfile/dates"
+	"github.com/quorate/quorate/coordinator/text/textfile/dates"
 )
 
 var (

@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/quorate/quorate/coordinator/textfile/dates"
+	"github.com/quorate/quorate/coordinator/text/textfile/dates"
 )
 
 func TestEveryPartOfATimeIsUnderstood(t *testing.T) {

@@ -5,7 +5,7 @@ import (
 	"path"
 	"strings"
 
-	"github.com/quorate/quorate/coordinator/shell"
+	"github.com/quorate/quorate/coordinator/text/shell"
 )
 
 // Folder is one output directory, with instructions for using it.

@@ -21,7 +21,7 @@ import (
 	"time"
 
 	"github.com/quorate/quorate/deployments/internal/e2e/harness"
-	"github.com/quorate/quorate/sim/netproxy"
+	"github.com/quorate/quorate/sim/live/netproxy"
 )
 
 const (

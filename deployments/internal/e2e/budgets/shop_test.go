@@ -15,7 +15,7 @@ import (
 
 	"github.com/quorate/quorate/deployments/internal/e2e/harness"
 	"github.com/quorate/quorate/regional/redisbucket/redistest"
-	"github.com/quorate/quorate/sim/netproxy"
+	"github.com/quorate/quorate/sim/live/netproxy"
 )
 
 // shop is a coordinator and three regions, each behind a link of its own. us has two agents, which soon give up on

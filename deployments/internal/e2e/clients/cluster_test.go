@@ -10,7 +10,7 @@ import (
 
 	"github.com/quorate/quorate/deployments/internal/e2e/harness"
 	"github.com/quorate/quorate/regional/redisbucket/redistest"
-	"github.com/quorate/quorate/sim/netproxy"
+	"github.com/quorate/quorate/sim/live/netproxy"
 )
 
 const token = harness.ClientToken

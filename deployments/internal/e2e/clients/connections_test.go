@@ -20,8 +20,8 @@ import (
 	"github.com/quorate/quorate/deployments/internal/e2e/harness"
 )
 
-// testLostConnections has the rows for Python and Node of the table in coordinator/keepalive. They run at once,
-// because they only wait.
+// testLostConnections has the rows for Python and Node of the table in coordinator/transport/keepalive. They run at
+// once, because they only wait.
 func testLostConnections(t *testing.T, python, node *project, agent string) {
 	var rows sync.WaitGroup
 	row := func(name string, p *project, command ...string) {

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/quorate/quorate/regional/redisbucket/redistest"
-	"github.com/quorate/quorate/sim/netproxy"
+	"github.com/quorate/quorate/sim/live/netproxy"
 )
 
 // Deployment is one coordinator and three regions, whose round trips to it take 80, 160 and 240 ms.

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/quorate/quorate/regional/redisbucket/redistest"
-	"github.com/quorate/quorate/sim/netproxy"
+	"github.com/quorate/quorate/sim/live/netproxy"
 )
 
 // Address returns a loopback address that is reserved until the test ends, also while its server restarts.

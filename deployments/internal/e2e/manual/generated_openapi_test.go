@@ -12,7 +12,7 @@ import (
 	"github.com/quorate/quorate/deployments/internal/e2e/harness"
 )
 
-const agentOpenAPI = "../regional/httpapi/openapi.yaml"
+const agentOpenAPI = "../regional/internal/httpapi/openapi.yaml"
 
 // routesTable lists the routes of the agent's HTTP port.
 func routesTable(t *testing.T, _ string) string {

@@ -2,7 +2,7 @@
 
 package manual
 
-import "github.com/quorate/quorate/sim/bookkeeper"
+import "github.com/quorate/quorate/sim/check/bookkeeper"
 
 // books are a company's own for one customer's running period. They share no code with quorate's.
 type books struct {

@@ -73,7 +73,7 @@ func TestReferenceHasWhatIsNotGenerated(t *testing.T) {
 // generated.
 func TestReferenceHasEveryRoute(t *testing.T) {
 	const route = `\.Handle(?:Func)?\("(?:[A-Z]+ )?(/[^"{]*)`
-	paths := slices.Concat(inSource(t, "coordinator", route), inSource(t, "regional/httpapi", route))
+	paths := slices.Concat(inSource(t, "coordinator", route), inSource(t, "regional/internal/httpapi", route))
 	if len(paths) == 0 {
 		t.Fatal("found no routes in the code: tell this test where they have moved")
 	}
@@ -116,11 +116,12 @@ func TestReferenceHasEveryFieldAndHeader(t *testing.T) {
 	}
 	p.lists(t, "The fields of /v1/explain", fields)
 	const header = `^(?:\t|const )\w+ += "([\w-]*(?:RateLimit|Retry)[\w-]*)"`
-	p.lists(t, "Headers", append(inSource(t, "regional/headers", header), inSource(t, "regional/httpapi", header)...))
+	p.lists(t, "Headers",
+		append(inSource(t, "regional/headers", header), inSource(t, "regional/internal/httpapi", header)...))
 }
 
 func TestReferenceHasEveryReason(t *testing.T) {
 	reasons := inSource(t, "regional/enforce", `^\t\w+ +Reason = "(\w+)"`)
-	reasons = append(reasons, inSource(t, "regional/httpapi", `\bReason: "(\w+)"`)...)
+	reasons = append(reasons, inSource(t, "regional/internal/httpapi", `\bReason: "(\w+)"`)...)
 	readPage(t, referenceDir+"reasons.md").lists(t, "Reasons", reasons)
 }

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/quorate/quorate/deployments/internal/e2e/harness"
-	"github.com/quorate/quorate/sim/agentbench"
+	"github.com/quorate/quorate/sim/bench/agentbench"
 )
 
 // One timer costs several wake-ups, because Go's scheduler and its monitor thread wake up with it.

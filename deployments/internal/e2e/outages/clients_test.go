@@ -13,7 +13,6 @@ import (
 	"time"
 
 	"github.com/quorate/quorate/deployments/internal/e2e/harness"
-	"github.com/quorate/quorate/regional/httpapi"
 )
 
 // The timeouts of callers.
@@ -137,8 +136,8 @@ func (f flow) send(i int) answer {
 	}
 	check := fmt.Sprintf("%s/v1/check?domain=shop&%s&hits=%d&body=true", agents[i%len(agents)].URL(), descriptors, a.hits)
 	resp, err := get(check, http.Header{
-		"Authorization": {"Bearer " + harness.ClientToken},
-		httpapi.Timeout: {milliseconds(f.timeout)},
+		"Authorization":                  {"Bearer " + harness.ClientToken},
+		"X-Envoy-Expected-Rq-Timeout-Ms": {milliseconds(f.timeout)},
 	})
 	a.answered = time.Now()
 	if err != nil {

@@ -14,7 +14,6 @@ import (
 
 	raftboltdb "github.com/hashicorp/raft-boltdb/v2"
 
-	"github.com/quorate/quorate/coordinator/raftnode"
 	"github.com/quorate/quorate/deployments/internal/e2e/harness"
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 	"github.com/quorate/quorate/sim/live"
@@ -103,7 +102,7 @@ func (r *rollout) takeSnapshots(t *testing.T, b binaries) {
 	for _, c := range r.nodesOf(b) {
 		must(t, c.Stop())
 		before := r.newestSnapshot(t, c)
-		log := filepath.Join(r.Dir(), c.Name, raftnode.LogFile)
+		log := filepath.Join(r.Dir(), c.Name, "raft.db")
 		must(t, os.Truncate(log, 256<<20))
 		must(t, r.ReplaceCoordinator(t.Context(), c, string(b)))
 		harness.Await(t, c.Name+" has a new snapshot", func() error {

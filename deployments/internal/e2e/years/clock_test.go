@@ -94,7 +94,7 @@ var buildWithClock = sync.OnceValues(func() (string, error) {
 	overlayFile := filepath.Join(dir, "overlay.json")
 	build := exec.Command("go", "build", "-C", root, "-buildvcs=false", "-overlay", overlayFile,
 		"-ldflags=-s -checklinkname=0", "-o", dir)
-	files := map[string]string{"regional/uplink/clock_linux.go": harness.Testdata("uplink_clock.go")}
+	files := map[string]string{"regional/internal/uplink/clock_linux.go": harness.Testdata("uplink_clock.go")}
 	for _, command := range []string{"./cmd/quorate-coordinator", "./cmd/quorate-agent", "./cmd/quoratectl"} {
 		files[command+"/timemachine.go"] = harness.Testdata("clock.go")
 		files[command+"/timemachine_amd64.s"] = harness.Testdata("clock_amd64.s")

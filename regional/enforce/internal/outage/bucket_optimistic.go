@@ -5,7 +5,7 @@ import (
 
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/regional/bucket"
-	"github.com/quorate/quorate/regional/lease"
+	"github.com/quorate/quorate/regional/core/lease"
 )
 
 // This file has what on_store_failure: bounded and local_full have in common. Their buckets are optimistic: they start

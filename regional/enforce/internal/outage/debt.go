@@ -5,7 +5,7 @@ import (
 
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/regional/bucket"
-	"github.com/quorate/quorate/regional/lease"
+	"github.com/quorate/quorate/regional/core/lease"
 )
 
 // debt is one key's in-memory bucket under on_store_failure: local, with the tokens that it has admitted during an

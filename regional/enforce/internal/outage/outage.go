@@ -28,7 +28,7 @@ import (
 	"time"
 
 	"github.com/quorate/quorate/coordinator/quota"
-	"github.com/quorate/quorate/regional/lease"
+	"github.com/quorate/quorate/regional/core/lease"
 )
 
 // Outage is one agent's fallback: the State of its store, and the debts that this or earlier outages have left. One

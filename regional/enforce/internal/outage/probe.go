@@ -7,7 +7,7 @@ import (
 
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/regional/bucket"
-	"github.com/quorate/quorate/regional/lease"
+	"github.com/quorate/quorate/regional/core/lease"
 )
 
 // While the store works, time alone cannot renew the initial burst of a bounded bucket. The share may be lent

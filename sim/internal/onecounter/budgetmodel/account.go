@@ -3,7 +3,7 @@ package budgetmodel
 import (
 	"slices"
 
-	"github.com/quorate/quorate/sim/bookkeeper"
+	"github.com/quorate/quorate/sim/check/bookkeeper"
 )
 
 // Account is one customer's counter.

@@ -1,6 +1,6 @@
 package budgetmodel
 
-import "github.com/quorate/quorate/sim/bookkeeper"
+import "github.com/quorate/quorate/sim/check/bookkeeper"
 
 // In a fixed window, the balance pays only what the period's limits do not include, in whatever order things happen.
 // The model assumes the least that a customer is promised. If they have had a higher limit, the books may include more,

@@ -1,0 +1,67 @@
+package fsm
+
+import (
+	"unique"
+
+	"github.com/quorate/quorate/coordinator/core/budget"
+	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/rules"
+	ledgerv1 "github.com/quorate/quorate/proto/ledger/v1"
+)
+
+func fromStatement(s budget.Statement) *ledgerv1.Statement {
+	if s.IsZero() {
+		return nil
+	}
+	return &ledgerv1.Statement{
+		Newest: fromPlan(s.Newest), Largest: fromPlan(s.Largest), Tiers: each(s.Tiers, fromTier),
+		Forgiven: int64(s.Forgiven), Taken: int64(s.Taken),
+		Replaced: int64(s.Replaced), ReplacedAtUs: int64(s.ReplacedAt),
+	}
+}
+
+func toStatement(m *ledgerv1.Statement) budget.Statement {
+	return budget.Statement{
+		Newest: toPlan(m.GetNewest()), Largest: toPlan(m.GetLargest()), Tiers: each(m.GetTiers(), toTier),
+		Forgiven: quota.Tokens(m.GetForgiven()), Taken: quota.Tokens(m.GetTaken()),
+		Replaced: quota.Tokens(m.GetReplaced()), ReplacedAt: quota.Micros(m.GetReplacedAtUs()),
+	}
+}
+
+func fromPlan(p *budget.Plan) *ledgerv1.Plan {
+	if p == nil {
+		return nil
+	}
+	return &ledgerv1.Plan{
+		Id: uint64(p.ID), Name: p.Name, Size: int64(p.Size), Limit: int64(p.Limit), ServesOverage: p.ServesOverage,
+	}
+}
+
+// toPlan lets the accounts of one plan share its name again.
+func toPlan(m *ledgerv1.Plan) *budget.Plan {
+	if m == nil {
+		return nil
+	}
+	return &budget.Plan{
+		ID: rules.PlanID(m.GetId()), Name: unique.Make(m.GetName()).Value(),
+		Size: quota.Tokens(m.GetSize()), Limit: quota.Tokens(m.GetLimit()), ServesOverage: m.GetServesOverage(),
+	}
+}
+
+func fromTier(t budget.Tier) *ledgerv1.Tier {
+	return &ledgerv1.Tier{Limit: int64(t.Limit), Used: int64(t.Used)}
+}
+
+func toTier(m *ledgerv1.Tier) budget.Tier {
+	return budget.Tier{Limit: quota.Tokens(m.GetLimit()), Used: quota.Tokens(m.GetUsed())}
+}
+
+func fromHold(h budget.Hold) *ledgerv1.Hold {
+	return &ledgerv1.Hold{FromUs: int64(h.From), UntilUs: int64(h.Until), Tokens: int64(h.Tokens)}
+}
+
+func toHold(m *ledgerv1.Hold) budget.Hold {
+	return budget.Hold{
+		From: quota.Micros(m.GetFromUs()), Until: quota.Micros(m.GetUntilUs()), Tokens: quota.Tokens(m.GetTokens()),
+	}
+}

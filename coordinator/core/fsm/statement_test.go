@@ -1,0 +1,33 @@
+package fsm
+
+import (
+	"bytes"
+	"reflect"
+	"testing"
+
+	"github.com/quorate/quorate/coordinator/core/budget"
+	"github.com/quorate/quorate/coordinator/rules"
+)
+
+func TestStatementsAndHoldsSurviveTheSnapshot(t *testing.T) {
+	closed := budget.Period{
+		Window: rules.Window{Start: 1, End: 2}, HasStatement: true, Plan: "pro", Included: 7, Entitlement: 8,
+	}
+	want := &budget.State{Accounts: []budget.Account{{
+		Key: customer, Running: budget.Running{Period: budget.Period{HasStatement: true}, Calendar: 3},
+		Customer: &budget.Customer{
+			Closed: []budget.Period{closed}, Late: []budget.LateUsage{{In: 2, Of: 1, Tokens: 1, Limit: 20}},
+		},
+		Statement: budget.Statement{
+			Newest:   &budget.Plan{ID: 5, Name: "payg", ServesOverage: true},
+			Largest:  &budget.Plan{ID: rules.MaxPlanID, Size: 100, Limit: 150},
+			Replaced: 11, ReplacedAt: 12, Forgiven: 13, Taken: 14,
+			Tiers: []budget.Tier{{Limit: 0, Used: 3}, {Limit: 150, Used: 4}},
+		},
+		Holds: []budget.Hold{{From: 20, Until: 21, Tokens: 6}, {From: 22, Until: 22, Tokens: -6}},
+	}}}
+	have, err := ReadSnapshot(bytes.NewReader(written(t, want)))
+	if err != nil || !reflect.DeepEqual(have.Books, want) {
+		t.Errorf("have %+v, %v\nwant %+v", have.Books, err, want)
+	}
+}

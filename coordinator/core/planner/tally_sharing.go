@@ -1,0 +1,112 @@
+package planner
+
+import (
+	"github.com/quorate/quorate/coordinator/core/ledger"
+	"github.com/quorate/quorate/coordinator/core/planner/internal/remotecharge"
+	"github.com/quorate/quorate/coordinator/core/planner/internal/tally"
+	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/rules"
+)
+
+// A client who leaves a region whose store is down leaves their lease behind. So that region's tally also approves the
+// charges of other regions, and one of its agents is told of each, to charge the store when it recovers.
+//
+// That needs the word of this agent. A partitioned region says nothing, and can still spend what it holds.
+
+// sharesTallies reports whether a tally serves other regions, and whether charges without a session go on during an
+// edit. Agents of 0.12.0 ignore the approvals of others, and use a payment only under the limit that they have named.
+func sharesTallies(l *ledger.Ledger) bool { return l.Version() >= quota.DefaultsVersion }
+
+// storeOutage is what a region's agents have last said of its store. The zero value means that it works.
+type storeOutage struct {
+	// agent has reported it last, and is told of the approvals.
+	agent      string
+	reportedAt quota.Micros
+}
+
+// noteOutage takes the sync of an agent that cannot reach the store. It does not count if the store has answered
+// another agent well after this one has lost it.
+func (r *region) noteOutage(now quota.Micros, l *ledger.Ledger, req quota.SyncRequest) {
+	a := r.away[req.Agent]
+	switch {
+	case req.Leaving && req.Agent == r.outage.agent:
+		r.outage = storeOutage{}
+	case a == nil, r.storeReadAt > a.since+routeAge:
+	case req.Config == 0: // it has no rules, so it cannot charge the store
+	case !sharesTallies(l):
+	default:
+		r.outage = storeOutage{agent: req.Agent, reportedAt: now}
+	}
+}
+
+// isDown reports whether the region's store is down, or has been a moment ago. Its leases take that long to follow.
+func (r *region) isDown(now quota.Micros) bool {
+	return r.outage.agent != "" && now-r.outage.reportedAt < awayReportAge
+}
+
+// lacksAgents reports whether the region is down, and some agent has not found the store again. Until all have, the
+// store may lack charges, and pays for no other region.
+func (r *region) lacksAgents(now quota.Micros) bool { return r.isDown(now) && len(r.away) > 0 }
+
+// awaitsApprovals reports whether the assignment of a window must wait, because an agent may not have charged the store
+// with its approvals yet. Another agent would return these tokens to the pool, and nothing refills a window to repay
+// them.
+func (t *Term) awaitsApprovals(now quota.Micros, l *ledger.Ledger, r *region, k quota.Key) bool {
+	if !r.lacksAgents(now) || t.tallies.Find(tally.ID{Region: r.name, Key: k}) == nil {
+		return false
+	}
+	return windowLength(k, limitOf(l, k)) > quota.TallyBurstTime
+}
+
+// strandedHolders returns an agent of each region whose store is down, if other regions may need what these hold of a
+// key. They may if the key is in use there, or if over a third of its limit is held there. Otherwise the rest serves a
+// client at half of the limit, and the key's leases move as ever. So most keys cost the leader no further charge.
+func (t *Term) strandedHolders(now quota.Micros, l *ledger.Ledger, a *ledger.Account) (holders []remotecharge.Sender) {
+	var isInUse bool
+	var rate float64
+	var burst quota.Tokens
+	for _, lr := range l.Regions() {
+		r := t.regions[lr.Name]
+		if r == nil || !r.isDown(now) || l.Leaves(lr) {
+			continue
+		}
+		found := t.tallies.Find(tally.ID{Region: r.name, Key: a.Key})
+		if found != nil && found.HasReturnedSince(r.outage.reportedAt) {
+			continue
+		}
+		holders = append(holders, remotecharge.Sender{Region: r.name, Agent: r.outage.agent})
+		isInUse = isInUse || found != nil
+		held := r.strandedCapacity(l, a)
+		rate += held.Rate.PerSecond()
+		burst += held.Burst
+	}
+	if len(holders) == 0 {
+		return nil
+	}
+	limit := a.Limit()
+	isMuch := burst > limit.Burst/3 || windowLength(a.Key, limit) == 0 && rate > limit.Rate.PerSecond()/3
+	if !isInUse && !isMuch || !mayBeApproved(l, a.Key) {
+		return nil
+	}
+	return holders
+}
+
+// mayBeApproved reports whether a key's policy lets a tally exceed its limit.
+func mayBeApproved(l *ledger.Ledger, k quota.Key) bool {
+	_, limit := l.Current().Rules().LimitOf(k)
+	return limit != nil && limit.StoreFailure() == rules.OnStoreFailureBounded
+}
+
+// adviseTally tells a region if it may need what is stranded elsewhere. The advice lasts until the next request of a
+// slow client. It does no harm after the outage, because the result of the next charge replaces it.
+func (t *Term) adviseTally(now quota.Micros, l *ledger.Ledger, a *ledger.Account, region string, to *quota.Elsewhere) {
+	if to.Advice == quota.AdviseDeny {
+		return
+	}
+	for _, holder := range t.strandedHolders(now, l, a) {
+		if holder.Region != region {
+			to.Advice = quota.AdviseTally
+			to.AdviceFor = max(a.Limit().Rate.Per, awayReportAge).Duration()
+		}
+	}
+}

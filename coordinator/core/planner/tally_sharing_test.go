@@ -1,0 +1,119 @@
+package planner
+
+import (
+	"fmt"
+	"testing"
+	"time"
+
+	"github.com/quorate/quorate/coordinator/core/ledger"
+	"github.com/quorate/quorate/coordinator/quota"
+)
+
+// halves returns a limit of which each of two regions has half, so that the pool pays nothing.
+func halves(requests int, options string) []quota.Source {
+	const text = `{domain: shop, descriptors: [{key: user, rate_limit: {unit: second, requests_per_unit: %d,
+		quota: {standing_share: 1, %s}}}]}`
+	return []quota.Source{{Name: "shop.yaml", Text: fmt.Sprintf(text, requests, options)}}
+}
+
+func newSharingDesk(t *testing.T, version quota.ClusterVersion, sources []quota.Source) *chargeDesk {
+	l := ledger.New()
+	shares := quota.Shares{{Region: "eu", Weight: 1}, {Region: "us", Weight: 1}}
+	l.Apply(1, ledger.Batch{Ops: []ledger.Op{ledger.Found{Cluster: "test", Version: version, Shares: shares}}})
+	return &chargeDesk{desk: newDeskOf(t, l, sources, "eu", "us")}
+}
+
+// failFor lets the store of us fail for its first agent, and syncs some others as usual.
+func (d *chargeDesk) failFor(seconds int, others ...string) {
+	for range seconds {
+		d.wait(time.Second)
+		d.sync("us", withoutStore(1))
+		d.sync("eu")
+		for _, agent := range others {
+			d.sync("us", by(agent))
+		}
+	}
+}
+
+func TestWhenATallyPaysForAnotherRegion(t *testing.T) {
+	for _, tt := range []struct {
+		reason  string
+		version quota.ClusterVersion
+		options string
+		event   func(d *chargeDesk)
+		isLent  bool
+	}{
+		{"its store is down", quota.NewestVersion, "", func(d *chargeDesk) { d.failFor(1) }, true},
+		{"its session has ended", quota.NewestVersion, "", func(d *chargeDesk) { d.failFor(20) }, true},
+		{"its agents may be of 0.12.0", quota.ServingVersion, "", func(d *chargeDesk) { d.failFor(20) }, false},
+		{"another policy", quota.NewestVersion, "on_store_failure: deny", func(d *chargeDesk) { d.failFor(20) }, false},
+		{"one agent alone", quota.NewestVersion, "", func(d *chargeDesk) { d.failFor(10, "us-2") }, false},
+		{"a partition follows", quota.NewestVersion, "", func(d *chargeDesk) {
+			d.failFor(20)
+			d.wait(awayReportAge.Duration())
+		}, false},
+		{"its agent has stopped", quota.NewestVersion, "", func(d *chargeDesk) {
+			d.failFor(20)
+			d.sync("us", withoutStore(1), func(r *quota.SyncRequest) { r.Leaving = true })
+		}, false},
+	} {
+		d := newSharingDesk(t, tt.version, halves(10, tt.options))
+		tt.event(d)
+		d.charge("eu", withoutSession(quota.ForRequest))
+		sent := fmt.Sprint(d.sent())
+		advice := d.term.Elsewhere(d.at(), d.l, "eu", shop).Advice
+		if (sent == "[debited paid]") != tt.isLent || (advice == quota.AdviseTally) != tt.isLent {
+			t.Errorf("%s: have %s and the advice %d", tt.reason, sent, advice)
+		}
+	}
+}
+
+func TestTheFirstChargeOfAClientWhoHasMovedIsApproved(t *testing.T) {
+	d := newSharingDesk(t, quota.NewestVersion, halves(10, ""))
+	d.failFor(1)
+	d.charge("eu")
+	d.wantSent("in the session of eu", "debited", "paid")
+}
+
+func TestAnOutageLeavesOtherKeysToTheirLeases(t *testing.T) {
+	d := newChargeDesk(t, tenAMinute)
+	d.failFor(1)
+	d.charge("eu")
+	d.sent()
+	if have := d.term.Elsewhere(d.at(), d.l, "eu", shop).Advice; have == quota.AdviseTally {
+		t.Error("eu is told to charge a key of which us has only its share")
+	}
+}
+
+func TestATallyKeepsToALoweredLimitAtOnce(t *testing.T) {
+	d := newSharingDesk(t, quota.NewestVersion, halves(100, ""))
+	d.failFor(1)
+	d.commit(ledger.SetRules{Sources: halves(4, "")})
+	var approved int
+	for range 50 {
+		d.charge("us", withoutSession(quota.ForRequest), func(c *quota.RemoteCharge) { c.StoreAway = true })
+		if fmt.Sprint(d.sent()) == "[approved]" {
+			approved++
+		}
+	}
+	if approved == 0 || approved > 4 {
+		t.Errorf("have %d approvals under a limit of 4", approved)
+	}
+}
+
+func TestAChargeUnderTheOldLimitIsServedDuringARaise(t *testing.T) {
+	for version, want := range map[quota.ClusterVersion]string{
+		quota.ServingVersion: "declined", quota.DefaultsVersion: "approved",
+	} {
+		d := newSharingDesk(t, version, halves(10, ""))
+		d.failFor(1)
+		old := limitOf(d.l, shop).Capacity
+		d.commit(ledger.SetRules{Sources: halves(20, "")})
+		d.round() // the new shares leave the pool
+		d.charge("us", withoutSession(quota.ForRequest), func(c *quota.RemoteCharge) {
+			c.StoreAway = true
+			c.Limit = old
+		})
+		d.wantSent(fmt.Sprint("version ", version), want)
+	}
+}

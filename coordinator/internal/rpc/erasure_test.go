@@ -1,0 +1,48 @@
+package rpc
+
+import (
+	"testing"
+
+	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/status"
+
+	"github.com/quorate/quorate/coordinator/core/ledger"
+	"github.com/quorate/quorate/coordinator/quota"
+	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
+)
+
+// nodeBooks implements Peek with a test node's ledger.
+type nodeBooks struct {
+	stubBooks
+	node *node
+}
+
+func (b *nodeBooks) Peek(read func(View)) error {
+	read(b.node.view())
+	return nil
+}
+
+// A redirected caller would assume that nothing was changed, and then find nothing to erase on the new leader.
+func TestAnErasureThatHasBegunDoesNotRedirect(t *testing.T) {
+	for reason, c := range map[string]struct {
+		blocked bool
+		want    codes.Code
+	}{
+		"deposed after the last entry":      {false, codes.OK},
+		"deposed before it removes a block": {true, codes.Unavailable},
+	} {
+		books := new(nodeBooks)
+		n, s, _ := serve(t, func(cfg *Config) { cfg.Books = books })
+		books.node = n
+		n.apply(ledger.SetRules{Sources: []quota.Source{{Name: "api.yaml", Text: rulesOf("api")}}})
+		if c.blocked {
+			n.apply(ledger.SetBlocks{Add: []quota.Key{"api|user=ann"}})
+		}
+		n.after = func() { n.err = ErrNotLeader }
+		request := &quoratev1.EraseCustomerRequest{Domain: "api", Keys: map[string]string{"user": "ann"}}
+		_, err := erasuresService{Server: s}.EraseCustomer(t.Context(), request)
+		if status.Code(err) != c.want {
+			t.Errorf("%s: have %v, want %s", reason, err, c.want)
+		}
+	}
+}

@@ -1,0 +1,20 @@
+package agentloop
+
+import (
+	"testing"
+
+	"github.com/quorate/quorate/coordinator/core/budget"
+)
+
+func TestAHandoverGoesWithoutBatchesThatTheLeaderRefuses(t *testing.T) {
+	whole := &budget.Request{Batches: []budget.Batch{{ID: 1}}, Handed: []budget.Batch{{ID: 2}}}
+	var d departure
+	d.count(d.trim(whole), nil, errNoLeader)
+	for range 2 * lastTries {
+		sent := d.trim(whole)
+		if len(sent.Batches) > 0 || len(sent.Handed) == 0 || d.failures != 1 {
+			t.Fatalf("have %+v after %d failures", sent, d.failures)
+		}
+		d.count(sent, &budget.Response{Taken: true}, nil)
+	}
+}

@@ -1,0 +1,58 @@
+package agentloop
+
+import (
+	"context"
+	"testing"
+	"time"
+
+	"github.com/quorate/quorate/coordinator/core/budget"
+	"github.com/quorate/quorate/coordinator/quota"
+)
+
+// sealer is a store that can only seal.
+type sealer struct {
+	budget.Store
+	lines budget.Lines
+}
+
+func (s *sealer) Seal(_ context.Context, lines, force budget.Set, id uint64) ([]budget.Batch, budget.Set, error) {
+	return s.lines.Seal(lines, force, id), lines, nil
+}
+
+func TestRoundsSpeakForANewIncarnationBeforeASyncDoes(t *testing.T) {
+	clerk := budget.NewClerk(budget.ClerkConfig{
+		Store:  new(sealer),
+		Agents: func() int { return 1 },
+		Rand:   func() uint64 { return 1 },
+		Wake:   func() {},
+		Failed: func(error) {},
+	})
+	region := new(Region)
+	clock := func() quota.Micros { return 0 }
+	r := NewRounds(RoundsConfig{
+		Clerk: clerk, Local: region, Now: clock, Mono: clock, Wall: clock,
+		WithTimeout: context.WithTimeout, StoreTimeout: time.Minute,
+	})
+	for _, step := range []struct {
+		reason, synced, read string
+		wantNext             string
+		wantLines            int
+	}{
+		{"the first round", "a", "a", "", budget.Shards},
+		{"an ordinary round", "a", "a", "", 1},
+		{"the store has lost data", "a", "b", "b", budget.Shards},
+		{"the sync is still unanswered", "a", "b", "b", 1},
+		{"the store has lost data again", "a", "c", "c", budget.Shards},
+		{"the sync is answered", "c", "c", "", budget.Shards},
+	} {
+		r.Connected(step.synced)
+		region.incarnation.Store(&step.read)
+		clerk.Nudge(budget.Only(0))
+		round := r.Begin(t.Context())
+		lines := len(round.Request.Batches)
+		if round.NextIncarnation != step.wantNext || lines != step.wantLines {
+			t.Errorf("%s: have %d lines for %q, want %d for %q",
+				step.reason, lines, round.NextIncarnation, step.wantLines, step.wantNext)
+		}
+	}
+}

@@ -1,0 +1,171 @@
+package settle
+
+import (
+	"crypto/sha256"
+	"encoding/binary"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/quorate/quorate/coordinator/core/budget"
+	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/rules"
+	"github.com/quorate/quorate/regional/enforce"
+)
+
+// handed is a deferred attempt as it is handed to the coordinators, so that it survives its agent or a long outage of
+// the store. Its JSON is the body of a budget.Deferred. Coordinators store it, so later releases must read it.
+type handed struct {
+	Marks         []mark             `json:"marks"`
+	Domain        string             `json:"domain"`
+	Descriptors   []handedDescriptor `json:"descriptors"`
+	AnyOrder      bool               `json:"any_order,omitempty"`
+	Reserved      quota.Micros       `json:"reserved_us"`
+	Accounts      []enforce.Account  `json:"accounts,omitzero"`
+	RatesRefunded bool               `json:"rates_refunded,omitempty"`
+	AfterReserve  bool               `json:"after_reserve,omitempty"`
+	// ChargedBy is set only in a copy, whose agent goes on running.
+	ChargedBy string `json:"charged_by,omitempty"`
+}
+
+type handedDescriptor struct {
+	// Entries has the key and the value of each.
+	Entries  [][2]string    `json:"entries"`
+	Sources  []rules.Source `json:"sources,omitempty"`
+	Hits     uint64         `json:"hits"`
+	Refund   bool           `json:"refund,omitempty"`
+	Override string         `json:"override,omitempty"`
+	Estimate uint64         `json:"estimate,omitempty"`
+	// Digests is as in enforce.Descriptor. It exists from cluster version 11.
+	Digests []string `json:"digests,omitempty"`
+}
+
+// Leave empties the queue of an agent that stops, and returns its attempts for budget.Clerk.Defer.
+func (s *Settler) Leave() (all []budget.Deferred) {
+	for s.Waiting() > 0 {
+		all = s.appendHanded(all, s.first())
+		s.rotateQueue(true)
+	}
+	return all
+}
+
+// handOverBytes bounds one handover, which stays in the agent's memory until the coordinators have it.
+const handOverBytes = maxDeferredBytes / 8
+
+// handOver gives the coordinators the attempts that have waited for MaxDeferral, and more if the queue is half full.
+// It adds copies of those that stay.
+func (s *Settler) handOver() {
+	if s.cfg.HandOver == nil || !s.cfg.MayHandOver() {
+		return
+	}
+	var all []budget.Deferred
+	for _, a := range s.takeOverdue() {
+		all = s.appendHanded(all, a)
+	}
+	s.cfg.HandOver(append(all, s.copyWaiting()...))
+}
+
+// takeOverdue takes the attempts for one handover out of the queue.
+func (s *Settler) takeOverdue() (taken []*attempt) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	now := s.cfg.Now()
+	before := s.bytes
+	s.queue = slices.DeleteFunc(s.queue, func(a *attempt) bool {
+		needsSpace := before > maxDeferredBytes/2 && a.arrivedHere() // an adopted one would only be offered again
+		isOverdue := needsSpace || now-a.began >= MaxDeferral
+		if !isOverdue || before-s.bytes >= handOverBytes {
+			return false
+		}
+		s.release(a)
+		taken = append(taken, a)
+		return true
+	})
+	return taken
+}
+
+// appendHanded appends an attempt that leaves the queue, unless its copy is enough.
+func (s *Settler) appendHanded(all []budget.Deferred, a *attempt) []budget.Deferred {
+	if a.isCoveredByCopy() {
+		return all
+	}
+	req := s.cfg.Conceal(a.req)
+	return append(all, newHanded(a.marks, &req).encode())
+}
+
+func newHanded(marks []mark, req *enforce.Request) handed {
+	h := handed{Marks: marks, Domain: req.Domain, AnyOrder: req.AnyOrder, Reserved: req.Reserved, Accounts: req.Accounts}
+	h.RatesRefunded = req.RatesRefunded
+	h.AfterReserve = req.AfterReserve
+	for _, d := range req.Descriptors {
+		out := handedDescriptor{Sources: d.Sources, Hits: *d.Hits, Refund: d.Refund, Digests: d.Digests}
+		out.Estimate = d.Estimate
+		for _, e := range d.Entries {
+			out.Entries = append(out.Entries, [2]string{e.Key, e.Value})
+		}
+		if !d.Override.IsZero() {
+			out.Override = d.Override.String()
+		}
+		h.Descriptors = append(h.Descriptors, out)
+	}
+	return h
+}
+
+func (h handed) encode() budget.Deferred {
+	body, _ := json.Marshal(h) // it has only text and numbers
+	sum := sha256.Sum256(body)
+	return budget.Deferred{ID: binary.BigEndian.Uint64(sum[:]) | 1, Body: body}
+}
+
+// Adopt queues the handed-over settlements that the coordinators offer, as many as fit. The error is about those that
+// cannot be decoded. They stay with the coordinators, for an agent that can.
+//
+// An agent without rules adopts nothing, and gets the offer again later. It would win the marks and then fail to apply
+// the settlement, which no other agent could repeat.
+func (s *Settler) Adopt(all []budget.Deferred) error {
+	if s.cfg.MayAdopt != nil && !s.cfg.MayAdopt() {
+		return nil
+	}
+	var errs []error
+	for _, d := range all {
+		marks, req, err := readHanded(d.Body)
+		if err != nil {
+			errs = append(errs, fmt.Errorf("read the settlement %x: %w", d.ID, err))
+			continue
+		}
+		a := s.newAdoption(marks, req)
+		a.adopted = d.ID
+		s.enqueue(a) // if not, it is offered again
+	}
+	return errors.Join(errs...)
+}
+
+func readHanded(body []byte) ([]mark, enforce.Request, error) {
+	var h handed
+	err := json.Unmarshal(body, &h)
+	req := enforce.Request{
+		Domain: h.Domain, AnyOrder: h.AnyOrder, Settle: true, Reserved: h.Reserved, Accounts: h.Accounts,
+		RatesRefunded: h.RatesRefunded, ChargedBy: h.ChargedBy, AfterReserve: h.AfterReserve,
+	}
+	if err != nil {
+		return nil, req, err
+	}
+	if len(h.Marks) == 0 || slices.ContainsFunc(h.Marks, func(m mark) bool { return len(m.Value) < contentsLength }) {
+		return nil, req, errors.New("its marks are missing or truncated")
+	}
+	for _, d := range h.Descriptors {
+		out := enforce.Descriptor{Sources: d.Sources, Hits: new(d.Hits), Refund: d.Refund, Digests: d.Digests}
+		out.Estimate = d.Estimate
+		for _, e := range d.Entries {
+			out.Entries = append(out.Entries, rules.Entry{Key: e[0], Value: e[1]})
+		}
+		if d.Override != "" {
+			if out.Override, err = rules.ParseOverride(d.Override); err != nil {
+				return nil, req, err
+			}
+		}
+		req.Descriptors = append(req.Descriptors, out)
+	}
+	return h.Marks, req, nil
+}
