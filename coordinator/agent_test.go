@@ -15,6 +15,7 @@ import (
 	"google.golang.org/grpc/status"
 
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/protoconv"
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
 
@@ -124,7 +125,7 @@ func (a *agent) attempt(usage []quota.Usage) error {
 	req.Session, req.Usage = a.session, usage
 	a.mu.Unlock()
 	sent := time.Now()
-	m := quoratev1.FromRequest(req)
+	m := protoconv.FromRequest(req)
 	if a.protocol != 0 {
 		m.Protocol = uint32(a.protocol)
 	}
@@ -139,7 +140,7 @@ func (a *agent) attempt(usage []quota.Usage) error {
 			if !ok {
 				return a.stream.RecvMsg(new(quoratev1.SyncResponse)) // the status
 			}
-			resp, err := quoratev1.ToResponse(m)
+			resp, err := protoconv.ToResponse(m)
 			if err != nil {
 				return err
 			}

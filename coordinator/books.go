@@ -10,15 +10,16 @@ import (
 	"github.com/quorate/quorate/coordinator/core/planner"
 	"github.com/quorate/quorate/coordinator/internal/rpc"
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/usage"
 )
 
 // books implements rpc.Books.
 type books struct{ node *Node }
 
-func (b books) Book(ctx context.Context, from rpc.Sender, req *budget.Request) (budget.Response, error) {
+func (b books) Book(ctx context.Context, from rpc.Sender, req *usage.Request) (usage.Response, error) {
 	t, err := b.node.servedTerm()
 	if err != nil {
-		return budget.Response{}, err
+		return usage.Response{}, err
 	}
 	started := time.Now()
 	resp, err := t.book(ctx, from, req)
@@ -26,7 +27,7 @@ func (b books) Book(ctx context.Context, from rpc.Sender, req *budget.Request) (
 	return resp, err
 }
 
-func (b books) Due(ctx context.Context, from rpc.Sender) (due budget.Set, err error) {
+func (b books) Due(ctx context.Context, from rpc.Sender) (due usage.Set, err error) {
 	t, err := b.node.servedTerm()
 	if err != nil {
 		return 0, err
@@ -39,7 +40,7 @@ func (b books) Due(ctx context.Context, from rpc.Sender) (due budget.Set, err er
 	return due, err
 }
 
-func (b books) Collect(ctx context.Context, lines budget.Set) error {
+func (b books) Collect(ctx context.Context, lines usage.Set) error {
 	t, err := b.node.servedTerm()
 	if err != nil {
 		return err
@@ -67,7 +68,7 @@ func senderOf(from rpc.Sender) planner.Sender {
 }
 
 // book answers one round.
-func (t *term) book(ctx context.Context, from rpc.Sender, req *budget.Request) (resp budget.Response, err error) {
+func (t *term) book(ctx context.Context, from rpc.Sender, req *usage.Request) (resp usage.Response, err error) {
 	var round *planner.Round
 	t.with(func(_ quota.Micros, l *ledger.Ledger) { round, err = t.books.Open(l, senderOf(from), req) })
 	if err != nil {

@@ -9,10 +9,10 @@ import (
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
 
-	"github.com/quorate/quorate/coordinator/core/budget"
 	"github.com/quorate/quorate/coordinator/core/ledger"
 	"github.com/quorate/quorate/coordinator/internal/bubbletest"
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/usage"
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
 
@@ -59,8 +59,8 @@ func (c *cluster) book(req *quoratev1.BookRequest) (resp *quoratev1.BookResponse
 // spending returns the next batch of eu, in which ada has spent some tokens.
 func (c *cluster) spending(tokens uint64) *quoratev1.BookRequest {
 	c.t.Helper()
-	shard := budget.ShardOf(ada)
-	last := c.book(&quoratev1.BookRequest{Sender: fromEU(), Read: uint64(budget.Only(shard))}).GetTables()[0].GetLast()
+	shard := usage.ShardOf(ada)
+	last := c.book(&quoratev1.BookRequest{Sender: fromEU(), Read: uint64(usage.Only(shard))}).GetTables()[0].GetLast()
 	return &quoratev1.BookRequest{Sender: fromEU(), WallUs: time.Now().UnixMicro(), Batches: []*quoratev1.Batch{{
 		Shard: uint32(shard), Id: last + 1, Prev: last, Entries: []*quoratev1.Spent{{Key: []byte(ada), NetMicrotokens: int64(quota.Whole(tokens))}},
 	}}}
@@ -152,7 +152,7 @@ func TestCollectWaitsForTheBatchThatItAsksFor(t *testing.T) {
 	t.Parallel()
 	c := budgetCluster(t, 1)
 	c.book(c.spending(1))
-	n, line := c.leader().node, budget.Only(budget.ShardOf(ada))
+	n, line := c.leader().node, usage.Only(usage.ShardOf(ada))
 	ctx, cancel := context.WithCancel(t.Context())
 	collected := make(chan error, 1)
 	go func() { collected <- books{n}.Collect(ctx, line) }()
@@ -160,7 +160,7 @@ func TestCollectWaitsForTheBatchThatItAsksFor(t *testing.T) {
 	client := quoratev1.NewBudgetClient(dial(t, c.leader()))
 	eventually(t, "the line is due", func() bool {
 		due, _ := client.Due(ctx, &quoratev1.DueRequest{Sender: fromEU()})
-		return budget.Set(due.GetLines())&line != 0
+		return usage.Set(due.GetLines())&line != 0
 	})
 	select {
 	case err := <-collected:

@@ -9,6 +9,7 @@ import (
 	"github.com/quorate/quorate/coordinator/core/budget"
 	"github.com/quorate/quorate/coordinator/core/ledger"
 	"github.com/quorate/quorate/coordinator/internal/rpc"
+	"github.com/quorate/quorate/coordinator/quota/usage"
 )
 
 // A turn brings the accounts of a few shards up to date: it closes the periods that have ended, and lets accounts catch
@@ -24,7 +25,7 @@ func (t *term) viewBooks(read func(*budget.Books)) {
 }
 
 // turn commits the next turn among some shards, and returns its shards: none if all are up to date.
-func (t *term) turn(ctx context.Context, among budget.Set) (turned budget.Set, err error) {
+func (t *term) turn(ctx context.Context, among usage.Set) (turned usage.Set, err error) {
 	t.viewBooks(func(b *budget.Books) { turned = b.NextTurn(among) })
 	if turned == 0 {
 		return 0, nil
@@ -37,8 +38,8 @@ const maxPasses = 3
 
 // turner is what turnAll needs of a term.
 type turner interface {
-	turn(ctx context.Context, among budget.Set) (budget.Set, error)
-	behind() budget.Set
+	turn(ctx context.Context, among usage.Set) (usage.Set, error)
+	behind() usage.Set
 }
 
 // turnAll turns all shards that need it. An edit of the rules would otherwise do that in its own entry, and no session
@@ -54,7 +55,7 @@ func turnAll(ctx context.Context, t turner) error {
 
 // turnEach is one pass over the shards.
 func turnEach(ctx context.Context, t turner) (turns int, _ error) {
-	for left := budget.All; ; turns++ {
+	for left := usage.All; ; turns++ {
 		turned, err := t.turn(ctx, left)
 		if turned == 0 || err != nil {
 			return turns, err
@@ -69,7 +70,7 @@ func setsRules(op ledger.Op) bool {
 }
 
 // behind returns the shards whose accounts have not caught up with the last edit of the rules.
-func (t *term) behind() (shards budget.Set) {
+func (t *term) behind() (shards usage.Set) {
 	t.viewBooks(func(b *budget.Books) { shards = b.Behind() })
 	return shards
 }

@@ -4,41 +4,41 @@ import (
 	"context"
 	"testing"
 
-	"github.com/quorate/quorate/coordinator/core/budget"
+	"github.com/quorate/quorate/coordinator/quota/usage"
 )
 
 // largeShards need a turn each.
 type largeShards struct {
-	due   budget.Set
+	due   usage.Set
 	turns int
 	// periodsEnd says after which turns all shards are due again.
 	periodsEnd func(turns int) bool
 }
 
-func (s *largeShards) behind() budget.Set { return 0 }
+func (s *largeShards) behind() usage.Set { return 0 }
 
-func (s *largeShards) turn(_ context.Context, among budget.Set) (budget.Set, error) {
+func (s *largeShards) turn(_ context.Context, among usage.Set) (usage.Set, error) {
 	for shard := range (s.due & among).Each() {
-		s.due &^= budget.Only(shard)
+		s.due &^= usage.Only(shard)
 		s.turns++
 		if s.periodsEnd(s.turns) {
-			s.due = budget.All
+			s.due = usage.All
 		}
-		return budget.Only(shard), nil
+		return usage.Only(shard), nil
 	}
 	return 0, nil
 }
 
 func TestAnEditWaitsForPeriodsThatEndDuringItsTurns(t *testing.T) {
-	s := &largeShards{due: budget.All, periodsEnd: func(turns int) bool { return turns == 50 }}
+	s := &largeShards{due: usage.All, periodsEnd: func(turns int) bool { return turns == 50 }}
 	if err := turnAll(t.Context(), s); err != nil || s.due != 0 {
 		t.Errorf("the shards %b are left to the entry of the edit: %v", s.due, err)
 	}
 }
 
 func TestAnEditDoesNotWaitForShardsThatAreAlwaysDue(t *testing.T) {
-	s := &largeShards{due: budget.All, periodsEnd: func(int) bool { return true }}
-	if err := turnAll(t.Context(), s); err != nil || s.turns != maxPasses*budget.Shards {
+	s := &largeShards{due: usage.All, periodsEnd: func(int) bool { return true }}
+	if err := turnAll(t.Context(), s); err != nil || s.turns != maxPasses*usage.Shards {
 		t.Errorf("it takes %d turns: %v", s.turns, err)
 	}
 }

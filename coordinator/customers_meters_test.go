@@ -10,6 +10,7 @@ import (
 	"github.com/quorate/quorate/coordinator/core/budget"
 	"github.com/quorate/quorate/coordinator/core/ledger"
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/usage"
 	"github.com/quorate/quorate/coordinator/rules"
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
@@ -25,8 +26,8 @@ func newMeteredCluster(t *testing.T) *cluster {
 	c := newCluster(t, 1)
 	c.rules(meteredPlan)
 	const meterKey = "api|user=ann#billed"
-	shard := budget.ShardOf(meterKey)
-	last := c.book(&quoratev1.BookRequest{Sender: fromEU(), Read: uint64(budget.Only(shard))}).GetTables()[0].GetLast()
+	shard := usage.ShardOf(meterKey)
+	last := c.book(&quoratev1.BookRequest{Sender: fromEU(), Read: uint64(usage.Only(shard))}).GetTables()[0].GetLast()
 	c.book(&quoratev1.BookRequest{Sender: fromEU(), WallUs: time.Now().UnixMicro(), Batches: []*quoratev1.Batch{{
 		Shard: uint32(shard), Id: last + 1, Prev: last,
 		Entries: []*quoratev1.Spent{{Key: []byte(meterKey), NetMicrotokens: int64(quota.Whole(77))}},

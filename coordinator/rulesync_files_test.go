@@ -14,6 +14,7 @@ import (
 
 	"github.com/quorate/quorate/coordinator/backup"
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/protoconv"
 	"github.com/quorate/quorate/coordinator/rulefiles"
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
@@ -54,7 +55,9 @@ func TestStoredRulesPastABoundDoNotBlockOtherEdits(t *testing.T) {
 	inForce(t, m.node, long)
 	apply := func(name string) error {
 		_, err := admin(t, m).ApplyRules(t.Context(), &quoratev1.ApplyRulesRequest{
-			Sources: quoratev1.FromSources([]quota.Source{{Name: "long.yaml", Text: domain(long)}, {Name: "new.yaml", Text: domain(name)}}),
+			Sources: protoconv.FromSources([]quota.Source{
+				{Name: "long.yaml", Text: domain(long)}, {Name: "new.yaml", Text: domain(name)},
+			}),
 		})
 		return err
 	}

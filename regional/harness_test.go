@@ -22,6 +22,7 @@ import (
 	"google.golang.org/grpc/credentials/insecure"
 
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/protoconv"
 	"github.com/quorate/quorate/coordinator/rules"
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 	"github.com/quorate/quorate/regional/headers"
@@ -87,11 +88,11 @@ func (c *coordinator) Sync(stream grpc.BidiStreamingServer[quoratev1.SyncRequest
 		if err != nil {
 			return err
 		}
-		req, err := quoratev1.ToRequest(m)
+		req, err := protoconv.ToRequest(m)
 		if err != nil {
 			return err
 		}
-		if err := stream.Send(quoratev1.FromResponse(c.answer(req))); err != nil {
+		if err := stream.Send(protoconv.FromResponse(c.answer(req))); err != nil {
 			return err
 		}
 	}

@@ -5,16 +5,16 @@ import (
 	"math/rand/v2"
 	"time"
 
-	"github.com/quorate/quorate/regional/enforce"
+	"github.com/quorate/quorate/regional/core/decider"
 )
 
 // newRemoteConfig sets up the agent's remote charges. stepLoop wakes the sync loop.
-func (a *Agent) newRemoteConfig(stepLoop func()) *enforce.RemoteConfig {
+func (a *Agent) newRemoteConfig(stepLoop func()) *decider.RemoteConfig {
 	if a.cfg.Alone {
 		return nil
 	}
 	a.chargesDue = make(chan struct{}, 1)
-	return &enforce.RemoteConfig{
+	return &decider.RemoteConfig{
 		Process: rand.Uint64(), //nolint:gosec // it need only be unique
 		Now:     func() time.Duration { return time.Since(a.start) },
 		TimeLeft: func(ctx context.Context) time.Duration {

@@ -3,8 +3,8 @@ package regional
 import (
 	"context"
 
-	"github.com/quorate/quorate/coordinator/core/budget"
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/usage"
 	"github.com/quorate/quorate/regional/bucket"
 	"github.com/quorate/quorate/regional/internal/contract"
 )
@@ -24,7 +24,7 @@ func (a *Agent) chargesDropped(entries int) {
 // storeChanged gives every line a round. A line that is out of date drops all that it is charged before its next one.
 func (a *Agent) storeChanged() {
 	if a.clerk != nil {
-		a.clerk.Nudge(budget.All)
+		a.clerk.Nudge(usage.All)
 	}
 }
 

@@ -3,8 +3,8 @@ package regional
 import (
 	"context"
 
-	"github.com/quorate/quorate/coordinator/core/budget"
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/usage"
 	"github.com/quorate/quorate/regional/bucket"
 	"github.com/quorate/quorate/regional/core/agentloop"
 	"github.com/quorate/quorate/regional/enforce"
@@ -55,15 +55,15 @@ func (s *fencedStore) Mark(ctx context.Context, name, value string) (first strin
 	return s.Store.Mark(ctx, name, value)
 }
 
-func (s *fencedStore) Budgets() budget.Store { return &fencedBudgets{s.Store.Budgets(), s.fence} }
+func (s *fencedStore) Budgets() usage.Store { return &fencedBudgets{s.Store.Budgets(), s.fence} }
 
 // fencedBudgets is fencedStore for budgets.
 type fencedBudgets struct {
-	budget.Store
+	usage.Store
 	fence *agentloop.Fence
 }
 
-func (s *fencedBudgets) Take(ctx context.Context, asks []budget.Ask) ([]budget.Verdict, error) {
+func (s *fencedBudgets) Take(ctx context.Context, asks []usage.Ask) ([]usage.Verdict, error) {
 	if err := s.fence.Err(); err != nil {
 		return nil, err
 	}
@@ -71,24 +71,24 @@ func (s *fencedBudgets) Take(ctx context.Context, asks []budget.Ask) ([]budget.V
 }
 
 func (s *fencedBudgets) Seal(
-	ctx context.Context, lines, force budget.Set, id uint64,
-) (batches []budget.Batch, reached budget.Set, err error) {
+	ctx context.Context, lines, force usage.Set, id uint64,
+) (batches []usage.Batch, reached usage.Set, err error) {
 	if err := s.fence.Err(); err != nil {
 		return nil, 0, err
 	}
 	return s.Store.Seal(ctx, lines, force, id)
 }
 
-func (s *fencedBudgets) Flush(ctx context.Context, flushes []budget.Flush) (positions []uint64, err error) {
+func (s *fencedBudgets) Flush(ctx context.Context, flushes []usage.Flush) (positions []uint64, err error) {
 	if err := s.fence.Err(); err != nil {
 		return nil, err
 	}
 	return s.Store.Flush(ctx, flushes)
 }
 
-func (s *fencedBudgets) ClaimSweep(ctx context.Context, every quota.Micros) (budget.SweepClaim, error) {
+func (s *fencedBudgets) ClaimSweep(ctx context.Context, every quota.Micros) (usage.SweepClaim, error) {
 	if err := s.fence.Err(); err != nil {
-		return budget.SweepClaim{}, err
+		return usage.SweepClaim{}, err
 	}
 	return s.Store.ClaimSweep(ctx, every)
 }

@@ -17,6 +17,7 @@ import (
 	"google.golang.org/grpc/metadata"
 	"google.golang.org/grpc/status"
 
+	"github.com/quorate/quorate/coordinator/quota/protoconv"
 	"github.com/quorate/quorate/coordinator/rules"
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
@@ -296,11 +297,11 @@ func (n *fakeNode) PreviewRules(ctx context.Context, q *quoratev1.PreviewRulesRe
 
 // preview answers like the coordinator. Each edit takes the limit of 12 keys away.
 func (c *fakeCluster) preview(documents []*quoratev1.Source) (*quoratev1.ApplyRulesResponse, error) {
-	if _, _, err := (rules.Input{AllowIneffective: true}).Parse(quoratev1.ToSources(documents)); err != nil {
+	if _, _, err := (rules.Input{AllowIneffective: true}).Parse(protoconv.ToSources(documents)); err != nil {
 		return nil, status.Error(codes.InvalidArgument, err.Error())
 	}
 	a := &quoratev1.ApplyRulesResponse{RulesVersion: c.version, ConfigVersion: 9}
-	if !slices.Equal(quoratev1.ToSources(documents), quoratev1.ToSources(c.sources)) {
+	if !slices.Equal(protoconv.ToSources(documents), protoconv.ToSources(c.sources)) {
 		a.Changed, a.LostKeys, a.ChangedKeys = true, 12, 15
 		a.Estimate = &quoratev1.Estimate{Keys: 9, Denied: 120.4}
 	}

@@ -13,6 +13,7 @@ import (
 	"github.com/quorate/quorate/cmd/quoratectl/internal/rulesview"
 	"github.com/quorate/quorate/cmd/quoratectl/internal/show"
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/protoconv"
 	"github.com/quorate/quorate/coordinator/rules"
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
@@ -77,7 +78,7 @@ func (t *tool) rulesRollback() *cobra.Command {
 			if err != nil {
 				return err
 			}
-			sources := quoratev1.ToSources(a.GetSources())
+			sources := protoconv.ToSources(a.GetSources())
 			if o.message == "" {
 				o.message = "rollback to version " + args[0]
 			}
@@ -99,7 +100,7 @@ func (t *tool) rollbackEdit(ctx context.Context, sources []quota.Source, target 
 	if err != nil {
 		return ruleEdit{}, err
 	}
-	stored := quoratev1.ToSources(inForce.GetSources())
+	stored := protoconv.ToSources(inForce.GetSources())
 	changed, unknown := rules.ChangedDomains(stored, sources)
 	switch {
 	case domain == "":

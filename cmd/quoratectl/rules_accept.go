@@ -7,6 +7,7 @@ import (
 
 	"github.com/quorate/quorate/cmd/internal/output"
 	"github.com/quorate/quorate/cmd/quoratectl/internal/rulesview"
+	"github.com/quorate/quorate/coordinator/quota/protoconv"
 	"github.com/quorate/quorate/coordinator/rules"
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
@@ -40,13 +41,13 @@ func (t *tool) acceptRules(c *cobra.Command, q *quoratev1.AcceptRulesRequest) er
 	if q.GetDryRun() {
 		kind = reads
 	}
-	patient := t.patientWith(ruleEdit{sources: quoratev1.ToSources(current.GetSources())})
+	patient := t.patientWith(ruleEdit{sources: protoconv.ToSources(current.GetSources())})
 	a, err := askService(c.Context(), patient, kind,
 		quoratev1.NewHeldRulesClient, quoratev1.HeldRulesClient.AcceptRules, q)
 	if err != nil {
 		return err
 	}
-	accepted, err := rules.Accepted(quoratev1.ToSources(a.GetSources()))
+	accepted, err := rules.Accepted(protoconv.ToSources(a.GetSources()))
 	if err != nil {
 		return fmt.Errorf("read the accepted rules: %w", err)
 	}

@@ -7,6 +7,7 @@ import (
 
 	"github.com/quorate/quorate/cmd/quoratectl/internal/doctor"
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/protoconv"
 	"github.com/quorate/quorate/coordinator/rules"
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
@@ -32,6 +33,6 @@ func (t *tool) warnOfSizeWith(c *cobra.Command, sources []quota.Source) {
 func (t *tool) warnOfSize(c *cobra.Command) {
 	inEffect, err := ask(c.Context(), t, reads, quoratev1.AdminClient.GetRules, &quoratev1.GetRulesRequest{})
 	if err == nil {
-		t.warnOfSizeWith(c, quoratev1.ToSources(inEffect.GetSources()))
+		t.warnOfSizeWith(c, protoconv.ToSources(inEffect.GetSources()))
 	}
 }

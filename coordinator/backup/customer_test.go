@@ -8,12 +8,13 @@ import (
 
 	"github.com/quorate/quorate/coordinator/core/budget"
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/usage"
 	"github.com/quorate/quorate/coordinator/rules"
 )
 
 func withCustomers() *Backup {
 	record := &budget.Record{
-		Version: 2, Limit: budget.None, Anchor: 20260117, Funded: 8, TopUps: []budget.TopUp{{ID: 1<<63 + 1, Tokens: -7}},
+		Version: 2, Limit: usage.None, Anchor: 20260117, Funded: 8, TopUps: []budget.TopUp{{ID: 1<<63 + 1, Tokens: -7}},
 		Edits: []budget.Edit{{At: 22, Who: "o'b", Reason: "paid\t", Limit: quota.Token, Anchor: 20260118, ID: "order-17", TopUp: -7}},
 	}
 	return &Backup{

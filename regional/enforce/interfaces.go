@@ -6,10 +6,10 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/quorate/quorate/coordinator/core/budget"
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/usage"
 	"github.com/quorate/quorate/regional/bucket"
-	"github.com/quorate/quorate/regional/core/demand"
+	"github.com/quorate/quorate/regional/core/allowance"
 )
 
 // Errors of the Store port.
@@ -77,7 +77,7 @@ type Take struct {
 	Incarnation string
 	Config      uint64
 	Asks        []bucket.Ask
-	Budgets     []budget.Ask
+	Budgets     []usage.Ask
 	// Patient says that the request is denied, or a settlement may count twice, if the store does not answer. So it is worth
 	// waiting longer for a slow store.
 	Patient bool
@@ -94,24 +94,10 @@ type TakeResult struct {
 	Now      quota.Micros // the store's clock, which every verdict refers to; 0 if Copied
 	Admitted bool
 	Verdicts []bucket.Verdict
-	Budgets  []budget.Verdict
+	Budgets  []usage.Verdict
 	// Strays are the calls that may have charged budgets although the take is not admitted, or has failed.
-	Strays []budget.Stray
+	Strays []allowance.Stray
 	// Copied says that copies of the buckets have answered, and not the store. If they deny, the
 	// verdicts of the buckets that were not asked are zero.
 	Copied bool
-}
-
-// Leases lets requests wait for leases.
-type Leases interface {
-	// Await returns when an assignment for each of the keys was applied after the call, when max
-	// has passed, or shortly before ctx ends. It returns how long that took, and whether the
-	// assignments were applied.
-	Await(ctx context.Context, keys []quota.Key, max time.Duration) (waited time.Duration, applied bool)
-}
-
-// Demand receives what was asked for. Observe reports whether the coordinator should know of it at
-// once.
-type Demand interface {
-	Observe(o demand.Observation) (urgent bool)
 }

@@ -1,9 +1,9 @@
 package enforce
 
 import (
-	"github.com/quorate/quorate/coordinator/core/budget"
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/regional/bucket"
+	"github.com/quorate/quorate/regional/core/allowance"
 )
 
 // In executes a take against in-memory rate limit buckets and budget lines, each at the time of its own clock. It is
@@ -11,7 +11,9 @@ import (
 //
 // To charge all or none, it first only checks the budgets (Judge), then takes from the buckets, and charges the budgets
 // last. A denied take still has a verdict for each ask. lines may be nil if the take has no budgets.
-func (t *Take) In(buckets *bucket.Store, lines *budget.Lines, bucketsNow, linesNow quota.Micros) (TakeResult, error) {
+func (t *Take) In(
+	buckets *bucket.Store, lines *allowance.Lines, bucketsNow, linesNow quota.Micros,
+) (TakeResult, error) {
 	hasRates := len(t.Asks) > 0 || len(t.Budgets) == 0
 	if hasRates && !buckets.Current(t.Incarnation, t.Config) {
 		return TakeResult{}, ErrStale

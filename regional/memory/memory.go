@@ -19,9 +19,9 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/quorate/quorate/coordinator/core/budget"
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/regional/bucket"
+	"github.com/quorate/quorate/regional/core/allowance"
 	"github.com/quorate/quorate/regional/core/lease"
 	"github.com/quorate/quorate/regional/enforce"
 	"github.com/quorate/quorate/regional/internal/contract"
@@ -50,10 +50,10 @@ type server struct {
 // counts is what a store has besides its buckets.
 type counts struct {
 	tallies map[string]tally // by the ID of the rule
-	lines   budget.Lines
+	lines   allowance.Lines
 	marks   once.Table
 	toCarry bool // records hold usage of budgets: see CarryOver
-	sweeps  budget.SweepLog
+	sweeps  allowance.SweepLog
 	roster  map[string]bool
 	claims  map[string]claim
 	blocks  map[string]string

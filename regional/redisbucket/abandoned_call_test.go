@@ -11,18 +11,19 @@ import (
 
 	"github.com/redis/go-redis/v9"
 
-	"github.com/quorate/quorate/coordinator/core/budget"
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/usage"
 	"github.com/quorate/quorate/regional/bucket"
+	"github.com/quorate/quorate/regional/core/allowance"
 	"github.com/quorate/quorate/regional/enforce"
 	"github.com/quorate/quorate/regional/redisbucket/redistest"
 )
 
 // These tests lose or delay script calls and their replies, and check that the store finds out what such an abandoned
-// call (budget.Stray) has charged.
+// call (allowance.Stray) has charged.
 
 // both returns the take of a request with a rate and some budgets.
-func both(st bucket.State, rate bucket.Ask, budgets ...budget.Ask) enforce.Take {
+func both(st bucket.State, rate bucket.Ask, budgets ...usage.Ask) enforce.Take {
 	t := of(st, rate)
 	t.Budgets = budgets
 	return t
@@ -38,7 +39,7 @@ func chargedBy(t *testing.T, res enforce.TakeResult) (net []quota.Tokens, err er
 	}
 	eventually(t, "the stray is known", func() bool {
 		net, err = res.Strays[0].Charged(t.Context())
-		return err == nil || errors.Is(err, budget.ErrUnknown)
+		return err == nil || errors.Is(err, allowance.ErrUnknown)
 	})
 	return net, err
 }
@@ -85,7 +86,7 @@ func TestALateAnswerIsUndone(t *testing.T) {
 	})
 	a := s.await(t.Context(), w, time.Nanosecond, 0)
 	res := enforce.TakeResult{Strays: s.undo(&request, &a)}
-	if _, err := res.Strays[0].Charged(t.Context()); !errors.Is(err, budget.ErrPending) {
+	if _, err := res.Strays[0].Charged(t.Context()); !errors.Is(err, allowance.ErrPending) {
 		t.Errorf("while the server is paused: have %v", err)
 	}
 	if err := r.Resume(); err != nil {
@@ -150,7 +151,7 @@ func TestTheReceiptSaysWhatALostCallHasCharged(t *testing.T) {
 	if _, err := r.Do("FLUSHALL"); err != nil {
 		t.Fatal(err)
 	}
-	if net, err := chargedBy(t, forgotten); !errors.Is(err, budget.ErrUnknown) {
+	if net, err := chargedBy(t, forgotten); !errors.Is(err, allowance.ErrUnknown) {
 		t.Errorf("after a loss of data: have %v, %v", net, err)
 	}
 }
@@ -199,7 +200,7 @@ func TestACallThatComesAfterTheQuestionDoesNothing(t *testing.T) {
 
 	r := receipt{store: s, key: string(c.receipt), number: c.number, incarnation: st.Incarnation}
 	r.sentAt = time.Now()
-	if n, err := r.admits(t.Context(), 0, []budget.Ask{spend("k#month", 1)}); n != 0 || err != nil {
+	if n, err := r.admits(t.Context(), 0, []usage.Ask{spend("k#month", 1)}); n != 0 || err != nil {
 		t.Fatalf("have %d, %v", n, err)
 	}
 	if _, err := runInts(t.Context(), s.client.Load(), c.script(), c.args); err != nil {
@@ -250,9 +251,9 @@ func testASpentBudgetTakesNothingOfASharedRate(t *testing.T, c *redistest.Cluste
 
 // The leader looks for a call in doubt by its time.
 func TestRequestsShareATimeOnlyWithinOneGrain(t *testing.T) {
-	first := budget.Ask{Made: budget.TimeGrain}
-	for requestTime, want := range map[quota.Micros]bool{2*budget.TimeGrain - 1: true, 2 * budget.TimeGrain: false} {
-		if have := sameButForTime(first, budget.Ask{Made: requestTime}); have != want {
+	first := usage.Ask{Made: usage.TimeGrain}
+	for requestTime, want := range map[quota.Micros]bool{2*usage.TimeGrain - 1: true, 2 * usage.TimeGrain: false} {
+		if have := sameButForTime(first, usage.Ask{Made: requestTime}); have != want {
 			t.Errorf("at %d: have %v, want %v", requestTime, have, want)
 		}
 	}

@@ -7,6 +7,7 @@ import (
 
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/coordinator/rules"
+	"github.com/quorate/quorate/regional/core/decider"
 	"github.com/quorate/quorate/regional/core/lease"
 	"github.com/quorate/quorate/regional/enforce"
 )
@@ -39,7 +40,7 @@ const (
 type agent struct {
 	t       *testing.T
 	s       *Store
-	e       *enforce.Enforcer
+	e       *decider.Enforcer
 	set     func(quota.Micros) // of the clock of Redis
 	now     quota.Micros       // since midnight
 	version uint64
@@ -68,7 +69,7 @@ func newAgent(t *testing.T, algorithm, doc string, memory bool) *agent {
 	a := &agent{t: t}
 	a.s, a.set = openWithClock(t)
 	a.set(midnight)
-	a.e = enforce.New(enforce.Config{
+	a.e = decider.New(decider.Config{
 		Store: a.s, Copies: memory,
 		Wall: func() quota.Micros { return midnight + a.now },
 	})

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/regional/core/decider"
 	"github.com/quorate/quorate/regional/enforce"
 )
 
@@ -203,9 +204,9 @@ func TestK64DrawingAheadIsNoOverspend(t *testing.T) {
 	for _, algorithm := range []string{tokens, leaky} {
 		t.Run(algorithm, func(t *testing.T) {
 			first := newAgent(t, algorithm, user("unit: minute, requests_per_unit: 5000"), true)
-			agents := []*enforce.Enforcer{first.e}
+			agents := []*decider.Enforcer{first.e}
 			for range 9 {
-				e := enforce.New(enforce.Config{Store: first.s, Copies: true})
+				e := decider.New(decider.Config{Store: first.s, Copies: true})
 				e.Adopt(first.e.Adoption())
 				agents = append(agents, e)
 			}

@@ -7,8 +7,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/quorate/quorate/coordinator/core/budget"
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/usage"
 	"github.com/quorate/quorate/regional/redisbucket/redistest"
 )
 
@@ -17,18 +17,18 @@ func TestALineThatHasLostPerKeyAllowancesIsReset(t *testing.T) {
 	s := openAt(t, shared.URL(), nil)
 	lines, keys := s.Budgets(), in(7, 2)
 	spent, other := keys[0], keys[1]
-	table := budget.Table{
-		Defaults:   []budget.Allowance{{Name: "c", Tokens: 10}},
-		Exceptions: []budget.Allowance{{Name: string(spent), Tokens: 0}},
+	table := usage.Table{
+		Defaults:   []usage.Allowance{{Name: "c", Tokens: 10}},
+		Exceptions: []usage.Allowance{{Name: string(spent), Tokens: 0}},
 	}
 	giveTable := func() {
 		t.Helper()
-		batches, _, err := lines.Seal(t.Context(), budget.Only(7), 0, 5)
+		batches, _, err := lines.Seal(t.Context(), usage.Only(7), 0, 5)
 		if err != nil || len(batches) != 1 || batches[0].Prev != 0 {
 			t.Fatalf("the line does not ask for its table: %+v, %v", batches, err)
 		}
 		repeat(t, func() error {
-			return lines.Apply(t.Context(), []budget.Answer{{Shard: 7, To: 5, Last: 2, Table: table}})
+			return lines.Apply(t.Context(), []usage.Answer{{Shard: 7, To: 5, Last: 2, Table: table}})
 		})
 	}
 	giveTable()
@@ -53,19 +53,19 @@ func TestALineThatHasLostPerKeyAllowancesIsReset(t *testing.T) {
 func TestALongAnswerComesInParts(t *testing.T) {
 	t.Parallel()
 	s := openAt(t, shared.URL(), nil)
-	lines, shard := s.Budgets(), budget.ShardOf("a")
-	a := budget.Answer{Shard: shard, To: 5, Last: 2}
+	lines, shard := s.Budgets(), usage.ShardOf("a")
+	a := usage.Answer{Shard: shard, To: 5, Last: 2}
 	key := func(i int) quota.Key { return quota.Key(fmt.Sprint("a#", i)) }
 	for i := range 3 * partItems {
-		a.Table.Exceptions = append(a.Table.Exceptions, budget.Allowance{Name: string(key(i)), Tokens: 7})
-		a.Hints = append(a.Hints, budget.Hint{Key: key(i), Used: 3, Lasts: day, Next: day})
+		a.Table.Exceptions = append(a.Table.Exceptions, usage.Allowance{Name: string(key(i)), Tokens: 7})
+		a.Hints = append(a.Hints, usage.Hint{Key: key(i), Used: 3, Lasts: day, Next: day})
 	}
-	if _, _, err := lines.Seal(t.Context(), budget.Only(shard), 0, a.To); err != nil {
+	if _, _, err := lines.Seal(t.Context(), usage.Only(shard), 0, a.To); err != nil {
 		t.Fatal(err)
 	}
 
 	rest := a
-	first := []budget.Answer{*cutPart(&rest)}
+	first := []usage.Answer{*cutPart(&rest)}
 	words := len(s.budgets.applyCall(first, false).words)
 	if err := s.budgets.sendAnswers(t.Context(), first, false, time.Time{}); err != nil || words >= 4000 {
 		t.Fatalf("a part of %d words: %v", words, err)
@@ -74,7 +74,7 @@ func TestALongAnswerComesInParts(t *testing.T) {
 		t.Errorf("with a part of its table, the line says %+v", v)
 	}
 
-	repeat(t, func() error { return lines.Apply(t.Context(), []budget.Answer{a}) })
+	repeat(t, func() error { return lines.Apply(t.Context(), []usage.Answer{a}) })
 	for _, i := range []int{0, partItems, 3*partItems - 1} {
 		if v := mustTake(t, lines, spend(key(i), 1))[0]; !v.Fits || v.Room != 6 || v.Used != 4 {
 			t.Errorf("%s has %+v", key(i), v)
@@ -93,16 +93,16 @@ func TestShortAnswersShareACall(t *testing.T) {
 	s := openAt(t, r.URL(), logInto(&log))
 	lines := s.Budgets()
 	giveTables(t, lines, 10)
-	if _, _, err := lines.Seal(t.Context(), budget.All, budget.All, 5); err != nil {
+	if _, _, err := lines.Seal(t.Context(), usage.All, usage.All, 5); err != nil {
 		t.Fatal(err)
 	}
 	const stale, corrupt = 3, 4
 	do(t, s, "SET", s.budgets.line(corrupt).head, "x")
-	var answers []budget.Answer
-	for shard := range budget.Shards {
-		a := budget.Answer{Shard: shard, To: 5, Last: 5}
+	var answers []usage.Answer
+	for shard := range usage.Shards {
+		a := usage.Answer{Shard: shard, To: 5, Last: 5}
 		for _, k := range in(shard, 2) {
-			a.Hints = append(a.Hints, budget.Hint{Key: k, Used: quota.Tokens(shard), Lasts: day, Next: day})
+			a.Hints = append(a.Hints, usage.Hint{Key: k, Used: quota.Tokens(shard), Lasts: day, Next: day})
 		}
 		answers = append(answers, a)
 	}

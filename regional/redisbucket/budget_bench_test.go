@@ -10,8 +10,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/quorate/quorate/coordinator/core/budget"
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/usage"
 )
 
 // BenchmarkBudgetBesideRate is a decision on a budget, on a rate without prefetching, and on both. Compare the
@@ -34,7 +34,7 @@ func BenchmarkBudgetBesideRate(b *testing.B) {
 			lines := openAt(b, shared.URL(), nil).Budgets()
 			giveTables(b, lines, quota.MaxTokens, keys...)
 			measureCPU(b, load.callers, func(i int) bool {
-				v, err := lines.Take(context.Background(), []budget.Ask{spend(keys[i%len(keys)], 1)})
+				v, err := lines.Take(context.Background(), []usage.Ask{spend(keys[i%len(keys)], 1)})
 				return err == nil && v[0].Fits
 			})
 		})
@@ -56,7 +56,7 @@ func BenchmarkSweep(b *testing.B) {
 		b.Run(strconv.Itoa(customers), func(b *testing.B) {
 			lines := openAt(b, shared.URL(), nil).Budgets()
 			giveTables(b, lines, quota.MaxTokens)
-			asks := make([]budget.Ask, customers)
+			asks := make([]usage.Ask, customers)
 			for i := range asks {
 				asks[i] = spend(quota.Key(fmt.Sprintf("api|user=%d#month", i)), 1)
 			}
@@ -71,11 +71,11 @@ func BenchmarkSweep(b *testing.B) {
 }
 
 // answersWithHints books batches, and gives each of their keys a hint.
-func answersWithHints(batches []budget.Batch) (answers []budget.Answer) {
+func answersWithHints(batches []usage.Batch) (answers []usage.Answer) {
 	for _, b := range batches {
-		a := budget.Answer{Shard: b.Shard, To: b.ID, Last: b.ID}
+		a := usage.Answer{Shard: b.Shard, To: b.ID, Last: b.ID}
 		for _, e := range b.Entries {
-			a.Hints = append(a.Hints, budget.Hint{Key: e.Key, Used: 5000, Lasts: day, Next: day})
+			a.Hints = append(a.Hints, usage.Hint{Key: e.Key, Used: 5000, Lasts: day, Next: day})
 		}
 		answers = append(answers, a)
 	}
@@ -87,7 +87,7 @@ func BenchmarkIdleSeal(b *testing.B) {
 	lines := openAt(b, shared.URL(), nil).Budgets()
 	giveTables(b, lines, 1)
 	measureCPU(b, 0, func(int) bool {
-		batches, _, err := lines.Seal(context.Background(), budget.All, 0, 1)
+		batches, _, err := lines.Seal(context.Background(), usage.All, 0, 1)
 		return err == nil && len(batches) == 0
 	})
 }

@@ -7,8 +7,8 @@ import (
 	"sync"
 	"testing"
 
-	"github.com/quorate/quorate/coordinator/core/budget"
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/usage"
 	"github.com/quorate/quorate/regional/bucket"
 	"github.com/quorate/quorate/regional/redisbucket/redistest"
 )
@@ -19,12 +19,12 @@ var oldShares = map[quota.Key]bucket.Standing{
 	"fixed##1+2": kinds["fixed window"], "sliding##log+2": kinds["sliding window"],
 }
 
-func budgetOfOld(k quota.Key) (budget.Entry, bucket.Standing) {
+func budgetOfOld(k quota.Key) (usage.Entry, bucket.Standing) {
 	name, _, _ := strings.Cut(string(k), "#")
 	if name == "rate" {
-		return budget.Entry{}, bucket.Standing{}
+		return usage.Entry{}, bucket.Standing{}
 	}
-	return budget.Entry{Key: quota.Key(name + "#new")}, oldShares[k]
+	return usage.Entry{Key: quota.Key(name + "#new")}, oldShares[k]
 }
 
 func TestCarryOverCountsEachRecordOnce(t *testing.T) { testCarryOver(t, shared.URL()) }

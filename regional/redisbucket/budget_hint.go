@@ -5,8 +5,8 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/quorate/quorate/coordinator/core/budget"
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/usage"
 	"github.com/quorate/quorate/coordinator/rules"
 )
 
@@ -18,7 +18,7 @@ import (
 type storedHint struct {
 	used            quota.Tokens
 	lasts, next, at quota.Micros
-	terms           budget.Terms
+	terms           usage.Terms
 }
 
 // How many numbers a stored hint has: without terms, with them, and with a billing period too.
@@ -42,7 +42,7 @@ func parseHint(text string) (h storedHint, ok bool) {
 	}
 	h = storedHint{
 		used: quota.Tokens(n[1]), lasts: quota.Micros(n[2]), next: quota.Micros(n[3]), at: quota.Micros(n[4]),
-		terms: budget.Terms{
+		terms: usage.Terms{
 			Own: n[5] == 1, Limit: quota.Tokens(n[6]), Burst: quota.Tokens(n[7]), Balance: quota.Tokens(n[8]),
 			Anchor: rules.Date(n[9]), Period: rules.Window{Start: quota.Micros(n[10]), End: quota.Micros(n[11])},
 		},
@@ -52,10 +52,10 @@ func parseHint(text string) (h storedHint, ok bool) {
 }
 
 // addTo adds the hint's booked usage and terms to a verdict that so far has only the region's unbooked usage, as
-// budget.Lines does. A usage of 100 that falls linearly over 10 hours adds 60 after 4 hours.
-func (h *storedHint) addTo(v *budget.Verdict, limit quota.Tokens, now quota.Micros) {
+// allowance.Lines does. A usage of 100 that falls linearly over 10 hours adds 60 after 4 hours.
+func (h *storedHint) addTo(v *usage.Verdict, limit quota.Tokens, now quota.Micros) {
 	age := max(0, now-h.at)
-	if h.terms != (budget.Terms{}) {
+	if h.terms != (usage.Terms{}) {
 		v.Terms = h.terms
 		v.Age = age
 	}
@@ -79,7 +79,7 @@ func (h *storedHint) addTo(v *budget.Verdict, limit quota.Tokens, now quota.Micr
 
 // hintMarkText encodes a sync marker as "at class class ". Every number is followed by a space, so that Lua can find a
 // class with a substring search.
-func hintMarkText(m budget.Mark) string {
+func hintMarkText(m usage.Mark) string {
 	w := word{}.number(exact(m.At))
 	for _, id := range m.Classes {
 		w = w.number(int64(id))
@@ -88,17 +88,17 @@ func hintMarkText(m budget.Mark) string {
 }
 
 // parseHintMark reads the result of hintMarkText. Any other text is no mark.
-func parseHintMark(text string) budget.Mark {
+func parseHintMark(text string) usage.Mark {
 	first, classes, _ := strings.Cut(text, " ")
 	at, err := strconv.ParseUint(first, 10, 53)
 	if err != nil {
-		return budget.Mark{}
+		return usage.Mark{}
 	}
-	m := budget.Mark{At: quota.Micros(at)}
+	m := usage.Mark{At: quota.Micros(at)}
 	for class := range strings.FieldsSeq(classes) {
 		id, err := strconv.ParseUint(class, 10, 32)
 		if err != nil {
-			return budget.Mark{}
+			return usage.Mark{}
 		}
 		m.Classes = append(m.Classes, uint32(id))
 	}

@@ -3,8 +3,8 @@ package redisbucket
 import (
 	"testing"
 
-	"github.com/quorate/quorate/coordinator/core/budget"
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/usage"
 )
 
 // The agent reads a hint for the verdict, and the script for a late cost. Both must skip the same ones.
@@ -12,7 +12,7 @@ func TestAnUnreadableHintCountsAsMissing(t *testing.T) {
 	t.Parallel()
 	const key, forEver = "a#day", " 9000000000000000 9000000000000000 1"
 	s := openAt(t, shared.URL(), nil)
-	lines, line := s.Budgets(), s.budgets.line(budget.ShardOf(key))
+	lines, line := s.Budgets(), s.budgets.line(usage.ShardOf(key))
 	giveTables(t, lines, 10)
 	era := do(t, s, "HGET", line.head, "era").(string)
 	for _, tc := range []struct {
@@ -33,7 +33,7 @@ func TestAnUnreadableHintCountsAsMissing(t *testing.T) {
 		{"it is too long", era + " 7" + forEver + " 0 0 0 0 0 1 2 3", 0},
 	} {
 		do(t, s, "SET", line.hint(key), tc.text)
-		v := mustTake(t, lines, budget.Ask{Key: key, Class: "c", Cost: 9, Most: 9})[0]
+		v := mustTake(t, lines, usage.Ask{Key: key, Class: "c", Cost: 9, Most: 9})[0]
 		if v.Uncharged != tc.booked || v.Used != 9 {
 			t.Errorf("%s: have %+v, want %d uncharged and 9 used", tc.reason, v, tc.booked)
 		}

@@ -10,8 +10,8 @@ import (
 
 	"github.com/redis/go-redis/v9"
 
-	"github.com/quorate/quorate/coordinator/core/budget"
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/usage"
 	"github.com/quorate/quorate/regional/redisbucket/redistest"
 )
 
@@ -43,9 +43,9 @@ func wordsIn(reply any) (n int) {
 }
 
 // chargeEach makes one request for each of so many customers.
-func chargeEach(tb testing.TB, lines budget.Store, customers int) {
+func chargeEach(tb testing.TB, lines usage.Store, customers int) {
 	tb.Helper()
-	asks := make([]budget.Ask, customers)
+	asks := make([]usage.Ask, customers)
 	for i := range asks {
 		asks[i] = spend(quota.Key(fmt.Sprintf("api|user=%d#month", i)), 1)
 	}

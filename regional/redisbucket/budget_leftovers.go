@@ -8,7 +8,7 @@ import (
 
 	"github.com/redis/go-redis/v9"
 
-	"github.com/quorate/quorate/coordinator/core/budget"
+	"github.com/quorate/quorate/coordinator/quota/usage"
 )
 
 // A full resync begins a new era of a line, in which its earlier hints do not count. The leader overwrites those of the
@@ -50,7 +50,7 @@ var errNoScan = errors.New("SCAN is refused; grant +scan to the Redis user")
 func (b *budgetStore) deleteLeftovers(ctx context.Context) error {
 	sc := b.s.scripts.budgetLeftovers
 	var reads, clears []lineCall
-	for shard := range budget.Shards {
+	for shard := range usage.Shards {
 		reads = append(reads, b.newCall(sc, shard, nil, nil))
 	}
 	if err := b.send(ctx, sc, lengthy, reads); err != nil {
@@ -101,7 +101,7 @@ func (b *budgetStore) scanForLeftovers(ctx context.Context, clears []lineCall) e
 func (b *budgetStore) deleteLeftoversAmong(ctx context.Context, names []string) error {
 	sc := b.s.scripts.budgetLeftovers
 	var calls []lineCall
-	for shard := range budget.Shards {
+	for shard := range usage.Shards {
 		var hints []any
 		for _, name := range names {
 			if strings.HasPrefix(name, b.line(shard).hints.head) {

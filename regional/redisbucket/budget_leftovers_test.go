@@ -8,25 +8,25 @@ import (
 
 	"github.com/redis/go-redis/v9"
 
-	"github.com/quorate/quorate/coordinator/core/budget"
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/usage"
 )
 
 // resync replaces the hints of all lines with those of some keys.
 func resync(t *testing.T, s *Store, keys ...quota.Key) {
 	t.Helper()
-	var batches []budget.Batch
+	var batches []usage.Batch
 	repeat(t, func() (err error) {
-		batches, _, err = s.budgets.Seal(t.Context(), budget.All, budget.All, rand.Uint64()|1)
+		batches, _, err = s.budgets.Seal(t.Context(), usage.All, usage.All, rand.Uint64()|1)
 		return err
 	})
-	var answers []budget.Answer
+	var answers []usage.Answer
 	for _, b := range batches {
-		a := budget.Answer{Shard: b.Shard, To: b.ID, Last: b.ID, Replaces: true}
-		a.Mark.Classes = []uint32{budget.ClassID("c")}
+		a := usage.Answer{Shard: b.Shard, To: b.ID, Last: b.ID, Replaces: true}
+		a.Mark.Classes = []uint32{usage.ClassID("c")}
 		for _, k := range keys {
-			if budget.ShardOf(k) == b.Shard {
-				a.Hints = append(a.Hints, budget.Hint{Key: k, Terms: budget.Terms{Balance: 5}})
+			if usage.ShardOf(k) == b.Shard {
+				a.Hints = append(a.Hints, usage.Hint{Key: k, Terms: usage.Terms{Balance: 5}})
 			}
 		}
 		answers = append(answers, a)
@@ -36,7 +36,7 @@ func resync(t *testing.T, s *Store, keys ...quota.Key) {
 
 func hasHint(t *testing.T, s *Store, k quota.Key) bool {
 	t.Helper()
-	name := s.budgets.line(budget.ShardOf(k)).hint(k)
+	name := s.budgets.line(usage.ShardOf(k)).hint(k)
 	if s.cluster != nil {
 		return s.cluster.client.Get(t.Context(), name).Err() == nil
 	}
@@ -74,8 +74,8 @@ func TestLeftoversWaitForScanAndKeepUnbookedUsage(t *testing.T) {
 	r.charge("ann#gone", 3)
 	sealed := r.sealAnnsLine()
 	r.charge("ann", 7)
-	replace := budget.Answer{Shard: sealed.Shard, To: sealed.ID, Last: sealed.ID, Replaces: true, Mark: sealed.Mark}
-	repeat(t, func() error { return r.store.budgets.Apply(t.Context(), []budget.Answer{replace}) })
+	replace := usage.Answer{Shard: sealed.Shard, To: sealed.ID, Last: sealed.ID, Replaces: true, Mark: sealed.Mark}
+	repeat(t, func() error { return r.store.budgets.Apply(t.Context(), []usage.Answer{replace}) })
 	if err := r.store.DeleteLeftovers(t.Context()); !errors.Is(err, errNoScan) || !r.store.Report().NeedsScan {
 		t.Fatalf("without SCAN: have %v and %+v", err, r.store.Report())
 	}

@@ -14,36 +14,39 @@ import (
 	"testing"
 	"time"
 
-	"github.com/quorate/quorate/coordinator/core/budget"
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/usage"
 	"github.com/quorate/quorate/regional/bucket"
+	"github.com/quorate/quorate/regional/core/allowance"
 	"github.com/quorate/quorate/regional/enforce"
 	"github.com/quorate/quorate/regional/redisbucket/redistest"
 )
 
 // spend asks for micro-tokens of a key of the class c.
-func spend(key quota.Key, cost quota.Tokens) budget.Ask {
-	return budget.Ask{Key: key, Class: "c", Cost: cost, Need: max(1, cost), Expires: 31 * day}
+func spend(key quota.Key, cost quota.Tokens) usage.Ask {
+	return usage.Ask{Key: key, Class: "c", Cost: cost, Need: max(1, cost), Expires: 31 * day}
 }
 
-func sealAll(tb testing.TB, lines budget.Store) (batches []budget.Batch) {
+func sealAll(tb testing.TB, lines usage.Store) (batches []usage.Batch) {
 	tb.Helper()
 	repeat(tb, func() (err error) {
-		batches, _, err = lines.Seal(context.Background(), budget.All, 0, rand.Uint64()|1)
+		batches, _, err = lines.Seal(context.Background(), usage.All, 0, rand.Uint64()|1)
 		return err
 	})
 	return batches
 }
 
 // giveTables answers the lines without a table with a default for the class c, and with hints for keys.
-func giveTables(tb testing.TB, lines budget.Store, allowance quota.Tokens, keys ...quota.Key) {
+func giveTables(tb testing.TB, lines usage.Store, allowance quota.Tokens, keys ...quota.Key) {
 	tb.Helper()
-	var answers []budget.Answer
+	var answers []usage.Answer
 	for _, b := range sealAll(tb, lines) {
-		a := budget.Answer{Shard: b.Shard, To: b.ID, Last: 2, Table: budget.Table{Defaults: []budget.Allowance{{Name: "c", Tokens: allowance}}}}
+		a := usage.Answer{
+			Shard: b.Shard, To: b.ID, Last: 2, Table: usage.Table{Defaults: []usage.Allowance{{Name: "c", Tokens: allowance}}},
+		}
 		for _, k := range keys {
-			if budget.ShardOf(k) == b.Shard {
-				a.Hints = append(a.Hints, budget.Hint{Key: k, Used: 5000, Lasts: day, Next: day})
+			if usage.ShardOf(k) == b.Shard {
+				a.Hints = append(a.Hints, usage.Hint{Key: k, Used: 5000, Lasts: day, Next: day})
 			}
 		}
 		if b.Prev == 0 {
@@ -54,21 +57,21 @@ func giveTables(tb testing.TB, lines budget.Store, allowance quota.Tokens, keys 
 }
 
 // book plays a round that changes no allowance, and returns what its batches have.
-func book(tb testing.TB, lines budget.Store) map[quota.Key]quota.Tokens {
+func book(tb testing.TB, lines usage.Store) map[quota.Key]quota.Tokens {
 	tb.Helper()
 	net := map[quota.Key]quota.Tokens{}
-	var answers []budget.Answer
+	var answers []usage.Answer
 	for _, b := range sealAll(tb, lines) {
 		for _, e := range b.Entries {
 			net[e.Key] += e.Net
 		}
-		answers = append(answers, budget.Answer{Shard: b.Shard, To: b.ID, Last: b.ID})
+		answers = append(answers, usage.Answer{Shard: b.Shard, To: b.ID, Last: b.ID})
 	}
 	repeat(tb, func() error { return lines.Apply(context.Background(), answers) })
 	return net
 }
 
-func mustTake(tb testing.TB, lines budget.Store, asks ...budget.Ask) []budget.Verdict {
+func mustTake(tb testing.TB, lines usage.Store, asks ...usage.Ask) []usage.Verdict {
 	tb.Helper()
 	verdicts, err := lines.Take(context.Background(), asks)
 	if err != nil {
@@ -78,11 +81,11 @@ func mustTake(tb testing.TB, lines budget.Store, asks ...budget.Ask) []budget.Ve
 }
 
 // headroomOf probes a key until the store answers.
-func headroomOf(tb testing.TB, lines budget.Store, key quota.Key) quota.Tokens {
+func headroomOf(tb testing.TB, lines usage.Store, key quota.Key) quota.Tokens {
 	tb.Helper()
-	var verdicts []budget.Verdict
+	var verdicts []usage.Verdict
 	repeat(tb, func() (err error) {
-		verdicts, err = lines.Take(context.Background(), []budget.Ask{spend(key, 0)})
+		verdicts, err = lines.Take(context.Background(), []usage.Ask{spend(key, 0)})
 		return err
 	})
 	return verdicts[0].Room
@@ -90,19 +93,22 @@ func headroomOf(tb testing.TB, lines budget.Store, key quota.Key) quota.Tokens {
 
 func TestShardsArePartitions(t *testing.T) {
 	for _, k := range append(apart(partitions), twinKeys...) {
-		if budget.ShardOf(k) != partitionOf(k) {
-			t.Errorf("%s: shard %d, partition %d", k, budget.ShardOf(k), partitionOf(k))
+		if usage.ShardOf(k) != partitionOf(k) {
+			t.Errorf("%s: shard %d, partition %d", k, usage.ShardOf(k), partitionOf(k))
 		}
 	}
 }
 
 func TestNamesOfLinesInLayout1(t *testing.T) {
 	s, key := openAt(t, shared.URL(), nil), quota.Key("api|user=ann#month")
-	lines, shard := s.Budgets(), budget.ShardOf(key)
-	table := budget.Table{Defaults: []budget.Allowance{{Name: "c", Tokens: 10}}, Exceptions: []budget.Allowance{{Name: string(key), Tokens: 9}}}
-	_, _, err := lines.Seal(t.Context(), budget.Only(shard), 0, 4)
-	hints := []budget.Hint{{Key: key, Used: 1, Lasts: day, Next: 2}}
-	if err := errors.Join(err, lines.Apply(t.Context(), []budget.Answer{{Shard: shard, To: 4, Last: 5, Table: table, Hints: hints}})); err != nil {
+	lines, shard := s.Budgets(), usage.ShardOf(key)
+	table := usage.Table{
+		Defaults: []usage.Allowance{{Name: "c", Tokens: 10}}, Exceptions: []usage.Allowance{{Name: string(key), Tokens: 9}},
+	}
+	_, _, err := lines.Seal(t.Context(), usage.Only(shard), 0, 4)
+	hints := []usage.Hint{{Key: key, Used: 1, Lasts: day, Next: 2}}
+	if err := errors.Join(err,
+		lines.Apply(t.Context(), []usage.Answer{{Shard: shard, To: 4, Last: 5, Table: table, Hints: hints}})); err != nil {
 		t.Fatal(err)
 	}
 	mustTake(t, lines, spend(key, 3))
@@ -135,32 +141,32 @@ func TestABookedKeyTakesNoMemory(t *testing.T) {
 
 // A line with more keys than Lua unpacks at once, than a page lists, and than known keys have slots for.
 func TestLargeBatchesAndAnswers(t *testing.T) {
-	lines, shard := openAt(t, shared.URL(), nil).Budgets(), budget.ShardOf("a#")
+	lines, shard := openAt(t, shared.URL(), nil).Budgets(), usage.ShardOf("a#")
 	giveTables(t, lines, 10)
-	added, answer, ending := budget.Batch{Shard: shard, ID: 1}, budget.Answer{Shard: shard}, budget.Answer{Shard: shard}
+	added, answer, ending := usage.Batch{Shard: shard, ID: 1}, usage.Answer{Shard: shard}, usage.Answer{Shard: shard}
 	for i := range 16_000 {
 		k := quota.Key(fmt.Sprint("a#", i))
-		added.Entries = append(added.Entries, budget.Entry{Key: k, Net: quota.Tokens(i), Chosen: 7})
-		answer.Table.Exceptions = append(answer.Table.Exceptions, budget.Allowance{Name: string(k), Tokens: 20})
-		ending.Table.Exceptions = append(ending.Table.Exceptions, budget.Allowance{Name: string(k), Tokens: budget.None})
-		answer.Hints = append(answer.Hints, budget.Hint{Key: k, Used: 3, Lasts: day, Next: day})
+		added.Entries = append(added.Entries, usage.Entry{Key: k, Net: quota.Tokens(i), Chosen: 7})
+		answer.Table.Exceptions = append(answer.Table.Exceptions, usage.Allowance{Name: string(k), Tokens: 20})
+		ending.Table.Exceptions = append(ending.Table.Exceptions, usage.Allowance{Name: string(k), Tokens: usage.None})
+		answer.Hints = append(answer.Hints, usage.Hint{Key: k, Used: 3, Lasts: day, Next: day})
 	}
-	round := func(id uint64, a budget.Answer) []budget.Entry {
+	round := func(id uint64, a usage.Answer) []usage.Entry {
 		t.Helper()
-		batches, _, err := lines.Seal(t.Context(), budget.All, budget.Only(shard), id)
+		batches, _, err := lines.Seal(t.Context(), usage.All, usage.Only(shard), id)
 		a.To, a.Last = id, id
-		if err := errors.Join(err, lines.Apply(t.Context(), []budget.Answer{a})); err != nil || len(batches) != 1 {
+		if err := errors.Join(err, lines.Apply(t.Context(), []usage.Answer{a})); err != nil || len(batches) != 1 {
 			t.Fatalf("%d batches, %v", len(batches), err)
 		}
 		return batches[0].Entries
 	}
-	ticket := budget.Ticket{Series: 1}
-	flush := func(entries []budget.Entry) {
+	ticket := usage.Ticket{Series: 1}
+	flush := func(entries []usage.Entry) {
 		t.Helper()
 		ticket.Number++
-		f := budget.Flush{Ticket: ticket, Shard: shard, Entries: entries}
+		f := usage.Flush{Ticket: ticket, Shard: shard, Entries: entries}
 		for range 2 { // the first call finds the line's position
-			positions, err := lines.Flush(t.Context(), []budget.Flush{f})
+			positions, err := lines.Flush(t.Context(), []usage.Flush{f})
 			if err != nil || positions[0] == 0 {
 				t.Fatal(positions, err)
 			}
@@ -179,7 +185,7 @@ func TestLargeBatchesAndAnswers(t *testing.T) {
 	if round(11, ending); headroomOf(t, lines, "a#15999") != 10 {
 		t.Error("the last exception has not ended")
 	}
-	flush([]budget.Entry{{Key: quota.Key("a#" + strings.Repeat("x", 64*(budget.MaxOpenKnown-1)-2)), Net: 1}})
+	flush([]usage.Entry{{Key: quota.Key("a#" + strings.Repeat("x", 64*(usage.MaxOpenKnown-1)-2)), Net: 1}})
 	if last, over := mustTake(t, lines, spend("a#1", 1))[0], mustTake(t, lines, spend("a#2", 1))[0]; !last.Fits || !over.Crowded {
 		t.Errorf("the last place for a known key: %+v, and one more: %+v", last, over)
 	}
@@ -190,7 +196,7 @@ func TestConcurrentTakesKeepTheAllowance(t *testing.T) { testConcurrentTakes(t, 
 // Two agents ask for a common key and one of their caller's own, which is in another line.
 func testConcurrentTakes(t *testing.T, url string) {
 	first := openAt(t, url, nil)
-	agents := []budget.Store{first.Budgets(), openAt(t, url, func(c *Config) { c.Prefix = first.cfg.Prefix }).Budgets()}
+	agents := []usage.Store{first.Budgets(), openAt(t, url, func(c *Config) { c.Prefix = first.cfg.Prefix }).Budgets()}
 	giveTables(t, agents[0], 300)
 	keys, admitted := apart(5), make([]atomic.Int64, 5)
 	var wg sync.WaitGroup
@@ -198,7 +204,7 @@ func testConcurrentTakes(t *testing.T, url string) {
 		wg.Go(func() {
 			own := 1 + caller%4
 			for range 10 {
-				v, err := agents[caller/16].Take(t.Context(), []budget.Ask{spend(keys[own], 1), spend(keys[0], 3)})
+				v, err := agents[caller/16].Take(t.Context(), []usage.Ask{spend(keys[own], 1), spend(keys[0], 3)})
 				if err != nil {
 					t.Error(err)
 				} else if v[0].Fits && v[1].Fits {
@@ -222,12 +228,14 @@ func testTakesApart(t *testing.T, c *redistest.Cluster) {
 	lines, keys, random := openAt(t, c.URL(), nil).Budgets(), apart(3), rand.New(rand.NewPCG(1, 2))
 	giveTables(t, lines, 20)
 	for range 30 {
-		var ref budget.Lines
-		for _, b := range ref.Seal(budget.All, 0, 1) {
-			ref.Apply(0, []budget.Answer{{Shard: b.Shard, To: 1, Last: 2, Table: budget.Table{Defaults: []budget.Allowance{{Name: "c", Tokens: 20}}}}})
+		var ref allowance.Lines
+		for _, b := range ref.Seal(usage.All, 0, 1) {
+			ref.Apply(0, []usage.Answer{{
+				Shard: b.Shard, To: 1, Last: 2, Table: usage.Table{Defaults: []usage.Allowance{{Name: "c", Tokens: 20}}},
+			}})
 		}
 		for range 6 {
-			var asks []budget.Ask
+			var asks []usage.Ask
 			for range 4 {
 				a := spend(keys[random.IntN(len(keys))], quota.Tokens(random.IntN(8)))
 				if random.IntN(4) == 0 {
@@ -240,7 +248,7 @@ func testTakesApart(t *testing.T, c *redistest.Cluster) {
 			}
 		}
 		net := book(t, lines)
-		for _, b := range ref.Seal(budget.All, 0, 3) {
+		for _, b := range ref.Seal(usage.All, 0, 3) {
 			if e := b.Entries[0]; net[e.Key] != e.Net {
 				t.Fatalf("%s: want %v booked, have %v", e.Key, e.Net, net[e.Key])
 			}
@@ -271,9 +279,9 @@ func TestAnUnreadableLineHarmsNoOther(t *testing.T) {
 			lines := s.Budgets()
 			giveTables(t, lines, 10)
 			mustTake(t, lines, spend(key, 1), spend(neighbour, 2), spend(other, 3))
-			tc.corrupt[1] = s.budgets.line(budget.ShardOf(key)).head + tc.corrupt[1].(string)
+			tc.corrupt[1] = s.budgets.line(usage.ShardOf(key)).head + tc.corrupt[1].(string)
 			do(t, s, tc.corrupt...)
-			late := budget.Ask{Key: key, Class: "c", Cost: 1, Most: 10}
+			late := usage.Ask{Key: key, Class: "c", Cost: 1, Most: 10}
 			if v := mustTake(t, lines, late, spend(other, 1)); v[1].Room != 6 {
 				t.Errorf("have %+v", v)
 			}
@@ -300,10 +308,10 @@ func TestLinesRefuseANewerLayout(t *testing.T) {
 	lines, ctx := s.Budgets(), t.Context()
 	giveTables(t, lines, 10)
 	do(t, s, "HSET", s.names().state, "layout", "5")
-	_, takeErr := lines.Take(ctx, []budget.Ask{spend("a#day", 1)})
-	_, reached, sealErr := lines.Seal(ctx, budget.All, budget.All, 1)
-	_, flushErr := lines.Flush(ctx, []budget.Flush{{Ticket: budget.Ticket{Series: 1, Number: 1}, Position: 1}})
-	applyErr := lines.Apply(ctx, []budget.Answer{{To: 1}})
+	_, takeErr := lines.Take(ctx, []usage.Ask{spend("a#day", 1)})
+	_, reached, sealErr := lines.Seal(ctx, usage.All, usage.All, 1)
+	_, flushErr := lines.Flush(ctx, []usage.Flush{{Ticket: usage.Ticket{Series: 1, Number: 1}, Position: 1}})
+	applyErr := lines.Apply(ctx, []usage.Answer{{To: 1}})
 	for op, err := range map[string]error{"take": takeErr, "seal": sealErr, "flush": flushErr, "apply": applyErr} {
 		if !errors.Is(err, bucket.UnknownLayout("5")) || !errors.Is(err, enforce.ErrStoreDown) || reached != 0 {
 			t.Errorf("%s: have %v", op, err)
@@ -314,7 +322,7 @@ func TestLinesRefuseANewerLayout(t *testing.T) {
 func TestLinesGoOnAfterARestartWithoutScripts(t *testing.T) {
 	r := redistest.Run(t)
 	lines := openAt(t, r.URL(), nil).Budgets()
-	flushed := func() budget.Store {
+	flushed := func() usage.Store {
 		if _, err := r.Do("SCRIPT", "FLUSH"); err != nil {
 			t.Fatal(err)
 		}
@@ -345,7 +353,7 @@ func TestLinesGoOnAfterAFailOver(t *testing.T) {
 	}
 	headroom := headroomOf(t, lines, "a#day")
 	all := sealAll(t, lines)
-	if len(all) != budget.Shards {
+	if len(all) != usage.Shards {
 		t.Fatalf("%d lines report to find out whether they were rolled back, want all", len(all))
 	}
 	if again := all[sealed[0].Shard]; headroom != -7 || !reflect.DeepEqual(again, sealed[0]) {
@@ -357,7 +365,7 @@ func testLinesMoveWithTheirSlot(t *testing.T, c *redistest.Cluster) {
 	lines, key := openAt(t, c.URL(), nil).Budgets(), apart(partitions)[2]
 	giveTables(t, lines, 10, key)
 	mustTake(t, lines, spend(key, 3))
-	slot := slotOf(tags[budget.ShardOf(key)])
+	slot := slotOf(tags[usage.ShardOf(key)])
 	from, to := c.Nodes[slot*3/clusterSlots], c.Nodes[(slot*3/clusterSlots+1)%3]
 	if err := c.Move(slot, from, to); err != nil {
 		t.Fatal(err)
@@ -376,10 +384,10 @@ func testLinesMoveWithTheirSlot(t *testing.T, c *redistest.Cluster) {
 func testANodeDownLeavesOtherLines(t *testing.T, c *redistest.Cluster) {
 	lines := openAt(t, c.URL(), func(cfg *Config) { cfg.Timeout, cfg.DialTimeout = 500*time.Millisecond, 500*time.Millisecond }).Budgets()
 	giveTables(t, lines, 10)
-	var down budget.Set
-	for shard := range budget.All.Each() {
+	var down usage.Set
+	for shard := range usage.All.Each() {
 		if slotOf(tags[shard])*3/clusterSlots == 0 {
-			down |= budget.Only(shard)
+			down |= usage.Only(shard)
 		}
 	}
 	if _, err := c.Nodes[0].Do("CLIENT", "PAUSE", "60000", "WRITE"); err != nil {
@@ -387,13 +395,13 @@ func testANodeDownLeavesOtherLines(t *testing.T, c *redistest.Cluster) {
 	}
 	defer c.Nodes[0].Do("CLIENT", "UNPAUSE") //nolint:errcheck // later tests would fail
 	eventually(t, "the other lines are sealed", func() bool {
-		batches, reached, err := lines.Seal(t.Context(), budget.All, budget.All, 5)
+		batches, reached, err := lines.Seal(t.Context(), usage.All, usage.All, 5)
 		if !errors.Is(err, enforce.ErrStoreDown) || reached&down != 0 {
 			t.Fatalf("reached %b, %v", reached, err)
 		}
-		var sealed budget.Set
+		var sealed usage.Set
 		for _, b := range batches {
-			sealed |= budget.Only(b.Shard)
+			sealed |= usage.Only(b.Shard)
 		}
 		return reached == ^down && sealed == reached
 	})

@@ -6,8 +6,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/quorate/quorate/coordinator/core/budget"
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/usage"
 	"github.com/quorate/quorate/regional/redisbucket/redistest"
 )
 
@@ -39,10 +39,10 @@ func (r *loggingRegion) do(words ...string) {
 	}
 }
 
-func (r *loggingRegion) annsLine() *lineKeys { return r.store.budgets.line(budget.ShardOf("ann")) }
+func (r *loggingRegion) annsLine() *lineKeys { return r.store.budgets.line(usage.ShardOf("ann")) }
 
 // charge makes a plain check, or with a negative cost a refund.
-func (r *loggingRegion) charge(k quota.Key, cost quota.Tokens) budget.Verdict {
+func (r *loggingRegion) charge(k quota.Key, cost quota.Tokens) usage.Verdict {
 	r.t.Helper()
 	a := spend(k, cost)
 	a.Need = max(0, cost)
@@ -55,19 +55,19 @@ func (r *loggingRegion) charge(k quota.Key, cost quota.Tokens) budget.Verdict {
 }
 
 // answer books batches. The period ends when the region says, so that no verdict depends on the speed of the test.
-func (r *loggingRegion) answer(batches []budget.Batch) {
+func (r *loggingRegion) answer(batches []usage.Batch) {
 	r.t.Helper()
-	var answers []budget.Answer
+	var answers []usage.Answer
 	for _, b := range batches {
-		a := budget.Answer{Shard: b.Shard, To: b.ID, Last: b.ID, Mark: budget.Mark{Classes: []uint32{budget.ClassID("c")}}}
-		var predictions budget.Predictions
+		a := usage.Answer{Shard: b.Shard, To: b.ID, Last: b.ID, Mark: usage.Mark{Classes: []uint32{usage.ClassID("c")}}}
+		var predictions usage.Predictions
 		if p := r.store.budgets.predictions[b.Shard].Load(); p != nil {
 			predictions = p.Predictions
 		}
 		for _, e := range b.Entries {
 			r.booked[e.Key] += e.Net
 			lasts := max(hour, predictions[e.Key].Lasts)
-			a.Hints = append(a.Hints, budget.Hint{Key: e.Key, Used: r.booked[e.Key], Lasts: lasts, Next: lasts})
+			a.Hints = append(a.Hints, usage.Hint{Key: e.Key, Used: r.booked[e.Key], Lasts: lasts, Next: lasts})
 		}
 		r.storedHints += len(predictions.NeededHints(&a))
 		answers = append(answers, a)
@@ -76,10 +76,10 @@ func (r *loggingRegion) answer(batches []budget.Batch) {
 }
 
 // sealAnnsLine seals that line, even if it is empty.
-func (r *loggingRegion) sealAnnsLine() budget.Batch {
+func (r *loggingRegion) sealAnnsLine() usage.Batch {
 	r.t.Helper()
-	line := budget.Only(budget.ShardOf("ann"))
-	var batches []budget.Batch
+	line := usage.Only(usage.ShardOf("ann"))
+	var batches []usage.Batch
 	repeat(r.t, func() (err error) {
 		batches, _, err = r.store.budgets.Seal(r.t.Context(), line, line, rand.Uint64()|1)
 		return err
@@ -184,9 +184,9 @@ func TestAUserWithTheRightsOfAnEarlierReleaseHasNothingLogged(t *testing.T) {
 func TestAnErasureRemovesLoggedUsage(t *testing.T) {
 	t.Parallel()
 	r := newLoggingRegion(t)
-	erase := func(b budget.Batch) {
-		a := budget.Answer{Shard: b.Shard, To: b.ID, Last: b.ID, Hints: []budget.Hint{{Key: "ann"}}}
-		repeat(t, func() error { return r.store.budgets.Apply(t.Context(), []budget.Answer{a}) })
+	erase := func(b usage.Batch) {
+		a := usage.Answer{Shard: b.Shard, To: b.ID, Last: b.ID, Hints: []usage.Hint{{Key: "ann"}}}
+		repeat(t, func() error { return r.store.budgets.Apply(t.Context(), []usage.Answer{a}) })
 	}
 	r.charge("ann", 5)
 	first := r.sealAnnsLine()
@@ -233,8 +233,8 @@ func TestAChargeLogLocksOutOlderAgents(t *testing.T) {
 }
 
 func TestDetoursAreRememberedForAWhile(t *testing.T) {
-	ann := &group{identity: 1, budgets: []budget.Ask{{Key: "ann#day"}}}
-	sameLine := &group{identity: 2, budgets: []budget.Ask{{Key: "ann#month"}}}
+	ann := &group{identity: 1, budgets: []usage.Ask{{Key: "ann#day"}}}
+	sameLine := &group{identity: 2, budgets: []usage.Ask{{Key: "ann#month"}}}
 	begin := time.Now().Truncate(forgetDetoursEvery)
 	for _, tc := range []struct {
 		name              string
@@ -265,9 +265,9 @@ func FuzzSumLog(f *testing.F) {
 	item := append(word{}.doubles(5, 0, 1, 0, 5, 9, 100), 0).long(5)
 	f.Add(string(item) + "h:ann")
 	f.Fuzz(func(t *testing.T, log string) {
-		sum, ok := sumLog(log, hints, budget.ShardOf("ann"))
+		sum, ok := sumLog(log, hints, usage.ShardOf("ann"))
 		for _, e := range sum.entries {
-			isValid := e.Net >= 0 && 0 < e.Made && e.Made <= e.Latest && budget.ShardOf(e.Key) == budget.ShardOf("ann")
+			isValid := e.Net >= 0 && 0 < e.Made && e.Made <= e.Latest && usage.ShardOf(e.Key) == usage.ShardOf("ann")
 			if ok && !isValid {
 				t.Errorf("have %+v", e)
 			}

@@ -5,14 +5,14 @@ import (
 
 	"pgregory.net/rapid"
 
-	"github.com/quorate/quorate/coordinator/core/budget"
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/usage"
 )
 
 // The steps of TestLinesEqualReference that reach the charge log.
 
 // perhapsPlain mostly allows an ask to be logged, if a clerk would.
-func (w *lineTwins) perhapsPlain(a budget.Ask) budget.Ask {
+func (w *lineTwins) perhapsPlain(a usage.Ask) usage.Ask {
 	spends := 0 < a.Cost && a.Cost <= a.Need
 	if spends && a.Made != 0 && !a.Settles && a.Until == 0 && a.Ticket.IsZero() {
 		a.MayLog = pick(w, "may log", true, true, true, false)
@@ -23,7 +23,7 @@ func (w *lineTwins) perhapsPlain(a budget.Ask) budget.Ask {
 }
 
 // loggedAs allows the reference to log only what Redis has logged, because a store may decline to.
-func (w *lineTwins) loggedAs(verdicts []budget.Verdict, asks []budget.Ask) []budget.Ask {
+func (w *lineTwins) loggedAs(verdicts []usage.Verdict, asks []usage.Ask) []usage.Ask {
 	asks = slices.Clone(asks)
 	for i := range asks {
 		asks[i].MayLog = asks[i].MayLog && verdicts[i].Logged
@@ -37,7 +37,7 @@ func (w *lineTwins) loggedAs(verdicts []budget.Verdict, asks []budget.Ask) []bud
 // plainChecks plays a few rounds in which customers are far from their limit, so that hints are skipped.
 func (w *lineTwins) plainChecks() {
 	for range rapid.IntRange(1, 3).Draw(w.t, "rounds") {
-		var answers []budget.Answer
+		var answers []usage.Answer
 		for _, b := range w.seal(twinLines, twinLines) {
 			answers = append(answers, w.predictableAnswer(b))
 		}
@@ -51,10 +51,10 @@ func (w *lineTwins) plainChecks() {
 	}
 }
 
-func (w *lineTwins) plainCheck() (asks []budget.Ask) {
+func (w *lineTwins) plainCheck() (asks []usage.Ask) {
 	for _, k := range pick(w, "keys", twinKeys[:1], twinKeys[:2], twinKeys[2:3], twinKeys[3:]) {
 		cost := pick[quota.Tokens](w, "cost", 1, 2, 3, 1, 2, quota.MaxTokens/4)
-		a := budget.Ask{
+		a := usage.Ask{
 			Key: k, Class: pick(w, "class", "free", "paid"), Cost: cost, Need: cost, Chosen: w.amount("chosen"),
 			Limit: pick[quota.Tokens](w, "limit", 2000, quota.MaxTokens), Made: w.requestTime(),
 			LocalFirst: rapid.Bool().Draw(w.t, "local first"),
@@ -66,17 +66,17 @@ func (w *lineTwins) plainCheck() (asks []budget.Ask) {
 }
 
 // predictableAnswer books a batch, with hints that are close to what the line knows.
-func (w *lineTwins) predictableAnswer(b budget.Batch) budget.Answer {
-	a := budget.Answer{Shard: b.Shard, To: b.ID, Last: b.ID}
-	a.Mark.Classes = []uint32{budget.ClassID("free"), budget.ClassID("paid")}
+func (w *lineTwins) predictableAnswer(b usage.Batch) usage.Answer {
+	a := usage.Answer{Shard: b.Shard, To: b.ID, Last: b.ID}
+	a.Mark.Classes = []uint32{usage.ClassID("free"), usage.ClassID("paid")}
 	for _, k := range twinKeys {
-		if budget.ShardOf(k) != b.Shard {
+		if usage.ShardOf(k) != b.Shard {
 			continue
 		}
-		known, _ := w.ref.Judge(w.now, []budget.Ask{{Key: k}})
+		known, _ := w.ref.Judge(w.now, []usage.Ask{{Key: k}})
 		used := max(0, bounded(known[0].Used+pick[quota.Tokens](w, "elsewhere", 0, 1, 2, 30, -1)))
 		lasts := max(0, known[0].Lasts-pick(w, "later", 0, quota.Second, 0, minute))
-		a.Hints = append(a.Hints, budget.Hint{Key: k, Used: used, Lasts: lasts, Next: lasts, Terms: known[0].Terms})
+		a.Hints = append(a.Hints, usage.Hint{Key: k, Used: used, Lasts: lasts, Next: lasts, Terms: known[0].Terms})
 	}
 	return a
 }

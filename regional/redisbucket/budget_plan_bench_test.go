@@ -6,8 +6,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/quorate/quorate/coordinator/core/budget"
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/usage"
 	"github.com/quorate/quorate/regional/bucket"
 )
 
@@ -18,7 +18,7 @@ type planLoad struct {
 	batch int
 	// skewed draws customers by Zipf's law, and reserves settles each request below its estimate.
 	strict, skewed, reserves bool
-	terms                    budget.Terms
+	terms                    usage.Terms
 }
 
 const (
@@ -35,7 +35,7 @@ func BenchmarkPlan(b *testing.B) {
 		{name: "small-calls", batch: 2},
 		{name: "skewed", batch: 25, skewed: true},
 		{name: "strict", batch: 25, strict: true},
-		{name: "records", batch: 25, terms: budget.Terms{Own: true, Limit: planLimit, Burst: planLimit}},
+		{name: "records", batch: 25, terms: usage.Terms{Own: true, Limit: planLimit, Burst: planLimit}},
 		{name: "reservations", batch: 25, reserves: true},
 	} {
 		b.Run(load.name, func(b *testing.B) {
@@ -47,7 +47,7 @@ func BenchmarkPlan(b *testing.B) {
 				seconds[phase] += redisCPU(b) - before
 			}
 			for b.Loop() {
-				var batches []budget.Batch
+				var batches []usage.Batch
 				measure("take", r.serve)
 				measure("seal", func() { batches = sealAll(b, r.store.budgets) })
 				measure("apply", func() { r.answer(batches) })
@@ -87,8 +87,8 @@ func newPlanRegion(b *testing.B, load planLoad) *planRegion {
 	batches := sealAll(b, r.store.budgets)
 	for i := range uint64(planCustomers / 2) {
 		k := planKey(2*i, "month")
-		batch := &batches[budget.ShardOf(k)]
-		batch.Entries = append(batch.Entries, budget.Entry{Key: k})
+		batch := &batches[usage.ShardOf(k)]
+		batch.Entries = append(batch.Entries, usage.Entry{Key: k})
 	}
 	r.answer(batches)
 	r.serve() // the first batch after a break gets all its hints
@@ -125,7 +125,7 @@ func (r *planRegion) serve() {
 }
 
 // call makes one script call, with an ask like a for each customer.
-func (r *planRegion) call(customers []uint64, a budget.Ask) {
+func (r *planRegion) call(customers []uint64, a usage.Ask) {
 	share := full(per(60_000, minute, 60_000))
 	share.Whole = true
 	var groups []*group
@@ -135,7 +135,7 @@ func (r *planRegion) call(customers []uint64, a budget.Ask) {
 		a.Made++
 		if r.reserves {
 			r.tickets++
-			a.Ticket = budget.Ticket{Series: 1 << 63, Number: r.tickets}
+			a.Ticket = usage.Ticket{Series: 1 << 63, Number: r.tickets}
 		}
 		t := both(r.state, ask(planKey(customer, "minute"), 1, share), a)
 		if a.Settles {
@@ -156,19 +156,19 @@ func (r *planRegion) call(customers []uint64, a budget.Ask) {
 	}
 }
 
-func (r *planRegion) answer(batches []budget.Batch) {
+func (r *planRegion) answer(batches []usage.Batch) {
 	answers := answersWithHints(batches)
 	for i := range answers {
 		a := &answers[i]
-		a.Mark = budget.Mark{At: quota.Micros(time.Now().UnixMicro()), Classes: []uint32{budget.ClassID("c")}}
+		a.Mark = usage.Mark{At: quota.Micros(time.Now().UnixMicro()), Classes: []uint32{usage.ClassID("c")}}
 		if batches[i].Prev == 0 {
 			a.Last = 2 // a break, which brings the table
-			a.Table.Defaults = []budget.Allowance{{Name: "c", Tokens: planLimit / 30}}
+			a.Table.Defaults = []usage.Allowance{{Name: "c", Tokens: planLimit / 30}}
 		}
 		lasts := r.periodEnd - a.Mark.At
 		for j, e := range batches[i].Entries {
 			r.used[e.Key] += e.Net
-			a.Hints[j] = budget.Hint{Key: e.Key, Used: r.used[e.Key], Lasts: lasts, Next: lasts, Terms: r.terms}
+			a.Hints[j] = usage.Hint{Key: e.Key, Used: r.used[e.Key], Lasts: lasts, Next: lasts, Terms: r.terms}
 		}
 	}
 	repeat(r.b, func() error { return r.store.budgets.Apply(r.b.Context(), answers) })

@@ -4,12 +4,12 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/quorate/quorate/coordinator/core/budget"
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/usage"
 )
 
 // chargeUnder charges ann under a plan.
-func (r *loggingRegion) chargeUnder(plan, cost quota.Tokens, mayLog bool) budget.Verdict {
+func (r *loggingRegion) chargeUnder(plan, cost quota.Tokens, mayLog bool) usage.Verdict {
 	r.t.Helper()
 	a := spend("ann", cost)
 	a.Limit = loggedLimit
@@ -71,7 +71,7 @@ func FuzzParseOtherPlans(f *testing.F) {
 	f.Fuzz(func(t *testing.T, text string) {
 		plans, _ := parseOtherPlans(text)
 		var sum quota.Tokens
-		for _, e := range plans.AppendSplit(nil, budget.Entry{Net: 100, Made: 1}) {
+		for _, e := range plans.AppendSplit(nil, usage.Entry{Net: 100, Made: 1}) {
 			if e.Net < 0 || e.Chosen < 0 || e.Chosen > quota.MaxTokens {
 				t.Errorf("have %+v", e)
 			}

@@ -3,22 +3,23 @@ package redisbucket
 import (
 	"testing"
 
-	"github.com/quorate/quorate/coordinator/core/budget"
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/usage"
+	"github.com/quorate/quorate/regional/core/allowance"
 	"github.com/quorate/quorate/regional/redisbucket/redistest"
 )
 
 // answerWithHint has a round in which the line of a local-first key hears what is booked.
-func answerWithHint(t *testing.T, s budget.Store, id uint64, hint budget.Hint, meanwhile func()) {
+func answerWithHint(t *testing.T, s usage.Store, id uint64, hint usage.Hint, meanwhile func()) {
 	t.Helper()
-	shard := budget.ShardOf(hint.Key)
-	if _, _, err := s.Seal(t.Context(), budget.Only(shard), budget.Only(shard), id); err != nil {
+	shard := usage.ShardOf(hint.Key)
+	if _, _, err := s.Seal(t.Context(), usage.Only(shard), usage.Only(shard), id); err != nil {
 		t.Fatal(err)
 	}
 	meanwhile()
-	answer := budget.Answer{Shard: shard, To: id, Last: id, Hints: []budget.Hint{hint}}
-	answer.Mark.Classes = append(answer.Mark.Classes, budget.ClassID("plan"))
-	if err := s.Apply(t.Context(), []budget.Answer{answer}); err != nil {
+	answer := usage.Answer{Shard: shard, To: id, Last: id, Hints: []usage.Hint{hint}}
+	answer.Mark.Classes = append(answer.Mark.Classes, usage.ClassID("plan"))
+	if err := s.Apply(t.Context(), []usage.Answer{answer}); err != nil {
 		t.Fatal(err)
 	}
 }
@@ -40,7 +41,7 @@ func TestARefundFreesNoMoreThanIsKnownToBeUsed(t *testing.T) {
 		"a larger plan has paid": {limit: 1000, balance: 70, used: 3000, refund: 500, usedLater: 3000, left: 70},
 	} {
 		take := func(cost quota.Tokens) bool {
-			verdicts, err := s.budgets.Take(t.Context(), []budget.Ask{{
+			verdicts, err := s.budgets.Take(t.Context(), []usage.Ask{{
 				Key: key, Class: "plan", LocalFirst: true, Limit: tc.limit, Made: 1, Reserved: true,
 				Cost: cost, Need: max(0, cost),
 			}})
@@ -49,7 +50,7 @@ func TestARefundFreesNoMoreThanIsKnownToBeUsed(t *testing.T) {
 			}
 			return verdicts[0].Fits
 		}
-		hint := budget.Hint{Key: key, Used: tc.used, Lasts: day, Next: day, Terms: budget.Terms{Balance: tc.balance}}
+		hint := usage.Hint{Key: key, Used: tc.used, Lasts: day, Next: day, Terms: usage.Terms{Balance: tc.balance}}
 		answerWithHint(t, s.budgets, id+1, hint, func() {})
 		hint.Used = tc.usedLater
 		answerWithHint(t, s.budgets, id+2, hint, func() { take(-tc.refund) })
@@ -70,9 +71,9 @@ func TestADenialShowsAnUnbookedRefundToABalance(t *testing.T) {
 	state(t, s)
 	var id uint64
 	for _, charge := range []quota.Key{"sealed", "booked"} {
-		take := func(cost quota.Tokens) budget.Verdict {
-			ask := budget.Ask{Key: charge, Class: "plan", LocalFirst: true, Made: 1, Cost: cost, Need: max(0, cost)}
-			verdicts, err := s.budgets.Take(t.Context(), []budget.Ask{ask})
+		take := func(cost quota.Tokens) usage.Verdict {
+			ask := usage.Ask{Key: charge, Class: "plan", LocalFirst: true, Made: 1, Cost: cost, Need: max(0, cost)}
+			verdicts, err := s.budgets.Take(t.Context(), []usage.Ask{ask})
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -80,7 +81,7 @@ func TestADenialShowsAnUnbookedRefundToABalance(t *testing.T) {
 		}
 		round := func(balance quota.Tokens, meanwhile func()) {
 			id++
-			answerWithHint(t, s.budgets, id, budget.Hint{Key: charge, Terms: budget.Terms{Balance: balance}}, meanwhile)
+			answerWithHint(t, s.budgets, id, usage.Hint{Key: charge, Terms: usage.Terms{Balance: balance}}, meanwhile)
 		}
 		round(2000, func() {})
 		take(1300)
@@ -101,31 +102,31 @@ func TestADenialShowsAnUnbookedRefundToABalance(t *testing.T) {
 func TestTheRefundOfAnExpiredChargeFreesNothing(t *testing.T) {
 	t.Parallel()
 	s := openAt(t, shared.URL(), nil)
-	var reference budget.Lines
-	shard := budget.ShardOf("ann")
+	var reference allowance.Lines
+	shard := usage.ShardOf("ann")
 	seal := func(id uint64) {
-		reference.Seal(budget.Only(shard), 0, id)
+		reference.Seal(usage.Only(shard), 0, id)
 		repeat(t, func() error {
-			_, _, err := s.budgets.Seal(t.Context(), budget.Only(shard), 0, id)
+			_, _, err := s.budgets.Seal(t.Context(), usage.Only(shard), 0, id)
 			return err
 		})
 	}
 	seal(1)
-	table := []budget.Answer{{Shard: shard, To: 1, Last: 1, Mark: budget.Mark{Classes: []uint32{budget.ClassID("c")}}}}
+	table := []usage.Answer{{Shard: shard, To: 1, Last: 1, Mark: usage.Mark{Classes: []uint32{usage.ClassID("c")}}}}
 	reference.Apply(0, table)
 	succeed(t, s.budgets.Apply(t.Context(), table))
 
-	a := budget.Ask{Key: "ann", Class: "c", Cost: 100, Need: 100, Limit: 100, Made: 1, LocalFirst: true}
-	reference.Take(0, []budget.Ask{a})
+	a := usage.Ask{Key: "ann", Class: "c", Cost: 100, Need: 100, Limit: 100, Made: 1, LocalFirst: true}
+	reference.Take(0, []usage.Ask{a})
 	mustTake(t, s.budgets, a)
 	seal(2)
 	a.Cost, a.Need = -90, 0
-	reference.Take(0, []budget.Ask{a})
+	reference.Take(0, []usage.Ask{a})
 	mustTake(t, s.budgets, a)
 
 	a.Cost, a.Need = 101, 101
 	a.Expires = 1
-	if v := reference.Take(1, []budget.Ask{a})[0]; v.Fits || v.Used != 0 {
+	if v := reference.Take(1, []usage.Ask{a})[0]; v.Fits || v.Used != 0 {
 		t.Errorf("the reference has %+v, want a denial and no usage", v)
 	}
 	if v := mustTake(t, s.budgets, a)[0]; v.Fits || v.Used != 0 {

@@ -5,8 +5,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/quorate/quorate/coordinator/core/budget"
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/usage"
 	"github.com/quorate/quorate/regional/enforce"
 	"github.com/quorate/quorate/regional/redisbucket/redistest"
 )
@@ -18,7 +18,7 @@ func TestLinesFromASnapshotWaitForAnAnswerUnlessRedisIsDurable(t *testing.T) {
 		r.store = openAt(t, r.server.URL(), func(cfg *Config) { cfg.Durable = isDurable })
 		state(t, r.store)
 		giveTables(t, r.store.budgets, strictAllowance)
-		r.answer([]budget.Batch{r.sealAnnsLine()})
+		r.answer([]usage.Batch{r.sealAnnsLine()})
 		r.wantLogged("ann", 1, true)
 		if v := r.charge("ann", 1); !v.Logged { // so the snapshot has a view for both kinds of check
 			t.Fatalf("have %+v", v)
@@ -33,14 +33,14 @@ func TestLinesFromASnapshotWaitForAnAnswerUnlessRedisIsDurable(t *testing.T) {
 			t.Helper()
 			localFirst := r.charge("ann", 1)
 			strict := mustTake(t, r.store.budgets, strictCheck("ann", 1))[0]
-			for _, v := range []budget.Verdict{localFirst, strict} {
+			for _, v := range []usage.Verdict{localFirst, strict} {
 				if v.Fits != want || v.Unready == want {
 					t.Errorf("durable %t, %s: have %+v, want Fits %t", isDurable, when, v, want)
 				}
 			}
 		}
 		wantServed("after the restart", isDurable)
-		r.answer([]budget.Batch{r.sealAnnsLine()})
+		r.answer([]usage.Batch{r.sealAnnsLine()})
 		wantServed("after the answer", true)
 		r.wantBooked("ann", map[bool]quota.Tokens{false: 4, true: 6}[isDurable])
 	}
@@ -51,15 +51,15 @@ func TestLinesOnAPromotedClusterNodeWaitForAnAnswer(t *testing.T) {
 	t.Parallel()
 	c := redistest.RunCluster(t, 3, true)
 	key := in(0, 1)[0] // on the first node
-	take := func(ask budget.Ask) func(*Store) (bool, error) {
+	take := func(ask usage.Ask) func(*Store) (bool, error) {
 		return func(s *Store) (bool, error) {
-			res, err := s.Take(t.Context(), enforce.Take{Budgets: []budget.Ask{ask}})
+			res, err := s.Take(t.Context(), enforce.Take{Budgets: []usage.Ask{ask}})
 			return res.Admitted, err
 		}
 	}
 	flush := func(s *Store) (bool, error) {
-		f := budget.Flush{Ticket: budget.Ticket{Series: 1, Number: 1}, Shard: budget.ShardOf(key)}
-		positions, err := s.budgets.Flush(t.Context(), []budget.Flush{f})
+		f := usage.Flush{Ticket: usage.Ticket{Series: 1, Number: 1}, Shard: usage.ShardOf(key)}
+		positions, err := s.budgets.Flush(t.Context(), []usage.Flush{f})
 		return err == nil && positions[0] != 0, err
 	}
 	calls := map[string]func(*Store) (accepted bool, err error){
@@ -98,7 +98,7 @@ func TestAClusterNodeFromASnapshotAdmitsNothing(t *testing.T) {
 	book(t, ofBudget.budgets)
 	ofRate := openAt(t, c.URL(), nil)
 	takes := map[*Store]enforce.Take{
-		ofBudget: {Budgets: []budget.Ask{spend(key, 1)}},
+		ofBudget: {Budgets: []usage.Ask{spend(key, 1)}},
 		ofRate:   of(connected(t, ofRate), ask(key, 1, full(per(0, day, 10)))),
 	}
 	for s, request := range takes {

@@ -4,17 +4,18 @@ import (
 	"context"
 	"errors"
 
-	"github.com/quorate/quorate/coordinator/core/budget"
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/usage"
+	"github.com/quorate/quorate/regional/core/allowance"
 	"github.com/quorate/quorate/regional/enforce"
 )
 
-// Take implements budget.Store. It checks and charges budgets through Store.Take, without rate limits and with the
+// Take implements usage.Store. It checks and charges budgets through Store.Take, without rate limits and with the
 // longer timeout (Patient). A Redis Cluster charges one partition after another, so if a later one denies the request,
 // the earlier charges (Strays) are refunded here.
-func (b *budgetStore) Take(ctx context.Context, asks []budget.Ask) ([]budget.Verdict, error) {
+func (b *budgetStore) Take(ctx context.Context, asks []usage.Ask) ([]usage.Verdict, error) {
 	if len(asks) == 0 {
-		return []budget.Verdict{}, nil
+		return []usage.Verdict{}, nil
 	}
 	res, err := b.s.Take(ctx, enforce.Take{Budgets: asks, Patient: true})
 	if err != nil {
@@ -27,15 +28,15 @@ func (b *budgetStore) Take(ctx context.Context, asks []budget.Ask) ([]budget.Ver
 }
 
 // refund reverses what a denied request has charged in one partition. A failure is not retried.
-func (b *budgetStore) refund(ctx context.Context, s budget.Stray) error {
+func (b *budgetStore) refund(ctx context.Context, s allowance.Stray) error {
 	net, err := s.Charged(ctx)
 	if err != nil {
 		return err
 	}
-	var refunds []budget.Ask
+	var refunds []usage.Ask
 	for i, tokens := range net {
 		a := &s.Asks[i]
-		refunds = append(refunds, budget.Ask{Key: a.Key, Class: a.Class, Cost: -tokens, Most: quota.MaxTokens, Made: a.Made})
+		refunds = append(refunds, usage.Ask{Key: a.Key, Class: a.Class, Cost: -tokens, Most: quota.MaxTokens, Made: a.Made})
 	}
 	_, err = b.s.Take(ctx, enforce.Take{Budgets: refunds, Patient: true})
 	return err

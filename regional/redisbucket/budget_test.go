@@ -11,6 +11,7 @@ import (
 
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/coordinator/rules"
+	"github.com/quorate/quorate/regional/core/decider"
 	"github.com/quorate/quorate/regional/core/lease"
 	"github.com/quorate/quorate/regional/enforce"
 	"github.com/quorate/quorate/regional/redisbucket/redistest"
@@ -52,8 +53,8 @@ func executed(t *testing.T, r *redistest.Server) map[string]int {
 	return n
 }
 
-// decider returns an enforcer on s that has adopted doc, without any loop beside it.
-func decider(t *testing.T, s *Store, doc string) *enforce.Enforcer {
+// enforcerOn returns an enforcer on s that has adopted doc, without any loop beside it.
+func enforcerOn(t *testing.T, s *Store, doc string) *decider.Enforcer {
 	t.Helper()
 	ctx := t.Context()
 	c := quota.Config{
@@ -80,9 +81,9 @@ func decider(t *testing.T, s *Store, doc string) *enforce.Enforcer {
 	if err != nil {
 		t.Fatal(err)
 	}
-	e := enforce.New(enforce.Config{Store: s})
+	e := decider.New(decider.Config{Store: s})
 	e.Adopt(a)
-	e.SetView(enforce.View{Region: st.Region, Now: st.Now, Agents: 1})
+	e.SetView(decider.View{Region: st.Region, Now: st.Now, Agents: 1})
 	return e
 }
 
@@ -91,7 +92,7 @@ func decider(t *testing.T, s *Store, doc string) *enforce.Enforcer {
 func TestASlowAnswerIsNoDenial(t *testing.T) {
 	p := newProxy(t, shared.Addr())
 	s := openAt(t, p.url(), func(c *Config) { c.Budget, c.Patience = time.Millisecond, patient })
-	e := decider(t, s, budgetRules)
+	e := enforcerOn(t, s, budgetRules)
 	decide := func(user string) {
 		req := enforce.Request{Domain: "api", Descriptors: []enforce.Descriptor{{Entries: []rules.Entry{{Key: "user", Value: user}}}}}
 		if d, err := e.Decide(context.Background(), time.Hour, req); err != nil || d.Over || d.Degraded { // it never ends
@@ -142,7 +143,7 @@ func TestALongerWaitEndsBeforeTheDeadline(t *testing.T) {
 func TestCommandBudgetOfADecision(t *testing.T) {
 	r := redistest.Run(t)
 	s := openAt(t, r.URL(), nil)
-	e := decider(t, s, budgetRules)
+	e := enforcerOn(t, s, budgetRules)
 	decide := func(over bool, keys ...string) {
 		t.Helper()
 		req := enforce.Request{Domain: "api"}

@@ -12,8 +12,8 @@ import (
 
 	"github.com/redis/go-redis/v9"
 
-	"github.com/quorate/quorate/coordinator/core/budget"
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/usage"
 	"github.com/quorate/quorate/coordinator/transport/dns"
 	"github.com/quorate/quorate/regional/bucket"
 	"github.com/quorate/quorate/regional/enforce"
@@ -97,7 +97,7 @@ const removeKeys = "for i = ARGV[1] + 0, #KEYS do redis.call('PEXPIRE', KEYS[i],
 
 // tryBudget charges a late cost and then a plain check, and finds each in the next batch.
 func (s *Store) tryBudget(ctx context.Context) error {
-	if _, err := s.budgets.Take(ctx, []budget.Ask{{Key: trialKey, Cost: quota.Token, Most: quota.Token}}); err != nil {
+	if _, err := s.budgets.Take(ctx, []usage.Ask{{Key: trialKey, Cost: quota.Token, Most: quota.Token}}); err != nil {
 		return fmt.Errorf("test a budget: %w", err)
 	}
 	sealed, err := s.sealTrialCharge(ctx, 1)
@@ -112,16 +112,16 @@ func (s *Store) tryBudget(ctx context.Context) error {
 
 // tryPlainCheck answers a sealed batch, and then charges a local-first budget through the charge log. It warns if the
 // server or the user's permissions rule that out.
-func (s *Store) tryPlainCheck(ctx context.Context, sealed budget.Batch) error {
+func (s *Store) tryPlainCheck(ctx context.Context, sealed usage.Batch) error {
 	const class, window = "check", 3600 * quota.Second
-	answer := budget.Answer{Shard: sealed.Shard, To: sealed.ID, Last: sealed.ID}
-	answer.Mark.Classes = []uint32{budget.ClassID(class)}
-	if err := s.budgets.Apply(ctx, []budget.Answer{answer}); err != nil {
+	answer := usage.Answer{Shard: sealed.Shard, To: sealed.ID, Last: sealed.ID}
+	answer.Mark.Classes = []uint32{usage.ClassID(class)}
+	if err := s.budgets.Apply(ctx, []usage.Answer{answer}); err != nil {
 		return err
 	}
-	verdicts, err := s.budgets.Take(ctx, []budget.Ask{{
+	verdicts, err := s.budgets.Take(ctx, []usage.Ask{{
 		Key: trialKey, Class: class, Cost: quota.Token, Need: quota.Token, Limit: 100 * quota.Token, Made: 1,
-		Expires: window, LocalFirst: true, MayLog: true, Fallback: budget.Fallback{WindowEnd: window},
+		Expires: window, LocalFirst: true, MayLog: true, Fallback: usage.Fallback{WindowEnd: window},
 	}})
 	if err != nil {
 		return err
@@ -137,13 +137,13 @@ func (s *Store) tryPlainCheck(ctx context.Context, sealed budget.Batch) error {
 }
 
 // sealTrialCharge seals a batch, which must have one charge of a token.
-func (s *Store) sealTrialCharge(ctx context.Context, id uint64) (budget.Batch, error) {
-	batches, _, err := s.budgets.Seal(ctx, budget.Only(budget.ShardOf(trialKey)), 0, id)
+func (s *Store) sealTrialCharge(ctx context.Context, id uint64) (usage.Batch, error) {
+	batches, _, err := s.budgets.Seal(ctx, usage.Only(usage.ShardOf(trialKey)), 0, id)
 	if err != nil {
-		return budget.Batch{}, err
+		return usage.Batch{}, err
 	}
 	if len(batches) != 1 || len(batches[0].Entries) != 1 || batches[0].Entries[0].Net != quota.Token {
-		return budget.Batch{}, unusable("it did not store a budget charge")
+		return usage.Batch{}, unusable("it did not store a budget charge")
 	}
 	return batches[0], nil
 }
@@ -178,7 +178,7 @@ func (s *Store) removeTrial(ctx context.Context) error {
 	for p := range parts {
 		parts[p] = []string{s.head(p) + "state", s.writeCounterKey(p)}
 	}
-	shard := budget.ShardOf(trialKey)
+	shard := usage.ShardOf(trialKey)
 	counted := &parts[shard%len(parts)]
 	// tryBudget has left a receipt (abandoned_call.go), under the name for a store's first call.
 	*counted = append(*counted, s.recordKey(trialKey), string(s.appendReceiptName(nil, shard%len(parts), 1, 0)))

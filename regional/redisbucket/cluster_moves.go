@@ -5,7 +5,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/quorate/quorate/coordinator/core/budget"
+	"github.com/quorate/quorate/coordinator/quota/usage"
 )
 
 // This file tells a slot migration from a failover in a Redis Cluster. Both bring a partition (the region's keys in one
@@ -26,7 +26,7 @@ type primaries struct {
 	// lives and identities map node ids to the results of server.life and server.identity.
 	lives, identities map[string]string
 	// served are the partitions whose incarnations the check has compared with their nodes.
-	served budget.Set
+	served usage.Set
 }
 
 // life identifies an uninterrupted time as a primary: "run id:replication id", as arrive.lua expects it. A server that

@@ -3,13 +3,13 @@ package redisbucket
 import (
 	"strconv"
 
-	"github.com/quorate/quorate/coordinator/core/budget"
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/usage"
 )
 
 // maxPartitions is the default number of partitions of a region in a cluster, and the largest: a line of budgets cannot
 // be divided.
-const maxPartitions = budget.Shards
+const maxPartitions = usage.Shards
 
 // clusterSlots is the number of slots of a Redis Cluster.
 const clusterSlots = 16384
@@ -54,7 +54,7 @@ func (n partitioning) count() int { return len(n) }
 
 // of returns the partition of a key, which is that of its line. All limits of one descriptor are in one partition, so
 // that a request with an hourly and a daily limit needs only one script call.
-func (n partitioning) of(k quota.Key) int { return n.ofLine(budget.ShardOf(k)) }
+func (n partitioning) of(k quota.Key) int { return n.ofLine(usage.ShardOf(k)) }
 
 // ofLine returns the partition of a line. Line p is in partition p, so a partition's number can stand for a line.
 func (n partitioning) ofLine(shard int) int { return shard % n.count() }

@@ -8,8 +8,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/quorate/quorate/coordinator/core/budget"
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/usage"
 	"github.com/quorate/quorate/regional/bucket"
 	"github.com/quorate/quorate/regional/redisbucket/redistest"
 )
@@ -30,7 +30,7 @@ func TestPartitionsAndLinesSpreadEvenlyOverPrimaries(t *testing.T) {
 				continue
 			}
 			lines := make([]int, primaries)
-			for shard := range budget.Shards {
+			for shard := range usage.Shards {
 				lines[slotOf(n[n.ofLine(shard)])*primaries/clusterSlots]++
 			}
 			if slices.Max(lines)-slices.Min(lines) > 1 {
@@ -91,16 +91,16 @@ func testTwelvePartitions(t *testing.T, c *redistest.Cluster) {
 	testConcurrentTakes(t, url)
 	testCarryOver(t, url)
 
-	var asks []budget.Ask
-	for _, k := range apart(budget.Shards) {
-		asks = append(asks, budget.Ask{Key: k, Cost: quota.Token, Most: quota.Token})
+	var asks []usage.Ask
+	for _, k := range apart(usage.Shards) {
+		asks = append(asks, usage.Ask{Key: k, Cost: quota.Token, Most: quota.Token})
 	}
 	if have := scriptCalls(t, c, func() { succeed(t, second(s.budgets.Take(t.Context(), asks))) }); have != 12 {
 		t.Errorf("a charge to all lines makes %d calls, want 12", have)
 	}
-	batches, _, err := s.budgets.Seal(t.Context(), budget.All, 0, 1)
-	isWrong := func(b budget.Batch) bool { return len(b.Entries) != 1 }
-	if err != nil || len(batches) != budget.Shards || slices.ContainsFunc(batches, isWrong) {
+	batches, _, err := s.budgets.Seal(t.Context(), usage.All, 0, 1)
+	isWrong := func(b usage.Batch) bool { return len(b.Entries) != 1 }
+	if err != nil || len(batches) != usage.Shards || slices.ContainsFunc(batches, isWrong) {
 		t.Errorf("want one entry in each line, have %+v, %v", batches, err)
 	}
 }
@@ -121,7 +121,7 @@ func testOtherPartitions(t *testing.T, c *redistest.Cluster) {
 		if !errors.Is(stateErr, want) || !errors.Is(checkErr, want) {
 			t.Errorf("%+v: have %v, and from the check %v", tc, stateErr, checkErr)
 		}
-		_, reached, _ := wrong.budgets.Seal(ctx, budget.All, budget.All, 1)
+		_, reached, _ := wrong.budgets.Seal(ctx, usage.All, usage.All, 1)
 		if _, err := wrong.Roster(ctx, nil, "wrong"); err == nil || reached != 0 {
 			t.Errorf("%+v: it reaches %d lines, and the roster says %v", tc, reached.Len(), err)
 		}

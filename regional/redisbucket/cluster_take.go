@@ -9,8 +9,8 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/quorate/quorate/coordinator/core/budget"
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/usage"
 	"github.com/quorate/quorate/regional/bucket"
 	"github.com/quorate/quorate/regional/enforce"
 )
@@ -37,12 +37,12 @@ func (c *clustered) take(ctx context.Context, t *enforce.Take) (res enforce.Take
 
 // together reports whether all keys of a take have the same partition. Then one script call serves them all or none.
 func (c *clustered) together(t *enforce.Take) bool {
-	var partitions budget.Set
+	var partitions usage.Set
 	for i := range t.Asks {
-		partitions |= budget.Only(c.s.partitioning.of(t.Asks[i].Key))
+		partitions |= usage.Only(c.s.partitioning.of(t.Asks[i].Key))
 	}
 	for i := range t.Budgets {
-		partitions |= budget.Only(c.s.partitioning.of(t.Budgets[i].Key))
+		partitions |= usage.Only(c.s.partitioning.of(t.Budgets[i].Key))
 	}
 	return partitions.Len() <= 1
 }
@@ -100,7 +100,7 @@ func (c *clustered) rankOf(p *portion) rank {
 	case len(p.Asks) > 0 && p.Asks[0].Cost < 0:
 		return refunding
 	case slices.ContainsFunc(p.Asks, func(a bucket.Ask) bool { return c.denying.has(c.s.seed, a.Key) }),
-		slices.ContainsFunc(p.Budgets, func(a budget.Ask) bool { return c.denying.has(c.s.seed, a.Key) }):
+		slices.ContainsFunc(p.Budgets, func(a usage.Ask) bool { return c.denying.has(c.s.seed, a.Key) }):
 		return knownToDeny
 	case len(p.Budgets) > 0:
 		return withBudgets
@@ -164,7 +164,7 @@ func (c *clustered) takeApart(ctx context.Context, v *view, t *enforce.Take) (re
 	}
 
 	res.Verdicts = make([]bucket.Verdict, len(t.Asks))
-	res.Budgets = make([]budget.Verdict, len(t.Budgets))
+	res.Budgets = make([]usage.Verdict, len(t.Budgets))
 	for _, p := range list {
 		c.addVerdicts(&res, p)
 		if len(p.Asks) > 0 {

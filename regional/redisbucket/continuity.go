@@ -5,8 +5,9 @@ import (
 	"slices"
 	"time"
 
-	"github.com/quorate/quorate/coordinator/core/budget"
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/usage"
+	"github.com/quorate/quorate/regional/core/allowance"
 )
 
 // A call that was in flight when Redis restarted or failed over may have no receipt. Then Redis does not have its
@@ -21,18 +22,18 @@ const recheckAfter = 5 * time.Millisecond
 // missing.
 type continuity struct {
 	// pending has the lines that are not decided yet, and broken those that have had a break.
-	pending, broken budget.Set
+	pending, broken usage.Set
 	// awaited is the serial number of each line's batch, or 0 before the first look.
-	awaited   [budget.Shards]int64
+	awaited   [usage.Shards]int64
 	checkedAt time.Time
 }
 
 // proveUnbooked returns nil if no batch can have had these asks of the call, and otherwise an error of Stray.Charged.
 // The caller holds the lock.
-func (r *receipt) proveUnbooked(ctx context.Context, asks []budget.Ask) error {
-	hasTicket := func(a budget.Ask) bool { return !a.Ticket.IsZero() }
+func (r *receipt) proveUnbooked(ctx context.Context, asks []usage.Ask) error {
+	hasTicket := func(a usage.Ask) bool { return !a.Ticket.IsZero() }
 	if slices.ContainsFunc(asks, hasTicket) { // the books reverse it exactly, and need not wait
-		return budget.ErrUnknown
+		return allowance.ErrUnknown
 	}
 	c := &r.continuity
 	if c.pending != 0 && time.Since(c.checkedAt) >= recheckAfter {
@@ -42,9 +43,9 @@ func (r *receipt) proveUnbooked(ctx context.Context, asks []budget.Ask) error {
 	}
 	switch lines := linesOf(asks); {
 	case lines&c.broken != 0:
-		return budget.ErrUnknown
+		return allowance.ErrUnknown
 	case lines&c.pending != 0:
-		return budget.ErrPending
+		return allowance.ErrPending
 	}
 	return nil
 }
@@ -75,12 +76,12 @@ func (r *receipt) checkContinuity(ctx context.Context) error {
 		sinceBreak, _ := progress[2].(int64)
 		switch {
 		case quota.Micros(sinceBreak).Duration() <= time.Since(r.sentAt):
-			c.broken |= budget.Only(shard)
-			c.pending &^= budget.Only(shard)
+			c.broken |= usage.Only(shard)
+			c.pending &^= usage.Only(shard)
 		case c.awaited[shard] == 0:
 			c.awaited[shard] = open
 		case booked >= c.awaited[shard]:
-			c.pending &^= budget.Only(shard)
+			c.pending &^= usage.Only(shard)
 		}
 	}
 	return nil

@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/quorate/quorate/coordinator/core/budget"
+	"github.com/quorate/quorate/coordinator/quota/usage"
 	"github.com/quorate/quorate/regional/enforce"
 	"github.com/quorate/quorate/regional/redisbucket/redistest"
 )
@@ -63,7 +63,7 @@ func TestOnlyALocalFirstBudgetGivesUpEarlyOnASilentServer(t *testing.T) {
 	for _, tc := range []struct{ localFirst, hopeless, early bool }{
 		{localFirst: true, hopeless: true, early: true}, {localFirst: true}, {hopeless: true},
 	} {
-		w := &waiter{budgets: []budget.Ask{{Fallback: budget.Fallback{LocalFirst: tc.localFirst}}}}
+		w := &waiter{budgets: []usage.Ask{{Fallback: usage.Fallback{LocalFirst: tc.localFirst}}}}
 		if wait, _ := timeForBudgets(ctx, w, tc.hopeless); (wait < time.Hour/2) != tc.early {
 			t.Errorf("%+v: it waits %v of an hour", tc, wait)
 		}

@@ -3,7 +3,7 @@ package redisbucket
 import (
 	"time"
 
-	"github.com/quorate/quorate/coordinator/core/budget"
+	"github.com/quorate/quorate/coordinator/quota/usage"
 )
 
 // A group that the script for plain checks has not served takes a detour: a second round trip, to the general script. A
@@ -30,7 +30,7 @@ const (
 // detours remembers the groups that were not served.
 type detours struct {
 	since time.Time
-	lines budget.Set
+	lines usage.Set
 	keys  map[uint64]bool // by group.identity, modulo detourKeys
 }
 
@@ -43,7 +43,7 @@ func (d *detours) forgetIfDue(now time.Time) {
 func (d *detours) note(now time.Time, g *group, why int) {
 	switch {
 	case why == unusualServer:
-		d.lines = budget.All
+		d.lines = usage.All
 	case why == unusualLine:
 		d.lines |= linesOf(g.budgets)
 	case now.Sub(d.since) >= keysRetryFor:
@@ -55,9 +55,9 @@ func (d *detours) has(g *group) bool {
 	return d.lines != 0 && d.lines&linesOf(g.budgets) != 0 || d.keys[g.identity%detourKeys]
 }
 
-func linesOf(asks []budget.Ask) (lines budget.Set) {
+func linesOf(asks []usage.Ask) (lines usage.Set) {
 	for i := range asks {
-		lines |= budget.Only(budget.ShardOf(asks[i].Key))
+		lines |= usage.Only(usage.ShardOf(asks[i].Key))
 	}
 	return lines
 }
@@ -77,7 +77,7 @@ const minLoggedRequests = 64
 
 // mayLogStrict reports whether the strict budgets among some asks, if any, may go to the charge log. An evicted running
 // total would give its key the allowance again.
-func (s *Store) mayLogStrict(asks []budget.Ask) bool {
+func (s *Store) mayLogStrict(asks []usage.Ask) bool {
 	for i := range asks {
 		a := &asks[i]
 		if a.LocalFirst {

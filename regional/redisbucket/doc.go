@@ -59,7 +59,7 @@
 // # Budgets
 //
 // Limits of a day or more are counted in 64 lines (package budget), by the scripts budget_*.lua. They
-// compute the same as budget.Lines. A line outlives its incarnation: it keeps its usage, and gets a
+// compute the same as allowance.Lines. A line outlives its incarnation: it keeps its usage, and gets a
 // break from the coordinators if it is older than the books. Until that answer it admits nothing.
 //
 //	<line>                  <prefix>line:<shard>, in a cluster <prefix>{<tag>}line. A hash:
@@ -69,19 +69,19 @@
 //	                        era: the batch whose answer was the latest break
 //	                        leftovers: 1 while hints of earlier eras may remain
 //	                        exceptions: how many there are; default:<class>: an allowance
-//	                        mark: "at class class ", the budget.Mark of the last answer
+//	                        mark: "at class class ", the usage.Mark of the last answer
 //	                        answered: the incarnation and the server's run_id at the last answer
 //	                        serial: the number of the open batch; brokeAt: the time of the latest break
 //	                        lostWrites: 1 until the next batch, see lost_writes.go
 //	<line>:0, <line>:1      hashes of entries. <key>: "net unbooked chosen at"; #1, #2...: the keys in the
-//	                        order of their first charge; #count; #places, against budget.MaxOpen. From cluster
+//	                        order of their first charge; #count; #places, against usage.MaxOpen. From cluster
 //	                        version 7 on, " requestTime first latest netted" follows, and from version 15 on perhaps
 //	                        " plan". "<key>#%h<n>" has the holds that expire at its netted, and "<key>#%h-<time>" the
 //	                        releases of sealed ones. A refund can have an entry
-//	                        under budget.LateKey. "#r<start> <key>" is what such refunds free in the period with
+//	                        under usage.LateKey. "#r<start> <key>" is what such refunds free in the period with
 //	                        that start, "#rb<start> <key>" what they may return to a balance,
 //	                        and #refunds says that there are such fields. "#t<series>" has the
-//	                        numbers of a series' tickets (budget.Ticket), and is numbered like a key. #log is
+//	                        numbers of a series' tickets (usage.Ticket), and is numbered like a key. #log is
 //	                        the charge log of a sealed batch. "#plans <key>" has usage from before a downgrade
 //	<line>:log              string: the charge log of the open batch, see budget_log.go
 //	<line>:view             string: a cache of the line for plain checks, see plain_view.lua
@@ -159,7 +159,7 @@
 //
 // All limits of one descriptor are in one partition. A request with keys in several partitions
 // charges them one after the other, and first those that are known to deny (cluster_take.go). If one denies,
-// those before it are undone: budgets by a budget.Stray, and rates by a refund. The
+// those before it are undone: budgets by a allowance.Stray, and rates by a refund. The
 // refund (refund.lua) is refused if the incarnation, the configuration or the lease's epoch has
 // changed, and it leaves out what the bucket gained only because it was charged. So the level and
 // all open refunds together behave like one bucket of the same rate and burst, and the Bound holds.

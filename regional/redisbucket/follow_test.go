@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/quorate/quorate/coordinator/core/budget"
+	"github.com/quorate/quorate/coordinator/quota/usage"
 	"github.com/quorate/quorate/regional/redisbucket/redistest"
 )
 
@@ -163,7 +163,7 @@ func TestABreakCountsTheEntriesThatItDrops(t *testing.T) {
 	sealed := sealAll(t, lines)[0]
 	mustTake(t, lines, spend("api|user=1", 1))
 	for range 2 { // two agents can get the same answer
-		succeed(t, lines.Apply(t.Context(), []budget.Answer{{Shard: sealed.Shard, To: sealed.ID, Last: 4}}))
+		succeed(t, lines.Apply(t.Context(), []usage.Answer{{Shard: sealed.Shard, To: sealed.ID, Last: 4}}))
 	}
 	if dropped != 2 || s.Report().Dropped == 0 {
 		t.Errorf("have %d and the report %+v, want the sealed and the open entry", dropped, s.Report())

@@ -7,8 +7,8 @@ import (
 	"path/filepath"
 	"testing"
 
-	"github.com/quorate/quorate/coordinator/core/budget"
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/usage"
 	"github.com/quorate/quorate/coordinator/rules"
 	"github.com/quorate/quorate/regional/core/lease"
 	"github.com/quorate/quorate/regional/internal/blocklist"
@@ -73,17 +73,17 @@ func (f frozenBudgets) check(t *testing.T, s *Store) {
 	succeed(t, err)
 
 	unbooked := f.checkAllowances(t, s.Budgets(), adopted.Set)
-	batches, reached, err := s.Budgets().Seal(t.Context(), budget.All, 0, 1)
-	if err != nil || reached != budget.All {
+	batches, reached, err := s.Budgets().Seal(t.Context(), usage.All, 0, 1)
+	if err != nil || reached != usage.All {
 		t.Fatalf("the lines %x were sealed: %v", reached, err)
 	}
 	// A line may have had a sealed batch and open entries. The next batch has those.
-	var answers []budget.Answer
+	var answers []usage.Answer
 	for _, b := range batches {
-		answers = append(answers, budget.Answer{Shard: b.Shard, To: b.ID, Last: b.ID})
+		answers = append(answers, usage.Answer{Shard: b.Shard, To: b.ID, Last: b.ID})
 	}
 	succeed(t, s.Budgets().Apply(t.Context(), answers))
-	more, _, err := s.Budgets().Seal(t.Context(), budget.All, 0, 2)
+	more, _, err := s.Budgets().Seal(t.Context(), usage.All, 0, 2)
 	succeed(t, err)
 	for _, b := range append(batches, more...) {
 		for _, e := range b.Entries {
@@ -99,7 +99,7 @@ func (f frozenBudgets) check(t *testing.T, s *Store) {
 }
 
 // checkAllowances probes each budget without a charge, and returns what is not booked of each key.
-func (f frozenBudgets) checkAllowances(t *testing.T, lines budget.Store, set *rules.Set) map[quota.Key]quota.Tokens {
+func (f frozenBudgets) checkAllowances(t *testing.T, lines usage.Store, set *rules.Set) map[quota.Key]quota.Tokens {
 	t.Helper()
 	unbooked := map[quota.Key]quota.Tokens{}
 	for _, b := range f.Budgets {
@@ -110,9 +110,9 @@ func (f frozenBudgets) checkAllowances(t *testing.T, lines budget.Store, set *ru
 		unbooked[key] = quota.Whole(b.Unbooked)
 		headroom := quota.Tokens(b.Allowance*float64(quota.Token)+0.5) - unbooked[key]
 
-		probe := func(need quota.Tokens) budget.Verdict {
-			ask := budget.Ask{Key: key, Class: limit.Class(), Need: need, Limit: limit.Burst}
-			verdicts, err := lines.Take(t.Context(), []budget.Ask{ask})
+		probe := func(need quota.Tokens) usage.Verdict {
+			ask := usage.Ask{Key: key, Class: limit.Class(), Need: need, Limit: limit.Burst}
+			verdicts, err := lines.Take(t.Context(), []usage.Ask{ask})
 			succeed(t, err)
 			return verdicts[0]
 		}

@@ -11,7 +11,7 @@ import (
 
 	"github.com/redis/go-redis/v9"
 
-	"github.com/quorate/quorate/coordinator/core/budget"
+	"github.com/quorate/quorate/coordinator/quota/usage"
 )
 
 // The leader notices that Redis has lost data when a line no longer knows its last report. If Redis loses only later
@@ -39,7 +39,7 @@ func (l *lastCharges) note(c *call) {
 		if len(g.budgets) == 0 || g.budgets[0].Cost == 0 || !g.waiters[0].admitted() {
 			continue
 		}
-		charge := lastCharge{string(c.receipt), c.number, budget.ShardOf(g.budgets[0].Key), time.Now()}
+		charge := lastCharge{string(c.receipt), c.number, usage.ShardOf(g.budgets[0].Key), time.Now()}
 		l.mu.Lock()
 		l.byPartition[c.partition] = charge
 		l.mu.Unlock()

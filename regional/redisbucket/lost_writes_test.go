@@ -12,8 +12,9 @@ import (
 
 	"github.com/redis/go-redis/v9"
 
-	"github.com/quorate/quorate/coordinator/core/budget"
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/usage"
+	"github.com/quorate/quorate/regional/core/allowance"
 	"github.com/quorate/quorate/regional/enforce"
 	"github.com/quorate/quorate/regional/redisbucket/redistest"
 )
@@ -36,38 +37,38 @@ func TestALineReportsLostWrites(t *testing.T) {
 			if b.First != want {
 				t.Errorf("with a lost write %t: First is %t, want %t", isLost, b.First, want)
 			}
-			r.answer([]budget.Batch{b})
+			r.answer([]usage.Batch{b})
 		}
 	}
 }
 
 func TestACallWithoutAReceiptIsUnbilledIfItsLineGoesOn(t *testing.T) {
 	t.Parallel()
-	for _, want := range []error{nil, budget.ErrUnknown} {
+	for _, want := range []error{nil, allowance.ErrUnknown} {
 		r := newLoggingRegion(t)
 		earlier := r.sealAnnsLine()
 		// It was sent clearly after the line began, to an incarnation that has ended.
 		missing := receipt{store: r.store, key: r.store.head(0) + "call", incarnation: "earlier"}
 		missing.sentAt = time.Now().Add(time.Minute)
-		missing.continuity.pending = budget.Only(earlier.Shard)
+		missing.continuity.pending = usage.Only(earlier.Shard)
 		wantOutcome := func(when string, want error) {
 			t.Helper()
 			time.Sleep(recheckAfter)
-			if _, err := missing.admits(t.Context(), 0, []budget.Ask{spend("ann", 1)}); !errors.Is(err, want) {
+			if _, err := missing.admits(t.Context(), 0, []usage.Ask{spend("ann", 1)}); !errors.Is(err, want) {
 				t.Errorf("%s: have %v, want %v", when, err, want)
 			}
 		}
-		wantOutcome("at first", budget.ErrPending)
-		r.answer([]budget.Batch{earlier})
-		wantOutcome("after a batch that was sealed earlier", budget.ErrPending)
+		wantOutcome("at first", allowance.ErrPending)
+		r.answer([]usage.Batch{earlier})
+		wantOutcome("after a batch that was sealed earlier", allowance.ErrPending)
 
 		later := r.sealAnnsLine()
-		a := budget.Answer{Shard: later.Shard, To: later.ID, Last: later.ID}
+		a := usage.Answer{Shard: later.Shard, To: later.ID, Last: later.ID}
 		if want != nil {
 			missing.sentAt = time.Now()
 			a.Last = 7 // a break
 		}
-		repeat(t, func() error { return r.store.budgets.Apply(t.Context(), []budget.Answer{a}) })
+		repeat(t, func() error { return r.store.budgets.Apply(t.Context(), []usage.Answer{a}) })
 		wantOutcome("after a later batch", want)
 	}
 }
@@ -109,7 +110,7 @@ func chargeAfterAStall(t *testing.T, s *Store, server *redistest.Server, client 
 
 	var served quota.Tokens
 	eventually(t, "ann is served", func() bool {
-		res, err := s.Take(t.Context(), enforce.Take{Budgets: []budget.Ask{spend("ann", 3)}})
+		res, err := s.Take(t.Context(), enforce.Take{Budgets: []usage.Ask{spend("ann", 3)}})
 		if len(res.Strays) > 0 && hook.isDone.Load() {
 			t.Fatalf("a call has failed on a connection that should have been closed: %v", err)
 		}
@@ -132,7 +133,7 @@ func testAStallInAClusterHandshake(t *testing.T, c *redistest.Cluster) {
 	connected(t, s)
 	giveTables(t, s.Budgets(), 100)
 	nodeOf := func(k quota.Key) *redis.Client {
-		node, err := s.cluster.client.MasterForKey(t.Context(), s.budgets.line(budget.ShardOf(k)).head)
+		node, err := s.cluster.client.MasterForKey(t.Context(), s.budgets.line(usage.ShardOf(k)).head)
 		succeed(t, err)
 		return node
 	}

@@ -4,8 +4,8 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/quorate/quorate/coordinator/core/budget"
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/usage"
 )
 
 // oneTag is the hash tag that follows the prefix behind a sharding proxy. It puts all keys into one slot, so that a
@@ -19,7 +19,7 @@ type names struct {
 	head                        string // begins all of them
 	state, config, prev, leased string
 	bucket                      keyName
-	lines                       [budget.Shards]lineKeys
+	lines                       [usage.Shards]lineKeys
 }
 
 // keyName makes names that contain a quota.Key.

@@ -6,8 +6,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/quorate/quorate/coordinator/core/budget"
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/usage"
 	"github.com/quorate/quorate/regional/bucket"
 	"github.com/quorate/quorate/regional/enforce"
 	"github.com/quorate/quorate/regional/redisbucket/redistest"
@@ -55,7 +55,7 @@ func testOneOwner(t *testing.T, url string) {
 
 	other := agentOf(t, url, prefix, answerOf("other"))
 	request := ask("api|user=1", 1, full(per(1, day, 1)))
-	_, _, sealErr := other.Budgets().Seal(ctx, budget.All, budget.All, 1)
+	_, _, sealErr := other.Budgets().Seal(ctx, usage.All, usage.All, 1)
 	for call, err := range map[string]error{
 		"adopt":  other.Adopt(ctx, st.Incarnation, 8, []byte("foreign")),
 		"renew":  other.Renew(ctx, st.Incarnation, 9, st.Deadline, st.Trust),
@@ -137,7 +137,7 @@ func TestANewConnectionToAForeignRedisIsNotUsed(t *testing.T) {
 	address.leadTo(shared)
 	succeed(t, own.Kill())
 	eventually(t, "a call is withheld", func() bool {
-		_, _, err := other.Budgets().Seal(t.Context(), budget.All, budget.All, 1)
+		_, _, err := other.Budgets().Seal(t.Context(), usage.All, usage.All, 1)
 		return errors.Is(err, errGateClosed)
 	})
 	if lines := fmt.Sprint(do(t, first, "keys", prefix+"line*")); lines != "[]" {

@@ -5,8 +5,8 @@ import (
 	"math"
 	"strings"
 
-	"github.com/quorate/quorate/coordinator/core/budget"
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/usage"
 )
 
 // This file writes and reads the binary formats of Lua's struct library, in little-endian order.
@@ -80,11 +80,11 @@ func (p *packedReader) text() string {
 }
 
 // terms reads the format "s", a zero-terminated string, with a customer's terms as they end a stored hint.
-func (p *packedReader) terms() budget.Terms {
+func (p *packedReader) terms() usage.Terms {
 	text, _ := p.bytes(strings.IndexByte(p.rest, 0))
 	p.bytes(1)
 	if text == "" {
-		return budget.Terms{}
+		return usage.Terms{}
 	}
 	const emptyHint = "0 0 0 0 0"
 	h, ok := parseHint(emptyHint + text)

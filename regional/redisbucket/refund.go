@@ -5,9 +5,9 @@ import (
 
 	"github.com/redis/go-redis/v9"
 
-	"github.com/quorate/quorate/coordinator/core/budget"
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/regional/bucket"
+	"github.com/quorate/quorate/regional/core/allowance"
 	"github.com/quorate/quorate/regional/enforce"
 )
 
@@ -23,7 +23,7 @@ type refund struct {
 
 // undo takes back what one answer has charged for a request that is not admitted. It gives back the rates, and returns
 // the strays for the budgets.
-func (s *Store) undo(t *enforce.Take, a *answer) []budget.Stray {
+func (s *Store) undo(t *enforce.Take, a *answer) []allowance.Stray {
 	s.refund(s.destinationOf(t), t.Asks, a)
 	return a.abandonedCalls(t.Budgets)
 }

@@ -7,8 +7,8 @@ import (
 
 	"github.com/redis/go-redis/v9"
 
-	"github.com/quorate/quorate/coordinator/core/budget"
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/usage"
 )
 
 // This file reports trouble with a region's Redis to the leader, so that operators see it in one place. That includes
@@ -66,7 +66,7 @@ func (s *Store) noteLeftBehind(ctx context.Context, cn *redis.Conn) {
 	}
 	var counts, logs []*redis.StringCmd
 	_, _ = cn.Pipelined(ctx, func(p redis.Pipeliner) error { // a hash without entries is missing, which is an error
-		for shard := range budget.Shards {
+		for shard := range usage.Shards {
 			head := s.budgets.line(shard).head
 			counts = append(counts, p.HGet(ctx, head+":0", "#count"), p.HGet(ctx, head+":1", "#count"))
 			logs = append(logs, p.Get(ctx, head+":log"), p.HGet(ctx, head+":0", "#log"), p.HGet(ctx, head+":1", "#log"))

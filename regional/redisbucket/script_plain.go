@@ -6,8 +6,8 @@ import (
 	"slices"
 	"strconv"
 
-	"github.com/quorate/quorate/coordinator/core/budget"
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/usage"
 	"github.com/quorate/quorate/regional/bucket"
 )
 
@@ -52,7 +52,7 @@ const (
 type plainCall struct {
 	// bucketIndex and hintIndex give a key's index in KEYS, and viewIndex and lineIndex those of a line.
 	bucketIndex, hintIndex map[quota.Key]int
-	viewIndex, lineIndex   [budget.Shards]int
+	viewIndex, lineIndex   [usage.Shards]int
 	// texts end ARGV. Each is sent once for a share, a class or a window.
 	texts    []any
 	suffixes []sharedText[bucket.Standing]
@@ -131,15 +131,15 @@ func (c *call) appendPlainKeys() (lastView int) {
 		c.args = append(c.args, w)
 		indexes[k] = c.keyCount()
 	}
-	var lines budget.Set
+	var lines usage.Set
 	for _, g := range c.groups {
 		for i := range g.asks {
 			add(p.bucketIndex, c.to.bucket, g.asks[i].Key)
 		}
 		for i := range g.budgets {
-			shard := budget.ShardOf(g.budgets[i].Key)
+			shard := usage.ShardOf(g.budgets[i].Key)
 			add(p.hintIndex, c.store.budgets.line(shard).hints, g.budgets[i].Key)
-			lines |= budget.Only(shard)
+			lines |= usage.Only(shard)
 		}
 	}
 
@@ -198,12 +198,12 @@ func (to *target) recordSuffix(st bucket.Standing) string {
 }
 
 // planBudget appends an ask as plain_budget.lua reads it.
-func (p *plainCall) planBudget(a *budget.Ask, nextKind byte) {
-	shard := budget.ShardOf(a.Key)
+func (p *plainCall) planBudget(a *usage.Ask, nextKind byte) {
+	shard := usage.ShardOf(a.Key)
 	field := indexOfText(p, &p.fields, a.Class, func(class string) string { return defaultPrefix + class })
 	life := indexOfText(p, &p.lives, a.Expires, totalLife)
 	p.plan = p.plan.shorts(p.hintIndex[a.Key], p.viewIndex[shard], p.lineIndex[shard], field, life)
-	p.plan = p.plan.long(budget.ClassID(a.Class))
+	p.plan = p.plan.long(usage.ClassID(a.Class))
 	p.plan = append(p.plan, byte(flag(!a.LocalFirst)))
 	p.plan = p.plan.doubles(exact(a.Cost), exact(a.Need), exact(a.Limit), exact(a.Chosen), exactPlan(a.Plan))
 	p.plan = p.plan.doubles(exact(a.Made), exact(a.Expires), exact(a.Aside), exact(a.Fallback.WindowEnd-a.Made))

@@ -17,7 +17,7 @@ import (
 func TestShapedRequestsThatShareACall(t *testing.T) {
 	r := redistest.Run(t)
 	s := openAt(t, r.URL(), nil)
-	e := decider(t, s, `
+	e := enforcerOn(t, s, `
 domain: api
 descriptors:
   - key: user

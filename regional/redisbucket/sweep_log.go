@@ -4,12 +4,13 @@ import (
 	"context"
 	"strconv"
 
-	"github.com/quorate/quorate/coordinator/core/budget"
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/usage"
 )
 
-// A sweep here is a periodic round that reports the usage of all of a region's lines. The sweep log (budget.SweepLog)
-// lets one agent do that for all, so that the load on Redis does not grow with the number of agents.
+// A sweep here is a periodic round that reports the usage of all of a region's lines. The sweep log
+// (allowance.SweepLog) lets one agent do that for all, so that the load on Redis does not grow with the number of
+// agents.
 //
 // It is the string <prefix>sweeps, in a Redis Cluster in partition 0. It stays valid across incarnations, and losing it
 // costs only one extra sweep.
@@ -23,13 +24,13 @@ var (
 
 // ClaimSweep grants the caller the next sweep, unless one began less than every ago on Redis's clock. In both cases it
 // returns the state of the log.
-func (b *budgetStore) ClaimSweep(ctx context.Context, every quota.Micros) (budget.SweepClaim, error) {
+func (b *budgetStore) ClaimSweep(ctx context.Context, every quota.Micros) (usage.SweepClaim, error) {
 	reply, err := b.runOnSweepLog(ctx, claimSweepScript, int64(every))
 	if err != nil {
-		return budget.SweepClaim{}, err
+		return usage.SweepClaim{}, err
 	}
 	if len(reply) != 5 {
-		return budget.SweepClaim{}, misfit(claimSweepScript.name)
+		return usage.SweepClaim{}, misfit(claimSweepScript.name)
 	}
 	begun, _ := reply[1].(int64)
 	age, _ := reply[2].(int64)
@@ -39,14 +40,14 @@ func (b *budgetStore) ClaimSweep(ctx context.Context, every quota.Micros) (budge
 	if err != nil {
 		booked = 0
 	}
-	return budget.SweepClaim{
+	return usage.SweepClaim{
 		Granted: reply[0] == int64(1), Begun: uint64(begun), Age: quota.Micros(age),
-		Finished: uint64(finished), Booked: budget.Set(booked),
+		Finished: uint64(finished), Booked: usage.Set(booked),
 	}, nil
 }
 
 // FinishSweep records that a sweep has ended, and which lines it has booked.
-func (b *budgetStore) FinishSweep(ctx context.Context, number uint64, booked budget.Set) error {
+func (b *budgetStore) FinishSweep(ctx context.Context, number uint64, booked usage.Set) error {
 	_, err := b.runOnSweepLog(ctx, finishSweepScript, number, uint64(booked))
 	return err
 }

@@ -5,8 +5,8 @@ var localBudgetMutants = []Mutant{{
 	Name:   "missing-hint-is-unused",
 	Breaks: "A line admits local-first budgets as soon as it has a table, before its hints are complete.",
 	Edits: []Edit{{
-		File: "coordinator/core/budget/lines.go",
-		Old:  "slices.Contains(l.mark.Classes, ClassID(a.Class))",
+		File: "regional/core/allowance/lines.go",
+		Old:  "slices.Contains(l.mark.Classes, usage.ClassID(a.Class))",
 		New:  "!v.Unready",
 	}},
 }, {
@@ -21,7 +21,7 @@ var localBudgetMutants = []Mutant{{
 	Name:   "local-budget-needs-the-leader",
 	Breaks: "A partitioned region has only its allowance of a local-first budget, and denies customers below the limit.",
 	Edits: []Edit{{
-		File: "regional/enforce/budgets.go",
+		File: "regional/core/decider/budgets.go",
 		Old:  "		if b.policy == bucket.Denied {\n",
 		New:  "		take.Budgets[i].LocalFirst = take.Budgets[i].LocalFirst && !partitioned\n		if b.policy == bucket.Denied {\n",
 	}},
@@ -29,7 +29,7 @@ var localBudgetMutants = []Mutant{{
 	Name:   "each-agent-has-the-whole-remainder",
 	Breaks: "Without the store, each agent of a region admits all that a customer has left.",
 	Edits: []Edit{{
-		File: "coordinator/core/budget/clerk_fallback.go",
+		File: "regional/core/allowance/clerk_fallback.go",
 		Old:  "max(remainder/agents,",
 		New:  "max(remainder,",
 	}},
@@ -37,7 +37,7 @@ var localBudgetMutants = []Mutant{{
 	Name:   "new-region-decides-from-memory",
 	Breaks: "A region that has never reported admits a local-first budget without knowing custom limits.",
 	Edits: []Edit{{
-		File: "coordinator/core/budget/clerk_cache.go",
+		File: "regional/core/allowance/clerk_cache.go",
 		Old:  "bridgesLoss := ce.known ||",
 		New:  "bridgesLoss := true ||",
 	}},
@@ -46,7 +46,7 @@ var localBudgetMutants = []Mutant{{
 	Name:   "old-data-is-trusted",
 	Breaks: "A store that may have lost writes admits by its old allowances and hints.",
 	Edits: []Edit{{
-		File: "coordinator/core/budget/lines_restart.go",
+		File: "regional/core/allowance/lines_restart.go",
 		Old:  "ls.lowerTrust(untrusted)",
 		New:  "ls.lowerTrust(presumedDurable)",
 	}},
@@ -54,7 +54,7 @@ var localBudgetMutants = []Mutant{{
 	Name:   "store-admits-what-is-in-memory",
 	Breaks: "The first agent back at its store spends the other agents' parts of a local-first budget again.",
 	Edits: []Edit{{
-		File: "coordinator/core/budget/clerk_recovery.go",
+		File: "regional/core/allowance/clerk_recovery.go",
 		Old:  "if others == 0 {",
 		New:  "if others >= 0 {",
 	}},
@@ -63,8 +63,8 @@ var localBudgetMutants = []Mutant{{
 	Name:   "store-admits-a-strict-part-again",
 	Breaks: "The first agent back at its store spends the other agents' parts of a strict budget again.",
 	Edits: []Edit{{
-		File: "coordinator/core/budget/clerk_recovery.go",
-		Old:  "own := add(a.Aside, ce.recovery.lately(now))",
+		File: "regional/core/allowance/clerk_recovery.go",
+		Old:  "own := usage.Add(a.Aside, ce.recovery.lately(now))",
 		New:  "own := a.Aside",
 	}},
 	Test: Test{"coordinator/core/budget", "TestMemoryAndTheStoreSpendAStrictBudgetOnce"},

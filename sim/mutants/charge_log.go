@@ -33,7 +33,7 @@ var chargeLogMutants = []Mutant{
 		Name:   "strict-total-stays-for-ever",
 		Breaks: "The hint that would give a TTL to a running total of 0.9.0 is skipped.",
 		Edits: []Edit{{
-			File: "coordinator/core/budget/message_prediction.go",
+			File: "coordinator/quota/usage/message_prediction.go",
 			Old:  "0 <= age && ",
 			New:  "",
 		}},

@@ -60,8 +60,8 @@ var customerMutants = []Mutant{{
 	Breaks: "V4: a balance pays for usage that was included when it was served.",
 	Edits: []Edit{{
 		File: "coordinator/core/budget/account_charge.go",
-		Old:  "max(a.chosen, e.Chosen, e.mapped.highest)",
-		New:  "max(a.chosen, e.plan().highest)",
+		Old:  "max(a.chosen, e.Chosen, e.Mapped.Highest)",
+		New:  "max(a.chosen, e.PlanLimit().Highest)",
 	}},
 	Test: Test{"coordinator/core/budget", "TestALateEntryNeitherRestoresAnOldLimitNorCostsBalance"},
 }, {
@@ -78,10 +78,10 @@ var customerMutants = []Mutant{{
 	Breaks: "V4: a region admits a refund that a reversed top-up has claimed.",
 	Edits: []Edit{{
 		File: "coordinator/core/budget/account_hint.go",
-		Old:  "\tused = add(used, a.claimedRefunds(t))\n",
+		Old:  "\tused = usage.Add(used, a.claimedRefunds(t))\n",
 		New:  "",
 	}},
-	Test: Test{"regional/enforce", "TestAReversedTopUpKeepsItsRefund"},
+	Test: Test{"regional/core/decider", "TestAReversedTopUpKeepsItsRefund"},
 }, {
 	Name:   "erasure-crosses-domains",
 	Breaks: "V7: an erasure drops the usage of a customer in a domain with a similar name.",

@@ -6,7 +6,7 @@ var debtMutants = []Mutant{
 		Name:   "refund-sent-again",
 		Breaks: "A refund without an answer is sent again, and may count twice.",
 		Edits: []Edit{{
-			File: "regional/enforce/ask.go",
+			File: "regional/core/decider/ask.go",
 			Old:  "		res, err := t.send(ctx, &t.last)\n",
 			New:  "		res, err := t.send(ctx, &t.last)\n		if err != nil && len(t.last.asks) > 0 && t.last.asks[0].Cost < 0 {\n			res, err = t.send(ctx, &step{items: t.last.items, asks: t.last.asks, budgets: t.last.budgets})\n		}\n",
 		}},
@@ -42,7 +42,7 @@ var debtMutants = []Mutant{
 		Name:   "advance-without-end",
 		Breaks: "With on_cold_start: admit, a region may owe any amount before its first lease.",
 		Edits: []Edit{{
-			File: "regional/enforce/overdraft.go",
+			File: "regional/core/decider/overdraft.go",
 			Old:  "max(it.limit.Burst-it.v.Capacity.Burst, it.ask.Debt)",
 			New:  "quota.MaxTokens",
 		}},
@@ -90,7 +90,7 @@ var debtMutants = []Mutant{
 		Name:   "uncharged-and-untold",
 		Breaks: "A settlement reports tokens as charged that it could not charge.",
 		Edits: []Edit{{
-			File: "regional/enforce/answer.go",
+			File: "regional/core/decider/answer.go",
 			Old:  "		s.Uncharged = max(s.Uncharged, c.items[i].v.Uncharged)\n",
 			New:  "		s.Uncharged = max(s.Uncharged, 0*c.items[i].v.Uncharged)\n",
 		}},

@@ -21,7 +21,7 @@ var localFirstMutants = []Mutant{{
 	Name:   "report-without-costs",
 	Breaks: "An agent reports each request as one token, whatever it has cost.",
 	Edits: []Edit{{
-		File: "regional/enforce/local_first.go",
+		File: "regional/core/decider/local_first.go",
 		Old:  "Tokens: tokens,",
 		New:  "Tokens: min(tokens, quota.Token),",
 	}},
@@ -29,7 +29,7 @@ var localFirstMutants = []Mutant{{
 	Name:   "ceiling-without-debt",
 	Breaks: "The leader's answer empties a region's bucket at most, so no excess is repaid.",
 	Edits: []Edit{{
-		File: "regional/enforce/internal/uses/reporter.go",
+		File: "regional/core/decider/internal/uses/reporter.go",
 		Old:  "Level: u.Limit.Burst - lacks",
 		New:  "Level: max(0, u.Limit.Burst-lacks)",
 	}},
@@ -56,7 +56,7 @@ var localFullMutants = []Mutant{{
 	Name:   "full-again-in-each-outage",
 	Breaks: "An agent forgets its bucket when the store is charged, so a store that comes and goes gives further bursts.",
 	Edits: []Edit{{
-		File: "regional/enforce/internal/outage/eviction.go",
+		File: "regional/core/decider/internal/outage/eviction.go",
 		Old:  "f.owed == 0 && f.keepUntil+quota.Second <= quota.MicrosOf(now)",
 		New:  "f.owed == 0",
 	}},
@@ -64,7 +64,7 @@ var localFullMutants = []Mutant{{
 	Name:   "full-burst-for-each-agent",
 	Breaks: "Each agent begins with the burst of its whole region.",
 	Edits: []Edit{{
-		File: "regional/enforce/internal/outage/agent_part.go",
+		File: "regional/core/decider/internal/outage/agent_part.go",
 		Old:  "	part := b.partOf(a)\n",
 		New:  "	part := b.partOf(a)\n	part.Burst = a.Standing.Burst\n",
 	}},
@@ -72,20 +72,20 @@ var localFullMutants = []Mutant{{
 	Name:   "full-refills-while-lent",
 	Breaks: "An agent's bucket refills from a share that another region has borrowed.",
 	Edits: []Edit{{
-		File: "regional/enforce/internal/outage/bucket_local_full.go",
+		File: "regional/core/decider/internal/outage/bucket_local_full.go",
 		Old:  "		refill.Rate.Tokens = 0\n",
 		New:  "",
 	}},
-	Test: Test{Package: "regional/enforce", Name: "TestLocalFullGainsNothingWhileItsShareIsLent"},
+	Test: Test{Package: "regional/core/decider", Name: "TestLocalFullGainsNothingWhileItsShareIsLent"},
 }, {
 	Name:   "full-surplus-never-repaid",
 	Breaks: "After a long outage, a customer far below the limit still owes the first burst.",
 	Edits: []Edit{{
-		File: "regional/enforce/internal/outage/bucket_optimistic.go",
+		File: "regional/core/decider/internal/outage/bucket_optimistic.go",
 		Old:  "f.surplus - repaid",
 		New:  "f.surplus",
 	}},
-	Test: Test{Package: "regional/enforce", Name: "TestLocalFullChargesNoSurplusThatUnusedRefillHasRepaid"},
+	Test: Test{Package: "regional/core/decider", Name: "TestLocalFullChargesNoSurplusThatUnusedRefillHasRepaid"},
 }}
 
 // generationMutants let a rate that has ended count again, or begin one anew that has not ended.

@@ -95,10 +95,10 @@ var windowMutants = []Mutant{
 		Name:   "key-without-its-window",
 		Breaks: "All windows have the same key, which is never refilled.",
 		Edits: []Edit{{
-			File: "regional/enforce/match.go",
+			File: "regional/core/decider/match.go",
 			Old:  "	q.window = q.limit.WindowAt(m.plannedAt)\n",
 			New:  "	q.window = q.limit.WindowAt(0)\n",
 		}},
-		Test: Test{Package: "regional/enforce", Name: "TestK16AFixedWindowDoublesAtItsEdge"},
+		Test: Test{Package: "regional/core/decider", Name: "TestK16AFixedWindowDoublesAtItsEdge"},
 	},
 }

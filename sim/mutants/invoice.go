@@ -78,7 +78,7 @@ var invoiceMutants = []Mutant{{
 	Breaks: "V3: a correction does not return what the balance has paid.",
 	Edits: []Edit{{
 		File: "coordinator/core/budget/account_refund.go",
-		Old:  "	c.Balance = add(c.Balance, toBalance)\n",
+		Old:  "	c.Balance = usage.Add(c.Balance, toBalance)\n",
 		New:  "",
 	}},
 }, {
@@ -169,7 +169,7 @@ var invoiceMutants = []Mutant{{
 		Old:  "int64(period), int64(c.Funding))",
 		New:  "int64(period))",
 	}},
-	Test: Test{"regional/enforce", "TestADenialIsOneEventForEachTopUp"},
+	Test: Test{"regional/core/decider", "TestADenialIsOneEventForEachTopUp"},
 }, {
 	Name:   "estimate-reaches-a-threshold",
 	Breaks: "V6: a threshold goes by the budget's estimates, although a meter has the final costs.",

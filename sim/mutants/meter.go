@@ -5,7 +5,7 @@ var meterMutants = []Mutant{{
 	Name:   "final-meter-counts-estimates",
 	Breaks: "A reservation adds its estimate to a meter of final costs.",
 	Edits: []Edit{{
-		File: "regional/enforce/meters_final.go",
+		File: "regional/core/decider/meters_final.go",
 		Old:  "return min(0, cost(req, i))",
 		New:  "return cost(req, i)",
 	}},
@@ -13,7 +13,7 @@ var meterMutants = []Mutant{{
 	Name:   "settlement-follows-the-edit",
 	Breaks: "A meter is settled by the current rule, although `counts` has changed since the reservation.",
 	Edits: []Edit{{
-		File: "regional/enforce/budgets_accounts.go",
+		File: "regional/core/decider/budgets_accounts.go",
 		Old:  "q.ask.Cost = owed[q.ask.Key]\n",
 		New:  "if !q.limit.IsMeter() {\nq.ask.Cost = owed[q.ask.Key]\n}\n",
 	}},
@@ -21,7 +21,7 @@ var meterMutants = []Mutant{{
 	Name:   "final-cost-charged-and-refunded",
 	Breaks: "A final cost without an answer is charged again in memory, so the meter depends on a refund.",
 	Edits: []Edit{{
-		File: "regional/enforce/budgets.go",
+		File: "regional/core/decider/budgets.go",
 		Old:  "= t.isFinalCost(b.item)",
 		New:  "= false",
 	}},
@@ -29,7 +29,7 @@ var meterMutants = []Mutant{{
 	Name:   "late-final-cost-is-refunded",
 	Breaks: "A final cost that Redis has answered late is refunded, although nothing has charged it again.",
 	Edits: []Edit{{
-		File: "coordinator/core/budget/clerk_undo.go",
+		File: "regional/core/allowance/clerk_undo.go",
 		Old:  "toRefund[i] = 0\n",
 		New:  "toRefund[i] = net[i]\n",
 	}},
@@ -37,7 +37,7 @@ var meterMutants = []Mutant{{
 	Name:   "final-cost-has-no-ticket",
 	Breaks: "The cost that a settlement adds is lost with the data of Redis.",
 	Edits: []Edit{{
-		File: "coordinator/core/budget/clerk_tickets.go",
+		File: "regional/core/allowance/clerk_tickets.go",
 		Old:  "(a.Reserves || a.Reserved)",
 		New:  "a.Reserves",
 	}},

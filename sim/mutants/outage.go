@@ -5,7 +5,7 @@ var outageMutants = []Mutant{{
 	Name:   "unpaid-hits-without-end",
 	Breaks: "An agent gives a key further unpaid hits, although nobody has paid the first.",
 	Edits: []Edit{{
-		File: "regional/enforce/internal/remotecharge/unpaid_hits.go",
+		File: "regional/core/decider/internal/remotecharge/unpaid_hits.go",
 		Old:  "u.byKey[k] == nil && len(u.byKey) < u.maxKeys",
 		New:  "len(u.byKey) < u.maxKeys",
 	}},
@@ -13,16 +13,16 @@ var outageMutants = []Mutant{{
 	Name:   "burst-renewed-despite-debt",
 	Breaks: "An agent forgets its bucket although the store is in debt, so each outage gives another burst.",
 	Edits: []Edit{{
-		File: "regional/enforce/internal/outage/probe.go",
+		File: "regional/core/decider/internal/outage/probe.go",
 		Old:  "debt == 0 && f.owed == 0",
 		New:  "f.owed == 0",
 	}},
-	Test: Test{Package: "regional/enforce", Name: "TestOnlyTheStoresLevelRenewsTheInitialBurst"},
+	Test: Test{Package: "regional/core/decider", Name: "TestOnlyTheStoresLevelRenewsTheInitialBurst"},
 }, {
 	Name:   "no-catch-up",
 	Breaks: "The first agent that finds the store again spends what the others have admitted from memory.",
 	Edits: []Edit{{
-		File: "regional/enforce/store_catch_up.go",
+		File: "regional/core/decider/store_catch_up.go",
 		Old:  "if t.keepsToPart(it) {",
 		New:  "if t.keepsToPart(it) && false {",
 	}},
@@ -31,7 +31,7 @@ var outageMutants = []Mutant{{
 	Name:   "burst-for-a-newcomer",
 	Breaks: "An agent that starts during an outage gives a spent client another burst.",
 	Edits: []Edit{{
-		File: "regional/enforce/internal/outage/bucket_bounded.go",
+		File: "regional/core/decider/internal/outage/bucket_bounded.go",
 		Old:  "if o.membership.joined {",
 		New:  "if o.hasPart() {",
 	}},
@@ -40,29 +40,29 @@ var outageMutants = []Mutant{{
 	Name:   "refill-beside-a-reservation",
 	Breaks: "A bucket refills the tokens that wait for a slow store, and then gets them back as well.",
 	Edits: []Edit{{
-		File: "regional/enforce/internal/outage/catch_up.go",
+		File: "regional/core/decider/internal/outage/catch_up.go",
 		Old:  "balance.Capacity.Burst-o.reserved[k]",
 		New:  "balance.Capacity.Burst",
 	}},
-	Test: Test{Package: "regional/enforce", Name: "TestReservedTokensLeaveNoRoomForRefill"},
+	Test: Test{Package: "regional/core/decider", Name: "TestReservedTokensLeaveNoRoomForRefill"},
 }, {
 	Name:   "overdue-debt-is-spent-in-the-store",
 	Breaks: "While one node of a Redis Cluster is down, memory and another node hand out the same refill.",
 	Edits: []Edit{{
-		File: "regional/enforce/internal/outage/catch_up.go",
+		File: "regional/core/decider/internal/outage/catch_up.go",
 		Old:  "(isCatchingUp || refillsInMemory)",
 		New:  "(isCatchingUp || refillsInMemory && false)",
 	}},
-	Test: Test{Package: "regional/enforce", Name: "TestAStoreThatWorksInPartDoesNotHandOutTheRefillOfMemory"},
+	Test: Test{Package: "regional/core/decider", Name: "TestAStoreThatWorksInPartDoesNotHandOutTheRefillOfMemory"},
 }, {
 	Name:   "no-charge-on-a-healthy-node",
 	Breaks: "While one node of a Redis Cluster is down, small limits deny all keys on the others.",
 	Edits: []Edit{{
-		File: "regional/enforce/store_down_remote.go",
+		File: "regional/core/decider/store_down_remote.go",
 		Old:  "case !it.connected():",
 		New:  "case false:",
 	}},
-	Test: Test{Package: "regional/enforce", Name: "TestARemoteChargePaysForWhatTheStoreDeniesWithoutASession"},
+	Test: Test{Package: "regional/core/decider", Name: "TestARemoteChargePaysForWhatTheStoreDeniesWithoutASession"},
 }, {
 	Name:   "store-failure-silences-the-leader",
 	Breaks: "A sync that fails in the store stops remote charges, although the leader answers.",
@@ -76,7 +76,7 @@ var outageMutants = []Mutant{{
 	Name:   "outage-denies-everything",
 	Breaks: "Without Redis, a bounded limit fails closed.",
 	Edits: []Edit{{
-		File: "regional/enforce/store_down_admit.go",
+		File: "regional/core/decider/store_down_admit.go",
 		Old:  "if t.timeout == deadlineTooShort && !it.budget",
 		New:  "if (t.timeout == deadlineTooShort || t.hasBoundedPolicy(it)) && !it.budget",
 	}},
@@ -108,7 +108,7 @@ var outageMutants = []Mutant{{
 	Name:   "approvals-are-spent-again",
 	Breaks: "A Redis that recovers hands out the tokens of a window that the leader has approved meanwhile.",
 	Edits: []Edit{{
-		File: "regional/enforce/remote.go",
+		File: "regional/core/decider/remote.go",
 		Old:  "if res.Outcome == quota.ChargeApproved {",
 		New:  "if false {",
 	}},
@@ -126,7 +126,7 @@ var outageMutants = []Mutant{{
 	Name:   "part-renewed-by-each-charge",
 	Breaks: "While Redis catches up, an agent gets its part of a sliding window again whenever it has charged its debt.",
 	Edits: []Edit{{
-		File: "regional/enforce/internal/outage/bucket_local.go",
+		File: "regional/core/decider/internal/outage/bucket_local.go",
 		Old:  "isCatchingUp && !a.Standing.Sliding {",
 		New:  "isCatchingUp {",
 	}},
@@ -135,25 +135,25 @@ var outageMutants = []Mutant{{
 	Name:   "wasted-refill-is-charged",
 	Breaks: "After an outage of seconds, Redis is charged for refill that it has wasted, and locks a steady client out.",
 	Edits: []Edit{{
-		File: "regional/enforce/internal/outage/wasted_refill.go",
+		File: "regional/core/decider/internal/outage/wasted_refill.go",
 		Old:  "if idleFor <= 0 {",
 		New:  "if true {",
 	}},
-	Test: Test{Package: "regional/enforce", Name: "TestADebtIsForgivenOnlyForRefillThatNoAgentCouldSpend"},
+	Test: Test{Package: "regional/core/decider", Name: "TestADebtIsForgivenOnlyForRefillThatNoAgentCouldSpend"},
 }, {
 	Name:   "lone-agent-is-forgiven",
 	Breaks: "An agent that has lost Redis alone is forgiven the refill that the other agents have spent there.",
 	Edits: []Edit{{
-		File: "regional/enforce/internal/outage/sleeping.go",
+		File: "regional/core/decider/internal/outage/sleeping.go",
 		Old:  "int64(answer.Agents) >= agents",
 		New:  "true",
 	}},
-	Test: Test{Package: "regional/enforce", Name: "TestADebtIsForgivenOnlyForRefillThatNoAgentCouldSpend"},
+	Test: Test{Package: "regional/core/decider", Name: "TestADebtIsForgivenOnlyForRefillThatNoAgentCouldSpend"},
 }, {
 	Name:   "debt-of-an-outage-is-final",
 	Breaks: "While a bucket repays an outage, its denials are final, although other regions could pay.",
 	Edits: []Edit{{
-		File: "regional/enforce/store_down_remote.go",
+		File: "regional/core/decider/store_down_remote.go",
 		Old:  " || it.v.Level < 0):",
 		New:  "):",
 	}},
@@ -180,7 +180,7 @@ var outageMutants = []Mutant{{
 	Name:   "lease-keeps-approved-refill",
 	Breaks: "While Redis flaps, a lease collects the refill that the leader has approved, up to its whole burst.",
 	Edits: []Edit{{
-		File: "regional/enforce/store_down_approvals.go",
+		File: "regional/core/decider/store_down_approvals.go",
 		Old:  "return leaseRefillTime\n",
 		New:  "return 0\n",
 	}},
@@ -215,7 +215,7 @@ var outageMutants = []Mutant{{
 	Name:   "every-open-charge-is-at-stake",
 	Breaks: "Without Redis, the users of a shared limit get only one user's burst in each round trip.",
 	Edits: []Edit{{
-		File: "regional/enforce/remote_risk.go",
+		File: "regional/core/decider/remote_risk.go",
 		Old:  "if kind == withSession || ",
 		New:  "if true || ",
 	}},
@@ -223,11 +223,11 @@ var outageMutants = []Mutant{{
 	Name:   "nothing-is-at-stake",
 	Breaks: "Without Redis, a bot that hammers its own spent limit drains the one that it shares.",
 	Edits: []Edit{{
-		File: "regional/enforce/remote_risk.go",
+		File: "regional/core/decider/remote_risk.go",
 		Old:  "return isOverbooked || wasDenied(&r.deniedByTally)",
 		New:  "return isOverbooked && false || wasDenied(&r.deniedByOthers)",
 	}},
-	Test: Test{Package: "regional/enforce", Name: "TestWithoutTheStoreABotWastesLittleOfASharedLimit"},
+	Test: Test{Package: "regional/core/decider", Name: "TestWithoutTheStoreABotWastesLittleOfASharedLimit"},
 }, {
 	Name:   "tally-serves-only-its-region",
 	Breaks: "A client who leaves a region without Redis is denied, because their tokens stay there.",
@@ -240,7 +240,7 @@ var outageMutants = []Mutant{{
 	Name:   "tally-advice-is-ignored",
 	Breaks: "A healthy region makes no charge for a window whose tokens are in a region without Redis.",
 	Edits: []Edit{{
-		File: "regional/enforce/store_down_remote.go",
+		File: "regional/core/decider/store_down_remote.go",
 		Old:  "case it.advice == quota.AdviseTally:",
 		New:  "case false:",
 	}},
@@ -265,7 +265,7 @@ var outageMutants = []Mutant{{
 	Name:   "debits-are-spent-again",
 	Breaks: "A Redis that recovers hands out the tokens that its tally has approved in other regions.",
 	Edits: []Edit{{
-		File: "regional/enforce/remote.go",
+		File: "regional/core/decider/remote.go",
 		Old:  "r.noteApproval(res.ID)\n\t\t\tr.cfg.Count(",
 		New:  "r.cfg.Count(",
 	}},

@@ -59,7 +59,7 @@ var prefetchMutants = []Mutant{
 		Name:   "prefetched-without-end",
 		Breaks: "An agent uses prefetched tokens without a time limit.",
 		Edits: []Edit{{
-			File: "regional/enforce/internal/cache/prefetch.go",
+			File: "regional/core/decider/internal/cache/prefetch.go",
 			Old:  "	return now < pf.until && pf.left >= cost\n",
 			New:  "	return pf.left >= cost\n",
 		}},

@@ -6,7 +6,7 @@ var refundMutants = []Mutant{{
 	Name:   "refund-without-its-time",
 	Breaks: "V8: a refund does not name its charge, so it is lost if the period has ended meanwhile.",
 	Edits: []Edit{{
-		File: "regional/enforce/budgets_accounts.go",
+		File: "regional/core/decider/budgets_accounts.go",
 		Old:  "		ac.made = t.req.Reserved\n",
 		New:  "		ac.made = t.plan.plannedAt\n",
 	}},
@@ -15,22 +15,22 @@ var refundMutants = []Mutant{{
 	Breaks: "V8: an old settlement or a late report puts a customer back on their former plan.",
 	Edits: []Edit{{
 		File: "coordinator/core/budget/account_charge.go",
-		Old:  "	if e.namesPlan() && e.form().replaces(e, a.hasPlan(), a.chosenAt) {\n",
-		New:  "	if e.namesPlan() {\n",
+		Old:  "	if e.NamesPlan() && e.Form().Replaces(e, a.hasPlan(), a.chosenAt) {\n",
+		New:  "	if e.NamesPlan() {\n",
 	}},
 }, {
 	Name:   "erasure-ends-with-two-batches",
 	Breaks: "V7: what an agent delivers after its region has confirmed an erasure brings the customer back.",
 	Edits: []Edit{{
 		File: "coordinator/core/budget/erasure.go",
-		Old:  "	if !e.form().isMadeBy(e, es.latest) {\n",
+		Old:  "	if !e.Form().IsMadeBy(e, es.latest) {\n",
 		New:  "	if true {\n",
 	}},
 }, {
 	Name:   "settlement-by-the-present-rules",
 	Breaks: "V8: a settlement does not find its account after the plan was renamed.",
 	Edits: []Edit{{
-		File: "regional/enforce/decide.go",
+		File: "regional/core/decider/decide.go",
 		Old:  "	t.followAccounts()\n",
 		New:  "",
 	}},
@@ -61,7 +61,7 @@ var refundMutants = []Mutant{{
 	Breaks: "R7: an earlier period covers what was served in this one, so a strict budget admits it again.",
 	Edits: []Edit{{
 		File: "coordinator/core/budget/account_late.go",
-		Old:  "		c.Doubtful = add(c.Doubtful, covered)\n",
+		Old:  "		c.Doubtful = usage.Add(c.Doubtful, covered)\n",
 		New:  "",
 	}},
 	Test: Test{"coordinator/core/budget", "TestLateUsageOfAStrictBudgetCostsNothingAndIsNotSpentTwice"},
@@ -80,15 +80,15 @@ var stallMutants = []Mutant{{
 	Name:   "undo-without-its-time",
 	Breaks: "V8: the undo of a denied request does not name its charge, so it is lost if the period has ended meanwhile.",
 	Edits: []Edit{{
-		File: "coordinator/core/budget/clerk_undo.go",
-		Old:  "			change := open.add(now, a.Entry(-tokens), a.Expires)\n",
-		New:  "			change := open.add(now, Entry{Key: a.Key, Net: -tokens}, a.Expires)\n",
+		File: "regional/core/allowance/clerk_undo.go",
+		Old:  "			change := open.Add(now, a.Entry(-tokens), a.Expires)\n",
+		New:  "			change := open.Add(now, usage.Entry{Key: a.Key, Net: -tokens}, a.Expires)\n",
 	}},
 }, {
 	Name:   "stop-drops-deferred-settlements",
 	Breaks: "V2: an agent that stops without its store leaves its settlements with nobody.",
 	Edits: []Edit{{
-		File: "coordinator/core/budget/clerk_deferred.go",
+		File: "regional/core/allowance/clerk_deferred.go",
 		Old:  "	c.outbox.unacked = append(c.outbox.unacked, all...)\n",
 		New:  "",
 	}},

@@ -84,7 +84,7 @@ var regionMutants = []Mutant{
 		Name:   "outage-starts-full",
 		Breaks: "When the store fails, the agent's own buckets start full, in addition to those in the store.",
 		Edits: []Edit{{
-			File: "regional/enforce/internal/outage/bucket_local.go",
+			File: "regional/core/decider/internal/outage/bucket_local.go",
 			Old:  "share.Refill(0, b.Now-max(quota.MicrosOf(b.outage.Since()), usableFrom))",
 			New:  "share.Refill(share.Burst, b.Now-max(quota.MicrosOf(b.outage.Since()), usableFrom))",
 		}},
@@ -92,20 +92,20 @@ var regionMutants = []Mutant{
 		Name:   "outage-begins-with-the-request",
 		Breaks: "The agent's own buckets refill from when the first unanswered request was sent, while the store still gave the same tokens to others.",
 		Edits: []Edit{{
-			File: "regional/enforce/internal/outage/outage.go",
+			File: "regional/core/decider/internal/outage/outage.go",
 			Old:  "o.becomeDown(now+waited, ",
 			New:  "o.becomeDown(now, ",
 		}},
-		Test: Test{"regional/enforce", "TestBoundWhileTheStoreIsSlow"},
+		Test: Test{"regional/core/decider", "TestBoundWhileTheStoreIsSlow"},
 	}, {
 		Name:   "outage-is-not-charged",
 		Breaks: "Requests that were admitted without the store are never charged to it.",
 		Edits: []Edit{{
-			File: "regional/enforce/store_down.go",
+			File: "regional/core/decider/store_down.go",
 			Old:  "err := e.cfg.Store.Charge(ctx, s.Incarnation, charges)",
 			New:  "var err error",
 		}},
-		Test: Test{"regional/enforce", "TestADebtWaitsForTheRulesThatCountIt"},
+		Test: Test{"regional/core/decider", "TestADebtWaitsForTheRulesThatCountIt"},
 	}, {
 		Name:   "claim-ignored",
 		Breaks: "The head of a queue asks although an older wait at another agent claims the tokens.",

@@ -77,7 +77,7 @@ var shareMutants = []Mutant{
 			Old:  "a.prev.set.LimitOf(key); old != nil {",
 			New:  "a.prev.set.LimitOf(key); old != nil && a.Unknown {",
 		}},
-		Test: Test{"regional/enforce", "TestNewRulesCountWhileTheStoreIsAway"},
+		Test: Test{"regional/core/decider", "TestNewRulesCountWhileTheStoreIsAway"},
 	}, {
 		Name:   "late-region-starts-full",
 		Breaks: "A region that adopts its first rules after they were edited starts full, though others had the tokens before.",
@@ -179,7 +179,7 @@ var shareMutants = []Mutant{
 		Name:   "old-news-of-others",
 		Breaks: "A region believes for ever that others have used a sliding window. So it denies requests without asking for their slots.",
 		Edits: []Edit{{
-			File: "regional/enforce/remaining.go",
+			File: "regional/core/decider/remaining.go",
 			Old:  "w > 0 && now-r.at >= w",
 			New:  "w < 0",
 		}},

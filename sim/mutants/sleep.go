@@ -154,11 +154,11 @@ var sleepMutants = []Mutant{
 		Name:   "asleep-and-served-from-memory",
 		Breaks: "An agent without its store uses standing shares that sleep.",
 		Edits: []Edit{{
-			File: "regional/enforce/internal/outage/sleeping.go",
+			File: "regional/core/decider/internal/outage/sleeping.go",
 			Old:  "	if s.complete && !s.newRules && !s.keys[k] && !s.isolated {\n",
 			New:  "	if s.awakeFrom >= 0 {\n",
 		}},
-		Test: Test{"regional/enforce", "TestASleepingShareIsNotServedFromMemory"},
+		Test: Test{"regional/core/decider", "TestASleepingShareIsNotServedFromMemory"},
 	}, {
 		Name:   "falls-asleep-by-new-rules",
 		Breaks: "A raised limit puts a share to sleep, and an agent without its store does not know it.",
@@ -171,10 +171,10 @@ var sleepMutants = []Mutant{
 		Name:   "answer-of-an-earlier-outage",
 		Breaks: "An agent whose store has answered once takes the keys that have fallen asleep lately for all that sleep.",
 		Edits: []Edit{{
-			File: "regional/enforce/internal/outage/sleeping.go",
+			File: "regional/core/decider/internal/outage/sleeping.go",
 			Old:  " || !s.asked",
 		}},
-		Test: Test{"regional/enforce", "TestAnAnswerOfAnEarlierOutageIsIgnored"},
+		Test: Test{"regional/core/decider", "TestAnAnswerOfAnEarlierOutageIsIgnored"},
 	}, {
 		Name:   "falls-asleep-in-the-dark",
 		Breaks: "A share is put to sleep while an agent without its store uses it.",

@@ -30,7 +30,7 @@ var statementMutants = []Mutant{{
 	Breaks: "A limit that was too high for a moment makes the whole period free.",
 	Edits: []Edit{{
 		File: "coordinator/core/budget/account_statement.go",
-		Old:  "min(tier.Limit-s.Taken, add(amount, tier.Used))",
+		Old:  "min(tier.Limit-s.Taken, usage.Add(amount, tier.Used))",
 		New:  "tier.Limit-s.Taken",
 	}},
 	Test: Test{"coordinator/core/budget", "TestEveryLineEqualsTheBookKeepers"},
@@ -39,7 +39,7 @@ var statementMutants = []Mutant{{
 	Breaks: "The books charge a hold, so a crashed call reaches the invoice.",
 	Edits: []Edit{{
 		File: "coordinator/core/budget/account_charge.go",
-		Old:  "	if e.isHold() {\n",
+		Old:  "	if e.IsHold() {\n",
 		New:  "	if false {\n",
 	}},
 }, {

@@ -11,17 +11,17 @@ var stepMutants = []Mutant{
 			Old:  "res.Verdicts = buckets.Judge(bucketsNow, t.Asks)",
 			New:  "_, res.Verdicts = buckets.Take(bucketsNow, t.Asks)",
 		}},
-		Test: Test{"regional/enforce", "TestRatesAndBudgetsAreChargedForAllOrNone"},
+		Test: Test{"regional/core/decider", "TestRatesAndBudgetsAreChargedForAllOrNone"},
 	}, {
 		Name:   "rates-before-budgets",
 		Breaks: "A request charges its rates, then asks its budgets, and gives the rates back if these deny.",
 		Edits: []Edit{{
-			File: "regional/enforce/budgets.go",
+			File: "regional/core/decider/budgets.go",
 			Old:  "	res, outcomes, err := t.e.callWithClerk(ctx, now, take)\n",
 			New: `	rates := take
 	rates.Budgets = nil
 	rates.Asks = slices.Clone(take.Asks)
-	var first TakeResult
+	var first enforce.TakeResult
 	if len(rates.Asks) > 0 {
 		if first, err = t.e.callStore(ctx, rates); err != nil {
 			return first, err
@@ -56,7 +56,7 @@ var stepMutants = []Mutant{
 		Name:   "stray-is-forgotten",
 		Breaks: "Nobody undoes a call whose request has not waited for it.",
 		Edits: []Edit{{
-			File: "regional/enforce/store_call.go",
+			File: "regional/core/decider/store_call.go",
 			Old:  "		clerk.Undo(now, stray)\n",
 			New:  "		_ = stray\n",
 		}},
@@ -64,7 +64,7 @@ var stepMutants = []Mutant{
 		Name:   "pending-stray-counts-as-uncharged",
 		Breaks: "A call that the store has not answered yet is taken to have charged nothing.",
 		Edits: []Edit{{
-			File: "coordinator/core/budget/clerk_undo.go",
+			File: "regional/core/allowance/clerk_undo.go",
 			Old:  "		case err == nil:\n",
 			New:  "		case err == nil || errors.Is(err, ErrPending):\n",
 		}},
@@ -72,7 +72,7 @@ var stepMutants = []Mutant{
 		Name:   "doubt-goes-against-the-customer",
 		Breaks: "A call of which nobody knows what became of it stays charged.",
 		Edits: []Edit{{
-			File: "coordinator/core/budget/clerk_undo.go",
+			File: "regional/core/allowance/clerk_undo.go",
 			Old:  "net[i] = max(0, a.Cost)",
 			New:  "net[i] = 0 * a.Cost",
 		}},
@@ -81,7 +81,7 @@ var stepMutants = []Mutant{
 		Name:   "doubt-refunds-earlier-usage",
 		Breaks: "A call that a store has lost with its data is refunded, although it was never booked.",
 		Edits: []Edit{{
-			File: "coordinator/core/budget/clerk_undo.go",
+			File: "regional/core/allowance/clerk_undo.go",
 			Old:  "			net[i] = 0\n",
 			New:  "",
 		}},
@@ -89,18 +89,18 @@ var stepMutants = []Mutant{
 		Name:   "pause-renews-the-allowance",
 		Breaks: "Without its store, an agent ignores what it has admitted and not yet reported.",
 		Edits: []Edit{{
-			File: "coordinator/core/budget/clerk_fallback.go",
+			File: "regional/core/allowance/clerk_fallback.go",
 			Old:  "v.Allowance-unreported-",
 			New:  "v.Allowance-0*unreported-",
 		}},
-		Test: Test{"regional/enforce", "TestAStrictBudgetGoesOnFromItsUnreportedUsage"},
+		Test: Test{"regional/core/decider", "TestAStrictBudgetGoesOnFromItsUnreportedUsage"},
 	}, {
 		Name:   "grown-allowance-is-divided",
 		Breaks: "Without their store, several agents divide an allowance that has grown, and is probably spent.",
 		Edits: []Edit{{
-			File: "coordinator/core/budget/clerk_fallback.go",
-			Old:  "min(v.Allowance, c.outage.standingFor(a))",
-			New:  "max(v.Allowance, 0*c.outage.standingFor(a))",
+			File: "regional/core/allowance/clerk_fallback.go",
+			Old:  "min(v.Allowance, c.Outage.standingFor(a))",
+			New:  "max(v.Allowance, 0*c.Outage.standingFor(a))",
 		}},
 		Test: Test{"coordinator/core/budget", "TestSeveralAgentsDivideOnlyTheStandingAllowance"},
 	}, {
@@ -125,16 +125,16 @@ var stepMutants = []Mutant{
 		Name:   "outage-is-not-brought-along",
 		Breaks: "After an outage the store admits again what the agent has admitted meanwhile.",
 		Edits: []Edit{{
-			File: "regional/enforce/store_call.go",
+			File: "regional/core/decider/store_call.go",
 			Old:  "	clerk.Prepare(now, t.Budgets)\n",
 			New:  "",
 		}},
-		Test: Test{"regional/enforce", "TestWhatWasAdmittedWithoutTheStoreCountsWhenItIsBack"},
+		Test: Test{"regional/core/decider", "TestWhatWasAdmittedWithoutTheStoreCountsWhenItIsBack"},
 	}, {
 		Name:   "handover-is-dropped",
 		Breaks: "An agent that stops takes a handover for booked when the leader has answered at all.",
 		Edits: []Edit{{
-			File: "coordinator/core/budget/clerk_round.go",
+			File: "regional/core/allowance/clerk_round.go",
 			Old:  "	if resp.Taken {\n",
 			New:  "	if len(r.Handed) > 0 {\n",
 		}},

@@ -6,7 +6,7 @@ var ticketMutants = []Mutant{
 		Name:   "refund-has-no-ticket",
 		Breaks: "Only reservations get a ticket, so a Redis that returns with old data loses refunds.",
 		Edits: []Edit{{
-			File: "coordinator/core/budget/clerk_tickets.go",
+			File: "regional/core/allowance/clerk_tickets.go",
 			Old:  "needsTicket := isReservedCost || a.Cost < 0\n",
 			New:  "needsTicket := isReservedCost\n",
 		}},
@@ -30,7 +30,7 @@ var ticketMutants = []Mutant{
 		Name:   "flush-ignores-its-position",
 		Breaks: "A delayed flush is added after the books have charged its copy.",
 		Edits: []Edit{{
-			File: "coordinator/core/budget/store.go",
+			File: "coordinator/quota/usage/store.go",
 			Old:  "position != 0 && position == f.Position",
 			New:  "position != 0",
 		}},
@@ -40,7 +40,7 @@ var ticketMutants = []Mutant{
 		Breaks: "An abandoned reservation is refunded although Redis has never run it.",
 		Edits: []Edit{{
 			File: "coordinator/core/budget/tickets.go",
-			Old:  "if reg.hasSeen(c.reversed()) {",
+			Old:  "if reg.hasSeen(c.Reversed()) {",
 			New:  "if c.Reverses != 0 {",
 		}},
 		Test: Test{"coordinator/core/budget", "TestAnAbandonedReservationCostsNothing"},
@@ -48,7 +48,7 @@ var ticketMutants = []Mutant{
 		Name:   "slow-clock-ages-a-copy",
 		Breaks: "The slow clock of an agent that no leader has answered passes for transit time.",
 		Edits: []Edit{{
-			File: "coordinator/core/budget/planner_tickets.go",
+			File: "coordinator/quota/usage/message.go",
 			Old:  "if r.SentAfter == 0 {",
 			New:  "if r.SentAfter < 0 {",
 		}},

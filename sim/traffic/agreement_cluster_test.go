@@ -17,6 +17,7 @@ import (
 	"github.com/quorate/quorate/coordinator"
 	"github.com/quorate/quorate/coordinator/console/verdict"
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/protoconv"
 	v1 "github.com/quorate/quorate/proto/quorate/v1"
 	"github.com/quorate/quorate/regional"
 	"github.com/quorate/quorate/regional/enforce"
@@ -62,7 +63,7 @@ func startCluster(t *testing.T, sources []quota.Source) *cluster {
 	c := &cluster{t: t, admin: v1.NewAdminClient(conn)}
 
 	time.Sleep(10 * time.Second) // for the election
-	_, err = c.admin.ApplyRules(t.Context(), &v1.ApplyRulesRequest{Sources: v1.FromSources(sources)})
+	_, err = c.admin.ApplyRules(t.Context(), &v1.ApplyRulesRequest{Sources: protoconv.FromSources(sources)})
 	must(t, err)
 	c.agent, err = regional.New(regional.Config{
 		Region: "us", Agent: "us-1", Coordinators: []string{grpcAddr}, Logger: quiet,

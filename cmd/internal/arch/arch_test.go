@@ -87,7 +87,7 @@ func in(name string, list []string) string {
 
 // isPure reports whether the path of a package says that it is pure.
 func isPure(name string) bool {
-	return in(name, slices.Concat(core, pureAPI)) != "" && in(name, slices.Concat(adapters, testHelpers)) == ""
+	return in(name, slices.Concat(core, pureAPI)) != "" && in(name, slices.Concat(adapters, notPure)) == ""
 }
 
 // purePackages returns the pure ones among the packages, each with the libraries that it may import.
@@ -120,7 +120,7 @@ func TestThePathSaysWhichPackagesArePure(t *testing.T) {
 
 func TestTheListedPurePackagesExist(t *testing.T) {
 	all := load(t)
-	for _, name := range slices.Concat(pureAPI, testHelpers, slices.Collect(maps.Keys(libraries))) {
+	for _, name := range slices.Concat(pureAPI, notPure, slices.Collect(maps.Keys(libraries))) {
 		if _, ok := all[name]; !ok {
 			t.Errorf("%s is missing", name)
 		}
@@ -239,7 +239,6 @@ func TestAdaptersDoNotImportAdapters(t *testing.T) {
 // sharedWithAgents are the packages of coordinator that regional may import.
 var sharedWithAgents = []string{
 	"coordinator/quota", "coordinator/rules", "coordinator/identity", "coordinator/transport", "coordinator/text",
-	"coordinator/core/budget",
 }
 
 func TestImportsPointDown(t *testing.T) {
@@ -258,7 +257,7 @@ func TestImportsPointDown(t *testing.T) {
 				bad = in(to, []string{"sim", "cmd", "deployments"}) != "" ||
 					within(to, "coordinator") && in(to, sharedWithAgents) == ""
 			case "proto":
-				bad = in(to, []string{"proto", "coordinator/quota"}) == ""
+				bad = !within(to, "proto")
 			case "sim":
 				bad = in(to, []string{"cmd", "deployments"}) != ""
 			case "deployments":

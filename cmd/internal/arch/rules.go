@@ -14,8 +14,8 @@ var pureAPI = []string{
 	"coordinator/quota", "coordinator/rules", "coordinator/text/shell", "regional/bucket", "regional/enforce",
 }
 
-// testHelpers lists the subpackages of pure packages that only tests import.
-var testHelpers = []string{"coordinator/rules/rulestest"}
+// notPure lists the subpackages of pure packages that only tests and adapters import.
+var notPure = []string{"coordinator/quota/protoconv", "coordinator/rules/rulestest"}
 
 // libraries lists what a pure package and its subpackages may import, beside the standard library and other pure
 // packages.
@@ -25,9 +25,9 @@ var libraries = map[string][]string{
 		"golang.org/x/text/unicode/rangetable",
 	},
 	"coordinator/rules/normal": {"net/netip", "net/url"},
-	"coordinator/core/budget":  {"github.com/hashicorp/golang-lru/v2/simplelru"},
+	"regional/core/allowance":  {"github.com/hashicorp/golang-lru/v2/simplelru"},
 	"coordinator/core/strikes": {"github.com/hashicorp/golang-lru/v2/simplelru"},
-	"regional/enforce":         {"github.com/cespare/xxhash/v2"},
+	"regional/core/decider":    {"github.com/cespare/xxhash/v2"},
 }
 
 // impure lists packages of the standard library that pure packages may not import, including their
@@ -61,7 +61,7 @@ var generated = []string{
 	"proto", "coordinator/core/fsm", "coordinator/internal/rpc", "coordinator/console", "coordinator/internal/webapi",
 	"regional/internal/uplink", "cmd/quoratectl", "sim",
 	"coordinator/internal/billing", "cmd/quorate-sim/internal/gameday", "coordinator/identity/callercerts",
-	"coordinator/console/verdict", "coordinator/transport/leaderconn",
+	"coordinator/console/verdict", "coordinator/transport/leaderconn", "coordinator/quota/protoconv",
 }
 
 // unlinked lists the packages that a binary must not contain.

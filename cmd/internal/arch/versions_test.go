@@ -17,11 +17,11 @@ import (
 var storedDataReaders = []string{
 	"coordinator/quota/version.go", "coordinator/migration.go", "coordinator/restore.go",
 	"coordinator/core/ledger/*", "coordinator/core/fsm/*", "coordinator/backup/*", "coordinator/rules/*",
-	"coordinator/core/budget/*",
+	"coordinator/core/budget/*", "coordinator/quota/usage/*",
 }
 
-// liveCode lists the exceptions among those: the agent's and the leader's side of budgets.
-var liveCode = []string{"coordinator/core/budget/clerk*", "coordinator/core/budget/planner*"}
+// liveCode lists the exceptions among those: the leader's side of budgets.
+var liveCode = []string{"coordinator/core/budget/planner*"}
 
 func TestOnlyStoredDataHasOldVersions(t *testing.T) {
 	all := load(t)

@@ -6,9 +6,9 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/quorate/quorate/coordinator/core/budget"
 	"github.com/quorate/quorate/coordinator/core/planner"
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/usage"
 	"github.com/quorate/quorate/coordinator/rules"
 )
 
@@ -90,7 +90,7 @@ type region struct {
 	away      [Span]bool
 	newest    int64 // second in away
 	agents    map[string]agent
-	booked    [budget.Shards]uint64 // the last batch of each line that was counted
+	booked    [usage.Shards]uint64 // the last batch of each line that was counted
 }
 
 // agent is what an agent said of itself.

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/usage"
 	"github.com/quorate/quorate/coordinator/rules"
 )
 
@@ -252,7 +253,7 @@ type relatives interface {
 // replay with their old meaning. To follow a call, read the method of newestVersion, which is declared next to its
 // caller.
 type accountBehaviour interface {
-	notePayment(a *account, e Entry, paid quota.Tokens)
+	notePayment(a *account, e usage.Entry, paid quota.Tokens)
 	needsPeriod(a *account) bool
 	beginTimeline(a *account, charged quota.Tokens)
 	evictFromTimeline(a *account, oldest Period)
@@ -269,7 +270,7 @@ type accountBehaviour interface {
 	followsThresholds(a *account) bool
 	inUnit(a *account, name uint64) uint64
 	assumesPlan(t *accountContext, a *account) bool
-	storePlan(t *accountContext, a *account, c *Change, p planLimit)
+	storePlan(t *accountContext, a *account, c *Change, p usage.PlanLimit)
 	noteImported(a *account, used quota.Tokens)
 	addToPeriod(p *Period, net, paid quota.Tokens)
 	awaitsInvoice(t *accountContext, a *account, p Period, now quota.Micros) bool
@@ -304,17 +305,17 @@ func (t *accountContext) hasLost(w rules.Window) bool {
 	return t.lost.touches(w) || slices.ContainsFunc(t.earlierGaps, func(g rules.Window) bool { return gap(g).touches(w) })
 }
 
-func (a *account) plan() planLimit {
-	return planLimit{id: a.planID, highest: a.chosen, lowest: a.lowestPlan}
+func (a *account) plan() usage.PlanLimit {
+	return usage.PlanLimit{ID: a.planID, Highest: a.chosen, Lowest: a.lowestPlan}
 }
 
 // hasPlan reports whether a request or an amendment has named the account's plan.
 func (a *account) hasPlan() bool { return a.chosen > 0 || a.planID != 0 }
 
-func (a *account) setPlan(p planLimit) {
-	a.planID = p.id
-	a.chosen = p.highest
-	a.lowestPlan = p.lowest
+func (a *account) setPlan(p usage.PlanLimit) {
+	a.planID = p.ID
+	a.chosen = p.Highest
+	a.lowestPlan = p.Lowest
 }
 
 // safePlan returns the plan limit that the customer has at least.
@@ -328,8 +329,8 @@ func (a *account) grantableAt(t *accountContext) quota.Tokens {
 
 // followPlan gives the account's plan the limit that it has after an edit. A token bucket refills at the old rate until
 // now. Call rollOver first.
-func (a *account) followPlan(t *accountContext, p planLimit) {
-	if p.highest != a.chosen && !a.inFixedWindows() {
+func (a *account) followPlan(t *accountContext, p usage.PlanLimit) {
+	if p.Highest != a.chosen && !a.inFixedWindows() {
 		a.refill(t)
 	}
 	a.setPlan(p)

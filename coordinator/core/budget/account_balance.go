@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/usage"
 )
 
 // The balance is a customer's prepaid credit. A charge uses up the plan's limit first, and the balance pays the rest. A
@@ -16,7 +17,7 @@ import (
 // fractions of this, and not of what is left, so that they do not change with each charge.
 func (a *account) funded() quota.Tokens {
 	if c := a.customerOrZero(); c.Balance > 0 && c.Record != nil {
-		return add(a.capacity().Burst, max(c.Record.Funded, c.Balance))
+		return usage.Add(a.capacity().Burst, max(c.Record.Funded, c.Balance))
 	}
 	return a.capacity().Burst
 }
@@ -52,8 +53,8 @@ func (a *account) payFromBalance(chosen, net quota.Tokens) quota.Tokens {
 		return 0
 	}
 	part := a.balancePart(chosen, a.used, net)
-	c.Balance = add(c.Balance, -part)
-	c.Paid = add(c.Paid, part)
+	c.Balance = usage.Add(c.Balance, -part)
+	c.Paid = usage.Add(c.Paid, part)
 	// Paid is what refunds can return to the balance. Only a fixed window has a period end that resets it. Other
 	// algorithms reset it here, when the limit has refilled enough to cover a charge.
 	limitCoversIt := part == 0 && net > 0
@@ -77,14 +78,14 @@ func leftOf(limit, used, balance quota.Tokens) quota.Tokens {
 	if balance > 0 {
 		used = min(used, limit)
 	}
-	return add(limit-used, balance)
+	return usage.Add(limit-used, balance)
 }
 
 // after predicts the usage and the remainder after a net charge, given the usage before it. It changes nothing.
 func (a *account) after(before, net quota.Tokens) (used, left quota.Tokens) {
 	part := a.balancePart(a.chosen, before, net)
-	used = max(0, add(before, net-part))
-	return used, leftOf(a.capacity().Burst, used, add(a.customerOrZero().Balance, -part))
+	used = max(0, usage.Add(before, net-part))
+	return used, leftOf(a.capacity().Burst, used, usage.Add(a.customerOrZero().Balance, -part))
 }
 
 // A token bucket or a sliding window has no periods, so Customer.Paid resets whenever the limit covers a charge. A
@@ -92,7 +93,7 @@ func (a *account) after(before, net quota.Tokens) (used, left quota.Tokens) {
 // request of 1, and then 3,900 are refunded. Customer.Payments remembers the 4,000, so that the balance gets them back.
 
 // notePayment records what the balance has paid for an entry.
-func (newestVersion) notePayment(a *account, e Entry, paid quota.Tokens) {
+func (newestVersion) notePayment(a *account, e usage.Entry, paid quota.Tokens) {
 	if paid <= 0 || a.hasPeriod() {
 		return
 	}
@@ -109,7 +110,7 @@ func (a *account) recallPayments(made quota.Micros, refund quota.Tokens) {
 	var since quota.Tokens
 	for _, p := range c.Payments {
 		if p.Made >= made {
-			since = add(since, p.Tokens)
+			since = usage.Add(since, p.Tokens)
 		}
 	}
 	c.Paid = max(c.Paid, min(refund, since))

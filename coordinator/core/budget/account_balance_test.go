@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/usage"
 	"github.com/quorate/quorate/coordinator/rules"
 )
 
@@ -18,24 +19,24 @@ func TestARefundReturnsToTheBalanceAfterARefill(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	refund := func(n int, made quota.Micros) Entry { return Entry{Net: -tokens(n), Made: made} }
+	refund := func(n int, made quota.Micros) usage.Entry { return usage.Entry{Net: -tokens(n), Made: made} }
 	for name, c := range map[string]struct {
 		version accountBehaviour
-		refunds []Entry
+		refunds []usage.Entry
 		balance int
 	}{
-		"the balance has paid":  {newestVersion{}, []Entry{refund(390, paidAt)}, 990},
-		"the bucket has paid":   {newestVersion{}, []Entry{refund(5, coveredAt)}, 600},
-		"nothing returns twice": {newestVersion{}, []Entry{refund(390, paidAt), refund(200, paidAt)}, 1000},
-		"version 11 loses it":   {version11{}, []Entry{refund(390, paidAt)}, 600},
+		"the balance has paid":  {newestVersion{}, []usage.Entry{refund(390, paidAt)}, 990},
+		"the bucket has paid":   {newestVersion{}, []usage.Entry{refund(5, coveredAt)}, 600},
+		"nothing returns twice": {newestVersion{}, []usage.Entry{refund(390, paidAt), refund(200, paidAt)}, 1000},
+		"version 11 loses it":   {version11{}, []usage.Entry{refund(390, paidAt)}, 600},
 	} {
 		at := &accountContext{now: paidAt, version: c.version}
 		a := &account{limit: set.Budgets()[0].Limit}
 		topUp := &Change{ID: "order-1", TopUp: tokens(1000)}
 		a.amend(at, topUp, new(Amendment).revise(topUp, a.customerOrZero()), a.limit)
-		a.charge(at, Entry{Net: tokens(640), Made: paidAt, Latest: paidAt}, never)
+		a.charge(at, usage.Entry{Net: tokens(640), Made: paidAt, Latest: paidAt}, never)
 		at.now = coveredAt
-		a.charge(at, Entry{Net: tokens(5), Made: coveredAt, Latest: coveredAt}, never)
+		a.charge(at, usage.Entry{Net: tokens(5), Made: coveredAt, Latest: coveredAt}, never)
 		for _, e := range c.refunds {
 			a.refund(at, e)
 		}

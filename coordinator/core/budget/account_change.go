@@ -3,21 +3,16 @@ package budget
 import (
 	"errors"
 	"fmt"
-	"math"
 	"slices"
 
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/usage"
 	"github.com/quorate/quorate/coordinator/rules"
 )
-
-// This file defines, validates and applies the changes that a billing system can make to a customer's record. Top-ups
-// and renewals carry an idempotency id, so that a retried call counts once.
 
 const (
 	// MaxRecords bounds the records of a cluster.
 	MaxRecords = 1 << 20
-	// MaxLimit is the largest limit of a record, as of a rule.
-	MaxLimit = math.MaxUint32 * quota.Token
 	// KeptEdits is how many of its edits a record keeps.
 	KeptEdits = 10
 	// KeptTopUps is how many ids of top-ups a record keeps.
@@ -128,12 +123,14 @@ func (c *Change) renewalTerms() uint64 {
 }
 
 // NamesPlan reports whether the change sets the customer's plan.
-func (c *Change) NamesPlan() bool { return c.entry().namesPlan() }
+func (c *Change) NamesPlan() bool { return c.entry().NamesPlan() }
 
 // entry returns an entry with the plan of a change.
-func (c *Change) entry() Entry { return Entry{Key: c.Key, Chosen: c.Chosen, Plan: c.Plan} }
+func (c *Change) entry() usage.Entry { return usage.Entry{Key: c.Key, Chosen: c.Chosen, Plan: c.Plan} }
 
-func validLimit(n quota.Tokens) bool { return n == None || 0 <= n && n <= MaxLimit && n == whole(n) }
+func validLimit(n quota.Tokens) bool {
+	return n == usage.None || 0 <= n && n <= usage.MaxLimit && n == usage.RoundDown(n)
+}
 
 // needsInvoices reports whether a change has a field that only quota.InvoiceVersion and later ones know.
 func (c *Change) needsInvoices() bool {
@@ -145,7 +142,7 @@ func (c *Change) invalid() bool {
 	switch {
 	case c.Key == "", c.Plan > rules.MaxPlanID:
 		return true
-	case outside(0, c.Chosen, c.Brought.Used), outside(-quota.MaxTokens, c.Brought.Balance, c.TopUp):
+	case usage.IsOutside(0, c.Chosen, c.Brought.Used), usage.IsOutside(-quota.MaxTokens, c.Brought.Balance, c.TopUp):
 		return true
 	case c.Limit != nil && !validLimit(*c.Limit):
 		return true
@@ -197,7 +194,7 @@ func outOfRange(balance quota.Tokens) error {
 func (a *account) amend(t *accountContext, c *Change, r revision, limit *rules.Limit) []Event {
 	events := a.advance(t)
 	if c.Remove {
-		a.noteReplacedLimit(t, None)
+		a.noteReplacedLimit(t, usage.None)
 		a.removeRecord()
 	} else {
 		a.noteReplacedLimit(t, r.record.Limit)
@@ -218,14 +215,14 @@ func (a *account) amend(t *accountContext, c *Change, r revision, limit *rules.L
 // noteImported adds imported usage to the running period, if the account has periods.
 func (newestVersion) noteImported(a *account, used quota.Tokens) {
 	if a.hasPeriod() {
-		a.period.Imported = add(a.period.Imported, used)
+		a.period.Imported = usage.Add(a.period.Imported, used)
 	}
 }
 
 func (a *account) setRecord(t *accountContext, c *Change, r revision) (events []Event) {
 	limitBefore := a.included(a.chosen)
 	customer := a.ensureCustomer()
-	customBefore := None
+	customBefore := usage.None
 	if customer.Record != nil {
 		customBefore = customer.Record.Limit
 	}
@@ -250,7 +247,7 @@ func (a *account) setRecord(t *accountContext, c *Change, r revision) (events []
 }
 
 // storePlan gives an account with a record the plan of a change, as a request that is made now would.
-func (newestVersion) storePlan(t *accountContext, a *account, c *Change, p planLimit) {
+func (newestVersion) storePlan(t *accountContext, a *account, c *Change, p usage.PlanLimit) {
 	isNamed := a.hasPlan() && !a.customer.PlanImported
 	if c.ImportsPlan && isNamed {
 		return
@@ -260,7 +257,7 @@ func (newestVersion) storePlan(t *accountContext, a *account, c *Change, p planL
 	a.customer.PlanImported = c.ImportsPlan
 	a.refreshPlans(t)
 	if !c.ImportsPlan {
-		a.notePlan(t, Entry{Chosen: c.Chosen, Plan: c.Plan, Latest: t.now})
+		a.notePlan(t, usage.Entry{Chosen: c.Chosen, Plan: c.Plan, Latest: t.now})
 	}
 }
 
@@ -303,7 +300,7 @@ type revision struct {
 	// funding is the ID of a top-up that has added to the balance, or 0.
 	funding uint64
 	// plan is what Change.Chosen stands for. An edit may have been committed just before the change.
-	plan planLimit
+	plan usage.PlanLimit
 }
 
 // revise computes the result of applying c to the customer has. A negative top-up does not overdraw: -500 against a
@@ -312,11 +309,11 @@ func (m *Amendment) revise(c *Change, has *Customer) revision {
 	if c.Remove {
 		return revision{differs: true}
 	}
-	r := revision{record: &Record{Limit: None, TopUps: has.Former}, balance: has.Balance, differs: has.Record == nil}
+	r := revision{record: &Record{Limit: usage.None, TopUps: has.Former}, balance: has.Balance, differs: has.Record == nil}
 	if has.Record != nil {
 		*r.record = *has.Record
 	}
-	r.plan = c.entry().plan()
+	r.plan = c.entry().PlanLimit()
 	r.setTerms(c)
 	edit := Edit{At: m.At, Who: m.Who, Reason: m.Reason, ID: c.ID, Renewal: c.Renewal}
 	if c.ID != "" {
@@ -363,7 +360,7 @@ func (r *revision) setTerms(c *Change) {
 }
 
 func (r *revision) fund(t TopUp) {
-	r.balance = add(r.balance, t.Tokens+t.Missing)
+	r.balance = usage.Add(r.balance, t.Tokens+t.Missing)
 	r.record.Funded = r.balance
 	if t.Tokens > 0 {
 		r.funding = t.ID

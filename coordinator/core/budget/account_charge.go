@@ -1,24 +1,27 @@
 package budget
 
-import "github.com/quorate/quorate/coordinator/quota"
+import (
+	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/usage"
+)
 
 // This file books a region's reported usage into one account. Where several plans share an account, each entry names
 // its plan. Entries arrive out of order, so the plan of the newest request wins, and not that of the entry booked last.
 
 // book applies an entry, which is a charge, a refund or a hold. began is as in coverLate, and never if the entry is not
 // late.
-func (a *account) book(t *accountContext, e Entry, began quota.Micros) []Event {
-	if e.isHold() {
+func (a *account) book(t *accountContext, e usage.Entry, began quota.Micros) []Event {
+	if e.IsHold() {
 		return a.hold(t, e)
 	}
-	if e.isRefund() {
+	if e.IsRefund() {
 		return a.refund(t, e)
 	}
 	return a.charge(t, e, began)
 }
 
 // charge bills the cost of an entry to the running period, however late the entry comes.
-func (a *account) charge(t *accountContext, e Entry, began quota.Micros) []Event {
+func (a *account) charge(t *accountContext, e usage.Entry, began quota.Micros) []Event {
 	events := a.prepare(t, a.withoutOtherPlan(e))
 	a.expireRefunds(t.now)
 
@@ -26,7 +29,7 @@ func (a *account) charge(t *accountContext, e Entry, began quota.Micros) []Event
 	a.notePlan(t, e)
 	a.noteUsage(t, e, e.Net-covered)
 	// Use the larger plan: the balance must not pay for usage that was included before a downgrade or an edit.
-	paid := a.bill(t, max(a.chosen, e.Chosen, e.mapped.highest), e.Net-covered)
+	paid := a.bill(t, max(a.chosen, e.Chosen, e.Mapped.Highest), e.Net-covered)
 	t.version.notePayment(a, e, paid)
 	a.restate()
 	a.addToTimeline(Stretch{From: e.Made, To: max(e.Made, e.Netted), Net: e.Net})
@@ -40,8 +43,8 @@ func (a *account) charge(t *accountContext, e Entry, began quota.Micros) []Event
 
 // withoutOtherPlan clears the entry's plan if it differs from the account's. Plans are chosen for a whole batch before
 // any of it is charged, so such an entry has already lost to a newer one.
-func (a *account) withoutOtherPlan(e Entry) Entry {
-	if e.plan() != a.plan() {
+func (a *account) withoutOtherPlan(e usage.Entry) usage.Entry {
+	if e.PlanLimit() != a.plan() {
 		e.Chosen = 0
 		e.Plan = 0
 	}
@@ -49,14 +52,14 @@ func (a *account) withoutOtherPlan(e Entry) Entry {
 }
 
 // prepare makes an account ready to be billed for an entry.
-func (a *account) prepare(t *accountContext, e Entry) []Event {
+func (a *account) prepare(t *accountContext, e usage.Entry) []Event {
 	events := a.advanceWithPlan(t, e)
 	a.ensurePeriod(t)
 	return append(events, a.checkThresholds(t)...)
 }
 
 // advanceWithPlan brings an account to the present under its old plan, and then lets an entry choose the plan.
-func (a *account) advanceWithPlan(t *accountContext, e Entry) []Event {
+func (a *account) advanceWithPlan(t *accountContext, e usage.Entry) []Event {
 	events := a.advance(t)
 	a.choosePlan(t, e)
 	if a.planID != a.statement.Newest.id() {
@@ -67,9 +70,9 @@ func (a *account) advanceWithPlan(t *accountContext, e Entry) []Event {
 
 // choosePlan gives an account the plan of an entry, unless a newer request has chosen one. The time is capped at now,
 // so that an agent whose clock is ahead cannot block later plan changes.
-func (a *account) choosePlan(t *accountContext, e Entry) {
-	if e.namesPlan() && e.form().replaces(e, a.hasPlan(), a.chosenAt) {
-		a.setPlan(e.plan())
+func (a *account) choosePlan(t *accountContext, e usage.Entry) {
+	if e.NamesPlan() && e.Form().Replaces(e, a.hasPlan(), a.chosenAt) {
+		a.setPlan(e.PlanLimit())
 		a.chosenAt = min(e.Latest, t.now)
 		a.confirmPlan()
 	}

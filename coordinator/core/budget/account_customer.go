@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/usage"
 	"github.com/quorate/quorate/coordinator/rules"
 )
 
@@ -123,7 +124,7 @@ func (a *account) ownLimit() quota.Tokens {
 	if r := a.customerOrZero().Record; r != nil && a.limit != nil && !a.limit.Prepaid() {
 		return r.Limit
 	}
-	return None
+	return usage.None
 }
 
 func (a *account) anchor() rules.Anchor { return anchorOf(a.customerOrZero().Record) }
@@ -229,17 +230,18 @@ func (c *Customer) invalid() bool {
 	if slices.ContainsFunc(slices.Concat(c.Waiting, c.Missing, c.Payments), Pending.invalid) {
 		return true
 	}
-	if outside(0, c.Paid, c.ToldOf, c.Unplaced, c.Doubtful) || outside(-quota.MaxTokens, c.Balance, c.Waived) {
+	if usage.IsOutside(0, c.Paid, c.ToldOf, c.Unplaced, c.Doubtful) ||
+		usage.IsOutside(-quota.MaxTokens, c.Balance, c.Waived) {
 		return true
 	}
 	for _, x := range c.Corrections {
-		if outside(0, x.Refunded, x.ToBalance) {
+		if usage.IsOutside(0, x.Refunded, x.ToBalance) {
 			return true
 		}
 	}
 	for _, p := range c.Closed {
-		isOutOfRange := outside(0, p.Limit, p.Paid, p.Unplaced, p.Overdrawn, p.Imported, p.Included, p.Entitlement) ||
-			outside(-quota.MaxTokens, p.Charged, p.Balance)
+		isOutOfRange := usage.IsOutside(0, p.Limit, p.Paid, p.Unplaced, p.Overdrawn, p.Imported, p.Included, p.Entitlement) ||
+			usage.IsOutside(-quota.MaxTokens, p.Charged, p.Balance)
 		if p.Start >= p.End || isOutOfRange || p.hasInvalidCarry() {
 			return true
 		}
@@ -251,7 +253,7 @@ func (r *Record) invalid() bool {
 	if r.Anchor != 0 && !r.Anchor.Valid() || !r.AnchorTime.Valid() {
 		return true
 	}
-	return r.Version == 0 || !validLimit(r.Limit) || outside(-quota.MaxTokens, r.Funded)
+	return r.Version == 0 || !validLimit(r.Limit) || usage.IsOutside(-quota.MaxTokens, r.Funded)
 }
 
 // Bytes returns about how large the customer is in a snapshot or a backup. It is 0 for nil.

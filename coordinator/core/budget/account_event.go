@@ -1,6 +1,9 @@
 package budget
 
-import "github.com/quorate/quorate/coordinator/quota"
+import (
+	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/usage"
+)
 
 // This file decides when an account emits a webhook event for a usage threshold or a refusal, and derives the key by
 // which receivers deduplicate it. account_period.go emits the event for the end of a period.
@@ -54,11 +57,11 @@ func (a *account) notifies() bool { return a.limit != nil && len(a.limit.NotifyA
 func (a *account) gauge(t *accountContext) (p Period, used quota.Tokens) {
 	switch c := a.customerOrZero(); {
 	case a.limit.InFixedWindows() && a.hasPeriod():
-		return a.runningPeriod(t), add(a.used, c.Paid)
+		return a.runningPeriod(t), usage.Add(a.used, c.Paid)
 	case a.limit.InFixedWindows():
-		return a.sharedPeriod(t.calendars.present(a.limit), a.used), add(a.used, c.Paid)
+		return a.sharedPeriod(t.calendars.present(a.limit), a.used), usage.Add(a.used, c.Paid)
 	case a.limit.Prepaid() && c.Record != nil:
-		used = add(c.Record.Funded, -c.Balance)
+		used = usage.Add(c.Record.Funded, -c.Balance)
 		return Period{Limit: max(0, c.Record.Funded), Charged: used}, used
 	}
 	return Period{Limit: a.capacity().Burst, Charged: a.used}, a.used
@@ -71,7 +74,7 @@ func (newestVersion) withoutEstimates(_ *accountContext, _ *account, used quota.
 
 // assumesPlan reports whether an account has the smallest plan's limit only because nobody has named its plan yet.
 func (newestVersion) assumesPlan(t *accountContext, a *account) bool {
-	return !a.hasPlan() && a.ownLimit() == None && t.relatives.hasSeveralPlans(a)
+	return !a.hasPlan() && a.ownLimit() == usage.None && t.relatives.hasSeveralPlans(a)
 }
 
 // checkThresholds returns an event for each threshold that the account has newly reached. Call advance first. Events
@@ -163,7 +166,7 @@ func (a *account) refusalDedupKey(t *accountContext) uint64 {
 
 // refuse records that a region denied a request. It emits an event only if limit and balance together lack what the
 // request needed, and not if the region merely ran out of allowance.
-func (a *account) refuse(t *accountContext, denied Entry) []Event {
+func (a *account) refuse(t *accountContext, denied usage.Entry) []Event {
 	thresholdsWait := t.version.assumesPlan(t, a)
 	events := a.advanceWithPlan(t, denied)
 	if thresholdsWait { // a customer who was imported with nothing left is never charged

@@ -2,6 +2,7 @@ package budget
 
 import (
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/usage"
 	"github.com/quorate/quorate/coordinator/rules"
 )
 
@@ -13,12 +14,12 @@ const longest = 20 * 365 * 24 * 3600 * quota.Second
 
 // hint returns the account's usage, and how long the limit's algorithm takes to free it. For a nil account, or one
 // without a rule, the hint is empty, which means no usage.
-func (a *account) hint(t *accountContext, k quota.Key) Hint {
+func (a *account) hint(t *accountContext, k quota.Key) usage.Hint {
 	if a == nil || a.limit == nil {
-		return Hint{Key: k}
+		return usage.Hint{Key: k}
 	}
 	a = a.rolledOver(t)
-	h := Hint{Key: k, Terms: a.terms(t)}
+	h := usage.Hint{Key: k, Terms: a.terms(t)}
 	h.Used = a.hintedUsage(t, h.Terms)
 	if h.Used <= 0 {
 		h.Used = 0
@@ -51,11 +52,11 @@ func (a *account) hint(t *accountContext, k quota.Key) Hint {
 }
 
 // hintedUsage returns Hint.Used. A balance below 0 counts as usage.
-func (a *account) hintedUsage(t *accountContext, terms Terms) quota.Tokens {
+func (a *account) hintedUsage(t *accountContext, terms usage.Terms) quota.Tokens {
 	used, balance := a.withHolds(t, a.chosen)
 	debt := max(0, -balance)
-	used = add(used, debt)
-	used = add(used, a.claimedRefunds(t))
+	used = usage.Add(used, debt)
+	used = usage.Add(used, a.claimedRefunds(t))
 	if t.version.clipsHint(a) {
 		used -= terms.AbovePlan(a.capacity().Burst, used)
 	}
@@ -71,7 +72,7 @@ func (a *account) claimedRefunds(t *accountContext) (claimed quota.Tokens) {
 		return 0
 	}
 	for _, p := range c.Missing {
-		claimed = add(claimed, p.Tokens)
+		claimed = usage.Add(claimed, p.Tokens)
 	}
 	return min(claimed, c.Paid)
 }
@@ -82,13 +83,13 @@ func (newestVersion) clipsHint(a *account) bool { return a.isPrepaid() }
 
 // terms returns the customer's settings that regions need. The period is left out where they can derive it from the
 // rule. Ended periods must have been closed first (rolledOver).
-func (a *account) terms(t *accountContext) (terms Terms) {
+func (a *account) terms(t *accountContext) (terms usage.Terms) {
 	_, balance := a.withHolds(t, a.chosen)
 	terms.Balance = max(0, balance)
 	if a.limit.TakesAnchor() {
 		terms.Anchor = a.anchor().Date
 	}
-	if n := a.ownLimit(); n != None {
+	if n := a.ownLimit(); n != usage.None {
 		terms.Own = true
 		terms.Limit = n
 		terms.Burst = a.capacity().Burst

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/usage"
 )
 
 // The estimate of a running call is a hold. It lowers what the customer has left, and nothing else: no balance pays it,
@@ -26,15 +27,15 @@ type Hold struct {
 const keptHolds = 16
 
 func (h Hold) invalid() bool {
-	return h.From <= 0 || h.From > h.Until || outside(-quota.MaxTokens, h.Tokens)
+	return h.From <= 0 || h.From > h.Until || usage.IsOutside(-quota.MaxTokens, h.Tokens)
 }
 
 // hold books an entry of holds and releases.
-func (a *account) hold(t *accountContext, e Entry) []Event {
+func (a *account) hold(t *accountContext, e usage.Entry) []Event {
 	events := a.prepare(t, a.withoutOtherPlan(e))
 	a.notePlan(t, e)
 	switch {
-	case e.Until != OldestHolds:
+	case e.Until != usage.OldestHolds:
 		a.addHold(e.Until, e.Net)
 		a.noteHeldLimit(t, e)
 	case e.Net < 0:
@@ -54,11 +55,11 @@ func (a *account) addHold(until quota.Micros, net quota.Tokens) {
 	if i == len(a.holds) || until < a.holds[i].From {
 		a.holds = slices.Insert(a.holds, i, Hold{From: until, Until: until})
 	}
-	a.holds[i].Tokens = add(a.holds[i].Tokens, net)
+	a.holds[i].Tokens = usage.Add(a.holds[i].Tokens, net)
 	a.dropHolds(func(h Hold) bool { return h.Tokens == 0 })
 	if len(a.holds) > keptHolds {
 		a.holds[1].From = a.holds[0].From
-		a.holds[1].Tokens = add(max(0, a.holds[0].Tokens), max(0, a.holds[1].Tokens))
+		a.holds[1].Tokens = usage.Add(max(0, a.holds[0].Tokens), max(0, a.holds[1].Tokens))
 		a.holds = a.holds[1:]
 	}
 }
@@ -93,7 +94,7 @@ func (a *account) firstExpiry() quota.Micros {
 func (a *account) heldAt(t *accountContext) quota.Tokens {
 	held := a.doubtfulAt(t)
 	for _, h := range a.holds {
-		held = add(held, max(0, h.Tokens))
+		held = usage.Add(held, max(0, h.Tokens))
 	}
 	return held
 }
@@ -117,7 +118,7 @@ func (a *account) withHolds(t *accountContext, chosen quota.Tokens) (used, balan
 		return used, balance
 	}
 	part := a.balancePart(chosen, used, held)
-	return add(used, held-part), add(balance, -part)
+	return usage.Add(used, held-part), usage.Add(balance, -part)
 }
 
 // isInUse reports whether an account has usage or holds, whether its limit or its balance covers them.

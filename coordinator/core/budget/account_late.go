@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/usage"
 	"github.com/quorate/quorate/coordinator/rules"
 )
 
@@ -31,14 +32,16 @@ type LateUsage struct {
 	Limit quota.Tokens `json:"limit,omitempty"`
 }
 
-func (u LateUsage) invalid() bool { return u.Of > u.In || outside(1, u.Tokens) || outside(0, u.Limit) }
+func (u LateUsage) invalid() bool {
+	return u.Of > u.In || usage.IsOutside(1, u.Tokens) || usage.IsOutside(0, u.Limit)
+}
 
 // maxLatePeriods bounds the earlier periods that one entry can use.
 const maxLatePeriods = 400
 
 // coverLate charges the part of an entry that earlier periods cover, and returns it. began is when the entry's first
 // usage was served.
-func (a *account) coverLate(t *accountContext, e Entry, began quota.Micros) (covered quota.Tokens) {
+func (a *account) coverLate(t *accountContext, e usage.Entry, began quota.Micros) (covered quota.Tokens) {
 	if began >= a.period.Start || e.Net <= 0 || !t.version.coversLateUsage(a) {
 		return 0
 	}
@@ -49,17 +52,17 @@ func (a *account) coverLate(t *accountContext, e Entry, began quota.Micros) (cov
 			break
 		}
 		part := min(e.Net-covered, c.leftIn(p))
-		usage := LateUsage{In: a.period.Start, Of: p.Start, Tokens: part}
+		used := LateUsage{In: a.period.Start, Of: p.Start, Tokens: part}
 		if p.HasStatement && p.Limit > p.Entitlement {
-			usage.Limit = p.Limit
+			used.Limit = p.Limit
 		}
-		c.addLate(usage)
+		c.addLate(used)
 		covered += part
 	}
 	c.addLate(LateUsage{In: a.period.Start, Of: a.period.Start, Tokens: e.Net - covered})
 	t.version.addToPeriod(&a.period.Period, covered, 0)
 	if e.Latest >= a.period.Start && !a.limit.IsLocalFirstBudget() {
-		c.Doubtful = add(c.Doubtful, covered)
+		c.Doubtful = usage.Add(c.Doubtful, covered)
 	}
 	return covered
 }
@@ -79,13 +82,13 @@ func (newestVersion) endOfLatePeriods(a *account, lastRequest quota.Micros) quot
 
 // periodsBetween returns the periods from some time up to the end of one, oldest first. Their Limit is how much they
 // can include, given a late entry.
-func (a *account) periodsBetween(since, end quota.Micros, e Entry) (all []Period) {
+func (a *account) periodsBetween(since, end quota.Micros, e usage.Entry) (all []Period) {
 	for end > since && len(all) < maxLatePeriods {
 		p := a.periodUntil(end)
 		switch { // a closed period may not have known the limit of the late requests
 		case p.HasStatement:
 			p.Limit = max(p.Entitlement, a.limitOfLateEntry(e, p)-p.Imported)
-		case a.limit.Chosen() && a.ownLimit() == None:
+		case a.limit.Chosen() && a.ownLimit() == usage.None:
 			p.Limit = max(p.Limit, e.Chosen)
 		}
 		all = append(all, p)
@@ -96,12 +99,12 @@ func (a *account) periodsBetween(since, end quota.Micros, e Entry) (all []Period
 }
 
 // limitOfLateEntry returns a limit that an entry may have had in a closed period, beside the period's own.
-func (a *account) limitOfLateEntry(e Entry, p Period) quota.Tokens {
+func (a *account) limitOfLateEntry(e usage.Entry, p Period) quota.Tokens {
 	s := &a.statement
 	switch {
 	case max(e.Made, p.Start) <= s.ReplacedAt:
 		return max(e.Chosen, s.Replaced)
-	case a.customLimit() != None:
+	case a.customLimit() != usage.None:
 		return 0
 	}
 	return e.Chosen
@@ -154,7 +157,7 @@ func (c *Customer) leftIn(p Period) quota.Tokens {
 func (c *Customer) lateIn(start quota.Micros) (sum quota.Tokens) {
 	for _, u := range c.Late {
 		if u.In == start {
-			sum = add(sum, u.Tokens)
+			sum = usage.Add(sum, u.Tokens)
 		}
 	}
 	return sum
@@ -164,7 +167,7 @@ func (c *Customer) lateIn(start quota.Micros) (sum quota.Tokens) {
 func (c *Customer) coveredIn(start quota.Micros) (sum quota.Tokens) {
 	for _, u := range c.Late {
 		if u.In == start && u.Of != start {
-			sum = add(sum, u.Tokens)
+			sum = usage.Add(sum, u.Tokens)
 		}
 	}
 	return sum
@@ -174,7 +177,7 @@ func (c *Customer) coveredIn(start quota.Micros) (sum quota.Tokens) {
 func (c *Customer) uncoveredAfter(p Period) (sum quota.Tokens) {
 	for _, u := range c.Late {
 		if u.In >= p.End && u.Of == u.In {
-			sum = add(sum, u.Tokens)
+			sum = usage.Add(sum, u.Tokens)
 		}
 	}
 	return sum
@@ -188,7 +191,7 @@ func (c *Customer) addLate(change LateUsage) {
 	all := slices.Clone(c.Late) // copies of the customer share the list
 	i, has := slices.BinarySearchFunc(all, change, LateUsage.compare)
 	if has {
-		all[i].Tokens = add(all[i].Tokens, change.Tokens)
+		all[i].Tokens = usage.Add(all[i].Tokens, change.Tokens)
 		all[i].Limit = max(all[i].Limit, change.Limit)
 	} else {
 		all = slices.Insert(all, i, change)

@@ -4,7 +4,9 @@ import (
 	"testing"
 
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/usage"
 	"github.com/quorate/quorate/coordinator/rules"
+	"github.com/quorate/quorate/regional/core/allowance"
 )
 
 const lateKey = quota.Key("shop|user=ann")
@@ -34,7 +36,7 @@ func (w lateWorld) live(days int) {
 // report books usage from one day to another, counted from the first. The region has been absent since the former.
 func (w lateWorld) report(n int, from, to quota.Micros) {
 	w.post(Posting{Absences: []Absence{{Region: "eu", At: began + from*day, Until: w.books.now}}})
-	w.hand(Entry{Key: lateKey, Net: tokens(n), Made: began + from*day, Latest: began + to*day})
+	w.hand(usage.Entry{Key: lateKey, Net: tokens(n), Made: began + from*day, Latest: began + to*day})
 }
 
 func (w lateWorld) want(charged, used, balance int) {
@@ -91,28 +93,28 @@ func TestLateUsageUsesWhatItsPeriodsHadLeft(t *testing.T) {
 			w.live(1)
 			w.report(600, 0, 0)
 			w.report(1200, 1, 1)
-			w.hand(Entry{Key: lateKey, Net: -tokens(400), Made: began})
+			w.hand(usage.Entry{Key: lateKey, Net: -tokens(400), Made: began})
 			w.want(1400, 1000, 4800)
 			w.live(1)
-			w.hand(Entry{Key: lateKey, Net: -tokens(200), Made: began})
+			w.hand(usage.Entry{Key: lateKey, Net: -tokens(200), Made: began})
 			w.want(0, 0, 4800)
 		},
 		"a refund returns first what was not covered": func(w lateWorld) {
 			w.live(1)
 			w.report(2300, 0, 0)
-			w.hand(Entry{Key: lateKey, Net: -tokens(400), Made: began})
+			w.hand(usage.Entry{Key: lateKey, Net: -tokens(400), Made: began})
 			w.want(1900, 900, 5000)
 		},
 		"a settlement makes no usage of a connected region late": func(w lateWorld) {
 			w.live(5)
-			w.hand(Entry{Key: lateKey, Net: tokens(100), Made: began})
-			w.hand(Entry{Key: lateKey, Net: tokens(1200), Made: began, Latest: w.books.now})
+			w.hand(usage.Entry{Key: lateKey, Net: tokens(100), Made: began})
+			w.hand(usage.Entry{Key: lateKey, Net: tokens(1200), Made: began, Latest: w.books.now})
 			w.want(1300, 1000, 4700)
 		},
 		"a settlement makes no entry older than the absence": func(w lateWorld) {
 			w.live(5)
 			w.report(0, 4, 4)
-			w.hand(Entry{Key: lateKey, Net: tokens(1200), Made: began, Latest: w.books.now})
+			w.hand(usage.Entry{Key: lateKey, Net: tokens(1200), Made: began, Latest: w.books.now})
 			w.want(1200, 200, 5000)
 		},
 		"one agent has lacked the store": func(w lateWorld) {
@@ -120,10 +122,10 @@ func TestLateUsageUsesWhatItsPeriodsHadLeft(t *testing.T) {
 			w.live(0)
 			made := w.books.now
 			for range 20 {
-				w.planner.Answer(w.now, w.books, "eu", &Request{Read: Only(0)})
-				w.pass(readEvery)
+				w.planner.Answer(w.now, w.books, "eu", &usage.Request{Read: usage.Only(0)})
+				w.pass(allowance.ReadEvery)
 			}
-			w.hand(Entry{Key: lateKey, Net: tokens(1200), Made: made, Latest: w.books.now})
+			w.hand(usage.Entry{Key: lateKey, Net: tokens(1200), Made: made, Latest: w.books.now})
 			w.want(1200, 200, 5000)
 		},
 	} {
@@ -208,7 +210,7 @@ func TestAPeriodThatIsNotKeptEndsNoEarlierOne(t *testing.T) {
 	full := Period{Window: rules.Window{Start: day, End: 2 * day}, Limit: tokens(1000), Charged: tokens(1000)}
 	a.ensureCustomer().Closed = []Period{full}
 	const renewed = 2*day + quota.Second // the period since the full one had no amount
-	all := a.periodsBetween(day+hour, renewed, Entry{})
+	all := a.periodsBetween(day+hour, renewed, usage.Entry{})
 	if len(all) != 2 || all[0] != full || all[1].Start != full.End {
 		t.Errorf("have %+v", all)
 	}
@@ -220,7 +222,7 @@ func TestAnAgentWhoseClockIsBehindSpendsOnlyWhatTheLastPeriodHadLeft(t *testing.
 	w.live(1)
 	justBefore := w.books.Usage(lateKey).Period().Start - quota.Second
 	for range 2 {
-		w.hand(Entry{Key: lateKey, Net: tokens(200), Made: justBefore, Latest: justBefore})
+		w.hand(usage.Entry{Key: lateKey, Net: tokens(200), Made: justBefore, Latest: justBefore})
 	}
 	w.want(400, 100, 5000)
 }

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/usage"
 	"github.com/quorate/quorate/coordinator/rules"
 )
 
@@ -21,10 +22,10 @@ func (a *account) prepareMove(t *accountContext, next *rules.Limit) {
 		a.refill(t)
 	}
 	if !next.Chosen() {
-		a.setPlan(planLimit{})
+		a.setPlan(usage.PlanLimit{})
 		a.statement.Newest = nil
 	} else if a.limit != nil && !a.limit.Chosen() {
-		a.setPlan(planLimit{highest: a.limit.Burst})
+		a.setPlan(usage.PlanLimit{Highest: a.limit.Burst})
 		a.statement.Newest = nil
 	}
 }
@@ -34,7 +35,7 @@ func (a *account) prepareMove(t *accountContext, next *rules.Limit) {
 func (a *account) takeForMerge(t *accountContext, successor *account) (used quota.Tokens, bought Customer) {
 	a.refill(t)
 	a.keepIncluded(t)
-	used = add(a.used, a.doubtfulAt(t))
+	used = usage.Add(a.used, a.doubtfulAt(t))
 	a.used = 0
 	a.slots = nil
 	if a.customer != nil {
@@ -85,7 +86,7 @@ func (c *Customer) takePurchases() Customer {
 func (c *Customer) addPurchases(bought Customer) {
 	ids := slices.Concat(c.topUps(), bought.topUps())
 	ids = ids[max(0, len(ids)-KeptTopUps):]
-	c.Balance = add(c.Balance, bought.Balance)
+	c.Balance = usage.Add(c.Balance, bought.Balance)
 	for _, p := range bought.Missing {
 		c.Missing = withPending(c.Missing, p)
 	}
@@ -112,7 +113,7 @@ type mergedRefund struct {
 
 // refundMerged takes a refund off the periods of the old account of a merge. The usage and credit that this frees
 // belong to the successor, so pass the result to absorbRefund.
-func (a *account) refundMerged(t *accountContext, e Entry) (mergedRefund, []Event) {
+func (a *account) refundMerged(t *accountContext, e usage.Entry) (mergedRefund, []Event) {
 	events := a.rollOver(t)
 	unpaidBefore := a.period.Charged - a.period.Paid
 	balanceBefore := a.customerOrZero().Balance
@@ -137,7 +138,7 @@ func (a *account) absorbRefund(t *accountContext, refund mergedRefund) []Event {
 	}
 	if refund.toBalance > 0 {
 		c := a.ensureCustomer()
-		c.Balance = add(c.Balance, refund.toBalance)
+		c.Balance = usage.Add(c.Balance, refund.toBalance)
 	}
 	return events
 }

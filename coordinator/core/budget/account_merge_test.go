@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/usage"
 )
 
 // plansToMerge returns books in which ann has used a token of each of two plans, and the keys of her accounts.
@@ -13,7 +14,7 @@ func plansToMerge(t *testing.T) (*world, []quota.Key) {
 	w := newestWorld(t, twoPlans("a", "", ""))
 	plans := []quota.Key{"shop|plan=free|user=ann#a", "shop|plan=pro|user=ann#a"}
 	for _, k := range plans {
-		w.hand(Entry{Key: k, Net: quota.Token, Made: began + w.now, Latest: began + w.now})
+		w.hand(usage.Entry{Key: k, Net: quota.Token, Made: began + w.now, Latest: began + w.now})
 	}
 	return w, plans
 }
@@ -24,14 +25,14 @@ func TestAMergeAmidChargesAndRefundsChangesNoInvoice(t *testing.T) {
 		r := rand.New(rand.NewPCG(seed, 61))
 		w, plans := plansToMerge(t)
 		want := tokens(len(plans))
-		var entries []Entry
+		var entries []usage.Entry
 		for range 1 + r.IntN(12) {
 			k := plans[r.IntN(len(plans))]
 			made := began + w.now + quota.Micros(r.Int64N(int64(3*quota.Second)))
 			estimate := 10 + r.IntN(300)
 			actual := r.IntN(10)
-			entries = append(entries, Entry{Key: k, Net: tokens(estimate), Made: made, Latest: made},
-				Entry{Key: k, Net: tokens(actual - estimate), Made: made})
+			entries = append(entries, usage.Entry{Key: k, Net: tokens(estimate), Made: made, Latest: made},
+				usage.Entry{Key: k, Net: tokens(actual - estimate), Made: made})
 			want += tokens(actual)
 		}
 		r.Shuffle(len(entries), func(i, j int) { entries[i], entries[j] = entries[j], entries[i] })
@@ -63,7 +64,7 @@ func TestALaterRenameLeavesThePeriodsOfAMergedAccount(t *testing.T) {
 	for range KeptPeriods + 2 {
 		w.now += month
 		post, _ := w.planner.clock.posting(w.now, began+w.now, w.books)
-		post.Turn = All
+		post.Turn = usage.All
 		w.post(post)
 	}
 	w.edit(twoPlans("a", "counter: d", "counter: d"))

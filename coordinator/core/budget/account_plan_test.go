@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/usage"
 )
 
 func importOf(plan int) Change {
@@ -19,7 +20,7 @@ func TestWhoChoosesThePlan(t *testing.T) {
 	asks := func(plan int, ago quota.Micros) step {
 		return func(w *world) {
 			at := w.books.Now() - ago
-			w.bookEntry(Entry{Key: annsCounter, Net: tokens(1), Chosen: tokens(plan), Made: at, Latest: at})
+			w.bookEntry(usage.Entry{Key: annsCounter, Net: tokens(1), Chosen: tokens(plan), Made: at, Latest: at})
 		}
 	}
 	for name, c := range map[string]struct {
@@ -50,7 +51,7 @@ func TestWhoChoosesThePlan(t *testing.T) {
 func TestThresholdsWaitWhileThePlanIsAssumed(t *testing.T) {
 	denyFree := func(w *world) {
 		now := w.books.Now()
-		w.books.refuse(Entry{Key: annsCounter, Net: tokens(1), Chosen: tokens(100), Made: now, Latest: now})
+		w.books.refuse(usage.Entry{Key: annsCounter, Net: tokens(1), Chosen: tokens(100), Made: now, Latest: now})
 		w.books.publish()
 	}
 	for name, c := range map[string]struct {

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/usage"
 	"github.com/quorate/quorate/coordinator/rules"
 )
 
@@ -47,7 +48,7 @@ func (c *Customer) CorrectionsIn(p Period) (all []Correction) {
 
 // refund books a refund: e.Net is negative, and e.Made is the time of the original charge. The caller books each entry
 // only once. The part that finds no charge waits for one.
-func (a *account) refund(t *accountContext, e Entry) []Event {
+func (a *account) refund(t *accountContext, e usage.Entry) []Event {
 	events := a.prepare(t, a.withoutOtherPlan(e))
 	a.expireRefunds(t.now)
 
@@ -62,7 +63,7 @@ func (a *account) placeRefund(t *accountContext, made quota.Micros, amount quota
 	balanceBefore := a.customerOrZero().Balance
 	a.recallPayments(made, amount)
 	likely, fallback := a.closedPeriodsFor(made)
-	charged := add(a.runningCharges(), a.closedCharges(slices.Concat(likely, fallback)))
+	charged := usage.Add(a.runningCharges(), a.closedCharges(slices.Concat(likely, fallback)))
 	refundable := max(0, charged-a.madeAfter(made))
 	placed := min(amount, refundable)
 
@@ -86,7 +87,7 @@ func (a *account) placeRefund(t *accountContext, made quota.Micros, amount quota
 // runningCharges returns what the running period has charged. Without periods, that is what has not refilled yet.
 func (a *account) runningCharges() quota.Tokens {
 	if !a.hasPeriod() {
-		return add(a.used, a.customerOrZero().Paid)
+		return usage.Add(a.used, a.customerOrZero().Paid)
 	}
 	return max(0, a.period.Charged)
 }
@@ -94,7 +95,7 @@ func (a *account) runningCharges() quota.Tokens {
 // closedCharges returns what some closed periods have charged, less their corrections.
 func (a *account) closedCharges(closed []Period) (sum quota.Tokens) {
 	for _, p := range closed {
-		sum = add(sum, max(0, a.customer.uncorrected(p).Charged))
+		sum = usage.Add(sum, max(0, a.customer.uncorrected(p).Charged))
 	}
 	return sum
 }
@@ -153,8 +154,8 @@ func (a *account) correct(t *accountContext, p Period, made quota.Micros, refund
 		return 0
 	}
 	covered := c.refundLate(p, made, refund)
-	toBalance := max(0, min(refund-covered, add(p.Paid, invoiced)))
-	c.Balance = add(c.Balance, toBalance)
+	toBalance := max(0, min(refund-covered, usage.Add(p.Paid, invoiced)))
+	c.Balance = usage.Add(c.Balance, toBalance)
 	c.addCorrection(Correction{Of: p.Window, In: a.period.Start, Refunded: refund, ToBalance: toBalance})
 	return refund
 }
@@ -167,7 +168,7 @@ func (a *account) creditableOverage(t *accountContext, p Period) quota.Tokens {
 	if !p.HasStatement || isMeter || a.isPrepaid() || !a.isBilled(t) {
 		return 0
 	}
-	return add(p.TotalOverage().Tokens, a.customer.uncoveredAfter(p))
+	return usage.Add(p.TotalOverage().Tokens, a.customer.uncoveredAfter(p))
 }
 
 func (c *Customer) addCorrection(x Correction) {
@@ -206,7 +207,7 @@ type Pending struct {
 	Until quota.Micros `json:"until_us,omitempty"`
 }
 
-func (p Pending) invalid() bool { return outside(1, p.Tokens) || p.Made < 0 || p.Until < 0 }
+func (p Pending) invalid() bool { return usage.IsOutside(1, p.Tokens) || p.Made < 0 || p.Until < 0 }
 
 // withPending inserts p into a copy of a list that is sorted by Made.
 func withPending(all []Pending, p Pending) []Pending {
@@ -216,7 +217,7 @@ func withPending(all []Pending, p Pending) []Pending {
 		return all
 	}
 	i = indexOfMin(len(all)-1, func(i int) quota.Micros { return all[i+1].Made - all[i].Made })
-	all[i+1].Tokens = add(all[i+1].Tokens, all[i].Tokens)
+	all[i+1].Tokens = usage.Add(all[i+1].Tokens, all[i].Tokens)
 	all[i+1].Until = max(all[i+1].Until, all[i].Until)
 	return slices.Delete(all, i, i+1)
 }
@@ -265,7 +266,7 @@ func (a *account) unplacedAt(at quota.Micros) quota.Tokens {
 	sum := a.customerOrZero().Unplaced
 	for _, p := range a.customerOrZero().Waiting {
 		if p.Until <= at {
-			sum = add(sum, p.Tokens)
+			sum = usage.Add(sum, p.Tokens)
 		}
 	}
 	return sum

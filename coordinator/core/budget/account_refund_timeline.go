@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/usage"
 )
 
 // A refund carries the time of the request that it corrects, and must not cancel a later charge. Otherwise the refund
@@ -39,7 +40,7 @@ const (
 	costAcrossPeriodStart
 )
 
-func (s Stretch) invalid() bool { return s.From > s.To || outside(-quota.MaxTokens, s.Net) }
+func (s Stretch) invalid() bool { return s.From > s.To || usage.IsOutside(-quota.MaxTokens, s.Net) }
 
 // beginTimeline dates the charges that an account brings into its first period. A refund that still waits has taken all
 // charges that were made by its time, so these are later.
@@ -83,7 +84,7 @@ func (a *account) addToTimeline(s Stretch) {
 }
 
 func (s Stretch) joined(other Stretch) Stretch {
-	return Stretch{From: min(s.From, other.From), To: max(s.To, other.To), Net: add(s.Net, other.Net)}
+	return Stretch{From: min(s.From, other.From), To: max(s.To, other.To), Net: usage.Add(s.Net, other.Net)}
 }
 
 // costOfJoining returns the length of the stretch that two neighbours would make. It is huge if that would
@@ -124,7 +125,7 @@ func largestTail(timeline []Stretch, made quota.Micros) (largest quota.Tokens, f
 	var sum quota.Tokens
 	first = len(timeline)
 	for i := len(timeline) - 1; i >= 0 && timeline[i].From > made; i-- {
-		sum = add(sum, timeline[i].Net)
+		sum = usage.Add(sum, timeline[i].Net)
 		if sum > largest {
 			largest = sum
 			first = i

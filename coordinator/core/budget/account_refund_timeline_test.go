@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/usage"
 	"github.com/quorate/quorate/coordinator/rules"
 )
 
@@ -21,15 +22,15 @@ func TestAWaitingRefundLeavesLaterChargesAloneWhenPeriodsBegin(t *testing.T) {
 		at.version = Config{Cluster: version}.behaviour()
 		reserved := at.now - 10*quota.Second
 		a := &account{limit: set.Budgets()[0].Limit, at: at.now}
-		a.refund(at, Entry{Net: -tokens(90), Made: reserved})
-		a.charge(at, Entry{Net: tokens(50), Made: reserved + quota.Second}, never)
+		a.refund(at, usage.Entry{Net: -tokens(90), Made: reserved})
+		a.charge(at, usage.Entry{Net: tokens(50), Made: reserved + quota.Second}, never)
 
 		a.limit = monthly
-		a.charge(at, Entry{Net: tokens(1), Made: at.now}, never)
+		a.charge(at, usage.Entry{Net: tokens(1), Made: at.now}, never)
 		if a.period.Charged != tokens(want) {
 			t.Errorf("version %d: %v are charged, want %d", version, a.period.Charged, want)
 		}
-		a.charge(at, Entry{Net: tokens(90), Made: reserved}, never)
+		a.charge(at, usage.Entry{Net: tokens(90), Made: reserved}, never)
 		if a.period.Charged != tokens(51) {
 			t.Errorf("version %d: %v are charged after the refund's own charge, want 51", version, a.period.Charged)
 		}
@@ -48,16 +49,16 @@ func TestARefundFindsANettedChargeAfterAnEviction(t *testing.T) {
 		}
 		march := on(time.March, 9)
 		a := &account{limit: monthly, at: march.now}
-		a.charge(march, Entry{Net: tokens(5), Made: march.now}, never)
+		a.charge(march, usage.Entry{Net: tokens(5), Made: march.now}, never)
 		first, second := on(time.March, 31).now, on(time.April, 1).now
-		a.charge(on(time.April, 2), Entry{Net: tokens(19), Made: first, Netted: second}, never)
+		a.charge(on(time.April, 2), usage.Entry{Net: tokens(19), Made: first, Netted: second}, never)
 		for _, month := range []time.Month{time.May, time.June} {
 			a.advance(on(month, 2))
 		}
 
 		july := on(time.July, 2)
-		a.charge(july, Entry{Net: tokens(1), Made: second}, never)
-		a.refund(july, Entry{Net: -tokens(20), Made: first})
+		a.charge(july, usage.Entry{Net: tokens(1), Made: second}, never)
+		a.refund(july, usage.Entry{Net: -tokens(20), Made: first})
 		if a.period.Charged != tokens(want) {
 			t.Errorf("version %d: July has charged %v, want %d", version, a.period.Charged, want)
 		}

@@ -6,18 +6,19 @@ import (
 	"testing"
 
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/usage"
 )
 
 // nextDay begins the next day, and closes the periods of all accounts.
 func (w *world) nextDay() {
 	w.now += day
 	post, _ := w.planner.clock.posting(w.now, began+w.now, w.books)
-	post.Turn = All
+	post.Turn = usage.All
 	w.post(post)
 }
 
 func (w *world) chargeNow(k quota.Key, net quota.Tokens) {
-	w.hand(Entry{Key: k, Net: net, Made: began + w.now, Latest: began + w.now})
+	w.hand(usage.Entry{Key: k, Net: net, Made: began + w.now, Latest: began + w.now})
 }
 
 func TestABilledAccountKeepsAndAnnouncesItsPeriods(t *testing.T) {
@@ -72,7 +73,7 @@ func TestAPeriodsSumsAreExactBeyondMaxTokens(t *testing.T) {
 	for range 2000 {
 		w.chargeNow("shop|user=ann", each)
 	}
-	w.hand(Entry{Key: "shop|user=ann", Net: -each, Made: began + w.now})
+	w.hand(usage.Entry{Key: "shop|user=ann", Net: -each, Made: began + w.now})
 	w.restore(w.backup())
 	w.reload()
 	u := w.books.Usage("shop|user=ann")
@@ -89,10 +90,11 @@ func BenchmarkNewAddressesEachDay(b *testing.B) {
 		w.pass(quota.Second)
 		most := 0
 		for date := range 8 {
-			var byShard [Shards][]Entry
+			var byShard [usage.Shards][]usage.Entry
 			for i := range 200_000 {
 				k := quota.Key(fmt.Sprintf("shop|user=10.%d.%d.%d", date, i/256, i%256))
-				byShard[ShardOf(k)] = append(byShard[ShardOf(k)], Entry{Key: k, Net: tokens(3), Made: began + w.now})
+				byShard[usage.ShardOf(k)] = append(byShard[usage.ShardOf(k)],
+					usage.Entry{Key: k, Net: tokens(3), Made: began + w.now})
 			}
 			for _, entries := range byShard {
 				w.bookBatch("eu", entries[0].Key, entries...)
@@ -100,7 +102,7 @@ func BenchmarkNewAddressesEachDay(b *testing.B) {
 			most = max(most, w.books.Len())
 			w.nextDay()
 			w.skip(idleAfter)
-			w.pass(2 * Shards * TickEvery)
+			w.pass(2 * usage.Shards * TickEvery)
 		}
 		b.ReportMetric(float64(most), "accounts")
 		b.ReportMetric(float64(w.books.Events().len()), "events")

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/usage"
 	"github.com/quorate/quorate/coordinator/rules"
 )
 
@@ -127,7 +128,7 @@ func (a *account) hasStalePlans(t *accountContext) bool {
 }
 
 // notePlan records that the customer has had the plan of an entry.
-func (a *account) notePlan(t *accountContext, e Entry) {
+func (a *account) notePlan(t *accountContext, e usage.Entry) {
 	s := &a.statement
 	isInPeriod := max(e.Made, e.Latest) >= a.period.Start+firstHour
 	if a.period.HasStatement && isInPeriod && e.Plan != s.Largest.id() {
@@ -136,24 +137,24 @@ func (a *account) notePlan(t *accountContext, e Entry) {
 }
 
 // noteUsage adds a part of an entry to the tier of the limit under which it was served.
-func (a *account) noteUsage(t *accountContext, e Entry, used quota.Tokens) {
+func (a *account) noteUsage(t *accountContext, e usage.Entry, used quota.Tokens) {
 	if a.period.HasStatement && used > 0 {
 		a.statement.addToTier(Tier{Limit: a.limitOfEntry(t, e), Used: used})
 	}
 }
 
 // noteHeldLimit opens a tier for the limit of a hold whose cost will name none. It may end before the call does.
-func (a *account) noteHeldLimit(t *accountContext, e Entry) {
+func (a *account) noteHeldLimit(t *accountContext, e usage.Entry) {
 	if a.period.HasStatement && e.Net > 0 && a.inFixedWindows() && !a.limit.Chosen() {
 		a.statement.addToTier(Tier{Limit: a.limitOfEntry(t, e)})
 	}
 }
 
 // limitOfEntry returns the limit under which an entry was served. In doubt, it is the higher one.
-func (a *account) limitOfEntry(t *accountContext, e Entry) quota.Tokens {
+func (a *account) limitOfEntry(t *accountContext, e usage.Entry) quota.Tokens {
 	s := &a.statement
 	ofRule := e.Chosen
-	if !e.namesPlan() {
+	if !e.NamesPlan() {
 		ofRule = a.ruleLimit()
 		if last := len(s.Tiers) - 1; last >= 0 && e.Made <= t.edited { // the edit may have lowered the rule
 			ofRule = max(ofRule, s.Tiers[last].Limit)
@@ -165,7 +166,7 @@ func (a *account) limitOfEntry(t *accountContext, e Entry) quota.Tokens {
 		return 0
 	case s.ReplacedAt != 0 && e.Made <= s.ReplacedAt:
 		return max(ofRule, custom, s.Replaced)
-	case custom != None:
+	case custom != usage.None:
 		return custom
 	}
 	return ofRule
@@ -176,14 +177,14 @@ func (a *account) customLimit() quota.Tokens {
 	if r := a.customerOrZero().Record; r != nil {
 		return r.Limit
 	}
-	return None
+	return usage.None
 }
 
 // noteReplacedLimit is called before the custom limit becomes next, which may be None.
 func (a *account) noteReplacedLimit(t *accountContext, next quota.Tokens) {
 	s := &a.statement
 	custom := a.customLimit()
-	isRaised := custom != None && next > custom
+	isRaised := custom != usage.None && next > custom
 	if !a.period.HasStatement || next == custom || isRaised {
 		return
 	}
@@ -197,12 +198,12 @@ func (a *account) noteReplacedLimit(t *accountContext, next quota.Tokens) {
 func (s *Statement) addToTier(added Tier) {
 	byLimit := func(x, y Tier) int { return cmp.Compare(x.Limit, y.Limit) }
 	if i, has := slices.BinarySearchFunc(s.Tiers, added, byLimit); has {
-		s.Tiers[i].Used = add(s.Tiers[i].Used, added.Used)
+		s.Tiers[i].Used = usage.Add(s.Tiers[i].Used, added.Used)
 	} else {
 		s.Tiers = slices.Insert(s.Tiers, i, added)
 	}
 	if len(s.Tiers) > keptTiers {
-		s.Tiers[1].Used = add(s.Tiers[1].Used, s.Tiers[0].Used)
+		s.Tiers[1].Used = usage.Add(s.Tiers[1].Used, s.Tiers[0].Used)
 		s.Tiers = s.Tiers[1:]
 	}
 }
@@ -227,7 +228,7 @@ func (a *account) periodLimit() quota.Tokens {
 	switch {
 	case a.isPrepaid():
 		return 0
-	case a.customLimit() != None:
+	case a.customLimit() != usage.None:
 		return a.customLimit()
 	case plan == nil, a.limit != nil && !a.limit.Chosen():
 		return a.ruleLimit()
@@ -242,9 +243,9 @@ func (a *account) entitlement() quota.Tokens {
 	s := &a.statement
 	amount := max(0, a.periodLimit()-s.Taken)
 	for _, tier := range s.Tiers {
-		amount = max(amount, min(tier.Limit-s.Taken, add(amount, tier.Used)))
+		amount = max(amount, min(tier.Limit-s.Taken, usage.Add(amount, tier.Used)))
 	}
-	return add(amount, s.Forgiven)
+	return usage.Add(amount, s.Forgiven)
 }
 
 // highestEntitlement is entitlement, if each limit of the period had been used up. Late usage may have done that.
@@ -254,12 +255,12 @@ func (a *account) highestEntitlement() quota.Tokens {
 	for _, tier := range s.Tiers {
 		highest = max(highest, tier.Limit)
 	}
-	return add(max(0, highest-s.Taken), s.Forgiven)
+	return usage.Add(max(0, highest-s.Taken), s.Forgiven)
 }
 
 // includable is entitlement, with the late usage that earlier periods cover.
 func (a *account) includable() quota.Tokens {
-	return add(a.entitlement(), a.customerOrZero().coveredIn(a.period.Start))
+	return usage.Add(a.entitlement(), a.customerOrZero().coveredIn(a.period.Start))
 }
 
 // restate has the balance pay as much of the running period's excess as it can, and no more than there is. A prepaid
@@ -267,9 +268,9 @@ func (a *account) includable() quota.Tokens {
 func (a *account) restate() {
 	if more := a.unpaid(); more != 0 {
 		c := a.ensureCustomer()
-		c.Balance = add(c.Balance, -more)
-		c.Paid = max(0, add(c.Paid, more))
-		a.used = max(0, add(a.used, -more))
+		c.Balance = usage.Add(c.Balance, -more)
+		c.Paid = max(0, usage.Add(c.Paid, more))
+		a.used = max(0, usage.Add(a.used, -more))
 		newestVersion{}.addToPeriod(&a.period.Period, 0, more)
 	}
 }
@@ -319,7 +320,7 @@ func (a *account) keepIncluded(t *accountContext) {
 	a.restate()
 	s := &a.statement
 	own := max(0, a.runningPeriod(t).Included-a.customerOrZero().coveredIn(a.period.Start))
-	s.Taken = add(s.Taken, max(0, own-s.Forgiven))
+	s.Taken = usage.Add(s.Taken, max(0, own-s.Forgiven))
 	s.Forgiven = own
 	s.Tiers = nil
 }
@@ -327,7 +328,7 @@ func (a *account) keepIncluded(t *accountContext) {
 // take notes usage that counts against the limit, but is billed elsewhere.
 func (a *account) take(used quota.Tokens) {
 	if a.period.HasStatement {
-		a.statement.Taken = max(0, add(a.statement.Taken, used))
+		a.statement.Taken = max(0, usage.Add(a.statement.Taken, used))
 	}
 }
 
@@ -360,15 +361,15 @@ func (s Statement) IsZero() bool {
 }
 
 func (s Statement) invalid() bool {
-	isInvalid := func(tier Tier) bool { return outside(0, tier.Limit, tier.Used) }
+	isInvalid := func(tier Tier) bool { return usage.IsOutside(0, tier.Limit, tier.Used) }
 	if len(s.Tiers) > keptTiers || slices.ContainsFunc(s.Tiers, isInvalid) {
 		return true
 	}
-	return s.Newest.invalid() || s.Largest.invalid() || outside(0, s.Forgiven, s.Taken, s.Replaced)
+	return s.Newest.invalid() || s.Largest.invalid() || usage.IsOutside(0, s.Forgiven, s.Taken, s.Replaced)
 }
 
 func (p *Plan) invalid() bool {
-	return p != nil && (p.ID == 0 || p.ID > rules.MaxPlanID || outside(0, p.Size, p.Limit))
+	return p != nil && (p.ID == 0 || p.ID > rules.MaxPlanID || usage.IsOutside(0, p.Size, p.Limit))
 }
 
 func (s Statement) clone() Statement {

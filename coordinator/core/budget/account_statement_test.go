@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/usage"
 	"github.com/quorate/quorate/sim/check/bookkeeper"
 )
 
@@ -48,7 +49,7 @@ type history struct {
 	plan      bookkeeper.Plan
 	start     quota.Micros
 	// unreported are calls and refunds, and refundable the calls of the running period without a refund.
-	unreported, refundable []Entry
+	unreported, refundable []usage.Entry
 	// limits are those under which something was served in the running period.
 	limits map[int64]bool
 	// mayDiffer is set once the books may have merged limits, or had a refund repay a chargeback.
@@ -61,7 +62,7 @@ func playHistory(t *testing.T, seed uint64, reporting reporting) *history {
 	h := &history{world: newShop(t, quota.NewestVersion, soldPlanRules()), reporting: reporting, limits: map[int64]bool{}}
 	h.rand = rand.New(rand.NewPCG(seed, 2))
 	h.plan = soldPlans[h.rand.IntN(len(soldPlans))]
-	h.postChanges(Change{Key: annsCounter, Limit: new(None)})
+	h.postChanges(Change{Key: annsCounter, Limit: new(usage.None)})
 	for range 1 + h.rand.IntN(3) {
 		for range 3 + h.rand.IntN(22) {
 			h.tick()
@@ -122,7 +123,7 @@ func (h *history) happen() {
 func (h *history) call(cost int) {
 	h.note("call", h.plan.Name, cost)
 	a := h.askUnder(h.plan.Name, cost)
-	h.unreported = append(h.unreported, Entry{
+	h.unreported = append(h.unreported, usage.Entry{
 		Key: a.Key, Net: a.Cost, Chosen: a.Chosen, Plan: a.Plan, Made: a.Made, Latest: a.Made,
 	})
 	h.keeper.Call(h.plan, int64(cost), a.Made < h.start+firstHour)
@@ -149,7 +150,7 @@ func (h *history) refund() {
 	h.note("refund", amount)
 	h.keeper.Refund(amount)
 	h.mayDiffer = h.mayDiffer || h.keeper.Missing > 0
-	h.unreported = append(h.unreported, Entry{Key: call.Key, Net: -tokens(int(amount)), Made: call.Made})
+	h.unreported = append(h.unreported, usage.Entry{Key: call.Key, Net: -tokens(int(amount)), Made: call.Made})
 }
 
 func (h *history) toggleTemporaryLimit(limit int64) {
@@ -173,7 +174,7 @@ func (h *history) setCustomLimit(limit int) {
 	change := Change{Key: annsCounter, Limit: new(tokens(limit))}
 	if limit < 0 {
 		h.keeper.Custom = nil
-		change.Limit = new(None)
+		change.Limit = new(usage.None)
 	}
 	h.postChanges(change)
 }

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/usage"
 	"github.com/quorate/quorate/coordinator/rules"
 )
 
@@ -51,8 +52,8 @@ func TestARefundGoesToThePeriodOfItsCharge(t *testing.T) {
 	} {
 		a := toppedUpAccount(t)
 		reserved := contextOn(t, a.limit, time.January, 31)
-		a.charge(reserved, Entry{Net: tokens(300), Made: reserved.now}, never)
-		a.refund(contextOn(t, a.limit, tc.month, tc.day), Entry{Net: -tokens(tc.refund), Made: reserved.now})
+		a.charge(reserved, usage.Entry{Net: tokens(300), Made: reserved.now}, never)
+		a.refund(contextOn(t, a.limit, tc.month, tc.day), usage.Entry{Net: -tokens(tc.refund), Made: reserved.now})
 		a.advance(contextOn(t, a.limit, time.February, 2))
 
 		january := a.customer.Closed[0]
@@ -79,7 +80,7 @@ func TestAChargeReturnsItsEvents(t *testing.T) {
 	} {
 		at := contextOn(t, a.limit, step.month, 10)
 		var have []string
-		for _, e := range a.charge(at, Entry{Net: tokens(step.cost), Made: at.now}, never) {
+		for _, e := range a.charge(at, usage.Entry{Net: tokens(step.cost), Made: at.now}, never) {
 			have = append(have, e.Type())
 		}
 		if !slices.Equal(have, step.want) {

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/usage"
 	"github.com/quorate/quorate/coordinator/rules"
 )
 
@@ -31,9 +32,9 @@ func (a *account) capacityUnder(chosen quota.Tokens) quota.Capacity {
 	switch {
 	case a.limit == nil:
 		return quota.Capacity{}
-	case n != None && a.limit.Rate.Tokens != 0 && a.limit.Rate.Tokens != a.limit.Burst:
+	case n != usage.None && a.limit.Rate.Tokens != 0 && a.limit.Rate.Tokens != a.limit.Burst:
 		return a.limit.ForCustomer(n).Capacity
-	case n != None:
+	case n != usage.None:
 	case chosen == 0 && a.planID == 0, !a.limit.Chosen():
 		return a.limit.Capacity
 	default:
@@ -95,7 +96,7 @@ func (a *account) refill(t *accountContext) {
 
 // addUsage adds amount to the usage, which stops at 0, and returns the actual change. Call advance first.
 func (a *account) addUsage(t *accountContext, amount quota.Tokens) (change quota.Tokens) {
-	used := max(0, add(a.used, amount))
+	used := max(0, usage.Add(a.used, amount))
 	change = used - a.used
 	a.used = used
 	if a.limit == nil || a.limit.Window == 0 {
@@ -141,9 +142,6 @@ func (a *account) setLimit(t *accountContext, l *rules.Limit) {
 		a.slots = []Slot{{a.at, a.used}}
 	}
 }
-
-// whole rounds down to whole tokens.
-func whole(n quota.Tokens) quota.Tokens { return n - n%quota.Token }
 
 // servesOverage reports whether the account's present plan or budget has `overage: true`, or its plan is in shadow
 // mode.

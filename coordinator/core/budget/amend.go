@@ -45,7 +45,7 @@ func (newestVersion) amend(b *Books, m *Amendment) {
 		if c.Remove {
 			b.behaviour.retire(b, c.Key)
 		}
-		r.plan = b.mapPlan(nil, c.entry()).plan()
+		r.plan = b.mapPlan(nil, c.entry()).PlanLimit()
 		limit := b.anchoredLimit(c.Key, anchorOf(r.record))
 		b.catchUpMeterOf(c.Key, a)
 		b.apply(c.Key, a, func() []Event { return a.amend(&b.accountContext, c, r, limit) })

@@ -10,6 +10,8 @@ import (
 	"time"
 
 	"golang.org/x/sys/unix"
+
+	"github.com/quorate/quorate/coordinator/quota/usage"
 )
 
 var benchedRecords = flag.Int("records", 100_000, "the records in the benchmarks of the books")
@@ -114,7 +116,7 @@ func BenchmarkASnapshot(b *testing.B) {
 	for _, a := range w.books.Accounts() {
 		for _, r := range w.books.regions {
 			w.books.allow(r, a.Key, w.books.account(a.Key), tokens(150))
-			r.lines[ShardOf(a.Key)].perKey.confirm()
+			r.lines[usage.ShardOf(a.Key)].perKey.confirm()
 		}
 		if !w.books.hasPerKey(a.Key) {
 			b.Fatalf("%s has no allowance of its own", a.Key)

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/usage"
 	"github.com/quorate/quorate/coordinator/rules"
 )
 
@@ -25,9 +26,9 @@ type Posting struct {
 	Absences []Absence
 	// Turn lists the shards to roll over: their accounts catch up with the last edit of the rules, and close ended
 	// periods.
-	Turn Set
+	Turn usage.Set
 	// Expire lists the shards whose expired holds are dropped. The leader sets it only when all regions have reported.
-	Expire Set
+	Expire usage.Set
 	// Restored says that Now is the time of a backup, and that what was used since then is lost.
 	Restored bool
 	// Gaps are what Books.Gaps returned for that backup.
@@ -62,11 +63,11 @@ type Posting struct {
 	// Handed is usage that bypasses the store of Region: see Request.Handed. These bookings change no allowance.
 	Handed []Booking
 	// Deferred and Settled are those of a Request of Region.
-	Deferred []Deferred
+	Deferred []usage.Deferred
 	Settled  []uint64
 	// Copies and Released are those of a Request of Region, too.
-	Copies   []TicketCopy
-	Released []Ticket
+	Copies   []usage.TicketCopy
+	Released []usage.Ticket
 }
 
 // Booking is a batch, with the allowances that the planner proposes for its line (Wishes). Proposing None for a key
@@ -74,15 +75,15 @@ type Posting struct {
 type Booking struct {
 	Shard    int
 	ID, Prev uint64 // as in Batch; it is booked if Prev is the line's last booked batch
-	Entries  []Entry
-	Wishes   Table
+	Entries  []usage.Entry
+	Wishes   usage.Table
 	// Denied lists denied requests that may cause a customer.refused event. Net is what the request needed.
-	Denied []Entry
+	Denied []usage.Entry
 	// StaysStale postpones the recheck of all allowances of a stale line to a later batch, to bound the work of one
 	// posting. The books may overrule it (limitPostponing).
 	StaysStale bool
 	// Tickets are those of the batch. Recovered are those of the parked copies that the planner has added to Entries.
-	Tickets, Recovered []TicketSet
+	Tickets, Recovered []usage.TicketSet
 	// PrevNumber and First are as in Batch, but set only where the books are or were behind the store (numbering.go).
 	PrevNumber uint64
 	First      bool
@@ -101,7 +102,7 @@ func (b *Books) Post(p Posting) error {
 	if slices.ContainsFunc(p.Accounts, Account.invalid) || p.Erase.invalid() || !validGaps(p.Gaps) {
 		return ErrPosting
 	}
-	if r == nil && len(p.Deferred)+len(p.Settled) > 0 || slices.ContainsFunc(p.Deferred, Deferred.invalid) {
+	if r == nil && len(p.Deferred)+len(p.Settled) > 0 || slices.ContainsFunc(p.Deferred, usage.Deferred.Invalid) {
 		return ErrPosting
 	}
 	if !b.events.queue.canFinish(p.Done) || p.hasInvalidTickets(r) || slices.ContainsFunc(p.Tombstones, Erasure.invalid) {
@@ -134,7 +135,7 @@ func (b *Books) Post(p Posting) error {
 	b.events.restoreBackup(p.Events)
 	if len(p.Moves) > 0 {
 		b.moves = p.Moves
-		b.renames.perKey = All
+		b.renames.perKey = usage.All
 		b.indexRenames()
 	}
 	for _, a := range p.Accounts {
@@ -179,7 +180,7 @@ func (b *Books) reopen(a Account) {
 	b.insert(a.Key, opened)
 	b.recount(a.Key, opened)
 	b.followPlans(opened, b.plans.of(a.Key, opened.limit.Class()))
-	b.shards[ShardOf(a.Key)].edits++
+	b.shards[usage.ShardOf(a.Key)].edits++
 }
 
 func (b *Books) forgive(k quota.Key) {
@@ -188,7 +189,7 @@ func (b *Books) forgive(k quota.Key) {
 		return
 	}
 	b.apply(k, a, func() []Event { return b.behaviour.forgive(&b.accountContext, a) })
-	b.shards[ShardOf(k)].edits++
+	b.shards[usage.ShardOf(k)].edits++
 }
 
 // forget drops the usage and history of an account without a record. The balance and the ids of top-ups stay.
@@ -203,37 +204,34 @@ func (b *Books) forget(k quota.Key) {
 }
 
 func (bk *Booking) valid() bool {
-	if bk.Shard < 0 || bk.Shard >= Shards || bk.ID == 0 || bk.PrevNumber > maxNumber {
+	if bk.Shard < 0 || bk.Shard >= usage.Shards || bk.ID == 0 || bk.PrevNumber > maxNumber {
 		return false
 	}
-	if slices.ContainsFunc(bk.Tickets, TicketSet.invalid) || slices.ContainsFunc(bk.Recovered, TicketSet.invalid) {
+	if slices.ContainsFunc(bk.Tickets, usage.TicketSet.Invalid) ||
+		slices.ContainsFunc(bk.Recovered, usage.TicketSet.Invalid) {
 		return false
 	}
 	for _, e := range bk.Denied {
-		if outside(1, e.Net) || e.hasWrongTerms() {
+		if usage.IsOutside(1, e.Net) || e.HasWrongTerms() {
 			return false
 		}
 	}
 	for _, e := range bk.Entries {
-		if ShardOf(e.Key) != bk.Shard || outside(-quota.MaxTokens, e.Net) || e.hasWrongTerms() {
+		if usage.ShardOf(e.Key) != bk.Shard || usage.IsOutside(-quota.MaxTokens, e.Net) || e.HasWrongTerms() {
 			return false
 		}
 	}
 	for _, w := range bk.Wishes.Defaults {
-		if outside(None, w.Tokens) {
+		if usage.IsOutside(usage.None, w.Tokens) {
 			return false
 		}
 	}
 	for _, w := range bk.Wishes.Exceptions {
-		if ShardOf(quota.Key(w.Name)) != bk.Shard || outside(None, w.Tokens) {
+		if usage.ShardOf(quota.Key(w.Name)) != bk.Shard || usage.IsOutside(usage.None, w.Tokens) {
 			return false
 		}
 	}
 	return true
-}
-
-func (e Entry) hasWrongTerms() bool {
-	return outside(0, e.Chosen) || e.Plan > rules.MaxPlanID || e.form().hasWrongTimes(e)
 }
 
 // longJump is a step of time after which a calendar may be more than one window further.
@@ -318,7 +316,7 @@ func (b *Books) hasPerKey(k quota.Key) bool { return b.hasPerKeyAt(b.placeOf(k))
 func (b *Books) hasPerKeyAt(k place) bool {
 	return slices.ContainsFunc(b.regions, func(r *region) bool {
 		as := &r.lines[k.shard].perKey
-		return as.get(k, present) != None || as.get(k, before) != None
+		return as.get(k, present) != usage.None || as.get(k, before) != usage.None
 	})
 }
 
@@ -327,7 +325,7 @@ func (b *Books) hasPerKeyAt(k place) bool {
 // stale or a default has grown.
 func (b *Books) book(r *region, bk *Booking) {
 	booked := &r.lines[bk.Shard]
-	if !booked.accepts(&Batch{ID: bk.ID, Prev: bk.Prev, PrevNumber: bk.PrevNumber}) {
+	if !booked.accepts(&usage.Batch{ID: bk.ID, Prev: bk.Prev, PrevNumber: bk.PrevNumber}) {
 		return
 	}
 	b.behaviour.numberBatch(b, r, bk)
@@ -377,7 +375,7 @@ func (b *Books) book(r *region, bk *Booking) {
 // regions may have too much as well.
 func (b *Books) recheckCharged(r *region, shard int, k quota.Key) {
 	a := b.account(k)
-	if booked := &r.lines[shard]; ShardOf(k) == shard {
+	if booked := &r.lines[shard]; usage.ShardOf(k) == shard {
 		b.allow(r, k, a, booked.perKey.get(a.place, present))
 		if booked.allowance(a.place, []string{a.limit.Class()}, present) > 0 {
 			return
@@ -409,7 +407,7 @@ func (b *Books) setDefaults(r *region, bk *Booking) (grows bool) {
 		n := min(proposed, headroom)
 		grows = grows || n > had
 		if n <= 0 {
-			n = None
+			n = usage.None
 		}
 		as.set(class, n)
 	}
@@ -428,7 +426,7 @@ func (b *Books) setDefaults(r *region, bk *Booking) (grows bool) {
 func (b *Books) allow(r *region, k quota.Key, a *account, proposed quota.Tokens) {
 	r.lines[a.shard].perKey.set(a.place, b.grant(r, k, a, proposed))
 	if a.limit == nil {
-		b.renames.perKey |= Only(ShardOf(k))
+		b.renames.perKey |= usage.Only(usage.ShardOf(k))
 	}
 }
 
@@ -449,14 +447,14 @@ func (b *Books) grantBeside(
 	classes := b.classesOf(make([]string, 0, 4), k, a)
 	usual := max(0, booked.defaults.get(classes[0], present))
 	largest := b.behaviour.largestDefault(b, booked, a.limit.Class(), max(usual, booked.largestDefault(classes[1:])))
-	if proposed == None {
+	if proposed == usage.None {
 		proposed = usual
 	}
 	headroom := max(0, b.headroomBeside(reserved, r, a, classes))
 	if n := min(proposed, headroom); n != usual || largest > headroom {
 		return n
 	}
-	return None
+	return usage.None
 }
 
 // largestDefault returns the most that a line may admit of a key without a per-key allowance. For a key with a

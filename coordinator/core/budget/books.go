@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/usage"
 	"github.com/quorate/quorate/coordinator/rules"
 )
 
@@ -15,7 +16,7 @@ import (
 // books grant only headroom: what the customer has left, less what other regions hold.
 type Books struct {
 	accountContext
-	shards  [Shards]shard
+	shards  [usage.Shards]shard
 	byKey   keyIndex
 	regions []*region // sorted by name
 	removed []*region // by force, and not yet given up; the oldest first
@@ -72,7 +73,7 @@ type shard struct {
 
 type region struct {
 	name     string
-	lines    [Shards]bookedLine
+	lines    [usage.Shards]bookedLine
 	deferred deferrals
 	tickets  ticketRegister
 	// keptUntil is when the books give up a removed region. It is 0 for a region of the cluster.
@@ -123,7 +124,7 @@ func (b *Books) defaultHeadroom(but *region, shard int, class string) (headroom 
 	headroom = c.Limit.Burst - b.reservedByOldDefaults(c.Limit)
 	for _, r := range b.regions {
 		if as := &r.lines[shard].defaults; r != but {
-			headroom = add(headroom, -max(0, as.get(class, present), as.get(class, before)))
+			headroom = usage.Add(headroom, -max(0, as.get(class, present), as.get(class, before)))
 		}
 	}
 	if but != nil && b.lag.Shards != 0 { // an account that is behind may yet move to a key of the class
@@ -208,7 +209,7 @@ func (b *Books) reservedByOldKeys(k quota.Key, a *account) quota.Tokens {
 func (b *Books) headroomBeside(reserved quota.Tokens, but *region, a *account, classes []string) quota.Tokens {
 	held := b.heldByOthers(but, a.place, classes)
 	held += reserved
-	return add(a.grantableAt(&b.accountContext), -held)
+	return usage.Add(a.grantableAt(&b.accountContext), -held)
 }
 
 // heldByOthers returns what all regions but one hold of a key. but may be nil.

@@ -7,6 +7,7 @@ import (
 	"sync"
 
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/usage"
 )
 
 // Each account has a row in its shard. Lines keep their per-key allowances in columns by that row, and the directory
@@ -143,7 +144,7 @@ func (x *keyIndex) mask() uint32 { return uint32(len(x.slots) - 1) }
 func (x *keyIndex) slot(i uint32) *indexSlot { return &x.slots[i&x.mask()] }
 
 func (x *keyIndex) slotFor(at place) indexSlot {
-	return indexSlot{hash: x.hash(at.key), address: at.row*Shards + uint32(at.shard)}
+	return indexSlot{hash: x.hash(at.key), address: at.row*usage.Shards + uint32(at.shard)}
 }
 
 // add lists a key that is not listed.
@@ -192,7 +193,7 @@ func (x *keyIndex) remove(at place) {
 }
 
 func (b *Books) accountAt(address uint32) *account {
-	return b.shards[address%Shards].accounts.list[address/Shards]
+	return b.shards[address%usage.Shards].accounts.list[address/usage.Shards]
 }
 
 // account returns the account of a key, nil if there is none.
@@ -214,7 +215,7 @@ func (b *Books) placeOf(k quota.Key) place {
 	return placeWithoutRow(k)
 }
 
-func placeWithoutRow(k quota.Key) place { return place{key: k, shard: uint8(ShardOf(k))} }
+func placeWithoutRow(k quota.Key) place { return place{key: k, shard: uint8(usage.ShardOf(k))} }
 
 // Reading an account misses the processor's cache about ten times, and each miss waits for the one before. Short loops
 // over many accounts let these misses overlap. Go has no prefetch instruction, so these functions read a field of each
@@ -227,7 +228,7 @@ const prefetchAtOnce = 64
 // prefetch loads the accounts and allowances of some entries into the processor's cache.
 //
 //go:noinline
-func (b *Books) prefetch(entries []Entry) (sum int) { //nolint:unparam // The result keeps the reads.
+func (b *Books) prefetch(entries []usage.Entry) (sum int) { //nolint:unparam // The result keeps the reads.
 	for part := range slices.Chunk(entries, prefetchAtOnce) {
 		var hashes [prefetchAtOnce]uint32
 		for i := range part {
@@ -253,7 +254,7 @@ func (b *Books) prefetch(entries []Entry) (sum int) { //nolint:unparam // The re
 func (b *Books) prefetchInShard(shard int, rows []uint32) int { //nolint:unparam // The result keeps the reads.
 	addresses := make([]uint32, 0, prefetchAtOnce)
 	for _, row := range rows {
-		addresses = append(addresses, row*Shards+uint32(shard))
+		addresses = append(addresses, row*usage.Shards+uint32(shard))
 	}
 	return b.prefetchRows(addresses)
 }
@@ -272,7 +273,7 @@ func (b *Books) prefetchRows(addresses []uint32) (sum int) {
 	for _, address := range addresses {
 		accounts = append(accounts, b.accountAt(address))
 		for _, r := range b.regions {
-			sum += int(r.lines[address%Shards].perKey.byRow.get(address / Shards))
+			sum += int(r.lines[address%usage.Shards].perKey.byRow.get(address / usage.Shards))
 		}
 	}
 	for _, a := range accounts {

@@ -9,6 +9,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/usage"
 	"github.com/quorate/quorate/coordinator/rules"
 )
 
@@ -22,7 +23,7 @@ type rowsModel struct {
 }
 
 func newRowsModel() *rowsModel {
-	m := &rowsModel{books: NewBooks(), shard: ShardOf("api|user=ann"), accounts: map[quota.Key]bool{}}
+	m := &rowsModel{books: NewBooks(), shard: usage.ShardOf("api|user=ann"), accounts: map[quota.Key]bool{}}
 	m.books.Follow(Config{Version: 1, Rules: &rules.Set{}, Regions: []string{"eu"}, Cluster: quota.NewestVersion})
 	for i := range 40 {
 		m.keys = append(m.keys, quota.Key(fmt.Sprint("api|user=ann#", i)))
@@ -42,7 +43,7 @@ func (m *rowsModel) change(t *rapid.T) {
 		m.books.remove(k)
 		delete(m.accounts, k)
 	case 3, 4:
-		n := rapid.SampledFrom([]quota.Tokens{None, 0, 5, 7}).Draw(t, "allowance")
+		n := rapid.SampledFrom([]quota.Tokens{usage.None, 0, 5, 7}).Draw(t, "allowance")
 		m.perKey().set(m.books.placeOf(k), n)
 		m.allowances.set(string(k), n)
 	default:
@@ -97,7 +98,7 @@ func TestACopyKeepsAllowancesWithTheirKeysWhenRowsAreReused(t *testing.T) {
 		c := m.books.BeginCopy()
 		s := c.State()
 		s.Lines = nil
-		for range Shards {
+		for range usage.Shards {
 			m.change(t)
 			m.change(t)
 			accounts, lines, _ := c.NextShard()

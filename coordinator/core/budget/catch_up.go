@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/usage"
 	"github.com/quorate/quorate/coordinator/rules"
 )
 
@@ -22,7 +23,7 @@ import (
 // Lag says which accounts have not caught up with the last edit of the rules. It is zero if all have.
 type Lag struct {
 	// Shards are those that may have such accounts.
-	Shards Set
+	Shards usage.Set
 	// Former holds the rule files from before the edit.
 	Former []quota.Source
 	// Moves says that the edit moves accounts to other keys.
@@ -30,14 +31,14 @@ type Lag struct {
 }
 
 // Behind returns the shards that the leader must roll over before the last edit of the rules is in effect.
-func (b *Books) Behind() Set { return b.lag.Shards }
+func (b *Books) Behind() usage.Set { return b.lag.Shards }
 
 // fallBehind marks all accounts as not yet updated for an edit. All must have caught up with the previous edit.
 func (b *Books) fallBehind(was Config, moves bool) {
-	var shards Set
+	var shards usage.Set
 	for i := range b.shards {
 		if b.shards[i].accounts.len() > 0 {
-			shards |= Only(i)
+			shards |= usage.Only(i)
 		}
 	}
 	if shards != 0 {
@@ -132,7 +133,7 @@ func (b *Books) catchUpShard(i int) {
 	if len(now) < len(behind) {
 		return
 	}
-	b.lag.Shards &^= Only(i)
+	b.lag.Shards &^= usage.Only(i)
 	if b.lag.Shards == 0 {
 		b.lag = Lag{}
 		b.previousRules = nil

@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/usage"
 	"github.com/quorate/quorate/coordinator/rules"
 )
 
@@ -71,7 +72,9 @@ func (tw *twins) charge(set *rules.Set) {
 		return
 	}
 	tw.handovers++
-	bk := Booking{Shard: ShardOf(k), ID: tw.handovers, Entries: []Entry{{Key: k, Net: tokens(1 + tw.rand.IntN(200))}}}
+	bk := Booking{
+		Shard: usage.ShardOf(k), ID: tw.handovers, Entries: []usage.Entry{{Key: k, Net: tokens(1 + tw.rand.IntN(200))}},
+	}
 	tw.both(func(w *world) { w.post(Posting{Region: "eu", Handed: []Booking{bk}}) })
 }
 
@@ -112,7 +115,7 @@ func (tw *twins) edit(document string) {
 		case n < 50:
 			tw.topUp()
 		default:
-			tw.lazy.post(Posting{Turn: Set(tw.rand.Uint64() & tw.rand.Uint64() & tw.rand.Uint64())})
+			tw.lazy.post(Posting{Turn: usage.Set(tw.rand.Uint64() & tw.rand.Uint64() & tw.rand.Uint64())})
 		}
 	}
 }
@@ -192,7 +195,7 @@ func TestAnOverrideIsCountedAgainWhenItsRuleAllowsIt(t *testing.T) {
 	w.post(Posting{Accounts: []Account{{Key: key, Chosen: tokens(9), Used: tokens(1), At: w.books.now}}})
 	for i, document := range []string{fmt.Sprintf(forbidding, rate), allowing} {
 		w.edit(document)
-		w.post(Posting{Turn: All})
+		w.post(Posting{Turn: usage.All})
 		if counted := w.books.Usage(key).Counted != nil; counted != (i == 1) {
 			t.Fatalf("after edit %d, the account is counted: %v", i+1, counted)
 		}
@@ -216,12 +219,12 @@ func TestTheCalendarsOfAccountsThatAreBehindStayNamed(t *testing.T) {
 
 func TestEveryLineGetsItsTurnToVisit(t *testing.T) {
 	var v visits
-	var served Set
-	for range Shards {
+	var served usage.Set
+	for range usage.Shards {
 		visited := 0
-		for shard := range Shards {
+		for shard := range usage.Shards {
 			if v.allow(shard, 2*sweepAccounts) {
-				served |= Only(shard)
+				served |= usage.Only(shard)
 				visited++
 			}
 		}
@@ -230,7 +233,7 @@ func TestEveryLineGetsItsTurnToVisit(t *testing.T) {
 			t.Fatalf("a round has visited %d large shards", visited)
 		}
 	}
-	if served != All {
+	if served != usage.All {
 		t.Errorf("only the shards %b had their turn", served)
 	}
 }
@@ -241,7 +244,8 @@ func TestASpentKeyGetsNoDefaultWhenItsOwnRuleGoes(t *testing.T) {
 	w.tamper = func(p *Posting) { // as for a region whose share of 5 is nothing
 		for i := range p.Bookings {
 			proposals := &p.Bookings[i].Wishes
-			proposals.Defaults = slices.DeleteFunc(proposals.Defaults, func(a Allowance) bool { return a.Tokens < tokens(5) })
+			proposals.Defaults = slices.DeleteFunc(proposals.Defaults,
+				func(a usage.Allowance) bool { return a.Tokens < tokens(5) })
 		}
 	}
 	w.pass(quota.Second)
@@ -258,18 +262,18 @@ func TestARolloverMovesAPartOfALargeShard(t *testing.T) {
 	w.pass(quota.Second)
 	var accounts []Account
 	for i := 0; len(accounts) < maxMoves+10; i++ {
-		if k := quota.Key(fmt.Sprint("shop|user=", i)); ShardOf(k) == 0 {
+		if k := quota.Key(fmt.Sprint("shop|user=", i)); usage.ShardOf(k) == 0 {
 			accounts = append(accounts, Account{Key: k, Used: tokens(1), At: w.books.now})
 		}
 	}
 	w.post(Posting{Accounts: accounts})
 	before := limitsOf(w.books)
 	w.edit(plans[3])
-	w.post(Posting{Turn: All})
-	if n := changedLimits(w.books, before); n != maxMoves || w.books.Behind() != Only(0) {
+	w.post(Posting{Turn: usage.All})
+	if n := changedLimits(w.books, before); n != maxMoves || w.books.Behind() != usage.Only(0) {
 		t.Fatalf("the first turn has moved %d accounts, and left the shards %b behind", n, w.books.Behind())
 	}
-	w.post(Posting{Turn: All})
+	w.post(Posting{Turn: usage.All})
 	if n := changedLimits(w.books, before); n != len(accounts) || w.books.Behind() != 0 {
 		t.Errorf("two turns have moved %d accounts, and left the shards %b behind", n, w.books.Behind())
 	}
@@ -279,7 +283,7 @@ func TestARoundVisitsFewShardsAsAWhole(t *testing.T) {
 	w := withRecords(t, 3*sweepAccounts, 1)
 	w.edit(limit(6000, "month", "algorithm: fixed_window")) // which lets all defaults grow
 	for _, r := range w.books.regions {
-		for shard := range Shards / 2 {
+		for shard := range usage.Shards / 2 {
 			r.lines[shard].stale = true
 		}
 	}
@@ -336,12 +340,12 @@ func renameASpentBudget(t *testing.T, cluster quota.ClusterVersion) {
 func TestACopyHasTheAccountsThatWereBehindAtItsBegin(t *testing.T) {
 	w := withRecords(t, 500, 28)
 	w.edit(plans[1])
-	w.post(Posting{Turn: Only(3) | Only(60)})
+	w.post(Posting{Turn: usage.Only(3) | usage.Only(60)})
 	want := w.books.Hash()
 	cfg := w.cfg
 	c := w.books.BeginCopy()
 	for step := 0; c.Step(); step++ {
-		w.post(Posting{Turn: Only(Shards - 1 - step)})
+		w.post(Posting{Turn: usage.Only(usage.Shards - 1 - step)})
 		if step == 20 {
 			w.edit(plans[3])
 		}
@@ -351,7 +355,7 @@ func TestACopyHasTheAccountsThatWereBehindAtItsBegin(t *testing.T) {
 	if err != nil || restored.Hash() != want {
 		t.Fatalf("the restored books differ: %v", err)
 	}
-	for shard := range Shards {
+	for shard := range usage.Shards {
 		for k, a := range restored.shards[shard].accounts.all {
 			if hasOldLimit := a.limit.Burst == tokens(1000); hasOldLimit != restored.Behind().Has(shard) {
 				t.Fatalf("%s of shard %d has the limit %s", k, shard, a.limit.Burst)

@@ -1,8 +1,6 @@
 package budget
 
-import (
-	"github.com/quorate/quorate/coordinator/rules"
-)
+import "github.com/quorate/quorate/coordinator/rules"
 
 // cells interns limits. All accounts of one class with the same billing cycle point to a single mutable rules.Limit, a
 // cell. So raising a budget from 1,000 to 2,000 overwrites a few cells, instead of visiting millions of accounts. Edits

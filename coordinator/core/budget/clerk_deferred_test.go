@@ -4,6 +4,8 @@ import (
 	"testing"
 
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/usage"
+	"github.com/quorate/quorate/regional/core/allowance"
 )
 
 func TestSettlementsWaitWhileTheBooksAreFull(t *testing.T) {
@@ -14,8 +16,8 @@ func TestSettlementsWaitWhileTheBooksAreFull(t *testing.T) {
 	sent := 0
 	w.tamper = func(p *Posting) { sent += len(p.Deferred) }
 	eu.storeDown = true
-	eu.clerk.Defer([]Deferred{{ID: 1, Body: []byte("one")}})
-	w.pass(resendDeferredAfter - quota.Second)
+	eu.clerk.Defer([]usage.Deferred{{ID: 1, Body: []byte("one")}})
+	w.pass(allowance.ResendDeferredAfter - quota.Second)
 	if sent != 1 || eu.clerk.Unkept() != 1 {
 		t.Fatalf("it was sent %d times, and the agent has %d", sent, eu.clerk.Unkept())
 	}
@@ -50,11 +52,11 @@ func TestTheCopyOfAFinishedSettlementIsNotSent(t *testing.T) {
 	w := newestWorld(t, limit(1000, "day", "algorithm: fixed_window"))
 	eu := w.site("eu")
 	eu.cut = true
-	eu.clerk.Defer([]Deferred{{ID: 1, Body: []byte("finished")}, {ID: 3, Body: []byte("waiting")}})
+	eu.clerk.Defer([]usage.Deferred{{ID: 1, Body: []byte("finished")}, {ID: 3, Body: []byte("waiting")}})
 	w.pass(quota.Second)
 	eu.clerk.Finished(1)
 	eu.cut = false
-	w.pass(resendDeferredAfter + 5*quota.Second)
+	w.pass(allowance.ResendDeferredAfter + 5*quota.Second)
 	if w.books.DeferredSettlements() != 1 || eu.clerk.Unkept() != 0 {
 		t.Errorf("the books have %d, and the agent %d; want 1 and 0", w.books.DeferredSettlements(), eu.clerk.Unkept())
 	}

@@ -3,23 +3,24 @@ package budget
 import (
 	"cmp"
 	"context"
-	"strconv"
 	"testing"
 
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/usage"
+	"github.com/quorate/quorate/regional/core/allowance"
 )
 
 // planAsk returns an ask for a local-first budget whose standing allowance is 10.
-func (w *world) planAsk(cost int, name string) Ask {
+func (w *world) planAsk(cost int, name string) usage.Ask {
 	a := w.ask(cost, user(name))
-	a.Fallback = Fallback{LocalFirst: true, Standing: tokens(10)}
+	a.Fallback = usage.Fallback{LocalFirst: true, Standing: tokens(10)}
 	return a
 }
 
 // wantHeadroom checks what the agent would admit from memory.
-func (s *site) wantHeadroom(what string, a Ask, want int) {
+func (s *site) wantHeadroom(what string, a usage.Ask, want int) {
 	s.w.t.Helper()
-	if o := s.clerk.Alone(s.w.now, []Ask{a}, false)[0]; max(0, o.Room) != tokens(want) {
+	if o := s.clerk.Alone(s.w.now, []usage.Ask{a}, false)[0]; max(0, o.Room) != tokens(want) {
 		s.w.t.Errorf("%s: want headroom for %d, have %+v", what, want, o)
 	}
 }
@@ -34,7 +35,7 @@ func (s *site) inquire() (arrive func()) {
 
 func TestAStoreThatComesAndGoesRenewsNoPart(t *testing.T) {
 	w, eu, _ := newLocalWorld(t, limit(100, "month", withAllowances))
-	eu.clerk.cfg.Agents = func() int { return 2 }
+	eu.clerk.Config.Agents = func() int { return 2 }
 	eu.cut = true
 	eu.take(w.planAsk(20, "known"))
 	admitted := map[string]int{}
@@ -62,25 +63,25 @@ func TestOnlyAStoreThatHasLostItsDataLeavesALocalFirstBudgetToMemory(t *testing.
 		meet func(eu *site)
 		want bool
 	}{
-		"a new region": {meet: func(eu *site) { eu.lines = new(Lines) }},
+		"a new region": {meet: func(eu *site) { eu.lines = new(allowance.Lines) }},
 		"a new region whose first report is lost": {meet: func(eu *site) {
-			eu.lines = new(Lines)
+			eu.lines = new(allowance.Lines)
 			eu.cut = true
 			eu.w.pass(quota.Second)
 		}},
 		"a new region whose first report is answered": {want: true, meet: func(eu *site) {
-			eu.lines = new(Lines)
+			eu.lines = new(allowance.Lines)
 			eu.lastRound(true)
 		}},
 		"an idle agent in a partition":   {want: true, meet: func(eu *site) { eu.lastRound(false) }},
 		"an agent that has decided once": {want: true, meet: func(eu *site) { eu.decide(eu.w.planAsk(1, "ann")) }},
 	} {
 		w, eu, _ := newLocalWorld(t, limit(100, "month", withAllowances))
-		eu.clerk = NewClerk(eu.clerk.cfg)
+		eu.clerk = allowance.NewClerk(eu.clerk.Config)
 		eu.round = nil
 		tc.meet(eu)
-		eu.lines = new(Lines)
-		eu.clerk.cache = newUsageCache()
+		eu.lines = new(allowance.Lines)
+		eu.clerk.Cache = allowance.NewUsageCache()
 		if o := eu.decide(w.planAsk(1, "ann")); o.Fits || o.NeedsMemory != tc.want {
 			t.Errorf("%s: have %+v, want NeedsMemory %v", name, o, tc.want)
 		}
@@ -106,7 +107,7 @@ func TestTheLeaderOverridesWhatAnAgentRemembers(t *testing.T) {
 
 func TestAnInquiryThatARoundHasOvertakenRenewsNothing(t *testing.T) {
 	w, eu, _ := newLocalWorld(t, limit(100, "month", withAllowances))
-	eu.clerk.Alone(w.now, []Ask{w.planAsk(10, "ann")}, true)
+	eu.clerk.Alone(w.now, []usage.Ask{w.planAsk(10, "ann")}, true)
 	arrive := eu.inquire()
 	w.pass(2 * quota.Second)
 	arrive()
@@ -115,42 +116,13 @@ func TestAnInquiryThatARoundHasOvertakenRenewsNothing(t *testing.T) {
 
 func TestAStrictBudgetKeepsHeadroomForCallsInFlight(t *testing.T) {
 	w, eu, _ := newLocalWorld(t, limit(1000, "month", "algorithm: fixed_window"))
-	asks := []Ask{w.ask(30, user("ann"))}
+	asks := []usage.Ask{w.ask(30, user("ann"))}
 	eu.clerk.Prepare(w.now, asks)
 	eu.wantHeadroom("without a table", asks[0], 0)
 	eu.inquire()()
 	eu.wantHeadroom("beside the call", asks[0], 20)
 	eu.clerk.GiveUp(asks)
 	eu.wantHeadroom("after it", asks[0], 50)
-}
-
-func TestAnAgentForgetsTheKeysThatItHasNotUsedForLongest(t *testing.T) {
-	ms := newUsageCache()
-	for i := range maxCacheEntries {
-		ms.touch(&Ask{Key: "busy"}).used++
-		ms.touch(&Ask{Key: quota.Key(strconv.Itoa(i))}).used++
-	}
-	newest := ms.find(quota.Key(strconv.Itoa(maxCacheEntries - 1)))
-	if ms.byID.Len() != maxCacheEntries || ms.find("0") != nil ||
-		ms.find("busy").used != maxCacheEntries || newest.used != 1 {
-		t.Errorf("have %d keys: the oldest %v, the busy %v, the newest %v",
-			ms.byID.Len(), ms.find("0"), ms.find("busy"), newest)
-	}
-}
-
-func BenchmarkUsageCache(b *testing.B) {
-	for _, keys := range []int{10_000, 2 * maxCacheEntries} {
-		b.Run(strconv.Itoa(keys), func(b *testing.B) {
-			all := make([]Ask, keys)
-			for i := range all {
-				all[i].Key = quota.Key(strconv.Itoa(i))
-			}
-			cache := newUsageCache()
-			for i := 0; b.Loop(); i++ {
-				cache.touch(&all[i%keys])
-			}
-		})
-	}
 }
 
 func TestDoubtWaivesOnlyTheDoubtfulRequest(t *testing.T) {
@@ -164,7 +136,7 @@ func TestDoubtWaivesOnlyTheDoubtfulRequest(t *testing.T) {
 			w, eu, _ := newLocalWorld(t, limit(1000, "month", withAllowances))
 			eu.spendAtOnce(500)
 			w.pass(quota.Second / 2)
-			asks := []Ask{w.ask(400, user("ann"))}
+			asks := []usage.Ask{w.ask(400, user("ann"))}
 			if tc.ran {
 				eu.lines.Take(w.now, asks)
 			}
@@ -174,9 +146,9 @@ func TestDoubtWaivesOnlyTheDoubtfulRequest(t *testing.T) {
 			if tc.election {
 				w.elect()
 			}
-			eu.lines = new(Lines)
-			unknown := func(context.Context) ([]quota.Tokens, error) { return nil, ErrUnknown }
-			eu.clerk.Undo(w.now, Stray{Asks: asks, Charged: unknown})
+			eu.lines = new(allowance.Lines)
+			unknown := func(context.Context) ([]quota.Tokens, error) { return nil, allowance.ErrUnknown }
+			eu.clerk.Undo(w.now, allowance.Stray{Asks: asks, Charged: unknown})
 			w.pass(3 * quota.Second)
 			_, abandoned := eu.clerk.Owed()
 			if used := w.books.Usage(asks[0].Key).Used; used != tokens(500) || abandoned > 0 {
@@ -192,12 +164,12 @@ func TestACallThatRunsAfterStrayLifeIsRefunded(t *testing.T) {
 			w, eu, _ := newLocalWorld(t, limit(1000, "month", withAllowances))
 			eu.spendAtOnce(500)
 			w.pass(quota.Second / 2)
-			asks := []Ask{w.ask(400, user("ann"))}
+			asks := []usage.Ask{w.ask(400, user("ann"))}
 			var net []quota.Tokens
-			err := ErrPending
+			err := allowance.ErrPending
 			charged := func(context.Context) ([]quota.Tokens, error) { return net, err }
-			eu.clerk.Undo(w.now, Stray{Asks: asks, Charged: charged})
-			w.pass(StrayLife + 10*quota.Second)
+			eu.clerk.Undo(w.now, allowance.Stray{Asks: asks, Charged: charged})
+			w.pass(allowance.StrayLife + 10*quota.Second)
 
 			eu.lines.Take(w.now, asks)
 			err = nil
@@ -214,12 +186,12 @@ func TestACallThatRunsAfterStrayLifeIsRefunded(t *testing.T) {
 
 func TestAJournalRulesOutNothingThatItHasForgotten(t *testing.T) {
 	var j journal
-	chargeAt := func(second int) Entry {
+	chargeAt := func(second int) usage.Entry {
 		at := began + quota.Micros(second)*quota.Second
-		return Entry{Key: "ann", Net: quota.Token, Made: at, Latest: at}
+		return usage.Entry{Key: "ann", Net: quota.Token, Made: at, Latest: at}
 	}
 	for i := range journalLength + 1 {
-		j.note(began, new(bookedLine), []Entry{chargeAt(2 * i)})
+		j.note(began, new(bookedLine), []usage.Entry{chargeAt(2 * i)})
 	}
 	for second, want := range []bool{false, true, false, true} {
 		if have := j.rulesOut(chargeAt(second)); have != want {
@@ -272,7 +244,7 @@ func TestSeveralAgentsDivideOnlyTheStandingAllowance(t *testing.T) {
 		if grown <= tokens(100) {
 			t.Fatalf("%s: the allowance has grown only to %v", name, grown)
 		}
-		eu.clerk.cfg.Agents = func() int { return tc.agents }
+		eu.clerk.Config.Agents = func() int { return tc.agents }
 		eu.wantHeadroom(name+" without a table", a, 0)
 		eu.inquire()()
 		eu.wantHeadroom(name, a, cmp.Or(tc.want, int(grown/quota.Token)))
@@ -281,14 +253,14 @@ func TestSeveralAgentsDivideOnlyTheStandingAllowance(t *testing.T) {
 
 func TestASlowStoreBringsSeveralAgentsNoGrownAllowance(t *testing.T) {
 	w, eu, _ := newLocalWorld(t, limit(1000, "month", "algorithm: fixed_window"))
-	eu.clerk.cfg.Agents = func() int { return 2 }
+	eu.clerk.Config.Agents = func() int { return 2 }
 	a := w.ask(1, user("ann"))
 	eu.wantHeadroom("without a table", a, 0)
 	eu.inquire()()
 
-	last := eu.clerk.outage.lines.lines[ShardOf(a.Key)].last
-	b := Batch{Shard: ShardOf(a.Key), ID: last + 1, Prev: last}
-	grown := Table{Exceptions: []Allowance{{string(a.Key), tokens(400)}}}
-	eu.clerk.outage.noteAnswer(&b, &Answer{Shard: b.Shard, To: b.ID, Last: b.ID, Table: grown})
+	last := eu.clerk.Outage.Lines.Lines[usage.ShardOf(a.Key)].Last
+	b := usage.Batch{Shard: usage.ShardOf(a.Key), ID: last + 1, Prev: last}
+	grown := usage.Table{Exceptions: []usage.Allowance{{Name: string(a.Key), Tokens: tokens(400)}}}
+	eu.clerk.Outage.NoteAnswer(&b, &usage.Answer{Shard: b.Shard, To: b.ID, Last: b.ID, Table: grown})
 	eu.wantHeadroom("after the answer", a, 25)
 }

@@ -4,6 +4,8 @@ import (
 	"testing"
 
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/usage"
+	"github.com/quorate/quorate/regional/core/allowance"
 )
 
 func TestAStopRefundsNoCallThatCannotHaveFitted(t *testing.T) {
@@ -20,7 +22,7 @@ func stopAfterACallAtTheLimit(t *testing.T, cluster quota.ClusterVersion) {
 			w.pass(2 * quota.Second)
 			if raised { // another agent stores the new allowance
 				stopping := eu.clerk
-				eu.clerk = NewClerk(stopping.cfg)
+				eu.clerk = allowance.NewClerk(stopping.Config)
 				w.edit(limit(1_000_000, "month", "algorithm: fixed_window"))
 				w.pass(3 * quota.Second)
 				eu.clerk = stopping
@@ -28,7 +30,7 @@ func stopAfterACallAtTheLimit(t *testing.T, cluster quota.ClusterVersion) {
 			a := w.ask(1000, user("ann"))
 			a.Limit = tokens(1000)
 			eu.storeDown = true
-			eu.clerk.Alone(w.now, []Ask{a}, false)
+			eu.clerk.Alone(w.now, []usage.Ask{a}, false)
 			run := eu.abandon(a)
 			w.pass(quota.Second)
 			eu.restartAgent()
@@ -49,7 +51,7 @@ func TestAStopRefundsACallThatHasSpentARaise(t *testing.T) {
 	eu.abandon(a)
 
 	stopping := eu.clerk // it misses the raise, and the booking of its call
-	eu.clerk = NewClerk(stopping.cfg)
+	eu.clerk = allowance.NewClerk(stopping.Config)
 	w.edit(limit(2000, "month", "algorithm: fixed_window"))
 	raised := a
 	raised.Limit = tokens(2000)
@@ -60,7 +62,7 @@ func TestAStopRefundsACallThatHasSpentARaise(t *testing.T) {
 
 	eu.clerk = stopping
 	eu.storeDown = true
-	eu.clerk.Alone(w.now, []Ask{a}, false)
+	eu.clerk.Alone(w.now, []usage.Ask{a}, false)
 	w.pass(quota.Second)
 	eu.restartAgent()
 	w.wantBilled(1000)
@@ -68,7 +70,7 @@ func TestAStopRefundsACallThatHasSpentARaise(t *testing.T) {
 
 func TestAStopHandsOverWhatAnEmptyStoreRefuses(t *testing.T) {
 	w, eu := outageOfEU(t, quota.NewestVersion)
-	eu.lines = new(Lines)
+	eu.lines = new(allowance.Lines)
 	eu.storeDown = false
 	eu.lastRound(false)
 	eu.lastRound(false)

@@ -4,6 +4,8 @@ import (
 	"testing"
 
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/usage"
+	"github.com/quorate/quorate/regional/core/allowance"
 )
 
 // fleet is several agents of one region. Each is a site with the region's name and store.
@@ -12,13 +14,13 @@ type fleet []*site
 // newFleet gives a region further agents.
 func newFleet(first *site, agents int) fleet {
 	w := first.w
-	first.clerk.cfg.Agents = func() int { return agents }
+	first.clerk.Config.Agents = func() int { return agents }
 	f := fleet{first}
 	for len(f) < agents {
 		s := &site{w: w, name: first.name, lines: first.lines}
-		cfg := first.clerk.cfg
+		cfg := first.clerk.Config
 		cfg.Store = s
-		s.clerk = NewClerk(cfg)
+		s.clerk = allowance.NewClerk(cfg)
 		f = append(f, s)
 		w.sites = append(w.sites, s)
 	}
@@ -32,17 +34,17 @@ func (f fleet) setStoreDown(isDown bool) {
 }
 
 // admits decides an ask as the enforcer does, without waiting.
-func (s *site) admits(a Ask) bool {
+func (s *site) admits(a usage.Ask) bool {
 	if !s.storeDown {
 		if o := s.decide(a); !o.NeedsMemory {
 			return o.Fits
 		}
 	}
-	return s.clerk.Alone(s.w.now, []Ask{a}, true)[0].Fits
+	return s.clerk.Alone(s.w.now, []usage.Ask{a}, true)[0].Fits
 }
 
 // drain repeats an ask at each agent until it is denied, and returns how much is admitted.
-func (f fleet) drain(a Ask) (admitted quota.Tokens) {
+func (f fleet) drain(a usage.Ask) (admitted quota.Tokens) {
 	for _, s := range f {
 		for s.admits(a) {
 			admitted += a.Cost
@@ -52,7 +54,7 @@ func (f fleet) drain(a Ask) (admitted quota.Tokens) {
 }
 
 // drainFor keeps draining for some time.
-func (f fleet) drainFor(d quota.Micros, a Ask) (admitted quota.Tokens) {
+func (f fleet) drainFor(d quota.Micros, a usage.Ask) (admitted quota.Tokens) {
 	w := f[0].w
 	for end := w.now + d; w.now < end; w.pass(4 * step) {
 		admitted += f.drain(a)
@@ -61,26 +63,26 @@ func (f fleet) drainFor(d quota.Micros, a Ask) (admitted quota.Tokens) {
 }
 
 func TestMemoryAndTheStoreSpendARemainderOnce(t *testing.T) {
-	for name, outage := range map[string]func(f fleet, a Ask) (admitted quota.Tokens){
-		"a long outage": func(f fleet, a Ask) quota.Tokens {
+	for name, outage := range map[string]func(f fleet, a usage.Ask) (admitted quota.Tokens){
+		"a long outage": func(f fleet, a usage.Ask) quota.Tokens {
 			f.setStoreDown(true)
 			return f.drainFor(5*quota.Second, a)
 		},
-		"an outage that no round meets": func(f fleet, a Ask) quota.Tokens {
+		"an outage that no round meets": func(f fleet, a usage.Ask) quota.Tokens {
 			f.setStoreDown(true)
 			return f.drain(a)
 		},
-		"the first agent has admitted nothing": func(f fleet, a Ask) quota.Tokens {
+		"the first agent has admitted nothing": func(f fleet, a usage.Ask) quota.Tokens {
 			f.setStoreDown(true)
 			return f[1:].drainFor(3*quota.Second, a)
 		},
-		"the first agent reports a second earlier": func(f fleet, a Ask) quota.Tokens {
+		"the first agent reports a second earlier": func(f fleet, a usage.Ask) quota.Tokens {
 			f.setStoreDown(true)
 			admitted := f.drainFor(3*quota.Second, a)
 			f[0].storeDown = false
 			return admitted + f[:1].drainFor(quota.Second, a)
 		},
-		"a store that has lost writes": func(f fleet, a Ask) quota.Tokens {
+		"a store that has lost writes": func(f fleet, a usage.Ask) quota.Tokens {
 			f[0].lines.Distrust()
 			return f.drain(a)
 		},
@@ -94,7 +96,7 @@ func TestMemoryAndTheStoreSpendARemainderOnce(t *testing.T) {
 			a := w.planAsk(10, "ann")
 			admitted := outage(f, a)
 			f.setStoreDown(false)
-			admitted += f.drainFor(3*recoveryTakes, a)
+			admitted += f.drainFor(3*usage.RecoveryTakes, a)
 			if admitted != tokens(1000) {
 				t.Errorf("%v of 1000 are admitted", admitted)
 			}
@@ -107,7 +109,7 @@ func TestARecoveryLeavesEachAgentItsPartAndThenEnds(t *testing.T) {
 		w, eu, _ := newLocalWorld(t, limit(1000, "month", withAllowances))
 		f := newFleet(eu, agents)
 		f.setStoreDown(true)
-		w.pass(2 * sweepEvery)
+		w.pass(2 * allowance.SweepEvery)
 		f.setStoreDown(false)
 
 		o := eu.decide(w.planAsk(50, "new"))
@@ -119,7 +121,7 @@ func TestARecoveryLeavesEachAgentItsPartAndThenEnds(t *testing.T) {
 		if admitted != tokens(part) {
 			t.Errorf("one of %d agents admits %v at once, want %d", agents, admitted, part)
 		}
-		if admitted += f[:1].drainFor(2*recoveryTakes, a); admitted != tokens(1000) {
+		if admitted += f[:1].drainFor(2*usage.RecoveryTakes, a); admitted != tokens(1000) {
 			t.Errorf("one of %d agents admits %v of 1000 in the end", agents, admitted)
 		}
 	}
@@ -139,7 +141,7 @@ func TestMemoryAndTheStoreSpendAStrictBudgetOnce(t *testing.T) {
 				eu[0].storeDown = false
 				admitted += eu[:1].drainFor(1500*millisecond, a)
 				eu.setStoreDown(false)
-				admitted += eu.drainFor(4*recoveryTakes, a)
+				admitted += eu.drainFor(4*usage.RecoveryTakes, a)
 				if admitted != tokens(1000) {
 					t.Errorf("%d agents, %d spent in us, one way %v: %v of 1000 are admitted", agents, spentInUS, oneWay, admitted)
 				}
@@ -151,7 +153,7 @@ func TestMemoryAndTheStoreSpendAStrictBudgetOnce(t *testing.T) {
 func TestARecoveryOfAStrictBudgetDeniesOnlyWhatOthersMayHaveAdmitted(t *testing.T) {
 	w, eu, _ := newStrictWorld(t, 4)
 	eu.setStoreDown(true)
-	w.pass(2 * sweepEvery)
+	w.pass(2 * allowance.SweepEvery)
 	if !eu[0].insist(quota.Second, w.ask(50, user("ann"))) {
 		t.Fatal("50 are denied from memory")
 	}

@@ -29,11 +29,3 @@ func TestRegionsWhoseTrafficBeginsTogetherSweepApart(t *testing.T) {
 		t.Errorf("the regions sweep within 50 ms of each other in %d of %d runs, want about a tenth", together, runs)
 	}
 }
-
-func TestAChargeThatOverlapsASweepWaitsForTheNextOne(t *testing.T) {
-	s := schedule{phase: 300 * millisecond, swept: 700 * millisecond}
-	s.planSweep(699 * millisecond)
-	if want, have := 1700*millisecond, s.from[bySweep]; have != want {
-		t.Errorf("want the sweep at %v, have %v", want.Duration(), have.Duration())
-	}
-}

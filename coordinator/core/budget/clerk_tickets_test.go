@@ -4,6 +4,8 @@ import (
 	"testing"
 
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/usage"
+	"github.com/quorate/quorate/regional/core/allowance"
 )
 
 func TestACopyAgesByItsTransitAndNotByClockSkew(t *testing.T) {
@@ -16,9 +18,9 @@ func TestACopyAgesByItsTransitAndNotByClockSkew(t *testing.T) {
 		reserve, _ := w.reservation()
 		eu.decide(reserve)
 		writtenAt := began + w.now
-		sentAt := w.now + sendCopyAfter
-		req := Request{Wall: began + sentAt - tc.behind}
-		eu.clerk.copies.fill(sentAt, &req)
+		sentAt := w.now + allowance.SendCopyAfter
+		req := usage.Request{Wall: began + sentAt - tc.behind}
+		eu.clerk.CopyBuffer.Fill(sentAt, &req)
 
 		postedAt := began + sentAt + tc.transit
 		parked := copiesToPark(postedAt, w.books.region("eu"), &req)
@@ -33,16 +35,16 @@ func TestACopyAgesByItsTransitAndNotByClockSkew(t *testing.T) {
 
 func TestASlowClockDoesNotAgeTheCopiesOfAnAgentThatNoLeaderHasAnswered(t *testing.T) {
 	w, eu := ticketWorld(t)
-	eu.clerk = NewClerk(eu.clerk.cfg)
+	eu.clerk = allowance.NewClerk(eu.clerk.Config)
 	reserve, _ := w.reservation()
 	eu.decide(reserve)
-	sentAt := w.now + sendCopyAfter
-	req := Request{Wall: began + sentAt - 25*quota.Second}
-	eu.clerk.copies.fill(sentAt, &req)
+	sentAt := w.now + allowance.SendCopyAfter
+	req := usage.Request{Wall: began + sentAt - 25*quota.Second}
+	eu.clerk.CopyBuffer.Fill(sentAt, &req)
 
 	parked := copiesToPark(began+sentAt, w.books.region("eu"), &req)
-	if len(parked) != 1 || parked[0].Age > sendCopyAfter+quota.Second {
-		t.Errorf("have %+v, want one copy that is about %v old", parked, sendCopyAfter.Duration())
+	if len(parked) != 1 || parked[0].Age > allowance.SendCopyAfter+quota.Second {
+		t.Errorf("have %+v, want one copy that is about %v old", parked, allowance.SendCopyAfter.Duration())
 	}
 }
 
@@ -60,19 +62,19 @@ func TestALeaderThatIsAheadParksNoCopyFromBeforeARestore(t *testing.T) {
 		agents := began + w.now + 20*quota.Second
 		const ahead = 50 * quota.Second
 		key := w.ask(1, user("ann")).Key
-		first := Request{Wall: agents, Batches: []Batch{{Shard: ShardOf(key), ID: 1, First: true}}}
+		first := usage.Request{Wall: agents, Batches: []usage.Batch{{Shard: usage.ShardOf(key), ID: 1, First: true}}}
 		w.post(w.planner.Receive(0, agents+ahead, w.books, "eu", &first))
 
 		const later = 5 * quota.Second
-		ticket := Ticket{Series: 7, Number: 1}
-		entry := Entry{Key: key, Net: quota.Token, Made: agents + later - tc.age}
-		second := Request{
-			Wall: agents + later, SentAfter: agents + later + ahead, Released: []Ticket{{Series: ticket.Series}},
-			Copies: []TicketCopy{{Ticket: ticket, Shard: ShardOf(key), Entries: []Entry{entry}, Age: tc.age}},
+		ticket := usage.Ticket{Series: 7, Number: 1}
+		entry := usage.Entry{Key: key, Net: quota.Token, Made: agents + later - tc.age}
+		second := usage.Request{
+			Wall: agents + later, SentAfter: agents + later + ahead, Released: []usage.Ticket{{Series: ticket.Series}},
+			Copies: []usage.TicketCopy{{Ticket: ticket, Shard: usage.ShardOf(key), Entries: []usage.Entry{entry}, Age: tc.age}},
 		}
 		w.post(w.planner.Receive(later, agents+later+ahead, w.books, "eu", &second))
 		register := &w.books.region("eu").tickets
-		if have := register.awaitsBatch(ShardOf(key)); have != tc.isParked || !register.hasSeen(ticket) {
+		if have := register.awaitsBatch(usage.ShardOf(key)); have != tc.isParked || !register.hasSeen(ticket) {
 			t.Errorf("%s: parked %t, seen %t; want %t and true", name, have, register.hasSeen(ticket), tc.isParked)
 		}
 	}

@@ -5,20 +5,22 @@ import (
 	"testing"
 
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/usage"
+	"github.com/quorate/quorate/regional/core/allowance"
 )
 
 func TestAStoppingAgentWaivesAFinalCostThatMayYetRun(t *testing.T) {
 	w, eu := ticketWorld(t)
 	waived := 0
-	eu.clerk.cfg.Waived = func(entries int) { waived += entries }
+	eu.clerk.Config.Waived = func(entries int) { waived += entries }
 	cost := w.ask(100, user("ann"))
 	cost.Settles = true
 	cost.Reserved = true
 	cost.Final = true
-	asks := []Ask{cost}
+	asks := []usage.Ask{cost}
 	eu.clerk.Prepare(w.now, asks)
-	pending := func(context.Context) ([]quota.Tokens, error) { return nil, ErrPending }
-	eu.clerk.Undo(w.now, Stray{Asks: asks, Charged: pending})
+	pending := func(context.Context) ([]quota.Tokens, error) { return nil, allowance.ErrPending }
+	eu.clerk.Undo(w.now, allowance.Stray{Asks: asks, Charged: pending})
 	eu.clerk.GiveUp(asks)
 	eu.storeDown = true
 	eu.restartAgent()
@@ -29,6 +31,6 @@ func TestAStoppingAgentWaivesAFinalCostThatMayYetRun(t *testing.T) {
 	}
 
 	eu.lines.Take(w.now, asks)
-	eu.clerk.Nudge(All)
+	eu.clerk.Nudge(usage.All)
 	w.wantBilled(600)
 }

@@ -9,7 +9,9 @@ import (
 	"testing"
 
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/usage"
 	"github.com/quorate/quorate/coordinator/rules"
+	"github.com/quorate/quorate/regional/core/allowance"
 )
 
 var historiesPerPair = flag.Int("histories", 1, "the histories of TestHintsConverge for each change and failure")
@@ -57,7 +59,7 @@ type hintHistory struct {
 var hintChanges = map[string]func(*hintHistory){
 	"custom limit": func(h *hintHistory) {
 		h.hasOwnLimit = !h.hasOwnLimit
-		limit := None
+		limit := usage.None
 		if h.hasOwnLimit {
 			limit = tokens(1_000_000)
 		}
@@ -251,7 +253,7 @@ func (h *hintHistory) rest() {
 	h.skip(resendMargin + quota.Second)
 	for _, s := range h.sites {
 		for k := range h.keys {
-			s.clerk.Nudge(Only(ShardOf(k)))
+			s.clerk.Nudge(usage.Only(usage.ShardOf(k)))
 		}
 	}
 	h.pass(50 * millisecond)
@@ -260,13 +262,13 @@ func (h *hintHistory) rest() {
 func (h *hintHistory) roundOfUS(isAnswered bool) {
 	us := h.site("us")
 	us.round = nil
-	us.clerk.Nudge(All)
+	us.clerk.Nudge(usage.All)
 	us.lastRound(isAnswered)
 }
 
 func (h *hintHistory) heal() {
 	h.site("us").cut = false
-	h.pass(sweepEvery + 2*backgroundEvery)
+	h.pass(allowance.SweepEvery + 2*backgroundEvery)
 	h.skip(10 * quota.Second)
 	h.pass(2 * backgroundEvery)
 }
@@ -286,8 +288,8 @@ func (h *hintHistory) compare() {
 func (w *world) wrongHint(s *site, k quota.Key) string {
 	a := w.books.account(k)
 	want := a.hint(&w.books.accountContext, k)
-	var have Verdict
-	s.lines.lines[ShardOf(k)].hints[k].addTo(&have, w.now)
+	var have usage.Verdict
+	s.lines.Lines[usage.ShardOf(k)].Hints[k].AddTo(&have, w.now)
 
 	isStranded := a != nil && a.limit == nil && a.customerOrZero().Record != nil // it may keep its terms
 	if !isStranded && lastingTerms(have.Terms) != lastingTerms(want.Terms) {
@@ -296,7 +298,7 @@ func (w *world) wrongHint(s *site, k quota.Key) string {
 	if a == nil || !a.limit.IsLocalFirstBudget() {
 		return ""
 	}
-	isNearlySpent := nearsItsEnd(a.leftAt(&w.books.accountContext), a.funded())
+	isNearlySpent := usage.NearsItsEnd(a.leftAt(&w.books.accountContext), a.funded())
 	const rounding = quota.Token / 1000 // a prepaid hint falls over 20 years
 	if have.Used > want.Used || isNearlySpent && have.Used < want.Used-rounding {
 		return fmt.Sprintf("the usage %v instead of %v", have.Used, want.Used)
@@ -305,7 +307,7 @@ func (w *world) wrongHint(s *site, k quota.Key) string {
 }
 
 // lastingTerms returns the part of some terms that may not lag behind usage or time.
-func lastingTerms(t Terms) Terms {
+func lastingTerms(t usage.Terms) usage.Terms {
 	t.Balance = min(t.Balance, 1)
 	t.Period = rules.Window{}
 	return t

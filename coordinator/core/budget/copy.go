@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/usage"
 )
 
 // Copy is a copy-on-write snapshot of the books, taken shard by shard so that a million accounts do not block postings.
@@ -16,11 +17,11 @@ type Copy struct {
 	edition uint64
 	// next is the first shard that is not copied.
 	next     int
-	accounts [Shards][]Account
+	accounts [usage.Shards][]Account
 	// columns has the per-key allowances of each of state.Lines. They get their keys when their shard is copied.
 	columns []column
 	// saved has the accounts that have changed since the copy began, as they were then: nil if there was none.
-	saved [Shards]map[quota.Key]*savedAccount
+	saved [usage.Shards]map[quota.Key]*savedAccount
 }
 
 type savedAccount struct {
@@ -55,23 +56,23 @@ func (c *Copy) Step() (more bool) {
 	}
 	c.accounts[shard] = accounts
 	for region, l := range lines {
-		c.state.Lines[region*Shards+shard] = l
+		c.state.Lines[region*usage.Shards+shard] = l
 	}
-	return c.next < Shards
+	return c.next < usage.Shards
 }
 
 // NextShard is Step for a caller who writes each shard out at once, so that only one is in memory. The accounts and
 // lines that it returns take the place of those in State. ok is false if no shard is left.
 func (c *Copy) NextShard() (accounts []Account, lines []Line, ok bool) {
-	if c.next == Shards {
+	if c.next == usage.Shards {
 		return nil, nil, false
 	}
 	accounts, rows := c.copyAccounts(c.next)
-	for i := c.next; i < len(c.state.Lines); i += Shards {
+	for i := c.next; i < len(c.state.Lines); i += usage.Shards {
 		l := c.state.Lines[i]
 		for j, row := range rows {
-			if n := c.columns[i].get(row); n != None {
-				l.Now.Exceptions = append(l.Now.Exceptions, Allowance{string(accounts[j].Key), n})
+			if n := c.columns[i].get(row); n != usage.None {
+				l.Now.Exceptions = append(l.Now.Exceptions, usage.Allowance{Name: string(accounts[j].Key), Tokens: n})
 			}
 		}
 		c.columns[i] = nil
@@ -117,7 +118,7 @@ func (c *Copy) State() State {
 
 // save keeps an account as it is, unless the copy has it already. a is nil if the key has none.
 func (c *Copy) save(k quota.Key, a *account) {
-	shard := ShardOf(k)
+	shard := usage.ShardOf(k)
 	if _, has := c.saved[shard][k]; has || shard < c.next {
 		return
 	}

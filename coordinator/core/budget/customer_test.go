@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/usage"
 	"github.com/quorate/quorate/coordinator/rules"
 )
 
@@ -21,7 +22,7 @@ func (p *play) sell(verb string, args []string) bool {
 	}
 	switch verb {
 	case "set":
-		limit := max(None, tokens(p.number(args[1])))
+		limit := max(usage.None, tokens(p.number(args[1])))
 		if c.Limit = &limit; len(args) > 2 {
 			date, clock, timed := strings.Cut(args[2], "T")
 			c.Anchor = new(rules.Date(p.number(strings.ReplaceAll(date, "-", ""))))
@@ -191,7 +192,7 @@ func (c *company) step() {
 	}
 }
 
-func (c *company) request(s *site, a Ask) {
+func (c *company) request(s *site, a usage.Ask) {
 	if today := (began + c.now) / day; today != c.today {
 		c.today = today
 		clear(c.admitted)

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/usage"
 )
 
 // A settlement counts once because of a mark in its region's store. While that store is unavailable, it waits at an
@@ -15,15 +16,13 @@ import (
 
 // KeptDeferred is a queued settlement as a snapshot stores it.
 type KeptDeferred struct {
-	Deferred
+	usage.Deferred
 	Region string
 	// At is when the books have got it.
 	At quota.Micros
 }
 
 const (
-	// KeepDeferred is how long the books keep a settlement. Later a store may have forgotten that it was made.
-	KeepDeferred = 24 * 3600 * quota.Second
 	// maxDeferredBytes bounds the settlements that the books keep for a region.
 	maxDeferredBytes = 64 << 20
 	// offerEvery is the time between two offers to a region.
@@ -33,7 +32,7 @@ const (
 // deferrals is the queue of settlements that the books keep for one region until its store recovers.
 type deferrals struct {
 	// all has the oldest first.
-	all []Deferred
+	all []usage.Deferred
 	// at has when the books have got each, by id.
 	at    map[uint64]quota.Micros
 	bytes int
@@ -41,7 +40,7 @@ type deferrals struct {
 }
 
 // keep adds a settlement, unless it is a duplicate or the queue is full.
-func (ds *deferrals) keep(d Deferred, now quota.Micros) {
+func (ds *deferrals) keep(d usage.Deferred, now quota.Micros) {
 	if ds.has(d) || ds.bytes >= maxDeferredBytes {
 		return
 	}
@@ -50,26 +49,26 @@ func (ds *deferrals) keep(d Deferred, now quota.Micros) {
 	}
 	ds.all = append(ds.all, d)
 	ds.at[d.ID] = now
-	ds.bytes += d.bytes()
+	ds.bytes += d.Bytes()
 	ds.sum += ds.digest(d)
 }
 
-func (ds *deferrals) has(d Deferred) bool {
+func (ds *deferrals) has(d usage.Deferred) bool {
 	_, has := ds.at[d.ID]
 	return has
 }
 
-func (ds *deferrals) digest(d Deferred) uint64 {
+func (ds *deferrals) digest(d usage.Deferred) uint64 {
 	return digest(string(d.Body), int64(d.ID), int64(ds.at[d.ID]))
 }
 
 // drop removes some settlements. Responses may still have the old list.
-func (ds *deferrals) drop(gone func(Deferred) bool) {
-	ds.all = slices.DeleteFunc(slices.Clone(ds.all), func(d Deferred) bool {
+func (ds *deferrals) drop(gone func(usage.Deferred) bool) {
+	ds.all = slices.DeleteFunc(slices.Clone(ds.all), func(d usage.Deferred) bool {
 		if !gone(d) {
 			return false
 		}
-		ds.bytes -= d.bytes()
+		ds.bytes -= d.Bytes()
 		ds.sum -= ds.digest(d)
 		delete(ds.at, d.ID)
 		return true
@@ -84,14 +83,14 @@ func (b *Books) keepDeferred(r *region, p *Posting) {
 	}
 	if len(p.Settled) > 0 {
 		settled := slices.Sorted(slices.Values(p.Settled))
-		r.deferred.drop(func(d Deferred) bool {
+		r.deferred.drop(func(d usage.Deferred) bool {
 			_, is := slices.BinarySearch(settled, d.ID)
 			return is
 		})
 	}
 	for _, each := range b.knownRegions() {
 		ds := &each.deferred
-		tooOld := func(d Deferred) bool { return b.now-ds.at[d.ID] >= KeepDeferred }
+		tooOld := func(d usage.Deferred) bool { return b.now-ds.at[d.ID] >= usage.KeepDeferred }
 		if len(ds.all) > 0 && tooOld(ds.all[0]) {
 			ds.drop(tooOld)
 		}
@@ -108,11 +107,11 @@ func (b *Books) DeferredSettlements() (n int) {
 
 // answerDeferred acknowledges the settlements of a request, and offers queued ones to an agent whose batches show that
 // it reaches the store.
-func (pr *peer) answerDeferred(now quota.Micros, r *region, req *Request, resp *Response) {
-	lacks := func(d Deferred) bool { return !r.deferred.has(d) }
+func (pr *peer) answerDeferred(now quota.Micros, r *region, req *usage.Request, resp *usage.Response) {
+	lacks := func(d usage.Deferred) bool { return !r.deferred.has(d) }
 	resp.Kept = len(req.Deferred) > 0 && !slices.ContainsFunc(req.Deferred, lacks)
 	if len(req.Batches) > 0 && !req.Leaving && pr.mayOffer(now, r) {
-		resp.Deferred = firstDeferred(r.deferred.all)
+		resp.Deferred = usage.FirstDeferred(r.deferred.all)
 		pr.nextOffer = now + offerEvery
 	}
 }

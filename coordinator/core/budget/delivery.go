@@ -1,8 +1,6 @@
 package budget
 
-import (
-	"sort"
-)
+import "sort"
 
 // This file tracks which events the webhook has finished, so that a new leader resumes where the last one stopped.
 // Events finish out of order, so progress is kept like TCP's selective acknowledgements: a cursor (Queue.Delivered) and

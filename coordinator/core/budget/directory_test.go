@@ -9,6 +9,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/usage"
 	"github.com/quorate/quorate/coordinator/rules"
 )
 
@@ -16,7 +17,7 @@ func pair(key, value string) rules.Entry { return rules.Entry{Key: key, Value: v
 
 // allBelow returns the keys of all shards that a selector stands for, and how many accounts were visited for them.
 func allBelow(b *Books, s Selector) (all []quota.Key, visited int) {
-	for shard := range Shards {
+	for shard := range usage.Shards {
 		found, n := b.Below(shard, s)
 		all = append(all, found...)
 		visited += n
@@ -129,11 +130,11 @@ func BenchmarkTheDirectoryOfAMillionAccounts(b *testing.B) {
 		return float64(m.HeapAlloc)
 	}
 	empty := heap()
-	var shards [Shards]directory
+	var shards [usage.Shards]directory
 	for b.Loop() {
-		shards = [Shards]directory{}
+		shards = [usage.Shards]directory{}
 		for i, k := range all {
-			shards[ShardOf(k)].add(place{key: k, row: uint32(1 + i)})
+			shards[usage.ShardOf(k)].add(place{key: k, row: uint32(1 + i)})
 		}
 	}
 	b.ReportMetric((heap()-empty)/MaxAccounts, "B/account")

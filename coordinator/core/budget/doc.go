@@ -1,5 +1,6 @@
-// Package budget counts and enforces limits with a period of a day or more. It is for quorate's own use: coordinators,
-// agents and the simulator share it. It is pure: time and randomness are passed in, and it starts no goroutine.
+// Package budget counts and enforces limits with a period of a day or more. It has the coordinators' side: the
+// books and their planner. The agent's side is regional/core/allowance, and coordinator/quota/usage has their messages.
+// All three are for quorate's own use, and pure: time and randomness are passed in, and they start no goroutine.
 // docs/internals/vocabulary.md defines the terms.
 //
 // It works like flow control in TCP. A region may spend a little more of a key than the coordinators have booked: its
@@ -18,7 +19,7 @@
 //
 // # Rules
 //
-// In the region (lines.go, and the scripts of package redisbucket):
+// In the region (lines.go of package allowance, and the scripts of package redisbucket):
 //
 //	R1 Admit   if the unbooked usage (the open and the sealed entry) and the cost fit the allowance. An empty store
 //	           has no allowance, and neither has one that may have lost writes (lines_restart.go).
@@ -92,16 +93,13 @@
 // # Where things are
 //
 //	account*.go  one customer's usage and money: periods, balance, refunds and events; begin with account.go
-//	clerk*.go    an agent's side: rounds, the in-memory fallback and abandoned calls; begin with clerk.go
-//	lines*.go    the store in memory, which is the reference for Redis
 //	planner*.go  the leader's side: which allowances to propose, and which hints to send
-//	tickets*.go  the tickets that the books have seen, and the copies that wait; begin with message_ticket.go
+//	tickets*.go  the tickets that the books have seen, and the copies that wait; begin with usage's message_ticket.go
 //	frozen_*.go  what only older cluster versions do; version*.go choose among them. At the newest version, a call of
 //	             behaviour or form runs the method of newestVersion or dated, which is declared next to its caller
 //	the rest     the books: shards, lines, allowances and renames; begin with books.go, booking.go and charge.go
 //
-// The clerk with its lines shares only message*.go, *entry.go, store.go and terms.go with the planner and the books. An
-// account needs only these and digest.go.
+// An account needs only package usage and digest.go.
 //
 // The bound of a strict budget does not depend on the Planner, because the books cut every allowance that it proposes
 // to what is left, and those that it leaves alone when less is left. Nor does it depend on hints, which tell regions

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/usage"
 )
 
 // An erasure deletes a customer's personal data. The books remove the accounts and events at once. The hard part is
@@ -22,7 +23,7 @@ import (
 // Erase is the part of a posting that erases the keys of a selector in some shards.
 type Erase struct {
 	Selector Selector
-	Shards   Set
+	Shards   usage.Set
 	// At is the leader's wall clock. What was served until then is erased.
 	At quota.Micros
 }
@@ -102,8 +103,8 @@ func (es *erasures) covers(k quota.Key, n uint64) bool {
 }
 
 // follows reports whether an erasure of its key has come after an entry was made.
-func (es *erasures) follows(e Entry) bool {
-	if !e.form().isMadeBy(e, es.latest) {
+func (es *erasures) follows(e usage.Entry) bool {
+	if !e.Form().IsMadeBy(e, es.latest) {
 		return false
 	}
 	return es.has(e.Key, func(_ uint64, erasure *Erasure) bool { return e.Made <= erasure.At })
@@ -144,7 +145,7 @@ func (es *erasures) awaits(booked *bookedLine) bool {
 }
 
 // drops reports whether an entry was made before an erasure of its key, or its line has yet to confirm one.
-func (es *erasures) drops(booked *bookedLine, e Entry) bool {
+func (es *erasures) drops(booked *bookedLine, e usage.Entry) bool {
 	return es.follows(e) || es.awaits(booked) && es.covers(e.Key, booked.erasure.Confirmed)
 }
 
@@ -157,7 +158,7 @@ func (es *erasures) confirm(booked *bookedLine, first bool, isErased func(quota.
 	if booked.erasure.Confirmed < es.last {
 		for name := range booked.perKey.withoutRow { // an erased key has no account
 			if isErased(quota.Key(name)) {
-				booked.perKey.set(place{key: quota.Key(name)}, None)
+				booked.perKey.set(place{key: quota.Key(name)}, usage.None)
 			}
 		}
 	}
@@ -170,7 +171,7 @@ func (es *erasures) keysFor(booked *bookedLine, shard int) (keys []quota.Key) {
 	untold := es.after(booked.erasure.Told)
 	for _, e := range unconfirmed[:len(unconfirmed)-len(untold)] {
 		for _, k := range e.Keys {
-			if ShardOf(k) == shard {
+			if usage.ShardOf(k) == shard {
 				keys = append(keys, k)
 			}
 		}
@@ -281,7 +282,7 @@ func (newestVersion) withoutErased(b *Books, booked *bookedLine, bk Booking) *Bo
 		return &bk
 	}
 	b.dropErased(booked, &bk, func(k quota.Key) bool {
-		return slices.ContainsFunc(bk.Entries, func(e Entry) bool { return e.Key == k })
+		return slices.ContainsFunc(bk.Entries, func(e usage.Entry) bool { return e.Key == k })
 	})
 	return &bk
 }
@@ -289,10 +290,10 @@ func (newestVersion) withoutErased(b *Books, booked *bookedLine, bk Booking) *Bo
 // dropErased removes the erased entries from a booking, and then the proposed allowances of erased keys, except where
 // isBack reports new usage.
 func (b *Books) dropErased(booked *bookedLine, bk *Booking, isBack func(quota.Key) bool) {
-	erased := func(e Entry) bool { return b.erasures.drops(booked, e) }
+	erased := func(e usage.Entry) bool { return b.erasures.drops(booked, e) }
 	bk.Entries = slices.DeleteFunc(slices.Clone(bk.Entries), erased)
 	bk.Denied = slices.DeleteFunc(slices.Clone(bk.Denied), erased)
-	bk.Wishes.Exceptions = slices.DeleteFunc(slices.Clone(bk.Wishes.Exceptions), func(w Allowance) bool {
+	bk.Wishes.Exceptions = slices.DeleteFunc(slices.Clone(bk.Wishes.Exceptions), func(w usage.Allowance) bool {
 		return b.IsErased(quota.Key(w.Name)) && !isBack(quota.Key(w.Name))
 	})
 }
@@ -344,7 +345,7 @@ func (b *Books) ErasedIn(post *Posting) (dropped, reopened int) {
 	}
 	for _, bk := range slices.Concat(post.Bookings, post.Handed) {
 		for _, e := range bk.Entries {
-			e.Key, _ = SplitLate(e.Key)
+			e.Key, _ = usage.SplitLate(e.Key)
 			if b.erasures.drops(&r.lines[bk.Shard], e) {
 				dropped++
 			} else if b.IsErased(e.Key) {

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/usage"
 	"github.com/quorate/quorate/coordinator/rules"
 )
 
@@ -13,7 +14,7 @@ const orgsAndKeys = `{domain: shop, descriptors: [{key: org, descriptors: [{key:
   {unit: month, requests_per_unit: 1000, quota: {algorithm: fixed_window, notify_at: [1%]}}}]}]}`
 
 func eraseLeaver() Posting {
-	return Posting{Erase: &Erase{Selector: Select("shop", []rules.Entry{pair("org", "leaver")}), Shards: All}}
+	return Posting{Erase: &Erase{Selector: Select("shop", []rules.Entry{pair("org", "leaver")}), Shards: usage.All}}
 }
 
 // withTwoOrgs returns a world in which two organisations have a record, use in both regions, and events.
@@ -39,11 +40,11 @@ func (w *world) traces(text string) (places []string) {
 		places = append(places, "books")
 	}
 	for _, site := range w.sites {
-		for i := range site.lines.lines {
-			l := &site.lines.lines[i]
-			stored := fmt.Sprint(l.perKey, l.open.keys, l.sealed.keys)
-			for k, h := range l.hints {
-				if !h.isOver(w.now) {
+		for i := range site.lines.Lines {
+			l := &site.lines.Lines[i]
+			stored := fmt.Sprint(l.PerKey, l.Open.Keys, l.Sealed.Keys)
+			for k, h := range l.Hints {
+				if !h.IsOver(w.now) {
 					stored += string(k)
 				}
 			}
@@ -128,7 +129,7 @@ func TestAnErasedCustomerWhoComesBackIsNoticed(t *testing.T) {
 
 func TestOnlyALaterRequestThatWaitsBringsAnErasedKeyBack(t *testing.T) {
 	w := newestWorld(t, orgsAndKeys)
-	large := func() Ask { return w.ask(900, pair("org", "leaver"), user("ann")) }
+	large := func() usage.Ask { return w.ask(900, pair("org", "leaver"), user("ann")) }
 	earlier := large()
 	erasure := eraseLeaver()
 	erasure.Erase.At = began + w.now
@@ -184,7 +185,7 @@ func BenchmarkAnErasureBesideAMillionEvents(b *testing.B) {
 	}
 	for org := 0; b.Loop(); org++ {
 		selector := Select("api", []rules.Entry{pair("org", fmt.Sprint("o", 100_000+org))})
-		if err := books.Post(Posting{Erase: &Erase{Selector: selector, Shards: All}}); err != nil {
+		if err := books.Post(Posting{Erase: &Erase{Selector: selector, Shards: usage.All}}); err != nil {
 			b.Fatal(err)
 		}
 	}

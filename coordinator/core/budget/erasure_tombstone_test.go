@@ -5,10 +5,11 @@ import (
 	"testing"
 
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/usage"
 )
 
 func (w *world) eraseIn(domain, entries string) {
-	w.post(Posting{Erase: &Erase{Selector: Select(domain, customer(entries)), Shards: All, At: began + w.now}})
+	w.post(Posting{Erase: &Erase{Selector: Select(domain, customer(entries)), Shards: usage.All, At: began + w.now}})
 }
 
 func TestAnErasureSparesDomainsWithSimilarNames(t *testing.T) {
@@ -33,7 +34,7 @@ func TestAnErasureOfVersion11AppliesAfterTheUpgrade(t *testing.T) {
 	w.upgradeTo(quota.NewestVersion)
 	w.reload()
 	w.pass(quota.Second)
-	w.bookBatch("eu", annsKey, Entry{Key: annsKey, Net: tokens(5), Made: began})
+	w.bookBatch("eu", annsKey, usage.Entry{Key: annsKey, Net: tokens(5), Made: began})
 	if w.books.Len() != 0 {
 		t.Error("usage from before the erasure has opened an account")
 	}
@@ -52,7 +53,7 @@ func TestAnErasureSurvivesARestoreForAnotherDay(t *testing.T) {
 		t.Fatalf("have %v, want one erasure without keys", kept)
 	}
 	w.pass(3 * quota.Second)
-	w.bookBatch("eu", annsKey, Entry{Key: annsKey, Net: tokens(5), Made: began})
+	w.bookBatch("eu", annsKey, usage.Entry{Key: annsKey, Net: tokens(5), Made: began})
 	if w.books.Len() != 0 {
 		t.Error("usage from before the erasure has opened an account")
 	}

@@ -1,18 +1,22 @@
 package budget
 
-import "testing"
+import (
+	"testing"
+
+	"github.com/quorate/quorate/coordinator/quota/usage"
+)
 
 func TestADayAndAMonthThatBeginTogetherHaveDifferentEvents(t *testing.T) {
 	const block = "algorithm: fixed_window, notify_at: [50%]"
 	w := newestWorld(t, limit(100, "day", block))
 	charge := func() Event {
-		w.hand((&Ask{Key: "shop|user=ann", Made: began + w.now}).Entry(tokens(60)))
+		w.hand((&usage.Ask{Key: "shop|user=ann", Made: began + w.now}).Entry(tokens(60)))
 		events := w.books.Queue().Events
 		return events[len(events)-1]
 	}
 	w.skip(monthAfter(began, 1) - began)
 	daily := charge()
-	w.hand(Entry{Key: "shop|user=ann", Net: -tokens(60), Made: began + w.now}) // so that the account keeps no period
+	w.hand(usage.Entry{Key: "shop|user=ann", Net: -tokens(60), Made: began + w.now}) // so that the account keeps no period
 	for range KeptPeriods + 1 {
 		w.skip(day)
 	}
@@ -59,13 +63,13 @@ func TestARefundedThresholdIsNotifiedOnceInEachPeriod(t *testing.T) {
 
 func TestAFloodOfKeysThatHaveOnlyToldAThresholdIsForgotten(t *testing.T) {
 	w := newestWorld(t, limit(100, "day", "algorithm: fixed_window, notify_at: [50%]"))
-	for _, name := range inShard(w, "ann", 2*MaxOpen) {
+	for _, name := range inShard(w, "ann", 2*usage.MaxOpen) {
 		charge, refund := w.ask(60, user(name)), w.ask(-60, user(name))
 		w.hand(charge.Entry(charge.Cost))
 		w.hand(refund.Entry(refund.Cost))
 	}
 	w.pass(3 * TickEvery)
-	if have := w.books.Len(); have != MaxAccounts/Shards {
-		t.Errorf("the shard has %d accounts, want %d", have, MaxAccounts/Shards)
+	if have := w.books.Len(); have != MaxAccounts/usage.Shards {
+		t.Errorf("the shard has %d accounts, want %d", have, MaxAccounts/usage.Shards)
 	}
 }

@@ -8,6 +8,8 @@ import (
 	"testing"
 
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/usage"
+	"github.com/quorate/quorate/regional/core/allowance"
 )
 
 var worlds = flag.Int("worlds", 36, "how many random worlds TestRandomWorlds explores")
@@ -20,7 +22,7 @@ type exploration struct {
 	requests  int
 	highest   quota.Tokens // limit so far
 	lossy     bool         // stores lose data, and books are restored
-	replicas  map[string]*Lines
+	replicas  map[string]*allowance.Lines
 	admitted  map[quota.Key][]Slot
 	charged   map[quota.Key]quota.Tokens
 	bookings  map[quota.Key]quota.Tokens
@@ -37,7 +39,7 @@ func randomWorlds(t *testing.T, cluster quota.ClusterVersion, seeds int) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			x := &exploration{
 				algorithm: []string{"fixed_window", "sliding_window_log", "token_bucket"}[seed%3], lossy: seed%4 == 3,
-				replicas: map[string]*Lines{}, admitted: map[quota.Key][]Slot{},
+				replicas: map[string]*allowance.Lines{}, admitted: map[quota.Key][]Slot{},
 				charged: map[quota.Key]quota.Tokens{}, bookings: map[quota.Key]quota.Tokens{},
 			}
 			x.world = newWorldAt(t, cluster, seed, "domain: shop", "ap", "eu", "us")
@@ -63,10 +65,11 @@ func (x *exploration) editLimit(requests int) {
 func (x *exploration) proposeWildly(p *Posting) {
 	for i := range p.Bookings {
 		bk := &p.Bookings[i]
-		bk.Wishes = Table{Defaults: []Allowance{{"shop/user#", tokens(x.rand.IntN(x.requests))}}}
+		bk.Wishes = usage.Table{Defaults: []usage.Allowance{{Name: "shop/user#", Tokens: tokens(x.rand.IntN(x.requests))}}}
 		for _, name := range customers {
-			if k := x.ask(0, user(name)).Key; ShardOf(k) == bk.Shard && x.rand.IntN(2) == 0 {
-				bk.Wishes.Exceptions = append(bk.Wishes.Exceptions, Allowance{string(k), max(None, tokens(x.rand.IntN(3*x.requests)-x.requests))})
+			if k := x.ask(0, user(name)).Key; usage.ShardOf(k) == bk.Shard && x.rand.IntN(2) == 0 {
+				bk.Wishes.Exceptions = append(bk.Wishes.Exceptions,
+					usage.Allowance{Name: string(k), Tokens: max(usage.None, tokens(x.rand.IntN(3*x.requests)-x.requests))})
 			}
 		}
 	}
@@ -97,7 +100,7 @@ func (x *exploration) step() {
 		x.reopen()
 	case !x.lossy:
 	case what < 97:
-		s.lines = new(Lines)
+		s.lines = new(allowance.Lines)
 	case what < 99 || x.replicas[s.name] == nil:
 		x.replicas[s.name] = s.lines.Clone()
 	default:

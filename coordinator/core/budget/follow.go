@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/usage"
 	"github.com/quorate/quorate/coordinator/rules"
 )
 
@@ -78,7 +79,7 @@ func (b *Books) recountSingles(single map[quota.Key]bool) {
 				a.resumed = b.now
 			}
 		}
-		b.shards[ShardOf(k)].edits++
+		b.shards[usage.ShardOf(k)].edits++
 	}
 }
 
@@ -181,13 +182,13 @@ func (b *Books) makeAllDue() {
 // checkDefaults marks a line stale if the regions' default allowances of a class add up to more than its new limit.
 func (b *Books) checkDefaults() {
 	var overdrawn []string
-	for shard := range Shards {
+	for shard := range usage.Shards {
 		if shard == 0 || !b.haveSameDefaults(shard-1, shard) {
 			overdrawn = b.overdrawnClasses(shard)
 		}
 		for _, r := range b.regions {
 			booked := &r.lines[shard]
-			hasDefault := func(class string) bool { return booked.defaults.get(class, present) != None }
+			hasDefault := func(class string) bool { return booked.defaults.get(class, present) != usage.None }
 			if slices.ContainsFunc(overdrawn, hasDefault) {
 				booked.markStale()
 			}
@@ -240,7 +241,7 @@ func (b *Books) recount(k quota.Key, a *account) {
 	if b.behaviour.renewsAlike(was, l) { // as after most edits, which must be quick for millions of accounts
 		a.limit = l
 		if was.Calendar() != l.Calendar() {
-			b.shards[ShardOf(k)].due = 0
+			b.shards[usage.ShardOf(k)].due = 0
 		}
 	} else {
 		b.apply(k, a, func() []Event { return a.switchLimit(&b.accountContext, l) })

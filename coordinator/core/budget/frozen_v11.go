@@ -2,6 +2,7 @@ package budget
 
 import (
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/usage"
 	"github.com/quorate/quorate/coordinator/rules"
 )
 
@@ -17,7 +18,7 @@ func (version11) keepsTombstone(*Books, *Erasure) bool { return false }
 
 // In version 11, late usage counts against the running period, and no key is retired:
 
-func (version11) began(*Books, Entry, quota.Micros) quota.Micros { return never }
+func (version11) began(*Books, usage.Entry, quota.Micros) quota.Micros { return never }
 
 func (version11) retire(*Books, quota.Key) {}
 
@@ -56,9 +57,9 @@ func (version11) staysBehind(*account) bool { return false }
 func (version11) takeWaitingRefunds(*account) []Pending { return nil }
 
 // undateCharge keeps the date, so an older refund can stay unplaced.
-func (version11) undateCharge(*account, Entry) {}
+func (version11) undateCharge(*account, usage.Entry) {}
 
 // Version 11 differs in refunds to the balance:
 
 // notePayment records nothing, so a refund is lost to the balance once the limit has covered another charge.
-func (version11) notePayment(*account, Entry, quota.Tokens) {}
+func (version11) notePayment(*account, usage.Entry, quota.Tokens) {}

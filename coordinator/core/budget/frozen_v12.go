@@ -2,6 +2,7 @@ package budget
 
 import (
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/usage"
 	"github.com/quorate/quorate/coordinator/rules"
 )
 
@@ -14,7 +15,7 @@ type version12 struct{ version14 }
 func (version12) assumesPlan(*accountContext, *account) bool { return false }
 
 // storePlan does not date the plan, so a request from before the change can replace it.
-func (version12) storePlan(_ *accountContext, a *account, _ *Change, p planLimit) { a.setPlan(p) }
+func (version12) storePlan(_ *accountContext, a *account, _ *Change, p usage.PlanLimit) { a.setPlan(p) }
 
 func (version12) noteImported(*account, quota.Tokens) {}
 

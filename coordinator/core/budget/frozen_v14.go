@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/usage"
 	"github.com/quorate/quorate/coordinator/rules"
 )
 
@@ -18,8 +19,8 @@ func (version14) numberBatch(*Books, *region, *Booking) {}
 
 // addToPeriod stops at quota.MaxTokens.
 func (version14) addToPeriod(p *Period, net, paid quota.Tokens) {
-	p.Charged = max(min(0, p.Charged), add(p.Charged, net))
-	p.Paid = max(0, add(p.Paid, paid))
+	p.Charged = max(min(0, p.Charged), usage.Add(p.Charged, net))
+	p.Paid = max(0, usage.Add(p.Paid, paid))
 }
 
 // awaitsInvoice retains no period beyond the last KeptPeriods.
@@ -37,7 +38,7 @@ func (version14) keepsStatements() bool { return false }
 
 // understood drops holds and the names of plans. A region can have them if the cluster was restored from a backup of
 // version 14. Final costs are booked as usual.
-func (version14) understood(req *Request) *Request {
+func (version14) understood(req *usage.Request) *usage.Request {
 	older := *req
 	older.Batches = batchesOfVersion14(req.Batches)
 	older.Handed = batchesOfVersion14(req.Handed)
@@ -52,7 +53,7 @@ func (version14) understood(req *Request) *Request {
 	return &older
 }
 
-func batchesOfVersion14(batches []Batch) []Batch {
+func batchesOfVersion14(batches []usage.Batch) []usage.Batch {
 	batches = slices.Clone(batches)
 	for i := range batches {
 		batches[i].Entries = entriesOfVersion14(batches[i].Entries)
@@ -60,14 +61,14 @@ func batchesOfVersion14(batches []Batch) []Batch {
 	return batches
 }
 
-func entriesOfVersion14(entries []Entry) []Entry {
+func entriesOfVersion14(entries []usage.Entry) []usage.Entry {
 	if !needDefaults(entries) {
 		return entries
 	}
 	entries = slices.Clone(entries)
 	for i := range entries {
 		e := &entries[i]
-		if e.isHold() {
+		if e.IsHold() {
 			e.Net = 0
 		}
 		e.Plan = 0

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/usage"
 	"github.com/quorate/quorate/coordinator/rules"
 )
 
@@ -24,7 +25,7 @@ func (version14) withoutEstimates(t *accountContext, a *account, used quota.Toke
 	if meter.period.End != a.period.End { // the two have different anchors
 		return used
 	}
-	return min(used, add(meter.period.Charged, a.period.Imported))
+	return min(used, usage.Add(meter.period.Charged, a.period.Imported))
 }
 
 // indexFinalMeters finds none, because estimates are holds.

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/usage"
 	"github.com/quorate/quorate/coordinator/rules"
 )
 
@@ -31,21 +32,21 @@ func newShop(t *testing.T, version quota.ClusterVersion, document string) *world
 }
 
 // bookEntry books an entry as a batch of its own, and then replaces the books by their snapshot.
-func (w *world) bookEntry(e Entry) {
-	shard := ShardOf(e.Key)
+func (w *world) bookEntry(e usage.Entry) {
+	shard := usage.ShardOf(e.Key)
 	last := w.books.region("eu").lines[shard].last
-	w.post(Posting{Region: "eu", Bookings: []Booking{{Shard: shard, Prev: last, ID: last + 1, Entries: []Entry{e}}}})
+	w.post(Posting{Region: "eu", Bookings: []Booking{{Shard: shard, Prev: last, ID: last + 1, Entries: []usage.Entry{e}}}})
 	w.reload()
 }
 
 // bookFree books a charge or a refund of Ann's under the plan free.
 func (w *world) bookFree(net int) {
 	now := w.books.Now()
-	w.bookEntry(Entry{Key: annsCounter, Net: tokens(net), Chosen: tokens(100), Made: now, Latest: now})
+	w.bookEntry(usage.Entry{Key: annsCounter, Net: tokens(net), Chosen: tokens(100), Made: now, Latest: now})
 }
 
 func (w *world) bookFinal(cost int) {
-	w.bookEntry(Entry{Key: annsMeter, Net: tokens(cost), Made: w.books.Now()})
+	w.bookEntry(usage.Entry{Key: annsMeter, Net: tokens(cost), Made: w.books.Now()})
 }
 
 func (w *world) postChanges(changes ...Change) {
@@ -159,7 +160,7 @@ func TestThresholdsGoByTheMeterAfterAnUpgradeAndUnderATemporaryLimit(t *testing.
 	w.upgradeTo(quota.ServingVersion)
 	w.limits = []quota.KeyLimit{{Key: "shop|user=bob#plan", Requests: 50, Per: 30 * day}}
 	w.follow()
-	book := func(k quota.Key) { w.bookEntry(Entry{Key: k, Net: tokens(85), Made: w.books.Now()}) }
+	book := func(k quota.Key) { w.bookEntry(usage.Entry{Key: k, Net: tokens(85), Made: w.books.Now()}) }
 	book("shop|user=ann#plan")
 	book("shop|user=bob#plan")
 	w.wantWarnings()

@@ -2,6 +2,7 @@ package budget
 
 import (
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/usage"
 	"github.com/quorate/quorate/coordinator/rules"
 )
 
@@ -72,7 +73,7 @@ func (version4) chargeAll(b *Books, _ *region, bk *Booking) []quota.Key {
 
 // chargeShared is chargeAll for versions 3 and 4. waive receives, as a negative amount, the part of a refund that
 // exceeds the usage.
-func (b *Books) chargeShared(entries []Entry, waive func(*account, quota.Tokens)) (charged []quota.Key) {
+func (b *Books) chargeShared(entries []usage.Entry, waive func(*account, quota.Tokens)) (charged []quota.Key) {
 	defer b.events.dropDedupKeys(len(b.events.noted))
 	for _, e := range entries {
 		charged = append(charged, e.Key)
@@ -95,7 +96,7 @@ func (b *Books) chargeShared(entries []Entry, waive func(*account, quota.Tokens)
 // waive keeps an amount for the invoice that does not count against the limit.
 func (a *account) waive(n quota.Tokens) {
 	if n != 0 && a.inFixedWindows() {
-		a.ensureCustomer().Waived = add(a.ensureCustomer().Waived, n)
+		a.ensureCustomer().Waived = usage.Add(a.ensureCustomer().Waived, n)
 	}
 }
 

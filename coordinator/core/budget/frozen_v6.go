@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/usage"
 )
 
 // Frozen: logs of cluster version 6 and older must keep their meaning.
@@ -26,25 +27,25 @@ type origin struct {
 func (version6) chargeAll(b *Books, r *region, bk *Booking) []quota.Key {
 	from := origin{region: r.name, after: r.lines[bk.Shard].at}
 	charged := make([]quota.Key, 0, len(bk.Entries))
-	var late []Entry
+	var late []usage.Entry
 	for _, e := range bk.Entries {
-		if IsPseudoKey(e.Key) {
+		if usage.IsPseudoKey(e.Key) {
 			late = append(late, e)
 		} else {
 			charged = b.forwardUndated(charged, e, from)
 		}
 	}
 	for _, e := range late { // after the others, among which their reservations can be
-		e.Key, from.reserved = SplitLate(e.Key)
+		e.Key, from.reserved = usage.SplitLate(e.Key)
 		charged = b.forwardUndated(charged, e, from)
-		b.shards[ShardOf(e.Key)].edits++ // the planner knows only the keys of the batch
+		b.shards[usage.ShardOf(e.Key)].edits++ // the planner knows only the keys of the batch
 	}
 	return charged
 }
 
 // forwardUndated books an entry into its key's account, or into the successor if the budget was renamed. It appends the
 // key and any successor to charged.
-func (b *Books) forwardUndated(charged []quota.Key, e Entry, from origin) []quota.Key {
+func (b *Books) forwardUndated(charged []quota.Key, e usage.Entry, from origin) []quota.Key {
 	a := b.open(e.Key)
 	charged = append(charged, e.Key)
 	successor := b.successorOf(e.Key)
@@ -53,13 +54,13 @@ func (b *Books) forwardUndated(charged []quota.Key, e Entry, from origin) []quot
 		return charged
 	}
 	a = b.open(successor)
-	b.change(successor, a, func() { b.chargeUndated(a, Entry{Key: successor, Net: e.Net}, from) })
+	b.change(successor, a, func() { b.chargeUndated(a, usage.Entry{Key: successor, Net: e.Net}, from) })
 	b.behaviour.requireFitAfterEdit(b, a)
-	b.shards[ShardOf(successor)].edits++
+	b.shards[usage.ShardOf(successor)].edits++
 	return append(charged, successor)
 }
 
-func (b *Books) chargeUndated(a *account, e Entry, from origin) {
+func (b *Books) chargeUndated(a *account, e usage.Entry, from origin) {
 	b.noteEvents(e.Key, a.prepare(&b.accountContext, e))
 	net := e.Net
 	if net < 0 && a.hasPeriod() {
@@ -112,7 +113,7 @@ type withStragglers struct{ newestVersion }
 func (withStragglers) chargeAll(b *Books, _ *region, bk *Booking) []quota.Key {
 	if slices.ContainsFunc(bk.Entries, b.namesAnotherPlan) {
 		for _, e := range bk.Entries {
-			if !IsPseudoKey(e.Key) {
+			if !usage.IsPseudoKey(e.Key) {
 				b.choosePlan(e)
 			}
 		}
@@ -120,7 +121,7 @@ func (withStragglers) chargeAll(b *Books, _ *region, bk *Booking) []quota.Key {
 	charged := make([]quota.Key, 0, len(bk.Entries))
 	for _, refunds := range []bool{false, true} {
 		for _, e := range bk.Entries {
-			if e.isRefund() == refunds {
+			if e.IsRefund() == refunds {
 				charged = b.chargeOne(charged, b.datedOnArrival(e), never)
 			}
 		}
@@ -129,15 +130,15 @@ func (withStragglers) chargeAll(b *Books, _ *region, bk *Booking) []quota.Key {
 }
 
 // datedOnArrival gives a time to a refund that has none.
-func (b *Books) datedOnArrival(e Entry) Entry {
-	if e.isDated() {
+func (b *Books) datedOnArrival(e usage.Entry) usage.Entry {
+	if e.IsDated() {
 		return b.clamped(e)
 	}
-	if IsPseudoKey(e.Key) {
-		e.Key, e.Made = SplitLate(e.Key)
-		b.shards[ShardOf(e.Key)].edits++ // the planner knows only the keys of the batch
+	if usage.IsPseudoKey(e.Key) {
+		e.Key, e.Made = usage.SplitLate(e.Key)
+		b.shards[usage.ShardOf(e.Key)].edits++ // the planner knows only the keys of the batch
 	}
-	if e.isRefund() {
+	if e.IsRefund() {
 		e.Made = cmp.Or(e.Made, b.now)
 	}
 	return e

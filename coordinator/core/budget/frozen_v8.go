@@ -2,6 +2,7 @@ package budget
 
 import (
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/usage"
 	"github.com/quorate/quorate/coordinator/rules"
 )
 
@@ -15,7 +16,7 @@ type version8 struct{ version9 }
 func (version8) lineages(*Books) map[string]*rules.Lineage { return nil }
 
 func (version8) grantUncounted(b *Books, r *region, k quota.Key, a *account, proposed quota.Tokens) quota.Tokens {
-	booked := &r.lines[ShardOf(k)]
+	booked := &r.lines[usage.ShardOf(k)]
 	if to := b.successorOf(k); to != "" && len(b.cfg.Older) > 0 {
 		successor := b.peek(to)
 		left := max(0, successor.leftAt(&b.accountContext))
@@ -33,4 +34,4 @@ func (v version8) chargedSuccessor(b *Books, successor quota.Key, a *account) {
 
 func (version8) overdrawnAtEnd(*account) quota.Tokens { return 0 }
 
-func (version8) earlyRefunds(entries []Entry) (early, rest []Entry) { return nil, entries }
+func (version8) earlyRefunds(entries []usage.Entry) (early, rest []usage.Entry) { return nil, entries }

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/usage"
 )
 
 // Frozen: logs of cluster version 9 and older must keep their meaning.
@@ -16,8 +17,8 @@ type version9 struct{ version10 }
 func (version9) ticketHorizon(*Books) quota.Micros { return 0 }
 
 // earlyRefunds goes by a key's last charge in the batch, rather than by its oldest.
-func (version9) earlyRefunds(entries []Entry) (early, rest []Entry) {
-	if !slices.ContainsFunc(entries, Entry.isRefund) {
+func (version9) earlyRefunds(entries []usage.Entry) (early, rest []usage.Entry) {
+	if !slices.ContainsFunc(entries, usage.Entry.IsRefund) {
 		return nil, entries
 	}
 	chargedFrom := map[quota.Key]quota.Micros{}

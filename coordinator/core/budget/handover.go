@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/usage"
 )
 
 // An agent that shuts down while Redis is unavailable would lose the usage that it has counted in memory. So it sends
@@ -16,7 +17,7 @@ import (
 const keptHandovers = 1024
 
 // handedBy converts Request.Handed to Posting.Handed.
-func handedBy(req *Request) (all []Booking) {
+func handedBy(req *usage.Request) (all []Booking) {
 	for _, batch := range req.Handed {
 		all = append(all, Booking{Shard: batch.Shard, ID: batch.ID, Entries: batch.Entries})
 	}
@@ -46,7 +47,7 @@ func (b *Books) bookHandover(r *region, handed []Booking) {
 // tableToRead returns a line's table for an agent whose store is unavailable. That line sends no batch, so its
 // allowances cannot be capped in the books, and the returned copy is capped instead. Otherwise each restarted agent
 // would admit again what its predecessor has spent and handed over.
-func (b *Books) tableToRead(r *region, shard int) Table {
+func (b *Books) tableToRead(r *region, shard int) usage.Table {
 	booked := &r.lines[shard]
 	if !booked.owesCaps() {
 		return booked.table(&b.shards[shard])
@@ -61,11 +62,11 @@ func (b *Books) tableToRead(r *region, shard int) Table {
 		a := b.view(k)
 		storeIn(&perKey, string(k), b.grant(r, k, a, booked.perKey.get(a.place, present)))
 	}
-	return Table{Defaults: listOf(booked.defaults.now), Exceptions: listOf(perKey)}
+	return usage.Table{Defaults: listOf(booked.defaults.now), Exceptions: listOf(perKey)}
 }
 
 // standingOfGrown returns Answer.Standing for the per-key allowances of a table. It follows custom limits and top-ups.
-func standingOfGrown(b *Books, r *region, perKey []Allowance) (all []Allowance) {
+func standingOfGrown(b *Books, r *region, perKey []usage.Allowance) (all []usage.Allowance) {
 	for _, e := range perKey {
 		k := quota.Key(e.Name)
 		a := b.view(cmp.Or(b.successorOf(k), k))
@@ -74,7 +75,7 @@ func standingOfGrown(b *Books, r *region, perKey []Allowance) (all []Allowance) 
 		}
 		limit := cmp.Or(b.classes[a.limit.Class()].Limit, a.limit) // an account that is behind can have a former class
 		if standing := shareOf(limit, a.funded(), r.name, b.cfg.Shares); standing < e.Tokens {
-			all = append(all, Allowance{e.Name, standing})
+			all = append(all, usage.Allowance{Name: e.Name, Tokens: standing})
 		}
 	}
 	return all

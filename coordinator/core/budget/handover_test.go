@@ -4,6 +4,8 @@ import (
 	"testing"
 
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/usage"
+	"github.com/quorate/quorate/regional/core/allowance"
 )
 
 // lastRound is a round of an agent that stops. The leader's answer is lost unless answered is set.
@@ -16,7 +18,7 @@ func (s *site) lastRound(answered bool) {
 	w.post(w.planner.Receive(w.now-w.term, began+w.now, w.books, s.name, &round.Request))
 	resp := w.planner.Answer(w.now-w.term, w.books, s.name, &round.Request)
 	if !answered {
-		resp = Response{}
+		resp = usage.Response{}
 	}
 	_ = s.clerk.End(w.t.Context(), w.now, &round, &resp)
 }
@@ -50,7 +52,7 @@ func TestAHandoverIsBookedOnce(t *testing.T) {
 	}
 
 	// The other region holds the rest, so the next agent must not admit 50 again.
-	eu.clerk = NewClerk(eu.clerk.cfg)
+	eu.clerk = allowance.NewClerk(eu.clerk.Config)
 	if o, _ := eu.await(w.ask(50, user("ann")), quota.Second); o.Fits {
 		t.Errorf("the next agent has %+v", o)
 	}
@@ -65,8 +67,9 @@ func TestATableIsReadWhileAccountsAreBehindARename(t *testing.T) {
 	if w.books.Behind() == 0 {
 		t.Fatal("no account is behind")
 	}
-	resp := w.planner.Answer(w.now, w.books, "eu", &Request{Read: Only(ShardOf(old.Key))})
-	if have := resp.Tables[0].Standing; len(have) != 1 || have[0] != (Allowance{string(old.Key), tokens(50)}) {
+	resp := w.planner.Answer(w.now, w.books, "eu", &usage.Request{Read: usage.Only(usage.ShardOf(old.Key))})
+	if have := resp.Tables[0].Standing; len(have) != 1 ||
+		have[0] != (usage.Allowance{Name: string(old.Key), Tokens: tokens(50)}) {
 		t.Errorf("have the standing allowances %v, want 50 for the old key", have)
 	}
 }

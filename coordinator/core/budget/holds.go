@@ -1,6 +1,9 @@
 package budget
 
-import "github.com/quorate/quorate/coordinator/quota"
+import (
+	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/usage"
+)
 
 // This file lets the holds of crashed calls expire (account_hold.go). The clock alone must not decide that. A
 // partitioned region may have settled the call in time, and its cost is not booked yet. If the other regions got the
@@ -27,11 +30,11 @@ func (b *Books) expireHolds(shard int) {
 }
 
 // dueExpiries returns Posting.Expire for a tick. at is the time of its posting.
-func (p *Planner) dueExpiries(now, at quota.Micros, b *Books) (due Set) {
+func (p *Planner) dueExpiries(now, at quota.Micros, b *Books) (due usage.Set) {
 	accounts := 0
-	for shard := 0; shard < Shards && accounts < sweepAccounts; shard++ {
+	for shard := 0; shard < usage.Shards && accounts < sweepAccounts; shard++ {
 		if s := &b.shards[shard]; s.firstExpiry <= at-holdGrace {
-			due |= Only(shard)
+			due |= usage.Only(shard)
 			accounts += s.accounts.len()
 		}
 	}

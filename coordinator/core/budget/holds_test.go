@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/usage"
 )
 
 // newHoldWorld returns a world of two regions, in which Ann has a strict limit of 1,000 a month.
@@ -29,7 +30,7 @@ func (s *site) holdFor(estimate int, lasts quota.Micros) (settle func(cost int))
 		final := release
 		final.Cost = tokens(cost)
 		final.Until = 0
-		s.clerk.Take(s.w.t.Context(), s.w.now, []Ask{release, final})
+		s.clerk.Take(s.w.t.Context(), s.w.now, []usage.Ask{release, final})
 	}
 }
 
@@ -147,7 +148,9 @@ func TestAnUndoneReleaseLeavesTheHoldsOfOtherCalls(t *testing.T) {
 	w.site("eu").holdFor(300, hour)
 	w.pass(2 * quota.Second)
 	for _, net := range []int{-100, -100, 100} {
-		w.bookEntry(Entry{Key: w.ask(0, user("ann")).Key, Net: tokens(net), Made: w.books.Now(), Until: OldestHolds})
+		w.bookEntry(usage.Entry{
+			Key: w.ask(0, user("ann")).Key, Net: tokens(net), Made: w.books.Now(), Until: usage.OldestHolds,
+		})
 	}
 	if holds := w.books.account(w.ask(0, user("ann")).Key).holds; len(holds) != 1 || holds[0].Tokens != tokens(300) {
 		t.Errorf("have %+v", holds)

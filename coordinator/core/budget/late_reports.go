@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/usage"
 )
 
 // This file decides since when an entry has collected usage, so that earlier periods can cover it (account_late.go).
@@ -21,7 +22,7 @@ const (
 
 // began returns when the first usage in an entry was served, as far as it may be late. absentSince is the result of
 // Absences.since for its region. A connected region's settlements are never late.
-func (newestVersion) began(b *Books, e Entry, absentSince quota.Micros) quota.Micros {
+func (newestVersion) began(b *Books, e usage.Entry, absentSince quota.Micros) quota.Micros {
 	earliest := min(b.now, absentSince)
 	if e.Latest != 0 {
 		earliest = min(earliest, e.Latest-reportDelay)

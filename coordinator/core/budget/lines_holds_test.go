@@ -30,21 +30,3 @@ func TestALocalFirstRegionSpendsAReleaseOnce(t *testing.T) {
 		t.Errorf("%d are admitted, want 1000", admitted)
 	}
 }
-
-func TestHoldsDoNotPileUpInALine(t *testing.T) {
-	const lasts = 8
-	var es entries
-	for at := quota.Micros(1); at < 1000; at++ {
-		es.add(0, Entry{Key: "ann", Net: 10, Made: at, Until: at + lasts}, 0)
-		if at > 3 {
-			es.add(0, Entry{Key: "ann", Net: -9, Made: at - 3, Until: at - 3 + lasts}, 0) // a tenth has crashed
-		}
-	}
-	var held quota.Tokens
-	for _, e := range es.list() {
-		held += e.Net
-	}
-	if want := quota.Tokens(999*10 - 996*9); held != want || es.byKey["ann"].unbooked != want || es.slots > lasts+2 {
-		t.Errorf("have %v in %d slots, want %v", held, es.slots, want)
-	}
-}

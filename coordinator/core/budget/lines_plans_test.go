@@ -5,6 +5,8 @@ import (
 	"testing"
 
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/usage"
+	"github.com/quorate/quorate/regional/core/allowance"
 )
 
 // prepaidWorld returns a world with the plans free (1,000) and pro (50,000), in which ann has a balance of 5,000.
@@ -19,19 +21,19 @@ func prepaidWorld(t *testing.T, settings string) (*world, *site) {
 	return w, w.site("eu")
 }
 
-func (w *world) askUnder(plan string, cost int) Ask {
+func (w *world) askUnder(plan string, cost int) usage.Ask {
 	return w.ask(cost, customer("plan="+plan+",user=ann")...)
 }
 
 func TestADowngradeChargesNoEarlierUsageToTheBalance(t *testing.T) {
-	inMemory := func(s *site, a Ask) Outcome {
+	inMemory := func(s *site, a usage.Ask) allowance.Outcome {
 		a.Need = 0
-		return s.clerk.Alone(s.w.now, []Ask{a}, true)[0]
+		return s.clerk.Alone(s.w.now, []usage.Ask{a}, true)[0]
 	}
-	loseData := func(s *site) { s.lines = new(Lines) }
+	loseData := func(s *site) { s.lines = new(allowance.Lines) }
 	for name, path := range map[string]struct {
 		settings string
-		decide   func(*site, Ask) Outcome
+		decide   func(*site, usage.Ask) allowance.Outcome
 		then     func(*site)
 	}{
 		"strict":           {"counter: c", (*site).decide, func(*site) {}},
@@ -56,7 +58,7 @@ func TestADowngradeChargesNoEarlierUsageToTheBalance(t *testing.T) {
 			w.pass(step)
 			small := w.askUnder("free", 7)
 			small.Reserves = true
-			for _, a := range []Ask{large, small, refund} {
+			for _, a := range []usage.Ask{large, small, refund} {
 				if o := path.decide(eu, a); !o.Fits {
 					t.Fatalf("%v is denied: %+v", a.Cost, o)
 				}
@@ -72,30 +74,30 @@ func TestADowngradeChargesNoEarlierUsageToTheBalance(t *testing.T) {
 }
 
 func TestAnEntryIsSplitByPlan(t *testing.T) {
-	type usage struct{ plan, net quota.Tokens }
-	for name, tc := range map[string]struct{ added, want []usage }{
-		"an upgrade":        {[]usage{{10, 1}, {20, 2}}, []usage{{20, 3}}},
-		"two downgrades":    {[]usage{{30, 1}, {20, 2}, {10, 4}, {10, 4}}, []usage{{30, 1}, {20, 2}, {10, 8}}},
-		"back and forth":    {[]usage{{20, 1}, {10, 2}, {20, 4}, {10, 8}}, []usage{{20, 7}, {10, 8}}},
-		"a whole refund":    {[]usage{{20, 5}, {10, 2}, {20, -5}}, []usage{{10, 2}}},
-		"a misnamed refund": {[]usage{{20, 5}, {10, 2}, {10, -4}}, []usage{{20, 3}, {10, 0}}},
+	type used struct{ plan, net quota.Tokens }
+	for name, tc := range map[string]struct{ added, want []used }{
+		"an upgrade":        {[]used{{10, 1}, {20, 2}}, []used{{20, 3}}},
+		"two downgrades":    {[]used{{30, 1}, {20, 2}, {10, 4}, {10, 4}}, []used{{30, 1}, {20, 2}, {10, 8}}},
+		"back and forth":    {[]used{{20, 1}, {10, 2}, {20, 4}, {10, 8}}, []used{{20, 7}, {10, 8}}},
+		"a whole refund":    {[]used{{20, 5}, {10, 2}, {20, -5}}, []used{{10, 2}}},
+		"a misnamed refund": {[]used{{20, 5}, {10, 2}, {10, -4}}, []used{{20, 3}, {10, 0}}},
 		"too many plans": {
-			[]usage{{50, 1}, {40, 1}, {30, 1}, {20, 1}, {10, 1}}, []usage{{50, 1}, {40, 1}, {30, 2}, {10, 1}},
+			[]used{{50, 1}, {40, 1}, {30, 1}, {20, 1}, {10, 1}}, []used{{50, 1}, {40, 1}, {30, 2}, {10, 1}},
 		},
 	} {
-		var es entries
+		var es allowance.Entries
 		for _, u := range tc.added {
-			a := Ask{Key: "ann", Chosen: u.plan, Made: 1}
-			es.add(0, a.Entry(u.net), 0)
+			a := usage.Ask{Key: "ann", Chosen: u.plan, Made: 1}
+			es.Add(0, a.Entry(u.net), 0)
 		}
-		var have []usage
-		for _, e := range es.list() {
-			have = append(have, usage{e.Chosen, e.Net})
+		var have []used
+		for _, e := range es.List() {
+			have = append(have, used{e.Chosen, e.Net})
 		}
-		if !slices.Equal(have, tc.want) || es.slots != len(tc.want) {
-			t.Errorf("%s: have %v in %d slots, want %v", name, have, es.slots, tc.want)
+		if !slices.Equal(have, tc.want) || es.Slots != len(tc.want) {
+			t.Errorf("%s: have %v in %d slots, want %v", name, have, es.Slots, tc.want)
 		}
-		if sums := summed(es.list()); len(sums) != 1 || sums[0].Chosen != es.byKey["ann"].chosen {
+		if sums := summed(es.List()); len(sums) != 1 || sums[0].Chosen != es.ByKey["ann"].Chosen {
 			t.Errorf("%s: the planner sees %v", name, sums)
 		}
 	}

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/usage"
 	"github.com/quorate/quorate/coordinator/rules"
 )
 
@@ -22,7 +23,7 @@ func (b *Books) loneKeys(shard int) (keys []quota.Key) {
 	}
 	for _, set := range append([]*rules.Set{b.cfg.Rules}, b.cfg.Older...) {
 		for _, c := range set.Budgets() {
-			isNew := c.Only != "" && ShardOf(c.Only) == shard && !slices.Contains(keys, c.Only)
+			isNew := c.Only != "" && usage.ShardOf(c.Only) == shard && !slices.Contains(keys, c.Only)
 			if isNew && b.account(c.Only) == nil && b.limitOf(c.Only) != nil {
 				keys = append(keys, c.Only)
 			}
@@ -46,11 +47,11 @@ func proposeLoneKeys(b *Books, bk *Booking) {
 	}
 	proposals := &bk.Wishes.Exceptions
 	for _, k := range b.loneKeys(bk.Shard) {
-		at, named := slices.BinarySearchFunc(*proposals, k, func(a Allowance, k quota.Key) int {
+		at, named := slices.BinarySearchFunc(*proposals, k, func(a usage.Allowance, k quota.Key) int {
 			return cmp.Compare(a.Name, string(k))
 		})
 		if !named {
-			*proposals = slices.Insert(*proposals, at, Allowance{string(k), None})
+			*proposals = slices.Insert(*proposals, at, usage.Allowance{Name: string(k), Tokens: usage.None})
 		}
 	}
 }

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/usage"
 )
 
 // A batch that does not follow its line's last one means that one side has lost data, and ids alone do not say which.
@@ -27,7 +28,7 @@ type Position struct {
 
 // Invalid reports whether a position from a backup is malformed.
 func (p Position) Invalid() bool {
-	return p.Region == "" || p.Shard < 0 || p.Shard >= Shards || p.Last == 0 || p.Number == 0 || p.Number > maxNumber
+	return p.Region == "" || p.Shard < 0 || p.Shard >= usage.Shards || p.Last == 0 || p.Number == 0 || p.Number > maxNumber
 }
 
 // maxNumber is the largest number that a script can hold.
@@ -39,12 +40,12 @@ func (booked *bookedLine) isBehind(prevNumber uint64) bool {
 }
 
 // accepts reports whether the books would book a batch now.
-func (booked *bookedLine) accepts(batch *Batch) bool {
+func (booked *bookedLine) accepts(batch *usage.Batch) bool {
 	return batch.Prev == booked.last || batch.ID != booked.last && booked.isBehind(batch.PrevNumber)
 }
 
 // place fills in what the books need to number the booking of a batch that they accept. That is usually nothing.
-func (booked *bookedLine) place(bk *Booking, batch *Batch) {
+func (booked *bookedLine) place(bk *Booking, batch *usage.Batch) {
 	bk.Prev = batch.Prev
 	bk.First = batch.First && booked.hasForeignTable
 	if booked.isBehind(batch.PrevNumber) {

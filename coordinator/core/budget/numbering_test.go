@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/usage"
 )
 
 // outageWorld has one customer, who spends in eu.
@@ -42,10 +43,11 @@ func (w outageWorld) reconnect(billed int) {
 	w.reload()
 	key := w.ask(0, user("ann")).Key
 	allowance, _ := w.books.Allowance("eu", key)
-	if have := w.eu.lines.lines[ShardOf(key)].read(w.now, new(w.ask(1, user("ann"))), 1); have.Allowance != allowance {
+	if have := w.eu.lines.Lines[usage.ShardOf(key)].Read(w.now, new(w.ask(1, user("ann"))),
+		1); have.Allowance != allowance {
 		w.t.Errorf("eu has an allowance of %v, and the books know of %v", have.Allowance, allowance)
 	}
-	if w.books.region("eu").lines[ShardOf(key)].hasForeignTable {
+	if w.books.region("eu").lines[usage.ShardOf(key)].hasForeignTable {
 		w.t.Error("every answer still replaces the table")
 	}
 }
@@ -81,7 +83,7 @@ func TestARestoreBooksWhatTheRegionsHoldOnce(t *testing.T) {
 			w.serve(30)
 			w.eu.lines = old
 			w.restore(w.backup())
-			w.eu.clerk.Nudge(All)
+			w.eu.clerk.Nudge(usage.All)
 			w.reconnect(157)
 		},
 		"the same backup is restored twice": func(w outageWorld) {
@@ -110,7 +112,8 @@ func TestARestoreBooksWhatTheRegionsHoldOnce(t *testing.T) {
 			w.serveWithoutLeader()
 			w.books, _ = Restore(survivor, w.cfg)
 			w.elect()
-			if len(w.planner.Losses(w.books.now, w.books, "eu", &Request{Batches: w.eu.lines.Seal(All, 0, 1)})) != 1 {
+			if len(w.planner.Losses(w.books.now, w.books, "eu",
+				&usage.Request{Batches: w.eu.lines.Seal(usage.All, 0, 1)})) != 1 {
 				w.t.Error("the export would not warn of the lost batch")
 			}
 			w.reconnect(3100)
@@ -129,7 +132,7 @@ func TestALineWithoutANumberIsNotBilledTwice(t *testing.T) {
 	w.serve(20)
 	w.eu.lines = old
 	w.restore(w.backup())
-	w.eu.clerk.Nudge(All)
+	w.eu.clerk.Nudge(usage.All)
 	w.reconnect(127)
 }
 

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/usage"
 )
 
 const annsKey = quota.Key("shop|user=ann")
@@ -14,7 +15,7 @@ const annsKey = quota.Key("shop|user=ann")
 func (w *world) silencePlanner() {
 	w.tamper = func(p *Posting) {
 		for i := range p.Bookings {
-			p.Bookings[i].Wishes = Table{}
+			p.Bookings[i].Wishes = usage.Table{}
 			p.Bookings[i].StaysStale = true
 		}
 	}
@@ -34,9 +35,9 @@ func (w *world) reload() {
 }
 
 // bookBatch books a region's next batch of a key's line, without a planner.
-func (w *world) bookBatch(region string, k quota.Key, entries ...Entry) {
-	last := w.books.region(region).lines[ShardOf(k)].last
-	bk := Booking{Shard: ShardOf(k), ID: last + 1, Prev: last, Entries: entries}
+func (w *world) bookBatch(region string, k quota.Key, entries ...usage.Entry) {
+	last := w.books.region(region).lines[usage.ShardOf(k)].last
+	bk := Booking{Shard: usage.ShardOf(k), ID: last + 1, Prev: last, Entries: entries}
 	w.post(Posting{Region: region, Bookings: []Booking{bk}})
 }
 
@@ -57,7 +58,7 @@ func newMillionWorld(t *testing.T, version quota.ClusterVersion) *world {
 }
 
 func TestTheNextRoundCapsAnOvergrantedKeyWithoutThePlanner(t *testing.T) {
-	cost := func(n int) Entry { return Entry{Key: annsKey, Net: tokens(n), Made: began} }
+	cost := func(n int) usage.Entry { return usage.Entry{Key: annsKey, Net: tokens(n), Made: began} }
 	for name, leave1000 := range map[string]func(w *world){
 		"a custom limit": func(w *world) { w.mustAmend(Change{Key: annsKey, Limit: new(tokens(1000))}) },
 		"a reversed top-up": func(w *world) {
@@ -75,7 +76,9 @@ func TestTheNextRoundCapsAnOvergrantedKeyWithoutThePlanner(t *testing.T) {
 		},
 		"a late cost": func(w *world) { w.bookBatch("eu", annsKey, cost(999_000)) },
 		"a handover": func(w *world) {
-			w.post(Posting{Region: "eu", Handed: []Booking{{Shard: ShardOf(annsKey), ID: 1, Entries: []Entry{cost(999_000)}}}})
+			w.post(Posting{
+				Region: "eu", Handed: []Booking{{Shard: usage.ShardOf(annsKey), ID: 1, Entries: []usage.Entry{cost(999_000)}}},
+			})
 		},
 		"a restored account": func(w *world) {
 			w.post(Posting{Accounts: []Account{{Key: annsKey, Used: tokens(999_000), At: began}}})
@@ -85,7 +88,7 @@ func TestTheNextRoundCapsAnOvergrantedKeyWithoutThePlanner(t *testing.T) {
 			w := newMillionWorld(t, quota.NewestVersion)
 			leave1000(w)
 			w.reload()
-			read := w.books.tableToRead(w.books.region("us"), ShardOf(annsKey)).Exceptions
+			read := w.books.tableToRead(w.books.region("us"), usage.ShardOf(annsKey)).Exceptions
 			if len(read) != 1 || read[0].Tokens > tokens(1000) {
 				t.Errorf("an agent without its store reads %v", read)
 			}
@@ -111,7 +114,7 @@ func TestMoreOvergrantedKeysThanALineListsAreCappedToo(t *testing.T) {
 	w.silencePlanner()
 	var all []quota.Key
 	for i := 0; len(all) < maxOvergranted+10; i++ {
-		if k := quota.Key(fmt.Sprint("shop|user=", i)); ShardOf(k) == 0 {
+		if k := quota.Key(fmt.Sprint("shop|user=", i)); usage.ShardOf(k) == 0 {
 			all = append(all, k)
 			w.mustAmend(Change{Key: k, Limit: new(tokens(10))})
 		}
@@ -129,11 +132,11 @@ func TestOvergrantedKeysAreInTheHashUntilTheyAreErased(t *testing.T) {
 	w := newMillionWorld(t, quota.NewestVersion)
 	w.mustAmend(Change{Key: annsKey, Limit: new(tokens(1000))})
 	s := w.books.Snapshot()
-	s.Lines[ShardOf(annsKey)].Overgranted = nil
+	s.Lines[usage.ShardOf(annsKey)].Overgranted = nil
 	if lacking, err := Restore(s, w.cfg); err != nil || lacking.Hash() == w.books.Hash() {
 		t.Errorf("the hash does not show that a line lacks its list: %v", err)
 	}
-	w.post(Posting{Erase: &Erase{Selector: Select("shop", customer("user=ann")), Shards: All}})
+	w.post(Posting{Erase: &Erase{Selector: Select("shop", customer("user=ann")), Shards: usage.All}})
 	w.reload()
 	if slices.ContainsFunc(w.books.Snapshot().Lines, func(l Line) bool { return len(l.Overgranted) > 0 }) {
 		t.Error("a line still names the erased customer")

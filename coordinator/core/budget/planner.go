@@ -6,7 +6,10 @@ import (
 	"slices"
 
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/usage"
 )
+
+const millisecond = quota.Second / 1000
 
 // Planner is the leader's allocator. It decides which allowances to propose, which hints to send, and which lines
 // should report next. In a round, Receive makes a posting from an agent's request, the caller commits it through Raft,
@@ -19,7 +22,7 @@ type Planner struct {
 	// pending has the unmet wants of each key, oldest first. No list is empty.
 	pending map[quota.Key][]pendingWant
 	// wanted has the keys of pending, by shard.
-	wanted  [Shards]wantedKeys
+	wanted  [usage.Shards]wantedKeys
 	clock   clock
 	sweeper sweeper
 	// participants is the buffer of the one projection that is in use.
@@ -44,7 +47,7 @@ type peer struct {
 	// nextOffer is the earliest time at which it is offered deferred settlements again.
 	nextOffer quota.Micros
 	work      workload
-	lines     [Shards]plannedLine
+	lines     [usage.Shards]plannedLine
 	// lastUsed has the keys that a drained region has spent within recallAfter, and when it last did.
 	lastUsed map[quota.Key]quota.Micros
 	// lossSince is the time of the books from which its store has last lost usage. An idle line that shows the same loss
@@ -85,7 +88,7 @@ type plannedLine struct {
 	// journal has what its last batches have charged.
 	journal journal
 	// recovered has the entries of the copies that were added to its last batch, until that is answered.
-	recovered []Entry
+	recovered []usage.Entry
 }
 
 type keys map[quota.Key]struct{}
@@ -136,7 +139,7 @@ func (p *Planner) catchUp(r *region, pr *peer) {
 		pr.lines[i].resendFrom = r.lines[i].at - resendMargin
 		pr.lines[i].mark.resumed = false
 	}
-	p.sweeper.due = All
+	p.sweeper.due = usage.All
 }
 
 // markSeen records a call from a region.
@@ -166,14 +169,14 @@ func (p *Planner) Heard(now quota.Micros, region string) (ago quota.Micros, sile
 
 // Receive returns the posting for a request, which must be committed before Answer. wall is the leader's clock, in Unix
 // time.
-func (p *Planner) Receive(now, wall quota.Micros, b *Books, region string, req *Request) Posting {
+func (p *Planner) Receive(now, wall quota.Micros, b *Books, region string, req *usage.Request) Posting {
 	return p.receive(now, wall, b, region, b.behaviour.understood(req))
 }
 
 // understood returns a request without what the books cannot take.
-func (newestVersion) understood(req *Request) *Request { return req }
+func (newestVersion) understood(req *usage.Request) *usage.Request { return req }
 
-func (p *Planner) receive(now, wall quota.Micros, b *Books, region string, req *Request) Posting {
+func (p *Planner) receive(now, wall quota.Micros, b *Books, region string, req *usage.Request) Posting {
 	p.clock.observe(now, region, req.Wall, 0)
 	post, doubtful := p.clock.posting(now, wall, b)
 	r := b.region(region)
@@ -196,11 +199,11 @@ func (p *Planner) receive(now, wall quota.Micros, b *Books, region string, req *
 	pr.recovery.note(now, req)
 	if pr.leaving != req.Leaving {
 		pr.leaving = req.Leaving
-		p.sweeper.due = All
+		p.sweeper.due = usage.All
 	}
-	var wants [Shards][]Want
+	var wants [usage.Shards][]usage.Want
 	for _, w := range req.Wants {
-		wants[ShardOf(w.Key)] = append(wants[ShardOf(w.Key)], w)
+		wants[usage.ShardOf(w.Key)] = append(wants[usage.ShardOf(w.Key)], w)
 	}
 	post.Region = region
 	for i := range req.Batches {
@@ -216,7 +219,7 @@ func (p *Planner) receive(now, wall quota.Micros, b *Books, region string, req *
 
 // Answer answers a request whose posting is committed. A request without batches needs no posting, but a check that the
 // leader still leads.
-func (p *Planner) Answer(now quota.Micros, b *Books, region string, req *Request) (resp Response) {
+func (p *Planner) Answer(now quota.Micros, b *Books, region string, req *usage.Request) (resp usage.Response) {
 	r := b.region(region)
 	if r == nil {
 		return resp
@@ -233,9 +236,9 @@ func (p *Planner) Answer(now quota.Micros, b *Books, region string, req *Request
 	resp.Now = p.clock.forAgents(now)
 	defer pr.work.endRound()
 	bytes := 0
-	var wanted [Shards][]quota.Key
+	var wanted [usage.Shards][]quota.Key
 	for _, w := range req.Wants {
-		wanted[ShardOf(w.Key)] = append(wanted[ShardOf(w.Key)], w.Key)
+		wanted[usage.ShardOf(w.Key)] = append(wanted[usage.ShardOf(w.Key)], w.Key)
 		if w.Least > 0 {
 			p.refuseUnmet(now, b, r, w, &resp)
 		}
@@ -248,29 +251,31 @@ func (p *Planner) Answer(now quota.Micros, b *Books, region string, req *Request
 		}
 		a := p.answerBatch(now, b, r, batch, wanted[batch.Shard])
 		if planned := &pr.lines[batch.Shard]; planned.urgent || r.tickets.awaitsBatch(batch.Shard) {
-			resp.Again |= Only(batch.Shard)
+			resp.Again |= usage.Only(batch.Shard)
 			planned.requestedAt = now
 		}
 		resp.Answers = append(resp.Answers, a)
-		bytes += a.bytes()
+		bytes += a.Bytes()
 	}
 	for shard := range req.Read.Each() {
 		if bytes <= maxResponse {
-			a := Answer{Shard: shard, Last: r.lines[shard].last, Table: b.tableToRead(r, shard)}
+			a := usage.Answer{Shard: shard, Last: r.lines[shard].last, Table: b.tableToRead(r, shard)}
 			cutOverdrawn(b, &a.Table, p.overdrawn(b, r, shard))
 			a.Standing = standingOfGrown(b, r, a.Table.Exceptions)
 			resp.Tables = append(resp.Tables, a)
-			bytes += a.bytes()
+			bytes += a.Bytes()
 		}
 	}
 	return resp
 }
 
 // answerBatch answers a batch that is booked, or that never will be.
-func (p *Planner) answerBatch(now quota.Micros, b *Books, r *region, batch *Batch, wanted []quota.Key) Answer {
+func (p *Planner) answerBatch(
+	now quota.Micros, b *Books, r *region, batch *usage.Batch, wanted []quota.Key,
+) usage.Answer {
 	booked := &r.lines[batch.Shard]
 	planned := &p.peer(r).lines[batch.Shard]
-	a := Answer{Shard: batch.Shard, To: batch.ID, Last: booked.last, LastNumber: booked.number}
+	a := usage.Answer{Shard: batch.Shard, To: batch.ID, Last: booked.last, LastNumber: booked.number}
 	switch {
 	case booked.last != batch.ID: // a break: the store has lost track of what is booked, and starts again
 		a.Table = booked.table(&b.shards[batch.Shard])
@@ -291,7 +296,7 @@ func (p *Planner) answerBatch(now quota.Micros, b *Books, r *region, batch *Batc
 		planned.mark.broke = true
 		planned.urgent = true
 	default:
-		a.Table = Table{booked.defaults.changes(), booked.perKey.changes(b)}
+		a.Table = usage.Table{Defaults: booked.defaults.changes(), Exceptions: booked.perKey.changes(b)}
 		a.Hints = p.booked(now, b, r, batch, wanted)
 		a.Mark = p.markToSend(b, r, batch.Shard)
 	}
@@ -300,7 +305,7 @@ func (p *Planner) answerBatch(now quota.Micros, b *Books, r *region, batch *Batc
 
 // booked does the follow-up work for a batch that was just booked, once: it queues hints for other regions, and reviews
 // the affected allowances. It returns the hints for the answer, also on a retry.
-func (p *Planner) booked(now quota.Micros, b *Books, r *region, batch *Batch, wanted []quota.Key) []Hint {
+func (p *Planner) booked(now quota.Micros, b *Books, r *region, batch *usage.Batch, wanted []quota.Key) []usage.Hint {
 	planned := &p.peer(r).lines[batch.Shard]
 	if planned.answered != batch.ID {
 		planned.answered = batch.ID
@@ -342,7 +347,7 @@ func (p *Planner) booked(now quota.Micros, b *Books, r *region, batch *Batch, wa
 	return withoutOrphanedTerms(b, r, batch.Shard, hintsOf(b, r, slices.Compact(all)))
 }
 
-func hintsOf(b *Books, r *region, of []quota.Key) (hints []Hint) {
+func hintsOf(b *Books, r *region, of []quota.Key) (hints []usage.Hint) {
 	hints = slices.Grow(hints, len(of))
 	for _, k := range of {
 		a := b.account(k)
@@ -360,7 +365,7 @@ func (ks *keys) take(bytes int) []quota.Key {
 	slices.Sort(all)
 	n := 0
 	for ; n < len(all) && bytes > 0; n++ {
-		bytes -= keyBytes(all[n])
+		bytes -= usage.KeyBytes(all[n])
 	}
 	if n == len(all) {
 		*ks = nil
@@ -374,14 +379,14 @@ func (ks *keys) take(bytes int) []quota.Key {
 
 // Due returns the lines of a region that should send a batch now, for one of its agents that reaches the store. If
 // there are none, ask again after wait, or after the next Answer or Tick.
-func (p *Planner) Due(now quota.Micros, b *Books, region string) (due Set, wait quota.Micros) {
+func (p *Planner) Due(now quota.Micros, b *Books, region string) (due usage.Set, wait quota.Micros) {
 	r := b.region(region)
 	if r == nil {
 		return 0, PollFor
 	}
 	pr := p.markSeen(now, r)
 	if pr.mayOffer(now, r) {
-		pr.lines[deferredLine].urgent = true
+		pr.lines[usage.DeferredLine].urgent = true
 	}
 	wait = PollFor
 	for shard := range pr.lines {
@@ -390,7 +395,7 @@ func (p *Planner) Due(now quota.Micros, b *Books, region string) (due Set, wait 
 			wait = min(wait, at-now)
 			continue
 		}
-		due |= Only(shard)
+		due |= usage.Only(shard)
 		pr.lines[shard].requestedAt = now
 	}
 	if due != 0 && now >= pr.hintsDueAt+backgroundEvery {
@@ -422,7 +427,7 @@ func (p *Planner) dueAt(b *Books, r *region, pr *peer, shard int) quota.Micros {
 }
 
 // Hurry requests a round now for the given lines of all regions, to bring the booked usage up to date.
-func (p *Planner) Hurry(b *Books, lines Set) {
+func (p *Planner) Hurry(b *Books, lines usage.Set) {
 	for _, r := range b.regions {
 		for i := range lines.Each() {
 			p.peer(r).lines[i].urgent = true
@@ -432,7 +437,7 @@ func (p *Planner) Hurry(b *Books, lines Set) {
 
 // BookedSince reports whether all regions that are not silent have had a batch of each of some lines booked since a
 // time.
-func (p *Planner) BookedSince(now, since quota.Micros, b *Books, lines Set) bool {
+func (p *Planner) BookedSince(now, since quota.Micros, b *Books, lines usage.Set) bool {
 	for _, r := range b.regions {
 		pr := p.peer(r)
 		for i := range lines.Each() {

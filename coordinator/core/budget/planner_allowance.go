@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/usage"
 )
 
 // This file computes the allowances that the planner proposes with each booking (Booking.Wishes). They affect only how
@@ -16,13 +17,13 @@ const idleAfter = 60 * quota.Second
 
 // plan fills a booking with its entries and proposed allowances. It considers the keys that were charged, that are
 // wanted, or that a review has flagged. The batch must follow its line's last one.
-func (p *Planner) plan(now quota.Micros, b *Books, r *region, bk *Booking, entries []Entry, wants []Want) {
+func (p *Planner) plan(now quota.Micros, b *Books, r *region, bk *Booking, entries []usage.Entry, wants []usage.Want) {
 	planned := &p.peer(r).lines[bk.Shard]
 	bk.Entries = slices.Clip(entries)
 
 	// concerned has each key that was charged or is wanted, with its entry.
-	concerned := map[quota.Key]*Entry{}
-	none := new(Entry)
+	concerned := map[quota.Key]*usage.Entry{}
+	none := new(usage.Entry)
 	isSteady := len(wants) == 0 && p.isSteady(b, r, bk.Shard)
 	entries = b.mapPlans(r, summed(entries))
 	for i, e := range entries {
@@ -30,7 +31,7 @@ func (p *Planner) plan(now quota.Micros, b *Books, r *region, bk *Booking, entri
 			continue
 		}
 		if len(concerned) == 0 { // if one entry is no routine, most are not
-			concerned = make(map[quota.Key]*Entry, len(entries)-i)
+			concerned = make(map[quota.Key]*usage.Entry, len(entries)-i)
 		}
 		concerned[e.Key] = &entries[i]
 		if e.Net > 0 {
@@ -41,8 +42,8 @@ func (p *Planner) plan(now quota.Micros, b *Books, r *region, bk *Booking, entri
 	for _, w := range wants {
 		e := *cmp.Or(concerned[w.Key], none)
 		if bringsAnotherLimit(b, r, w, e) || followsErasure(b, w) {
-			bk.Entries = append(bk.Entries, w.entry(0))
-			e = b.mapPlan(r, w.entry(e.Net))
+			bk.Entries = append(bk.Entries, w.Entry(0))
+			e = b.mapPlan(r, w.Entry(e.Net))
 		}
 		concerned[w.Key] = &e
 		if w.Least > 0 {
@@ -54,10 +55,10 @@ func (p *Planner) plan(now quota.Micros, b *Books, r *region, bk *Booking, entri
 	}
 
 	perKey := &r.lines[bk.Shard].perKey
-	consider := func(k quota.Key, e *Entry) {
+	consider := func(k quota.Key, e *usage.Entry) {
 		o := p.project(now, b, k, b.peek(k), *e)
 		if proposed := p.propose(b, r, &o); proposed != perKey.get(o.account.place, present) {
-			bk.Wishes.Exceptions = append(bk.Wishes.Exceptions, Allowance{string(k), proposed})
+			bk.Wishes.Exceptions = append(bk.Wishes.Exceptions, usage.Allowance{Name: string(k), Tokens: proposed})
 		}
 	}
 	for k, e := range concerned {
@@ -77,8 +78,8 @@ func (p *Planner) plan(now quota.Micros, b *Books, r *region, bk *Booking, entri
 
 // bringsAnotherLimit reports whether a want changes the customer's plan, beyond what the key's entry e does. The
 // booking then needs an entry of cost 0 to record that.
-func bringsAnotherLimit(b *Books, r *region, w Want, e Entry) bool {
-	if !w.entry(0).namesPlan() {
+func bringsAnotherLimit(b *Books, r *region, w usage.Want, e usage.Entry) bool {
+	if !w.Entry(0).NamesPlan() {
 		return false
 	}
 	if w.Least <= 0 && b.account(w.Key) == nil { // a want for a hint opens no account
@@ -87,13 +88,13 @@ func bringsAnotherLimit(b *Books, r *region, w Want, e Entry) bool {
 	a := b.peek(w.Key)
 	a.choosePlan(&b.accountContext, e)
 	had := a.plan()
-	a.choosePlan(&b.accountContext, b.mapPlan(r, w.entry(0)))
+	a.choosePlan(&b.accountContext, b.mapPlan(r, w.Entry(0)))
 	return a.plan() != had
 }
 
 // followsErasure reports whether a request waits that was made after the erasure of its key. It needs a new account.
-func followsErasure(b *Books, w Want) bool {
-	return w.Least > 0 && w.Made != 0 && b.IsErased(w.Key) && !b.erasures.follows(w.entry(0))
+func followsErasure(b *Books, w usage.Want) bool {
+	return w.Least > 0 && w.Made != 0 && b.IsErased(w.Key) && !b.erasures.follows(w.Entry(0))
 }
 
 // propose returns the per-key allowance that a region should have, or None for the default.
@@ -114,7 +115,7 @@ func (p *Planner) propose(b *Books, r *region, o *projection) quota.Tokens {
 	}
 	// While older rules are in use, a key may need a cap below its default. The books check that if they charge it.
 	if p.peer(r).lines[shard].defaultsVersion == b.cfg.Version || o.entry.Net > 0 && p.isSteady(b, r, shard) {
-		return None // the books would make the same of it
+		return usage.None // the books would make the same of it
 	}
 	return proposed
 }
@@ -127,25 +128,25 @@ func (p *Planner) allowanceFor(b *Books, r *region, o *projection) quota.Tokens 
 	// busy is what the region would spend in its next batches.
 	busy := max(ahead(max(o.entry.Net, me.want.total)), me.want.ahead)
 	if busy <= 0 && p.isIdle(b, o) {
-		return None
+		return usage.None
 	}
 
 	proposed := r.lines[o.account.shard].perKey.get(o.account.place, present)
-	if proposed == None {
+	if proposed == usage.None {
 		// Near the end of a budget, shares are rounded down to 0. A region that has had the default until now keeps
 		// headroom for one request, so that its next one need not wait for a round.
 		proposed = min(me.has, quota.Token)
 	}
 	needsMore := busy > 2*max(me.has, me.entitled) || me.want.region != ""
-	ceiling := max(me.share, me.want.ceiling(o.now, o.left), o.entry.lastSecond(), quota.Token)
+	ceiling := max(me.share, me.want.ceiling(o.now, o.left), o.entry.LastSecond(), quota.Token)
 	switch {
 	case needsMore:
-		maxGrowth := max(whole(free/2), o.entry.Net, me.want.total)
+		maxGrowth := max(usage.RoundDown(free/2), o.entry.Net, me.want.total)
 		proposed = max(proposed, min(busy, maxGrowth))
 	case isDrained(b, r) && !p.peer(r).isUsing(o.key):
 		proposed = 0
 	case proposed > ceiling: // well below it, so that the next batches need not cut it again
-		proposed = max(whole(o.left/4), quota.Token)
+		proposed = max(usage.RoundDown(o.left/4), quota.Token)
 	}
 	atLeast := max(0, min(me.entitled, floor, ceiling), me.want.minCost)
 	kept := p.peer(r).recovery.kept(o, me.has)
@@ -155,7 +156,7 @@ func (p *Planner) allowanceFor(b *Books, r *region, o *projection) quota.Tokens 
 // isIdle reports whether a key has used nothing and needs nothing but the default of its class.
 func (p *Planner) isIdle(b *Books, o *projection) bool {
 	a := &o.account
-	if o.used+a.customerOrZero().Paid != 0 || len(p.pending[o.key]) > 0 || o.entry.namesPlan() {
+	if o.used+a.customerOrZero().Paid != 0 || len(p.pending[o.key]) > 0 || o.entry.NamesPlan() {
 		return false
 	}
 	if keepsShare(b, o.key, a) || !defaultsFit(b, o) {
@@ -189,12 +190,12 @@ func (p *Planner) proposeUncounted(b *Books, r *region, o *projection) quota.Tok
 	if s := b.renamedKeyOf(o.key); s != nil {
 		s.account.choosePlan(&b.accountContext, o.entry)
 		proposed := p.proposeOldKey(o.now, b, r, s, o.entry.Net)
-		if len(p.pending[o.key]) > 0 && proposed != None { // this batch may free quota, and a review needs the account
+		if len(p.pending[o.key]) > 0 && proposed != usage.None { // this batch may free quota, and a review needs the account
 			return proposed
 		}
 		return b.grantOldKey(r, s, proposed)
 	}
-	proposed := None
+	proposed := usage.None
 	if len(b.cfg.Older) > 0 {
 		proposed = r.lines[o.account.shard].perKey.get(o.account.place, present)
 	}
@@ -218,41 +219,17 @@ func (p *Planner) closing(b *Books, r *region) bool {
 // ceiling returns the largest allowance that a pending want justifies, given what is left. For the zero value that is
 // half.
 func (c *pendingWant) ceiling(now quota.Micros, left quota.Tokens) quota.Tokens {
-	return max(whole(left/2), c.recent.inSecondBefore(now), c.total, c.minCost)
-}
-
-// spending is what a region has spent of a key between two times.
-type spending struct {
-	from, to quota.Micros
-	tokens   quota.Tokens
-}
-
-// inSecondBefore returns the part that was spent in the second before now, if it was spent evenly.
-func (s spending) inSecondBefore(now quota.Micros) quota.Tokens {
-	start := now - quota.Second
-	switch {
-	case s.to <= start:
-		return 0
-	case s.from >= start:
-		return s.tokens
-	}
-	part := float64(s.to-start) / float64(s.to-s.from)
-	return whole(quota.Tokens(part * float64(s.tokens)))
-}
-
-// lastSecond returns what an entry has spent in its last second. After a partition, an entry can span hours.
-func (e Entry) lastSecond() quota.Tokens {
-	end := max(e.Made, e.Latest)
-	return spending{from: e.Made, to: end, tokens: e.Net}.inSecondBefore(end)
+	return max(usage.RoundDown(left/2), c.recent.inSecondBefore(now), c.total, c.minCost)
 }
 
 // spendings holds a region's recent batches of one key, to estimate its rate.
-type spendings []spending
+type spendings []usage.Spending
 
 // with adds newer batches, and drops those that no longer count. A batch that is sent twice counts once.
 func (all spendings) with(newer spendings) spendings {
 	for _, s := range newer {
-		all = slices.DeleteFunc(all, func(old spending) bool { return old.from == s.from || old.to <= s.to-quota.Second })
+		all = slices.DeleteFunc(all,
+			func(old usage.Spending) bool { return old.From == s.From || old.To <= s.To-quota.Second })
 		all = append(all, s)
 	}
 	return all
@@ -260,7 +237,7 @@ func (all spendings) with(newer spendings) spendings {
 
 func (all spendings) inSecondBefore(now quota.Micros) (sum quota.Tokens) {
 	for _, s := range all {
-		sum = add(sum, s.inSecondBefore(now))
+		sum = usage.Add(sum, s.InSecondBefore(now))
 	}
 	return sum
 }

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/usage"
 )
 
 // allowances returns each region's present allowance of a key, and their sum, in whole tokens.
@@ -103,7 +104,7 @@ func TestNoAllowanceIsGrantedAboveItsCeiling(t *testing.T) {
 	w.booked = func(region string, bk Booking) {
 		left := w.books.Usage(key).Left()
 		allowance, _ := w.books.Allowance(region, key)
-		if bk.Shard == ShardOf(key) && allowance > max(left/2, tokens(perSecond+cost)) {
+		if bk.Shard == usage.ShardOf(key) && allowance > max(left/2, tokens(perSecond+cost)) {
 			t.Errorf("with %v left, %s is granted %v", left, region, allowance)
 		}
 	}

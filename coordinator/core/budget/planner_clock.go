@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/usage"
 	"github.com/quorate/quorate/coordinator/rules"
 )
 
@@ -37,8 +38,6 @@ type clock struct {
 }
 
 const (
-	// clockSlack is how far the leader's clock may be ahead of those of the agents.
-	clockSlack = 60 * quota.Second
 	// clockReportDelay allows for the time that the reading of an agent's clock takes to reach the leader.
 	clockReportDelay = quota.Second
 	// awaitRegionsFor is how long a new leader waits for the clocks of half the regions, before it trusts those that it
@@ -61,7 +60,7 @@ func (c *clock) observe(now quota.Micros, region string, time, machine quota.Mic
 	if machine > 0 {
 		c.machineOffsets[region] = machine - now
 	}
-	if after, _ := c.ownOffset(region); known && after < before-clockSlack {
+	if after, _ := c.ownOffset(region); known && after < before-usage.ClockSlack {
 		c.setBack[region] = true
 	}
 }
@@ -87,7 +86,7 @@ func (c *clock) confirmed(now, wall quota.Micros, b *Books) (latest quota.Micros
 		}
 		slices.Sort(offsets)
 		median := offsets[len(offsets)/2] // the leader breaks a tie
-		return now + max(c.offset-c.drift(now, wall), median+clockSlack), true
+		return now + max(c.offset-c.drift(now, wall), median+usage.ClockSlack), true
 	}
 	if c.offset == 0 {
 		return 0, false
@@ -123,17 +122,17 @@ func (p *Planner) Time(now, wall quota.Micros, b *Books) (at quota.Micros, doubt
 	if latest == 0 {
 		return wall, false
 	}
-	return min(wall, latest), !sure && wall-latest > clockSlack
+	return min(wall, latest), !sure && wall-latest > usage.ClockSlack
 }
 
 // drift returns how much the monotonic clock may have gained since the last posting. Normally the leader's wall clock
 // caps that gain, and the result is 0. If the wall clock is far ahead, the gain must be subtracted, or it would
 // accumulate.
 func (c *clock) drift(now, wall quota.Micros) quota.Micros {
-	if wall-(now+c.offset) <= clockSlack {
+	if wall-(now+c.offset) <= usage.ClockSlack {
 		return 0
 	}
-	return (now - c.readAt) / driftDivisor
+	return (now - c.readAt) / usage.DriftDivisor
 }
 
 // posting starts a posting with the time and the new windows, including those of the calendars in more. doubtful is
@@ -158,14 +157,14 @@ func (c *clock) posting(now, wall quota.Micros, b *Books, more ...rules.Calendar
 		post.Windows = windowsAt(b, at, slices.Concat(more, overtaken))
 		post.Turn = rolloverAfterSkip(b, at, post.Windows)
 		if len(overtaken) > 0 {
-			post.Turn = All
+			post.Turn = usage.All
 		}
 		c.expect(more, at)
 	}
 	if b.former.awaitsTime {
 		post.AgentTime = c.agentTime(now, at, b)
 	}
-	mayJump := wall-latest > clockSlack || b.lost.isOpen()
+	mayJump := wall-latest > usage.ClockSlack || b.lost.isOpen()
 	return post, !sure && mayJump
 }
 
@@ -224,9 +223,9 @@ func (c *clock) overtaken(b *Books, at quota.Micros) (all []rules.Calendar) {
 // rolloverAfterSkip returns the shards to roll over at once because a calendar skips a whole window, as after a long
 // outage. The books remember only one window before the current one. If yet another came before the rollover, a period
 // that readers have seen closed would get a different end.
-func rolloverAfterSkip(b *Books, at quota.Micros, windows []Window) (due Set) {
+func rolloverAfterSkip(b *Books, at quota.Micros, windows []Window) (due usage.Set) {
 	if slices.ContainsFunc(windows, func(w Window) bool { return isPostedLate(b, w, at) }) {
-		return All // entries that are on their way can make any shard due
+		return usage.All // entries that are on their way can make any shard due
 	}
 	skips := func(w Window) bool {
 		old, had := b.calendars.windows[w.Calendar]
@@ -235,9 +234,9 @@ func rolloverAfterSkip(b *Books, at quota.Micros, windows []Window) (due Set) {
 	if !slices.ContainsFunc(windows, skips) {
 		return 0
 	}
-	for shard := range Shards {
+	for shard := range usage.Shards {
 		if b.needsRollover(shard, at) {
-			due |= Only(shard)
+			due |= usage.Only(shard)
 		}
 	}
 	return due

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/usage"
 	"github.com/quorate/quorate/coordinator/rules"
 )
 
@@ -17,7 +18,7 @@ func TestAJumpToTheEndOfAWindowChangesNoClosedPeriod(t *testing.T) {
 		jump := Posting{Windows: windowsAt(w.books, began+9*day, nil)}
 		jump.Now = jump.Windows[0].End - 1
 		jump.Turn = rolloverAfterSkip(w.books, jump.Now, jump.Windows)
-		w.hand((&Ask{Key: ann, Made: began + w.now}).Entry(tokens(60))) // it was on its way
+		w.hand((&usage.Ask{Key: ann, Made: began + w.now}).Entry(tokens(60))) // it was on its way
 		w.post(jump)
 		seen := w.books.Usage(ann).Customer.Closed
 		w.post(Posting{Now: jump.Now + 1, Windows: windowsAt(w.books, jump.Now+1, nil)})
@@ -40,7 +41,7 @@ func TestTheBooksKeepTimeForADayBesideWrongClocks(t *testing.T) {
 			now := truth - began + minute*tt.gainPerMinute
 			c.observe(now, "eu", truth+tt.agentsOff, 0)
 			post, _ := c.posting(now, truth+tt.leaderOff, books)
-			if ahead := post.Now - truth; ahead < 0 || ahead > clockSlack {
+			if ahead := post.Now - truth; ahead < 0 || ahead > usage.ClockSlack {
 				t.Fatalf("%s: after %d minutes the books are %v ahead", name, minute, ahead.Duration())
 			}
 		}
@@ -50,7 +51,7 @@ func TestTheBooksKeepTimeForADayBesideWrongClocks(t *testing.T) {
 func TestAJumpBehindANewAnchorChangesNoClosedPeriod(t *testing.T) {
 	const ann = quota.Key("shop|user=ann")
 	w := newestWorld(t, limit(100, "week", "algorithm: fixed_window"))
-	w.hand((&Ask{Key: ann, Made: began + w.now}).Entry(tokens(60)))
+	w.hand((&usage.Ask{Key: ann, Made: began + w.now}).Entry(tokens(60)))
 	soon := time.UnixMicro(int64(began)).UTC().Add(time.Minute)
 	anchor := Change{Key: ann, Anchor: new(rules.DateOf(soon)), AnchorTime: rules.TimeOfDayOf(soon)}
 	onItsWay := w.planner.Amend(w.now, began+w.now, w.books, &Amendment{At: began + w.now, Changes: []Change{anchor}})
@@ -82,7 +83,7 @@ func TestAJumpBehindAnEditChangesNoClosedPeriodThatEndsPastTheHour(t *testing.T)
 	w.post(w.planner.Amend(w.now, began+w.now, w.books, &Amendment{At: began + w.now, Changes: []Change{anchor}}))
 	advanceTo(midnight + 10*minute)
 	w.now = w.books.now - began
-	w.hand((&Ask{Key: ann, Made: w.books.now}).Entry(tokens(60)))
+	w.hand((&usage.Ask{Key: ann, Made: w.books.now}).Entry(tokens(60)))
 	w.edit(limit(100, "week", "algorithm: fixed_window, time_zone: Africa/Abidjan"))
 
 	advanceTo(midnight + 7*day - 1)
@@ -132,7 +133,7 @@ func TestAfterDowntimeTheLeaderTrustsTheRegionsOrItself(t *testing.T) {
 	}{
 		"nobody has reported":    {want: stopped, wantIsDoubtful: true},
 		"a region agrees":        {region: wall, want: wall},
-		"a region disagrees":     {region: stopped + day, trustsOwn: true, want: stopped + day + clockSlack},
+		"a region disagrees":     {region: stopped + day, trustsOwn: true, want: stopped + day + usage.ClockSlack},
 		"nobody reports in time": {trustsOwn: true, want: wall},
 	} {
 		p := NewPlanner()
@@ -152,7 +153,7 @@ func TestAnAgentThatFollowsTheLeadersClockDoesNotConfirmIt(t *testing.T) {
 	ahead := right + 40*day
 	p := NewPlanner()
 	p.ObserveClock(0, &quota.SyncRequest{Region: "eu", Wall: right, Time: ahead})
-	if post := p.Receive(0, ahead, w.books, "eu", &Request{Wall: ahead}); post.Now != right+clockSlack {
+	if post := p.Receive(0, ahead, w.books, "eu", &usage.Request{Wall: ahead}); post.Now != right+usage.ClockSlack {
 		t.Errorf("the books are %v ahead", (post.Now - right).Duration())
 	}
 }

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/usage"
 	"github.com/quorate/quorate/coordinator/rules"
 )
 
@@ -128,7 +129,7 @@ func outgrowsDefault(b *Books, k quota.Key, a *account) bool {
 
 // dueRollovers returns the next shards that have an edit to apply or periods to close at some time. It goes
 // round-robin, so that a shard that stays due does not starve the others.
-func (s *sweeper) dueRollovers(b *Books, at quota.Micros) (due Set) {
-	due, s.nextRollover = b.nextRollover(All, s.nextRollover, at)
+func (s *sweeper) dueRollovers(b *Books, at quota.Micros) (due usage.Set) {
+	due, s.nextRollover = b.nextRollover(usage.All, s.nextRollover, at)
 	return due
 }

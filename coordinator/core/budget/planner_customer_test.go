@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/usage"
 )
 
 func TestRegionsHearOfAnAmendmentWhoseProposalHasTimedOut(t *testing.T) {
@@ -34,7 +35,7 @@ func TestRegionsHearOfAnAmendmentWhoseProposalHasTimedOut(t *testing.T) {
 			}
 			w.pass(max(2*quota.Second, tc.appliedAfter))
 			for _, s := range w.sites {
-				verdicts, _ := s.lines.Judge(w.now, []Ask{{Key: k}})
+				verdicts, _ := s.lines.Judge(w.now, []usage.Ask{{Key: k}})
 				if have := verdicts[0].Terms.Limit; have != tc.want {
 					t.Errorf("%s has the limit %v, want %v", s.name, have, tc.want)
 				}

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/usage"
 )
 
 // A line's default allowances should equal its region's standing shares. After an edit, and for as long as any region
@@ -33,7 +34,7 @@ type defaultsDiff struct {
 	// sharesSum and defaultsSum are the digests of the two sides. The diff is valid until one of them changes.
 	sharesSum, defaultsSum uint64
 	// changes has the shares that differ from their defaults.
-	changes []Allowance
+	changes []usage.Allowance
 	// ended has the classes of defaults that the rules no longer have, sorted.
 	ended []string
 }
@@ -43,11 +44,11 @@ func diffDefaults(b *Books, r *region, shard int, shares *regionShares) defaults
 	d := defaultsDiff{sharesSum: shares.sum, defaultsSum: defaults.sum}
 	for i, c := range b.cfg.Rules.Budgets() {
 		var share quota.Tokens
-		if c.Only == "" || ShardOf(c.Only) == shard {
+		if c.Only == "" || usage.ShardOf(c.Only) == shard {
 			share = shares.tokens[i]
 		}
 		if class := c.Limit.Class(); share != max(0, defaults.get(class, present)) {
-			d.changes = append(d.changes, Allowance{class, share})
+			d.changes = append(d.changes, usage.Allowance{Name: class, Tokens: share})
 		}
 	}
 	for class := range defaults.now {
@@ -60,7 +61,7 @@ func diffDefaults(b *Books, r *region, shard int, shares *regionShares) defaults
 }
 
 // proposeDefaults returns the defaults of a line that differ from the region's shares. The result must not be modified.
-func (pr *peer) proposeDefaults(b *Books, r *region, shard int) []Allowance {
+func (pr *peer) proposeDefaults(b *Books, r *region, shard int) []usage.Allowance {
 	if pr.shares.version != b.cfg.Version {
 		pr.shares = sharesOf(b, r)
 	}
@@ -71,7 +72,7 @@ func (pr *peer) proposeDefaults(b *Books, r *region, shard int) []Allowance {
 	all := slices.Clip(d.changes)
 	for _, class := range d.ended {
 		if !keepsDefault(b, r, class) {
-			all = append(all, Allowance{class, None})
+			all = append(all, usage.Allowance{Name: class, Tokens: usage.None})
 		}
 	}
 	return all

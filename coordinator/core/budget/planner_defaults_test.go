@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/usage"
 	"github.com/quorate/quorate/coordinator/rules"
 )
 
@@ -62,15 +63,15 @@ func (l *bareLeader) settle(regions ...string) {
 }
 
 // round books a batch of each line, with one token for each key.
-func (l *bareLeader) round(region string, spent []quota.Key, wants ...Want) Posting {
-	req := &Request{Wall: began + l.now, Wants: wants}
-	for shard := range Shards {
+func (l *bareLeader) round(region string, spent []quota.Key, wants ...usage.Want) Posting {
+	req := &usage.Request{Wall: began + l.now, Wants: wants}
+	for shard := range usage.Shards {
 		last := l.books.region(region).lines[shard].last
-		req.Batches = append(req.Batches, Batch{Shard: shard, ID: last + 1, Prev: last})
+		req.Batches = append(req.Batches, usage.Batch{Shard: shard, ID: last + 1, Prev: last})
 	}
 	for _, k := range spent {
-		b := &req.Batches[ShardOf(k)]
-		b.Entries = append(b.Entries, Entry{Key: k, Net: quota.Token, Made: req.Wall, Latest: req.Wall})
+		b := &req.Batches[usage.ShardOf(k)]
+		b.Entries = append(b.Entries, usage.Entry{Key: k, Net: quota.Token, Made: req.Wall, Latest: req.Wall})
 	}
 	posting := l.planner.Receive(l.now, req.Wall, l.books, region, req)
 	l.post(posting)
@@ -113,7 +114,7 @@ func TestDefaultsFollowEditsWhileARegionIsDown(t *testing.T) {
 	expect := func(when string, classes int, share uint64) {
 		t.Helper()
 		l.settle("r0", "r1")
-		for shard := range Shards {
+		for shard := range usage.Shards {
 			have := listOf(l.books.region("r0").lines[shard].defaults.now)
 			if len(have) != classes || have[0].Tokens != quota.Whole(share) {
 				t.Fatalf("%s: shard %d has %v, want %d defaults and first %d", when, shard, have, classes, share)

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/usage"
 	"github.com/quorate/quorate/coordinator/rules"
 )
 
@@ -68,7 +69,7 @@ type participant struct {
 type projection struct {
 	now   quota.Micros
 	key   quota.Key
-	entry Entry
+	entry usage.Entry
 	// account is as before the entry, but has the limit that the entry has chosen: in doubt, the lowest.
 	account account
 	// left excludes what is reserved under the old names of a renamed budget.
@@ -78,14 +79,14 @@ type projection struct {
 }
 
 // project returns the projection of account a after entry e. It is valid until the next call.
-func (p *Planner) project(now quota.Micros, b *Books, k quota.Key, a account, e Entry) projection {
+func (p *Planner) project(now quota.Micros, b *Books, k quota.Key, a account, e usage.Entry) projection {
 	if a.limit == nil {
 		return projection{now: now, key: k, entry: e, account: account{place: a.place}}
 	}
 	used := a.usedAt(&b.accountContext)
 	a.choosePlan(&b.accountContext, e)
-	a.setPlan(planLimit{id: a.planID, highest: a.safePlan()})
-	used, left := a.after(used, add(a.heldAt(&b.accountContext), e.Net))
+	a.setPlan(usage.PlanLimit{ID: a.planID, Highest: a.safePlan()})
+	used, left := a.after(used, usage.Add(a.heldAt(&b.accountContext), e.Net))
 	left = p.leftForSuccessor(now, b, b.oldKeysOf(k, &a), left)
 	p.participants = p.divide(now, b, k, &a, left, p.participants[:0])
 	return projection{now: now, key: k, entry: e, account: a, used: used, left: left, participants: p.participants}
@@ -122,7 +123,7 @@ func (p *Planner) divide(
 	pending := p.pending[k]
 	forShares := left
 	for _, c := range pending {
-		forShares = add(forShares, -c.ahead)
+		forShares = usage.Add(forShares, -c.ahead)
 	}
 	halveShares(all, max(0, forShares))
 	for i := range all {
@@ -143,7 +144,7 @@ func halveShares(all []participant, headroom quota.Tokens) {
 			return
 		}
 		for i := range all {
-			all[i].share = whole(all[i].share / 2)
+			all[i].share = usage.RoundDown(all[i].share / 2)
 		}
 	}
 }
@@ -157,7 +158,7 @@ func meetWants(all []participant, pending []pendingWant, left quota.Tokens) {
 			continue
 		}
 		all[i].want = c
-		all[i].entitled = max(all[i].entitled, c.minCost, whole(min(c.ahead, equalPart)))
+		all[i].entitled = max(all[i].entitled, c.minCost, usage.RoundDown(min(c.ahead, equalPart)))
 		left -= c.minCost
 	}
 }

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/usage"
 )
 
 // An operator drains a region, which sets its weight to 0, before shutting it down. Its agents may then stop at any
@@ -51,7 +52,7 @@ func (p *Planner) recallUnused(now quota.Micros, b *Books) {
 func (b *Books) Unspent(region string) map[string]int64 {
 	byRule := map[string]int64{}
 	r := b.region(region)
-	for shard := 0; r != nil && shard < Shards; shard++ {
+	for shard := 0; r != nil && shard < usage.Shards; shard++ {
 		perKey := &r.lines[shard].perKey
 		for name, n := range perKey.all(&b.shards[shard]) {
 			if n > 0 {

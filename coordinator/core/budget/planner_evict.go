@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/usage"
 )
 
 // A budget with more than MaxAccounts accounts loses those that matter least, with their usage. This file chooses them,
@@ -25,7 +26,7 @@ func newEvictee(u Usage) evictee {
 	e := evictee{key: u.Key, used: u.Used, changed: u.Changed}
 	var lastClosed quota.Tokens
 	for _, p := range u.Customer.Closed {
-		e.used = add(e.used, p.Charged)
+		e.used = usage.Add(e.used, p.Charged)
 		lastClosed = p.Charged
 	}
 	if u.Used > 0 || u.Running.Charged > 0 || lastClosed > 0 {

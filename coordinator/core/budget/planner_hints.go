@@ -1,6 +1,9 @@
 package budget
 
-import "github.com/quorate/quorate/coordinator/quota"
+import (
+	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/usage"
+)
 
 // This file decides when a region needs a new hint because of usage elsewhere. Sending every booking to every region
 // would multiply the traffic, so small changes are skipped while a customer is far from the limit. Hints are queued for
@@ -18,7 +21,7 @@ func (p *Planner) queueHintForAll(now quota.Micros, b *Books, k quota.Key) {
 
 // spread queues hints for the other regions about the significant entries of a booked batch, and reviews the allowances
 // of those keys.
-func (p *Planner) spread(now quota.Micros, b *Books, from *region, batch *Batch) {
+func (p *Planner) spread(now quota.Micros, b *Books, from *region, batch *usage.Batch) {
 	for _, e := range summed(batch.Entries) {
 		p.wantOneMore(now, b, from, e)
 		matters := mattersElsewhere(b, e)
@@ -27,7 +30,7 @@ func (p *Planner) spread(now quota.Micros, b *Books, from *region, batch *Batch)
 				pr.lines[batch.Shard].unsentHints.add(e.Key)
 			}
 		}
-		if matters || e.namesPlan() || len(p.pending[e.Key]) > 0 {
+		if matters || e.NamesPlan() || len(p.pending[e.Key]) > 0 {
 			p.review(now, b, e.Key)
 		}
 	}
@@ -45,7 +48,7 @@ func hintChangedAt(b *Books, k quota.Key, a *account) quota.Micros {
 		return changed
 	case b.hasKeyLimit[k]: // the books do not know since when
 		return b.now
-	case c.Balance > 0 || len(c.Missing) > 0 || nearsItsEnd(a.grantableAt(&b.accountContext), a.funded()):
+	case c.Balance > 0 || len(c.Missing) > 0 || usage.NearsItsEnd(a.grantableAt(&b.accountContext), a.funded()):
 		return max(changed, b.edited)
 	}
 	return changed
@@ -54,7 +57,7 @@ func hintChangedAt(b *Books, k quota.Key, a *account) quota.Micros {
 // mattersElsewhere reports whether a booked entry warrants a hint for the other regions. It does when the usage crosses
 // one of hintSteps equal steps, which is every 500 of a limit of 100,000. Refunds, charges to a sliding window and
 // charges in the last tenth always do.
-func mattersElsewhere(b *Books, e Entry) bool {
+func mattersElsewhere(b *Books, e usage.Entry) bool {
 	a := b.account(e.Key)
 	if a == nil || a.limit == nil || e.Net <= 0 {
 		return true
@@ -64,16 +67,16 @@ func mattersElsewhere(b *Books, e Entry) bool {
 	}
 	left := a.leftAt(&b.accountContext)
 	total := a.funded()
-	if a.limit.Window > 0 || nearsItsEnd(left, total) { // the hint of a sliding window does not follow its slots
+	if a.limit.Window > 0 || usage.NearsItsEnd(left, total) { // the hint of a sliding window does not follow its slots
 		return true
 	}
 	// A token bucket's level stands still if it is spent as fast as it refills, while its hints decay. So the steps are
 	// measured with the refill added.
-	usage := -float64(left)
+	used := -float64(left)
 	if rate := a.capacity().Rate; !a.limit.InFixedWindows() && rate.Per > 0 {
-		usage += float64(rate.Tokens) * float64(b.now) / float64(rate.Per)
+		used += float64(rate.Tokens) * float64(b.now) / float64(rate.Per)
 	}
-	return hintStep(usage, total) != hintStep(usage-float64(e.Net), total)
+	return usage.HintStep(used, total) != usage.HintStep(used-float64(e.Net), total)
 }
 
 // lookUp answers Request.Lookups: it returns hints, grouped by shard, to an agent that cannot read them from Redis and
@@ -84,18 +87,18 @@ func mattersElsewhere(b *Books, e Entry) bool {
 // agent applies it to these hints alone (Clerk.cacheHints), where it says that the leader knows the budget as
 // local-first, so that an empty hint really means no usage. Last lets the agent drop an answer that a round has
 // overtaken.
-func (p *Planner) lookUp(b *Books, r *region, lookups []quota.Key) (all []Answer) {
+func (p *Planner) lookUp(b *Books, r *region, lookups []quota.Key) (all []usage.Answer) {
 	if len(lookups) == 0 || b.Behind() != 0 {
 		return nil
 	}
-	var byShard [Shards][]quota.Key
+	var byShard [usage.Shards][]quota.Key
 	for _, k := range lookups {
-		byShard[ShardOf(k)] = append(byShard[ShardOf(k)], k)
+		byShard[usage.ShardOf(k)] = append(byShard[usage.ShardOf(k)], k)
 	}
 	for shard, of := range byShard {
 		if len(of) > 0 {
-			mark := Mark{Classes: p.local.of(b.cfg.Rules, shard)}
-			all = append(all, Answer{Shard: shard, Last: r.lines[shard].last, Hints: hintsOf(b, r, of), Mark: mark})
+			mark := usage.Mark{Classes: p.local.of(b.cfg.Rules, shard)}
+			all = append(all, usage.Answer{Shard: shard, Last: r.lines[shard].last, Hints: hintsOf(b, r, of), Mark: mark})
 		}
 	}
 	return all

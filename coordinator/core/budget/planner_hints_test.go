@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/usage"
 )
 
 // Regions hold an empty hint while no rule counts a customer. A snapshot does not say when their rule came back.
@@ -30,7 +31,7 @@ descriptors:
 	w.pass(quota.Second)
 	setLimit(tokens(800))
 	for _, s := range w.sites { // their marks are now newer than the account
-		s.clerk.Nudge(All)
+		s.clerk.Nudge(usage.All)
 	}
 	w.pass(2 * quota.Second)
 	if have := w.regionsWithHint(k); len(have) > 0 {

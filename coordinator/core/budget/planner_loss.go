@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/usage"
 )
 
 // Usage is lost if a store loses data before it has reported, and if the books lose batches in a restore or a recovery.
@@ -16,7 +17,7 @@ const lossMargin = 3 * quota.Second
 
 // Losses returns the spans in which a region has lost usage, as far as a request shows them. Add them to the request's
 // posting, whose time is now. The span of a restore begins with its backup. It is for quorate's own use.
-func (p *Planner) Losses(now quota.Micros, b *Books, region string, req *Request) (all []Absence) {
+func (p *Planner) Losses(now quota.Micros, b *Books, region string, req *usage.Request) (all []Absence) {
 	r := b.region(region)
 	if r == nil {
 		return nil
@@ -46,20 +47,20 @@ func (p *Planner) Losses(now quota.Micros, b *Books, region string, req *Request
 
 // wasResetBefore reports whether a batch is the first after its store has lost the line or some writes. A batch that
 // does not follow the last one proves nothing: it may be a slow agent's copy of an earlier one.
-func (l *bookedLine) wasResetBefore(batch *Batch) bool {
+func (l *bookedLine) wasResetBefore(batch *usage.Batch) bool {
 	// See removed_region.go, retired.go and numbering.go.
 	onlyGotNewTable := l.owes == batchesToReturn-1 || l.retired.Resync || l.hasForeignTable
 	return batch.First && batch.Prev == l.last && !onlyGotNewTable
 }
 
 // predatesRestore reports whether a batch continues a line of the books that a restore has replaced.
-func predatesRestore(b *Books, booked *bookedLine, batch *Batch) bool {
+func predatesRestore(b *Books, booked *bookedLine, batch *usage.Batch) bool {
 	return b.lost.Start != 0 && booked.at == 0 && batch.Prev != 0 && batch.Prev != booked.last
 }
 
 // keepMark completes the answer that replaces a line's hints. Without a mark, the line would hold local-first budgets
 // to their allowances until a later round. A mark needs all hints, so they must fit into the answer.
-func (p *Planner) keepMark(b *Books, r *region, batch *Batch, a *Answer) {
+func (p *Planner) keepMark(b *Books, r *region, batch *usage.Batch, a *usage.Answer) {
 	if b.Behind() != 0 || p.closing(b, r) {
 		return
 	}
@@ -68,7 +69,7 @@ func (p *Planner) keepMark(b *Books, r *region, batch *Batch, a *Answer) {
 	accounts := &b.shards[batch.Shard].accounts
 	bytes := 0
 	for k := range accounts.keys {
-		bytes += keyBytes(k)
+		bytes += usage.KeyBytes(k)
 	}
 	if len(classes) == 0 || bytes > maxHintBytes {
 		return
@@ -79,7 +80,7 @@ func (p *Planner) keepMark(b *Books, r *region, batch *Batch, a *Answer) {
 	}
 	slices.Sort(all)
 	a.Hints = withoutOrphanedTerms(b, r, batch.Shard, hintsOf(b, r, slices.Compact(all)))
-	a.Mark = Mark{At: b.now, Classes: classes}
+	a.Mark = usage.Mark{At: b.now, Classes: classes}
 }
 
 // journal is the leader's in-memory record of the charges that a line has recently reported. It resolves in-doubt
@@ -111,22 +112,22 @@ const journalLength = 1024
 var journalSeed = maphash.MakeSeed()
 
 // note takes the entries of a batch that is about to be booked at some time of the books.
-func (j *journal) note(now quota.Micros, booked *bookedLine, entries []Entry) {
+func (j *journal) note(now quota.Micros, booked *bookedLine, entries []usage.Entry) {
 	if !j.begun && booked.at != 0 {
-		j.horizon = booked.at + clockSlack
+		j.horizon = booked.at + usage.ClockSlack
 	}
 	j.begun = true
 	for _, e := range entries {
 		switch {
 		case e.Made == 0: // it began before entries had times
-			j.horizon = max(j.horizon, now+clockSlack)
+			j.horizon = max(j.horizon, now+usage.ClockSlack)
 		case e.Latest != 0:
 			j.add(e)
 		}
 	}
 }
 
-func (j *journal) add(e Entry) {
+func (j *journal) add(e usage.Entry) {
 	r := reported{key: maphash.String(journalSeed, string(e.Key)), made: e.Made, latest: e.Latest, maxCost: e.Net}
 	if e.Netted != 0 {
 		r.maxCost = quota.MaxTokens
@@ -141,9 +142,9 @@ func (j *journal) add(e Entry) {
 }
 
 // rulesOut reports whether it is certain that no batch of the line included an in-doubt charge.
-func (j *journal) rulesOut(charge Entry) bool {
+func (j *journal) rulesOut(charge usage.Entry) bool {
 	key := maphash.String(journalSeed, string(charge.Key))
-	earliest := charge.Made - charge.Made%TimeGrain
+	earliest := charge.Made - charge.Made%usage.TimeGrain
 	mayHaveIt := func(r reported) bool {
 		return r.key == key && r.made <= charge.Made && earliest <= r.latest && charge.Net <= r.maxCost
 	}
@@ -151,9 +152,9 @@ func (j *journal) rulesOut(charge Entry) bool {
 }
 
 // unbooked answers Request.Doubts.
-func (pr *peer) unbooked(doubts []Entry) (all []bool) {
+func (pr *peer) unbooked(doubts []usage.Entry) (all []bool) {
 	for _, e := range doubts {
-		all = append(all, pr.lines[ShardOf(e.Key)].journal.rulesOut(e))
+		all = append(all, pr.lines[usage.ShardOf(e.Key)].journal.rulesOut(e))
 	}
 	return all
 }

@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/usage"
 )
 
 func TestARestoreDeniesNoLocalFirstCustomerBelowTheirLimit(t *testing.T) {
@@ -35,8 +36,10 @@ func TestOnlyALineThatWasResetIsALoss(t *testing.T) {
 	w, _, _ := newLocalWorld(t, limit(100, "month", withAllowances))
 	booked := &w.books.region("eu").lines[0]
 	now := w.books.Now() + 60*quota.Second
-	losses := func(b Batch) []Absence { return w.planner.Losses(now, w.books, "eu", &Request{Batches: []Batch{b}}) }
-	for reason, batch := range map[string]Batch{
+	losses := func(b usage.Batch) []Absence {
+		return w.planner.Losses(now, w.books, "eu", &usage.Request{Batches: []usage.Batch{b}})
+	}
+	for reason, batch := range map[string]usage.Batch{
 		"the next batch":                {ID: 7, Prev: booked.last},
 		"a repeated one":                {ID: booked.last, Prev: 7, First: true},
 		"a late copy of an earlier one": {ID: 7, Prev: 8},
@@ -46,7 +49,7 @@ func TestOnlyALineThatWasResetIsALoss(t *testing.T) {
 		}
 	}
 	want := Absence{Region: "eu", At: booked.at - lossMargin, Until: now + lossMargin, Dropped: true}
-	if have := losses(Batch{ID: 7, Prev: booked.last, First: true}); len(have) != 1 || have[0] != want {
+	if have := losses(usage.Batch{ID: 7, Prev: booked.last, First: true}); len(have) != 1 || have[0] != want {
 		t.Errorf("have %v, want %v", have, want)
 	}
 }

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/usage"
 	"github.com/quorate/quorate/coordinator/rules"
 )
 
@@ -20,7 +21,7 @@ type marking struct {
 	// resumed is true if every change since the line's mark has been sent, is queued, or will be found by the next sweep.
 	resumed bool
 	// sent is the mark in the answer to the batch plannedLine.answered.
-	sent Mark
+	sent usage.Mark
 	// broke says that a break has been sent since then, which removes the mark.
 	broke bool
 	// unanswered is the time of the books when a batch was planned that has had no answer yet, or 0.
@@ -30,7 +31,7 @@ type marking struct {
 // localClasses caches the classes of local-first budgets that can have keys in each shard.
 type localClasses struct {
 	rules   *rules.Set
-	byShard [Shards][]uint32
+	byShard [usage.Shards][]uint32
 }
 
 func (c *localClasses) of(set *rules.Set, shard int) []uint32 {
@@ -39,12 +40,12 @@ func (c *localClasses) of(set *rules.Set, shard int) []uint32 {
 	}
 	*c = localClasses{rules: set}
 	for class, only := range set.LocalFirstClasses {
-		shards := All
+		shards := usage.All
 		if only != "" {
-			shards = Only(ShardOf(only))
+			shards = usage.Only(usage.ShardOf(only))
 		}
 		for i := range shards.Each() {
-			c.byShard[i] = append(c.byShard[i], ClassID(class))
+			c.byShard[i] = append(c.byShard[i], usage.ClassID(class))
 		}
 	}
 	return c.byShard[shard]
@@ -53,7 +54,7 @@ func (c *localClasses) of(set *rules.Set, shard int) []uint32 {
 // proposePermit returns the value that the line's localPermit should have, 1 or None, and whether that is a change. A
 // line needs the permit to admit local-first requests beyond its allowances.
 func (p *Planner) proposePermit(b *Books, r *region, shard int) (proposed quota.Tokens, differs bool) {
-	proposed = None
+	proposed = usage.None
 	if len(p.local.of(b.cfg.Rules, shard)) > 0 && !p.closing(b, r) {
 		proposed = 1
 	}
@@ -63,7 +64,7 @@ func (p *Planner) proposePermit(b *Books, r *region, shard int) (proposed quota.
 // classesToMark returns the classes that the mark of a line has once its hints are complete.
 func (p *Planner) classesToMark(b *Books, r *region, shard int) []uint32 {
 	classes := p.local.of(b.cfg.Rules, shard)
-	if len(classes) == 0 || r.lines[shard].defaults.get(localPermit, present) == None {
+	if len(classes) == 0 || r.lines[shard].defaults.get(localPermit, present) == usage.None {
 		return nil
 	}
 	return classes
@@ -80,7 +81,7 @@ func (m *marking) isDue(classes []uint32) bool {
 // resumeHints schedules the hints changed since a batch's mark, unless that was done already. The batch must be one
 // that this leader books. For one booked in an earlier term, the line may apply the previous leader's answer, and
 // ignore the hints in ours.
-func (p *Planner) resumeHints(b *Books, planned *plannedLine, batch *Batch) {
+func (p *Planner) resumeHints(b *Books, planned *plannedLine, batch *usage.Batch) {
 	if len(p.local.of(b.cfg.Rules, batch.Shard)) == 0 {
 		planned.mark.resumed = false
 		return
@@ -95,12 +96,12 @@ func (p *Planner) resumeHints(b *Books, planned *plannedLine, batch *Batch) {
 // resendSince has the next sweep of a shard find the hints that a line may lack since some time of the books.
 func (p *Planner) resendSince(planned *plannedLine, shard int, since quota.Micros) {
 	planned.resendFrom = min(planned.resendFrom, since-resendMargin)
-	p.sweeper.due |= Only(shard)
+	p.sweeper.due |= usage.Only(shard)
 }
 
 // chooseMark chooses the mark for the first answer to a batch, after that answer has taken its hints from the queue.
 // The mark advances only if none remain, and no allowance exceeds what its customer has left.
-func (p *Planner) chooseMark(now quota.Micros, b *Books, r *region, batch *Batch) {
+func (p *Planner) chooseMark(now quota.Micros, b *Books, r *region, batch *usage.Batch) {
 	m := &p.peer(r).lines[batch.Shard].mark
 	*m = marking{resumed: m.resumed, sent: batch.Mark}
 	classes := p.classesToMark(b, r, batch.Shard)
@@ -108,7 +109,7 @@ func (p *Planner) chooseMark(now quota.Micros, b *Books, r *region, batch *Batch
 		return
 	}
 	if len(p.overdrawn(b, r, batch.Shard)) == 0 { // a marked line trusts its allowances
-		m.sent = Mark{At: b.now, Classes: classes}
+		m.sent = usage.Mark{At: b.now, Classes: classes}
 	}
 }
 
@@ -126,7 +127,7 @@ func (p *Planner) hasSentAllHints(now quota.Micros, b *Books, r *region, shard i
 
 // markToSend returns the mark for an answer to a line's last batch. A class that an edit has ended is left out at once:
 // the hints of its keys are empty, and agents may still have the old rules.
-func (p *Planner) markToSend(b *Books, r *region, shard int) Mark {
+func (p *Planner) markToSend(b *Books, r *region, shard int) usage.Mark {
 	m := &p.peer(r).lines[shard].mark
 	if classes := p.classesToMark(b, r, shard); !slices.Equal(classes, m.sent.Classes) {
 		hasEnded := func(id uint32) bool { return !slices.Contains(classes, id) }

@@ -6,6 +6,8 @@ import (
 	"testing"
 
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/usage"
+	"github.com/quorate/quorate/regional/core/allowance"
 )
 
 // withoutAllowances is a local-first budget of which an idle region admits only by its hints.
@@ -21,8 +23,8 @@ func newLocalWorld(t *testing.T, document string) (w *world, eu, us *site) {
 }
 
 // wouldAdmit reports whether a region admits an ask at once. It charges nothing, and causes no round.
-func (s *site) wouldAdmit(a Ask) bool {
-	_, fits := s.lines.Judge(s.w.now, []Ask{a})
+func (s *site) wouldAdmit(a usage.Ask) bool {
+	_, fits := s.lines.Judge(s.w.now, []usage.Ask{a})
 	return fits
 }
 
@@ -38,7 +40,7 @@ func (s *site) spendAtOnce(cost int) {
 func (s *site) wantLeft(name string, want int) {
 	s.w.t.Helper()
 	if !s.wouldAdmit(s.w.ask(want, user(name))) || s.wouldAdmit(s.w.ask(want+1, user(name))) {
-		have, _ := s.lines.Judge(s.w.now, []Ask{s.w.ask(0, user(name))})
+		have, _ := s.lines.Judge(s.w.now, []usage.Ask{s.w.ask(0, user(name))})
 		s.w.t.Fatalf("%s should admit exactly %d of %.20s, and has %+v", s.name, want, name, have)
 	}
 }
@@ -54,10 +56,10 @@ func (w *world) passUntil(what string, holds func() bool) {
 }
 
 // crowdOfOneLine returns customers in ann's shard, sorted, whose hints need several answers.
-func (w *world) crowdOfOneLine() (crowd []Ask) {
+func (w *world) crowdOfOneLine() (crowd []usage.Ask) {
 	for i := 0; len(crowd) < 3*maxHintBytes/len(longName); i++ {
 		name := fmt.Sprintf("%07d", i)
-		if ShardOf(quota.Key("shop|user="+name)) == ShardOf("shop|user=ann") {
+		if usage.ShardOf(quota.Key("shop|user="+name)) == usage.ShardOf("shop|user=ann") {
 			crowd = append(crowd, w.ask(100, user(name)))
 		}
 	}
@@ -83,14 +85,14 @@ func TestAnElectionLosesNoHintsThatWereStillToBeSent(t *testing.T) {
 		w.pass(2 * resendMargin)
 		us.cut = false
 		if wiped {
-			us.lines = new(Lines)
+			us.lines = new(allowance.Lines)
 		}
 		first, last := crowd[0], crowd[len(crowd)-1]
-		knows := func(a Ask) bool {
+		knows := func(a usage.Ask) bool {
 			if wiped && us.wouldAdmit(last) {
 				t.Fatal("a missing hint reads as nothing used")
 			}
-			return us.lines.lines[ShardOf(a.Key)].hints[a.Key].Used > 0
+			return us.lines.Lines[usage.ShardOf(a.Key)].Hints[a.Key].Used > 0
 		}
 		w.passUntil("the first hints arrive", func() bool { return knows(first) })
 		if knows(last) {
@@ -141,7 +143,7 @@ func TestRegionsHearOfABatchWhoseSenderDiedBeforeTheAnswer(t *testing.T) {
 	w, eu, us := newLocalWorld(t, limit(100, "month", withoutAllowances))
 	eu.cut = true
 	eu.spendAtOnce(70)
-	req := Request{Batches: eu.lines.Seal(All, 0, 7), Wall: began + w.now}
+	req := usage.Request{Batches: eu.lines.Seal(usage.All, 0, 7), Wall: began + w.now}
 	w.post(w.planner.Receive(w.now, began+w.now, w.books, "eu", &req))
 	w.pass(silentAfter + 2*quota.Second)
 	us.wantLeft("ann", 30)

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/usage"
 )
 
 // A local-first budget admits beyond allowances, so other regions can spend what an unreachable region holds. That
@@ -21,7 +22,7 @@ func isOverdrawn(b *Books, r *region, k quota.Key, a *account) bool {
 	if a == nil || !a.limit.IsLocalFirstBudget() {
 		return false
 	}
-	allowance := r.lines[ShardOf(k)].allowance(a.place, []string{a.limit.Class()}, present)
+	allowance := r.lines[usage.ShardOf(k)].allowance(a.place, []string{a.limit.Class()}, present)
 	return allowance > max(0, a.leftAt(&b.accountContext))
 }
 
@@ -45,7 +46,7 @@ func (p *Planner) overdrawn(b *Books, r *region, shard int) (all []quota.Key) {
 }
 
 // cutOverdrawn lowers the allowances of overdrawn keys to what is left, in a copy of a line's table.
-func cutOverdrawn(b *Books, t *Table, overdrawn []quota.Key) {
+func cutOverdrawn(b *Books, t *usage.Table, overdrawn []quota.Key) {
 	if len(overdrawn) == 0 {
 		return
 	}

@@ -5,6 +5,8 @@ import (
 	"testing"
 
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/usage"
+	"github.com/quorate/quorate/regional/core/allowance"
 )
 
 const (
@@ -34,7 +36,7 @@ func spentWithoutUS(t *testing.T, document string) (w *world, us *site) {
 }
 
 // wantSpentFor checks that a region admits none of some asks at any moment of a span.
-func (s *site) wantSpentFor(span quota.Micros, asks ...Ask) {
+func (s *site) wantSpentFor(span quota.Micros, asks ...usage.Ask) {
 	s.w.t.Helper()
 	for end := s.w.now + span; s.w.now < end; s.w.pass(step) {
 		for _, a := range asks {
@@ -46,7 +48,7 @@ func (s *site) wantSpentFor(span quota.Micros, asks ...Ask) {
 }
 
 // answerUnswept answers a request as a new leader that has not swept any shard.
-func (s *site) answerUnswept(req *Request) Response {
+func (s *site) answerUnswept(req *usage.Request) usage.Response {
 	s.w.elect()
 	return s.w.planner.Answer(0, s.w.books, s.name, req)
 }
@@ -58,13 +60,13 @@ func TestASpentBudgetStaysSpentInAStoreThatHasLostItsData(t *testing.T) {
 			"nothing else": func(*site) {},
 			"a lossy link": func(us *site) { us.lose = 0.3 },
 			"an election": func(us *site) {
-				resp := us.answerUnswept(&Request{Batches: us.lines.Seal(All, 0, 7)})
+				resp := us.answerUnswept(&usage.Request{Batches: us.lines.Seal(usage.All, 0, 7)})
 				us.lines.Apply(us.w.now, resp.Answers)
 			},
 		} {
 			t.Run(kind+" and "+event, func(t *testing.T) {
 				w, us := spentWithoutUS(t, document)
-				us.lines = new(Lines)
+				us.lines = new(allowance.Lines)
 				us.storeDown = false
 				happen(us)
 				us.wantSpentFor(5*quota.Second, w.ask(1, user("ann")))
@@ -79,24 +81,24 @@ func TestASpentBudgetStaysSpentInAStoreThatHasLostItsData(t *testing.T) {
 
 func TestOtherCustomersHaveTheirAllowancesWithTheFirstTable(t *testing.T) {
 	w, us := spentWithoutUS(t, limit(100, "month", withAllowances))
-	us.lines = new(Lines)
+	us.lines = new(allowance.Lines)
 	us.storeDown = false
-	w.passUntil("us has a table", func() bool { return us.lines.lines[ShardOf("shop|user=bob")].last != 0 })
+	w.passUntil("us has a table", func() bool { return us.lines.Lines[usage.ShardOf("shop|user=bob")].Last != 0 })
 	us.wantLeft("bob", 5)
 }
 
 func TestSpentBudgetsStaySpentWhileTheirCutsArePostponed(t *testing.T) {
 	w, us := spentWithoutUS(t, limit(100, "month", withAllowances))
 	ann := w.ask(1, user("ann"))
-	shard := ShardOf(ann.Key)
+	shard := usage.ShardOf(ann.Key)
 	for i, n := 0, 0; n <= fewAccounts; i++ {
-		if a := w.ask(100, user(strconv.Itoa(i))); ShardOf(a.Key) == shard {
+		if a := w.ask(100, user(strconv.Itoa(i))); usage.ShardOf(a.Key) == shard {
 			w.site("eu").take(a)
 			n++
 		}
 	}
 	w.pass(quota.Second)
-	us.lines = new(Lines)
+	us.lines = new(allowance.Lines)
 	us.storeDown = false
 	for range 3 * quota.Second / step {
 		w.planner.regions["us"].work.planning.from = shard + 1 // other lines take all the capacity of each round
@@ -110,7 +112,7 @@ func TestSpentBudgetsStaySpentWhileTheirCutsArePostponed(t *testing.T) {
 
 func TestANewLeaderGivesAgentsWithoutAStoreNothingOfASpentBudget(t *testing.T) {
 	w, us := spentWithoutUS(t, limit(100, "month", withAllowances))
-	us.clerk.outage.setTables(w.now, us.answerUnswept(&Request{Read: All}).Tables)
+	us.clerk.Outage.SetTables(w.now, us.answerUnswept(&usage.Request{Read: usage.All}).Tables)
 	for name, want := range map[string]bool{"ann": false, "bob": true} {
 		if o := us.take(w.ask(1, user(name))); o.Fits != want {
 			t.Errorf("%s has %+v", name, o)

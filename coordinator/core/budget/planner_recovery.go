@@ -1,6 +1,9 @@
 package budget
 
-import "github.com/quorate/quorate/coordinator/quota"
+import (
+	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/usage"
+)
 
 // When a region's store recovers, its first agent reports while the others still have usage in memory. If the region
 // then confirmed a smaller allowance, another region could be granted what those agents have already admitted. So
@@ -16,8 +19,8 @@ type regionRecovery struct{ until quota.Micros }
 func (r *regionRecovery) isUnderWay(now quota.Micros) bool { return now < r.until }
 
 // note extends the recovery by that of a request's agent.
-func (r *regionRecovery) note(now quota.Micros, req *Request) {
-	r.until = max(r.until, now+min(req.RecoversFor, recoveryTakes))
+func (r *regionRecovery) note(now quota.Micros, req *usage.Request) {
+	r.until = max(r.until, now+min(req.RecoversFor, usage.RecoveryTakes))
 }
 
 // kept returns how much of its current allowance the region must keep, once the entry of a projection is booked.

@@ -5,10 +5,12 @@ import (
 	"testing"
 
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/usage"
+	"github.com/quorate/quorate/regional/core/allowance"
 )
 
 // insist repeats an ask for some time, or until it is admitted.
-func (s *site) insist(d quota.Micros, a Ask) (isAdmitted bool) {
+func (s *site) insist(d quota.Micros, a usage.Ask) (isAdmitted bool) {
 	for end := s.w.now + d; s.w.now < end; s.w.pass(step) {
 		if s.admits(a) {
 			return true
@@ -44,7 +46,7 @@ func TestNoOtherRegionGetsWhatAnAgentHasYetToFlush(t *testing.T) {
 					eu[0].storeDown = false
 					isAdmitted := us.insist(1500*millisecond, tooMuch)
 					eu[1].storeDown = false
-					if isAdmitted || us.insist(2*recoveryTakes, tooMuch) {
+					if isAdmitted || us.insist(2*usage.RecoveryTakes, tooMuch) {
 						t.Fatal("us admits 701 of the remaining 700")
 					}
 					if !us.insist(2*quota.Second, w.ask(700, user("ann"))) {
@@ -73,7 +75,7 @@ func TestOnlyARecoveryOfSeveralAgentsDelaysARecall(t *testing.T) {
 		if isAdmitted := us.insist(quota.Second, all); isAdmitted == tc.isDelayed {
 			t.Errorf("%s: admitted within a second: %v", name, isAdmitted)
 		}
-		if tc.isDelayed && !us.insist(recoveryTakes, all) {
+		if tc.isDelayed && !us.insist(usage.RecoveryTakes, all) {
 			t.Errorf("%s: us is denied after the recovery", name)
 		}
 	}
@@ -81,6 +83,6 @@ func TestOnlyARecoveryOfSeveralAgentsDelaysARecall(t *testing.T) {
 
 func (f fleet) haveOutage() {
 	f.setStoreDown(true)
-	f[0].w.pass(2 * sweepEvery)
+	f[0].w.pass(2 * allowance.SweepEvery)
 	f.setStoreDown(false)
 }

@@ -1,6 +1,9 @@
 package budget
 
-import "github.com/quorate/quorate/coordinator/quota"
+import (
+	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/usage"
+)
 
 // A hint depends on its account, the rules, temporary limits and the time, and a store can lose it. The planner sends
 // it when it knows of a change. As a safety net, sweeps also resend all hints that matter once in each refreshEvery.
@@ -12,7 +15,7 @@ const refreshEvery = 6 * 3600 * quota.Second
 // isRefreshDue reports whether the sweep of a shard that begins now resends its hints. The shards take turns at equal
 // intervals. Their moments follow from the time of the books, so an election does not postpone them.
 func (s *sweeper) isRefreshDue(b *Books, shard int) bool {
-	phase := refreshEvery / Shards * quota.Micros(shard)
+	phase := refreshEvery / usage.Shards * quota.Micros(shard)
 	lastCycle := (s.at[shard] + phase) / refreshEvery
 	cycle := (b.now + phase) / refreshEvery
 	return s.at[shard] > 0 && cycle > lastCycle
@@ -24,5 +27,5 @@ func hintMatters(b *Books, a *account) bool {
 		return true
 	}
 	used, _ := a.withHolds(&b.accountContext, a.chosen)
-	return a.limit.IsLocalFirstBudget() && used > a.funded()/hintSteps
+	return a.limit.IsLocalFirstBudget() && used > a.funded()/usage.HintSteps
 }

@@ -7,13 +7,14 @@ import (
 	"testing"
 
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/usage"
 	"github.com/quorate/quorate/coordinator/rules"
 )
 
 // idleRegion plays a region without traffic, which sends only the batches that the leader asks for.
 type idleRegion struct {
 	*world
-	marks [Shards]Mark
+	marks [usage.Shards]usage.Mark
 	// leader has the planner's and the books' steps.
 	leader        longestStep
 	hints, rounds int
@@ -39,7 +40,7 @@ func BenchmarkResendingHints(b *testing.B) {
 	b.Run("refresh", func(b *testing.B) {
 		r.measure(b, func() {
 			r.tick(refreshEvery)
-			for shard := range Shards {
+			for shard := range usage.Shards {
 				w.planner.sweep(w.now-w.term, w.books, shard)
 			}
 		})
@@ -86,11 +87,11 @@ func (r *idleRegion) serveUntilIdle() {
 	}
 }
 
-func (r *idleRegion) round(lines Set) {
-	req := Request{Wall: began + r.now}
+func (r *idleRegion) round(lines usage.Set) {
+	req := usage.Request{Wall: began + r.now}
 	for shard := range lines.Each() {
 		last := r.books.region("eu").lines[shard].last
-		req.Batches = append(req.Batches, Batch{Shard: shard, ID: last + 1, Prev: last, Mark: r.marks[shard]})
+		req.Batches = append(req.Batches, usage.Batch{Shard: shard, ID: last + 1, Prev: last, Mark: r.marks[shard]})
 	}
 	r.post(r.planner.Receive(r.now-r.term, began+r.now, r.books, "eu", &req))
 	for _, a := range r.planner.Answer(r.now-r.term, r.books, "eu", &req).Answers {

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/usage"
 )
 
 // When a budget is renamed, the allowances under a customer's old key and under the new one, its successor, share what
@@ -31,11 +32,11 @@ func keepsDefault(b *Books, r *region, class string) bool {
 // current allowances.
 func (p *Planner) allowedOfOldKey(now quota.Micros, b *Books, f oldKey) (sum quota.Tokens) {
 	for _, r := range b.regions {
-		booked := &r.lines[ShardOf(f.key)]
+		booked := &r.lines[usage.ShardOf(f.key)]
 		if p.peer(r).silent(now) {
-			sum = add(sum, booked.held(b.placeOf(f.key), f.classes))
+			sum = usage.Add(sum, booked.held(b.placeOf(f.key), f.classes))
 		} else {
-			sum = add(sum, booked.allowance(b.placeOf(f.key), f.classes, present))
+			sum = usage.Add(sum, booked.allowance(b.placeOf(f.key), f.classes, present))
 		}
 	}
 	return sum
@@ -46,8 +47,8 @@ func (p *Planner) allowedOfOldKey(now quota.Micros, b *Books, f oldKey) (sum quo
 func (p *Planner) shortfallOfOldKey(b *Books, f oldKey, left quota.Tokens) (sum quota.Tokens) {
 	for _, c := range p.pending[f.key] {
 		if r := b.region(c.region); r != nil && c.minCost <= left {
-			has := r.lines[ShardOf(f.key)].allowance(b.placeOf(f.key), f.classes, present)
-			sum = add(sum, max(0, c.minCost-has))
+			has := r.lines[usage.ShardOf(f.key)].allowance(b.placeOf(f.key), f.classes, present)
+			sum = usage.Add(sum, max(0, c.minCost-has))
 		}
 	}
 	return sum
@@ -57,14 +58,14 @@ func (p *Planner) shortfallOfOldKey(b *Books, f oldKey, left quota.Tokens) (sum 
 // the old keys.
 func (p *Planner) leftForSuccessor(now quota.Micros, b *Books, old oldKeys, left quota.Tokens) quota.Tokens {
 	return left - old.reserved(func(f oldKey) quota.Tokens {
-		return add(p.allowedOfOldKey(now, b, f), p.shortfallOfOldKey(b, f, left))
+		return usage.Add(p.allowedOfOldKey(now, b, f), p.shortfallOfOldKey(b, f, left))
 	})
 }
 
 // proposeOldKey returns the allowance that a region should have for an old key. spent is the usage in the batch being
 // planned.
 func (p *Planner) proposeOldKey(now quota.Micros, b *Books, r *region, s *renamedKey, spent quota.Tokens) quota.Tokens {
-	booked := &r.lines[ShardOf(s.key)]
+	booked := &r.lines[usage.ShardOf(s.key)]
 	has := booked.allowance(b.placeOf(s.key), s.classes, present)
 	left := s.account.grantableAt(&b.accountContext) - spent
 	leftOfPlan := left + s.surplus()
@@ -74,12 +75,12 @@ func (p *Planner) proposeOldKey(now quota.Micros, b *Books, r *region, s *rename
 		}
 	}
 	if !hasOlderRules(b, r) {
-		return None
+		return usage.None
 	}
 	allowed := func(f oldKey) quota.Tokens { return p.allowedOfOldKey(now, b, f) }
 	free := left - s.siblings.reservedBeside(s.oldKey, allowed)
 	proposed := has
-	if booked.perKey.get(b.placeOf(s.key), present) != None {
+	if booked.perKey.get(b.placeOf(s.key), present) != usage.None {
 		proposed = besideShares(b, r, &s.account, has, free)
 	}
 	if waiting := p.waitingFor(b, s, left); waiting > 0 {
@@ -111,11 +112,11 @@ func shareIn(b *Books, r *region, a *account) quota.Tokens {
 func (p *Planner) waitingFor(b *Books, s *renamedKey, left quota.Tokens) (sum quota.Tokens) {
 	for _, c := range p.pending[s.successor] {
 		if c.minCost <= left {
-			sum = add(sum, c.minCost)
+			sum = usage.Add(sum, c.minCost)
 		}
 	}
 	for _, f := range s.siblings.keys {
-		sum = add(sum, p.shortfallOfOldKey(b, f, left))
+		sum = usage.Add(sum, p.shortfallOfOldKey(b, f, left))
 	}
 	return sum
 }

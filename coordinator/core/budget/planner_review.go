@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/usage"
 )
 
 // The leader cannot push allowances: a line's table changes only in the answer to one of its batches. So when us needs
@@ -32,7 +33,7 @@ func (p *Planner) review(now quota.Micros, b *Books, k quota.Key) (flagged bool)
 		r := b.region(c.region)
 		return r != nil && r.lines[shard].allowance(a.place, classes[:1], present) < max(c.minCost, c.ahead)
 	})
-	o := p.project(now, b, k, *a, Entry{})
+	o := p.project(now, b, k, *a, usage.Entry{})
 	reserved := old.reserved(b.heldOfOldKey)
 	for _, r := range b.regions {
 		pr := p.peer(r)
@@ -96,7 +97,7 @@ func (p *Planner) reviewDefaults(now quota.Micros, b *Books, shard int) {
 		planned := &pr.lines[shard]
 		defaults := &r.lines[shard].defaults
 		for class, was := range defaults.before {
-			if planned.urgent || was != None && was > defaults.get(class, present) {
+			if planned.urgent || was != usage.None && was > defaults.get(class, present) {
 				planned.urgent = true
 				break
 			}
@@ -199,8 +200,8 @@ func (p *Planner) isSteady(b *Books, r *region, shard int) bool {
 }
 
 // isRoutine reports whether an entry of a steady line leaves its key on the default allowance.
-func (p *Planner) isRoutine(b *Books, r *region, e Entry) bool {
-	if e.Net <= 0 || e.namesPlan() {
+func (p *Planner) isRoutine(b *Books, r *region, e usage.Entry) bool {
+	if e.Net <= 0 || e.NamesPlan() {
 		return false
 	}
 	a := b.view(e.Key)

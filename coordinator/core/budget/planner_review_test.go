@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/usage"
 )
 
 func TestARenameReplansALargeShardInParts(t *testing.T) {
@@ -15,7 +16,7 @@ func TestARenameReplansALargeShardInParts(t *testing.T) {
 	var customers []int
 	var records []Change
 	for n := 0; len(customers) < step+100; n++ {
-		if k := keyOf(oldRules, n); ShardOf(k) == 0 {
+		if k := keyOf(oldRules, n); usage.ShardOf(k) == 0 {
 			customers = append(customers, n)
 			records = append(records, Change{Key: k, Limit: new(tokens(30_000))})
 		}
@@ -85,21 +86,21 @@ func TestAPlanWouldChangeNothingForARoutineEntry(t *testing.T) {
 }
 
 // planOf reports whether the planner would skip an entry, and whether planning it yields a want or an allowance.
-func (w *world) planOf(region string, e Entry) (isRoutine, changes bool) {
+func (w *world) planOf(region string, e usage.Entry) (isRoutine, changes bool) {
 	p, b := w.planner, w.books
 	r := b.region(region)
 	now := w.now - w.term
 	if p.peer(r).silent(now) { // a region that sends a batch is not
 		return false, false
 	}
-	isRoutine = p.isSteady(b, r, ShardOf(e.Key)) && p.isRoutine(b, r, e)
+	isRoutine = p.isSteady(b, r, usage.ShardOf(e.Key)) && p.isRoutine(b, r, e)
 	o := p.project(now, b, e.Key, b.peek(e.Key), e)
-	return isRoutine, isAboutToUseUp(b, r, e) || p.propose(b, r, &o) != None
+	return isRoutine, isAboutToUseUp(b, r, e) || p.propose(b, r, &o) != usage.None
 }
 
 func TestOnlyNewAccountsSpeedUpTheSweep(t *testing.T) {
 	w := distantWorld(t, 10_000)
-	var entries []Entry
+	var entries []usage.Entry
 	for i := range 5 {
 		ask := w.ask(1, user(fmt.Sprint("u", i)))
 		entries = append(entries, ask.Entry(ask.Cost))

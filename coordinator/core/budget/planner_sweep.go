@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/usage"
 )
 
 // sweeper is the state of the leader's background scan of all accounts, shard by shard. Bookings touch only active
@@ -12,13 +13,13 @@ import (
 // collects accounts to delete.
 type sweeper struct {
 	// due are the shards that must be swept before their next batch.
-	due Set
+	due usage.Set
 	// edits and at are shard.edits and the time of the books at each shard's last sweep, or 0 if there was none.
-	edits [Shards]uint64
-	at    [Shards]quota.Micros
+	edits [usage.Shards]uint64
+	at    [usage.Shards]quota.Micros
 	// unreviewed has the keys whose allowances each shard's last sweep has yet to review. That is the costly part of a
 	// sweep, so it can take several steps.
-	unreviewed [Shards][]quota.Key
+	unreviewed [usage.Shards][]quota.Key
 	// opened counts the entries since the last Tick whose keys had no account.
 	opened int
 	// next and nextRollover are the round-robin cursors for sweeps and for rollovers.
@@ -81,7 +82,7 @@ func (p *Planner) Tick(now, wall quota.Micros, b *Books) (post Posting, ok bool)
 }
 
 // countOpened takes entries that are about to be booked.
-func (s *sweeper) countOpened(b *Books, entries []Entry) {
+func (s *sweeper) countOpened(b *Books, entries []usage.Entry) {
 	for i := range entries {
 		if b.account(entries[i].Key) == nil {
 			s.opened++
@@ -94,17 +95,17 @@ func (s *sweeper) countOpened(b *Books, entries []Entry) {
 func (p *Planner) sweepNext(now quota.Micros, b *Books) {
 	s := &p.sweeper
 	// A shard without accounts has only defaults to lose, so each Tick sweeps only one of them.
-	evenIfEmpty := int(now / TickEvery % Shards)
+	evenIfEmpty := int(now / TickEvery % usage.Shards)
 	enough := min(sweepAtLeast+s.opened, sweepAccounts)
 	s.opened = 0
 	seen := 0
-	for n := 0; n < Shards && seen < enough; n++ {
+	for n := 0; n < usage.Shards && seen < enough; n++ {
 		accounts := b.shards[s.next].accounts.len()
 		seen += accounts
 		if accounts > 0 || s.next == evenIfEmpty {
 			p.sweep(now, b, s.next)
 		}
-		s.next = (s.next + 1) % Shards
+		s.next = (s.next + 1) % usage.Shards
 	}
 }
 
@@ -115,7 +116,7 @@ func (p *Planner) Sweep(now quota.Micros, b *Books) bool {
 	if p.sweepsWait(now, b) {
 		return false
 	}
-	for shard := range Shards {
+	for shard := range usage.Shards {
 		if p.sweeper.isDue(b, shard) {
 			p.sweep(now, b, shard)
 			return true
@@ -173,7 +174,7 @@ func (p *Planner) sweep(now quota.Micros, b *Books, shard int) {
 			planned.resendFrom = min(planned.resendFrom, s.at[shard])
 		}
 	}
-	s.due &^= Only(shard)
+	s.due &^= usage.Only(shard)
 	s.edits[shard] = b.shards[shard].edits
 	s.at[shard] = b.now
 	s.unreviewed[shard] = make([]quota.Key, 0, b.shards[shard].accounts.len())
@@ -215,7 +216,7 @@ func (p *Planner) reviewSwept(now quota.Micros, b *Books, shard int) {
 	all := p.sweeper.unreviewed[shard]
 	n := min(len(all), keysPerStep(b))
 	for _, k := range all[:n] {
-		if reviewed := reviewedKey(b, k); reviewed == k || ShardOf(reviewed) != shard { // or it has its own turn
+		if reviewed := reviewedKey(b, k); reviewed == k || usage.ShardOf(reviewed) != shard { // or it has its own turn
 			p.review(now, b, reviewed)
 		}
 	}
@@ -247,7 +248,7 @@ func (s *sweeper) shed(b *Books, shard int, idle []quota.Key, counts map[string]
 	slices.Sort(idle)
 	capacity := max(0, maxClose-len(s.close))
 	s.close = append(s.close, idle[:min(len(idle), capacity)]...)
-	const keep = MaxAccounts / Shards
+	const keep = MaxAccounts / usage.Shards
 	for _, class := range slices.Sorted(maps.Keys(counts)) {
 		if counts[class] > keep+keep/8 && len(s.forget) < maxClose {
 			s.forget = append(s.forget, smallest(b, shard, class, min(counts[class]-keep, maxClose))...)

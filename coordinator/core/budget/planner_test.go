@@ -6,6 +6,8 @@ import (
 	"testing"
 
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/usage"
+	"github.com/quorate/quorate/regional/core/allowance"
 )
 
 // A customer spends 90 % of a budget at an even pace, in regions that are 150 ms from the leader. Only a customer who
@@ -75,9 +77,9 @@ func TestMostCustomersNeedNoPerKeyAllowance(t *testing.T) {
 
 // inShard returns n users whose keys are in the shard of another one.
 func inShard(w *world, of string, n int) (all []string) {
-	shard := ShardOf(w.ask(0, user(of)).Key)
+	shard := usage.ShardOf(w.ask(0, user(of)).Key)
 	for i := 0; len(all) < n; i++ {
-		if name := fmt.Sprint(i); ShardOf(quota.Key("shop|user="+name)) == shard {
+		if name := fmt.Sprint(i); usage.ShardOf(quota.Key("shop|user="+name)) == shard {
 			all = append(all, name)
 		}
 	}
@@ -90,12 +92,12 @@ func TestAFloodOfNewKeysPushesOutNoCustomer(t *testing.T) {
 	us, ann := w.sites[0], w.ask(2, user("ann"))
 	us.take(ann)
 	w.pass(quota.Second)
-	flood := inShard(w, "ann", 2*MaxOpen)
+	flood := inShard(w, "ann", 2*usage.MaxOpen)
 
 	us.cut = true
 	w.pass(quota.Second)
-	for i, name := range flood[:MaxOpen+1] {
-		if o := us.take(w.ask(1, user(name))); o.Fits != (i < MaxOpen) || o.Crowded == o.Fits {
+	for i, name := range flood[:usage.MaxOpen+1] {
+		if o := us.take(w.ask(1, user(name))); o.Fits != (i < usage.MaxOpen) || o.Crowded == o.Fits {
 			t.Fatalf("key %d of a region that is cut off: %+v", i+1, o)
 		}
 	}
@@ -105,16 +107,17 @@ func TestAFloodOfNewKeysPushesOutNoCustomer(t *testing.T) {
 
 	us.cut = false
 	w.pass(quota.Second)
-	for _, name := range flood[MaxOpen:] {
+	for _, name := range flood[usage.MaxOpen:] {
 		us.take(w.ask(1, user(name)))
 	}
 	w.pass(3 * quota.Second)
-	if have := w.books.Len(); have != MaxAccounts/Shards || w.planner.Forgotten() != len(flood)+1-have {
-		t.Errorf("the shard has %d accounts and has forgotten %d, want %d and the rest", have, w.planner.Forgotten(), MaxAccounts/Shards)
+	if have := w.books.Len(); have != MaxAccounts/usage.Shards || w.planner.Forgotten() != len(flood)+1-have {
+		t.Errorf("the shard has %d accounts and has forgotten %d, want %d and the rest", have, w.planner.Forgotten(),
+			MaxAccounts/usage.Shards)
 	}
 	w.pass(5 * quota.Second)
 	hints := 0
-	for _, h := range us.lines.lines[ShardOf(ann.Key)].hints {
+	for _, h := range us.lines.Lines[usage.ShardOf(ann.Key)].Hints {
 		hints += int(min(h.Used, 1))
 	}
 	if hints != w.books.Len() {
@@ -134,7 +137,7 @@ func TestADrainedRegionGivesUpAllWhenItsAgentsStop(t *testing.T) {
 		t.Fatal("a drained region gets nothing for its requests")
 	}
 	w.pass(quota.Second)
-	eu.clerk.Nudge(All)
+	eu.clerk.Nudge(usage.All)
 	for i := 0; i < 10 && !eu.clerk.Settled(); i++ {
 		round, _ := eu.clerk.Begin(t.Context(), w.now)
 		round.Leaving = true
@@ -157,20 +160,20 @@ func BenchmarkBooking(b *testing.B) {
 	runtime.ReadMemStats(&before)
 	for i := range accounts {
 		k := quota.Key(fmt.Sprintf("shop|user=%030d", i))
-		w.books.open(k).charge(&w.books.accountContext, Entry{Key: k, Net: quota.Token}, never)
+		w.books.open(k).charge(&w.books.accountContext, usage.Entry{Key: k, Net: quota.Token}, never)
 	}
 	runtime.GC()
 	runtime.ReadMemStats(&after)
-	var entries [Shards][]Entry
+	var entries [usage.Shards][]usage.Entry
 	for i := range accounts {
 		k := quota.Key(fmt.Sprintf("shop|user=%030d", i))
-		entries[ShardOf(k)] = append(entries[ShardOf(k)], Entry{Key: k, Net: quota.Token})
+		entries[usage.ShardOf(k)] = append(entries[usage.ShardOf(k)], usage.Entry{Key: k, Net: quota.Token})
 	}
 	b.ResetTimer()
 	for i := 0; i < b.N; i += batch {
-		r, shard := w.books.regions[i/batch%3], i/batch%Shards
+		r, shard := w.books.regions[i/batch%3], i/batch%usage.Shards
 		from := w.rand.IntN(len(entries[shard]) - batch)
-		req := &Request{Batches: []Batch{{
+		req := &usage.Request{Batches: []usage.Batch{{
 			Shard: shard, ID: uint64(i + 1), Prev: r.lines[shard].last, Entries: entries[shard][from : from+batch],
 		}}}
 		w.post(w.planner.Receive(w.now, began+w.now, w.books, r.name, req))
@@ -200,7 +203,7 @@ func TestALoweredLimitNeedsNoPlanner(t *testing.T) {
 	w.pass(5 * quota.Second)
 	w.tamper = func(p *Posting) {
 		for i := range p.Bookings {
-			p.Bookings[i].Wishes = Table{}
+			p.Bookings[i].Wishes = usage.Table{}
 		}
 	}
 	w.edit(limit(200, "day", "algorithm: fixed_window"))
@@ -265,7 +268,7 @@ func TestSmallChargesShareRounds(t *testing.T) {
 	if entries > 5*seconds {
 		t.Errorf("have %d log entries in %d seconds, want at most 5 a second", entries, seconds)
 	}
-	w.pass(sweepWithin + 50*millisecond)
+	w.pass(allowance.SweepWithin + 50*millisecond)
 	if used := w.books.Usage(w.ask(1, user("499")).Key).Used; used != tokens(2) {
 		t.Errorf("%v is booked after a sweep, want 2", used)
 	}
@@ -287,7 +290,7 @@ func TestOtherRegionsKnowWhatIsLeftWithinAPercent(t *testing.T) {
 				w.skip(day / total * 13 * 50) // for a while, she uses what is refilled
 			}
 			used := w.books.Usage(look.Key).Used
-			lag := used - w.site("us").lines.Take(w.now, []Ask{look})[0].Used
+			lag := used - w.site("us").lines.Take(w.now, []usage.Ask{look})[0].Used
 			if lag > tokens(total/100) || lag > quota.Token && used > tokens(total/10*9) {
 				t.Fatalf("%s: with %v used, another region lags by %v", algorithm, used, lag)
 			}

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/usage"
 )
 
 // The planner recovers the writes that a region's Redis has lost (see Ticket). It adds their parked copies to the
@@ -16,8 +17,8 @@ import (
 const maxRecoveredBytes = 1 << 20
 
 // copiesToPark returns the copies of a request that the books need, with their ages at the time of the posting.
-func copiesToPark(postedAt quota.Micros, r *region, req *Request) (all []TicketCopy) {
-	inTransit := req.transitTime(postedAt)
+func copiesToPark(postedAt quota.Micros, r *region, req *usage.Request) (all []usage.TicketCopy) {
+	inTransit := req.TransitTime(postedAt)
 	for _, c := range req.Copies {
 		if r.tickets.needs(&c) {
 			c.Age += inTransit
@@ -39,18 +40,8 @@ func ageCopiesBeforeRestore(b *Books, post *Posting, ahead quota.Micros) {
 	}
 }
 
-// transitTime returns how long a request may have been on its way. It is 0 if no leader has told the agent the time: a
-// slow clock would then pass for a slow message, and the books would drop copies that they need.
-func (r *Request) transitTime(postedAt quota.Micros) quota.Micros {
-	if r.SentAfter == 0 {
-		return 0
-	}
-	sentAt := max(r.Wall, r.SentAfter)
-	return max(0, min(postedAt-sentAt, clockSlack))
-}
-
 // seenTickets answers Request.Released.
-func seenTickets(r *region, released []Ticket) (all []TicketSet) {
+func seenTickets(r *region, released []usage.Ticket) (all []usage.TicketSet) {
 	for _, t := range released {
 		if seen, ok := r.tickets.seen[t.Series]; ok {
 			all = append(all, seen.TicketSet)
@@ -61,10 +52,10 @@ func seenTickets(r *region, released []Ticket) (all []TicketSet) {
 
 // recoverWith returns the entries and the tickets of the parked copies that are to be charged with a batch, which must
 // follow its line's last one.
-func recoverWith(r *region, batch *Batch) ([]Entry, []TicketSet) {
+func recoverWith(r *region, batch *usage.Batch) ([]usage.Entry, []usage.TicketSet) {
 	entries, tickets := gatherCopies(r.tickets.parked[batch.Shard], func(c *ParkedCopy) bool {
 		if c.Reverses != 0 {
-			return hasTicket(batch.Tickets, c.reversed())
+			return hasTicket(batch.Tickets, c.Reversed())
 		}
 		return c.Waited && !hasTicket(batch.Tickets, c.Ticket)
 	})
@@ -72,7 +63,9 @@ func recoverWith(r *region, batch *Batch) ([]Entry, []TicketSet) {
 }
 
 // gatherCopies returns the entries and the tickets of the copies that are due, up to maxRecoveredBytes.
-func gatherCopies(parked []ParkedCopy, isDue func(*ParkedCopy) bool) (entries []Entry, tickets []TicketSet) {
+func gatherCopies(
+	parked []ParkedCopy, isDue func(*ParkedCopy) bool,
+) (entries []usage.Entry, tickets []usage.TicketSet) {
 	var series []uint64
 	numbers := map[uint64][]uint64{}
 	bytes := 0
@@ -81,7 +74,7 @@ func gatherCopies(parked []ParkedCopy, isDue func(*ParkedCopy) bool) (entries []
 		if !isDue(c) {
 			continue
 		}
-		bytes += c.bytes()
+		bytes += c.Bytes()
 		entries = append(entries, c.Entries...)
 		if numbers[c.Ticket.Series] == nil {
 			series = append(series, c.Ticket.Series)
@@ -89,33 +82,33 @@ func gatherCopies(parked []ParkedCopy, isDue func(*ParkedCopy) bool) (entries []
 		numbers[c.Ticket.Series] = append(numbers[c.Ticket.Series], c.Ticket.Number)
 	}
 	for _, id := range series {
-		tickets = append(tickets, NewTicketSet(id, numbers[id]...))
+		tickets = append(tickets, usage.NewTicketSet(id, numbers[id]...))
 	}
 	return entries, tickets
 }
 
 // netRefunds takes refunds off the reservations that they settle, as the store had done. Otherwise a hundred estimates
 // of 4,000 would be charged before their refunds, and pass thresholds that the real usage of 10,000 does not reach.
-func netRefunds(entries []Entry) []Entry {
+func netRefunds(entries []usage.Entry) []usage.Entry {
 	type request struct {
 		key         quota.Key
 		made, until quota.Micros
 	}
-	charges := map[request]*Entry{}
+	charges := map[request]*usage.Entry{}
 	for i, e := range entries {
 		if e.Net > 0 && e.Latest != 0 {
 			charges[request{e.Key, e.Made, e.Until}] = &entries[i]
 		}
 	}
 	for i, e := range entries {
-		if charge := charges[request{e.Key, e.Made, e.Until}]; e.isRefund() && charge != nil {
+		if charge := charges[request{e.Key, e.Made, e.Until}]; e.IsRefund() && charge != nil {
 			netted := min(-e.Net, charge.Net)
 			charge.Net -= netted
 			charge.Netted = max(charge.Netted, e.Made)
 			entries[i].Net += netted
 		}
 	}
-	return slices.DeleteFunc(entries, func(e Entry) bool { return e.Net == 0 && e.Latest == 0 })
+	return slices.DeleteFunc(entries, func(e usage.Entry) bool { return e.Net == 0 && e.Latest == 0 })
 }
 
 // refundRemoved adds to a tick's posting the parked refunds of a region that was removed by force. No batch may ever
@@ -124,13 +117,13 @@ func refundRemoved(b *Books, post *Posting) {
 	isCopy := func(c *ParkedCopy) bool { return c.Reverses == 0 }
 	for _, r := range b.removed {
 		bytes := 0
-		for shard := 0; shard < Shards && bytes < maxRecoveredBytes; shard++ {
+		for shard := 0; shard < usage.Shards && bytes < maxRecoveredBytes; shard++ {
 			entries, tickets := gatherCopies(r.tickets.parked[shard], isCopy)
 			if len(tickets) == 0 {
 				continue
 			}
-			bytes += entriesBytes(entries)
-			refunds := slices.DeleteFunc(entries, func(e Entry) bool { return !e.isRefund() })
+			bytes += usage.EntriesBytes(entries)
+			refunds := slices.DeleteFunc(entries, func(e usage.Entry) bool { return !e.IsRefund() })
 			id := cmp.Or(mix(tickets[0].Series, int64(tickets[0].Bounds[0])), 1)
 			post.Handed = append(post.Handed, Booking{Shard: shard, ID: id, Entries: refunds, Recovered: tickets})
 		}

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/usage"
 )
 
 // This file bounds the work of one round, so that it does not hold up the Raft log. Even a small batch can require a
@@ -89,7 +90,9 @@ func (w *workload) endRound() {
 
 // takeBatch fills the booking of a batch that its line accepts, with as much optional work as the round has
 // capacity for.
-func (p *Planner) takeBatch(now quota.Micros, b *Books, r *region, bk *Booking, batch *Batch, wants []Want) {
+func (p *Planner) takeBatch(
+	now quota.Micros, b *Books, r *region, bk *Booking, batch *usage.Batch, wants []usage.Want,
+) {
 	work := &p.peer(r).work
 	planned := &p.peer(r).lines[batch.Shard]
 	booked := &r.lines[batch.Shard]
@@ -99,7 +102,7 @@ func (p *Planner) takeBatch(now quota.Micros, b *Books, r *region, bk *Booking, 
 	}
 	if batch.First { // the line has no hints
 		planned.resendFrom = 0
-		p.sweeper.due |= Only(batch.Shard)
+		p.sweeper.due |= usage.Only(batch.Shard)
 	}
 	p.resumeHints(b, planned, batch)
 	p.meet(b)
@@ -118,7 +121,7 @@ func (p *Planner) takeBatch(now quota.Micros, b *Books, r *region, bk *Booking, 
 	p.plan(now, b, r, bk, entries, wants)
 	bk.Denied = denialsOf(b, r, entries, wants)
 
-	grows := func(w Allowance) bool {
+	grows := func(w usage.Allowance) bool {
 		headroom, _ := b.defaultHeadroom(r, batch.Shard, w.Name)
 		return min(w.Tokens, headroom) > max(0, booked.defaults.get(w.Name, present))
 	}
@@ -128,7 +131,7 @@ func (p *Planner) takeBatch(now quota.Micros, b *Books, r *region, bk *Booking, 
 		postponeCheck(booked, bk)
 	}
 	if proposed, differs := p.proposePermit(b, r, batch.Shard); differs {
-		bk.Wishes.Defaults = append(bk.Wishes.Defaults, Allowance{localPermit, proposed})
+		bk.Wishes.Defaults = append(bk.Wishes.Defaults, usage.Allowance{Name: localPermit, Tokens: proposed})
 	}
 }
 
@@ -136,7 +139,7 @@ func (p *Planner) takeBatch(now quota.Micros, b *Books, r *region, bk *Booking, 
 // line stale meanwhile, and the last rollover of an edit gives headroom to the defaults of all lines at once.
 func postponeCheck(booked *bookedLine, bk *Booking) {
 	bk.StaysStale = true
-	bk.Wishes.Defaults = slices.DeleteFunc(bk.Wishes.Defaults, func(w Allowance) bool {
+	bk.Wishes.Defaults = slices.DeleteFunc(bk.Wishes.Defaults, func(w usage.Allowance) bool {
 		return w.Tokens > max(0, booked.defaults.get(w.Name, present))
 	})
 }
@@ -154,7 +157,7 @@ func awaitsDefaults(b *Books, r *region) bool {
 	for shard := range r.lines {
 		for _, w := range diffDefaults(b, r, shard, &shares).changes {
 			headroom, _ := b.defaultHeadroom(r, shard, w.Name)
-			if min(w.Tokens, headroom) > 0 && r.lines[shard].defaults.get(w.Name, present) == None {
+			if min(w.Tokens, headroom) > 0 && r.lines[shard].defaults.get(w.Name, present) == usage.None {
 				return true
 			}
 		}

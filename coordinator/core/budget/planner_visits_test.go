@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/usage"
 )
 
 // No default has headroom while accounts are behind, but the last rollover can overtake a round that was planned then.
@@ -14,13 +15,13 @@ func TestARoundThatARolloverOvertakesVisitsFewShards(t *testing.T) {
 		t.Fatal("no account is behind")
 	}
 	us := w.books.region("us")
-	var req Request
+	var req usage.Request
 	for shard := range us.lines {
 		last := us.lines[shard].last
-		req.Batches = append(req.Batches, Batch{Shard: shard, ID: last + 1, Prev: last})
+		req.Batches = append(req.Batches, usage.Batch{Shard: shard, ID: last + 1, Prev: last})
 	}
 	round := w.planner.Receive(w.now, began+w.now, w.books, "us", &req)
-	w.post(Posting{Turn: All})
+	w.post(Posting{Turn: usage.All})
 	w.post(round)
 
 	class := w.cfg.Rules.Budgets()[0].Limit.Class()

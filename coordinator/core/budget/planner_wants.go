@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/usage"
 )
 
 // pendingWant records that a region needs more of a key than its share: its requests did not fit their allowance, or it
@@ -37,9 +38,9 @@ func ahead(batch quota.Tokens) quota.Tokens { return growth * min(batch, quota.M
 
 // spent is called when a region reports usage, which shows that its want was met. It clears that want, unless the
 // region is about to exhaust the key.
-func (p *Planner) spent(now quota.Micros, b *Books, r *region, e Entry) {
+func (p *Planner) spent(now quota.Micros, b *Books, r *region, e usage.Entry) {
 	if isAboutToUseUp(b, r, e) {
-		batch := spending{from: p.peer(r).lines[ShardOf(e.Key)].booked, to: now, tokens: e.Net}
+		batch := usage.Spending{From: p.peer(r).lines[usage.ShardOf(e.Key)].booked, To: now, Tokens: e.Net}
 		want := pendingWant{region: r.name, ahead: ahead(e.Net), recent: spendings{batch}, until: now + keepWants}
 		p.addPendingWant(e.Key, want)
 		return
@@ -55,7 +56,7 @@ func (p *Planner) spent(now quota.Micros, b *Books, r *region, e Entry) {
 
 // isAboutToUseUp reports whether a key is in steady use, and the region's next batches need more than it would get
 // without a pending want. The entry is not booked yet.
-func isAboutToUseUp(b *Books, r *region, e Entry) bool {
+func isAboutToUseUp(b *Books, r *region, e usage.Entry) bool {
 	a := b.account(e.Key)
 	if a == nil || a.limit == nil || a.limit.IsMeter() || a.servesOverage() {
 		return false
@@ -69,11 +70,11 @@ func isAboutToUseUp(b *Books, r *region, e Entry) bool {
 
 // wantOneMore adds a want for one more request, if an entry has left the region no allowance although the customer has
 // quota. Their next request will probably reach the same region.
-func (p *Planner) wantOneMore(now quota.Micros, b *Books, r *region, e Entry) {
+func (p *Planner) wantOneMore(now quota.Micros, b *Books, r *region, e usage.Entry) {
 	one := min(e.Net, quota.Token)
 	at := b.placeOf(e.Key)
 	has := r.lines[at.shard].perKey.get(at, present)
-	if has == None || has >= one || len(p.pending[e.Key]) > 0 {
+	if has == usage.None || has >= one || len(p.pending[e.Key]) > 0 {
 		return
 	}
 	if a := b.account(e.Key); a != nil && a.leftAt(&b.accountContext) >= one {
@@ -88,7 +89,7 @@ func (p *Planner) addPendingWant(k quota.Key, c pendingWant) {
 	i := slices.IndexFunc(all, func(o pendingWant) bool { return o.region == c.region })
 	if i < 0 {
 		p.pending[k] = append(all, c)
-		p.wanted[ShardOf(k)].add(k)
+		p.wanted[usage.ShardOf(k)].add(k)
 		return
 	}
 	c.ahead = max(c.ahead, all[i].ahead)
@@ -105,7 +106,7 @@ func (p *Planner) dropPendingWants(k quota.Key, drop func(pendingWant) bool) boo
 	rest := slices.DeleteFunc(had, drop)
 	if len(rest) == 0 {
 		delete(p.pending, k)
-		delete(p.wanted[ShardOf(k)], k)
+		delete(p.wanted[usage.ShardOf(k)], k)
 	} else {
 		p.pending[k] = rest
 	}
@@ -114,7 +115,7 @@ func (p *Planner) dropPendingWants(k quota.Key, drop func(pendingWant) bool) boo
 
 // refuseUnmet adds a want that cannot be met to Response.Refused, so that its requests stop waiting. If only the
 // allowances of unreachable regions are in the way, it is also in Response.Withheld.
-func (p *Planner) refuseUnmet(now quota.Micros, b *Books, r *region, w Want, resp *Response) {
+func (p *Planner) refuseUnmet(now quota.Micros, b *Books, r *region, w usage.Want, resp *usage.Response) {
 	left, withheld := p.headroomFor(now, b, r, w)
 	if w.Least <= left-withheld {
 		return
@@ -126,7 +127,7 @@ func (p *Planner) refuseUnmet(now quota.Micros, b *Books, r *region, w Want, res
 }
 
 // headroomFor returns what the customer has left, and how much of that is held by silent (unreachable) regions.
-func (p *Planner) headroomFor(now quota.Micros, b *Books, r *region, w Want) (left, withheld quota.Tokens) {
+func (p *Planner) headroomFor(now quota.Micros, b *Books, r *region, w usage.Want) (left, withheld quota.Tokens) {
 	if s := b.renamedKeyOf(w.Key); s != nil && !p.closing(b, r) {
 		return p.headroomForOldKey(now, b, s)
 	}
@@ -134,7 +135,7 @@ func (p *Planner) headroomFor(now quota.Micros, b *Books, r *region, w Want) (le
 	if a.limit == nil || p.closing(b, r) {
 		return 0, 0
 	}
-	a.choosePlan(&b.accountContext, b.mapPlan(r, w.entry(0)))
+	a.choosePlan(&b.accountContext, b.mapPlan(r, w.Entry(0)))
 	withheld = p.heldBySilent(now, b, w.Key, b.classesOf(nil, w.Key, &a))
 	withheld += b.oldKeysOf(w.Key, &a).reserved(func(f oldKey) quota.Tokens {
 		return p.heldBySilent(now, b, f.key, f.classes)
@@ -145,7 +146,7 @@ func (p *Planner) headroomFor(now quota.Micros, b *Books, r *region, w Want) (le
 func (p *Planner) heldBySilent(now quota.Micros, b *Books, k quota.Key, classes []string) (sum quota.Tokens) {
 	for _, r := range b.regions {
 		if p.peer(r).silent(now) {
-			sum += r.lines[ShardOf(k)].held(b.placeOf(k), classes)
+			sum += r.lines[usage.ShardOf(k)].held(b.placeOf(k), classes)
 		}
 	}
 	return sum

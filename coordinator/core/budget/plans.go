@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/usage"
 	"github.com/quorate/quorate/coordinator/rules"
 )
 
@@ -74,12 +75,12 @@ func (b *Books) planOf(a *account, id rules.PlanID) (Plan, bool) {
 }
 
 // limitOfPlan returns the limit that the plan with an id has among some. named is the limit that it last had.
-func limitOfPlan(plans []rules.Plan, id rules.PlanID, named quota.Tokens) planLimit {
+func limitOfPlan(plans []rules.Plan, id rules.PlanID, named quota.Tokens) usage.PlanLimit {
 	if p := planWithID(plans, id); p != nil {
-		return planLimit{id: id, highest: p.Limit.Burst}
+		return usage.PlanLimit{ID: id, Highest: p.Limit.Burst}
 	}
 	removed := spanOf([]quota.Tokens{noPlan}, named, plans)
-	removed.id = id
+	removed.ID = id
 	return removed
 }
 
@@ -113,17 +114,17 @@ func (e planEdit) leadsTo(old, next rules.Plan) bool {
 }
 
 // apply returns what an account's plan limit becomes.
-func (e planEdit) apply(had planLimit) planLimit {
-	if had.id != 0 {
+func (e planEdit) apply(had usage.PlanLimit) usage.PlanLimit {
+	if had.ID != 0 {
 		return e.applyByName(had)
 	}
-	isKnown := hasPlanOfLimit(e.was, had.highest)
-	if (isKnown || had.lowest != 0) && slices.EqualFunc(e.was, e.now, isSamePlan) {
+	isKnown := hasPlanOfLimit(e.was, had.Highest)
+	if (isKnown || had.Lowest != 0) && slices.EqualFunc(e.was, e.now, isSamePlan) {
 		return had
 	}
 	var limits []quota.Tokens
 	for _, old := range e.was {
-		if !had.mayBe(old.Limit.Burst) {
+		if !had.MayBe(old.Limit.Burst) {
 			continue
 		}
 		isKnown = isKnown || old.Limit.Burst == 0
@@ -140,35 +141,27 @@ func (e planEdit) apply(had planLimit) planLimit {
 	if !isKnown {
 		limits = append(limits, noPlan)
 	}
-	return spanOf(limits, had.highest, e.now)
+	return spanOf(limits, had.Highest, e.now)
 }
 
 // applyByName is apply for an account that knows its plan. If that is a wildcard, a new rule may take the customer, so
 // their allowances go by the smallest such rule until their next request.
-func (e planEdit) applyByName(had planLimit) planLimit {
-	next := limitOfPlan(e.now, had.id, had.highest)
-	old := planWithID(e.was, had.id)
+func (e planEdit) applyByName(had usage.PlanLimit) usage.PlanLimit {
+	next := limitOfPlan(e.now, had.ID, had.Highest)
+	old := planWithID(e.was, had.ID)
 	if old == nil || !old.Wildcard {
 		return next
 	}
-	lowest := min(cmp.Or(next.lowest, next.highest), cmp.Or(had.lowest, next.highest))
+	lowest := min(cmp.Or(next.Lowest, next.Highest), cmp.Or(had.Lowest, next.Highest))
 	for _, p := range e.now {
 		if e.leadsTo(*old, p) && p.Limit.Burst > 0 {
 			lowest = min(lowest, p.Limit.Burst)
 		}
 	}
-	if lowest < next.highest {
-		next.lowest = lowest
+	if lowest < next.Highest {
+		next.Lowest = lowest
 	}
 	return next
-}
-
-// mayBe reports whether a plan with this limit can be the customer's.
-func (p planLimit) mayBe(limit quota.Tokens) bool {
-	if p.lowest == 0 {
-		return limit == p.highest
-	}
-	return limit == 0 || p.lowest <= limit && limit <= p.highest
 }
 
 // noPlan is the limit of a plan that is unknown, removed or disabled.
@@ -176,18 +169,18 @@ const noPlan = quota.Tokens(0)
 
 // spanOf returns the planLimit of a customer who has one of some limits, of which there is at least one. With noPlan
 // among them, the customer keeps the number that was last named, and their next request can be under any of the plans.
-func spanOf(limits []quota.Tokens, named quota.Tokens, plans []rules.Plan) planLimit {
-	p := planLimit{highest: slices.Max(limits), lowest: slices.Min(limits)}
-	if p.lowest == noPlan {
-		p.highest = max(p.highest, named)
-		p.lowest = p.highest
+func spanOf(limits []quota.Tokens, named quota.Tokens, plans []rules.Plan) usage.PlanLimit {
+	p := usage.PlanLimit{Highest: slices.Max(limits), Lowest: slices.Min(limits)}
+	if p.Lowest == noPlan {
+		p.Highest = max(p.Highest, named)
+		p.Lowest = p.Highest
 		if smallest := smallestPlan(plans); smallest != nil {
-			p.lowest = min(p.lowest, smallest.Burst)
+			p.Lowest = min(p.Lowest, smallest.Burst)
 		}
 		return p
 	}
-	if p.lowest == p.highest {
-		p.lowest = 0
+	if p.Lowest == p.Highest {
+		p.Lowest = 0
 	}
 	return p
 }

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/usage"
 	"github.com/quorate/quorate/coordinator/rules"
 )
 
@@ -118,7 +119,7 @@ func (f FormerLimit) hasExpired(now quota.Micros, cfg *Config) bool {
 }
 
 // mayHaveApplied reports whether a region may have made an entry while it enforced the limit.
-func (f FormerLimit) mayHaveApplied(cfg *Config, region string, e Entry) bool {
+func (f FormerLimit) mayHaveApplied(cfg *Config, region string, e usage.Entry) bool {
 	return cfg.lacks(region, f.Version) || f.Until == 0 || cmp.Or(e.Latest, e.Made) <= f.Until
 }
 
@@ -171,13 +172,13 @@ func (b *Books) noteFormerLimits(was planIndex) {
 }
 
 // mapPlan sets Entry.mapped in an entry of a region. r is nil for a number that the leader has read from its own rules.
-func (b *Books) mapPlan(r *region, e Entry) Entry {
-	if !e.namesPlan() || len(b.plans.byClass) == 0 {
+func (b *Books) mapPlan(r *region, e usage.Entry) usage.Entry {
+	if !e.NamesPlan() || len(b.plans.byClass) == 0 {
 		return e
 	}
 	plans := b.currentPlansOf(e.Key)
 	if e.Plan != 0 && plans != nil {
-		return e.mappedTo(limitOfPlan(plans, e.Plan, e.Chosen))
+		return e.MappedTo(limitOfPlan(plans, e.Plan, e.Chosen))
 	}
 	isCurrent := hasPlanOfLimit(plans, e.Chosen)
 	if plans == nil || isCurrent && (r == nil || len(b.former.all) == 0) {
@@ -198,22 +199,15 @@ func (b *Books) mapPlan(r *region, e Entry) Entry {
 	if len(limits) == 0 {
 		limits = append(limits, noPlan)
 	}
-	return e.mappedTo(spanOf(limits, e.Chosen, plans))
-}
-
-func (e Entry) mappedTo(p planLimit) Entry {
-	if p != e.plan() {
-		e.mapped = p
-	}
-	return e
+	return e.MappedTo(spanOf(limits, e.Chosen, plans))
 }
 
 // mapPlans is mapPlan for a list, which it copies if anything changes.
-func (b *Books) mapPlans(r *region, entries []Entry) []Entry {
-	if !slices.ContainsFunc(entries, func(e Entry) bool { return b.mapPlan(r, e).mapped != e.mapped }) {
+func (b *Books) mapPlans(r *region, entries []usage.Entry) []usage.Entry {
+	if !slices.ContainsFunc(entries, func(e usage.Entry) bool { return b.mapPlan(r, e).Mapped != e.Mapped }) {
 		return entries
 	}
-	mapped := make([]Entry, len(entries))
+	mapped := make([]usage.Entry, len(entries))
 	for i, e := range entries {
 		mapped[i] = b.mapPlan(r, e)
 	}

@@ -8,7 +8,9 @@ import (
 	"testing"
 
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/usage"
 	"github.com/quorate/quorate/coordinator/rules"
+	"github.com/quorate/quorate/regional/core/allowance"
 )
 
 // newestWorld returns books of the newest version whose time has begun, with one region.
@@ -20,8 +22,8 @@ func newestWorld(t *testing.T, document string) *world {
 }
 
 // hand books one entry at once, beside the lines.
-func (w *world) hand(e Entry) {
-	handed := Booking{Shard: ShardOf(e.Key), ID: w.rand.Uint64() | 1, Entries: []Entry{e}}
+func (w *world) hand(e usage.Entry) {
+	handed := Booking{Shard: usage.ShardOf(e.Key), ID: w.rand.Uint64() | 1, Entries: []usage.Entry{e}}
 	w.post(Posting{Now: began + w.now, Region: "eu", Handed: []Booking{handed}})
 }
 
@@ -49,14 +51,14 @@ func TestAnyOrderOfChargesAndRefundsGivesTheSameInvoice(t *testing.T) {
 		if err := w.amend(Change{Key: ann, ID: "order", TopUp: tokens(700)}); err != nil {
 			t.Fatal(err)
 		}
-		var entries []Entry
+		var entries []usage.Entry
 		var want quota.Tokens
 		for range 1 + r.IntN(30) {
 			made := began + w.now + quota.Micros(r.Int64N(int64(3*quota.Second)))
 			estimate := 1 + r.IntN(300)
 			actual := r.IntN(estimate)
-			entries = append(entries, Entry{Key: ann, Net: tokens(estimate), Made: made, Latest: made},
-				Entry{Key: ann, Net: tokens(actual - estimate), Made: made})
+			entries = append(entries, usage.Entry{Key: ann, Net: tokens(estimate), Made: made, Latest: made},
+				usage.Entry{Key: ann, Net: tokens(actual - estimate), Made: made})
 			want += tokens(actual)
 		}
 		r.Shuffle(len(entries), reflect.Swapper(entries))
@@ -83,7 +85,7 @@ func TestAnyOrderOfChargesAndRefundsGivesTheSameInvoice(t *testing.T) {
 func TestARefundCancelsNoLaterChargeInAnyOrder(t *testing.T) {
 	const ann = quota.Key("shop|user=ann")
 	at := func(second quota.Micros) quota.Micros { return began + second*quota.Second }
-	entries := []Entry{
+	entries := []usage.Entry{
 		{Key: ann, Net: tokens(100), Made: at(1), Latest: at(1)},
 		{Key: ann, Net: tokens(-900), Made: at(2)},
 		{Key: ann, Net: tokens(500), Made: at(3), Latest: at(3)},
@@ -106,7 +108,7 @@ func TestARefundThatWaitsCancelsNoneOfManyLaterCharges(t *testing.T) {
 	nets := slices.Concat(slices.Repeat([]int{100, -200}, 8), slices.Repeat([]int{10}, 8))
 	for _, net := range nets {
 		w.pass(quota.Second)
-		w.hand((&Ask{Key: ann, Made: began + w.now}).Entry(tokens(net)))
+		w.hand((&usage.Ask{Key: ann, Made: began + w.now}).Entry(tokens(net)))
 	}
 	if net, unplaced := w.invoiced(ann); net != tokens(80) || unplaced != tokens(800) {
 		t.Errorf("%v are invoiced and %v unplaced", net, unplaced)
@@ -120,19 +122,19 @@ func TestLinesThatNetRefundsGiveTheSameInvoice(t *testing.T) {
 		r := rand.New(rand.NewPCG(seed, 61))
 		w := newestWorld(t, limit(100_000, "day", "algorithm: fixed_window"))
 		w.pass(quota.Second)
-		var places [3]entries
-		var refunds, batches []Entry
+		var places [3]allowance.Entries
+		var refunds, batches []usage.Entry
 		var want quota.Tokens
-		put := func(e Entry) {
+		put := func(e usage.Entry) {
 			open := &places[r.IntN(len(places))]
-			open.add(0, e, 0)
+			open.Add(0, e, 0)
 			if r.IntN(6) == 0 {
-				batches = append(batches, open.list()...)
-				*open = entries{}
+				batches = append(batches, open.List()...)
+				*open = allowance.Entries{}
 			}
 		}
 		for i := range 2 + r.IntN(6) {
-			ask := Ask{Key: ann, Made: began + quota.Micros(1+i)}
+			ask := usage.Ask{Key: ann, Made: began + quota.Micros(1+i)}
 			put(ask.Entry(tokens(2000)))
 			refunds = append(refunds, ask.Entry(tokens(-1700)))
 			want += tokens(300)
@@ -142,7 +144,7 @@ func TestLinesThatNetRefundsGiveTheSameInvoice(t *testing.T) {
 			put(e)
 		}
 		for i := range places {
-			batches = append(batches, places[i].list()...)
+			batches = append(batches, places[i].List()...)
 		}
 		r.Shuffle(len(batches), reflect.Swapper(batches))
 		for _, e := range batches {
@@ -157,10 +159,10 @@ func TestLinesThatNetRefundsGiveTheSameInvoice(t *testing.T) {
 func TestARefundFindsAChargeThatIsBookedManyPeriodsLate(t *testing.T) {
 	const ann = quota.Key("shop|user=ann")
 	w := newestWorld(t, limit(1000, "day", "algorithm: fixed_window"))
-	late := Ask{Key: ann, Made: began + w.now}
+	late := usage.Ask{Key: ann, Made: began + w.now}
 	for range KeptPeriods + 2 {
 		w.skip(day)
-		w.hand((&Ask{Key: ann, Made: began + w.now}).Entry(tokens(500)))
+		w.hand((&usage.Ask{Key: ann, Made: began + w.now}).Entry(tokens(500)))
 	}
 	before, _ := w.invoiced(ann)
 	w.hand(late.Entry(tokens(400)))
@@ -173,8 +175,8 @@ func TestARefundFindsAChargeThatIsBookedManyPeriodsLate(t *testing.T) {
 func TestARefundForAPeriodThatIsGoneCancelsNoLaterCharge(t *testing.T) {
 	const ann = quota.Key("shop|user=ann")
 	w := newestWorld(t, limit(1000, "day", "algorithm: fixed_window"))
-	first := Ask{Key: ann, Made: began + w.now}
-	second := Ask{Key: ann, Made: first.Made + quota.Second}
+	first := usage.Ask{Key: ann, Made: began + w.now}
+	second := usage.Ask{Key: ann, Made: first.Made + quota.Second}
 	w.hand(first.Entry(tokens(500)))
 	for range KeptPeriods + 2 {
 		w.skip(day)
@@ -189,7 +191,7 @@ func TestARefundForAPeriodThatIsGoneCancelsNoLaterCharge(t *testing.T) {
 func TestAChargeThatComesAfterItsRuleHasGoneStaysInTheExport(t *testing.T) {
 	const ann = quota.Key("shop|user=ann")
 	w := newestWorld(t, "domain: shop")
-	w.hand((&Ask{Key: ann, Made: began + w.now}).Entry(tokens(40)))
+	w.hand((&usage.Ask{Key: ann, Made: began + w.now}).Entry(tokens(40)))
 	w.skip(KeepUninvoiced + day)
 	w.pass(3 * quota.Second)
 	if net, _ := w.invoiced(ann); net != tokens(40) {
@@ -205,9 +207,11 @@ func TestABatchIsChargedUnderThePlanOfItsNewestRequest(t *testing.T) {
 	if err := w.amend(Change{Key: ann, ID: "order", TopUp: tokens(70)}); err != nil {
 		t.Fatal(err)
 	}
-	free := Ask{Key: ann, Chosen: tokens(100), Made: began + w.now - 1}
-	pro := Ask{Key: ann, Chosen: tokens(900), Made: began + w.now}
-	batch := Booking{Shard: ShardOf(ann), ID: 1, Entries: []Entry{free.Entry(tokens(120)), pro.Entry(tokens(1))}}
+	free := usage.Ask{Key: ann, Chosen: tokens(100), Made: began + w.now - 1}
+	pro := usage.Ask{Key: ann, Chosen: tokens(900), Made: began + w.now}
+	batch := Booking{
+		Shard: usage.ShardOf(ann), ID: 1, Entries: []usage.Entry{free.Entry(tokens(120)), pro.Entry(tokens(1))},
+	}
 	w.post(Posting{Now: began + w.now, Region: "eu", Handed: []Booking{batch}})
 	u := w.books.Usage(ann)
 	if events := w.books.Queue().Events; len(events) > 0 || u.Limit != tokens(900) || u.Customer.Balance != tokens(70) {
@@ -222,7 +226,7 @@ func TestARequestUnderAFormerCounterChoosesThePlan(t *testing.T) {
 		return "{domain: shop, descriptors: [" + fmt.Sprintf(plan+", "+plan, "free", 100, "pro", 900) + "]}"
 	}
 	w := newestWorld(t, plans("calls"))
-	ask := Ask{Key: "shop|user=ann##counter+calls", Chosen: tokens(100), Made: began + w.now}
+	ask := usage.Ask{Key: "shop|user=ann##counter+calls", Chosen: tokens(100), Made: began + w.now}
 	w.hand(ask.Entry(tokens(10)))
 	w.edit(plans("jobs"))
 	w.pass(3 * quota.Second)
@@ -244,12 +248,12 @@ func TestARefundFindsItsChargeAfterTwoBudgetsHaveGotOneCounter(t *testing.T) {
 	made := began + w.now
 	old := []quota.Key{"shop|plan=a|user=ann", "shop|plan=b|user=ann"}
 	for _, k := range old {
-		w.hand(Entry{Key: k, Net: tokens(400), Made: made, Latest: made})
+		w.hand(usage.Entry{Key: k, Net: tokens(400), Made: made, Latest: made})
 	}
 	w.edit(plans(", counter: calls"))
 	w.pass(3 * quota.Second)
 	for _, k := range old {
-		w.hand(Entry{Key: k, Net: tokens(-390), Made: made})
+		w.hand(usage.Entry{Key: k, Net: tokens(-390), Made: made})
 	}
 	successor := quota.Key("shop|user=ann##counter+calls")
 	var sum quota.Tokens
@@ -265,9 +269,9 @@ func TestARefundFindsItsChargeAfterTwoBudgetsHaveGotOneCounter(t *testing.T) {
 func TestTheBooksKeepADeferredSettlementUntilAnAgentHasMadeIt(t *testing.T) {
 	w := newestWorld(t, limit(1000, "day", "algorithm: fixed_window"))
 	eu := w.site("eu")
-	var offers []Deferred
-	eu.clerk.cfg.Adopt = func(all []Deferred) { offers = append(offers, all...) }
-	left := []Deferred{{ID: 1, Body: []byte("one")}, {ID: 2, Body: []byte("two")}}
+	var offers []usage.Deferred
+	eu.clerk.Config.Adopt = func(all []usage.Deferred) { offers = append(offers, all...) }
+	left := []usage.Deferred{{ID: 1, Body: []byte("one")}, {ID: 2, Body: []byte("two")}}
 	eu.storeDown = true
 	eu.clerk.Defer(left)
 	w.pass(5 * quota.Second)
@@ -292,7 +296,7 @@ func TestTheBooksKeepADeferredSettlementUntilAnAgentHasMadeIt(t *testing.T) {
 	if !reflect.DeepEqual(offers, left[1:]) {
 		t.Fatalf("after one is made, the offers are %v", offers)
 	}
-	w.skip(KeepDeferred)
+	w.skip(usage.KeepDeferred)
 	if n := w.books.DeferredSettlements(); n != 0 {
 		t.Errorf("after a day, %d are kept", n)
 	}
@@ -323,7 +327,7 @@ func TestARefundThatWaitsGetsNothingOfAChargeAfterAnotherRefund(t *testing.T) {
 		{100, 1}, {200, 1}, {300, 1}, {400, 1}, {600, -4}, {500, -9}, {601, 60}, {700, 9},
 	}
 	for _, e := range entries {
-		w.hand(Entry{Key: ann, Net: tokens(e.net), Made: began + quota.Micros(e.second)*quota.Second})
+		w.hand(usage.Entry{Key: ann, Net: tokens(e.net), Made: began + quota.Micros(e.second)*quota.Second})
 	}
 	if net, unplaced := w.invoiced(ann); net != tokens(69) || unplaced != tokens(9) {
 		t.Errorf("%v are invoiced and %v unplaced, want 69 and 9", net, unplaced)

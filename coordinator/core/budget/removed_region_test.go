@@ -6,7 +6,9 @@ import (
 	"testing"
 
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/usage"
 	"github.com/quorate/quorate/coordinator/rules"
+	"github.com/quorate/quorate/regional/core/allowance"
 )
 
 // withPartitionedEU returns withTwoOrgs after eu has lost its link, has served each customer 30 more, and was removed
@@ -25,7 +27,9 @@ func withPartitionedEU(t *testing.T) *world {
 	return w
 }
 
-func askOf(w *world, org string, cost int) Ask { return w.ask(cost, pair("org", org), user("ann")) }
+func askOf(w *world, org string, cost int) usage.Ask {
+	return w.ask(cost, pair("org", org), user("ann"))
+}
 
 func (w *world) removeByForce(name string) {
 	w.books.AwaitReturn(name)
@@ -53,7 +57,7 @@ func TestARemovedRegionThatReturnsIsBilledOnce(t *testing.T) {
 		"at once":            {func(*world) {}, 150},
 		"over a lossy link":  {func(w *world) { w.site("eu").lose = 0.3 }, 150},
 		"in the next period": {func(w *world) { w.skip(25 * day) }, 30},
-		"without its data":   {func(w *world) { w.site("eu").lines = new(Lines) }, 120},
+		"without its data":   {func(w *world) { w.site("eu").lines = new(allowance.Lines) }, 120},
 		"too late": {func(w *world) {
 			w.skip(KeepRemoved)
 			w.pass(4 * quota.Second)
@@ -96,7 +100,7 @@ func TestARemovedRegionReturnsWithoutItsOldAllowances(t *testing.T) {
 
 func TestARemovedRegionBringsNoErasedCustomerBack(t *testing.T) {
 	w := withPartitionedEU(t)
-	erasure := Erase{Selector: Select("shop", []rules.Entry{pair("org", "leaver2")}), Shards: All}
+	erasure := Erase{Selector: Select("shop", []rules.Entry{pair("org", "leaver2")}), Shards: usage.All}
 	w.post(Posting{Erase: &erasure})
 	w.pass(quota.Second)
 	w.site("eu").take(askOf(w, "leaver2", 10))
@@ -127,7 +131,7 @@ func TestARestoredClusterBooksNothingTwiceOfARemovedRegion(t *testing.T) {
 	key := askOf(w, "leaver", 0).Key
 	eu := w.site("eu")
 	w.weigh("eu", 1)
-	unanswered := Request{Batches: eu.lines.Seal(All, 0, 7), Wall: began + w.now}
+	unanswered := usage.Request{Batches: eu.lines.Seal(usage.All, 0, 7), Wall: began + w.now}
 	w.post(w.planner.Receive(w.now, began+w.now, w.books, "eu", &unanswered))
 	w.removeByForce("eu")
 	w.restore(w.backup())

@@ -6,6 +6,7 @@ import (
 	"strconv"
 
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/usage"
 	"github.com/quorate/quorate/coordinator/rules"
 )
 
@@ -153,7 +154,7 @@ func (newestVersion) takeWaitingRefunds(a *account) []Pending {
 
 // refundMerged books a refund into the old account of a merge, and credits the successor. It returns the part that
 // finds no charge.
-func (b *Books) refundMerged(e Entry, a *account, successor quota.Key, to *account) (unplaced quota.Tokens) {
+func (b *Books) refundMerged(e usage.Entry, a *account, successor quota.Key, to *account) (unplaced quota.Tokens) {
 	var refund mergedRefund
 	b.apply(e.Key, a, func() (events []Event) {
 		refund, events = a.refundMerged(&b.accountContext, e)
@@ -168,7 +169,7 @@ func (b *Books) refundMerged(e Entry, a *account, successor quota.Key, to *accou
 //
 // Say the old account has 10 of time 1, and 10 of time 2 are forwarded. A refund for time 2 empties the old account. If
 // one for time 1 follows, only the forwarded 10 are left to take it from.
-func (newestVersion) undateCharge(successor *account, e Entry) {
+func (newestVersion) undateCharge(successor *account, e usage.Entry) {
 	successor.addToTimeline(Stretch{From: e.Made, To: max(e.Made, e.Netted), Net: -e.Net})
 }
 
@@ -178,10 +179,10 @@ func (newestVersion) grantUncounted(b *Books, r *region, k quota.Key, _ *account
 	if s := b.renamedKeyOf(k); s != nil {
 		return b.grantOldKey(r, s, proposed)
 	}
-	return min(proposed, r.lines[ShardOf(k)].perKey.get(b.placeOf(k), present))
+	return min(proposed, r.lines[usage.ShardOf(k)].perKey.get(b.placeOf(k), present))
 }
 
 // chargedSuccessor makes the planner rescan the shard of a successor that was charged under its old key.
 func (newestVersion) chargedSuccessor(b *Books, successor quota.Key, _ *account) {
-	b.shards[ShardOf(successor)].edits++
+	b.shards[usage.ShardOf(successor)].edits++
 }

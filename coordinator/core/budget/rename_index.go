@@ -7,6 +7,7 @@ import (
 	"sync"
 
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/usage"
 	"github.com/quorate/quorate/coordinator/rules"
 )
 
@@ -22,7 +23,7 @@ type renames struct {
 	defaults map[string]quota.Tokens
 	// perKey has the shards in which an old key may have a per-key allowance. It only saves work, so nodes may differ in
 	// it.
-	perKey Set
+	perKey usage.Set
 	// scannedAt is when one of these shards was last scanned, to see if it can leave the set.
 	scannedAt quota.Micros
 	cache     renameCache
@@ -59,7 +60,7 @@ func (b *Books) followRollout(was Config) {
 		b.editAllShards()
 	}
 	if was.Version != b.cfg.Version || !b.keepsVersion(was) {
-		b.renames.perKey = All
+		b.renames.perKey = usage.All
 	}
 	b.indexRenames()
 }
@@ -85,7 +86,7 @@ func (b *Books) tidyRenames(p *Posting) {
 	rs.scannedAt = b.now
 	for shard := range rs.perKey.Each() {
 		if !b.hasUncountedPerKey(shard) {
-			rs.perKey &^= Only(shard)
+			rs.perKey &^= usage.Only(shard)
 		}
 		break // one shard for each tick
 	}
@@ -101,7 +102,7 @@ func (b *Books) countOldDefaults() {
 		}
 		for _, r := range b.regions {
 			if held := r.largestHeldDefault(m.From); held > 0 {
-				sums[m.From] = add(sums[m.From], held)
+				sums[m.From] = usage.Add(sums[m.From], held)
 			}
 		}
 	}
@@ -184,7 +185,7 @@ func newRenameCache() renameCache {
 }
 
 // maxMemo is enough for the few shards that the regions' rounds work on at a time.
-const maxMemo = 6 * MaxAccounts / Shards
+const maxMemo = 6 * MaxAccounts / usage.Shards
 
 // memo caches the results of a pure function, and starts again when it is full. A nil memo caches nothing.
 type memo[K comparable, V any] struct {

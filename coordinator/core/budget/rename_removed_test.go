@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/usage"
 )
 
 const withoutBudgets = "{domain: shop, descriptors: [{key: other}]}"
@@ -20,7 +21,7 @@ func TestARefundFindsItsChargeAfterARenameAndARemoval(t *testing.T) {
 	for name, isRemovedAtRefund := range map[string]bool{"while it is removed": true, "when it is back": false} {
 		t.Run(name, func(t *testing.T) {
 			w := newestWorld(t, namedLimit("calls"))
-			refund := Entry{Key: "shop|user=ann#calls", Net: -tokens(39), Made: began + w.now}
+			refund := usage.Entry{Key: "shop|user=ann#calls", Net: -tokens(39), Made: began + w.now}
 			w.chargeNow(refund.Key, tokens(40))
 			w.editAll(namedLimit("requests"), withoutBudgets, "domain: shop")
 			if isRemovedAtRefund {

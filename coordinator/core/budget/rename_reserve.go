@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/usage"
 	"github.com/quorate/quorate/coordinator/rules"
 )
 
@@ -49,7 +50,7 @@ func (b *Books) allOldKeysOf(k quota.Key, a *account) (old oldKeys) {
 	}
 	old.keys = b.renames.cache.oldKeys.get(keyInLineage{k, lineage}, b.oldKeysByRules)
 	plan := cmp.Or(a.safePlan(), a.limit.Burst)
-	if !a.hasPlan() && a.ownLimit() != None { // that limit holds under whichever plan they have
+	if !a.hasPlan() && a.ownLimit() != usage.None { // that limit holds under whichever plan they have
 		plan = quota.MaxTokens
 	}
 	old.surplus = surplusAbove(plan, lineage)
@@ -96,7 +97,7 @@ func (old oldKeys) sumInto(sums []quota.Tokens, amount func(oldKey) quota.Tokens
 	for _, f := range old.keys {
 		n := amount(f)
 		for _, plan := range f.plans {
-			sums[plan] = add(sums[plan], n)
+			sums[plan] = usage.Add(sums[plan], n)
 		}
 	}
 	return sums
@@ -162,9 +163,9 @@ func (b *Books) renamedKeyOf(k quota.Key) *renamedKey {
 // grantOldKey caps a proposed allowance for an old key at what the successor has left, less all other allowances under
 // any name. It returns None if the default gives the same result.
 func (b *Books) grantOldKey(r *region, s *renamedKey, proposed quota.Tokens) quota.Tokens {
-	usual := r.lines[ShardOf(s.key)].largestDefault(s.classes)
-	if proposed == None && usual <= 0 { // the region has given up the old name, and needs no headroom
-		return None
+	usual := r.lines[usage.ShardOf(s.key)].largestDefault(s.classes)
+	if proposed == usage.None && usual <= 0 { // the region has given up the old name, and needs no headroom
+		return usage.None
 	}
 	underSuccessor := b.heldByOthers(nil, b.placeOf(s.successor), b.classesOf(nil, s.successor, &s.account))
 	underOldKeys := s.siblings.reservedBeside(s.oldKey, func(f oldKey) quota.Tokens {
@@ -174,13 +175,13 @@ func (b *Books) grantOldKey(r *region, s *renamedKey, proposed quota.Tokens) quo
 		return b.heldOfOldKey(f)
 	})
 	headroom := max(0, s.account.grantableAt(&b.accountContext)-underSuccessor-underOldKeys)
-	if proposed == None {
+	if proposed == usage.None {
 		proposed = usual
 	}
 	if n := min(proposed, headroom); n != usual {
 		return n
 	}
-	return None
+	return usage.None
 }
 
 // openSuccessorOf opens the account of an old key's successor. That is needed while the old key has a per-key

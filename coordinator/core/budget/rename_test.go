@@ -6,7 +6,9 @@ import (
 	"testing"
 
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/usage"
 	"github.com/quorate/quorate/coordinator/rules"
+	"github.com/quorate/quorate/regional/core/allowance"
 )
 
 // rollout is a world in which each region gets the rules at a time of its own. ann may spend 1,000 on the plan free.
@@ -78,7 +80,7 @@ func (x *rollout) adopt(regions ...string) {
 }
 
 // askIn returns a request of ann by the rules of a region.
-func (x *rollout) askIn(region string, cost int) Ask {
+func (x *rollout) askIn(region string, cost int) usage.Ask {
 	there := *x.world
 	there.cfg.Rules = x.adopted[region]
 	return there.ask(cost, customer("plan=free,user=ann")...)
@@ -124,8 +126,8 @@ func (x *rollout) act() (got int) {
 func (x *rollout) followWithSnapshot(wild bool) {
 	x.tamper = func(p *Posting) {
 		for i := 0; wild && i < len(p.Bookings); i++ {
-			if k := x.askIn(p.Region, 0).Key; ShardOf(k) == p.Bookings[i].Shard {
-				p.Bookings[i].Wishes.Exceptions = []Allowance{{string(k), tokens(1000)}}
+			if k := x.askIn(p.Region, 0).Key; usage.ShardOf(k) == p.Bookings[i].Shard {
+				p.Bookings[i].Wishes.Exceptions = []usage.Allowance{{Name: string(k), Tokens: tokens(1000)}}
 			}
 		}
 		if x.rand.IntN(8) > 0 {
@@ -204,7 +206,7 @@ func TestThePostingsOfATickScanOneShardForOldKeys(t *testing.T) {
 	x.pass(quota.Second)
 	x.adopt("ap", "eu", "us")
 	x.pass(3 * quota.Second)
-	x.books.renames.perKey = All
+	x.books.renames.perKey = usage.All
 
 	postings := make([]Posting, 10)
 	postings[0].Now = x.books.now + TickEvery
@@ -213,7 +215,7 @@ func TestThePostingsOfATickScanOneShardForOldKeys(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	if scanned := All &^ x.books.renames.perKey; scanned != Only(0) {
+	if scanned := usage.All &^ x.books.renames.perKey; scanned != usage.Only(0) {
 		t.Errorf("scanned the shards %b, want only the first", scanned)
 	}
 }
@@ -222,7 +224,7 @@ func TestRequestsAreServedThroughoutARename(t *testing.T) {
 	for _, name := range []string{"a new name", "one counter", "a new counter", "no counter any more"} {
 		t.Run(name, func(t *testing.T) {
 			x := newRollout(t, 1, renamings[name][0])
-			twoRounds := 4*x.oneWay + 4*minPause
+			twoRounds := 4*x.oneWay + 4*allowance.MinPause
 			for _, s := range x.sites { // so that the regions hold nearly all that is left
 				x.mustServe(s.name, 100, quota.Second)
 			}
@@ -246,7 +248,7 @@ func TestRequestsAreServedThroughoutARename(t *testing.T) {
 			x.mustServe("ap", 450, quota.Second)
 			x.adopt("ap")
 			x.pass(3 * quota.Second)
-			for range Shards {
+			for range usage.Shards {
 				x.skip(TickEvery)
 			}
 			if x.books.renames.mayBeHeld() {

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/usage"
 )
 
 // A store keeps a customer's terms until it gets the key's next hint, and the planner finds hints only by scanning
@@ -18,7 +19,7 @@ import (
 
 const (
 	// maxRetired bounds the log of a shard. It holds a rename of two budgets with MaxAccounts each.
-	maxRetired = 2 * MaxAccounts / Shards
+	maxRetired = 2 * MaxAccounts / usage.Shards
 	// retiredPerAnswer bounds the retired keys in one answer.
 	retiredPerAnswer = 500
 	// firstRetired is the position at which a log begins.
@@ -104,7 +105,7 @@ func (log *retiredLog) keysFor(booked *bookedLine) []quota.Key {
 }
 
 // retiredLogs has the log of each shard.
-type retiredLogs [Shards]retiredLog
+type retiredLogs [usage.Shards]retiredLog
 
 // begin starts the logs behind a key that no line has confirmed, so that all lines are resynchronized.
 func (logs *retiredLogs) begin() {
@@ -148,7 +149,7 @@ func (logs *retiredLogs) hash(h uint64, regions []*region) uint64 {
 }
 
 // stored returns the logs as a snapshot has them.
-func (logs *retiredLogs) stored() (all [Shards]Retired) {
+func (logs *retiredLogs) stored() (all [usage.Shards]Retired) {
 	for shard := range logs {
 		log := &logs[shard]
 		all[shard] = Retired{First: log.First, Keys: slices.Clip(log.Keys)}
@@ -157,7 +158,7 @@ func (logs *retiredLogs) stored() (all [Shards]Retired) {
 }
 
 // restore fills empty logs from a snapshot.
-func (logs *retiredLogs) restore(all [Shards]Retired) {
+func (logs *retiredLogs) restore(all [usage.Shards]Retired) {
 	for shard, stored := range all {
 		log := &logs[shard]
 		log.First = stored.First
@@ -168,7 +169,7 @@ func (logs *retiredLogs) restore(all [Shards]Retired) {
 }
 
 // retire has every line replace its hint of a key.
-func (newestVersion) retire(b *Books, k quota.Key) { b.retired[ShardOf(k)].add(k) }
+func (newestVersion) retire(b *Books, k quota.Key) { b.retired[usage.ShardOf(k)].add(k) }
 
 // needsOldHints reports whether agents of a region may still decide by the hints of a renamed budget's old keys.
 func (b *Books) needsOldHints(r *region) bool { return b.renames.inUse && hasOlderRules(b, r) }

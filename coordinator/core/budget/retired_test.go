@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/usage"
 	"github.com/quorate/quorate/coordinator/rules"
 )
 
@@ -33,7 +34,7 @@ func newRetiringWorld(t *testing.T, v quota.ClusterVersion) (*world, quota.Key) 
 
 func (w *world) regionsWithHint(k quota.Key) (names []string) {
 	for _, s := range w.sites {
-		if !s.lines.lines[ShardOf(k)].hints[k].isOver(w.now) {
+		if !s.lines.Lines[usage.ShardOf(k)].Hints[k].IsOver(w.now) {
 			names = append(names, s.name)
 		}
 	}
@@ -57,7 +58,7 @@ func TestTermsLeaveARegionThatWasAway(t *testing.T) {
 			remove(w, k)
 			w.pass(quota.Second)
 			for i := range maxRetired {
-				w.books.retired[ShardOf(k)].add(k + quota.Key(fmt.Sprint("#", i)))
+				w.books.retired[usage.ShardOf(k)].add(k + quota.Key(fmt.Sprint("#", i)))
 			}
 		},
 	} {
@@ -77,7 +78,7 @@ func TestTermsLeaveARegionThatWasAway(t *testing.T) {
 			if have := w.regionsWithHint(k); len(have) > 0 {
 				t.Errorf("%v still have the terms", have)
 			}
-			if kept := len(w.books.retired[ShardOf(k)].Keys); kept > 0 {
+			if kept := len(w.books.retired[usage.ShardOf(k)].Keys); kept > 0 {
 				t.Errorf("the books still name %d keys", kept)
 			}
 		})
@@ -95,9 +96,9 @@ func newRestoredWorld(t *testing.T) (*world, quota.Key) {
 	w.restore(backup)
 	w.pass(quota.Second)
 	us.round = nil
-	us.clerk.Nudge(All)
+	us.clerk.Nudge(usage.All)
 	us.lastRound(true)
-	if !slices.Contains(w.regionsWithHint(old), "us") || w.books.region("us").lines[ShardOf(old)].at != 0 {
+	if !slices.Contains(w.regionsWithHint(old), "us") || w.books.region("us").lines[usage.ShardOf(old)].at != 0 {
 		t.Fatal("us lacks the terms, or has a booked batch")
 	}
 	w.pass(2 * silentAfter)
@@ -133,9 +134,9 @@ func (w *world) renameAndLoseFirstAnswer(old quota.Key) *site {
 	w.books.remove(old)
 	us := w.site("us")
 	us.round = nil
-	us.clerk.Nudge(All)
+	us.clerk.Nudge(usage.All)
 	us.lastRound(false)
-	if w.books.region("us").lines[ShardOf(old)].at == 0 {
+	if w.books.region("us").lines[usage.ShardOf(old)].at == 0 {
 		w.t.Fatal("the first batch is not booked")
 	}
 	return us
@@ -228,13 +229,13 @@ func TestCustomersWhoHaveLeftAreEvictedFirst(t *testing.T) {
 	w := newestWorld(t, limit(1000, "day", "algorithm: fixed_window"))
 	var all []quota.Key
 	for i := 0; len(all) < 3; i++ {
-		if k := w.ask(0, user(fmt.Sprint(i))).Key; ShardOf(k) == 0 {
+		if k := w.ask(0, user(fmt.Sprint(i))).Key; usage.ShardOf(k) == 0 {
 			all = append(all, k)
 		}
 	}
 	for i, used := range []int{900, 20, 10} {
 		w.skip(day)
-		w.hand(Entry{Key: all[i], Net: tokens(used), Made: began + w.now})
+		w.hand(usage.Entry{Key: all[i], Net: tokens(used), Made: began + w.now})
 	}
 	have := smallest(w.books, 0, w.ask(0, user("ann")).Class, 3)
 	if want := []quota.Key{all[0], all[2], all[1]}; !slices.Equal(have, want) {

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/usage"
 	"github.com/quorate/quorate/coordinator/rules"
 )
 
@@ -58,17 +59,17 @@ func (newestVersion) isDue(s *shard, at quota.Micros) bool { return s.due <= at 
 
 // NextTurn returns the next shards to roll over, out of among: as many as have sweepAccounts accounts together, but at
 // least one if any is due.
-func (b *Books) NextTurn(among Set) Set {
+func (b *Books) NextTurn(among usage.Set) usage.Set {
 	next, _ := b.nextRollover(among, 0, b.now)
 	return next
 }
 
 // nextRollover is NextTurn at a given time. It starts at the shard first, and also returns where the next call should
 // start.
-func (b *Books) nextRollover(among Set, first int, at quota.Micros) (due Set, next int) {
+func (b *Books) nextRollover(among usage.Set, first int, at quota.Micros) (due usage.Set, next int) {
 	accounts := 0
-	for n := range Shards {
-		shard := (first + n) % Shards
+	for n := range usage.Shards {
+		shard := (first + n) % usage.Shards
 		if !among.Has(shard) || !b.needsRollover(shard, at) {
 			continue
 		}
@@ -76,7 +77,7 @@ func (b *Books) nextRollover(among Set, first int, at quota.Micros) (due Set, ne
 		if due != 0 && accounts > sweepAccounts {
 			return due, shard
 		}
-		due |= Only(shard)
+		due |= usage.Only(shard)
 	}
 	return due, first
 }

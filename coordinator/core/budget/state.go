@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/usage"
 	"github.com/quorate/quorate/coordinator/rules"
 )
 
@@ -36,7 +37,7 @@ type State struct {
 	Lag      Lag
 	Deferred []KeptDeferred
 	Tickets  []RegionTickets
-	Retired  [Shards]Retired
+	Retired  [usage.Shards]Retired
 	// FormerLimits are those of plans, the oldest first.
 	FormerLimits []FormerLimit
 }
@@ -76,7 +77,7 @@ func (a Account) invalid() bool {
 	if a.Running.invalid() || a.LowestPlan < 0 || a.LowestPlan > a.Chosen {
 		return true
 	}
-	if outside(0, a.Used, a.Chosen) || a.At < 0 || slices.ContainsFunc(a.Timeline, Stretch.invalid) {
+	if usage.IsOutside(0, a.Used, a.Chosen) || a.At < 0 || slices.ContainsFunc(a.Timeline, Stretch.invalid) {
 		return true
 	}
 	sum := quota.Tokens(0)
@@ -85,7 +86,7 @@ func (a Account) invalid() bool {
 		if s.Tokens <= 0 || s.Tokens > a.Used || outOfOrder {
 			return true
 		}
-		sum = add(sum, s.Tokens)
+		sum = usage.Add(sum, s.Tokens)
 	}
 	return len(a.Slots) > 0 && sum != a.Used
 }
@@ -109,7 +110,7 @@ type Line struct {
 	At     quota.Micros // when that was
 	Stale  bool         // an edit may have left some account too little for its allowance
 	// Now is the complete table. Before has the previous values of the allowances that the last batch changed.
-	Now, Before Table
+	Now, Before usage.Table
 	Erasure     ErasureProgress
 	Retired     RetiredProgress
 	// KeptUntil is 0 unless the region was removed by force, and is not added again. Owes is how many batches the line
@@ -179,9 +180,9 @@ func (b *Books) withoutAccounts() State {
 		Erased: b.erasures.last, Erasures: slices.Clone(b.erasures.kept), Lag: b.lag, EarlierGaps: b.earlierGaps,
 		Tickets: b.storedTickets(), Retired: b.retired.stored(), FormerLimits: b.former.all,
 	}
-	list := func(m map[string]quota.Tokens) (all []Allowance) {
+	list := func(m map[string]quota.Tokens) (all []usage.Allowance) {
 		for name, n := range m {
-			all = append(all, Allowance{name, n})
+			all = append(all, usage.Allowance{Name: name, Tokens: n})
 		}
 		return all
 	}
@@ -193,8 +194,8 @@ func (b *Books) withoutAccounts() State {
 			booked := &r.lines[i]
 			s.Lines = append(s.Lines, Line{
 				Region: r.name, Shard: i, Last: booked.last, At: booked.at, Stale: booked.stale, Erasure: booked.erasure,
-				Now:       Table{list(booked.defaults.now), list(booked.perKey.withoutRow)},
-				Before:    Table{list(booked.defaults.before), list(booked.perKey.before)},
+				Now:       usage.Table{Defaults: list(booked.defaults.now), Exceptions: list(booked.perKey.withoutRow)},
+				Before:    usage.Table{Defaults: list(booked.defaults.before), Exceptions: list(booked.perKey.before)},
 				KeptUntil: r.keptUntil, Owes: booked.owes, Retired: booked.retired,
 				Overgranted: booked.overgranted.sorted(), Number: booked.number, HasForeignTable: booked.hasForeignTable,
 			})
@@ -244,7 +245,7 @@ func Restore(s State, cfg Config) (*Books, error) {
 	}
 	for _, d := range s.Deferred {
 		r := findRegion(b.knownRegions(), d.Region)
-		if r == nil || d.invalid() {
+		if r == nil || d.Invalid() {
 			return nil, fmt.Errorf("restore books: a deferred settlement of region %q is invalid", d.Region)
 		}
 		r.deferred.keep(d.Deferred, d.At)
@@ -252,7 +253,7 @@ func Restore(s State, cfg Config) (*Books, error) {
 	if err := b.restoreTickets(s.Tickets); err != nil {
 		return nil, err
 	}
-	b.renames.perKey = All
+	b.renames.perKey = usage.All
 	b.indexRenames()
 	return b, nil
 }
@@ -263,7 +264,7 @@ func (b *Books) restoreLine(l Line) error {
 		r = &region{name: l.Region, keptUntil: l.KeptUntil}
 		b.removed = append(b.removed, r)
 	}
-	if r == nil || l.Shard < 0 || l.Shard >= Shards {
+	if r == nil || l.Shard < 0 || l.Shard >= usage.Shards {
 		return fmt.Errorf("restore books: there is no line %d of region %q", l.Shard, l.Region)
 	}
 	booked := bookedLine{last: l.Last, at: l.At, stale: l.Stale, erasure: l.Erasure, owes: l.Owes, retired: l.Retired}
@@ -280,7 +281,7 @@ func (b *Books) restoreLine(l Line) error {
 		booked.perKey.sum += digestOfPresent(e.Name, e.Tokens)
 	}
 	for _, k := range l.Overgranted {
-		if ShardOf(k) != l.Shard {
+		if usage.ShardOf(k) != l.Shard {
 			return fmt.Errorf("restore books: line %d of region %q lists %q, a key of another shard", l.Shard, l.Region, k)
 		}
 		booked.overgranted.add(k)
@@ -292,7 +293,7 @@ func (b *Books) restoreLine(l Line) error {
 func (b *Books) restoreAccounts(all []Account) error {
 	previousCells := newCells()
 	for _, a := range all {
-		if a.invalid() || a.Behind && !b.lag.Shards.Has(ShardOf(a.Key)) {
+		if a.invalid() || a.Behind && !b.lag.Shards.Has(usage.ShardOf(a.Key)) {
 			return fmt.Errorf("restore books: the account of %q is invalid", a.Key)
 		}
 		opened := a.opened()
@@ -333,7 +334,7 @@ func (a *account) stored(k quota.Key, edition uint64) Account {
 	}
 }
 
-func (as *allowances) restore(now, before []Allowance) {
+func (as *allowances) restore(now, before []usage.Allowance) {
 	for _, e := range now {
 		storeIn(&as.now, e.Name, e.Tokens)
 		as.sum += digestOfPresent(e.Name, e.Tokens)
@@ -341,7 +342,7 @@ func (as *allowances) restore(now, before []Allowance) {
 	as.restoreBefore(before)
 }
 
-func (as *changeLog) restoreBefore(before []Allowance) {
+func (as *changeLog) restoreBefore(before []usage.Allowance) {
 	for _, e := range before {
 		as.setBefore(e.Name, e.Tokens)
 	}

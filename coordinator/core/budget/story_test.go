@@ -9,7 +9,9 @@ import (
 	"time"
 
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/usage"
 	"github.com/quorate/quorate/coordinator/rules"
+	"github.com/quorate/quorate/regional/core/allowance"
 	"github.com/quorate/quorate/sim/transcript"
 )
 
@@ -104,7 +106,7 @@ func (p *play) change(verb string, args []string) bool {
 	case "newest":
 		w.upgradeTo(quota.NewestVersion)
 	case "erase":
-		w.post(Posting{Erase: &Erase{Selector: Select("shop", customer(args[0])), Shards: All, At: began + w.now}})
+		w.post(Posting{Erase: &Erase{Selector: Select("shop", customer(args[0])), Shards: usage.All, At: began + w.now}})
 	case "reserve":
 		p.reserved = began + w.now
 	case "weigh":
@@ -135,7 +137,7 @@ func (p *play) fault(verb string, args []string) bool {
 	case "down", "up":
 		w.site(args[0]).storeDown = verb == "down"
 	case "wipe":
-		w.site(args[0]).lines = new(Lines)
+		w.site(args[0]).lines = new(allowance.Lines)
 	case "elect":
 		w.elect()
 	case "ahead":
@@ -163,7 +165,7 @@ func (p *play) request(verb string, args []string) {
 	case "refund":
 		a := w.ask(-p.number(args[2]), customer(args[1])...)
 		if a.Made == 0 { // up to version 6
-			a.Key = LateKey(a.Key, p.reserved)
+			a.Key = usage.LateKey(a.Key, p.reserved)
 		} else {
 			a.Made = p.reserved
 		}

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/usage"
 )
 
 // bookedLine is the replicated state of one line: its last batch, and its allowance table.
@@ -70,7 +71,7 @@ func (as *allowances) get(name string, e epoch) quota.Tokens {
 	if n, ok := as.now[name]; ok {
 		return n
 	}
-	return None
+	return usage.None
 }
 
 // confirm is called when a batch is booked. That confirms the present allowances, so the previous ones no longer count.
@@ -97,7 +98,7 @@ func (as *changeLog) noteChange(name string, old, n quota.Tokens) {
 }
 
 func digestOfPresent(name string, n quota.Tokens) uint64 {
-	if n == None {
+	if n == usage.None {
 		return 0
 	}
 	return digest(name, 1, int64(n))
@@ -114,7 +115,7 @@ func (as *changeLog) setBefore(name string, n quota.Tokens) {
 // storeIn sets an allowance in a map that may be nil, or removes it with None.
 func storeIn(m *map[string]quota.Tokens, name string, n quota.Tokens) {
 	switch {
-	case n == None:
+	case n == usage.None:
 		delete(*m, name)
 	case *m == nil:
 		*m = map[string]quota.Tokens{name: n}
@@ -124,7 +125,7 @@ func storeIn(m *map[string]quota.Tokens, name string, n quota.Tokens) {
 }
 
 // changes returns the new values of the allowances that the last batch changed.
-func (as *allowances) changes() []Allowance {
+func (as *allowances) changes() []usage.Allowance {
 	all := listOf(as.before)
 	for i := range all {
 		all[i].Tokens = as.get(all[i].Name, present)
@@ -132,28 +133,28 @@ func (as *allowances) changes() []Allowance {
 	return all
 }
 
-func listOf(m map[string]quota.Tokens) (all []Allowance) {
+func listOf(m map[string]quota.Tokens) (all []usage.Allowance) {
 	all = slices.Grow(all, len(m))
 	for name, n := range m {
-		all = append(all, Allowance{name, n})
+		all = append(all, usage.Allowance{Name: name, Tokens: n})
 	}
 	sortByName(all)
 	return all
 }
 
-func sortByName(all []Allowance) {
-	slices.SortFunc(all, func(x, y Allowance) int { return strings.Compare(x.Name, y.Name) })
+func sortByName(all []usage.Allowance) {
+	slices.SortFunc(all, func(x, y usage.Allowance) int { return strings.Compare(x.Name, y.Name) })
 }
 
 // table returns the whole present table.
-func (booked *bookedLine) table(s *shard) Table {
-	return Table{listOf(booked.defaults.now), booked.perKey.list(s)}
+func (booked *bookedLine) table(s *shard) usage.Table {
+	return usage.Table{Defaults: listOf(booked.defaults.now), Exceptions: booked.perKey.list(s)}
 }
 
 // allowance returns the per-key allowance of k if there is one, and otherwise the largest default among the classes
 // under which the region may count it.
 func (booked *bookedLine) allowance(k place, classes []string, e epoch) (n quota.Tokens) {
-	if n := booked.perKey.get(k, e); n != None {
+	if n := booked.perKey.get(k, e); n != usage.None {
 		return n
 	}
 	for _, c := range classes {
@@ -180,14 +181,14 @@ type column []quota.Tokens
 
 func (c column) get(row uint32) quota.Tokens {
 	if int(row) >= len(c) {
-		return None
+		return usage.None
 	}
-	return c[row] + None
+	return c[row] + usage.None
 }
 
 func (c *column) set(row uint32, n quota.Tokens) {
 	*c = extendedTo(*c, row)
-	(*c)[row] = n - None
+	(*c)[row] = n - usage.None
 }
 
 // keyAllowances holds a line's per-key allowances, now and before its last batch.
@@ -212,7 +213,7 @@ func (as *keyAllowances) get(at place, e epoch) quota.Tokens {
 	if n, ok := as.withoutRow[string(at.key)]; ok {
 		return n
 	}
-	return None
+	return usage.None
 }
 
 // set changes an allowance, or removes it with None.
@@ -234,8 +235,8 @@ func (as *keyAllowances) store(at place, n quota.Tokens) {
 
 // move follows a key that gets or loses its account.
 func (as *keyAllowances) move(from, to place) {
-	if n := as.get(from, present); n != None {
-		as.store(from, None)
+	if n := as.get(from, present); n != usage.None {
+		as.store(from, usage.None)
 		as.store(to, n)
 	}
 }
@@ -244,7 +245,7 @@ func (as *keyAllowances) move(from, to place) {
 func (as *keyAllowances) all(s *shard) iter.Seq2[string, quota.Tokens] {
 	return func(yield func(string, quota.Tokens) bool) {
 		for row := range uint32(len(as.byRow)) {
-			if n := as.byRow.get(row); n != None && !yield(string(s.accounts.list[row].key), n) {
+			if n := as.byRow.get(row); n != usage.None && !yield(string(s.accounts.list[row].key), n) {
 				return
 			}
 		}
@@ -253,16 +254,16 @@ func (as *keyAllowances) all(s *shard) iter.Seq2[string, quota.Tokens] {
 }
 
 // list returns the present allowances, sorted.
-func (as *keyAllowances) list(s *shard) (all []Allowance) {
+func (as *keyAllowances) list(s *shard) (all []usage.Allowance) {
 	for name, n := range as.all(s) {
-		all = append(all, Allowance{name, n})
+		all = append(all, usage.Allowance{Name: name, Tokens: n})
 	}
 	sortByName(all)
 	return all
 }
 
 // changes returns the new values of the allowances that the last batch changed.
-func (as *keyAllowances) changes(b *Books) []Allowance {
+func (as *keyAllowances) changes(b *Books) []usage.Allowance {
 	all := listOf(as.before)
 	for i := range all {
 		all[i].Tokens = as.get(b.placeOf(quota.Key(all[i].Name)), present)

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/usage"
 )
 
 // ticketRegister is what the books know of one region's tickets (see Ticket). It makes each write with a ticket count
@@ -20,21 +21,21 @@ type ticketRegister struct {
 	// horizon is the time before which a write may be booked although seen lacks it. Older copies are ignored too.
 	horizon quota.Micros
 	// parked has the copies of each line that wait for its batches, the oldest first.
-	parked      [Shards][]ParkedCopy
+	parked      [usage.Shards][]ParkedCopy
 	parkedBytes int
 	sum         uint64 // of the digests of seen and parked
 }
 
 // SeenTickets is the tickets of one series that the books have seen.
 type SeenTickets struct {
-	TicketSet
+	usage.TicketSet
 	// At is when the series was last active.
 	At quota.Micros
 }
 
 // ParkedCopy is a copy that waits in the books. Its Age is 0.
 type ParkedCopy struct {
-	TicketCopy
+	usage.TicketCopy
 	// At is when it was parked.
 	At quota.Micros
 	// Waited is true once a batch has passed without the ticket. Unless the next one brings it, the copy is due.
@@ -52,10 +53,10 @@ const (
 	keepSeries       = 48 * 3600 * quota.Second
 )
 
-func (reg *ticketRegister) hasSeen(t Ticket) bool { return reg.seen[t.Series].Has(t) }
+func (reg *ticketRegister) hasSeen(t usage.Ticket) bool { return reg.seen[t.Series].Has(t) }
 
 // see adds tickets to those that are seen.
-func (reg *ticketRegister) see(now quota.Micros, more TicketSet) {
+func (reg *ticketRegister) see(now quota.Micros, more usage.TicketSet) {
 	if reg.seen == nil {
 		reg.seen = map[uint64]SeenTickets{}
 	}
@@ -63,7 +64,7 @@ func (reg *ticketRegister) see(now quota.Micros, more TicketSet) {
 	if isKnown {
 		reg.sum -= old.digest()
 	}
-	all := SeenTickets{TicketSet: more.union(old.TicketSet), At: now}
+	all := SeenTickets{TicketSet: more.Union(old.TicketSet), At: now}
 	reg.seen[more.Series] = all
 	reg.sum += all.digest()
 }
@@ -75,7 +76,7 @@ func (reg *ticketRegister) prune(now quota.Micros, before int) {
 	}
 	for series, s := range reg.seen {
 		if now-s.At >= keepSeries {
-			reg.horizon = max(reg.horizon, s.At+clockSlack)
+			reg.horizon = max(reg.horizon, s.At+usage.ClockSlack)
 			reg.sum -= s.digest()
 			delete(reg.seen, series)
 		}
@@ -83,13 +84,13 @@ func (reg *ticketRegister) prune(now quota.Micros, before int) {
 }
 
 // needs reports whether the books would take a copy now.
-func (reg *ticketRegister) needs(c *TicketCopy) bool {
+func (reg *ticketRegister) needs(c *usage.TicketCopy) bool {
 	return !reg.hasSeen(c.Ticket) && reg.parkedBytes < maxParkedBytes
 }
 
 func (reg *ticketRegister) park(c ParkedCopy) {
 	reg.parked[c.Shard] = append(reg.parked[c.Shard], c)
-	reg.parkedBytes += c.bytes()
+	reg.parkedBytes += c.Bytes()
 	reg.sum += c.digest()
 }
 
@@ -98,7 +99,7 @@ func (reg *ticketRegister) unpark(shard int) []ParkedCopy {
 	all := reg.parked[shard]
 	reg.parked[shard] = nil
 	for i := range all {
-		reg.parkedBytes -= all[i].bytes()
+		reg.parkedBytes -= all[i].Bytes()
 		reg.sum -= all[i].digest()
 	}
 	return all
@@ -128,7 +129,7 @@ func (reg *ticketRegister) noteBooking(now quota.Micros, bk *Booking) {
 		if hasTicket(bk.Tickets, c.Ticket) || hasTicket(bk.Recovered, c.Ticket) {
 			continue
 		}
-		if hasTicket(bk.Tickets, c.reversed()) {
+		if hasTicket(bk.Tickets, c.Reversed()) {
 			c.activate()
 		}
 		if c.Reverses != 0 && c.Waited && now-c.At >= keepReversals {
@@ -159,20 +160,20 @@ func (b *Books) takeCopies(r *region, p *Posting) {
 		if !reg.needs(&c) {
 			continue
 		}
-		reg.see(b.now, NewTicketSet(c.Ticket.Series, c.Ticket.Number))
+		reg.see(b.now, usage.NewTicketSet(c.Ticket.Series, c.Ticket.Number))
 		if b.mayHaveForgotten(r, p.Now-c.Age) {
 			continue
 		}
 		c.Age = 0
 		parked := ParkedCopy{TicketCopy: c, At: b.now}
-		if reg.hasSeen(c.reversed()) {
+		if reg.hasSeen(c.Reversed()) {
 			parked.activate()
 		}
 		b.parkUnlessErased(r, parked)
 	}
 	for _, t := range p.Released {
 		if t.Number > 0 {
-			reg.see(b.now, TicketSet{Series: t.Series, Bounds: []uint64{1, t.Number + 1}})
+			reg.see(b.now, usage.TicketSet{Series: t.Series, Bounds: []uint64{1, t.Number + 1}})
 		}
 	}
 	reg.prune(b.now, before)
@@ -198,7 +199,7 @@ func (b *Books) parkUnlessErased(r *region, c ParkedCopy) {
 // eraseParked removes erased customers from the copies that are parked already.
 func (b *Books) eraseParked() {
 	for _, r := range b.knownRegions() {
-		for shard := range Shards {
+		for shard := range usage.Shards {
 			for _, c := range r.tickets.unpark(shard) {
 				b.parkUnlessErased(r, c)
 			}
@@ -211,11 +212,11 @@ func (p *Posting) hasInvalidTickets(r *region) bool {
 	if r == nil {
 		return len(p.Copies)+len(p.Released) > 0
 	}
-	return slices.ContainsFunc(p.Copies, isInvalidCopy) || slices.ContainsFunc(p.Released, Ticket.invalid)
+	return slices.ContainsFunc(p.Copies, isInvalidCopy) || slices.ContainsFunc(p.Released, usage.Ticket.Invalid)
 }
 
-func isInvalidCopy(c TicketCopy) bool {
-	if c.Ticket.invalid() || c.Reverses >= c.Ticket.Number || c.Age < 0 {
+func isInvalidCopy(c usage.TicketCopy) bool {
+	if c.Ticket.Invalid() || c.Reverses >= c.Ticket.Number || c.Age < 0 {
 		return true
 	}
 	asBooking := Booking{Shard: c.Shard, ID: c.Ticket.Series, Entries: c.Entries}
@@ -257,7 +258,7 @@ func (b *Books) restoreTickets(all []RegionTickets) error {
 	isInvalid := func(c ParkedCopy) bool { return isInvalidCopy(c.TicketCopy) }
 	for _, stored := range all {
 		r := findRegion(b.knownRegions(), stored.Region)
-		isDamaged := slices.ContainsFunc(stored.Seen, SeenTickets.invalid) || slices.ContainsFunc(stored.Parked, isInvalid)
+		isDamaged := slices.ContainsFunc(stored.Seen, SeenTickets.Invalid) || slices.ContainsFunc(stored.Parked, isInvalid)
 		if r == nil || isDamaged {
 			return fmt.Errorf("restore books: the tickets of region %q are invalid", stored.Region)
 		}
@@ -290,4 +291,8 @@ func (c *ParkedCopy) digest() uint64 {
 		h = mixUnlessZero(h, int64(e.Plan), int64(e.Until))
 	}
 	return h
+}
+
+func hasTicket(sets []usage.TicketSet, t usage.Ticket) bool {
+	return slices.ContainsFunc(sets, func(s usage.TicketSet) bool { return s.Has(t) })
 }

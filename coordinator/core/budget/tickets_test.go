@@ -10,6 +10,8 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/usage"
+	"github.com/quorate/quorate/regional/core/allowance"
 )
 
 // ticketWorld returns a world in which ann has used 500 of a monthly 1,000,000.
@@ -23,15 +25,15 @@ func ticketWorld(t *testing.T) (*world, *site) {
 }
 
 // decide takes an ask through the clerk and the store, as an agent's decision does.
-func (s *site) decide(a Ask) Outcome {
-	asks := []Ask{a}
+func (s *site) decide(a usage.Ask) allowance.Outcome {
+	asks := []usage.Ask{a}
 	s.clerk.Prepare(s.w.now, asks)
 	verdicts := s.lines.Take(s.w.now, asks)
 	return s.clerk.Follow(s.w.now, asks, verdicts, verdicts[0].Fits)[0]
 }
 
 // reservation returns the asks of a call that reserves 4,000, and costs 100.
-func (w *world) reservation() (reserve, refund Ask) {
+func (w *world) reservation() (reserve, refund usage.Ask) {
 	reserve = w.ask(4000, user("ann"))
 	reserve.Reserves = true
 	refund = w.ask(-3900, user("ann"))
@@ -41,11 +43,11 @@ func (w *world) reservation() (reserve, refund Ask) {
 }
 
 // abandon gives up on a call whose outcome nobody can tell. run has the store execute it.
-func (s *site) abandon(a Ask) (run func()) {
-	asks := []Ask{a}
+func (s *site) abandon(a usage.Ask) (run func()) {
+	asks := []usage.Ask{a}
 	s.clerk.Prepare(s.w.now, asks)
-	unknown := func(context.Context) ([]quota.Tokens, error) { return nil, ErrUnknown }
-	s.clerk.Undo(s.w.now, Stray{Asks: asks, Charged: unknown})
+	unknown := func(context.Context) ([]quota.Tokens, error) { return nil, allowance.ErrUnknown }
+	s.clerk.Undo(s.w.now, allowance.Stray{Asks: asks, Charged: unknown})
 	s.clerk.GiveUp(asks)
 	return func() { s.lines.Take(s.w.now, asks) }
 }
@@ -53,10 +55,10 @@ func (s *site) abandon(a Ask) (run func()) {
 // restartAgent stops the region's agent gracefully, and starts another one.
 func (s *site) restartAgent() {
 	for range 2 {
-		s.clerk.Nudge(All)
+		s.clerk.Nudge(usage.All)
 		s.lastRound(true)
 	}
-	s.clerk = NewClerk(s.clerk.cfg)
+	s.clerk = allowance.NewClerk(s.clerk.Config)
 	s.round = nil
 }
 
@@ -91,7 +93,7 @@ func TestReservationsAreExactThroughAnyFailovers(t *testing.T) {
 			eu.lose = 0.2
 			replica := eu.lines.Clone()
 			want := 500
-			var refunds []Ask
+			var refunds []usage.Ask
 			for range 80 {
 				switch reserve, refund := w.reservation(); w.rand.IntN(10) {
 				case 0:
@@ -130,7 +132,7 @@ func TestAnAbandonedReservationCostsNothing(t *testing.T) {
 			if runs == "before the stop" { // and another agent reports it
 				run()
 				stopping := eu.clerk
-				eu.clerk = NewClerk(stopping.cfg)
+				eu.clerk = allowance.NewClerk(stopping.Config)
 				w.pass(quota.Second)
 				eu.clerk = stopping
 			}
@@ -138,7 +140,7 @@ func TestAnAbandonedReservationCostsNothing(t *testing.T) {
 			eu.restartAgent()
 			eu.storeDown = false
 			for range 3 {
-				eu.clerk.Nudge(All)
+				eu.clerk.Nudge(usage.All)
 				w.pass(quota.Second)
 			}
 			w.restartLeader()
@@ -156,7 +158,7 @@ type delayedFlush struct {
 	run func()
 }
 
-func (s *delayedFlush) Flush(_ context.Context, flushes []Flush) ([]uint64, error) {
+func (s *delayedFlush) Flush(_ context.Context, flushes []usage.Flush) ([]uint64, error) {
 	s.run = func() { s.lines.Flush(s.w.now, flushes) }
 	return nil, errStoreDown
 }
@@ -166,7 +168,7 @@ func TestAFlushWithoutAnAnswerIsBilledOnce(t *testing.T) {
 		t.Run(delay.Duration().String(), func(t *testing.T) {
 			w, eu := outageOfEU(t, quota.NewestVersion)
 			store := &delayedFlush{site: eu}
-			eu.clerk.cfg.Store = store
+			eu.clerk.Config.Store = store
 			eu.storeDown = false
 			for store.run == nil {
 				w.pass(step)
@@ -177,7 +179,7 @@ func TestAFlushWithoutAnAnswerIsBilledOnce(t *testing.T) {
 			w.pass(delay)
 			store.run()
 			w.wantBilled(50)
-			if eu.clerk.unackedUsage.lines != 0 {
+			if eu.clerk.UnackedUsage.Lines != 0 {
 				t.Error("the flush still counts against the agent")
 			}
 		})
@@ -187,10 +189,10 @@ func TestAFlushWithoutAnAnswerIsBilledOnce(t *testing.T) {
 func TestALargeOutageIsFlushedInParts(t *testing.T) {
 	w, eu := ticketWorld(t)
 	var keys []quota.Key
-	for i := 0; len(keys) < 2*flushSlots+1; i++ {
-		if a := w.ask(1, user(fmt.Sprint(i))); ShardOf(a.Key) == 0 {
+	for i := 0; len(keys) < 2*allowance.FlushSlots+1; i++ {
+		if a := w.ask(1, user(fmt.Sprint(i))); usage.ShardOf(a.Key) == 0 {
 			a.Need = 0
-			eu.clerk.Alone(w.now, []Ask{a}, true)
+			eu.clerk.Alone(w.now, []usage.Ask{a}, true)
 			keys = append(keys, a.Key)
 		}
 	}
@@ -205,26 +207,27 @@ func TestALargeOutageIsFlushedInParts(t *testing.T) {
 func TestCopiesStayBoundedInAPartition(t *testing.T) {
 	w, eu := ticketWorld(t)
 	unprotected := 0
-	eu.clerk.cfg.Unprotected = func() { unprotected++ }
+	eu.clerk.Config.Unprotected = func() { unprotected++ }
 	eu.cut = true
 	reserve, refund := w.reservation()
 	refund.Cost = tokens(-3999)
-	for range maxCopiesPerLine {
+	for range allowance.MaxCopiesPerLine {
 		eu.decide(reserve)
 		eu.decide(refund)
 	}
-	if held := len(eu.clerk.Unconfirmed()); held > maxCopiesPerLine || held+unprotected != 2*maxCopiesPerLine {
-		t.Errorf("of %d writes, %d have a copy and %d are counted without", 2*maxCopiesPerLine, held, unprotected)
+	if held := len(eu.clerk.Unconfirmed()); held > allowance.MaxCopiesPerLine ||
+		held+unprotected != 2*allowance.MaxCopiesPerLine {
+		t.Errorf("of %d writes, %d have a copy and %d are counted without", 2*allowance.MaxCopiesPerLine, held, unprotected)
 	}
 	refund.Cost = tokens(-7)
-	eu.clerk.Alone(w.now, []Ask{refund}, true)
+	eu.clerk.Alone(w.now, []usage.Ask{refund}, true)
 	w.pass(quota.Second)
 	if owed, _ := eu.clerk.Owed(); len(owed) > 0 {
 		t.Errorf("%v stays in memory", owed)
 	}
 	w.skip(5 * hour)
 	eu.cut = false
-	w.wantBilled(500 + maxCopiesPerLine - 7)
+	w.wantBilled(500 + allowance.MaxCopiesPerLine - 7)
 }
 
 // parkLostRefund has a reservation booked, and its refund lost with a store that stays down.
@@ -234,8 +237,8 @@ func parkLostRefund(w *world, eu *site) {
 	w.pass(2 * quota.Second)
 	eu.decide(refund)
 	eu.storeDown = true
-	eu.lines = new(Lines)
-	w.pass(sendCopyAfter + quota.Second)
+	eu.lines = new(allowance.Lines)
+	w.pass(allowance.SendCopyAfter + quota.Second)
 }
 
 func TestARegionThatIsRemovedByForceLeavesNoRefundParked(t *testing.T) {
@@ -254,7 +257,7 @@ func TestAnErasureReachesParkedCopies(t *testing.T) {
 		t.Fatal("nothing is parked")
 	}
 	ann := Selector{Domain: "shop", Terms: []Term{{Key: "user", Value: "ann"}}}
-	w.post(Posting{Erase: &Erase{Selector: ann, Shards: All, At: began + w.now}})
+	w.post(Posting{Erase: &Erase{Selector: ann, Shards: usage.All, At: began + w.now}})
 	if reg.parkedBytes != 0 {
 		t.Errorf("still parked: %v", slices.Concat(reg.parked[:]...))
 	}
@@ -275,7 +278,7 @@ func TestACopyIsIgnoredIfTheBooksMayHaveForgottenItsTicket(t *testing.T) {
 			w.skip(keepSeries)
 			others := Posting{Region: "eu", Now: began + w.now}
 			for series := range uint64(pruneSeriesEvery) {
-				others.Released = append(others.Released, Ticket{series + 1, 1})
+				others.Released = append(others.Released, usage.Ticket{Series: series + 1, Number: 1})
 			}
 			w.post(others)
 			if have := len(w.books.region("eu").tickets.seen); have != pruneSeriesEvery {
@@ -302,12 +305,13 @@ func TestTicketSetsEqualPlainSets(t *testing.T) {
 		numbers := rapid.SliceOf(rapid.Uint64Range(1, 30))
 		first, second := numbers.Draw(t, "first"), numbers.Draw(t, "second")
 		all := slices.Concat(first, second)
-		have := NewTicketSet(7, first...).union(NewTicketSet(7, second...))
-		if want := NewTicketSet(7, all...); have.invalid() || !reflect.DeepEqual(have, want) {
+		have := usage.NewTicketSet(7, first...).Union(usage.NewTicketSet(7, second...))
+		if want := usage.NewTicketSet(7, all...); have.Invalid() || !reflect.DeepEqual(have, want) {
 			t.Fatalf("have %v, want %v", have, want)
 		}
 		for n := range uint64(32) {
-			if have.Has(Ticket{7, n}) != slices.Contains(all, n) || have.Has(Ticket{8, n}) {
+			if have.Has(usage.Ticket{Series: 7, Number: n}) != slices.Contains(all, n) ||
+				have.Has(usage.Ticket{Series: 8, Number: n}) {
 				t.Fatalf("%v is wrong about %d", have, n)
 			}
 		}
@@ -320,6 +324,6 @@ func TestTheCostThatASettlementAddsSurvivesALossOfData(t *testing.T) {
 	extra.Settles = true
 	extra.Reserved = true
 	eu.decide(extra)
-	eu.lines = new(Lines)
+	eu.lines = new(allowance.Lines)
 	w.wantBilled(800)
 }

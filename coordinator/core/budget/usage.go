@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/usage"
 	"github.com/quorate/quorate/coordinator/rules"
 )
 
@@ -57,13 +58,13 @@ func (u Usage) Period() Period {
 		return p
 	}
 	c := &u.Customer
-	return Period{Window: u.Window, Limit: u.Limit, Charged: add(add(u.Used, c.Paid), c.Waived), Paid: c.Paid}
+	return Period{Window: u.Window, Limit: u.Limit, Charged: usage.Add(usage.Add(u.Used, c.Paid), c.Waived), Paid: c.Paid}
 }
 
 // TotalUsed returns what counts against the limit, including what is held. Used stops at quota.MaxTokens, so far beyond
 // any limit the period's sums take its place.
 func (u Usage) TotalUsed() quota.Total {
-	if p := u.Period(); p.ChargedCarry > 0 && u.Used > MaxLimit {
+	if p := u.Period(); p.ChargedCarry > 0 && u.Used > usage.MaxLimit {
 		return p.TotalCharged().Sub(p.TotalPaid())
 	}
 	return quota.TotalOf(u.Used).Add(u.Held - u.HeldOfBalance)
@@ -77,7 +78,7 @@ func (u Usage) HasPlanOf(c *Change) bool { return u.Plan == c.Chosen && u.NamedP
 
 // HasOwnLimit reports whether Limit is that of the customer's record.
 func (u Usage) HasOwnLimit() bool {
-	return u.Customer.Record != nil && u.Customer.Record.Limit != None && u.Counted != nil && !u.Counted.Prepaid()
+	return u.Customer.Record != nil && u.Customer.Record.Limit != usage.None && u.Counted != nil && !u.Counted.Prepaid()
 }
 
 // Left returns what can still be spent.
@@ -93,8 +94,8 @@ func (b *Books) Len() (n int) { return b.byKey.used }
 func (b *Books) Usage(k quota.Key) Usage { return b.usage(k, b.view(k)) }
 
 // UsagesOf yields each entry with the Usage of its key. In large books, that is faster than one call for each.
-func (b *Books) UsagesOf(entries []Entry) iter.Seq2[Entry, Usage] {
-	return func(yield func(Entry, Usage) bool) {
+func (b *Books) UsagesOf(entries []usage.Entry) iter.Seq2[usage.Entry, Usage] {
+	return func(yield func(usage.Entry, Usage) bool) {
 		b.prefetch(entries)
 		for _, e := range entries {
 			if !yield(e, b.Usage(e.Key)) {
@@ -161,7 +162,7 @@ func (b *Books) Allowance(region string, k quota.Key) (now, held quota.Tokens) {
 	if r == nil {
 		return 0, 0
 	}
-	booked := &r.lines[ShardOf(k)]
+	booked := &r.lines[usage.ShardOf(k)]
 	classes := b.classesOf(nil, k, &a)
 	return booked.allowance(a.place, classes[:1], present), booked.held(a.place, classes)
 }
@@ -179,7 +180,7 @@ func (b *Books) Holds(region string) bool {
 	if r != nil && r.owesBatches() {
 		return true
 	}
-	for i := 0; r != nil && i < Shards; i++ {
+	for i := 0; r != nil && i < usage.Shards; i++ {
 		if r.tickets.awaitsBatch(i) {
 			return true
 		}

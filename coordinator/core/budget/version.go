@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/usage"
 	"github.com/quorate/quorate/coordinator/rules"
 )
 
@@ -40,16 +41,16 @@ type postingBehaviour interface {
 	keepsTombstone(b *Books, e *Erasure) bool
 	withoutErased(b *Books, booked *bookedLine, bk Booking) *Booking
 	chargeAll(b *Books, r *region, bk *Booking) []quota.Key
-	began(b *Books, e Entry, absentSince quota.Micros) quota.Micros
+	began(b *Books, e usage.Entry, absentSince quota.Micros) quota.Micros
 	retire(b *Books, k quota.Key)
-	earlyRefunds(entries []Entry) (early, rest []Entry)
+	earlyRefunds(entries []usage.Entry) (early, rest []usage.Entry)
 	amend(b *Books, m *Amendment)
 	openLoneKeys(b *Books, shard int)
 	largestDefault(b *Books, booked *bookedLine, class string, largest quota.Tokens) quota.Tokens
 	rechecks(booked *bookedLine, a *account) bool
 	grantUncounted(b *Books, r *region, k quota.Key, a *account, proposed quota.Tokens) quota.Tokens
 	chargedSuccessor(b *Books, successor quota.Key, a *account)
-	understood(req *Request) *Request
+	understood(req *usage.Request) *usage.Request
 }
 
 type editBehaviour interface {
@@ -110,7 +111,7 @@ func (b *Books) behaviourFor(bk *Booking) behaviour {
 }
 
 func (bk *Booking) predatesUpgrade() bool {
-	return slices.ContainsFunc(bk.Entries, func(e Entry) bool { return !e.isDated() })
+	return slices.ContainsFunc(bk.Entries, func(e usage.Entry) bool { return !e.IsDated() })
 }
 
 // upgrade switches to the configured version, and migrates the state for each version that it passes. It reports
@@ -193,7 +194,7 @@ func (p *Posting) needsDefaults() bool {
 	if p.Amendment != nil && slices.ContainsFunc(p.Amendment.Changes, func(c Change) bool { return c.Plan != 0 }) {
 		return true
 	}
-	if slices.ContainsFunc(p.Copies, func(c TicketCopy) bool { return needDefaults(c.Entries) }) {
+	if slices.ContainsFunc(p.Copies, func(c usage.TicketCopy) bool { return needDefaults(c.Entries) }) {
 		return true
 	}
 	return slices.ContainsFunc(p.Bookings, Booking.needsDefaults) || slices.ContainsFunc(p.Handed, Booking.needsDefaults)
@@ -203,7 +204,7 @@ func (bk Booking) needsDefaults() bool {
 	return bk.PrevNumber != 0 || bk.First || needDefaults(bk.Entries) || needDefaults(bk.Denied)
 }
 
-func needDefaults(entries []Entry) bool {
+func needDefaults(entries []usage.Entry) bool {
 	for i := range entries {
 		if entries[i].Plan != 0 || entries[i].Until != 0 {
 			return true
@@ -270,7 +271,7 @@ func (p *Posting) needsTimes() bool {
 		return true
 	}
 	isDated := func(bk Booking) bool {
-		return slices.ContainsFunc(bk.Entries, Entry.isDated) || slices.ContainsFunc(bk.Denied, Entry.isDated)
+		return slices.ContainsFunc(bk.Entries, usage.Entry.IsDated) || slices.ContainsFunc(bk.Denied, usage.Entry.IsDated)
 	}
 	hasPending := func(a Account) bool { return a.Customer != nil && len(a.Customer.Waiting)+len(a.Customer.Missing) > 0 }
 	return slices.ContainsFunc(p.Bookings, isDated) || slices.ContainsFunc(p.Handed, isDated) ||
@@ -301,5 +302,5 @@ func (p *Posting) needsInvoices() bool {
 type mergeBehaviour interface {
 	staysBehind(a *account) bool
 	takeWaitingRefunds(a *account) []Pending
-	undateCharge(successor *account, e Entry)
+	undateCharge(successor *account, e usage.Entry)
 }

@@ -11,7 +11,9 @@ import (
 	"time"
 
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/usage"
 	"github.com/quorate/quorate/coordinator/rules"
+	"github.com/quorate/quorate/regional/core/allowance"
 )
 
 const (
@@ -49,9 +51,9 @@ type world struct {
 type site struct {
 	w     *world
 	name  string
-	lines *Lines
-	clerk *Clerk
-	round *Round // that is open
+	lines *allowance.Lines
+	clerk *allowance.Clerk
+	round *allowance.Round // that is open
 
 	cut, storeDown bool
 	lose           float64 // of its messages
@@ -124,8 +126,8 @@ func (w *world) weigh(name string, weight int64) {
 	}
 	slices.SortFunc(all, func(a, b quota.Share) int { return cmp.Compare(a.Region, b.Region) })
 	if w.cfg.Shares = all; w.site(name) == nil {
-		s := &site{w: w, name: name, lines: new(Lines)}
-		s.clerk = NewClerk(ClerkConfig{
+		s := &site{w: w, name: name, lines: new(allowance.Lines)}
+		s.clerk = allowance.NewClerk(allowance.ClerkConfig{
 			Store: s, Agents: func() int { return 1 }, Rand: w.rand.Uint64, Wake: func() {}, Failed: func(error) {},
 		})
 		w.sites = append(w.sites, s)
@@ -177,7 +179,9 @@ func (w *world) post(p Posting) {
 	}
 	var booked []Booking
 	for _, bk := range p.Bookings {
-		if w.books.region(p.Region).lines[bk.Shard].accepts(&Batch{ID: bk.ID, Prev: bk.Prev, PrevNumber: bk.PrevNumber}) {
+		if w.books.region(p.Region).lines[bk.Shard].accepts(&usage.Batch{
+			ID: bk.ID, Prev: bk.Prev, PrevNumber: bk.PrevNumber,
+		}) {
 			booked = append(booked, bk)
 		}
 	}
@@ -247,7 +251,7 @@ func (s *site) act() {
 	}
 	round, _ := s.clerk.Begin(context.Background(), w.now)
 	s.round = &round
-	end := func(resp *Response) {
+	end := func(resp *usage.Response) {
 		if s.round == &round {
 			s.round = nil
 			_ = s.clerk.End(context.Background(), w.now, &round, resp)
@@ -273,21 +277,21 @@ func (s *site) act() {
 
 var errStoreDown = errors.New("the store is down")
 
-func (s *site) Take(_ context.Context, asks []Ask) ([]Verdict, error) {
+func (s *site) Take(_ context.Context, asks []usage.Ask) ([]usage.Verdict, error) {
 	if s.storeDown {
 		return nil, errStoreDown
 	}
 	return s.lines.Take(s.w.now, asks), nil
 }
 
-func (s *site) Seal(_ context.Context, lines, force Set, id uint64) ([]Batch, Set, error) {
+func (s *site) Seal(_ context.Context, lines, force usage.Set, id uint64) ([]usage.Batch, usage.Set, error) {
 	if s.storeDown {
 		return nil, 0, errStoreDown
 	}
 	return s.lines.Seal(lines, force, id), lines, nil
 }
 
-func (s *site) Apply(_ context.Context, answers []Answer) error {
+func (s *site) Apply(_ context.Context, answers []usage.Answer) error {
 	if s.storeDown {
 		return errStoreDown
 	}
@@ -296,13 +300,13 @@ func (s *site) Apply(_ context.Context, answers []Answer) error {
 }
 
 // ClaimSweep grants every sweep, as a store does that has lost its log.
-func (*site) ClaimSweep(context.Context, quota.Micros) (SweepClaim, error) {
-	return SweepClaim{Granted: true}, nil
+func (*site) ClaimSweep(context.Context, quota.Micros) (usage.SweepClaim, error) {
+	return usage.SweepClaim{Granted: true}, nil
 }
 
-func (*site) FinishSweep(context.Context, uint64, Set) error { return nil }
+func (*site) FinishSweep(context.Context, uint64, usage.Set) error { return nil }
 
-func (s *site) Flush(_ context.Context, flushes []Flush) ([]uint64, error) {
+func (s *site) Flush(_ context.Context, flushes []usage.Flush) ([]uint64, error) {
 	if s.storeDown {
 		return nil, errStoreDown
 	}
@@ -310,10 +314,10 @@ func (s *site) Flush(_ context.Context, flushes []Flush) ([]uint64, error) {
 }
 
 // ask returns what a request with some entries asks for.
-func (w *world) ask(cost int, entries ...rules.Entry) Ask {
+func (w *world) ask(cost int, entries ...rules.Entry) usage.Ask {
 	rule := w.cfg.Rules.Match("shop", entries)
 	l := &rule.Limits[0]
-	a := Ask{
+	a := usage.Ask{
 		Key: quota.Key(rule.AppendBudgetKey(nil, "shop", entries, 0)), Class: l.Class(), Cost: tokens(cost), Need: tokens(max(0, cost)),
 		Limit: l.Burst, Most: quota.MaxTokens, Expires: l.LongestWindow() + l.LongestWindow()/50,
 	}
@@ -343,16 +347,16 @@ func user(name string) rules.Entry { return rules.Entry{Key: "user", Value: name
 func tokens(n int) quota.Tokens { return quota.Tokens(n) * quota.Token }
 
 // take decides at once.
-func (s *site) take(a Ask) Outcome {
-	all, ok := s.clerk.Take(context.Background(), s.w.now, []Ask{a})
+func (s *site) take(a usage.Ask) allowance.Outcome {
+	all, ok := s.clerk.Take(context.Background(), s.w.now, []usage.Ask{a})
 	if !ok {
-		all = s.clerk.Alone(s.w.now, []Ask{a}, true)
+		all = s.clerk.Alone(s.w.now, []usage.Ask{a}, true)
 	}
 	return all[0]
 }
 
 // await decides as for a caller that waits.
-func (s *site) await(a Ask, most quota.Micros) (o Outcome, waited quota.Micros) {
+func (s *site) await(a usage.Ask, most quota.Micros) (o allowance.Outcome, waited quota.Micros) {
 	for o = s.take(a); o.Coming && waited < most; o = s.take(a) {
 		s.w.pass(step)
 		waited += step

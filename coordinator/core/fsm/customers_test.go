@@ -8,6 +8,7 @@ import (
 	"github.com/quorate/quorate/coordinator/core/budget"
 	"github.com/quorate/quorate/coordinator/core/ledger"
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/usage"
 	"github.com/quorate/quorate/coordinator/rules"
 )
 
@@ -16,7 +17,7 @@ var wholePeriod = budget.Period{Window: rules.Window{Start: 10, End: 20}, Limit:
 // customerPosting has every field of version 4 set.
 func customerPosting() budget.Posting {
 	record := &budget.Record{
-		Version: 2, Limit: budget.None, Anchor: 20260117, Funded: 8, TopUps: []budget.TopUp{{ID: 1 << 63, Tokens: -7}},
+		Version: 2, Limit: usage.None, Anchor: 20260117, Funded: 8, TopUps: []budget.TopUp{{ID: 1 << 63, Tokens: -7}},
 		Edits: []budget.Edit{{At: 22, Who: "billing", Reason: "paid", Limit: quota.Token, Anchor: 20260118, ID: "order-17", TopUp: -7}},
 	}
 	return budget.Posting{
@@ -25,7 +26,7 @@ func customerPosting() budget.Posting {
 			Record: record, Balance: -1, Paid: 2, Waived: -3, Told: 80, ToldOf: 6, Closed: []budget.Period{wholePeriod},
 		}}},
 		Amendment: &budget.Amendment{At: 29, Who: "ops", Reason: "a sale", Changes: []budget.Change{
-			{Key: "a", Version: new(uint64(0)), Limit: new(budget.None), Anchor: new(rules.Date(0))}, {Key: "b", ID: "x", TopUp: 5}, {Key: "c", Remove: true},
+			{Key: "a", Version: new(uint64(0)), Limit: new(usage.None), Anchor: new(rules.Date(0))}, {Key: "b", ID: "x", TopUp: 5}, {Key: "c", Remove: true},
 		}},
 	}
 }

@@ -3,6 +3,7 @@ package fsm
 import (
 	"github.com/quorate/quorate/coordinator/core/budget"
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/usage"
 	ledgerv1 "github.com/quorate/quorate/proto/ledger/v1"
 )
 
@@ -24,7 +25,7 @@ func toErase(m *ledgerv1.Erase) *budget.Erase {
 		return budget.Term{Key: t.GetKey(), Value: t.GetValue(), Hidden: t.GetHidden()}
 	})
 	selector := budget.Selector{Domain: m.GetDomain(), Terms: terms}
-	return &budget.Erase{Selector: selector, Shards: budget.Set(m.GetShards()), At: quota.Micros(m.GetAtUs())}
+	return &budget.Erase{Selector: selector, Shards: usage.Set(m.GetShards()), At: quota.Micros(m.GetAtUs())}
 }
 
 // fromTombstone and toTombstone convert an erasure without its keys.

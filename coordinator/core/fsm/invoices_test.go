@@ -8,6 +8,7 @@ import (
 	"github.com/quorate/quorate/coordinator/core/budget"
 	"github.com/quorate/quorate/coordinator/core/ledger"
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/usage"
 	"github.com/quorate/quorate/coordinator/rules"
 )
 
@@ -19,7 +20,7 @@ func invoicePosting() budget.Posting {
 	p.Gaps = []rules.Window{{Start: 1, End: 2}}
 	p.Windows = []budget.Window{{Calendar: "1 month UTC @0/16/3600", Window: wholePeriod.Window, Earlier: 4}}
 	p.Absences[0].Until = 27
-	p.Bookings = []budget.Booking{{Shard: 3, ID: 4, Denied: []budget.Entry{{Key: "d", Net: 5, Chosen: 6}}}}
+	p.Bookings = []budget.Booking{{Shard: 3, ID: 4, Denied: []usage.Entry{{Key: "d", Net: 5, Chosen: 6}}}}
 	p.Amendment.Changes = []budget.Change{{
 		Key: "a", AnchorTime: 7, Renewal: "invoice-1", Chosen: 8, Brought: budget.Brought{Balance: -9, Used: 10},
 	}}

@@ -3,6 +3,7 @@ package fsm
 import (
 	"github.com/quorate/quorate/coordinator/core/budget"
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/usage"
 	"github.com/quorate/quorate/coordinator/rules"
 	ledgerv1 "github.com/quorate/quorate/proto/ledger/v1"
 )
@@ -26,7 +27,7 @@ func fromPosting(p budget.Posting) *ledgerv1.Post {
 func toPosting(m *ledgerv1.Post) budget.Posting {
 	key := func(k []byte) quota.Key { return quota.Key(k) }
 	return budget.Posting{
-		Turn: budget.Set(m.GetTurn()), Restored: m.GetRestored(), Erase: toErase(m.GetErase()),
+		Turn: usage.Set(m.GetTurn()), Restored: m.GetRestored(), Erase: toErase(m.GetErase()),
 		Now: quota.Micros(m.GetNowUs()), Windows: each(m.GetWindows(), toWindow), Accounts: each(m.GetAccounts(), toBudgetAccount),
 		Forgive: each(m.GetForgive(), key), Close: each(m.GetClose(), key), Region: m.GetRegion(), Bookings: each(m.GetBookings(), toBooking),
 		Absences: each(m.GetAbsences(), toAbsence), Forget: each(m.GetForget(), key), Amendment: toAmendment(m.GetAmendment()), Delivered: m.GetDelivered(),
@@ -35,7 +36,7 @@ func toPosting(m *ledgerv1.Post) budget.Posting {
 		Gaps: each(m.GetGaps(), toGap), Copies: each(m.GetCopies(), toTicketCopy), Released: each(m.GetReleased(), toTicket),
 		Tombstones: each(m.GetTombstones(), toTombstone), AgentTime: quota.Micros(m.GetAgentTimeUs()),
 		Positions: each(m.GetPositions(), toPosition), Events: each(m.GetEvents(), toEvent),
-		Expire: budget.Set(m.GetExpire()),
+		Expire: usage.Set(m.GetExpire()),
 	}
 }
 
@@ -61,39 +62,39 @@ func toBooking(m *ledgerv1.Booking) budget.Booking {
 		Shard: int(m.GetShard()), ID: m.GetId(), Prev: m.GetPrev(), PrevNumber: m.GetPrevNumber(), First: m.GetFirst(),
 		Entries: each(m.GetEntries(), toCharge), Denied: each(m.GetDenied(), toCharge), StaysStale: m.GetStaysStale(),
 		Tickets: each(m.GetTickets(), toTicketSet), Recovered: each(m.GetRecovered(), toTicketSet),
-		Wishes: budget.Table{Defaults: each(m.GetDefaults(), toAllowance), Exceptions: each(m.GetExceptions(), toAllowance)},
+		Wishes: usage.Table{Defaults: each(m.GetDefaults(), toAllowance), Exceptions: each(m.GetExceptions(), toAllowance)},
 	}
 }
 
-func fromCharge(e budget.Entry) *ledgerv1.Charge {
+func fromCharge(e usage.Entry) *ledgerv1.Charge {
 	return &ledgerv1.Charge{
 		Key: []byte(e.Key), Net: int64(e.Net), Chosen: int64(e.Chosen), MadeUs: int64(e.Made), LatestUs: int64(e.Latest),
 		NettedUs: int64(e.Netted), Plan: uint64(e.Plan), UntilUs: int64(e.Until),
 	}
 }
 
-func toCharge(m *ledgerv1.Charge) budget.Entry {
-	return budget.Entry{
+func toCharge(m *ledgerv1.Charge) usage.Entry {
+	return usage.Entry{
 		Key: quota.Key(m.GetKey()), Net: quota.Tokens(m.GetNet()), Chosen: quota.Tokens(m.GetChosen()),
 		Made: quota.Micros(m.GetMadeUs()), Latest: quota.Micros(m.GetLatestUs()), Netted: quota.Micros(m.GetNettedUs()),
 		Plan: rules.PlanID(m.GetPlan()), Until: quota.Micros(m.GetUntilUs()),
 	}
 }
 
-func fromDeferred(d budget.Deferred) *ledgerv1.Deferred {
+func fromDeferred(d usage.Deferred) *ledgerv1.Deferred {
 	return &ledgerv1.Deferred{Id: d.ID, Body: d.Body}
 }
 
-func toDeferred(m *ledgerv1.Deferred) budget.Deferred {
-	return budget.Deferred{ID: m.GetId(), Body: m.GetBody()}
+func toDeferred(m *ledgerv1.Deferred) usage.Deferred {
+	return usage.Deferred{ID: m.GetId(), Body: m.GetBody()}
 }
 
-func fromAllowance(a budget.Allowance) *ledgerv1.Allowance {
+func fromAllowance(a usage.Allowance) *ledgerv1.Allowance {
 	return &ledgerv1.Allowance{Name: []byte(a.Name), Tokens: int64(a.Tokens)}
 }
 
-func toAllowance(m *ledgerv1.Allowance) budget.Allowance {
-	return budget.Allowance{Name: string(m.GetName()), Tokens: quota.Tokens(m.GetTokens())}
+func toAllowance(m *ledgerv1.Allowance) usage.Allowance {
+	return usage.Allowance{Name: string(m.GetName()), Tokens: quota.Tokens(m.GetTokens())}
 }
 
 func fromWindow(w budget.Window) *ledgerv1.CalendarWindow {

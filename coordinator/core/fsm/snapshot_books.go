@@ -5,6 +5,7 @@ import (
 
 	"github.com/quorate/quorate/coordinator/core/budget"
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/usage"
 	"github.com/quorate/quorate/coordinator/rules"
 	ledgerv1 "github.com/quorate/quorate/proto/ledger/v1"
 )
@@ -129,8 +130,8 @@ func (w *booksWriter) line(l *budget.Line) {
 }
 
 // lists and storedLists return the lists of a line, in the same order.
-func lists(l *budget.Line) [4]*[]budget.Allowance {
-	return [...]*[]budget.Allowance{&l.Now.Defaults, &l.Now.Exceptions, &l.Before.Defaults, &l.Before.Exceptions}
+func lists(l *budget.Line) [4]*[]usage.Allowance {
+	return [...]*[]usage.Allowance{&l.Now.Defaults, &l.Now.Exceptions, &l.Before.Defaults, &l.Before.Exceptions}
 }
 
 func storedLists(m *ledgerv1.Line) [4]*[]*ledgerv1.Allowance {
@@ -199,7 +200,7 @@ func fromLag(lag budget.Lag) *ledgerv1.Lag {
 
 func toLag(m *ledgerv1.Lag) budget.Lag {
 	source := func(s *ledgerv1.FormerSource) quota.Source { return quota.Source{Name: s.GetName(), Text: s.GetText()} }
-	return budget.Lag{Shards: budget.Set(m.GetShards()), Former: each(m.GetFormer(), source), Moves: m.GetMoves()}
+	return budget.Lag{Shards: usage.Set(m.GetShards()), Former: each(m.GetFormer(), source), Moves: m.GetMoves()}
 }
 
 func fromGap(g rules.Window) *ledgerv1.Gap {

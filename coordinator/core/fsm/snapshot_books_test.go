@@ -12,6 +12,7 @@ import (
 	"github.com/quorate/quorate/coordinator/core/budget"
 	"github.com/quorate/quorate/coordinator/core/ledger"
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/usage"
 	"github.com/quorate/quorate/coordinator/rules"
 	ledgerv1 "github.com/quorate/quorate/proto/ledger/v1"
 )
@@ -26,10 +27,10 @@ func wholePosting() budget.Posting {
 		Accounts: []budget.Account{{Key: customer, Chosen: 9, Used: 5, At: 25, Slots: []budget.Slot{{At: 21, Tokens: 2}, {At: 25, Tokens: 3}}}},
 		Forgive:  []quota.Key{"f"}, Close: []quota.Key{"c"}, Region: "eu",
 		Bookings: []budget.Booking{{
-			Shard: budget.ShardOf(customer), ID: 1 << 63, Prev: 7, Entries: []budget.Entry{{Key: customer, Net: -4, Chosen: 8}},
-			Wishes: budget.Table{
-				Defaults:   []budget.Allowance{{Name: "api/user#day", Tokens: 6}},
-				Exceptions: []budget.Allowance{{Name: string(customer), Tokens: budget.None}},
+			Shard: usage.ShardOf(customer), ID: 1 << 63, Prev: 7, Entries: []usage.Entry{{Key: customer, Net: -4, Chosen: 8}},
+			Wishes: usage.Table{
+				Defaults:   []usage.Allowance{{Name: "api/user#day", Tokens: 6}},
+				Exceptions: []usage.Allowance{{Name: string(customer), Tokens: usage.None}},
 			},
 		}},
 	}
@@ -38,7 +39,9 @@ func wholePosting() budget.Posting {
 // wholeBooks has every field set.
 func wholeBooks() *budget.State {
 	p := wholePosting()
-	before := budget.Table{Defaults: []budget.Allowance{{Name: "d", Tokens: budget.None}}, Exceptions: []budget.Allowance{{Name: "e", Tokens: 1}}}
+	before := usage.Table{
+		Defaults: []usage.Allowance{{Name: "d", Tokens: usage.None}}, Exceptions: []usage.Allowance{{Name: "e", Tokens: 1}},
+	}
 	return &budget.State{Now: p.Now, Windows: p.Windows, Accounts: p.Accounts, Lines: []budget.Line{
 		{Region: "eu", Shard: 3, Last: 1 << 63, At: 28, Stale: true, Now: p.Bookings[0].Wishes, Before: before},
 		{Region: "eu", Shard: 4, Last: 1},
@@ -53,7 +56,7 @@ func manyBooks() *budget.State {
 		name := fmt.Sprintf("api|user=%01000d", i)
 		s.Accounts = append(s.Accounts, budget.Account{Key: quota.Key(name), Used: quota.Tokens(i)})
 		for _, list := range lists(&s.Lines[1]) {
-			*list = append(*list, budget.Allowance{Name: name, Tokens: quota.Tokens(i)})
+			*list = append(*list, usage.Allowance{Name: name, Tokens: quota.Tokens(i)})
 		}
 	}
 	return s

@@ -3,6 +3,7 @@ package fsm
 import (
 	"github.com/quorate/quorate/coordinator/core/budget"
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/usage"
 	ledgerv1 "github.com/quorate/quorate/proto/ledger/v1"
 )
 
@@ -28,7 +29,7 @@ func (w *booksWriter) retired(shard int, log budget.Retired) {
 // addRetired adds the retired keys of a part. The snapshot's hash detects a wrong shard.
 func addRetired(s *budget.State, part []*ledgerv1.RetiredKeys) {
 	for _, m := range part {
-		log := &s.Retired[m.GetShard()%budget.Shards]
+		log := &s.Retired[m.GetShard()%usage.Shards]
 		log.First = m.GetFirst()
 		for _, k := range m.GetKeys() {
 			log.Keys = append(log.Keys, quota.Key(k))

@@ -3,34 +3,35 @@ package fsm
 import (
 	"github.com/quorate/quorate/coordinator/core/budget"
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/usage"
 	ledgerv1 "github.com/quorate/quorate/proto/ledger/v1"
 )
 
-func fromTicket(t budget.Ticket) *ledgerv1.Ticket {
+func fromTicket(t usage.Ticket) *ledgerv1.Ticket {
 	return &ledgerv1.Ticket{Series: t.Series, Number: t.Number}
 }
 
-func toTicket(m *ledgerv1.Ticket) budget.Ticket {
-	return budget.Ticket{Series: m.GetSeries(), Number: m.GetNumber()}
+func toTicket(m *ledgerv1.Ticket) usage.Ticket {
+	return usage.Ticket{Series: m.GetSeries(), Number: m.GetNumber()}
 }
 
-func fromTicketSet(s budget.TicketSet) *ledgerv1.TicketSet {
+func fromTicketSet(s usage.TicketSet) *ledgerv1.TicketSet {
 	return &ledgerv1.TicketSet{Series: s.Series, Bounds: s.Bounds}
 }
 
-func toTicketSet(m *ledgerv1.TicketSet) budget.TicketSet {
-	return budget.TicketSet{Series: m.GetSeries(), Bounds: m.GetBounds()}
+func toTicketSet(m *ledgerv1.TicketSet) usage.TicketSet {
+	return usage.TicketSet{Series: m.GetSeries(), Bounds: m.GetBounds()}
 }
 
-func fromTicketCopy(c budget.TicketCopy) *ledgerv1.TicketCopy {
+func fromTicketCopy(c usage.TicketCopy) *ledgerv1.TicketCopy {
 	return &ledgerv1.TicketCopy{
 		Ticket: fromTicket(c.Ticket), Shard: uint32(c.Shard), Entries: each(c.Entries, fromCharge),
 		Reverses: c.Reverses, AgeUs: int64(c.Age),
 	}
 }
 
-func toTicketCopy(m *ledgerv1.TicketCopy) budget.TicketCopy {
-	return budget.TicketCopy{
+func toTicketCopy(m *ledgerv1.TicketCopy) usage.TicketCopy {
+	return usage.TicketCopy{
 		Ticket: toTicket(m.GetTicket()), Shard: int(m.GetShard()), Entries: each(m.GetEntries(), toCharge),
 		Reverses: m.GetReverses(), Age: quota.Micros(m.GetAgeUs()),
 	}

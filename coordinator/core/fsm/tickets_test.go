@@ -5,19 +5,20 @@ import (
 	"testing"
 
 	"github.com/quorate/quorate/coordinator/core/budget"
+	"github.com/quorate/quorate/coordinator/quota/usage"
 	ledgerv1 "github.com/quorate/quorate/proto/ledger/v1"
 )
 
 func TestTicketsAreStoredWhole(t *testing.T) {
-	sets := []budget.TicketSet{budget.NewTicketSet(7, 1, 2, 5)}
-	reversal := budget.TicketCopy{
-		Ticket: budget.Ticket{Series: 7, Number: 9}, Shard: 3, Reverses: 4, Age: 11,
-		Entries: []budget.Entry{{Key: "ann", Net: -5, Made: 12}},
+	sets := []usage.TicketSet{usage.NewTicketSet(7, 1, 2, 5)}
+	reversal := usage.TicketCopy{
+		Ticket: usage.Ticket{Series: 7, Number: 9}, Shard: 3, Reverses: 4, Age: 11,
+		Entries: []usage.Entry{{Key: "ann", Net: -5, Made: 12}},
 	}
 	post := budget.Posting{
-		Bookings: []budget.Booking{{ID: 1, Tickets: sets, Recovered: []budget.TicketSet{budget.NewTicketSet(8, 1)}}},
-		Copies:   []budget.TicketCopy{reversal},
-		Released: []budget.Ticket{{Series: 7, Number: 3}},
+		Bookings: []budget.Booking{{ID: 1, Tickets: sets, Recovered: []usage.TicketSet{usage.NewTicketSet(8, 1)}}},
+		Copies:   []usage.TicketCopy{reversal},
+		Released: []usage.Ticket{{Series: 7, Number: 3}},
 	}
 	if have := toPosting(fromPosting(post)); !reflect.DeepEqual(have, post) {
 		t.Errorf("in the log: have %+v, want %+v", have, post)

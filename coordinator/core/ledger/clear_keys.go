@@ -1,8 +1,8 @@
 package ledger
 
 import (
-	"github.com/quorate/quorate/coordinator/core/budget"
 	"github.com/quorate/quorate/coordinator/quota"
+	budgetusage "github.com/quorate/quorate/coordinator/quota/usage"
 	"github.com/quorate/quorate/coordinator/rules"
 )
 
@@ -18,7 +18,7 @@ func StoredInClear(view func(read func(*Ledger)) error) (rules.ClearKeys, error)
 		found.Add(limit.Key)
 	}
 	var keys []quota.Key
-	for shard := range budget.Shards {
+	for shard := range budgetusage.Shards {
 		keys = keys[:0]
 		err := view(func(l *Ledger) {
 			if b := l.Books(); b != nil {

@@ -8,6 +8,7 @@ import (
 
 	"github.com/quorate/quorate/coordinator/core/budget"
 	"github.com/quorate/quorate/coordinator/quota"
+	budgetusage "github.com/quorate/quorate/coordinator/quota/usage"
 	"github.com/quorate/quorate/coordinator/rules"
 	"github.com/quorate/quorate/sim/transcript"
 )
@@ -155,14 +156,14 @@ func (s *story) booking(c transcript.Command) Post {
 	entries := []rules.Entry{{Key: "user", Value: c.Word(2)}}
 	rule := s.d.Current().Rules().Match("api", entries)
 	k := quota.Key(rule.AppendBudgetKey(nil, "api", entries, 0))
-	bk := budget.Booking{Shard: budget.ShardOf(k)}
-	read := &budget.Request{Read: budget.Only(bk.Shard)}
+	bk := budget.Booking{Shard: budgetusage.ShardOf(k)}
+	read := &budgetusage.Request{Read: budgetusage.Only(bk.Shard)}
 	for _, line := range budget.NewPlanner().Answer(0, s.d.Books(), region, read).Tables {
 		bk.Prev = line.Last
 	}
 	bk.ID = bk.Prev + 1
-	bk.Entries = []budget.Entry{{Key: k, Net: quota.Whole(s.Number(c.Word(3)))}}
-	bk.Wishes.Exceptions = []budget.Allowance{{Name: string(k), Tokens: quota.Whole(s.Number(c.Args["allow"]))}}
+	bk.Entries = []budgetusage.Entry{{Key: k, Net: quota.Whole(s.Number(c.Word(3)))}}
+	bk.Wishes.Exceptions = []budgetusage.Allowance{{Name: string(k), Tokens: quota.Whole(s.Number(c.Args["allow"]))}}
 	return Post{budget.Posting{Now: quota.Second + s.d.now, Region: region, Bookings: []budget.Booking{bk}}}
 }
 

@@ -8,6 +8,7 @@ import (
 	"github.com/quorate/quorate/coordinator/core/budget"
 	"github.com/quorate/quorate/coordinator/core/ledger"
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/usage"
 	"github.com/quorate/quorate/coordinator/text/shell"
 )
 
@@ -67,8 +68,8 @@ type Round struct {
 	Posting budget.Posting
 
 	region string
-	req    *budget.Request
-	wants  [budget.Shards][]budget.Want
+	req    *usage.Request
+	wants  [usage.Shards][]usage.Want
 	// planned is the number of req's batches in Posting.
 	planned int
 	// bytes is the estimated size of Posting.
@@ -80,13 +81,13 @@ type Round struct {
 const postingBytes = 2 << 20
 
 // Open validates the sender and starts a round.
-func (Bookkeeper) Open(l *ledger.Ledger, from Sender, req *budget.Request) (*Round, error) {
+func (Bookkeeper) Open(l *ledger.Ledger, from Sender, req *usage.Request) (*Round, error) {
 	if err := from.validate(l, len(req.Batches) > 0); err != nil {
 		return nil, err
 	}
 	r := &Round{region: from.Region, req: req}
 	for _, w := range req.Wants {
-		shard := budget.ShardOf(w.Key)
+		shard := usage.ShardOf(w.Key)
 		r.wants[shard] = append(r.wants[shard], w)
 	}
 	return r, nil
@@ -154,7 +155,7 @@ func (r *Round) Writes() bool {
 }
 
 // Answer builds the response to a round.
-func (k Bookkeeper) Answer(now quota.Micros, b *budget.Books, r *Round) budget.Response {
+func (k Bookkeeper) Answer(now quota.Micros, b *budget.Books, r *Round) usage.Response {
 	return k.Planner.Answer(now, b, r.region, r.req)
 }
 
@@ -162,7 +163,7 @@ func (k Bookkeeper) Answer(now quota.Micros, b *budget.Books, r *Round) budget.R
 // initially budget.PollFor. The caller must respond when wait is 0.
 func (k Bookkeeper) Poll(
 	now, left quota.Micros, l *ledger.Ledger, from Sender,
-) (due budget.Set, wait quota.Micros, err error) {
+) (due usage.Set, wait quota.Micros, err error) {
 	if err := from.validate(l, true); err != nil {
 		return 0, 0, err
 	}

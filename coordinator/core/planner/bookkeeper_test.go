@@ -8,16 +8,17 @@ import (
 	"github.com/quorate/quorate/coordinator/core/fsm"
 	"github.com/quorate/quorate/coordinator/core/ledger"
 	"github.com/quorate/quorate/coordinator/quota"
-	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
+	"github.com/quorate/quorate/coordinator/quota/protoconv"
+	"github.com/quorate/quorate/coordinator/quota/usage"
 )
 
 func TestPostingsOfTheLongestKeysFitTheLog(t *testing.T) {
-	longest := strings.Repeat("k", quoratev1.MaxKeyBytes)
+	longest := strings.Repeat("k", protoconv.MaxKeyBytes)
 	tick := budget.Posting{Now: 1}
 	bk := budget.Booking{}
 	for i := range 300 {
 		tick.Close = append(tick.Close, quota.Key(longest))
-		bk.Wishes.Exceptions = append(bk.Wishes.Exceptions, budget.Allowance{Name: longest, Tokens: quota.Tokens(i)})
+		bk.Wishes.Exceptions = append(bk.Wishes.Exceptions, usage.Allowance{Name: longest, Tokens: quota.Tokens(i)})
 	}
 	trim(&bk)
 	closed := 0

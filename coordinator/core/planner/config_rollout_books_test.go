@@ -8,6 +8,7 @@ import (
 	"github.com/quorate/quorate/coordinator/core/budget"
 	"github.com/quorate/quorate/coordinator/core/ledger"
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/usage"
 )
 
 func TestRulesAreOfferedWhenAllAccountsHaveCaughtUp(t *testing.T) {
@@ -68,9 +69,9 @@ func TestWithManyAccountsAnOfferWaitsForTheAllowancesOfANewBudget(t *testing.T) 
 // bookAllLines runs a round with an empty batch for each line of eu.
 func bookAllLines(d *desk, keeper Bookkeeper, id uint64) {
 	b := d.l.Books()
-	req := &budget.Request{}
-	for _, line := range keeper.Planner.Answer(d.at(), b, "eu", &budget.Request{Read: budget.All}).Tables {
-		req.Batches = append(req.Batches, budget.Batch{Shard: line.Shard, ID: id, Prev: line.Last})
+	req := &usage.Request{}
+	for _, line := range keeper.Planner.Answer(d.at(), b, "eu", &usage.Request{Read: usage.All}).Tables {
+		req.Batches = append(req.Batches, usage.Batch{Shard: line.Shard, ID: id, Prev: line.Last})
 	}
 	d.commit(ledger.Post{Posting: keeper.Receive(d.at(), 1, b, "eu", req)})
 	keeper.Planner.Answer(d.at(), b, "eu", req)

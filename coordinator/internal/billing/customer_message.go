@@ -8,6 +8,7 @@ import (
 
 	"github.com/quorate/quorate/coordinator/core/budget"
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/usage"
 	"github.com/quorate/quorate/coordinator/rules"
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
@@ -25,7 +26,7 @@ func Timestamp(unix quota.Micros) *timestamppb.Timestamp {
 
 // customLimit converts a record's limit for the API. It returns nil if there is none.
 func customLimit(n quota.Tokens) *uint32 {
-	if n == budget.None {
+	if n == usage.None {
 		return nil
 	}
 	return new(uint32(n / quota.Token))
@@ -93,9 +94,9 @@ func noEffect(l *rules.Limit, r *budget.Record) string {
 		return "no rule counts this budget; the record is kept in case the rule is restored"
 	case IsBan(l):
 		return "the rule or a temporary limit allows 0, which a record cannot override"
-	case r.Limit != budget.None && l.Prepaid():
+	case r.Limit != usage.None && l.Prepaid():
 		return "the budget is prepaid, so the custom limit has no effect"
-	case r.Limit != budget.None && l.IsMeter():
+	case r.Limit != usage.None && l.IsMeter():
 		return "the budget is a meter, so the custom limit denies nothing"
 	case r.Anchor != 0 && !l.TakesAnchor():
 		return "the anchor has no effect: " + needsAnchorRule

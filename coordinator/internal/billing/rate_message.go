@@ -11,6 +11,7 @@ import (
 	"github.com/quorate/quorate/coordinator/core/budget"
 	"github.com/quorate/quorate/coordinator/core/ledger"
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/usage"
 	"github.com/quorate/quorate/coordinator/rules"
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
@@ -81,7 +82,7 @@ func addRateOnlyCustomers(v View, shards [][]budget.Usage, first int, wanted fun
 	seen := map[quota.Key]bool{}
 	for _, l := range v.Ledger.Current().Limits {
 		u := budget.Usage{Key: quota.Key(rules.EntriesOf(l.Key))}
-		i := budget.ShardOf(u.Key) - first
+		i := usage.ShardOf(u.Key) - first
 		if !l.IsOwnRate() || i < 0 || i >= len(shards) || !wanted(u) || seen[u.Key] {
 			continue
 		}

@@ -17,6 +17,7 @@ import (
 	"github.com/quorate/quorate/coordinator/core/budget"
 	"github.com/quorate/quorate/coordinator/core/ledger"
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/usage"
 )
 
 // Leader is the node interface that a Service uses. Its methods are called concurrently, and fail on a follower.
@@ -33,7 +34,7 @@ type Leader interface {
 	// edit more than once.
 	EditLimits(ctx context.Context, edit func(*ledger.Config) ledger.SetLimits) error
 	// Flush collects and commits the regions' usage for the given shards. It gives up on a region after FlushWithin.
-	Flush(ctx context.Context, lines budget.Set) error
+	Flush(ctx context.Context, lines usage.Set) error
 	// Who returns the caller's display name.
 	Who(ctx context.Context) string
 	// Origin returns the record of a change that the caller makes now.

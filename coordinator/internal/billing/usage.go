@@ -10,6 +10,7 @@ import (
 
 	"github.com/quorate/quorate/coordinator/core/budget"
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/usage"
 	"github.com/quorate/quorate/coordinator/rules"
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
@@ -38,9 +39,9 @@ func BudgetOfKey(set *rules.Set, k quota.Key) Budget {
 }
 
 // LinesOf returns the shards that hold the given budgets.
-func LinesOf(all []Budget) (lines budget.Set) {
+func LinesOf(all []Budget) (lines usage.Set) {
 	for _, b := range all {
-		lines |= budget.Only(budget.ShardOf(b.Key))
+		lines |= usage.Only(usage.ShardOf(b.Key))
 	}
 	return lines
 }
@@ -102,7 +103,7 @@ type Freshness struct {
 }
 
 // Freshen flushes the regions' usage ahead of a read.
-func (s *Service) Freshen(ctx context.Context, lines budget.Set) (f Freshness, err error) {
+func (s *Service) Freshen(ctx context.Context, lines usage.Set) (f Freshness, err error) {
 	f.asOf = unixTime()
 	if lines != 0 {
 		err = s.leader.Flush(ctx, lines)

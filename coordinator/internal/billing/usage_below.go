@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/quorate/quorate/coordinator/core/budget"
+	"github.com/quorate/quorate/coordinator/quota/usage"
 	"github.com/quorate/quorate/coordinator/rules"
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
@@ -51,7 +52,7 @@ func (s *Service) usageBelow(
 
 // copyBelow is like copyAccounts, but copies the accounts that match s.
 func copyBelow(b *budget.Books, shard int, s budget.Selector) (shards [][]budget.Usage) {
-	for seen := 0; shard < budget.Shards && seen < maxScannedAccounts; shard++ {
+	for seen := 0; shard < usage.Shards && seen < maxScannedAccounts; shard++ {
 		keys, visited := b.Below(shard, s)
 		seen += visited
 		all := make([]budget.Usage, len(keys))

@@ -10,12 +10,13 @@ import (
 	"strings"
 
 	"github.com/quorate/quorate/coordinator/core/activity"
-	"github.com/quorate/quorate/coordinator/core/budget"
 	"github.com/quorate/quorate/coordinator/core/ledger"
 	"github.com/quorate/quorate/coordinator/core/planner"
 	"github.com/quorate/quorate/coordinator/internal/audit"
 	"github.com/quorate/quorate/coordinator/internal/billing"
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/protoconv"
+	"github.com/quorate/quorate/coordinator/quota/usage"
 	"github.com/quorate/quorate/coordinator/rules"
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
@@ -53,7 +54,7 @@ func (a adminService) GetRules(ctx context.Context, req *quoratev1.GetRulesReque
 		c := v.Ledger.Current()
 		resp = &quoratev1.GetRulesResponse{
 			RulesVersion: c.RulesVersion, ConfigVersion: c.Version,
-			Sources: quoratev1.FromSources(c.Sources), Outstanding: outstanding(v), Budgets: v.Ledger.Books() != nil,
+			Sources: protoconv.FromSources(c.Sources), Outstanding: outstanding(v), Budgets: v.Ledger.Books() != nil,
 			ClusterVersion: uint32(v.Ledger.Version()), Stranded: billing.StrandedIn(v.Ledger.Books()),
 		}
 	})
@@ -75,7 +76,9 @@ func (a adminService) earlierRules(ctx context.Context, version uint64) (*quorat
 			case e.Forgotten:
 				refusal = fmt.Errorf("%w: %d. They were discarded to make room for newer versions", errNoVersion, version)
 			default:
-				resp = &quoratev1.GetRulesResponse{RulesVersion: e.Rules, ConfigVersion: e.Config, Sources: quoratev1.FromSources(e.Sources)}
+				resp = &quoratev1.GetRulesResponse{
+					RulesVersion: e.Rules, ConfigVersion: e.Config, Sources: protoconv.FromSources(e.Sources),
+				}
 			}
 		}
 	}); err != nil {
@@ -156,7 +159,7 @@ type rulesEdit struct {
 func (a adminService) newRulesEdit(
 	ctx context.Context, documents []*quoratev1.Source, ifVersion *uint64, verbatim bool,
 ) (rulesEdit, error) {
-	sources := quoratev1.ToSources(documents)
+	sources := protoconv.ToSources(documents)
 	slices.SortStableFunc(sources, func(x, y quota.Source) int { return strings.Compare(x.Name, y.Name) })
 	var current ledger.Config
 	var version quota.ClusterVersion
@@ -304,7 +307,7 @@ func outstanding(v View) *quoratev1.Outstanding {
 	l := v.Ledger
 	out := &quoratev1.Outstanding{OverdrawnAccounts: overdrawn(l)}
 	if b := l.Books(); b != nil {
-		out.AccountsToUpdate = int64(b.Len() * bits.OnesCount64(uint64(b.Behind())) / budget.Shards)
+		out.AccountsToUpdate = int64(b.Len() * bits.OnesCount64(uint64(b.Behind())) / usage.Shards)
 	}
 	contacts := v.Term.Contacts(v.Now)
 	for _, r := range l.Regions() {

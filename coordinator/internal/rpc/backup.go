@@ -11,6 +11,7 @@ import (
 	"github.com/quorate/quorate/coordinator/backup"
 	"github.com/quorate/quorate/coordinator/core/budget"
 	"github.com/quorate/quorate/coordinator/core/ledger"
+	"github.com/quorate/quorate/coordinator/quota/usage"
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
 
@@ -92,7 +93,7 @@ func (s *Server) logBackup(ctx context.Context, b *backup.Backup) {
 
 // backup returns a backup with all that the regions have spent until now. The error is a gRPC status.
 func (s *Server) backup(ctx context.Context) (*backup.Backup, error) {
-	if err := s.flush(ctx, budget.All); err != nil {
+	if err := s.flush(ctx, usage.All); err != nil {
 		return nil, err
 	}
 	if err := s.turnAll(ctx); err != nil {
@@ -108,8 +109,8 @@ func (s *Server) backup(ctx context.Context) (*backup.Backup, error) {
 
 // turnAll closes the periods that have ended, which readers see as closed already.
 func (s *Server) turnAll(ctx context.Context) error {
-	for left := budget.All; ; {
-		var turn budget.Set
+	for left := usage.All; ; {
+		var turn usage.Set
 		err := s.node.Read(ctx, func(v View) {
 			if books := v.Ledger.Books(); books != nil {
 				turn = books.NextTurn(left)
@@ -142,7 +143,7 @@ func (s *Server) tryBackup(ctx context.Context) (b *backup.Backup, whole bool, e
 	})
 	b.Accounts = make([]backup.Account, 0, size+size/64) // some are opened meanwhile
 	var accounts []budget.Account
-	for shard := 0; err == nil && inSteps && shard < budget.Shards; shard++ {
+	for shard := 0; err == nil && inSteps && shard < usage.Shards; shard++ {
 		err = s.cfg.Books.Peek(func(v View) { accounts = v.Ledger.Books().AppendAccounts(accounts[:0], shard) })
 		b.Accounts = appendAccounts(b.Accounts, accounts)
 	}

@@ -8,6 +8,7 @@ import (
 	"github.com/quorate/quorate/coordinator/core/planner"
 	"github.com/quorate/quorate/coordinator/internal/billing"
 	"github.com/quorate/quorate/coordinator/internal/rpc/internal/rounds"
+	"github.com/quorate/quorate/coordinator/quota/usage"
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
 
@@ -17,12 +18,12 @@ import (
 type Books interface {
 	// Book handles one round of usage reports. It responds after a commit or a leadership check. After an error, the
 	// batches may or may not have been committed.
-	Book(ctx context.Context, from Sender, req *budget.Request) (budget.Response, error)
+	Book(ctx context.Context, from Sender, req *usage.Request) (usage.Response, error)
 	// Due waits up to budget.PollFor until some lines (shards) of the sender's region should send a batch.
-	Due(ctx context.Context, from Sender) (budget.Set, error)
+	Due(ctx context.Context, from Sender) (usage.Set, error)
 	// Collect requests a batch for the given lines from every region. It waits until each reachable region's batch is
 	// committed, or ctx is done. In a cluster without budgets it does nothing.
-	Collect(ctx context.Context, lines budget.Set) error
+	Collect(ctx context.Context, lines usage.Set) error
 	// Amend updates customer records, and notifies the regions. It returns the errors of Node.Edit and
 	// budget.Books.Check, and ledger.ErrNeedsUpgrade in a cluster without records.
 	Amend(ctx context.Context, m *budget.Amendment) error
@@ -96,7 +97,7 @@ func (b budgetService) sender(ctx context.Context, m *quoratev1.Sender, forStore
 
 // flush commits the regions' outstanding usage for the given lines. It gives up on slow or unavailable regions. The
 // error is a gRPC status.
-func (s *Server) flush(ctx context.Context, lines budget.Set) error {
+func (s *Server) flush(ctx context.Context, lines usage.Set) error {
 	if s.cfg.Books == nil {
 		return nil
 	}

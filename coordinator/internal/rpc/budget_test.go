@@ -14,6 +14,7 @@ import (
 	"github.com/quorate/quorate/coordinator/core/budget"
 	"github.com/quorate/quorate/coordinator/identity/identitytest"
 	"github.com/quorate/quorate/coordinator/internal/billing"
+	"github.com/quorate/quorate/coordinator/quota/usage"
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
 
@@ -23,17 +24,17 @@ type stubBooks struct {
 	collected    atomic.Int32
 }
 
-func (*stubBooks) Book(context.Context, Sender, *budget.Request) (budget.Response, error) {
-	return budget.Response{}, nil
+func (*stubBooks) Book(context.Context, Sender, *usage.Request) (usage.Response, error) {
+	return usage.Response{}, nil
 }
 
-func (*stubBooks) Due(context.Context, Sender) (budget.Set, error) { return 0, nil }
+func (*stubBooks) Due(context.Context, Sender) (usage.Set, error) { return 0, nil }
 
 func (*stubBooks) Peek(func(View)) error { return ErrNotLeader }
 
 func (*stubBooks) Amend(context.Context, *budget.Amendment) error { return nil }
 
-func (b *stubBooks) Collect(ctx context.Context, _ budget.Set) error {
+func (b *stubBooks) Collect(ctx context.Context, _ usage.Set) error {
 	select {
 	case <-time.After(b.collectDelay):
 		b.collected.Add(1)
@@ -87,7 +88,7 @@ func TestFlushCollectsTwiceAndGivesUpOnSlowRegions(t *testing.T) {
 		synctest.Test(t, func(t *testing.T) {
 			books := &stubBooks{collectDelay: collectDelay}
 			start := time.Now()
-			err := (&Server{cfg: Config{Books: books}}).flush(t.Context(), budget.All)
+			err := (&Server{cfg: Config{Books: books}}).flush(t.Context(), usage.All)
 			if have := books.collected.Load(); err != nil || have != want || time.Since(start) > billing.FlushWithin {
 				t.Errorf("have %v and %d batches after %v, want %d", err, have, time.Since(start), want)
 			}

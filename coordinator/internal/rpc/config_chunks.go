@@ -13,6 +13,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/protoconv"
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
 
@@ -88,18 +89,18 @@ type configChunks struct {
 	recent []*chunkedConfig // the newest first
 }
 
-// encode is quoratev1.FromResponse for an agent that fetches chunks.
+// encode is protoconv.FromResponse for an agent that fetches chunks.
 func (s *configChunks) encode(r quota.SyncResponse) *quoratev1.SyncResponse {
 	digests := s.digests(r.Config)
 	if digests == nil {
-		return quoratev1.FromResponse(r)
+		return protoconv.FromResponse(r)
 	}
 	rest := *r.Config
 	rest.Sources = nil
 	rest.Limits = nil
 	rest.Generations = nil
 	r.Config = &rest
-	m := quoratev1.FromResponse(r)
+	m := protoconv.FromResponse(r)
 	m.Config.Chunks = digests
 	return m
 }
@@ -117,7 +118,7 @@ func (s *configChunks) digests(c *quota.Config) [][]byte {
 		}
 	}
 	large := quota.Config{Sources: c.Sources, Limits: c.Limits, Generations: c.Generations}
-	encoded, err := proto.Marshal(quoratev1.FromConfig(large))
+	encoded, err := proto.Marshal(protoconv.FromConfig(large))
 	if err != nil || len(encoded) <= minChunk { // an encoding error resurfaces when it is sent
 		return nil
 	}

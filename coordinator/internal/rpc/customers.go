@@ -8,6 +8,7 @@ import (
 	"github.com/quorate/quorate/coordinator/core/ledger"
 	"github.com/quorate/quorate/coordinator/internal/billing"
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/usage"
 	v1 "github.com/quorate/quorate/proto/quorate/v1"
 )
 
@@ -132,7 +133,7 @@ func (l billingLeader) EditLimits(ctx context.Context, edit func(*ledger.Config)
 	return err
 }
 
-func (l billingLeader) Flush(ctx context.Context, lines budget.Set) error { return l.flush(ctx, lines) }
+func (l billingLeader) Flush(ctx context.Context, lines usage.Set) error { return l.flush(ctx, lines) }
 
 func (l billingLeader) Who(ctx context.Context) string {
 	who, proven := l.who(ctx)

@@ -8,6 +8,7 @@ import (
 	"github.com/quorate/quorate/coordinator/core/budget"
 	"github.com/quorate/quorate/coordinator/core/ledger"
 	"github.com/quorate/quorate/coordinator/internal/billing"
+	"github.com/quorate/quorate/coordinator/quota/usage"
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
 
@@ -58,11 +59,11 @@ func (s erasuresService) find(ctx context.Context, e *billing.Erasure, dryRun bo
 	if !dryRun { // pardon before reading the blocks, or a ban for earlier requests could survive the erasure
 		s.offenders.pardon(e.Selector.Includes)
 	}
-	if err := s.flush(ctx, budget.All); err != nil {
+	if err := s.flush(ctx, usage.All); err != nil {
 		return err
 	}
 	leader := billingLeader{s.Server}
-	for shard := range budget.Shards {
+	for shard := range usage.Shards {
 		if err := leader.Peek(func(v billing.View) { e.FindAccounts(v.Ledger.Books(), shard) }); err != nil {
 			return err
 		}
@@ -105,7 +106,7 @@ func (s erasuresService) erase(ctx context.Context, e *billing.Erasure) error {
 			return err
 		}
 	}
-	_ = s.flush(ctx, budget.All) // the response lists the regions that this did not reach
+	_ = s.flush(ctx, usage.All) // the response lists the regions that this did not reach
 	return nil
 }
 

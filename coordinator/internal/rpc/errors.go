@@ -11,6 +11,7 @@ import (
 	"github.com/quorate/quorate/coordinator/core/budget"
 	"github.com/quorate/quorate/coordinator/core/ledger"
 	"github.com/quorate/quorate/coordinator/internal/billing"
+	"github.com/quorate/quorate/coordinator/quota/protoconv"
 	"github.com/quorate/quorate/coordinator/rules"
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
@@ -58,7 +59,7 @@ var codesOf = []struct {
 	{ledger.ErrUnknownRegion, codes.NotFound},
 	{ledger.ErrNotDrained, codes.FailedPrecondition},
 	{ledger.ErrOldTerm, codes.Unavailable},
-	{quoratev1.ErrMalformed, codes.InvalidArgument},
+	{protoconv.ErrMalformed, codes.InvalidArgument},
 	{context.DeadlineExceeded, codes.DeadlineExceeded},
 	{context.Canceled, codes.Canceled},
 }
@@ -108,5 +109,5 @@ func invalidField(field, format string, args ...any) error {
 
 // malformed returns the error for an invalid field of an agent's message.
 func malformed(field, format string, args ...any) error {
-	return fmt.Errorf("%w: field %s: %s", quoratev1.ErrMalformed, field, fmt.Sprintf(format, args...))
+	return fmt.Errorf("%w: field %s: %s", protoconv.ErrMalformed, field, fmt.Sprintf(format, args...))
 }

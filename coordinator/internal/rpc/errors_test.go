@@ -10,6 +10,7 @@ import (
 	"google.golang.org/grpc/status"
 
 	"github.com/quorate/quorate/coordinator/core/ledger"
+	"github.com/quorate/quorate/coordinator/quota/protoconv"
 	"github.com/quorate/quorate/coordinator/rules"
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
@@ -32,7 +33,7 @@ func TestEveryErrorHasItsCode(t *testing.T) {
 		{ledger.ErrNotDrained, codes.FailedPrecondition},
 		{ledger.ErrInvalid, codes.InvalidArgument},
 		{rules.Problems{{File: "a.yaml", Line: 1, Col: 2, Message: "wrong"}}, codes.InvalidArgument},
-		{quoratev1.ErrMalformed, codes.InvalidArgument},
+		{protoconv.ErrMalformed, codes.InvalidArgument},
 		{context.DeadlineExceeded, codes.DeadlineExceeded},
 		{context.Canceled, codes.Canceled},
 		{errors.New("anything else"), codes.Internal},

@@ -15,6 +15,7 @@ import (
 	"github.com/quorate/quorate/coordinator/core/planner"
 	"github.com/quorate/quorate/coordinator/internal/billing"
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/protoconv"
 	"github.com/quorate/quorate/coordinator/rules"
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
@@ -348,7 +349,7 @@ func outageOf(c planner.Contact) string {
 // explainWhole fills in a local_first or per_region limit. It is not divided among the regions, so the ledger has no
 // account for it.
 func explainWhole(v View, m *quoratev1.ExplainedLimit, l *rules.Limit, k quota.Key) {
-	capacity := quoratev1.FromCapacity(l.Capacity)
+	capacity := protoconv.FromCapacity(l.Capacity)
 	m.Enforcement = l.Enforcement.String()
 	m.Account = nameOf(k)
 	m.Account.Limit = capacity

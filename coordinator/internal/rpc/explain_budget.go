@@ -6,6 +6,7 @@ import (
 
 	"github.com/quorate/quorate/coordinator/internal/billing"
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/protoconv"
 	"github.com/quorate/quorate/coordinator/rules"
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
@@ -36,7 +37,7 @@ func explainBudget(v View, m *quoratev1.ExplainedLimit, b billing.Budget, fresh 
 	id, _ := rules.DecodeBudgetKey(u.Key) // a key that matches a rule always decodes
 	m.Account = &quoratev1.Account{
 		Key: m.GetBudget().GetKey(), Domain: billing.Escaped(id.Domain), Descriptor_: m.GetBudget().GetDescriptor_(),
-		Limit: quoratev1.FromCapacity(capacity), Pool: quoratev1.FromCapacity(capacity),
+		Limit: protoconv.FromCapacity(capacity), Pool: protoconv.FromCapacity(capacity),
 	}
 	for _, limit := range limitsOf(v.Ledger.Current(), b.Single) {
 		m.Temporary = append(m.Temporary, temporaryLimit(v.Ledger, limit))
@@ -47,7 +48,7 @@ func explainBudget(v View, m *quoratev1.ExplainedLimit, b billing.Budget, fresh 
 	for _, r := range v.Ledger.Regions() {
 		allowance, held := v.Ledger.Books().Allowance(r.Name, u.Key)
 		free -= held
-		share := quoratev1.FromCapacity(quota.Capacity{Rate: quota.Rate{Per: capacity.Rate.Per}, Burst: allowance})
+		share := protoconv.FromCapacity(quota.Capacity{Rate: quota.Rate{Per: capacity.Rate.Per}, Burst: allowance})
 		m.Account.Holders = append(m.Account.Holders, &quoratev1.LeaseHolder{Region: r.Name, HoldsLease: true, Lease: share})
 
 		d := &quoratev1.RegionDemand{Region: r.Name, AllowanceMicrotokens: int64(allowance), LevelMicrotokens: int64(allowance), ReportedUs: -1}

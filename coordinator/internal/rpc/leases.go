@@ -7,6 +7,7 @@ import (
 
 	"github.com/quorate/quorate/coordinator/core/ledger"
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/protoconv"
 	"github.com/quorate/quorate/coordinator/rules"
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
@@ -66,8 +67,8 @@ func holders(acct *ledger.Account) (all []string) {
 // accountOf returns an account without its holders.
 func accountOf(v View, acct *ledger.Account) *quoratev1.Account {
 	m := nameOf(acct.Key)
-	m.Limit = quoratev1.FromCapacity(acct.Limit().Capacity)
-	m.Pool = quoratev1.FromCapacity(acct.Pool())
+	m.Limit = protoconv.FromCapacity(acct.Limit().Capacity)
+	m.Pool = protoconv.FromCapacity(acct.Pool())
 	m.PoolLevelMicrotokens, m.OverflowMicrotokens = int64(acct.Level(v.Ledger.Clock())), int64(v.Ledger.Overflow(acct))
 	if acct.HasOwnLimit() {
 		for _, l := range limitsOf(v.Ledger.Current(), acct.Key) {
@@ -96,10 +97,10 @@ func nameOf(k quota.Key) *quoratev1.Account {
 
 // holderOf returns what one region has of an account.
 func holderOf(v View, acct *ledger.Account, region string) *quoratev1.LeaseHolder {
-	m := &quoratev1.LeaseHolder{Region: region, StandingShare: quoratev1.FromCapacity(acct.Share(region))}
+	m := &quoratev1.LeaseHolder{Region: region, StandingShare: protoconv.FromCapacity(acct.Share(region))}
 	m.Lease = m.StandingShare
 	if old := v.Ledger.OldShare(acct, region); !old.IsZero() {
-		m.OldShare = quoratev1.FromCapacity(old)
+		m.OldShare = protoconv.FromCapacity(old)
 		m.Lease = m.OldShare
 	}
 	var session quota.SessionID
@@ -113,10 +114,10 @@ func holderOf(v View, acct *ledger.Account, region string) *quoratev1.LeaseHolde
 	}
 	m.Epoch, m.HoldsLease, m.Asleep = uint64(h.Epoch), h.Leased, h.Asleep(acct.Share(region))
 	if h.Leased {
-		m.Lease = quoratev1.FromCapacity(h.Lease)
+		m.Lease = protoconv.FromCapacity(h.Lease)
 	}
 	if f := h.Flight; f != nil {
-		m.InFlight = quoratev1.FromAssignment(quota.Assignment{
+		m.InFlight = protoconv.FromAssignment(quota.Assignment{
 			Key: acct.Key, Session: session, Epoch: h.Epoch, Lease: f.Lease, Credit: f.Credit, Release: f.Release,
 		})
 	}

@@ -11,6 +11,7 @@ import (
 	"github.com/quorate/quorate/coordinator/core/ledger"
 	"github.com/quorate/quorate/coordinator/internal/billing"
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/protoconv"
 	"github.com/quorate/quorate/coordinator/rules"
 	"github.com/quorate/quorate/coordinator/rules/typed"
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
@@ -316,7 +317,7 @@ func (a adminService) ListLimits(ctx context.Context, req *quoratev1.ListLimitsR
 func temporaryLimit(led *ledger.Ledger, l ledger.KeyLimit) *quoratev1.TemporaryLimit {
 	name := nameOf(l.Key)
 	m := &quoratev1.TemporaryLimit{
-		KeyLimit: quoratev1.FromKeyLimit(l.KeyLimit), Domain: name.GetDomain(), Descriptor_: name.GetDescriptor_(),
+		KeyLimit: protoconv.FromKeyLimit(l.KeyLimit), Domain: name.GetDomain(), Descriptor_: name.GetDescriptor_(),
 		UntilS: max(0, l.Until), OwnRate: l.IsOwnRate(),
 		Time: l.Origin.Time, Who: l.Origin.Who, Proven: l.Origin.Proven, Reason: l.Origin.Message,
 	}

@@ -8,6 +8,7 @@ import (
 	"github.com/quorate/quorate/coordinator/core/ledger"
 	"github.com/quorate/quorate/coordinator/internal/billing"
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/usage"
 	"github.com/quorate/quorate/coordinator/rules"
 	"github.com/quorate/quorate/coordinator/text/shell"
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
@@ -166,9 +167,9 @@ func (k foundKey) overrides(period quota.Micros) []quota.Key {
 // forgive resets budgets, and logs that. It first commits the regions' outstanding usage, which would otherwise be
 // charged after the reset.
 func (a adminService) forgive(ctx context.Context, r budgetReset, reason string) (*quoratev1.LimitChange, error) {
-	var lines budget.Set
+	var lines usage.Set
 	for _, k := range r.keys {
-		lines |= budget.Only(budget.ShardOf(k))
+		lines |= usage.Only(usage.ShardOf(k))
 	}
 	resp := &quoratev1.LimitChange{}
 	origin, err := a.origin(ctx, "", reason)

@@ -16,6 +16,7 @@ import (
 	"github.com/quorate/quorate/coordinator/core/ledger"
 	"github.com/quorate/quorate/coordinator/identity/identitytest"
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/usage"
 	"github.com/quorate/quorate/coordinator/rules"
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
@@ -136,7 +137,7 @@ type lateBooks struct {
 	book func()
 }
 
-func (b *lateBooks) Collect(context.Context, budget.Set) error {
+func (b *lateBooks) Collect(context.Context, usage.Set) error {
 	b.book()
 	b.book = func() {}
 	return nil

@@ -18,6 +18,7 @@ import (
 	"github.com/quorate/quorate/coordinator/identity"
 	"github.com/quorate/quorate/coordinator/identity/identitytest"
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/protoconv"
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
 
@@ -76,7 +77,9 @@ func TestRolesOverTLS(t *testing.T) {
 				return err
 			}
 			defer stream.CloseSend()
-			if err := stream.Send(quoratev1.FromRequest(quota.SyncRequest{Seq: 1, Region: region, Agent: agent})); err != nil && !errors.Is(err, io.EOF) { // after EOF, Recv has the reason
+			// after EOF, Recv has the reason
+			if err := stream.Send(protoconv.FromRequest(quota.SyncRequest{Seq: 1, Region: region, Agent: agent})); err != nil &&
+				!errors.Is(err, io.EOF) {
 				return err
 			}
 			_, err = stream.Recv()
@@ -160,7 +163,7 @@ func TestRegionsTellWhenCertificatesOfAgentsExpire(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if err := stream.Send(quoratev1.FromRequest(quota.SyncRequest{Seq: 1, Region: "us", Agent: "us-1"})); err != nil {
+	if err := stream.Send(protoconv.FromRequest(quota.SyncRequest{Seq: 1, Region: "us", Agent: "us-1"})); err != nil {
 		t.Fatal(err)
 	}
 	if _, err := stream.Recv(); err != nil {

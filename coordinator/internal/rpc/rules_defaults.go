@@ -7,6 +7,7 @@ import (
 
 	"github.com/quorate/quorate/coordinator/core/ledger"
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/protoconv"
 	"github.com/quorate/quorate/coordinator/rules"
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
@@ -19,7 +20,7 @@ func (a adminService) CompleteRules(
 	if err != nil {
 		return nil, err
 	}
-	return &quoratev1.CompleteRulesResponse{Sources: quoratev1.FromSources(e.sources)}, nil
+	return &quoratev1.CompleteRulesResponse{Sources: protoconv.FromSources(e.sources)}, nil
 }
 
 // defaultsFor returns the defaults for an edit of the current documents. They leave alone the domains that it does not

@@ -8,6 +8,7 @@ import (
 	"github.com/quorate/quorate/coordinator/core/ledger"
 	"github.com/quorate/quorate/coordinator/internal/audit"
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/protoconv"
 	"github.com/quorate/quorate/coordinator/rules"
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
@@ -61,7 +62,7 @@ func (h heldRulesService) AcceptRules(
 }
 
 func acceptedOf(p plannedEdit) *quoratev1.AcceptRulesResponse {
-	return &quoratev1.AcceptRulesResponse{Sources: quoratev1.FromSources(p.sources), Effect: p.resp}
+	return &quoratev1.AcceptRulesResponse{Sources: protoconv.FromSources(p.sources), Effect: p.resp}
 }
 
 // planHeld returns the held edit and its effect.

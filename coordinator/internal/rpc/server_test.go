@@ -23,6 +23,7 @@ import (
 	"github.com/quorate/quorate/coordinator/core/ledger"
 	"github.com/quorate/quorate/coordinator/core/planner"
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/protoconv"
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
 
@@ -165,7 +166,9 @@ func open(t *testing.T, conn *grpc.ClientConn) client {
 }
 
 func request(seq uint64, agent string) *quoratev1.SyncRequest {
-	return quoratev1.FromRequest(quota.SyncRequest{Seq: seq, Region: "eu", Agent: agent, Incarnation: quota.Incarnation{ID: "i"}})
+	return protoconv.FromRequest(quota.SyncRequest{
+		Seq: seq, Region: "eu", Agent: agent, Incarnation: quota.Incarnation{ID: "i"},
+	})
 }
 
 func leaving(m *quoratev1.SyncRequest) *quoratev1.SyncRequest {
@@ -179,7 +182,7 @@ func TestReportsWantNoAnswer(t *testing.T) {
 	stream := open(t, conn)
 	exchange(t, stream, request(1, "a1"))
 	report := quota.SyncRequest{Region: "eu", Agent: "a1", Incarnation: quota.Incarnation{ID: "i"}, Usage: []quota.Usage{{Key: "k", Denied: 7}}}
-	if err := stream.Send(quoratev1.FromRequest(report)); err != nil {
+	if err := stream.Send(protoconv.FromRequest(report)); err != nil {
 		t.Fatal(err)
 	}
 	if have := exchange(t, stream, request(2, "a1")); have.GetSeq() != 2 {

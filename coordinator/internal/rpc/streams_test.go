@@ -11,6 +11,7 @@ import (
 
 	"github.com/quorate/quorate/coordinator/identity/identitytest"
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/protoconv"
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
 
@@ -40,7 +41,7 @@ func TestRegionWithTooManyStreamsLocksOutNoOther(t *testing.T) {
 	plain.streams.fill(t, "ap")
 	exchange(t, open(t, conn), request(1, "eu-1"))
 	stream := open(t, conn)
-	if err := stream.Send(quoratev1.FromRequest(quota.SyncRequest{Seq: 1, Region: "ap", Agent: "ap-1"})); err != nil {
+	if err := stream.Send(protoconv.FromRequest(quota.SyncRequest{Seq: 1, Region: "ap", Agent: "ap-1"})); err != nil {
 		t.Fatal(err)
 	}
 	if _, err := stream.Recv(); status.Code(err) != codes.ResourceExhausted {

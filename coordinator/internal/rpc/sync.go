@@ -12,6 +12,7 @@ import (
 	"google.golang.org/grpc/status"
 
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/protoconv"
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
 
@@ -88,7 +89,7 @@ func (l leaseService) serveRequests(ctx context.Context, rpc syncServer, st *str
 	ctx, cancel := context.WithCancel(ctx)
 	var open openSync
 	defer open.abandon(cancel)
-	encode := quoratev1.FromResponse
+	encode := protoconv.FromResponse
 	write := func(m *quoratev1.SyncResponse) error {
 		late := time.AfterFunc(l.cfg.SendTimeout, func() { close(stuck) })
 		defer late.Stop()
@@ -150,7 +151,7 @@ func (l leaseService) refuseOld(st *stream, seq uint64, version quota.ClusterVer
 // answer answers one request. If the leader has no answer in time, the answer is a refusal. Reports
 // (Seq 0) get none.
 func (l leaseService) answer(ctx context.Context, st *stream, m *quoratev1.SyncRequest) (*quota.SyncResponse, error) {
-	req, err := quoratev1.ToRequest(m)
+	req, err := protoconv.ToRequest(m)
 	if err != nil {
 		return nil, err
 	}
@@ -165,7 +166,7 @@ func (l leaseService) answer(ctx context.Context, st *stream, m *quoratev1.SyncR
 		l.streams.identify(st, id, quota.ClusterVersion(m.GetProtocol()).OrFirst())
 	} else if st.id != id {
 		return nil, fmt.Errorf("%w: the stream of agent %s of region %s carries a request from agent %s of region %s",
-			quoratev1.ErrMalformed, st.id.agent, st.id.region, req.Agent, req.Region)
+			protoconv.ErrMalformed, st.id.agent, st.id.region, req.Agent, req.Region)
 	}
 	version := max(l.version(), quota.OldestVersion) // older data is migrated before an agent is served
 	if st.protocol < version {

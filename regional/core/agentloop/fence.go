@@ -8,6 +8,7 @@ import (
 
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/regional/bucket"
+	"github.com/quorate/quorate/regional/core/decider"
 	"github.com/quorate/quorate/regional/core/lease"
 	"github.com/quorate/quorate/regional/enforce"
 )
@@ -74,7 +75,7 @@ func (l *Loop) noteRefusal(refused bucket.State, cluster string) {
 	// No session expires while there is no leader, so a long silence does not count in full.
 	r.total += min((now - r.last).Duration(), l.cfg.Keeper.Timing.TTL)
 	r.last = now
-	if r.total > enforce.SessionLife {
+	if r.total > decider.SessionLife {
 		l.keeper.BelongsTo(cluster) // the store of another cluster could not have been read for so long
 		l.cfg.Fence.closed.Store(&refused)
 	}

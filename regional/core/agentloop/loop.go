@@ -9,8 +9,8 @@ import (
 
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/regional/bucket"
+	"github.com/quorate/quorate/regional/core/decider"
 	"github.com/quorate/quorate/regional/core/lease"
-	"github.com/quorate/quorate/regional/enforce"
 )
 
 // Config sets up a Loop. All fields are required.
@@ -46,7 +46,7 @@ type Loop struct {
 	state    state
 	outbox   outbox
 	refusals refusals
-	remote   *enforce.Remote // nil if Local has no remote charges
+	remote   *decider.Remote // nil if Local has no remote charges
 	// seen is the region's state as it was read for the last sync, with the renewals since.
 	seen bucket.State
 	// config is the version of the configuration that decisions used at the last followConfig.

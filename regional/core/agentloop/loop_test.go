@@ -9,9 +9,9 @@ import (
 
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/regional/bucket"
+	"github.com/quorate/quorate/regional/core/decider"
 	"github.com/quorate/quorate/regional/core/demand"
 	"github.com/quorate/quorate/regional/core/lease"
-	"github.com/quorate/quorate/regional/enforce"
 )
 
 const ms = quota.Second / 1000
@@ -106,7 +106,7 @@ func (*local) LastLeaseLeft() quota.Micros     { return 0 }
 func (*local) PollFailure() error              { return nil }
 func (*local) SawRoundTrip(_, _ time.Duration) {}
 func (*local) SyncTime() (_, _ time.Duration)  { return 0, 0 }
-func (*local) Remote() *enforce.Remote         { return nil }
+func (*local) Remote() *decider.Remote         { return nil }
 func (*local) UsageDue() quota.Micros          { return math.MaxInt64 }
 func (*local) ReportUsage(*quota.SyncRequest)  {}
 

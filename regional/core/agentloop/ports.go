@@ -6,8 +6,8 @@ import (
 
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/regional/bucket"
+	"github.com/quorate/quorate/regional/core/decider"
 	"github.com/quorate/quorate/regional/core/lease"
-	"github.com/quorate/quorate/regional/enforce"
 )
 
 // Link is a Loop's stream to one coordinator at a time: gRPC in an agent, and a simulated network in the simulator.
@@ -91,7 +91,7 @@ type Local interface {
 	SawRoundTrip(took, held time.Duration)
 	SyncTime() (roundTrip, transit time.Duration)
 	// Remote returns the agent's remote charges, nil if it makes none.
-	Remote() *enforce.Remote
+	Remote() *decider.Remote
 
 	// UsageDue returns how long the next sync may wait, or math.MaxInt64 without usage of local-first rate limits.
 	// ReportUsage adds that usage to a sync, and ReceiveUsage takes that of other regions from its answer.

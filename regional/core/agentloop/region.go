@@ -10,6 +10,7 @@ import (
 
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/regional/bucket"
+	"github.com/quorate/quorate/regional/core/decider"
 	"github.com/quorate/quorate/regional/core/lease"
 	"github.com/quorate/quorate/regional/enforce"
 )
@@ -34,7 +35,7 @@ type RegionConfig struct {
 	// Agent is the agent's name in the store's roster. Without one, only the leader counts it.
 	Agent    string
 	Store    RegionStore
-	Enforcer *enforce.Enforcer
+	Enforcer *decider.Enforcer
 	Hooks    RegionHooks
 
 	// Now reads the monotonic clock of decisions, and Wall the one that selects fixed windows.
@@ -144,7 +145,7 @@ func (r *Region) LastIncarnation() string {
 func (r *Region) updateView(s bucket.State) {
 	r.leaseLeft.Store(int64(max(0, s.Deadline-s.Now)))
 	r.incarnation.Store(new(s.Incarnation))
-	r.cfg.Enforcer.SetView(enforce.View{
+	r.cfg.Enforcer.SetView(decider.View{
 		Region: s.Region, Now: s.Now, At: r.cfg.Now(), Agents: r.Agents(), RoundTrip: time.Duration(r.roundTrip.Load()),
 		Transit:  time.Duration(r.transit.Load()),
 		Newcomer: r.isUncounted(s), Lineage: s.Lineage,
@@ -230,7 +231,7 @@ func (r *Region) Levels(ctx context.Context, keys []quota.Key) (all []quota.Leve
 		if l == nil {
 			continue
 		}
-		probe := bucket.Ask{Key: k, Standing: ad.StandingAt(k, s.Now, r.cfg.Wall()), Mode: enforce.ModeOf(l.OnDisconnect)}
+		probe := bucket.Ask{Key: k, Standing: ad.StandingAt(k, s.Now, r.cfg.Wall()), Mode: decider.ModeOf(l.OnDisconnect)}
 		take := enforce.Take{Incarnation: ad.Incarnation, Config: ad.Version, Asks: []bucket.Ask{probe}}
 		res, err := r.cfg.Store.Take(ctx, take)
 		if err != nil {

@@ -5,8 +5,8 @@ import (
 
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/regional/bucket"
+	"github.com/quorate/quorate/regional/core/decider"
 	"github.com/quorate/quorate/regional/core/lease"
-	"github.com/quorate/quorate/regional/enforce"
 )
 
 // An assignment may arrive in a new incarnation before its configuration has been
@@ -26,7 +26,7 @@ func TestStandingShareOfAnotherIncarnationIsEmpty(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	e := enforce.New(enforce.Config{})
+	e := decider.New(decider.Config{})
 	e.Adopt(adoption)
 	r := NewRegion(RegionConfig{Enforcer: e, Wall: func() quota.Micros { return 0 }})
 	if st := r.Standing("i1", "api|user=a", 5); st.Base != quota.Whole(10) {

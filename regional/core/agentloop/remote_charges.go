@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/regional/core/decider"
 	"github.com/quorate/quorate/regional/core/lease"
 	"github.com/quorate/quorate/regional/enforce"
 )
@@ -16,7 +17,7 @@ import (
 func (r *Region) HasRules() bool { return r.cfg.Enforcer.InForce() != nil }
 
 // Remote implements Local.
-func (r *Region) Remote() *enforce.Remote { return r.cfg.Enforcer.Remote() }
+func (r *Region) Remote() *decider.Remote { return r.cfg.Enforcer.Remote() }
 
 // SyncTime implements Local.
 func (r *Region) SyncTime() (roundTrip, transit time.Duration) {

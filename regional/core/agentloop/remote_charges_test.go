@@ -9,6 +9,7 @@ import (
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/coordinator/rules"
 	"github.com/quorate/quorate/regional/bucket"
+	"github.com/quorate/quorate/regional/core/decider"
 	"github.com/quorate/quorate/regional/core/lease"
 	"github.com/quorate/quorate/regional/enforce"
 )
@@ -20,7 +21,7 @@ func (downStore) Take(context.Context, enforce.Take) (enforce.TakeResult, error)
 }
 
 // newEnforcerWithoutShare returns an enforcer that has no store, and no share of its limit.
-func newEnforcerWithoutShare(t *testing.T) *enforce.Enforcer {
+func newEnforcerWithoutShare(t *testing.T) *decider.Enforcer {
 	t.Helper()
 	const text = "{domain: api, descriptors: [{key: user, rate_limit: {unit: minute, requests_per_unit: 1}}]}"
 	blob, err := lease.Encode(quota.Config{
@@ -35,7 +36,7 @@ func newEnforcerWithoutShare(t *testing.T) *enforce.Enforcer {
 	if err != nil {
 		t.Fatal(err)
 	}
-	e := enforce.New(enforce.Config{Store: downStore{}, Remote: &enforce.RemoteConfig{
+	e := decider.New(decider.Config{Store: downStore{}, Remote: &decider.RemoteConfig{
 		Now: func() time.Duration { return 0 }, Send: func() {}, Count: func(quota.ChargeID, string) {},
 	}})
 	e.Adopt(adoption)

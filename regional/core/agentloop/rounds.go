@@ -7,13 +7,14 @@ import (
 	"sync"
 	"time"
 
-	"github.com/quorate/quorate/coordinator/core/budget"
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/usage"
+	"github.com/quorate/quorate/regional/core/allowance"
 )
 
 // RoundsConfig sets up Rounds. All fields are required.
 type RoundsConfig struct {
-	Clerk *budget.Clerk
+	Clerk *allowance.Clerk
 	Local Local
 	// InForce reports whether the configuration that decisions use has budgets.
 	InForce func() bool
@@ -32,8 +33,8 @@ type RoundsConfig struct {
 	Answered func(quota.Key)
 }
 
-// Rounds reports an agent's usage of budgets to the leader, and so renews its allowances. budget.Clerk decides what to
-// report; Rounds adds timeouts, the state of the connection, and the shutdown. Its driver, a goroutine or the
+// Rounds reports an agent's usage of budgets to the leader, and so renews its allowances. allowance.Clerk decides what
+// to report; Rounds adds timeouts, the state of the connection, and the shutdown. Its driver, a goroutine or the
 // simulator, repeats these steps, one round at a time:
 //
 //	wait for Next ──► Begin ──► send the round's Request to the leader, if it has one ──► End
@@ -83,7 +84,7 @@ func (r *Rounds) Connected(incarnation string) {
 	r.connected = true
 	if incarnation != r.incarnation {
 		r.incarnation = incarnation
-		r.cfg.Clerk.Nudge(budget.All) // the store may have lost its tables
+		r.cfg.Clerk.Nudge(usage.All) // the store may have lost its tables
 	}
 }
 
@@ -106,7 +107,7 @@ func (r *Rounds) nudgeAfterLoss() {
 	defer r.mu.Unlock()
 	if id := r.nextIncarnation(); id != "" && id != r.nudgedFor {
 		r.nudgedFor = id
-		r.cfg.Clerk.Nudge(budget.All)
+		r.cfg.Clerk.Nudge(usage.All)
 	}
 }
 
@@ -143,11 +144,11 @@ func (r *Rounds) Next() quota.Micros {
 // Round is a round that has begun.
 type Round struct {
 	// Request is for the leader. It is nil if there is nothing to send, or no connection.
-	Request *budget.Request
+	Request *usage.Request
 	// NextIncarnation goes with Request. It is the store's incarnation, unless that is the one passed to Connected.
 	NextIncarnation string
 
-	sealed budget.Round
+	sealed allowance.Round
 	// err says what has failed before the request was sent.
 	err error
 }
@@ -184,7 +185,7 @@ func (r *Rounds) Begin(ctx context.Context) *Round {
 
 // End ends a round with the leader's response, or with the reason why there is none. Both are nil for a round without
 // a Request. It wakes the requests that wait for the round, and returns all that has failed in it.
-func (r *Rounds) End(ctx context.Context, round *Round, resp *budget.Response, unanswered error) error {
+func (r *Rounds) End(ctx context.Context, round *Round, resp *usage.Response, unanswered error) error {
 	stored := r.timed(ctx, "store allowances", func(ctx context.Context) error {
 		return r.cfg.Clerk.End(ctx, r.cfg.Now(), &round.sealed, resp)
 	})
@@ -206,7 +207,7 @@ func (r *Rounds) End(ctx context.Context, round *Round, resp *budget.Response, u
 }
 
 // EndInquiry gives the clerk the response to an inquiry, and wakes the requests that wait for it.
-func (r *Rounds) EndInquiry(in *budget.Inquiry, resp *budget.Response) {
+func (r *Rounds) EndInquiry(in *allowance.Inquiry, resp *usage.Response) {
 	r.cfg.Clerk.EndInquiry(r.cfg.Now(), in, resp)
 	for _, k := range in.Keys {
 		r.cfg.Answered(k)

@@ -5,22 +5,23 @@ import (
 	"testing"
 	"time"
 
-	"github.com/quorate/quorate/coordinator/core/budget"
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/usage"
+	"github.com/quorate/quorate/regional/core/allowance"
 )
 
 // sealer is a store that can only seal.
 type sealer struct {
-	budget.Store
-	lines budget.Lines
+	usage.Store
+	lines allowance.Lines
 }
 
-func (s *sealer) Seal(_ context.Context, lines, force budget.Set, id uint64) ([]budget.Batch, budget.Set, error) {
+func (s *sealer) Seal(_ context.Context, lines, force usage.Set, id uint64) ([]usage.Batch, usage.Set, error) {
 	return s.lines.Seal(lines, force, id), lines, nil
 }
 
 func TestRoundsSpeakForANewIncarnationBeforeASyncDoes(t *testing.T) {
-	clerk := budget.NewClerk(budget.ClerkConfig{
+	clerk := allowance.NewClerk(allowance.ClerkConfig{
 		Store:  new(sealer),
 		Agents: func() int { return 1 },
 		Rand:   func() uint64 { return 1 },
@@ -38,16 +39,16 @@ func TestRoundsSpeakForANewIncarnationBeforeASyncDoes(t *testing.T) {
 		wantNext             string
 		wantLines            int
 	}{
-		{"the first round", "a", "a", "", budget.Shards},
+		{"the first round", "a", "a", "", usage.Shards},
 		{"an ordinary round", "a", "a", "", 1},
-		{"the store has lost data", "a", "b", "b", budget.Shards},
+		{"the store has lost data", "a", "b", "b", usage.Shards},
 		{"the sync is still unanswered", "a", "b", "b", 1},
-		{"the store has lost data again", "a", "c", "c", budget.Shards},
-		{"the sync is answered", "c", "c", "", budget.Shards},
+		{"the store has lost data again", "a", "c", "c", usage.Shards},
+		{"the sync is answered", "c", "c", "", usage.Shards},
 	} {
 		r.Connected(step.synced)
 		region.incarnation.Store(&step.read)
-		clerk.Nudge(budget.Only(0))
+		clerk.Nudge(usage.Only(0))
 		round := r.Begin(t.Context())
 		lines := len(round.Request.Batches)
 		if round.NextIncarnation != step.wantNext || lines != step.wantLines {

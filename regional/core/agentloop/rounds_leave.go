@@ -4,7 +4,7 @@ import (
 	"context"
 	"slices"
 
-	"github.com/quorate/quorate/coordinator/core/budget"
+	"github.com/quorate/quorate/coordinator/quota/usage"
 )
 
 // departure tracks the final rounds of a graceful shutdown. They report the remaining usage, which would otherwise be
@@ -27,7 +27,7 @@ const (
 )
 
 // count records the outcome of a round. If the leader has accepted a handover, an error of the store is no failure.
-func (d *departure) count(req *budget.Request, resp *budget.Response, err error) {
+func (d *departure) count(req *usage.Request, resp *usage.Response, err error) {
 	taken := resp != nil && (resp.Taken || resp.Kept || hasSeenCopies(req, resp))
 	if !taken && (handsOver(req) || err != nil) {
 		d.failures++
@@ -37,18 +37,18 @@ func (d *departure) count(req *budget.Request, resp *budget.Response, err error)
 }
 
 // handsOver reports whether a request, which may be nil, has something that would be lost with the agent.
-func handsOver(req *budget.Request) bool {
+func handsOver(req *usage.Request) bool {
 	return req != nil && len(req.Handed)+len(req.Deferred)+len(req.Copies) > 0
 }
 
-func hasSeenCopies(req *budget.Request, resp *budget.Response) bool {
-	hasFirst := func(seen budget.TicketSet) bool { return seen.Has(req.Copies[0].Ticket) }
+func hasSeenCopies(req *usage.Request, resp *usage.Response) bool {
+	hasFirst := func(seen usage.TicketSet) bool { return seen.Has(req.Copies[0].Ticket) }
 	return req != nil && len(req.Copies) > 0 && slices.ContainsFunc(resp.Seen, hasFirst)
 }
 
 // trim returns the request that is sent for a round. After one without an answer, a handover travels without the
 // batches: during a Redis failover, the leader refuses the whole request of an agent that reports for the old primary.
-func (d *departure) trim(req *budget.Request) *budget.Request {
+func (d *departure) trim(req *usage.Request) *usage.Request {
 	if d == nil || !d.withoutBatches || !handsOver(req) {
 		return req
 	}
@@ -89,7 +89,7 @@ func (r *Rounds) Left() (over, booked bool) {
 			return true, true
 		}
 		d.passes++
-		r.cfg.Clerk.Nudge(budget.All)
+		r.cfg.Clerk.Nudge(usage.All)
 	}
 	return d.failures >= lastTries || !r.connected, false
 }

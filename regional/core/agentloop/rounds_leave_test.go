@@ -6,9 +6,10 @@ import (
 	"testing"
 	"time"
 
-	"github.com/quorate/quorate/coordinator/core/budget"
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/usage"
 	"github.com/quorate/quorate/regional/core/agentloop"
+	"github.com/quorate/quorate/regional/core/allowance"
 	"github.com/quorate/quorate/regional/memory"
 )
 
@@ -20,7 +21,7 @@ func (steadyStore) LastIncarnation() string { return "store" }
 // connectedRounds returns the rounds of an agent that reaches its leader and its store.
 func connectedRounds() *agentloop.Rounds {
 	var id uint64
-	clerk := budget.NewClerk(budget.ClerkConfig{
+	clerk := allowance.NewClerk(allowance.ClerkConfig{
 		Store:  memory.New().Budgets(),
 		Agents: func() int { return 1 },
 		Rand:   func() uint64 { id++; return id },
@@ -42,23 +43,23 @@ func connectedRounds() *agentloop.Rounds {
 func TestEachLineHasTwoNewBatchesAfterAStopHasCutARoundShort(t *testing.T) {
 	rounds := connectedRounds()
 	cut := rounds.Begin(t.Context())
-	var last [budget.Shards]uint64
+	var last [usage.Shards]uint64
 	for _, b := range cut.Request.Batches {
 		last[b.Shard] = b.ID
 	}
 	_ = rounds.End(t.Context(), cut, nil, errors.New("the agent stops"))
 
-	var fresh [budget.Shards]int
+	var fresh [usage.Shards]int
 	rounds.Leave()
 	for over, _ := rounds.Left(); !over; over, _ = rounds.Left() {
 		round := rounds.Begin(t.Context())
-		resp := new(budget.Response)
+		resp := new(usage.Response)
 		for _, b := range round.Request.Batches {
 			if b.ID != last[b.Shard] {
 				fresh[b.Shard]++
 			}
 			last[b.Shard] = b.ID
-			resp.Answers = append(resp.Answers, budget.Answer{Shard: b.Shard, To: b.ID, Last: b.ID})
+			resp.Answers = append(resp.Answers, usage.Answer{Shard: b.Shard, To: b.ID, Last: b.ID})
 		}
 		if err := rounds.End(t.Context(), round, resp, nil); err != nil {
 			t.Fatal(err)

@@ -3,8 +3,8 @@ package agentloop
 import (
 	"context"
 
-	"github.com/quorate/quorate/coordinator/core/budget"
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/usage"
 )
 
 // prepareWithin is how long an adoption waits for its tables.
@@ -14,7 +14,7 @@ const prepareWithin = 600 * quota.Second / 1000
 // under a new budget would find no allowance, and each would wait for the leader.
 type preparation struct {
 	// pending are the lines that do not have their tables. Clerk.Settled would not do: it is never true for a busy agent.
-	pending budget.Set
+	pending usage.Set
 	// until is when the adoption goes on without them.
 	until quota.Micros
 }
@@ -27,8 +27,8 @@ func (r *Rounds) Prepare(ctx context.Context, c *quota.Config) (wait quota.Micro
 	defer r.mu.Unlock()
 	if c.Budgets && c.Version > max(r.prepared, r.cfg.Local.Config()) {
 		r.prepared = c.Version
-		r.preparing = &preparation{pending: budget.All, until: r.cfg.Mono() + prepareWithin}
-		r.cfg.Clerk.Nudge(budget.All)
+		r.preparing = &preparation{pending: usage.All, until: r.cfg.Mono() + prepareWithin}
+		r.cfg.Clerk.Nudge(usage.All)
 		r.cfg.Wake()
 	}
 	p := r.preparation()
@@ -47,11 +47,11 @@ func (r *Rounds) preparation() *preparation {
 }
 
 // endsWith takes the outcome of a round, and reports whether the preparation is over.
-func (p *preparation) endsWith(resp *budget.Response, err error) bool {
+func (p *preparation) endsWith(resp *usage.Response, err error) bool {
 	if resp != nil {
 		for _, a := range resp.Answers {
 			if a.Last == a.To { // the batch is booked; after a break, the line needs another round
-				p.pending &^= budget.Only(a.Shard)
+				p.pending &^= usage.Only(a.Shard)
 			}
 		}
 		p.pending |= resp.Again

@@ -1,8 +1,8 @@
 package settle
 
 import (
-	"github.com/quorate/quorate/coordinator/core/budget"
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/usage"
 )
 
 // A deferred settlement that exists only in an agent's memory is lost if the agent is killed, and the customer then
@@ -13,7 +13,7 @@ import (
 const copyAfter = quota.Second
 
 // copyWaiting returns the copies that are due, up to handOverBytes.
-func (s *Settler) copyWaiting() (copies []budget.Deferred) {
+func (s *Settler) copyWaiting() (copies []usage.Deferred) {
 	if s.cfg.MayCopy == nil || !s.cfg.MayCopy() {
 		return nil
 	}

@@ -8,14 +8,14 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/quorate/quorate/coordinator/core/budget"
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/usage"
 	"github.com/quorate/quorate/coordinator/rules"
 	"github.com/quorate/quorate/regional/enforce"
 )
 
 // handed is a deferred attempt as it is handed to the coordinators, so that it survives its agent or a long outage of
-// the store. Its JSON is the body of a budget.Deferred. Coordinators store it, so later releases must read it.
+// the store. Its JSON is the body of a usage.Deferred. Coordinators store it, so later releases must read it.
 type handed struct {
 	Marks         []mark             `json:"marks"`
 	Domain        string             `json:"domain"`
@@ -41,8 +41,8 @@ type handedDescriptor struct {
 	Digests []string `json:"digests,omitempty"`
 }
 
-// Leave empties the queue of an agent that stops, and returns its attempts for budget.Clerk.Defer.
-func (s *Settler) Leave() (all []budget.Deferred) {
+// Leave empties the queue of an agent that stops, and returns its attempts for allowance.Clerk.Defer.
+func (s *Settler) Leave() (all []usage.Deferred) {
 	for s.Waiting() > 0 {
 		all = s.appendHanded(all, s.first())
 		s.rotateQueue(true)
@@ -59,7 +59,7 @@ func (s *Settler) handOver() {
 	if s.cfg.HandOver == nil || !s.cfg.MayHandOver() {
 		return
 	}
-	var all []budget.Deferred
+	var all []usage.Deferred
 	for _, a := range s.takeOverdue() {
 		all = s.appendHanded(all, a)
 	}
@@ -86,7 +86,7 @@ func (s *Settler) takeOverdue() (taken []*attempt) {
 }
 
 // appendHanded appends an attempt that leaves the queue, unless its copy is enough.
-func (s *Settler) appendHanded(all []budget.Deferred, a *attempt) []budget.Deferred {
+func (s *Settler) appendHanded(all []usage.Deferred, a *attempt) []usage.Deferred {
 	if a.isCoveredByCopy() {
 		return all
 	}
@@ -112,10 +112,10 @@ func newHanded(marks []mark, req *enforce.Request) handed {
 	return h
 }
 
-func (h handed) encode() budget.Deferred {
+func (h handed) encode() usage.Deferred {
 	body, _ := json.Marshal(h) // it has only text and numbers
 	sum := sha256.Sum256(body)
-	return budget.Deferred{ID: binary.BigEndian.Uint64(sum[:]) | 1, Body: body}
+	return usage.Deferred{ID: binary.BigEndian.Uint64(sum[:]) | 1, Body: body}
 }
 
 // Adopt queues the handed-over settlements that the coordinators offer, as many as fit. The error is about those that
@@ -123,7 +123,7 @@ func (h handed) encode() budget.Deferred {
 //
 // An agent without rules adopts nothing, and gets the offer again later. It would win the marks and then fail to apply
 // the settlement, which no other agent could repeat.
-func (s *Settler) Adopt(all []budget.Deferred) error {
+func (s *Settler) Adopt(all []usage.Deferred) error {
 	if s.cfg.MayAdopt != nil && !s.cfg.MayAdopt() {
 		return nil
 	}

@@ -6,14 +6,14 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/quorate/quorate/coordinator/core/budget"
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/usage"
 )
 
 // connect lets an agent hand settlements to the coordinators.
 func (r *region) connect(s *Settler) {
 	s.cfg.MayHandOver = func() bool { return true }
-	s.cfg.HandOver = func(all []budget.Deferred) {
+	s.cfg.HandOver = func(all []usage.Deferred) {
 		for _, d := range all {
 			r.kept[d.ID] = d
 		}
@@ -32,7 +32,7 @@ func TestASettlementOutlastsALongOutage(t *testing.T) {
 			r.connect(s)
 		}
 		_, _ = s.Settle(t.Context(), "id", job("a", 5))
-		for ; now < budget.KeepDeferred-MaxDeferral; now += MaxDeferral {
+		for ; now < usage.KeepDeferred-MaxDeferral; now += MaxDeferral {
 			s.Retry(t.Context())
 			if now == 3*MaxDeferral { // the store answers one round
 				r.offer(t, s)
@@ -55,7 +55,7 @@ func TestASettlementExpiresAfterADay(t *testing.T) {
 	r.loses = 1
 	s := r.agent()
 	_, _ = s.Settle(t.Context(), "id", job("a", 5))
-	later := s.cfg.Now() + budget.KeepDeferred + 1
+	later := s.cfg.Now() + usage.KeepDeferred + 1
 	s.cfg.Now = func() quota.Micros { return later }
 	r.loses = 0
 	if dropped, _ := s.Retry(t.Context()); dropped != 1 || s.bytes != 0 || len(r.applied) != 0 {

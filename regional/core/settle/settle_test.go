@@ -8,8 +8,8 @@ import (
 	"reflect"
 	"testing"
 
-	"github.com/quorate/quorate/coordinator/core/budget"
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/usage"
 	"github.com/quorate/quorate/coordinator/rules"
 	"github.com/quorate/quorate/regional/enforce"
 )
@@ -19,12 +19,12 @@ type region struct {
 	rand    *rand.Rand
 	marks   map[string]string
 	loses   float64
-	kept    map[uint64]budget.Deferred
+	kept    map[uint64]usage.Deferred
 	applied []enforce.Request
 }
 
 func newRegion(seed uint64) *region {
-	return &region{rand: rand.New(rand.NewPCG(seed, 6)), marks: map[string]string{}, kept: map[uint64]budget.Deferred{}}
+	return &region{rand: rand.New(rand.NewPCG(seed, 6)), marks: map[string]string{}, kept: map[uint64]usage.Deferred{}}
 }
 
 func (r *region) Mark(_ context.Context, name, value string) (string, error) {
@@ -53,7 +53,7 @@ func (r *region) agent() *Settler {
 func (r *region) offer(t *testing.T, to *Settler) {
 	t.Helper()
 	for _, d := range r.kept {
-		if err := to.Adopt([]budget.Deferred{d}); err != nil {
+		if err := to.Adopt([]usage.Deferred{d}); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -136,7 +136,7 @@ func FuzzAdopt(f *testing.F) {
 	f.Fuzz(func(t *testing.T, body []byte) {
 		r := newRegion(1)
 		s := r.agent()
-		if s.Adopt([]budget.Deferred{{ID: 1, Body: body}}) != nil {
+		if s.Adopt([]usage.Deferred{{ID: 1, Body: body}}) != nil {
 			return
 		}
 		if s.Retry(t.Context()); s.Waiting() != 0 || len(r.applied) > 1 {

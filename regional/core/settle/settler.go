@@ -7,8 +7,8 @@ import (
 	"fmt"
 	"sync"
 
-	"github.com/quorate/quorate/coordinator/core/budget"
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/usage"
 	"github.com/quorate/quorate/regional/enforce"
 )
 
@@ -39,7 +39,7 @@ const (
 	// maxDeferredBytes bounds the attempts that wait for the store: about 60,000 of the usual size.
 	maxDeferredBytes = 32 << 20
 	// MaxDeferral is how long they wait before they go to the coordinators. If those cannot take them, they wait on, for
-	// budget.KeepDeferred in all.
+	// usage.KeepDeferred in all.
 	MaxDeferral = 600 * quota.Second
 	// RetryEvery is the pause between two calls of Retry.
 	RetryEvery = quota.Second / 4
@@ -52,20 +52,20 @@ type Config struct {
 	Marks Marks
 	// Apply settles a request.
 	Apply func(ctx context.Context, r enforce.Request) (enforce.Decision, error)
-	// RefundRates is enforce.Enforcer.RefundRates, and Agent this agent's name in Request.ChargedBy. Without them, all
+	// RefundRates is decider.Enforcer.RefundRates, and Agent this agent's name in Request.ChargedBy. Without them, all
 	// refunds wait for the store.
 	RefundRates func(enforce.Request) bool
 	Agent       string
-	// CreditRefund is budget.Clerk.CreditRefund. It may be nil.
+	// CreditRefund is allowance.Clerk.CreditRefund. It may be nil.
 	CreditRefund func(quota.Key, quota.Tokens)
 	// HandOver takes attempts to the coordinators, and is called only after MayHandOver has agreed. Both may be nil.
 	MayHandOver func() bool
-	HandOver    func([]budget.Deferred)
+	HandOver    func([]usage.Deferred)
 	// MayCopy reports whether HandOver should also get early copies: see copy.go. It may be nil.
 	MayCopy func() bool
 	// MayAdopt reports whether Apply has the rules that it needs for a handed-over settlement. It may be nil.
 	MayAdopt func() bool
-	// Conceal is enforce.Enforcer.Conceal. Without it, settlements are handed over with their secrets.
+	// Conceal is decider.Enforcer.Conceal. Without it, settlements are handed over with their secrets.
 	Conceal func(enforce.Request) enforce.Request
 	// Now reads a monotonic clock, and Wall the Unix time.
 	Now, Wall func() quota.Micros
@@ -165,13 +165,13 @@ func (s *Settler) Waiting() int {
 }
 
 // Retry tries each waiting attempt once, while the store answers. It returns how many it has dropped because they have
-// waited for budget.KeepDeferred, and why others were refused.
+// waited for usage.KeepDeferred, and why others were refused.
 func (s *Settler) Retry(ctx context.Context) (dropped int, refusals []error) {
 	s.handOver()
 	failures := 0
 	for n := s.Waiting(); n > 0 && failures < maxFailures && ctx.Err() == nil; n-- {
 		a := s.first()
-		if s.cfg.Now()-a.began > budget.KeepDeferred {
+		if s.cfg.Now()-a.began > usage.KeepDeferred {
 			if a.adopted == 0 { // the coordinators offer the others again
 				dropped++
 			}

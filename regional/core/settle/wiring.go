@@ -3,13 +3,14 @@ package settle
 import (
 	"time"
 
-	"github.com/quorate/quorate/coordinator/core/budget"
+	"github.com/quorate/quorate/regional/core/allowance"
+	"github.com/quorate/quorate/regional/core/decider"
 	"github.com/quorate/quorate/regional/enforce"
 )
 
 // AgentConfig returns the part of a Config that connects a settler to its agent's enforcer and clerk, so that real and
 // simulated agents are wired alike. now reads the enforcer's clock. clerk is nil if the agent has no budgets.
-func AgentConfig(agent string, e *enforce.Enforcer, clerk *budget.Clerk, now func() time.Duration) Config {
+func AgentConfig(agent string, e *decider.Enforcer, clerk *allowance.Clerk, now func() time.Duration) Config {
 	cfg := Config{
 		Agent:       agent,
 		RefundRates: func(req enforce.Request) bool { return e.RefundRates(now(), req) },

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/regional/core/decider"
 	"github.com/quorate/quorate/regional/core/lease"
 	"github.com/quorate/quorate/regional/enforce"
 )
@@ -20,7 +21,7 @@ func TestAnOfferBeforeTheRulesLosesNoSettlement(t *testing.T) {
 	}
 	r.loses = 0
 
-	enforcer := enforce.New(enforce.Config{})
+	enforcer := decider.New(decider.Config{})
 	starting := r.agent()
 	starting.cfg.MayAdopt = AgentConfig("new", enforcer, nil, nil).MayAdopt
 	apply := starting.cfg.Apply

@@ -8,8 +8,8 @@ import (
 	"context"
 	"time"
 
-	"github.com/quorate/quorate/coordinator/core/budget"
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/usage"
 	"github.com/quorate/quorate/regional/bucket"
 	"github.com/quorate/quorate/regional/core/agentloop"
 	"github.com/quorate/quorate/regional/enforce"
@@ -31,7 +31,7 @@ type Store interface {
 	Server
 
 	// Budgets returns the region's allowances, and the usage that it has not reported yet.
-	Budgets() budget.Store
+	Budgets() usage.Store
 	// Read returns the record of a key as it is stored.
 	Read(ctx context.Context, key quota.Key) (bucket.Record, bool, error)
 	// Close is called once, when the agent has stopped.
@@ -64,7 +64,7 @@ type CarryOver interface {
 	CarryOverLacks(ctx context.Context) (advice string, err error)
 	// CarryOver moves the usage of the keys for which budgetOf returns an entry. Call it until it is done.
 	CarryOver(
-		ctx context.Context, incarnation string, budgetOf func(quota.Key) (budget.Entry, bucket.Standing),
+		ctx context.Context, incarnation string, budgetOf func(quota.Key) (usage.Entry, bucket.Standing),
 	) (done bool, err error)
 }
 

@@ -44,7 +44,7 @@ type reservation struct {
 	Digests [][]entryDigest `json:"h,omitempty"`
 }
 
-// entryDigest is an entry of a descriptor from enforce.Enforcer.Conceal. Digest is empty if its value is no secret.
+// entryDigest is an entry of a descriptor from decider.Enforcer.Conceal. Digest is empty if its value is no secret.
 type entryDigest struct {
 	Key    string `json:"k"`
 	Digest string `json:"h,omitempty"`

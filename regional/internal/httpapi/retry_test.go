@@ -12,6 +12,7 @@ import (
 
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/regional/bucket"
+	"github.com/quorate/quorate/regional/core/decider"
 	"github.com/quorate/quorate/regional/core/lease"
 	"github.com/quorate/quorate/regional/enforce"
 	"github.com/quorate/quorate/regional/headers"
@@ -52,7 +53,7 @@ func newFrontEnd(t *testing.T, doc string) *frontEnd {
 	if err != nil {
 		t.Fatal(err)
 	}
-	e := enforce.New(enforce.Config{Store: f, Wall: f.time})
+	e := decider.New(decider.Config{Store: f, Wall: f.time})
 	e.Adopt(a)
 	f.handler = Handler(Config{
 		Decide:     func(ctx context.Context, r enforce.Request) (enforce.Decision, error) { return e.Decide(ctx, f.now, r) },

@@ -4,7 +4,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/quorate/quorate/coordinator/quota"
-	"github.com/quorate/quorate/regional/enforce"
+	"github.com/quorate/quorate/regional/core/decider"
 )
 
 // registerBuildInfo publishes the agent's version.
@@ -51,7 +51,7 @@ func registerClock(reg prometheus.Registerer, wall func() quota.Micros) {
 }
 
 // registerUncounted adds the metrics of what an enforcer has admitted without counting it everywhere.
-func registerUncounted(reg prometheus.Registerer, e *enforce.Enforcer) {
+func registerUncounted(reg prometheus.Registerer, e *decider.Enforcer) {
 	localFirst := func(counted string, requests func() int64) prometheus.Collector {
 		return prometheus.NewCounterFunc(prometheus.CounterOpts{
 			Name: "quorate_local_first_requests_total", ConstLabels: prometheus.Labels{"counted": counted},

@@ -6,19 +6,20 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
-	"github.com/quorate/quorate/coordinator/core/budget"
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/usage"
+	"github.com/quorate/quorate/regional/core/allowance"
 )
 
 // CountingClerk is a clerk with its metrics.
 type CountingClerk struct {
-	*budget.Clerk
+	*allowance.Clerk
 	crowded, undone, doubtful, unprotected prometheus.Counter
 }
 
 // NewClerk returns the clerk of cfg, and registers the metrics of budgets. It sets the hooks Undone, Waived and
 // Unprotected.
-func (o *Observer) NewClerk(cfg budget.ClerkConfig) *CountingClerk {
+func (o *Observer) NewClerk(cfg allowance.ClerkConfig) *CountingClerk {
 	c := &CountingClerk{
 		crowded: prometheus.NewCounter(prometheus.CounterOpts{
 			Name: "quorate_budget_crowded_total",
@@ -45,29 +46,29 @@ func (o *Observer) NewClerk(cfg budget.ClerkConfig) *CountingClerk {
 	cfg.Undone = c.countUndone
 	cfg.Waived = c.CountWaived
 	cfg.Unprotected = c.unprotected.Inc
-	c.Clerk = budget.NewClerk(cfg)
+	c.Clerk = allowance.NewClerk(cfg)
 	return c
 }
 
-func (c *CountingClerk) Take(ctx context.Context, now quota.Micros, asks []budget.Ask) ([]budget.Outcome, bool) {
+func (c *CountingClerk) Take(ctx context.Context, now quota.Micros, asks []usage.Ask) ([]allowance.Outcome, bool) {
 	all, ok := c.Clerk.Take(ctx, now, asks)
 	return c.countCrowded(all), ok
 }
 
 func (c *CountingClerk) Follow(
-	now quota.Micros, asks []budget.Ask, verdicts []budget.Verdict, charged bool,
-) []budget.Outcome {
+	now quota.Micros, asks []usage.Ask, verdicts []usage.Verdict, charged bool,
+) []allowance.Outcome {
 	return c.countCrowded(c.Clerk.Follow(now, asks, verdicts, charged))
 }
 
-func (c *CountingClerk) countCrowded(all []budget.Outcome) []budget.Outcome {
-	if slices.ContainsFunc(all, func(o budget.Outcome) bool { return o.Crowded }) {
+func (c *CountingClerk) countCrowded(all []allowance.Outcome) []allowance.Outcome {
+	if slices.ContainsFunc(all, func(o allowance.Outcome) bool { return o.Crowded }) {
 		c.crowded.Inc()
 	}
 	return all
 }
 
-func (c *CountingClerk) countUndone(_ []budget.Ask, net []quota.Tokens, certain bool) {
+func (c *CountingClerk) countUndone(_ []usage.Ask, net []quota.Tokens, certain bool) {
 	switch {
 	case !slices.ContainsFunc(net, func(n quota.Tokens) bool { return n != 0 }):
 	case certain:

@@ -19,6 +19,7 @@ import (
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/coordinator/rules"
 	"github.com/quorate/quorate/regional/bucket"
+	"github.com/quorate/quorate/regional/core/decider"
 	"github.com/quorate/quorate/regional/core/lease"
 	"github.com/quorate/quorate/regional/enforce"
 	"github.com/quorate/quorate/regional/internal/envoyrls"
@@ -53,7 +54,7 @@ type Observer struct {
 	metrics    *metrics
 	activity   *activity
 	registerer prometheus.Registerer
-	enforcer   *enforce.Enforcer
+	enforcer   *decider.Enforcer
 
 	log       *slog.Logger
 	denials   *denialLog // nil when denials are not logged
@@ -91,7 +92,7 @@ func New(cfg Config) *Observer {
 
 // Watch registers the metrics that are read from the enforcer. That is created after the observer, because it reports
 // to it.
-func (o *Observer) Watch(e *enforce.Enforcer) {
+func (o *Observer) Watch(e *decider.Enforcer) {
 	o.enforcer = e
 	registerUncounted(o.registerer, e)
 }
@@ -160,13 +161,13 @@ func (o *Observer) MeasureEnvoy(decide envoyrls.Decide) envoyrls.Decide {
 	return o.metrics.envoyproxy.measure(decide)
 }
 
-// KeyUsed is enforce.Config.Decided, and finds the heavy hitters. An agent that is Alone must not call it.
+// KeyUsed is decider.Config.Decided, and finds the heavy hitters. An agent that is Alone must not call it.
 func (o *Observer) KeyUsed(now time.Duration, u quota.Usage) { o.activity.heavy.add(now, u) }
 
-// BudgetDenied is enforce.Config.Denied.
+// BudgetDenied is decider.Config.Denied.
 func (o *Observer) BudgetDenied(k quota.Key, cost quota.Tokens) { o.activity.denials.add(k, cost) }
 
-// RemoteCharged is enforce.RemoteConfig.Count.
+// RemoteCharged is decider.RemoteConfig.Count.
 func (o *Observer) RemoteCharged(_ quota.ChargeID, outcome string) {
 	o.metrics.remote.WithLabelValues(outcome).Inc()
 }

@@ -10,6 +10,7 @@ import (
 	"google.golang.org/grpc/status"
 
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/protoconv"
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
 
@@ -96,7 +97,7 @@ func (u *Uplink) askForBlocks(ctx context.Context, to *route) error {
 	shards := map[int]quota.BlockShard{}
 	for _, s := range m.GetShards() {
 		if s.GetNumber() >= quota.BlockShards {
-			return fmt.Errorf("%w: there is no shard %d", quoratev1.ErrMalformed, s.GetNumber())
+			return fmt.Errorf("%w: there is no shard %d", protoconv.ErrMalformed, s.GetNumber())
 		}
 		shard := quota.BlockShard{Sum: s.GetSum()}
 		for _, b := range s.GetBlocks() {

@@ -14,6 +14,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/protoconv"
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
 
@@ -102,7 +103,7 @@ func (d *download) fetch(ctx context.Context, conn connection, digests [][]byte)
 		return err
 	}
 	if n := len(m.GetChunks()); n == 0 || n > len(digests) {
-		return fmt.Errorf("%w: %d chunks for %d digests", quoratev1.ErrMalformed, n, len(digests))
+		return fmt.Errorf("%w: %d chunks for %d digests", protoconv.ErrMalformed, n, len(digests))
 	}
 	for i, gzipped := range m.GetChunks() {
 		if err := d.add(digests[i], gzipped); err != nil {

@@ -8,6 +8,7 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
+	"github.com/quorate/quorate/coordinator/quota/protoconv"
 	"github.com/quorate/quorate/coordinator/rules"
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 	"github.com/quorate/quorate/regional/enforce"
@@ -75,7 +76,7 @@ func toDryRun(domain string, m *quoratev1.DryRun) (run *rules.DryRun, err error)
 	run = &rules.DryRun{Domain: domain}
 	for _, e := range m.GetEntries() {
 		if digest := e.GetDigest(); rules.DigestIn("="+digest) != digest {
-			return nil, fmt.Errorf("%w: field dry_run.entries: %.40q is not a digest", quoratev1.ErrMalformed, digest)
+			return nil, fmt.Errorf("%w: field dry_run.entries: %.40q is not a digest", protoconv.ErrMalformed, digest)
 		}
 		run.Entries = append(run.Entries, rules.Entry{Key: string(e.GetKey()), Value: string(e.GetValue())})
 		run.Digests = append(run.Digests, e.GetDigest())

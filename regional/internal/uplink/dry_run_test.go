@@ -10,6 +10,7 @@ import (
 	"google.golang.org/grpc"
 
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/protoconv"
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 	"github.com/quorate/quorate/regional/core/lease"
 	"github.com/quorate/quorate/regional/enforce"
@@ -67,7 +68,7 @@ func TestSlowDryRunsDelayNoSyncAndAStuckAnswerEndsTheStream(t *testing.T) {
 		go l.send(quota.SyncRequest{Seq: 1})
 		renewal := session(1)
 		renewal.Seq = (<-p.toLeader).GetSeq()
-		p.toAgent <- quoratev1.FromResponse(*renewal)
+		p.toAgent <- protoconv.FromResponse(*renewal)
 		synctest.Wait()
 		if !l.answered() || started.Load() != maxDryRuns {
 			t.Errorf("the sync is answered: %v, beside %d dry runs", l.answered(), started.Load())

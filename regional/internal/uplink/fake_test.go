@@ -14,9 +14,11 @@ import (
 	"google.golang.org/grpc"
 
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/protoconv"
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 	"github.com/quorate/quorate/regional/bucket"
 	"github.com/quorate/quorate/regional/core/agentloop"
+	"github.com/quorate/quorate/regional/core/decider"
 	"github.com/quorate/quorate/regional/core/demand"
 	"github.com/quorate/quorate/regional/enforce"
 )
@@ -66,7 +68,7 @@ func (c *coordinator) Sync(stream grpc.BidiStreamingServer[quoratev1.SyncRequest
 	send := func(r quota.SyncResponse) error {
 		sending.Lock()
 		defer sending.Unlock()
-		return stream.Send(quoratev1.FromResponse(r))
+		return stream.Send(protoconv.FromResponse(r))
 	}
 	go func() { // ends with the stream
 		for {
@@ -83,7 +85,7 @@ func (c *coordinator) Sync(stream grpc.BidiStreamingServer[quoratev1.SyncRequest
 		if err != nil {
 			return err
 		}
-		req, err := quoratev1.ToRequest(m)
+		req, err := protoconv.ToRequest(m)
 		if err != nil {
 			return err
 		}
@@ -300,7 +302,7 @@ func (*local) LastLeaseLeft() quota.Micros     { return 0 }
 func (*local) PollFailure() error              { return nil }
 func (*local) SawRoundTrip(_, _ time.Duration) {}
 func (*local) SyncTime() (_, _ time.Duration)  { return 0, 0 }
-func (*local) Remote() *enforce.Remote         { return nil }
+func (*local) Remote() *decider.Remote         { return nil }
 func (*local) UsageDue() quota.Micros          { return math.MaxInt64 }
 func (*local) ReportUsage(*quota.SyncRequest)  {}
 

@@ -13,6 +13,7 @@ import (
 	"google.golang.org/grpc/backoff"
 
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/protoconv"
 	"github.com/quorate/quorate/coordinator/transport/keepalive"
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 	"github.com/quorate/quorate/regional/core/lease"
@@ -137,7 +138,7 @@ func (l *link) read() {
 		}
 		var resp quota.SyncResponse
 		if err == nil {
-			resp, err = quoratev1.ToResponse(m)
+			resp, err = protoconv.ToResponse(m)
 		}
 		if err == nil {
 			err = checkVersion(m)
@@ -223,7 +224,7 @@ func (l *link) changedAccess() *quoratev1.AccessReport {
 // send hands one request to the transport. It may block on flow control for as
 // long as the stream lives; the caller's deadline closes the link.
 func (l *link) send(r quota.SyncRequest) error {
-	m := quoratev1.FromRequest(r)
+	m := protoconv.FromRequest(r)
 	m.FetchesChunks = true
 	m.AnswersDryRuns = true
 	m.Access = l.changedAccess()

@@ -7,15 +7,16 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/quorate/quorate/coordinator/core/budget"
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/usage"
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 	"github.com/quorate/quorate/regional/core/agentloop"
+	"github.com/quorate/quorate/regional/core/allowance"
 )
 
 // Budgets is what the loop needs to have an agent's budgets booked. All fields but Inquire are required.
 type Budgets struct {
-	Clerk *budget.Clerk
+	Clerk *allowance.Clerk
 	// Wake holds a token when the clerk has called its Wake. It has room for one.
 	Wake chan struct{}
 	// Inquire is the same for its Inquire.
@@ -157,7 +158,7 @@ func (r *rounds) step(ctx context.Context) {
 func (r *rounds) round(ctx context.Context) {
 	began := time.Now()
 	round := r.Begin(ctx)
-	var resp *budget.Response
+	var resp *usage.Response
 	var err error
 	if round.Request != nil {
 		resp, err = r.book(ctx, round.Request, round.NextIncarnation)
@@ -168,7 +169,7 @@ func (r *rounds) round(ctx context.Context) {
 	}
 }
 
-func (r *rounds) book(ctx context.Context, req *budget.Request, nextIncarnation string) (*budget.Response, error) {
+func (r *rounds) book(ctx context.Context, req *usage.Request, nextIncarnation string) (*usage.Response, error) {
 	to := r.route.Load()
 	if to == nil {
 		return nil, errLinkClosed
@@ -198,6 +199,6 @@ func (r *rounds) due(ctx context.Context, to *route) error {
 	ctx, cancel := context.WithTimeout(ctx, bookTimeout)
 	defer cancel()
 	m, err := quoratev1.NewBudgetClient(to.link.conn).Due(ctx, &quoratev1.DueRequest{Sender: r.sender(to)})
-	r.budgets.Clerk.Nudge(budget.Set(m.GetLines()))
+	r.budgets.Clerk.Nudge(usage.Set(m.GetLines()))
 	return err
 }

@@ -6,7 +6,8 @@ import (
 	"slices"
 	"sync"
 
-	"github.com/quorate/quorate/coordinator/core/budget"
+	"github.com/quorate/quorate/coordinator/quota/protoconv"
+	"github.com/quorate/quorate/coordinator/quota/usage"
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
 
@@ -14,7 +15,7 @@ import (
 // sides then send the digest instead, so that unused local-first budgets cause no cross-region traffic.
 type classLists struct {
 	mu     sync.Mutex
-	byLine [budget.Shards]classList
+	byLine [usage.Shards]classList
 }
 
 // classList is empty if digest is 0.
@@ -25,7 +26,7 @@ type classList struct {
 
 // book runs one call with shortened marks. The marks of its response are complete.
 func (c *classLists) book(
-	ctx context.Context, leader quoratev1.BudgetClient, sender *quoratev1.Sender, req *budget.Request,
+	ctx context.Context, leader quoratev1.BudgetClient, sender *quoratev1.Sender, req *usage.Request,
 ) (*quoratev1.BookResponse, error) {
 	m := fromRound(sender, req)
 	named := c.shorten(m, req)
@@ -42,7 +43,7 @@ func (c *classLists) book(
 
 // shorten replaces known lists in m, the encoding of req, by their digests. It returns the lists that m names, because
 // a concurrent call can replace them before the response arrives.
-func (c *classLists) shorten(m *quoratev1.BookRequest, req *budget.Request) map[uint64][]uint32 {
+func (c *classLists) shorten(m *quoratev1.BookRequest, req *usage.Request) map[uint64][]uint32 {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	named := map[uint64][]uint32{}
@@ -54,7 +55,7 @@ func (c *classLists) shorten(m *quoratev1.BookRequest, req *budget.Request) map[
 		}
 	}
 	for _, k := range req.Lookups {
-		if list := c.byLine[budget.ShardOf(k)]; list.digest != 0 && named[list.digest] == nil {
+		if list := c.byLine[usage.ShardOf(k)]; list.digest != 0 && named[list.digest] == nil {
 			named[list.digest] = list.classes
 			m.KnownClassesDigests = append(m.KnownClassesDigests, list.digest)
 		}
@@ -65,8 +66,8 @@ func (c *classLists) shorten(m *quoratev1.BookRequest, req *budget.Request) map[
 // find returns the known list with these classes. It also tries other lines, because another agent of the region may
 // have received this line's list.
 func (c *classLists) find(shard int, classes []uint32) classList {
-	for i := range budget.Shards {
-		if list := c.byLine[(shard+i)%budget.Shards]; slices.Equal(list.classes, classes) {
+	for i := range usage.Shards {
+		if list := c.byLine[(shard+i)%usage.Shards]; slices.Equal(list.classes, classes) {
 			return list
 		}
 	}
@@ -79,14 +80,14 @@ func (c *classLists) expand(resp *quoratev1.BookResponse, named map[uint64][]uin
 	defer c.mu.Unlock()
 	for _, a := range slices.Concat(resp.GetAnswers(), resp.GetLookups()) {
 		digest := a.GetMark().GetClassesDigest()
-		if digest == 0 || a.GetShard() >= budget.Shards { // toRound refuses the shard
+		if digest == 0 || a.GetShard() >= usage.Shards { // toRound refuses the shard
 			continue
 		}
 		if len(a.Mark.Classes) == 0 {
 			a.Mark.Classes = named[digest]
 		}
 		if len(a.Mark.Classes) == 0 {
-			return fmt.Errorf("%w: field mark.classes_digest: %x is not in the request", quoratev1.ErrMalformed, digest)
+			return fmt.Errorf("%w: field mark.classes_digest: %x is not in the request", protoconv.ErrMalformed, digest)
 		}
 		c.byLine[a.GetShard()] = classList{digest, a.Mark.Classes}
 	}

@@ -8,8 +8,9 @@ import (
 
 	"google.golang.org/grpc"
 
-	"github.com/quorate/quorate/coordinator/core/budget"
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/protoconv"
+	"github.com/quorate/quorate/coordinator/quota/usage"
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
 
@@ -34,7 +35,7 @@ func (l *markingLeader) Book(
 		}
 	}
 	mark := &quoratev1.HintMark{Classes: l.classes, ClassesDigest: l.digest}
-	return &quoratev1.BookResponse{Answers: []*quoratev1.LineAnswer{{Shard: uint32(budget.ShardOf("k")), Mark: mark}}}, nil
+	return &quoratev1.BookResponse{Answers: []*quoratev1.LineAnswer{{Shard: uint32(usage.ShardOf("k")), Mark: mark}}}, nil
 }
 
 func TestMarksTravelAsDigests(t *testing.T) {
@@ -54,7 +55,7 @@ func TestMarksTravelAsDigests(t *testing.T) {
 		{"the leader has forgotten the digest", classes, markingLeader{classes: classes, digest: 8}, []int{0, 4}},
 		{"its new one is used", classes, markingLeader{digest: 8}, []int{0}},
 	} {
-		req := &budget.Request{Batches: []budget.Batch{{Mark: budget.Mark{Classes: step.stored}}}}
+		req := &usage.Request{Batches: []usage.Batch{{Mark: usage.Mark{Classes: step.stored}}}}
 		resp, err := lists.book(t.Context(), &step.leader, nil, req)
 		if err != nil || !slices.Equal(resp.Answers[0].Mark.Classes, classes) {
 			t.Fatalf("%s: have %v, %v", step.reason, resp, err)
@@ -64,12 +65,12 @@ func TestMarksTravelAsDigests(t *testing.T) {
 		}
 	}
 
-	lookup := &budget.Request{Lookups: []quota.Key{"k", "k"}}
+	lookup := &usage.Request{Lookups: []quota.Key{"k", "k"}}
 	leader := &markingLeader{digest: 8}
 	if _, err := lists.book(t.Context(), leader, nil, lookup); err != nil || !slices.Equal(leader.known, []uint64{8}) {
 		t.Errorf("a lookup names the digests %v, and has the error %v", leader.known, err)
 	}
-	if _, err := lists.book(t.Context(), &markingLeader{digest: 9}, nil, lookup); !errors.Is(err, quoratev1.ErrMalformed) {
+	if _, err := lists.book(t.Context(), &markingLeader{digest: 9}, nil, lookup); !errors.Is(err, protoconv.ErrMalformed) {
 		t.Errorf("an answer with an unknown digest: have %v", err)
 	}
 }

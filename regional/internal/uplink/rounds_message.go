@@ -4,14 +4,15 @@ import (
 	"cmp"
 	"fmt"
 
-	"github.com/quorate/quorate/coordinator/core/budget"
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/protoconv"
+	"github.com/quorate/quorate/coordinator/quota/usage"
 	"github.com/quorate/quorate/coordinator/rules"
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
 
 // fromRound encodes an agent's half of a round.
-func fromRound(sender *quoratev1.Sender, r *budget.Request) *quoratev1.BookRequest {
+func fromRound(sender *quoratev1.Sender, r *usage.Request) *quoratev1.BookRequest {
 	m := &quoratev1.BookRequest{Sender: sender, Read: uint64(r.Read), WallUs: int64(r.Wall), Leaving: r.Leaving}
 	m.SentAfterUs = int64(r.SentAfter)
 	m.RecoversForUs = int64(r.RecoversFor)
@@ -45,7 +46,7 @@ func fromRound(sender *quoratev1.Sender, r *budget.Request) *quoratev1.BookReque
 	return m
 }
 
-func fromBatches(all []budget.Batch) (out []*quoratev1.Batch) {
+func fromBatches(all []usage.Batch) (out []*quoratev1.Batch) {
 	for _, b := range all {
 		m := &quoratev1.Batch{Shard: uint32(b.Shard), Id: b.ID, Prev: b.Prev, PrevNumber: b.PrevNumber, First: b.First}
 		if b.Mark.At > 0 || len(b.Mark.Classes) > 0 {
@@ -60,7 +61,7 @@ func fromBatches(all []budget.Batch) (out []*quoratev1.Batch) {
 	return out
 }
 
-func fromEntries(all []budget.Entry) (out []*quoratev1.Spent) {
+func fromEntries(all []usage.Entry) (out []*quoratev1.Spent) {
 	for _, e := range all {
 		out = append(out, &quoratev1.Spent{
 			Key: []byte(e.Key), NetMicrotokens: int64(e.Net), ChosenMicrotokens: int64(e.Chosen),
@@ -71,24 +72,26 @@ func fromEntries(all []budget.Entry) (out []*quoratev1.Spent) {
 	return out
 }
 
-func fromTicket(t budget.Ticket) *quoratev1.Ticket {
+func fromTicket(t usage.Ticket) *quoratev1.Ticket {
 	return &quoratev1.Ticket{Series: t.Series, Number: t.Number}
 }
 
 // toRound decodes and validates the leader's half of a round.
-func toRound(m *quoratev1.BookResponse) (*budget.Response, error) {
+func toRound(m *quoratev1.BookResponse) (*usage.Response, error) {
 	var d decoder
-	r := &budget.Response{Answers: d.answers(m.GetAnswers()), Tables: d.answers(m.GetTables()), Again: budget.Set(m.GetAgain())}
+	r := &usage.Response{
+		Answers: d.answers(m.GetAnswers()), Tables: d.answers(m.GetTables()), Again: usage.Set(m.GetAgain()),
+	}
 	r.Taken = m.GetTaken()
 	r.Kept = m.GetKept()
 	r.Now = quota.Micros(m.GetNowUs())
 	r.Lookups = d.answers(m.GetLookups())
 	r.Unbooked = m.GetUnbooked()
 	for _, s := range m.GetSeen() {
-		r.Seen = append(r.Seen, budget.TicketSet{Series: s.GetSeries(), Bounds: s.GetBounds()})
+		r.Seen = append(r.Seen, usage.TicketSet{Series: s.GetSeries(), Bounds: s.GetBounds()})
 	}
 	for _, each := range m.GetDeferred() {
-		r.Deferred = append(r.Deferred, budget.Deferred{ID: each.GetId(), Body: each.GetBody()})
+		r.Deferred = append(r.Deferred, usage.Deferred{ID: each.GetId(), Body: each.GetBody()})
 	}
 	for _, k := range m.GetWithheld() {
 		r.Withheld = append(r.Withheld, quota.Key(k))
@@ -108,16 +111,17 @@ type decoder struct{ err error }
 // within returns a number that must be in a range.
 func (d *decoder) within(field string, have int64, least, most quota.Tokens) int64 {
 	if have < int64(least) || have > int64(most) {
-		d.err = cmp.Or(d.err, fmt.Errorf("%w: field %s: %d is outside %d…%d", quoratev1.ErrMalformed, field, have, least, most))
+		d.err = cmp.Or(d.err,
+			fmt.Errorf("%w: field %s: %d is outside %d…%d", protoconv.ErrMalformed, field, have, least, most))
 	}
 	return have
 }
 
-func (d *decoder) answers(all []*quoratev1.LineAnswer) (out []budget.Answer) {
+func (d *decoder) answers(all []*quoratev1.LineAnswer) (out []usage.Answer) {
 	for _, m := range all {
-		a := budget.Answer{
-			Shard: int(d.within("shard", int64(m.GetShard()), 0, budget.Shards-1)), To: m.GetTo(), Last: m.GetLast(),
-			Table: budget.Table{Defaults: d.allowances(m.GetDefaults()), Exceptions: d.allowances(m.GetExceptions())},
+		a := usage.Answer{
+			Shard: int(d.within("shard", int64(m.GetShard()), 0, usage.Shards-1)), To: m.GetTo(), Last: m.GetLast(),
+			Table: usage.Table{Defaults: d.allowances(m.GetDefaults()), Exceptions: d.allowances(m.GetExceptions())},
 		}
 		a.Replaces = m.GetReplaces()
 		a.LastNumber = m.GetLastNumber()
@@ -125,7 +129,7 @@ func (d *decoder) answers(all []*quoratev1.LineAnswer) (out []budget.Answer) {
 		a.Mark.At = quota.Micros(d.within("mark.at_us", m.GetMark().GetAtUs(), 0, quota.MaxTokens))
 		a.Mark.Classes = m.GetMark().GetClasses()
 		for _, h := range m.GetHints() {
-			a.Hints = append(a.Hints, budget.Hint{
+			a.Hints = append(a.Hints, usage.Hint{
 				Key:   quota.Key(h.GetKey()),
 				Used:  quota.Tokens(d.within("used_microtokens", h.GetUsedMicrotokens(), 0, quota.MaxTokens)),
 				Lasts: quota.Micros(d.within("lasts_us", h.GetLastsUs(), 0, quota.MaxTokens)),
@@ -138,10 +142,10 @@ func (d *decoder) answers(all []*quoratev1.LineAnswer) (out []budget.Answer) {
 	return out
 }
 
-func (d *decoder) terms(m *quoratev1.HintTerms) budget.Terms {
-	return budget.Terms{
+func (d *decoder) terms(m *quoratev1.HintTerms) usage.Terms {
+	return usage.Terms{
 		Own:     m.GetOwn(),
-		Limit:   quota.Tokens(d.within("limit_microtokens", m.GetLimitMicrotokens(), 0, budget.MaxLimit)),
+		Limit:   quota.Tokens(d.within("limit_microtokens", m.GetLimitMicrotokens(), 0, usage.MaxLimit)),
 		Burst:   quota.Tokens(d.within("burst_microtokens", m.GetBurstMicrotokens(), 0, quota.MaxTokens)),
 		Balance: quota.Tokens(d.within("balance_microtokens", m.GetBalanceMicrotokens(), 0, quota.MaxTokens)),
 		Anchor:  rules.Date(m.GetAnchor()),
@@ -152,10 +156,11 @@ func (d *decoder) terms(m *quoratev1.HintTerms) budget.Terms {
 	}
 }
 
-func (d *decoder) allowances(all []*quoratev1.Allowance) (out []budget.Allowance) {
+func (d *decoder) allowances(all []*quoratev1.Allowance) (out []usage.Allowance) {
 	for _, m := range all {
-		out = append(out, budget.Allowance{
-			Name: string(m.GetName()), Tokens: quota.Tokens(d.within("microtokens", m.GetMicrotokens(), budget.None, quota.MaxTokens)),
+		out = append(out, usage.Allowance{
+			Name:   string(m.GetName()),
+			Tokens: quota.Tokens(d.within("microtokens", m.GetMicrotokens(), usage.None, quota.MaxTokens)),
 		})
 	}
 	return out

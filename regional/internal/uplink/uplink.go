@@ -88,7 +88,7 @@ type Config struct {
 	ShadowMode bool
 	// Access returns the same pointer until the report changes. It may be nil.
 	Access func() *quoratev1.AccessReport
-	// DryRun decides a request without charging it, as enforce.Enforcer.Look does. It may be nil.
+	// DryRun decides a request without charging it, as decider.Enforcer.Look does. It may be nil.
 	DryRun func(context.Context, enforce.Request) (enforce.Decision, error)
 
 	Logger     *slog.Logger

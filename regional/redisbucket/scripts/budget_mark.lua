@@ -1,5 +1,5 @@
 -- Reads, sets or clears the flag of a one-time migration (budget_carry_over.go). While it is set, bucket records from
--- before the upgrade to budgets may hold usage that agents must move into the lines. It is unrelated to budget.Mark.
+-- before the upgrade to budgets may hold usage that agents must move into the lines. It is unrelated to usage.Mark.
 -- KEYS: the region's state, the flag.
 -- ARGV: nothing to read it; 0 to clear it; or 1 and a configuration version, to set it if that version is still active.
 -- Reply: {1 if it is set, else 0}.

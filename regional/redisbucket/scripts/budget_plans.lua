@@ -1,5 +1,5 @@
 -- Tracks how much of an open entry was used under other plans than its own, so that a change of plan does not move that
--- usage to the new one. budget.OtherPlans is the reference implementation.
+-- usage to the new one. allowance.OtherPlans is the reference implementation.
 --
 -- The field '#plans <key>' of the hash of entries has "limit:plan:latest usage " for each such plan, or "limit usage "
 -- without an id. '#plans' says that there are such fields. The entry keeps the whole sum.

@@ -1,5 +1,5 @@
 -- Loads the region's sweep log, for sweep_claim.lua and sweep_finish.lua. A sweep is the periodic round that reports
--- the usage of all lines, and the log lets one agent run it for all. It mirrors budget.SweepLog.
+-- the usage of all lines, and the log lets one agent run it for all. It mirrors allowance.SweepLog.
 --
 -- The log is "begun beganAt finished booked": the number and start time of the latest sweep, the number of the last
 -- finished one, and the bit set of the lines which that one has booked. A missing or corrupt log counts as empty, which

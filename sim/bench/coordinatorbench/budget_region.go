@@ -13,8 +13,8 @@ import (
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/credentials/insecure"
 
-	"github.com/quorate/quorate/coordinator/core/budget"
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/usage"
 	"github.com/quorate/quorate/coordinator/rules"
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 	"github.com/quorate/quorate/sim/live"
@@ -80,7 +80,7 @@ type spender struct {
 	due  atomic.Uint64 // the lines that the leader waits for
 	wake chan struct{} // holds a token when due has changed
 
-	lines [budget.Shards]line
+	lines [usage.Shards]line
 	spent int       // tokens so far
 	until time.Time // up to when they are spent
 }
@@ -201,7 +201,7 @@ func (s *spender) spend(now time.Time) (behind bool) {
 	}
 	for range min(n, most) {
 		key := s.key(s.spent%s.count*len(names) + s.first)
-		l := &s.lines[budget.ShardOf(quota.Key(key))]
+		l := &s.lines[usage.ShardOf(quota.Key(key))]
 		l.open = append(l.open, entryAt(now, key, quota.Token))
 		s.spent++
 	}
@@ -215,7 +215,7 @@ func entryAt(now time.Time, key []byte, net quota.Tokens) *quoratev1.Spent {
 
 // seal returns the batches of a round.
 func (s *spender) seal() (batches []*quoratev1.Batch) {
-	due, ballast := budget.Set(s.due.Swap(0)), int(s.ballast.Load())
+	due, ballast := usage.Set(s.due.Swap(0)), int(s.ballast.Load())
 	for shard := range s.lines {
 		l := &s.lines[shard]
 		if l.sealed == nil && (len(l.open) > 0 || l.last == 0 || due.Has(shard) || ballast > 0) {
@@ -235,7 +235,7 @@ func (s *spender) seal() (batches []*quoratev1.Batch) {
 // longKey returns a key of a shard that no rule counts.
 func longKey(shard, bytes int) []byte {
 	for n := 0; ; n++ {
-		if descriptor := fmt.Sprint("ballast|n=", n); budget.ShardOf(quota.Key(descriptor)) == shard {
+		if descriptor := fmt.Sprint("ballast|n=", n); usage.ShardOf(quota.Key(descriptor)) == shard {
 			return []byte(descriptor + "#" + strings.Repeat("x", bytes))
 		}
 	}
@@ -258,7 +258,7 @@ func (s *spender) apply(a *quoratev1.LineAnswer) {
 	for _, e := range a.GetExceptions() {
 		name := string(e.GetName())
 		had := len(l.exceptions)
-		if e.GetMicrotokens() == int64(budget.None) {
+		if e.GetMicrotokens() == int64(usage.None) {
 			delete(l.exceptions, name)
 		} else {
 			l.exceptions[name] = true

@@ -7,11 +7,11 @@ import (
 
 	"github.com/hashicorp/raft"
 
-	"github.com/quorate/quorate/coordinator/core/budget"
 	"github.com/quorate/quorate/coordinator/core/fsm"
 	"github.com/quorate/quorate/coordinator/core/ledger"
 	"github.com/quorate/quorate/coordinator/core/planner"
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/usage"
 )
 
 // epoch is the Unix time at which a core starts.
@@ -26,7 +26,7 @@ type core struct {
 	now     quota.Micros
 	regions []string
 	// lastBatch has the id of the last booked batch of each region's lines.
-	lastBatch map[string]*[budget.Shards]uint64
+	lastBatch map[string]*[usage.Shards]uint64
 	// err is the first error. After it, no figure is valid.
 	err error
 }
@@ -35,14 +35,14 @@ type core struct {
 func newCore(regions int, sources []quota.Source) *core {
 	c := &core{
 		state: fsm.New(), keeper: planner.NewBookkeeper(), now: 10 * quota.Second,
-		lastBatch: map[string]*[budget.Shards]uint64{},
+		lastBatch: map[string]*[usage.Shards]uint64{},
 	}
 	c.state.View(func(l *ledger.Ledger) { c.ledger = l })
 	var shares quota.Shares
 	for i := range regions {
 		name := fmt.Sprintf("r%02d", i)
 		c.regions = append(c.regions, name)
-		c.lastBatch[name] = new([budget.Shards]uint64)
+		c.lastBatch[name] = new([usage.Shards]uint64)
 		shares = append(shares, quota.Share{Region: name, Weight: 1})
 	}
 	c.commit(ledger.Found{Cluster: "bench", Shares: shares, Version: quota.NewestVersion})
@@ -108,13 +108,13 @@ func (c *core) sweep() {
 // hints or allowances, or have reset a line.
 func (c *core) round(region string, keys []quota.Key) (hasNews bool) {
 	last := c.lastBatch[region]
-	req := &budget.Request{Wall: epoch + c.now}
+	req := &usage.Request{Wall: epoch + c.now}
 	for shard, id := range last {
-		req.Batches = append(req.Batches, budget.Batch{Shard: shard, ID: id + 1, Prev: id})
+		req.Batches = append(req.Batches, usage.Batch{Shard: shard, ID: id + 1, Prev: id})
 	}
 	for _, k := range keys {
-		b := &req.Batches[budget.ShardOf(k)]
-		b.Entries = append(b.Entries, budget.Entry{Key: k, Net: quota.Token, Made: req.Wall, Latest: req.Wall})
+		b := &req.Batches[usage.ShardOf(k)]
+		b.Entries = append(b.Entries, usage.Entry{Key: k, Net: quota.Token, Made: req.Wall, Latest: req.Wall})
 	}
 	for len(req.Batches) > 0 && c.err == nil {
 		answers := c.book(region, req)
@@ -125,12 +125,12 @@ func (c *core) round(region string, keys []quota.Key) (hasNews bool) {
 			last[a.Shard] = a.Last
 			hasNews = hasNews || a.Last != a.To || len(a.Hints)+len(a.Table.Defaults)+len(a.Table.Exceptions) > 0
 		}
-		req.Batches = slices.DeleteFunc(req.Batches, func(b budget.Batch) bool { return b.Prev != last[b.Shard] })
+		req.Batches = slices.DeleteFunc(req.Batches, func(b usage.Batch) bool { return b.Prev != last[b.Shard] })
 	}
 	return hasNews
 }
 
-func (c *core) book(region string, req *budget.Request) []budget.Answer {
+func (c *core) book(region string, req *usage.Request) []usage.Answer {
 	round, err := c.keeper.Open(c.ledger, planner.Sender{Region: region, Incarnation: region}, req)
 	if err != nil {
 		c.fail(err)

@@ -12,6 +12,7 @@ import (
 	"google.golang.org/grpc/credentials/insecure"
 
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/protoconv"
 	"github.com/quorate/quorate/coordinator/rules"
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
@@ -144,7 +145,7 @@ func (r *region) run(ctx context.Context, busy <-chan struct{}) error {
 		default:
 		}
 		r.req.Seq++
-		if err := r.stream.Send(quoratev1.FromRequest(r.req)); err != nil {
+		if err := r.stream.Send(protoconv.FromRequest(r.req)); err != nil {
 			return fmt.Errorf("region %s: send: %w", r.req.Region, err)
 		}
 		r.reports.Add(int64(len(r.req.Usage)))
@@ -155,7 +156,7 @@ func (r *region) run(ctx context.Context, busy <-chan struct{}) error {
 				if !ok {
 					return fmt.Errorf("region %s: the leader has closed the stream: %w", r.req.Region, r.stream.RecvMsg(&quoratev1.SyncResponse{}))
 				}
-				resp, err := quoratev1.ToResponse(m)
+				resp, err := protoconv.ToResponse(m)
 				if err == nil {
 					err = r.take(quota.MicrosOf(time.Since(r.start)), resp)
 				}

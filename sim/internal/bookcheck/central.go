@@ -4,8 +4,8 @@ import (
 	"math"
 	"slices"
 
-	"github.com/quorate/quorate/coordinator/core/budget"
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/usage"
 	"github.com/quorate/quorate/coordinator/rules"
 )
 
@@ -41,7 +41,7 @@ type account struct {
 	// credit is the most that corrections have added to the balance, for the overage of closed periods.
 	credit quota.Tokens
 	// holds are the booked entries of holds and their releases.
-	holds []budget.Entry
+	holds []usage.Entry
 	// period is the last fixed window. It closes at its end, even if the key has another algorithm by then.
 	period rules.Window
 	// deleted is set if the idle account was deleted after a plan was chosen, so any entry may choose the next.

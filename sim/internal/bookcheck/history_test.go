@@ -3,16 +3,16 @@ package bookcheck
 import (
 	"testing"
 
-	"github.com/quorate/quorate/coordinator/core/budget"
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/usage"
 )
 
 func TestARefundMayWaitIfItsWindowMayHaveFreedAll(t *testing.T) {
 	h := &history{checks: map[string][]int{}}
 	h.strict = central{{at: 1, tokens: 7, made: 1}}
 	const now = 3600 * quota.Second
-	h.book(1, now, "eu", budget.Entry{Net: -7, Made: now}, 0)
-	h.book(2, now, "us", budget.Entry{Net: 5, Made: now - 1}, 0)
+	h.book(1, now, "eu", usage.Entry{Net: -7, Made: now}, 0)
+	h.book(2, now, "us", usage.Entry{Net: 5, Made: now - 1}, 0)
 	if h.strict.used() != 5 || h.lenient.used() != 0 {
 		t.Errorf("%d to %d are used, want 0 to 5", h.lenient.used(), h.strict.used())
 	}
@@ -21,9 +21,9 @@ func TestARefundMayWaitIfItsWindowMayHaveFreedAll(t *testing.T) {
 func TestAWaitingRefundLeavesALaterChargeAlone(t *testing.T) {
 	h := &history{checks: map[string][]int{}}
 	const now = 3600 * quota.Second
-	h.book(1, now, "eu", budget.Entry{Net: -7, Made: 10}, 0)
-	h.book(2, now, "eu", budget.Entry{Net: -1, Made: 30}, 0)
-	h.book(3, now, "us", budget.Entry{Net: 9, Made: 20}, 0)
+	h.book(1, now, "eu", usage.Entry{Net: -7, Made: 10}, 0)
+	h.book(2, now, "eu", usage.Entry{Net: -1, Made: 30}, 0)
+	h.book(3, now, "us", usage.Entry{Net: 9, Made: 20}, 0)
 	if have := h.lenient.used(); have != 8 {
 		t.Errorf("at least %d are used, want 8", have)
 	}
@@ -32,7 +32,7 @@ func TestAWaitingRefundLeavesALaterChargeAlone(t *testing.T) {
 func TestAChargeFromAFastClockLeavesAnOlderRefundToItsOwnCharge(t *testing.T) {
 	h := &history{checks: map[string][]int{}}
 	const now = 3600 * quota.Second
-	for step, e := range []budget.Entry{
+	for step, e := range []usage.Entry{
 		{Net: -37, Made: now + 5*quota.Second},
 		{Net: -1, Made: now + 10*quota.Second},
 		{Net: 28, Made: now + 8*quota.Second}, // it is too late for the 37

@@ -1,17 +1,17 @@
 package bookcheck
 
 import (
-	"github.com/quorate/quorate/coordinator/core/budget"
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/usage"
 )
 
 // A hold counts against the limit like a charge, but outlasts its period, and expires. So the reference limiters never
 // see it. The workload of this package settles no reservation.
 
 // expireHolds takes the holds that are due out of Bound, in the shards where a posting lets them expire.
-func (c *Checker) expireHolds(shards budget.Set) {
+func (c *Checker) expireHolds(shards usage.Set) {
 	for k, h := range c.keys {
-		for i := 0; shards.Has(budget.ShardOf(k)) && i < len(h.charges); i++ {
+		for i := 0; shards.Has(usage.ShardOf(k)) && i < len(h.charges); i++ {
 			if ch := h.charges[i]; ch.until != 0 && ch.until <= c.now {
 				ch.checked = 0
 			}

@@ -3,8 +3,8 @@ package bookcheck
 import (
 	"slices"
 
-	"github.com/quorate/quorate/coordinator/core/budget"
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/usage"
 	"github.com/quorate/quorate/sim/internal/tolerance"
 )
 
@@ -19,7 +19,7 @@ type hintState struct {
 }
 
 // recordAnswer processes the answer to a line's sealed batch, before the line discards the batch.
-func (s *Store) recordAnswer(l *line, a *budget.Answer) {
+func (s *Store) recordAnswer(l *line, a *usage.Answer) {
 	if a.Last != a.To {
 		l.heard = hintState{step: l.sealedAt, marked: len(a.Mark.Classes) > 0} // after a restore, it brings all hints
 		return
@@ -44,7 +44,7 @@ func (s *Store) bookedStep(shard int, id uint64) int {
 
 // checkLocalFirst checks Heard for a local-first charge that is not in its line yet. A charge beyond the allowance is
 // exempt from Bound.
-func (s *Store) checkLocalFirst(ch *charge, a *budget.Ask, v *budget.Verdict) {
+func (s *Store) checkLocalFirst(ch *charge, a *usage.Ask, v *usage.Verdict) {
 	if ch.checked == 0 {
 		return
 	}
@@ -57,7 +57,7 @@ func (s *Store) checkLocalFirst(ch *charge, a *budget.Ask, v *budget.Verdict) {
 		ch.checked = 0
 		ch.local = true
 	}
-	if !s.lines[budget.ShardOf(ch.key)].heard.marked {
+	if !s.lines[usage.ShardOf(ch.key)].heard.marked {
 		s.c.Violate("Heard", "%s admits %v of %s beyond its allowance, without complete hints", s.region, ch.net, ch.key)
 	}
 	limit := a.Limit
@@ -72,10 +72,10 @@ func (s *Store) checkLocalFirst(ch *charge, a *budget.Ask, v *budget.Verdict) {
 
 // checkAllowance checks that a charge does not use quota that the line knew to be spent elsewhere. It is skipped after
 // a more recent edit. The allowance may stem from a higher limit.
-func (s *Store) checkAllowance(ch *charge, a *budget.Ask) {
+func (s *Store) checkAllowance(ch *charge, a *usage.Ask) {
 	h := s.c.historyOf(ch.key)
 	lastEdit := s.c.edits[len(s.c.edits)-1]
-	if !h.limit.IsLocalFirstBudget() || s.lines[budget.ShardOf(ch.key)].heard.step < lastEdit.step {
+	if !h.limit.IsLocalFirstBudget() || s.lines[usage.ShardOf(ch.key)].heard.step < lastEdit.step {
 		return
 	}
 	limit := max(a.Limit, h.highestEver())
@@ -88,7 +88,7 @@ func (s *Store) checkAllowance(ch *charge, a *budget.Ask) {
 // knownUse returns a lower bound on the usage that the region must know about before a charge.
 func (s *Store) knownUse(next *charge) quota.Tokens {
 	h := s.c.historyOf(next.key)
-	shard := budget.ShardOf(next.key)
+	shard := usage.ShardOf(next.key)
 	l := &s.lines[shard]
 	lastBooked := s.bookedStep(shard, l.last)
 	from := h.windowAt(s.c.Wall() + tolerance.HintClock(h.limit.Rate.Per))

@@ -5,6 +5,7 @@ import (
 
 	"github.com/quorate/quorate/coordinator/core/budget"
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/usage"
 	"github.com/quorate/quorate/coordinator/rules"
 )
 
@@ -16,14 +17,14 @@ type lossyStore struct {
 	ticket uint64
 }
 
-func (s *lossyStore) take(cost quota.Tokens, ticket budget.Ticket) {
+func (s *lossyStore) take(cost quota.Tokens, ticket usage.Ticket) {
 	a := askOfAnn(cost)
 	a.Need = max(0, cost)
 	a.Ticket = ticket
-	s.Took([]budget.Ask{*a}, []budget.Verdict{{Allowance: quota.Whole(10)}}, true, s.rules)
+	s.Took([]usage.Ask{*a}, []usage.Verdict{{Allowance: quota.Whole(10)}}, true, s.rules)
 }
 
-func (s *lossyStore) check(tokens uint64) { s.take(quota.Whole(tokens), budget.Ticket{}) }
+func (s *lossyStore) check(tokens uint64) { s.take(quota.Whole(tokens), usage.Ticket{}) }
 
 func (s *lossyStore) reserve(tokens uint64) { s.takeWithCopy(quota.Whole(tokens)) }
 
@@ -31,14 +32,14 @@ func (s *lossyStore) refund(tokens uint64) { s.takeWithCopy(-quota.Whole(tokens)
 
 func (s *lossyStore) takeWithCopy(cost quota.Tokens) {
 	s.ticket++
-	s.take(cost, budget.Ticket{Series: 1, Number: s.ticket})
+	s.take(cost, usage.Ticket{Series: 1, Number: s.ticket})
 	s.copies.Entries = append(s.copies.Entries, askOfAnn(cost).Entry(cost))
-	s.copies.Recovered = append(s.copies.Recovered, budget.NewTicketSet(1, s.ticket))
+	s.copies.Recovered = append(s.copies.Recovered, usage.NewTicketSet(1, s.ticket))
 }
 
 func (s *lossyStore) loseData() {
 	s.Fault()
-	s.lines[budget.ShardOf(ann)] = line{last: 2}
+	s.lines[usage.ShardOf(ann)] = line{last: 2}
 }
 
 func TestARecoveredRefundExcusesOnlyTheLossThatItMadeRoomFor(t *testing.T) {
@@ -78,13 +79,13 @@ func TestARecoveredRefundExcusesOnlyTheLossThatItMadeRoomFor(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			wantTightBound(t, "Booked", func(store *Store, set *rules.Set, more quota.Tokens) {
-				shard := budget.ShardOf(ann)
+				shard := usage.ShardOf(ann)
 				s := &lossyStore{Store: store, rules: set, copies: budget.Booking{Shard: shard, ID: 3, Prev: 2}}
 				s.firstRound()
-				play(s, func() { s.take(more, budget.Ticket{}) })
+				play(s, func() { s.take(more, usage.Ticket{}) })
 				s.loseData()
 				posting := &budget.Posting{Now: someNoon, Region: "eu", Bookings: []budget.Booking{s.copies}}
-				s.c.Posted(posting, budget.Only(shard), false)
+				s.c.Posted(posting, usage.Only(shard), false)
 			})
 		})
 	}

@@ -3,8 +3,8 @@ package bookcheck
 import (
 	"slices"
 
-	"github.com/quorate/quorate/coordinator/core/budget"
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/usage"
 )
 
 // Part checks the Part guarantee for one agent, using the responses it got from the store and the leader. It also
@@ -12,9 +12,9 @@ import (
 type Part struct {
 	violate func(promise, format string, args ...any)
 	keys    map[quota.Key]*keyView
-	tables  [budget.Shards]tableView
+	tables  [usage.Shards]tableView
 	// spending holds the keys of each line that may have spent anything, so that a round need not visit all keys.
-	spending [budget.Shards][]*keyView
+	spending [usage.Shards][]*keyView
 	// queuedRefunds holds the refunds buffered in the agent. A local-first budget may spend them.
 	queuedRefunds map[quota.Key]quota.Tokens
 }
@@ -27,7 +27,7 @@ type tableView struct {
 	isExact bool
 }
 
-func (v *tableView) add(t *budget.Table) {
+func (v *tableView) add(t *usage.Table) {
 	if v.allowances == nil {
 		v.allowances = map[string]quota.Tokens{}
 	}
@@ -37,7 +37,7 @@ func (v *tableView) add(t *budget.Table) {
 	}
 }
 
-func (v *tableView) allowance(a *budget.Ask) quota.Tokens {
+func (v *tableView) allowance(a *usage.Ask) quota.Tokens {
 	own, hasOwn := v.allowances[string(a.Key)]
 	if hasOwn && v.isExact {
 		return own
@@ -57,7 +57,7 @@ type keyView struct {
 }
 
 type datedHint struct {
-	budget.Hint
+	usage.Hint
 	at quota.Micros
 }
 
@@ -69,31 +69,31 @@ func NewPart(violate func(promise, format string, args ...any)) *Part {
 }
 
 // Asked records that the agent decided an ask.
-func (p *Part) Asked(a *budget.Ask) {
+func (p *Part) Asked(a *usage.Ask) {
 	if p.keys[a.Key] == nil {
 		p.keys[a.Key] = new(keyView)
 	}
 	// A reservation made under former rules settles as a meter, without the budget's class.
 	if isMeter := a.Meter && !a.LocalFirst; !isMeter {
-		p.keys[a.Key].class = budget.ClassID(a.Class)
+		p.keys[a.Key].class = usage.ClassID(a.Class)
 	}
 }
 
 // Saw records a verdict from the store.
-func (p *Part) Saw(now quota.Micros, a *budget.Ask, v *budget.Verdict) {
+func (p *Part) Saw(now quota.Micros, a *usage.Ask, v *usage.Verdict) {
 	p.Asked(a)
 	t := p.keys[a.Key]
 	t.mustUseHint = v.LocalFirst || t.mustUseHint && v.Unready
 	if v.LocalFirst {
 		load := v.Allowance - v.Room
-		t.hints = []datedHint{{budget.Hint{Used: v.Used + v.AbovePlan - load, Lasts: v.Lasts, Terms: v.Terms}, now}}
+		t.hints = []datedHint{{usage.Hint{Used: v.Used + v.AbovePlan - load, Lasts: v.Lasts, Terms: v.Terms}, now}}
 	}
 }
 
 // Heard records a response from the leader. isLatest is false if a later one may have overtaken it.
-func (p *Part) Heard(now quota.Micros, resp *budget.Response, isLatest bool) {
+func (p *Part) Heard(now quota.Micros, resp *usage.Response, isLatest bool) {
 	for _, a := range resp.Answers {
-		p.Reported(budget.Only(a.Shard))
+		p.Reported(usage.Only(a.Shard))
 	}
 	for _, a := range slices.Concat(resp.Answers, resp.Tables, resp.Lookups) {
 		p.tables[a.Shard].add(&a.Table)
@@ -112,7 +112,7 @@ func (p *Part) Heard(now quota.Micros, resp *budget.Response, isLatest bool) {
 }
 
 // Replaced records that the agent has taken whole tables from the leader, so that earlier allowances no longer count.
-func (p *Part) Replaced(tables []budget.Answer) {
+func (p *Part) Replaced(tables []usage.Answer) {
 	for i := range tables {
 		v := &p.tables[tables[i].Shard]
 		clear(v.allowances)
@@ -122,7 +122,7 @@ func (p *Part) Replaced(tables []budget.Answer) {
 }
 
 // Reported records that the lines had a batch acknowledged, or have nothing to report.
-func (p *Part) Reported(lines budget.Set) {
+func (p *Part) Reported(lines usage.Set) {
 	for shard := range lines.Each() {
 		for _, t := range p.spending[shard] {
 			t.spent = 0
@@ -137,7 +137,7 @@ func (p *Part) QueueRefund(k quota.Key, amount quota.Tokens) {
 }
 
 // GaveBack records that the agent has undone a charge in memory, because another limit denied its request.
-func (p *Part) GaveBack(a *budget.Ask) {
+func (p *Part) GaveBack(a *usage.Ask) {
 	if t := p.keys[a.Key]; t != nil {
 		t.spent = max(0, t.spent-a.Cost)
 	}
@@ -154,18 +154,18 @@ type Division struct {
 func (p *Part) KnowsUsage(k quota.Key) bool { return p.keys[k] != nil && p.keys[k].mustUseHint }
 
 // Took checks an amount that the agent counted in memory.
-func (p *Part) Took(now quota.Micros, a *budget.Ask, net quota.Tokens, d Division) {
+func (p *Part) Took(now quota.Micros, a *usage.Ask, net quota.Tokens, d Division) {
 	p.Asked(a)
 	t := p.keys[a.Key]
 	if t.spent == 0 {
-		shard := budget.ShardOf(a.Key)
+		shard := usage.ShardOf(a.Key)
 		p.spending[shard] = append(p.spending[shard], t)
 	}
 	if t.spent == 0 || a.Expires > 0 && now-t.spentFrom >= a.Expires {
 		t.spent = 0
 		t.spentFrom = now
 	}
-	whole := p.tables[budget.ShardOf(a.Key)].allowance(a)
+	whole := p.tables[usage.ShardOf(a.Key)].allowance(a)
 	var part quota.Tokens
 	if a.Fallback.LocalFirst {
 		whole = t.remainder(now, a, whole)
@@ -183,7 +183,7 @@ func (p *Part) Took(now quota.Micros, a *budget.Ask, net quota.Tokens, d Divisio
 }
 
 // remainder returns an upper bound on what the agent may consider left of a local-first budget.
-func (t *keyView) remainder(now quota.Micros, a *budget.Ask, allowance quota.Tokens) (most quota.Tokens) {
+func (t *keyView) remainder(now quota.Micros, a *usage.Ask, allowance quota.Tokens) (most quota.Tokens) {
 	if !t.mustUseHint {
 		most = max(allowance, a.Fallback.Standing)
 	}

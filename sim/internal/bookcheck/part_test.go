@@ -3,20 +3,20 @@ package bookcheck
 import (
 	"testing"
 
-	"github.com/quorate/quorate/coordinator/core/budget"
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/usage"
 )
 
 func TestAnAgentIsHeldToTheTableThatItHasReadLast(t *testing.T) {
-	high := []budget.Allowance{{Name: "plan", Tokens: quota.Whole(30)}}
-	for name, lowered := range map[string]budget.Table{
-		"a lower default":           {Defaults: []budget.Allowance{{Name: "plan", Tokens: quota.Whole(4)}}},
-		"a lower per-key allowance": {Defaults: high, Exceptions: []budget.Allowance{{Name: ann, Tokens: quota.Whole(4)}}},
+	high := []usage.Allowance{{Name: "plan", Tokens: quota.Whole(30)}}
+	for name, lowered := range map[string]usage.Table{
+		"a lower default":           {Defaults: []usage.Allowance{{Name: "plan", Tokens: quota.Whole(4)}}},
+		"a lower per-key allowance": {Defaults: high, Exceptions: []usage.Allowance{{Name: ann, Tokens: quota.Whole(4)}}},
 	} {
 		broken := 0
 		p := NewPart(func(string, string, ...any) { broken++ })
-		for _, table := range []budget.Table{{Defaults: high}, lowered} {
-			resp := budget.Response{Tables: []budget.Answer{{Shard: budget.ShardOf(ann), Table: table}}}
+		for _, table := range []usage.Table{{Defaults: high}, lowered} {
+			resp := usage.Response{Tables: []usage.Answer{{Shard: usage.ShardOf(ann), Table: table}}}
 			p.Heard(1, &resp, true)
 			p.Replaced(resp.Tables)
 		}

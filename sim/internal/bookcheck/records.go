@@ -1,6 +1,9 @@
 package bookcheck
 
-import "github.com/quorate/quorate/coordinator/core/budget"
+import (
+	"github.com/quorate/quorate/coordinator/core/budget"
+	"github.com/quorate/quorate/coordinator/quota/usage"
+)
 
 // amend follows the custom limits of a committed amendment, which may be nil.
 func (c *Checker) amend(m *budget.Amendment) {
@@ -16,7 +19,7 @@ func (c *Checker) amend(m *budget.Amendment) {
 		h.hadRecord = true
 		h.mayBeBilled = true
 		h.custom = change.Limit
-		if change.Remove || *change.Limit == budget.None {
+		if change.Remove || *change.Limit == usage.None {
 			h.custom = nil
 		}
 		h.recordLimit(c.nextStep())

@@ -4,11 +4,12 @@ import (
 	"iter"
 
 	"github.com/quorate/quorate/coordinator/core/budget"
+	"github.com/quorate/quorate/coordinator/quota/usage"
 )
 
 // Flushing records that an agent flushes its in-memory usage. Call added if the store accepts it, and ended when the
 // agent gets a reply or times out.
-func (s *Store) Flushing(agent string, f *budget.Flush) (added func(), ended func(refused, unanswered bool)) {
+func (s *Store) Flushing(agent string, f *usage.Flush) (added func(), ended func(refused, unanswered bool)) {
 	if s == nil {
 		return func() {}, func(bool, bool) {}
 	}
@@ -55,7 +56,7 @@ func (s *Store) forgetUnanswered(agent string) {
 }
 
 // LoseCopy records that an agent exited while holding the copy of an unconfirmed write.
-func (s *Store) LoseCopy(t budget.Ticket) {
+func (s *Store) LoseCopy(t usage.Ticket) {
 	if s == nil {
 		return
 	}
@@ -91,9 +92,9 @@ func (s *Store) recovered(bk *budget.Booking) (all []*charge) {
 	return all
 }
 
-func (s *Store) chargesOf(entries []budget.Entry) (all []*charge) {
+func (s *Store) chargesOf(entries []usage.Entry) (all []*charge) {
 	for _, e := range entries {
-		if ch := s.charge(&budget.Ask{Key: e.Key, Cost: e.Net}, new(budget.Verdict)); ch != nil {
+		if ch := s.charge(&usage.Ask{Key: e.Key, Cost: e.Net}, new(usage.Verdict)); ch != nil {
 			all = append(all, ch)
 		}
 	}
@@ -101,12 +102,12 @@ func (s *Store) chargesOf(entries []budget.Entry) (all []*charge) {
 }
 
 // Tickets iterates over the tickets in sets.
-func Tickets(sets []budget.TicketSet) iter.Seq[budget.Ticket] {
-	return func(yield func(budget.Ticket) bool) {
+func Tickets(sets []usage.TicketSet) iter.Seq[usage.Ticket] {
+	return func(yield func(usage.Ticket) bool) {
 		for _, set := range sets {
 			for i := 0; i < len(set.Bounds); i += 2 {
 				for n := set.Bounds[i]; n < set.Bounds[i+1]; n++ {
-					if !yield(budget.Ticket{Series: set.Series, Number: n}) {
+					if !yield(usage.Ticket{Series: set.Series, Number: n}) {
 						return
 					}
 				}

@@ -7,6 +7,7 @@ import (
 	"github.com/quorate/quorate/coordinator/core/budget"
 	"github.com/quorate/quorate/coordinator/core/ledger"
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/usage"
 	"github.com/quorate/quorate/regional/enforce"
 	"github.com/quorate/quorate/sim/internal/tolerance"
 )
@@ -60,12 +61,12 @@ type Region interface {
 	IsBehind(config uint64) bool
 	// RevokedLines returns the lines whose allowances the books may no longer reserve: after a removal, a restore, or a
 	// data loss that the store has not noticed.
-	RevokedLines() budget.Set
+	RevokedLines() usage.Set
 	// Agents returns how many agents it has, and Owes whether one of them has unflushed usage of a key.
 	Agents() int
 	Owes(key quota.Key) bool
 	// Probe returns the store's verdict on each ask, and charges nothing. It returns nil without a session.
-	Probe(asks []budget.Ask) []budget.Verdict
+	Probe(asks []usage.Ask) []usage.Verdict
 	// Stall makes the store unresponsive, and returns for how long. r decides whether it runs the queued calls
 	// afterwards, or drops them.
 	Stall(r *rand.Rand) quota.Micros

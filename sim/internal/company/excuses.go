@@ -3,8 +3,8 @@ package company
 import (
 	"slices"
 
-	"github.com/quorate/quorate/coordinator/core/budget"
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/usage"
 	"github.com/quorate/quorate/sim/internal/tolerance"
 )
 
@@ -13,14 +13,14 @@ import (
 // ignore keys that are not the company's.
 
 // MayLose records that a fault may drop the entries.
-func (c *Company) MayLose(cause *tolerance.Tolerance, entries ...budget.Entry) {
+func (c *Company) MayLose(cause *tolerance.Tolerance, entries ...usage.Entry) {
 	for _, e := range entries {
 		c.loseEntry(e, cause)
 	}
 }
 
 // MayRepeat records that the entries may be booked twice.
-func (c *Company) MayRepeat(cause *tolerance.Tolerance, entries ...budget.Entry) {
+func (c *Company) MayRepeat(cause *tolerance.Tolerance, entries ...usage.Entry) {
 	for _, e := range entries {
 		e.Net = -e.Net
 		c.loseEntry(e, cause)
@@ -28,7 +28,7 @@ func (c *Company) MayRepeat(cause *tolerance.Tolerance, entries ...budget.Entry)
 }
 
 // loseEntry records that a fault may drop an entry. A lost hold can be spent again, and excuses nothing in an invoice.
-func (c *Company) loseEntry(e budget.Entry, cause *tolerance.Tolerance) {
+func (c *Company) loseEntry(e usage.Entry, cause *tolerance.Tolerance) {
 	switch cust := c.ownerOf(e.Key); {
 	case e.Until == 0:
 		c.lose(cust, e.Net, cause)
@@ -39,7 +39,7 @@ func (c *Company) loseEntry(e budget.Entry, cause *tolerance.Tolerance) {
 }
 
 // MayRespend records that a store may lack the entries, so that its region can spend their costs again.
-func (c *Company) MayRespend(entries []budget.Entry) {
+func (c *Company) MayRespend(entries []usage.Entry) {
 	for _, e := range entries {
 		if cust := c.ownerOf(e.Key); cust != nil {
 			cust.Revoke(int64(e.Net))
@@ -48,7 +48,7 @@ func (c *Company) MayRespend(entries []budget.Entry) {
 }
 
 // Reassigned records that the books have given other regions the allowances from which the entries were spent.
-func (c *Company) Reassigned(entries []budget.Entry) {
+func (c *Company) Reassigned(entries []usage.Entry) {
 	for _, e := range entries {
 		if cust := c.ownerOf(e.Key); cust != nil {
 			cust.Revoke(int64(e.Net))
@@ -65,7 +65,7 @@ func (c *Company) RequiresTickets(key quota.Key) bool {
 
 // UndoneInDoubt records an in-doubt amount, which is resolved in the customer's favour. The fault is the call's own
 // timeout, however long a partition delayed the resolution.
-func (c *Company) UndoneInDoubt(e budget.Entry) {
+func (c *Company) UndoneInDoubt(e usage.Entry) {
 	cust := c.ownerOf(e.Key)
 	if cust == nil {
 		return
@@ -78,7 +78,7 @@ func (c *Company) UndoneInDoubt(e budget.Entry) {
 }
 
 // OnlyCopied records that the books have had an entry only as a copy. It is missing if its customer is erased.
-func (c *Company) OnlyCopied(e budget.Entry) {
+func (c *Company) OnlyCopied(e usage.Entry) {
 	if cust := c.ownerOf(e.Key); cust != nil && e.Until == 0 {
 		cust.NoteCopied(int64(e.Net))
 	}

@@ -3,8 +3,8 @@ package company
 import (
 	"slices"
 
-	"github.com/quorate/quorate/coordinator/core/budget"
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/usage"
 	"github.com/quorate/quorate/regional/enforce"
 	"github.com/quorate/quorate/sim/internal/invoicecheck"
 )
@@ -62,11 +62,11 @@ func (c *Company) expireHolds(cust *customer) {
 }
 
 // readHold adds an entry of holds and releases to steps.
-func (c *Company) readHold(e budget.Entry, steps map[string]*invoicecheck.Step) {
+func (c *Company) readHold(e usage.Entry, steps map[string]*invoicecheck.Step) {
 	owner := c.audit.owners[e.Key]
 	s := steps[owner]
 	h := invoicecheck.Hold{Net: int64(e.Net), Until: int64(e.Until)}
-	if e.Until == budget.OldestHolds {
+	if e.Until == usage.OldestHolds {
 		h.Until = 0
 	}
 	if c.rules.stranded && e.Key != c.rules.account(owner) {
@@ -88,9 +88,9 @@ func (c *Company) readHold(e budget.Entry, steps map[string]*invoicecheck.Step) 
 }
 
 // readExpiry marks the steps of the customers whose overdue holds a posting drops.
-func (c *Company) readExpiry(shards budget.Set, steps map[string]*invoicecheck.Step) {
+func (c *Company) readExpiry(shards usage.Set, steps map[string]*invoicecheck.Step) {
 	for _, owner := range regulars {
-		if shards.Has(budget.ShardOf(c.rules.account(owner))) {
+		if shards.Has(usage.ShardOf(c.rules.account(owner))) {
 			c.report.Count("expiries of holds")
 			steps[owner].Expires = true
 		}

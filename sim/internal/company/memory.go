@@ -1,8 +1,8 @@
 package company
 
 import (
-	"github.com/quorate/quorate/coordinator/core/budget"
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/usage"
 	"github.com/quorate/quorate/sim/internal/invoicecheck"
 	"github.com/quorate/quorate/sim/internal/tolerance"
 )
@@ -28,7 +28,7 @@ func (c *Company) noteAnswer(by *invoicecheck.Admitter, r Region, a Agent, key q
 }
 
 // Flushed records that a region's store has taken entries from an agent's memory.
-func (c *Company) Flushed(region string, entries []budget.Entry) {
+func (c *Company) Flushed(region string, entries []usage.Entry) {
 	for _, e := range entries {
 		if cust := c.ownerOf(e.Key); cust != nil {
 			cust.Recovered(region, int64(c.clock.Wall()))
@@ -37,7 +37,7 @@ func (c *Company) Flushed(region string, entries []budget.Entry) {
 }
 
 // Bypassed records that entries have changed an agent's memory in a way that its store will not see.
-func (c *Company) Bypassed(region string, entries ...budget.Entry) {
+func (c *Company) Bypassed(region string, entries ...usage.Entry) {
 	for _, e := range entries {
 		if cust := c.ownerOf(e.Key); cust != nil {
 			cust.Bypass(region)

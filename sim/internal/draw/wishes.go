@@ -6,24 +6,25 @@ import (
 
 	"github.com/quorate/quorate/coordinator/core/budget"
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/usage"
 )
 
 // RandomizeWish drops what the planner proposes for a key. Usually it proposes a random allowance instead, for the key
 // or its class.
 func RandomizeWish(r *rand.Rand, p *budget.Posting, k quota.Key, class string, limit quota.Tokens) {
-	i := slices.IndexFunc(p.Bookings, func(bk budget.Booking) bool { return bk.Shard == budget.ShardOf(k) })
+	i := slices.IndexFunc(p.Bookings, func(bk budget.Booking) bool { return bk.Shard == usage.ShardOf(k) })
 	if i < 0 {
 		return
 	}
 	wish := func() quota.Tokens {
-		return max(budget.None, quota.Token*quota.Tokens(r.Int64N(2*limit.Floor()+2)-limit.Floor()/2))
+		return max(usage.None, quota.Token*quota.Tokens(r.Int64N(2*limit.Floor()+2)-limit.Floor()/2))
 	}
 	t := &p.Bookings[i].Wishes
-	t.Exceptions = slices.DeleteFunc(t.Exceptions, func(a budget.Allowance) bool { return a.Name == string(k) })
+	t.Exceptions = slices.DeleteFunc(t.Exceptions, func(a usage.Allowance) bool { return a.Name == string(k) })
 	switch r.IntN(4) {
 	case 0:
-		t.Defaults = append(t.Defaults, budget.Allowance{Name: class, Tokens: wish()})
+		t.Defaults = append(t.Defaults, usage.Allowance{Name: class, Tokens: wish()})
 	case 1, 2:
-		t.Exceptions = append(t.Exceptions, budget.Allowance{Name: string(k), Tokens: wish()})
+		t.Exceptions = append(t.Exceptions, usage.Allowance{Name: string(k), Tokens: wish()})
 	}
 }

@@ -10,6 +10,7 @@ import (
 	"google.golang.org/grpc/credentials/insecure"
 
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/protoconv"
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
 
@@ -94,7 +95,7 @@ func (w *world) held(region string) quota.Capacity {
 	for _, a := range resp.Accounts {
 		for _, h := range a.Holders {
 			if h.Region == region && h.HoldsLease {
-				c, err := quoratev1.ToCapacity(h.Lease)
+				c, err := protoconv.ToCapacity(h.Lease)
 				if err != nil {
 					w.t.Fatal(err)
 				}

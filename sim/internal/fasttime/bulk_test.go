@@ -14,6 +14,7 @@ import (
 	"google.golang.org/grpc/credentials/insecure"
 
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/protoconv"
 	"github.com/quorate/quorate/coordinator/rules"
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
@@ -96,7 +97,7 @@ func (b *bulk) sync() (assigned int, err error) {
 	for _, k := range b.keys {
 		b.req.Usage = append(b.req.Usage, b.usage(k))
 	}
-	if err := b.stream.Send(quoratev1.FromRequest(b.req)); err != nil {
+	if err := b.stream.Send(protoconv.FromRequest(b.req)); err != nil {
 		return 0, errors.Join(err, b.stream.RecvMsg(new(quoratev1.SyncResponse))) // which has the status
 	}
 	confirmed := len(b.req.Applied)
@@ -105,7 +106,7 @@ func (b *bulk) sync() (assigned int, err error) {
 		if err != nil {
 			return assigned, fmt.Errorf("receive: %w", err)
 		}
-		resp, err := quoratev1.ToResponse(m)
+		resp, err := protoconv.ToResponse(m)
 		if err != nil {
 			return assigned, err
 		}

@@ -4,9 +4,10 @@ import (
 	"context"
 	"slices"
 
-	"github.com/quorate/quorate/coordinator/core/budget"
 	"github.com/quorate/quorate/coordinator/quota"
-	"github.com/quorate/quorate/regional/enforce"
+	"github.com/quorate/quorate/coordinator/quota/usage"
+	"github.com/quorate/quorate/regional/core/allowance"
+	"github.com/quorate/quorate/regional/core/decider"
 	"github.com/quorate/quorate/sim/internal/tolerance"
 )
 
@@ -15,18 +16,18 @@ import (
 type clerk struct{ r *rounds }
 
 // newClerk returns the clerk for the enforcer, nil in a world without budgets.
-func (r *rounds) newClerk() enforce.Clerk {
+func (r *rounds) newClerk() decider.Clerk {
 	if r == nil {
 		return nil
 	}
 	return clerk{r}
 }
 
-func (c clerk) Take(ctx context.Context, _ quota.Micros, asks []budget.Ask) ([]budget.Outcome, bool) {
+func (c clerk) Take(ctx context.Context, _ quota.Micros, asks []usage.Ask) ([]allowance.Outcome, bool) {
 	return c.r.clerk.Take(ctx, c.r.now(), asks)
 }
 
-func (c clerk) Prepare(_ quota.Micros, asks []budget.Ask) {
+func (c clerk) Prepare(_ quota.Micros, asks []usage.Ask) {
 	c.r.clerk.Prepare(c.r.now(), asks)
 	for i := range asks {
 		c.r.issuedAt[asks[i].Ticket] = c.r.a.region.w.loop.Now()
@@ -34,15 +35,15 @@ func (c clerk) Prepare(_ quota.Micros, asks []budget.Ask) {
 	}
 }
 
-func (c clerk) GiveUp(asks []budget.Ask) { c.r.clerk.GiveUp(asks) }
+func (c clerk) GiveUp(asks []usage.Ask) { c.r.clerk.GiveUp(asks) }
 
-func (c clerk) ReportPlan(_ quota.Micros, a budget.Ask) { c.r.clerk.ReportPlan(c.r.now(), a) }
+func (c clerk) ReportPlan(_ quota.Micros, a usage.Ask) { c.r.clerk.ReportPlan(c.r.now(), a) }
 
-func (c clerk) Withholds(_ quota.Micros, a budget.Ask, v budget.Verdict) bool {
+func (c clerk) Withholds(_ quota.Micros, a usage.Ask, v usage.Verdict) bool {
 	return c.r.clerk.Withholds(c.r.now(), a, v)
 }
 
-func (c clerk) Follow(_ quota.Micros, asks []budget.Ask, verdicts []budget.Verdict, charged bool) []budget.Outcome {
+func (c clerk) Follow(_ quota.Micros, asks []usage.Ask, verdicts []usage.Verdict, charged bool) []allowance.Outcome {
 	for i := range asks {
 		c.r.part.Saw(c.r.now(), &asks[i], &verdicts[i])
 		delete(c.r.inOutage, asks[i].Key)
@@ -53,18 +54,18 @@ func (c clerk) Follow(_ quota.Micros, asks []budget.Ask, verdicts []budget.Verdi
 			c.r.a.region.w.trackedNow().leftToMemory(asks[i].Key)
 		}
 	}
-	isLeftToMemory := func(o budget.Outcome) bool { return o.Unready && (o.NeedsMemory || charged) }
+	isLeftToMemory := func(o allowance.Outcome) bool { return o.Unready && (o.NeedsMemory || charged) }
 	if slices.ContainsFunc(all, isLeftToMemory) {
 		c.r.a.region.w.tolerances.Happen(tolerance.NewStore)
 	}
 	return all
 }
 
-func (c clerk) Alone(_ quota.Micros, asks []budget.Ask, charge bool) []budget.Outcome {
+func (c clerk) Alone(_ quota.Micros, asks []usage.Ask, charge bool) []allowance.Outcome {
 	r := c.r
 	a := c.r.a
 	all := r.clerk.Alone(r.now(), asks, charge)
-	charged := charge && !slices.ContainsFunc(all, func(o budget.Outcome) bool { return !o.Fits })
+	charged := charge && !slices.ContainsFunc(all, func(o allowance.Outcome) bool { return !o.Fits })
 	for i, ask := range asks {
 		a.traceVerdict("the fallback", charged, &ask, &all[i].Verdict)
 		r.part.Asked(&ask)
@@ -112,7 +113,7 @@ func (a *agent) isShadow(k quota.Key) bool {
 	return rule != nil && rule.Shadow
 }
 
-func (c clerk) Undo(_ quota.Micros, s budget.Stray) {
+func (c clerk) Undo(_ quota.Micros, s allowance.Stray) {
 	c.r.strays[&s.Asks[0]] = c.r.a.region.w.trackedNow()
 	c.r.strayAsks[&s.Asks[0]] = s.Asks
 	c.r.abandonedAt[&s.Asks[0]] = c.r.a.region.w.loop.Now()
@@ -125,7 +126,7 @@ func (c clerk) Undo(_ quota.Micros, s budget.Stray) {
 }
 
 // undone is ClerkConfig.Undone. The checker of the books then expects these refunds in a batch.
-func (r *rounds) undone(asks []budget.Ask, net []quota.Tokens, certain bool) {
+func (r *rounds) undone(asks []usage.Ask, net []quota.Tokens, certain bool) {
 	a := r.a
 	a.traceUndone(asks, net, certain)
 	tr := r.strays[&asks[0]]
@@ -152,12 +153,12 @@ func (r *rounds) undone(asks []budget.Ask, net []quota.Tokens, certain bool) {
 
 // checkDoubt checks the refund of an ask whose outcome the store cannot determine. waited is the time since the
 // agent gave up on its call.
-func (r *rounds) checkDoubt(tr *trackedRequest, a *budget.Ask, givenBack quota.Tokens, waited quota.Micros) {
+func (r *rounds) checkDoubt(tr *trackedRequest, a *usage.Ask, givenBack quota.Tokens, waited quota.Micros) {
 	w := r.a.region.w
 	seen := r.a.region.lines.seen
 	switch {
 	case a.Final && r.hasWaived:
-		w.observer.MayLose(tolerance.WaivedFinalCost, budget.Entry{Key: a.Key, Net: a.Cost})
+		w.observer.MayLose(tolerance.WaivedFinalCost, usage.Entry{Key: a.Key, Net: a.Cost})
 		return
 	case a.Final:
 		r.a.region.lines.noteLeftToBooks(r, a)
@@ -206,7 +207,7 @@ func (r *rounds) orphanStrays(e exitTolerances) {
 func (r *rounds) waived(int) { r.hasWaived = true }
 
 // noteHanding records the batches that go to the leader instead of the store.
-func (r *rounds) noteHanding(handed []budget.Batch) {
+func (r *rounds) noteHanding(handed []usage.Batch) {
 	r.a.region.lines.seen.Handing(r.a.name, handed)
 	for _, b := range handed {
 		r.a.region.w.observer.Bypassed(r.a.region.name, b.Entries...)

@@ -3,8 +3,8 @@ package world
 import (
 	"testing"
 
-	"github.com/quorate/quorate/coordinator/core/budget"
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/regional/core/allowance"
 	"github.com/quorate/quorate/sim/internal/plan"
 	"github.com/quorate/quorate/sim/internal/tolerance"
 )
@@ -22,7 +22,7 @@ func TestAnElectionDuringALongOutageExcusesTheRefundOfACallInDoubt(t *testing.T)
 	w.happen(Event{Kind: plan.Outage, Region: "eu"})
 	w.pass(10 * quota.Second)
 	w.elect()
-	w.pass(budget.StrayLife)
+	w.pass(allowance.StrayLife)
 	eu.back()
 	w.pass(30 * quota.Second)
 	if have := broken(w); have != "" {
@@ -36,9 +36,9 @@ func TestAnElectionDuringALongOutageExcusesTheRefundOfACallInDoubt(t *testing.T)
 func TestAnElectionLongBeforeACallExcusesNoRefund(t *testing.T) {
 	w := newShop(t, monthlyHundred+"}", "eu")
 	w.elect()
-	w.pass(tolerance.BooksClock + budget.StrayLife + 10*quota.Second)
+	w.pass(tolerance.BooksClock + allowance.StrayLife + 10*quota.Second)
 	w.tolerances.Happen(tolerance.StoreTimeout)
-	w.tolerances.ApplySince(tolerance.UntracedCall, w.keys[0].account, budget.StrayLife)
+	w.tolerances.ApplySince(tolerance.UntracedCall, w.keys[0].account, allowance.StrayLife)
 	if have := broken(w); have != "Excuse" {
 		t.Errorf("have %q broken, want Excuse", have)
 	}

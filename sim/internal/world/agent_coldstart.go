@@ -7,6 +7,7 @@ import (
 
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/coordinator/rules"
+	"github.com/quorate/quorate/regional/core/decider"
 	"github.com/quorate/quorate/regional/enforce"
 	"github.com/quorate/quorate/sim/internal/tolerance"
 )
@@ -21,14 +22,14 @@ type waiter struct {
 
 // await resumes a request when this agent has applied an assignment of each key that it waits for,
 // or when it has waited long enough.
-func (a *agent) await(wait *enforce.Wait, c *caller) {
+func (a *agent) await(wait *decider.Wait, c *caller) {
 	w, start := a.region.w, a.region.w.loop.Now()
 	most := quota.MicrosOf(wait.Most)
 	one := &waiter{came: c.came, keys: wait.Keys}
 	one.wake = func(applied bool) {
 		one.wake = nil
 		c.waited = true
-		a.serve(c, func() (enforce.Decision, *enforce.Wait, error) {
+		a.serve(c, func() (enforce.Decision, *decider.Wait, error) {
 			waited := (w.loop.Now() - start).Duration()
 			return wait.Resume(c.ctx, a.addWait(c, waited), applied || waited >= wait.Most)
 		})

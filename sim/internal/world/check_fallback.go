@@ -6,6 +6,7 @@ import (
 	"github.com/quorate/quorate/coordinator/core/budget"
 	"github.com/quorate/quorate/coordinator/core/ledger"
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/usage"
 	"github.com/quorate/quorate/coordinator/rules"
 	"github.com/quorate/quorate/sim/internal/bookcheck"
 	"github.com/quorate/quorate/sim/internal/tolerance"
@@ -16,7 +17,7 @@ import (
 // plus one standing allowance, and plus 1/n for an agent that comes later.
 
 // checkFallback reports a charge in memory to the checkers.
-func (r *rounds) checkFallback(a *budget.Ask, v *budget.Verdict) {
+func (r *rounds) checkFallback(a *usage.Ask, v *usage.Verdict) {
 	region := r.a.region
 	w := region.w
 	net := v.Net(a)
@@ -37,7 +38,7 @@ func (r *rounds) checkFallback(a *budget.Ask, v *budget.Verdict) {
 		by.Excused = max(0, min(net, part-spent))
 		r.inOutage[a.Key] = spentFromMemory{tokens: spent + net, lastAt: a.Made}
 		w.tolerances.Apply(tolerance.WithoutStore, a.Key)
-		w.observer.MayRespend([]budget.Entry{a.Entry(by.Excused)})
+		w.observer.MayRespend([]usage.Entry{a.Entry(by.Excused)})
 	}
 	region.lines.seen.TookAlone(by, a, v)
 }
@@ -49,7 +50,7 @@ type spentFromMemory struct {
 }
 
 // inWindowOf returns the tokens, or 0 if no window can hold both an ask and any of them.
-func (s spentFromMemory) inWindowOf(a *budget.Ask) quota.Tokens {
+func (s spentFromMemory) inWindowOf(a *usage.Ask) quota.Tokens {
 	if a.Expires > 0 && a.Made-s.lastAt >= a.Expires {
 		return 0
 	}
@@ -67,7 +68,7 @@ func (a *agent) presentRules() *rules.Set {
 
 // mostStanding returns an upper bound of a region's standing allowance for an ask. A key that the books have not always
 // counted has none, because it keeps the allowance that it had.
-func (w *World) mostStanding(region string, a *budget.Ask) quota.Tokens {
+func (w *World) mostStanding(region string, a *usage.Ask) quota.Tokens {
 	class := w.budgets.standing.classes[a.Class]
 	_, counted := w.truth.Current().Rules().BudgetOf(a.Key)
 	if class == nil || class.hasEnded || counted == nil {

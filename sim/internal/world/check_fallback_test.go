@@ -7,17 +7,18 @@ import (
 
 	"github.com/quorate/quorate/coordinator/core/budget"
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/usage"
 )
 
 // proposing returns the booking of a line with some default allowances.
-func proposing(defaults ...budget.Allowance) budget.Booking {
-	return budget.Booking{Wishes: budget.Table{Defaults: defaults}}
+func proposing(defaults ...usage.Allowance) budget.Booking {
+	return budget.Booking{Wishes: usage.Table{Defaults: defaults}}
 }
 
 func TestOnlyDefaultsThatTheRunHasAddedCountAsRandom(t *testing.T) {
-	planners := budget.Allowance{Name: "day", Tokens: 900}
-	day := func(n quota.Tokens) budget.Allowance { return budget.Allowance{Name: "day", Tokens: n} }
-	month := budget.Allowance{Name: "month", Tokens: 5}
+	planners := usage.Allowance{Name: "day", Tokens: 900}
+	day := func(n quota.Tokens) usage.Allowance { return usage.Allowance{Name: "day", Tokens: n} }
+	month := usage.Allowance{Name: "month", Tokens: 5}
 	planned := []budget.Booking{proposing(planners), proposing()}
 
 	var s standingBounds
@@ -42,24 +43,24 @@ func TestOnlyDefaultsThatTheRunHasAddedCountAsRandom(t *testing.T) {
 }
 
 // askOfFirstKey returns an ask without a cost.
-func askOfFirstKey(w *World) budget.Ask {
+func askOfFirstKey(w *World) usage.Ask {
 	k := w.keys[0].account
 	_, l := w.truth.Current().Rules().BudgetOf(k)
-	return budget.Ask{Key: k, Class: l.Class(), Limit: l.Burst}
+	return usage.Ask{Key: k, Class: l.Class(), Limit: l.Burst}
 }
 
 func TestTheBoundOfAStandingAllowance(t *testing.T) {
 	const daily = "unit: day, requests_per_unit: 1000, quota: {algorithm: fixed_window, standing_share: 0.5}"
 	w := begun(t, nearby(daily, 2, 2))
 	ask := new(askOfFirstKey(w))
-	want := func(reason string, a *budget.Ask, tokens quota.Tokens) {
+	want := func(reason string, a *usage.Ask, tokens quota.Tokens) {
 		t.Helper()
 		if have := w.mostStanding("us", a); have != tokens {
 			t.Errorf("%s: have %v, want %v", reason, have, tokens)
 		}
 	}
 	drawDefault := func(tokens quota.Tokens) {
-		drawn := proposing(budget.Allowance{Name: ask.Class, Tokens: tokens})
+		drawn := proposing(usage.Allowance{Name: ask.Class, Tokens: tokens})
 		w.budgets.standing.noteRandomDefaults([]budget.Booking{proposing()}, []budget.Booking{drawn})
 	}
 
@@ -96,7 +97,7 @@ descriptors:
 
 		// The look has passed a need that no agent's part covers. The charge itself is unchecked.
 		r.judged[charge.Key] = judgement{caller: w.callerNow(), at: r.now(), need: charge.Limit}
-		clerk{r}.Alone(0, []budget.Ask{charge}, true)
+		clerk{r}.Alone(0, []usage.Ask{charge}, true)
 		if have := broken(w); have != tt.wantBroken {
 			t.Errorf("shadow mode %t: have %q broken, want %q", tt.isShadow, have, tt.wantBroken)
 		}
@@ -107,12 +108,12 @@ func TestChargesInMemoryUseUpAnAgentsPartForOneWindow(t *testing.T) {
 	const day = 24 * 3600 * quota.Second
 	spent := spentFromMemory{tokens: 12 * quota.Token, lastAt: day}
 	for reason, tt := range map[string]struct {
-		ask  budget.Ask
+		ask  usage.Ask
 		want quota.Tokens
 	}{
-		"within the window":      {budget.Ask{Made: 2*day - 1, Expires: day}, spent.tokens},
-		"a window later":         {budget.Ask{Made: 2 * day, Expires: day}, 0},
-		"a bucket has no window": {budget.Ask{Made: 9 * day}, spent.tokens},
+		"within the window":      {usage.Ask{Made: 2*day - 1, Expires: day}, spent.tokens},
+		"a window later":         {usage.Ask{Made: 2 * day, Expires: day}, 0},
+		"a bucket has no window": {usage.Ask{Made: 9 * day}, spent.tokens},
 	} {
 		if have := spent.inWindowOf(&tt.ask); have != tt.want {
 			t.Errorf("%s: have %v, want %v", reason, have, tt.want)

@@ -6,6 +6,7 @@ import (
 
 	"github.com/quorate/quorate/coordinator/core/budget"
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/usage"
 	"github.com/quorate/quorate/coordinator/rules"
 	"github.com/quorate/quorate/sim/internal/tolerance"
 )
@@ -52,7 +53,7 @@ func (r *region) cannotReport() bool {
 func (w *World) staleHints(regions []*region) (all []staleHint) {
 	books := w.truth.Books()
 	var keys []quota.Key
-	for shard := range budget.Shards {
+	for shard := range usage.Shards {
 		for u := range books.Usages(shard) {
 			if u.Counted != nil {
 				keys = append(keys, u.Key)
@@ -61,7 +62,7 @@ func (w *World) staleHints(regions []*region) (all []staleHint) {
 	}
 	slices.Sort(keys)
 	for _, r := range regions {
-		for _, a := range w.budgets.reader.Answer(0, books, r.name, &budget.Request{Lookups: keys}).Lookups {
+		for _, a := range w.budgets.reader.Answer(0, books, r.name, &usage.Request{Lookups: keys}).Lookups {
 			for _, want := range a.Hints {
 				if what, isOverdue := r.lines.compareHint(want, books.Usage(want.Key)); what != "" {
 					all = append(all, staleHint{r.name, want.Key, what, isOverdue})
@@ -74,8 +75,8 @@ func (w *World) staleHints(regions []*region) (all []staleHint) {
 
 // compareHint says how the store's hint of a key differs from that of the books, and is empty if it may stay as it is.
 // For isOverdue, see staleHint.
-func (l *lines) compareHint(want budget.Hint, u budget.Usage) (what string, isOverdue bool) {
-	verdicts, _ := l.store.Judge(l.time(), []budget.Ask{{Key: want.Key}})
+func (l *lines) compareHint(want usage.Hint, u budget.Usage) (what string, isOverdue bool) {
+	verdicts, _ := l.store.Judge(l.time(), []usage.Ask{{Key: want.Key}})
 	have := verdicts[0]
 	if lastingTerms(have.Terms) != lastingTerms(want.Terms) {
 		return fmt.Sprintf("the terms %+v instead of %+v", have.Terms, want.Terms), false
@@ -87,7 +88,7 @@ func (l *lines) compareHint(want budget.Hint, u budget.Usage) (what string, isOv
 	booked := have.Used + have.AbovePlan - (have.Allowance - have.Room)
 	total := want.Terms.Total(u.Limit)
 	isNearlySpent := total-want.Used <= total/10
-	isTooHigh := booked > want.Used && !l.overlong.Has(budget.ShardOf(want.Key))
+	isTooHigh := booked > want.Used && !l.overlong.Has(usage.ShardOf(want.Key))
 	if isTooHigh || isNearlySpent && booked < want.Used {
 		isOverdue = isTooHigh && have.Lasts > 0 && have.Lasts <= l.r.clockLag(have.Age)
 		return fmt.Sprintf("the usage %v instead of %v", booked, want.Used), isOverdue
@@ -107,19 +108,19 @@ func (r *region) clockLag(d quota.Micros) quota.Micros {
 
 // noteAge takes a response that arrives, and the age of the books' time in it. A hint says how long its usage lasts, so
 // one that a skip of time has overtaken lasts that much too long. No message takes two minutes. resp may be nil.
-func (l *lines) noteAge(resp *budget.Response, age quota.Micros) {
+func (l *lines) noteAge(resp *usage.Response, age quota.Micros) {
 	if resp == nil || age < 120*quota.Second {
 		return
 	}
 	for _, a := range resp.Answers {
-		if slices.ContainsFunc(a.Hints, func(h budget.Hint) bool { return h.Used > 0 }) {
-			l.overlong |= budget.Only(a.Shard)
+		if slices.ContainsFunc(a.Hints, func(h usage.Hint) bool { return h.Used > 0 }) {
+			l.overlong |= usage.Only(a.Shard)
 		}
 	}
 }
 
 // lastingTerms returns the part of some terms that may not lag behind usage or time.
-func lastingTerms(t budget.Terms) budget.Terms {
+func lastingTerms(t usage.Terms) usage.Terms {
 	t.Balance = min(t.Balance, 1)
 	t.Period = rules.Window{}
 	return t

@@ -3,8 +3,8 @@ package world
 import (
 	"testing"
 
-	"github.com/quorate/quorate/coordinator/core/budget"
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/usage"
 	"github.com/quorate/quorate/sim/internal/tolerance"
 	"github.com/quorate/quorate/sim/internal/vclock"
 )
@@ -34,7 +34,7 @@ func TestASlowClockExcusesAHintOnlyForTheTimeThatItHasLost(t *testing.T) {
 		eu.clock.Step(w.loop.Now(), shown-eu.time())
 
 		k := w.keys[0].account
-		stale := budget.Hint{Key: k, Used: quota.Whole(19), Lasts: age + tt.left, Next: age + tt.left}
+		stale := usage.Hint{Key: k, Used: quota.Whole(19), Lasts: age + tt.left, Next: age + tt.left}
 		storeHint(eu.lines, eu.lines.time()-age, stale)
 		w.checkHints()
 		if have := broken(w); have != tt.want {
@@ -44,11 +44,11 @@ func TestASlowClockExcusesAHintOnlyForTheTimeThatItHasLost(t *testing.T) {
 }
 
 // storeHint puts a hint into a store as of some time. The line stays in step with the books, so no resync follows.
-func storeHint(l *lines, at quota.Micros, h budget.Hint) {
-	shard := budget.ShardOf(h.Key)
-	only := budget.Only(shard)
+func storeHint(l *lines, at quota.Micros, h usage.Hint) {
+	shard := usage.ShardOf(h.Key)
+	only := usage.Only(shard)
 	next := l.store.Clone().Seal(only, only, 1)[0]
 	l.store.Seal(only, only, next.Prev)
-	answer := budget.Answer{Shard: shard, To: next.Prev, Last: next.Prev, Hints: []budget.Hint{h}, Mark: next.Mark}
-	l.store.Apply(at, []budget.Answer{answer})
+	answer := usage.Answer{Shard: shard, To: next.Prev, Last: next.Prev, Hints: []usage.Hint{h}, Mark: next.Mark}
+	l.store.Apply(at, []usage.Answer{answer})
 }

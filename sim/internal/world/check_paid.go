@@ -4,8 +4,8 @@ import (
 	"context"
 	"slices"
 
-	"github.com/quorate/quorate/coordinator/core/budget"
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/usage"
 	"github.com/quorate/quorate/coordinator/rules"
 	"github.com/quorate/quorate/regional/bucket"
 	"github.com/quorate/quorate/regional/enforce"
@@ -209,7 +209,7 @@ func (tr *trackedRequest) tookRates(asks []bucket.Ask, verdicts []bucket.Verdict
 }
 
 // tookBudgets records the store's verdicts on budgets.
-func (tr *trackedRequest) tookBudgets(asks []budget.Ask, verdicts []budget.Verdict, admitted bool) {
+func (tr *trackedRequest) tookBudgets(asks []usage.Ask, verdicts []usage.Verdict, admitted bool) {
 	for i, a := range asks {
 		switch {
 		case admitted:

@@ -12,6 +12,7 @@ import (
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/coordinator/rules"
 	"github.com/quorate/quorate/regional/bucket"
+	"github.com/quorate/quorate/regional/core/decider"
 	"github.com/quorate/quorate/regional/enforce"
 	"github.com/quorate/quorate/sim/internal/chargecheck"
 	"github.com/quorate/quorate/sim/internal/draw"
@@ -19,7 +20,7 @@ import (
 )
 
 // newRemoteConfig sets up the remote charges of an agent's process.
-func (a *agent) newRemoteConfig() *enforce.RemoteConfig {
+func (a *agent) newRemoteConfig() *decider.RemoteConfig {
 	w := a.region.w
 	isPaying := false
 	pay := a.newAlarm(func() {
@@ -28,7 +29,7 @@ func (a *agent) newRemoteConfig() *enforce.RemoteConfig {
 			a.spawn(nil, a.payCharges, func(bool) { isPaying = false })
 		}
 	})
-	return &enforce.RemoteConfig{
+	return &decider.RemoteConfig{
 		Process: fairshare.Rank(a.name, ""),
 		Now:     a.now,
 		TimeLeft: func(ctx context.Context) time.Duration {

@@ -4,8 +4,8 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/quorate/quorate/coordinator/core/budget"
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/usage"
 	"github.com/quorate/quorate/regional/enforce"
 	"github.com/quorate/quorate/sim/internal/draw"
 	"github.com/quorate/quorate/sim/internal/plan"
@@ -16,7 +16,7 @@ type fleet struct {
 	*World
 	us *region
 	// ask is one request's charge to that budget.
-	ask budget.Ask
+	ask usage.Ask
 }
 
 func newFleet(t *testing.T, agents int) *fleet {
@@ -34,7 +34,7 @@ func newFleet(t *testing.T, agents int) *fleet {
 	})
 	us := w.region("us")
 	limit, key := budgetOf(&p.Keys[0], us.agents[0].enforcer.InForce().Set)
-	ask := budget.Ask{Key: key, Class: limit.Class(), Limit: limit.Burst, Cost: quota.Token, Need: quota.Token}
+	ask := usage.Ask{Key: key, Class: limit.Class(), Limit: limit.Burst, Cost: quota.Token, Need: quota.Token}
 	return &fleet{World: w, us: us, ask: ask}
 }
 
@@ -118,7 +118,7 @@ func TestChargesThatOthersHaveBookedDenyNothingInAnOutage(t *testing.T) {
 			f.pass(tc.idle)
 			f.us.outage(60*quota.Second, false)
 			for _, a := range f.us.agents {
-				asks := []budget.Ask{f.ask}
+				asks := []usage.Ask{f.ask}
 				a.rounds.clerk.Alone(a.rounds.now(), asks, false) // it asks the leader for the allowance
 				f.pass(quota.Second)
 				part := a.rounds.clerk.Alone(a.rounds.now(), asks, false)[0]

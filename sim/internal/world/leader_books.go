@@ -7,6 +7,7 @@ import (
 	"github.com/quorate/quorate/coordinator/core/ledger"
 	"github.com/quorate/quorate/coordinator/core/planner"
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/usage"
 )
 
 // bookkeeper drives planner.Bookkeeper from the event loop, as package coordinator does from goroutines.
@@ -24,7 +25,7 @@ type bookkeeper struct {
 type heldPoll struct {
 	from   planner.Sender
 	until  quota.Micros // in true time
-	answer func(due budget.Set, pause quota.Micros)
+	answer func(due usage.Set, pause quota.Micros)
 }
 
 // openBooks starts the term's bookkeeper.
@@ -80,7 +81,7 @@ func (l *leader) clusterTime(region string) quota.Micros {
 const awaitClocksFor = 10 * quota.Second
 
 // book answers a round.
-func (l *leader) book(from planner.Sender, req *budget.Request, answer func(*budget.Response, error)) {
+func (l *leader) book(from planner.Sender, req *usage.Request, answer func(*usage.Response, error)) {
 	w := l.w
 	if !l.leads() {
 		answer(nil, errNotLeader)
@@ -108,7 +109,7 @@ func (l *leader) book(from planner.Sender, req *budget.Request, answer func(*bud
 		w.loop.After(w.faults.Log.Commit, func() { finish(leads) })
 		return
 	}
-	if slices.ContainsFunc(req.Wants, func(w budget.Want) bool { return w.Least > 0 }) {
+	if slices.ContainsFunc(req.Wants, func(w usage.Want) bool { return w.Least > 0 }) {
 		l.books.wanted = w.loop.Now()
 	}
 	planned := slices.Clone(round.Posting.Bookings)
@@ -137,7 +138,7 @@ func (l *leader) amend(change budget.Change) {
 }
 
 // holdPoll answers a long poll when lines are due, or after budget.PollFor. pause is the delay before the next poll.
-func (l *leader) holdPoll(region, incarnation string, answer func(due budget.Set, pause quota.Micros)) {
+func (l *leader) holdPoll(region, incarnation string, answer func(due usage.Set, pause quota.Micros)) {
 	p := heldPoll{planner.Sender{Region: region, Incarnation: incarnation}, l.w.loop.Now() + budget.PollFor, answer}
 	if !l.tryAnswerPoll(p) {
 		l.books.polls = append(l.books.polls, p)

@@ -7,6 +7,7 @@ import (
 	"github.com/quorate/quorate/coordinator/core/budget"
 	"github.com/quorate/quorate/coordinator/core/ledger"
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/usage"
 	"github.com/quorate/quorate/coordinator/rules"
 	"github.com/quorate/quorate/regional/enforce"
 	"github.com/quorate/quorate/sim/internal/company"
@@ -138,9 +139,9 @@ func (wl *budgetWorkload) grab() {
 		}
 		if l, name := budgetOf(&wl.w.keys[k].Key, adoption.Set); l != nil {
 			// Probe as if entries expired early, so that the store has to deny the request.
-			ask := budget.Ask{Key: name, Class: l.Class(), Expires: draw.OneOf(wl.rand, l.Rate.Per/2, 2*l.Rate.Per)}
+			ask := usage.Ask{Key: name, Class: l.Class(), Expires: draw.OneOf(wl.rand, l.Rate.Per/2, 2*l.Rate.Per)}
 			ask.LocalFirst = l.IsLocalFirstBudget()
-			v := r.lines.store.Take(r.lines.time(), []budget.Ask{ask})[0]
+			v := r.lines.store.Take(r.lines.time(), []usage.Ask{ask})[0]
 			cost := max(1, draw.OneOf(wl.rand, v.Room, v.Room, v.Spendable(l.Burst), v.Allowance).Floor())
 			wl.ask(r, k, wl.requestFor(uint64(cost), k), func(bool) {})
 		}
@@ -295,7 +296,7 @@ func (wl *budgetWorkload) amend() {
 	byRule := uint64(k.limit.Burst.Floor())
 	low := quota.Whole(wl.rand.Uint64N(2 + byRule/10))
 	high := quota.Whole(wl.rand.Uint64N(3 * byRule))
-	l.amend(budget.Change{Key: k.account, Limit: new(draw.OneOf(wl.rand, budget.None, low, high, high))})
+	l.amend(budget.Change{Key: k.account, Limit: new(draw.OneOf(wl.rand, usage.None, low, high, high))})
 }
 
 // removeRecords puts all keys back on their rules, for the checks that expect the rules' shares.

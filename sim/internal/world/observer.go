@@ -1,8 +1,8 @@
 package world
 
 import (
-	"github.com/quorate/quorate/coordinator/core/budget"
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/usage"
 	"github.com/quorate/quorate/regional/enforce"
 	"github.com/quorate/quorate/sim/internal/tolerance"
 )
@@ -15,25 +15,25 @@ import (
 // call the stores or the agents.
 type observer interface {
 	// MayLose says that the entries may never be booked, and MayRepeat that they may be booked twice.
-	MayLose(cause *tolerance.Tolerance, entries ...budget.Entry)
-	MayRepeat(cause *tolerance.Tolerance, entries ...budget.Entry)
+	MayLose(cause *tolerance.Tolerance, entries ...usage.Entry)
+	MayRepeat(cause *tolerance.Tolerance, entries ...usage.Entry)
 	// MayLoseCalls says that a region's requests and settlements in flight may or may not take effect.
 	MayLoseCalls(cause *tolerance.Tolerance, region string)
 	// UndoneInDoubt says that an agent refunds an amount, without knowing whether the store has charged it.
-	UndoneInDoubt(e budget.Entry)
+	UndoneInDoubt(e usage.Entry)
 	// OnlyCopied says that the books have had an amount only as a copy, which an erasure of its key deletes.
-	OnlyCopied(e budget.Entry)
+	OnlyCopied(e usage.Entry)
 
 	// MayRespend says that a store may lack the entries, so that its region can spend their costs again. Reassigned says
 	// that other regions can, after a forced removal. In both cases the entries must still be booked.
-	MayRespend(entries []budget.Entry)
-	Reassigned(entries []budget.Entry)
+	MayRespend(entries []usage.Entry)
+	Reassigned(entries []usage.Entry)
 	// Flushed says that a region's store has taken entries from an agent's memory. Bypassed says that it will not see
 	// them: they went to the leader, or are refunds that cancel usage in memory.
-	Flushed(region string, entries []budget.Entry)
-	Bypassed(region string, entries ...budget.Entry)
+	Flushed(region string, entries []usage.Entry)
+	Bypassed(region string, entries ...usage.Entry)
 	// Answered says that a region's store is about to apply the leader's answers.
-	Answered(region string, answers []budget.Answer)
+	Answered(region string, answers []usage.Answer)
 
 	// Settling and Settled enclose each application of a settlement.
 	Settling(id string)
@@ -48,20 +48,20 @@ type observer interface {
 // noObserver is the observer of a run without a company.
 type noObserver struct{}
 
-func (noObserver) MayLose(*tolerance.Tolerance, ...budget.Entry)   {}
-func (noObserver) MayRepeat(*tolerance.Tolerance, ...budget.Entry) {}
-func (noObserver) MayLoseCalls(*tolerance.Tolerance, string)       {}
-func (noObserver) UndoneInDoubt(budget.Entry)                      {}
-func (noObserver) OnlyCopied(budget.Entry)                         {}
-func (noObserver) MayRespend([]budget.Entry)                       {}
-func (noObserver) Reassigned([]budget.Entry)                       {}
-func (noObserver) Flushed(string, []budget.Entry)                  {}
-func (noObserver) Bypassed(string, ...budget.Entry)                {}
-func (noObserver) Answered(string, []budget.Answer)                {}
-func (noObserver) Settling(string)                                 {}
-func (noObserver) Settled(string, enforce.Decision)                {}
-func (noObserver) MarkLost(string)                                 {}
-func (noObserver) RequiresTickets(quota.Key) bool                  { return false }
+func (noObserver) MayLose(*tolerance.Tolerance, ...usage.Entry)   {}
+func (noObserver) MayRepeat(*tolerance.Tolerance, ...usage.Entry) {}
+func (noObserver) MayLoseCalls(*tolerance.Tolerance, string)      {}
+func (noObserver) UndoneInDoubt(usage.Entry)                      {}
+func (noObserver) OnlyCopied(usage.Entry)                         {}
+func (noObserver) MayRespend([]usage.Entry)                       {}
+func (noObserver) Reassigned([]usage.Entry)                       {}
+func (noObserver) Flushed(string, []usage.Entry)                  {}
+func (noObserver) Bypassed(string, ...usage.Entry)                {}
+func (noObserver) Answered(string, []usage.Answer)                {}
+func (noObserver) Settling(string)                                {}
+func (noObserver) Settled(string, enforce.Decision)               {}
+func (noObserver) MarkLost(string)                                {}
+func (noObserver) RequiresTickets(quota.Key) bool                 { return false }
 
 // isObserved lets the stores skip the bookkeeping that only an observer needs.
 func (w *World) isObserved() bool { return w.observer != noObserver{} }

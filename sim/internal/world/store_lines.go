@@ -5,8 +5,9 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/quorate/quorate/coordinator/core/budget"
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/usage"
+	"github.com/quorate/quorate/regional/core/allowance"
 	"github.com/quorate/quorate/regional/enforce"
 	"github.com/quorate/quorate/sim/internal/bookcheck"
 	"github.com/quorate/quorate/sim/internal/draw"
@@ -16,19 +17,19 @@ import (
 // lines is the budget state in a region's store. All methods are no-ops on a nil receiver.
 type lines struct {
 	r     *region
-	store *budget.Lines
+	store *allowance.Lines
 	seen  *bookcheck.Store
 	loss  loss
 	// writes holds all ticketed writes. reversals indexes the reversed ones by the reversal's ticket.
-	writes, reversals map[budget.Ticket]*ticketedWrite
+	writes, reversals map[usage.Ticket]*ticketedWrite
 	// numbered has the lines of which the books know a batch, and its number.
-	numbered budget.Set
+	numbered usage.Set
 	// forgotAt is when the books last lost the lines or their tickets, or -1.
 	forgotAt quota.Micros
 	// overlong has the lines whose hints may outlast their period: see noteAge.
-	overlong budget.Set
+	overlong usage.Set
 	// sweeps lets the agents share their sweeps.
-	sweeps budget.SweepLog
+	sweeps allowance.SweepLog
 	// keptUntil is how long, in the books' time, they must keep the lines of a forcibly removed region, or 0.
 	keptUntil quota.Micros
 	// reportsTo received the last round. For any request after knownFrom, it knows whether the region reported it.
@@ -48,9 +49,9 @@ func newLines(r *region) *lines {
 	if r.w.budgets == nil {
 		return nil
 	}
-	l := &lines{r: r, store: new(budget.Lines), seen: r.w.budgets.check.Store(r.name), marks: map[string]string{}}
-	l.writes = map[budget.Ticket]*ticketedWrite{}
-	l.reversals = map[budget.Ticket]*ticketedWrite{}
+	l := &lines{r: r, store: new(allowance.Lines), seen: r.w.budgets.check.Store(r.name), marks: map[string]string{}}
+	l.writes = map[usage.Ticket]*ticketedWrite{}
+	l.reversals = map[usage.Ticket]*ticketedWrite{}
 	l.marked = map[string]string{}
 	l.forgotAt = -1
 	l.replicate()
@@ -97,15 +98,15 @@ func (l *lines) lose(all bool) {
 func (l *lines) restart() {
 	if l != nil {
 		l.store.Distrust()
-		l.loss.unanswered = budget.All
+		l.loss.unanswered = usage.All
 		l.loss.unnoticed--
 	}
 }
 
 // noteReport notes a round that reaches a leader.
-func (l *lines) noteReport(to *leader, req *budget.Request) {
-	isUndated := func(b budget.Batch) bool {
-		return slices.ContainsFunc(b.Entries, func(e budget.Entry) bool { return e.Made == 0 })
+func (l *lines) noteReport(to *leader, req *usage.Request) {
+	isUndated := func(b usage.Batch) bool {
+		return slices.ContainsFunc(b.Entries, func(e usage.Entry) bool { return e.Made == 0 })
 	}
 	isNew := l.reportsTo != nil && l.reportsTo != to
 	if isNew || slices.ContainsFunc(req.Batches, isUndated) {
@@ -117,17 +118,17 @@ func (l *lines) noteReport(to *leader, req *budget.Request) {
 // time reads the store's clock, which also drifts during skipped time.
 func (l *lines) time() quota.Micros { return l.r.clock.Read(l.r.w.loop.Now() + l.r.w.budgets.skipped) }
 
-// linesPort implements budget.Store on top of port.
+// linesPort implements usage.Store on top of port.
 type linesPort struct{ port }
 
-func (p linesPort) Take(ctx context.Context, asks []budget.Ask) ([]budget.Verdict, error) {
+func (p linesPort) Take(ctx context.Context, asks []usage.Ask) ([]usage.Verdict, error) {
 	res, err := p.port.Take(ctx, enforce.Take{Budgets: asks, Patient: true})
 	return res.Budgets, err
 }
 
-func (p linesPort) Seal(ctx context.Context, due, force budget.Set, id uint64) ([]budget.Batch, budget.Set, error) {
+func (p linesPort) Seal(ctx context.Context, due, force usage.Set, id uint64) ([]usage.Batch, usage.Set, error) {
 	l := p.a.region.lines
-	var batches []budget.Batch
+	var batches []usage.Batch
 	if _, err := p.call(ctx, longStoreTimeout, func() {
 		batches = l.store.Seal(due, force, id)
 		l.seen.Sealed(batches)
@@ -137,13 +138,13 @@ func (p linesPort) Seal(ctx context.Context, due, force budget.Set, id uint64) (
 	}
 	idle := due
 	for _, b := range batches {
-		idle &^= budget.Only(b.Shard)
+		idle &^= usage.Only(b.Shard)
 	}
 	p.a.rounds.part.Reported(idle)
 	return batches, due, nil
 }
 
-func (p linesPort) Apply(ctx context.Context, answers []budget.Answer) error {
+func (p linesPort) Apply(ctx context.Context, answers []usage.Answer) error {
 	l := p.a.region.lines
 	_, err := p.call(ctx, longStoreTimeout, func() {
 		l.noteAnswers(answers)
@@ -157,11 +158,11 @@ func (p linesPort) Apply(ctx context.Context, answers []budget.Answer) error {
 // The log of sweeps survives the loss of the lines, as in a Redis Cluster that loses another node than the log's. That
 // is the harder case, because a lost log grants the next sweep at once.
 
-func (p linesPort) ClaimSweep(ctx context.Context, every quota.Micros) (budget.SweepClaim, error) {
+func (p linesPort) ClaimSweep(ctx context.Context, every quota.Micros) (usage.SweepClaim, error) {
 	l := p.a.region.lines
-	var claim budget.SweepClaim
+	var claim usage.SweepClaim
 	if _, err := p.call(ctx, longStoreTimeout, func() { claim = l.sweeps.Claim(l.time(), every) }); err != nil {
-		return budget.SweepClaim{}, err
+		return usage.SweepClaim{}, err
 	}
 	if !claim.Granted {
 		l.r.w.count("sweeps left to another agent")
@@ -169,7 +170,7 @@ func (p linesPort) ClaimSweep(ctx context.Context, every quota.Micros) (budget.S
 	return claim, nil
 }
 
-func (p linesPort) FinishSweep(ctx context.Context, number uint64, booked budget.Set) error {
+func (p linesPort) FinishSweep(ctx context.Context, number uint64, booked usage.Set) error {
 	l := p.a.region.lines
 	_, err := p.call(ctx, longStoreTimeout, func() { l.sweeps.Finish(number, booked) })
 	return err

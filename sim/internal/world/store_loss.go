@@ -3,8 +3,9 @@ package world
 import (
 	"slices"
 
-	"github.com/quorate/quorate/coordinator/core/budget"
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/usage"
+	"github.com/quorate/quorate/regional/core/allowance"
 	"github.com/quorate/quorate/sim/internal/bookcheck"
 	"github.com/quorate/quorate/sim/internal/tolerance"
 )
@@ -12,31 +13,31 @@ import (
 // loss tracks which of a region's lines may drop charges. A line is unsound from when the store or the books lose it
 // until the books accept a batch sealed after that.
 type loss struct {
-	unsound budget.Set
+	unsound usage.Set
 	// unknown are the unsound lines that the books have lost. Tickets do not help there.
-	unknown budget.Set
+	unknown usage.Set
 	// revoked lines drop nothing, but may hold allowances from before a forced removal. They recover the same way.
-	revoked budget.Set
+	revoked usage.Set
 	// unanswered lines have had no answer in the store's new incarnation. They must admit nothing.
-	unanswered budget.Set
+	unanswered usage.Set
 	// unnoticed counts the losses that began no incarnation, as under redis_durable. The lines then trust their old data.
 	unnoticed int
 	// sealedSince is the last such batch of each line, or 0.
-	sealedSince [budget.Shards]uint64
+	sealedSince [usage.Shards]uint64
 }
 
 // markForgotten records that the books lost all lines.
 func (l *lines) markForgotten() {
 	l.numbered = 0
-	l.forget(budget.All)
+	l.forget(usage.All)
 }
 
 // forget records that the books lost their tickets, and cannot take what the store has in some lines.
-func (l *lines) forget(lost budget.Set) {
+func (l *lines) forget(lost usage.Set) {
 	l.loss.unknown |= lost
 	l.forgotAt = l.r.w.loop.Now()
-	held := map[budget.Ticket]bool{}
-	var dropped []budget.Batch
+	held := map[usage.Ticket]bool{}
+	var dropped []usage.Batch
 	for _, b := range unbooked(l.store) {
 		if lost.Has(b.Shard) {
 			dropped = append(dropped, b)
@@ -67,7 +68,7 @@ func (l *lines) backUp() (restored func()) {
 	return func() {
 		l.numbered = numbered
 		lost := ^numbered | l.loss.unsound
-		if lost != budget.All {
+		if lost != usage.All {
 			l.r.w.count("restores that must book what a region holds")
 		}
 		l.seen.Restored(lost)
@@ -79,15 +80,15 @@ func (l *lines) backUp() (restored func()) {
 }
 
 // loseStore records that some batches of the store, and all its ticketed writes, may never be booked.
-func (l *lines) loseStore(lost []budget.Batch) {
+func (l *lines) loseStore(lost []usage.Batch) {
 	for _, t := range l.writes {
 		l.markAtRisk(t)
 	}
-	l.loseLines(budget.All, lost)
+	l.loseLines(usage.All, lost)
 }
 
 // loseLines makes some lines unsound, and excuses some batches as far as they have no tickets.
-func (l *lines) loseLines(lines budget.Set, lost []budget.Batch) {
+func (l *lines) loseLines(lines usage.Set, lost []usage.Batch) {
 	l.loss.unsound |= lines
 	for shard := range lines.Each() {
 		l.loss.sealedSince[shard] = 0
@@ -100,28 +101,28 @@ func (l *lines) loseLines(lines budget.Set, lost []budget.Batch) {
 }
 
 // unreported returns the store's batches, except those that the books have booked and not yet answered.
-func (l *lines) unreported() []budget.Batch {
-	var last [budget.Shards]uint64
+func (l *lines) unreported() []usage.Batch {
+	var last [usage.Shards]uint64
 	for _, line := range l.r.w.truth.Books().Snapshot().Lines {
 		if line.Region == l.r.name {
 			last[line.Shard] = line.Last
 		}
 	}
-	isBooked := func(b budget.Batch) bool { return b.ID != unsealedID && b.ID == last[b.Shard] }
+	isBooked := func(b usage.Batch) bool { return b.ID != unsealedID && b.ID == last[b.Shard] }
 	return slices.DeleteFunc(unbooked(l.store), isBooked)
 }
 
 // withoutTickets returns the part of a batch of which no agent has kept a copy.
-func (l *lines) withoutTickets(b *budget.Batch) (rest []budget.Entry) {
+func (l *lines) withoutTickets(b *usage.Batch) (rest []usage.Entry) {
 	if len(b.Tickets) == 0 {
 		return b.Entries
 	}
-	add := func(e budget.Entry, net quota.Tokens) {
-		e.Until = min(e.Until, budget.OldestHolds) // a store can move overdue holds to a later time
-		i := slices.IndexFunc(rest, func(sum budget.Entry) bool { return sum.Key == e.Key && sum.Until == e.Until })
+	add := func(e usage.Entry, net quota.Tokens) {
+		e.Until = min(e.Until, usage.OldestHolds) // a store can move overdue holds to a later time
+		i := slices.IndexFunc(rest, func(sum usage.Entry) bool { return sum.Key == e.Key && sum.Until == e.Until })
 		if i < 0 {
 			i = len(rest)
-			rest = append(rest, budget.Entry{Key: e.Key, Until: e.Until})
+			rest = append(rest, usage.Entry{Key: e.Key, Until: e.Until})
 		}
 		rest[i].Net += net
 	}
@@ -137,7 +138,7 @@ func (l *lines) withoutTickets(b *budget.Batch) (rest []budget.Entry) {
 }
 
 // causeOfLoss returns the tolerance for an amount without a ticket. LostCharge never covers a refund.
-func (l *lines) causeOfLoss(e budget.Entry) *tolerance.Tolerance {
+func (l *lines) causeOfLoss(e usage.Entry) *tolerance.Tolerance {
 	if e.Net >= 0 {
 		return tolerance.LostCharge
 	}
@@ -147,13 +148,13 @@ func (l *lines) causeOfLoss(e budget.Entry) *tolerance.Tolerance {
 // causeOfLostRefund returns the tolerance for a refund or a delivery without a ticket, or nil if nothing excuses its
 // loss.
 func (l *lines) causeOfLostRefund(k quota.Key) *tolerance.Tolerance {
-	if l.loss.unknown.Has(budget.ShardOf(k)) {
+	if l.loss.unknown.Has(usage.ShardOf(k)) {
 		return tolerance.ForgottenLine
 	}
 	return nil
 }
 
-func (l *lines) loseEntry(e budget.Entry, cause *tolerance.Tolerance) {
+func (l *lines) loseEntry(e usage.Entry, cause *tolerance.Tolerance) {
 	isRelease := e.Until != 0 && e.Net < 0 // its hold expires instead
 	needsTicket := e.Until == 0 && l.observer().RequiresTickets(e.Key)
 	if e.Net == 0 || isRelease || needsTicket {
@@ -174,7 +175,7 @@ func (l *lines) revoke() {
 	if !l.r.w.isObserved() {
 		return
 	}
-	l.loss.revoked = budget.All
+	l.loss.revoked = usage.All
 	clear(l.loss.sealedSince[:])
 	for _, batch := range unbooked(l.store) {
 		l.observer().Reassigned(batch.Entries)
@@ -182,7 +183,7 @@ func (l *lines) revoke() {
 }
 
 // noteSealed records the result of Seal.
-func (l *lines) noteSealed(batches []budget.Batch, id uint64) {
+func (l *lines) noteSealed(batches []usage.Batch, id uint64) {
 	for _, b := range batches {
 		if b.ID == id {
 			l.loss.sealedSince[b.Shard] = id
@@ -191,34 +192,34 @@ func (l *lines) noteSealed(batches []budget.Batch, id uint64) {
 }
 
 // noteAnswers records the argument of Apply.
-func (l *lines) noteAnswers(answers []budget.Answer) {
+func (l *lines) noteAnswers(answers []usage.Answer) {
 	for _, a := range answers {
-		l.loss.unanswered &^= budget.Only(a.Shard)
+		l.loss.unanswered &^= usage.Only(a.Shard)
 		if a.Last == a.To && a.To == l.loss.sealedSince[a.Shard] {
-			l.loss.unsound &^= budget.Only(a.Shard)
-			l.loss.unknown &^= budget.Only(a.Shard)
-			l.loss.revoked &^= budget.Only(a.Shard)
+			l.loss.unsound &^= usage.Only(a.Shard)
+			l.loss.unknown &^= usage.Only(a.Shard)
+			l.loss.revoked &^= usage.Only(a.Shard)
 		}
 	}
 }
 
 // noteCharge records an amount that the store adds to a line for an ask.
-func (l *lines) noteCharge(by *rounds, a *budget.Ask, amount quota.Tokens) {
-	if a.Need > 0 && l.loss.unanswered.Has(budget.ShardOf(a.Key)) {
+func (l *lines) noteCharge(by *rounds, a *usage.Ask, amount quota.Tokens) {
+	if a.Need > 0 && l.loss.unanswered.Has(usage.ShardOf(a.Key)) {
 		l.r.w.violate("Bound", "%s admits %v of %s by a table from before its data loss", l.r.name, amount, a.Key)
 	}
 	switch e := a.Entry(amount); {
 	case amount == 0:
 	case !a.Ticket.IsZero():
 		l.noteWrite(by, a.Ticket, e)
-	case l.loss.unsound.Has(budget.ShardOf(a.Key)):
+	case l.loss.unsound.Has(usage.ShardOf(a.Key)):
 		l.loseEntry(e, l.causeOfLoss(e))
 	}
 }
 
 // revive excuses the entries of a promoted replica that the books may still accept. Its other lines are behind the
 // books, so nothing in them may be booked again.
-func (l *lines) revive(replica *budget.Lines) {
+func (l *lines) revive(replica *allowance.Lines) {
 	if !l.r.w.isObserved() {
 		return
 	}
@@ -229,7 +230,7 @@ func (l *lines) revive(replica *budget.Lines) {
 		if line.Region != l.r.name || !follows {
 			continue
 		}
-		next := batches[budget.Shards+line.Shard]
+		next := batches[usage.Shards+line.Shard]
 		for _, e := range slices.Concat(l.withoutTickets(&b), l.withoutTickets(&next)) {
 			l.observer().MayRepeat(l.causeOfLoss(e), e)
 		}
@@ -240,20 +241,20 @@ func (l *lines) revive(replica *budget.Lines) {
 const unsealedID = 1
 
 // unbooked returns the next batch of each line, and then a batch of each with the entries that wait behind that.
-func unbooked(store *budget.Lines) []budget.Batch {
+func unbooked(store *allowance.Lines) []usage.Batch {
 	copied := store.Clone()
-	batches := copied.Seal(budget.All, budget.All, unsealedID)
+	batches := copied.Seal(usage.All, usage.All, unsealedID)
 	for _, b := range batches {
-		copied.Apply(0, []budget.Answer{{Shard: b.Shard, To: b.ID, Last: b.ID}})
+		copied.Apply(0, []usage.Answer{{Shard: b.Shard, To: b.ID, Last: b.ID}})
 	}
-	return append(batches, copied.Seal(budget.All, budget.All, unsealedID)...)
+	return append(batches, copied.Seal(usage.All, usage.All, unsealedID)...)
 }
 
 // loseRemains excuses the usage that agents still hold at the end of the run for lines unknown to the books.
 func (l *lines) loseRemains() {
 	for _, a := range l.r.agents {
 		owed, _ := a.rounds.clerk.Owed()
-		isKnown := func(e budget.Entry) bool { return !l.loss.unknown.Has(budget.ShardOf(e.Key)) }
+		isKnown := func(e usage.Entry) bool { return !l.loss.unknown.Has(usage.ShardOf(e.Key)) }
 		l.observer().MayLose(tolerance.ForgottenLine, slices.DeleteFunc(owed, isKnown)...)
 	}
 }

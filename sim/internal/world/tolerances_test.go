@@ -4,9 +4,9 @@ import (
 	"context"
 	"testing"
 
-	"github.com/quorate/quorate/coordinator/core/budget"
 	"github.com/quorate/quorate/coordinator/core/ledger"
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/usage"
 	"github.com/quorate/quorate/coordinator/rules"
 	"github.com/quorate/quorate/regional/bucket"
 	"github.com/quorate/quorate/regional/core/agentloop"
@@ -327,20 +327,20 @@ func TestAMeterMaySkipOnlyARequestWhoseCallerHasLeft(t *testing.T) {
 func TestASpentCostIsNotTakenForTheProbeBeforeIt(t *testing.T) {
 	w := newShop(t, monthlyHundred+", enforcement: local_first}", "eu")
 	c := clerk{w.region("eu").agents[0].rounds}
-	probe := budget.Ask{
+	probe := usage.Ask{
 		Key: w.keys[0].account, Need: quota.Whole(6), Limit: quota.Whole(100), Made: w.wall(), LocalFirst: true,
-		Fallback: budget.Fallback{LocalFirst: true, Standing: quota.Whole(10)},
+		Fallback: usage.Fallback{LocalFirst: true, Standing: quota.Whole(10)},
 	}
-	if !c.Alone(0, []budget.Ask{probe}, false)[0].Fits {
+	if !c.Alone(0, []usage.Ask{probe}, false)[0].Fits {
 		t.Fatal("the fallback denies the probe")
 	}
-	c.Prepare(0, []budget.Ask{probe})
-	c.Follow(0, []budget.Ask{probe}, []budget.Verdict{{LocalFirst: true, Used: probe.Limit}}, false)
+	c.Prepare(0, []usage.Ask{probe})
+	c.Follow(0, []usage.Ask{probe}, []usage.Verdict{{LocalFirst: true, Used: probe.Limit}}, false)
 	spent := probe
 	spent.Need = 0
 	spent.Cost = quota.Token
 	spent.Most = quota.MaxTokens
-	c.Alone(0, []budget.Ask{spent}, true)
+	c.Alone(0, []usage.Ask{spent}, true)
 	if broken(w) != "" {
 		t.Error(w.audit.violations)
 	}
@@ -378,7 +378,7 @@ func TestACustomersOldLimitIsExcusedUntilARoundIsAnswered(t *testing.T) {
 		t.Error("a healthy region is excused")
 	}
 	rounds := eu.agents[0].rounds
-	rounds.open = &agentloop.Round{Request: &budget.Request{}}
+	rounds.open = &agentloop.Round{Request: &usage.Request{}}
 	rounds.end(rounds.open, nil, errNoAnswer)
 	if !isExcused() {
 		t.Error("the region is not excused after a lost answer")

@@ -9,6 +9,7 @@ import (
 	"github.com/quorate/quorate/coordinator/core/budget"
 	"github.com/quorate/quorate/coordinator/core/ledger"
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/usage"
 	"github.com/quorate/quorate/coordinator/rules"
 	"github.com/quorate/quorate/regional/bucket"
 	"github.com/quorate/quorate/regional/enforce"
@@ -128,7 +129,7 @@ func (w *World) sinceStart(at quota.Micros) time.Duration { return (at - w.plan.
 func date(at quota.Micros) string { return invoicecheck.Date(at).String() }
 
 // entryList prints entries in tokens and dates.
-type entryList []budget.Entry
+type entryList []usage.Entry
 
 func (list entryList) String() string {
 	var texts []string
@@ -202,7 +203,7 @@ func verdictVerb(charged, fits bool) string {
 }
 
 // traceVerdict traces what the store or the in-memory fallback has made of one budget.
-func (a *agent) traceVerdict(decider string, charged bool, ask *budget.Ask, v *budget.Verdict) {
+func (a *agent) traceVerdict(decider string, charged bool, ask *usage.Ask, v *usage.Verdict) {
 	w := a.region.w
 	if !w.isTraced(ask.Key) {
 		return
@@ -215,7 +216,7 @@ func (a *agent) traceVerdict(decider string, charged bool, ask *budget.Ask, v *b
 }
 
 // traceUndone traces the refunds of an abandoned call.
-func (a *agent) traceUndone(asks []budget.Ask, net []quota.Tokens, certain bool) {
+func (a *agent) traceUndone(asks []usage.Ask, net []quota.Tokens, certain bool) {
 	w := a.region.w
 	for i, tokens := range net {
 		if w.isTraced(asks[i].Key) {
@@ -226,7 +227,7 @@ func (a *agent) traceUndone(asks []budget.Ask, net []quota.Tokens, certain bool)
 }
 
 // traceEntries traces what somebody does with each of the entries.
-func (w *World) traceEntries(who, does string, entries []budget.Entry) {
+func (w *World) traceEntries(who, does string, entries []usage.Entry) {
 	for i := range entries {
 		if w.isTraced(entries[i].Key) {
 			w.note("%s %s %v", who, does, entryList(entries[i:i+1]))
@@ -235,7 +236,7 @@ func (w *World) traceEntries(who, does string, entries []budget.Entry) {
 }
 
 // traceRound traces what a round takes to the leader.
-func (a *agent) traceRound(req *budget.Request) {
+func (a *agent) traceRound(req *usage.Request) {
 	w := a.region.w
 	if w.about == "" {
 		return
@@ -251,7 +252,7 @@ func (a *agent) traceRound(req *budget.Request) {
 	}
 }
 
-func copyName(c *budget.TicketCopy) string {
+func copyName(c *usage.TicketCopy) string {
 	reverses := only(c.Reverses != 0, fmt.Sprint(", which reverses ", c.Reverses))
 	return fmt.Sprintf("the copy of ticket %d%s, %v old:", c.Ticket.Number, reverses, c.Age.Duration())
 }
@@ -274,7 +275,7 @@ func (l *lines) traceCopies(p *budget.Posting) {
 }
 
 // traceHints traces the hints in a response of the leader.
-func (a *agent) traceHints(resp *budget.Response) {
+func (a *agent) traceHints(resp *usage.Response) {
 	w := a.region.w
 	if w.about == "" {
 		return

@@ -5,6 +5,7 @@ import (
 
 	"github.com/quorate/quorate/cmd/quoratectl/internal/show"
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/protoconv"
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
 
@@ -19,7 +20,7 @@ type Statement struct {
 }
 
 func statementOfUsage(m *quoratev1.BudgetUsage) Statement {
-	overage, hasStatement := m.TotalOverage()
+	overage, hasStatement := protoconv.TotalOverage(m)
 	if !hasStatement {
 		return Statement{}
 	}

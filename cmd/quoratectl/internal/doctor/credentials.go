@@ -1,13 +1,14 @@
 package doctor
 
 import (
+	"github.com/quorate/quorate/coordinator/quota/protoconv"
 	"github.com/quorate/quorate/coordinator/rules"
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
 
 // checkCredentials warns about keys that look like credentials and are counted in plain text, if there are any.
 func checkCredentials(inEffect *quoratev1.GetRulesResponse) []check {
-	set, err := rules.Accepted(quoratev1.ToSources(inEffect.GetSources()))
+	set, err := rules.Accepted(protoconv.ToSources(inEffect.GetSources()))
 	if err != nil {
 		return nil // the rules use features of a newer release
 	}

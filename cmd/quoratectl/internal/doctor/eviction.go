@@ -1,6 +1,7 @@
 package doctor
 
 import (
+	"github.com/quorate/quorate/coordinator/quota/protoconv"
 	"github.com/quorate/quorate/coordinator/rules"
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
@@ -27,6 +28,6 @@ func checkEviction(regions []*quoratev1.Region, budgets bool) []check {
 
 // rulesHaveBudgets reports whether any limit is a budget. Rules of a newer release, which do not parse, may have one.
 func rulesHaveBudgets(inEffect *quoratev1.GetRulesResponse) bool {
-	set, err := rules.Accepted(quoratev1.ToSources(inEffect.GetSources()))
+	set, err := rules.Accepted(protoconv.ToSources(inEffect.GetSources()))
 	return err != nil || len(set.Budgets()) > 0
 }

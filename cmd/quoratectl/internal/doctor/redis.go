@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/quorate/quorate/coordinator/quota/protoconv"
 	"github.com/quorate/quorate/coordinator/rules"
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
@@ -83,7 +84,7 @@ func checkPersistence(regions []*quoratev1.Region, inEffect *quoratev1.GetRulesR
 
 // rulesHaveStrictRates reports whether any rate limit is strict. It is false for rules that do not parse.
 func rulesHaveStrictRates(inEffect *quoratev1.GetRulesResponse, regions []*quoratev1.Region) bool {
-	set, err := rules.Accepted(quoratev1.ToSources(inEffect.GetSources()))
+	set, err := rules.Accepted(protoconv.ToSources(inEffect.GetSources()))
 	isRateLimit := func(l strictLimit) bool { return !l.IsBudget() }
 	return err == nil && slices.ContainsFunc(strictLimits(set, weightsOf(regions)), isRateLimit)
 }

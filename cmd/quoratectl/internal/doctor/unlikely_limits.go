@@ -2,6 +2,7 @@ package doctor
 
 import (
 	"github.com/quorate/quorate/cmd/quoratectl/internal/limitview"
+	"github.com/quorate/quorate/coordinator/quota/protoconv"
 	"github.com/quorate/quorate/coordinator/rules"
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
@@ -11,7 +12,7 @@ func checkUnlikelyLimits(inEffect *quoratev1.GetRulesResponse, limits []*quorate
 	if len(limits) == 0 {
 		return nil
 	}
-	set, err := rules.Accepted(quoratev1.ToSources(inEffect.GetSources()))
+	set, err := rules.Accepted(protoconv.ToSources(inEffect.GetSources()))
 	if err != nil {
 		return nil // the rules use features of a newer release
 	}

@@ -5,13 +5,14 @@ import (
 	"testing"
 
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/protoconv"
 	"github.com/quorate/quorate/coordinator/rules"
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
 
 func TestALimitThatRequestsAreUnlikelyToMeetGetsAWarning(t *testing.T) {
 	const text = `{domain: shop, descriptors: [{key: ip, rate_limit: {unit: minute, requests_per_unit: 9}}]}`
-	inEffect := &quoratev1.GetRulesResponse{Sources: quoratev1.FromSources([]quota.Source{{Name: "a", Text: text}})}
+	inEffect := &quoratev1.GetRulesResponse{Sources: protoconv.FromSources([]quota.Source{{Name: "a", Text: text}})}
 	limit := func(value string, reset uint64) *quoratev1.TemporaryLimit {
 		key := rules.Identity{Domain: "shop", Parts: []rules.Part{{Key: "ip", Value: value}}}.Key()
 		return &quoratev1.TemporaryLimit{

@@ -36,7 +36,7 @@ var sizeLimits = []struct{ what, constant string }{
 	{"days of a temporary limit", "coordinator/internal/rpc.maxLimitTime days"},
 	{"temporary limits and resets", "coordinator/core/ledger.MaxKeyLimits"},
 	{"keys of local-first rates at the leader", "coordinator/core/planner.DefaultLocalFirstKeys"},
-	{"keys in an agent's report of local-first rates", "regional/enforce/internal/uses.maxReported"},
+	{"keys in an agent's report of local-first rates", "regional/core/decider/internal/uses.maxReported"},
 	{"blocks", "coordinator/core/ledger.MaxBlocks"},
 	{"bans, in addition to blocks", "coordinator/internal/rpc.maxBans"},
 	{"`key=value` pairs in one block", "coordinator/rules.maxBlockEntries"},

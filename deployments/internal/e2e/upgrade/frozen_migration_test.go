@@ -13,6 +13,7 @@ import (
 
 	"github.com/quorate/quorate/coordinator"
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/protoconv"
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
 
@@ -132,6 +133,6 @@ func connectRegions(ctx context.Context, t *testing.T, conn grpc.ClientConnInter
 		stream, err := quoratev1.NewLeaseClient(conn).Sync(ctx)
 		must(t, err)
 		request := quota.SyncRequest{Seq: 1, Region: r.GetName(), Agent: "new", Incarnation: quota.Incarnation{ID: "redis"}}
-		must(t, stream.Send(quoratev1.FromRequest(request)))
+		must(t, stream.Send(protoconv.FromRequest(request)))
 	}
 }

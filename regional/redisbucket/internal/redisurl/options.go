@@ -13,7 +13,7 @@ import (
 
 	"github.com/redis/go-redis/v9"
 
-	"github.com/quorate/quorate/coordinator/core/budget"
+	"github.com/quorate/quorate/coordinator/quota/usage"
 )
 
 // Options are the query parameters of a Redis URL: those of go-redis, and quorate's own sharded and partitions.
@@ -31,7 +31,7 @@ type Options struct {
 }
 
 // maxPartitions is the default of partitions, and its largest value: a line of budgets cannot be divided.
-const maxPartitions = budget.Shards
+const maxPartitions = usage.Shards
 
 // parseOptions reads the query of a URL for a store at a.
 func (a *Address) parseOptions(query string) error {

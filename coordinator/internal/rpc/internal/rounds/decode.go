@@ -5,8 +5,9 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/quorate/quorate/coordinator/core/budget"
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/protoconv"
+	"github.com/quorate/quorate/coordinator/quota/usage"
 	"github.com/quorate/quorate/coordinator/rules"
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
@@ -14,15 +15,15 @@ import (
 const (
 	// maxBatchEntries and maxBatchBytes are twice the limits on a line's open entries. A batch of that size still fits
 	// in one Raft log entry.
-	maxBatchEntries = 2 * budget.MaxOpenKnown
+	maxBatchEntries = 2 * usage.MaxOpenKnown
 	maxBatchBytes   = 64 * maxBatchEntries
 	// maxWants is twice the number of allowance requests that an agent sends at most.
 	maxWants = 16_384
 )
 
-// Decode converts and validates an agent's request in a round. Its errors wrap quoratev1.ErrMalformed.
-func Decode(m *quoratev1.BookRequest) (budget.Request, error) {
-	req := budget.Request{Read: budget.Set(m.GetRead()), Wall: quota.Micros(m.GetWallUs()), Leaving: m.GetLeaving()}
+// Decode converts and validates an agent's request in a round. Its errors wrap protoconv.ErrMalformed.
+func Decode(m *quoratev1.BookRequest) (usage.Request, error) {
+	req := usage.Request{Read: usage.Set(m.GetRead()), Wall: quota.Micros(m.GetWallUs()), Leaving: m.GetLeaving()}
 	req.SentAfter = quota.Micros(m.GetSentAfterUs())
 	req.RecoversFor = quota.Micros(m.GetRecoversForUs())
 	if err := checkRange("recovers_for_us", m.GetRecoversForUs(), 0); err != nil {
@@ -34,7 +35,7 @@ func Decode(m *quoratev1.BookRequest) (budget.Request, error) {
 	if n := len(m.GetWants()); n > maxWants {
 		return req, malformed("wants", "has %d elements; the maximum is %d", n, maxWants)
 	}
-	var lines budget.Set
+	var lines usage.Set
 	seen := keySet{}
 	for i, b := range m.GetBatches() {
 		batch, err := toBatch(b, seen)
@@ -45,7 +46,7 @@ func Decode(m *quoratev1.BookRequest) (budget.Request, error) {
 			return req, fmt.Errorf("decode batches[%d]: %w", i, err)
 		}
 		req.Batches = append(req.Batches, batch)
-		lines = lines | budget.Only(batch.Shard)
+		lines = lines | usage.Only(batch.Shard)
 	}
 	for i, b := range m.GetHanded() {
 		batch, err := toBatch(b, keySet{})
@@ -59,7 +60,7 @@ func Decode(m *quoratev1.BookRequest) (budget.Request, error) {
 		if d.GetId() == 0 || len(d.GetBody()) == 0 {
 			return req, malformed("deferred", "element %d has no id or no body", i)
 		}
-		req.Deferred = append(req.Deferred, budget.Deferred{ID: d.GetId(), Body: d.GetBody()})
+		req.Deferred = append(req.Deferred, usage.Deferred{ID: d.GetId(), Body: d.GetBody()})
 	}
 	clear(seen)
 	for i, w := range m.GetWants() {
@@ -76,7 +77,7 @@ func Decode(m *quoratev1.BookRequest) (budget.Request, error) {
 		if err := cmp.Or(checkRange("denied_microtokens", denied, 0), checkRange("made_us", w.GetMadeUs(), 0)); err != nil {
 			return req, fmt.Errorf("decode wants[%d]: %w", i, err)
 		}
-		req.Wants = append(req.Wants, budget.Want{
+		req.Wants = append(req.Wants, usage.Want{
 			Key: k, Least: quota.Tokens(least), Total: quota.Tokens(total), Chosen: quota.Tokens(chosen),
 			Denied: quota.Tokens(denied), Made: quota.Micros(w.GetMadeUs()), Plan: rules.PlanID(w.GetPlan()),
 		})
@@ -86,34 +87,34 @@ func Decode(m *quoratev1.BookRequest) (budget.Request, error) {
 }
 
 // addLookups decodes and validates the lookups and doubts of a request.
-func addLookups(req *budget.Request, m *quoratev1.BookRequest) error {
+func addLookups(req *usage.Request, m *quoratev1.BookRequest) error {
 	if n := len(m.GetLookups()) + len(m.GetDoubts()); n > maxWants {
 		return malformed("lookups", "has %d elements including doubts; the maximum is %d", n, maxWants)
 	}
 	for i, key := range m.GetLookups() {
-		k, err := quoratev1.ToKey(key)
+		k, err := protoconv.ToKey(key)
 		if err != nil {
 			return fmt.Errorf("decode lookups[%d]: %w", i, err)
 		}
 		req.Lookups = append(req.Lookups, k)
 	}
 	for i, e := range m.GetDoubts() {
-		k, err := quoratev1.ToKey(e.GetKey())
+		k, err := protoconv.ToKey(e.GetKey())
 		net := e.GetNetMicrotokens()
 		made := e.GetMadeUs()
 		err = cmp.Or(err, checkRange("net_microtokens", net, 1), checkRange("made_us", made, 1))
 		if err != nil {
 			return fmt.Errorf("decode doubts[%d]: %w", i, err)
 		}
-		req.Doubts = append(req.Doubts, budget.Entry{Key: k, Net: quota.Tokens(net), Made: quota.Micros(made)})
+		req.Doubts = append(req.Doubts, usage.Entry{Key: k, Net: quota.Tokens(net), Made: quota.Micros(made)})
 	}
 	return nil
 }
 
 // addCopies decodes and validates the copies and the released tickets of a request.
-func addCopies(req *budget.Request, m *quoratev1.BookRequest) error {
-	if n := len(m.GetReleased()); n > budget.Shards {
-		return malformed("released", "has %d elements; the maximum is %d", n, budget.Shards)
+func addCopies(req *usage.Request, m *quoratev1.BookRequest) error {
+	if n := len(m.GetReleased()); n > usage.Shards {
+		return malformed("released", "has %d elements; the maximum is %d", n, usage.Shards)
 	}
 	for _, t := range m.GetReleased() {
 		req.Released = append(req.Released, toTicket(t))
@@ -125,7 +126,7 @@ func addCopies(req *budget.Request, m *quoratev1.BookRequest) error {
 		if err != nil {
 			return fmt.Errorf("decode copies[%d]: %w", i, err)
 		}
-		req.Copies = append(req.Copies, budget.TicketCopy{
+		req.Copies = append(req.Copies, usage.TicketCopy{
 			Ticket: ticket, Shard: batch.Shard, Entries: batch.Entries,
 			Reverses: c.GetReverses(), Age: quota.Micros(c.GetAgeUs()),
 		})
@@ -133,15 +134,15 @@ func addCopies(req *budget.Request, m *quoratev1.BookRequest) error {
 	return nil
 }
 
-func toTicket(m *quoratev1.Ticket) budget.Ticket {
-	return budget.Ticket{Series: m.GetSeries(), Number: m.GetNumber()}
+func toTicket(m *quoratev1.Ticket) usage.Ticket {
+	return usage.Ticket{Series: m.GetSeries(), Number: m.GetNumber()}
 }
 
-func toBatch(m *quoratev1.Batch, seen keySet) (budget.Batch, error) {
-	b := budget.Batch{Shard: int(m.GetShard()), ID: m.GetId(), Prev: m.GetPrev(), First: m.GetFirst()}
+func toBatch(m *quoratev1.Batch, seen keySet) (usage.Batch, error) {
+	b := usage.Batch{Shard: int(m.GetShard()), ID: m.GetId(), Prev: m.GetPrev(), First: m.GetFirst()}
 	switch {
-	case m.GetShard() >= budget.Shards:
-		return b, malformed("shard", "%d is above %d", m.GetShard(), budget.Shards-1)
+	case m.GetShard() >= usage.Shards:
+		return b, malformed("shard", "%d is above %d", m.GetShard(), usage.Shards-1)
 	case b.ID == 0 || b.ID == b.Prev:
 		return b, malformed("id", "is 0, or the same as the previous batch's")
 	case len(m.GetEntries()) > maxBatchEntries:
@@ -154,9 +155,9 @@ func toBatch(m *quoratev1.Batch, seen keySet) (budget.Batch, error) {
 	if b.PrevNumber > uint64(quota.MaxTokens) {
 		return b, malformed("prev_number", "it must be below 2^53")
 	}
-	b.Mark = budget.Mark{At: quota.Micros(m.GetMark().GetAtUs()), Classes: m.GetMark().GetClasses()}
+	b.Mark = usage.Mark{At: quota.Micros(m.GetMark().GetAtUs()), Classes: m.GetMark().GetClasses()}
 	for _, s := range m.GetTickets() { // validated by the books
-		b.Tickets = append(b.Tickets, budget.TicketSet{Series: s.GetSeries(), Bounds: s.GetBounds()})
+		b.Tickets = append(b.Tickets, usage.TicketSet{Series: s.GetSeries(), Bounds: s.GetBounds()})
 	}
 	b.Entries = slices.Grow(b.Entries, len(m.GetEntries()))
 	keyBytes := 0
@@ -164,7 +165,7 @@ func toBatch(m *quoratev1.Batch, seen keySet) (budget.Batch, error) {
 		made := e.GetMadeUs()
 		latest := e.GetLatestUs()
 		netted := e.GetNettedUs()
-		k, err := decodeKey(e.GetKey(), budget.Only(b.Shard))
+		k, err := decodeKey(e.GetKey(), usage.Only(b.Shard))
 		err = cmp.Or(err, checkRange("made_us", made, 0), checkRange("latest_us", latest, 0),
 			checkRange("netted_us", netted, 0), checkRange("until_us", e.GetUntilUs(), 0),
 			checkRange("plan", int64(e.GetPlan()), 0))
@@ -179,7 +180,7 @@ func toBatch(m *quoratev1.Batch, seen keySet) (budget.Batch, error) {
 		if keyBytes > maxBatchBytes {
 			return b, malformed("entries", "their keys exceed %d bytes", maxBatchBytes)
 		}
-		b.Entries = append(b.Entries, budget.Entry{
+		b.Entries = append(b.Entries, usage.Entry{
 			Key: k, Net: quota.Tokens(net), Chosen: quota.Tokens(chosen),
 			Made: quota.Micros(made), Latest: quota.Micros(latest), Netted: quota.Micros(netted),
 			Plan: rules.PlanID(e.GetPlan()), Until: quota.Micros(e.GetUntilUs()),
@@ -191,7 +192,7 @@ func toBatch(m *quoratev1.Batch, seen keySet) (budget.Batch, error) {
 type keySet map[quota.Key]struct{}
 
 // add decodes a key, which must not be in s yet and must belong to one of the lines.
-func (s keySet) add(key []byte, lines budget.Set) (quota.Key, error) {
+func (s keySet) add(key []byte, lines usage.Set) (quota.Key, error) {
 	if _, isDuplicate := s[quota.Key(key)]; isDuplicate {
 		return "", malformed("key", "repeated")
 	}
@@ -203,10 +204,10 @@ func (s keySet) add(key []byte, lines budget.Set) (quota.Key, error) {
 }
 
 // decodeKey decodes a key, which must belong to one of the lines.
-func decodeKey(key []byte, lines budget.Set) (quota.Key, error) {
-	k, err := quoratev1.ToKey(key)
-	if err == nil && !lines.Has(budget.ShardOf(k)) {
-		return "", malformed("key", "it belongs to a batch of shard %d", budget.ShardOf(k))
+func decodeKey(key []byte, lines usage.Set) (quota.Key, error) {
+	k, err := protoconv.ToKey(key)
+	if err == nil && !lines.Has(usage.ShardOf(k)) {
+		return "", malformed("key", "it belongs to a batch of shard %d", usage.ShardOf(k))
 	}
 	return k, err
 }
@@ -219,5 +220,5 @@ func checkRange(field string, value int64, minimum quota.Tokens) error {
 }
 
 func malformed(field, format string, args ...any) error {
-	return fmt.Errorf("%w: field %s: %s", quoratev1.ErrMalformed, field, fmt.Sprintf(format, args...))
+	return fmt.Errorf("%w: field %s: %s", protoconv.ErrMalformed, field, fmt.Sprintf(format, args...))
 }

@@ -11,6 +11,8 @@ import (
 
 	"github.com/quorate/quorate/coordinator/core/budget"
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/protoconv"
+	"github.com/quorate/quorate/coordinator/quota/usage"
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
 
@@ -20,7 +22,7 @@ func fullRound() *quoratev1.BookRequest {
 	return &quoratev1.BookRequest{
 		Read: 6, WallUs: 7, Leaving: true, RecoversForUs: 12,
 		Batches: []*quoratev1.Batch{{
-			Shard: uint32(budget.ShardOf(testKey)), Id: 2, Prev: 1, First: true,
+			Shard: uint32(usage.ShardOf(testKey)), Id: 2, Prev: 1, First: true,
 			Entries: []*quoratev1.Spent{{Key: []byte(testKey), NetMicrotokens: -3, ChosenMicrotokens: 4}},
 		}},
 		Wants: []*quoratev1.Want{{Key: []byte(testKey), LeastMicrotokens: 5, TotalMicrotokens: 8, ChosenMicrotokens: 9}},
@@ -31,15 +33,15 @@ func fullRound() *quoratev1.BookRequest {
 }
 
 func TestEveryFieldOfARoundArrives(t *testing.T) {
-	want := budget.Request{
-		Batches: []budget.Batch{
+	want := usage.Request{
+		Batches: []usage.Batch{
 			{
-				Shard: budget.ShardOf(testKey), ID: 2, Prev: 1, First: true,
-				Entries: []budget.Entry{{Key: testKey, Net: -3, Chosen: 4}},
+				Shard: usage.ShardOf(testKey), ID: 2, Prev: 1, First: true,
+				Entries: []usage.Entry{{Key: testKey, Net: -3, Chosen: 4}},
 			},
 		},
-		Wants: []budget.Want{{Key: testKey, Least: 5, Total: 8, Chosen: 9}}, Read: 6, Wall: 7, Leaving: true,
-		Lookups: []quota.Key{testKey}, Doubts: []budget.Entry{{Key: testKey, Net: 10, Made: 11}}, RecoversFor: 12,
+		Wants: []usage.Want{{Key: testKey, Least: 5, Total: 8, Chosen: 9}}, Read: 6, Wall: 7, Leaving: true,
+		Lookups: []quota.Key{testKey}, Doubts: []usage.Entry{{Key: testKey, Net: 10, Made: 11}}, RecoversFor: 12,
 	}
 	if have, err := Decode(fullRound()); err != nil || !reflect.DeepEqual(have, want) {
 		t.Errorf("have %+v, %v\nwant %+v", have, err, want)
@@ -85,7 +87,7 @@ func TestMalformedRoundsAreRefused(t *testing.T) {
 	} {
 		m := fullRound()
 		change(m)
-		if _, err := Decode(m); !errors.Is(err, quoratev1.ErrMalformed) || !strings.Contains(err.Error(), want) {
+		if _, err := Decode(m); !errors.Is(err, protoconv.ErrMalformed) || !strings.Contains(err.Error(), want) {
 			t.Errorf("have %v, want %q", err, want)
 		}
 	}

@@ -3,12 +3,12 @@ package rounds
 import (
 	"slices"
 
-	"github.com/quorate/quorate/coordinator/core/budget"
+	"github.com/quorate/quorate/coordinator/quota/usage"
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
 
 // Encode converts the leader's response in a round.
-func Encode(r budget.Response) *quoratev1.BookResponse {
+func Encode(r usage.Response) *quoratev1.BookResponse {
 	m := &quoratev1.BookResponse{Answers: fromAnswers(r.Answers), Tables: fromAnswers(r.Tables), Again: uint64(r.Again)}
 	m.Taken = r.Taken
 	m.Kept = r.Kept
@@ -30,7 +30,7 @@ func Encode(r budget.Response) *quoratev1.BookResponse {
 	return m
 }
 
-func fromAnswers(all []budget.Answer) (out []*quoratev1.LineAnswer) {
+func fromAnswers(all []usage.Answer) (out []*quoratev1.LineAnswer) {
 	for _, a := range all {
 		m := &quoratev1.LineAnswer{
 			Shard: uint32(a.Shard), To: a.To, Last: a.Last, LastNumber: a.LastNumber, Replaces: a.Replaces,
@@ -54,8 +54,8 @@ func fromAnswers(all []budget.Answer) (out []*quoratev1.LineAnswer) {
 	return out
 }
 
-func fromTerms(t budget.Terms) *quoratev1.HintTerms {
-	if t == (budget.Terms{}) {
+func fromTerms(t usage.Terms) *quoratev1.HintTerms {
+	if t == (usage.Terms{}) {
 		return nil
 	}
 	return &quoratev1.HintTerms{
@@ -65,7 +65,7 @@ func fromTerms(t budget.Terms) *quoratev1.HintTerms {
 	}
 }
 
-func fromAllowances(all []budget.Allowance) (out []*quoratev1.Allowance) {
+func fromAllowances(all []usage.Allowance) (out []*quoratev1.Allowance) {
 	for _, a := range all {
 		out = append(out, &quoratev1.Allowance{Name: []byte(a.Name), Microtokens: int64(a.Tokens)})
 	}

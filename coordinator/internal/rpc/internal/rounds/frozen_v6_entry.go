@@ -1,7 +1,7 @@
 package rounds
 
 import (
-	"github.com/quorate/quorate/coordinator/core/budget"
+	"github.com/quorate/quorate/coordinator/quota/usage"
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
 
@@ -14,6 +14,6 @@ func (s keySet) checkIfVersion6(e *quoratev1.Spent, shard int) error {
 	if max(e.GetLatestUs(), e.GetNettedUs()) != 0 {
 		return malformed("made_us", "is required with latest_us or netted_us")
 	}
-	_, err := s.add(e.GetKey(), budget.Only(shard))
+	_, err := s.add(e.GetKey(), usage.Only(shard))
 	return err
 }

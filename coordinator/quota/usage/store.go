@@ -1,0 +1,243 @@
+package usage
+
+import (
+	"context"
+
+	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/rules"
+)
+
+// Store holds a region's allowances and unbooked usage, which its agents share. In production it is Redis, and Lines is
+// the reference implementation. It is safe for concurrent use. Each call is executed at most once, and returns by the
+// deadline of its context. After an error its outcome is unknown.
+//
+// If it charges an ask that has a ticket, it stores the ticket in the same step, and Seal returns it with that batch.
+type Store interface {
+	// Take charges all asks or none, and returns a verdict for each. A key may be asked for more than once. It must not
+	// keep the asks when it returns without an error.
+	Take(ctx context.Context, asks []Ask) ([]Verdict, error)
+	// Seal returns the sealed batches of some lines. If a line has none, it seals one with the given id, provided that it
+	// has open entries, has no table, or is in the set force. reached holds the lines that have answered; the error is
+	// about the others.
+	Seal(ctx context.Context, lines, force Set, id uint64) (batches []Batch, reached Set, err error)
+	// Apply applies answers to the sealed batches, each in one step, and ignores any other.
+	Apply(ctx context.Context, answers []Answer) error
+	// Flush adds the entries of each flush as late costs, together with its ticket, if its line is at its Position. It
+	// returns the position of each line, which is 0 without a table, or with one that may be from before a data loss.
+	// It may also return 0 for a flush that it has not sent. After an error, any of the flushes may have been added.
+	Flush(ctx context.Context, flushes []Flush) (positions []uint64, err error)
+	// ClaimSweep and FinishSweep are SweepLog.Claim and SweepLog.Finish, on the store's clock.
+	ClaimSweep(ctx context.Context, every quota.Micros) (SweepClaim, error)
+	FinishSweep(ctx context.Context, number uint64, booked Set) error
+}
+
+// Flush is a write to the store of one line's entries, which an agent has kept in memory.
+type Flush struct {
+	Ticket  Ticket
+	Shard   int
+	Entries []Entry
+	// Position is the id of the batch that the line's open entries will follow: the sealed one, or else the last booked
+	// one. It is a fencing token. Without it, a delayed call could run after the books have charged its copy.
+	Position uint64
+}
+
+// IsAddedAt reports whether a line at some position accepts the flush.
+func (f *Flush) IsAddedAt(position uint64) bool { return position != 0 && position == f.Position }
+
+// Ask is a check of one cost against one key's budget.
+type Ask struct {
+	Key quota.Key
+	// Class selects the default allowance.
+	Class string
+	// Cost is what is charged. It is below 0 for a refund.
+	Cost quota.Tokens
+	// Need is the headroom required to admit the ask, usually Cost. With 0 nothing is checked: the ask is a late cost, a
+	// refund or a meter's, or fails open. With quota.MaxTokens it never fits, which is how a budget fails closed.
+	Need quota.Tokens
+	// Most caps the usage that an unchecked cost can reach: with Most 2,000 and 1,900 used, only 100 of 300 are charged.
+	// If the customer's terms change Limit, Most shifts by the same amount.
+	Most quota.Tokens
+	// Limit is the limit that the rules give the request, before the customer's terms.
+	Limit quota.Tokens
+	// Chosen and Plan are as in Entry.
+	Chosen quota.Tokens
+	Plan   rules.PlanID
+	// Until is 0, unless Cost is a hold or its release. It is then as in Entry.
+	Until quota.Micros
+	// Made is the Unix time of the request, or of the one that it settles or refunds.
+	Made quota.Micros
+	// Settles says that the ask only corrects an earlier request, and so chooses no plan.
+	Settles bool
+	// Reserved says that a settlement belongs to a reservation.
+	Reserved bool
+	// Final says that Cost is the whole actual cost of a reserved call. If it is in a Stray, the clerk completes the
+	// charge instead of refunding it, so the caller must not charge it again. Stores ignore it.
+	Final bool
+	// Reserves says that Cost is an estimate, which a later ask settles.
+	Reserves bool
+	// Ticket is set by Clerk.Prepare for reservations and refunds.
+	Ticket Ticket
+	// Unprotected says that a reservation has no ticket, because the buffer of copies is full. Clerk.Prepare sets it.
+	// The caller sets it in the settlement, whose refund then gets no ticket either. Stores ignore it.
+	Unprotected bool
+	// PeriodStart is when the rule's present period began, for a local-first budget. Refunds of earlier charges free
+	// nothing.
+	PeriodStart quota.Micros
+	// Expires is how long an unchanged entry counts against the allowance, or 0 for ever.
+	Expires quota.Micros
+	// Aside is the key's unflushed usage in the asking agent's memory, which also counts against the allowance.
+	// Clerk.Prepare sets it. Just after an outage, it adds what other agents may have in theirs.
+	Aside quota.Tokens
+	// Notify says that the leader is to be notified if the budget is spent. Stores ignore it.
+	Notify bool
+	// Meter marks a cost that needs no allowance, and whose Need is 0. Callers set it for meters, and Clerk.Prepare also
+	// for other unchecked costs. A line that is Unready leaves such a cost uncharged, because the answer that brings the
+	// table would drop it. It does the same with a refund.
+	Meter bool
+	// LocalFirst says that Need must only fit what the customer has left, if the line's Mark has the class.
+	// Otherwise the key's hint, if it has one, caps the allowance.
+	LocalFirst bool
+	// MayLog marks a plain check, which a store may append to a charge log: see Prediction. Clerk.Prepare sets it. Stores
+	// may ignore it.
+	MayLog bool
+	// Fallback is for the clerk. A store reads only its WindowEnd, if it logs the ask.
+	Fallback Fallback
+
+	// IsLateCost is true if Meter was set by Clerk.Prepare, so that the key is not really a meter's.
+	IsLateCost bool
+	// ForOthers is the part of Aside that stands for other agents: see clerk_recovery.go.
+	ForOthers quota.Tokens
+}
+
+// Fallback says how an ask is decided without the store. With the zero value, its allowance decides.
+type Fallback struct {
+	// LocalFirst says that the agent admits its part of what the customer has left, as far as it knows.
+	LocalFirst bool
+	// Standing is what the region admits of a key that the agent knows nothing of.
+	Standing quota.Tokens
+	// WindowEnd is the Unix time at which the rule's period ends, 0 for never. A hint overrides it.
+	WindowEnd quota.Micros
+}
+
+// TimeGrain is how exact the times of entries are. A store may give the earliest time to all asks whose times differ
+// only in the remainder of a division by it.
+const TimeGrain = 10 * millisecond
+
+// IsUnchecked reports whether the ask is admitted whatever is left.
+func (a *Ask) IsUnchecked() bool { return a.Need == 0 }
+
+// CanNeverFit reports whether the ask needs more than any limit has, as when it fails closed. Its denial does not mean
+// that the budget is spent.
+func (a *Ask) CanNeverFit() bool { return a.Need >= quota.MaxTokens }
+
+// IsMeter reports whether the key only counts usage, and has no limit.
+func (a *Ask) IsMeter() bool { return a.Meter && !a.IsLateCost }
+
+// IsRefund reports whether the ask is a refund that carries the time of its charge.
+func (a *Ask) IsRefund() bool { return FormOf(a.Made).NamesCharge(a.Cost) }
+
+// NeedsTable reports whether a line without a table must leave the ask uncharged: see Meter.
+func (a *Ask) NeedsTable() bool { return a.Meter || a.Cost < 0 }
+
+// Verdict is the answer to an Ask. Its amounts include the ask's cost if all asks fit, and then also those of earlier
+// asks for the key.
+type Verdict struct {
+	// Fits says that this ask does not deny the request.
+	Fits bool
+	// Crowded means that the line is full: it accepts no new entry until its open ones are sealed. See MaxOpen.
+	Crowded bool
+	// Unready says that the line lacks its table, or a part of it, or does not trust it: see Lines.Distrust.
+	// It then knows neither the key's allowance nor its terms.
+	// For a refund without a ticket, it can also mean that the line may be outdated: see Lines.Restart.
+	Unready bool
+	// LocalFirst says that the ask is local-first, and that the line's hints are complete for it.
+	LocalFirst bool
+	// Logged says that the store has appended the charge to a log: see Ask.MayLog.
+	Logged bool
+	// Room is the headroom: Allowance less the unbooked usage. Late costs can take it below 0.
+	Allowance, Room quota.Tokens
+	// Used is the global usage as far as this region knows: the hint plus its own unbooked usage. With LocalFirst, the
+	// region's refunds are subtracted. Those that go to a balance can take it below 0.
+	Used quota.Tokens
+	// AbovePlan is the part of the hint that Used leaves out under the ask's plan: see Terms.AbovePlan.
+	AbovePlan quota.Tokens
+	// Refunded is the region's refunds that will lower Used, or raise the balance, when they are booked.
+	Refunded quota.Tokens
+	// Releasing is the part of a release that Used still includes, because its hold has left the open entries.
+	Releasing quota.Tokens
+	// Uncharged is the part of a late cost that was not charged.
+	Uncharged quota.Tokens
+	// Age is that of the hint. Lasts and Next are those of the hint, less its age: Next is below 0 if Used has fallen
+	// since. All are 0 without a hint.
+	Age, Lasts, Next quota.Micros
+	// Terms are those of the last hint, which then has an Age however old it is.
+	Terms Terms
+}
+
+// Spendable returns the largest need that the region admits without a round. limit is that of the ask.
+func (v *Verdict) Spendable(limit quota.Tokens) quota.Tokens {
+	if !v.LocalFirst {
+		return v.Room
+	}
+	return v.Terms.Total(limit) - v.Used
+}
+
+// NoteRelease sets Releasing, given by how much the call has changed the unbooked usage of an ask's key.
+func (v *Verdict) NoteRelease(a *Ask, change quota.Tokens) {
+	if a.Until != 0 && a.Cost < 0 {
+		v.Releasing = max(0, min(0, change)-a.Cost)
+	}
+}
+
+// Net returns what an ask that was charged has added to its key. It is below 0 for a refund.
+func (v *Verdict) Net(a *Ask) quota.Tokens {
+	if a.Cost < 0 {
+		return a.Cost + v.Uncharged
+	}
+	return a.Cost - v.Uncharged
+}
+
+const (
+	// MaxOpen bounds the open entries of a line, in slots. A key takes one slot for each 64 bytes, rounded up. So a region
+	// holds about a million unbooked keys. A key that has only logged charges takes none.
+	MaxOpen = 16_384
+	// MaxOpenKnown replaces MaxOpen for refunds, and for keys with a hint or a per-key allowance, so that a flood of new
+	// keys does not lock out known customers.
+	MaxOpenKnown = 4 * MaxOpen
+)
+
+// Want returns a want for a hint, with the time and the plan of an ask.
+func (a *Ask) Want() Want {
+	if a.Settles {
+		return Want{Key: a.Key}
+	}
+	return Want{Key: a.Key, Chosen: a.Chosen, Plan: a.Plan, Made: a.Made}
+}
+
+// IsHeldToPart reports whether an ask is of a local-first budget, and has set something aside for other agents.
+func (a *Ask) IsHeldToPart() bool { return a.Fallback.LocalFirst && a.ForOthers > 0 }
+
+// AllowanceNeeded returns the smallest allowance that an ask fits.
+func (a *Ask) AllowanceNeeded() quota.Tokens {
+	if a.Fallback.LocalFirst {
+		return a.Need
+	}
+	return Add(a.Need, a.ForOthers)
+}
+
+// IsTraceable reports whether the leader can search its recent bookings for an ask's charge, which it does by request
+// time. A settlement leaves no such time. But it is charged again in memory, so refunding it cancels only that. An ask
+// with a ticket needs no tracing.
+func (a *Ask) IsTraceable() bool { return a.Ticket.IsZero() && a.Entry(a.Cost).Latest != 0 }
+
+// Redis appends plain checks to a charge log, which is cheaper than updating their entries. Lines needs no log. It only
+// mirrors what a caller can observe: logged usage takes no slot, and joins the key's hint when it is booked, so that
+// the leader's hint can be skipped (see Prediction).
+
+// IsPlainCheck reports whether an ask only spends from a budget with a fixed window.
+func (a *Ask) IsPlainCheck() bool {
+	spends := 0 < a.Cost && a.Cost <= a.Need
+	isFinal := !a.Reserves && !a.Settles
+	hasWindow := 0 < a.Made && a.Made < a.Fallback.WindowEnd
+	return spends && isFinal && hasWindow
+}

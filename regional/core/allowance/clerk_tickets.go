@@ -1,0 +1,318 @@
+package allowance
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/usage"
+)
+
+// copyBuffer holds an agent's copies of the writes whose tickets the books have not confirmed yet (see Ticket). It lets
+// the books recover the reservations and refunds that Redis loses in a failover. The clerk's lock guards it.
+type copyBuffer struct {
+	lines [usage.Shards]ticketSeries
+	bytes int
+	// leaderTime dates the requests that carry copies.
+	leaderTime leaderTime
+}
+
+// ticketSeries is the tickets that the agent has issued for one line.
+type ticketSeries struct {
+	// id is 0 until the first ticket, and last is the number of the newest one.
+	id, last uint64
+	// held is sorted by number. A ticket that is not held is released: the agent never sends a copy for it.
+	held []heldCopy
+	// urgentUpTo is the highest number whose copy is sent without waiting for sendCopyAfter.
+	urgentUpTo uint64
+}
+
+// heldCopy is the copy of one write, kept until the books confirm its ticket.
+type heldCopy struct {
+	usage.TicketCopy
+	// number is that of the ticket which went to the store. Only a reversal has another one in TicketCopy.
+	number   uint64
+	issuedAt quota.Micros
+	state    copyState
+}
+
+// copyState says what the agent knows of a write. Only the last two states have a copy to send.
+type copyState int
+
+const (
+	// callInFlight means that the agent waits for the store's answer.
+	callInFlight copyState = iota
+	// callAbandoned means that the request has given up, and a later round finds out what the store did.
+	callAbandoned
+	// writeAcked means that the store has made the write.
+	writeAcked
+	// writeUnacked means that only the books can tell: the copy is a reversal, or that of a write without an answer.
+	writeUnacked
+)
+
+func (h heldCopy) isReady() bool { return h.state >= writeAcked }
+
+const (
+	// SendCopyAfter is how long an agent waits for a ticket to be booked. That normally takes about a second.
+	SendCopyAfter = 3 * quota.Second
+	// MaxCopiesPerLine and maxCopyBytes bound the buffer in a partition, and with it the tickets in the store.
+	MaxCopiesPerLine = 8192
+	maxCopyBytes     = 32 << 20
+)
+
+// Each kind of write may fill the buffer up to this many eighths. Reservations stop getting tickets at half, which
+// leaves capacity for their refunds. The last eighth is for flushes, so that a long partition does not block them.
+const reservationShare, refundShare, flushShare = 4, 7, 8
+
+// hasSpace reports whether a line may get another ticket, for a write with some share.
+func (buf *copyBuffer) hasSpace(shard, eighths int) bool {
+	return len(buf.lines[shard].held) < MaxCopiesPerLine/8*eighths && buf.bytes < maxCopyBytes/8*eighths
+}
+
+// issueTicket returns the ticket for a write that is about to be sent to the store. The caller holds the lock.
+func (c *Clerk) issueTicket(now quota.Micros, shard int, entries []usage.Entry) usage.Ticket {
+	s := &c.CopyBuffer.lines[shard]
+	if s.id == 0 {
+		s.id = c.newID()
+	}
+	s.last++
+	written := usage.TicketCopy{Ticket: usage.Ticket{Series: s.id, Number: s.last}, Shard: shard, Entries: entries}
+	s.held = append(s.held, heldCopy{TicketCopy: written, number: s.last, issuedAt: now})
+	c.CopyBuffer.bytes += written.Bytes()
+	return written.Ticket
+}
+
+// ticketFor returns the ticket of an ask, which is zero unless it is a reservation, its settlement or a refund.
+// Reservations need one because a recovered refund would otherwise cancel earlier usage. So if a reservation got none,
+// neither does its refund. The caller holds the lock.
+func (c *Clerk) ticketFor(now quota.Micros, a *usage.Ask) usage.Ticket {
+	isReservedCost := a.Cost > 0 && (a.Reserves || a.Reserved)
+	needsTicket := isReservedCost || a.Cost < 0
+	if !needsTicket {
+		return usage.Ticket{}
+	}
+	shard := usage.ShardOf(a.Key)
+	share := refundShare
+	if isReservedCost {
+		share = reservationShare
+	}
+	refundsUnprotected := a.Cost < 0 && a.Unprotected
+	if refundsUnprotected || !c.CopyBuffer.hasSpace(shard, share) {
+		c.Config.Unprotected()
+		return usage.Ticket{}
+	}
+	return c.issueTicket(now, shard, []usage.Entry{a.Entry(a.Cost)})
+}
+
+// indexOf returns the index of a ticket in held, or -1.
+func (s *ticketSeries) indexOf(t usage.Ticket) int {
+	byNumber := func(h heldCopy, number uint64) int { return cmp.Compare(h.number, number) }
+	if i, found := slices.BinarySearchFunc(s.held, t.Number, byNumber); found {
+		return i
+	}
+	return -1
+}
+
+// find returns the copy of an ask if it has one in some state, and otherwise nil.
+func (buf *copyBuffer) find(a *usage.Ask, state copyState) *heldCopy {
+	if a.Ticket.IsZero() {
+		return nil
+	}
+	s := &buf.lines[usage.ShardOf(a.Key)]
+	if i := s.indexOf(a.Ticket); i >= 0 && s.held[i].state == state {
+		return &s.held[i]
+	}
+	return nil
+}
+
+// release gives up a ticket that is held, because the store has not made its write.
+func (buf *copyBuffer) release(shard int, t usage.Ticket) {
+	s := &buf.lines[shard]
+	i := s.indexOf(t)
+	buf.bytes -= s.held[i].Bytes()
+	s.held = slices.Delete(s.held, i, i+1)
+}
+
+// resolve records that the store has added net for an ask, and releases its ticket if that is 0. It does nothing unless
+// the copy is in the state from.
+func (buf *copyBuffer) resolve(a *usage.Ask, from copyState, net quota.Tokens) {
+	h := buf.find(a, from)
+	switch {
+	case h == nil:
+	case net == 0:
+		buf.release(h.Shard, h.Ticket)
+	default:
+		h.Entries[0].Net = net
+		h.state = writeAcked
+	}
+}
+
+// abandon keeps the tickets of a call whose request has given up, until resolve or reverse.
+func (buf *copyBuffer) abandon(asks []usage.Ask) {
+	for i := range asks {
+		if h := buf.find(&asks[i], callInFlight); h != nil {
+			h.state = callAbandoned
+		}
+	}
+}
+
+// reverse turns the copy of an abandoned ask into a reversal, which has the books cancel the write if they have booked
+// it. It returns false if the ask has no such copy.
+func (buf *copyBuffer) reverse(a *usage.Ask) bool {
+	h := buf.find(a, callAbandoned)
+	if h == nil {
+		return false
+	}
+	s := &buf.lines[h.Shard]
+	s.last++
+	h.Ticket.Number = s.last
+	h.Reverses = h.number
+	h.Entries[0] = usage.Entry{Key: a.Key, Net: -a.Cost, Made: a.Made, Until: a.Until}
+	h.state = writeUnacked
+	buf.makeDue(usage.Only(h.Shard))
+	return true
+}
+
+// makeDue makes the present copies of some lines due, without waiting for sendCopyAfter.
+func (buf *copyBuffer) makeDue(lines usage.Set) {
+	for shard := range lines.Each() {
+		buf.lines[shard].urgentUpTo = buf.lines[shard].last
+	}
+}
+
+func (s *ticketSeries) dueAt(h *heldCopy) quota.Micros {
+	if h.number <= s.urgentUpTo {
+		return h.issuedAt
+	}
+	return h.issuedAt + SendCopyAfter
+}
+
+// nextDue returns when the next copy is to be sent. ok is false if there is none.
+func (buf *copyBuffer) nextDue() (at quota.Micros, ok bool) {
+	for shard := 0; buf.bytes > 0 && shard < usage.Shards; shard++ {
+		s := &buf.lines[shard]
+		oldest := slices.IndexFunc(s.held, heldCopy.isReady)
+		if oldest < 0 {
+			continue
+		}
+		if due := s.dueAt(&s.held[oldest]); !ok || due < at {
+			at = due
+			ok = true
+		}
+	}
+	return at, ok
+}
+
+// Fill sets Released in a request, and as many of the due copies as fit.
+func (buf *copyBuffer) Fill(now quota.Micros, r *usage.Request) {
+	r.Released = nil
+	r.Copies = nil
+	r.SentAfter = buf.leaderTime.atLeast(now)
+	bytes := 0
+	for shard := range buf.lines {
+		s := &buf.lines[shard]
+		if len(s.held) == 0 {
+			continue
+		}
+		r.Released = append(r.Released, usage.Ticket{Series: s.id, Number: s.held[0].number - 1})
+		for _, h := range s.held {
+			if !h.isReady() {
+				continue
+			}
+			if s.dueAt(&h) > now || bytes >= maxRequest/2 {
+				break
+			}
+			h.Age = now - h.issuedAt
+			r.Copies = append(r.Copies, h.TicketCopy)
+			bytes += h.Bytes()
+		}
+	}
+}
+
+// confirmCopies drops the copies that the books no longer need, and reports whether there were any.
+func (c *Clerk) confirmCopies(now quota.Micros, resp *usage.Response) (dropped bool) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	buf := &c.CopyBuffer
+	buf.leaderTime.observe(now, resp)
+	seen := resp.Seen
+	before := buf.bytes
+	for shard := 0; buf.bytes > 0 && shard < usage.Shards; shard++ {
+		s := &buf.lines[shard]
+		i := slices.IndexFunc(seen, func(set usage.TicketSet) bool { return set.Series == s.id })
+		if i < 0 {
+			continue
+		}
+		s.held = slices.DeleteFunc(s.held, func(h heldCopy) bool {
+			isDone := h.isReady() && seen[i].Has(h.Ticket)
+			if isDone {
+				buf.bytes -= h.Bytes()
+			}
+			return isDone
+		})
+	}
+	return buf.bytes < before
+}
+
+// unacked returns the copies of a line whose amounts the store may not have.
+func (s *ticketSeries) unacked() (all []usage.TicketCopy) {
+	for _, h := range s.held {
+		if h.state == writeUnacked {
+			all = append(all, h.TicketCopy)
+		}
+	}
+	return all
+}
+
+// Unconfirmed returns the tickets that the agent has sent to the store, and still keeps a copy for.
+func (c *Clerk) Unconfirmed() (all []usage.Ticket) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	for _, s := range c.CopyBuffer.lines {
+		for _, h := range s.held {
+			all = append(all, usage.Ticket{Series: s.id, Number: h.number})
+		}
+	}
+	return all
+}
+
+// leaderTime follows the clock of the books, so that an agent can date its copies even if its own wall clock is behind.
+// The books ignore copies from before a restore, and a refund that is dated too early would be lost with them.
+type leaderTime struct {
+	// heard is the last Response.Now, and heardAt the clerk's time when it arrived.
+	heard, heardAt quota.Micros
+	// earlier is what heard was at the clerk's time earlierAt, just before a response.
+	earlier, earlierAt quota.Micros
+}
+
+// catchUpTime is how long a region may need to book its backlog, once the leader answers.
+const catchUpTime = 2 * quota.Second
+
+func (t *leaderTime) observe(now quota.Micros, resp *usage.Response) {
+	if resp.Now <= 0 {
+		return
+	}
+	if now-t.earlierAt >= catchUpTime {
+		t.earlier = t.heard
+		t.earlierAt = now
+	}
+	t.heard = resp.Now
+	t.heardAt = now
+}
+
+// caughtUpTo returns Outcome.CaughtUpTo.
+func (t *leaderTime) caughtUpTo(now quota.Micros) quota.Micros {
+	if now-t.earlierAt < catchUpTime {
+		return t.earlier
+	}
+	return t.heard
+}
+
+// atLeast returns a lower bound of the books' time, or 0 if no leader has told it.
+func (t *leaderTime) atLeast(now quota.Micros) quota.Micros {
+	if t.heard == 0 {
+		return 0
+	}
+	elapsed := max(0, now-t.heardAt)
+	return t.heard + elapsed - elapsed/usage.DriftDivisor
+}

@@ -1,0 +1,224 @@
+package decider
+
+import (
+	"time"
+
+	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/usage"
+	"github.com/quorate/quorate/coordinator/rules"
+	"github.com/quorate/quorate/regional/bucket"
+	"github.com/quorate/quorate/regional/core/decider/internal/coldstart"
+	"github.com/quorate/quorate/regional/enforce"
+)
+
+// This file turns the outcome of a budget into what the client sees: the reason, the remaining amount, and when to
+// retry. Of that outcome, Alone means that the in-memory fallback decided, Coming that the leader may soon grant more,
+// and Room is the headroom left in the region's allowance.
+
+// expectAllowance says whether a request that a budget denied should wait: it does if the leader may soon grant more.
+func (t *task) expectAllowance(it *item) coldstart.Prospect {
+	if ac := it.account; ac.Coming && (it.connected() || ac.Alone) {
+		return coldstart.Prospect{Coming: true, FirstLease: !ac.Alone, MaxWait: t.longestWait(it)}
+	}
+	return coldstart.Prospect{}
+}
+
+// budgetStatus returns the status of a budget that was checked. If the customer has used it up, Retry is the time until
+// enough is free again. If only this region's allowance is short, Retry is a guess of one second.
+func budgetStatus(it *item) enforce.Status {
+	if it.account.Terms != (usage.Terms{}) || it.limit != it.account.limit {
+		it.question = it.account.withTerms(it.question)
+	}
+	ac := it.account
+	left := it.leftOfLimit()
+	if s, ok := neverFits(it); ok {
+		return s
+	}
+	s := enforce.Status{Over: it.over(), Limit: it.limit, Reason: budgetReason(it), Source: sources[it.v.Holding]}
+	if ac.Alone && s.Source == enforce.FromLease {
+		s.Source = enforce.FromFallback
+	}
+	s.WindowSeconds = uint32(it.window.Length() / quota.Second)
+	switch {
+	case it.over() && s.Reason == enforce.GlobalExhausted:
+		s.Retry = untilLeft(it, need(&it.ask))
+		s.Reset = s.Retry
+	case it.over():
+		s.TooLarge = it.v.Holding != bucket.Denied && it.ask.Cost > it.v.Capacity.Burst+it.ask.Debt
+		s.Retry = retryGuess
+		s.Reset = retryGuess
+		left = 0
+	default:
+		s.Reset = it.more(left).Duration()
+		if it.hasHintOfEarlierPeriod() {
+			s.Reset = ac.Lasts.Duration()
+		}
+		s.Partial = ac.Alone || !it.connected() && !ac.LocalFirst
+		// Without the store or the leader, promise only what can be spent here.
+		if s.Partial {
+			left = min(left, ac.Room)
+		}
+		if it.limit.Window > 0 && ac.Used > 0 {
+			s.Reset = ac.Lasts.Duration()
+			if ac.Room < ac.Allowance { // something is not booked yet
+				s.Reset = it.limit.Window.Duration()
+			}
+		}
+	}
+	s.Remaining = remaining(left)
+	return s
+}
+
+// withTerms returns a copy of a question with the customer's custom limit and billing period in place of the rule's,
+// for the response. A prepaid budget shows its balance as the limit.
+func (ac *account) withTerms(asked *question) *question {
+	t := &ac.Terms
+	q := *asked
+	l := ac.limit
+	if t.Own || t.Balance > 0 && l.Prepaid() {
+		own := l.ForCustomer(t.Limit)
+		if !t.Own {
+			own.RequestsPerUnit = remaining(t.Balance)
+		}
+		l = &own
+	}
+	q.limit = l.AnchoredAt(t.Anchor)
+	if q.limit != l {
+		now := q.window.End - q.left
+		q.window = q.limit.WindowAt(now)
+		q.left = q.window.End - now
+	}
+	now := q.window.End - q.left
+	if own, running := ac.ownPeriod(now); running {
+		q.window = own
+		q.left = own.End - now
+	}
+	return &q
+}
+
+// ownPeriod returns the customer's own billing period, and whether it is still running.
+func (ac *account) ownPeriod(now quota.Micros) (w rules.Window, running bool) {
+	w = ac.Terms.Period
+	return w, ac.limit.InFixedWindows() && now < w.End
+}
+
+// topUpGuess is the Retry-After of an empty prepaid budget. The time of the next top-up is unknown.
+const topUpGuess = time.Minute
+
+// neverFits returns the status of a denial that waiting cannot end: the prepaid balance is too low, the limit is 0, or
+// the cost exceeds the whole limit. ok is false in any other case, and if the customer's terms are unknown.
+func neverFits(it *item) (s enforce.Status, ok bool) {
+	switch ac := it.account; {
+	case it.ask.Settle && !it.limit.Prepaid():
+	case !it.over() || ac.Coming || ac.refundsMeet(need(&it.ask)):
+	case !ac.knowsTerms():
+	case it.limit.Prepaid() && ac.left() < need(&it.ask):
+		return enforce.Status{
+			Over: true, Limit: it.limit, Remaining: remaining(ac.left()), Reset: topUpGuess, Retry: topUpGuess,
+			Reason: enforce.GlobalExhausted, Source: enforce.FromLease,
+		}, true
+	case it.limit.Prepaid():
+	case ac.Terms.Total(ac.limit.Burst) <= 0:
+		return early(enforce.ZeroLimit, it.limit), true
+	case need(&it.ask) > ac.Terms.Total(ac.limit.Burst):
+		return it.tooLarge(), true
+	}
+	return s, false
+}
+
+// knowsTerms reports whether the last outcome reliably includes the customer's terms. It does not if it is from the
+// fallback, or from a line without a table. The customer may then have more than the rule's limit.
+func (ac *account) knowsTerms() bool { return !ac.Alone && !ac.Unready }
+
+func budgetReason(it *item) enforce.Reason {
+	switch ac := it.account; {
+	case ac.Alone:
+		return enforce.StoreDegraded
+	case it.state == onOverdraft:
+		return enforce.ColdStart
+	case it.v.Holding == bucket.Denied, it.v.Holding == bucket.Allowed:
+		return enforce.CoordinatorUnreachable
+	case !it.over():
+		return enforce.WithinLease
+	case it.leftOfLimit() < max(1, need(&it.ask)) && !ac.Coming && ac.knowsTerms():
+		return enforce.GlobalExhausted
+	case ac.Withheld:
+		return enforce.RegionUnreachable
+	case it.connected():
+		return enforce.LeaseEmpty
+	}
+	return enforce.CoordinatorUnreachable
+}
+
+// refundsMeet reports whether a need will fit once the region's refunds are booked.
+func (ac *account) refundsMeet(need quota.Tokens) bool {
+	return ac.Refunded > 0 && ac.left()+ac.Refunded >= max(1, need)
+}
+
+// untilLeft returns the time until a budget has need left. For a sliding window, it is the time until any usage
+// expires, which may free too little.
+func untilLeft(it *item, need quota.Tokens) time.Duration {
+	switch ac := it.account; {
+	case ac.refundsMeet(need):
+		return retryGuess
+	case it.limit.Algorithm == rules.FixedWindow:
+		return it.untilRenewal(need)
+	case it.limit.Window > 0 && ac.Next > 0:
+		return ac.Next.Duration()
+	case it.limit.Window > 0 && ac.Lasts > 0: // some usage has expired since the hint
+		return retryGuess
+	case it.limit.Window == 0:
+		if wait, ok := it.limit.TimeTo(it.leftOfLimit(), max(need, it.limit.Cost(quota.Token))); ok {
+			return wait.Duration()
+		}
+	}
+	return it.maxWait()
+}
+
+// An agent takes a budget's period from its own clock, but the quota renews when the books close the period. If the
+// leader's clock is a second behind, the usage of March still denies a request in the agent's first second of April.
+// That client must be told to wait one second, and not until May.
+
+// sameEndWithin is how much earlier than the agent's period a hint can end, and still be about that period.
+const sameEndWithin = 60 * quota.Second
+
+// untilRenewal returns the Retry-After of a spent budget with fixed windows.
+func (it *item) untilRenewal(need quota.Tokens) time.Duration {
+	switch {
+	case it.hasHintOfEarlierPeriod():
+		return it.account.Lasts.Duration()
+	case it.mayBeDeniedByEarlierPeriod(need):
+		return retryGuess
+	}
+	return it.maxWait()
+}
+
+// hasHintOfEarlierPeriod reports whether the booked usage expires well before the agent's period ends.
+func (it *item) hasHintOfEarlierPeriod() bool {
+	lasts := it.account.Lasts
+	return lasts > 0 && lasts < it.left-sameEndWithin
+}
+
+// mayBeDeniedByEarlierPeriod reports whether a denial rests on usage that has no expiry, and may predate the agent's
+// period.
+func (it *item) mayBeDeniedByEarlierPeriod(need quota.Tokens) bool {
+	ac := it.account
+	if ac.Terms.Period == it.window { // the books have named this period
+		return false
+	}
+	start := max(it.window.Start, ac.Terms.Period.End)
+	unbooked := ac.Allowance - ac.Room
+	if restsOnUnbooked := ac.left()+unbooked >= max(1, need); restsOnUnbooked {
+		return it.mayPredate(start, 0)
+	}
+	neverExpires := ac.Lasts > 2*it.window.Length() // the hint of a customer with a negative balance
+	return neverExpires && it.mayPredate(start, ac.Age)
+}
+
+// mayPredate reports whether the books may not have reached the time start, age ago.
+func (it *item) mayPredate(start, age quota.Micros) bool {
+	if it.account.CaughtUpTo == 0 {
+		return !it.connected()
+	}
+	return it.account.CaughtUpTo-age < start
+}

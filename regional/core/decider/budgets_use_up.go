@@ -1,0 +1,68 @@
+package decider
+
+import (
+	"context"
+
+	"github.com/quorate/quorate/coordinator/quota"
+)
+
+// A gateway may report costs after the work although its rules do not say so (spent.go). If a budget denied such a cost
+// for free, it would keep its last 300 for ever: each probe would pass, and each cost of 700 would be denied. So the
+// denial uses up those 300, and the next probe is denied.
+//
+// That is a guess, which must not cost the customer money. So the charge is checked like any other, and cannot exceed
+// the limit. It spares a customer with a balance, whose next requests would otherwise be paid from that balance. It
+// needs the store, because the in-memory fallback may not know the balance.
+
+// useUpBudgets runs before the response. It charges what is left of each budget that was too small for a cost which
+// may be spent.
+func (t *task) useUpBudgets(ctx context.Context) {
+	if t.req.Reserves || t.req.Waits || t.degraded || t.err != nil {
+		return
+	}
+	for _, it := range t.enforced.items {
+		if rest := it.restToUseUp(); rest > 0 {
+			t.useUp(ctx, it, rest)
+		}
+	}
+}
+
+// restToUseUp returns what useUpBudgets charges to an item: all the whole hits that this region may spend.
+func (it *item) restToUseUp() quota.Tokens {
+	if !it.budget || it.after || it.count.charged || !it.mayBeSpent() {
+		return 0
+	}
+	ac := it.account
+	if ac.shadow || ac.Alone || ac.Unready || ac.Terms.Balance > 0 {
+		return 0
+	}
+	denies := it.over() || it.count.tooLargeItem() == it
+	if !denies || it.ask.Cost <= ac.left() {
+		return 0
+	}
+	rest := min(ac.left(), ac.Spendable(ac.limit.Burst))
+	return rest - rest%it.smallestCost()
+}
+
+// useUp charges the rest of a budget, unless another request has taken some of it meanwhile.
+func (t *task) useUp(ctx context.Context, it *item, rest quota.Tokens) {
+	ask := it.ask
+	ask.Cost = rest
+	ask.Debt = 0
+	var s step
+	s.add(it, &ask)
+
+	t.path = slowPath
+	denial := it.account.Outcome
+	res, err := t.send(context.WithoutCancel(ctx), &s)
+	switch {
+	case err != nil:
+		t.e.cfg.Failed(err)
+	case res.Admitted:
+		denial.Used += rest
+		denial.Room -= rest
+	}
+	// The response gives the reason of the denial, and what is left after this charge.
+	it.account.Outcome = denial
+	t.e.cache.Drop(ask.Key)
+}

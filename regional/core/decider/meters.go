@@ -1,0 +1,164 @@
+package decider
+
+import (
+	"context"
+	"errors"
+	"slices"
+
+	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/rules"
+	"github.com/quorate/quorate/regional/bucket"
+)
+
+// A meter counts usage for billing, and never denies. It is stored like a budget, but is kept out of the groups of
+// enforced and shadow rules, so it plays no part in denials, waits or a descriptor's remaining amount. A
+// budget with `overage: true` takes the same path, so "meter" includes it in this package.
+//
+// A served request is metered once, in the first of three ways that works:
+//
+//   - with the store call for the enforced rules, which charges all or none, and costs nothing extra (carryMeters)
+//   - by a call of its own before the response (sendMeters)
+//   - in the agent's in-memory fallback, which is flushed to the store later
+
+// addMeters adds a claim for each meter of a descriptor's rule.
+func (m *matcher) addMeters(d *planned, index int) {
+	if !m.snap.Budgets || m.e.cfg.Clerk == nil {
+		return
+	}
+	for i := range d.rule.Limits {
+		if !d.meters(i) {
+			continue
+		}
+		d.metered = true
+		first := len(m.questions)
+		key := m.addQuestion(d, &d.rule.Limits[i], i)
+		cost := meterCost(m.req, index, &d.rule.Limits[i])
+		if m.isMeteredByAlternative(d.rule, key) {
+			m.questions = m.questions[:first]
+			d.sharedMeters = append(d.sharedMeters, i)
+			continue
+		}
+		if cost != 0 || m.req.Reserves {
+			m.noteMetered(d.rule, key)
+		}
+		at, isNew := m.claimOf(d.rule, key, first, cost)
+		if isNew {
+			m.claims[at].meter = true
+		}
+	}
+}
+
+// meters reports whether limit i of a descriptor's rule only records usage, and no override replaces it.
+func (d *planned) meters(i int) bool {
+	return d.rule.Limits[i].NeverDenies() && (d.limit == nil || slices.Contains(d.kept, i))
+}
+
+// servesOverage reports whether a descriptor has a budget with `overage: true`.
+func (d *planned) servesOverage() bool {
+	for i := range d.rule.Limits {
+		if d.meters(i) && d.rule.Limits[i].ServesOverage() {
+			return true
+		}
+	}
+	return false
+}
+
+// isMeteredByAlternative reports whether rule is in quota_mode, and another such rule already counts the request in a
+// meter. Alternatives describe the same work, so a meter that they share counts it once.
+func (m *matcher) isMeteredByAlternative(rule *rules.Rule, meter quota.Key) bool {
+	other := m.meteredBy[meter]
+	return other != nil && other != rule && m.isQuota(rule)
+}
+
+func (m *matcher) noteMetered(rule *rules.Rule, meter quota.Key) {
+	if !m.isQuota(rule) {
+		return
+	}
+	if m.meteredBy == nil {
+		m.meteredBy = map[quota.Key]*rules.Rule{}
+	}
+	m.meteredBy[meter] = rule
+}
+
+// carryMeters adds the meters to the store call for the enforced rules. A retry (g.again) carries none, because it may
+// be an overdraft, which can be charged and then reversed.
+func (t *task) carryMeters(g *group) {
+	if g.shadow || g.again || len(t.last.items) == 0 {
+		return
+	}
+	for _, it := range t.meters {
+		if it.ask.Cost != 0 {
+			t.last.add(it, &it.ask)
+		}
+	}
+}
+
+// chargeMeters runs before the response, and records whatever the earlier store calls have not metered.
+func (t *task) chargeMeters(ctx context.Context) {
+	if len(t.meters) == 0 {
+		return
+	}
+	var owed step
+	for _, it := range t.meters {
+		if !it.count.charged && it.ask.Cost != 0 && t.counted(ctx, it) {
+			owed.add(it, &it.ask)
+		}
+	}
+	if len(owed.items) > 0 {
+		t.sendMeters(ctx, &owed)
+	}
+	for _, it := range t.meters {
+		if rest := t.uncounted(ctx, it); rest.Cost != 0 {
+			it.account.decideLocally(t.e.cfg.Clerk, quota.MicrosOf(t.now), &rest, rules.OnStoreFailureAllow, true)
+		}
+		t.reportPlan(it)
+	}
+	t.showFinalCosts()
+}
+
+// reportPlan names the plan of a request that adds nothing to a meter. Its cost may follow, and will choose no plan.
+func (t *task) reportPlan(it *item) {
+	if ac := it.account; ac.plan != 0 && it.ask.Cost == 0 {
+		t.e.cfg.Clerk.ReportPlan(quota.MicrosOf(t.now), ac.ask(&it.ask, 0))
+	}
+}
+
+// uncounted returns the part of a meter's cost that the store has not counted: the store is unavailable, or the key's
+// shard has no allowances yet, or too many unreported keys.
+func (t *task) uncounted(ctx context.Context, it *item) bucket.Ask {
+	rest := it.ask
+	switch {
+	case !it.count.charged && !t.counted(ctx, it):
+		rest.Cost = 0
+	case it.count.charged && it.ask.Cost < 0: // Uncharged is positive for a refund, too
+		rest.Cost = -it.account.Uncharged
+	case it.count.charged:
+		rest.Cost = it.account.Uncharged
+	}
+	return rest
+}
+
+// counted reports whether a meter should record its cost. Settlements, refunds and costs that are already spent always
+// count. Any other counts only if the request is served, and its caller is still waiting.
+func (t *task) counted(ctx context.Context, it *item) bool {
+	if t.req.Settle || it.ask.Cost < 0 || it.after {
+		return true
+	}
+	return t.isServed() && ctx.Err() == nil
+}
+
+// sendMeters charges meters in a store call of their own, unless the store is known to be unavailable.
+func (t *task) sendMeters(ctx context.Context, s *step) {
+	t.path = slowPath
+	if t.degraded || t.err != nil || t.e.outage.Down() {
+		return
+	}
+	res, err := t.send(ctx, s)
+	if err != nil && !errors.Is(ctx.Err(), context.Canceled) && t.timeoutOf(ctx, err) != deadlineTooShort {
+		t.e.cfg.Failed(err)
+		t.e.outage.Begin(t.now, res.Waited, t.e.noneAsleep(t.now))
+	}
+	for _, it := range s.items {
+		it.count.charged = err == nil
+	}
+}

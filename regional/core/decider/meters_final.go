@@ -1,0 +1,81 @@
+package decider
+
+import (
+	"slices"
+
+	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/rules"
+	"github.com/quorate/quorate/regional/core/allowance"
+	"github.com/quorate/quorate/regional/enforce"
+)
+
+// A meter with `counts: final` never holds an estimate, so no lost refund can leave it too high. For a call that
+// reserves 4,000 and costs 100:
+//
+//	               reservation   settlement
+//	token bucket   +4,000        -3,900
+//	final meter    nothing       +100
+//
+// Account.Final records which meters have left the estimate out. So the settlement adds the right amount even if
+// `counts` is added or removed in between.
+
+// meterCost returns what descriptor i adds to a meter by the current rules.
+func meterCost(req *enforce.Request, i int, meter *rules.Limit) quota.Tokens {
+	switch {
+	case meter.CountsFinal() && req.Reserves:
+		return min(0, cost(req, i))
+	case meter.CountsFinal() && req.AfterReserve:
+		return actualCost(req, i)
+	}
+	return cost(req, i)
+}
+
+// actualCost returns the whole cost of descriptor i of a settlement.
+func actualCost(req *enforce.Request, i int) quota.Tokens {
+	return max(0, min(quota.Whole(req.Descriptors[i].Estimate)+cost(req, i), quota.MaxTokens))
+}
+
+// settledCost returns what a settlement adds to an account of its reservation.
+func settledCost(req *enforce.Request, a enforce.Account) quota.Tokens {
+	hits := cost(req, a.Descriptor)
+	if a.Final {
+		hits = actualCost(req, a.Descriptor)
+	}
+	return hits / quota.Tokens(max(1, a.Hits))
+}
+
+// isFinalCost reports whether an item adds the whole actual cost of a reserved call: in the place of its hold, or to a
+// meter that has left the estimate out.
+func (t *task) isFinalCost(it *item) bool {
+	if !t.req.Settle || !it.count.meter || it.ask.Cost <= 0 {
+		return false
+	}
+	if it.hold.role == chargesFinalCost {
+		return true
+	}
+	if t.req.Accounts == nil {
+		return t.req.AfterReserve && it.limit.CountsFinal()
+	}
+	return slices.ContainsFunc(t.req.Accounts, func(a enforce.Account) bool { return a.Final && a.Key == it.ask.Key })
+}
+
+// leaveFinalCostsToClerk keeps the final costs in abandoned calls from being charged again: see usage.Ask.Final.
+func (t *task) leaveFinalCostsToClerk(abandoned []allowance.Stray) {
+	for _, call := range abandoned {
+		for _, a := range call.Asks {
+			if a.Final {
+				t.leftToClerk = append(t.leftToClerk, a.Key)
+			}
+		}
+	}
+	t.skipLeftToClerk()
+}
+
+// skipLeftToClerk zeroes the costs that the clerk completes.
+func (t *task) skipLeftToClerk() {
+	for _, it := range t.meters {
+		if it.ask.Cost > 0 && slices.Contains(t.leftToClerk, it.ask.Key) {
+			it.ask.Cost = 0
+		}
+	}
+}

@@ -1,0 +1,99 @@
+package decider
+
+import (
+	"time"
+
+	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/rules"
+	"github.com/quorate/quorate/regional/bucket"
+	"github.com/quorate/quorate/regional/core/decider/internal/cache"
+	"github.com/quorate/quorate/regional/enforce"
+)
+
+// plan is what one request asks for by one set of rules. Only match.go writes it. Each of its parts has a counterpart in outcome.go:
+//
+//	                     asked      answered
+//	the request          plan       outcome
+//	a key of a rule      claim      count
+//	a limit of that      question   item
+type plan struct {
+	descriptors []planned // in the order of the request
+	claims      []claim
+	questions   []question
+
+	// unlimitedQuota: an unlimited quota rule matched, so the quota rules are
+	// never all over.
+	unlimitedQuota bool
+	settles        bool // a cost is already spent
+	reportsOnly    bool // all its costs are spent according to `costs: after`
+	// plannedAt chooses the fixed windows. It is Config.Wall when the request first needed one, and 0 before. So they stay the
+	// same, however long the request waits and however often it is planned.
+	plannedAt quota.Micros
+
+	name []byte // memory for the key that is looked up
+}
+
+// planned is one descriptor of the request.
+type planned struct {
+	rule     *rules.Rule
+	keyRule  *rules.Rule   // builds its keys; it differs from rule only after Enforcer.Conceal
+	entries  []rules.Entry // as the rule spells them
+	claim    int           // index in claims, and in the outcome's counts; -1 when nothing is counted
+	replaced bool
+	metered  bool // meters count it, by claims of their own
+	// sharedMeters are the meters that an earlier alternative charges in its place, as indexes in the rule's limits.
+	sharedMeters []int
+	// limit is the request's override, nil for none, and key is its key. Of the rule's limits, only those in kept count
+	// beside it.
+	limit *rules.Limit
+	key   quota.Key
+	kept  []int
+}
+
+// claim has one key of one rule, with the costs of all its descriptors together. Its limits admit
+// all or none.
+type claim struct {
+	rule     *rules.Rule
+	quota    bool         // a quota rule
+	meter    bool         // its one limit is a meter: see meters.go
+	cost     quota.Tokens // a token for each hit, see Limit.Cost
+	spent    bool         // this agent knows that the cost is already spent: see afterwards.go
+	first, n int          // its questions
+	// early is the reason if it is denied without asking the store: ZeroLimit, BurstExceeded or UnknownRegion.
+	// earlyBy is the limit that denies.
+	early   enforce.Reason
+	earlyBy *rules.Limit
+}
+
+// question is what is asked of one limit. A stage that has to ask something else makes a new question.
+type question struct {
+	limit  *rules.Limit
+	budget bool // the coordinators count the limit: see budgets.go
+	after  bool // the cost is spent according to `costs: after`: see spent.go
+	// isRemainder says that the rest of the cost is charged already: see denied_costs.go.
+	isRemainder bool
+	hold        holdPart     // zero unless it settles a hold: see holds.go
+	window      rules.Window // the fixed window, if the limit has one; left is the rest of its time
+	left        quota.Micros
+	ask         bucket.Ask
+	copies      cache.Handle // of its bucket, when the request was planned
+}
+
+// owing returns the question for a bucket that may owe what is already spent, and a look that sees it. A sliding window has no debts,
+// so it charges what is free.
+func (q question) owing(spent bool) question {
+	q.ask.Settle, q.ask.Debt = q.ask.Settle || spent, q.limit.SpentDebt()
+	if q.limit.Window > 0 && !spent {
+		q.ask.Debt = 1 // any, so that the look is denied if no slot is free
+	}
+	return q
+}
+
+// maxWait is the longest time that the limit can ask a client to wait: until the end of its fixed
+// window, or the time that it needs.
+func (q *question) maxWait() time.Duration {
+	if q.window.IsZero() {
+		return maxWait(q.limit)
+	}
+	return q.left.Duration()
+}

@@ -1,0 +1,204 @@
+package decider
+
+import (
+	"fmt"
+	"testing"
+	"time"
+
+	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/regional/enforce"
+)
+
+// newTeamWorld has no tokens of the team in its region, whose share is 12 of 40.
+func newTeamWorld(t *testing.T) *remoteWorld {
+	w := newRemoteWorld(t, "")
+	w.takeBeside("team=a", 12*quota.Token)
+	return w
+}
+
+func (w *remoteWorld) wantCharges(reason string, want int, r *openRequest) *openRequest {
+	w.t.Helper()
+	if len(r.charges) != want {
+		w.t.Fatalf("%s: have %d charges, want %d", reason, len(r.charges), want)
+	}
+	return r
+}
+
+// spend empties a user's share, and tells the agent that no other region has tokens.
+func (w *remoteWorld) spend(user string) {
+	w.takeBeside(user, 3*quota.Token)
+	w.e.SetElsewhere(w.now, []quota.Elsewhere{{Key: quota.Key("api|" + user)}})
+}
+
+func TestEachLimitThatDeniesIsChargedRemotely(t *testing.T) {
+	const paid, denied = quota.ChargePaid, quota.ChargeDenied
+	for _, tt := range []struct {
+		user, team quota.ChargeOutcome
+		counted    []string
+	}{
+		{paid, paid, []string{"paid", "paid"}},
+		{paid, denied, []string{"lost", "denied"}},
+		{denied, paid, []string{"denied", "lost"}},
+	} {
+		w := newTeamWorld(t)
+		w.takeBeside("user=ann", 3*quota.Token)
+		r := w.wantCharges("both deny", 2, w.begin(d("user=ann"), d("team=a"), d("org=acme")))
+		r.answerCharge(0, tt.user)
+		if r.wait == nil {
+			t.Fatalf("%+v: one result has decided the request", tt)
+		}
+		r.answerCharge(1, tt.team)
+		isPaid := tt.user == paid && tt.team == paid
+		w.want(fmt.Sprint(tt), !isPaid, r.finish())
+		w.wantCounted(tt.counted...)
+		if isPaid {
+			w.wantLevel("org=acme", 299)
+		} else {
+			w.wantLevel("org=acme", 300)
+		}
+	}
+}
+
+func TestALimitThatDeniesAfterAPaymentIsChargedToo(t *testing.T) {
+	w := newRemoteWorld(t, "")
+	r := w.beginCharge(d("team=a"))
+	w.takeBeside("team=a", 12*quota.Token)
+	r.answer(quota.ChargePaid)
+	w.wantCharges("after the payment", 2, r).answerCharge(1, quota.ChargePaid)
+	w.want("both are paid", false, r.finish())
+	w.wantCounted("paid", "paid")
+}
+
+func TestNoLimitIsChargedWhileAnotherIsSpent(t *testing.T) {
+	w := newTeamWorld(t)
+	w.spend("user=ann")
+	w.want("the user is spent", true, w.wantCharges("the user is spent", 0, w.begin(d("user=ann"), d("team=a"))).finish())
+
+	w.takeBeside("user=ann", -quota.Token)
+	w.wantCharges("the user has just been spent", 0, w.begin(d("user=ann"), d("team=a")))
+	w.now += 6 * time.Second
+	w.sync(1)
+	w.takeBeside("team=a", quota.Whole(uint64(w.takeBeside("team=a", 0))))
+	w.wantCharges("the user has paused", 1, w.begin(d("user=ann"), d("team=a")))
+}
+
+func TestWaitingRequestsDoNotRelyOnTheSameToken(t *testing.T) {
+	w := newTeamWorld(t)
+	w.spend("user=ann")
+	w.takeBeside("user=ann", -2*quota.Token)
+	first := w.wantCharges("the first", 1, w.begin(d("user=ann"), d("team=a")))
+	w.wantCharges("the second", 1, w.begin(d("user=ann"), d("team=a")))
+	w.wantCharges("the third", 0, w.begin(d("user=ann"), d("team=a")))
+	first.answer(quota.ChargeDenied)
+	w.e.SetElsewhere(w.now, []quota.Elsewhere{{Key: "api|team=a", Tokens: 20 * quota.Token}})
+	w.wantCharges("in place of the first", 1, w.begin(d("user=ann"), d("team=a")))
+}
+
+// The agent has never heard of these users, so each seems to have tokens elsewhere.
+func TestALimitLosesOnlyOnePageOfPayments(t *testing.T) {
+	w := newTeamWorld(t)
+	lost := 0
+	for i := range 30 {
+		user := fmt.Sprint("user=", i)
+		w.takeBeside(user, 3*quota.Token)
+		if r := w.begin(d(user), d("team=a")); len(r.charges) == 2 {
+			r.answerCharge(0, quota.ChargeDenied)
+			r.answerCharge(1, quota.ChargePaid)
+			lost++
+		}
+	}
+	if lost != 10 {
+		t.Errorf("the team has lost %d payments, want the 10 that one user may ask for at once", lost)
+	}
+	w.wantCharges("a user with tokens in the region", 1, w.begin(d("user=bob"), d("team=a")))
+}
+
+func TestPaymentsThatAreUsedDoNotCountAsLost(t *testing.T) {
+	w := newTeamWorld(t)
+	for i := range 30 {
+		user := fmt.Sprint("user=", i)
+		w.takeBeside(user, 3*quota.Token)
+		r := w.wantCharges(user, 2, w.begin(d(user), d("team=a")))
+		r.answerCharge(0, quota.ChargePaid)
+		r.answerCharge(1, quota.ChargePaid)
+	}
+}
+
+func TestAQuotaRuleWithAnAlternativePreventsNoCharge(t *testing.T) {
+	doc := remoteRules(10, "minute", "") +
+		"  - {key: or, quota_mode: true, rate_limit: {requests_per_unit: 100, unit: minute}}\n"
+	w := newRemoteWorldOf(t, doc)
+	r := w.beginCharge(d("either=x"), d("or=x"))
+	r.answer(quota.ChargePaid)
+	w.want("the alternative pays", false, r.finish())
+}
+
+func TestARequestIsDeniedAtOnceIfOpenChargesClaimAllThatIsLeft(t *testing.T) {
+	w := newRemoteWorld(t, "")
+	for range 10 {
+		w.begin(d("user=ann"))
+	}
+	if r := w.begin(d("user=ann")); r.wait != nil || !r.Over {
+		t.Errorf("have %+v and the wait %+v", r.Decision, r.wait)
+	}
+}
+
+// newOutageWorld has no store, and its agent no part of the team's limit. Users have none of their 2 a second.
+func newOutageWorld(t *testing.T) *remoteWorld {
+	w := newRemoteWorldOf(t, `{domain: api, descriptors: [
+		{key: user, rate_limit: {requests_per_unit: 2, unit: second}},
+		{key: team, rate_limit: {requests_per_unit: 200, unit: second, quota: {standing_share: 0}}}]}`)
+	w.fail = enforce.ErrStoreDown
+	return w
+}
+
+func TestWithoutTheStoreUsersDoNotQueueForTheLimitThatTheyShare(t *testing.T) {
+	w := newOutageWorld(t)
+	for i := range 50 {
+		w.wantCharges(fmt.Sprint("user ", i), 2, w.begin(d(fmt.Sprint("user=", i)), d("team=a")))
+	}
+}
+
+// That happens to honest users while a store repays the last outage.
+func TestADenialByTheStoreMakesNoUserAThreatInTheNextOutage(t *testing.T) {
+	const users = 30 // the team's stakes would hold 10
+	w := newRemoteWorldOf(t, `{domain: api, descriptors: [
+		{key: user, rate_limit: {requests_per_unit: 10, unit: second}},
+		{key: team, rate_limit: {requests_per_unit: 200, unit: second, quota: {standing_share: 0}}}]}`)
+	for i := range users {
+		user := fmt.Sprint("user=", i)
+		w.takeBeside(user, 3*quota.Token)
+		spent := quota.Elsewhere{Key: quota.Key("api|" + user), Advice: quota.AdviseDeny, AdviceFor: time.Millisecond}
+		w.e.SetElsewhere(w.now, []quota.Elsewhere{spent})
+		w.want("spent", true, w.begin(d(user), d("team=a")).Decision)
+	}
+	w.now += 200 * time.Millisecond
+	w.fail = enforce.ErrStoreDown
+	for i := range users {
+		w.wantCharges(fmt.Sprint("user ", i), 2, w.begin(d(fmt.Sprint("user=", i)), d("team=a")))
+	}
+}
+
+func TestWithoutTheStoreABotWastesLittleOfASharedLimit(t *testing.T) {
+	w := newOutageWorld(t)
+	var wasted int
+	for range 40 { // round trips
+		var open []*openRequest
+		for range 50 {
+			if r := w.begin(d("user=bot"), d("team=a")); r.wait != nil && len(r.charges) == 2 {
+				open = append(open, r)
+			}
+		}
+		w.now += 200 * time.Millisecond
+		for _, r := range open {
+			r.answerCharge(0, quota.ChargeDenied)
+			r.answerCharge(1, quota.ChargePaid)
+			wasted++
+		}
+	}
+	const most = 2 + 2 + 8*200*lossShare/3 // a burst before the first denial, one at stake, and 8 seconds of recovery
+	if wasted == 0 || wasted > most {
+		t.Errorf("the bot has wasted %d payments, want 1 to %v", wasted, most)
+	}
+	w.wantCharges("an honest user", 2, w.begin(d("user=ann"), d("team=a")))
+}
