@@ -35,7 +35,7 @@ func storeWithRules(region, doc string) (*memory.Store, error) {
 // wrappedStore wraps a store as Go programs usually wrap an interface.
 type wrappedStore struct{ Store }
 
-// A reservation has a ticket only if the store has charged it in one call with the clerk.
+// A reservation has a ticket only if the store has charged it in one call with the reporter.
 func TestEveryStoreBillsWhatItAdmits(t *testing.T) {
 	t.Parallel()
 	for name, tc := range map[string]struct {

@@ -11,7 +11,7 @@ import (
 	"github.com/quorate/quorate/regional/redisbucket/redistest"
 )
 
-// loggingRegion plays the clerk and the leader of a local-first budget, on a Redis of its own.
+// loggingRegion plays the reporter and the leader of a local-first budget, on a Redis of its own.
 type loggingRegion struct {
 	t      *testing.T
 	server *redistest.Server

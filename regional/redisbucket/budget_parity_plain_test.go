@@ -11,7 +11,7 @@ import (
 
 // The steps of TestLinesEqualReference that reach the charge log.
 
-// perhapsPlain mostly allows an ask to be logged, if a clerk would.
+// perhapsPlain mostly allows an ask to be logged, if a reporter would.
 func (w *lineTwins) perhapsPlain(a usage.Ask) usage.Ask {
 	spends := 0 < a.Cost && a.Cost <= a.Need
 	if spends && a.Made != 0 && !a.Settles && a.Until == 0 && a.Ticket.IsZero() {

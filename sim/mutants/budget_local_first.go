@@ -29,7 +29,7 @@ var localBudgetMutants = []Mutant{{
 	Name:   "each-agent-has-the-whole-remainder",
 	Breaks: "Without the store, each agent of a region admits all that a customer has left.",
 	Edits: []Edit{{
-		File: "regional/core/allowance/clerk_fallback.go",
+		File: "regional/core/allowance/reporter_fallback.go",
 		Old:  "max(remainder/agents,",
 		New:  "max(remainder,",
 	}},
@@ -37,7 +37,7 @@ var localBudgetMutants = []Mutant{{
 	Name:   "new-region-decides-from-memory",
 	Breaks: "A region that has never reported admits a local-first budget without knowing custom limits.",
 	Edits: []Edit{{
-		File: "regional/core/allowance/clerk_cache.go",
+		File: "regional/core/allowance/reporter_cache.go",
 		Old:  "bridgesLoss := ce.known ||",
 		New:  "bridgesLoss := true ||",
 	}},
@@ -54,7 +54,7 @@ var localBudgetMutants = []Mutant{{
 	Name:   "store-admits-what-is-in-memory",
 	Breaks: "The first agent back at its store spends the other agents' parts of a local-first budget again.",
 	Edits: []Edit{{
-		File: "regional/core/allowance/clerk_recovery.go",
+		File: "regional/core/allowance/reporter_recovery.go",
 		Old:  "if others == 0 {",
 		New:  "if others >= 0 {",
 	}},
@@ -63,7 +63,7 @@ var localBudgetMutants = []Mutant{{
 	Name:   "store-admits-a-strict-part-again",
 	Breaks: "The first agent back at its store spends the other agents' parts of a strict budget again.",
 	Edits: []Edit{{
-		File: "regional/core/allowance/clerk_recovery.go",
+		File: "regional/core/allowance/reporter_recovery.go",
 		Old:  "own := usage.Add(a.Aside, ce.recovery.lately(now))",
 		New:  "own := a.Aside",
 	}},

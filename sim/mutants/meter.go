@@ -29,7 +29,7 @@ var meterMutants = []Mutant{{
 	Name:   "late-final-cost-is-refunded",
 	Breaks: "A final cost that Redis has answered late is refunded, although nothing has charged it again.",
 	Edits: []Edit{{
-		File: "regional/core/allowance/clerk_undo.go",
+		File: "regional/core/allowance/reporter_undo.go",
 		Old:  "toRefund[i] = 0\n",
 		New:  "toRefund[i] = net[i]\n",
 	}},
@@ -37,7 +37,7 @@ var meterMutants = []Mutant{{
 	Name:   "final-cost-has-no-ticket",
 	Breaks: "The cost that a settlement adds is lost with the data of Redis.",
 	Edits: []Edit{{
-		File: "regional/core/allowance/clerk_tickets.go",
+		File: "regional/core/allowance/reporter_tickets.go",
 		Old:  "(a.Reserves || a.Reserved)",
 		New:  "a.Reserves",
 	}},

@@ -80,7 +80,7 @@ var stallMutants = []Mutant{{
 	Name:   "undo-without-its-time",
 	Breaks: "V8: the undo of a denied request does not name its charge, so it is lost if the period has ended meanwhile.",
 	Edits: []Edit{{
-		File: "regional/core/allowance/clerk_undo.go",
+		File: "regional/core/allowance/reporter_undo.go",
 		Old:  "			change := open.Add(now, a.Entry(-tokens), a.Expires)\n",
 		New:  "			change := open.Add(now, usage.Entry{Key: a.Key, Net: -tokens}, a.Expires)\n",
 	}},
@@ -88,7 +88,7 @@ var stallMutants = []Mutant{{
 	Name:   "stop-drops-deferred-settlements",
 	Breaks: "V2: an agent that stops without its store leaves its settlements with nobody.",
 	Edits: []Edit{{
-		File: "regional/core/allowance/clerk_deferred.go",
+		File: "regional/core/allowance/reporter_deferred.go",
 		Old:  "	c.outbox.unacked = append(c.outbox.unacked, all...)\n",
 		New:  "",
 	}},

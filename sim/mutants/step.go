@@ -17,7 +17,7 @@ var stepMutants = []Mutant{
 		Breaks: "A request charges its rates, then asks its budgets, and gives the rates back if these deny.",
 		Edits: []Edit{{
 			File: "regional/core/decider/budgets.go",
-			Old:  "	res, outcomes, err := t.e.callWithClerk(ctx, now, take)\n",
+			Old:  "	res, outcomes, err := t.e.callWithReporter(ctx, now, take)\n",
 			New: `	rates := take
 	rates.Budgets = nil
 	rates.Asks = slices.Clone(take.Asks)
@@ -31,7 +31,7 @@ var stepMutants = []Mutant{
 	if first.Admitted {
 		rest.Asks = nil
 	}
-	res, outcomes, err := t.e.callWithClerk(ctx, now, rest)
+	res, outcomes, err := t.e.callWithReporter(ctx, now, rest)
 	if first.Admitted {
 		res.Verdicts = first.Verdicts
 	}
@@ -57,14 +57,14 @@ var stepMutants = []Mutant{
 		Breaks: "Nobody undoes a call whose request has not waited for it.",
 		Edits: []Edit{{
 			File: "regional/core/decider/store_call.go",
-			Old:  "		clerk.Undo(now, stray)\n",
+			Old:  "		reporter.Undo(now, stray)\n",
 			New:  "		_ = stray\n",
 		}},
 	}, {
 		Name:   "pending-stray-counts-as-uncharged",
 		Breaks: "A call that the store has not answered yet is taken to have charged nothing.",
 		Edits: []Edit{{
-			File: "regional/core/allowance/clerk_undo.go",
+			File: "regional/core/allowance/reporter_undo.go",
 			Old:  "		case err == nil:\n",
 			New:  "		case err == nil || errors.Is(err, ErrPending):\n",
 		}},
@@ -72,7 +72,7 @@ var stepMutants = []Mutant{
 		Name:   "doubt-goes-against-the-customer",
 		Breaks: "A call of which nobody knows what became of it stays charged.",
 		Edits: []Edit{{
-			File: "regional/core/allowance/clerk_undo.go",
+			File: "regional/core/allowance/reporter_undo.go",
 			Old:  "net[i] = max(0, a.Cost)",
 			New:  "net[i] = 0 * a.Cost",
 		}},
@@ -81,7 +81,7 @@ var stepMutants = []Mutant{
 		Name:   "doubt-refunds-earlier-usage",
 		Breaks: "A call that a store has lost with its data is refunded, although it was never booked.",
 		Edits: []Edit{{
-			File: "regional/core/allowance/clerk_undo.go",
+			File: "regional/core/allowance/reporter_undo.go",
 			Old:  "			net[i] = 0\n",
 			New:  "",
 		}},
@@ -89,7 +89,7 @@ var stepMutants = []Mutant{
 		Name:   "pause-renews-the-allowance",
 		Breaks: "Without its store, an agent ignores what it has admitted and not yet reported.",
 		Edits: []Edit{{
-			File: "regional/core/allowance/clerk_fallback.go",
+			File: "regional/core/allowance/reporter_fallback.go",
 			Old:  "v.Allowance-unreported-",
 			New:  "v.Allowance-0*unreported-",
 		}},
@@ -98,7 +98,7 @@ var stepMutants = []Mutant{
 		Name:   "grown-allowance-is-divided",
 		Breaks: "Without their store, several agents divide an allowance that has grown, and is probably spent.",
 		Edits: []Edit{{
-			File: "regional/core/allowance/clerk_fallback.go",
+			File: "regional/core/allowance/reporter_fallback.go",
 			Old:  "min(v.Allowance, c.Outage.standingFor(a))",
 			New:  "max(v.Allowance, 0*c.Outage.standingFor(a))",
 		}},
@@ -126,7 +126,7 @@ var stepMutants = []Mutant{
 		Breaks: "After an outage the store admits again what the agent has admitted meanwhile.",
 		Edits: []Edit{{
 			File: "regional/core/decider/store_call.go",
-			Old:  "	clerk.Prepare(now, t.Budgets)\n",
+			Old:  "	reporter.Prepare(now, t.Budgets)\n",
 			New:  "",
 		}},
 		Test: Test{"regional/core/decider", "TestWhatWasAdmittedWithoutTheStoreCountsWhenItIsBack"},
@@ -134,7 +134,7 @@ var stepMutants = []Mutant{
 		Name:   "handover-is-dropped",
 		Breaks: "An agent that stops takes a handover for booked when the leader has answered at all.",
 		Edits: []Edit{{
-			File: "regional/core/allowance/clerk_round.go",
+			File: "regional/core/allowance/reporter_round.go",
 			Old:  "	if resp.Taken {\n",
 			New:  "	if len(r.Handed) > 0 {\n",
 		}},

@@ -6,7 +6,7 @@ var ticketMutants = []Mutant{
 		Name:   "refund-has-no-ticket",
 		Breaks: "Only reservations get a ticket, so a Redis that returns with old data loses refunds.",
 		Edits: []Edit{{
-			File: "regional/core/allowance/clerk_tickets.go",
+			File: "regional/core/allowance/reporter_tickets.go",
 			Old:  "needsTicket := isReservedCost || a.Cost < 0\n",
 			New:  "needsTicket := isReservedCost\n",
 		}},

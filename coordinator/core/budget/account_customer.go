@@ -36,7 +36,7 @@ type Customer struct {
 	// Funding is the ID of the last top-up that has added something.
 	Funding uint64 `json:"funding,omitempty"`
 	// Round counts how often thresholds were re-armed in the running period, and is part of their deduplication keys. It
-	// is unrelated to a clerk's rounds.
+	// is unrelated to a reporter's rounds.
 	Round uint32 `json:"round,omitempty"`
 	// Refused is the deduplication key of the last customer.refused event in the running period.
 	Refused uint64 `json:"refused,omitempty"`

@@ -253,7 +253,7 @@ func (h *hintHistory) rest() {
 	h.skip(resendMargin + quota.Second)
 	for _, s := range h.sites {
 		for k := range h.keys {
-			s.clerk.Nudge(usage.Only(usage.ShardOf(k)))
+			s.reporter.Nudge(usage.Only(usage.ShardOf(k)))
 		}
 	}
 	h.pass(50 * millisecond)
@@ -262,7 +262,7 @@ func (h *hintHistory) rest() {
 func (h *hintHistory) roundOfUS(isAnswered bool) {
 	us := h.site("us")
 	us.round = nil
-	us.clerk.Nudge(usage.All)
+	us.reporter.Nudge(usage.All)
 	us.lastRound(isAnswered)
 }
 

@@ -9,7 +9,7 @@
 //
 //	request ─► Store (Lines, or Redis)                 Planner ─► Posting ─► log ─► Books
 //	             │ verdicts    ▲ Seal, Apply              ▲                           │
-//	             └─────────► Clerk ─────── Request ───────┘                           │
+//	             └─────────► Reporter ─────── Request ───────┘                           │
 //	                           ▲                                                      │
 //	                           └────────── Response: for each Batch an Answer ────────┘
 //
@@ -59,8 +59,8 @@
 // of its plan and the balance, less the hint and the unbooked usage, plus the region's refunds (lines_refund.go). So
 // several regions can admit the same remainder. This needs a Mark, by which the leader says that the line's hints are
 // complete (planner_mark.go). Without one, only the allowance counts, as far as other regions have not spent it
-// (planner_overdrawn.go). Without the store, each agent decides from its cache (clerk_fallback.go), and keeps to its
-// part for a moment after that (clerk_recovery.go). The books book both kinds alike. A store may derive the hints of
+// (planner_overdrawn.go). Without the store, each agent decides from its cache (reporter_fallback.go), and keeps to its
+// part for a moment after that (reporter_recovery.go). The books book both kinds alike. A store may derive the hints of
 // its own charges, and skip the leader's (Prediction).
 //
 // # Invoices

@@ -11,8 +11,8 @@ import (
 // lastRound is a round of an agent that stops. The leader's answer is lost unless answered is set.
 func (s *site) lastRound(answered bool) {
 	w := s.w
-	round, _ := s.clerk.Begin(w.t.Context(), w.now)
-	s.clerk.HandOver(w.now, &round)
+	round, _ := s.reporter.Begin(w.t.Context(), w.now)
+	s.reporter.HandOver(w.now, &round)
 	round.Wall = began + w.now
 	round.Leaving = true
 	w.post(w.planner.Receive(w.now-w.term, began+w.now, w.books, s.name, &round.Request))
@@ -20,7 +20,7 @@ func (s *site) lastRound(answered bool) {
 	if !answered {
 		resp = usage.Response{}
 	}
-	_ = s.clerk.End(w.t.Context(), w.now, &round, &resp)
+	_ = s.reporter.End(w.t.Context(), w.now, &round, &resp)
 }
 
 // outageOfEU returns a world in which eu has admitted its whole allowance of a budget of 100 without its store.
@@ -47,12 +47,12 @@ func TestAHandoverIsBookedOnce(t *testing.T) {
 	w.books = restored
 	w.elect()
 	eu.lastRound(true)
-	if owed, _ := eu.clerk.Owed(); len(owed) > 0 || w.books.Usage(ann).Used != tokens(50) {
+	if owed, _ := eu.reporter.Owed(); len(owed) > 0 || w.books.Usage(ann).Used != tokens(50) {
 		t.Errorf("%v is booked and %v is owed, want 50 and nothing", w.books.Usage(ann).Used, owed)
 	}
 
 	// The other region holds the rest, so the next agent must not admit 50 again.
-	eu.clerk = allowance.NewClerk(eu.clerk.Config)
+	eu.reporter = allowance.NewReporter(eu.reporter.Config)
 	if o, _ := eu.await(w.ask(50, user("ann")), quota.Second); o.Fits {
 		t.Errorf("the next agent has %+v", o)
 	}

@@ -30,7 +30,7 @@ func (s *site) holdFor(estimate int, lasts quota.Micros) (settle func(cost int))
 		final := release
 		final.Cost = tokens(cost)
 		final.Until = 0
-		s.clerk.Take(s.w.t.Context(), s.w.now, []usage.Ask{release, final})
+		s.reporter.Take(s.w.t.Context(), s.w.now, []usage.Ask{release, final})
 	}
 }
 

@@ -28,7 +28,7 @@ func (w *world) askUnder(plan string, cost int) usage.Ask {
 func TestADowngradeChargesNoEarlierUsageToTheBalance(t *testing.T) {
 	inMemory := func(s *site, a usage.Ask) allowance.Outcome {
 		a.Need = 0
-		return s.clerk.Alone(s.w.now, []usage.Ask{a}, true)[0]
+		return s.reporter.Alone(s.w.now, []usage.Ask{a}, true)[0]
 	}
 	loseData := func(s *site) { s.lines = new(allowance.Lines) }
 	for name, path := range map[string]struct {
@@ -41,7 +41,7 @@ func TestADowngradeChargesNoEarlierUsageToTheBalance(t *testing.T) {
 		"recovered copies": {localPlans, (*site).decide, loseData},
 		"flushed":          {localPlans, inMemory, func(*site) {}},
 		"recovered flush": {localPlans, inMemory, func(s *site) {
-			_ = s.clerk.SaveToStore(t.Context(), s.w.now)
+			_ = s.reporter.SaveToStore(t.Context(), s.w.now)
 			loseData(s)
 		}},
 		"handed over": {localPlans, inMemory, func(s *site) {

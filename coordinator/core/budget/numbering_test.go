@@ -83,7 +83,7 @@ func TestARestoreBooksWhatTheRegionsHoldOnce(t *testing.T) {
 			w.serve(30)
 			w.eu.lines = old
 			w.restore(w.backup())
-			w.eu.clerk.Nudge(usage.All)
+			w.eu.reporter.Nudge(usage.All)
 			w.reconnect(157)
 		},
 		"the same backup is restored twice": func(w outageWorld) {
@@ -132,7 +132,7 @@ func TestALineWithoutANumberIsNotBilledTwice(t *testing.T) {
 	w.serve(20)
 	w.eu.lines = old
 	w.restore(w.backup())
-	w.eu.clerk.Nudge(usage.All)
+	w.eu.reporter.Nudge(usage.All)
 	w.reconnect(127)
 }
 

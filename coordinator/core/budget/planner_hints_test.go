@@ -31,7 +31,7 @@ descriptors:
 	w.pass(quota.Second)
 	setLimit(tokens(800))
 	for _, s := range w.sites { // their marks are now newer than the account
-		s.clerk.Nudge(usage.All)
+		s.reporter.Nudge(usage.All)
 	}
 	w.pass(2 * quota.Second)
 	if have := w.regionsWithHint(k); len(have) > 0 {

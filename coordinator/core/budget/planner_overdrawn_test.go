@@ -112,7 +112,7 @@ func TestSpentBudgetsStaySpentWhileTheirCutsArePostponed(t *testing.T) {
 
 func TestANewLeaderGivesAgentsWithoutAStoreNothingOfASpentBudget(t *testing.T) {
 	w, us := spentWithoutUS(t, limit(100, "month", withAllowances))
-	us.clerk.Outage.SetTables(w.now, us.answerUnswept(&usage.Request{Read: usage.All}).Tables)
+	us.reporter.Outage.SetTables(w.now, us.answerUnswept(&usage.Request{Read: usage.All}).Tables)
 	for name, want := range map[string]bool{"ann": false, "bob": true} {
 		if o := us.take(w.ask(1, user(name))); o.Fits != want {
 			t.Errorf("%s has %+v", name, o)

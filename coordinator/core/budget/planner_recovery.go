@@ -7,8 +7,8 @@ import (
 
 // When a region's store recovers, its first agent reports while the others still have usage in memory. If the region
 // then confirmed a smaller allowance, another region could be granted what those agents have already admitted. So
-// during the recovery (clerk_recovery.go) an allowance falls only by the usage that is booked, or if the books cap it.
-// Afterwards, the key's next booking, want or sweep lowers it.
+// during the recovery (reporter_recovery.go) an allowance falls only by the usage that is booked, or if the books cap
+// it. Afterwards, the key's next booking, want or sweep lowers it.
 //
 // Say eu has 300, and each of two agents has admitted 150 from memory. The first reports its 150, and eu keeps the
 // other 150, however much us wants them.

@@ -137,13 +137,13 @@ func TestADrainedRegionGivesUpAllWhenItsAgentsStop(t *testing.T) {
 		t.Fatal("a drained region gets nothing for its requests")
 	}
 	w.pass(quota.Second)
-	eu.clerk.Nudge(usage.All)
-	for i := 0; i < 10 && !eu.clerk.Settled(); i++ {
-		round, _ := eu.clerk.Begin(t.Context(), w.now)
+	eu.reporter.Nudge(usage.All)
+	for i := 0; i < 10 && !eu.reporter.Settled(); i++ {
+		round, _ := eu.reporter.Begin(t.Context(), w.now)
 		round.Leaving = true
 		w.post(w.planner.Receive(w.now, began+w.now, w.books, "eu", &round.Request))
 		resp := w.planner.Answer(w.now, w.books, "eu", &round.Request)
-		_ = eu.clerk.End(t.Context(), w.now, &round, &resp)
+		_ = eu.reporter.End(t.Context(), w.now, &round, &resp)
 	}
 	if w.books.Holds("eu") {
 		t.Error("the region holds an allowance after its last round")

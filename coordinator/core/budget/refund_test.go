@@ -270,13 +270,13 @@ func TestTheBooksKeepADeferredSettlementUntilAnAgentHasMadeIt(t *testing.T) {
 	w := newestWorld(t, limit(1000, "day", "algorithm: fixed_window"))
 	eu := w.site("eu")
 	var offers []usage.Deferred
-	eu.clerk.Config.Adopt = func(all []usage.Deferred) { offers = append(offers, all...) }
+	eu.reporter.Config.Adopt = func(all []usage.Deferred) { offers = append(offers, all...) }
 	left := []usage.Deferred{{ID: 1, Body: []byte("one")}, {ID: 2, Body: []byte("two")}}
 	eu.storeDown = true
-	eu.clerk.Defer(left)
+	eu.reporter.Defer(left)
 	w.pass(5 * quota.Second)
-	if eu.clerk.Unkept() != 0 || w.books.DeferredSettlements() != 2 || len(offers) > 0 {
-		t.Fatalf("without the store, %d are not kept and %v offered", eu.clerk.Unkept(), offers)
+	if eu.reporter.Unkept() != 0 || w.books.DeferredSettlements() != 2 || len(offers) > 0 {
+		t.Fatalf("without the store, %d are not kept and %v offered", eu.reporter.Unkept(), offers)
 	}
 
 	restored, err := Restore(w.books.Snapshot(), w.cfg)
@@ -291,7 +291,7 @@ func TestTheBooksKeepADeferredSettlementUntilAnAgentHasMadeIt(t *testing.T) {
 		t.Fatalf("the offers are %v", offers)
 	}
 	offers = nil
-	eu.clerk.Finished(1)
+	eu.reporter.Finished(1)
 	w.pass(quota.Second)
 	if !reflect.DeepEqual(offers, left[1:]) {
 		t.Fatalf("after one is made, the offers are %v", offers)

@@ -96,7 +96,7 @@ func newRestoredWorld(t *testing.T) (*world, quota.Key) {
 	w.restore(backup)
 	w.pass(quota.Second)
 	us.round = nil
-	us.clerk.Nudge(usage.All)
+	us.reporter.Nudge(usage.All)
 	us.lastRound(true)
 	if !slices.Contains(w.regionsWithHint(old), "us") || w.books.region("us").lines[usage.ShardOf(old)].at != 0 {
 		t.Fatal("us lacks the terms, or has a booked batch")
@@ -134,7 +134,7 @@ func (w *world) renameAndLoseFirstAnswer(old quota.Key) *site {
 	w.books.remove(old)
 	us := w.site("us")
 	us.round = nil
-	us.clerk.Nudge(usage.All)
+	us.reporter.Nudge(usage.All)
 	us.lastRound(false)
 	if w.books.region("us").lines[usage.ShardOf(old)].at == 0 {
 		w.t.Fatal("the first batch is not booked")

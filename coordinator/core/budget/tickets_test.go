@@ -24,12 +24,12 @@ func ticketWorld(t *testing.T) (*world, *site) {
 	return w, eu
 }
 
-// decide takes an ask through the clerk and the store, as an agent's decision does.
+// decide takes an ask through the reporter and the store, as an agent's decision does.
 func (s *site) decide(a usage.Ask) allowance.Outcome {
 	asks := []usage.Ask{a}
-	s.clerk.Prepare(s.w.now, asks)
+	s.reporter.Prepare(s.w.now, asks)
 	verdicts := s.lines.Take(s.w.now, asks)
-	return s.clerk.Follow(s.w.now, asks, verdicts, verdicts[0].Fits)[0]
+	return s.reporter.Follow(s.w.now, asks, verdicts, verdicts[0].Fits)[0]
 }
 
 // reservation returns the asks of a call that reserves 4,000, and costs 100.
@@ -45,20 +45,20 @@ func (w *world) reservation() (reserve, refund usage.Ask) {
 // abandon gives up on a call whose outcome nobody can tell. run has the store execute it.
 func (s *site) abandon(a usage.Ask) (run func()) {
 	asks := []usage.Ask{a}
-	s.clerk.Prepare(s.w.now, asks)
+	s.reporter.Prepare(s.w.now, asks)
 	unknown := func(context.Context) ([]quota.Tokens, error) { return nil, allowance.ErrUnknown }
-	s.clerk.Undo(s.w.now, allowance.Stray{Asks: asks, Charged: unknown})
-	s.clerk.GiveUp(asks)
+	s.reporter.Undo(s.w.now, allowance.Stray{Asks: asks, Charged: unknown})
+	s.reporter.GiveUp(asks)
 	return func() { s.lines.Take(s.w.now, asks) }
 }
 
 // restartAgent stops the region's agent gracefully, and starts another one.
 func (s *site) restartAgent() {
 	for range 2 {
-		s.clerk.Nudge(usage.All)
+		s.reporter.Nudge(usage.All)
 		s.lastRound(true)
 	}
-	s.clerk = allowance.NewClerk(s.clerk.Config)
+	s.reporter = allowance.NewReporter(s.reporter.Config)
 	s.round = nil
 }
 
@@ -78,7 +78,7 @@ func (w *world) wantBilled(want int) {
 	if have := w.books.Usage(w.ask(1, user("ann")).Key).Used; have != tokens(want) {
 		w.t.Errorf("ann is billed %v, want %d", have, want)
 	}
-	if held := w.site("eu").clerk.Unconfirmed(); len(held) > 0 {
+	if held := w.site("eu").reporter.Unconfirmed(); len(held) > 0 {
 		w.t.Errorf("the agent still holds %v", held)
 	}
 }
@@ -131,16 +131,16 @@ func TestAnAbandonedReservationCostsNothing(t *testing.T) {
 			run := eu.abandon(reserve)
 			if runs == "before the stop" { // and another agent reports it
 				run()
-				stopping := eu.clerk
-				eu.clerk = allowance.NewClerk(stopping.Config)
+				stopping := eu.reporter
+				eu.reporter = allowance.NewReporter(stopping.Config)
 				w.pass(quota.Second)
-				eu.clerk = stopping
+				eu.reporter = stopping
 			}
 			eu.storeDown = true
 			eu.restartAgent()
 			eu.storeDown = false
 			for range 3 {
-				eu.clerk.Nudge(usage.All)
+				eu.reporter.Nudge(usage.All)
 				w.pass(quota.Second)
 			}
 			w.restartLeader()
@@ -168,7 +168,7 @@ func TestAFlushWithoutAnAnswerIsBilledOnce(t *testing.T) {
 		t.Run(delay.Duration().String(), func(t *testing.T) {
 			w, eu := outageOfEU(t, quota.NewestVersion)
 			store := &delayedFlush{site: eu}
-			eu.clerk.Config.Store = store
+			eu.reporter.Config.Store = store
 			eu.storeDown = false
 			for store.run == nil {
 				w.pass(step)
@@ -179,7 +179,7 @@ func TestAFlushWithoutAnAnswerIsBilledOnce(t *testing.T) {
 			w.pass(delay)
 			store.run()
 			w.wantBilled(50)
-			if eu.clerk.UnackedUsage.Lines != 0 {
+			if eu.reporter.UnackedUsage.Lines != 0 {
 				t.Error("the flush still counts against the agent")
 			}
 		})
@@ -192,7 +192,7 @@ func TestALargeOutageIsFlushedInParts(t *testing.T) {
 	for i := 0; len(keys) < 2*allowance.FlushSlots+1; i++ {
 		if a := w.ask(1, user(fmt.Sprint(i))); usage.ShardOf(a.Key) == 0 {
 			a.Need = 0
-			eu.clerk.Alone(w.now, []usage.Ask{a}, true)
+			eu.reporter.Alone(w.now, []usage.Ask{a}, true)
 			keys = append(keys, a.Key)
 		}
 	}
@@ -207,7 +207,7 @@ func TestALargeOutageIsFlushedInParts(t *testing.T) {
 func TestCopiesStayBoundedInAPartition(t *testing.T) {
 	w, eu := ticketWorld(t)
 	unprotected := 0
-	eu.clerk.Config.Unprotected = func() { unprotected++ }
+	eu.reporter.Config.Unprotected = func() { unprotected++ }
 	eu.cut = true
 	reserve, refund := w.reservation()
 	refund.Cost = tokens(-3999)
@@ -215,14 +215,14 @@ func TestCopiesStayBoundedInAPartition(t *testing.T) {
 		eu.decide(reserve)
 		eu.decide(refund)
 	}
-	if held := len(eu.clerk.Unconfirmed()); held > allowance.MaxCopiesPerLine ||
+	if held := len(eu.reporter.Unconfirmed()); held > allowance.MaxCopiesPerLine ||
 		held+unprotected != 2*allowance.MaxCopiesPerLine {
 		t.Errorf("of %d writes, %d have a copy and %d are counted without", 2*allowance.MaxCopiesPerLine, held, unprotected)
 	}
 	refund.Cost = tokens(-7)
-	eu.clerk.Alone(w.now, []usage.Ask{refund}, true)
+	eu.reporter.Alone(w.now, []usage.Ask{refund}, true)
 	w.pass(quota.Second)
-	if owed, _ := eu.clerk.Owed(); len(owed) > 0 {
+	if owed, _ := eu.reporter.Owed(); len(owed) > 0 {
 		t.Errorf("%v stays in memory", owed)
 	}
 	w.skip(5 * hour)

@@ -49,11 +49,11 @@ type world struct {
 
 // site is a region.
 type site struct {
-	w     *world
-	name  string
-	lines *allowance.Lines
-	clerk *allowance.Clerk
-	round *allowance.Round // that is open
+	w        *world
+	name     string
+	lines    *allowance.Lines
+	reporter *allowance.Reporter
+	round    *allowance.Round // that is open
 
 	cut, storeDown bool
 	lose           float64 // of its messages
@@ -127,7 +127,7 @@ func (w *world) weigh(name string, weight int64) {
 	slices.SortFunc(all, func(a, b quota.Share) int { return cmp.Compare(a.Region, b.Region) })
 	if w.cfg.Shares = all; w.site(name) == nil {
 		s := &site{w: w, name: name, lines: new(allowance.Lines)}
-		s.clerk = allowance.NewClerk(allowance.ClerkConfig{
+		s.reporter = allowance.NewReporter(allowance.ReporterConfig{
 			Store: s, Agents: func() int { return 1 }, Rand: w.rand.Uint64, Wake: func() {}, Failed: func(error) {},
 		})
 		w.sites = append(w.sites, s)
@@ -243,18 +243,18 @@ func (s *site) act() {
 	w := s.w
 	if !s.cut && !s.storeDown {
 		if due, _ := w.planner.Due(w.now-w.term, w.books, s.name); due != 0 {
-			s.send(func() { s.clerk.Nudge(due) })
+			s.send(func() { s.reporter.Nudge(due) })
 		}
 	}
-	if s.round != nil || s.clerk.Next(w.now) > 0 {
+	if s.round != nil || s.reporter.Next(w.now) > 0 {
 		return
 	}
-	round, _ := s.clerk.Begin(context.Background(), w.now)
+	round, _ := s.reporter.Begin(context.Background(), w.now)
 	s.round = &round
 	end := func(resp *usage.Response) {
 		if s.round == &round {
 			s.round = nil
-			_ = s.clerk.End(context.Background(), w.now, &round, resp)
+			_ = s.reporter.End(context.Background(), w.now, &round, resp)
 		} else if resp != nil && !s.storeDown { // as if another agent had sent the batches
 			s.lines.Apply(w.now, resp.Answers)
 		}
@@ -348,9 +348,9 @@ func tokens(n int) quota.Tokens { return quota.Tokens(n) * quota.Token }
 
 // take decides at once.
 func (s *site) take(a usage.Ask) allowance.Outcome {
-	all, ok := s.clerk.Take(context.Background(), s.w.now, []usage.Ask{a})
+	all, ok := s.reporter.Take(context.Background(), s.w.now, []usage.Ask{a})
 	if !ok {
-		all = s.clerk.Alone(s.w.now, []usage.Ask{a}, true)
+		all = s.reporter.Alone(s.w.now, []usage.Ask{a}, true)
 	}
 	return all[0]
 }

@@ -10,9 +10,9 @@ import (
 	"github.com/quorate/quorate/coordinator/rules"
 )
 
-// This file defines the protocol between an agent's clerk and the leader. A Request reports usage in batches, and asks
-// for larger allowances. The Response acknowledges the batches, and brings new allowances and hints. Each batch names
-// its predecessor, so the books can tell a retry or a store that has lost data from new usage.
+// This file defines the protocol between an agent's reporter and the leader. A Request reports usage in batches, and
+// asks for larger allowances. The Response acknowledges the batches, and brings new allowances and hints. Each batch
+// names its predecessor, so the books can tell a retry or a store that has lost data from new usage.
 
 // Shards is the number of shards. Stored data depends on it.
 const Shards = 64

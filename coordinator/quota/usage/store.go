@@ -70,7 +70,7 @@ type Ask struct {
 	Settles bool
 	// Reserved says that a settlement belongs to a reservation.
 	Reserved bool
-	// Final says that Cost is the whole actual cost of a reserved call. If it is in a Stray, the clerk completes the
+	// Final says that Cost is the whole actual cost of a reserved call. If it is in a Stray, the reporter completes the
 	// charge instead of refunding it, so the caller must not charge it again. Stores ignore it.
 	Final bool
 	// Reserves says that Cost is an estimate, which a later ask settles.
@@ -100,12 +100,12 @@ type Ask struct {
 	// MayLog marks a plain check, which a store may append to a charge log: see Prediction. Clerk.Prepare sets it. Stores
 	// may ignore it.
 	MayLog bool
-	// Fallback is for the clerk. A store reads only its WindowEnd, if it logs the ask.
+	// Fallback is for the reporter. A store reads only its WindowEnd, if it logs the ask.
 	Fallback Fallback
 
 	// IsLateCost is true if Meter was set by Clerk.Prepare, so that the key is not really a meter's.
 	IsLateCost bool
-	// ForOthers is the part of Aside that stands for other agents: see clerk_recovery.go.
+	// ForOthers is the part of Aside that stands for other agents: see reporter_recovery.go.
 	ForOthers quota.Tokens
 }
 

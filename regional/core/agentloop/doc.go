@@ -24,10 +24,10 @@
 // A sync that fails leads back to resting. While the store is unavailable, a sync only asks which standing shares are
 // lent out, and for newer rules.
 //
-// Budgets have a loop of their own, Rounds. It seals what the clerk says is due, sends it to the leader, and applies
+// Budgets have a loop of their own, Rounds. It seals what the reporter says is due, sends it to the leader, and applies
 // the answer. When the agent stops, it books or hands over what is left.
 //
-//	coordinator ◄── batches, answers ──► Rounds ◄──► allowance.Clerk ◄──► store
+//	coordinator ◄── batches, answers ──► Rounds ◄──► allowance.Reporter ◄──► store
 //
 // Invariant: the store's time is read before a request is sent, and every answer goes through the keeper. A lost
 // message or a crash of this process costs only time: assignments are repeated until they are confirmed, and

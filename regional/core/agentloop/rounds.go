@@ -14,12 +14,12 @@ import (
 
 // RoundsConfig sets up Rounds. All fields are required.
 type RoundsConfig struct {
-	Clerk *allowance.Clerk
-	Local Local
+	Reporter *allowance.Reporter
+	Local    Local
 	// InForce reports whether the configuration that decisions use has budgets.
 	InForce func() bool
 
-	// Now reads the clock whose times the clerk gets from decisions, Mono the clock of pauses, and Wall the Unix time.
+	// Now reads the clock whose times the reporter gets from decisions, Mono the clock of pauses, and Wall the Unix time.
 	Now, Mono, Wall func() quota.Micros
 	// WithTimeout is context.WithTimeout on the clock of pauses, and StoreTimeout bounds one call of the store.
 	WithTimeout  func(context.Context, time.Duration) (context.Context, context.CancelFunc)
@@ -33,14 +33,14 @@ type RoundsConfig struct {
 	Answered func(quota.Key)
 }
 
-// Rounds reports an agent's usage of budgets to the leader, and so renews its allowances. allowance.Clerk decides what
-// to report; Rounds adds timeouts, the state of the connection, and the shutdown. Its driver, a goroutine or the
+// Rounds reports an agent's usage of budgets to the leader, and so renews its allowances. allowance.Reporter decides
+// what to report; Rounds adds timeouts, the state of the connection, and the shutdown. Its driver, a goroutine or the
 // simulator, repeats these steps, one round at a time:
 //
 //	wait for Next ──► Begin ──► send the round's Request to the leader, if it has one ──► End
 //
-// While MayPoll holds, the driver also asks the leader which lines should report, and passes them to Clerk.Nudge. It
-// sends the clerk's inquiries too, one at a time. The other methods are for the sync loop. Rounds is safe for
+// While MayPoll holds, the driver also asks the leader which lines should report, and passes them to Reporter.Nudge. It
+// sends the reporter's inquiries too, one at a time. The other methods are for the sync loop. Rounds is safe for
 // concurrent use.
 type Rounds struct {
 	cfg RoundsConfig
@@ -84,7 +84,7 @@ func (r *Rounds) Connected(incarnation string) {
 	r.connected = true
 	if incarnation != r.incarnation {
 		r.incarnation = incarnation
-		r.cfg.Clerk.Nudge(usage.All) // the store may have lost its tables
+		r.cfg.Reporter.Nudge(usage.All) // the store may have lost its tables
 	}
 }
 
@@ -107,7 +107,7 @@ func (r *Rounds) nudgeAfterLoss() {
 	defer r.mu.Unlock()
 	if id := r.nextIncarnation(); id != "" && id != r.nudgedFor {
 		r.nudgedFor = id
-		r.cfg.Clerk.Nudge(usage.All)
+		r.cfg.Reporter.Nudge(usage.All)
 	}
 }
 
@@ -134,7 +134,7 @@ func (r *Rounds) Next() quota.Micros {
 	if r.preparation() == nil && !r.cfg.InForce() {
 		return Rest
 	}
-	wait := r.cfg.Clerk.Next(r.cfg.Now())
+	wait := r.cfg.Reporter.Next(r.cfg.Now())
 	if !r.connected {
 		wait = max(wait, r.disconnectedUntil-r.cfg.Mono())
 	}
@@ -160,14 +160,14 @@ func (r *Rounds) Begin(ctx context.Context) *Round {
 	r.nudgeAfterLoss()
 	wall := r.cfg.Wall() // before the store call, because the ages of copies are measured from here
 	round.err = r.timed(ctx, "seal what was spent", func(ctx context.Context) (err error) {
-		round.sealed, err = r.cfg.Clerk.Begin(ctx, r.cfg.Now())
+		round.sealed, err = r.cfg.Reporter.Begin(ctx, r.cfg.Now())
 		return err
 	})
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if r.departure != nil && r.connected {
 		wall = r.cfg.Wall()
-		r.cfg.Clerk.HandOver(r.cfg.Now(), &round.sealed)
+		r.cfg.Reporter.HandOver(r.cfg.Now(), &round.sealed)
 	}
 	switch {
 	case round.sealed.Empty():
@@ -187,7 +187,7 @@ func (r *Rounds) Begin(ctx context.Context) *Round {
 // a Request. It wakes the requests that wait for the round, and returns all that has failed in it.
 func (r *Rounds) End(ctx context.Context, round *Round, resp *usage.Response, unanswered error) error {
 	stored := r.timed(ctx, "store allowances", func(ctx context.Context) error {
-		return r.cfg.Clerk.End(ctx, r.cfg.Now(), &round.sealed, resp)
+		return r.cfg.Reporter.End(ctx, r.cfg.Now(), &round.sealed, resp)
 	})
 	for _, k := range round.sealed.Keys {
 		r.cfg.Answered(k)
@@ -206,9 +206,9 @@ func (r *Rounds) End(ctx context.Context, round *Round, resp *usage.Response, un
 	return err
 }
 
-// EndInquiry gives the clerk the response to an inquiry, and wakes the requests that wait for it.
+// EndInquiry gives the reporter the response to an inquiry, and wakes the requests that wait for it.
 func (r *Rounds) EndInquiry(in *allowance.Inquiry, resp *usage.Response) {
-	r.cfg.Clerk.EndInquiry(r.cfg.Now(), in, resp)
+	r.cfg.Reporter.EndInquiry(r.cfg.Now(), in, resp)
 	for _, k := range in.Keys {
 		r.cfg.Answered(k)
 	}

@@ -21,7 +21,7 @@ func (s *sealer) Seal(_ context.Context, lines, force usage.Set, id uint64) ([]u
 }
 
 func TestRoundsSpeakForANewIncarnationBeforeASyncDoes(t *testing.T) {
-	clerk := allowance.NewClerk(allowance.ClerkConfig{
+	reporter := allowance.NewReporter(allowance.ReporterConfig{
 		Store:  new(sealer),
 		Agents: func() int { return 1 },
 		Rand:   func() uint64 { return 1 },
@@ -31,7 +31,7 @@ func TestRoundsSpeakForANewIncarnationBeforeASyncDoes(t *testing.T) {
 	region := new(Region)
 	clock := func() quota.Micros { return 0 }
 	r := NewRounds(RoundsConfig{
-		Clerk: clerk, Local: region, Now: clock, Mono: clock, Wall: clock,
+		Reporter: reporter, Local: region, Now: clock, Mono: clock, Wall: clock,
 		WithTimeout: context.WithTimeout, StoreTimeout: time.Minute,
 	})
 	for _, step := range []struct {
@@ -48,7 +48,7 @@ func TestRoundsSpeakForANewIncarnationBeforeASyncDoes(t *testing.T) {
 	} {
 		r.Connected(step.synced)
 		region.incarnation.Store(&step.read)
-		clerk.Nudge(usage.Only(0))
+		reporter.Nudge(usage.Only(0))
 		round := r.Begin(t.Context())
 		lines := len(round.Request.Batches)
 		if round.NextIncarnation != step.wantNext || lines != step.wantLines {

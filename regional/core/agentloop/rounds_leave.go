@@ -59,7 +59,7 @@ func (d *departure) trim(req *usage.Request) *usage.Request {
 }
 
 // Leave says that the agent stops, and has made its last decision. Then run rounds until Left says that they are over.
-// What they cannot add to the store, they hand to the leader. Clerk.Owed has what is left afterwards.
+// What they cannot add to the store, they hand to the leader. Reporter.Owed has what is left afterwards.
 // Call it again for another attempt.
 func (r *Rounds) Leave() {
 	r.mu.Lock()
@@ -71,7 +71,7 @@ func (r *Rounds) Leave() {
 // the store's timeout, also if ctx has ended.
 func (r *Rounds) SaveToStore(ctx context.Context) error {
 	return r.timed(ctx, "save usage from memory", func(ctx context.Context) error {
-		return r.cfg.Clerk.SaveToStore(ctx, r.cfg.Now())
+		return r.cfg.Reporter.SaveToStore(ctx, r.cfg.Now())
 	})
 }
 
@@ -84,12 +84,12 @@ func (r *Rounds) Left() (over, booked bool) {
 	if !r.cfg.InForce() {
 		return true, true
 	}
-	if d.passes == 0 || r.cfg.Clerk.Settled() {
+	if d.passes == 0 || r.cfg.Reporter.Settled() {
 		if d.passes == lastPasses {
 			return true, true
 		}
 		d.passes++
-		r.cfg.Clerk.Nudge(usage.All)
+		r.cfg.Reporter.Nudge(usage.All)
 	}
 	return d.failures >= lastTries || !r.connected, false
 }

@@ -21,7 +21,7 @@ func (steadyStore) LastIncarnation() string { return "store" }
 // connectedRounds returns the rounds of an agent that reaches its leader and its store.
 func connectedRounds() *agentloop.Rounds {
 	var id uint64
-	clerk := allowance.NewClerk(allowance.ClerkConfig{
+	reporter := allowance.NewReporter(allowance.ReporterConfig{
 		Store:  memory.New().Budgets(),
 		Agents: func() int { return 1 },
 		Rand:   func() uint64 { id++; return id },
@@ -30,7 +30,7 @@ func connectedRounds() *agentloop.Rounds {
 	})
 	clock := func() quota.Micros { return 0 }
 	rounds := agentloop.NewRounds(agentloop.RoundsConfig{
-		Clerk: clerk, Local: steadyStore{}, InForce: func() bool { return true },
+		Reporter: reporter, Local: steadyStore{}, InForce: func() bool { return true },
 		Now: clock, Mono: clock, Wall: clock,
 		WithTimeout: context.WithTimeout, StoreTimeout: time.Minute,
 		Wake: func() {}, Prepared: func() {}, Answered: func(quota.Key) {},

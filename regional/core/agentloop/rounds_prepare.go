@@ -13,7 +13,8 @@ const prepareWithin = 600 * quota.Second / 1000
 // preparation delays the adoption of new rules until the store has their allowance tables. Otherwise the first requests
 // under a new budget would find no allowance, and each would wait for the leader.
 type preparation struct {
-	// pending are the lines that do not have their tables. Clerk.Settled would not do: it is never true for a busy agent.
+	// pending are the lines that do not have their tables. Reporter.Settled would not do: it is never true for a busy
+	// agent.
 	pending usage.Set
 	// until is when the adoption goes on without them.
 	until quota.Micros
@@ -28,7 +29,7 @@ func (r *Rounds) Prepare(ctx context.Context, c *quota.Config) (wait quota.Micro
 	if c.Budgets && c.Version > max(r.prepared, r.cfg.Local.Config()) {
 		r.prepared = c.Version
 		r.preparing = &preparation{pending: usage.All, until: r.cfg.Mono() + prepareWithin}
-		r.cfg.Clerk.Nudge(usage.All)
+		r.cfg.Reporter.Nudge(usage.All)
 		r.cfg.Wake()
 	}
 	p := r.preparation()

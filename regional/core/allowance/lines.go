@@ -12,7 +12,7 @@ import (
 
 // Lines is a region's store of budgets, in memory. It admits asks against allowances, collects their usage, and seals
 // it into batches (R1 to R5 in the package comment). It is the reference that the Redis scripts are tested against, and
-// also serves the simulator and the clerk's fallback.
+// also serves the simulator and the reporter's fallback.
 //
 // Its methods mirror Store, and now is the store's clock. The zero value is empty. It is not safe for concurrent use.
 type Lines struct{ Lines [usage.Shards]line }

@@ -19,8 +19,8 @@ import (
 // region can spend right now, and Burst is its allowance, or the whole limit if the budget is local-first. What has no
 // equivalent in a bucket, such as global usage and the customer's terms, is kept in an account.
 
-// Clerk counts the limits of a day or more: see allowance.Clerk.
-type Clerk interface {
+// Reporter counts the limits of a day or more: see allowance.Reporter.
+type Reporter interface {
 	// Take charges all asks or none. ok is false if the region's store is unavailable.
 	Take(ctx context.Context, now quota.Micros, asks []usage.Ask) (all []allowance.Outcome, ok bool)
 	// Alone is Take in the in-memory fallback, against this agent's part of the allowances. Without charge it only
@@ -51,7 +51,7 @@ type account struct {
 	unprotected bool
 	// meter says that the account is charged without a limit, as a meter is.
 	meter bool
-	// isEnforced says that other requests are checked against it all the same, so the clerk must follow its usage.
+	// isEnforced says that other requests are checked against it all the same, so the reporter must follow its usage.
 	isEnforced bool
 	// shadow says that the budget is in shadow mode: it denies nothing, and counts all that is served.
 	shadow bool
@@ -185,8 +185,8 @@ func (t *task) sendWithBudgets(ctx context.Context, s *step, take enforce.Take) 
 	}
 
 	now := quota.MicrosOf(t.now)
-	res, outcomes, err := t.e.callWithClerk(ctx, now, take)
-	t.leaveFinalCostsToClerk(res.Strays)
+	res, outcomes, err := t.e.callWithReporter(ctx, now, take)
+	t.leaveFinalCostsToReporter(res.Strays)
 	if err == nil && !res.Admitted && deniedOnlyByEmptyStore(res.Verdicts, outcomes) {
 		res, outcomes, err = t.e.retryWithFallback(ctx, now, take, res, outcomes)
 	}
@@ -210,8 +210,8 @@ func (it *item) needsCaller() bool {
 	return it.budget && !it.count.meter && it.ask.Cost > 0 && !it.outlivesCaller()
 }
 
-// undo has the clerk refund what an item was charged. It reports false for a rate limit, or without a clerk: then the
-// caller must send the refund to the store.
+// undo has the reporter refund what an item was charged. It reports false for a rate limit, or without a reporter: then
+// the caller must send the refund to the store.
 func (t *task) undo(it *item) bool {
 	if !it.budget {
 		return false
@@ -251,7 +251,7 @@ func policyOf(a *bucket.Ask, allow, deny bool) bucket.Holding {
 // decideLocally applies a policy to a budget in the in-memory fallback. Without charge it only checks. With charge it
 // records the cost unchecked, because the request has been admitted by then.
 func (ac *account) decideLocally(
-	budgets Clerk, now quota.Micros, a *bucket.Ask, policy rules.OnStoreFailure, charge bool,
+	budgets Reporter, now quota.Micros, a *bucket.Ask, policy rules.OnStoreFailure, charge bool,
 ) bucket.Verdict {
 	holding := policyOf(a, policy == rules.OnStoreFailureAllow, policy == rules.OnStoreFailureDeny)
 	if holding == bucket.Denied {
@@ -280,9 +280,9 @@ func needsFallback(o allowance.Outcome) bool { return o.NeedsMemory }
 // Such a store denies every budget until the leader has sent allowances and hints, but local-first budgets must keep
 // working without a leader. res and outcomes are the result of the denied take, which has charged nothing.
 //
-// It first charges the budgets with Outcome.NeedsMemory in the agent's in-memory fallback (Clerk.Alone). If they fit,
-// it sends the remaining limits to the store. If these deny or the call fails, it undoes the first charge, so that the
-// request still pays all limits or none. The outcomes are returned in the order of t.Budgets.
+// It first charges the budgets with Outcome.NeedsMemory in the agent's in-memory fallback (Reporter.Alone). If they
+// fit, it sends the remaining limits to the store. If these deny or the call fails, it undoes the first charge, so that
+// the request still pays all limits or none. The outcomes are returned in the order of t.Budgets.
 func (e *Enforcer) retryWithFallback(
 	ctx context.Context, now quota.Micros, t enforce.Take, res enforce.TakeResult, outcomes []allowance.Outcome,
 ) (enforce.TakeResult, []allowance.Outcome, error) {
@@ -301,7 +301,7 @@ func (e *Enforcer) retryWithFallback(
 	fromStore := slices.DeleteFunc(slices.Clone(outcomes), needsFallback)
 	res.Admitted = allFit(fromMemory)
 	if res.Admitted && len(rest.Asks)+len(rest.Budgets) > 0 {
-		res, fromStore, err = e.callWithClerk(ctx, now, rest)
+		res, fromStore, err = e.callWithReporter(ctx, now, rest)
 		if err != nil || !res.Admitted {
 			e.cfg.Clerk.Undo(now, allowance.ChargeInMemory(inMemory, make([]usage.Verdict, len(inMemory))))
 		}

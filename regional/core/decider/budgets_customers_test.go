@@ -18,7 +18,7 @@ func (w *budgetWorld) amend(c budget.Change) {
 		w.t.Fatal(err)
 	}
 	w.planner.Amended(now, w.books, m)
-	w.clerk.Nudge(usage.All)
+	w.reporter.Nudge(usage.All)
 	w.book()
 }
 

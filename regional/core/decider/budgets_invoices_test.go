@@ -45,7 +45,7 @@ func newWorldOf(t *testing.T, doc string, limits ...quota.KeyLimit) *budgetWorld
 	w.books.Follow(budget.Config{
 		Version: 2, RulesVersion: 2, Rules: w.e.Adoption().Set, Shares: w.shares, Regions: []string{"eu"}, Cluster: c.Cluster,
 	})
-	w.clerk.Nudge(usage.All)
+	w.reporter.Nudge(usage.All)
 	w.book()
 	return w
 }

@@ -109,7 +109,7 @@ descriptors:
 	w.lines = allowance.Lines{}
 	for range 5 {
 		w.now += 2 * time.Second
-		w.clerk.Nudge(usage.All)
+		w.reporter.Nudge(usage.All)
 		w.book()
 	}
 	w.wantCounted("api|org=a#plan", 50_000+protectedCalls+1)

@@ -18,14 +18,14 @@ descriptors:
     rate_limit: {unit: month, requests_per_unit: 1000, quota: {algorithm: fixed_window, enforcement: local_first}}
 `
 
-// The stories in testdata/budgets have one agent with its clerk, its store, and the leader's books. Each customer has
-// the two limits of budgetStoryRules. The commands:
+// The stories in testdata/budgets have one agent with its reporter, its store, and the leader's books. Each customer
+// has the two limits of budgetStoryRules. The commands:
 //
 //	request ann cost=10   one request against both limits
 //	state ann             where the customer's usage is recorded
 //	redis slow|down|up    it executes calls but answers too late; refuses them; recovers
 //	flush                 the agent charges Redis with what rate limits have admitted from memory
-//	rounds                the clerk runs rounds until it has nothing left to report
+//	rounds                the reporter runs rounds until it has nothing left to report
 func TestBudgetStories(t *testing.T) {
 	transcript.Test(t, "testdata/budgets/*.txt", func(s *transcript.Story) func(transcript.Command) {
 		w := newWorldOf(s.T, budgetStoryRules)

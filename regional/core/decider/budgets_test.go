@@ -36,19 +36,19 @@ descriptors:
 // budgetWorld is a world in a cluster with budgets. A request that waits gets rounds.
 type budgetWorld struct {
 	*world
-	lines   allowance.Lines
-	clerk   *allowance.Clerk
-	books   *budget.Books
-	planner *budget.Planner
-	steps   int   // takes with budgets
-	late    error // the store executes takes with budgets, and returns this
+	lines    allowance.Lines
+	reporter *allowance.Reporter
+	books    *budget.Books
+	planner  *budget.Planner
+	steps    int   // takes with budgets
+	late     error // the store executes takes with budgets, and returns this
 
 	leaderLag quota.Micros // how far the leader's clock is behind
 }
 
 func newBudgetWorld(t *testing.T) *budgetWorld {
 	return newBudgetWorldWith(t, func(w *budgetWorld, c *Config) {
-		c.Clerk = w.clerk
+		c.Clerk = w.reporter
 		c.Store = jointStore{c.Store, w}
 	})
 }
@@ -78,7 +78,7 @@ func (s jointStore) Take(ctx context.Context, t enforce.Take) (enforce.TakeResul
 // newBudgetWorldWith returns a world whose enforcer gets its budgets from serve.
 func newBudgetWorldWith(t *testing.T, serve func(*budgetWorld, *Config)) *budgetWorld {
 	w := &budgetWorld{books: budget.NewBooks(), planner: budget.NewPlanner()}
-	w.clerk = allowance.NewClerk(allowance.ClerkConfig{
+	w.reporter = allowance.NewReporter(allowance.ReporterConfig{
 		Store: linesOf{w}, Agents: func() int { return 1 }, Rand: rand.New(rand.NewPCG(1, 1)).Uint64, Wake: func() {}, Failed: func(error) {},
 	})
 	w.world = newWorld(t, countedRules, func(c *Config) { serve(w, c) })
@@ -88,23 +88,23 @@ func newBudgetWorldWith(t *testing.T, serve func(*budgetWorld, *Config)) *budget
 	})
 	w.waitsWithoutStore, w.debts = true, true
 	w.onAwait = func(quota.Key) error { w.book(); return nil }
-	w.clerk.Nudge(usage.All)
+	w.reporter.Nudge(usage.All)
 	w.book()
 	return w
 }
 
 // book runs rounds until all is booked.
 func (w *budgetWorld) book() {
-	for i := 0; i < 5 && !w.clerk.Settled(); i++ {
+	for i := 0; i < 5 && !w.reporter.Settled(); i++ {
 		w.now += time.Millisecond
 		now := quota.MicrosOf(w.now)
-		round, _ := w.clerk.Begin(context.Background(), now)
+		round, _ := w.reporter.Begin(context.Background(), now)
 		round.Wall = w.wall()
 		if err := w.books.Post(w.planner.Receive(now, w.wall()-w.leaderLag, w.books, "eu", &round.Request)); err != nil {
 			w.t.Fatal(err)
 		}
 		resp := w.planner.Answer(now, w.books, "eu", &round.Request)
-		_ = w.clerk.End(context.Background(), now, &round, &resp)
+		_ = w.reporter.End(context.Background(), now, &round, &resp)
 	}
 }
 
@@ -319,7 +319,7 @@ func TestThePoliciesOfABudgetDecideInAPartitionOrOutage(t *testing.T) {
 			}
 			w.wantStatus(ask(60, "user=ann"), true, reason, 0)
 			w.fail = nil
-			w.clerk.Nudge(usage.All)
+			w.reporter.Nudge(usage.All)
 			w.wantUsed("api|strict=a", 0)
 			w.wantUsed("api|lax=a", 20)
 			w.wantUsed("api|user=ann", 60)

@@ -151,8 +151,8 @@ type task struct {
 	suspended *Wait // set for stageSuspend
 	remote    remoteState
 
-	// leftToClerk are the meters whose final costs are in an abandoned call. It outlasts a new plan.
-	leftToClerk []quota.Key
+	// leftToReporter are the meters whose final costs are in an abandoned call. It outlasts a new plan.
+	leftToReporter []quota.Key
 
 	err      error // why the last stage that needed the store has no answer, nil if it has one
 	restarts int   // how often it has started again with newer rules after ErrStale, since the last wait
@@ -181,7 +181,7 @@ func (e *Enforcer) newTask(now time.Duration, s *snapshot, req *enforce.Request)
 	t.banned = false
 	t.suspended = nil
 	t.remote = remoteState{}
-	t.leftToClerk = nil
+	t.leftToReporter = nil
 	t.err = nil
 	t.restarts = 0
 	t.timeout = noTimeout
@@ -200,7 +200,7 @@ func (t *task) planBy(s *snapshot) {
 	t.followAccounts()
 	t.settleHolds()
 	t.outcome.reset(&t.plan)
-	t.skipLeftToClerk()
+	t.skipLeftToReporter()
 	if t.req.RatesRefunded {
 		t.skipRefunded()
 	}

@@ -7,7 +7,7 @@ import (
 
 // The coordinators divide a rate limit among the regions by their demand. This file feeds the agent's demand tracker
 // with what each limit of a request (an item) has admitted or denied, and wakes the sync loop if a larger lease is
-// urgent. Budgets have no leases: their usage goes through the clerk, and their denials to Config.Denied.
+// urgent. Budgets have no leases: their usage goes through the reporter, and their denials to Config.Denied.
 
 // observe reports the store's answers to a group as demand. waits says that the request
 // waits for a lease and is decided later.

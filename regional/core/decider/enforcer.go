@@ -26,7 +26,7 @@ type Config struct {
 	Demand Demand // may be nil
 	// Clerk serves limits of a day or more, if the rules come from a cluster that has budgets. Without it, leases
 	// serve these limits.
-	Clerk Clerk
+	Clerk Reporter
 	// Denied is called, besides Demand, with each cost that a budget denies. It must not block, and may be nil.
 	Denied func(k quota.Key, cost quota.Tokens)
 	// Decided is called with what a request has taken of a rate limit, or was denied, and with each cost that can never

@@ -20,7 +20,7 @@ func newHoldWorld(t *testing.T, settings string) *budgetWorld {
 
 func (w *budgetWorld) wantHeld(held, charged uint64) {
 	w.t.Helper()
-	w.clerk.Nudge(usage.All)
+	w.reporter.Nudge(usage.All)
 	w.book()
 	u := w.books.Usage(holdKey)
 	if u.Held != quota.Whole(held) || u.Period().Charged != quota.Whole(charged) {

@@ -59,22 +59,22 @@ func (t *task) isFinalCost(it *item) bool {
 	return slices.ContainsFunc(t.req.Accounts, func(a enforce.Account) bool { return a.Final && a.Key == it.ask.Key })
 }
 
-// leaveFinalCostsToClerk keeps the final costs in abandoned calls from being charged again: see usage.Ask.Final.
-func (t *task) leaveFinalCostsToClerk(abandoned []allowance.Stray) {
+// leaveFinalCostsToReporter keeps the final costs in abandoned calls from being charged again: see usage.Ask.Final.
+func (t *task) leaveFinalCostsToReporter(abandoned []allowance.Stray) {
 	for _, call := range abandoned {
 		for _, a := range call.Asks {
 			if a.Final {
-				t.leftToClerk = append(t.leftToClerk, a.Key)
+				t.leftToReporter = append(t.leftToReporter, a.Key)
 			}
 		}
 	}
-	t.skipLeftToClerk()
+	t.skipLeftToReporter()
 }
 
-// skipLeftToClerk zeroes the costs that the clerk completes.
-func (t *task) skipLeftToClerk() {
+// skipLeftToReporter zeroes the costs that the reporter completes.
+func (t *task) skipLeftToReporter() {
 	for _, it := range t.meters {
-		if it.ask.Cost > 0 && slices.Contains(t.leftToClerk, it.ask.Key) {
+		if it.ask.Cost > 0 && slices.Contains(t.leftToReporter, it.ask.Key) {
 			it.ask.Cost = 0
 		}
 	}

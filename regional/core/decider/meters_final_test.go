@@ -112,7 +112,7 @@ func TestAFinalCostWithoutAnAnswerIsNeverBookedTwice(t *testing.T) {
 			w.e.cfg.Store = store
 			w.mustAdmit(settlement)
 			for range 4 {
-				w.clerk.Nudge(usage.All)
+				w.reporter.Nudge(usage.All)
 				w.book()
 				if have := w.books.Usage("api|org=a#billed").Used; have > quota.Whole(100) {
 					t.Fatalf("the meter has %v, and the call has cost 100", have)

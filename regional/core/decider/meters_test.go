@@ -149,7 +149,7 @@ func checkOverrides(t *testing.T, cases []overrideCase) {
 // wantCounted is wantUsed for charges that may wait for the next sweep.
 func (w *budgetWorld) wantCounted(k quota.Key, want int64) {
 	w.t.Helper()
-	w.clerk.Nudge(usage.All)
+	w.reporter.Nudge(usage.All)
 	w.wantUsed(k, want)
 }
 

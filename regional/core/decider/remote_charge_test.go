@@ -258,12 +258,12 @@ func TestALostPaymentCostsNoBudget(t *testing.T) {
 		w := &remoteWorld{}
 		budgets := newBudgetWorldWith(t, func(b *budgetWorld, c *Config) {
 			w.configure(c)
-			c.Clerk = b.clerk
+			c.Clerk = b.reporter
 			c.Store = jointStore{c.Store, b}
 		})
 		wantUsed := func(want int64) {
 			t.Helper()
-			budgets.clerk.Nudge(usage.All)
+			budgets.reporter.Nudge(usage.All)
 			budgets.wantUsed("api|model=m", want)
 		}
 		w.sync(1)

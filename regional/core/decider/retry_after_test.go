@@ -18,7 +18,7 @@ import (
 // newRetryWorld returns the only region of a cluster with some rules, whose buckets are full.
 func newRetryWorld(t *testing.T, doc string, cached bool) *budgetWorld {
 	w := newBudgetWorldWith(t, func(w *budgetWorld, c *Config) {
-		c.Clerk = w.clerk
+		c.Clerk = w.reporter
 		c.Store = jointStore{c.Store, w}
 		c.Copies = cached
 	})
@@ -44,7 +44,7 @@ func (w *budgetWorld) idle(pause time.Duration) {
 	w.now = max(w.now, end-roundsTake)
 	w.connect(1)
 	if pause >= 10*time.Second {
-		w.clerk.Nudge(usage.All)
+		w.reporter.Nudge(usage.All)
 		w.book()
 	}
 	w.now = max(w.now, end)

@@ -138,7 +138,7 @@ func TestAGuessOnlyUsesUpTheRestOfABudget(t *testing.T) {
 		w := newAccountWorld(t, "")
 		for _, step := range []struct{ hits, want uint64 }{{1, 1}, {700, 701}, {1, 702}, {700, 1000}, {700, 1000}} {
 			w.gateway(0, d(kind+"=a", step.hits))
-			w.clerk.Nudge(usage.All)
+			w.reporter.Nudge(usage.All)
 			w.book()
 			if have := w.books.Usage(keyOfKind(kind)).Used; have != quota.Whole(step.want) {
 				t.Errorf("%s has used %v, want %d", kind, have, step.want)

@@ -46,7 +46,7 @@ func (s *step) emptied() step {
 
 // send executes a step: from the agent's cache of prefetched tokens and recent denials if it can, and otherwise in the
 // store. Without an error, the result has a verdict for each item. After an error the store may still have charged a
-// budget, which the clerk refunds in a later round.
+// budget, which the reporter refunds in a later round.
 func (t *task) send(ctx context.Context, s *step) (enforce.TakeResult, error) {
 	if len(s.budgets) > 0 {
 		for i, c := range s.handles {
@@ -130,25 +130,25 @@ func (e *Enforcer) callStore(ctx context.Context, t enforce.Take) (enforce.TakeR
 	return res, err
 }
 
-// callWithClerk asks the store for rate limits and budgets in one call. The clerk then schedules the report to the
-// coordinators, or refunds what a request that was not admitted may have charged.
-func (e *Enforcer) callWithClerk(
+// callWithReporter asks the store for rate limits and budgets in one call. The reporter then schedules the report to
+// the coordinators, or refunds what a request that was not admitted may have charged.
+func (e *Enforcer) callWithReporter(
 	ctx context.Context, now quota.Micros, t enforce.Take,
 ) (enforce.TakeResult, []allowance.Outcome, error) {
-	clerk := e.cfg.Clerk
-	clerk.Prepare(now, t.Budgets)
+	reporter := e.cfg.Clerk
+	reporter.Prepare(now, t.Budgets)
 	res, err := e.callStore(ctx, t)
 	for _, stray := range res.Strays {
-		clerk.Undo(now, stray)
+		reporter.Undo(now, stray)
 	}
 	if err != nil {
-		clerk.GiveUp(t.Budgets)
+		reporter.GiveUp(t.Budgets)
 		return res, nil, err
 	}
-	outcomes := clerk.Follow(now, t.Budgets, res.Budgets, res.Admitted)
+	outcomes := reporter.Follow(now, t.Budgets, res.Budgets, res.Admitted)
 	for i := range outcomes {
 		if res.Admitted && outcomes[i].NeedsMemory { // an empty store has skipped this late cost: keep it in memory
-			outcomes[i] = clerk.Alone(now, t.Budgets[i:i+1], true)[0]
+			outcomes[i] = reporter.Alone(now, t.Budgets[i:i+1], true)[0]
 		}
 	}
 	return res, outcomes, nil

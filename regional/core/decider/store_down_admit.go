@@ -23,8 +23,8 @@ import (
 //	bounded      the same, with a bound on what that adds; then remote charges and unpaid hits (store_down_remote.go).
 //	             A window's part is that of local
 //
-// Package outage has these buckets, and the clerk has the equivalent for budgets. Both charge the store with what they
-// have admitted once it recovers. A timeout can overrule the policy: see timeoutCause.
+// Package outage has these buckets, and the reporter has the equivalent for budgets. Both charge the store with what
+// they have admitted once it recovers. A timeout can overrule the policy: see timeoutCause.
 
 // errNotAsked sends a request to the fallback although the store may answer: see owesAny, reserveParts and
 // Enforcer.bypassesStore.
@@ -36,7 +36,7 @@ const maxRestarts = 3
 
 // diagnose is the stage after a store error on the enforced rules. ErrStale means that nothing was charged, so the
 // request starts again with refreshed rules. Other errors lead to the fallback, and start an outage if the store is to
-// blame. The failed call may have charged rate limits. What it has charged to budgets, the clerk refunds.
+// blame. The failed call may have charged rate limits. What it has charged to budgets, the reporter refunds.
 func (t *task) diagnose(ctx context.Context) stage {
 	e, stale := t.e, errors.Is(t.err, enforce.ErrStale)
 	switch {

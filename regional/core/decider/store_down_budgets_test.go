@@ -36,12 +36,12 @@ func newResilientWorld(t *testing.T) *budgetWorld {
 	return w
 }
 
-// inquire has the leader answer the clerk's inquiry.
+// inquire has the leader answer the reporter's inquiry.
 func (w *budgetWorld) inquire() {
 	now := quota.MicrosOf(w.now)
-	in := w.clerk.BeginInquiry()
+	in := w.reporter.BeginInquiry()
 	resp := w.planner.Answer(now, w.books, "eu", &in.Request)
-	w.clerk.EndInquiry(now, in, &resp)
+	w.reporter.EndInquiry(now, in, &resp)
 }
 
 // wantExactly checks that a request for so much passes, and then none.

@@ -41,7 +41,7 @@ type handedDescriptor struct {
 	Digests []string `json:"digests,omitempty"`
 }
 
-// Leave empties the queue of an agent that stops, and returns its attempts for allowance.Clerk.Defer.
+// Leave empties the queue of an agent that stops, and returns its attempts for allowance.Reporter.Defer.
 func (s *Settler) Leave() (all []usage.Deferred) {
 	for s.Waiting() > 0 {
 		all = s.appendHanded(all, s.first())

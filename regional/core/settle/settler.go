@@ -56,7 +56,7 @@ type Config struct {
 	// refunds wait for the store.
 	RefundRates func(enforce.Request) bool
 	Agent       string
-	// CreditRefund is allowance.Clerk.CreditRefund. It may be nil.
+	// CreditRefund is allowance.Reporter.CreditRefund. It may be nil.
 	CreditRefund func(quota.Key, quota.Tokens)
 	// HandOver takes attempts to the coordinators, and is called only after MayHandOver has agreed. Both may be nil.
 	MayHandOver func() bool

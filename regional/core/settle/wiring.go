@@ -8,22 +8,22 @@ import (
 	"github.com/quorate/quorate/regional/enforce"
 )
 
-// AgentConfig returns the part of a Config that connects a settler to its agent's enforcer and clerk, so that real and
-// simulated agents are wired alike. now reads the enforcer's clock. clerk is nil if the agent has no budgets.
-func AgentConfig(agent string, e *decider.Enforcer, clerk *allowance.Clerk, now func() time.Duration) Config {
+// AgentConfig returns the part of a Config that connects a settler to its agent's enforcer and reporter, so that real
+// and simulated agents are wired alike. now reads the enforcer's clock. reporter is nil if the agent has no budgets.
+func AgentConfig(agent string, e *decider.Enforcer, reporter *allowance.Reporter, now func() time.Duration) Config {
 	cfg := Config{
 		Agent:       agent,
 		RefundRates: func(req enforce.Request) bool { return e.RefundRates(now(), req) },
 		MayAdopt:    func() bool { return e.Adoption() != nil },
 		Conceal:     e.Conceal,
 	}
-	if clerk == nil {
+	if reporter == nil {
 		return cfg
 	}
-	cfg.CreditRefund = clerk.CreditRefund
-	cfg.MayHandOver = func() bool { return e.InForce() != nil && clerk.Unkept() == 0 }
+	cfg.CreditRefund = reporter.CreditRefund
+	cfg.MayHandOver = func() bool { return e.InForce() != nil && reporter.Unkept() == 0 }
 	cfg.MayCopy = func() bool { return e.InForce() != nil }
-	cfg.HandOver = clerk.Defer
-	cfg.Finished = clerk.Finished
+	cfg.HandOver = reporter.Defer
+	cfg.Finished = reporter.Finished
 	return cfg
 }

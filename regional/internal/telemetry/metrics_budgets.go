@@ -11,16 +11,16 @@ import (
 	"github.com/quorate/quorate/regional/core/allowance"
 )
 
-// CountingClerk is a clerk with its metrics.
-type CountingClerk struct {
-	*allowance.Clerk
+// CountingReporter is a reporter with its metrics.
+type CountingReporter struct {
+	*allowance.Reporter
 	crowded, undone, doubtful, unprotected prometheus.Counter
 }
 
-// NewClerk returns the clerk of cfg, and registers the metrics of budgets. It sets the hooks Undone, Waived and
+// NewReporter returns the reporter of cfg, and registers the metrics of budgets. It sets the hooks Undone, Waived and
 // Unprotected.
-func (o *Observer) NewClerk(cfg allowance.ClerkConfig) *CountingClerk {
-	c := &CountingClerk{
+func (o *Observer) NewReporter(cfg allowance.ReporterConfig) *CountingReporter {
+	c := &CountingReporter{
 		crowded: prometheus.NewCounter(prometheus.CounterOpts{
 			Name: "quorate_budget_crowded_total",
 			Help: "Requests whose key did not fit in the region's table of unbooked entries (about a million). " +
@@ -46,29 +46,29 @@ func (o *Observer) NewClerk(cfg allowance.ClerkConfig) *CountingClerk {
 	cfg.Undone = c.countUndone
 	cfg.Waived = c.CountWaived
 	cfg.Unprotected = c.unprotected.Inc
-	c.Clerk = allowance.NewClerk(cfg)
+	c.Reporter = allowance.NewReporter(cfg)
 	return c
 }
 
-func (c *CountingClerk) Take(ctx context.Context, now quota.Micros, asks []usage.Ask) ([]allowance.Outcome, bool) {
-	all, ok := c.Clerk.Take(ctx, now, asks)
+func (c *CountingReporter) Take(ctx context.Context, now quota.Micros, asks []usage.Ask) ([]allowance.Outcome, bool) {
+	all, ok := c.Reporter.Take(ctx, now, asks)
 	return c.countCrowded(all), ok
 }
 
-func (c *CountingClerk) Follow(
+func (c *CountingReporter) Follow(
 	now quota.Micros, asks []usage.Ask, verdicts []usage.Verdict, charged bool,
 ) []allowance.Outcome {
-	return c.countCrowded(c.Clerk.Follow(now, asks, verdicts, charged))
+	return c.countCrowded(c.Reporter.Follow(now, asks, verdicts, charged))
 }
 
-func (c *CountingClerk) countCrowded(all []allowance.Outcome) []allowance.Outcome {
+func (c *CountingReporter) countCrowded(all []allowance.Outcome) []allowance.Outcome {
 	if slices.ContainsFunc(all, func(o allowance.Outcome) bool { return o.Crowded }) {
 		c.crowded.Inc()
 	}
 	return all
 }
 
-func (c *CountingClerk) countUndone(_ []usage.Ask, net []quota.Tokens, certain bool) {
+func (c *CountingReporter) countUndone(_ []usage.Ask, net []quota.Tokens, certain bool) {
 	switch {
 	case !slices.ContainsFunc(net, func(n quota.Tokens) bool { return n != 0 }):
 	case certain:
@@ -79,4 +79,4 @@ func (c *CountingClerk) countUndone(_ []usage.Ask, net []quota.Tokens, certain b
 }
 
 // CountWaived counts entries whose costs were dropped, and so may be missing from an invoice.
-func (c *CountingClerk) CountWaived(entries int) { c.doubtful.Add(float64(entries)) }
+func (c *CountingReporter) CountWaived(entries int) { c.doubtful.Add(float64(entries)) }

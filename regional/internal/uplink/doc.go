@@ -4,7 +4,7 @@
 // One goroutine steps the loop; each stream has a reader goroutine that ends with it. All coordinator
 // nodes are configured; a follower answers with the leader's address.
 //
-// For budgets, two more goroutines share the loop's connection: one runs the rounds of a allowance.Clerk,
+// For budgets, two more goroutines share the loop's connection: one runs the rounds of a allowance.Reporter,
 // and one asks the leader which lines it waits for. Another one asks it for changes of the blocks.
 // Large rules are downloaded beside all these, over a second connection.
 package uplink

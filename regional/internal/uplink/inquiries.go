@@ -14,7 +14,7 @@ func (r *rounds) inquire(ctx context.Context) {
 			return
 		case <-r.budgets.Inquire:
 		}
-		in := r.budgets.Clerk.BeginInquiry()
+		in := r.budgets.Reporter.BeginInquiry()
 		if in == nil {
 			continue
 		}

@@ -16,12 +16,12 @@ import (
 
 // Budgets is what the loop needs to have an agent's budgets booked. All fields but Inquire are required.
 type Budgets struct {
-	Clerk *allowance.Clerk
-	// Wake holds a token when the clerk has called its Wake. It has room for one.
+	Reporter *allowance.Reporter
+	// Wake holds a token when the reporter has called its Wake. It has room for one.
 	Wake chan struct{}
 	// Inquire is the same for its Inquire.
 	Inquire chan struct{}
-	// Now reads the clock whose times the clerk gets from decisions.
+	// Now reads the clock whose times the reporter gets from decisions.
 	Now func() quota.Micros
 	// InForce reports whether the configuration that decisions use has budgets.
 	InForce func() bool
@@ -58,7 +58,7 @@ func newRounds(u *Uplink) *rounds {
 		return nil
 	}
 	loop := agentloop.NewRounds(agentloop.RoundsConfig{
-		Clerk:        b.Clerk,
+		Reporter:     b.Reporter,
 		Local:        u.cfg.Local,
 		InForce:      b.InForce,
 		Now:          b.Now,
@@ -199,6 +199,6 @@ func (r *rounds) due(ctx context.Context, to *route) error {
 	ctx, cancel := context.WithTimeout(ctx, bookTimeout)
 	defer cancel()
 	m, err := quoratev1.NewBudgetClient(to.link.conn).Due(ctx, &quoratev1.DueRequest{Sender: r.sender(to)})
-	r.budgets.Clerk.Nudge(usage.Set(m.GetLines()))
+	r.budgets.Reporter.Nudge(usage.Set(m.GetLines()))
 	return err
 }

@@ -68,7 +68,7 @@ const loggedLosses = 1000
 
 // logLoss names the charges that end with this agent, so that they can be settled by hand.
 func (r *rounds) logLoss() {
-	lost, strays := r.budgets.Clerk.Owed()
+	lost, strays := r.budgets.Reporter.Owed()
 	if len(lost)+strays == 0 {
 		return
 	}

@@ -8,7 +8,7 @@ import (
 )
 
 // Part checks the Part guarantee for one agent, using the responses it got from the store and the leader. It also
-// covers the keys that the Checker ignores. Times are on the clock of the agent's clerk.
+// covers the keys that the Checker ignores. Times are on the clock of the agent's reporter.
 type Part struct {
 	violate func(promise, format string, args ...any)
 	keys    map[quota.Key]*keyView

@@ -120,10 +120,10 @@ func (a *agent) exit() {
 	booked := a.serving == 0
 	if a.rounds != nil {
 		owed, strays := a.rounds.owedBesidesCopies()
-		booked = booked && len(owed)+strays+a.rounds.settler.Waiting()+a.rounds.clerk.Unkept() == 0
+		booked = booked && len(owed)+strays+a.rounds.settler.Waiting()+a.rounds.reporter.Unkept() == 0
 	}
 	w.note("agent %s leaves%s", a.name, only(!booked, " before all is booked"))
-	if a.rounds != nil && len(a.rounds.clerk.Unconfirmed()) > 0 {
+	if a.rounds != nil && len(a.rounds.reporter.Unconfirmed()) > 0 {
 		w.tolerances.Apply(tolerance.UnsentCopy, w.keys[0].key)
 		a.region.lines.orphanWrites(a.rounds)
 	}

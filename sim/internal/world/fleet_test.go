@@ -76,7 +76,7 @@ func TestTwentyAgentsBookOnceASecond(t *testing.T) {
 		t.Errorf("a sweep after the last request, %d of %d are booked", have, want)
 	}
 	f.pass(4 * quota.Second)
-	if slices.ContainsFunc(f.us.agents, func(a *agent) bool { return !a.rounds.clerk.Settled() }) {
+	if slices.ContainsFunc(f.us.agents, func(a *agent) bool { return !a.rounds.reporter.Settled() }) {
 		t.Error("an idle agent still waits for a booking")
 	}
 }
@@ -119,9 +119,9 @@ func TestChargesThatOthersHaveBookedDenyNothingInAnOutage(t *testing.T) {
 			f.us.outage(60*quota.Second, false)
 			for _, a := range f.us.agents {
 				asks := []usage.Ask{f.ask}
-				a.rounds.clerk.Alone(a.rounds.now(), asks, false) // it asks the leader for the allowance
+				a.rounds.reporter.Alone(a.rounds.now(), asks, false) // it asks the leader for the allowance
 				f.pass(quota.Second)
-				part := a.rounds.clerk.Alone(a.rounds.now(), asks, false)[0]
+				part := a.rounds.reporter.Alone(a.rounds.now(), asks, false)[0]
 				if !part.Fits || part.Allowance-part.Room > tc.most {
 					t.Errorf("%s would admit %v of its part of %v", a.name, part.Room, part.Allowance)
 				}

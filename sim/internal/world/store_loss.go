@@ -253,7 +253,7 @@ func unbooked(store *allowance.Lines) []usage.Batch {
 // loseRemains excuses the usage that agents still hold at the end of the run for lines unknown to the books.
 func (l *lines) loseRemains() {
 	for _, a := range l.r.agents {
-		owed, _ := a.rounds.clerk.Owed()
+		owed, _ := a.rounds.reporter.Owed()
 		isKnown := func(e usage.Entry) bool { return !l.loss.unknown.Has(usage.ShardOf(e.Key)) }
 		l.observer().MayLose(tolerance.ForgottenLine, slices.DeleteFunc(owed, isKnown)...)
 	}

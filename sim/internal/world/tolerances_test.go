@@ -326,7 +326,7 @@ func TestAMeterMaySkipOnlyARequestWhoseCallerHasLeft(t *testing.T) {
 // The fallback would admit 6, but the store is asked and denies them. The spent cost of 1 is then counted in memory.
 func TestASpentCostIsNotTakenForTheProbeBeforeIt(t *testing.T) {
 	w := newShop(t, monthlyHundred+", enforcement: local_first}", "eu")
-	c := clerk{w.region("eu").agents[0].rounds}
+	c := reporter{w.region("eu").agents[0].rounds}
 	probe := usage.Ask{
 		Key: w.keys[0].account, Need: quota.Whole(6), Limit: quota.Whole(100), Made: w.wall(), LocalFirst: true,
 		Fallback: usage.Fallback{LocalFirst: true, Standing: quota.Whole(10)},

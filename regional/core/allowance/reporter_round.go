@@ -59,8 +59,8 @@ func (s *schedule) planSweep(now quota.Micros) {
 	s.from[bySweep] = max(next, s.from[atOnce])
 }
 
-// Round is one report cycle in progress. Clerk.Begin seals usage in the store, the caller sends Request to the leader,
-// and Clerk.End writes the new allowances to the store.
+// Round is one report cycle in progress. Reporter.Begin seals usage in the store, the caller sends Request to the
+// leader, and Reporter.End writes the new allowances to the store.
 type Round struct {
 	// Request is for the leader, unless it is Empty. The caller sets Wall and Leaving.
 	usage.Request
@@ -80,7 +80,7 @@ type Round struct {
 }
 
 // Next returns how long until the next round is due.
-func (c *Clerk) Next(now quota.Micros) quota.Micros {
+func (c *Reporter) Next(now quota.Micros) quota.Micros {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	at := max(c.schedule.sweep, c.schedule.from[atOnce])
@@ -95,9 +95,9 @@ func (c *Clerk) Next(now quota.Micros) quota.Micros {
 	return max(0, at-now)
 }
 
-// Settled reports whether the clerk is idle: no round is due, and no handover, settlement or copy awaits
+// Settled reports whether the reporter is idle: no round is due, and no handover, settlement or copy awaits
 // acknowledgement.
-func (c *Clerk) Settled() bool {
+func (c *Reporter) Settled() bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	return c.due == [urgencies]usage.Set{} && len(c.handed)+len(c.outbox.unacked)+c.CopyBuffer.bytes == 0
@@ -105,7 +105,7 @@ func (c *Clerk) Settled() bool {
 
 // Begin seals the lines that are due. The round must be ended with End before the next one begins. The error is about
 // lines that the store has not answered for: the round goes on without them.
-func (c *Clerk) Begin(ctx context.Context, now quota.Micros) (r Round, err error) {
+func (c *Reporter) Begin(ctx context.Context, now quota.Micros) (r Round, err error) {
 	var undoErr error
 	if !c.inFallback(usage.All) { // so that an abandoned call and its refund are in one batch
 		undoErr = c.undoNow(ctx, now)
@@ -175,16 +175,16 @@ func (c *Clerk) Begin(ctx context.Context, now quota.Micros) (r Round, err error
 }
 
 // sweepIsDue reports whether a round that begins now is one of all lines. The caller holds the lock.
-func (c *Clerk) sweepIsDue(now quota.Micros) bool {
+func (c *Reporter) sweepIsDue(now quota.Micros) bool {
 	chargesWait := c.due[bySweep] != 0 && now >= c.schedule.from[bySweep]
 	return chargesWait || now >= c.schedule.sweep || c.inFallback(usage.All)
 }
 
-func (c *Clerk) newID() uint64 { return cmp.Or(c.Config.Rand(), 1) }
+func (c *Reporter) newID() uint64 { return cmp.Or(c.Config.Rand(), 1) }
 
 // End completes a round. It applies the leader's answers to the store, reverses abandoned calls, flushes in-memory
 // usage, and schedules the next round. resp is nil if the leader has not answered. Errors are the store's.
-func (c *Clerk) End(ctx context.Context, now quota.Micros, r *Round, resp *usage.Response) (err error) {
+func (c *Reporter) End(ctx context.Context, now quota.Micros, r *Round, resp *usage.Response) (err error) {
 	var open, broke usage.Set // lines whose batch is still sealed, and lines that were reset
 	for _, b := range r.Batches {
 		open |= usage.Only(b.Shard)
@@ -248,7 +248,7 @@ func (c *Clerk) End(ctx context.Context, now quota.Micros, r *Round, resp *usage
 
 // recordResponse updates the agent's own state from a response. It runs before Store.Apply, which may hang while the
 // fallback needs that state.
-func (c *Clerk) recordResponse(now quota.Micros, r *Round, resp *usage.Response) {
+func (c *Reporter) recordResponse(now quota.Micros, r *Round, resp *usage.Response) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	var booked usage.Set

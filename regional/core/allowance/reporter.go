@@ -10,9 +10,9 @@ import (
 
 const millisecond = quota.Second / 1000
 
-// Clerk is an agent's side of budgets. The store admits requests against an allowance, which runs out unless the usage
-// is reported and the leader renews it. The clerk watches the store's verdicts to schedule these reports (rounds), and
-// decides from memory while the store is unavailable. It has three kinds of caller:
+// Reporter is an agent's side of budgets. The store admits requests against an allowance, which runs out unless the
+// usage is reported and the leader renews it. The reporter watches the store's verdicts to schedule these reports
+// (rounds), and decides from memory while the store is unavailable. It has three kinds of caller:
 //
 //   - A decision calls Prepare, then the store, then Follow. If the store does not answer, it calls Undo and GiveUp
 //     instead of Follow, and gets its verdicts from Alone.
@@ -20,8 +20,8 @@ const millisecond = quota.Second / 1000
 //   - The inquiry loop calls BeginInquiry and EndInquiry.
 //
 // It is safe for concurrent use. Each argument named now is from a monotonic clock.
-type Clerk struct {
-	Config ClerkConfig
+type Reporter struct {
+	Config ReporterConfig
 
 	mu             sync.Mutex
 	due            [urgencies]usage.Set // lines that need a round, by how soon
@@ -52,8 +52,8 @@ type Clerk struct {
 	lookups  pendingLookups
 }
 
-// ClerkConfig sets up a Clerk. Store, Agents, Rand, Wake and Failed are required.
-type ClerkConfig struct {
+// ReporterConfig sets up a Reporter. Store, Agents, Rand, Wake and Failed are required.
+type ReporterConfig struct {
 	Store usage.Store
 	// Agents returns how many agents the region has, at least 1.
 	Agents func() int
@@ -67,21 +67,21 @@ type ClerkConfig struct {
 	Failed func(error)
 	// Undone is called when an abandoned call (Stray) has been reversed, with what it had charged to each ask. If certain
 	// is false, net is all that may have been booked. It then omits asks with a ticket, which the books reverse. It must
-	// not call the clerk.
+	// not call the reporter.
 	Undone func(asks []usage.Ask, net []quota.Tokens, certain bool)
 	// Waived is called with the number of entries whose costs are dropped to avoid billing them twice. Their flush or call
 	// had no answer and cannot be retried: the agent stops, or the store will soon forget the flush's id. It must not
-	// call the clerk.
+	// call the reporter.
 	Waived func(entries int)
 	// Adopt is called with settlements that other agents of the region have left. Call Finished for each when it is made.
 	// It must not block.
 	Adopt func([]usage.Deferred)
 	// Unprotected is called for each reservation or refund that gets no ticket, because the buffer of copies is full. It
-	// must not call the clerk.
+	// must not call the reporter.
 	Unprotected func()
 }
 
-// Outcome is a Verdict, and what the clerk knows besides.
+// Outcome is a Verdict, and what the reporter knows besides.
 type Outcome struct {
 	usage.Verdict
 	// Coming means that an allowance is pending: the ask does not fit, but may after the next round or inquiry. The
@@ -90,7 +90,7 @@ type Outcome struct {
 	// Alone means that the in-memory fallback has decided. The verdict covers only this agent's part of the allowance.
 	Alone bool
 	// NeedsMemory says that the store has answered, but lacks its table or its hints, or may lack the usage in other
-	// agents' memory. Clerk.Alone should take the ask.
+	// agents' memory. Reporter.Alone should take the ask.
 	NeedsMemory bool
 	// Withheld means that the ask does not fit because an unreachable region holds the allowance that it needs.
 	Withheld bool
@@ -109,8 +109,8 @@ const (
 	hintAge = 2 * quota.Second
 )
 
-// NewClerk returns a clerk that has seen nothing.
-func NewClerk(cfg ClerkConfig) *Clerk {
+// NewReporter returns a reporter that has seen nothing.
+func NewReporter(cfg ReporterConfig) *Reporter {
 	if cfg.Inquire == nil {
 		cfg.Inquire = func() {}
 	}
@@ -126,7 +126,7 @@ func NewClerk(cfg ClerkConfig) *Clerk {
 	if cfg.Unprotected == nil {
 		cfg.Unprotected = func() {}
 	}
-	return &Clerk{
+	return &Reporter{
 		Config: cfg, wants: map[quota.Key]usage.Want{}, Refusals: map[quota.Key]refusal{}, probes: probes{},
 		recentDenials: recentDenials{}, pendingDenials: pendingDenials{wants: map[quota.Key]usage.Want{}},
 		Cache: NewUsageCache(), totals: totals{},
@@ -137,7 +137,7 @@ func NewClerk(cfg ClerkConfig) *Clerk {
 // fallback, or the call has failed, in which case it may still have charged the asks.
 //
 // Only dry runs use it. Decisions check rate limits and budgets in one call of their own, between Prepare and Follow.
-func (c *Clerk) Take(ctx context.Context, now quota.Micros, asks []usage.Ask) (all []Outcome, ok bool) {
+func (c *Reporter) Take(ctx context.Context, now quota.Micros, asks []usage.Ask) (all []Outcome, ok bool) {
 	lines := linesOf(asks)
 	if c.inFallback(lines) {
 		return nil, false
@@ -157,12 +157,14 @@ func (c *Clerk) Take(ctx context.Context, now quota.Micros, asks []usage.Ask) (a
 
 // inFallback reports whether any of the lines is in the in-memory fallback, and so may have unflushed usage. It needs
 // no lock.
-func (c *Clerk) inFallback(lines usage.Set) bool { return usage.Set(c.Outage.active.Load())&lines != 0 }
+func (c *Reporter) inFallback(lines usage.Set) bool {
+	return usage.Set(c.Outage.active.Load())&lines != 0
+}
 
 // Prepare completes asks before they are sent to the store. It issues their tickets, counts their costs as in flight,
 // and sets Aside to the usage that this agent has not flushed yet, which a store that has just recovered would
 // otherwise admit again. Follow or GiveUp must come after it, and after any Undo of the call.
-func (c *Clerk) Prepare(now quota.Micros, asks []usage.Ask) {
+func (c *Reporter) Prepare(now quota.Micros, asks []usage.Ask) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	for i := range asks {
@@ -192,7 +194,7 @@ func (c *Clerk) Prepare(now quota.Micros, asks []usage.Ask) {
 
 // GiveUp ends a prepared call that the store has not answered. Its costs no longer count as in flight, and its tickets
 // are released unless Undo has kept them.
-func (c *Clerk) GiveUp(asks []usage.Ask) {
+func (c *Reporter) GiveUp(asks []usage.Ask) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	for i := range asks {
@@ -205,7 +207,7 @@ func (c *Clerk) GiveUp(asks []usage.Ask) {
 
 // Follow records the store's verdicts, and schedules the rounds that they call for. charged is true if the store has
 // admitted the whole request.
-func (c *Clerk) Follow(now quota.Micros, asks []usage.Ask, verdicts []usage.Verdict, charged bool) []Outcome {
+func (c *Reporter) Follow(now quota.Micros, asks []usage.Ask, verdicts []usage.Verdict, charged bool) []Outcome {
 	all := make([]Outcome, len(asks))
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -241,7 +243,7 @@ func linesOf(asks []usage.Ask) (lines usage.Set) {
 // scheduleFor schedules the round that a verdict calls for. The closer a key is to the end of its allowance, the
 // sooner: with less than half left, at once. It reports whether that round may bring the allowance that a denied ask
 // lacks.
-func (c *Clerk) scheduleFor(now quota.Micros, a *usage.Ask, v *usage.Verdict, charged bool) (mayGrow bool) {
+func (c *Reporter) scheduleFor(now quota.Micros, a *usage.Ask, v *usage.Verdict, charged bool) (mayGrow bool) {
 	line := usage.Only(usage.ShardOf(a.Key))
 	if charged && a.Notify && a.Cost > 0 { // the next denial may follow a top-up
 		delete(c.recentDenials, a.Key)
@@ -299,7 +301,7 @@ func mayBeLeft(a *usage.Ask, v *usage.Verdict) bool {
 
 // want queues a want for the next round, merged with any earlier one for its key. It returns false if the queue is
 // full.
-func (c *Clerk) want(u urgency, w usage.Want) bool {
+func (c *Reporter) want(u urgency, w usage.Want) bool {
 	old, ok := c.wants[w.Key]
 	if !ok && len(c.wants) >= maxWants {
 		return false
@@ -316,7 +318,7 @@ func (c *Clerk) want(u urgency, w usage.Want) bool {
 }
 
 // requestRound makes a round of some lines due.
-func (c *Clerk) requestRound(u urgency, lines usage.Set) {
+func (c *Reporter) requestRound(u urgency, lines usage.Set) {
 	first := c.due[u] == 0 && lines != 0
 	c.due[u] |= lines
 	if first {
@@ -325,7 +327,7 @@ func (c *Clerk) requestRound(u urgency, lines usage.Set) {
 }
 
 // requestSweep makes a line due for the agent's next sweep.
-func (c *Clerk) requestSweep(now quota.Micros, line usage.Set) {
+func (c *Reporter) requestSweep(now quota.Micros, line usage.Set) {
 	if c.due[bySweep] == 0 {
 		c.schedule.planSweep(now)
 	}
@@ -334,7 +336,7 @@ func (c *Clerk) requestSweep(now quota.Micros, line usage.Set) {
 }
 
 // Nudge requests a round of some lines now, for example because the leader waits to change their allowances.
-func (c *Clerk) Nudge(lines usage.Set) {
+func (c *Reporter) Nudge(lines usage.Set) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.requestRound(atOnce, lines)

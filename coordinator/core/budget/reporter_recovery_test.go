@@ -14,13 +14,13 @@ type fleet []*site
 // newFleet gives a region further agents.
 func newFleet(first *site, agents int) fleet {
 	w := first.w
-	first.clerk.Config.Agents = func() int { return agents }
+	first.reporter.Config.Agents = func() int { return agents }
 	f := fleet{first}
 	for len(f) < agents {
 		s := &site{w: w, name: first.name, lines: first.lines}
-		cfg := first.clerk.Config
+		cfg := first.reporter.Config
 		cfg.Store = s
-		s.clerk = allowance.NewClerk(cfg)
+		s.reporter = allowance.NewReporter(cfg)
 		f = append(f, s)
 		w.sites = append(w.sites, s)
 	}
@@ -40,7 +40,7 @@ func (s *site) admits(a usage.Ask) bool {
 			return o.Fits
 		}
 	}
-	return s.clerk.Alone(s.w.now, []usage.Ask{a}, true)[0].Fits
+	return s.reporter.Alone(s.w.now, []usage.Ask{a}, true)[0].Fits
 }
 
 // drain repeats an ask at each agent until it is denied, and returns how much is admitted.

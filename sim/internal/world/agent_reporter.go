@@ -11,44 +11,44 @@ import (
 	"github.com/quorate/quorate/sim/internal/tolerance"
 )
 
-// clerk wraps an agent's clerk for the enforcer. It substitutes the clock that includes skipped time, and reports
+// reporter wraps an agent's reporter for the enforcer. It substitutes the clock that includes skipped time, and reports
 // in-memory usage to the checkers.
-type clerk struct{ r *rounds }
+type reporter struct{ r *rounds }
 
-// newClerk returns the clerk for the enforcer, nil in a world without budgets.
-func (r *rounds) newClerk() decider.Clerk {
+// newReporter returns the reporter for the enforcer, nil in a world without budgets.
+func (r *rounds) newReporter() decider.Reporter {
 	if r == nil {
 		return nil
 	}
-	return clerk{r}
+	return reporter{r}
 }
 
-func (c clerk) Take(ctx context.Context, _ quota.Micros, asks []usage.Ask) ([]allowance.Outcome, bool) {
-	return c.r.clerk.Take(ctx, c.r.now(), asks)
+func (c reporter) Take(ctx context.Context, _ quota.Micros, asks []usage.Ask) ([]allowance.Outcome, bool) {
+	return c.r.reporter.Take(ctx, c.r.now(), asks)
 }
 
-func (c clerk) Prepare(_ quota.Micros, asks []usage.Ask) {
-	c.r.clerk.Prepare(c.r.now(), asks)
+func (c reporter) Prepare(_ quota.Micros, asks []usage.Ask) {
+	c.r.reporter.Prepare(c.r.now(), asks)
 	for i := range asks {
 		c.r.issuedAt[asks[i].Ticket] = c.r.a.region.w.loop.Now()
 		delete(c.r.judged, asks[i].Key) // the store decides, so no charge in memory follows that judgement
 	}
 }
 
-func (c clerk) GiveUp(asks []usage.Ask) { c.r.clerk.GiveUp(asks) }
+func (c reporter) GiveUp(asks []usage.Ask) { c.r.reporter.GiveUp(asks) }
 
-func (c clerk) ReportPlan(_ quota.Micros, a usage.Ask) { c.r.clerk.ReportPlan(c.r.now(), a) }
+func (c reporter) ReportPlan(_ quota.Micros, a usage.Ask) { c.r.reporter.ReportPlan(c.r.now(), a) }
 
-func (c clerk) Withholds(_ quota.Micros, a usage.Ask, v usage.Verdict) bool {
-	return c.r.clerk.Withholds(c.r.now(), a, v)
+func (c reporter) Withholds(_ quota.Micros, a usage.Ask, v usage.Verdict) bool {
+	return c.r.reporter.Withholds(c.r.now(), a, v)
 }
 
-func (c clerk) Follow(_ quota.Micros, asks []usage.Ask, verdicts []usage.Verdict, charged bool) []allowance.Outcome {
+func (c reporter) Follow(_ quota.Micros, asks []usage.Ask, verdicts []usage.Verdict, charged bool) []allowance.Outcome {
 	for i := range asks {
 		c.r.part.Saw(c.r.now(), &asks[i], &verdicts[i])
 		delete(c.r.inOutage, asks[i].Key)
 	}
-	all := c.r.clerk.Follow(c.r.now(), asks, verdicts, charged)
+	all := c.r.reporter.Follow(c.r.now(), asks, verdicts, charged)
 	for i := range asks {
 		if all[i].NeedsMemory && !all[i].Fits {
 			c.r.a.region.w.trackedNow().leftToMemory(asks[i].Key)
@@ -61,10 +61,10 @@ func (c clerk) Follow(_ quota.Micros, asks []usage.Ask, verdicts []usage.Verdict
 	return all
 }
 
-func (c clerk) Alone(_ quota.Micros, asks []usage.Ask, charge bool) []allowance.Outcome {
+func (c reporter) Alone(_ quota.Micros, asks []usage.Ask, charge bool) []allowance.Outcome {
 	r := c.r
 	a := c.r.a
-	all := r.clerk.Alone(r.now(), asks, charge)
+	all := r.reporter.Alone(r.now(), asks, charge)
 	charged := charge && !slices.ContainsFunc(all, func(o allowance.Outcome) bool { return !o.Fits })
 	for i, ask := range asks {
 		a.traceVerdict("the fallback", charged, &ask, &all[i].Verdict)
@@ -113,11 +113,11 @@ func (a *agent) isShadow(k quota.Key) bool {
 	return rule != nil && rule.Shadow
 }
 
-func (c clerk) Undo(_ quota.Micros, s allowance.Stray) {
+func (c reporter) Undo(_ quota.Micros, s allowance.Stray) {
 	c.r.strays[&s.Asks[0]] = c.r.a.region.w.trackedNow()
 	c.r.strayAsks[&s.Asks[0]] = s.Asks
 	c.r.abandonedAt[&s.Asks[0]] = c.r.a.region.w.loop.Now()
-	c.r.clerk.Undo(c.r.now(), s)
+	c.r.reporter.Undo(c.r.now(), s)
 	if _, isQueued := c.r.strayAsks[&s.Asks[0]]; !isQueued {
 		for i := range s.Asks {
 			c.r.part.GaveBack(&s.Asks[i])
@@ -125,7 +125,7 @@ func (c clerk) Undo(_ quota.Micros, s allowance.Stray) {
 	}
 }
 
-// undone is ClerkConfig.Undone. The checker of the books then expects these refunds in a batch.
+// undone is ReporterConfig.Undone. The checker of the books then expects these refunds in a batch.
 func (r *rounds) undone(asks []usage.Ask, net []quota.Tokens, certain bool) {
 	a := r.a
 	a.traceUndone(asks, net, certain)
@@ -203,7 +203,7 @@ func (r *rounds) orphanStrays(e exitTolerances) {
 	observer.MayLoseCalls(e.calls, r.a.region.name)
 }
 
-// waived implements ClerkConfig.Waived.
+// waived implements ReporterConfig.Waived.
 func (r *rounds) waived(int) { r.hasWaived = true }
 
 // noteHanding records the batches that go to the leader instead of the store.

@@ -41,7 +41,7 @@ const (
 
 // askForTable queues a fetch of the table of a key's line. The first key of an outage fetches all tables, so that no
 // other key waits. The caller holds the lock.
-func (c *Clerk) askForTable(now quota.Micros, k quota.Key) (isAsked bool) {
+func (c *Reporter) askForTable(now quota.Micros, k quota.Key) (isAsked bool) {
 	q := &c.lookups
 	q.read |= usage.Only(usage.ShardOf(k))
 	if now >= q.readAllFrom {
@@ -53,7 +53,7 @@ func (c *Clerk) askForTable(now quota.Micros, k quota.Key) (isAsked bool) {
 
 // askForHint queues a fetch of a key's hint, unless the cached one is fresh. It reports whether a request should wait
 // for it. The caller holds the lock.
-func (c *Clerk) askForHint(now quota.Micros, k quota.Key, ce *cacheEntry) (isAsked bool) {
+func (c *Reporter) askForHint(now quota.Micros, k quota.Key, ce *cacheEntry) (isAsked bool) {
 	if ce.known && now-ce.hintAt < lookUpEvery {
 		return false
 	}
@@ -64,7 +64,7 @@ func (c *Clerk) askForHint(now quota.Micros, k quota.Key, ce *cacheEntry) (isAsk
 }
 
 // queueLookup adds a key to the next inquiry. It returns false if that is full.
-func (c *Clerk) queueLookup(k quota.Key, needsHint bool) bool {
+func (c *Reporter) queueLookup(k quota.Key, needsHint bool) bool {
 	q := &c.lookups
 	if _, has := q.keys[k]; has {
 		return true
@@ -83,7 +83,7 @@ func (c *Clerk) queueLookup(k quota.Key, needsHint bool) bool {
 
 // BeginInquiry returns the next inquiry, nil if there is nothing to ask. One that gets no response needs no end:
 // requests ask again for what they lack.
-func (c *Clerk) BeginInquiry() *Inquiry {
+func (c *Reporter) BeginInquiry() *Inquiry {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	q := c.lookups
@@ -109,7 +109,7 @@ func (c *Clerk) BeginInquiry() *Inquiry {
 
 // EndInquiry gives the leader's tables and hints to the fallback. It skips a line if a round has brought a different
 // answer meanwhile, because an older table could restore an allowance that is already spent.
-func (c *Clerk) EndInquiry(now quota.Micros, in *Inquiry, resp *usage.Response) {
+func (c *Reporter) EndInquiry(now quota.Micros, in *Inquiry, resp *usage.Response) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	isOvertaken := func(a usage.Answer) bool {
@@ -125,7 +125,7 @@ func (c *Clerk) EndInquiry(now quota.Micros, in *Inquiry, resp *usage.Response) 
 }
 
 // cacheHints applies an answer's hints to the keys that are in the cache. The caller holds the lock.
-func (c *Clerk) cacheHints(now quota.Micros, a *usage.Answer) {
+func (c *Reporter) cacheHints(now quota.Micros, a *usage.Answer) {
 	for _, h := range a.Hints {
 		if ce := c.Cache.find(h.Key); ce != nil {
 			ce.applyLeaderHint(now, h, slices.Contains(a.Mark.Classes, ce.class), c.progress.lines[a.Shard].booked)

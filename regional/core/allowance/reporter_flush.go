@@ -25,7 +25,7 @@ const (
 
 // endOutage flushes the in-memory entries of the lines that the store has answered for. It runs after their round,
 // because an answer that resets a line would drop them.
-func (c *Clerk) endOutage(ctx context.Context, now quota.Micros, lines usage.Set) error {
+func (c *Reporter) endOutage(ctx context.Context, now quota.Micros, lines usage.Set) error {
 	var positions [usage.Shards]uint64 // as the store has last returned them
 	// If the calls or the time run out, the next round goes on.
 	for call := 0; call < flushCalls && ctx.Err() == nil; call++ {
@@ -50,7 +50,9 @@ func (c *Clerk) endOutage(ctx context.Context, now quota.Micros, lines usage.Set
 }
 
 // beginFlushes returns the next flush of each line that has entries in memory, and ends the outage of the others.
-func (c *Clerk) beginFlushes(now quota.Micros, lines usage.Set, positions *[usage.Shards]uint64) (all []usage.Flush) {
+func (c *Reporter) beginFlushes(
+	now quota.Micros, lines usage.Set, positions *[usage.Shards]uint64,
+) (all []usage.Flush) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	slots := 0
@@ -94,7 +96,7 @@ func (es *Entries) cut(slots int) Entries {
 
 // endFlush handles the store's answer to a flush, which is the line's position. If the store has refused the flush, its
 // ticket is released, and its entries stay in memory.
-func (c *Clerk) endFlush(now quota.Micros, f *usage.Flush, position uint64) {
+func (c *Reporter) endFlush(now quota.Micros, f *usage.Flush, position uint64) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if !f.IsAddedAt(position) {
@@ -107,7 +109,7 @@ func (c *Clerk) endFlush(now quota.Micros, f *usage.Flush, position uint64) {
 }
 
 // noteFlushed drops the sealed entries of a line from memory, because the store has them. The caller holds the lock.
-func (c *Clerk) noteFlushed(now quota.Micros, shard int) {
+func (c *Reporter) noteFlushed(now quota.Micros, shard int) {
 	l := &c.Outage.Lines.Lines[shard]
 	for k, e := range l.Sealed.ByKey {
 		c.cacheFlushed(now, k, e.unbooked)
@@ -118,7 +120,7 @@ func (c *Clerk) noteFlushed(now quota.Micros, shard int) {
 
 // leaveFlushesToBooks handles flushes without an answer. A retry could charge them twice, so their copies go to the
 // leader instead. The store may lack that usage, so it counts against this agent's requests until it is booked.
-func (c *Clerk) leaveFlushesToBooks(flushes []usage.Flush) {
+func (c *Reporter) leaveFlushesToBooks(flushes []usage.Flush) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	for _, f := range flushes {
@@ -152,7 +154,7 @@ func (u *unackedUsage) unbooked(now quota.Micros, a *usage.Ask) quota.Tokens {
 // forgetUnackedUsage is called for lines whose answer the store has applied, and for which the books have no copy
 // parked. If the agent has none left to send either, the new allowances take that usage into account. The caller holds
 // the lock.
-func (c *Clerk) forgetUnackedUsage(upToDate usage.Set) {
+func (c *Reporter) forgetUnackedUsage(upToDate usage.Set) {
 	u := &c.UnackedUsage
 	for shard := range (upToDate & u.Lines).Each() {
 		if len(c.CopyBuffer.lines[shard].unacked()) == 0 {

@@ -27,7 +27,7 @@ type refusal struct {
 type totals map[quota.Key]quota.Tokens
 
 // wantAllowance queues an urgent request for the allowance that an ask needs. It returns false if the queue is full.
-func (c *Clerk) wantAllowance(a *usage.Ask, v *usage.Verdict) bool {
+func (c *Reporter) wantAllowance(a *usage.Ask, v *usage.Verdict) bool {
 	w := a.Want()
 	w.Least = a.AllowanceNeeded()
 	w.Total = max(a.Need, a.Cost)
@@ -39,13 +39,13 @@ func (c *Clerk) wantAllowance(a *usage.Ask, v *usage.Verdict) bool {
 }
 
 // refused reports whether a recent refusal also answers an ask.
-func (c *Clerk) refused(now quota.Micros, a *usage.Ask, v *usage.Verdict) bool {
+func (c *Reporter) refused(now quota.Micros, a *usage.Ask, v *usage.Verdict) bool {
 	r, ok := c.Refusals[a.Key]
 	return ok && now < r.until && a.AllowanceNeeded() >= r.need && v.Terms.Total(a.Limit) <= r.total
 }
 
 // cacheRefusals caches the refusals in a response, and drops expired ones.
-func (c *Clerk) cacheRefusals(now quota.Micros, round *Round, resp *usage.Response) {
+func (c *Reporter) cacheRefusals(now quota.Micros, round *Round, resp *usage.Response) {
 	maps.DeleteFunc(c.Refusals, func(_ quota.Key, r refusal) bool { return now >= r.until })
 	for _, k := range resp.Refused {
 		i, ok := slices.BinarySearchFunc(round.Wants, k, func(w usage.Want, k quota.Key) int { return cmp.Compare(w.Key, k) })
@@ -62,7 +62,7 @@ func (c *Clerk) cacheRefusals(now quota.Micros, round *Round, resp *usage.Respon
 }
 
 // invalidateRefusals drops the refusals of keys whose booked usage has fallen, as after a reset or a refund.
-func (c *Clerk) invalidateRefusals(answers []usage.Answer) {
+func (c *Reporter) invalidateRefusals(answers []usage.Answer) {
 	for i := 0; i < len(answers) && len(c.Refusals) > 0; i++ {
 		for _, h := range answers[i].Hints {
 			r, ok := c.Refusals[h.Key]
@@ -80,7 +80,7 @@ func (c *Clerk) invalidateRefusals(answers []usage.Answer) {
 
 // Withholds returns the Outcome.Withheld that an ask would get if it did not fit v. It is for dry runs, whose probes
 // always fit, and for quorate's own use.
-func (c *Clerk) Withholds(now quota.Micros, a usage.Ask, v usage.Verdict) bool {
+func (c *Reporter) Withholds(now quota.Micros, a usage.Ask, v usage.Verdict) bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	return c.refused(now, &a, &v) && c.Refusals[a.Key].withheld

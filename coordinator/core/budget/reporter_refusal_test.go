@@ -21,7 +21,7 @@ func TestARefusalEndsWhenTheCustomerGetsMore(t *testing.T) {
 			// A small request overtakes a large one, for which too little is left then.
 			eu.take(w.ask(99, user("ann")))
 			eu.spendAtOnce(5)
-			w.passUntil("the leader refuses", func() bool { return len(eu.clerk.Refusals) > 0 })
+			w.passUntil("the leader refuses", func() bool { return len(eu.reporter.Refusals) > 0 })
 
 			raise(w)
 			if o, waited := eu.await(w.ask(995, user("ann")), 4*quota.Second); !o.Fits {

@@ -43,7 +43,7 @@ type checkpoint struct {
 }
 
 // claimSweep claims the sweep that is due, if any, and puts it off if another agent has swept lately.
-func (c *Clerk) claimSweep(ctx context.Context, now quota.Micros) usage.SweepClaim {
+func (c *Reporter) claimSweep(ctx context.Context, now quota.Micros) usage.SweepClaim {
 	every, ok := c.beginClaim(now)
 	if !ok {
 		return usage.SweepClaim{}
@@ -68,7 +68,7 @@ func (c *Clerk) claimSweep(ctx context.Context, now quota.Micros) usage.SweepCla
 }
 
 // beginClaim reports whether a sweep is due that another agent could make, and how often this agent needs one.
-func (c *Clerk) beginClaim(now quota.Micros) (every quota.Micros, ok bool) {
+func (c *Reporter) beginClaim(now quota.Micros) (every quota.Micros, ok bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if !c.sweepIsDue(now) {
@@ -87,7 +87,7 @@ func (c *Clerk) beginClaim(now quota.Micros) (every quota.Micros, ok bool) {
 }
 
 // followSweeps advances the agent's progress by the last finished sweep. The caller holds the lock.
-func (c *Clerk) followSweeps(claim usage.SweepClaim) {
+func (c *Reporter) followSweeps(claim usage.SweepClaim) {
 	points := c.sweeps.checkpoints[:]
 	var covered sealNumber
 	for _, point := range points {
@@ -103,7 +103,7 @@ func (c *Clerk) followSweeps(claim usage.SweepClaim) {
 }
 
 // finishSweep notes how a round has gone. If it was the region's sweep, it tells the others what is booked.
-func (c *Clerk) finishSweep(ctx context.Context, r *Round, healthy bool) {
+func (c *Reporter) finishSweep(ctx context.Context, r *Round, healthy bool) {
 	c.mu.Lock()
 	c.sweeps.healthy = healthy
 	finished := healthy && r.claim.Granted

@@ -93,7 +93,7 @@ func (ce *cacheEntry) spentOfPart(now quota.Micros, unflushed quota.Tokens) quot
 
 // keepToPart raises the Aside of an ask by the other agents' parts, if its key is recovering. The caller holds the
 // lock.
-func (c *Clerk) keepToPart(now quota.Micros, a *usage.Ask, ce *cacheEntry) {
+func (c *Reporter) keepToPart(now quota.Micros, a *usage.Ask, ce *cacheEntry) {
 	isRecovering := a.Aside > 0 || now < ce.recovery.until || c.recovering.has(now, usage.ShardOf(a.Key))
 	if !isRecovering || a.IsUnchecked() || a.CanNeverFit() {
 		return

@@ -22,7 +22,7 @@ import (
 
 // Alone decides asks in the in-memory fallback. If charge is set and all fit, it charges them in memory, from where
 // they are flushed when the store recovers.
-func (c *Clerk) Alone(now quota.Micros, asks []usage.Ask, charge bool) []Outcome {
+func (c *Reporter) Alone(now quota.Micros, asks []usage.Ask, charge bool) []Outcome {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	o := &c.Outage
@@ -60,7 +60,7 @@ func (c *Clerk) Alone(now quota.Micros, asks []usage.Ask, charge bool) []Outcome
 
 // partOf returns a verdict whose Allowance and Room are this agent's part of the region's. mayGrow means that an
 // inquiry is fetching the missing table or hint, so a denied request may wait for it. The caller holds the lock.
-func (c *Clerk) partOf(now quota.Micros, a *usage.Ask) (v usage.Verdict, mayGrow bool) {
+func (c *Reporter) partOf(now quota.Micros, a *usage.Ask) (v usage.Verdict, mayGrow bool) {
 	l := &c.Outage.Lines.Lines[usage.ShardOf(a.Key)]
 	own := *a
 	own.Aside = c.UnackedUsage.unbooked(now, a) // the rest of Aside is in l already
@@ -120,7 +120,7 @@ func (ce *cacheEntry) remainder(a *usage.Ask, l *line) quota.Tokens {
 type outage struct {
 	queuedRefunds queuedRefunds
 	// active is the Set of lines in the fallback. A line stays in it until its entries are flushed. It is written under
-	// the clerk's lock, and may be read without it.
+	// the reporter's lock, and may be read without it.
 	active atomic.Uint64
 	Lines  Lines
 	readAt [usage.Shards]quota.Micros
@@ -221,7 +221,7 @@ func (q *queuedRefunds) of(k quota.Key, admitted quota.Tokens) quota.Tokens {
 }
 
 // CreditRefund notes a refund that waits for the store. A negative amount withdraws it. It is for quorate's own use.
-func (c *Clerk) CreditRefund(k quota.Key, amount quota.Tokens) {
+func (c *Reporter) CreditRefund(k quota.Key, amount quota.Tokens) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	shard := usage.ShardOf(k)

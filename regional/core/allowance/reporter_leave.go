@@ -12,7 +12,7 @@ import (
 // HandOver adds to a round what would be lost when the agent stops: its copies, its deferred settlements, and the
 // in-memory usage that it cannot flush to the store. These go straight to the leader, and are resent with each round
 // until it acknowledges them. During a shutdown, call it after each Begin.
-func (c *Clerk) HandOver(now quota.Micros, r *Round) {
+func (c *Reporter) HandOver(now quota.Micros, r *Round) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if len(c.handed) == 0 {
@@ -29,7 +29,7 @@ func (c *Clerk) HandOver(now quota.Micros, r *Round) {
 // linesToHandOver returns the lines whose in-memory entries go to the leader. A store that answers gets one round to
 // take them, because the leader may be unreachable. If some remain, it refuses them or is too slow for a stop. The
 // caller holds the lock.
-func (c *Clerk) linesToHandOver(r *Round) usage.Set {
+func (c *Reporter) linesToHandOver(r *Round) usage.Set {
 	if c.handsOverAll {
 		return usage.All
 	}
@@ -38,7 +38,7 @@ func (c *Clerk) linesToHandOver(r *Round) usage.Set {
 
 // giveUpAbandoned stops waiting for the store to say what the abandoned calls of some lines have charged, and refunds
 // them. Calls whose budget was exhausted are checked with the leader first. The caller holds the lock.
-func (c *Clerk) giveUpAbandoned(now quota.Micros, lines usage.Set) {
+func (c *Reporter) giveUpAbandoned(now quota.Micros, lines usage.Set) {
 	c.inDoubt = slices.DeleteFunc(c.inDoubt, func(d inDoubtCall) bool {
 		if linesOf(d.asks)&lines == 0 || d.cannotFit {
 			return false
@@ -64,7 +64,7 @@ func (c *Clerk) giveUpAbandoned(now quota.Micros, lines usage.Set) {
 const trustExhaustedFor = 60 * quota.Second
 
 // isExhausted reports whether recent cached usage shows too little left for an ask. The caller holds the lock.
-func (c *Clerk) isExhausted(now quota.Micros, a *usage.Ask) bool {
+func (c *Reporter) isExhausted(now quota.Micros, a *usage.Ask) bool {
 	ce := c.Cache.find(a.Key)
 	if a.IsUnchecked() || ce == nil || ce.hintAt == 0 || now-ce.hintAt > trustExhaustedFor {
 		return false
@@ -76,7 +76,7 @@ func (c *Clerk) isExhausted(now quota.Micros, a *usage.Ask) bool {
 // isStillExhausted reports whether the leader confirms that a call cannot have fitted its budget. Refunding such a call
 // would cancel earlier usage: a customer who has spent their 1,000, and is denied 1,000 more, would pay nothing. The
 // caller holds the lock.
-func (c *Clerk) isStillExhausted(now quota.Micros, asks []usage.Ask) bool {
+func (c *Reporter) isStillExhausted(now quota.Micros, asks []usage.Ask) bool {
 	return slices.ContainsFunc(asks, func(a usage.Ask) bool {
 		if !c.isExhausted(now, &a) {
 			return false
@@ -92,7 +92,7 @@ func (c *Clerk) isStillExhausted(now quota.Micros, asks []usage.Ask) bool {
 
 // takeUnflushed removes and returns the in-memory entries of some lines, as many as fit into one request. The caller
 // holds the lock.
-func (c *Clerk) takeUnflushed(lines usage.Set) (all []usage.Batch) {
+func (c *Reporter) takeUnflushed(lines usage.Set) (all []usage.Batch) {
 	o := &c.Outage
 	bytes := 0
 	for shard := range lines.Each() {
@@ -109,7 +109,7 @@ func (c *Clerk) takeUnflushed(lines usage.Set) (all []usage.Batch) {
 
 // SaveToStore reverses the abandoned calls and flushes the in-memory entries, without a round. It is the last step of a
 // shutdown that has not reached the leader, so that another agent can report them. No round may be in progress.
-func (c *Clerk) SaveToStore(ctx context.Context, now quota.Micros) error {
+func (c *Reporter) SaveToStore(ctx context.Context, now quota.Micros) error {
 	_, undoErr := c.undo(ctx, now, usage.All)
 	c.mu.Lock()
 	c.giveUpAbandoned(now, usage.All) // otherwise such a call and its fallback could both be billed
@@ -119,7 +119,7 @@ func (c *Clerk) SaveToStore(ctx context.Context, now quota.Micros) error {
 
 // Owed returns what would be lost if the agent exited now: the entries that only it may have, and the number of
 // abandoned calls that are not reversed yet.
-func (c *Clerk) Owed() (all []usage.Entry, abandoned int) {
+func (c *Reporter) Owed() (all []usage.Entry, abandoned int) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	for _, b := range c.handed {

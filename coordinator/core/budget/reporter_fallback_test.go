@@ -20,7 +20,7 @@ func (w *world) planAsk(cost int, name string) usage.Ask {
 // wantHeadroom checks what the agent would admit from memory.
 func (s *site) wantHeadroom(what string, a usage.Ask, want int) {
 	s.w.t.Helper()
-	if o := s.clerk.Alone(s.w.now, []usage.Ask{a}, false)[0]; max(0, o.Room) != tokens(want) {
+	if o := s.reporter.Alone(s.w.now, []usage.Ask{a}, false)[0]; max(0, o.Room) != tokens(want) {
 		s.w.t.Errorf("%s: want headroom for %d, have %+v", what, want, o)
 	}
 }
@@ -28,14 +28,14 @@ func (s *site) wantHeadroom(what string, a usage.Ask, want int) {
 // inquire has the leader answer an inquiry now. The answer arrives with the result's call.
 func (s *site) inquire() (arrive func()) {
 	w := s.w
-	in := s.clerk.BeginInquiry()
+	in := s.reporter.BeginInquiry()
 	resp := w.planner.Answer(w.now-w.term, w.books, s.name, &in.Request)
-	return func() { s.clerk.EndInquiry(w.now, in, &resp) }
+	return func() { s.reporter.EndInquiry(w.now, in, &resp) }
 }
 
 func TestAStoreThatComesAndGoesRenewsNoPart(t *testing.T) {
 	w, eu, _ := newLocalWorld(t, limit(100, "month", withAllowances))
-	eu.clerk.Config.Agents = func() int { return 2 }
+	eu.reporter.Config.Agents = func() int { return 2 }
 	eu.cut = true
 	eu.take(w.planAsk(20, "known"))
 	admitted := map[string]int{}
@@ -77,11 +77,11 @@ func TestOnlyAStoreThatHasLostItsDataLeavesALocalFirstBudgetToMemory(t *testing.
 		"an agent that has decided once": {want: true, meet: func(eu *site) { eu.decide(eu.w.planAsk(1, "ann")) }},
 	} {
 		w, eu, _ := newLocalWorld(t, limit(100, "month", withAllowances))
-		eu.clerk = allowance.NewClerk(eu.clerk.Config)
+		eu.reporter = allowance.NewReporter(eu.reporter.Config)
 		eu.round = nil
 		tc.meet(eu)
 		eu.lines = new(allowance.Lines)
-		eu.clerk.Cache = allowance.NewUsageCache()
+		eu.reporter.Cache = allowance.NewUsageCache()
 		if o := eu.decide(w.planAsk(1, "ann")); o.Fits || o.NeedsMemory != tc.want {
 			t.Errorf("%s: have %+v, want NeedsMemory %v", name, o, tc.want)
 		}
@@ -107,7 +107,7 @@ func TestTheLeaderOverridesWhatAnAgentRemembers(t *testing.T) {
 
 func TestAnInquiryThatARoundHasOvertakenRenewsNothing(t *testing.T) {
 	w, eu, _ := newLocalWorld(t, limit(100, "month", withAllowances))
-	eu.clerk.Alone(w.now, []usage.Ask{w.planAsk(10, "ann")}, true)
+	eu.reporter.Alone(w.now, []usage.Ask{w.planAsk(10, "ann")}, true)
 	arrive := eu.inquire()
 	w.pass(2 * quota.Second)
 	arrive()
@@ -117,11 +117,11 @@ func TestAnInquiryThatARoundHasOvertakenRenewsNothing(t *testing.T) {
 func TestAStrictBudgetKeepsHeadroomForCallsInFlight(t *testing.T) {
 	w, eu, _ := newLocalWorld(t, limit(1000, "month", "algorithm: fixed_window"))
 	asks := []usage.Ask{w.ask(30, user("ann"))}
-	eu.clerk.Prepare(w.now, asks)
+	eu.reporter.Prepare(w.now, asks)
 	eu.wantHeadroom("without a table", asks[0], 0)
 	eu.inquire()()
 	eu.wantHeadroom("beside the call", asks[0], 20)
-	eu.clerk.GiveUp(asks)
+	eu.reporter.GiveUp(asks)
 	eu.wantHeadroom("after it", asks[0], 50)
 }
 
@@ -148,9 +148,9 @@ func TestDoubtWaivesOnlyTheDoubtfulRequest(t *testing.T) {
 			}
 			eu.lines = new(allowance.Lines)
 			unknown := func(context.Context) ([]quota.Tokens, error) { return nil, allowance.ErrUnknown }
-			eu.clerk.Undo(w.now, allowance.Stray{Asks: asks, Charged: unknown})
+			eu.reporter.Undo(w.now, allowance.Stray{Asks: asks, Charged: unknown})
 			w.pass(3 * quota.Second)
-			_, abandoned := eu.clerk.Owed()
+			_, abandoned := eu.reporter.Owed()
 			if used := w.books.Usage(asks[0].Key).Used; used != tokens(500) || abandoned > 0 {
 				t.Errorf("%v is used and %d abandoned calls wait, want 500 and none", used, abandoned)
 			}
@@ -168,7 +168,7 @@ func TestACallThatRunsAfterStrayLifeIsRefunded(t *testing.T) {
 			var net []quota.Tokens
 			err := allowance.ErrPending
 			charged := func(context.Context) ([]quota.Tokens, error) { return net, err }
-			eu.clerk.Undo(w.now, allowance.Stray{Asks: asks, Charged: charged})
+			eu.reporter.Undo(w.now, allowance.Stray{Asks: asks, Charged: charged})
 			w.pass(allowance.StrayLife + 10*quota.Second)
 
 			eu.lines.Take(w.now, asks)
@@ -215,8 +215,8 @@ func TestARefusalArrivesWhenThereIsALeader(t *testing.T) {
 		w.elect()
 		fail(eu, false)
 		w.pass(5 * quota.Second)
-		if have := w.books.Queue().Events; len(have) != 1 || have[0].Needed != a.Need || !eu.clerk.Settled() {
-			t.Errorf("after %s: have the events %+v, and settled is %v", name, have, eu.clerk.Settled())
+		if have := w.books.Queue().Events; len(have) != 1 || have[0].Needed != a.Need || !eu.reporter.Settled() {
+			t.Errorf("after %s: have the events %+v, and settled is %v", name, have, eu.reporter.Settled())
 		}
 	}
 }
@@ -244,7 +244,7 @@ func TestSeveralAgentsDivideOnlyTheStandingAllowance(t *testing.T) {
 		if grown <= tokens(100) {
 			t.Fatalf("%s: the allowance has grown only to %v", name, grown)
 		}
-		eu.clerk.Config.Agents = func() int { return tc.agents }
+		eu.reporter.Config.Agents = func() int { return tc.agents }
 		eu.wantHeadroom(name+" without a table", a, 0)
 		eu.inquire()()
 		eu.wantHeadroom(name, a, cmp.Or(tc.want, int(grown/quota.Token)))
@@ -253,14 +253,14 @@ func TestSeveralAgentsDivideOnlyTheStandingAllowance(t *testing.T) {
 
 func TestASlowStoreBringsSeveralAgentsNoGrownAllowance(t *testing.T) {
 	w, eu, _ := newLocalWorld(t, limit(1000, "month", "algorithm: fixed_window"))
-	eu.clerk.Config.Agents = func() int { return 2 }
+	eu.reporter.Config.Agents = func() int { return 2 }
 	a := w.ask(1, user("ann"))
 	eu.wantHeadroom("without a table", a, 0)
 	eu.inquire()()
 
-	last := eu.clerk.Outage.Lines.Lines[usage.ShardOf(a.Key)].Last
+	last := eu.reporter.Outage.Lines.Lines[usage.ShardOf(a.Key)].Last
 	b := usage.Batch{Shard: usage.ShardOf(a.Key), ID: last + 1, Prev: last}
 	grown := usage.Table{Exceptions: []usage.Allowance{{Name: string(a.Key), Tokens: tokens(400)}}}
-	eu.clerk.Outage.NoteAnswer(&b, &usage.Answer{Shard: b.Shard, To: b.ID, Last: b.ID, Table: grown})
+	eu.reporter.Outage.NoteAnswer(&b, &usage.Answer{Shard: b.Shard, To: b.ID, Last: b.ID, Table: grown})
 	eu.wantHeadroom("after the answer", a, 25)
 }

@@ -123,7 +123,7 @@ type probe struct {
 }
 
 // ReportPlan has the leader learn the plan of a request that charges nothing, and needs no verdict of the store.
-func (c *Clerk) ReportPlan(now quota.Micros, a usage.Ask) {
+func (c *Reporter) ReportPlan(now quota.Micros, a usage.Ask) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.probes.shouldReport(now, &a, &usage.Verdict{Fits: true}) {

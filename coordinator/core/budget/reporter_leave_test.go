@@ -21,16 +21,16 @@ func stopAfterACallAtTheLimit(t *testing.T, cluster quota.ClusterVersion) {
 			eu.spend(1000, 100, user("ann"))
 			w.pass(2 * quota.Second)
 			if raised { // another agent stores the new allowance
-				stopping := eu.clerk
-				eu.clerk = allowance.NewClerk(stopping.Config)
+				stopping := eu.reporter
+				eu.reporter = allowance.NewReporter(stopping.Config)
 				w.edit(limit(1_000_000, "month", "algorithm: fixed_window"))
 				w.pass(3 * quota.Second)
-				eu.clerk = stopping
+				eu.reporter = stopping
 			}
 			a := w.ask(1000, user("ann"))
 			a.Limit = tokens(1000)
 			eu.storeDown = true
-			eu.clerk.Alone(w.now, []usage.Ask{a}, false)
+			eu.reporter.Alone(w.now, []usage.Ask{a}, false)
 			run := eu.abandon(a)
 			w.pass(quota.Second)
 			eu.restartAgent()
@@ -50,8 +50,8 @@ func TestAStopRefundsACallThatHasSpentARaise(t *testing.T) {
 	a := w.ask(1000, user("ann"))
 	eu.abandon(a)
 
-	stopping := eu.clerk // it misses the raise, and the booking of its call
-	eu.clerk = allowance.NewClerk(stopping.Config)
+	stopping := eu.reporter // it misses the raise, and the booking of its call
+	eu.reporter = allowance.NewReporter(stopping.Config)
 	w.edit(limit(2000, "month", "algorithm: fixed_window"))
 	raised := a
 	raised.Limit = tokens(2000)
@@ -60,9 +60,9 @@ func TestAStopRefundsACallThatHasSpentARaise(t *testing.T) {
 	}
 	w.pass(2 * quota.Second)
 
-	eu.clerk = stopping
+	eu.reporter = stopping
 	eu.storeDown = true
-	eu.clerk.Alone(w.now, []usage.Ask{a}, false)
+	eu.reporter.Alone(w.now, []usage.Ask{a}, false)
 	w.pass(quota.Second)
 	eu.restartAgent()
 	w.wantBilled(1000)

@@ -25,7 +25,7 @@ type outbox struct {
 
 // Defer queues settlements for the next rounds to hand to the coordinators. An agent that stops calls it before its
 // last rounds.
-func (c *Clerk) Defer(all []usage.Deferred) {
+func (c *Reporter) Defer(all []usage.Deferred) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.outbox.unacked = append(c.outbox.unacked, all...)
@@ -35,14 +35,14 @@ func (c *Clerk) Defer(all []usage.Deferred) {
 }
 
 // Unkept returns how many settlements passed to Defer the coordinators have not acknowledged yet.
-func (c *Clerk) Unkept() int {
+func (c *Reporter) Unkept() int {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	return len(c.outbox.unacked)
 }
 
-// Finished reports that a settlement from ClerkConfig.Adopt or Defer is done, so that the coordinators delete it.
-func (c *Clerk) Finished(id uint64) {
+// Finished reports that a settlement from ReporterConfig.Adopt or Defer is done, so that the coordinators delete it.
+func (c *Reporter) Finished(id uint64) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.outbox.finished = append(c.outbox.finished, id)

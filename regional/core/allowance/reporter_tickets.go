@@ -9,7 +9,7 @@ import (
 )
 
 // copyBuffer holds an agent's copies of the writes whose tickets the books have not confirmed yet (see Ticket). It lets
-// the books recover the reservations and refunds that Redis loses in a failover. The clerk's lock guards it.
+// the books recover the reservations and refunds that Redis loses in a failover. The reporter's lock guards it.
 type copyBuffer struct {
 	lines [usage.Shards]ticketSeries
 	bytes int
@@ -70,7 +70,7 @@ func (buf *copyBuffer) hasSpace(shard, eighths int) bool {
 }
 
 // issueTicket returns the ticket for a write that is about to be sent to the store. The caller holds the lock.
-func (c *Clerk) issueTicket(now quota.Micros, shard int, entries []usage.Entry) usage.Ticket {
+func (c *Reporter) issueTicket(now quota.Micros, shard int, entries []usage.Entry) usage.Ticket {
 	s := &c.CopyBuffer.lines[shard]
 	if s.id == 0 {
 		s.id = c.newID()
@@ -85,7 +85,7 @@ func (c *Clerk) issueTicket(now quota.Micros, shard int, entries []usage.Entry) 
 // ticketFor returns the ticket of an ask, which is zero unless it is a reservation, its settlement or a refund.
 // Reservations need one because a recovered refund would otherwise cancel earlier usage. So if a reservation got none,
 // neither does its refund. The caller holds the lock.
-func (c *Clerk) ticketFor(now quota.Micros, a *usage.Ask) usage.Ticket {
+func (c *Reporter) ticketFor(now quota.Micros, a *usage.Ask) usage.Ticket {
 	isReservedCost := a.Cost > 0 && (a.Reserves || a.Reserved)
 	needsTicket := isReservedCost || a.Cost < 0
 	if !needsTicket {
@@ -230,7 +230,7 @@ func (buf *copyBuffer) Fill(now quota.Micros, r *usage.Request) {
 }
 
 // confirmCopies drops the copies that the books no longer need, and reports whether there were any.
-func (c *Clerk) confirmCopies(now quota.Micros, resp *usage.Response) (dropped bool) {
+func (c *Reporter) confirmCopies(now quota.Micros, resp *usage.Response) (dropped bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	buf := &c.CopyBuffer
@@ -265,7 +265,7 @@ func (s *ticketSeries) unacked() (all []usage.TicketCopy) {
 }
 
 // Unconfirmed returns the tickets that the agent has sent to the store, and still keeps a copy for.
-func (c *Clerk) Unconfirmed() (all []usage.Ticket) {
+func (c *Reporter) Unconfirmed() (all []usage.Ticket) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	for _, s := range c.CopyBuffer.lines {
@@ -279,9 +279,9 @@ func (c *Clerk) Unconfirmed() (all []usage.Ticket) {
 // leaderTime follows the clock of the books, so that an agent can date its copies even if its own wall clock is behind.
 // The books ignore copies from before a restore, and a refund that is dated too early would be lost with them.
 type leaderTime struct {
-	// heard is the last Response.Now, and heardAt the clerk's time when it arrived.
+	// heard is the last Response.Now, and heardAt the reporter's time when it arrived.
 	heard, heardAt quota.Micros
-	// earlier is what heard was at the clerk's time earlierAt, just before a response.
+	// earlier is what heard was at the reporter's time earlierAt, just before a response.
 	earlier, earlierAt quota.Micros
 }
 

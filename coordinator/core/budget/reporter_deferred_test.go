@@ -16,15 +16,15 @@ func TestSettlementsWaitWhileTheBooksAreFull(t *testing.T) {
 	sent := 0
 	w.tamper = func(p *Posting) { sent += len(p.Deferred) }
 	eu.storeDown = true
-	eu.clerk.Defer([]usage.Deferred{{ID: 1, Body: []byte("one")}})
+	eu.reporter.Defer([]usage.Deferred{{ID: 1, Body: []byte("one")}})
 	w.pass(allowance.ResendDeferredAfter - quota.Second)
-	if sent != 1 || eu.clerk.Unkept() != 1 {
-		t.Fatalf("it was sent %d times, and the agent has %d", sent, eu.clerk.Unkept())
+	if sent != 1 || eu.reporter.Unkept() != 1 {
+		t.Fatalf("it was sent %d times, and the agent has %d", sent, eu.reporter.Unkept())
 	}
 	kept.bytes = 0
 	w.pass(4 * quota.Second)
-	if w.books.DeferredSettlements() != 1 || eu.clerk.Unkept() != 0 {
-		t.Errorf("the books have %d, and the agent %d", w.books.DeferredSettlements(), eu.clerk.Unkept())
+	if w.books.DeferredSettlements() != 1 || eu.reporter.Unkept() != 0 {
+		t.Errorf("the books have %d, and the agent %d", w.books.DeferredSettlements(), eu.reporter.Unkept())
 	}
 }
 
@@ -34,11 +34,11 @@ func TestQueuedRefundsCountOnlyForTheirOutage(t *testing.T) {
 	eu.take(ask)
 	eu.storeDown = true
 	eu.take(ask)
-	eu.clerk.CreditRefund(ask.Key, tokens(15))
+	eu.reporter.CreditRefund(ask.Key, tokens(15))
 	eu.wantHeadroom("with a queued refund", ask, 75)
-	eu.clerk.CreditRefund(ask.Key, tokens(50))
+	eu.reporter.CreditRefund(ask.Key, tokens(50))
 	eu.wantHeadroom("with more than memory has admitted", ask, 80)
-	eu.clerk.CreditRefund(ask.Key, tokens(-60))
+	eu.reporter.CreditRefund(ask.Key, tokens(-60))
 	eu.wantHeadroom("after a withdrawal", ask, 65)
 
 	eu.storeDown = false
@@ -52,12 +52,12 @@ func TestTheCopyOfAFinishedSettlementIsNotSent(t *testing.T) {
 	w := newestWorld(t, limit(1000, "day", "algorithm: fixed_window"))
 	eu := w.site("eu")
 	eu.cut = true
-	eu.clerk.Defer([]usage.Deferred{{ID: 1, Body: []byte("finished")}, {ID: 3, Body: []byte("waiting")}})
+	eu.reporter.Defer([]usage.Deferred{{ID: 1, Body: []byte("finished")}, {ID: 3, Body: []byte("waiting")}})
 	w.pass(quota.Second)
-	eu.clerk.Finished(1)
+	eu.reporter.Finished(1)
 	eu.cut = false
 	w.pass(allowance.ResendDeferredAfter + 5*quota.Second)
-	if w.books.DeferredSettlements() != 1 || eu.clerk.Unkept() != 0 {
-		t.Errorf("the books have %d, and the agent %d; want 1 and 0", w.books.DeferredSettlements(), eu.clerk.Unkept())
+	if w.books.DeferredSettlements() != 1 || eu.reporter.Unkept() != 0 {
+		t.Errorf("the books have %d, and the agent %d; want 1 and 0", w.books.DeferredSettlements(), eu.reporter.Unkept())
 	}
 }

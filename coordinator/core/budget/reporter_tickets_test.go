@@ -20,7 +20,7 @@ func TestACopyAgesByItsTransitAndNotByClockSkew(t *testing.T) {
 		writtenAt := began + w.now
 		sentAt := w.now + allowance.SendCopyAfter
 		req := usage.Request{Wall: began + sentAt - tc.behind}
-		eu.clerk.CopyBuffer.Fill(sentAt, &req)
+		eu.reporter.CopyBuffer.Fill(sentAt, &req)
 
 		postedAt := began + sentAt + tc.transit
 		parked := copiesToPark(postedAt, w.books.region("eu"), &req)
@@ -35,12 +35,12 @@ func TestACopyAgesByItsTransitAndNotByClockSkew(t *testing.T) {
 
 func TestASlowClockDoesNotAgeTheCopiesOfAnAgentThatNoLeaderHasAnswered(t *testing.T) {
 	w, eu := ticketWorld(t)
-	eu.clerk = allowance.NewClerk(eu.clerk.Config)
+	eu.reporter = allowance.NewReporter(eu.reporter.Config)
 	reserve, _ := w.reservation()
 	eu.decide(reserve)
 	sentAt := w.now + allowance.SendCopyAfter
 	req := usage.Request{Wall: began + sentAt - 25*quota.Second}
-	eu.clerk.CopyBuffer.Fill(sentAt, &req)
+	eu.reporter.CopyBuffer.Fill(sentAt, &req)
 
 	parked := copiesToPark(began+sentAt, w.books.region("eu"), &req)
 	if len(parked) != 1 || parked[0].Age > allowance.SendCopyAfter+quota.Second {

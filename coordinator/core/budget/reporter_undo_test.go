@@ -12,16 +12,16 @@ import (
 func TestAStoppingAgentWaivesAFinalCostThatMayYetRun(t *testing.T) {
 	w, eu := ticketWorld(t)
 	waived := 0
-	eu.clerk.Config.Waived = func(entries int) { waived += entries }
+	eu.reporter.Config.Waived = func(entries int) { waived += entries }
 	cost := w.ask(100, user("ann"))
 	cost.Settles = true
 	cost.Reserved = true
 	cost.Final = true
 	asks := []usage.Ask{cost}
-	eu.clerk.Prepare(w.now, asks)
+	eu.reporter.Prepare(w.now, asks)
 	pending := func(context.Context) ([]quota.Tokens, error) { return nil, allowance.ErrPending }
-	eu.clerk.Undo(w.now, allowance.Stray{Asks: asks, Charged: pending})
-	eu.clerk.GiveUp(asks)
+	eu.reporter.Undo(w.now, allowance.Stray{Asks: asks, Charged: pending})
+	eu.reporter.GiveUp(asks)
 	eu.storeDown = true
 	eu.restartAgent()
 	eu.storeDown = false
@@ -31,6 +31,6 @@ func TestAStoppingAgentWaivesAFinalCostThatMayYetRun(t *testing.T) {
 	}
 
 	eu.lines.Take(w.now, asks)
-	eu.clerk.Nudge(usage.All)
+	eu.reporter.Nudge(usage.All)
 	w.wantBilled(600)
 }

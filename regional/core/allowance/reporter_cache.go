@@ -167,7 +167,7 @@ func (uc *usageCache) allocate() *cacheEntry {
 
 // cached returns the cache entry for an ask, advanced to the present period, and its line's progress. The caller holds
 // the lock.
-func (c *Clerk) cached(now quota.Micros, a *usage.Ask) (*cacheEntry, position) {
+func (c *Reporter) cached(now quota.Micros, a *usage.Ask) (*cacheEntry, position) {
 	ce := c.Cache.touch(a)
 	at := c.progress.of(a.Key)
 	ce.class = usage.ClassID(a.Class)
@@ -177,7 +177,7 @@ func (c *Clerk) cached(now quota.Micros, a *usage.Ask) (*cacheEntry, position) {
 
 // cacheVerdict records a verdict of the store in the cache. It reports whether the fallback must decide the ask
 // instead, because the store has lost its table or hints. The caller holds the lock.
-func (c *Clerk) cacheVerdict(now quota.Micros, a *usage.Ask, v *usage.Verdict, charged bool) (needsMemory bool) {
+func (c *Reporter) cacheVerdict(now quota.Micros, a *usage.Ask, v *usage.Verdict, charged bool) (needsMemory bool) {
 	if a.IsMeter() {
 		return false
 	}
@@ -219,7 +219,7 @@ func (ce *cacheEntry) finishCall(a *usage.Ask) { ce.inFlight = max(0, ce.inFligh
 
 // cacheFlushed records that usage of a key has moved from the agent's memory to the store. It still counts against the
 // agent's part, so a flapping store does not grant a fresh part with each outage. The caller holds the lock.
-func (c *Clerk) cacheFlushed(now quota.Micros, k quota.Key, unbooked quota.Tokens) {
+func (c *Reporter) cacheFlushed(now quota.Micros, k quota.Key, unbooked quota.Tokens) {
 	if ce := c.Cache.find(k); ce != nil {
 		ce.recovery.noteFlushed(now, unbooked)
 		ce.flushed.add(unbooked, c.progress.sealed)

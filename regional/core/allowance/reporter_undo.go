@@ -18,7 +18,7 @@ type Stray struct {
 	// Charged returns what the call has added to the key of each ask, or nil for nothing. It also fences the call: the
 	// store will not execute it afterwards. That also holds with ErrUnknown. It is retried after any other error.
 	Charged func(context.Context) ([]quota.Tokens, error)
-	// inMemory is set if Clerk.Alone has made the charges, and not the store. It has the amount for each ask.
+	// inMemory is set if Reporter.Alone has made the charges, and not the store. It has the amount for each ask.
 	inMemory []quota.Tokens
 }
 
@@ -34,7 +34,7 @@ func Charge(asks []usage.Ask, verdicts []usage.Verdict) Stray {
 	return Stray{Asks: asks, Charged: func(context.Context) ([]quota.Tokens, error) { return net, nil }}
 }
 
-// ChargeInMemory is Charge for a call of Clerk.Alone.
+// ChargeInMemory is Charge for a call of Reporter.Alone.
 func ChargeInMemory(asks []usage.Ask, verdicts []usage.Verdict) Stray {
 	s := Charge(asks, verdicts)
 	s.inMemory = netCharges(asks, verdicts)
@@ -68,7 +68,7 @@ const (
 // Undo queues an abandoned call. A later round refunds its charges in this agent's memory, and flushes that to the
 // store. If the fallback has admitted the same request, one charge remains. Costs that were charged in memory need no
 // round, and are refunded at once.
-func (c *Clerk) Undo(now quota.Micros, s Stray) {
+func (c *Reporter) Undo(now quota.Micros, s Stray) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if s.inMemory != nil && !slices.ContainsFunc(s.Asks, isRefundOrFinal) {
@@ -88,7 +88,7 @@ func (c *Clerk) Undo(now quota.Micros, s Stray) {
 func isRefundOrFinal(a usage.Ask) bool { return a.Cost < 0 || a.Final }
 
 // refundInMemory takes back what Alone has charged, so that other requests can spend it. The caller holds the lock.
-func (c *Clerk) refundInMemory(now quota.Micros, asks []usage.Ask, net []quota.Tokens) {
+func (c *Reporter) refundInMemory(now quota.Micros, asks []usage.Ask, net []quota.Tokens) {
 	for i, tokens := range net {
 		if a := &asks[i]; tokens != 0 {
 			c.Outage.Lines.Lines[usage.ShardOf(a.Key)].Open.Add(now, a.Entry(-tokens), a.Expires)
@@ -101,7 +101,7 @@ func (c *Clerk) refundInMemory(now quota.Micros, asks []usage.Ask, net []quota.T
 }
 
 // undoNow reverses the abandoned calls of all lines, and flushes the refunds to the store.
-func (c *Clerk) undoNow(ctx context.Context, now quota.Micros) error {
+func (c *Reporter) undoNow(ctx context.Context, now quota.Micros) error {
 	toFlush, err := c.undo(ctx, now, usage.All)
 	if err != nil {
 		return err
@@ -111,7 +111,7 @@ func (c *Clerk) undoNow(ctx context.Context, now quota.Micros) error {
 
 // undo asks the store what the abandoned calls of the reached lines have charged, and refunds that in memory. It
 // returns the lines to flush. At the first error it stops asking, and puts that call's lines into the fallback.
-func (c *Clerk) undo(ctx context.Context, now quota.Micros, reached usage.Set) (toFlush usage.Set, failed error) {
+func (c *Reporter) undo(ctx context.Context, now quota.Micros, reached usage.Set) (toFlush usage.Set, failed error) {
 	c.mu.Lock()
 	all := c.abandoned
 	c.abandoned = nil
@@ -158,7 +158,7 @@ func (c *Clerk) undo(ctx context.Context, now quota.Micros, reached usage.Set) (
 
 // copyCharges keeps the copies of what an abandoned call has charged, because their refunds will have a ticket too. net
 // is nil if it has charged nothing. The caller holds the lock.
-func (c *Clerk) copyCharges(asks []usage.Ask, net []quota.Tokens) {
+func (c *Reporter) copyCharges(asks []usage.Ask, net []quota.Tokens) {
 	if net == nil {
 		net = make([]quota.Tokens, len(asks))
 	}
@@ -168,7 +168,7 @@ func (c *Clerk) copyCharges(asks []usage.Ask, net []quota.Tokens) {
 }
 
 // reverseCharges adds the negation of net to the in-memory entries, for the next flush. The caller holds the lock.
-func (c *Clerk) reverseCharges(now quota.Micros, asks []usage.Ask, net []quota.Tokens, certain bool) {
+func (c *Reporter) reverseCharges(now quota.Micros, asks []usage.Ask, net []quota.Tokens, certain bool) {
 	for i, tokens := range net {
 		if tokens == 0 {
 			continue
@@ -187,7 +187,7 @@ func (c *Clerk) reverseCharges(now quota.Micros, asks []usage.Ask, net []quota.T
 }
 
 // abandonedLines returns the lines that have unresolved abandoned calls. The caller holds the lock.
-func (c *Clerk) abandonedLines() (lines usage.Set) {
+func (c *Reporter) abandonedLines() (lines usage.Set) {
 	for _, s := range c.abandoned {
 		lines |= linesOf(s.Asks)
 	}
@@ -214,7 +214,7 @@ type inDoubtCall struct {
 
 // queueInDoubt queues a call for the leader to check. If no ask is traceable, or the queue is full, it refunds the call
 // at once. The caller holds the lock.
-func (c *Clerk) queueInDoubt(now quota.Micros, s Stray) {
+func (c *Reporter) queueInDoubt(now quota.Micros, s Stray) {
 	d := inDoubtCall{asks: s.Asks, after: c.progress.sealed}
 	if len(d.charges()) == 0 || len(c.inDoubt) >= maxAbandoned {
 		c.refundInDoubt(now, s.Asks, nil)
@@ -240,7 +240,7 @@ func (d inDoubtCall) charges() (all []usage.Entry) {
 
 // askAboutInDoubt adds to a round the in-doubt calls whose lines have had a later batch booked. The caller holds the
 // lock.
-func (c *Clerk) askAboutInDoubt(r *Round) {
+func (c *Reporter) askAboutInDoubt(r *Round) {
 	r.Doubts = nil
 	r.inDoubt = nil
 	bytes := 0
@@ -265,7 +265,7 @@ func (c *Clerk) askAboutInDoubt(r *Round) {
 
 // resolveInDoubt ends the in-doubt calls that a round has asked about. unbooked is Response.Unbooked. The caller holds
 // the lock.
-func (c *Clerk) resolveInDoubt(now quota.Micros, r *Round, unbooked []bool) {
+func (c *Reporter) resolveInDoubt(now quota.Micros, r *Round, unbooked []bool) {
 	c.inDoubt = slices.DeleteFunc(c.inDoubt, func(d inDoubtCall) bool {
 		first, wasAsked := r.inDoubt[&d.asks[0]]
 		if wasAsked {
@@ -279,7 +279,7 @@ func (c *Clerk) resolveInDoubt(now quota.Micros, r *Round, unbooked []bool) {
 // refund is not reversed. unbooked is true for each traceable ask that the leader knows was never booked, which gets no
 // refund. It is empty without the leader's answer. An ask with a ticket gets a reversal instead, which is exact. The
 // caller holds the lock.
-func (c *Clerk) refundInDoubt(now quota.Micros, asks []usage.Ask, unbooked []bool) {
+func (c *Reporter) refundInDoubt(now quota.Micros, asks []usage.Ask, unbooked []bool) {
 	net := make([]quota.Tokens, len(asks))
 	for i, a := range asks {
 		if a.Final {
@@ -303,7 +303,7 @@ func (c *Clerk) refundInDoubt(now quota.Micros, asks []usage.Ask, unbooked []boo
 
 // When the store does not answer a call, the agent usually charges the request in memory, and refunds the call if that
 // has run too. The invoice would be too high if that refund were lost. So a final cost (Ask.Final) is not charged in
-// memory, and the clerk completes the abandoned call instead:
+// memory, and the reporter completes the abandoned call instead:
 //
 //	it has run            nothing is left to do
 //	it has not            the cost is charged in memory now
@@ -312,7 +312,7 @@ func (c *Clerk) refundInDoubt(now quota.Micros, asks []usage.Ask, unbooked []boo
 
 // completeFinalCosts charges in memory the final costs that an abandoned call has not charged. net is the result of
 // Stray.Charged. It returns the rest of net, which is to be refunded. The caller holds the lock.
-func (c *Clerk) completeFinalCosts(now quota.Micros, asks []usage.Ask, net []quota.Tokens) []quota.Tokens {
+func (c *Reporter) completeFinalCosts(now quota.Micros, asks []usage.Ask, net []quota.Tokens) []quota.Tokens {
 	toRefund := slices.Clone(net)
 	for i := range asks {
 		a := &asks[i]
@@ -335,7 +335,7 @@ func (c *Clerk) completeFinalCosts(now quota.Micros, asks []usage.Ask, net []quo
 
 // leaveFinalCostsToBooks sends the copies of the final costs in a call that the store has forgotten, and will not run
 // any more. The caller holds the lock.
-func (c *Clerk) leaveFinalCostsToBooks(asks []usage.Ask) {
+func (c *Reporter) leaveFinalCostsToBooks(asks []usage.Ask) {
 	for i := range asks {
 		if h := c.CopyBuffer.find(&asks[i], callAbandoned); h != nil && asks[i].Final {
 			h.state = writeUnacked
@@ -346,7 +346,7 @@ func (c *Clerk) leaveFinalCostsToBooks(asks []usage.Ask) {
 
 // waiveFinalCost gives up a final cost whose outcome is unknown, unless it is left to the books. It is then billed only
 // if the store runs its call. The caller holds the lock.
-func (c *Clerk) waiveFinalCost(a *usage.Ask) {
+func (c *Reporter) waiveFinalCost(a *usage.Ask) {
 	if a.Ticket.IsZero() || c.CopyBuffer.find(a, callAbandoned) != nil {
 		c.CopyBuffer.resolve(a, callAbandoned, 0)
 		c.Config.Waived(1)
