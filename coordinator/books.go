@@ -78,12 +78,12 @@ func (t *term) book(ctx context.Context, from rpc.Sender, req *usage.Request) (r
 		for more := true; more; {
 			more = t.books.Plan(now, t.node.wall(), l.Books(), round)
 		}
-		losses := t.books.Losses(round.Posting.Now, l.Books(), from.Region, req)
-		round.Posting.Absences = slices.Concat(round.Posting.Absences, losses)
+		losses := t.books.Losses(round.Command.Now, l.Books(), from.Region, req)
+		round.Command.Absences = slices.Concat(round.Command.Absences, losses)
 	})
 	if round.Writes() {
-		t.noteErased(&round.Posting)
-		err = t.post(ctx, round.Posting)
+		t.noteErased(&round.Command)
+		err = t.post(ctx, round.Command)
 	} else {
 		_, err = t.verify(ctx)
 	}
@@ -93,14 +93,14 @@ func (t *term) book(ctx context.Context, from rpc.Sender, req *usage.Request) (r
 	t.withChore(func(now quota.Micros, l *ledger.Ledger) {
 		resp = t.books.Answer(now, l.Books(), round)
 		t.books.announce()
-		t.activity.Booked(now, l, from.Region, round.Posting.Bookings)
+		t.activity.Booked(now, l, from.Region, round.Command.Bookings)
 	})
 	return resp, nil
 }
 
-// post commits a posting.
-func (t *term) post(ctx context.Context, p budget.Posting) error {
-	res, err := t.commit(ctx, []ledger.Op{ledger.Post{Posting: p}})
+// post commits a command.
+func (t *term) post(ctx context.Context, p budget.Command) error {
+	res, err := t.commit(ctx, []ledger.Op{ledger.Post{Command: p}})
 	if err == nil {
 		err = res.Errs[0]
 	}

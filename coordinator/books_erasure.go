@@ -28,8 +28,8 @@ func newErasedCounter(reg prometheus.Registerer) *prometheus.CounterVec {
 	return erased
 }
 
-// noteErased counts the entries of erased customers in a posting that is about to be committed.
-func (t *term) noteErased(p *budget.Posting) {
+// noteErased counts the entries of erased customers in a command that is about to be committed.
+func (t *term) noteErased(p *budget.Command) {
 	var dropped, reopened int
 	t.withBooks(func(_ quota.Micros, b *budget.Books) { dropped, reopened = b.ErasedIn(p) })
 	if dropped+reopened == 0 {

@@ -109,7 +109,7 @@ func (t *term) tickBooks(ctx context.Context) {
 	t.withBooks(func(now quota.Micros, b *budget.Books) {
 		forgotten := t.books.Forgotten()
 		for _, p := range t.books.Tick(now, t.node.wall(), b) {
-			ops = append(ops, ledger.Post{Posting: p})
+			ops = append(ops, ledger.Post{Command: p})
 		}
 		t.node.metrics.books.forgotten.Add(float64(t.books.Forgotten() - forgotten))
 		t.books.announce()

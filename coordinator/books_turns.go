@@ -30,7 +30,7 @@ func (t *term) turn(ctx context.Context, among usage.Set) (turned usage.Set, err
 	if turned == 0 {
 		return 0, nil
 	}
-	return turned, t.post(ctx, budget.Posting{Turn: turned})
+	return turned, t.post(ctx, budget.Command{Turn: turned})
 }
 
 // maxPasses bounds turnAll, because some shards can be due all the time.

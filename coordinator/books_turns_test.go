@@ -17,13 +17,13 @@ func TestBillingFindsEveryCustomerWhileARenameMovesThem(t *testing.T) {
 	c := budgetCluster(t, 1)
 	node := c.leader().node
 	for first := 0; first < customers; first += part {
-		var post budget.Posting
+		var post budget.Command
 		for n := first; n < first+part; n++ {
 			bought := &budget.Customer{Balance: quota.Whole(7)}
 			post.Accounts = append(post.Accounts, budget.Account{Key: quota.Key(fmt.Sprint("api|user=", n)), Customer: bought})
 		}
 		eventually(t, "accounts are opened", func() bool {
-			errs, err := node.Propose(t.Context(), ledger.Post{Posting: post})
+			errs, err := node.Propose(t.Context(), ledger.Post{Command: post})
 			return err == nil && errs[0] == nil
 		})
 	}

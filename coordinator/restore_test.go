@@ -95,8 +95,8 @@ func interrupted(t *testing.T, b *backup.Backup) *cluster {
 	eventually(t, "an election", func() bool { now, _ := n.raft.Leadership(); return now.Leading })
 	now, _ := n.raft.Leadership()
 	ops := n.cfg.founding()
-	for part := range b.Postings() {
-		ops = append(ops, ledger.Post{Posting: part})
+	for part := range b.Commands() {
+		ops = append(ops, ledger.Post{Command: part})
 		break
 	}
 	eventually(t, "the first part", func() bool { _, err := newTerm(n, now.Term).commit(t.Context(), ops); return err == nil })

@@ -119,7 +119,7 @@ func TestAKeyWithAStrandedAccountStaysInClear(t *testing.T) {
 		c := newCluster(t, 1)
 		c.rules("domain: api\n")
 		topUp := budget.Change{Key: "api|api_key=acme", ID: "order", TopUp: quota.Token}
-		c.commit(ledger.Post{Posting: budget.Posting{Amendment: &budget.Amendment{Changes: []budget.Change{topUp}}}})
+		c.commit(ledger.Post{Command: budget.Command{Amendment: &budget.Amendment{Changes: []budget.Change{topUp}}}})
 		c.rules("{domain: api, descriptors: [{key: api_key}, {key: token}]}")
 		c.awaitDocuments("{domain: api, descriptors: [{key: api_key}, {hash_value: true, key: token}]}")
 	})

@@ -149,7 +149,7 @@ func TestAnErasureFindsAnAccountFromBeforeItsKeyWasHashed(t *testing.T) {
 	t.Parallel()
 	c := &settlingCluster{t: t, leader: startLeader(t)}
 	topUp := budget.Change{Key: ann, ID: "order", TopUp: quota.Token}
-	c.edit(t, ledger.Post{Posting: budget.Posting{Amendment: &budget.Amendment{Changes: []budget.Change{topUp}}}})
+	c.edit(t, ledger.Post{Command: budget.Command{Amendment: &budget.Amendment{Changes: []budget.Change{topUp}}}})
 	c.edit(t, ledger.SetRules{Sources: []quota.Source{{Name: "api.yaml", Text: hashedPlan}}})
 	if first, second := c.erase("user", "ann"), c.erase("user", "ann"); first != 1 || second != 0 {
 		t.Errorf("two erasures find %d and %d accounts, want 1 and 0", first, second)

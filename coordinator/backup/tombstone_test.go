@@ -10,8 +10,8 @@ import (
 	"github.com/quorate/quorate/coordinator/quota"
 )
 
-// restoredPosting returns the one posting of a backup that has been through a file.
-func restoredPosting(t *testing.T, accounts []Account, tombstones []Tombstone) budget.Posting {
+// restoredCommand returns the one command of a backup that has been through a file.
+func restoredCommand(t *testing.T, accounts []Account, tombstones []Tombstone) budget.Command {
 	b := withAccounts()
 	b.Version = quota.NewestVersion
 	b.Accounts = accounts
@@ -20,7 +20,7 @@ func restoredPosting(t *testing.T, accounts []Account, tombstones []Tombstone) b
 	if err != nil {
 		t.Fatal(err)
 	}
-	all := slices.Collect(mustRead(t, string(text)).Postings())
+	all := slices.Collect(mustRead(t, string(text)).Commands())
 	if len(all) != 1 || all[0].Needs() != quota.StrictVersion {
 		t.Fatalf("have %+v, want one posting of version 12", all)
 	}
@@ -29,7 +29,7 @@ func restoredPosting(t *testing.T, accounts []Account, tombstones []Tombstone) b
 
 func TestTombstonesSurviveAFileWithoutAccounts(t *testing.T) {
 	want := budget.Erasure{At: 17, Domain: math.MaxUint64, Marks: []uint64{1, 1 << 63, 3, 4}}
-	have := restoredPosting(t, nil, []Tombstone{Tombstone(want)}).Tombstones
+	have := restoredCommand(t, nil, []Tombstone{Tombstone(want)}).Tombstones
 	if !reflect.DeepEqual(have, []budget.Erasure{want}) {
 		t.Errorf("have %v, want %v", have, want)
 	}
@@ -37,7 +37,7 @@ func TestTombstonesSurviveAFileWithoutAccounts(t *testing.T) {
 
 func TestAPlanInDoubtSurvivesTheFile(t *testing.T) {
 	want := budget.Account{Key: "shop|user=ann##counter+calls", Chosen: 1000, LowestPlan: 50}
-	have := restoredPosting(t, []Account{Account(want)}, nil).Accounts
+	have := restoredCommand(t, []Account{Account(want)}, nil).Accounts
 	if !reflect.DeepEqual(have, []budget.Account{want}) {
 		t.Errorf("have %v, want %v", have, want)
 	}

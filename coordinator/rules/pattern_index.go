@@ -12,7 +12,7 @@ const maxUnindexedPatterns = 8
 // rarest literal, and a lookup tries only the patterns whose literal occurs in the value.
 type patternIndex struct {
 	patterns []*node           // in document order
-	postings map[literal][]int // indexes into patterns, ascending
+	commands map[literal][]int // indexes into patterns, ascending
 	lengths  [3][]int          // lengths of the indexed literals, by position, ascending
 }
 
@@ -54,7 +54,7 @@ func newPatternIndex(patterns []*node) *patternIndex {
 			uses[l]++
 		}
 	}
-	x := &patternIndex{patterns: patterns, postings: map[literal][]int{}}
+	x := &patternIndex{patterns: patterns, commands: map[literal][]int{}}
 	for i, p := range patterns {
 		var rarest literal // the empty prefix matches every value
 		for _, l := range p.literals() {
@@ -62,7 +62,7 @@ func newPatternIndex(patterns []*node) *patternIndex {
 				rarest = l
 			}
 		}
-		x.postings[rarest] = append(x.postings[rarest], i)
+		x.commands[rarest] = append(x.commands[rarest], i)
 		x.lengths[rarest.at] = append(x.lengths[rarest.at], len(rarest.text))
 	}
 	for at, lengths := range x.lengths {
@@ -74,7 +74,7 @@ func newPatternIndex(patterns []*node) *patternIndex {
 
 // pairs returns the worst-case number of comparisons needed to look up one value per pattern.
 func (x *patternIndex) pairs() (sum int) {
-	for _, candidates := range x.postings {
+	for _, candidates := range x.commands {
 		sum += len(candidates) * len(candidates)
 	}
 	return sum
@@ -110,7 +110,7 @@ func (x *patternIndex) first(value string) *node {
 	best := len(x.patterns)
 	steps := 0
 	for part := range x.substrings(value) {
-		candidates := x.postings[part]
+		candidates := x.commands[part]
 		steps += 1 + len(candidates)
 		if steps > 2*len(x.patterns) {
 			return firstMatch(x.patterns, value)

@@ -39,7 +39,7 @@ func TestALookupTriesFewOfManyPatterns(t *testing.T) {
 		value := strings.ReplaceAll(patterns[9876], "*", "some")
 		steps := 0
 		for part := range n.indexes["k"].substrings(value) {
-			steps += 1 + len(n.indexes["k"].postings[part])
+			steps += 1 + len(n.indexes["k"].commands[part])
 		}
 		if found := n.pattern(Entry{"k", value}); steps > 100 || found != n.children[9876] {
 			t.Errorf("%s: %d steps find %+v, want at most 100 and its own pattern", shape, steps, found)

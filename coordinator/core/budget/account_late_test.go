@@ -35,7 +35,7 @@ func (w lateWorld) live(days int) {
 
 // report books usage from one day to another, counted from the first. The region has been absent since the former.
 func (w lateWorld) report(n int, from, to quota.Micros) {
-	w.post(Posting{Absences: []Absence{{Region: "eu", At: began + from*day, Until: w.books.now}}})
+	w.post(Command{Absences: []Absence{{Region: "eu", At: began + from*day, Until: w.books.now}}})
 	w.hand(usage.Entry{Key: lateKey, Net: tokens(n), Made: began + from*day, Latest: began + to*day})
 }
 

@@ -63,7 +63,7 @@ func TestALaterRenameLeavesThePeriodsOfAMergedAccount(t *testing.T) {
 	finishEdit(t, w.books)
 	for range KeptPeriods + 2 {
 		w.now += month
-		post, _ := w.planner.clock.posting(w.now, began+w.now, w.books)
+		post, _ := w.planner.clock.command(w.now, began+w.now, w.books)
 		post.Turn = usage.All
 		w.post(post)
 	}

@@ -12,7 +12,7 @@ import (
 // nextDay begins the next day, and closes the periods of all accounts.
 func (w *world) nextDay() {
 	w.now += day
-	post, _ := w.planner.clock.posting(w.now, began+w.now, w.books)
+	post, _ := w.planner.clock.command(w.now, began+w.now, w.books)
 	post.Turn = usage.All
 	w.post(post)
 }

@@ -80,7 +80,7 @@ func playHistory(t *testing.T, seed uint64, reporting reporting) *history {
 
 func (h *history) tick() {
 	h.now += 25 * 60 * quota.Second
-	h.post(Posting{Now: began + h.now})
+	h.post(Command{Now: began + h.now})
 }
 
 func (h *history) note(words ...any) { h.story = append(h.story, fmt.Sprintln(words...)) }
@@ -116,7 +116,7 @@ func (h *history) happen() {
 		h.report(len(h.unreported))
 		h.note("reset")
 		h.keeper.Reset()
-		h.post(Posting{Forgive: []quota.Key{annsCounter}})
+		h.post(Command{Forgive: []quota.Key{annsCounter}})
 	}
 }
 

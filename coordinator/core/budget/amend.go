@@ -12,7 +12,7 @@ func (b *Books) Check(changes []Change) error {
 	for i := range changes {
 		c := &changes[i]
 		if _, twice := seen[c.Key]; twice || c.invalid() {
-			return ErrPosting
+			return ErrCommand
 		}
 		seen.add(c.Key)
 		has := &nobody

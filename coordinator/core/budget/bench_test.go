@@ -85,13 +85,13 @@ func BenchmarkAnEditOfTheRules(b *testing.B) {
 func (w *world) checkAShard() {
 	line := &w.books.region("eu").lines[0]
 	line.stale = true
-	w.post(Posting{Region: "eu", Bookings: []Booking{{ID: line.last + 1, Prev: line.last}}})
+	w.post(Command{Region: "eu", Bookings: []Booking{{ID: line.last + 1, Prev: line.last}}})
 }
 
 // rollOverAll posts the time and the rollovers of ticks, until no shard is due.
 func (w *world) rollOverAll(steps *longestStep) {
 	for now := began + w.now; ; {
-		post := Posting{Now: now, Windows: windowsAt(w.books, now, nil), Turn: w.planner.sweeper.dueRollovers(w.books, now)}
+		post := Command{Now: now, Windows: windowsAt(w.books, now, nil), Turn: w.planner.sweeper.dueRollovers(w.books, now)}
 		if post.Turn == 0 {
 			return
 		}
@@ -104,7 +104,7 @@ func BenchmarkTheEndOfAllPeriods(b *testing.B) {
 	var steps longestStep
 	for b.Loop() {
 		w.now += KeepEvents + day // events go at the pace at which they came, and not in one step as here
-		w.post(Posting{Now: began + w.now})
+		w.post(Command{Now: began + w.now})
 		w.now += 23 * day
 		w.rollOverAll(&steps)
 	}

@@ -14,8 +14,8 @@ import (
 // Its main job is to book each usage report exactly once, and to cap the allowances that the planner proposes, so that
 // the regions together are granted no more than a customer has left.
 
-// Posting is one command of the Raft log. Its parts are applied in the order of the fields, and each may be empty.
-type Posting struct {
+// Command is one command of the Raft log. Its parts are applied in the order of the fields, and each may be empty.
+type Command struct {
 	// Now is the leader's wall clock, and Windows are the current fixed windows that the books lack. They are in the log
 	// so that applying it needs no clock and no time zone database.
 	Now     quota.Micros
@@ -80,7 +80,7 @@ type Booking struct {
 	// Denied lists denied requests that may cause a customer.refused event. Net is what the request needed.
 	Denied []usage.Entry
 	// StaysStale postpones the recheck of all allowances of a stale line to a later batch, to bound the work of one
-	// posting. The books may overrule it (limitPostponing).
+	// command. The books may overrule it (limitPostponing).
 	StaysStale bool
 	// Tickets are those of the batch. Recovered are those of the parked copies that the planner has added to Entries.
 	Tickets, Recovered []usage.TicketSet
@@ -89,27 +89,27 @@ type Booking struct {
 	First      bool
 }
 
-// ErrPosting means that a posting is malformed. Nothing is changed.
-var ErrPosting = errors.New("invalid posting")
+// ErrCommand means that a command is malformed. Nothing is changed.
+var ErrCommand = errors.New("invalid posting")
 
-// Post applies a posting. A batch that does not follow its line's last one is no error: it is not booked.
-func (b *Books) Post(p Posting) error {
+// Post applies a command. A batch that does not follow its line's last one is no error: it is not booked.
+func (b *Books) Post(p Command) error {
 	r := b.regionOf(&p)
 	invalid := func(bk Booking) bool { return r == nil || !bk.valid() }
 	if slices.ContainsFunc(p.Bookings, invalid) || slices.ContainsFunc(p.Handed, invalid) {
-		return ErrPosting
+		return ErrCommand
 	}
 	if slices.ContainsFunc(p.Accounts, Account.invalid) || p.Erase.invalid() || !validGaps(p.Gaps) {
-		return ErrPosting
+		return ErrCommand
 	}
 	if r == nil && len(p.Deferred)+len(p.Settled) > 0 || slices.ContainsFunc(p.Deferred, usage.Deferred.Invalid) {
-		return ErrPosting
+		return ErrCommand
 	}
 	if !b.events.queue.canFinish(p.Done) || p.hasInvalidTickets(r) || slices.ContainsFunc(p.Tombstones, Erasure.invalid) {
-		return ErrPosting
+		return ErrCommand
 	}
 	if p.hasInvalidBackup() {
-		return ErrPosting
+		return ErrCommand
 	}
 	b.catchUpFor(&p)
 	if p.Amendment != nil {
@@ -165,7 +165,7 @@ func (b *Books) Post(p Posting) error {
 	b.expireRemoved()
 	b.tidyErasures()
 	b.retired.tidy(b.regions)
-	b.former = b.former.afterPosting(&p, b.now, &b.cfg)
+	b.former = b.former.afterCommand(&p, b.now, &b.cfg)
 	b.tidyRenames(&p)
 	return nil
 }
@@ -239,7 +239,7 @@ const longJump = 3600 * quota.Second
 
 // passTime advances the clock and the windows. It also records gaps: the time that a restore has lost, or that had no
 // leader.
-func (newestVersion) passTime(b *Books, p *Posting) {
+func (newestVersion) passTime(b *Books, p *Command) {
 	if p.Now-b.now > longJump {
 		b.rollOverAllDue() // readers have seen these periods closed by the windows that are about to go
 	}
@@ -256,8 +256,8 @@ func (newestVersion) passTime(b *Books, p *Posting) {
 	b.setWindows(p.Windows)
 }
 
-// setTime takes the leader's wall clock from a posting. The time of the books never goes back.
-func (b *Books) setTime(p *Posting) {
+// setTime takes the leader's wall clock from a command. The time of the books never goes back.
+func (b *Books) setTime(p *Command) {
 	if b.now == 0 && p.Now > 0 {
 		b.begin(p.Now)
 	}

@@ -16,7 +16,7 @@ func TestAnAccountWithAnExceptionStaysOpen(t *testing.T) {
 	if !w.books.hasPerKey(large.Key) {
 		t.Fatal("a request beyond the share has brought no per-key allowance")
 	}
-	w.post(Posting{Close: []quota.Key{large.Key}})
+	w.post(Command{Close: []quota.Key{large.Key}})
 	if w.books.account(large.Key) == nil {
 		t.Error("the account is closed")
 	}

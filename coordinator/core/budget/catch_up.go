@@ -142,9 +142,9 @@ func (b *Books) catchUpShard(i int) {
 	}
 }
 
-// catchUpFor catches up the accounts that a posting resets, restores, amends or erases. A leader proposes such postings
+// catchUpFor catches up the accounts that a command resets, restores, amends or erases. A leader proposes such commands
 // only when no account is behind, but an edit can be committed first.
-func (b *Books) catchUpFor(p *Posting) {
+func (b *Books) catchUpFor(p *Command) {
 	if b.lag.Shards == 0 {
 		return
 	}

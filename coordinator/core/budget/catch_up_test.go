@@ -32,7 +32,7 @@ func withCalendars(plan string) string {
 	return strings.TrimSuffix(plan, "]}") + fmt.Sprintf(other, "a", "") + fmt.Sprintf(other, "b", ", starts: 17") + "]}"
 }
 
-// twins are books that get the same postings. The eager ones follow an edit in one step, and the others catch up.
+// twins are books that get the same commands. The eager ones follow an edit in one step, and the others catch up.
 type twins struct {
 	t           *testing.T
 	rand        *rand.Rand
@@ -51,7 +51,7 @@ func (tw *twins) both(do func(*world)) {
 func (tw *twins) pass(d quota.Micros) {
 	tw.both(func(w *world) {
 		w.now += d
-		w.post(Posting{Now: began + w.now, Windows: windowsAt(w.books, began+w.now, nil)})
+		w.post(Command{Now: began + w.now, Windows: windowsAt(w.books, began+w.now, nil)})
 	})
 }
 
@@ -75,7 +75,7 @@ func (tw *twins) charge(set *rules.Set) {
 	bk := Booking{
 		Shard: usage.ShardOf(k), ID: tw.handovers, Entries: []usage.Entry{{Key: k, Net: tokens(1 + tw.rand.IntN(200))}},
 	}
-	tw.both(func(w *world) { w.post(Posting{Region: "eu", Handed: []Booking{bk}}) })
+	tw.both(func(w *world) { w.post(Command{Region: "eu", Handed: []Booking{bk}}) })
 }
 
 func (tw *twins) topUp() {
@@ -84,7 +84,7 @@ func (tw *twins) topUp() {
 		return
 	}
 	change := Change{Key: k, ID: fmt.Sprint(tw.rand.Uint64()), TopUp: tokens(50)}
-	tw.both(func(w *world) { w.post(Posting{Amendment: &Amendment{Changes: []Change{change}}}) })
+	tw.both(func(w *world) { w.post(Command{Amendment: &Amendment{Changes: []Change{change}}}) })
 }
 
 // restart replaces the lazy books by those of their snapshot.
@@ -115,7 +115,7 @@ func (tw *twins) edit(document string) {
 		case n < 50:
 			tw.topUp()
 		default:
-			tw.lazy.post(Posting{Turn: usage.Set(tw.rand.Uint64() & tw.rand.Uint64() & tw.rand.Uint64())})
+			tw.lazy.post(Command{Turn: usage.Set(tw.rand.Uint64() & tw.rand.Uint64() & tw.rand.Uint64())})
 		}
 	}
 }
@@ -151,14 +151,14 @@ func TestNoEntryOfAnEditVisitsManyAccounts(t *testing.T) {
 			t.Fatalf("the edit has visited %d accounts", n)
 		}
 		overtaken := Change{Key: quota.Key(fmt.Sprintf("shop|user=%025d", 7)), ID: document, TopUp: 1}
-		w.post(Posting{Amendment: &Amendment{Changes: []Change{overtaken}}})
+		w.post(Command{Amendment: &Amendment{Changes: []Change{overtaken}}})
 		if n := changedLimits(w.books, before); n != 1 {
 			t.Fatalf("a top-up has visited %d accounts", n)
 		}
 		rollovers := 0
 		for w.books.Behind() != 0 {
 			behind := w.books.Behind()
-			w.post(Posting{Turn: w.books.NextTurn(behind)})
+			w.post(Command{Turn: w.books.NextTurn(behind)})
 			rollovers++
 		}
 		if n := changedLimits(w.books, before); rollovers < 3 || n != records {
@@ -173,7 +173,7 @@ func TestARestoredNodeFallsBehindLikeTheOthers(t *testing.T) {
 	w := withRecords(t, 10, 1)
 	w.edit(document(9))
 	gone := w.ask(1, rules.Entry{Key: "ip", Value: "a"}).Key
-	w.post(Posting{Accounts: []Account{{Key: gone}}, Close: []quota.Key{gone}}) // which leaves its cell
+	w.post(Command{Accounts: []Account{{Key: gone}}, Close: []quota.Key{gone}}) // which leaves its cell
 	restored, err := Restore(w.books.Snapshot(), w.cfg)
 	if err != nil {
 		t.Fatal(err)
@@ -192,10 +192,10 @@ func TestAnOverrideIsCountedAgainWhenItsRuleAllowsIt(t *testing.T) {
 	w := newWorld(t, 1, allowing, "eu")
 	w.pass(quota.Second)
 	const key = "shop|user=ann##budget+86400"
-	w.post(Posting{Accounts: []Account{{Key: key, Chosen: tokens(9), Used: tokens(1), At: w.books.now}}})
+	w.post(Command{Accounts: []Account{{Key: key, Chosen: tokens(9), Used: tokens(1), At: w.books.now}}})
 	for i, document := range []string{fmt.Sprintf(forbidding, rate), allowing} {
 		w.edit(document)
-		w.post(Posting{Turn: usage.All})
+		w.post(Command{Turn: usage.All})
 		if counted := w.books.Usage(key).Counted != nil; counted != (i == 1) {
 			t.Fatalf("after edit %d, the account is counted: %v", i+1, counted)
 		}
@@ -241,7 +241,7 @@ func TestEveryLineGetsItsTurnToVisit(t *testing.T) {
 func TestASpentKeyGetsNoDefaultWhenItsOwnRuleGoes(t *testing.T) {
 	const own = ", {key: user, value: ann, rate_limit: {unit: month, requests_per_unit: 5}}]}"
 	w := newWorld(t, 1, strings.TrimSuffix(plans[4], "]}")+own, "ap", "eu", "us")
-	w.tamper = func(p *Posting) { // as for a region whose share of 5 is nothing
+	w.tamper = func(p *Command) { // as for a region whose share of 5 is nothing
 		for i := range p.Bookings {
 			proposals := &p.Bookings[i].Wishes
 			proposals.Defaults = slices.DeleteFunc(proposals.Defaults,
@@ -266,14 +266,14 @@ func TestARolloverMovesAPartOfALargeShard(t *testing.T) {
 			accounts = append(accounts, Account{Key: k, Used: tokens(1), At: w.books.now})
 		}
 	}
-	w.post(Posting{Accounts: accounts})
+	w.post(Command{Accounts: accounts})
 	before := limitsOf(w.books)
 	w.edit(plans[3])
-	w.post(Posting{Turn: usage.All})
+	w.post(Command{Turn: usage.All})
 	if n := changedLimits(w.books, before); n != maxMoves || w.books.Behind() != usage.Only(0) {
 		t.Fatalf("the first turn has moved %d accounts, and left the shards %b behind", n, w.books.Behind())
 	}
-	w.post(Posting{Turn: usage.All})
+	w.post(Command{Turn: usage.All})
 	if n := changedLimits(w.books, before); n != len(accounts) || w.books.Behind() != 0 {
 		t.Errorf("two turns have moved %d accounts, and left the shards %b behind", n, w.books.Behind())
 	}
@@ -287,7 +287,7 @@ func TestARoundVisitsFewShardsAsAWhole(t *testing.T) {
 			r.lines[shard].stale = true
 		}
 	}
-	w.tamper = func(p *Posting) {
+	w.tamper = func(p *Command) {
 		visits := 0
 		for _, bk := range p.Bookings {
 			line := &w.books.region(p.Region).lines[bk.Shard]
@@ -323,7 +323,7 @@ func renameASpentBudget(t *testing.T, cluster quota.ClusterVersion) {
 	w.pass(quota.Second)
 	w.cfg.Older = []*rules.Set{w.cfg.Rules}
 	w.edit(limit(1000, "month", "algorithm: fixed_window, counter: plan"))
-	w.tamper = func(p *Posting) { p.Turn = 0 }
+	w.tamper = func(p *Command) { p.Turn = 0 }
 	w.pass(2 * quota.Second)
 	if n, _ := w.books.Allowance("us", w.ask(1, user("ann")).Key); n > 0 {
 		t.Errorf("ann has spent her plan, and has an allowance of %s under its new name", n)
@@ -340,12 +340,12 @@ func renameASpentBudget(t *testing.T, cluster quota.ClusterVersion) {
 func TestACopyHasTheAccountsThatWereBehindAtItsBegin(t *testing.T) {
 	w := withRecords(t, 500, 28)
 	w.edit(plans[1])
-	w.post(Posting{Turn: usage.Only(3) | usage.Only(60)})
+	w.post(Command{Turn: usage.Only(3) | usage.Only(60)})
 	want := w.books.Hash()
 	cfg := w.cfg
 	c := w.books.BeginCopy()
 	for step := 0; c.Step(); step++ {
-		w.post(Posting{Turn: usage.Only(usage.Shards - 1 - step)})
+		w.post(Command{Turn: usage.Only(usage.Shards - 1 - step)})
 		if step == 20 {
 			w.edit(plans[3])
 		}

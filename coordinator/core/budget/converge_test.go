@@ -112,7 +112,7 @@ var hintChanges = map[string]func(*hintHistory){
 	},
 	"reset": func(h *hintHistory) {
 		if !h.isRemoved {
-			h.post(Posting{Forgive: []quota.Key{h.ask(0, user("ann")).Key}})
+			h.post(Command{Forgive: []quota.Key{h.ask(0, user("ann")).Key}})
 		}
 	},
 	"usage": (*hintHistory).spendMost,

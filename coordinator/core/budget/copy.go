@@ -7,7 +7,7 @@ import (
 	"github.com/quorate/quorate/coordinator/quota/usage"
 )
 
-// Copy is a copy-on-write snapshot of the books, taken shard by shard so that a million accounts do not block postings.
+// Copy is a copy-on-write snapshot of the books, taken shard by shard so that a million accounts do not block commands.
 // Until a shard is copied, the books save each of its accounts before its first change, so the result is the state at
 // BeginCopy. For locking, BeginCopy and End write to the books, and Step only reads them.
 type Copy struct {

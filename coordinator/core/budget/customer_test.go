@@ -105,7 +105,7 @@ type company struct {
 	told                       map[string]bool
 	cursor                     uint64
 	today                      quota.Micros
-	twin                       *Books // restored from a snapshot, and given the same postings since
+	twin                       *Books // restored from a snapshot, and given the same commands since
 }
 
 // TestRandomCompanies checks that nobody gets more than plan and top-ups, that the periods add up to what was charged,
@@ -134,8 +134,8 @@ func randomCompanies(t *testing.T, cluster quota.ClusterVersion, seeds int) {
 	}
 }
 
-// follow gives the twin each posting before the books get it.
-func (c *company) follow(p *Posting) {
+// follow gives the twin each command before the books get it.
+func (c *company) follow(p *Command) {
 	if c.twin == nil {
 		return
 	}
@@ -254,7 +254,7 @@ func (c *company) audit() {
 
 func TestAFullQueueCountsWhatTheWebhookHasMissed(t *testing.T) {
 	b := NewBooks()
-	post := func(p Posting, events int) {
+	post := func(p Command, events int) {
 		for range events {
 			b.events.note(Event{Key: "k"})
 		}
@@ -262,10 +262,10 @@ func TestAFullQueueCountsWhatTheWebhookHasMissed(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	post(Posting{Now: began}, 5)
+	post(Command{Now: began}, 5)
 	second := b.Queue().Events[1].ID
-	post(Posting{Now: began + day, Delivered: second}, 1)
-	post(Posting{Now: began + KeepEvents + hour}, 0)
+	post(Command{Now: began + day, Delivered: second}, 1)
+	post(Command{Now: began + KeepEvents + hour}, 0)
 	if q := b.Queue(); len(q.Events) != 1 || q.Dropped != 3 || q.Gone != second+3 || len(q.After(q.Last())) != 0 {
 		t.Errorf("have %+v, want one event, and three dropped", q)
 	}
@@ -274,7 +274,7 @@ func TestAFullQueueCountsWhatTheWebhookHasMissed(t *testing.T) {
 func TestRecordsAreBoundedAndChangeAllOrNone(t *testing.T) {
 	w := newWorld(t, 1, limit(100, "day", ""), "eu")
 	w.books.tally.records = MaxRecords - 1
-	err := w.books.Post(Posting{Amendment: &Amendment{Changes: []Change{{Key: "shop|user=a"}, {Key: "shop|user=b"}}}})
+	err := w.books.Post(Command{Amendment: &Amendment{Changes: []Change{{Key: "shop|user=a"}, {Key: "shop|user=b"}}}})
 	if !errors.Is(err, ErrRecords) || w.books.Len() != 0 {
 		t.Fatalf("have %v and %d accounts, want a refusal", err, w.books.Len())
 	}
@@ -289,7 +289,7 @@ func TestRecordsAreBoundedAndChangeAllOrNone(t *testing.T) {
 		{Change{Key: "shop|user=a", Version: &one, ID: "x", TopUp: tokens(1)}, nil},
 		{Change{Key: "shop|user=a", Version: &one, ID: "x", TopUp: tokens(1)}, ErrRepeated},
 		{Change{Key: "shop|user=a", ID: "y", TopUp: -tokens(2)}, nil}, // it takes what is left
-		{Change{Key: "shop|user=a", TopUp: tokens(2)}, ErrPosting},
+		{Change{Key: "shop|user=a", TopUp: tokens(2)}, ErrCommand},
 		{Change{Key: "shop|user=a", Remove: true}, nil},
 		{Change{Key: "shop|user=a", Remove: true}, ErrNoRecord},
 		{Change{Key: "shop|user=b"}, nil},

@@ -75,9 +75,9 @@ func (ds *deferrals) drop(gone func(usage.Deferred) bool) {
 	})
 }
 
-// keepDeferred queues the new settlements of a posting, and drops the completed and expired ones. r is nil for a
-// posting without a region.
-func (b *Books) keepDeferred(r *region, p *Posting) {
+// keepDeferred queues the new settlements of a command, and drops the completed and expired ones. r is nil for a
+// command without a region.
+func (b *Books) keepDeferred(r *region, p *Command) {
 	for _, d := range p.Deferred {
 		r.deferred.keep(d, b.now)
 	}

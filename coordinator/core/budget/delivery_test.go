@@ -48,7 +48,7 @@ func TestTheBooksKnowWhichEventsAreDelivered(t *testing.T) {
 			}
 			earlier := b.Queue()
 			kept := slices.Clone(earlier.Done)
-			if err := b.Post(Posting{Done: spans}); err != nil {
+			if err := b.Post(Command{Done: spans}); err != nil {
 				t.Fatal(err)
 			}
 			q := b.Queue()
@@ -85,20 +85,20 @@ func checkDone(t *rapid.T, q Queue, done map[uint64]bool) {
 
 func TestDeliveredEventsAreInTheHashAndAreNotDropped(t *testing.T) {
 	b := booksWithEvents(t, 3)
-	if err := b.Post(Posting{Delivered: 1}); err != nil {
+	if err := b.Post(Command{Delivered: 1}); err != nil {
 		t.Fatal(err)
 	}
 	before := b.Hash()
-	mark := Posting{Done: []Span{{20, 30}}}
+	mark := Command{Done: []Span{{20, 30}}}
 	if err := b.Post(mark); err != nil || b.Hash() == before || mark.Needs() != quota.InvoiceVersion {
 		t.Errorf("have %v, the hash %d after %d, and the version %d", err, b.Hash(), before, mark.Needs())
 	}
 	for _, wrong := range [][]Span{{{30, 40}}, {{20, 10}}, {{20, 20}, {10, 10}}} {
-		if err := b.Post(Posting{Done: wrong}); !errors.Is(err, ErrPosting) {
+		if err := b.Post(Command{Done: wrong}); !errors.Is(err, ErrCommand) {
 			t.Errorf("%v: have %v", wrong, err)
 		}
 	}
-	if err := b.Post(Posting{Now: 2 * KeepEvents}); err != nil || b.Queue().Dropped != 1 {
+	if err := b.Post(Command{Now: 2 * KeepEvents}); err != nil || b.Queue().Dropped != 1 {
 		t.Errorf("have %v and %+v, want one event dropped", err, b.Queue())
 	}
 }

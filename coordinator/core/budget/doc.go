@@ -7,7 +7,7 @@
 // allowance. It reports what it has spent. The coordinators book that, run the limit's algorithm, and renew the
 // allowance. A limit is only a number to compare with, so an edit, a new region or a lost Redis cannot destroy tokens.
 //
-//	request ─► Store (Lines, or Redis)                 Planner ─► Posting ─► log ─► Books
+//	request ─► Store (Lines, or Redis)                 Planner ─► Command ─► log ─► Books
 //	             │ verdicts    ▲ Seal, Apply              ▲                           │
 //	             └─────────► Reporter ─────── Request ───────┘                           │
 //	                           ▲                                                      │

@@ -20,7 +20,7 @@ import (
 // An agent can flush its in-memory usage even later, and a reservation can be settled at any time. So the books also
 // drop each entry whose request time precedes an erasure of its key.
 
-// Erase is the part of a posting that erases the keys of a selector in some shards.
+// Erase is the part of a command that erases the keys of a selector in some shards.
 type Erase struct {
 	Selector Selector
 	Shards   usage.Set
@@ -217,7 +217,7 @@ func (es *erasures) expire(now quota.Micros, regions []*region, mustStay func(*E
 	}
 }
 
-// restoreBackup takes the tombstones of a backup, once: a restore may repeat its postings.
+// restoreBackup takes the tombstones of a backup, once: a restore may repeat its commands.
 func (es *erasures) restoreBackup(all []Erasure) {
 	if es.last == 0 {
 		*es = restoreErasures(uint64(len(all)), all)
@@ -336,9 +336,9 @@ func (b *Books) Erasing() (regions []string) {
 	return regions
 }
 
-// ErasedIn counts the entries of a posting that are about erased customers: those that it would drop, and those that
+// ErasedIn counts the entries of a command that are about erased customers: those that it would drop, and those that
 // would open an account again.
-func (b *Books) ErasedIn(post *Posting) (dropped, reopened int) {
+func (b *Books) ErasedIn(post *Command) (dropped, reopened int) {
 	r := b.region(post.Region)
 	if r == nil || len(b.erasures.kept) == 0 {
 		return 0, 0

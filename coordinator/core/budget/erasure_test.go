@@ -13,8 +13,8 @@ import (
 const orgsAndKeys = `{domain: shop, descriptors: [{key: org, descriptors: [{key: user, rate_limit:
   {unit: month, requests_per_unit: 1000, quota: {algorithm: fixed_window, notify_at: [1%]}}}]}]}`
 
-func eraseLeaver() Posting {
-	return Posting{Erase: &Erase{Selector: Select("shop", []rules.Entry{pair("org", "leaver")}), Shards: usage.All}}
+func eraseLeaver() Command {
+	return Command{Erase: &Erase{Selector: Select("shop", []rules.Entry{pair("org", "leaver")}), Shards: usage.All}}
 }
 
 // withTwoOrgs returns a world in which two organisations have a record, use in both regions, and events.
@@ -103,7 +103,7 @@ func eraseDuringAPartition(t *testing.T, cluster quota.ClusterVersion) {
 func TestAnErasedCustomerWhoComesBackIsNoticed(t *testing.T) {
 	w := withTwoOrgs(t, quota.NewestVersion, 1)
 	var dropped, reopened int
-	w.tamper = func(p *Posting) {
+	w.tamper = func(p *Command) {
 		d, r := w.books.ErasedIn(p)
 		dropped += d
 		reopened += r
@@ -164,7 +164,7 @@ func TestAnErasureKeepsThePlacesOfEvents(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, b := range []*Books{w.books, twin} {
-		if err := b.Post(Posting{Now: b.Now() + KeepEvents + day}); err != nil || len(b.Queue().Events) > 0 {
+		if err := b.Post(Command{Now: b.Now() + KeepEvents + day}); err != nil || len(b.Queue().Events) > 0 {
 			t.Fatalf("a week later: %v, %v", b.Queue().Events, err)
 		}
 	}
@@ -185,7 +185,7 @@ func BenchmarkAnErasureBesideAMillionEvents(b *testing.B) {
 	}
 	for org := 0; b.Loop(); org++ {
 		selector := Select("api", []rules.Entry{pair("org", fmt.Sprint("o", 100_000+org))})
-		if err := books.Post(Posting{Erase: &Erase{Selector: selector, Shards: usage.All}}); err != nil {
+		if err := books.Post(Command{Erase: &Erase{Selector: selector, Shards: usage.All}}); err != nil {
 			b.Fatal(err)
 		}
 	}

@@ -9,7 +9,7 @@ import (
 )
 
 func (w *world) eraseIn(domain, entries string) {
-	w.post(Posting{Erase: &Erase{Selector: Select(domain, customer(entries)), Shards: usage.All, At: began + w.now}})
+	w.post(Command{Erase: &Erase{Selector: Select(domain, customer(entries)), Shards: usage.All, At: began + w.now}})
 }
 
 func TestAnErasureSparesDomainsWithSimilarNames(t *testing.T) {

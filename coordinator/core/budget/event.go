@@ -43,7 +43,7 @@ func restoreEvents(q Queue) eventLog {
 	return l
 }
 
-// restoreBackup appends the events of a backup, once: a restore may repeat its postings.
+// restoreBackup appends the events of a backup, once: a restore may repeat its commands.
 func (l *eventLog) restoreBackup(events []Event) {
 	for _, e := range events {
 		if e.ID > l.queue.Last() {

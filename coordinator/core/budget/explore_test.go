@@ -62,7 +62,7 @@ func (x *exploration) editLimit(requests int) {
 	x.edit(limit(requests, "day", fmt.Sprintf("algorithm: %s, standing_share: %v", x.algorithm, []float64{0, 0.1, 0.9, 1}[x.rand.IntN(4)])))
 }
 
-func (x *exploration) proposeWildly(p *Posting) {
+func (x *exploration) proposeWildly(p *Command) {
 	for i := range p.Bookings {
 		bk := &p.Bookings[i]
 		bk.Wishes = usage.Table{Defaults: []usage.Allowance{{Name: "shop/user#", Tokens: tokens(x.rand.IntN(x.requests))}}}

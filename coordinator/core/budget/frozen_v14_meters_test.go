@@ -35,7 +35,7 @@ func newShop(t *testing.T, version quota.ClusterVersion, document string) *world
 func (w *world) bookEntry(e usage.Entry) {
 	shard := usage.ShardOf(e.Key)
 	last := w.books.region("eu").lines[shard].last
-	w.post(Posting{Region: "eu", Bookings: []Booking{{Shard: shard, Prev: last, ID: last + 1, Entries: []usage.Entry{e}}}})
+	w.post(Command{Region: "eu", Bookings: []Booking{{Shard: shard, Prev: last, ID: last + 1, Entries: []usage.Entry{e}}}})
 	w.reload()
 }
 

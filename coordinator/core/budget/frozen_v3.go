@@ -8,7 +8,7 @@ import "github.com/quorate/quorate/coordinator/quota"
 // keeps no records, closed periods or absences.
 type version3 struct{ version4 }
 
-func (version3) passTime(b *Books, p *Posting) {
+func (version3) passTime(b *Books, p *Command) {
 	b.setTime(p)
 	b.setWindows(p.Windows)
 }

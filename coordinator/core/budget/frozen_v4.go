@@ -17,7 +17,7 @@ func (version4) needsPeriod(*account) bool { return false }
 
 func (version4) isDue(*shard, quota.Micros) bool { return false }
 
-func (version4) passTime(b *Books, p *Posting) {
+func (version4) passTime(b *Books, p *Command) {
 	b.setTime(p)
 	b.closeWindows(b.setWindows(p.Windows))
 }

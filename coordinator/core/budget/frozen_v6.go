@@ -161,7 +161,7 @@ func (version6) rememberTerms(*accountContext, *Change, *Customer) {}
 
 func (version6) openLoneKeys(*Books, int) {}
 
-// Before quota.InvoiceVersion, a posting cannot say that it restores a backup. So the two times are stored as absences
+// Before quota.InvoiceVersion, a command cannot say that it restores a backup. So the two times are stored as absences
 // of these pseudo-regions, which a later upgrade converts (recallRestore).
 const backupMark, restoreMark = " backed up", " restored"
 

@@ -10,7 +10,7 @@ import (
 // Frozen: logs of cluster version 9 and older must keep their meaning.
 
 // version9 is the behaviour of cluster version 9, as overrides of version10 (see version.go). It has no tickets,
-// and strips them from postings. Regions can still send some, if a version 9 backup is restored while they have newer
+// and strips them from commands. Regions can still send some, if a version 9 backup is restored while they have newer
 // data.
 type version9 struct{ version10 }
 

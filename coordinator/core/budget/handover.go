@@ -16,7 +16,7 @@ import (
 // keptHandovers is how many handovers the books remember. An agent repeats one for some seconds at most.
 const keptHandovers = 1024
 
-// handedBy converts Request.Handed to Posting.Handed.
+// handedBy converts Request.Handed to Command.Handed.
 func handedBy(req *usage.Request) (all []Booking) {
 	for _, batch := range req.Handed {
 		all = append(all, Booking{Shard: batch.Shard, ID: batch.ID, Entries: batch.Entries})

@@ -29,7 +29,7 @@ func (b *Books) expireHolds(shard int) {
 	}
 }
 
-// dueExpiries returns Posting.Expire for a tick. at is the time of its posting.
+// dueExpiries returns Command.Expire for a tick. at is the time of its command.
 func (p *Planner) dueExpiries(now, at quota.Micros, b *Books) (due usage.Set) {
 	accounts := 0
 	for shard := 0; shard < usage.Shards && accounts < sweepAccounts; shard++ {

@@ -15,10 +15,10 @@ func TestANewDefaultIsNotForAKeyThatHasGotItsOwnRule(t *testing.T) {
 	for _, tt := range []struct {
 		reason  string
 		version quota.ClusterVersion
-		tamper  func(*Posting)
+		tamper  func(*Command)
 	}{
 		{"the planner names her", quota.ScaleVersion, nil},
-		{"the books need no planner for it", quota.NewestVersion, func(p *Posting) {
+		{"the books need no planner for it", quota.NewestVersion, func(p *Command) {
 			for i := range p.Bookings {
 				p.Bookings[i].Wishes.Exceptions = nil
 			}

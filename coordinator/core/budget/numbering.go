@@ -94,7 +94,7 @@ func (b *Books) restorePositions(all []Position) {
 			r.keptUntil = b.now + KeepRemoved
 			b.removed = append(b.removed, r)
 		}
-		if booked := &r.lines[p.Shard]; booked.number == 0 { // a restore may repeat its postings
+		if booked := &r.lines[p.Shard]; booked.number == 0 { // a restore may repeat its commands
 			booked.last = p.Last
 			booked.number = p.Number
 			booked.hasForeignTable = true
@@ -102,7 +102,7 @@ func (b *Books) restorePositions(all []Position) {
 	}
 }
 
-// hasInvalidBackup reports whether the positions or the events that a posting restores are malformed.
-func (p *Posting) hasInvalidBackup() bool {
+// hasInvalidBackup reports whether the positions or the events that a command restores are malformed.
+func (p *Command) hasInvalidBackup() bool {
 	return slices.ContainsFunc(p.Positions, Position.Invalid) || slices.ContainsFunc(p.Events, Event.Invalid)
 }

@@ -123,8 +123,8 @@ func (b *Books) capOvergranted(r *region, booked *bookedLine) {
 	}
 }
 
-// limitPostponing returns the bookings of a posting without those StaysStale that the books do not accept. Only large
-// shards may wait for their recheck, and not all in one posting, so no planner can keep a line stale for ever.
+// limitPostponing returns the bookings of a command without those StaysStale that the books do not accept. Only large
+// shards may wait for their recheck, and not all in one command, so no planner can keep a line stale for ever.
 func (newestVersion) limitPostponing(b *Books, r *region, all []Booking) []Booking {
 	isStale := func(bk Booking) bool { return r.lines[bk.Shard].stale && bk.Prev == r.lines[bk.Shard].last }
 	if !slices.ContainsFunc(all, isStale) {

@@ -13,7 +13,7 @@ const annsKey = quota.Key("shop|user=ann")
 
 // silencePlanner drops all that the planner proposes, and postpones every recheck.
 func (w *world) silencePlanner() {
-	w.tamper = func(p *Posting) {
+	w.tamper = func(p *Command) {
 		for i := range p.Bookings {
 			p.Bookings[i].Wishes = usage.Table{}
 			p.Bookings[i].StaysStale = true
@@ -38,7 +38,7 @@ func (w *world) reload() {
 func (w *world) bookBatch(region string, k quota.Key, entries ...usage.Entry) {
 	last := w.books.region(region).lines[usage.ShardOf(k)].last
 	bk := Booking{Shard: usage.ShardOf(k), ID: last + 1, Prev: last, Entries: entries}
-	w.post(Posting{Region: region, Bookings: []Booking{bk}})
+	w.post(Command{Region: region, Bookings: []Booking{bk}})
 }
 
 func (w *world) wantFitAfterOneRound(k quota.Key, left int) {
@@ -76,12 +76,12 @@ func TestTheNextRoundCapsAnOvergrantedKeyWithoutThePlanner(t *testing.T) {
 		},
 		"a late cost": func(w *world) { w.bookBatch("eu", annsKey, cost(999_000)) },
 		"a handover": func(w *world) {
-			w.post(Posting{
+			w.post(Command{
 				Region: "eu", Handed: []Booking{{Shard: usage.ShardOf(annsKey), ID: 1, Entries: []usage.Entry{cost(999_000)}}},
 			})
 		},
 		"a restored account": func(w *world) {
-			w.post(Posting{Accounts: []Account{{Key: annsKey, Used: tokens(999_000), At: began}}})
+			w.post(Command{Accounts: []Account{{Key: annsKey, Used: tokens(999_000), At: began}}})
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -136,7 +136,7 @@ func TestOvergrantedKeysAreInTheHashUntilTheyAreErased(t *testing.T) {
 	if lacking, err := Restore(s, w.cfg); err != nil || lacking.Hash() == w.books.Hash() {
 		t.Errorf("the hash does not show that a line lacks its list: %v", err)
 	}
-	w.post(Posting{Erase: &Erase{Selector: Select("shop", customer("user=ann")), Shards: usage.All}})
+	w.post(Command{Erase: &Erase{Selector: Select("shop", customer("user=ann")), Shards: usage.All}})
 	w.reload()
 	if slices.ContainsFunc(w.books.Snapshot().Lines, func(l Line) bool { return len(l.Overgranted) > 0 }) {
 		t.Error("a line still names the erased customer")

@@ -12,7 +12,7 @@ import (
 const millisecond = quota.Second / 1000
 
 // Planner is the leader's allocator. It decides which allowances to propose, which hints to send, and which lines
-// should report next. In a round, Receive makes a posting from an agent's request, the caller commits it through Raft,
+// should report next. In a round, Receive makes a command from an agent's request, the caller commits it through Raft,
 // and Answer builds the response from the updated books.
 //
 // Its state is not replicated, and lasts for one Raft term. That is safe because the books cap every proposal. Its
@@ -167,18 +167,18 @@ func (p *Planner) Heard(now quota.Micros, region string) (ago quota.Micros, sile
 	return ago, ago > silentAfter
 }
 
-// Receive returns the posting for a request, which must be committed before Answer. wall is the leader's clock, in Unix
+// Receive returns the command for a request, which must be committed before Answer. wall is the leader's clock, in Unix
 // time.
-func (p *Planner) Receive(now, wall quota.Micros, b *Books, region string, req *usage.Request) Posting {
+func (p *Planner) Receive(now, wall quota.Micros, b *Books, region string, req *usage.Request) Command {
 	return p.receive(now, wall, b, region, b.behaviour.understood(req))
 }
 
 // understood returns a request without what the books cannot take.
 func (newestVersion) understood(req *usage.Request) *usage.Request { return req }
 
-func (p *Planner) receive(now, wall quota.Micros, b *Books, region string, req *usage.Request) Posting {
+func (p *Planner) receive(now, wall quota.Micros, b *Books, region string, req *usage.Request) Command {
 	p.clock.observe(now, region, req.Wall, 0)
-	post, doubtful := p.clock.posting(now, wall, b)
+	post, doubtful := p.clock.command(now, wall, b)
 	r := b.region(region)
 	if r == nil || doubtful {
 		return post
@@ -217,7 +217,7 @@ func (p *Planner) receive(now, wall quota.Micros, b *Books, region string, req *
 	return post
 }
 
-// Answer answers a request whose posting is committed. A request without batches needs no posting, but a check that the
+// Answer answers a request whose command is committed. A request without batches needs no command, but a check that the
 // leader still leads.
 func (p *Planner) Answer(now quota.Micros, b *Books, region string, req *usage.Request) (resp usage.Response) {
 	r := b.region(region)

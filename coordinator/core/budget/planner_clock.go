@@ -10,7 +10,7 @@ import (
 	"github.com/quorate/quorate/coordinator/rules"
 )
 
-// clock chooses the timestamps of postings, and guards against a wrong clock on the leader. The time of the books never
+// clock chooses the timestamps of commands, and guards against a wrong clock on the leader. The time of the books never
 // goes back, so a leader that is a month ahead would close every billing period for good. Its wall clock is therefore
 // capped at the median of the regions' clocks plus clockSlack. Without that confirmation, the time advances only as
 // fast as the monotonic clock, until the caller stops waiting for it (TrustOwnClock).
@@ -18,13 +18,13 @@ import (
 // In this file, now is the monotonic time since the term began, and wall is Unix time.
 type clock struct {
 	// offset is the time of the books less the monotonic clock, as far as it is confirmed. It is 0 before the first
-	// posting.
+	// command.
 	offset quota.Micros
-	// sure is true if enough regions had confirmed the time of the last posting.
+	// sure is true if enough regions had confirmed the time of the last command.
 	sure bool
 	// trustsOwn lets the leader's wall clock count while no region has reported one.
 	trustsOwn bool
-	// readAt is the monotonic clock at the last posting.
+	// readAt is the monotonic clock at the last command.
 	readAt quota.Micros
 	// agentOffsets has the time of the last agent of each region, which dates its entries, less the monotonic clock.
 	agentOffsets map[string]quota.Micros
@@ -33,7 +33,7 @@ type clock struct {
 	machineOffsets map[string]quota.Micros
 	// setBack has the regions whose machine's clock has fallen by more than clockSlack, until their hints are resent.
 	setBack map[string]bool
-	// expected has the calendars that uncommitted postings will give to accounts, with the times of these postings.
+	// expected has the calendars that uncommitted commands will give to accounts, with the times of these commands.
 	expected map[rules.Calendar]quota.Micros
 }
 
@@ -115,7 +115,7 @@ func (p *Planner) IsTimeConfirmed(now quota.Micros, b *Books) bool {
 	return b.now > 0 || p.clock.trustsOwn || p.clock.hasEnoughRegions(now, b)
 }
 
-// Time returns the leader's wall clock as far as it is confirmed, which is the time that a posting would get. doubtful
+// Time returns the leader's wall clock as far as it is confirmed, which is the time that a command would get. doubtful
 // is true while that may be far behind, as after downtime. Without a time of the books or of any region, it is wall.
 func (p *Planner) Time(now, wall quota.Micros, b *Books) (at quota.Micros, doubtful bool) {
 	latest, sure := p.clock.confirmed(now, wall, b)
@@ -125,7 +125,7 @@ func (p *Planner) Time(now, wall quota.Micros, b *Books) (at quota.Micros, doubt
 	return min(wall, latest), !sure && wall-latest > usage.ClockSlack
 }
 
-// drift returns how much the monotonic clock may have gained since the last posting. Normally the leader's wall clock
+// drift returns how much the monotonic clock may have gained since the last command. Normally the leader's wall clock
 // caps that gain, and the result is 0. If the wall clock is far ahead, the gain must be subtracted, or it would
 // accumulate.
 func (c *clock) drift(now, wall quota.Micros) quota.Micros {
@@ -135,16 +135,16 @@ func (c *clock) drift(now, wall quota.Micros) quota.Micros {
 	return (now - c.readAt) / usage.DriftDivisor
 }
 
-// posting starts a posting with the time and the new windows, including those of the calendars in more. doubtful is
+// command starts a command with the time and the new windows, including those of the calendars in more. doubtful is
 // true while a jump in time awaits confirmation by more regions. Nothing must be booked meanwhile: it would count in a
 // window that is about to close, or end the gap of a restore too early.
-func (c *clock) posting(now, wall quota.Micros, b *Books, more ...rules.Calendar) (post Posting, doubtful bool) {
+func (c *clock) command(now, wall quota.Micros, b *Books, more ...rules.Calendar) (post Command, doubtful bool) {
 	latest, sure := c.confirmed(now, wall, b)
 	c.readAt = now
 	c.sure = sure
 	post.Now = min(wall, latest)
 	if b.lost.isOpen() && c.hasEnoughRegions(now, b) {
-		// This posting may end the gap of a restore. Agents date their copies by their own clocks until they hear the
+		// This command may end the gap of a restore. Agents date their copies by their own clocks until they hear the
 		// leader's, so a later end would drop copies from after the restore.
 		post.Now = min(post.Now, c.agentTime(now, post.Now, b))
 	}

@@ -15,13 +15,13 @@ func TestAJumpToTheEndOfAWindowChangesNoClosedPeriod(t *testing.T) {
 	for _, formerUnit := range []string{"day", "month"} {
 		w := newestWorld(t, limit(100, formerUnit, "algorithm: fixed_window"))
 		w.edit(limit(100, "day", "algorithm: fixed_window"))
-		jump := Posting{Windows: windowsAt(w.books, began+9*day, nil)}
+		jump := Command{Windows: windowsAt(w.books, began+9*day, nil)}
 		jump.Now = jump.Windows[0].End - 1
 		jump.Turn = rolloverAfterSkip(w.books, jump.Now, jump.Windows)
 		w.hand((&usage.Ask{Key: ann, Made: began + w.now}).Entry(tokens(60))) // it was on its way
 		w.post(jump)
 		seen := w.books.Usage(ann).Customer.Closed
-		w.post(Posting{Now: jump.Now + 1, Windows: windowsAt(w.books, jump.Now+1, nil)})
+		w.post(Command{Now: jump.Now + 1, Windows: windowsAt(w.books, jump.Now+1, nil)})
 		closed := w.books.Usage(ann).Customer.Closed
 		if len(seen) == 0 || !slices.Equal(closed[:len(seen)], seen) {
 			t.Errorf("after a %s, %+v have become %+v", formerUnit, seen, closed)
@@ -40,7 +40,7 @@ func TestTheBooksKeepTimeForADayBesideWrongClocks(t *testing.T) {
 			truth := began + minute*60*quota.Second
 			now := truth - began + minute*tt.gainPerMinute
 			c.observe(now, "eu", truth+tt.agentsOff, 0)
-			post, _ := c.posting(now, truth+tt.leaderOff, books)
+			post, _ := c.command(now, truth+tt.leaderOff, books)
 			if ahead := post.Now - truth; ahead < 0 || ahead > usage.ClockSlack {
 				t.Fatalf("%s: after %d minutes the books are %v ahead", name, minute, ahead.Duration())
 			}
@@ -56,7 +56,7 @@ func TestAJumpBehindANewAnchorChangesNoClosedPeriod(t *testing.T) {
 	anchor := Change{Key: ann, Anchor: new(rules.DateOf(soon)), AnchorTime: rules.TimeOfDayOf(soon)}
 	onItsWay := w.planner.Amend(w.now, began+w.now, w.books, &Amendment{At: began + w.now, Changes: []Change{anchor}})
 	w.now += 17 * day
-	jump, _ := w.planner.clock.posting(w.now, began+w.now, w.books)
+	jump, _ := w.planner.clock.command(w.now, began+w.now, w.books)
 	jump.Turn = 0 // the leader need not know of the account either
 	w.post(onItsWay)
 	w.post(jump)
@@ -75,7 +75,7 @@ func TestAJumpBehindAnEditChangesNoClosedPeriodThatEndsPastTheHour(t *testing.T)
 	w := newestWorld(t, limit(100, "week", "algorithm: fixed_window"))
 	advanceTo := func(at quota.Micros) {
 		windows := windowsAt(w.books, at, nil)
-		w.post(Posting{Now: at, Windows: windows, Turn: rolloverAfterSkip(w.books, at, windows)})
+		w.post(Command{Now: at, Windows: windows, Turn: rolloverAfterSkip(w.books, at, windows)})
 	}
 	midnight := began - began%day + 2*day
 	billed := time.UnixMicro(int64(midnight + 20*minute)).UTC()
@@ -96,26 +96,26 @@ func TestAJumpBehindAnEditChangesNoClosedPeriodThatEndsPastTheHour(t *testing.T)
 
 func TestAfterARestoreNothingIsBookedUntilTheTimeIsConfirmed(t *testing.T) {
 	w := newWorld(t, 1, limit(100, "day", "algorithm: fixed_window"), "ap", "eu", "sa", "us")
-	w.post(Posting{Now: began + w.now, Restored: true})
+	w.post(Command{Now: began + w.now, Restored: true})
 	wall := began + w.now + 20*quota.Second
 	var c clock
 	c.observe(0, "eu", wall, 0)
-	if _, doubtful := c.posting(0, wall, w.books); !doubtful {
+	if _, doubtful := c.command(0, wall, w.books); !doubtful {
 		t.Error("one region of four can end the gap at the backup's time")
 	}
 	c.observe(0, "us", wall, 0)
-	if post, doubtful := c.posting(0, wall, w.books); doubtful || post.Now != wall {
+	if post, doubtful := c.command(0, wall, w.books); doubtful || post.Now != wall {
 		t.Errorf("with two regions: have time %d, doubtful %v; want %d", post.Now, doubtful, wall)
 	}
 }
 
 func TestAFastLeaderClockDoesNotPostponeTheEndOfARestore(t *testing.T) {
 	w := newWorld(t, 1, limit(100, "day", "algorithm: fixed_window"), "eu", "us")
-	w.post(Posting{Now: began + w.now, Restored: true})
+	w.post(Command{Now: began + w.now, Restored: true})
 	agents := began + w.now + 20*quota.Second
 	var c clock
 	c.observe(0, "eu", agents, 0)
-	post, _ := c.posting(0, agents+50*quota.Second, w.books)
+	post, _ := c.command(0, agents+50*quota.Second, w.books)
 	if ahead := post.Now - agents; ahead < 0 || ahead > clockReportDelay {
 		t.Errorf("the restore ends %v after the agents' time, want at most a second", ahead.Duration())
 	}

@@ -12,9 +12,9 @@ import (
 // This file has the planner's part in billing. It prepares updates of customers' records and passes them on to the
 // regions, records unreachable regions for the export, and picks the shards whose periods are closed next.
 
-// Amend returns the posting for an amendment. It includes the windows of new billing dates, which only the leader may
+// Amend returns the command for an amendment. It includes the windows of new billing dates, which only the leader may
 // compute. Call Amended when it is applied, and MayHaveAmended if the proposal fails.
-func (p *Planner) Amend(now, wall quota.Micros, b *Books, m *Amendment) Posting {
+func (p *Planner) Amend(now, wall quota.Micros, b *Books, m *Amendment) Command {
 	var calendars []rules.Calendar
 	seen := map[cellKey]bool{}
 	for _, c := range m.Changes {
@@ -31,7 +31,7 @@ func (p *Planner) Amend(now, wall quota.Micros, b *Books, m *Amendment) Posting 
 			calendars = append(calendars, l.AnchoredAtHour(anchor).Calendar())
 		}
 	}
-	post, _ := p.clock.posting(now, wall, b, calendars...)
+	post, _ := p.clock.command(now, wall, b, calendars...)
 	post.Amendment = m
 	return post
 }

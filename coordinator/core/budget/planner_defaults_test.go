@@ -45,10 +45,10 @@ func (l *bareLeader) edit(document string) {
 	l.cfg.Version++
 	l.cfg.RulesVersion++
 	l.books.Follow(l.cfg)
-	l.post(Posting{Turn: l.books.Behind()})
+	l.post(Command{Turn: l.books.Behind()})
 }
 
-func (l *bareLeader) post(p Posting) {
+func (l *bareLeader) post(p Command) {
 	if err := l.books.Post(p); err != nil {
 		l.t.Fatal(err)
 	}
@@ -63,7 +63,7 @@ func (l *bareLeader) settle(regions ...string) {
 }
 
 // round books a batch of each line, with one token for each key.
-func (l *bareLeader) round(region string, spent []quota.Key, wants ...usage.Want) Posting {
+func (l *bareLeader) round(region string, spent []quota.Key, wants ...usage.Want) Command {
 	req := &usage.Request{Wall: began + l.now, Wants: wants}
 	for shard := range usage.Shards {
 		last := l.books.region(region).lines[shard].last
@@ -73,10 +73,10 @@ func (l *bareLeader) round(region string, spent []quota.Key, wants ...usage.Want
 		b := &req.Batches[usage.ShardOf(k)]
 		b.Entries = append(b.Entries, usage.Entry{Key: k, Net: quota.Token, Made: req.Wall, Latest: req.Wall})
 	}
-	posting := l.planner.Receive(l.now, req.Wall, l.books, region, req)
-	l.post(posting)
+	command := l.planner.Receive(l.now, req.Wall, l.books, region, req)
+	l.post(command)
 	l.planner.Answer(l.now, l.books, region, req)
-	return posting
+	return command
 }
 
 func monthlyBudgets(n, requests int) string {
@@ -101,8 +101,8 @@ func TestARoundCostsNoMoreWhileARegionMissesAnEdit(t *testing.T) {
 	if have := testing.AllocsPerRun(3, round); have > 1.1*usual {
 		t.Errorf("a round takes %.0f allocations, and usually %.0f", have, usual)
 	}
-	posting := l.round("r0", customers)
-	for _, bk := range posting.Bookings {
+	command := l.round("r0", customers)
+	for _, bk := range command.Bookings {
 		if len(bk.Wishes.Defaults)+len(bk.Wishes.Exceptions) > 0 {
 			t.Fatalf("the log gets proposals that change nothing: %+v", bk.Wishes)
 		}

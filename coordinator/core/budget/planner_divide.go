@@ -65,7 +65,7 @@ type participant struct {
 }
 
 // projection is the state that a key will have once an entry is booked. The planner needs it because allowances are
-// proposed in the same posting as the entry. It is the same for all regions.
+// proposed in the same command as the entry. It is the same for all regions.
 type projection struct {
 	now   quota.Micros
 	key   quota.Key

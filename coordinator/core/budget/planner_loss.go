@@ -16,7 +16,7 @@ import (
 const lossMargin = 3 * quota.Second
 
 // Losses returns the spans in which a region has lost usage, as far as a request shows them. Add them to the request's
-// posting, whose time is now. The span of a restore begins with its backup. It is for quorate's own use.
+// command, whose time is now. The span of a restore begins with its backup. It is for quorate's own use.
 func (p *Planner) Losses(now quota.Micros, b *Books, region string, req *usage.Request) (all []Absence) {
 	r := b.region(region)
 	if r == nil {

@@ -70,7 +70,7 @@ func (r *idleRegion) measure(b *testing.B, cause func()) {
 func (r *idleRegion) tick(d quota.Micros) {
 	r.now += d
 	r.planner.peer(r.books.region("eu")).lastSeen = r.now - r.term
-	r.post(Posting{Now: began + r.now})
+	r.post(Command{Now: began + r.now})
 }
 
 func (r *idleRegion) serveUntilIdle() {

@@ -26,7 +26,7 @@ func TestARenameReplansALargeShardInParts(t *testing.T) {
 	share, _ := x.books.Allowance("us", records[0].Key)
 
 	largest := 0
-	x.tamper = func(p *Posting) {
+	x.tamper = func(p *Command) {
 		for _, bk := range p.Bookings {
 			largest = max(largest, len(bk.Wishes.Exceptions))
 		}

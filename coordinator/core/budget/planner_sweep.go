@@ -41,13 +41,13 @@ const (
 	sweepAccounts, sweepAtLeast = 20_000, 1000
 	// keepUncounted is how long an account that no rule counts is kept, in case the rule comes back.
 	keepUncounted = 7 * 24 * 3600 * quota.Second
-	// maxClose bounds the keys that one posting closes or forgets.
+	// maxClose bounds the keys that one command closes or forgets.
 	maxClose = 20_000
 )
 
-// Tick does the leader's periodic work. It returns the posting that advances the time of the books, rolls shards over
+// Tick does the leader's periodic work. It returns the command that advances the time of the books, rolls shards over
 // (Turn), lets holds expire (Expire) and deletes idle accounts (Close). ok is false if the books need none.
-func (p *Planner) Tick(now, wall quota.Micros, b *Books) (post Posting, ok bool) {
+func (p *Planner) Tick(now, wall quota.Micros, b *Books) (post Command, ok bool) {
 	maps.DeleteFunc(p.regions, func(name string, _ *peer) bool { return b.region(name) == nil })
 	for k := range p.pending {
 		if p.dropPendingWants(k, func(c pendingWant) bool { return c.until <= now }) {
@@ -63,7 +63,7 @@ func (p *Planner) Tick(now, wall quota.Micros, b *Books) (post Posting, ok bool)
 	}
 
 	s := &p.sweeper
-	post, _ = p.clock.posting(now, wall, b)
+	post, _ = p.clock.command(now, wall, b)
 	at := max(post.Now, b.now)
 	post.Turn |= s.dueRollovers(b, at)
 	post.Expire = p.dueExpiries(now, at, b)

@@ -201,7 +201,7 @@ func TestALoweredLimitNeedsNoPlanner(t *testing.T) {
 	w.pass(quota.Second)
 	w.site("eu").spend(200, 200, user("ann"))
 	w.pass(5 * quota.Second)
-	w.tamper = func(p *Posting) {
+	w.tamper = func(p *Command) {
 		for i := range p.Bookings {
 			p.Bookings[i].Wishes = usage.Table{}
 		}
@@ -260,7 +260,7 @@ func TestSmallChargesShareRounds(t *testing.T) {
 	w := newWorld(t, 1, limit(100_000, "month", "algorithm: fixed_window"), "ap", "eu", "us")
 	w.pass(2 * quota.Second)
 	entries := 0
-	w.tamper = func(*Posting) { entries++ }
+	w.tamper = func(*Command) { entries++ }
 	for i := range 150 * seconds {
 		w.sites[i%3].take(w.ask(1, user(fmt.Sprint(i%1000))))
 		w.pass(step * quota.Micros(1+i%3/2))

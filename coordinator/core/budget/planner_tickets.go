@@ -16,7 +16,7 @@ import (
 // maxRecoveredBytes bounds the copies that one booking recovers. The others wait for the next batch.
 const maxRecoveredBytes = 1 << 20
 
-// copiesToPark returns the copies of a request that the books need, with their ages at the time of the posting.
+// copiesToPark returns the copies of a request that the books need, with their ages at the time of the command.
 func copiesToPark(postedAt quota.Micros, r *region, req *usage.Request) (all []usage.TicketCopy) {
 	inTransit := req.TransitTime(postedAt)
 	for _, c := range req.Copies {
@@ -29,9 +29,9 @@ func copiesToPark(postedAt quota.Micros, r *region, req *usage.Request) (all []u
 }
 
 // ageCopiesBeforeRestore dates the copies from before a restore by the agents' clocks, so that the books drop them. The
-// gap of a restore ends by those clocks, and later postings can be ahead of them. With a leader that is 50 s ahead, a
+// gap of a restore ends by those clocks, and later commands can be ahead of them. With a leader that is 50 s ahead, a
 // write from 15 s before the end would otherwise seem to be from 35 s after it.
-func ageCopiesBeforeRestore(b *Books, post *Posting, ahead quota.Micros) {
+func ageCopiesBeforeRestore(b *Books, post *Command, ahead quota.Micros) {
 	for i := range post.Copies {
 		c := &post.Copies[i]
 		if writtenAt := post.Now - ahead - c.Age; writtenAt < b.lost.End {
@@ -111,9 +111,9 @@ func netRefunds(entries []usage.Entry) []usage.Entry {
 	return slices.DeleteFunc(entries, func(e usage.Entry) bool { return e.Net == 0 && e.Latest == 0 })
 }
 
-// refundRemoved adds to a tick's posting the parked refunds of a region that was removed by force. No batch may ever
+// refundRemoved adds to a tick's command the parked refunds of a region that was removed by force. No batch may ever
 // say whether its Redis had them, so the doubt goes in the customer's favour: refunds are booked, and costs are not.
-func refundRemoved(b *Books, post *Posting) {
+func refundRemoved(b *Books, post *Command) {
 	isCopy := func(c *ParkedCopy) bool { return c.Reverses == 0 }
 	for _, r := range b.removed {
 		bytes := 0

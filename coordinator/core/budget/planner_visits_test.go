@@ -21,7 +21,7 @@ func TestARoundThatARolloverOvertakesVisitsFewShards(t *testing.T) {
 		req.Batches = append(req.Batches, usage.Batch{Shard: shard, ID: last + 1, Prev: last})
 	}
 	round := w.planner.Receive(w.now, began+w.now, w.books, "us", &req)
-	w.post(Posting{Turn: usage.All})
+	w.post(Command{Turn: usage.All})
 	w.post(round)
 
 	class := w.cfg.Rules.Budgets()[0].Limit.Class()

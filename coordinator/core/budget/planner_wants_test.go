@@ -12,7 +12,7 @@ func TestAHopelessWantIsReviewedOnlyAfterAChange(t *testing.T) {
 	pass := func(d quota.Micros) func(*bareLeader) {
 		return func(l *bareLeader) {
 			now := l.books.now + d
-			l.post(Posting{Now: now, Windows: windowsAt(l.books, now, nil)})
+			l.post(Command{Now: now, Windows: windowsAt(l.books, now, nil)})
 		}
 	}
 	for _, tt := range []struct {
@@ -24,7 +24,7 @@ func TestAHopelessWantIsReviewedOnlyAfterAChange(t *testing.T) {
 		{"another customer spends", fixed, func(l *bareLeader) { l.round("r1", []quota.Key{"shop|user=bob"}) }, false},
 		{"the period ends", fixed, pass(day), true},
 		{"a bucket refills", "", pass(quota.Second), true},
-		{"the usage is reset", fixed, func(l *bareLeader) { l.post(Posting{Forgive: []quota.Key{key}}) }, true},
+		{"the usage is reset", fixed, func(l *bareLeader) { l.post(Command{Forgive: []quota.Key{key}}) }, true},
 		{"the limit is raised", fixed, func(l *bareLeader) { l.edit(limit(9000, "day", fixed)) }, true},
 		{"a region falls silent", fixed, func(l *bareLeader) { l.planner.regions["r2"].lastSeen -= hour }, true},
 		{"an allowance changes", fixed, func(l *bareLeader) {

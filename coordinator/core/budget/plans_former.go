@@ -23,7 +23,7 @@ type FormerLimit struct {
 	// Version is the first version of the configuration without it.
 	Version uint64
 	// Until is when the last region so far has adopted that version, by the agents' clocks. It is 0 from then until a
-	// posting tells that time.
+	// command tells that time.
 	Until quota.Micros
 }
 
@@ -86,7 +86,7 @@ func (fs formerLimits) with(newer []FormerLimit) formerLimits {
 }
 
 // afterAdoptions clears Until in the limits that a region has dropped between two configurations, so that the next
-// posting dates them.
+// command dates them.
 func (fs formerLimits) afterAdoptions(was, now *Config) formerLimits {
 	for region := range was.Adopted {
 		fs = fs.withUntil(0, func(f FormerLimit) bool {
@@ -96,8 +96,8 @@ func (fs formerLimits) afterAdoptions(was, now *Config) formerLimits {
 	return fs
 }
 
-// afterPosting dates the limits that wait for a time, and drops those that have expired by now.
-func (fs formerLimits) afterPosting(p *Posting, now quota.Micros, cfg *Config) formerLimits {
+// afterCommand dates the limits that wait for a time, and drops those that have expired by now.
+func (fs formerLimits) afterCommand(p *Command, now quota.Micros, cfg *Config) formerLimits {
 	if p.Now == 0 {
 		return fs
 	}

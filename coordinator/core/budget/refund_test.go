@@ -24,7 +24,7 @@ func newestWorld(t *testing.T, document string) *world {
 // hand books one entry at once, beside the lines.
 func (w *world) hand(e usage.Entry) {
 	handed := Booking{Shard: usage.ShardOf(e.Key), ID: w.rand.Uint64() | 1, Entries: []usage.Entry{e}}
-	w.post(Posting{Now: began + w.now, Region: "eu", Handed: []Booking{handed}})
+	w.post(Command{Now: began + w.now, Region: "eu", Handed: []Booking{handed}})
 }
 
 // invoiced returns what all periods of a key have charged, less their corrections, and their unplaced refunds.
@@ -212,7 +212,7 @@ func TestABatchIsChargedUnderThePlanOfItsNewestRequest(t *testing.T) {
 	batch := Booking{
 		Shard: usage.ShardOf(ann), ID: 1, Entries: []usage.Entry{free.Entry(tokens(120)), pro.Entry(tokens(1))},
 	}
-	w.post(Posting{Now: began + w.now, Region: "eu", Handed: []Booking{batch}})
+	w.post(Command{Now: began + w.now, Region: "eu", Handed: []Booking{batch}})
 	u := w.books.Usage(ann)
 	if events := w.books.Queue().Events; len(events) > 0 || u.Limit != tokens(900) || u.Customer.Balance != tokens(70) {
 		t.Errorf("have %+v and the events %+v", u, events)

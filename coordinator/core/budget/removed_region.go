@@ -61,9 +61,9 @@ func (b *Books) knownRegions() []*region {
 	return append(slices.Clip(b.regions), b.removed...)
 }
 
-// regionOf returns the region of a posting, or nil. Only the refund of its parked copies may name a removed region.
+// regionOf returns the region of a command, or nil. Only the refund of its parked copies may name a removed region.
 // refundRemoved posts that as a handover whose bookings all have Recovered, which those of an agent never have.
-func (b *Books) regionOf(p *Posting) *region {
+func (b *Books) regionOf(p *Command) *region {
 	if len(p.Bookings) == 0 && len(p.Handed) > 0 && len(p.Handed[0].Recovered) > 0 {
 		return findRegion(b.knownRegions(), p.Region)
 	}

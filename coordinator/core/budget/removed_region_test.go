@@ -101,7 +101,7 @@ func TestARemovedRegionReturnsWithoutItsOldAllowances(t *testing.T) {
 func TestARemovedRegionBringsNoErasedCustomerBack(t *testing.T) {
 	w := withPartitionedEU(t)
 	erasure := Erase{Selector: Select("shop", []rules.Entry{pair("org", "leaver2")}), Shards: usage.All}
-	w.post(Posting{Erase: &erasure})
+	w.post(Command{Erase: &erasure})
 	w.pass(quota.Second)
 	w.site("eu").take(askOf(w, "leaver2", 10))
 	w.skip(3 * day)

@@ -65,9 +65,9 @@ func (b *Books) followRollout(was Config) {
 	b.indexRenames()
 }
 
-// tidyRenames updates the index for the allowances that a posting has released. The default of an old class never
+// tidyRenames updates the index for the allowances that a command has released. The default of an old class never
 // grows.
-func (b *Books) tidyRenames(p *Posting) {
+func (b *Books) tidyRenames(p *Command) {
 	rs := &b.renames
 	if len(rs.defaults) > 0 {
 		b.countOldDefaults()
@@ -79,7 +79,7 @@ func (b *Books) tidyRenames(p *Posting) {
 	if len(p.Bookings) > 0 || len(b.cfg.Older) > 0 || b.lag.Shards != 0 {
 		return
 	}
-	// A tick that closes many accounts is over a hundred postings. A scan in each would stall the log for seconds.
+	// A tick that closes many accounts is over a hundred commands. A scan in each would stall the log for seconds.
 	if b.now/TickEvery == rs.scannedAt/TickEvery {
 		return
 	}

@@ -122,9 +122,9 @@ func (x *rollout) act() (got int) {
 	return 0
 }
 
-// followWithSnapshot checks that books from a snapshot take each posting alike. With wild, the proposals are huge.
+// followWithSnapshot checks that books from a snapshot take each command alike. With wild, the proposals are huge.
 func (x *rollout) followWithSnapshot(wild bool) {
-	x.tamper = func(p *Posting) {
+	x.tamper = func(p *Command) {
 		for i := 0; wild && i < len(p.Bookings); i++ {
 			if k := x.askIn(p.Region, 0).Key; usage.ShardOf(k) == p.Bookings[i].Shard {
 				p.Bookings[i].Wishes.Exceptions = []usage.Allowance{{Name: string(k), Tokens: tokens(1000)}}
@@ -199,8 +199,8 @@ func TestAPartitionedRegionKeepsOnlyItsOwnFormerAllowance(t *testing.T) {
 	}
 }
 
-// The leader splits a tick that closes many accounts into many postings, which one log entry holds.
-func TestThePostingsOfATickScanOneShardForOldKeys(t *testing.T) {
+// The leader splits a tick that closes many accounts into many commands, which one log entry holds.
+func TestTheCommandsOfATickScanOneShardForOldKeys(t *testing.T) {
 	x := newRollout(t, 1, renamings["a new name"][0])
 	x.propose(renamings["a new name"][1])
 	x.pass(quota.Second)
@@ -208,9 +208,9 @@ func TestThePostingsOfATickScanOneShardForOldKeys(t *testing.T) {
 	x.pass(3 * quota.Second)
 	x.books.renames.perKey = usage.All
 
-	postings := make([]Posting, 10)
-	postings[0].Now = x.books.now + TickEvery
-	for _, p := range postings {
+	commands := make([]Command, 10)
+	commands[0].Now = x.books.now + TickEvery
+	for _, p := range commands {
 		if err := x.books.Post(p); err != nil {
 			t.Fatal(err)
 		}

@@ -14,7 +14,7 @@ func TestSettlementsWaitWhileTheBooksAreFull(t *testing.T) {
 	kept := &w.books.region("eu").deferred
 	kept.bytes = maxDeferredBytes
 	sent := 0
-	w.tamper = func(p *Posting) { sent += len(p.Deferred) }
+	w.tamper = func(p *Command) { sent += len(p.Deferred) }
 	eu.storeDown = true
 	eu.reporter.Defer([]usage.Deferred{{ID: 1, Body: []byte("one")}})
 	w.pass(allowance.ResendDeferredAfter - quota.Second)

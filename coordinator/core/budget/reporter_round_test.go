@@ -14,7 +14,7 @@ func TestRegionsWhoseTrafficBeginsTogetherSweepApart(t *testing.T) {
 		w := newWorld(t, seed, limit(100_000, "month", "algorithm: fixed_window"), "eu", "us")
 		w.pass(2 * quota.Second)
 		bookedAt := map[string]quota.Micros{}
-		w.tamper = func(p *Posting) { bookedAt[p.Region] = w.now }
+		w.tamper = func(p *Command) { bookedAt[p.Region] = w.now }
 		for i := range 50 {
 			for _, s := range w.sites {
 				s.take(w.ask(1, user(fmt.Sprint(i))))

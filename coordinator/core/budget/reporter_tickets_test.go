@@ -58,7 +58,7 @@ func TestALeaderThatIsAheadParksNoCopyFromBeforeARestore(t *testing.T) {
 		"a write from after it":           {age: 3 * quota.Second, isParked: true},
 	} {
 		w := newWorld(t, 1, limit(100, "day", "algorithm: fixed_window"), "eu")
-		w.restore(Posting{Now: began + w.now, Restored: true})
+		w.restore(Command{Now: began + w.now, Restored: true})
 		agents := began + w.now + 20*quota.Second
 		const ahead = 50 * quota.Second
 		key := w.ask(1, user("ann")).Key

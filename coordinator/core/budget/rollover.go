@@ -11,7 +11,7 @@ import (
 )
 
 // An account closes an ended period when it is next charged, but idle accounts need their invoices and events too. So
-// the leader posts rollovers (Posting.Turn), which bring all accounts of a shard up to date. It posts a few shards at a
+// the leader posts rollovers (Command.Turn), which bring all accounts of a shard up to date. It posts a few shards at a
 // time, so that the end of a month does not stall the Raft log.
 
 // rollOverShard applies the last edit of the rules to the accounts of a shard, and closes their periods that have

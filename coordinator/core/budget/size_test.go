@@ -69,7 +69,7 @@ func checkVisits(t *testing.T, cluster quota.ClusterVersion) {
 				t.Fatalf("%s: the account %s is visited: %v", descriptors, k, !visits)
 			}
 		}
-		w.tamper = func(p *Posting) { _ = twin.Post(*p) } // the hashes say if it has refused one
+		w.tamper = func(p *Command) { _ = twin.Post(*p) } // the hashes say if it has refused one
 		w.pass(2 * quota.Second)
 		if twin.Hash() != w.books.Hash() {
 			t.Errorf("%s: the books differ from those that have visited all accounts", descriptors)
@@ -84,7 +84,7 @@ func TestPeriodsCloseShardByShard(t *testing.T) {
 	ticks := 0
 	for ; w.books.events.queue.len() < records && ticks < 10; ticks++ {
 		before := w.books.events.queue.len()
-		post := Posting{Now: began + w.now, Windows: windowsAt(w.books, began+w.now, nil)}
+		post := Command{Now: began + w.now, Windows: windowsAt(w.books, began+w.now, nil)}
 		post.Turn = w.planner.sweeper.dueRollovers(w.books, post.Now)
 		w.post(post)
 		if closed := w.books.events.queue.len() - before; closed > sweepAccounts {

@@ -12,7 +12,7 @@ import (
 )
 
 // This file converts the books to and from plain values. A Raft snapshot (State) has everything, and Restore rebuilds
-// identical books from it. A backup is less: it has no allowances, and is loaded through postings. What was booked
+// identical books from it. A backup is less: it has no allowances, and is loaded through commands. What was booked
 // after a backup is lost in its restore, and the time between the two is called a gap.
 
 // State is the content of a snapshot. It shares no mutable data with the books, so it can be encoded while they go on.
@@ -312,7 +312,7 @@ func (b *Books) restoreAccounts(all []Account) error {
 	return nil
 }
 
-// Valid reports whether the books accept the account in a posting.
+// Valid reports whether the books accept the account in a command.
 func (a Account) Valid() bool { return !a.invalid() }
 
 // opened converts a stored account to a live one. The caller must set its limit.

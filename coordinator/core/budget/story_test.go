@@ -57,7 +57,7 @@ type play struct {
 	*transcript.Story
 	cluster  quota.ClusterVersion // at the start
 	w        *world
-	backup   Posting
+	backup   Command
 	cursor   uint64
 	reserved quota.Micros
 	held     map[string]quota.Micros
@@ -106,13 +106,13 @@ func (p *play) change(verb string, args []string) bool {
 	case "newest":
 		w.upgradeTo(quota.NewestVersion)
 	case "erase":
-		w.post(Posting{Erase: &Erase{Selector: Select("shop", customer(args[0])), Shards: usage.All, At: began + w.now}})
+		w.post(Command{Erase: &Erase{Selector: Select("shop", customer(args[0])), Shards: usage.All, At: began + w.now}})
 	case "reserve":
 		p.reserved = began + w.now
 	case "weigh":
 		w.weigh(args[0], int64(p.number(args[1])))
 	case "forgive":
-		w.post(Posting{Forgive: []quota.Key{w.ask(0, customer(args[0])...).Key}})
+		w.post(Command{Forgive: []quota.Key{w.ask(0, customer(args[0])...).Key}})
 	case "pass":
 		w.pass(p.duration(args[0]))
 	case "cross":

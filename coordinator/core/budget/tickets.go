@@ -149,8 +149,8 @@ func (reg *ticketRegister) dropRecovered(bk *Booking) {
 	}
 }
 
-// takeCopies parks the copies of a posting, and notes the tickets that their agent has released.
-func (b *Books) takeCopies(r *region, p *Posting) {
+// takeCopies parks the copies of a command, and notes the tickets that their agent has released.
+func (b *Books) takeCopies(r *region, p *Command) {
 	if len(p.Copies)+len(p.Released) == 0 {
 		return
 	}
@@ -207,8 +207,8 @@ func (b *Books) eraseParked() {
 	}
 }
 
-// hasInvalidTickets reports whether the copies or released tickets of a posting are malformed. r may be nil.
-func (p *Posting) hasInvalidTickets(r *region) bool {
+// hasInvalidTickets reports whether the copies or released tickets of a command are malformed. r may be nil.
+func (p *Command) hasInvalidTickets(r *region) bool {
 	if r == nil {
 		return len(p.Copies)+len(p.Released) > 0
 	}

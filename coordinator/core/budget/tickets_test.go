@@ -257,7 +257,7 @@ func TestAnErasureReachesParkedCopies(t *testing.T) {
 		t.Fatal("nothing is parked")
 	}
 	ann := Selector{Domain: "shop", Terms: []Term{{Key: "user", Value: "ann"}}}
-	w.post(Posting{Erase: &Erase{Selector: ann, Shards: usage.All, At: began + w.now}})
+	w.post(Command{Erase: &Erase{Selector: ann, Shards: usage.All, At: began + w.now}})
 	if reg.parkedBytes != 0 {
 		t.Errorf("still parked: %v", slices.Concat(reg.parked[:]...))
 	}
@@ -276,7 +276,7 @@ func TestACopyIsIgnoredIfTheBooksMayHaveForgottenItsTicket(t *testing.T) {
 		},
 		"many agents and days": func(w *world) {
 			w.skip(keepSeries)
-			others := Posting{Region: "eu", Now: began + w.now}
+			others := Command{Region: "eu", Now: began + w.now}
 			for series := range uint64(pruneSeriesEvery) {
 				others.Released = append(others.Released, usage.Ticket{Series: series + 1, Number: 1})
 			}

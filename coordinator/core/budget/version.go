@@ -20,7 +20,7 @@ import (
 // behaviour is all that the books do differently in some cluster version. newestVersion documents the methods.
 type behaviour interface {
 	accountBehaviour
-	postingBehaviour
+	commandBehaviour
 	capBehaviour
 	editBehaviour
 	mergeBehaviour
@@ -34,8 +34,8 @@ type capBehaviour interface {
 	limitPostponing(b *Books, r *region, all []Booking) []Booking
 }
 
-type postingBehaviour interface {
-	passTime(b *Books, p *Posting)
+type commandBehaviour interface {
+	passTime(b *Books, p *Command)
 	numberBatch(b *Books, r *region, bk *Booking)
 	erasedDomain(s Selector) uint64
 	keepsTombstone(b *Books, e *Erasure) bool
@@ -152,8 +152,8 @@ func (b *Books) upgradeIsEdit(to quota.ClusterVersion) bool {
 // keepsVersion reports whether the cluster version is the same as in the previous configuration.
 func (b *Books) keepsVersion(was Config) bool { return was.Cluster == b.cfg.Cluster }
 
-// Needs returns the minimum cluster version that supports every field set in the posting.
-func (p *Posting) Needs() quota.ClusterVersion {
+// Needs returns the minimum cluster version that supports every field set in the command.
+func (p *Command) Needs() quota.ClusterVersion {
 	if p.needsDefaults() {
 		return quota.DefaultsVersion
 	}
@@ -187,7 +187,7 @@ func (p *Posting) Needs() quota.ClusterVersion {
 	return quota.BudgetVersion
 }
 
-func (p *Posting) needsDefaults() bool {
+func (p *Command) needsDefaults() bool {
 	if len(p.Positions)+len(p.Events) > 0 || p.Expire != 0 || slices.ContainsFunc(p.Accounts, Account.needsDefaults) {
 		return true
 	}
@@ -224,7 +224,7 @@ func (p Period) needsDefaults() bool {
 	return p.ChargedCarry != 0 || p.PaidCarry != 0 || p.HasBalance || p.ClosedAs != "" || p.HasStatement
 }
 
-func (p *Posting) needsImports() bool {
+func (p *Command) needsImports() bool {
 	if p.Amendment != nil && slices.ContainsFunc(p.Amendment.Changes, func(c Change) bool { return c.ImportsPlan }) {
 		return true
 	}
@@ -239,7 +239,7 @@ func (a Account) needsImports() bool {
 	return a.Customer != nil && (a.Customer.PlanImported || slices.ContainsFunc(a.Customer.Closed, hasImported))
 }
 
-func (p *Posting) needsStrict() bool {
+func (p *Command) needsStrict() bool {
 	return p.AgentTime != 0 || len(p.Tombstones) > 0 || slices.ContainsFunc(p.Accounts, Account.needsStrict)
 }
 
@@ -247,7 +247,7 @@ func (a Account) needsStrict() bool {
 	return a.LowestPlan != 0 || a.Customer != nil && len(a.Customer.Late)+len(a.Customer.Payments) > 0
 }
 
-func (p *Posting) needsTickets() bool {
+func (p *Command) needsTickets() bool {
 	if len(p.Copies)+len(p.Released) > 0 {
 		return true
 	}
@@ -255,7 +255,7 @@ func (p *Posting) needsTickets() bool {
 	return slices.ContainsFunc(p.Bookings, hasTickets) || slices.ContainsFunc(p.Handed, hasTickets)
 }
 
-func (p *Posting) needsResilience() bool {
+func (p *Command) needsResilience() bool {
 	if len(p.Gaps) > 0 || slices.ContainsFunc(p.Accounts, Account.wasOverdrawn) {
 		return true
 	}
@@ -266,7 +266,7 @@ func (a Account) wasOverdrawn() bool {
 	return a.Customer != nil && slices.ContainsFunc(a.Customer.Closed, func(p Period) bool { return p.Overdrawn != 0 })
 }
 
-func (p *Posting) needsTimes() bool {
+func (p *Command) needsTimes() bool {
 	if len(p.Deferred)+len(p.Settled) > 0 || p.Erase != nil && p.Erase.At != 0 {
 		return true
 	}
@@ -278,14 +278,14 @@ func (p *Posting) needsTimes() bool {
 		slices.ContainsFunc(p.Accounts, hasPending)
 }
 
-func (p *Posting) needsCustomers() bool {
+func (p *Command) needsCustomers() bool {
 	if len(p.Absences)+len(p.Forget) > 0 || p.Amendment != nil || p.Delivered > 0 {
 		return true
 	}
 	return slices.ContainsFunc(p.Accounts, func(a Account) bool { return a.Customer != nil })
 }
 
-func (p *Posting) needsInvoices() bool {
+func (p *Command) needsInvoices() bool {
 	if p.Amendment != nil && slices.ContainsFunc(p.Amendment.Changes, func(c Change) bool { return c.needsInvoices() }) {
 		return true
 	}

@@ -42,8 +42,8 @@ type world struct {
 	events  []event
 
 	oneWay quota.Micros
-	// tamper changes a posting before it is committed, and booked is called for each batch that the books take.
-	tamper func(*Posting)
+	// tamper changes a command before it is committed, and booked is called for each batch that the books take.
+	tamper func(*Command)
 	booked func(region string, bk Booking)
 }
 
@@ -103,7 +103,7 @@ func (w *world) upgradeTo(v quota.ClusterVersion) {
 // finishEdit rolls shards over until all accounts follow the last edit, as the leader does before regions get it.
 func finishEdit(t testing.TB, b *Books) {
 	for b.Behind() != 0 {
-		if err := b.Post(Posting{Turn: b.NextTurn(b.Behind())}); err != nil {
+		if err := b.Post(Command{Turn: b.NextTurn(b.Behind())}); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -145,15 +145,15 @@ func (w *world) site(name string) *site {
 func (w *world) elect() { w.planner, w.term = NewPlanner(), w.now }
 
 // restore begins new books from the accounts of a backup.
-func (w *world) restore(backup Posting) {
+func (w *world) restore(backup Command) {
 	w.books = NewBooks()
 	w.follow()
 	w.post(backup)
 	w.elect()
 }
 
-func (w *world) backup() Posting {
-	return Posting{
+func (w *world) backup() Command {
+	return Command{
 		Now: w.books.Now(), Windows: w.books.Windows(), Absences: w.books.Absences(), Accounts: w.books.Accounts(),
 		Restored: w.books.cfg.Cluster >= quota.InvoiceVersion, Positions: w.books.Positions(),
 	}
@@ -173,7 +173,7 @@ func (w *world) amend(c Change) error {
 	return err
 }
 
-func (w *world) post(p Posting) {
+func (w *world) post(p Command) {
 	if w.tamper != nil {
 		w.tamper(&p)
 	}

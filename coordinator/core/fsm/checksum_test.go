@@ -21,7 +21,7 @@ func checked(t testing.TB, b ledger.Batch) []byte {
 }
 
 func TestEveryChangedByteIsNoticed(t *testing.T) {
-	want := ledger.Batch{Term: 3, At: 5, Ops: []ledger.Op{ledger.Post{Posting: wholePosting()}}}
+	want := ledger.Batch{Term: 3, At: 5, Ops: []ledger.Op{ledger.Post{Command: wholeCommand()}}}
 	entry := checked(t, want)
 	if _, err := Decode(entry); err != nil {
 		t.Fatal(err)

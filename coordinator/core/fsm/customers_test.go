@@ -14,13 +14,13 @@ import (
 
 var wholePeriod = budget.Period{Window: rules.Window{Start: 10, End: 20}, Limit: 3, Charged: -4, Paid: 5}
 
-// customerPosting has every field of version 4 set.
-func customerPosting() budget.Posting {
+// customerCommand has every field of version 4 set.
+func customerCommand() budget.Command {
 	record := &budget.Record{
 		Version: 2, Limit: usage.None, Anchor: 20260117, Funded: 8, TopUps: []budget.TopUp{{ID: 1 << 63, Tokens: -7}},
 		Edits: []budget.Edit{{At: 22, Who: "billing", Reason: "paid", Limit: quota.Token, Anchor: 20260118, ID: "order-17", TopUp: -7}},
 	}
-	return budget.Posting{
+	return budget.Command{
 		Now: 30, Absences: []budget.Absence{{At: 20, Region: "us"}}, Forget: []quota.Key{"f"}, Delivered: 9,
 		Accounts: []budget.Account{{Key: customer, At: 25, Customer: &budget.Customer{
 			Record: record, Balance: -1, Paid: 2, Waived: -3, Told: 80, ToldOf: 6, Closed: []budget.Period{wholePeriod},
@@ -32,14 +32,14 @@ func customerPosting() budget.Posting {
 }
 
 func customerBooks() *budget.State {
-	p := customerPosting()
+	p := customerCommand()
 	return &budget.State{Now: p.Now, Accounts: p.Accounts, Absences: p.Absences, Queue: budget.Queue{
 		Events: []budget.Event{{ID: 11, Key: customer, Percent: 80, Period: wholePeriod, Balance: -2}}, Gone: 10, Delivered: 9, Dropped: 1,
 	}}
 }
 
 func TestStoredCustomersOpenWhole(t *testing.T) {
-	want := ledger.Batch{Ops: []ledger.Op{ledger.Post{Posting: customerPosting()}}}
+	want := ledger.Batch{Ops: []ledger.Op{ledger.Post{Command: customerCommand()}}}
 	entry, err := encodeUnchecked(want)
 	if err != nil {
 		t.Fatal(err)

@@ -15,7 +15,7 @@ func TestDeliveredEventsAreStoredWhole(t *testing.T) {
 	for i := range uint64(2 * partBytes / numberBytes) {
 		spans = append(spans, budget.Span{First: 10*i + 11, Last: 10*i + 15})
 	}
-	want := ledger.Batch{Ops: []ledger.Op{ledger.Post{Posting: budget.Posting{Delivered: 9, Done: spans[:2]}}}}
+	want := ledger.Batch{Ops: []ledger.Op{ledger.Post{Command: budget.Command{Delivered: 9, Done: spans[:2]}}}}
 	entry, err := Encode(want)
 	if err != nil {
 		t.Fatal(err)

@@ -38,7 +38,8 @@ func everyOp() ledger.Batch {
 	b.Ops = append(b.Ops, wholeSetBlocks())
 	b.Ops = append(b.Ops, ledger.Spend{Region: "eu", Session: 3, Key: "a|b=c", Tokens: 7})
 	b.Ops = append(b.Ops, ledger.ResetRule{Rule: "a/b", Limit: "c", Origin: ledger.Origin{Who: "operator/ann"}})
-	b.Ops = append(b.Ops, ledger.Upgrade{Version: quota.DialectVersion, Origin: ledger.Origin{Who: "operator/ann"}}, ledger.Post{Posting: wholePosting()})
+	b.Ops = append(b.Ops, ledger.Upgrade{Version: quota.DialectVersion, Origin: ledger.Origin{Who: "operator/ann"}},
+		ledger.Post{Command: wholeCommand()})
 	return b
 }
 

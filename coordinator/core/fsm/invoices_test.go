@@ -12,9 +12,9 @@ import (
 	"github.com/quorate/quorate/coordinator/rules"
 )
 
-// invoicePosting has every field set that periods, refunds and events have got in version 5.
-func invoicePosting() budget.Posting {
-	p := customerPosting()
+// invoiceCommand has every field set that periods, refunds and events have got in version 5.
+func invoiceCommand() budget.Command {
+	p := customerCommand()
 	p.Turn = 1 << 63
 	p.Restored = true
 	p.Gaps = []rules.Window{{Start: 1, End: 2}}
@@ -41,9 +41,9 @@ func invoicePosting() budget.Posting {
 }
 
 func TestStoredPaymentsOpenWhole(t *testing.T) {
-	p := invoicePosting()
+	p := invoiceCommand()
 	p.Accounts[0].Customer.Payments = []budget.Pending{{Made: 16, Tokens: 17}}
-	want := ledger.Batch{Ops: []ledger.Op{ledger.Post{Posting: p}}}
+	want := ledger.Batch{Ops: []ledger.Op{ledger.Post{Command: p}}}
 	entry, err := Encode(want)
 	if err != nil {
 		t.Fatal(err)
@@ -54,8 +54,8 @@ func TestStoredPaymentsOpenWhole(t *testing.T) {
 }
 
 func TestStoredInvoicesOpenWhole(t *testing.T) {
-	p := invoicePosting()
-	want := ledger.Batch{Ops: []ledger.Op{ledger.Post{Posting: p}}}
+	p := invoiceCommand()
+	want := ledger.Batch{Ops: []ledger.Op{ledger.Post{Command: p}}}
 	entry, err := Encode(want)
 	if err != nil {
 		t.Fatal(err)

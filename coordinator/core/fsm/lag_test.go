@@ -11,8 +11,8 @@ import (
 )
 
 func TestWhatVersion6StoresOpensWhole(t *testing.T) {
-	post := budget.Posting{Region: "eu", Bookings: []budget.Booking{{Shard: 3, ID: 4, StaysStale: true}}}
-	want := ledger.Batch{Ops: []ledger.Op{ledger.Post{Posting: post}}}
+	post := budget.Command{Region: "eu", Bookings: []budget.Booking{{Shard: 3, ID: 4, StaysStale: true}}}
+	want := ledger.Batch{Ops: []ledger.Op{ledger.Post{Command: post}}}
 	entry, err := Encode(want)
 	if err != nil {
 		t.Fatal(err)

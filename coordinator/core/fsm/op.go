@@ -81,7 +81,7 @@ func fromOp(op ledger.Op) (*ledgerv1.Op, error) {
 	case ledger.Adopted:
 		return &ledgerv1.Op{Kind: &ledgerv1.Op_Adopted{Adopted: &ledgerv1.Adopted{Region: op.Region, Version: op.Version}}}, nil
 	case ledger.Post:
-		return &ledgerv1.Op{Kind: &ledgerv1.Op_Post{Post: fromPosting(op.Posting)}}, nil
+		return &ledgerv1.Op{Kind: &ledgerv1.Op_Post{Post: fromCommand(op.Command)}}, nil
 	}
 	return nil, fmt.Errorf("operation %T has no encoding", op)
 }
@@ -154,7 +154,7 @@ func toOp(m *ledgerv1.Op) (ledger.Op, error) {
 	case *ledgerv1.Op_Adopted:
 		return ledger.Adopted{Region: k.Adopted.GetRegion(), Version: k.Adopted.GetVersion()}, nil
 	case *ledgerv1.Op_Post:
-		return ledger.Post{Posting: toPosting(k.Post)}, nil
+		return ledger.Post{Command: toCommand(k.Post)}, nil
 	}
 	return nil, fmt.Errorf("%w: no operation is set", ErrCorrupt)
 }

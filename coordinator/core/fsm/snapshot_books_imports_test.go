@@ -19,11 +19,11 @@ func TestImportedPlansAndUsageSurviveTheirEncoding(t *testing.T) {
 		t.Errorf("the books have changed: %v", err)
 	}
 	change := budget.Change{Key: "api|org=acme", Chosen: 9, ImportsPlan: true}
-	for _, post := range []budget.Posting{
+	for _, post := range []budget.Command{
 		{Accounts: want.Accounts},
 		{Amendment: &budget.Amendment{Changes: []budget.Change{change}}},
 	} {
-		have := toPosting(fromPosting(post))
+		have := toCommand(fromCommand(post))
 		if !reflect.DeepEqual(have, post) || have.Needs() != quota.OutageVersion {
 			t.Errorf("have %+v for version %d, want %+v", have, have.Needs(), post)
 		}

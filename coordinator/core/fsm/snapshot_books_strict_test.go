@@ -24,8 +24,8 @@ func TestTheStateOfVersion12SurvivesItsEncoding(t *testing.T) {
 	if have, err := ReadSnapshot(bytes.NewReader(written(t, want))); err != nil || !reflect.DeepEqual(have.Books, want) {
 		t.Errorf("the books have changed: %v", err)
 	}
-	post := budget.Posting{Accounts: want.Accounts, Tombstones: want.Erasures, AgentTime: 9}
-	if have := toPosting(fromPosting(post)); !reflect.DeepEqual(have, post) {
+	post := budget.Command{Accounts: want.Accounts, Tombstones: want.Erasures, AgentTime: 9}
+	if have := toCommand(fromCommand(post)); !reflect.DeepEqual(have, post) {
 		t.Errorf("have %+v, want %+v", have, post)
 	}
 }

@@ -19,9 +19,9 @@ import (
 
 const customer = quota.Key("api|user=a\xff")
 
-// wholePosting has every field set.
-func wholePosting() budget.Posting {
-	return budget.Posting{
+// wholeCommand has every field set.
+func wholeCommand() budget.Command {
+	return budget.Command{
 		Now:      30,
 		Windows:  []budget.Window{{Calendar: "month", Window: rules.Window{Start: 20, End: 40}}},
 		Accounts: []budget.Account{{Key: customer, Chosen: 9, Used: 5, At: 25, Slots: []budget.Slot{{At: 21, Tokens: 2}, {At: 25, Tokens: 3}}}},
@@ -38,7 +38,7 @@ func wholePosting() budget.Posting {
 
 // wholeBooks has every field set.
 func wholeBooks() *budget.State {
-	p := wholePosting()
+	p := wholeCommand()
 	before := usage.Table{
 		Defaults: []usage.Allowance{{Name: "d", Tokens: usage.None}}, Exceptions: []usage.Allowance{{Name: "e", Tokens: 1}},
 	}
@@ -89,7 +89,7 @@ func TestBooksSurviveTheSnapshotInSmallRecords(t *testing.T) {
 
 // The bytes of cluster version 3 are on disks: they never change.
 func TestBytesOfBooksAreCompatibleForEver(t *testing.T) {
-	entry, err := encodeUnchecked(ledger.Batch{Ops: []ledger.Op{ledger.Post{Posting: wholePosting()}}})
+	entry, err := encodeUnchecked(ledger.Batch{Ops: []ledger.Op{ledger.Post{Command: wholeCommand()}}})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -107,17 +107,17 @@ func fuzzedConfig(f *testing.F) budget.Config {
 	return budget.Config{Version: 1, RulesVersion: 1, Rules: set, Shares: quota.Shares{{Region: "eu", Weight: 1}}, Regions: []string{"eu", "us"}}
 }
 
-// Whatever a posting says, the books that it leaves are the same after a snapshot.
-func FuzzPosting(f *testing.F) {
+// Whatever a command says, the books that it leaves are the same after a snapshot.
+func FuzzCommand(f *testing.F) {
 	cfg := fuzzedConfig(f)
 	open := func() *budget.Books {
 		b := budget.NewBooks()
 		b.Follow(cfg)
 		return b
 	}
-	p := wholePosting()
+	p := wholeCommand()
 	p.Bookings[0].Prev = open().Snapshot().Lines[p.Bookings[0].Shard].Last
-	seed, err := Encode(ledger.Batch{Ops: []ledger.Op{ledger.Post{Posting: p}}})
+	seed, err := Encode(ledger.Batch{Ops: []ledger.Op{ledger.Post{Command: p}}})
 	if err != nil {
 		f.Fatal(err)
 	}
@@ -128,7 +128,7 @@ func FuzzPosting(f *testing.F) {
 		books := open()
 		for _, op := range batch.Ops {
 			if post, ok := op.(ledger.Post); ok {
-				_ = books.Post(post.Posting) // a refusal changes nothing
+				_ = books.Post(post.Command) // a refusal changes nothing
 			}
 		}
 		read, err := ReadSnapshot(bytes.NewReader(written(t, new(books.Snapshot()))))

@@ -15,12 +15,12 @@ func TestTicketsAreStoredWhole(t *testing.T) {
 		Ticket: usage.Ticket{Series: 7, Number: 9}, Shard: 3, Reverses: 4, Age: 11,
 		Entries: []usage.Entry{{Key: "ann", Net: -5, Made: 12}},
 	}
-	post := budget.Posting{
+	post := budget.Command{
 		Bookings: []budget.Booking{{ID: 1, Tickets: sets, Recovered: []usage.TicketSet{usage.NewTicketSet(8, 1)}}},
 		Copies:   []usage.TicketCopy{reversal},
 		Released: []usage.Ticket{{Series: 7, Number: 3}},
 	}
-	if have := toPosting(fromPosting(post)); !reflect.DeepEqual(have, post) {
+	if have := toCommand(fromCommand(post)); !reflect.DeepEqual(have, post) {
 		t.Errorf("in the log: have %+v, want %+v", have, post)
 	}
 

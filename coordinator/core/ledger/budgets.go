@@ -10,14 +10,14 @@ import (
 )
 
 // Post is an operation on the books. It is refused in a cluster without budgets.
-type Post struct{ budget.Posting }
+type Post struct{ budget.Command }
 
 func (op Post) apply(l *Ledger) error {
 	if l.books == nil || l.Version() < op.Needs() {
 		return ErrUnknownOp
 	}
-	err := l.books.Post(op.Posting)
-	if errors.Is(err, budget.ErrPosting) {
+	err := l.books.Post(op.Command)
+	if errors.Is(err, budget.ErrCommand) {
 		return fmt.Errorf("%w: %w", ErrInvalid, err)
 	}
 	l.forgetBooked()
@@ -75,7 +75,7 @@ func carryOver(l *Ledger) {
 			carried[key] = budget.Account{Key: key, Used: min(sum.Used+lack, quota.MaxTokens), Chosen: max(sum.Chosen, chosen)}
 		}
 	}
-	var post budget.Posting
+	var post budget.Command
 	for _, a := range carried { // the accounts do not affect each other, so their order does not matter
 		post.Accounts = append(post.Accounts, a)
 	}

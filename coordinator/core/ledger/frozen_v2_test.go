@@ -37,7 +37,8 @@ func TestAnUpgradeBooksWhatThePoolsLack(t *testing.T) {
 	spend(override("50/day"), 30, 10)
 	spend(override("80/day"), 30, 25)
 	d.must(Upgrade{Version: quota.BudgetVersion})
-	d.must(Upgrade{Version: quota.BudgetVersion}, Post{budget.Posting{Now: 20_000 * day}}) // the first time refills nothing
+	// the first time refills nothing
+	d.must(Upgrade{Version: quota.BudgetVersion}, Post{budget.Command{Now: 20_000 * day}})
 
 	if u := d.Books().Usage(bob); u.Used != quota.Whole(300) || d.Books().Len() != 2 {
 		t.Errorf("have %+v in %d accounts", u, d.Books().Len())

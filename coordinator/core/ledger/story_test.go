@@ -164,7 +164,7 @@ func (s *story) booking(c transcript.Command) Post {
 	bk.ID = bk.Prev + 1
 	bk.Entries = []budgetusage.Entry{{Key: k, Net: quota.Whole(s.Number(c.Word(3)))}}
 	bk.Wishes.Exceptions = []budgetusage.Allowance{{Name: string(k), Tokens: quota.Whole(s.Number(c.Args["allow"]))}}
-	return Post{budget.Posting{Now: quota.Second + s.d.now, Region: region, Bookings: []budget.Booking{bk}}}
+	return Post{budget.Command{Now: quota.Second + s.d.now, Region: region, Bookings: []budget.Booking{bk}}}
 }
 
 // regions prints the regions of a ledger that is restored from a snapshot of the story's.

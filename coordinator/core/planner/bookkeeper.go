@@ -15,9 +15,9 @@ import (
 // Bookkeeper processes budget rounds on the leader for one term. It is internal to quorate: coordinators drive it from
 // goroutines, and the simulator from its event loop. It is not safe for concurrent use.
 //
-//	an agent's round     Open ──► Plan, while it returns true ──► commit its Posting ──► Answer
+//	an agent's round     Open ──► Plan, while it returns true ──► commit its Command ──► Answer
 //	an agent's poll      Poll, and again after its wait and after each Answer, Sweep or Tick
-//	each TickEvery       Tick ──► commit its postings
+//	each TickEvery       Tick ──► commit its commands
 //	after each entry     Sweep, while it returns true
 //
 // Sweep does one shard at a time, so that a driver can let others use the ledger in between.
@@ -64,21 +64,21 @@ func (from Sender) validate(l *ledger.Ledger, forStore bool) error {
 
 // Round is the state of an agent's round, from request to response.
 type Round struct {
-	// Posting accumulates the output of Plan.
-	Posting budget.Posting
+	// Command accumulates the output of Plan.
+	Command budget.Command
 
 	region string
 	req    *usage.Request
 	wants  [usage.Shards][]usage.Want
-	// planned is the number of req's batches in Posting.
+	// planned is the number of req's batches in Command.
 	planned int
-	// bytes is the estimated size of Posting.
+	// bytes is the estimated size of Command.
 	bytes int
 }
 
-// postingBytes is a soft limit on a posting's size, above which no more batches or wishes are added. It leaves enough
+// commandBytes is a soft limit on a command's size, above which no more batches or wishes are added. It leaves enough
 // space in the log entry for the largest batch.
-const postingBytes = 2 << 20
+const commandBytes = 2 << 20
 
 // Open validates the sender and starts a round.
 func (Bookkeeper) Open(l *ledger.Ledger, from Sender, req *usage.Request) (*Round, error) {
@@ -104,31 +104,31 @@ func (k Bookkeeper) Plan(now, wall quota.Micros, b *budget.Books, r *Round) (mor
 	if len(single.Batches) > 0 {
 		single.Wants = r.wants[single.Batches[0].Shard]
 	}
-	earlier := r.Posting
+	earlier := r.Command
 	if r.planned > 0 { // the first call has handled them
 		single.Copies = nil
 	}
-	r.Posting = k.Receive(now, wall, b, r.region, &single)
-	if len(r.Posting.Bookings) == 0 { // there is only a handover, the region is gone, or the time is in doubt
+	r.Command = k.Receive(now, wall, b, r.region, &single)
+	if len(r.Command.Bookings) == 0 { // there is only a handover, the region is gone, or the time is in doubt
 		return false
 	}
-	booking := r.Posting.Bookings[0]
+	booking := r.Command.Bookings[0]
 	r.bytes += trim(&booking)
-	r.Posting.Bookings = append(earlier.Bookings, booking)
+	r.Command.Bookings = append(earlier.Bookings, booking)
 	if r.planned > 0 {
-		r.Posting.Copies = earlier.Copies
+		r.Command.Copies = earlier.Copies
 	}
 	r.planned++
-	return r.planned < len(r.req.Batches) && r.bytes < postingBytes
+	return r.planned < len(r.req.Batches) && r.bytes < commandBytes
 }
 
-// trim truncates a booking's per-key wishes to postingBytes, and returns its estimated size. The planner proposes the
+// trim truncates a booking's per-key wishes to commandBytes, and returns its estimated size. The planner proposes the
 // omitted keys again later.
 func trim(bk *budget.Booking) (bytes int) {
 	const overhead = 24
 	for i, w := range bk.Wishes.Exceptions {
 		bytes += len(w.Name) + overhead
-		if bytes > postingBytes {
+		if bytes > commandBytes {
 			bk.Wishes.Exceptions = bk.Wishes.Exceptions[:i]
 			break
 		}
@@ -148,7 +148,7 @@ func trim(bk *budget.Booking) (bytes int) {
 	return bytes
 }
 
-// Writes reports whether Posting must be committed before responding. A read-only round needs a leadership check
+// Writes reports whether Command must be committed before responding. A read-only round needs a leadership check
 // instead.
 func (r *Round) Writes() bool {
 	return len(r.req.Batches)+len(r.req.Handed)+len(r.req.Deferred)+len(r.req.Copies) > 0
@@ -174,35 +174,35 @@ func (k Bookkeeper) Poll(
 	return 0, max(0, min(wait, left)), nil
 }
 
-// Tick returns the postings, if any, that advance the books' clock and close accounts. If they are not committed, a
+// Tick returns the commands, if any, that advance the books' clock and close accounts. If they are not committed, a
 // later tick finds the same accounts again.
-func (k Bookkeeper) Tick(now, wall quota.Micros, b *budget.Books) []budget.Posting {
+func (k Bookkeeper) Tick(now, wall quota.Micros, b *budget.Books) []budget.Command {
 	post, needed := k.Planner.Tick(now, wall, b)
 	if !needed {
 		return nil
 	}
-	return splitPosting(post)
+	return splitCommand(post)
 }
 
 // keysPerPost is how many maximum-length keys fit in a log entry, with a margin.
 const keysPerPost = 128
 
-// splitPosting splits a tick's posting into parts that each fit in a log entry. Clients control the length of keys, and
+// splitCommand splits a tick's command into parts that each fit in a log entry. Clients control the length of keys, and
 // a single operation cannot span entries.
-func splitPosting(tick budget.Posting) []budget.Posting {
+func splitCommand(tick budget.Command) []budget.Command {
 	first := tick
 	first.Forgive = nil
 	first.Forget = nil
 	first.Close = nil
-	parts := []budget.Posting{first}
+	parts := []budget.Command{first}
 	for keys := range slices.Chunk(tick.Forgive, keysPerPost) {
-		parts = append(parts, budget.Posting{Forgive: keys})
+		parts = append(parts, budget.Command{Forgive: keys})
 	}
 	for keys := range slices.Chunk(tick.Forget, keysPerPost) {
-		parts = append(parts, budget.Posting{Forget: keys})
+		parts = append(parts, budget.Command{Forget: keys})
 	}
 	for keys := range slices.Chunk(tick.Close, keysPerPost) {
-		parts = append(parts, budget.Posting{Close: keys})
+		parts = append(parts, budget.Command{Close: keys})
 	}
 	return parts
 }

@@ -12,9 +12,9 @@ import (
 	"github.com/quorate/quorate/coordinator/quota/usage"
 )
 
-func TestPostingsOfTheLongestKeysFitTheLog(t *testing.T) {
+func TestCommandsOfTheLongestKeysFitTheLog(t *testing.T) {
 	longest := strings.Repeat("k", protoconv.MaxKeyBytes)
-	tick := budget.Posting{Now: 1}
+	tick := budget.Command{Now: 1}
 	bk := budget.Booking{}
 	for i := range 300 {
 		tick.Close = append(tick.Close, quota.Key(longest))
@@ -22,9 +22,9 @@ func TestPostingsOfTheLongestKeysFitTheLog(t *testing.T) {
 	}
 	trim(&bk)
 	closed := 0
-	for i, p := range append(splitPosting(tick), budget.Posting{Bookings: []budget.Booking{bk}}) {
+	for i, p := range append(splitCommand(tick), budget.Command{Bookings: []budget.Booking{bk}}) {
 		closed += len(p.Close)
-		if _, err := fsm.Encode(ledger.Batch{Ops: []ledger.Op{ledger.Post{Posting: p}}}); err != nil {
+		if _, err := fsm.Encode(ledger.Batch{Ops: []ledger.Op{ledger.Post{Command: p}}}); err != nil {
 			t.Errorf("posting %d: %v", i, err)
 		}
 	}

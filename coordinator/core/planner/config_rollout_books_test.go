@@ -18,7 +18,7 @@ func TestRulesAreOfferedWhenAllAccountsHaveCaughtUp(t *testing.T) {
 	}
 	d := newDesk(t, monthly(1000), "eu")
 	accounts := []budget.Account{{Key: "api|user=ann", Used: quota.Token, At: 1}}
-	d.commit(ledger.Post{Posting: budget.Posting{Now: 1, Accounts: accounts}})
+	d.commit(ledger.Post{Command: budget.Command{Now: 1, Accounts: accounts}})
 	d.round()
 	d.sync("eu")
 	d.round()
@@ -29,7 +29,7 @@ func TestRulesAreOfferedWhenAllAccountsHaveCaughtUp(t *testing.T) {
 	if d.l.Region("eu").Offered == lowered {
 		t.Fatal("eu is offered the rules while an account is behind")
 	}
-	d.commit(ledger.Post{Posting: budget.Posting{Turn: d.l.Books().Behind()}})
+	d.commit(ledger.Post{Command: budget.Command{Turn: d.l.Books().Behind()}})
 	d.wait(2 * lookAtBooksEvery.Duration())
 	if d.l.Region("eu").Offered != lowered {
 		t.Error("eu is not offered the rules after the last turn")
@@ -44,11 +44,11 @@ func TestWithManyAccountsAnOfferWaitsForTheAllowancesOfANewBudget(t *testing.T) 
 	}
 	for _, reportsUsage := range []bool{true, false} {
 		d := newDesk(t, rulesWith(""), "eu")
-		post := budget.Posting{Now: 1}
+		post := budget.Command{Now: 1}
 		for n := range 21_000 {
 			post.Accounts = append(post.Accounts, budget.Account{Key: quota.Key(fmt.Sprint("api|user=", n)), At: 1})
 		}
-		d.commit(ledger.Post{Posting: post})
+		d.commit(ledger.Post{Command: post})
 		d.commit(ledger.SetRules{Sources: rulesWith(second)})
 		offered := d.l.Region("eu").Offered
 		keeper := NewBookkeeper()
@@ -73,6 +73,6 @@ func bookAllLines(d *desk, keeper Bookkeeper, id uint64) {
 	for _, line := range keeper.Planner.Answer(d.at(), b, "eu", &usage.Request{Read: usage.All}).Tables {
 		req.Batches = append(req.Batches, usage.Batch{Shard: line.Shard, ID: id, Prev: line.Last})
 	}
-	d.commit(ledger.Post{Posting: keeper.Receive(d.at(), 1, b, "eu", req)})
+	d.commit(ledger.Post{Command: keeper.Receive(d.at(), 1, b, "eu", req)})
 	keeper.Planner.Answer(d.at(), b, "eu", req)
 }

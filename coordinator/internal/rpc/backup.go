@@ -69,7 +69,7 @@ func (s backupsService) Stream(_ *quoratev1.StreamRequest, stream grpc.ServerStr
 	if err := stream.Send(first); err != nil {
 		return err
 	}
-	for p := range b.Postings() {
+	for p := range b.Commands() {
 		part := &quoratev1.BackupPart{}
 		for _, e := range p.Events {
 			text, _ := backup.Event(e).MarshalText() // which never fails
@@ -119,7 +119,7 @@ func (s *Server) turnAll(ctx context.Context) error {
 		if turn == 0 || err != nil {
 			return err
 		}
-		post := ledger.Post{Posting: budget.Posting{Turn: turn}}
+		post := ledger.Post{Command: budget.Command{Turn: turn}}
 		if err := s.node.Edit(ctx, post, func(View, ledger.Result) {}); err != nil {
 			return err
 		}

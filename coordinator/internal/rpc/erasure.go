@@ -92,10 +92,10 @@ func (s erasuresService) erase(ctx context.Context, e *billing.Erasure) error {
 	if err != nil {
 		return err
 	}
-	for _, post := range e.Postings() {
+	for _, post := range e.Commands() {
 		post.Erase.At = now
 		forget := func(v View, _ ledger.Result) { v.Activity.Forget(e.Selector.Includes) }
-		if err := s.node.Edit(ctx, ledger.Post{Posting: post}, forget); err != nil {
+		if err := s.node.Edit(ctx, ledger.Post{Command: post}, forget); err != nil {
 			return err
 		}
 	}

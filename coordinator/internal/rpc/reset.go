@@ -177,7 +177,7 @@ func (a adminService) forgive(ctx context.Context, r budgetReset, reason string)
 		err = a.flush(ctx, lines)
 	}
 	if err == nil {
-		err = a.node.Edit(ctx, ledger.Post{Posting: budget.Posting{Forgive: r.keys}}, func(v View, res ledger.Result) {
+		err = a.node.Edit(ctx, ledger.Post{Command: budget.Command{Forgive: r.keys}}, func(v View, res ledger.Result) {
 			resp.ConfigVersion = res.Config
 			resp.Outstanding = outstanding(v)
 			reset := ledger.KeyLimit{KeyLimit: quota.KeyLimit{Key: r.shown, Reset: res.Config}, Origin: origin}

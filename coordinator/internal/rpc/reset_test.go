@@ -172,7 +172,7 @@ func TestAResetForgivesBudgetsAndTakesNoPlaceForThem(t *testing.T) {
 		}
 		book := func(keys ...quota.Key) {
 			for _, k := range keys {
-				n.apply(ledger.Post{Posting: budget.Posting{Accounts: []budget.Account{{Key: k, Used: quota.Token}}}})
+				n.apply(ledger.Post{Command: budget.Command{Accounts: []budget.Account{{Key: k, Used: quota.Token}}}})
 			}
 		}
 		book(all[1:]...)

@@ -138,6 +138,6 @@ func (c *core) book(region string, req *usage.Request) []usage.Answer {
 	}
 	for c.keeper.Plan(c.now, req.Wall, c.ledger.Books(), round) {
 	}
-	c.commit(ledger.Post{Posting: round.Posting})
+	c.commit(ledger.Post{Command: round.Command})
 	return c.keeper.Answer(c.now, c.ledger.Books(), round).Answers
 }

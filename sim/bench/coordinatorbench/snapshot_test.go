@@ -31,7 +31,7 @@ func (c *core) addRecords(customers int) {
 				Key: usualPlan.key(n), Limit: new(quota.Whole(uint64(limitOf(n)))), Anchor: new(rules.Date(20250102 + n%27)),
 			})
 		}
-		c.commit(ledger.Post{Posting: c.keeper.Amend(c.now, epoch+c.now, c.ledger.Books(), m)})
+		c.commit(ledger.Post{Command: c.keeper.Amend(c.now, epoch+c.now, c.ledger.Books(), m)})
 		c.keeper.Amended(c.now, c.ledger.Books(), m)
 	}
 	for _, keys := range usualPlan.rounds(customers) {

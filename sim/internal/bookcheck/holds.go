@@ -8,7 +8,7 @@ import (
 // A hold counts against the limit like a charge, but outlasts its period, and expires. So the reference limiters never
 // see it. The workload of this package settles no reservation.
 
-// expireHolds takes the holds that are due out of Bound, in the shards where a posting lets them expire.
+// expireHolds takes the holds that are due out of Bound, in the shards where a command lets them expire.
 func (c *Checker) expireHolds(shards usage.Set) {
 	for k, h := range c.keys {
 		for i := 0; shards.Has(usage.ShardOf(k)) && i < len(h.charges); i++ {

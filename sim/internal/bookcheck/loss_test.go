@@ -84,8 +84,8 @@ func TestARecoveredRefundExcusesOnlyTheLossThatItMadeRoomFor(t *testing.T) {
 				s.firstRound()
 				play(s, func() { s.take(more, usage.Ticket{}) })
 				s.loseData()
-				posting := &budget.Posting{Now: someNoon, Region: "eu", Bookings: []budget.Booking{s.copies}}
-				s.c.Posted(posting, usage.Only(shard), false)
+				command := &budget.Command{Now: someNoon, Region: "eu", Bookings: []budget.Booking{s.copies}}
+				s.c.Posted(command, usage.Only(shard), false)
 			})
 		})
 	}

@@ -87,7 +87,7 @@ func (c *Company) readHold(e usage.Entry, steps map[string]*invoicecheck.Step) {
 	}
 }
 
-// readExpiry marks the steps of the customers whose overdue holds a posting drops.
+// readExpiry marks the steps of the customers whose overdue holds a command drops.
 func (c *Company) readExpiry(shards usage.Set, steps map[string]*invoicecheck.Step) {
 	for _, owner := range regulars {
 		if shards.Has(usage.ShardOf(c.rules.account(owner))) {

@@ -11,7 +11,7 @@ import (
 
 // RandomizeWish drops what the planner proposes for a key. Usually it proposes a random allowance instead, for the key
 // or its class.
-func RandomizeWish(r *rand.Rand, p *budget.Posting, k quota.Key, class string, limit quota.Tokens) {
+func RandomizeWish(r *rand.Rand, p *budget.Command, k quota.Key, class string, limit quota.Tokens) {
 	i := slices.IndexFunc(p.Bookings, func(bk budget.Booking) bool { return bk.Shard == usage.ShardOf(k) })
 	if i < 0 {
 		return

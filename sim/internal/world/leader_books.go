@@ -112,13 +112,13 @@ func (l *leader) book(from planner.Sender, req *usage.Request, answer func(*usag
 	if slices.ContainsFunc(req.Wants, func(w usage.Want) bool { return w.Least > 0 }) {
 		l.books.wanted = w.loop.Now()
 	}
-	planned := slices.Clone(round.Posting.Bookings)
-	w.budgets.workload.tamper(&round.Posting)
+	planned := slices.Clone(round.Command.Bookings)
+	w.budgets.workload.tamper(&round.Command)
 	if w.company != nil {
-		w.company.Tamper(&round.Posting)
+		w.company.Tamper(&round.Command)
 	}
-	w.budgets.standing.noteRandomDefaults(planned, round.Posting.Bookings)
-	l.propose([]ledger.Op{ledger.Post{Posting: round.Posting}}, func(errs []error) {
+	w.budgets.standing.noteRandomDefaults(planned, round.Command.Bookings)
+	l.propose([]ledger.Op{ledger.Post{Command: round.Command}}, func(errs []error) {
 		finish(len(errs) > 0 && errs[0] == nil)
 	})
 }
@@ -127,7 +127,7 @@ func (l *leader) book(from planner.Sender, req *usage.Request, answer func(*usag
 func (l *leader) amend(change budget.Change) {
 	m := &budget.Amendment{At: l.wall(), Who: "billing", Changes: []budget.Change{change}}
 	post := l.books.Amend(l.booksNow(), l.wall(), l.ledger.Books(), m)
-	l.propose([]ledger.Op{ledger.Post{Posting: post}}, func(errs []error) {
+	l.propose([]ledger.Op{ledger.Post{Command: post}}, func(errs []error) {
 		switch {
 		case len(errs) == 0:
 			l.books.MayHaveAmended(m)
@@ -209,7 +209,7 @@ func (l *leader) tick() {
 		l.w.budgets.workload.tamper(&posts[0])
 		var ops []ledger.Op
 		for _, p := range posts {
-			ops = append(ops, ledger.Post{Posting: p})
+			ops = append(ops, ledger.Post{Command: p})
 		}
 		l.propose(ops, func([]error) {})
 	}

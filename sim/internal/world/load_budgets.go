@@ -22,7 +22,7 @@ type budgetWorkload struct {
 	rand *rand.Rand
 	// keys holds the indexes of the budget keys.
 	keys []int
-	// tamperRate is the fraction of postings whose wishes are randomized.
+	// tamperRate is the fraction of commands whose wishes are randomized.
 	tamperRate float64
 	// requests are all requests so far, and undecided those without an answer.
 	requests, undecided []*trackedRequest
@@ -219,9 +219,9 @@ func (wl *budgetWorkload) leaderSkew() quota.Micros {
 	return skew
 }
 
-// tamper randomizes a posting's wishes and tries to close all accounts, so that only the books' own checks prevent
+// tamper randomizes a command's wishes and tries to close all accounts, so that only the books' own checks prevent
 // harm.
-func (wl *budgetWorkload) tamper(p *budget.Posting) {
+func (wl *budgetWorkload) tamper(p *budget.Command) {
 	if wl == nil || wl.w.healed || wl.rand.Float64() >= wl.tamperRate {
 		return
 	}
@@ -332,8 +332,8 @@ func (w *World) skip(d quota.Micros) {
 }
 
 func (wl *budgetWorkload) forgive() {
-	forgive := budget.Posting{Forgive: []quota.Key{wl.w.keys[wl.anyKey()].account}}
-	wl.w.propose(ledger.Post{Posting: forgive}, func() { wl.w.count("budgets reset") })
+	forgive := budget.Command{Forgive: []quota.Key{wl.w.keys[wl.anyKey()].account}}
+	wl.w.propose(ledger.Post{Command: forgive}, func() { wl.w.count("budgets reset") })
 }
 
 // loseLines silently wipes a store's lines or rolls them back a few seconds, as a failover under redis_durable can.

@@ -27,25 +27,25 @@ var notDrawn = map[string]string{
 	"ban":                               "it only sets blocks",
 	"ledger.SetBlocks":                  "a block denies before any limit is asked",
 	"ledger.ResetRule":                  "the model test in onecounter/edits draws it, but without faults",
-	"Posting.Delivered":                 "how far the webhook has got; the auditor reads the events themselves",
-	"Posting.Done":                      "the same for single events",
-	"Posting.Forget":                    "only with more keys than the books can hold; the guarantees have its row",
+	"Command.Delivered":                 "how far the webhook has got; the auditor reads the events themselves",
+	"Command.Done":                      "the same for single events",
+	"Command.Forget":                    "only with more keys than the books can hold; the guarantees have its row",
 	"on_store_failure: bounded":         "the default, which worlds have by naming no policy",
 	"Change.Version":                    "only refuses a change",
 	"Change.Revises":                    "only numbers a record anew",
 }
 
 // The feature list is derived from the product's source: the keys and values of `quota`, the log operations, and the
-// fields of postings and record changes. A new one fails this test until some run exercises it.
+// fields of commands and record changes. A new one fails this test until some run exercises it.
 func TestAllThatShipsIsDrawn(t *testing.T) {
 	t.Parallel()
 	seen := coverage{}
 	played := map[string]int{}
 	isNew := func(feature string) bool { return played[feature] == 0 }
-	ships := slices.Concat(wordsOfQuota(t), operations(t), fieldsOf[budget.Posting](), fieldsOf[budget.Change]())
+	ships := slices.Concat(wordsOfQuota(t), operations(t), fieldsOf[budget.Command](), fieldsOf[budget.Change]())
 	isMissing := func(what string) bool { return !seen[what] && notDrawn[what] == "" }
 	// Gaps need two restores, for which few short worlds have the time.
-	for seed := uint64(1); seed < 3000 && isMissing("Posting.Gaps"); seed++ {
+	for seed := uint64(1); seed < 3000 && isMissing("Command.Gaps"); seed++ {
 		p := draw.Plan(seed, draw.Switches{draw.Long: true, draw.Restores: true})
 		if !p.Company {
 			continue
@@ -99,7 +99,7 @@ func (s coverage) Applied(b ledger.Batch, after *ledger.Ledger) {
 				}
 			}
 		case ledger.Post:
-			s.noteFields(op.Posting)
+			s.noteFields(op.Command)
 			for i := 0; op.Amendment != nil && i < len(op.Amendment.Changes); i++ {
 				s.noteFields(op.Amendment.Changes[i])
 			}

@@ -259,7 +259,7 @@ func copyName(c *usage.TicketCopy) string {
 
 // traceCopies traces which copies of a committed posting the books have parked. They drop one whose ticket they have
 // seen, or may have forgotten.
-func (l *lines) traceCopies(p *budget.Posting) {
+func (l *lines) traceCopies(p *budget.Command) {
 	w := l.r.w
 	if w.about == "" || len(p.Copies) == 0 {
 		return

@@ -9,19 +9,19 @@ import (
 	"github.com/quorate/quorate/coordinator/rules"
 )
 
-// partBytes is about the size of the accounts and events of one posting.
+// partBytes is about the size of the accounts and events of one command.
 const partBytes = 1 << 20
 
-// HasBooks reports whether Postings yields anything.
+// HasBooks reports whether Commands yields anything.
 func (b *Backup) HasBooks() bool {
 	return len(b.Accounts)+len(b.Tombstones)+len(b.Lines)+len(b.Events) > 0
 }
 
-// Postings returns the books in parts that each fit a log entry and a message. A part may be posted more than once.
+// Commands returns the books in parts that each fit a log entry and a message. A part may be posted more than once.
 // The events come first, because restoring an account can cause newer ones.
-func (b *Backup) Postings() iter.Seq[budget.Posting] {
-	return func(yield func(budget.Posting) bool) {
-		part := b.firstPosting()
+func (b *Backup) Commands() iter.Seq[budget.Command] {
+	return func(yield func(budget.Command) bool) {
+		part := b.firstCommand()
 		size := 0
 		// makeRoom is called before something is added to the part. It reports whether the caller wants more parts.
 		makeRoom := func(bytes int) bool {
@@ -30,7 +30,7 @@ func (b *Backup) Postings() iter.Seq[budget.Posting] {
 				return true
 			}
 			full := part
-			part = budget.Posting{Now: b.BookedAt, Accounts: make([]budget.Account, 0, len(full.Accounts))}
+			part = budget.Command{Now: b.BookedAt, Accounts: make([]budget.Account, 0, len(full.Accounts))}
 			size = bytes
 			return yield(full)
 		}
@@ -52,9 +52,9 @@ func (b *Backup) Postings() iter.Seq[budget.Posting] {
 	}
 }
 
-// firstPosting has all of the books but their events and accounts.
-func (b *Backup) firstPosting() budget.Posting {
-	part := budget.Posting{Now: b.BookedAt, Windows: b.Windows, Absences: b.Absences, Gaps: b.Gaps}
+// firstCommand has all of the books but their events and accounts.
+func (b *Backup) firstCommand() budget.Command {
+	part := budget.Command{Now: b.BookedAt, Windows: b.Windows, Absences: b.Absences, Gaps: b.Gaps}
 	part.Restored = marksRestoredPeriods(b.Version)
 	for _, from := range slices.Sorted(maps.Keys(b.Renamed)) {
 		part.Moves = append(part.Moves, rules.Move{From: from, To: b.Renamed[from]})

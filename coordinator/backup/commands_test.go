@@ -45,13 +45,13 @@ func TestLinesEventsAndLargeSumsSurviveTheFile(t *testing.T) {
 	}
 }
 
-func TestRepeatedPostingsRestoreEachEventOnce(t *testing.T) {
+func TestRepeatedCommandsRestoreEachEventOnce(t *testing.T) {
 	const events = 8000 // more than one part
 	b := withVersion15Fields(events)
 	books := budget.NewBooks()
 	books.Follow(budget.Config{Cluster: b.Version, Regions: []string{"eu"}})
 	for range 2 {
-		for part := range b.Postings() {
+		for part := range b.Commands() {
 			if err := books.Post(part); err != nil {
 				t.Fatal(err)
 			}

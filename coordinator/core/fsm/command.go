@@ -8,7 +8,7 @@ import (
 	ledgerv1 "github.com/quorate/quorate/proto/ledger/v1"
 )
 
-func fromPosting(p budget.Posting) *ledgerv1.Post {
+func fromCommand(p budget.Command) *ledgerv1.Post {
 	key := func(k quota.Key) []byte { return []byte(k) }
 	return &ledgerv1.Post{
 		Turn: uint64(p.Turn), Restored: p.Restored, Erase: fromErase(p.Erase), Gaps: each(p.Gaps, fromGap),
@@ -23,10 +23,10 @@ func fromPosting(p budget.Posting) *ledgerv1.Post {
 	}
 }
 
-// toPosting checks nothing: the books refuse a posting that no planner makes.
-func toPosting(m *ledgerv1.Post) budget.Posting {
+// toCommand checks nothing: the books refuse a command that no planner makes.
+func toCommand(m *ledgerv1.Post) budget.Command {
 	key := func(k []byte) quota.Key { return quota.Key(k) }
-	return budget.Posting{
+	return budget.Command{
 		Turn: usage.Set(m.GetTurn()), Restored: m.GetRestored(), Erase: toErase(m.GetErase()),
 		Now: quota.Micros(m.GetNowUs()), Windows: each(m.GetWindows(), toWindow), Accounts: each(m.GetAccounts(), toBudgetAccount),
 		Forgive: each(m.GetForgive(), key), Close: each(m.GetClose(), key), Region: m.GetRegion(), Bookings: each(m.GetBookings(), toBooking),
