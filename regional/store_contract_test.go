@@ -35,7 +35,7 @@ func storeWithRules(region, doc string) (*memory.Store, error) {
 // wrappedStore wraps a store as Go programs usually wrap an interface.
 type wrappedStore struct{ Store }
 
-// A reservation has a ticket only if the store has charged it in one call with the reporter.
+// A reservation has a write ID only if the store has charged it in one call with the reporter.
 func TestEveryStoreBillsWhatItAdmits(t *testing.T) {
 	t.Parallel()
 	for name, tc := range map[string]struct {
@@ -61,8 +61,8 @@ func TestEveryStoreBillsWhatItAdmits(t *testing.T) {
 			})
 			eventually(t, "it is booked", func() bool { return l.held(t) == 1 })
 			l.books(t, func(b *budget.Books) {
-				hasSeen := func(r budget.RegionTickets) bool { return len(r.Seen) > 0 }
-				if !slices.ContainsFunc(b.Snapshot().Tickets, hasSeen) {
+				hasSeen := func(r budget.RegionWriteIDs) bool { return len(r.Seen) > 0 }
+				if !slices.ContainsFunc(b.Snapshot().WriteIDs, hasSeen) {
 					t.Error("the reservation had no ticket")
 				}
 			})

@@ -29,7 +29,7 @@ func TestBudgetsStopAndEmptyWithTheStore(t *testing.T) {
 	}
 	wantRoom("with a table", true, 7)
 	flush := usage.Flush{
-		Ticket: usage.Ticket{Series: 1, Number: 1}, Shard: shard, Position: 2,
+		WriteID: usage.WriteID{Series: 1, Number: 1}, Shard: shard, Position: 2,
 		Entries: []usage.Entry{{Key: asks[0].Key, Net: 2}},
 	}
 	if positions, err := lines.Flush(ctx, []usage.Flush{flush}); err != nil || !flush.IsAddedAt(positions[0]) {

@@ -160,11 +160,11 @@ func TestLargeBatchesAndAnswers(t *testing.T) {
 		}
 		return batches[0].Entries
 	}
-	ticket := usage.Ticket{Series: 1}
+	writeID := usage.WriteID{Series: 1}
 	flush := func(entries []usage.Entry) {
 		t.Helper()
-		ticket.Number++
-		f := usage.Flush{Ticket: ticket, Shard: shard, Entries: entries}
+		writeID.Number++
+		f := usage.Flush{WriteID: writeID, Shard: shard, Entries: entries}
 		for range 2 { // the first call finds the line's position
 			positions, err := lines.Flush(t.Context(), []usage.Flush{f})
 			if err != nil || positions[0] == 0 {
@@ -310,7 +310,7 @@ func TestLinesRefuseANewerLayout(t *testing.T) {
 	do(t, s, "HSET", s.names().state, "layout", "5")
 	_, takeErr := lines.Take(ctx, []usage.Ask{spend("a#day", 1)})
 	_, reached, sealErr := lines.Seal(ctx, usage.All, usage.All, 1)
-	_, flushErr := lines.Flush(ctx, []usage.Flush{{Ticket: usage.Ticket{Series: 1, Number: 1}, Position: 1}})
+	_, flushErr := lines.Flush(ctx, []usage.Flush{{WriteID: usage.WriteID{Series: 1, Number: 1}, Position: 1}})
 	applyErr := lines.Apply(ctx, []usage.Answer{{To: 1}})
 	for op, err := range map[string]error{"take": takeErr, "seal": sealErr, "flush": flushErr, "apply": applyErr} {
 		if !errors.Is(err, bucket.UnknownLayout("5")) || !errors.Is(err, enforce.ErrStoreDown) || reached != 0 {

@@ -67,7 +67,7 @@ type planRegion struct {
 	state    bucket.State
 	flusher  flusher
 	customer func() uint64
-	tickets  uint64
+	writeIDs uint64
 	// used is what the leader has booked in the period that ends at periodEnd.
 	used      map[quota.Key]quota.Tokens
 	periodEnd quota.Micros
@@ -134,8 +134,8 @@ func (r *planRegion) call(customers []uint64, a usage.Ask) {
 		a.Key = planKey(customer, "month")
 		a.Made++
 		if r.reserves {
-			r.tickets++
-			a.Ticket = usage.Ticket{Series: 1 << 63, Number: r.tickets}
+			r.writeIDs++
+			a.WriteID = usage.WriteID{Series: 1 << 63, Number: r.writeIDs}
 		}
 		t := both(r.state, ask(planKey(customer, "minute"), 1, share), a)
 		if a.Settles {

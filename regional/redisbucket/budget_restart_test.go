@@ -58,7 +58,7 @@ func TestLinesOnAPromotedClusterNodeWaitForAnAnswer(t *testing.T) {
 		}
 	}
 	flush := func(s *Store) (bool, error) {
-		f := usage.Flush{Ticket: usage.Ticket{Series: 1, Number: 1}, Shard: usage.ShardOf(key)}
+		f := usage.Flush{WriteID: usage.WriteID{Series: 1, Number: 1}, Shard: usage.ShardOf(key)}
 		positions, err := s.budgets.Flush(t.Context(), []usage.Flush{f})
 		return err == nil && positions[0] != 0, err
 	}

@@ -81,7 +81,7 @@
 //	                        under usage.LateKey. "#r<start> <key>" is what such refunds free in the period with
 //	                        that start, "#rb<start> <key>" what they may return to a balance,
 //	                        and #refunds says that there are such fields. "#t<series>" has the
-//	                        numbers of a series' tickets (usage.Ticket), and is numbered like a key. #log is
+//	                        numbers of a series' tickets (usage.WriteID), and is numbered like a key. #log is
 //	                        the charge log of a sealed batch. "#plans <key>" has usage from before a downgrade
 //	<line>:log              string: the charge log of the open batch, see budget_log.go
 //	<line>:view             string: a cache of the line for plain checks, see plain_view.lua

@@ -10,8 +10,8 @@ import (
 )
 
 const (
-	// ticketWait is how long a connection that was never used is read, to take TLS session tickets off its socket.
-	ticketWait = time.Millisecond
+	// writeIDWait is how long a connection that was never used is read, to take TLS session write IDs off its socket.
+	writeIDWait = time.Millisecond
 	// peekTimeout bounds go-redis's read of an idle connection. With RESP3, it takes any bytes on the socket for a push
 	// message, and would wait for ever if they are only TLS's own.
 	peekTimeout = 100 * time.Millisecond
@@ -35,7 +35,7 @@ func (c *tlsConn) Write(b []byte) (int, error) {
 // SyscallConn implements syscall.Conn. go-redis discards the connection after an error.
 func (c *tlsConn) SyscallConn() (syscall.RawConn, error) {
 	if !c.isUsed.Load() {
-		if err := c.skipSessionTickets(); err != nil {
+		if err := c.skipSessionWriteIDs(); err != nil {
 			return nil, err
 		}
 	}
@@ -47,9 +47,9 @@ func (c *tlsConn) SyscallConn() (syscall.RawConn, error) {
 	return c.socket.SyscallConn()
 }
 
-// skipSessionTickets reads what a server sends after the handshake, which go-redis would take for a stray reply.
-func (c *tlsConn) skipSessionTickets() error {
-	if err := c.SetReadDeadline(time.Now().Add(ticketWait)); err != nil {
+// skipSessionWriteIDs reads what a server sends after the handshake, which go-redis would take for a stray reply.
+func (c *tlsConn) skipSessionWriteIDs() error {
+	if err := c.SetReadDeadline(time.Now().Add(writeIDWait)); err != nil {
 		return err
 	}
 	if _, err := c.Read(make([]byte, 1)); !errors.Is(err, os.ErrDeadlineExceeded) {

@@ -16,7 +16,7 @@ var costly = []*draw.Feature{draw.Long, draw.Company, draw.Budgets}
 var groupNeeds = map[*draw.Feature][]Mutant{
 	draw.Budgets: slices.Concat(budgetMutants, stepMutants, localBudgetMutants),
 	draw.Company: slices.Concat(
-		invoiceMutants, refundMutants, stallMutants, ticketMutants, meterMutants, statementMutants,
+		invoiceMutants, refundMutants, stallMutants, writeIDMutants, meterMutants, statementMutants,
 	),
 	draw.FinalMeter:     meterMutants,
 	draw.Stalls:         stallMutants,

@@ -66,8 +66,8 @@ type Command struct {
 	Deferred []usage.Deferred
 	Settled  []uint64
 	// Copies and Released are those of a Request of Region, too.
-	Copies   []usage.TicketCopy
-	Released []usage.Ticket
+	Copies   []usage.WriteCopy
+	Released []usage.WriteID
 }
 
 // Booking is a batch, with the allowances that the planner proposes for its line (Wishes). Proposing None for a key
@@ -82,8 +82,8 @@ type Booking struct {
 	// StaysStale postpones the recheck of all allowances of a stale line to a later batch, to bound the work of one
 	// command. The books may overrule it (limitPostponing).
 	StaysStale bool
-	// Tickets are those of the batch. Recovered are those of the parked copies that the planner has added to Entries.
-	Tickets, Recovered []usage.TicketSet
+	// WriteIDs are those of the batch. Recovered are those of the parked copies that the planner has added to Entries.
+	WriteIDs, Recovered []usage.WriteIDSet
 	// PrevNumber and First are as in Batch, but set only where the books are or were behind the store (numbering.go).
 	PrevNumber uint64
 	First      bool
@@ -105,7 +105,7 @@ func (b *Books) Post(p Command) error {
 	if r == nil && len(p.Deferred)+len(p.Settled) > 0 || slices.ContainsFunc(p.Deferred, usage.Deferred.Invalid) {
 		return ErrCommand
 	}
-	if !b.events.queue.canFinish(p.Done) || p.hasInvalidTickets(r) || slices.ContainsFunc(p.Tombstones, Erasure.invalid) {
+	if !b.events.queue.canFinish(p.Done) || p.hasInvalidWriteIDs(r) || slices.ContainsFunc(p.Tombstones, Erasure.invalid) {
 		return ErrCommand
 	}
 	if p.hasInvalidBackup() {
@@ -207,8 +207,8 @@ func (bk *Booking) valid() bool {
 	if bk.Shard < 0 || bk.Shard >= usage.Shards || bk.ID == 0 || bk.PrevNumber > maxNumber {
 		return false
 	}
-	if slices.ContainsFunc(bk.Tickets, usage.TicketSet.Invalid) ||
-		slices.ContainsFunc(bk.Recovered, usage.TicketSet.Invalid) {
+	if slices.ContainsFunc(bk.WriteIDs, usage.WriteIDSet.Invalid) ||
+		slices.ContainsFunc(bk.Recovered, usage.WriteIDSet.Invalid) {
 		return false
 	}
 	for _, e := range bk.Denied {
@@ -337,7 +337,7 @@ func (b *Books) book(r *region, bk *Booking) {
 	for _, e := range bk.Denied {
 		b.refuse(b.mapPlan(r, e))
 	}
-	r.tickets.noteBooking(b.now, bk)
+	r.writeIDs.noteBooking(b.now, bk)
 	booked.last = bk.ID
 	booked.at = b.now
 	if booked.owes > 0 {

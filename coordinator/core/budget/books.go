@@ -75,7 +75,7 @@ type region struct {
 	name     string
 	lines    [usage.Shards]bookedLine
 	deferred deferrals
-	tickets  ticketRegister
+	writeIDs writeIDRegister
 	// keptUntil is when the books give up a removed region. It is 0 for a region of the cluster.
 	keptUntil quota.Micros
 }
@@ -264,7 +264,7 @@ func (b *Books) Hash() uint64 {
 		h = mix(h, int64(digest(r.name)))
 		h = mixUnlessZero(h, int64(r.keptUntil))
 		h = mixUnlessZero(h, int64(r.deferred.sum))
-		h = mixUnlessZero(h, int64(r.tickets.sum), int64(r.tickets.horizon))
+		h = mixUnlessZero(h, int64(r.writeIDs.sum), int64(r.writeIDs.horizon))
 		for i := range r.lines {
 			booked := &r.lines[i]
 			h = mixUnlessZero(h, int64(booked.erasure.Told), int64(booked.erasure.Confirmed))

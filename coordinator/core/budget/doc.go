@@ -45,9 +45,9 @@
 //	           would be the same. A region that was removed by force goes on after its last batch (removed_region.go).
 //	           Every line deletes the hint of a key that has lost its account or its record (retired.go).
 //	R10 Time   is the leader's wall clock from the log, and never goes back. An algorithm only says what is left.
-//	R11 Ticket A write with a ticket counts once, even if Redis loses it (message_ticket.go). The books ignore an
-//	           agent's copy of it if they have seen the ticket. Otherwise they park the copy (tickets.go), and it is
-//	           charged only if neither of the line's next two batches brings the ticket (planner_tickets.go).
+//	R11 Write ID A write with a write ID counts once, even if Redis loses it (message_write_id.go). The books ignore an
+//	           agent's copy of it if they have seen the write ID. Otherwise they park the copy (write_ids.go), and it is
+//	           charged only if neither of the line's next two batches brings the write ID (planner_write_ids.go).
 //
 // What is admitted in a span is booked in that span, or is unbooked at its end. The unbooked part is at most what the
 // regions hold, which never exceeds what is left. A recall needs no message of its own: the next batch confirms the
@@ -94,7 +94,7 @@
 //
 //	account*.go  one customer's usage and money: periods, balance, refunds and events; begin with account.go
 //	planner*.go  the leader's side: which allowances to propose, and which hints to send
-//	tickets*.go  the tickets that the books have seen, and the copies that wait; begin with usage's message_ticket.go
+//	write_ids*.go  the write IDs that the books have seen, and the copies that wait; begin with usage's message_write_id.go
 //	frozen_*.go  what only older cluster versions do; version*.go choose among them. At the newest version, a call of
 //	             behaviour or form runs the method of newestVersion or dated, which is declared next to its caller
 //	the rest     the books: shards, lines, allowances and renames; begin with books.go, booking.go and charge.go

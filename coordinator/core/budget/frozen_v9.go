@@ -9,12 +9,12 @@ import (
 
 // Frozen: logs of cluster version 9 and older must keep their meaning.
 
-// version9 is the behaviour of cluster version 9, as overrides of version10 (see version.go). It has no tickets,
+// version9 is the behaviour of cluster version 9, as overrides of version10 (see version.go). It has no write IDs,
 // and strips them from commands. Regions can still send some, if a version 9 backup is restored while they have newer
 // data.
 type version9 struct{ version10 }
 
-func (version9) ticketHorizon(*Books) quota.Micros { return 0 }
+func (version9) writeIDHorizon(*Books) quota.Micros { return 0 }
 
 // earlyRefunds goes by a key's last charge in the batch, rather than by its oldest.
 func (version9) earlyRefunds(entries []usage.Entry) (early, rest []usage.Entry) {
@@ -30,13 +30,13 @@ func (version9) earlyRefunds(entries []usage.Entry) (early, rest []usage.Entry) 
 	return refundsBefore(chargedFrom, entries)
 }
 
-// beginTickets is called at the upgrade to version 10. Restored books may have booked writes while stripping their
-// tickets, so copies of earlier writes must be ignored, or they could be charged twice.
-func (b *Books) beginTickets() {
+// beginWriteIDs is called at the upgrade to version 10. Restored books may have booked writes while stripping their
+// write IDs, so copies of earlier writes must be ignored, or they could be charged twice.
+func (b *Books) beginWriteIDs() {
 	if b.lost == (gap{}) {
 		return
 	}
 	for _, r := range b.knownRegions() {
-		r.tickets.horizon = b.now
+		r.writeIDs.horizon = b.now
 	}
 }

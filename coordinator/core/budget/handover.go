@@ -34,7 +34,7 @@ func (b *Books) bookHandover(r *region, handed []Booking) {
 	}
 	b.handovers = appendLast(b.handovers, handed[0].ID, keptHandovers)
 	for _, bk := range handed {
-		r.tickets.dropRecovered(&bk)
+		r.writeIDs.dropRecovered(&bk)
 		kept := b.behaviour.withoutErased(b, &r.lines[bk.Shard], bk)
 		kept.Entries = b.mapPlans(r, kept.Entries)
 		for _, k := range b.behaviourFor(kept).chargeAll(b, r, kept) {

@@ -232,7 +232,7 @@ func (p *Planner) Answer(now quota.Micros, b *Books, region string, req *usage.R
 	pr.answerDeferred(now, r, req, &resp)
 	resp.Lookups = p.lookUp(b, r, req.Lookups)
 	resp.Unbooked = pr.unbooked(req.Doubts)
-	resp.Seen = seenTickets(r, req.Released)
+	resp.Seen = seenWriteIDs(r, req.Released)
 	resp.Now = p.clock.forAgents(now)
 	defer pr.work.endRound()
 	bytes := 0
@@ -250,7 +250,7 @@ func (p *Planner) Answer(now quota.Micros, b *Books, region string, req *usage.R
 			continue
 		}
 		a := p.answerBatch(now, b, r, batch, wanted[batch.Shard])
-		if planned := &pr.lines[batch.Shard]; planned.urgent || r.tickets.awaitsBatch(batch.Shard) {
+		if planned := &pr.lines[batch.Shard]; planned.urgent || r.writeIDs.awaitsBatch(batch.Shard) {
 			resp.Again |= usage.Only(batch.Shard)
 			planned.requestedAt = now
 		}
@@ -413,7 +413,7 @@ func (p *Planner) dueAt(b *Books, r *region, pr *peer, shard int) quota.Micros {
 	switch {
 	case planned.urgent || booked.owesCaps() || booked.owes > 0:
 		at = 0
-	case b.erasures.awaits(booked) || r.tickets.awaitsBatch(shard):
+	case b.erasures.awaits(booked) || r.writeIDs.awaitsBatch(shard):
 		at = 0
 	case len(planned.toReplan) > 0 || booked.unconfirmed() || canRetire:
 		at = planned.booked + backgroundEvery

@@ -115,7 +115,7 @@ func (p *Planner) takeBatch(
 
 	planned.journal.note(b.now, booked, batch.Entries)
 	booked.place(bk, batch)
-	bk.Tickets = batch.Tickets
+	bk.WriteIDs = batch.WriteIDs
 	planned.recovered, bk.Recovered = recoverWith(r, batch)
 	entries := append(slices.Clip(batch.Entries), planned.recovered...)
 	p.plan(now, b, r, bk, entries, wants)

@@ -25,7 +25,7 @@ const (
 // AwaitReturn keeps what is needed to bill a region if it is added again. Call it before the Follow that removes it.
 func (b *Books) AwaitReturn(name string) {
 	r := b.region(name)
-	kept := &region{name: name, deferred: r.deferred, tickets: r.tickets, keptUntil: b.now + KeepRemoved}
+	kept := &region{name: name, deferred: r.deferred, writeIDs: r.writeIDs, keptUntil: b.now + KeepRemoved}
 	for i := range r.lines {
 		booked := &r.lines[i]
 		kept.lines[i] = bookedLine{
@@ -44,7 +44,7 @@ func (b *Books) admit(name string) *region {
 		return r
 	}
 	r := &region{name: name}
-	r.tickets.horizon = b.behaviour.ticketHorizon(b)
+	r.writeIDs.horizon = b.behaviour.writeIDHorizon(b)
 	for i := range r.lines {
 		r.lines[i].last = digest(name, int64(b.cfg.Version), int64(i)) | 1
 	}

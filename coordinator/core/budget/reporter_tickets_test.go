@@ -14,7 +14,7 @@ func TestACopyAgesByItsTransitAndNotByClockSkew(t *testing.T) {
 		"the request is delayed":      {transit: 20 * quota.Second},
 		"both":                        {behind: 39 * quota.Second, transit: 20 * quota.Second},
 	} {
-		w, eu := ticketWorld(t)
+		w, eu := writeIDWorld(t)
 		reserve, _ := w.reservation()
 		eu.decide(reserve)
 		writtenAt := began + w.now
@@ -34,7 +34,7 @@ func TestACopyAgesByItsTransitAndNotByClockSkew(t *testing.T) {
 }
 
 func TestASlowClockDoesNotAgeTheCopiesOfAnAgentThatNoLeaderHasAnswered(t *testing.T) {
-	w, eu := ticketWorld(t)
+	w, eu := writeIDWorld(t)
 	eu.reporter = allowance.NewReporter(eu.reporter.Config)
 	reserve, _ := w.reservation()
 	eu.decide(reserve)
@@ -48,7 +48,7 @@ func TestASlowClockDoesNotAgeTheCopiesOfAnAgentThatNoLeaderHasAnswered(t *testin
 	}
 }
 
-// The backup may have the write, but it has no tickets.
+// The backup may have the write, but it has no write IDs.
 func TestALeaderThatIsAheadParksNoCopyFromBeforeARestore(t *testing.T) {
 	for name, tc := range map[string]struct {
 		age      quota.Micros
@@ -66,16 +66,16 @@ func TestALeaderThatIsAheadParksNoCopyFromBeforeARestore(t *testing.T) {
 		w.post(w.planner.Receive(0, agents+ahead, w.books, "eu", &first))
 
 		const later = 5 * quota.Second
-		ticket := usage.Ticket{Series: 7, Number: 1}
+		writeID := usage.WriteID{Series: 7, Number: 1}
 		entry := usage.Entry{Key: key, Net: quota.Token, Made: agents + later - tc.age}
 		second := usage.Request{
-			Wall: agents + later, SentAfter: agents + later + ahead, Released: []usage.Ticket{{Series: ticket.Series}},
-			Copies: []usage.TicketCopy{{Ticket: ticket, Shard: usage.ShardOf(key), Entries: []usage.Entry{entry}, Age: tc.age}},
+			Wall: agents + later, SentAfter: agents + later + ahead, Released: []usage.WriteID{{Series: writeID.Series}},
+			Copies: []usage.WriteCopy{{WriteID: writeID, Shard: usage.ShardOf(key), Entries: []usage.Entry{entry}, Age: tc.age}},
 		}
 		w.post(w.planner.Receive(later, agents+later+ahead, w.books, "eu", &second))
-		register := &w.books.region("eu").tickets
-		if have := register.awaitsBatch(usage.ShardOf(key)); have != tc.isParked || !register.hasSeen(ticket) {
-			t.Errorf("%s: parked %t, seen %t; want %t and true", name, have, register.hasSeen(ticket), tc.isParked)
+		register := &w.books.region("eu").writeIDs
+		if have := register.awaitsBatch(usage.ShardOf(key)); have != tc.isParked || !register.hasSeen(writeID) {
+			t.Errorf("%s: parked %t, seen %t; want %t and true", name, have, register.hasSeen(writeID), tc.isParked)
 		}
 	}
 }

@@ -10,7 +10,7 @@ import (
 )
 
 func TestAStoppingAgentWaivesAFinalCostThatMayYetRun(t *testing.T) {
-	w, eu := ticketWorld(t)
+	w, eu := writeIDWorld(t)
 	waived := 0
 	eu.reporter.Config.Waived = func(entries int) { waived += entries }
 	cost := w.ask(100, user("ann"))

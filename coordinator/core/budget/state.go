@@ -36,7 +36,7 @@ type State struct {
 	Erasures []Erasure
 	Lag      Lag
 	Deferred []KeptDeferred
-	Tickets  []RegionTickets
+	WriteIDs []RegionWriteIDs
 	Retired  [usage.Shards]Retired
 	// FormerLimits are those of plans, the oldest first.
 	FormerLimits []FormerLimit
@@ -178,7 +178,7 @@ func (b *Books) withoutAccounts() State {
 		Now: b.now, Windows: b.Windows(), Absences: b.absences, Queue: b.Events(),
 		Edited: b.edited, Moves: b.moves, Lost: rules.Window(b.lost), Handovers: b.handovers,
 		Erased: b.erasures.last, Erasures: slices.Clone(b.erasures.kept), Lag: b.lag, EarlierGaps: b.earlierGaps,
-		Tickets: b.storedTickets(), Retired: b.retired.stored(), FormerLimits: b.former.all,
+		WriteIDs: b.storedWriteIDs(), Retired: b.retired.stored(), FormerLimits: b.former.all,
 	}
 	list := func(m map[string]quota.Tokens) (all []usage.Allowance) {
 		for name, n := range m {
@@ -250,7 +250,7 @@ func Restore(s State, cfg Config) (*Books, error) {
 		}
 		r.deferred.keep(d.Deferred, d.At)
 	}
-	if err := b.restoreTickets(s.Tickets); err != nil {
+	if err := b.restoreWriteIDs(s.WriteIDs); err != nil {
 		return nil, err
 	}
 	b.renames.perKey = usage.All

@@ -181,7 +181,7 @@ func (b *Books) Holds(region string) bool {
 		return true
 	}
 	for i := 0; r != nil && i < usage.Shards; i++ {
-		if r.tickets.awaitsBatch(i) {
+		if r.writeIDs.awaitsBatch(i) {
 			return true
 		}
 		booked := &r.lines[i]

@@ -64,7 +64,7 @@ type editBehaviour interface {
 	recountAll(b *Books, was Config, moved bool, single map[quota.Key]bool)
 	openSingle(b *Books, k quota.Key)
 	checkLoneKeys(b *Books, set *rules.Set)
-	ticketHorizon(b *Books) quota.Micros
+	writeIDHorizon(b *Books) quota.Micros
 }
 
 func (c Config) behaviour() behaviour {
@@ -128,7 +128,7 @@ func (b *Books) upgrade(was Config) (edited bool) {
 		b.makeAllDue() // prepaid accounts get their months
 	}
 	if reaches(quota.FleetVersion) {
-		b.beginTickets()
+		b.beginWriteIDs()
 	}
 	if reaches(quota.StrictVersion) {
 		b.retired.begin()
@@ -163,7 +163,7 @@ func (p *Command) Needs() quota.ClusterVersion {
 	if p.needsStrict() {
 		return quota.StrictVersion
 	}
-	if p.needsTickets() {
+	if p.needsWriteIDs() {
 		return quota.FleetVersion
 	}
 	if p.needsResilience() {
@@ -194,7 +194,7 @@ func (p *Command) needsDefaults() bool {
 	if p.Amendment != nil && slices.ContainsFunc(p.Amendment.Changes, func(c Change) bool { return c.Plan != 0 }) {
 		return true
 	}
-	if slices.ContainsFunc(p.Copies, func(c usage.TicketCopy) bool { return needDefaults(c.Entries) }) {
+	if slices.ContainsFunc(p.Copies, func(c usage.WriteCopy) bool { return needDefaults(c.Entries) }) {
 		return true
 	}
 	return slices.ContainsFunc(p.Bookings, Booking.needsDefaults) || slices.ContainsFunc(p.Handed, Booking.needsDefaults)
@@ -247,12 +247,12 @@ func (a Account) needsStrict() bool {
 	return a.LowestPlan != 0 || a.Customer != nil && len(a.Customer.Late)+len(a.Customer.Payments) > 0
 }
 
-func (p *Command) needsTickets() bool {
+func (p *Command) needsWriteIDs() bool {
 	if len(p.Copies)+len(p.Released) > 0 {
 		return true
 	}
-	hasTickets := func(bk Booking) bool { return len(bk.Tickets)+len(bk.Recovered) > 0 }
-	return slices.ContainsFunc(p.Bookings, hasTickets) || slices.ContainsFunc(p.Handed, hasTickets)
+	hasWriteIDs := func(bk Booking) bool { return len(bk.WriteIDs)+len(bk.Recovered) > 0 }
+	return slices.ContainsFunc(p.Bookings, hasWriteIDs) || slices.ContainsFunc(p.Handed, hasWriteIDs)
 }
 
 func (p *Command) needsResilience() bool {

@@ -17,7 +17,7 @@ func fromCommand(p budget.Command) *ledgerv1.Post {
 		Absences: each(p.Absences, fromAbsence), Forget: each(p.Forget, key), Amendment: fromAmendment(p.Amendment), Delivered: p.Delivered,
 		Done: each(p.Done, fromSpan), Handed: each(p.Handed, fromBooking),
 		Deferred: each(p.Deferred, fromDeferred), Settled: p.Settled, Moves: each(p.Moves, fromMove),
-		Copies: each(p.Copies, fromTicketCopy), Released: each(p.Released, fromTicket),
+		Copies: each(p.Copies, fromWriteCopy), Released: each(p.Released, fromWriteID),
 		Tombstones: each(p.Tombstones, fromTombstone), AgentTimeUs: int64(p.AgentTime),
 		Positions: each(p.Positions, fromPosition), Events: each(p.Events, fromEvent), Expire: uint64(p.Expire),
 	}
@@ -33,7 +33,7 @@ func toCommand(m *ledgerv1.Post) budget.Command {
 		Absences: each(m.GetAbsences(), toAbsence), Forget: each(m.GetForget(), key), Amendment: toAmendment(m.GetAmendment()), Delivered: m.GetDelivered(),
 		Done: each(m.GetDone(), toSpan), Handed: each(m.GetHanded(), toBooking),
 		Deferred: each(m.GetDeferred(), toDeferred), Settled: m.GetSettled(), Moves: each(m.GetMoves(), toMove),
-		Gaps: each(m.GetGaps(), toGap), Copies: each(m.GetCopies(), toTicketCopy), Released: each(m.GetReleased(), toTicket),
+		Gaps: each(m.GetGaps(), toGap), Copies: each(m.GetCopies(), toWriteCopy), Released: each(m.GetReleased(), toWriteID),
 		Tombstones: each(m.GetTombstones(), toTombstone), AgentTime: quota.Micros(m.GetAgentTimeUs()),
 		Positions: each(m.GetPositions(), toPosition), Events: each(m.GetEvents(), toEvent),
 		Expire: usage.Set(m.GetExpire()),
@@ -52,7 +52,7 @@ func fromBooking(b budget.Booking) *ledgerv1.Booking {
 	return &ledgerv1.Booking{
 		Shard: uint32(b.Shard), Id: b.ID, Prev: b.Prev, PrevNumber: b.PrevNumber, First: b.First,
 		Entries: each(b.Entries, fromCharge), Denied: each(b.Denied, fromCharge), StaysStale: b.StaysStale,
-		Tickets: each(b.Tickets, fromTicketSet), Recovered: each(b.Recovered, fromTicketSet),
+		Tickets: each(b.WriteIDs, fromWriteIDSet), Recovered: each(b.Recovered, fromWriteIDSet),
 		Defaults: each(b.Wishes.Defaults, fromAllowance), Exceptions: each(b.Wishes.Exceptions, fromAllowance),
 	}
 }
@@ -61,7 +61,7 @@ func toBooking(m *ledgerv1.Booking) budget.Booking {
 	return budget.Booking{
 		Shard: int(m.GetShard()), ID: m.GetId(), Prev: m.GetPrev(), PrevNumber: m.GetPrevNumber(), First: m.GetFirst(),
 		Entries: each(m.GetEntries(), toCharge), Denied: each(m.GetDenied(), toCharge), StaysStale: m.GetStaysStale(),
-		Tickets: each(m.GetTickets(), toTicketSet), Recovered: each(m.GetRecovered(), toTicketSet),
+		WriteIDs: each(m.GetTickets(), toWriteIDSet), Recovered: each(m.GetRecovered(), toWriteIDSet),
 		Wishes: usage.Table{Defaults: each(m.GetDefaults(), toAllowance), Exceptions: each(m.GetExceptions(), toAllowance)},
 	}
 }

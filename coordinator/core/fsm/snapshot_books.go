@@ -63,8 +63,8 @@ func writeBooksFrom(out *frameWriter, s *budget.State, shards iter.Seq2[[]budget
 		m.AtUs = int64(d.At)
 		w.part.Deferred = append(w.part.Deferred, m)
 	}
-	for i := range s.Tickets {
-		w.tickets(&s.Tickets[i])
+	for i := range s.WriteIDs {
+		w.writeIDs(&s.WriteIDs[i])
 	}
 	w.flush()
 	return w.err
@@ -152,7 +152,7 @@ func addBooks(s *budget.State, part *ledgerv1.Books) *budget.State {
 		s.Lag = toLag(part.GetLag())
 	}
 	addRetired(s, part.GetRetired())
-	s.Tickets = addTickets(s.Tickets, part.GetTickets())
+	s.WriteIDs = addWriteIDs(s.WriteIDs, part.GetTickets())
 	s.Erasures = addErasures(s.Erasures, part.GetErasures())
 	for _, m := range part.GetDeferred() {
 		kept := budget.KeptDeferred{Deferred: toDeferred(m), Region: m.GetRegion(), At: quota.Micros(m.GetAtUs())}

@@ -136,7 +136,7 @@ func trim(bk *budget.Booking) (bytes int) {
 	for _, w := range bk.Wishes.Defaults {
 		bytes += len(w.Name) + overhead
 	}
-	for _, s := range bk.Tickets {
+	for _, s := range bk.WriteIDs {
 		bytes += overhead + 4*len(s.Bounds)
 	}
 	for _, e := range bk.Entries {

@@ -70,8 +70,8 @@ type Batch struct {
 	Entries []Entry
 	// Mark is that of the line's last answer.
 	Mark Mark
-	// Tickets are those of the writes in Entries, sorted by series.
-	Tickets []TicketSet
+	// WriteIDs are those of the writes in Entries, sorted by series.
+	WriteIDs []WriteIDSet
 }
 
 // Want asks the leader for a larger allowance of a key, on behalf of requests that did not fit.
@@ -125,11 +125,11 @@ type Request struct {
 	// Response.Deferred that it has completed.
 	Deferred []Deferred
 	Settled  []uint64
-	// Copies are those of writes whose tickets the books have not confirmed in time.
-	Copies []TicketCopy
-	// Released has a ticket for each series of which the agent holds copies. It has none up to that number, so the books
+	// Copies are those of writes whose write IDs the books have not confirmed in time.
+	Copies []WriteCopy
+	// Released has a write ID for each series of which the agent holds copies. It has none up to that number, so the books
 	// can close the gaps that denied requests have left among the numbers. It also asks for Response.Seen.
-	Released []Ticket
+	Released []WriteID
 }
 
 // RecoveryTakes is how long the recovery from an outage of the store lasts. Other agents flush with their next round,
@@ -206,8 +206,8 @@ type Response struct {
 	Kept bool
 	// Deferred are settlements that other agents of the region have left. They come again until they are Settled.
 	Deferred []Deferred
-	// Seen has the tickets whose copies the books no longer need, for the series of Request.Released.
-	Seen []TicketSet
+	// Seen has the write IDs whose copies the books no longer need, for the series of Request.Released.
+	Seen []WriteIDSet
 	// Now is the time of the books. It is 0 until the regions have confirmed it.
 	Now quota.Micros
 }
@@ -217,7 +217,7 @@ func KeyBytes[S ~string](k S) int { return len(k) + 24 }
 
 func (b *Batch) Bytes() int {
 	n := EntriesBytes(b.Entries)
-	for _, s := range b.Tickets {
+	for _, s := range b.WriteIDs {
 		n += s.bytes()
 	}
 	return n

@@ -11,7 +11,8 @@ import (
 // the reference implementation. It is safe for concurrent use. Each call is executed at most once, and returns by the
 // deadline of its context. After an error its outcome is unknown.
 //
-// If it charges an ask that has a ticket, it stores the ticket in the same step, and Seal returns it with that batch.
+// If it charges an ask that has a write ID, it stores the write ID in the same step, and Seal returns it with that
+// batch.
 type Store interface {
 	// Take charges all asks or none, and returns a verdict for each. A key may be asked for more than once. It must not
 	// keep the asks when it returns without an error.
@@ -22,7 +23,7 @@ type Store interface {
 	Seal(ctx context.Context, lines, force Set, id uint64) (batches []Batch, reached Set, err error)
 	// Apply applies answers to the sealed batches, each in one step, and ignores any other.
 	Apply(ctx context.Context, answers []Answer) error
-	// Flush adds the entries of each flush as late costs, together with its ticket, if its line is at its Position. It
+	// Flush adds the entries of each flush as late costs, together with its write ID, if its line is at its Position. It
 	// returns the position of each line, which is 0 without a table, or with one that may be from before a data loss.
 	// It may also return 0 for a flush that it has not sent. After an error, any of the flushes may have been added.
 	Flush(ctx context.Context, flushes []Flush) (positions []uint64, err error)
@@ -33,7 +34,7 @@ type Store interface {
 
 // Flush is a write to the store of one line's entries, which an agent has kept in memory.
 type Flush struct {
-	Ticket  Ticket
+	WriteID WriteID
 	Shard   int
 	Entries []Entry
 	// Position is the id of the batch that the line's open entries will follow: the sealed one, or else the last booked
@@ -75,10 +76,10 @@ type Ask struct {
 	Final bool
 	// Reserves says that Cost is an estimate, which a later ask settles.
 	Reserves bool
-	// Ticket is set by Clerk.Prepare for reservations and refunds.
-	Ticket Ticket
-	// Unprotected says that a reservation has no ticket, because the buffer of copies is full. Clerk.Prepare sets it.
-	// The caller sets it in the settlement, whose refund then gets no ticket either. Stores ignore it.
+	// WriteID is set by Clerk.Prepare for reservations and refunds.
+	WriteID WriteID
+	// Unprotected says that a reservation has no write ID, because the buffer of copies is full. Clerk.Prepare sets it.
+	// The caller sets it in the settlement, whose refund then gets no write ID either. Stores ignore it.
 	Unprotected bool
 	// PeriodStart is when the rule's present period began, for a local-first budget. Refunds of earlier charges free
 	// nothing.
@@ -148,7 +149,7 @@ type Verdict struct {
 	Crowded bool
 	// Unready says that the line lacks its table, or a part of it, or does not trust it: see Lines.Distrust.
 	// It then knows neither the key's allowance nor its terms.
-	// For a refund without a ticket, it can also mean that the line may be outdated: see Lines.Restart.
+	// For a refund without a write ID, it can also mean that the line may be outdated: see Lines.Restart.
 	Unready bool
 	// LocalFirst says that the ask is local-first, and that the line's hints are complete for it.
 	LocalFirst bool
@@ -227,8 +228,8 @@ func (a *Ask) AllowanceNeeded() quota.Tokens {
 
 // IsTraceable reports whether the leader can search its recent bookings for an ask's charge, which it does by request
 // time. A settlement leaves no such time. But it is charged again in memory, so refunding it cancels only that. An ask
-// with a ticket needs no tracing.
-func (a *Ask) IsTraceable() bool { return a.Ticket.IsZero() && a.Entry(a.Cost).Latest != 0 }
+// with a write ID needs no tracing.
+func (a *Ask) IsTraceable() bool { return a.WriteID.IsZero() && a.Entry(a.Cost).Latest != 0 }
 
 // Redis appends plain checks to a charge log, which is cheaper than updating their entries. Lines needs no log. It only
 // mirrors what a caller can observe: logged usage takes no slot, and joins the key's hint when it is booked, so that

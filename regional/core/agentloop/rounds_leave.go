@@ -42,7 +42,7 @@ func handsOver(req *usage.Request) bool {
 }
 
 func hasSeenCopies(req *usage.Request, resp *usage.Response) bool {
-	hasFirst := func(seen usage.TicketSet) bool { return seen.Has(req.Copies[0].Ticket) }
+	hasFirst := func(seen usage.WriteIDSet) bool { return seen.Has(req.Copies[0].WriteID) }
 	return req != nil && len(req.Copies) > 0 && slices.ContainsFunc(resp.Seen, hasFirst)
 }
 

@@ -43,8 +43,8 @@ type Entries struct {
 	Slots int // see MaxOpen
 	// refunds sums the unbooked refunds of charges that have left the open entry: see lines_refund.go.
 	refunds map[refundKey]quota.Tokens
-	// tickets are those of the writes that the entries include, sorted by series.
-	tickets []usage.TicketSet
+	// writeIDs are those of the writes that the entries include, sorted by series.
+	writeIDs []usage.WriteIDSet
 	// predictions has the keys whose last change was a logged charge: see lines_logged.go.
 	predictions usage.Predictions
 }
@@ -212,7 +212,7 @@ func (ls *Lines) charge(
 		if cost != 0 {
 			l := &ls.Lines[usage.ShardOf(a.Key)]
 			change += l.enter(now, a, cost)
-			l.Open.addTicket(a.Ticket)
+			l.Open.addWriteID(a.WriteID)
 		}
 		v.Room = usage.Add(v.Room, -change)
 		v.Used = usage.Add(v.Used, change)
@@ -305,7 +305,7 @@ func (ls *Lines) Seal(lines, force usage.Set, id uint64) (batches []usage.Batch)
 		b.PrevNumber = l.lastNumber
 		b.Entries = l.Sealed.List()
 		b.Mark = l.mark
-		b.Tickets = l.Sealed.tickets
+		b.WriteIDs = l.Sealed.writeIDs
 		batches = append(batches, b)
 	}
 	return batches
@@ -407,7 +407,7 @@ func (ls *Lines) Clone() *Lines {
 			es.ByKey = maps.Clone(es.ByKey)
 			es.Keys = slices.Clone(es.Keys)
 			es.refunds = maps.Clone(es.refunds)
-			es.tickets = slices.Clone(es.tickets)
+			es.writeIDs = slices.Clone(es.writeIDs)
 			es.predictions = maps.Clone(es.predictions)
 		}
 	}

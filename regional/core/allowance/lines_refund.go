@@ -112,19 +112,19 @@ func (es *Entries) addRefund(k refundKey, refund quota.Tokens) {
 	es.refunds[k] = usage.Add(es.refunds[k], refund)
 }
 
-// Tickets keep refunds through a failover of Redis: see Ticket. Lines is the in-memory reference for that, too.
+// Write IDs keep refunds through a failover of Redis: see Write ID. Lines is the in-memory reference for that, too.
 
-// addTicket stores the ticket of a write beside its entries, unless it is zero.
-func (es *Entries) addTicket(t usage.Ticket) {
+// addWriteID stores the write ID of a write beside its entries, unless it is zero.
+func (es *Entries) addWriteID(t usage.WriteID) {
 	if t.IsZero() {
 		return
 	}
-	added := usage.NewTicketSet(t.Series, t.Number)
-	bySeries := func(s usage.TicketSet, series uint64) int { return cmp.Compare(s.Series, series) }
-	if i, found := slices.BinarySearchFunc(es.tickets, t.Series, bySeries); found {
-		es.tickets[i] = es.tickets[i].Union(added)
+	added := usage.NewWriteIDSet(t.Series, t.Number)
+	bySeries := func(s usage.WriteIDSet, series uint64) int { return cmp.Compare(s.Series, series) }
+	if i, found := slices.BinarySearchFunc(es.writeIDs, t.Series, bySeries); found {
+		es.writeIDs[i] = es.writeIDs[i].Union(added)
 	} else {
-		es.tickets = slices.Insert(es.tickets, i, added)
+		es.writeIDs = slices.Insert(es.writeIDs, i, added)
 	}
 }
 
@@ -139,7 +139,7 @@ func (ls *Lines) Flush(now quota.Micros, flushes []usage.Flush) (positions []uin
 		for _, e := range f.Entries {
 			l.Open.Add(now, e, 0)
 		}
-		l.Open.addTicket(f.Ticket)
+		l.Open.addWriteID(f.WriteID)
 	}
 	return positions
 }

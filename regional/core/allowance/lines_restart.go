@@ -13,15 +13,15 @@ const (
 	// trusted: the line has had an answer since the store last started.
 	trusted trust = iota
 	// presumedDurable: the store has restarted, and the operator vouches for its persistence. The line decides as usual,
-	// but refuses what could not be recovered after a break: Add, and refunds without a ticket.
+	// but refuses what could not be recovered after a break: Add, and refunds without a write ID.
 	presumedDurable
 	// untrusted: the store may have lost writes. The line decides like an empty one, and refuses flushes too. It still
-	// reports its entries and tickets.
+	// reports its entries and write IDs.
 	untrusted
 )
 
 // Restart says that the store has restarted or failed over, and is presumed to have kept its data, as under
-// redis_durable. Until its next answer, a line refuses Add, and refunds without a ticket.
+// redis_durable. Until its next answer, a line refuses Add, and refunds without a write ID.
 func (ls *Lines) Restart() { ls.lowerTrust(presumedDurable) }
 
 // Distrust says that the store may have lost writes. Until its next answer, a line has neither allowances nor hints.
@@ -39,6 +39,6 @@ func (l *line) usageOnly() *line { return &line{Open: l.Open, Sealed: l.Sealed} 
 
 // isUnready returns Verdict.Unready for an ask.
 func (l *line) isUnready(a *usage.Ask) bool {
-	risksRefund := l.trust != trusted && a.Cost < 0 && a.Ticket.IsZero()
+	risksRefund := l.trust != trusted && a.Cost < 0 && a.WriteID.IsZero()
 	return l.Last == 0 || risksRefund
 }

@@ -66,7 +66,7 @@ type ReporterConfig struct {
 	// Failed is called with the errors of the store that decisions meet.
 	Failed func(error)
 	// Undone is called when an abandoned call (Stray) has been reversed, with what it had charged to each ask. If certain
-	// is false, net is all that may have been booked. It then omits asks with a ticket, which the books reverse. It must
+	// is false, net is all that may have been booked. It then omits asks with a write ID, which the books reverse. It must
 	// not call the reporter.
 	Undone func(asks []usage.Ask, net []quota.Tokens, certain bool)
 	// Waived is called with the number of entries whose costs are dropped to avoid billing them twice. Their flush or call
@@ -76,7 +76,7 @@ type ReporterConfig struct {
 	// Adopt is called with settlements that other agents of the region have left. Call Finished for each when it is made.
 	// It must not block.
 	Adopt func([]usage.Deferred)
-	// Unprotected is called for each reservation or refund that gets no ticket, because the buffer of copies is full. It
+	// Unprotected is called for each reservation or refund that gets no write ID, because the buffer of copies is full. It
 	// must not call the reporter.
 	Unprotected func()
 }
@@ -161,7 +161,7 @@ func (c *Reporter) inFallback(lines usage.Set) bool {
 	return usage.Set(c.Outage.active.Load())&lines != 0
 }
 
-// Prepare completes asks before they are sent to the store. It issues their tickets, counts their costs as in flight,
+// Prepare completes asks before they are sent to the store. It issues their write IDs, counts their costs as in flight,
 // and sets Aside to the usage that this agent has not flushed yet, which a store that has just recovered would
 // otherwise admit again. Follow or GiveUp must come after it, and after any Undo of the call.
 func (c *Reporter) Prepare(now quota.Micros, asks []usage.Ask) {
@@ -169,9 +169,9 @@ func (c *Reporter) Prepare(now quota.Micros, asks []usage.Ask) {
 	defer c.mu.Unlock()
 	for i := range asks {
 		a := &asks[i]
-		a.Ticket = c.ticketFor(now, a)
+		a.WriteID = c.writeIDFor(now, a)
 		if a.Reserves {
-			a.Unprotected = a.Cost > 0 && a.Ticket.IsZero()
+			a.Unprotected = a.Cost > 0 && a.WriteID.IsZero()
 		}
 		a.MayLog = a.IsPlainCheck()
 		a.ForOthers = 0
@@ -192,8 +192,8 @@ func (c *Reporter) Prepare(now quota.Micros, asks []usage.Ask) {
 	}
 }
 
-// GiveUp ends a prepared call that the store has not answered. Its costs no longer count as in flight, and its tickets
-// are released unless Undo has kept them.
+// GiveUp ends a prepared call that the store has not answered. Its costs no longer count as in flight, and its write
+// IDs are released unless Undo has kept them.
 func (c *Reporter) GiveUp(asks []usage.Ask) {
 	c.mu.Lock()
 	defer c.mu.Unlock()

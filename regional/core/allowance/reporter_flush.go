@@ -9,7 +9,7 @@ import (
 )
 
 // When Redis answers again after an outage, the agent flushes to it the usage and the refunds that it has kept in
-// memory. From there they are reported like any others. Each flush has a ticket, and ends in one of three ways:
+// memory. From there they are reported like any others. Each flush has a write ID, and ends in one of three ways:
 //
 //	added      the agent keeps the copy, as for a refund
 //	refused    it was never sent, or the line has moved on or trusts no table. The entries stay in memory
@@ -68,7 +68,7 @@ func (c *Reporter) beginFlushes(
 		slots += l.Sealed.Slots
 		known := &c.progress.lines[shard]
 		f := usage.Flush{Shard: shard, Entries: l.Sealed.List(), Position: cmp.Or(positions[shard], known.batch, known.last)}
-		f.Ticket = c.issueTicket(now, shard, f.Entries)
+		f.WriteID = c.issueWriteID(now, shard, f.Entries)
 		all = append(all, f)
 	}
 	return all
@@ -95,16 +95,16 @@ func (es *Entries) cut(slots int) Entries {
 }
 
 // endFlush handles the store's answer to a flush, which is the line's position. If the store has refused the flush, its
-// ticket is released, and its entries stay in memory.
+// write ID is released, and its entries stay in memory.
 func (c *Reporter) endFlush(now quota.Micros, f *usage.Flush, position uint64) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if !f.IsAddedAt(position) {
-		c.CopyBuffer.release(f.Shard, f.Ticket)
+		c.CopyBuffer.release(f.Shard, f.WriteID)
 		return
 	}
 	s := &c.CopyBuffer.lines[f.Shard]
-	s.held[s.indexOf(f.Ticket)].state = writeAcked
+	s.held[s.indexOf(f.WriteID)].state = writeAcked
 	c.noteFlushed(now, f.Shard)
 }
 
@@ -125,7 +125,7 @@ func (c *Reporter) leaveFlushesToBooks(flushes []usage.Flush) {
 	defer c.mu.Unlock()
 	for _, f := range flushes {
 		s := &c.CopyBuffer.lines[f.Shard]
-		s.held[s.indexOf(f.Ticket)].state = writeUnacked
+		s.held[s.indexOf(f.WriteID)].state = writeUnacked
 		c.CopyBuffer.makeDue(usage.Only(f.Shard))
 
 		l := &c.Outage.Lines.Lines[f.Shard]

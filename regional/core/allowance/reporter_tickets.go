@@ -8,29 +8,29 @@ import (
 	"github.com/quorate/quorate/coordinator/quota/usage"
 )
 
-// copyBuffer holds an agent's copies of the writes whose tickets the books have not confirmed yet (see Ticket). It lets
-// the books recover the reservations and refunds that Redis loses in a failover. The reporter's lock guards it.
+// copyBuffer holds an agent's copies of the writes whose write IDs the books have not confirmed yet (see Write ID). It
+// lets the books recover the reservations and refunds that Redis loses in a failover. The reporter's lock guards it.
 type copyBuffer struct {
-	lines [usage.Shards]ticketSeries
+	lines [usage.Shards]writeIDSeries
 	bytes int
 	// leaderTime dates the requests that carry copies.
 	leaderTime leaderTime
 }
 
-// ticketSeries is the tickets that the agent has issued for one line.
-type ticketSeries struct {
-	// id is 0 until the first ticket, and last is the number of the newest one.
+// writeIDSeries is the write IDs that the agent has issued for one line.
+type writeIDSeries struct {
+	// id is 0 until the first write ID, and last is the number of the newest one.
 	id, last uint64
-	// held is sorted by number. A ticket that is not held is released: the agent never sends a copy for it.
+	// held is sorted by number. A write ID that is not held is released: the agent never sends a copy for it.
 	held []heldCopy
 	// urgentUpTo is the highest number whose copy is sent without waiting for sendCopyAfter.
 	urgentUpTo uint64
 }
 
-// heldCopy is the copy of one write, kept until the books confirm its ticket.
+// heldCopy is the copy of one write, kept until the books confirm its write ID.
 type heldCopy struct {
-	usage.TicketCopy
-	// number is that of the ticket which went to the store. Only a reversal has another one in TicketCopy.
+	usage.WriteCopy
+	// number is that of the write ID which went to the store. Only a reversal has another one in WriteCopy.
 	number   uint64
 	issuedAt quota.Micros
 	state    copyState
@@ -53,43 +53,43 @@ const (
 func (h heldCopy) isReady() bool { return h.state >= writeAcked }
 
 const (
-	// SendCopyAfter is how long an agent waits for a ticket to be booked. That normally takes about a second.
+	// SendCopyAfter is how long an agent waits for a write ID to be booked. That normally takes about a second.
 	SendCopyAfter = 3 * quota.Second
-	// MaxCopiesPerLine and maxCopyBytes bound the buffer in a partition, and with it the tickets in the store.
+	// MaxCopiesPerLine and maxCopyBytes bound the buffer in a partition, and with it the write IDs in the store.
 	MaxCopiesPerLine = 8192
 	maxCopyBytes     = 32 << 20
 )
 
-// Each kind of write may fill the buffer up to this many eighths. Reservations stop getting tickets at half, which
+// Each kind of write may fill the buffer up to this many eighths. Reservations stop getting write IDs at half, which
 // leaves capacity for their refunds. The last eighth is for flushes, so that a long partition does not block them.
 const reservationShare, refundShare, flushShare = 4, 7, 8
 
-// hasSpace reports whether a line may get another ticket, for a write with some share.
+// hasSpace reports whether a line may get another write ID, for a write with some share.
 func (buf *copyBuffer) hasSpace(shard, eighths int) bool {
 	return len(buf.lines[shard].held) < MaxCopiesPerLine/8*eighths && buf.bytes < maxCopyBytes/8*eighths
 }
 
-// issueTicket returns the ticket for a write that is about to be sent to the store. The caller holds the lock.
-func (c *Reporter) issueTicket(now quota.Micros, shard int, entries []usage.Entry) usage.Ticket {
+// issueWriteID returns the write ID for a write that is about to be sent to the store. The caller holds the lock.
+func (c *Reporter) issueWriteID(now quota.Micros, shard int, entries []usage.Entry) usage.WriteID {
 	s := &c.CopyBuffer.lines[shard]
 	if s.id == 0 {
 		s.id = c.newID()
 	}
 	s.last++
-	written := usage.TicketCopy{Ticket: usage.Ticket{Series: s.id, Number: s.last}, Shard: shard, Entries: entries}
-	s.held = append(s.held, heldCopy{TicketCopy: written, number: s.last, issuedAt: now})
+	written := usage.WriteCopy{WriteID: usage.WriteID{Series: s.id, Number: s.last}, Shard: shard, Entries: entries}
+	s.held = append(s.held, heldCopy{WriteCopy: written, number: s.last, issuedAt: now})
 	c.CopyBuffer.bytes += written.Bytes()
-	return written.Ticket
+	return written.WriteID
 }
 
-// ticketFor returns the ticket of an ask, which is zero unless it is a reservation, its settlement or a refund.
+// writeIDFor returns the write ID of an ask, which is zero unless it is a reservation, its settlement or a refund.
 // Reservations need one because a recovered refund would otherwise cancel earlier usage. So if a reservation got none,
 // neither does its refund. The caller holds the lock.
-func (c *Reporter) ticketFor(now quota.Micros, a *usage.Ask) usage.Ticket {
+func (c *Reporter) writeIDFor(now quota.Micros, a *usage.Ask) usage.WriteID {
 	isReservedCost := a.Cost > 0 && (a.Reserves || a.Reserved)
-	needsTicket := isReservedCost || a.Cost < 0
-	if !needsTicket {
-		return usage.Ticket{}
+	needsWriteID := isReservedCost || a.Cost < 0
+	if !needsWriteID {
+		return usage.WriteID{}
 	}
 	shard := usage.ShardOf(a.Key)
 	share := refundShare
@@ -99,13 +99,13 @@ func (c *Reporter) ticketFor(now quota.Micros, a *usage.Ask) usage.Ticket {
 	refundsUnprotected := a.Cost < 0 && a.Unprotected
 	if refundsUnprotected || !c.CopyBuffer.hasSpace(shard, share) {
 		c.Config.Unprotected()
-		return usage.Ticket{}
+		return usage.WriteID{}
 	}
-	return c.issueTicket(now, shard, []usage.Entry{a.Entry(a.Cost)})
+	return c.issueWriteID(now, shard, []usage.Entry{a.Entry(a.Cost)})
 }
 
-// indexOf returns the index of a ticket in held, or -1.
-func (s *ticketSeries) indexOf(t usage.Ticket) int {
+// indexOf returns the index of a write ID in held, or -1.
+func (s *writeIDSeries) indexOf(t usage.WriteID) int {
 	byNumber := func(h heldCopy, number uint64) int { return cmp.Compare(h.number, number) }
 	if i, found := slices.BinarySearchFunc(s.held, t.Number, byNumber); found {
 		return i
@@ -115,39 +115,39 @@ func (s *ticketSeries) indexOf(t usage.Ticket) int {
 
 // find returns the copy of an ask if it has one in some state, and otherwise nil.
 func (buf *copyBuffer) find(a *usage.Ask, state copyState) *heldCopy {
-	if a.Ticket.IsZero() {
+	if a.WriteID.IsZero() {
 		return nil
 	}
 	s := &buf.lines[usage.ShardOf(a.Key)]
-	if i := s.indexOf(a.Ticket); i >= 0 && s.held[i].state == state {
+	if i := s.indexOf(a.WriteID); i >= 0 && s.held[i].state == state {
 		return &s.held[i]
 	}
 	return nil
 }
 
-// release gives up a ticket that is held, because the store has not made its write.
-func (buf *copyBuffer) release(shard int, t usage.Ticket) {
+// release gives up a write ID that is held, because the store has not made its write.
+func (buf *copyBuffer) release(shard int, t usage.WriteID) {
 	s := &buf.lines[shard]
 	i := s.indexOf(t)
 	buf.bytes -= s.held[i].Bytes()
 	s.held = slices.Delete(s.held, i, i+1)
 }
 
-// resolve records that the store has added net for an ask, and releases its ticket if that is 0. It does nothing unless
-// the copy is in the state from.
+// resolve records that the store has added net for an ask, and releases its write ID if that is 0. It does nothing
+// unless the copy is in the state from.
 func (buf *copyBuffer) resolve(a *usage.Ask, from copyState, net quota.Tokens) {
 	h := buf.find(a, from)
 	switch {
 	case h == nil:
 	case net == 0:
-		buf.release(h.Shard, h.Ticket)
+		buf.release(h.Shard, h.WriteID)
 	default:
 		h.Entries[0].Net = net
 		h.state = writeAcked
 	}
 }
 
-// abandon keeps the tickets of a call whose request has given up, until resolve or reverse.
+// abandon keeps the write IDs of a call whose request has given up, until resolve or reverse.
 func (buf *copyBuffer) abandon(asks []usage.Ask) {
 	for i := range asks {
 		if h := buf.find(&asks[i], callInFlight); h != nil {
@@ -165,7 +165,7 @@ func (buf *copyBuffer) reverse(a *usage.Ask) bool {
 	}
 	s := &buf.lines[h.Shard]
 	s.last++
-	h.Ticket.Number = s.last
+	h.WriteID.Number = s.last
 	h.Reverses = h.number
 	h.Entries[0] = usage.Entry{Key: a.Key, Net: -a.Cost, Made: a.Made, Until: a.Until}
 	h.state = writeUnacked
@@ -180,7 +180,7 @@ func (buf *copyBuffer) makeDue(lines usage.Set) {
 	}
 }
 
-func (s *ticketSeries) dueAt(h *heldCopy) quota.Micros {
+func (s *writeIDSeries) dueAt(h *heldCopy) quota.Micros {
 	if h.number <= s.urgentUpTo {
 		return h.issuedAt
 	}
@@ -214,7 +214,7 @@ func (buf *copyBuffer) Fill(now quota.Micros, r *usage.Request) {
 		if len(s.held) == 0 {
 			continue
 		}
-		r.Released = append(r.Released, usage.Ticket{Series: s.id, Number: s.held[0].number - 1})
+		r.Released = append(r.Released, usage.WriteID{Series: s.id, Number: s.held[0].number - 1})
 		for _, h := range s.held {
 			if !h.isReady() {
 				continue
@@ -223,7 +223,7 @@ func (buf *copyBuffer) Fill(now quota.Micros, r *usage.Request) {
 				break
 			}
 			h.Age = now - h.issuedAt
-			r.Copies = append(r.Copies, h.TicketCopy)
+			r.Copies = append(r.Copies, h.WriteCopy)
 			bytes += h.Bytes()
 		}
 	}
@@ -239,12 +239,12 @@ func (c *Reporter) confirmCopies(now quota.Micros, resp *usage.Response) (droppe
 	before := buf.bytes
 	for shard := 0; buf.bytes > 0 && shard < usage.Shards; shard++ {
 		s := &buf.lines[shard]
-		i := slices.IndexFunc(seen, func(set usage.TicketSet) bool { return set.Series == s.id })
+		i := slices.IndexFunc(seen, func(set usage.WriteIDSet) bool { return set.Series == s.id })
 		if i < 0 {
 			continue
 		}
 		s.held = slices.DeleteFunc(s.held, func(h heldCopy) bool {
-			isDone := h.isReady() && seen[i].Has(h.Ticket)
+			isDone := h.isReady() && seen[i].Has(h.WriteID)
 			if isDone {
 				buf.bytes -= h.Bytes()
 			}
@@ -255,22 +255,22 @@ func (c *Reporter) confirmCopies(now quota.Micros, resp *usage.Response) (droppe
 }
 
 // unacked returns the copies of a line whose amounts the store may not have.
-func (s *ticketSeries) unacked() (all []usage.TicketCopy) {
+func (s *writeIDSeries) unacked() (all []usage.WriteCopy) {
 	for _, h := range s.held {
 		if h.state == writeUnacked {
-			all = append(all, h.TicketCopy)
+			all = append(all, h.WriteCopy)
 		}
 	}
 	return all
 }
 
-// Unconfirmed returns the tickets that the agent has sent to the store, and still keeps a copy for.
-func (c *Reporter) Unconfirmed() (all []usage.Ticket) {
+// Unconfirmed returns the write IDs that the agent has sent to the store, and still keeps a copy for.
+func (c *Reporter) Unconfirmed() (all []usage.WriteID) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	for _, s := range c.CopyBuffer.lines {
 		for _, h := range s.held {
-			all = append(all, usage.Ticket{Series: s.id, Number: h.number})
+			all = append(all, usage.WriteID{Series: s.id, Number: h.number})
 		}
 	}
 	return all

@@ -156,8 +156,8 @@ func (c *Reporter) undo(ctx context.Context, now quota.Micros, reached usage.Set
 	return toFlush, failed
 }
 
-// copyCharges keeps the copies of what an abandoned call has charged, because their refunds will have a ticket too. net
-// is nil if it has charged nothing. The caller holds the lock.
+// copyCharges keeps the copies of what an abandoned call has charged, because their refunds will have a write ID too.
+// net is nil if it has charged nothing. The caller holds the lock.
 func (c *Reporter) copyCharges(asks []usage.Ask, net []quota.Tokens) {
 	if net == nil {
 		net = make([]quota.Tokens, len(asks))
@@ -277,7 +277,7 @@ func (c *Reporter) resolveInDoubt(now quota.Micros, r *Round, unbooked []bool) {
 
 // refundInDoubt resolves unknown outcomes in the customer's favour: a cost is refunded as if it had been charged, and a
 // refund is not reversed. unbooked is true for each traceable ask that the leader knows was never booked, which gets no
-// refund. It is empty without the leader's answer. An ask with a ticket gets a reversal instead, which is exact. The
+// refund. It is empty without the leader's answer. An ask with a write ID gets a reversal instead, which is exact. The
 // caller holds the lock.
 func (c *Reporter) refundInDoubt(now quota.Micros, asks []usage.Ask, unbooked []bool) {
 	net := make([]quota.Tokens, len(asks))
@@ -307,7 +307,7 @@ func (c *Reporter) refundInDoubt(now quota.Micros, asks []usage.Ask, unbooked []
 //
 //	it has run            nothing is left to do
 //	it has not            the cost is charged in memory now
-//	the store forgot it   the copy goes to the books, which charge it unless they have seen its ticket
+//	the store forgot it   the copy goes to the books, which charge it unless they have seen its write ID
 //	it may yet run        an agent that cannot wait any longer waives the cost
 
 // completeFinalCosts charges in memory the final costs that an abandoned call has not charged. net is the result of
@@ -347,7 +347,7 @@ func (c *Reporter) leaveFinalCostsToBooks(asks []usage.Ask) {
 // waiveFinalCost gives up a final cost whose outcome is unknown, unless it is left to the books. It is then billed only
 // if the store runs its call. The caller holds the lock.
 func (c *Reporter) waiveFinalCost(a *usage.Ask) {
-	if a.Ticket.IsZero() || c.CopyBuffer.find(a, callAbandoned) != nil {
+	if a.WriteID.IsZero() || c.CopyBuffer.find(a, callAbandoned) != nil {
 		c.CopyBuffer.resolve(a, callAbandoned, 0)
 		c.Config.Waived(1)
 	}

@@ -63,7 +63,7 @@ func (t *task) metersOf(d *planned) iter.Seq2[quota.Key, *rules.Limit] {
 	}
 }
 
-// isUnprotected reports whether the store has charged a key without a ticket. A charge in memory gets one when it is
+// isUnprotected reports whether the store has charged a key without a write ID. A charge in memory gets one when it is
 // flushed.
 func (t *task) isUnprotected(k quota.Key) bool {
 	for i := range t.items {

@@ -20,11 +20,11 @@ func fromRound(sender *quoratev1.Sender, r *usage.Request) *quoratev1.BookReques
 	m.Handed = fromBatches(r.Handed)
 	m.Settled = r.Settled
 	for _, t := range r.Released {
-		m.Released = append(m.Released, fromTicket(t))
+		m.Released = append(m.Released, fromWriteID(t))
 	}
 	for _, c := range r.Copies {
 		m.Copies = append(m.Copies, &quoratev1.TicketCopy{
-			Ticket: fromTicket(c.Ticket), Shard: uint32(c.Shard), Entries: fromEntries(c.Entries),
+			Ticket: fromWriteID(c.WriteID), Shard: uint32(c.Shard), Entries: fromEntries(c.Entries),
 			Reverses: c.Reverses, AgeUs: int64(c.Age),
 		})
 	}
@@ -53,7 +53,7 @@ func fromBatches(all []usage.Batch) (out []*quoratev1.Batch) {
 			m.Mark = &quoratev1.HintMark{AtUs: int64(b.Mark.At), Classes: b.Mark.Classes}
 		}
 		m.Entries = fromEntries(b.Entries)
-		for _, s := range b.Tickets {
+		for _, s := range b.WriteIDs {
 			m.Tickets = append(m.Tickets, &quoratev1.TicketSet{Series: s.Series, Bounds: s.Bounds})
 		}
 		out = append(out, m)
@@ -72,7 +72,7 @@ func fromEntries(all []usage.Entry) (out []*quoratev1.Spent) {
 	return out
 }
 
-func fromTicket(t usage.Ticket) *quoratev1.Ticket {
+func fromWriteID(t usage.WriteID) *quoratev1.Ticket {
 	return &quoratev1.Ticket{Series: t.Series, Number: t.Number}
 }
 
@@ -88,7 +88,7 @@ func toRound(m *quoratev1.BookResponse) (*usage.Response, error) {
 	r.Lookups = d.answers(m.GetLookups())
 	r.Unbooked = m.GetUnbooked()
 	for _, s := range m.GetSeen() {
-		r.Seen = append(r.Seen, usage.TicketSet{Series: s.GetSeries(), Bounds: s.GetBounds()})
+		r.Seen = append(r.Seen, usage.WriteIDSet{Series: s.GetSeries(), Bounds: s.GetBounds()})
 	}
 	for _, each := range m.GetDeferred() {
 		r.Deferred = append(r.Deferred, usage.Deferred{ID: each.GetId(), Body: each.GetBody()})

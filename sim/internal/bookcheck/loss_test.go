@@ -12,29 +12,29 @@ import (
 // lossyStore is a store with an allowance of 10 that never reports, so each fault may lose 20.
 type lossyStore struct {
 	*Store
-	rules  *rules.Set
-	copies budget.Booking
-	ticket uint64
+	rules   *rules.Set
+	copies  budget.Booking
+	writeID uint64
 }
 
-func (s *lossyStore) take(cost quota.Tokens, ticket usage.Ticket) {
+func (s *lossyStore) take(cost quota.Tokens, writeID usage.WriteID) {
 	a := askOfAnn(cost)
 	a.Need = max(0, cost)
-	a.Ticket = ticket
+	a.WriteID = writeID
 	s.Took([]usage.Ask{*a}, []usage.Verdict{{Allowance: quota.Whole(10)}}, true, s.rules)
 }
 
-func (s *lossyStore) check(tokens uint64) { s.take(quota.Whole(tokens), usage.Ticket{}) }
+func (s *lossyStore) check(tokens uint64) { s.take(quota.Whole(tokens), usage.WriteID{}) }
 
 func (s *lossyStore) reserve(tokens uint64) { s.takeWithCopy(quota.Whole(tokens)) }
 
 func (s *lossyStore) refund(tokens uint64) { s.takeWithCopy(-quota.Whole(tokens)) }
 
 func (s *lossyStore) takeWithCopy(cost quota.Tokens) {
-	s.ticket++
-	s.take(cost, usage.Ticket{Series: 1, Number: s.ticket})
+	s.writeID++
+	s.take(cost, usage.WriteID{Series: 1, Number: s.writeID})
 	s.copies.Entries = append(s.copies.Entries, askOfAnn(cost).Entry(cost))
-	s.copies.Recovered = append(s.copies.Recovered, usage.NewTicketSet(1, s.ticket))
+	s.copies.Recovered = append(s.copies.Recovered, usage.NewWriteIDSet(1, s.writeID))
 }
 
 func (s *lossyStore) loseData() {
@@ -82,7 +82,7 @@ func TestARecoveredRefundExcusesOnlyTheLossThatItMadeRoomFor(t *testing.T) {
 				shard := usage.ShardOf(ann)
 				s := &lossyStore{Store: store, rules: set, copies: budget.Booking{Shard: shard, ID: 3, Prev: 2}}
 				s.firstRound()
-				play(s, func() { s.take(more, usage.Ticket{}) })
+				play(s, func() { s.take(more, usage.WriteID{}) })
 				s.loseData()
 				command := &budget.Command{Now: someNoon, Region: "eu", Bookings: []budget.Booking{s.copies}}
 				s.c.Posted(command, usage.Only(shard), false)

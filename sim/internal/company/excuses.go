@@ -57,8 +57,8 @@ func (c *Company) Reassigned(entries []usage.Entry) {
 	}
 }
 
-// RequiresTickets reports whether a key is only charged final costs. No loss of one without a ticket is excused.
-func (c *Company) RequiresTickets(key quota.Key) bool {
+// RequiresWriteIDs reports whether a key is only charged final costs. No loss of one without a write ID is excused.
+func (c *Company) RequiresWriteIDs(key quota.Key) bool {
 	cust := c.ownerOf(key)
 	return cust != nil && cust.Final
 }

@@ -30,7 +30,7 @@ func (c reporter) Take(ctx context.Context, _ quota.Micros, asks []usage.Ask) ([
 func (c reporter) Prepare(_ quota.Micros, asks []usage.Ask) {
 	c.r.reporter.Prepare(c.r.now(), asks)
 	for i := range asks {
-		c.r.issuedAt[asks[i].Ticket] = c.r.a.region.w.loop.Now()
+		c.r.issuedAt[asks[i].WriteID] = c.r.a.region.w.loop.Now()
 		delete(c.r.judged, asks[i].Key) // the store decides, so no charge in memory follows that judgement
 	}
 }
@@ -163,7 +163,7 @@ func (r *rounds) checkDoubt(tr *trackedRequest, a *usage.Ask, givenBack quota.To
 	case a.Final:
 		r.a.region.lines.noteLeftToBooks(r, a)
 		return
-	case !a.Ticket.IsZero():
+	case !a.WriteID.IsZero():
 		r.a.region.lines.noteReversal(r, a)
 		tr.chargedBudget(a.Key, -max(0, a.Cost))
 		tr.waive(max(a.Cost, -a.Cost))

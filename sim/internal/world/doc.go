@@ -19,7 +19,7 @@
 //
 //	agent*.go           an agent's process: decisions, syncs, rounds, settlements, and its end
 //	region.go           a region, and the failures of its Redis
-//	store*.go           the calls of that Redis; store_loss.go and store_tickets.go follow what it may have lost
+//	store*.go           the calls of that Redis; store_loss.go and store_write_ids.go follow what it may have lost
 //	leader*.go          a coordinator in one term
 //
 // Who uses the cluster:

@@ -41,8 +41,8 @@ type observer interface {
 	// MarkLost says that a store has lost the idempotency mark of a settlement, which may then be applied once more.
 	MarkLost(id string)
 
-	// RequiresTickets reports whether all costs of a key must have tickets. The store then excuses no loss without one.
-	RequiresTickets(key quota.Key) bool
+	// RequiresWriteIDs reports whether all costs of a key must have write IDs. The store then excuses no loss without one.
+	RequiresWriteIDs(key quota.Key) bool
 }
 
 // noObserver is the observer of a run without a company.
@@ -61,7 +61,7 @@ func (noObserver) Answered(string, []usage.Answer)                {}
 func (noObserver) Settling(string)                                {}
 func (noObserver) Settled(string, enforce.Decision)               {}
 func (noObserver) MarkLost(string)                                {}
-func (noObserver) RequiresTickets(quota.Key) bool                 { return false }
+func (noObserver) RequiresWriteIDs(quota.Key) bool                { return false }
 
 // isObserved lets the stores skip the bookkeeping that only an observer needs.
 func (w *World) isObserved() bool { return w.observer != noObserver{} }

@@ -20,11 +20,11 @@ type lines struct {
 	store *allowance.Lines
 	seen  *bookcheck.Store
 	loss  loss
-	// writes holds all ticketed writes. reversals indexes the reversed ones by the reversal's ticket.
-	writes, reversals map[usage.Ticket]*ticketedWrite
+	// writes holds all ticketed writes. reversals indexes the reversed ones by the reversal's write ID.
+	writes, reversals map[usage.WriteID]*ticketedWrite
 	// numbered has the lines of which the books know a batch, and its number.
 	numbered usage.Set
-	// forgotAt is when the books last lost the lines or their tickets, or -1.
+	// forgotAt is when the books last lost the lines or their write IDs, or -1.
 	forgotAt quota.Micros
 	// overlong has the lines whose hints may outlast their period: see noteAge.
 	overlong usage.Set
@@ -50,8 +50,8 @@ func newLines(r *region) *lines {
 		return nil
 	}
 	l := &lines{r: r, store: new(allowance.Lines), seen: r.w.budgets.check.Store(r.name), marks: map[string]string{}}
-	l.writes = map[usage.Ticket]*ticketedWrite{}
-	l.reversals = map[usage.Ticket]*ticketedWrite{}
+	l.writes = map[usage.WriteID]*ticketedWrite{}
+	l.reversals = map[usage.WriteID]*ticketedWrite{}
 	l.marked = map[string]string{}
 	l.forgotAt = -1
 	l.replicate()

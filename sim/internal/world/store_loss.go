@@ -14,7 +14,7 @@ import (
 // until the books accept a batch sealed after that.
 type loss struct {
 	unsound usage.Set
-	// unknown are the unsound lines that the books have lost. Tickets do not help there.
+	// unknown are the unsound lines that the books have lost. Write IDs do not help there.
 	unknown usage.Set
 	// revoked lines drop nothing, but may hold allowances from before a forced removal. They recover the same way.
 	revoked usage.Set
@@ -32,24 +32,24 @@ func (l *lines) markForgotten() {
 	l.forget(usage.All)
 }
 
-// forget records that the books lost their tickets, and cannot take what the store has in some lines.
+// forget records that the books lost their write IDs, and cannot take what the store has in some lines.
 func (l *lines) forget(lost usage.Set) {
 	l.loss.unknown |= lost
 	l.forgotAt = l.r.w.loop.Now()
-	held := map[usage.Ticket]bool{}
+	held := map[usage.WriteID]bool{}
 	var dropped []usage.Batch
 	for _, b := range unbooked(l.store) {
 		if lost.Has(b.Shard) {
 			dropped = append(dropped, b)
 			continue
 		}
-		for ticket := range bookcheck.Tickets(b.Tickets) {
-			held[ticket] = true
+		for writeID := range bookcheck.WriteIDs(b.WriteIDs) {
+			held[writeID] = true
 		}
 	}
-	for ticket, t := range l.writes {
+	for writeID, t := range l.writes {
 		t.lacksCopy = true
-		if !held[ticket] || t.isReversed {
+		if !held[writeID] || t.isReversed {
 			l.excuse(t, tolerance.ForgottenLine)
 			l.markAtRisk(t)
 		}
@@ -87,14 +87,14 @@ func (l *lines) loseStore(lost []usage.Batch) {
 	l.loseLines(usage.All, lost)
 }
 
-// loseLines makes some lines unsound, and excuses some batches as far as they have no tickets.
+// loseLines makes some lines unsound, and excuses some batches as far as they have no write IDs.
 func (l *lines) loseLines(lines usage.Set, lost []usage.Batch) {
 	l.loss.unsound |= lines
 	for shard := range lines.Each() {
 		l.loss.sealedSince[shard] = 0
 	}
 	for _, b := range lost {
-		for _, e := range l.withoutTickets(&b) {
+		for _, e := range l.withoutWriteIDs(&b) {
 			l.loseEntry(e, l.causeOfLoss(e))
 		}
 	}
@@ -112,9 +112,9 @@ func (l *lines) unreported() []usage.Batch {
 	return slices.DeleteFunc(unbooked(l.store), isBooked)
 }
 
-// withoutTickets returns the part of a batch of which no agent has kept a copy.
-func (l *lines) withoutTickets(b *usage.Batch) (rest []usage.Entry) {
-	if len(b.Tickets) == 0 {
+// withoutWriteIDs returns the part of a batch of which no agent has kept a copy.
+func (l *lines) withoutWriteIDs(b *usage.Batch) (rest []usage.Entry) {
+	if len(b.WriteIDs) == 0 {
 		return b.Entries
 	}
 	add := func(e usage.Entry, net quota.Tokens) {
@@ -129,15 +129,15 @@ func (l *lines) withoutTickets(b *usage.Batch) (rest []usage.Entry) {
 	for _, e := range b.Entries {
 		add(e, e.Net)
 	}
-	for ticket := range bookcheck.Tickets(b.Tickets) {
-		for _, e := range l.writes[ticket].entries {
+	for writeID := range bookcheck.WriteIDs(b.WriteIDs) {
+		for _, e := range l.writes[writeID].entries {
 			add(e, -e.Net)
 		}
 	}
 	return rest
 }
 
-// causeOfLoss returns the tolerance for an amount without a ticket. LostCharge never covers a refund.
+// causeOfLoss returns the tolerance for an amount without a write ID. LostCharge never covers a refund.
 func (l *lines) causeOfLoss(e usage.Entry) *tolerance.Tolerance {
 	if e.Net >= 0 {
 		return tolerance.LostCharge
@@ -145,7 +145,7 @@ func (l *lines) causeOfLoss(e usage.Entry) *tolerance.Tolerance {
 	return l.causeOfLostRefund(e.Key)
 }
 
-// causeOfLostRefund returns the tolerance for a refund or a delivery without a ticket, or nil if nothing excuses its
+// causeOfLostRefund returns the tolerance for a refund or a delivery without a write ID, or nil if nothing excuses its
 // loss.
 func (l *lines) causeOfLostRefund(k quota.Key) *tolerance.Tolerance {
 	if l.loss.unknown.Has(usage.ShardOf(k)) {
@@ -156,8 +156,8 @@ func (l *lines) causeOfLostRefund(k quota.Key) *tolerance.Tolerance {
 
 func (l *lines) loseEntry(e usage.Entry, cause *tolerance.Tolerance) {
 	isRelease := e.Until != 0 && e.Net < 0 // its hold expires instead
-	needsTicket := e.Until == 0 && l.observer().RequiresTickets(e.Key)
-	if e.Net == 0 || isRelease || needsTicket {
+	needsWriteID := e.Until == 0 && l.observer().RequiresWriteIDs(e.Key)
+	if e.Net == 0 || isRelease || needsWriteID {
 		return
 	}
 	if cause == nil {
@@ -210,8 +210,8 @@ func (l *lines) noteCharge(by *rounds, a *usage.Ask, amount quota.Tokens) {
 	}
 	switch e := a.Entry(amount); {
 	case amount == 0:
-	case !a.Ticket.IsZero():
-		l.noteWrite(by, a.Ticket, e)
+	case !a.WriteID.IsZero():
+		l.noteWrite(by, a.WriteID, e)
 	case l.loss.unsound.Has(usage.ShardOf(a.Key)):
 		l.loseEntry(e, l.causeOfLoss(e))
 	}
@@ -231,7 +231,7 @@ func (l *lines) revive(replica *allowance.Lines) {
 			continue
 		}
 		next := batches[usage.Shards+line.Shard]
-		for _, e := range slices.Concat(l.withoutTickets(&b), l.withoutTickets(&next)) {
+		for _, e := range slices.Concat(l.withoutWriteIDs(&b), l.withoutWriteIDs(&next)) {
 			l.observer().MayRepeat(l.causeOfLoss(e), e)
 		}
 	}

@@ -210,7 +210,7 @@ func (a *agent) traceVerdict(decider string, charged bool, ask *usage.Ask, v *us
 	}
 	w.note("%s: %s %s %v of %s from %s%s: needs %v, used %v, headroom %v of %v%s%s%s", a.name, decider,
 		verdictVerb(charged, v.Fits), ask.Cost, ask.Key, date(ask.Made),
-		only(!ask.Ticket.IsZero(), fmt.Sprint(", ticket ", ask.Ticket.Number)), ask.Need, v.Used, v.Room, v.Allowance,
+		only(!ask.WriteID.IsZero(), fmt.Sprint(", ticket ", ask.WriteID.Number)), ask.Need, v.Used, v.Room, v.Allowance,
 		only(v.LocalFirst, ", with all hints"), only(v.Unready, ", without a table"),
 		only(v.Uncharged != 0, fmt.Sprintf(", %v uncharged", v.Uncharged)))
 }
@@ -252,9 +252,9 @@ func (a *agent) traceRound(req *usage.Request) {
 	}
 }
 
-func copyName(c *usage.TicketCopy) string {
+func copyName(c *usage.WriteCopy) string {
 	reverses := only(c.Reverses != 0, fmt.Sprint(", which reverses ", c.Reverses))
-	return fmt.Sprintf("the copy of ticket %d%s, %v old:", c.Ticket.Number, reverses, c.Age.Duration())
+	return fmt.Sprintf("the copy of ticket %d%s, %v old:", c.WriteID.Number, reverses, c.Age.Duration())
 }
 
 // traceCopies traces which copies of a committed posting the books have parked. They drop one whose ticket they have
@@ -265,11 +265,11 @@ func (l *lines) traceCopies(p *budget.Command) {
 		return
 	}
 	var parked []budget.ParkedCopy
-	for _, stored := range w.truth.Books().Snapshot().Tickets {
+	for _, stored := range w.truth.Books().Snapshot().WriteIDs {
 		parked = append(parked, stored.Parked...)
 	}
 	for _, c := range p.Copies {
-		isParked := slices.ContainsFunc(parked, func(other budget.ParkedCopy) bool { return other.Ticket == c.Ticket })
+		isParked := slices.ContainsFunc(parked, func(other budget.ParkedCopy) bool { return other.WriteID == c.WriteID })
 		w.traceEntries("log: the books", either(isParked, "park ", "drop ")+copyName(&c), c.Entries)
 	}
 }

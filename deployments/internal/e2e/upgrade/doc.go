@@ -31,9 +31,9 @@
 // corrections, erasures and renamed budgets. From 0.4.0 on, they have local-first and per-region rate limits,
 // generations, values that ignore case, and refunds that wait for their charges. From 0.5.0 on, they have local-first
 // budgets, the lines of a region that was removed by force, and an extended block. From 0.6.0 on, they have bans, a
-// record of dropped charges, and in Redis the claim of its cluster. From 0.7.0 on, they have tickets, charge logs, and
-// a Redis Cluster with 12 partitions. From 0.8.0 on, they have meters of final costs, a removed override, and chunks of
-// tickets. From 0.9.0 on, they have a journal of edits, a reset rule, and keys that were charged remotely.
+// record of dropped charges, and in Redis the claim of its cluster. From 0.7.0 on, they have write IDs, charge logs,
+// and a Redis Cluster with 12 partitions. From 0.8.0 on, they have meters of final costs, a removed override, and
+// chunks of write IDs. From 0.9.0 on, they have a journal of edits, a reset rule, and keys that were charged remotely.
 // From 0.11.0 on, they have imported plans, periods with imported usage, and the rule keys of cluster version 13.
 // From 0.12.0 on, they have sessions with a lineage, and in Redis the counters that a restart has kept.
 //

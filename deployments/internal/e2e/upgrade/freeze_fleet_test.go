@@ -29,7 +29,7 @@ func (s *story) loggedPayer(t *testing.T) {
 	s.pay(t, "us", "subscriber=logged", 4)
 }
 
-// reserveAndCancel makes a reservation and refunds all of it. Both writes get a ticket.
+// reserveAndCancel makes a reservation and refunds all of it. Both writes get a write ID.
 func (s *story) reserveAndCancel(t *testing.T, region string) {
 	t.Helper()
 	const check = `{"domain": "shop", "descriptors": [{"subscriber": "ann"}], "hits": 5, "reserve": true}`

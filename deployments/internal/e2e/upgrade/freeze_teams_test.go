@@ -19,7 +19,7 @@ const frozenTeams = `  - {key: billed, rate_limit: {unit: month, quota: {meter: 
   - {key: tenant, rate_limit: {unit: hour, requests_per_unit: 1000}}
 `
 
-// reservationsPerChunk is enough reservations for their tickets to fill a chunk in Redis.
+// reservationsPerChunk is enough reservations for their write IDs to fill a chunk in Redis.
 const reservationsPerChunk = 60
 
 // finalCosts settles a reservation below its estimate, and reports a late cost.

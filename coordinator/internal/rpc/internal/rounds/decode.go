@@ -111,31 +111,31 @@ func addLookups(req *usage.Request, m *quoratev1.BookRequest) error {
 	return nil
 }
 
-// addCopies decodes and validates the copies and the released tickets of a request.
+// addCopies decodes and validates the copies and the released write IDs of a request.
 func addCopies(req *usage.Request, m *quoratev1.BookRequest) error {
 	if n := len(m.GetReleased()); n > usage.Shards {
 		return malformed("released", "has %d elements; the maximum is %d", n, usage.Shards)
 	}
 	for _, t := range m.GetReleased() {
-		req.Released = append(req.Released, toTicket(t))
+		req.Released = append(req.Released, toWriteID(t))
 	}
 	for i, c := range m.GetCopies() {
-		ticket := toTicket(c.GetTicket())
-		batch, err := toBatch(&quoratev1.Batch{Shard: c.GetShard(), Id: ticket.Series, Entries: c.GetEntries()}, keySet{})
+		writeID := toWriteID(c.GetTicket())
+		batch, err := toBatch(&quoratev1.Batch{Shard: c.GetShard(), Id: writeID.Series, Entries: c.GetEntries()}, keySet{})
 		err = cmp.Or(err, checkRange("age_us", c.GetAgeUs(), 0))
 		if err != nil {
 			return fmt.Errorf("decode copies[%d]: %w", i, err)
 		}
-		req.Copies = append(req.Copies, usage.TicketCopy{
-			Ticket: ticket, Shard: batch.Shard, Entries: batch.Entries,
+		req.Copies = append(req.Copies, usage.WriteCopy{
+			WriteID: writeID, Shard: batch.Shard, Entries: batch.Entries,
 			Reverses: c.GetReverses(), Age: quota.Micros(c.GetAgeUs()),
 		})
 	}
 	return nil
 }
 
-func toTicket(m *quoratev1.Ticket) usage.Ticket {
-	return usage.Ticket{Series: m.GetSeries(), Number: m.GetNumber()}
+func toWriteID(m *quoratev1.Ticket) usage.WriteID {
+	return usage.WriteID{Series: m.GetSeries(), Number: m.GetNumber()}
 }
 
 func toBatch(m *quoratev1.Batch, seen keySet) (usage.Batch, error) {
@@ -157,7 +157,7 @@ func toBatch(m *quoratev1.Batch, seen keySet) (usage.Batch, error) {
 	}
 	b.Mark = usage.Mark{At: quota.Micros(m.GetMark().GetAtUs()), Classes: m.GetMark().GetClasses()}
 	for _, s := range m.GetTickets() { // validated by the books
-		b.Tickets = append(b.Tickets, usage.TicketSet{Series: s.GetSeries(), Bounds: s.GetBounds()})
+		b.WriteIDs = append(b.WriteIDs, usage.WriteIDSet{Series: s.GetSeries(), Bounds: s.GetBounds()})
 	}
 	b.Entries = slices.Grow(b.Entries, len(m.GetEntries()))
 	keyBytes := 0

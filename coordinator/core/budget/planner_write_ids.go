@@ -8,7 +8,7 @@ import (
 	"github.com/quorate/quorate/coordinator/quota/usage"
 )
 
-// The planner recovers the writes that a region's Redis has lost (see Ticket). It adds their parked copies to the
+// The planner recovers the writes that a region's Redis has lost (see Write ID). It adds their parked copies to the
 // entries of the line's next booking, so that allowances, hints, renames and erasures treat them like any other usage.
 // No copy is charged twice that way, because the books accept only one booking after each batch, and then drop the
 // copies that it names.
@@ -17,10 +17,10 @@ import (
 const maxRecoveredBytes = 1 << 20
 
 // copiesToPark returns the copies of a request that the books need, with their ages at the time of the command.
-func copiesToPark(postedAt quota.Micros, r *region, req *usage.Request) (all []usage.TicketCopy) {
+func copiesToPark(postedAt quota.Micros, r *region, req *usage.Request) (all []usage.WriteCopy) {
 	inTransit := req.TransitTime(postedAt)
 	for _, c := range req.Copies {
-		if r.tickets.needs(&c) {
+		if r.writeIDs.needs(&c) {
 			c.Age += inTransit
 			all = append(all, c)
 		}
@@ -40,32 +40,32 @@ func ageCopiesBeforeRestore(b *Books, post *Command, ahead quota.Micros) {
 	}
 }
 
-// seenTickets answers Request.Released.
-func seenTickets(r *region, released []usage.Ticket) (all []usage.TicketSet) {
+// seenWriteIDs answers Request.Released.
+func seenWriteIDs(r *region, released []usage.WriteID) (all []usage.WriteIDSet) {
 	for _, t := range released {
-		if seen, ok := r.tickets.seen[t.Series]; ok {
-			all = append(all, seen.TicketSet)
+		if seen, ok := r.writeIDs.seen[t.Series]; ok {
+			all = append(all, seen.WriteIDSet)
 		}
 	}
 	return all
 }
 
-// recoverWith returns the entries and the tickets of the parked copies that are to be charged with a batch, which must
-// follow its line's last one.
-func recoverWith(r *region, batch *usage.Batch) ([]usage.Entry, []usage.TicketSet) {
-	entries, tickets := gatherCopies(r.tickets.parked[batch.Shard], func(c *ParkedCopy) bool {
+// recoverWith returns the entries and the write IDs of the parked copies that are to be charged with a batch, which
+// must follow its line's last one.
+func recoverWith(r *region, batch *usage.Batch) ([]usage.Entry, []usage.WriteIDSet) {
+	entries, writeIDs := gatherCopies(r.writeIDs.parked[batch.Shard], func(c *ParkedCopy) bool {
 		if c.Reverses != 0 {
-			return hasTicket(batch.Tickets, c.Reversed())
+			return hasWriteID(batch.WriteIDs, c.Reversed())
 		}
-		return c.Waited && !hasTicket(batch.Tickets, c.Ticket)
+		return c.Waited && !hasWriteID(batch.WriteIDs, c.WriteID)
 	})
-	return netRefunds(entries), tickets
+	return netRefunds(entries), writeIDs
 }
 
-// gatherCopies returns the entries and the tickets of the copies that are due, up to maxRecoveredBytes.
+// gatherCopies returns the entries and the write IDs of the copies that are due, up to maxRecoveredBytes.
 func gatherCopies(
 	parked []ParkedCopy, isDue func(*ParkedCopy) bool,
-) (entries []usage.Entry, tickets []usage.TicketSet) {
+) (entries []usage.Entry, writeIDs []usage.WriteIDSet) {
 	var series []uint64
 	numbers := map[uint64][]uint64{}
 	bytes := 0
@@ -76,15 +76,15 @@ func gatherCopies(
 		}
 		bytes += c.Bytes()
 		entries = append(entries, c.Entries...)
-		if numbers[c.Ticket.Series] == nil {
-			series = append(series, c.Ticket.Series)
+		if numbers[c.WriteID.Series] == nil {
+			series = append(series, c.WriteID.Series)
 		}
-		numbers[c.Ticket.Series] = append(numbers[c.Ticket.Series], c.Ticket.Number)
+		numbers[c.WriteID.Series] = append(numbers[c.WriteID.Series], c.WriteID.Number)
 	}
 	for _, id := range series {
-		tickets = append(tickets, usage.NewTicketSet(id, numbers[id]...))
+		writeIDs = append(writeIDs, usage.NewWriteIDSet(id, numbers[id]...))
 	}
-	return entries, tickets
+	return entries, writeIDs
 }
 
 // netRefunds takes refunds off the reservations that they settle, as the store had done. Otherwise a hundred estimates
@@ -118,14 +118,14 @@ func refundRemoved(b *Books, post *Command) {
 	for _, r := range b.removed {
 		bytes := 0
 		for shard := 0; shard < usage.Shards && bytes < maxRecoveredBytes; shard++ {
-			entries, tickets := gatherCopies(r.tickets.parked[shard], isCopy)
-			if len(tickets) == 0 {
+			entries, writeIDs := gatherCopies(r.writeIDs.parked[shard], isCopy)
+			if len(writeIDs) == 0 {
 				continue
 			}
 			bytes += usage.EntriesBytes(entries)
 			refunds := slices.DeleteFunc(entries, func(e usage.Entry) bool { return !e.IsRefund() })
-			id := cmp.Or(mix(tickets[0].Series, int64(tickets[0].Bounds[0])), 1)
-			post.Handed = append(post.Handed, Booking{Shard: shard, ID: id, Entries: refunds, Recovered: tickets})
+			id := cmp.Or(mix(writeIDs[0].Series, int64(writeIDs[0].Bounds[0])), 1)
+			post.Handed = append(post.Handed, Booking{Shard: shard, ID: id, Entries: refunds, Recovered: writeIDs})
 		}
 		if len(post.Handed) > 0 {
 			post.Region = r.name

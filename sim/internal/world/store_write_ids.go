@@ -14,7 +14,7 @@ import (
 	"github.com/quorate/quorate/sim/internal/tolerance"
 )
 
-// ticketedWrite is a reservation, a refund or a flush that has a ticket. It must be booked exactly once, whatever the
+// ticketedWrite is a reservation, a refund or a flush that has a write ID. It must be booked exactly once, whatever the
 // store loses. It is excused only if its copy is lost as well, or if the books have lost the region's lines.
 type ticketedWrite struct {
 	by      *rounds
@@ -40,11 +40,11 @@ func (t *ticketedWrite) isOpen() bool {
 }
 
 // noteWrite records a ticketed write that the store executed, or may have.
-func (l *lines) noteWrite(by *rounds, ticket usage.Ticket, entries ...usage.Entry) *ticketedWrite {
-	t := l.writes[ticket]
+func (l *lines) noteWrite(by *rounds, writeID usage.WriteID, entries ...usage.Entry) *ticketedWrite {
+	t := l.writes[writeID]
 	if t == nil {
 		t = &ticketedWrite{by: by, entries: entries, isOrphan: by.life != by.a.lives}
-		l.writes[ticket] = t
+		l.writes[writeID] = t
 	}
 	if len(entries) == 0 { // a delivery whose costs were waived before the upgrade
 		t.isExcused = true
@@ -93,9 +93,9 @@ func (l *lines) excuse(t *ticketedWrite, cause *tolerance.Tolerance) {
 // noteReversal records that an agent delegates the reversal of an ask to the books.
 func (l *lines) noteReversal(by *rounds, a *usage.Ask) {
 	l.r.w.count("calls in doubt that are left to the books")
-	t := l.noteWrite(by, a.Ticket, a.Entry(a.Cost))
+	t := l.noteWrite(by, a.WriteID, a.Entry(a.Cost))
 	t.isReversed = true
-	if t.isExcused || l.forgotAt >= by.issuedAt[a.Ticket] {
+	if t.isExcused || l.forgotAt >= by.issuedAt[a.WriteID] {
 		t.isExcused = false
 		l.excuse(t, tolerance.ForgottenLine)
 	}
@@ -108,25 +108,25 @@ func (l *lines) noteReversal(by *rounds, a *usage.Ask) {
 // noteLeftToBooks records that an agent asks the books to charge a final cost, unless it is already booked.
 func (l *lines) noteLeftToBooks(by *rounds, a *usage.Ask) {
 	l.r.w.count("final costs that are left to the books")
-	t := l.noteWrite(by, a.Ticket, a.Entry(a.Cost))
+	t := l.noteWrite(by, a.WriteID, a.Entry(a.Cost))
 	t.isUnacked = true
 	l.markAtRisk(t)
-	if l.forgotAt >= by.issuedAt[a.Ticket] {
+	if l.forgotAt >= by.issuedAt[a.WriteID] {
 		l.excuse(t, tolerance.ForgottenLine)
 	}
 }
 
 // orphanWrites records that an agent exits with unconfirmed copies.
 func (l *lines) orphanWrites(by *rounds) {
-	for _, ticket := range by.reporter.Unconfirmed() {
-		t := l.writes[ticket]
+	for _, writeID := range by.reporter.Unconfirmed() {
+		t := l.writes[writeID]
 		if t == nil || t.isParked {
 			continue
 		}
 		t.isOrphan = true
 		if t.isReversed || t.isAtRisk {
 			l.excuse(t, tolerance.LostCopy)
-			l.seen.LoseCopy(ticket)
+			l.seen.LoseCopy(writeID)
 		}
 	}
 }
@@ -134,8 +134,8 @@ func (l *lines) orphanWrites(by *rounds) {
 // owedBesidesCopies is Clerk.Owed without the flushes and reversals that orphanWrites accounts for.
 func (r *rounds) owedBesidesCopies() (owed []usage.Entry, strays int) {
 	owed, strays = r.reporter.Owed()
-	for _, ticket := range r.reporter.Unconfirmed() {
-		switch t := r.a.region.lines.writes[ticket]; {
+	for _, writeID := range r.reporter.Unconfirmed() {
+		switch t := r.a.region.lines.writes[writeID]; {
 		case t == nil:
 		case t.isReversed:
 			strays--
@@ -173,13 +173,13 @@ func (l *lines) noteCommand(p *budget.Command, booked usage.Set) {
 		if !booked.Has(bk.Shard) {
 			continue
 		}
-		for ticket := range bookcheck.Tickets(bk.Tickets) {
-			l.noteBooked(ticket)
+		for writeID := range bookcheck.WriteIDs(bk.WriteIDs) {
+			l.noteBooked(writeID)
 		}
-		for ticket := range bookcheck.Tickets(bk.Recovered) {
+		for writeID := range bookcheck.WriteIDs(bk.Recovered) {
 			l.r.w.count("writes recovered from their copies")
-			l.noteCopied(cmp.Or(l.reversals[ticket], l.writes[ticket]))
-			l.noteBooked(ticket)
+			l.noteCopied(cmp.Or(l.reversals[writeID], l.writes[writeID]))
+			l.noteBooked(writeID)
 		}
 	}
 	l.traceCopies(p)
@@ -188,7 +188,7 @@ func (l *lines) noteCommand(p *budget.Command, booked usage.Set) {
 		w.restoredAt = w.truth.Books().Now()
 	}
 	for _, sent := range p.Copies {
-		written := usage.Ticket{Series: sent.Ticket.Series, Number: cmp.Or(sent.Reverses, sent.Ticket.Number)}
+		written := usage.WriteID{Series: sent.WriteID.Series, Number: cmp.Or(sent.Reverses, sent.WriteID.Number)}
 		t := l.writes[written]
 		if t == nil {
 			l.r.w.violate("Booked", "%s sends a copy of %v, which it has never written", l.r.name, entryList(sent.Entries))
@@ -199,20 +199,20 @@ func (l *lines) noteCommand(p *budget.Command, booked usage.Set) {
 			l.excuse(t, tolerance.ForgottenLine)
 		}
 		if sent.Reverses != 0 {
-			l.reversals[sent.Ticket] = t
+			l.reversals[sent.WriteID] = t
 		}
 	}
 }
 
-func (l *lines) noteBooked(ticket usage.Ticket) {
-	if t := l.reversals[ticket]; t != nil {
+func (l *lines) noteBooked(writeID usage.WriteID) {
+	if t := l.reversals[writeID]; t != nil {
 		if !t.isBooked || t.isReversalBooked {
 			l.r.w.violate("Booked", "%v of %s are reversed twice, or without being booked", entryList(t.entries), l.r.name)
 		}
 		t.isReversalBooked = true
 		return
 	}
-	if t := l.writes[ticket]; t != nil {
+	if t := l.writes[writeID]; t != nil {
 		if t.isBooked && !t.mayBeBookedAgain {
 			l.r.w.violate("Booked", "%v of %s are booked again, with the same ticket", entryList(t.entries), l.r.name)
 		}
@@ -247,7 +247,7 @@ func (l *lines) noteUnbookedCopies() {
 func (l *lines) hasCopies() bool {
 	holdsSome := func(a *agent) bool { return len(a.rounds.reporter.Unconfirmed()) > 0 }
 	isDue := func(c budget.ParkedCopy) bool { return c.Reverses == 0 }
-	for _, stored := range l.r.w.truth.Books().Snapshot().Tickets {
+	for _, stored := range l.r.w.truth.Books().Snapshot().WriteIDs {
 		if stored.Region == l.r.name && slices.ContainsFunc(stored.Parked, isDue) {
 			return true
 		}
@@ -255,18 +255,18 @@ func (l *lines) hasCopies() bool {
 	return slices.ContainsFunc(l.r.agents, holdsSome)
 }
 
-// checkWrites checks at the end of a run that no write with a ticket is lost.
+// checkWrites checks at the end of a run that no write with a write ID is lost.
 func (l *lines) checkWrites() {
 	if len(l.writes) == 0 || l.hasCopies() {
 		return
 	}
-	byNumber := func(a, b usage.Ticket) int {
+	byNumber := func(a, b usage.WriteID) int {
 		return cmp.Or(cmp.Compare(a.Series, b.Series), cmp.Compare(a.Number, b.Number))
 	}
 	// A company's writes are checked through its invoices, because its customers can be erased.
 	isAudited := func(e usage.Entry) bool { return !company.Owns(e.Key) }
-	for _, ticket := range slices.SortedFunc(maps.Keys(l.writes), byNumber) {
-		t := l.writes[ticket]
+	for _, writeID := range slices.SortedFunc(maps.Keys(l.writes), byNumber) {
+		t := l.writes[writeID]
 		waitsInStore := t.isOrphan && !t.isAtRisk
 		if t.isOpen() && !waitsInStore && slices.ContainsFunc(t.entries, isAudited) {
 			l.r.w.violate("Booked", "%s has lost %v, although they have a ticket", l.r.name, entryList(t.entries))
@@ -293,7 +293,7 @@ func (p linesPort) Flush(ctx context.Context, flushes []usage.Flush) ([]uint64, 
 			if f.IsAddedAt(positions[i]) {
 				l.r.w.count("budgets charged after an outage")
 				l.r.w.traceEntries(p.a.name, "flushes", f.Entries)
-				l.noteWrite(by, f.Ticket, f.Entries...)
+				l.noteWrite(by, f.WriteID, f.Entries...)
 				l.observer().Flushed(l.r.name, f.Entries)
 				added[i]()
 			}
@@ -304,7 +304,7 @@ func (p linesPort) Flush(ctx context.Context, flushes []usage.Flush) ([]uint64, 
 		if err != nil {
 			l.r.w.count("flushes that are left to the books")
 			l.r.w.traceEntries(p.a.name, "gets no reply to its flush of", f.Entries)
-			t := l.noteWrite(by, f.Ticket, f.Entries...)
+			t := l.noteWrite(by, f.WriteID, f.Entries...)
 			t.isUnacked = true
 			l.markAtRisk(t)
 		}

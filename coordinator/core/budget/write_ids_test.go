@@ -14,8 +14,8 @@ import (
 	"github.com/quorate/quorate/regional/core/allowance"
 )
 
-// ticketWorld returns a world in which ann has used 500 of a monthly 1,000,000.
-func ticketWorld(t *testing.T) (*world, *site) {
+// writeIDWorld returns a world in which ann has used 500 of a monthly 1,000,000.
+func writeIDWorld(t *testing.T) (*world, *site) {
 	w := newWorldAt(t, quota.NewestVersion, 1, limit(1_000_000, "month", "algorithm: fixed_window"), "eu", "us")
 	w.pass(quota.Second)
 	eu := w.site("eu")
@@ -86,7 +86,7 @@ func (w *world) wantBilled(want int) {
 func TestReservationsAreExactThroughAnyFailovers(t *testing.T) {
 	for seed := range uint64(12) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
-			w, eu := ticketWorld(t)
+			w, eu := writeIDWorld(t)
 			for range seed {
 				w.rand.Uint64()
 			}
@@ -126,7 +126,7 @@ func TestReservationsAreExactThroughAnyFailovers(t *testing.T) {
 func TestAnAbandonedReservationCostsNothing(t *testing.T) {
 	for _, runs := range []string{"never", "before the stop", "long after the stop"} {
 		t.Run(runs, func(t *testing.T) {
-			w, eu := ticketWorld(t)
+			w, eu := writeIDWorld(t)
 			reserve, _ := w.reservation()
 			run := eu.abandon(reserve)
 			if runs == "before the stop" { // and another agent reports it
@@ -187,7 +187,7 @@ func TestAFlushWithoutAnAnswerIsBilledOnce(t *testing.T) {
 }
 
 func TestALargeOutageIsFlushedInParts(t *testing.T) {
-	w, eu := ticketWorld(t)
+	w, eu := writeIDWorld(t)
 	var keys []quota.Key
 	for i := 0; len(keys) < 2*allowance.FlushSlots+1; i++ {
 		if a := w.ask(1, user(fmt.Sprint(i))); usage.ShardOf(a.Key) == 0 {
@@ -205,7 +205,7 @@ func TestALargeOutageIsFlushedInParts(t *testing.T) {
 }
 
 func TestCopiesStayBoundedInAPartition(t *testing.T) {
-	w, eu := ticketWorld(t)
+	w, eu := writeIDWorld(t)
 	unprotected := 0
 	eu.reporter.Config.Unprotected = func() { unprotected++ }
 	eu.cut = true
@@ -242,7 +242,7 @@ func parkLostRefund(w *world, eu *site) {
 }
 
 func TestARegionThatIsRemovedByForceLeavesNoRefundParked(t *testing.T) {
-	w, eu := ticketWorld(t)
+	w, eu := writeIDWorld(t)
 	parkLostRefund(w, eu)
 	w.books.AwaitReturn("eu")
 	w.weigh("eu", -1)
@@ -250,9 +250,9 @@ func TestARegionThatIsRemovedByForceLeavesNoRefundParked(t *testing.T) {
 }
 
 func TestAnErasureReachesParkedCopies(t *testing.T) {
-	w, eu := ticketWorld(t)
+	w, eu := writeIDWorld(t)
 	parkLostRefund(w, eu)
-	reg := &w.books.region("eu").tickets
+	reg := &w.books.region("eu").writeIDs
 	if reg.parkedBytes == 0 {
 		t.Fatal("nothing is parked")
 	}
@@ -263,7 +263,7 @@ func TestAnErasureReachesParkedCopies(t *testing.T) {
 	}
 }
 
-func TestACopyIsIgnoredIfTheBooksMayHaveForgottenItsTicket(t *testing.T) {
+func TestACopyIsIgnoredIfTheBooksMayHaveForgottenItsWriteID(t *testing.T) {
 	for name, forget := range map[string]func(*world){
 		"restore": func(w *world) { w.restore(w.backup()) },
 		"restore of version 9": func(w *world) {
@@ -278,16 +278,16 @@ func TestACopyIsIgnoredIfTheBooksMayHaveForgottenItsTicket(t *testing.T) {
 			w.skip(keepSeries)
 			others := Command{Region: "eu", Now: began + w.now}
 			for series := range uint64(pruneSeriesEvery) {
-				others.Released = append(others.Released, usage.Ticket{Series: series + 1, Number: 1})
+				others.Released = append(others.Released, usage.WriteID{Series: series + 1, Number: 1})
 			}
 			w.post(others)
-			if have := len(w.books.region("eu").tickets.seen); have != pruneSeriesEvery {
+			if have := len(w.books.region("eu").writeIDs.seen); have != pruneSeriesEvery {
 				t.Errorf("the books have %d series, want only the %d new ones", have, pruneSeriesEvery)
 			}
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
-			w, eu := ticketWorld(t)
+			w, eu := writeIDWorld(t)
 			reserve, _ := w.reservation()
 			eu.decide(reserve)
 			eu.cut = true
@@ -300,18 +300,18 @@ func TestACopyIsIgnoredIfTheBooksMayHaveForgottenItsTicket(t *testing.T) {
 	}
 }
 
-func TestTicketSetsEqualPlainSets(t *testing.T) {
+func TestWriteIDSetsEqualPlainSets(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		numbers := rapid.SliceOf(rapid.Uint64Range(1, 30))
 		first, second := numbers.Draw(t, "first"), numbers.Draw(t, "second")
 		all := slices.Concat(first, second)
-		have := usage.NewTicketSet(7, first...).Union(usage.NewTicketSet(7, second...))
-		if want := usage.NewTicketSet(7, all...); have.Invalid() || !reflect.DeepEqual(have, want) {
+		have := usage.NewWriteIDSet(7, first...).Union(usage.NewWriteIDSet(7, second...))
+		if want := usage.NewWriteIDSet(7, all...); have.Invalid() || !reflect.DeepEqual(have, want) {
 			t.Fatalf("have %v, want %v", have, want)
 		}
 		for n := range uint64(32) {
-			if have.Has(usage.Ticket{Series: 7, Number: n}) != slices.Contains(all, n) ||
-				have.Has(usage.Ticket{Series: 8, Number: n}) {
+			if have.Has(usage.WriteID{Series: 7, Number: n}) != slices.Contains(all, n) ||
+				have.Has(usage.WriteID{Series: 8, Number: n}) {
 				t.Fatalf("%v is wrong about %d", have, n)
 			}
 		}
@@ -319,7 +319,7 @@ func TestTicketSetsEqualPlainSets(t *testing.T) {
 }
 
 func TestTheCostThatASettlementAddsSurvivesALossOfData(t *testing.T) {
-	w, eu := ticketWorld(t)
+	w, eu := writeIDWorld(t)
 	extra := w.ask(300, user("ann"))
 	extra.Settles = true
 	extra.Reserved = true

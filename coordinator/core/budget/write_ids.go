@@ -9,15 +9,15 @@ import (
 	"github.com/quorate/quorate/coordinator/quota/usage"
 )
 
-// ticketRegister is what the books know of one region's tickets (see Ticket). It makes each write with a ticket count
-// exactly once, whether it arrives in a batch, as an agent's copy, or both.
+// writeIDRegister is what the books know of one region's write IDs (see Write ID). It makes each write with a write ID
+// count exactly once, whether it arrives in a batch, as an agent's copy, or both.
 //
-// A copy whose ticket is unknown is "parked", because the write may still be in the line's sealed batch or open
-// entries. If one of the next two batches brings the ticket, the copy is dropped. Otherwise Redis has lost the write,
-// and the copy is charged with the second. A series is the numbered tickets of one agent process for one line.
-type ticketRegister struct {
-	// seen has the tickets for which a copy is ignored: they are booked, parked, or released by their agent.
-	seen map[uint64]SeenTickets
+// A copy whose write ID is unknown is "parked", because the write may still be in the line's sealed batch or open
+// entries. If one of the next two batches brings the write ID, the copy is dropped. Otherwise Redis has lost the write,
+// and the copy is charged with the second. A series is the numbered write IDs of one agent process for one line.
+type writeIDRegister struct {
+	// seen has the write IDs for which a copy is ignored: they are booked, parked, or released by their agent.
+	seen map[uint64]SeenWriteIDs
 	// horizon is the time before which a write may be booked although seen lacks it. Older copies are ignored too.
 	horizon quota.Micros
 	// parked has the copies of each line that wait for its batches, the oldest first.
@@ -26,19 +26,19 @@ type ticketRegister struct {
 	sum         uint64 // of the digests of seen and parked
 }
 
-// SeenTickets is the tickets of one series that the books have seen.
-type SeenTickets struct {
-	usage.TicketSet
+// SeenWriteIDs is the write IDs of one series that the books have seen.
+type SeenWriteIDs struct {
+	usage.WriteIDSet
 	// At is when the series was last active.
 	At quota.Micros
 }
 
 // ParkedCopy is a copy that waits in the books. Its Age is 0.
 type ParkedCopy struct {
-	usage.TicketCopy
+	usage.WriteCopy
 	// At is when it was parked.
 	At quota.Micros
-	// Waited is true once a batch has passed without the ticket. Unless the next one brings it, the copy is due.
+	// Waited is true once a batch has passed without the write ID. Unless the next one brings it, the copy is due.
 	Waited bool
 }
 
@@ -53,24 +53,24 @@ const (
 	keepSeries       = 48 * 3600 * quota.Second
 )
 
-func (reg *ticketRegister) hasSeen(t usage.Ticket) bool { return reg.seen[t.Series].Has(t) }
+func (reg *writeIDRegister) hasSeen(t usage.WriteID) bool { return reg.seen[t.Series].Has(t) }
 
-// see adds tickets to those that are seen.
-func (reg *ticketRegister) see(now quota.Micros, more usage.TicketSet) {
+// see adds write IDs to those that are seen.
+func (reg *writeIDRegister) see(now quota.Micros, more usage.WriteIDSet) {
 	if reg.seen == nil {
-		reg.seen = map[uint64]SeenTickets{}
+		reg.seen = map[uint64]SeenWriteIDs{}
 	}
 	old, isKnown := reg.seen[more.Series]
 	if isKnown {
 		reg.sum -= old.digest()
 	}
-	all := SeenTickets{TicketSet: more.Union(old.TicketSet), At: now}
+	all := SeenWriteIDs{WriteIDSet: more.Union(old.WriteIDSet), At: now}
 	reg.seen[more.Series] = all
 	reg.sum += all.digest()
 }
 
 // prune deletes idle series, if their count has crossed a multiple of pruneSeriesEvery. before is the previous count.
-func (reg *ticketRegister) prune(now quota.Micros, before int) {
+func (reg *writeIDRegister) prune(now quota.Micros, before int) {
 	if len(reg.seen)/pruneSeriesEvery == before/pruneSeriesEvery {
 		return
 	}
@@ -84,18 +84,18 @@ func (reg *ticketRegister) prune(now quota.Micros, before int) {
 }
 
 // needs reports whether the books would take a copy now.
-func (reg *ticketRegister) needs(c *usage.TicketCopy) bool {
-	return !reg.hasSeen(c.Ticket) && reg.parkedBytes < maxParkedBytes
+func (reg *writeIDRegister) needs(c *usage.WriteCopy) bool {
+	return !reg.hasSeen(c.WriteID) && reg.parkedBytes < maxParkedBytes
 }
 
-func (reg *ticketRegister) park(c ParkedCopy) {
+func (reg *writeIDRegister) park(c ParkedCopy) {
 	reg.parked[c.Shard] = append(reg.parked[c.Shard], c)
 	reg.parkedBytes += c.Bytes()
 	reg.sum += c.digest()
 }
 
 // unpark removes and returns all parked copies of a line.
-func (reg *ticketRegister) unpark(shard int) []ParkedCopy {
+func (reg *writeIDRegister) unpark(shard int) []ParkedCopy {
 	all := reg.parked[shard]
 	reg.parked[shard] = nil
 	for i := range all {
@@ -107,7 +107,7 @@ func (reg *ticketRegister) unpark(shard int) []ParkedCopy {
 
 // awaitsBatch reports whether a line has copies that its next batches will settle. A reversal does not count, because
 // its call has usually never run.
-func (reg *ticketRegister) awaitsBatch(shard int) bool {
+func (reg *writeIDRegister) awaitsBatch(shard int) bool {
 	return slices.ContainsFunc(reg.parked[shard], func(c ParkedCopy) bool { return c.Reverses == 0 })
 }
 
@@ -117,19 +117,19 @@ func (c *ParkedCopy) activate() {
 	c.Waited = true
 }
 
-// noteBooking takes the tickets of a booking, and drops the parked copies that it has settled: those whose tickets it
-// has brought, and those that the planner has recovered into its entries.
-func (reg *ticketRegister) noteBooking(now quota.Micros, bk *Booking) {
+// noteBooking takes the write IDs of a booking, and drops the parked copies that it has settled: those whose write IDs
+// it has brought, and those that the planner has recovered into its entries.
+func (reg *writeIDRegister) noteBooking(now quota.Micros, bk *Booking) {
 	before := len(reg.seen)
-	for _, set := range bk.Tickets {
+	for _, set := range bk.WriteIDs {
 		reg.see(now, set)
 	}
 	reg.prune(now, before)
 	for _, c := range reg.unpark(bk.Shard) {
-		if hasTicket(bk.Tickets, c.Ticket) || hasTicket(bk.Recovered, c.Ticket) {
+		if hasWriteID(bk.WriteIDs, c.WriteID) || hasWriteID(bk.Recovered, c.WriteID) {
 			continue
 		}
-		if hasTicket(bk.Tickets, c.Reversed()) {
+		if hasWriteID(bk.WriteIDs, c.Reversed()) {
 			c.activate()
 		}
 		if c.Reverses != 0 && c.Waited && now-c.At >= keepReversals {
@@ -141,31 +141,31 @@ func (reg *ticketRegister) noteBooking(now quota.Micros, bk *Booking) {
 }
 
 // dropRecovered drops the parked copies that a booking outside the line's batches has charged.
-func (reg *ticketRegister) dropRecovered(bk *Booking) {
+func (reg *writeIDRegister) dropRecovered(bk *Booking) {
 	for _, c := range reg.unpark(bk.Shard) {
-		if !hasTicket(bk.Recovered, c.Ticket) {
+		if !hasWriteID(bk.Recovered, c.WriteID) {
 			reg.park(c)
 		}
 	}
 }
 
-// takeCopies parks the copies of a command, and notes the tickets that their agent has released.
+// takeCopies parks the copies of a command, and notes the write IDs that their agent has released.
 func (b *Books) takeCopies(r *region, p *Command) {
 	if len(p.Copies)+len(p.Released) == 0 {
 		return
 	}
-	reg := &r.tickets
+	reg := &r.writeIDs
 	before := len(reg.seen)
 	for _, c := range p.Copies {
 		if !reg.needs(&c) {
 			continue
 		}
-		reg.see(b.now, usage.NewTicketSet(c.Ticket.Series, c.Ticket.Number))
+		reg.see(b.now, usage.NewWriteIDSet(c.WriteID.Series, c.WriteID.Number))
 		if b.mayHaveForgotten(r, p.Now-c.Age) {
 			continue
 		}
 		c.Age = 0
-		parked := ParkedCopy{TicketCopy: c, At: b.now}
+		parked := ParkedCopy{WriteCopy: c, At: b.now}
 		if reg.hasSeen(c.Reversed()) {
 			parked.activate()
 		}
@@ -173,26 +173,26 @@ func (b *Books) takeCopies(r *region, p *Command) {
 	}
 	for _, t := range p.Released {
 		if t.Number > 0 {
-			reg.see(b.now, usage.TicketSet{Series: t.Series, Bounds: []uint64{1, t.Number + 1}})
+			reg.see(b.now, usage.WriteIDSet{Series: t.Series, Bounds: []uint64{1, t.Number + 1}})
 		}
 	}
 	reg.prune(b.now, before)
 }
 
-// mayHaveForgotten reports whether a write of some time may be booked, although its ticket is not among those seen.
-// That is so for all writes before a restore, because a backup has no tickets.
+// mayHaveForgotten reports whether a write of some time may be booked, although its write ID is not among those seen.
+// That is so for all writes before a restore, because a backup has no write IDs.
 func (b *Books) mayHaveForgotten(r *region, writtenAt quota.Micros) bool {
-	return b.lost.isOpen() || writtenAt < max(r.tickets.horizon, b.lost.End)
+	return b.lost.isOpen() || writtenAt < max(r.writeIDs.horizon, b.lost.End)
 }
 
-// ticketHorizon returns the horizon for a region that is added now. It may have been in the cluster before.
-func (newestVersion) ticketHorizon(b *Books) quota.Micros { return b.now }
+// writeIDHorizon returns the horizon for a region that is added now. It may have been in the cluster before.
+func (newestVersion) writeIDHorizon(b *Books) quota.Micros { return b.now }
 
 // parkUnlessErased parks a copy without the entries of erased customers.
 func (b *Books) parkUnlessErased(r *region, c ParkedCopy) {
 	c.Entries = slices.DeleteFunc(slices.Clone(c.Entries), b.erasures.follows)
 	if len(c.Entries) > 0 {
-		r.tickets.park(c)
+		r.writeIDs.park(c)
 	}
 }
 
@@ -200,48 +200,48 @@ func (b *Books) parkUnlessErased(r *region, c ParkedCopy) {
 func (b *Books) eraseParked() {
 	for _, r := range b.knownRegions() {
 		for shard := range usage.Shards {
-			for _, c := range r.tickets.unpark(shard) {
+			for _, c := range r.writeIDs.unpark(shard) {
 				b.parkUnlessErased(r, c)
 			}
 		}
 	}
 }
 
-// hasInvalidTickets reports whether the copies or released tickets of a command are malformed. r may be nil.
-func (p *Command) hasInvalidTickets(r *region) bool {
+// hasInvalidWriteIDs reports whether the copies or released write IDs of a command are malformed. r may be nil.
+func (p *Command) hasInvalidWriteIDs(r *region) bool {
 	if r == nil {
 		return len(p.Copies)+len(p.Released) > 0
 	}
-	return slices.ContainsFunc(p.Copies, isInvalidCopy) || slices.ContainsFunc(p.Released, usage.Ticket.Invalid)
+	return slices.ContainsFunc(p.Copies, isInvalidCopy) || slices.ContainsFunc(p.Released, usage.WriteID.Invalid)
 }
 
-func isInvalidCopy(c usage.TicketCopy) bool {
-	if c.Ticket.Invalid() || c.Reverses >= c.Ticket.Number || c.Age < 0 {
+func isInvalidCopy(c usage.WriteCopy) bool {
+	if c.WriteID.Invalid() || c.Reverses >= c.WriteID.Number || c.Age < 0 {
 		return true
 	}
-	asBooking := Booking{Shard: c.Shard, ID: c.Ticket.Series, Entries: c.Entries}
+	asBooking := Booking{Shard: c.Shard, ID: c.WriteID.Series, Entries: c.Entries}
 	return !asBooking.valid()
 }
 
-// RegionTickets is the form in which a snapshot stores one region's ticketRegister. A node that starts from the
+// RegionWriteIDs is the form in which a snapshot stores one region's writeIDRegister. A node that starts from the
 // snapshot needs Seen to ignore copies of writes that are booked, and Parked to recover writes that Redis may have
 // lost.
-type RegionTickets struct {
+type RegionWriteIDs struct {
 	Region string
-	// Horizon is the time before which writes are not recovered, because the books may have forgotten their tickets.
+	// Horizon is the time before which writes are not recovered, because the books may have forgotten their write IDs.
 	Horizon quota.Micros
-	Seen    []SeenTickets
+	Seen    []SeenWriteIDs
 	Parked  []ParkedCopy
 }
 
-// storedTickets returns the ticket state of each region that has any, in a deterministic order.
-func (b *Books) storedTickets() (all []RegionTickets) {
+// storedWriteIDs returns the write ID state of each region that has any, in a deterministic order.
+func (b *Books) storedWriteIDs() (all []RegionWriteIDs) {
 	for _, r := range b.knownRegions() {
-		reg := &r.tickets
+		reg := &r.writeIDs
 		if len(reg.seen) == 0 && reg.horizon == 0 {
 			continue
 		}
-		stored := RegionTickets{Region: r.name, Horizon: reg.horizon, Parked: slices.Concat(reg.parked[:]...)}
+		stored := RegionWriteIDs{Region: r.name, Horizon: reg.horizon, Parked: slices.Concat(reg.parked[:]...)}
 		for _, series := range slices.Sorted(maps.Keys(reg.seen)) {
 			stored.Seen = append(stored.Seen, reg.seen[series])
 		}
@@ -250,30 +250,30 @@ func (b *Books) storedTickets() (all []RegionTickets) {
 	return all
 }
 
-// restoreTickets is the reverse of storedTickets.
-func (b *Books) restoreTickets(all []RegionTickets) error {
+// restoreWriteIDs is the reverse of storedWriteIDs.
+func (b *Books) restoreWriteIDs(all []RegionWriteIDs) error {
 	for _, r := range b.knownRegions() {
-		r.tickets = ticketRegister{}
+		r.writeIDs = writeIDRegister{}
 	}
-	isInvalid := func(c ParkedCopy) bool { return isInvalidCopy(c.TicketCopy) }
+	isInvalid := func(c ParkedCopy) bool { return isInvalidCopy(c.WriteCopy) }
 	for _, stored := range all {
 		r := findRegion(b.knownRegions(), stored.Region)
-		isDamaged := slices.ContainsFunc(stored.Seen, SeenTickets.Invalid) || slices.ContainsFunc(stored.Parked, isInvalid)
+		isDamaged := slices.ContainsFunc(stored.Seen, SeenWriteIDs.Invalid) || slices.ContainsFunc(stored.Parked, isInvalid)
 		if r == nil || isDamaged {
 			return fmt.Errorf("restore books: the tickets of region %q are invalid", stored.Region)
 		}
-		r.tickets.horizon = stored.Horizon
+		r.writeIDs.horizon = stored.Horizon
 		for _, s := range stored.Seen {
-			r.tickets.see(s.At, s.TicketSet)
+			r.writeIDs.see(s.At, s.WriteIDSet)
 		}
 		for _, c := range stored.Parked {
-			r.tickets.park(c)
+			r.writeIDs.park(c)
 		}
 	}
 	return nil
 }
 
-func (s *SeenTickets) digest() uint64 {
+func (s *SeenWriteIDs) digest() uint64 {
 	h := digest("seen", int64(s.Series), int64(s.At))
 	for _, bound := range s.Bounds {
 		h = mix(h, int64(bound))
@@ -282,7 +282,7 @@ func (s *SeenTickets) digest() uint64 {
 }
 
 func (c *ParkedCopy) digest() uint64 {
-	h := digest("parked", int64(c.Ticket.Series), int64(c.Ticket.Number), int64(c.Reverses), int64(c.At))
+	h := digest("parked", int64(c.WriteID.Series), int64(c.WriteID.Number), int64(c.Reverses), int64(c.At))
 	if c.Waited {
 		h = mix(h, 1)
 	}
@@ -293,6 +293,6 @@ func (c *ParkedCopy) digest() uint64 {
 	return h
 }
 
-func hasTicket(sets []usage.TicketSet, t usage.Ticket) bool {
-	return slices.ContainsFunc(sets, func(s usage.TicketSet) bool { return s.Has(t) })
+func hasWriteID(sets []usage.WriteIDSet, t usage.WriteID) bool {
+	return slices.ContainsFunc(sets, func(s usage.WriteIDSet) bool { return s.Has(t) })
 }

@@ -11,29 +11,29 @@ import (
 	"github.com/quorate/quorate/coordinator/quota/usage"
 )
 
-// This file stores tickets, by which the coordinators tell which reservations and refunds a Redis failover has lost
-// (see usage.Ticket). A ticket consists of a series id and a sequence number. A hash of entries has one field per
-// series: "#t42" with the value "7 8 10" holds three tickets of series 42. A long list continues in chunks, such
+// This file stores write IDs, by which the coordinators tell which reservations and refunds a Redis failover has lost
+// (see usage.WriteID). A write ID consists of a series id and a sequence number. A hash of entries has one field per
+// series: "#t42" with the value "7 8 10" holds three write IDs of series 42. A long list continues in chunks, such
 // as "#t42.9". Unlike ranges, these stay short even if denied requests leave gaps between the numbers.
 
-const ticketsPrefix = "#t"
+const writeIDsPrefix = "#t"
 
-func appendTicketsField(w word, series uint64) word {
-	return strconv.AppendUint(append(w, ticketsPrefix...), series, 10)
+func appendWriteIDsField(w word, series uint64) word {
+	return strconv.AppendUint(append(w, writeIDsPrefix...), series, 10)
 }
 
-// appendTickets appends the tickets that the requests of a group have for one ask, as in `["#t42","7","8"],`.
-func appendTickets(w word, g *group, ask int) word {
-	w = appendTicketsField(append(w, `["`...), g.budgets[ask].Ticket.Series)
+// appendWriteIDs appends the write IDs that the requests of a group have for one ask, as in `["#t42","7","8"],`.
+func appendWriteIDs(w word, g *group, ask int) word {
+	w = appendWriteIDsField(append(w, `["`...), g.budgets[ask].WriteID.Series)
 	for _, request := range g.waiters {
-		w = strconv.AppendUint(append(w, `","`...), request.budgets[ask].Ticket.Number, 10)
+		w = strconv.AppendUint(append(w, `","`...), request.budgets[ask].WriteID.Number, 10)
 	}
 	return append(w, `"],`...)
 }
 
-// parseTickets reads a field with tickets.
-func parseTickets(field, text string) (set usage.TicketSet, ok bool) {
-	id, _, _ := strings.Cut(strings.TrimPrefix(field, ticketsPrefix), ".")
+// parseWriteIDs reads a field with write IDs.
+func parseWriteIDs(field, text string) (set usage.WriteIDSet, ok bool) {
+	id, _, _ := strings.Cut(strings.TrimPrefix(field, writeIDsPrefix), ".")
 	series, err := strconv.ParseUint(id, 10, 64)
 	if err != nil || series == 0 {
 		return set, false
@@ -46,35 +46,36 @@ func parseTickets(field, text string) (set usage.TicketSet, ok bool) {
 		}
 		numbers = append(numbers, n)
 	}
-	return usage.NewTicketSet(series, numbers...), true
+	return usage.NewWriteIDSet(series, numbers...), true
 }
 
-func (l *listing) addTickets(field, text string) {
-	set, ok := parseTickets(field, text)
+func (l *listing) addWriteIDs(field, text string) {
+	set, ok := parseWriteIDs(field, text)
 	if !ok {
 		l.store.noteLost(quota.Key(field), "budget tickets in Redis cannot be read: their batch is discarded", l.Shard)
-		l.mayLackTickets = true
+		l.mayLackWriteIDs = true
 		return
 	}
-	l.Tickets = append(l.Tickets, set)
+	l.WriteIDs = append(l.WriteIDs, set)
 }
 
-// finish returns the batch that was read. Amounts and tickets must be booked together or not at all: an amount without
-// its ticket would be billed again from the agent's copy, and a ticket without its refund would lose that. So a damaged
-// batch that may have tickets is reported as empty, and the copies take its place. So is one with a damaged log.
+// finish returns the batch that was read. Amounts and write IDs must be booked together or not at all: an amount
+// without its write ID would be billed again from the agent's copy, and a write ID without its refund would lose that.
+// So a damaged batch that may have write IDs is reported as empty, and the copies take its place. So is one with a
+// damaged log.
 func (l *listing) finish() usage.Batch {
 	isLogReadable := l.mergeLog()
 	l.Entries = splitByPlan(l.unsplit)
-	if !isLogReadable || l.mayLackTickets || l.lacksEntry && len(l.Tickets) > 0 {
+	if !isLogReadable || l.mayLackWriteIDs || l.lacksEntry && len(l.WriteIDs) > 0 {
 		l.Entries = nil
-		l.Tickets = nil
+		l.WriteIDs = nil
 	}
-	l.Tickets = joinChunks(l.Tickets)
+	l.WriteIDs = joinChunks(l.WriteIDs)
 	return l.Batch
 }
 
 // joinChunks returns one set for each series, sorted by series.
-func joinChunks(chunks []usage.TicketSet) (sets []usage.TicketSet) {
+func joinChunks(chunks []usage.WriteIDSet) (sets []usage.WriteIDSet) {
 	if len(chunks) == 0 {
 		return nil
 	}
@@ -87,7 +88,7 @@ func joinChunks(chunks []usage.TicketSet) (sets []usage.TicketSet) {
 		}
 	}
 	for _, series := range slices.Sorted(maps.Keys(numbers)) {
-		sets = append(sets, usage.NewTicketSet(series, numbers[series]...))
+		sets = append(sets, usage.NewWriteIDSet(series, numbers[series]...))
 	}
 	return sets
 }
@@ -102,8 +103,8 @@ func (b *budgetStore) Flush(ctx context.Context, flushes []usage.Flush) (positio
 	calls := make([]lineCall, len(flushes))
 	stamps := make([]stamp, len(flushes))
 	for i, f := range flushes {
-		stamps[i].reset(f.Ticket.Number)
-		argv := []any{f.Position, string(appendTicketsField(nil, f.Ticket.Series)), &stamps[i]}
+		stamps[i].reset(f.WriteID.Number)
+		argv := []any{f.Position, string(appendWriteIDsField(nil, f.WriteID.Series)), &stamps[i]}
 		calls[i] = b.newCall(sc, f.Shard, b.line(f.Shard).appendHints(nil, f.Entries), appendEntries(argv, f.Entries))
 	}
 	_ = b.send(ctx, sc, lengthy, calls) // each call has its error

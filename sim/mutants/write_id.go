@@ -1,29 +1,29 @@
 package mutants
 
-// ticketMutants break what keeps reservations and refunds through a Redis failover.
-var ticketMutants = []Mutant{
+// writeIDMutants break what keeps reservations and refunds through a Redis failover.
+var writeIDMutants = []Mutant{
 	{
 		Name:   "refund-has-no-ticket",
-		Breaks: "Only reservations get a ticket, so a Redis that returns with old data loses refunds.",
+		Breaks: "Only reservations get a write ID, so a Redis that returns with old data loses refunds.",
 		Edits: []Edit{{
 			File: "regional/core/allowance/reporter_tickets.go",
-			Old:  "needsTicket := isReservedCost || a.Cost < 0\n",
-			New:  "needsTicket := isReservedCost\n",
+			Old:  "needsWriteID := isReservedCost || a.Cost < 0\n",
+			New:  "needsWriteID := isReservedCost\n",
 		}},
 	}, {
 		Name:   "copy-waits-for-one-batch",
 		Breaks: "A copy is charged with the next batch, although its write can be in the one after that.",
 		Edits: []Edit{{
-			File: "coordinator/core/budget/planner_tickets.go",
-			Old:  "return c.Waited && !hasTicket(",
-			New:  "return !hasTicket(",
+			File: "coordinator/core/budget/planner_write_ids.go",
+			Old:  "return c.Waited && !hasWriteID(",
+			New:  "return !hasWriteID(",
 		}},
 	}, {
 		Name:   "copy-of-a-booked-ticket-is-parked",
-		Breaks: "The books take a copy although they have seen its ticket.",
+		Breaks: "The books take a copy although they have seen its write ID.",
 		Edits: []Edit{{
-			File: "coordinator/core/budget/tickets.go",
-			Old:  "return !reg.hasSeen(c.Ticket) && ",
+			File: "coordinator/core/budget/write_ids.go",
+			Old:  "return !reg.hasSeen(c.WriteID) && ",
 			New:  "return ",
 		}},
 	}, {
@@ -39,7 +39,7 @@ var ticketMutants = []Mutant{
 		Name:   "reversal-counts-without-its-call",
 		Breaks: "An abandoned reservation is refunded although Redis has never run it.",
 		Edits: []Edit{{
-			File: "coordinator/core/budget/tickets.go",
+			File: "coordinator/core/budget/write_ids.go",
 			Old:  "if reg.hasSeen(c.Reversed()) {",
 			New:  "if c.Reverses != 0 {",
 		}},

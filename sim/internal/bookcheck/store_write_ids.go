@@ -14,15 +14,15 @@ func (s *Store) Flushing(agent string, f *usage.Flush) (added func(), ended func
 		return func() {}, func(bool, bool) {}
 	}
 	own := &s.memory(agent)[f.Shard]
-	id := f.Ticket.Series + f.Ticket.Number
+	id := f.WriteID.Series + f.WriteID.Number
 	own.resume(id)
 	own.seal(id)
 	charges := own.sealed
-	s.ticketed[f.Ticket] = charges
+	s.ticketed[f.WriteID] = charges
 	added = func() {
 		l := &s.lines[f.Shard]
 		for _, ch := range charges {
-			ch.hasTicket = true
+			ch.hasWriteID = true
 			ch.excused = ch.excused || !s.sound.Has(f.Shard) && s.faults > 0
 			l.open = append(l.open, ch)
 		}
@@ -48,7 +48,7 @@ func (s *Store) forgetUnanswered(agent string) {
 	}
 	for _, l := range s.agents[agent] {
 		for _, ch := range l.unanswered {
-			if !ch.hasTicket && ch.booked == 0 {
+			if !ch.hasWriteID && ch.booked == 0 {
 				ch.checked = 0
 			}
 		}
@@ -56,7 +56,7 @@ func (s *Store) forgetUnanswered(agent string) {
 }
 
 // LoseCopy records that an agent exited while holding the copy of an unconfirmed write.
-func (s *Store) LoseCopy(t usage.Ticket) {
+func (s *Store) LoseCopy(t usage.WriteID) {
 	if s == nil {
 		return
 	}
@@ -79,12 +79,12 @@ func (s *Store) recovered(bk *budget.Booking) (all []*charge) {
 	if isOfRemovedRegion { // its refunds are booked in doubt, and come again if the region returns with them
 		return s.chargesOf(bk.Entries)
 	}
-	for t := range Tickets(bk.Recovered) {
+	for t := range WriteIDs(bk.Recovered) {
 		all = append(all, s.chargesOf(s.reversals[t].Entries)...)
 		for _, ch := range s.ticketed[t] {
 			if s.faults > 0 { // the store lost it, and may have admitted the same amount again
 				ch.checked = 0
-				ch.recovered = ch.hasTicket
+				ch.recovered = ch.hasWriteID
 			}
 			all = append(all, ch)
 		}
@@ -101,13 +101,13 @@ func (s *Store) chargesOf(entries []usage.Entry) (all []*charge) {
 	return all
 }
 
-// Tickets iterates over the tickets in sets.
-func Tickets(sets []usage.TicketSet) iter.Seq[usage.Ticket] {
-	return func(yield func(usage.Ticket) bool) {
+// WriteIDs iterates over the write IDs in sets.
+func WriteIDs(sets []usage.WriteIDSet) iter.Seq[usage.WriteID] {
+	return func(yield func(usage.WriteID) bool) {
 		for _, set := range sets {
 			for i := 0; i < len(set.Bounds); i += 2 {
 				for n := set.Bounds[i]; n < set.Bounds[i+1]; n++ {
-					if !yield(usage.Ticket{Series: set.Series, Number: n}) {
+					if !yield(usage.WriteID{Series: set.Series, Number: n}) {
 						return
 					}
 				}

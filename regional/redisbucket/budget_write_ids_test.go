@@ -15,8 +15,8 @@ import (
 	"github.com/quorate/quorate/regional/redisbucket/redistest"
 )
 
-func withTicket(a usage.Ask, number uint64) usage.Ask {
-	a.Ticket = usage.Ticket{Series: 42, Number: number}
+func withWriteID(a usage.Ask, number uint64) usage.Ask {
+	a.WriteID = usage.WriteID{Series: 42, Number: number}
 	return a
 }
 
@@ -37,7 +37,7 @@ func TestTheFirstHoldOrPlanLocksOlderAgentsOut(t *testing.T) {
 	}
 }
 
-func TestTheFirstTicketLocksOlderAgentsOut(t *testing.T) {
+func TestTheFirstWriteIDLocksOlderAgentsOut(t *testing.T) {
 	s := openAt(t, shared.URL(), nil)
 	giveTables(t, s.Budgets(), 100)
 	for _, step := range []struct {
@@ -45,29 +45,29 @@ func TestTheFirstTicketLocksOlderAgentsOut(t *testing.T) {
 		layout string
 	}{
 		{spend("ann", 1), "1"},
-		{withTicket(spend("ann", 500), 1), "1"}, // it is denied
-		{withTicket(spend("ann", 1), 2), "2"},
+		{withWriteID(spend("ann", 500), 1), "1"}, // it is denied
+		{withWriteID(spend("ann", 1), 2), "2"},
 	} {
 		mustTake(t, s.Budgets(), step.ask)
 		if have, err := shared.Do("HGET", s.names().state, "layout"); err != nil || have != step.layout {
 			t.Errorf("after %+v: have layout %q, %v; want %s", step.ask, have, err, step.layout)
 		}
 	}
-	want := []usage.TicketSet{usage.NewTicketSet(42, 2)}
-	if have := sealAll(t, s.Budgets())[0].Tickets; !reflect.DeepEqual(have, want) {
+	want := []usage.WriteIDSet{usage.NewWriteIDSet(42, 2)}
+	if have := sealAll(t, s.Budgets())[0].WriteIDs; !reflect.DeepEqual(have, want) {
 		t.Errorf("have %v, want %v", have, want)
 	}
 }
 
-func TestACorruptBatchWithTicketsIsDiscardedWhole(t *testing.T) {
+func TestACorruptBatchWithWriteIDsIsDiscardedWhole(t *testing.T) {
 	for _, field := range []string{"#t42", "#2", "ann#day"} {
 		t.Run(field, func(t *testing.T) {
 			s := openAt(t, shared.URL(), nil)
 			giveTables(t, s.Budgets(), 100)
-			mustTake(t, s.Budgets(), withTicket(spend("ann#day", 5), 1))
-			mustTake(t, s.Budgets(), withTicket(spend("ann#month", 5), 2))
+			mustTake(t, s.Budgets(), withWriteID(spend("ann#day", 5), 1))
+			mustTake(t, s.Budgets(), withWriteID(spend("ann#month", 5), 2))
 			do(t, s, "HSET", s.budgets.line(usage.ShardOf("ann")).head+":0", field, "damaged")
-			if b := sealAll(t, s.Budgets())[0]; len(b.Entries)+len(b.Tickets) > 0 {
+			if b := sealAll(t, s.Budgets())[0]; len(b.Entries)+len(b.WriteIDs) > 0 {
 				t.Errorf("have %+v, want an empty batch", b)
 			}
 		})
@@ -106,7 +106,7 @@ func TestAServerThatReturnsFromASnapshotIsNotTrusted(t *testing.T) {
 			if v := mustTake(t, s.Budgets(), refund)[0]; v.Uncharged != 7 || (v.Allowance == 100) != durable {
 				t.Errorf("without a ticket: have %+v, want the old line to refuse the refund", v)
 			}
-			if v := mustTake(t, s.Budgets(), withTicket(refund, 1))[0]; (v.Uncharged == 0) != durable || v.Unready == durable {
+			if v := mustTake(t, s.Budgets(), withWriteID(refund, 1))[0]; (v.Uncharged == 0) != durable || v.Unready == durable {
 				t.Errorf("with a ticket: have %+v", v)
 			}
 			book(t, s.Budgets())
@@ -188,7 +188,7 @@ func TestAFlushWithoutAnAnswerIsNotTakenForRefused(t *testing.T) {
 	s := openAt(t, p.url(), nil)
 	giveTables(t, s.Budgets(), 100)
 	flush := func(number uint64) ([]uint64, error) {
-		f := usage.Flush{Ticket: usage.Ticket{Series: 42, Number: number}, Shard: usage.ShardOf("ann"), Position: 2,
+		f := usage.Flush{WriteID: usage.WriteID{Series: 42, Number: number}, Shard: usage.ShardOf("ann"), Position: 2,
 			Entries: []usage.Entry{{Key: "ann", Net: 7}}}
 		return s.budgets.Flush(t.Context(), []usage.Flush{f})
 	}
@@ -204,11 +204,11 @@ func TestAFlushWithoutAnAnswerIsNotTakenForRefused(t *testing.T) {
 	}
 }
 
-func FuzzParseTickets(f *testing.F) {
+func FuzzParseWriteIDs(f *testing.F) {
 	f.Add("#t42", "7 8 10 8")
 	f.Add("#t0", "18446744073709551615")
 	f.Fuzz(func(t *testing.T, field, text string) {
-		set, ok := parseTickets(field, text)
+		set, ok := parseWriteIDs(field, text)
 		if !ok {
 			return
 		}
@@ -220,7 +220,7 @@ func FuzzParseTickets(f *testing.F) {
 	})
 }
 
-func TestTicketsAreChunked(t *testing.T) {
+func TestWriteIDsAreChunked(t *testing.T) {
 	t.Parallel()
 	r := newLoggingRegion(t)
 	reporter := allowance.NewReporter(allowance.ReporterConfig{
@@ -233,20 +233,20 @@ func TestTicketsAreChunked(t *testing.T) {
 		asks := []usage.Ask{reserve, reserve} // the second one leaves a gap, like a denied request
 		reporter.Prepare(0, asks)
 		mustTake(t, r.store.budgets, asks[0])
-		series = asks[0].Ticket.Series
-		stored = append(stored, asks[0].Ticket.Number)
+		series = asks[0].WriteID.Series
+		stored = append(stored, asks[0].WriteID.Number)
 	}
 	r.do("DEL", r.annsLine().head+":view")
 	r.charge("ann", 1) // building a view must not lower the layout
 	if have := do(t, r.store, "HGET", r.store.names().state, "layout"); have != "3" {
 		t.Errorf("have layout %v, want 3", have)
 	}
-	rewritten := do(t, r.store, "HGET", r.annsLine().head+":1", string(appendTicketsField(nil, series))).(string)
+	rewritten := do(t, r.store, "HGET", r.annsLine().head+":1", string(appendWriteIDsField(nil, series))).(string)
 	if len(rewritten) >= 300 {
 		t.Errorf("each ticket rewrites %d bytes", len(rewritten))
 	}
-	want := []usage.TicketSet{usage.NewTicketSet(series, stored...)}
-	if b := r.sealAnnsLine(); !reflect.DeepEqual(b.Tickets, want) || b.Entries[0].Net != 150 {
+	want := []usage.WriteIDSet{usage.NewWriteIDSet(series, stored...)}
+	if b := r.sealAnnsLine(); !reflect.DeepEqual(b.WriteIDs, want) || b.Entries[0].Net != 150 {
 		t.Errorf("have %+v, want 150 and the tickets %v", b, want)
 	}
 }
