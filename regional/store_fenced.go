@@ -63,7 +63,7 @@ type fencedBudgets struct {
 	fence *agentloop.Fence
 }
 
-func (s *fencedBudgets) Take(ctx context.Context, asks []usage.Ask) ([]usage.Verdict, error) {
+func (s *fencedBudgets) Take(ctx context.Context, asks []usage.Check) ([]usage.Verdict, error) {
 	if err := s.fence.Err(); err != nil {
 		return nil, err
 	}

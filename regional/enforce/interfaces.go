@@ -77,7 +77,7 @@ type Take struct {
 	Incarnation string
 	Config      uint64
 	Asks        []bucket.Ask
-	Budgets     []usage.Ask
+	Budgets     []usage.Check
 	// Patient says that the request is denied, or a settlement may count twice, if the store does not answer. So it is worth
 	// waiting longer for a slow store.
 	Patient bool

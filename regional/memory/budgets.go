@@ -19,7 +19,7 @@ func (b budgets) do(ctx context.Context, step func(ls *allowance.Lines, now quot
 	return b.s.do(ctx, func(_ *bucket.Store, now quota.Micros) error { step(&b.s.lines, now); return nil })
 }
 
-func (b budgets) Take(ctx context.Context, asks []usage.Ask) (verdicts []usage.Verdict, err error) {
+func (b budgets) Take(ctx context.Context, asks []usage.Check) (verdicts []usage.Verdict, err error) {
 	err = b.do(ctx, func(ls *allowance.Lines, now quota.Micros) { verdicts = ls.Take(now, asks) })
 	return verdicts, err
 }

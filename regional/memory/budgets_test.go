@@ -11,7 +11,7 @@ import (
 
 func TestBudgetsStopAndEmptyWithTheStore(t *testing.T) {
 	s, ctx := memory.New(), t.Context()
-	lines, asks := s.Budgets(), []usage.Ask{{Key: "d|user=ann#day", Class: "day", Cost: 3, Need: 3}}
+	lines, asks := s.Budgets(), []usage.Check{{Key: "d|user=ann#day", Class: "day", Cost: 3, Need: 3}}
 	shard := usage.ShardOf(asks[0].Key)
 	wantRoom := func(when string, fits bool, room int64) {
 		t.Helper()

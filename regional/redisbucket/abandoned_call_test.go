@@ -23,7 +23,7 @@ import (
 // call (allowance.Stray) has charged.
 
 // both returns the take of a request with a rate and some budgets.
-func both(st bucket.State, rate bucket.Ask, budgets ...usage.Ask) enforce.Take {
+func both(st bucket.State, rate bucket.Ask, budgets ...usage.Check) enforce.Take {
 	t := of(st, rate)
 	t.Budgets = budgets
 	return t
@@ -200,7 +200,7 @@ func TestACallThatComesAfterTheQuestionDoesNothing(t *testing.T) {
 
 	r := receipt{store: s, key: string(c.receipt), number: c.number, incarnation: st.Incarnation}
 	r.sentAt = time.Now()
-	if n, err := r.admits(t.Context(), 0, []usage.Ask{spend("k#month", 1)}); n != 0 || err != nil {
+	if n, err := r.admits(t.Context(), 0, []usage.Check{spend("k#month", 1)}); n != 0 || err != nil {
 		t.Fatalf("have %d, %v", n, err)
 	}
 	if _, err := runInts(t.Context(), s.client.Load(), c.script(), c.args); err != nil {
@@ -251,9 +251,9 @@ func testASpentBudgetTakesNothingOfASharedRate(t *testing.T, c *redistest.Cluste
 
 // The leader looks for a call in doubt by its time.
 func TestRequestsShareATimeOnlyWithinOneGrain(t *testing.T) {
-	first := usage.Ask{Made: usage.TimeGrain}
+	first := usage.Check{Made: usage.TimeGrain}
 	for requestTime, want := range map[quota.Micros]bool{2*usage.TimeGrain - 1: true, 2 * usage.TimeGrain: false} {
-		if have := sameButForTime(first, usage.Ask{Made: requestTime}); have != want {
+		if have := sameButForTime(first, usage.Check{Made: requestTime}); have != want {
 			t.Errorf("at %d: have %v, want %v", requestTime, have, want)
 		}
 	}

@@ -34,7 +34,7 @@ func BenchmarkBudgetBesideRate(b *testing.B) {
 			lines := openAt(b, shared.URL(), nil).Budgets()
 			giveTables(b, lines, quota.MaxTokens, keys...)
 			measureCPU(b, load.callers, func(i int) bool {
-				v, err := lines.Take(context.Background(), []usage.Ask{spend(keys[i%len(keys)], 1)})
+				v, err := lines.Take(context.Background(), []usage.Check{spend(keys[i%len(keys)], 1)})
 				return err == nil && v[0].Fits
 			})
 		})
@@ -56,7 +56,7 @@ func BenchmarkSweep(b *testing.B) {
 		b.Run(strconv.Itoa(customers), func(b *testing.B) {
 			lines := openAt(b, shared.URL(), nil).Budgets()
 			giveTables(b, lines, quota.MaxTokens)
-			asks := make([]usage.Ask, customers)
+			asks := make([]usage.Check, customers)
 			for i := range asks {
 				asks[i] = spend(quota.Key(fmt.Sprintf("api|user=%d#month", i)), 1)
 			}

@@ -45,7 +45,7 @@ func wordsIn(reply any) (n int) {
 // chargeEach makes one request for each of so many customers.
 func chargeEach(tb testing.TB, lines usage.Store, customers int) {
 	tb.Helper()
-	asks := make([]usage.Ask, customers)
+	asks := make([]usage.Check, customers)
 	for i := range asks {
 		asks[i] = spend(quota.Key(fmt.Sprintf("api|user=%d#month", i)), 1)
 	}

@@ -23,8 +23,8 @@ import (
 )
 
 // spend asks for micro-tokens of a key of the class c.
-func spend(key quota.Key, cost quota.Tokens) usage.Ask {
-	return usage.Ask{Key: key, Class: "c", Cost: cost, Need: max(1, cost), Expires: 31 * day}
+func spend(key quota.Key, cost quota.Tokens) usage.Check {
+	return usage.Check{Key: key, Class: "c", Cost: cost, Need: max(1, cost), Expires: 31 * day}
 }
 
 func sealAll(tb testing.TB, lines usage.Store) (batches []usage.Batch) {
@@ -71,7 +71,7 @@ func book(tb testing.TB, lines usage.Store) map[quota.Key]quota.Tokens {
 	return net
 }
 
-func mustTake(tb testing.TB, lines usage.Store, asks ...usage.Ask) []usage.Verdict {
+func mustTake(tb testing.TB, lines usage.Store, asks ...usage.Check) []usage.Verdict {
 	tb.Helper()
 	verdicts, err := lines.Take(context.Background(), asks)
 	if err != nil {
@@ -85,7 +85,7 @@ func headroomOf(tb testing.TB, lines usage.Store, key quota.Key) quota.Tokens {
 	tb.Helper()
 	var verdicts []usage.Verdict
 	repeat(tb, func() (err error) {
-		verdicts, err = lines.Take(context.Background(), []usage.Ask{spend(key, 0)})
+		verdicts, err = lines.Take(context.Background(), []usage.Check{spend(key, 0)})
 		return err
 	})
 	return verdicts[0].Room
@@ -204,7 +204,7 @@ func testConcurrentTakes(t *testing.T, url string) {
 		wg.Go(func() {
 			own := 1 + caller%4
 			for range 10 {
-				v, err := agents[caller/16].Take(t.Context(), []usage.Ask{spend(keys[own], 1), spend(keys[0], 3)})
+				v, err := agents[caller/16].Take(t.Context(), []usage.Check{spend(keys[own], 1), spend(keys[0], 3)})
 				if err != nil {
 					t.Error(err)
 				} else if v[0].Fits && v[1].Fits {
@@ -235,7 +235,7 @@ func testTakesApart(t *testing.T, c *redistest.Cluster) {
 			}})
 		}
 		for range 6 {
-			var asks []usage.Ask
+			var asks []usage.Check
 			for range 4 {
 				a := spend(keys[random.IntN(len(keys))], quota.Tokens(random.IntN(8)))
 				if random.IntN(4) == 0 {
@@ -281,7 +281,7 @@ func TestAnUnreadableLineHarmsNoOther(t *testing.T) {
 			mustTake(t, lines, spend(key, 1), spend(neighbour, 2), spend(other, 3))
 			tc.corrupt[1] = s.budgets.line(usage.ShardOf(key)).head + tc.corrupt[1].(string)
 			do(t, s, tc.corrupt...)
-			late := usage.Ask{Key: key, Class: "c", Cost: 1, Most: 10}
+			late := usage.Check{Key: key, Class: "c", Cost: 1, Most: 10}
 			if v := mustTake(t, lines, late, spend(other, 1)); v[1].Room != 6 {
 				t.Errorf("have %+v", v)
 			}
@@ -308,7 +308,7 @@ func TestLinesRefuseANewerLayout(t *testing.T) {
 	lines, ctx := s.Budgets(), t.Context()
 	giveTables(t, lines, 10)
 	do(t, s, "HSET", s.names().state, "layout", "5")
-	_, takeErr := lines.Take(ctx, []usage.Ask{spend("a#day", 1)})
+	_, takeErr := lines.Take(ctx, []usage.Check{spend("a#day", 1)})
 	_, reached, sealErr := lines.Seal(ctx, usage.All, usage.All, 1)
 	_, flushErr := lines.Flush(ctx, []usage.Flush{{WriteID: usage.WriteID{Series: 1, Number: 1}, Position: 1}})
 	applyErr := lines.Apply(ctx, []usage.Answer{{To: 1}})

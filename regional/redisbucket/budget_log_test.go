@@ -233,8 +233,8 @@ func TestAChargeLogLocksOutOlderAgents(t *testing.T) {
 }
 
 func TestDetoursAreRememberedForAWhile(t *testing.T) {
-	ann := &group{identity: 1, budgets: []usage.Ask{{Key: "ann#day"}}}
-	sameLine := &group{identity: 2, budgets: []usage.Ask{{Key: "ann#month"}}}
+	ann := &group{identity: 1, budgets: []usage.Check{{Key: "ann#day"}}}
+	sameLine := &group{identity: 2, budgets: []usage.Check{{Key: "ann#month"}}}
 	begin := time.Now().Truncate(forgetDetoursEvery)
 	for _, tc := range []struct {
 		name              string

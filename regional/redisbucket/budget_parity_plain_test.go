@@ -12,7 +12,7 @@ import (
 // The steps of TestLinesEqualReference that reach the charge log.
 
 // perhapsPlain mostly allows an ask to be logged, if a reporter would.
-func (w *lineTwins) perhapsPlain(a usage.Ask) usage.Ask {
+func (w *lineTwins) perhapsPlain(a usage.Check) usage.Check {
 	spends := 0 < a.Cost && a.Cost <= a.Need
 	if spends && a.Made != 0 && !a.Settles && a.Until == 0 && a.WriteID.IsZero() {
 		a.MayLog = pick(w, "may log", true, true, true, false)
@@ -23,7 +23,7 @@ func (w *lineTwins) perhapsPlain(a usage.Ask) usage.Ask {
 }
 
 // loggedAs allows the reference to log only what Redis has logged, because a store may decline to.
-func (w *lineTwins) loggedAs(verdicts []usage.Verdict, asks []usage.Ask) []usage.Ask {
+func (w *lineTwins) loggedAs(verdicts []usage.Verdict, asks []usage.Check) []usage.Check {
 	asks = slices.Clone(asks)
 	for i := range asks {
 		asks[i].MayLog = asks[i].MayLog && verdicts[i].Logged
@@ -51,10 +51,10 @@ func (w *lineTwins) plainChecks() {
 	}
 }
 
-func (w *lineTwins) plainCheck() (asks []usage.Ask) {
+func (w *lineTwins) plainCheck() (asks []usage.Check) {
 	for _, k := range pick(w, "keys", twinKeys[:1], twinKeys[:2], twinKeys[2:3], twinKeys[3:]) {
 		cost := pick[quota.Tokens](w, "cost", 1, 2, 3, 1, 2, quota.MaxTokens/4)
-		a := usage.Ask{
+		a := usage.Check{
 			Key: k, Class: pick(w, "class", "free", "paid"), Cost: cost, Need: cost, Chosen: w.amount("chosen"),
 			Limit: pick[quota.Tokens](w, "limit", 2000, quota.MaxTokens), Made: w.requestTime(),
 			LocalFirst: rapid.Bool().Draw(w.t, "local first"),
@@ -73,7 +73,7 @@ func (w *lineTwins) predictableAnswer(b usage.Batch) usage.Answer {
 		if usage.ShardOf(k) != b.Shard {
 			continue
 		}
-		known, _ := w.ref.Judge(w.now, []usage.Ask{{Key: k}})
+		known, _ := w.ref.Judge(w.now, []usage.Check{{Key: k}})
 		used := max(0, bounded(known[0].Used+pick[quota.Tokens](w, "elsewhere", 0, 1, 2, 30, -1)))
 		lasts := max(0, known[0].Lasts-pick(w, "later", 0, quota.Second, 0, minute))
 		a.Hints = append(a.Hints, usage.Hint{Key: k, Used: used, Lasts: lasts, Next: lasts, Terms: known[0].Terms})

@@ -125,7 +125,7 @@ func (r *planRegion) serve() {
 }
 
 // call makes one script call, with an ask like a for each customer.
-func (r *planRegion) call(customers []uint64, a usage.Ask) {
+func (r *planRegion) call(customers []uint64, a usage.Check) {
 	share := full(per(60_000, minute, 60_000))
 	share.Whole = true
 	var groups []*group

@@ -41,7 +41,7 @@ func TestARefundFreesNoMoreThanIsKnownToBeUsed(t *testing.T) {
 		"a larger plan has paid": {limit: 1000, balance: 70, used: 3000, refund: 500, usedLater: 3000, left: 70},
 	} {
 		take := func(cost quota.Tokens) bool {
-			verdicts, err := s.budgets.Take(t.Context(), []usage.Ask{{
+			verdicts, err := s.budgets.Take(t.Context(), []usage.Check{{
 				Key: key, Class: "plan", LocalFirst: true, Limit: tc.limit, Made: 1, Reserved: true,
 				Cost: cost, Need: max(0, cost),
 			}})
@@ -72,8 +72,8 @@ func TestADenialShowsAnUnbookedRefundToABalance(t *testing.T) {
 	var id uint64
 	for _, charge := range []quota.Key{"sealed", "booked"} {
 		take := func(cost quota.Tokens) usage.Verdict {
-			ask := usage.Ask{Key: charge, Class: "plan", LocalFirst: true, Made: 1, Cost: cost, Need: max(0, cost)}
-			verdicts, err := s.budgets.Take(t.Context(), []usage.Ask{ask})
+			ask := usage.Check{Key: charge, Class: "plan", LocalFirst: true, Made: 1, Cost: cost, Need: max(0, cost)}
+			verdicts, err := s.budgets.Take(t.Context(), []usage.Check{ask})
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -116,17 +116,17 @@ func TestTheRefundOfAnExpiredChargeFreesNothing(t *testing.T) {
 	reference.Apply(0, table)
 	succeed(t, s.budgets.Apply(t.Context(), table))
 
-	a := usage.Ask{Key: "ann", Class: "c", Cost: 100, Need: 100, Limit: 100, Made: 1, LocalFirst: true}
-	reference.Take(0, []usage.Ask{a})
+	a := usage.Check{Key: "ann", Class: "c", Cost: 100, Need: 100, Limit: 100, Made: 1, LocalFirst: true}
+	reference.Take(0, []usage.Check{a})
 	mustTake(t, s.budgets, a)
 	seal(2)
 	a.Cost, a.Need = -90, 0
-	reference.Take(0, []usage.Ask{a})
+	reference.Take(0, []usage.Check{a})
 	mustTake(t, s.budgets, a)
 
 	a.Cost, a.Need = 101, 101
 	a.Expires = 1
-	if v := reference.Take(1, []usage.Ask{a})[0]; v.Fits || v.Used != 0 {
+	if v := reference.Take(1, []usage.Check{a})[0]; v.Fits || v.Used != 0 {
 		t.Errorf("the reference has %+v, want a denial and no usage", v)
 	}
 	if v := mustTake(t, s.budgets, a)[0]; v.Fits || v.Used != 0 {

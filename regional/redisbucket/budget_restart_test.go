@@ -51,9 +51,9 @@ func TestLinesOnAPromotedClusterNodeWaitForAnAnswer(t *testing.T) {
 	t.Parallel()
 	c := redistest.RunCluster(t, 3, true)
 	key := in(0, 1)[0] // on the first node
-	take := func(ask usage.Ask) func(*Store) (bool, error) {
+	take := func(ask usage.Check) func(*Store) (bool, error) {
 		return func(s *Store) (bool, error) {
-			res, err := s.Take(t.Context(), enforce.Take{Budgets: []usage.Ask{ask}})
+			res, err := s.Take(t.Context(), enforce.Take{Budgets: []usage.Check{ask}})
 			return res.Admitted, err
 		}
 	}
@@ -98,7 +98,7 @@ func TestAClusterNodeFromASnapshotAdmitsNothing(t *testing.T) {
 	book(t, ofBudget.budgets)
 	ofRate := openAt(t, c.URL(), nil)
 	takes := map[*Store]enforce.Take{
-		ofBudget: {Budgets: []usage.Ask{spend(key, 1)}},
+		ofBudget: {Budgets: []usage.Check{spend(key, 1)}},
 		ofRate:   of(connected(t, ofRate), ask(key, 1, full(per(0, day, 10)))),
 	}
 	for s, request := range takes {

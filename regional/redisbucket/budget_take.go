@@ -13,7 +13,7 @@ import (
 // Take implements usage.Store. It checks and charges budgets through Store.Take, without rate limits and with the
 // longer timeout (Patient). A Redis Cluster charges one partition after another, so if a later one denies the request,
 // the earlier charges (Strays) are refunded here.
-func (b *budgetStore) Take(ctx context.Context, asks []usage.Ask) ([]usage.Verdict, error) {
+func (b *budgetStore) Take(ctx context.Context, asks []usage.Check) ([]usage.Verdict, error) {
 	if len(asks) == 0 {
 		return []usage.Verdict{}, nil
 	}
@@ -33,10 +33,10 @@ func (b *budgetStore) refund(ctx context.Context, s allowance.Stray) error {
 	if err != nil {
 		return err
 	}
-	var refunds []usage.Ask
+	var refunds []usage.Check
 	for i, tokens := range net {
-		a := &s.Asks[i]
-		refunds = append(refunds, usage.Ask{Key: a.Key, Class: a.Class, Cost: -tokens, Most: quota.MaxTokens, Made: a.Made})
+		a := &s.Checks[i]
+		refunds = append(refunds, usage.Check{Key: a.Key, Class: a.Class, Cost: -tokens, Most: quota.MaxTokens, Made: a.Made})
 	}
 	_, err = b.s.Take(ctx, enforce.Take{Budgets: refunds, Patient: true})
 	return err

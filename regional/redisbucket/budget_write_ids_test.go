@@ -15,15 +15,15 @@ import (
 	"github.com/quorate/quorate/regional/redisbucket/redistest"
 )
 
-func withWriteID(a usage.Ask, number uint64) usage.Ask {
+func withWriteID(a usage.Check, number uint64) usage.Check {
 	a.WriteID = usage.WriteID{Series: 42, Number: number}
 	return a
 }
 
 func TestTheFirstHoldOrPlanLocksOlderAgentsOut(t *testing.T) {
-	for name, change := range map[string]func(*usage.Ask){
-		"hold": func(a *usage.Ask) { a.Until = 99 },
-		"plan": func(a *usage.Ask) { a.Plan = 7 },
+	for name, change := range map[string]func(*usage.Check){
+		"hold": func(a *usage.Check) { a.Until = 99 },
+		"plan": func(a *usage.Check) { a.Plan = 7 },
 	} {
 		s := openAt(t, shared.URL(), nil)
 		giveTables(t, s.Budgets(), 100)
@@ -41,7 +41,7 @@ func TestTheFirstWriteIDLocksOlderAgentsOut(t *testing.T) {
 	s := openAt(t, shared.URL(), nil)
 	giveTables(t, s.Budgets(), 100)
 	for _, step := range []struct {
-		ask    usage.Ask
+		ask    usage.Check
 		layout string
 	}{
 		{spend("ann", 1), "1"},
@@ -101,7 +101,7 @@ func TestAServerThatReturnsFromASnapshotIsNotTrusted(t *testing.T) {
 				t.Errorf("%d idle lines report, want all", have)
 			}
 
-			refund := usage.Ask{Key: "ann", Class: "c", Cost: -7, Made: 1}
+			refund := usage.Check{Key: "ann", Class: "c", Cost: -7, Made: 1}
 			// Only a durable server keeps its table. Any other decides like an empty one until it is answered.
 			if v := mustTake(t, s.Budgets(), refund)[0]; v.Uncharged != 7 || (v.Allowance == 100) != durable {
 				t.Errorf("without a ticket: have %+v, want the old line to refuse the refund", v)
@@ -123,7 +123,7 @@ func TestAReceiptClaimsNoRefundThatWasRefused(t *testing.T) {
 	s := openAt(t, p.url(), nil)
 	st := connected(t, s)
 	p.swallow.Store(true)
-	lost, _ := s.Take(t.Context(), both(st, ask("all", 0, tenADay), usage.Ask{Key: "ann", Cost: -7, Made: 1}))
+	lost, _ := s.Take(t.Context(), both(st, ask("all", 0, tenADay), usage.Check{Key: "ann", Cost: -7, Made: 1}))
 	if net, err := chargedBy(t, lost); !errors.Is(err, allowance.ErrUnknown) {
 		t.Errorf("a line without a table has refunded %v, %v; want a doubt", net, err)
 	}
@@ -158,7 +158,7 @@ func killDuringARound(t *testing.T, s *Store, server *redistest.Server) {
 	a := spend("ann", 7)
 	a.Limit = 100
 	a.Fallback = usage.Fallback{LocalFirst: true, Standing: 100}
-	if o := reporter.Alone(0, []usage.Ask{a}, true)[0]; !o.Fits {
+	if o := reporter.Alone(0, []usage.Check{a}, true)[0]; !o.Fits {
 		t.Fatalf("the fallback denies: %+v", o)
 	}
 	_ = reporter.End(t.Context(), 0, &round, nil)
@@ -174,7 +174,7 @@ func killDuringARound(t *testing.T, s *Store, server *redistest.Server) {
 func awaitRefusedConnection(t *testing.T, s *Store) {
 	t.Helper()
 	repeat(t, func() error {
-		_, err := s.Budgets().Take(t.Context(), []usage.Ask{spend("ann", 1)})
+		_, err := s.Budgets().Take(t.Context(), []usage.Check{spend("ann", 1)})
 		if unreachable(err) || errors.Is(err, gobreaker.ErrOpenState) {
 			return nil
 		}
@@ -229,8 +229,8 @@ func TestWriteIDsAreChunked(t *testing.T) {
 	var stored []uint64
 	var series uint64
 	for range 150 {
-		reserve := usage.Ask{Key: "ann#day", Cost: 1, Most: 1000, Made: 1, Reserves: true}
-		asks := []usage.Ask{reserve, reserve} // the second one leaves a gap, like a denied request
+		reserve := usage.Check{Key: "ann#day", Cost: 1, Most: 1000, Made: 1, Reserves: true}
+		asks := []usage.Check{reserve, reserve} // the second one leaves a gap, like a denied request
 		reporter.Prepare(0, asks)
 		mustTake(t, r.store.budgets, asks[0])
 		series = asks[0].WriteID.Series

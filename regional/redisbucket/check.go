@@ -97,7 +97,7 @@ const removeKeys = "for i = ARGV[1] + 0, #KEYS do redis.call('PEXPIRE', KEYS[i],
 
 // tryBudget charges a late cost and then a plain check, and finds each in the next batch.
 func (s *Store) tryBudget(ctx context.Context) error {
-	if _, err := s.budgets.Take(ctx, []usage.Ask{{Key: trialKey, Cost: quota.Token, Most: quota.Token}}); err != nil {
+	if _, err := s.budgets.Take(ctx, []usage.Check{{Key: trialKey, Cost: quota.Token, Most: quota.Token}}); err != nil {
 		return fmt.Errorf("test a budget: %w", err)
 	}
 	sealed, err := s.sealTrialCharge(ctx, 1)
@@ -119,7 +119,7 @@ func (s *Store) tryPlainCheck(ctx context.Context, sealed usage.Batch) error {
 	if err := s.budgets.Apply(ctx, []usage.Answer{answer}); err != nil {
 		return err
 	}
-	verdicts, err := s.budgets.Take(ctx, []usage.Ask{{
+	verdicts, err := s.budgets.Take(ctx, []usage.Check{{
 		Key: trialKey, Class: class, Cost: quota.Token, Need: quota.Token, Limit: 100 * quota.Token, Made: 1,
 		Expires: window, LocalFirst: true, MayLog: true, Fallback: usage.Fallback{WindowEnd: window},
 	}})

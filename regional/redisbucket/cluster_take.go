@@ -100,7 +100,7 @@ func (c *clustered) rankOf(p *portion) rank {
 	case len(p.Asks) > 0 && p.Asks[0].Cost < 0:
 		return refunding
 	case slices.ContainsFunc(p.Asks, func(a bucket.Ask) bool { return c.denying.has(c.s.seed, a.Key) }),
-		slices.ContainsFunc(p.Budgets, func(a usage.Ask) bool { return c.denying.has(c.s.seed, a.Key) }):
+		slices.ContainsFunc(p.Budgets, func(a usage.Check) bool { return c.denying.has(c.s.seed, a.Key) }):
 		return knownToDeny
 	case len(p.Budgets) > 0:
 		return withBudgets

@@ -30,8 +30,8 @@ type continuity struct {
 
 // proveUnbooked returns nil if no batch can have had these asks of the call, and otherwise an error of Stray.Charged.
 // The caller holds the lock.
-func (r *receipt) proveUnbooked(ctx context.Context, asks []usage.Ask) error {
-	hasWriteID := func(a usage.Ask) bool { return !a.WriteID.IsZero() }
+func (r *receipt) proveUnbooked(ctx context.Context, asks []usage.Check) error {
+	hasWriteID := func(a usage.Check) bool { return !a.WriteID.IsZero() }
 	if slices.ContainsFunc(asks, hasWriteID) { // the books reverse it exactly, and need not wait
 		return allowance.ErrUnknown
 	}

@@ -63,7 +63,7 @@ func TestOnlyALocalFirstBudgetGivesUpEarlyOnASilentServer(t *testing.T) {
 	for _, tc := range []struct{ localFirst, hopeless, early bool }{
 		{localFirst: true, hopeless: true, early: true}, {localFirst: true}, {hopeless: true},
 	} {
-		w := &waiter{budgets: []usage.Ask{{Fallback: usage.Fallback{LocalFirst: tc.localFirst}}}}
+		w := &waiter{budgets: []usage.Check{{Fallback: usage.Fallback{LocalFirst: tc.localFirst}}}}
 		if wait, _ := timeForBudgets(ctx, w, tc.hopeless); (wait < time.Hour/2) != tc.early {
 			t.Errorf("%+v: it waits %v of an hour", tc, wait)
 		}

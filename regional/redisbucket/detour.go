@@ -55,7 +55,7 @@ func (d *detours) has(g *group) bool {
 	return d.lines != 0 && d.lines&linesOf(g.budgets) != 0 || d.keys[g.identity%detourKeys]
 }
 
-func linesOf(asks []usage.Ask) (lines usage.Set) {
+func linesOf(asks []usage.Check) (lines usage.Set) {
 	for i := range asks {
 		lines |= usage.Only(usage.ShardOf(asks[i].Key))
 	}
@@ -77,7 +77,7 @@ const minLoggedRequests = 64
 
 // mayLogStrict reports whether the strict budgets among some asks, if any, may go to the charge log. An evicted running
 // total would give its key the allowance again.
-func (s *Store) mayLogStrict(asks []usage.Ask) bool {
+func (s *Store) mayLogStrict(asks []usage.Check) bool {
 	for i := range asks {
 		a := &asks[i]
 		if a.LocalFirst {

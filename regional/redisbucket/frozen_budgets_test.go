@@ -111,8 +111,8 @@ func (f frozenBudgets) checkAllowances(t *testing.T, lines usage.Store, set *rul
 		headroom := quota.Tokens(b.Allowance*float64(quota.Token)+0.5) - unbooked[key]
 
 		probe := func(need quota.Tokens) usage.Verdict {
-			ask := usage.Ask{Key: key, Class: limit.Class(), Need: need, Limit: limit.Burst}
-			verdicts, err := lines.Take(t.Context(), []usage.Ask{ask})
+			ask := usage.Check{Key: key, Class: limit.Class(), Need: need, Limit: limit.Burst}
+			verdicts, err := lines.Take(t.Context(), []usage.Check{ask})
 			succeed(t, err)
 			return verdicts[0]
 		}

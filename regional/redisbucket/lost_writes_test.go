@@ -54,7 +54,7 @@ func TestACallWithoutAReceiptIsUnbilledIfItsLineGoesOn(t *testing.T) {
 		wantOutcome := func(when string, want error) {
 			t.Helper()
 			time.Sleep(recheckAfter)
-			if _, err := missing.admits(t.Context(), 0, []usage.Ask{spend("ann", 1)}); !errors.Is(err, want) {
+			if _, err := missing.admits(t.Context(), 0, []usage.Check{spend("ann", 1)}); !errors.Is(err, want) {
 				t.Errorf("%s: have %v, want %v", when, err, want)
 			}
 		}
@@ -110,7 +110,7 @@ func chargeAfterAStall(t *testing.T, s *Store, server *redistest.Server, client 
 
 	var served quota.Tokens
 	eventually(t, "ann is served", func() bool {
-		res, err := s.Take(t.Context(), enforce.Take{Budgets: []usage.Ask{spend("ann", 3)}})
+		res, err := s.Take(t.Context(), enforce.Take{Budgets: []usage.Check{spend("ann", 3)}})
 		if len(res.Strays) > 0 && hook.isDone.Load() {
 			t.Fatalf("a call has failed on a connection that should have been closed: %v", err)
 		}

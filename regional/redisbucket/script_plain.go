@@ -13,12 +13,12 @@ import (
 
 // This file encodes a call of the script for plain checks. plain_call.lua describes its arguments.
 
-// maxPlainAsks bounds the buckets and budgets of a plain group, because the script recurses once for each.
-const maxPlainAsks = 16
+// maxPlainChecks bounds the buckets and budgets of a plain group, because the script recurses once for each.
+const maxPlainChecks = 16
 
 // hasOnlyPlainChecks reports whether the script for plain checks may be able to serve a group.
 func (g *group) hasOnlyPlainChecks() bool {
-	if len(g.budgets) == 0 || g.busy || len(g.asks)+len(g.budgets) > maxPlainAsks {
+	if len(g.budgets) == 0 || g.busy || len(g.asks)+len(g.budgets) > maxPlainChecks {
 		return false
 	}
 	for i := range g.budgets {
@@ -45,7 +45,7 @@ func justTakesTokens(a *bucket.Ask) bool {
 const (
 	endOfSet byte = iota
 	bucketAsk
-	budgetAsk
+	budgetCheck
 )
 
 // plainCall builds the arguments of a call. Its buffers are reused between calls. All indexes count from 1, as in Lua.
@@ -163,7 +163,7 @@ func (p *plainCall) planSet(g *group, to *target) {
 		case ask < len(g.asks):
 			return bucketAsk
 		case ask < len(g.asks)+len(g.budgets):
-			return budgetAsk
+			return budgetCheck
 		}
 		return endOfSet
 	}
@@ -198,7 +198,7 @@ func (to *target) recordSuffix(st bucket.Standing) string {
 }
 
 // planBudget appends an ask as plain_budget.lua reads it.
-func (p *plainCall) planBudget(a *usage.Ask, nextKind byte) {
+func (p *plainCall) planBudget(a *usage.Check, nextKind byte) {
 	shard := usage.ShardOf(a.Key)
 	field := indexOfText(p, &p.fields, a.Class, func(class string) string { return defaultPrefix + class })
 	life := indexOfText(p, &p.lives, a.Expires, totalLife)

@@ -161,7 +161,7 @@ func timeForBudgets(ctx context.Context, w *waiter, hopeless bool) (time.Duratio
 		return 0, false
 	}
 	left := time.Until(deadline)
-	needsStore := func(a usage.Ask) bool { return !a.Fallback.LocalFirst }
+	needsStore := func(a usage.Check) bool { return !a.Fallback.LocalFirst }
 	switch {
 	case !hopeless:
 		return left - min(left/5, answerTime), true

@@ -26,7 +26,7 @@ func TestABalanceHidesNoUsageFromALargerPlan(t *testing.T) {
 			t.Run(fmt.Sprint(plan, ", store down: ", storeDown), func(t *testing.T) {
 				w := newImportWorld(t, ofCalls+", enforcement: local_first")
 				admits := func(plan string, cost int) bool {
-					a := w.ask(cost, customer("plan="+plan+",user=ann")...)
+					a := w.check(cost, customer("plan="+plan+",user=ann")...)
 					a.Fallback.LocalFirst = true
 					return w.site("eu").take(a).Fits
 				}
@@ -43,7 +43,7 @@ func TestABalanceHidesNoUsageFromALargerPlan(t *testing.T) {
 func TestAStrictBudgetShowsWhatIsLeftUnderTheRequestsPlan(t *testing.T) {
 	w := newImportWorld(t, ofCalls)
 	for plan, want := range map[string]int{"free": 5, "pro": 10_005} {
-		a := w.ask(0, customer("plan="+plan+",user=ann")...)
+		a := w.check(0, customer("plan="+plan+",user=ann")...)
 		o := w.site("eu").take(a)
 		if have := o.Terms.Total(a.Limit) - o.Used; have != tokens(want) {
 			t.Errorf("%s: %v are left, want %d", plan, have, want)

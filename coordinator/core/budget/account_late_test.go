@@ -172,7 +172,7 @@ func TestAPartitionOfDaysLeavesTheBalanceAlone(t *testing.T) {
 	w := newLateWorld(t, quota.NewestVersion, "local_first")
 	w.site("eu").cut = true
 	for range 5 {
-		if !w.site("eu").take(w.ask(600, user("ann"))).Fits {
+		if !w.site("eu").take(w.check(600, user("ann"))).Fits {
 			t.Fatal("denied in the partition")
 		}
 		w.pass(2 * quota.Second)

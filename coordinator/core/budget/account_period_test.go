@@ -36,7 +36,7 @@ func TestPrepaidUsageWithoutARecordIsBilledOnce(t *testing.T) {
 	for version, billedAgain := range map[quota.ClusterVersion]int{quota.NewestVersion: 0, quota.FleetVersion: 70} {
 		w := newWorldAt(t, version, 1, doc, "eu")
 		w.pass(quota.Second)
-		lateCost := w.ask(70, user("ann"))
+		lateCost := w.check(70, user("ann"))
 		lateCost.Need = 0
 		w.site("eu").decide(lateCost)
 		w.wantBilled(70)

@@ -17,7 +17,7 @@ func TestWhoChoosesThePlan(t *testing.T) {
 	sets := func(plan int) step {
 		return func(w *world) { w.postChanges(Change{Key: annsCounter, Chosen: tokens(plan)}) }
 	}
-	asks := func(plan int, ago quota.Micros) step {
+	checks := func(plan int, ago quota.Micros) step {
 		return func(w *world) {
 			at := w.books.Now() - ago
 			w.bookEntry(usage.Entry{Key: annsCounter, Net: tokens(1), Chosen: tokens(plan), Made: at, Latest: at})
@@ -28,15 +28,17 @@ func TestWhoChoosesThePlan(t *testing.T) {
 		steps   []step
 		want    int
 	}{
-		"an import":                          {quota.NewestVersion, []step{imports(1000)}, 1000},
-		"a corrected import":                 {quota.NewestVersion, []step{imports(1000), imports(100)}, 100},
-		"a request after an import":          {quota.NewestVersion, []step{imports(1000), asks(100, 0)}, 100},
-		"no older request after an import":   {quota.NewestVersion, []step{imports(1000), asks(100, 1)}, 1000},
-		"no older request after a change":    {quota.NewestVersion, []step{sets(1000), asks(100, 1)}, 1000},
-		"an older request, in version 12":    {quota.StrictVersion, []step{sets(1000), asks(100, 1)}, 100},
-		"no import after a request":          {quota.NewestVersion, []step{asks(1000, 0), imports(100)}, 1000},
-		"no import after a change":           {quota.NewestVersion, []step{sets(1000), imports(100)}, 1000},
-		"no import after a request's assent": {quota.NewestVersion, []step{imports(1000), asks(1000, 0), imports(100)}, 1000},
+		"an import":                        {quota.NewestVersion, []step{imports(1000)}, 1000},
+		"a corrected import":               {quota.NewestVersion, []step{imports(1000), imports(100)}, 100},
+		"a request after an import":        {quota.NewestVersion, []step{imports(1000), checks(100, 0)}, 100},
+		"no older request after an import": {quota.NewestVersion, []step{imports(1000), checks(100, 1)}, 1000},
+		"no older request after a change":  {quota.NewestVersion, []step{sets(1000), checks(100, 1)}, 1000},
+		"an older request, in version 12":  {quota.StrictVersion, []step{sets(1000), checks(100, 1)}, 100},
+		"no import after a request":        {quota.NewestVersion, []step{checks(1000, 0), imports(100)}, 1000},
+		"no import after a change":         {quota.NewestVersion, []step{sets(1000), imports(100)}, 1000},
+		"no import after a request's assent": {
+			quota.NewestVersion, []step{imports(1000), checks(1000, 0), imports(100)}, 1000,
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			w := newShop(t, c.version, meteredPlans("", ""))

@@ -42,7 +42,7 @@ func TestABilledAccountKeepsAndAnnouncesItsPeriods(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			w := newWorldAt(t, tc.version, 1, tc.document, "eu")
 			w.pass(quota.Second)
-			k := w.ask(0, user("ann")).Key
+			k := w.check(0, user("ann")).Key
 			if tc.hasRecord {
 				w.mustAmend(Change{Key: k, ID: "order", TopUp: tokens(5)})
 			}

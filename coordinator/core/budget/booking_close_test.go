@@ -10,7 +10,7 @@ import (
 func TestAnAccountWithAnExceptionStaysOpen(t *testing.T) {
 	w := newWorld(t, 1, limit(100, "day", "algorithm: token_bucket"), "eu", "us")
 	w.pass(quota.Second)
-	large := w.ask(60, user("ann"))
+	large := w.check(60, user("ann"))
 	w.site("eu").take(large)
 	w.pass(quota.Second / 2)
 	if !w.books.hasPerKey(large.Key) {

@@ -172,7 +172,7 @@ func TestARestoredNodeFallsBehindLikeTheOthers(t *testing.T) {
 	document := func(n int) string { return strings.TrimSuffix(plans[0], "]}") + fmt.Sprintf(other, n) }
 	w := withRecords(t, 10, 1)
 	w.edit(document(9))
-	gone := w.ask(1, rules.Entry{Key: "ip", Value: "a"}).Key
+	gone := w.check(1, rules.Entry{Key: "ip", Value: "a"}).Key
 	w.post(Command{Accounts: []Account{{Key: gone}}, Close: []quota.Key{gone}}) // which leaves its cell
 	restored, err := Restore(w.books.Snapshot(), w.cfg)
 	if err != nil {
@@ -252,7 +252,7 @@ func TestASpentKeyGetsNoDefaultWhenItsOwnRuleGoes(t *testing.T) {
 	w.site("us").spend(5, 1, user("ann"))
 	w.pass(2 * quota.Second)
 	w.edit(limit(5, "month", "algorithm: token_bucket"))
-	if o := w.site("eu").take(w.ask(1, user("ann"))); o.Fits {
+	if o := w.site("eu").take(w.check(1, user("ann"))); o.Fits {
 		t.Error("ann has spent 5 of 5, and gets the default of the others")
 	}
 }
@@ -325,7 +325,7 @@ func renameASpentBudget(t *testing.T, cluster quota.ClusterVersion) {
 	w.edit(limit(1000, "month", "algorithm: fixed_window, counter: plan"))
 	w.tamper = func(p *Command) { p.Turn = 0 }
 	w.pass(2 * quota.Second)
-	if n, _ := w.books.Allowance("us", w.ask(1, user("ann")).Key); n > 0 {
+	if n, _ := w.books.Allowance("us", w.check(1, user("ann")).Key); n > 0 {
 		t.Errorf("ann has spent her plan, and has an allowance of %s under its new name", n)
 	}
 	w.tamper = nil

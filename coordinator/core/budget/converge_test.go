@@ -112,7 +112,7 @@ var hintChanges = map[string]func(*hintHistory){
 	},
 	"reset": func(h *hintHistory) {
 		if !h.isRemoved {
-			h.post(Command{Forgive: []quota.Key{h.ask(0, user("ann")).Key}})
+			h.post(Command{Forgive: []quota.Key{h.check(0, user("ann")).Key}})
 		}
 	},
 	"usage": (*hintHistory).spendMost,
@@ -176,7 +176,7 @@ func (h *hintHistory) change(name string) {
 	h.story = append(h.story, name)
 	hintChanges[name](h)
 	if !h.isRemoved {
-		h.keys.add(h.ask(0, user("ann")).Key)
+		h.keys.add(h.check(0, user("ann")).Key)
 	}
 }
 
@@ -224,7 +224,7 @@ func (h *hintHistory) applyRules() {
 // changeRecord changes ann's record. Some changes do not suit the present rules, and are refused.
 func (h *hintHistory) changeRecord(c Change) {
 	if !h.isRemoved {
-		c.Key = h.ask(0, user("ann")).Key
+		c.Key = h.check(0, user("ann")).Key
 		h.keys.add(c.Key)
 		_ = h.amend(c)
 	}
@@ -243,7 +243,7 @@ func (h *hintHistory) toggleRecord(remove func()) {
 // spendMost spends nearly all of the small plan in eu. Under the large one, that is not worth a hint for us.
 func (h *hintHistory) spendMost() {
 	if !h.isRemoved {
-		h.site("eu").await(h.ask(950, user("ann")), 200*millisecond)
+		h.site("eu").await(h.check(950, user("ann")), 200*millisecond)
 	}
 }
 

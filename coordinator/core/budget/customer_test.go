@@ -18,7 +18,7 @@ import (
 func (p *play) sell(verb string, args []string) bool {
 	w, c := p.w, Change{}
 	if slices.Contains([]string{"set", "topup", "rm", "periods", "renew", "bring"}, verb) {
-		c.Key = w.ask(0, customer(args[0])...).Key
+		c.Key = w.check(0, customer(args[0])...).Key
 	}
 	switch verb {
 	case "set":
@@ -123,7 +123,7 @@ func randomCompanies(t *testing.T, cluster quota.ClusterVersion, seeds int) {
 			c.pass(quota.Second)
 			c.tamper = c.follow
 			for _, name := range customers {
-				c.plan(c.ask(0, user(name)).Key)
+				c.plan(c.check(0, user(name)).Key)
 			}
 			for range 200 {
 				c.step()
@@ -147,7 +147,7 @@ func (c *company) follow(p *Command) {
 
 func (c *company) plan(k quota.Key) {
 	limit := tokens(c.rand.IntN(300))
-	c.highest[k] = max(c.highest[k], limit, c.ask(0, user("ann")).Limit)
+	c.highest[k] = max(c.highest[k], limit, c.check(0, user("ann")).Limit)
 	if err := c.amend(Change{Key: k, Limit: &limit}); err != nil {
 		c.t.Fatal(err)
 	}
@@ -155,7 +155,7 @@ func (c *company) plan(k quota.Key) {
 
 func (c *company) step() {
 	n := c.rand.IntN
-	s, a := c.sites[n(len(c.sites))], c.ask(1+n(40), user(customers[n(len(customers))]))
+	s, a := c.sites[n(len(c.sites))], c.check(1+n(40), user(customers[n(len(customers))]))
 	switch what := n(100); {
 	case what < 45:
 		c.request(s, a)
@@ -192,7 +192,7 @@ func (c *company) step() {
 	}
 }
 
-func (c *company) request(s *site, a usage.Ask) {
+func (c *company) request(s *site, a usage.Check) {
 	if today := (began + c.now) / day; today != c.today {
 		c.today = today
 		clear(c.admitted)
@@ -228,7 +228,7 @@ func (c *company) audit() {
 	c.readEvents()
 	sums := map[quota.Key]quota.Tokens{}
 	for _, name := range customers {
-		k := c.ask(0, user(name)).Key
+		k := c.check(0, user(name)).Key
 		u := c.books.Usage(k)
 		sums[k] = c.invoiced[k].Charged + u.Period().Charged
 		if have := u.Customer.Balance + u.Customer.Paid + c.invoiced[k].Paid; have != c.toppedUp[k] || have > tokens(210) {
@@ -239,7 +239,7 @@ func (c *company) audit() {
 		c.t.Fatalf("the periods have %v, and charged was %v", sums, c.charged)
 	}
 	for _, name := range customers {
-		k := c.ask(0, user(name)).Key
+		k := c.check(0, user(name)).Key
 		u := c.books.Usage(k)
 		most := u.Left()
 		if u.Period().HasStatement && u.Customer.Balance > 0 { // the balance pays only beyond a limit that was lowered

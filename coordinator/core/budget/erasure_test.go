@@ -67,7 +67,7 @@ func eraseDuringAPartition(t *testing.T, cluster quota.ClusterVersion) {
 		us.cut = true
 		for _, name := range []string{"ann", "new"} {
 			for _, org := range []string{"leaver", "leaver2"} {
-				us.take(w.ask(1, pair("org", org), user(name)))
+				us.take(w.check(1, pair("org", org), user(name)))
 			}
 			w.pass(2 * quota.Second) // the first requests are sealed, and the others open
 		}
@@ -108,7 +108,7 @@ func TestAnErasedCustomerWhoComesBackIsNoticed(t *testing.T) {
 		dropped += d
 		reopened += r
 	}
-	request := w.ask(1, pair("org", "leaver"), user("ann"))
+	request := w.check(1, pair("org", "leaver"), user("ann"))
 	w.site("eu").take(request)
 	w.post(eraseLeaver())
 	w.pass(2 * quota.Second)
@@ -129,7 +129,7 @@ func TestAnErasedCustomerWhoComesBackIsNoticed(t *testing.T) {
 
 func TestOnlyALaterRequestThatWaitsBringsAnErasedKeyBack(t *testing.T) {
 	w := newestWorld(t, orgsAndKeys)
-	large := func() usage.Ask { return w.ask(900, pair("org", "leaver"), user("ann")) }
+	large := func() usage.Check { return w.check(900, pair("org", "leaver"), user("ann")) }
 	earlier := large()
 	erasure := eraseLeaver()
 	erasure.Erase.At = began + w.now

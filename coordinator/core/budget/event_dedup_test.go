@@ -10,7 +10,7 @@ func TestADayAndAMonthThatBeginTogetherHaveDifferentEvents(t *testing.T) {
 	const block = "algorithm: fixed_window, notify_at: [50%]"
 	w := newestWorld(t, limit(100, "day", block))
 	charge := func() Event {
-		w.hand((&usage.Ask{Key: "shop|user=ann", Made: began + w.now}).Entry(tokens(60)))
+		w.hand((&usage.Check{Key: "shop|user=ann", Made: began + w.now}).Entry(tokens(60)))
 		events := w.books.Queue().Events
 		return events[len(events)-1]
 	}
@@ -44,7 +44,7 @@ func TestARefundedThresholdIsNotifiedOnceInEachPeriod(t *testing.T) {
 	} {
 		w := newestWorld(t, limit(100, "day", block))
 		book := func(cost int) {
-			a := w.ask(cost, user("ann"))
+			a := w.check(cost, user("ann"))
 			w.hand(a.Entry(a.Cost))
 		}
 		book(60)
@@ -64,7 +64,7 @@ func TestARefundedThresholdIsNotifiedOnceInEachPeriod(t *testing.T) {
 func TestAFloodOfKeysThatHaveOnlyToldAThresholdIsForgotten(t *testing.T) {
 	w := newestWorld(t, limit(100, "day", "algorithm: fixed_window, notify_at: [50%]"))
 	for _, name := range inShard(w, "ann", 2*usage.MaxOpen) {
-		charge, refund := w.ask(60, user(name)), w.ask(-60, user(name))
+		charge, refund := w.check(60, user(name)), w.check(-60, user(name))
 		w.hand(charge.Entry(charge.Cost))
 		w.hand(refund.Entry(refund.Cost))
 	}

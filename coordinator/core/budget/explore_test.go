@@ -67,7 +67,7 @@ func (x *exploration) proposeWildly(p *Command) {
 		bk := &p.Bookings[i]
 		bk.Wishes = usage.Table{Defaults: []usage.Allowance{{Name: "shop/user#", Tokens: tokens(x.rand.IntN(x.requests))}}}
 		for _, name := range customers {
-			if k := x.ask(0, user(name)).Key; usage.ShardOf(k) == bk.Shard && x.rand.IntN(2) == 0 {
+			if k := x.check(0, user(name)).Key; usage.ShardOf(k) == bk.Shard && x.rand.IntN(2) == 0 {
 				bk.Wishes.Exceptions = append(bk.Wishes.Exceptions,
 					usage.Allowance{Name: string(k), Tokens: max(usage.None, tokens(x.rand.IntN(3*x.requests)-x.requests))})
 			}
@@ -120,7 +120,7 @@ func (x *exploration) reopen() {
 
 // request asks for a cost, or with 0 for all the headroom that there is.
 func (x *exploration) request(s *site, cost int) {
-	a := x.ask(cost, user(customers[x.rand.IntN(len(customers))]))
+	a := x.check(cost, user(customers[x.rand.IntN(len(customers))]))
 	if cost == 0 {
 		a.Cost = max(quota.Token, s.take(a).Room)
 		a.Need = a.Cost
@@ -172,7 +172,7 @@ func (x *exploration) heal() {
 	}
 	x.booked = nil
 	for _, name := range customers {
-		k := x.ask(0, user(name)).Key
+		k := x.check(0, user(name)).Key
 		least := x.books.Usage(k).Left().Floor()
 		have := int64(x.sites[x.rand.IntN(len(x.sites))].spend(1e6, 1+x.rand.IntN(x.requests), user(name)))
 		if most := least + map[string]int64{"token_bucket": 1}[x.algorithm]; have < least || have > most {

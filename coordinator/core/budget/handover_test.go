@@ -29,7 +29,7 @@ func outageOfEU(t *testing.T, version quota.ClusterVersion) (*world, *site) {
 	w.pass(quota.Second)
 	eu := w.site("eu")
 	eu.storeDown = true
-	if o, _ := eu.await(w.ask(50, user("ann")), quota.Second); !o.Fits || !o.Alone {
+	if o, _ := eu.await(w.check(50, user("ann")), quota.Second); !o.Fits || !o.Alone {
 		t.Fatalf("have %+v", o)
 	}
 	w.pass(quota.Second)
@@ -38,7 +38,7 @@ func outageOfEU(t *testing.T, version quota.ClusterVersion) (*world, *site) {
 
 func TestAHandoverIsBookedOnce(t *testing.T) {
 	w, eu := outageOfEU(t, quota.NewestVersion)
-	ann := w.ask(1, user("ann")).Key
+	ann := w.check(1, user("ann")).Key
 	eu.lastRound(false)
 	restored, err := Restore(w.books.Snapshot(), w.cfg)
 	if err != nil || restored.Hash() != w.books.Hash() {
@@ -53,14 +53,14 @@ func TestAHandoverIsBookedOnce(t *testing.T) {
 
 	// The other region holds the rest, so the next agent must not admit 50 again.
 	eu.reporter = allowance.NewReporter(eu.reporter.Config)
-	if o, _ := eu.await(w.ask(50, user("ann")), quota.Second); o.Fits {
+	if o, _ := eu.await(w.check(50, user("ann")), quota.Second); o.Fits {
 		t.Errorf("the next agent has %+v", o)
 	}
 }
 
 func TestATableIsReadWhileAccountsAreBehindARename(t *testing.T) {
 	w, eu, _ := newLocalWorld(t, limit(1000, "month", "algorithm: fixed_window"))
-	old := w.ask(1, user("ann"))
+	old := w.check(1, user("ann"))
 	eu.spend(300, 50, user("ann"))
 	w.pass(quota.Second)
 	w.edit(limit(1000, "month", "algorithm: fixed_window, counter: moved"))

@@ -17,7 +17,7 @@ func newHoldWorld(t *testing.T) *world {
 // holdFor reserves an estimate of Ann's, and returns the function that settles it.
 func (s *site) holdFor(estimate int, lasts quota.Micros) (settle func(cost int)) {
 	s.w.t.Helper()
-	hold := s.w.ask(estimate, user("ann"))
+	hold := s.w.check(estimate, user("ann"))
 	hold.Until = hold.Made + lasts
 	if o, _ := s.await(hold, 4*quota.Second); !o.Fits {
 		s.w.t.Fatalf("the hold of %d is denied", estimate)
@@ -30,14 +30,14 @@ func (s *site) holdFor(estimate int, lasts quota.Micros) (settle func(cost int))
 		final := release
 		final.Cost = tokens(cost)
 		final.Until = 0
-		s.reporter.Take(s.w.t.Context(), s.w.now, []usage.Ask{release, final})
+		s.reporter.Take(s.w.t.Context(), s.w.now, []usage.Check{release, final})
 	}
 }
 
 func (w *world) wantHeld(held, charged int) {
 	w.t.Helper()
 	w.reload()
-	u := w.books.Usage(w.ask(0, user("ann")).Key)
+	u := w.books.Usage(w.check(0, user("ann")).Key)
 	if u.Held != tokens(held) || u.Period().Charged != tokens(charged) {
 		w.t.Errorf("%v are held and %v charged, want %d and %d", u.Held, u.Period().Charged, held, charged)
 	}
@@ -52,7 +52,7 @@ func (s *site) wantSpent(want int) {
 
 func TestAHoldCountsAgainstTheLimitAndTheBalanceAndSpendsNeither(t *testing.T) {
 	w := newHoldWorld(t)
-	key := w.ask(0, user("ann")).Key
+	key := w.check(0, user("ann")).Key
 	w.mustAmend(Change{Key: key, ID: "order", TopUp: tokens(300)})
 	w.pass(quota.Second)
 	settle := w.site("eu").holdFor(1200, hour)
@@ -108,7 +108,7 @@ func TestAHoldOutlastsItsPeriodAndABackup(t *testing.T) {
 	w := newHoldWorld(t)
 	settle := w.site("eu").holdFor(600, hour)
 	w.pass(2 * quota.Second)
-	w.mustAmend(Change{Key: w.ask(0, user("ann")).Key, Renewal: "invoice"})
+	w.mustAmend(Change{Key: w.check(0, user("ann")).Key, Renewal: "invoice"})
 	w.restore(w.backup())
 	w.pass(3 * quota.Second)
 	w.wantHeld(600, 0)
@@ -137,7 +137,7 @@ func TestACallKeepsTheLimitThatHasAdmittedIt(t *testing.T) {
 	w.pass(2 * quota.Second)
 	settle(500)
 	w.pass(2 * quota.Second)
-	if p := w.books.Usage(w.ask(0, user("ann")).Key).Period(); p.Included != tokens(500) {
+	if p := w.books.Usage(w.check(0, user("ann")).Key).Period(); p.Included != tokens(500) {
 		t.Errorf("have %+v", p)
 	}
 }
@@ -149,10 +149,10 @@ func TestAnUndoneReleaseLeavesTheHoldsOfOtherCalls(t *testing.T) {
 	w.pass(2 * quota.Second)
 	for _, net := range []int{-100, -100, 100} {
 		w.bookEntry(usage.Entry{
-			Key: w.ask(0, user("ann")).Key, Net: tokens(net), Made: w.books.Now(), Until: usage.OldestHolds,
+			Key: w.check(0, user("ann")).Key, Net: tokens(net), Made: w.books.Now(), Until: usage.OldestHolds,
 		})
 	}
-	if holds := w.books.account(w.ask(0, user("ann")).Key).holds; len(holds) != 1 || holds[0].Tokens != tokens(300) {
+	if holds := w.books.account(w.check(0, user("ann")).Key).holds; len(holds) != 1 || holds[0].Tokens != tokens(300) {
 		t.Errorf("have %+v", holds)
 	}
 }

@@ -10,7 +10,7 @@ func TestALocalFirstRegionSpendsAReleaseOnce(t *testing.T) {
 	w := newWorld(t, 1, limit(1000, "month", "algorithm: fixed_window, enforcement: local_first"), "eu", "us")
 	w.pass(quota.Second)
 	eu := w.site("eu")
-	hold := w.ask(900, user("ann"))
+	hold := w.check(900, user("ann"))
 	hold.Until = hold.Made + hour
 	eu.take(hold)
 	w.pass(2 * quota.Second)

@@ -21,19 +21,19 @@ func prepaidWorld(t *testing.T, settings string) (*world, *site) {
 	return w, w.site("eu")
 }
 
-func (w *world) askUnder(plan string, cost int) usage.Ask {
-	return w.ask(cost, customer("plan="+plan+",user=ann")...)
+func (w *world) askUnder(plan string, cost int) usage.Check {
+	return w.check(cost, customer("plan="+plan+",user=ann")...)
 }
 
 func TestADowngradeChargesNoEarlierUsageToTheBalance(t *testing.T) {
-	inMemory := func(s *site, a usage.Ask) allowance.Outcome {
+	inMemory := func(s *site, a usage.Check) allowance.Outcome {
 		a.Need = 0
-		return s.reporter.Alone(s.w.now, []usage.Ask{a}, true)[0]
+		return s.reporter.Alone(s.w.now, []usage.Check{a}, true)[0]
 	}
 	loseData := func(s *site) { s.lines = new(allowance.Lines) }
 	for name, path := range map[string]struct {
 		settings string
-		decide   func(*site, usage.Ask) allowance.Outcome
+		decide   func(*site, usage.Check) allowance.Outcome
 		then     func(*site)
 	}{
 		"strict":           {"counter: c", (*site).decide, func(*site) {}},
@@ -58,7 +58,7 @@ func TestADowngradeChargesNoEarlierUsageToTheBalance(t *testing.T) {
 			w.pass(step)
 			small := w.askUnder("free", 7)
 			small.Reserves = true
-			for _, a := range []usage.Ask{large, small, refund} {
+			for _, a := range []usage.Check{large, small, refund} {
 				if o := path.decide(eu, a); !o.Fits {
 					t.Fatalf("%v is denied: %+v", a.Cost, o)
 				}
@@ -87,7 +87,7 @@ func TestAnEntryIsSplitByPlan(t *testing.T) {
 	} {
 		var es allowance.Entries
 		for _, u := range tc.added {
-			a := usage.Ask{Key: "ann", Chosen: u.plan, Made: 1}
+			a := usage.Check{Key: "ann", Chosen: u.plan, Made: 1}
 			es.Add(0, a.Entry(u.net), 0)
 		}
 		var have []used

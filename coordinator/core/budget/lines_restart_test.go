@@ -9,7 +9,7 @@ import (
 func TestOldDataRefillsNoBudget(t *testing.T) {
 	for _, block := range []string{"algorithm: fixed_window", withAllowances} {
 		w, eu, _ := newLocalWorld(t, limit(100, "month", block))
-		a := w.ask(5, user("ann"))
+		a := w.check(5, user("ann"))
 		a.Fallback.LocalFirst = a.LocalFirst
 		snapshot := eu.lines.Clone()
 		eu.spend(100, 5, user("ann"))

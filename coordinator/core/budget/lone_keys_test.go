@@ -26,7 +26,7 @@ func TestANewDefaultIsNotForAKeyThatHasGotItsOwnRule(t *testing.T) {
 	} {
 		w := newWorldAt(t, tt.version, 1, limit(3, "month", "algorithm: token_bucket"), "ap", "eu", "us")
 		w.pass(quota.Second)
-		annByOldRules := w.ask(6, user("ann"))
+		annByOldRules := w.check(6, user("ann"))
 		w.tamper = tt.tamper
 		w.cfg.Older = []*rules.Set{w.cfg.Rules}
 		w.edit(strings.TrimSuffix(limit(600, "month", "algorithm: token_bucket"), "]}") + own)
@@ -34,7 +34,7 @@ func TestANewDefaultIsNotForAKeyThatHasGotItsOwnRule(t *testing.T) {
 		if w.site("eu").take(annByOldRules).Fits {
 			t.Errorf("%s: ann gets 6, and has never had more than 5", tt.reason)
 		}
-		if !w.site("eu").take(w.ask(6, user("meg"))).Fits {
+		if !w.site("eu").take(w.check(6, user("meg"))).Fits {
 			t.Errorf("%s: meg does not get the new default", tt.reason)
 		}
 	}

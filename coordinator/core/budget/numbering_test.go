@@ -24,7 +24,7 @@ func newOutageWorld(t *testing.T, v quota.ClusterVersion) outageWorld {
 // serve also waits for a round, which leaves a sealed batch in a partitioned region.
 func (w outageWorld) serve(cost int) {
 	w.t.Helper()
-	if !w.eu.take(w.ask(cost, user("ann"))).Fits {
+	if !w.eu.take(w.check(cost, user("ann"))).Fits {
 		w.t.Fatalf("%d are denied", cost)
 	}
 	w.pass(2 * quota.Second)
@@ -41,9 +41,9 @@ func (w outageWorld) reconnect(billed int) {
 	w.eu.cut = false
 	w.wantBilled(billed)
 	w.reload()
-	key := w.ask(0, user("ann")).Key
+	key := w.check(0, user("ann")).Key
 	allowance, _ := w.books.Allowance("eu", key)
-	if have := w.eu.lines.Lines[usage.ShardOf(key)].Read(w.now, new(w.ask(1, user("ann"))),
+	if have := w.eu.lines.Lines[usage.ShardOf(key)].Read(w.now, new(w.check(1, user("ann"))),
 		1); have.Allowance != allowance {
 		w.t.Errorf("eu has an allowance of %v, and the books know of %v", have.Allowance, allowance)
 	}
@@ -77,7 +77,7 @@ func TestARestoreBooksWhatTheRegionsHoldOnce(t *testing.T) {
 			w.reconnect(3107)
 		},
 		"the store is older than the backup": func(w outageWorld) {
-			w.eu.take(w.ask(7, user("ann")))
+			w.eu.take(w.check(7, user("ann")))
 			old := w.eu.lines.Clone()
 			w.serve(20)
 			w.serve(30)
@@ -125,7 +125,7 @@ func TestARestoreBooksWhatTheRegionsHoldOnce(t *testing.T) {
 
 func TestALineWithoutANumberIsNotBilledTwice(t *testing.T) {
 	w := newOutageWorld(t, quota.ServingVersion)
-	w.eu.take(w.ask(7, user("ann")))
+	w.eu.take(w.check(7, user("ann")))
 	old := w.eu.lines.Clone()
 	w.pass(2 * quota.Second)
 	w.upgradeTo(quota.NewestVersion)

@@ -80,7 +80,7 @@ func TestARegionThatDiesAfterABurstLeavesHalfToTheOthers(t *testing.T) {
 			w := distantWorld(t, tc.limit)
 			eu := w.site("eu")
 			for i := range tc.requests {
-				if o, _ := eu.await(w.ask(tc.cost, user("ann")), 900*millisecond); !o.Fits {
+				if o, _ := eu.await(w.check(tc.cost, user("ann")), 900*millisecond); !o.Fits {
 					t.Fatalf("request %d is denied", i+1)
 				}
 				w.pass(quota.Second / quota.Micros(tc.perSecond))
@@ -100,7 +100,7 @@ func TestARegionThatDiesAfterABurstLeavesHalfToTheOthers(t *testing.T) {
 func TestNoAllowanceIsGrantedAboveItsCeiling(t *testing.T) {
 	const total, cost, perSecond = 4000, 10, 500
 	w := distantWorld(t, total)
-	key := w.ask(0, user("ann")).Key
+	key := w.check(0, user("ann")).Key
 	w.booked = func(region string, bk Booking) {
 		left := w.books.Usage(key).Left()
 		allowance, _ := w.books.Allowance(region, key)
@@ -109,7 +109,7 @@ func TestNoAllowanceIsGrantedAboveItsCeiling(t *testing.T) {
 		}
 	}
 	for i := range total / cost {
-		if o, _ := w.site("eu").await(w.ask(cost, user("ann")), 900*millisecond); !o.Fits {
+		if o, _ := w.site("eu").await(w.check(cost, user("ann")), 900*millisecond); !o.Fits {
 			t.Fatalf("request %d is denied", i+1)
 		}
 		w.pass(quota.Second * cost / perSecond)
@@ -130,7 +130,7 @@ func TestADrainedRegionKeepsOnlyTheAllowancesThatItUses(t *testing.T) {
 	eu.spend(1, 1, user("bob"))
 	for i := range 3 {
 		w.pass(3 * quota.Second)
-		if !eu.take(w.ask(1, user("bob"))).Fits {
+		if !eu.take(w.check(1, user("bob"))).Fits {
 			t.Errorf("request %d of a customer who stays has to wait", i+2)
 		}
 	}
@@ -148,12 +148,12 @@ func TestADenialSaysWhetherAnUnreachableRegionHoldsTheHeadroom(t *testing.T) {
 	us := w.site("us")
 	w.site("eu").cut = true
 	w.pass(4 * quota.Second)
-	if o, _ := us.await(w.ask(295, user("ann")), quota.Second); o.Fits || !o.Withheld {
+	if o, _ := us.await(w.check(295, user("ann")), quota.Second); o.Fits || !o.Withheld {
 		t.Errorf("295 of 300, of which eu holds 10: %+v", o)
 	}
-	w.site("ap").take(w.ask(1, user("bob")))
+	w.site("ap").take(w.check(1, user("bob")))
 	w.pass(2 * quota.Second)
-	if o, _ := us.await(w.ask(300, user("bob")), quota.Second); o.Fits || o.Withheld {
+	if o, _ := us.await(w.check(300, user("bob")), quota.Second); o.Fits || o.Withheld {
 		t.Errorf("300 of 299: %+v", o)
 	}
 }

@@ -18,7 +18,7 @@ func TestAJumpToTheEndOfAWindowChangesNoClosedPeriod(t *testing.T) {
 		jump := Command{Windows: windowsAt(w.books, began+9*day, nil)}
 		jump.Now = jump.Windows[0].End - 1
 		jump.Turn = rolloverAfterSkip(w.books, jump.Now, jump.Windows)
-		w.hand((&usage.Ask{Key: ann, Made: began + w.now}).Entry(tokens(60))) // it was on its way
+		w.hand((&usage.Check{Key: ann, Made: began + w.now}).Entry(tokens(60))) // it was on its way
 		w.post(jump)
 		seen := w.books.Usage(ann).Customer.Closed
 		w.post(Command{Now: jump.Now + 1, Windows: windowsAt(w.books, jump.Now+1, nil)})
@@ -51,7 +51,7 @@ func TestTheBooksKeepTimeForADayBesideWrongClocks(t *testing.T) {
 func TestAJumpBehindANewAnchorChangesNoClosedPeriod(t *testing.T) {
 	const ann = quota.Key("shop|user=ann")
 	w := newestWorld(t, limit(100, "week", "algorithm: fixed_window"))
-	w.hand((&usage.Ask{Key: ann, Made: began + w.now}).Entry(tokens(60)))
+	w.hand((&usage.Check{Key: ann, Made: began + w.now}).Entry(tokens(60)))
 	soon := time.UnixMicro(int64(began)).UTC().Add(time.Minute)
 	anchor := Change{Key: ann, Anchor: new(rules.DateOf(soon)), AnchorTime: rules.TimeOfDayOf(soon)}
 	onItsWay := w.planner.Amend(w.now, began+w.now, w.books, &Amendment{At: began + w.now, Changes: []Change{anchor}})
@@ -83,7 +83,7 @@ func TestAJumpBehindAnEditChangesNoClosedPeriodThatEndsPastTheHour(t *testing.T)
 	w.post(w.planner.Amend(w.now, began+w.now, w.books, &Amendment{At: began + w.now, Changes: []Change{anchor}}))
 	advanceTo(midnight + 10*minute)
 	w.now = w.books.now - began
-	w.hand((&usage.Ask{Key: ann, Made: w.books.now}).Entry(tokens(60)))
+	w.hand((&usage.Check{Key: ann, Made: w.books.now}).Entry(tokens(60)))
 	w.edit(limit(100, "week", "algorithm: fixed_window, time_zone: Africa/Abidjan"))
 
 	advanceTo(midnight + 7*day - 1)

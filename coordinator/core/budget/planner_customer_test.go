@@ -20,7 +20,7 @@ func TestRegionsHearOfAnAmendmentWhoseProposalHasTimedOut(t *testing.T) {
 		t.Run(reason, func(t *testing.T) {
 			w := newWorldAt(t, quota.NewestVersion, 1, limit(1000, "month", "algorithm: fixed_window"), "eu", "us")
 			w.pass(quota.Second)
-			k := w.ask(0, user("ann")).Key
+			k := w.check(0, user("ann")).Key
 			if err := w.amend(Change{Key: k, Limit: new(tokens(3))}); err != nil {
 				t.Fatal(err)
 			}
@@ -35,7 +35,7 @@ func TestRegionsHearOfAnAmendmentWhoseProposalHasTimedOut(t *testing.T) {
 			}
 			w.pass(max(2*quota.Second, tc.appliedAfter))
 			for _, s := range w.sites {
-				verdicts, _ := s.lines.Judge(w.now, []usage.Ask{{Key: k}})
+				verdicts, _ := s.lines.Judge(w.now, []usage.Check{{Key: k}})
 				if have := verdicts[0].Terms.Limit; have != tc.want {
 					t.Errorf("%s has the limit %v, want %v", s.name, have, tc.want)
 				}

@@ -19,7 +19,7 @@ descriptors:
 `
 	w := newWorldAt(t, quota.NewestVersion, 1, plans, "eu", "us")
 	w.pass(quota.Second)
-	k := w.ask(0, user("ann")).Key
+	k := w.check(0, user("ann")).Key
 	setLimit := func(limit quota.Tokens) {
 		if err := w.amend(Change{Key: k, Limit: &limit}); err != nil {
 			t.Fatal(err)

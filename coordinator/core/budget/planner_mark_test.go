@@ -22,16 +22,16 @@ func newLocalWorld(t *testing.T, document string) (w *world, eu, us *site) {
 	return w, w.site("eu"), w.site("us")
 }
 
-// wouldAdmit reports whether a region admits an ask at once. It charges nothing, and causes no round.
-func (s *site) wouldAdmit(a usage.Ask) bool {
-	_, fits := s.lines.Judge(s.w.now, []usage.Ask{a})
+// wouldAdmit reports whether a region admits a check at once. It charges nothing, and causes no round.
+func (s *site) wouldAdmit(a usage.Check) bool {
+	_, fits := s.lines.Judge(s.w.now, []usage.Check{a})
 	return fits
 }
 
 // spendAtOnce has a request of ann admitted without a wait.
 func (s *site) spendAtOnce(cost int) {
 	s.w.t.Helper()
-	if o := s.take(s.w.ask(cost, user("ann"))); !o.Fits {
+	if o := s.take(s.w.check(cost, user("ann"))); !o.Fits {
 		s.w.t.Fatalf("%s denies %d: %+v", s.name, cost, o)
 	}
 }
@@ -39,8 +39,8 @@ func (s *site) spendAtOnce(cost int) {
 // wantLeft checks that a region admits exactly so much at once.
 func (s *site) wantLeft(name string, want int) {
 	s.w.t.Helper()
-	if !s.wouldAdmit(s.w.ask(want, user(name))) || s.wouldAdmit(s.w.ask(want+1, user(name))) {
-		have, _ := s.lines.Judge(s.w.now, []usage.Ask{s.w.ask(0, user(name))})
+	if !s.wouldAdmit(s.w.check(want, user(name))) || s.wouldAdmit(s.w.check(want+1, user(name))) {
+		have, _ := s.lines.Judge(s.w.now, []usage.Check{s.w.check(0, user(name))})
 		s.w.t.Fatalf("%s should admit exactly %d of %.20s, and has %+v", s.name, want, name, have)
 	}
 }
@@ -56,11 +56,11 @@ func (w *world) passUntil(what string, holds func() bool) {
 }
 
 // crowdOfOneLine returns customers in ann's shard, sorted, whose hints need several answers.
-func (w *world) crowdOfOneLine() (crowd []usage.Ask) {
+func (w *world) crowdOfOneLine() (crowd []usage.Check) {
 	for i := 0; len(crowd) < 3*maxHintBytes/len(longName); i++ {
 		name := fmt.Sprintf("%07d", i)
 		if usage.ShardOf(quota.Key("shop|user="+name)) == usage.ShardOf("shop|user=ann") {
-			crowd = append(crowd, w.ask(100, user(name)))
+			crowd = append(crowd, w.check(100, user(name)))
 		}
 	}
 	return crowd
@@ -88,7 +88,7 @@ func TestAnElectionLosesNoHintsThatWereStillToBeSent(t *testing.T) {
 			us.lines = new(allowance.Lines)
 		}
 		first, last := crowd[0], crowd[len(crowd)-1]
-		knows := func(a usage.Ask) bool {
+		knows := func(a usage.Check) bool {
 			if wiped && us.wouldAdmit(last) {
 				t.Fatal("a missing hint reads as nothing used")
 			}
@@ -109,10 +109,10 @@ func TestASpentBudgetStaysSpentUnderItsOldAndItsNewName(t *testing.T) {
 	w, eu, us := newLocalWorld(t, namedLimit("old"))
 	eu.spendAtOnce(100)
 	w.pass(3 * quota.Second)
-	old := w.ask(1, user("ann"))
+	old := w.check(1, user("ann"))
 	w.edit(namedLimit("new"))
 	for range 3 * quota.Second / step {
-		if us.take(old).Fits || us.wouldAdmit(w.ask(1, user("ann"))) {
+		if us.take(old).Fits || us.wouldAdmit(w.check(1, user("ann"))) {
 			t.Fatalf("us admits ann at %v", w.now.Duration())
 		}
 		w.pass(step)
@@ -160,7 +160,7 @@ func TestARegionHoldsSomethingWhileItMayAdmitByItsHints(t *testing.T) {
 	w.books.Follow(w.cfg)
 	admitted := 10
 	w.passUntil("us holds nothing", func() bool {
-		if w.now%(10*step) == 0 && us.take(w.ask(1, user("ann"))).Fits {
+		if w.now%(10*step) == 0 && us.take(w.check(1, user("ann"))).Fits {
 			admitted++
 		}
 		return !w.books.Holds("us")
@@ -193,7 +193,7 @@ func TestRegionsHearWhatIsLeftWhenATemporaryLimitEnds(t *testing.T) {
 			per := w.cfg.Rules.Budgets()[0].Limit.Rate.Per
 			w.limits = []quota.KeyLimit{{Key: "shop|user=ann", Requests: int64(tc.temporary), Per: per}}
 			w.follow()
-			a := w.ask(tc.spent, user("ann"))
+			a := w.check(tc.spent, user("ann"))
 			a.Limit = tokens(tc.temporary)
 			eu.take(a)
 			w.pass(2 * resendMargin)

@@ -36,10 +36,10 @@ func spentWithoutUS(t *testing.T, document string) (w *world, us *site) {
 }
 
 // wantSpentFor checks that a region admits none of some asks at any moment of a span.
-func (s *site) wantSpentFor(span quota.Micros, asks ...usage.Ask) {
+func (s *site) wantSpentFor(span quota.Micros, checks ...usage.Check) {
 	s.w.t.Helper()
 	for end := s.w.now + span; s.w.now < end; s.w.pass(step) {
-		for _, a := range asks {
+		for _, a := range checks {
 			if s.wouldAdmit(a) {
 				s.w.t.Fatalf("%s admits %s at %v", s.name, a.Key, s.w.now.Duration())
 			}
@@ -69,7 +69,7 @@ func TestASpentBudgetStaysSpentInAStoreThatHasLostItsData(t *testing.T) {
 				us.lines = new(allowance.Lines)
 				us.storeDown = false
 				happen(us)
-				us.wantSpentFor(5*quota.Second, w.ask(1, user("ann")))
+				us.wantSpentFor(5*quota.Second, w.check(1, user("ann")))
 				us.lose = 0
 				w.topUpAnn(30)
 				w.pass(3 * quota.Second)
@@ -89,10 +89,10 @@ func TestOtherCustomersHaveTheirAllowancesWithTheFirstTable(t *testing.T) {
 
 func TestSpentBudgetsStaySpentWhileTheirCutsArePostponed(t *testing.T) {
 	w, us := spentWithoutUS(t, limit(100, "month", withAllowances))
-	ann := w.ask(1, user("ann"))
+	ann := w.check(1, user("ann"))
 	shard := usage.ShardOf(ann.Key)
 	for i, n := 0, 0; n <= fewAccounts; i++ {
-		if a := w.ask(100, user(strconv.Itoa(i))); usage.ShardOf(a.Key) == shard {
+		if a := w.check(100, user(strconv.Itoa(i))); usage.ShardOf(a.Key) == shard {
 			w.site("eu").take(a)
 			n++
 		}
@@ -114,7 +114,7 @@ func TestANewLeaderGivesAgentsWithoutAStoreNothingOfASpentBudget(t *testing.T) {
 	w, us := spentWithoutUS(t, limit(100, "month", withAllowances))
 	us.reporter.Outage.SetTables(w.now, us.answerUnswept(&usage.Request{Read: usage.All}).Tables)
 	for name, want := range map[string]bool{"ann": false, "bob": true} {
-		if o := us.take(w.ask(1, user(name))); o.Fits != want {
+		if o := us.take(w.check(1, user(name))); o.Fits != want {
 			t.Errorf("%s has %+v", name, o)
 		}
 	}

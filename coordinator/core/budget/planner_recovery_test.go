@@ -10,7 +10,7 @@ import (
 )
 
 // insist repeats an ask for some time, or until it is admitted.
-func (s *site) insist(d quota.Micros, a usage.Ask) (isAdmitted bool) {
+func (s *site) insist(d quota.Micros, a usage.Check) (isAdmitted bool) {
 	for end := s.w.now + d; s.w.now < end; s.w.pass(step) {
 		if s.admits(a) {
 			return true
@@ -35,21 +35,21 @@ func TestNoOtherRegionGetsWhatAnAgentHasYetToFlush(t *testing.T) {
 					w, eu, us := newStrictWorld(t, 2)
 					w.oneWay = oneWay
 					eu.setStoreDown(true)
-					if admitted := eu.drainFor(outage, w.ask(10, user("ann"))); admitted != tokens(300) {
+					if admitted := eu.drainFor(outage, w.check(10, user("ann"))); admitted != tokens(300) {
 						t.Fatalf("%v are admitted from memory, want 300", admitted)
 					}
 					if losesData {
 						eu[0].lines.Distrust()
 					}
 
-					tooMuch := w.ask(701, user("ann"))
+					tooMuch := w.check(701, user("ann"))
 					eu[0].storeDown = false
 					isAdmitted := us.insist(1500*millisecond, tooMuch)
 					eu[1].storeDown = false
 					if isAdmitted || us.insist(2*usage.RecoveryTakes, tooMuch) {
 						t.Fatal("us admits 701 of the remaining 700")
 					}
-					if !us.insist(2*quota.Second, w.ask(700, user("ann"))) {
+					if !us.insist(2*quota.Second, w.check(700, user("ann"))) {
 						t.Error("us denies the remaining 700")
 					}
 				})
@@ -71,7 +71,7 @@ func TestOnlyARecoveryOfSeveralAgentsDelaysARecall(t *testing.T) {
 	} {
 		w, eu, us := newStrictWorld(t, tc.agents)
 		tc.fail(eu)
-		all := w.ask(1000, user("ann"))
+		all := w.check(1000, user("ann"))
 		if isAdmitted := us.insist(quota.Second, all); isAdmitted == tc.isDelayed {
 			t.Errorf("%s: admitted within a second: %v", name, isAdmitted)
 		}

@@ -14,7 +14,7 @@ func TestLostHintsReturnWithinSixHoursShardByShard(t *testing.T) {
 	w.pass(quota.Second)
 	var lost []quota.Key
 	for i := range 6 * usage.Shards {
-		a := w.ask(950, user(fmt.Sprint(i)))
+		a := w.check(950, user(fmt.Sprint(i)))
 		lost = append(lost, a.Key)
 		if i%2 == 0 {
 			w.site("eu").take(a)
@@ -22,7 +22,7 @@ func TestLostHintsReturnWithinSixHoursShardByShard(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	negligible := w.ask(1, user("negligible"))
+	negligible := w.check(1, user("negligible"))
 	w.site("eu").take(negligible)
 	w.pass(3 * quota.Second)
 	us := w.site("us")
@@ -57,7 +57,7 @@ func TestLostHintsReturnWithinSixHoursShardByShard(t *testing.T) {
 func TestAnEditThatEndsAPeriodReplacesItsHints(t *testing.T) {
 	w := newWorld(t, 1, limit(1000, "month", withAllowances), "eu", "us")
 	w.pass(quota.Second)
-	a := w.ask(950, user("ann"))
+	a := w.check(950, user("ann"))
 	w.site("eu").take(a)
 	w.pass(3 * quota.Second)
 	if used := w.site("us").lines.Lines[usage.ShardOf(a.Key)].Hints[a.Key].Used; used != tokens(950) {

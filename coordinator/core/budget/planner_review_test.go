@@ -65,12 +65,12 @@ func TestAPlanWouldChangeNothingForARoutineEntry(t *testing.T) {
 				w.site(region).cut = !w.site(region).cut
 			}
 			for range 1 + rng.IntN(4) {
-				w.site(region).take(w.ask(1+rng.IntN(80), user("ann")))
+				w.site(region).take(w.check(1+rng.IntN(80), user("ann")))
 				w.pass(400 * millisecond)
 			}
 			for _, cost := range []int{1, 40, 200, 3000} {
-				ask := w.ask(cost, user("ann"))
-				isRoutine, changes := w.planOf(region, ask.Entry(ask.Cost))
+				check := w.check(cost, user("ann"))
+				isRoutine, changes := w.planOf(region, check.Entry(check.Cost))
 				if isRoutine && changes {
 					t.Fatalf("seed %d, step %d: a charge of %d in %s is skipped, but needs a plan", seed, step, cost, region)
 				}
@@ -102,10 +102,10 @@ func TestOnlyNewAccountsSpeedUpTheSweep(t *testing.T) {
 	w := distantWorld(t, 10_000)
 	var entries []usage.Entry
 	for i := range 5 {
-		ask := w.ask(1, user(fmt.Sprint("u", i)))
-		entries = append(entries, ask.Entry(ask.Cost))
+		check := w.check(1, user(fmt.Sprint("u", i)))
+		entries = append(entries, check.Entry(check.Cost))
 		if i < 2 {
-			w.site("eu").take(ask)
+			w.site("eu").take(check)
 		}
 	}
 	w.pass(3 * quota.Second)

@@ -21,7 +21,8 @@ func TestASteadyCustomerIsNotDenied(t *testing.T) {
 				w.pass(2 * quota.Second)
 				n := requests * 9 / 10
 				for i := range n + n/4 {
-					if o, waited := w.sites[i/stays%3].await(w.ask(1, user("ann")), 500*millisecond); !o.Fits || waited > 0 && (requests > 30 || stays > n && i < n) {
+					if o, waited := w.sites[i/stays%3].await(w.check(1, user("ann")), 500*millisecond); !o.Fits ||
+						waited > 0 && (requests > 30 || stays > n && i < n) {
 						t.Errorf("%s of %d, %d in a row: request %d waits %v: %+v", algorithm, requests, stays, i+1, waited.Duration(), o)
 						break
 					}
@@ -40,7 +41,7 @@ func TestAFastCustomerIsNotDenied(t *testing.T) {
 		w.oneWay = 75 * millisecond
 		w.pass(2 * quota.Second)
 		for i := range 13_500 / 5 {
-			if o, waited := w.sites[i/400%3].await(w.ask(5, user("ann")), 500*millisecond); !o.Fits {
+			if o, waited := w.sites[i/400%3].await(w.check(5, user("ann")), 500*millisecond); !o.Fits {
 				t.Fatalf("%s: request %d is denied after %v: %+v", algorithm, i+1, waited.Duration(), o)
 			}
 			w.pass(10 * millisecond)
@@ -52,7 +53,7 @@ func TestMostCustomersNeedNoPerKeyAllowance(t *testing.T) {
 	w := newWorld(t, 1, limit(10_000, "month", "algorithm: fixed_window"), "ap", "eu", "us")
 	w.pass(quota.Second)
 	for i := range 3000 {
-		w.sites[i%3].take(w.ask(1+i%20, user(fmt.Sprint(i%1000))))
+		w.sites[i%3].take(w.check(1+i%20, user(fmt.Sprint(i%1000))))
 		w.pass(step * quota.Micros(i%2))
 	}
 	w.pass(2 * quota.Second)
@@ -77,7 +78,7 @@ func TestMostCustomersNeedNoPerKeyAllowance(t *testing.T) {
 
 // inShard returns n users whose keys are in the shard of another one.
 func inShard(w *world, of string, n int) (all []string) {
-	shard := usage.ShardOf(w.ask(0, user(of)).Key)
+	shard := usage.ShardOf(w.check(0, user(of)).Key)
 	for i := 0; len(all) < n; i++ {
 		if name := fmt.Sprint(i); usage.ShardOf(quota.Key("shop|user="+name)) == shard {
 			all = append(all, name)
@@ -89,7 +90,7 @@ func inShard(w *world, of string, n int) (all []string) {
 func TestAFloodOfNewKeysPushesOutNoCustomer(t *testing.T) {
 	w := newWorld(t, 1, limit(10_000, "month", "algorithm: fixed_window"), "us")
 	w.pass(quota.Second)
-	us, ann := w.sites[0], w.ask(2, user("ann"))
+	us, ann := w.sites[0], w.check(2, user("ann"))
 	us.take(ann)
 	w.pass(quota.Second)
 	flood := inShard(w, "ann", 2*usage.MaxOpen)
@@ -97,7 +98,7 @@ func TestAFloodOfNewKeysPushesOutNoCustomer(t *testing.T) {
 	us.cut = true
 	w.pass(quota.Second)
 	for i, name := range flood[:usage.MaxOpen+1] {
-		if o := us.take(w.ask(1, user(name))); o.Fits != (i < usage.MaxOpen) || o.Crowded == o.Fits {
+		if o := us.take(w.check(1, user(name))); o.Fits != (i < usage.MaxOpen) || o.Crowded == o.Fits {
 			t.Fatalf("key %d of a region that is cut off: %+v", i+1, o)
 		}
 	}
@@ -108,7 +109,7 @@ func TestAFloodOfNewKeysPushesOutNoCustomer(t *testing.T) {
 	us.cut = false
 	w.pass(quota.Second)
 	for _, name := range flood[usage.MaxOpen:] {
-		us.take(w.ask(1, user(name)))
+		us.take(w.check(1, user(name)))
 	}
 	w.pass(3 * quota.Second)
 	if have := w.books.Len(); have != MaxAccounts/usage.Shards || w.planner.Forgotten() != len(flood)+1-have {
@@ -190,7 +191,7 @@ func TestAnIdleCustomerCanSpendAllAtOnce(t *testing.T) {
 	w.site("eu").spend(1, 1, user("ann"))
 	w.pass(quota.Second)
 	w.skip(day)
-	if o, waited := w.site("us").await(w.ask(100, user("ann")), 4*quota.Second); !o.Fits {
+	if o, waited := w.site("us").await(w.check(100, user("ann")), 4*quota.Second); !o.Fits {
 		t.Errorf("denied after %v", waited.Duration())
 	}
 }
@@ -209,7 +210,7 @@ func TestALoweredLimitNeedsNoPlanner(t *testing.T) {
 	w.edit(limit(200, "day", "algorithm: fixed_window"))
 	finishEdit(t, w.books)
 	w.pass(quota.Second)
-	if w.site("us").take(w.ask(1, user("ann"))).Fits {
+	if w.site("us").take(w.check(1, user("ann"))).Fits {
 		t.Error("admitted, although the new limit is used up")
 	}
 }
@@ -223,7 +224,7 @@ func TestASmallLimitIsThereForACallerWhoCannotWait(t *testing.T) {
 				w.oneWay = 75 * millisecond
 				w.pass(2 * quota.Second)
 				for i := range requests {
-					if o := w.site("eu").take(w.ask(1, user("ann"))); !o.Fits {
+					if o := w.site("eu").take(w.check(1, user("ann"))); !o.Fits {
 						t.Errorf("%s of %d, %d s apart: request %d has %+v", algorithm, requests, apart, i+1, o)
 						break
 					}
@@ -239,7 +240,7 @@ func TestASmallLimitIsThereForACallerWhoCannotWait(t *testing.T) {
 func TestARegionHasItsShareOfARecordBeforeTheFirstRequest(t *testing.T) {
 	w := newWorld(t, 1, limit(1000, "month", "algorithm: fixed_window"), "ap", "eu", "us")
 	w.pass(quota.Second)
-	ann := w.ask(1, user("ann"))
+	ann := w.check(1, user("ann"))
 	if err := w.amend(Change{Key: ann.Key, Limit: new(tokens(1_000_000))}); err != nil {
 		t.Fatal(err)
 	}
@@ -262,14 +263,14 @@ func TestSmallChargesShareRounds(t *testing.T) {
 	entries := 0
 	w.tamper = func(*Command) { entries++ }
 	for i := range 150 * seconds {
-		w.sites[i%3].take(w.ask(1, user(fmt.Sprint(i%1000))))
+		w.sites[i%3].take(w.check(1, user(fmt.Sprint(i%1000))))
 		w.pass(step * quota.Micros(1+i%3/2))
 	}
 	if entries > 5*seconds {
 		t.Errorf("have %d log entries in %d seconds, want at most 5 a second", entries, seconds)
 	}
 	w.pass(allowance.SweepWithin + 50*millisecond)
-	if used := w.books.Usage(w.ask(1, user("499")).Key).Used; used != tokens(2) {
+	if used := w.books.Usage(w.check(1, user("499")).Key).Used; used != tokens(2) {
 		t.Errorf("%v is booked after a sweep, want 2", used)
 	}
 }
@@ -279,9 +280,9 @@ func TestOtherRegionsKnowWhatIsLeftWithinAPercent(t *testing.T) {
 	for _, algorithm := range []string{"fixed_window", "token_bucket"} {
 		w := newWorld(t, 1, limit(total, "day", "algorithm: "+algorithm), "ap", "eu", "us")
 		w.pass(2 * quota.Second)
-		look := w.ask(0, user("ann"))
+		look := w.check(0, user("ann"))
 		for i := range 1500 {
-			w.sites[i%2].take(w.ask(13, user("ann")))
+			w.sites[i%2].take(w.check(13, user("ann")))
 			w.pass(4 * step)
 			if i%50 > 0 {
 				continue
@@ -290,7 +291,7 @@ func TestOtherRegionsKnowWhatIsLeftWithinAPercent(t *testing.T) {
 				w.skip(day / total * 13 * 50) // for a while, she uses what is refilled
 			}
 			used := w.books.Usage(look.Key).Used
-			lag := used - w.site("us").lines.Take(w.now, []usage.Ask{look})[0].Used
+			lag := used - w.site("us").lines.Take(w.now, []usage.Check{look})[0].Used
 			if lag > tokens(total/100) || lag > quota.Token && used > tokens(total/10*9) {
 				t.Fatalf("%s: with %v used, another region lags by %v", algorithm, used, lag)
 			}

@@ -156,7 +156,7 @@ func TestALateEntryNeitherRestoresAnOldLimitNorCostsBalance(t *testing.T) {
 		plans := c.other
 		w := newProWorld(t, c.version, ofCalls, plans+" pro=9000")
 		w.mustAmend(Change{Key: annsCounter, ID: "order", TopUp: tokens(7)})
-		late := w.ask(40, customer("plan=pro,user=ann")...)
+		late := w.check(40, customer("plan=pro,user=ann")...)
 		w.site("us").cut = true
 		w.cfg.Adopted = map[string]uint64{"us": w.cfg.Version}
 		w.editPlans(ofCalls, plans+" pro=500")

@@ -108,7 +108,7 @@ func TestARefundThatWaitsCancelsNoneOfManyLaterCharges(t *testing.T) {
 	nets := slices.Concat(slices.Repeat([]int{100, -200}, 8), slices.Repeat([]int{10}, 8))
 	for _, net := range nets {
 		w.pass(quota.Second)
-		w.hand((&usage.Ask{Key: ann, Made: began + w.now}).Entry(tokens(net)))
+		w.hand((&usage.Check{Key: ann, Made: began + w.now}).Entry(tokens(net)))
 	}
 	if net, unplaced := w.invoiced(ann); net != tokens(80) || unplaced != tokens(800) {
 		t.Errorf("%v are invoiced and %v unplaced", net, unplaced)
@@ -134,9 +134,9 @@ func TestLinesThatNetRefundsGiveTheSameInvoice(t *testing.T) {
 			}
 		}
 		for i := range 2 + r.IntN(6) {
-			ask := usage.Ask{Key: ann, Made: began + quota.Micros(1+i)}
-			put(ask.Entry(tokens(2000)))
-			refunds = append(refunds, ask.Entry(tokens(-1700)))
+			check := usage.Check{Key: ann, Made: began + quota.Micros(1+i)}
+			put(check.Entry(tokens(2000)))
+			refunds = append(refunds, check.Entry(tokens(-1700)))
 			want += tokens(300)
 		}
 		r.Shuffle(len(refunds), reflect.Swapper(refunds))
@@ -159,10 +159,10 @@ func TestLinesThatNetRefundsGiveTheSameInvoice(t *testing.T) {
 func TestARefundFindsAChargeThatIsBookedManyPeriodsLate(t *testing.T) {
 	const ann = quota.Key("shop|user=ann")
 	w := newestWorld(t, limit(1000, "day", "algorithm: fixed_window"))
-	late := usage.Ask{Key: ann, Made: began + w.now}
+	late := usage.Check{Key: ann, Made: began + w.now}
 	for range KeptPeriods + 2 {
 		w.skip(day)
-		w.hand((&usage.Ask{Key: ann, Made: began + w.now}).Entry(tokens(500)))
+		w.hand((&usage.Check{Key: ann, Made: began + w.now}).Entry(tokens(500)))
 	}
 	before, _ := w.invoiced(ann)
 	w.hand(late.Entry(tokens(400)))
@@ -175,8 +175,8 @@ func TestARefundFindsAChargeThatIsBookedManyPeriodsLate(t *testing.T) {
 func TestARefundForAPeriodThatIsGoneCancelsNoLaterCharge(t *testing.T) {
 	const ann = quota.Key("shop|user=ann")
 	w := newestWorld(t, limit(1000, "day", "algorithm: fixed_window"))
-	first := usage.Ask{Key: ann, Made: began + w.now}
-	second := usage.Ask{Key: ann, Made: first.Made + quota.Second}
+	first := usage.Check{Key: ann, Made: began + w.now}
+	second := usage.Check{Key: ann, Made: first.Made + quota.Second}
 	w.hand(first.Entry(tokens(500)))
 	for range KeptPeriods + 2 {
 		w.skip(day)
@@ -191,7 +191,7 @@ func TestARefundForAPeriodThatIsGoneCancelsNoLaterCharge(t *testing.T) {
 func TestAChargeThatComesAfterItsRuleHasGoneStaysInTheExport(t *testing.T) {
 	const ann = quota.Key("shop|user=ann")
 	w := newestWorld(t, "domain: shop")
-	w.hand((&usage.Ask{Key: ann, Made: began + w.now}).Entry(tokens(40)))
+	w.hand((&usage.Check{Key: ann, Made: began + w.now}).Entry(tokens(40)))
 	w.skip(KeepUninvoiced + day)
 	w.pass(3 * quota.Second)
 	if net, _ := w.invoiced(ann); net != tokens(40) {
@@ -207,8 +207,8 @@ func TestABatchIsChargedUnderThePlanOfItsNewestRequest(t *testing.T) {
 	if err := w.amend(Change{Key: ann, ID: "order", TopUp: tokens(70)}); err != nil {
 		t.Fatal(err)
 	}
-	free := usage.Ask{Key: ann, Chosen: tokens(100), Made: began + w.now - 1}
-	pro := usage.Ask{Key: ann, Chosen: tokens(900), Made: began + w.now}
+	free := usage.Check{Key: ann, Chosen: tokens(100), Made: began + w.now - 1}
+	pro := usage.Check{Key: ann, Chosen: tokens(900), Made: began + w.now}
 	batch := Booking{
 		Shard: usage.ShardOf(ann), ID: 1, Entries: []usage.Entry{free.Entry(tokens(120)), pro.Entry(tokens(1))},
 	}
@@ -226,13 +226,13 @@ func TestARequestUnderAFormerCounterChoosesThePlan(t *testing.T) {
 		return "{domain: shop, descriptors: [" + fmt.Sprintf(plan+", "+plan, "free", 100, "pro", 900) + "]}"
 	}
 	w := newestWorld(t, plans("calls"))
-	ask := usage.Ask{Key: "shop|user=ann##counter+calls", Chosen: tokens(100), Made: began + w.now}
-	w.hand(ask.Entry(tokens(10)))
+	check := usage.Check{Key: "shop|user=ann##counter+calls", Chosen: tokens(100), Made: began + w.now}
+	w.hand(check.Entry(tokens(10)))
 	w.edit(plans("jobs"))
 	w.pass(3 * quota.Second)
-	ask.Chosen = tokens(900)
-	ask.Made = began + w.now
-	w.hand(ask.Entry(tokens(10)))
+	check.Chosen = tokens(900)
+	check.Made = began + w.now
+	w.hand(check.Entry(tokens(10)))
 	if u := w.books.Usage("shop|user=ann##counter+jobs"); u.Limit != tokens(900) || u.Used != tokens(20) {
 		t.Errorf("have %+v", u)
 	}

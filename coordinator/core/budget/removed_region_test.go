@@ -27,8 +27,8 @@ func withPartitionedEU(t *testing.T) *world {
 	return w
 }
 
-func askOf(w *world, org string, cost int) usage.Ask {
-	return w.ask(cost, pair("org", org), user("ann"))
+func askOf(w *world, org string, cost int) usage.Check {
+	return w.check(cost, pair("org", org), user("ann"))
 }
 
 func (w *world) removeByForce(name string) {

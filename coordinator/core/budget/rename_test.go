@@ -80,10 +80,10 @@ func (x *rollout) adopt(regions ...string) {
 }
 
 // askIn returns a request of ann by the rules of a region.
-func (x *rollout) askIn(region string, cost int) usage.Ask {
+func (x *rollout) askIn(region string, cost int) usage.Check {
 	there := *x.world
 	there.cfg.Rules = x.adopted[region]
-	return there.ask(cost, customer("plan=free,user=ann")...)
+	return there.check(cost, customer("plan=free,user=ann")...)
 }
 
 // takeAll spends the whole allowance of a region.

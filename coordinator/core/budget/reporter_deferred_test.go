@@ -30,22 +30,22 @@ func TestSettlementsWaitWhileTheBooksAreFull(t *testing.T) {
 
 func TestQueuedRefundsCountOnlyForTheirOutage(t *testing.T) {
 	w, eu, _ := newLocalWorld(t, limit(100, "month", withAllowances))
-	ask := w.planAsk(20, "ann")
-	eu.take(ask)
+	check := w.planAsk(20, "ann")
+	eu.take(check)
 	eu.storeDown = true
-	eu.take(ask)
-	eu.reporter.CreditRefund(ask.Key, tokens(15))
-	eu.wantHeadroom("with a queued refund", ask, 75)
-	eu.reporter.CreditRefund(ask.Key, tokens(50))
-	eu.wantHeadroom("with more than memory has admitted", ask, 80)
-	eu.reporter.CreditRefund(ask.Key, tokens(-60))
-	eu.wantHeadroom("after a withdrawal", ask, 65)
+	eu.take(check)
+	eu.reporter.CreditRefund(check.Key, tokens(15))
+	eu.wantHeadroom("with a queued refund", check, 75)
+	eu.reporter.CreditRefund(check.Key, tokens(50))
+	eu.wantHeadroom("with more than memory has admitted", check, 80)
+	eu.reporter.CreditRefund(check.Key, tokens(-60))
+	eu.wantHeadroom("after a withdrawal", check, 65)
 
 	eu.storeDown = false
 	w.pass(3 * quota.Second)
 	eu.storeDown = true
-	eu.take(ask)
-	eu.wantHeadroom("in the next outage", ask, 40)
+	eu.take(check)
+	eu.wantHeadroom("in the next outage", check, 40)
 }
 
 func TestTheCopyOfAFinishedSettlementIsNotSent(t *testing.T) {

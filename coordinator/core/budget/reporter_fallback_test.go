@@ -11,16 +11,16 @@ import (
 )
 
 // planAsk returns an ask for a local-first budget whose standing allowance is 10.
-func (w *world) planAsk(cost int, name string) usage.Ask {
-	a := w.ask(cost, user(name))
+func (w *world) planAsk(cost int, name string) usage.Check {
+	a := w.check(cost, user(name))
 	a.Fallback = usage.Fallback{LocalFirst: true, Standing: tokens(10)}
 	return a
 }
 
 // wantHeadroom checks what the agent would admit from memory.
-func (s *site) wantHeadroom(what string, a usage.Ask, want int) {
+func (s *site) wantHeadroom(what string, a usage.Check, want int) {
 	s.w.t.Helper()
-	if o := s.reporter.Alone(s.w.now, []usage.Ask{a}, false)[0]; max(0, o.Room) != tokens(want) {
+	if o := s.reporter.Alone(s.w.now, []usage.Check{a}, false)[0]; max(0, o.Room) != tokens(want) {
 		s.w.t.Errorf("%s: want headroom for %d, have %+v", what, want, o)
 	}
 }
@@ -107,7 +107,7 @@ func TestTheLeaderOverridesWhatAnAgentRemembers(t *testing.T) {
 
 func TestAnInquiryThatARoundHasOvertakenRenewsNothing(t *testing.T) {
 	w, eu, _ := newLocalWorld(t, limit(100, "month", withAllowances))
-	eu.reporter.Alone(w.now, []usage.Ask{w.planAsk(10, "ann")}, true)
+	eu.reporter.Alone(w.now, []usage.Check{w.planAsk(10, "ann")}, true)
 	arrive := eu.inquire()
 	w.pass(2 * quota.Second)
 	arrive()
@@ -116,13 +116,13 @@ func TestAnInquiryThatARoundHasOvertakenRenewsNothing(t *testing.T) {
 
 func TestAStrictBudgetKeepsHeadroomForCallsInFlight(t *testing.T) {
 	w, eu, _ := newLocalWorld(t, limit(1000, "month", "algorithm: fixed_window"))
-	asks := []usage.Ask{w.ask(30, user("ann"))}
-	eu.reporter.Prepare(w.now, asks)
-	eu.wantHeadroom("without a table", asks[0], 0)
+	checks := []usage.Check{w.check(30, user("ann"))}
+	eu.reporter.Prepare(w.now, checks)
+	eu.wantHeadroom("without a table", checks[0], 0)
 	eu.inquire()()
-	eu.wantHeadroom("beside the call", asks[0], 20)
-	eu.reporter.GiveUp(asks)
-	eu.wantHeadroom("after it", asks[0], 50)
+	eu.wantHeadroom("beside the call", checks[0], 20)
+	eu.reporter.GiveUp(checks)
+	eu.wantHeadroom("after it", checks[0], 50)
 }
 
 func TestDoubtWaivesOnlyTheDoubtfulRequest(t *testing.T) {
@@ -136,9 +136,9 @@ func TestDoubtWaivesOnlyTheDoubtfulRequest(t *testing.T) {
 			w, eu, _ := newLocalWorld(t, limit(1000, "month", withAllowances))
 			eu.spendAtOnce(500)
 			w.pass(quota.Second / 2)
-			asks := []usage.Ask{w.ask(400, user("ann"))}
+			checks := []usage.Check{w.check(400, user("ann"))}
 			if tc.ran {
-				eu.lines.Take(w.now, asks)
+				eu.lines.Take(w.now, checks)
 			}
 			if tc.reported {
 				w.pass(3 * quota.Second)
@@ -148,10 +148,10 @@ func TestDoubtWaivesOnlyTheDoubtfulRequest(t *testing.T) {
 			}
 			eu.lines = new(allowance.Lines)
 			unknown := func(context.Context) ([]quota.Tokens, error) { return nil, allowance.ErrUnknown }
-			eu.reporter.Undo(w.now, allowance.Stray{Asks: asks, Charged: unknown})
+			eu.reporter.Undo(w.now, allowance.Stray{Checks: checks, Charged: unknown})
 			w.pass(3 * quota.Second)
 			_, abandoned := eu.reporter.Owed()
-			if used := w.books.Usage(asks[0].Key).Used; used != tokens(500) || abandoned > 0 {
+			if used := w.books.Usage(checks[0].Key).Used; used != tokens(500) || abandoned > 0 {
 				t.Errorf("%v is used and %d abandoned calls wait, want 500 and none", used, abandoned)
 			}
 		})
@@ -164,20 +164,20 @@ func TestACallThatRunsAfterStrayLifeIsRefunded(t *testing.T) {
 			w, eu, _ := newLocalWorld(t, limit(1000, "month", withAllowances))
 			eu.spendAtOnce(500)
 			w.pass(quota.Second / 2)
-			asks := []usage.Ask{w.ask(400, user("ann"))}
+			checks := []usage.Check{w.check(400, user("ann"))}
 			var net []quota.Tokens
 			err := allowance.ErrPending
 			charged := func(context.Context) ([]quota.Tokens, error) { return net, err }
-			eu.reporter.Undo(w.now, allowance.Stray{Asks: asks, Charged: charged})
+			eu.reporter.Undo(w.now, allowance.Stray{Checks: checks, Charged: charged})
 			w.pass(allowance.StrayLife + 10*quota.Second)
 
-			eu.lines.Take(w.now, asks)
+			eu.lines.Take(w.now, checks)
 			err = nil
 			if hasReceipt {
 				net = []quota.Tokens{tokens(400)}
 			}
 			w.pass(5 * quota.Second)
-			if used := w.books.Usage(asks[0].Key).Used; used != tokens(500) {
+			if used := w.books.Usage(checks[0].Key).Used; used != tokens(500) {
 				t.Errorf("%v is used, want 500", used)
 			}
 		})
@@ -232,7 +232,7 @@ func TestSeveralAgentsDivideOnlyTheStandingAllowance(t *testing.T) {
 		"a custom limit": {agents: 2, customLimit: 2000, want: 50},
 	} {
 		w, eu, _ := newLocalWorld(t, limit(1000, "month", "algorithm: fixed_window"))
-		a := w.ask(1, user("ann"))
+		a := w.check(1, user("ann"))
 		if tc.customLimit > 0 {
 			if err := w.amend(Change{Key: a.Key, Limit: new(tokens(tc.customLimit))}); err != nil {
 				t.Fatal(err)
@@ -254,7 +254,7 @@ func TestSeveralAgentsDivideOnlyTheStandingAllowance(t *testing.T) {
 func TestASlowStoreBringsSeveralAgentsNoGrownAllowance(t *testing.T) {
 	w, eu, _ := newLocalWorld(t, limit(1000, "month", "algorithm: fixed_window"))
 	eu.reporter.Config.Agents = func() int { return 2 }
-	a := w.ask(1, user("ann"))
+	a := w.check(1, user("ann"))
 	eu.wantHeadroom("without a table", a, 0)
 	eu.inquire()()
 

@@ -27,10 +27,10 @@ func stopAfterACallAtTheLimit(t *testing.T, cluster quota.ClusterVersion) {
 				w.pass(3 * quota.Second)
 				eu.reporter = stopping
 			}
-			a := w.ask(1000, user("ann"))
+			a := w.check(1000, user("ann"))
 			a.Limit = tokens(1000)
 			eu.storeDown = true
-			eu.reporter.Alone(w.now, []usage.Ask{a}, false)
+			eu.reporter.Alone(w.now, []usage.Check{a}, false)
 			run := eu.abandon(a)
 			w.pass(quota.Second)
 			eu.restartAgent()
@@ -47,7 +47,7 @@ func TestAStopRefundsACallThatHasSpentARaise(t *testing.T) {
 	eu := w.site("eu")
 	eu.spend(1000, 100, user("ann"))
 	w.pass(2 * quota.Second)
-	a := w.ask(1000, user("ann"))
+	a := w.check(1000, user("ann"))
 	eu.abandon(a)
 
 	stopping := eu.reporter // it misses the raise, and the booking of its call
@@ -62,7 +62,7 @@ func TestAStopRefundsACallThatHasSpentARaise(t *testing.T) {
 
 	eu.reporter = stopping
 	eu.storeDown = true
-	eu.reporter.Alone(w.now, []usage.Ask{a}, false)
+	eu.reporter.Alone(w.now, []usage.Check{a}, false)
 	w.pass(quota.Second)
 	eu.restartAgent()
 	w.wantBilled(1000)
@@ -74,7 +74,7 @@ func TestAStopHandsOverWhatAnEmptyStoreRefuses(t *testing.T) {
 	eu.storeDown = false
 	eu.lastRound(false)
 	eu.lastRound(false)
-	if have := w.books.Usage(w.ask(1, user("ann")).Key).Used; have != tokens(50) {
+	if have := w.books.Usage(w.check(1, user("ann")).Key).Used; have != tokens(50) {
 		t.Errorf("%v is booked, want 50", have)
 	}
 }

@@ -33,18 +33,18 @@ func (f fleet) setStoreDown(isDown bool) {
 	}
 }
 
-// admits decides an ask as the enforcer does, without waiting.
-func (s *site) admits(a usage.Ask) bool {
+// admits decides a check as the enforcer does, without waiting.
+func (s *site) admits(a usage.Check) bool {
 	if !s.storeDown {
 		if o := s.decide(a); !o.NeedsMemory {
 			return o.Fits
 		}
 	}
-	return s.reporter.Alone(s.w.now, []usage.Ask{a}, true)[0].Fits
+	return s.reporter.Alone(s.w.now, []usage.Check{a}, true)[0].Fits
 }
 
-// drain repeats an ask at each agent until it is denied, and returns how much is admitted.
-func (f fleet) drain(a usage.Ask) (admitted quota.Tokens) {
+// drain repeats a check at each agent until it is denied, and returns how much is admitted.
+func (f fleet) drain(a usage.Check) (admitted quota.Tokens) {
 	for _, s := range f {
 		for s.admits(a) {
 			admitted += a.Cost
@@ -54,7 +54,7 @@ func (f fleet) drain(a usage.Ask) (admitted quota.Tokens) {
 }
 
 // drainFor keeps draining for some time.
-func (f fleet) drainFor(d quota.Micros, a usage.Ask) (admitted quota.Tokens) {
+func (f fleet) drainFor(d quota.Micros, a usage.Check) (admitted quota.Tokens) {
 	w := f[0].w
 	for end := w.now + d; w.now < end; w.pass(4 * step) {
 		admitted += f.drain(a)
@@ -63,26 +63,26 @@ func (f fleet) drainFor(d quota.Micros, a usage.Ask) (admitted quota.Tokens) {
 }
 
 func TestMemoryAndTheStoreSpendARemainderOnce(t *testing.T) {
-	for name, outage := range map[string]func(f fleet, a usage.Ask) (admitted quota.Tokens){
-		"a long outage": func(f fleet, a usage.Ask) quota.Tokens {
+	for name, outage := range map[string]func(f fleet, a usage.Check) (admitted quota.Tokens){
+		"a long outage": func(f fleet, a usage.Check) quota.Tokens {
 			f.setStoreDown(true)
 			return f.drainFor(5*quota.Second, a)
 		},
-		"an outage that no round meets": func(f fleet, a usage.Ask) quota.Tokens {
+		"an outage that no round meets": func(f fleet, a usage.Check) quota.Tokens {
 			f.setStoreDown(true)
 			return f.drain(a)
 		},
-		"the first agent has admitted nothing": func(f fleet, a usage.Ask) quota.Tokens {
+		"the first agent has admitted nothing": func(f fleet, a usage.Check) quota.Tokens {
 			f.setStoreDown(true)
 			return f[1:].drainFor(3*quota.Second, a)
 		},
-		"the first agent reports a second earlier": func(f fleet, a usage.Ask) quota.Tokens {
+		"the first agent reports a second earlier": func(f fleet, a usage.Check) quota.Tokens {
 			f.setStoreDown(true)
 			admitted := f.drainFor(3*quota.Second, a)
 			f[0].storeDown = false
 			return admitted + f[:1].drainFor(quota.Second, a)
 		},
-		"a store that has lost writes": func(f fleet, a usage.Ask) quota.Tokens {
+		"a store that has lost writes": func(f fleet, a usage.Check) quota.Tokens {
 			f[0].lines.Distrust()
 			return f.drain(a)
 		},
@@ -133,7 +133,7 @@ func TestMemoryAndTheStoreSpendAStrictBudgetOnce(t *testing.T) {
 			for _, oneWay := range []quota.Micros{step, 120 * millisecond} {
 				w, eu, us := newStrictWorld(t, agents)
 				w.oneWay = oneWay
-				a := w.ask(10, user("ann"))
+				a := w.check(10, user("ann"))
 				eu.setStoreDown(true)
 				admitted := tokens(us.spend(spentInUS, 10, user("ann")))
 				admitted += eu.drainFor(5*quota.Second, a)
@@ -154,18 +154,18 @@ func TestARecoveryOfAStrictBudgetDeniesOnlyWhatOthersMayHaveAdmitted(t *testing.
 	w, eu, _ := newStrictWorld(t, 4)
 	eu.setStoreDown(true)
 	w.pass(2 * allowance.SweepEvery)
-	if !eu[0].insist(quota.Second, w.ask(50, user("ann"))) {
+	if !eu[0].insist(quota.Second, w.check(50, user("ann"))) {
 		t.Fatal("50 are denied from memory")
 	}
 	eu.setStoreDown(false)
 
-	if !eu[0].admits(w.ask(300, user("new"))) {
+	if !eu[0].admits(w.check(300, user("new"))) {
 		t.Error("a customer without usage in memory is denied the standing allowance")
 	}
-	if !eu[0].admits(w.ask(100, user("ann"))) {
+	if !eu[0].admits(w.check(100, user("ann"))) {
 		t.Error("100 are denied, although 300 - 4 × 50 are left of the allowance")
 	}
-	if !eu[0].insist(quota.Second, w.ask(400, user("ann"))) {
+	if !eu[0].insist(quota.Second, w.check(400, user("ann"))) {
 		t.Error("the allowance does not grow beside what is set aside")
 	}
 }

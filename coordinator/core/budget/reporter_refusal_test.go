@@ -12,19 +12,19 @@ func TestARefusalEndsWhenTheCustomerGetsMore(t *testing.T) {
 		"a top-up": func(w *world) {
 			w.topUpAnn(900)
 			w.passUntil("eu knows of the balance", func() bool {
-				return w.site("eu").take(w.ask(0, user("ann"))).Terms.Balance > 0
+				return w.site("eu").take(w.check(0, user("ann"))).Terms.Balance > 0
 			})
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			w, eu, _ := newLocalWorld(t, limit(100, "month", "algorithm: fixed_window"))
 			// A small request overtakes a large one, for which too little is left then.
-			eu.take(w.ask(99, user("ann")))
+			eu.take(w.check(99, user("ann")))
 			eu.spendAtOnce(5)
 			w.passUntil("the leader refuses", func() bool { return len(eu.reporter.Refusals) > 0 })
 
 			raise(w)
-			if o, waited := eu.await(w.ask(995, user("ann")), 4*quota.Second); !o.Fits {
+			if o, waited := eu.await(w.check(995, user("ann")), 4*quota.Second); !o.Fits {
 				t.Errorf("the rest is denied after %v: %+v", waited, o)
 			}
 		})

@@ -17,7 +17,7 @@ func TestRegionsWhoseTrafficBeginsTogetherSweepApart(t *testing.T) {
 		w.tamper = func(p *Command) { bookedAt[p.Region] = w.now }
 		for i := range 50 {
 			for _, s := range w.sites {
-				s.take(w.ask(1, user(fmt.Sprint(i))))
+				s.take(w.check(1, user(fmt.Sprint(i))))
 			}
 			w.pass(50 * millisecond)
 		}

@@ -61,7 +61,7 @@ func TestALeaderThatIsAheadParksNoCopyFromBeforeARestore(t *testing.T) {
 		w.restore(Command{Now: began + w.now, Restored: true})
 		agents := began + w.now + 20*quota.Second
 		const ahead = 50 * quota.Second
-		key := w.ask(1, user("ann")).Key
+		key := w.check(1, user("ann")).Key
 		first := usage.Request{Wall: agents, Batches: []usage.Batch{{Shard: usage.ShardOf(key), ID: 1, First: true}}}
 		w.post(w.planner.Receive(0, agents+ahead, w.books, "eu", &first))
 

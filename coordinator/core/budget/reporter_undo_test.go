@@ -13,15 +13,15 @@ func TestAStoppingAgentWaivesAFinalCostThatMayYetRun(t *testing.T) {
 	w, eu := writeIDWorld(t)
 	waived := 0
 	eu.reporter.Config.Waived = func(entries int) { waived += entries }
-	cost := w.ask(100, user("ann"))
+	cost := w.check(100, user("ann"))
 	cost.Settles = true
 	cost.Reserved = true
 	cost.Final = true
-	asks := []usage.Ask{cost}
-	eu.reporter.Prepare(w.now, asks)
+	checks := []usage.Check{cost}
+	eu.reporter.Prepare(w.now, checks)
 	pending := func(context.Context) ([]quota.Tokens, error) { return nil, allowance.ErrPending }
-	eu.reporter.Undo(w.now, allowance.Stray{Asks: asks, Charged: pending})
-	eu.reporter.GiveUp(asks)
+	eu.reporter.Undo(w.now, allowance.Stray{Checks: checks, Charged: pending})
+	eu.reporter.GiveUp(checks)
 	eu.storeDown = true
 	eu.restartAgent()
 	eu.storeDown = false
@@ -30,7 +30,7 @@ func TestAStoppingAgentWaivesAFinalCostThatMayYetRun(t *testing.T) {
 		t.Errorf("%d costs are counted as waived, want 1", waived)
 	}
 
-	eu.lines.Take(w.now, asks)
+	eu.lines.Take(w.now, checks)
 	eu.reporter.Nudge(usage.All)
 	w.wantBilled(600)
 }

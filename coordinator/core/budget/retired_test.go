@@ -19,7 +19,7 @@ func newRetiringWorld(t *testing.T, v quota.ClusterVersion) (*world, quota.Key) 
 	t.Helper()
 	w := newWorldAt(t, v, 1, planCounted("old"), "eu", "us")
 	w.pass(quota.Second)
-	k := w.ask(0, user("ann")).Key
+	k := w.check(0, user("ann")).Key
 	if err := w.amend(Change{Key: k, Limit: new(tokens(900))}); err != nil {
 		t.Fatal(err)
 	}
@@ -121,7 +121,7 @@ func TestTermsLeaveARegionThatWasAwayRightAfterARestore(t *testing.T) {
 	if have := w.regionsWithHint(old); len(have) > 0 {
 		t.Errorf("%v still have the old terms", have)
 	}
-	if have := w.regionsWithHint(w.ask(0, user("ann")).Key); len(have) != 2 {
+	if have := w.regionsWithHint(w.check(0, user("ann")).Key); len(have) != 2 {
 		t.Errorf("only %v have the present terms", have)
 	}
 }
@@ -203,7 +203,7 @@ func TestAnUpgradeVoidsOldTermsAndLosesNoUsage(t *testing.T) {
 
 	w.upgradeTo(quota.StrictVersion)
 	for i := range 300 { // each request is above the region's allowance, so it needs the line's mark
-		if !us.take(w.ask(600, user(fmt.Sprint(i)))).Fits {
+		if !us.take(w.check(600, user(fmt.Sprint(i)))).Fits {
 			t.Fatalf("request %d is denied", i)
 		}
 		if us.round != nil && len(w.planner.Losses(w.books.now, w.books, "us", &us.round.Request)) > 0 {
@@ -213,14 +213,14 @@ func TestAnUpgradeVoidsOldTermsAndLosesNoUsage(t *testing.T) {
 	}
 	w.pass(3 * quota.Second)
 	for i := range 300 {
-		if have := w.books.Usage(w.ask(0, user(fmt.Sprint(i))).Key).Used; have != tokens(600) {
+		if have := w.books.Usage(w.check(0, user(fmt.Sprint(i))).Key).Used; have != tokens(600) {
 			t.Fatalf("customer %d has used %v", i, have)
 		}
 	}
 	if have := w.regionsWithHint(old); len(have) > 0 {
 		t.Errorf("%v still have the old terms", have)
 	}
-	if have := w.regionsWithHint(w.ask(0, user("ann")).Key); len(have) != 2 {
+	if have := w.regionsWithHint(w.check(0, user("ann")).Key); len(have) != 2 {
 		t.Errorf("only %v have the present terms", have)
 	}
 }
@@ -229,7 +229,7 @@ func TestCustomersWhoHaveLeftAreEvictedFirst(t *testing.T) {
 	w := newestWorld(t, limit(1000, "day", "algorithm: fixed_window"))
 	var all []quota.Key
 	for i := 0; len(all) < 3; i++ {
-		if k := w.ask(0, user(fmt.Sprint(i))).Key; usage.ShardOf(k) == 0 {
+		if k := w.check(0, user(fmt.Sprint(i))).Key; usage.ShardOf(k) == 0 {
 			all = append(all, k)
 		}
 	}
@@ -237,7 +237,7 @@ func TestCustomersWhoHaveLeftAreEvictedFirst(t *testing.T) {
 		w.skip(day)
 		w.hand(usage.Entry{Key: all[i], Net: tokens(used), Made: began + w.now})
 	}
-	have := smallest(w.books, 0, w.ask(0, user("ann")).Class, 3)
+	have := smallest(w.books, 0, w.check(0, user("ann")).Class, 3)
 	if want := []quota.Key{all[0], all[2], all[1]}; !slices.Equal(have, want) {
 		t.Errorf("have %v, want %v", have, want)
 	}

@@ -112,7 +112,7 @@ func (p *play) change(verb string, args []string) bool {
 	case "weigh":
 		w.weigh(args[0], int64(p.number(args[1])))
 	case "forgive":
-		w.post(Command{Forgive: []quota.Key{w.ask(0, customer(args[0])...).Key}})
+		w.post(Command{Forgive: []quota.Key{w.check(0, customer(args[0])...).Key}})
 	case "pass":
 		w.pass(p.duration(args[0]))
 	case "cross":
@@ -155,7 +155,7 @@ func (p *play) fault(verb string, args []string) bool {
 func (p *play) request(verb string, args []string) {
 	switch w := p.w; verb {
 	case "ask", "late":
-		a := w.ask(p.number(args[2]), customer(args[1])...)
+		a := w.check(p.number(args[2]), customer(args[1])...)
 		if verb == "late" {
 			a.Need = 0
 		}
@@ -163,7 +163,7 @@ func (p *play) request(verb string, args []string) {
 		answer := map[bool]string{true: "admitted", false: "denied"}[o.Fits]
 		p.Say("%s, %d left", cmp.Or(map[bool]string{true: "would wait"}[o.Coming], answer), (o.Terms.Total(a.Limit) - o.Used).Floor())
 	case "refund":
-		a := w.ask(-p.number(args[2]), customer(args[1])...)
+		a := w.check(-p.number(args[2]), customer(args[1])...)
 		if a.Made == 0 { // up to version 6
 			a.Key = usage.LateKey(a.Key, p.reserved)
 		} else {
@@ -172,13 +172,13 @@ func (p *play) request(verb string, args []string) {
 		a.Need = 0
 		w.site(args[0]).take(a)
 	case "hold":
-		a := w.ask(p.number(args[2]), customer(args[1])...)
+		a := w.check(p.number(args[2]), customer(args[1])...)
 		p.held[args[3]] = a.Made
 		if o, _ := w.site(args[0]).await(a, 4*quota.Second); !o.Fits {
 			p.Say("denied")
 		}
 	case "settle":
-		a := w.ask(p.number(args[2]), customer(args[1])...)
+		a := w.check(p.number(args[2]), customer(args[1])...)
 		a.Made = p.held[args[3]]
 		a.Settles = true
 		a.Need = 0
@@ -186,7 +186,7 @@ func (p *play) request(verb string, args []string) {
 	case "spend":
 		p.Say("%d spent", w.site(args[0]).spend(p.number(append(args, "1000000")[2]), 64, customer(args[1])...))
 	case "books":
-		k := w.ask(0, customer(args[0])...).Key
+		k := w.check(0, customer(args[0])...).Key
 		text := fmt.Sprintf("%d of %d used;", w.books.Usage(k).Used.Floor(), w.books.Usage(k).Limit.Floor())
 		for _, region := range w.cfg.Regions {
 			now, _ := w.books.Allowance(region, k)

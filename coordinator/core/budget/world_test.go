@@ -277,11 +277,11 @@ func (s *site) act() {
 
 var errStoreDown = errors.New("the store is down")
 
-func (s *site) Take(_ context.Context, asks []usage.Ask) ([]usage.Verdict, error) {
+func (s *site) Take(_ context.Context, checks []usage.Check) ([]usage.Verdict, error) {
 	if s.storeDown {
 		return nil, errStoreDown
 	}
-	return s.lines.Take(s.w.now, asks), nil
+	return s.lines.Take(s.w.now, checks), nil
 }
 
 func (s *site) Seal(_ context.Context, lines, force usage.Set, id uint64) ([]usage.Batch, usage.Set, error) {
@@ -313,11 +313,11 @@ func (s *site) Flush(_ context.Context, flushes []usage.Flush) ([]uint64, error)
 	return s.lines.Flush(s.w.now, flushes), nil
 }
 
-// ask returns what a request with some entries asks for.
-func (w *world) ask(cost int, entries ...rules.Entry) usage.Ask {
+// check returns what a request with some entries asks for.
+func (w *world) check(cost int, entries ...rules.Entry) usage.Check {
 	rule := w.cfg.Rules.Match("shop", entries)
 	l := &rule.Limits[0]
-	a := usage.Ask{
+	a := usage.Check{
 		Key: quota.Key(rule.AppendBudgetKey(nil, "shop", entries, 0)), Class: l.Class(), Cost: tokens(cost), Need: tokens(max(0, cost)),
 		Limit: l.Burst, Most: quota.MaxTokens, Expires: l.LongestWindow() + l.LongestWindow()/50,
 	}
@@ -347,16 +347,16 @@ func user(name string) rules.Entry { return rules.Entry{Key: "user", Value: name
 func tokens(n int) quota.Tokens { return quota.Tokens(n) * quota.Token }
 
 // take decides at once.
-func (s *site) take(a usage.Ask) allowance.Outcome {
-	all, ok := s.reporter.Take(context.Background(), s.w.now, []usage.Ask{a})
+func (s *site) take(a usage.Check) allowance.Outcome {
+	all, ok := s.reporter.Take(context.Background(), s.w.now, []usage.Check{a})
 	if !ok {
-		all = s.reporter.Alone(s.w.now, []usage.Ask{a}, true)
+		all = s.reporter.Alone(s.w.now, []usage.Check{a}, true)
 	}
 	return all[0]
 }
 
 // await decides as for a caller that waits.
-func (s *site) await(a usage.Ask, most quota.Micros) (o allowance.Outcome, waited quota.Micros) {
+func (s *site) await(a usage.Check, most quota.Micros) (o allowance.Outcome, waited quota.Micros) {
 	for o = s.take(a); o.Coming && waited < most; o = s.take(a) {
 		s.w.pass(step)
 		waited += step
@@ -368,7 +368,7 @@ func (s *site) await(a usage.Ask, most quota.Micros) (o allowance.Outcome, waite
 func (s *site) spend(n, cost int, entries ...rules.Entry) (got int) {
 	for got < n {
 		cost = min(cost, n-got)
-		switch o, _ := s.await(s.w.ask(cost, entries...), 4*quota.Second); {
+		switch o, _ := s.await(s.w.check(cost, entries...), 4*quota.Second); {
 		case o.Fits:
 			got += cost
 		case cost == 1:

@@ -19,37 +19,37 @@ func writeIDWorld(t *testing.T) (*world, *site) {
 	w := newWorldAt(t, quota.NewestVersion, 1, limit(1_000_000, "month", "algorithm: fixed_window"), "eu", "us")
 	w.pass(quota.Second)
 	eu := w.site("eu")
-	eu.decide(w.ask(500, user("ann")))
+	eu.decide(w.check(500, user("ann")))
 	w.pass(2 * quota.Second)
 	return w, eu
 }
 
-// decide takes an ask through the reporter and the store, as an agent's decision does.
-func (s *site) decide(a usage.Ask) allowance.Outcome {
-	asks := []usage.Ask{a}
-	s.reporter.Prepare(s.w.now, asks)
-	verdicts := s.lines.Take(s.w.now, asks)
-	return s.reporter.Follow(s.w.now, asks, verdicts, verdicts[0].Fits)[0]
+// decide takes a check through the reporter and the store, as an agent's decision does.
+func (s *site) decide(a usage.Check) allowance.Outcome {
+	checks := []usage.Check{a}
+	s.reporter.Prepare(s.w.now, checks)
+	verdicts := s.lines.Take(s.w.now, checks)
+	return s.reporter.Follow(s.w.now, checks, verdicts, verdicts[0].Fits)[0]
 }
 
-// reservation returns the asks of a call that reserves 4,000, and costs 100.
-func (w *world) reservation() (reserve, refund usage.Ask) {
-	reserve = w.ask(4000, user("ann"))
+// reservation returns the checks of a call that reserves 4,000, and costs 100.
+func (w *world) reservation() (reserve, refund usage.Check) {
+	reserve = w.check(4000, user("ann"))
 	reserve.Reserves = true
-	refund = w.ask(-3900, user("ann"))
+	refund = w.check(-3900, user("ann"))
 	refund.Settles = true
 	refund.Reserved = true
 	return reserve, refund
 }
 
 // abandon gives up on a call whose outcome nobody can tell. run has the store execute it.
-func (s *site) abandon(a usage.Ask) (run func()) {
-	asks := []usage.Ask{a}
-	s.reporter.Prepare(s.w.now, asks)
+func (s *site) abandon(a usage.Check) (run func()) {
+	checks := []usage.Check{a}
+	s.reporter.Prepare(s.w.now, checks)
 	unknown := func(context.Context) ([]quota.Tokens, error) { return nil, allowance.ErrUnknown }
-	s.reporter.Undo(s.w.now, allowance.Stray{Asks: asks, Charged: unknown})
-	s.reporter.GiveUp(asks)
-	return func() { s.lines.Take(s.w.now, asks) }
+	s.reporter.Undo(s.w.now, allowance.Stray{Checks: checks, Charged: unknown})
+	s.reporter.GiveUp(checks)
+	return func() { s.lines.Take(s.w.now, checks) }
 }
 
 // restartAgent stops the region's agent gracefully, and starts another one.
@@ -75,7 +75,7 @@ func (w *world) restartLeader() {
 func (w *world) wantBilled(want int) {
 	w.t.Helper()
 	w.pass(6 * quota.Second)
-	if have := w.books.Usage(w.ask(1, user("ann")).Key).Used; have != tokens(want) {
+	if have := w.books.Usage(w.check(1, user("ann")).Key).Used; have != tokens(want) {
 		w.t.Errorf("ann is billed %v, want %d", have, want)
 	}
 	if held := w.site("eu").reporter.Unconfirmed(); len(held) > 0 {
@@ -93,7 +93,7 @@ func TestReservationsAreExactThroughAnyFailovers(t *testing.T) {
 			eu.lose = 0.2
 			replica := eu.lines.Clone()
 			want := 500
-			var refunds []usage.Ask
+			var refunds []usage.Check
 			for range 80 {
 				switch reserve, refund := w.reservation(); w.rand.IntN(10) {
 				case 0:
@@ -173,7 +173,7 @@ func TestAFlushWithoutAnAnswerIsBilledOnce(t *testing.T) {
 			for store.run == nil {
 				w.pass(step)
 			}
-			if eu.decide(w.ask(50, user("ann"))).Fits {
+			if eu.decide(w.check(50, user("ann"))).Fits {
 				t.Error("the allowance is spent again while the flush is in doubt")
 			}
 			w.pass(delay)
@@ -190,9 +190,9 @@ func TestALargeOutageIsFlushedInParts(t *testing.T) {
 	w, eu := writeIDWorld(t)
 	var keys []quota.Key
 	for i := 0; len(keys) < 2*allowance.FlushSlots+1; i++ {
-		if a := w.ask(1, user(fmt.Sprint(i))); usage.ShardOf(a.Key) == 0 {
+		if a := w.check(1, user(fmt.Sprint(i))); usage.ShardOf(a.Key) == 0 {
 			a.Need = 0
-			eu.reporter.Alone(w.now, []usage.Ask{a}, true)
+			eu.reporter.Alone(w.now, []usage.Check{a}, true)
 			keys = append(keys, a.Key)
 		}
 	}
@@ -220,7 +220,7 @@ func TestCopiesStayBoundedInAPartition(t *testing.T) {
 		t.Errorf("of %d writes, %d have a copy and %d are counted without", 2*allowance.MaxCopiesPerLine, held, unprotected)
 	}
 	refund.Cost = tokens(-7)
-	eu.reporter.Alone(w.now, []usage.Ask{refund}, true)
+	eu.reporter.Alone(w.now, []usage.Check{refund}, true)
 	w.pass(quota.Second)
 	if owed, _ := eu.reporter.Owed(); len(owed) > 0 {
 		t.Errorf("%v stays in memory", owed)
@@ -320,7 +320,7 @@ func TestWriteIDSetsEqualPlainSets(t *testing.T) {
 
 func TestTheCostThatASettlementAddsSurvivesALossOfData(t *testing.T) {
 	w, eu := writeIDWorld(t)
-	extra := w.ask(300, user("ann"))
+	extra := w.check(300, user("ann"))
 	extra.Settles = true
 	extra.Reserved = true
 	eu.decide(extra)

@@ -85,8 +85,8 @@ func (dated) hasWrongTimes(e Entry) bool {
 	return IsOutside(0, quota.Tokens(e.Made), quota.Tokens(e.Latest), quota.Tokens(e.Netted), quota.Tokens(e.Until))
 }
 
-// Entry returns the entry for an amount that an ask adds to its key.
-func (a *Ask) Entry(net quota.Tokens) Entry {
+// Entry returns the entry for an amount that a check adds to its key.
+func (a *Check) Entry(net quota.Tokens) Entry {
 	e := Entry{Key: a.Key, Net: net, Chosen: a.Chosen, Plan: a.Plan, Made: a.Made, Until: a.Until}
 	if !a.Settles && net > 0 {
 		e.Latest = a.Made

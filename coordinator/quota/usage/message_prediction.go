@@ -8,12 +8,12 @@ import (
 
 // The leader answers a batch with a hint for each of its keys, and storing these costs Redis almost as much as charging
 // them. But most say what the region knows already: a customer who had used 100, and has spent 5 here, has used 105. So
-// a store adds logged usage (Ask.MayLog) to the key's hint by itself once it is booked, and skips the leader's hint.
+// a store adds logged usage (Check.MayLog) to the key's hint by itself once it is booked, and skips the leader's hint.
 
 // Prediction is the hint that a store will derive for a key when its batch is booked. It is for quorate's own use.
 type Prediction struct {
 	Used quota.Tokens
-	// Lasts is what was left of the period at the key's last charge, and Limit is the Ask.Limit of that charge.
+	// Lasts is what was left of the period at the key's last charge, and Limit is the Check.Limit of that charge.
 	Lasts quota.Micros
 	Limit quota.Tokens
 	Terms Terms

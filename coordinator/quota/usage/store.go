@@ -11,12 +11,12 @@ import (
 // the reference implementation. It is safe for concurrent use. Each call is executed at most once, and returns by the
 // deadline of its context. After an error its outcome is unknown.
 //
-// If it charges an ask that has a write ID, it stores the write ID in the same step, and Seal returns it with that
+// If it charges a check that has a write ID, it stores the write ID in the same step, and Seal returns it with that
 // batch.
 type Store interface {
-	// Take charges all asks or none, and returns a verdict for each. A key may be asked for more than once. It must not
-	// keep the asks when it returns without an error.
-	Take(ctx context.Context, asks []Ask) ([]Verdict, error)
+	// Take charges all checks or none, and returns a verdict for each. A key may be asked for more than once. It must not
+	// keep the checks when it returns without an error.
+	Take(ctx context.Context, checks []Check) ([]Verdict, error)
 	// Seal returns the sealed batches of some lines. If a line has none, it seals one with the given id, provided that it
 	// has open entries, has no table, or is in the set force. reached holds the lines that have answered; the error is
 	// about the others.
@@ -45,15 +45,15 @@ type Flush struct {
 // IsAddedAt reports whether a line at some position accepts the flush.
 func (f *Flush) IsAddedAt(position uint64) bool { return position != 0 && position == f.Position }
 
-// Ask is a check of one cost against one key's budget.
-type Ask struct {
+// Check is a check of one cost against one key's budget.
+type Check struct {
 	Key quota.Key
 	// Class selects the default allowance.
 	Class string
 	// Cost is what is charged. It is below 0 for a refund.
 	Cost quota.Tokens
-	// Need is the headroom required to admit the ask, usually Cost. With 0 nothing is checked: the ask is a late cost, a
-	// refund or a meter's, or fails open. With quota.MaxTokens it never fits, which is how a budget fails closed.
+	// Need is the headroom required to admit the check, usually Cost. With 0 nothing is checked: the check is a late cost,
+	// a refund or a meter's, or fails open. With quota.MaxTokens it never fits, which is how a budget fails closed.
 	Need quota.Tokens
 	// Most caps the usage that an unchecked cost can reach: with Most 2,000 and 1,900 used, only 100 of 300 are charged.
 	// If the customer's terms change Limit, Most shifts by the same amount.
@@ -67,7 +67,7 @@ type Ask struct {
 	Until quota.Micros
 	// Made is the Unix time of the request, or of the one that it settles or refunds.
 	Made quota.Micros
-	// Settles says that the ask only corrects an earlier request, and so chooses no plan.
+	// Settles says that the check only corrects an earlier request, and so chooses no plan.
 	Settles bool
 	// Reserved says that a settlement belongs to a reservation.
 	Reserved bool
@@ -101,7 +101,7 @@ type Ask struct {
 	// MayLog marks a plain check, which a store may append to a charge log: see Prediction. Clerk.Prepare sets it. Stores
 	// may ignore it.
 	MayLog bool
-	// Fallback is for the reporter. A store reads only its WindowEnd, if it logs the ask.
+	// Fallback is for the reporter. A store reads only its WindowEnd, if it logs the check.
 	Fallback Fallback
 
 	// IsLateCost is true if Meter was set by Clerk.Prepare, so that the key is not really a meter's.
@@ -110,7 +110,7 @@ type Ask struct {
 	ForOthers quota.Tokens
 }
 
-// Fallback says how an ask is decided without the store. With the zero value, its allowance decides.
+// Fallback says how a check is decided without the store. With the zero value, its allowance decides.
 type Fallback struct {
 	// LocalFirst says that the agent admits its part of what the customer has left, as far as it knows.
 	LocalFirst bool
@@ -120,30 +120,30 @@ type Fallback struct {
 	WindowEnd quota.Micros
 }
 
-// TimeGrain is how exact the times of entries are. A store may give the earliest time to all asks whose times differ
+// TimeGrain is how exact the times of entries are. A store may give the earliest time to all checks whose times differ
 // only in the remainder of a division by it.
 const TimeGrain = 10 * millisecond
 
-// IsUnchecked reports whether the ask is admitted whatever is left.
-func (a *Ask) IsUnchecked() bool { return a.Need == 0 }
+// IsUnchecked reports whether the check is admitted whatever is left.
+func (a *Check) IsUnchecked() bool { return a.Need == 0 }
 
-// CanNeverFit reports whether the ask needs more than any limit has, as when it fails closed. Its denial does not mean
-// that the budget is spent.
-func (a *Ask) CanNeverFit() bool { return a.Need >= quota.MaxTokens }
+// CanNeverFit reports whether the check needs more than any limit has, as when it fails closed. Its denial does not
+// mean that the budget is spent.
+func (a *Check) CanNeverFit() bool { return a.Need >= quota.MaxTokens }
 
 // IsMeter reports whether the key only counts usage, and has no limit.
-func (a *Ask) IsMeter() bool { return a.Meter && !a.IsLateCost }
+func (a *Check) IsMeter() bool { return a.Meter && !a.IsLateCost }
 
-// IsRefund reports whether the ask is a refund that carries the time of its charge.
-func (a *Ask) IsRefund() bool { return FormOf(a.Made).NamesCharge(a.Cost) }
+// IsRefund reports whether the check is a refund that carries the time of its charge.
+func (a *Check) IsRefund() bool { return FormOf(a.Made).NamesCharge(a.Cost) }
 
-// NeedsTable reports whether a line without a table must leave the ask uncharged: see Meter.
-func (a *Ask) NeedsTable() bool { return a.Meter || a.Cost < 0 }
+// NeedsTable reports whether a line without a table must leave the check uncharged: see Meter.
+func (a *Check) NeedsTable() bool { return a.Meter || a.Cost < 0 }
 
-// Verdict is the answer to an Ask. Its amounts include the ask's cost if all asks fit, and then also those of earlier
-// asks for the key.
+// Verdict is the answer to an Check. Its amounts include the check's cost if all checks fit, and then also those of
+// earlier asks for the key.
 type Verdict struct {
-	// Fits says that this ask does not deny the request.
+	// Fits says that this check does not deny the request.
 	Fits bool
 	// Crowded means that the line is full: it accepts no new entry until its open ones are sealed. See MaxOpen.
 	Crowded bool
@@ -151,16 +151,16 @@ type Verdict struct {
 	// It then knows neither the key's allowance nor its terms.
 	// For a refund without a write ID, it can also mean that the line may be outdated: see Lines.Restart.
 	Unready bool
-	// LocalFirst says that the ask is local-first, and that the line's hints are complete for it.
+	// LocalFirst says that the check is local-first, and that the line's hints are complete for it.
 	LocalFirst bool
-	// Logged says that the store has appended the charge to a log: see Ask.MayLog.
+	// Logged says that the store has appended the charge to a log: see Check.MayLog.
 	Logged bool
 	// Room is the headroom: Allowance less the unbooked usage. Late costs can take it below 0.
 	Allowance, Room quota.Tokens
 	// Used is the global usage as far as this region knows: the hint plus its own unbooked usage. With LocalFirst, the
 	// region's refunds are subtracted. Those that go to a balance can take it below 0.
 	Used quota.Tokens
-	// AbovePlan is the part of the hint that Used leaves out under the ask's plan: see Terms.AbovePlan.
+	// AbovePlan is the part of the hint that Used leaves out under the check's plan: see Terms.AbovePlan.
 	AbovePlan quota.Tokens
 	// Refunded is the region's refunds that will lower Used, or raise the balance, when they are booked.
 	Refunded quota.Tokens
@@ -175,7 +175,7 @@ type Verdict struct {
 	Terms Terms
 }
 
-// Spendable returns the largest need that the region admits without a round. limit is that of the ask.
+// Spendable returns the largest need that the region admits without a round. limit is that of the check.
 func (v *Verdict) Spendable(limit quota.Tokens) quota.Tokens {
 	if !v.LocalFirst {
 		return v.Room
@@ -183,15 +183,15 @@ func (v *Verdict) Spendable(limit quota.Tokens) quota.Tokens {
 	return v.Terms.Total(limit) - v.Used
 }
 
-// NoteRelease sets Releasing, given by how much the call has changed the unbooked usage of an ask's key.
-func (v *Verdict) NoteRelease(a *Ask, change quota.Tokens) {
+// NoteRelease sets Releasing, given by how much the call has changed the unbooked usage of a check's key.
+func (v *Verdict) NoteRelease(a *Check, change quota.Tokens) {
 	if a.Until != 0 && a.Cost < 0 {
 		v.Releasing = max(0, min(0, change)-a.Cost)
 	}
 }
 
-// Net returns what an ask that was charged has added to its key. It is below 0 for a refund.
-func (v *Verdict) Net(a *Ask) quota.Tokens {
+// Net returns what a check that was charged has added to its key. It is below 0 for a refund.
+func (v *Verdict) Net(a *Check) quota.Tokens {
 	if a.Cost < 0 {
 		return a.Cost + v.Uncharged
 	}
@@ -207,36 +207,36 @@ const (
 	MaxOpenKnown = 4 * MaxOpen
 )
 
-// Want returns a want for a hint, with the time and the plan of an ask.
-func (a *Ask) Want() Want {
+// Want returns a want for a hint, with the time and the plan of a check.
+func (a *Check) Want() Want {
 	if a.Settles {
 		return Want{Key: a.Key}
 	}
 	return Want{Key: a.Key, Chosen: a.Chosen, Plan: a.Plan, Made: a.Made}
 }
 
-// IsHeldToPart reports whether an ask is of a local-first budget, and has set something aside for other agents.
-func (a *Ask) IsHeldToPart() bool { return a.Fallback.LocalFirst && a.ForOthers > 0 }
+// IsHeldToPart reports whether a check is of a local-first budget, and has set something aside for other agents.
+func (a *Check) IsHeldToPart() bool { return a.Fallback.LocalFirst && a.ForOthers > 0 }
 
-// AllowanceNeeded returns the smallest allowance that an ask fits.
-func (a *Ask) AllowanceNeeded() quota.Tokens {
+// AllowanceNeeded returns the smallest allowance that a check fits.
+func (a *Check) AllowanceNeeded() quota.Tokens {
 	if a.Fallback.LocalFirst {
 		return a.Need
 	}
 	return Add(a.Need, a.ForOthers)
 }
 
-// IsTraceable reports whether the leader can search its recent bookings for an ask's charge, which it does by request
-// time. A settlement leaves no such time. But it is charged again in memory, so refunding it cancels only that. An ask
+// IsTraceable reports whether the leader can search its recent bookings for a check's charge, which it does by request
+// time. A settlement leaves no such time. But it is charged again in memory, so refunding it cancels only that. A check
 // with a write ID needs no tracing.
-func (a *Ask) IsTraceable() bool { return a.WriteID.IsZero() && a.Entry(a.Cost).Latest != 0 }
+func (a *Check) IsTraceable() bool { return a.WriteID.IsZero() && a.Entry(a.Cost).Latest != 0 }
 
 // Redis appends plain checks to a charge log, which is cheaper than updating their entries. Lines needs no log. It only
 // mirrors what a caller can observe: logged usage takes no slot, and joins the key's hint when it is booked, so that
 // the leader's hint can be skipped (see Prediction).
 
-// IsPlainCheck reports whether an ask only spends from a budget with a fixed window.
-func (a *Ask) IsPlainCheck() bool {
+// IsPlainCheck reports whether a check only spends from a budget with a fixed window.
+func (a *Check) IsPlainCheck() bool {
 	spends := 0 < a.Cost && a.Cost <= a.Need
 	isFinal := !a.Reserves && !a.Settles
 	hasWindow := 0 < a.Made && a.Made < a.Fallback.WindowEnd

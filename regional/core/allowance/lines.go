@@ -104,35 +104,37 @@ func (h hint) AddTo(v *usage.Verdict, now quota.Micros) {
 }
 
 // Take is Store.Take.
-func (ls *Lines) Take(now quota.Micros, asks []usage.Ask) []usage.Verdict {
-	verdicts, fit := ls.judge(now, asks, 1)
+func (ls *Lines) Take(now quota.Micros, checks []usage.Check) []usage.Verdict {
+	verdicts, fit := ls.judge(now, checks, 1)
 	if !fit {
 		return verdicts
 	}
-	isLogged := ls.mayLog(asks, verdicts)
-	ls.charge(now, asks, verdicts, (*usage.Ask).NeedsTable)
-	for i := 0; isLogged && i < len(asks); i++ {
-		ls.Lines[usage.ShardOf(asks[i].Key)].noteLogged(now, &asks[i], &verdicts[i])
+	isLogged := ls.mayLog(checks, verdicts)
+	ls.charge(now, checks, verdicts, (*usage.Check).NeedsTable)
+	for i := 0; isLogged && i < len(checks); i++ {
+		ls.Lines[usage.ShardOf(checks[i].Key)].noteLogged(now, &checks[i], &verdicts[i])
 	}
 	return verdicts
 }
 
 // Judge returns the verdicts on some asks without charging them, and whether all fit. A store that also has rate limits
 // calls it first, and Take only if those admit the request, too.
-func (ls *Lines) Judge(now quota.Micros, asks []usage.Ask) (verdicts []usage.Verdict, fit bool) {
-	return ls.judge(now, asks, 1)
+func (ls *Lines) Judge(now quota.Micros, checks []usage.Check) (verdicts []usage.Verdict, fit bool) {
+	return ls.judge(now, checks, 1)
 }
 
 // judge returns the verdicts before the charge, with each allowance divided by parts.
-func (ls *Lines) judge(now quota.Micros, asks []usage.Ask, parts quota.Tokens) (verdicts []usage.Verdict, fit bool) {
-	verdicts = make([]usage.Verdict, len(asks))
+func (ls *Lines) judge(
+	now quota.Micros, checks []usage.Check, parts quota.Tokens,
+) (verdicts []usage.Verdict, fit bool) {
+	verdicts = make([]usage.Verdict, len(checks))
 	fit = true
-	var earlier map[quota.Key]quota.Tokens // what the asks so far cost
-	if len(asks) > 1 {
+	var earlier map[quota.Key]quota.Tokens // what the checks so far cost
+	if len(checks) > 1 {
 		earlier = map[quota.Key]quota.Tokens{}
 	}
-	for i := range asks {
-		a := &asks[i]
+	for i := range checks {
+		a := &checks[i]
 		v := ls.Lines[usage.ShardOf(a.Key)].Read(now, a, parts)
 		hasHeadroom := !v.Crowded && usage.Add(earlier[a.Key], a.Need) <= v.Spendable(a.Limit)
 		v.Fits = a.IsUnchecked() || hasHeadroom
@@ -145,8 +147,8 @@ func (ls *Lines) judge(now quota.Micros, asks []usage.Ask, parts quota.Tokens) (
 	return verdicts, fit
 }
 
-// Read returns the verdict on an ask before its charge, without Fits.
-func (l *line) Read(now quota.Micros, a *usage.Ask, parts quota.Tokens) (v usage.Verdict) {
+// Read returns the verdict on a check before its charge, without Fits.
+func (l *line) Read(now quota.Micros, a *usage.Check, parts quota.Tokens) (v usage.Verdict) {
 	if l.trust == untrusted {
 		return l.usageOnly().Read(now, a, parts)
 	}
@@ -183,20 +185,20 @@ func (l *line) Read(now quota.Micros, a *usage.Ask, parts quota.Tokens) (v usage
 }
 
 // unbooked returns what counts against the allowance of a key: its open and its sealed entry.
-func (l *line) unbooked(now quota.Micros, a *usage.Ask) quota.Tokens {
+func (l *line) unbooked(now quota.Micros, a *usage.Check) quota.Tokens {
 	return usage.Add(l.Open.ByKey[a.Key].unbookedAt(now, a.Expires), l.Sealed.ByKey[a.Key].unbookedAt(now, a.Expires))
 }
 
 // charge charges asks that fit, and updates their verdicts. A line without a table leaves out those that need one.
 func (ls *Lines) charge(
-	now quota.Micros, asks []usage.Ask, verdicts []usage.Verdict, needsTable func(*usage.Ask) bool,
+	now quota.Micros, checks []usage.Check, verdicts []usage.Verdict, needsTable func(*usage.Check) bool,
 ) {
-	var changed map[quota.Key]quota.Tokens // by how much the asks so far have changed the unbooked usage
-	if len(asks) > 1 {
+	var changed map[quota.Key]quota.Tokens // by how much the checks so far have changed the unbooked usage
+	if len(checks) > 1 {
 		changed = map[quota.Key]quota.Tokens{}
 	}
-	for i := range asks {
-		a := &asks[i]
+	for i := range checks {
+		a := &checks[i]
 		v := &verdicts[i]
 		cost := a.Cost
 		change := changed[a.Key]

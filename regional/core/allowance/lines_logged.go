@@ -5,10 +5,10 @@ import (
 	"github.com/quorate/quorate/coordinator/quota/usage"
 )
 
-// mayLog reports whether all asks of an admitted request can be logged.
-func (ls *Lines) mayLog(asks []usage.Ask, verdicts []usage.Verdict) bool {
-	for i := range asks {
-		a := &asks[i]
+// mayLog reports whether all checks of an admitted request can be logged.
+func (ls *Lines) mayLog(checks []usage.Check, verdicts []usage.Verdict) bool {
+	for i := range checks {
+		a := &checks[i]
 		v := &verdicts[i]
 		if !a.MayLog || v.LocalFirst != a.LocalFirst || v.Next != v.Lasts {
 			return false
@@ -23,8 +23,8 @@ func (ls *Lines) mayLog(asks []usage.Ask, verdicts []usage.Verdict) bool {
 	return true
 }
 
-// noteLogged marks the charge that an ask has just made as logged.
-func (l *line) noteLogged(now quota.Micros, a *usage.Ask, v *usage.Verdict) {
+// noteLogged marks the charge that a check has just made as logged.
+func (l *line) noteLogged(now quota.Micros, a *usage.Check, v *usage.Verdict) {
 	v.Logged = true
 	booked := l.renewHint(now, a, v)
 
@@ -46,7 +46,7 @@ func (l *line) noteLogged(now quota.Micros, a *usage.Ask, v *usage.Verdict) {
 
 // renewHint resets the age of a key's hint, which the next round will confirm or replace. A key without usage gets an
 // empty hint for the rule's period. It returns the hint's usage.
-func (l *line) renewHint(now quota.Micros, a *usage.Ask, v *usage.Verdict) quota.Tokens {
+func (l *line) renewHint(now quota.Micros, a *usage.Check, v *usage.Verdict) quota.Tokens {
 	h := l.Hints[a.Key].Hint
 	if v.Lasts == 0 {
 		h = usage.Hint{Key: a.Key}

@@ -22,9 +22,9 @@ type refundKey struct {
 	toBalance bool
 }
 
-// refundKeyOf returns the refundKey for an ask. isKnown is false if the customer's own billing period has ended, and no
-// hint has brought the next.
-func refundKeyOf(a *usage.Ask, terms usage.Terms) (k refundKey, isKnown bool) {
+// refundKeyOf returns the refundKey for a check. isKnown is false if the customer's own billing period has ended, and
+// no hint has brought the next.
+func refundKeyOf(a *usage.Check, terms usage.Terms) (k refundKey, isKnown bool) {
 	if terms.Period.IsZero() {
 		return refundKey{key: a.Key, period: a.PeriodStart}, true
 	}
@@ -37,7 +37,7 @@ func (l *line) refunded(k refundKey) quota.Tokens {
 
 // countRefunds applies the key's unbooked refunds and v.AbovePlan to a verdict. booked is the part of v.Used that comes
 // from the hint.
-func (l *line) countRefunds(now quota.Micros, a *usage.Ask, v *usage.Verdict, booked quota.Tokens) {
+func (l *line) countRefunds(now quota.Micros, a *usage.Check, v *usage.Verdict, booked quota.Tokens) {
 	var refunded quota.Tokens
 	if k, isKnown := refundKeyOf(a, v.Terms); isKnown {
 		refunded = l.refunded(k)
@@ -57,7 +57,7 @@ func (l *line) countRefunds(now quota.Micros, a *usage.Ask, v *usage.Verdict, bo
 
 // refundedToBalance returns the unbooked refunds that countRefunds does not cover otherwise, because a balance has paid
 // for their charges. That includes a charge that was booked after its refund was noted.
-func (l *line) refundedToBalance(a *usage.Ask, v *usage.Verdict, k refundKey, booked quota.Tokens) quota.Tokens {
+func (l *line) refundedToBalance(a *usage.Check, v *usage.Verdict, k refundKey, booked quota.Tokens) quota.Tokens {
 	if booked < v.Terms.Included(a.Limit) {
 		return 0
 	}
@@ -70,8 +70,8 @@ func (l *line) refundedToBalance(a *usage.Ask, v *usage.Verdict, k refundKey, bo
 	return usage.Add(withoutOffset, l.refunded(k))
 }
 
-// enter adds an ask's cost or refund to the open entries, and returns the change of the unbooked usage.
-func (l *line) enter(now quota.Micros, a *usage.Ask, cost quota.Tokens) quota.Tokens {
+// enter adds a check's cost or refund to the open entries, and returns the change of the unbooked usage.
+func (l *line) enter(now quota.Micros, a *usage.Check, cost quota.Tokens) quota.Tokens {
 	had := l.Open.ByKey[a.Key].net
 	change := l.Open.Add(now, a.Entry(cost), a.Expires)
 	if a.IsRefund() && !a.Meter {
@@ -86,7 +86,7 @@ func (l *line) enter(now quota.Micros, a *usage.Ask, cost quota.Tokens) quota.To
 
 // noteRefund adds to the sum of a key's refunds, up to the charges that the line knows of. A hint does not show what a
 // balance has paid, and a reversed top-up may claim that refund, so it can be spent only once it is booked.
-func (l *line) noteRefund(now quota.Micros, a *usage.Ask, refund quota.Tokens) {
+func (l *line) noteRefund(now quota.Micros, a *usage.Check, refund quota.Tokens) {
 	var known usage.Verdict
 	l.Hints[a.Key].AddTo(&known, now)
 	k, isKnown := refundKeyOf(a, known.Terms)

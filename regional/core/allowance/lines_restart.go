@@ -37,8 +37,8 @@ func (ls *Lines) lowerTrust(to trust) {
 // usageOnly returns a line that shares the entries of l, and has no table, hints or mark. It is only for reading.
 func (l *line) usageOnly() *line { return &line{Open: l.Open, Sealed: l.Sealed} }
 
-// isUnready returns Verdict.Unready for an ask.
-func (l *line) isUnready(a *usage.Ask) bool {
+// isUnready returns Verdict.Unready for a check.
+func (l *line) isUnready(a *usage.Check) bool {
 	risksRefund := l.trust != trusted && a.Cost < 0 && a.WriteID.IsZero()
 	return l.Last == 0 || risksRefund
 }

@@ -65,10 +65,10 @@ type ReporterConfig struct {
 	Inquire func()
 	// Failed is called with the errors of the store that decisions meet.
 	Failed func(error)
-	// Undone is called when an abandoned call (Stray) has been reversed, with what it had charged to each ask. If certain
-	// is false, net is all that may have been booked. It then omits asks with a write ID, which the books reverse. It must
-	// not call the reporter.
-	Undone func(asks []usage.Ask, net []quota.Tokens, certain bool)
+	// Undone is called when an abandoned call (Stray) has been reversed, with what it had charged to each check. If
+	// certain is false, net is all that may have been booked. It then omits asks with a write ID, which the books reverse.
+	// It must not call the reporter.
+	Undone func(checks []usage.Check, net []quota.Tokens, certain bool)
 	// Waived is called with the number of entries whose costs are dropped to avoid billing them twice. Their flush or call
 	// had no answer and cannot be retried: the agent stops, or the store will soon forget the flush's id. It must not
 	// call the reporter.
@@ -84,15 +84,15 @@ type ReporterConfig struct {
 // Outcome is a Verdict, and what the reporter knows besides.
 type Outcome struct {
 	usage.Verdict
-	// Coming means that an allowance is pending: the ask does not fit, but may after the next round or inquiry. The
+	// Coming means that an allowance is pending: the check does not fit, but may after the next round or inquiry. The
 	// request can wait for its key to appear in Round.Keys or Inquiry.Keys.
 	Coming bool
 	// Alone means that the in-memory fallback has decided. The verdict covers only this agent's part of the allowance.
 	Alone bool
 	// NeedsMemory says that the store has answered, but lacks its table or its hints, or may lack the usage in other
-	// agents' memory. Reporter.Alone should take the ask.
+	// agents' memory. Reporter.Alone should take the check.
 	NeedsMemory bool
-	// Withheld means that the ask does not fit because an unreachable region holds the allowance that it needs.
+	// Withheld means that the check does not fit because an unreachable region holds the allowance that it needs.
 	Withheld bool
 	// CaughtUpTo is a Unix time that the books had reached a moment ago, or 0 if none is known. It stands still in a
 	// partition. Until it reaches the start of a period, unbooked usage may belong to the previous one.
@@ -115,7 +115,7 @@ func NewReporter(cfg ReporterConfig) *Reporter {
 		cfg.Inquire = func() {}
 	}
 	if cfg.Undone == nil {
-		cfg.Undone = func([]usage.Ask, []quota.Tokens, bool) {}
+		cfg.Undone = func([]usage.Check, []quota.Tokens, bool) {}
 	}
 	if cfg.Waived == nil {
 		cfg.Waived = func(int) {}
@@ -133,16 +133,16 @@ func NewReporter(cfg ReporterConfig) *Reporter {
 	}
 }
 
-// Take calls the store and then Follow, and charges all asks or none. If ok is false, use Alone: a line is in the
-// fallback, or the call has failed, in which case it may still have charged the asks.
+// Take calls the store and then Follow, and charges all checks or none. If ok is false, use Alone: a line is in the
+// fallback, or the call has failed, in which case it may still have charged the checks.
 //
 // Only dry runs use it. Decisions check rate limits and budgets in one call of their own, between Prepare and Follow.
-func (c *Reporter) Take(ctx context.Context, now quota.Micros, asks []usage.Ask) (all []Outcome, ok bool) {
-	lines := linesOf(asks)
+func (c *Reporter) Take(ctx context.Context, now quota.Micros, checks []usage.Check) (all []Outcome, ok bool) {
+	lines := linesOf(checks)
 	if c.inFallback(lines) {
 		return nil, false
 	}
-	verdicts, err := c.Config.Store.Take(ctx, asks)
+	verdicts, err := c.Config.Store.Take(ctx, checks)
 	if err != nil {
 		c.Config.Failed(err)
 		c.Nudge(lines)
@@ -152,7 +152,7 @@ func (c *Reporter) Take(ctx context.Context, now quota.Micros, asks []usage.Ask)
 	for i := range verdicts {
 		fit = fit && verdicts[i].Fits
 	}
-	return c.Follow(now, asks, verdicts, fit), true
+	return c.Follow(now, checks, verdicts, fit), true
 }
 
 // inFallback reports whether any of the lines is in the in-memory fallback, and so may have unflushed usage. It needs
@@ -164,11 +164,11 @@ func (c *Reporter) inFallback(lines usage.Set) bool {
 // Prepare completes asks before they are sent to the store. It issues their write IDs, counts their costs as in flight,
 // and sets Aside to the usage that this agent has not flushed yet, which a store that has just recovered would
 // otherwise admit again. Follow or GiveUp must come after it, and after any Undo of the call.
-func (c *Reporter) Prepare(now quota.Micros, asks []usage.Ask) {
+func (c *Reporter) Prepare(now quota.Micros, checks []usage.Check) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	for i := range asks {
-		a := &asks[i]
+	for i := range checks {
+		a := &checks[i]
 		a.WriteID = c.writeIDFor(now, a)
 		if a.Reserves {
 			a.Unprotected = a.Cost > 0 && a.WriteID.IsZero()
@@ -194,25 +194,25 @@ func (c *Reporter) Prepare(now quota.Micros, asks []usage.Ask) {
 
 // GiveUp ends a prepared call that the store has not answered. Its costs no longer count as in flight, and its write
 // IDs are released unless Undo has kept them.
-func (c *Reporter) GiveUp(asks []usage.Ask) {
+func (c *Reporter) GiveUp(checks []usage.Check) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	for i := range asks {
-		c.CopyBuffer.resolve(&asks[i], callInFlight, 0)
-		if ce := c.Cache.find(asks[i].Key); ce != nil {
-			ce.finishCall(&asks[i])
+	for i := range checks {
+		c.CopyBuffer.resolve(&checks[i], callInFlight, 0)
+		if ce := c.Cache.find(checks[i].Key); ce != nil {
+			ce.finishCall(&checks[i])
 		}
 	}
 }
 
 // Follow records the store's verdicts, and schedules the rounds that they call for. charged is true if the store has
 // admitted the whole request.
-func (c *Reporter) Follow(now quota.Micros, asks []usage.Ask, verdicts []usage.Verdict, charged bool) []Outcome {
-	all := make([]Outcome, len(asks))
+func (c *Reporter) Follow(now quota.Micros, checks []usage.Check, verdicts []usage.Verdict, charged bool) []Outcome {
+	all := make([]Outcome, len(checks))
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	for i := range asks {
-		a := &asks[i]
+	for i := range checks {
+		a := &checks[i]
 		o := &all[i]
 		o.Verdict = withoutOthers(a, verdicts[i])
 		var net quota.Tokens
@@ -233,9 +233,9 @@ func (c *Reporter) Follow(now quota.Micros, asks []usage.Ask, verdicts []usage.V
 	return all
 }
 
-func linesOf(asks []usage.Ask) (lines usage.Set) {
-	for i := range asks {
-		lines |= usage.Only(usage.ShardOf(asks[i].Key))
+func linesOf(checks []usage.Check) (lines usage.Set) {
+	for i := range checks {
+		lines |= usage.Only(usage.ShardOf(checks[i].Key))
 	}
 	return lines
 }
@@ -243,7 +243,7 @@ func linesOf(asks []usage.Ask) (lines usage.Set) {
 // scheduleFor schedules the round that a verdict calls for. The closer a key is to the end of its allowance, the
 // sooner: with less than half left, at once. It reports whether that round may bring the allowance that a denied ask
 // lacks.
-func (c *Reporter) scheduleFor(now quota.Micros, a *usage.Ask, v *usage.Verdict, charged bool) (mayGrow bool) {
+func (c *Reporter) scheduleFor(now quota.Micros, a *usage.Check, v *usage.Verdict, charged bool) (mayGrow bool) {
 	line := usage.Only(usage.ShardOf(a.Key))
 	if charged && a.Notify && a.Cost > 0 { // the next denial may follow a top-up
 		delete(c.recentDenials, a.Key)
@@ -280,14 +280,14 @@ func (c *Reporter) scheduleFor(now quota.Micros, a *usage.Ask, v *usage.Verdict,
 
 // mayWait reports whether a charge can wait for the next sweep: the key's unbooked usage is a small part of both its
 // allowance and its limit, and the limit is far from exhausted.
-func mayWait(a *usage.Ask, v *usage.Verdict) bool {
+func mayWait(a *usage.Check, v *usage.Verdict) bool {
 	total := v.Terms.Total(a.Limit)
 	unbooked := v.Allowance - v.Room
 	return unbooked <= min(v.Allowance/16, total/usage.UnbookedParts) && !usage.NearsItsEnd(total-v.Used, total)
 }
 
-// mayBeLeft reports whether the global limit may still cover an ask, so that a larger allowance is worth requesting.
-func mayBeLeft(a *usage.Ask, v *usage.Verdict) bool {
+// mayBeLeft reports whether the global limit may still cover a check, so that a larger allowance is worth requesting.
+func mayBeLeft(a *usage.Check, v *usage.Verdict) bool {
 	switch {
 	case a.CanNeverFit():
 		return false

@@ -48,8 +48,8 @@ func (ce *cacheEntry) termsOrZero() usage.Terms {
 	return *ce.terms
 }
 
-// usedUnder returns the booked usage that counts under the plan of an ask.
-func (ce *cacheEntry) usedUnder(a *usage.Ask) quota.Tokens {
+// usedUnder returns the booked usage that counts under the plan of a check.
+func (ce *cacheEntry) usedUnder(a *usage.Check) quota.Tokens {
 	return ce.used - ce.termsOrZero().AbovePlan(a.Limit, ce.used)
 }
 
@@ -87,7 +87,7 @@ func (ce *cacheEntry) applyLeaderHint(now quota.Micros, h usage.Hint, marked boo
 
 // applyVerdict updates the entry from a verdict of the store, whose unbooked usage includes the agent's own part of
 // Ask.Aside.
-func (ce *cacheEntry) applyVerdict(now quota.Micros, a *usage.Ask, v *usage.Verdict, at position) {
+func (ce *cacheEntry) applyVerdict(now quota.Micros, a *usage.Check, v *usage.Verdict, at position) {
 	ce.known = v.LocalFirst
 	ce.usedFallback = ce.usedFallback && !v.LocalFirst
 	unbooked := v.Allowance - v.Room
@@ -101,7 +101,7 @@ func (ce *cacheEntry) applyVerdict(now quota.Micros, a *usage.Ask, v *usage.Verd
 }
 
 // renew begins a new period, if the last one has ended. What is not booked yet counts in the new one.
-func (ce *cacheEntry) renew(now quota.Micros, a *usage.Ask, booked sealNumber) {
+func (ce *cacheEntry) renew(now quota.Micros, a *usage.Check, booked sealNumber) {
 	if a.Expires > 0 && ce.hintAt > 0 && now-ce.hintAt >= a.Expires { // as entries in the store expire
 		ce.stored = splitSum{}
 		ce.seen = numbered{}
@@ -144,8 +144,8 @@ func (uc *usageCache) find(k quota.Key) *cacheEntry {
 	return ce
 }
 
-// touch returns the entry for an ask, and marks it as recently used. Creating one may evict the least recently used.
-func (uc *usageCache) touch(a *usage.Ask) *cacheEntry {
+// touch returns the entry for a check, and marks it as recently used. Creating one may evict the least recently used.
+func (uc *usageCache) touch(a *usage.Check) *cacheEntry {
 	id := maphash.String(uc.seed, string(a.Key))
 	ce, ok := uc.byID.Get(id)
 	if !ok {
@@ -165,9 +165,9 @@ func (uc *usageCache) allocate() *cacheEntry {
 	return oldest
 }
 
-// cached returns the cache entry for an ask, advanced to the present period, and its line's progress. The caller holds
+// cached returns the cache entry for a check, advanced to the present period, and its line's progress. The caller holds
 // the lock.
-func (c *Reporter) cached(now quota.Micros, a *usage.Ask) (*cacheEntry, position) {
+func (c *Reporter) cached(now quota.Micros, a *usage.Check) (*cacheEntry, position) {
 	ce := c.Cache.touch(a)
 	at := c.progress.of(a.Key)
 	ce.class = usage.ClassID(a.Class)
@@ -175,9 +175,9 @@ func (c *Reporter) cached(now quota.Micros, a *usage.Ask) (*cacheEntry, position
 	return ce, at
 }
 
-// cacheVerdict records a verdict of the store in the cache. It reports whether the fallback must decide the ask
+// cacheVerdict records a verdict of the store in the cache. It reports whether the fallback must decide the check
 // instead, because the store has lost its table or hints. The caller holds the lock.
-func (c *Reporter) cacheVerdict(now quota.Micros, a *usage.Ask, v *usage.Verdict, charged bool) (needsMemory bool) {
+func (c *Reporter) cacheVerdict(now quota.Micros, a *usage.Check, v *usage.Verdict, charged bool) (needsMemory bool) {
 	if a.IsMeter() {
 		return false
 	}
@@ -214,8 +214,8 @@ func (c *Reporter) cacheVerdict(now quota.Micros, a *usage.Ask, v *usage.Verdict
 	return false
 }
 
-// finishCall removes an ask's cost from inFlight, when its call has returned or was abandoned.
-func (ce *cacheEntry) finishCall(a *usage.Ask) { ce.inFlight = max(0, ce.inFlight-max(0, a.Cost)) }
+// finishCall removes a check's cost from inFlight, when its call has returned or was abandoned.
+func (ce *cacheEntry) finishCall(a *usage.Check) { ce.inFlight = max(0, ce.inFlight-max(0, a.Cost)) }
 
 // cacheFlushed records that usage of a key has moved from the agent's memory to the store. It still counts against the
 // agent's part, so a flapping store does not grant a fresh part with each outage. The caller holds the lock.

@@ -21,7 +21,7 @@ type pendingDenials struct {
 const maxPendingDenialBytes = 1 << 20
 
 // add records a denied ask, if its rule wants notifications. A key keeps its largest denied need.
-func (u *pendingDenials) add(a *usage.Ask) {
+func (u *pendingDenials) add(a *usage.Check) {
 	if !a.Notify || a.CanNeverFit() {
 		return
 	}
@@ -37,9 +37,9 @@ func (u *pendingDenials) add(a *usage.Ask) {
 	u.wants[a.Key] = w
 }
 
-// withdraw drops a key's pending denial when an ask at least as large is admitted: the request has only waited for its
+// withdraw drops a key's pending denial when a check at least as large is admitted: the request has only waited for its
 // allowance.
-func (u *pendingDenials) withdraw(a *usage.Ask) {
+func (u *pendingDenials) withdraw(a *usage.Check) {
 	if w, has := u.wants[a.Key]; has && !a.Settles && max(a.Need, a.Cost) >= w.Denied {
 		u.remove(a.Key)
 	}
@@ -94,7 +94,7 @@ func (u *pendingDenials) lines() (lines usage.Set) {
 type recentDenials map[quota.Key]quota.Micros
 
 // shouldReport reports whether to notify the leader of a denied ask, and if so records the time.
-func (d recentDenials) shouldReport(now quota.Micros, a *usage.Ask) bool {
+func (d recentDenials) shouldReport(now quota.Micros, a *usage.Check) bool {
 	if !a.Notify || a.CanNeverFit() {
 		return false
 	}
@@ -123,7 +123,7 @@ type probe struct {
 }
 
 // ReportPlan has the leader learn the plan of a request that charges nothing, and needs no verdict of the store.
-func (c *Reporter) ReportPlan(now quota.Micros, a usage.Ask) {
+func (c *Reporter) ReportPlan(now quota.Micros, a usage.Check) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.probes.shouldReport(now, &a, &usage.Verdict{Fits: true}) {
@@ -132,7 +132,7 @@ func (c *Reporter) ReportPlan(now quota.Micros, a usage.Ask) {
 }
 
 // shouldReport reports whether to send the plan of an ask to the leader, and if so records that.
-func (ps probes) shouldReport(now quota.Micros, a *usage.Ask, v *usage.Verdict) bool {
+func (ps probes) shouldReport(now quota.Micros, a *usage.Check, v *usage.Verdict) bool {
 	isDeniedPlan := !v.Fits && a.Chosen > 0
 	if a.Cost != 0 && !isDeniedPlan || a.Want().Made == 0 {
 		return false

@@ -22,21 +22,21 @@ import (
 
 // Alone decides asks in the in-memory fallback. If charge is set and all fit, it charges them in memory, from where
 // they are flushed when the store recovers.
-func (c *Reporter) Alone(now quota.Micros, asks []usage.Ask, charge bool) []Outcome {
+func (c *Reporter) Alone(now quota.Micros, checks []usage.Check, charge bool) []Outcome {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	o := &c.Outage
-	lines := linesOf(asks)
+	lines := linesOf(checks)
 	wereActive := usage.Set(o.active.Or(uint64(lines)))
 	if lines&^wereActive != 0 {
 		c.requestRound(atOnce, lines)
 	}
 
-	all := make([]Outcome, len(asks))
-	verdicts := make([]usage.Verdict, len(asks))
-	earlier := map[quota.Key]quota.Tokens{} // what the asks so far cost
-	for i := range asks {
-		a := &asks[i]
+	all := make([]Outcome, len(checks))
+	verdicts := make([]usage.Verdict, len(checks))
+	earlier := map[quota.Key]quota.Tokens{} // what the checks so far cost
+	for i := range checks {
+		a := &checks[i]
 		v, mayGrow := c.partOf(now, a)
 		v.Fits = a.IsUnchecked() || !v.Crowded && usage.Add(earlier[a.Key], a.Need) <= v.Room
 		earlier[a.Key] = usage.Add(earlier[a.Key], max(0, a.Cost))
@@ -50,17 +50,17 @@ func (c *Reporter) Alone(now quota.Micros, asks []usage.Ask, charge bool) []Outc
 	if !charge {
 		return all
 	}
-	o.Lines.charge(now, asks, verdicts, (*usage.Ask).IsMeter) // no answer drops what is in memory
-	for i := range asks {
+	o.Lines.charge(now, checks, verdicts, (*usage.Check).IsMeter) // no answer drops what is in memory
+	for i := range checks {
 		all[i].Verdict = verdicts[i]
-		c.pendingDenials.withdraw(&asks[i])
+		c.pendingDenials.withdraw(&checks[i])
 	}
 	return all
 }
 
 // partOf returns a verdict whose Allowance and Room are this agent's part of the region's. mayGrow means that an
 // inquiry is fetching the missing table or hint, so a denied request may wait for it. The caller holds the lock.
-func (c *Reporter) partOf(now quota.Micros, a *usage.Ask) (v usage.Verdict, mayGrow bool) {
+func (c *Reporter) partOf(now quota.Micros, a *usage.Check) (v usage.Verdict, mayGrow bool) {
 	l := &c.Outage.Lines.Lines[usage.ShardOf(a.Key)]
 	own := *a
 	own.Aside = c.UnackedUsage.unbooked(now, a) // the rest of Aside is in l already
@@ -99,7 +99,7 @@ func (c *Reporter) partOf(now quota.Micros, a *usage.Ask) (v usage.Verdict, mayG
 
 // remainder returns what the region may spend of a local-first budget, before subtracting what this agent's fallback
 // has admitted. l is the key's line in the fallback.
-func (ce *cacheEntry) remainder(a *usage.Ask, l *line) quota.Tokens {
+func (ce *cacheEntry) remainder(a *usage.Check, l *line) quota.Tokens {
 	left := ce.termsOrZero().Total(a.Limit) - ce.usedUnder(a)
 	perKey, hasPerKey := l.PerKey[string(a.Key)]
 	switch {
@@ -158,8 +158,8 @@ func (o *outage) SetTables(now quota.Micros, tables []usage.Answer) {
 	}
 }
 
-// standingFor returns the most that several agents divide of an ask's key.
-func (o *outage) standingFor(a *usage.Ask) quota.Tokens {
+// standingFor returns the most that several agents divide of a check's key.
+func (o *outage) standingFor(a *usage.Check) quota.Tokens {
 	shard := usage.ShardOf(a.Key)
 	if perKey, ok := o.standing[shard][string(a.Key)]; ok {
 		return perKey

@@ -11,8 +11,8 @@ import (
 func TestAnAgentForgetsTheKeysThatItHasNotUsedForLongest(t *testing.T) {
 	ms := NewUsageCache()
 	for i := range maxCacheEntries {
-		ms.touch(&usage.Ask{Key: "busy"}).used++
-		ms.touch(&usage.Ask{Key: quota.Key(strconv.Itoa(i))}).used++
+		ms.touch(&usage.Check{Key: "busy"}).used++
+		ms.touch(&usage.Check{Key: quota.Key(strconv.Itoa(i))}).used++
 	}
 	newest := ms.find(quota.Key(strconv.Itoa(maxCacheEntries - 1)))
 	if ms.byID.Len() != maxCacheEntries || ms.find("0") != nil ||
@@ -25,7 +25,7 @@ func TestAnAgentForgetsTheKeysThatItHasNotUsedForLongest(t *testing.T) {
 func BenchmarkUsageCache(b *testing.B) {
 	for _, keys := range []int{10_000, 2 * maxCacheEntries} {
 		b.Run(strconv.Itoa(keys), func(b *testing.B) {
-			all := make([]usage.Ask, keys)
+			all := make([]usage.Check, keys)
 			for i := range all {
 				all[i].Key = quota.Key(strconv.Itoa(i))
 			}

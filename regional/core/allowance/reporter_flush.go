@@ -144,7 +144,7 @@ type unackedUsage struct {
 	byLine [usage.Shards]Entries
 }
 
-func (u *unackedUsage) unbooked(now quota.Micros, a *usage.Ask) quota.Tokens {
+func (u *unackedUsage) unbooked(now quota.Micros, a *usage.Check) quota.Tokens {
 	if u.Lines == 0 {
 		return 0
 	}

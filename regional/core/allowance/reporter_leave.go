@@ -40,21 +40,21 @@ func (c *Reporter) linesToHandOver(r *Round) usage.Set {
 // them. Calls whose budget was exhausted are checked with the leader first. The caller holds the lock.
 func (c *Reporter) giveUpAbandoned(now quota.Micros, lines usage.Set) {
 	c.inDoubt = slices.DeleteFunc(c.inDoubt, func(d inDoubtCall) bool {
-		if linesOf(d.asks)&lines == 0 || d.cannotFit {
+		if linesOf(d.checks)&lines == 0 || d.cannotFit {
 			return false
 		}
-		c.refundInDoubt(now, d.asks, nil)
+		c.refundInDoubt(now, d.checks, nil)
 		return true
 	})
 	c.abandoned = slices.DeleteFunc(c.abandoned, func(s abandonedCall) bool {
-		if linesOf(s.Asks)&lines == 0 {
+		if linesOf(s.Checks)&lines == 0 {
 			return false
 		}
-		d := inDoubtCall{asks: s.Asks, cannotFit: s.wasExhausted && c.isStillExhausted(now, s.Asks)}
+		d := inDoubtCall{checks: s.Checks, cannotFit: s.wasExhausted && c.isStillExhausted(now, s.Checks)}
 		if d.cannotFit && len(d.charges()) > 0 {
 			c.inDoubt = append(c.inDoubt, d)
 		} else {
-			c.refundInDoubt(now, s.Asks, nil)
+			c.refundInDoubt(now, s.Checks, nil)
 		}
 		return true
 	})
@@ -63,8 +63,8 @@ func (c *Reporter) giveUpAbandoned(now quota.Micros, lines usage.Set) {
 // trustExhaustedFor is how old the cached usage may be from which an agent concludes that a call was denied.
 const trustExhaustedFor = 60 * quota.Second
 
-// isExhausted reports whether recent cached usage shows too little left for an ask. The caller holds the lock.
-func (c *Reporter) isExhausted(now quota.Micros, a *usage.Ask) bool {
+// isExhausted reports whether recent cached usage shows too little left for a check. The caller holds the lock.
+func (c *Reporter) isExhausted(now quota.Micros, a *usage.Check) bool {
 	ce := c.Cache.find(a.Key)
 	if a.IsUnchecked() || ce == nil || ce.hintAt == 0 || now-ce.hintAt > trustExhaustedFor {
 		return false
@@ -76,8 +76,8 @@ func (c *Reporter) isExhausted(now quota.Micros, a *usage.Ask) bool {
 // isStillExhausted reports whether the leader confirms that a call cannot have fitted its budget. Refunding such a call
 // would cancel earlier usage: a customer who has spent their 1,000, and is denied 1,000 more, would pay nothing. The
 // caller holds the lock.
-func (c *Reporter) isStillExhausted(now quota.Micros, asks []usage.Ask) bool {
-	return slices.ContainsFunc(asks, func(a usage.Ask) bool {
+func (c *Reporter) isStillExhausted(now quota.Micros, checks []usage.Check) bool {
+	return slices.ContainsFunc(checks, func(a usage.Check) bool {
 		if !c.isExhausted(now, &a) {
 			return false
 		}

@@ -91,9 +91,9 @@ func (ce *cacheEntry) spentOfPart(now quota.Micros, unflushed quota.Tokens) quot
 	return usage.Add(usage.Add(unflushed, ce.recovery.lately(now)), ce.inFlight)
 }
 
-// keepToPart raises the Aside of an ask by the other agents' parts, if its key is recovering. The caller holds the
+// keepToPart raises the Aside of a check by the other agents' parts, if its key is recovering. The caller holds the
 // lock.
-func (c *Reporter) keepToPart(now quota.Micros, a *usage.Ask, ce *cacheEntry) {
+func (c *Reporter) keepToPart(now quota.Micros, a *usage.Check, ce *cacheEntry) {
 	isRecovering := a.Aside > 0 || now < ce.recovery.until || c.recovering.has(now, usage.ShardOf(a.Key))
 	if !isRecovering || a.IsUnchecked() || a.CanNeverFit() {
 		return
@@ -110,15 +110,15 @@ func (c *Reporter) keepToPart(now quota.Micros, a *usage.Ask, ce *cacheEntry) {
 	a.Aside += a.ForOthers
 }
 
-// withoutOthers returns a verdict whose amounts leave out what its ask has set aside for other agents. Fits stays.
-func withoutOthers(a *usage.Ask, v usage.Verdict) usage.Verdict {
+// withoutOthers returns a verdict whose amounts leave out what its check has set aside for other agents. Fits stays.
+func withoutOthers(a *usage.Check, v usage.Verdict) usage.Verdict {
 	v.Room += a.ForOthers
 	v.Used -= a.ForOthers
 	return v
 }
 
-// isDeniedForOthers reports whether an ask of a local-first budget would have fitted but for the other agents' parts.
+// isDeniedForOthers reports whether a check of a local-first budget would have fitted but for the other agents' parts.
 // v is from withoutOthers.
-func isDeniedForOthers(a *usage.Ask, v *usage.Verdict) bool {
+func isDeniedForOthers(a *usage.Check, v *usage.Verdict) bool {
 	return a.IsHeldToPart() && !v.Fits && !v.Crowded && a.Need <= v.Spendable(a.Limit)
 }

@@ -26,8 +26,8 @@ type refusal struct {
 // totals has, for each key that requests wait for, the largest Terms.Total among them.
 type totals map[quota.Key]quota.Tokens
 
-// wantAllowance queues an urgent request for the allowance that an ask needs. It returns false if the queue is full.
-func (c *Reporter) wantAllowance(a *usage.Ask, v *usage.Verdict) bool {
+// wantAllowance queues an urgent request for the allowance that a check needs. It returns false if the queue is full.
+func (c *Reporter) wantAllowance(a *usage.Check, v *usage.Verdict) bool {
 	w := a.Want()
 	w.Least = a.AllowanceNeeded()
 	w.Total = max(a.Need, a.Cost)
@@ -38,8 +38,8 @@ func (c *Reporter) wantAllowance(a *usage.Ask, v *usage.Verdict) bool {
 	return true
 }
 
-// refused reports whether a recent refusal also answers an ask.
-func (c *Reporter) refused(now quota.Micros, a *usage.Ask, v *usage.Verdict) bool {
+// refused reports whether a recent refusal also answers a check.
+func (c *Reporter) refused(now quota.Micros, a *usage.Check, v *usage.Verdict) bool {
 	r, ok := c.Refusals[a.Key]
 	return ok && now < r.until && a.AllowanceNeeded() >= r.need && v.Terms.Total(a.Limit) <= r.total
 }
@@ -78,9 +78,9 @@ func (c *Reporter) invalidateRefusals(answers []usage.Answer) {
 	}
 }
 
-// Withholds returns the Outcome.Withheld that an ask would get if it did not fit v. It is for dry runs, whose probes
+// Withholds returns the Outcome.Withheld that a check would get if it did not fit v. It is for dry runs, whose probes
 // always fit, and for quorate's own use.
-func (c *Reporter) Withholds(now quota.Micros, a usage.Ask, v usage.Verdict) bool {
+func (c *Reporter) Withholds(now quota.Micros, a usage.Check, v usage.Verdict) bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	return c.refused(now, &a, &v) && c.Refusals[a.Key].withheld

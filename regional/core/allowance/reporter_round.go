@@ -71,8 +71,8 @@ type Round struct {
 	reached, unreached usage.Set
 	// fresh are the lines whose batch this round has sealed. The books ignore the denials that come with a repeated one.
 	fresh usage.Set
-	// inDoubt maps each in-doubt call, identified by its first ask, to its first index in Doubts.
-	inDoubt map[*usage.Ask]int
+	// inDoubt maps each in-doubt call, identified by its first check, to its first index in Doubts.
+	inDoubt map[*usage.Check]int
 	// totals are those of its wants.
 	totals totals
 	// claim is the answer to its claim of the region's sweep, if it has made one.

@@ -82,10 +82,10 @@ func (c *Reporter) issueWriteID(now quota.Micros, shard int, entries []usage.Ent
 	return written.WriteID
 }
 
-// writeIDFor returns the write ID of an ask, which is zero unless it is a reservation, its settlement or a refund.
+// writeIDFor returns the write ID of a check, which is zero unless it is a reservation, its settlement or a refund.
 // Reservations need one because a recovered refund would otherwise cancel earlier usage. So if a reservation got none,
 // neither does its refund. The caller holds the lock.
-func (c *Reporter) writeIDFor(now quota.Micros, a *usage.Ask) usage.WriteID {
+func (c *Reporter) writeIDFor(now quota.Micros, a *usage.Check) usage.WriteID {
 	isReservedCost := a.Cost > 0 && (a.Reserves || a.Reserved)
 	needsWriteID := isReservedCost || a.Cost < 0
 	if !needsWriteID {
@@ -113,8 +113,8 @@ func (s *writeIDSeries) indexOf(t usage.WriteID) int {
 	return -1
 }
 
-// find returns the copy of an ask if it has one in some state, and otherwise nil.
-func (buf *copyBuffer) find(a *usage.Ask, state copyState) *heldCopy {
+// find returns the copy of a check if it has one in some state, and otherwise nil.
+func (buf *copyBuffer) find(a *usage.Check, state copyState) *heldCopy {
 	if a.WriteID.IsZero() {
 		return nil
 	}
@@ -133,9 +133,9 @@ func (buf *copyBuffer) release(shard int, t usage.WriteID) {
 	s.held = slices.Delete(s.held, i, i+1)
 }
 
-// resolve records that the store has added net for an ask, and releases its write ID if that is 0. It does nothing
+// resolve records that the store has added net for a check, and releases its write ID if that is 0. It does nothing
 // unless the copy is in the state from.
-func (buf *copyBuffer) resolve(a *usage.Ask, from copyState, net quota.Tokens) {
+func (buf *copyBuffer) resolve(a *usage.Check, from copyState, net quota.Tokens) {
 	h := buf.find(a, from)
 	switch {
 	case h == nil:
@@ -148,17 +148,17 @@ func (buf *copyBuffer) resolve(a *usage.Ask, from copyState, net quota.Tokens) {
 }
 
 // abandon keeps the write IDs of a call whose request has given up, until resolve or reverse.
-func (buf *copyBuffer) abandon(asks []usage.Ask) {
-	for i := range asks {
-		if h := buf.find(&asks[i], callInFlight); h != nil {
+func (buf *copyBuffer) abandon(checks []usage.Check) {
+	for i := range checks {
+		if h := buf.find(&checks[i], callInFlight); h != nil {
 			h.state = callAbandoned
 		}
 	}
 }
 
 // reverse turns the copy of an abandoned ask into a reversal, which has the books cancel the write if they have booked
-// it. It returns false if the ask has no such copy.
-func (buf *copyBuffer) reverse(a *usage.Ask) bool {
+// it. It returns false if the check has no such copy.
+func (buf *copyBuffer) reverse(a *usage.Check) bool {
 	h := buf.find(a, callAbandoned)
 	if h == nil {
 		return false

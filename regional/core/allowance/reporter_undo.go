@@ -13,12 +13,12 @@ import (
 // must be refunded. For example, a call for 5 times out, the fallback admits and charges the request, and Redis then
 // runs the call after all. Without the refund the customer would pay 10. Ask.Final is the exception.
 type Stray struct {
-	// Asks are those of the call. They must not be modified.
-	Asks []usage.Ask
-	// Charged returns what the call has added to the key of each ask, or nil for nothing. It also fences the call: the
+	// Checks are those of the call. They must not be modified.
+	Checks []usage.Check
+	// Charged returns what the call has added to the key of each check, or nil for nothing. It also fences the call: the
 	// store will not execute it afterwards. That also holds with ErrUnknown. It is retried after any other error.
 	Charged func(context.Context) ([]quota.Tokens, error)
-	// inMemory is set if Reporter.Alone has made the charges, and not the store. It has the amount for each ask.
+	// inMemory is set if Reporter.Alone has made the charges, and not the store. It has the amount for each check.
 	inMemory []quota.Tokens
 }
 
@@ -29,22 +29,22 @@ var (
 )
 
 // Charge returns the Stray for a call whose charges are known from its verdicts. It charges nothing itself.
-func Charge(asks []usage.Ask, verdicts []usage.Verdict) Stray {
-	net := netCharges(asks, verdicts)
-	return Stray{Asks: asks, Charged: func(context.Context) ([]quota.Tokens, error) { return net, nil }}
+func Charge(checks []usage.Check, verdicts []usage.Verdict) Stray {
+	net := netCharges(checks, verdicts)
+	return Stray{Checks: checks, Charged: func(context.Context) ([]quota.Tokens, error) { return net, nil }}
 }
 
 // ChargeInMemory is Charge for a call of Reporter.Alone.
-func ChargeInMemory(asks []usage.Ask, verdicts []usage.Verdict) Stray {
-	s := Charge(asks, verdicts)
-	s.inMemory = netCharges(asks, verdicts)
+func ChargeInMemory(checks []usage.Check, verdicts []usage.Verdict) Stray {
+	s := Charge(checks, verdicts)
+	s.inMemory = netCharges(checks, verdicts)
 	return s
 }
 
-func netCharges(asks []usage.Ask, verdicts []usage.Verdict) []quota.Tokens {
-	net := make([]quota.Tokens, len(asks))
-	for i := range asks {
-		net[i] = verdicts[i].Net(&asks[i])
+func netCharges(checks []usage.Check, verdicts []usage.Verdict) []quota.Tokens {
+	net := make([]quota.Tokens, len(checks))
+	for i := range checks {
+		net[i] = verdicts[i].Net(&checks[i])
 	}
 	return net
 }
@@ -71,33 +71,33 @@ const (
 func (c *Reporter) Undo(now quota.Micros, s Stray) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if s.inMemory != nil && !slices.ContainsFunc(s.Asks, isRefundOrFinal) {
-		c.refundInMemory(now, s.Asks, s.inMemory)
+	if s.inMemory != nil && !slices.ContainsFunc(s.Checks, isRefundOrFinal) {
+		c.refundInMemory(now, s.Checks, s.inMemory)
 		return
 	}
-	c.CopyBuffer.abandon(s.Asks)
+	c.CopyBuffer.abandon(s.Checks)
 	if len(c.abandoned) < maxAbandoned {
-		wasExhausted := slices.ContainsFunc(s.Asks, func(a usage.Ask) bool { return c.isExhausted(now, &a) })
+		wasExhausted := slices.ContainsFunc(s.Checks, func(a usage.Check) bool { return c.isExhausted(now, &a) })
 		c.abandoned = append(c.abandoned, abandonedCall{s, now, wasExhausted})
 	} else {
-		c.refundInDoubt(now, s.Asks, nil)
+		c.refundInDoubt(now, s.Checks, nil)
 	}
-	c.requestRound(atOnce, linesOf(s.Asks))
+	c.requestRound(atOnce, linesOf(s.Checks))
 }
 
-func isRefundOrFinal(a usage.Ask) bool { return a.Cost < 0 || a.Final }
+func isRefundOrFinal(a usage.Check) bool { return a.Cost < 0 || a.Final }
 
 // refundInMemory takes back what Alone has charged, so that other requests can spend it. The caller holds the lock.
-func (c *Reporter) refundInMemory(now quota.Micros, asks []usage.Ask, net []quota.Tokens) {
+func (c *Reporter) refundInMemory(now quota.Micros, checks []usage.Check, net []quota.Tokens) {
 	for i, tokens := range net {
-		if a := &asks[i]; tokens != 0 {
+		if a := &checks[i]; tokens != 0 {
 			c.Outage.Lines.Lines[usage.ShardOf(a.Key)].Open.Add(now, a.Entry(-tokens), a.Expires)
 		}
 	}
-	lines := linesOf(asks)
+	lines := linesOf(checks)
 	c.Outage.active.Or(uint64(lines)) // a flush may have ended their outage meanwhile
 	c.requestRound(atOnce, lines)
-	c.Config.Undone(asks, net, true)
+	c.Config.Undone(checks, net, true)
 }
 
 // undoNow reverses the abandoned calls of all lines, and flushes the refunds to the store.
@@ -118,7 +118,7 @@ func (c *Reporter) undo(ctx context.Context, now quota.Micros, reached usage.Set
 	c.mu.Unlock()
 
 	left := slices.DeleteFunc(all, func(s abandonedCall) bool {
-		lines := linesOf(s.Asks)
+		lines := linesOf(s.Checks)
 		var net []quota.Tokens
 		err := ErrPending
 		if failed == nil && lines&reached == lines {
@@ -133,11 +133,11 @@ func (c *Reporter) undo(ctx context.Context, now quota.Micros, reached usage.Set
 		defer c.mu.Unlock()
 		switch {
 		case err == nil:
-			c.copyCharges(s.Asks, net)
-			net = c.completeFinalCosts(now, s.Asks, net)
-			c.reverseCharges(now, s.Asks, net, true)
+			c.copyCharges(s.Checks, net)
+			net = c.completeFinalCosts(now, s.Checks, net)
+			c.reverseCharges(now, s.Checks, net, true)
 		case errors.Is(err, ErrUnknown):
-			c.leaveFinalCostsToBooks(s.Asks)
+			c.leaveFinalCostsToBooks(s.Checks)
 			c.queueInDoubt(now, s.Stray)
 		case errors.Is(err, ErrPending):
 			return false
@@ -158,23 +158,23 @@ func (c *Reporter) undo(ctx context.Context, now quota.Micros, reached usage.Set
 
 // copyCharges keeps the copies of what an abandoned call has charged, because their refunds will have a write ID too.
 // net is nil if it has charged nothing. The caller holds the lock.
-func (c *Reporter) copyCharges(asks []usage.Ask, net []quota.Tokens) {
+func (c *Reporter) copyCharges(checks []usage.Check, net []quota.Tokens) {
 	if net == nil {
-		net = make([]quota.Tokens, len(asks))
+		net = make([]quota.Tokens, len(checks))
 	}
-	for i := range asks {
-		c.CopyBuffer.resolve(&asks[i], callAbandoned, net[i])
+	for i := range checks {
+		c.CopyBuffer.resolve(&checks[i], callAbandoned, net[i])
 	}
 }
 
 // reverseCharges adds the negation of net to the in-memory entries, for the next flush. The caller holds the lock.
-func (c *Reporter) reverseCharges(now quota.Micros, asks []usage.Ask, net []quota.Tokens, certain bool) {
+func (c *Reporter) reverseCharges(now quota.Micros, checks []usage.Check, net []quota.Tokens, certain bool) {
 	for i, tokens := range net {
 		if tokens == 0 {
 			continue
 		}
-		a := &asks[i]
-		shard := usage.ShardOf(asks[i].Key)
+		a := &checks[i]
+		shard := usage.ShardOf(checks[i].Key)
 		if open := &c.Outage.Lines.Lines[shard].Open; a.IsRefund() && a.Until == 0 { // to cancel the fallback's refund
 			open.putApart(now, usage.Entry{Key: a.Key, Net: -tokens, Made: a.Made})
 		} else {
@@ -183,16 +183,16 @@ func (c *Reporter) reverseCharges(now quota.Micros, asks []usage.Ask, net []quot
 		}
 		c.Outage.active.Or(uint64(usage.Only(shard)))
 	}
-	c.Config.Undone(asks, net, certain)
+	c.Config.Undone(checks, net, certain)
 }
 
 // abandonedLines returns the lines that have unresolved abandoned calls. The caller holds the lock.
 func (c *Reporter) abandonedLines() (lines usage.Set) {
 	for _, s := range c.abandoned {
-		lines |= linesOf(s.Asks)
+		lines |= linesOf(s.Checks)
 	}
 	for _, d := range c.inDoubt {
-		lines |= linesOf(d.asks)
+		lines |= linesOf(d.checks)
 	}
 	return lines
 }
@@ -204,7 +204,7 @@ func (c *Reporter) abandonedLines() (lines usage.Set) {
 
 // inDoubtCall is an abandoned call whose outcome the store no longer knows.
 type inDoubtCall struct {
-	asks []usage.Ask
+	checks []usage.Check
 	// after is the agent's last call of Seal when the outcome was found to be unknown.
 	after sealNumber
 	// cannotFit says that the agent stops, and that the call's budget is spent. So no later batch can have the call. The
@@ -215,9 +215,9 @@ type inDoubtCall struct {
 // queueInDoubt queues a call for the leader to check. If no ask is traceable, or the queue is full, it refunds the call
 // at once. The caller holds the lock.
 func (c *Reporter) queueInDoubt(now quota.Micros, s Stray) {
-	d := inDoubtCall{asks: s.Asks, after: c.progress.sealed}
+	d := inDoubtCall{checks: s.Checks, after: c.progress.sealed}
 	if len(d.charges()) == 0 || len(c.inDoubt) >= maxAbandoned {
-		c.refundInDoubt(now, s.Asks, nil)
+		c.refundInDoubt(now, s.Checks, nil)
 		return
 	}
 	c.inDoubt = append(c.inDoubt, d)
@@ -225,7 +225,7 @@ func (c *Reporter) queueInDoubt(now quota.Micros, s Stray) {
 
 // charges returns Request.Doubts for the traceable asks.
 func (d inDoubtCall) charges() (all []usage.Entry) {
-	for _, a := range d.asks {
+	for _, a := range d.checks {
 		if !a.IsTraceable() {
 			continue
 		}
@@ -245,17 +245,17 @@ func (c *Reporter) askAboutInDoubt(r *Round) {
 	r.inDoubt = nil
 	bytes := 0
 	for _, d := range c.inDoubt {
-		isEarly := func(a usage.Ask) bool { return c.progress.of(a.Key).booked <= d.after }
+		isEarly := func(a usage.Check) bool { return c.progress.of(a.Key).booked <= d.after }
 		if len(r.Doubts) >= maxWants || bytes >= maxRequest/4 {
 			return
 		}
-		if !d.cannotFit && slices.ContainsFunc(d.asks, isEarly) {
+		if !d.cannotFit && slices.ContainsFunc(d.checks, isEarly) {
 			continue
 		}
 		if r.inDoubt == nil {
-			r.inDoubt = map[*usage.Ask]int{}
+			r.inDoubt = map[*usage.Check]int{}
 		}
-		r.inDoubt[&d.asks[0]] = len(r.Doubts)
+		r.inDoubt[&d.checks[0]] = len(r.Doubts)
 		for _, e := range d.charges() {
 			r.Doubts = append(r.Doubts, e)
 			bytes += usage.KeyBytes(e.Key)
@@ -267,9 +267,9 @@ func (c *Reporter) askAboutInDoubt(r *Round) {
 // the lock.
 func (c *Reporter) resolveInDoubt(now quota.Micros, r *Round, unbooked []bool) {
 	c.inDoubt = slices.DeleteFunc(c.inDoubt, func(d inDoubtCall) bool {
-		first, wasAsked := r.inDoubt[&d.asks[0]]
+		first, wasAsked := r.inDoubt[&d.checks[0]]
 		if wasAsked {
-			c.refundInDoubt(now, d.asks, unbooked[min(first, len(unbooked)):])
+			c.refundInDoubt(now, d.checks, unbooked[min(first, len(unbooked)):])
 		}
 		return wasAsked
 	})
@@ -277,11 +277,11 @@ func (c *Reporter) resolveInDoubt(now quota.Micros, r *Round, unbooked []bool) {
 
 // refundInDoubt resolves unknown outcomes in the customer's favour: a cost is refunded as if it had been charged, and a
 // refund is not reversed. unbooked is true for each traceable ask that the leader knows was never booked, which gets no
-// refund. It is empty without the leader's answer. An ask with a write ID gets a reversal instead, which is exact. The
+// refund. It is empty without the leader's answer. A check with a write ID gets a reversal instead, which is exact. The
 // caller holds the lock.
-func (c *Reporter) refundInDoubt(now quota.Micros, asks []usage.Ask, unbooked []bool) {
-	net := make([]quota.Tokens, len(asks))
-	for i, a := range asks {
+func (c *Reporter) refundInDoubt(now quota.Micros, checks []usage.Check, unbooked []bool) {
+	net := make([]quota.Tokens, len(checks))
+	for i, a := range checks {
 		if a.Final {
 			c.waiveFinalCost(&a)
 			continue
@@ -298,7 +298,7 @@ func (c *Reporter) refundInDoubt(now quota.Micros, asks []usage.Ask, unbooked []
 		}
 		unbooked = unbooked[1:]
 	}
-	c.reverseCharges(now, asks, net, false)
+	c.reverseCharges(now, checks, net, false)
 }
 
 // When the store does not answer a call, the agent usually charges the request in memory, and refunds the call if that
@@ -312,10 +312,10 @@ func (c *Reporter) refundInDoubt(now quota.Micros, asks []usage.Ask, unbooked []
 
 // completeFinalCosts charges in memory the final costs that an abandoned call has not charged. net is the result of
 // Stray.Charged. It returns the rest of net, which is to be refunded. The caller holds the lock.
-func (c *Reporter) completeFinalCosts(now quota.Micros, asks []usage.Ask, net []quota.Tokens) []quota.Tokens {
+func (c *Reporter) completeFinalCosts(now quota.Micros, checks []usage.Check, net []quota.Tokens) []quota.Tokens {
 	toRefund := slices.Clone(net)
-	for i := range asks {
-		a := &asks[i]
+	for i := range checks {
+		a := &checks[i]
 		if !a.Final {
 			continue
 		}
@@ -335,9 +335,9 @@ func (c *Reporter) completeFinalCosts(now quota.Micros, asks []usage.Ask, net []
 
 // leaveFinalCostsToBooks sends the copies of the final costs in a call that the store has forgotten, and will not run
 // any more. The caller holds the lock.
-func (c *Reporter) leaveFinalCostsToBooks(asks []usage.Ask) {
-	for i := range asks {
-		if h := c.CopyBuffer.find(&asks[i], callAbandoned); h != nil && asks[i].Final {
+func (c *Reporter) leaveFinalCostsToBooks(checks []usage.Check) {
+	for i := range checks {
+		if h := c.CopyBuffer.find(&checks[i], callAbandoned); h != nil && checks[i].Final {
 			h.state = writeUnacked
 			c.CopyBuffer.makeDue(usage.Only(h.Shard))
 		}
@@ -346,7 +346,7 @@ func (c *Reporter) leaveFinalCostsToBooks(asks []usage.Ask) {
 
 // waiveFinalCost gives up a final cost whose outcome is unknown, unless it is left to the books. It is then billed only
 // if the store runs its call. The caller holds the lock.
-func (c *Reporter) waiveFinalCost(a *usage.Ask) {
+func (c *Reporter) waiveFinalCost(a *usage.Check) {
 	if a.WriteID.IsZero() || c.CopyBuffer.find(a, callAbandoned) != nil {
 		c.CopyBuffer.resolve(a, callAbandoned, 0)
 		c.Config.Waived(1)

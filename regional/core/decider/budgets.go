@@ -15,39 +15,39 @@ import (
 )
 
 // This file adapts budgets (usage quotas) to the stages of a decision, which work on token buckets. It converts a
-// bucket.Ask to a usage.Ask, and the budget's outcome back to a bucket.Verdict. In that verdict, Level is what the
+// bucket.Ask to a usage.Check, and the budget's outcome back to a bucket.Verdict. In that verdict, Level is what the
 // region can spend right now, and Burst is its allowance, or the whole limit if the budget is local-first. What has no
 // equivalent in a bucket, such as global usage and the customer's terms, is kept in an account.
 
 // Reporter counts the limits of a day or more: see allowance.Reporter.
 type Reporter interface {
 	// Take charges all asks or none. ok is false if the region's store is unavailable.
-	Take(ctx context.Context, now quota.Micros, asks []usage.Ask) (all []allowance.Outcome, ok bool)
+	Take(ctx context.Context, now quota.Micros, asks []usage.Check) (all []allowance.Outcome, ok bool)
 	// Alone is Take in the in-memory fallback, against this agent's part of the allowances. Without charge it only
 	// checks.
-	Alone(now quota.Micros, asks []usage.Ask, charge bool) []allowance.Outcome
+	Alone(now quota.Micros, asks []usage.Check, charge bool) []allowance.Outcome
 	// Prepare completes asks before the store gets them, and Follow takes its verdicts.
-	Prepare(now quota.Micros, asks []usage.Ask)
-	Follow(now quota.Micros, asks []usage.Ask, verdicts []usage.Verdict, charged bool) []allowance.Outcome
+	Prepare(now quota.Micros, asks []usage.Check)
+	Follow(now quota.Micros, asks []usage.Check, verdicts []usage.Verdict, charged bool) []allowance.Outcome
 	// Undo refunds what a request that was not admitted may have charged.
 	Undo(now quota.Micros, s allowance.Stray)
 	// GiveUp releases the headroom that Prepare has reserved, if the store has not answered.
-	GiveUp(asks []usage.Ask)
+	GiveUp(asks []usage.Check)
 	// ReportPlan has the leader learn the plan of an ask that is not sent to the store.
-	ReportPlan(now quota.Micros, a usage.Ask)
+	ReportPlan(now quota.Micros, a usage.Check)
 	// Withholds reports whether an unreachable region holds the allowance that an ask lacks.
-	Withholds(now quota.Micros, a usage.Ask, v usage.Verdict) bool
+	Withholds(now quota.Micros, a usage.Check, v usage.Verdict) bool
 }
 
 // account is the state of one budget key during one request: the inputs of its ask, and the last outcome.
 type account struct {
 	limit *rules.Limit
-	// These are as in usage.Ask, where windowStart is PeriodStart.
+	// These are as in usage.Check, where windowStart is PeriodStart.
 	chosen                      quota.Tokens
 	plan                        rules.PlanID
 	made, windowStart, until    quota.Micros
 	settles, reserved, reserves bool
-	// unprotected is as in usage.Ask.
+	// unprotected is as in usage.Check.
 	unprotected bool
 	// meter says that the account is charged without a limit, as a meter is.
 	meter bool
@@ -55,7 +55,7 @@ type account struct {
 	isEnforced bool
 	// shadow says that the budget is in shadow mode: it denies nothing, and counts all that is served.
 	shadow bool
-	// fallback is as in usage.Ask.
+	// fallback is as in usage.Check.
 	fallback usage.Fallback
 	allowance.Outcome
 }
@@ -89,9 +89,9 @@ func (ac *account) left() quota.Tokens { return ac.Terms.Total(ac.limit.Burst) -
 
 // ask converts a into the form that the store takes for budgets. policy is Allowed or Denied if on_disconnect or
 // on_store_failure overrides the allowance, and 0 otherwise.
-func (ac *account) ask(a *bucket.Ask, policy bucket.Holding) usage.Ask {
+func (ac *account) ask(a *bucket.Ask, policy bucket.Holding) usage.Check {
 	l := ac.limit
-	b := usage.Ask{
+	b := usage.Check{
 		Key: a.Key, Class: l.Class(), Cost: a.Cost, Need: need(a),
 		Limit: l.Burst, Chosen: ac.chosen, Most: min(l.Burst+a.Debt, quota.MaxTokens),
 		Made: ac.made, Settles: ac.settles, Reserved: ac.reserved, PeriodStart: ac.windowStart,
@@ -146,10 +146,10 @@ func (ac *account) recordOutcome(o allowance.Outcome, policy bucket.Holding) buc
 	return v
 }
 
-// budgetAsk is one budget in a store call.
-type budgetAsk struct {
-	item *item
-	ask  bucket.Ask
+// budgetCheck is one budget in a store call.
+type budgetCheck struct {
+	item  *item
+	check bucket.Ask
 	// policy is 0 unless on_disconnect decides the ask.
 	policy bucket.Holding
 	// verdict is zero until the store has answered.
@@ -164,13 +164,13 @@ const impossibleNeed = quota.MaxTokens
 // budgets' verdicts.
 func (t *task) sendWithBudgets(ctx context.Context, s *step, take enforce.Take) (res enforce.TakeResult, err error) {
 	partitioned := !t.e.connected(t.snap.now())
-	take.Budgets = make([]usage.Ask, len(s.budgets))
+	take.Budgets = make([]usage.Check, len(s.budgets))
 	for i := range s.budgets {
 		b := &s.budgets[i]
-		allow := partitioned && b.ask.Mode == bucket.ModeAllow
-		deny := partitioned && b.ask.Mode == bucket.ModeDeny
-		b.policy = policyOf(&b.ask, allow, deny)
-		take.Budgets[i] = b.item.account.ask(&b.ask, b.policy)
+		allow := partitioned && b.check.Mode == bucket.ModeAllow
+		deny := partitioned && b.check.Mode == bucket.ModeDeny
+		b.policy = policyOf(&b.check, allow, deny)
+		take.Budgets[i] = b.item.account.ask(&b.check, b.policy)
 		take.Budgets[i].Final = t.isFinalCost(b.item)
 		if b.policy == bucket.Denied {
 			take.Budgets[i].Need = impossibleNeed
@@ -216,7 +216,7 @@ func (t *task) undo(it *item) bool {
 	if !it.budget {
 		return false
 	}
-	asks := []usage.Ask{it.account.ask(&it.ask, 0)}
+	asks := []usage.Check{it.account.ask(&it.ask, 0)}
 	t.e.cfg.Clerk.Undo(quota.MicrosOf(t.now), allowance.Charge(asks, []usage.Verdict{{Uncharged: it.v.Uncharged}}))
 	return true
 }
@@ -263,7 +263,7 @@ func (ac *account) decideLocally(
 		ask.Need = 0
 		ask.Most = quota.MaxTokens
 	}
-	return ac.recordOutcome(budgets.Alone(now, []usage.Ask{ask}, charge)[0], holding)
+	return ac.recordOutcome(budgets.Alone(now, []usage.Check{ask}, charge)[0], holding)
 }
 
 // deniedOnlyByEmptyStore reports whether a take was denied only by budgets for which the store lacks its table or
@@ -287,7 +287,7 @@ func (e *Enforcer) retryWithFallback(
 	ctx context.Context, now quota.Micros, t enforce.Take, res enforce.TakeResult, outcomes []allowance.Outcome,
 ) (enforce.TakeResult, []allowance.Outcome, error) {
 	var err error
-	var inMemory []usage.Ask
+	var inMemory []usage.Check
 	rest := t
 	rest.Budgets = nil
 	for i, a := range t.Budgets {

@@ -77,7 +77,7 @@ func (s *budgetStory) state(customer string) {
 	standing := w.e.Adoption().StandingAt(rateKey, w.time(), w.wall())
 	level := w.store.Judge(w.time(), []bucket.Ask{{Key: rateKey, Standing: standing}})[0].Level
 	budgetKey := quota.Key("api|budget=" + customer)
-	verdicts, _ := w.lines.Judge(w.time(), []usage.Ask{{Key: budgetKey}})
+	verdicts, _ := w.lines.Judge(w.time(), []usage.Check{{Key: budgetKey}})
 	unbooked := verdicts[0].Allowance - verdicts[0].Room
 	s.Say("redis: %d tokens in the bucket, %v of the budget unbooked", level.Floor(), unbooked)
 	s.Say("books: %v used", w.books.Usage(budgetKey).Used)

@@ -131,7 +131,7 @@ func (w *budgetWorld) wantStatus(
 // linesOf is the usage.Store of a world. It fails when the store of the rates does.
 type linesOf struct{ w *budgetWorld }
 
-func (l linesOf) Take(_ context.Context, asks []usage.Ask) ([]usage.Verdict, error) {
+func (l linesOf) Take(_ context.Context, asks []usage.Check) ([]usage.Verdict, error) {
 	if l.w.fail != nil {
 		return nil, l.w.fail
 	}

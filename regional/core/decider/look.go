@@ -135,7 +135,7 @@ func (e *Enforcer) LookAtBudget(
 		ac.notePeriod(l.WindowAt(e.cfg.Wall()))
 	}
 	ask := ac.ask(&bucket.Ask{Key: k}, 0)
-	all, ok := e.cfg.Clerk.Take(ctx, quota.MicrosOf(now), []usage.Ask{ask})
+	all, ok := e.cfg.Clerk.Take(ctx, quota.MicrosOf(now), []usage.Check{ask})
 	if !ok {
 		return v, false
 	}

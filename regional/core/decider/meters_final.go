@@ -59,10 +59,10 @@ func (t *task) isFinalCost(it *item) bool {
 	return slices.ContainsFunc(t.req.Accounts, func(a enforce.Account) bool { return a.Final && a.Key == it.ask.Key })
 }
 
-// leaveFinalCostsToReporter keeps the final costs in abandoned calls from being charged again: see usage.Ask.Final.
+// leaveFinalCostsToReporter keeps the final costs in abandoned calls from being charged again: see usage.Check.Final.
 func (t *task) leaveFinalCostsToReporter(abandoned []allowance.Stray) {
 	for _, call := range abandoned {
-		for _, a := range call.Asks {
+		for _, a := range call.Checks {
 			if a.Final {
 				t.leftToReporter = append(t.leftToReporter, a.Key)
 			}

@@ -48,7 +48,7 @@ type forgetfulStore struct{ enforce.Store }
 func (s forgetfulStore) Take(ctx context.Context, t enforce.Take) (enforce.TakeResult, error) {
 	_, _ = s.Store.Take(ctx, t)
 	unknown := func(context.Context) ([]quota.Tokens, error) { return nil, allowance.ErrUnknown }
-	return enforce.TakeResult{Strays: []allowance.Stray{{Asks: slices.Clone(t.Budgets), Charged: unknown}}},
+	return enforce.TakeResult{Strays: []allowance.Stray{{Checks: slices.Clone(t.Budgets), Charged: unknown}}},
 		enforce.ErrStoreDown
 }
 
@@ -93,7 +93,7 @@ func (s timedOutStore) Take(ctx context.Context, t enforce.Take) (enforce.TakeRe
 		_, _ = s.Store.Take(ctx, t)
 	}
 	charged := func(context.Context) ([]quota.Tokens, error) { return nil, s.outcome }
-	return enforce.TakeResult{Strays: []allowance.Stray{{Asks: slices.Clone(t.Budgets), Charged: charged}}},
+	return enforce.TakeResult{Strays: []allowance.Stray{{Checks: slices.Clone(t.Budgets), Charged: charged}}},
 		enforce.ErrStoreDown
 }
 

@@ -18,7 +18,7 @@ type step struct {
 	items   []*item        // its rate limits and budgets, in the order of the request
 	asks    []bucket.Ask   // for each rate limit
 	handles []cache.Handle // for each rate limit, or empty if only the store may answer
-	budgets []budgetAsk    // for each budget
+	budgets []budgetCheck  // for each budget
 	patient bool           // Take.Patient
 }
 
@@ -26,7 +26,7 @@ type step struct {
 func (s *step) add(it *item, a *bucket.Ask) {
 	s.items = append(s.items, it)
 	if it.budget {
-		s.budgets = append(s.budgets, budgetAsk{item: it, ask: *a})
+		s.budgets = append(s.budgets, budgetCheck{item: it, check: *a})
 	} else {
 		s.asks = append(s.asks, *a)
 	}

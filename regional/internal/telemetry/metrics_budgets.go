@@ -50,13 +50,13 @@ func (o *Observer) NewReporter(cfg allowance.ReporterConfig) *CountingReporter {
 	return c
 }
 
-func (c *CountingReporter) Take(ctx context.Context, now quota.Micros, asks []usage.Ask) ([]allowance.Outcome, bool) {
+func (c *CountingReporter) Take(ctx context.Context, now quota.Micros, asks []usage.Check) ([]allowance.Outcome, bool) {
 	all, ok := c.Reporter.Take(ctx, now, asks)
 	return c.countCrowded(all), ok
 }
 
 func (c *CountingReporter) Follow(
-	now quota.Micros, asks []usage.Ask, verdicts []usage.Verdict, charged bool,
+	now quota.Micros, asks []usage.Check, verdicts []usage.Verdict, charged bool,
 ) []allowance.Outcome {
 	return c.countCrowded(c.Reporter.Follow(now, asks, verdicts, charged))
 }
@@ -68,7 +68,7 @@ func (c *CountingReporter) countCrowded(all []allowance.Outcome) []allowance.Out
 	return all
 }
 
-func (c *CountingReporter) countUndone(_ []usage.Ask, net []quota.Tokens, certain bool) {
+func (c *CountingReporter) countUndone(_ []usage.Check, net []quota.Tokens, certain bool) {
 	switch {
 	case !slices.ContainsFunc(net, func(n quota.Tokens) bool { return n != 0 }):
 	case certain:

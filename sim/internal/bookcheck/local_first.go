@@ -44,7 +44,7 @@ func (s *Store) bookedStep(shard int, id uint64) int {
 
 // checkLocalFirst checks Heard for a local-first charge that is not in its line yet. A charge beyond the allowance is
 // exempt from Bound.
-func (s *Store) checkLocalFirst(ch *charge, a *usage.Ask, v *usage.Verdict) {
+func (s *Store) checkLocalFirst(ch *charge, a *usage.Check, v *usage.Verdict) {
 	if ch.checked == 0 {
 		return
 	}
@@ -72,7 +72,7 @@ func (s *Store) checkLocalFirst(ch *charge, a *usage.Ask, v *usage.Verdict) {
 
 // checkAllowance checks that a charge does not use quota that the line knew to be spent elsewhere. It is skipped after
 // a more recent edit. The allowance may stem from a higher limit.
-func (s *Store) checkAllowance(ch *charge, a *usage.Ask) {
+func (s *Store) checkAllowance(ch *charge, a *usage.Check) {
 	h := s.c.historyOf(ch.key)
 	lastEdit := s.c.edits[len(s.c.edits)-1]
 	if !h.limit.IsLocalFirstBudget() || s.lines[usage.ShardOf(ch.key)].heard.step < lastEdit.step {

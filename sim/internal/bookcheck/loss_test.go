@@ -21,7 +21,7 @@ func (s *lossyStore) take(cost quota.Tokens, writeID usage.WriteID) {
 	a := askOfAnn(cost)
 	a.Need = max(0, cost)
 	a.WriteID = writeID
-	s.Took([]usage.Ask{*a}, []usage.Verdict{{Allowance: quota.Whole(10)}}, true, s.rules)
+	s.Took([]usage.Check{*a}, []usage.Verdict{{Allowance: quota.Whole(10)}}, true, s.rules)
 }
 
 func (s *lossyStore) check(tokens uint64) { s.take(quota.Whole(tokens), usage.WriteID{}) }

@@ -37,7 +37,7 @@ func (v *tableView) add(t *usage.Table) {
 	}
 }
 
-func (v *tableView) allowance(a *usage.Ask) quota.Tokens {
+func (v *tableView) allowance(a *usage.Check) quota.Tokens {
 	own, hasOwn := v.allowances[string(a.Key)]
 	if hasOwn && v.isExact {
 		return own
@@ -69,7 +69,7 @@ func NewPart(violate func(promise, format string, args ...any)) *Part {
 }
 
 // Asked records that the agent decided an ask.
-func (p *Part) Asked(a *usage.Ask) {
+func (p *Part) Asked(a *usage.Check) {
 	if p.keys[a.Key] == nil {
 		p.keys[a.Key] = new(keyView)
 	}
@@ -80,7 +80,7 @@ func (p *Part) Asked(a *usage.Ask) {
 }
 
 // Saw records a verdict from the store.
-func (p *Part) Saw(now quota.Micros, a *usage.Ask, v *usage.Verdict) {
+func (p *Part) Saw(now quota.Micros, a *usage.Check, v *usage.Verdict) {
 	p.Asked(a)
 	t := p.keys[a.Key]
 	t.mustUseHint = v.LocalFirst || t.mustUseHint && v.Unready
@@ -137,7 +137,7 @@ func (p *Part) QueueRefund(k quota.Key, amount quota.Tokens) {
 }
 
 // GaveBack records that the agent has undone a charge in memory, because another limit denied its request.
-func (p *Part) GaveBack(a *usage.Ask) {
+func (p *Part) GaveBack(a *usage.Check) {
 	if t := p.keys[a.Key]; t != nil {
 		t.spent = max(0, t.spent-a.Cost)
 	}
@@ -154,7 +154,7 @@ type Division struct {
 func (p *Part) KnowsUsage(k quota.Key) bool { return p.keys[k] != nil && p.keys[k].mustUseHint }
 
 // Took checks an amount that the agent counted in memory.
-func (p *Part) Took(now quota.Micros, a *usage.Ask, net quota.Tokens, d Division) {
+func (p *Part) Took(now quota.Micros, a *usage.Check, net quota.Tokens, d Division) {
 	p.Asked(a)
 	t := p.keys[a.Key]
 	if t.spent == 0 {
@@ -183,7 +183,7 @@ func (p *Part) Took(now quota.Micros, a *usage.Ask, net quota.Tokens, d Division
 }
 
 // remainder returns an upper bound on what the agent may consider left of a local-first budget.
-func (t *keyView) remainder(now quota.Micros, a *usage.Ask, allowance quota.Tokens) (most quota.Tokens) {
+func (t *keyView) remainder(now quota.Micros, a *usage.Check, allowance quota.Tokens) (most quota.Tokens) {
 	if !t.mustUseHint {
 		most = max(allowance, a.Fallback.Standing)
 	}

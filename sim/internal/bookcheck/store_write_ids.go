@@ -94,7 +94,7 @@ func (s *Store) recovered(bk *budget.Booking) (all []*charge) {
 
 func (s *Store) chargesOf(entries []usage.Entry) (all []*charge) {
 	for _, e := range entries {
-		if ch := s.charge(&usage.Ask{Key: e.Key, Cost: e.Net}, new(usage.Verdict)); ch != nil {
+		if ch := s.charge(&usage.Check{Key: e.Key, Cost: e.Net}, new(usage.Verdict)); ch != nil {
 			all = append(all, ch)
 		}
 	}

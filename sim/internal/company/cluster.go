@@ -66,7 +66,7 @@ type Region interface {
 	Agents() int
 	Owes(key quota.Key) bool
 	// Probe returns the store's verdict on each ask, and charges nothing. It returns nil without a session.
-	Probe(asks []usage.Ask) []usage.Verdict
+	Probe(asks []usage.Check) []usage.Verdict
 	// Stall makes the store unresponsive, and returns for how long. r decides whether it runs the queued calls
 	// afterwards, or drops them.
 	Stall(r *rand.Rand) quota.Micros

@@ -23,11 +23,11 @@ func (r *rounds) newReporter() decider.Reporter {
 	return reporter{r}
 }
 
-func (c reporter) Take(ctx context.Context, _ quota.Micros, asks []usage.Ask) ([]allowance.Outcome, bool) {
+func (c reporter) Take(ctx context.Context, _ quota.Micros, asks []usage.Check) ([]allowance.Outcome, bool) {
 	return c.r.reporter.Take(ctx, c.r.now(), asks)
 }
 
-func (c reporter) Prepare(_ quota.Micros, asks []usage.Ask) {
+func (c reporter) Prepare(_ quota.Micros, asks []usage.Check) {
 	c.r.reporter.Prepare(c.r.now(), asks)
 	for i := range asks {
 		c.r.issuedAt[asks[i].WriteID] = c.r.a.region.w.loop.Now()
@@ -35,15 +35,17 @@ func (c reporter) Prepare(_ quota.Micros, asks []usage.Ask) {
 	}
 }
 
-func (c reporter) GiveUp(asks []usage.Ask) { c.r.reporter.GiveUp(asks) }
+func (c reporter) GiveUp(asks []usage.Check) { c.r.reporter.GiveUp(asks) }
 
-func (c reporter) ReportPlan(_ quota.Micros, a usage.Ask) { c.r.reporter.ReportPlan(c.r.now(), a) }
+func (c reporter) ReportPlan(_ quota.Micros, a usage.Check) { c.r.reporter.ReportPlan(c.r.now(), a) }
 
-func (c reporter) Withholds(_ quota.Micros, a usage.Ask, v usage.Verdict) bool {
+func (c reporter) Withholds(_ quota.Micros, a usage.Check, v usage.Verdict) bool {
 	return c.r.reporter.Withholds(c.r.now(), a, v)
 }
 
-func (c reporter) Follow(_ quota.Micros, asks []usage.Ask, verdicts []usage.Verdict, charged bool) []allowance.Outcome {
+func (c reporter) Follow(
+	_ quota.Micros, asks []usage.Check, verdicts []usage.Verdict, charged bool,
+) []allowance.Outcome {
 	for i := range asks {
 		c.r.part.Saw(c.r.now(), &asks[i], &verdicts[i])
 		delete(c.r.inOutage, asks[i].Key)
@@ -61,7 +63,7 @@ func (c reporter) Follow(_ quota.Micros, asks []usage.Ask, verdicts []usage.Verd
 	return all
 }
 
-func (c reporter) Alone(_ quota.Micros, asks []usage.Ask, charge bool) []allowance.Outcome {
+func (c reporter) Alone(_ quota.Micros, asks []usage.Check, charge bool) []allowance.Outcome {
 	r := c.r
 	a := c.r.a
 	all := r.reporter.Alone(r.now(), asks, charge)
@@ -114,19 +116,19 @@ func (a *agent) isShadow(k quota.Key) bool {
 }
 
 func (c reporter) Undo(_ quota.Micros, s allowance.Stray) {
-	c.r.strays[&s.Asks[0]] = c.r.a.region.w.trackedNow()
-	c.r.strayAsks[&s.Asks[0]] = s.Asks
-	c.r.abandonedAt[&s.Asks[0]] = c.r.a.region.w.loop.Now()
+	c.r.strays[&s.Checks[0]] = c.r.a.region.w.trackedNow()
+	c.r.strayAsks[&s.Checks[0]] = s.Checks
+	c.r.abandonedAt[&s.Checks[0]] = c.r.a.region.w.loop.Now()
 	c.r.reporter.Undo(c.r.now(), s)
-	if _, isQueued := c.r.strayAsks[&s.Asks[0]]; !isQueued {
-		for i := range s.Asks {
-			c.r.part.GaveBack(&s.Asks[i])
+	if _, isQueued := c.r.strayAsks[&s.Checks[0]]; !isQueued {
+		for i := range s.Checks {
+			c.r.part.GaveBack(&s.Checks[i])
 		}
 	}
 }
 
 // undone is ReporterConfig.Undone. The checker of the books then expects these refunds in a batch.
-func (r *rounds) undone(asks []usage.Ask, net []quota.Tokens, certain bool) {
+func (r *rounds) undone(asks []usage.Check, net []quota.Tokens, certain bool) {
 	a := r.a
 	a.traceUndone(asks, net, certain)
 	tr := r.strays[&asks[0]]
@@ -153,7 +155,7 @@ func (r *rounds) undone(asks []usage.Ask, net []quota.Tokens, certain bool) {
 
 // checkDoubt checks the refund of an ask whose outcome the store cannot determine. waited is the time since the
 // agent gave up on its call.
-func (r *rounds) checkDoubt(tr *trackedRequest, a *usage.Ask, givenBack quota.Tokens, waited quota.Micros) {
+func (r *rounds) checkDoubt(tr *trackedRequest, a *usage.Check, givenBack quota.Tokens, waited quota.Micros) {
 	w := r.a.region.w
 	seen := r.a.region.lines.seen
 	switch {

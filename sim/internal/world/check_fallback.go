@@ -17,7 +17,7 @@ import (
 // plus one standing allowance, and plus 1/n for an agent that comes later.
 
 // checkFallback reports a charge in memory to the checkers.
-func (r *rounds) checkFallback(a *usage.Ask, v *usage.Verdict) {
+func (r *rounds) checkFallback(a *usage.Check, v *usage.Verdict) {
 	region := r.a.region
 	w := region.w
 	net := v.Net(a)
@@ -50,7 +50,7 @@ type spentFromMemory struct {
 }
 
 // inWindowOf returns the tokens, or 0 if no window can hold both an ask and any of them.
-func (s spentFromMemory) inWindowOf(a *usage.Ask) quota.Tokens {
+func (s spentFromMemory) inWindowOf(a *usage.Check) quota.Tokens {
 	if a.Expires > 0 && a.Made-s.lastAt >= a.Expires {
 		return 0
 	}
@@ -68,7 +68,7 @@ func (a *agent) presentRules() *rules.Set {
 
 // mostStanding returns an upper bound of a region's standing allowance for an ask. A key that the books have not always
 // counted has none, because it keeps the allowance that it had.
-func (w *World) mostStanding(region string, a *usage.Ask) quota.Tokens {
+func (w *World) mostStanding(region string, a *usage.Check) quota.Tokens {
 	class := w.budgets.standing.classes[a.Class]
 	_, counted := w.truth.Current().Rules().BudgetOf(a.Key)
 	if class == nil || class.hasEnded || counted == nil {

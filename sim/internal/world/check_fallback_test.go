@@ -43,17 +43,17 @@ func TestOnlyDefaultsThatTheRunHasAddedCountAsRandom(t *testing.T) {
 }
 
 // askOfFirstKey returns an ask without a cost.
-func askOfFirstKey(w *World) usage.Ask {
+func askOfFirstKey(w *World) usage.Check {
 	k := w.keys[0].account
 	_, l := w.truth.Current().Rules().BudgetOf(k)
-	return usage.Ask{Key: k, Class: l.Class(), Limit: l.Burst}
+	return usage.Check{Key: k, Class: l.Class(), Limit: l.Burst}
 }
 
 func TestTheBoundOfAStandingAllowance(t *testing.T) {
 	const daily = "unit: day, requests_per_unit: 1000, quota: {algorithm: fixed_window, standing_share: 0.5}"
 	w := begun(t, nearby(daily, 2, 2))
 	ask := new(askOfFirstKey(w))
-	want := func(reason string, a *usage.Ask, tokens quota.Tokens) {
+	want := func(reason string, a *usage.Check, tokens quota.Tokens) {
 		t.Helper()
 		if have := w.mostStanding("us", a); have != tokens {
 			t.Errorf("%s: have %v, want %v", reason, have, tokens)
@@ -97,7 +97,7 @@ descriptors:
 
 		// The look has passed a need that no agent's part covers. The charge itself is unchecked.
 		r.judged[charge.Key] = judgement{caller: w.callerNow(), at: r.now(), need: charge.Limit}
-		reporter{r}.Alone(0, []usage.Ask{charge}, true)
+		reporter{r}.Alone(0, []usage.Check{charge}, true)
 		if have := broken(w); have != tt.wantBroken {
 			t.Errorf("shadow mode %t: have %q broken, want %q", tt.isShadow, have, tt.wantBroken)
 		}
@@ -108,12 +108,12 @@ func TestChargesInMemoryUseUpAnAgentsPartForOneWindow(t *testing.T) {
 	const day = 24 * 3600 * quota.Second
 	spent := spentFromMemory{tokens: 12 * quota.Token, lastAt: day}
 	for reason, tt := range map[string]struct {
-		ask  usage.Ask
+		ask  usage.Check
 		want quota.Tokens
 	}{
-		"within the window":      {usage.Ask{Made: 2*day - 1, Expires: day}, spent.tokens},
-		"a window later":         {usage.Ask{Made: 2 * day, Expires: day}, 0},
-		"a bucket has no window": {usage.Ask{Made: 9 * day}, spent.tokens},
+		"within the window":      {usage.Check{Made: 2*day - 1, Expires: day}, spent.tokens},
+		"a window later":         {usage.Check{Made: 2 * day, Expires: day}, 0},
+		"a bucket has no window": {usage.Check{Made: 9 * day}, spent.tokens},
 	} {
 		if have := spent.inWindowOf(&tt.ask); have != tt.want {
 			t.Errorf("%s: have %v, want %v", reason, have, tt.want)

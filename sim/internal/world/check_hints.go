@@ -76,7 +76,7 @@ func (w *World) staleHints(regions []*region) (all []staleHint) {
 // compareHint says how the store's hint of a key differs from that of the books, and is empty if it may stay as it is.
 // For isOverdue, see staleHint.
 func (l *lines) compareHint(want usage.Hint, u budget.Usage) (what string, isOverdue bool) {
-	verdicts, _ := l.store.Judge(l.time(), []usage.Ask{{Key: want.Key}})
+	verdicts, _ := l.store.Judge(l.time(), []usage.Check{{Key: want.Key}})
 	have := verdicts[0]
 	if lastingTerms(have.Terms) != lastingTerms(want.Terms) {
 		return fmt.Sprintf("the terms %+v instead of %+v", have.Terms, want.Terms), false

@@ -209,7 +209,7 @@ func (tr *trackedRequest) tookRates(asks []bucket.Ask, verdicts []bucket.Verdict
 }
 
 // tookBudgets records the store's verdicts on budgets.
-func (tr *trackedRequest) tookBudgets(asks []usage.Ask, verdicts []usage.Verdict, admitted bool) {
+func (tr *trackedRequest) tookBudgets(asks []usage.Check, verdicts []usage.Verdict, admitted bool) {
 	for i, a := range asks {
 		switch {
 		case admitted:

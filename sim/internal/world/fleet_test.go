@@ -16,7 +16,7 @@ type fleet struct {
 	*World
 	us *region
 	// ask is one request's charge to that budget.
-	ask usage.Ask
+	ask usage.Check
 }
 
 func newFleet(t *testing.T, agents int) *fleet {
@@ -34,7 +34,7 @@ func newFleet(t *testing.T, agents int) *fleet {
 	})
 	us := w.region("us")
 	limit, key := budgetOf(&p.Keys[0], us.agents[0].enforcer.InForce().Set)
-	ask := usage.Ask{Key: key, Class: limit.Class(), Limit: limit.Burst, Cost: quota.Token, Need: quota.Token}
+	ask := usage.Check{Key: key, Class: limit.Class(), Limit: limit.Burst, Cost: quota.Token, Need: quota.Token}
 	return &fleet{World: w, us: us, ask: ask}
 }
 
@@ -118,7 +118,7 @@ func TestChargesThatOthersHaveBookedDenyNothingInAnOutage(t *testing.T) {
 			f.pass(tc.idle)
 			f.us.outage(60*quota.Second, false)
 			for _, a := range f.us.agents {
-				asks := []usage.Ask{f.ask}
+				asks := []usage.Check{f.ask}
 				a.rounds.reporter.Alone(a.rounds.now(), asks, false) // it asks the leader for the allowance
 				f.pass(quota.Second)
 				part := a.rounds.reporter.Alone(a.rounds.now(), asks, false)[0]

@@ -139,9 +139,9 @@ func (wl *budgetWorkload) grab() {
 		}
 		if l, name := budgetOf(&wl.w.keys[k].Key, adoption.Set); l != nil {
 			// Probe as if entries expired early, so that the store has to deny the request.
-			ask := usage.Ask{Key: name, Class: l.Class(), Expires: draw.OneOf(wl.rand, l.Rate.Per/2, 2*l.Rate.Per)}
+			ask := usage.Check{Key: name, Class: l.Class(), Expires: draw.OneOf(wl.rand, l.Rate.Per/2, 2*l.Rate.Per)}
 			ask.LocalFirst = l.IsLocalFirstBudget()
-			v := r.lines.store.Take(r.lines.time(), []usage.Ask{ask})[0]
+			v := r.lines.store.Take(r.lines.time(), []usage.Check{ask})[0]
 			cost := max(1, draw.OneOf(wl.rand, v.Room, v.Room, v.Spendable(l.Burst), v.Allowance).Floor())
 			wl.ask(r, k, wl.requestFor(uint64(cost), k), func(bool) {})
 		}

@@ -121,7 +121,7 @@ func (l *lines) time() quota.Micros { return l.r.clock.Read(l.r.w.loop.Now() + l
 // linesPort implements usage.Store on top of port.
 type linesPort struct{ port }
 
-func (p linesPort) Take(ctx context.Context, asks []usage.Ask) ([]usage.Verdict, error) {
+func (p linesPort) Take(ctx context.Context, asks []usage.Check) ([]usage.Verdict, error) {
 	res, err := p.port.Take(ctx, enforce.Take{Budgets: asks, Patient: true})
 	return res.Budgets, err
 }

@@ -204,7 +204,7 @@ func (l *lines) noteAnswers(answers []usage.Answer) {
 }
 
 // noteCharge records an amount that the store adds to a line for an ask.
-func (l *lines) noteCharge(by *rounds, a *usage.Ask, amount quota.Tokens) {
+func (l *lines) noteCharge(by *rounds, a *usage.Check, amount quota.Tokens) {
 	if a.Need > 0 && l.loss.unanswered.Has(usage.ShardOf(a.Key)) {
 		l.r.w.violate("Bound", "%s admits %v of %s by a table from before its data loss", l.r.name, amount, a.Key)
 	}

@@ -91,7 +91,7 @@ func (l *lines) excuse(t *ticketedWrite, cause *tolerance.Tolerance) {
 }
 
 // noteReversal records that an agent delegates the reversal of an ask to the books.
-func (l *lines) noteReversal(by *rounds, a *usage.Ask) {
+func (l *lines) noteReversal(by *rounds, a *usage.Check) {
 	l.r.w.count("calls in doubt that are left to the books")
 	t := l.noteWrite(by, a.WriteID, a.Entry(a.Cost))
 	t.isReversed = true
@@ -106,7 +106,7 @@ func (l *lines) noteReversal(by *rounds, a *usage.Ask) {
 }
 
 // noteLeftToBooks records that an agent asks the books to charge a final cost, unless it is already booked.
-func (l *lines) noteLeftToBooks(by *rounds, a *usage.Ask) {
+func (l *lines) noteLeftToBooks(by *rounds, a *usage.Check) {
 	l.r.w.count("final costs that are left to the books")
 	t := l.noteWrite(by, a.WriteID, a.Entry(a.Cost))
 	t.isUnacked = true

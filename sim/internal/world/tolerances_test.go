@@ -327,20 +327,20 @@ func TestAMeterMaySkipOnlyARequestWhoseCallerHasLeft(t *testing.T) {
 func TestASpentCostIsNotTakenForTheProbeBeforeIt(t *testing.T) {
 	w := newShop(t, monthlyHundred+", enforcement: local_first}", "eu")
 	c := reporter{w.region("eu").agents[0].rounds}
-	probe := usage.Ask{
+	probe := usage.Check{
 		Key: w.keys[0].account, Need: quota.Whole(6), Limit: quota.Whole(100), Made: w.wall(), LocalFirst: true,
 		Fallback: usage.Fallback{LocalFirst: true, Standing: quota.Whole(10)},
 	}
-	if !c.Alone(0, []usage.Ask{probe}, false)[0].Fits {
+	if !c.Alone(0, []usage.Check{probe}, false)[0].Fits {
 		t.Fatal("the fallback denies the probe")
 	}
-	c.Prepare(0, []usage.Ask{probe})
-	c.Follow(0, []usage.Ask{probe}, []usage.Verdict{{LocalFirst: true, Used: probe.Limit}}, false)
+	c.Prepare(0, []usage.Check{probe})
+	c.Follow(0, []usage.Check{probe}, []usage.Verdict{{LocalFirst: true, Used: probe.Limit}}, false)
 	spent := probe
 	spent.Need = 0
 	spent.Cost = quota.Token
 	spent.Most = quota.MaxTokens
-	c.Alone(0, []usage.Ask{spent}, true)
+	c.Alone(0, []usage.Check{spent}, true)
 	if broken(w) != "" {
 		t.Error(w.audit.violations)
 	}

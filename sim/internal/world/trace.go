@@ -203,7 +203,7 @@ func verdictVerb(charged, fits bool) string {
 }
 
 // traceVerdict traces what the store or the in-memory fallback has made of one budget.
-func (a *agent) traceVerdict(decider string, charged bool, ask *usage.Ask, v *usage.Verdict) {
+func (a *agent) traceVerdict(decider string, charged bool, ask *usage.Check, v *usage.Verdict) {
 	w := a.region.w
 	if !w.isTraced(ask.Key) {
 		return
@@ -216,7 +216,7 @@ func (a *agent) traceVerdict(decider string, charged bool, ask *usage.Ask, v *us
 }
 
 // traceUndone traces the refunds of an abandoned call.
-func (a *agent) traceUndone(asks []usage.Ask, net []quota.Tokens, certain bool) {
+func (a *agent) traceUndone(asks []usage.Check, net []quota.Tokens, certain bool) {
 	w := a.region.w
 	for i, tokens := range net {
 		if w.isTraced(asks[i].Key) {
