@@ -130,10 +130,10 @@ func (a *Agent) decideInTurn(ctx context.Context, req enforce.Request, d *enforc
 }
 
 // waitInTurn is decideWithin behind admission control. The time in its queue is part of the wait.
-func (a *Agent) waitInTurn(ctx context.Context, req enforce.Request, most time.Duration) (enforce.Decision, error) {
+func (a *Agent) waitInTurn(ctx context.Context, req enforce.Request, maximum time.Duration) (enforce.Decision, error) {
 	came := time.Now()
-	if err := a.admission.enter(ctx, &req, most); err != nil {
+	if err := a.admission.enter(ctx, &req, maximum); err != nil {
 		return enforce.Decision{}, err
 	}
-	return a.decideWithin(ctx, req, max(time.Nanosecond, most-time.Since(came)))
+	return a.decideWithin(ctx, req, max(time.Nanosecond, maximum-time.Since(came)))
 }

@@ -86,12 +86,12 @@ func (rec *Record) resize(burst quota.Tokens) {
 	if peak.isFull() {
 		peak = Peak{Limit: rec.Limit, Level: level, At: rec.At}
 	}
-	most := max(peak.Level, level)
+	maximum := max(peak.Level, level)
 	if beyond := burst - peak.Limit.Burst; beyond > 0 {
 		level = max(0, level)
-		most = max(0, most) + beyond
+		maximum = max(0, maximum) + beyond
 	}
-	rec.Level = min(level+max(0, burst-rec.Limit.Burst), most, burst)
+	rec.Level = min(level+max(0, burst-rec.Limit.Burst), maximum, burst)
 	rec.Peak = Peak{}
 	if burst < peak.Limit.Burst {
 		rec.Peak = peak

@@ -68,20 +68,20 @@ func (c *Client) Check(ctx context.Context, r Request) (Decision, error) {
 
 // Wait returns when the request may go, or denies it as soon as that would take longer than most.
 // Once an agent has told it to ask again, Config.OnFailure no longer decides: it asks until an agent answers.
-func (c *Client) Wait(ctx context.Context, r Request, most time.Duration) (Decision, error) {
+func (c *Client) Wait(ctx context.Context, r Request, maxWait time.Duration) (Decision, error) {
 	if deadline, ok := ctx.Deadline(); ok {
-		most = min(most, time.Until(deadline))
+		maxWait = min(maxWait, time.Until(deadline))
 	}
 	began := time.Now()
 	for again := false; ; again = true {
-		d, err := c.decide(ctx, c.question(r), min(max(most-time.Since(began), 0), maxHold))
+		d, err := c.decide(ctx, c.question(r), min(max(maxWait-time.Since(began), 0), maxHold))
 		if err != nil || d.Failure != nil && !again || errors.Is(d.Failure, errShed) {
 			return d, err
 		}
 		if d.Failure != nil { // the agent may be restarting, and all who wait would go at once
 			d = refusal(d.Reason, d.Failure)
 		}
-		if !d.Allowed && (d.Never || d.RetryAfter > most-time.Since(began)) {
+		if !d.Allowed && (d.Never || d.RetryAfter > maxWait-time.Since(began)) {
 			return d, nil
 		}
 		if err := sleep(ctx, max(d.Delay, d.RetryAfter)); err != nil {

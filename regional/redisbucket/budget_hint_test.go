@@ -33,7 +33,7 @@ func TestAnUnreadableHintCountsAsMissing(t *testing.T) {
 		{"it is too long", era + " 7" + forEver + " 0 0 0 0 0 1 2 3", 0},
 	} {
 		do(t, s, "SET", line.hint(key), tc.text)
-		v := mustTake(t, lines, usage.Check{Key: key, Class: "c", Cost: 9, Most: 9})[0]
+		v := mustTake(t, lines, usage.Check{Key: key, Class: "c", Cost: 9, MaxUsed: 9})[0]
 		if v.Uncharged != tc.booked || v.Used != 9 {
 			t.Errorf("%s: have %+v, want %d uncharged and 9 used", tc.reason, v, tc.booked)
 		}

@@ -239,7 +239,7 @@ func testTakesApart(t *testing.T, c *redistest.Cluster) {
 			for range 4 {
 				a := spend(keys[random.IntN(len(keys))], quota.Tokens(random.IntN(8)))
 				if random.IntN(4) == 0 {
-					a.Need, a.Most = 0, 15
+					a.Need, a.MaxUsed = 0, 15
 				}
 				asks = append(asks, a)
 			}
@@ -281,7 +281,7 @@ func TestAnUnreadableLineHarmsNoOther(t *testing.T) {
 			mustTake(t, lines, spend(key, 1), spend(neighbour, 2), spend(other, 3))
 			tc.corrupt[1] = s.budgets.line(usage.ShardOf(key)).head + tc.corrupt[1].(string)
 			do(t, s, tc.corrupt...)
-			late := usage.Check{Key: key, Class: "c", Cost: 1, Most: 10}
+			late := usage.Check{Key: key, Class: "c", Cost: 1, MaxUsed: 10}
 			if v := mustTake(t, lines, late, spend(other, 1)); v[1].Room != 6 {
 				t.Errorf("have %+v", v)
 			}

@@ -109,7 +109,7 @@ func (r *planRegion) serve() {
 		}
 		a := spend("", 2*quota.Token)
 		a.Limit = planLimit
-		a.Most = planLimit
+		a.MaxUsed = planLimit
 		a.LocalFirst = !r.strict
 		a.Made = quota.Micros(time.Now().UnixMicro())
 		a.MayLog = !r.reserves

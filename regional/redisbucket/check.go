@@ -97,7 +97,7 @@ const removeKeys = "for i = ARGV[1] + 0, #KEYS do redis.call('PEXPIRE', KEYS[i],
 
 // tryBudget charges a late cost and then a plain check, and finds each in the next batch.
 func (s *Store) tryBudget(ctx context.Context) error {
-	if _, err := s.budgets.Take(ctx, []usage.Check{{Key: trialKey, Cost: quota.Token, Most: quota.Token}}); err != nil {
+	if _, err := s.budgets.Take(ctx, []usage.Check{{Key: trialKey, Cost: quota.Token, MaxUsed: quota.Token}}); err != nil {
 		return fmt.Errorf("test a budget: %w", err)
 	}
 	sealed, err := s.sealTrialCharge(ctx, 1)

@@ -93,7 +93,7 @@ func testTwelvePartitions(t *testing.T, c *redistest.Cluster) {
 
 	var asks []usage.Check
 	for _, k := range apart(usage.Shards) {
-		asks = append(asks, usage.Check{Key: k, Cost: quota.Token, Most: quota.Token})
+		asks = append(asks, usage.Check{Key: k, Cost: quota.Token, MaxUsed: quota.Token})
 	}
 	if have := scriptCalls(t, c, func() { succeed(t, second(s.budgets.Take(t.Context(), asks))) }); have != 12 {
 		t.Errorf("a charge to all lines makes %d calls, want 12", have)

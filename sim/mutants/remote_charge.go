@@ -121,7 +121,7 @@ var remoteChargeMutants = []Mutant{
 		Breaks: "Clients whose own limits are spent drain a shared limit through lost payments.",
 		Edits: []Edit{{
 			File: "regional/core/decider/internal/remotecharge/risk.go",
-			Old:  "r.lossWith(now, s).tokens > s.Most",
+			Old:  "r.lossWith(now, s).tokens > s.Max",
 			New:  "false",
 		}},
 		Test: Test{"regional/core/decider", "TestALimitLosesOnlyOnePageOfPayments"},

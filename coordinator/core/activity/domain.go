@@ -32,12 +32,12 @@ func (l *Log) keyToChart(now quota.Micros, q Question) *entry {
 		return e
 	}
 	var busiest *entry
-	var most float64
+	var maximum float64
 	for _, e := range l.sorted(now, Asked) {
 		admitted, denied := e.sum(60, secondOf(now))
-		if admitted+denied > most && q.coversKey(e.key) {
+		if admitted+denied > maximum && q.coversKey(e.key) {
 			busiest = e
-			most = admitted + denied
+			maximum = admitted + denied
 		}
 	}
 	return busiest
@@ -49,12 +49,12 @@ func (l *Log) ruleToChart(now quota.Micros, q Question) string {
 		return l.busiestRule
 	}
 	var busiest string
-	var most float64
+	var maximum float64
 	for _, id := range slices.Sorted(maps.Keys(l.rules)) {
 		admitted, denied := l.rules[id].sum(60, secondOf(now))
-		if admitted+denied > most && q.coversRule(id) {
+		if admitted+denied > maximum && q.coversRule(id) {
 			busiest = id
-			most = admitted + denied
+			maximum = admitted + denied
 		}
 	}
 	return busiest

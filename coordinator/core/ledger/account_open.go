@@ -38,11 +38,11 @@ func (t *accountTable) maxOpeningOverflow(a *Account, now moment) quota.Tokens {
 		return 0
 	}
 	timeline := t.journal.timelineOf(a.Key, a.split, now.clock)
-	most := t.journal.cachedReplay(&timeline).maxOverflow.leftAt(a.split, now)
+	maximum := t.journal.cachedReplay(&timeline).maxOverflow.leftAt(a.split, now)
 	if timeline.past == guessed {
-		most = max(most, t.openByGuess(a.Key, a.split, now).overflowAt(now))
+		maximum = max(maximum, t.openByGuess(a.Key, a.split, now).overflowAt(now))
 	}
-	return most
+	return maximum
 }
 
 // add adds an account that open has returned.

@@ -13,10 +13,10 @@ const MaxAccounts = 1_000_000
 // accountTable holds all accounts of a ledger, with running totals over them, so that the state hash and the bounds
 // need no scan. To keep the totals right, change an account of the table only between uncount and count.
 type accountTable struct {
-	byKey  map[quota.Key]*Account
-	unseen map[string]*Account // by limit, see frozen_unseen.go
-	splits *splits             // of the configurations in use
-	most   int                 // how many accounts there may be
+	byKey       map[quota.Key]*Account
+	unseen      map[string]*Account // by limit, see frozen_unseen.go
+	splits      *splits             // of the configurations in use
+	maxAccounts int                 // how many accounts there may be
 	// version is the cluster version.
 	version quota.ClusterVersion
 	// removed indexes the accounts in unseen whose rules are gone, by the limit that counts their keys now.
@@ -28,8 +28,8 @@ type accountTable struct {
 	beyond    map[string]int // by region, see Ledger.Beyond
 }
 
-func (t *accountTable) full() bool                 { return len(t.byKey) >= t.most }
-func (t *accountTable) fullFor(region string) bool { return t.beyond[region] >= t.most/2 }
+func (t *accountTable) full() bool                 { return len(t.byKey) >= t.maxAccounts }
+func (t *accountTable) fullFor(region string) bool { return t.beyond[region] >= t.maxAccounts/2 }
 
 // all yields the accounts of keys, and then those of unseen keys, each in no fixed order.
 func (t *accountTable) all(yield func(*Account) bool) {
@@ -147,5 +147,5 @@ func (op Drop) apply(l *Ledger) error {
 // Full reports whether one of the two has run out.
 func (l *Ledger) Room(region string) (inAll, ofRegion int) {
 	t := &l.accounts
-	return t.most - len(t.byKey), t.most/2 - t.beyond[region]
+	return t.maxAccounts - len(t.byKey), t.maxAccounts/2 - t.beyond[region]
 }

@@ -9,7 +9,7 @@ import (
 // One region cannot take the accounts of all others, and all together cannot take more than there are.
 func TestAccountsAreBounded(t *testing.T) {
 	d := found(t)
-	d.accounts.most = 4
+	d.accounts.maxAccounts = 4
 	lease := func(region string, key int, tokens int64) error {
 		return d.do(Assign{Region: region, Session: d.session(region), Key: userKey(t, fmt.Sprint(key)), Lease: perSecond(tokens)})
 	}

@@ -99,13 +99,13 @@ func (j *journal) add(s *step) {
 	}
 }
 
-// trim drops the oldest steps while they have expired, or the journal has more than mostBytes. A step that has to go
+// trim drops the oldest steps while they have expired, or the journal has more than maxBytes. A step that has to go
 // early leaves gaps.
-func (j *journal) trim(clock quota.Micros, mostBytes int) {
+func (j *journal) trim(clock quota.Micros, maxBytes int) {
 	for len(j.steps) > 1 {
 		s := j.steps[1]
 		matters := clock < s.keepUntil || len(s.changes) > 0 && !j.isAdopted(s.version)
-		if matters && j.bytes <= mostBytes {
+		if matters && j.bytes <= maxBytes {
 			break
 		}
 		j.leaveGaps(s, clock)

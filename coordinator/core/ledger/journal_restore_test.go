@@ -67,7 +67,7 @@ func TestARestoredJournalGoesOnLikeTheOriginal(t *testing.T) {
 		if rapid.Bool().Draw(rt, "regions have started") {
 			d = foundAt(t, quota.TeamsVersion, anyHourlyRules(rt, algorithm))
 		}
-		mostBytes := rapid.SampledFrom([]int{maxJournalBytes, 4000}).Draw(rt, "bytes")
+		maxBytes := rapid.SampledFrom([]int{maxJournalBytes, 4000}).Draw(rt, "bytes")
 		upgradeAt := rapid.IntRange(0, 12).Draw(rt, "steps before the upgrade")
 		for i := range 25 {
 			op := anyJournalOp(rt, d.Ledger, algorithm)
@@ -78,7 +78,7 @@ func TestARestoredJournalGoesOnLikeTheOriginal(t *testing.T) {
 			other := d.restarted()
 			for _, node := range []*driver{d, other} {
 				_ = node.do(op) // some are refused
-				node.accounts.journal.trim(node.Clock(), mostBytes)
+				node.accounts.journal.trim(node.Clock(), maxBytes)
 			}
 			if d.Hash() != other.Hash() {
 				rt.Fatalf("the hashes differ after %+v", op)

@@ -109,13 +109,13 @@ func TestTheJournalForgetsWhatHasRefilled(t *testing.T) {
 }
 
 func TestAnEditStaysUntilAnUnavailableRegionHasIt(t *testing.T) {
-	for mostBytes, want := range map[int]int64{maxJournalBytes: 1000, 0: 0} {
+	for maxBytes, want := range map[int]int64{maxJournalBytes: 1000, 0: 0} {
 		d := foundWith(t, buckets("- 10000"))
 		d.must(EndSession{Region: "eu", Session: d.session("eu")}, SetRules{Sources: buckets("- 1000")})
 		d.adopt("ap")
 		d.adopt("us")
 		d.passMinutes(180)
-		d.accounts.journal.trim(d.Clock(), mostBytes)
+		d.accounts.journal.trim(d.Clock(), maxBytes)
 		d.wantTokensOfNew(acmeBot, 100)
 
 		d.must(OpenSession{Region: "eu", Incarnation: "eu-1"})

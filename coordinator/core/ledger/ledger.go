@@ -40,7 +40,8 @@ func NewSmall(most int) *Ledger {
 	l := &Ledger{roster: roster{configs: []*Config{{}}, limits: 1}}
 	l.current().finish()
 	l.accounts = accountTable{
-		byKey: map[quota.Key]*Account{}, unseen: map[string]*Account{}, beyond: map[string]int{}, splits: newSplits(&l.roster), most: most,
+		byKey: map[quota.Key]*Account{}, unseen: map[string]*Account{}, beyond: map[string]int{},
+		splits: newSplits(&l.roster), maxAccounts: most,
 	}
 	return l
 }

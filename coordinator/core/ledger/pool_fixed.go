@@ -23,15 +23,15 @@ type fixedPool struct{}
 
 const (
 	// The margin is as long as the window, within these bounds.
-	leastMargin = 600 * quota.Second
-	mostMargin  = 3600 * quota.Second
+	minMargin = 600 * quota.Second
+	maxMargin = 3600 * quota.Second
 )
 
 // windowSpan returns how long after the last use of a window its account must be kept, because some agent may still be
 // in it. For a window of a minute, that is about 11 minutes.
 func windowSpan(length quota.Micros) quota.Micros {
 	// Two clocks differ by 1 % at most; twice that is for certain.
-	return length + length/50 + min(max(length, leastMargin), mostMargin)
+	return length + length/50 + min(max(length, minMargin), maxMargin)
 }
 
 // beginsAfter returns how long it takes at most until every agent is in a window that began after now, allowing for

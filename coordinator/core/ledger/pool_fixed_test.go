@@ -89,7 +89,7 @@ func TestAWindowsAccountIsKeptUntilNobodyIsInIt(t *testing.T) {
 	d.must(d.inWindow("us", k, 50*tok, 40*tok))
 	d.confirmed("us", k, 0)
 	d.must(EndSession{Region: "us", Session: d.session("us")})
-	d.now += minute + leastMargin
+	d.now += minute + minMargin
 	if err := d.do(Drop{Key: k}); !errors.Is(err, ErrNotIdle) {
 		t.Errorf("drop %v before the end of the margin: have %v, want %v", d.Account(k).Left(d.Clock()).Duration(), err, ErrNotIdle)
 	}

@@ -345,7 +345,7 @@ func anyHistory(t *testing.T, cluster quota.ClusterVersion) { //nolint:gocognit 
 				if err != nil {
 					t.Fatal(err)
 				}
-				replay, restored.accounts.most = restored, most
+				replay, restored.accounts.maxAccounts = restored, most
 			}
 		}
 	})

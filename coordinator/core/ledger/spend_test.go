@@ -168,7 +168,7 @@ func TestSpendNeedsVersion12(t *testing.T) {
 func TestSpendOpensNoAccountInAFullLedger(t *testing.T) {
 	d := found(t)
 	d.must(d.spending(1))
-	d.accounts.most = 1
+	d.accounts.maxAccounts = 1
 	other := d.spending(1)
 	other.Key = "api|user=ann"
 	d.wantSpend("a new key", other, ErrFull)

@@ -19,8 +19,8 @@ import (
 // meteredLog counts the bytes that are appended to a log.
 type meteredLog struct {
 	raft.LogStore
-	most  int64
-	bytes atomic.Int64 // since the last snapshot that they have caused
+	maxBytes int64
+	bytes    atomic.Int64 // since the last snapshot that they have caused
 	// appended counts all bytes since the node started.
 	appended atomic.Int64
 	full     chan struct{} // holds a token when bytes has reached most
@@ -28,7 +28,7 @@ type meteredLog struct {
 
 // newMeteredLog begins with the size of the file, which is at least that of its entries.
 func newMeteredLog(logs raft.LogStore, cfg Config) *meteredLog {
-	m := &meteredLog{LogStore: logs, most: cfg.SnapshotBytes, full: make(chan struct{}, 1)}
+	m := &meteredLog{LogStore: logs, maxBytes: cfg.SnapshotBytes, full: make(chan struct{}, 1)}
 	if file, err := os.Stat(filepath.Join(cfg.DataDir, LogFile)); err == nil {
 		m.bytes.Store(file.Size())
 	}
@@ -41,7 +41,7 @@ func (m *meteredLog) StoreLogs(all []*raft.Log) error {
 	err := m.LogStore.StoreLogs(all)
 	for _, l := range all {
 		m.appended.Add(int64(len(l.Data)))
-		if m.bytes.Add(int64(len(l.Data))) >= m.most {
+		if m.bytes.Add(int64(len(l.Data))) >= m.maxBytes {
 			select {
 			case m.full <- struct{}{}:
 			default:
@@ -52,8 +52,8 @@ func (m *meteredLog) StoreLogs(all []*raft.Log) error {
 }
 
 // trailing returns how many of the newest entries to keep, from 1 to most.
-func (m *meteredLog) trailing(last, most uint64) (n uint64) {
-	for room := m.most / 2; n < min(last, most); n++ {
+func (m *meteredLog) trailing(last, maximum uint64) (n uint64) {
+	for room := m.maxBytes / 2; n < min(last, maximum); n++ {
 		var l raft.Log
 		if m.GetLog(last-n, &l) != nil { // the log begins here
 			break
@@ -74,7 +74,7 @@ func (n *Node) boundLog(ctx context.Context, log *meteredLog) {
 		case <-log.full:
 		}
 		bytes := log.bytes.Load()
-		if bytes < log.most { // the token is older than the last snapshot
+		if bytes < log.maxBytes { // the token is older than the last snapshot
 			continue
 		}
 		err := n.compact(ctx, log.trailing(n.raft.LastIndex(), n.cfg.SnapshotThreshold))

@@ -30,22 +30,22 @@ func (x *explanation) readingsOfRequest(
 		typed = append(typed, entriesOf(&quoratev1.KeyName{Entries: d.GetEntries()}))
 	}
 	byDescriptor := make([][]*rules.DryRun, len(typed))
-	most := 0
+	maximum := 0
 	for i, entries := range typed {
 		for _, read := range x.set.Readings(req.GetDomain(), entries) {
 			run := x.set.DryRunOf(req.GetDomain(), read, o)
 			x.addAliases(run, entries)
 			byDescriptor[i] = append(byDescriptor[i], run)
 		}
-		most = max(most, len(byDescriptor[i]))
+		maximum = max(maximum, len(byDescriptor[i]))
 	}
-	all := make([]reading, most)
+	all := make([]reading, maximum)
 	for _, runs := range byDescriptor {
 		last := len(runs) - 1
-		for i := range most - 1 {
+		for i := range maximum - 1 {
 			all[i] = append(all[i], runs[min(i, max(0, last-1))])
 		}
-		all[most-1] = append(all[most-1], runs[last])
+		all[maximum-1] = append(all[maximum-1], runs[last])
 	}
 	return all
 }

@@ -23,9 +23,9 @@ import (
 
 // maxFields holds the limits, by the .proto file that declares the request.
 var maxFields = map[protoreflect.FileDescriptor]int{
-	quoratev1.File_quorate_v1_customers_proto: webapi.MostParts,
-	quoratev1.File_quorate_v1_usage_proto:     webapi.MostParts,
-	quoratev1.File_quorate_v1_blocks_proto:    webapi.MostPartsOfBlocks,
+	quoratev1.File_quorate_v1_customers_proto: webapi.MaxParts,
+	quoratev1.File_quorate_v1_usage_proto:     webapi.MaxParts,
+	quoratev1.File_quorate_v1_blocks_proto:    webapi.MaxPartsOfBlocks,
 }
 
 // oversizedMarker replaces the content of a request with too many fields, because a codec cannot set the status code of

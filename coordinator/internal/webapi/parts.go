@@ -10,8 +10,8 @@ import (
 // Limits on the total number of rows, keys and other fields in a request. Each takes memory when decoded, however short
 // its encoding. All valid requests stay below these limits.
 const (
-	MostParts         = 250_000
-	MostPartsOfBlocks = 400_000
+	MaxParts         = 250_000
+	MaxPartsOfBlocks = 400_000
 )
 
 // ErrParts means that a request has too many parts.
@@ -28,9 +28,9 @@ type countedBody struct {
 
 func countParts(r *http.Request) io.ReadCloser {
 	if strings.HasPrefix(r.URL.Path, "/v1/blocks") {
-		return &countedBody{ReadCloser: r.Body, remaining: MostPartsOfBlocks}
+		return &countedBody{ReadCloser: r.Body, remaining: MaxPartsOfBlocks}
 	}
-	return &countedBody{ReadCloser: r.Body, remaining: MostParts}
+	return &countedBody{ReadCloser: r.Body, remaining: MaxParts}
 }
 
 func (b *countedBody) Read(p []byte) (int, error) {

@@ -55,9 +55,9 @@ type Check struct {
 	// Need is the headroom required to admit the check, usually Cost. With 0 nothing is checked: the check is a late cost,
 	// a refund or a meter's, or fails open. With quota.MaxTokens it never fits, which is how a budget fails closed.
 	Need quota.Tokens
-	// Most caps the usage that an unchecked cost can reach: with Most 2,000 and 1,900 used, only 100 of 300 are charged.
-	// If the customer's terms change Limit, Most shifts by the same amount.
-	Most quota.Tokens
+	// MaxUsed caps the usage that an unchecked cost can reach: with MaxUsed 2,000 and 1,900 used, only 100 of 300 are
+	// charged. If the customer's terms change Limit, MaxUsed shifts by the same amount.
+	MaxUsed quota.Tokens
 	// Limit is the limit that the rules give the request, before the customer's terms.
 	Limit quota.Tokens
 	// Chosen and Plan are as in Entry.

@@ -207,7 +207,7 @@ func (ls *Lines) charge(
 			cost = 0
 		case a.IsUnchecked():
 			raise := v.Terms.Total(a.Limit) - a.Limit
-			headroom := usage.Add(a.Most, raise) - usage.Add(v.Used, change)
+			headroom := usage.Add(a.MaxUsed, raise) - usage.Add(v.Used, change)
 			cost = min(cost, max(0, headroom))
 		}
 		v.Uncharged = max(a.Cost-cost, cost-a.Cost)

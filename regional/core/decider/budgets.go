@@ -93,7 +93,7 @@ func (ac *account) ask(a *bucket.Ask, policy bucket.Holding) usage.Check {
 	l := ac.limit
 	b := usage.Check{
 		Key: a.Key, Class: l.Class(), Cost: a.Cost, Need: need(a),
-		Limit: l.Burst, Chosen: ac.chosen, Most: min(l.Burst+a.Debt, quota.MaxTokens),
+		Limit: l.Burst, Chosen: ac.chosen, MaxUsed: min(l.Burst+a.Debt, quota.MaxTokens),
 		Made: ac.made, Settles: ac.settles, Reserved: ac.reserved, PeriodStart: ac.windowStart,
 		LocalFirst: l.IsLocalFirstBudget() && policy != bucket.Denied,
 	}
@@ -111,15 +111,15 @@ func (ac *account) ask(a *bucket.Ask, policy bucket.Holding) usage.Check {
 	// has more than that limit.
 	if policy == bucket.Allowed && b.Need <= l.Burst {
 		b.Need = 0
-		b.Most = quota.MaxTokens
+		b.MaxUsed = quota.MaxTokens
 	}
 	// Most caps the usage up to which a late cost is charged. Shadow budgets and meters count all that is served.
 	if ac.shadow {
-		b.Most = quota.MaxTokens
+		b.MaxUsed = quota.MaxTokens
 	}
 	if ac.meter || l.IsMeter() {
 		b.Need = 0
-		b.Most = quota.MaxTokens
+		b.MaxUsed = quota.MaxTokens
 		b.Meter = !ac.isEnforced
 	}
 	b.Notify = !ac.shadow && len(l.NotifyAt()) > 0
@@ -261,7 +261,7 @@ func (ac *account) decideLocally(
 	ask.Meter = false           // in memory, a cost counts even before the allowances have arrived
 	if charge && ask.Need > 0 { // it has been admitted
 		ask.Need = 0
-		ask.Most = quota.MaxTokens
+		ask.MaxUsed = quota.MaxTokens
 	}
 	return ac.recordOutcome(budgets.Alone(now, []usage.Check{ask}, charge)[0], holding)
 }

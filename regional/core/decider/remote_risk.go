@@ -117,7 +117,7 @@ func (t *task) stakeOf(charged, threat *item) remotecharge.Stake {
 	return remotecharge.Stake{
 		Key:      charged.ask.Key,
 		Cost:     charged.ask.Cost,
-		Most:     page * float64(charged.ask.Cost),
+		Max:      page * float64(charged.ask.Cost),
 		Recovery: lossShare * charged.limit.Rate.PerSecond() * float64(quota.Token) / agents,
 	}
 }

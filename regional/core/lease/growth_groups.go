@@ -78,13 +78,13 @@ func (lg limitGrowth) noLaterThan(t quota.Micros) limitGrowth {
 
 // boundGroups deletes limits until the others have at most so many groups. The largest go first, so that one team's
 // mass removal costs no other team its groups.
-func boundGroups(limits map[string]limitGrowth, most int) {
+func boundGroups(limits map[string]limitGrowth, maximum int) {
 	smallestFirst := slices.SortedFunc(maps.Keys(limits), func(a, b string) int {
 		return cmp.Or(cmp.Compare(limits[a].size(), limits[b].size()), cmp.Compare(a, b))
 	})
 	for _, id := range smallestFirst {
-		most -= limits[id].size()
-		if most < 0 {
+		maximum -= limits[id].size()
+		if maximum < 0 {
 			delete(limits, id)
 		}
 	}

@@ -160,22 +160,22 @@ func (o *object) text(where string, raw json.RawMessage) (s string) {
 }
 
 // number returns a field with a whole number, nil if it is absent.
-func (o *object) number(name string, most uint64) *uint64 {
+func (o *object) number(name string, maximum uint64) *uint64 {
 	raw := o.fields[name]
 	if raw == nil {
 		return nil
 	}
-	return new(o.whole(name, raw, most))
+	return new(o.whole(name, raw, maximum))
 }
 
 // whole returns raw as a whole number.
-func (o *object) whole(where string, raw json.RawMessage, most uint64) uint64 {
+func (o *object) whole(where string, raw json.RawMessage, maximum uint64) uint64 {
 	n, err := strconv.ParseUint(string(raw), 10, 64)
 	if f, notFloat := strconv.ParseFloat(string(raw), 64); err != nil && notFloat == nil && f >= 0 && f < 1<<64 && f == math.Trunc(f) {
 		n, err = uint64(f), nil // like 500.0, which many languages write
 	}
-	if err != nil || n > most {
-		o.fail("%s: expected an integer from 0 to %d", where, most)
+	if err != nil || n > maximum {
+		o.fail("%s: expected an integer from 0 to %d", where, maximum)
 	}
 	return n
 }

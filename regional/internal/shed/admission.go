@@ -197,8 +197,8 @@ func (a *AdmissionQueue) endRound(now time.Duration) {
 	a.shedding.Store(shedding)
 }
 
-func (a *AdmissionQueue) notifyRejected(most int) {
-	n := min(most, len(a.rejected))
+func (a *AdmissionQueue) notifyRejected(maximum int) {
+	n := min(maximum, len(a.rejected))
 	for _, w := range a.rejected[:n] {
 		w.answer <- ErrOverloaded
 	}

@@ -109,10 +109,10 @@ func toRound(m *quoratev1.BookResponse) (*usage.Response, error) {
 type decoder struct{ err error }
 
 // within returns a number that must be in a range.
-func (d *decoder) within(field string, have int64, least, most quota.Tokens) int64 {
-	if have < int64(least) || have > int64(most) {
+func (d *decoder) within(field string, have int64, least, maximum quota.Tokens) int64 {
+	if have < int64(least) || have > int64(maximum) {
 		d.err = cmp.Or(d.err,
-			fmt.Errorf("%w: field %s: %d is outside %d…%d", protoconv.ErrMalformed, field, have, least, most))
+			fmt.Errorf("%w: field %s: %d is outside %d…%d", protoconv.ErrMalformed, field, have, least, maximum))
 	}
 	return have
 }

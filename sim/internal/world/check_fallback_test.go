@@ -92,7 +92,7 @@ descriptors:
 		w := begun(t, p)
 		charge := askOfFirstKey(w)
 		charge.Cost = quota.Token
-		charge.Most = quota.MaxTokens
+		charge.MaxUsed = quota.MaxTokens
 		r := w.regions[0].agents[0].rounds
 
 		// The look has passed a need that no agent's part covers. The charge itself is unchecked.

@@ -339,7 +339,7 @@ func TestASpentCostIsNotTakenForTheProbeBeforeIt(t *testing.T) {
 	spent := probe
 	spent.Need = 0
 	spent.Cost = quota.Token
-	spent.Most = quota.MaxTokens
+	spent.MaxUsed = quota.MaxTokens
 	c.Alone(0, []usage.Check{spent}, true)
 	if broken(w) != "" {
 		t.Error(w.audit.violations)

@@ -46,8 +46,8 @@ func (b *backlog) at(now quota.Micros, drain float64) float64 {
 	return max(0, b.tokens-drain*(now-b.updatedAt).Duration().Seconds())
 }
 
-func (b *backlog) add(now quota.Micros, tokens, drain, most float64) {
-	b.tokens = min(b.at(now, drain)+tokens, most)
+func (b *backlog) add(now quota.Micros, tokens, drain, maximum float64) {
+	b.tokens = min(b.at(now, drain)+tokens, maximum)
 	b.updatedAt = now
 }
 

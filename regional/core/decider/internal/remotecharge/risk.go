@@ -30,18 +30,18 @@ type loss struct {
 type Stake struct {
 	Key  quota.Key
 	Cost quota.Tokens
-	// Most is how much of the key may be lost or at stake, and Recovery how much of that is forgotten each second. Both
+	// Max is how much of the key may be lost or at stake, and Recovery how much of that is forgotten each second. Both
 	// are in the unit of quota.Tokens.
-	Most, Recovery float64
+	Max, Recovery float64
 }
 
-// AppendStake adds a stake to a list that has each key once, with its lowest Most.
+// AppendStake adds a stake to a list that has each key once, with its lowest Max.
 func AppendStake(stakes []Stake, s Stake) []Stake {
 	i := slices.IndexFunc(stakes, func(o Stake) bool { return o.Key == s.Key })
 	if i < 0 {
 		return append(stakes, s)
 	}
-	stakes[i].Most = min(stakes[i].Most, s.Most)
+	stakes[i].Max = min(stakes[i].Max, s.Max)
 	return stakes
 }
 
@@ -70,7 +70,7 @@ func (r *Risks) Promised(k quota.Key) quota.Tokens {
 func (r *Risks) Stake(now time.Duration, stakes []Stake) bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if slices.ContainsFunc(stakes, func(s Stake) bool { return r.lossWith(now, s).tokens > s.Most }) {
+	if slices.ContainsFunc(stakes, func(s Stake) bool { return r.lossWith(now, s).tokens > s.Max }) {
 		return false
 	}
 	if r.losses == nil || len(r.losses) >= maxRiskKeys {
