@@ -88,7 +88,7 @@ func (a *Agent) turnAway(w *waitqueue.Wait, req *enforce.Request) (enforce.Decis
 		return d, waiting.ErrBehind
 	}
 	d.Waited = false
-	a.observer.TurnedAway(req, &d)
+	a.observer.Rejected(req, &d)
 	return d, nil
 }
 

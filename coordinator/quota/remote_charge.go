@@ -55,9 +55,9 @@ type RemoteCharge struct {
 	Bucket BucketState
 	// Purpose is set only in a charge without a session.
 	Purpose ChargePurpose
-	// StoreAway says that the sender's store, or a part of it, has just failed. Only then is anything stranded there, so
+	// StoreFailed says that the sender's store, or a part of it, has just failed. Only then is anything stranded there, so
 	// that the leader may approve the charge from the sender's own tally.
-	StoreAway bool
+	StoreFailed bool
 }
 
 // ChargePurpose says what a RemoteCharge pays for.

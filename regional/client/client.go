@@ -62,8 +62,8 @@ type Config struct {
 
 // Client is safe for concurrent use.
 type Client struct {
-	cfg  Config
-	away atomic.Bool // the last exchange failed
+	cfg         Config
+	unreachable atomic.Bool // the last exchange failed
 
 	backlog *backlog
 }
@@ -149,7 +149,7 @@ func (c *Client) post(ctx context.Context, path string, question map[string]any,
 	r, err := c.exchange(ctx, path, question, c.cfg.Timeout+hold)
 	switch {
 	case err == nil:
-		if c.away.Swap(false) {
+		if c.unreachable.Swap(false) {
 			c.cfg.Log.Print("quorate: the agent has recovered")
 		}
 		return r, nil
@@ -157,7 +157,7 @@ func (c *Client) post(ctx context.Context, path string, question map[string]any,
 		return r, ctx.Err()
 	}
 	err = fmt.Errorf("%w: %w", ErrNoAgent, err)
-	if !c.away.Swap(true) {
+	if !c.unreachable.Swap(true) {
 		c.cfg.Log.Print(err)
 	}
 	return r, err

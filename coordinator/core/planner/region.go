@@ -18,7 +18,7 @@ type region struct {
 	heard         quota.Micros // the last message of the live store; at first the start of the term
 	reconnectedAt quota.Micros // when a message came after a long silence
 	// away has the agents that have lately reported that they do not reach the store, by name.
-	away   map[string]*awayAgent
+	away   map[string]*fallbackAgent
 	outage storeOutage
 	// newKeysWithoutStore paces the new keys of their remote charges.
 	newKeysWithoutStore pacer

@@ -47,7 +47,7 @@ func TestAFloodWithoutTheStoreLeavesItsRuleToOtherRegions(t *testing.T) {
 	d.sync("ap", withoutStore(1))
 	for i := range 5000 {
 		d.charge("ap", withoutSession(quota.ForRequest), func(c *quota.RemoteCharge) {
-			c.StoreAway = true
+			c.StoreFailed = true
 			c.ID.Key = quota.Key(fmt.Sprint("shop|user=", i))
 		})
 	}

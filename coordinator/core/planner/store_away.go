@@ -14,17 +14,17 @@ import (
 //   - Its part of the standing shares, when all other agents have made room. Each answer says how many agents there
 //     are, and each request says by how many the agent divides. So the parts never add up to more than the share.
 
-// awayAgent is an agent that cannot reach its region's store.
-type awayAgent struct {
+// fallbackAgent is an agent that cannot reach its region's store.
+type fallbackAgent struct {
 	// since is the start of the agent's current run of outage reports, and lastSeen the time of the latest one.
 	since, lastSeen quota.Micros
 	// divisor is a lower bound on the number by which the agent divides the standing shares, or 0 if unreported.
 	divisor int
 }
 
-// heardAway records a sync from an agent that cannot reach the store. An agent that is stopping gives up its part.
-func (r *region) heardAway(now quota.Micros, req quota.SyncRequest, timing quota.Timing) {
-	maps.DeleteFunc(r.away, func(_ string, a *awayAgent) bool { return now-a.lastSeen > timing.Lifetime() })
+// heardFallback records a sync from an agent that cannot reach the store. An agent that is stopping gives up its part.
+func (r *region) heardFallback(now quota.Micros, req quota.SyncRequest, timing quota.Timing) {
+	maps.DeleteFunc(r.away, func(_ string, a *fallbackAgent) bool { return now-a.lastSeen > timing.Lifetime() })
 	if req.Leaving {
 		delete(r.away, req.Agent)
 		r.removeAgent(req.Agent)
@@ -39,14 +39,14 @@ func (r *region) heardAway(now quota.Micros, req quota.SyncRequest, timing quota
 	}
 	a := r.away[req.Agent]
 	if a == nil || now-a.lastSeen > awayReportAge {
-		a = &awayAgent{since: now}
+		a = &fallbackAgent{since: now}
 	}
 	a.lastSeen = now
 	if !req.Newcomer {
 		a.divisor = req.Agents
 	}
 	if r.away == nil {
-		r.away = map[string]*awayAgent{}
+		r.away = map[string]*fallbackAgent{}
 	}
 	r.away[req.Agent] = a
 }
@@ -56,9 +56,9 @@ func (r *region) reachesStore(now quota.Micros, timing quota.Timing) bool {
 	return now-r.heard <= renewalAge(timing)
 }
 
-// answerAway completes the response to an agent that cannot reach the store. It adds the number of such agents and, for
-// a newcomer, the rules and the permission to join.
-func (t *Term) answerAway(now quota.Micros, l *ledger.Ledger, req quota.SyncRequest, resp *quota.SyncResponse) {
+// answerFallback completes the response to an agent that cannot reach the store. It adds the number of such agents and,
+// for a newcomer, the rules and the permission to join.
+func (t *Term) answerFallback(now quota.Micros, l *ledger.Ledger, req quota.SyncRequest, resp *quota.SyncResponse) {
 	lr := l.Region(req.Region)
 	r := t.regions[req.Region]
 	resp.Asleep.Agents = len(r.away)

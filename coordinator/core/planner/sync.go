@@ -21,7 +21,7 @@ func (t *Term) Receive(now quota.Micros, l *ledger.Ledger, req quota.SyncRequest
 		return nil
 	}
 	if req.StoreAway {
-		r.heardAway(now, req, t.timing)
+		r.heardFallback(now, req, t.timing)
 		r.noteOutage(now, l, req)
 		return nil
 	}
@@ -270,7 +270,7 @@ func (t *Term) Answer(now, checked quota.Micros, l *ledger.Ledger, req quota.Syn
 		return resp
 	case req.StoreAway:
 		resp.Asleep, resp.Config = asleep(l, lr, req), newest()
-		t.answerAway(now, l, req, &resp)
+		t.answerFallback(now, l, req, &resp)
 		if resp.Config != nil && lr.Offered == 0 {
 			// The region was removed and added again. Others have its share until it adopts rules.
 			resp.Config.Shares = withoutShare(lr.Name, resp.Config.Shares)

@@ -91,7 +91,7 @@ func TestATallyKeepsToALoweredLimitAtOnce(t *testing.T) {
 	d.commit(ledger.SetRules{Sources: halves(4, "")})
 	var approved int
 	for range 50 {
-		d.charge("us", withoutSession(quota.ForRequest), func(c *quota.RemoteCharge) { c.StoreAway = true })
+		d.charge("us", withoutSession(quota.ForRequest), func(c *quota.RemoteCharge) { c.StoreFailed = true })
 		if fmt.Sprint(d.sent()) == "[approved]" {
 			approved++
 		}
@@ -111,7 +111,7 @@ func TestAChargeUnderTheOldLimitIsServedDuringARaise(t *testing.T) {
 		d.commit(ledger.SetRules{Sources: halves(20, "")})
 		d.round() // the new shares leave the pool
 		d.charge("us", withoutSession(quota.ForRequest), func(c *quota.RemoteCharge) {
-			c.StoreAway = true
+			c.StoreFailed = true
 			c.Limit = old
 		})
 		d.wantSent(fmt.Sprint("version ", version), want)

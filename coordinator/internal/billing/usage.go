@@ -112,9 +112,9 @@ func (s *Service) Freshen(ctx context.Context, lines usage.Set) (f Freshness, er
 	return f, err
 }
 
-// Away returns the regions whose usage may be missing, including force-removed ones. A newly partitioned region is not
-// marked silent yet, but is detected because it missed the flush.
-func (f Freshness) Away(v View) (all []*quoratev1.AwayRegion) {
+// MissingRegions returns the regions whose usage may be missing, including force-removed ones. A newly partitioned
+// region is not marked silent yet, but is detected because it missed the flush.
+func (f Freshness) MissingRegions(v View) (all []*quoratev1.AwayRegion) {
 	removed := map[string]bool{}
 	for _, x := range v.Ledger.Books().Unreported() {
 		removed[x.Region] = true

@@ -18,7 +18,7 @@ func explainBudget(v View, m *quoratev1.ExplainedLimit, b billing.Budget, fresh 
 		return
 	}
 	m.Budget = billing.BudgetUsage(b.Rule, u)
-	m.Away = fresh.Away(v.forBilling())
+	m.Away = fresh.MissingRegions(v.forBilling())
 	m.Rule = cmp.Or(m.GetBudget().GetRule(), u.Counted.Class())
 	m.LimitName = m.GetBudget().GetLimitName()
 	m.Algorithm = m.GetBudget().GetAlgorithm()

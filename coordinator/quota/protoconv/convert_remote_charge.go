@@ -11,7 +11,7 @@ func fromRemoteCharges(r quota.RemoteCharges) (charges []*quoratev1.RemoteCharge
 	for _, c := range r.Charges {
 		charges = append(charges, &quoratev1.RemoteCharge{
 			Id: fromChargeID(c.ID), Limit: FromCapacity(c.Limit), WithinUs: max(0, c.Within.Microseconds()),
-			Bucket: fromBucketState(c.Bucket), Purpose: uint32(c.Purpose), StoreAway: c.StoreAway,
+			Bucket: fromBucketState(c.Bucket), Purpose: uint32(c.Purpose), StoreAway: c.StoreFailed,
 		})
 	}
 	for _, res := range r.Results {
@@ -43,7 +43,7 @@ func toRemoteCharge(m *quoratev1.RemoteCharge) (quota.RemoteCharge, error) {
 	within, withinErr := ToDuration("within_us", m.GetWithinUs())
 	bucket, bucketErr := toBucketState(m.GetBucket())
 	c := quota.RemoteCharge{ID: id, Limit: limit, Within: within, Bucket: bucket, Purpose: quota.ChargePurpose(purpose)}
-	c.StoreAway = m.GetStoreAway()
+	c.StoreFailed = m.GetStoreAway()
 	return c, errors.Join(idErr, limitErr, withinErr, bucketErr)
 }
 

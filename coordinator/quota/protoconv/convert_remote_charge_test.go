@@ -18,7 +18,7 @@ var (
 		Charges: []quota.RemoteCharge{
 			{
 				ID: chargeID, Limit: capacity, Within: time.Second, Bucket: bucketState, Purpose: quota.ForOldCredit,
-				StoreAway: true,
+				StoreFailed: true,
 			},
 		},
 		Results: []quota.ChargeResult{

@@ -65,10 +65,10 @@ type Local interface {
 	// Saw takes the region's state, as it was read or has been renewed since, and the number of its
 	// agents that are alive (0: not known).
 	Saw(s bucket.State, agents int)
-	// Away reports in ok whether the store is unavailable. If so, it returns which standing shares are known to be lent
-	// out, and the newest known version of the configuration. Asleep and Ahead receive the coordinator's updates of these
-	// two. Ahead must not store the configuration: the region may not adopt it yet.
-	Away() (known quota.Asleep, config uint64, ok bool)
+	// StoreUnavailable reports in ok whether the store is unavailable. If so, it returns which standing shares are known
+	// to be lent out, and the newest known version of the configuration. Asleep and Ahead receive the coordinator's
+	// updates of these two. Ahead must not store the configuration: the region may not adopt it yet.
+	StoreUnavailable() (known quota.Asleep, config uint64, ok bool)
 	Asleep(quota.Asleep)
 	Ahead(quota.Config) error
 	// Elsewhere takes the tokens that keys have outside of the region.

@@ -164,9 +164,9 @@ func (r *Region) Config() uint64 {
 	return 0
 }
 
-// Away implements Local.Away: ok means that the store is unavailable. It is false for an agent that has started with
-// the wrong store, so that a misconfigured agent fetches no rules.
-func (r *Region) Away() (known quota.Asleep, config uint64, ok bool) {
+// StoreUnavailable implements Local.StoreUnavailable: ok means that the store is unavailable. It is false for an agent
+// that has started with the wrong store, so that a misconfigured agent fetches no rules.
+func (r *Region) StoreUnavailable() (known quota.Asleep, config uint64, ok bool) {
 	known, config, ok = r.cfg.Enforcer.Away()
 	if config == 0 && r.foreign.Load() {
 		return quota.Asleep{}, 0, false
@@ -195,7 +195,7 @@ func (r *Region) noteForeign(err error) {
 func (r *Region) Ahead(c quota.Config) error {
 	set := r.cfg.Enforcer.SetAhead
 	replaces := r.owner.foreignRules.Swap(false)
-	if known, _, down := r.Away(); replaces || down && known.Newcomer && r.Config() == 0 {
+	if known, _, down := r.StoreUnavailable(); replaces || down && known.Newcomer && r.Config() == 0 {
 		set = func(c quota.Config) error { return r.cfg.Enforcer.Borrow(r.cfg.Name, c) }
 	}
 	if err := set(c); err != nil {
@@ -208,7 +208,7 @@ func (r *Region) Ahead(c quota.Config) error {
 // rest.
 func (r *Region) Asleep(a quota.Asleep) {
 	r.cfg.Enforcer.SetAsleep(a)
-	if known, _, down := r.Away(); down {
+	if known, _, down := r.StoreUnavailable(); down {
 		r.agents.Store(int64(known.Agents))
 	}
 }

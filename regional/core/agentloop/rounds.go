@@ -121,7 +121,7 @@ func (r *Rounds) Disconnected() {
 // MayPoll reports whether to ask the leader which lines are due. The leader takes a poll as proof that the region
 // reaches its store, so an agent whose store is unavailable must not poll.
 func (r *Rounds) MayPoll() bool {
-	_, _, down := r.cfg.Local.Away()
+	_, _, down := r.cfg.Local.StoreUnavailable()
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	return r.connected && !down && r.cfg.InForce()

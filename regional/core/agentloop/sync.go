@@ -126,7 +126,7 @@ func (l *Loop) request(ctx context.Context, x *exchange, r reading) state {
 // are lent out, and for newer rules. why is the store's error.
 func (l *Loop) requestWithoutStore(ctx context.Context, x *exchange, why error) state {
 	l.reportWithoutStore()
-	if known, config, ok := l.cfg.Local.Away(); ok && ctx.Err() == nil {
+	if known, config, ok := l.cfg.Local.StoreUnavailable(); ok && ctx.Err() == nil {
 		if x.req, ok = l.keeper.Away(l.cfg.Clocks(), known, config); ok {
 			x.storeErr = why
 			l.problem(why)

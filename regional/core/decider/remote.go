@@ -73,8 +73,8 @@ func (r *Remote) Unsent() quota.RemoteCharges {
 	charges := r.client.Unsent(r.cfg.Now())
 	for i := range charges {
 		c := &charges[i]
-		mayBeStranded := c.StoreAway || c.Purpose != quota.ForRequest
-		c.StoreAway = mayBeStranded && r.e.outage.State(r.cfg.Now()) != outage.Healthy
+		mayBeStranded := c.StoreFailed || c.Purpose != quota.ForRequest
+		c.StoreFailed = mayBeStranded && r.e.outage.State(r.cfg.Now()) != outage.Healthy
 	}
 	return quota.RemoteCharges{Charges: charges, Results: r.inbox.Unsent()}
 }

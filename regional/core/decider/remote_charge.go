@@ -271,10 +271,10 @@ func (t *task) orderFor(it *item, kind chargeKind) remotecharge.Order {
 	claim := t.claimOf(it)
 	via := t.routeOf(it)
 	m := quota.RemoteCharge{
-		ID:        quota.ChargeID{Key: claim.Key, Cost: claim.Cost},
-		Limit:     claim.Limit,
-		Within:    t.timeLeft(t.remote.longestWait) - t.transit(),
-		StoreAway: via.isStranded(),
+		ID:          quota.ChargeID{Key: claim.Key, Cost: claim.Cost},
+		Limit:       claim.Limit,
+		Within:      t.timeLeft(t.remote.longestWait) - t.transit(),
+		StoreFailed: via.isStranded(),
 	}
 	if kind == withSession && via == viaSession {
 		m.ID.Session = claim.Session

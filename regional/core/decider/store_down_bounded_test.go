@@ -309,7 +309,7 @@ func TestADenialFromBeforeAnOutagePausesNoChargeInIt(t *testing.T) {
 	w.e.Lost(w.now, 0)
 	w.comeBack(1)
 	before := w.begin(d("user=ann"))
-	if len(before.charges) != 1 || before.charges[0].StoreAway {
+	if len(before.charges) != 1 || before.charges[0].StoreFailed {
 		t.Fatalf("have the charges %+v, want one that no tally may pay", before.charges)
 	}
 	before.answer(quota.ChargeDenied)
@@ -318,7 +318,7 @@ func TestADenialFromBeforeAnOutagePausesNoChargeInIt(t *testing.T) {
 		t.Errorf("have the charges %+v while the store works, want none", paused.charges)
 	}
 	w.fail = enforce.ErrStoreDown
-	if during := w.begin(d("user=ann")); len(during.charges) != 1 || !during.charges[0].StoreAway {
+	if during := w.begin(d("user=ann")); len(during.charges) != 1 || !during.charges[0].StoreFailed {
 		t.Errorf("have the charges %+v, want one for the tally", during.charges)
 	}
 }

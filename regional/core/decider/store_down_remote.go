@@ -84,7 +84,7 @@ func (t *task) chargeWithoutSession(ctx context.Context) (next stage, ok bool) {
 		return stageAsk, true
 	}
 	for _, it := range t.reliedOn() {
-		if t.isPromisedAway(it) && t.isPayable(it) {
+		if t.isOverpromised(it) && t.isPayable(it) {
 			denied = append(denied, it)
 		}
 	}
@@ -92,9 +92,9 @@ func (t *task) chargeWithoutSession(ctx context.Context) (next stage, ok bool) {
 	return stageAwaitCharge, t.openCharges(denied, withoutSession) == byCharge
 }
 
-// isPromisedAway reports whether a limit that admits a request now will deny it after its payments, because requests
+// isOverpromised reports whether a limit that admits a request now will deny it after its payments, because requests
 // that already wait rely on the same tokens, and no lease will bring more.
-func (t *task) isPromisedAway(it *item) bool {
+func (t *task) isOverpromised(it *item) bool {
 	t.e.elsewhere.set(t.now, it)
 	return t.routeOf(it) != viaSession && it.v.Level < t.e.remote.risks.Promised(it.ask.Key)+need(&it.ask)
 }
@@ -153,8 +153,8 @@ func (t *task) pauseDeniedKeys() {
 		if outcome, _ := charge.Outcome(); outcome != quota.ChargeDenied || charge.ID.Session != 0 {
 			continue
 		}
-		t.e.remote.deniedKeys(charge.StoreAway).Note(t.now, charge.ID.Key)
-		if charge.StoreAway {
+		t.e.remote.deniedKeys(charge.StoreFailed).Note(t.now, charge.ID.Key)
+		if charge.StoreFailed {
 			t.e.remote.spent.Note(t.now, charge.ID.Key)
 		}
 	}

@@ -43,7 +43,7 @@ func TestAWindowDoesNotWaitForALeaseWhileAPartOfTheStoreFails(t *testing.T) {
 			t.Fatalf("a node fails: %v; have the charges %+v", fails, r.charges)
 		}
 		if fails {
-			if r.charges[0].StoreAway {
+			if r.charges[0].StoreFailed {
 				t.Error("the leader may approve the charge, although nothing is stranded")
 			}
 			r.answer(quota.ChargePaid)
@@ -89,7 +89,7 @@ func TestAWindowIsChargedAtOnceIfItsTokensAreStrandedElsewhere(t *testing.T) {
 	advice := quota.Elsewhere{Key: key(w.world, d("user=ann")), Advice: quota.AdviseTally, AdviceFor: time.Minute}
 	w.e.SetElsewhere(w.now, []quota.Elsewhere{advice})
 	r := w.wantCharges("advised", 1, w.begin(d("user=ann")))
-	if c := r.charges[0]; c.ID.Session != 0 || c.StoreAway {
+	if c := r.charges[0]; c.ID.Session != 0 || c.StoreFailed {
 		t.Errorf("have the charge %+v, want one without a session, and nothing stranded here", c)
 	}
 	r.answer(quota.ChargePaid)

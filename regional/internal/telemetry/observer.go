@@ -143,8 +143,8 @@ func (o *Observer) notice(req *enforce.Request, d *enforce.Decision, i int) {
 	}
 }
 
-// TurnedAway counts a request that has waited behind others, and gets their denial without a decision of its own.
-func (o *Observer) TurnedAway(req *enforce.Request, d *enforce.Decision) {
+// Rejected counts a request that has waited behind others, and gets their denial without a decision of its own.
+func (o *Observer) Rejected(req *enforce.Request, d *enforce.Decision) {
 	o.metrics.decided(req, d, nil, 0)
 }
 

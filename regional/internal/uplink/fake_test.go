@@ -273,7 +273,7 @@ func (l *local) Saw(s bucket.State, agents int) {
 	l.region, l.agents = s.Region, agents
 }
 
-func (l *local) Away() (known quota.Asleep, config uint64, ok bool) {
+func (l *local) StoreUnavailable() (known quota.Asleep, config uint64, ok bool) {
 	unlock, err := l.store.lock()
 	if err == nil {
 		unlock()

@@ -180,7 +180,7 @@ func (p *routing) routeWithTallies(c *charge) {
 
 // tallyHolders returns an agent of each region whose tally may approve a charge, beginning with its sender.
 func (p *routing) tallyHolders(c *charge) (holders []Sender) {
-	if c.StoreAway {
+	if c.StoreFailed {
 		holders = append(holders, c.from)
 	}
 	for _, holder := range p.Stranded {
