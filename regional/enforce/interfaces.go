@@ -66,9 +66,9 @@ type Store interface {
 	// missing record of that incarnation has.
 	Charge(ctx context.Context, incarnation string, charges []bucket.Charge) error
 	// AddTally adds to the tally of the rule with an ID, as Tally.Add does. It returns the sum, and the time since
-	// probes were last added. A tally is created by its first probe, and expires TallyLife after its last one. Without
-	// a tally the result is zero.
-	AddTally(ctx context.Context, rule string, more Tally) (sum Tally, age time.Duration, err error)
+	// probes were last added. A tally is created by its first probe, and expires ProbeCountsLife after its last one.
+	// Without a tally the result is zero.
+	AddTally(ctx context.Context, rule string, more ProbeCounts) (sum ProbeCounts, age time.Duration, err error)
 }
 
 // Take is one atomic step over the buckets and the budgets of a request. If it has buckets, the store refuses it

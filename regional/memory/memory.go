@@ -49,7 +49,7 @@ type server struct {
 
 // counts is what a store has besides its buckets.
 type counts struct {
-	tallies map[string]tally // by the ID of the rule
+	tallies map[string]probeCounts // by the ID of the rule
 	lines   allowance.Lines
 	marks   once.Table
 	toCarry bool // records hold usage of budgets: see CarryOver
@@ -84,7 +84,7 @@ func (s *server) reset() {
 	s.bucket = bucket.NewStore(quota.MicrosOf(quota.DefaultTiming().WakeAfter))
 	s.bucket.Incarnate(s.swept, newIncarnation())
 	s.counts = counts{
-		tallies: map[string]tally{}, roster: map[string]bool{}, claims: map[string]claim{}, blocks: map[string]string{},
+		tallies: map[string]probeCounts{}, roster: map[string]bool{}, claims: map[string]claim{}, blocks: map[string]string{},
 	}
 }
 
@@ -157,7 +157,7 @@ func (s *Store) now() quota.Micros {
 	if now-s.swept >= sweepEvery {
 		s.swept = now
 		s.bucket.Sweep(now)
-		s.sweepTallies(now)
+		s.sweepProbeCounts(now)
 		s.sweepClaims(now)
 	}
 	return now

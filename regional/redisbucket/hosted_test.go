@@ -106,7 +106,7 @@ func testOddKeys(t *testing.T, s *Store) {
 	if net := book(t, s.Budgets()); len(net) != len(keys)+1 || net[keys[0]] != 3 {
 		t.Errorf("booked %v", net)
 	}
-	addTally(t, s, "rule", enforce.Tally{Looks: 1})
+	addTally(t, s, "rule", enforce.ProbeCounts{Looks: 1})
 	succeed(t, second(s.Mark(t.Context(), "settlement", "7")))
 }
 

@@ -45,7 +45,7 @@ type Books struct {
 	edition uint64
 
 	// The remaining fields are derived from the accounts and the configuration.
-	tally     tally
+	totals    totals
 	cfg       Config
 	behaviour behaviour
 	classes   map[string]rules.Budget

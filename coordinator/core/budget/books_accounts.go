@@ -9,8 +9,8 @@ import (
 // state hash, the counters, each shard's next rollover time, and the snapshots in progress. An update subtracts the
 // account's contribution (leave), changes it, and adds it again (enter), so nothing needs a scan of all accounts.
 
-// tally holds running counts of accounts, for metrics and for checks that cannot afford a scan.
-type tally struct {
+// totals holds running counts of accounts, for metrics and for checks that cannot afford a scan.
+type totals struct {
 	records int
 	// overrides counts the accounts whose limit came with a request, even if the rules no longer allow that.
 	overrides int
@@ -24,7 +24,7 @@ type tally struct {
 }
 
 // count adds an account with sign 1, and takes it away with -1.
-func (t *tally) count(a *account, sign int) {
+func (t *totals) count(a *account, sign int) {
 	c := a.customerOrZero()
 	if c.Record != nil {
 		t.records += sign
@@ -45,18 +45,18 @@ func (t *tally) count(a *account, sign int) {
 }
 
 // Records returns the number of records.
-func (b *Books) Records() int { return b.tally.records }
+func (b *Books) Records() int { return b.totals.records }
 
 // HasOverrides reports whether any account has a limit that came with a request, instead of from a rule.
-func (b *Books) HasOverrides() bool { return b.tally.overrides > 0 }
+func (b *Books) HasOverrides() bool { return b.totals.overrides > 0 }
 
 // Stranded returns the number of accounts that have a record or a balance but no rule, and the sum of their balances.
 func (b *Books) Stranded() (accounts int, balance quota.Tokens) {
-	return b.tally.stranded, b.tally.strandedBalance
+	return b.totals.stranded, b.totals.strandedBalance
 }
 
 // Unplaced returns how many accounts have refunds without a charge in their running period.
-func (b *Books) Unplaced() int { return b.tally.unplaced }
+func (b *Books) Unplaced() int { return b.totals.unplaced }
 
 // peek returns a copy of the account of a key, or what a new one would be. Its slots and its customer must not be
 // changed.
@@ -101,7 +101,7 @@ func (b *Books) insert(k quota.Key, a *account) {
 		r.lines[a.shard].perKey.move(place{key: k}, a.place)
 	}
 	if rules.IsOverrideAccount(k) {
-		b.tally.overrides++
+		b.totals.overrides++
 	}
 	b.enter(k, a)
 }
@@ -111,7 +111,7 @@ func (b *Books) remove(k quota.Key) {
 	if a := b.account(k); a != nil {
 		b.leave(k, a)
 		if rules.IsOverrideAccount(k) {
-			b.tally.overrides--
+			b.totals.overrides--
 		}
 		for _, r := range b.regions {
 			r.lines[a.shard].perKey.move(a.place, place{key: a.key})
@@ -156,7 +156,7 @@ func (b *Books) keepForCopies(k quota.Key, a *account) {
 func (b *Books) leave(k quota.Key, a *account) {
 	b.keepForCopies(k, a)
 	b.sum -= a.sum
-	b.tally.count(a, -1)
+	b.totals.count(a, -1)
 }
 
 // enter adds an account to the derived state. due is when it next needs a rollover, usually the end of its period, or
@@ -165,7 +165,7 @@ func (b *Books) leave(k quota.Key, a *account) {
 func (b *Books) enter(k quota.Key, a *account) {
 	a.sum = a.digest(k)
 	b.sum += a.sum
-	b.tally.count(a, 1)
+	b.totals.count(a, 1)
 	s := &b.shards[a.shard]
 	s.due = min(s.due, a.dueAt(&b.accountContext))
 	s.firstExpiry = min(s.firstExpiry, a.firstExpiry())
@@ -173,7 +173,7 @@ func (b *Books) enter(k quota.Key, a *account) {
 
 // Uncounted returns the keys of a shard that have usage or billing state but no rule, in no particular order.
 func (b *Books) Uncounted(shard int) (keys []quota.Key) {
-	if b.tally.uncounted == 0 {
+	if b.totals.uncounted == 0 {
 		return nil
 	}
 	for k, a := range b.shards[shard].accounts.all {

@@ -273,7 +273,7 @@ func TestAFullQueueCountsWhatTheWebhookHasMissed(t *testing.T) {
 
 func TestRecordsAreBoundedAndChangeAllOrNone(t *testing.T) {
 	w := newWorld(t, 1, limit(100, "day", ""), "eu")
-	w.books.tally.records = MaxRecords - 1
+	w.books.totals.records = MaxRecords - 1
 	err := w.books.Post(Command{Amendment: &Amendment{Changes: []Change{{Key: "shop|user=a"}, {Key: "shop|user=b"}}}})
 	if !errors.Is(err, ErrRecords) || w.books.Len() != 0 {
 		t.Fatalf("have %v and %d accounts, want a refusal", err, w.books.Len())

@@ -114,7 +114,7 @@ func (b *Books) followRules(was Config, plans planIndex, single map[quota.Key]bo
 // A removed budget keeps its former names while it may have accounts. If it is added again, the allowances, usage and
 // refunds that regions have under those names are still its own.
 func (newestVersion) noteEdit(b *Books, was *rules.Set) (moved bool) {
-	mayHaveAccounts := func(class string) bool { return was.HasBudget(class) || b.tally.uncounted > 0 }
+	mayHaveAccounts := func(class string) bool { return was.HasBudget(class) || b.totals.uncounted > 0 }
 	moved = b.setMoves(b.moves.Then(was, b.cfg.Rules, mayHaveAccounts))
 	isAddedAgain := func(m rules.Move) bool { return !was.HasBudget(m.To) && b.cfg.Rules.HasBudget(m.To) }
 	return moved || slices.ContainsFunc(b.moves, isAddedAgain)
@@ -140,7 +140,7 @@ func (b *Books) cellsSuffice(old *rules.Set) bool {
 	if b.HasOverrides() || !rules.KeepsClasses(old, b.cfg.Rules) {
 		return false
 	}
-	if b.tally.uncounted > 0 && !rules.KeepsClasses(b.cfg.Rules, old) { // a new budget may count them
+	if b.totals.uncounted > 0 && !rules.KeepsClasses(b.cfg.Rules, old) { // a new budget may count them
 		return false
 	}
 	for _, c := range old.Budgets() {

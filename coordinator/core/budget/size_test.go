@@ -58,7 +58,7 @@ func checkVisits(t *testing.T, cluster quota.ClusterVersion) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		twin.tally.overrides++ // so the twin visits all accounts
+		twin.totals.overrides++ // so the twin visits all accounts
 		before := limitsOf(w.books)
 		w.edit("{domain: shop, descriptors: [" + descriptors + "]}")
 		twin.Follow(w.cfg)

@@ -12,7 +12,7 @@ import (
 // each charge, the hits that requests state are already spent. They are charged whatever the bucket holds.
 // The answer is a denial if they were more than what was left, in case nothing was spent yet.
 // That is only a guess, so it holds for rate limits alone: spent.go says what it does to budgets.
-// afterwards_tally.go counts the looks and charges of the whole region.
+// afterwards_probes.go counts the looks and charges of the whole region.
 //
 // Other gateways state the size of a request before its work, and for an empty one that is 0, too. There
 // denied requests must take nothing. Their zeros are few, and `settle: false` is for rules where they are not.

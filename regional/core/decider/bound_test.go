@@ -206,8 +206,8 @@ func (instant) Take(_ context.Context, t enforce.Take) (enforce.TakeResult, erro
 	return res, nil
 }
 
-func (instant) AddTally(context.Context, string, enforce.Tally) (enforce.Tally, time.Duration, error) {
-	return enforce.Tally{}, 0, nil
+func (instant) AddTally(context.Context, string, enforce.ProbeCounts) (enforce.ProbeCounts, time.Duration, error) {
+	return enforce.ProbeCounts{}, 0, nil
 }
 
 func (instant) Charge(context.Context, string, []bucket.Charge) error { return nil }

@@ -143,11 +143,11 @@ type Enforcer struct {
 	outage *outage.Outage
 	cold   coldstart.Keys
 	places *coldstart.WaitSlots
-	looks  probeTallies
+	looks  probeCounters
 	remote *Remote // nil without Config.Remote
 
 	// What is admitted of local-first rates.
-	tally    uses.Tally
+	tally    uses.Counter
 	reporter uses.Reporter
 
 	refreshing chan struct{} // holds a token while a refresh runs
@@ -181,7 +181,7 @@ func New(cfg Config) *Enforcer {
 		refreshing: make(chan struct{}, 1),
 	}
 	e.remote = newRemote(e, cfg.Remote)
-	e.reporter.Tally = &e.tally
+	e.reporter.Counter = &e.tally
 	e.looks.store = cfg.Store
 	e.looks.failed = cfg.Failed
 	if cfg.Copies {

@@ -247,7 +247,7 @@ func (m *matcher) same(rule *rules.Rule, key quota.Key) int {
 }
 
 // markSpent counts the request's probes and explicit costs for each rule. Where a gateway probes before the work and
-// reports the cost afterwards, it marks that cost as already spent: see afterwards_tally.go.
+// reports the cost afterwards, it marks that cost as already spent: see afterwards_probes.go.
 func (m *matcher) markSpent() {
 	for i := range m.descriptors {
 		switch d := &m.descriptors[i]; {

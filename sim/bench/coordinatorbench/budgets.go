@@ -216,7 +216,7 @@ func (b *budgetBench) phase(ctx context.Context, name string, done func(began ti
 	b.progress(name)
 	ctx, cancel := context.WithTimeoutCause(ctx, patience, fmt.Errorf("the phase %q has not ended after %s", name, patience))
 	defer cancel()
-	from, err := b.tally(ctx)
+	from, err := b.sums(ctx)
 	if err != nil {
 		return err
 	}
@@ -240,7 +240,7 @@ func (b *budgetBench) phase(ctx context.Context, name string, done func(began ti
 	if b.leader, err = b.world.AwaitLeader(ctx); err != nil {
 		return err
 	}
-	to, err := b.tally(ctx)
+	to, err := b.sums(ctx)
 	b.result.Phases = append(b.result.Phases, b.between(name, from, to))
 	return err
 }
@@ -250,8 +250,8 @@ func (s *spender) heardAfter(t time.Time) bool {
 	return s.session.renewals.endedAfter(t) && (s.perSecond.Load() == 0 || s.bookings.endedAfter(t))
 }
 
-// tally has sums since the start.
-type tally struct {
+// sums has sums since the start.
+type sums struct {
 	at                          time.Time
 	booked, hints, lostSessions int64
 	term                        uint64
@@ -260,8 +260,8 @@ type tally struct {
 	read map[*live.Coordinator]float64
 }
 
-func (b *budgetBench) tally(ctx context.Context) (t tally, err error) {
-	t = tally{at: time.Now(), cpu: map[*live.Coordinator]time.Duration{}, read: map[*live.Coordinator]float64{}}
+func (b *budgetBench) sums(ctx context.Context) (t sums, err error) {
+	t = sums{at: time.Now(), cpu: map[*live.Coordinator]time.Duration{}, read: map[*live.Coordinator]float64{}}
 	for _, s := range b.spenders {
 		t.booked, t.hints, t.lostSessions = t.booked+s.booked.Load(), t.hints+s.hints.Load(), t.lostSessions+s.lostSessions.Load()
 	}
@@ -289,7 +289,7 @@ func (b *budgetBench) tally(ctx context.Context) (t tally, err error) {
 }
 
 // logBytes returns the most that a follower has received.
-func (b *budgetBench) logBytes(from, to tally) (most float64) {
+func (b *budgetBench) logBytes(from, to sums) (most float64) {
 	for c, read := range to.read {
 		if c != b.leader {
 			most = max(most, read-from.read[c])
@@ -298,7 +298,7 @@ func (b *budgetBench) logBytes(from, to tally) (most float64) {
 	return most
 }
 
-func (b *budgetBench) between(name string, from, to tally) BudgetPhase {
+func (b *budgetBench) between(name string, from, to sums) BudgetPhase {
 	seconds := to.at.Sub(from.at).Seconds()
 	p := BudgetPhase{
 		Name: name, Seconds: seconds, Booked: float64(to.booked-from.booked) / seconds, Hints: float64(to.hints-from.hints) / seconds,

@@ -16,8 +16,8 @@ type bound struct {
 	admitted, refunded, resets int64
 	// endedAt is the last end of a period at which EndSpanIfDue has ended a span.
 	endedAt int64
-	// counted is how much of admitted counts against the limit of each tally.
-	counted map[tally]int64
+	// counted is how much of admitted counts against the limit of each scope.
+	counted map[limitScope]int64
 	moves
 	fallbacks
 	// unnamed sums the refunds without a reservation, which can count in any later span.
@@ -116,7 +116,7 @@ func (cust *Customer) Admit(a Admission) {
 	if a.Span != cust.span {
 		return
 	}
-	t := cust.tallyOf(a.Key, a.Region)
+	t := cust.scopeOf(a.Key, a.Region)
 	cust.admitted += a.Cost
 	if a.By != nil && a.By.FromMemory {
 		cust.admitFromMemory(t, a)
@@ -236,13 +236,13 @@ func (cust *Customer) IsOutdated(a Admission) bool {
 	return cust.boundFor(a) > cust.boundFor(Admission{Checked: cust.Now()})
 }
 
-// tally identifies the admissions that share a limit. A strict budget has one tally across all regions and former
+// limitScope identifies the admissions that share a limit. A strict budget has one scope across all regions and former
 // names. A local-first budget has one per region.
-type tally struct{ key, region string }
+type limitScope struct{ key, region string }
 
 // moves tracks the edits that moved a Customer to other keys.
 type moves struct {
-	// firstKey maps a renamed key to the key of its tally.
+	// firstKey maps a renamed key to the key of its scope.
 	firstKey map[string]string
 	// counter is the key that mergedPlans have moved to, and bookedAtMerge what each had booked in this span by then.
 	counter       string
@@ -252,10 +252,12 @@ type moves struct {
 
 func newMoves() moves { return moves{firstKey: map[string]string{}, bookedAtMerge: map[string]int64{}} }
 
-func (m *moves) tallyOf(key, region string) tally { return tally{cmp.Or(m.firstKey[key], key), region} }
+func (m *moves) scopeOf(key, region string) limitScope {
+	return limitScope{cmp.Or(m.firstKey[key], key), region}
+}
 
 // Rename records that an edit moved the customer to another key. Both keys share the limit.
-func (cust *Customer) Rename(from, to string) { cust.firstKey[to] = cust.tallyOf(from, "").key }
+func (cust *Customer) Rename(from, to string) { cust.firstKey[to] = cust.scopeOf(from, "").key }
 
 // Move is like Rename, for books that do not reserve the former key's allowances. s is the new key's statement. Only
 // booked usage carries over, not what regions have yet to report or still admit under the former key.
@@ -264,11 +266,11 @@ func (cust *Customer) Move(from, to string, s Statement) {
 	delete(cust.firstKey, to)
 	cust.known = nil
 	for t, counted := range maps.Clone(cust.counted) {
-		if t == cust.tallyOf(from, t.region) {
-			cust.counted[tally{to, t.region}] = max(0, counted-unbooked)
+		if t == cust.scopeOf(from, t.region) {
+			cust.counted[limitScope{to, t.region}] = max(0, counted-unbooked)
 		}
 	}
-	cust.counted[tally{key: to}] = cust.admitted - unbooked
+	cust.counted[limitScope{key: to}] = cust.admitted - unbooked
 }
 
 func (s *Statement) booked() int64 { return s.Used + s.Running.Paid }
@@ -278,14 +280,14 @@ func (cust *Customer) MergePlans(plans [2]string, exports [2]Statement, counter 
 	cust.counter = counter
 	cust.mergedPlans = plans
 	for i, plan := range plans {
-		cust.bookedAtMerge[plan] = min(cust.counted[tally{key: plan}], exports[i].Running.Charged)
+		cust.bookedAtMerge[plan] = min(cust.counted[limitScope{key: plan}], exports[i].Running.Charged)
 	}
 }
 
 // spentUnderMergedPlans returns the usage of the other merged keys that counts against t: everything except one plan's
 // unbooked usage.
-func (cust *Customer) spentUnderMergedPlans(t tally) int64 {
-	spent := func(key string) int64 { return cust.counted[tally{key: key}] }
+func (cust *Customer) spentUnderMergedPlans(t limitScope) int64 {
+	spent := func(key string) int64 { return cust.counted[limitScope{key: key}] }
 	first := cust.mergedPlans[0]
 	second := cust.mergedPlans[1]
 	switch t.key {

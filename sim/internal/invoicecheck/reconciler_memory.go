@@ -42,8 +42,8 @@ type agentKey struct{ agent, key string }
 
 // outage lasts from a region's first admission from memory until its agents have flushed all of them.
 type outage struct {
-	key   string
-	tally tally
+	key        string
+	limitScope limitScope
 	// bound is the limit plus top-ups at its start, and part each agent's part of what was left then.
 	bound, part int64
 	// spent is what each agent has admitted in it, and counted how much of that from memory is in the tally.
@@ -57,14 +57,14 @@ type outage struct {
 
 // Before returns what an agent can know when it gets a request.
 func (cust *Customer) Before(key, region, agent string) Before {
-	b := Before{counted: cust.counted[cust.tallyOf(key, region)]}
+	b := Before{counted: cust.counted[cust.scopeOf(key, region)]}
 	if o := cust.outages[region]; o != nil && o.spent[agent] > 0 {
 		b.outage = o
 	}
 	return b
 }
 
-func (cust *Customer) admitFromMemory(t tally, a Admission) {
+func (cust *Customer) admitFromMemory(t limitScope, a Admission) {
 	known := cust.learn(a, cust.known[agentKey{a.By.Name, a.Key}])
 	if a.By.KnowsUsage {
 		anyTerms := a
@@ -94,21 +94,21 @@ func (cust *Customer) learn(a Admission, usage int64) int64 {
 }
 
 // outageFor returns the open outage of an admission's region, and begins one if there is none.
-func (cust *Customer) outageFor(t tally, a Admission) *outage {
+func (cust *Customer) outageFor(t limitScope, a Admission) *outage {
 	if cust.outages == nil {
 		cust.outages = map[string]*outage{}
 	}
 	if cust.outages[a.Region] == nil {
 		left := max(0, cust.mostSpent(a)-cust.counted[t])
 		cust.outages[a.Region] = &outage{
-			key: a.Key, tally: t, bound: cust.boundFor(a), part: left / int64(a.By.Agents), spent: map[string]int64{},
+			key: a.Key, limitScope: t, bound: cust.boundFor(a), part: left / int64(a.By.Agents), spent: map[string]int64{},
 		}
 	}
 	return cust.outages[a.Region]
 }
 
 // noteStoreAdmission is called before a cost that the store has admitted is added to its tally.
-func (cust *Customer) noteStoreAdmission(t tally, a Admission) {
+func (cust *Customer) noteStoreAdmission(t limitScope, a Admission) {
 	by := a.By
 	o := cust.outages[a.Region]
 	if !by.RegionOwes {
@@ -143,7 +143,7 @@ func (cust *Customer) Bypass(region string) {
 }
 
 func (cust *Customer) void(o *outage) {
-	cust.counted[o.tally] = max(0, cust.counted[o.tally]-o.counted)
+	cust.counted[o.limitScope] = max(0, cust.counted[o.limitScope]-o.counted)
 	o.counted = 0
 	o.isVoid = true
 }

@@ -21,8 +21,8 @@ type region struct {
 	backup *bucket.Store // an older state, for a fail-over that rolls back
 	lines  *lines        // nil in a world without budgets
 	agents []*agent
-	roster []string              // of the store
-	probes map[string]probeTally // of the store, by rule
+	roster []string               // of the store
+	probes map[string]probeCounts // of the store, by rule
 	lives  int
 	down   bool // the store does not answer
 	// downSince is when the present or the last outage began, and longestOutage the longest that has ended.

@@ -8,7 +8,7 @@ import (
 )
 
 func TestATallyAsksForAReportBeforeItOverflows(t *testing.T) {
-	var tally Tally
+	var tally Counter
 	keys := 0
 	for keys < maxKeys && !tally.Add(0, Use{Key: quota.Key(strconv.Itoa(keys))}) {
 		keys++

@@ -24,14 +24,14 @@ const (
 // turns the answers into caps on the region's buckets. Keys travel as fingerprints, and amounts as refill time, so the
 // leader needs no rules: 5 tokens of 10 a minute are 30 s. A report is never resent. It is not safe for concurrent use.
 type Reporter struct {
-	Tally *Tally
+	Counter *Counter
 
 	// leader has the term, clock and fingerprint secret of the last answer, which arrived at receivedAt.
 	leader     *quota.UseAnswer
 	receivedAt time.Duration
 	// sent is the usage in the last report, kept because the answer refers to keys by their index.
 	sent []Use
-	// older and newer are the tally's counts, less excused, at the beginnings of the last two spans.
+	// older and newer are the counter's counts, less excused, at the beginnings of the last two spans.
 	older, newer counts
 	// excused is how many uncounted requests were lost through elections, and uncountedThen how many others there were
 	// at the last answer. Answers until excuseUntil belong to an election.
@@ -54,23 +54,23 @@ type Ceiling struct {
 
 // Due returns how long the next report may wait. ok is false if there is nothing to report.
 func (r *Reporter) Due(now time.Duration) (wait time.Duration, ok bool) {
-	keys, since := r.Tally.waiting(now)
+	keys, since := r.Counter.waiting(now)
 	if keys >= maxReported/2 {
 		return 0, true
 	}
 	return max(0, since+reportAfter-now), keys > 0
 }
 
-// Report drains the tally into a report. It drops the least used keys beyond maxReported, and everything before a
+// Report drains the counter into a report. It drops the least used keys beyond maxReported, and everything before a
 // leader's first answer, whose clock and secret a report needs. It returns nil if nothing is left to send.
 func (r *Reporter) Report(now time.Duration) *quota.UseReport {
-	r.Tally.uncounted.Add(requestsOf(r.sent)) // no answer has come
-	all, since := r.Tally.take(now)
+	r.Counter.uncounted.Add(requestsOf(r.sent)) // no answer has come
+	all, since := r.Counter.take(now)
 	r.sent = nil
 	if r.leader != nil {
 		r.sent = mostUsed(all, maxReported)
 	}
-	r.Tally.uncounted.Add(requestsOf(all[len(r.sent):]))
+	r.Counter.uncounted.Add(requestsOf(all[len(r.sent):]))
 	if len(r.sent) == 0 {
 		return nil
 	}
@@ -124,8 +124,8 @@ func (r *Reporter) Receive(now time.Duration, a *quota.UseAnswer) (ceilings []Ce
 	if a.Counted {
 		lost = min(requests, int64(a.Forgotten)) // a forgotten bucket had at least one request
 	}
-	r.Tally.counted.Add(requests - lost)
-	r.Tally.uncounted.Add(lost)
+	r.Counter.counted.Add(requests - lost)
+	r.Counter.uncounted.Add(lost)
 	r.excuseElection(now)
 
 	for _, b := range a.Behind {
@@ -142,7 +142,7 @@ func (r *Reporter) Receive(now time.Duration, a *quota.UseAnswer) (ceilings []Ce
 // excuseElection takes what was lost since the last answer out of UncountedShare, if the leader is new. That loss is
 // over, and needs no operator. Under light traffic, four seconds of it would outweigh the rest of two minutes.
 func (r *Reporter) excuseElection(now time.Duration) {
-	_, uncounted := r.Tally.Counts()
+	_, uncounted := r.Counter.Counts()
 	if now <= r.excuseUntil {
 		r.excused = uncounted - r.uncountedThen
 		r.older.uncounted = min(r.older.uncounted, r.uncountedThen)
@@ -155,7 +155,7 @@ func (r *Reporter) excuseElection(now time.Duration) {
 // per million. It leaves out those that were lost until a new leader answered. Call it with each sync.
 func (r *Reporter) UncountedShare(now time.Duration) int64 {
 	present := counts{at: now}
-	present.counted, present.uncounted = r.Tally.Counts()
+	present.counted, present.uncounted = r.Counter.Counts()
 	present.uncounted -= r.excused
 	if now-r.newer.at >= shareSpan {
 		r.older = r.newer

@@ -19,12 +19,12 @@ func use(key int, requests uint64) Use {
 
 func TestACrowdIsBoundedAndTheKeysThatUsedMostGoFirst(t *testing.T) {
 	const crowd, heavy = 100_000, 40_000
-	r := Reporter{Tally: new(Tally)}
+	r := Reporter{Counter: new(Counter)}
 	r.Receive(0, &quota.UseAnswer{})
 	for i := range crowd {
-		r.Tally.Add(0, use(i, 1))
+		r.Counter.Add(0, use(i, 1))
 	}
-	r.Tally.Add(0, use(heavy, 8))
+	r.Counter.Add(0, use(heavy, 8))
 	if wait, ok := r.Due(0); wait != 0 || !ok {
 		t.Errorf("a large report is due in %v", wait)
 	}
@@ -33,17 +33,17 @@ func TestACrowdIsBoundedAndTheKeysThatUsedMostGoFirst(t *testing.T) {
 		t.Errorf("have %d keys, first %+v", len(report.Keys), report.Keys[0])
 	}
 	r.Receive(0, &quota.UseAnswer{Counted: true, Forgotten: 10, Behind: []quota.KeyBehind{{Index: maxReported}}})
-	if counted, uncounted := r.Tally.Counts(); counted != maxReported+1-10 || counted+uncounted != crowd+1 {
+	if counted, uncounted := r.Counter.Counts(); counted != maxReported+1-10 || counted+uncounted != crowd+1 {
 		t.Errorf("%d are counted, and %d are not", counted, uncounted)
 	}
 }
 
 func TestTheUncountedShareIsOfTheLastMinutes(t *testing.T) {
-	r := Reporter{Tally: new(Tally)}
+	r := Reporter{Counter: new(Counter)}
 	var share int64
 	for second := range 300 {
 		now := time.Duration(second) * time.Second
-		r.Tally.Add(now, use(1, 1))
+		r.Counter.Add(now, use(1, 1))
 		r.Report(now)
 		r.Receive(now, &quota.UseAnswer{Counted: second >= 100})
 		share = r.UncountedShare(now)
@@ -75,13 +75,13 @@ func TestTheUncountedShareLeavesOutElections(t *testing.T) {
 		{"a loss that outlasts the election", "N      c----Nuuuuuuuu ", 75},
 		{"a loss after minutes without a leader", "N" + long("-") + "N      cu ", 50},
 	} {
-		r := Reporter{Tally: new(Tally)}
+		r := Reporter{Counter: new(Counter)}
 		var term uint64
 		var share int64
 		for i, letter := range tt.seconds {
 			now := time.Duration(i) * time.Second
 			if letter != ' ' {
-				r.Tally.Add(now, use(1, 1))
+				r.Counter.Add(now, use(1, 1))
 			}
 			r.Report(now)
 			share = r.UncountedShare(now)

@@ -14,7 +14,7 @@ import (
 	"github.com/quorate/quorate/regional/redisbucket/redistest"
 )
 
-func addTally(t *testing.T, s *Store, rule string, more enforce.Tally) (enforce.Tally, time.Duration) {
+func addTally(t *testing.T, s *Store, rule string, more enforce.ProbeCounts) (enforce.ProbeCounts, time.Duration) {
 	t.Helper()
 	sum, age, err := s.AddTally(t.Context(), rule, more)
 	if err != nil {
@@ -70,10 +70,10 @@ func TestTalliesAddUp(t *testing.T) {
 }
 
 func addRandomTallies(t *testing.T, agents ...*Store) {
-	random, want := rand.New(rand.NewPCG(1, 2)), map[string]enforce.Tally{}
+	random, want := rand.New(rand.NewPCG(1, 2)), map[string]enforce.ProbeCounts{}
 	some := func() int64 { return random.Int64N(2) * random.Int64N(1<<random.IntN(14)) }
 	for range 300 {
-		rule, more := fmt.Sprintf("api/key={%d}", random.IntN(10)), enforce.Tally{Looks: some(), Charges: some()}
+		rule, more := fmt.Sprintf("api/key={%d}", random.IntN(10)), enforce.ProbeCounts{Looks: some(), Charges: some()}
 		if more.Looks+want[rule].Looks > 0 {
 			want[rule] = want[rule].Add(more)
 		}
@@ -93,23 +93,23 @@ func TestATallyEndsAfterItsLastProbe(t *testing.T) {
 		}
 		return reply
 	}
-	if addTally(t, s, "r", enforce.Tally{Charges: 5}); do("EXISTS", key) != "0" {
+	if addTally(t, s, "r", enforce.ProbeCounts{Charges: 5}); do("EXISTS", key) != "0" {
 		t.Error("charges without a look have left a key")
 	}
 	do("SET", key, fmt.Sprint("7 5 ", time.Now().Add(-40*time.Minute).UnixMicro()))
-	have, age := addTally(t, s, "r", enforce.Tally{Charges: 1})
+	have, age := addTally(t, s, "r", enforce.ProbeCounts{Charges: 1})
 	left, _ := strconv.Atoi(do("TTL", key))
-	if have != (enforce.Tally{Looks: 7, Charges: 6}) || age < 40*time.Minute || left <= 0 || left > 20*60 {
+	if have != (enforce.ProbeCounts{Looks: 7, Charges: 6}) || age < 40*time.Minute || left <= 0 || left > 20*60 {
 		t.Errorf("have %+v of age %v, which lives for %d s", have, age, left)
 	}
 	for reason, write := range map[string][]string{
-		"too old":      {"SET", key, fmt.Sprint("7 5 ", time.Now().Add(-enforce.TallyLife).UnixMicro())},
+		"too old":      {"SET", key, fmt.Sprint("7 5 ", time.Now().Add(-enforce.ProbeCountsLife).UnixMicro())},
 		"unreadable":   {"SET", key, "7 five"},
 		"another type": {"HSET", key, "looks", "7"},
 	} {
 		do("DEL", key)
 		do(write...)
-		if have, _ := addTally(t, s, "r", enforce.Tally{Looks: 1}); have != (enforce.Tally{Looks: 1}) {
+		if have, _ := addTally(t, s, "r", enforce.ProbeCounts{Looks: 1}); have != (enforce.ProbeCounts{Looks: 1}) {
 			t.Errorf("%s: have %+v, want a new tally", reason, have)
 		}
 	}

@@ -1,7 +1,7 @@
 // Package uses collects an agent's usage of local-first rate limits, and reports it to the leader. Each region enforces
 // the whole of such a limit by itself, so these reports are how it learns what the others have admitted.
 //
-//	Tally.Add ──► Reporter.Report ──► leader ──► Reporter.Receive ──► ceilings for the region's buckets
+//	Counter.Add ──► Reporter.Report ──► leader ──► Reporter.Receive ──► ceilings for the region's buckets
 //
 // Reporting is best effort and at most once. Usage that is too old, does not fit or gets no answer is dropped, and its
 // requests are "uncounted": they were charged in this region, but not globally. All times are of the agent's monotonic
@@ -17,7 +17,7 @@ import (
 )
 
 const (
-	// maxKeys is how many keys a tally holds, in about 10 MB.
+	// maxKeys is how many keys a counter holds, in about 10 MB.
 	maxKeys = 65_536
 	shards  = 16
 	// staleAfter is the age at which usage is dropped, because it would be too old when it reaches the leader.
@@ -35,9 +35,9 @@ type Use struct {
 	FullAt time.Duration
 }
 
-// Tally sums the usage of each key since the last report, in bounded memory. It is sharded to reduce lock contention.
+// Counter sums the usage of each key since the last report, in bounded memory. It is sharded to reduce lock contention.
 // It is safe for concurrent use, and the zero value is empty.
-type Tally struct {
+type Counter struct {
 	shards             [shards]shard
 	counted, uncounted atomic.Int64
 }
@@ -50,8 +50,8 @@ type shard struct {
 }
 
 // Add merges usage into its key's sum. If the key is new and its shard is full, the usage is dropped as uncounted.
-// crowded says that the tally now has about half the keys that fit into a report, which should leave at once.
-func (t *Tally) Add(now time.Duration, u Use) (crowded bool) {
+// crowded says that the counter now has about half the keys that fit into a report, which should leave at once.
+func (t *Counter) Add(now time.Duration, u Use) (crowded bool) {
 	s := &t.shards[hash(u.Key)%shards]
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -85,10 +85,10 @@ func (u *Use) add(more Use) {
 }
 
 // Counts returns the number of requests that the leader has counted, and of those that it has not.
-func (t *Tally) Counts() (counted, uncounted int64) { return t.counted.Load(), t.uncounted.Load() }
+func (t *Counter) Counts() (counted, uncounted int64) { return t.counted.Load(), t.uncounted.Load() }
 
 // waiting returns the number of keys that wait for a report, and when the oldest usage was.
-func (t *Tally) waiting(now time.Duration) (keys int, since time.Duration) {
+func (t *Counter) waiting(now time.Duration) (keys int, since time.Duration) {
 	since = now
 	t.eachShard(now, func(s *shard) {
 		keys += len(s.uses)
@@ -97,8 +97,8 @@ func (t *Tally) waiting(now time.Duration) (keys int, since time.Duration) {
 	return keys, since
 }
 
-// take empties the tally. It returns the usage, and when the oldest was.
-func (t *Tally) take(now time.Duration) (all []Use, since time.Duration) {
+// take empties the counter. It returns the usage, and when the oldest was.
+func (t *Counter) take(now time.Duration) (all []Use, since time.Duration) {
 	since = now
 	t.eachShard(now, func(s *shard) {
 		all = append(all, s.uses...)
@@ -109,7 +109,7 @@ func (t *Tally) take(now time.Duration) (all []Use, since time.Duration) {
 }
 
 // eachShard calls f with each shard that has fresh usage, and holds its lock.
-func (t *Tally) eachShard(now time.Duration, f func(*shard)) {
+func (t *Counter) eachShard(now time.Duration, f func(*shard)) {
 	for i := range t.shards {
 		s := &t.shards[i]
 		s.mu.Lock()
@@ -121,7 +121,7 @@ func (t *Tally) eachShard(now time.Duration, f func(*shard)) {
 	}
 }
 
-func (t *Tally) dropStale(now time.Duration, s *shard) {
+func (t *Counter) dropStale(now time.Duration, s *shard) {
 	if len(s.uses) > 0 && now-s.since > staleAfter {
 		t.uncounted.Add(requestsOf(s.uses))
 		s.empty()

@@ -28,9 +28,9 @@ const (
 	burstLength = 250 * time.Millisecond
 )
 
-// Tally buffers the times of each client's denials between two reports. The leader adds up those of all agents, and
+// Buffer buffers the times of each client's denials between two reports. The leader adds up those of all agents, and
 // decides on bans. It is safe for concurrent use.
-type Tally struct {
+type Buffer struct {
 	dropped prometheus.Counter
 	pending chan struct{}
 
@@ -39,9 +39,9 @@ type Tally struct {
 	total  int // of all times in denied
 }
 
-// New returns an empty tally.
-func New(reg prometheus.Registerer) *Tally {
-	t := &Tally{dropped: prometheus.NewCounter(prometheus.CounterOpts{
+// New returns an empty buffer.
+func New(reg prometheus.Registerer) *Buffer {
+	t := &Buffer{dropped: prometheus.NewCounter(prometheus.CounterOpts{
 		Name: "quorate_ban_denials_dropped_total",
 		Help: "Denials not counted towards a ban because this agent was tracking too many clients. " +
 			"Bans are delayed, but rate limits still apply.",
@@ -52,7 +52,7 @@ func New(reg prometheus.Registerer) *Tally {
 }
 
 // Add notes a denial.
-func (t *Tally) Add(o quota.Offender) {
+func (t *Buffer) Add(o quota.Offender) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	now := time.Now()
@@ -78,10 +78,10 @@ func (t *Tally) Add(o quota.Offender) {
 }
 
 // Pending gets a token when there is a denial to take.
-func (t *Tally) Pending() <-chan struct{} { return t.pending }
+func (t *Buffer) Pending() <-chan struct{} { return t.pending }
 
 // isFull reports whether the report can take no more denials of an offender who has so many in it.
-func (t *Tally) isFull(denials, threshold int) bool {
+func (t *Buffer) isFull(denials, threshold int) bool {
 	if t.total == maxTotal {
 		return true
 	}
@@ -92,7 +92,7 @@ func (t *Tally) isFull(denials, threshold int) bool {
 }
 
 // Take returns the times of the denials since its last call.
-func (t *Tally) Take() map[quota.Offender][]time.Time {
+func (t *Buffer) Take() map[quota.Offender][]time.Time {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	denied := t.denied

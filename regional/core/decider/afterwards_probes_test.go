@@ -9,7 +9,7 @@ import (
 	"github.com/quorate/quorate/regional/enforce"
 )
 
-// tallies is a region with several agents, which counts their calls for tallies.
+// probe counts is a region with several agents, which counts their calls for probe counts.
 type tallies struct {
 	*world
 	agents []*Enforcer
@@ -28,9 +28,11 @@ func newTallies(t *testing.T, agents int) *tallies {
 	return r
 }
 
-func (r *tallies) AddTally(_ context.Context, rule string, more enforce.Tally) (enforce.Tally, time.Duration, error) {
+func (r *tallies) AddTally(
+	_ context.Context, rule string, more enforce.ProbeCounts,
+) (enforce.ProbeCounts, time.Duration, error) {
 	if r.calls++; r.broken != nil {
-		return enforce.Tally{}, 0, r.broken
+		return enforce.ProbeCounts{}, 0, r.broken
 	}
 	return r.probes.add(r.now, rule, more)
 }
@@ -122,7 +124,7 @@ func TestFewProbesInTheRegionAreNone(t *testing.T) {
 func TestProbesAtAnotherAgentGetOld(t *testing.T) {
 	r := newTallies(t, 2)
 	r.answers(50, "team=a", 300, agent(0), agent(1))
-	r.now += enforce.TallyLife
+	r.now += enforce.ProbeCountsLife
 	r.connect(1)
 	if r.ask(1, d("team=b", 1001)) || !r.ask(1, d("team=b", 1000)) {
 		t.Error("a denied request has taken tokens")

@@ -14,14 +14,15 @@ func TestTallies(t *testing.T) {
 		for _, c := range []struct {
 			reason     string
 			after      time.Duration
-			more, want enforce.Tally
+			more, want enforce.ProbeCounts
 			age        time.Duration
 		}{
-			{"charges before the first look", 0, enforce.Tally{Charges: 9}, enforce.Tally{}, 0},
-			{"the first look", 0, enforce.Tally{Looks: 1}, enforce.Tally{Looks: 1}, 0},
-			{"charges", time.Minute, enforce.Tally{Charges: 2}, enforce.Tally{Looks: 1, Charges: 2}, time.Minute},
-			{"many are halved", time.Minute, enforce.Tally{Looks: 99, Charges: 998}, enforce.Tally{Looks: 50, Charges: 500}, 0},
-			{"the last look is too old", enforce.TallyLife, enforce.Tally{Charges: 1}, enforce.Tally{}, 0},
+			{"charges before the first look", 0, enforce.ProbeCounts{Charges: 9}, enforce.ProbeCounts{}, 0},
+			{"the first look", 0, enforce.ProbeCounts{Looks: 1}, enforce.ProbeCounts{Looks: 1}, 0},
+			{"charges", time.Minute, enforce.ProbeCounts{Charges: 2}, enforce.ProbeCounts{Looks: 1, Charges: 2}, time.Minute},
+			{"many are halved", time.Minute, enforce.ProbeCounts{Looks: 99, Charges: 998},
+				enforce.ProbeCounts{Looks: 50, Charges: 500}, 0},
+			{"the last look is too old", enforce.ProbeCountsLife, enforce.ProbeCounts{Charges: 1}, enforce.ProbeCounts{}, 0},
 		} {
 			time.Sleep(c.after)
 			if have, age, err := s.AddTally(t.Context(), "api/team", c.more); have != c.want || age != c.age || err != nil {

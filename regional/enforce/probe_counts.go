@@ -17,20 +17,21 @@ import "time"
 //
 // So apart from probes, no admitted request causes an extra call, nor does one without an explicit cost.
 
-// Tally counts a rule's probes (Looks), and its requests with an explicit cost (Charges) since the first probe.
-type Tally struct{ Looks, Charges int64 }
+// ProbeCounts counts a rule's probes (Looks), and its requests with an explicit cost (Charges) since the first probe.
+type ProbeCounts struct{ Looks, Charges int64 }
 
-// TallyLife is how long a tally lasts after its last probe. It must outlast the work between a probe and its
-// charge.
-const TallyLife = time.Hour
+// ProbeCountsLife is how long a probe count lasts after its last probe. It must outlast the work between a probe and
+// its charge.
+const ProbeCountsLife = time.Hour
 
-// MaxTallied is the number of charges at which a tally is halved, so that it follows a reconfigured gateway.
-const MaxTallied = 1000
+// MaxCountedCharges is the number of charges at which a probe count is halved, so that it follows a reconfigured
+// gateway.
+const MaxCountedCharges = 1000
 
-// Add returns the sum of two tallies. Both numbers are halved until there are fewer than 1000 charges.
-func (t Tally) Add(more Tally) Tally {
+// Add returns the sum of two probe counts. Both numbers are halved until there are fewer than 1000 charges.
+func (t ProbeCounts) Add(more ProbeCounts) ProbeCounts {
 	t.Looks, t.Charges = t.Looks+more.Looks, t.Charges+more.Charges
-	for t.Charges >= MaxTallied {
+	for t.Charges >= MaxCountedCharges {
 		t.Looks, t.Charges = t.Looks-t.Looks/2, t.Charges/2
 	}
 	return t
@@ -38,4 +39,4 @@ func (t Tally) Add(more Tally) Tally {
 
 // Spent reports whether the rule's costs arrive after the work: there is at least one probe for every two charges. The
 // margin allows for probes that other agents have not published yet.
-func (t Tally) Spent() bool { return t.Looks > 0 && 2*t.Looks >= t.Charges }
+func (t ProbeCounts) Spent() bool { return t.Looks > 0 && 2*t.Looks >= t.Charges }
