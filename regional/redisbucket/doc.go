@@ -1,6 +1,6 @@
 // Package redisbucket keeps a region's buckets and its state in the region's Redis. It implements
 // the stores that packages enforce and uplink need. What the promise needs of Redis is in
-// docs/internals/design.md. docs/internals/vocabulary.md defines the terms.
+// docs/internals/design.md. VOCABULARY.md defines the terms.
 //
 // A decision on rates and budgets costs one script call, in a cluster one for each partition that its keys are
 // in. Decisions that arrive while the server works on others share the next call (see batchQueue). A

@@ -1,7 +1,7 @@
 // Package budget counts and enforces limits with a period of a day or more. It has the coordinators' side: the
 // books and their planner. The agent's side is regional/core/allowance, and coordinator/quota/usage has their messages.
 // All three are for quorate's own use, and pure: time and randomness are passed in, and they start no goroutine.
-// docs/internals/vocabulary.md defines the terms.
+// VOCABULARY.md defines the terms.
 //
 // It works like flow control in TCP. A region may spend a little more of a key than the coordinators have booked: its
 // allowance. It reports what it has spent. The coordinators book that, run the limit's algorithm, and renew the
@@ -9,7 +9,7 @@
 //
 //	request ─► Store (Lines, or Redis)                 Planner ─► Command ─► log ─► Books
 //	             │ verdicts    ▲ Seal, Apply              ▲                           │
-//	             └─────────► Reporter ─────── Request ───────┘                           │
+//	             └─────────► Reporter ──── Request ───────┘                           │
 //	                           ▲                                                      │
 //	                           └────────── Response: for each Batch an Answer ────────┘
 //
@@ -94,7 +94,7 @@
 //
 //	account*.go  one customer's usage and money: periods, balance, refunds and events; begin with account.go
 //	planner*.go  the leader's side: which allowances to propose, and which hints to send
-//	write_ids*.go  the write IDs that the books have seen, and the copies that wait; begin with usage's message_write_id.go
+//	write_ids.go the write IDs that the books have seen, and the copies that wait; begin with usage.WriteID
 //	frozen_*.go  what only older cluster versions do; version*.go choose among them. At the newest version, a call of
 //	             behaviour or form runs the method of newestVersion or dated, which is declared next to its caller
 //	the rest     the books: shards, lines, allowances and renames; begin with books.go, booking.go and charge.go

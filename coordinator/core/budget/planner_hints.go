@@ -84,7 +84,7 @@ func mattersElsewhere(b *Books, e usage.Entry) bool {
 // because a renamed key whose account has not moved yet would read as unused.
 //
 // Each answer has a Mark, although it has only the hints that were asked for. This mark never reaches the store. The
-// agent applies it to these hints alone (Clerk.cacheHints), where it says that the leader knows the budget as
+// agent applies it to these hints alone (Reporter.cacheHints), where it says that the leader knows the budget as
 // local-first, so that an empty hint really means no usage. Last lets the agent drop an answer that a round has
 // overtaken.
 func (p *Planner) lookUp(b *Books, r *region, lookups []quota.Key) (all []usage.Answer) {

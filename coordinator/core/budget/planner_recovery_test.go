@@ -9,7 +9,7 @@ import (
 	"github.com/quorate/quorate/regional/core/allowance"
 )
 
-// insist repeats an ask for some time, or until it is admitted.
+// insist repeats a check for some time, or until it is admitted.
 func (s *site) insist(d quota.Micros, a usage.Check) (isAdmitted bool) {
 	for end := s.w.now + d; s.w.now < end; s.w.pass(step) {
 		if s.admits(a) {

@@ -8,10 +8,10 @@ import (
 	"github.com/quorate/quorate/coordinator/quota/usage"
 )
 
-// The planner recovers the writes that a region's Redis has lost (see Write ID). It adds their parked copies to the
-// entries of the line's next booking, so that allowances, hints, renames and erasures treat them like any other usage.
-// No copy is charged twice that way, because the books accept only one booking after each batch, and then drop the
-// copies that it names.
+// The planner recovers the writes that a region's Redis has lost (see usage.WriteID). It adds their parked copies to
+// the entries of the line's next booking, so that allowances, hints, renames and erasures treat them like any other
+// usage. No copy is charged twice that way, because the books accept only one booking after each batch, and then drop
+// the copies that it names.
 
 // maxRecoveredBytes bounds the copies that one booking recovers. The others wait for the next batch.
 const maxRecoveredBytes = 1 << 20

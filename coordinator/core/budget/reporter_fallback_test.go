@@ -10,7 +10,7 @@ import (
 	"github.com/quorate/quorate/regional/core/allowance"
 )
 
-// planAsk returns an ask for a local-first budget whose standing allowance is 10.
+// planAsk returns a check for a local-first budget whose standing allowance is 10.
 func (w *world) planAsk(cost int, name string) usage.Check {
 	a := w.check(cost, user(name))
 	a.Fallback = usage.Fallback{LocalFirst: true, Standing: tokens(10)}

@@ -9,8 +9,8 @@ import (
 	"github.com/quorate/quorate/coordinator/quota/usage"
 )
 
-// writeIDRegister is what the books know of one region's write IDs (see Write ID). It makes each write with a write ID
-// count exactly once, whether it arrives in a batch, as an agent's copy, or both.
+// writeIDRegister is what the books know of one region's write IDs (see usage.WriteID). It makes each write with a
+// write ID count exactly once, whether it arrives in a batch, as an agent's copy, or both.
 //
 // A copy whose write ID is unknown is "parked", because the write may still be in the line's sealed batch or open
 // entries. If one of the next two batches brings the write ID, the copy is dropped. Otherwise Redis has lost the write,

@@ -12,7 +12,7 @@ import (
 // The store keeps the write ID beside the write's amounts, so that both are sealed, booked or lost together. The agent
 // keeps a WriteCopy of the amounts until the books have seen the write ID, and otherwise sends them the copy:
 //
-//	agent ──amounts and ticket──► store ──batch──► books
+//	agent ────amounts and ID────► store ──batch──► books
 //	  └────────── the copy, if the write ID is late ───┘
 //
 // A line has only one sealed batch ahead of its open entries. So a write that the store has made is booked already, is

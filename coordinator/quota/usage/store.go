@@ -45,7 +45,7 @@ type Flush struct {
 // IsAddedAt reports whether a line at some position accepts the flush.
 func (f *Flush) IsAddedAt(position uint64) bool { return position != 0 && position == f.Position }
 
-// Check is a check of one cost against one key's budget.
+// Check is one cost against one key's budget.
 type Check struct {
 	Key quota.Key
 	// Class selects the default allowance.
@@ -76,9 +76,9 @@ type Check struct {
 	Final bool
 	// Reserves says that Cost is an estimate, which a later ask settles.
 	Reserves bool
-	// WriteID is set by Clerk.Prepare for reservations and refunds.
+	// WriteID is set by Reporter.Prepare for reservations and refunds.
 	WriteID WriteID
-	// Unprotected says that a reservation has no write ID, because the buffer of copies is full. Clerk.Prepare sets it.
+	// Unprotected says that a reservation has no write ID, because the buffer of copies is full. Reporter.Prepare sets it.
 	// The caller sets it in the settlement, whose refund then gets no write ID either. Stores ignore it.
 	Unprotected bool
 	// PeriodStart is when the rule's present period began, for a local-first budget. Refunds of earlier charges free
@@ -87,24 +87,24 @@ type Check struct {
 	// Expires is how long an unchanged entry counts against the allowance, or 0 for ever.
 	Expires quota.Micros
 	// Aside is the key's unflushed usage in the asking agent's memory, which also counts against the allowance.
-	// Clerk.Prepare sets it. Just after an outage, it adds what other agents may have in theirs.
+	// Reporter.Prepare sets it. Just after an outage, it adds what other agents may have in theirs.
 	Aside quota.Tokens
 	// Notify says that the leader is to be notified if the budget is spent. Stores ignore it.
 	Notify bool
-	// Meter marks a cost that needs no allowance, and whose Need is 0. Callers set it for meters, and Clerk.Prepare also
-	// for other unchecked costs. A line that is Unready leaves such a cost uncharged, because the answer that brings the
-	// table would drop it. It does the same with a refund.
+	// Meter marks a cost that needs no allowance, and whose Need is 0. Callers set it for meters, and Reporter.Prepare
+	// also for other unchecked costs. A line that is Unready leaves such a cost uncharged, because the answer that brings
+	// the table would drop it. It does the same with a refund.
 	Meter bool
 	// LocalFirst says that Need must only fit what the customer has left, if the line's Mark has the class.
 	// Otherwise the key's hint, if it has one, caps the allowance.
 	LocalFirst bool
-	// MayLog marks a plain check, which a store may append to a charge log: see Prediction. Clerk.Prepare sets it. Stores
-	// may ignore it.
+	// MayLog marks a plain check, which a store may append to a charge log: see Prediction. Reporter.Prepare sets it.
+	// Stores may ignore it.
 	MayLog bool
 	// Fallback is for the reporter. A store reads only its WindowEnd, if it logs the check.
 	Fallback Fallback
 
-	// IsLateCost is true if Meter was set by Clerk.Prepare, so that the key is not really a meter's.
+	// IsLateCost is true if Meter was set by Reporter.Prepare, so that the key is not really a meter's.
 	IsLateCost bool
 	// ForOthers is the part of Aside that stands for other agents: see reporter_recovery.go.
 	ForOthers quota.Tokens
@@ -140,7 +140,7 @@ func (a *Check) IsRefund() bool { return FormOf(a.Made).NamesCharge(a.Cost) }
 // NeedsTable reports whether a line without a table must leave the check uncharged: see Meter.
 func (a *Check) NeedsTable() bool { return a.Meter || a.Cost < 0 }
 
-// Verdict is the answer to an Check. Its amounts include the check's cost if all checks fit, and then also those of
+// Verdict is the answer to a Check. Its amounts include the check's cost if all checks fit, and then also those of
 // earlier asks for the key.
 type Verdict struct {
 	// Fits says that this check does not deny the request.

@@ -1,6 +1,6 @@
 // Package agentloop is an agent's background work: it syncs with the coordinator, writes sessions and leases to the
 // store, and keeps the enforcer's rules and view up to date. It is for quorate's own use. Agents drive it from
-// goroutines (packages uplink and regional), and the simulator from its event loop. docs/internals/vocabulary.md
+// goroutines (packages uplink and regional), and the simulator from its event loop. VOCABULARY.md
 // defines the terms.
 //
 //	coordinator ◄── Link ──► Loop ── session, leases ──► store ◄── other agents

@@ -3,5 +3,5 @@
 // protocol and numbers its rules. Tests that need both sides are in that package, too.
 //
 //	reporter*.go  rounds, the in-memory fallback and abandoned calls; begin with reporter.go
-//	lines*.go  the store in memory, which is the reference for Redis
+//	lines*.go     the store in memory, which is the reference for Redis
 package allowance

@@ -189,7 +189,7 @@ func (l *line) unbooked(now quota.Micros, a *usage.Check) quota.Tokens {
 	return usage.Add(l.Open.ByKey[a.Key].unbookedAt(now, a.Expires), l.Sealed.ByKey[a.Key].unbookedAt(now, a.Expires))
 }
 
-// charge charges asks that fit, and updates their verdicts. A line without a table leaves out those that need one.
+// charge charges checks that fit, and updates their verdicts. A line without a table leaves out those that need one.
 func (ls *Lines) charge(
 	now quota.Micros, checks []usage.Check, verdicts []usage.Verdict, needsTable func(*usage.Check) bool,
 ) {

@@ -112,7 +112,8 @@ func (es *Entries) addRefund(k refundKey, refund quota.Tokens) {
 	es.refunds[k] = usage.Add(es.refunds[k], refund)
 }
 
-// Write IDs keep refunds through a failover of Redis: see Write ID. Lines is the in-memory reference for that, too.
+// Write IDs keep refunds through a failover of Redis: see usage.WriteID. Lines is the in-memory reference for that,
+// too.
 
 // addWriteID stores the write ID of a write beside its entries, unless it is zero.
 func (es *Entries) addWriteID(t usage.WriteID) {

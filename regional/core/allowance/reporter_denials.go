@@ -131,7 +131,7 @@ func (c *Reporter) ReportPlan(now quota.Micros, a usage.Check) {
 	}
 }
 
-// shouldReport reports whether to send the plan of an ask to the leader, and if so records that.
+// shouldReport reports whether to send the plan of a check to the leader, and if so records that.
 func (ps probes) shouldReport(now quota.Micros, a *usage.Check, v *usage.Verdict) bool {
 	isDeniedPlan := !v.Fits && a.Chosen > 0
 	if a.Cost != 0 && !isDeniedPlan || a.Want().Made == 0 {

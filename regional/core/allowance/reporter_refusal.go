@@ -10,7 +10,7 @@ import (
 )
 
 // refusal caches that the leader has refused a larger allowance of a key. Without it, each request of an exhausted
-// customer would start a round, and wait for it. After a refusal of 50, asks that need 50 or more are denied at once
+// customer would start a round, and wait for it. After a refusal of 50, checks that need 50 or more are denied at once
 // for refusedFor, while one that needs 10 still goes to the leader.
 type refusal struct {
 	need  quota.Tokens

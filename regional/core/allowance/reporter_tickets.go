@@ -8,8 +8,9 @@ import (
 	"github.com/quorate/quorate/coordinator/quota/usage"
 )
 
-// copyBuffer holds an agent's copies of the writes whose write IDs the books have not confirmed yet (see Write ID). It
-// lets the books recover the reservations and refunds that Redis loses in a failover. The reporter's lock guards it.
+// copyBuffer holds an agent's copies of the writes whose write IDs the books have not confirmed yet (see
+// usage.WriteID). It lets the books recover the reservations and refunds that Redis loses in a failover. The reporter's
+// lock guards it.
 type copyBuffer struct {
 	lines [usage.Shards]writeIDSeries
 	bytes int

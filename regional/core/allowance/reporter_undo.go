@@ -212,8 +212,8 @@ type inDoubtCall struct {
 	cannotFit bool
 }
 
-// queueInDoubt queues a call for the leader to check. If no ask is traceable, or the queue is full, it refunds the call
-// at once. The caller holds the lock.
+// queueInDoubt queues a call for the leader to check. If no check is traceable, or the queue is full, it refunds the
+// call at once. The caller holds the lock.
 func (c *Reporter) queueInDoubt(now quota.Micros, s Stray) {
 	d := inDoubtCall{checks: s.Checks, after: c.progress.sealed}
 	if len(d.charges()) == 0 || len(c.inDoubt) >= maxAbandoned {
@@ -223,7 +223,7 @@ func (c *Reporter) queueInDoubt(now quota.Micros, s Stray) {
 	c.inDoubt = append(c.inDoubt, d)
 }
 
-// charges returns Request.Doubts for the traceable asks.
+// charges returns Request.Doubts for the traceable checks.
 func (d inDoubtCall) charges() (all []usage.Entry) {
 	for _, a := range d.checks {
 		if !a.IsTraceable() {
@@ -276,9 +276,9 @@ func (c *Reporter) resolveInDoubt(now quota.Micros, r *Round, unbooked []bool) {
 }
 
 // refundInDoubt resolves unknown outcomes in the customer's favour: a cost is refunded as if it had been charged, and a
-// refund is not reversed. unbooked is true for each traceable ask that the leader knows was never booked, which gets no
-// refund. It is empty without the leader's answer. A check with a write ID gets a reversal instead, which is exact. The
-// caller holds the lock.
+// refund is not reversed. unbooked is true for each traceable check that the leader knows was never booked, which gets
+// no refund. It is empty without the leader's answer. A check with a write ID gets a reversal instead, which is exact.
+// The caller holds the lock.
 func (c *Reporter) refundInDoubt(now quota.Micros, checks []usage.Check, unbooked []bool) {
 	net := make([]quota.Tokens, len(checks))
 	for i, a := range checks {

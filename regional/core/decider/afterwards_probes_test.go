@@ -9,7 +9,7 @@ import (
 	"github.com/quorate/quorate/regional/enforce"
 )
 
-// probe counts is a region with several agents, which counts their calls for probe counts.
+// tallies is a region with several agents, which counts their calls for probe counts.
 type tallies struct {
 	*world
 	agents []*Enforcer

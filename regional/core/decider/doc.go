@@ -35,7 +35,7 @@
 //
 // A stage is a method of task, in the file of its name; shadow is in ask.go, and diagnose in store_down_admit.go.
 // The stories in testdata show them at work: begin with first_lease.txt. budgets/redis_outage.txt follows a rate limit
-// and a budget through an outage, and remote/ has remote charges. docs/internals/vocabulary.md defines the terms.
+// and a budget through an outage, and remote/ has remote charges. VOCABULARY.md defines the terms.
 //
 // What lives longer than a request and has rules of its own is in internal, and knows keys, asks and verdicts, but no
 // task: cache has prefetched tokens and recent denials, coldstart the keys that are worth a wait, outage the agent's

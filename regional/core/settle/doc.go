@@ -1,7 +1,7 @@
 // Package settle applies settlements at most once. A settlement corrects an estimate: a request that reserved 1,000
 // tokens and used 300 gets 700 back. Clients retry, perhaps at another agent of the region, and a retry must not refund
 // again. The package is for quorate's own use: agents and the simulator share it. It is pure: time and randomness are
-// passed in, and it starts no goroutine. docs/internals/vocabulary.md defines the terms.
+// passed in, and it starts no goroutine. VOCABULARY.md defines the terms.
 //
 // Each arrival of a settlement is an attempt. It tries to write a mark (an idempotency record) under the settlement's
 // id into the region's store. The first mark stays, and only its attempt is applied. So an agent that dies between the

@@ -28,7 +28,7 @@ const (
 	burstLength = 250 * time.Millisecond
 )
 
-// Buffer buffers the times of each client's denials between two reports. The leader adds up those of all agents, and
+// Buffer holds the times of each client's denials between two reports. The leader adds up those of all agents, and
 // decides on bans. It is safe for concurrent use.
 type Buffer struct {
 	dropped prometheus.Counter

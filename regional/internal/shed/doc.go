@@ -15,5 +15,5 @@
 // A queue absorbs a burst, or a pause of Redis. It begins to shed when it is long and has not been empty for a second,
 // as in CoDel, or when a check has spent half of its timeout in it. It stops when it sheds less than about 5 %.
 //
-// docs/internals/vocabulary.md defines the project's own terms.
+// VOCABULARY.md defines the project's own terms.
 package shed

@@ -131,7 +131,7 @@ func (l *lines) orphanWrites(by *rounds) {
 	}
 }
 
-// owedBesidesCopies is Clerk.Owed without the flushes and reversals that orphanWrites accounts for.
+// owedBesidesCopies is Reporter.Owed without the flushes and reversals that orphanWrites accounts for.
 func (r *rounds) owedBesidesCopies() (owed []usage.Entry, strays int) {
 	owed, strays = r.reporter.Owed()
 	for _, writeID := range r.reporter.Unconfirmed() {
