@@ -55,7 +55,7 @@ var invoiceMutants = []Mutant{{
 	Edits: []Edit{{
 		File: "coordinator/core/budget/account_change.go",
 		Old:  "	c.Record = nil\n",
-		New:  "	c.Record = nil\n	a.period.add(-a.period.Paid, -a.period.Paid)\n",
+		New:  "	c.Record = nil\n	newestVersion{}.addToPeriod(&a.period.Period, -a.period.Paid, -a.period.Paid)\n",
 	}},
 }, {
 	Name:   "reset-erases-charges",
@@ -63,7 +63,7 @@ var invoiceMutants = []Mutant{{
 	Edits: []Edit{{
 		File: "coordinator/core/budget/account.go",
 		Old:  "	a.statement.Taken = 0\n",
-		New:  "	a.statement.Taken = 0\n	a.period.add(-a.usedAt(t), 0)\n",
+		New:  "	a.statement.Taken = 0\n	newestVersion{}.addToPeriod(&a.period.Period, -a.usedAt(t), 0)\n",
 	}},
 }, {
 	Name:   "late-refund-makes-room",
