@@ -54,7 +54,9 @@ func scene() frame {
 		total:    row{name: "all", demand: 840, lease: 388.7, admitted: 380.6, denied: 458, failed: 1},
 		failover: FailoverSummary{Requests: 170, StrictDenied: 80},
 		visitors: VisitorSummary{Pages: 79, Admitted: 632, PageP50US: 2400},
-		events:   []Event{{25 * time.Second, "leader n1 killed"}, {37 * time.Second, "Frankfurt cut off from all coordinators"}},
+		events: []Event{
+			{25 * time.Second, "leader n1 killed"}, {37 * time.Second, "Frankfurt cut off from all coordinators"},
+		},
 	}
 }
 
