@@ -1,6 +1,10 @@
 package invoicecheck
 
-import "maps"
+import (
+	"cmp"
+	"maps"
+	"slices"
+)
 
 const (
 	// keptHolds is the number of times of expiry that the books keep apart.
@@ -46,7 +50,8 @@ func (h *holdState) follow(s *Step) {
 	for _, hold := range s.HoldsApart {
 		h.apart += max(hold.Net, -hold.Net)
 	}
-	for _, hold := range s.Holds {
+	releasesLast := func(x, y Hold) int { return cmp.Compare(y.Net, x.Net) }
+	for _, hold := range slices.SortedFunc(slices.Values(s.Holds), releasesLast) {
 		h.add(hold)
 	}
 	h.mayBeMerged = h.mayBeMerged || len(h.sums) > keptHolds
