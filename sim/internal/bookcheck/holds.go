@@ -12,12 +12,14 @@ import (
 func (c *Checker) expireHolds(shards usage.Set) {
 	for k, h := range c.keys {
 		for i := 0; shards.Has(usage.ShardOf(k)) && i < len(h.charges); i++ {
-			if ch := h.charges[i]; ch.until != 0 && ch.until <= c.now {
+			if ch := h.charges[i]; ch.mayHaveExpired(c.now) {
 				ch.checked = 0
 			}
 		}
 	}
 }
+
+func (ch *charge) mayHaveExpired(now quota.Micros) bool { return ch.until != 0 && ch.until <= now }
 
 // heldAfter returns the booked holds that cannot have expired by some time.
 func (a *account) heldAfter(now quota.Micros) (sum quota.Tokens) {

@@ -100,6 +100,8 @@ func (s *Store) knownUse(next *charge) quota.Tokens {
 		switch {
 		case ch.net < 0 || ch.covered || ch.span != next.span || ch.clock < from:
 			continue
+		case ch.mayHaveExpired(s.c.now):
+			continue
 		case slices.Contains(l.open, ch) || slices.Contains(l.sealed, ch):
 			own += ch.net
 		case isBooked && ch.region == s.region && ch.booked <= lastBooked:
