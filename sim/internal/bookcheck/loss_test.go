@@ -90,3 +90,19 @@ func TestARecoveredRefundExcusesOnlyTheLossThatItMadeRoomFor(t *testing.T) {
 		})
 	}
 }
+
+func TestABatchIsBookedAgainWithoutTheCopiesThatARestoreHasLost(t *testing.T) {
+	a := newDailyAccount(t)
+	a.Violate = func(promise, format string, args ...any) { t.Errorf(promise+": "+format, args...) }
+	s := &lossyStore{Store: a.Store("eu")}
+	s.refund(5)
+	s.loseData()
+	restored := a.Backup()
+	empty := budget.Booking{Shard: budget.ShardOf(ann), Prev: 2, ID: 3}
+	withCopies := empty
+	withCopies.Entries = s.copies.Entries
+	withCopies.Recovered = s.copies.Recovered
+	a.book("eu", &withCopies)
+	restored()
+	a.book("eu", &empty)
+}
