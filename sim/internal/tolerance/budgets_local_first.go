@@ -4,18 +4,18 @@ import "github.com/quorate/quorate/coordinator/quota"
 
 // LocalBudget bounds a local-first budget by the usage that each region knows, instead of by the overshoot bound.
 var LocalBudget = add(Tolerance{
+	// Regions that cannot hear of each other can each spend the same remainder.
 	Name:   "a budget is local-first",
 	Needs:  noFault,
 	Amount: "in each region, what was left when it last heard",
-	Row:    "admits at most what was left when it last heard",
 })
 
 // LateUsage concerns an entry that began before the period in which it is booked.
 var LateUsage = add(Tolerance{
+	// Prepaid credit must not pay for what the plan had included.
 	Name:   "an earlier period covers late usage",
 	Needs:  noFault,
 	Amount: "what the earlier periods had left, which need not count against the running period",
-	Row:    "prepaid credit does not pay for what their plan included",
 })
 
 const (

@@ -1,31 +1,31 @@
 package tolerance
 
 var (
-	// RepeatedSettlement is the only tolerance that lets an account of final costs be too high. The manual's
+	// RepeatedSettlement is the only tolerance that lets an account of final costs be too high. The
 	// other exceptions, half a script and two primaries, do not happen to a simulated store.
 	RepeatedSettlement = add(Tolerance{
+		// Clients repeat a settlement that got no answer, and the mark that deduplicates it is in the store.
 		Name:   "a settlement is repeated without its mark",
 		Needs:  allOf(StoreLoss),
 		Within: anyTime, // once for each time that a mark of that very settlement is lost
 		Amount: "that settlement once more: its whole cost, or its difference if the estimate was charged",
-		Row:    "A client repeated a settlement that Redis had forgotten",
 	})
 	LateAnswer = add(Tolerance{
+		// An agent answers before a deadline that it knows, so this takes an answer that is delayed in transit.
 		Name:   "a request is admitted after its caller's deadline",
 		Needs:  allOf(ClientFailure),
 		Amount: "its cost or its estimate, which a meter may lack",
-		Row:    "a request that timed out at the gateway is billed only if",
 	})
 	WaivedFinalCost = add(Tolerance{
+		// The agent cannot tell whether the store has the cost, and doubt goes in the customer's favour.
 		Name:   "an agent has stopped before its store answered a final cost",
 		Needs:  allOf(AgentStop, StoreFailure),
 		Amount: "that cost, which the invoice may lack",
-		Row:    "final costs, can go unbilled if their Redis call has no answer yet",
 	})
 	AbandonedSettlement = add(Tolerance{
+		// Only the client knows the actual cost, and a hold is never billed.
 		Name:   "a client has given up a settlement",
 		Needs:  allOf(ClientFailure),
 		Amount: "that settlement: the invoice lacks the cost, or keeps an estimate from before cluster version 15",
-		Row:    "If a client crashes or gives up before it has settled",
 	})
 )

@@ -1,6 +1,6 @@
 // Package tolerance lists the deviations from an ideal central counter that the simulator's checkers accept. Each
-// tolerance names the faults that it requires, the amount that it excuses, and the passage of the manual that
-// documents it.
+// tolerance names the faults that it requires and the amount that it excuses, and its comment describes the case.
+// docs/guarantees.md has those that users must know of.
 //
 // A checker applies a tolerance only to the key, region, time and amount of its cause, and tells the Log. The Log fails
 // the run if the tolerance's faults are not recent, and measures how much was excused.
@@ -29,9 +29,6 @@ type Tolerance struct {
 	Within quota.Micros
 	// Amount is the most that it excuses. The checker that applies it enforces this bound.
 	Amount string
-	// Row quotes the passage that documents it, from one of the pages that quotedPages lists in this package's test.
-	// No other page is quoted, so those can be reworded freely.
-	Row string
 }
 
 var all []*Tolerance

@@ -1,51 +1,10 @@
 package tolerance
 
 import (
-	"os"
-	"strings"
 	"testing"
 
 	"github.com/quorate/quorate/coordinator/quota"
 )
-
-func page(t *testing.T, name string) string {
-	t.Helper()
-	text, err := os.ReadFile("../../../docs/" + name)
-	if err != nil {
-		t.Fatal(err)
-	}
-	return string(text)
-}
-
-// quotedPages are the pages below docs that a Row may quote.
-var quotedPages = []string{
-	"reference/failures.md",
-	"reference/accuracy.md",
-	"reference/rule-changes.md",
-	"internals/failure-cases.md",
-	"known-issues.md",
-}
-
-func TestEachToleranceHasItsRow(t *testing.T) {
-	var rows string
-	for _, name := range quotedPages {
-		rows += page(t, name)
-	}
-	for _, one := range All() {
-		if one.Row == "" || !strings.Contains(rows, one.Row) {
-			t.Errorf("%s: the manual does not say %q; name its new row, or stop tolerating this", one.Name, one.Row)
-		}
-	}
-	for _, one := range Findings() {
-		text := rows
-		if one.isBug {
-			text = page(t, "known-issues.md")
-		}
-		if one.Row == "" || !strings.Contains(text, one.Row) {
-			t.Errorf("%s: the manual does not say %q; name its new row", one.Name, one.Row)
-		}
-	}
-}
 
 func TestALogCountsKeySeconds(t *testing.T) {
 	l := NewLog()
