@@ -27,7 +27,7 @@
 // nodes wait, and their logs, /readyz and `quoratectl cluster status` say so.
 //
 // A node that has lost its data directory has no vote any more. Package raftnode says why. It
-// waits until somebody admits it, like any new node. docs/operate.md has the commands.
+// waits until somebody admits it, like any new node. docs/cluster.md has the commands.
 //
 // Do not restore the data directory of a single node from a copy. It lacks everything
 // that came after the copy, and no other node can notice this.

@@ -34,7 +34,7 @@ regions:
 # rules: /etc/quorate/rules
 # If all nodes have the same directory, like a ConfigMap, it may also change while a node is stopped.
 # rules_shared: true
-# Or those of Envoy Gateway, see docs/gateways.md#envoy-gateway.
+# Or those of Envoy Gateway, see docs/envoy-gateway.md.
 # rules: xds://envoy-gateway:18001?certs=/certs
 
 # Listen and advertise addresses. With `admin_addr: ":7680"`, other hosts get
@@ -53,7 +53,7 @@ tls_ca: /etc/quorate/ca.crt
 # Revoked identities or serial numbers, one per line. The file must exist, and is reread without a restart.
 # revoked_file: /etc/quorate/revoked
 
-# For billing systems, see docs/billing.md: the HTTP API, and the webhook for billing events.
+# For billing systems, see docs/customers.md and docs/invoices.md: the HTTP API, and the webhook.
 # Clients of the API check the host name, so issue the certificate with --host.
 # api_addr: ":7690"
 # webhook_url: https://billing.example.com/quorate

@@ -20,7 +20,7 @@ func TestWorldsThatOnceBrokeAPromise(t *testing.T) {
 	})
 }
 
-// Each file is a world that still breaks a promise. The test keeps the list in docs/known-issues.md reproducible.
+// Each file is a world that still breaks a promise. The test keeps the list in docs/guarantees.md reproducible.
 func TestWorldsThatStillBreakAPromise(t *testing.T) {
 	if open, _ := filepath.Glob("testdata/open/*.yaml"); len(open) == 0 {
 		t.Skip("no scenario is open")

@@ -18,12 +18,16 @@ const (
 	trafficLog   = "sim/traffic/testdata/nginx.log"
 )
 
-// The page shows all that its commands print.
+// The pages show all that their commands print.
 func TestCommandsOnThePage(t *testing.T) {
 	t.Chdir("../..")
-	page, err := os.ReadFile("docs/simulator.md")
-	if err != nil {
-		t.Fatal(err)
+	var page []byte
+	for _, path := range []string{"docs/simulator.md", "sim/README.md"} {
+		text, err := os.ReadFile(path)
+		if err != nil {
+			t.Fatal(err)
+		}
+		page = append(page, text...)
 	}
 	_, scenario, _ := strings.Cut(string(page), "```yml\n")
 	scenario, _, _ = strings.Cut(scenario, "```")
@@ -33,7 +37,7 @@ func TestCommandsOnThePage(t *testing.T) {
 	}
 	examples := regexp.MustCompile("(?s)\\$ bin/quorate-sim ([^\n]*)\n(.*?)```").FindAllStringSubmatch(string(page), -1)
 	if len(examples) != 2 {
-		t.Fatalf("the page has %d examples, want a replay and a scenario", len(examples))
+		t.Fatalf("the pages have %d examples, want a replay and a scenario", len(examples))
 	}
 	digest := regexp.MustCompile(`(?m)^ledger .*$`) // changes with the encoding of the state, which no reader minds
 	words := func(output string) []string { return strings.Fields(digest.ReplaceAllString(output, "ledger")) }

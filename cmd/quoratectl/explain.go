@@ -132,4 +132,4 @@ const explainFields = `With --details:
   DEMAND/S, ADMITTED/S,   ten-second averages: exact for the 64 busiest and the 64 most denied keys;
   DENIED/S                otherwise denied tokens can show as admitted
   REPORTED                the age of these figures
-  DRY RUN                 the region's verdict on this limit alone (docs/reference/reasons.md)`
+  DRY RUN                 the region's verdict on this limit alone (docs/troubleshooting.md#reasons)`

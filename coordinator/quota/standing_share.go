@@ -50,7 +50,7 @@ func (l Limit) WeightOf(region string, table Shares) (weight, total int64) {
 
 // StandingShare returns the part of the limit that a region can use without asking the
 // coordinators. It has f = floor(standing * weight/total * burst) whole tokens of burst, and the
-// same fraction of the rate, rounded down. docs/guarantees.md explains standing shares.
+// same fraction of the rate, rounded down. docs/how-it-works.md explains standing shares.
 func (l Limit) StandingShare(region string, table Shares) Capacity {
 	if l.Whole {
 		return l.Capacity

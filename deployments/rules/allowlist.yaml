@@ -1,6 +1,6 @@
 # An allowlist: networks that are exempt from the limits by IP address, such as those of a search engine's crawler.
 # These rules fit the gateway samples once you set their domain to `site`. For a long list that changes, generate a
-# separate file, as "Long allowlists" in docs/reference/rules.md shows.
+# separate file, as "Networks" in docs/reference/rule-keys.md shows.
 domain: site
 enforcement: local_first
 descriptors:

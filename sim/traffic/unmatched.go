@@ -38,7 +38,7 @@ func (s *shapes) matchesWithoutQuery(one *shape, entries []rules.Entry) bool {
 // queryWarning is for the report if queries keep descriptors of the shape from matching.
 func (s *shape) queryWarning() string {
 	return fmt.Sprintf("%s of the descriptors with %s match no rule only because Envoy's :path includes the query. "+
-		"Let Envoy send the path without it, as in docs/reference/gateways.md#paths.", number(s.missedByQuery), s)
+		"Let Envoy send the path without it, as in docs/gateways.md#paths-behind-envoy.", number(s.missedByQuery), s)
 }
 
 // addUnmatched fills in what a report says about them. Its example is of the shape that matches least often.

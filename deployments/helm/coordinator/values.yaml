@@ -57,7 +57,7 @@ image: ""     # default: ghcr.io/quorate/quorate in the version of this chart
 storage: 5Gi
 storageClass: ""     # default: that of the Kubernetes cluster
 # The request is for 50,000 accounts. A customer has one for each budget or meter, and keeps it for four periods after
-# leaving: 50,000 new users a month need 2Gi or more. See docs/budgets.md#memory-sizing.
+# leaving: 50,000 new users a month need 2Gi or more. See docs/capacity.md#memory-sizing.
 # A memory limit also sets GOMEMLIMIT, to 90 % of it. Set no CPU limit: see docs/kubernetes.md#resources.
 resources:
   requests: {cpu: "2", memory: 512Mi}

@@ -31,7 +31,7 @@ const (
 // Erasures removes what the cluster knows of customers.
 type ErasuresClient interface {
 	// Removes all that has the customer's keys, in any position: records, use, closed periods, events, custom rate limits, temporary
-	// limits and blocks. It cannot be undone, and may be sent again. docs/erasure.md says what remains.
+	// limits and blocks. It cannot be undone, and may be sent again. docs/customers.md says what remains.
 	EraseCustomer(ctx context.Context, in *EraseCustomerRequest, opts ...grpc.CallOption) (*EraseCustomerResponse, error)
 }
 
@@ -60,7 +60,7 @@ func (c *erasuresClient) EraseCustomer(ctx context.Context, in *EraseCustomerReq
 // Erasures removes what the cluster knows of customers.
 type ErasuresServer interface {
 	// Removes all that has the customer's keys, in any position: records, use, closed periods, events, custom rate limits, temporary
-	// limits and blocks. It cannot be undone, and may be sent again. docs/erasure.md says what remains.
+	// limits and blocks. It cannot be undone, and may be sent again. docs/customers.md says what remains.
 	EraseCustomer(context.Context, *EraseCustomerRequest) (*EraseCustomerResponse, error)
 	mustEmbedUnimplementedErasuresServer()
 }

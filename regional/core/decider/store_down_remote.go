@@ -19,8 +19,8 @@ import (
 //     pay it, the leader approves it from a tally of what is stranded in this region (store_down_approvals.go);
 //  3. one unpaid hit, if no remote charge can be made or none is answered. A remote charge repays it later.
 //
-// Each can exceed the limit only by a constant: docs/guarantees.md adds them up. A store that answers can need the same
-// charges, and routeOf says when.
+// Each can exceed the limit only by a constant: docs/internals/design.md adds them up. A store that answers can need
+// the same charges, and routeOf says when.
 
 // longestPause bounds for how long a key makes no charge after the leader has denied one.
 const longestPause = time.Second

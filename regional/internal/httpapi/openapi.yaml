@@ -406,7 +406,7 @@ components:
         retry_after_s: {type: integer, format: int64, minimum: 1, description: "Same as Retry-After, if the check was shed."}
     Reason:
       type: string
-      description: The reason for the decision. docs/reference/reasons.md explains each, and later releases add more.
+      description: The reason for the decision. docs/troubleshooting.md explains each, and later releases add more.
       examples:
         - within_lease
         - standing_share

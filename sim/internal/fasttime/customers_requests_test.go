@@ -205,7 +205,7 @@ func (c *customer) firstHits() error {
 }
 
 // switchPlan sends the first request of the other plan. After a downgrade of a strict budget, that may still pass on
-// the allowance of the larger plan (docs/reference/billing/budgets.md#which-plan-a-customer-has).
+// the allowance of the larger plan (docs/reference/billing.md#plans).
 func (c *customer) switchPlan(region string) error {
 	c.account.SwitchPlan()
 	switch {

@@ -7,7 +7,7 @@ import (
 	"github.com/quorate/quorate/regional/enforce"
 )
 
-// This is a cost of local_first that docs/reference/rules.md names.
+// This is a cost of local_first that docs/reference/rule-keys.md names.
 func TestAProbeOfALocalFirstRateLimitKnowsOnlyItsRegion(t *testing.T) {
 	t.Parallel()
 	runVisitors(t, 3, visitorRules("local_first", tenPerHour), func(w *world, _ []string) {

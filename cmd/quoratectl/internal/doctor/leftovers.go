@@ -21,6 +21,6 @@ func checkLeftovers(regions []*quoratev1.Region) []check {
 		Check: "leftovers", OK: true,
 		Found: "Redis in " + strings.Join(names, ", ") + " may keep keys that name former customers, which no limit uses",
 		Advice: "SCAN fails there, and the agents' log says why. If it is refused, run ACL SETUSER USER +scan on each " +
-			"server. Behind a sharding proxy, delete the keys by hand: see docs/redis.md#optional-permissions",
+			"server. Behind a sharding proxy, delete the keys by hand: see docs/redis.md#keys-of-former-customers",
 	}}
 }

@@ -21,15 +21,16 @@ const limit, budget = 10, 25
 // manual returns the first block of docs/clients.md that is in a language.
 func manual(t *testing.T, language string) string {
 	t.Helper()
-	return firstBlock(t, "docs/clients.md", language)
+	return firstBlock(t, "docs/clients.md", "## Middleware", language)
 }
 
-// firstBlock does the same for any page.
-func firstBlock(t *testing.T, page, language string) string {
+// firstBlock returns the first block in a language that follows a heading of a page.
+func firstBlock(t *testing.T, page, heading, language string) string {
 	t.Helper()
-	parts := strings.Split(harness.Read(t, "../../"+page), "```"+language+"\n")
+	_, section, _ := strings.Cut(harness.Read(t, "../../"+page), "\n"+heading+"\n")
+	parts := strings.Split(section, "```"+language+"\n")
 	if len(parts) < 2 {
-		t.Fatalf("%s has no block of %s", page, language)
+		t.Fatalf("%s has no block of %s after %q", page, language, heading)
 	}
 	block, _, _ := strings.Cut(parts[1], "```")
 	return block
@@ -45,7 +46,7 @@ func patient(agent string) *strings.Replacer {
 // gives back one request in half an hour. The limits become strict, so that two regions admit an exact number.
 func rulesOfTheManual(t *testing.T) string {
 	t.Helper()
-	_, tokens, _ := strings.Cut(firstBlock(t, "docs/costs.md", "yaml"), "descriptors:\n")
+	_, tokens, _ := strings.Cut(firstBlock(t, "docs/plans.md", "## Reserve and settle", "yaml"), "descriptors:\n")
 	document := manual(t, "yaml") + tokens
 	return strings.NewReplacer(
 		"minute, requests_per_unit: 100,", fmt.Sprintf("hour, unit_multiplier: 5, requests_per_unit: %d,", limit),

@@ -13,7 +13,7 @@ import (
 	"github.com/quorate/quorate/deployments/internal/e2e/harness"
 )
 
-// Applications that stream. Node's has the handler of docs/costs.md, and Python's does the same. Their model yields
+// Applications that stream. Node's has the handler of docs/clients.md, and Python's does the same. Their model yields
 // 7 tokens. It ends the first answer, fails in the second, and then goes on slowly for as long as the customer stays.
 const (
 	pythonChat = `import asyncio, itertools
@@ -75,7 +75,8 @@ MANUAL`
 
 // testStreamOfTheManual wants each stream to cost its tokens, and not its estimate of 2,000.
 func testStreamOfTheManual(t *testing.T, p *project, agent, language, file, application string) {
-	application = strings.Replace(application, "MANUAL", firstBlock(t, "docs/costs.md", "js"), 1)
+	handler := firstBlock(t, "docs/clients.md", "## Costs that are known afterwards", "js")
+	application = strings.Replace(application, "MANUAL", handler, 1)
 	harness.Write(t, p.dir, file, patient(agent).Replace(application))
 	chat := p.start(t, "chat", "QUORATE_CLIENT_TOKEN="+token) + "/chat"
 	for _, c := range []struct {

@@ -245,7 +245,7 @@ func testLeavingFreesPlaces(t *testing.T, key, agent string) {
 	}
 }
 
-// docs/reference/rules.md says why a shaped limit is different.
+// docs/reference/rule-keys.md says why a shaped limit is different.
 func testLeavingKeepsShapedTurns(t *testing.T, key, agent string) {
 	began := time.Now()
 	waitAndLeave(t, key, agent)

@@ -26,7 +26,7 @@ func TestGatewayOfThePage(t *testing.T) {
 		case strings.HasPrefix(b.Text, "python3 "):
 			keepRunning(t, t.TempDir(), strings.Replace(b.Text, "9000", portOf(t, app), 1))
 			answers(t, "the application", "http://"+app)
-		case b.Language == "yml":
+		case strings.HasPrefix(b.Text, "# try-envoy.yml"):
 			gateway = samples[0].ofThePage(t, "try-envoy.yml", b.Text)
 		case b.Language == "nginx":
 			gateway = samples[1].ofThePage(t, "try-nginx.conf", b.Text)

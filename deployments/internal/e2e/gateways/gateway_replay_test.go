@@ -108,10 +108,10 @@ func (s setup) writingTo(file string) setup {
 	return s
 }
 
-// pathEntryOfThePage returns the entry with which docs/reference/gateways.md lets Envoy send a path without its query.
+// pathEntryOfThePage returns the entry with which docs/gateways.md lets Envoy send a path without its query.
 func pathEntryOfThePage(t *testing.T) string {
 	t.Helper()
-	const page = "../docs/reference/gateways.md"
+	const page = "../docs/gateways.md"
 	blocks := harness.Blocks(page, harness.Read(t, page))
 	i := slices.IndexFunc(blocks, func(b harness.Block) bool { return strings.Contains(b.Text, "descriptor_key: path") })
 	if i < 0 {

@@ -17,7 +17,7 @@ import (
 // oldVersion is below that of every release.
 const oldVersion = "0.0.1"
 
-// oneMachine stands for the tools of docs/upgrade.md other than apt. Only the first machine exists, as the directory
+// oneMachine stands for the tools of docs/cluster.md other than apt. Only the first machine exists, as the directory
 // $root. make does to bin/release what `make release` does.
 const oneMachine = `set -e
 make() { rm -r bin/release; mkdir bin/release; cp "$new" bin/release/quorate_new_linux_amd64.deb; }
@@ -26,11 +26,11 @@ scp() { if [[ $2 = root@c1.* ]]; then cp "$1" "$root/${2#*:}"; fi; }
 ssh() { if [[ $1 = root@c1.* ]]; then shift; "${@/#\/tmp/$root/tmp}"; fi; }
 `
 
-// The commands of docs/upgrade.md install the new package with the real apt, and then the old one again. The operator's
+// The commands of docs/cluster.md install the new package with the real apt, and then the old one again. The operator's
 // settings outlast both, although the two packages have different samples of them.
 func TestTheUpgradeGuideGoesBack(t *testing.T) {
 	blocks := regexp.MustCompile("(?ms)^```\n((?:mkdir|for host).*?)^```$").
-		FindAllStringSubmatch(harness.Read(t, "../docs/upgrade.md"), -1)
+		FindAllStringSubmatch(harness.Read(t, "../docs/cluster.md"), -1)
 	if len(blocks) != 2 {
 		t.Fatalf("the page has %d blocks that install a package, want one up and one back", len(blocks))
 	}

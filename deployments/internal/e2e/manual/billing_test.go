@@ -10,28 +10,33 @@ import (
 	"github.com/quorate/quorate/deployments/internal/e2e/harness"
 )
 
-// The guides on budgets and costs run as the quick starts do.
+// The examples of a quota and of a reservation run as the quick starts do.
 func TestBillingDoesWhatItShows(t *testing.T) {
-	for _, name := range []string{"budgets", "costs"} {
+	for name, section := range map[string]string{
+		"budgets": "Quotas, spending caps and meters",
+		"costs":   "Reserve and settle",
+	} {
 		t.Run(name, func(t *testing.T) {
-			p, dir := billingPages(t, name)
+			p, dir := billingPages(t, readPage(t, plansPage).sections(t, section))
 			play(t, dir, p, 300)
 		})
 	}
 }
+
+const plansPage = "../docs/plans.md"
 
 // startsDev is the command with which a page starts quorate-dev.
 var startsDev = regexp.MustCompile(`(?m)^bin/quorate-dev (.+)$`)
 
 // billingPages joins pages of docs, and returns them with a directory that has the binaries. Their quorate-dev runs
 // in the background, and their budgets wait long enough for a busy machine.
-func billingPages(t *testing.T, names ...string) (p page, dir string) {
+func billingPages(t *testing.T, parts ...page) (p page, dir string) {
 	t.Helper()
 	dir = t.TempDir()
 	harness.Must(t, os.Symlink(harness.Binaries(t), filepath.Join(dir, "bin")))
-	p.path = "../docs/" + strings.Join(names, "+") + ".md"
-	for _, name := range names {
-		p.text += readPage(t, "../docs/"+name+".md").text
+	p.path = parts[0].path
+	for _, part := range parts {
+		p.text += part.text
 	}
 	p.text = startsDev.ReplaceAllStringFunc(p.text, func(command string) string {
 		arguments := strings.TrimPrefix(command, "bin/quorate-dev ")

@@ -31,11 +31,14 @@ type billingReference struct {
 	httpNames *strings.Replacer
 	// objects are the schemas that a table has linked to.
 	objects []string
+	// answers has the first route with each schema of an answer.
+	answers map[string]string
 }
 
 // coordinatorAPISections describes each route of the coordinators' API, and then the objects that they share.
 func coordinatorAPISections(t *testing.T, _ string) string {
 	var notes struct {
+		Rules    string
 		Examples []apiExample
 		Meanings map[string]string
 	}
@@ -47,13 +50,14 @@ func coordinatorAPISections(t *testing.T, _ string) string {
 		}
 	}
 	r := &billingReference{
-		t: t, document: document, httpNames: httpNames(document),
+		t: t, document: document, httpNames: httpNames(document), answers: map[string]string{},
 		meanings: notes.Meanings, unused: maps.Clone(notes.Meanings),
 	}
-	server := startExampleServer(t)
+	server := startExampleServer(t, notes.Rules)
 	var sections strings.Builder
 	for _, example := range notes.Examples {
-		sections.WriteString(r.routeSection(example, server.transcript(t, example)))
+		server.call(t, example)
+		sections.WriteString(r.routeSection(example))
 	}
 	sections.WriteString(r.objectSections())
 	for key := range r.unused {
@@ -72,17 +76,21 @@ func httpNames(document openAPI) *strings.Replacer {
 	return strings.NewReplacer(pairs...)
 }
 
-func (r *billingReference) routeSection(example apiExample, transcript string) string {
+func (r *billingReference) routeSection(example apiExample) string {
 	operation := r.document.at("paths", example.Path, strings.ToLower(example.method()))
 	id := operation.text("operationId")
-	section := fmt.Sprintf("### %s %s\n\n%s\n\n%s\n",
-		example.method(), example.Path, r.meaning(id, operation.text("summary")), transcript)
+	section := fmt.Sprintf("### %s %s\n\n%s\n\n%s\n\n",
+		example.method(), example.Path, r.meaning(id, operation.text("summary")), example.markdown())
 	if example.Body == "" {
 		section += r.queryTable(operation)
 	} else {
-		section += r.fieldsTable("field of the request", schemaName(operation.at("parameters").items()[0].at("schema")))
+		section += r.fieldsTable(requestField, schemaName(operation.at("parameters").items()[0].at("schema")))
 	}
 	answer := schemaName(operation.at("responses", "200", "schema"))
+	if earlier, ok := r.answers[answer]; ok {
+		return section + "The answer is that of " + asCode(earlier) + ".\n\n"
+	}
+	r.answers[answer] = example.Path
 	if comment := commentOf(r.document.at("definitions", answer)); comment != "" {
 		section += r.meaning(answer, comment) + "\n\n"
 	}
@@ -114,10 +122,17 @@ func (r *billingReference) queryTable(operation openAPI) string {
 	return markdownTable([]string{"query parameter", "type", "meaning"}, rows)
 }
 
+const requestField = "field of the request"
+
+// fieldsTable explains the fields of a request in full. Of all others, it says only what they are.
 func (r *billingReference) fieldsTable(title, schema string) string {
 	var rows [][]string
 	for name, field := range r.document.at("definitions", schema, "properties").entries() {
-		rows = append(rows, []string{asCode(name), r.typeOf(field), r.meaning(schema+"."+name, commentOf(field))})
+		meaning := r.meaning(schema+"."+name, commentOf(field))
+		if title != requestField {
+			meaning = firstSentence(meaning)
+		}
+		rows = append(rows, []string{asCode(name), r.typeOf(field), meaning})
 	}
 	return markdownTable([]string{title, "type", "meaning"}, rows)
 }

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"os/exec"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
@@ -12,13 +13,14 @@ import (
 
 // help is what `--help` prints for a command.
 type help struct {
-	text        string     // the description, the usage and the examples
+	usage       string     // the first line under "Usage:"
 	subcommands [][]string // the name and the summary of each
 	flags       [][]string // the name with its argument and the meaning of each, without those of its parents
 }
 
 var (
 	helpList       = regexp.MustCompile(`(?m)^(?:[\w ]+ Commands|Flags):$`)
+	usageLine      = regexp.MustCompile(`(?m)^Usage:\n  (.+?)(?: \[flags\])?$`)
 	subcommandLine = regexp.MustCompile(`(?m)^  ([a-z][a-z-]*) +([A-Z].*)$`)
 	flagLines      = regexp.MustCompile(`(?m)^ {2,6}((?:-\w, )?--\S+(?: \S+)?)  +(.*(?:\n {8,}.*)*)`)
 )
@@ -34,7 +36,11 @@ func helpOf(t *testing.T, command string) (h help) {
 	if start == nil {
 		t.Fatalf("%s --help lists no flags:\n%s", command, out)
 	}
-	h.text = strings.TrimSpace(own[:start[0]])
+	usage := usageLine.FindStringSubmatch(own)
+	if usage == nil {
+		t.Fatalf("%s --help has no usage:\n%s", command, out)
+	}
+	h.usage = usage[1]
 	lists := own[start[0]:]
 	for _, m := range subcommandLine.FindAllStringSubmatch(lists, -1) {
 		if m[1] != "help" && m[1] != "completion" {
@@ -79,10 +85,10 @@ func settingsTable(t *testing.T, program string) string {
 	return markdownTable([]string{"setting", "default", "meaning"}, rows)
 }
 
-// commandSections has a table of a program's commands, and then a section for each.
+// commandSections has a program's own flags, and then a section for each of its commands.
 func commandSections(t *testing.T, program string) string {
-	var index [][]string
 	var sections strings.Builder
+	var explained flagList
 	var visit func(command string, h help)
 	visit = func(parent string, h help) {
 		for _, sub := range h.subcommands {
@@ -92,24 +98,42 @@ func commandSections(t *testing.T, program string) string {
 				visit(command, below)
 				continue
 			}
-			name := strings.TrimPrefix(command, program+" ")
-			anchor := strings.ReplaceAll(command, " ", "-")
-			index = append(index, []string{fmt.Sprintf("[`%s`](#%s)", name, anchor), asProse(sub[1])})
-			fmt.Fprintf(&sections, "### %s\n\n%s", command, below.markdown())
+			fmt.Fprintf(&sections, "### %s\n\n", command)
+			if below.usage != command {
+				fmt.Fprintf(&sections, "%s\n\n", asCode(below.usage))
+			}
+			fmt.Fprintf(&sections, "%s.\n\n%s", asProse(sub[1]), explained.markdown(below.flags))
 		}
 	}
 	top := helpOf(t, program)
+	sections.WriteString(explained.markdown(top.flags))
 	visit(program, top)
-	return top.markdown() + markdownTable([]string{"command", "purpose"}, index) + sections.String()
+	return sections.String()
 }
 
-// markdown returns the text as it is printed, and a table of the flags that are not settings.
-func (h help) markdown() string {
+// flagList has the name and the meaning of each flag that the page has explained so far.
+type flagList [][]string
+
+// markdown returns a table of the flags that are not settings. It only names those that are on the list already.
+func (l *flagList) markdown(flags [][]string) string {
 	var rows [][]string
-	for _, flag := range h.flags {
-		if !variableNote.MatchString(flag[1]) {
+	var repeated []string
+	for _, flag := range flags {
+		isExplained := slices.ContainsFunc(*l, func(other []string) bool { return slices.Equal(other, flag) })
+		switch {
+		case variableNote.MatchString(flag[1]):
+		case isExplained:
+			repeated = append(repeated, longFlag.FindString(flag[0]))
+		default:
+			*l = append(*l, flag)
 			rows = append(rows, []string{asCode(flag[0]), asProse(flag[1])})
 		}
 	}
-	return "```text\n" + h.text + "\n```\n\n" + markdownTable([]string{"flag", "meaning"}, rows)
+	text := markdownTable([]string{"flag", "meaning"}, rows)
+	if len(repeated) > 0 {
+		text += "As above: " + asCode(repeated...) + ".\n\n"
+	}
+	return text
 }
+
+var longFlag = regexp.MustCompile(`--\S+`)

@@ -44,7 +44,7 @@ func metricsTable(t *testing.T, argument string) string {
 		harness.Must(t, err)
 		labels := labelName.FindAllString(labelValue.ReplaceAllString(m[3]+","+m[4], ""), -1)
 		if strings.HasPrefix(m[1], prefix) {
-			rows = append(rows, []string{asCode(m[1]), asCode(labels...), asProse(meaning)})
+			rows = append(rows, []string{asCode(m[1]), asCode(labels...), asProse(firstSentence(meaning))})
 		}
 	}
 	// A metric with a constant label has a description for each value.

@@ -42,6 +42,12 @@ func operationSection(t *testing.T, argument string) string {
 	return section + markdownTable([]string{"status", "meaning"}, statuses)
 }
 
+// queryParameters lists only the parameters of an operation of the agent, like "get /v1/check".
+func queryParameters(t *testing.T, argument string) string {
+	method, path, _ := strings.Cut(argument, " ")
+	return parametersTable(readOpenAPI(t, agentOpenAPI).at("paths", path, method))
+}
+
 // schemaTable lists the fields of one of the agent's schemas.
 func schemaTable(t *testing.T, name string) string {
 	return fieldsTable(readOpenAPI(t, agentOpenAPI).at("components", "schemas", name))

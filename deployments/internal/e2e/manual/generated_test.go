@@ -14,14 +14,15 @@ var partFromCode = regexp.MustCompile(`(?s)(<!-- from the code: (\w+) ?([^\n]*) 
 
 // generators return Markdown.
 var generators = map[string]func(t *testing.T, argument string) string{
-	"settings":  settingsTable,
-	"commands":  commandSections,
-	"metrics":   metricsTable,
-	"routes":    routesTable,
-	"operation": operationSection,
-	"fields":    schemaTable,
-	"headers":   headersTable,
-	"api":       coordinatorAPISections,
+	"settings":   settingsTable,
+	"commands":   commandSections,
+	"metrics":    metricsTable,
+	"routes":     routesTable,
+	"operation":  operationSection,
+	"parameters": queryParameters,
+	"fields":     schemaTable,
+	"headers":    headersTable,
+	"api":        coordinatorAPISections,
 }
 
 // The reference says what the help texts, the metrics and the OpenAPI documents say. To change a generated part, edit
@@ -71,6 +72,17 @@ func markdownTable(header []string, rows [][]string) string {
 		writeRow(row)
 	}
 	return table.String() + "\n"
+}
+
+// sentenceEnd is the end of a sentence that another one follows.
+var sentenceEnd = regexp.MustCompile(`\. [A-Z]`)
+
+// firstSentence returns the beginning of a help text, which says what a thing is.
+func firstSentence(help string) string {
+	if end := sentenceEnd.FindStringIndex(help); end != nil {
+		return help[:end[0]+1]
+	}
+	return help
 }
 
 // asCode returns names as a list in code font.

@@ -59,11 +59,11 @@ $ psql -Atc "SELECT DISTINCT day, org, used FROM usage_history WHERE org <> 'acm
 2026-03-16|end%0A\.%0Aof data|79
 `
 
-// The page's files load the exports of the company of "Selling plans" into a real PostgreSQL.
+// The page's files load the exports of the company of "Sell plans" into a real PostgreSQL.
 func TestUseByDayDoesWhatItShows(t *testing.T) {
 	t.Parallel()
-	selling, dir := billingPages(t, "selling")
-	rules, _, _ := strings.Cut(selling.text, "\n## 2. ")
+	selling, dir := billingPages(t, readPage(t, plansPage).sections(t, "Sell plans"))
+	rules, _, _ := strings.Cut(selling.text, "\n### 2. ")
 	p := readPage(t, "usage-history/README.md")
 	saveFiles(t, dir, p)
 	harness.Must(t, os.CopyFS(dir, os.DirFS("usage-history")))

@@ -58,7 +58,7 @@ func guideRules(t *testing.T, more map[string]int) string {
 	const plan = `- {key: plan, value: %s, descriptors: [{key: org, rate_limit: {unit: month, requests_per_unit: %d,
     quota: {enforcement: local_first, counter: tokens, notify_at: [80%%, 100%%], overage: true}}}]}
 `
-	rules := readPage(t, "../docs/selling.md").blocks()[0].Text
+	rules := readPage(t, plansPage).sections(t, "Sell plans").blocks()[0].Text
 	for name, included := range more {
 		rules += fmt.Sprintf(plan, name, included)
 	}

@@ -21,7 +21,7 @@ until test -e ready; do kill -0 $$!; sleep 0.05; done`
 // The guides that need only quorate-dev print what they show. Their hidden steps wait for reports between the regions.
 func TestLimitGuidesDoWhatTheyShow(t *testing.T) {
 	t.Parallel()
-	for i, name := range []string{"enforcement", "rules"} {
+	for i, name := range []string{"how-it-works", "rules"} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			dir := t.TempDir()

@@ -54,8 +54,8 @@ func TestNamedMetricsExist(t *testing.T) {
 	generated := readPage(t, referenceDir+"metrics.md").text
 	note := func(path, text string) {
 		for _, m := range metric.FindAllStringSubmatch(text, -1) {
-			// The reference also names metrics that only failures bring. Its generated page shows that they exist.
-			isKnown := strings.HasPrefix(path, referenceDir) && strings.Contains(generated, asCode(m[1]))
+			// The manual also names metrics that only failures bring. Its generated page shows that they exist.
+			isKnown := strings.HasPrefix(path, "../docs/") && strings.Contains(generated, asCode(m[1]))
 			if !isKnown {
 				places[m[1]] = append(places[m[1]], path)
 			}

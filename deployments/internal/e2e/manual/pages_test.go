@@ -88,6 +88,31 @@ func (p page) names(t *testing.T, section string) map[string]bool {
 	return all
 }
 
+// sections returns the page with only the sections under these headings of the second level. All other lines are empty,
+// so that each keeps its number.
+func (p page) sections(t *testing.T, titles ...string) page {
+	t.Helper()
+	var text strings.Builder
+	found := 0
+	isKept := false
+	for line := range strings.Lines(p.text) {
+		if title, ok := strings.CutPrefix(line, "## "); ok {
+			isKept = slices.Contains(titles, strings.TrimSpace(title))
+			if isKept {
+				found++
+			}
+		}
+		if !isKept {
+			line = "\n"
+		}
+		text.WriteString(line)
+	}
+	if found != len(titles) {
+		t.Fatalf("%s has %d of the sections %q", p.path, found, titles)
+	}
+	return page{p.path, text.String()}
+}
+
 func (p page) blocks() []harness.Block { return harness.Blocks(p.path, p.text) }
 
 // Every block of YAML on every page is a rule document, or a list of descriptors.
@@ -176,7 +201,8 @@ var manualPage = regexp.MustCompile(`\b(docs/(?:[a-z-]+/)*(?:[a-z0-9-]+|README)\
 // Comments, messages and samples name pages of the manual, and these are there.
 func TestPagesThatTheCodeNamesExist(t *testing.T) {
 	named := 0
-	for _, f := range repositoryFiles(t, ".go", ".yaml", ".py", ".conf", ".service", ".sh", ".tpl", ".proto", ".lua") {
+	for _, f := range repositoryFiles(t, ".go", ".yaml", ".py", ".conf", ".service", ".sh", ".tpl", ".proto", ".lua",
+		".ts", ".txt", ".txtar", ".json") {
 		for _, m := range manualPage.FindAllStringSubmatch(f.text, -1) {
 			named++
 			if text, err := os.ReadFile("../" + m[1]); err != nil || m[2] != "" && !anchors(string(text))[m[2]] {
@@ -189,41 +215,51 @@ func TestPagesThatTheCodeNamesExist(t *testing.T) {
 	}
 }
 
-// indexOf returns the page that lists a page, and the link that it needs. That is the README of the page's directory.
-// A directory without one has its index beside it, like billing.md for billing/.
-func indexOf(path string) (index, target string) {
-	dir, name := filepath.Split(path)
-	above, dirName := filepath.Split(filepath.Clean(dir))
-	if name == "README.md" { // the directory above lists this one
-		return above + "README.md", dirName + "/" + name
-	}
-	if _, err := os.Stat(dir + "README.md"); err != nil {
-		return above + dirName + ".md", dirName + "/" + name
-	}
-	return dir + "README.md", name
-}
-
-// Each directory of the manual lists its pages in its index, which is the only way to some of them.
+// The index is the only way to some pages of the manual.
 func TestTheIndexHasEveryPage(t *testing.T) {
+	index := readPage(t, "../docs/README.md")
 	for _, p := range pages(t) {
-		index, target := indexOf(p.path)
-		if !strings.HasPrefix(index, "../docs/") {
+		target, isInManual := strings.CutPrefix(p.path, "../docs/")
+		if !isInManual || p.path == index.path || target == vocabulary {
 			continue
 		}
-		if !strings.Contains(readPage(t, index).text, "]("+target+")") {
-			t.Errorf("add %s to %s", target, index)
+		if !strings.Contains(index.text, "]("+target+")") {
+			t.Errorf("add %s to %s", target, index.path)
 		}
+	}
+}
+
+// vocabulary explains the words of the code, and is no page of the manual.
+const vocabulary = "internals/vocabulary.md"
+
+// Words are counted as by `wc -w`, so examples, generated parts and the bars of tables count too.
+func TestThePagesStayShort(t *testing.T) {
+	const maxInManual, maxElsewhere = 60_000, 22_000
+	var inManual, elsewhere int
+	for _, p := range pages(t) {
+		words := len(strings.Fields(p.text))
+		if name, ok := strings.CutPrefix(p.path, "../docs/"); ok && name != vocabulary {
+			inManual += words
+		} else {
+			elsewhere += words
+		}
+	}
+	if inManual > maxInManual {
+		t.Errorf("docs/ has %d words, want at most %d; leave out what few readers need", inManual, maxInManual)
+	}
+	if elsewhere > maxElsewhere {
+		t.Errorf("the other pages have %d words, want at most %d", elsewhere, maxElsewhere)
 	}
 }
 
 func TestOpenScenariosNameTheirKnownIssue(t *testing.T) {
-	sections := anchors(readPage(t, "../docs/known-issues.md").text)
-	issueLink := regexp.MustCompile(`docs/known-issues\.md#([\w-]+)`)
+	sections := anchors(readPage(t, "../docs/guarantees.md").text)
+	issueLink := regexp.MustCompile(`docs/guarantees\.md#([\w-]+)`)
 	open, _ := filepath.Glob("../sim/testdata/open/*.yaml")
 	for _, file := range open {
 		m := issueLink.FindStringSubmatch(readPage(t, file).text)
 		if m == nil || !sections[m[1]] {
-			t.Errorf("%s names no section of docs/known-issues.md; add a comment with that path and the anchor", file)
+			t.Errorf("%s names no section of docs/guarantees.md; add a comment with that path and the anchor", file)
 		}
 	}
 }

@@ -37,8 +37,8 @@ func TestProceduresDoWhatTheyShow(t *testing.T) {
 		{"install", "cluster"},
 		{"failover"},
 		{"operate", "troubleshooting", "one-customer"},
-		{"security", "reference/security"},
-		{"upgrade", "reference/operations", "redis"},
+		{"security"},
+		{"upgrade", "nodes", "redis"},
 	} {
 		t.Run(names[0], func(t *testing.T) {
 			t.Parallel()
@@ -54,7 +54,7 @@ func TestProceduresDoWhatTheyShow(t *testing.T) {
 // playProcedures sets up the cluster of docs/install.md, and runs the commands of the named pages on it, under load.
 // The processes, their settings, mTLS and Redis are real. testdata/procedures/machines.sh stands in for the machines,
 // ssh and systemd. Clusters that run at the same time need different numbers, from 0 to 9.
-// The outputs of docs/install.md are compared only if it is named, because docs/upgrade.md gets an older cluster.
+// The outputs of docs/install.md are compared only if it is named, because the upgrade gets an older cluster.
 // With automaticFailback, the load does not avoid a lost region, although docs/failover.md asks for that.
 func playProcedures(t *testing.T, number int, names []string, automaticFailback bool) {
 	harness.SkipUnlessLinux(t, "loopback aliases, bash 4 and GNU sed")
@@ -87,12 +87,33 @@ func playProcedures(t *testing.T, number int, names []string, automaticFailback 
 	checkAudit(t, dir)
 }
 
-// withHiddenSteps returns the blocks of docs/NAME.md, and between them the set-up, faults and checks of
+// partsOfPages are the procedures that share a page: its name, and then their sections.
+var partsOfPages = map[string][]string{
+	"cluster": {"cluster", "Replace a node", "Rolling restarts", "Regions", "Backups"},
+	"upgrade": {"cluster", "Upgrade"},
+	"nodes":   {"cluster", "Add, remove and move nodes", "Start again without a backup"},
+	"operate": {"operate", "Monitoring", "See who is throttled", "Change rules", "Roll back"},
+	"one-customer": {
+		"operate", "Raise a customer's limit", "Raise it for a few days", "Forgive what they have used", "Block a key",
+	},
+}
+
+// procedure returns docs/NAME.md, or the part of a page that has this name.
+func procedure(t *testing.T, name string) page {
+	t.Helper()
+	part, ok := partsOfPages[name]
+	if !ok {
+		return readPage(t, "../docs/"+name+".md")
+	}
+	return readPage(t, "../docs/"+part[0]+".md").sections(t, part[1:]...)
+}
+
+// withHiddenSteps returns the blocks of a [procedure], and between them the set-up, faults and checks of
 // testdata/procedures/NAME.sh. There, a line "#@ TEXT" begins a step that runs where the page's prose says TEXT.
 // The step "#@ END" runs last.
 func withHiddenSteps(t *testing.T, name string) []harness.Block {
 	t.Helper()
-	p := readPage(t, "../docs/"+name+".md")
+	p := procedure(t, name)
 	blocks := p.blocks()
 	steps := harness.Read(t, harness.Testdata("procedures/"+name+".sh"))
 	for _, step := range strings.Split("\n"+steps, "\n#@ ")[1:] {

@@ -35,7 +35,7 @@ func (p page) lists(t *testing.T, section string, want []string) {
 }
 
 func TestReferenceHasEveryRuleKey(t *testing.T) {
-	p := readPage(t, referenceDir+"rules.md")
+	p := readPage(t, referenceDir+"rule-keys.md")
 	names := map[string][]string{}
 	for _, key := range rulestest.Keys(t, "..") {
 		names[key.Mapping] = append(names[key.Mapping], key.Name)
@@ -123,5 +123,5 @@ func TestReferenceHasEveryFieldAndHeader(t *testing.T) {
 func TestReferenceHasEveryReason(t *testing.T) {
 	reasons := inSource(t, "regional/enforce", `^\t\w+ +Reason = "(\w+)"`)
 	reasons = append(reasons, inSource(t, "regional/internal/httpapi", `\bReason: "(\w+)"`)...)
-	readPage(t, referenceDir+"reasons.md").lists(t, "Reasons", reasons)
+	readPage(t, "../docs/troubleshooting.md").lists(t, "Reasons", reasons)
 }

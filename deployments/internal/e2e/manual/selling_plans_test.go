@@ -38,7 +38,13 @@ func TestSellingPlansDoesWhatItShows(t *testing.T) {
 	}
 	client, err := filepath.Abs("clients/python")
 	harness.Must(t, err)
-	p, dir := billingPages(t, "selling", "import", "top-ups", "webhooks", "usage-page", "billing", "erasure")
+	customers := readPage(t, "../docs/customers.md")
+	p, dir := billingPages(t,
+		readPage(t, plansPage).sections(t, "Sell plans"),
+		customers.sections(t, "Import customers", "Upgrade a plan", "Prepaid credit (top-ups)", "Call the billing API",
+			"Show customers their usage", "Custom limits", "Downgrade or cancel"),
+		readPage(t, "../docs/invoices.md"),
+		customers.sections(t, "Erase a customer"))
 	saveFiles(t, dir, p)
 	checkPython(t, filepath.Join(tools, "python"), client, filepath.Join(dir, "app.py"))
 
@@ -48,7 +54,7 @@ export PYTHONPATH='`+client+`' '`+harness.PythonCache+`' PATH=$PATH:/usr/sbin
 sed -i.page 's|http://localhost:[0-9]*|http://localhost:8080|; s|domain="api",|& timeout=60,|' app.py
 `+nginxOfTheTest)
 	p = p.edited(t, `chat?$2" | wc -w`, `chat?$2" | tee -a "$1.$month.received" | wc -w`)
-	p = p.edited(t, "# Erase a customer's data\n", twoMoreInvoices)
+	p = p.edited(t, "## Erase a customer\n", twoMoreInvoices)
 	play(t, dir, p, 300)
 	checkInvoices(t, dir)
 }

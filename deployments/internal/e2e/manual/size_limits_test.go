@@ -87,23 +87,21 @@ var sizeLimits = []struct{ what, constant string }{
 	{"a line that `quorate-sim` can skip", "sim/traffic/accesslog.maxSkipped MiB"},
 }
 
-// The tables of size limits, in the reference and in the internals, have the values of the constants.
+// The tables of size limits have the values of the constants.
 func TestReferenceHasTheSizeLimits(t *testing.T) {
-	const paths = "size-limits.md of the reference or the internals"
+	const path = "../docs/capacity.md"
 	page := map[string]string{}
-	for _, dir := range []string{referenceDir, "../docs/internals/"} {
-		for _, row := range readPage(t, dir+"size-limits.md").table(t, "Size limits") {
-			page[row[0]] = row[1]
-		}
+	for _, row := range readPage(t, path).table(t, "Size limits") {
+		page[row[0]] = row[1]
 	}
 	for _, limit := range sizeLimits {
 		if want := written(t, limit.constant); page[limit.what] != want {
-			t.Errorf("%s: %s is at most %s, not %q", paths, limit.what, want, page[limit.what])
+			t.Errorf("%s: %s is at most %s, not %q", path, limit.what, want, page[limit.what])
 		}
 		delete(page, limit.what)
 	}
 	for what := range page {
-		t.Errorf("%s: name the constant of the size limit %q in this test", paths, what)
+		t.Errorf("%s: name the constant of the size limit %q in this test", path, what)
 	}
 }
 

@@ -8,7 +8,7 @@ import (
 	"github.com/quorate/quorate/deployments/internal/e2e/harness"
 )
 
-// CONTRIBUTING.md shows this test.
+// CONTRIBUTING.md names this test as the one to copy.
 func TestABlockReachesARegionAfterItsPartition(t *testing.T) {
 	t.Parallel()
 	const rules = `{domain: shop, descriptors: [{key: user, rate_limit: {unlimited: true}}]}`

@@ -11,7 +11,7 @@ import (
 	"github.com/quorate/quorate/regional/redisbucket/redistest"
 )
 
-// These are the steps of "Change the number of partitions" in docs/reference/redis.md.
+// These are the steps of "Change the number of partitions" in docs/redis.md.
 func TestARegionChangesItsPartitionsWithoutLosingUsage(t *testing.T) {
 	t.Parallel()
 	const rules = `domain: shop

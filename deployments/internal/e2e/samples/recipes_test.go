@@ -18,7 +18,7 @@ descriptors:
   - {key: path, value: /search/*, share_threshold: true, rate_limit: {unit: hour, requests_per_unit: 3}}
 `
 
-// The rules of docs/reference/rules.md for an allowlist and for a directory, judged by the requests of a gateway.
+// The rules of docs/reference/rule-keys.md for an allowlist and for a directory, judged by the requests of a gateway.
 func TestRecipesTakeEffect(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
@@ -97,7 +97,7 @@ func applyCrawlerLists(t *testing.T, c *harness.Cluster, dir string) {
 func runCrawlerScript(t *testing.T, c *harness.Cluster, dir, list string) (output string, err error) {
 	t.Helper()
 	harness.Write(t, dir, "crawler.txt", list)
-	const page = "../docs/reference/rules.md"
+	const page = "../docs/reference/rule-keys.md"
 	for _, b := range harness.Blocks(page, harness.Read(t, page)) {
 		if !strings.Contains(b.Text, "crawler.txt") {
 			continue

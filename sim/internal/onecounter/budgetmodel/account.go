@@ -50,7 +50,7 @@ func (a *Account) SwitchPlan() {
 	}
 }
 
-// Limit returns what the customer's plan includes: see "Precedence" in docs/reference/overrides.md.
+// Limit returns what the customer's plan includes: see "Precedence" in docs/reference/rule-keys.md.
 func (a *Account) Limit() int64 {
 	if a.record.hasLimit {
 		return a.record.limit
@@ -123,7 +123,7 @@ func (a *Account) charge(hits, limit int64) {
 	if a.open != nil {
 		a.open.paidSince += paid
 	}
-	if paid == 0 && !a.rule.HasPeriods() { // see "Refunds" in docs/reference/billing/costs.md
+	if paid == 0 && !a.rule.HasPeriods() { // see docs/reference/billing.md#reservations-and-refunds
 		a.running().FromBalance = 0
 	}
 }

@@ -65,7 +65,7 @@ func (a *Account) Pass(d time.Duration) {
 }
 
 // mayRefillAsOtherPlan reports whether the customer's plan cannot be told from its limit, so that the higher plan
-// counts for refills: see docs/internals/failure-cases.md#editing-one-of-two-plans-with-the-same-limit.
+// counts for refills. That lasts from an edit of one of two plans with the same limit until the next request.
 func (a *Account) mayRefillAsOtherPlan() bool {
 	if !a.rule.Plans || a.rule.HasPeriods() {
 		return false

@@ -35,7 +35,7 @@ func (a *Account) Reserve(region string, estimate int64) {
 }
 
 // IsReservationStranded reports whether the budget was renamed and then removed since the last reservation. Its
-// settlement would not reach the account: see docs/internals/failure-cases.md#edits-of-a-budget-that-coincide.
+// settlement would not reach the account.
 func (a *Account) IsReservationStranded() bool {
 	r := a.open
 	if r == nil {

@@ -82,7 +82,7 @@ func (l life) capacity(from, to time.Duration) float64 {
 }
 
 // respent returns the standing shares that can be spent one extra time in a span, because the unit was lengthened.
-// It follows "Editing a rate limit" in docs/reference/rule-changes.md.
+// It follows "What an edit changes" in docs/reference/rule-keys.md.
 func (m *Model) respent(l life, from, to time.Duration) (hits float64) {
 	for i := 1; i < len(l); i++ {
 		old, next := l[i-1], l[i]

@@ -78,7 +78,7 @@ func (l Limit) recoveredAt(lost time.Duration) time.Duration {
 
 func (l Limit) perSecond() float64 { return float64(l.Requests) / l.Unit.Seconds() }
 
-// resets follows "Which changes reset counters" in docs/reference/rule-changes.md.
+// resets follows "What an edit changes" in docs/reference/rule-keys.md.
 func (l Limit) resets(old Limit) bool {
 	if l.Enforcement != old.Enforcement {
 		return true

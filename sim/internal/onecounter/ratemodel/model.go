@@ -2,7 +2,7 @@
 // counter.
 //
 // It is told what operators did and what callers were admitted. From that, bound.go computes the most that a key may
-// get, and due.go the least. Each departure from a single counter is one that docs/reference/rule-changes.md or
+// get, and due.go the least. Each departure from a single counter is one that docs/reference/rule-keys.md or
 // docs/guarantees.md states.
 package ratemodel
 
@@ -58,7 +58,7 @@ func New(now func() time.Duration, regions int, rules Rules, keys []Key) *Model 
 
 func (m *Model) nameOf(k Key) counterName { return counterName{k, m.rules.Match(k).network()} }
 
-// Limit returns a key's limit, by "Precedence" in docs/reference/overrides.md.
+// Limit returns a key's limit, by "Precedence" in docs/reference/rule-keys.md.
 func (m *Model) Limit(k Key) Limit {
 	l := m.rules.Match(k).Limit
 	name := m.nameOf(k)

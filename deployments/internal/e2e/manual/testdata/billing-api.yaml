@@ -1,5 +1,15 @@
 # What docs/reference/http-api.md says of the coordinators' API beyond its OpenAPI document.
 
+# The rules under which the examples are called.
+rules: |
+  domain: api
+  descriptors:
+  - key: org
+    rate_limit:
+      unit: month
+      requests_per_unit: 10000
+      quota: {cold_start_wait: 5s, enforcement: local_first, notify_at: [80%]}
+
 # Each route has one example. The page shows them in this order, and the calls are made in this order.
 examples:
 - {path: /v1/usage, query: 'domain=api&period=current'}
@@ -72,6 +82,9 @@ meanings:
   CustomerEvent.shortened: At the end of a period, true if a restore from a backup has lost a part of its usage.
   CustomerEvent.corrected: At the end of a period, the sum of `refunded` of its corrections.
   CustomerEvent.corrected_to_balance: At the end of a period, the sum of `to_balance` of its corrections.
+  CustomerEvent.plan: The period's largest plan.
+  CustomerEvent.included: The part of `charged` that the limit covers. It is absent if the period has no statement.
+  CustomerEvent.overage: The part of `charged` that you invoice. It is absent if the period has no statement.
   CustomerEvent.imported: &imported >-
     The usage that an import has brought into the period. It counts against the limit, and is not in `charged`.
   CustomerPeriod.start: When the period began.
@@ -103,7 +116,7 @@ meanings:
   EraseCustomer: >-
     Removes everything that has the customer's keys, in any position. That is records, usage, closed periods, events,
     custom rate limits, temporary limits and blocks. It cannot be undone, and
-    [some copies remain](../erasure.md#4-remove-the-copies).
+    [some copies remain](../customers.md#erase-a-customer).
   EraseCustomerRequest.domain: The domain of the rules.
   EraseCustomerResponse: >-
     The answer counts what is removed, or would be. All numbers are 0 if the cluster does not know the customer.

@@ -1,4 +1,4 @@
-#@ ### Add, remove and move nodes
+#@ ## Add, remove and move nodes
 revoke_everywhere reader/gone
 
 #@ A removed node exits
@@ -11,7 +11,7 @@ says '3 voters, 1 more may fail' quoratectl cluster remove n4
 await on c4 test -s status
 quoratectl cluster status --wait 1m
 
-#@ ### Start again without a backup
+#@ ## Start again without a backup
 stop_load # a new cluster knows nothing of recent usage
 sed -i '/^cluster_version:/d' "$machines"/c{1,2,3}/etc/coordinator.yaml
 for name in c1 c2 c3; do on $name lose_disk; done
