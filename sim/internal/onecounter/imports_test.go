@@ -7,19 +7,20 @@ import (
 	"testing"
 )
 
-// A model that shares code with the product would share its bugs.
+// A model that shares code with the product would share its bugs. The book-keeper is a model, too.
 func TestModelsImportOnlyTheStandardLibrary(t *testing.T) {
 	models, err := filepath.Glob("*model")
 	if err != nil || len(models) == 0 {
 		t.Fatalf("found no model: %v", err)
 	}
-	for _, dir := range models {
+	for _, dir := range append(models, "../../bookkeeper") {
 		model, err := build.ImportDir(dir, 0)
 		if err != nil {
 			t.Fatal(err)
 		}
 		for _, path := range model.Imports {
-			if host, _, _ := strings.Cut(path, "/"); strings.Contains(host, ".") {
+			host, _, _ := strings.Cut(path, "/")
+			if strings.Contains(host, ".") && !strings.HasSuffix(path, "/sim/bookkeeper") {
 				t.Errorf("%s imports %s", dir, path)
 			}
 		}
