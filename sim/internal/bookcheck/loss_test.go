@@ -98,7 +98,7 @@ func TestABatchIsBookedAgainWithoutTheCopiesThatARestoreHasLost(t *testing.T) {
 	s.refund(5)
 	s.loseData()
 	restored := a.Backup()
-	empty := budget.Booking{Shard: budget.ShardOf(ann), Prev: 2, ID: 3}
+	empty := budget.Booking{Shard: usage.ShardOf(ann), Prev: 2, ID: 3}
 	withCopies := empty
 	withCopies.Entries = s.copies.Entries
 	withCopies.Recovered = s.copies.Recovered

@@ -13,14 +13,14 @@ func TestModelsImportOnlyTheStandardLibrary(t *testing.T) {
 	if err != nil || len(models) == 0 {
 		t.Fatalf("found no model: %v", err)
 	}
-	for _, dir := range append(models, "../../bookkeeper") {
+	for _, dir := range append(models, "../../check/bookkeeper") {
 		model, err := build.ImportDir(dir, 0)
 		if err != nil {
 			t.Fatal(err)
 		}
 		for _, path := range model.Imports {
 			host, _, _ := strings.Cut(path, "/")
-			if strings.Contains(host, ".") && !strings.HasSuffix(path, "/sim/bookkeeper") {
+			if strings.Contains(host, ".") && !strings.HasSuffix(path, "/sim/check/bookkeeper") {
 				t.Errorf("%s imports %s", dir, path)
 			}
 		}

@@ -220,7 +220,7 @@ func TestTheIndexHasEveryPage(t *testing.T) {
 	index := readPage(t, "../docs/README.md")
 	for _, p := range pages(t) {
 		target, isInManual := strings.CutPrefix(p.path, "../docs/")
-		if !isInManual || p.path == index.path || target == vocabulary {
+		if !isInManual || p.path == index.path {
 			continue
 		}
 		if !strings.Contains(index.text, "]("+target+")") {
@@ -229,16 +229,13 @@ func TestTheIndexHasEveryPage(t *testing.T) {
 	}
 }
 
-// vocabulary explains the words of the code, and is no page of the manual.
-const vocabulary = "internals/vocabulary.md"
-
 // Words are counted as by `wc -w`, so examples, generated parts and the bars of tables count too.
 func TestThePagesStayShort(t *testing.T) {
 	const maxInManual, maxElsewhere = 60_000, 22_000
 	var inManual, elsewhere int
 	for _, p := range pages(t) {
 		words := len(strings.Fields(p.text))
-		if name, ok := strings.CutPrefix(p.path, "../docs/"); ok && name != vocabulary {
+		if strings.HasPrefix(p.path, "../docs/") {
 			inManual += words
 		} else {
 			elsewhere += words
