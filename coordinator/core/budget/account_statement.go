@@ -95,12 +95,12 @@ func largerPlan(x, y *Plan) *Plan {
 // a plan without a name that has the limit named.
 func (a *account) lookUpPlan(t *accountContext, id rules.PlanID, named quota.Tokens) *Plan {
 	var known *Plan
-	switch id {
-	case 0:
+	switch {
+	case id == 0:
 		return nil
-	case a.statement.Newest.id():
+	case id == a.statement.Newest.id():
 		known = a.statement.Newest
-	case a.statement.Largest.id():
+	case id == a.statement.Largest.id():
 		known = a.statement.Largest
 	}
 	p, inRules := t.relatives.planOf(a, id)

@@ -5,6 +5,4 @@ import "github.com/quorate/quorate/coordinator/quota"
 const (
 	hour = 3600 * quota.Second
 	day  = 24 * hour
-	// step is the resolution of a world's time.
-	step = 5 * millisecond
 )

@@ -169,10 +169,10 @@ func (s *seller) eachBuyer(t *testing.T, histories map[string]func(*buyer)) {
 
 func (b *buyer) usage() usageRow { return b.flush(b.t, "api", "org", b.org) }
 
-func (b *buyer) order(route string, more fields) answer {
+func (b *buyer) order(route string, more fields) {
 	more["domain"] = "api"
 	more["keys"] = fields{"org": b.org}
-	return post(b.t, b.api+"/v1/customers/"+route, more)
+	post(b.t, b.api+"/v1/customers/"+route, more)
 }
 
 func (b *buyer) nextID() string {
