@@ -9,8 +9,13 @@ import (
 // pays the estimate. So the coordinators soon get a copy. The attempt stays in the queue, where it keeps its early
 // refund and needs no coordinator to finish. It then competes for the second mark, like any adopter of the copy.
 
-// copyAfter is how long the settlement of a budget may exist only in memory. Shorter failures cost no log entry.
-const copyAfter = quota.Second
+const (
+	// copyAfter is how long the settlement of a budget may exist only in memory. Shorter failures cost no log entry.
+	copyAfter = quota.Second
+	// adoptCopyAfter is how long a copy is left to the agent that has made it. A store that is merely slow is often about
+	// to fail over, and may then lose the winner's marks. An adopter that still competed would win too, and bill twice.
+	adoptCopyAfter = 10 * quota.Second
+)
 
 // copyWaiting returns the copies that are due, up to handOverBytes.
 func (s *Settler) copyWaiting() (copies []usage.Deferred) {
@@ -21,6 +26,7 @@ func (s *Settler) copyWaiting() (copies []usage.Deferred) {
 		req := s.cfg.Conceal(a.req)
 		h := newHanded(a.marks, &req)
 		h.ChargedBy = req.ChargedBy
+		h.Copied = s.cfg.Wall()
 		d := h.encode()
 		s.noteCopied(a, d.ID, s.newAdoption(a.marks, req).marks)
 		copies = append(copies, d)
@@ -61,3 +67,10 @@ func (s *Settler) noteCopied(a *attempt, id uint64, marks []mark) {
 
 // isCoveredByCopy reports whether the attempt can be dropped, because an adopter of its copy can win the second mark.
 func (a *attempt) isCoveredByCopy() bool { return a.copied && !a.sentLastMark }
+
+// isFreshCopy reports whether h is a copy that its own agent is probably still retrying. The clock of that agent may be
+// ahead, which delays the adoption by at most another adoptCopyAfter.
+func (h *handed) isFreshCopy(now quota.Micros) bool {
+	age := now - h.Copied
+	return h.Copied != 0 && -adoptCopyAfter < age && age < adoptCopyAfter
+}

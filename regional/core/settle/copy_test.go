@@ -16,6 +16,7 @@ func (r *region) copyingAgent(earlyRefunds *int) *Settler {
 		now += copyAfter
 		return now
 	}
+	s.cfg.Wall = func() quota.Micros { return r.wall }
 	s.cfg.MayCopy = func() bool { return true }
 	s.cfg.RefundRates = func(enforce.Request) bool {
 		*earlyRefunds++
@@ -44,12 +45,52 @@ func TestACopiedSettlementSurvivesAKill(t *testing.T) {
 			t.Fatalf("seed %d: the coordinators have %d copies, want 1", seed, len(r.kept))
 		}
 		r.loses = 0
-		next := r.agent()
+		r.wall += adoptCopyAfter
+		next := r.copyingAgent(new(int))
 		r.offer(t, next)
 		next.Retry(t.Context())
 		if len(r.applied) != 1 || len(r.kept) != 0 {
 			t.Errorf("seed %d: it is settled %d times, and %d are still kept", seed, len(r.applied), len(r.kept))
 		}
+	}
+}
+
+func TestAFailoverOfASlowStoreRepeatsNoSettlement(t *testing.T) {
+	r := newRegion(1)
+	r.loses = 1
+	first, second := r.copyingAgent(new(int)), r.copyingAgent(new(int))
+	_, _ = first.Settle(t.Context(), "id", budgetRefund())
+	first.Retry(t.Context())
+	if len(r.kept) != 1 {
+		t.Fatalf("the coordinators have %d copies, want 1", len(r.kept))
+	}
+	r.wall += quota.Second
+	r.offer(t, second)
+	second.Retry(t.Context())
+
+	r.loses = 0
+	first.Retry(t.Context())
+	clear(r.marks) // the replica has none of them
+	second.Retry(t.Context())
+	if len(r.applied) != 1 {
+		t.Errorf("it is settled %d times", len(r.applied))
+	}
+}
+
+func TestACopyFromAWrongClockIsAdopted(t *testing.T) {
+	r := newRegion(1)
+	r.loses = 1
+	r.wall += 3600 * quota.Second
+	killed := r.copyingAgent(new(int))
+	_, _ = killed.Settle(t.Context(), "id", budgetRefund())
+	killed.Retry(t.Context())
+
+	r.loses = 0
+	next := r.agent()
+	r.offer(t, next)
+	next.Retry(t.Context())
+	if len(r.applied) != 1 {
+		t.Errorf("it is settled %d times", len(r.applied))
 	}
 }
 
@@ -62,6 +103,7 @@ func TestASettlementAndItsCopiesRefundOnce(t *testing.T) {
 		_, _ = agents[0].Settle(t.Context(), "id", budgetRefund())
 		mayStop := seed%2 == 0
 		for step := range 30 {
+			r.wall += adoptCopyAfter
 			i := r.rand.IntN(len(agents))
 			if step >= 24 {
 				r.loses = 0

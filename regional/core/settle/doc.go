@@ -14,7 +14,7 @@
 //
 // An agent hands its deferred attempts to the coordinators when it stops, after MaxDeferral, or when its queue fills.
 // Those that correct a budget are copied there after a second. Secrets are replaced by digests first. The coordinators
-// offer the attempts to the region's agents.
+// offer the attempts to the region's agents, which leave a copy to its own agent for the first ten seconds.
 //
 // The mark of such an attempt may be in the store already, and several agents may adopt it. So each of them first
 // writes that mark, and then a second one of its own. Only the agent that wins both applies the settlement.

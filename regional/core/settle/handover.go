@@ -25,8 +25,9 @@ type handed struct {
 	Accounts      []enforce.Account  `json:"accounts,omitzero"`
 	RatesRefunded bool               `json:"rates_refunded,omitempty"`
 	AfterReserve  bool               `json:"after_reserve,omitempty"`
-	// ChargedBy is set only in a copy, whose agent goes on running.
-	ChargedBy string `json:"charged_by,omitempty"`
+	// ChargedBy and Copied, a Unix time, are set only in a copy, whose agent goes on running.
+	ChargedBy string       `json:"charged_by,omitempty"`
+	Copied    quota.Micros `json:"copied_us,omitempty"`
 }
 
 type handedDescriptor struct {
@@ -94,8 +95,8 @@ func (s *Settler) appendHanded(all []usage.Deferred, a *attempt) []usage.Deferre
 	return append(all, newHanded(a.marks, &req).encode())
 }
 
-func newHanded(marks []mark, req *enforce.Request) handed {
-	h := handed{Marks: marks, Domain: req.Domain, AnyOrder: req.AnyOrder, Reserved: req.Reserved, Accounts: req.Accounts}
+func newHanded(marks []mark, req *enforce.Request) *handed {
+	h := &handed{Marks: marks, Domain: req.Domain, AnyOrder: req.AnyOrder, Reserved: req.Reserved, Accounts: req.Accounts}
 	h.RatesRefunded = req.RatesRefunded
 	h.AfterReserve = req.AfterReserve
 	for _, d := range req.Descriptors {
@@ -112,7 +113,7 @@ func newHanded(marks []mark, req *enforce.Request) handed {
 	return h
 }
 
-func (h handed) encode() usage.Deferred {
+func (h *handed) encode() usage.Deferred {
 	body, _ := json.Marshal(h) // it has only text and numbers
 	sum := sha256.Sum256(body)
 	return usage.Deferred{ID: binary.BigEndian.Uint64(sum[:]) | 1, Body: body}
@@ -129,19 +130,22 @@ func (s *Settler) Adopt(all []usage.Deferred) error {
 	}
 	var errs []error
 	for _, d := range all {
-		marks, req, err := readHanded(d.Body)
+		h, req, err := readHanded(d.Body)
 		if err != nil {
 			errs = append(errs, fmt.Errorf("read the settlement %x: %w", d.ID, err))
 			continue
 		}
-		a := s.newAdoption(marks, req)
+		if h.isFreshCopy(s.cfg.Wall()) {
+			continue // it is offered again
+		}
+		a := s.newAdoption(h.Marks, req)
 		a.adopted = d.ID
 		s.enqueue(a) // if not, it is offered again
 	}
 	return errors.Join(errs...)
 }
 
-func readHanded(body []byte) ([]mark, enforce.Request, error) {
+func readHanded(body []byte) (*handed, enforce.Request, error) {
 	var h handed
 	err := json.Unmarshal(body, &h)
 	req := enforce.Request{
@@ -167,5 +171,5 @@ func readHanded(body []byte) ([]mark, enforce.Request, error) {
 		}
 		req.Descriptors = append(req.Descriptors, out)
 	}
-	return h.Marks, req, nil
+	return &h, req, nil
 }

@@ -19,12 +19,16 @@ type region struct {
 	rand    *rand.Rand
 	marks   map[string]string
 	loses   float64
+	wall    quota.Micros // the clock of copying agents
 	kept    map[uint64]usage.Deferred
 	applied []enforce.Request
 }
 
 func newRegion(seed uint64) *region {
-	return &region{rand: rand.New(rand.NewPCG(seed, 6)), marks: map[string]string{}, kept: map[uint64]usage.Deferred{}}
+	return &region{
+		rand: rand.New(rand.NewPCG(seed, 6)), marks: map[string]string{}, kept: map[uint64]usage.Deferred{},
+		wall: 5 * quota.Second,
+	}
 }
 
 func (r *region) Mark(_ context.Context, name, value string) (string, error) {
