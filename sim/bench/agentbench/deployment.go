@@ -17,6 +17,7 @@ type deployment struct {
 	servers systems        // one for each region, or setup.agents
 	redis   sharedRedis    // of setup.agents
 	warm    map[limits]int // how many customers have asked before the first round
+	judge   *denialJudge   // only a skewed setup has one
 	// Only a setup that is far has these.
 	leader *live.Coordinator
 	links  []*netproxy.Link

@@ -63,6 +63,8 @@ type setup struct {
 	localCustomers bool
 	// largePlans adds largePlanRule to them.
 	largePlans bool
+	// skewed gets customers by Zipf's law, of whom some exceed their limit.
+	skewed bool
 	// agents, if set, is the number of servers that share the Redis of one region. Those of quorate have one coordinator.
 	agents int
 	// baseline runs the binaries of JobConfig.Baseline.
@@ -156,7 +158,7 @@ func jobs() []job {
 			{Quorate, agentCluster}, {withOneRedis, oneAgent}, {Peer, peerOnCluster},
 		}},
 	}
-	return slices.Concat(modeJobs(), planJobs(), customers, visitorJobs(), farJobs(), fleetJobs())
+	return slices.Concat(modeJobs(), planJobs(), customers, skewedJobs(), visitorJobs(), farJobs(), fleetJobs())
 }
 
 // Jobs returns the names of the jobs that RunJobs, RunFloods and RunTraceFloods know, in the order of measurement.

@@ -86,7 +86,7 @@ func (d *deployment) measure(ctx context.Context, plan load.Plan) (JobRound, err
 		return JobRound{}, err
 	}
 	began := time.Now()
-	got, err := load.Run(ctx, d, plan)
+	got, overLimit, err := d.run(ctx, plan)
 	if err != nil {
 		return JobRound{}, err
 	}
@@ -127,7 +127,8 @@ func (d *deployment) measure(ctx context.Context, plan load.Plan) (JobRound, err
 			P999MS:         got.Took.At(0.999).Seconds() * 1e3,
 		},
 		Requests:     len(got.Took),
-		Denied:       got.Count[load.Denied],
+		Denied:       got.Count[load.Denied] - overLimit,
+		OverLimit:    overLimit,
 		Unlimited:    got.Count[load.Unlimited],
 		WithoutRedis: fallbacks.withoutRedis - fallbacksBefore.withoutRedis,
 		Unbounded:    fallbacks.unbounded - fallbacksBefore.unbounded,

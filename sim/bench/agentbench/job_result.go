@@ -28,12 +28,14 @@ type JobFigures struct {
 	IdleWakeUps float64 `json:"idle_wake_ups_per_s,omitempty"`
 }
 
-// JobRound is one round of one system. It is clean if all counts but Requests are 0.
+// JobRound is one round of one system. It is clean if all counts but Requests and OverLimit are 0.
 type JobRound struct {
 	JobFigures
 	Requests  int `json:"requests"`
 	Denied    int `json:"denied"`
 	Unlimited int `json:"unlimited"` // the reply named no limit
+	// OverLimit counts the denials that a skewed job provokes. They are not in Denied.
+	OverLimit int `json:"over_limit,omitempty"`
 	// WithoutRedis counts the decisions that on_store_failure made, and Unbounded what a policy admitted beyond
 	// the limit.
 	WithoutRedis int `json:"without_redis"`

@@ -165,6 +165,9 @@ func (b *jobBench) prepare(ctx context.Context, j job, s setup) (*deployment, er
 	d := b.running[s]
 	if d == nil {
 		d = &deployment{setup: s, warm: map[limits]int{}}
+		if s.skewed {
+			d.judge = newDenialJudge(d)
+		}
 		b.running[s] = d
 		p := programs{peer: b.cfg.Peer, binaries: b.cfg.Binaries}
 		if s.baseline {
@@ -209,10 +212,8 @@ func (b *jobBench) load(j job, d *deployment) load.Plan {
 	if j.limits == steadyRates {
 		plan.Draw = drawSteady()
 	}
-	if j.limits == largePlan {
-		plan.Draw = func(r *rand.Rand) load.Request {
-			return j.limits.request(d.system, int(rand.NewZipf(r, 1.1, 1, uint64(j.keys-1)).Uint64()))
-		}
+	if j.limits == largePlan || d.skewed {
+		plan.Draw = func(r *rand.Rand) load.Request { return j.limits.request(d.system, drawSkewed(r, j.keys)) }
 	}
 	return plan
 }

@@ -85,6 +85,7 @@ var summaryRows = []summaryRow{
 	{"a plan in three regions, all processes, times the peer", planJob, regionalPeers, allCPU},
 	{"the same with strict limits", strictPlanJob, regionalPeers, allCPU},
 	{"the same with skewed customers", skewedPlanJob, regionalPeers, allCPU},
+	{"a strict rate limit with skewed customers, times the peer", skewedRateJob, regionalPeers, allCPU},
 	{"a plan's Redis time, times the baseline's", planJob, baseline, redisCPU},
 	{"a strict plan, all processes, times the baseline", strictPlanJob, baseline, allCPU},
 	{"a plan with 20 agents, times the peer", fleetJob, Peer, allCPU},

@@ -15,7 +15,8 @@ Over distance, the round trips between us, eu and ap are 80, 160 and 240 ms, als
 peer are in us, and all requests come from ap, 160 ms away. A page is eight requests at once from a new address.
 Latency is that of the real job under open-loop load, with both limits strict or both local_first. There the
 coordinators yield the cores to all other processes (SCHED_IDLE), because no deployment has three on an agent's machine.
-A plan is the real job with local_first. Skewed customers follow Zipf's law with exponent 1.1, under larger limits.
+A plan is the real job with local_first. Skewed customers follow Zipf's law with exponent 1.1. Their plans are so large
+that nobody is denied, while their rate is a strict 6000 a minute, which the busiest exceed.
 Jobs that name agents or primaries load one region with one coordinator; a rate has two agents. Their clusters have
 12 partitions, and the baseline's has 64. The peer has as many servers and primaries.
 `
@@ -86,6 +87,9 @@ func mark(clean bool) string {
 func (r JobResult) remarks() (all []string) {
 	if r.WarmKeys < r.Keys {
 		all = append(all, fmt.Sprintf("the warm-up ended after %d of %d keys", r.WarmKeys, r.Keys))
+	}
+	if share := r.shareOverLimit(); share > 0 {
+		all = append(all, fmt.Sprintf("%.0f %% of the requests were over the limit", 100*share))
 	}
 	for i, round := range r.Rounds {
 		if flaws := round.flaws(); flaws != "" {
