@@ -23,7 +23,7 @@ a kind on one machine, add a port. A coordinator at HOST:7700 uses 7700, 7701, 7
 at HOST:8100 uses 8100 to 8102.
 
 Put the coordinators in three regions. With two regions, put the third coordinator at a third site,
-or else two in the busier region and one in the other: see docs/failover.md.
+or else two in the busier region and one in the other: see docs/install.md.
 
 If all machines are localhost, the cluster runs where the files are written.`
 
@@ -31,7 +31,7 @@ If all machines are localhost, the cluster runs where the files are written.`
 const twoRegionAdvice = `
 With two regions, run one coordinator in each and one at a third site, so that a quorum survives the loss
 of either region. Without a third site, run two in the busier region and one in the other, which can take
-over with "quorate-coordinator recover". Never run all in one region: see docs/failover.md.
+over with "quorate-coordinator recover". Never run all in one region: see docs/install.md.
 `
 
 const initExample = `  quoratectl init --coordinators c1.example.com,c2.example.com,c3.example.com \
