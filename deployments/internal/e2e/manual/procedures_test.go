@@ -94,7 +94,7 @@ var partsOfPages = map[string][]string{
 	"nodes":   {"cluster", "Add, remove and move nodes", "Start again without a backup"},
 	"operate": {"operate", "Monitoring", "See who is throttled", "Change rules", "Roll back"},
 	"one-customer": {
-		"operate", "Raise a customer's limit", "Raise it for a few days", "Forgive what they have used", "Block a key",
+		"operate", "Raise a customer's limit", "Raise a limit temporarily", "Reset a customer's usage", "Block a key",
 	},
 }
 
