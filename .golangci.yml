@@ -45,7 +45,7 @@ linters:
           files:
             - "**/{coordinator,regional}/core/**"
             - "**/coordinator/{quota,rules}/*.go"
-            - "**/coordinator/{quota/usage,rules/internal}/**"
+            - "**/coordinator/{quota/usage,rules/internal,rules/lint}/**"
             - "**/regional/{bucket,enforce}/**"
             - "!**/coordinator/core/fsm/**" # an adapter
             - "!$test"

@@ -14,6 +14,7 @@ import (
 	"github.com/quorate/quorate/coordinator/internal/bubbletest"
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/coordinator/rules"
+	"github.com/quorate/quorate/coordinator/rules/lint"
 	"github.com/quorate/quorate/coordinator/xds"
 	"github.com/quorate/quorate/coordinator/xds/xdstest"
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
@@ -150,7 +151,7 @@ func TestANewClusterHashesTheValuesFromXDS(t *testing.T) {
 	if have, want := strings.Join(hashed, " "), "http/distinct=distinct|"+header; have != want {
 		t.Errorf("the hashed rules are %q, want %q", have, want)
 	}
-	if have := set.Doubts(); len(have) > 0 {
+	if have := lint.Doubts(set); len(have) > 0 {
 		t.Errorf("have the warnings %v", have)
 	}
 }

@@ -16,6 +16,7 @@ import (
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/coordinator/rulefiles"
 	"github.com/quorate/quorate/coordinator/rules"
+	"github.com/quorate/quorate/coordinator/rules/lint"
 	"github.com/quorate/quorate/deployments/quoratetest"
 )
 
@@ -156,7 +157,7 @@ func (s *session) advise() {
 		regions = append(regions, quota.Share{Region: r.Name, Weight: 1})
 	}
 	slices.SortFunc(regions, func(a, b quota.Share) int { return strings.Compare(a.Region, b.Region) })
-	output.Warnings(s.stderr, slices.Concat(s.set.Doubts(), s.set.SmallShares(regions)))
+	output.Warnings(s.stderr, slices.Concat(lint.Doubts(s.set), lint.SmallShares(s.set, regions)))
 }
 
 func (s *session) reader() rulefiles.Reader {

@@ -12,6 +12,7 @@ import (
 	"github.com/quorate/quorate/cmd/quoratectl/internal/rulesview"
 	"github.com/quorate/quorate/coordinator/rulefiles"
 	"github.com/quorate/quorate/coordinator/rules"
+	"github.com/quorate/quorate/coordinator/rules/lint"
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
 
@@ -108,7 +109,7 @@ func (t *tool) printProblems(c *cobra.Command, docs rulefiles.Found, set *rules.
 		fmt.Fprintf(c.ErrOrStderr(), "%s in %s\n", plural(len(found), "problem"), plural(len(docs.Sources), "document"))
 		return cli.Answer(cli.No)
 	}
-	output.Warnings(c.ErrOrStderr(), set.Doubts())
+	output.Warnings(c.ErrOrStderr(), lint.Doubts(set))
 	fmt.Fprintf(c.ErrOrStderr(), "valid: %s in %s\n", plural(result.Rules, "rule"), plural(len(docs.Sources), "document"))
 	return nil
 }

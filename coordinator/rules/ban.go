@@ -136,7 +136,7 @@ func (l *Limit) banConflict() string {
 	case l.Rate.Per >= quota.MicrosOf(day):
 		return "with a budget: exhausting a budget is not abuse; " +
 			"put `ban` on a limit per second, minute or hour, next to the budget in `rate_limits`"
-	case !l.Whole && l.enforcementConflict(EnforcementLocalFirst) != "":
+	case !l.Whole && l.EnforcementConflict(EnforcementLocalFirst) != "":
 		return deniesEarly + "set `enforcement: per_region` on the limit"
 	case !l.Whole:
 		return deniesEarly + "set `enforcement: local_first` or `per_region` on the limit"

@@ -88,8 +88,8 @@ func TestABanNeedsItsClusterVersionAndShowsInADiff(t *testing.T) {
 	if have := Diff(set, aggressive); len(have) != 1 || have[0].Detail != want {
 		t.Errorf("have %v, want %s", have, want)
 	}
-	if len(set.Doubts()) != 0 || len(aggressive.Doubts()) != 1 {
-		t.Errorf("have the doubts %v and %v, want one about 2s", set.Doubts(), aggressive.Doubts())
+	if len(LintDoubts(set)) != 0 || len(LintDoubts(aggressive)) != 1 {
+		t.Errorf("have the doubts %v and %v, want one about 2s", LintDoubts(set), LintDoubts(aggressive))
 	}
 }
 

@@ -242,7 +242,7 @@ func (v *blockedValues) each(e Entry, s *blockSearch, found func(quota.Block) bo
 	if !ok {
 		return true
 	}
-	client := s.clientIn(e, unmapped(network))
+	client := s.clientIn(e, normal.Unmapped(network))
 	if client != network && !v.eachSupernet(network, s, found) {
 		return false
 	}
@@ -333,21 +333,12 @@ func (n *node) canReach(wanted Entry, entries []Entry) bool {
 	return false
 }
 
-// unmapped converts an IPv4-mapped network like ::ffff:192.0.2.0/120 to IPv4. Other networks are returned unchanged.
-func unmapped(network normal.Network) normal.Network {
-	const mappingBits = 96
-	if network.Addr().Is4In6() {
-		network, _ = network.Addr().Unmap().Prefix(network.Bits() - mappingBits) // a shorter prefix masks the mapping
-	}
-	return network
-}
-
 // withUnmapped returns a copy of entries with IPv4-mapped networks converted to IPv4, which is how clients are keyed.
 func withUnmapped(entries []Entry) []Entry {
 	entries = slices.Clone(entries)
 	for i, e := range entries {
-		if network, ok := normal.ParseNetwork(e.Value); ok && unmapped(network) != network {
-			entries[i].Value = unmapped(network).String()
+		if network, ok := normal.ParseNetwork(e.Value); ok && normal.Unmapped(network) != network {
+			entries[i].Value = normal.Unmapped(network).String()
 		}
 	}
 	return entries

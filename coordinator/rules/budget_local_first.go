@@ -31,7 +31,7 @@ func (b *builder) chooseBudgetEnforcement(l *Limit, q strictyaml.Fields) {
 	l.enforcementWritten = choice.written
 }
 
-// budgetEnforcementConflict is enforcementConflict for periods of a day or more.
+// budgetEnforcementConflict is EnforcementConflict for periods of a day or more.
 func (l *Limit) budgetEnforcementConflict(e Enforcement) string {
 	switch {
 	case e == EnforcementStrict:

@@ -193,9 +193,9 @@ func refuseSecrets(old, new *Set) error {
 	return nil
 }
 
-// secretDoubts warns of the secrets that refuseSecrets tolerates. A file can list thousands of them, so the warning is
-// given once for a key and file.
-func (s *Set) secretDoubts() (all Problems) {
+// SecretDoubts warns of the secrets that refuseSecrets tolerates. A file can list thousands of them, so the warning is
+// given once for a key and file. lint.Doubts includes these warnings.
+func (s *Set) SecretDoubts() (all Problems) {
 	for _, domain := range s.names {
 		root := s.domains[domain]
 		root.walk(func(n *node) {

@@ -113,7 +113,7 @@ func TestASecretInARuleIsRefused(t *testing.T) {
 			t.Errorf("%s: %v must say what to do, and quote no value", name, err)
 		}
 	}
-	if have := mustAccept(t, apiDocument(secret)).Doubts(); len(have) != 1 {
+	if have := LintDoubts(mustAccept(t, apiDocument(secret))); len(have) != 1 {
 		t.Errorf("a tolerated secret has the warnings %v, want one", have)
 	}
 }

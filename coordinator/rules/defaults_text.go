@@ -12,6 +12,7 @@ import (
 	"go.yaml.in/yaml/v3"
 
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/rules/strictyaml"
 )
 
 // addition is a default that has to be written into a mapping of a document.
@@ -159,21 +160,8 @@ func withoutAliases(text string) (string, error) {
 		if err != nil {
 			return "", err
 		}
-		if err := encoder.Encode(expanded(&doc)); err != nil {
+		if err := encoder.Encode(strictyaml.Expanded(&doc)); err != nil {
 			return "", err
 		}
 	}
-}
-
-func expanded(n *yaml.Node) *yaml.Node {
-	if n.Kind == yaml.AliasNode {
-		return expanded(n.Alias)
-	}
-	plain := *n
-	plain.Anchor = ""
-	plain.Content = nil
-	for _, child := range n.Content {
-		plain.Content = append(plain.Content, expanded(child))
-	}
-	return &plain
 }

@@ -73,8 +73,8 @@ func TestDialectChoosesDefaults(t *testing.T) {
 			t.Errorf("%s: %v", c.reason, err)
 			continue
 		}
-		if have := describeCounting(&set.Rules()[0].Limits[0]); have != c.want || len(set.Doubts()) > 0 {
-			t.Errorf("%s: have %q and doubts %v, want %q and none", c.reason, have, set.Doubts(), c.want)
+		if have := describeCounting(&set.Rules()[0].Limits[0]); have != c.want || len(LintDoubts(set)) > 0 {
+			t.Errorf("%s: have %q and doubts %v, want %q and none", c.reason, have, LintDoubts(set), c.want)
 		}
 		want := quota.FirstVersion
 		if strings.Contains(c.head+c.descriptor, "dialect") {

@@ -34,5 +34,7 @@
 // The dialect of a document or a rule chooses defaults of its limits (dialect.go). Defaults that came
 // with a later release are written into the text before it is stored (defaults.go).
 //
+// Package lint has the warnings about rules that are valid, and reads a Set through Descriptor (view.go).
+//
 // A Set never changes after Parse and may be shared.
 package rules

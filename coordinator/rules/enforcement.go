@@ -1,6 +1,8 @@
 package rules
 
 import (
+	"fmt"
+
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/coordinator/rules/strictyaml"
 )
@@ -52,7 +54,7 @@ func (b *builder) chooseEnforcement(l *Limit, q strictyaml.Fields) {
 	if !setOnLimit {
 		choice = b.documentEnforcement
 	}
-	if conflict := l.enforcementConflict(choice.Enforcement); conflict != "" {
+	if conflict := l.EnforcementConflict(choice.Enforcement); conflict != "" {
 		if setOnLimit {
 			q.Get("enforcement").Problem("`enforcement: %s` does not work %s", choice, conflict)
 		}
@@ -65,8 +67,8 @@ func (b *builder) chooseEnforcement(l *Limit, q strictyaml.Fields) {
 	}
 }
 
-// enforcementConflict explains why a rate limit cannot use a mode, and suggests a fix. It returns "" if it can.
-func (l *Limit) enforcementConflict(e Enforcement) string {
+// EnforcementConflict explains why a rate limit cannot use a mode, and suggests a fix. It returns "" if it can.
+func (l *Limit) EnforcementConflict(e Enforcement) string {
 	switch {
 	case e != EnforcementLocalFirst:
 		return ""
@@ -119,7 +121,30 @@ func (r *Rule) enforceOverride(override *Limit) {
 			e = EnforcementLocalFirst
 		}
 	}
-	if override.Rate.Per < quota.MicrosOf(day) && override.enforcementConflict(e) == "" {
+	if override.Rate.Per < quota.MicrosOf(day) && override.EnforcementConflict(e) == "" {
 		override.setEnforcement(e)
 	}
 }
+
+// localFirstWindowAdvice suggests a replacement for a local-first window: a per-region window plus a global token
+// bucket. A fixed window can admit twice its limit across a boundary, so its bucket needs twice the burst.
+func (l *Limit) localFirstWindowAdvice() string {
+	rate := fmt.Sprintf("unit: %s", l.Unit)
+	if l.Multiplier > 1 {
+		rate += fmt.Sprintf(", unit_multiplier: %d", l.Multiplier)
+	}
+	rate += fmt.Sprintf(", requests_per_unit: %d", l.RequestsPerUnit)
+	burst := ""
+	if l.InFixedWindows() {
+		burst = fmt.Sprintf("burst: %d, ", 2*uint64(l.RequestsPerUnit))
+	}
+	window := fmt.Sprintf("{name: regional, %s, quota: {algorithm: %s, enforcement: per_region}}", rate, l.Algorithm)
+	bucket := fmt.Sprintf("{name: global, %s, quota: {%senforcement: local_first}}", rate, burst)
+	return fmt.Sprintf("`rate_limits: [%s, %s]`", window, bucket)
+}
+
+// NamesEnforcement reports whether the limit's enforcement mode is set explicitly. The default is strict.
+func (l *Limit) NamesEnforcement() bool { return l.enforcementWritten }
+
+// DocumentEnforcement returns the `enforcement` of the rule's document, which not every limit can follow.
+func (r *Rule) DocumentEnforcement() Enforcement { return r.enforcement }

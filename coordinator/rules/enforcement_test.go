@@ -57,30 +57,6 @@ func TestWhichEnforcementALimitAndItsOverridesHave(t *testing.T) {
 	}
 }
 
-func TestSmallShares(t *testing.T) {
-	three := quota.Shares{{Region: "ap", Weight: 1}, {Region: "eu", Weight: 1}, {Region: "us", Weight: 1}}
-	draining := append(three[:3:3], quota.Share{Region: "za"})
-	for reason, c := range map[string]struct {
-		head, limit string
-		regions     quota.Shares
-		want        string
-	}{
-		"a small bucket":       {"", tenPerMinute, three, "leaves the region ap 3 of 10 per minute"},
-		"a window":             {"", window, three, "`quota: {algorithm: token_bucket, enforcement: local_first}`"},
-		"a large bucket":       {"", "unit: second, requests_per_unit: 100", three, ""},
-		"strict on purpose":    {"enforcement: strict", tenPerMinute, three, ""},
-		"local first":          {"enforcement: local_first", tenPerMinute, three, ""},
-		"a budget":             {"", monthly, three, ""},
-		"one region":           {"", tenPerMinute, three[:1], ""},
-		"a region that drains": {"", "unit: second, requests_per_unit: 100", draining, ""},
-	} {
-		have := parseSingleRule(t, c.head, c.limit).SmallShares(c.regions)
-		if (len(have) > 0) != (c.want != "") || len(have) > 0 && !strings.Contains(have[0].Message, c.want) {
-			t.Errorf("%s: have %v, want %q", reason, have, c.want)
-		}
-	}
-}
-
 func TestAnOverrideHasAnotherKeyWithEachEnforcement(t *testing.T) {
 	o, _ := NewOverride(5, UnitMinute)
 	sets := map[quota.Key]*Set{}

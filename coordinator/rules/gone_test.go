@@ -72,7 +72,7 @@ descriptors:
   - {key: plan, value: free, shadow_mode: true, descriptors: [{key: user, rate_limit: {unit: minute, requests_per_unit: 60}}]}
 `)
 	var have []string
-	for _, d := range set.Doubts() {
+	for _, d := range LintDoubts(set) {
 		have = append(have, d.String())
 	}
 	for i, want := range []string{"7: `shadow_mode` and `quota_mode` have no effect on a descriptor without a limit", "replaces `hour`, which is one of several limits", "replaces `iq`, and no rule of this domain has that name"} {

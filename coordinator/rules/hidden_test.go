@@ -33,7 +33,7 @@ func TestADescriptorThatCannotWorkGetsAWarning(t *testing.T) {
 		{"value: 10.9.*", "range: 10.8.0.0/15", ""},
 		{"range: 10.0.0.0/8", "range: 10.9.0.0/16", ""},
 	} {
-		have := parseDescriptors(t, fmt.Sprintf("- {key: k, %s}\n- {key: k, %s}", c.first, c.second)).Doubts()
+		have := LintDoubts(parseDescriptors(t, fmt.Sprintf("- {key: k, %s}\n- {key: k, %s}", c.first, c.second)))
 		switch {
 		case c.want == "" && len(have) == 0:
 		case c.want != "" && len(have) == 1 && have[0].Line == 4 && strings.Contains(have[0].Message, c.want):
@@ -49,7 +49,7 @@ func TestAHiddenPatternIsFoundAmongManyAndBelowTheTop(t *testing.T) {
 		text += fmt.Sprintf("  - {key: path, value: /v%d/*}\n", i)
 	}
 	text += "  - {key: path, value: /v7/*/edit}\n  - {key: file, value: /v8/a*}\n- {key: path, value: /v9/a*}\n"
-	have := parseDescriptors(t, text).Doubts()
+	have := LintDoubts(parseDescriptors(t, text))
 	if len(have) != 1 || !strings.Contains(have[0].Message, "`/v7/*/edit` never matches, because `/v7/*`") {
 		t.Errorf("have %v", have)
 	}
@@ -62,4 +62,14 @@ func TestAnEmptyValueExplainsADuplicate(t *testing.T) {
 			t.Errorf("%s: have %v", descriptors, err)
 		}
 	}
+}
+
+func parseDescriptors(t testing.TB, descriptors string) *Set {
+	t.Helper()
+	sources := []quota.Source{{Name: "a.yaml", Text: "domain: shop\ndescriptors:\n" + descriptors}}
+	set, _, err := Input{AllowIneffective: true}.Parse(sources)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return set
 }

@@ -34,8 +34,8 @@ func caselessSet(t *testing.T, text string) *Set {
 
 func TestAllSpellingsHaveOneKey(t *testing.T) {
 	set := caselessSet(t, caselessRules)
-	if set.Needs() != quota.EnforcementVersion || len(set.Doubts()) > 0 {
-		t.Errorf("the rules need version %d, and have the doubts %v", set.Needs(), set.Doubts())
+	if set.Needs() != quota.EnforcementVersion || len(LintDoubts(set)) > 0 {
+		t.Errorf("the rules need version %d, and have the doubts %v", set.Needs(), LintDoubts(set))
 	}
 	for _, c := range []struct {
 		entries []Entry
@@ -105,7 +105,7 @@ func TestMistakesWithIgnoreCase(t *testing.T) {
 			t.Errorf("%s: have %v, want %q", descriptor, err, want)
 		}
 	}
-	doubts := caselessSet(t, caselessRules+"  - {key: user}").Doubts()
+	doubts := LintDoubts(caselessSet(t, caselessRules+"  - {key: user}"))
 	if len(doubts) != 1 || !strings.Contains(doubts[0].Message, "ignores case here too") {
 		t.Errorf("have the doubts %v", doubts)
 	}

@@ -2,15 +2,16 @@ package rules
 
 import (
 	"fmt"
+	"regexp"
 	"slices"
+	"strings"
 
-	"github.com/quorate/quorate/coordinator/rules/internal/notation"
 	"github.com/quorate/quorate/coordinator/rules/strictyaml"
 )
 
 // Some descriptors provably cannot do what they say, like a pattern that an earlier one hides. Vet refuses those that
 // are new or changed. They are only warnings in rules that are in effect, which must stay applicable, and in the
-// dialect envoyproxy, whose files must load unchanged. A check that can be wrong belongs in Doubts instead.
+// dialect envoyproxy, whose files must load unchanged. A check that can be wrong belongs in package lint instead.
 
 // flaw is one reason why a descriptor is ineffective.
 type flaw struct {
@@ -53,7 +54,7 @@ func problemsOf(flaws []flaw) (all Problems) {
 }
 
 // Ineffective warns about the descriptors that cannot do what they say, whatever other parts their domain has. It omits
-// those that are ineffective in one of the known sets too. Doubts includes all of them.
+// those that are ineffective in one of the known sets too. lint.Doubts includes all of them.
 func (s *Set) Ineffective(known ...*Set) Problems {
 	isKnown := map[flawID]bool{}
 	for _, other := range known {
@@ -117,10 +118,17 @@ func (n *node) idleModeFlaw() string {
 		"set them on the nested descriptors that have limits"
 }
 
+// shellVariable matches ${NAME} and ${NAME:-default}, which unlike other forms of variables mean nothing else.
+var shellVariable = regexp.MustCompile(`\$\{[A-Za-z_]\w*(?::?[-=?+][^{}]*)?\}`)
+
 func (n *node) variableFlaw() string {
 	for _, text := range []string{n.key, n.value} {
-		if variable := notation.ShellVariable(text); variable != "" {
-			return fmt.Sprintf("%s is %s; %s", quoted(variable), notation.Unexpanded, expandAdvice)
+		if !strings.Contains(text, "${") {
+			continue
+		}
+		if variable := shellVariable.FindString(text); variable != "" {
+			return quoted(variable) + " is an unexpanded variable; " +
+				"replace it with its value, or expand it first, for example with envsubst"
 		}
 	}
 	return ""
@@ -138,3 +146,14 @@ func (n *node) maskFlaw() string {
 	}
 	return n.spellingWarning()
 }
+
+// spellingWarning finds an IPv6 address that Envoy spells differently.
+func (n *node) spellingWarning() string {
+	if sent := canonicalValue(Entry{n.key, n.value}); sent != n.value && isFromEnvoy(n.key) && !n.hash {
+		return fmt.Sprintf("Envoy never sends the address as %s; use `value: %q`", quoted(n.value), sent)
+	}
+	return ""
+}
+
+// isFromEnvoy reports whether Envoy sends the client's address under this key.
+func isFromEnvoy(key string) bool { return key == remoteAddressKey || key == maskedAddressKey }

@@ -26,8 +26,8 @@ func TestIneffectiveRulesAreRefusedUnlessTheyAreInEffect(t *testing.T) {
 			t.Errorf("%s: have %v, want %q", descriptors, err, want)
 		}
 		peer, err := Parse(sources("dialect: envoyproxy, ", descriptors))
-		if err != nil || len(peer.Doubts()) != 1 {
-			t.Errorf("%s in the dialect envoyproxy: have %v, %v", descriptors, err, peer.Doubts())
+		if err != nil || len(LintDoubts(peer)) != 1 {
+			t.Errorf("%s in the dialect envoyproxy: have %v, %v", descriptors, err, LintDoubts(peer))
 		}
 		stored, err := Accepted(sources("", descriptors))
 		if err != nil {

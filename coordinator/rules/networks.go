@@ -160,3 +160,20 @@ func withPrefixLength(e Entry) Entry {
 	}
 	return e
 }
+
+// WithoutRanges returns a copy of entries as a request has them. It undoes the form in which commands show a client
+// under a `range`, so 10.9.1.1@10.9.0.0/16 becomes 10.9.1.1.
+func WithoutRanges(entries []Entry) []Entry {
+	plain := slices.Clone(entries)
+	for i, e := range entries {
+		client, network, found := strings.Cut(e.Value, rangeSeparator)
+		if !found {
+			continue
+		}
+		_, isClient := normal.ParseNetwork(client)
+		if _, isRange := normal.ParseNetwork(network); isClient && isRange {
+			plain[i].Value = client
+		}
+	}
+	return plain
+}

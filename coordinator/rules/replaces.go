@@ -3,7 +3,7 @@ package rules
 import "fmt"
 
 // UnknownReplaces warns about rules that replace a name which no rule of their domain has. Another part of the domain
-// may have it, so the result holds only if the set has all parts. Doubts includes these warnings.
+// may have it, so the result holds only if the set has all parts. lint.Doubts includes these warnings.
 func (s *Set) UnknownReplaces() Problems { return problemsOf(s.replacesFlaws()) }
 
 func (s *Set) replacesFlaws() (all []flaw) {

@@ -164,7 +164,7 @@ func TestTwoRulesForOneIPv6ClientAreDoubted(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if d := set.Doubts(); len(d) != 1 || !strings.Contains(d[0].Message, "one client to `client:ip`, 2001:db8::/64") {
+	if d := LintDoubts(set); len(d) != 1 || !strings.Contains(d[0].Message, "one client to `client:ip`, 2001:db8::/64") {
 		t.Errorf("have %v", d)
 	}
 	if have := set.Resolve("d", []Entry{{"ip", "2001:db8::/64"}}, testSources); !slices.Equal(have, []Entry{{"ip", "2001:db8::1"}}) {

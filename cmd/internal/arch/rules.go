@@ -68,7 +68,7 @@ var generated = []string{
 var unlinked = map[string][]string{
 	"cmd/quorate-agent": {
 		"github.com/hashicorp/raft", "go.etcd.io/bbolt", "github.com/boltdb/bolt", "testing", module + "sim",
-		module + "regional/redisbucket/redistest",
+		module + "regional/redisbucket/redistest", module + "coordinator/rules/lint",
 	},
 	// The package testing is missing here because hashicorp/raft links it.
 	"cmd/quorate-coordinator": {

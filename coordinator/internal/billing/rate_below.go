@@ -7,6 +7,7 @@ import (
 
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/coordinator/rules"
+	"github.com/quorate/quorate/coordinator/rules/lint"
 )
 
 // maxAdvisedRules bounds the rules in one error. There is one for each plan, unless the keys name it.
@@ -26,14 +27,14 @@ func (k Descriptor) checkRatesAreNotBelow(descriptors []string, text string) err
 	var advice []string
 	var ids []string
 	var wrongRate error
-	for _, rule := range set.RatesBelow(k.Domain, k.Entries) {
+	for _, rule := range lint.RatesBelow(set, k.Domain, k.Entries) {
 		rates, err := parseRatesOfRule(rule, text)
 		wrongRate = cmp.Or(wrongRate, err)
 		if err != nil || len(ids) == maxAdvisedRules {
 			continue
 		}
 		ids = append(ids, rule.ID)
-		if how := rule.AdviseRate(k.Config.Sources, k.Entries, rates); how != "" {
+		if how := lint.AdviseRate(rule, k.Config.Sources, k.Entries, rates); how != "" {
 			advice = append(advice, "\nto replace "+rule.ID+", "+how)
 		}
 	}

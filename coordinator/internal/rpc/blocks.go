@@ -13,6 +13,7 @@ import (
 	"github.com/quorate/quorate/coordinator/internal/billing"
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/coordinator/rules"
+	"github.com/quorate/quorate/coordinator/rules/lint"
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
 
@@ -80,7 +81,7 @@ func (s blocksService) AddBlocks(ctx context.Context, req *quoratev1.AddBlocksRe
 			isNew := slices.ContainsFunc(keys, func(k quota.Key) bool { return !e.blocked(k) })
 			e.op.Add = e.addKey(e.op.Add, keys, keys[0], isNew)
 		}
-		e.resp.Warnings = e.set.BlockDoubts(req.GetDomain(), all)
+		e.resp.Warnings = lint.BlockDoubts(e.set, req.GetDomain(), all)
 		if req.GetExtendOnly() {
 			e.extendOnly()
 		}

@@ -11,6 +11,7 @@ import (
 
 	"github.com/quorate/quorate/coordinator/internal/billing"
 	"github.com/quorate/quorate/coordinator/rules"
+	"github.com/quorate/quorate/coordinator/rules/lint"
 	"github.com/quorate/quorate/coordinator/rules/normal"
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
@@ -84,7 +85,7 @@ const twoKeysNote = "this matches two keys: %s for values from a source like cli
 // readingNotes explains how the user's entries were interpreted, unless they were taken literally. The notes about
 // values that no request has come first, and begin with "warning: ".
 func readingNotes(set *rules.Set, domain string, typed []rules.Entry, readings [][]rules.Entry) (notes []string) {
-	for _, doubt := range set.KeyDoubts(domain, typed) {
+	for _, doubt := range lint.KeyDoubts(set, domain, typed) {
 		notes = append(notes, "warning: "+doubt)
 	}
 	last := readings[len(readings)-1]

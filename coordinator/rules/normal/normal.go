@@ -175,3 +175,12 @@ func ParseNetwork(value string) (Network, bool) {
 	addr = clientAddr(addr)
 	return netip.PrefixFrom(addr, addr.BitLen()), ok
 }
+
+// Unmapped converts an IPv4-mapped network like ::ffff:192.0.2.0/120 to IPv4. Other networks are returned unchanged.
+func Unmapped(network Network) Network {
+	const mappingBits = 96
+	if network.Addr().Is4In6() {
+		network, _ = network.Addr().Unmap().Prefix(network.Bits() - mappingBits) // a shorter prefix masks the mapping
+	}
+	return network
+}

@@ -135,3 +135,17 @@ func validPrefix(text string) string {
 	}
 	return text
 }
+
+// Expanded returns a copy of a node without anchors and aliases.
+func Expanded(n *yaml.Node) *yaml.Node {
+	if n.Kind == yaml.AliasNode {
+		return Expanded(n.Alias)
+	}
+	plain := *n
+	plain.Anchor = ""
+	plain.Content = nil
+	for _, child := range n.Content {
+		plain.Content = append(plain.Content, Expanded(child))
+	}
+	return &plain
+}

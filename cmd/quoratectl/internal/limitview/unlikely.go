@@ -5,6 +5,7 @@ import (
 
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/coordinator/rules"
+	"github.com/quorate/quorate/coordinator/rules/lint"
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
 
@@ -25,7 +26,7 @@ func UnlikelyLimits(limits []*quoratev1.TemporaryLimit, set *rules.Set) (warning
 			continue
 		}
 		seen[name] = true
-		doubts := set.KeyDoubts(l.GetDomain(), entries)
+		doubts := lint.KeyDoubts(set, l.GetDomain(), entries)
 		if len(doubts) == 0 && !limited[nameOf(l.GetDomain(), rules.CanonicalAddresses(entries))] {
 			doubts = []string{"Envoy writes this address differently, and that spelling has no limit; set the limit again"}
 		}

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/quorate/quorate/coordinator/rules"
+	"github.com/quorate/quorate/coordinator/rules/lint"
 )
 
 type problem struct {
@@ -37,7 +38,7 @@ func ToValidation(set *rules.Set, found, skipped rules.Problems) Validation {
 	result := Validation{Valid: len(found) == 0, Problems: toProblems(found), found: found}
 	result.Warnings = toProblems(skipped)
 	if result.Valid {
-		result.Warnings = toProblems(slices.Concat(skipped, set.Doubts()))
+		result.Warnings = toProblems(slices.Concat(skipped, lint.Doubts(set)))
 		result.Rules = len(set.Rules())
 	}
 	return result

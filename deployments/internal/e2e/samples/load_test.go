@@ -11,6 +11,7 @@ import (
 
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/coordinator/rules"
+	"github.com/quorate/quorate/coordinator/rules/lint"
 	"github.com/quorate/quorate/deployments/internal/e2e/harness"
 	"github.com/quorate/quorate/regional/redisbucket"
 	"github.com/quorate/quorate/regional/redisbucket/redistest"
@@ -54,7 +55,7 @@ func TestNoSampleGetsAWarning(t *testing.T) {
 	for _, file := range append(files, "clients/partner/rules/partner.yaml", "../coordinator/rules/testdata/sample.yaml") {
 		set, _, err := rules.ParseNew([]quota.Source{{Name: file, Text: harness.Read(t, file)}})
 		harness.Must(t, err)
-		for _, warning := range set.Doubts() {
+		for _, warning := range lint.Doubts(set) {
 			t.Error(warning)
 		}
 	}

@@ -1,4 +1,4 @@
-package rules
+package lint
 
 import (
 	"fmt"
@@ -7,8 +7,10 @@ import (
 	"strings"
 	"unicode"
 
-	"github.com/quorate/quorate/coordinator/rules/internal/notation"
+	"github.com/quorate/quorate/coordinator/rules"
+	"github.com/quorate/quorate/coordinator/rules/lint/internal/notation"
 	"github.com/quorate/quorate/coordinator/rules/normal"
+	"github.com/quorate/quorate/coordinator/rules/strictyaml"
 )
 
 // A key names the requests that have exactly its values. Operators also type notations for many values, like
@@ -41,7 +43,7 @@ var (
 )
 
 // faultOf classifies an operator's entry for the domain at root.
-func (root *node) faultOf(e Entry) valueFault {
+func faultOf(root rules.Descriptor, e rules.Entry) valueFault {
 	if network, ok := normal.ParseNetwork(e.Value); ok {
 		if isOneClient(network) || e.Key == maskedAddressKey {
 			return noFault
@@ -51,11 +53,11 @@ func (root *node) faultOf(e Entry) valueFault {
 	switch {
 	case e.Value == "":
 		return emptyValue
-	case DigestIn(e.Value) != "":
+	case rules.DigestIn(e.Value) != "":
 		return noFault
 	case strings.Contains(e.Value, "*"):
 		return hasWildcard
-	case root.hasPairIn(e.Value):
+	case hasPairIn(root, e.Value):
 		return severalPairs
 	case quotedValue.MatchString(e.Value):
 		return inQuotes
@@ -85,89 +87,76 @@ func isIdentifier(value string) bool {
 }
 
 // hasPairIn reports whether a value contains key=value for one of the domain's keys.
-func (root *node) hasPairIn(value string) bool {
+func hasPairIn(root rules.Descriptor, value string) bool {
 	if !strings.Contains(value, "=") || strings.Contains(value, "?") { // a path can have a query
 		return false
 	}
-	hasKnownKey := func(match []string) bool { return root.hasKeys(match[1:]) }
+	hasKnownKey := func(match []string) bool { return hasKeys(root, match[1:]) }
 	return slices.ContainsFunc(nextPair.FindAllStringSubmatch(value, -1), hasKnownKey)
 }
 
 // KeyDoubts returns a warning for each value of an operator's key that requests are unlikely to have, with the rule or
 // command that does the job. It never quotes a value that the rules hash.
-func (s *Set) KeyDoubts(domain string, typed []Entry) (warnings []string) {
+func KeyDoubts(s *rules.Set, domain string, typed []rules.Entry) (warnings []string) {
 	if !s.HasDomain(domain) {
 		return nil
 	}
-	root := s.domains[domain]
-	for _, e := range WithoutRanges(typed) {
-		if fault := root.faultOf(e); fault != noFault && !s.countsAsOne(domain, typed, e) {
-			warnings = append(warnings, root.keyWarning(e, fault))
+	root := s.Root(domain)
+	for _, e := range rules.WithoutRanges(typed) {
+		if fault := faultOf(root, e); fault != noFault && !countsAsOne(s, domain, typed, e) {
+			warnings = append(warnings, keyWarning(root, e, fault))
 		}
 	}
 	return warnings
 }
 
-// WithoutRanges returns a copy of entries as a request has them. It undoes the form in which commands show a client
-// under a `range`, so 10.9.1.1@10.9.0.0/16 becomes 10.9.1.1.
-func WithoutRanges(entries []Entry) []Entry {
-	plain := slices.Clone(entries)
-	for i, e := range entries {
-		client, network, found := strings.Cut(e.Value, rangeSeparator)
-		if !found {
-			continue
-		}
-		_, isClient := normal.ParseNetwork(client)
-		if _, isRange := normal.ParseNetwork(network); isClient && isRange {
-			plain[i].Value = client
-		}
-	}
-	return plain
-}
-
 // countsAsOne reports whether a single bucket counts all that e stands for, in some reading of typed.
-func (s *Set) countsAsOne(domain string, typed []Entry, e Entry) bool {
+func countsAsOne(s *rules.Set, domain string, typed []rules.Entry, e rules.Entry) bool {
 	for _, reading := range s.Readings(domain, typed) {
-		n := s.domains[domain]
-		for i := 0; n != nil && i < len(reading); i++ {
-			n = n.child(reading[i])
-			if n != nil && strings.EqualFold(n.key, e.Key) && n.hasOneBucketFor(e.Value) {
+		d := s.Root(domain)
+		for _, entry := range reading {
+			child, ok := d.Child(entry)
+			if !ok {
+				break
+			}
+			if strings.EqualFold(child.Key, e.Key) && hasOneBucketFor(child, e.Value) {
 				return true
 			}
+			d = child
 		}
 	}
 	return false
 }
 
 // hasOneBucketFor reports whether a descriptor that matches value has a single bucket, which covers all of value.
-func (n *node) hasOneBucketFor(value string) bool {
+func hasOneBucketFor(d rules.Descriptor, value string) bool {
 	typed, isNetwork := normal.ParseNetwork(value)
-	if own, ok := n.network(); ok && isNetwork && typed.Bits() < own.Bits() {
+	if own, ok := d.Network(); ok && isNetwork && typed.Bits() < own.Bits() {
 		return false
 	}
-	return n.share || n.value != "" && n.pieces == nil
+	return !d.PerValue
 }
 
 // subjectOf names an entry's value in a warning.
-func (root *node) subjectOf(e Entry) string {
-	if root.hides[e.Key] {
-		return "the value of " + quoted(e.Key)
+func subjectOf(root rules.Descriptor, e rules.Entry) string {
+	if root.Hides(e.Key) {
+		return "the value of " + strictyaml.Quote(e.Key)
 	}
-	return quoted(e.Value)
+	return strictyaml.Quote(e.Value)
 }
 
 // suggestionsFor is notation.Of without the suggestions that would reveal a hashed value.
-func (root *node) suggestionsFor(e Entry) notation.Guess {
+func suggestionsFor(root rules.Descriptor, e rules.Entry) notation.Guess {
 	guess := notation.Of(e.Key, e.Value)
-	if root.hides[e.Key] {
+	if root.Hides(e.Key) {
 		guess.Suggestions = nil
 	}
 	return guess
 }
 
 // typingWarning returns the warning for a fault that means the same for a key and for a block.
-func (root *node) typingWarning(e Entry, fault valueFault) string {
-	subject := root.subjectOf(e)
+func typingWarning(root rules.Descriptor, e rules.Entry, fault valueFault) string {
+	subject := subjectOf(root, e)
 	switch fault {
 	case severalPairs:
 		return subject + " is read as one value, but contains another key; give each key=value as an argument of its own"
@@ -180,39 +169,39 @@ func (root *node) typingWarning(e Entry, fault valueFault) string {
 	}
 }
 
-func (root *node) keyWarning(e Entry, fault valueFault) string {
-	subject := root.subjectOf(e)
+func keyWarning(root rules.Descriptor, e rules.Entry, fault valueFault) string {
+	subject := subjectOf(root, e)
 	networks, isRange := normal.ParseRange(e.Value)
 	switch {
 	case isRange && (fault != hasWildcard || normal.IsAddressKey(e.Key)):
 		return rangeWarning(e, networks)
 	case fault == emptyValue:
 		return fmt.Sprintf("%s has no value, so it matches only requests that send it empty. "+
-			"The limit for every value is set in the rules", quoted(e.Key))
-	case fault == hasWildcard && root.hides[e.Key]:
+			"The limit for every value is set in the rules", strictyaml.Quote(e.Key))
+	case fault == hasWildcard && root.Hides(e.Key):
 		return subject + " has a `*`, which matches only itself here. Name one value, or use the pattern in a rule"
 	case fault == hasWildcard:
 		return fmt.Sprintf("the `*` in %s is not a wildcard here, and matches only itself. "+
 			"Name one value, or set the limit in a rule with %s", subject, suggestDescriptors("value", []string{e.Value}))
 	case fault == severalPairs, fault == inQuotes, fault == notAHost, fault == notAPath:
-		return root.typingWarning(e, fault)
+		return typingWarning(root, e, fault)
 	case fault == notAnAddress:
 		return subject + " is not an IP address, so it matches no client; use a value like 203.0.113.7"
 	}
-	guess := root.suggestionsFor(e)
+	guess := suggestionsFor(root, e)
 	return fmt.Sprintf("%s looks like %s, but matches only this exact string; %s", subject, guess.Kind,
 		adviceForKey(guess))
 }
 
 // rangeWarning returns the warning for a network, or for a range that consists of the given networks.
-func rangeWarning(e Entry, networks []normal.Network) string {
+func rangeWarning(e rules.Entry, networks []normal.Network) string {
 	for i, network := range networks {
-		networks[i] = unmapped(network)
+		networks[i] = normal.Unmapped(network)
 	}
 	text := fmt.Sprintf("%s stands for many IP addresses, but each is counted separately, so it matches none of them. "+
 		"Name one address, or set the limit in a rule with %s. To deny them all, use `quoratectl block`",
-		quoted(e.Value), suggestDescriptors("range", notation.FormatNetworks(networks)))
-	if network, ok := normal.ParseNetwork(e.Value); ok && unmapped(network).Addr().Is6() {
+		strictyaml.Quote(e.Value), suggestDescriptors("range", notation.FormatNetworks(networks)))
+	if network, ok := normal.ParseNetwork(e.Value); ok && normal.Unmapped(network).Addr().Is6() {
 		text += fmt.Sprintf(". Ignore this if the agents have `ipv6_prefix_length: %d`", network.Bits())
 	}
 	return text

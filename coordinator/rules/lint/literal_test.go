@@ -1,4 +1,4 @@
-package rules
+package lint
 
 import (
 	"fmt"
@@ -6,12 +6,13 @@ import (
 	"testing"
 
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/rules"
 )
 
-func parseDescriptors(t testing.TB, descriptors string) *Set {
+func parseDescriptors(t testing.TB, descriptors string) *rules.Set {
 	t.Helper()
 	sources := []quota.Source{{Name: "a.yaml", Text: "domain: shop\ndescriptors:\n" + descriptors}}
-	set, _, err := Input{AllowIneffective: true}.Parse(sources)
+	set, _, err := rules.Input{AllowIneffective: true}.Parse(sources)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -52,7 +53,7 @@ func TestAValueThatMatchesNothingGetsAWarning(t *testing.T) {
 	} {
 		key, value, _ := strings.Cut(entry, "=")
 		set := parseDescriptors(t, fmt.Sprintf("- {key: %q, value: %q}", key, value))
-		if have := set.Doubts(); len(have) != 1 || have[0].Line != 3 || !strings.Contains(have[0].Message, want) {
+		if have := Doubts(set); len(have) != 1 || have[0].Line != 3 || !strings.Contains(have[0].Message, want) {
 			t.Errorf("%s: have %v, want %s", entry, have, want)
 		}
 	}
@@ -70,14 +71,14 @@ func TestOrdinaryValuesGetNoWarning(t *testing.T) {
 		"remote_address=2001:DB8::5",
 	} {
 		key, value, _ := strings.Cut(entry, "=")
-		if have := parseDescriptors(t, fmt.Sprintf("- {key: %q, value: %q}", key, value)).Doubts(); len(have) > 0 {
+		if have := Doubts(parseDescriptors(t, fmt.Sprintf("- {key: %q, value: %q}", key, value))); len(have) > 0 {
 			t.Errorf("%s: have %v", entry, have)
 		}
 	}
 }
 
 func TestAWarningShowsNoSecret(t *testing.T) {
-	have := parseDescriptors(t, `- {key: token, value: "s3cret,0ther", hash_value: true}`).Doubts()
+	have := Doubts(parseDescriptors(t, `- {key: token, value: "s3cret,0ther", hash_value: true}`))
 	if len(have) != 2 || strings.Contains(have[0].Message+have[1].Message, "s3cret") {
 		t.Errorf("have %v", have)
 	}
@@ -108,16 +109,16 @@ func TestABlockThatDeniesNothingGetsAWarning(t *testing.T) {
 		"user=${NAME}":                                          "envsubst",
 		"user=bot-*":                                            "not a wildcard",
 	} {
-		var all [][]Entry
+		var all [][]rules.Entry
 		for block := range strings.SplitSeq(blocks, "; ") {
-			var entries []Entry
+			var entries []rules.Entry
 			for pair := range strings.FieldsSeq(block) {
 				key, value, _ := strings.Cut(pair, "=")
-				entries = append(entries, Entry{key, value})
+				entries = append(entries, rules.Entry{Key: key, Value: value})
 			}
 			all = append(all, entries)
 		}
-		have := set.BlockDoubts("shop", all)
+		have := BlockDoubts(set, "shop", all)
 		if len(have) != min(len(want), 1) || !strings.Contains(strings.Join(have, ""), want) {
 			t.Errorf("%s: have %q, want %q", blocks, have, want)
 		}

@@ -1,10 +1,11 @@
-package rules
+package lint
 
 import (
 	"fmt"
 	"testing"
 
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/rules"
 )
 
 func TestAnOrganisationIsToldTheRuleForItsRate(t *testing.T) {
@@ -27,16 +28,16 @@ descriptors:
 			"rate_limit: {unit: month, requests_per_unit: 900, quota: {counter: tokens}}, " + below + "]}",
 	} {
 		sources := []quota.Source{{Name: "api.yaml", Text: fmt.Sprintf(document, option)}}
-		set, err := Accepted(sources)
+		set, err := rules.Accepted(sources)
 		if err != nil {
 			t.Fatal(err)
 		}
-		acme := []Entry{{"org", "acme"}}
-		found := set.RatesBelow("api", acme)
+		acme := []rules.Entry{{Key: "org", Value: "acme"}}
+		found := RatesBelow(set, "api", acme)
 		if len(found) != 1 {
 			t.Fatalf("have %d rules below the organisation", len(found))
 		}
-		if have := found[0].AdviseRate(sources, acme, []quota.KeyLimit{{Requests: 100}}); have != want {
+		if have := AdviseRate(found[0], sources, acme, []quota.KeyLimit{{Requests: 100}}); have != want {
 			t.Errorf("have %s\nwant %s", have, want)
 		}
 	}

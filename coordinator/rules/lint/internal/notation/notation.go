@@ -51,8 +51,6 @@ const httpMethod = `(?:GET|HEAD|POST|PUT|PATCH|DELETE|OPTIONS|CONNECT|TRACE)`
 var (
 	variable = regexp.MustCompile(`\$\{[^{}]+\}|\$\(\w+\)|\{\{.+\}\}|(?:^|[^\w$])\$[A-Z][A-Z_\d]+\b|^\$[a-z]+_\w+$|` +
 		`%[A-Z_]{3,}(?:\(.*\))?%|^<[\w -]+>$|^\{[A-Za-z_]\w*\}$|^__[A-Z_]+__$`)
-	// shellVariable matches ${NAME} and ${NAME:-default}, which unlike the other forms mean nothing else.
-	shellVariable = regexp.MustCompile(`\$\{[A-Za-z_]\w*(?::?[-=?+][^{}]*)?\}`)
 	// routeParameter matches a route parameter in OpenAPI, Go, Express, Flask or Next.js syntax.
 	routeParameter = regexp.MustCompile(`\{[*+]?[A-Za-z_][\w.-]*(?:[:=](?:[^{}]|\{[\d,]+\})*)?[*?]?\}|` +
 		`<[A-Za-z_][\w:]*>|/:[A-Za-z_]\w*(?:\([^()]*\))?[*+?]?|/\[\[?(?:\.\.\.)?[A-Za-z_]{2}\w*\]\]?`)
@@ -75,14 +73,6 @@ var (
 // IsUnexpandedName reports whether the name of a domain or key contains a variable, like ${TENANT}.
 func IsUnexpandedName(name string) bool {
 	return strings.ContainsAny(name, "$%{<") && variable.MatchString(name)
-}
-
-// ShellVariable returns the first variable like ${TENANT} in text, or "".
-func ShellVariable(text string) string {
-	if !strings.Contains(text, "${") {
-		return ""
-	}
-	return shellVariable.FindString(text)
 }
 
 // Of guesses the notation of a key's value.

@@ -1,24 +1,26 @@
-package rules
+package lint
 
 import (
-	"cmp"
 	"fmt"
 	"maps"
 	"slices"
 
-	"github.com/quorate/quorate/coordinator/rules/internal/notation"
+	"github.com/quorate/quorate/coordinator/rules"
+	"github.com/quorate/quorate/coordinator/rules/lint/internal/notation"
 	"github.com/quorate/quorate/coordinator/rules/normal"
+	"github.com/quorate/quorate/coordinator/rules/strictyaml"
 )
 
 // maxBlockWarnings caps the number of warnings per block update.
 const maxBlockWarnings = 10
 
 // BlockDoubts returns deduplicated warnings about blocks that may not work as intended.
-func (s *Set) BlockDoubts(domain string, blocks [][]Entry) (warnings []string) {
+func BlockDoubts(s *rules.Set, domain string, blocks [][]rules.Entry) (warnings []string) {
 	if !s.HasDomain(domain) {
 		return nil
 	}
-	warnings = append(networkWarnings(blocks), s.domains[domain].exemptionWarnings(blocks)...)
+	root := s.Root(domain)
+	warnings = append(networkWarnings(blocks), exemptionWarnings(root, blocks)...)
 	seen := map[string]bool{}
 	warnOnce := func(reason string, warning func() string) {
 		if seen[reason] || len(warnings) == maxBlockWarnings {
@@ -34,9 +36,9 @@ func (s *Set) BlockDoubts(domain string, blocks [][]Entry) (warnings []string) {
 		for _, e := range entries {
 			keys = append(keys, e.Key)
 		}
-		warnOnce(fmt.Sprintf("%q", keys), func() string { return s.domains[domain].blockKeysWarning(keys) })
+		warnOnce(fmt.Sprintf("%q", keys), func() string { return blockKeysWarning(root, keys) })
 		for _, e := range entries {
-			reason, text := s.domains[domain].blockValueWarning(e)
+			reason, text := blockValueWarning(root, e)
 			warnOnce(reason, func() string { return text })
 		}
 	}
@@ -44,45 +46,64 @@ func (s *Set) BlockDoubts(domain string, blocks [][]Entry) (warnings []string) {
 }
 
 // blockKeysWarning returns a warning if the domain's requests are unlikely to carry all the keys of a block.
-func (root *node) blockKeysWarning(keys []string) string {
+func blockKeysWarning(root rules.Descriptor, keys []string) string {
 	for _, key := range keys {
-		if !root.hasKeys([]string{key}) {
+		if !hasKeys(root, []string{key}) {
 			return fmt.Sprintf("no rule in the domain has the key %s, so requests may not have it either%s",
-				quoted(key), didYouMean(key, root.keys()))
+				strictyaml.Quote(key), strictyaml.DidYouMean(key, topKeys(root)))
 		}
 	}
-	if root.hasKeys(keys) {
+	if hasKeys(root, keys) {
 		return ""
 	}
 	return fmt.Sprintf("no rule in the domain has the keys %s together, and the block denies only a descriptor with "+
 		"all of them. To deny each, block them separately", formatList(keys))
 }
 
-// hasKeys reports whether some descriptor path below n contains all the keys.
-func (n *node) hasKeys(keys []string) bool {
-	return len(keys) == 0 || slices.ContainsFunc(n.children, func(c *node) bool {
-		if i := slices.Index(keys, c.key); i >= 0 {
-			return c.hasKeys(slices.Concat(keys[:i], keys[i+1:]))
+// hasKeys reports whether some descriptor path below d contains all the keys.
+func hasKeys(d rules.Descriptor, keys []string) bool {
+	if len(keys) == 0 {
+		return true
+	}
+	for child := range d.Children {
+		missing := keys
+		if i := slices.Index(keys, child.Key); i >= 0 {
+			missing = slices.Concat(keys[:i], keys[i+1:])
 		}
-		return c.hasKeys(keys)
-	})
+		if hasKeys(child, missing) {
+			return true
+		}
+	}
+	return false
+}
+
+// topKeys returns the keys of a domain's top level, each once, in document order.
+func topKeys(root rules.Descriptor) (keys []string) {
+	seen := map[string]bool{}
+	for child := range root.Children {
+		if !seen[child.Key] {
+			seen[child.Key] = true
+			keys = append(keys, child.Key)
+		}
+	}
+	return keys
 }
 
 // blockValueWarning returns a warning if a value is unlikely to match any request. reason is its deduplication key.
-func (root *node) blockValueWarning(e Entry) (reason, text string) {
-	switch fault := root.faultOf(e); fault {
+func blockValueWarning(root rules.Descriptor, e rules.Entry) (reason, text string) {
+	switch fault := faultOf(root, e); fault {
 	case hasWildcard:
 		return "*", "a `*` in a block is not a wildcard, and matches only itself. " +
 			"To deny a pattern, use a rule with a limit of 0"
 	case severalPairs, inQuotes, notAHost, notAPath:
-		return fmt.Sprint("fault ", fault), root.typingWarning(e, fault)
+		return fmt.Sprint("fault ", fault), typingWarning(root, e, fault)
 	case notAnAddress:
-		return "address", root.subjectOf(e) + " is not an IP address or network, so it blocks no client; " +
+		return "address", subjectOf(root, e) + " is not an IP address or network, so it blocks no client; " +
 			"use a value like 203.0.113.7 or 203.0.113.0/24"
 	case otherSyntax:
-		guess := root.suggestionsFor(e)
+		guess := suggestionsFor(root, e)
 		return guess.Kind.String(), fmt.Sprintf("%s looks like %s, but blocks only this exact string; %s",
-			root.subjectOf(e), guess.Kind, adviceForBlock(guess))
+			subjectOf(root, e), guess.Kind, adviceForBlock(guess))
 	default:
 		return "", ""
 	}
@@ -137,12 +158,12 @@ func isVeryWide(network normal.Network) bool {
 }
 
 // networkWarnings returns one warning per kind of risky network in the blocks, listing the widest networks first.
-func networkWarnings(blocks [][]Entry) (warnings []string) {
+func networkWarnings(blocks [][]rules.Entry) (warnings []string) {
 	unreported := map[normal.Network]bool{}
 	for _, entries := range blocks {
 		for _, e := range entries {
 			if network, ok := normal.ParseNetwork(e.Value); ok {
-				unreported[unmapped(network)] = true
+				unreported[normal.Unmapped(network)] = true
 			}
 		}
 	}
@@ -163,18 +184,18 @@ func networkWarnings(blocks [][]Entry) (warnings []string) {
 }
 
 // exemptionWarnings returns a warning if blocks overlap the domain's allowlist, whose clients they deny all the same.
-func (root *node) exemptionWarnings(blocks [][]Entry) []string {
-	allowlists := root.allowlists()
+func exemptionWarnings(root rules.Descriptor, blocks [][]rules.Entry) []string {
+	overlap := root.Allowlist()
 	var names []string
 	var example normal.Network
 	for _, entries := range blocks {
 		for _, e := range entries {
 			network, ok := normal.ParseNetwork(e.Value)
-			if !ok || allowlists[e.Key] == nil {
+			if !ok {
 				continue
 			}
-			if exempt := allowlists[e.Key].overlap(unmapped(network)); exempt != nil {
-				example, _ = exempt.network()
+			if exempt, found := overlap(e.Key, normal.Unmapped(network)); found {
+				example = exempt
 				names = append(names, e.Value)
 			}
 		}
@@ -186,29 +207,9 @@ func (root *node) exemptionWarnings(blocks [][]Entry) []string {
 		"Unblock any that were unintended", example, formatList(names))}
 }
 
-// allowlists returns the addresses and networks that have no limit, by key. It omits those that the rules hash.
-func (root *node) allowlists() map[string]*networkIndex {
-	all := map[string]*networkIndex{}
-	root.walk(func(n *node) {
-		isExempt := n.endsMatch() && (n.rule == nil || n.rule.Unlimited)
-		if network, ok := n.network(); ok && isExempt && !n.hash {
-			getOrCreate(all, n.key).add(network, n)
-		}
-	})
-	for _, index := range all {
-		index.sort()
-	}
-	return all
-}
-
-// overlap returns a descriptor whose network lies within network or contains it, or nil.
-func (t *networkIndex) overlap(network normal.Network) *node {
-	return cmp.Or(t.firstSubnet(network), t.longestPrefixMatch(network))
-}
-
 func widestFirst(a, b normal.Network) int {
 	if a.Bits() != b.Bits() {
 		return a.Bits() - b.Bits()
 	}
-	return compareNetworks(a, b)
+	return a.Addr().Compare(b.Addr())
 }

@@ -1,25 +1,25 @@
-package rules
+package lint
 
 import (
 	"fmt"
 	"strconv"
 	"strings"
 
-	"github.com/quorate/quorate/coordinator/rules/internal/notation"
+	"github.com/quorate/quorate/coordinator/rules"
+	"github.com/quorate/quorate/coordinator/rules/lint/internal/notation"
 	"github.com/quorate/quorate/coordinator/rules/normal"
 	"github.com/quorate/quorate/coordinator/rules/strictyaml"
 )
 
-// literalDoubts warns about names and values that are matched literally but probably were not meant to be. It runs on
-// demand, so it does not slow down rule loading in agents and coordinators.
-func (s *Set) literalDoubts() (all Problems) {
-	for _, domain := range s.names {
-		s.domains[domain].walk(func(n *node) {
+// literalDoubts warns about names and values that are matched literally but probably were not meant to be.
+func literalDoubts(s *rules.Set) (all rules.Problems) {
+	for _, domain := range s.Domains() {
+		walk(s.Root(domain), func(d rules.Descriptor) {
 			if len(all) == strictyaml.MaxProblems {
 				return
 			}
-			if text := n.literalWarning(); text != "" {
-				all = append(all, Problem{File: n.file, Line: n.line, Message: text})
+			if text := literalWarning(d); text != "" {
+				all = append(all, rules.Problem{File: d.File, Line: d.Line, Message: text})
 			}
 		})
 	}
@@ -27,49 +27,38 @@ func (s *Set) literalDoubts() (all Problems) {
 }
 
 // literalWarning returns a warning with a suggested fix if the descriptor or domain is unlikely to match, or else "".
-func (n *node) literalWarning() string {
-	if n.variableFlaw() != "" || n.maskFlaw() != "" {
+func literalWarning(d rules.Descriptor) string {
+	if d.HasIneffectiveValue() {
 		return ""
 	}
-	if notation.IsUnexpandedName(n.key) {
-		return fmt.Sprintf("the name %s looks like %s; %s", quoted(n.key), notation.Unexpanded, expandAdvice)
+	if notation.IsUnexpandedName(d.Key) {
+		return fmt.Sprintf("the name %s looks like %s; %s", strictyaml.Quote(d.Key), notation.Unexpanded, expandAdvice)
 	}
-	if n.ranged || n.value == "" {
+	if d.Ranged || d.Value == "" {
 		return ""
 	}
-	network, isNetwork := normal.ParseNetwork(n.value)
-	if isNetwork && n.key == remoteAddressKey && !n.asEnvoyproxy { // it matches in any spelling
+	network, isNetwork := normal.ParseNetwork(d.Value)
+	if isNetwork && d.Key == remoteAddressKey && !d.AsEnvoyproxy { // it matches in any spelling
 		return ""
 	}
-	if isNetwork && n.key == remoteAddressKey && !network.IsSingleIP() {
+	if isNetwork && d.Key == remoteAddressKey && !network.IsSingleIP() {
 		return fmt.Sprintf("Envoy sends single addresses as `remote_address`, and none equals %s; use `range: %s`, "+
-			"with `share_threshold: true` if they all share one count", quoted(n.value), network)
+			"with `share_threshold: true` if they all share one count", strictyaml.Quote(d.Value), network)
 	}
-	if warning := n.spellingWarning(); warning != "" {
+	if warning := d.SpellingWarning(); warning != "" {
 		return warning
 	}
-	guess := notation.Of(n.key, n.value)
-	subject := quoted(n.value)
+	guess := notation.Of(d.Key, d.Value)
+	subject := strictyaml.Quote(d.Value)
 	if guess.Kind == notation.PlainText {
 		return ""
 	}
-	if n.hash && guess.Kind != notation.Unexpanded { // it may be a secret
+	if d.Hashed && guess.Kind != notation.Unexpanded { // it may be a secret
 		guess.Suggestions = nil
 		subject = "the value"
 	}
 	return fmt.Sprintf("%s looks like %s, but is matched literally; %s", subject, guess.Kind, adviceForRule(guess))
 }
-
-// spellingWarning finds an IPv6 address that Envoy spells differently.
-func (n *node) spellingWarning() string {
-	if sent := canonicalValue(Entry{n.key, n.value}); sent != n.value && isFromEnvoy(n.key) && !n.hash {
-		return fmt.Sprintf("Envoy never sends the address as %s; use `value: %q`", quoted(n.value), sent)
-	}
-	return ""
-}
-
-// isFromEnvoy reports whether Envoy sends the client's address under this key.
-func isFromEnvoy(key string) bool { return key == remoteAddressKey || key == maskedAddressKey }
 
 const (
 	expandAdvice = "replace it with its value, or expand it first, for example with envsubst"

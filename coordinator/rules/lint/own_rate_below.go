@@ -1,4 +1,4 @@
-package rules
+package lint
 
 import (
 	"fmt"
@@ -9,21 +9,23 @@ import (
 	"go.yaml.in/yaml/v3"
 
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/rules"
+	"github.com/quorate/quorate/coordinator/rules/strictyaml"
 )
 
 // A custom rate limit needs all keys of a rule. An organisation whose API keys are counted below it therefore needs a
 // rule of its own, and this file writes that rule for them.
 
 // RatesBelow returns the rules with a rate limit that have these entries, and count by a further key.
-func (s *Set) RatesBelow(domain string, entries []Entry) (all []*Rule) {
+func RatesBelow(s *rules.Set, domain string, entries []rules.Entry) (all []*rules.Rule) {
 	for _, r := range s.Documents().Rules() {
-		path := r.node.path()
-		isMissing := func(e Entry) bool {
-			fits := func(n *node) bool { return n.key == e.Key && (n.value == "" || n.value == e.Value) }
+		path := r.Descriptors()
+		isMissing := func(e rules.Entry) bool {
+			fits := func(d rules.Descriptor) bool { return d.Key == e.Key && (d.Value == "" || d.Value == e.Value) }
 			return !slices.ContainsFunc(path, fits)
 		}
-		isFurther := func(n *node) bool { return n.identifiesCustomer() && !hasEntryFor(entries, n.key) }
-		hasRate := len(r.budgetIndexes()) < len(r.Limits)
+		isFurther := func(d rules.Descriptor) bool { return d.PerValue && !hasEntryFor(entries, d.Key) }
+		hasRate := slices.ContainsFunc(r.Limits, func(l rules.Limit) bool { return !l.IsBudget() })
 		isBelow := !slices.ContainsFunc(entries, isMissing) && slices.ContainsFunc(path, isFurther)
 		if r.Domain == domain && hasRate && isBelow {
 			all = append(all, r)
@@ -32,8 +34,8 @@ func (s *Set) RatesBelow(domain string, entries []Entry) (all []*Rule) {
 	return all
 }
 
-func hasEntryFor(entries []Entry, key string) bool {
-	return slices.ContainsFunc(entries, func(e Entry) bool { return e.Key == key })
+func hasEntryFor(entries []rules.Entry, key string) bool {
+	return slices.ContainsFunc(entries, func(e rules.Entry) bool { return e.Key == key })
 }
 
 // AdviseRate says which descriptor gives all keys of a customer other rates than r does. r is from RatesBelow, and
@@ -41,19 +43,19 @@ func hasEntryFor(entries []Entry, key string) bool {
 //
 // It is a copy of the customer's level with their value. A counter or a hashed key forbids such a value, and then it is
 // a copy of their plan under another name.
-func (r *Rule) AdviseRate(sources []quota.Source, customer []Entry, rates []quota.KeyLimit) string {
-	for depth, n := range slices.Backward(r.node.path()) {
-		i := slices.IndexFunc(customer, func(e Entry) bool { return e.Key == n.key })
-		if n.value == "" && i >= 0 && !n.hash {
-			if text := r.copyOfLevel(sources, depth, customer[i].Value, rates); text != "" {
-				return fmt.Sprintf("add this beside %s in %s: %s", quoted(n.key), r.File, text)
+func AdviseRate(r *rules.Rule, sources []quota.Source, customer []rules.Entry, rates []quota.KeyLimit) string {
+	for depth, d := range slices.Backward(r.Descriptors()) {
+		i := slices.IndexFunc(customer, func(e rules.Entry) bool { return e.Key == d.Key })
+		if d.Value == "" && i >= 0 && !d.Hashed {
+			if text := copyOfLevel(r, sources, depth, customer[i].Value, rates); text != "" {
+				return fmt.Sprintf("add this beside %s in %s: %s", strictyaml.Quote(d.Key), r.File, text)
 			}
 		}
-		if !n.open() {
-			plan := n.value + "-" + strconv.FormatInt(rates[0].Requests, 10)
-			if text := r.copyOfLevel(sources, depth, plan, rates); text != "" {
+		if !d.Open {
+			plan := d.Value + "-" + strconv.FormatInt(rates[0].Requests, 10)
+			if text := copyOfLevel(r, sources, depth, plan, rates); text != "" {
 				return fmt.Sprintf("send their requests with %s=%s, and add this plan beside %s=%s in %s: %s",
-					n.key, plan, n.key, n.value, r.File, text)
+					d.Key, plan, d.Key, d.Value, r.File, text)
 			}
 		}
 	}
@@ -62,7 +64,7 @@ func (r *Rule) AdviseRate(sources []quota.Source, customer []Entry, rates []quot
 
 // copyOfLevel returns the descriptor at a depth of r's path on one line, with another value and with r's rates
 // replaced. It returns "" if the rules would not accept the copy.
-func (r *Rule) copyOfLevel(sources []quota.Source, depth int, value string, rates []quota.KeyLimit) string {
+func copyOfLevel(r *rules.Rule, sources []quota.Source, depth int, value string, rates []quota.KeyLimit) string {
 	file := slices.IndexFunc(sources, func(src quota.Source) bool { return src.Name == r.File })
 	if file < 0 {
 		return ""
@@ -74,7 +76,7 @@ func (r *Rule) copyOfLevel(sources []quota.Source, depth int, value string, rate
 		if domain == nil || domain.Value != r.Domain || yamlDescriptor(doc, path) == nil {
 			continue
 		}
-		level := expanded(yamlDescriptor(doc, path[:depth+1]))
+		level := strictyaml.Expanded(yamlDescriptor(doc, path[:depth+1]))
 		setRates(yamlDescriptor(level, path[depth+1:]), rates)
 		setValue(level, value)
 		siblings := yamlField(yamlDescriptor(doc, path[:depth]), "descriptors")
@@ -85,7 +87,7 @@ func (r *Rule) copyOfLevel(sources []quota.Source, depth int, value string, rate
 		for _, d := range documents {
 			edited[file].Text += "---\n" + flowText(d) + "\n"
 		}
-		if _, err := Accepted(edited); err == nil {
+		if _, err := rules.Accepted(edited); err == nil {
 			return flowText(level)
 		}
 	}
@@ -100,7 +102,7 @@ func expandedDocuments(text string) (all []*yaml.Node) {
 		if decoder.Decode(&doc) != nil {
 			return all
 		}
-		all = append(all, expanded(&doc).Content...)
+		all = append(all, strictyaml.Expanded(&doc).Content...)
 	}
 }
 
@@ -115,7 +117,7 @@ func yamlField(mapping *yaml.Node, name string) *yaml.Node {
 }
 
 // yamlDescriptor follows a path from a document or a descriptor. It returns nil if that is written in another way.
-func yamlDescriptor(from *yaml.Node, path []Entry) *yaml.Node {
+func yamlDescriptor(from *yaml.Node, path []rules.Entry) *yaml.Node {
 	if len(path) == 0 {
 		return from
 	}
@@ -124,7 +126,7 @@ func yamlDescriptor(from *yaml.Node, path []Entry) *yaml.Node {
 		return nil
 	}
 	for _, child := range children.Content {
-		if (Entry{yamlText(child, "key"), yamlText(child, "value")}) == path[0] {
+		if (rules.Entry{Key: yamlText(child, "key"), Value: yamlText(child, "value")}) == path[0] {
 			return yamlDescriptor(child, path[1:])
 		}
 	}
@@ -151,7 +153,7 @@ func setRates(descriptor *yaml.Node, rates []quota.KeyLimit) {
 	for _, rate := range rates {
 		limit := yamlField(descriptor, "rate_limit")
 		if several := yamlField(descriptor, "rate_limits"); several != nil {
-			id, _ := DecodeKey(rate.Key) // ParseRate has encoded it
+			id, _ := rules.DecodeKey(rate.Key) // ParseRate has encoded it
 			isNamed := func(l *yaml.Node) bool { return yamlText(l, "name") == id.Limit }
 			limit = several.Content[max(0, slices.IndexFunc(several.Content, isNamed))] // a single one needs no name
 		}

@@ -1,0 +1,4 @@
+package rules
+
+// LintDoubts is lint.Doubts, which the tests of this package cannot import. lint_test.go sets it.
+var LintDoubts func(*Set) Problems
