@@ -7,6 +7,7 @@ import (
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
 
+	"github.com/quorate/quorate/coordinator/identity/callercerts"
 	"github.com/quorate/quorate/coordinator/quota"
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
@@ -77,4 +78,13 @@ func (l leadershipService) Transfer(
 	err := l.toStatus(l.node.StepDownTo(req.GetNode()))
 	l.logChange(ctx, oneLine("transfer leadership to node "+req.GetNode()), "done", err)
 	return &quoratev1.TransferResponse{}, err
+}
+
+// addOwnAccess adds this node's revocation list and callers to its status.
+func (s *Server) addOwnAccess(ctx context.Context, resp *quoratev1.NodeStatusResponse) {
+	if s.cfg.TLS == nil {
+		return
+	}
+	caller, _ := s.scopeOf(ctx)
+	resp.Access = callercerts.ForScope(s.callerCerts.Report(), caller.Scope)
 }

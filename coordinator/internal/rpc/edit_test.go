@@ -11,10 +11,6 @@ import (
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
 
-func rulesOf(name string) string {
-	return "domain: " + name + "\ndescriptors:\n  - key: user\n    rate_limit: {unit: second, requests_per_unit: 100}\n"
-}
-
 func setRules(name string) ledger.SetRules {
 	return ledger.SetRules{Sources: []quota.Source{{Name: "api.yaml", Text: rulesOf(name)}}}
 }

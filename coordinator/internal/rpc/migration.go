@@ -11,15 +11,6 @@ import (
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
 
-// Migration is a leader that waits for the regions before it migrates data from before budgets. It answers with
-// ErrMigrating, except that operators can list the regions, and remove one that is lost.
-type Migration interface {
-	// Regions returns the regions that are not removed.
-	Regions() quota.Shares
-	// RemoveRegion commits the operation. Its errors are those of Node.Edit.
-	RemoveRegion(ctx context.Context, op ledger.RemoveRegion) (ledger.Result, error)
-}
-
 // migration returns nil unless this node leads and waits for the regions.
 func (s *Server) migration() Migration {
 	if s.cfg.Versions == nil {
@@ -43,37 +34,6 @@ func (s *Server) MigrationObstacles(v View, to quota.ClusterVersion) (texts []st
 		texts = append(texts, who+" "+o.GetReason())
 	}
 	return texts
-}
-
-// setObstacle records why the agent of a sync could not report the usage from before budgets.
-func (s *streams) setObstacle(st *stream, req *quota.SyncRequest) {
-	if req.Seq == 0 {
-		return
-	}
-	text := printable(req.Obstacle)
-	if req.StoreAway {
-		text = "cannot reach its Redis"
-	}
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	st.obstacle = text
-}
-
-// obstacles returns the agents that could not report the usage from before budgets.
-func (s *streams) obstacles() (all []*quoratev1.UpgradeObstacle) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	for _, id := range slices.SortedFunc(maps.Keys(s.byAgent), agentID.compare) {
-		st := s.byAgent[id]
-		why := st.obstacle
-		if !st.hasSynced.Load() {
-			why = "has not been accepted yet"
-		}
-		if why != "" {
-			all = append(all, &quoratev1.UpgradeObstacle{Kind: "agent", Name: id.agent, Region: id.region, Reason: why})
-		}
-	}
-	return all
 }
 
 // listRegionsBefore is ListRegions before a migration, when no region has a live session.

@@ -34,3 +34,31 @@ func TestOutbox(t *testing.T) {
 		t.Errorf("%d keys wait, want %d", len(m.Elsewhere), maxQueued)
 	}
 }
+
+func TestOutboxKeepsTheNewestAndIsBounded(t *testing.T) {
+	o := newOutbox()
+	at := func(k quota.Key, session quota.SessionID, epoch quota.Epoch) quota.Assignment {
+		return quota.Assignment{Key: k, Session: session, Epoch: epoch}
+	}
+	o.add(quota.SyncResponse{Assignments: []quota.Assignment{at("a", 1, 5), at("b", 1, 2), at("a", 1, 4), at("a", 2, 1)}})
+	o.add(quota.SyncResponse{Cluster: "c1", Config: &quota.Config{Version: 2}})
+	o.add(quota.SyncResponse{Cluster: "c1", Config: &quota.Config{Version: 1}})
+	m, _ := o.take()
+	if have := m.Assignments; len(have) != 2 || have[0] != at("b", 1, 2) || have[1] != at("a", 2, 1) {
+		t.Errorf("have %v", have)
+	}
+	if m.Cluster != "c1" || m.Config == nil || m.Config.Version != 2 {
+		t.Errorf("have cluster %q and configuration %v, want c1 and version 2", m.Cluster, m.Config)
+	}
+	if again, ok := o.take(); ok {
+		t.Errorf("taken twice: %v", again)
+	}
+	dropped := 0
+	for i := range maxQueued + 10 {
+		dropped += o.add(quota.SyncResponse{Assignments: []quota.Assignment{at(quota.Key(fmt.Sprint(i)), 1, 1)}})
+	}
+	m, _ = o.take()
+	if left := len(m.Assignments); dropped != maxQueued || left != 10 {
+		t.Errorf("have %d dropped and %d left, want %d and 10", dropped, left, maxQueued)
+	}
+}

@@ -1,7 +1,6 @@
 package rpc
 
 import (
-	"context"
 	"fmt"
 	"testing"
 
@@ -37,19 +36,4 @@ func TestRemoteChargesOutlastDroppedAssignments(t *testing.T) {
 	if m, _ := o.take(); dropped == 0 || m.Remote.Len() != 2 {
 		t.Errorf("have %+v after %d dropped assignments", m.Remote, dropped)
 	}
-}
-
-func TestTheFirstSyncOfAStreamIsFreshAlsoAfterAReport(t *testing.T) {
-	n, _, conn := serve(t)
-	n.answer(func(ctx context.Context, req quota.SyncRequest, fresh bool) (quota.SyncResponse, error) {
-		if !fresh {
-			t.Error("the sync is not fresh")
-		}
-		return echo(ctx, req, fresh)
-	})
-	stream := open(t, conn)
-	if err := stream.Send(request(0, "a1")); err != nil {
-		t.Fatal(err)
-	}
-	exchange(t, stream, request(1, "a1"))
 }

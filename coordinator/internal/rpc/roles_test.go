@@ -43,17 +43,6 @@ func TestEveryMethodHasItsCallers(t *testing.T) {
 	}
 }
 
-// as returns a connection with a certificate.
-func as(t *testing.T, address string, ca *identitytest.CA, path string) *grpc.ClientConn {
-	t.Helper()
-	conn, err := grpc.NewClient(address, grpc.WithTransportCredentials(credentials.NewTLS(ca.Client(path))))
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() { conn.Close() })
-	return conn
-}
-
 func TestRolesOverTLS(t *testing.T) {
 	ca := identitytest.New(t)
 	n, _, plain := serve(t, func(cfg *Config) { cfg.TLS = ca.Server("coordinator/n1") })

@@ -220,3 +220,11 @@ func (s *Server) Stop(deadline time.Duration) {
 	defer late.Stop()
 	s.grpc.GracefulStop()
 }
+
+// ObserveCaller records the verified certificate of a call at another port of this node, so that NodeStatus and the
+// metrics can warn of its expiry.
+func (s *Server) ObserveCaller(state tls.ConnectionState) {
+	if _, err := identity.Peer(state, s.domain); err == nil {
+		s.callerCerts.Observe(identity.Chain(state))
+	}
+}

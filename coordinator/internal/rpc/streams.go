@@ -5,9 +5,11 @@ import (
 	"context"
 	"maps"
 	"slices"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
+	"unicode"
 
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
@@ -220,4 +222,46 @@ func (s *streams) uncounted() map[string]uint32 {
 		all[id.region] = max(all[id.region], st.uncounted.Load())
 	}
 	return all
+}
+
+// setObstacle records why the agent of a sync could not report the usage from before budgets.
+func (s *streams) setObstacle(st *stream, req *quota.SyncRequest) {
+	if req.Seq == 0 {
+		return
+	}
+	text := printable(req.Obstacle)
+	if req.StoreAway {
+		text = "cannot reach its Redis"
+	}
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	st.obstacle = text
+}
+
+// obstacles returns the agents that could not report the usage from before budgets.
+func (s *streams) obstacles() (all []*quoratev1.UpgradeObstacle) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	for _, id := range slices.SortedFunc(maps.Keys(s.byAgent), agentID.compare) {
+		st := s.byAgent[id]
+		why := st.obstacle
+		if !st.hasSynced.Load() {
+			why = "has not been accepted yet"
+		}
+		if why != "" {
+			all = append(all, &quoratev1.UpgradeObstacle{Kind: "agent", Name: id.agent, Region: id.region, Reason: why})
+		}
+	}
+	return all
+}
+
+// printable truncates text from an agent, and removes unprintable characters.
+func printable(text string) string {
+	const maxLength = 500
+	return strings.Map(func(r rune) rune {
+		if !unicode.IsPrint(r) {
+			return -1
+		}
+		return r
+	}, text[:min(len(text), maxLength)])
 }

@@ -1,10 +1,7 @@
 package rpc
 
 import (
-	"context"
 	"testing"
-	"testing/synctest"
-	"time"
 
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
@@ -12,7 +9,6 @@ import (
 	"github.com/quorate/quorate/coordinator/identity/identitytest"
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/coordinator/quota/protoconv"
-	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
 
 // fill opens as many streams as a region may have.
@@ -59,41 +55,5 @@ func TestEndedStreamsDoNotCount(t *testing.T) {
 	wait(t, "the stream ends", func() bool { return s.streams.count() == 0 })
 	if n := len(s.streams.inRegion); n > 0 {
 		t.Errorf("%d regions have streams", n)
-	}
-}
-
-// silent is a stream without requests.
-type silent struct {
-	syncServer
-	ctx context.Context
-}
-
-func (s silent) Context() context.Context { return s.ctx }
-
-func (s silent) Recv() (*quoratev1.SyncRequest, error) {
-	<-s.ctx.Done()
-	return nil, s.ctx.Err()
-}
-
-func TestSilentStreamEnds(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		ctx, cancel := context.WithCancel(t.Context())
-		defer cancel()
-		began := time.Now()
-		err := leaseService{Server: New(Config{}, &node{})}.Sync(silent{ctx: ctx})
-		if status.Code(err) != codes.DeadlineExceeded || time.Since(began) != maxSilence {
-			t.Errorf("after %s: have %v", time.Since(began), err)
-		}
-	})
-}
-
-func TestAnOverloadIsListedUntilItEnds(t *testing.T) {
-	st := new(stream)
-	s := &streams{byAgent: map[agentID]*stream{{region: "eu", agent: "eu-1"}: st}}
-	for _, tt := range []struct{ reported, want string }{{"redis", "redis"}, {"\x1b[2J", "agent"}, {"", ""}} {
-		s.setOverload(st, tt.reported)
-		if have, listed := s.overloads()["eu"]["eu-1"]; have != tt.want || listed != (tt.want != "") {
-			t.Errorf("after %q: want %q, have %v", tt.reported, tt.want, s.overloads())
-		}
 	}
 }

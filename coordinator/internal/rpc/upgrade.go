@@ -6,8 +6,6 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-	"strings"
-	"unicode"
 
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
@@ -17,25 +15,6 @@ import (
 	"github.com/quorate/quorate/coordinator/text/shell"
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
-
-// Versions is what a Server needs to know about the cluster version. Its methods are called concurrently.
-type Versions interface {
-	// Cluster returns the cluster version in this node's state. It is called for every message from an agent.
-	Cluster() quota.ClusterVersion
-	// Members queries the protocol version of every member, by Member.ID. Unreachable members are omitted. It is called
-	// only on the leader.
-	Members() map[string]uint32
-	// Migration returns nil unless this node leads, and waits for the regions before it migrates old data.
-	Migration() Migration
-}
-
-// version returns the cluster version as far as this node knows.
-func (s *Server) version() quota.ClusterVersion {
-	if s.cfg.Versions == nil {
-		return quota.OldestVersion
-	}
-	return s.cfg.Versions.Cluster()
-}
 
 // leaderDiscoveryTicks is how long agents take to find a new leader, in units of Timing.Tick.
 const leaderDiscoveryTicks = 5
@@ -177,15 +156,4 @@ func agentObstacles(v View, agents map[agentID]quota.ClusterVersion, to quota.Cl
 		}
 	}
 	return all
-}
-
-// printable truncates text from an agent, and removes unprintable characters.
-func printable(text string) string {
-	const maxLength = 500
-	return strings.Map(func(r rune) rune {
-		if !unicode.IsPrint(r) {
-			return -1
-		}
-		return r
-	}, text[:min(len(text), maxLength)])
 }

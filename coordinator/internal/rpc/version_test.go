@@ -1,7 +1,6 @@
 package rpc
 
 import (
-	"strings"
 	"testing"
 
 	"github.com/quorate/quorate/coordinator/quota"
@@ -14,15 +13,6 @@ func TestANewLeaderUpgradesNothing(t *testing.T) {
 	a, err := quoratev1.NewClusterClient(conn).Upgrade(t.Context(), &quoratev1.UpgradeRequest{})
 	if o := a.GetObstacles(); len(o) != 1 || o[0].GetKind() != "leader" || n.ledger.Version() != quota.OldestVersion {
 		t.Errorf("have %v, %v and version %d", a, err, n.ledger.Version())
-	}
-}
-
-func TestAnUpgradeNamesTheCoordinatorsThatAreOldOrAway(t *testing.T) {
-	members := []Member{{ID: "n1/a", Node: "n1"}, {ID: "n2/b", Node: "n2"}, {ID: "n3/c", Node: "n3"}}
-	o := memberObstacles(members, map[string]uint32{"n1/a": 15, "n2/b": 14}, quota.DefaultsVersion)
-	if len(o) != 2 || o[0].GetName() != "n2" || !strings.Contains(o[0].GetReason(), "only version 14") ||
-		o[1].GetName() != "n3" || !strings.Contains(o[1].GetReason(), "is not responding") {
-		t.Errorf("have %v", o)
 	}
 }
 

@@ -1,0 +1,23 @@
+package rpc
+
+import (
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/quorate/quorate/coordinator/internal/billing"
+	"github.com/quorate/quorate/coordinator/quota/usage"
+)
+
+func TestFlushCollectsTwiceAndGivesUpOnSlowRegions(t *testing.T) {
+	for collectDelay, want := range map[time.Duration]int32{100 * time.Millisecond: 2, time.Hour: 0} {
+		synctest.Test(t, func(t *testing.T) {
+			books := &stubBooks{collectDelay: collectDelay}
+			start := time.Now()
+			err := (&Server{cfg: Config{Books: books}}).flush(t.Context(), usage.All)
+			if have := books.collected.Load(); err != nil || have != want || time.Since(start) > billing.FlushWithin {
+				t.Errorf("have %v and %d batches after %v, want %d", err, have, time.Since(start), want)
+			}
+		})
+	}
+}
