@@ -2,7 +2,7 @@
 //
 //	agents, operators          other nodes             files, servers
 //	       │ gRPC                  │ Raft                │ --rules
-//	    rpc.Server            raftnode.Node           ruleSync
+//	  grpcserver.Server       raftnode.Node           ruleSync
 //	       │      Propose, Verify  │     ▲ SetRules      │
 //	       ▼           ┌───────────┴─────┴───────────────┘
 //	     term ─────────┤                   fsm.FSM ─┬─ ledger: rates

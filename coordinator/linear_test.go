@@ -12,6 +12,7 @@ import (
 	"github.com/anishathalye/porcupine"
 
 	"github.com/quorate/quorate/coordinator/internal/rpc"
+	"github.com/quorate/quorate/coordinator/internal/rpc/grpcserver"
 )
 
 // shift is how long operators work on one cluster, or longer until they have heard
@@ -123,7 +124,7 @@ func TestReadsOfADeposedLeaderAreFound(t *testing.T) {
 	o := h.operator(t, c.endpoints()...)
 	first := o.look(t)
 	old := c.leader()
-	server := rpc.New(rpc.Config{}, unchecked{old.node.backend()})
+	server := grpcserver.New(grpcserver.Config{}, unchecked{old.node.backend()})
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)

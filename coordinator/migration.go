@@ -47,7 +47,7 @@ func (n *Node) migrate(ctx context.Context, t *term) {
 	defer n.migrating.Store(nil)
 	from := versions{n}.Cluster()
 	if from < quota.BudgetVersion && !n.awaitRegions(ctx, t) {
-		n.rpc.EndStreams(rpc.ErrNotLeader)
+		n.rpc.Agents.Streams.End(rpc.ErrNotLeader)
 		return
 	}
 	to := n.migrationTarget(from)
@@ -81,7 +81,7 @@ func (n *Node) awaitRegions(ctx context.Context, t *term) bool {
 		var obstacles []string
 		t.with(func(now quota.Micros, l *ledger.Ledger) {
 			v := rpc.View{Ledger: l, Now: now, Timing: n.cfg.Timing}
-			obstacles = n.rpc.MigrationObstacles(v, n.cfg.highestVersion())
+			obstacles = n.rpc.Admin.MigrationObstacles(v, n.cfg.highestVersion())
 		})
 		if len(obstacles) == 0 {
 			return true

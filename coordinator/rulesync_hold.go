@@ -29,14 +29,14 @@ func (r *ruleSync) checkStranding(ctx context.Context, old ledger.Config) error 
 	if edit == r.hold.edit && time.Since(r.hold.checkedAt) < recheckHold {
 		return r.hold.why
 	}
-	err := r.node.rpc.CheckStranding(ctx, r.set)
+	err := r.node.rpc.Admin.CheckStranding(ctx, r.set)
 	if errors.Is(err, billing.ErrStrands) {
 		r.hold = ruleHold{edit: edit, checkedAt: time.Now(), why: err}
 	}
 	return err
 }
 
-// Documents implements rpc.SourcedRules.
+// Documents implements adminapi.SourcedRules.
 func (r *ruleSync) Documents() (all []quota.Source, ok bool) {
 	if !r.isValid.Load() {
 		return nil, false
@@ -44,5 +44,5 @@ func (r *ruleSync) Documents() (all []quota.Source, ok bool) {
 	return *r.loaded.Load(), true
 }
 
-// Accepted implements rpc.SourcedRules.
+// Accepted implements adminapi.SourcedRules.
 func (r *ruleSync) Accepted() { r.node.checkRules() }

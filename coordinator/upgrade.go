@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/quorate/quorate/coordinator/core/ledger"
-	"github.com/quorate/quorate/coordinator/internal/rpc"
+	"github.com/quorate/quorate/coordinator/internal/rpc/adminapi"
 	"github.com/quorate/quorate/coordinator/quota"
 )
 
@@ -48,11 +48,11 @@ type upgradeTimer struct {
 }
 
 // observe takes the result of a check, and reports whether the upgrade is due.
-func (u *upgradeTimer) observe(now time.Time, support rpc.Support, delay time.Duration) bool {
-	if support == rpc.Unsupported {
+func (u *upgradeTimer) observe(now time.Time, support adminapi.Support, delay time.Duration) bool {
+	if support == adminapi.Unsupported {
 		u.since = time.Time{}
 	}
-	if support != rpc.Supported {
+	if support != adminapi.Supported {
 		return false
 	}
 	if u.since.IsZero() {
@@ -72,7 +72,7 @@ func (n *Node) upgradeWhenDue(ctx context.Context) {
 		if from >= to {
 			return
 		}
-		support := n.rpc.SupportFor(ctx, to)
+		support := n.rpc.Admin.SupportFor(ctx, to)
 		now := time.Now()
 		if timer.observe(now, support, delay) {
 			n.upgrade(ctx, from, to)
@@ -92,7 +92,7 @@ func (n *Node) upgrade(ctx context.Context, from, to quota.ClusterVersion) {
 	if err == nil {
 		err = errs[0]
 	}
-	n.rpc.LogChange(op.Origin.Who, op.Origin.Change, "done", err)
+	n.rpc.Admin.LogChange(op.Origin.Who, op.Origin.Change, "done", err)
 }
 
 // upgradeOp returns an upgrade that the node makes by itself, with the reason for the history.

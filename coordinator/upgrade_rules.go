@@ -79,7 +79,7 @@ func (n *Node) writeDefaults(ctx context.Context) error {
 	if errs[0] != nil {
 		return errs[0]
 	}
-	n.rpc.LogChange(o.Who, "rules: "+audit.RuleEdit(old.Rules(), set, changes), "applied "+defaultsMessage, nil)
+	n.rpc.Admin.LogChange(o.Who, "rules: "+audit.RuleEdit(old.Rules(), set, changes), "applied "+defaultsMessage, nil)
 	n.checkRules()
 	return nil
 }

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/quorate/quorate/coordinator/internal/bubbletest"
-	"github.com/quorate/quorate/coordinator/internal/rpc"
+	"github.com/quorate/quorate/coordinator/internal/rpc/adminapi"
 	"github.com/quorate/quorate/coordinator/quota"
 )
 
@@ -16,13 +16,13 @@ func TestOnlyThePreviousReleaseMixesWithThisOne(t *testing.T) {
 }
 
 func TestTheUpgradeIsDueADayAfterTheLastOldProcess(t *testing.T) {
-	const old, missing, allNew = rpc.Unsupported, rpc.SupportUnknown, rpc.Supported
+	const old, missing, allNew = adminapi.Unsupported, adminapi.SupportUnknown, adminapi.Supported
 	var timer upgradeTimer
 	start := time.Unix(1_800_000_000, 0)
 	for _, check := range []struct {
 		reason string
 		hour   time.Duration
-		found  rpc.Support
+		found  adminapi.Support
 		want   bool
 	}{
 		{"a missing region may be old", 0, missing, false},

@@ -6,13 +6,14 @@ import (
 	"time"
 
 	"github.com/quorate/quorate/coordinator/internal/rpc"
+	"github.com/quorate/quorate/coordinator/internal/rpc/grpcserver"
 	"github.com/quorate/quorate/coordinator/quota"
 )
 
 // ServeSync runs a coordinator's real gRPC server until stop is called. The function answer stands in for the leader,
 // and only answers the syncs of agents.
 func ServeSync(l net.Listener, answer func(quota.SyncRequest) quota.SyncResponse) (stop func()) {
-	server := rpc.New(rpc.Config{}, syncOnly{answer: answer})
+	server := grpcserver.New(grpcserver.Config{}, syncOnly{answer: answer})
 	go func() { _ = server.Serve(l) }() // it ends with stop
 	return func() { server.Stop(time.Second) }
 }

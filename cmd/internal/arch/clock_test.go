@@ -16,14 +16,15 @@ var wallClock = []string{"Unix", "UnixMilli", "UnixMicro", "UnixNano", "RFC3339"
 
 // forPeople are the files that write times for people and their programs, or read when a temporary limit or a block ends.
 var forPeople = []string{
-	"coordinator/internal/rpc/fixedwindow.go", "coordinator/internal/rpc/streams.go", "coordinator/internal/rpc/origin.go",
-	"coordinator/internal/rpc/limits.go",
+	"coordinator/internal/rpc/adminapi/fixedwindow.go", "coordinator/internal/rpc/agentapi/streams.go",
+	"coordinator/internal/rpc/clock.go", "coordinator/internal/rpc/adminapi/origin.go",
+	"coordinator/internal/rpc/adminapi/limits.go",
 	"coordinator/identity/connections.go", // certificates expire by the wall clock
 	"coordinator/identity/callercerts/expiry.go", "coordinator/identity/callercerts/report.go",
 	"coordinator/identity/callercerts/tracker.go",
 	// These make or convert the confirmed time, which no session or lease depends on.
 	"coordinator/clock.go", "coordinator/books_webhook.go", "coordinator/internal/billing/customer_renew.go",
-	"coordinator/internal/rpc/blocks.go", "coordinator/internal/rpc/blocks_list.go",
+	"coordinator/internal/rpc/adminapi/blocks.go", "coordinator/internal/rpc/adminapi/blocks_list.go",
 	"coordinator/internal/billing/service.go", "coordinator/internal/billing/customer_message.go",
 	"coordinator/internal/billing/usage_periods.go", "coordinator/console/customer_denials.go",
 	"coordinator/internal/billing/rate_message.go", "coordinator/console/verdict/reason.go",

@@ -2,6 +2,7 @@ package rpc
 
 import (
 	"context"
+	"time"
 
 	"github.com/quorate/quorate/coordinator/quota"
 )
@@ -16,8 +17,16 @@ type Clock interface {
 	Start(ctx context.Context) (quota.Micros, error)
 }
 
-type systemClock struct{}
+// SystemClock is the machine's wall clock, which nobody confirms.
+type SystemClock struct{}
 
-func (systemClock) Now(context.Context) (quota.Micros, error) { return UnixTime(), nil }
+func (SystemClock) Now(context.Context) (quota.Micros, error) { return UnixTime(), nil }
 
-func (c systemClock) Start(ctx context.Context) (quota.Micros, error) { return c.Now(ctx) }
+func (c SystemClock) Start(ctx context.Context) (quota.Micros, error) { return c.Now(ctx) }
+
+// WallClock returns the time for people, as text. The coordinator reads the wall clock only in this file, and
+// only the end of temporary limits and blocks depends on it.
+func WallClock() string { return time.Now().UTC().Format(time.RFC3339) }
+
+// UnixTime returns the time by the wall clock.
+func UnixTime() quota.Micros { return quota.Micros(time.Now().UnixMicro()) }

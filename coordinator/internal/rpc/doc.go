@@ -1,14 +1,11 @@
-// Package rpc serves the coordinator's gRPC services. Agents call Lease, Budget and BlockFeed. Operators and billing
-// systems call Admin, Cluster, Backups, Blocks, Accounts, Customers and Periods.
-// It translates, and decides nothing about quota.
+// Package rpc has what the coordinator's gRPC services share: their ports to the node, the status codes of errors, and
+// the identity of a caller. The services translate, and decide nothing about quota.
 //
-//	agent ─ Sync ─▶ one request at a time ─▶ Leader.Sync ─▶ answer
-//	        ◀─────── pushes, newest per key ◀── Server.Push
-//
-// Every request of a stream is answered within a deadline, or the stream ends. So the agent
-// knows that no late answer can come. If an agent reads too slowly, it gets only the newest
-// assignments. If its queue is full, assignments are dropped, and the next answer repeats them.
+//	grpcserver        listens, and checks the role and the scope of every call
+//	 ├─▶ adminapi     serves operators and billing systems
+//	 │     ▼ what agents have reported, and questions to them
+//	 └─▶ agentapi     serves agents
 //
 // Only the leader serves. A follower answers FAILED_PRECONDITION with a LeaderHint in the
-// status details. Only this package turns errors into status codes.
+// status details. Only this package and those below it turn errors into status codes.
 package rpc

@@ -3,7 +3,6 @@ package rpc
 import (
 	"context"
 	"errors"
-	"fmt"
 
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
@@ -43,17 +42,17 @@ var codesOf = []struct {
 	{billing.ErrHasBalance, codes.FailedPrecondition},
 	{billing.ErrNeedsForce, codes.FailedPrecondition},
 	{billing.ErrStrands, codes.FailedPrecondition},
-	{errNotHeld, codes.FailedPrecondition},
+	{ErrNotHeld, codes.FailedPrecondition},
 	{billing.ErrNotKept, codes.OutOfRange},
 	{budget.ErrRecordVersion, codes.Aborted},
 	{budget.ErrRecords, codes.FailedPrecondition},
 	{budget.ErrOtherTopUp, codes.AlreadyExists},
 	{budget.ErrOtherRenewal, codes.AlreadyExists},
 	{budget.ErrBalance, codes.FailedPrecondition},
-	{errNoKeyLimit, codes.NotFound},
+	{ErrNoKeyLimit, codes.NotFound},
 	{ledger.ErrInvalid, codes.InvalidArgument},
 	{ledger.ErrVersion, codes.Aborted},
-	{errNoVersion, codes.NotFound},
+	{ErrNoVersion, codes.NotFound},
 	{ledger.ErrAway, codes.FailedPrecondition},
 	{ledger.ErrCircle, codes.FailedPrecondition},
 	{ledger.ErrUnknownRegion, codes.NotFound},
@@ -64,8 +63,8 @@ var codesOf = []struct {
 	{context.Canceled, codes.Canceled},
 }
 
-// toStatus turns an error into a gRPC status.
-func (s *Server) toStatus(err error) error {
+// ToStatus turns an error into a gRPC status. It asks node for the leader after ErrNotLeader.
+func ToStatus(node Node, err error) error {
 	if err == nil {
 		return nil
 	}
@@ -73,7 +72,7 @@ func (s *Server) toStatus(err error) error {
 		return err
 	}
 	if errors.Is(err, ErrNotLeader) {
-		return s.notLeader(err)
+		return notLeader(node, err)
 	}
 	var problems rules.Problems
 	if errors.As(err, &problems) {
@@ -89,9 +88,9 @@ func (s *Server) toStatus(err error) error {
 
 // notLeader returns a status that says where the leader is. It never names this node, even if this
 // node believes that it leads, because it could not prove that.
-func (s *Server) notLeader(err error) error {
-	hint := s.node.Hint()
-	if hint.Node == s.node.Status().Node {
+func notLeader(node Node, err error) error {
+	hint := node.Hint()
+	if hint.Node == node.Status().Node {
 		hint = Hint{}
 	}
 	st := status.New(codes.FailedPrecondition, err.Error())
@@ -102,12 +101,11 @@ func (s *Server) notLeader(err error) error {
 	return with.Err()
 }
 
-// invalidField returns the error for an invalid field of a request to the admin API.
-func invalidField(field, format string, args ...any) error {
-	return fmt.Errorf("%w: `%s` %s", billing.ErrRequest, field, fmt.Sprintf(format, args...))
-}
+// ErrNoVersion means that the documents of a version of the rules cannot be read.
+var ErrNoVersion = errors.New("there are no documents for this version")
 
-// malformed returns the error for an invalid field of an agent's message.
-func malformed(field, format string, args ...any) error {
-	return fmt.Errorf("%w: field %s: %s", protoconv.ErrMalformed, field, fmt.Sprintf(format, args...))
-}
+// ErrNoKeyLimit means that a key has no temporary limit.
+var ErrNoKeyLimit = errors.New("this key has no temporary limit and was not reset")
+
+// ErrNotHeld means that no edit waits for an operator.
+var ErrNotHeld = errors.New("no edit is held")

@@ -10,7 +10,6 @@ import (
 	"github.com/quorate/quorate/coordinator/core/ledger"
 	"github.com/quorate/quorate/coordinator/core/planner"
 	"github.com/quorate/quorate/coordinator/quota"
-	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
 
 // Node is what the services need from the node. All methods are called concurrently. Sync, Report,
@@ -138,16 +137,4 @@ type WebhookStatus struct {
 	Problem string
 	// Paused is the time until delivery resumes.
 	Paused time.Duration
-}
-
-func (s *WebhookStatus) message() *quoratev1.WebhookStatus {
-	if s == nil {
-		return nil
-	}
-	return &quoratev1.WebhookStatus{
-		Waiting:     int64(s.Waiting),
-		OldestAgeUs: s.OldestAge.Microseconds(),
-		Problem:     s.Problem,
-		PausedUs:    s.Paused.Microseconds(),
-	}
 }

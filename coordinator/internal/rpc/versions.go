@@ -7,7 +7,7 @@ import (
 	"github.com/quorate/quorate/coordinator/quota"
 )
 
-// Versions is what a Server needs to know about the cluster version. Its methods are called concurrently.
+// Versions is what the services need to know about the cluster version. Its methods are called concurrently.
 type Versions interface {
 	// Cluster returns the cluster version in this node's state. It is called for every message from an agent.
 	Cluster() quota.ClusterVersion
@@ -18,12 +18,12 @@ type Versions interface {
 	Migration() Migration
 }
 
-// version returns the cluster version as far as this node knows.
-func (s *Server) version() quota.ClusterVersion {
-	if s.cfg.Versions == nil {
+// ClusterVersion returns the cluster version as far as this node knows. v may be nil.
+func ClusterVersion(v Versions) quota.ClusterVersion {
+	if v == nil {
 		return quota.OldestVersion
 	}
-	return s.cfg.Versions.Cluster()
+	return v.Cluster()
 }
 
 // Migration is a leader that waits for the regions before it migrates data from before budgets. It answers with

@@ -11,7 +11,7 @@ import (
 	"github.com/quorate/quorate/sim/internal/plan"
 )
 
-// operate tells the model of an operator's step, and commits what package rpc would. It skips a step that has no
+// operate tells the model of an operator's step, and commits what package adminapi would. It skips a step that has no
 // object, like the reset of an unlimited key, so that a series stays valid when it shrinks.
 func (r *run) operate(s step) error {
 	if r.quorumLost {
