@@ -71,6 +71,8 @@ func (cfg *Config) check(w http.ResponseWriter, r *http.Request) {
 			if d.Degraded {
 				reserved.ChargedBy = cfg.Agent
 			}
+			// The decision may have adopted new rules, which need a value that the earlier ones had concealed.
+			reserved.describe(cfg.Conceal(q.Request))
 			reserved.admitted(d, cfg.Wall())
 			a.Reservation = reserved.id()
 		}

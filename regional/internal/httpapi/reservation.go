@@ -70,25 +70,14 @@ var errChanged = fmt.Errorf("%w: reservation: truncated or modified; send it exa
 // newReservation returns the reservation for a check that is yet to be decided.
 func newReservation(region string, wall quota.Micros, req enforce.Request) (*reservation, error) {
 	estimates := costs{isList: true}
-	var descriptors []map[string]string
 	for _, d := range req.Descriptors {
-		values := map[string]string{}
-		for _, e := range d.Entries {
-			values[e.Key] = e.Value
-		}
-		descriptors = append(descriptors, values)
 		estimates.values = append(estimates.values, *cmp.Or(d.Hits, new(uint64(1))))
-	}
-	fields := map[string]any{"domain": req.Domain, "descriptors": descriptors}
-	if override := overrideField(req.Descriptors); override != nil {
-		fields["override"] = override
 	}
 	r := &reservation{Nonce: rand.Text(), Region: region, Estimate: estimates.of(0)}
 	r.Waived = math.MaxUint64 // so that the id has its whole length
 	r.HasFinal = true
 	r.At = wall
-	r.Digests = digestsOf(req.Descriptors)
-	r.Request, _ = json.Marshal(fields) // it has only text
+	r.describe(req)
 	if estimates.differ() {
 		r.Estimates = estimates.values
 	}
@@ -98,6 +87,24 @@ func newReservation(region string, wall quota.Micros, req enforce.Request) (*res
 			ErrBadRequest, n, maxReservation)
 	}
 	return r, nil
+}
+
+// describe sets Request and Digests.
+func (r *reservation) describe(req enforce.Request) {
+	var descriptors []map[string]string
+	for _, d := range req.Descriptors {
+		values := map[string]string{}
+		for _, e := range d.Entries {
+			values[e.Key] = e.Value
+		}
+		descriptors = append(descriptors, values)
+	}
+	fields := map[string]any{"domain": req.Domain, "descriptors": descriptors}
+	if override := overrideField(req.Descriptors); override != nil {
+		fields["override"] = override
+	}
+	r.Digests = digestsOf(req.Descriptors)
+	r.Request, _ = json.Marshal(fields) // it has only text
 }
 
 // digestsOf returns reservation.Digests.
