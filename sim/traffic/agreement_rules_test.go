@@ -158,6 +158,7 @@ var (
 		"unit: day, requests_per_unit: N, quota: {algorithm: fixed_window, align: epoch,",
 		"unit: month, requests_per_unit: N, quota: {algorithm: fixed_window, time_zone: Asia/Tokyo,",
 		"unit: month, requests_per_unit: N, quota: {algorithm: fixed_window, counter: calls,",
+		"unit: month, requests_per_unit: N, quota: {overage: true,",
 		"quota: {prepaid: true,",
 	}
 	meters    = []string{"unit: month, quota: {meter: true}", "unit: day, quota: {meter: true, counts: final}"}

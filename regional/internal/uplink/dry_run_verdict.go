@@ -45,8 +45,7 @@ func decisive(d *enforce.Decision, verdicts []*quoratev1.Verdict) *quoratev1.Ver
 	rank := func(v *quoratev1.Verdict) []int64 {
 		s := &d.Statuses[v.GetPosition()]
 		return []int64{
-			int64(v.GetOutcome()),
-			oneIf(v.GetNoWait()),
+			severity(v),
 			v.GetRetryUs(),
 			oneIf(v.GetReason() == string(enforce.Shadow)),
 			oneIf(s.Limit != nil),
@@ -91,18 +90,21 @@ func liftingRule(d *enforce.Decision, s *enforce.Status) string {
 }
 
 // verdictOfDescriptor is verdictOf, or that of a less favourable limit of the same rule: a lease for one limit does not
-// help if another one denies.
+// help if another one denies, or may not wait.
 func verdictOfDescriptor(d *enforce.Decision, s *enforce.Status) *quoratev1.Verdict {
 	worst := verdictOf(d, s)
 	for i := range d.Limits {
 		if l := &d.Limits[i]; s.Over && l.Rule == s.Rule {
-			if v := verdictOf(d, l); v.GetOutcome() > worst.GetOutcome() {
+			if v := verdictOf(d, l); severity(v) > severity(worst) {
 				worst = v
 			}
 		}
 	}
 	return worst
 }
+
+// severity orders verdicts from an admission to a denial. An empty share is worse if the request may not wait for more.
+func severity(v *quoratev1.Verdict) int64 { return 2*int64(v.GetOutcome()) + oneIf(v.GetNoWait()) }
 
 // verdictOf converts one status of a decision.
 func verdictOf(d *enforce.Decision, s *enforce.Status) *quoratev1.Verdict {
