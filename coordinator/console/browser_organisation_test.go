@@ -102,6 +102,7 @@ func (s shop) createCustomers() {
 
 // find opens the customers page, and returns the action that submits a search.
 func (s shop) find(text string) chromedp.Action[chromedp.Void] {
+	s.Do(chromedp.Navigate("about:blank")) // going to the same URL is a reload, which keeps the last search
 	s.Do(chromedp.Navigate(s.server.URL+"/console/customer"), chromedp.WaitVisible("#accounts a"))
 	return chromedp.SendKeys("#find", text+kb.Enter)
 }

@@ -105,7 +105,9 @@ func (v *View) Show(width, height int64, scheme string) {
 
 func (v *View) Do(actions ...chromedp.Action[chromedp.Void]) {
 	v.t.Helper()
-	if err := chromedp.Do(v, actions...); err != nil {
+	ctx, cancel := context.WithTimeout(v, 2*time.Minute) // an action waits for its element without a limit
+	defer cancel()
+	if err := chromedp.Do(ctx, actions...); err != nil {
 		v.t.Fatal(err)
 	}
 }
