@@ -17,7 +17,7 @@ type Agent struct {
 
 // StartAgent starts an agent with default settings, and does not wait until it is ready. Its name begins with its
 // region, as in eu-1. It reaches the cluster at coordinators, which are the Endpoints or a Link.
-func (c *Cluster) StartAgent(t *testing.T, name, redisURL, coordinators string, flags ...string) *Agent {
+func (c *Cluster) StartAgent(t testing.TB, name, redisURL, coordinators string, flags ...string) *Agent {
 	t.Helper()
 	region, _, _ := strings.Cut(name, "-")
 	a := &Agent{HTTPAddr: Address(t), GRPCAddr: Address(t), AdminAddr: Address(t)}
@@ -34,7 +34,7 @@ func (c *Cluster) StartAgent(t *testing.T, name, redisURL, coordinators string, 
 func (a *Agent) URL() string { return "http://" + a.HTTPAddr }
 
 // Check asks with the ClientToken. query is like domain=shop&user=ann&hits=5.
-func (a *Agent) Check(t *testing.T, query string) Response {
+func (a *Agent) Check(t testing.TB, query string) Response {
 	t.Helper()
 	return Get(t, a.URL()+"/v1/check?"+query, "Authorization", "Bearer "+ClientToken)
 }

@@ -44,7 +44,7 @@ func compile(source, into string, packages []string) error {
 }
 
 // Binaries returns a directory with the binaries of the working tree.
-func Binaries(t *testing.T) string {
+func Binaries(t testing.TB) string {
 	t.Helper()
 	if *Release != "" {
 		return *Release
@@ -54,7 +54,7 @@ func Binaries(t *testing.T) string {
 }
 
 // Binary returns the path of one of them.
-func Binary(t *testing.T, name string) string {
+func Binary(t testing.TB, name string) string {
 	t.Helper()
 	return filepath.Join(Binaries(t), name)
 }
@@ -63,7 +63,7 @@ func Binary(t *testing.T, name string) string {
 const PreviousRelease = "99cd2b25"
 
 // Released returns a directory with the binaries of a commit. It builds them into .cache, unless they are there.
-func Released(t *testing.T, commit string) string {
+func Released(t testing.TB, commit string) string {
 	t.Helper()
 	cache := filepath.Join(root, ".cache", "releases")
 	dir := filepath.Join(cache, commit)

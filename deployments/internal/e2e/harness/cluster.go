@@ -41,7 +41,7 @@ type Coordinator struct {
 }
 
 // StartCoordinators starts a cluster without agents. It does not wait for a leader.
-func StartCoordinators(t *testing.T, cfg Config) *Cluster {
+func StartCoordinators(t testing.TB, cfg Config) *Cluster {
 	t.Helper()
 	c := &Cluster{Dir: t.TempDir(), quoratectl: Binary(t, "quoratectl")}
 	Write(t, c.Dir, "token", ClientToken)
@@ -82,7 +82,7 @@ func (c *Cluster) Command(args ...string) *exec.Cmd {
 }
 
 // Ctl runs quoratectl once, and returns its standard output. It must succeed.
-func (c *Cluster) Ctl(t *testing.T, args ...string) string {
+func (c *Cluster) Ctl(t testing.TB, args ...string) string {
 	t.Helper()
 	stdout, _, err := Output(c.Command(args...))
 	Must(t, err)

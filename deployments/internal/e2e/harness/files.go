@@ -38,7 +38,7 @@ var testdata, _ = filepath.Abs("testdata") // findRoot panics if there is no wor
 func Testdata(name string) string { return filepath.Join(testdata, name) }
 
 // Read returns the text of a file.
-func Read(t *testing.T, path string) string {
+func Read(t testing.TB, path string) string {
 	t.Helper()
 	text, err := os.ReadFile(path)
 	Must(t, err)
@@ -46,7 +46,7 @@ func Read(t *testing.T, path string) string {
 }
 
 // Write writes a file below dir, with the directories that it needs.
-func Write(t *testing.T, dir, name, text string) {
+func Write(t testing.TB, dir, name, text string) {
 	t.Helper()
 	path := filepath.Join(dir, name)
 	Must(t, os.MkdirAll(filepath.Dir(path), 0o700))

@@ -15,13 +15,13 @@ type Response struct {
 }
 
 // Get sends a request with header fields, each a name and a value.
-func Get(t *testing.T, url string, fields ...string) Response {
+func Get(t testing.TB, url string, fields ...string) Response {
 	t.Helper()
 	return Send(t, http.MethodGet, url, fields...)
 }
 
 // Send is Get with another method.
-func Send(t *testing.T, method, url string, fields ...string) Response {
+func Send(t testing.TB, method, url string, fields ...string) Response {
 	t.Helper()
 	req, err := http.NewRequestWithContext(t.Context(), method, url, nil)
 	Must(t, err)
@@ -40,7 +40,7 @@ func Send(t *testing.T, method, url string, fields ...string) Response {
 }
 
 // AwaitReady waits until the agent at a URL is ready.
-func AwaitReady(t *testing.T, url string) {
+func AwaitReady(t testing.TB, url string) {
 	t.Helper()
 	Await(t, url+" is ready", func() error {
 		resp, err := http.Get(url + "/readyz")

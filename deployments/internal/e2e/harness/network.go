@@ -13,7 +13,7 @@ import (
 )
 
 // Address returns a loopback address that is reserved until the test ends, also while its server restarts.
-func Address(t *testing.T) string {
+func Address(t testing.TB) string {
 	t.Helper()
 	port, err := redistest.HoldPort()
 	Must(t, err)
@@ -25,7 +25,7 @@ func Address(t *testing.T) string {
 var portsTried atomic.Int64
 
 // FreePort returns a port that is free on all interfaces, for a server that cannot listen on an Address.
-func FreePort(t *testing.T) string {
+func FreePort(t testing.TB) string {
 	t.Helper()
 	// From port 32,768 on, the system gives ports to connections, and could take this one before the server has it.
 	const first, count = 5000, 1000
@@ -41,7 +41,7 @@ func FreePort(t *testing.T) string {
 }
 
 // Link returns a proxy that puts an address a round trip away. The test can cut and heal it.
-func Link(t *testing.T, target string, roundTrip time.Duration) *netproxy.Link {
+func Link(t testing.TB, target string, roundTrip time.Duration) *netproxy.Link {
 	t.Helper()
 	oneWay := netproxy.Delay{Min: roundTrip / 2, Max: roundTrip / 2}
 	link, err := netproxy.Listen(netproxy.Config{Target: target, Delay: oneWay})

@@ -26,7 +26,7 @@ type Process struct {
 
 // Launch runs a command in a directory until the test ends. It gets only the variables in env, because those of this
 // machine could be settings.
-func Launch(t *testing.T, dir string, env []string, command ...string) *Process {
+func Launch(t testing.TB, dir string, env []string, command ...string) *Process {
 	t.Helper()
 	p := &Process{
 		Args: command[1:], program: command[0], dir: dir,
@@ -47,13 +47,13 @@ func Launch(t *testing.T, dir string, env []string, command ...string) *Process 
 }
 
 // Background launches one of quorate's binaries in the working directory.
-func Background(t *testing.T, env []string, name string, args ...string) *Process {
+func Background(t testing.TB, env []string, name string, args ...string) *Process {
 	t.Helper()
 	return Launch(t, "", env, append([]string{Binary(t, name)}, args...)...)
 }
 
 // Start starts a process that has ended. The flags are for this run only.
-func (p *Process) Start(t *testing.T, flags ...string) {
+func (p *Process) Start(t testing.TB, flags ...string) {
 	t.Helper()
 	log, err := os.OpenFile(p.log, os.O_CREATE|os.O_WRONLY|os.O_APPEND, 0o600)
 	Must(t, err)
@@ -69,20 +69,20 @@ func (p *Process) Start(t *testing.T, flags ...string) {
 }
 
 // Signal sends a signal, and does not wait for its effect.
-func (p *Process) Signal(t *testing.T, signal os.Signal) {
+func (p *Process) Signal(t testing.TB, signal os.Signal) {
 	t.Helper()
 	Must(t, p.cmd.Process.Signal(signal))
 }
 
 // Stop ends the process as a service manager does. It must exit without an error.
-func (p *Process) Stop(t *testing.T) {
+func (p *Process) Stop(t testing.TB) {
 	t.Helper()
 	p.Signal(t, syscall.SIGTERM)
 	Must(t, p.cmd.Wait())
 }
 
 // Kill ends the process and its children like a crash.
-func (p *Process) Kill(t *testing.T) {
+func (p *Process) Kill(t testing.TB) {
 	t.Helper()
 	if !p.Running() {
 		t.Fatalf("%s was already stopped", p.program)
@@ -98,7 +98,7 @@ func (p *Process) Running() bool { return p.cmd.ProcessState == nil }
 func (p *Process) PID() int { return p.cmd.Process.Pid }
 
 // Log returns what all runs have printed.
-func (p *Process) Log(t *testing.T) string {
+func (p *Process) Log(t testing.TB) string {
 	t.Helper()
 	return Read(t, p.log)
 }
@@ -115,7 +115,7 @@ func Output(cmd *exec.Cmd) (stdout, stderr []byte, err error) {
 }
 
 // Run runs a command in a directory to its end. It must succeed.
-func Run(t *testing.T, dir string, command ...string) {
+func Run(t testing.TB, dir string, command ...string) {
 	t.Helper()
 	cmd := exec.Command(command[0], command[1:]...)
 	cmd.Dir = dir

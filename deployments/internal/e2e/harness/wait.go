@@ -21,7 +21,7 @@ func Retry(try func() error) error {
 }
 
 // Await calls try until it succeeds, and ends the test if it does not. what is the condition, in words.
-func Await(t *testing.T, what string, try func() error) {
+func Await(t testing.TB, what string, try func() error) {
 	t.Helper()
 	if err := Retry(try); err != nil {
 		t.Fatalf("waiting until %s: %v", what, err)
@@ -29,7 +29,7 @@ func Await(t *testing.T, what string, try func() error) {
 }
 
 // Must ends the test at an error.
-func Must(t *testing.T, err error) {
+func Must(t testing.TB, err error) {
 	t.Helper()
 	if err != nil {
 		t.Fatal(err)
