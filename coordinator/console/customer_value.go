@@ -113,8 +113,11 @@ func shownValue(set *rules.Set, domain, key, value string) string {
 		return "=" + rules.Digest(value)
 	}
 	for _, rule := range set.Rules() {
+		if rule.Domain != domain {
+			continue
+		}
 		for depth, e := range rule.Path() {
-			if rule.Domain == domain && e.Key == key && rule.Shown(depth, value) != value {
+			if e.Key == key && rule.Shown(depth, value) != value {
 				return "=" + rules.Digest(value)
 			}
 		}

@@ -52,8 +52,12 @@ func (a adminService) GetRules(ctx context.Context, req *quoratev1.GetRulesReque
 		c := v.Ledger.Current()
 		resp = &quoratev1.GetRulesResponse{
 			RulesVersion: c.RulesVersion, ConfigVersion: c.Version,
-			Sources: protoconv.FromSources(c.Sources), Outstanding: outstanding(v), Budgets: v.Ledger.Books() != nil,
-			ClusterVersion: uint32(v.Ledger.Version()), Stranded: billing.StrandedIn(v.Ledger.Books()),
+			Sources: protoconv.FromSources(c.Sources), Budgets: v.Ledger.Books() != nil,
+			ClusterVersion: uint32(v.Ledger.Version()),
+		}
+		if !req.GetOnlyDocuments() {
+			resp.Outstanding = outstanding(v)
+			resp.Stranded = billing.StrandedIn(v.Ledger.Books())
 		}
 	})
 	if scoped && err == nil {

@@ -59,3 +59,18 @@ func TestAdminMapsWhatTheStateSays(t *testing.T) {
 		}
 	}
 }
+
+func TestRulesComeWithoutTheirRolloutOnRequest(t *testing.T) {
+	_, _, conn := rpctest.Serve(t)
+	client := quoratev1.NewAdminClient(conn)
+	source := []*quoratev1.Source{{Name: "a.yaml", Text: "domain: a\ndescriptors: []\n"}}
+	if _, err := client.ApplyRules(t.Context(), &quoratev1.ApplyRulesRequest{Sources: source}); err != nil {
+		t.Fatal(err)
+	}
+	for _, only := range []bool{false, true} {
+		have, err := client.GetRules(t.Context(), &quoratev1.GetRulesRequest{OnlyDocuments: only})
+		if err != nil || len(have.GetSources()) != 1 || (have.GetOutstanding() == nil) != only {
+			t.Errorf("only_documents %t: have %v, %v", only, have, err)
+		}
+	}
+}

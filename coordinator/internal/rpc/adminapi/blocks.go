@@ -148,7 +148,7 @@ func (e *blocksEdit) addKey(list, stored []quota.Key, shown quota.Key, changes b
 // warnIfStillBlocked warns if a key remains blocked by a broader block: one with fewer entries, or a CIDR range.
 func (e *blocksEdit) warnIfStillBlocked(domain string, all [][]rules.Entry) error {
 	after, err := e.before.With(e.op)
-	index := indexOf(after, e.op.Now)
+	index := indexOf(domain, after, e.op.Now)
 	for i := 0; i < len(all) && len(e.resp.GetWarnings()) == 0; i++ {
 		index.EachUnder(e.set, domain, all[i], func(b quota.Block) bool {
 			if rules.IsBan(b.Key) { // reported by warnOfBans

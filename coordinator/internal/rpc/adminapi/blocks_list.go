@@ -98,7 +98,7 @@ func blocksOfClient(
 		client = append(client, rules.Entry{Key: key, Value: value})
 	}
 	found := map[quota.Key]bool{}
-	index := indexOf(blocks, now)
+	index := indexOf(req.GetDomain(), blocks, now)
 	for _, entries := range [][]rules.Entry{descriptor, client} {
 		index.EachUnder(set, req.GetDomain(), entries, func(b quota.Block) bool {
 			found[b.Key] = true
@@ -161,11 +161,12 @@ func addBlocks(index *bansearch.Index[quota.Key], domain string, blocks ledger.B
 	}
 }
 
-// indexOf indexes the unexpired blocks in the same way as agents do.
-func indexOf(blocks ledger.Blocks, now quota.Micros) *rules.Blocks {
+// indexOf indexes the unexpired blocks of a domain in the same way as agents do.
+func indexOf(domain string, blocks ledger.Blocks, now quota.Micros) *rules.Blocks {
+	prefix := blockPrefix(domain)
 	return new(rules.Blocks).With(func(yield func(quota.Block) bool) {
 		for b := range blocks.At(now) {
-			if !yield(b.Block) {
+			if strings.HasPrefix(string(b.Key), prefix) && !yield(b.Block) {
 				return
 			}
 		}

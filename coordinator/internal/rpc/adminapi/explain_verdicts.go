@@ -34,7 +34,7 @@ func (x *explanation) addAliases(run *rules.DryRun, typed []rules.Entry) {
 	if run == nil || sameEntries(typed, run.Shown()) {
 		return
 	}
-	indexOf(x.blocks, rpc.UnixTime()).EachUnder(x.set, run.Domain, typed, func(b quota.Block) bool {
+	indexOf(run.Domain, x.blocks, rpc.UnixTime()).EachUnder(x.set, run.Domain, typed, func(b quota.Block) bool {
 		_, run.Aliases, _ = rules.BlockedBy(b.Key) // validated when it was stored
 		return false
 	})
