@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"sync"
 
 	"github.com/quorate/quorate/coordinator/rules"
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
@@ -17,8 +18,27 @@ type holder struct {
 	accounts []*quoratev1.BudgetUsage
 }
 
+// keySearch is Server.activeKeys for one search by a user.
+type keySearch func(find string) ([]*quoratev1.KeyActivity, error)
+
+// newKeySearch returns a keySearch that asks the leader once for each text, because the answer is for all domains.
+func (s *Server) newKeySearch(ctx context.Context) keySearch {
+	var mu sync.Mutex
+	answers := map[string]func() ([]*quoratev1.KeyActivity, error){}
+	return func(find string) ([]*quoratev1.KeyActivity, error) {
+		mu.Lock()
+		if answers[find] == nil {
+			answers[find] = sync.OnceValues(func() ([]*quoratev1.KeyActivity, error) { return s.activeKeys(ctx, find) })
+		}
+		answer := answers[find]
+		mu.Unlock()
+		return answer()
+	}
+}
+
 // holdersOf returns the keys that have value in any of the domains.
 func (s *Server) holdersOf(ctx context.Context, set *rules.Set, domains []string, value string) ([]holder, error) {
+	search := s.newKeySearch(ctx)
 	found, err := askEach(domains, func(domain string) ([]holder, error) {
 		for _, spelled := range spellingsOf(set, domain, value) {
 			accounts, _, err := s.accountsBelow(ctx, domain, []*quoratev1.Entry{{Value: spelled}})
@@ -29,7 +49,7 @@ func (s *Server) holdersOf(ctx context.Context, set *rules.Set, domains []string
 				return matches, nil
 			}
 		}
-		return s.findWithoutAccounts(ctx, set, domain, value)
+		return s.findWithoutAccounts(ctx, set, search, domain, value)
 	})
 	return slices.Concat(found...), err
 }
@@ -69,25 +89,36 @@ func groupByKey(domain string, accounts []*quoratev1.BudgetUsage, value string) 
 }
 
 // findWithoutAccounts searches for value in blocks, custom rate limits, and recent requests and denials.
-func (s *Server) findWithoutAccounts(ctx context.Context, set *rules.Set, domain, value string) ([]holder, error) {
+func (s *Server) findWithoutAccounts(
+	ctx context.Context, set *rules.Set, search keySearch, domain, value string,
+) ([]holder, error) {
 	keys := slices.Sorted(maps.Keys(variableKeys(set, domain)))
 	found, err := askEach(keys, func(key string) ([]holder, error) {
 		c := customer{domain: domain, keys: map[string]string{key: shownValue(set, domain, key, value)}}
-		return s.holderIfSeen(ctx, set, c, c.keys[key]) // the leader tracks only a few searches, so all keys share one
+		return s.holderIfSeen(ctx, set, search, c, c.keys[key]) // the leader tracks few searches, so all keys share one
 	})
 	return slices.Concat(found...), err
 }
 
 // holderIfSeen returns c if they have a block, a custom rate limit, or recent requests or denials. find is as in
 // ratesOf.
-func (s *Server) holderIfSeen(ctx context.Context, set *rules.Set, c customer, find string) ([]holder, error) {
+func (s *Server) holderIfSeen(
+	ctx context.Context, set *rules.Set, search keySearch, c customer, find string,
+) ([]holder, error) {
 	blocks, err := s.blocks(ctx, c.domain, c.entries())
 	if err != nil && !isRefusal(err) {
 		return nil, err
 	}
-	rates, err := s.ratesOf(ctx, set, c, find)
+	active, err := search(find)
 	denials, _ := s.denials(ctx, c) // the customer's page reports this error
-	if len(blocks)+len(denials.GetDenials()) > 0 || slices.ContainsFunc(rates, rateLimit.isSeen) {
+	if len(blocks)+len(denials.GetDenials())+len(recentRates(active, c)) > 0 {
+		return []holder{{customer: c}}, nil
+	}
+	if err != nil || denials.GetNoKeyLimits() {
+		return nil, err
+	}
+	rates, err := s.explainRates(ctx, set, c, nil)
+	if slices.ContainsFunc(rates, rateLimit.isSeen) {
 		return []holder{{customer: c}}, nil
 	}
 	return nil, err

@@ -54,10 +54,17 @@ func (r rateLimit) row() row {
 // with an additional key, such as an API key, are known only from recent requests, which the leader searches for keys
 // that contain find.
 func (s *Server) ratesOf(ctx context.Context, set *rules.Set, owner customer, find string) ([]rateLimit, error) {
-	recent, err := s.recentRates(ctx, owner, find)
+	active, err := s.activeKeys(ctx, find)
 	if err != nil {
 		return nil, err
 	}
+	return s.explainRates(ctx, set, owner, recentRates(active, owner))
+}
+
+// explainRates returns the rate limits of each plan, and the other recent ones. Each plan costs a call to every region.
+func (s *Server) explainRates(
+	ctx context.Context, set *rules.Set, owner customer, recent []recentRate,
+) ([]rateLimit, error) {
 	plans := plansOf(set, owner)
 	explained, err := askEach(plans, func(plan customer) (*quoratev1.ExplainResponse, error) {
 		q := &quoratev1.ExplainRequest{Domain: owner.domain, Entries: plan.entries(), NoDryRun: true}
@@ -160,14 +167,16 @@ type recentRate struct {
 	activity *quoratev1.KeyActivity
 }
 
-// recentRates returns the recently active rate limits whose keys include the owner's, sorted by key.
-func (s *Server) recentRates(ctx context.Context, owner customer, find string) (all []recentRate, err error) {
+// activeKeys returns the keys of all domains that have had requests recently, and contain a text.
+func (s *Server) activeKeys(ctx context.Context, find string) ([]*quoratev1.KeyActivity, error) {
 	q := &quoratev1.ActivityRequest{Find: find, Sort: "asked", Limit: maxKeys}
 	a, err := ask(ctx, s.cfg.Cluster, quoratev1.AdminClient.Activity, q)
-	if err != nil {
-		return nil, err
-	}
-	for _, k := range a.GetKeys() {
+	return a.GetKeys(), err
+}
+
+// recentRates returns the rate limits among active whose keys include the owner's, sorted by key.
+func recentRates(active []*quoratev1.KeyActivity, owner customer) (all []recentRate) {
+	for _, k := range active {
 		id, err := rules.DecodeKey(quota.Key(k.GetKey()))
 		if err != nil || k.GetBudget() != nil || id.Domain != owner.domain {
 			continue
@@ -183,7 +192,7 @@ func (s *Server) recentRates(ctx context.Context, owner customer, find string) (
 	slices.SortFunc(all, func(a, b recentRate) int {
 		return strings.Compare(string(a.activity.GetKey()), string(b.activity.GetKey()))
 	})
-	return all, nil
+	return all
 }
 
 // takeActivity removes one limit of a plan from recent. It returns its activity, or nil, and the remaining elements.

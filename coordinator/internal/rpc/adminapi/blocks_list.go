@@ -84,7 +84,7 @@ func blockFilter(
 	if req.GetDomain() == "" {
 		return isOfKind
 	}
-	prefix := blockPrefix(req.GetDomain())
+	prefix := domainPrefix(req.GetDomain())
 	return func(k quota.Key) bool { return strings.HasPrefix(string(k), prefix) && isOfKind(k) }
 }
 
@@ -125,12 +125,12 @@ func blocksOfClient(
 	return found
 }
 
-// blockPrefix returns the common prefix of a domain's block keys.
-func blockPrefix(domain string) string { return string(rules.Identity{Domain: domain}.Key()) + "|" }
+// domainPrefix returns the common prefix of a domain's keys.
+func domainPrefix(domain string) string { return string(rules.Identity{Domain: domain}.Key()) + "|" }
 
 // bansIn returns the unexpired bans of a domain.
 func bansIn(domain string, blocks ledger.Blocks, now quota.Micros) iter.Seq[ledger.Block] {
-	prefix := blockPrefix(domain)
+	prefix := domainPrefix(domain)
 	return func(yield func(ledger.Block) bool) {
 		for b := range blocks.At(now) {
 			if rules.IsBan(b.Key) && strings.HasPrefix(string(b.Key), prefix) && !yield(b) {
@@ -152,7 +152,7 @@ func searchableBans(set *rules.Set, domain string, blocks ledger.Blocks, now quo
 
 // addBlocks adds the unexpired blocks that operators have set in a domain to an index of its bans.
 func addBlocks(index *bansearch.Index[quota.Key], domain string, blocks ledger.Blocks, now quota.Micros) {
-	prefix := blockPrefix(domain)
+	prefix := domainPrefix(domain)
 	for b := range blocks.At(now) {
 		if !rules.IsBan(b.Key) && strings.HasPrefix(string(b.Key), prefix) {
 			_, entries, _ := rules.BlockedBy(b.Key) // validated when it was stored
@@ -163,7 +163,7 @@ func addBlocks(index *bansearch.Index[quota.Key], domain string, blocks ledger.B
 
 // indexOf indexes the unexpired blocks of a domain in the same way as agents do.
 func indexOf(domain string, blocks ledger.Blocks, now quota.Micros) *rules.Blocks {
-	prefix := blockPrefix(domain)
+	prefix := domainPrefix(domain)
 	return new(rules.Blocks).With(func(yield func(quota.Block) bool) {
 		for b := range blocks.At(now) {
 			if strings.HasPrefix(string(b.Key), prefix) && !yield(b.Block) {

@@ -45,9 +45,12 @@ func (a adminService) Explain(ctx context.Context, req *quoratev1.ExplainRequest
 	key := quota.Key(req.GetKey())
 	err := a.read(ctx, func(v rpc.View) {
 		x.readCluster(v)
-		if key != "" {
+		switch {
+		case key != "":
 			x.addKey(v, key)
-		} else if !req.GetOnlyDenials() {
+		case req.GetOnlyDenials():
+			x.resp.NoKeyLimits = !hasKeyLimits(v.Ledger.Current(), req.GetDomain())
+		default:
 			x.addReadings(v, req.GetDomain(), entries, o)
 		}
 	})

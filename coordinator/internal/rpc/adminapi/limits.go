@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"sort"
 	"strings"
 	"time"
 
@@ -355,6 +356,13 @@ func moreFrom(led *ledger.Ledger, l ledger.KeyLimit, replaced *rules.Limit) int6
 		return 0
 	}
 	return changed.Add((replaced.Window + replaced.Window/50).Duration()).Unix() + 1 // a clock can be slower
+}
+
+// hasKeyLimits reports whether any key of a domain has an own rate, a temporary limit or a reset.
+func hasKeyLimits(c *ledger.Config, domain string) bool {
+	prefix := domainPrefix(domain)
+	i := sort.Search(len(c.Limits), func(i int) bool { return string(c.Limits[i].Key) >= prefix })
+	return i < len(c.Limits) && strings.HasPrefix(string(c.Limits[i].Key), prefix)
 }
 
 // limitsOf returns the own rate of a key, its temporary limit and its reset.

@@ -104,6 +104,22 @@ func TestSupportChangesTheLimitOfOneKey(t *testing.T) {
 	}
 }
 
+func TestDenialsSayIfADomainHasNoKeyLimits(t *testing.T) {
+	n, _, conn := rpctest.Serve(t)
+	n.Apply(ledger.SetRules{Sources: []quota.Source{{Name: "shop.yaml", Text: shopRules}}})
+	c := quoratev1.NewAdminClient(conn)
+	set := &quoratev1.SetLimitRequest{Key: shopKey("", "token=secret"), Limit: "7/5minutes", ForS: 60}
+	if _, err := c.SetLimit(t.Context(), set); err != nil {
+		t.Fatal(err)
+	}
+	for domain, want := range map[string]bool{"api": true, "sho": true, "shop": false, "shop2": true, "web": true} {
+		have, err := c.Explain(t.Context(), &quoratev1.ExplainRequest{Domain: domain, OnlyDenials: true})
+		if err != nil || have.GetNoKeyLimits() != want {
+			t.Errorf("%s: have %v, %v, want no_key_limits %t", domain, have, err, want)
+		}
+	}
+}
+
 // The period says which one of several limits is meant, also in the short form that commands print.
 func TestThePeriodNamesTheLimit(t *testing.T) {
 	n, _, conn := rpctest.Serve(t)
