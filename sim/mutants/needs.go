@@ -74,12 +74,10 @@ var ownNeeds = map[string][]string{
 	"slow-leases-are-not-refilled":    {"hours instead of a minute", "steady demand after the healing"},
 	"raised-again-is-new":             {"temporary limits"},
 	"late-region-starts-full":         {"edits of rules and weights", "lost messages"},
-	"asleep-after-the-session":        {"partitions", "idle regions"},
 	"wakes-with-the-deadline":         {"partitions", "idle regions"},
 	"earlier-sessions-never-slept":    {"partitions", "idle regions"},
 	"window-record-ends-with-it":      {"clocks that are set"},
 	"entries-of-buckets-expire":       {"partitions"},
-	"handover-is-dropped":             {"agents that stop as planned", "store outages", "lost proposals"},
 	"refund-waits-for-no-charge":      {"no faults that lose charges"},
 
 	"settlement-follows-the-edit":     {"edits of what a meter counts"},

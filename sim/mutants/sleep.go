@@ -18,6 +18,7 @@ var sleepMutants = []Mutant{
 			Old:  "{ a.release(h.Region) }",
 			New:  "{\n	if h.Leased && h.Asleep(a.Share(h.Region)) {\n		h.Flight = nil\n		return\n	}\n	a.release(h.Region)\n}",
 		}},
+		Test: Test{"coordinator/core/ledger", "TestThePoolLosesAShareWhenItsSessionEnds"},
 	}, {
 		Name:   "wakes-with-the-deadline",
 		Breaks: "A share wakes as soon as its region's leases have expired, while others still use it.",

@@ -138,6 +138,7 @@ var stepMutants = []Mutant{
 			Old:  "	if resp.Taken {\n",
 			New:  "	if len(r.Handed) > 0 {\n",
 		}},
+		Test: Test{"coordinator/core/budget", "TestAHandoverThatWasNotCommittedIsRepeated"},
 	}, {
 		Name:   "handover-is-booked-twice",
 		Breaks: "The books do not know a handover that comes again.",

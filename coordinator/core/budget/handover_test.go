@@ -58,6 +58,17 @@ func TestAHandoverIsBookedOnce(t *testing.T) {
 	}
 }
 
+func TestAHandoverThatWasNotCommittedIsRepeated(t *testing.T) {
+	w, eu := outageOfEU(t, quota.NewestVersion)
+	w.tamper = func(p *Command) { p.Handed = nil }
+	eu.lastRound(true)
+	w.tamper = nil
+	eu.lastRound(true)
+	if have := w.books.Usage(w.check(1, user("ann")).Key).Used; have != tokens(50) {
+		t.Errorf("%v is booked, want 50", have)
+	}
+}
+
 func TestATableIsReadWhileAccountsAreBehindARename(t *testing.T) {
 	w, eu, _ := newLocalWorld(t, limit(1000, "month", "algorithm: fixed_window"))
 	old := w.check(1, user("ann"))
