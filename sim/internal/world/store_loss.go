@@ -232,7 +232,9 @@ func (l *lines) revive(replica *allowance.Lines) {
 		}
 		next := batches[usage.Shards+line.Shard]
 		for _, e := range slices.Concat(l.withoutWriteIDs(&b), l.withoutWriteIDs(&next)) {
-			l.observer().MayRepeat(l.causeOfLoss(e), e)
+			if cause := l.causeOfLoss(e); cause != nil {
+				l.observer().MayRepeat(cause, e)
+			}
 		}
 	}
 }
