@@ -62,7 +62,6 @@ var ownNeeds = map[string][]string{
 	"uncharged-and-untold":            {"settlements of rates"},
 	"window-share-grows-with-tokens":  {"edits of rules and weights"},
 	"refund-before-its-booking":       {"refunds of budgets"},
-	"older-rules-hold-nothing":        {"edits of rules and weights"},
 	"backup-without-shortened":        {"restores of a backup"},
 	"restore-marks-nothing":           {"restores of a backup"},
 	"period-named-by-its-charges":     {"restores of a backup"},
