@@ -24,8 +24,8 @@ func (s *site) lastRound(answered bool) {
 }
 
 // outageOfEU returns a world in which eu has admitted its whole allowance of a budget of 100 without its store.
-func outageOfEU(t *testing.T, version quota.ClusterVersion) (*world, *site) {
-	w := newWorldAt(t, version, 1, limit(100, "month", "algorithm: fixed_window, standing_share: 1"), "eu", "us")
+func outageOfEU(t *testing.T) (*world, *site) {
+	w := newWorld(t, 1, limit(100, "month", "algorithm: fixed_window, standing_share: 1"), "eu", "us")
 	w.pass(quota.Second)
 	eu := w.site("eu")
 	eu.storeDown = true
@@ -37,7 +37,7 @@ func outageOfEU(t *testing.T, version quota.ClusterVersion) (*world, *site) {
 }
 
 func TestAHandoverIsBookedOnce(t *testing.T) {
-	w, eu := outageOfEU(t, quota.NewestVersion)
+	w, eu := outageOfEU(t)
 	ann := w.check(1, user("ann")).Key
 	eu.lastRound(false)
 	restored, err := Restore(w.books.Snapshot(), w.cfg)
@@ -59,7 +59,7 @@ func TestAHandoverIsBookedOnce(t *testing.T) {
 }
 
 func TestAHandoverThatWasNotCommittedIsRepeated(t *testing.T) {
-	w, eu := outageOfEU(t, quota.NewestVersion)
+	w, eu := outageOfEU(t)
 	w.tamper = func(p *Command) { p.Handed = nil }
 	eu.lastRound(true)
 	w.tamper = nil

@@ -69,7 +69,7 @@ func TestAStopRefundsACallThatHasSpentARaise(t *testing.T) {
 }
 
 func TestAStopHandsOverWhatAnEmptyStoreRefuses(t *testing.T) {
-	w, eu := outageOfEU(t, quota.NewestVersion)
+	w, eu := outageOfEU(t)
 	eu.lines = new(allowance.Lines)
 	eu.storeDown = false
 	eu.lastRound(false)

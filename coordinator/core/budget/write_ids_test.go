@@ -166,7 +166,7 @@ func (s *delayedFlush) Flush(_ context.Context, flushes []usage.Flush) ([]uint64
 func TestAFlushWithoutAnAnswerIsBilledOnce(t *testing.T) {
 	for _, delay := range []quota.Micros{0, 4 * step, 8 * step, 30 * step, 5 * quota.Second} {
 		t.Run(delay.Duration().String(), func(t *testing.T) {
-			w, eu := outageOfEU(t, quota.NewestVersion)
+			w, eu := outageOfEU(t)
 			store := &delayedFlush{site: eu}
 			eu.reporter.Config.Store = store
 			eu.storeDown = false
