@@ -1,4 +1,4 @@
-# See docs/guarantees.md#known-issues.
+# See docs/guarantees.md#strict-limits-while-redis-is-down.
 name: "random world"
 about: "a customer who has moved is denied when the failed region's lease ends, while the new region's Redis is down too"
 seed: 351001204

@@ -1,4 +1,4 @@
-# See docs/guarantees.md#known-issues.
+# See docs/guarantees.md#strict-limits-while-redis-is-down.
 name: "random world"
 about: "a shared limit denies when Redis fails again within two seconds"
 seed: 351001939
