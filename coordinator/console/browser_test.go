@@ -198,7 +198,8 @@ func testEmpty(t *testing.T, browser context.Context) {
 	v.Await("the figures come", complete)
 	v.Do(chromedp.Click("#keys tr:nth-child(3) button"))
 	v.Await("a limit by the day is explained", `document.getElementById('why-for').textContent === 'team=search'`)
-	const agreesWithExplain = `document.getElementById('blank-says').textContent.startsWith('100 % is used')` // not 91 %
+	// The story's list has this key at 91 %, but its Explain denies it, and the page must not contradict that.
+	const agreesWithExplain = `document.getElementById('blank-says').textContent.startsWith('100 % is used')`
 	v.Await("it has a bar in place of a chart", button+` && document.body.dataset.state === 'slow' && `+agreesWithExplain)
 	v.Picture("slow")
 	v.Do(chromedp.Click("#back"))

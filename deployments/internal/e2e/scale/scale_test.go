@@ -99,11 +99,11 @@ func (c *cluster) checkThatAllIsTimed(b *testing.B) {
 }
 
 // printTable prints a row for each call. Its excess is how much faster the CPU time has grown than the answer.
-func printTable(before, after []cost) {
+func printTable(onSmall, onLarge []cost) {
 	w := tabwriter.NewWriter(os.Stdout, 0, 0, 2, ' ', tabwriter.AlignRight)
 	fmt.Fprintln(w, "CPU ms\tlarge\tratio\tbytes\tlarge\tratio\texcess\t  call")
 	for i, call := range calls {
-		x, y := before[i], after[i]
+		x, y := onSmall[i], onLarge[i]
 		cpu := float64(y.cpu) / float64(x.cpu)
 		size := float64(y.bytes) / float64(x.bytes)
 		name, _, _ := strings.Cut(strings.ReplaceAll(call.line, "+ console GET", "+"), ` {"`)
