@@ -123,6 +123,25 @@ func TestARestoreBooksWhatTheRegionsHoldOnce(t *testing.T) {
 	}
 }
 
+// The ledger removes a drained region without force once it holds nothing.
+func TestARegionHoldsTheAllowancesOfALostClusterUntilItHasReported(t *testing.T) {
+	w := newOutageWorld(t, quota.NewestVersion)
+	backup := w.backup()
+	w.serveWithoutLeader()
+	w.restore(backup)
+	w.weigh("eu", 0)
+	w.pass(10 * quota.Second)
+	if !w.books.Holds("eu") {
+		t.Error("eu could be removed with 3000 that are not booked")
+	}
+	w.eu.cut = false
+	w.wantBilled(3100)
+	w.pass(20 * quota.Second)
+	if w.books.Holds("eu") {
+		t.Error("eu could never be removed")
+	}
+}
+
 func TestALineWithoutANumberIsNotBilledTwice(t *testing.T) {
 	w := newOutageWorld(t, quota.ServingVersion)
 	w.eu.take(w.check(7, user("ann")))

@@ -284,8 +284,8 @@ func (p *Planner) answerBatch(
 			p.keepMark(b, r, batch, &a)
 		}
 		planned.mark.broke = true
-	case booked.owes > 0 || booked.hasForeignTable || booked.retired.Resync || planned.mayKeepRetiredHints(b, batch):
-		// The store may have a revoked or foreign table, or hints of retired keys.
+	case booked.mayHaveInvalidTable() || booked.retired.Resync || planned.mayKeepRetiredHints(b, batch):
+		// The store may have an invalid table, or hints of retired keys.
 		a.Replaces = true
 		planned.replaced = batch.ID
 		a.Table = booked.table(&b.shards[batch.Shard])
@@ -411,7 +411,7 @@ func (p *Planner) dueAt(b *Books, r *region, pr *peer, shard int) quota.Micros {
 	canRetire := b.retired[shard].awaits(booked) && !b.needsOldHints(r)
 	at := never
 	switch {
-	case planned.urgent || booked.owesCaps() || booked.owes > 0:
+	case planned.urgent || booked.owesCaps() || booked.mayHaveInvalidTable():
 		at = 0
 	case b.erasures.awaits(booked) || r.writeIDs.awaitsBatch(shard):
 		at = 0

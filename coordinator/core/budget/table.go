@@ -35,6 +35,11 @@ type bookedLine struct {
 	overgranted overgranted
 }
 
+// mayHaveInvalidTable reports whether the store may have a revoked or a foreign table, which the books must replace.
+func (booked *bookedLine) mayHaveInvalidTable() bool {
+	return booked.owes > 0 || booked.hasForeignTable
+}
+
 // localPermit is a pseudo-class among the defaults. A line holds it while it may admit local-first requests beyond
 // their allowances. It is withdrawn and confirmed like a real default, so the books know whether a region may have
 // unbooked usage.

@@ -173,18 +173,18 @@ func (b *Books) HasDeferred(region string) bool {
 	return r != nil && len(r.deferred.all) > 0
 }
 
-// Holds reports whether a region may be using any allowance, also one from before it was removed by force, or has
-// parked copies that wait for its batches.
+// Holds reports whether a region may be using any allowance, also one from before a restore or its removal by force,
+// or has parked copies that wait for its batches.
 func (b *Books) Holds(region string) bool {
 	r := b.region(region)
 	if r != nil && r.owesBatches() {
 		return true
 	}
 	for i := 0; r != nil && i < usage.Shards; i++ {
-		if r.writeIDs.awaitsBatch(i) {
+		booked := &r.lines[i]
+		if booked.hasForeignTable || r.writeIDs.awaitsBatch(i) {
 			return true
 		}
-		booked := &r.lines[i]
 		tables := []iter.Seq2[string, quota.Tokens]{
 			maps.All(booked.defaults.now), maps.All(booked.defaults.before),
 			booked.perKey.all(&b.shards[i]), maps.All(booked.perKey.before),

@@ -1,6 +1,5 @@
-# See docs/guarantees.md#known-issues.
 name: "random world"
-about: "a drained region is removed without force, although some of its charges are not booked; its agent was killed shortly before"
+about: "a region that has not reached a restored cluster holds none of its allowances, but has usage that is not booked"
 seed: 1844
 rules: |
   domain: api
