@@ -6,15 +6,13 @@ import (
 	"encoding/base64"
 	"encoding/json"
 	"fmt"
-	"io"
 	"maps"
 	"net/http"
-	"net/http/httptest"
 	"sync"
 	"sync/atomic"
 	"testing"
 
-	standard "github.com/standard-webhooks/standard-webhooks/libraries/go"
+	"github.com/quorate/quorate/deployments/internal/e2e/harness"
 )
 
 var webhookSecret = "whsec_" + base64.StdEncoding.EncodeToString([]byte("the webhook secret of this test"))
@@ -51,33 +49,24 @@ type receiver struct {
 
 func startReceiver(t *testing.T) *receiver {
 	t.Helper()
-	verifier, err := standard.NewWebhook(webhookSecret)
-	must(t, err)
 	r := &receiver{sent: map[string]notice{}, accepted: map[string]notice{}}
-	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, req *http.Request) {
-		body, err := io.ReadAll(req.Body)
-		if err != nil { // the sender was killed
-			return
-		}
+	r.url = harness.ReceiveWebhooks(t, webhookSecret, func(id string, body []byte) int {
 		var n notice
-		if err := verifier.Verify(body, req.Header); err != nil {
-			t.Errorf("the webhook %s is not signed as the standard says: %v", body, err)
-		} else if err := json.Unmarshal(body, &n); err != nil || n.ID != req.Header.Get(standard.HeaderWebhookID) {
-			t.Errorf("the webhook %s has the body %s (%v)", req.Header.Get(standard.HeaderWebhookID), body, err)
+		if err := json.Unmarshal(body, &n); err != nil || n.ID != id {
+			t.Errorf("the webhook %s has the body %s (%v)", id, body, err)
 		}
 		r.mu.Lock()
 		defer r.mu.Unlock()
 		if was, ok := r.sent[n.ID]; ok && was.String() != n.String() {
 			t.Errorf("%s was %q, and is now %q", n.ID, was, n)
 		}
-		if r.sent[n.ID] = n; r.down.Load() {
-			w.WriteHeader(http.StatusServiceUnavailable)
-			return
+		r.sent[n.ID] = n
+		if r.down.Load() {
+			return http.StatusServiceUnavailable
 		}
 		r.accepted[n.ID] = n
-	}))
-	t.Cleanup(server.Close)
-	r.url = server.URL
+		return http.StatusOK
+	})
 	return r
 }
 

@@ -23,6 +23,9 @@ month=second
 for i in $(seq 7); do chat sk-globex model=large; done
 for org in globex initech; do bin/quoratectl customers renew --domain api org=$org --id invoice-205; done
 bin/quoratectl usage --domain api --period all -o csv > usage.csv
+for id in $(bin/quoratectl events --domain api | grep -o 'evt_[0-9a-f]*'); do
+  until test -e $id.webhook; do sleep 0.1; done
+done
 bin/quoratectl customers set --domain api plan=pro org=globex key_name=production --rate 1/minute
 until curl -s -H 'X-API-Key: sk-globex' localhost:8000/docs | grep -q 'Too many requests for this'; do sleep 0.1; done
 test "$(curl -s -H 'X-Plan: pro' -H 'X-Org: acme' -X POST -o /dev/null -w '%{http_code}' localhost:8000/chat)" = 401
@@ -55,8 +58,11 @@ sed -i.page 's|http://localhost:[0-9]*|http://localhost:8080|; s|domain="api",|&
 `+nginxOfTheTest)
 	p = p.edited(t, `chat?$2" | wc -w`, `chat?$2" | tee -a "$1.$month.received" | wc -w`)
 	p = p.edited(t, "## Erase a customer\n", twoMoreInvoices)
+	p = p.edited(t, "--api-port ", `--webhook-url "$(cat webhook.url)" --api-port `)
+	saveWebhooks(t, dir)
 	play(t, dir, p, 300)
 	checkInvoices(t, dir)
+	checkWebhooks(t, dir)
 }
 
 // nginxOfTheTest gives nginx the test's ports and directory, and time for a busy machine.
