@@ -7,6 +7,8 @@ import (
 	"net/http"
 	"slices"
 	"testing"
+
+	"github.com/quorate/quorate/deployments/internal/e2e/harness"
 )
 
 // Envoy lets a request pass uncounted if the answer is late. So an agent that waits for a first lease answers before
@@ -35,6 +37,27 @@ descriptors:
 			}
 			t.Errorf("no first request was counted and got the status %d", want)
 		})
+	}
+}
+
+// docs/gateways.md names these two settings for the status and the body of a denial.
+func TestGatewayEnvoyCustomizesADenial(t *testing.T) {
+	t.Parallel()
+	us := cluster(t, `domain: api
+descriptors:
+  - {key: user, rate_limit: {unit: hour, requests_per_unit: 0}}
+`).Regions[0]
+	envoy := envoySetup().with(
+		"rate_limited_as_resource_exhausted: true # for", "rate_limited_status: {code: 503} # for",
+		"route_config:", `local_reply_config:
+                  mappers: [{filter: {response_flag_filter: {flags: [RL]}}, body: {inline_string: Slow down.}}]
+                route_config:`)
+	agents := []runningAgent{{http: us.URL, grpc: us.GRPCAddr}}
+	url := envoy.start(t, agents, application(t, func(http.ResponseWriter, *http.Request) {}))
+
+	have := harness.Get(t, url, "X-User", "ann")
+	if have.Status != http.StatusServiceUnavailable || have.Body != "Slow down." {
+		t.Errorf("have %d %q", have.Status, have.Body)
 	}
 }
 
