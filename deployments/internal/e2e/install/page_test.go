@@ -49,7 +49,9 @@ func TestCommandsOfThePage(t *testing.T) {
 	shell := exec.Command("bash", "-c", script)
 	shell.Dir, shell.Env = dir, append(os.Environ(), "PATH="+binaries[0]+":"+os.Getenv("PATH"))
 	out, err := shell.CombinedOutput()
-	if err != nil || strings.Count(string(out), "kind: StatefulSet") != 1 || strings.Count(string(out), "kind: Deployment") != 1 {
+	coordinators := strings.Count(string(out), "kind: StatefulSet") // in one Kubernetes cluster, and then in three
+	agents := strings.Count(string(out), "kind: Deployment")
+	if err != nil || coordinators != 4 || agents != 1 {
 		t.Errorf("%v\n%s", err, out)
 	}
 }
