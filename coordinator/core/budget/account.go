@@ -277,6 +277,7 @@ type accountBehaviour interface {
 	announcesEnd(t *accountContext, a *account) bool
 	withClosingBalance(a *account, p Period) Period
 	coversLateUsage(a *account) bool
+	placeOrAwait(t *accountContext, a *account, refund Pending)
 	placeMergedRefunds(t *accountContext, a *account)
 	leaveCalendar(t *accountContext, a *account)
 	endFreesUsage(a *account) bool

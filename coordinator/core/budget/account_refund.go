@@ -52,20 +52,35 @@ func (a *account) refund(t *accountContext, e usage.Entry) []Event {
 	events := a.prepare(t, a.withoutOtherPlan(e))
 	a.expireRefunds(t.now)
 
-	unplaced := a.placeRefund(t, e.Made, -e.Net)
-	a.awaitCharge(Pending{Made: e.Made, Tokens: unplaced, Until: t.now + RefundWait})
+	t.version.placeOrAwait(t, a, Pending{Made: e.Made, Tokens: -e.Net, Until: t.now + RefundWait})
 	return append(events, a.checkThresholds(t)...)
+}
+
+// placeOrAwait places a new refund, and queues the part that finds no charge. That part is queued before the timeline
+// grows, because a full timeline keeps later charges apart only from the refunds that wait.
+func (newestVersion) placeOrAwait(t *accountContext, a *account, refund Pending) {
+	placed := a.cancelCharges(t, refund.Made, refund.Tokens)
+	refund.Tokens -= placed
+	a.awaitCharge(refund)
+	a.addToTimeline(Stretch{From: refund.Made, To: refund.Made, Net: -placed})
 }
 
 // placeRefund takes amount off the charges made at or before made, and returns the part that found no charge. Call
 // advance first.
 func (a *account) placeRefund(t *accountContext, made quota.Micros, amount quota.Tokens) (unplaced quota.Tokens) {
+	placed := a.cancelCharges(t, made, amount)
+	a.addToTimeline(Stretch{From: made, To: made, Net: -placed})
+	return amount - placed
+}
+
+// cancelCharges takes up to amount off the charges made at or before made. The caller adds the result to the timeline.
+func (a *account) cancelCharges(t *accountContext, made quota.Micros, amount quota.Tokens) (placed quota.Tokens) {
 	balanceBefore := a.customerOrZero().Balance
 	a.recallPayments(made, amount)
 	likely, fallback := a.closedPeriodsFor(made)
 	charged := usage.Add(a.runningCharges(), a.closedCharges(slices.Concat(likely, fallback)))
 	refundable := max(0, charged-a.madeAfter(made))
-	placed := min(amount, refundable)
+	placed = min(amount, refundable)
 
 	remaining := placed
 	for _, p := range likely {
@@ -76,12 +91,11 @@ func (a *account) placeRefund(t *accountContext, made quota.Micros, amount quota
 		remaining -= a.correct(t, p, made, remaining)
 	}
 
-	a.addToTimeline(Stretch{From: made, To: made, Net: -placed})
 	a.restate()
 	returned := a.customerOrZero().Balance - balanceBefore
 	a.cancelPayments(made, returned)
 	a.collectMissing(made, returned)
-	return amount - placed
+	return placed
 }
 
 // runningCharges returns what the running period has charged. Without periods, that is what has not refilled yet.

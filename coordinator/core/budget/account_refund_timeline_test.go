@@ -64,3 +64,21 @@ func TestARefundFindsANettedChargeAfterAnEviction(t *testing.T) {
 		}
 	}
 }
+
+// The timeline is full when a refund of 8 finds only the 3 before it. Its nearest neighbour is a later charge, which
+// the other 5 must not get when the next charge makes them try again.
+func TestAFullTimelineKeepsTheRestOfARefundFromLaterCharges(t *testing.T) {
+	monthly := toppedUpAccount(t).limit
+	for version, want := range map[quota.ClusterVersion]int{quota.ServingVersion: 31, quota.NewestVersion: 34} {
+		at := contextOn(t, monthly, time.March, 9)
+		at.version = Config{Cluster: version}.behaviour()
+		a := &account{limit: monthly, at: at.now}
+		entries := []struct{ secondsAgo, net int }{{400, 3}, {300, 3}, {200, 10}, {100, 20}, {301, -8}, {0, 1}}
+		for _, e := range entries {
+			a.book(at, usage.Entry{Net: tokens(e.net), Made: at.now - quota.Micros(e.secondsAgo)*quota.Second}, never)
+		}
+		if a.period.Charged != tokens(want) {
+			t.Errorf("version %d: %v are charged, want %d", version, a.period.Charged, want)
+		}
+	}
+}

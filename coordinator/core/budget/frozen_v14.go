@@ -36,6 +36,12 @@ func (version14) coversLateUsage(a *account) bool {
 
 func (version14) keepsStatements() bool { return false }
 
+// placeOrAwait lets a full timeline join the refund with later charges, before its rest waits.
+func (version14) placeOrAwait(t *accountContext, a *account, refund Pending) {
+	refund.Tokens = a.placeRefund(t, refund.Made, refund.Tokens)
+	a.awaitCharge(refund)
+}
+
 // understood drops holds and the names of plans. A region can have them if the cluster was restored from a backup of
 // version 14. Final costs are booked as usual.
 func (version14) understood(req *usage.Request) *usage.Request {

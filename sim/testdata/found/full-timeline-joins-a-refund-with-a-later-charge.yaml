@@ -1,6 +1,5 @@
-# See docs/guarantees.md#known-issues.
 name: "random world"
-about: "a refund that waits for a lost charge is placed against a later one, in a sliding window that was a fixed one"
+about: "a full timeline joined a partly placed refund with a later charge, which the rest of the refund then cancelled"
 seed: 471080612
 rules: |
   domain: api
