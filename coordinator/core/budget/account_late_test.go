@@ -226,3 +226,20 @@ func TestAnAgentWhoseClockIsBehindSpendsOnlyWhatTheLastPeriodHadLeft(t *testing.
 	}
 	w.want(400, 100, 5000)
 }
+
+// In true order, the first limit includes 1,000, and 200 are overage.
+func TestLateUsageIsIncludedBesideTheOverageOfALoweredLimit(t *testing.T) {
+	w := newestWorld(t, limit(1000, "day", "algorithm: fixed_window"))
+	late := lateWorld{w}
+	w.pass(quota.Second)
+	late.report(700, 0, 0)
+	w.postChanges(Change{Key: lateKey, Limit: new(tokens(0))})
+	w.pass(quota.Second)
+	w.hand(usage.Entry{Key: lateKey, Net: tokens(200), Made: w.books.now + 1})
+	late.live(1)
+	late.report(300, 0, 0)
+	late.want(300, 0, 0)
+	if have := w.books.Usage(lateKey).Customer.Closed[0].TotalOverage().Tokens; have != tokens(200) {
+		t.Errorf("the closed period has an overage of %v, want 200", have)
+	}
+}

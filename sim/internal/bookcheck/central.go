@@ -38,6 +38,8 @@ type account struct {
 	covered quota.Tokens
 	// held is the most of lenient that earlier periods have covered. It counts only until the running period ends.
 	held quota.Tokens
+	// included is a lower bound on what the limits of the running period have included so far, before refunds.
+	included quota.Tokens
 	// credit is the most that corrections have added to the balance, for the overage of closed periods.
 	credit quota.Tokens
 	// holds are the booked entries of holds and their releases.

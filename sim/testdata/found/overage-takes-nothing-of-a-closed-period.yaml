@@ -1,6 +1,5 @@
-# See docs/guarantees.md#known-issues.
 name: "random world"
-about: "late usage takes what a closed period has left of its highest limit, not counting that period's overage"
+about: "the checker counted the invoiced overage of a closed period against what its higher limit had left for late usage"
 seed: 471080665
 rules: |
   domain: api
