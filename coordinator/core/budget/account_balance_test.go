@@ -45,3 +45,25 @@ func TestARefundReturnsToTheBalanceAfterARefill(t *testing.T) {
 		}
 	}
 }
+
+// The customer has used 600 of 1,000 when the limit becomes 100. The statement includes 700.
+func TestABalanceAdmitsWhatALoweredLimitStillIncludes(t *testing.T) {
+	const ann = quota.Key("shop|user=ann")
+	for balance, want := range map[int]int{0: 0, 30: 130} {
+		w := newestWorld(t, limit(1000, "day", "algorithm: fixed_window"))
+		w.pass(quota.Second)
+		w.hand(usage.Entry{Key: ann, Net: tokens(600), Made: w.books.now})
+		w.postChanges(Change{Key: ann, Limit: new(tokens(100))})
+		if balance > 0 {
+			w.postChanges(Change{Key: ann, ID: "order", TopUp: tokens(balance)})
+		}
+		w.pass(5 * quota.Second)
+		if have := w.site("eu").spend(1000, 10, user("ann")); have != want {
+			t.Errorf("with a balance of %d, %d more are admitted, want %d", balance, have, want)
+		}
+		w.pass(5 * quota.Second)
+		if p := w.books.Usage(ann).Period(); p.Paid != tokens(balance) || p.TotalOverage().Tokens != 0 {
+			t.Errorf("with a balance of %d: have %+v", balance, p)
+		}
+	}
+}

@@ -5,6 +5,7 @@
 //	        since the books have checked the allowance of its last admission. A lower limit counts once the books say
 //	        that it is in force. Refunds are subtracted. Late costs, one standing allowance for each outage of several
 //	        agents, and what a fault has lost are left out. A reset, a restore and another algorithm end all spans.
+//	        A customer with credit has the highest limit of the window, plus that credit.
 //	Cap     A strict key's allowances fit what is left, or each region's next batch caps its
 //	        own. The limit comes from the rules, the requests and the amendments of records.
 //	Heard   A region admits no more of a local-first budget than was left when it last heard, and nothing beyond its

@@ -78,3 +78,33 @@ func TestAWaitingRefundMayOutlastTheRefillOfALaterCharge(t *testing.T) {
 		t.Errorf("at most %v are left, want 57", most)
 	}
 }
+
+// A refund for Monday gives the customer credit. The limit of 100 is lowered to 10 on Monday or on Tuesday.
+func TestCreditComesOnTopOfTheHighestLimitOfAPeriod(t *testing.T) {
+	for name, tc := range map[string]struct {
+		isLoweredOnMonday bool
+		credit, bound     int64
+	}{
+		"without credit":               {bound: 10},
+		"with credit":                  {credit: 5, bound: 105},
+		"lowered in an earlier period": {isLoweredOnMonday: true, credit: 5, bound: 15},
+	} {
+		c := newDailyAccount(t)
+		c.edit(t, "{key: user, rate_limit: {unit: day, requests_per_unit: 100, quota: {algorithm: fixed_window}}}")
+		c.setCustomLimit(quota.Whole(100))
+		c.post(150, someNoon)
+		if tc.isLoweredOnMonday {
+			c.setCustomLimit(quota.Whole(10))
+		}
+		c.now += wholeDay
+		c.setCustomLimit(quota.Whole(10))
+		c.post(-tc.credit, someNoon)
+
+		cost := quota.Tokens(tc.bound+1) * quota.Token
+		checks := []usage.Check{{Key: ann, Cost: cost, Need: cost, Made: c.now}}
+		c.Store("eu").Took(checks, make([]usage.Verdict, 1), true, c.edits[len(c.edits)-1].rules)
+		if overshoot, _ := c.Finish(); overshoot[ann] != quota.Token {
+			t.Errorf("%s: %v exceed the bound by %v, want 1", name, cost, overshoot[ann])
+		}
+	}
+}

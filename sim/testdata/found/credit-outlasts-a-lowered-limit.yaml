@@ -1,6 +1,5 @@
-# See docs/guarantees.md#known-issues.
 name: "random world"
-about: "a budget that fails open exceeds its bound while its custom limit changes; the cause is not known"
+about: "the checker held a customer with credit to a lowered custom limit, although the statement still included their usage"
 seed: 2156
 rules: |
   domain: api
