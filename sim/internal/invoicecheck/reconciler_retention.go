@@ -74,11 +74,11 @@ func (cust *Customer) excuseOldRefunds(now int64, account string, s *Statement) 
 	cust.refunds = others
 }
 
-// chargedFor returns the time of a refund's charge. One without a reservation has its own time instead.
+// chargedFor returns the earliest time of a refund's charge. One without a reservation has its own time instead.
 func (cust *Customer) chargedFor(refund Charge) int64 {
 	for _, unnamed := range cust.unnamedRefunds {
 		if unnamed.Made == refund.Made {
-			return min(unnamed.Charged, refund.Made)
+			return min(unnamed.Sent, unnamed.Charged, refund.Made)
 		}
 	}
 	return refund.Made

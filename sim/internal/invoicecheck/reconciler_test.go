@@ -29,6 +29,20 @@ func TestARefundMayBeUnplacedOnlyIfItsPeriodHasLeftTheExport(t *testing.T) {
 	}
 }
 
+// A plain check is dated by its arrival, and its caller hears of it later.
+func TestARefundOfAPlainCheckMayBeUnplacedOnceItsPeriodHasLeftTheExport(t *testing.T) {
+	const day = 24 * 3600 * 1_000_000
+	reconciler := NewReconciler(func(_, format string, args ...any) { t.Errorf(format, args...) })
+	cust := reconciler.Customer("ann")
+	cust.Owe(10)
+	cust.Book(day, Charge{Net: 10, Made: day})
+	cust.Export(day, "", Statement{Running: Period{Start: day, End: 2 * day, Charged: 10}})
+	cust.RefundUnnamed(Unnamed{Amount: 4, Start: day, Sent: day, Charged: day + 5, Made: day + 9})
+	cust.Book(5*day, Charge{Net: -4, Made: day + 9})
+	cust.Export(5*day, "", Statement{Running: Period{Start: 5 * day, End: 6 * day, Unplaced: 4}})
+	reconciler.Finish()
+}
+
 func TestARefundCanExpireInTheStepOfItsCharge(t *testing.T) {
 	for name, tc := range map[string]struct {
 		made, booked int64
