@@ -67,3 +67,39 @@ func TestABalanceAdmitsWhatALoweredLimitStillIncludes(t *testing.T) {
 		}
 	}
 }
+
+// The customer has used 100 of 100, and the balance has paid 200 of 500. A limit of 1,000 returns those to the balance,
+// but only while it lasts, because nothing was used under it.
+func TestALoweredLimitTakesTheBalanceBeforeItIsGranted(t *testing.T) {
+	daily := func(n int) string { return limit(n, "day", "algorithm: fixed_window") }
+	for name, setLimit := range map[string]func(w *world, n int){
+		"an edit": func(w *world, n int) {
+			w.edit(daily(n))
+			finishEdit(w.t, w.books)
+		},
+		"a temporary limit": func(w *world, n int) {
+			w.limits = []quota.KeyLimit{{Key: annsKey, Requests: int64(n), Per: day}}
+			w.follow()
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			w := newestWorld(t, daily(100))
+			w.pass(quota.Second)
+			w.postChanges(Change{Key: annsKey, ID: "order-1", TopUp: tokens(490)})
+			w.hand(usage.Entry{Key: annsKey, Net: tokens(300), Made: w.books.now, Chosen: tokens(100)})
+			w.pass(quota.Second)
+			setLimit(w, 1000)
+			w.postChanges(Change{Key: annsKey, ID: "order-2", TopUp: tokens(10)})
+			w.pass(quota.Second)
+			setLimit(w, 100)
+			w.reload()
+			w.pass(5 * quota.Second)
+			if o, _ := w.site("eu").await(w.check(301, user("ann")), 4*quota.Second); o.Fits {
+				t.Error("a cost of 301 is admitted, and 300 are left")
+			}
+			if have := w.site("eu").spend(1000, 10, user("ann")); have != 300 {
+				t.Errorf("%d more are admitted, want 300", have)
+			}
+		})
+	}
+}

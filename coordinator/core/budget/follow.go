@@ -243,6 +243,9 @@ func (b *Books) recount(k quota.Key, a *account) {
 		if was.Calendar() != l.Calendar() {
 			b.shards[usage.ShardOf(k)].due = 0
 		}
+		if a.unpaid() > 0 { // a lower limit includes less, and what the balance pays for that cannot be granted
+			b.change(k, a, a.restate)
+		}
 	} else {
 		b.apply(k, a, func() []Event { return a.switchLimit(&b.accountContext, l) })
 	}
