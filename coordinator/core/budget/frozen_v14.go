@@ -36,6 +36,9 @@ func (version14) coversLateUsage(a *account) bool {
 
 func (version14) keepsStatements() bool { return false }
 
+// missedPeriodOfEdit lets a merge that catches up late count old usage against a later period.
+func (version14) missedPeriodOfEdit(*Books, *account) bool { return false }
+
 // placeOrAwait lets a full timeline join the refund with later charges, before its rest waits.
 func (version14) placeOrAwait(t *accountContext, a *account, refund Pending) {
 	refund.Tokens = a.placeRefund(t, refund.Made, refund.Tokens)

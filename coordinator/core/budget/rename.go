@@ -130,6 +130,9 @@ func (b *Books) merge(from quota.Key, a *account, to quota.Key, successor *accou
 		used, bought = a.takeForMerge(&b.accountContext, successor)
 		bought.Waiting = b.behaviour.takeWaitingRefunds(a)
 	})
+	if b.behaviour.missedPeriodOfEdit(b, successor) {
+		used = 0
+	}
 	record := cmp.Or(bought.Record, successor.customerOrZero().Record)
 	limit := b.anchoredLimit(to, anchorOf(record))
 	b.apply(to, successor, func() []Event {
@@ -139,6 +142,12 @@ func (b *Books) merge(from quota.Key, a *account, to quota.Key, successor *accou
 		return successor.absorb(&b.accountContext, used, bought, limit)
 	})
 	b.behaviour.requireFitAfterEdit(b, successor)
+}
+
+// missedPeriodOfEdit reports whether the successor of a merge has begun a new period since the edit. The merged usage
+// belongs to the period of the edit, however late its account catches up.
+func (newestVersion) missedPeriodOfEdit(b *Books, successor *account) bool {
+	return successor.inFixedWindows() && successor.period.Start > b.edited
 }
 
 // takeWaitingRefunds removes the refunds that wait in the old account of a merge. Their charges will go to the

@@ -65,3 +65,22 @@ func TestTheLastPeriodOfAFormerWindowDoesNotRefillARemovedBucket(t *testing.T) {
 		t.Errorf("have %+v", u)
 	}
 }
+
+// A region reports 5 under a former name while the budget is removed. The budget returns, and the customer's next
+// period begins before the two accounts are merged.
+func TestAMergeThatCatchesUpLateBringsNoUsageIntoTheNextPeriod(t *testing.T) {
+	const former, present = "shop|user=ann#calls", "shop|user=ann#requests"
+	w := newestWorld(t, namedLimit("calls"))
+	w.editAll(namedLimit("requests"))
+	w.chargeNow(present, tokens(10))
+	w.editAll(withoutBudgets)
+	w.chargeNow(former, tokens(5))
+	w.edit(namedLimit("requests"))
+	w.now += quota.Second
+	renewal := &Amendment{Changes: []Change{{Key: present, Renewal: "invoice-1"}}}
+	w.post(Command{Now: began + w.now, Amendment: renewal})
+	finishEdit(t, w.books)
+	if u := w.books.Usage(present); u.Used != 0 || len(u.Customer.Closed) != 1 {
+		t.Errorf("have %+v", u)
+	}
+}
