@@ -209,6 +209,23 @@ func TestOnlyAPaymentAllowsAnotherUnpaidHit(t *testing.T) {
 	w.wantCounted("credit", "repaid", "credit", "waived")
 }
 
+func TestAnUnpaidHitAgesFromItsAdmission(t *testing.T) {
+	const age = 150 * time.Second // a minute to fill, and a hit for each of three regions
+	for after, want := range map[time.Duration]quota.ChargePurpose{
+		age - time.Millisecond: quota.ForCredit, age: quota.ForOldCredit,
+	} {
+		w := newRemoteWorldOf(t, remoteRules(2, "minute", ""))
+		w.e.Remote().SetUp(false)
+		w.slow = func() { w.now += 250 * time.Millisecond }
+		w.want("after the store's timeout", false, w.begin(d("user=ann")).Decision)
+		w.now += after
+		w.e.Remote().SetUp(true)
+		if have := w.answerRepayment(quota.ChargePaid); have != want {
+			t.Errorf("%v after its admission: have the purpose %d, want %d", after, have, want)
+		}
+	}
+}
+
 func TestAnUnpaidHitDeniesNothingThatABucketPays(t *testing.T) {
 	w := newUnpaidHitWorld(t)
 	w.timeLeft = 20 * time.Millisecond

@@ -205,7 +205,8 @@ func (t *task) admitUnpaid(b outage.Buckets, it *item) {
 	}
 	allUnpaid := a.Cost * quota.Tokens(t.e.agents()) * quota.Tokens(max(1, len(t.snap.Shares)))
 	age, _ := remotecharge.Steady(it.limit.Capacity).TimeTo(-min(allUnpaid, quota.MaxTokens), it.limit.Burst)
-	r.unpaid.Add(t.now, a.Key, a.Cost, t.now+age.Duration())
+	now := r.cfg.Now() // t.now lacks the time that the request has spent in store calls
+	r.unpaid.Add(now, a.Key, a.Cost, now+age.Duration())
 	r.cfg.Count(quota.ChargeID{Key: a.Key, Cost: a.Cost}, "credit")
 	r.cfg.Send()
 }

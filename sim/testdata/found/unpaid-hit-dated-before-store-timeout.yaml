@@ -1,6 +1,5 @@
-# See docs/guarantees.md#known-issues.
 name: "random world"
-about: "an unpaid hit is dated by its request's arrival, before the store's timeout, so it is waived that much too early"
+about: "an unpaid hit was dated by its request's arrival, before the store's timeout, so it was waived that much too early"
 seed: 943
 rules: |
   domain: api
