@@ -52,9 +52,12 @@ func (t *Term) tallyEndingLeases(now quota.Micros, l *ledger.Ledger, r *region) 
 
 // strandedCapacity returns what the ledger keeps from all other regions: this one's lease while that lasts, and then
 // its share. A negative pool means that others still use a part of that. A window's rate spreads its tokens evenly.
-func (r *region) strandedCapacity(l *ledger.Ledger, a *ledger.Account) quota.Capacity {
+func (t *Term) strandedCapacity(now quota.Micros, l *ledger.Ledger, a *ledger.Account, r *region) quota.Capacity {
 	held := a.Reserved(r.name)
 	pool := a.Pool()
+	if lr := l.Region(r.name); lr != nil && lr.Session != nil {
+		pool = pool.Add(t.strandedShares(now, l, a))
+	}
 	held.Rate.Tokens = max(0, held.Rate.Tokens+min(0, pool.Rate.Tokens))
 	held.Burst = max(0, held.Burst+min(0, pool.Burst))
 	window := windowLength(a.Key, a.Limit())
@@ -70,9 +73,21 @@ func (r *region) strandedCapacity(l *ledger.Ledger, a *ledger.Account) quota.Cap
 	return held
 }
 
+// strandedShares returns the sum of what the ledger reserves for regions that are down, and have no session. Their
+// tallies bear a negative pool first, because it is their shares that others still use. If the tally of a borrower
+// bore it too, that part of the limit would be in no tally.
+func (t *Term) strandedShares(now quota.Micros, l *ledger.Ledger, a *ledger.Account) (sum quota.Capacity) {
+	for _, lr := range l.Regions() {
+		if r := t.regions[lr.Name]; r != nil && r.isDown(now) && lr.Session == nil {
+			sum = a.Reserved(r.name).Add(sum)
+		}
+	}
+	return sum
+}
+
 // strandedHolding returns a region's strandedCapacity, with what is left in it.
 func (t *Term) strandedHolding(now quota.Micros, l *ledger.Ledger, a *ledger.Account, r *region) tally.Holding {
-	h := tally.Holding{Capacity: r.strandedCapacity(l, a), Window: windowLength(a.Key, a.Limit())}
+	h := tally.Holding{Capacity: t.strandedCapacity(now, l, a, r), Window: windowLength(a.Key, a.Limit())}
 	h.IsSliding = a.Limit().Window > 0
 	if held := holdingOf(a, r.name); held.Flight != nil {
 		h.Arriving = held.Flight.Credit

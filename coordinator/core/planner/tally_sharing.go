@@ -76,7 +76,7 @@ func (t *Term) strandedHolders(now quota.Micros, l *ledger.Ledger, a *ledger.Acc
 		}
 		holders = append(holders, remotecharge.Sender{Region: r.name, Agent: r.outage.agent})
 		isInUse = isInUse || found != nil
-		held := r.strandedCapacity(l, a)
+		held := t.strandedCapacity(now, l, a, r)
 		rate += held.Rate.PerSecond()
 		burst += held.Burst
 	}

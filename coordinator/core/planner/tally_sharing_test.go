@@ -75,6 +75,29 @@ func TestTheFirstChargeOfAClientWhoHasMovedIsApproved(t *testing.T) {
 	d.wantSent("in the session of eu", "debited", "paid")
 }
 
+// eu has lent its share to us. Its store fails first, so its session ends, and the pool is negative by that share.
+func TestTheTalliesOfALenderAndItsBorrowerAddUpToTheLimit(t *testing.T) {
+	d := newSharingDesk(t, quota.NewestVersion, halves(100, ""))
+	d.busy("us", shop)
+	for d.session("eu") != 0 {
+		d.wait(100 * time.Millisecond)
+		d.sync("us", uses(greedy(shop)))
+		d.sync("eu", withoutStore(1))
+	}
+	d.sync("us", withoutStore(1))
+	a := d.l.Account(shop)
+	if !a.Overdrawn() {
+		t.Fatalf("the pool has %v, want less than nothing", a.Pool())
+	}
+	var have quota.Capacity
+	for _, region := range []string{"eu", "us"} {
+		have = have.Add(d.term.strandedHolding(d.at(), d.l, a, d.term.regions[region]).Capacity)
+	}
+	if want := *a.Capacity(); have != want {
+		t.Errorf("the tallies have %v, want %v", have, want)
+	}
+}
+
 func TestAnOutageLeavesOtherKeysToTheirLeases(t *testing.T) {
 	d := newChargeDesk(t, tenAMinute)
 	d.failFor(1)

@@ -403,6 +403,24 @@ func TestSteadyCustomersAreServedWhateverElseHappensInAnOutage(t *testing.T) {
 	}
 }
 
+// The customer holds the share of eu, and moves there. The sessions of both regions end, in either order.
+func TestACustomerWhoMovesIsServedWhileBothStoresAreDown(t *testing.T) {
+	for earlier := -4 * quota.Second; earlier <= 8*quota.Second; earlier += 1500 * millisecond {
+		t.Run(fmt.Sprint("eu fails ", earlier.Duration(), " earlier"), func(t *testing.T) {
+			t.Parallel()
+			p := servingPlan(smallLimits["2 a second"], 2, 2, 20*quota.Second)
+			p.Regions[1].Weight = 2
+			p.Rules = append(p.Rules, draw.TenantRules("token_bucket"))
+			p.Features = append(p.Features, draw.SharedLimit.Name, draw.MovingCustomers.Name)
+			p.Events = append(p.Events, Event{At: p.Events[0].At - earlier, Kind: plan.Outage, Region: "eu"})
+			p.Duration = p.Events[1].At
+			for seed := range uint64(4) { // the users of the tenant move or not
+				keeps(t, p, seed)
+			}
+		})
+	}
+}
+
 // The store of eu fails before the region has its first rules, so its agents are not ready.
 func TestNoCustomerMovesToARegionWithoutRules(t *testing.T) {
 	p := servingPlan(smallLimits["10 a second"], 3, 1, 15*quota.Second)

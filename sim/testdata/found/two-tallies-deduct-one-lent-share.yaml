@@ -1,6 +1,5 @@
-# See docs/guarantees.md#strict-limits-while-redis-is-down.
 name: "random world"
-about: "a customer who has moved is denied when the failed region's lease ends, while the new region's Redis is down too"
+about: "the lender and the borrower of a share were both down, and each tally deducted the negative pool, so that share was in neither"
 seed: 351001204
 rules: |
   domain: api
