@@ -224,8 +224,8 @@ var outageMutants = []Mutant{{
 	Breaks: "Without Redis, a bot that hammers its own spent limit drains the one that it shares.",
 	Edits: []Edit{{
 		File: "regional/core/decider/remote_risk.go",
-		Old:  "return isOverbooked || wasDenied(&r.deniedByTally)",
-		New:  "return isOverbooked && false || wasDenied(&r.deniedByOthers)",
+		Old:  "return isOverbooked || wasDenied",
+		New:  "return (isOverbooked || wasDenied) && false",
 	}},
 	Test: Test{Package: "regional/core/decider", Name: "TestWithoutTheStoreABotWastesLittleOfASharedLimit"},
 }, {

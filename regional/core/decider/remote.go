@@ -47,6 +47,8 @@ type Remote struct {
 	spent remotecharge.KeyTimes
 	// These have the keys of denied charges without a session, by whether the region's own tally was asked.
 	deniedByTally, deniedByOthers remotecharge.KeyTimes
+	// threats has those of them that have then denied their request.
+	threats remotecharge.KeyTimes
 }
 
 // Remote returns the enforcer's remote charges, nil without Config.Remote.

@@ -351,6 +351,7 @@ func (t *task) noteOwnDemand(it *item) (charged bool) {
 
 // endCharges counts the remote charges of a request that has ended, and releases the stakes that were not lost.
 func (t *task) endCharges() {
+	t.noteThreats()
 	for _, charge := range t.remote.charges {
 		t.countCharge(charge)
 	}

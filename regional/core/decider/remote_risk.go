@@ -18,7 +18,7 @@ import (
 // lossShare is the part of a limit's rate that the agents of all regions together may lose in payments at risk.
 const lossShare = 0.03
 
-// minThreatTime is how long a limit stays a threat at least, after the leader has denied its charge.
+// minThreatTime is how long a limit stays a threat at least, after it has denied a request despite a charge.
 const minThreatTime = 10 * time.Second
 
 // reliedOn returns the limits, other than the denied ones, whose tokens a request will take after its payments.
@@ -47,13 +47,22 @@ func (t *task) isThreat(it *item, kind chargeKind) bool {
 	r := t.e.remote
 	limit := remotecharge.Steady(it.limit.Capacity)
 	fillTime, _ := limit.TimeTo(0, limit.Burst)
-	wasDenied := func(keys *remotecharge.KeyTimes) bool {
-		since, ok := keys.Since(t.now, it.ask.Key)
-		return ok && since < max(minThreatTime, fillTime.Duration())
-	}
+	since, ok := r.threats.Since(t.now, it.ask.Key)
+	wasDenied := ok && since < max(minThreatTime, fillTime.Duration())
 	pending, _ := r.client.Pending(it.ask.Key)
 	isOverbooked := pending+it.ask.Cost > limit.Burst // a denial is on its way
-	return isOverbooked || wasDenied(&r.deniedByTally) || wasDenied(&r.deniedByOthers)
+	return isOverbooked || wasDenied
+}
+
+// noteThreats records the limits that have denied a request after the leader has denied their charges without a
+// session. The leader's denial alone shows no spent limit: the tokens may have been on their way to this region.
+func (t *task) noteThreats() {
+	for _, charge := range t.remote.charges {
+		denies := func(it *item) bool { return it.ask.Key == charge.ID.Key && it.over() }
+		if isDeniedWithoutSession(charge) && slices.ContainsFunc(t.enforced.items, denies) {
+			t.e.remote.threats.Note(t.now, charge.ID.Key)
+		}
+	}
 }
 
 // isNearlyEmpty reports whether the region may lack a limit's tokens when a payment arrives. An agent sees only its own

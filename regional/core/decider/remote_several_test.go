@@ -179,6 +179,30 @@ func TestADenialByTheStoreMakesNoUserAThreatInTheNextOutage(t *testing.T) {
 	}
 }
 
+// The leader denies a charge while the user's tokens are on their way to this region, whose store then admits them.
+func TestADeniedChargeOfAnAdmittedRequestMakesNoUserAThreat(t *testing.T) {
+	const users = 10 // the team's stakes would hold 2
+	w := newRemoteWorldOf(t, `{domain: api, descriptors: [
+		{key: user, rate_limit: {requests_per_unit: 10, unit: second}},
+		{key: team, rate_limit: {requests_per_unit: 200, unit: second, quota: {standing_share: 0}}}]}`)
+	for i := range users {
+		user := fmt.Sprint("user=", i)
+		w.sync(1)
+		w.takeBeside(user, 3*quota.Token)
+		advice := quota.Elsewhere{Key: quota.Key("api|" + user), Advice: quota.AdviseTally, AdviceFor: time.Second}
+		w.e.SetElsewhere(w.now, []quota.Elsewhere{advice})
+		r := w.begin(d(user))
+		w.wantCharges("an empty bucket", 1, r)
+		w.now += 400 * time.Millisecond
+		r.answer(quota.ChargeDenied)
+		w.want("the bucket has a token by now", false, r.finish())
+	}
+	w.fail = enforce.ErrStoreDown
+	for i := range users {
+		w.wantCharges(fmt.Sprint("user ", i), 2, w.begin(d(fmt.Sprint("user=", i), 4), d("team=a")))
+	}
+}
+
 func TestWithoutTheStoreABotWastesLittleOfASharedLimit(t *testing.T) {
 	w := newOutageWorld(t)
 	var wasted int

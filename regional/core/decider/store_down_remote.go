@@ -150,7 +150,7 @@ func (t *task) hasBoundedPolicy(it *item) bool {
 // pauseDeniedKeys begins that pause for the keys of the request's denied charges without a session.
 func (t *task) pauseDeniedKeys() {
 	for _, charge := range t.remote.charges {
-		if outcome, _ := charge.Outcome(); outcome != quota.ChargeDenied || charge.ID.Session != 0 {
+		if !isDeniedWithoutSession(charge) {
 			continue
 		}
 		t.e.remote.deniedKeys(charge.StoreFailed).Note(t.now, charge.ID.Key)
@@ -158,6 +158,11 @@ func (t *task) pauseDeniedKeys() {
 			t.e.remote.spent.Note(t.now, charge.ID.Key)
 		}
 	}
+}
+
+func isDeniedWithoutSession(charge *remotecharge.Charge) bool {
+	outcome, _ := charge.Outcome()
+	return outcome == quota.ChargeDenied && charge.ID.Session == 0
 }
 
 // deniedKeys returns where a denied charge is remembered. One that the region's tally could not approve must not pause

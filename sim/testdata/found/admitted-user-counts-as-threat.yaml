@@ -1,6 +1,5 @@
-# See docs/guarantees.md#strict-limits-while-redis-is-down.
 name: "random world"
-about: "a shared limit denies when Redis fails again within two seconds"
+about: "the leader denied charges while the users' leases were on their way; the store admitted them, but they counted as threats to their shared limit in the next outage"
 seed: 351001939
 rules: |
   domain: api
