@@ -56,12 +56,25 @@ func (div *division) leftInReach() part {
 	return left
 }
 
-// divideBurst sets the fair parts of the burst. It reports whether the regions that take part have to take turns.
-func (div *division) divideBurst(total int64, takesPart func(*allocation) bool) (inTurns bool) {
+// divideBurst sets the fair parts of the burst. Up to equalUpTo tokens for each region, weights do not count. It
+// reports whether the regions that take part have to take turns.
+func (div *division) divideBurst(total, equalUpTo int64, takesPart func(*allocation) bool) (inTurns bool) {
 	for _, a := range div.inReach {
 		a.fair[burst] = a.floor()[burst]
 	}
-	return div.raiseBursts(total, takesPart, func() { div.raiseFair(burst, total) })
+	return div.raiseBursts(total, takesPart, func() {
+		div.raiseBurstsEqually(total, equalUpTo)
+		div.raiseFair(burst, total)
+	})
+}
+
+// raiseBurstsEqually raises the fair bursts to what the regions need, but to no more than most, whatever their weights.
+func (div *division) raiseBurstsEqually(total, most int64) {
+	for a, n := range split(div.inReach, total, func(a *allocation) fairshare.Claim {
+		return fairshare.Claim{Weight: 1, Floor: a.fair[burst], Want: min(div.fairWant(a, burst), most)}
+	}) {
+		a.fair[burst] = n
+	}
 }
 
 // divideRate sets the fair parts and the goals of the rate. The fair bursts must be set.

@@ -120,6 +120,28 @@ func replan(t *division, times int) {
 	}
 }
 
+// By weight, ap would get a burst of 1, and waste half of its rate.
+func TestAScarceBurstIsDividedEquallyBeforeWeightsCount(t *testing.T) {
+	for _, tt := range []struct{ limit, cost, want int64 }{
+		{limit: 10, cost: 1, want: 5},
+		{limit: 40, cost: 1, want: 8},
+		{limit: 40, cost: 4, want: 20},
+		{limit: 200, cost: 1, want: 20},
+	} {
+		limit := quota.Capacity{Rate: of(40, 1).Rate, Burst: quota.Whole(uint64(tt.limit))}
+		div := dividing(t, limit, limit, 0, member{"ap", 1, of(4, 1)}, member{"eu", 9, of(36, 9)})
+		for _, a := range div.allocations {
+			a.part[burst] = tt.limit
+			a.largestCost = tt.cost
+		}
+		(&ratePlan{division: div}).divide()
+		ap := div.allocations[0]
+		if ap.fair[burst] != tt.want || ap.fair[rate] != int64(4*quota.Token) {
+			t.Errorf("%+v: ap has %v, want that burst and a tenth of the rate", tt, ap.fair)
+		}
+	}
+}
+
 // What a dead band leaves with everybody may be, in sum, what a region needs before it
 // may adopt its share, or what a lowered limit has too little. That is recalled.
 func TestRoomIsMadeThoughNobodyHasMuchTooMuch(t *testing.T) {

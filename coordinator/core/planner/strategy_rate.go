@@ -40,7 +40,7 @@ func decideByRate(div *division) (short bool) {
 // divide computes each region's target from its demand.
 func (p *ratePlan) divide() {
 	left := p.leftInReach()
-	p.inTurns = p.divideBurst(left[burst], (*allocation).needsRoom)
+	p.inTurns = p.divideBurst(left[burst], p.roomyBurst(), (*allocation).needsRoom)
 	p.divideRate(left[rate])
 	p.addSurplus(burst, left[burst])
 	for _, a := range p.inReach {
@@ -48,6 +48,20 @@ func (p *ratePlan) divide() {
 		a.fair[burst] = min(a.fair[burst], maxBurst)
 		a.goal[burst] = min(a.goal[burst], maxBurst)
 	}
+}
+
+// roomyRequests is how many requests a bucket must hold to waste little of its rate. With random arrivals at that rate,
+// a bucket of n requests is full for about 1/2n of the time, however high the rate is.
+const roomyRequests = 8
+
+// roomyBurst returns the burst up to which a region of low weight gets as much as any other. With less, it could not
+// use its fair part of the rate.
+func (p *ratePlan) roomyBurst() int64 {
+	var cost int64
+	for _, a := range p.inReach {
+		cost = max(cost, a.largestCost)
+	}
+	return roomyRequests * cost
 }
 
 // Rate changes are never delayed, and added burst is fully credited.

@@ -196,7 +196,7 @@ func (p *slotPlan) divide() {
 		}
 	}
 	// A turn can take all free slots from other regions, which a merely anticipated request does not justify.
-	p.divideBurst(left, func(a *allocation) bool {
+	p.divideBurst(left, 0, func(a *allocation) bool {
 		return a.needsRoom() && (overrun || a.asks() || a.denies || a.saves(p.now))
 	})
 	p.addSurplus(burst, left)

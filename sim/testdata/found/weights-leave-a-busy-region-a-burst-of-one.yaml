@@ -1,6 +1,5 @@
-# See docs/guarantees.md#known-issues.
 name: "random world"
-about: "under shape with a burst of 1 in 15 regions, a region gets half of its fair share"
+about: "a burst of 40 was divided among 15 regions by weight, so busy regions of low weight got a burst of 1, and wasted half of their rate"
 seed: 351001299
 rules: |
   domain: api
