@@ -272,8 +272,12 @@ func (a *account) alignPeriod(t *accountContext) (ended bool) {
 }
 
 // movePeriod sets the bounds of the running period. A Shortened flag from a backup refers to restores before that
-// backup, so it is cleared if the period now starts after it.
+// backup, so it is cleared if the period now starts after it. An unused period with another start is a new one, so it
+// has a statement even if the old one began before there were any.
 func (newestVersion) movePeriod(t *accountContext, a *account, w rules.Window) {
+	if w.Start != a.period.Start && a.isUnused() {
+		a.period.HasStatement = t.version.keepsStatements()
+	}
 	a.period.Window = w
 	if w.Start > t.lost.Start {
 		a.period.Shortened = false

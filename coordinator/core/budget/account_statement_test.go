@@ -263,3 +263,22 @@ func TestNoOrderOfReportsMakesACustomerOweMore(t *testing.T) {
 		}
 	}
 }
+
+// An unused period takes the window of a new calendar, so it no longer spans the upgrade. A used one keeps its start.
+func TestAnUnusedPeriodThatMovesAfterTheUpgradeHasAStatement(t *testing.T) {
+	for usedBefore, want := range map[int]bool{0: true, 5: false} {
+		w := newWorldAt(t, quota.ServingVersion, 1, limit(100, "month", "algorithm: fixed_window"), "eu")
+		w.pass(quota.Second)
+		w.postChanges(Change{Key: annsKey, ID: "order", TopUp: tokens(10)})
+		if usedBefore > 0 {
+			w.chargeNow(annsKey, tokens(usedBefore))
+		}
+		w.upgradeTo(quota.NewestVersion)
+		w.editAll(limit(100, "day", "algorithm: fixed_window"))
+		w.pass(quota.Second)
+		w.chargeNow(annsKey, tokens(20))
+		if p := w.books.Usage(annsKey).Period(); p.HasStatement != want {
+			t.Errorf("after %d under version 14: have %+v", usedBefore, p)
+		}
+	}
+}
