@@ -63,7 +63,7 @@ func (l *lines) backUp() (restored func()) {
 	numbered := l.numbered
 	isBackedUp := map[*ticketedWrite]bool{}
 	for _, t := range l.writes {
-		isBackedUp[t] = t.isBooked
+		isBackedUp[t] = t.isBooked && !t.mayBeBookedAgain // an earlier restore may have lost its booking
 	}
 	return func() {
 		l.numbered = numbered
