@@ -233,7 +233,7 @@ var outageMutants = []Mutant{{
 	Breaks: "A client who leaves a region without Redis is denied, because their tokens stay there.",
 	Edits: []Edit{{
 		File: "coordinator/core/planner/tally_sharing.go",
-		Old:  "if len(holders) == 0 {",
+		Old:  "if len(down) == 0 {",
 		New:  "if true {",
 	}},
 }, {

@@ -58,10 +58,22 @@ func (t *Term) awaitsApprovals(now quota.Micros, l *ledger.Ledger, r *region, k 
 	return windowLength(k, limitOf(l, k)) > quota.TallyBurstTime
 }
 
-// strandedHolders returns an agent of each region whose store is down, if other regions may need what these hold of a
-// key. They may if the key is in use there, or if over a third of its limit is held there. Otherwise the rest serves a
-// client at half of the limit, and the key's leases move as ever. So most keys cost the leader no further charge.
+// strandedHolders returns an agent of each of a key's strandedRegions whose tally may approve the charges of others.
 func (t *Term) strandedHolders(now quota.Micros, l *ledger.Ledger, a *ledger.Account) (holders []remotecharge.Sender) {
+	for _, r := range t.strandedRegions(now, l, a) {
+		found := t.tallies.Find(tally.ID{Region: r.name, Key: a.Key})
+		if found != nil && found.HasReturnedSince(r.outage.reportedAt) {
+			continue
+		}
+		holders = append(holders, remotecharge.Sender{Region: r.name, Agent: r.outage.agent})
+	}
+	return holders
+}
+
+// strandedRegions returns the regions whose store is down, if other regions may need what these hold of a key. They
+// may if the key is in use there, or if over a third of its limit is held there. Otherwise the rest serves a client at
+// half of the limit, and the key's leases move as ever. So most keys cost the leader no further charge.
+func (t *Term) strandedRegions(now quota.Micros, l *ledger.Ledger, a *ledger.Account) (down []*region) {
 	var isInUse bool
 	var rate float64
 	var burst quota.Tokens
@@ -70,17 +82,13 @@ func (t *Term) strandedHolders(now quota.Micros, l *ledger.Ledger, a *ledger.Acc
 		if r == nil || !r.isDown(now) || l.Leaves(lr) {
 			continue
 		}
-		found := t.tallies.Find(tally.ID{Region: r.name, Key: a.Key})
-		if found != nil && found.HasReturnedSince(r.outage.reportedAt) {
-			continue
-		}
-		holders = append(holders, remotecharge.Sender{Region: r.name, Agent: r.outage.agent})
-		isInUse = isInUse || found != nil
+		down = append(down, r)
+		isInUse = isInUse || t.tallies.Find(tally.ID{Region: r.name, Key: a.Key}) != nil
 		held := t.strandedCapacity(now, l, a, r)
 		rate += held.Rate.PerSecond()
 		burst += held.Burst
 	}
-	if len(holders) == 0 {
+	if len(down) == 0 {
 		return nil
 	}
 	limit := a.Limit()
@@ -88,7 +96,7 @@ func (t *Term) strandedHolders(now quota.Micros, l *ledger.Ledger, a *ledger.Acc
 	if !isInUse && !isMuch || !mayBeApproved(l, a.Key) {
 		return nil
 	}
-	return holders
+	return down
 }
 
 // mayBeApproved reports whether a key's policy lets a tally exceed its limit.
@@ -98,13 +106,14 @@ func mayBeApproved(l *ledger.Ledger, k quota.Key) bool {
 }
 
 // adviseTally tells a region if it may need what is stranded elsewhere. The advice lasts until the next request of a
-// slow client. It does no harm after the outage, because the result of the next charge replaces it.
+// slow client. It does no harm after the outage, because the result of the next charge replaces it. It also
+// stands while a tally approves nothing, because a store that flaps fails again sooner than new advice could arrive.
 func (t *Term) adviseTally(now quota.Micros, l *ledger.Ledger, a *ledger.Account, region string, to *quota.Elsewhere) {
 	if to.Advice == quota.AdviseDeny {
 		return
 	}
-	for _, holder := range t.strandedHolders(now, l, a) {
-		if holder.Region != region {
+	for _, down := range t.strandedRegions(now, l, a) {
+		if down.name != region {
 			to.Advice = quota.AdviseTally
 			to.AdviceFor = max(a.Limit().Rate.Per, awayReportAge).Duration()
 		}

@@ -140,3 +140,24 @@ func TestAChargeUnderTheOldLimitIsServedDuringARaise(t *testing.T) {
 		d.wantSent(fmt.Sprint("version ", version), want)
 	}
 }
+
+// The store of us answers for a moment, and gives back slots. It may fail again before eu gets another answer.
+func TestTheAdviceOutlastsAFlapOfTheStore(t *testing.T) {
+	const k quota.Key = "shop|user=ann##log+1"
+	d := newSharingDesk(t, quota.NewestVersion, halves(10, "algorithm: sliding_window_log"))
+	d.failFor(1)
+	c := quota.RemoteCharge{ID: quota.ChargeID{Number: 1, Key: k, Cost: quota.Token}, Within: quota.PaymentLife}
+	d.send("eu", quota.RemoteCharges{Charges: []quota.RemoteCharge{c}})
+	d.wantSent("during the outage", "debited", "paid")
+
+	d.wait(100 * time.Millisecond)
+	a := accountOrOpening(d.l, k)
+	us := d.term.regions["us"]
+	d.term.findTally(d.at(), d.l, us, k).Applied(d.at(), d.term.strandedHolding(d.at(), d.l, a, us), quota.Token)
+	if have := d.term.strandedHolders(d.at(), d.l, a); len(have) > 0 {
+		t.Errorf("the tallies of %v approve on top of the returned slots", have)
+	}
+	if have := d.term.Elsewhere(d.at(), d.l, "eu", k).Advice; have != quota.AdviseTally {
+		t.Errorf("have the advice %d, want %d", have, quota.AdviseTally)
+	}
+}
