@@ -62,6 +62,8 @@ type agent struct {
 	reported []quota.Key
 	waits    bool // for quota.Elsewhere, which is pushed to it
 	use      countedUse
+	// debitedSeq is the number of its last sync whose usage the tallies were debited with.
+	debitedSeq uint64
 }
 
 // flight says where an assignment in flight was sent, and what the region has answered.

@@ -300,7 +300,7 @@ func (t *Term) Answer(now, checked quota.Micros, l *ledger.Ledger, req quota.Syn
 	case r.ignoresRecall(now, l):
 		return refuse(quota.RefusedBusy, "region %s is not returning recalled capacity; ending its session", r.name)
 	}
-	t.debitUsage(now, l, r, req.Usage) // not before, because the agent repeats the usage of a refused sync
+	t.debitSync(now, l, r, req) // not before, because the agent repeats the usage of a refused sync
 	r.until = max(r.until, checked+t.timing.Lifetime())
 	t.receipt++
 	if a := r.agent(req.Agent); a != nil {

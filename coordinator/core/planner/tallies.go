@@ -194,6 +194,18 @@ func (t *Term) debitUsage(now quota.Micros, l *ledger.Ledger, r *region, usage [
 	}
 }
 
+// debitSync is debitUsage for a sync, which counts once even if it arrives twice. Otherwise a region that spends all
+// of its rate would build up a debt that its store does not have, and its tally would not refill in the next outage.
+func (t *Term) debitSync(now quota.Micros, l *ledger.Ledger, r *region, req quota.SyncRequest) {
+	if a := r.agent(req.Agent); a != nil {
+		if a.debitedSeq == req.Seq {
+			return
+		}
+		a.debitedSeq = req.Seq
+	}
+	t.debitUsage(now, l, r, req.Usage)
+}
+
 // spentOfHolding returns the part of a report that the region's store or its agents' parts have paid.
 func spentOfHolding(u quota.Usage) quota.Tokens {
 	return min(max(0, u.Admitted-u.Undecided-u.PaidElsewhere), quota.MaxTokens)
