@@ -108,3 +108,22 @@ func TestCreditComesOnTopOfTheHighestLimitOfAPeriod(t *testing.T) {
 		}
 	}
 }
+
+// Nobody invoices a plain limit, so a refund for Monday gives no credit on Tuesday, unless the rule is gone then.
+func TestACorrectionGivesCreditWhileNoRuleCountsTheKey(t *testing.T) {
+	const daily = "{key: user, rate_limit: {unit: day, requests_per_unit: 100, quota: {algorithm: fixed_window}}}"
+	for atRefund, want := range map[string]uint64{daily: 100, "{key: other}": 105} {
+		c := newDailyAccount(t)
+		c.edit(t, daily)
+		c.post(150, someNoon)
+		c.now += wholeDay
+		c.post(0, c.now)
+		c.edit(t, atRefund)
+		c.post(-5, someNoon)
+		c.edit(t, daily)
+		c.now += 2 * wholeDay
+		if _, most := c.Left(ann, quota.Whole(100)); most != quota.Whole(want) {
+			t.Errorf("under %s: at most %v are left, want %d", atRefund, most, want)
+		}
+	}
+}
