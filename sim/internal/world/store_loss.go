@@ -16,7 +16,8 @@ type loss struct {
 	unsound usage.Set
 	// unknown are the unsound lines that the books have lost. Write IDs do not help there.
 	unknown usage.Set
-	// revoked lines drop nothing, but may hold allowances from before a forced removal. They recover the same way.
+	// revoked lines drop nothing, but may hold allowances from before a forced removal or a restore. They recover the
+	// same way.
 	revoked usage.Set
 	// unanswered lines have had no answer in the store's new incarnation. They must admit nothing.
 	unanswered usage.Set
@@ -73,6 +74,7 @@ func (l *lines) backUp() (restored func()) {
 		}
 		l.seen.Restored(lost)
 		l.forget(lost)
+		l.revokeAllowances()
 		for _, t := range l.writes {
 			t.mayBeBookedAgain = t.isBooked && !isBackedUp[t]
 		}
@@ -175,11 +177,16 @@ func (l *lines) revoke() {
 	if !l.r.w.isObserved() {
 		return
 	}
-	l.loss.revoked = usage.All
-	clear(l.loss.sealedSince[:])
+	l.revokeAllowances()
 	for _, batch := range unbooked(l.store) {
 		l.observer().Reassigned(batch.Entries)
 	}
+}
+
+// revokeAllowances records that the books no longer reserve what the region's lines may spend.
+func (l *lines) revokeAllowances() {
+	l.loss.revoked = usage.All
+	clear(l.loss.sealedSince[:])
 }
 
 // noteSealed records the result of Seal.
