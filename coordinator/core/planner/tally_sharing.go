@@ -71,8 +71,9 @@ func (t *Term) strandedHolders(now quota.Micros, l *ledger.Ledger, a *ledger.Acc
 }
 
 // strandedRegions returns the regions whose store is down, if other regions may need what these hold of a key. They
-// may if the key is in use there, or if over a third of its limit is held there. Otherwise the rest serves a client at
-// half of the limit, and the key's leases move as ever. So most keys cost the leader no further charge.
+// may if the key is in use there, or if over a third of its limit is held there or otherwise beyond the reach of
+// leases. If not, the rest serves a client at half of the limit, and the key's leases move as ever. So most keys cost
+// the leader no further charge.
 func (t *Term) strandedRegions(now quota.Micros, l *ledger.Ledger, a *ledger.Account) (down []*region) {
 	var isInUse bool
 	var rate float64
@@ -92,11 +93,27 @@ func (t *Term) strandedRegions(now quota.Micros, l *ledger.Ledger, a *ledger.Acc
 		return nil
 	}
 	limit := a.Limit()
+	if limit.Window > 0 {
+		burst = max(burst, limit.Burst-t.leasableSlots(now, l, a))
+	}
 	isMuch := burst > limit.Burst/3 || windowLength(a.Key, limit) == 0 && rate > limit.Rate.PerSecond()/3
 	if !isInUse && !isMuch || !mayBeApproved(l, a.Key) {
 		return nil
 	}
 	return down
+}
+
+// leasableSlots returns how many slots of a sliding window leases can move, now or as they expire in a region. That
+// leaves out the slots that the pool waits for, and all standing shares: no other region can lease one, and its own
+// region counts its growth as used for a window.
+func (t *Term) leasableSlots(now quota.Micros, l *ledger.Ledger, a *ledger.Account) quota.Tokens {
+	sum := a.Level(t.ledgerClock(now, l))
+	for _, lr := range l.Regions() {
+		if r := t.regions[lr.Name]; r != nil && !r.isDown(now) {
+			sum += a.Reserved(r.name).Burst - a.Share(r.name).Burst
+		}
+	}
+	return sum
 }
 
 // mayBeApproved reports whether a key's policy lets a tally exceed its limit.

@@ -161,3 +161,19 @@ func TestTheAdviceOutlastsAFlapOfTheStore(t *testing.T) {
 		t.Errorf("have the advice %d, want %d", have, quota.AdviseTally)
 	}
 }
+
+// us holds at most a third of each limit, and has never seen the key.
+func TestTheAdviceCountsTheSharesThatNoLeaseCanMove(t *testing.T) {
+	const k quota.Key = "shop|user=ann##log+1"
+	const text = `{domain: shop, descriptors: [{key: user, rate_limit: {unit: second, requests_per_unit: 100,
+		quota: {algorithm: sliding_window_log, standing_share: %v}}}]}`
+	for standing, want := range map[float64]bool{0.1: false, 0.3: false, 0.9: true} {
+		d := newChargeDesk(t, []quota.Source{{Name: "shop.yaml", Text: fmt.Sprintf(text, standing)}})
+		d.failFor(1)
+		var to quota.Elsewhere
+		d.term.adviseTally(d.at(), d.l, accountOrOpening(d.l, k), "eu", &to)
+		if have := to.Advice == quota.AdviseTally; have != want {
+			t.Errorf("standing share %v: eu is told to charge: have %t, want %t", standing, have, want)
+		}
+	}
+}

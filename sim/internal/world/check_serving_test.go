@@ -121,6 +121,28 @@ func TestSteadyCustomersAreServedAfterTheirRegionHasReturnedALentShare(t *testin
 	keeps(t, p, 1)
 }
 
+// During an outage of the largest region, eu pays for the customers of us with its share. Then us fails, which holds
+// little. Most free slots are in the share of the largest region, and no lease can bring them to eu.
+func TestACustomerWhoMovesIsServedFromTheShareOfAThirdRegion(t *testing.T) {
+	const limit = `unit: second, unit_multiplier: 15, requests_per_unit: 40,
+		quota: {algorithm: sliding_window_log, standing_share: 0.9}`
+	p := servingPlan(limit, 3, 2, 0)
+	p.Features = append(p.Features, draw.MovingCustomers.Name)
+	p.Regions[0].Weight = 1
+	p.Regions[1].Weight = 1
+	p.Regions[2].Weight = 4
+	largest := p.Regions[2].Name
+	at := func(second quota.Micros) quota.Micros { return p.Start + second*quota.Second }
+	p.Events = []Event{
+		{At: at(1), Kind: plan.Outage, Region: largest}, {At: at(10), Kind: plan.Back, Region: largest},
+		{At: at(12), Kind: plan.Outage, Region: "us"},
+	}
+	p.Duration = at(32)
+	if r := keeps(t, p, 1); r.Counts[servingRequests] < 60 {
+		t.Errorf("the promise has judged %d requests", r.Counts[servingRequests])
+	}
+}
+
 // No agent has seen the store of the open session die, so the region has to wait until that session expires.
 func TestSteadyCustomersAreServedWhileTheLeaderRefusesASession(t *testing.T) {
 	p := servingPlan("unit: second, requests_per_unit: 20, quota: {standing_share: 0}", 1, 1, 8*quota.Second)
