@@ -201,6 +201,28 @@ func TestADeclinedChargeWaitsForTheLastTokens(t *testing.T) {
 	}
 }
 
+// Each denial that a charge pays runs the key's waiting period, so the lease can come at any point of its pause.
+func TestADeclinedChargeWaitsAfterOthersWerePaid(t *testing.T) {
+	for paid := range 12 {
+		w := newRemoteWorld(t, "")
+		k := key(w.world, d("user=ann"))
+		w.want("the share", false, w.decide(3, d("user=ann")))
+		charge := func(outcome quota.ChargeOutcome) *openRequest {
+			w.e.SetElsewhere(w.now, []quota.Elsewhere{{Key: k, Tokens: quota.Whole(10)}})
+			r := w.begin(d("user=ann"))
+			r.answer(outcome)
+			return r
+		}
+		for range paid {
+			charge(quota.ChargePaid)
+			w.now += 200 * time.Millisecond
+		}
+		if r := charge(quota.ChargeDeclined); r.wait == nil {
+			t.Errorf("after %d payments, the request does not wait for its lease", paid)
+		}
+	}
+}
+
 func TestChargesFollowTheLimitAndNotTheRequests(t *testing.T) {
 	w := newRemoteWorld(t, "")
 	charges := 0

@@ -220,6 +220,7 @@ func (t *task) prospectOf(it *item, shadow, passes bool) coldstart.Prospect {
 		Elsewhere:    it.leftOfLimit() >= it.ask.Cost,
 		Plenty:       it.leftOfLimit() >= plenty(it.question),
 		Waiting:      t.waited > 0,
+		LeftToLease:  !shadow && t.isLeftToLease(it),
 		Rate:         it.requestRate(),
 		Wait:         t.longestWait(it),
 		Pause:        coldstart.ColdFor,
@@ -230,7 +231,7 @@ func (t *task) prospectOf(it *item, shadow, passes bool) coldstart.Prospect {
 	switch {
 	case !it.leased() && !it.holdsBurst(1): // a share of the whole limit is as good as a lease
 		d.Lease = coldstart.NoLease
-	case !shadow && t.isLeftToLease(it):
+	case d.LeftToLease:
 		d.Lease = coldstart.SmallLease
 	case shadow || it.v.Retry.Duration() < retryGuess && it.leftOfLimit() < worthWaiting(it.question):
 		d.Lease = coldstart.EnoughLease

@@ -57,6 +57,9 @@ type Denial struct {
 	Plenty bool
 	// Waiting says that the request has begun to wait.
 	Waiting bool
+	// LeftToLease says that the leader has declined the request's remote charge, because it moves tokens to a lease.
+	// Such a request may wait outside a waiting period, which denials that charges have paid may have used up.
+	LeftToLease bool
 	// Rate is how many such requests the whole limit admits in a second.
 	Rate float64
 	// Wait is the limit's cold_start_wait. Pause is the time from one wait for the key to the next.
@@ -113,9 +116,10 @@ func (k *Keys) Note(now time.Duration, d Denial) Prospect {
 	if isFutile {
 		return p
 	}
+	mayWait := d.LeftToLease || now-cold.waitFrom < d.Wait
 	// Waiting cannot help in a fixed window that is used up globally. But for a young key, that information may be
 	// wrong.
-	if d.Lease != EnoughLease && (young || !d.WindowUsedUp) && now-cold.waitFrom < d.Wait {
+	if d.Lease != EnoughLease && (young || !d.WindowUsedUp) && mayWait {
 		p.MaxWait = d.Wait
 	}
 	return p
