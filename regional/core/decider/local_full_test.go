@@ -94,6 +94,26 @@ func TestLocalFullHasAtLeastOneRequest(t *testing.T) {
 	}
 }
 
+// The region has no share, so only a lease can repay what max_debt has let the client owe.
+func TestAChargeFromMemoryRepaysNoOtherDebt(t *testing.T) {
+	w := newWorld(t, `domain: api
+descriptors:
+  - key: user
+    rate_limit:
+      unit: second
+      requests_per_unit: 20
+      quota: {on_store_failure: local_full, standing_share: 0, max_debt: 5, settle: true}
+`)
+	w.decide(5, d("user=a"))
+	w.now += time.Minute
+	w.fail = enforce.ErrStoreDown
+	w.decide(3, d("user=a"))
+	w.comeBack(1)
+	if rec, _ := w.store.Read(key(w, d("user=a"))); len(w.charged) == 0 || rec.Level > -5*quota.Token {
+		t.Errorf("after the charges %+v, the record is %+v", w.charged, rec)
+	}
+}
+
 func TestAStoreThatComesAndGoesGivesNoFurtherBursts(t *testing.T) {
 	for _, key := range []string{"user=a", "bucket=a", "fixed=a", "sliding=a"} {
 		w := newWorld(t, localFullRules)

@@ -189,8 +189,9 @@ func (o *Outage) beginOptimisticCharges(charges []bucket.Charge, a *lease.Adopti
 			o.lowerOwed(k, f, 0)
 			continue
 		}
-		if st.Burst == 0 && l.Rate.Tokens > 0 {
-			// Without a share, nothing would repay the debt, and its record would stay for years.
+		if st.Burst == 0 && l.Rate.Tokens > 0 && l.MaxDebt == 0 {
+			// Without a share, nothing would repay the debt, and its record would stay for years. Under max_debt, this
+			// refill would also repay what the client owes, and so let them borrow it again.
 			st.Capacity = quota.Capacity{Rate: f.part.Rate, Burst: 1}
 		}
 		f.owed = due
