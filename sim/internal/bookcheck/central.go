@@ -42,6 +42,8 @@ type account struct {
 	included quota.Tokens
 	// credit is the most that corrections have added to the balance, for the overage of closed periods.
 	credit quota.Tokens
+	// mayCorrect has the refunds of the running period that may wait for their charges until it has closed.
+	mayCorrect []booking
 	// holds are the booked entries of holds and their releases.
 	holds []usage.Entry
 	// period is the last fixed window. It closes at its end, even if the key has another algorithm by then.
@@ -57,6 +59,7 @@ func (a account) clone() account {
 	a.strict = slices.Clone(a.strict)
 	a.lenient = slices.Clone(a.lenient)
 	a.unmatchedRefunds = slices.Clone(a.unmatchedRefunds)
+	a.mayCorrect = slices.Clone(a.mayCorrect)
 	a.holds = slices.Clone(a.holds)
 	return a
 }
