@@ -17,6 +17,8 @@ type Auditor struct {
 	lostFrom, lostUntil int64
 	// olderUntil is the time of the last step before cluster version 15, or 0.
 	olderUntil int64
+	// hasUnnamedImport is set once an import has named a plan only by its size.
+	hasUnnamedImport bool
 	// earlierGaps are the intervals that earlier restores had lost at the last backup.
 	earlierGaps []Period
 }

@@ -152,7 +152,7 @@ func (a *Auditor) checkLine(c *customerState, s *Step) {
 		a.fail("Line", c, "the period %+v has overage beside a balance of %v", p, tokens(s.After.Balance))
 	}
 	named, isKnown := s.Plans[p.Plan]
-	mayLackName := p.Plan == "" && a.olderUntil != 0
+	mayLackName := p.Plan == "" && (a.olderUntil != 0 || a.hasUnnamedImport)
 	if s.HasPlans && p.Charged > 0 && !mayLackName && (!isKnown || named < plan.least || named > plan.most) {
 		a.fail("Line", c, "the period %+v should have a plan of %v to %v", p, tokens(plan.least), tokens(plan.most))
 	}
