@@ -9,7 +9,8 @@ import "github.com/quorate/quorate/coordinator/quota"
 // keeps reports whether the last lease of a fixed window counts, or its release. No session ends it. But coordinators that
 // have begun anew, or from a backup, do not know it, and give out the whole limit again.
 func (r Region) keeps(rec Record) bool {
-	return rec.Epoch > 0 && (r.Session == 0 || r.Session.Life() == rec.Session.Life())
+	latest := max(r.Session, r.MinSession) // between two sessions, only MinSession names the coordinators
+	return rec.Epoch > 0 && (latest == 0 || latest.Life() == rec.Session.Life())
 }
 
 // spend returns what is spent of a fixed window after the level has changed.

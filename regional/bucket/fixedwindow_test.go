@@ -68,7 +68,7 @@ func TestRefundsOfAWindow(t *testing.T) {
 }
 
 // Coordinators that begin anew give the whole limit to the regions again, so a region has only its standing share of
-// what it had.
+// what it had, also between their sessions.
 func TestAForgottenLeaseOfAWindow(t *testing.T) {
 	s, st := window(t)
 	a := quota.Assignment{Key: "k", Session: 1, Epoch: 1, Lease: quota.Capacity{Burst: 60 * quota.Token}, Credit: 55 * quota.Token}
@@ -84,6 +84,10 @@ func TestAForgottenLeaseOfAWindow(t *testing.T) {
 		}
 		if have := level(s, 3, st, 0); have != tt.want*quota.Token {
 			t.Errorf("in session %d: have %v, want %d", tt.session, have, tt.want)
+		}
+		s.Drop(tt.session)
+		if have := level(s, 3, st, 0); have != tt.want*quota.Token {
+			t.Errorf("after session %d: have %v, want %d", tt.session, have, tt.want)
 		}
 	}
 }

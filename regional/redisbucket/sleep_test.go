@@ -123,3 +123,28 @@ func TestReleasedWindowsEqualReference(t *testing.T) {
 		}
 	})
 }
+
+// A lease of a fixed window outlasts its session, but stays void between the sessions of a restored cluster.
+func TestAWindowBetweenSessionsEqualsReference(t *testing.T) {
+	histories(t, func(w *twins) {
+		w.length = 1
+		st := bucket.Standing{Capacity: quota.Capacity{Burst: 5 * quota.Token}, Base: 5 * quota.Token, Lasts: day}
+		until := w.now + 100*quota.Second
+		w.renew(w.inc, 1, until, until)
+		lease := quota.Assignment{Key: monthly, Session: 1, Epoch: 1, Credit: 25 * quota.Token}
+		lease.Lease.Burst = 30 * quota.Token
+		w.applied(w.inc, bucket.ApplyAsk{Assignment: lease, Standing: st})
+		for _, session := range []quota.SessionID{2, quota.FirstSession(1) + 1} {
+			w.renew(w.inc, session, until, until)
+			w.ref.Drop(session)
+			w.same("drop", nil, nil, nil, w.real.Drop(w.ctx, session))
+
+			now := w.ref.State(w.now)
+			a := ask(monthly, 1, st)
+			want := enforce.TakeResult{Now: now.Now}
+			want.Admitted, want.Verdicts = w.ref.Take(w.now, []bucket.Ask{a})
+			have, err := w.real.Take(w.ctx, of(now, a))
+			w.same("take", want, have, nil, err)
+		}
+	})
+}

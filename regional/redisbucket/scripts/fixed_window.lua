@@ -5,14 +5,16 @@
 --
 --   spent   what the region has spent in this window, which is also the most that can be refunded
 --
--- Amounts are micro-tokens, and times microseconds. Names from prepended files: prelude.lua (int), region.lua (session,
--- inc, HEAD), refill.lua (lifetime), record.lua (write, HELD, RELEASED) and bucket.lua (useShare, useLease, ALLOWED,
--- DENIED).
+-- Amounts are micro-tokens, and times microseconds. Names from prepended files: prelude.lua (call, int), region.lua
+-- (session, inc, HEAD), refill.lua (lifetime), record.lua (write, HELD, RELEASED) and bucket.lua (useShare, useLease,
+-- ALLOWED, DENIED).
 local function fixedWindow()
   -- Whether a stored lease, held or released, is still valid. It outlasts its session, but not a new generation (life)
-  -- of the coordinators, which the high digits of a session id name.
+  -- of the coordinators, which the high digits of a session id name. Between two sessions, the minimum id names it.
   local function counts(lease)
-    return session == '0' or floor(session / 100000) == floor(lease.session / 100000) -- quota.SessionID.Life
+    local latest = session
+    if latest == '0' then latest = call('HGET', KEYS[1], 'min') end
+    return latest == '0' or floor(latest / 100000) == floor(lease.session / 100000) -- quota.SessionID.Life
   end
 
   local function open(b, record, lease)
