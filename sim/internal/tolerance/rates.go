@@ -30,7 +30,7 @@ var (
 	Forgotten = add(Tolerance{
 		// The other regions get its share while its agents still spend it.
 		Name:   "the ledger has forgotten a region",
-		Needs:  allOf(ForcedRemoval | Restore), // of a backup that lacks the region
+		Needs:  allOf(ForcedRemoval | Restore), // of a backup that lacks the region, or its allowances
 		Amount: "the region's share or lease, until it has rules from the ledger that has forgotten it",
 	})
 	CountedTwice = add(Tolerance{

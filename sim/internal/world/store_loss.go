@@ -73,6 +73,7 @@ func (l *lines) backUp() (restored func()) {
 			l.r.w.count("restores that must book what a region holds")
 		}
 		l.seen.Restored(lost)
+		l.seen.Revoke()
 		l.forget(lost)
 		l.revokeAllowances()
 		for _, t := range l.writes {
