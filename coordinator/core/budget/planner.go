@@ -87,8 +87,9 @@ type plannedLine struct {
 	mark        marking
 	// journal has what its last batches have charged.
 	journal journal
-	// recovered has the entries of the copies that were added to its last batch, until that is answered.
-	recovered []usage.Entry
+	// added has what was booked besides the entries of its last batch, until that is answered: recovered copies, and
+	// denials, which can name another plan.
+	added []usage.Entry
 }
 
 type keys map[quota.Key]struct{}
@@ -319,12 +320,12 @@ func (p *Planner) booked(now quota.Micros, b *Books, r *region, batch *usage.Bat
 		p.chooseMark(now, b, r, batch)
 		b.prefetch(batch.Entries)
 		p.spread(now, b, r, batch)
-		for _, e := range planned.recovered {
+		for _, e := range planned.added {
 			planned.sentHints = append(planned.sentHints, e.Key)
 			p.queueHintForAll(now, b, e.Key)
 			p.review(now, b, e.Key)
 		}
-		planned.recovered = nil
+		planned.added = nil
 		changed := planned.takeReplanned()
 		for name := range r.lines[batch.Shard].perKey.before {
 			changed.add(quota.Key(name))

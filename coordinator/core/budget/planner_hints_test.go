@@ -6,6 +6,7 @@ import (
 
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/coordinator/quota/usage"
+	"github.com/quorate/quorate/coordinator/rules"
 )
 
 // Regions hold an empty hint while no rule counts a customer. A snapshot does not say when their rule came back.
@@ -49,5 +50,32 @@ descriptors:
 	w.pass(5 * quota.Second)
 	if have := w.regionsWithHint(k); len(have) != 2 {
 		t.Errorf("only %v have the terms", have)
+	}
+}
+
+// Ann holds 500 under Pro. Under Free, those take all of her balance, which other regions must hear of.
+func TestADenialThatChangesThePlanReachesOtherRegions(t *testing.T) {
+	const block = localPlans + ", algorithm: fixed_window, notify_at: [100%]"
+	w, eu, us := newLocalWorld(t, planRules(block, "free=100 pro=1000"))
+	under := func(plan string, cost int) usage.Check {
+		a := w.check(cost, rules.Entry{Key: "plan", Value: plan}, user("ann"))
+		a.Notify = true
+		return a
+	}
+	hold := new(under("pro", 500)).Entry(tokens(500))
+	hold.Until = began + w.now + day
+	w.hand(hold)
+	w.mustAmend(Change{Key: under("pro", 0).Key, ID: "order", TopUp: tokens(60)})
+	w.pass(30 * quota.Second)
+	if have := us.take(under("pro", 0)).Terms.Balance; have != tokens(60) {
+		t.Fatalf("us knows of a balance of %v, want 60", have)
+	}
+	w.pass(5 * quota.Second)
+	if eu.take(under("free", 900)).Fits {
+		t.Fatal("the request is admitted")
+	}
+	w.pass(10 * quota.Second)
+	if have := us.take(under("free", 0)).Terms.Balance; have != 0 {
+		t.Errorf("us knows of a balance of %v, want 0", have)
 	}
 }

@@ -116,10 +116,11 @@ func (p *Planner) takeBatch(
 	planned.journal.note(b.now, booked, batch.Entries)
 	booked.place(bk, batch)
 	bk.WriteIDs = batch.WriteIDs
-	planned.recovered, bk.Recovered = recoverWith(r, batch)
-	entries := append(slices.Clip(batch.Entries), planned.recovered...)
+	planned.added, bk.Recovered = recoverWith(r, batch)
+	entries := append(slices.Clip(batch.Entries), planned.added...)
 	p.plan(now, b, r, bk, entries, wants)
 	bk.Denied = denialsOf(b, r, entries, wants)
+	planned.added = append(planned.added, bk.Denied...)
 
 	grows := func(w usage.Allowance) bool {
 		headroom, _ := b.defaultHeadroom(r, batch.Shard, w.Name)
