@@ -85,13 +85,19 @@ func (b *Books) catchUpSourcesOf(successor quota.Key) {
 	if !b.lag.Moves {
 		return
 	}
-	class := b.limitOf(successor).Class()
-	for _, m := range b.moves {
-		if m.To == class {
-			back := rules.Moves{{From: m.To, To: m.From}}
-			b.catchUp(b.previousRules.Heir(successor, back))
-		}
+	for _, k := range b.behaviour.sourcesOf(b, successor) {
+		b.catchUp(k)
 	}
+}
+
+// sourcesOf returns a customer's former keys. The present rules name them, because the previous ones may lack the
+// budget.
+func (newestVersion) sourcesOf(b *Books, successor quota.Key) []quota.Key {
+	lineage := b.renames.lineages[b.limitOf(successor).Class()]
+	if lineage == nil {
+		return nil
+	}
+	return lineage.Keys(successor)
 }
 
 // asOfEdit runs f with the clock set back to the last edit, so that the result does not depend on when an account

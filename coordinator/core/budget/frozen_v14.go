@@ -36,6 +36,18 @@ func (version14) coversLateUsage(a *account) bool {
 
 func (version14) keepsStatements() bool { return false }
 
+// sourcesOf goes by the previous rules, so it finds none if the edit has brought a removed budget back.
+func (version14) sourcesOf(b *Books, successor quota.Key) (sources []quota.Key) {
+	class := b.limitOf(successor).Class()
+	for _, m := range b.moves {
+		if m.To == class {
+			back := rules.Moves{{From: m.To, To: m.From}}
+			sources = append(sources, b.previousRules.Heir(successor, back))
+		}
+	}
+	return sources
+}
+
 // missedPeriodOfEdit lets a merge that catches up late count old usage against a later period.
 func (version14) missedPeriodOfEdit(*Books, *account) bool { return false }
 

@@ -145,7 +145,7 @@ func (b *Books) merge(from quota.Key, a *account, to quota.Key, successor *accou
 }
 
 // missedPeriodOfEdit reports whether the successor of a merge has begun a new period since the edit. The merged usage
-// belongs to the period of the edit, however late its account catches up.
+// belongs to the period of the edit, even if its account is in a shard that catches up later.
 func (newestVersion) missedPeriodOfEdit(b *Books, successor *account) bool {
 	return successor.inFixedWindows() && successor.period.Start > b.edited
 }

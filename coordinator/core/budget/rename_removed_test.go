@@ -66,9 +66,29 @@ func TestTheLastPeriodOfAFormerWindowDoesNotRefillARemovedBucket(t *testing.T) {
 	}
 }
 
-// A region reports 5 under a former name while the budget is removed. The budget returns, and the customer's next
-// period begins before the two accounts are merged.
+// A region reports 5 under a former key while the budget is removed. The budget returns just before its month ends, and
+// the shard of the present key rolls over first.
 func TestAMergeThatCatchesUpLateBringsNoUsageIntoTheNextPeriod(t *testing.T) {
+	const former, present = "shop|plan=free|user=ann", "shop|user=ann##counter+c"
+	withCounter := planRules("algorithm: fixed_window, counter: c", "free=100")
+	w := newestWorld(t, planRules("algorithm: fixed_window", "free=100"))
+	w.editAll(withCounter)
+	w.chargeNow(present, tokens(10))
+	w.skip(w.books.Usage(present).Window.End - began - w.now - quota.Second)
+	w.editAll("{domain: shop, descriptors: [{key: plan, value: free, descriptors: [{key: user}]}]}")
+	w.chargeNow(former, tokens(5))
+	w.edit(withCounter)
+	w.now += 2 * quota.Second
+	w.post(Command{Now: began + w.now, Turn: usage.Only(usage.ShardOf(present))})
+	finishEdit(t, w.books)
+	if u := w.books.Usage(present); u.Used != 0 || len(u.Customer.Closed) != 1 {
+		t.Errorf("have %+v", u)
+	}
+}
+
+// A region reports 5 under a former name while the budget is removed. The budget returns, and the customer's usage is
+// reset before the two accounts are merged.
+func TestAResetForgivesTheUsageThatAMergeHasYetToBring(t *testing.T) {
 	const former, present = "shop|user=ann#calls", "shop|user=ann#requests"
 	w := newestWorld(t, namedLimit("calls"))
 	w.editAll(namedLimit("requests"))
@@ -76,11 +96,9 @@ func TestAMergeThatCatchesUpLateBringsNoUsageIntoTheNextPeriod(t *testing.T) {
 	w.editAll(withoutBudgets)
 	w.chargeNow(former, tokens(5))
 	w.edit(namedLimit("requests"))
-	w.now += quota.Second
-	renewal := &Amendment{Changes: []Change{{Key: present, Renewal: "invoice-1"}}}
-	w.post(Command{Now: began + w.now, Amendment: renewal})
+	w.post(Command{Now: began + w.now, Forgive: []quota.Key{present}})
 	finishEdit(t, w.books)
-	if u := w.books.Usage(present); u.Used != 0 || len(u.Customer.Closed) != 1 {
-		t.Errorf("have %+v", u)
+	if have := w.books.Usage(present).Used; have != 0 {
+		t.Errorf("%v are used after the reset", have)
 	}
 }

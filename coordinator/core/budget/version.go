@@ -301,6 +301,7 @@ func (p *Command) needsInvoices() bool {
 // mergeBehaviour is the part of behaviour that concerns the old account of a merge and its successor.
 type mergeBehaviour interface {
 	staysBehind(a *account) bool
+	sourcesOf(b *Books, successor quota.Key) []quota.Key
 	missedPeriodOfEdit(b *Books, successor *account) bool
 	takeWaitingRefunds(a *account) []Pending
 	undateCharge(successor *account, e usage.Entry)
