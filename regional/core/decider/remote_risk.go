@@ -92,7 +92,11 @@ func (t *task) takeRisk(denied, others []*item, kind chargeKind) bool {
 			if t.wasJustSpent(threat, charged) {
 				return false
 			}
-			stakes = remotecharge.AppendStake(stakes, t.stakeOf(charged, threat))
+			stake := t.stakeOf(charged, threat)
+			if kind == withSession { // any empty limit is a threat then, so honest clients need stakes too
+				stake.Max += t.paymentsInFlight(charged)
+			}
+			stakes = remotecharge.AppendStake(stakes, stake)
 		}
 	}
 	if !t.e.remote.risks.Stake(t.now, stakes) {
@@ -129,6 +133,15 @@ func (t *task) stakeOf(charged, threat *item) remotecharge.Stake {
 		Max:      page * float64(charged.ask.Cost),
 		Recovery: lossShare * charged.limit.Rate.PerSecond() * float64(quota.Token) / agents,
 	}
+}
+
+// paymentsInFlight returns the tokens of a limit's open charges, up to what it refills in a round trip. Their stakes
+// count as lost until they are answered, so without room for them, the users of a shared limit would deny each other
+// far below its rate.
+func (t *task) paymentsInFlight(it *item) float64 {
+	pending, _ := t.e.remote.client.Pending(it.ask.Key)
+	refill := it.limit.Rate.PerSecond() * float64(quota.Token) * t.e.view.Load().RoundTrip.Seconds()
+	return min(float64(pending), refill)
 }
 
 // noteSpentLimits records which limits of a denied request are spent in all regions. If there is one, the request is no

@@ -113,6 +113,32 @@ func TestALimitLosesOnlyOnePageOfPayments(t *testing.T) {
 	w.wantCharges("a user with tokens in the region", 1, w.begin(d("user=bob"), d("team=a")))
 }
 
+// newSharingWorld has no tokens of users or of their team in its region. A user's page is 2 requests, and the team
+// refills 5 in a round trip.
+func newSharingWorld(t *testing.T) *remoteWorld {
+	return newRemoteWorldOf(t, `{domain: api, descriptors: [
+		{key: user, rate_limit: {requests_per_unit: 2, unit: second, quota: {standing_share: 0}}},
+		{key: team, rate_limit: {requests_per_unit: 32, unit: second, quota: {standing_share: 0}}}]}`)
+}
+
+func TestASharedLimitHasRoomForThePaymentsOfARoundTrip(t *testing.T) {
+	w := newSharingWorld(t)
+	for i := range 2 + 5 {
+		w.wantCharges(fmt.Sprint("user ", i), 2, w.begin(d(fmt.Sprint("user=", i)), d("team=a")))
+	}
+	w.wantCharges("beyond a page and a round trip", 0, w.begin(d("user=ann"), d("team=a")))
+}
+
+func TestLostPaymentsGetNoRoomOfThoseInFlight(t *testing.T) {
+	w := newSharingWorld(t)
+	for i := range 2 {
+		r := w.wantCharges(fmt.Sprint("user ", i), 2, w.begin(d(fmt.Sprint("user=", i)), d("team=a")))
+		r.answerCharge(0, quota.ChargeDenied)
+		r.answerCharge(1, quota.ChargePaid)
+	}
+	w.wantCharges("a page is lost", 0, w.begin(d("user=ann"), d("team=a")))
+}
+
 func TestPaymentsThatAreUsedDoNotCountAsLost(t *testing.T) {
 	w := newTeamWorld(t)
 	for i := range 30 {
