@@ -52,9 +52,20 @@ func (w *World) breakWall(a *agent) {
 	w.note("the clock of %s is off by %v", a.name, a.skew.Duration())
 }
 
-// checkAgentTime checks the time by which an agent selects a fixed window, so that the auditor may count by it too.
+// noteRenewal records that a leader has answered the agent, and so has told it the cluster's time.
+func (a *agent) noteRenewal(s quota.SessionID) {
+	a.renewed = s
+	a.renewedAt = a.region.w.loop.Now()
+}
+
+// checkAgentTime checks the time by which an agent selects a fixed window, so that the auditor may count by it too. A
+// partitioned agent carries that time on its own clock, whose drift comes on top.
 func (w *World) checkAgentTime(a *agent, wall quota.Micros) {
-	if off := wall - w.wall(); max(off, -off) > worstTime {
+	worst := worstTime
+	if a.renewed != 0 {
+		worst += (w.loop.Now() - a.renewedAt) * quota.Micros(w.plan.Faults.DriftPPM) / quota.PPM
+	}
+	if off := wall - w.wall(); max(off, -off) > worst {
 		w.violate("Time", "%s selects fixed windows by a time that is off by %v", a.name, off.Duration())
 	}
 }
