@@ -159,7 +159,7 @@ func (a *Auditor) checkPeriods(c *customerState, s *Step) (ended []Period) {
 		if was, known := c.closed[p.Start]; !known {
 			ended = append(ended, p)
 			c.closed[p.Start] = p
-		} else if p != was {
+		} else if p != was && !gainsEmptyStatement(was, p) {
 			a.fail("Close", c, "the closed period %+v has become %+v", was, p)
 		}
 	}
@@ -181,6 +181,13 @@ func (p Period) hasImpossibleAmounts() bool {
 		return true
 	}
 	return min(p.Charged, p.Paid, p.Included, p.Overage) < 0 || p.Paid > p.Charged
+}
+
+// gainsEmptyStatement reports whether a period without charges differs only by having a statement. An export shows a
+// period as closed before the books close it, and the upgrade to cluster version 15 can come in between.
+func gainsEmptyStatement(was, is Period) bool {
+	was.HasStatement = true
+	return was.Charged == 0 && was == is
 }
 
 func (a *Auditor) isShortened(p Period) bool {
