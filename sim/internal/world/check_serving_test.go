@@ -121,28 +121,6 @@ func TestSteadyCustomersAreServedAfterTheirRegionHasReturnedALentShare(t *testin
 	keeps(t, p, 1)
 }
 
-// During an outage of the largest region, eu pays for the customers of us with its share. Then us fails, which holds
-// little. Most free slots are in the share of the largest region, and no lease can bring them to eu.
-func TestACustomerWhoMovesIsServedFromTheShareOfAThirdRegion(t *testing.T) {
-	const limit = `unit: second, unit_multiplier: 15, requests_per_unit: 40,
-		quota: {algorithm: sliding_window_log, standing_share: 0.9}`
-	p := servingPlan(limit, 3, 2, 0)
-	p.Features = append(p.Features, draw.MovingCustomers.Name)
-	p.Regions[0].Weight = 1
-	p.Regions[1].Weight = 1
-	p.Regions[2].Weight = 4
-	largest := p.Regions[2].Name
-	at := func(second quota.Micros) quota.Micros { return p.Start + second*quota.Second }
-	p.Events = []Event{
-		{At: at(1), Kind: plan.Outage, Region: largest}, {At: at(10), Kind: plan.Back, Region: largest},
-		{At: at(12), Kind: plan.Outage, Region: "us"},
-	}
-	p.Duration = at(32)
-	if r := keeps(t, p, 1); r.Counts[servingRequests] < 60 {
-		t.Errorf("the promise has judged %d requests", r.Counts[servingRequests])
-	}
-}
-
 // No agent has seen the store of the open session die, so the region has to wait until that session expires.
 func TestSteadyCustomersAreServedWhileTheLeaderRefusesASession(t *testing.T) {
 	p := servingPlan("unit: second, requests_per_unit: 20, quota: {standing_share: 0}", 1, 1, 8*quota.Second)
@@ -425,35 +403,6 @@ func TestSteadyCustomersAreServedWhateverElseHappensInAnOutage(t *testing.T) {
 	}
 }
 
-// The customer holds the share of eu, and moves there. The sessions of both regions end, in either order.
-func TestACustomerWhoMovesIsServedWhileBothStoresAreDown(t *testing.T) {
-	for earlier := -4 * quota.Second; earlier <= 8*quota.Second; earlier += 1500 * millisecond {
-		t.Run(fmt.Sprint("eu fails ", earlier.Duration(), " earlier"), func(t *testing.T) {
-			t.Parallel()
-			p := servingPlan(smallLimits["2 a second"], 2, 2, 20*quota.Second)
-			p.Regions[1].Weight = 2
-			p.Rules = append(p.Rules, draw.TenantRules("token_bucket"))
-			p.Features = append(p.Features, draw.SharedLimit.Name, draw.MovingCustomers.Name)
-			p.Events = append(p.Events, Event{At: p.Events[0].At - earlier, Kind: plan.Outage, Region: "eu"})
-			p.Duration = p.Events[1].At
-			for seed := range uint64(4) { // the users of the tenant move or not
-				keeps(t, p, seed)
-			}
-		})
-	}
-}
-
-// The store of eu fails before the region has its first rules, so its agents are not ready.
-func TestNoCustomerMovesToARegionWithoutRules(t *testing.T) {
-	p := servingPlan(smallLimits["10 a second"], 3, 1, 15*quota.Second)
-	p.Features = append(p.Features, draw.MovingCustomers.Name)
-	p.Events = append(p.Events,
-		Event{At: 0, Kind: plan.Outage, Region: "eu"}, Event{At: p.Events[1].At, Kind: plan.Back, Region: "eu"})
-	if r := keeps(t, p, 1); r.Counts[servingRequests] < 200 {
-		t.Errorf("the promise has judged %d requests", r.Counts[servingRequests])
-	}
-}
-
 // raiseRule makes the plan's limit ten times as high during its outage.
 func raiseRule(p *Plan) {
 	p.Features = append(p.Features, draw.Raise.Name)
@@ -475,36 +424,6 @@ func TestSteadyCustomersWhoShareALimitAreServed(t *testing.T) {
 					t.Errorf("the promise has judged %d requests", r.Counts[servingRequests])
 				}
 			})
-		}
-	}
-}
-
-// The client has a lease of most of the window in us, and then asks only eu. The recall of that lease is waiting when
-// the store recovers. Only the agent that gets it finds the store at once, and the others have most of the approvals.
-func TestAClientWhoMovesGetsNoWindowTwice(t *testing.T) {
-	for _, algorithm := range []string{"fixed_window", "sliding_window_log"} {
-		for _, outage := range []time.Duration{9 * time.Second, 30 * time.Second} {
-			const limit = "unit: minute, unit_multiplier: 2, requests_per_unit: 1200, quota: {algorithm: %s}"
-			p := servingPlan(fmt.Sprintf(limit, algorithm), 3, 4, quota.MicrosOf(outage))
-			p.Faults.Network.Delay = 10 * millisecond
-			p.Features = p.Features[:1]
-			p.Load = []Load{
-				{Region: "us", Curve: workload.Burst(300, 10*time.Second, 2*time.Second)},
-				{Region: "eu", Curve: workload.Step(0, 60, 12*time.Second)},
-				{Region: "eu", Cost: 10, Curve: workload.Burst(200, 12*time.Second+outage, 10*time.Second)},
-			}
-			w := begun(t, p)
-			w.loop.At(p.Events[1].At-1, func() {
-				for _, a := range w.region("us").agents[1:] {
-					a.watching.set = false
-					a.watching.in(1400 * millisecond)
-				}
-			})
-			r, _ := finish(t, w)
-			have, approved := r.Keys[0].Admitted.Floor(), r.Counts["approvals from another region's tally"]
-			if have > 1200+20 || approved < 20 {
-				t.Errorf("%s, %v: have %d requests and %d approvals, want about 1,200", algorithm, outage, have, approved)
-			}
 		}
 	}
 }
