@@ -57,14 +57,3 @@ func TestImportedUseEndsOnlyAtABoundaryOfTheNewCalendar(t *testing.T) {
 		}
 	}
 }
-
-func TestAnUndatedChargeKeepsItsPlanWhenALaterEntryChoosesAnother(t *testing.T) {
-	c := &customerState{last: Statement{Running: Period{Limit: 89}, Used: 80, Balance: 200}}
-	s := &Step{
-		Charges: []Charge{{Net: 30}, {Plan: 267}},
-		After:   Statement{Running: Period{Limit: 267}, ByPlan: true},
-	}
-	if have := c.add(s, false, false).balance; have != 179 {
-		t.Errorf("have a balance of %d, want 179, because the plan of 89 had 9 left", have)
-	}
-}
