@@ -148,7 +148,8 @@ func (a *Auditor) checkPeriods(c *customerState, s *Step) (ended []Period) {
 	}
 	for _, p := range c.last.Closed {
 		mustBeKept := !s.IsOlder && p.Charged != 0 && s.Now-p.End < keptUninvoiced
-		if mustBeKept && !slices.Contains(s.After.Closed, p) {
+		isSame := func(other Period) bool { return other.Start == p.Start }
+		if mustBeKept && !slices.ContainsFunc(s.After.Closed, isSame) {
 			a.fail("Keep", c, "the period %+v is gone at %v", p, Date(s.Now))
 		}
 	}
@@ -160,7 +161,7 @@ func (a *Auditor) checkPeriods(c *customerState, s *Step) (ended []Period) {
 			ended = append(ended, p)
 			c.closed[p.Start] = p
 		} else if p != was && !gainsEmptyStatement(was, p) {
-			a.fail("Close", c, "the closed period %+v has become %+v", was, p)
+			a.fail("Close", c, "a closed period has changed in %s: %+v has become %+v", differingFields(was, p), was, p)
 		}
 	}
 	for _, p := range append(slices.Clone(ended), s.After.Running) {
@@ -202,7 +203,7 @@ func (a *Auditor) checkSuccession(c *customerState, s *Step, ended []Period) {
 	was := c.last.Running
 	if len(ended) == 0 {
 		if s.After.Running.Start != was.Start && was.Start != 0 && c.isInUse() {
-			a.fail("Tile", c, "the running period %+v has become %+v", was, s.After.Running)
+			a.fail("Tile", c, "the running period has changed its start: %+v has become %+v", was, s.After.Running)
 		}
 		if s.Order.Renews && was.Start != 0 && was.Start < s.Now && s.After.Running.Start != s.Now {
 			a.fail("Tile", c, "the renewal %s has closed no period", s.Order.ID)
@@ -214,7 +215,7 @@ func (a *Auditor) checkSuccession(c *customerState, s *Step, ended []Period) {
 	planChanged := first.Plan != was.Plan && was.Charged != 0
 	amountsChanged := first.Charged != was.Charged || first.Paid != was.Paid || first.Included != was.Included
 	if startMoved || planChanged || amountsChanged {
-		a.fail("Bill", c, "the running period %+v has closed as %+v", was, first)
+		a.fail("Bill", c, "closing has changed %s: the period %+v has closed as %+v", differingFields(was, first), was, first)
 	}
 	for i, p := range ended {
 		renewed := s.Order.Renews && p.End == s.Now

@@ -73,11 +73,18 @@ func (a *Auditor) checkMerge(c *customerState, s *Step, before, after sheet, unp
 	c.timely -= refunds
 	c.uncover(refunds)
 	refunded := before.owed() + booked - after.owed() + s.After.Running.Unplaced - unplaced
-	if refunded < 0 || refunded > refunds || after.used+after.paid > before.used+before.paid+costs+max(0, booked) {
-		a.fail("Bill", c, "after the merge of %+v the period has %+v, from %+v", s.Merged, after, before)
+	if refunded < 0 || refunded > refunds {
+		a.fail("Bill", c, "the merge of %+v has refunded %v instead of 0 to %v: %+v has become %+v",
+			s.Merged, tokens(refunded), tokens(refunds), before, after)
+	}
+	added := after.used + after.paid - before.used - before.paid
+	if most := costs + max(0, booked); added > most {
+		a.fail("Bill", c, "the merge of %+v has added %v of usage instead of at most %v: %+v has become %+v",
+			s.Merged, tokens(added), tokens(most), before, after)
 	}
 	if after.funds() != before.funds() {
-		a.fail("Fund", c, "after the merge of %+v there is %+v, from %+v", s.Merged, after, before)
+		a.fail("Fund", c, "the merge of %+v has changed the credit from %v to %v: %+v has become %+v",
+			s.Merged, tokens(before.funds()), tokens(after.funds()), before, after)
 	}
 }
 
@@ -164,13 +171,15 @@ func (a *Auditor) checkUnplaced(c *customerState, s *Step, before, after sheet, 
 	}
 	grown := s.After.Running.Unplaced - unplaced
 	if booked := after.owed() - before.owed() - grown; booked != net {
-		a.fail("Bill", c, "of %+v the books have got %v, from %+v to %+v", s.Charges, tokens(booked), before, after)
+		a.fail("Bill", c, "of %+v the books have got %v instead of %v: %+v has become %+v",
+			s.Charges, tokens(booked), tokens(net), before, after)
 	}
 	if grown > 0 && !hasCause {
 		a.fail("Bill", c, "of %+v %v are unplaced, although the period has %+v", s.Charges, tokens(grown), c.recent)
 	}
 	if after.funds() != before.funds() {
-		a.fail("Fund", c, "after %+v and %+v there is %+v, from %+v", s.Order, s.Charges, after, before)
+		a.fail("Fund", c, "after %+v and %+v the credit is %v, and should be %v: %+v has become %+v",
+			s.Order, s.Charges, tokens(after.funds()), tokens(before.funds()), before, after)
 	}
 }
 

@@ -3,8 +3,8 @@ package invoicecheck
 import (
 	"fmt"
 	"maps"
+	"reflect"
 	"slices"
-	"strconv"
 	"strings"
 	"time"
 )
@@ -17,7 +17,14 @@ type Name string
 // tokens prints an amount of micro-tokens.
 type tokens int64
 
-func (t tokens) String() string { return strconv.FormatFloat(float64(t)/1e6, 'f', -1, 64) }
+// String divides integers, because a float64 would print two large amounts alike.
+func (t tokens) String() string {
+	if t < 0 && -t > 0 {
+		return "-" + (-t).String()
+	}
+	text := fmt.Sprintf("%d.%06d", t/1e6, t%1e6)
+	return strings.TrimSuffix(strings.TrimRight(text, "0"), ".")
+}
 
 // Date prints a Unix time in microseconds.
 type Date int64
@@ -27,6 +34,21 @@ func (d Date) String() string {
 		return "no date"
 	}
 	return time.UnixMicro(int64(d)).UTC().Format(time.RFC3339Nano)
+}
+
+// differingFields names the fields in which two structs differ, like "Charged, Plan". A message that prints both
+// begins with it, so that nobody has to compare them by eye.
+func differingFields[T any](x, y T) string {
+	var names []string
+	first := reflect.ValueOf(x)
+	second := reflect.ValueOf(y)
+	for _, field := range reflect.VisibleFields(first.Type()) {
+		isEqual := fmt.Sprint(first.FieldByIndex(field.Index)) == fmt.Sprint(second.FieldByIndex(field.Index))
+		if !isEqual && !field.Anonymous {
+			names = append(names, field.Name)
+		}
+	}
+	return strings.Join(names, ", ")
 }
 
 // fields is the text of a struct, without its zero fields.
@@ -50,6 +72,7 @@ func (p Period) String() string {
 	f.date("until", p.End)
 	f.add(true, "limit %v, charged %v", tokens(p.Limit), tokens(p.Charged))
 	f.amount("paid", p.Paid)
+	f.add(!p.HasStatement, "no statement")
 	f.amount("included", p.Included)
 	f.amount("overage", p.Overage)
 	f.add(p.Plan != "", "plan %s", p.Plan)
@@ -81,6 +104,9 @@ func (s Statement) String() string {
 	for _, refund := range s.Waiting {
 		f.add(true, "a refund of %v waits until %v", tokens(refund.Tokens), Date(refund.Until))
 	}
+	for _, start := range slices.Sorted(maps.Keys(s.Latest)) {
+		f.add(s.Latest[start] != 0, "the period from %v has a request of %v", Date(start), Date(s.Latest[start]))
+	}
 	f.add(s.HasRecord, "with a record")
 	f.add(s.ByPlan, "by plan")
 	f.add(s.Uncounted, "without a rule")
@@ -91,6 +117,7 @@ func (s Statement) String() string {
 func (c Charge) String() string {
 	f := fields{tokens(c.Net).String()}
 	f.amount("plan", c.Plan)
+	f.add(c.NamesPlan, "names its plan")
 	f.date("made", c.Made)
 	f.date("latest", c.Latest)
 	return f.text()
@@ -105,6 +132,7 @@ func (o Order) String() string {
 	f.add(o.Renews, "renews")
 	f.add(o.Removes, "removes")
 	f.add(o.Resets, "resets")
+	f.add(o.Brings, "imports")
 	return f.text()
 }
 

@@ -154,7 +154,8 @@ func (a *Auditor) checkLine(c *customerState, s *Step) {
 	named, isKnown := s.Plans[p.Plan]
 	mayLackName := p.Plan == "" && (a.olderUntil != 0 || a.hasUnnamedImport)
 	if s.HasPlans && p.Charged > 0 && !mayLackName && (!isKnown || named < plan.least || named > plan.most) {
-		a.fail("Line", c, "the period %+v should have a plan of %v to %v", p, tokens(plan.least), tokens(plan.most))
+		a.fail("Line", c, "the period %+v has the plan %q of %v, and should have one of %v to %v",
+			p, p.Plan, tokens(named), tokens(plan.least), tokens(plan.most))
 	}
 }
 

@@ -41,7 +41,8 @@ func (a *Auditor) checkPlan(c *customerState, s *Step) {
 	case p.source == uncertain:
 		p.importedAt = s.Now
 	case s.After.ByPlan && c.last.ByPlan && s.After.Running.Limit != c.last.Running.Limit:
-		a.fail("Plan", c, "an import has replaced the plan of %v, which a request had named", tokens(c.last.Running.Limit))
+		a.fail("Plan", c, "an import has replaced the plan of %v, which a request had named, by one of %v",
+			tokens(c.last.Running.Limit), tokens(s.After.Running.Limit))
 	}
 	for _, x := range append([]Charge{s.DeniedRequest}, s.Charges...) {
 		p.follow(x, s.After.Uncounted)
