@@ -26,6 +26,7 @@ var releases = map[string]string{
 	"d24fc721": "931293d875e86f0b585600198dac14212c44efa76a42453bc6a4387216d34345",
 	"1e72dec5": "6540ccd339924e144c48866c56a365b847ce1a19ef7eb5dfff24e1e9a8355d88",
 	"99cd2b25": "21348d4d8ef27ff51485f9d9b6491a89be5e0decd85ff63e7217fdf50e2a423b",
+	"bc368ec4": "0553926643f9f10bb206213b3866556554a9b71b6b6585e5e4a15b6c4c813fb0",
 }
 
 // corpus returns a release's documents and their recorded parse result.
@@ -177,6 +178,17 @@ func outagesOf(set *Set) string {
 	return b.String()
 }
 
+// plansOf dumps the settings added in release bc368ec4, and the ids by which the books store plans.
+func plansOf(set *Set) string {
+	var b strings.Builder
+	for _, r := range set.Rules() {
+		for i, l := range r.Limits {
+			fmt.Fprintf(&b, "%q limit %d: overage %t, plan %d\n", r.ID, i, l.ServesOverage(), l.PlanID())
+		}
+	}
+	return b.String()
+}
+
 func TestStoredRulesKeepTheirMeaning(t *testing.T) {
 	for release := range releases {
 		sources, want := corpus(t, release)
@@ -186,7 +198,7 @@ func TestStoredRulesKeepTheirMeaning(t *testing.T) {
 		}
 		// Each release's recorded output is a prefix of the current one.
 		meaning := meaningOf(set) + budgetsOf(set) + invoicesOf(set) + enforcementOf(set) + bansOf(set) + thresholdsOf(set)
-		meaning += costsOf(set) + outagesOf(set)
+		meaning += costsOf(set) + outagesOf(set) + plansOf(set)
 		have := strings.Split(meaning, "\n")
 		for i, line := range strings.Split(strings.TrimSuffix(want, "\n"), "\n") {
 			if i >= len(have) || have[i] != line {
