@@ -36,6 +36,7 @@
 // chunks of write IDs. From 0.9.0 on, they have a journal of edits, a reset rule, and keys that were charged remotely.
 // From 0.11.0 on, they have imported plans, periods with imported usage, and the rule keys of cluster version 13.
 // From 0.12.0 on, they have sessions with a lineage, and in Redis the counters that a restart has kept.
+// From 0.13.0 on, they have open holds, statements and numbered batches.
 //
 // The tests here open the data directories and the backup. TestFrozenSamples and TestFrozenSamplesOfBudgets
 // in regional/redisbucket open the Redis data. All set their clocks to the moment of the sample, so no lease, temporary

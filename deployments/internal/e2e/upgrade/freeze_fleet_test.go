@@ -3,7 +3,6 @@
 package upgrade
 
 import (
-	"encoding/json"
 	"fmt"
 	"net/http"
 	"testing"
@@ -32,11 +31,6 @@ func (s *story) loggedPayer(t *testing.T) {
 // reserveAndCancel makes a reservation and refunds all of it. Both writes get a write ID.
 func (s *story) reserveAndCancel(t *testing.T, region string) {
 	t.Helper()
-	const check = `{"domain": "shop", "descriptors": [{"subscriber": "ann"}], "hits": 5, "reserve": true}`
-	answer, err := s.send(t, region, "/v1/check", check, http.StatusOK)
-	must(t, err)
-	var admitted struct{ Reservation string }
-	must(t, json.Unmarshal(answer, &admitted))
-	settlement := fmt.Sprintf(`{"reservation": %q, "actual": 0}`, admitted.Reservation)
+	settlement := fmt.Sprintf(`{"reservation": %q, "actual": 0}`, s.reserve(t, region, "subscriber=ann", 5))
 	s.call(t, region, "/v1/settle", settlement, http.StatusOK)
 }

@@ -3,7 +3,6 @@
 package upgrade
 
 import (
-	"encoding/json"
 	"errors"
 	"fmt"
 	"net/http"
@@ -45,7 +44,7 @@ func (s *story) invoices(t *testing.T, suffix string) {
 	t.Helper()
 	s.meter(t, "metered=model"+suffix)
 	s.ownRate(t, "window=premium"+suffix)
-	s.lateRefund(t, "customer=renewed"+suffix)
+	s.lateSettlement(t, "customer=renewed"+suffix)
 	s.moveIn(t, "customer=moved"+suffix)
 	s.oddTopUps(t, suffix)
 	s.refuse(t, "customer=refused"+suffix)
@@ -91,33 +90,21 @@ func (s *story) ownRate(t *testing.T, who string) {
 	s.spend(t, "eu", who, 1500)
 }
 
-// lateRefund renews a customer's period between a reservation and its settlement, which makes a correction.
-func (s *story) lateRefund(t *testing.T, who string) {
+// lateSettlement renews a customer's period between a reservation and its settlement.
+func (s *story) lateSettlement(t *testing.T, who string) {
 	t.Helper()
 	s.setRecord(t, who, 100, "")
 	s.topUp(t, who, "order-1", 500)
-	var admitted struct{ Reservation string }
-	harness.Await(t, "a reservation is admitted", func() error {
-		const check = `{"domain": "shop", "descriptors": [{"customer": %q}], "hits": 400, "reserve": true}`
-		text, err := s.send(t, "eu", "/v1/check", fmt.Sprintf(check, keysOf(who)["customer"]), http.StatusOK)
-		if err != nil {
-			return err
-		}
-		return json.Unmarshal(text, &admitted)
-	})
+	reservation := s.reserve(t, "eu", who, 400)
 	s.account(who).left -= 400
 	s.awaitBooks(t)
 	operate(t, quoratev1.NewPeriodsClient(s.conn).RenewCustomer, &quoratev1.RenewCustomerRequest{
 		Domain: "shop", Keys: keysOf(who), Id: "invoice-1", Limit: proto.Uint32(700), Reason: "an upgrade",
 	})
-	s.account(who).left = 700 + 200
+	s.account(who).left = 700 + 500 - 50
 	s.pay(t, "eu", who, 9)
-	s.call(t, "eu", "/v1/settle?actual=50&reservation="+admitted.Reservation, "", http.StatusOK)
-	s.account(who).left += 300 // what the balance had paid
+	s.call(t, "eu", "/v1/settle?actual=50&reservation="+reservation, "", http.StatusOK)
 	s.awaitBooks(t)
-	if len(s.customer(t, who).GetPeriod().GetCorrections()) != 1 {
-		t.Fatalf("%s has no correction: %v", who, s.customer(t, who))
-	}
 }
 
 // moveIn imports a customer with their balance and use.

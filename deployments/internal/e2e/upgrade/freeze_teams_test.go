@@ -3,7 +3,6 @@
 package upgrade
 
 import (
-	"encoding/json"
 	"fmt"
 	"net/http"
 	"testing"
@@ -25,12 +24,8 @@ const reservationsPerChunk = 60
 // finalCosts settles a reservation below its estimate, and reports a late cost.
 func (s *story) finalCosts(t *testing.T, name string) {
 	t.Helper()
-	const check = `{"domain": "shop", "descriptors": [{"billed": %q}], "hits": 400, "reserve": true}`
-	answer, err := s.send(t, "eu", "/v1/check", fmt.Sprintf(check, name), http.StatusOK)
-	must(t, err)
-	var admitted struct{ Reservation string }
-	must(t, json.Unmarshal(answer, &admitted))
-	s.call(t, "eu", "/v1/settle?actual=70&reservation="+admitted.Reservation, "", http.StatusOK)
+	reservation := s.reserve(t, "eu", "billed="+name, 400)
+	s.call(t, "eu", "/v1/settle?actual=70&reservation="+reservation, "", http.StatusOK)
 	s.account("billed=" + name).left = 0
 	harness.Await(t, "the meter has the final cost", func() error {
 		if have := s.customer(t, "billed="+name).GetUsed(); have != 70 {

@@ -103,6 +103,8 @@ func TestFreeze(t *testing.T) {
 	s.resetARule(t)
 	s.chargeRemotely(t, "ann")
 	s.importAPlan(t, "acme")
+	s.openHolds(t, "")
+	s.closeWithOverage(t, "pro=ann")
 	s.extendABlock(t)
 	s.hammer(t, "eu", "scraper")
 	s.keepCoordinator(t, "log")
@@ -119,6 +121,8 @@ func TestFreeze(t *testing.T) {
 	s.finalCosts(t, "later")
 	s.chargeRemotely(t, "later")
 	s.importAPlan(t, "later")
+	s.openHolds(t, "-later")
+	s.closeWithOverage(t, "pro=later")
 	s.rareRecords(t)
 	s.awaitBooks(t)
 	err := s.ctl(t, s.release, "cluster", "backup", filepath.Join(s.out, "backup.json"))
@@ -270,7 +274,7 @@ func (s *story) applyRules(t *testing.T) {
 	t.Helper()
 	text := frozenRules + fmt.Sprintf(frozenBudgets, s.dayEnds.Format("15:04"))
 	text += fmt.Sprintf(frozenInvoices, s.edited) + frozenEnforcement + frozenFailover + frozenResilience
-	text += frozenFleet + frozenTeams + frozenStrictLimits + frozenPlans + frozenServing + s.more
+	text += frozenFleet + frozenTeams + frozenStrictLimits + frozenPlans + frozenServing + frozenDefaults + s.more
 	operate(t, s.admin().ApplyRules, &quoratev1.ApplyRulesRequest{
 		Sources: []*quoratev1.Source{
 			{Name: "shop.yaml", Text: text},
