@@ -87,6 +87,9 @@ func (t *term) turnBehind(ctx context.Context) {
 func (t *term) edit(ctx context.Context, ops []ledger.Op) (ledger.Result, error) {
 	defer t.scheduleNow()
 	if slices.ContainsFunc(ops, setsRules) {
+		if err := t.whyRulesWait(); err != nil {
+			return ledger.Result{}, err
+		}
 		if err := turnAll(ctx, t); err != nil {
 			return ledger.Result{}, notApplied(err)
 		}

@@ -68,7 +68,7 @@ func TestAClusterOf271c4cdGoesOnWithItsRulesAndRegions(t *testing.T) {
 			want := quota.Shares{{Region: "ap", Weight: tt.ap}, {Region: "eu", Weight: 2}, {Region: "idle"}, {Region: "us", Weight: 1}}
 			c.leader().node.fsm.View(func(l *ledger.Ledger) {
 				have := l.Current()
-				if l.Cluster() != tt.cluster || l.Version() != quota.OldestVersion ||
+				if l.Cluster() != tt.cluster || l.Version() != quota.NewestVersion ||
 					len(have.Sources) != 2 || !slices.Equal(have.Shares, want) {
 					t.Errorf("have cluster %s of version %d with %v and %v", l.Cluster(), l.Version(), have.Shares, have.Sources)
 				}

@@ -129,7 +129,7 @@ func testAMigrationToBudgetsWaitsForEveryRegion(t *testing.T) {
 	us.must()
 	eu.must()
 	c.leader().node.fsm.View(func(l *ledger.Ledger) {
-		if l.Version() != quota.OldestVersion || l.Books() == nil {
+		if l.Version() != quota.NewestVersion || l.Books() == nil {
 			t.Errorf("the cluster has version %d", l.Version())
 		}
 	})

@@ -3,7 +3,6 @@ package coordinator
 import (
 	"cmp"
 	"context"
-	"fmt"
 	"log/slog"
 	"time"
 
@@ -97,6 +96,6 @@ func (n *Node) upgrade(ctx context.Context, from, to quota.ClusterVersion) {
 
 // upgradeOp returns an upgrade that the node makes by itself, with the reason for the history.
 func (c Config) upgradeOp(from, to quota.ClusterVersion, reason string) ledger.Upgrade {
-	change := fmt.Sprintf("cluster version %d → %d", from, to)
+	change := ledger.Versions{From: from, To: to}.String()
 	return ledger.Upgrade{Version: to, Origin: c.origin(reason, change)}
 }

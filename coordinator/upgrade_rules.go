@@ -2,10 +2,8 @@ package coordinator
 
 import (
 	"context"
-	"fmt"
 	"log/slog"
 	"slices"
-	"time"
 
 	"github.com/quorate/quorate/coordinator/core/ledger"
 	"github.com/quorate/quorate/coordinator/internal/audit"
@@ -13,20 +11,14 @@ import (
 	"github.com/quorate/quorate/coordinator/rules"
 )
 
-const (
-	// defaultsMessage is the history's message for the edit that gives stored rules the defaults. It is stored, and
-	// tells later leaders that the edit was made.
-	defaultsMessage = "the defaults of cluster version 15"
-	// versionPoll is how often the leader looks whether the cluster version was raised.
-	versionPoll = time.Second
-)
+// defaultsMessage is the history's message for the edit that gives stored rules the defaults. It is stored, and tells
+// later leaders that the edit was made.
+const defaultsMessage = "the defaults of cluster version 15"
 
-// upgradeRules waits until the cluster has quota.DefaultsVersion, and then gives the rules from before it the defaults
-// of that version. It is an ordinary edit, so budgets keep their usage, and a rollback undoes it.
-func (n *Node) upgradeRules(ctx context.Context) {
-	for ctx.Err() == nil && (versions{n}).Cluster() < quota.DefaultsVersion {
-		pause(ctx, versionPoll)
-	}
+// upgradeRules gives the rules from before quota.DefaultsVersion the defaults of that version. It is an ordinary edit,
+// so budgets keep their usage, and a rollback undoes it.
+func (n *Node) upgradeRules(ctx context.Context, t *term) {
+	t.awaitCarryOver(ctx)
 	n.checkRules()
 	var logged string
 	for ctx.Err() == nil && n.rulesLackDefaults() {
@@ -42,19 +34,16 @@ func (n *Node) upgradeRules(ctx context.Context) {
 	}
 }
 
-// rulesLackDefaults reports whether the history has the upgrade to quota.DefaultsVersion, and not the edit after it.
-func (n *Node) rulesLackDefaults() bool {
-	var history []ledger.Edit
-	n.fsm.View(func(l *ledger.Ledger) { history = l.History() })
-	isDefaults := func(e ledger.Edit) bool { return e.Rules > 0 && e.Origin.Message == defaultsMessage }
-	return slices.ContainsFunc(history, reachesDefaults) && !slices.ContainsFunc(history, isDefaults)
+func (n *Node) rulesLackDefaults() (lack bool) {
+	n.fsm.View(func(l *ledger.Ledger) { lack = lacksDefaults(l.History()) })
+	return lack
 }
 
-// reachesDefaults reports whether an edit is an upgrade or a migration from before quota.DefaultsVersion to it.
-func reachesDefaults(e ledger.Edit) bool {
-	var from, to quota.ClusterVersion
-	_, err := fmt.Sscanf(e.Origin.Change, "cluster version %d → %d", &from, &to)
-	return err == nil && e.Rules == 0 && from < quota.DefaultsVersion && quota.DefaultsVersion <= to
+// lacksDefaults reports whether a history has the upgrade to quota.DefaultsVersion, and not the edit after it.
+func lacksDefaults(history []ledger.Edit) bool {
+	isUpgrade := func(e ledger.Edit) bool { return e.Upgraded().Reaches(quota.DefaultsVersion) }
+	isDefaults := func(e ledger.Edit) bool { return e.Rules > 0 && e.Origin.Message == defaultsMessage }
+	return slices.ContainsFunc(history, isUpgrade) && !slices.ContainsFunc(history, isDefaults)
 }
 
 // writeDefaults makes one attempt at the edit, unless it would change nothing.

@@ -1,13 +1,14 @@
 package coordinator
 
 import (
-	"fmt"
 	"path/filepath"
 	"strings"
 	"testing"
 	"time"
 
 	configv3 "github.com/envoyproxy/go-control-plane/ratelimit/config/ratelimit/v3"
+	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/status"
 
 	"github.com/quorate/quorate/coordinator/core/budget"
 	"github.com/quorate/quorate/coordinator/core/ledger"
@@ -34,7 +35,13 @@ descriptors:
 `
 )
 
-func beforeDefaults(cfg *Config) { cfg.ClusterVersion = quota.DefaultsVersion - 1 }
+// withPlainRules gives a new cluster the data of an old version, with plainRules.
+func withPlainRules(version quota.ClusterVersion) func(*Config) {
+	return func(cfg *Config) {
+		withDataOf(version)(cfg)
+		cfg.Restore.Rules[0].Text = plainRules
+	}
+}
 
 // commit commits an operation at the leader.
 func (c *cluster) commit(op ledger.Op) {
@@ -50,31 +57,12 @@ func (c *cluster) awaitDocuments(want string) {
 	eventually(c.t, "the rules are\n"+want, func() bool { return c.leader().node.documents() == want })
 }
 
-func (c *cluster) raiseToDefaults() {
-	c.t.Helper()
-	c.commit(Config{}.upgradeOp(quota.DefaultsVersion-1, quota.DefaultsVersion, ""))
-}
-
-func TestStoredRulesGetTheDefaultsOnceAndKeepTheirUsage(t *testing.T) {
+// deployments/internal/e2e/upgrade checks that the budgets of each release keep their usage through this edit.
+func TestMigratedRulesGetTheDefaultsOnce(t *testing.T) {
 	bubbletest.Run(t, func(t *testing.T) {
-		c := newCluster(t, 1, beforeDefaults)
-		c.rules(plainRules)
-		c.awaitDocuments(plainRules)
-		c.book(c.spending(70))
-		m := c.leader()
-		preview, err := quoratev1.NewClusterClient(dial(t, m)).PreviewUpgrade(t.Context(), &quoratev1.PreviewUpgradeRequest{})
-		for _, want := range []string{"api/user changes", "token_bucket → fixed_window", "api/api_key changes"} {
-			if !strings.Contains(fmt.Sprint(preview.GetChanges()), want) {
-				t.Errorf("have %v, %v; want %q", preview.GetChanges(), err, want)
-			}
-		}
-
-		c.raiseToDefaults()
+		c := newCluster(t, 1, withPlainRules(quota.ServingVersion))
 		c.awaitDocuments(plainRulesAfterUpgrade)
-		time.Sleep(5 * time.Second)
-		if have := c.used(ada); have < 69 || have > 70 { // the bucket has refilled by a fraction of a token
-			t.Errorf("%d are used, want 70", have)
-		}
+		m := c.leader()
 		if c.rules(plainRules).GetChanged() {
 			t.Error("the same file changes the rules")
 		}
@@ -94,11 +82,54 @@ func TestStoredRulesGetTheDefaultsOnceAndKeepTheirUsage(t *testing.T) {
 	})
 }
 
-func TestMigratedRulesGetTheDefaults(t *testing.T) {
+func TestRulesGetTheDefaultsAtAHeldVersion(t *testing.T) {
 	bubbletest.Run(t, func(t *testing.T) {
-		withPlainRules := func(cfg *Config) { cfg.Restore.Rules[0].Text = plainRules }
-		c := newCluster(t, 1, withDataOf(quota.OldestVersion-1), withPlainRules)
+		c := newCluster(t, 1, withPlainRules(quota.ServingVersion), atOldestVersion)
 		c.awaitDocuments(plainRulesAfterUpgrade)
+	})
+}
+
+// syncFor lets agents sync for a while.
+func syncFor(d time.Duration, agents ...*agent) {
+	for end := time.Now().Add(d); time.Now().Before(end); time.Sleep(100 * time.Millisecond) {
+		for _, a := range agents {
+			a.answered()
+		}
+	}
+}
+
+func TestEditsWaitUntilTheRegionsHaveMovedTheirUsage(t *testing.T) {
+	bubbletest.Run(t, func(t *testing.T) {
+		firstRules, _, _ := strings.Cut(plainRules, "- {key: api_key") // 0.1.0 has no meters
+		withFirstRules := func(cfg *Config) { cfg.Restore.Rules[0].Text = firstRules }
+		c := newCluster(t, 3, withDataOf(quota.FirstVersion), withFirstRules)
+		eu, us, ap := newAgent(t, c, "eu", "e1"), newAgent(t, c, "us", "u1"), newAgent(t, c, "ap", "a1")
+		eventually(t, "the data is migrated", func() bool {
+			syncFor(time.Millisecond, eu, us)
+			return ap.answered()
+		})
+		wantWait := func(obstacle string, agents ...*agent) {
+			t.Helper()
+			syncFor(20*time.Second, agents...)
+			edit := &quoratev1.ApplyRulesRequest{Sources: []*quoratev1.Source{{Name: "api.yaml", Text: plainRules}}}
+			_, err := admin(t, c.leader()).ApplyRules(t.Context(), edit)
+			if status.Code(err) != codes.FailedPrecondition || !strings.Contains(err.Error(), obstacle) {
+				t.Fatalf("an edit gets %v, want %q", err, obstacle)
+			}
+			if have := c.leader().node.documents(); have != firstRules {
+				t.Fatalf("the rules are\n%s", have)
+			}
+		}
+		wantWait("region eu", us, ap) // it has fallen silent just after the migration
+
+		eu.req.Obstacle = "is still moving usage"
+		c.kill(c.leader())
+		wantWait("agent e1 of region eu is still moving usage", eu, us, ap)
+
+		eu.req.Obstacle = ""
+		syncFor(10*time.Second, eu, us, ap)
+		want, _, _ := strings.Cut(plainRulesAfterUpgrade, "- {key: api_key")
+		c.awaitDocuments(want)
 	})
 }
 
@@ -106,9 +137,7 @@ func TestRulesFromADirectoryGetTheDefaults(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
 	write(t, filepath.Join(dir, "api.yaml"), plainRules)
-	c := newCluster(t, 1, beforeDefaults, func(cfg *Config) { cfg.Rules = rulesIn(dir) })
-	c.awaitDocuments(plainRules)
-	c.raiseToDefaults()
+	c := newCluster(t, 1, withPlainRules(quota.ServingVersion), func(cfg *Config) { cfg.Rules = rulesIn(dir) })
 	c.awaitDocuments(plainRulesAfterUpgrade)
 	write(t, filepath.Join(dir, "api.yaml"), plainRules+"- {key: token}\n")
 	c.awaitDocuments(plainRulesAfterUpgrade + "- {hash_value: true, key: token}\n")

@@ -8,6 +8,7 @@ import (
 	"github.com/quorate/quorate/regional/bucket"
 	"github.com/quorate/quorate/regional/core/agentloop"
 	"github.com/quorate/quorate/regional/core/lease"
+	"github.com/quorate/quorate/regional/memory"
 )
 
 // restrictedStore has rules if config is above 0, and a user who may not scan.
@@ -23,6 +24,17 @@ func (s restrictedStore) State(context.Context) (bucket.State, error) {
 }
 
 func (restrictedStore) CarryOverLacks(context.Context) (string, error) { return "lacks +scan", nil }
+
+func TestAnAgentHoldsEditsUntilItsUsageIsMoved(t *testing.T) {
+	c := &carrier{store: memory.New(), adoption: func() *lease.Adoption { return &lease.Adoption{Budgets: true} }}
+	before := c.Obstacle()
+	if err := c.carry(t.Context(), c.adoption()); err != nil {
+		t.Fatal(err)
+	}
+	if after := c.Obstacle(); before == "" || after != "" {
+		t.Errorf("have the obstacle %q before, and %q after", before, after)
+	}
+}
 
 func TestAnAgentHoldsTheMigrationUntilItHasCheckedAStoreWithRules(t *testing.T) {
 	for config, holds := range map[uint64]bool{0: false, 7: true} {

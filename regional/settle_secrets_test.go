@@ -156,13 +156,13 @@ func TestAnErasureFindsAnAccountFromBeforeItsKeyWasHashed(t *testing.T) {
 	}
 }
 
-func TestAReservationHoldsDigestsOnceAllAgentsCanSettleIt(t *testing.T) {
+func TestAReservationHoldsDigests(t *testing.T) {
 	t.Parallel()
 	const plans = `{domain: api, descriptors: [{key: user, value: "secret-*", hash_value: true, descriptors: [
   {key: model, rate_limit: {unit: hour, requests_per_unit: 1000, quota: {enforcement: per_region}}}]}]}`
 	const check = `{"domain": "api", "hits": 900, "reserve": true,
   "descriptors": [{"model": "m", "user": "secret-canary"}, {"usr": "secret-canary"}]}`
-	for _, version := range []quota.ClusterVersion{quota.ServingVersion, quota.DefaultsVersion} {
+	for _, version := range []quota.ClusterVersion{quota.OldestVersion, quota.NewestVersion} {
 		t.Run(fmt.Sprint(version), func(t *testing.T) {
 			t.Parallel()
 			c := startSettlingCluster(t, version)
@@ -177,8 +177,8 @@ func TestAReservationHoldsDigestsOnceAllAgentsCanSettleIt(t *testing.T) {
 			_, encoded, _ := strings.Cut(id, ".")
 			contents, err := base64.RawURLEncoding.DecodeString(encoded)
 			c.must(err)
-			if have, want := bytes.Contains(contents, []byte("canary")), version < quota.DefaultsVersion; have != want {
-				t.Errorf("the reservation is %s; want that it has the secret: %t", contents, want)
+			if bytes.Contains(contents, []byte("canary")) {
+				t.Errorf("the reservation has the secret: %s", contents)
 			}
 			postJSON(t, a.Agent, "/v1/settle", settleBody(id, 10))
 			if !reserves() {

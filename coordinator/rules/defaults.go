@@ -9,7 +9,7 @@ import (
 )
 
 // Stored text keeps its meaning for ever (vet.go), so a default that a release changes cannot be the parser's. Instead,
-// it is written into the text of new documents before they are stored. From quota.DefaultsVersion on, those are:
+// it is written into the text of new documents before they are stored. Those are:
 //
 //	algorithm: fixed_window   in a limit of a day or more, unless an option implies a bucket
 //	counts: final             in a meter

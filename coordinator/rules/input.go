@@ -25,7 +25,7 @@ type Input struct {
 	// AllowIneffective accepts descriptors that cannot do what they say. It is for xDS, and for callers who call Vet
 	// themselves once they know the rules in effect.
 	AllowIneffective bool
-	// Defaults is nil for text that must stay as it is: in a rollback, or in a cluster before quota.DefaultsVersion.
+	// Defaults is nil for text that must stay as it is, as in a rollback.
 	Defaults *Defaults
 }
 

@@ -57,47 +57,6 @@ func (version14) placeOrAwait(t *accountContext, a *account, refund Pending) {
 	a.awaitCharge(refund)
 }
 
-// understood drops holds and the names of plans. A region can have them if the cluster was restored from a backup of
-// version 14. Final costs are booked as usual.
-func (version14) understood(req *usage.Request) *usage.Request {
-	older := *req
-	older.Batches = batchesOfVersion14(req.Batches)
-	older.Handed = batchesOfVersion14(req.Handed)
-	older.Copies = slices.Clone(req.Copies)
-	for i := range older.Copies {
-		older.Copies[i].Entries = entriesOfVersion14(older.Copies[i].Entries)
-	}
-	older.Wants = slices.Clone(req.Wants)
-	for i := range older.Wants {
-		older.Wants[i].Plan = 0
-	}
-	return &older
-}
-
-func batchesOfVersion14(batches []usage.Batch) []usage.Batch {
-	batches = slices.Clone(batches)
-	for i := range batches {
-		batches[i].Entries = entriesOfVersion14(batches[i].Entries)
-	}
-	return batches
-}
-
-func entriesOfVersion14(entries []usage.Entry) []usage.Entry {
-	if !needDefaults(entries) {
-		return entries
-	}
-	entries = slices.Clone(entries)
-	for i := range entries {
-		e := &entries[i]
-		if e.IsHold() {
-			e.Net = 0
-		}
-		e.Plan = 0
-		e.Until = 0
-	}
-	return entries
-}
-
 // Version 14 differs in edits of the rules:
 
 // indexPlans ignores whether a plan serves overage, so an edit of shadow mode visits no account.

@@ -171,13 +171,6 @@ func (p *Planner) Heard(now quota.Micros, region string) (ago quota.Micros, sile
 // Receive returns the command for a request, which must be committed before Answer. wall is the leader's clock, in Unix
 // time.
 func (p *Planner) Receive(now, wall quota.Micros, b *Books, region string, req *usage.Request) Command {
-	return p.receive(now, wall, b, region, b.behaviour.understood(req))
-}
-
-// understood returns a request without what the books cannot take.
-func (newestVersion) understood(req *usage.Request) *usage.Request { return req }
-
-func (p *Planner) receive(now, wall quota.Micros, b *Books, region string, req *usage.Request) Command {
 	p.clock.observe(now, region, req.Wall, 0)
 	post, doubtful := p.clock.command(now, wall, b)
 	r := b.region(region)

@@ -50,7 +50,6 @@ type commandBehaviour interface {
 	rechecks(booked *bookedLine, a *account) bool
 	grantUncounted(b *Books, r *region, k quota.Key, a *account, proposed quota.Tokens) quota.Tokens
 	chargedSuccessor(b *Books, successor quota.Key, a *account)
-	understood(req *usage.Request) *usage.Request
 }
 
 type editBehaviour interface {

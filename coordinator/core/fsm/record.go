@@ -41,6 +41,7 @@ func fromConfig(c *ledger.Config) *ledgerv1.Record {
 func fromEdit(e *ledger.Edit) *ledgerv1.Record {
 	return &ledgerv1.Record{Kind: &ledgerv1.Record_Edit{Edit: &ledgerv1.EditState{
 		RulesVersion: e.Rules, ConfigVersion: e.Config, Origin: fromOrigin(e.Origin), Sources: fromSources(e.Sources), Forgotten: e.Forgotten,
+		FromVersion: uint32(e.Raised.From), ToVersion: uint32(e.Raised.To),
 	}}}
 }
 
@@ -105,6 +106,7 @@ func addRecord(s *ledger.State, rec *ledgerv1.Record, first bool) error {
 		e := k.Edit
 		s.Edits = append(s.Edits, ledger.Edit{
 			Rules: e.GetRulesVersion(), Config: e.GetConfigVersion(), Origin: toOrigin(e.GetOrigin()), Sources: toSources(e.GetSources()), Forgotten: e.GetForgotten(),
+			Raised: ledger.Versions{From: quota.ClusterVersion(e.GetFromVersion()), To: quota.ClusterVersion(e.GetToVersion())},
 		})
 	case *ledgerv1.Record_Block:
 		s.Blocks = append(s.Blocks, toBlock(k.Block))

@@ -36,6 +36,7 @@ func (op Upgrade) apply(l *Ledger) error {
 	if l.cluster == "" || op.Version > quota.NewestVersion {
 		return ErrInvalid
 	}
+	from := l.Version()
 	if l.raise(op.Version) {
 		if announcesUpgrade(op.Version) {
 			// Regions learn of budgets and of later versions with a configuration.
@@ -45,7 +46,11 @@ func (op Upgrade) apply(l *Ledger) error {
 				}
 			}))
 		}
-		l.record(Edit{Origin: op.Origin})
+		edit := Edit{Origin: op.Origin}
+		if recordsVersions(op.Version) {
+			edit.Raised = Versions{From: from, To: op.Version}
+		}
+		l.record(edit)
 	}
 	return nil
 }

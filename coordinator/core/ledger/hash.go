@@ -92,7 +92,9 @@ func appendOrigin(b []byte, o Origin) []byte {
 
 func appendEdit(b []byte, e Edit) []byte {
 	b = appendOrigin(appendUints(b, e.Rules, e.Config), e.Origin)
-	return appendBool(appendList(b, e.Sources, appendSource), e.Forgotten)
+	b = appendBool(appendList(b, e.Sources, appendSource), e.Forgotten)
+	b = appendLater(b, "from version", int64(e.Raised.From))
+	return appendLater(b, "to version", int64(e.Raised.To))
 }
 
 func appendLimit(b []byte, l quota.Limit) []byte {

@@ -2,6 +2,7 @@ package ledger
 
 import (
 	"crypto/sha256"
+	"fmt"
 	"slices"
 
 	"github.com/quorate/quorate/coordinator/quota"
@@ -22,6 +23,32 @@ type Edit struct {
 	Origin    Origin
 	Sources   []quota.Source // the documents of this version of the rules
 	Forgotten bool           // Sources are not kept any more
+	// Raised is set for an upgrade to quota.SettlementVersion or later. Read it through Upgraded.
+	Raised Versions
+}
+
+// Versions are the cluster versions before and after an upgrade.
+type Versions struct{ From, To quota.ClusterVersion }
+
+// String describes the upgrade for operators.
+func (v Versions) String() string { return fmt.Sprintf("cluster version %d → %d", v.From, v.To) }
+
+// Reaches reports whether the upgrade has brought the cluster to a version, or past it.
+func (v Versions) Reaches(version quota.ClusterVersion) bool {
+	return v.From < version && version <= v.To
+}
+
+// Upgraded returns the versions of an upgrade, and the zero value for any other edit.
+func (e Edit) Upgraded() Versions {
+	if e.Rules > 0 || e.Raised != (Versions{}) {
+		return e.Raised
+	}
+	// Frozen: up to cluster version 15, an upgrade has its numbers only in this text.
+	var v Versions
+	if _, err := fmt.Sscanf(e.Origin.Change, "cluster version %d → %d", &v.From, &v.To); err != nil {
+		return Versions{}
+	}
+	return v
 }
 
 // edits is the history, oldest first, with its hash. The slice is never changed in place, because

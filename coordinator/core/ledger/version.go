@@ -10,6 +10,9 @@ func guardsLentShares(v quota.ClusterVersion) bool { return v >= quota.Enforceme
 // announcesUpgrade reports whether an upgrade to this version creates a new configuration.
 func announcesUpgrade(v quota.ClusterVersion) bool { return v >= quota.BudgetVersion }
 
+// recordsVersions reports whether the history stores the numbers of an upgrade to this version.
+func recordsVersions(v quota.ClusterVersion) bool { return v >= quota.SettlementVersion }
+
 // hasCustomRates reports whether a customer can have a custom rate limit.
 func hasCustomRates(v quota.ClusterVersion) bool { return v >= quota.InvoiceVersion }
 

@@ -123,7 +123,7 @@ func configOf(l *ledger.Ledger, version uint64) *quota.Config {
 	}
 	out := &quota.Config{Version: c.Version, Sources: c.Sources, Shares: c.Shares, Limits: c.KeyLimits(), Budgets: l.Books() != nil}
 	out.Generations = c.Generations.Rates
-	out.Cluster = l.Version() // agents of 0.12.0 choose their behaviour by it
+	out.Cluster = l.Version()
 	return out
 }
 

@@ -25,9 +25,6 @@ func (c chargedKeys) View(k quota.Key) remotecharge.View {
 	if e == nil || a == nil || a.Orphaned() {
 		return remotecharge.View{Mode: remotecharge.LeasesOnly}
 	}
-	if !isAtEase(l, a) && !sharesTallies(l) {
-		return remotecharge.View{Mode: remotecharge.LeasesOnly}
-	}
 	v := remotecharge.View{Limit: *a.Capacity(), Mode: e.traffic.Mode(now), Moving: e.index < 0}
 	v.Rationed = e.traffic.Rationed(now)
 	v.Stranded = t.strandedHolders(now, l, a)

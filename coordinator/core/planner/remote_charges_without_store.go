@@ -51,8 +51,7 @@ func (t *Term) takeChargeWithoutSession(
 	limit := limitOf(l, k)
 	mayCharge := !l.Leaves(l.Region(r.name))
 	isWindow := limit.Burst > 0 && windowLength(k, limit) > 0
-	isLimitAgreed := c.Limit == limit.Capacity || sharesTallies(l)
-	if !mayCharge || !isLimitAgreed || !isWindow && !takesRemoteCharges(k, limit) {
+	if !mayCharge || !isWindow && !takesRemoteCharges(k, limit) {
 		t.charges.Decline(from, c.ID)
 		return
 	}

@@ -22,7 +22,7 @@ func (t *Term) Receive(now quota.Micros, l *ledger.Ledger, req quota.SyncRequest
 	}
 	if req.StoreAway {
 		r.heardFallback(now, req, t.timing)
-		r.noteOutage(now, l, req)
+		r.noteOutage(now, req)
 		return nil
 	}
 	if req.Incarnation.ID == "" || startsOnEvictingStore(lr, req) {

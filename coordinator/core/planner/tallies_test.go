@@ -10,7 +10,7 @@ import (
 // us spends exactly its 5 a second, which leaves nothing to refill its tally with, and no debt.
 func TestASyncDebitsATallyOnce(t *testing.T) {
 	for _, copies := range []int{1, 2} {
-		d := newSharingDesk(t, quota.NewestVersion, halves(10, ""))
+		d := newSharingDesk(t, halves(10, ""))
 		found := d.term.openTally(d.at(), d.l, d.term.regions["us"], shop, 0)
 		found.Approve(d.at(), found.Level(d.at()))
 		for range 10 {

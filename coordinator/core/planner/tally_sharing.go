@@ -13,10 +13,6 @@ import (
 //
 // That needs the word of this agent. A partitioned region says nothing, and can still spend what it holds.
 
-// sharesTallies reports whether a tally serves other regions, and whether charges without a session go on during an
-// edit. Agents of 0.12.0 ignore the approvals of others, and use a payment only under the limit that they have named.
-func sharesTallies(l *ledger.Ledger) bool { return l.Version() >= quota.DefaultsVersion }
-
 // storeOutage is what a region's agents have last said of its store. The zero value means that it works.
 type storeOutage struct {
 	// agent has reported it last, and is told of the approvals.
@@ -26,14 +22,13 @@ type storeOutage struct {
 
 // noteOutage takes the sync of an agent that cannot reach the store. It does not count if the store has answered
 // another agent well after this one has lost it.
-func (r *region) noteOutage(now quota.Micros, l *ledger.Ledger, req quota.SyncRequest) {
+func (r *region) noteOutage(now quota.Micros, req quota.SyncRequest) {
 	a := r.away[req.Agent]
 	switch {
 	case req.Leaving && req.Agent == r.outage.agent:
 		r.outage = storeOutage{}
 	case a == nil, r.storeReadAt > a.since+routeAge:
 	case req.Config == 0: // it has no rules, so it cannot charge the store
-	case !sharesTallies(l):
 	default:
 		r.outage = storeOutage{agent: req.Agent, reportedAt: now}
 	}

@@ -16,10 +16,10 @@ func halves(requests int, options string) []quota.Source {
 	return []quota.Source{{Name: "shop.yaml", Text: fmt.Sprintf(text, requests, options)}}
 }
 
-func newSharingDesk(t *testing.T, version quota.ClusterVersion, sources []quota.Source) *chargeDesk {
+func newSharingDesk(t *testing.T, sources []quota.Source) *chargeDesk {
 	l := ledger.New()
 	shares := quota.Shares{{Region: "eu", Weight: 1}, {Region: "us", Weight: 1}}
-	l.Apply(1, ledger.Batch{Ops: []ledger.Op{ledger.Found{Cluster: "test", Version: version, Shares: shares}}})
+	l.Apply(1, ledger.Batch{Ops: []ledger.Op{ledger.Found{Cluster: "test", Version: quota.NewestVersion, Shares: shares}}})
 	return &chargeDesk{desk: newDeskOf(t, l, sources, "eu", "us")}
 }
 
@@ -38,26 +38,24 @@ func (d *chargeDesk) failFor(seconds int, others ...string) {
 func TestWhenATallyPaysForAnotherRegion(t *testing.T) {
 	for _, tt := range []struct {
 		reason  string
-		version quota.ClusterVersion
 		options string
 		event   func(d *chargeDesk)
 		isLent  bool
 	}{
-		{"its store is down", quota.NewestVersion, "", func(d *chargeDesk) { d.failFor(1) }, true},
-		{"its session has ended", quota.NewestVersion, "", func(d *chargeDesk) { d.failFor(20) }, true},
-		{"its agents may be of 0.12.0", quota.ServingVersion, "", func(d *chargeDesk) { d.failFor(20) }, false},
-		{"another policy", quota.NewestVersion, "on_store_failure: deny", func(d *chargeDesk) { d.failFor(20) }, false},
-		{"one agent alone", quota.NewestVersion, "", func(d *chargeDesk) { d.failFor(10, "us-2") }, false},
-		{"a partition follows", quota.NewestVersion, "", func(d *chargeDesk) {
+		{"its store is down", "", func(d *chargeDesk) { d.failFor(1) }, true},
+		{"its session has ended", "", func(d *chargeDesk) { d.failFor(20) }, true},
+		{"another policy", "on_store_failure: deny", func(d *chargeDesk) { d.failFor(20) }, false},
+		{"one agent alone", "", func(d *chargeDesk) { d.failFor(10, "us-2") }, false},
+		{"a partition follows", "", func(d *chargeDesk) {
 			d.failFor(20)
 			d.wait(awayReportAge.Duration())
 		}, false},
-		{"its agent has stopped", quota.NewestVersion, "", func(d *chargeDesk) {
+		{"its agent has stopped", "", func(d *chargeDesk) {
 			d.failFor(20)
 			d.sync("us", withoutStore(1), func(r *quota.SyncRequest) { r.Leaving = true })
 		}, false},
 	} {
-		d := newSharingDesk(t, tt.version, halves(10, tt.options))
+		d := newSharingDesk(t, halves(10, tt.options))
 		tt.event(d)
 		d.charge("eu", withoutSession(quota.ForRequest))
 		sent := fmt.Sprint(d.sent())
@@ -69,7 +67,7 @@ func TestWhenATallyPaysForAnotherRegion(t *testing.T) {
 }
 
 func TestTheFirstChargeOfAClientWhoHasMovedIsApproved(t *testing.T) {
-	d := newSharingDesk(t, quota.NewestVersion, halves(10, ""))
+	d := newSharingDesk(t, halves(10, ""))
 	d.failFor(1)
 	d.charge("eu")
 	d.wantSent("in the session of eu", "debited", "paid")
@@ -77,7 +75,7 @@ func TestTheFirstChargeOfAClientWhoHasMovedIsApproved(t *testing.T) {
 
 // eu has lent its share to us. Its store fails first, so its session ends, and the pool is negative by that share.
 func TestTheTalliesOfALenderAndItsBorrowerAddUpToTheLimit(t *testing.T) {
-	d := newSharingDesk(t, quota.NewestVersion, halves(100, ""))
+	d := newSharingDesk(t, halves(100, ""))
 	d.busy("us", shop)
 	for d.session("eu") != 0 {
 		d.wait(100 * time.Millisecond)
@@ -109,7 +107,7 @@ func TestAnOutageLeavesOtherKeysToTheirLeases(t *testing.T) {
 }
 
 func TestATallyKeepsToALoweredLimitAtOnce(t *testing.T) {
-	d := newSharingDesk(t, quota.NewestVersion, halves(100, ""))
+	d := newSharingDesk(t, halves(100, ""))
 	d.failFor(1)
 	d.commit(ledger.SetRules{Sources: halves(4, "")})
 	var approved int
@@ -125,26 +123,22 @@ func TestATallyKeepsToALoweredLimitAtOnce(t *testing.T) {
 }
 
 func TestAChargeUnderTheOldLimitIsServedDuringARaise(t *testing.T) {
-	for version, want := range map[quota.ClusterVersion]string{
-		quota.ServingVersion: "declined", quota.DefaultsVersion: "approved",
-	} {
-		d := newSharingDesk(t, version, halves(10, ""))
-		d.failFor(1)
-		old := limitOf(d.l, shop).Capacity
-		d.commit(ledger.SetRules{Sources: halves(20, "")})
-		d.round() // the new shares leave the pool
-		d.charge("us", withoutSession(quota.ForRequest), func(c *quota.RemoteCharge) {
-			c.StoreFailed = true
-			c.Limit = old
-		})
-		d.wantSent(fmt.Sprint("version ", version), want)
-	}
+	d := newSharingDesk(t, halves(10, ""))
+	d.failFor(1)
+	old := limitOf(d.l, shop).Capacity
+	d.commit(ledger.SetRules{Sources: halves(20, "")})
+	d.round() // the new shares leave the pool
+	d.charge("us", withoutSession(quota.ForRequest), func(c *quota.RemoteCharge) {
+		c.StoreFailed = true
+		c.Limit = old
+	})
+	d.wantSent("under the old limit", "approved")
 }
 
 // The store of us answers for a moment, and gives back slots. It may fail again before eu gets another answer.
 func TestTheAdviceOutlastsAFlapOfTheStore(t *testing.T) {
 	const k quota.Key = "shop|user=ann##log+1"
-	d := newSharingDesk(t, quota.NewestVersion, halves(10, "algorithm: sliding_window_log"))
+	d := newSharingDesk(t, halves(10, "algorithm: sliding_window_log"))
 	d.failFor(1)
 	c := quota.RemoteCharge{ID: quota.ChargeID{Number: 1, Key: k, Cost: quota.Token}, Within: quota.PaymentLife}
 	d.send("eu", quota.RemoteCharges{Charges: []quota.RemoteCharge{c}})

@@ -25,6 +25,7 @@ var codesOf = []struct {
 	{ErrUnknown, codes.Unavailable},
 	{ErrTooLarge, codes.InvalidArgument},
 	{ErrMigrating, codes.FailedPrecondition},
+	{ErrCarryingOver, codes.FailedPrecondition},
 	{ErrRuleSource, codes.FailedPrecondition},
 	{ErrSender, codes.FailedPrecondition},
 	{ErrMember, codes.FailedPrecondition},

@@ -116,6 +116,8 @@ var (
 	ErrNotReady = errors.New("this node has just been elected and is catching up; try again")
 	// ErrMigrating means that the leader waits for regions before it migrates old data. The text says for which.
 	ErrMigrating = errors.New("the leader has to migrate data of an older release, and waits for the regions")
+	// ErrCarryingOver means that the rules cannot be edited until the regions have moved the usage of old data.
+	ErrCarryingOver = errors.New("edits of the rules wait until all regions have moved their usage into budgets")
 	// ErrNotApplied means that a proposal was not and will not be applied.
 	ErrNotApplied = errors.New("the change was not applied; try again")
 	// ErrUnknown means that a proposal may or may not be applied, now or later.

@@ -42,7 +42,7 @@ func (t *task) charges() (c enforce.Charges) {
 
 // accountOf returns the Account of a descriptor's budget, as the rules have it.
 func (t *task) accountOf(descriptor int, k quota.Key, l *rules.Limit) enforce.Account {
-	a := enforce.Account{Descriptor: descriptor, Key: k, Plan: planOf(l), PlanID: t.planIDOf(l), Final: l.CountsFinal()}
+	a := enforce.Account{Descriptor: descriptor, Key: k, Plan: planOf(l), PlanID: l.PlanID(), Final: l.CountsFinal()}
 	if l.HitsPerRequest > 1 {
 		a.Hits = l.HitsPerRequest
 	}
@@ -96,14 +96,6 @@ func planOf(l *rules.Limit) quota.Tokens {
 		return l.Burst
 	}
 	return 0
-}
-
-// planIDOf returns usage.Entry.Plan for a limit.
-func (t *task) planIDOf(l *rules.Limit) rules.PlanID {
-	if t.snap.Cluster < quota.DefaultsVersion {
-		return 0
-	}
-	return l.PlanID()
 }
 
 // formerRule is the placeholder rule of an account that the current rules no longer match.
@@ -163,7 +155,7 @@ func (t *task) stampAccounts() {
 		ac := it.account
 		ac.meter = it.count.meter
 		ac.isEnforced = it.hold.isEnforced
-		ac.plan = t.planIDOf(it.limit)
+		ac.plan = it.limit.PlanID()
 		if at := slices.IndexFunc(t.req.Accounts, func(a enforce.Account) bool { return a.Key == it.ask.Key }); at >= 0 {
 			ac.chosen = t.req.Accounts[at].Plan
 			ac.plan = t.req.Accounts[at].PlanID

@@ -47,15 +47,15 @@ const (
 
 // takesHolds reports whether the estimates of a budget are holds. A token bucket or a sliding window frees them by
 // itself, and has no invoice.
-func (t *task) takesHolds(l *rules.Limit) bool {
+func takesHolds(l *rules.Limit) bool {
 	hasPeriods := l.InFixedWindows() || l.Prepaid()
-	return hasPeriods && !l.IsMeter() && t.snap.Cluster >= quota.DefaultsVersion
+	return hasPeriods && !l.IsMeter()
 }
 
 // holdUntil returns when the request's hold on a budget expires, rounded up to the next step. It returns 0 if the
 // budget takes no holds.
 func (t *task) holdUntil(l *rules.Limit) quota.Micros {
-	if !t.takesHolds(l) {
+	if !takesHolds(l) {
 		return 0
 	}
 	lasts := quota.MicrosOf(cmp.Or(t.e.cfg.HoldFor, DefaultHoldFor))
@@ -87,7 +87,7 @@ func (t *task) settleHolds() {
 // heldByRules returns the accounts on which the descriptors of a settlement would hold their estimates now.
 func (t *task) heldByRules() (all []enforce.Account) {
 	note := func(descriptor int, k quota.Key, l *rules.Limit) {
-		if t.takesHolds(l) {
+		if takesHolds(l) {
 			a := t.accountOf(descriptor, k, l)
 			a.Until = usage.OldestHolds
 			all = append(all, a)

@@ -3,19 +3,9 @@ package decider
 import (
 	"slices"
 
-	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/coordinator/rules"
 	"github.com/quorate/quorate/regional/enforce"
 )
-
-// ConcealReserved is Conceal for a check whose reservation the client will hold. It returns req unchanged while the
-// region may have agents of 0.12.0, which could not settle the result. It is for quorate's own use.
-func (e *Enforcer) ConcealReserved(req enforce.Request) enforce.Request {
-	if current := e.InForce(); current == nil || current.Cluster < quota.DefaultsVersion {
-		return req
-	}
-	return e.Conceal(req)
-}
 
 // Conceal returns a settlement without the values that its rules hash, so that the coordinators can store it. Any agent
 // decides the result as it would the original. It is for quorate's own use.

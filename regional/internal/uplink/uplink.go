@@ -74,7 +74,7 @@ type Config struct {
 	Offenders func() map[quota.Offender][]time.Time
 	// Offended gets a token when there are such denials. If it is nil, Offenders is polled.
 	Offended <-chan struct{}
-	// Obstacle returns why data of 0.1.0 cannot be migrated to budgets yet, "" for no reason. It may be nil.
+	// Obstacle returns why the usage in data of 0.1.0 is not moved to budgets yet, "" for no reason. It may be nil.
 	Obstacle func() string
 	// Eviction returns the policy by which the store may evict keys, "" for none. It may be nil.
 	Eviction func() string

@@ -63,7 +63,7 @@ func (c *Company) anyRegular() *customer { return c.customers[c.rand.IntN(len(re
 func (c *Company) signUp(name string, kind customerKind) {
 	cust := c.newCustomer(c.reconciler.Customer(name), name, kind)
 	cust.alsoChecks = c.has(draw.UnnamedRefunds) && kind != guest && c.rand.IntN(2) == 0
-	cust.Final = !cust.alsoChecks && !c.has(draw.OlderVersion)
+	cust.Final = !cust.alsoChecks
 	c.openMeter(cust)
 	c.customers = append(c.customers, cust)
 }

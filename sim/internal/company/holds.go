@@ -9,7 +9,7 @@ import (
 	"github.com/quorate/quorate/sim/internal/invoicecheck"
 )
 
-// From cluster version 15, the estimate of a reservation is a hold. It is owed by nobody, but counts for the overshoot
+// The estimate of a reservation is a hold. It is owed by nobody, but counts for the overshoot
 // bound. That bound covers the calls that settle in time, so any other estimate can be spent again once it is due.
 
 // hold is the estimate of a reservation that has not been settled in time yet.

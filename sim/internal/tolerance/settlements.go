@@ -26,6 +26,6 @@ var (
 		// Only the client knows the actual cost, and a hold is never billed.
 		Name:   "a client has given up a settlement",
 		Needs:  allOf(ClientFailure),
-		Amount: "that settlement: the invoice lacks the cost, or keeps an estimate from before cluster version 15",
+		Amount: "that settlement, whose cost the invoice lacks",
 	})
 )

@@ -167,7 +167,7 @@ const stillRestoring quota.Micros = -1
 // noteCommand records a committed command of the region. booked holds the lines whose batch it booked.
 func (l *lines) noteCommand(p *budget.Command, booked usage.Set) {
 	for _, bk := range p.Bookings {
-		if bk.Prev != 0 && l.r.w.truth.Version() >= quota.DefaultsVersion { // booked lacks the lines that nobody watches
+		if bk.Prev != 0 { // booked lacks the lines that nobody watches
 			l.numbered |= usage.Only(bk.Shard)
 		}
 		if !booked.Has(bk.Shard) {

@@ -164,15 +164,11 @@ func (a adminService) newRulesEdit(
 	sources := protoconv.ToSources(documents)
 	slices.SortStableFunc(sources, func(x, y quota.Source) int { return strings.Compare(x.Name, y.Name) })
 	var current ledger.Config
-	var version quota.ClusterVersion
-	if err := a.read(ctx, func(v rpc.View) {
-		current = *v.Ledger.Current()
-		version = v.Ledger.Version()
-	}); err != nil {
+	if err := a.read(ctx, func(v rpc.View) { current = *v.Ledger.Current() }); err != nil {
 		return rulesEdit{}, err
 	}
 	input := rules.Input{InForce: current.Rules()} // some documents may be stored ones
-	if version >= quota.DefaultsVersion && !verbatim {
+	if !verbatim {
 		input.Defaults = a.defaultsFor(ctx, &current, sources)
 	}
 	set, stored, err := input.Parse(sources)

@@ -22,10 +22,18 @@ func (s *Service) migration() rpc.Migration {
 	return s.cfg.Versions.Migration()
 }
 
-// MigrationObstacles says which regions and agents could not report the usage in their Redis, if the cluster were
-// migrated to a version now. v needs only Ledger, Now and Timing.
-func (s *Service) MigrationObstacles(v rpc.View, to quota.ClusterVersion) (texts []string) {
-	obstacles := agentObstacles(v, s.streams.Protocols(), to)
+// MigrationObstacles says which regions and agents cannot report the usage in their Redis at a cluster version, are
+// still moving it, or have yet to adopt the configuration config. v needs only Ledger, Now and Timing.
+func (s *Service) MigrationObstacles(v rpc.View, to quota.ClusterVersion, config uint64) (texts []string) {
+	agents := s.streams.Protocols()
+	obstacles := agentObstacles(v, agents, to)
+	for _, id := range slices.SortedFunc(maps.Keys(agents), agentapi.AgentID.Compare) {
+		if r := v.Ledger.Region(id.Region); r != nil && r.Confirmed < config {
+			obstacles = append(obstacles, &quoratev1.UpgradeObstacle{
+				Kind: "agent", Name: id.Agent, Region: id.Region, Reason: "has not confirmed the migration yet",
+			})
+		}
+	}
 	for _, o := range append(obstacles, s.streams.Obstacles()...) {
 		if r := v.Ledger.Region(o.GetRegion()); o.GetKind() == "agent" && (r == nil || v.Ledger.Leaves(r)) {
 			continue

@@ -2,7 +2,6 @@ package adminapi
 
 import (
 	"context"
-	"fmt"
 	"slices"
 
 	"github.com/quorate/quorate/coordinator/core/ledger"
@@ -40,28 +39,4 @@ func (a adminService) defaultsFor(ctx context.Context, current *ledger.Config, s
 		defaults.Except = slices.DeleteFunc(current.Rules().Domains(), isChanged)
 	}
 	return defaults
-}
-
-// addRuleChanges adds to the preview of an upgrade what the defaults of quota.DefaultsVersion do to the current rules.
-func (s *Service) addRuleChanges(ctx context.Context, resp *quoratev1.UpgradeResponse) error {
-	const version = uint32(quota.DefaultsVersion)
-	if resp.GetFrom() >= version || resp.GetTo() < version {
-		return nil
-	}
-	var current ledger.Config
-	if err := s.node.Read(ctx, func(v rpc.View) { current = *v.Ledger.Current() }); err != nil {
-		return rpc.ToStatus(s.node, err)
-	}
-	add := func(text string) {
-		resp.Changes = append(resp.Changes, &quoratev1.VersionChange{Version: version, Text: text})
-	}
-	next, _, err := rules.WithDefaults(current.Rules(), current.Sources)
-	if err != nil {
-		add(fmt.Sprintf("The rules cannot get the new defaults: %v", err))
-		return nil
-	}
-	for _, change := range rules.Diff(current.Rules(), next) {
-		add(fmt.Sprintf("%s changes: %s", change.RuleID, change.Detail))
-	}
-	return nil
 }

@@ -28,11 +28,7 @@ type clusterService struct {
 
 // PreviewUpgrade implements quoratev1.ClusterServer.
 func (c clusterService) PreviewUpgrade(ctx context.Context, req *quoratev1.PreviewUpgradeRequest) (*quoratev1.UpgradeResponse, error) {
-	resp, err := c.preview(ctx, req.GetVersion())
-	if err != nil {
-		return nil, err
-	}
-	return resp, c.addRuleChanges(ctx, resp)
+	return c.preview(ctx, req.GetVersion())
 }
 
 // Upgrade implements quoratev1.ClusterServer.
@@ -41,10 +37,11 @@ func (c clusterService) Upgrade(ctx context.Context, req *quoratev1.UpgradeReque
 	if err != nil || resp.GetFrom() == resp.GetTo() || len(resp.GetObstacles()) > 0 {
 		return resp, err
 	}
-	change := fmt.Sprintf("cluster version %d → %d", resp.GetFrom(), resp.GetTo())
+	from, to := quota.ClusterVersion(resp.GetFrom()), quota.ClusterVersion(resp.GetTo())
+	change := ledger.Versions{From: from, To: to}.String()
 	origin, err := c.origin(ctx, change, req.GetMessage())
 	if err == nil {
-		op := ledger.Upgrade{Version: quota.ClusterVersion(resp.GetTo()), Origin: origin}
+		op := ledger.Upgrade{Version: to, Origin: origin}
 		err = c.node.Edit(ctx, op, func(rpc.View, ledger.Result) { resp.Changed = true })
 	}
 	err = rpc.ToStatus(c.node, err)

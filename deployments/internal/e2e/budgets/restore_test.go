@@ -13,12 +13,12 @@ import (
 	"github.com/quorate/quorate/regional/redisbucket/redistest"
 )
 
-// TestABackupFromBeforeAnUpgradeRestores takes a backup at cluster version 14, and restores it while Redis and the
+// TestABackupFromBeforeAnUpgradeRestores takes a backup at cluster version 15, and restores it while Redis and the
 // agents have unreported usage of the newest version. The invoices must have exactly what came before the backup and
 // after the restore, also through a second upgrade.
 func TestABackupFromBeforeAnUpgradeRestores(t *testing.T) {
 	t.Parallel()
-	held := []string{"--cluster-version", "14"}
+	held := []string{"--cluster-version", "15"}
 	s := startSite(t, meteredRules, redistest.Run(t).URL(), []string{harness.PatientRedis}, held)
 	upgrade := func() { s.do(t, "cluster", "upgrade", "--yes") }
 	backedUp := s.serveDuring(func() {})

@@ -203,11 +203,12 @@ func TestInvoicesOfTheWorkedExamples(t *testing.T) {
 	}
 }
 
-// The rules and the script of the previous release's guide bill overage by shadow mode and a meter.
+// The rules and the script of 0.12.0's guide bill overage by shadow mode and a meter. The changelog promises that they
+// keep working.
 func TestInvoicesByThePreviousGuide(t *testing.T) {
 	t.Parallel()
 	released := func(name string) page {
-		text, _, err := harness.Output(exec.Command("git", "show", harness.PreviousRelease+":docs/"+name))
+		text, _, err := harness.Output(exec.Command("git", "show", "99cd2b25:docs/"+name))
 		harness.Must(t, err)
 		return page{name, string(text)}
 	}

@@ -118,6 +118,25 @@ func invoices(a answers) (lines []string) {
 	return lines
 }
 
+func statements(a answers) (lines []string) {
+	for _, row := range a.Books.Usage.m.GetRows() {
+		if p := row.GetPeriod(); p.Overage != nil {
+			lines = append(lines, fmt.Sprintf("statement of %s from %v: plan %q includes %v, overage %v, closing balance %v",
+				row.GetId(), p.GetStart().AsTime(), p.GetPlan(), p.GetIncluded(), p.GetOverage(), p.GetClosingBalance()))
+		}
+	}
+	return lines
+}
+
+func holds(a answers) (lines []string) {
+	for _, row := range a.Books.Usage.m.GetRows() {
+		if row.GetHeld() != 0 {
+			lines = append(lines, fmt.Sprintf("%s has holds of %v", row.GetId(), row.GetHeld()))
+		}
+	}
+	return lines
+}
+
 func closedPeriods(a answers) (lines []string) {
 	for _, p := range a.Books.Payers {
 		for _, closed := range p.Answer.m.GetClosedPeriods() {

@@ -23,7 +23,7 @@ const (
 )
 
 // customerRules returns the rules of the customers. Their calendar month does not end during the test. The bucket
-// names no algorithm, so the newest cluster version makes it a fixed window.
+// names no algorithm, so it is a fixed window from release 0.13.0 on.
 func customerRules(t *testing.T) string {
 	t.Helper()
 	zone := "UTC"

@@ -18,7 +18,7 @@ import (
 )
 
 // A sample has the answers from before its migration. This file names all that the migration may change in them.
-// The tests that compare everything hold the cluster at quota.OldestVersion, because the newest one edits the rules.
+// The tests that compare everything ask before the leader has written the new defaults into the rules.
 
 func (a answers) version() quota.ClusterVersion {
 	return quota.ClusterVersion(a.Status.m.GetClusterVersion()).OrFirst()
@@ -61,11 +61,15 @@ func TestTheBooksOutlastTheNewestVersion(t *testing.T) {
 		}
 		time.Sleep(5 * time.Second) // the edit waits for the regions to adopt the upgrade
 		have := ask(t, quoratev1.NewAdminClient(conn), want.Customers)
-		if slices.Equal(documents(have), documents(want)) {
-			t.Error("the rules have not got the defaults")
+		hadDefaults := want.version() >= quota.DefaultsVersion
+		if isSame := slices.Equal(documents(have), documents(want)); isSame != hadDefaults {
+			t.Errorf("the rules of version %d are now %v", want.version(), documents(have))
 		}
 		have.Books = askBooks(t, conn, want.Books.Payers)
 		compare(t, have, want, records, use, edits, charges, closedPeriods, events, blocks)
+		if hadDefaults {
+			compare(t, have, want, invoices, statements, holds)
+		}
 	})
 }
 
@@ -79,10 +83,11 @@ func charges(a answers) (lines []string) {
 	return lines
 }
 
-// withoutPrepaidMonths removes the dates that the period of a prepaid budget gets, if it had none in the sample.
-func (b *books) withoutPrepaidMonths(t *testing.T, sample answers) {
+// withoutNewDates removes the dates that a period gets if it had none in the sample: that of a prepaid budget, and of a
+// token bucket that becomes a fixed window.
+func (b *books) withoutNewDates(t *testing.T, sample answers) {
 	t.Helper()
-	if sample.version() >= quota.EnforcementVersion {
+	if sample.version() >= quota.DefaultsVersion {
 		return
 	}
 	for _, row := range b.Usage.m.GetRows() {

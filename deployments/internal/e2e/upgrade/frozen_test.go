@@ -40,6 +40,7 @@ var frozen = map[string]string{
 	"41fc1d2d": "581005536ab6f8efca51c1c3cfab6c4f3e68cea95624a7d71d251e73d60b9770",
 	"1e72dec5": "96f590c1f874903926842deaae74a6cda55b89b34e810468960ec6a9af672558",
 	"99cd2b25": "1ed0bf9368e5880de6d128eb24f9bb8331962ce2297d244541ec8764ccd90b4a",
+	"bc368ec4": "640790daf2cbb1ff4f5ed8f3d4aba98312485d895ca3a3dd833747eb56ad9aac",
 }
 
 // eachRelease runs a test on the archive of each release.
@@ -120,12 +121,15 @@ func compareBooks(t *testing.T, conn grpc.ClientConnInterface, want answers, mor
 		return
 	}
 	have := answers{Books: askBooks(t, conn, want.Books.Payers)}
-	have.Books.withoutPrepaidMonths(t, want)
+	have.Books.withoutNewDates(t, want)
+	if want.version() >= quota.DefaultsVersion {
+		more = append(more, statements, holds, events)
+	}
 	compare(t, have, want, append(more, records, use, edits, invoices, closedPeriods, blocks)...)
 	repeatTopUps(t, conn, want.Books.Payers)
 }
 
-// A backup has no events, and not what customers have used of rates.
+// A backup lacks what customers have used of rates, and before cluster version 15 the events.
 func TestABackupOpensWhole(t *testing.T) {
 	eachRelease(t, func(t *testing.T, archive fs.FS) {
 		text, err := fs.ReadFile(archive, "backup.json")

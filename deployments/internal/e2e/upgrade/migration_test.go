@@ -19,12 +19,17 @@ import (
 )
 
 // Release 0.1.0 has the usage of monthly limits only in the regions, so the migration must wait for the late one.
+// That one is also slow to move its usage, which would be lost if the monthly bucket became a fixed window meanwhile.
 func TestStopReplaceStartFromTheFirstRelease(t *testing.T) {
 	r := &rollout{old: released(t, "2816024"), next: present(t)}
 	t.Parallel() // after the builds, which would starve a cluster under load
+	slow := newSlowScans(t, redistest.Run(t))
 	r.cluster = startCluster(t, live.Options{
 		Binaries: string(r.old), Rules: customerRules(t),
-		Regions: []live.RegionSpec{{Name: "eu", Store: live.StoreRedis}, {Name: "us", Store: live.StoreRedis}},
+		Regions: []live.RegionSpec{
+			{Name: "eu", Store: live.StoreRedis, RedisURL: slow.url()},
+			{Name: "us", Store: live.StoreRedis},
+		},
 	})
 	r.customers = newCustomers(r.World)
 	r.playStopped(t, []step{
@@ -42,9 +47,10 @@ func TestStopReplaceStartFromTheFirstRelease(t *testing.T) {
 		{"the leader waits for the right", r.leaderWaitsFor("agent eu-1 of region eu cannot find usage: " +
 			`its Redis user "default" lacks +scan`)},
 		{"the user gets it", r.changeRights("eu", "+scan")},
-		{"the leader migrates", r.hasVersion(quota.OldestVersion)},
+		{"the leader migrates", r.hasVersion(quota.NewestVersion)},
+		{"the region takes seconds to find its usage", slow.endAfterRetries},
+		{"the rules get their defaults", r.rulesHaveDefaults},
 		{"the invoices are exact", r.invoicesAreExact},
-		{"the cluster version is raised", r.upgrade},
 		{"an old agent is refused", r.oldAgentIsRefused},
 		{"monthly customers get the rest of their limits, and no more", r.spendTheRest},
 		{"the invoices are exact", r.invoicesAreExact},
@@ -75,6 +81,7 @@ func TestStopReplaceStartWithOpenReservations(t *testing.T) {
 		{"the new coordinators start", r.startCoordinators},
 		{"the leader migrates without the regions", r.hasVersion(quota.NewestVersion)},
 		{"the agents start", r.startAgents("eu", "us")},
+		{"the rules get their defaults", r.rulesHaveDefaults},
 		{"the invoices are exact", r.invoicesAreExact},
 		{"old top-ups count once", r.topUpsCountOnce},
 		{"reservations settle rightly", r.reservationsSettleRightly},

@@ -103,12 +103,7 @@ func charged(b *books, track *live.Track) (sum quota.Tokens) {
 
 // exportIsTheSame compares the books with those of the old release. No monthly customer has asked since.
 func (r *rollout) exportIsTheSame(t *testing.T) {
-	compare(t, r.export(t), r.exported, records, use, edits, invoices, events)
-}
-
-// amountsAreTheSame is exportIsTheSame after the upgrade, which gives the periods of token buckets their dates.
-func (r *rollout) amountsAreTheSame(t *testing.T) {
-	compare(t, r.export(t), r.exported, records, use, edits, charges, events)
+	compare(t, r.export(t), r.exported, records, use, edits, invoices, statements, holds, events)
 }
 
 func (r *rollout) topUpsCountOnce(t *testing.T) { repeatTopUps(t, r.dialLeader(t), r.payers) }
