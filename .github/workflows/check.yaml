@@ -16,3 +16,12 @@ jobs:
         with: {node-version: 20}
       - uses: mamba-org/setup-micromamba@v2   # for Valkey
       - run: .ci/run
+  # A job of its own, because its verdict changes without a commit.
+  vulncheck:
+    if: github.event_name == 'push'
+    runs-on: ubuntu-latest
+    steps:
+      - uses: actions/checkout@v5
+      - uses: actions/setup-go@v6   # the toolchain that a release is built with
+        with: {go-version-file: go.mod}
+      - run: make vulncheck
