@@ -27,19 +27,16 @@ type Line struct {
 
 // Customer keeps the books of one customer. The zero value is a new one.
 type Customer struct {
-	// Custom is their custom limit, or nil.
-	Custom *int64
-	// Temporary has the temporary limits of plans, by name.
-	Temporary map[string]int64
+	Terms
+	Temporary TemporaryLimits
 	// Missing is the part of the chargebacks that the credit has lacked.
 	Missing int64
 
-	// credit includes what the running period would take of it.
-	credit int64
+	// account is restated whenever it is read.
+	account Account
 	// plan is that of the last call. It outlasts the period.
 	plan    Plan
 	largest Plan
-	charged int64
 	seats   Seats
 }
 
@@ -50,34 +47,25 @@ func (c *Customer) Call(plan Plan, cost int64, isInFirstHour bool) {
 	if !isInFirstHour && plan.outranks(c.largest) {
 		c.largest = plan
 	}
-	c.charged += cost
+	c.account.Charge(cost, c.limitOf(plan))
 	c.seats.Serve(cost, c.limitOf(plan))
 }
 
-func (c *Customer) limitOf(plan Plan) int64 {
-	if c.Custom != nil {
-		return *c.Custom
-	}
-	if limit, isSet := c.Temporary[plan.Name]; isSet {
-		return limit
-	}
-	return plan.Limit
-}
+func (c *Customer) limitOf(plan Plan) int64 { return c.CustomOr(c.Temporary.LimitOf(plan)) }
 
 // Refund takes back a cost of the running period.
-func (c *Customer) Refund(amount int64) { c.charged -= amount }
+func (c *Customer) Refund(amount int64) { c.account.Refund(amount) }
 
 // Import records usage that another system has billed.
 func (c *Customer) Import(used int64) { c.seats.Imported += used }
 
 // TopUp adds credit.
-func (c *Customer) TopUp(amount int64) { c.credit += amount }
+func (c *Customer) TopUp(amount int64) { c.account.TopUp(amount) }
 
 // Chargeback takes back credit, as far as it is unspent.
 func (c *Customer) Chargeback(amount int64) {
-	taken := min(amount, c.Line().Balance)
-	c.credit -= taken
-	c.Missing += amount - taken
+	c.account.Restate(c.Line().Included)
+	c.Missing += c.account.TopUp(-amount)
 }
 
 // Reset starts the limit again. What was included stays so.
@@ -89,20 +77,21 @@ func (c *Customer) Line() Line {
 	if c.largest.outranks(plan) {
 		plan = c.largest
 	}
-	l := Line{Plan: plan.Name, Charged: c.charged}
-	l.Included = min(c.charged, c.seats.Entitlement(c.limitOf(plan)))
-	l.FromBalance = min(c.charged-l.Included, c.credit)
-	l.Overage = c.charged - l.Included - l.FromBalance
-	l.Balance = c.credit - l.FromBalance
-	return l
+	a := c.account
+	included := min(a.Charged, c.seats.Entitlement(c.limitOf(plan)))
+	a.Restate(included)
+	return Line{
+		Plan: plan.Name, Charged: a.Charged, Included: included, FromBalance: a.Paid,
+		Overage: a.Charged - included - a.Paid, Balance: a.Balance,
+	}
 }
 
 // Close ends the running period, and returns its statement.
 func (c *Customer) Close() Line {
 	l := c.Line()
-	c.credit = l.Balance
+	c.account.Restate(l.Included)
+	c.account.Close()
 	c.largest = Plan{}
-	c.charged = 0
 	c.seats = Seats{}
 	return l
 }

@@ -1,10 +1,16 @@
-// Package bookkeeper computes invoices the slow way, from all calls of a customer in their true order. Tests compare
-// the lines of the export with it. It imports no other package of this module, so it shares no code with the books. It
+// Package bookkeeper is the reference for a customer's limit and credit, from which all checkers of budgets take both.
+// It follows docs/reference/billing.md, and imports only the standard library, so it shares no code with the books. It
 // is for quorate's own tests, and may change at any time.
+//
+//	Terms     which limit applies to a request
+//	Limit     the range of that limit, for a checker that sees only what is booked
+//	Account   what the credit pays and gets back, and what is left
+//	Seats     how much a period's limits include
+//	Customer  the invoices that follow from these, computed the slow way from all calls in their true order
 //
 // A limit of N is the seats 1 to N. Imported usage sits on the first ones. Every other token takes the highest free
 // seat of the limit under which it was served, or of the period's own limit. Seated tokens are included. The credit
 // pays for the others, and the rest is overage.
 //
-// Amounts can be in any one unit.
+// Amounts can be in any one unit, and so can times.
 package bookkeeper

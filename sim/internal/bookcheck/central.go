@@ -7,6 +7,7 @@ import (
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/coordinator/quota/usage"
 	"github.com/quorate/quorate/coordinator/rules"
+	"github.com/quorate/quorate/sim/check/bookkeeper"
 )
 
 const (
@@ -23,11 +24,9 @@ const (
 // account is the per-key state that a backup includes: two reference limiters that see each charge when it is booked.
 // Where the books have latitude, one takes the strictest permitted choice and the other the most lenient.
 type account struct {
-	limit           *rules.Limit  // nil while no rule counts the key
-	lastLimit       *rules.Limit  // the last non-nil limit
-	custom          *quota.Tokens // the limit of the record, or nil
-	chosenAt        quota.Micros  // time of the request that chose the plan
-	at              quota.Micros  // the time to which the account has advanced
+	limit           *rules.Limit // nil while no rule counts the key
+	lastLimit       *rules.Limit // the last non-nil limit
+	at              quota.Micros // the time to which the account has advanced
 	strict, lenient central
 	// unmatchedRefunds are refunds that matched no charge in lenient. They may offset charges made up to reach.
 	unmatchedRefunds []booking
@@ -40,19 +39,14 @@ type account struct {
 	held quota.Tokens
 	// included is a lower bound on what the limits of the running period have included so far, before refunds.
 	included quota.Tokens
-	// credit is the most that corrections have added to the balance, for the overage of closed periods.
-	credit quota.Tokens
+	// funds has only a balance: the most that corrections have added, for the overage of closed periods.
+	funds bookkeeper.Account
 	// mayCorrect has the refunds of the running period that may wait for their charges until it has closed.
 	mayCorrect []booking
 	// holds are the booked entries of holds and their releases.
 	holds []usage.Entry
 	// period is the last fixed window. It closes at its end, even if the key has another algorithm by then.
 	period rules.Window
-	// deleted is set if the idle account was deleted after a plan was chosen, so any entry may choose the next.
-	deleted bool
-	// smallestPlan is the lowest limit above 0 among the plans of a counter, with their temporary limits, or else 0.
-	smallestPlan quota.Tokens
-	plan
 }
 
 func (a account) clone() account {
@@ -64,30 +58,16 @@ func (a account) clone() account {
 	return a
 }
 
-// effectiveLimit returns the custom limit, or else the chosen plan's, or else defaultLimit.
-func (a *account) effectiveLimit() quota.Tokens {
-	if a.custom != nil {
-		return *a.custom
-	}
-	if a.chosen > 0 && a.limit.Chosen() {
-		return a.chosen
-	}
-	return a.defaultLimit()
-}
-
-// defaultLimit returns the limit while no request has named a plan. A temporary limit can raise it above the rule's.
-func (a *account) defaultLimit() quota.Tokens { return max(a.limit.Burst, a.smallestPlan) }
-
 // refillIn returns the tokens that a bucket with some limit refills in d, or 0 for a window.
-func (a *account) refillIn(d quota.Micros, limit quota.Tokens) float64 {
-	if a.limit.LongestWindow() > 0 {
+func (h *history) refillIn(d quota.Micros, limit quota.Tokens) float64 {
+	if h.limit.LongestWindow() > 0 {
 		return 0
 	}
-	tokens := a.limit.Rate.Tokens
-	if a.limit.Chosen() || a.custom != nil {
+	tokens := h.limit.Rate.Tokens
+	if h.limit.Chosen() || h.granted.Custom != nil {
 		tokens = limit
 	}
-	return float64(tokens) * float64(d) / float64(a.limit.Rate.Per)
+	return float64(tokens) * float64(d) / float64(h.limit.Rate.Per)
 }
 
 // sameAlgorithm reports whether two limits have the same algorithm and windows.
@@ -170,17 +150,15 @@ func (c *central) free(refund float64, made quota.Micros) (rest float64) {
 	return refund
 }
 
-// advance moves time from a.at to now. Bookings leave a window with a delay of late. A bucket does not refill for the
+// advance moves time from h.at to now. Bookings leave a window with a delay of late. A bucket does not refill for the
 // time before a booking.
-func (c *central) advance(
-	a *account, limit quota.Tokens, now, late quota.Micros, windowAt func(quota.Micros) quota.Micros,
-) {
-	if a.limit.LongestWindow() > 0 {
-		from := windowAt(now) - late
+func (c *central) advance(h *history, limit quota.Tokens, now, late quota.Micros) {
+	if h.limit.LongestWindow() > 0 {
+		from := h.windowAt(now) - late
 		for len(*c) > 0 && (*c)[0].at < from {
 			*c = (*c)[1:]
 		}
 	} else if len(*c) > 0 {
-		*c = central{{now, max(0, c.sum()-a.refillIn(now-(*c)[0].at, limit)), c.latest()}}
+		*c = central{{now, max(0, c.sum()-h.refillIn(now-(*c)[0].at, limit)), c.latest()}}
 	}
 }

@@ -8,8 +8,19 @@ import (
 	"github.com/quorate/quorate/sim/internal/tolerance"
 )
 
-// A refund for a closed period is a correction. The period's invoice stands, so as much of it as was overage becomes
-// credit. The checker does not know that overage, and allows for the whole refund.
+// A refund for a closed period is a correction, which can become credit. The checker does not know how much of that
+// period was overage, and so allows for any amount.
+
+// credit returns the most that the balance can have.
+func (a *account) credit() quota.Tokens { return quota.Tokens(a.funds.Balance) }
+
+// mostLeft returns the most that is left of a limit and the credit, beside some holds.
+func (a *account) mostLeft(limit int64, held quota.Tokens) quota.Tokens {
+	most := a.funds
+	most.Used = int64(a.lenient.used())
+	most.Held = int64(held)
+	return quota.Tokens(most.Left(limit))
+}
 
 // mayBeClosed reports whether the books may have closed the period of a charge.
 func (h *history) mayBeClosed(made, now quota.Micros) bool {
@@ -20,7 +31,7 @@ func (h *history) mayBeClosed(made, now quota.Micros) bool {
 // that doubt favours the customer.
 func (h *history) noteCorrection(step int, refund quota.Tokens) {
 	if h.mayBeBilled || h.limit == nil {
-		h.credit += refund
+		h.funds.Correct(int64(refund), math.MaxInt64)
 		h.recordLimit(step)
 	}
 }
@@ -42,7 +53,7 @@ func (h *history) correctByWaitingRefunds(step int, now quota.Micros) {
 // higher limit, nor for what the period's statement still includes, so it admits requests until that is used up too.
 // Cap still holds each allowance to the lower limit and the credit.
 func (h *history) fundedSince(from quota.Micros) quota.Tokens {
-	if h.credit == 0 {
+	if h.credit() == 0 {
 		return 0
 	}
 	var highest quota.Tokens
@@ -54,5 +65,5 @@ func (h *history) fundedSince(from quota.Micros) quota.Tokens {
 			break
 		}
 	}
-	return highest + h.credit
+	return highest + h.credit()
 }

@@ -1,5 +1,5 @@
 // Package bookcheck audits budgets. It sees charges, edits, records, faults, and which batches are booked. It reads no
-// account of the books, and shares no arithmetic with them. It checks these guarantees:
+// account of the books, and takes limits and credit from package bookkeeper. It checks these guarantees:
 //
 //	Bound   In every span all regions together admit no more than the algorithm allows. The limit of a span is the highest one
 //	        since the books have checked the allowance of its last admission. A lower limit counts once the books say

@@ -61,7 +61,7 @@ func (s *Store) checkLocalFirst(ch *charge, a *usage.Check, v *usage.Verdict) {
 		s.c.Violate("Heard", "%s admits %v of %s beyond its allowance, without complete hints", s.region, ch.net, ch.key)
 	}
 	limit := a.Limit
-	if h := s.c.historyOf(ch.key); h.hadRecord || h.credit > 0 { // the region may have heard of any of its limits
+	if h := s.c.historyOf(ch.key); h.hadRecord || h.credit() > 0 { // the region may have heard of any of its limits
 		limit = max(limit, h.highestEver())
 	}
 	if used := s.knownUse(ch); used+a.Need > limit {

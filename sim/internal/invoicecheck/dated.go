@@ -15,13 +15,12 @@ func (a *Auditor) checkSheet(c *customerState, s *Step, ended []Period) {
 	if s.After.Running.Start != c.last.Running.Start {
 		c.recent = []Charge{{Net: -max(0, unplaced)}} // pending refunds can match the new charges
 	}
-	short := want.shortfall(s.Order)
-	want.follow(s.Order)
+	short := want.follow(s.Order)
 	have := s.After.sheet()
 	var collected int64
 	if !s.Order.Removes {
 		collected = c.last.Missing + short - s.After.Missing
-		have.balance += collected
+		have.Balance += collected
 		if collected < 0 {
 			a.fail("Fund", c, "after %+v take-backs lack %v, which is too much", s.Order, tokens(s.After.Missing))
 		}
@@ -51,8 +50,8 @@ func (a *Auditor) checkSheet(c *customerState, s *Step, ended []Period) {
 func (a *Auditor) compareWithoutPayments(c *customerState, s *Step, want, have sheet) {
 	want = want.withoutPayments()
 	have = have.withoutPayments()
-	if want.used <= have.used && have.used <= want.used+c.line.excessAtReset {
-		want.used = have.used
+	if want.Used <= have.Used && have.Used <= want.Used+c.line.excessAtReset {
+		want.Used = have.Used
 	}
 	a.compare(c, s, want, have)
 }
@@ -77,7 +76,7 @@ func (a *Auditor) checkMerge(c *customerState, s *Step, before, after sheet, unp
 		a.fail("Bill", c, "the merge of %+v has refunded %v instead of 0 to %v: %+v has become %+v",
 			s.Merged, tokens(refunded), tokens(refunds), before, after)
 	}
-	added := after.used + after.paid - before.used - before.paid
+	added := after.Used + after.Paid - before.Used - before.Paid
 	if most := costs + max(0, booked); added > most {
 		a.fail("Bill", c, "the merge of %+v has added %v of usage instead of at most %v: %+v has become %+v",
 			s.Merged, tokens(added), tokens(most), before, after)
@@ -118,27 +117,24 @@ func (c *customerState) booked(x sheet, s *Step, collected int64) sheet {
 		case charge.Net < 0:
 			refunds = append(refunds, charge)
 		case s.After.ByPlan: // a balance pays nothing that the request's own plan had room for
-			x.charge(charge.Net, max(limit, charge.Plan))
+			x.Charge(charge.Net, max(limit, charge.Plan))
 		default:
-			x.charge(charge.Net, limit)
+			x.Charge(charge.Net, limit)
 		}
-		balance := x.balance
+		balance := x.Balance
 		for i := range refunds {
 			refunds[i].Net = -x.placeRefund(&s.After, corrected, refunds[i])
 		}
-		taken := min(x.balance-balance, collected-withheld)
-		x.balance -= taken
+		taken := min(x.Balance-balance, collected-withheld)
+		x.Balance -= taken
 		withheld += taken
 	}
-	x.balance += withheld
+	x.Balance += withheld
 	for _, refund := range refunds {
-		x.charged += refund.Net // an unmatched refund must be unplaced, so this fails
+		x.Charged += refund.Net // an unmatched refund must be unplaced, so this fails
 	}
 	return x
 }
-
-// shortfall returns the part of a top-up reversal that the balance cannot cover.
-func (x sheet) shortfall(o Order) int64 { return max(0, -o.Amount-x.balance) }
 
 // placeRefund applies a refund to the periods that may contain its charge, oldest first. A period with charges from a
 // fast clock may have absorbed the refunds of later periods, so the remainder goes to those.
@@ -153,7 +149,9 @@ func (x *sheet) placeRefund(after *Statement, corrected map[int64]Correction, ch
 			}
 		}
 	}
-	refund -= x.refund(refund)
+	ofRunning := min(refund, x.Charged)
+	x.Refund(ofRunning)
+	refund -= ofRunning
 	for _, p := range slices.Backward(following) {
 		refund -= x.correct(after.Closed, corrected, p.Start, refund)
 	}
@@ -195,7 +193,7 @@ func (c *customerState) leftBy(made int64) (left int64) {
 
 // owed returns the invoice total of the current period.
 func (x sheet) owed() int64 {
-	owed := x.charged
+	owed := x.Charged
 	for _, correction := range x.corrections {
 		owed -= correction.Refunded
 	}
@@ -204,7 +202,7 @@ func (x sheet) owed() int64 {
 
 // funds returns the balance without the current period's payments and refunds.
 func (x sheet) funds() int64 {
-	funds := x.balance + x.paid
+	funds := x.Balance + x.Paid
 	for _, correction := range x.corrections {
 		funds -= correction.ToBalance
 	}

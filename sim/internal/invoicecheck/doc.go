@@ -1,6 +1,6 @@
 // Package invoicecheck audits what a company's customers are charged, as an accountant would: from what the company
-// has done and what its export says. Of this module it imports only package bookkeeper, so it shares no code with
-// the books.
+// has done and what its export says. It takes limits and credit from package bookkeeper, and imports nothing else
+// of this module, so it shares no code with the books.
 //
 // After each log entry it gets a Step: what has happened to a customer, and their statement afterwards. It
 // checks these guarantees:

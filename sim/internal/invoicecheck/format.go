@@ -138,10 +138,10 @@ func (o Order) String() string {
 
 func (x sheet) String() string {
 	var f fields
-	f.add(true, "charged %v", tokens(x.charged))
-	f.amount("paid", x.paid)
-	f.amount("used", x.used)
-	f.amount("balance", x.balance)
+	f.add(true, "charged %v", tokens(x.Charged))
+	f.amount("paid", x.Paid)
+	f.amount("used", x.Used)
+	f.amount("balance", x.Balance)
 	f.add(len(x.corrections) > 0, "corrections %v", corrections(x.corrections))
 	return f.text()
 }

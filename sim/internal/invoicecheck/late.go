@@ -55,7 +55,7 @@ func (a *Auditor) checkLate(c *customerState, s *Step, plain sheet, waiting int6
 		return false
 	}
 	taken := s.After.booked()
-	covered := plain.used + plain.paid - taken
+	covered := plain.Used + plain.Paid - taken
 	if covered < least-refunds-c.line.excessAtReset || covered > most+waiting {
 		a.fail("Late", c, "earlier periods have covered %v of %+v, instead of %v to %v: %+v",
 			tokens(covered), s.Charges, tokens(least-refunds), tokens(most+waiting), s.After)

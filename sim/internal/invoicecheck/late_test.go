@@ -1,6 +1,12 @@
 package invoicecheck
 
-import "testing"
+import (
+	"testing"
+
+	"github.com/quorate/quorate/sim/check/bookkeeper"
+)
+
+func sheetWith(used int64) sheet { return sheet{Account: bookkeeper.Account{Used: used}} }
 
 func TestLateUsageUsesWhatItsPeriodHadLeftOnce(t *testing.T) {
 	// The closed period has 30 left. The running one gets 10 of its own, 20 late twice, and the refund of both.
@@ -25,7 +31,7 @@ func TestLateUsageUsesWhatItsPeriodHadLeftOnce(t *testing.T) {
 				Closed:  []Period{{Start: 10, End: 20, Limit: 100, Charged: 70}},
 				Running: Period{Start: 20, End: 30, Limit: 100}, Used: used,
 			}}
-			a.checkLate(c, &s, sheet{used: max(0, c.last.Used+charges[i].Net)}, 0)
+			a.checkLate(c, &s, sheetWith(max(0, c.last.Used+charges[i].Net)), 0)
 			c.last = s.After
 		}
 		if broken != tc.broken {
@@ -52,12 +58,12 @@ func TestARefundBeforeItsLateChargeLeavesRoomInThePeriod(t *testing.T) {
 				Closed:  []Period{{Start: 10, End: 20, Limit: 100, Charged: 70}},
 				Running: Period{Start: 20, End: 30, Limit: 100},
 			}}
-			a.checkLate(c, &s, sheet{used: 10}, tc.waiting)
+			a.checkLate(c, &s, sheetWith(10), tc.waiting)
 			c.last = s.After
 
 			s.Charges = []Charge{{Net: 25, Made: 16, Latest: 16}}
 			s.After.Used = used
-			a.checkLate(c, &s, sheet{used: 25}, 0)
+			a.checkLate(c, &s, sheetWith(25), 0)
 			if broken != want {
 				t.Errorf("%s, with %d used: broken is %t", name, used, broken)
 			}
@@ -76,12 +82,12 @@ func TestARefundIsSubtractedFromOnlyOneLateCharge(t *testing.T) {
 			Closed:  []Period{{Start: 10, End: 20, Limit: 100, Charged: 40}},
 			Running: Period{Start: 20, End: 30, Limit: 100},
 		}}
-		a.checkLate(c, &s, sheet{used: 40}, 0)
+		a.checkLate(c, &s, sheetWith(40), 0)
 		c.last = s.After
 
 		s.Charges = []Charge{{Net: 45, Made: 16, Latest: 16}}
 		s.After.Used = used
-		a.checkLate(c, &s, sheet{used: 45}, 0)
+		a.checkLate(c, &s, sheetWith(45), 0)
 		if broken != want {
 			t.Errorf("with %d used: broken is %t", used, broken)
 		}

@@ -1,9 +1,9 @@
 package invoicecheck
 
 import (
-	"cmp"
 	"maps"
 	"math"
+	"reflect"
 	"slices"
 
 	"github.com/quorate/quorate/sim/check/bookkeeper"
@@ -45,7 +45,7 @@ type runningLine struct {
 
 type datedTerms struct {
 	since int64
-	Terms
+	bookkeeper.Terms
 }
 
 func (l lineState) clone() lineState {
@@ -55,20 +55,12 @@ func (l lineState) clone() lineState {
 	return l
 }
 
-// limitOf returns the limit of a request that names a plan, or 0.
-func (t Terms) limitOf(plan int64) int64 {
-	if t.HasCustom {
-		return t.Custom
-	}
-	return cmp.Or(plan, t.Rule)
-}
-
 // limitsOf returns the range of the limits under which an entry was served.
 func (l *lineState) limitsOf(charge Charge) bounds {
 	b := bounds{least: math.MaxInt64}
 	isSettled := true
 	for _, t := range slices.Backward(l.terms) {
-		b.least = min(b.least, t.limitOf(charge.Plan))
+		b.least = min(b.least, t.LimitOf(charge.Plan))
 		if t.since < charge.Made {
 			break
 		}
@@ -83,7 +75,7 @@ func (l *lineState) limitsOf(charge Charge) bounds {
 
 func (l *lineState) highestLimit() (highest int64) {
 	for _, t := range l.terms {
-		highest = max(highest, t.Rule, t.Custom)
+		highest = max(highest, t.Rule, t.CustomOr(0))
 	}
 	return highest
 }
@@ -99,7 +91,7 @@ func (l *lineState) noteLateLimit(p Period, charge Charge) {
 // beginLine follows the end of a period, the terms and the order of a step.
 func (c *customerState) beginLine(s *Step, ended []Period) {
 	l := &c.line
-	if n := len(l.terms); n == 0 || l.terms[n-1].Terms != s.Terms {
+	if n := len(l.terms); n == 0 || !reflect.DeepEqual(l.terms[n-1].Terms, s.Terms) {
 		l.terms = append(l.terms, datedTerms{s.Now, s.Terms})
 	}
 	was := c.last.Running
@@ -148,8 +140,11 @@ func (a *Auditor) checkLine(c *customerState, s *Step) {
 		a.fail("Line", c, "after %+v and %+v the period %+v should include %v to %v",
 			s.Order, s.Charges, p, tokens(least), tokens(most))
 	}
-	if p.Overage > 0 && s.After.Balance > 0 {
-		a.fail("Line", c, "the period %+v has overage beside a balance of %v", p, tokens(s.After.Balance))
+	restated := s.After.account()
+	restated.Restate(p.Included)
+	if restated.Paid != p.Paid {
+		a.fail("Line", c, "the balance should pay %v of the period %+v, and keep %v instead of %v",
+			tokens(restated.Paid), p, tokens(restated.Balance), tokens(s.After.Balance))
 	}
 	named, isKnown := s.Plans[p.Plan]
 	mayLackName := p.Plan == "" && (a.olderUntil != 0 || a.hasUnnamedImport)
@@ -216,7 +211,7 @@ func (l *lineState) planOf(s *Step) bounds {
 
 // entitlement returns the range of what the running period's own limits include.
 func (l *lineState) entitlement(s *Step, plan bounds) bounds {
-	own := bounds{s.Terms.limitOf(plan.least), s.Terms.limitOf(plan.most)}
+	own := bounds{s.Terms.LimitOf(plan.least), s.Terms.LimitOf(plan.most)}
 	if s.After.Uncounted {
 		own = bounds{most: max(plan.most, l.highestLimit())}
 	}

@@ -1,6 +1,10 @@
 package invoicecheck
 
-import "slices"
+import (
+	"slices"
+
+	"github.com/quorate/quorate/sim/check/bookkeeper"
+)
 
 // A customer's limit follows from what the company has done: its rules, its changes of the record, and the plans that
 // its requests name. The export is compared with that, and can raise no bound.
@@ -21,10 +25,10 @@ func (cust *Customer) SetCustomLimit(limit int64) { cust.custom = &limit }
 func (cust *Customer) RemoveCustomLimit() { cust.custom = nil }
 
 // Terms returns what the customer is granted now.
-func (cust *Customer) Terms() Terms {
-	t := Terms{Rule: slices.Min(cust.plans), HasCustom: cust.custom != nil}
-	if t.HasCustom {
-		t.Custom = *cust.custom
+func (cust *Customer) Terms() bookkeeper.Terms {
+	t := bookkeeper.Terms{Custom: cust.custom}
+	if len(cust.plans) > 0 {
+		t.Rule = slices.Min(cust.plans)
 	}
 	return t
 }
@@ -32,15 +36,10 @@ func (cust *Customer) Terms() Terms {
 // limitIn returns the limit of an account. The statement only says which of the offered plans the requests have chosen,
 // which checkPlan verifies. If it names none, the smallest counts.
 func (cust *Customer) limitIn(s *Statement) int64 {
-	switch {
-	case cust.custom != nil:
-		return *cust.custom
-	case len(cust.plans) == 0:
-		return 0
-	case slices.Contains(cust.plans, s.Running.Limit):
-		return s.Running.Limit
+	if slices.Contains(cust.plans, s.Running.Limit) {
+		return cust.Terms().LimitOf(s.Running.Limit)
 	}
-	return slices.Min(cust.plans)
+	return cust.Terms().LimitOf(0)
 }
 
 // checkLimit checks the limit that a statement shows.
@@ -58,7 +57,7 @@ func (cust *Customer) checkLimit(s *Statement) {
 // Left returns what an account has left of its limit and its balance, after its last Export.
 func (cust *Customer) Left(account string) int64 {
 	s := cust.accounts[account]
-	return max(0, max(0, cust.limitIn(&s)-s.Used)+s.Balance-s.Held)
+	return s.account().Left(cust.limitIn(&s))
 }
 
 // Ask records a request under one of the plans of Offer. at is on the agent's clock.

@@ -7,13 +7,14 @@ import (
 	"testing"
 )
 
-// A model that shares code with the product would share its bugs. The book-keeper is a model, too.
+// A model that shares code with the product would share its bugs. The book-keeper is a model, too, and so is
+// the auditor of invoices.
 func TestModelsImportOnlyTheStandardLibrary(t *testing.T) {
 	models, err := filepath.Glob("*model")
 	if err != nil || len(models) == 0 {
 		t.Fatalf("found no model: %v", err)
 	}
-	for _, dir := range append(models, "../../check/bookkeeper") {
+	for _, dir := range append(models, "../../check/bookkeeper", "../invoicecheck") {
 		model, err := build.ImportDir(dir, 0)
 		if err != nil {
 			t.Fatal(err)

@@ -12,19 +12,15 @@ type Account struct {
 	plan    string
 	blocked bool
 	// temporary has the temporary limits by plan, because each belongs to one descriptor.
-	temporary map[string]int64
+	temporary bookkeeper.TemporaryLimits
 	record    record
 	// hadTopUp and hadUsedImport outlast the record, as the ids of top-ups do.
 	hadTopUp, hadUsedImport bool
 
-	// used counts against the limit. It excludes what the balance has paid.
-	used    int64
-	balance int64
-	// held is the estimates of the open reservations, if the rule has periods.
-	held  int64
-	seats bookkeeper.Seats
-	// periods ends with the running one.
-	periods []Period
+	// books holds the estimates of the open reservations, if the rule has periods.
+	books   bookkeeper.Account
+	seats   bookkeeper.Seats
+	closed  []Period
 	metered int64
 	open    *reservation
 	margin  margin
@@ -35,7 +31,7 @@ type Period struct{ Charged, FromBalance int64 }
 
 // NewAccount returns the account of a new customer. It follows later edits of the rule.
 func NewAccount(rule *Rule) *Account {
-	return &Account{rule: rule, plan: Pro, temporary: map[string]int64{}, periods: []Period{{}}}
+	return &Account{rule: rule, plan: Pro, temporary: bookkeeper.TemporaryLimits{}}
 }
 
 // Plan returns the plan that the customer's requests name.
@@ -51,18 +47,10 @@ func (a *Account) SwitchPlan() {
 }
 
 // Limit returns what the customer's plan includes: see "Precedence" in docs/reference/rule-keys.md.
-func (a *Account) Limit() int64 {
-	if a.record.hasLimit {
-		return a.record.limit
-	}
-	return a.limitOf(a.plan)
-}
+func (a *Account) Limit() int64 { return a.record.CustomOr(a.limitOf(a.plan)) }
 
 func (a *Account) limitOf(plan string) int64 {
-	if n, ok := a.temporary[plan]; ok {
-		return n
-	}
-	return a.rule.limitOf(plan)
+	return a.temporary.LimitOf(bookkeeper.Plan{Name: plan, Limit: a.rule.limitOf(plan)})
 }
 
 // IsSuspended reports whether all requests are denied, whatever the custom limit and the balance are.
@@ -76,14 +64,12 @@ func (a *Account) IsSuspended() bool {
 	return a.rule.Plans && a.rule.limitOf(a.plan) == 0
 }
 
-func (a *Account) leftOfLimit() int64 { return max(0, a.Limit()-a.used) }
-
 // Left returns what a patient customer must get.
 func (a *Account) Left() int64 {
 	if a.IsSuspended() {
 		return 0
 	}
-	return max(0, a.leftOfLimit()+a.balance-a.held)
+	return a.books.Left(a.Limit())
 }
 
 // LeftOnSmallestPlan is Left for a customer whose plan no request has named yet. Regions hold their parts of this.
@@ -105,26 +91,24 @@ func (a *Account) Use(region string, hits int64) {
 	}
 }
 
-func (a *Account) running() *Period { return &a.periods[len(a.periods)-1] }
+func (a *Account) running() Period {
+	return Period{Charged: a.books.Charged, FromBalance: a.books.Paid}
+}
 
-// charge takes from the limit first, and then from the balance. Only a prepaid balance goes negative.
 func (a *Account) charge(hits, limit int64) {
-	included := min(hits, max(0, limit-a.used))
-	paid := min(a.balance, hits-included)
+	paid := hits
 	if a.rule.Algorithm == Prepaid && a.record.exists {
-		paid = hits
+		a.books.Prepay(hits)
+	} else {
+		paid = a.books.Charge(hits, limit)
 	}
-	a.used += hits - paid
-	a.balance -= paid
-	a.running().Charged += hits
-	a.running().FromBalance += paid
 	a.seats.Serve(hits, limit)
 	a.restate()
 	if a.open != nil {
 		a.open.paidSince += paid
 	}
 	if paid == 0 && !a.rule.HasPeriods() { // see docs/reference/billing.md#reservations-and-refunds
-		a.running().FromBalance = 0
+		a.books.Paid = 0
 	}
 }
 
@@ -136,15 +120,16 @@ func (a *Account) EndMonth() {
 }
 
 func (a *Account) closePeriod() {
-	a.used = 0
+	a.closed = append(a.closed, a.running())
+	a.books.Close()
 	a.seats = bookkeeper.Seats{}
 	a.margin.endPeriod()
-	a.periods = append(a.periods, Period{})
 }
 
 // Periods returns the rows of the export that are not empty, oldest first, if the rule has periods.
 func (a *Account) Periods() []Period {
-	return slices.DeleteFunc(slices.Clone(a.periods), func(p Period) bool { return p == Period{} })
+	all := append(slices.Clone(a.closed), a.running())
+	return slices.DeleteFunc(all, func(p Period) bool { return p == Period{} })
 }
 
 // Metered returns the total of the customer's meter, in all periods.

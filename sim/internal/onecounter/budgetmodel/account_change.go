@@ -1,9 +1,11 @@
 package budgetmodel
 
+import "github.com/quorate/quorate/sim/check/bookkeeper"
+
 // record is what a seller has stored about a customer.
 type record struct {
-	exists, hasLimit, hasAnchor bool
-	limit                       int64
+	exists, hasAnchor bool
+	bookkeeper.Terms
 }
 
 // keptPeriods is how many closed periods the export has.
@@ -19,7 +21,7 @@ func (a *Account) Allows(s Step) bool {
 		imported := a.ImportedUsage(s)
 		return !a.hadUsedImport && imported > 0 && (imported < least || imported > most)
 	case Renew, EndPeriod: // the final export must have all periods, also after the month's end
-		return len(a.periods) < keptPeriods
+		return len(a.closed)+1 < keptPeriods
 	case RemoveRecord:
 		return a.record.exists
 	case EndTemporary:
@@ -64,14 +66,14 @@ func (a *Account) changeRecord(s Step) {
 	a.record.exists = true
 	switch s.Op {
 	case SetLimit, ImportLimit:
-		a.setLimit(s.N)
+		a.record.Custom = new(s.N)
 	case ClearLimit:
-		a.record.hasLimit = false
+		a.record.Custom = nil
 	case TopUp, ImportBalance:
 		a.topUp(s.N)
 	case ImportUsed:
 		a.hadUsedImport = true
-		a.used += a.ImportedUsage(s)
+		a.books.Used += a.ImportedUsage(s)
 		a.seats.Imported += a.ImportedUsage(s)
 	case MoveAnchor:
 		a.record.hasAnchor = true
@@ -79,23 +81,17 @@ func (a *Account) changeRecord(s Step) {
 		a.record.hasAnchor = true
 		a.closePeriod()
 		if s.N > 0 {
-			a.setLimit(s.N)
+			a.record.Custom = new(s.N)
 		}
 	default:
 		panic("not a change of a customer: " + s.Op)
 	}
 }
 
-func (a *Account) setLimit(limit int64) {
-	a.record.hasLimit = true
-	a.record.limit = limit
-}
-
 // topUp adds to the balance. A reversal takes at most what is there, and claims the rest from the open reservation.
 func (a *Account) topUp(amount int64) {
 	a.hadTopUp = true
-	missing := max(0, -amount-max(0, a.balance))
-	a.balance += amount + missing
+	missing := a.books.TopUp(amount)
 	if a.open != nil {
 		a.open.claimed += missing
 	}
@@ -103,12 +99,12 @@ func (a *Account) topUp(amount int64) {
 
 func (a *Account) removeRecord() {
 	a.record = record{}
-	a.balance = 0
+	a.books.Balance = 0
 	if a.open != nil {
 		a.open.claimed = 0
 		a.open.paidSince = 0
 	}
 	if !a.rule.HasPeriods() {
-		a.running().FromBalance = 0
+		a.books.Paid = 0
 	}
 }

@@ -59,7 +59,7 @@ func (a *Account) Pass(d time.Duration) {
 	if m.planInDoubt {
 		m.noteLimit(max(a.limitOf(Pro), a.limitOf(Free)))
 	}
-	m.peakTotal = max(m.peakTotal, m.peakLimit+a.balance)
+	m.peakTotal = max(m.peakTotal, m.peakLimit+a.books.Balance)
 	m.refilled += a.refillIn(d)
 	a.restate()
 }
@@ -74,7 +74,7 @@ func (a *Account) mayRefillAsOtherPlan() bool {
 }
 
 func (a *Account) refillIn(d time.Duration) float64 {
-	if !a.rule.isBucket() || a.used == 0 {
+	if !a.rule.isBucket() || a.books.Used == 0 {
 		return 0
 	}
 	return float64(a.margin.peakLimit) * float64(d) / float64(year)
@@ -82,7 +82,7 @@ func (a *Account) refillIn(d time.Duration) float64 {
 
 // Used returns the bounds of what counts against the limit. They differ only if a bucket has refilled.
 func (a *Account) Used() (least, most int64) {
-	return a.used - int64(math.Ceil(a.margin.refilled)), a.used
+	return a.books.Used - int64(math.Ceil(a.margin.refilled)), a.books.Used
 }
 
 // Most returns the most that a region may admit within some time from now. Under a strict budget, that is also the most

@@ -28,7 +28,7 @@ func (a *Account) Reserve(region string, estimate int64) {
 		accountName: a.rule.accountName(), removals: len(a.rule.removedAs),
 	}
 	if a.rule.HasPeriods() {
-		a.held += estimate
+		a.books.Held += estimate
 	} else {
 		a.charge(estimate, a.Limit())
 	}
@@ -47,7 +47,7 @@ func (a *Account) IsReservationStranded() bool {
 // RefundDependsOnReport reports whether the balance has paid for requests before the last reservation. A refund then
 // returns that first, unless it is in the same report as its reservation, and just cancels a part of it.
 func (a *Account) RefundDependsOnReport() bool {
-	return a.open != nil && !a.rule.HasPeriods() && a.running().FromBalance > a.open.paidSince
+	return a.open != nil && !a.rule.HasPeriods() && a.books.Paid > a.open.paidSince
 }
 
 // Settle settles the last reservation. It does nothing if the customer has been erased since.
@@ -62,7 +62,7 @@ func (a *Account) Settle(actual int64) {
 	}
 	switch {
 	case a.rule.HasPeriods():
-		a.held -= r.estimate
+		a.books.Held -= r.estimate
 		a.margin.noteLimit(r.planLimit)
 		a.charge(actual, min(r.limit, a.Limit()))
 	case actual > r.estimate:
@@ -74,23 +74,17 @@ func (a *Account) Settle(actual int64) {
 
 // limitForLateCost returns the larger plan, if the plan or its limit has changed since the reservation.
 func (a *Account) limitForLateCost(r *reservation) int64 {
-	if !a.rule.Plans || a.record.hasLimit {
+	if !a.rule.Plans || a.record.Custom != nil {
 		return a.Limit()
 	}
 	return max(a.Limit(), r.planLimit, a.limitOf(r.plan))
 }
 
-// refund returns to the balance first.
+// refund returns to the balance first, where reversed top-ups collect what they have found missing.
 func (a *Account) refund(r *reservation, hits int64) {
-	running := a.running()
-	running.FromBalance = max(running.FromBalance, min(hits, r.paidSince))
-	toBalance := min(hits, running.FromBalance)
-	a.balance += toBalance
-	collected := max(0, min(toBalance, r.claimed, a.balance))
-	a.balance -= collected
-	a.noteCollected(collected)
-
-	a.used = max(0, a.used-(hits-toBalance))
-	running.Charged -= hits
-	running.FromBalance -= toBalance
+	a.books.Paid = max(a.books.Paid, min(hits, r.paidSince))
+	toBalance := a.books.Refund(hits)
+	claimed := min(toBalance, r.claimed)
+	missing := a.books.TopUp(-claimed)
+	a.noteCollected(claimed - missing)
 }

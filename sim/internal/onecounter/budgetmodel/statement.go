@@ -11,24 +11,18 @@ func (a *Account) restate() {
 	if a.rule.Algorithm != FixedWindow {
 		return
 	}
-	p := a.running()
-	paidBeyond := func(included int64) int64 { return min(max(0, p.Charged-included), p.FromBalance+a.balance) }
-	paid := paidBeyond(a.seats.Entitlement(a.Limit()))
-	highest := max(0, a.margin.peakLimit-a.seats.Imported) + a.margin.mostForgiven
-	a.margin.savedNow = max(a.margin.savedNow, paid-paidBeyond(highest))
-
-	more := paid - p.FromBalance
-	p.FromBalance = paid
-	a.balance -= more
-	a.used = max(0, a.used-more)
+	a.books.Restate(a.seats.Entitlement(a.Limit()))
+	atHighest := a.books
+	atHighest.Restate(max(0, a.margin.peakLimit-a.seats.Imported) + a.margin.mostForgiven)
+	a.margin.savedNow = max(a.margin.savedNow, a.books.Paid-atHighest.Paid)
 }
 
 // reset starts the limit again. What was included stays so.
 func (a *Account) reset() {
-	charged := a.running().Charged
+	charged := a.books.Charged
 	a.margin.mostForgiven = min(charged, a.margin.mostForgiven+a.margin.peakLimit)
 	a.seats = bookkeeper.Seats{Forgiven: min(charged, a.seats.Entitlement(a.Limit()))}
-	a.used = 0
+	a.books.Used = 0
 }
 
 // CreditInDoubt returns by how much the balance can be higher than the model's, and a period's payment differ.
@@ -37,8 +31,8 @@ func (a *Account) CreditInDoubt() int64 { return a.margin.savedBefore + a.margin
 // recyclable returns how much more than Left a customer can spend bit by bit. While a higher limit of the period has
 // room, what the balance pays returns to it.
 func (a *Account) recyclable() int64 {
-	if a.rule.Algorithm != FixedWindow || a.balance+a.CreditInDoubt() == 0 {
+	if a.rule.Algorithm != FixedWindow || a.books.Balance+a.CreditInDoubt() == 0 {
 		return 0
 	}
-	return max(0, a.margin.peakLimit-max(a.used, a.Limit()))
+	return max(0, a.margin.peakLimit-max(a.books.Used, a.Limit()))
 }
