@@ -76,16 +76,15 @@ func sameAlgorithm(x, y *rules.Limit) bool {
 }
 
 // setLimit replaces the limit, and reports whether earlier charges are counted differently from now on.
-func (a *account) setLimit(l *rules.Limit, now quota.Micros, beganOlder bool) (recounts bool) {
+func (a *account) setLimit(l *rules.Limit, now quota.Micros) (recounts bool) {
 	isReadded := a.limit == nil && l != nil
 	a.limit = l
 	if l == nil {
 		return false
 	}
 	recounts = a.lastLimit != nil && !sameAlgorithm(a.lastLimit, l)
-	mayBeFreed := beganOlder && a.at < a.period.End && a.period.End <= now
 	switch {
-	case isReadded && (recounts || mayBeFreed || now-a.at >= uncountedRetention):
+	case isReadded && (recounts || now-a.at >= uncountedRetention):
 		a.strict = a.strict.at(now)
 		a.lenient = nil
 		recounts = true

@@ -15,10 +15,6 @@ type Auditor struct {
 	names map[string]uint64
 	// The last restore lost the interval from lostFrom to lostUntil, which is 0 until a region reports.
 	lostFrom, lostUntil int64
-	// olderUntil is the time of the last step before cluster version 15, or 0.
-	olderUntil int64
-	// hasUnnamedImport is set once an import has named a plan only by its size.
-	hasUnnamedImport bool
 	// earlierGaps are the intervals that earlier restores had lost at the last backup.
 	earlierGaps []Period
 }
@@ -46,11 +42,9 @@ type customerState struct {
 	recent []Charge
 	// imported is the usage that was imported into the running period.
 	imported int64
-	// wasMetered is Step.isMetered of the last step.
-	wasMetered bool
-	plan       planState
-	line       lineState
-	holds      holdState
+	plan     planState
+	line     lineState
+	holds    holdState
 	lateUsage
 	eventState
 }
@@ -79,9 +73,6 @@ func (a *Auditor) Step(name string, s Step) {
 	if s.Order.ID != "" {
 		c.ids[s.Order.ID] = true
 	}
-	if s.IsOlder {
-		a.olderUntil = max(a.olderUntil, s.Now)
-	}
 	c.followRetention(&s)
 	ended := a.checkPeriods(c, &s)
 	c.beginLine(&s, ended)
@@ -91,7 +82,6 @@ func (a *Auditor) Step(name string, s Step) {
 	a.checkImported(c, &s, ended)
 	a.checkPlan(c, &s)
 	a.checkEvents(c, &s, ended)
-	c.wasMetered = s.isMetered()
 	c.last = s.After
 	c.now = s.Now
 	c.calendar = s.Calendar
@@ -147,7 +137,7 @@ func (a *Auditor) checkPeriods(c *customerState, s *Step) (ended []Period) {
 		}
 	}
 	for _, p := range c.last.Closed {
-		mustBeKept := !s.IsOlder && p.Charged != 0 && s.Now-p.End < keptUninvoiced
+		mustBeKept := p.Charged != 0 && s.Now-p.End < keptUninvoiced
 		isSame := func(other Period) bool { return other.Start == p.Start }
 		if mustBeKept && !slices.ContainsFunc(s.After.Closed, isSame) {
 			a.fail("Keep", c, "the period %+v is gone at %v", p, Date(s.Now))
@@ -160,7 +150,7 @@ func (a *Auditor) checkPeriods(c *customerState, s *Step) (ended []Period) {
 		if was, known := c.closed[p.Start]; !known {
 			ended = append(ended, p)
 			c.closed[p.Start] = p
-		} else if p != was && !gainsEmptyStatement(was, p) {
+		} else if p != was {
 			a.fail("Close", c, "a closed period has changed in %s: %+v has become %+v", differingFields(was, p), was, p)
 		}
 	}
@@ -182,13 +172,6 @@ func (p Period) hasImpossibleAmounts() bool {
 		return true
 	}
 	return min(p.Charged, p.Paid, p.Included, p.Overage) < 0 || p.Paid > p.Charged
-}
-
-// gainsEmptyStatement reports whether a period without charges differs only by having a statement. An export shows a
-// period as closed before the books close it, and the upgrade to cluster version 15 can come in between.
-func gainsEmptyStatement(was, is Period) bool {
-	was.HasStatement = true
-	return was.Charged == 0 && was == is
 }
 
 func (a *Auditor) isShortened(p Period) bool {

@@ -5,7 +5,7 @@ import (
 	"slices"
 )
 
-// checkSheet checks the amounts of a step whose entries have timestamps.
+// checkSheet checks the totals of the running period after a step.
 func (a *Auditor) checkSheet(c *customerState, s *Step, ended []Period) {
 	want := c.opening(s, len(ended) > 0)
 	unplaced := c.last.Running.Unplaced
@@ -17,9 +17,8 @@ func (a *Auditor) checkSheet(c *customerState, s *Step, ended []Period) {
 	}
 	short := want.follow(s.Order)
 	have := s.After.sheet()
-	var collected int64
 	if !s.Order.Removes {
-		collected = c.last.Missing + short - s.After.Missing
+		collected := c.last.Missing + short - s.After.Missing
 		have.Balance += collected
 		if collected < 0 {
 			a.fail("Fund", c, "after %+v take-backs lack %v, which is too much", s.Order, tokens(s.After.Missing))
@@ -30,30 +29,13 @@ func (a *Auditor) checkSheet(c *customerState, s *Step, ended []Period) {
 		a.checkMerge(c, s, want, have, unplaced)
 		return
 	}
-	coversLate := !s.IsOlder || !s.IsStrict
-	isLate := coversLate && a.checkLate(c, s, c.booked(want, s, collected), max(0, unplaced))
+	booked := c.booked(want, s)
+	isLate := a.checkLate(c, s, booked, max(0, unplaced))
 	if isLate || unplaced != 0 || s.After.Running.Unplaced != 0 {
 		a.checkUnplaced(c, s, want, have, unplaced)
 		return
 	}
-	if s.After.Running.HasStatement {
-		a.compareWithoutPayments(c, s, c.booked(want, s, collected), have)
-		return
-	}
-	if !have.equals(c.booked(want, s, collected)) {
-		s = c.withWaitingRefundsLast(*s)
-	}
-	a.compare(c, s, c.booked(want, s, collected), have)
-}
-
-// compareWithoutPayments is compare for a period with a statement.
-func (a *Auditor) compareWithoutPayments(c *customerState, s *Step, want, have sheet) {
-	want = want.withoutPayments()
-	have = have.withoutPayments()
-	if want.Used <= have.Used && have.Used <= want.Used+c.line.excessAtReset {
-		want.Used = have.Used
-	}
-	a.compare(c, s, want, have)
+	a.compare(c, s, booked, have)
 }
 
 // checkMerge checks the step in which an account gets the usage and the refunds of its former names.
@@ -87,49 +69,22 @@ func (a *Auditor) checkMerge(c *customerState, s *Step, before, after sheet, unp
 	}
 }
 
-// withWaitingRefundsLast returns the step in its other valid order. The part of a refund that has no charge in the
-// current period may be placed after a later charge of the same step.
-func (c *customerState) withWaitingRefundsLast(s Step) *Step {
-	var first, last []Charge
-	for _, charge := range s.Charges {
-		waiting := charge
-		waiting.Net = max(charge.Net, c.leftBy(charge.Made))
-		if waiting.Net < 0 {
-			last = append(last, waiting)
-			charge.Net -= waiting.Net
-		}
-		first = append(first, charge)
-	}
-	s.Charges = slices.Concat(first, last)
-	return &s
-}
-
-// booked returns x with the step's charges applied. The balance includes the refunds that top-up reversals collected,
-// although those cannot pay for later charges.
-func (c *customerState) booked(x sheet, s *Step, collected int64) sheet {
-	limit := s.After.Running.Limit
-	var withheld int64
+// booked returns x with the step's charges applied. The balance includes the refunds that top-up reversals collected.
+// How much of the charges it pays is only a guess, which compare ignores.
+func (c *customerState) booked(x sheet, s *Step) sheet {
 	x.corrections = maps.Clone(x.corrections)
 	corrected := maps.Clone(c.corrected)
 	var refunds []Charge // their remainders: a later batch of the step may contain their charges
 	for _, charge := range s.Charges {
-		switch {
-		case charge.Net < 0:
+		if charge.Net < 0 {
 			refunds = append(refunds, charge)
-		case s.After.ByPlan: // a balance pays nothing that the request's own plan had room for
-			x.Charge(charge.Net, max(limit, charge.Plan))
-		default:
-			x.Charge(charge.Net, limit)
+		} else {
+			x.Charge(charge.Net, s.After.Running.Limit)
 		}
-		balance := x.Balance
 		for i := range refunds {
 			refunds[i].Net = -x.placeRefund(&s.After, corrected, refunds[i])
 		}
-		taken := min(x.Balance-balance, collected-withheld)
-		x.Balance -= taken
-		withheld += taken
 	}
-	x.Balance += withheld
 	for _, refund := range refunds {
 		x.Charged += refund.Net // an unmatched refund must be unplaced, so this fails
 	}

@@ -19,7 +19,7 @@
 //	Late    Late usage first uses, once, what its own periods had left. That part takes neither quota nor balance, and
 //	        its refund frees neither. It is held only if some of it may be from the running period.
 //	Tell    Each end of a period, each threshold and each refusal has one event, whose name survives a restore.
-//	        A threshold waits until the plan is known, and until final costs have reached it.
+//	        A threshold waits until the plan is known.
 //	Plan    An import sets a plan that no request has named, and no other. No older request replaces it.
 //
 // A Reconciler sees each request and each settlement as well, and so checks the whole path from an agent to the export:

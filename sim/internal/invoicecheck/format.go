@@ -117,7 +117,6 @@ func (s Statement) String() string {
 func (c Charge) String() string {
 	f := fields{tokens(c.Net).String()}
 	f.amount("plan", c.Plan)
-	f.add(c.NamesPlan, "names its plan")
 	f.date("made", c.Made)
 	f.date("latest", c.Latest)
 	return f.text()

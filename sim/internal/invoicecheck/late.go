@@ -159,7 +159,7 @@ func (c *customerState) coveredIn(start int64) (sum bounds) {
 }
 
 func (c *customerState) leastLeftIn(p Period) int64 {
-	left := p.Limit - (p.Charged - p.Paid)
+	left := p.Limit
 	if p.HasStatement {
 		left = c.line.entitlements[p.Start].least - p.Included
 	}
@@ -176,12 +176,10 @@ func (c *customerState) mostLeftIn(s *Step, p Period, charge Charge) int64 {
 	if s.After.ByPlan {
 		limit = max(limit, charge.Plan)
 	}
-	used := p.Charged - p.Paid
 	if p.HasStatement {
 		limit = max(limit, c.line.entitlements[p.Start].most)
-		used = p.Included
 	}
-	left := limit - used + c.corrected[p.Start].Refunded + s.After.Corrections[p.Start].Refunded
+	left := limit - p.Included + c.corrected[p.Start].Refunded + s.After.Corrections[p.Start].Refunded
 	for _, v := range c.covers {
 		switch {
 		case v.in == p.Start:

@@ -8,6 +8,16 @@ import (
 
 func sheetWith(used int64) sheet { return sheet{Account: bookkeeper.Account{Used: used}} }
 
+// entitledTo100 returns a customer whose period from the time 10 can include 100.
+func entitledTo100() *customerState {
+	return &customerState{line: lineState{entitlements: map[int64]bounds{10: {100, 100}}}}
+}
+
+// closedAt returns that period, after it has closed with some usage.
+func closedAt(used int64) []Period {
+	return []Period{{Start: 10, End: 20, Limit: 100, Charged: used, HasStatement: true, Included: used}}
+}
+
 func TestLateUsageUsesWhatItsPeriodHadLeftOnce(t *testing.T) {
 	// The closed period has 30 left. The running one gets 10 of its own, 20 late twice, and the refund of both.
 	charges := []Charge{
@@ -25,10 +35,10 @@ func TestLateUsageUsesWhatItsPeriodHadLeftOnce(t *testing.T) {
 	} {
 		broken := false
 		a := New(func(string, string, ...any) { broken = true })
-		c := new(customerState)
+		c := entitledTo100()
 		for i, used := range tc.used {
 			s := Step{Now: 26, Charges: charges[i : i+1], After: Statement{
-				Closed:  []Period{{Start: 10, End: 20, Limit: 100, Charged: 70}},
+				Closed:  closedAt(70),
 				Running: Period{Start: 20, End: 30, Limit: 100}, Used: used,
 			}}
 			a.checkLate(c, &s, sheetWith(max(0, c.last.Used+charges[i].Net)), 0)
@@ -53,9 +63,9 @@ func TestARefundBeforeItsLateChargeLeavesRoomInThePeriod(t *testing.T) {
 		for used, want := range map[int64]bool{5: false, 4: true} {
 			broken := false
 			a := New(func(string, string, ...any) { broken = true })
-			c := new(customerState)
+			c := entitledTo100()
 			s := Step{Now: 26, Charges: tc.first, After: Statement{
-				Closed:  []Period{{Start: 10, End: 20, Limit: 100, Charged: 70}},
+				Closed:  closedAt(70),
 				Running: Period{Start: 20, End: 30, Limit: 100},
 			}}
 			a.checkLate(c, &s, sheetWith(10), tc.waiting)
@@ -77,9 +87,9 @@ func TestARefundIsSubtractedFromOnlyOneLateCharge(t *testing.T) {
 	for used, want := range map[int64]bool{25: false, 24: true} {
 		broken := false
 		a := New(func(string, string, ...any) { broken = true })
-		c := new(customerState)
+		c := entitledTo100()
 		s := Step{Now: 26, Charges: []Charge{{Net: -20, Made: 15}, charge, charge}, After: Statement{
-			Closed:  []Period{{Start: 10, End: 20, Limit: 100, Charged: 40}},
+			Closed:  closedAt(40),
 			Running: Period{Start: 20, End: 30, Limit: 100},
 		}}
 		a.checkLate(c, &s, sheetWith(40), 0)

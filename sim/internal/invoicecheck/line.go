@@ -120,8 +120,10 @@ func (c *customerState) beginLine(s *Step, ended []Period) {
 // checkLine checks how the running period's charges are divided. Call it after checkAmounts.
 func (a *Auditor) checkLine(c *customerState, s *Step) {
 	p := s.After.Running
-	a.checkHasStatement(c, s)
 	if !p.HasStatement {
+		if p.Charged != 0 {
+			a.fail("Line", c, "the period %+v has charges, and needs a statement", p)
+		}
 		return
 	}
 	c.seatCharges(s)
@@ -147,19 +149,9 @@ func (a *Auditor) checkLine(c *customerState, s *Step) {
 			tokens(restated.Paid), p, tokens(restated.Balance), tokens(s.After.Balance))
 	}
 	named, isKnown := s.Plans[p.Plan]
-	mayLackName := p.Plan == "" && (a.olderUntil != 0 || a.hasUnnamedImport)
-	if s.HasPlans && p.Charged > 0 && !mayLackName && (!isKnown || named < plan.least || named > plan.most) {
+	if s.HasPlans && p.Charged > 0 && (!isKnown || named < plan.least || named > plan.most) {
 		a.fail("Line", c, "the period %+v has the plan %q of %v, and should have one of %v to %v",
 			p, p.Plan, tokens(named), tokens(plan.least), tokens(plan.most))
-	}
-}
-
-// checkHasStatement checks that exactly the periods from cluster version 15 on have a statement.
-func (a *Auditor) checkHasStatement(c *customerState, s *Step) {
-	p := s.After.Running
-	isNewer := a.olderUntil == 0 || p.Start > a.olderUntil+firstHour
-	if s.IsOlder && p.HasStatement || isNewer && !p.HasStatement && p.Charged != 0 {
-		a.fail("Line", c, "the period %+v has a statement: %t", p, p.HasStatement)
 	}
 }
 
@@ -170,7 +162,7 @@ func (c *customerState) seatCharges(s *Step) {
 	for _, charge := range s.Charges {
 		l.largest.most = max(l.largest.most, charge.Plan)
 		isAfterFirstHour := max(charge.Made, charge.Latest) >= start+firstHour
-		if charge.Net >= 0 && charge.NamesPlan && isAfterFirstHour && !s.After.Uncounted {
+		if charge.Net >= 0 && isAfterFirstHour && !s.After.Uncounted {
 			l.largest.least = max(l.largest.least, charge.Plan)
 		}
 		if charge.Net <= 0 {

@@ -60,7 +60,3 @@ func (p *planState) follow(x Charge, isUncounted bool) {
 		p.source = requested
 	}
 }
-
-// ProposeUnnamedImport records that an import of a plan is proposed before cluster version 15. It has no name for that
-// plan, even if it is committed after the upgrade.
-func (a *Auditor) ProposeUnnamedImport() { a.hasUnnamedImport = true }
