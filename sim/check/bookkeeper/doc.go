@@ -3,7 +3,7 @@
 // is for quorate's own tests, and may change at any time.
 //
 //	Terms     which limit applies to a request
-//	Limit     the range of that limit, for a checker that sees only what is booked
+//	Limit     which plan a customer has, for a checker that sees only what is booked
 //	Account   what the credit pays and gets back, and what is left
 //	Seats     how much a period's limits include
 //	Customer  the invoices that follow from these, computed the slow way from all calls in their true order

@@ -28,6 +28,8 @@ type account struct {
 	lastLimit       *rules.Limit // the last non-nil limit
 	at              quota.Micros // the time to which the account has advanced
 	strict, lenient central
+	// granted is the limit that the customer has under the rule, their plan and their record.
+	granted bookkeeper.Limit
 	// unmatchedRefunds are refunds that matched no charge in lenient. They may offset charges made up to reach.
 	unmatchedRefunds []booking
 	reach            quota.Micros

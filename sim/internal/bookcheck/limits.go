@@ -4,23 +4,24 @@ import (
 	"github.com/quorate/quorate/coordinator/core/budget"
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/coordinator/quota/usage"
+	"github.com/quorate/quorate/coordinator/rules"
 	"github.com/quorate/quorate/sim/check/bookkeeper"
 	"github.com/quorate/quorate/sim/internal/tolerance"
 )
 
 // The limit of a key is the book-keeper's. This file tells it of edits, records and booked requests.
 
-// editLimit follows an edit of the rules. plans is the result of Config.Plans.
-func (h *history) editLimit(plans []quota.Tokens) {
-	var rule *bookkeeper.Rule
-	if l := h.limit; l != nil {
-		rule = &bookkeeper.Rule{Limit: int64(l.Burst), HasCounter: l.Counter != "", IsOverride: l.Override}
+// editLimit follows an edit of the rules, which h.limit already has.
+func (h *history) editLimit(set *rules.Set) {
+	if h.limit == nil {
+		h.granted.Edit(bookkeeper.Rule{})
+		return
 	}
-	offer := make([]int64, len(plans))
-	for i, limit := range plans {
-		offer[i] = int64(limit)
+	plans := map[bookkeeper.PlanID]int64{}
+	for id, limit := range h.plansIn(set, h.key) {
+		plans[bookkeeper.PlanID(id)] = int64(limit)
 	}
-	h.granted.Edit(rule, offer)
+	h.granted.Edit(bookkeeper.Rule{Limit: int64(h.limit.Burst), Plans: plans, IsChosen: h.limit.Chosen()})
 }
 
 // amend follows the custom limits of a committed amendment, which may be nil.
@@ -51,10 +52,10 @@ func (c *Checker) choosePlans(step int, entries []usage.Entry) {
 			continue
 		}
 		h := c.historyOf(e.Key)
-		request := bookkeeper.Request{Limit: int64(e.Chosen), At: int64(e.Latest), IsUndated: e.Made == 0}
+		request := bookkeeper.Request{Plan: bookkeeper.PlanID(e.Plan), Limit: int64(e.Chosen), At: int64(e.Latest)}
 		if h.granted.Choose(request, int64(c.now)) {
 			h.recordLimit(step)
-			c.Log.Happen(tolerance.CustomerEdit) // also if a late entry has named the same plan, and not changed it
+			c.Log.Happen(tolerance.CustomerEdit)
 		}
 	}
 }
