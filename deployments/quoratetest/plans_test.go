@@ -86,7 +86,7 @@ func TestEachDescriptorHasItsOwnCost(t *testing.T) {
 	const both = `"domain":"llm","descriptors":[{"calls":"acme"},{"tokens":"acme"}]`
 	wantLeft := func(what string, calls, tokens int) {
 		t.Helper()
-		left := fmt.Sprintf(`"plan";r=%d;t=\d+, "plan-2";r=%d;t=\d+`, calls, tokens)
+		left := fmt.Sprintf(`"plan";r=%d;t=\d+;a=%[1]d;w=\d+, "plan-2";r=%d;t=\d+;a=%[2]d;w=\d+`, calls, tokens)
 		a := post("check", `{%s,"hits":0}`, both)
 		// If a charge has left the region, its refund shows once it is booked.
 		for end := time.Now().Add(time.Minute); !a.has("RateLimit", left) && time.Now().Before(end); {
@@ -126,11 +126,12 @@ func TestHeadersListEveryLimit(t *testing.T) {
 	post := planAgent(t)
 	a := post("check", `{"domain":"llm","descriptors":[{"org":"acme"}],"hits":3}`)
 	a.want(t, "the sizes", a.has("RateLimit-Policy", `"burst";q=10;w=3600, "yearly";q=900;w=\d+`))
-	a.want(t, "what is left", a.has("RateLimit", `"burst";r=7;t=\d+, "yearly";r=897;t=\d+`))
+	const left = `"burst";r=7;t=\d+;a=7;w=\d+, "yearly";r=897;t=\d+;a=897;w=\d+`
+	a.want(t, "what is left", a.has("RateLimit", left))
 	a = post("check", `{"domain":"llm","descriptors":[{"org":"acme"}],"hits":8}`)
-	a.want(t, "a denial", a.status == 429 && a.has("RateLimit", `"burst";r=7;t=\d+, "yearly";r=897;t=\d+`))
+	a.want(t, "a denial", a.status == 429 && a.has("RateLimit", left))
 	a = post("check", `{"domain":"llm","descriptors":[{"credit":"acme"}]}`)
-	a.want(t, "a balance", a.has("RateLimit-Policy", `"balance";q=0`) && a.has("RateLimit", `"balance";r=0`))
+	a.want(t, "a balance", a.has("RateLimit-Policy", `"balance";q=0`) && a.has("RateLimit", `"balance";r=0;a=0`))
 }
 
 func TestNoTypoIsFree(t *testing.T) {

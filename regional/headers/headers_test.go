@@ -71,7 +71,7 @@ func TestRender(t *testing.T) {
 			}},
 			style: Full(),
 			want: "X-RateLimit-Limit: 100\nX-RateLimit-Remaining: 7\nX-RateLimit-Reset: 2\n" +
-				"RateLimit: \"daily\";r=900;t=3600, \"per-user\";r=7;t=2\n" +
+				"RateLimit: \"daily\";r=900;t=3600;a=900;w=3600, \"per-user\";r=7;t=2;a=7;w=2\n" +
 				"RateLimit-Policy: \"daily\";q=1000;w=86400, \"per-user\";q=100;w=60\n",
 		},
 		"of two with the same remaining, the one that takes longer to refill binds": {
@@ -88,7 +88,7 @@ func TestRender(t *testing.T) {
 			}},
 			style: Full(),
 			want: "X-RateLimit-Limit: 100\nX-RateLimit-Remaining: 0\nX-RateLimit-Reset: 1\nX-RateLimit-Retry-After: 1\n" +
-				"RateLimit: \"api/p%C3%A4th=\\\"x\\\"\";r=0;t=1\nRateLimit-Policy: \"api/p%C3%A4th=\\\"x\\\"\";q=100;w=60\n" +
+				"RateLimit: \"api/p%C3%A4th=\\\"x\\\"\";r=0;t=1;a=0;w=1\nRateLimit-Policy: \"api/p%C3%A4th=\\\"x\\\"\";q=100;w=60\n" +
 				"Retry-After: 1\nX-RateLimit-Rule: api/p%C3%A4th=\"x\"\nX-RateLimit-Reason: lease_empty\n",
 		},
 		"one limit that counts two descriptors is listed once, at its tightest": {
@@ -97,7 +97,7 @@ func TestRender(t *testing.T) {
 				{Rule: perUser, Limit: minute, Remaining: 3, Reset: 2 * time.Second},
 			}},
 			style: Style{IETF: true},
-			want:  "RateLimit: \"per-user\";r=3;t=2\nRateLimit-Policy: \"per-user\";q=100;w=60\n",
+			want:  "RateLimit: \"per-user\";r=3;t=2;a=3;w=2\nRateLimit-Policy: \"per-user\";q=100;w=60\n",
 		},
 		"limits of requests are told apart by what they say, not by their rule": {
 			d: enforce.Decision{Statuses: []enforce.Status{
@@ -107,7 +107,7 @@ func TestRender(t *testing.T) {
 			}},
 			style: Style{Legacy: true, IETF: true},
 			want: "X-RateLimit-Limit: 10\nX-RateLimit-Remaining: 3\nX-RateLimit-Reset: 2\n" +
-				"RateLimit: \"per-user\";r=3;t=2, \"per-user-2\";r=5;t=1\nRateLimit-Policy: \"per-user\";q=10;w=60, " +
+				"RateLimit: \"per-user\";r=3;t=2;a=3;w=2, \"per-user-2\";r=5;t=1;a=5;w=1\nRateLimit-Policy: \"per-user\";q=10;w=60, " +
 				"\"per-user-2\";q=20;w=60\n",
 		},
 		"a delay in whole milliseconds, rounded up, beside what is there already": {
@@ -131,7 +131,7 @@ func TestRender(t *testing.T) {
 			}},
 			style: Style{Legacy: true, IETF: true, Epoch: true},
 			want: "X-RateLimit-Limit: 100\nX-RateLimit-Remaining: 7\nX-RateLimit-Reset: 1700000002\n" +
-				"RateLimit: \"per-user\";r=7;t=2\nRateLimit-Policy: \"per-user\";q=100;w=60\n",
+				"RateLimit: \"per-user\";r=7;t=2;a=7;w=2\nRateLimit-Policy: \"per-user\";q=100;w=60\n",
 		},
 		"epoch alone renders nothing": {
 			d:     enforce.Decision{Statuses: []enforce.Status{{Rule: perUser, Limit: minute}}},
@@ -231,7 +231,8 @@ func TestK83EveryNumberIsWholeAndInRange(t *testing.T) {
 				reset = reset || h.Name == Reset
 			case RateLimit, Policy:
 				params := numbers.FindAllStringSubmatch(h.Value, -1)
-				if len(params) != 2*len(d.Statuses) {
+				each := map[string]int{RateLimit: 4, Policy: 2}[h.Name]
+				if len(params) != each*len(d.Statuses) {
 					t.Fatalf("%s: %q does not list %d limits", h.Name, h.Value, len(d.Statuses))
 				}
 				for _, p := range params {
@@ -253,5 +254,15 @@ func TestOrFull(t *testing.T) {
 		if have := style.OrFull(); have != want {
 			t.Errorf("%+v: have %+v", style, have)
 		}
+	}
+}
+
+func TestPolicyNamesDifferInMoreThanCase(t *testing.T) {
+	rule := &rules.Rule{ID: "r"}
+	_, have := structured(enforce.Decision{Statuses: []enforce.Status{
+		{Rule: rule, Limit: limit("Plan", 1, time.Second)}, {Rule: rule, Limit: limit("plan", 2, time.Second)},
+	}})
+	if want := `"Plan";q=1;w=1, "plan-2";q=2;w=1`; have != want {
+		t.Errorf("have %s, want %s", have, want)
 	}
 }

@@ -57,10 +57,10 @@ func (all policies) index(s *enforce.Status) int {
 	})
 }
 
-// freeName returns name, or name-2, name-3 and so on if that is taken.
+// freeName returns name, or name-2, name-3 and so on if that is taken. Draft 12 compares names without case.
 func (all policies) freeName(name string) string {
 	free := name
-	for n := 2; slices.ContainsFunc(all, func(p policy) bool { return p.name == free }); n++ {
+	for n := 2; slices.ContainsFunc(all, func(p policy) bool { return strings.EqualFold(p.name, free) }); n++ {
 		free = name + "-" + strconv.Itoa(n)
 	}
 	return free
@@ -89,32 +89,52 @@ func Violated(d enforce.Decision) []string {
 
 // structured renders the values of RateLimit and RateLimit-Policy.
 func structured(d enforce.Decision) (limits, terms string) {
-	var left, all []string
+	left := make([]byte, 0, 128)
+	all := make([]byte, 0, 128)
 	for _, p := range policiesOf(d) {
+		name := quoted(p.name)
 		if !p.status.Partial {
-			left = append(left, p.left())
+			left = p.appendLeft(appendItem(left, name))
 		}
-		all = append(all, p.terms())
+		all = p.appendTerms(appendItem(all, name))
 	}
-	return strings.Join(left, ", "), strings.Join(all, ", ")
+	return string(left), string(all)
 }
 
-// left renders the item of RateLimit. Time brings nothing back to a prepaid balance.
-func (p policy) left() string {
-	item := quoted(p.name) + ";r=" + strconv.FormatUint(uint64(p.status.Remaining), 10)
+// appendItem begins the next item of a list.
+func appendItem(list []byte, name string) []byte {
+	if len(list) > 0 {
+		list = append(list, ", "...)
+	}
+	return append(list, name...)
+}
+
+func appendParameter(item []byte, prefix string, value int64) []byte {
+	return strconv.AppendInt(append(item, prefix...), value, 10)
+}
+
+// appendLeft appends the parameters of RateLimit: r and t of draft 11, and the same numbers as a and w of draft 12.
+// Each draft has clients ignore the parameters of the other. The first pair stays together, because some clients match
+// it with a regular expression. Time brings nothing back to a prepaid balance.
+func (p policy) appendLeft(item []byte) []byte {
+	remaining := int64(p.status.Remaining)
+	item = appendParameter(item, ";r=", remaining)
 	if p.status.Limit.Prepaid() {
-		return item
+		return appendParameter(item, ";a=", remaining)
 	}
-	return item + ";t=" + strconv.FormatInt(Seconds(until(*p.status)), 10)
+	reset := Seconds(until(*p.status))
+	item = appendParameter(item, ";t=", reset)
+	item = appendParameter(item, ";a=", remaining)
+	return appendParameter(item, ";w=", reset)
 }
 
-// terms renders the item of RateLimit-Policy. A prepaid balance has no window.
-func (p policy) terms() string {
+// appendTerms appends the parameters of RateLimit-Policy. A prepaid balance has no window.
+func (p policy) appendTerms(item []byte) []byte {
 	l := p.status.Limit
-	item := quoted(p.name) + ";q=" + strconv.FormatUint(uint64(l.RequestsPerUnit), 10)
+	item = appendParameter(item, ";q=", int64(l.RequestsPerUnit))
 	if l.Prepaid() {
 		return item
 	}
 	window := cmp.Or(int64(p.status.WindowSeconds), max(1, Seconds(l.Rate.Per.Duration())))
-	return item + ";w=" + strconv.FormatInt(window, 10)
+	return appendParameter(item, ";w=", window)
 }

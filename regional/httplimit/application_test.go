@@ -56,7 +56,7 @@ func TestTwoLimitersGiveTheFieldsOfTheTighter(t *testing.T) {
 	}
 	for _, h := range []http.Handler{leaving(9, leaving(80, served)), leaving(80, leaving(9, served))} {
 		have := get(h, nil).Header()
-		if have.Get("X-RateLimit-Remaining") != "9" || have.Get("RateLimit") != `"r";r=9;t=0` {
+		if have.Get("X-RateLimit-Remaining") != "9" || have.Get("RateLimit") != `"r";r=9;t=0;a=9;w=0` {
 			t.Errorf("have %v", have)
 		}
 	}

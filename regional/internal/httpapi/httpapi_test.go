@@ -77,7 +77,7 @@ func TestCheckAnswersInStatusAndHeaders(t *testing.T) {
 	}
 	for name, want := range map[string]string{
 		headers.RetryAfter: "2", headers.Limit: "100", headers.Remaining: "0", headers.Reset: "2", headers.XRetry: "2",
-		headers.RateLimit: `"per-user";r=0;t=2`, headers.Policy: `"per-user";q=100;w=60`,
+		headers.RateLimit: `"per-user";r=0;t=2;a=0;w=2`, headers.Policy: `"per-user";q=100;w=60`,
 		headers.Reason: "lease_empty", headers.Rule: "api/user", "Content-Type": "application/problem+json",
 	} {
 		if have := r.Header.Get(name); have != want {

@@ -38,7 +38,7 @@ var alwaysVarying = []variable{
 	varying(`\b`, `(?:a moment|`+wordySpan+`) ago`),
 	varying(`\b(?:in|for|after) `, wordySpan),
 	varying(`(?:_ms|_us|_s|_seconds|retry_after|reset)": ?"?`, number),
-	varying(`(?i:retry-after: |-reset: |content-length: |;t=)`, number),
+	varying(`(?i:retry-after: |-reset: |content-length: |;t=|;a=\d+;w=)`, number),
 }
 
 // Matches reports whether the output is what the page shows, but for what [alwaysVarying] lists. Any white space
