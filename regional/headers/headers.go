@@ -6,7 +6,7 @@
 //   - X-RateLimit-Limit, -Remaining, -Reset (and -Retry-After on a denial) describe the one limit that
 //     binds. If the request is denied, that is the one with the longest wait, otherwise the one with
 //     the fewest requests left. Reset is in seconds from now, or a Unix time (Style.Epoch).
-//   - RateLimit-Policy and RateLimit, of draft-ietf-httpapi-ratelimit-headers-11, describe
+//   - RateLimit-Policy and RateLimit, of draft-ietf-httpapi-ratelimit-headers-11 and -12, describe
 //     every limit that counted the request, each under a name of its own.
 //   - Retry-After (RFC 9110, section 10.2.3) appears on denials only. A cost above the whole limit gets none, because
 //     no wait helps.
@@ -70,9 +70,13 @@ type Style struct {
 	Epoch bool
 	// Envoyproxy renders RateLimit-Limit, -Remaining and -Reset, as envoyproxy/ratelimit names them.
 	Envoyproxy bool
+	// PerUnit renders envoyproxy/ratelimit's limit and remainder for each unit, like RateLimit-Limit-Minutes.
+	PerUnit bool
+	// Request names the fields that Envoy adds to the request to its backend, nil for none: see ForRequest.
+	Request *Names
 }
 
-// Full renders everything but Envoyproxy, and Explain, which a client has to ask for.
+// Full renders everything but the fields of envoyproxy/ratelimit, and Explain, which a client has to ask for.
 func Full() Style {
 	return Style{Legacy: true, IETF: true, RetryAfter: true, Reason: true, Delay: true}
 }
@@ -107,6 +111,9 @@ func Render(d enforce.Decision, style Style, now time.Time) []Header {
 		if d.Over && !isTooLarge(d) {
 			out = append(out, Header{XRetry, strconv.FormatInt(RetrySeconds(d), 10)})
 		}
+	}
+	if style.PerUnit {
+		out = appendPerUnit(out, &d)
 	}
 	if style.Envoyproxy {
 		out = appendEnvoyproxy(out, d)

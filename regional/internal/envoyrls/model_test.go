@@ -73,6 +73,11 @@ func fromDecision(d enforce.Decision, style headers.Style, of *enforce.Request) 
 	for _, h := range headers.Render(d, style, now) {
 		m.ResponseHeadersToAdd = append(m.ResponseHeadersToAdd, &corev3.HeaderValue{Key: h.Name, Value: h.Value})
 	}
+	if style.Request != nil {
+		for _, h := range headers.ForRequest(&d, *style.Request) {
+			m.RequestHeadersToAdd = append(m.RequestHeadersToAdd, &corev3.HeaderValue{Key: h.Name, Value: h.Value})
+		}
+	}
 	if of != nil {
 		m.DynamicMetadata = metadataOf(&d, of)
 	}

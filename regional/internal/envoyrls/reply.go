@@ -23,14 +23,7 @@ func write(m []byte, d *enforce.Decision, style headers.Style, of *enforce.Reque
 		m = end(writeStatus(m, d, &d.Statuses[i]), at)
 	}
 	if style != (headers.Style{}) {
-		var now time.Time
-		if style.Epoch {
-			now = time.Now()
-		}
-		for _, h := range headers.Render(*d, style, now) {
-			m, at = begin(m, responseResponseHeadersToAdd)
-			m = end(appendText(appendText(m, headerKey, h.Name), headerValue, h.Value), at)
-		}
+		m = writeHeaders(m, d, style)
 	}
 	if of != nil {
 		var err error

@@ -59,7 +59,9 @@ func TestEveryReplyIsTheMessage(t *testing.T) {
 			Over: rapid.Bool().Draw(t, "denied"), Statuses: rapid.SliceOfN(statuses, 0, 5).Draw(t, "statuses"),
 			Retry: duration.Draw(t, "retry of all"), Delay: duration.Draw(t, "delay of all"),
 		}
-		style := rapid.SampledFrom([]headers.Style{{}, headers.Full(), {Legacy: true, Explain: true}}).Draw(t, "style")
+		style := rapid.SampledFrom([]headers.Style{
+			{}, headers.Full(), {Legacy: true, Explain: true}, {PerUnit: true}, {Request: new(headers.EnvoyproxyNames())},
+		}).Draw(t, "style")
 		of := rapid.SampledFrom([]*enforce.Request{nil, {Domain: "api", Hits: 3, Descriptors: []enforce.Descriptor{{Entries: []rules.Entry{{Key: "a", Value: "b"}}}}}}).Draw(t, "metadata for")
 		if have, want := written(t, d, style, of), fromDecision(d, style, of); !proto.Equal(have, want) {
 			t.Fatalf("want %v, have %v", want, have)
