@@ -61,7 +61,7 @@ func TestThePasswordChangesUnderLoad(t *testing.T) {
 	do("ACL", "SETUSER", "agent", "on", ">"+token(0), "~*", "+@all")
 	a := startAgent(t, r.URL()+"?conn_max_lifetime=50ms", func(c *Config) {
 		c.Exact, c.RedisAccess.Username = true, "agent"
-		c.RedisAccess.NextPassword = func() string { logins.Add(1); return token(current.Load()) }
+		c.RedisAccess.NextCredentials = func() (string, string) { logins.Add(1); return "", token(current.Load()) }
 	}, startCoordinator(t, hostedDoc).addr)
 	a.ready(t)
 	eventually(t, "a first admission", func() bool { return !over(a.ask(t, 1, "many=x")) })

@@ -94,7 +94,8 @@ func TestPasswordFilesAreReadForEachConnection(t *testing.T) {
 		{"in the middle of a write", "", "second"},
 	} {
 		write(step.text)
-		if have, sentinel := a.NextPassword(), a.NextSentinelPassword(); have != step.want || sentinel != step.want {
+		_, have := a.NextCredentials()
+		if sentinel := a.NextSentinelPassword(); have != step.want || sentinel != step.want {
 			t.Errorf("%s: want %q, have %q and %q", step.reason, step.want, have, sentinel)
 		}
 	}
@@ -107,7 +108,7 @@ func TestPasswordFilesAreReadForEachConnection(t *testing.T) {
 	t.Setenv("QUORATE_CONFIG", config)
 	t.Setenv("QUORATE_REDIS_PASSWORD_FILE", "")
 	t.Setenv("QUORATE_REDIS_PASSWORD", "fixed")
-	if a, err := load().access(tlsfiles.New(nil)); err != nil || a.NextPassword != nil || a.Password != "fixed" {
+	if a, err := load().access(tlsfiles.New(nil)); err != nil || a.NextCredentials != nil || a.Password != "fixed" {
 		t.Errorf("the environment does not win over the file: %q, %v", a.Password, err)
 	}
 }

@@ -245,7 +245,7 @@ func TestStyle(t *testing.T) {
 		"delay":    {[]string{"delay"}, headers.Style{Delay: true}},
 		"explicit": {[]string{"none"}, headers.Style{}},
 	} {
-		if have, err := style(c.kinds); err != nil || have != c.want {
+		if have, err := responseStyle(c.kinds); err != nil || have != c.want {
 			t.Errorf("%s: want %+v, have %+v, %v", name, c.want, have, err)
 		}
 	}

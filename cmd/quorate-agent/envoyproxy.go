@@ -11,54 +11,23 @@ import (
 	"github.com/quorate/quorate/cmd/internal/settings"
 )
 
-// ignored are variables of envoyproxy/ratelimit about its store that have no effect here, each
-// with the reason.
-var ignored = map[string]string{
-	"REDIS_PIPELINE_WINDOW":                   "requests for the same key are batched without a delay",
-	"REDIS_PIPELINE_LIMIT":                    "requests for the same key are batched without a delay",
-	"REDIS_CLUSTER_PIPELINE_PARALLELISM":      "requests for the same key are batched without a delay",
-	"REDIS_HEALTH_CHECK_ACTIVE_CONNECTION":    "an agent without Redis stays healthy and applies on_store_failure",
-	"REDIS_STARTUP_INITIAL_INTERVAL":          "an agent starts without Redis and keeps trying",
-	"REDIS_STARTUP_MAX_INTERVAL":              "an agent starts without Redis and keeps trying",
-	"REDIS_STARTUP_MAX_ELAPSED_TIME":          "an agent starts without Redis and keeps trying",
-	"REDIS_POOL_ON_EMPTY_BEHAVIOR":            "a request waits up to redis_timeout for a connection",
-	"REDIS_POOL_ON_EMPTY_WAIT_DURATION":       "a request waits up to redis_timeout for a connection",
-	"EXPIRATION_JITTER_MAX_SECONDS":           "records expire when their buckets are full",
-	"LOCAL_CACHE_SIZE_IN_BYTES":               "the denial cache has a fixed size",
-	"STOP_CACHE_KEY_INCREMENT_WHEN_OVERLIMIT": "a denied request is never counted",
-}
-
-// supported are the variables of envoyproxy/ratelimit about its store that set settings here.
-var supported = []string{
-	"REDIS_URL", "REDIS_TYPE", "REDIS_SOCKET_TYPE", "REDIS_AUTH", "REDIS_SENTINEL_AUTH", "REDIS_TLS", "REDIS_TLS_CLIENT_CERT",
-	"REDIS_TLS_CLIENT_KEY", "REDIS_TLS_CACERT", "REDIS_TLS_SKIP_HOSTNAME_VERIFICATION", "REDIS_POOL_SIZE", "REDIS_TIMEOUT", "CACHE_KEY_PREFIX",
-}
-
 // envoyproxy translates the environment variables of envoyproxy/ratelimit. If the setting redis has a
 // value of its own, it ignores those about the store.
 func envoyproxy(env map[string]string, own func(key string) string) (f settings.Foreign) {
-	r := envReader{env: env, f: &f}
-	if origin := own("redis"); origin != "" {
-		for _, name := range supported {
-			if env[name] != "" {
-				r.warn(name, "redis comes from "+origin)
-			}
-		}
-	} else {
+	r := envReader{env: env, own: own, handled: map[string]bool{}, f: &f}
+	switch origin := own("redis"); {
+	case origin != "":
+		r.ignoreConnection("redis comes from " + origin)
+	case env["REDIS_URL"] == "":
+		r.ignoreConnection("REDIS_URL is not set")
+	default:
 		r.connection()
 	}
-	for name, why := range ignored {
-		if env[name] != "" {
-			r.warn(name, why)
-		}
-	}
-	r.perSecond()
-	r.service()
-	r.metrics(own)
 	r.commonNames()
-	if b := env["BACKEND_TYPE"]; b != "" && !strings.EqualFold(b, "redis") {
-		r.bad("BACKEND_TYPE", fmt.Sprintf("%q: buckets can only be stored in Redis; set redis and unset this variable", b))
-	}
+	r.refuseOtherStores()
+	r.service()
+	r.metrics()
+	r.warnOfTheRest()
 	slices.Sort(f.Warnings)
 	return f
 }
@@ -66,11 +35,23 @@ func envoyproxy(env map[string]string, own func(key string) string) (f settings.
 // envReader reads the variables and collects the result in f.
 type envReader struct {
 	env map[string]string
-	f   *settings.Foreign
+	own func(key string) (origin string) // see settings.Translator
+	// handled has the variables that take effect, or have got a warning or an error. See warnOfTheRest for all others.
+	handled map[string]bool
+	f       *settings.Foreign
 }
 
+// use returns the value of a variable that takes effect.
+func (r *envReader) use(name string) string {
+	r.handled[name] = true
+	return r.env[name]
+}
+
+// warn says why a variable is not used, if it is set.
 func (r *envReader) warn(name, why string) {
-	r.f.Warnings = append(r.f.Warnings, "environment variable "+name+" is not used: "+why)
+	if r.use(name) != "" {
+		r.f.Warnings = append(r.f.Warnings, "environment variable "+name+" is not used: "+why)
+	}
 }
 
 func (r *envReader) bad(name, what string) {
@@ -81,9 +62,16 @@ func (r *envReader) give(key, text, from string) {
 	r.f.Values = append(r.f.Values, settings.Value{Key: key, Text: text, From: from})
 }
 
+// pass gives a setting the value of a variable, if that is set.
+func (r *envReader) pass(name, key string) {
+	if text := r.use(name); text != "" {
+		r.give(key, text, name)
+	}
+}
+
 // flag reads a variable that is true or false.
 func (r *envReader) flag(name string) bool {
-	if r.env[name] == "" {
+	if r.use(name) == "" {
 		return false
 	}
 	b, err := strconv.ParseBool(r.env[name])
@@ -93,58 +81,37 @@ func (r *envReader) flag(name string) bool {
 	return b
 }
 
+// ignoreConnection warns of all variables that connection would read.
+func (r *envReader) ignoreConnection(why string) {
+	for _, group := range variables {
+		if group.kind != ofConnection {
+			continue
+		}
+		for _, name := range group.names {
+			r.warn(name, why)
+		}
+	}
+}
+
 // connection reads the address, the credentials and the TLS files of the store.
 func (r *envReader) connection() {
 	withTLS := r.flag("REDIS_TLS")
-	if r.env["REDIS_URL"] != "" {
-		if text := r.url(withTLS); text != "" {
-			r.give("redis", text, "REDIS_URL")
-		}
-	} else {
-		for _, name := range supported {
-			if r.env[name] != "" {
-				r.warn(name, "REDIS_URL is not set")
-			}
-		}
-		return
+	if text := r.url(withTLS); text != "" {
+		r.give("redis", text, "REDIS_URL")
 	}
-	for _, a := range []struct{ name, user, password string }{
-		{"REDIS_AUTH", "redis_username", "redis_password"},
-		{"REDIS_SENTINEL_AUTH", "redis_sentinel_username", "redis_sentinel_password"},
-	} {
-		if r.env[a.name] == "" {
-			continue
-		}
-		if a.name == "REDIS_SENTINEL_AUTH" && !strings.EqualFold(r.env["REDIS_TYPE"], "sentinel") && !strings.Contains(r.env["REDIS_URL"], "+sentinel://") {
-			r.warn(a.name, "REDIS_TYPE is not SENTINEL")
-			continue
-		}
-		user, password, both := strings.Cut(r.env[a.name], ":")
-		if !both {
-			user, password = "", user
-		}
-		if user != "" {
-			r.give(a.user, user, a.name)
-		}
-		r.give(a.password, password, a.name)
+	r.credentials()
+	if strings.EqualFold(r.env["REDIS_TYPE"], "sentinel") || strings.Contains(r.env["REDIS_URL"], "+sentinel://") {
+		r.auth("REDIS_SENTINEL_AUTH", "redis_sentinel_username", "redis_sentinel_password")
 	}
-	for _, v := range [][2]string{
-		{"REDIS_TLS_CACERT", "redis_tls_ca"}, {"REDIS_TLS_CLIENT_CERT", "redis_tls_cert"}, {"REDIS_TLS_CLIENT_KEY", "redis_tls_key"},
-		{"REDIS_TLS_SKIP_HOSTNAME_VERIFICATION", "redis_tls_skip_hostname"},
-	} {
-		switch {
-		case r.env[v[0]] == "":
-		case !withTLS:
-			r.warn(v[0], "REDIS_TLS is not true")
-		default:
-			r.give(v[1], r.env[v[0]], v[0])
-		}
+	if withTLS {
+		r.pass("REDIS_TLS_CACERT", "redis_tls_ca")
+		r.pass("REDIS_TLS_CLIENT_CERT", "redis_tls_cert")
+		r.pass("REDIS_TLS_CLIENT_KEY", "redis_tls_key")
+		r.pass("REDIS_TLS_SKIP_HOSTNAME_VERIFICATION", "redis_tls_skip_hostname")
 	}
-	for _, v := range [][2]string{{"REDIS_POOL_SIZE", "redis_pool_size"}, {"REDIS_TIMEOUT", "redis_timeout"}, {"CACHE_KEY_PREFIX", "redis_prefix"}} {
-		if r.env[v[0]] != "" {
-			r.give(v[1], r.env[v[0]], v[0])
-		}
-	}
+	r.pass("REDIS_POOL_SIZE", "redis_pool_size")
+	r.pass("REDIS_TIMEOUT", "redis_timeout")
+	r.pass("CACHE_KEY_PREFIX", "redis_prefix")
 	if d, err := time.ParseDuration(r.env["REDIS_TIMEOUT"]); err == nil && d > time.Second {
 		r.f.Warnings = append(r.f.Warnings, fmt.Sprintf(
 			"environment variable REDIS_TIMEOUT lets a request wait %s for an unresponsive Redis; without it, "+
@@ -152,12 +119,43 @@ func (r *envReader) connection() {
 	}
 }
 
+// credentials reads REDIS_AUTH or REDIS_AUTH_FILE.
+func (r *envReader) credentials() {
+	switch file := r.use("REDIS_AUTH_FILE"); {
+	case r.own("redis_auth") != "":
+		why := "redis_auth comes from " + r.own("redis_auth")
+		r.warn("REDIS_AUTH", why)
+		r.warn("REDIS_AUTH_FILE", why)
+	case file == "":
+		r.auth("REDIS_AUTH", "redis_username", "redis_password")
+	case r.use("REDIS_AUTH") != "":
+		r.bad("REDIS_AUTH_FILE", "REDIS_AUTH and REDIS_AUTH_FILE cannot both be set; remove one")
+	case r.own("redis_password") != "":
+		r.warn("REDIS_AUTH_FILE", "redis_password comes from "+r.own("redis_password"))
+	default:
+		r.f.Values = append(r.f.Values, settings.Value{Key: "redis_auth", Text: file, From: "REDIS_AUTH_FILE", IsFile: true})
+	}
+}
+
+// auth reads a variable with PASSWORD or USER:PASSWORD.
+func (r *envReader) auth(name, userKey, passwordKey string) {
+	if r.use(name) == "" {
+		return
+	}
+	user, password := splitAuth(r.env[name])
+	if user != "" {
+		r.give(userKey, user, name)
+	}
+	r.give(passwordKey, password, name)
+}
+
 // url turns REDIS_URL into a URL for the setting redis.
 func (r *envReader) url(withTLS bool) string {
-	text, scheme := strings.TrimSpace(r.env["REDIS_URL"]), "redis"
+	text, scheme := strings.TrimSpace(r.use("REDIS_URL")), "redis"
 	if withTLS {
 		scheme = "rediss"
 	}
+	socket := strings.ToLower(r.use("REDIS_SOCKET_TYPE"))
 	if given, _, ok := strings.Cut(text, "://"); ok {
 		r.compareScheme(strings.ToLower(given), withTLS)
 		return text // a URL already
@@ -166,7 +164,7 @@ func (r *envReader) url(withTLS bool) string {
 	for i := range hosts {
 		hosts[i] = strings.TrimSpace(hosts[i])
 	}
-	switch kind := strings.ToUpper(r.env["REDIS_TYPE"]); kind {
+	switch kind := strings.ToUpper(r.use("REDIS_TYPE")); kind {
 	case "", "SINGLE":
 	case "CLUSTER":
 		return scheme + "+cluster://" + strings.Join(hosts, ",")
@@ -183,7 +181,6 @@ func (r *envReader) url(withTLS bool) string {
 	}
 	// The default of REDIS_SOCKET_TYPE is unix in envoyproxy/ratelimit. Here only a path is a
 	// unix socket by default, because most users want TCP.
-	socket := strings.ToLower(r.env["REDIS_SOCKET_TYPE"])
 	switch {
 	case len(hosts) > 1:
 		r.bad("REDIS_URL", "has several addresses: set REDIS_TYPE to SENTINEL or CLUSTER")
@@ -206,25 +203,24 @@ func (r *envReader) compareScheme(scheme string, withTLS bool) {
 	if withTLS && !strings.HasPrefix(scheme, "rediss") {
 		r.warn("REDIS_TLS", "the scheme of REDIS_URL takes precedence; use rediss://")
 	}
-	kind := strings.ToLower(r.env["REDIS_TYPE"])
+	kind := strings.ToLower(r.use("REDIS_TYPE"))
 	if kind != "" && kind != "single" && !strings.HasSuffix(scheme, "+"+kind) {
 		r.warn("REDIS_TYPE", "the scheme of REDIS_URL takes precedence; use redis+cluster:// or redis+sentinel://")
 	}
 }
 
-// perSecond refuses the second Redis that envoyproxy/ratelimit can have.
-func (r *envReader) perSecond() {
+// refuseOtherStores refuses the stores of envoyproxy/ratelimit that an agent cannot use.
+func (r *envReader) refuseOtherStores() {
+	if b := r.use("BACKEND_TYPE"); b != "" && !strings.EqualFold(b, "redis") {
+		r.bad("BACKEND_TYPE", fmt.Sprintf("%q: buckets can only be stored in Redis; set redis and unset this variable", b))
+	}
 	if r.flag("REDIS_PERSECOND") {
 		r.bad("REDIS_PERSECOND", "a second Redis for per-second limits is not supported: "+
 			"a region stores all its limits in one Redis; unset this and all other REDIS_PERSECOND_ variables")
-		return
 	}
-	for name, value := range r.env {
-		if value != "" && strings.HasPrefix(name, "REDIS_PERSECOND_") {
-			r.warn(name, "a region stores all its limits in one Redis")
-		}
-		if value != "" && strings.HasPrefix(name, "MEMCACHE_") {
-			r.warn(name, "buckets are stored in Redis")
+	for _, name := range []string{"REDIS_AWS_IAM_AUTH", "REDIS_GCP_IAM_AUTH"} {
+		if r.flag(name) {
+			r.bad(name, noIAM+", and unset this variable")
 		}
 	}
 }

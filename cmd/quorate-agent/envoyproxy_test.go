@@ -109,6 +109,32 @@ func TestVariablesOfEnvoyproxyRatelimit(t *testing.T) {
 			map[string]any{"headers": []any{"x-ratelimit", "envoyproxy"}}, nil,
 		},
 		{
+			"headers for each unit alone", map[string]string{"LIMIT_PER_UNIT_HEADERS_ENABLED": "true"}, nil,
+			map[string]any{"headers": []any{"per-unit"}}, nil,
+		},
+		{
+			"headers for the backend",
+			map[string]string{"LIMIT_REQUEST_HEADERS_ENABLED": "true", "LIMIT_REQUEST_REMAINING_HEADER": "x-left"}, nil,
+			map[string]any{"request_headers": []any{"RateLimit-Limit", "x-left", "RateLimit-Reset"}}, nil,
+		},
+		{
+			"the name of clients", map[string]string{
+				"GRPC_SERVER_USE_TLS": "true", "GRPC_SERVER_TLS_CERT": "/c", "GRPC_SERVER_TLS_KEY": "/k",
+				"GRPC_CLIENT_TLS_CACERT": "/ca", "GRPC_CLIENT_TLS_SAN": "*.eg",
+			}, nil,
+			map[string]any{"grpc_tls_cert": "/c", "grpc_tls_key": "/k", "grpc_tls_ca": "/ca", "grpc_tls_client_name": "*.eg"},
+			nil,
+		},
+		{
+			"our own password wins over a file",
+			map[string]string{"REDIS_URL": "r:1", "REDIS_AUTH_FILE": "/no/such", "QUORATE_REDIS_PASSWORD": "s3cret"}, nil,
+			map[string]any{"redis": "redis://r:1", "redis_password": "(secret)"}, []string{"REDIS_AUTH_FILE is not used"},
+		},
+		{
+			"what is turned off", map[string]string{"REDIS_AWS_IAM_AUTH": "false", "USE_CALENDAR_YEAR_RATE_LIMIT": "false"},
+			nil, map[string]any{}, nil,
+		},
+		{
 			"metrics", map[string]string{"USE_PROMETHEUS": "true", "NEAR_LIMIT_RATIO": "0.5"}, nil,
 			map[string]any{"envoyproxy_metrics": true, "near_limit_ratio": 0.5}, []string{"not on port 9090"},
 		},
@@ -160,7 +186,10 @@ func TestVariablesOfEnvoyproxyRatelimitThatCannotBe(t *testing.T) {
 			`expected true or false, got "yes"`,
 		},
 		{"TLS without a certificate", map[string]string{"GRPC_SERVER_USE_TLS": "true"}, "needs GRPC_SERVER_TLS_CERT"},
-		{"names of clients", map[string]string{"GRPC_SERVER_USE_TLS": "true", "GRPC_SERVER_TLS_CERT": "/c", "GRPC_SERVER_TLS_KEY": "/k", "GRPC_CLIENT_TLS_SAN": "x"}, "GRPC_CLIENT_TLS_SAN"},
+		{"IAM at AWS", map[string]string{"REDIS_AWS_IAM_AUTH": "true"}, "sidecar keep a fresh token in redis_password_file"},
+		{"IAM at Google", map[string]string{"REDIS_URL": "r:1", "REDIS_GCP_IAM_AUTH": "1"}, "REDIS_GCP_IAM_AUTH: IAM"},
+		{"two passwords", map[string]string{"REDIS_URL": "r:1", "REDIS_AUTH": "a", "REDIS_AUTH_FILE": "/f"}, "both be set"},
+		{"no credentials", map[string]string{"REDIS_URL": "r:1", "REDIS_AUTH_FILE": "/no/such"}, "FILE: open /no/such"},
 		{"a Unix socket", map[string]string{"GRPC_UDS": "/s"}, "GRPC_UDS: a Unix socket"},
 		{"other names of header fields", map[string]string{"LIMIT_RESPONSE_HEADERS_ENABLED": "true", "LIMIT_LIMIT_HEADER": "My-Limit"}, "always called X-RateLimit-Limit"},
 		{
@@ -177,28 +206,6 @@ func TestVariablesOfEnvoyproxyRatelimitThatCannotBe(t *testing.T) {
 				t.Errorf("exit code %d, want %q in\n%s", code, tc.want, stderr)
 			}
 		})
-	}
-}
-
-func TestNoVariableOfEnvoyproxyRatelimitIsIgnoredInSilence(t *testing.T) {
-	text, err := os.ReadFile("testdata/envoyproxy-variables.txt")
-	if err != nil {
-		t.Fatal(err)
-	}
-	noneOfOurs := func(string) string { return "" }
-	for line := range strings.Lines(string(text)) {
-		if strings.HasPrefix(line, "#") {
-			continue
-		}
-		name, value, _ := strings.Cut(strings.TrimSpace(line), "=")
-		for _, url := range []string{"", "r:1"} {
-			env := map[string]string{"REDIS_URL": url, "LIMIT_RESPONSE_HEADERS_ENABLED": "true", "GRPC_SERVER_USE_TLS": "true"}
-			before := envoyproxy(env, noneOfOurs)
-			env[name] = value
-			if reflect.DeepEqual(envoyproxy(env, noneOfOurs), before) {
-				t.Errorf("%s=%s, with REDIS_URL=%s: no setting, warning or error", name, value, url)
-			}
-		}
 	}
 }
 

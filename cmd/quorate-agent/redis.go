@@ -5,6 +5,7 @@ import (
 	"crypto/x509"
 	"errors"
 	"fmt"
+	"strings"
 	"time"
 
 	"github.com/quorate/quorate/cmd/internal/tlsfiles"
@@ -17,6 +18,7 @@ type redisOptions struct {
 	Prefix           string        `key:"redis_prefix" usage:"prefix of all keys in Redis"`
 	Username         string        `key:"redis_username" usage:"Redis ACL user; overrides the one in the URL"`
 	Password         string        `key:"redis_password" secret:"true" usage:"Redis password; overrides the one in the URL; a password file is reread for each new connection"`
+	Auth             string        `key:"redis_auth" secret:"true" usage:"Redis credentials as PASSWORD or USER:PASSWORD, in place of redis_password; their file is reread likewise"`
 	SentinelUsername string        `key:"redis_sentinel_username" usage:"ACL user for Redis Sentinel"`
 	SentinelPassword string        `key:"redis_sentinel_password" secret:"true" usage:"password for Redis Sentinel"`
 	CA               string        `key:"redis_tls_ca" usage:"PEM CA certificate that verifies Redis (default: the system's CAs)"`
@@ -40,10 +42,16 @@ func (o redisOptions) access(files *tlsfiles.Store) (redisbucket.Access, error) 
 		Username: o.Username, Password: o.Password, SentinelUsername: o.SentinelUsername, SentinelPassword: o.SentinelPassword,
 	}
 	if o.reread != nil {
-		a.NextPassword, a.NextSentinelPassword = o.reread("redis_password"), o.reread("redis_sentinel_password")
+		a.NextCredentials = o.nextCredentials()
+		a.NextSentinelPassword = o.reread("redis_sentinel_password")
 	}
+	_, password := splitAuth(strings.TrimSpace(o.Auth))
 	next, err := files.Client(tlsfiles.Files{Cert: o.Cert, Key: o.Key, CA: o.CA})
 	switch {
+	case o.Auth != "" && o.Password != "":
+		return a, errors.New("redis: redis_auth and redis_password cannot both be set; remove one")
+	case o.Auth != "" && password == "":
+		return a, errors.New("redis: redis_auth has no password; use PASSWORD or USER:PASSWORD")
 	case err != nil:
 		return a, fmt.Errorf("redis: %w", err)
 	case o.AnyHost && o.Anyone:
@@ -65,6 +73,29 @@ func (o redisOptions) access(files *tlsfiles.Store) (redisbucket.Access, error) 
 		return c
 	}
 	return a, nil
+}
+
+// nextCredentials returns redisbucket.Access.NextCredentials, or nil for a fixed redis_password.
+func (o redisOptions) nextCredentials() func() (user, password string) {
+	if o.Auth != "" {
+		auth := o.reread("redis_auth")
+		if auth == nil {
+			auth = func() string { return o.Auth }
+		}
+		return func() (user, password string) { return splitAuth(strings.TrimSpace(auth())) }
+	}
+	if next := o.reread("redis_password"); next != nil {
+		return func() (user, password string) { return "", next() }
+	}
+	return nil
+}
+
+// splitAuth reads PASSWORD or USER:PASSWORD. Only the second form allows a colon in the password.
+func splitAuth(text string) (user, password string) {
+	if user, password, hasUser := strings.Cut(text, ":"); hasUser {
+		return user, password
+	}
+	return "", text
 }
 
 // verifyChain verifies a certificate, but not its host name.

@@ -27,8 +27,8 @@ config:
                           - {name: QUORATE_TLS_CA, value: /quorate/ca.crt}
                           - {name: QUORATE_TLS_CERT, value: /quorate/tls.crt}
                           - {name: QUORATE_TLS_KEY, value: /quorate/tls.key}
-                          # Envoy has a certificate of Envoy Gateway's CA.
-                          - {name: QUORATE_GRPC_TLS_CA, value: /certs/ca.crt}
+                          # Envoy has a certificate of Envoy Gateway's CA. Since 1.9.5, Envoy Gateway sets this itself.
+                          - {name: GRPC_CLIENT_TLS_CACERT, value: /certs/ca.crt}
                           - {name: QUORATE_ADMIN_ADDR, value: ":19001"} # where Envoy Gateway lets Prometheus look
                           - {name: QUORATE_DRAIN_DELAY, value: 5s} # until Kubernetes sends no more requests
                         readinessProbe: {httpGet: {path: /readyz, port: 8080}} # not before it has rules

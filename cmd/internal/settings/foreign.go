@@ -18,6 +18,8 @@ type Value struct {
 	Key, Text string
 	// From is the name of the variable.
 	From string
+	// IsFile says that Text is the path of a file with the value, which must be a secret.
+	IsFile bool
 }
 
 // Translator translates the environment variables of another program into settings. env has all
@@ -53,6 +55,10 @@ func (s *Settings) applyForeign() (all Problems) {
 		to := byKey[v.Key]
 		if to.origin != "default" {
 			f.Warnings = append(f.Warnings, "environment variable "+v.From+" is not used: "+v.Key+" comes from "+to.origin)
+			continue
+		}
+		if v.IsFile {
+			all = append(all, to.setFromFile(v.Text, "env "+v.From, "environment variable "+v.From)...)
 			continue
 		}
 		if err := to.set(v.Text); err != nil {

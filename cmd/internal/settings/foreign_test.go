@@ -28,7 +28,7 @@ func TestForeignVariablesRankBelowTheFile(t *testing.T) {
 		s.env = func() []string { return []string{tc.env} }
 		s.Translate(func(env map[string]string, own func(string) string) (f Foreign) {
 			if v := env["THEIR_TTL"]; v != "" {
-				f.Values = append(f.Values, Value{"ttl", v, "THEIR_TTL"})
+				f.Values = append(f.Values, Value{Key: "ttl", Text: v, From: "THEIR_TTL"})
 			}
 			if (own("ttl") != "") != (tc.arg != "") {
 				t.Errorf("%s: have own origin %q", tc.reason, own("ttl"))

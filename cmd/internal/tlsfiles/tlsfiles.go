@@ -35,7 +35,7 @@ func (s *Store) Mutual(f Files) (server, client *tls.Config, err error) {
 	if f.Cert == "" || f.Key == "" || f.CA == "" {
 		return nil, nil, errors.New("TLS requires a certificate, its key and the CA; set all three or none")
 	}
-	if server, err = s.server(f, explaining); err != nil {
+	if server, err = s.server(f, explaining, ""); err != nil {
 		return nil, nil, err
 	}
 	own, err := identity.Own(server)
@@ -65,7 +65,16 @@ func (s *Store) Mutual(f Files) (server, client *tls.Config, err error) {
 
 // Server returns the configuration of a server, or nil if no file is named. With a CA, clients need a
 // certificate that the CA has signed, and their connections have VerifiedChains.
-func (s *Store) Server(f Files) (*tls.Config, error) { return s.server(f, proving) }
+func (s *Store) Server(f Files) (*tls.Config, error) { return s.ServerFor(f, "") }
+
+// ServerFor is Server for clients whose certificates must be valid for a DNS name or an IP address, or "" for any. A
+// wildcard like *.example.com requires that very wildcard.
+func (s *Store) ServerFor(f Files, clientName string) (*tls.Config, error) {
+	if clientName != "" && f.CA == "" {
+		return nil, fmt.Errorf("the client name %q cannot be verified without a CA; set the CA of the clients", clientName)
+	}
+	return s.server(f, proving, clientName)
+}
 
 // The two ways to verify a client. Only package tls can fill VerifiedChains, but it tells no callback why it refuses a
 // certificate.
@@ -74,7 +83,7 @@ const (
 	explaining = tls.RequireAnyClientCert // VerifyConnection verifies, so that the log can say what is wrong
 )
 
-func (s *Store) server(f Files, way tls.ClientAuthType) (*tls.Config, error) {
+func (s *Store) server(f Files, way tls.ClientAuthType, clientName string) (*tls.Config, error) {
 	if f == (Files{}) {
 		return nil, nil
 	}
@@ -108,6 +117,9 @@ func (s *Store) server(f Files, way tls.ClientAuthType) (*tls.Config, error) {
 		one.VerifyConnection = func(state tls.ConnectionState) (err error) {
 			if ca != nil && way == explaining {
 				err = verify(state, ca.now(), x509.ExtKeyUsageClientAuth)
+			}
+			if err == nil && clientName != "" {
+				err = state.PeerCertificates[0].VerifyHostname(clientName)
 			}
 			verdict.Store(&err)
 			return err

@@ -343,3 +343,22 @@ func TestNoFilesMeanNoTLS(t *testing.T) {
 		t.Errorf("client: have a configuration, %v", err)
 	}
 }
+
+func TestAServerCanRequireTheNameOfItsClients(t *testing.T) {
+	ca := identitytest.New(t)
+	store, _ := newStore()
+	f := files(ca, "agent/eu/eu-1")
+	for name, isAccepted := range map[string]bool{"localhost": true, "envoy.example.com": false, "*.localhost": false} {
+		server, err := store.ServerFor(f, name)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if _, err := shake(t, server, ca.Client("agent/eu/eu-2")); (err == nil) != isAccepted {
+			t.Errorf("%s: have %v", name, err)
+		}
+	}
+	f.CA = ""
+	if _, err := store.ServerFor(f, "localhost"); err == nil || !strings.Contains(err.Error(), "without a CA") {
+		t.Errorf("a name without a CA: have %v", err)
+	}
+}

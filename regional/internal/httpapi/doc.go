@@ -9,6 +9,7 @@
 //	GET  /openapi.json all routes and fields
 //	GET  /healthz     the process is alive
 //	GET  /readyz      the agent can decide; the body says what is missing
+//	GET  /ready       the same, for the probes of envoyproxy/ratelimit
 //	GET  /healthcheck 200 until a shutdown begins, for the probes of envoyproxy/ratelimit
 //
 // /v1/check suits nginx auth_request, and forward_auth of Traefik and Caddy. It answers any method,

@@ -269,6 +269,15 @@ func FuzzParse(f *testing.F) {
 	})
 }
 
+func TestReadyIsReadyz(t *testing.T) {
+	for want, missing := range map[int][]string{200: nil, 503: {"no rules adopted yet"}} {
+		h := Handler(Config{NotReady: func() []string { return missing }})
+		if r := ask(h, "GET", "/ready", ""); r.StatusCode != want {
+			t.Errorf("missing %v: want %d, have %d", missing, want, r.StatusCode)
+		}
+	}
+}
+
 func TestReadiness(t *testing.T) {
 	missing, stopping := []string{"no rules adopted yet"}, false
 	h := Handler(Config{NotReady: func() []string { return missing }, Stopping: func() bool { return stopping }})

@@ -171,9 +171,14 @@ paths:
     get:
       operationId: ready
       summary: Readiness probe
-      responses:
+      responses: &readiness
         "200": {description: Ready., content: *text}
         "503": {description: Not ready. The body gives the reason., content: *text}
+  /ready:
+    get:
+      operationId: envoyproxyReady
+      summary: Same as /readyz
+      responses: *readiness
   /healthcheck:
     get:
       operationId: healthcheck
@@ -212,7 +217,7 @@ components:
     Limit: {description: requests_per_unit of the limit that the client reaches first., schema: &count {type: integer, format: int64, minimum: 0}}
     Remaining: {description: Remaining quota across all regions. Absent if unknown in this region., schema: *count}
     Reset: {description: "Seconds until a bucket has one more hit, a fixed window ends, or a sliding window is empty; in a denial, the same as Retry-After. With `headers: epoch`, a Unix time.", schema: *count}
-    RateLimit: {description: "Remaining quota of every limit, as in draft-ietf-httpapi-ratelimit-headers-11.", schema: &string {type: string}}
+    RateLimit: {description: "Remaining quota of every limit, as in draft-ietf-httpapi-ratelimit-headers-11 (r, t) and -12 (a, w).", schema: &string {type: string}}
     Policy: {description: "The size of every limit, as in the same draft.", schema: *string}
     RetryAfter: {description: "Seconds to wait before retrying; usually 1 if the agent cannot know. Absent if the cost exceeds the whole limit.", schema: {type: integer, format: int64, minimum: 1}}
     XRetryAfter: {description: Same as Retry-After., schema: *count}
@@ -448,5 +453,6 @@ components:
         responseHeadersToAdd:
           type: array
           description: "The header fields for the client, if the agent is configured to send them."
-          items: {type: object, properties: {key: *string, value: *string}}
+          items: &header {type: object, properties: {key: *string, value: *string}}
+        requestHeadersToAdd: {type: array, description: Likewise for the backend., items: *header}
         dynamicMetadata: {type: object, description: "The deciding rules, if the agent is configured to send them."}

@@ -84,6 +84,7 @@ func Handler(cfg Config) http.Handler {
 		alive(w, r)
 	})
 	mux.HandleFunc("/readyz", ready(cfg.NotReady))
+	mux.HandleFunc("/ready", ready(cfg.NotReady))
 	return cfg.closeWhileStopping(mux)
 }
 

@@ -11,6 +11,7 @@ import (
 	"testing"
 	"time"
 
+	core "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
 	common "github.com/envoyproxy/go-control-plane/envoy/extensions/common/ratelimit/v3"
 	rls "github.com/envoyproxy/go-control-plane/envoy/service/ratelimit/v3"
 	types "github.com/envoyproxy/go-control-plane/envoy/type/v3"
@@ -58,6 +59,57 @@ func TestAMigrationKeepsHeadersAndDashboards(t *testing.T) {
 	}
 }
 
+// The same for envoyproxy/ratelimit (372004f) with its headers for each unit, and those for the backend's request.
+func TestAMigrationKeepsTheHeadersOfUnitsAndRequests(t *testing.T) {
+	t.Parallel()
+	dir := harness.Testdata("envoyproxy-headers")
+	environment := func() oldEnvironment {
+		e := newOldEnvironment(t)
+		e.variables = append(e.variables, "RUNTIME_SUBDIRECTORY=envoyproxy-headers", "USE_PROMETHEUS=false",
+			"LIMIT_RESPONSE_HEADERS_ENABLED=false", "LIMIT_PER_UNIT_HEADERS_ENABLED=true",
+			"LIMIT_REQUEST_HEADERS_ENABLED=true", "LIMIT_REQUEST_REMAINING_HEADER=x-left")
+		return e
+	}
+	replay := func(e oldEnvironment) string {
+		return e.replayFile(t, "envoyproxy-headers/checks.txt", func(answer *rls.RateLimitResponse) string {
+			return listed(answer.GetResponseHeadersToAdd(), "") + "; backend:" + listed(answer.GetRequestHeadersToAdd(), "")
+		})
+	}
+	if *envoyproxy != "" {
+		old := environment()
+		harness.Launch(t, dir, old.variables, *envoyproxy)
+		harness.Write(t, dir, "recorded.txt", replay(old))
+	}
+
+	budget := regexp.MustCompile(`unit: (day|week|month|year)`)
+	rules := budget.ReplaceAllString(harness.Read(t, dir+"/config/units.yaml"), "quota: {enforcement: local_first}, $0")
+	c := harness.StartCoordinators(t, harness.Config{
+		Regions: []string{"us"}, Rules: []string{"enforcement: local_first\ndialect: envoyproxy\n" + rules},
+	})
+	env := environment()
+	harness.Background(t, env.variables, "quorate-agent", "--region", "us", "--coordinators", c.Endpoints)
+	harness.AwaitReady(t, "http://"+env.admin)
+	have := withoutSpareUnits(replay(env))
+	if want := withoutSpareUnits(harness.Read(t, dir+"/recorded.txt")); have != want {
+		t.Errorf("only the agent has\n%s\nonly envoyproxy/ratelimit has\n%s", linesNotIn(have, want), linesNotIn(want, have))
+	}
+}
+
+var spareUnit = regexp.MustCompile(` RateLimit-Limit-\w+=\d+ RateLimit-Remaining-\w+=[1-9]\d*`)
+
+// withoutSpareUnits removes from each denial the units that still have room. docs/envoyproxy.md lists both differences:
+// an agent does not charge those limits, and does not read them if it can deny without Redis.
+func withoutSpareUnits(answers string) string {
+	var all strings.Builder
+	for line := range strings.Lines(answers) {
+		if strings.Contains(line, "OVER_LIMIT") {
+			line = spareUnit.ReplaceAllString(line, "")
+		}
+		all.WriteString(line)
+	}
+	return all.String()
+}
+
 func linesNotIn(text, other string) string {
 	isShared := func(line string) bool { return strings.Contains(other, line) }
 	return strings.Join(slices.DeleteFunc(slices.Collect(strings.Lines(text)), isShared), "")
@@ -90,27 +142,40 @@ func newOldEnvironment(t *testing.T) oldEnvironment {
 
 // replay sends the checks, and returns a line for each answer.
 func (e oldEnvironment) replay(t *testing.T) string {
+	return e.replayFile(t, "envoyproxy/checks.txt", func(answer *rls.RateLimitResponse) string {
+		return listed(answer.GetResponseHeadersToAdd(), "RateLimit-")
+	})
+}
+
+// listed returns the headers whose names have a prefix. It leaves out the value of a reset, which depends on the time.
+func listed(headers []*core.HeaderValue, prefix string) string {
+	var all strings.Builder
+	for _, h := range headers {
+		switch {
+		case !strings.HasPrefix(h.GetKey(), prefix):
+		case strings.HasSuffix(h.GetKey(), "-Reset"):
+			fmt.Fprint(&all, " ", h.GetKey())
+		default:
+			fmt.Fprintf(&all, " %s=%s", h.GetKey(), h.GetValue())
+		}
+	}
+	return all.String()
+}
+
+// replayFile sends the checks of a file. Each line of the result has a check, its code, and what describe returns.
+func (e oldEnvironment) replayFile(t *testing.T, file string, describe func(*rls.RateLimitResponse) string) string {
 	conn, err := grpc.NewClient(e.grpc, grpc.WithTransportCredentials(insecure.NewCredentials()))
 	harness.Must(t, err)
 	defer conn.Close()
 	service := rls.NewRateLimitServiceClient(conn)
 	var all strings.Builder
-	for line := range strings.Lines(harness.Read(t, harness.Testdata("envoyproxy/checks.txt"))) {
+	for line := range strings.Lines(harness.Read(t, harness.Testdata(file))) {
 		answer, err := service.ShouldRateLimit(t.Context(), parseCheck(t, line), grpc.WaitForReady(true))
 		if err != nil {
 			fmt.Fprintf(&all, "%s: %v\n", strings.TrimSpace(line), err)
 			continue
 		}
-		fmt.Fprintf(&all, "%s: %s", strings.TrimSpace(line), answer.GetOverallCode())
-		for _, h := range answer.GetResponseHeadersToAdd() {
-			switch h.GetKey() {
-			case "RateLimit-Limit", "RateLimit-Remaining":
-				fmt.Fprintf(&all, " %s=%s", h.GetKey(), h.GetValue())
-			case "RateLimit-Reset":
-				fmt.Fprint(&all, " ", h.GetKey())
-			}
-		}
-		fmt.Fprintln(&all)
+		fmt.Fprintf(&all, "%s: %s%s\n", strings.TrimSpace(line), answer.GetOverallCode(), describe(answer))
 	}
 	return all.String()
 }

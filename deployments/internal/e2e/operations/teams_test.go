@@ -119,7 +119,7 @@ func (c *sharedCluster) testAgentRoutes(t *testing.T) {
 		"/v1/check":  `{"domain": "eg", "descriptors": [{"customer": "x"}]}`,
 		"/json":      `{"domain": "eg", "descriptors": [{"entries": [{"key": "customer", "value": "x"}]}]}`,
 		// These concern no domain.
-		"/healthz": "", "/healthcheck": "", "/readyz": "", "/openapi.json": "",
+		"/healthz": "", "/healthcheck": "", "/readyz": "", "/ready": "", "/openapi.json": "",
 	}
 	url := "https://" + c.agent.HTTPAddr
 	team, owner, app := c.client(t, teamCI), c.client(t, "operator/eg/ci"), c.client(t, "client/app")

@@ -1,6 +1,8 @@
 package samples
 
 import (
+	"crypto/tls"
+	"crypto/x509"
 	"errors"
 	"fmt"
 	"net/http"
@@ -37,6 +39,18 @@ func at[T any](t *testing.T, doc *yaml.Node, path string) (value T) {
 		t.Fatalf("%s: %v", path, err)
 	}
 	return value
+}
+
+// envoyCredentials returns the TLS credentials with which Envoy calls the rate limit service.
+func envoyCredentials(t *testing.T, secret string) credentials.TransportCredentials {
+	t.Helper()
+	cert, err := tls.LoadX509KeyPair(filepath.Join(secret, "tls.crt"), filepath.Join(secret, "tls.key"))
+	harness.Must(t, err)
+	roots := x509.NewCertPool()
+	roots.AppendCertsFromPEM([]byte(harness.Read(t, filepath.Join(secret, "ca.crt"))))
+	return credentials.NewTLS(&tls.Config{
+		Certificates: []tls.Certificate{cert}, RootCAs: roots, ServerName: "envoy-ratelimit.envoy-gateway-system",
+	})
 }
 
 // A policy of Envoy Gateway is enforced by coordinators that take its rules, and by an agent that runs
@@ -93,7 +107,9 @@ func TestEnvoyGatewaysPolicyIsEnforced(t *testing.T) {
 	}
 	env = append(env, "REDIS_URL=redis.redis-system:6379", "QUORATE_GRPC_ADDR=:8081", "QUORATE_HTTP_ADDR=:8080")
 	env = append(env, "QUORATE_COORDINATORS=:7600") // the last value of a variable counts
-	here := strings.NewReplacer("/certs/", certs+"/", "=:", "="+host+":",
+	secret := t.TempDir()                           // Envoy's certificate has the same CA and the same name as that of the agent
+	harness.NewCA(t).Issue(t, secret, "*.envoy-gateway-system")
+	here := strings.NewReplacer("/certs/", secret+"/", "=:", "="+host+":",
 		"redis.redis-system:6379", redistest.Run(t).Addr())
 	for i := range env {
 		env[i] = here.Replace(env[i])
@@ -101,7 +117,7 @@ func TestEnvoyGatewaysPolicyIsEnforced(t *testing.T) {
 	harness.Background(t, env, container.Command[0])
 
 	// The other probes are those of envoyproxy/ratelimit.
-	for _, path := range []string{"/healthcheck", container.Readiness.HTTPGet.Path} {
+	for _, path := range []string{"/healthcheck", "/ready", container.Readiness.HTTPGet.Path} {
 		harness.Await(t, path+" is ok", func() error {
 			resp, err := http.Get("http://" + host + ":8080" + path)
 			if err == nil && resp.StatusCode != http.StatusOK {
@@ -114,7 +130,7 @@ func TestEnvoyGatewaysPolicyIsEnforced(t *testing.T) {
 		})
 	}
 
-	conn, err := grpc.NewClient(host+":8081", grpc.WithTransportCredentials(credentials.NewTLS(ca.Client("operator/envoy"))))
+	conn, err := grpc.NewClient(host+":8081", grpc.WithTransportCredentials(envoyCredentials(t, secret)))
 	if err != nil {
 		t.Fatal(err)
 	}

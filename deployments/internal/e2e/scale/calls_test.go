@@ -29,6 +29,7 @@ var calls = []call{
 	{`agent POST /json {"domain":"shop","descriptors":[{"entries":[{"key":"org","value":"c7"}]}]}`, `"OK"`},
 	{"agent GET /healthz", `.`},
 	{"agent GET /readyz", `.`},
+	{"agent GET /ready", `.`},
 	{"agent GET /healthcheck", `.`},
 	{"agent GET /openapi.json", `/v1/check`},
 
