@@ -87,7 +87,7 @@ func (p policy) check() error {
 		return fmt.Errorf("a rate limit with algorithm=%s cannot be local_first; "+
 			"omit algorithm, or set enforcement=per_region", p.algorithm)
 	}
-	for unit := configv3.RateLimitUnit_SECOND; unit <= configv3.RateLimitUnit_YEAR; unit++ {
+	for unit := configv3.RateLimitUnit_SECOND; unit <= configv3.RateLimitUnit_WEEK; unit++ { // WEEK comes after YEAR
 		limit := convertLimit(&configv3.RateLimitPolicy{Unit: unit, RequestsPerUnit: 100}, p)
 		text, err := yaml.Marshal(document{Domain: "any", Descriptors: []descriptor{{Key: "any", Other: map[string]any{"rate_limit": limit}}}})
 		if err != nil {
