@@ -33,20 +33,26 @@ RULES
 }
 start_old_service
 
+descriptors='rate_limits: [{actions: [{request_headers: {header_name: x-project, descriptor_key: project}}]}]'
 cat >old-filter.yml <<FILTER
 - name: envoy.filters.http.ratelimit
   typed_config:
     "@type": type.googleapis.com/envoy.extensions.filters.http.ratelimit.v3.RateLimit
     domain: edge
+    $descriptors
     timeout: 5s
     enable_x_ratelimit_headers: DRAFT_VERSION_03
     rate_limit_service: {transport_api_version: V3, grpc_service: {envoy_grpc: {cluster_name: old}}}
 FILTER
 
 # start_envoy REGION FILTER... restarts the region's Envoy with the guide's cluster, and the filters in these files.
-# Its timeouts are longer, for a busy machine.
+# Its timeouts are longer, for a busy machine. eu still has its descriptors in the deprecated field of a virtual host.
 start_envoy() {
-  local region=$1 name=edge-$1
+  local region=$1 name=edge-$1 of_host= edit_filters=
+  if [[ $region = eu ]]; then
+    of_host=$descriptors
+    edit_filters='/ rate_limits:/d'
+  fi
   on $name crash
   sed -e "$resolve" -e 's/timeout: [0-9.]*s/timeout: 30s/g' >"$machines/$name/envoy.yaml" <<CONFIG
 static_resources:
@@ -63,9 +69,9 @@ static_resources:
             - name: application
               domains: ["*"]
               routes: [{match: {prefix: /}, route: {cluster: application}}]
-              rate_limits: [{actions: [{request_headers: {header_name: x-project, descriptor_key: project}}]}]
+              $of_host
           http_filters:
-$(cat "${@:2}" | sed 's/^/          /')
+$(cat "${@:2}" | sed -e "$edit_filters" -e 's/^/          /')
           - name: envoy.filters.http.router
             typed_config: {"@type": type.googleapis.com/envoy.extensions.filters.http.router.v3.Router}
   - address: {socket_address: {address: ${addresses[$name]}, port_value: 9000}}
