@@ -14,8 +14,8 @@ var localBudgetMutants = []Mutant{{
 	Breaks: "The leader tells no other region of a booking, so each admits the whole of a local-first budget.",
 	Edits: []Edit{{
 		File: "coordinator/core/budget/planner_hints.go",
-		Old:  "matters && r != from && !pr.silent(now)",
-		New:  "matters && r == from && !pr.silent(now)",
+		Old:  "if c.needsHint {",
+		New:  "if c.needsHint && c.isUrgent {",
 	}},
 }, {
 	Name:   "local-budget-needs-the-leader",
@@ -82,8 +82,8 @@ var localBudgetMutants = []Mutant{{
 	Breaks: "A leader that has loaded a snapshot does not send the usage that a temporary limit had made negligible.",
 	Edits: []Edit{{
 		File: "coordinator/core/budget/state.go",
-		Old:  "opened.resumed = b.now",
-		New:  "opened.resumed = b.edited",
+		Old:  "opened.changedAt = b.now",
+		New:  "opened.changedAt = b.edited",
 	}},
 	Test: Test{"coordinator/core/budget", "TestHintsConverge"},
 }}

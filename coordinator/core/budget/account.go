@@ -53,9 +53,11 @@ type account struct {
 	timeline []Stretch
 	// edition is below Books.edition until the last edit of the rules has been applied to the account (catch_up.go).
 	edition uint64
-	// resumed is when a rule last began to apply to the account, or an edit ended its period early. It only makes the
-	// planner resend hints. Snapshots lack it, so a restored account assumes the time of the snapshot.
-	resumed quota.Micros
+	// changedAt is when a command last changed the account's hint, and tells the planner what to resend (changes.go).
+	// Snapshots lack it, so a restored account assumes the time of the snapshot.
+	changedAt quota.Micros
+	// isTouched is true while the account is in changeFeed.touched.
+	isTouched bool
 }
 
 // advance brings an account to the present. Charges, refunds and amendments begin with it.
@@ -107,9 +109,6 @@ func (a *account) dropHistory(t *accountContext) []Event {
 func (a *account) switchLimit(t *accountContext, l *rules.Limit) (events []Event) {
 	if a.hasPeriod() && a.limit != nil {
 		a.period.Limit = a.capacity().Burst
-	}
-	if a.limit == nil {
-		a.resumed = t.now
 	}
 	a.setLimit(t, l)
 	t.version.leaveCalendar(t, a)

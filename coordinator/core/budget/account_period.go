@@ -259,9 +259,6 @@ func (a *account) alignPeriod(t *accountContext) (ended bool) {
 		if w.Start != a.period.Start && t.version.followsThresholds(a) { // it is another period
 			a.customer.setNotified(0)
 		}
-		if a.period.End > t.now && w.End <= t.now { // an edit ends the period, but the regions' hints would last
-			a.resumed = t.now
-		}
 		t.version.movePeriod(t, a, w)
 		a.period.Calendar = a.calendar()
 		if regionsMustKnow && w.End > t.now {
@@ -351,9 +348,6 @@ func (a *account) closePeriod(t *accountContext, p Period) {
 	a.period = Running{Period: Period{Window: rules.Window{Start: p.End}, Limit: p.Limit}, Calendar: noCalendar}
 	a.period.HasStatement = t.version.keepsStatements() && renews
 	a.statement.endPeriod()
-	if len(a.holds) > 0 { // the hint that has them ends with the period
-		a.resumed = t.now
-	}
 	if c.Record != nil || c.hasInvoice() {
 		return
 	}

@@ -111,6 +111,7 @@ func (b *Books) Post(p Command) error {
 	if p.hasInvalidBackup() {
 		return ErrCommand
 	}
+	defer b.recordChanges(p.cause())
 	b.catchUpFor(&p)
 	if p.Amendment != nil {
 		p.Amendment = b.forwarded(p.Amendment)
@@ -180,7 +181,6 @@ func (b *Books) reopen(a Account) {
 	b.insert(a.Key, opened)
 	b.recount(a.Key, opened)
 	b.followPlans(opened, b.plans.of(a.Key, opened.limit.Class()))
-	b.shards[usage.ShardOf(a.Key)].edits++
 }
 
 func (b *Books) forgive(k quota.Key) {
@@ -189,7 +189,6 @@ func (b *Books) forgive(k quota.Key) {
 		return
 	}
 	b.apply(k, a, func() []Event { return b.behaviour.forgive(&b.accountContext, a) })
-	b.shards[usage.ShardOf(k)].edits++
 }
 
 // forget drops the usage and history of an account without a record. The balance and the ids of top-ups stay.
@@ -278,7 +277,7 @@ func (b *Books) setWindows(windows []Window) (ended map[rules.Calendar]rules.Win
 	}
 	if len(ended) > 0 {
 		b.calendars.review()
-		b.editAllShards()
+		b.rescanAll()
 	}
 	return ended
 }

@@ -57,14 +57,14 @@ type Books struct {
 	hasKeyLimit map[quota.Key]bool
 	// copies are the incremental snapshots in progress.
 	copies []*Copy
+	// changes tells the planner which keys the last commands have changed.
+	changes changeFeed
 }
 
 type shard struct {
 	accounts rows
 	// directory indexes the rows of accounts by their descriptor values.
 	directory directory
-	// edits is a change counter. When it moves, the planner rescans the shard.
-	edits uint64
 	// due is a time before which rollOver changes no account of the shard. Nodes may differ in how early it is.
 	due quota.Micros
 	// firstExpiry is the same for the expiry of holds.
@@ -164,14 +164,7 @@ func (b *Books) followRegions() {
 		all = append(all, r)
 	}
 	b.regions = all
-	b.editAllShards()
-}
-
-// editAllShards makes the planner rescan all accounts.
-func (b *Books) editAllShards() {
-	for i := range b.shards {
-		b.shards[i].edits++
-	}
+	b.rescanAll()
 }
 
 // classesOf appends every class under which a region may count k, since regions can have different rules during a

@@ -6,8 +6,9 @@ import (
 )
 
 // All inserts, updates and deletes of accounts go through this file, which keeps the derived state consistent: the
-// state hash, the counters, each shard's next rollover time, and the snapshots in progress. An update subtracts the
-// account's contribution (leave), changes it, and adds it again (enter), so nothing needs a scan of all accounts.
+// state hash, the counters, each shard's next rollover time, the snapshots in progress, and the change feed. An update
+// subtracts the account's contribution (leave), changes it, and adds it again (enter), so nothing needs a scan of all
+// accounts.
 
 // totals holds running counts of accounts, for metrics and for checks that cannot afford a scan.
 type totals struct {
@@ -91,6 +92,12 @@ func (b *Books) open(k quota.Key) *account {
 
 // insert adds the account of a key that has none.
 func (b *Books) insert(k quota.Key, a *account) {
+	b.load(k, a)
+	b.touchNew(a)
+}
+
+// load is insert for the accounts of a snapshot, which are no changes.
+func (b *Books) load(k quota.Key, a *account) {
 	b.keepForCopies(k, nil)
 	a.edition = b.edition
 	a.place = placeWithoutRow(k)
@@ -109,7 +116,7 @@ func (b *Books) insert(k quota.Key, a *account) {
 // remove deletes the account of a key, if it has one.
 func (b *Books) remove(k quota.Key) {
 	if a := b.account(k); a != nil {
-		b.leave(k, a)
+		b.leave(a)
 		if rules.IsOverrideAccount(k) {
 			b.totals.overrides--
 		}
@@ -124,7 +131,7 @@ func (b *Books) remove(k quota.Key) {
 
 // change lets f change an account, and brings its statement up to date.
 func (b *Books) change(k quota.Key, a *account, f func()) {
-	b.leave(k, a)
+	b.leave(a)
 	f()
 	a.restate()
 	b.enter(k, a)
@@ -153,8 +160,8 @@ func (b *Books) keepForCopies(k quota.Key, a *account) {
 
 // leave takes an account out of the derived state, before it changes or is deleted. b.sum is no amount, but the
 // accounts' part of the state hash: the sum of their digests, which may wrap around.
-func (b *Books) leave(k quota.Key, a *account) {
-	b.keepForCopies(k, a)
+func (b *Books) leave(a *account) {
+	b.touch(a)
 	b.sum -= a.sum
 	b.totals.count(a, -1)
 }

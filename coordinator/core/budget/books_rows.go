@@ -277,7 +277,7 @@ func (b *Books) prefetchRows(addresses []uint32) (sum int) {
 		}
 	}
 	for _, a := range accounts {
-		sum += len(a.key) + len(a.slots) + int(a.period.Paid) + len(a.timeline) + int(a.resumed)
+		sum += len(a.key) + len(a.slots) + int(a.period.Paid) + len(a.timeline) + int(a.changedAt)
 	}
 	for _, a := range accounts {
 		c := a.customerOrZero()

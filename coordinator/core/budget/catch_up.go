@@ -61,7 +61,7 @@ func (b *Books) catchUp(k quota.Key) {
 	if a == nil || !b.isBehind(a) {
 		return
 	}
-	b.keepForCopies(k, a)
+	b.touch(a)
 	a.edition = b.edition
 	plans := b.previousPlansOf(a)
 	if b.lag.Moves && b.mayMove(a) {
@@ -135,6 +135,7 @@ func (b *Books) catchUpShard(i int) {
 	}
 	for _, k := range now {
 		b.catchUp(k)
+		b.recordChanges(byCatchingUp)
 	}
 	if len(now) < len(behind) {
 		return
@@ -144,7 +145,7 @@ func (b *Books) catchUpShard(i int) {
 		b.lag = Lag{}
 		b.previousRules = nil
 		b.previousPlans = planIndex{}
-		b.editAllShards()
+		b.rescanAll()
 	}
 }
 

@@ -18,6 +18,7 @@ import (
 
 // Follow applies a new configuration: rules, regions, weights or cluster version. Call it after each change.
 func (b *Books) Follow(cfg Config) {
+	defer b.recordChanges(byOperation)
 	was := b.cfg
 	edited := cfg.Version != was.Version && (cfg.RulesVersion != was.RulesVersion || b.upgradeIsEdit(cfg.Cluster))
 	if edited {
@@ -43,7 +44,7 @@ func (b *Books) Follow(cfg Config) {
 	}
 	b.noteFormerLimits(plans)
 	if edited || !slices.Equal(cfg.Shares, was.Shares) {
-		b.editAllShards()
+		b.rescanAll()
 	}
 }
 
@@ -75,11 +76,7 @@ func (b *Books) recountSingles(single map[quota.Key]bool) {
 		}
 		if a := b.account(k); a != nil {
 			b.recount(k, a)
-			if a.limit.IsLocalFirstBudget() { // its hint may be from a temporary limit that has ended
-				a.resumed = b.now
-			}
 		}
-		b.shards[usage.ShardOf(k)].edits++
 	}
 }
 
@@ -239,6 +236,7 @@ func (b *Books) recount(k quota.Key, a *account) {
 	was := a.limit
 	l := b.limitFor(k, a)
 	if b.behaviour.renewsAlike(was, l) { // as after most edits, which must be quick for millions of accounts
+		b.touch(a)
 		a.limit = l
 		if was.Calendar() != l.Calendar() {
 			b.shards[usage.ShardOf(k)].due = 0

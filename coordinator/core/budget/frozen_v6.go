@@ -38,7 +38,6 @@ func (version6) chargeAll(b *Books, r *region, bk *Booking) []quota.Key {
 	for _, e := range late { // after the others, among which their reservations can be
 		e.Key, from.reserved = usage.SplitLate(e.Key)
 		charged = b.forwardUndated(charged, e, from)
-		b.shards[usage.ShardOf(e.Key)].edits++ // the planner knows only the keys of the batch
 	}
 	return charged
 }
@@ -56,7 +55,6 @@ func (b *Books) forwardUndated(charged []quota.Key, e usage.Entry, from origin) 
 	a = b.open(successor)
 	b.change(successor, a, func() { b.chargeUndated(a, usage.Entry{Key: successor, Net: e.Net}, from) })
 	b.behaviour.requireFitAfterEdit(b, a)
-	b.shards[usage.ShardOf(successor)].edits++
 	return append(charged, successor)
 }
 
@@ -136,7 +134,6 @@ func (b *Books) datedOnArrival(e usage.Entry) usage.Entry {
 	}
 	if usage.IsPseudoKey(e.Key) {
 		e.Key, e.Made = usage.SplitLate(e.Key)
-		b.shards[usage.ShardOf(e.Key)].edits++ // the planner knows only the keys of the batch
 	}
 	if e.IsRefund() {
 		e.Made = cmp.Or(e.Made, b.now)

@@ -27,9 +27,8 @@ func (version8) grantUncounted(b *Books, r *region, k quota.Key, a *account, pro
 	return min(proposed, booked.perKey.get(b.placeOf(k), present))
 }
 
-func (v version8) chargedSuccessor(b *Books, successor quota.Key, a *account) {
+func (version8) chargedSuccessor(b *Books, _ quota.Key, a *account) {
 	b.behaviour.requireFitAfterEdit(b, a)
-	v.version9.chargedSuccessor(b, successor, a)
 }
 
 func (version8) overdrawnAtEnd(*account) quota.Tokens { return 0 }

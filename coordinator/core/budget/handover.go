@@ -40,7 +40,6 @@ func (b *Books) bookHandover(r *region, handed []Booking) {
 		for _, k := range b.behaviourFor(kept).chargeAll(b, r, kept) {
 			b.behaviour.requireFitAfterHandover(b, bk.Shard, b.account(k))
 		}
-		b.shards[bk.Shard].edits++
 	}
 }
 

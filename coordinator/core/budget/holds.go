@@ -24,8 +24,6 @@ func (b *Books) expireHolds(shard int) {
 			continue
 		}
 		b.change(k, a, func() { a.dropHolds(isOver) })
-		a.resumed = b.now
-		s.edits++
 	}
 }
 

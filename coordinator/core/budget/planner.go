@@ -28,8 +28,7 @@ type Planner struct {
 	// participants is the buffer of the one projection that is in use.
 	participants []participant
 	local        localClasses
-	// unconfirmed has the amendments that may be applied without a call of Amended.
-	unconfirmed []unconfirmedAmendment
+	changes      changeCursor
 }
 
 // peer is a region as the planner knows it.
@@ -87,9 +86,6 @@ type plannedLine struct {
 	mark        marking
 	// journal has what its last batches have charged.
 	journal journal
-	// added has what was booked besides the entries of its last batch, until that is answered: recovered copies, and
-	// denials, which can name another plan.
-	added []usage.Entry
 }
 
 type keys map[quota.Key]struct{}
@@ -190,6 +186,7 @@ func (p *Planner) Receive(now, wall quota.Micros, b *Books, region string, req *
 		return post
 	}
 	pr := p.markSeen(now, r)
+	p.takeChanges(now, b)
 	pr.recovery.note(now, req)
 	if pr.leaving != req.Leaving {
 		pr.leaving = req.Leaving
@@ -229,6 +226,9 @@ func (p *Planner) Answer(now quota.Micros, b *Books, region string, req *usage.R
 	resp.Seen = seenWriteIDs(r, req.Released)
 	resp.Now = p.clock.forAgents(now)
 	defer pr.work.endRound()
+	if len(req.Batches) > 0 {
+		p.takeChanges(now, b)
+	}
 	bytes := 0
 	var wanted [usage.Shards][]quota.Key
 	for _, w := range req.Wants {
@@ -297,7 +297,7 @@ func (p *Planner) answerBatch(
 	return a
 }
 
-// booked does the follow-up work for a batch that was just booked, once: it queues hints for other regions, and reviews
+// booked does the follow-up work for a batch that was just booked, once: it takes the line's queued hints, and reviews
 // the affected allowances. It returns the hints for the answer, also on a retry.
 func (p *Planner) booked(now quota.Micros, b *Books, r *region, batch *usage.Batch, wanted []quota.Key) []usage.Hint {
 	planned := &p.peer(r).lines[batch.Shard]
@@ -307,18 +307,15 @@ func (p *Planner) booked(now quota.Micros, b *Books, r *region, batch *usage.Bat
 		planned.requestedAt = 0
 		planned.urgent = false
 		planned.sentHints = nil
+		for _, e := range batch.Entries { // the answer has their hints anyway
+			delete(planned.unsentHints, e.Key)
+		}
 		if p.peer(r).work.mayAnswer(batch.Shard, len(planned.unsentHints)) {
 			planned.sentHints = planned.unsentHints.take(maxHintBytes)
 		}
 		p.chooseMark(now, b, r, batch)
 		b.prefetch(batch.Entries)
-		p.spread(now, b, r, batch)
-		for _, e := range planned.added {
-			planned.sentHints = append(planned.sentHints, e.Key)
-			p.queueHintForAll(now, b, e.Key)
-			p.review(now, b, e.Key)
-		}
-		planned.added = nil
+		p.reviewEntries(now, b, r, batch)
 		changed := planned.takeReplanned()
 		for name := range r.lines[batch.Shard].perKey.before {
 			changed.add(quota.Key(name))
@@ -362,7 +359,10 @@ func (ks *keys) take(bytes int) []quota.Key {
 		bytes -= usage.KeyBytes(all[n])
 	}
 	if n == len(all) {
-		*ks = nil
+		clear(*ks)
+		if n > fewAccounts { // a small map is kept, because the next round would grow it again
+			*ks = nil
+		}
 		return all
 	}
 	for _, k := range all[:n] {

@@ -1,7 +1,6 @@
 package budget
 
 import (
-	"math/bits"
 	"slices"
 
 	"github.com/quorate/quorate/coordinator/quota"
@@ -9,11 +8,11 @@ import (
 	"github.com/quorate/quorate/coordinator/rules"
 )
 
-// This file has the planner's part in billing. It prepares updates of customers' records and passes them on to the
-// regions, records unreachable regions for the export, and picks the shards whose periods are closed next.
+// This file has the planner's part in billing. It prepares updates of customers' records, records unreachable regions
+// for the export, and picks the shards whose periods are closed next.
 
 // Amend returns the command for an amendment. It includes the windows of new billing dates, which only the leader may
-// compute. Call Amended when it is applied, and MayHaveAmended if the proposal fails.
+// compute.
 func (p *Planner) Amend(now, wall quota.Micros, b *Books, m *Amendment) Command {
 	var calendars []rules.Calendar
 	seen := map[cellKey]bool{}
@@ -34,46 +33,6 @@ func (p *Planner) Amend(now, wall quota.Micros, b *Books, m *Amendment) Command 
 	post, _ := p.clock.command(now, wall, b, calendars...)
 	post.Amendment = m
 	return post
-}
-
-// Amended queues hints for the changed records, and reviews their allowances. If the leader fails first, the next one
-// finds them in its first sweep.
-func (p *Planner) Amended(now quota.Micros, b *Books, m *Amendment) {
-	for _, c := range m.Changes {
-		p.queueHintForAll(now, b, c.Key)
-		p.review(now, b, c.Key)
-	}
-}
-
-// unconfirmedAmendment is an amendment whose proposal has failed.
-type unconfirmedAmendment struct {
-	*Amendment
-	// ticks counts the calls of Tick since then.
-	ticks uint
-}
-
-// unconfirmedTicks is for how many ticks such an amendment can still be applied. It is far longer than Raft lets a
-// leader go on that commits nothing.
-const unconfirmedTicks = 128
-
-// MayHaveAmended is Amended for a proposal that has failed, for example by a timeout. Its entry may have been applied
-// all the same, or be applied later in this term, so Tick repeats the hints. They are harmless if it never is.
-func (p *Planner) MayHaveAmended(m *Amendment) {
-	p.unconfirmed = append(p.unconfirmed, unconfirmedAmendment{Amendment: m})
-}
-
-// repeatUnconfirmed sends the hints of unconfirmed amendments after 1, 2, 4, … ticks. The intervals grow because
-// proposals fail mostly when the leader is overloaded.
-func (p *Planner) repeatUnconfirmed(now quota.Micros, b *Books) {
-	for i := range p.unconfirmed {
-		u := &p.unconfirmed[i]
-		u.ticks++
-		if bits.OnesCount(u.ticks) == 1 {
-			p.Amended(now, b, u.Amendment)
-		}
-	}
-	isOver := func(u unconfirmedAmendment) bool { return u.ticks >= unconfirmedTicks }
-	p.unconfirmed = slices.DeleteFunc(p.unconfirmed, isOver)
 }
 
 // absences returns the reporting gaps of regions that may have unbooked usage: unreachable ones that hold allowances,

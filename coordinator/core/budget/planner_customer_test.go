@@ -28,24 +28,16 @@ func TestRegionsHearOfAnAmendmentWhoseProposalHasTimedOut(t *testing.T) {
 
 			m := &Amendment{At: began + w.now, Who: "billing", Changes: []Change{{Key: k, Limit: new(tokens(77))}}}
 			post := w.planner.Amend(w.now-w.term, began+w.now, w.books, m)
-			w.planner.MayHaveAmended(m)
 			if tc.appliedAfter != never {
 				w.pass(tc.appliedAfter)
 				w.post(post)
 			}
-			w.pass(max(2*quota.Second, tc.appliedAfter))
+			w.pass(2 * quota.Second)
 			for _, s := range w.sites {
 				verdicts, _ := s.lines.Judge(w.now, []usage.Check{{Key: k}})
 				if have := verdicts[0].Terms.Limit; have != tc.want {
 					t.Errorf("%s has the limit %v, want %v", s.name, have, tc.want)
 				}
-			}
-
-			for range unconfirmedTicks {
-				w.skip(TickEvery)
-			}
-			if have := len(w.planner.unconfirmed); have != 0 {
-				t.Errorf("the planner still repeats %d amendments", have)
 			}
 		})
 	}

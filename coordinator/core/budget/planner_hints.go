@@ -5,34 +5,74 @@ import (
 	"github.com/quorate/quorate/coordinator/quota/usage"
 )
 
-// This file decides when a region needs a new hint because of usage elsewhere. Sending every booking to every region
-// would multiply the traffic, so small changes are skipped while a customer is far from the limit. Hints are queued for
-// each line, and travel in the answer to its next batch.
+// This file decides when a region needs a new hint. Sending every booking to every region would multiply the traffic,
+// so small changes are skipped while a customer is far from the limit. Hints are queued for each line, and travel in
+// the answer to its next batch.
 
-// queueHintForAll queues the hint of a key for all reachable regions. The others catch up when they call again.
-func (p *Planner) queueHintForAll(now quota.Micros, b *Books, k quota.Key) {
-	at := b.placeOf(k)
+// changeCursor is how far the planner has read the change feed.
+type changeCursor struct {
+	isSet             bool
+	position, rescans uint64
+}
+
+// takeChanges queues the hints of the keys that have changed since its last call, and reviews their allowances. It
+// reports whether there were any. Sweeps find what has changed before the term.
+func (p *Planner) takeChanges(now quota.Micros, b *Books) bool {
+	last := p.changes
+	p.changes = changeCursor{isSet: true, position: b.changes.end(), rescans: b.changes.rescans}
+	if last == p.changes {
+		return false
+	}
+	var changes []keyChange
+	isComplete := false
+	if last.isSet {
+		changes, isComplete = b.changes.since(last.position)
+	}
+	if !isComplete || last.rescans != p.changes.rescans {
+		p.sweeper.due = usage.All
+		p.sweeper.edited = usage.All
+	}
+	for _, c := range changes {
+		p.review(now, b, c.key)
+	}
 	for _, r := range b.regions {
-		if pr := p.peer(r); !pr.silent(now) {
-			pr.lines[at.shard].unsentHints.add(at.key)
+		if pr := p.peer(r); !pr.silent(now) { // the others catch up when they call again
+			pr.queueChanges(b, r, changes)
+		}
+	}
+	return len(changes) > 0
+}
+
+// queueChanges passes changes on to the lines of a region.
+func (pr *peer) queueChanges(b *Books, r *region, changes []keyChange) {
+	needsOldHints := b.needsOldHints(r)
+	for _, c := range changes {
+		if c.needsHint {
+			pr.lines[c.shard].unsentHints.add(c.key)
+		}
+		if c.needsHint && needsOldHints {
+			pr.queueOldHints(b, c.key)
+		}
+		if c.isUrgent {
+			pr.lines[c.shard].hurry()
 		}
 	}
 }
 
-// spread queues hints for the other regions about the significant entries of a booked batch, and reviews the allowances
-// of those keys.
-func (p *Planner) spread(now quota.Micros, b *Books, from *region, batch *usage.Batch) {
-	for _, e := range summed(batch.Entries) {
-		p.wantOneMore(now, b, from, e)
-		matters := mattersElsewhere(b, e)
-		for _, r := range b.regions {
-			if pr := p.peer(r); matters && r != from && !pr.silent(now) {
-				pr.lines[batch.Shard].unsentHints.add(e.Key)
-			}
+// queueOldHints queues a customer's hint under their old keys, for agents that still decide by those. It
+// leaves out the keys without an account, because no erasure would find them.
+func (pr *peer) queueOldHints(b *Books, k quota.Key) {
+	for _, old := range b.allOldKeysOf(k, b.view(k)).keys {
+		if a := b.account(old.key); a != nil {
+			pr.lines[a.shard].unsentHints.add(a.key)
 		}
-		if matters || e.NamesPlan() || len(p.pending[e.Key]) > 0 {
-			p.review(now, b, e.Key)
-		}
+	}
+}
+
+// hurry asks for the line's next batch at once, if that would bring it anything.
+func (planned *plannedLine) hurry() {
+	if len(planned.toReplan)+len(planned.unsentHints) > 0 {
+		planned.urgent = true
 	}
 }
 
@@ -42,7 +82,7 @@ func (p *Planner) spread(now quota.Micros, b *Books, from *region, batch *usage.
 // untouched. Usage of 400 is not worth sending under a limit of 100,000, but exhausts a new limit of 400. The hint of a
 // balance or a reversed top-up also depends on the limit.
 func hintChangedAt(b *Books, k quota.Key, a *account) quota.Micros {
-	changed := max(a.at, a.resumed)
+	changed := max(a.at, a.changedAt)
 	switch c := a.customerOrZero(); {
 	case !a.limit.IsLocalFirstBudget() || a.used == 0 && len(a.holds)+len(c.Missing) == 0:
 		return changed
@@ -54,12 +94,14 @@ func hintChangedAt(b *Books, k quota.Key, a *account) quota.Micros {
 	return changed
 }
 
-// mattersElsewhere reports whether a booked entry warrants a hint for the other regions. It does when the usage crosses
-// one of hintSteps equal steps, which is every 500 of a limit of 100,000. Refunds, charges to a sliding window and
-// charges in the last tenth always do.
-func mattersElsewhere(b *Books, e usage.Entry) bool {
-	a := b.account(e.Key)
-	if a == nil || a.limit == nil || e.Net <= 0 {
+// mattersElsewhere reports whether what a batch has done to the amounts of an account warrants a hint for the other
+// regions. It does when the usage crosses one of hintSteps equal steps, which is every 500 of a limit of 100,000.
+// Refunds, charges to a sliding window and charges in the last tenth always do.
+func mattersElsewhere(b *Books, a *account, was, now amounts) bool {
+	counted := now.used - was.used
+	paid := was.balance - now.balance
+	spent := counted + paid
+	if a.limit == nil || counted < 0 || paid < 0 || spent == 0 {
 		return true
 	}
 	if a.limit.IsMeter() {
@@ -76,7 +118,7 @@ func mattersElsewhere(b *Books, e usage.Entry) bool {
 	if rate := a.capacity().Rate; !a.limit.InFixedWindows() && rate.Per > 0 {
 		used += float64(rate.Tokens) * float64(b.now) / float64(rate.Per)
 	}
-	return usage.HintStep(used, total) != usage.HintStep(used-float64(e.Net), total)
+	return usage.HintStep(used, total) != usage.HintStep(used-float64(spent), total)
 }
 
 // lookUp answers Request.Lookups: it returns hints, grouped by shard, to an agent that cannot read them from Redis and

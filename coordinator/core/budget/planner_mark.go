@@ -24,8 +24,6 @@ type marking struct {
 	sent usage.Mark
 	// broke says that a break has been sent since then, which removes the mark.
 	broke bool
-	// unanswered is the time of the books when a batch was planned that has had no answer yet, or 0.
-	unanswered quota.Micros
 }
 
 // localClasses caches the classes of local-first budgets that can have keys in each shard.
@@ -86,7 +84,6 @@ func (p *Planner) resumeHints(b *Books, planned *plannedLine, batch *usage.Batch
 		planned.mark.resumed = false
 		return
 	}
-	planned.mark.unanswered = b.now
 	if !planned.mark.resumed {
 		planned.mark.resumed = true
 		p.resendSince(planned, batch.Shard, batch.Mark.At)
@@ -119,7 +116,7 @@ func (p *Planner) hasSentAllHints(now quota.Micros, b *Books, r *region, shard i
 	if !planned.mark.resumed || pr.silent(now) { // no hints were queued for it
 		return false
 	}
-	if b.Behind() != 0 || p.sweeper.isDue(b, shard) { // a sweep may find more
+	if b.Behind() != 0 || p.sweeper.isDue(shard) { // a sweep may find more
 		return false
 	}
 	return len(planned.unsentHints) == 0
@@ -134,21 +131,4 @@ func (p *Planner) markToSend(b *Books, r *region, shard int) usage.Mark {
 		m.sent.Classes = slices.DeleteFunc(slices.Clone(m.sent.Classes), hasEnded)
 	}
 	return m.sent
-}
-
-// spreadUnanswered resends hints for batches that were booked but never answered, because their region became
-// unreachable. Hints for other regions are normally queued while answering, so these would be missed.
-func (p *Planner) spreadUnanswered(now quota.Micros) {
-	for _, from := range p.regions {
-		for shard := range from.lines {
-			m := &from.lines[shard].mark
-			if m.unanswered == 0 || !from.silent(now) {
-				continue
-			}
-			for _, to := range p.regions {
-				p.resendSince(&to.lines[shard], shard, m.unanswered)
-			}
-			m.unanswered = 0
-		}
-	}
 }

@@ -81,6 +81,17 @@ func (p *Planner) reviewAll(now quota.Micros, b *Books, all keys) {
 	}
 }
 
+// reviewEntries reviews the keys of a booked batch whose allowances can change with any charge, however small: those
+// with a plan, and those that a region wants.
+func (p *Planner) reviewEntries(now quota.Micros, b *Books, from *region, batch *usage.Batch) {
+	for _, e := range summed(batch.Entries) {
+		p.wantOneMore(now, b, from, e)
+		if e.NamesPlan() || len(p.pending[e.Key]) > 0 {
+			p.review(now, b, e.Key)
+		}
+	}
+}
+
 // defaultsServe reports whether a key has no per-key allowance, and needs none.
 func (p *Planner) defaultsServe(b *Books, k quota.Key, a *account) bool {
 	if len(p.pending[k]) > 0 || outgrowsDefault(b, k, a) || b.hasPerKeyAt(a.place) {

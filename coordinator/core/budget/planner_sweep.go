@@ -14,9 +14,10 @@ import (
 type sweeper struct {
 	// due are the shards that must be swept before their next batch.
 	due usage.Set
-	// edits and at are shard.edits and the time of the books at each shard's last sweep, or 0 if there was none.
-	edits [usage.Shards]uint64
-	at    [usage.Shards]quota.Micros
+	// edited are those of them that have changed in ways of which the change feed has no keys.
+	edited usage.Set
+	// at is the time of the books at each shard's last sweep, or 0 if there was none.
+	at [usage.Shards]quota.Micros
 	// unreviewed has the keys whose allowances each shard's last sweep has yet to review. That is the costly part of a
 	// sweep, so it can take several steps.
 	unreviewed [usage.Shards][]quota.Key
@@ -54,8 +55,7 @@ func (p *Planner) Tick(now, wall quota.Micros, b *Books) (post Command, ok bool)
 			p.review(now, b, k)
 		}
 	}
-	p.spreadUnanswered(now)
-	p.repeatUnconfirmed(now, b)
+	p.takeChanges(now, b)
 	p.resendAfterClockSteps(now)
 	p.recallUnused(now, b)
 	if !p.sweepsWait(now, b) && !p.sweeper.isUnfinished() {
@@ -71,9 +71,6 @@ func (p *Planner) Tick(now, wall quota.Micros, b *Books) (post Command, ok bool)
 	post.Close = slices.Concat(s.close, s.forget)
 	post.Forget = s.forget
 	refundRemoved(b, &post)
-	for _, k := range s.forget { // or their hints would fill the stores
-		p.queueHintForAll(now, b, k)
-	}
 	s.forgotten += len(s.forget)
 	s.forget = nil
 	s.close = nil
@@ -109,15 +106,18 @@ func (p *Planner) sweepNext(now quota.Micros, b *Books) {
 	}
 }
 
-// Sweep goes on with an unfinished scan, or scans one shard that an edit, a reset or a new window has changed. Call it
-// until it returns false, after each of those and after each Tick.
+// Sweep takes the keys that have changed, goes on with an unfinished scan, or scans one shard that an edit or a new
+// window has changed. Call it until it returns false, after each log entry and each Tick.
 func (p *Planner) Sweep(now quota.Micros, b *Books) bool {
 	p.meet(b)
+	if p.takeChanges(now, b) {
+		return true
+	}
 	if p.sweepsWait(now, b) {
 		return false
 	}
 	for shard := range usage.Shards {
-		if p.sweeper.isDue(b, shard) {
+		if p.sweeper.isDue(shard) {
 			p.sweep(now, b, shard)
 			return true
 		}
@@ -150,9 +150,7 @@ func (p *Planner) sweepsWait(now quota.Micros, b *Books) bool {
 	return b.Behind() != 0
 }
 
-func (s *sweeper) isDue(b *Books, shard int) bool {
-	return s.due.Has(shard) || s.edits[shard] != b.shards[shard].edits
-}
+func (s *sweeper) isDue(shard int) bool { return s.due.Has(shard) }
 
 func (s *sweeper) isUnfinished() bool {
 	return slices.ContainsFunc(s.unreviewed[:], func(rest []quota.Key) bool { return len(rest) > 0 })
@@ -161,7 +159,7 @@ func (s *sweeper) isUnfinished() bool {
 // sweep scans the accounts of a shard for hints that lines lack, allowances that should change, and accounts to delete.
 func (p *Planner) sweep(now quota.Micros, b *Books, shard int) {
 	s := &p.sweeper
-	edited := s.edits[shard] != b.shards[shard].edits
+	edited := s.edited.Has(shard)
 	refreshes := s.isRefreshDue(b, shard)
 	var lines []*plannedLine // of the regions that are not silent
 	for _, r := range b.regions {
@@ -175,7 +173,7 @@ func (p *Planner) sweep(now quota.Micros, b *Books, shard int) {
 		}
 	}
 	s.due &^= usage.Only(shard)
-	s.edits[shard] = b.shards[shard].edits
+	s.edited &^= usage.Only(shard)
 	s.at[shard] = b.now
 	s.unreviewed[shard] = make([]quota.Key, 0, b.shards[shard].accounts.len())
 
@@ -203,8 +201,8 @@ func (p *Planner) sweep(now quota.Micros, b *Books, shard int) {
 
 	for _, planned := range lines {
 		planned.resendFrom = never
-		if edited && len(planned.toReplan)+len(planned.unsentHints) > 0 {
-			planned.urgent = true
+		if edited {
+			planned.hurry()
 		}
 	}
 	s.shed(b, shard, idle, counts)

@@ -106,7 +106,7 @@ func (p *Planner) takeBatch(
 	}
 	p.resumeHints(b, planned, batch)
 	p.meet(b)
-	if p.sweeper.isDue(b, batch.Shard) && !p.sweepsWait(now, b) && work.mayPlan(batch.Shard, accounts) {
+	if p.sweeper.isDue(batch.Shard) && !p.sweepsWait(now, b) && work.mayPlan(batch.Shard, accounts) {
 		p.sweep(now, b, batch.Shard)
 	}
 	b.prefetch(batch.Entries)
@@ -116,11 +116,11 @@ func (p *Planner) takeBatch(
 	planned.journal.note(b.now, booked, batch.Entries)
 	booked.place(bk, batch)
 	bk.WriteIDs = batch.WriteIDs
-	planned.added, bk.Recovered = recoverWith(r, batch)
-	entries := append(slices.Clip(batch.Entries), planned.added...)
+	var recovered []usage.Entry
+	recovered, bk.Recovered = recoverWith(r, batch)
+	entries := append(slices.Clip(batch.Entries), recovered...)
 	p.plan(now, b, r, bk, entries, wants)
 	bk.Denied = denialsOf(b, r, entries, wants)
-	planned.added = append(planned.added, bk.Denied...)
 
 	grows := func(w usage.Allowance) bool {
 		headroom, _ := b.defaultHeadroom(r, batch.Shard, w.Name)

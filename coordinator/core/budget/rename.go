@@ -191,7 +191,5 @@ func (newestVersion) grantUncounted(b *Books, r *region, k quota.Key, _ *account
 	return min(proposed, r.lines[usage.ShardOf(k)].perKey.get(b.placeOf(k), present))
 }
 
-// chargedSuccessor makes the planner rescan the shard of a successor that was charged under its old key.
-func (newestVersion) chargedSuccessor(b *Books, successor quota.Key, _ *account) {
-	b.shards[usage.ShardOf(successor)].edits++
-}
+// chargedSuccessor follows a charge that was forwarded from an old key. recheckCharged does all that is needed.
+func (newestVersion) chargedSuccessor(*Books, quota.Key, *account) {}

@@ -57,7 +57,7 @@ func (b *Books) isOldClass(class string) bool { return b.renames.lineages[b.move
 // planner rescan all accounts, to recall that region's old allowances.
 func (b *Books) followRollout(was Config) {
 	if b.renames.inUse && !slices.Equal(was.UpToDate, b.cfg.UpToDate) {
-		b.editAllShards()
+		b.rescanAll()
 	}
 	if was.Version != b.cfg.Version || !b.keepsVersion(was) {
 		b.renames.perKey = usage.All
@@ -108,7 +108,7 @@ func (b *Books) countOldDefaults() {
 	}
 	if !maps.Equal(sums, b.renames.defaults) {
 		b.renames.defaults = sums
-		b.editAllShards()
+		b.rescanAll()
 	}
 }
 

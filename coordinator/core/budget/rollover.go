@@ -30,8 +30,8 @@ func (b *Books) rollOverShard(i int) {
 			continue
 		}
 		b.apply(k, a, func() []Event { return a.rollOver(&b.accountContext) })
+		b.recordChanges(byOperation)
 	}
-	s.edits++ // also for the periods that bookings have closed since the shard became due
 }
 
 // rollOverAllDue brings all accounts up to date. A shard that is not due would not change, so it does not matter that

@@ -297,14 +297,14 @@ func (b *Books) restoreAccounts(all []Account) error {
 			return fmt.Errorf("restore books: the account of %q is invalid", a.Key)
 		}
 		opened := a.opened()
-		opened.resumed = b.now // temporary limits can have changed its hint at any time
+		opened.changedAt = b.now // temporary limits can have changed its hint at any time
 		if a.Behind {
 			opened.limit = b.previousLimit(previousCells, a.Key, opened)
 		} else {
 			opened.limit = b.limitFor(a.Key, opened)
 		}
 		b.remove(a.Key)
-		b.insert(a.Key, opened)
+		b.load(a.Key, opened)
 		if a.Behind {
 			opened.edition = 0
 		}

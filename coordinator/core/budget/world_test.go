@@ -166,11 +166,7 @@ func (w *world) amend(c Change) error {
 	if w.tamper != nil {
 		w.tamper(&post)
 	}
-	err := w.books.Post(post)
-	if err == nil {
-		w.planner.Amended(w.now-w.term, w.books, m)
-	}
-	return err
+	return w.books.Post(post)
 }
 
 func (w *world) post(p Command) {

@@ -17,7 +17,6 @@ func (w *budgetWorld) amend(c budget.Change) {
 	if err := w.books.Post(w.planner.Amend(now, w.wall()-w.leaderLag, w.books, m)); err != nil {
 		w.t.Fatal(err)
 	}
-	w.planner.Amended(now, w.books, m)
 	w.reporter.Nudge(usage.All)
 	w.book()
 }

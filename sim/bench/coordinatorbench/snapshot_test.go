@@ -32,7 +32,6 @@ func (c *core) addRecords(customers int) {
 			})
 		}
 		c.commit(ledger.Post{Command: c.keeper.Amend(c.now, epoch+c.now, c.ledger.Books(), m)})
-		c.keeper.Amended(c.now, c.ledger.Books(), m)
 	}
 	for _, keys := range usualPlan.rounds(customers) {
 		c.round(c.regions[0], keys)

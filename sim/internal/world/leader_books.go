@@ -127,14 +127,7 @@ func (l *leader) book(from planner.Sender, req *usage.Request, answer func(*usag
 func (l *leader) amend(change budget.Change) {
 	m := &budget.Amendment{At: l.wall(), Who: "billing", Changes: []budget.Change{change}}
 	post := l.books.Amend(l.booksNow(), l.wall(), l.ledger.Books(), m)
-	l.propose([]ledger.Op{ledger.Post{Command: post}}, func(errs []error) {
-		switch {
-		case len(errs) == 0:
-			l.books.MayHaveAmended(m)
-		case errs[0] == nil:
-			l.books.Amended(l.booksNow(), l.ledger.Books(), m)
-		}
-	})
+	l.propose([]ledger.Op{ledger.Post{Command: post}}, func([]error) {})
 }
 
 // holdPoll answers a long poll when lines are due, or after budget.PollFor. pause is the delay before the next poll.
