@@ -39,3 +39,27 @@ func TestEraseNeedsForceToDestroyMoney(t *testing.T) {
 		s.expect(cli.OK, "customers erase --yes --force "+who, "erased: accounts 1")
 	}
 }
+
+func TestEraseNeedsForceForMoneyBelowTheNamedKeys(t *testing.T) {
+	t.Parallel()
+	s := startShopWith(t, `domain: shop
+descriptors:
+- key: org
+  descriptors:
+  - {key: project, rate_limit: {quota: {prepaid: true}}}
+  - {key: seat, rate_limit: {unit: year, requests_per_unit: 100}}
+  - key: model
+    rate_limits: [{name: rate, unit: second, requests_per_unit: 100}, {name: used, unit: year, quota: {meter: true}}]
+`)
+	s.expect(cli.OK, "customers top-up org=funded project=web 500 --id order", "500")
+	s.check("eu", "org=busy&seat=ann&hits=7", http.StatusOK)
+	s.expect(cli.OK, "customers erase --dry-run org=busy", "org=busy, seat=ann 7")
+
+	s.expect(cli.No, "customers erase --yes org=funded", "the customer has a balance")
+	s.expect(cli.No, "customers erase --yes project=web", "the customer has a balance")
+	s.expect(cli.No, "customers erase --yes org=busy", "the customer has usage in a running period")
+
+	s.check("eu", "org=metered&model=large&hits=1", http.StatusOK)
+	s.expect(cli.OK, "customers erase --dry-run org=metered", "org=metered, model=large (used) 1")
+	s.expect(cli.OK, "customers erase --yes org=metered", "erased: accounts 1")
+}

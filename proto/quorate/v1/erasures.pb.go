@@ -35,7 +35,7 @@ type EraseCustomerRequest struct {
 	MaxAccounts uint32 `protobuf:"varint,4,opt,name=max_accounts,json=maxAccounts,proto3" json:"max_accounts,omitempty"`
 	// Why, for the coordinator's log, in at most 200 characters. Do not name the customer in it.
 	Reason string `protobuf:"bytes,5,opt,name=reason,proto3" json:"reason,omitempty"`
-	// Needed if an account with exactly these keys has a balance, or usage in its running period. Both are lost.
+	// Needed if any of the accounts has a balance, or a budget has usage in its running period. Both are lost.
 	Force         bool `protobuf:"varint,6,opt,name=force,proto3" json:"force,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
