@@ -76,7 +76,10 @@ func (n backend) Gone(region, agent string) {
 	if err != nil {
 		return
 	}
-	t.with(func(now quota.Micros, l *ledger.Ledger) { t.planner.Gone(now, region, agent) })
+	t.with(func(now quota.Micros, l *ledger.Ledger) {
+		t.planner.Gone(now, region, agent)
+		t.clocks.Gone(region, agent)
+	})
 	t.scheduleNow()
 }
 

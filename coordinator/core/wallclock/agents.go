@@ -41,6 +41,9 @@ func (a *Agents) Observe(now quota.Micros, req *quota.SyncRequest) {
 	}
 }
 
+// Gone forgets the clock of an agent that has disconnected. It has a new name after a restart, and would count again.
+func (a *Agents) Gone(region, id string) { delete(a.readings, agent{region: region, id: id}) }
+
 func (a *Agents) forgetSilent(now quota.Micros) {
 	maps.DeleteFunc(a.readings, func(_ agent, r reading) bool { return now-r.at > forgetAfter })
 }

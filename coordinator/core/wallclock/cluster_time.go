@@ -22,11 +22,13 @@ type clusterTime struct {
 	recountAt quota.Micros
 }
 
-// ClusterTime returns the Unix time that agents follow: the median of their clocks and own, the leader's. now counts
-// from the start of the term. It is 0 if no agent has reported lately, because the leader's clock alone may be wrong.
+// ClusterTime returns the Unix time that agents follow: the median of the regions' times and own, the leader's clock.
+// A region's time is the median of its agents' clocks, so it has one vote however many agents it has. now counts from
+// the start of the term. The result is 0 if no agent has reported lately, because the leader's clock alone may be wrong.
 //
-// Of two middle clocks it takes that which is nearer to the cluster's time so far, so a region's only agent and the
-// leader do not follow each other's jumps. In a new cluster it takes the earlier one, as the books do.
+// A tie between two votes goes to that which is nearer to the median of all clocks, so two agents correct the leader of
+// a single region. A tie between two clocks goes to that which is nearer to the cluster's time so far, so a region's
+// only agent and the leader do not follow each other's jumps. In a new cluster that is the earlier one, as in the books.
 func (a *Agents) ClusterTime(now, own quota.Micros) quota.Micros {
 	t := &a.cluster
 	if now < t.recountAt {
@@ -36,22 +38,33 @@ func (a *Agents) ClusterTime(now, own quota.Micros) quota.Micros {
 	if len(a.readings) == 0 {
 		return 0
 	}
-	offsets := []quota.Micros{own - now}
-	for _, r := range a.readings {
-		vote := r.wall
+	all := []quota.Micros{own - now}
+	byRegion := map[string][]quota.Micros{}
+	for key, r := range a.readings {
+		clock := r.wall
 		if now < gatherFor {
-			vote = cmp.Or(r.followed, r.wall)
+			clock = cmp.Or(r.followed, r.wall)
 		}
-		offsets = append(offsets, vote-r.at)
+		all = append(all, clock-r.at)
+		byRegion[key.region] = append(byRegion[key.region], clock-r.at)
 	}
+	tieBreak := median(all, t.offset)
+	votes := []quota.Micros{own - now}
+	for _, offsets := range byRegion {
+		votes = append(votes, median(offsets, tieBreak))
+	}
+	t.offset = median(votes, tieBreak)
+	t.recountAt = now + recountEvery
+	return now + t.offset
+}
+
+// median sorts offsets, and returns the middle one. Of two, it returns that which is nearer to tieBreak.
+func median(offsets []quota.Micros, tieBreak quota.Micros) quota.Micros {
 	slices.Sort(offsets)
 	earlier := offsets[(len(offsets)-1)/2]
 	later := offsets[len(offsets)/2]
-	if t.offset-earlier <= later-t.offset {
-		t.offset = earlier
-	} else {
-		t.offset = later
+	if tieBreak-earlier <= later-tieBreak {
+		return earlier
 	}
-	t.recountAt = now + recountEvery
-	return now + t.offset
+	return later
 }

@@ -1,6 +1,7 @@
 package wallclock
 
 import (
+	"fmt"
 	"testing"
 
 	"github.com/quorate/quorate/coordinator/quota"
@@ -54,6 +55,38 @@ func TestTheClusterTime(t *testing.T) {
 			agents.Observe(s.at*quota.Second, &req)
 			if have := agents.ClusterTime(s.at*quota.Second, unix(s.leader)); have != unix(s.want) {
 				t.Errorf("%s, at %d s: off by %v, want %d s", name, s.at, (have - unix(0)).Duration(), s.want)
+			}
+		}
+	}
+}
+
+func TestAWrongClockThatRestartsDoesNotMoveTheClusterTime(t *testing.T) {
+	const epoch, hour = 1_800_000_000 * quota.Second, 3600 * quota.Second
+	for _, tt := range []struct {
+		reason string
+		// right has the region of each agent with a right clock. The wrong one is in us.
+		right        []string
+		isEndNoticed bool
+	}{
+		{"its region has one vote", []string{"us", "eu", "eu"}, false},
+		{"also if it is alone there", []string{"eu"}, false},
+		{"in the only region, its earlier lives do not count", []string{"us", "us"}, true},
+	} {
+		for _, off := range []quota.Micros{hour, -hour} {
+			var agents Agents
+			for restart := range 10 {
+				now := quota.Micros(20+2*restart) * quota.Second
+				for i, region := range tt.right {
+					agents.Observe(now, &quota.SyncRequest{Region: region, Agent: fmt.Sprint("right-", i), Wall: epoch + now})
+				}
+				wrong := fmt.Sprint("wrong-", restart)
+				agents.Observe(now, &quota.SyncRequest{Region: "us", Agent: wrong, Wall: epoch + now + off})
+				if have := agents.ClusterTime(now, epoch+now); have != epoch+now {
+					t.Fatalf("%s: after %d restarts, the time is off by %v", tt.reason, restart, (have - epoch - now).Duration())
+				}
+				if tt.isEndNoticed {
+					agents.Gone("us", wrong)
+				}
 			}
 		}
 	}
