@@ -35,7 +35,7 @@ func (l *lines) String() string {
 }
 
 // A region that the coordinators have forgotten denies everything, also where its rules admit during an
-// outage. When it is added, it serves again by itself.
+// outage, and is unready. When it is added, it serves again by itself.
 func TestAnUnknownRegionDeniesUntilItIsAdded(t *testing.T) {
 	log := new(lines)
 	c := start(t, quoratetest.Config{Logger: slog.New(slog.NewTextHandler(log, nil)), Rules: `
@@ -86,8 +86,8 @@ descriptors:
 			t.Errorf("%s: have %d because of %q", key, status, reason)
 		}
 	}
-	// Without a ready agent, gateways might let everything pass.
-	if status, _, body := get("/readyz"); status != http.StatusOK {
+	status, _, body := get("/readyz")
+	if status != http.StatusServiceUnavailable || !strings.Contains(body, "quoratectl regions add eu") {
 		t.Errorf("readyz: have %d %s", status, body)
 	}
 	if have := log.String(); !strings.Contains(have, "all requests are denied") || !strings.Contains(have, "quoratectl regions add eu") {
@@ -98,4 +98,5 @@ descriptors:
 		t.Fatal(err)
 	}
 	await("eu serves", func() bool { status, _, _ := get("/v1/check?domain=shop&user=a"); return status == http.StatusOK })
+	await("eu is ready", func() bool { status, _, _ := get("/readyz"); return status == http.StatusOK })
 }
