@@ -120,6 +120,7 @@ func (a *Agent) decideInTurn(ctx context.Context, req enforce.Request, d *enforc
 	if err := a.admission.enter(ctx, &req, 0); err != nil {
 		return err
 	}
+	a.pauses.AwaitCancellation(ctx)
 	if err := a.decideFor(ctx, req, d); err != nil {
 		return err
 	}
@@ -135,5 +136,6 @@ func (a *Agent) waitInTurn(ctx context.Context, req enforce.Request, maximum tim
 	if err := a.admission.enter(ctx, &req, maximum); err != nil {
 		return enforce.Decision{}, err
 	}
+	a.pauses.AwaitCancellation(ctx)
 	return a.decideWithin(ctx, req, max(time.Nanosecond, maximum-time.Since(came)))
 }
