@@ -46,7 +46,7 @@ func OfRequest(descriptors []Descriptor) Request {
 		if by, where := liftedIn(regions, i); by != "" {
 			r.LiftedBy[i] = by
 			cause := describeLimit(a.Limit, nil) + " cannot deny this request"
-			a = newAnswer(admitted, a.Limit, "Lifted"+x.where(where)+" by the rule "+by, cause, "")
+			a = newAnswer(a.Limit, "Lifted"+x.where(where)+" by the rule "+by, cause, "")
 		}
 		if d.Response.GetOnlyNormalized() {
 			a.Notes = append(a.Notes, noteUnmatchedAsSent)

@@ -23,17 +23,6 @@ const (
 	outcomeDenies   = quoratev1.Verdict_OUTCOME_DENIES
 )
 
-// severity orders answers, from the most favourable to the least.
-type severity int
-
-const (
-	admitted severity = iota
-	unknown
-	undecided
-	deniedRecently
-	denied
-)
-
 // Answer is the verdict on one descriptor, or on a whole request.
 type Answer struct {
 	// Sentence says whether a request is admitted, by which limit, until when, and what an operator can do.
@@ -45,12 +34,7 @@ type Answer struct {
 	Notes []string
 	// Limit is the limit that decides, or nil if no rule matches.
 	Limit *quoratev1.ExplainedLimit
-
-	severity severity
 }
-
-// Compare orders the answers for the descriptors of one request, the least favourable one first.
-func Compare(a, b Answer) int { return cmp.Compare(b.severity, a.severity) }
 
 // explanation is what the leader knows about a descriptor.
 type explanation struct {
@@ -107,7 +91,7 @@ func (x explanation) answer() Answer {
 	}
 	if x.GetIncomplete() {
 		const cause = "the rules need more keys than these, and no denial is recorded"
-		return newAnswer(unknown, nil, "Unknown", cause, adviceIncomplete)
+		return newAnswer(nil, "Unknown", cause, adviceIncomplete)
 	}
 	if asking := x.withOutcome(outcomeWouldAsk); len(asking) > 0 {
 		return x.undecided(asking)
@@ -174,7 +158,7 @@ func (x explanation) denied(all []*quoratev1.Verdict) Answer {
 		head = "Denied" + x.where(all)
 		cause = "in " + v.GetRegion() + ", " + cause
 	}
-	return newAnswer(denied, l, head, cause, advice)
+	return newAnswer(l, head, cause, advice)
 }
 
 // hasBalanceForAHit reports whether the leader's books have enough of a balance for one hit. A region can still
@@ -238,7 +222,7 @@ func (x explanation) deniedBefore(d *quoratev1.Denial) Answer {
 	case r.dependsOnRequest || ageOf(d) < stillDenied:
 		advice = adviceFor(d.GetReason(), l, nil)
 	}
-	return newAnswer(deniedRecently, l, head, cause, advice)
+	return newAnswer(l, head, cause, advice)
 }
 
 // isOfAnotherRule reports whether a recorded denial is by a rule that the explained keys do not match.
@@ -260,7 +244,7 @@ func (x explanation) undecided(all []*quoratev1.Verdict) Answer {
 	case left > 0:
 		cause += fmt.Sprintf(" of the %s left", left)
 	}
-	return newAnswer(undecided, l, head, cause, advice)
+	return newAnswer(l, head, cause, advice)
 }
 
 // admitted words the dry runs that are admitted. The other regions gave no verdict.
@@ -273,7 +257,6 @@ func (x explanation) admitted(all []*quoratev1.Verdict) Answer {
 		v = shadowed[0]
 	}
 	l := x.limitOf(v)
-	how := admitted
 	var cause, advice string
 	switch {
 	case isShadowOverage(l, v):
@@ -303,20 +286,19 @@ func (x explanation) admitted(all []*quoratev1.Verdict) Answer {
 	if silent := x.withOutcome(outcomeUnknown); len(silent) > 0 {
 		head += ", but unknown in " + regionsOf(silent)
 		advice = cmp.Or(advice, adviceDoctor)
-		how = unknown
 	}
-	return newAnswer(how, l, head, cause, advice)
+	return newAnswer(l, head, cause, advice)
 }
 
 // unknown is the answer if no region has given a verdict.
 func (x explanation) unknown() Answer {
 	l := x.limitOf(nil)
-	return newAnswer(unknown, l, "Unknown", "no region gave a verdict", adviceDoctor)
+	return newAnswer(l, "Unknown", "no region gave a verdict", adviceDoctor)
 }
 
 // newAnswer joins the parts of a verdict. l may be nil, and advice empty.
-func newAnswer(how severity, l *quoratev1.ExplainedLimit, head, cause, advice string) Answer {
-	a := Answer{Sentence: head + ": " + cause + ".", Limit: l, severity: how}
+func newAnswer(l *quoratev1.ExplainedLimit, head, cause, advice string) Answer {
+	a := Answer{Sentence: head + ": " + cause + ".", Limit: l}
 	if advice != "" {
 		a.Advice = advice + "."
 		a.Sentence = head + ": " + cause + "; " + a.Advice

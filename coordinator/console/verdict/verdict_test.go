@@ -313,9 +313,4 @@ func TestTheLimitThatDeniesDecides(t *testing.T) {
 	if have := Of(x, nil).Limit; have != denying {
 		t.Errorf("have %v", have)
 	}
-	all := []Answer{Of(admitting, nil), Of(x, nil), Of(asking, nil)}
-	slices.SortFunc(all, Compare)
-	if !strings.HasPrefix(all[0].Sentence, "Denied") || !strings.HasPrefix(all[2].Sentence, "Admitted") {
-		t.Errorf("have the order %+v", all)
-	}
 }
