@@ -111,7 +111,7 @@ func (b *Books) Post(p Command) error {
 	if p.hasInvalidBackup() {
 		return ErrCommand
 	}
-	defer b.recordChanges(p.cause())
+	defer b.endCommand(p.cause())
 	b.catchUpFor(&p)
 	if p.Amendment != nil {
 		p.Amendment = b.forwarded(p.Amendment)

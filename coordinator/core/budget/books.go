@@ -59,6 +59,8 @@ type Books struct {
 	copies []*Copy
 	// changes tells the planner which keys the last commands have changed.
 	changes changeFeed
+
+	assertions assertions
 }
 
 type shard struct {
@@ -103,7 +105,7 @@ type Config struct {
 
 // NewBooks returns empty books.
 func NewBooks() *Books {
-	b := &Books{cells: newCells(), byKey: newKeyIndex()}
+	b := &Books{cells: newCells(), byKey: newKeyIndex(), assertions: defaultAssertions()}
 	b.relatives = b
 	b.chooseBehaviour()
 	b.calendars.windows = map[rules.Calendar]Window{}

@@ -142,6 +142,9 @@ func (b *Books) recordChanges(c cause) {
 		if t.account.key == t.key { // otherwise it has moved, and is also listed under its new key
 			b.recordChange(t.account, &t.was, c)
 		}
+		if b.assertions.report != nil && t.account.row != 0 { // unless it is deleted
+			b.assertAccount(t.account)
+		}
 	}
 	clear(touched)
 	b.changes.touched = touched[:0]

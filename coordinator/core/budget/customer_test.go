@@ -273,6 +273,7 @@ func TestAFullQueueCountsWhatTheWebhookHasMissed(t *testing.T) {
 
 func TestRecordsAreBoundedAndChangeAllOrNone(t *testing.T) {
 	w := newWorld(t, 1, limit(100, "day", ""), "eu")
+	w.books.Assert(nil) // the next line saves making a million records
 	w.books.totals.records = MaxRecords - 1
 	err := w.books.Post(Command{Amendment: &Amendment{Changes: []Change{{Key: "shop|user=a"}, {Key: "shop|user=b"}}}})
 	if !errors.Is(err, ErrRecords) || w.books.Len() != 0 {

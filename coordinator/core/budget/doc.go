@@ -94,7 +94,7 @@
 //
 //	account*.go  one customer's usage and money: periods, balance, refunds and events; begin with account.go
 //	planner*.go  the leader's side: which allowances to propose, and which hints to send
-//	changes.go   which keys a command has changed, for the planner; books_accounts.go is the only way to change one
+//	changes.go   which keys a command has changed, for the planner; assertions.go checks them, in tests
 //	write_ids.go the write IDs that the books have seen, and the copies that wait; begin with usage.WriteID
 //	frozen_*.go  what only older cluster versions do; version*.go choose among them. At the newest version, a call of
 //	             behaviour or form runs the method of newestVersion or dated, which is declared next to its caller

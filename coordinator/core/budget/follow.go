@@ -18,7 +18,7 @@ import (
 
 // Follow applies a new configuration: rules, regions, weights or cluster version. Call it after each change.
 func (b *Books) Follow(cfg Config) {
-	defer b.recordChanges(byOperation)
+	defer b.endCommand(byOperation)
 	was := b.cfg
 	edited := cfg.Version != was.Version && (cfg.RulesVersion != was.RulesVersion || b.upgradeIsEdit(cfg.Cluster))
 	if edited {

@@ -22,16 +22,17 @@ func (b *Books) rollOverShard(i int) {
 		return
 	}
 	s := &b.shards[i]
-	s.due = never
+	next := never
 	for k, a := range s.accounts.all {
 		due := a.dueAt(&b.accountContext)
-		if due > b.now {
-			s.due = min(s.due, due)
-			continue
+		if due <= b.now {
+			b.apply(k, a, func() []Event { return a.rollOver(&b.accountContext) })
+			b.recordChanges(byOperation)
+			due = a.dueAt(&b.accountContext)
 		}
-		b.apply(k, a, func() []Event { return a.rollOver(&b.accountContext) })
-		b.recordChanges(byOperation)
+		next = min(next, due)
 	}
+	s.due = next
 }
 
 // rollOverAllDue brings all accounts up to date. A shard that is not due would not change, so it does not matter that

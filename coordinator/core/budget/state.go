@@ -326,11 +326,21 @@ func (a Account) opened() *account {
 
 // stored returns an account as a snapshot has it. edition is that of the books at the time of the snapshot.
 func (a *account) stored(k quota.Key, edition uint64) Account {
+	stored := a.shared(k, edition)
+	stored.Slots = slices.Clone(a.slots)
+	stored.Customer = a.customer.clone()
+	stored.Timeline = slices.Clone(a.timeline)
+	stored.Statement = a.statement.clone()
+	stored.Holds = slices.Clone(a.holds)
+	return stored
+}
+
+// shared is stored without the copies, so the result is valid only until the account changes.
+func (a *account) shared(k quota.Key, edition uint64) Account {
 	return Account{
-		Key: k, Chosen: a.chosen, LowestPlan: a.lowestPlan, Used: a.used, At: a.at, Slots: slices.Clone(a.slots),
-		Customer: a.customer.clone(), Running: a.period, Behind: a.edition < edition,
-		ChosenAt: a.chosenAt, Timeline: slices.Clone(a.timeline),
-		Statement: a.statement.clone(), Holds: slices.Clone(a.holds),
+		Key: k, Chosen: a.chosen, LowestPlan: a.lowestPlan, Used: a.used, At: a.at, Slots: a.slots,
+		Customer: a.customer, Running: a.period, Behind: a.edition < edition,
+		ChosenAt: a.chosenAt, Timeline: a.timeline, Statement: a.statement, Holds: a.holds,
 	}
 }
 

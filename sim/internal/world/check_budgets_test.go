@@ -1,8 +1,10 @@
 package world
 
 import (
+	"strings"
 	"testing"
 
+	"github.com/quorate/quorate/coordinator/core/budget"
 	"github.com/quorate/quorate/coordinator/core/ledger"
 	"github.com/quorate/quorate/coordinator/quota"
 )
@@ -31,5 +33,18 @@ func TestTheBudgetCheckerSeesEachConfigurationOfAnEntry(t *testing.T) {
 	w.pass(5 * quota.Second)
 	if broken(w) != "" {
 		t.Errorf("have %v", w.audit.violations)
+	}
+}
+
+func TestAFailedAssertionOfTheBooksIsAViolation(t *testing.T) {
+	w := newShop(t, "unit: day, requests_per_unit: 100", "eu", "us")
+	key := w.keys[0].account
+	w.leaders[len(w.leaders)-1].amend(budget.Change{Key: key, Limit: new(100 * quota.Token)})
+	w.pass(2 * quota.Second)
+	w.truth.Books().Accounts()[0].Customer.Record.Version++ // copies of an account share its record
+	w.pass(2 * quota.Second)
+	all := w.audit.violations
+	if len(all) == 0 || all[0].Promise != "Books" || !strings.Contains(all[0].What, string(key)) {
+		t.Errorf("have %v, want a violation of Books that names %s", all, key)
 	}
 }

@@ -161,6 +161,9 @@ func (l *leader) lookSoon() { l.lookIn(gather) }
 
 // afterEntry is called when an entry of this leader commits. Lease entries do not affect the books.
 func (l *leader) afterEntry(ops []ledger.Op) {
+	if books := l.ledger.Books(); books != nil {
+		books.Assert(nil) // the reference ledger checks the same state, and names the seed
+	}
 	if l.books != nil && len(ops) > 0 {
 		l.lookSoon()
 	}
