@@ -70,6 +70,40 @@ func TestExplainJudgesARequestAsAWhole(t *testing.T) {
 	prints(bothKeys, `^Denied.* \(rule shop/with_extra\) is used up`)
 }
 
+func TestExplainJudgesQuotaGroups(t *testing.T) {
+	t.Parallel()
+	s := startShopWith(t, `
+domain: shop
+enforcement: local_first
+descriptors:
+- key: backend_name
+  value: east
+  quota_mode: true
+  rate_limit: &large {unit: hour, requests_per_unit: 100}
+  descriptors:
+  - {key: tenant, quota_mode: true, rate_limit: {unit: hour, requests_per_unit: 1}}
+  - {key: staff, quota_mode: true, rate_limit: {unlimited: true}}
+- {key: backend_name, value: west, quota_mode: true, rate_limit: *large}
+`)
+	s.check("us", "backend_name=east&tenant=acme", http.StatusOK)
+	const tenant = "backend_name=east tenant=acme"
+	const east = tenant + " --descriptor backend_name=east"
+	for args, pattern := range map[string]string{
+		tenant: `^Denied.*\nAnother rule can lift this limit.* matches the rule shop/backend_name=west\.`,
+		east:   `^Denied.* \(rule shop/backend_name=east\|tenant\) is used up`,
+		east + " --descriptor backend_name=west": `^Admitted(?s:.*)` +
+			`tenant=acme\] Lifted.* by the rule shop/backend_name=west:`,
+	} {
+		s.eventually(args, pattern, func() string {
+			_, out, problem := s.run(strings.Fields("explain --domain shop " + args)...)
+			if regexp.MustCompile(pattern).MatchString(out) {
+				return pattern
+			}
+			return out + problem
+		})
+	}
+}
+
 func TestExplainSaysThatEnvoysValueMatchesNoRule(t *testing.T) {
 	t.Parallel()
 	s := startShopWith(t, `

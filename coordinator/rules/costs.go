@@ -20,6 +20,18 @@ var costsNames = []string{string(costsBefore), string(costsAfter)}
 // is charged even if its request is denied. `costs: before` sets AsksFirst.
 func (l *Limit) CostsAfter() bool { return l.costs == costsAfter }
 
+// LateDebt is SpentDebt for a cost that is declared as spent: max_debt if there is one. Otherwise it is unlimited for a
+// budget, 0 for a sliding window, and the requests of one period for any other rate limit.
+func (l *Limit) LateDebt() quota.Tokens {
+	switch {
+	case l.IsBudget() && l.MaxDebt == 0:
+		return quota.MaxTokens
+	case l.MaxDebt > 0 || l.Window > 0:
+		return l.MaxDebt
+	}
+	return quota.Whole(uint64(l.RequestsPerUnit))
+}
+
 // costs parses the `costs` field.
 func (b *builder) costs(fields strictyaml.Fields) costTiming {
 	if i, ok := b.since(quota.TeamsVersion, fields.Get("costs")).Word(costsNames, false); ok {

@@ -92,6 +92,30 @@ func guideFiles(t *testing.T) (all []trial) {
 	return all
 }
 
+// quotaGroupFiles returns rules whose requests have two quota groups: one of a backend and a model, and one of the
+// backend alone.
+func quotaGroupFiles() (all []trial) {
+	const text = `domain: api
+descriptors:
+- key: backend_name
+  quota_mode: true
+  rate_limit: {unit: hour, requests_per_unit: 2}
+  descriptors:
+  - {key: user, quota_mode: true, rate_limit: {unlimited: true}}
+  - key: model_name_override
+    quota_mode: true
+    rate_limit: {unit: day, requests_per_unit: 6}
+    descriptors:
+    - {key: user, quota_mode: true, rate_limit: {unit: hour, requests_per_unit: 3}}
+    - {key: org, quota_mode: true, shadow_mode: true, rate_limit: {unit: hour, requests_per_unit: 1}}
+`
+	hashed := strings.ReplaceAll(text, "- key: backend_name\n", "- key: backend_name\n  hash_value: true\n")
+	return []trial{
+		{"quota groups", []quota.Source{{Name: "rules.yaml", Text: text}}},
+		{"hashed quota groups", []quota.Source{{Name: "rules.yaml", Text: hashed}}},
+	}
+}
+
 // keysWithoutEffect are the rule keys that change neither which rule matches nor the verdict on a request with one hit
 // and no override. The random files must use any other key, so a new one belongs either here or into the lists below.
 var keysWithoutEffect = []string{

@@ -24,7 +24,7 @@ import (
 // test sends requests to a real agent, asks `explain` before each, writes them to a log, and replays that.
 
 func TestAgentExplainAndReplayAgree(t *testing.T) {
-	for _, file := range slices.Concat(sampleFiles(t), guideFiles(t), randomFiles(t)) {
+	for _, file := range slices.Concat(sampleFiles(t), guideFiles(t), randomFiles(t), quotaGroupFiles()) {
 		t.Run(file.name, func(t *testing.T) {
 			t.Parallel()
 			set, _, err := rules.ParseNew(file.sources)

@@ -79,7 +79,7 @@ func (t *task) denyOverdrawn() {
 	for i := range t.items {
 		it := &t.items[i]
 		mayDeny := it.count.isProbed() && !t.plan.hasBudgets() || it.after && !it.limit.Settle
-		if mayDeny && it.count.charged && it.ask.Settle && it.tookMoreThanTheRest() {
+		if mayDeny && it.count.charged && it.ask.Settle && t.tookMoreThanTheRest(it) {
 			it.state, it.v.Retry = overdrawn, 1
 			if wait, ok := it.v.Capacity.TimeTo(it.v.Level, 1); ok {
 				it.v.Retry = max(1, wait)
@@ -88,11 +88,15 @@ func (t *task) denyOverdrawn() {
 	}
 }
 
-// tookMoreThanTheRest reports whether a cost that was settled was more than its limit had left.
-func (it *item) tookMoreThanTheRest() bool {
+// tookMoreThanTheRest reports whether a cost that was settled was more than its limit had left. For a rate limit
+// that is the region's bucket, unless the request has said that it needs no admission.
+func (t *task) tookMoreThanTheRest(it *item) bool {
 	left := it.v.Level
-	if it.budget {
-		left = it.account.left()
+	if it.budget || t.req.Mode == enforce.ConsumeOnly {
+		left = it.leftOfLimit()
 	}
-	return left < 0 || it.v.Uncharged > 0
+	return left < 0 || it.v.Uncharged > 0 || it.isZeroRate()
 }
+
+// isZeroRate reports whether an item is a rate limit of 0, which denies even a cost of 0.
+func (it *item) isZeroRate() bool { return !it.budget && it.limit.Burst <= 0 }

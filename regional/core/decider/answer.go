@@ -22,16 +22,17 @@ import (
 // So Billed is not set for an ordinary charge to a budget, although that is invoiced too.
 func (t *task) answer(into *enforce.Decision) {
 	settles := t.restoreCosts() || t.plan.settles
-	if t.req.LooksFirst || t.plan.reportsOnly {
-		t.denyOverdrawn()
-	}
 	for i := range t.items {
 		t.e.elsewhere.set(t.now, &t.items[i])
+	}
+	if t.req.LooksFirst || t.plan.reportsOnly {
+		t.denyOverdrawn()
 	}
 	t.excuse()
 	n := len(t.plan.descriptors)
 	d := enforce.Decision{
 		Over: t.over(), Degraded: t.degraded, Waited: t.resumed, Prefetched: t.path == fastPath,
+		CheckOnly:     t.isCheckOnly(),
 		UnknownDomain: t.plan.descriptors[0].rule == nil && !t.snap.Set.HasDomain(t.req.Domain),
 		Statuses:      slices.Grow(into.Statuses[:0], n)[:n],
 	}
@@ -39,18 +40,20 @@ func (t *task) answer(into *enforce.Decision) {
 		d.Statuses[i] = t.statusOf(&t.plan.descriptors[i], settles)
 	}
 	d.Limits = t.appendLimits(into.Limits[:0])
-	t.spare(d.Statuses)
+	if t.plan.hasAlternatives {
+		t.describeAlternatives(d.Statuses)
+	}
 	// Add what depends on the whole request: Billed and Waived if it is served (passes), the longest delay of its
 	// shaped limits if it is admitted, and the longest wait if it is denied.
 	passes := !d.Over || t.e.cfg.ShadowMode
 	for i := range d.Statuses {
 		at := t.plan.descriptors[i].claim
-		d.Statuses[i].Billed = passes && t.plan.descriptors[i].metered
+		d.Statuses[i].Billed = passes && t.plan.descriptors[i].metered && t.isMetered(&t.plan.descriptors[i])
 		if at < 0 { // no limit applies, except perhaps meters
 			continue
 		}
 		s, c := &d.Statuses[i], &t.counts[at]
-		if !d.Over && !c.rule.Shadow && !c.over() {
+		if !d.Over && !c.rule.Shadow && !c.isOut() {
 			s.Delay = delayOf(c)
 			d.Delay = max(d.Delay, s.Delay)
 		}
@@ -151,25 +154,6 @@ func (t *task) binding(c *count) (bind enforce.Status) {
 		}
 	}
 	return bind
-}
-
-// spare sets Status.Spared. Rules in quota_mode are alternatives: they deny a request only if all of them are over. In
-// that case the one that will admit soonest counts as the denial. All others that are over are spared.
-func (t *task) spare(all []enforce.Status) {
-	var first *enforce.Status // will admit first
-	for i := range all {
-		s := &all[i]
-		if !s.Over || !t.counts[t.plan.descriptors[i].claim].quota {
-			continue
-		}
-		s.Spared = true
-		if first == nil || first.Never && !s.Never || first.Never == s.Never && s.Retry < first.Retry {
-			first = s
-		}
-	}
-	if first != nil && t.quotasDeny() {
-		first.Spared = false
-	}
 }
 
 // paid reports whether any limit of a count has really taken its cost. count.charged only says that the take was

@@ -78,8 +78,8 @@ func (t *task) chargeOrDeny(ctx context.Context, g *group) (askResult, error) {
 }
 
 // askUntilDecided sends the undecided counts of a group to the store, which charges all or none. A denial need not be
-// final: shadow rules never deny, and rules in quota_mode deny only if all of them are over. Then it asks again without
-// the counts that denied. Only the last call charges anything.
+// final: shadow rules never deny, and rules in quota_mode deny only if none has room. Then it asks again without the
+// counts that denied, and without their quota groups. Only the last call charges anything.
 func (t *task) askUntilDecided(ctx context.Context, g *group) (askResult, error) {
 	if !g.shadow {
 		if t.owesAny() {
@@ -97,7 +97,7 @@ func (t *task) askUntilDecided(ctx context.Context, g *group) (askResult, error)
 			return decided, errNotAsked
 		}
 		res, err := t.send(ctx, &t.last)
-		t.endReservations(reserved, err == nil && res.Admitted)
+		t.endReservations(reserved, err == nil && res.Admitted && !t.isCheckOnly())
 		if err != nil {
 			t.path, t.blocked, t.last.asks = slowPath, res.Waited, nil // the store may still be reading the asks
 			return decided, err
@@ -176,7 +176,7 @@ func (t *task) record(res *enforce.TakeResult) {
 	}
 	basis := t.e.basisAt(t.snap.now())
 	for i, it := range t.last.items {
-		it.count.charged = res.Admitted
+		it.count.charged = res.Admitted && !it.count.isCheck
 		if v := &res.Verdicts[i]; !res.Copied || v.Holding != 0 { // else a cached denial of another key has answered
 			it.setVerdict(v, basis)
 			it.answeredAt = res.Now

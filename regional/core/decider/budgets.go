@@ -180,6 +180,9 @@ func (t *task) sendWithBudgets(ctx context.Context, s *step, take enforce.Take) 
 			take.Budgets[i].Cost = 0
 		}
 	}
+	if t.isCheckOnly() {
+		dropCosts(take.Budgets)
+	}
 	if slices.ContainsFunc(s.items, (*item).outlivesCaller) && !slices.ContainsFunc(s.items, (*item).needsCaller) {
 		ctx = context.WithoutCancel(ctx)
 	}

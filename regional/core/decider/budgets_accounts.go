@@ -56,7 +56,11 @@ func (t *task) metersOf(d *planned) iter.Seq2[quota.Key, *rules.Limit] {
 			if !d.meters(i) || slices.Contains(d.sharedMeters, i) {
 				continue
 			}
-			if !yield(quota.Key(d.keyRule.AppendBudgetKey(nil, t.req.Domain, d.entries, i)), &d.rule.Limits[i]) {
+			key := quota.Key(d.keyRule.AppendBudgetKey(nil, t.req.Domain, d.entries, i))
+			if d.isAlternative && t.isMeterSkipped(key) {
+				continue
+			}
+			if !yield(key, &d.rule.Limits[i]) {
 				return
 			}
 		}

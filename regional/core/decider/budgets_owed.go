@@ -17,7 +17,7 @@ func (t *task) chargeOwed(ctx context.Context) {
 	for i := range t.items {
 		switch it := &t.items[i]; {
 		case t.isOwedAtSettlement(it):
-			it.count.billed = t.isServed()
+			it.count.billed = t.serves(it)
 		case t.isOwed(it):
 			late := it.owing(true).ask
 			s.add(it, &late)
@@ -31,7 +31,7 @@ func (t *task) chargeOwed(ctx context.Context) {
 	for i, b := range s.budgets {
 		it := b.item
 		if it.account.shadow {
-			it.count.billed = t.isServed()
+			it.count.billed = t.serves(it)
 			continue
 		}
 		// The response gives the reason of the denial, and what is left after this charge.
@@ -94,8 +94,12 @@ func (t *task) billsShadow(it *item) bool {
 	return it.budget && isShadow && !it.count.meter
 }
 
-// isServed reports whether the request will be admitted, going by the verdicts so far.
-func (t *task) isServed() bool { return t.e.cfg.ShadowMode || !t.over() }
+// serves reports whether the work that an item stands for will be done, going by the verdicts so far: the request is
+// admitted, is more than a check, and has room in the item's quota group.
+func (t *task) serves(it *item) bool {
+	isAdmitted := t.e.cfg.ShadowMode || !t.over()
+	return isAdmitted && !t.isCheckOnly() && !t.isSkipped(it)
+}
 
 // markShadows flags the request's accounts that are in shadow mode.
 func (t *task) markShadows() {

@@ -33,6 +33,9 @@
 //   - answer charges budgets and meters what they count beyond the step (budgets_owed.go, meters.go). Then it
 //     turns the outcome into statuses (status.go, remaining.go, retry_after.go).
 //
+// Two features concern several stages: rules in quota_mode (alternatives.go), and requests that must charge nothing
+// (check_only.go).
+//
 // A stage is a method of task, in the file of its name; shadow is in ask.go, and diagnose in store_down_admit.go.
 // The stories in testdata show them at work: begin with first_lease.txt. budgets/redis_outage.txt follows a rate limit
 // and a budget through an outage, and remote/ has remote charges. VOCABULARY.md defines the terms.
@@ -47,7 +50,7 @@
 //
 // # Invariant
 //
-// Tokens from the store pay for every admitted request, in one step for all its keys, or
+// Tokens from the store pay for every admitted request that is not enforce.CheckOnly, in one step for all its keys, or
 // prefetched tokens do. For any key, a remote charge may pay instead; its payment is lost if the request is then
 // denied. While the store is away, a local bucket pays. It has this agent's part of
 // the region's standing share, and owes the tokens to the store. Or one hit is admitted unpaid, and a remote

@@ -33,10 +33,16 @@ type matcher struct {
 	snap  *snapshot
 	req   *enforce.Request
 	now   time.Duration
-	wall  quota.Micros      // Config.Wall, 0 before it was read
-	byKey map[quota.Key]int // claim by key of its first question, nil while there are few
-	// meteredBy has, by a meter's key, the alternative (a rule in quota_mode) whose cost it counts.
-	meteredBy map[quota.Key]*rules.Rule
+	wall  quota.Micros     // Config.Wall, 0 before it was read
+	byKey map[claimKey]int // index in claims, nil while there are few
+	// meteredBy has, by a meter's key, the alternative (a descriptor in quota_mode) whose cost it counts.
+	meteredBy map[quota.Key]*planned
+}
+
+// claimKey identifies a claim. Quota groups can share a key, as with share_threshold, but are charged separately.
+type claimKey struct {
+	key   quota.Key // of its first question
+	group groupNumber
 }
 
 // makePlan overwrites p with the plan for a request. It keeps only p's buffers and plannedAt, so that a request that is
@@ -52,7 +58,7 @@ func makePlan(e *Enforcer, s *snapshot, now time.Duration, req *enforce.Request,
 		switch d := &p.descriptors[i]; {
 		case d.rule == nil || d.replaced:
 		case d.limit == nil && d.rule.Unlimited:
-			p.unlimitedQuota = p.unlimitedQuota || m.isQuota(d.rule) && !d.rule.Shadow
+			p.noteUnlimited(d)
 		case d.limit != nil || len(d.rule.Limits) > 0:
 			m.add(d, i)
 		}
@@ -80,10 +86,16 @@ func (m *matcher) findRules() {
 		} else {
 			m.findConcealedRule(d, from)
 		}
-		replaces = replaces || d.rule != nil && len(d.rule.Replaces) > 0
+		if d.rule != nil {
+			replaces = replaces || len(d.rule.Replaces) > 0
+			m.hasAlternatives = m.hasAlternatives || m.isQuota(d.rule)
+		}
 	}
 	if replaces {
 		m.replace()
+	}
+	if m.hasAlternatives {
+		m.findAlternatives()
 	}
 }
 
@@ -141,8 +153,6 @@ func cost(req *enforce.Request, i int) quota.Tokens {
 	return quota.Whole(hits)
 }
 
-func (m *matcher) isQuota(r *rules.Rule) bool { return r.QuotaMode || m.e.cfg.QuotaMode }
-
 // isBudget reports whether a limit is enforced as a budget. In a cluster without budgets, all limits use leases.
 func (m *matcher) isBudget(l *rules.Limit) bool {
 	return m.snap.Budgets && m.e.cfg.Clerk != nil && l.IsBudget()
@@ -164,26 +174,28 @@ func (m *matcher) add(d *planned, index int) {
 		}
 	}
 	if len(m.questions) > first {
-		d.claim, _ = m.claimOf(d.rule, m.questions[first].ask.Key, first, cost(m.req, index))
+		d.claim, _ = m.claimOf(d, claimKey{m.questions[first].ask.Key, d.group}, first, cost(m.req, index))
 	}
 	if hasMeters {
 		m.addMeters(d, index)
 	}
-	if d.claim < 0 && d.servesOverage() && m.isQuota(d.rule) && !d.rule.Shadow {
-		m.unlimitedQuota = true
+	if d.claim < 0 && d.servesOverage() {
+		m.noteUnlimited(d)
 	}
 }
 
-// claimOf groups m.questions[first:] into a new claim. key is that of the first of them. If an earlier descriptor has
-// the same rule and key, it drops these questions, and adds the cost to that claim instead.
-func (m *matcher) claimOf(rule *rules.Rule, key quota.Key, first int, cost quota.Tokens) (index int, isNew bool) {
-	if at := m.same(rule, key); at >= 0 {
+// claimOf groups m.questions[first:] into a new claim for a descriptor. If an earlier descriptor has the same rule and
+// key, it drops these questions, and adds the cost to that claim instead.
+func (m *matcher) claimOf(d *planned, key claimKey, first int, cost quota.Tokens) (index int, isNew bool) {
+	if at := m.same(d.rule, key); at >= 0 {
 		m.questions = m.questions[:first]
 		m.claims[at].cost = max(-quota.MaxTokens, min(m.claims[at].cost+cost, quota.MaxTokens))
 		return at, false
 	}
-	n := len(m.questions) - first
-	m.claims = append(m.claims, claim{rule: rule, quota: m.isQuota(rule), cost: cost, first: first, n: n})
+	m.claims = append(m.claims, claim{
+		rule: d.rule, quota: d.isAlternative, group: key.group, isCheck: m.req.Mode == enforce.CheckOnly,
+		cost: cost, first: first, n: len(m.questions) - first,
+	})
 	return len(m.claims) - 1, true
 }
 
@@ -229,14 +241,14 @@ const linear = 16
 
 // same returns the index of the claim for a rule and key. If it returns -1, the caller must append that claim next,
 // because its index may already be in the map.
-func (m *matcher) same(rule *rules.Rule, key quota.Key) int {
+func (m *matcher) same(rule *rules.Rule, key claimKey) int {
 	if len(m.claims) <= linear {
-		return slices.IndexFunc(m.claims, func(c claim) bool { return c.rule == rule && m.questions[c.first].ask.Key == key })
+		return slices.IndexFunc(m.claims, func(c claim) bool { return c.rule == rule && m.keyOf(&c) == key })
 	}
 	if m.byKey == nil {
-		m.byKey = make(map[quota.Key]int)
+		m.byKey = make(map[claimKey]int)
 		for i := range m.claims {
-			m.byKey[m.questions[m.claims[i].first].ask.Key] = i
+			m.byKey[m.keyOf(&m.claims[i])] = i
 		}
 	}
 	if i, ok := m.byKey[key]; ok {
@@ -245,6 +257,8 @@ func (m *matcher) same(rule *rules.Rule, key quota.Key) int {
 	m.byKey[key] = len(m.claims)
 	return -1
 }
+
+func (p *plan) keyOf(c *claim) claimKey { return claimKey{p.questions[c.first].ask.Key, c.group} }
 
 // markSpent counts the request's probes and explicit costs for each rule. Where a gateway probes before the work and
 // reports the cost afterwards, it marks that cost as already spent: see afterwards_probes.go.
@@ -272,7 +286,10 @@ func (m *matcher) prepare(c *claim, q *question) {
 	}
 	mayBeRaised := q.budget && !l.IsFinal() // a customer's record can give more than the rule does
 	q.ask.Cost, q.ask.Debt, q.ask.Mode = l.Cost(c.cost), l.MaxDebt, ModeOf(l.OnDisconnect)
-	q.ask.Settle = m.req.Settle || l.Settle && c.cost > 0
+	q.ask.Settle = m.req.Settle || l.Settle && c.cost > 0 && !c.isCheck
+	if q.after && m.req.Mode == enforce.ConsumeOnly { // even a limit of 0 must not keep the others from the store
+		q.ask.Settle = true
+	}
 	spent := m.req.Settle || m.skipsCheck(c, q)
 	wasReserved := q.budget && m.req.Accounts != nil // so its cost counts even if the limit has become 0
 	mayOwe := l.Burst > 0 || mayBeRaised || wasReserved

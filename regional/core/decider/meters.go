@@ -8,6 +8,7 @@ import (
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/coordinator/rules"
 	"github.com/quorate/quorate/regional/bucket"
+	"github.com/quorate/quorate/regional/enforce"
 )
 
 // A meter counts usage for billing, and never denies. It is stored like a budget, but is kept out of the groups of
@@ -33,15 +34,19 @@ func (m *matcher) addMeters(d *planned, index int) {
 		first := len(m.questions)
 		key := m.addQuestion(d, &d.rule.Limits[i], i)
 		cost := meterCost(m.req, index, &d.rule.Limits[i])
-		if m.isMeteredByAlternative(d.rule, key) {
+		if m.req.Mode == enforce.CheckOnly {
+			cost = 0
+		}
+		m.noteMeterGroup(key, d)
+		if m.isMeteredByAlternative(d, key) {
 			m.questions = m.questions[:first]
 			d.sharedMeters = append(d.sharedMeters, i)
 			continue
 		}
 		if cost != 0 || m.req.Reserves {
-			m.noteMetered(d.rule, key)
+			m.noteMetered(d, key)
 		}
-		at, isNew := m.claimOf(d.rule, key, first, cost)
+		at, isNew := m.claimOf(d, claimKey{key: key}, first, cost)
 		if isNew {
 			m.claims[at].meter = true
 		}
@@ -63,21 +68,32 @@ func (d *planned) servesOverage() bool {
 	return false
 }
 
-// isMeteredByAlternative reports whether rule is in quota_mode, and another such rule already counts the request in a
-// meter. Alternatives describe the same work, so a meter that they share counts it once.
-func (m *matcher) isMeteredByAlternative(rule *rules.Rule, meter quota.Key) bool {
+// isMeteredByAlternative reports whether d is an alternative, and one of another rule or quota group already counts the
+// request in a meter. Alternatives describe the same work, so a meter that they share counts it once.
+func (m *matcher) isMeteredByAlternative(d *planned, meter quota.Key) bool {
 	other := m.meteredBy[meter]
-	return other != nil && other != rule && m.isQuota(rule)
+	return other != nil && d.isAlternative && (other.rule != d.rule || other.group != d.group)
 }
 
-func (m *matcher) noteMetered(rule *rules.Rule, meter quota.Key) {
-	if !m.isQuota(rule) {
+func (m *matcher) noteMetered(d *planned, meter quota.Key) {
+	if !d.isAlternative {
 		return
 	}
 	if m.meteredBy == nil {
-		m.meteredBy = map[quota.Key]*rules.Rule{}
+		m.meteredBy = map[quota.Key]*planned{}
 	}
-	m.meteredBy[meter] = rule
+	m.meteredBy[meter] = d
+}
+
+// isMetered reports whether the meters of a descriptor have counted a request that is served.
+func (t *task) isMetered(d *planned) bool {
+	if !t.groupAt(d.group).isUsedUp() {
+		return !t.isCheckOnly()
+	}
+	for range t.metersOf(d) {
+		return !t.isCheckOnly()
+	}
+	return false
 }
 
 // carryMeters adds the meters to the store call for the enforced rules. A retry (g.again) carries none, because it may
@@ -87,7 +103,7 @@ func (t *task) carryMeters(g *group) {
 		return
 	}
 	for _, it := range t.meters {
-		if it.ask.Cost != 0 {
+		if it.ask.Cost != 0 && !t.isSkipped(it) {
 			t.last.add(it, &it.ask)
 		}
 	}
@@ -144,7 +160,7 @@ func (t *task) counted(ctx context.Context, it *item) bool {
 	if t.req.Settle || it.ask.Cost < 0 || it.after {
 		return true
 	}
-	return t.isServed() && ctx.Err() == nil
+	return t.serves(it) && ctx.Err() == nil
 }
 
 // sendMeters charges meters in a store call of their own, unless the store is known to be unavailable.

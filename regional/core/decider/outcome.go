@@ -23,7 +23,8 @@ type outcome struct {
 	items             []item  // one for each question
 	enforced, shadows group   // each count is in one of them, unless it is that of a meter
 	meters            []*item
-	last              step // the last take
+	groups            []quotaGroup // one for each of the plan's
+	last              step         // the last take
 
 	path     path
 	blocked  time.Duration // how long the store was waited for at most, without an answer
@@ -53,6 +54,7 @@ type group struct {
 type count struct {
 	*claim
 	items         []item
+	quotaGroup    *quotaGroup // nil outside of one
 	charged       bool
 	billed        bool // shadow mode has served it, and only its budgets are charged
 	spentInRegion bool // checks of cost 0 at other agents show that this cost is reported afterwards
@@ -144,23 +146,15 @@ func (o *outcome) reset(p *plan) {
 			}
 		}
 	}
+	if len(p.groups) > 0 {
+		o.formGroups()
+	}
 }
 
-// over reports whether the request is denied, as far as is known. A normal rule that is over denies
-// it. Quota rules deny it only if all of them are over. Source: envoyproxy/ratelimit, quota_mode.
+// over reports whether the request is denied, as far as is known. A normal rule that is over denies it. For rules in
+// quota_mode, see alternatives.go.
 func (o *outcome) over() bool {
 	return slices.ContainsFunc(o.enforced.counts, func(c *count) bool { return !c.quota && c.over() }) || o.quotasDeny()
-}
-
-// quotasDeny reports whether there are quota rules, and all of them are over.
-func (o *outcome) quotasDeny() (deny bool) {
-	for _, c := range o.enforced.counts {
-		if c.quota && !c.over() {
-			return false
-		}
-		deny = deny || c.quota
-	}
-	return deny && !o.plan.unlimitedQuota
 }
 
 // askAgain resets the items of a group to pending, for a retry that bypasses the cache.
@@ -182,7 +176,10 @@ func (c *count) over() bool {
 }
 
 // open reports whether the count is neither charged nor denied.
-func (c *count) open() bool { return !c.charged && !c.over() }
+func (c *count) open() bool { return !c.charged && !c.isOut() }
+
+// pays reports whether the count is to be charged if its request is admitted.
+func (c *count) pays() bool { return !c.isCheck && !c.isOut() }
 
 // isProbed reports whether the rule's callers probe before the work, and report this cost afterwards.
 func (c *count) isProbed() bool { return c.spent || c.spentInRegion }

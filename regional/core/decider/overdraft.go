@@ -72,9 +72,12 @@ func (t *task) overdraw(ctx context.Context) stage {
 	if t.err != nil {
 		return stageDiagnose
 	}
-	if t.over() && len(charged) > 0 {
-		t.refundCharged(ctx, charged)
-		for _, c := range g.counts {
+	if !t.over() { // another alternative has room
+		charged = slices.DeleteFunc(charged, func(it item) bool { return !it.count.quotaGroup.isUsedUp() })
+	}
+	t.refundCharged(ctx, charged)
+	for _, c := range g.counts {
+		if len(charged) > 0 && (t.over() || c.quotaGroup.isUsedUp()) {
 			c.charged = false
 		}
 	}

@@ -21,11 +21,14 @@ type plan struct {
 	claims      []claim
 	questions   []question
 
-	// unlimitedQuota: an unlimited quota rule matched, so the quota rules are
-	// never all over.
-	unlimitedQuota bool
-	settles        bool // a cost is already spent
-	reportsOnly    bool // all its costs are spent according to `costs: after`
+	// These are about rules in quota_mode: see alternatives.go.
+	groups          []plannedGroup
+	meterGroups     map[quota.Key][]groupNumber // of the alternatives that have each meter; nil without groups
+	hasAlternatives bool
+	unlimitedQuota  bool // an alternative outside of the groups always has room
+
+	settles     bool // a cost is already spent
+	reportsOnly bool // all its costs are spent according to `costs: after`, or to its mode
 	// plannedAt chooses the fixed windows. It is Config.Wall when the request first needed one, and 0 before. So they stay the
 	// same, however long the request waits and however often it is planned.
 	plannedAt quota.Micros
@@ -41,6 +44,9 @@ type planned struct {
 	claim    int           // index in claims, and in the outcome's counts; -1 when nothing is counted
 	replaced bool
 	metered  bool // meters count it, by claims of their own
+	// isAlternative says that its rule is in quota_mode, and is not replaced. Only then can it have a group.
+	isAlternative bool
+	group         groupNumber
 	// sharedMeters are the meters that an earlier alternative charges in its place, as indexes in the rule's limits.
 	sharedMeters []int
 	// limit is the request's override, nil for none, and key is its key. Of the rule's limits, only those in kept count
@@ -56,6 +62,8 @@ type claim struct {
 	rule     *rules.Rule
 	quota    bool         // a quota rule
 	meter    bool         // its one limit is a meter: see meters.go
+	group    groupNumber  // 0 for a meter, which groups can share
+	isCheck  bool         // the request is enforce.CheckOnly
 	cost     quota.Tokens // a token for each hit, see Limit.Cost
 	spent    bool         // this agent knows that the cost is already spent: see afterwards.go
 	first, n int          // its questions
@@ -69,7 +77,7 @@ type claim struct {
 type question struct {
 	limit  *rules.Limit
 	budget bool // the coordinators count the limit: see budgets.go
-	after  bool // the cost is spent according to `costs: after`: see spent.go
+	after  bool // the cost is spent according to `costs: after`, or to the request's mode: see spent.go
 	// isRemainder says that the rest of the cost is charged already: see denied_costs.go.
 	isRemainder bool
 	hold        holdPart     // zero unless it settles a hold: see holds.go
@@ -83,6 +91,9 @@ type question struct {
 // so it charges what is free.
 func (q question) owing(spent bool) question {
 	q.ask.Settle, q.ask.Debt = q.ask.Settle || spent, q.limit.SpentDebt()
+	if q.after {
+		q.ask.Debt = q.limit.LateDebt()
+	}
 	if q.limit.Window > 0 && !spent {
 		q.ask.Debt = 1 // any, so that the look is denied if no slot is free
 	}

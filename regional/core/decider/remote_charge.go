@@ -91,7 +91,7 @@ func (t *task) isPlainCharge(it *item) bool {
 		return false
 	case a.Cost <= 0 || a.Debt > 0 || a.Settle || it.countsDenied():
 		return false
-	case t.req.Reserves || t.req.Waits:
+	case t.req.Reserves || t.req.Waits || t.isCheckOnly():
 		return false
 	}
 	return !c.quota && !c.rule.Shadow && !t.e.cfg.ShadowMode

@@ -52,6 +52,9 @@ func (rs *repeats) slot(req *enforce.Request) *atomic.Pointer[repeat] {
 	if rs == nil || len(req.Descriptors) != 1 || req.Settle || req.AnyOrder || req.Descriptors[0].Override != (rules.Override{}) {
 		return nil
 	}
+	if req.Mode != enforce.CheckAndConsume {
+		return nil
+	}
 	h := maphash.String(rs.seed, req.Domain)
 	for _, e := range req.Descriptors[0].Entries {
 		h = h*31 + maphash.String(rs.seed, e.Key)
@@ -63,7 +66,7 @@ func (rs *repeats) slot(req *enforce.Request) *atomic.Pointer[repeat] {
 // keep remembers a request that was paid from prefetched tokens.
 func (rs *repeats) keep(t *task) {
 	p, slot := &t.plan, rs.slot(&t.req)
-	if slot == nil || len(p.questions) != 1 {
+	if slot == nil || len(p.questions) != 1 || p.hasAlternatives {
 		return
 	}
 	d := &t.req.Descriptors[0]

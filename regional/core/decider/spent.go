@@ -12,6 +12,8 @@ import (
 // This file decides whether a cost is spent: whether its work is already done, so that it is charged even if its
 // request is denied. For each limit, the first row that applies holds:
 //
+//	the mode CheckOnly                      not spent
+//	the mode ConsumeOnly                    spent
 //	costs: before, or settle: false         not spent
 //	costs: after                            spent if above one hit, unless the request reserves or waits
 //	a meter or a shadow budget              spent if that holds for another limit of the request
@@ -23,9 +25,13 @@ import (
 // envoyproxy/ratelimit (denied_costs.go). A budget at most loses what it has left (budgets_use_up.go), and meters,
 // shadow budgets and balances are not charged.
 
-// markDeclaredCosts sets question.after for the costs that are spent according to `costs: after`. If the request has no
-// other costs, it sets plan.reportsOnly.
+// markDeclaredCosts sets question.after for the costs that are spent according to `costs: after`, or to the request's
+// mode. If the request has no other costs, it sets plan.reportsOnly.
 func (m *matcher) markDeclaredCosts() {
+	if m.req.Mode != enforce.CheckAndConsume {
+		m.markConsumed()
+		return
+	}
 	if m.req.Settle || m.req.Reserves || m.req.Waits || !m.declaresSpentCost() {
 		return
 	}
@@ -38,6 +44,18 @@ func (m *matcher) markDeclaredCosts() {
 			if c.cost != 0 && !q.after {
 				m.reportsOnly = false
 			}
+		}
+	}
+}
+
+// markConsumed is markDeclaredCosts for a request whose mode says whether its costs are spent. A cost of 0 counts as
+// spent too, because a probe could deny the store call for the others.
+func (m *matcher) markConsumed() {
+	m.reportsOnly = m.req.Mode == enforce.ConsumeOnly
+	for i := range m.claims {
+		c := &m.claims[i]
+		for j := range c.n {
+			m.questions[c.first+j].after = m.reportsOnly && c.cost >= 0
 		}
 	}
 }
@@ -77,24 +95,24 @@ func (p *plan) hasBudgets() bool {
 // mayBeSpent reports whether the rule's probes or its dialect suggest that an item's cost is for work that is done.
 func (it *item) mayBeSpent() bool {
 	followsProbe := it.count.isProbed() && !it.limit.AsksFirst
-	return followsProbe || it.limit.CountsDenied && it.count.cost > quota.Token
+	return followsProbe || it.limit.CountsDenied && it.count.cost > quota.Token && !it.count.isCheck
 }
 
 // countsDenied reports whether a limit is charged the whole cost as soon as the request is denied.
 func (it *item) countsDenied() bool { return it.after || !it.budget && it.mayBeSpent() }
 
 // isBillable reports whether a meter or a shadow budget records its cost, going by the verdicts so far.
-func (t *task) isBillable(it *item) bool { return t.isServed() || it.after }
+func (t *task) isBillable(it *item) bool { return t.serves(it) || it.after }
 
 // Under `costs: after`, a gateway reports the cost of a call that it has already served. Such a late cost must not be
 // dropped like a check when the gateway hangs up, or when the customer has earned a ban meanwhile. An operator's block
 // does drop it, because the key may be stolen.
 
-// HasLateCost reports whether a request has a cost that `costs: after` declares as spent. Decide charges that even if
-// its context has ended. HasLateCost charges nothing, and is for quorate's own use.
+// HasLateCost reports whether a request has a cost that `costs: after` or its mode declares as spent. Decide charges
+// that even if its context has ended. HasLateCost charges nothing, and is for quorate's own use.
 func (e *Enforcer) HasLateCost(now time.Duration, req enforce.Request) bool {
 	s, err := e.rules(&req)
-	if err != nil || !exceedsOneHit(&req) {
+	if err != nil || req.Mode != enforce.ConsumeOnly && !exceedsOneHit(&req) {
 		return false
 	}
 	req.LooksFirst = false // or planning would record the request as a look or as its cost

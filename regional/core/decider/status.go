@@ -68,6 +68,8 @@ func (it *item) reason() enforce.Reason {
 	switch {
 	case it.state == tooLate:
 		return enforce.DelayTooLong
+	case it.state == overdrawn && it.isZeroRate():
+		return enforce.ZeroLimit
 	case it.basis == local:
 		return enforce.StoreDegraded
 	case it.state == onOverdraft:

@@ -48,7 +48,8 @@ func (s *step) emptied() step {
 // store. Without an error, the result has a verdict for each item. After an error the store may still have charged a
 // budget, which the reporter refunds in a later round.
 func (t *task) send(ctx context.Context, s *step) (enforce.TakeResult, error) {
-	if len(s.budgets) > 0 {
+	isCheckOnly := t.isCheckOnly()
+	if len(s.budgets) > 0 || isCheckOnly {
 		for i, c := range s.handles {
 			s.handles[i] = c.WithoutTokens() // prefetched tokens cannot be charged atomically with a budget
 		}
@@ -63,6 +64,9 @@ func (t *task) send(ctx context.Context, s *step) (enforce.TakeResult, error) {
 	}
 
 	take := enforce.Take{Incarnation: t.snap.Incarnation, Config: t.snap.Version, Asks: s.asks, Patient: s.patient}
+	if isCheckOnly {
+		take.Asks = probesOf(s.asks)
+	}
 	var res enforce.TakeResult
 	var err error
 	if len(s.budgets) > 0 {
@@ -70,9 +74,12 @@ func (t *task) send(ctx context.Context, s *step) (enforce.TakeResult, error) {
 	} else {
 		res, err = t.e.callStore(ctx, take)
 	}
+	if err == nil && isCheckOnly {
+		judgeProbes(s.asks, &res)
+	}
 	t.unanswered = res.Unanswered
 	t.updateCache(s, &q, &res, err == nil)
-	if err == nil && res.Admitted {
+	if err == nil && res.Admitted && !isCheckOnly {
 		t.recordStepUsage(s, res.Verdicts)
 	}
 	if err == nil {

@@ -109,7 +109,7 @@ func (t *task) decideLocally(payment paymentRule) {
 			return
 		}
 		for _, it := range t.enforced.items {
-			if !it.count.over() {
+			if it.count.pays() {
 				it.count.charged = true
 				t.chargeLocally(b, it)
 			}

@@ -194,7 +194,7 @@ func (t *task) mayAdmitUnpaid(it *item) bool {
 			return false
 		}
 	}
-	return a.Cost > 0 && a.Cost <= it.hit() && t.e.remote.unpaid.MayAdd(a.Key)
+	return a.Cost > 0 && a.Cost <= it.hit() && !t.isCheckOnly() && t.e.remote.unpaid.MayAdd(a.Key)
 }
 
 // hit returns the cost of one hit.

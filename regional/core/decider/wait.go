@@ -162,10 +162,9 @@ func (w *Wait) Resume(ctx context.Context, waited time.Duration, applied bool) (
 func (t *task) coldKeys(g *group) (keys []quota.Key, timeout time.Duration) {
 	timeout = longestDefaultWait
 	quotaDenies := !g.shadow && t.quotasDeny() // even after the wait
-	deniesForGood := func(it item) bool { return it.over() && it.prospect.MaxWait <= 0 }
 	for _, it := range g.items {
 		switch c := it.count; {
-		case c.early != "" || slices.ContainsFunc(c.items, deniesForGood):
+		case c.deniesForGood() || c.quotaGroup != nil && slices.ContainsFunc(c.quotaGroup.members, (*count).deniesForGood):
 			if !c.quota { // else another quota rule may admit
 				return nil, 0
 			}
@@ -179,6 +178,12 @@ func (t *task) coldKeys(g *group) (keys []quota.Key, timeout time.Duration) {
 		return nil, 0
 	}
 	return keys, timeout
+}
+
+// deniesForGood reports whether a limit of the count denies, and expects no tokens.
+func (c *count) deniesForGood() bool {
+	expectsNothing := func(it item) bool { return it.over() && it.prospect.MaxWait <= 0 }
+	return c.early != "" || slices.ContainsFunc(c.items, expectsNothing)
 }
 
 // noteDenials sets the prospect of each item that the last take denied. cold reports whether any of them may wait for a

@@ -40,8 +40,10 @@ func KindOf(r *enforce.Request) Kind {
 // the hits=1 that many callers send with every check.
 func reportsCost(r *enforce.Request, d *enforce.Descriptor) bool {
 	switch {
-	case r.Reserves:
+	case r.Reserves, r.Mode == enforce.CheckOnly:
 		return false
+	case r.Mode == enforce.ConsumeOnly:
+		return true
 	case d.Hits == nil:
 		return r.Hits > 1
 	case r.LooksFirst:

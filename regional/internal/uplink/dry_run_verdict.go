@@ -28,14 +28,15 @@ func answerOf(d *enforce.Decision) *quoratev1.DryRunAnswer {
 // decisive returns the verdict on the descriptor that decides the request. There is one for each status of d.
 func decisive(d *enforce.Decision, verdicts []*quoratev1.Verdict) *quoratev1.Verdict {
 	isAsking := func(v *quoratev1.Verdict) bool {
-		return d.Statuses[v.GetPosition()].Spared && v.GetOutcome() == quoratev1.Verdict_OUTCOME_WOULD_ASK
+		s := &d.Statuses[v.GetPosition()]
+		return s.Spared && v.GetOutcome() == quoratev1.Verdict_OUTCOME_WOULD_ASK && !isGroupDenied(d, verdicts, s.Group)
 	}
 	asking := slices.IndexFunc(verdicts, isAsking)
 	var candidates []*quoratev1.Verdict
 	for i, v := range verdicts {
 		switch s := &d.Statuses[i]; {
-		case s.Spared:
-		case s.Over && asking >= 0 && isAlternative(d, s): // a lease for any alternative would admit the request
+		case s.Role == enforce.UsedUp && !s.Denies():
+		case s.Role == enforce.UsedUp && asking >= 0: // a lease for any alternative would admit the request
 			candidates = append(candidates, verdicts[asking])
 		default:
 			candidates = append(candidates, v)
@@ -56,18 +57,18 @@ func decisive(d *enforce.Decision, verdicts []*quoratev1.Verdict) *quoratev1.Ver
 	return slices.MaxFunc(candidates, func(a, b *quoratev1.Verdict) int { return slices.Compare(rank(a), rank(b)) })
 }
 
+// isGroupDenied reports whether a quota group has a member that no lease would admit.
+func isGroupDenied(d *enforce.Decision, verdicts []*quoratev1.Verdict, group uint16) bool {
+	return group != 0 && slices.ContainsFunc(verdicts, func(v *quoratev1.Verdict) bool {
+		return d.Statuses[v.GetPosition()].Group == group && v.GetOutcome() == quoratev1.Verdict_OUTCOME_DENIES
+	})
+}
+
 func oneIf(condition bool) int64 {
 	if condition {
 		return 1
 	}
 	return 0
-}
-
-// isAlternative reports whether the rule of a status is in quota_mode. Only such a status is ever spared, so if that of
-// a rule without the key is, the agent's setting has made all rules alternatives.
-func isAlternative(d *enforce.Decision, s *enforce.Status) bool {
-	isSparedBySetting := func(o enforce.Status) bool { return o.Spared && !o.Rule.QuotaMode }
-	return s.Rule != nil && !s.Rule.Shadow && (s.Rule.QuotaMode || slices.ContainsFunc(d.Statuses, isSparedBySetting))
 }
 
 // liftingRule returns the id of the rule that keeps the limits of a status from denying the request, or "". It
@@ -81,8 +82,7 @@ func liftingRule(d *enforce.Decision, s *enforce.Status) string {
 			if slices.Contains(by.Rule.Replaces, s.Rule.Name) && (!by.Rule.Shadow || s.Rule.Shadow) {
 				return by.Rule.ID
 			}
-		case by.Reason == enforce.Replaced || by.Reason == enforce.Unlimited && !by.Rule.Unlimited: // or it only meters
-		case s.Spared && !by.Over && isAlternative(d, by):
+		case s.Spared && by.Role == enforce.HasRoom:
 			return by.Rule.ID
 		}
 	}

@@ -114,7 +114,20 @@ func canLift(by, r *rules.Rule) bool {
 	if by.Domain != r.Domain || by.ID == r.ID || by.Shadow || r.Shadow || r.Unlimited {
 		return false
 	}
-	canAdmit := by.Unlimited || slices.ContainsFunc(by.Limits, func(l rules.Limit) bool { return !l.IsMeter() })
-	isAlternative := by.QuotaMode && r.QuotaMode && canAdmit
-	return isAlternative || r.Name != "" && slices.Contains(by.Replaces, r.Name)
+	return isAlternative(by, r) || r.Name != "" && slices.Contains(by.Replaces, r.Name)
+}
+
+// isAlternative reports whether room in one rule can make up for another. It cannot within a quota group.
+func isAlternative(by, r *rules.Rule) bool {
+	if !by.QuotaMode || !r.QuotaMode {
+		return false
+	}
+	group, isFixed := by.FixedQuotaGroup()
+	isUngrouped := isFixed && group.IsZero()
+	if by.Unlimited {
+		return isUngrouped
+	}
+	other, isOtherFixed := r.FixedQuotaGroup()
+	isSameGroup := isFixed && isOtherFixed && group == other && !isUngrouped
+	return !isSameGroup && slices.ContainsFunc(by.Limits, func(l rules.Limit) bool { return !l.IsMeter() })
 }
