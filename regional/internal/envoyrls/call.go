@@ -23,7 +23,9 @@ type call struct {
 	request  enforce.Request
 	entries  []rules.Entry // of all descriptors
 	parts    parts         // of the message, also those that were not kept
-	bad      error         // the request is invalid: rules.ErrOverride or enforce.ErrTooManyDescriptors
+	bad      error         // the request is invalid: rules.ErrOverride, ErrQuotaMode or enforce.ErrTooManyDescriptors
+	mode     quotaMode     // as it was sent
+	unknown  []unknownField
 	decision enforce.Decision
 	reply    []byte
 	size     int // of the request in bytes
@@ -44,6 +46,9 @@ func (s *Server) done(c *call) {
 
 // answer decides on the request in c and returns the reply. The reply shares no memory with c.
 func (s *Server) answer(ctx context.Context, c *call) (reply, error) {
+	if len(c.unknown) > 0 {
+		s.unknown.report(c.unknown)
+	}
 	if c.bad != nil {
 		return nil, c.bad
 	}
@@ -56,6 +61,7 @@ func (s *Server) answer(ctx context.Context, c *call) (reply, error) {
 		of = nil
 	}
 	c.reply, err = write(c.reply[:0], &c.decision, s.cfg.Headers, of)
+	c.reply = appendNumber(c.reply, responseQuotaMode, uint64(c.mode))
 	return bytes.Clone(c.reply), err
 }
 

@@ -12,6 +12,6 @@
 //
 // Invariant: a decision is an answer with code OK, also when it denies. An RPC error means that there is no decision.
 // Either the request is invalid (code Unknown, like envoyproxy/ratelimit, or InvalidArgument if it has too many parts,
-// an invalid limit or a cost above what Envoy ever sends), or its context has ended. A gateway may let requests pass
-// after an error, so no value that its clients can send makes a request invalid.
+// an invalid limit or quota mode, or a cost above what Envoy ever sends), or its context has ended. A gateway may let
+// requests pass after an error, so no value that its clients can send makes a request invalid.
 package envoyrls

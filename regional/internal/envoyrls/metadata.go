@@ -11,7 +11,7 @@ import (
 
 // metadataOf returns dynamic metadata for the proxy's access log and filters. It has the fields of
 // envoyproxy/ratelimit: domain, hitsAddend, descriptors with their entries, and metadata, which is that of
-// all rules that admit. In addition it says for each descriptor which rule decided and why, shadow rules
+// all rules that admit, and passedBackends. In addition it says for each descriptor which rule decided and why, shadow rules
 // included, and how long to hold the request back for shaped limits. Envoy's own rate limit filter
 // cannot hold it back.
 func metadataOf(d *enforce.Decision, of *enforce.Request) *structpb.Struct {
@@ -37,7 +37,7 @@ func metadataOf(d *enforce.Decision, of *enforce.Request) *structpb.Struct {
 			fields["rule"] = structpb.NewStringValue(s.Rule.ID)
 			if md, err := structpb.NewStruct(s.Rule.Metadata); err == nil && len(s.Rule.Metadata) > 0 {
 				fields["metadata"] = structpb.NewStructValue(md)
-				if !s.Over && s.Reason != enforce.Replaced && s.Reason != enforce.Unlimited {
+				if hasPassed(s) && s.Reason != enforce.Replaced && s.Reason != enforce.Unlimited {
 					merge(admitting, md)
 				}
 			}
@@ -56,6 +56,9 @@ func metadataOf(d *enforce.Decision, of *enforce.Request) *structpb.Struct {
 	}
 	if len(admitting.Fields) > 0 {
 		fields["metadata"] = structpb.NewStructValue(admitting)
+	}
+	if backends := passedBackends(d, of); backends != nil {
+		fields["passedBackends"] = structpb.NewListValue(backends)
 	}
 	if d.Delay > 0 {
 		fields["delay_ms"] = milliseconds(d.Delay)

@@ -56,9 +56,9 @@ func writeStatus(m []byte, d *enforce.Decision, s *enforce.Status) []byte {
 			m = end(appendNumber(m, wrapperValue, uint64(multiplier)), inner)
 		}
 		m = end(m, at)
-		if !s.Over {
+		if !s.Over || d.CheckOnly {
 			// A denial says 0, as in envoyproxy/ratelimit: Envoy's header fields are about the limit with the
-			// least remaining.
+			// least remaining. But the protocol demands the real amount for a CHECK.
 			m = appendNumber(m, statusLimitRemaining, uint64(s.Remaining))
 		}
 		// In whole seconds, rounded up, because Envoy drops the rest.

@@ -10,7 +10,7 @@ import (
 )
 
 // read reads an envoy.service.ratelimit.v3.RateLimitRequest as package proto does: the last of
-// several equal fields counts, messages of the same field are merged, unknown fields are skipped. But text
+// several equal fields counts, messages of the same field are merged, unknown fields are only noted. But text
 // that is not UTF-8 is no error: see field.text.
 // An error says that the bytes are no such message. Of a request with too many parts it keeps only the first ones,
 // and of several equal texts it copies only the last.
@@ -23,6 +23,8 @@ func (c *call) read(m []byte) (err error) {
 	var domain field
 	*r = enforce.Request{Descriptors: r.Descriptors[:0], LooksFirst: true}
 	c.entries, c.parts, c.bad, c.size = c.entries[:0], parts{}, nil, len(m)
+	c.mode = modeDefault
+	c.unknown = c.unknown[:0]
 	for f := (field{}); len(m) > 0 && err == nil; {
 		if m, err = f.cut(m); err != nil {
 			return err
@@ -34,7 +36,14 @@ func (c *call) read(m []byte) (err error) {
 			err = c.readDescriptor(f.bytes)
 		case requestHitsAddend:
 			r.Hits = uint32(f.n)
+		case requestQuotaMode:
+			c.mode = quotaMode(f.n)
+		default:
+			c.noteUnknown("RateLimitRequest", f.tag)
 		}
+	}
+	if c.mode != modeDefault {
+		c.bad = cmp.Or(c.bad, c.mode.applyTo(r))
 	}
 	r.Domain, c.bad = domain.text(was), cmp.Or(c.parts.check(), c.bad)
 	return err
@@ -55,12 +64,14 @@ func (c *call) readDescriptor(m []byte) (err error) {
 			err = c.readEntry(f.bytes)
 		case descriptorLimit:
 			o.given = true
-			err = o.read(f.bytes)
+			err = c.readOverride(f.bytes, &o)
 		case descriptorHitsAddend:
 			hasHits = true
 			err = readWrapper(f.bytes, &hits)
 		case descriptorIsNegativeHits:
 			d.Refund = f.n != 0
+		default:
+			c.noteUnknown("RateLimitDescriptor", f.tag)
 		}
 	}
 	if !c.parts.allowed() {
@@ -92,6 +103,8 @@ func (c *call) readEntry(m []byte) (err error) {
 			key = f
 		case entryValue:
 			value = f
+		default:
+			c.noteUnknown("RateLimitDescriptor.Entry", f.tag)
 		}
 	}
 	if c.parts.entries++; !c.parts.allowed() {
@@ -113,7 +126,7 @@ type override struct {
 	units    uint64 // unit_multiplier, 0 for none
 }
 
-func (o *override) read(m []byte) (err error) {
+func (c *call) readOverride(m []byte, o *override) (err error) {
 	for f := (field{}); len(m) > 0 && err == nil; {
 		if m, err = f.cut(m); err != nil {
 			return err
@@ -125,6 +138,8 @@ func (o *override) read(m []byte) (err error) {
 			o.unit = int32(f.n)
 		case overrideUnitMultiplier:
 			err = readWrapper(f.bytes, &o.units)
+		default:
+			c.noteUnknown("RateLimitDescriptor.RateLimitOverride", f.tag)
 		}
 	}
 	return err
@@ -167,7 +182,7 @@ func isPlainCheck(m []byte) bool {
 			return false
 		}
 		switch {
-		case f.tag == requestHitsAddend && f.n > 1:
+		case f.tag == requestHitsAddend && f.n > 1, f.tag == requestQuotaMode && quotaMode(f.n) == modeConsume:
 			return false
 		case f.tag == requestDescriptors && !hasOnlyEntries(f.bytes):
 			return false

@@ -67,8 +67,12 @@ func FuzzRead(f *testing.F) {
 		{3 << 3, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 1},
 		{3 << 3, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 2}, // more than 64 bits
 		{3 << 3, 0x81, 0},
-		descriptor(4<<3, 0x80, 2), // true in the second byte
-		in(33, 'a'),               // as domain, in one byte
+		slices.Concat(descriptor(), []byte{4 << 3, 3}),
+		slices.Concat([]byte{4 << 3, 2}, descriptor(4<<3, 1)),
+		{4 << 3, 9, 4 << 3, 2},
+		{4 << 3, 0x83, 0x80, 0x80, 0x80, 0x10}, // an enum has 32 bits
+		descriptor(4<<3, 0x80, 2),              // true in the second byte
+		in(33, 'a'),                            // as domain, in one byte
 		in(1<<25|1, 'a'),
 		in(protowire.MaxValidNumber, 'a'),
 		{0x82, 0x80, 0x80, 0x80, 0x10, 0}, // a number that is too large
@@ -119,6 +123,9 @@ func sameAsProto(t *testing.T, c *call, m []byte) {
 		t.Fatalf("a %v passes for a plain check", kind)
 	}
 	want, bad := toRequest(&message)
+	if partsOf(&message).allowed() {
+		want, bad = withModeOf(t, m, want, bad)
+	}
 	if fmt.Sprint(c.bad) != fmt.Sprint(bad) {
 		t.Fatalf("want error %v, have %v", bad, c.bad)
 	}
@@ -136,6 +143,20 @@ func sameAsProto(t *testing.T, c *call, m []byte) {
 	if !reflect.DeepEqual(have, want) {
 		t.Fatalf("want %+v, have %+v", want, have)
 	}
+}
+
+// withModeOf adds the quota mode of a message to the results of toRequest.
+func withModeOf(t *testing.T, m []byte, r enforce.Request, bad error) (enforce.Request, error) {
+	message := withQuotaMode(new(rls.RateLimitRequest)).ProtoReflect()
+	if err := proto.Unmarshal(m, message.Interface()); err != nil {
+		t.Skip(err) // generated messages accept deeper groups
+	}
+	mode := quotaMode(message.Get(message.Descriptor().Fields().ByName("quota_mode")).Enum())
+	if bad != nil {
+		return r, bad
+	}
+	bad = mode.applyTo(&r)
+	return r, bad
 }
 
 // What a descriptor has must not be written over by what comes after it, nor a request

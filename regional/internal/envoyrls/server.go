@@ -5,11 +5,12 @@ import (
 	"crypto/tls"
 	"errors"
 	"fmt"
+	"log/slog"
 	"net"
 	"sync"
 	"time"
 
-	rls "github.com/envoyproxy/go-control-plane/envoy/service/ratelimit/v3"
+	"github.com/prometheus/client_golang/prometheus"
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/credentials"
@@ -19,11 +20,8 @@ import (
 	"google.golang.org/grpc/keepalive"
 	"google.golang.org/grpc/reflection"
 	"google.golang.org/grpc/status"
-	"google.golang.org/protobuf/encoding/protojson"
-	"google.golang.org/protobuf/proto"
 
 	"github.com/quorate/quorate/coordinator/rules"
-	"github.com/quorate/quorate/coordinator/rules/normal"
 	"github.com/quorate/quorate/regional/enforce"
 	"github.com/quorate/quorate/regional/headers"
 	"github.com/quorate/quorate/regional/internal/shed"
@@ -31,9 +29,6 @@ import (
 
 // HealthService is the service's name in gRPC health checks. The empty name works, too.
 const HealthService = "ratelimit"
-
-// ErrBadMessage means that the text is not a RateLimitRequest.
-var ErrBadMessage = errors.New("message is not a JSON RateLimitRequest")
 
 // Decide makes the decision on a request and puts it into d, whose memory it uses again. It keeps no
 // reference to the request.
@@ -48,6 +43,9 @@ type Config struct {
 	Headers headers.Style
 	// Metadata adds the rules that decided, and why, as dynamic metadata.
 	Metadata bool
+	// Logger and Registerer are told of fields that this release does not know. They may be nil.
+	Logger     *slog.Logger
+	Registerer prometheus.Registerer
 	// Reflection lets tools list the services.
 	Reflection bool
 	// TLS is the TLS configuration of the listener, nil for no TLS.
@@ -75,10 +73,11 @@ const maxRequest = 64 << 20
 
 // Server is the gRPC server of one agent.
 type Server struct {
-	cfg    Config
-	grpc   *grpc.Server
-	health *health.Server
-	calls  sync.Pool
+	cfg     Config
+	grpc    *grpc.Server
+	health  *health.Server
+	calls   sync.Pool
+	unknown *unknownFields
 }
 
 // New returns a server that is not serving yet, and not healthy. It must be stopped.
@@ -116,6 +115,7 @@ func New(cfg Config) *Server {
 		opts = append(opts, grpc.Creds(creds), grpc.InTapHandle(linger))
 	}
 	s := &Server{cfg: cfg, grpc: grpc.NewServer(opts...), health: health.NewServer()}
+	s.unknown = newUnknownFields(cfg.Logger, cfg.Registerer)
 	s.calls.New = func() any { return new(call) }
 	s.grpc.RegisterService(service(), s)
 	healthpb.RegisterHealthServer(s.grpc, s.health)
@@ -160,43 +160,9 @@ func (s *Server) Stop(ctx context.Context) {
 	}
 }
 
-// JSON answers a request in protobuf's JSON mapping. The error is ErrBadMessage, rules.ErrOverride,
-// enforce.ErrTooManyDescriptors or one of Decide.
-func (s *Server) JSON(ctx context.Context, body []byte) (text []byte, over bool, err error) {
-	if err := partsOfJSON(body).check(); err != nil {
-		return nil, false, err
-	}
-	var m rls.RateLimitRequest
-	if err := protojson.Unmarshal(normal.JSON(body), &m); err != nil {
-		return nil, false, fmt.Errorf("%w: %w", ErrBadMessage, err)
-	}
-	c := s.calls.Get().(*call)
-	defer s.done(c)
-	wire, err := proto.Marshal(&m)
-	if err == nil {
-		err = c.read(wire)
-	}
-	if err != nil {
-		return nil, false, fmt.Errorf("read RateLimitRequest: %w", err)
-	}
-	r, err := s.answer(ctx, c)
-	if err != nil {
-		return nil, false, err
-	}
-	var out rls.RateLimitResponse
-	err = proto.Unmarshal(r, &out)
-	if err == nil {
-		text, err = protojson.Marshal(&out)
-	}
-	if err != nil {
-		return nil, false, fmt.Errorf("encode RateLimitResponse: %w", err)
-	}
-	return text, c.decision.Over, nil
-}
-
 // toStatus turns an error into a status code. It is Unknown, as clients of envoyproxy/ratelimit expect, with these
 // exceptions: the caller has gone, the request was shed, it has too many descriptors or too large a cost, it has a
-// limit that envoyproxy/ratelimit could not count, either, or the caller may not give tokens back.
+// limit that envoyproxy/ratelimit could not count, either, its quota mode is invalid, or the caller may not give tokens back.
 func toStatus(ctx context.Context, err error) error {
 	switch {
 	case ctx.Err() != nil:
@@ -204,7 +170,7 @@ func toStatus(ctx context.Context, err error) error {
 	case errors.Is(err, shed.ErrOverloaded):
 		return shedStatus.Err()
 	case errors.Is(err, rules.ErrOverride), errors.Is(err, enforce.ErrTooManyDescriptors),
-		errors.Is(err, enforce.ErrCost):
+		errors.Is(err, enforce.ErrCost), errors.Is(err, ErrQuotaMode):
 		return status.Error(codes.InvalidArgument, err.Error())
 	case errors.Is(err, enforce.ErrGiveBack):
 		return status.Error(codes.PermissionDenied, err.Error())

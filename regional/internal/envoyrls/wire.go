@@ -21,6 +21,7 @@ const (
 	requestDomain      = 1<<3 | delimited
 	requestDescriptors = 2<<3 | delimited
 	requestHitsAddend  = 3<<3 | varint
+	requestQuotaMode   = 4<<3 | varint
 
 	descriptorEntries        = 1<<3 | delimited
 	descriptorLimit          = 2<<3 | delimited
@@ -40,6 +41,7 @@ const (
 	responseStatuses             = 2<<3 | delimited
 	responseResponseHeadersToAdd = 3<<3 | delimited
 	responseDynamicMetadata      = 6<<3 | delimited
+	responseQuotaMode            = 8<<3 | varint
 
 	statusCode               = 1<<3 | varint
 	statusCurrentLimit       = 2<<3 | delimited
@@ -126,6 +128,10 @@ func begin(m []byte, t tag) (_ []byte, at int) {
 // end writes the length in front of the message. begin has left one byte for it.
 func end(m []byte, at int) []byte {
 	n := uint64(len(m) - at)
+	if n < 0x80 { // as nearly always, it fits into that byte
+		m[at-1] = byte(n)
+		return m
+	}
 	var more [9]byte
 	m = append(m, more[:protowire.SizeVarint(n)-1]...)
 	copy(m[len(m)-int(n):], m[at:])

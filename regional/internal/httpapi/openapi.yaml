@@ -455,4 +455,5 @@ components:
           description: "The header fields for the client, if the agent is configured to send them."
           items: &header {type: object, properties: {key: *string, value: *string}}
         requestHeadersToAdd: {type: array, description: Likewise for the backend., items: *header}
+        quotaMode: {type: string, enum: [CHECK_AND_CONSUME, CHECK, CONSUME], description: That of the request.}
         dynamicMetadata: {type: object, description: "The deciding rules, if the agent is configured to send them."}

@@ -76,6 +76,9 @@ func (m *envoyproxyMetrics) decided(req *enforce.Request, d *enforce.Decision) {
 	if d.Degraded {
 		m.redisErrors.Inc()
 	}
+	if req.Mode == enforce.CheckOnly { // it has no hits
+		return
+	}
 	if d.Shadowed {
 		m.shadowed.Inc()
 	}
