@@ -17,6 +17,8 @@ type StoreReport struct {
 	// RefusesEviction is set if a Redis server evicts keys when it is full, and the agent's settings do not allow that.
 	// The leader then opens no session for a region that has never had one.
 	RefusesEviction bool
+	// Fenced is set while the agent does not use its Redis, because another one has the region's session.
+	Fenced bool
 }
 
 // EvictionAdvice ends the messages that refuse a Redis for its maxmemory-policy.

@@ -145,8 +145,8 @@ type State struct {
 	Owns quota.Micros
 	// Cluster has claimed the store, which holds its rules. It is empty if none has.
 	Cluster string
-	// Lineage is as in quota.Incarnation.
-	Lineage string
+	// Lineage and Ancestors are as in quota.Incarnation.
+	Lineage, Ancestors string
 }
 
 // Always is a time before all others, but not the zero value.

@@ -84,6 +84,20 @@ func TestNewStoreReplacesTheOneThatDied(t *testing.T) {
 	}
 }
 
+func TestAStoreTakesTheSessionOfAnyAncestor(t *testing.T) {
+	d := newDesk(t, thousand, "eu", "us")
+	d.lease("eu", shop)
+	after := func(ancestors string) func(*quota.SyncRequest) {
+		return func(r *quota.SyncRequest) { r.Incarnation = quota.Incarnation{ID: "third", Ancestors: ancestors} }
+	}
+	if resp := d.sync("eu", after("second eu-store-2")); resp.Refusal == nil {
+		t.Errorf("an unrelated store: have %+v", resp)
+	}
+	if resp := d.sync("eu", after("second eu-store")); resp.Refusal != nil {
+		t.Errorf("a descendant: have %+v", resp.Refusal)
+	}
+}
+
 func TestDropEndsTheSessionAtOnce(t *testing.T) {
 	d := newDesk(t, thousand, "eu", "us")
 	d.lease("eu", shop)

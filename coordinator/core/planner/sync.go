@@ -31,7 +31,7 @@ func (t *Term) Receive(now quota.Micros, l *ledger.Ledger, req quota.SyncRequest
 	delete(r.away, req.Agent)
 	r.storeReadAt = now
 	before = t.sessionOps(now, l, lr, r, req)
-	if s := lr.Session; s != nil && s.Incarnation != req.Incarnation.ID && req.Incarnation.Replaces != s.Incarnation {
+	if s := lr.Session; s != nil && s.Incarnation != req.Incarnation.ID && !req.Incarnation.Succeeds(s.Incarnation) {
 		return nil // a second store for the same region: ignore it
 	}
 	var config uint64
@@ -129,7 +129,7 @@ func (t *Term) sessionOps(now quota.Micros, l *ledger.Ledger, lr *ledger.Region,
 	switch {
 	case s == nil && opens:
 		return []ledger.Op{open}
-	case s == nil, s.Incarnation != id && (req.Incarnation.Replaces != s.Incarnation || req.Leaving):
+	case s == nil, s.Incarnation != id && (!req.Incarnation.Succeeds(s.Incarnation) || req.Leaving):
 		return nil
 	case s.Incarnation == id && req.Drop && lr.Lingers:
 		// The end of its session can make the ledger forget a removed region, which needs the time to report its

@@ -11,7 +11,7 @@ func fromStoreReport(r quota.StoreReport) *quoratev1.StoreReport {
 	}
 	return &quoratev1.StoreReport{
 		Server: r.Server, Foreign: r.Foreign, DroppedUs: r.Dropped.Microseconds(), NeedsScan: r.NeedsScan,
-		NoPersistence: r.NoPersistence, RefusesEviction: r.RefusesEviction,
+		NoPersistence: r.NoPersistence, RefusesEviction: r.RefusesEviction, Fenced: r.Fenced,
 	}
 }
 
@@ -20,6 +20,6 @@ func toStoreReport(m *quoratev1.StoreReport) quota.StoreReport {
 	dropped := quota.Micros(min(max(m.GetDroppedUs(), 0), int64(maxExact)))
 	return quota.StoreReport{
 		Server: m.GetServer(), Foreign: m.GetForeign(), Dropped: dropped.Duration(), NeedsScan: m.GetNeedsScan(),
-		NoPersistence: m.GetNoPersistence(), RefusesEviction: m.GetRefusesEviction(),
+		NoPersistence: m.GetNoPersistence(), RefusesEviction: m.GetRefusesEviction(), Fenced: m.GetFenced(),
 	}
 }

@@ -14,7 +14,7 @@ import (
 // tokens that were prefetched from the previous incarnation. The sync tells the coordinator that the
 // previous incarnation has ended. replaced is its ID, empty if this agent has not seen one end.
 func Settles(s bucket.State, replaced string) quota.Micros {
-	if replaced == "" || s.First {
+	if replaced == "" && s.Ancestors == "" || s.First {
 		return 0
 	}
 	return left(s.Now, s.Since)

@@ -69,6 +69,7 @@ func (l *leader) Send(req quota.SyncRequest) error {
 	if cfg.Owned != nil {
 		req.Store = cfg.Owned.Report()
 	}
+	req.Store.Fenced = cfg.Fence != nil && cfg.Fence.Err() != nil
 	if cfg.Blocks != nil && req.Newcomer && req.Config == 0 {
 		req.BlockSums = cfg.Blocks.Sums()
 	}

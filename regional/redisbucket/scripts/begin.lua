@@ -5,11 +5,14 @@
 -- All bucket records become void, unless the data isRecent and the field 'keep' permits them to stay: see
 -- kept_counters.go. If they stay although the clock is behind them, the field 'rewound' tells algorithms.lua so.
 --
+-- The field 'ancestors' keeps the ids of the last incarnations of this data, the newest first: see identity.go.
+--
 -- after is how long other regions may still use this region's lent standing shares. In a Redis Cluster (apart), the
 -- hash is that of one partition, which is unusable until seal.lua joins it to the region's new incarnation.
 --
 -- Times are microseconds. Names from prepended files: prelude.lua (call, int, match, apart, BEHIND) and node.lua (node).
 local MAX_SKEW = 60000000 + BEHIND -- how far the clock may be behind data that is recent
+local MAX_ANCESTORS = 4
 
 local function begin(new, after, region, now, isRecent)
   local ended, minSession, config, since, prev, prevsince, inc, keep, owns, first, hwm = unpack(call('HMGET', KEYS[1],
@@ -30,6 +33,13 @@ local function begin(new, after, region, now, isRecent)
     'owns', owns, 'wake', int(now + after), 'woke', woke, 'began', '0', 'cfg', config or '0', 'hwm', int(now),
     'min', int(minSession or 0), 'since', int(now), 'first', '0',
     'cfgsince', int(math.min(since or 0, now)), 'prev', prev or '0', 'prevsince', int(math.min(prevsince or 0, now)))
+  if inc then
+    local ancestors = { inc }
+    for id in string.gmatch(call('HGET', KEYS[1], 'ancestors') or '', '%S+') do
+      if #ancestors < MAX_ANCESTORS then ancestors[#ancestors + 1] = id end
+    end
+    call('HSET', KEYS[1], 'ancestors', table.concat(ancestors, ' '))
+  end
   if apart then call('HSET', KEYS[1], 'node', (node()), 'of', '') end
   return new
 end

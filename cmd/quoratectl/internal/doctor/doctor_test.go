@@ -41,6 +41,8 @@ func TestDoctorFindsWhatIsWrong(t *testing.T) {
 			NotDrained: "it is away"}}), "eu has no connected agent"},
 		{"a region without Redis", checkRegions([]*quoratev1.Region{us, {Name: "eu", WithoutRedis: true}}),
 			"agents of eu cannot reach its Redis"},
+		{"a fenced agent", checkRegions([]*quoratev1.Region{{Name: "eu", WithoutRedis: true, FencedAgents: []string{"e1"}}}),
+			"agents of eu are fenced (e1)"},
 		{"no region", checkRegions(nil), "there are no regions"},
 		{"agents", checkAgents(&quoratev1.ListRegionsResponse{Regions: []*quoratev1.Region{us}}), ""},
 		{"refused agents", checkAgents(&quoratev1.ListRegionsResponse{Refused: []*quoratev1.RefusedAgent{

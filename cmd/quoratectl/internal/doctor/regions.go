@@ -49,7 +49,7 @@ func checkRegions(regions []*quoratev1.Region) check {
 		case unbooked:
 			unavailable = append(unavailable, r.GetName()+" was removed, and may have unreported usage")
 		case withoutRedis:
-			unavailable = append(unavailable, "agents of "+r.GetName()+" cannot reach its Redis")
+			unavailable = append(unavailable, whyWithoutRedis(r))
 		case unheard:
 			unknown = append(unknown, r.GetName()+" has not reported yet, because the leader is new")
 		case unreachable:
@@ -64,6 +64,14 @@ func checkRegions(regions []*quoratev1.Region) check {
 		advice = "Start quorate-agent there. If it is running, check its log and its Redis"
 	}
 	return result("regions", "", append(unavailable, unknown...), advice)
+}
+
+func whyWithoutRedis(r *quoratev1.Region) string {
+	if len(r.GetFencedAgents()) == 0 {
+		return "agents of " + r.GetName() + " cannot reach its Redis"
+	}
+	return fmt.Sprintf("agents of %s are fenced (%s), because its other agents use another Redis: "+
+		"point all of them at one primary", r.GetName(), strings.Join(r.GetFencedAgents(), ", "))
 }
 
 // neverConnected reports whether no agent has ever served a region, as in a new cluster.

@@ -26,6 +26,7 @@ func (a adminService) ListRegions(
 	foreign := a.streams.ForeignClaims()
 	needsScan := a.streams.RegionsThatNeedScan()
 	noPersistence := a.streams.RegionsWithoutPersistence()
+	fenced := a.streams.FencedAgents()
 	uncounted := a.streams.Uncounted()
 	shadow := a.streams.ShadowAgents()
 	caller, _ := a.callers.ScopeOf(ctx)
@@ -45,7 +46,7 @@ func (a adminService) ListRegions(
 				Leases: leases[r.Name], Draining: weights[r.Name] == 0, Removed: v.Ledger.Leaves(r),
 				Eviction: evictions[r.Name], UncountedPpm: uncounted[r.Name], Overloads: overloads[r.Name],
 				RedisServers: split[r.Name], ForeignRedis: foreign[r.Name], NeedsScan: needsScan[r.Name],
-				ShadowAgents: shadow[r.Name], NoPersistence: noPersistence[r.Name],
+				ShadowAgents: shadow[r.Name], NoPersistence: noPersistence[r.Name], FencedAgents: fenced[r.Name],
 			}
 			if confirmed := v.Ledger.Config(r.Confirmed); confirmed != nil {
 				m.RulesVersion = confirmed.RulesVersion

@@ -1,6 +1,8 @@
 package agentapi
 
 import (
+	"maps"
+	"slices"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
@@ -23,6 +25,7 @@ type redisUse struct {
 	server, foreign string
 	needsScan       bool
 	noPersistence   bool
+	isFenced        bool
 	// since and lastReport are when this server was first and last reported.
 	since, lastReport time.Time
 }
@@ -38,6 +41,7 @@ func (s *Streams) setRedis(st *stream, req *quota.SyncRequest) {
 	use := redisUse{foreign: sanitize(req.Store.Foreign), since: time.Now(), lastReport: time.Now()}
 	use.needsScan = req.Store.NeedsScan
 	use.noPersistence = req.Store.NoPersistence
+	use.isFenced = req.Store.Fenced
 	if !req.StoreAway {
 		use.server = sanitize(req.Store.Server)
 	}
@@ -101,6 +105,19 @@ func (s *Streams) ForeignClaims() AgentTexts {
 	for id, st := range s.byAgent {
 		if st.redis.foreign != "" {
 			all.set(id, st.redis.foreign)
+		}
+	}
+	return all
+}
+
+// FencedAgents returns, by region, the sorted names of the agents that report quota.StoreReport.Fenced.
+func (s *Streams) FencedAgents() map[string][]string {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	all := map[string][]string{}
+	for _, id := range slices.SortedFunc(maps.Keys(s.byAgent), AgentID.Compare) {
+		if s.byAgent[id].redis.isFenced {
+			all[id.Region] = append(all[id.Region], id.Agent)
 		}
 	}
 	return all
