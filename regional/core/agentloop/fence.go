@@ -25,12 +25,17 @@ var ErrFenced = fmt.Errorf("%w: the region's session is with another Redis, so t
 // agent behaves as one that alone has lost its store. It opens when the store is replaced or gets the session, and when
 // the region has no session.
 //
+// The leader books nothing of a refused store, so usage stays out of it from the first refusal: see IsRefused.
+//
 // Whoever calls the store asks Err first, and passes each full reading to Saw. The zero value is open, and is safe for
 // concurrent use.
 type Fence struct {
-	// closed is the state of the store when the fence closed, or nil.
-	closed atomic.Pointer[bucket.State]
+	// refused and closed are the states of the store at its last refusal, and when the fence closed. Each can be nil.
+	refused, closed atomic.Pointer[bucket.State]
 }
+
+// IsRefused reports whether the leader has refused the store as a second one, and it has had no session since.
+func (f *Fence) IsRefused() bool { return f.refused.Load() != nil }
 
 // Err returns ErrFenced while the fence is closed.
 func (f *Fence) Err() error {
@@ -42,8 +47,10 @@ func (f *Fence) Err() error {
 
 // Saw opens the fence if the store is another one by now, or if some agent has renewed a session in it.
 func (f *Fence) Saw(s *bucket.State) {
-	if was := f.closed.Load(); was != nil && (s.Incarnation != was.Incarnation || s.Deadline > was.Deadline) {
-		f.closed.CompareAndSwap(was, nil)
+	for _, since := range []*atomic.Pointer[bucket.State]{&f.refused, &f.closed} {
+		if was := since.Load(); was != nil && (s.Incarnation != was.Incarnation || s.Deadline > was.Deadline) {
+			since.CompareAndSwap(was, nil)
+		}
 	}
 }
 
@@ -59,6 +66,7 @@ func (l *Loop) updateFence(s *applying) {
 	switch asleep := s.allowed.Asleep; {
 	case s.allowed.Renew != nil:
 		l.refusals = refusals{}
+		l.cfg.Fence.refused.Store(nil)
 	case asleep != nil && asleep.Session == 0:
 		l.cfg.Fence.closed.Store(nil) // the next refusal closes it again
 	case s.open != nil && errors.Is(s.rejected, lease.ErrSecondStore) && l.cfg.Local.HasRules():
@@ -67,6 +75,7 @@ func (l *Loop) updateFence(s *applying) {
 }
 
 func (l *Loop) noteRefusal(refused bucket.State, cluster string) {
+	l.cfg.Fence.refused.Store(&refused)
 	r := &l.refusals
 	now := l.now()
 	if r.incarnation != refused.Incarnation {

@@ -79,6 +79,8 @@ type ReporterConfig struct {
 	// Unprotected is called for each reservation or refund that gets no write ID, because the buffer of copies is full. It
 	// must not call the reporter.
 	Unprotected func()
+	// IsRefused reports whether the leader refuses the store's batches, because another store has the region's session.
+	IsRefused func() bool
 }
 
 // Outcome is a Verdict, and what the reporter knows besides.
@@ -125,6 +127,9 @@ func NewReporter(cfg ReporterConfig) *Reporter {
 	}
 	if cfg.Unprotected == nil {
 		cfg.Unprotected = func() {}
+	}
+	if cfg.IsRefused == nil {
+		cfg.IsRefused = func() bool { return false }
 	}
 	return &Reporter{
 		Config: cfg, wants: map[quota.Key]usage.Want{}, Refusals: map[quota.Key]refusal{}, probes: probes{},

@@ -23,9 +23,15 @@ const (
 	flushCalls        = 8
 )
 
+// StoreIsRefused reports whether usage that is written to the store now may never be booked. It stays in memory then.
+func (c *Reporter) StoreIsRefused() bool { return c.Config.IsRefused() }
+
 // endOutage flushes the in-memory entries of the lines that the store has answered for. It runs after their round,
 // because an answer that resets a line would drop them.
 func (c *Reporter) endOutage(ctx context.Context, now quota.Micros, lines usage.Set) error {
+	if c.StoreIsRefused() {
+		return nil
+	}
 	var positions [usage.Shards]uint64 // as the store has last returned them
 	// If the calls or the time run out, the next round goes on.
 	for call := 0; call < flushCalls && ctx.Err() == nil; call++ {

@@ -37,6 +37,8 @@ type Reporter interface {
 	ReportPlan(now quota.Micros, a usage.Check)
 	// Withholds reports whether an unreachable region holds the allowance that an ask lacks.
 	Withholds(now quota.Micros, a usage.Check, v usage.Verdict) bool
+	// StoreIsRefused reports whether the leader books nothing of the store, because another one has the session.
+	StoreIsRefused() bool
 }
 
 // account is the state of one budget key during one request: the inputs of its ask, and the last outcome.
@@ -188,7 +190,11 @@ func (t *task) sendWithBudgets(ctx context.Context, s *step, take enforce.Take) 
 	}
 
 	now := quota.MicrosOf(t.now)
-	res, outcomes, err := t.e.callWithReporter(ctx, now, take)
+	call := t.e.callWithReporter
+	if t.avoidsStore(take.Budgets) {
+		call = t.e.probeRefusedStore
+	}
+	res, outcomes, err := call(ctx, now, take)
 	t.leaveFinalCostsToReporter(res.Strays)
 	if err == nil && !res.Admitted && deniedOnlyByEmptyStore(res.Verdicts, outcomes) {
 		res, outcomes, err = t.e.retryWithFallback(ctx, now, take, res, outcomes)
@@ -295,6 +301,7 @@ func (e *Enforcer) retryWithFallback(
 	rest.Budgets = nil
 	for i, a := range t.Budgets {
 		if outcomes[i].NeedsMemory {
+			a.Meter = false // in memory, a cost counts even before the allowances have arrived
 			inMemory = append(inMemory, a)
 		} else {
 			rest.Budgets = append(rest.Budgets, a)

@@ -18,6 +18,7 @@ descriptors:
   - {key: user, rate_limit: {unit: month, requests_per_unit: 1000, quota: {algorithm: fixed_window}}}
   - key: local
     rate_limit: {unit: month, requests_per_unit: 1000, quota: {algorithm: fixed_window, enforcement: local_first}}
+  - {key: counted, rate_limit: {unit: month, quota: {meter: true}}}
   - {key: bucket, rate_limit: {unit: day, requests_per_unit: 24}}
   - {key: slots, rate_limit: {unit: day, requests_per_unit: 10, quota: {algorithm: sliding_window_log}}}
   - {key: ip, rate_limit: {unit: hour, requests_per_unit: 5, quota: {standing_share: 1}}}

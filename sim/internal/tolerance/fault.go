@@ -16,7 +16,7 @@ const (
 	// StoreTimeout is a call that a store answers late or never, although it is up.
 	StoreTimeout
 	StoreLoss
-	// NewStore is a store that cannot count a request, because it has had no answer of the coordinators yet.
+	// NewStore is a store that cannot count a request, because the coordinators have not answered it yet, or refuse it.
 	NewStore
 	AgentKill
 	AgentStop

@@ -43,6 +43,15 @@ func (c reporter) Withholds(_ quota.Micros, a usage.Check, v usage.Verdict) bool
 	return c.r.reporter.Withholds(c.r.now(), a, v)
 }
 
+func (c reporter) StoreIsRefused() bool {
+	isRefused := c.r.reporter.StoreIsRefused()
+	if isRefused {
+		c.r.a.region.w.tolerances.Happen(tolerance.NewStore)
+		c.r.a.region.w.count("budget checks beside a refused store")
+	}
+	return isRefused
+}
+
 func (c reporter) Follow(
 	_ quota.Micros, asks []usage.Check, verdicts []usage.Verdict, charged bool,
 ) []allowance.Outcome {
