@@ -21,8 +21,8 @@ func EnvoyproxyNames() Names {
 	return Names{envoyproxyLimit, envoyproxyRemaining, envoyproxyReset}
 }
 
-// appendEnvoyproxy appends the fields of Style.Envoyproxy. As in envoyproxy/ratelimit, a limit that is exceeded has
-// nothing remaining, and is also shown in shadow mode.
+// appendEnvoyproxy appends the fields of Style.Envoyproxy. As in envoyproxy/ratelimit, a limit that is exceeded is
+// also shown in shadow mode.
 func appendEnvoyproxy(out []Header, d enforce.Decision) []Header {
 	d.Over = d.Over || d.Shadowed
 	bind := Binding(d)
@@ -35,33 +35,33 @@ func appendEnvoyproxy(out []Header, d enforce.Decision) []Header {
 	if bind == nil {
 		return out
 	}
-	return appendAll(out, bind, EnvoyproxyNames())
+	return appendAll(out, &d, bind, EnvoyproxyNames())
 }
 
 // appendAll appends the limit of s, its remainder and its reset. It leaves out the last two if they are unknown.
-func appendAll(out []Header, s *enforce.Status, names Names) []Header {
-	out = appendAmounts(out, s, names.Limit, names.Remaining)
-	if !isRemainderKnown(s) {
+func appendAll(out []Header, d *enforce.Decision, s *enforce.Status, names Names) []Header {
+	out = appendAmounts(out, d, s, names.Limit, names.Remaining)
+	if _, isKnown := remainder(d, s); !isKnown {
 		return out
 	}
 	return append(out, Header{names.Reset, strconv.FormatInt(Seconds(until(*s)), 10)})
 }
 
 // appendAmounts appends the limit of s, and its remainder if that is known.
-func appendAmounts(out []Header, s *enforce.Status, limitName, remainingName string) []Header {
+func appendAmounts(out []Header, d *enforce.Decision, s *enforce.Status, limitName, remainingName string) []Header {
 	out = append(out, Header{limitName, strconv.FormatUint(uint64(s.Limit.RequestsPerUnit), 10)})
-	if !isRemainderKnown(s) {
+	left, isKnown := remainder(d, s)
+	if !isKnown {
 		return out
 	}
-	return append(out, Header{remainingName, strconv.FormatUint(uint64(remainder(s)), 10)})
+	return append(out, Header{remainingName, strconv.FormatUint(uint64(left), 10)})
 }
 
-func isRemainderKnown(s *enforce.Status) bool { return s.Over || s.Shadowed || !s.Partial }
-
-// remainder returns what envoyproxy/ratelimit calls remaining: nothing, once a limit is exceeded.
-func remainder(s *enforce.Status) uint32 {
-	if s.Over || s.Shadowed {
-		return 0
+// remainder returns what envoyproxy/ratelimit calls remaining. That is nothing once a limit is exceeded, except in the
+// answer to a CHECK.
+func remainder(d *enforce.Decision, s *enforce.Status) (left uint32, isKnown bool) {
+	if (s.Over || s.Shadowed) && !d.CheckOnly {
+		return 0, true
 	}
-	return s.Remaining
+	return s.Remaining, !s.Partial
 }

@@ -16,7 +16,7 @@ func ForRequest(d *enforce.Decision, names Names) []Header {
 	if s == nil {
 		return nil
 	}
-	return appendAll(nil, s, names)
+	return appendAll(nil, d, s, names)
 }
 
 // closestOf returns the closest status with a limit, or nil. One that denies by itself comes before all others. Among
@@ -28,11 +28,11 @@ func closestOf(d *enforce.Decision) *enforce.Status {
 		if s.Limit == nil {
 			continue
 		}
-		if closest == nil || isCloser(s, closest) {
+		if closest == nil || isCloser(d, s, closest) {
 			closest = s
 		}
-		deniesAlone := s.Denies() && (s.Rule == nil || !s.Rule.QuotaMode)
-		if deniesAlone && (denying == nil || !isCloser(denying, s)) {
+		deniesAlone := s.Over && s.Role == enforce.NoAlternative
+		if deniesAlone && (denying == nil || !isCloser(d, denying, s)) {
 			denying = s
 		}
 	}
@@ -65,13 +65,13 @@ func appendPerUnit(out []Header, d *enforce.Decision) []Header {
 		s := &d.Statuses[i]
 		for j := range d.Limits {
 			if d.Limits[j].Rule == s.Rule {
-				all.add(&d.Limits[j])
+				all.add(d, &d.Limits[j])
 			}
 		}
-		all.add(s)
+		all.add(d, s)
 	}
 	for _, c := range all {
-		out = appendAmounts(out, c.status, c.fields.limit, c.fields.remaining)
+		out = appendAmounts(out, d, c.status, c.fields.limit, c.fields.remaining)
 	}
 	return out
 }
@@ -85,7 +85,7 @@ type closestOfUnit struct {
 }
 
 // add skips a prepaid balance, and a period like five minutes, because no field could state their limits.
-func (all *closestByUnit) add(s *enforce.Status) {
+func (all *closestByUnit) add(d *enforce.Decision, s *enforce.Status) {
 	if s.Limit == nil || s.Limit.Prepaid() {
 		return
 	}
@@ -97,18 +97,20 @@ func (all *closestByUnit) add(s *enforce.Status) {
 	switch {
 	case i < 0:
 		*all = append(*all, closestOfUnit{&units[unit], s})
-	case isCloser(s, (*all)[i].status):
+	case isCloser(d, s, (*all)[i].status):
 		(*all)[i].status = s
 	}
 }
 
 // isCloser reports whether a is strictly closer to running out than b.
-func isCloser(a, b *enforce.Status) bool {
+func isCloser(d *enforce.Decision, a, b *enforce.Status) bool {
+	leftOfA, knowsA := remainder(d, a)
+	leftOfB, knowsB := remainder(d, b)
 	switch {
 	case a.Over != b.Over:
 		return a.Over
-	case isRemainderKnown(a) != isRemainderKnown(b):
-		return isRemainderKnown(a)
+	case knowsA != knowsB:
+		return knowsA
 	}
-	return remainder(a) < remainder(b)
+	return leftOfA < leftOfB
 }

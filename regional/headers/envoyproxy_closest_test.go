@@ -45,3 +45,19 @@ func TestHeadersOfTheClosestLimit(t *testing.T) {
 		}
 	}
 }
+
+func TestADeniedCheckShowsItsRemainder(t *testing.T) {
+	rule := &rules.Rule{ID: "r"}
+	d := enforce.Decision{Over: true, CheckOnly: true, Statuses: []enforce.Status{
+		{Rule: rule, Limit: limit("", 10, time.Hour), Remaining: 1},
+		{Rule: rule, Limit: limit("", 100, time.Hour), Remaining: 40, Over: true, Retry: time.Minute},
+	}}
+	const three = "{RateLimit-Limit 100} {RateLimit-Remaining 40} {RateLimit-Reset 60}]"
+	const want = "[{RateLimit-Limit-Hours 100} {RateLimit-Remaining-Hours 40} " + three
+	if have := fmt.Sprint(Render(d, Style{PerUnit: true, Envoyproxy: true}, now)); have != want {
+		t.Errorf("have %s, want %s", have, want)
+	}
+	if have := fmt.Sprint(ForRequest(&d, EnvoyproxyNames())); have != "["+three {
+		t.Errorf("the backend has %s", have)
+	}
+}

@@ -171,6 +171,9 @@ func Binding(d enforce.Decision) *enforce.Status {
 		if s.Limit == nil || s.Shadowed || s.Over != d.Over || s.Spared || isHidden(&d, s) {
 			continue
 		}
+		if !d.Over && s.Role == enforce.UsedUp {
+			continue // it may have room, but another quota group has paid
+		}
 		if bind == nil || !d.Over && s.Remaining < bind.Remaining ||
 			(d.Over || s.Remaining == bind.Remaining) && wait(*s) > wait(*bind) {
 			bind = s

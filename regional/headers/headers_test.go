@@ -88,7 +88,8 @@ func TestRender(t *testing.T) {
 			}},
 			style: Full(),
 			want: "X-RateLimit-Limit: 100\nX-RateLimit-Remaining: 0\nX-RateLimit-Reset: 1\nX-RateLimit-Retry-After: 1\n" +
-				"RateLimit: \"api/p%C3%A4th=\\\"x\\\"\";r=0;t=1;a=0;w=1\nRateLimit-Policy: \"api/p%C3%A4th=\\\"x\\\"\";q=100;w=60\n" +
+				"RateLimit: \"api/p%C3%A4th=\\\"x\\\"\";r=0;t=1;a=0;w=1\n" +
+				"RateLimit-Policy: \"api/p%C3%A4th=\\\"x\\\"\";q=100;w=60\n" +
 				"Retry-After: 1\nX-RateLimit-Rule: api/p%C3%A4th=\"x\"\nX-RateLimit-Reason: lease_empty\n",
 		},
 		"one limit that counts two descriptors is listed once, at its tightest": {
@@ -107,7 +108,8 @@ func TestRender(t *testing.T) {
 			}},
 			style: Style{Legacy: true, IETF: true},
 			want: "X-RateLimit-Limit: 10\nX-RateLimit-Remaining: 3\nX-RateLimit-Reset: 2\n" +
-				"RateLimit: \"per-user\";r=3;t=2;a=3;w=2, \"per-user-2\";r=5;t=1;a=5;w=1\nRateLimit-Policy: \"per-user\";q=10;w=60, " +
+				"RateLimit: \"per-user\";r=3;t=2;a=3;w=2, \"per-user-2\";r=5;t=1;a=5;w=1\n" +
+				"RateLimit-Policy: \"per-user\";q=10;w=60, " +
 				"\"per-user-2\";q=20;w=60\n",
 		},
 		"a delay in whole milliseconds, rounded up, beside what is there already": {
@@ -264,5 +266,17 @@ func TestPolicyNamesDifferInMoreThanCase(t *testing.T) {
 	}})
 	if want := `"Plan";q=1;w=1, "plan-2";q=2;w=1`; have != want {
 		t.Errorf("have %s, want %s", have, want)
+	}
+}
+
+func TestAUsedUpQuotaGroupDoesNotBindAnAdmittedRequest(t *testing.T) {
+	rule, hourly := &rules.Rule{ID: "r"}, limit("", 100, time.Hour)
+	all := []enforce.Status{
+		{Rule: rule, Limit: hourly, Role: enforce.UsedUp, Over: true, Spared: true},
+		{Rule: rule, Limit: hourly, Role: enforce.UsedUp, Remaining: 1},
+		{Rule: rule, Limit: hourly, Role: enforce.HasRoom, Remaining: 50},
+	}
+	if have := Binding(enforce.Decision{Statuses: all}); have != &all[2] {
+		t.Errorf("have %+v", have)
 	}
 }

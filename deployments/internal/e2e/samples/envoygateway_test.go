@@ -107,7 +107,8 @@ func TestEnvoyGatewaysPolicyIsEnforced(t *testing.T) {
 	}
 	env = append(env, "REDIS_URL=redis.redis-system:6379", "QUORATE_GRPC_ADDR=:8081", "QUORATE_HTTP_ADDR=:8080")
 	env = append(env, "QUORATE_COORDINATORS=:7600") // the last value of a variable counts
-	secret := t.TempDir()                           // Envoy's certificate has the same CA and the same name as that of the agent
+	// Envoy's certificate has the same CA and the same name as that of the agent.
+	secret := t.TempDir()
 	harness.NewCA(t).Issue(t, secret, "*.envoy-gateway-system")
 	here := strings.NewReplacer("/certs/", secret+"/", "=:", "="+host+":",
 		"redis.redis-system:6379", redistest.Run(t).Addr())
