@@ -48,11 +48,11 @@ func (s *fencedStore) Charge(ctx context.Context, incarnation string, charges []
 	return s.Store.Charge(ctx, incarnation, charges)
 }
 
-func (s *fencedStore) Mark(ctx context.Context, name, value string) (first string, err error) {
+func (s *fencedStore) Mark(ctx context.Context, marks []enforce.Mark) (first []string, err error) {
 	if err := s.fence.Err(); err != nil {
-		return "", err
+		return nil, err
 	}
-	return s.Store.Mark(ctx, name, value)
+	return s.Store.Mark(ctx, marks)
 }
 
 func (s *fencedStore) Budgets() usage.Store { return &fencedBudgets{s.Store.Budgets(), s.fence} }

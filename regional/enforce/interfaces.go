@@ -81,6 +81,10 @@ type Take struct {
 	// Patient says that the request is denied, or a settlement may count twice, if the store does not answer. So it is worth
 	// waiting longer for a slow store.
 	Patient bool
+	// Mark is zero unless the take belongs to a settlement that counts once. The store then charges nothing if it has a
+	// mark of that name, and otherwise writes the mark in the same step as the charges. All keys must be in the mark's
+	// partition. Even without buckets, the store refuses such a take unless Incarnation is its own.
+	Mark Mark
 }
 
 // TakeResult is the answer to a Take.
@@ -95,6 +99,8 @@ type TakeResult struct {
 	Admitted bool
 	Verdicts []bucket.Verdict
 	Budgets  []usage.Verdict
+	// Marked is the value that the store has under the name of Take.Mark, if that is why the take is not admitted.
+	Marked string
 	// Strays are the calls that may have charged budgets although the take is not admitted, or has failed.
 	Strays []allowance.Stray
 	// Copied says that copies of the buckets have answered, and not the store. If they deny, the

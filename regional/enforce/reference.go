@@ -14,14 +14,26 @@ import (
 func (t *Take) In(
 	buckets *bucket.Store, lines *allowance.Lines, bucketsNow, linesNow quota.Micros,
 ) (TakeResult, error) {
+	return t.InUnlessMarked("", buckets, lines, bucketsNow, linesNow)
+}
+
+// InUnlessMarked is In for a take with a Mark. found is the value that the store has under its name, or "". If the take
+// is admitted, the caller must store the mark in the same step.
+func (t *Take) InUnlessMarked(
+	found string, buckets *bucket.Store, lines *allowance.Lines, bucketsNow, linesNow quota.Micros,
+) (TakeResult, error) {
+	if !t.Mark.IsZero() && buckets.State(bucketsNow).Incarnation != t.Incarnation {
+		return TakeResult{}, ErrStale
+	}
 	hasRates := len(t.Asks) > 0 || len(t.Budgets) == 0
 	if hasRates && !buckets.Current(t.Incarnation, t.Config) {
 		return TakeResult{}, ErrStale
 	}
-	res := TakeResult{Admitted: true}
+	res := TakeResult{Admitted: true, Marked: found}
 	if len(t.Budgets) > 0 {
 		res.Budgets, res.Admitted = lines.Judge(linesNow, t.Budgets)
 	}
+	res.Admitted = res.Admitted && found == ""
 	if hasRates {
 		res.Now = bucketsNow
 		if res.Admitted {

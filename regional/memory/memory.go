@@ -176,6 +176,9 @@ func (s *Store) Take(ctx context.Context, t enforce.Take) (enforce.TakeResult, e
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	now := s.now() // it may begin another incarnation
+	if !t.Mark.IsZero() {
+		return s.takeMarked(now, &t)
+	}
 	return t.In(s.bucket, &s.lines, now, now)
 }
 

@@ -21,6 +21,7 @@
 //	<prefix>leased          sorted set: the keys with leases, by session. Their records do not
 //	                        expire; when the session is over they get the lifetime in life
 //	<prefix>looks:<digest>  string: the looks at a rule and its charges, see tally.go
+//	<prefix>settled:...     hashes with a lifetime: the marks of settlements, see mark.go
 //	<prefix>agents          sorted set with a lifetime: the region's agents, see roster.go
 //	<prefix>sweeps          string with a lifetime: the last sweeps of budgets, see sweep_log.go
 //	<prefix>waits:<digest>  string with a lifetime: the claim of the oldest waiting request, see claim.go

@@ -107,7 +107,8 @@ func testOddKeys(t *testing.T, s *Store) {
 		t.Errorf("booked %v", net)
 	}
 	addTally(t, s, "rule", enforce.ProbeCounts{Looks: 1})
-	succeed(t, second(s.Mark(t.Context(), "settlement", "7")))
+	marks := []enforce.Mark{{Name: "settlement", Value: "7", Partition: enforce.SharedMark}}
+	succeed(t, second(s.Mark(t.Context(), marks)))
 }
 
 // testStepBack restarts a server with a snapshot that lacks one take. No check is due, so only the next take can notice.

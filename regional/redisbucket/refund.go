@@ -25,7 +25,11 @@ type refund struct {
 // the strays for the budgets.
 func (s *Store) undo(t *enforce.Take, a *answer) []allowance.Stray {
 	s.refund(s.destinationOf(t), t.Asks, a)
-	return a.abandonedCalls(t.Budgets)
+	strays := a.abandonedCalls(t.Budgets)
+	for i := range strays {
+		strays[i].IsMarked = !t.Mark.IsZero()
+	}
+	return strays
 }
 
 // refund queues refunds for the buckets that an answer has charged, ahead of later requests. Nobody waits for them.

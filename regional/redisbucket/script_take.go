@@ -64,11 +64,11 @@ func (s *Store) aim(to destination) (target, error) {
 	return aim, nil
 }
 
-// aim sets the target of the call. Budgets alone need no incarnation.
+// aim sets the target of the call. Budgets alone need no incarnation, unless they have marks.
 func (c *call) aim(s *Store) (err error) {
 	c.store = s
 	c.to, err = s.aim(c.destination)
-	if c.groups[0].onlyBudgets() {
+	if c.groups[0].onlyBudgets() && !c.isMarked() {
 		return nil
 	}
 	return err
@@ -81,19 +81,19 @@ func (c *call) begin(g *group) {
 	c.destination = g.destination
 	c.requests = len(g.waiters)
 	c.buckets = len(g.asks)
-	c.budgetAsks = len(g.budgets)
+	c.budgetAsks = g.budgetAsks()
 }
 
 // add adds g to the call, if it fits.
 func (c *call) add(g *group) bool {
-	keys := c.buckets + c.budgetAsks + len(g.asks) + len(g.budgets)
+	keys := c.buckets + c.budgetAsks + len(g.asks) + g.budgetAsks()
 	if c.destination != g.destination || keys > maxCallBuckets {
 		return false
 	}
 	c.groups = append(c.groups, g)
 	c.requests += len(g.waiters)
 	c.buckets += len(g.asks)
-	c.budgetAsks += len(g.budgets)
+	c.budgetAsks += g.budgetAsks()
 	return true
 }
 
@@ -118,6 +118,10 @@ func (c *call) script() *script {
 	switch sc := &c.store.scripts; {
 	case c.budgetAsks == 0:
 		return sc.take
+	case c.isMarked() && c.buckets == 0:
+		return sc.takeMarkedBudgets
+	case c.isMarked():
+		return sc.takeMarked
 	case c.isPlain() && c.buckets == 0:
 		return sc.takePlainBudgets
 	case c.isPlain():
@@ -130,6 +134,8 @@ func (c *call) script() *script {
 }
 
 func (c *call) isPlain() bool { return c.groups[0].isPlain }
+
+func (c *call) isMarked() bool { return c.groups[0].isMarked() }
 
 // keyCount returns the length of KEYS, while the arguments end with it.
 func (c *call) keyCount() int {
@@ -154,6 +160,9 @@ func (c *call) compose(s *Store) {
 		c.budgets.collect(c.groups)
 		c.args = c.budgets.appendKeys(append(c.args, &c.receipt), s.names())
 	}
+	if c.isMarked() {
+		c.appendMarkKeys()
+	}
 	c.args[2] = c.keyCount()
 
 	beforeArgv := len(c.args)
@@ -169,6 +178,9 @@ func (c *call) compose(s *Store) {
 		c.stamp.reset(c.number)
 		c.args = append(c.args, &c.stamp, receiptLife)
 		c.args = c.budgets.appendNames(c.args)
+		if c.isMarked() {
+			c.appendMarks()
+		}
 		c.args = append(c.args, c.budgets.writePlan(lastSet, receiptIndex, c.groups))
 	}
 	if c.to.region != "" && !c.groups[0].onlyBudgets() {

@@ -168,6 +168,9 @@ func (c *call) answerSet(r *takeReply, g *group, now quota.Micros, left []bucket
 			}
 			g.answerBudgets(verdicts, admitted)
 		}
+		if g.isMarked() {
+			g.waiters[0].marked = r.hint()
+		}
 		if to < len(g.waiters) {
 			left = charged(left, g.waiters[from].asks, admitted)
 		}

@@ -221,6 +221,9 @@ func (s *Store) failing(partition int) bool {
 func (s *Store) identity(t *enforce.Take) uint64 {
 	const odd = 0x9e3779b97f4a7c15 // so that the order of the keys counts
 	id := uint64(len(t.Asks))
+	if !t.Mark.IsZero() { // it must not displace a group that others can join
+		return maphash.String(s.seed, t.Mark.Name)
+	}
 	for i := range t.Asks {
 		id = id*odd ^ maphash.String(s.seed, string(t.Asks[i].Key))
 	}

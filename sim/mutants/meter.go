@@ -59,12 +59,4 @@ var meterMutants = []Mutant{{
 		New:  "true",
 	}},
 	Test: Test{"regional/core/settle", "TestAnOfferBeforeTheRulesLosesNoSettlement"},
-}, {
-	Name:   "settlement-races-its-copy",
-	Breaks: "An agent applies a deferred settlement without the second mark, so the adopter of its copy does too.",
-	Edits: []Edit{{
-		File: "regional/core/settle/copy.go",
-		Old:  "\ta.marks = marks\n",
-		New:  "",
-	}},
 }}

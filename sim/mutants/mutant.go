@@ -68,7 +68,7 @@ func All() []Mutant {
 		capacityMutants, overflowMutants, sessionMutants, regionMutants, shareMutants, sleepMutants, prefetchMutants,
 		debtMutants, windowMutants, slidingMutants, budgetMutants, stepMutants, invoiceMutants, adapterMutants,
 		localFirstMutants, localFullMutants, generationMutants, refundMutants, stallMutants, localBudgetMutants,
-		writeIDMutants, meterMutants, statementMutants, chargeLogMutants,
+		writeIDMutants, meterMutants, settlementMutants, statementMutants, chargeLogMutants,
 		customerMutants, yearsMutants, remoteChargeMutants, outageMutants,
 	} {
 		all = append(all, some...)

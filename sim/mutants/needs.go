@@ -16,7 +16,7 @@ var costly = []*draw.Feature{draw.Long, draw.Company, draw.Budgets}
 var groupNeeds = map[*draw.Feature][]Mutant{
 	draw.Budgets: slices.Concat(budgetMutants, stepMutants, localBudgetMutants),
 	draw.Company: slices.Concat(
-		invoiceMutants, refundMutants, stallMutants, writeIDMutants, meterMutants, statementMutants,
+		invoiceMutants, refundMutants, stallMutants, writeIDMutants, meterMutants, settlementMutants, statementMutants,
 	),
 	draw.FinalMeter:     meterMutants,
 	draw.Stalls:         stallMutants,
@@ -83,7 +83,10 @@ var ownNeeds = map[string][]string{
 	"final-cost-charged-and-refunded": {"slow stores"},
 	"late-final-cost-is-refunded":     {"slow stores"},
 	"final-cost-has-no-ticket":        {"stores that lose data"},
-	"settlement-races-its-copy":       {"stalls of stores with two agents"},
+
+	"mark-is-written-before-its-amounts": {"agents killed amid settlements"},
+	"marks-are-not-restored":             {"stores that lose data"},
+	"unanswered-settlement-is-refunded":  {"slow stores"},
 
 	"every-open-charge-is-at-stake": {"customers who share a limit"},
 	"tally-serves-only-its-region":  {"customers who move"},

@@ -18,6 +18,8 @@ type Stray struct {
 	// Charged returns what the call has added to the key of each check, or nil for nothing. It also fences the call: the
 	// store will not execute it afterwards. That also holds with ErrUnknown. It is retried after any other error.
 	Charged func(context.Context) ([]quota.Tokens, error)
+	// IsMarked says that the call writes the mark of a settlement, and so is not refunded: see reporter_marked.go.
+	IsMarked bool
 	// inMemory is set if Reporter.Alone has made the charges, and not the store. It has the amount for each check.
 	inMemory []quota.Tokens
 }
@@ -76,6 +78,9 @@ func (c *Reporter) Undo(now quota.Micros, s Stray) {
 		return
 	}
 	c.CopyBuffer.abandon(s.Checks)
+	if s.IsMarked {
+		return
+	}
 	if len(c.abandoned) < maxAbandoned {
 		wasExhausted := slices.ContainsFunc(s.Checks, func(a usage.Check) bool { return c.isExhausted(now, &a) })
 		c.abandoned = append(c.abandoned, abandonedCall{s, now, wasExhausted})
@@ -325,9 +330,7 @@ func (c *Reporter) completeFinalCosts(now quota.Micros, checks []usage.Check, ne
 			toRefund[i] = 0
 		}
 		if missing > 0 {
-			shard := usage.ShardOf(a.Key)
-			c.Outage.Lines.Lines[shard].Open.Add(now, a.Entry(missing), a.Expires)
-			c.Outage.active.Or(uint64(usage.Only(shard)))
+			c.addInMemory(now, a, missing)
 		}
 	}
 	return toRefund

@@ -2,7 +2,6 @@ package settle
 
 import (
 	"cmp"
-	"context"
 	"crypto/sha256"
 	"encoding/base64"
 	"encoding/binary"
@@ -15,14 +14,7 @@ import (
 	"github.com/quorate/quorate/regional/enforce"
 )
 
-// Marks is the part of a region's store that knows what was settled. It is safe for concurrent use.
-type Marks interface {
-	// Mark stores value under name unless name has one, in one atomic step, and returns the value that name has now.
-	// After an error it is unknown whether it was stored.
-	Mark(ctx context.Context, name, value string) (first string, err error)
-}
-
-// mark is an idempotency record. Agents of different releases share marks, so their form never changes.
+// mark identifies an attempt in the store. Agents of different releases share marks, so their form never changes.
 type mark struct {
 	// Name is a digest of the settlement's id, or of the mark before.
 	Name string `json:"name"`
@@ -34,68 +26,97 @@ type mark struct {
 // The lengths of the parts of a mark, in characters.
 const nameLength, contentsLength, randomLength = 16, 6, 8
 
+// applied returns the mark that is written with the amounts of a partition. Its value has a suffix, because 0.13.0
+// writes a mark before the amounts: an agent of that release would take its own plain value for work that is left.
+func (m mark) applied(partition int) enforce.Mark {
+	return enforce.Mark{Name: m.Name, Value: m.Value + "+", Partition: partition}
+}
+
+// outcomeOf says what it means to an attempt with this mark that the store has another value.
+func (m mark) outcomeOf(found string) string {
+	switch {
+	case strings.HasPrefix(found, m.Value):
+		return own
+	case strings.HasPrefix(found, m.Value[:contentsLength]):
+		return repeated
+	}
+	return different
+}
+
+// ReservationID returns the id under which a reservation is settled. isAnchored says that no agent of 0.13.0 can get
+// it. If it names its accounts, a Redis Cluster then needs no shared mark for it.
+func ReservationID(nonce string, isAnchored bool) string {
+	if isAnchored {
+		return anchoredPrefix + nonce
+	}
+	return "reservation " + nonce
+}
+
+const anchoredPrefix = "anchored reservation "
+
+// MarkName returns the name of the marks of a settlement with some id.
+func MarkName(id string) string { return digest(id)[:nameLength] }
+
 // attempt is one arrival of a settlement. Attempts with the same id race to write their mark, and only the winner is
 // applied.
 type attempt struct {
-	// marks has one for the arrival, and one for each agent that has adopted the attempt since.
-	marks []mark
-	req   enforce.Request
+	mark mark
+	// earlier are the marks under which an agent of 0.13.0 has handed it over. The store may have them without the
+	// amounts, so they are claimed first.
+	earlier []mark
+	req     enforce.Request
+	// isAnchored is as in ReservationID.
+	isAnchored bool
+	// intent is the value of its shared mark in a Redis Cluster, empty until it has needed one.
+	intent string
+	// unanswered is its last take if that may have charged budgets, and otherwise nil.
+	unanswered *unansweredTake
+	// hasSentTake is true once the store may have refunded its rate limits.
+	hasSentTake bool
+
 	// adopted is its id at the coordinators, 0 if it exists only at this agent.
 	adopted uint64
 	// copied is true if it has arrived at this agent, and adopted is the id of its copy: see copy.go.
 	copied bool
-	// sentLastMark is true if it has won all marks but the last, and the store may have that one too.
-	sentLastMark bool
-	bytes        int          // about how much memory it takes
-	began        quota.Micros // on Config.Now
+	bytes  int          // about how much memory it takes
+	began  quota.Micros // on Config.Now
 	// chargedHere is true if the estimate may be in this agent's memory, so that its rate limits may be refunded early.
 	chargedHere bool
-	notBefore   quota.Micros // see awaitsCharge; 0 before it has its mark
+	notBefore   quota.Micros // see awaitsCharge; 0 until the store has recovered
 	// offsets are what it has given to Config.CreditRefund.
 	offsets []refundOffset
 }
 
-// newAttempt returns an attempt with one more mark, for some id.
-func (s *Settler) newAttempt(earlier []mark, id string, req enforce.Request) *attempt {
+// newAttempt returns an attempt with a new mark, for some id.
+func (s *Settler) newAttempt(id string, req enforce.Request) *attempt {
 	text := contents(req)
 	random := base64.RawURLEncoding.EncodeToString(binary.BigEndian.AppendUint64(nil, s.cfg.Rand()))
-	own := mark{Name: digest(id)[:nameLength], Value: digest(text)[:contentsLength] + random[:randomLength]}
-	a := &attempt{marks: append(earlier, own), req: req, bytes: 256 + 4*len(text), began: s.cfg.Now()}
+	a := &attempt{req: req, bytes: 256 + 4*len(text), began: s.cfg.Now()}
+	a.mark = mark{Name: MarkName(id), Value: digest(text)[:contentsLength] + random[:randomLength]}
+	a.isAnchored = strings.HasPrefix(id, anchoredPrefix)
 	for _, account := range req.Accounts {
 		a.bytes += 64 + len(account.Key)
 	}
 	return a
 }
 
-// newAdoption returns the attempt with which this agent competes for a settlement that the coordinators keep.
-func (s *Settler) newAdoption(marks []mark, req enforce.Request) *attempt {
-	last := marks[len(marks)-1]
-	return s.newAttempt(marks, "adopted "+last.Name+last.Value, req)
+// newAdoption returns the attempt for a settlement that the coordinators keep. It continues the original one. If that
+// is from 0.13.0, its adopters compete for a further mark instead.
+func (s *Settler) newAdoption(h *handed, req enforce.Request) *attempt {
+	last := h.Marks[len(h.Marks)-1]
+	a := s.newAttempt("adopted "+last.Name+last.Value, req)
+	if !h.IsOneStep {
+		a.earlier = h.Marks
+		return a
+	}
+	a.mark = last
+	a.isAnchored = h.IsAnchored
+	a.intent = h.Intent
+	return a
 }
 
 // arrivedHere reports whether the attempt has come from a client, and not from the coordinators.
 func (a *attempt) arrivedHere() bool { return a.adopted == 0 || a.copied }
-
-// claim writes the attempt's marks. The outcome is settled if it has won them all, and the caller must then apply it.
-// After an error it is safe to call again.
-func (a *attempt) claim(ctx context.Context, store Marks) (outcome string, err error) {
-	for i, m := range a.marks {
-		if i == len(a.marks)-1 {
-			a.sentLastMark = true
-		}
-		first, err := store.Mark(ctx, m.Name, m.Value)
-		switch {
-		case err != nil:
-			return deferred, err
-		case first == m.Value:
-		case strings.HasPrefix(first, m.Value[:contentsLength]):
-			return repeated, nil
-		default:
-			return different, nil
-		}
-	}
-	return settled, nil
-}
 
 func digest(text string) string {
 	sum := sha256.Sum256([]byte(text))

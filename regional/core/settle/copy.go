@@ -5,15 +5,15 @@ import (
 	"github.com/quorate/quorate/coordinator/quota/usage"
 )
 
-// A deferred settlement that exists only in an agent's memory is lost if the agent is killed, and the customer then
-// pays the estimate. So the coordinators soon get a copy. The attempt stays in the queue, where it keeps its early
-// refund and needs no coordinator to finish. It then competes for the second mark, like any adopter of the copy.
+// A deferred settlement that exists only in an agent's memory is lost if the agent is killed, and its call is then not
+// billed. So the coordinators soon get a copy. The attempt stays in the queue, where it keeps its early refund and
+// needs no coordinator to finish. An adopter of the copy uses the same mark, so only one of them is applied.
 
 const (
 	// copyAfter is how long the settlement of a budget may exist only in memory. Shorter failures cost no log entry.
 	copyAfter = quota.Second
-	// adoptCopyAfter is how long a copy is left to the agent that has made it. A store that is merely slow is often about
-	// to fail over, and may then lose the winner's marks. An adopter that still competed would win too, and bill twice.
+	// adoptCopyAfter is how long a copy is left to the agent that has made it, so that a short outage does not make all
+	// agents of the region repeat each other's work.
 	adoptCopyAfter = 10 * quota.Second
 )
 
@@ -24,11 +24,11 @@ func (s *Settler) copyWaiting() (copies []usage.Deferred) {
 	}
 	for _, a := range s.dueForCopy() {
 		req := s.cfg.Conceal(a.req)
-		h := newHanded(a.marks, &req)
+		h := newHanded(a, &req)
 		h.ChargedBy = req.ChargedBy
 		h.Copied = s.cfg.Wall()
 		d := h.encode()
-		s.noteCopied(a, d.ID, s.newAdoption(a.marks, req).marks)
+		s.noteCopied(a, d.ID)
 		copies = append(copies, d)
 	}
 	return copies
@@ -48,25 +48,20 @@ func (s *Settler) dueForCopy() (due []*attempt) {
 	return due
 }
 
-// needsCopy reports whether the attempt corrects a reserved budget, still waits for the store, and exists only here.
+// needsCopy reports whether the attempt corrects a reserved budget, and exists only here.
 func (a *attempt) needsCopy() bool {
 	isReserved := len(a.req.Accounts) > 0 || a.req.AfterReserve
-	return isReserved && a.notBefore == 0 && a.adopted == 0
+	return isReserved && a.adopted == 0
 }
 
 // noteCopied makes an attempt the first adopter of its own copy.
-func (s *Settler) noteCopied(a *attempt, id uint64, marks []mark) {
+func (s *Settler) noteCopied(a *attempt, id uint64) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	a.marks = marks
-	a.sentLastMark = false
 	a.adopted = id
 	a.copied = true
 	s.adopted[id] = true
 }
-
-// isCoveredByCopy reports whether the attempt can be dropped, because an adopter of its copy can win the second mark.
-func (a *attempt) isCoveredByCopy() bool { return a.copied && !a.sentLastMark }
 
 // isFreshCopy reports whether h is a copy that its own agent is probably still retrying. The clock of that agent may be
 // ahead, which delays the adoption by at most another adoptCopyAfter.

@@ -18,6 +18,13 @@ func (r *region) copyingAgent(earlyRefunds *int) *Settler {
 	}
 	s.cfg.Wall = func() quota.Micros { return r.wall }
 	s.cfg.MayCopy = func() bool { return true }
+	plan := s.cfg.Plan
+	s.cfg.Plan = func(req enforce.Request, partitions int) (Plan, error) {
+		if r.rand.Float64() < r.loses/2 { // it has charges in memory
+			return cannotPlan(req, partitions)
+		}
+		return plan(req, partitions)
+	}
 	s.cfg.RefundRates = func(enforce.Request) bool {
 		*earlyRefunds++
 		return true
@@ -37,6 +44,7 @@ func TestACopiedSettlementSurvivesAKill(t *testing.T) {
 		r := newRegion(seed)
 		r.loses = 1
 		killed := r.copyingAgent(new(int))
+		killed.cfg.Plan = cannotPlan
 		_, _ = killed.Settle(t.Context(), "id", budgetRefund())
 		_, _ = killed.Settle(t.Context(), "only a rate limit", job("b", 5))
 		killed.Retry(t.Context())
@@ -64,14 +72,14 @@ func TestAFailoverOfASlowStoreRepeatsNoSettlement(t *testing.T) {
 	if len(r.kept) != 1 {
 		t.Fatalf("the coordinators have %d copies, want 1", len(r.kept))
 	}
-	r.wall += quota.Second
+	r.wall += adoptCopyAfter
 	r.offer(t, second)
 	second.Retry(t.Context())
 
 	r.loses = 0
 	first.Retry(t.Context())
-	clear(r.marks) // the replica has none of them
-	second.Retry(t.Context())
+	r.failOver()
+	r.pass(t, first, second)
 	if len(r.applied) != 1 {
 		t.Errorf("it is settled %d times", len(r.applied))
 	}
@@ -82,6 +90,7 @@ func TestACopyFromAWrongClockIsAdopted(t *testing.T) {
 	r.loses = 1
 	r.wall += 3600 * quota.Second
 	killed := r.copyingAgent(new(int))
+	killed.cfg.Plan = cannotPlan
 	_, _ = killed.Settle(t.Context(), "id", budgetRefund())
 	killed.Retry(t.Context())
 

@@ -10,7 +10,7 @@ import (
 
 // While the store is down, an agent charges rate limits to small buckets in its memory, and refunds must not wait for
 // the store. Take a limit on failed logins, which charges each login and refunds the correct ones: all would count as
-// failures. So the agent that has charged refunds early, before it has written the mark. The rest of the settlement is
+// failures. So the agent that has charged refunds early, without asking the store. The rest of the settlement is
 // deferred as usual. If another attempt wins the mark, that one applies all of it, and the early refund is reversed.
 //
 // Budgets only get a temporary offset, which counts for admission and is never billed. Whichever agent receives the
@@ -34,7 +34,7 @@ func (s *Settler) mayHaveCharged(req *enforce.Request) bool {
 
 // refundEarly refunds a deferred attempt in memory, unless one with its id has. The caller holds the lock.
 func (s *Settler) refundEarly(a *attempt) {
-	name := a.marks[0].Name
+	name := a.mark.Name
 	if s.refunded[name] != nil || !a.arrivedHere() {
 		return
 	}
@@ -66,15 +66,14 @@ func (s *Settler) withdrawOffsets(a *attempt) {
 func (s *Settler) repeatsEarlyRefund(a *attempt) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	first := s.refunded[a.marks[0].Name]
-	return first != nil && first.marks[0].Value[:contentsLength] == a.marks[0].Value[:contentsLength]
+	first := s.refunded[a.mark.Name]
+	return first != nil && a.mark.outcomeOf(first.mark.Value) != different
 }
 
 // reverseEarlyRefund charges again what this agent has refunded early to rate limits, for an attempt that has lost the
 // mark.
 func (s *Settler) reverseEarlyRefund(ctx context.Context, a *attempt) error {
-	lostToOwnCopy := a.copied && a.sentLastMark // which knows of the early refund, and does not repeat it
-	if !a.req.RatesRefunded || !a.arrivedHere() || lostToOwnCopy {
+	if !a.req.RatesRefunded || !a.arrivedHere() {
 		return nil
 	}
 	charge := a.req
@@ -89,14 +88,17 @@ func (s *Settler) reverseEarlyRefund(ctx context.Context, a *attempt) error {
 	return err
 }
 
-// awaitsCharge reports whether a deferred attempt that has its mark must still wait, because its estimate may not have
-// gone from another agent's memory to the store yet. A refund that came first would be lost on a full bucket.
+// awaitsCharge reports whether a deferred attempt must still wait, because its estimate may not have gone
+// from another agent's memory to the store yet. A refund that came first would be lost on a full bucket.
 func (s *Settler) awaitsCharge(a *attempt) bool {
 	isRefund := func(d enforce.Descriptor) bool { return d.Refund }
 	if a.req.ChargedBy == "" || a.req.ChargedBy == s.cfg.Agent || !slices.ContainsFunc(a.req.Descriptors, isRefund) {
 		return false
 	}
 	if a.notBefore == 0 {
+		if s.cfg.StoreIsDown() {
+			return true
+		}
 		a.notBefore = s.cfg.Now() + chargeGrace
 	}
 	return s.cfg.Now() < a.notBefore

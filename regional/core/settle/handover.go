@@ -28,6 +28,11 @@ type handed struct {
 	// ChargedBy and Copied, a Unix time, are set only in a copy, whose agent goes on running.
 	ChargedBy string       `json:"charged_by,omitempty"`
 	Copied    quota.Micros `json:"copied_us,omitempty"`
+	// IsOneStep says that the only mark is never written without its amounts. It is false from 0.13.0.
+	IsOneStep bool `json:"one_step,omitempty"`
+	// IsAnchored and Intent are as in attempt.
+	IsAnchored bool   `json:"anchored,omitempty"`
+	Intent     string `json:"intent,omitempty"`
 }
 
 type handedDescriptor struct {
@@ -45,8 +50,9 @@ type handedDescriptor struct {
 // Leave empties the queue of an agent that stops, and returns its attempts for allowance.Reporter.Defer.
 func (s *Settler) Leave() (all []usage.Deferred) {
 	for s.Waiting() > 0 {
-		all = s.appendHanded(all, s.first())
-		s.rotateQueue(true)
+		a := s.first()
+		all = s.appendHanded(all, a)
+		s.giveUp(a)
 	}
 	return all
 }
@@ -67,7 +73,8 @@ func (s *Settler) handOver() {
 	s.cfg.HandOver(append(all, s.copyWaiting()...))
 }
 
-// takeOverdue takes the attempts for one handover out of the queue.
+// takeOverdue takes the attempts for one handover out of the queue. One with an unanswered take stays, because only
+// this agent can resolve that.
 func (s *Settler) takeOverdue() (taken []*attempt) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -76,7 +83,7 @@ func (s *Settler) takeOverdue() (taken []*attempt) {
 	s.queue = slices.DeleteFunc(s.queue, func(a *attempt) bool {
 		needsSpace := before > maxDeferredBytes/2 && a.arrivedHere() // an adopted one would only be offered again
 		isOverdue := needsSpace || now-a.began >= MaxDeferral
-		if !isOverdue || before-s.bytes >= handOverBytes {
+		if !isOverdue || a.unanswered != nil || before-s.bytes >= handOverBytes {
 			return false
 		}
 		s.release(a)
@@ -86,17 +93,21 @@ func (s *Settler) takeOverdue() (taken []*attempt) {
 	return taken
 }
 
-// appendHanded appends an attempt that leaves the queue, unless its copy is enough.
+// appendHanded appends an attempt that leaves the queue, unless the coordinators have it already.
 func (s *Settler) appendHanded(all []usage.Deferred, a *attempt) []usage.Deferred {
-	if a.isCoveredByCopy() {
+	if a.adopted != 0 {
 		return all
 	}
 	req := s.cfg.Conceal(a.req)
-	return append(all, newHanded(a.marks, &req).encode())
+	return append(all, newHanded(a, &req).encode())
 }
 
-func newHanded(marks []mark, req *enforce.Request) *handed {
-	h := &handed{Marks: marks, Domain: req.Domain, AnyOrder: req.AnyOrder, Reserved: req.Reserved, Accounts: req.Accounts}
+// newHanded returns an attempt that has arrived at this agent, with its concealed request.
+func newHanded(a *attempt, req *enforce.Request) *handed {
+	h := &handed{
+		Marks: []mark{a.mark}, IsOneStep: true, IsAnchored: a.isAnchored, Intent: a.intent,
+		Domain: req.Domain, AnyOrder: req.AnyOrder, Reserved: req.Reserved, Accounts: req.Accounts,
+	}
 	h.RatesRefunded = req.RatesRefunded
 	h.AfterReserve = req.AfterReserve
 	for _, d := range req.Descriptors {
@@ -122,8 +133,8 @@ func (h *handed) encode() usage.Deferred {
 // Adopt queues the handed-over settlements that the coordinators offer, as many as fit. The error is about those that
 // cannot be decoded. They stay with the coordinators, for an agent that can.
 //
-// An agent without rules adopts nothing, and gets the offer again later. It would win the marks and then fail to apply
-// the settlement, which no other agent could repeat.
+// An agent without rules adopts nothing, and gets the offer again later. It would reject the settlement, and report it
+// as finished.
 func (s *Settler) Adopt(all []usage.Deferred) error {
 	if s.cfg.MayAdopt != nil && !s.cfg.MayAdopt() {
 		return nil
@@ -138,7 +149,7 @@ func (s *Settler) Adopt(all []usage.Deferred) error {
 		if h.isFreshCopy(s.cfg.Wall()) {
 			continue // it is offered again
 		}
-		a := s.newAdoption(h.Marks, req)
+		a := s.newAdoption(h, req)
 		a.adopted = d.ID
 		s.enqueue(a) // if not, it is offered again
 	}
@@ -155,7 +166,8 @@ func readHanded(body []byte) (*handed, enforce.Request, error) {
 	if err != nil {
 		return nil, req, err
 	}
-	if len(h.Marks) == 0 || slices.ContainsFunc(h.Marks, func(m mark) bool { return len(m.Value) < contentsLength }) {
+	isDamaged := func(m mark) bool { return len(m.Name) != nameLength || len(m.Value) != contentsLength+randomLength }
+	if len(h.Marks) == 0 || slices.ContainsFunc(h.Marks, isDamaged) {
 		return nil, req, errors.New("its marks are missing or truncated")
 	}
 	for _, d := range h.Descriptors {

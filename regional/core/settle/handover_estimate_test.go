@@ -9,8 +9,8 @@ import (
 // A meter of final costs adds the estimate to the difference, so the adopter needs both.
 func TestAHandoverKeepsTheEstimate(t *testing.T) {
 	req, _ := enforce.Settlement(enforce.Request{Domain: "api", Descriptors: []enforce.Descriptor{{}}}, 400, 100)
-	marks := []mark{{Name: "name", Value: "contents and nonce"}}
-	_, adopted, err := readHanded(newHanded(marks, &req).encode().Body)
+	a := newRegion(1).agent().newAttempt("id", req)
+	_, adopted, err := readHanded(newHanded(a, &req).encode().Body)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -26,6 +26,8 @@ func TestASettlementOutlastsALongOutage(t *testing.T) {
 		r.loses = 1
 		var now quota.Micros
 		s := r.agent()
+		plan := s.cfg.Plan
+		s.cfg.Plan = cannotPlan
 		s.cfg.Now = func() quota.Micros { return now }
 		isConnected := seed%2 == 0
 		if isConnected {
@@ -38,6 +40,7 @@ func TestASettlementOutlastsALongOutage(t *testing.T) {
 				r.offer(t, s)
 			}
 		}
+		s.cfg.Plan = plan
 		if isConnected {
 			s = r.agent() // the first one has crashed
 		}
@@ -54,6 +57,7 @@ func TestASettlementExpiresAfterADay(t *testing.T) {
 	r := newRegion(1)
 	r.loses = 1
 	s := r.agent()
+	s.cfg.Plan = cannotPlan
 	_, _ = s.Settle(t.Context(), "id", job("a", 5))
 	later := s.cfg.Now() + usage.KeepDeferred + 1
 	s.cfg.Now = func() quota.Micros { return later }
@@ -67,6 +71,8 @@ func TestAQueueThatFillsGoesToTheCoordinators(t *testing.T) {
 	r := newRegion(1)
 	r.loses = 1
 	s := r.agent()
+	plan := s.cfg.Plan
+	s.cfg.Plan = cannotPlan
 	r.connect(s)
 	const settlements = 40
 	large := strings.Repeat("x", maxDeferredBytes/4/32) // fewer than 32 fit
@@ -77,6 +83,7 @@ func TestAQueueThatFillsGoesToTheCoordinators(t *testing.T) {
 		s.Retry(t.Context())
 	}
 	r.loses = 0
+	s.cfg.Plan = plan
 	s.Retry(t.Context())
 	r.offer(t, s)
 	s.Retry(t.Context())

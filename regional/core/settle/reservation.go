@@ -20,12 +20,14 @@ type Reservation struct {
 	Accounts []enforce.Account
 	// HasFinal says that some account has held the estimate, or left it out. It stands in for Accounts if that is dropped.
 	HasFinal bool
+	// IsAnchored is for ReservationID. It is false before cluster version 16.
+	IsAnchored bool
 }
 
 // Reserve returns the reservation for an admitted request that has Reserves set. wall is the present Unix time, which
 // is used if the decision has no time of its own.
 func Reserve(d *enforce.Decision, wall quota.Micros) Reservation {
-	r := Reservation{At: cmp.Or(d.Charges.At, wall), Accounts: d.Charges.Accounts}
+	r := Reservation{At: cmp.Or(d.Charges.At, wall), Accounts: d.Charges.Accounts, IsAnchored: d.Charges.MayAnchor}
 	for i := range d.Statuses {
 		if !d.Statuses[i].Charged() {
 			r.Waived |= 1 << i

@@ -1,10 +1,8 @@
 package settle
 
 import (
-	"context"
 	"errors"
 	"fmt"
-	"math/rand/v2"
 	"reflect"
 	"testing"
 
@@ -14,63 +12,9 @@ import (
 	"github.com/quorate/quorate/regional/enforce"
 )
 
-// region is a store whose calls and answers can get lost, with what the coordinators keep for it.
-type region struct {
-	rand    *rand.Rand
-	marks   map[string]string
-	loses   float64
-	wall    quota.Micros // the clock of copying agents
-	kept    map[uint64]usage.Deferred
-	applied []enforce.Request
-}
-
-func newRegion(seed uint64) *region {
-	return &region{
-		rand: rand.New(rand.NewPCG(seed, 6)), marks: map[string]string{}, kept: map[uint64]usage.Deferred{},
-		wall: 5 * quota.Second,
-	}
-}
-
-func (r *region) Mark(_ context.Context, name, value string) (string, error) {
-	lost := r.rand.Float64() < r.loses
-	if _, has := r.marks[name]; !has && (!lost || r.rand.IntN(2) == 0) {
-		r.marks[name] = value
-	}
-	if lost {
-		return "", enforce.ErrStoreDown
-	}
-	return r.marks[name], nil
-}
-
-func (r *region) agent() *Settler {
-	clock := func() quota.Micros { return 5 * quota.Second }
-	return New(Config{
-		Marks: r, Now: clock, Wall: clock, Rand: r.rand.Uint64, Count: func(string) {}, Wake: func() {},
-		Finished: func(id uint64) { delete(r.kept, id) },
-		Apply: func(_ context.Context, req enforce.Request) (enforce.Decision, error) {
-			r.applied = append(r.applied, req)
-			return enforce.Decision{}, nil
-		},
-	})
-}
-
-func (r *region) offer(t *testing.T, to *Settler) {
-	t.Helper()
-	for _, d := range r.kept {
-		if err := to.Adopt([]usage.Deferred{d}); err != nil {
-			t.Fatal(err)
-		}
-	}
-}
-
-func job(name string, hits uint64) enforce.Request {
-	d := enforce.Descriptor{Entries: []rules.Entry{{Key: "job", Value: name}}, Hits: &hits}
-	return enforce.Request{Domain: "d", Settle: true, Descriptors: []enforce.Descriptor{d}}
-}
-
 func TestASettlementCountsOnceThroughStopsAndRetries(t *testing.T) {
 	for seed := range uint64(500) {
-		r := newRegion(seed)
+		r := []*region{newRegion(seed), newCluster(seed)}[seed%2]
 		r.loses = 0.7
 		agents := []*Settler{r.agent(), r.agent(), r.agent()}
 		_, _ = agents[0].Settle(t.Context(), "id", job("a", 5))
@@ -93,8 +37,9 @@ func TestASettlementCountsOnceThroughStopsAndRetries(t *testing.T) {
 			r.offer(t, a)
 			a.Retry(t.Context())
 		}
-		if len(r.applied) != 1 || len(r.kept) != 0 {
-			t.Errorf("seed %d: it is settled %d times, and %d are still kept", seed, len(r.applied), len(r.kept))
+		r.wantChargedOnce(t, fmt.Sprint("seed ", seed))
+		if len(r.kept) != 0 {
+			t.Errorf("seed %d: %d are still kept", seed, len(r.kept))
 		}
 	}
 }
@@ -111,6 +56,7 @@ func TestAnAdoptedSettlementIsTheOneThatArrived(t *testing.T) {
 	r := newRegion(1)
 	r.loses = 1
 	first, second := r.agent(), r.agent()
+	first.cfg.Plan = cannotPlan
 	if _, err := first.Settle(t.Context(), "id", want); !errors.Is(err, ErrDeferred) {
 		t.Fatal(err)
 	}
@@ -127,7 +73,7 @@ func TestAnAdoptedSettlementIsTheOneThatArrived(t *testing.T) {
 
 // Agents of different releases must find each other's marks.
 func TestTheFormOfMarksStays(t *testing.T) {
-	m := newRegion(1).agent().newAttempt(nil, `key "d" "job-7"`, job("seven", 12)).marks[0]
+	m := newRegion(1).agent().newAttempt(`key "d" "job-7"`, job("seven", 12)).mark
 	have := fmt.Sprint(m.Name, " ", m.Value[:contentsLength], " ", len(m.Value))
 	if want := "q6ZD7uN5c8r683IN 6GwkBZ 14"; have != want {
 		t.Errorf("have %s, want %s", have, want)
@@ -135,8 +81,8 @@ func TestTheFormOfMarksStays(t *testing.T) {
 }
 
 func FuzzAdopt(f *testing.F) {
-	a := newRegion(1).agent().newAttempt(nil, "id", job("a", 5))
-	f.Add(newHanded(a.marks, &a.req).encode().Body)
+	a := newRegion(1).agent().newAttempt("id", job("a", 5))
+	f.Add(newHanded(a, &a.req).encode().Body)
 	f.Fuzz(func(t *testing.T, body []byte) {
 		r := newRegion(1)
 		s := r.agent()

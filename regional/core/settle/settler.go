@@ -9,6 +9,7 @@ import (
 
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/coordinator/quota/usage"
+	"github.com/quorate/quorate/regional/core/allowance"
 	"github.com/quorate/quorate/regional/enforce"
 )
 
@@ -33,6 +34,11 @@ const (
 	different = "different"
 	deferred  = "deferred"
 	refused   = "refused"
+	// own means that the store has the attempt's own mark, from an earlier try or from the adopter of its copy. It is not
+	// counted.
+	own = "own"
+	// rejected means that the request is invalid. It is not counted either.
+	rejected = "rejected"
 )
 
 const (
@@ -47,11 +53,21 @@ const (
 	maxFailures = 16
 )
 
-// Config sets up a Settler. Fields are required unless they say otherwise. Only Apply and Marks may block.
+// Config sets up a Settler. Fields are required unless they say otherwise. Only those with a context may block.
 type Config struct {
-	Marks Marks
-	// Apply settles a request.
+	Marks enforce.Marks
+	// Plan is decider.Enforcer.PlanSettlement.
+	Plan func(r enforce.Request, partitions int) (Plan, error)
+	// Apply decides a request without a mark.
 	Apply func(ctx context.Context, r enforce.Request) (enforce.Decision, error)
+	// Resolve and Release are ResolveMarked and ReleaseMarked of allowance.Reporter. They are nil without budgets.
+	Resolve func(context.Context, allowance.Stray) (hasRun bool, err error)
+	Release func(allowance.Stray)
+	// Incarnation returns that of the store as the agent has last read it, or "" before that.
+	Incarnation func() string
+	// StoreIsDown is decider.Enforcer.StoreIsDown, and Agents returns how many agents the region has, at least 1.
+	StoreIsDown func() bool
+	Agents      func() int
 	// RefundRates is decider.Enforcer.RefundRates, and Agent this agent's name in Request.ChargedBy. Without them, all
 	// refunds wait for the store.
 	RefundRates func(enforce.Request) bool
@@ -63,7 +79,7 @@ type Config struct {
 	HandOver    func([]usage.Deferred)
 	// MayCopy reports whether HandOver should also get early copies: see copy.go. It may be nil.
 	MayCopy func() bool
-	// MayAdopt reports whether Apply has the rules that it needs for a handed-over settlement. It may be nil.
+	// MayAdopt reports whether Plan has the rules that it needs for a handed-over settlement. It may be nil.
 	MayAdopt func() bool
 	// Conceal is decider.Enforcer.Conceal. Without it, settlements are handed over with their secrets.
 	Conceal func(enforce.Request) enforce.Request
@@ -72,15 +88,14 @@ type Config struct {
 	Rand      func() uint64
 	// Count is called with each outcome: settled, repeated, different, deferred or refused.
 	Count func(outcome string)
-	// Wake signals the retry loop that an attempt was queued.
+	// Wake signals the retry loop that the settler has become Busy.
 	Wake func()
 	// Finished is called with the id of each adopted settlement that the settler is done with.
 	Finished func(id uint64)
 }
 
-// Settler applies each settlement id at most once in a region, by first writing a mark to the store. While the store is
-// unavailable, it queues settlements for Retry. It is safe for concurrent use, but only one loop may call Retry and
-// Leave.
+// Settler applies each settlement id once in a region. While the store is unavailable, it queues settlements for Retry.
+// It is safe for concurrent use, but only one loop may call Retry and Leave.
 type Settler struct {
 	cfg Config
 
@@ -91,9 +106,10 @@ type Settler struct {
 	bytes   int
 	// refunded has the attempts of queue that have refunded early here, by the name of their mark.
 	refunded map[string]*attempt
+	kept     keptMarks
 }
 
-// New returns a settler. Call Retry while it is Waiting.
+// New returns a settler. Call Retry while it is Busy.
 func New(cfg Config) *Settler {
 	if cfg.Conceal == nil {
 		cfg.Conceal = func(req enforce.Request) enforce.Request { return req }
@@ -102,19 +118,20 @@ func New(cfg Config) *Settler {
 }
 
 // Settle applies the settlement req, unless the region has seen its id. req must be valid, and the settler may keep it.
-// ctx bounds only the wait for the mark.
+// ctx bounds the wait for the store, after which the settlement is deferred.
 func (s *Settler) Settle(ctx context.Context, id string, req enforce.Request) (enforce.Decision, error) {
-	a := s.newAttempt(nil, id, req)
+	a := s.newAttempt(id, req)
 	if s.repeatsEarlyRefund(a) {
 		s.cfg.Count(repeated)
 		return enforce.Decision{}, ErrDeferred
 	}
 	arrived := s.cfg.Wall()
-	outcome, err := a.claim(ctx, s.cfg.Marks)
-	if err == nil {
-		return s.finish(ctx, a, outcome)
+	var d enforce.Decision
+	outcome, err := s.apply(ctx, a, &d)
+	if outcome != deferred {
+		return d, cmp.Or(err, s.finish(ctx, a, outcome))
 	}
-	a.chargedHere = s.mayHaveCharged(&req)
+	a.chargedHere = !a.hasSentTake && s.mayHaveCharged(&req)
 	a.req.Reserved = cmp.Or(req.Reserved, arrived) // without a reservation, it is about what was charged until now
 	if !s.enqueue(a) {
 		s.cfg.Count(refused)
@@ -124,27 +141,30 @@ func (s *Settler) Settle(ctx context.Context, id string, req enforce.Request) (e
 	return enforce.Decision{}, ErrDeferred
 }
 
-// finish applies an attempt that has won its mark. For any other, it reverses the early refund.
-func (s *Settler) finish(ctx context.Context, a *attempt, outcome string) (enforce.Decision, error) {
-	s.cfg.Count(outcome)
+// finish ends an attempt that is not deferred. If it has lost the mark, it reverses the early refund.
+func (s *Settler) finish(ctx context.Context, a *attempt, outcome string) error {
 	defer s.withdrawOffsets(a)
-	if outcome == settled {
-		return s.cfg.Apply(context.WithoutCancel(ctx), a.req) // nobody else will
+	switch {
+	case outcome == rejected:
+		return nil
+	case outcome == settled, outcome == own && a.arrivedHere():
+		s.cfg.Count(settled)
+		return nil
+	case outcome == different:
+		s.cfg.Count(different)
+		return cmp.Or(s.reverseEarlyRefund(ctx, a), ErrDifferent)
 	}
-	if err := s.reverseEarlyRefund(ctx, a); err != nil {
-		return enforce.Decision{}, err
-	}
-	if outcome == repeated {
-		return enforce.Decision{}, ErrRepeated
-	}
-	return enforce.Decision{}, ErrDifferent
+	s.cfg.Count(repeated)
+	return cmp.Or(s.reverseEarlyRefund(ctx, a), ErrRepeated)
 }
 
-// enqueue defers an attempt. It returns false if the queue is full, or already has this adopted settlement.
+// enqueue defers an attempt. It returns false if the queue is full, or already has this adopted settlement. A full
+// queue still takes an attempt with an unanswered take, which has to be resolved.
 func (s *Settler) enqueue(a *attempt) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.bytes+a.bytes > maxDeferredBytes || s.adopted[a.adopted] {
+	isFull := s.bytes+a.bytes > maxDeferredBytes
+	if isFull && a.unanswered == nil || s.adopted[a.adopted] {
 		return false
 	}
 	s.refundEarly(a)
@@ -164,10 +184,19 @@ func (s *Settler) Waiting() int {
 	return len(s.queue)
 }
 
-// Retry tries each waiting attempt once, while the store answers. It returns how many it has dropped because they have
-// waited for usage.KeepDeferred, and why others were refused.
+// Busy reports whether Retry has work: attempts that wait, or marks to restore.
+func (s *Settler) Busy() bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return len(s.queue) > 0 || s.kept.isRestoring()
+}
+
+// Retry restores lost marks, and tries each waiting attempt once, while the store answers. It returns how many it has
+// dropped because they have waited for usage.KeepDeferred, and why others were refused.
 func (s *Settler) Retry(ctx context.Context) (dropped int, refusals []error) {
 	s.handOver()
+	s.resolveUnanswered(ctx)
+	s.restoreMarks(ctx)
 	failures := 0
 	for n := s.Waiting(); n > 0 && failures < maxFailures && ctx.Err() == nil; n-- {
 		a := s.first()
@@ -175,21 +204,21 @@ func (s *Settler) Retry(ctx context.Context) (dropped int, refusals []error) {
 			if a.adopted == 0 { // the coordinators offer the others again
 				dropped++
 			}
-			s.rotateQueue(true)
+			s.giveUp(a)
 			continue
 		}
-		outcome, err := a.claim(ctx, s.cfg.Marks)
-		if err != nil {
+		if a.unanswered != nil || s.awaitsCharge(a) {
+			s.rotateQueue(false)
+			continue
+		}
+		outcome, err := s.apply(ctx, a, new(enforce.Decision))
+		if outcome == deferred {
 			failures++
 			s.rotateQueue(false)
 			continue
 		}
 		failures = 0
-		if outcome == settled && s.awaitsCharge(a) {
-			s.rotateQueue(false)
-			continue
-		}
-		if _, err := s.finish(ctx, a, outcome); err != nil && !errors.Is(err, ErrRepeated) {
+		if err := cmp.Or(err, s.finish(ctx, a, outcome)); err != nil && !errors.Is(err, ErrRepeated) {
 			refusals = append(refusals, err)
 		}
 		s.rotateQueue(true)
@@ -198,6 +227,14 @@ func (s *Settler) Retry(ctx context.Context) (dropped int, refusals []error) {
 		}
 	}
 	return dropped, refusals
+}
+
+// giveUp drops the first attempt of the queue, whatever the store has done with it.
+func (s *Settler) giveUp(a *attempt) {
+	if a.unanswered != nil {
+		s.cfg.Release(a.unanswered.stray)
+	}
+	s.rotateQueue(true)
 }
 
 func (s *Settler) first() *attempt {
@@ -224,7 +261,7 @@ func (s *Settler) rotateQueue(ended bool) {
 func (s *Settler) release(a *attempt) {
 	s.bytes -= a.bytes
 	delete(s.adopted, a.adopted)
-	if name := a.marks[0].Name; s.refunded[name] == a {
+	if name := a.mark.Name; s.refunded[name] == a {
 		delete(s.refunded, name)
 	}
 }

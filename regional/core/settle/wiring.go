@@ -1,8 +1,10 @@
 package settle
 
 import (
+	"context"
 	"time"
 
+	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/regional/core/allowance"
 	"github.com/quorate/quorate/regional/core/decider"
 	"github.com/quorate/quorate/regional/enforce"
@@ -12,7 +14,17 @@ import (
 // and simulated agents are wired alike. now reads the enforcer's clock. reporter is nil if the agent has no budgets.
 func AgentConfig(agent string, e *decider.Enforcer, reporter *allowance.Reporter, now func() time.Duration) Config {
 	cfg := Config{
-		Agent:       agent,
+		Agent: agent,
+		Plan: func(req enforce.Request, partitions int) (Plan, error) {
+			return e.PlanSettlement(now(), req, partitions)
+		},
+		Incarnation: func() string {
+			if adopted := e.Adoption(); adopted != nil {
+				return adopted.Incarnation
+			}
+			return ""
+		},
+		StoreIsDown: e.StoreIsDown,
 		RefundRates: func(req enforce.Request) bool { return e.RefundRates(now(), req) },
 		MayAdopt:    func() bool { return e.Adoption() != nil },
 		Conceal:     e.Conceal,
@@ -20,6 +32,10 @@ func AgentConfig(agent string, e *decider.Enforcer, reporter *allowance.Reporter
 	if reporter == nil {
 		return cfg
 	}
+	cfg.Resolve = func(ctx context.Context, s allowance.Stray) (bool, error) {
+		return reporter.ResolveMarked(ctx, quota.MicrosOf(now()), s)
+	}
+	cfg.Release = reporter.ReleaseMarked
 	cfg.CreditRefund = reporter.CreditRefund
 	cfg.MayHandOver = func() bool { return e.InForce() != nil && reporter.Unkept() == 0 }
 	cfg.MayCopy = func() bool { return e.InForce() != nil }

@@ -1,7 +1,6 @@
 package settle
 
 import (
-	"context"
 	"testing"
 
 	"github.com/quorate/quorate/coordinator/quota"
@@ -15,6 +14,7 @@ func TestAnOfferBeforeTheRulesLosesNoSettlement(t *testing.T) {
 	r := newRegion(1)
 	r.loses = 1
 	stopping := r.agent()
+	stopping.cfg.Plan = cannotPlan
 	_, _ = stopping.Settle(t.Context(), "id", job("a", 5))
 	for _, d := range stopping.Leave() {
 		r.kept[d.ID] = d
@@ -24,12 +24,12 @@ func TestAnOfferBeforeTheRulesLosesNoSettlement(t *testing.T) {
 	enforcer := decider.New(decider.Config{})
 	starting := r.agent()
 	starting.cfg.MayAdopt = AgentConfig("new", enforcer, nil, nil).MayAdopt
-	apply := starting.cfg.Apply
-	starting.cfg.Apply = func(ctx context.Context, req enforce.Request) (enforce.Decision, error) {
+	plan := starting.cfg.Plan
+	starting.cfg.Plan = func(req enforce.Request, partitions int) (Plan, error) {
 		if err := enforcer.Validate(req); err != nil {
-			return enforce.Decision{}, err
+			return nil, err
 		}
-		return apply(ctx, req)
+		return plan(req, partitions)
 	}
 	r.offer(t, starting)
 	starting.Retry(t.Context())

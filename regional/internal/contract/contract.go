@@ -14,7 +14,6 @@ import (
 	"github.com/quorate/quorate/regional/core/agentloop"
 	"github.com/quorate/quorate/regional/enforce"
 	"github.com/quorate/quorate/regional/internal/blocklist"
-	"github.com/quorate/quorate/regional/internal/once"
 	"github.com/quorate/quorate/regional/internal/shed"
 )
 
@@ -24,7 +23,7 @@ type Store interface {
 	agentloop.Store
 	agentloop.RegionStore
 	agentloop.Rewriter
-	once.Marks
+	enforce.Marks
 	blocklist.Store
 	CarryOver
 	Claims

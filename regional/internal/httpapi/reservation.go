@@ -30,11 +30,12 @@ type reservation struct {
 	Estimate uint64 `json:"e"`
 	// Estimates has one for each descriptor if they differ, and is empty otherwise. It replaces Estimate.
 	Estimates []uint64 `json:"es,omitempty"`
-	// Waived, At, Accounts and HasFinal are those of a settle.Reservation.
-	Waived   uint64            `json:"w,omitempty"`
-	At       quota.Micros      `json:"t,omitempty"`
-	Accounts []enforce.Account `json:"a,omitzero"`
-	HasFinal bool              `json:"f,omitempty"`
+	// Waived, At, Accounts, HasFinal and IsAnchored are those of a settle.Reservation.
+	Waived     uint64            `json:"w,omitempty"`
+	At         quota.Micros      `json:"t,omitempty"`
+	Accounts   []enforce.Account `json:"a,omitzero"`
+	HasFinal   bool              `json:"f,omitempty"`
+	IsAnchored bool              `json:"m,omitempty"`
 	// ChargedBy is as in enforce.Request.
 	ChargedBy string `json:"c,omitempty"`
 	// Request has domain, descriptors and override, as the body of a check has them.
@@ -76,6 +77,7 @@ func newReservation(region string, wall quota.Micros, req enforce.Request) (*res
 	r := &reservation{Nonce: rand.Text(), Region: region, Estimate: estimates.of(0)}
 	r.Waived = math.MaxUint64 // so that the id has its whole length
 	r.HasFinal = true
+	r.IsAnchored = true
 	r.At = wall
 	r.describe(req)
 	if estimates.differ() {
@@ -168,6 +170,7 @@ func (r *reservation) admitted(d enforce.Decision, wall quota.Micros) {
 	r.At = charged.At
 	r.Accounts = charged.Accounts
 	r.HasFinal = charged.HasFinal
+	r.IsAnchored = charged.IsAnchored
 	if len(r.id()) > maxReservation {
 		r.Accounts = nil
 		r.ChargedBy = ""

@@ -8,6 +8,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/quorate/quorate/regional/core/settle"
 	"github.com/quorate/quorate/regional/enforce"
 )
 
@@ -136,7 +137,7 @@ func (cfg *Config) reserved(id string, actual costs) (s settlement, err error) {
 		return s, fmt.Errorf("%w: settle it at an agent in %.128q; this one is in %q", errOtherRegion, r.Region, cfg.Region)
 	}
 	s.Request, err = r.settlement(actual)
-	s.id = "reservation " + r.Nonce
+	s.id = settle.ReservationID(r.Nonce, r.IsAnchored)
 	return s, err
 }
 

@@ -6,6 +6,8 @@ import (
 	"hash/fnv"
 	"slices"
 	"time"
+
+	"github.com/quorate/quorate/regional/enforce"
 )
 
 // A mark is the idempotency record of a settlement. Marks are hashed into shards of bounded size: a shard keeps one for
@@ -13,7 +15,7 @@ import (
 // settlements: that is 73 in a shard on average, and only one shard in three million gets 120 or more. Agents of
 // different releases share marks, so the shards and the form of a mark never change.
 const (
-	Life     = 24 * time.Hour
+	Life     = enforce.MarkLife
 	Shards   = 4096
 	PerShard = 120 // up to 128 fields, a hash of Redis is compact
 )
@@ -35,17 +37,26 @@ type mark struct {
 	until       int64 // Unix time
 }
 
+// Find returns the value of name, or "" if it has no unexpired mark.
+func (t *Table) Find(now time.Time, name string) string {
+	for _, m := range t.shards[ShardOf(name)] {
+		if m.name == name && now.Unix() <= m.until {
+			return m.value
+		}
+	}
+	return ""
+}
+
 // Mark stores value under name unless that has an unexpired one, and returns the value that name now has.
 func (t *Table) Mark(now time.Time, name, value string) (first string) {
 	if t.shards == nil {
 		t.shards = map[int][]mark{}
 	}
-	shard := ShardOf(name)
-	marks := t.shards[shard]
-	if i := slices.IndexFunc(marks, func(m mark) bool { return m.name == name && now.Unix() <= m.until }); i >= 0 {
-		return marks[i].value
+	if found := t.Find(now, name); found != "" {
+		return found
 	}
-	marks = slices.DeleteFunc(marks, func(m mark) bool { return m.until < now.Unix() })
+	shard := ShardOf(name)
+	marks := slices.DeleteFunc(t.shards[shard], func(m mark) bool { return m.until < now.Unix() })
 	if len(marks) > PerShard {
 		marks = slices.Delete(marks, 0, 1)
 	}

@@ -19,7 +19,9 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/usage"
 	"github.com/quorate/quorate/coordinator/rules"
+	"github.com/quorate/quorate/regional/core/settle"
 	"github.com/quorate/quorate/regional/enforce"
 )
 
@@ -44,18 +46,38 @@ func (r *region) comeBack() {
 	r.lose.Store(&never)
 }
 
-func (r *region) Mark(_ context.Context, name, value string) (string, error) {
-	call, answer := (*r.lose.Load())()
+func (*region) Partitions() int { return 1 }
+
+func (*region) Mark(context.Context, []enforce.Mark) ([]string, error) {
+	return nil, errors.New("each settlement of these tests has a key")
+}
+
+// plan is that of a settlement with rate limits only.
+type plan struct {
+	*region
+	job string
+}
+
+func (plan) Incarnation() string                    { return "first" }
+func (plan) Partitions() usage.Set                  { return usage.Only(0) }
+func (plan) End(context.Context, *enforce.Decision) {}
+
+func (p plan) Take(_ context.Context, _ int, m enforce.Mark) (enforce.TakeResult, error) {
+	call, answer := (*p.lose.Load())()
 	if call {
-		return "", enforce.ErrStoreDown
+		return enforce.TakeResult{}, enforce.ErrStoreDown
 	}
-	r.mu.Lock()
-	first := r.marks.Mark(time.Now(), name, value)
-	r.mu.Unlock()
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	found := p.marks.Find(time.Now(), m.Name)
+	if found == "" {
+		p.marks.Mark(time.Now(), m.Name, m.Value)
+		p.settled[p.job]++
+	}
 	if answer {
-		return "", enforce.ErrStoreDown
+		return enforce.TakeResult{}, enforce.ErrStoreDown
 	}
-	return first, nil
+	return enforce.TakeResult{Admitted: found == "", Marked: found}, nil
 }
 
 func (r *region) count(job string) int {
@@ -67,13 +89,14 @@ func (r *region) count(job string) int {
 // agent runs a settler until stop, or the end of the test.
 func (r *region) agent(t *testing.T) (s *Settler, stop func()) {
 	s = New(Config{
-		Wall:  func() quota.Micros { return quota.Micros(time.Now().UnixMicro()) },
-		Marks: r, Logger: slog.New(slog.DiscardHandler), Registerer: prometheus.NewRegistry(),
-		Apply: func(_ context.Context, req enforce.Request) (enforce.Decision, error) {
-			r.mu.Lock()
-			defer r.mu.Unlock()
-			r.settled[req.Descriptors[0].Entries[0].Value]++
-			return enforce.Decision{}, nil
+		Wall:   func() quota.Micros { return quota.Micros(time.Now().UnixMicro()) },
+		Logger: slog.New(slog.DiscardHandler), Registerer: prometheus.NewRegistry(),
+		Wiring: settle.Config{
+			Marks: r, Incarnation: plan{}.Incarnation, StoreIsDown: func() bool { return false },
+			Agents: func() int { return 1 },
+			Plan: func(req enforce.Request, _ int) (settle.Plan, error) {
+				return plan{r, req.Descriptors[0].Entries[0].Value}, nil
+			},
 		},
 	})
 	ctx, cancel := context.WithCancel(t.Context())

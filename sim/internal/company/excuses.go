@@ -63,6 +63,14 @@ func (c *Company) RequiresWriteIDs(key quota.Key) bool {
 	return cust != nil && cust.Final
 }
 
+// MayReverse records that an account of final costs may get a refund after all. Its total must still be exact.
+func (c *Company) MayReverse(key quota.Key) {
+	if cust := c.ownerOf(key); cust != nil && cust.Final {
+		c.report.Count("accounts of final costs with a reversal")
+		cust.Final = false
+	}
+}
+
 // UndoneInDoubt records an in-doubt amount, which is resolved in the customer's favour. The fault is the call's own
 // timeout, however long a partition delayed the resolution.
 func (c *Company) UndoneInDoubt(e usage.Entry) {
@@ -109,10 +117,12 @@ type openCall struct {
 	// atStake is how far the books may fall short of the reconciler if the call fails. It is negative for an expected
 	// refund, and for a request that is charged but never answered.
 	atStake amounts
+	// isRetried says that its client repeats it until an agent has answered, so that no agent's end excuses it.
+	isRetried bool
 }
 
 func (c *Company) beginCall(s *sale, atStake amounts) *openCall {
-	call := &openCall{s.customer, s.region.Name(), atStake}
+	call := &openCall{customer: s.customer, region: s.region.Name(), atStake: atStake}
 	c.calls = append(c.calls, call)
 	return call
 }
@@ -124,7 +134,7 @@ func (c *Company) endCall(call *openCall) {
 // MayLoseCalls excuses the in-flight requests and settlements of a region.
 func (c *Company) MayLoseCalls(cause *tolerance.Tolerance, region string) {
 	for _, call := range slices.Clone(c.calls) {
-		if call.region == region {
+		if call.region == region && !call.isRetried {
 			c.doubtCall(call, cause)
 		}
 	}

@@ -4,8 +4,10 @@ var (
 	// RepeatedSettlement is the only tolerance that lets an account of final costs be too high. The
 	// other exceptions, half a script and two primaries, do not happen to a simulated store.
 	RepeatedSettlement = add(Tolerance{
-		// Clients repeat a settlement that got no answer, and the mark that deduplicates it is in the store.
-		Name:   "a settlement is repeated without its mark",
+		// The mark that deduplicates a settlement is in the store, and its agent restores it after a loss. That fails
+		// if the agent has exited. A repeat can also overtake it: at an agent that has started after the loss, or if the
+		// new store fails for longer than the agents wait for each other.
+		Name:   "a settlement is repeated before its lost mark is restored",
 		Needs:  allOf(StoreLoss),
 		Within: anyTime, // once for each time that a mark of that very settlement is lost
 		Amount: "that settlement once more: its whole cost, or its difference if the estimate was charged",

@@ -125,6 +125,11 @@ func (a *agent) isShadow(k quota.Key) bool {
 }
 
 func (c reporter) Undo(_ quota.Micros, s allowance.Stray) {
+	if s.IsMarked {
+		c.r.settler.unanswered[&s.Checks[0]] = unansweredTake{s.Checks, c.r.a.region.lives}
+		c.r.reporter.Undo(c.r.now(), s)
+		return
+	}
 	c.r.strays[&s.Checks[0]] = c.r.a.region.w.trackedNow()
 	c.r.strayAsks[&s.Checks[0]] = s.Checks
 	c.r.abandonedAt[&s.Checks[0]] = c.r.a.region.w.loop.Now()
@@ -208,6 +213,9 @@ func (r *rounds) orphanStrays(e exitTolerances) {
 			}
 			observer.MayLose(e.strays, a.Entry(pending))
 		}
+	}
+	for _, u := range r.settler.unanswered {
+		r.settler.orphan(u, e.strays)
 	}
 	owed, _ := r.owedBesidesCopies()
 	observer.MayLose(e.memory, owed...)

@@ -10,7 +10,6 @@ import (
 	"github.com/quorate/quorate/regional/core/allowance"
 	"github.com/quorate/quorate/regional/enforce"
 	"github.com/quorate/quorate/sim/internal/bookcheck"
-	"github.com/quorate/quorate/sim/internal/draw"
 	"github.com/quorate/quorate/sim/internal/tolerance"
 )
 
@@ -35,10 +34,9 @@ type lines struct {
 	// reportsTo received the last round. For any request after knownFrom, it knows whether the region reported it.
 	reportsTo *leader
 	knownFrom quota.Micros
-	// marks holds the idempotency marks of settlements.
-	marks map[string]string
-	// marked maps every mark ever sent to the id of its settlement.
-	marked map[string]string
+	marks     marks
+	// isKillDue says that an agent is to be killed amid its next settlements.
+	isKillDue bool
 	// wipe empties the store, and rollBack reverts it to the last call of replicate.
 	wipe, rollBack func()
 	// replicatedIn is the incarnation of the store to which rollBack returns.
@@ -49,10 +47,9 @@ func newLines(r *region) *lines {
 	if r.w.budgets == nil {
 		return nil
 	}
-	l := &lines{r: r, store: new(allowance.Lines), seen: r.w.budgets.check.Store(r.name), marks: map[string]string{}}
+	l := &lines{r: r, store: new(allowance.Lines), seen: r.w.budgets.check.Store(r.name), marks: newMarks()}
 	l.writes = map[usage.WriteID]*ticketedWrite{}
 	l.reversals = map[usage.WriteID]*ticketedWrite{}
-	l.marked = map[string]string{}
 	l.forgotAt = -1
 	l.replicate()
 	l.wipe = l.rollBack
@@ -68,7 +65,7 @@ func (l *lines) replicate() {
 	}
 	replica := l.store.Clone()
 	rolledBack := l.seen.Replica()
-	marks := maps.Clone(l.marks)
+	marks := maps.Clone(l.marks.stored)
 	l.replicatedIn = l.r.lives
 	l.rollBack = func() {
 		l.rollBackMarks(marks)
@@ -174,51 +171,4 @@ func (p linesPort) FinishSweep(ctx context.Context, number uint64, booked usage.
 	l := p.a.region.lines
 	_, err := p.call(ctx, longStoreTimeout, func() { l.sweeps.Finish(number, booked) })
 	return err
-}
-
-// claimant tells the checkers which settlement a call of a settler works on. Its request has no id, but each attempt
-// writes the mark of the id first, then any further marks, and is then applied.
-type claimant struct{ settlement string }
-
-type claimantKey struct{}
-
-// claimContext returns the context for a call of a settler. id is empty for a retry, where the marks identify it.
-func claimContext(id string) context.Context {
-	return context.WithValue(context.Background(), claimantKey{}, &claimant{id})
-}
-
-func claimantOf(ctx context.Context) *claimant { return ctx.Value(claimantKey{}).(*claimant) }
-
-// Mark implements settle.Marks.
-func (p linesPort) Mark(ctx context.Context, name, value string) (string, error) {
-	l := p.a.region.lines
-	if l.marked[name] == "" {
-		l.marked[name] = claimantOf(ctx).settlement
-	}
-	claimantOf(ctx).settlement = l.marked[name]
-	var first string
-	_, err := p.call(ctx, longStoreTimeout, func() {
-		if l.marks[name] == "" {
-			l.marks[name] = value
-		}
-		first = l.marks[name]
-	})
-	return first, err
-}
-
-// rollBackMarks replaces the marks with those of a replica.
-func (l *lines) rollBackMarks(replica map[string]string) {
-	if !l.r.w.has(draw.VolatileMarks) {
-		return
-	}
-	forgotten := map[string]bool{}
-	for name, value := range l.marks {
-		if replica[name] != value {
-			forgotten[l.marked[name]] = true
-		}
-	}
-	for id := range forgotten {
-		l.observer().MarkLost(id)
-	}
-	l.marks = maps.Clone(replica)
 }

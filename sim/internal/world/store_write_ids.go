@@ -93,6 +93,9 @@ func (l *lines) excuse(t *ticketedWrite, cause *tolerance.Tolerance) {
 // noteReversal records that an agent delegates the reversal of an ask to the books.
 func (l *lines) noteReversal(by *rounds, a *usage.Check) {
 	l.r.w.count("calls in doubt that are left to the books")
+	if hasRun := l.writes[a.WriteID] != nil; hasRun && a.Reserved && a.Until == 0 {
+		l.observer().MayReverse(a.Key)
+	}
 	t := l.noteWrite(by, a.WriteID, a.Entry(a.Cost))
 	t.isReversed = true
 	if t.isExcused || l.forgotAt >= by.issuedAt[a.WriteID] {
@@ -119,15 +122,20 @@ func (l *lines) noteLeftToBooks(by *rounds, a *usage.Check) {
 // orphanWrites records that an agent exits with unconfirmed copies.
 func (l *lines) orphanWrites(by *rounds) {
 	for _, writeID := range by.reporter.Unconfirmed() {
-		t := l.writes[writeID]
-		if t == nil || t.isParked {
-			continue
-		}
-		t.isOrphan = true
-		if t.isReversed || t.isAtRisk {
-			l.excuse(t, tolerance.LostCopy)
-			l.seen.LoseCopy(writeID)
-		}
+		l.orphanWrite(writeID)
+	}
+}
+
+// orphanWrite records that no agent has the copy of a write any more.
+func (l *lines) orphanWrite(writeID usage.WriteID) {
+	t := l.writes[writeID]
+	if t == nil || t.isParked {
+		return
+	}
+	t.isOrphan = true
+	if t.isReversed || t.isAtRisk {
+		l.excuse(t, tolerance.LostCopy)
+		l.seen.LoseCopy(writeID)
 	}
 }
 
