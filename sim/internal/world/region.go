@@ -32,6 +32,8 @@ type region struct {
 	// failedAt is when the store has last failed a call or failed over, or when the region has got a session after that.
 	failedAt     quota.Micros
 	unreplicated unreplicated
+	// wokenSession is the last session whose sleeping shares had woken before a failover.
+	wokenSession quota.SessionID
 	// keepsCountersSince is since when a failover may keep the store's counters, or 0.
 	keepsCountersSince quota.Micros
 	// hasDegraded says that a caller has got an answer from the in-memory fallback.
