@@ -345,13 +345,12 @@ func (a *audit) spent(op ledger.Spend) {
 // has overtaken it.
 func (a *audit) entryTime() quota.Micros {
 	now := a.w.loop.Now()
-	for _, l := range a.w.leaders {
-		if l.term == a.term {
-			isProposed := func(at int) bool { return l.clock.Read(quota.Micros(at))-l.began >= a.proposedAt }
-			return quota.Micros(sort.Search(int(now), isProposed))
-		}
+	l := a.w.begunLeader(a.term)
+	if l == nil {
+		return now
 	}
-	return now
+	isProposed := func(at int) bool { return l.clock.Read(quota.Micros(at))-l.began >= a.proposedAt }
+	return quota.Micros(sort.Search(int(now), isProposed))
 }
 
 // checkNewestLimit checks that a key is charged remotely under its newest limit.

@@ -40,3 +40,19 @@ func TestMessagesDoNotPutARoundOff(t *testing.T) {
 		}
 	}
 }
+
+// A leader's entry can be committed until the next leader has begun, and a pool pays as of its proposal.
+func TestAnEntryKeepsItsTimeThroughFailedElections(t *testing.T) {
+	w := begun(t, quiet(20, ""))
+	l := w.leaders[len(w.leaders)-1]
+	proposedAt := w.loop.Now()
+	entry := l.memory.Batch(l.now(), l.ledger, nil)
+	for range 5 {
+		w.elect()
+	}
+	w.pass(millisecond)
+	w.log.Append(entry)
+	if have := w.audit.entryTime(); have != proposedAt {
+		t.Errorf("the entry takes effect at %v, want %v", have.Duration(), proposedAt.Duration())
+	}
+}
