@@ -39,7 +39,7 @@ func (s *saving) observe(now quota.Micros, u quota.Usage, sc scale) {
 	}
 	// A request that now fits is not reported while an earlier one is at the head of its queue.
 	isQueued := hasRoom && u.Refused > 0 && s.lasts(now)
-	// A request that waited here and was then denied by another limit appears as admitted and refunded.
+	// A request that was refunded is probably retried.
 	isOver := s.spent >= s.cost && !u.GaveBack
 	switch {
 	case isOver || !s.isRecent(now):

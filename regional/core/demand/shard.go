@@ -269,14 +269,18 @@ func (e *entry) overtaken(o *Observation) bool {
 func (e *entry) report(now quota.Micros) quota.Usage {
 	u := e.usage
 	u.Window = (now - e.since).Duration()
-	// If more was given back than admitted, the rest lowers the next report, as far as the bucket can hold it.
-	e.usage.Admitted = max(min(u.Admitted, 0), -u.Burst)
+	// If more was given back than admitted, the rest lowers the next report, as far as the bucket can hold it. Waiting
+	// requests that another limit has denied must leave Admitted and Undecided in the same report, or the difference of
+	// the two would show them as admitted.
+	withdrawn := max(0, min(-u.Admitted, -u.Undecided))
+	e.usage.Admitted = min(max(u.Admitted, -u.Burst), -withdrawn)
+	e.usage.Undecided = -withdrawn
+	u.Undecided += withdrawn
 	e.usage.Denied = 0
 	e.usage.Patient = false
 	e.hasty = false
 	e.usage.Largest = 0
 	e.usage.Refused = 0
-	e.usage.Undecided = 0
 	e.usage.PaidElsewhere = 0
 	u.Admitted, u.GaveBack, e.usage.GaveBack = max(u.Admitted, 0), u.GaveBack || u.Admitted < 0, false
 	e.since, e.touched, e.dirty, e.reported = now, now, false, true

@@ -235,6 +235,28 @@ func BenchmarkObserve(b *testing.B) {
 	})
 }
 
+// A request waits, is reported, and is then denied by another limit. The leader debits tallies with what is decided.
+func TestARequestThatAnotherLimitDeniesIsNeverReportedAsAdmitted(t *testing.T) {
+	for _, burst := range []quota.Tokens{0, quota.Token} {
+		waits := Observation{Key: "a", Cost: quota.Token, Waits: true, Burst: burst}
+		withdrawn := Observation{Key: "a", Cost: quota.Token, Waited: true, Enough: true, Burst: burst}
+		admitted := Observation{Key: "a", Cost: quota.Token, Admitted: true, Burst: burst}
+		tr := New(Config{})
+		var decided []quota.Tokens
+		var waiting quota.Tokens
+		for i, o := range []Observation{waits, withdrawn, waits, withdrawn, admitted} {
+			tr.Observe(o)
+			for _, u := range tr.Collect(quota.Micros(i+1) * quota.Second) {
+				decided = append(decided, u.Admitted-u.Undecided)
+				waiting += u.Undecided
+			}
+		}
+		if want := []quota.Tokens{0, 0, 0, 0, quota.Token}; !slices.Equal(decided, want) || waiting != 0 {
+			t.Errorf("burst %v: have %v admitted and %v waiting, want %v and 0", burst, decided, waiting, want)
+		}
+	}
+}
+
 // What people see is what was decided: a request that waits for a lease counts when it is admitted or denied.
 func TestUndecidedRequestsAreKnown(t *testing.T) {
 	waits := Observation{Key: "a", Cost: quota.Token, Waits: true, Burst: quota.Token}
