@@ -182,7 +182,7 @@ func (t *Term) addUsage(now quota.Micros, l *ledger.Ledger, r *region, agent str
 	if d.lastRequest == now {
 		e.postponeRest(now)
 	}
-	if r.session == 0 || now-quota.MicrosOf(u.Window) < r.sessionOpenedAt {
+	if r.predatesSession(now, u) {
 		d.bucket.doubtful = true // the failure that ended the last session has held the report back
 	}
 	switch {
@@ -191,6 +191,11 @@ func (t *Term) addUsage(now quota.Micros, l *ledger.Ledger, r *region, agent str
 	case e.short:
 		t.schedule.planBy(e, now+retryAge)
 	}
+}
+
+// predatesSession reports whether the time that a report covers has begun outside the region's present session.
+func (r *region) predatesSession(now quota.Micros, u quota.Usage) bool {
+	return r.session == 0 || now-quota.MicrosOf(u.Window) < r.sessionOpenedAt
 }
 
 // follow adds the entry of a key that a region is short of. It returns nil if the key's lane has no room for it now.

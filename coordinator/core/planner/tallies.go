@@ -154,15 +154,20 @@ func (t *Term) noteLowLevel(now quota.Micros, l *ledger.Ledger, r *region, u quo
 	id := tally.ID{Region: r.name, Key: u.Key}
 	switch length := windowLength(u.Key, limit); {
 	case length == 0:
-	case limit.Window == 0 && t.tallies.LowLevels.Has(id) && r.hasAppliedNewer(l, u):
+	case limit.Window == 0 && t.tallies.LowLevels.Has(id) && r.mayLackCredit(now, l, u):
 		t.tallies.LowLevels.Debit(id, spentOfHolding(u))
 	default:
 		t.tallies.LowLevels.Note(now, id, u, length)
 	}
 }
 
-// hasAppliedNewer reports whether a report predates the region's present lease, so that its level lacks the credit.
-func (r *region) hasAppliedNewer(l *ledger.Ledger, u quota.Usage) bool {
+// mayLackCredit reports whether the level in a report may predate the region's present lease of a fixed window. Epochs
+// show that only within one session, and this lease outlasts its session. A report without requests repeats the last
+// level that its agent has seen.
+func (r *region) mayLackCredit(now quota.Micros, l *ledger.Ledger, u quota.Usage) bool {
+	if !hasRequests(u) || r.predatesSession(now, u) {
+		return true
+	}
 	a := l.Account(u.Key)
 	if a == nil {
 		return false

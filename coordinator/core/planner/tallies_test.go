@@ -25,3 +25,34 @@ func TestASyncDebitsATallyOnce(t *testing.T) {
 		}
 	}
 }
+
+// us spends its share of a fixed window, and gets a lease. A failover then ends the session in which its epochs count.
+func TestALevelFromBeforeALeaseDoesNotEmptyATally(t *testing.T) {
+	spent := quota.Usage{Key: minutes, Admitted: quota.Token, Largest: quota.Token, Burst: 2 * quota.Token}
+	heldBack := spent
+	heldBack.Window = 3 * time.Second
+	for reason, late := range map[string]quota.Usage{
+		"the failover has held a report back":  heldBack,
+		"an idle agent repeats its last level": {Key: minutes, Burst: spent.Burst},
+	} {
+		d := newDesk(t, inWindows(40, "minute", "0.1"), "eu", "us")
+		d.sync("us", uses(spent))
+		d.settle()
+		lease := d.l.Account(minutes).Reserved("us").Burst
+		if lease < 5*quota.Token {
+			t.Fatalf("us has a lease of %v", lease)
+		}
+		failedOver := replacing("us-replica", "us-store")
+		d.sync("us", failedOver)
+		d.now += quota.Second
+		d.sync("us", failedOver, uses(late))
+		current := spent
+		current.Burst = lease
+		current.Level = lease - 2*quota.Token
+		d.sync("us", failedOver, uses(current))
+		found := d.term.openTally(d.at(), d.l, d.term.regions["us"], minutes, quota.Token)
+		if have := found.Level(d.at()); have != 2*quota.Token {
+			t.Errorf("%s: the tally starts with %v, want its burst of 2", reason, have)
+		}
+	}
+}
