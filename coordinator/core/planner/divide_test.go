@@ -94,7 +94,7 @@ func dividing(t *testing.T, first, limit quota.Capacity, standing float64, regio
 	}
 	setRules("third", limit)
 	term := NewTerm(2, d.l, quota.DefaultTiming())
-	div := new(workspace).newDivision(storeAwayAge, d.l, term.regions, &entry{key: key})
+	div := new(workspace).newDivision(storeAwayAge, d.l, term, &entry{key: key})
 	div.inReach = div.allocations
 	for _, s := range div.allocations {
 		if s.reachable = true; s.leased() {

@@ -6,6 +6,7 @@ import (
 
 	"github.com/quorate/quorate/coordinator/core/fairshare"
 	"github.com/quorate/quorate/coordinator/core/ledger"
+	"github.com/quorate/quorate/coordinator/core/planner/internal/tally"
 	"github.com/quorate/quorate/coordinator/quota"
 )
 
@@ -16,6 +17,7 @@ type division struct {
 	now     quota.Micros
 	ledger  *ledger.Ledger
 	regions regions
+	tallies *tally.Table
 	entry   *entry
 	space   *workspace
 	turn    uint64 // a random number for tokenTurn
@@ -24,7 +26,7 @@ type division struct {
 	limit   quota.Limit
 	exists  bool           // the ledger has the account
 	pool    quota.Capacity // negative while regions have to give capacity back
-	level   quota.Tokens   // tokens in the pool
+	level   quota.Tokens   // tokens that the pool may give away
 
 	allocations []*allocation // in the order of the ledger's regions
 	inReach     []*allocation // the reachable subset
@@ -41,7 +43,7 @@ type division struct {
 const weightScale = 10_000
 
 // newDivision prepares a key for planning. It returns nil if the key has no limit.
-func (w *workspace) newDivision(now quota.Micros, l *ledger.Ledger, regions regions, e *entry) *division {
+func (w *workspace) newDivision(now quota.Micros, l *ledger.Ledger, t *Term, e *entry) *division {
 	draft := l.Draft(e.key)
 	if draft == nil {
 		return nil
@@ -50,10 +52,10 @@ func (w *workspace) newDivision(now quota.Micros, l *ledger.Ledger, regions regi
 	acct := &w.draft
 	div := &w.division
 	*div = division{
-		strategy: strategyOf(e.key, acct.Limit()), now: now, ledger: l, regions: regions, entry: e,
-		account: acct, limit: acct.Limit(), exists: l.Account(e.key) != nil, pool: acct.Pool(), level: acct.Level(),
-		lookAt: never, space: w,
+		strategy: strategyOf(e.key, acct.Limit()), now: now, ledger: l, regions: t.regions, tallies: &t.tallies, entry: e,
+		account: acct, limit: acct.Limit(), exists: l.Account(e.key) != nil, lookAt: never, space: w,
 	}
+	div.readPool()
 	// A turn is long enough to fill a bucket, and to amortize the lease changes between turns.
 	div.turn = fairshare.Rank(string(e.key), strconv.FormatInt(int64(now/between(4, 60, 2*div.scale.fillTime)), 10))
 	div.allocations, div.inReach = collectInto(&w.allocations, l.Regions(), div.allocationOf)
@@ -211,6 +213,12 @@ func (div *division) send(a *allocation, op ledger.Assign) {
 func (div *division) record(a *allocation, op ledger.Op) {
 	div.ops = append(div.ops, op)
 	a.holding, a.held = div.account.Holding(a.region.name)
+	div.readPool()
+}
+
+// readPool caches the pool's capacity and tokens from the draft.
+func (div *division) readPool() {
 	div.pool = div.account.Pool()
-	div.level = div.account.Level()
+	withheld := withheldSlots(div.now, div.ledger.Clock(), div.ledger, &div.account.Account, div.tallies)
+	div.level = div.account.Level() - withheld
 }

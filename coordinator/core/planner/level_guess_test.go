@@ -20,7 +20,7 @@ func (g guess) report(level, burst uint64, epoch quota.Epoch) {
 
 func (g guess) region() (*allocation, *demand) {
 	e := g.term.schedule.entries[shop]
-	return new(workspace).newDivision(g.at(), g.l, g.term.regions, e).allocations[0], e.demand("eu")
+	return new(workspace).newDivision(g.at(), g.l, g.term, e).allocations[0], e.demand("eu")
 }
 
 func (g guess) must(op ledger.Op) {

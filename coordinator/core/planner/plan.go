@@ -8,7 +8,7 @@ import (
 )
 
 // planDue appends the operations of the keys that are due, as many as a round has room for. The lanes take turns.
-func (b *schedule) planDue(ops []ledger.Op, now quota.Micros, l *ledger.Ledger, regions regions) []ledger.Op {
+func (b *schedule) planDue(ops []ledger.Op, now quota.Micros, l *ledger.Ledger, t *Term) []ledger.Op {
 	due := b.dueLanes(now)
 	if len(due) == 0 {
 		return ops
@@ -18,7 +18,7 @@ func (b *schedule) planDue(ops []ledger.Op, now quota.Micros, l *ledger.Ledger, 
 	for plans := 0; plans < maxPlans && len(ops) < maxOps && len(line) > 0; plans++ {
 		n := line[0]
 		line = line[1:]
-		ops = b.planFirst(space, n, ops, now, l, regions)
+		ops = b.planFirst(space, n, ops, now, l, t)
 		if n.nextDue() <= now {
 			line = append(line, n)
 		}
@@ -32,14 +32,14 @@ func (b *schedule) planDue(ops []ledger.Op, now quota.Micros, l *ledger.Ledger, 
 // planFirst takes the first key out of a lane's queue, and appends its operations: confirmations, lease changes, or the
 // end of an idle account. A key with operations is planned again when their outcome is known.
 func (b *schedule) planFirst(
-	space *workspace, n *lane, ops []ledger.Op, now quota.Micros, l *ledger.Ledger, regions regions,
+	space *workspace, n *lane, ops []ledger.Op, now quota.Micros, l *ledger.Ledger, t *Term,
 ) []ledger.Op {
 	e := heap.Pop(&n.queue).(*entry)
 	e.due = never
 	if e.restAt <= now {
 		e.restAt = never
 	}
-	div := space.newDivision(now, l, regions, e)
+	div := space.newDivision(now, l, t, e)
 	if div == nil {
 		b.remove(e)
 		return ops

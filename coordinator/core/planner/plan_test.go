@@ -328,7 +328,7 @@ func benchmarkPlan(b *testing.B, rules []quota.Source, span string) {
 			b.Fatal("nothing is due")
 		}
 		due := d.term.schedule.dueLanes(d.at())[0]
-		if ops := d.term.schedule.planFirst(new(workspace), due, nil, d.at(), d.l, d.term.regions); len(ops) > 0 {
+		if ops := d.term.schedule.planFirst(new(workspace), due, nil, d.at(), d.l, d.term); len(ops) > 0 {
 			d.term.Done(d.at(), d.l, ops, nil)
 		}
 	}

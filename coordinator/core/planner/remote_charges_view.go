@@ -36,8 +36,9 @@ func (c chargedKeys) View(k quota.Key) remotecharge.View {
 		v.Limit = newestCapacity(l, a)
 	}
 	if (isSettled || l.PaysDuringEdit(a)) && t.sharesOutsleepPayment(now, l) {
-		pool := remotecharge.Bucket{Region: remotecharge.Pool, Capacity: a.Pool(), Level: a.Level(t.ledgerClock(now, l))}
-		v.Buckets = append(v.Buckets, pool)
+		clock := t.ledgerClock(now, l)
+		level := a.Level(clock) - withheldSlots(now, clock, l, a, &t.tallies)
+		v.Buckets = append(v.Buckets, remotecharge.Bucket{Region: remotecharge.Pool, Capacity: a.Pool(), Level: level})
 	}
 	for _, lr := range l.Regions() {
 		r := t.regions[lr.Name]

@@ -185,6 +185,9 @@ func (t *Term) takeUsageWithoutStore(now quota.Micros, l *ledger.Ledger, r *regi
 		if spentOfHolding(u) > 0 && !t.tallies.IsCrowded() {
 			t.openTally(now, l, r, u.Key, 0)
 		}
+		if found := t.tallies.Find(tally.ID{Region: r.name, Key: u.Key}); found != nil {
+			found.Occupy(now, spentOfHolding(u))
+		}
 	}
 	t.debitUsage(now, l, r, usage)
 }

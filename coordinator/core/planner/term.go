@@ -127,7 +127,7 @@ func (t *Term) Next(now quota.Micros, l *ledger.Ledger) (ops []ledger.Op, again 
 	// Offer and Adopted change the standing shares, and EndSession wakes them. So plans made from the present
 	// state would be wrong.
 	if !slices.ContainsFunc(ops, changesShares) {
-		ops = t.schedule.planDue(ops, now, l, t.regions)
+		ops = t.schedule.planDue(ops, now, l, t)
 	}
 	ops = t.charges.AppendSpends(ops, now)
 	tick := quota.MicrosOf(t.timing.Tick)

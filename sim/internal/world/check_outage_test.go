@@ -334,3 +334,39 @@ func TestThePromiseOutageNoticesWhatLocalFullAdmits(t *testing.T) {
 		t.Errorf("have %q broken, want Outage", have)
 	}
 }
+
+// The session of us ends, and a window later the slots of its lease return to the pool. Its tally has approved requests
+// from them until then.
+func TestTheSlotsOfAnEndedLeaseAreNotUsedTwice(t *testing.T) {
+	const window, limit = 30 * quota.Second, 120 * quota.Token
+	const rule = "unit: second, unit_multiplier: 30, requests_per_unit: 120, quota: {algorithm: sliding_window_log}"
+	for name, tt := range map[string]struct {
+		regions int
+		flaps   bool
+	}{
+		"the pool pays for us":                {regions: 1},
+		"the store is never up for a session": {regions: 1, flaps: true},
+		"the pool leases them to eu":          {regions: 2},
+	} {
+		t.Run(name, func(t *testing.T) {
+			p := outagePlan(rule, 1, 110*quota.Second)
+			p.Regions = p.Regions[:tt.regions]
+			if tt.flaps {
+				flap(&p, 3*quota.Second, 20*millisecond)
+			}
+			for i := range p.Events {
+				p.Events[i].At += 20 * quota.Second
+			}
+			p.Load = []Load{{Region: "us", Curve: workload.Steady(12)}}
+			if tt.regions > 1 {
+				p.Load = append(p.Load, Load{Region: "eu", Curve: workload.Burst(400, 58*time.Second, 20*time.Second)})
+			}
+			w := begun(t, p)
+			finish(t, w)
+			const most = limit + (1+8+4)*quota.Token // an unpaid hit, the tally's burst, and a second of the rate
+			if have := mostInWindow(w.served[w.keys[0].key].admissions, window); have > most || have < limit {
+				t.Errorf("have %v requests in one window, want %v to %v", have, limit, most)
+			}
+		})
+	}
+}

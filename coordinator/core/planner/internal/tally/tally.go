@@ -68,6 +68,8 @@ type Tally struct {
 	// and the tally gives no more than the rest.
 	rest rest
 
+	// slots outlive the holding that they were approved from, which shrinks one window after its session has ended.
+	slots slotLog
 	// returnedAt is when the region has last applied an assignment of a sliding window.
 	returnedAt quota.Micros
 
@@ -91,6 +93,7 @@ func newTally(now quota.Micros, h Holding) *Tally {
 	}
 	if h.IsSliding {
 		t.approvalLife = windowsAfterApproval * h.Window
+		t.slots.window = h.Window
 	}
 	return t
 }
@@ -122,11 +125,21 @@ func (t *Tally) refill(now quota.Micros) {
 // Level returns the tokens that the tally can give now.
 func (t *Tally) Level(now quota.Micros) quota.Tokens {
 	t.refill(now)
+	level := t.level
 	if now < t.rest.until {
-		return max(0, min(t.level, t.rest.tokens))
+		level = min(level, t.rest.tokens)
 	}
-	return t.level
+	if inUse := t.slots.inUse(now); inUse > 0 {
+		level = min(level, t.rest.held+t.capacity.Burst-inUse)
+	}
+	return max(0, level)
 }
+
+// Occupy takes tokens that the region's agents have admitted from memory. Only a sliding window remembers them.
+func (t *Tally) Occupy(now quota.Micros, tokens quota.Tokens) { t.slots.add(now, tokens) }
+
+// Occupied returns how many slots of a sliding window are in use by approvals, or by admissions from memory.
+func (t *Tally) Occupied(now quota.Micros) quota.Tokens { return t.slots.inUse(now) }
 
 // Approve takes a cost if the tally has it, and reports whether it has.
 func (t *Tally) Approve(now quota.Micros, cost quota.Tokens) bool {
@@ -135,6 +148,7 @@ func (t *Tally) Approve(now quota.Micros, cost quota.Tokens) bool {
 	}
 	t.level -= cost
 	t.rest.add(-cost)
+	t.slots.add(now, cost)
 	t.keepUntil = max(t.keepUntil, now+t.approvalLife)
 	return true
 }

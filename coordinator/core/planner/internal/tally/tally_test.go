@@ -244,3 +244,27 @@ func TestOnlyTheTallyOfASlidingWindowOutlivesItsApprovals(t *testing.T) {
 		}
 	}
 }
+
+// The session ends, and a window later the holding shrinks from 40 to the share of 12, whose slots are all in use.
+func TestApprovalsKeepTheirSlotsWhenTheHoldingShrinks(t *testing.T) {
+	const window = 10 * second
+	holding := func(slots quota.Tokens) Holding {
+		c := quota.Capacity{Rate: quota.Rate{Tokens: slots * token, Per: window}, Burst: slots * token}
+		return Holding{Capacity: c, Left: c.Burst, Window: window, IsSliding: true}
+	}
+	var all Table
+	found := all.Open(0, ann, holding(40), token)
+	const now = 2 * window
+	approved := drain(found, now)
+	found.Occupy(now, 10*token)
+	found.Follow(now, holding(12))
+	if have, want := found.Occupied(now+window), quota.Tokens(approved+10)*token; have != want {
+		t.Errorf("have %v slots in use, want %v", have, want)
+	}
+	if have := drain(found, now+window); have != 0 {
+		t.Errorf("have %d more approvals within the window", have)
+	}
+	if have := drain(found, now+window+window/usesPerWindow); have != 2 {
+		t.Errorf("have %d approvals after the window, want the burst of 2", have)
+	}
+}
