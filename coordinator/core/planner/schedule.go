@@ -30,6 +30,8 @@ type entry struct {
 	unsureUntil quota.Micros
 	// windowChargedAt is the time of the last remote charge of a window, which has no traffic.
 	windowChargedAt quota.Micros
+	// load is counted only for a sliding window.
+	load windowLoad
 	// traffic is nil until a request for the key could use a remote charge.
 	traffic *remotecharge.Traffic
 }

@@ -205,12 +205,41 @@ func (p *slotPlan) divide() {
 
 // isOverrun reports whether demand exceeds the reachable slots. Denials are ignored while a fifth of the slots are
 // free: they mean that slots are in the wrong region, where fair shares would keep them.
+//
+// That does not hold if clients ask for far more than the limit. Many slots are then free only because they were taken
+// together, and the greediest region would take them all again.
 func (p *slotPlan) isOverrun(total int64) bool {
 	free := total
 	for _, s := range p.near {
 		free -= max(s.inUse, s.floor()[burst])
 	}
-	return slices.ContainsFunc(p.all, func(s *slots) bool { return s.overrun && free < total/5+s.largestCost })
+	isOverloaded := p.entry.load.read(p.now, p.limit) > overloadedAbove
+	return slices.ContainsFunc(p.all, func(s *slots) bool {
+		return s.overrun && (isOverloaded || free < total/5+s.largestCost)
+	})
+}
+
+// windowLoad is what all regions were asked for in about the last window, as a multiple of the limit. Unlike their
+// arrival rates, it never extrapolates from a few requests.
+type windowLoad struct {
+	multiple float64 // at the time at; it fades exponentially
+	at       quota.Micros
+}
+
+const (
+	overloadedAbove = 1.5
+	// maxLoad lets any overload fade within about a window.
+	maxLoad = 2 * overloadedAbove
+)
+
+func (w *windowLoad) add(now quota.Micros, u quota.Usage, limit quota.Limit) {
+	asked := tokens(max(0, u.Admitted-u.Undecided)) + tokens(u.Denied)
+	w.multiple = min(w.read(now, limit)+asked/max(1, tokens(limit.Burst)), maxLoad)
+	w.at = now
+}
+
+func (w *windowLoad) read(now quota.Micros, limit quota.Limit) float64 {
+	return w.multiple * decay(now-w.at, limit.Window)
 }
 
 // divideFreeSlots gives free slots first to regions with a pending request, and then to all regions for anticipated

@@ -201,6 +201,25 @@ func TestAFullWindowIsDividedFairly(t *testing.T) {
 	}
 }
 
+// Both regions fill the window within a second, so its slots also expire within a second. eu then asks for less than
+// its fair part, and ap for far more.
+func TestSlotsThatExpireTogetherAreDividedFairly(t *testing.T) {
+	w := newLogs(t, 0, 0, 0)
+	ap, eu := w.regions[0], w.regions[1]
+	w.commit(ledger.AddRegion{Region: eu.name, Weight: 8})
+	w.run(time.Second)
+	ap.rate, eu.rate = 300, 600
+	w.run(3 * time.Second)
+	ap.rate, eu.rate = 200, 40
+	w.run(7 * time.Second)
+	w.reset()
+	w.run(10 * time.Second)
+	w.check()
+	if eu.admitted < eu.offered*85/100 {
+		t.Errorf("in the second window, eu has %d of %d admitted", eu.admitted, eu.offered)
+	}
+}
+
 // A lease that nobody uses goes back when its slots are free, and the account with it.
 func TestAnIdleWindowIsForgotten(t *testing.T) {
 	w := newLogs(t, 50, 0, 0)

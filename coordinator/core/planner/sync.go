@@ -170,6 +170,9 @@ func (t *Term) addUsage(now quota.Micros, l *ledger.Ledger, r *region, agent str
 	}
 	modeChanged := e.observeTraffic(now, l, r.name, u)
 	e.reportedAt = now
+	if limit.Window > 0 {
+		e.load.add(now, u, limit)
+	}
 	r.agent(agent).noteReported(u.Key)
 	d, by := e.ensureDemand(r.name), strategyOf(u.Key, limit)
 	if !u.Patient && e.traffic.LastCharge() == 0 {
