@@ -1,6 +1,7 @@
 -- Stores an invoice line for each closed period of the export on standard input. See README.md.
 \set ON_ERROR_STOP on
-CREATE TEMPORARY TABLE export (:columns);
+BEGIN;  -- a connection pooler keeps a temporary table only within one transaction
+CREATE TEMPORARY TABLE export (:columns) ON COMMIT DROP;
 \copy export FROM pstdin WITH (FORMAT csv, HEADER)
 
 SELECT bool_or(coalesce(budget, '') = :'budget') IS FALSE AS is_unknown FROM export \gset
@@ -29,3 +30,4 @@ WITH closed AS (
 SELECT regexp_replace(customer, '[[:cntrl:]|]', '?', 'g'), period_end, regexp_replace(plan, '[[:cntrl:]|]', '?', 'g'),
     overage, coalesce(problem, amount::text)
 FROM due ORDER BY customer, period_end;
+COMMIT;
