@@ -243,7 +243,9 @@ func testKindsOfCalls(t *testing.T, c *quoratetest.Cluster, books *hookBooks, pr
 	})
 	run("reading an answer again", about(1000), answered, func(c customer) {
 		id, _ := c.call(responses, fill.Replace(`{MODEL, "input": "hello"}`), 200)
-		c.call("GET /v1/responses/"+id, "", 200)
+		for range 3 {
+			c.call("GET /v1/responses/"+id, "", 200)
+		}
 	})
 	run("in the background", about(3000), answered, func(c customer) {
 		id, _ := c.call(responses, fill.Replace(`{MODEL, "input": "JOB1", "background": true, "max_output_tokens": 3000}`), 200)
@@ -279,5 +281,6 @@ func testKindsOfCalls(t *testing.T, c *quoratetest.Cluster, books *hookBooks, pr
 			t.Errorf("%s: the 429 has no Retry-After", route)
 		}
 	}
+	broke.call("POST /openai/v1/chat/completions", `{"model": "gpt-4o-mini", `+hello+`}`, 429)
 	broke.call("POST /v1/images/generations", fill.Replace(`{MODEL, "prompt": "a tree"}`), 429)
 }

@@ -9,6 +9,9 @@ import (
 	"path"
 	"strings"
 	"sync"
+	"time"
+
+	"golang.org/x/net/websocket"
 )
 
 // What the stand-in reports for a finished answer, and how many words it sends of a stream that does not end.
@@ -17,12 +20,14 @@ const answerTokens, streamedWords = 640, 30
 const (
 	chatAnswer = `{"id": "chat-1", "object": "chat.completion", "created": 1, "model": "gpt-4o-mini",
 		"choices": [{"index": 0, "finish_reason": "stop", "message": {"role": "assistant", "content": "yes"}}],
-		"usage": {"prompt_tokens": 600, "completion_tokens": 40, "total_tokens": 640}}`
+		"usage": ` + chatUsage + `}`
+	chatUsage     = `{"prompt_tokens": 600, "completion_tokens": 40, "total_tokens": 640}`
 	responseUsage = `{"input_tokens": 600, "output_tokens": 40, "total_tokens": 640}`
 )
 
 // standIn answers like OpenAI's API. A word in the request makes it misbehave: REFUSE, or for streams
-// SILENT, ENDLESS and BREAK. Jobs are finished from their second read on.
+// SILENT, ENDLESS, BABBLE and BREAK. A stream of chat ends only with FINISH.
+// Jobs are finished from their second read on.
 func standIn() http.HandlerFunc {
 	var read sync.Map
 	return func(w http.ResponseWriter, r *http.Request) {
@@ -31,6 +36,8 @@ func standIn() http.HandlerFunc {
 		_, finished := read.LoadOrStore(r.URL.Path, true)
 		w.Header().Set("Content-Type", "application/json")
 		switch route := r.Method + " " + strings.TrimPrefix(r.URL.Path, "/v1"); {
+		case r.Header.Get("Upgrade") != "":
+			websocket.Server{Handler: answerTurns}.ServeHTTP(w, r)
 		case strings.Contains(body, "REFUSE"):
 			http.Error(w, `{"error": {"message": "no"}}`, http.StatusBadRequest)
 		case strings.Contains(body, `"stream":true`):
@@ -89,6 +96,16 @@ func streamWords(w http.ResponseWriter, r *http.Request, body string) {
 	}
 	fmt.Fprint(w, strings.Repeat("data: "+word+"\n\n", streamedWords))
 	_ = http.NewResponseController(w).Flush()
+	if strings.Contains(body, "FINISH") {
+		last := `"delta": {}, "finish_reason": "stop"}], "usage": ` + chatUsage
+		fmt.Fprintf(w, "data: %s\n\ndata: [DONE]\n\n", strings.Replace(word, `"delta": {"content": " word"}}]`, last, 1))
+		return
+	}
+	for strings.Contains(body, "BABBLE") && r.Context().Err() == nil {
+		fmt.Fprint(w, "data: "+word+"\n\n")
+		_ = http.NewResponseController(w).Flush()
+		time.Sleep(50 * time.Millisecond)
+	}
 	if strings.Contains(body, "BREAK") {
 		select {
 		case <-goOn:
@@ -97,6 +114,34 @@ func streamWords(w http.ResponseWriter, r *http.Request, body string) {
 		}
 	}
 	<-r.Context().Done()
+}
+
+// answerTurns is the stand-in's end of a Responses or Realtime socket. It does not finish a turn that says BABBLE.
+func answerTurns(ws *websocket.Conn) {
+	send := func(kind, response string) {
+		_ = websocket.Message.Send(ws, fmt.Sprintf(`{"type": %q, "event_id": "e", "response": %s}`, kind, response))
+	}
+	end := "response.completed"
+	if strings.HasSuffix(ws.Request().URL.Path, "/realtime") {
+		end = "response.done"
+	}
+	for n := 0; ; n++ {
+		var frame string
+		if websocket.Message.Receive(ws, &frame) != nil {
+			return
+		}
+		id := fmt.Sprint("resp_turn", n)
+		switch {
+		case !strings.Contains(frame, "response.create"):
+		case strings.Contains(frame, "REFUSE"):
+			_ = websocket.Message.Send(ws, `{"type": "error", "status": 400, "error": {"message": "no"}}`)
+		case strings.Contains(frame, "BABBLE"):
+			send("response.created", responseObject(id, "in_progress", false, "null"))
+		default:
+			send("response.created", responseObject(id, "in_progress", false, "null"))
+			send(end, responseObject(id, "completed", false, responseUsage))
+		}
+	}
 }
 
 // The stand-in tells the client when a SILENT stream was asked for. The client tells it to go on when it has

@@ -29,7 +29,10 @@ var litellm = sample{
 		"litellm_settings:", "router_settings: {num_retries: 0, disable_cooldowns: true}\n" +
 			"litellm_settings:\n  cache: true\n  cache_params: {type: local, mode: default_off}",
 		"api_key: os.environ/OPENAI_API_KEY}", "api_key: none, mock_response: one two three four five}",
-		"model_list:", "general_settings: {custom_auth: auth.authenticate}\nmodel_list:\n" +
+		"model_list:", "general_settings: {custom_auth: auth.authenticate, enable_openai_websocket_passthrough: true}\n" +
+			"model_list:\n" +
+			"  - model_name: voice\n    litellm_params: {model: openai/gpt-realtime, api_key: none, api_base: \"http://127.0.0.1:9000\"}\n" +
+			"  - model_name: socketless\n    litellm_params: {model: deepseek/deepseek-chat, api_key: none, api_base: \"http://127.0.0.1:9000\"}\n" +
 			"  - model_name: failing\n    litellm_params: {model: openai/gpt-4o-mini, api_key: none, mock_response: litellm.InternalServerError}\n" +
 			"  - model_name: embedder\n    litellm_params: {model: openai/text-embedding-3-small, api_key: none, api_base: \"http://127.0.0.1:9000\"}\n" +
 			"  - model_name: standin\n    litellm_params: {model: openai/gpt-4o-mini, api_key: none, api_base: \"http://127.0.0.1:9000\"}",
@@ -91,6 +94,7 @@ func TestLiteLLMSharesBudgets(t *testing.T) {
 	spend(t, c, "organisation=acme", organisation-spent)
 
 	t.Run("each kind of call", func(t *testing.T) { testKindsOfCalls(t, c, books, urls, organisation) })
+	t.Run("sockets", func(t *testing.T) { testSockets(t, c, books, urls[0], organisation) })
 	t.Run("a stop", func(t *testing.T) { testStopOfProxy(t, proxies[0], urls[0], held, books) })
 }
 

@@ -124,7 +124,22 @@ async def calls_fail_closed_unless_told_otherwise() -> None:
         assert await status(hook_with(QUORATE_URL=url, QUORATE_FAIL_OPEN="true"), "joe") == 200
 
 
+async def sockets_are_refused_if_litellm_asks_for_no_turn() -> None:
+    async def open_socket(call_type: str, **request: object) -> str:
+        try:
+            await quorate.hook.async_pre_call_hook(UserAPIKeyAuth(user_id="sam"), None, request, call_type)
+        except quorate.Refusal as refusal:
+            return refusal.message
+        return "admitted"
+
+    with mock.patch.multiple(quorate, TurnReservation=None, RealtimeTurnLimiter=None):
+        assert "upgrade LiteLLM" in await open_socket("_aresponses_websocket")
+        assert "upgrade LiteLLM" in await open_socket("_arealtime")
+        assert await open_socket("_arealtime", query_params={"call_id": "webrtc"}) == "admitted"
+
+
 async def main() -> None:
+    await asyncio.create_task(sockets_are_refused_if_litellm_asks_for_no_turn())
     await calls_fail_closed_unless_told_otherwise()
     with mock.patch.dict(QUESTION, max_tokens=10**18):
         assert await status(quorate.hook, "ida") == 429
