@@ -76,6 +76,9 @@ postgresql:
 	command -v micromamba >/dev/null || { echo "The test needs PostgreSQL's initdb in the PATH, or micromamba to install it."; exit 1; }; \
 	micromamba create -y -q -p $(CURDIR)/$(POSTGRESQL) -c conda-forge postgresql=$(POSTGRESQL:.cache/postgresql-%=%)
 
+pgbouncer:
+	@$(WITH_POSTGRESQL); command -v pgbouncer >/dev/null || { $(call install,pgbouncer); }
+
 # The tests install into empty projects from these wheels, and from this cache of npm.
 $(CLIENT_TOOLS)/python/installed: deployments/clients/python/requirements-dev.txt | $(UV)
 	rm -rf $(@D)
@@ -155,7 +158,7 @@ chromium:
 	$(call install,chromium fonts-inter)
 
 .PHONY: tools proxies systemd
-tools: proxies systemd chromium postgresql $(PROMTOOL) $(ZONES) $(VALKEY)/installed $(REDIS8)/installed $(GATEWAYS)/installed $(LITELLM)/installed
+tools: proxies systemd chromium postgresql pgbouncer $(PROMTOOL) $(ZONES) $(VALKEY)/installed $(REDIS8)/installed $(GATEWAYS)/installed $(LITELLM)/installed
 tools: $(SCHEMATHESIS)/installed $(CLIENT_TOOLS)/python/installed $(CLIENT_TOOLS)/node/installed $(CHART_TOOLS)/installed
 tools: $(NEWEST_NODE)/installed
 tools: $(BUF) $(GOLANGCI_LINT) ## Build: install every tool that the other targets need (as root on Debian)
