@@ -72,11 +72,11 @@ func (f frozenBudgets) check(t *testing.T, s *Store) {
 	adopted, err := lease.Adopt(f.Region, st, current, prev)
 	succeed(t, err)
 
-	unbooked := f.checkAllowances(t, s.Budgets(), adopted.Set)
 	batches, reached, err := s.Budgets().Seal(t.Context(), usage.All, 0, 1)
 	if err != nil || reached != usage.All {
 		t.Fatalf("the lines %x were sealed: %v", reached, err)
 	}
+	unbooked := f.checkAllowances(t, s.Budgets(), adopted.Set, holdsIn(batches))
 	// A line may have had a sealed batch and open entries. The next batch has those.
 	var answers []usage.Answer
 	for _, b := range batches {
@@ -98,8 +98,24 @@ func (f frozenBudgets) check(t *testing.T, s *Store) {
 	f.checkBlocks(t, s)
 }
 
+// holdsIn returns the holds of each key in some batches. A sample's reservations are all settled, but a hold that was
+// sealed before its release counts until that is booked.
+func holdsIn(batches []usage.Batch) map[quota.Key]quota.Tokens {
+	held := map[quota.Key]quota.Tokens{}
+	for _, b := range batches {
+		for _, e := range b.Entries {
+			if e.IsHold() {
+				held[e.Key] += max(0, e.Net)
+			}
+		}
+	}
+	return held
+}
+
 // checkAllowances probes each budget without a charge, and returns what is not booked of each key.
-func (f frozenBudgets) checkAllowances(t *testing.T, lines usage.Store, set *rules.Set) map[quota.Key]quota.Tokens {
+func (f frozenBudgets) checkAllowances(
+	t *testing.T, lines usage.Store, set *rules.Set, held map[quota.Key]quota.Tokens,
+) map[quota.Key]quota.Tokens {
 	t.Helper()
 	unbooked := map[quota.Key]quota.Tokens{}
 	for _, b := range f.Budgets {
@@ -108,7 +124,7 @@ func (f frozenBudgets) checkAllowances(t *testing.T, lines usage.Store, set *rul
 		limit := &rule.Limits[0]
 		key := quota.Key(rule.AppendBudgetKey(nil, "shop", entries, 0))
 		unbooked[key] = quota.Whole(b.Unbooked)
-		headroom := quota.Tokens(b.Allowance*float64(quota.Token)+0.5) - unbooked[key]
+		headroom := quota.Tokens(b.Allowance*float64(quota.Token)+0.5) - unbooked[key] - held[key]
 
 		probe := func(need quota.Tokens) usage.Verdict {
 			ask := usage.Check{Key: key, Class: limit.Class(), Need: need, Limit: limit.Burst}
@@ -120,7 +136,7 @@ func (f frozenBudgets) checkAllowances(t *testing.T, lines usage.Store, set *rul
 		if !v.Fits || probe(headroom+1).Fits {
 			t.Errorf("%s has not exactly %v of room: %+v", key, headroom, v)
 		}
-		if left := v.Terms.Total(limit.Burst) - v.Used; left/quota.Token != quota.Tokens(b.Left) {
+		if left := v.Terms.Total(limit.Burst) - v.Used + held[key]; left/quota.Token != quota.Tokens(b.Left) {
 			t.Errorf("%s has %v left, want %d: %+v", key, left, b.Left, v)
 		}
 	}
