@@ -103,7 +103,7 @@ func (o *outcome) groupAt(n groupNumber) *quotaGroup {
 
 // quotasDeny reports whether the request has alternatives that are used up, and none that has room.
 func (o *outcome) quotasDeny() (deny bool) {
-	if !o.plan.hasAlternatives || o.plan.unlimitedQuota {
+	if o.plan.unlimitedQuota {
 		return false
 	}
 	for _, c := range o.enforced.counts {

@@ -148,7 +148,9 @@ func (t *task) gather(g *group) bool {
 			}
 		}
 	}
-	t.carryMeters(g)
+	if len(t.meters) > 0 {
+		t.carryMeters(g)
+	}
 	return len(t.last.items) > 0
 }
 

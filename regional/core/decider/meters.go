@@ -3,6 +3,7 @@ package decider
 import (
 	"context"
 	"errors"
+	"maps"
 	"slices"
 
 	"github.com/quorate/quorate/coordinator/quota"
@@ -87,13 +88,10 @@ func (m *matcher) noteMetered(d *planned, meter quota.Key) {
 
 // isMetered reports whether the meters of a descriptor have counted a request that is served.
 func (t *task) isMetered(d *planned) bool {
-	if !t.groupAt(d.group).isUsedUp() {
-		return !t.isCheckOnly()
+	if t.isCheckOnly() {
+		return false
 	}
-	for range t.metersOf(d) {
-		return !t.isCheckOnly()
-	}
-	return false
+	return !t.groupAt(d.group).isUsedUp() || len(maps.Collect(t.metersOf(d))) > 0
 }
 
 // carryMeters adds the meters to the store call for the enforced rules. A retry (g.again) carries none, because it may

@@ -154,7 +154,10 @@ func (o *outcome) reset(p *plan) {
 // over reports whether the request is denied, as far as is known. A normal rule that is over denies it. For rules in
 // quota_mode, see alternatives.go.
 func (o *outcome) over() bool {
-	return slices.ContainsFunc(o.enforced.counts, func(c *count) bool { return !c.quota && c.over() }) || o.quotasDeny()
+	if slices.ContainsFunc(o.enforced.counts, func(c *count) bool { return !c.quota && c.over() }) {
+		return true
+	}
+	return o.plan.hasAlternatives && o.quotasDeny()
 }
 
 // askAgain resets the items of a group to pending, for a retry that bypasses the cache.
