@@ -35,7 +35,8 @@ func QuotaGroupOf(entries []Entry, digests []string) (g QuotaGroup) {
 	return g
 }
 
-// FixedQuotaGroup returns the group of all descriptors that match the rule. ok is false if that depends on their values.
+// FixedQuotaGroup returns the group of all descriptors that match the rule. ok is false if that depends on their
+// values.
 func (r *Rule) FixedQuotaGroup() (g QuotaGroup, ok bool) {
 	var entries []Entry
 	for _, n := range r.node.path() {

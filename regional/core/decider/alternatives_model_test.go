@@ -20,7 +20,9 @@ descriptors:
   - key: model_name_override
     descriptors:
     - {key: bucket, quota_mode: true, rate_limit: {unit: hour, requests_per_unit: 5, quota: {standing_share: 1}}}
-    - {key: local, quota_mode: true, rate_limit: &local {unit: hour, requests_per_unit: 6, quota: {enforcement: local_first}}}
+    - key: local
+      quota_mode: true
+      rate_limit: &local {unit: hour, requests_per_unit: 6, quota: {enforcement: local_first}}
     - key: window
       quota_mode: true
       rate_limit: {unit: hour, requests_per_unit: 7, quota: {algorithm: fixed_window, enforcement: per_region}}

@@ -10,10 +10,9 @@ import (
 )
 
 // metadataOf returns dynamic metadata for the proxy's access log and filters. It has the fields of
-// envoyproxy/ratelimit: domain, hitsAddend, descriptors with their entries, and metadata, which is that of
-// all rules that admit, and passedBackends. In addition it says for each descriptor which rule decided and why, shadow rules
-// included, and how long to hold the request back for shaped limits. Envoy's own rate limit filter
-// cannot hold it back.
+// envoyproxy/ratelimit: domain, hitsAddend, descriptors with their entries, and metadata, which is that of all rules
+// that admit, and passedBackends. In addition it says for each descriptor which rule decided and why, shadow rules
+// included, and how long to hold the request back for shaped limits. Envoy's own rate limit filter cannot hold it back.
 func metadataOf(d *enforce.Decision, of *enforce.Request) *structpb.Struct {
 	list := &structpb.ListValue{}
 	admitting := &structpb.Struct{Fields: map[string]*structpb.Value{}}

@@ -126,7 +126,8 @@ func TestUnknownFieldsAreCountedAndLoggedOnce(t *testing.T) {
 	var log bytes.Buffer
 	var last atomic.Pointer[enforce.Request]
 	reg := prometheus.NewRegistry()
-	s, conn := start(t, Config{Decide: denyAndNote(&last), Logger: slog.New(slog.NewTextHandler(&log, nil)), Registerer: reg})
+	logger := slog.New(slog.NewTextHandler(&log, nil))
+	s, conn := start(t, Config{Decide: denyAndNote(&last), Logger: logger, Registerer: reg})
 	send := func(m *rls.RateLimitRequest) {
 		if _, err := rls.NewRateLimitServiceClient(conn).ShouldRateLimit(t.Context(), m); err != nil {
 			t.Fatal(err)

@@ -162,7 +162,8 @@ func (s *Server) Stop(ctx context.Context) {
 
 // toStatus turns an error into a status code. It is Unknown, as clients of envoyproxy/ratelimit expect, with these
 // exceptions: the caller has gone, the request was shed, it has too many descriptors or too large a cost, it has a
-// limit that envoyproxy/ratelimit could not count, either, its quota mode is invalid, or the caller may not give tokens back.
+// limit that envoyproxy/ratelimit could not count, either, its quota mode is invalid, or the caller may not give tokens
+// back.
 func toStatus(ctx context.Context, err error) error {
 	switch {
 	case ctx.Err() != nil:
