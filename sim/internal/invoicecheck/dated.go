@@ -53,6 +53,7 @@ func (a *Auditor) checkMerge(c *customerState, s *Step, before, after sheet, unp
 	}
 	c.timely -= refunds
 	c.uncover(refunds)
+	c.noteCovers(s)
 	refunded := before.owed() + booked - after.owed() + s.After.Running.Unplaced - unplaced
 	if refunded < 0 || refunded > refunds {
 		a.fail("Bill", c, "the merge of %+v has refunded %v instead of 0 to %v: %+v has become %+v",

@@ -39,7 +39,7 @@ func (a *Auditor) checkLate(c *customerState, s *Step, plain sheet, waiting int6
 			refunds -= charge.Net
 			unspent -= charge.Net
 			c.uncover(-charge.Net)
-		case charge.Net > 0 && charge.Made < s.After.Running.Start:
+		case s.isLate(charge):
 			v := c.coverOf(s, charge)
 			least += v.least
 			most += v.most
@@ -88,6 +88,23 @@ func (c *customerState) followTimely(s *Step, waiting int64) {
 			c.timely += charge.Net + refunded
 		case s.isOverdue(charge):
 			c.overdue += charge.Net
+		}
+	}
+}
+
+// isLate reports whether an entry is a charge that began before the running period.
+func (s *Step) isLate(charge Charge) bool {
+	return charge.Net > 0 && charge.Made < s.After.Running.Start
+}
+
+// noteCovers records the late charges of a step with a merge. The merged usage hides what is covered of them, so only
+// the most is known.
+func (c *customerState) noteCovers(s *Step) {
+	for _, charge := range s.Charges {
+		if s.isLate(charge) {
+			v := c.coverOf(s, charge)
+			v.least = 0
+			c.covers = append(c.covers, v)
 		}
 	}
 }

@@ -103,3 +103,15 @@ func TestARefundIsSubtractedFromOnlyOneLateCharge(t *testing.T) {
 		}
 	}
 }
+
+func TestALateChargeBesideAMergeMayUseWhatItsPeriodHadLeft(t *testing.T) {
+	c := entitledTo100()
+	s := Step{
+		Now: 26, Charges: []Charge{{Net: 50, Made: 15, Latest: 15}}, Merged: []Charge{{Net: -5, Made: 14}},
+		After: Statement{Closed: closedAt(70), Running: Period{Start: 20, End: 30, Limit: 100, Charged: 50}, Used: 20},
+	}
+	New(func(_, format string, args ...any) { t.Errorf(format, args...) }).checkSheet(c, &s, nil)
+	if have, want := c.coveredIn(20), (bounds{0, 30}); have != want {
+		t.Errorf("earlier periods cover %+v, want %+v", have, want)
+	}
+}
