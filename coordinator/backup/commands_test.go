@@ -14,6 +14,7 @@ func withVersion15Fields(events int) *Backup {
 		Window: rules.Window{Start: 1, End: 2}, Charged: quota.MaxTokens, ChargedCarry: 1e15, PaidCarry: 3,
 	}
 	running := budget.Running{Period: period, Calendar: 7}
+	running.Window = rules.Window{Start: period.End, End: 3}
 	period.Balance = -5
 	period.HasBalance = true
 	period.ClosedAs = "api|user=M\xfcller \"#calls"
