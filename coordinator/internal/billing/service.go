@@ -35,6 +35,9 @@ type Leader interface {
 	EditLimits(ctx context.Context, edit func(*ledger.Config) ledger.SetLimits) error
 	// Flush collects and commits the regions' usage for the given shards. It gives up on a region after FlushWithin.
 	Flush(ctx context.Context, lines usage.Set) error
+	// Announce waits until the connected regions have stored the committed changes of the given shards. It gives up
+	// after AnnounceWithin, or earlier if the caller's deadline is near.
+	Announce(ctx context.Context, lines usage.Set)
 	// Who returns the caller's display name.
 	Who(ctx context.Context) string
 	// Origin returns the record of a change that the caller makes now.
@@ -46,8 +49,11 @@ type Leader interface {
 // NotProven follows the name of a caller who has no certificate.
 const NotProven = " (not proven)"
 
-// FlushWithin is how long Leader.Flush waits for the regions.
-const FlushWithin = 1500 * time.Millisecond
+// FlushWithin and AnnounceWithin are how long Leader.Flush and Leader.Announce wait for the regions.
+const (
+	FlushWithin    = 1500 * time.Millisecond
+	AnnounceWithin = 2 * time.Second
+)
 
 // View is the leader's state. It is valid only during the callback that receives it.
 type View struct {

@@ -133,6 +133,8 @@ func (l billingLeader) EditLimits(ctx context.Context, edit func(*ledger.Config)
 
 func (l billingLeader) Flush(ctx context.Context, lines usage.Set) error { return l.flush(ctx, lines) }
 
+func (l billingLeader) Announce(ctx context.Context, lines usage.Set) { l.announce(ctx, lines) }
+
 func (l billingLeader) Who(ctx context.Context) string {
 	who, proven := l.who(ctx)
 	if !proven {

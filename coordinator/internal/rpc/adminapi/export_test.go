@@ -22,3 +22,8 @@ func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 func Flush(ctx context.Context, books rpc.Books, lines usage.Set) error {
 	return (&Service{cfg: Config{Books: books}}).flush(ctx, lines)
 }
+
+// Announce is announce for a service with these books.
+func Announce(ctx context.Context, books rpc.Books, lines usage.Set) {
+	(&Service{cfg: Config{Books: books}}).announce(ctx, lines)
+}
