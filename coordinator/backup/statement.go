@@ -20,6 +20,7 @@ import (
 //	newest=ID,SIZE,LIMIT,OVERAGE,NAME       OVERAGE is 0 or 1, and NAME is escaped as in the query of a URL
 //	largest=ID,SIZE,LIMIT,OVERAGE,NAME
 //	hold=FROM,UNTIL,TOKENS                  for each sum of holds
+//	hold=FROM,UNTIL,TOKENS,REGION           the same from version 16 on, with REGION escaped like NAME
 
 var errField = errors.New("unknown or malformed field")
 
@@ -38,9 +39,17 @@ func (a *Account) appendStatement(text []byte) []byte {
 	text = appendPlan(text, "newest", s.Newest)
 	text = appendPlan(text, "largest", s.Largest)
 	for _, h := range a.Holds {
-		text = fmt.Appendf(text, "hold=%d,%d,%d ", h.From, h.Until, h.Tokens)
+		text = appendHold(text, h)
 	}
 	return text
+}
+
+func appendHold(text []byte, h budget.Hold) []byte {
+	text = fmt.Appendf(text, "hold=%d,%d,%d", h.From, h.Until, h.Tokens)
+	if h.Region != "" {
+		text = append(text, ","+url.QueryEscape(h.Region)...)
+	}
+	return append(text, ' ')
 }
 
 func appendPlan(text []byte, field string, p *budget.Plan) []byte {
@@ -73,12 +82,23 @@ func (a *Account) readStatementField(name, values string) (err error) {
 		s.Largest, err = readPlan(fields)
 	case "hold":
 		var h budget.Hold
-		err = readNumbers(fields, (*int64)(&h.From), (*int64)(&h.Until), (*int64)(&h.Tokens))
+		h, err = readHold(fields)
 		a.Holds = append(a.Holds, h)
 	default:
 		return errField
 	}
 	return err
+}
+
+func readHold(fields []string) (h budget.Hold, err error) {
+	const numbers = 3
+	var regionErr error
+	if len(fields) == numbers+1 {
+		h.Region, regionErr = url.QueryUnescape(fields[numbers])
+		fields = fields[:numbers]
+	}
+	err = readNumbers(fields, (*int64)(&h.From), (*int64)(&h.Until), (*int64)(&h.Tokens))
+	return h, errors.Join(err, regionErr)
 }
 
 func readPlan(fields []string) (*budget.Plan, error) {

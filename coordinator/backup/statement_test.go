@@ -25,7 +25,7 @@ func TestStatementsAndHoldsSurviveTheFile(t *testing.T) {
 			Replaced: 11, ReplacedAt: 12, Forgiven: 13, Taken: 14,
 			Tiers: []budget.Tier{{Limit: 0, Used: 3}, {Limit: 150, Used: 4}},
 		},
-		Holds: []budget.Hold{{From: 20, Until: 21, Tokens: 6}, {From: 22, Until: 22, Tokens: -6}},
+		Holds: []budget.Hold{{From: 20, Until: 21, Tokens: 6}, {From: 22, Until: 22, Tokens: -6, Region: "eu, 1"}},
 	}
 	b := withAccounts()
 	b.Version = quota.NewestVersion

@@ -16,7 +16,7 @@ import (
 // at is when the hint was stored, on Redis's clock. Counted from then, the usage first falls after next, and is 0 after
 // lasts. If next is 0, it falls linearly.
 type storedHint struct {
-	used            quota.Tokens
+	used, held      quota.Tokens
 	lasts, next, at quota.Micros
 	terms           usage.Terms
 }
@@ -24,8 +24,13 @@ type storedHint struct {
 // How many numbers a stored hint has: without terms, with them, and with a billing period too.
 const plainHint, hintWithTerms, hintWithPeriod = 5, 10, 12
 
-// parseHint reads "era used lasts next at", and the terms that may follow. ok is false for any other text.
+// heldMark precedes usage.Hint.Held at the end of a stored hint, unless that is 0. It needs layout 5.
+const heldMark = "h"
+
+// parseHint reads "era used lasts next at", and the terms and the held amount that may follow. ok is false for any
+// other text. The scripts do not read the held amount, so a corrupt one counts as 0.
 func parseHint(text string) (h storedHint, ok bool) {
+	text, heldText, hasHeld := strings.Cut(text, heldMark)
 	_, text, found := strings.Cut(text, " ") // the script has compared the era
 	if !found {
 		return h, false
@@ -47,6 +52,10 @@ func parseHint(text string) (h storedHint, ok bool) {
 			Anchor: rules.Date(n[9]), Period: rules.Window{Start: quota.Micros(n[10]), End: quota.Micros(n[11])},
 		},
 	}
+	if hasHeld {
+		held, _ := strconv.ParseUint(heldText, 10, 63)
+		h.held = quota.Tokens(exact(int64(held)))
+	}
 	whole := count == plainHint || count == hintWithTerms || count == hintWithPeriod
 	return h, whole && n[5] <= 1
 }
@@ -64,6 +73,7 @@ func (h *storedHint) addTo(v *usage.Verdict, limit quota.Tokens, now quota.Micro
 	}
 	v.Age = age
 	v.Lasts = h.lasts - age
+	v.Held = bounded(v.Held + h.held)
 	booked := h.used
 	if h.next == 0 { // it falls evenly
 		booked = quota.Tokens(math.Ceil(float64(h.used) * float64(v.Lasts) / float64(h.lasts)))

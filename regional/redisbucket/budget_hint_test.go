@@ -22,6 +22,9 @@ func TestAnUnreadableHintCountsAsMissing(t *testing.T) {
 		{"a plain one is read", era + " 7" + forEver, 7},
 		{"one with terms is read", era + " 7" + forEver + " 0 0 0 0 20260131", 7},
 		{"one with a period is read", era + " 7" + forEver + " 0 0 0 0 20260131 1 2", 7},
+		{"one with holds is read", era + " 7" + forEver + "h5", 7},
+		{"one with a period and holds is read", era + " 7" + forEver + " 0 0 0 0 20260131 1 2h5", 7},
+		{"only its held amount is corrupt", era + " 7" + forEver + "hx", 7},
 		{"its era only begins like the line's", era + "1 7" + forEver, 0},
 		{"it has only an era", era + " ", 0},
 		{"it is cut short", era + " 7 9000000000000000", 0},
@@ -38,5 +41,21 @@ func TestAnUnreadableHintCountsAsMissing(t *testing.T) {
 			t.Errorf("%s: have %+v, want %d uncharged and 9 used", tc.reason, v, tc.booked)
 		}
 		book(t, lines)
+	}
+}
+
+func TestOnlyAHintWithHoldsLocksOlderAgentsOut(t *testing.T) {
+	t.Parallel()
+	s := openAt(t, shared.URL(), nil)
+	state(t, s)
+	for i, held := range []quota.Tokens{0, 5} {
+		hint := usage.Hint{Key: "a#day", Used: 7, Lasts: day, Next: day, Held: held}
+		answerWithHint(t, s.budgets, uint64(i+1), hint, func() {})
+		if isLocked := do(t, s, "HGET", s.names().state, "layout") == "5"; isLocked != (held > 0) {
+			t.Errorf("with %d held, the layout is 5: %t", held, isLocked)
+		}
+		if v := mustTake(t, s.Budgets(), usage.Check{Key: hint.Key})[0]; v.Used != 7 || v.Held != held {
+			t.Errorf("have %+v, want 7 used and %d held", v, held)
+		}
 	}
 }

@@ -307,13 +307,13 @@ func TestLinesRefuseANewerLayout(t *testing.T) {
 	s := openAt(t, shared.URL(), nil)
 	lines, ctx := s.Budgets(), t.Context()
 	giveTables(t, lines, 10)
-	do(t, s, "HSET", s.names().state, "layout", "5")
+	do(t, s, "HSET", s.names().state, "layout", "6")
 	_, takeErr := lines.Take(ctx, []usage.Check{spend("a#day", 1)})
 	_, reached, sealErr := lines.Seal(ctx, usage.All, usage.All, 1)
 	_, flushErr := lines.Flush(ctx, []usage.Flush{{WriteID: usage.WriteID{Series: 1, Number: 1}, Position: 1}})
 	applyErr := lines.Apply(ctx, []usage.Answer{{To: 1}})
 	for op, err := range map[string]error{"take": takeErr, "seal": sealErr, "flush": flushErr, "apply": applyErr} {
-		if !errors.Is(err, bucket.UnknownLayout("5")) || !errors.Is(err, enforce.ErrStoreDown) || reached != 0 {
+		if !errors.Is(err, bucket.UnknownLayout("6")) || !errors.Is(err, enforce.ErrStoreDown) || reached != 0 {
 			t.Errorf("%s: have %v", op, err)
 		}
 	}

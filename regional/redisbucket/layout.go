@@ -28,6 +28,9 @@ import (
 // Layout 4 adds holds and the ids of plans, for cluster version 15. An older agent would bill a hold, and discard an
 // entry with a plan as corrupt. The first of either raises the number, and all earlier data stays valid.
 //
+// Layout 5 adds the held amount to hints, for cluster version 16. An older agent would take such a hint for none, and
+// so for no usage. The first one raises the number, and all earlier data stays valid.
+//
 // Release 271c4cd is older than layout 1. Its state names no region, and its records are hashes. Its
 // configuration is kept. Its incarnation ends, as if the server had lost the buckets.
 

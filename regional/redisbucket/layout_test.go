@@ -84,7 +84,7 @@ func testNewerLayout(t *testing.T, url string) {
 	st, ctx := connected(t, running), t.Context()
 	take(t, running, of(st, ask("k", 4, share)))
 	stateKey := stateKeyOf(running, "k")
-	do(t, running, "HSET", stateKey, "layout", "5", "run", "of another server") // layout 1 would begin anew
+	do(t, running, "HSET", stateKey, "layout", "6", "run", "of another server") // layout 1 would begin anew
 	stored := func() [2]any {
 		return [2]any{do(t, running, "DUMP", stateKey), do(t, running, "DUMP", running.recordKey("k"))}
 	}
@@ -102,7 +102,7 @@ func testNewerLayout(t *testing.T, url string) {
 	for op, err := range map[string]error{
 		"state": runningErr, "the first state": startingErr, "renew": running.Renew(ctx, st.Incarnation, 6, st.Now+day, st.Now+day),
 	} {
-		if !errors.Is(err, bucket.UnknownLayout("5")) || !errors.Is(err, enforce.ErrStoreDown) {
+		if !errors.Is(err, bucket.UnknownLayout("6")) || !errors.Is(err, enforce.ErrStoreDown) {
 			t.Errorf("%s: have %v", op, err)
 		}
 	}

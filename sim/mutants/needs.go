@@ -34,6 +34,9 @@ var groupNeeds = map[*draw.Feature][]Mutant{
 
 // ownNeeds has what single mutants need besides, by the names that a sweep prints.
 var ownNeeds = map[string][]string{
+	"hold-waits-for-every-region": {"holds of a few seconds"},
+	"local-first-hold-waits":      {"holds of a few seconds", "local-first tariffs"},
+
 	"removed-override-empties-bystanders": {"routine edits beside bystanders"},
 
 	"credit-beside-a-growing-share":   {"edits of rules and weights"},

@@ -67,4 +67,73 @@ var statementMutants = []Mutant{{
 		Old:  "a.dropHolds(isOver)",
 		New:  "",
 	}},
+}, {
+	Name:   "hold-waits-for-every-region",
+	Breaks: "One silent region keeps the strict holds of all others from expiring.",
+	Edits: []Edit{{
+		File: "coordinator/core/budget/holds.go",
+		Old:  "return h.mayBeOf(region) && !a.limit",
+		New:  "return !a.limit",
+	}},
+}, {
+	Name:   "local-first-hold-waits",
+	Breaks: "The hold of a local-first budget does not expire while its region is silent.",
+	Edits: []Edit{{
+		File: "coordinator/core/budget/holds.go",
+		Old:  " && !a.limit.IsLocalFirstBudget()",
+		New:  "",
+	}},
+}, {
+	Name:   "holds-cause-a-refusal",
+	Breaks: "customer.refused comes while running calls hold the budget, and nothing is charged.",
+	Edits: []Edit{{
+		File: "coordinator/core/budget/account_hold.go",
+		Old:  "a.ifCharged(t, a.chosen, a.doubtfulAt(t))",
+		New:  "a.ifCharged(t, a.chosen, a.heldAt(t))",
+	}},
+}, {
+	Name:   "hint-hides-its-holds",
+	Breaks: "A denial that only booked holds cause says to retry when the period ends.",
+	Edits: []Edit{{
+		File: "coordinator/core/budget/account_hint.go",
+		Old:  "if len(a.holds) > 0 && t.version.tellsHoldsApart() {",
+		New:  "if false {",
+	}},
+	Test: Test{"regional/core/decider", "TestADenialThatOnlyHoldsCauseIsBrief"},
+}, {
+	Name:   "unbooked-holds-look-spent",
+	Breaks: "A denial that only the region's latest holds cause says to retry when the period ends.",
+	Edits: []Edit{{
+		File: "regional/core/allowance/lines_holds.go",
+		Old:  "sum = usage.Add(sum, holds.net)",
+		New:  "sum = min(sum, holds.net)",
+	}},
+	Test: Test{"regional/core/decider", "TestADenialThatOnlyHoldsCauseIsBrief"},
+}, {
+	Name:   "request-ignores-a-release",
+	Breaks: "A strict budget denies a call that fits, until the last settlement is booked.",
+	Edits: []Edit{{
+		File: "regional/core/allowance/reporter.go",
+		Old:  ", !v.Fits && needsRefunds(a, v):",
+		New:  ":",
+	}},
+	Test: Test{"regional/core/decider", "TestAStrictBudgetAdmitsTheCallRightAfterASettlement"},
+}, {
+	Name:   "refusal-outlasts-a-release",
+	Breaks: "A refusal that has missed a release denies the request once that is booked.",
+	Edits: []Edit{{
+		File: "regional/core/allowance/reporter_refusal.go",
+		Old:  "if !needsRefunds(a, v) {",
+		New:  "if true {",
+	}},
+	Test: Test{"regional/core/decider", "TestARefusalDoesNotOutlastTheReleaseThatItHasMissed"},
+}, {
+	Name:   "top-up-is-confirmed-early",
+	Breaks: "The API confirms a top-up before the regions know it, so the next call is denied.",
+	Edits: []Edit{{
+		File: "coordinator/internal/billing/customer_change.go",
+		Old:  "} else if givesMore(c, before, after) {",
+		New:  "} else if givesMore(c, before, after) && false {",
+	}},
+	Test: Test{"deployments/quoratetest", "TestTheCallAfterAConfirmedTopUpOrRaiseIsAdmitted"},
 }}

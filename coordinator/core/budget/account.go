@@ -197,7 +197,7 @@ func (a *account) digest(k quota.Key) uint64 {
 		h = digest("plan", int64(h), int64(a.planID))
 	}
 	for _, x := range a.holds {
-		h = digest("hold", int64(h), int64(x.From), int64(x.Until), int64(x.Tokens))
+		h = x.digest(h)
 	}
 	h = a.statement.digest(h)
 	if a.customer != nil {
@@ -281,6 +281,7 @@ type accountBehaviour interface {
 	leaveCalendar(t *accountContext, a *account)
 	endFreesUsage(a *account) bool
 	keepsStatements() bool
+	tellsHoldsApart() bool
 	withoutEstimates(t *accountContext, a *account, used quota.Tokens) quota.Tokens
 }
 

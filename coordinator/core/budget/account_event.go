@@ -165,15 +165,19 @@ func (a *account) refusalDedupKey(t *accountContext) uint64 {
 }
 
 // refuse records that a region denied a request. It emits an event only if limit and balance together lack what the
-// request needed, and not if the region merely ran out of allowance.
+// request needed, and not if the region merely ran out of allowance, or running calls hold the rest.
 func (a *account) refuse(t *accountContext, denied usage.Entry) []Event {
 	thresholdsWait := t.version.assumesPlan(t, a)
 	events := a.advanceWithPlan(t, denied)
 	if thresholdsWait { // a customer who was imported with nothing left is never charged
 		events = append(events, a.checkThresholds(t)...)
 	}
+	left := a.leftWithoutHolds(t)
+	if !t.version.tellsHoldsApart() {
+		left = a.leftAt(t)
+	}
 	next := a.refusalDedupKey(t)
-	if next == 0 || a.leftAt(t) >= denied.Net {
+	if next == 0 || left >= denied.Net {
 		return events
 	}
 	p, _ := a.gauge(t)

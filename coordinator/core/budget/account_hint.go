@@ -21,10 +21,14 @@ func (a *account) hint(t *accountContext, k quota.Key) usage.Hint {
 	a = a.rolledOver(t)
 	h := usage.Hint{Key: k, Terms: a.terms(t)}
 	h.Used = a.hintedUsage(t, h.Terms)
+	if len(a.holds) > 0 && t.version.tellsHoldsApart() {
+		h.Held = max(0, usage.Add(a.leftWithoutHolds(t), -a.leftAt(t)))
+	}
 	if h.Used <= 0 {
 		h.Used = 0
-		if a.isPrepaid() && a.limit.IsLocalFirstBudget() && a.customerOrZero().Record != nil {
-			h.Lasts = longest // so that a spent balance differs from a missing hint
+		admitsByBalance := a.isPrepaid() && a.limit.IsLocalFirstBudget() && a.customerOrZero().Record != nil
+		if admitsByBalance || h.Held > 0 {
+			h.Lasts = longest // so that a balance that is spent or held differs from a missing hint
 		}
 		return h
 	}

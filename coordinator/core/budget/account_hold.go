@@ -12,19 +12,31 @@ import (
 // and no period, invoice or threshold has it. The settlement releases it, and charges the actual cost. A hold whose
 // call has crashed expires (holds.go).
 //
-// An account keeps one sum for each time of expiry, and nothing of single reservations. Agents round these times, so
-// there are few.
+// An account keeps one sum for each region and time of expiry, and nothing of single reservations. Agents round these
+// times, so there are few.
 
-// Hold is the sum of the holds that expire between two Unix times, less their releases. It is negative if a release has
-// overtaken its hold.
+// Hold is the sum of a region's holds that expire between two Unix times, less their releases. It is negative if a
+// release has overtaken its hold.
 type Hold struct {
 	// From is Until, unless sums were merged.
 	From, Until quota.Micros
 	Tokens      quota.Tokens
+	// Region is where the calls were reserved, and so where they are settled. It is empty in a sum that began before
+	// cluster version 16, which can have the holds of any region.
+	Region string
 }
 
-// keptHolds bounds the sums of an account. They pile up only while a region is unreachable, so that none can expire.
+// keptHolds bounds the sums of an account for each region. They pile up only while they cannot expire (holds.go).
 const keptHolds = 16
+
+// tellsHoldsApart reports whether holds have a region, have a field in hints, and are left out of customer.refused.
+func (newestVersion) tellsHoldsApart() bool { return true }
+
+func (h Hold) mayBeOf(region string) bool { return h.Region == "" || h.Region == region }
+
+func (h Hold) digest(previous uint64) uint64 {
+	return digest("hold"+h.Region, int64(previous), int64(h.From), int64(h.Until), int64(h.Tokens))
+}
 
 func (h Hold) invalid() bool {
 	return h.From <= 0 || h.From > h.Until || usage.IsOutside(-quota.MaxTokens, h.Tokens)
@@ -36,40 +48,64 @@ func (a *account) hold(t *accountContext, e usage.Entry) []Event {
 	a.notePlan(t, e)
 	switch {
 	case e.Until != usage.OldestHolds:
-		a.addHold(e.Until, e.Net)
+		a.addHold(e.Region, e.Until, e.Net)
 		a.noteHeldLimit(t, e)
 	case e.Net < 0:
-		unreleased := a.releaseOldest(-e.Net)
+		unreleased := a.releaseOldest(e.Region, -e.Net)
 		if unreleased > 0 && !a.period.HasStatement { // the estimate may have been charged, before the upgrade
 			a.placeRefund(t, e.Made, unreleased)
 		}
 	case len(a.holds) > 0: // it undoes a release that was sent twice, and has taken the holds of other calls
-		a.addHold(a.holds[0].Until, e.Net)
+		oldest := a.holds[max(0, slices.IndexFunc(a.holds, func(h Hold) bool { return h.mayBeOf(e.Region) }))]
+		a.addHold(oldest.Region, oldest.Until, e.Net)
 	}
 	return events
 }
 
-func (a *account) addHold(until quota.Micros, net quota.Tokens) {
-	byUntil := func(h Hold, until quota.Micros) int { return cmp.Compare(h.Until, until) }
-	i, _ := slices.BinarySearchFunc(a.holds, until, byUntil)
-	if i == len(a.holds) || until < a.holds[i].From {
-		a.holds = slices.Insert(a.holds, i, Hold{From: until, Until: until})
+func (a *account) addHold(region string, until quota.Micros, net quota.Tokens) {
+	i := slices.IndexFunc(a.holds, func(h Hold) bool { return h.mayBeOf(region) && h.From <= until && until <= h.Until })
+	if i < 0 {
+		byUntil := func(h Hold, until quota.Micros) int { return cmp.Compare(h.Until, until) }
+		i, _ = slices.BinarySearchFunc(a.holds, until, byUntil)
+		a.holds = slices.Insert(a.holds, i, Hold{From: until, Until: until, Region: region})
 	}
 	a.holds[i].Tokens = usage.Add(a.holds[i].Tokens, net)
 	a.dropHolds(func(h Hold) bool { return h.Tokens == 0 })
-	if len(a.holds) > keptHolds {
-		a.holds[1].From = a.holds[0].From
-		a.holds[1].Tokens = usage.Add(max(0, a.holds[0].Tokens), max(0, a.holds[1].Tokens))
-		a.holds = a.holds[1:]
-	}
+	a.boundHolds(region)
 }
 
-// releaseOldest takes an amount off the holds that expire first, and returns the part that they lack.
-func (a *account) releaseOldest(amount quota.Tokens) (unreleased quota.Tokens) {
-	for i := range a.holds {
-		released := max(0, min(amount, a.holds[i].Tokens))
-		a.holds[i].Tokens -= released
-		amount -= released
+// boundHolds merges a region's two oldest sums, if it has more than keptHolds.
+func (a *account) boundHolds(region string) {
+	if len(a.holds) <= keptHolds {
+		return
+	}
+	var sums []int
+	for i, h := range a.holds {
+		if h.Region == region {
+			sums = append(sums, i)
+		}
+	}
+	if len(sums) <= keptHolds {
+		return
+	}
+	oldest := a.holds[sums[0]]
+	next := &a.holds[sums[1]]
+	next.From = oldest.From
+	next.Tokens = usage.Add(max(0, oldest.Tokens), max(0, next.Tokens))
+	a.holds = slices.Delete(a.holds, sums[0], sums[0]+1)
+}
+
+// releaseOldest takes an amount off the holds that expire first, and returns the part that they lack. It begins with
+// those of the region that releases it.
+func (a *account) releaseOldest(region string, amount quota.Tokens) (unreleased quota.Tokens) {
+	for _, own := range []bool{true, false} {
+		for i := range a.holds {
+			if h := &a.holds[i]; h.mayBeOf(region) == own {
+				released := max(0, min(amount, h.Tokens))
+				h.Tokens -= released
+				amount -= released
+			}
+		}
 	}
 	a.dropHolds(func(h Hold) bool { return h.Tokens == 0 })
 	return amount
@@ -111,9 +147,19 @@ func (a *account) doubtfulAt(t *accountContext) quota.Tokens {
 // withHolds returns the usage and the balance that the account would have now, if what is held were charged under a
 // plan.
 func (a *account) withHolds(t *accountContext, chosen quota.Tokens) (used, balance quota.Tokens) {
+	return a.ifCharged(t, chosen, a.heldAt(t))
+}
+
+// leftWithoutHolds is leftAt, if all running calls were settled at no cost.
+func (a *account) leftWithoutHolds(t *accountContext) quota.Tokens {
+	used, balance := a.ifCharged(t, a.chosen, a.doubtfulAt(t))
+	return leftOf(a.capacity().Burst, used, balance)
+}
+
+// ifCharged returns the usage and the balance that the account would have now, if an amount were charged under a plan.
+func (a *account) ifCharged(t *accountContext, chosen, held quota.Tokens) (used, balance quota.Tokens) {
 	used = a.usedAt(t)
 	balance = a.customerOrZero().Balance
-	held := a.heldAt(t)
 	if held == 0 {
 		return used, balance
 	}

@@ -27,8 +27,9 @@ type Command struct {
 	// Turn lists the shards to roll over: their accounts catch up with the last edit of the rules, and close ended
 	// periods.
 	Turn usage.Set
-	// Expire lists the shards whose expired holds are dropped. The leader sets it only when all regions have reported.
-	Expire usage.Set
+	// Expire lists the shards whose expired holds are dropped, except those that wait for a region in Awaited (holds.go).
+	Expire  usage.Set
+	Awaited []string
 	// Restored says that Now is the time of a backup, and that what was used since then is lost.
 	Restored bool
 	// Gaps are what Books.Gaps returned for that backup.
@@ -129,7 +130,7 @@ func (b *Books) Post(p Command) error {
 		b.publish() // a shard's events are sorted while they are in the processor's cache
 	}
 	for shard := range p.Expire.Each() {
-		b.expireHolds(shard)
+		b.expireHolds(shard, p.Awaited)
 	}
 	b.erasures.restoreBackup(p.Tombstones)
 	b.restorePositions(p.Positions)

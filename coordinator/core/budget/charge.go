@@ -24,6 +24,9 @@ func (newestVersion) chargeAll(b *Books, r *region, bk *Booking) []quota.Key {
 	absentSince := b.absences.since(r.name, b.now)
 	for _, refunds := range []bool{false, true} {
 		for _, e := range rest {
+			if b.behaviour.tellsHoldsApart() {
+				e.Region = r.name
+			}
 			if e.IsRefund() == refunds {
 				charged = b.chargeOne(charged, b.clamped(e), b.behaviour.began(b, e, absentSince))
 			}
@@ -144,9 +147,9 @@ func denialsOf(b *Books, r *region, entries []usage.Entry, wants []usage.Want) (
 		if a.refusalDedupKey(&b.accountContext) == 0 {
 			continue
 		}
-		left := a.leftAt(&b.accountContext)
+		left := a.leftWithoutHolds(&b.accountContext)
 		for _, e := range entries {
-			if e.Key == w.Key {
+			if e.Key == w.Key && !e.IsHold() {
 				left = usage.Add(left, -e.Net)
 			}
 		}

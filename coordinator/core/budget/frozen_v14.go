@@ -11,8 +11,8 @@ import (
 
 // Frozen: logs of cluster version 14 and older must keep their meaning.
 
-// version14 is the behaviour of cluster versions 13 and 14, as overrides of newestVersion (see version.go).
-type version14 struct{ newestVersion }
+// version14 is the behaviour of cluster versions 13 and 14, as overrides of version15 (see version.go).
+type version14 struct{ version15 }
 
 // numberBatch gives no numbers, so every mismatch of batch ids is a break.
 func (version14) numberBatch(*Books, *region, *Booking) {}

@@ -66,7 +66,7 @@ func (p *Planner) Tick(now, wall quota.Micros, b *Books) (post Command, ok bool)
 	post, _ = p.clock.command(now, wall, b)
 	at := max(post.Now, b.now)
 	post.Turn |= s.dueRollovers(b, at)
-	post.Expire = p.dueExpiries(now, at, b)
+	post.Expire, post.Awaited = p.dueExpiries(now, at, b)
 	post.Absences = append(p.absences(now, at, b), evictionLosses(b, s.forget, at)...)
 	post.Close = slices.Concat(s.close, s.forget)
 	post.Forget = s.forget

@@ -137,7 +137,7 @@ func (b *Books) merge(from quota.Key, a *account, to quota.Key, successor *accou
 	limit := b.anchoredLimit(to, anchorOf(record))
 	b.apply(to, successor, func() []Event {
 		for _, h := range holds {
-			successor.addHold(h.Until, h.Tokens)
+			successor.addHold(h.Region, h.Until, h.Tokens)
 		}
 		return successor.absorb(&b.accountContext, used, bought, limit)
 	})

@@ -12,7 +12,7 @@ import (
 // the books change their behaviour only when the replicated cluster version does. This file selects one implementation
 // of behaviour for each version, which keeps version checks out of the other files:
 //
-//	newestVersion ◄── version14 ◄── version12 ◄── … ◄── version4 ◄── version3
+//	newestVersion ◄── version15 ◄── version14 ◄── version12 ◄── … ◄── version4 ◄── version3
 //
 // The methods of newestVersion are declared next to their callers. Each older version embeds the next newer one, and
 // overrides what differs in its frozen_*.go. Those files serve only old logs, snapshots and backups.
@@ -68,8 +68,10 @@ type editBehaviour interface {
 
 func (c Config) behaviour() behaviour {
 	switch v := c.Cluster; {
-	case v >= quota.DefaultsVersion:
+	case v >= quota.SettlementVersion:
 		return newestVersion{}
+	case v == quota.DefaultsVersion:
+		return version15{}
 	case v >= quota.OutageVersion:
 		return version14{}
 	case v == quota.StrictVersion:
@@ -153,6 +155,9 @@ func (b *Books) keepsVersion(was Config) bool { return was.Cluster == b.cfg.Clus
 
 // Needs returns the minimum cluster version that supports every field set in the command.
 func (p *Command) Needs() quota.ClusterVersion {
+	if len(p.Awaited) > 0 || slices.ContainsFunc(p.Accounts, Account.hasHoldsOfRegions) {
+		return quota.SettlementVersion
+	}
 	if p.needsDefaults() {
 		return quota.DefaultsVersion
 	}
@@ -184,6 +189,10 @@ func (p *Command) Needs() quota.ClusterVersion {
 		return quota.CustomerVersion
 	}
 	return quota.BudgetVersion
+}
+
+func (a Account) hasHoldsOfRegions() bool {
+	return slices.ContainsFunc(a.Holds, func(h Hold) bool { return h.Region != "" })
 }
 
 func (p *Command) needsDefaults() bool {

@@ -20,6 +20,7 @@ func fromCommand(p budget.Command) *ledgerv1.Post {
 		Copies: each(p.Copies, fromWriteCopy), Released: each(p.Released, fromWriteID),
 		Tombstones: each(p.Tombstones, fromTombstone), AgentTimeUs: int64(p.AgentTime),
 		Positions: each(p.Positions, fromPosition), Events: each(p.Events, fromEvent), Expire: uint64(p.Expire),
+		Awaited: p.Awaited,
 	}
 }
 
@@ -36,7 +37,7 @@ func toCommand(m *ledgerv1.Post) budget.Command {
 		Gaps: each(m.GetGaps(), toGap), Copies: each(m.GetCopies(), toWriteCopy), Released: each(m.GetReleased(), toWriteID),
 		Tombstones: each(m.GetTombstones(), toTombstone), AgentTime: quota.Micros(m.GetAgentTimeUs()),
 		Positions: each(m.GetPositions(), toPosition), Events: each(m.GetEvents(), toEvent),
-		Expire: usage.Set(m.GetExpire()),
+		Expire: usage.Set(m.GetExpire()), Awaited: m.GetAwaited(),
 	}
 }
 

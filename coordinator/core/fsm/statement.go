@@ -57,11 +57,12 @@ func toTier(m *ledgerv1.Tier) budget.Tier {
 }
 
 func fromHold(h budget.Hold) *ledgerv1.Hold {
-	return &ledgerv1.Hold{FromUs: int64(h.From), UntilUs: int64(h.Until), Tokens: int64(h.Tokens)}
+	return &ledgerv1.Hold{FromUs: int64(h.From), UntilUs: int64(h.Until), Tokens: int64(h.Tokens), Region: h.Region}
 }
 
 func toHold(m *ledgerv1.Hold) budget.Hold {
 	return budget.Hold{
 		From: quota.Micros(m.GetFromUs()), Until: quota.Micros(m.GetUntilUs()), Tokens: quota.Tokens(m.GetTokens()),
+		Region: m.GetRegion(),
 	}
 }

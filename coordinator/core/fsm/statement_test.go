@@ -24,10 +24,17 @@ func TestStatementsAndHoldsSurviveTheSnapshot(t *testing.T) {
 			Replaced: 11, ReplacedAt: 12, Forgiven: 13, Taken: 14,
 			Tiers: []budget.Tier{{Limit: 0, Used: 3}, {Limit: 150, Used: 4}},
 		},
-		Holds: []budget.Hold{{From: 20, Until: 21, Tokens: 6}, {From: 22, Until: 22, Tokens: -6}},
+		Holds: []budget.Hold{{From: 20, Until: 21, Tokens: 6}, {From: 22, Until: 22, Tokens: -6, Region: "eu"}},
 	}}}
 	have, err := ReadSnapshot(bytes.NewReader(written(t, want)))
 	if err != nil || !reflect.DeepEqual(have.Books, want) {
 		t.Errorf("have %+v, %v\nwant %+v", have.Books, err, want)
+	}
+}
+
+func TestAnExpiryKeepsTheRegionsThatItAwaits(t *testing.T) {
+	want := budget.Command{Now: 9, Expire: 5, Awaited: []string{"eu", "us"}}
+	if have := toCommand(fromCommand(want)); have.Expire != want.Expire || !reflect.DeepEqual(have.Awaited, want.Awaited) {
+		t.Errorf("have %+v, want %+v", have, want)
 	}
 }

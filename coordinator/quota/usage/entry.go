@@ -44,6 +44,8 @@ type Entry struct {
 	// Mapped is what Chosen stands for under the current rules, or zero if that is Chosen itself. It is never sent or
 	// stored: the books derive it when they book the entry.
 	Mapped PlanLimit
+	// Region is the region that has reported the entry. The books set it, too, but only from cluster version 16 on.
+	Region string
 }
 
 // OldestHolds is the Until of a release that has no reservation to say when its hold expires.

@@ -162,6 +162,9 @@ type Hint struct {
 	Lasts, Next quota.Micros
 	// Terms are valid until the next hint. With them, Used less Terms.AbovePlan is the part of Terms.Total that is spent.
 	Terms Terms
+	// Held is how much more would be left without the holds of running calls, which Used and Terms.Balance count as
+	// spent. It is valid for Lasts, and 0 before cluster version 16.
+	Held quota.Tokens
 }
 
 // Answer answers the batch To of a line.

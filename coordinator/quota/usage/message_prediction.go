@@ -51,7 +51,7 @@ func (p *Prediction) covers(h *Hint) bool {
 	isFixedWindow := h.Next == h.Lasts
 	age := p.Lasts - h.Lasts
 	isSamePeriod := 0 <= age && age <= predictionLife
-	if !isFixedWindow || !isSamePeriod || h.Lasts < lastMinutes || h.Terms != p.Terms {
+	if !isFixedWindow || !isSamePeriod || h.Lasts < lastMinutes || h.Terms != p.Terms || h.Held > 0 {
 		return false
 	}
 	total := h.Terms.Total(p.Limit)

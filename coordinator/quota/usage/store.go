@@ -164,6 +164,12 @@ type Verdict struct {
 	AbovePlan quota.Tokens
 	// Refunded is the region's refunds that will lower Used, or raise the balance, when they are booked.
 	Refunded quota.Tokens
+	// Offset is what was subtracted from Used with LocalFirst: the region's refunds and releases, or AbovePlan if that is
+	// more.
+	Offset quota.Tokens
+	// Held is Hint.Held plus the region's unbooked holds, before the request. It includes the holds whose release is in
+	// Refunded or Offset. It is 0 unless ShowsHolds.
+	Held quota.Tokens
 	// Releasing is the part of a release that Used still includes, because its hold has left the open entries.
 	Releasing quota.Tokens
 	// Uncharged is the part of a late cost that was not charged.
@@ -181,6 +187,16 @@ func (v *Verdict) Spendable(limit quota.Tokens) quota.Tokens {
 		return v.Room
 	}
 	return v.Terms.Total(limit) - v.Used
+}
+
+// ShowsHolds reports whether a verdict must have Held: to explain a denial, or that of a dry run, which costs nothing.
+func (v *Verdict) ShowsHolds(a *Check) bool { return !v.Fits || a.Cost == 0 }
+
+// Returning returns how much more will be left once the region's refunds are booked and all holds are released, if the
+// running calls cost nothing.
+func (v *Verdict) Returning() quota.Tokens {
+	alreadySubtracted := max(0, v.Offset-v.AbovePlan)
+	return max(v.Held-alreadySubtracted, v.Refunded)
 }
 
 // NoteRelease sets Releasing, given by how much the call has changed the unbooked usage of a check's key.

@@ -135,9 +135,13 @@ func (ls *Lines) judge(
 	}
 	for i := range checks {
 		a := &checks[i]
-		v := ls.Lines[usage.ShardOf(a.Key)].Read(now, a, parts)
+		l := &ls.Lines[usage.ShardOf(a.Key)]
+		v := l.Read(now, a, parts)
 		hasHeadroom := !v.Crowded && usage.Add(earlier[a.Key], a.Need) <= v.Spendable(a.Limit)
 		v.Fits = a.IsUnchecked() || hasHeadroom
+		if v.ShowsHolds(a) {
+			v.Held = l.held(a.Key, &v)
+		}
 		verdicts[i] = v
 		fit = fit && v.Fits
 		if earlier != nil {

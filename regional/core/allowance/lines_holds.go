@@ -11,6 +11,26 @@ func holdKey(k quota.Key, number int64) quota.Key {
 	return k + usage.HoldMark + quota.Key(strconv.FormatInt(number, 10))
 }
 
+// held returns Verdict.Held for a verdict of Read.
+func (l *line) held(k quota.Key, v *usage.Verdict) quota.Tokens {
+	unbooked := usage.Add(l.Open.holdsOf(k), l.Sealed.holdsOf(k))
+	if hasHint := v.Lasts > 0; hasHint {
+		return usage.Add(unbooked, l.Hints[k].Held)
+	}
+	return unbooked
+}
+
+// holdsOf returns the sum of a key's holds in the entries.
+func (es *Entries) holdsOf(k quota.Key) (sum quota.Tokens) {
+	for number := int64(0); ; number++ {
+		holds, exists := es.ByKey[holdKey(k, number)]
+		if !exists {
+			return sum
+		}
+		sum = usage.Add(sum, holds.net)
+	}
+}
+
 // hold adds a hold or its release, and returns the change of the unbooked usage.
 func (es *Entries) hold(now quota.Micros, e usage.Entry, expires quota.Micros) quota.Tokens {
 	name := es.holdsFor(e)

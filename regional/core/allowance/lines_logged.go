@@ -13,10 +13,14 @@ func (ls *Lines) mayLog(checks []usage.Check, verdicts []usage.Verdict) bool {
 		if !a.MayLog || v.LocalFirst != a.LocalFirst || v.Next != v.Lasts {
 			return false
 		}
+		l := &ls.Lines[usage.ShardOf(a.Key)]
+		if l.Hints[a.Key].Held > 0 && v.Lasts > 0 {
+			return false
+		}
 		if mayHaveOwnPeriod := v.Terms != (usage.Terms{}); mayHaveOwnPeriod && v.Lasts == 0 {
 			return false
 		}
-		if e, ok := ls.Lines[usage.ShardOf(a.Key)].Open.ByKey[a.Key]; ok && !e.isLogged {
+		if e, ok := l.Open.ByKey[a.Key]; ok && !e.isLogged {
 			return false
 		}
 	}

@@ -11,7 +11,7 @@ import (
 // Refunding a charge that is already sealed or booked frees no allowance until the refund is booked, too (R2 in the
 // package comment). Meanwhile the line keeps the sum of such refunds. Say a customer has reserved their whole limit of
 // 1,000, and 900 are refunded. A local-first budget admits 900 again at once, even in a partition. A strict one only
-// shows them in Verdict.Refunded, which tells the caller that a denial will be brief. So does either kind for a
+// shows them in Verdict.Refunded, so that a request can wait until they are booked. So does either kind for a
 // refund of what a balance has paid.
 
 // refundKey identifies a key and the start of a period. Refunds of an earlier period free nothing.
@@ -52,7 +52,8 @@ func (l *line) countRefunds(now quota.Micros, a *usage.Check, v *usage.Verdict, 
 	refunded = min(refunded, usage.Add(booked, l.Sealed.ByKey[a.Key].unbookedAt(now, a.Expires)))
 	// What was used of a larger plan does not count against a balance, so refunding it frees nothing more.
 	refunded = max(refunded, v.AbovePlan)
-	v.Used -= min(refunded, quota.MaxTokens-v.Terms.Total(a.Limit))
+	v.Offset = min(refunded, quota.MaxTokens-v.Terms.Total(a.Limit))
+	v.Used -= v.Offset
 }
 
 // refundedToBalance returns the unbooked refunds that countRefunds does not cover otherwise, because a balance has paid

@@ -269,7 +269,7 @@ func (c *Reporter) scheduleFor(now quota.Micros, a *usage.Check, v *usage.Verdic
 		c.requestSweep(now, line)
 	case charged && a.Cost != 0:
 		c.requestRound(soon, line)
-	case !v.Fits && mayBeLeft(a, v) && !c.refused(now, a, v):
+	case !v.Fits && mayBeLeft(a, v) && !c.refused(now, a, v), !v.Fits && needsRefunds(a, v):
 		c.pendingDenials.add(a)
 		return c.wantAllowance(a, v)
 	case !v.Fits && c.recentDenials.shouldReport(now, a):

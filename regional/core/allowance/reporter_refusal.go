@@ -34,8 +34,17 @@ func (c *Reporter) wantAllowance(a *usage.Check, v *usage.Verdict) bool {
 	if !c.want(atOnce, w) {
 		return false
 	}
-	c.totals[a.Key] = max(c.totals[a.Key], v.Terms.Total(a.Limit))
+	if !needsRefunds(a, v) { // otherwise its refusal must not deny it once they are booked
+		c.totals[a.Key] = max(c.totals[a.Key], v.Terms.Total(a.Limit))
+	}
 	return true
+}
+
+// needsRefunds reports whether a check fits the limit only once the region's refunds and releases are booked. It waits
+// for the next round, whatever the leader has refused: a want can travel with a batch that was sealed before them.
+func needsRefunds(a *usage.Check, v *usage.Verdict) bool {
+	left := v.Terms.Total(a.Limit) - v.Used
+	return !a.CanNeverFit() && left < a.Need && a.Need <= left+v.Refunded
 }
 
 // refused reports whether a recent refusal also answers a check.

@@ -12,14 +12,14 @@ import (
 
 func TestTheCallAfterASettlement(t *testing.T) {
 	for name, tc := range map[string]struct {
-		key        string
-		hits       uint32
-		over, soon bool
+		key  string
+		hits uint32
+		over bool
 	}{
 		"local-first, and it fits":     {key: "local=ann", hits: 980},
 		"local-first, and it does not": {key: "local=ann", hits: 981, over: true},
-		"strict, and it will fit":      {key: "user=ann", hits: 980, over: true, soon: true},
-		"strict, and it will not":      {key: "user=ann", hits: 981, over: true},
+		"strict, and it fits":          {key: "user=ann", hits: 980},
+		"strict, and it does not":      {key: "user=ann", hits: 981, over: true},
 	} {
 		t.Run(name, func(t *testing.T) {
 			w := newWorldOf(t, countedRules)
@@ -27,27 +27,27 @@ func TestTheCallAfterASettlement(t *testing.T) {
 			w.want("the estimate", false, w.decide(600, d(tc.key)))
 			w.book()
 			w.settleReserved(tc.key, reserved, 600, 20)
-			if s := w.decide(tc.hits, d(tc.key)).Statuses[0]; s.Over != tc.over || (s.Retry == time.Second) != tc.soon {
+			if s := w.decide(tc.hits, d(tc.key)).Statuses[0]; s.Over != tc.over || s.Retry == time.Second {
 				t.Errorf("have over %v with a retry after %v", s.Over, s.Retry)
 			}
 		})
 	}
 }
 
-func TestARefundToABalanceMeansAShortWait(t *testing.T) {
+func TestARequestWaitsForARefundToABalance(t *testing.T) {
 	for kind, topUp := range map[string]uint64{"credit": 2000, "localcredit": 2000, "local": 1000, "strict": 1000} {
 		w := newAccountWorld(t, "costs: before")
 		w.amend(budget.Change{Key: keyOfKind(kind), ID: "order", TopUp: quota.Whole(topUp)})
 		settlement := w.reserve(1300, 0, d(kind+"=a"))
 		w.book()
-		if dec := w.decide(1800, d(kind+"=a")); dec.Retry < topUpGuess {
+		if dec := w.decide(1800, d(kind+"=a")); !dec.Over {
 			t.Errorf("%s: before the refund, have %+v", kind, dec)
 		}
 		w.mustAdmit(settlement)
 		if dec := w.decide(2100, d(kind+"=a")); dec.Retry < topUpGuess {
 			t.Errorf("%s: for more than the refund frees, have %+v", kind, dec)
 		}
-		if dec := w.decide(1800, d(kind+"=a")); dec.Retry > time.Second {
+		if dec := w.decide(1800, d(kind+"=a")); dec.Over {
 			t.Errorf("%s: after the refund, have %+v", kind, dec)
 		}
 	}

@@ -24,7 +24,8 @@ func (t *task) expectAllowance(it *item) coldstart.Prospect {
 }
 
 // budgetStatus returns the status of a budget that was checked. If the customer has used it up, Retry is the time until
-// enough is free again. If only this region's allowance is short, Retry is a guess of one second.
+// enough is free again. If only this region's allowance is short, or running calls hold the rest, Retry is a guess of
+// one second.
 func budgetStatus(it *item) enforce.Status {
 	if it.account.Terms != (usage.Terms{}) || it.limit != it.account.limit {
 		it.question = it.account.withTerms(it.question)
@@ -43,6 +44,9 @@ func budgetStatus(it *item) enforce.Status {
 	case it.over() && s.Reason == enforce.GlobalExhausted:
 		s.Retry = untilLeft(it, need(&it.ask))
 		s.Reset = s.Retry
+	case it.over() && s.Reason == enforce.QuotaHeld:
+		s.Retry = retryGuess
+		s.Reset = retryGuess
 	case it.over():
 		s.TooLarge = it.v.Holding != bucket.Denied && it.ask.Cost > it.v.Capacity.Burst+it.ask.Debt
 		s.Retry = retryGuess
@@ -110,7 +114,7 @@ const topUpGuess = time.Minute
 func neverFits(it *item) (s enforce.Status, ok bool) {
 	switch ac := it.account; {
 	case it.ask.Settle && !it.limit.Prepaid():
-	case !it.over() || ac.Coming || ac.refundsMeet(need(&it.ask)):
+	case !it.over() || ac.Coming || ac.mayFitSoon(need(&it.ask)):
 	case !ac.knowsTerms():
 	case it.limit.Prepaid() && ac.left() < need(&it.ask):
 		return enforce.Status{
@@ -141,6 +145,9 @@ func budgetReason(it *item) enforce.Reason {
 	case !it.over():
 		return enforce.WithinLease
 	case it.leftOfLimit() < max(1, need(&it.ask)) && !ac.Coming && ac.knowsTerms():
+		if ac.Held > 0 && ac.mayFitSoon(need(&it.ask)) {
+			return enforce.QuotaHeld
+		}
 		return enforce.GlobalExhausted
 	case ac.Withheld:
 		return enforce.RegionUnreachable
@@ -150,16 +157,16 @@ func budgetReason(it *item) enforce.Reason {
 	return enforce.CoordinatorUnreachable
 }
 
-// refundsMeet reports whether a need will fit once the region's refunds are booked.
-func (ac *account) refundsMeet(need quota.Tokens) bool {
-	return ac.Refunded > 0 && ac.left()+ac.Refunded >= max(1, need)
+// mayFitSoon reports whether a need can fit once the region's refunds are booked, and running calls are settled.
+func (ac *account) mayFitSoon(need quota.Tokens) bool {
+	return ac.Returning() > 0 && ac.left()+ac.Returning() >= max(1, need)
 }
 
 // untilLeft returns the time until a budget has need left. For a sliding window, it is the time until any usage
 // expires, which may free too little.
 func untilLeft(it *item, need quota.Tokens) time.Duration {
 	switch ac := it.account; {
-	case ac.refundsMeet(need):
+	case ac.mayFitSoon(need):
 		return retryGuess
 	case it.limit.Algorithm == rules.FixedWindow:
 		return it.untilRenewal(need)

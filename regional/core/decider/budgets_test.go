@@ -97,16 +97,20 @@ func newBudgetWorldWith(t *testing.T, serve func(*budgetWorld, *Config)) *budget
 // book runs rounds until all is booked.
 func (w *budgetWorld) book() {
 	for i := 0; i < 5 && !w.reporter.Settled(); i++ {
-		w.now += time.Millisecond
-		now := quota.MicrosOf(w.now)
-		round, _ := w.reporter.Begin(context.Background(), now)
-		round.Wall = w.wall()
-		if err := w.books.Post(w.planner.Receive(now, w.wall()-w.leaderLag, w.books, "eu", &round.Request)); err != nil {
-			w.t.Fatal(err)
-		}
-		resp := w.planner.Answer(now, w.books, "eu", &round.Request)
-		_ = w.reporter.End(context.Background(), now, &round, &resp)
+		w.round()
 	}
+}
+
+func (w *budgetWorld) round() {
+	w.now += time.Millisecond
+	now := quota.MicrosOf(w.now)
+	round, _ := w.reporter.Begin(context.Background(), now)
+	round.Wall = w.wall()
+	if err := w.books.Post(w.planner.Receive(now, w.wall()-w.leaderLag, w.books, "eu", &round.Request)); err != nil {
+		w.t.Fatal(err)
+	}
+	resp := w.planner.Answer(now, w.books, "eu", &round.Request)
+	_ = w.reporter.End(context.Background(), now, &round, &resp)
 }
 
 func (w *budgetWorld) wantUsed(k quota.Key, want int64) {

@@ -5,8 +5,10 @@ import (
 	"testing"
 	"time"
 
+	"github.com/quorate/quorate/coordinator/core/budget"
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/coordinator/quota/usage"
+	"github.com/quorate/quorate/regional/core/allowance"
 	"github.com/quorate/quorate/regional/enforce"
 )
 
@@ -88,6 +90,92 @@ func TestTheResponseToASettlementHasWhatIsLeft(t *testing.T) {
 			t.Errorf("reported %t: have %d remaining, want 900", isReported, have)
 		}
 	}
+}
+
+// Three calls reserve 900 of the 1,000 that a customer has, and each then costs 10 or its estimate.
+func TestADenialThatOnlyHoldsCauseIsBrief(t *testing.T) {
+	const monthly = "unit: month, quota: {algorithm: fixed_window, "
+	for name, tc := range map[string]struct {
+		limit string
+		topUp uint64
+	}{
+		"a plan":               {limit: "requests_per_unit: 1000, " + monthly},
+		"a plan and a balance": {limit: "requests_per_unit: 100, " + monthly, topUp: 900},
+		"a prepaid balance":    {limit: "quota: {prepaid: true, ", topUp: 1000},
+	} {
+		for _, enforcement := range []string{"strict", "local_first"} {
+			for _, isBooked := range []bool{false, true} {
+				t.Run(fmt.Sprint(name, ", ", enforcement, ", booked ", isBooked), func(t *testing.T) {
+					const doc = "{domain: api, descriptors: [{key: org, rate_limit: {%s enforcement: %s}}}]}"
+					w := newWorldOf(t, fmt.Sprintf(doc, tc.limit, enforcement))
+					if tc.topUp > 0 {
+						w.amend(budget.Change{Key: holdKey, ID: "order", TopUp: quota.Whole(tc.topUp)})
+					}
+					w.checkDenialsByHolds(isBooked)
+				})
+			}
+		}
+	}
+}
+
+func (w *budgetWorld) checkDenialsByHolds(isBooked bool) {
+	var settlements []enforce.Request
+	for _, actual := range []uint64{10, 300, 300} {
+		settlements = append(settlements, w.reserve(300, actual, d("org=a")))
+	}
+	wantHeld := func(hits uint32, want bool) {
+		w.t.Helper()
+		if isBooked {
+			w.book()
+		}
+		s := w.decide(hits, d("org=a")).Statuses[0]
+		isBrief := s.Retry == time.Second && !s.Never && !s.TooLarge
+		if !s.Over || (s.Reason == enforce.QuotaHeld) != want || isBrief != want {
+			w.t.Errorf("a cost of %d: have %+v", hits, s)
+		}
+	}
+	wantHeld(300, true)
+	wantHeld(1000, true)
+	wantHeld(1001, false)
+	w.mustAdmit(settlements[1])
+	wantHeld(700, true)
+	wantHeld(701, false)
+	w.mustAdmit(settlements[2])
+	w.mustAdmit(settlements[0])
+	wantHeld(391, false)
+	w.want("what is left", false, w.decide(390, d("org=a")))
+}
+
+func TestAStrictBudgetAdmitsTheCallRightAfterASettlement(t *testing.T) {
+	w := newHoldWorld(t, "enforcement: strict")
+	for range 4 {
+		settlement := w.reserve(240, 240, d("org=a"))
+		w.book()
+		w.mustAdmit(settlement)
+	}
+	w.wantHeld(0, 960)
+}
+
+// The batch that takes the request's want to the leader was sealed before the settlement, by another agent. That agent
+// then has the release booked, so this one does not see the hint that would end its refusal.
+func TestARefusalDoesNotOutlastTheReleaseThatItHasMissed(t *testing.T) {
+	w := newHoldWorld(t, "enforcement: strict")
+	settlement := w.reserve(900, 100, d("org=a"))
+	w.book()
+	w.lines.Seal(usage.All, usage.All, 77)
+	w.mustAdmit(settlement)
+	own := w.reporter
+	other := allowance.NewReporter(own.Config)
+	w.onAwait = func(quota.Key) error {
+		for _, reporter := range []*allowance.Reporter{own, other} {
+			w.reporter = reporter
+			w.reporter.Nudge(usage.All)
+			w.round()
+		}
+		w.reporter = own
+		return nil
+	}
+	w.want("the next call", false, w.decide(900, d("org=a")))
 }
 
 func TestOverageIsServedButLiftsNoRateLimit(t *testing.T) {

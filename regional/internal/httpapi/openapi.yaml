@@ -418,6 +418,7 @@ components:
         - cold_start
         - lease_empty
         - global_exhausted
+        - quota_held
         - region_unreachable
         - coordinator_unreachable
         - unknown_region

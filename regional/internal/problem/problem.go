@@ -74,6 +74,8 @@ func detail(reason enforce.Reason, retry int64) string {
 		return "this region's share of the limit is used up" + after
 	case enforce.GlobalExhausted:
 		return "the limit is used up" + after
+	case enforce.QuotaHeld:
+		return "running calls hold what is left of the budget" + after
 	case enforce.RegionUnreachable:
 		return "an unreachable region holds what is left of the limit" + after
 	case enforce.CoordinatorUnreachable:

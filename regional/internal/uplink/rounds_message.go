@@ -135,6 +135,7 @@ func (d *decoder) answers(all []*quoratev1.LineAnswer) (out []usage.Answer) {
 				Lasts: quota.Micros(d.within("lasts_us", h.GetLastsUs(), 0, quota.MaxTokens)),
 				Next:  quota.Micros(d.within("next_us", h.GetNextUs(), 0, quota.MaxTokens)),
 				Terms: d.terms(h.GetTerms()),
+				Held:  quota.Tokens(d.within("held_microtokens", h.GetHeldMicrotokens(), 0, quota.MaxTokens)),
 			})
 		}
 		out = append(out, a)

@@ -4,7 +4,8 @@
 -- A stored hint is "era used lasts next at". It was stored at the time at. Counted from then, the usage first falls
 -- after next, and is gone after lasts. The customer's terms may follow: "own limit burst balance anchor", and "start
 -- end" of their period. own is 1 for a custom limit, and anchor a billing date like 20260117. In this file these are
--- called customer, while terms are the ask's parameters and budget is a key's state, both from budget_take.lua.
+-- called customer, while terms are the ask's parameters and budget is a key's state, both from budget_take.lua. If
+-- running calls hold some of the budget, the hint ends with "h" and that amount, which only the agent reads.
 --
 -- Amounts are micro-tokens, and times microseconds. Names from prepended files: prelude.lua (MAX), region.lua or
 -- now.lua (now) and budget_line.lua (add).
@@ -12,7 +13,7 @@
 -- Returns a hint's booked usage now, and the customer's terms, if any. It returns nothing if the hint has expired or is
 -- corrupt. If next is 0, usage falls linearly: 100 that last 10 hours count as 60 after 4 hours.
 local function readHint(text)
-  local used, lasts, falls, at, rest = match(text, '^%d+ (%d+) (%d+) (%d+) (%d+)(.*)')
+  local used, lasts, falls, at, rest = match(text, '^%d+ (%d+) (%d+) (%d+) (%d+)([^h]*)')
   if not used then return end
   local customer = false
   if rest ~= '' then
@@ -36,7 +37,7 @@ end
 -- that usage falls with time. It is 0 for a customer with terms of their own.
 local function minHeadroom(text, limit)
   if text == '' then return limit end
-  local used, rest = match(text, '^%d+ (%d+) %d+ %d+ %d+(.?)')
+  local used, rest = match(text, '^%d+ (%d+) %d+ %d+ %d+([^h]?)')
   if rest ~= '' then return 0 end
   return limit - used - 1 -- readHint may round up
 end

@@ -3,7 +3,7 @@
 --
 --   era                             the line's era, in which alone the hint is valid
 --   serial                          the serial number of the line's open batch at the last write
---   used, lasts, falls, at, terms   the hint, as in budget_hint.lua
+--   used, lasts, falls, at, terms   the hint, as in budget_hint.lua; terms is all that follows at
 --   open, openAt                    the usage logged in that batch, and when it last changed
 --   chosen, first, latest           the plan and the request times of that usage, as in an entry (budget_entry.lua)
 --   sealed, sealedAt                the usage logged in the batch before it, if that was not booked yet
@@ -21,7 +21,7 @@ local LOG_PLAN, LOG_ITEM = '<dd', '<dddddddsI4c0' -- see logItem in budget_log.g
 -- raises an error for a corrupt total.
 local function readTotal(value, era, serial, hasSealedBatch)
   if not value or string.byte(value) ~= TOTAL_MARKER then
-    local hintEra, used, lasts, falls, at, terms = match(value or '', '^(%d+) (%d+) (%d+) (%d+) (%d+)([%d ]*)$')
+    local hintEra, used, lasts, falls, at, terms = match(value or '', '^(%d+) (%d+) (%d+) (%d+) (%d+)([%d h]*)$')
     if hintEra ~= era then used, lasts, falls, at, terms = 0, 0, 0, 0, '' end
     return used + 0, lasts + 0, falls + 0, at + 0, terms, 0, 0, 0, 0, 0, 0, 0, 0
   end

@@ -8,7 +8,7 @@ local apart = false -- whether the keys of a request may be on different servers
 local misplaced = false -- a function in a cluster: see place.lua
 
 -- The layouts that these scripts read and write, and their answer to data of another one: see layout.go.
-local LAYOUT, LAYOUT_2, LAYOUT_3, LAYOUT_4 = '1', '2', '3', '4'
+local LAYOUT, LAYOUT_2, LAYOUT_3, LAYOUT_4, LAYOUT_5 = '1', '2', '3', '4', '5'
 local function refuse(layout) return redis.error_reply('LAYOUT ' .. layout) end
 
 -- Where a line of budgets has its charge log and its view among its keys, and how many it has: see budget_line.lua.

@@ -4,7 +4,8 @@ local inc, session, deadline, config, hwm, layout, arrivedAt, sealedInto =
   unpack(call('HMGET', KEYS[1], 'inc', 'session', 'deadline', 'cfg', 'hwm', 'layout', 'node', 'of'))
 local refusal = misplaced and misplaced(arrivedAt, sealedInto)
 if refusal then return refusal end
-if layout and layout ~= LAYOUT_4 and layout ~= LAYOUT and layout ~= LAYOUT_2 and layout ~= LAYOUT_3 then
+if layout and layout ~= LAYOUT_5 and layout ~= LAYOUT_4 and layout ~= LAYOUT and layout ~= LAYOUT_2
+  and layout ~= LAYOUT_3 then
   return refuse(layout)
 end
 if inc ~= ARGV[1] then return { 0 } end

@@ -3,6 +3,7 @@ package company
 import (
 	"slices"
 
+	"github.com/quorate/quorate/coordinator/core/budget"
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/coordinator/quota/usage"
 	"github.com/quorate/quorate/regional/enforce"
@@ -61,11 +62,20 @@ func (c *Company) expireHolds(cust *customer) {
 	cust.holds = slices.DeleteFunc(cust.holds, func(h *hold) bool { return h.amount == 0 })
 }
 
-// readHold adds an entry of holds and releases to steps.
-func (c *Company) readHold(e usage.Entry, steps map[string]*invoicecheck.Step) {
+// tellsHoldsApart reports whether the cluster version has the books record the region of a hold, and leave holds out of
+// refusals.
+func (c *Company) tellsHoldsApart() bool {
+	return c.cluster.Ledger().Current().Cluster() >= quota.SettlementVersion
+}
+
+// readHold adds a region's entry of holds and releases to steps.
+func (c *Company) readHold(region string, e usage.Entry, steps map[string]*invoicecheck.Step) {
 	owner := c.audit.owners[e.Key]
 	s := steps[owner]
 	h := invoicecheck.Hold{Net: int64(e.Net), Until: int64(e.Until)}
+	if c.tellsHoldsApart() {
+		h.Region = region
+	}
 	if e.Until == usage.OldestHolds {
 		h.Until = 0
 	}
@@ -88,11 +98,24 @@ func (c *Company) readHold(e usage.Entry, steps map[string]*invoicecheck.Step) {
 }
 
 // readExpiry marks the steps of the customers whose overdue holds a command drops.
-func (c *Company) readExpiry(shards usage.Set, steps map[string]*invoicecheck.Step) {
+func (c *Company) readExpiry(p *budget.Command, steps map[string]*invoicecheck.Step) {
 	for _, owner := range regulars {
-		if shards.Has(usage.ShardOf(c.rules.account(owner))) {
+		if p.Expire.Has(usage.ShardOf(c.rules.account(owner))) {
 			c.report.Count("expiries of holds")
 			steps[owner].Expires = true
+			steps[owner].Awaited = p.Awaited
 		}
 	}
 }
+
+// Abandon has the first customer reserve some tokens in a region, by a client that crashes before it settles them.
+func (c *Company) Abandon(r Region, estimate uint64) {
+	c.serveCost(r, c.customers[0], estimate)
+	c.crashes[r.Name()]++
+}
+
+// Held returns what the books hold of the customer of Abandon.
+func (c *Company) Held() quota.Tokens { return c.books().Usage(c.rules.account(regulars[0])).Held }
+
+// HoldsWait reports whether a hold must outlast its time while its region is silent.
+func (c *Company) HoldsWait() bool { return !c.rules.localFirst }

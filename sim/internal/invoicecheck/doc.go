@@ -15,7 +15,8 @@
 //	Fund    A balance is top-ups, less what it has paid, plus what came back. An id counts once.
 //	Line    A period's charges are included as far as a book-keeper can seat them. The balance pays the rest while it
 //	        lasts, and only then is there overage. The period has the name of its largest plan.
-//	Hold    An estimate is held until it is released or expires, and reaches no period.
+//	Hold    An estimate is held until it is released or expires, and reaches no period. It waits for no region
+//	        but its own.
 //	Late    Late usage first uses, once, what its own periods had left. That part takes neither quota nor balance, and
 //	        its refund frees neither. It is held only if some of it may be from the running period.
 //	Tell    Each end of a period, each threshold and each refusal has one event, whose name survives a restore.

@@ -15,12 +15,36 @@ const (
 
 // holdState is the auditor's record of a customer's holds.
 type holdState struct {
-	// sums has the holds less their releases, by their time of expiry.
-	sums map[int64]bounds
+	// sums has the holds less their releases.
+	sums map[holdSum]bounds
 	// apart is the holds under former names.
 	apart int64
 	// mayBeMerged is set once the books may have merged sums. Their holds can then last longer.
 	mayBeMerged bool
+}
+
+// holdSum names the holds of one region with one time of expiry. region is as in Hold.
+type holdSum struct {
+	until  int64
+	region string
+}
+
+// byExpiry returns the sums of all regions together, by their time of expiry.
+func (h *holdState) byExpiry() map[int64]bounds {
+	all := map[int64]bounds{}
+	for name, sum := range h.sums {
+		all[name.until] = bounds{all[name.until].least + sum.least, all[name.until].most + sum.most}
+	}
+	return all
+}
+
+// denyingHeld returns the range of the part of Statement.Held that counts for the event of a refusal. That is late
+// usage in doubt, and the estimates of running calls only before cluster version 16.
+func (c *customerState) denyingHeld(s *Step) bounds {
+	if s.HoldsCauseRefusals {
+		return bounds{s.After.Held, s.After.Held}
+	}
+	return bounds{most: min(s.After.Held, c.mostInDoubt(s))}
 }
 
 // checkHeld checks that each hold counts until its time or its release, and that nothing else does but late usage that
@@ -29,8 +53,10 @@ func (a *Auditor) checkHeld(c *customerState, s *Step) {
 	h := &c.holds
 	h.follow(s)
 	want := bounds{most: c.mostInDoubt(s) + h.apart}
-	for until, sum := range h.sums {
+	for _, sum := range h.sums {
 		want.most += max(0, sum.most)
+	}
+	for until, sum := range h.byExpiry() {
 		if until > s.Now {
 			want.least += max(0, sum.least)
 		}
@@ -45,7 +71,7 @@ func (a *Auditor) checkHeld(c *customerState, s *Step) {
 
 func (h *holdState) follow(s *Step) {
 	if h.sums == nil {
-		h.sums = map[int64]bounds{}
+		h.sums = map[holdSum]bounds{}
 	}
 	for _, hold := range s.HoldsApart {
 		h.apart += max(hold.Net, -hold.Net)
@@ -54,30 +80,39 @@ func (h *holdState) follow(s *Step) {
 	for _, hold := range slices.SortedFunc(slices.Values(s.Holds), releasesLast) {
 		h.add(hold)
 	}
-	h.mayBeMerged = h.mayBeMerged || len(h.sums) > keptHolds
-	if !s.Expires {
-		return
+	h.mayBeMerged = h.mayBeMerged || len(h.byExpiry()) > keptHolds
+	if s.Expires {
+		h.expire(s)
 	}
-	maps.DeleteFunc(h.sums, func(until int64, _ bounds) bool { return until <= s.Now-expiresWithin })
-	for until, sum := range h.sums {
-		if until <= s.Now {
-			h.sums[until] = bounds{min(0, sum.least), max(0, sum.most)}
+}
+
+func (h *holdState) expire(s *Step) {
+	before := maps.Clone(h.sums)
+	for name, sum := range before {
+		_, mayBeOfAnyRegion := before[holdSum{until: name.until}]
+		isAwaited := slices.Contains(s.Awaited, name.region) || mayBeOfAnyRegion && len(s.Awaited) > 0
+		switch {
+		case name.until <= s.Now-expiresWithin && !(s.IsStrict && isAwaited):
+			delete(h.sums, name)
+		case name.until <= s.Now:
+			h.sums[name] = bounds{min(0, sum.least), max(0, sum.most)}
 		}
 	}
 }
 
 func (h *holdState) add(hold Hold) {
 	if hold.Until == 0 { // it can have changed any of them
-		for until, sum := range h.sums {
-			h.sums[until] = bounds{sum.least + min(0, hold.Net), sum.most + max(0, hold.Net)}
+		for name, sum := range h.sums {
+			h.sums[name] = bounds{sum.least + min(0, hold.Net), sum.most + max(0, hold.Net)}
 		}
 		return
 	}
-	sum := h.sums[hold.Until]
+	name := holdSum{hold.Until, hold.Region}
+	sum := h.sums[name]
 	sum.least += hold.Net
 	sum.most += hold.Net
-	h.sums[hold.Until] = sum
+	h.sums[name] = sum
 	if sum == (bounds{}) {
-		delete(h.sums, hold.Until)
+		delete(h.sums, name)
 	}
 }

@@ -5,6 +5,12 @@ import "testing"
 func TestAHoldCountsUntilItIsReleasedOrExpires(t *testing.T) {
 	const until = 100
 	hold := Hold{Net: 30, Until: until}
+	whileSilent := func(region, silent string, isStrict bool) Step {
+		return Step{
+			Now: until + expiresWithin, Holds: []Hold{{Net: 30, Until: until, Region: region}},
+			Expires: true, Awaited: []string{silent}, IsStrict: isStrict,
+		}
+	}
 	for name, tc := range map[string]struct {
 		step        Step
 		least, most int64
@@ -14,6 +20,11 @@ func TestAHoldCountsUntilItIsReleasedOrExpires(t *testing.T) {
 		"its release is listed first": {Step{Holds: []Hold{{Net: -30}, hold}}, 0, 30},
 		"it is due":                   {Step{Now: until, Holds: []Hold{hold}}, 0, 30},
 		"it has expired":              {Step{Now: until + expiresWithin, Holds: []Hold{hold}, Expires: true}, 0, 0},
+
+		"its own region is silent":       {whileSilent("eu", "eu", true), 0, 30},
+		"another region is silent":       {whileSilent("eu", "us", true), 0, 0},
+		"it may be of the silent region": {whileSilent("", "us", true), 0, 30},
+		"its budget is local-first":      {whileSilent("eu", "eu", false), 0, 0},
 	} {
 		for _, held := range []int64{0, 30} {
 			isBroken := false

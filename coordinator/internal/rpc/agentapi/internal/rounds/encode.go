@@ -45,7 +45,7 @@ func fromAnswers(all []usage.Answer) (out []*quoratev1.LineAnswer) {
 		for i, h := range a.Hints {
 			hints[i] = quoratev1.UsageHint{
 				Key: []byte(h.Key), UsedMicrotokens: int64(h.Used), LastsUs: int64(h.Lasts), NextUs: int64(h.Next),
-				Terms: fromTerms(h.Terms),
+				Terms: fromTerms(h.Terms), HeldMicrotokens: int64(h.Held),
 			}
 			m.Hints = append(m.Hints, &hints[i])
 		}

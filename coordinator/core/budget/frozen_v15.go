@@ -1,0 +1,10 @@
+package budget
+
+// Frozen: logs of cluster version 15 and older must keep their meaning.
+
+// version15 is the behaviour of cluster version 15, as overrides of newestVersion (see version.go).
+type version15 struct{ newestVersion }
+
+// tellsHoldsApart is false, so no hold expires while any region is silent. Agents of 0.13.0 cannot read a hint with the
+// held amount.
+func (version15) tellsHoldsApart() bool { return false }
