@@ -84,6 +84,7 @@ type budget struct {
 	Left    float64 `json:"left"`
 	Says    string  `json:"says"` // what is used and left, without a full stop
 	Prepaid bool    `json:"prepaid"`
+	Held    bool    `json:"held"` // running calls hold some of it
 }
 
 type region struct {
@@ -194,7 +195,7 @@ func (s *Server) state(w http.ResponseWriter, r *http.Request) {
 		k := c.GetKey()
 		out.Limit = &limit{key: keyFrom(k), Seconds: seconds(k), Rate: c.GetRatePerS(), Burst: c.GetBurst()}
 		if b := k.GetBudget(); b != nil {
-			out.Limit.Budget = &budget{spent(b), left(b), sayUse(b, ""), b.GetPrepaid()}
+			out.Limit.Budget = &budget{spent(b), left(b), sayUse(b, ""), b.GetPrepaid(), b.GetHeldMicrotokens() > 0}
 		}
 	}
 	charted := a.GetChart().GetRegions()

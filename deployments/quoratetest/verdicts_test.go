@@ -262,6 +262,10 @@ func (w verdicts) checkLimits() {
 	}
 	w.wantDenied(probe{region: "us", descriptor: "local=b", override: "2/hour"}, enforce.GlobalExhausted)
 	w.wantDenied(probe{region: "us", descriptor: "budget=b", override: "2/year"}, enforce.GlobalExhausted)
+	w.reserveAll(inUS("budget=busy"))
+	w.wantDenied(inUS("budget=busy"), enforce.QuotaHeld)
+	w.wantConsole("find", "budget=busy", "Denied")
+	w.wantAllUsed(inUS("budget=busy"))
 	w.wantDenied(inUS("zero=a"), enforce.ZeroLimit)
 	w.wantDenied(inUS("plan=Pro, org=c"), enforce.Unmatched)
 	w.wantConsole("find", "token=secret", "Denied")
@@ -270,6 +274,33 @@ func (w verdicts) checkLimits() {
 	w.wantConsole("find", "vip=other_secret", "Denied: no rule matches")
 	w.wantConsole("find", "org=a", "Denied ")
 	w.wantConsole("find", "org=idle", "Unknown: the rules need more keys")
+}
+
+// reserveAll reserves the whole of a budget of 4.
+func (w verdicts) reserveAll(p probe) {
+	key, value, _ := strings.Cut(p.descriptor, "=")
+	d := enforce.Descriptor{Entries: []rules.Entry{{Key: key, Value: value}}}
+	req := enforce.Request{Domain: "shop", Hits: 4, Reserves: true, Descriptors: []enforce.Descriptor{d}}
+	w.await(p, func() string {
+		decision, err := w.Region(p.region).Agent.Decide(w.t.Context(), req)
+		if err != nil || decision.Over {
+			return fmt.Sprint("the reservation is denied: ", decision.Statuses, err)
+		}
+		return ""
+	})
+}
+
+// wantAllUsed checks a key's row in `top` and in the console's list.
+func (w verdicts) wantAllUsed(p probe) {
+	w.await(p, func() string {
+		a, err := v1.NewAdminClient(w.conn).Activity(w.t.Context(), &v1.ActivityRequest{Limit: 100})
+		w.must(err)
+		isFull := func(k *v1.KeyActivity) bool { return k.GetDescriptor_() == p.descriptor && k.GetUsed() == 1 }
+		if !slices.ContainsFunc(a.GetKeys(), isFull) {
+			return fmt.Sprint("it is not listed as used up: ", a.GetKeys())
+		}
+		return ""
+	})
 }
 
 func (w verdicts) checkBlocks() {

@@ -167,6 +167,7 @@ function budget(limit, regions) {
 function exhausted(limit) {
   if (limit.shadow) return 'The quota is used up. Shadow mode admits further requests, and counts the overage.'
   if (limit.serves_overage) return 'The quota is used up. Further requests are served, and counted as overage.'
+  if (limit.budget.held) return 'Running calls hold what is left of the quota, until they are settled.'
   if (!limit.denied || limit.shadow_denied) return 'Nothing is left of the quota.' + shadowNote(limit)
   return 'The quota is exhausted, so every region denies requests.'
 }

@@ -10,6 +10,7 @@ import (
 // The reasons of agents that change the form of a verdict.
 const (
 	reasonExhausted     = "global_exhausted"
+	reasonHeld          = "quota_held"
 	reasonZeroLimit     = "zero_limit"
 	reasonBlocked       = "blocked"
 	reasonUnmatched     = "unmatched"
@@ -40,6 +41,10 @@ var reasons = map[string]reason{
 	reasonExhausted: {
 		now: "the limit is used up", then: "too little of the limit was left",
 		advice: "raise it for good with `quoratectl customers set --rate`, or for a while with `quoratectl limits set`",
+	},
+	reasonHeld: {
+		now: "running calls hold what is left", then: "running calls held what was left",
+		advice: "retry when they are settled, or reserve smaller estimates", dependsOnRequest: true,
 	},
 	"burst_exceeded": {
 		now: "a request costs more than the whole limit", then: "the request cost more than the whole limit",
@@ -106,6 +111,8 @@ func adviceFor(name string, l *quoratev1.ExplainedLimit, v *quoratev1.Verdict) s
 	switch {
 	case v.GetNoWait():
 		return "raise the limit's `cold_start_wait` above 0, or use `enforcement: local_first`"
+	case (name == reasonHeld || name == reasonExhausted) && len(l.GetHoldsAwait()) > 0:
+		return adviceDoctor
 	case name != reasonExhausted && name != reasonZeroLimit:
 	case v.GetOverride():
 		return "the caller chooses this limit"

@@ -79,6 +79,9 @@ func (x explanation) word() Answer {
 			answer.Notes = append(answer.Notes, describeShadowAgents(v))
 		}
 	}
+	if regions := answer.Limit.GetHoldsAwait(); len(regions) > 0 {
+		answer.Notes = append(answer.Notes, describeOverdueHolds(regions))
+	}
 	return answer
 }
 

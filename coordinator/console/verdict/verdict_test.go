@@ -314,3 +314,17 @@ func TestTheLimitThatDeniesDecides(t *testing.T) {
 		t.Errorf("have %v", have)
 	}
 }
+
+func TestADenialByOverdueHoldsNamesTheirRegion(t *testing.T) {
+	x := explained(&dryRun{}, denies("quota_held", time.Second))
+	monthly(0)(x)
+	const denial = "Denied in us: running calls hold what is left (rule shop/user); "
+	if a := Of(x, nil); a.Sentence != denial+"retry when they are settled, or reserve smaller estimates." {
+		t.Errorf("have %+v", a)
+	}
+	x.Limits[0].HoldsAwait = []string{"eu"}
+	a := Of(x, nil)
+	if a.Sentence != denial+adviceDoctor+"." || len(a.Notes) != 1 || !strings.Contains(a.Notes[0], "a report from eu,") {
+		t.Errorf("have %+v", a)
+	}
+}

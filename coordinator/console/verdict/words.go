@@ -128,3 +128,9 @@ func describeShadowAgents(v *quoratev1.Verdict) string {
 		"the verdict is that of the others."
 	return fmt.Sprintf(format, v.GetRegion(), v.GetShadowAgents(), v.GetAgents())
 }
+
+// describeOverdueHolds names the regions without which the estimates of crashed calls cannot expire.
+func describeOverdueHolds(regions []string) string {
+	return "Overdue holds cannot expire without a report from " + strings.Join(regions, ", ") +
+		", where their calls may have been settled."
+}

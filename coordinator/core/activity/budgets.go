@@ -62,12 +62,12 @@ func (e *entry) readBudget(books *budget.Books, set *rules.Set, regions []string
 	return true
 }
 
-// take notes what is booked of a budget.
+// take notes what is booked of a budget. Holds count as spent, because they deny requests alike.
 func (e *entry) take(set *rules.Set, u budget.Usage) {
-	limit, spent := u.Limit, u.Used
+	limit, spent := u.Limit, u.Used+u.Held-u.HeldOfBalance
 	r := u.Customer.Record
-	if r != nil && u.Counted.Prepaid() { // as thresholds see it
-		limit, spent = max(0, r.Funded), max(0, r.Funded-u.Customer.Balance)
+	if r != nil && u.Counted.Prepaid() { // its limit is the balance after the last top-up
+		limit, spent = max(0, r.Funded), max(0, r.Funded-u.Customer.Balance+u.Held)
 	}
 	if u.Counted.IsMeter() { // it has no limit to be near to
 		spent = 0

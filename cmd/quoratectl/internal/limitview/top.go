@@ -79,6 +79,8 @@ func (result TopList) Draw(w io.Writer) error {
 			used = k.Budget.Used.String() + " counted"
 		case k.Budget.ServesOverage && k.Budget.Left == 0:
 			used += " (in overage)"
+		case k.Budget.Held > 0:
+			used += fmt.Sprintf(" (%s held, %s left)", k.Budget.Held, k.Budget.Rounded().Left)
 		default:
 			used += fmt.Sprintf(" (%s left)", k.Budget.Rounded().Left)
 		}

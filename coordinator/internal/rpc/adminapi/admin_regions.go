@@ -3,6 +3,7 @@ package adminapi
 import (
 	"context"
 	"fmt"
+	"slices"
 
 	"github.com/quorate/quorate/coordinator/core/ledger"
 	"github.com/quorate/quorate/coordinator/internal/billing"
@@ -40,6 +41,10 @@ func (a adminService) ListRegions(
 		resp.ConfigVersion = v.Ledger.Current().Version
 		resp.RulesVersion = new(v.Ledger.Current().RulesVersion)
 		contacts := v.Term.Contacts(v.Now)
+		var holdsAwait []string
+		if books := v.Ledger.Books(); books != nil {
+			holdsAwait = v.Budgets.AnyHoldsAwait(v.Now, books)
+		}
 		for _, r := range v.Ledger.Regions() {
 			m := &quoratev1.Region{
 				Name: r.Name, Weight: weights[r.Name], HeardUs: -1, ConfigConfirmed: r.Confirmed, ConfigOffered: r.Offered,
@@ -47,6 +52,7 @@ func (a adminService) ListRegions(
 				Eviction: evictions[r.Name], UncountedPpm: uncounted[r.Name], Overloads: overloads[r.Name],
 				RedisServers: split[r.Name], ForeignRedis: foreign[r.Name], NeedsScan: needsScan[r.Name],
 				ShadowAgents: shadow[r.Name], NoPersistence: noPersistence[r.Name], FencedAgents: fenced[r.Name],
+				HasOverdueHolds: slices.Contains(holdsAwait, r.Name),
 			}
 			if confirmed := v.Ledger.Config(r.Confirmed); confirmed != nil {
 				m.RulesVersion = confirmed.RulesVersion

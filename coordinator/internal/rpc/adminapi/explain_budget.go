@@ -20,6 +20,7 @@ func explainBudget(v rpc.View, m *quoratev1.ExplainedLimit, b billing.Budget, fr
 	}
 	m.Budget = billing.BudgetUsage(b.Rule, u)
 	m.Away = fresh.MissingRegions(billingView(v))
+	m.HoldsAwait = v.Budgets.HoldsAwait(v.Now, v.Ledger.Books(), u.Key)
 	m.Rule = cmp.Or(m.GetBudget().GetRule(), u.Counted.Class())
 	m.LimitName = m.GetBudget().GetLimitName()
 	m.Algorithm = m.GetBudget().GetAlgorithm()

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/quorate/quorate/coordinator/core/activity"
+	"github.com/quorate/quorate/coordinator/core/budget"
 	"github.com/quorate/quorate/coordinator/core/ledger"
 	"github.com/quorate/quorate/coordinator/core/planner"
 	"github.com/quorate/quorate/coordinator/internal/rpc"
@@ -83,7 +84,7 @@ func (n *Node) View() rpc.View {
 	timing := quota.DefaultTiming()
 	return rpc.View{
 		Ledger: n.Ledger, Term: planner.NewTerm(n.Ledger.Term(), n.Ledger, timing),
-		Activity: activity.New(), Timing: timing,
+		Activity: activity.New(), Timing: timing, Budgets: budget.NewPlanner(),
 	}
 }
 
