@@ -157,7 +157,8 @@ func TestAStrictBudgetAdmitsTheCallRightAfterASettlement(t *testing.T) {
 }
 
 // The batch that takes the request's want to the leader was sealed before the settlement, by another agent. That agent
-// then has the release booked, so this one does not see the hint that would end its refusal.
+// then has the release booked, so this one does not see the hint that would end its refusal. The leader
+// has changed meanwhile, so the request must ask for its allowance again.
 func TestARefusalDoesNotOutlastTheReleaseThatItHasMissed(t *testing.T) {
 	w := newHoldWorld(t, "enforcement: strict")
 	settlement := w.reserve(900, 100, d("org=a"))
@@ -171,8 +172,10 @@ func TestARefusalDoesNotOutlastTheReleaseThatItHasMissed(t *testing.T) {
 			w.reporter = reporter
 			w.reporter.Nudge(usage.All)
 			w.round()
+			w.planner = budget.NewPlanner()
 		}
 		w.reporter = own
+		w.onAwait = func(quota.Key) error { w.book(); return nil }
 		return nil
 	}
 	w.want("the next call", false, w.decide(900, d("org=a")))
