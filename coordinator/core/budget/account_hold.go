@@ -47,6 +47,9 @@ func (a *account) hold(t *accountContext, e usage.Entry) []Event {
 	events := a.prepare(t, a.withoutOtherPlan(e))
 	a.notePlan(t, e)
 	switch {
+	case e.Until == usage.Forfeit && t.version.tellsHoldsApart():
+		a.forfeit(t, e)
+		return append(events, a.checkThresholds(t)...)
 	case e.Until != usage.OldestHolds:
 		a.addHold(e.Region, e.Until, e.Net)
 		a.noteHeldLimit(t, e)
@@ -60,6 +63,15 @@ func (a *account) hold(t *accountContext, e usage.Entry) []Event {
 		a.addHold(oldest.Region, oldest.Until, e.Net)
 	}
 	return events
+}
+
+// forfeit uses up a part of the limit without billing it. It takes at most what is left, and nothing of a later period.
+func (a *account) forfeit(t *accountContext, e usage.Entry) {
+	if a.hasPeriod() && e.Made < a.period.Start {
+		return
+	}
+	left := a.capacity().Burst - a.usedAt(t)
+	a.addUsage(t, max(0, min(e.Net, left)))
 }
 
 func (a *account) addHold(region string, until quota.Micros, net quota.Tokens) {

@@ -38,7 +38,7 @@ type Entry struct {
 	// entries.
 	Netted quota.Micros
 	// Until is 0 if Net is final costs. Otherwise Net is holds less their releases, and Until is the Unix time at which
-	// they expire, or OldestHolds.
+	// they expire, or OldestHolds or Forfeit.
 	Until quota.Micros
 
 	// Mapped is what Chosen stands for under the current rules, or zero if that is Chosen itself. It is never sent or
@@ -50,6 +50,10 @@ type Entry struct {
 
 // OldestHolds is the Until of a release that has no reservation to say when its hold expires.
 const OldestHolds = quota.Micros(1)
+
+// Forfeit is the Until of an amount that counts against the limit like a charge, but is never billed. It travels as a
+// hold, and needs cluster version 16.
+const Forfeit = quota.Micros(2)
 
 // PlanLimit is a customer's plan and its limit. An edit can leave that limit in doubt (plans.go).
 type PlanLimit struct {

@@ -4,17 +4,18 @@ import (
 	"context"
 
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/usage"
 )
 
 // A gateway may report costs after the work although its rules do not say so (spent.go). If a budget denied such a cost
 // for free, it would keep its last 300 for ever: each probe would pass, and each cost of 700 would be denied. So the
 // denial uses up those 300, and the next probe is denied.
 //
-// That is a guess, which must not cost the customer money. So the charge is checked like any other, and cannot exceed
-// the limit. It spares a customer with a balance, whose next requests would otherwise be paid from that balance. It
-// needs the store, because the in-memory fallback may not know the balance.
+// That is a guess, which must not cost the customer money. So the rest is forfeited, and reaches no invoice. That admits
+// nothing, so it needs no allowance. A customer with a balance is spared, because their next requests would be paid
+// from it. The store must answer, because the in-memory fallback may not know the balance.
 
-// useUpBudgets runs before the response. It charges what is left of each budget that was too small for a cost which
+// useUpBudgets runs before the response. It forfeits what is left of each budget that was too small for a cost which
 // may be spent.
 func (t *task) useUpBudgets(ctx context.Context) {
 	if t.req.Reserves || t.req.Waits || t.degraded || t.err != nil {
@@ -27,7 +28,7 @@ func (t *task) useUpBudgets(ctx context.Context) {
 	}
 }
 
-// restToUseUp returns what useUpBudgets charges to an item: all the whole hits that this region may spend.
+// restToUseUp returns what useUpBudgets takes of an item: all the whole hits that are left.
 func (it *item) restToUseUp() quota.Tokens {
 	if !it.budget || it.after || it.count.charged || !it.mayBeSpent() {
 		return 0
@@ -40,15 +41,20 @@ func (it *item) restToUseUp() quota.Tokens {
 	if !denies || it.ask.Cost <= ac.left() {
 		return 0
 	}
-	rest := min(ac.left(), ac.Spendable(ac.limit.Burst))
+	rest := ac.left()
 	return rest - rest%it.smallestCost()
 }
 
-// useUp charges the rest of a budget, unless another request has taken some of it meanwhile.
+// useUp forfeits the rest of a budget.
 func (t *task) useUp(ctx context.Context, it *item, rest quota.Tokens) {
 	ask := it.ask
 	ask.Cost = rest
 	ask.Debt = 0
+	ask.Settle = true
+	it.account.until = usage.Forfeit
+	if t.snap.Cluster < quota.SettlementVersion { // a hold is not billed either, but it expires
+		it.account.until = t.holdUntil(it.limit)
+	}
 	var s step
 	s.add(it, &ask)
 

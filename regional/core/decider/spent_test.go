@@ -169,6 +169,20 @@ var guesses = map[string]func(*testing.T) (*budgetWorld, func(uint32, ...enforce
 	},
 }
 
+func TestAGuessIsNeverBilledAndStopsTheNextProbe(t *testing.T) {
+	for _, kind := range []string{"strict", "local"} {
+		w, send := guesses["probes"](t)
+		w.want("a cost that fits", false, send(100, d(kind+"=a")))
+		w.want("a cost above the limit", true, send(5000, d(kind+"=a")))
+		w.want("the next probe", true, w.gateway(0, d(kind+"=a", 0)))
+		w.book()
+		w.wantStatus(w.gateway(0, d(kind+"=a", 0)), true, enforce.GlobalExhausted, 0)
+		if u := w.books.Usage(keyOfKind(kind)); u.Period().Charged != quota.Whole(100) || u.Used != quota.Whole(1000) {
+			t.Errorf("%s is charged %v, and has used %v", kind, u.Period().Charged, u.Used)
+		}
+	}
+}
+
 func TestAGuessIsNotBilledIfAnotherLimitDenies(t *testing.T) {
 	for guess, start := range guesses {
 		for _, kind := range accountKinds {
