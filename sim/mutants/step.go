@@ -17,7 +17,7 @@ var stepMutants = []Mutant{
 		Breaks: "A request charges its rates, then asks its budgets, and gives the rates back if these deny.",
 		Edits: []Edit{{
 			File: "regional/core/decider/budgets.go",
-			Old:  "	res, outcomes, err := t.e.callWithReporter(ctx, now, take)\n",
+			Old:  "	res, outcomes, err := call(ctx, now, take)\n",
 			New: `	rates := take
 	rates.Budgets = nil
 	rates.Asks = slices.Clone(take.Asks)
