@@ -281,6 +281,7 @@ type accountBehaviour interface {
 	leaveCalendar(t *accountContext, a *account)
 	endFreesUsage(a *account) bool
 	keepsStatements() bool
+	hasLargerUnnamedPlan(a *account, known *Plan) bool
 	tellsHoldsApart() bool
 	withoutEstimates(t *accountContext, a *account, used quota.Tokens) quota.Tokens
 }

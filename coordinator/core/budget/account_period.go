@@ -196,7 +196,7 @@ func (a *account) runningPeriod(t *accountContext) Period {
 	}
 	p.Shortened = p.Shortened || t.hasLost(p.Window)
 	p.Unplaced = a.unplacedAt(never)
-	return a.withStatement(p)
+	return a.withStatement(t, p)
 }
 
 // endedPeriod returns the running period with its final amounts, ready to be closed.

@@ -299,16 +299,23 @@ func (a *account) restated() *account {
 }
 
 // withStatement completes a copy of the running period.
-func (a *account) withStatement(p Period) Period {
+func (a *account) withStatement(t *accountContext, p Period) Period {
 	if !p.HasStatement {
 		return p
 	}
-	if plan := a.periodPlan(); plan != nil {
+	if plan := a.periodPlan(); plan != nil && !t.version.hasLargerUnnamedPlan(a, plan) {
 		p.Plan = plan.Name
 	}
 	p.Entitlement = a.highestEntitlement()
 	p.Included = max(0, min(p.TotalCharged().Sub(p.TotalPaid()).Tokens, a.includable()))
 	return p
+}
+
+// hasLargerUnnamedPlan reports whether the newest request has named only its limit, and that outranks a known plan. The
+// period then has that limit (periodLimit), so it must not bear the name of the smaller plan. Such a request comes from
+// a region whose rules have no counter yet, or from before cluster version 15.
+func (newestVersion) hasLargerUnnamedPlan(a *account, known *Plan) bool {
+	return a.planID == 0 && a.chosen > known.Limit && !known.ServesOverage
 }
 
 // keepIncluded makes what the running period has included so far final, whatever becomes of its limit. That limit

@@ -9,6 +9,7 @@ import (
 
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/coordinator/quota/usage"
+	"github.com/quorate/quorate/coordinator/rules"
 	"github.com/quorate/quorate/sim/check/bookkeeper"
 )
 
@@ -279,6 +280,40 @@ func TestAnUnusedPeriodThatMovesAfterTheUpgradeHasAStatement(t *testing.T) {
 		w.chargeNow(annsKey, tokens(20))
 		if p := w.books.Usage(annsKey).Period(); p.HasStatement != want {
 			t.Errorf("after %d under version 14: have %+v", usedBefore, p)
+		}
+	}
+}
+
+// Ann has used Free in this period. Then a request names only its limit, and finally one names Pro.
+func TestAPeriodDoesNotBearTheNameOfASmallerPlanThanItsOwn(t *testing.T) {
+	for reason, tc := range map[string]struct {
+		cluster quota.ClusterVersion
+		unnamed int
+		want    string
+	}{
+		"the limit is that of Pro":     {quota.NewestVersion, 252, ""},
+		"the limit is that of Free":    {quota.NewestVersion, 84, "free"},
+		"an old log keeps its meaning": {quota.DefaultsVersion, 252, "free"},
+	} {
+		w := newWorldAt(t, tc.cluster, 1, planRules(ofCalls, "free=84 pro=252"), "eu")
+		w.pass(quota.Second)
+		book := func(e usage.Entry) Period {
+			w.hand(e)
+			w.pass(quota.Second)
+			return w.books.Usage(e.Key).Period()
+		}
+		under := func(plan string) usage.Entry {
+			return new(w.check(5, rules.Entry{Key: "plan", Value: plan}, user("ann"))).Entry(tokens(5))
+		}
+		book(under("free"))
+		unnamed := under("pro")
+		unnamed.Plan = 0
+		unnamed.Chosen = tokens(tc.unnamed)
+		if p := book(unnamed); p.Plan != tc.want || p.Entitlement != unnamed.Chosen {
+			t.Errorf("%s: have the plan %q of %v, want %q of %d", reason, p.Plan, p.Entitlement, tc.want, tc.unnamed)
+		}
+		if p := book(under("pro")); p.Plan != "pro" {
+			t.Errorf("%s: after a request under Pro, the plan is %q", reason, p.Plan)
 		}
 	}
 }
