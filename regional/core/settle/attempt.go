@@ -7,6 +7,7 @@ import (
 	"encoding/binary"
 	"fmt"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/quorate/quorate/coordinator/quota"
@@ -127,11 +128,12 @@ func digest(text string) string {
 func contents(req enforce.Request) string {
 	var lines []string
 	for _, d := range req.Descriptors {
-		line := fmt.Appendf(nil, "%d %t %s", *d.Hits, d.Refund, d.Override)
+		line := fmt.Appendf(make([]byte, 0, 128), "%d %t %s", *d.Hits, d.Refund, d.Override)
 		for _, e := range slices.SortedFunc(slices.Values(d.Entries), func(a, b rules.Entry) int {
 			return cmp.Or(cmp.Compare(a.Key, b.Key), cmp.Compare(a.Value, b.Value))
 		}) {
-			line = fmt.Appendf(line, " %q=%q", e.Key, e.Value)
+			line = strconv.AppendQuote(append(line, ' '), e.Key)
+			line = strconv.AppendQuote(append(line, '='), e.Value)
 		}
 		lines = append(lines, string(line))
 	}

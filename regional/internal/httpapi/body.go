@@ -3,10 +3,8 @@ package httpapi
 import (
 	"bytes"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"io"
-	"maps"
 	"math"
 	"mime"
 	"net/http"
@@ -14,6 +12,8 @@ import (
 	"strconv"
 	"strings"
 	"time"
+
+	"github.com/tidwall/gjson"
 
 	"github.com/quorate/quorate/coordinator/rules"
 	"github.com/quorate/quorate/coordinator/rules/normal"
@@ -75,24 +75,29 @@ func parseCheckBody(body []byte) (query, error) {
 // object is a JSON object that is read field by field. It is stricter than json.Unmarshal, which takes null for nothing, ignores the case
 // of names and lets the last of two equal names win: each would count a request under other values than its caller means.
 type object struct {
-	fields map[string]json.RawMessage
+	fields map[string]gjson.Result
 	err    error // the first mistake; after it, all fields read as absent
 }
 
 // readObject reads a body that may have the known fields.
 func readObject(body []byte, known []string) *object {
 	o := &object{}
-	var raw json.RawMessage
-	body = bytes.TrimPrefix(body, []byte("\uFEFF")) // Windows saves files with a byte order mark
-	if err := json.Unmarshal(normal.JSON(body), &raw); err != nil {
-		o.fail("the body is not JSON: %w", err)
+	body = normal.JSON(bytes.TrimPrefix(body, []byte("\uFEFF"))) // Windows saves files with a byte order mark
+	if !json.Valid(body) {
+		o.fail("the body is not JSON: %w", json.Unmarshal(body, new(json.RawMessage)))
 		return o
 	}
-	o.fields = o.members("the body", raw)
-	for _, name := range slices.Sorted(maps.Keys(o.fields)) {
-		if !slices.Contains(known, name) {
-			o.fail("the body has an unknown field %.64q; valid fields are %s", name, strings.Join(known, ", "))
+	members := o.members("the body", gjson.ParseBytes(body))
+	if o.err != nil {
+		return o
+	}
+	o.fields = make(map[string]gjson.Result, len(members))
+	for _, m := range members {
+		if !slices.Contains(known, m.name) {
+			o.fail("the body has an unknown field %.64q; valid fields are %s", m.name, strings.Join(known, ", "))
+			break
 		}
+		o.fields[m.name] = m.value
 	}
 	return o
 }
@@ -109,69 +114,71 @@ func (o *object) failWith(err error) {
 	}
 }
 
-// members returns those of raw, which is valid JSON.
-func (o *object) members(where string, raw json.RawMessage) map[string]json.RawMessage {
-	d := json.NewDecoder(bytes.NewReader(raw))
-	if open, err := d.Token(); err != nil || open != json.Delim('{') {
-		o.fail("%s is %s: expected an object", where, kindOf(raw))
+type member struct {
+	name  string
+	value gjson.Result
+}
+
+// members returns those of an object, sorted by name.
+func (o *object) members(where string, v gjson.Result) (all []member) {
+	if !v.IsObject() {
+		o.fail("%s is %s: expected an object", where, kindOf(v))
 		return nil
 	}
-	all := map[string]json.RawMessage{}
-	for d.More() {
-		var value json.RawMessage
-		token, err := d.Token()
-		if err = errors.Join(err, d.Decode(&value)); err != nil {
-			o.fail("%s: %w", where, err)
+	for name, value := range v.ForEach {
+		all = append(all, member{textOf(name), value})
+	}
+	slices.SortFunc(all, func(a, b member) int { return strings.Compare(a.name, b.name) })
+	for i := 1; i < len(all); i++ {
+		if all[i].name == all[i-1].name {
+			o.fail("%s contains %.64q twice", where, all[i].name)
 			return nil
 		}
-		name, _ := token.(string)
-		if all[name] != nil {
-			o.fail("%s contains %.64q twice", where, name)
-			return nil
-		}
-		all[name] = value
 	}
 	return all
 }
 
 // kindOf names the type of a JSON value. Errors do not repeat values, because they may be secrets.
-func kindOf(raw json.RawMessage) string {
-	switch raw[0] {
-	case '{':
+func kindOf(v gjson.Result) string {
+	switch {
+	case v.IsObject():
 		return "an object"
-	case '[':
+	case v.IsArray():
 		return "a list"
-	case '"':
-		return "a string"
-	case 't', 'f':
+	case v.IsBool():
 		return "a boolean"
-	case 'n':
+	case v.Type == gjson.String:
+		return "a string"
+	case v.Type == gjson.Null:
 		return "null"
 	}
 	return "a number"
 }
 
-// text returns raw as a string, empty if it is absent.
-func (o *object) text(where string, raw json.RawMessage) (s string) {
-	if raw != nil && (raw[0] != '"' || json.Unmarshal(raw, &s) != nil) {
-		o.fail("%s is %s: expected a string", where, kindOf(raw))
+// textOf returns a JSON string. It is a copy, so that a value which is kept does not keep the whole body.
+func textOf(v gjson.Result) string { return strings.Clone(v.Str) }
+
+// text returns a string, empty if it is absent.
+func (o *object) text(where string, v gjson.Result) string {
+	if v.Exists() && v.Type != gjson.String {
+		o.fail("%s is %s: expected a string", where, kindOf(v))
 	}
-	return s
+	return textOf(v)
 }
 
 // number returns a field with a whole number, nil if it is absent.
 func (o *object) number(name string, maximum uint64) *uint64 {
-	raw := o.fields[name]
-	if raw == nil {
+	v := o.fields[name]
+	if !v.Exists() {
 		return nil
 	}
-	return new(o.whole(name, raw, maximum))
+	return new(o.whole(name, v, maximum))
 }
 
-// whole returns raw as a whole number.
-func (o *object) whole(where string, raw json.RawMessage, maximum uint64) uint64 {
-	n, err := strconv.ParseUint(string(raw), 10, 64)
-	if f, notFloat := strconv.ParseFloat(string(raw), 64); err != nil && notFloat == nil && f >= 0 && f < 1<<64 && f == math.Trunc(f) {
+// whole returns a whole number.
+func (o *object) whole(where string, v gjson.Result, maximum uint64) uint64 {
+	n, err := strconv.ParseUint(v.Raw, 10, 64)
+	if f := v.Num; err != nil && v.Type == gjson.Number && f >= 0 && f < 1<<64 && f == math.Trunc(f) {
 		n, err = uint64(f), nil // like 500.0, which many languages write
 	}
 	if err != nil || n > maximum {
@@ -181,11 +188,11 @@ func (o *object) whole(where string, raw json.RawMessage, maximum uint64) uint64
 }
 
 func (o *object) flag(name string) bool {
-	raw := o.fields[name]
-	if raw != nil && raw[0] != 't' && raw[0] != 'f' {
-		o.fail("%s is %s: expected true or false", name, kindOf(raw))
+	v := o.fields[name]
+	if v.Exists() && !v.IsBool() {
+		o.fail("%s is %s: expected true or false", name, kindOf(v))
 	}
-	return string(raw) == "true"
+	return v.Type == gjson.True
 }
 
 // request reads domain, descriptors and override.
@@ -194,14 +201,14 @@ func (o *object) request() enforce.Request {
 	if req.Domain == "" {
 		o.fail(`domain is missing; add "domain": "DOMAIN"`)
 	}
-	var list []json.RawMessage
-	if json.Unmarshal(o.fields["descriptors"], &list) != nil || len(list) == 0 {
+	list, _ := o.elements("descriptors")
+	if len(list) == 0 {
 		o.fail(`descriptors: expected a list of at least one object, like [{"user": "42"}]`)
 	}
 	entries := 0
 	overrides := o.overrides(len(list))
-	for i, raw := range list {
-		d := enforce.Descriptor{Entries: o.entries(fmt.Sprintf("descriptors[%d]", i), raw), Override: overrides[i]}
+	for i, v := range list {
+		d := enforce.Descriptor{Entries: o.entries("descriptors["+strconv.Itoa(i)+"]", v), Override: overrides[i]}
 		req.Descriptors, entries = append(req.Descriptors, d), entries+len(d.Entries)
 	}
 	if entries > maxEntries {
@@ -211,13 +218,16 @@ func (o *object) request() enforce.Request {
 }
 
 // entries reads one descriptor.
-func (o *object) entries(where string, raw json.RawMessage) (entries []rules.Entry) {
-	members := o.members(where, raw)
-	if len(members) == 0 || members[""] != nil {
+func (o *object) entries(where string, v gjson.Result) (entries []rules.Entry) {
+	members := o.members(where, v)
+	if len(members) == 0 || members[0].name == "" {
 		o.fail(`%s is empty or has an empty key: expected keys and values, like {"user": "42"}`, where)
 	}
-	for _, key := range slices.Sorted(maps.Keys(members)) {
-		entries = append(entries, rules.Entry{Key: key, Value: o.text(fmt.Sprintf("%s: the value of %.64q", where, key), members[key])})
+	for _, m := range members {
+		if m.value.Type != gjson.String {
+			o.fail("%s: the value of %.64q is %s: expected a string", where, m.name, kindOf(m.value))
+		}
+		entries = append(entries, rules.Entry{Key: m.name, Value: textOf(m.value)})
 	}
 	return entries
 }

@@ -1,9 +1,10 @@
 package httpapi
 
 import (
-	"encoding/json"
 	"fmt"
 	"slices"
+
+	"github.com/tidwall/gjson"
 
 	"github.com/quorate/quorate/coordinator/rules"
 	"github.com/quorate/quorate/regional/enforce"
@@ -51,13 +52,11 @@ func wrongLength(name string, length, descriptors int) error {
 }
 
 // elements returns those of a field, if it is a list.
-func (o *object) elements(name string) (list []json.RawMessage, isList bool) {
-	raw := o.fields[name]
-	if raw == nil || raw[0] != '[' {
-		return nil, false
+func (o *object) elements(name string) (list []gjson.Result, isList bool) {
+	if v := o.fields[name]; v.IsArray() {
+		return v.Array(), true
 	}
-	err := json.Unmarshal(raw, &list)
-	return list, err == nil
+	return nil, false
 }
 
 // costs reads a field with a whole number, or with a list of those.
@@ -70,8 +69,8 @@ func (o *object) costs(name string) costs {
 		return costs{}
 	}
 	c := costs{isList: true}
-	for i, raw := range list {
-		c.values = append(c.values, o.whole(fmt.Sprintf("%s[%d]", name, i), raw, enforce.MaxCost))
+	for i, v := range list {
+		c.values = append(c.values, o.whole(fmt.Sprintf("%s[%d]", name, i), v, enforce.MaxCost))
 	}
 	return c
 }
@@ -87,20 +86,20 @@ func (o *object) overrides(descriptors int) []rules.Override {
 		o.failWith(wrongLength("override", len(list), descriptors))
 		return all
 	}
-	for i, raw := range list {
-		if string(raw) != "null" {
-			all[i] = o.override(fmt.Sprintf("override[%d]", i), raw)
+	for i, v := range list {
+		if v.Type != gjson.Null {
+			all[i] = o.override(fmt.Sprintf("override[%d]", i), v)
 		}
 	}
 	return all
 }
 
-// override reads one override, which is zero if raw is absent.
-func (o *object) override(where string, raw json.RawMessage) rules.Override {
-	if raw == nil {
+// override reads one override, which is zero if it is absent.
+func (o *object) override(where string, v gjson.Result) rules.Override {
+	if !v.Exists() {
 		return rules.Override{}
 	}
-	limit, err := rules.ParseOverride(o.text(where, raw))
+	limit, err := rules.ParseOverride(o.text(where, v))
 	if err != nil {
 		o.fail("%s: %w", where, err)
 	}

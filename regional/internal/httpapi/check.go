@@ -41,10 +41,9 @@ type Allowed struct {
 
 func (cfg *Config) check(w http.ResponseWriter, r *http.Request) {
 	q, err := cfg.readCheck(r)
-	var reserved *reservation
 	if err == nil && q.reserve {
 		q.Reserves = true
-		reserved, err = newReservation(cfg.Region, cfg.Wall(), cfg.Conceal(q.Request))
+		err = cfg.checkReservable(q.Request)
 	}
 	if err != nil {
 		fail(w, err)
@@ -67,14 +66,8 @@ func (cfg *Config) check(w http.ResponseWriter, r *http.Request) {
 		problem.Write(w, p)
 	case q.body:
 		a := allowed(d)
-		if reserved != nil {
-			if d.Degraded {
-				reserved.ChargedBy = cfg.Agent
-			}
-			// The decision may have adopted new rules, which need a value that the earlier ones had concealed.
-			reserved.describe(cfg.Conceal(q.Request))
-			reserved.admitted(d, cfg.Wall())
-			a.Reservation = reserved.id()
+		if q.reserve {
+			a.Reservation = cfg.reservationID(q.Request, &d)
 		}
 		writeJSON(w, a)
 	default:

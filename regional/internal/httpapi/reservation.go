@@ -1,17 +1,9 @@
 package httpapi
 
 import (
-	"cmp"
-	"crypto/rand"
-	"encoding/base64"
-	"encoding/binary"
 	"encoding/json"
-	"errors"
 	"fmt"
-	"hash/crc32"
-	"math"
 	"slices"
-	"strings"
 
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/coordinator/rules"
@@ -19,23 +11,18 @@ import (
 	"github.com/quorate/quorate/regional/enforce"
 )
 
-// reservation is all that a settlement needs to know of its check. Its id is the reservation itself, encoded. So a check stores
-// nothing, a reservation that is never settled costs nothing, and any agent can read one.
-//
-// The id is not signed: only clients that may give any tokens back can settle. Ids that a release has issued stay readable in all
-// later ones.
+// reservation is a reservedCall as JSON, the payload of an id that is not packed.
 type reservation struct {
 	Nonce    string `json:"n"`
 	Region   string `json:"r"`
 	Estimate uint64 `json:"e"`
 	// Estimates has one for each descriptor if they differ, and is empty otherwise. It replaces Estimate.
 	Estimates []uint64 `json:"es,omitempty"`
-	// Waived, At, Accounts, HasFinal and IsAnchored are those of a settle.Reservation.
-	Waived     uint64            `json:"w,omitempty"`
-	At         quota.Micros      `json:"t,omitempty"`
-	Accounts   []enforce.Account `json:"a,omitzero"`
-	HasFinal   bool              `json:"f,omitempty"`
-	IsAnchored bool              `json:"m,omitempty"`
+	// Waived, At, Accounts and HasFinal are those of a settle.Reservation.
+	Waived   uint64            `json:"w,omitempty"`
+	At       quota.Micros      `json:"t,omitempty"`
+	Accounts []enforce.Account `json:"a,omitzero"`
+	HasFinal bool              `json:"f,omitempty"`
 	// ChargedBy is as in enforce.Request.
 	ChargedBy string `json:"c,omitempty"`
 	// Request has domain, descriptors and override, as the body of a check has them.
@@ -51,44 +38,16 @@ type entryDigest struct {
 	Digest string `json:"h,omitempty"`
 }
 
-const (
-	// reservationHead begins an id, and names its format.
-	reservationHead = "r1."
-	// listsHead begins an id with Estimates, so that an agent which would overlook them refuses it.
-	listsHead = "r2."
-	// digestsHead begins an id with Digests, for the same reason.
-	digestsHead = "r3."
-	// maxReservation bounds an id, so that it fits into a body or a URL.
-	maxReservation = 32 << 10
-)
-
-// errOtherRegion means that a reservation is not of this agent's region, which has none of its tokens and cannot know whether it is settled.
-var errOtherRegion = errors.New("the reservation belongs to another region")
-
-var errChanged = fmt.Errorf("%w: reservation: truncated or modified; send it exactly as /v1/check returned it",
-	ErrBadRequest)
-
-// newReservation returns the reservation for a check that is yet to be decided.
-func newReservation(region string, wall quota.Micros, req enforce.Request) (*reservation, error) {
-	estimates := costs{isList: true}
-	for _, d := range req.Descriptors {
-		estimates.values = append(estimates.values, *cmp.Or(d.Hits, new(uint64(1))))
+func (a *reservedCall) asJSON() *reservation {
+	r := &reservation{
+		Nonce: a.nonce, Region: a.region, Estimate: a.estimates.of(0), ChargedBy: a.chargedBy,
+		Waived: a.Waived, At: a.At, Accounts: a.Accounts, HasFinal: a.HasFinal,
 	}
-	r := &reservation{Nonce: rand.Text(), Region: region, Estimate: estimates.of(0)}
-	r.Waived = math.MaxUint64 // so that the id has its whole length
-	r.HasFinal = true
-	r.IsAnchored = true
-	r.At = wall
-	r.describe(req)
-	if estimates.differ() {
-		r.Estimates = estimates.values
+	r.describe(a.check)
+	if a.estimates.differ() {
+		r.Estimates = a.estimates.values
 	}
-	if n := len(r.id()); n > maxReservation {
-		return nil, fmt.Errorf("%w: the reservation would be %d bytes, at most %d are allowed: "+
-			"send shorter values, or settle with an Idempotency-Key",
-			ErrBadRequest, n, maxReservation)
-	}
-	return r, nil
+	return r
 }
 
 // describe sets Request and Digests.
@@ -101,10 +60,11 @@ func (r *reservation) describe(req enforce.Request) {
 		}
 		descriptors = append(descriptors, values)
 	}
-	fields := map[string]any{"domain": req.Domain, "descriptors": descriptors}
-	if override := overrideField(req.Descriptors); override != nil {
-		fields["override"] = override
-	}
+	fields := struct {
+		Descriptors []map[string]string `json:"descriptors"`
+		Domain      string              `json:"domain"`
+		Override    any                 `json:"override,omitempty"`
+	}{descriptors, req.Domain, overrideField(req.Descriptors)}
 	r.Digests = digestsOf(req.Descriptors)
 	r.Request, _ = json.Marshal(fields) // it has only text
 }
@@ -122,7 +82,7 @@ func digestsOf(descriptors []enforce.Descriptor) (all [][]entryDigest) {
 	return all
 }
 
-// restoreDigests gives the descriptors of a settlement their digests, and their entries the order that goes with them.
+// restoreDigests gives the descriptors of its check their digests, and their entries the order that goes with them.
 func (r *reservation) restoreDigests(descriptors []enforce.Descriptor) error {
 	if len(r.Digests) > len(descriptors) {
 		return errChanged
@@ -163,20 +123,6 @@ func overrideField(descriptors []enforce.Descriptor) any {
 	return list[0]
 }
 
-// admitted notes what d has charged. An id that has no room for its accounts goes by the rules when it is settled.
-func (r *reservation) admitted(d enforce.Decision, wall quota.Micros) {
-	charged := settle.Reserve(&d, wall)
-	r.Waived = charged.Waived
-	r.At = charged.At
-	r.Accounts = charged.Accounts
-	r.HasFinal = charged.HasFinal
-	r.IsAnchored = charged.IsAnchored
-	if len(r.id()) > maxReservation {
-		r.Accounts = nil
-		r.ChargedBy = ""
-	}
-}
-
 func (r *reservation) id() string {
 	b, _ := json.Marshal(r) // it has only text, numbers and valid JSON
 	head := reservationHead
@@ -186,46 +132,34 @@ func (r *reservation) id() string {
 	case len(r.Estimates) > 0:
 		head = listsHead
 	}
-	return head + base64.RawURLEncoding.EncodeToString(binary.BigEndian.AppendUint32(b, crc32.ChecksumIEEE(b)))
+	return seal(head, b)
 }
 
 func parseReservation(id string) (*reservation, error) {
-	name, text, _ := strings.Cut(id, ".")
-	ok := slices.Contains([]string{reservationHead, listsHead, digestsHead}, name+".")
-	b, err := base64.RawURLEncoding.DecodeString(text)
-	r, n := new(reservation), len(b)-crc32.Size
-	if !ok || err != nil || n < 0 || crc32.ChecksumIEEE(b[:n]) != binary.BigEndian.Uint32(b[n:]) || json.Unmarshal(b[:n], r) != nil {
+	payload, err := unseal(id)
+	head := id[:min(len(id), len(reservationHead))]
+	isKnown := head == reservationHead || head == listsHead || head == digestsHead
+	r := new(reservation)
+	if !isKnown || err != nil || json.Unmarshal(payload, r) != nil {
 		return nil, errChanged
 	}
 	return r, nil
 }
 
-// settlement returns the request that corrects the reservation to the actual cost. A descriptor that was not charged
-// costs nothing in it.
-func (r *reservation) settlement(actual costs) (enforce.Request, error) {
+// reservedCall is the inverse of asJSON. The result has its region even with an error.
+func (r *reservation) reservedCall() (*reservedCall, error) {
 	o := readObject(r.Request, checkFields)
-	req := o.request()
+	a := &reservedCall{nonce: r.Nonce, region: r.Region, check: o.request(), chargedBy: r.ChargedBy}
 	if o.err != nil {
-		return req, fmt.Errorf("reservation: %w", o.err)
+		return a, fmt.Errorf("reservation: %w", o.err)
 	}
-	estimate := oneCost(r.Estimate)
+	a.Reservation = settle.Reservation{Waived: r.Waived, At: r.At, Accounts: r.Accounts, HasFinal: r.HasFinal}
+	a.estimates = oneCost(r.Estimate)
 	if len(r.Estimates) > 0 {
-		estimate = costs{values: r.Estimates, isList: true}
+		a.estimates = costs{values: r.Estimates, isList: true}
 	}
-	for i, hits := range estimate.values { // 0.12.0 took larger estimates, and charged this much
-		estimate.values[i] = min(hits, enforce.MaxCost)
+	for i, hits := range a.estimates.values { // 0.12.0 took larger estimates, and charged this much
+		a.estimates.values[i] = min(hits, enforce.MaxCost)
 	}
-	req, err := settlementOf(req, estimate, actual)
-	if err != nil {
-		return req, err
-	}
-	if err := r.restoreDigests(req.Descriptors); err != nil {
-		return req, err
-	}
-	settle.Reservation{Waived: r.Waived, At: r.At, Accounts: r.Accounts, HasFinal: r.HasFinal}.Complete(&req)
-	req.ChargedBy = r.ChargedBy
-	if err := req.CheckAccounts(); err != nil || r.At < 0 || r.At > quota.Micros(quota.MaxTokens) {
-		return req, errChanged
-	}
-	return req, nil
+	return a, r.restoreDigests(a.check.Descriptors)
 }

@@ -63,8 +63,8 @@ func (cfg *Config) parseSettleBody(body []byte) (s settlement, err error) {
 	if !actual.given() {
 		o.fail("actual is missing; set it to the actual cost of the request")
 	}
-	if raw := o.fields["reservation"]; raw != nil {
-		id := o.text("reservation", raw)
+	if v := o.fields["reservation"]; v.Exists() {
+		id := o.text("reservation", v)
 		if len(o.fields) > 2 {
 			o.fail("a reservation already identifies the request: send only reservation and actual")
 		}
@@ -129,15 +129,15 @@ func (cfg *Config) parseSettleQuery(raw string, from *sources) (s settlement, er
 
 // reserved returns the settlement of a reservation.
 func (cfg *Config) reserved(id string, actual costs) (s settlement, err error) {
-	r, err := parseReservation(id)
+	r, err := parseReservedCall(id)
+	if r != nil && r.region != cfg.Region {
+		return s, fmt.Errorf("%w: settle it at an agent in %.128q; this one is in %q", errOtherRegion, r.region, cfg.Region)
+	}
 	if err != nil {
 		return s, err
 	}
-	if r.Region != cfg.Region {
-		return s, fmt.Errorf("%w: settle it at an agent in %.128q; this one is in %q", errOtherRegion, r.Region, cfg.Region)
-	}
 	s.Request, err = r.settlement(actual)
-	s.id = settle.ReservationID(r.Nonce, r.IsAnchored)
+	s.id = settle.ReservationID(r.nonce, r.IsAnchored)
 	return s, err
 }
 
