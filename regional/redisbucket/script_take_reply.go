@@ -55,23 +55,25 @@ func (r *takeReply) capacity() quota.Capacity {
 // expect marks the reply as malformed unless ok.
 func (r *takeReply) expect(ok bool) { r.misfit = r.misfit || !ok }
 
-// The encodings of a bucket's balance. The fast path of take.lua uses the first two, which are shorter.
+// The encodings of a bucket's balance. The fast path of take.lua uses all but formGeneral, and they are shorter.
 const (
 	formOnShare = 1 + iota
 	formOnLease
 	formGeneral
+	formMissing
 )
 
 // unreadable is the holding of a bucket whose record cannot be read. It does not leave this package.
 const unreadable bucket.Holding = 32
 
-// balance reads one bucket. The short encodings omit Missing, which only a refund needs.
+// balance reads one bucket. The short encodings have Missing only for a refund, which alone needs it.
 func (r *takeReply) balance(st *bucket.Standing) bucket.Balance {
 	form := r.next()
 	b := bucket.Balance{Level: r.tokens(), Unspent: r.micros()}
 	switch form {
-	case formOnShare:
+	case formOnShare, formMissing:
 		b.Holding, b.Capacity = bucket.OnStanding, st.Capacity
+		b.Missing = form == formMissing
 	case formOnLease:
 		b.Holding, b.Capacity, b.Epoch = bucket.OnLease, r.capacity(), quota.Epoch(r.next())
 	case formGeneral:

@@ -11,6 +11,13 @@ import (
 	"github.com/quorate/quorate/regional/bucket"
 )
 
+func settling(cost quota.Tokens) func(*bucket.Ask) {
+	return func(a *bucket.Ask) {
+		a.Settle = true
+		a.Cost = cost
+	}
+}
+
 // Both paths of take.lua decide the same, so only the form of a reply shows which one has served.
 func TestWhichRequestsTakeTheShortPath(t *testing.T) {
 	const lease = "|lease=5 1 1000000 1000000 9000000 0 0|life=1000"
@@ -46,7 +53,10 @@ func TestWhichRequestsTakeTheShortPath(t *testing.T) {
 		{name: "no share", change: func(a *bucket.Ask) { a.Standing.Burst = 0 }, want: formGeneral},
 		{name: "a refund", change: func(a *bucket.Ask) { a.Cost = -1 }, want: formGeneral},
 		{name: "a debt", change: func(a *bucket.Ask) { a.Debt = 1 }, want: formGeneral},
-		{name: "a settlement", change: func(a *bucket.Ask) { a.Settle = true }, want: formGeneral},
+		{name: "a settlement", change: settling(1), want: formOnShare},
+		{name: "a settlement that leaves a debt", change: settling(quota.MaxTokens), want: formGeneral},
+		{name: "a settlement that refunds", record: "HEAD", change: settling(-1), want: formOnShare},
+		{name: "the same without a record", change: settling(-1), want: formMissing},
 		{name: "prefetching", change: func(a *bucket.Ask) { a.Prefetch = 1 }, want: formGeneral},
 		{name: "a fixed window", change: func(a *bucket.Ask) { a.Standing = kinds["fixed window"] }, want: formGeneral},
 		{name: "a sliding window", change: func(a *bucket.Ask) { a.Standing = kinds["sliding window"] }, want: formGeneral},
@@ -73,12 +83,12 @@ func TestTheShortPathReadsWhatAllScriptsWrite(t *testing.T) {
 	st := connected(t, s)
 	a := quota.Assignment{Key: "k", Session: 5, Epoch: 1, Lease: share.Capacity, Credit: share.Burst}
 	apply(t, s, st.Incarnation, bucket.ApplyAsk{Assignment: a, Standing: share})
-	settle := ask("k", 1, share)
-	settle.Settle = true
+	owing := ask("k", 1, share)
+	owing.Debt = 1
 	for i, step := range []struct {
 		ask  bucket.Ask
 		want int64
-	}{{ask("k", 1, share), formOnLease}, {ask("k", 1, share), formOnLease}, {settle, formGeneral}, {ask("k", 1, share), formOnLease}} {
+	}{{ask("k", 1, share), formOnLease}, {ask("k", 1, share), formOnLease}, {owing, formGeneral}, {ask("k", 1, share), formOnLease}} {
 		if have := formOf(t, s, st, step.ask); have != step.want {
 			t.Errorf("request %d: have the form %d, want %d", i+1, have, step.want)
 		}

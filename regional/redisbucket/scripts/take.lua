@@ -3,7 +3,7 @@
 -- budgets has one run; budget_take.lua has their words and verdicts.
 --
 -- This file is the short path, for a usual set: token buckets on their standing share or on a live
--- lease, and equal requests that just take tokens. It hands every other set, untouched, to
+-- lease, and equal requests that just take tokens, or one settlement. It hands every other set, untouched, to
 -- take_general.lua, which can serve all and decides the same. Redis runs a script from its first line
 -- at each call, so the short path comes before the files that it does not need, and makes no table for
 -- a bucket.
@@ -28,15 +28,19 @@ if config ~= ARGV[2] then return { 0 } end
 local ON_SHARE = 1 -- then level, unspent
 local ON_LEASE = 2 -- then level, unspent, rate, per, burst, epoch
 local GENERAL = 3 -- then what describe in take_general.lua says
+local MISSING = 4 -- as ON_SHARE, for a refund to a bucket without a record
 
 local reply, replied = { 1, high, 0, 0, 0, 0 }, 2 -- with room for one bucket; replied is its length
 local nextSet, lastKey = 4 + ARGV[3], 1 -- in ARGV and KEYS: all before is served
 
--- A share, if it is of a token bucket without debts, and its mode leaves the decision to the bucket.
+-- A share, if it is of a token bucket without debts or for settlements, and its mode leaves the decision to the bucket.
 -- limit is the whole field that its records have, if any: see limit_change.lua.
 local function readUsualShare(text)
-  local mode, rate, per, burst, base, since, began = match(text, '^%l*bucket admit 0 (%S+) (%S+) (%S+) (%S+) (%S+) (%S+) (%S+)')
-  return mode and (live or mode == 'standing' or mode == 'hold') and {
+  local costs, mode, rate, per, burst, base, since, began =
+    match(text, '^%l*bucket (%l+ %d+) (%S+) (%S+) (%S+) (%S+) (%S+) (%S+) (%S+)')
+  local settles = costs ~= 'admit 0' and costs and match(costs, '^settle') or false
+  return (settles or costs == 'admit 0') and (live or mode == 'standing' or mode == 'hold') and {
+    settles = settles,
     rate = rate + 0, per = per + 0, burst = burst + 0, base = base + 0, since = since + 0, began = began + 0,
     limit = match(text, '^whole') and '|limit=' .. rate .. ' ' .. per .. ' ' .. burst or '',
     lastLevel = false, lastAt = false, lastHead = false, lastLife = false, -- see writeUsual
@@ -45,20 +49,23 @@ end
 
 local usual = {} -- shares and sets by their text: the sets of a call mostly differ in their keys alone
 
--- A set, if it has one run, gives nothing back, prefetches nothing, and has usual shares: the number
--- of requests, and an ask for each bucket. An ask has room for what readUsual notes in it.
+-- A set, if it has one run, prefetches nothing, and has usual shares: the number of requests, and an ask
+-- for each bucket. An ask has room for what readUsual notes in it. Only a single settlement may give tokens
+-- back, and not in a cluster, where the record notes that.
 local function readUsualSet(text)
-  local numbers, requests, costs = match(text, '^on ([^;]+); (%d+) cost ([%d ]+)$')
+  local numbers, requests, costs = match(text, '^on ([^;]+); (%d+) cost ([%d -]+)$')
   if not numbers then return false end
   local set = { requests = requests + 0 }
   repeat
     local number, cost
     number, numbers = match(numbers, '(%d+)(.*)')
-    cost, costs = match(costs, '(%d+)(.*)')
+    cost, costs = match(costs, '(%S+)(.*)')
     local share = ARGV[3 + number]
     usual[share] = usual[share] or readUsualShare(share)
     if not usual[share] then return false end
-    set[#set + 1] = { share = usual[share], cost = cost + 0, level = 0, at = 0, lease = '', prefetched = '' }
+    cost = cost + 0
+    if cost < 0 and (apart or requests ~= '1' or not usual[share].settles) then return false end
+    set[#set + 1] = { share = usual[share], cost = cost, level = 0, at = 0, lease = '', prefetched = '', full = 0 }
   until numbers == ''
   return set
 end
@@ -94,6 +101,10 @@ local function readUsual(key, ask, r)
     level, unspent = refill(level, now - at, share.rate, share.per, share.burst)
     if not text then unspent = 0 end -- there is no record to keep a fraction in
     reply[r + 1], reply[r + 2], reply[r + 3] = ON_SHARE, level, unspent
+    if ask.cost < 0 then
+      ask.full = text and share.burst or level -- without a record, it gains nothing
+      if not text then reply[r + 1] = MISSING end
+    end
     r = r + 3
   else
     if not live or of ~= session then return end
@@ -102,6 +113,7 @@ local function readUsual(key, ask, r)
     reply[r + 1], reply[r + 2], reply[r + 3] = ON_LEASE, level, unspent
     reply[r + 4], reply[r + 5], reply[r + 6], reply[r + 7] = rate, per, burst, epoch + 0
     r = r + 7
+    ask.full = burst
   end
   ask.level, ask.at, ask.lease, ask.prefetched = level, now - unspent, lease, prefetched
   return r
@@ -138,13 +150,22 @@ local function serveWhileUsual()
       local ask = set[i]
       r = readUsual(KEYS[lastKey + i], ask, r)
       if not r then return false end
-      if ask.level < ask.cost * admitted and ask.cost > 0 then admitted = max(0, floor(ask.level / ask.cost)) end
+      if ask.level < ask.cost * admitted and ask.cost > 0 then
+        if ask.share.settles then return false end -- it leaves a debt
+        admitted = max(0, floor(ask.level / ask.cost))
+      end
     end
     if judgeBudgets then admitted = judgeBudgets(admitted) end
     for i = 1, #set do
       local ask = set[i]
       local taken = ask.cost * admitted
-      if taken > 0 then writeUsual(KEYS[lastKey + i], ask, ask.level - taken) end
+      if taken > 0 then
+        writeUsual(KEYS[lastKey + i], ask, ask.level - taken)
+      elseif taken < 0 and ask.level < ask.full then
+        local level = min(ask.level - taken, ask.full)
+        if level == ask.full then ask.at = now end -- a full bucket has no unspent time
+        writeUsual(KEYS[lastKey + i], ask, level)
+      end
     end
     replied, lastKey = r + 1, lastKey + #set
     reply[replied] = admitted
