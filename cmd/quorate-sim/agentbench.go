@@ -57,6 +57,8 @@ region scales: "rate on 3 primaries", "plan with 2 agents" and the same with 6 a
 "plan with 20 agents on 6 primaries" and "20 idle agents on 6 primaries".
 A summary shows their ratios to --peer and --baseline.
 
+"reserve and settle" compares a reservation and its settlement with one JSON check.
+
 A round with a denied request or a decision without Redis is marked NOT CLEAN.
 Use --binaries for figures that you publish: this program's own coordinators log more.
 

@@ -36,9 +36,14 @@ func startBinary(ctx context.Context, dir string, r role) (*process, error) {
 		*addr = port.Addr()
 	}
 	cfg := agentConfig(r)
+	tokenFile, err := p.writeToken(cfg.ClientToken)
+	if err != nil {
+		p.release()
+		return nil, fmt.Errorf("start quorate-agent: %w", err)
+	}
 	p.cmd = exec.Command(filepath.Join(dir, "quorate-agent"),
 		"--region", cfg.Region, "--agent", cfg.Agent, "--coordinators", cmp.Or(r.coordinator, unanswered),
-		"--redis", cfg.Redis, "--redis-timeout", cfg.RedisTimeout.String(),
+		"--redis", cfg.Redis, "--redis-timeout", cfg.RedisTimeout.String(), "--client-token-file", tokenFile,
 		"--grpc-addr", p.grpc, "--http-addr", p.http, "--admin-addr", p.admin, "--log-level", "error")
 	p.cmd.Env = []string{} // variables of this machine would be settings
 	p.cmd.Stderr = os.Stderr
@@ -50,6 +55,17 @@ func startBinary(ctx context.Context, dir string, r role) (*process, error) {
 		return nil, errors.Join(fmt.Errorf("start quorate-agent: %w", err), p.stop())
 	}
 	return p, nil
+}
+
+// writeToken returns a file with a token, which is deleted when the process has ended.
+func (p *process) writeToken(token string) (path string, err error) {
+	dir, err := os.MkdirTemp("", "quorate-bench-")
+	if err != nil {
+		return "", err
+	}
+	p.held = append(p.held, func() { _ = os.RemoveAll(dir) })
+	path = filepath.Join(dir, "token")
+	return path, os.WriteFile(path, []byte(token), 0o600)
 }
 
 func awaitReady(ctx context.Context, admin string) error {

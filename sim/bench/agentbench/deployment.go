@@ -79,7 +79,7 @@ func (d *deployment) startFleet(ctx context.Context, p programs) (err error) {
 	if d.layout != oneRedis && !d.baseline { // release 0.6.0 lacks the option
 		d.redis.url += "?partitions=12"
 	}
-	server := system{name: d.system, layout: d.layout, region: centre, shared: &d.redis}
+	server := system{name: d.system, layout: d.layout, region: centre, shared: &d.redis, api: d.api}
 	if d.system != Peer {
 		if err := d.startCoordinators(ctx, p.binaries, []string{farthest, "eu", centre}); err != nil {
 			return err

@@ -71,6 +71,8 @@ type setup struct {
 	baseline bool
 	// yielding lets the coordinators run only on cores that no other process wants, once the keys are warm.
 	yielding bool
+	// api is how the servers of a setup with agents are asked.
+	api api
 }
 
 // rules returns the rule document of a setup with coordinators.
@@ -158,6 +160,7 @@ func jobs() []job {
 			{Quorate, agentCluster}, {withOneRedis, oneAgent}, {Peer, peerOnCluster},
 		}},
 	}
+	customers = append(customers, reserveJob())
 	return slices.Concat(modeJobs(), planJobs(), customers, skewedJobs(), visitorJobs(), farJobs(), fleetJobs())
 }
 

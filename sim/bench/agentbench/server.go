@@ -84,7 +84,7 @@ func agentConfig(r role) regional.Config {
 		Region: region, Agent: "bench-" + rand.Text()[:8], Coordinators: strings.Split(r.coordinator, ","),
 		Redis: r.redis, RedisTimeout: redisTimeout,
 		GRPCAddr: "127.0.0.1:0", HTTPAddr: "127.0.0.1:0", AdminAddr: "127.0.0.1:0", Reflection: true,
-		ShedLoad: true,
+		ShedLoad: true, ClientToken: clientToken,
 	}
 	if r.flooded {
 		cfg.RedisTimeout = 0 // the default, so that a false outage shows

@@ -12,6 +12,7 @@ import (
 type system struct {
 	name   string
 	layout layout
+	api    api
 	// An agent of a deployment has a region, and the addresses of the coordinators with commas between them.
 	region, coordinators string
 	// floodedOn is the core of a server that gets floods, nil for any other.
@@ -63,7 +64,7 @@ func (s *system) start(ctx context.Context, p programs) (err error) {
 	if err != nil {
 		return err
 	}
-	s.client, err = load.GRPC(s.server.grpc)
+	s.client, err = s.api.connect(s.server.ports)
 	return err
 }
 
