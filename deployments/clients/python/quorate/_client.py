@@ -176,7 +176,8 @@ class Client(_Base):
         body = _wire.correction(reservation, actual)
         with self._backlogs.get().track(body) as delivery:
             for pause in SETTLE_PAUSES:
-                time.sleep(pause)
+                if pause:  # even a sleep of 0 waits for a timer
+                    time.sleep(pause)
                 delivery.reply = self._post(_wire.SETTLE, body)
                 if isinstance(delivery.reply, Answer):
                     break
@@ -244,7 +245,8 @@ class AsyncClient(_Base):
         body = _wire.correction(reservation, actual)
         with self._backlogs.get().track(body) as delivery, anyio.CancelScope(shield=True):
             for pause in SETTLE_PAUSES:
-                await anyio.sleep(pause)
+                if pause:
+                    await anyio.sleep(pause)
                 delivery.reply = await self._post(_wire.SETTLE, body)
                 if isinstance(delivery.reply, Answer):
                     break
