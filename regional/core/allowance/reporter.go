@@ -265,7 +265,7 @@ func (c *Reporter) scheduleFor(now quota.Micros, a *usage.Check, v *usage.Verdic
 		}
 	case charged && a.Cost != 0 && v.Room < v.Allowance/2:
 		c.requestRound(atOnce, line)
-	case charged && a.Cost > 0 && mayWait(a, v):
+	case charged && (a.Cost > 0 || isSmallRelease(a, v)) && mayWait(a, v):
 		c.requestSweep(now, line)
 	case charged && a.Cost != 0:
 		c.requestRound(soon, line)
@@ -281,6 +281,12 @@ func (c *Reporter) scheduleFor(now quota.Micros, a *usage.Check, v *usage.Verdic
 		c.want(soon, a.Want())
 	}
 	return false
+}
+
+// isSmallRelease reports whether a check releases a hold, and leaves the books with only a small part of the limit to
+// free. That is as little urgent as a small charge.
+func isSmallRelease(a *usage.Check, v *usage.Verdict) bool {
+	return a.Cost < 0 && a.Until != 0 && v.Releasing <= v.Terms.Total(a.Limit)/usage.UnbookedParts
 }
 
 // mayWait reports whether a charge can wait for the next sweep: the key's unbooked usage is a small part of both its
