@@ -22,7 +22,11 @@ func (a *Agent) chargesDropped(entries int) {
 }
 
 // storeChanged gives every line a round. A line that is out of date drops all that it is charged before its next one.
+// The new server may also lack the marks of settlements.
 func (a *Agent) storeChanged() {
+	if a.settler != nil {
+		a.settler.NoteNewServer()
+	}
 	if a.clerk != nil {
 		a.clerk.Nudge(usage.All)
 	}

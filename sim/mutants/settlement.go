@@ -25,16 +25,16 @@ var settlementMutants = []Mutant{{
 	Breaks: "An agent does not write its marks to a new Redis, so a repeat after a failover is billed again.",
 	Edits: []Edit{{
 		File: "regional/core/settle/restore.go",
-		Old:  "k.toRestore(now, enforce.MarksPerPartition/agents)",
-		New:  "k.toRestore(now, agents)[:0]",
+		Old:  "s.kept.toRestore(now, enforce.MarksPerPartition/s.cfg.Agents())",
+		New:  "nil",
 	}},
 }, {
 	Name:   "repeat-overtakes-the-restore",
 	Breaks: "An agent settles on a new Redis before the others have restored their marks.",
 	Edits: []Edit{{
 		File: "regional/core/settle/restore.go",
-		Old:  "\t\tk.awaitUntil = now + AwaitMarksFor\n\t\ts.cfg.Wake()\n",
-		New:  "s.cfg.Wake()\n",
+		Old:  "\ts.kept.awaitUntil = now + AwaitMarksFor\n",
+		New:  "",
 	}},
 	Test: Test{"regional/core/settle", "TestARepeatAfterAFailoverCountsOnce"},
 }, {

@@ -42,6 +42,8 @@ type keptMarks struct {
 	// incarnation is the store's, and missing are the marks that it may lack, the oldest first.
 	incarnation string
 	missing     []keptMark
+	// restores counts how often missing was listed anew.
+	restores int
 	// awaitUntil is when the other agents have had their time, or 0 if that has passed.
 	awaitUntil quota.Micros
 }
@@ -74,21 +76,33 @@ func (s *Settler) keepEarlier(a *attempt, incarnation string) {
 
 // NoteIncarnation begins to restore the marks if Config.Incarnation has changed. Call it whenever that may be so.
 func (s *Settler) NoteIncarnation() {
-	agents := s.cfg.Agents()
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	k := &s.kept
 	incarnation := s.cfg.Incarnation()
-	if incarnation == "" || incarnation == k.incarnation {
+	if incarnation == "" || incarnation == s.kept.incarnation {
 		return
 	}
-	if k.incarnation != "" {
-		now := s.cfg.Now()
-		k.missing = k.toRestore(now, enforce.MarksPerPartition/agents)
-		k.awaitUntil = now + AwaitMarksFor
-		s.cfg.Wake()
+	if s.kept.incarnation != "" {
+		s.beginRestore()
 	}
-	k.incarnation = incarnation
+	s.kept.incarnation = incarnation
+}
+
+// NoteNewServer begins to restore the marks, because the store is another process now. Under redis_durable that begins
+// no incarnation. So no take is refused as stale, and one that is under way can overtake the marks.
+func (s *Settler) NoteNewServer() {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.beginRestore()
+}
+
+// beginRestore takes all marks for missing. The caller holds the lock.
+func (s *Settler) beginRestore() {
+	now := s.cfg.Now()
+	s.kept.missing = s.kept.toRestore(now, enforce.MarksPerPartition/s.cfg.Agents())
+	s.kept.awaitUntil = now + AwaitMarksFor
+	s.kept.restores++
+	s.cfg.Wake()
 }
 
 // toRestore returns the marks that have not expired, with only the newest of each partition.
@@ -121,7 +135,7 @@ func (s *Settler) awaitsMarks() bool {
 // restoreMarks writes the missing marks, until the store fails.
 func (s *Settler) restoreMarks(ctx context.Context) {
 	for ctx.Err() == nil {
-		marks, incarnation := s.takeMissing()
+		marks, restore := s.takeMissing()
 		if len(marks) == 0 {
 			break
 		}
@@ -130,7 +144,7 @@ func (s *Settler) restoreMarks(ctx context.Context) {
 			batch[i] = marks[i].mark()
 		}
 		if _, err := s.cfg.Marks.Mark(ctx, batch); err != nil {
-			s.returnMissing(marks, incarnation)
+			s.returnMissing(marks, restore)
 			break
 		}
 	}
@@ -138,7 +152,7 @@ func (s *Settler) restoreMarks(ctx context.Context) {
 }
 
 // takeMissing removes and returns the newest missing marks. Settlements keep waiting while they are written.
-func (s *Settler) takeMissing() (marks []keptMark, incarnation string) {
+func (s *Settler) takeMissing() (marks []keptMark, restore int) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	k := &s.kept
@@ -151,14 +165,14 @@ func (s *Settler) takeMissing() (marks []keptMark, incarnation string) {
 	if rest == 0 {
 		k.missing = nil
 	}
-	return marks, k.incarnation
+	return marks, k.restores
 }
 
-// returnMissing undoes takeMissing, unless a later incarnation has listed all marks anew.
-func (s *Settler) returnMissing(marks []keptMark, incarnation string) {
+// returnMissing undoes takeMissing, unless a later restore has listed all marks anew.
+func (s *Settler) returnMissing(marks []keptMark, restore int) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if incarnation == s.kept.incarnation {
+	if restore == s.kept.restores {
 		s.kept.missing = append(s.kept.missing, marks...)
 	}
 }

@@ -86,3 +86,15 @@ func TestAnAgentRestoresItsNewestMarks(t *testing.T) {
 		t.Errorf("it has restored %d marks, want the newest %d", restored, perPartition)
 	}
 }
+
+func TestMarksAreRestoredToAServerThatKeepsTheIncarnation(t *testing.T) {
+	r := newRegion(1)
+	first, second := r.agent(), r.agent()
+	_, _ = first.Settle(t.Context(), "id", job("a", 5))
+	clear(r.marks)
+	first.NoteNewServer()
+	second.NoteNewServer()
+	_, _ = second.Settle(t.Context(), "id", job("a", 5))
+	r.pass(t, second, first)
+	r.wantChargedOnce(t, "under redis_durable")
+}

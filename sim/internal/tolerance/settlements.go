@@ -6,7 +6,8 @@ var (
 	RepeatedSettlement = add(Tolerance{
 		// The mark that deduplicates a settlement is in the store, and its agent restores it after a loss. That fails
 		// if the agent has exited. A repeat can also overtake it: at an agent that has started after the loss, or if the
-		// new store fails for longer than the agents wait for each other.
+		// new store fails for longer than the agents wait for each other. Under redis_durable a loss begins no
+		// incarnation, so nothing stops a take that is under way, and in a Redis Cluster no mark is restored.
 		Name:   "a settlement is repeated before its lost mark is restored",
 		Needs:  allOf(StoreLoss),
 		Within: anyTime, // once for each time that a mark of that very settlement is lost

@@ -96,6 +96,7 @@ func (l *lines) restart() {
 	if l != nil {
 		l.store.Distrust()
 		l.loss.unanswered = usage.All
+		l.marks.incarnatedAt = l.r.w.loop.Now()
 		l.loss.unnoticed--
 	}
 }

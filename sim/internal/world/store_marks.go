@@ -19,6 +19,8 @@ type marks struct {
 	settlements map[string]string
 	// applied has the last take that has written each mark.
 	applied map[markKey]*application
+	// incarnatedAt is the true time at which the store's last incarnation began.
+	incarnatedAt quota.Micros
 }
 
 type markKey struct {
@@ -103,6 +105,8 @@ func (t *take) checkRepeat(id string, earlier *application) {
 	switch {
 	case earlier.lostAt == 0:
 		r.w.violate("Once", "%s applies %s again, although the store has not lost its mark", t.agent.name, id)
+	case earlier.lostAt > r.lines.marks.incarnatedAt: // as under redis_durable
+		r.w.observer.Repeated(id)
 	case first.rounds.hasExited(), first.rounds.settler.closed != nil:
 		r.w.observer.Repeated(id)
 	case t.rounds != first.rounds && (t.rounds.settler.sawStoreAt >= earlier.lostAt || r.failedAt > earlier.lostAt):
