@@ -94,7 +94,7 @@ paths:
       summary: Correct an estimate
       description: >-
         Charges or refunds the difference from the actual cost. With a reservation or an Idempotency-Key it counts once at all agents of
-        the region, for 24 hours and as long as it is among the region's latest 300,000. In place of JSON, the query or a form can have
+        the region, for 24 hours and as long as it is among the region's latest 300,000 (on a Redis Cluster, its partition's 18,000). In place of JSON, the query or a form can have
         reservation and actual, or the parameters of GET /v1/check with estimate and actual for hits, wait and body.
       security: [{clientToken: []}, {clientCertificate: []}]
       parameters:
@@ -120,7 +120,7 @@ paths:
             application/json:
               schema: {$ref: "#/components/schemas/Settled"}
         "202":
-          description: Deferred because Redis is unavailable; it is settled if Redis recovers within a day. The coordinators get it after about a second if it settles a reserved budget, and otherwise after 10 minutes or when the agent stops. A refund applies immediately to rate limits that this agent has charged in memory.
+          description: Deferred for up to a day, because Redis is unavailable or has just failed over. The coordinators get it after about a second if it settles a reserved budget, and otherwise after 10 minutes or when the agent stops. A refund applies immediately to rate limits that this agent has charged in memory.
           content: *settled
         "400": {$ref: "#/components/responses/BadRequest"}
         "403": {$ref: "#/components/responses/Forbidden"}
