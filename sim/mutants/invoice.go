@@ -78,7 +78,7 @@ var invoiceMutants = []Mutant{{
 	Breaks: "V3: a correction does not return what the balance has paid.",
 	Edits: []Edit{{
 		File: "coordinator/core/budget/account_refund.go",
-		Old:  "	c.Balance = usage.Add(c.Balance, toBalance)\n",
+		Old:  "	c.Balance = a.sums.add(c.Balance, toBalance)\n",
 		New:  "",
 	}},
 }, {

@@ -61,7 +61,7 @@ var refundMutants = []Mutant{{
 	Breaks: "R7: an earlier period covers what was served in this one, so a strict budget admits it again.",
 	Edits: []Edit{{
 		File: "coordinator/core/budget/account_late.go",
-		Old:  "		c.Doubtful = usage.Add(c.Doubtful, covered)\n",
+		Old:  "		c.Doubtful = a.sums.add(c.Doubtful, covered)\n",
 		New:  "",
 	}},
 	Test: Test{"coordinator/core/budget", "TestLateUsageOfAStrictBudgetCostsNothingAndIsNotSpentTwice"},

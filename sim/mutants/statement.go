@@ -6,7 +6,7 @@ var statementMutants = []Mutant{{
 	Breaks: "The balance pays only when a charge is booked, so a top-up leaves earlier overage on the invoice.",
 	Edits: []Edit{{
 		File: "coordinator/core/budget/account_statement.go",
-		Old:  "	return max(-p.Paid, min(excess.Tokens, balance))\n",
+		Old:  "	return max(-p.Paid, min(a.sums.of(excess), balance))\n",
 		New:  "	return min(0, max(-p.Paid, excess.Tokens))\n",
 	}},
 }, {
@@ -30,7 +30,7 @@ var statementMutants = []Mutant{{
 	Breaks: "A limit that was too high for a moment makes the whole period free.",
 	Edits: []Edit{{
 		File: "coordinator/core/budget/account_statement.go",
-		Old:  "min(tier.Limit-s.Taken, usage.Add(amount, tier.Used))",
+		Old:  "min(tier.Limit-s.Taken, a.sums.add(amount, tier.Used))",
 		New:  "tier.Limit-s.Taken",
 	}},
 	Test: Test{"coordinator/core/budget", "TestEveryLineEqualsTheBookKeepers"},

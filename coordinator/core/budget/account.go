@@ -58,6 +58,8 @@ type account struct {
 	changedAt quota.Micros
 	// isTouched is true while the account is in changeFeed.touched.
 	isTouched bool
+	// sums follows from the cluster version: see account_sums.go.
+	sums sumRange
 }
 
 // advance brings an account to the present. Charges, refunds and amendments begin with it.
@@ -283,6 +285,7 @@ type accountBehaviour interface {
 	keepsStatements() bool
 	hasLargerUnnamedPlan(a *account, known *Plan) bool
 	tellsHoldsApart() bool
+	sumRange() sumRange
 	withoutEstimates(t *accountContext, a *account, used quota.Tokens) quota.Tokens
 }
 

@@ -38,7 +38,7 @@ func (a *account) balancePart(chosen, used, net quota.Tokens) quota.Tokens {
 	case net < 0:
 		return max(net, -c.Paid)
 	case a.limit != nil && a.limit.Prepaid() && c.Record != nil:
-		return net
+		return min(net, c.Balance+maxSum) // the rest of an even larger debt is overage
 	case c.Balance > 0:
 		return max(0, min(net-max(0, a.included(chosen)-used), c.Balance))
 	}
@@ -53,8 +53,8 @@ func (a *account) payFromBalance(chosen, net quota.Tokens) quota.Tokens {
 		return 0
 	}
 	part := a.balancePart(chosen, a.used, net)
-	c.Balance = usage.Add(c.Balance, -part)
-	c.Paid = usage.Add(c.Paid, part)
+	c.Balance = a.sums.add(c.Balance, -part)
+	c.Paid = a.sums.add(c.Paid, part)
 	// Paid is what refunds can return to the balance. Only a fixed window has a period end that resets it. Other
 	// algorithms reset it here, when the limit has refilled enough to cover a charge.
 	limitCoversIt := part == 0 && net > 0
@@ -66,7 +66,7 @@ func (a *account) payFromBalance(chosen, net quota.Tokens) quota.Tokens {
 
 // overdrawn returns the part of the running period's charges that has taken the balance below 0.
 func (a *account) overdrawn() quota.Tokens {
-	return max(0, min(a.period.Paid, -a.customerOrZero().Balance))
+	return max(0, min(a.sums.of(a.period.TotalPaid()), -a.customerOrZero().Balance))
 }
 
 // overdrawnAtEnd returns Period.Overdrawn for the running period, as it is closed.
@@ -98,7 +98,7 @@ func (newestVersion) notePayment(a *account, e usage.Entry, paid quota.Tokens) {
 		return
 	}
 	payment := Pending{Made: max(0, e.Made, e.Latest), Tokens: paid}
-	a.customer.Payments = withPending(a.customer.Payments, payment)
+	a.customer.Payments = a.sums.withPending(a.customer.Payments, payment)
 }
 
 // recallPayments raises Customer.Paid so that a refund can return what the balance has paid since its request.
@@ -110,7 +110,7 @@ func (a *account) recallPayments(made quota.Micros, refund quota.Tokens) {
 	var since quota.Tokens
 	for _, p := range c.Payments {
 		if p.Made >= made {
-			since = usage.Add(since, p.Tokens)
+			since = a.sums.add(since, p.Tokens)
 		}
 	}
 	c.Paid = max(c.Paid, min(refund, since))

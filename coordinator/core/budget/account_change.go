@@ -175,7 +175,7 @@ func (newestVersion) check(c *Change, has *Customer) error {
 		return fmt.Errorf("%w: it is %d, not %d", ErrRecordVersion, version, *c.Version)
 	case c.Remove && has.Record == nil:
 		return ErrNoRecord
-	case has.Balance+c.TopUp > quota.MaxTokens:
+	case c.TopUp > 0 && has.Balance+c.TopUp > quota.MaxTokens: // refunds can take a balance beyond it
 		return outOfRange(has.Balance)
 	}
 	return nil
@@ -266,7 +266,7 @@ func (newestVersion) storePlan(t *accountContext, a *account, c *Change, p usage
 // another limit.
 func (newestVersion) rememberTerms(t *accountContext, c *Change, customer *Customer) {
 	if topUp, had := customer.TopUp(c.ID); had && topUp.Missing > 0 {
-		customer.Missing = withPending(customer.Missing, Pending{Made: t.now, Tokens: topUp.Missing})
+		customer.Missing = t.version.sumRange().withPending(customer.Missing, Pending{Made: t.now, Tokens: topUp.Missing})
 	}
 	if c.Renewal == "" {
 		return
@@ -305,7 +305,7 @@ type revision struct {
 
 // revise computes the result of applying c to the customer has. A negative top-up does not overdraw: -500 against a
 // balance of 200 leaves 0, and records 300 as missing.
-func (m *Amendment) revise(c *Change, has *Customer) revision {
+func (m *Amendment) revise(c *Change, has *Customer, sums sumRange) revision {
 	if c.Remove {
 		return revision{differs: true}
 	}
@@ -318,14 +318,14 @@ func (m *Amendment) revise(c *Change, has *Customer) revision {
 	edit := Edit{At: m.At, Who: m.Who, Reason: m.Reason, ID: c.ID, Renewal: c.Renewal}
 	if c.ID != "" {
 		missing := max(0, -c.TopUp-max(0, r.balance))
-		r.fund(TopUp{ID: digest(c.ID), Tokens: c.TopUp, Missing: missing})
+		r.fund(TopUp{ID: digest(c.ID), Tokens: c.TopUp, Missing: missing}, sums)
 	}
 	if c.Renewal != "" {
 		r.remember(TopUp{ID: digest(renewalPrefix + c.Renewal)})
 	}
 	if _, had := has.TopUp(BroughtBalance); !had && c.Brought.Balance != 0 {
 		edit.ID = "import"
-		r.fund(TopUp{ID: digest(BroughtBalance), Tokens: c.Brought.Balance})
+		r.fund(TopUp{ID: digest(BroughtBalance), Tokens: c.Brought.Balance}, sums)
 	}
 	if _, had := has.TopUp(BroughtUsed); !had && c.Brought.Used != 0 {
 		r.used = c.Brought.Used
@@ -359,8 +359,8 @@ func (r *revision) setTerms(c *Change) {
 	}
 }
 
-func (r *revision) fund(t TopUp) {
-	r.balance = usage.Add(r.balance, t.Tokens+t.Missing)
+func (r *revision) fund(t TopUp, sums sumRange) {
+	r.balance = sums.add(r.balance, t.Tokens+t.Missing)
 	r.record.Funded = r.balance
 	if t.Tokens > 0 {
 		r.funding = t.ID

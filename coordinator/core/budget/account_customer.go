@@ -230,19 +230,19 @@ func (c *Customer) invalid() bool {
 	if slices.ContainsFunc(slices.Concat(c.Waiting, c.Missing, c.Payments), Pending.invalid) {
 		return true
 	}
-	if usage.IsOutside(0, c.Paid, c.ToldOf, c.Unplaced, c.Doubtful) ||
-		usage.IsOutside(-quota.MaxTokens, c.Balance, c.Waived) {
+	if isNoSum(0, c.Paid, c.ToldOf, c.Unplaced, c.Doubtful) || isNoSum(-maxSum, c.Balance) ||
+		usage.IsOutside(-quota.MaxTokens, c.Waived) {
 		return true
 	}
 	for _, x := range c.Corrections {
-		if usage.IsOutside(0, x.Refunded, x.ToBalance) {
+		if isNoSum(0, x.Refunded, x.ToBalance) {
 			return true
 		}
 	}
 	for _, p := range c.Closed {
-		isOutOfRange := usage.IsOutside(0, p.Limit, p.Paid, p.Unplaced, p.Overdrawn, p.Imported, p.Included, p.Entitlement) ||
-			usage.IsOutside(-quota.MaxTokens, p.Charged, p.Balance)
-		if p.Start >= p.End || isOutOfRange || p.hasInvalidCarry() {
+		isOutOfRange := usage.IsOutside(0, p.Limit, p.Paid, p.Imported) || usage.IsOutside(-quota.MaxTokens, p.Charged)
+		hasInvalidSum := isNoSum(0, p.Unplaced, p.Overdrawn, p.Included, p.Entitlement) || isNoSum(-maxSum, p.Balance)
+		if p.Start >= p.End || isOutOfRange || hasInvalidSum || p.hasInvalidCarry() {
 			return true
 		}
 	}
@@ -253,7 +253,7 @@ func (r *Record) invalid() bool {
 	if r.Anchor != 0 && !r.Anchor.Valid() || !r.AnchorTime.Valid() {
 		return true
 	}
-	return r.Version == 0 || !validLimit(r.Limit) || usage.IsOutside(-quota.MaxTokens, r.Funded)
+	return r.Version == 0 || !validLimit(r.Limit) || isNoSum(-maxSum, r.Funded)
 }
 
 // Bytes returns about how large the customer is in a snapshot or a backup. It is 0 for nil.

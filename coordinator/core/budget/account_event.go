@@ -57,14 +57,14 @@ func (a *account) notifies() bool { return a.limit != nil && len(a.limit.NotifyA
 func (a *account) gauge(t *accountContext) (p Period, used quota.Tokens) {
 	switch c := a.customerOrZero(); {
 	case a.limit.InFixedWindows() && a.hasPeriod():
-		return a.runningPeriod(t), usage.Add(a.used, c.Paid)
+		return a.runningPeriod(t), a.sums.add(a.used, c.Paid)
 	case a.limit.InFixedWindows():
-		return a.sharedPeriod(t.calendars.present(a.limit), a.used), usage.Add(a.used, c.Paid)
+		return a.sharedPeriod(t.calendars.present(a.limit), a.used), a.sums.add(a.used, c.Paid)
 	case a.limit.Prepaid() && c.Record != nil:
-		used = usage.Add(c.Record.Funded, -c.Balance)
-		return Period{Limit: max(0, c.Record.Funded), Charged: used}, used
+		used = a.sums.add(c.Record.Funded, -c.Balance)
+		return withCarry(Period{Limit: max(0, c.Record.Funded), Charged: used}), used
 	}
-	return Period{Limit: a.capacity().Burst, Charged: a.used}, a.used
+	return withCarry(Period{Limit: a.capacity().Burst, Charged: a.used}), a.used
 }
 
 // withoutEstimates returns the final costs among the usage of a gauge. Holds are no part of that usage.

@@ -89,7 +89,7 @@ func (newestVersion) clipsHint(a *account) bool { return a.isPrepaid() }
 // rule. Ended periods must have been closed first (rolledOver).
 func (a *account) terms(t *accountContext) (terms usage.Terms) {
 	_, balance := a.withHolds(t, a.chosen)
-	terms.Balance = max(0, balance)
+	terms.Balance = max(0, min(balance, quota.MaxTokens))
 	if a.limit.TakesAnchor() {
 		terms.Anchor = a.anchor().Date
 	}

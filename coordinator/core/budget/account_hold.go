@@ -39,7 +39,7 @@ func (h Hold) digest(previous uint64) uint64 {
 }
 
 func (h Hold) invalid() bool {
-	return h.From <= 0 || h.From > h.Until || usage.IsOutside(-quota.MaxTokens, h.Tokens)
+	return h.From <= 0 || h.From > h.Until || isNoSum(-maxSum, h.Tokens)
 }
 
 // hold books an entry of holds and releases.
@@ -81,7 +81,7 @@ func (a *account) addHold(region string, until quota.Micros, net quota.Tokens) {
 		i, _ = slices.BinarySearchFunc(a.holds, until, byUntil)
 		a.holds = slices.Insert(a.holds, i, Hold{From: until, Until: until, Region: region})
 	}
-	a.holds[i].Tokens = usage.Add(a.holds[i].Tokens, net)
+	a.holds[i].Tokens = a.sums.add(a.holds[i].Tokens, net)
 	a.dropHolds(func(h Hold) bool { return h.Tokens == 0 })
 	a.boundHolds(region)
 }
@@ -103,7 +103,7 @@ func (a *account) boundHolds(region string) {
 	oldest := a.holds[sums[0]]
 	next := &a.holds[sums[1]]
 	next.From = oldest.From
-	next.Tokens = usage.Add(max(0, oldest.Tokens), max(0, next.Tokens))
+	next.Tokens = a.sums.add(max(0, oldest.Tokens), max(0, next.Tokens))
 	a.holds = slices.Delete(a.holds, sums[0], sums[0]+1)
 }
 
@@ -142,7 +142,7 @@ func (a *account) firstExpiry() quota.Micros {
 func (a *account) heldAt(t *accountContext) quota.Tokens {
 	held := a.doubtfulAt(t)
 	for _, h := range a.holds {
-		held = usage.Add(held, max(0, h.Tokens))
+		held = a.sums.add(held, max(0, h.Tokens))
 	}
 	return held
 }
@@ -153,7 +153,7 @@ func (a *account) doubtfulAt(t *accountContext) quota.Tokens {
 	if c.Doubtful == 0 || a.periodHasEnded(t) {
 		return 0
 	}
-	return min(c.Doubtful, c.coveredIn(a.period.Start)) // a refund may have lowered the latter
+	return min(c.Doubtful, c.coveredIn(a.sums, a.period.Start)) // a refund may have lowered the latter
 }
 
 // withHolds returns the usage and the balance that the account would have now, if what is held were charged under a

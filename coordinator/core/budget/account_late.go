@@ -33,7 +33,7 @@ type LateUsage struct {
 }
 
 func (u LateUsage) invalid() bool {
-	return u.Of > u.In || usage.IsOutside(1, u.Tokens) || usage.IsOutside(0, u.Limit)
+	return u.Of > u.In || isNoSum(1, u.Tokens) || isNoSum(0, u.Limit)
 }
 
 // maxLatePeriods bounds the earlier periods that one entry can use.
@@ -51,18 +51,18 @@ func (a *account) coverLate(t *accountContext, e usage.Entry, began quota.Micros
 		if p.Start > ended {
 			break
 		}
-		part := min(e.Net-covered, c.leftIn(p))
+		part := min(e.Net-covered, c.leftIn(a.sums.withoutCarry(p)))
 		used := LateUsage{In: a.period.Start, Of: p.Start, Tokens: part}
 		if p.HasStatement && p.Limit > p.Entitlement {
 			used.Limit = p.Limit
 		}
-		c.addLate(used)
+		c.addLate(a.sums, used)
 		covered += part
 	}
-	c.addLate(LateUsage{In: a.period.Start, Of: a.period.Start, Tokens: e.Net - covered})
+	c.addLate(a.sums, LateUsage{In: a.period.Start, Of: a.period.Start, Tokens: e.Net - covered})
 	t.version.addToPeriod(&a.period.Period, covered, 0)
 	if e.Latest >= a.period.Start && !a.limit.IsLocalFirstBudget() {
-		c.Doubtful = usage.Add(c.Doubtful, covered)
+		c.Doubtful = a.sums.add(c.Doubtful, covered)
 	}
 	return covered
 }
@@ -154,44 +154,44 @@ func (c *Customer) leftIn(p Period) quota.Tokens {
 }
 
 // lateIn returns the late usage that was charged to the period with some start.
-func (c *Customer) lateIn(start quota.Micros) (sum quota.Tokens) {
+func (c *Customer) lateIn(sums sumRange, start quota.Micros) (sum quota.Tokens) {
 	for _, u := range c.Late {
 		if u.In == start {
-			sum = usage.Add(sum, u.Tokens)
+			sum = sums.add(sum, u.Tokens)
 		}
 	}
 	return sum
 }
 
 // coveredIn returns the part of lateIn that earlier periods have covered.
-func (c *Customer) coveredIn(start quota.Micros) (sum quota.Tokens) {
+func (c *Customer) coveredIn(sums sumRange, start quota.Micros) (sum quota.Tokens) {
 	for _, u := range c.Late {
 		if u.In == start && u.Of != start {
-			sum = usage.Add(sum, u.Tokens)
+			sum = sums.add(sum, u.Tokens)
 		}
 	}
 	return sum
 }
 
 // uncoveredAfter returns the late usage of the periods after one that no earlier period has covered.
-func (c *Customer) uncoveredAfter(p Period) (sum quota.Tokens) {
+func (c *Customer) uncoveredAfter(sums sumRange, p Period) (sum quota.Tokens) {
 	for _, u := range c.Late {
 		if u.In >= p.End && u.Of == u.In {
-			sum = usage.Add(sum, u.Tokens)
+			sum = sums.add(sum, u.Tokens)
 		}
 	}
 	return sum
 }
 
 // addLate adds an amount, which may be negative, to Customer.Late.
-func (c *Customer) addLate(change LateUsage) {
+func (c *Customer) addLate(sums sumRange, change LateUsage) {
 	if change.Tokens == 0 {
 		return
 	}
 	all := slices.Clone(c.Late) // copies of the customer share the list
 	i, has := slices.BinarySearchFunc(all, change, LateUsage.compare)
 	if has {
-		all[i].Tokens = usage.Add(all[i].Tokens, change.Tokens)
+		all[i].Tokens = sums.add(all[i].Tokens, change.Tokens)
 		all[i].Limit = max(all[i].Limit, change.Limit)
 	} else {
 		all = slices.Insert(all, i, change)
@@ -205,19 +205,19 @@ func (u LateUsage) compare(other LateUsage) int {
 
 // refundLate takes a refund off the late usage that p was charged. It returns the part that earlier periods had
 // covered, which frees neither quota nor balance. The part that has taken those is refunded first.
-func (c *Customer) refundLate(p Period, made quota.Micros, refund quota.Tokens) (covered quota.Tokens) {
+func (c *Customer) refundLate(sums sumRange, p Period, made quota.Micros, refund quota.Tokens) (covered quota.Tokens) {
 	if len(c.Late) == 0 {
 		return 0
 	}
 	if made >= p.Start { // its charge is late usage only as far as the period has no other
-		refund -= p.Charged - c.lateIn(p.Start)
+		refund -= p.Charged - c.lateIn(sums, p.Start)
 	}
 	for _, u := range slices.Backward(c.Late) {
 		if u.In != p.Start || refund <= 0 {
 			continue
 		}
 		part := min(refund, u.Tokens)
-		c.addLate(LateUsage{In: u.In, Of: u.Of, Tokens: -part})
+		c.addLate(sums, LateUsage{In: u.In, Of: u.Of, Tokens: -part})
 		refund -= part
 		if u.Of != u.In {
 			covered += part

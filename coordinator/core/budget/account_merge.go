@@ -35,7 +35,7 @@ func (a *account) prepareMove(t *accountContext, next *rules.Limit) {
 func (a *account) takeForMerge(t *accountContext, successor *account) (used quota.Tokens, bought Customer) {
 	a.refill(t)
 	a.keepIncluded(t)
-	used = usage.Add(a.used, a.doubtfulAt(t))
+	used = a.sums.add(a.used, a.doubtfulAt(t))
 	a.used = 0
 	a.slots = nil
 	if a.customer != nil {
@@ -51,7 +51,7 @@ func (a *account) takeForMerge(t *accountContext, successor *account) (used quot
 // with.
 func (a *account) absorb(t *accountContext, used quota.Tokens, bought Customer, limit *rules.Limit) []Event {
 	a.refill(t)
-	a.ensureCustomer().addPurchases(bought)
+	a.ensureCustomer().addPurchases(a.sums, bought)
 	a.setLimit(t, limit)
 	events := a.rollOver(t)
 	a.keepIncluded(t) // the merged usage must not turn its own into overage
@@ -83,12 +83,12 @@ func (c *Customer) takePurchases() Customer {
 }
 
 // addPurchases adds the result of takePurchases. At most one of the two customers has a record.
-func (c *Customer) addPurchases(bought Customer) {
+func (c *Customer) addPurchases(sums sumRange, bought Customer) {
 	ids := slices.Concat(c.topUps(), bought.topUps())
 	ids = ids[max(0, len(ids)-KeptTopUps):]
-	c.Balance = usage.Add(c.Balance, bought.Balance)
+	c.Balance = sums.add(c.Balance, bought.Balance)
 	for _, p := range bought.Missing {
-		c.Missing = withPending(c.Missing, p)
+		c.Missing = sums.withPending(c.Missing, p)
 	}
 	if bought.Record != nil {
 		c.Record = bought.Record
@@ -115,12 +115,13 @@ type mergedRefund struct {
 // belong to the successor, so pass the result to absorbRefund.
 func (a *account) refundMerged(t *accountContext, e usage.Entry) (mergedRefund, []Event) {
 	events := a.rollOver(t)
-	unpaidBefore := a.period.Charged - a.period.Paid
+	before := a.sums.withoutCarry(a.period.Period)
 	balanceBefore := a.customerOrZero().Balance
 
 	refund := mergedRefund{made: e.Made}
 	refund.unplaced = a.placeRefund(t, e.Made, -e.Net)
-	refund.toLimit = unpaidBefore - (a.period.Charged - a.period.Paid)
+	after := a.sums.withoutCarry(a.period.Period)
+	refund.toLimit = (before.Charged - before.Paid) - (after.Charged - after.Paid)
 	if a.customer != nil && a.customer.Record == nil {
 		refund.toBalance = a.customer.Balance - balanceBefore
 		a.customer.Balance = balanceBefore
@@ -138,7 +139,7 @@ func (a *account) absorbRefund(t *accountContext, refund mergedRefund) []Event {
 	}
 	if refund.toBalance > 0 {
 		c := a.ensureCustomer()
-		c.Balance = usage.Add(c.Balance, refund.toBalance)
+		c.Balance = a.sums.add(c.Balance, refund.toBalance)
 	}
 	return events
 }

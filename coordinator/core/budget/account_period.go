@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"github.com/quorate/quorate/coordinator/quota"
-	"github.com/quorate/quorate/coordinator/quota/usage"
 	"github.com/quorate/quorate/coordinator/rules"
 )
 
@@ -306,8 +305,8 @@ func (a *account) endPeriod(t *accountContext, p Period, events []Event) []Event
 	c := a.customerOrZero()
 	e := Event{Period: p, Balance: c.Balance, Occasion: dedupKey("ended", int64(p.Start))}
 	for _, x := range c.CorrectionsIn(p) {
-		e.Corrected = usage.Add(e.Corrected, x.Refunded)
-		e.CorrectedToBalance = usage.Add(e.CorrectedToBalance, x.ToBalance)
+		e.Corrected = a.sums.add(e.Corrected, x.Refunded)
+		e.CorrectedToBalance = a.sums.add(e.CorrectedToBalance, x.ToBalance)
 	}
 	hasAmounts := p.Charged != 0 || e.Corrected != 0
 	if c.Record != nil || hasAmounts && t.version.announcesEnd(t, a) {
@@ -464,9 +463,8 @@ func (a *account) closeShared(t *accountContext, w rules.Window) (events []Event
 // limit. The invoice (Charged) also has what the prepaid balance has paid, and what a reset has cleared (Waived).
 func (a *account) sharedPeriod(w rules.Window, used quota.Tokens) Period {
 	c := a.customerOrZero()
-	return Period{
-		Window: w, Limit: a.capacity().Burst, Charged: usage.Add(usage.Add(used, c.Paid), c.Waived), Paid: c.Paid,
-	}
+	charged := a.sums.add(a.sums.add(used, c.Paid), c.Waived)
+	return withCarry(Period{Window: w, Limit: a.capacity().Burst, Charged: charged, Paid: c.Paid})
 }
 
 // Any budget can have a balance. A prepaid budget has only a balance, and never renews. It still gets periods, the

@@ -78,8 +78,11 @@ func (a *account) cancelCharges(t *accountContext, made quota.Micros, amount quo
 	balanceBefore := a.customerOrZero().Balance
 	a.recallPayments(made, amount)
 	likely, fallback := a.closedPeriodsFor(made)
-	charged := usage.Add(a.runningCharges(), a.closedCharges(slices.Concat(likely, fallback)))
+	charged := a.sums.add(a.runningCharges(), a.closedCharges(slices.Concat(likely, fallback)))
 	refundable := max(0, charged-a.madeAfter(made))
+	if charged > maxSum/2 { // both sums may have stopped, and the doubt goes in the customer's favour
+		refundable = charged
+	}
 	placed = min(amount, refundable)
 
 	remaining := placed
@@ -101,15 +104,15 @@ func (a *account) cancelCharges(t *accountContext, made quota.Micros, amount quo
 // runningCharges returns what the running period has charged. Without periods, that is what has not refilled yet.
 func (a *account) runningCharges() quota.Tokens {
 	if !a.hasPeriod() {
-		return usage.Add(a.used, a.customerOrZero().Paid)
+		return a.sums.add(a.used, a.customerOrZero().Paid)
 	}
-	return max(0, a.period.Charged)
+	return max(0, a.sums.of(a.period.TotalCharged()))
 }
 
 // closedCharges returns what some closed periods have charged, less their corrections.
 func (a *account) closedCharges(closed []Period) (sum quota.Tokens) {
 	for _, p := range closed {
-		sum = usage.Add(sum, max(0, a.customer.uncorrected(p).Charged))
+		sum = a.sums.add(sum, max(0, a.customer.uncorrected(a.sums.withoutCarry(p)).Charged))
 	}
 	return sum
 }
@@ -118,7 +121,7 @@ func (a *account) closedCharges(closed []Period) (sum quota.Tokens) {
 // reset has cleared the original usage, the refund frees later usage, which favours the customer.
 func (a *account) refundRunning(t *accountContext, made quota.Micros, refund quota.Tokens) quota.Tokens {
 	refund = min(refund, a.runningCharges())
-	covered := a.customerOrZero().refundLate(a.period.Period, made, refund)
+	covered := a.customerOrZero().refundLate(a.sums, a.sums.withoutCarry(a.period.Period), made, refund)
 	t.version.addToPeriod(&a.period.Period, -covered, 0)
 	a.bill(t, a.chosen, covered-refund)
 	return refund
@@ -162,14 +165,14 @@ func (c *Customer) uncorrected(p Period) Period {
 func (a *account) correct(t *accountContext, p Period, made quota.Micros, refund quota.Tokens) quota.Tokens {
 	c := a.customer
 	invoiced := a.creditableOverage(t, p)
-	p = c.uncorrected(p)
+	p = c.uncorrected(a.sums.withoutCarry(p))
 	refund = min(refund, p.Charged)
 	if refund <= 0 {
 		return 0
 	}
-	covered := c.refundLate(p, made, refund)
-	toBalance := max(0, min(refund-covered, usage.Add(p.Paid, invoiced)))
-	c.Balance = usage.Add(c.Balance, toBalance)
+	covered := c.refundLate(a.sums, p, made, refund)
+	toBalance := max(0, min(refund-covered, a.sums.add(p.Paid, invoiced)))
+	c.Balance = a.sums.add(c.Balance, toBalance)
 	c.addCorrection(Correction{Of: p.Window, In: a.period.Start, Refunded: refund, ToBalance: toBalance})
 	return refund
 }
@@ -182,7 +185,7 @@ func (a *account) creditableOverage(t *accountContext, p Period) quota.Tokens {
 	if !p.HasStatement || isMeter || a.isPrepaid() || !a.isBilled(t) {
 		return 0
 	}
-	return usage.Add(p.TotalOverage().Tokens, a.customer.uncoveredAfter(p))
+	return a.sums.add(a.sums.of(p.TotalOverage()), a.customer.uncoveredAfter(a.sums, p))
 }
 
 func (c *Customer) addCorrection(x Correction) {
@@ -221,17 +224,17 @@ type Pending struct {
 	Until quota.Micros `json:"until_us,omitempty"`
 }
 
-func (p Pending) invalid() bool { return usage.IsOutside(1, p.Tokens) || p.Made < 0 || p.Until < 0 }
+func (p Pending) invalid() bool { return isNoSum(1, p.Tokens) || p.Made < 0 || p.Until < 0 }
 
 // withPending inserts p into a copy of a list that is sorted by Made.
-func withPending(all []Pending, p Pending) []Pending {
+func (r sumRange) withPending(all []Pending, p Pending) []Pending {
 	i, _ := slices.BinarySearchFunc(all, p, func(x, y Pending) int { return cmp.Compare(x.Made, y.Made) })
 	all = slices.Insert(slices.Clone(all), i, p)
 	if len(all) <= keptPending {
 		return all
 	}
 	i = indexOfMin(len(all)-1, func(i int) quota.Micros { return all[i+1].Made - all[i].Made })
-	all[i+1].Tokens = usage.Add(all[i+1].Tokens, all[i].Tokens)
+	all[i+1].Tokens = r.add(all[i+1].Tokens, all[i].Tokens)
 	all[i+1].Until = max(all[i+1].Until, all[i].Until)
 	return slices.Delete(all, i, i+1)
 }
@@ -239,7 +242,7 @@ func withPending(all []Pending, p Pending) []Pending {
 // awaitCharge queues a refund until its charge is booked. It ignores an amount of 0.
 func (a *account) awaitCharge(refund Pending) {
 	if refund.Tokens > 0 {
-		a.ensureCustomer().Waiting = withPending(a.customerOrZero().Waiting, refund)
+		a.ensureCustomer().Waiting = a.sums.withPending(a.customerOrZero().Waiting, refund)
 	}
 }
 
@@ -280,7 +283,7 @@ func (a *account) unplacedAt(at quota.Micros) quota.Tokens {
 	sum := a.customerOrZero().Unplaced
 	for _, p := range a.customerOrZero().Waiting {
 		if p.Until <= at {
-			sum = usage.Add(sum, p.Tokens)
+			sum = a.sums.add(sum, p.Tokens)
 		}
 	}
 	return sum

@@ -4,7 +4,6 @@ import (
 	"slices"
 
 	"github.com/quorate/quorate/coordinator/quota"
-	"github.com/quorate/quorate/coordinator/quota/usage"
 )
 
 // A refund carries the time of the request that it corrects, and must not cancel a later charge. Otherwise the refund
@@ -40,7 +39,7 @@ const (
 	costAcrossPeriodStart
 )
 
-func (s Stretch) invalid() bool { return s.From > s.To || usage.IsOutside(-quota.MaxTokens, s.Net) }
+func (s Stretch) invalid() bool { return s.From > s.To || isNoSum(-maxSum, s.Net) }
 
 // beginTimeline dates the charges that an account brings into its first period. A refund that still waits has taken all
 // charges that were made by its time, so these are later.
@@ -66,7 +65,7 @@ func (a *account) addToTimeline(s Stretch) {
 	}
 	end := first
 	for ; end < len(a.timeline) && a.timeline[end].From <= s.To; end++ {
-		s = s.joined(a.timeline[end])
+		s = a.sums.joined(s, a.timeline[end])
 	}
 	var buffer [keptStretches + 1]Stretch
 	all := slices.Replace(append(buffer[:0], a.timeline...), first, end, s)
@@ -78,13 +77,13 @@ func (a *account) addToTimeline(s Stretch) {
 			}
 			return a.costOfJoining(all[i], all[i+1])
 		})
-		all = slices.Replace(all, i, i+2, all[i].joined(all[i+1]))
+		all = slices.Replace(all, i, i+2, a.sums.joined(all[i], all[i+1]))
 	}
 	a.timeline = append(a.timeline[:0], all...)
 }
 
-func (s Stretch) joined(other Stretch) Stretch {
-	return Stretch{From: min(s.From, other.From), To: max(s.To, other.To), Net: usage.Add(s.Net, other.Net)}
+func (r sumRange) joined(s, other Stretch) Stretch {
+	return Stretch{From: min(s.From, other.From), To: max(s.To, other.To), Net: r.add(s.Net, other.Net)}
 }
 
 // costOfJoining returns the length of the stretch that two neighbours would make. It is huge if that would
@@ -115,17 +114,17 @@ func indexOfMin(n int, length func(int) quota.Micros) (first int) {
 // madeAfter returns the net charges that are known to be later than made, and that a refund of that time must leave
 // untouched.
 func (a *account) madeAfter(made quota.Micros) quota.Tokens {
-	largest, _ := largestTail(a.timeline, made)
+	largest, _ := a.sums.largestTail(a.timeline, made)
 	return largest
 }
 
 // largestTail returns the largest suffix sum among the stretches that begin after made, and the index at which that
 // suffix starts.
-func largestTail(timeline []Stretch, made quota.Micros) (largest quota.Tokens, first int) {
+func (r sumRange) largestTail(timeline []Stretch, made quota.Micros) (largest quota.Tokens, first int) {
 	var sum quota.Tokens
 	first = len(timeline)
 	for i := len(timeline) - 1; i >= 0 && timeline[i].From > made; i-- {
-		sum = usage.Add(sum, timeline[i].Net)
+		sum = r.add(sum, timeline[i].Net)
 		if sum > largest {
 			largest = sum
 			first = i
@@ -139,7 +138,7 @@ func largestTail(timeline []Stretch, made quota.Micros) (largest quota.Tokens, f
 // became one stretch of 0, the first charge would look free again.
 func (a *account) barriersIn(timeline []Stretch) (indexes []int) {
 	for _, p := range a.customerOrZero().Waiting {
-		_, first := largestTail(timeline, p.Made)
+		_, first := a.sums.largestTail(timeline, p.Made)
 		indexes = append(indexes, first)
 	}
 	return indexes

@@ -139,14 +139,14 @@ func (a *account) notePlan(t *accountContext, e usage.Entry) {
 // noteUsage adds a part of an entry to the tier of the limit under which it was served.
 func (a *account) noteUsage(t *accountContext, e usage.Entry, used quota.Tokens) {
 	if a.period.HasStatement && used > 0 {
-		a.statement.addToTier(Tier{Limit: a.limitOfEntry(t, e), Used: used})
+		a.statement.addToTier(a.sums, Tier{Limit: a.limitOfEntry(t, e), Used: used})
 	}
 }
 
 // noteHeldLimit opens a tier for the limit of a hold whose cost will name none. It may end before the call does.
 func (a *account) noteHeldLimit(t *accountContext, e usage.Entry) {
 	if a.period.HasStatement && e.Net > 0 && a.inFixedWindows() && !a.limit.Chosen() {
-		a.statement.addToTier(Tier{Limit: a.limitOfEntry(t, e)})
+		a.statement.addToTier(a.sums, Tier{Limit: a.limitOfEntry(t, e)})
 	}
 }
 
@@ -195,15 +195,15 @@ func (a *account) noteReplacedLimit(t *accountContext, next quota.Tokens) {
 	s.ReplacedAt = t.now
 }
 
-func (s *Statement) addToTier(added Tier) {
+func (s *Statement) addToTier(sums sumRange, added Tier) {
 	byLimit := func(x, y Tier) int { return cmp.Compare(x.Limit, y.Limit) }
 	if i, has := slices.BinarySearchFunc(s.Tiers, added, byLimit); has {
-		s.Tiers[i].Used = usage.Add(s.Tiers[i].Used, added.Used)
+		s.Tiers[i].Used = sums.add(s.Tiers[i].Used, added.Used)
 	} else {
 		s.Tiers = slices.Insert(s.Tiers, i, added)
 	}
 	if len(s.Tiers) > keptTiers {
-		s.Tiers[1].Used = usage.Add(s.Tiers[1].Used, s.Tiers[0].Used)
+		s.Tiers[1].Used = sums.add(s.Tiers[1].Used, s.Tiers[0].Used)
 		s.Tiers = s.Tiers[1:]
 	}
 }
@@ -243,9 +243,9 @@ func (a *account) entitlement() quota.Tokens {
 	s := &a.statement
 	amount := max(0, a.periodLimit()-s.Taken)
 	for _, tier := range s.Tiers {
-		amount = max(amount, min(tier.Limit-s.Taken, usage.Add(amount, tier.Used)))
+		amount = max(amount, min(tier.Limit-s.Taken, a.sums.add(amount, tier.Used)))
 	}
-	return usage.Add(amount, s.Forgiven)
+	return a.sums.add(amount, s.Forgiven)
 }
 
 // highestEntitlement is entitlement, if each limit of the period had been used up. Late usage may have done that.
@@ -255,12 +255,12 @@ func (a *account) highestEntitlement() quota.Tokens {
 	for _, tier := range s.Tiers {
 		highest = max(highest, tier.Limit)
 	}
-	return usage.Add(max(0, highest-s.Taken), s.Forgiven)
+	return a.sums.add(max(0, highest-s.Taken), s.Forgiven)
 }
 
 // includable is entitlement, with the late usage that earlier periods cover.
 func (a *account) includable() quota.Tokens {
-	return usage.Add(a.entitlement(), a.customerOrZero().coveredIn(a.period.Start))
+	return a.sums.add(a.entitlement(), a.customerOrZero().coveredIn(a.sums, a.period.Start))
 }
 
 // restate has the balance pay as much of the running period's excess as it can, and no more than there is. A prepaid
@@ -268,9 +268,9 @@ func (a *account) includable() quota.Tokens {
 func (a *account) restate() {
 	if more := a.unpaid(); more != 0 {
 		c := a.ensureCustomer()
-		c.Balance = usage.Add(c.Balance, -more)
-		c.Paid = max(0, usage.Add(c.Paid, more))
-		a.used = max(0, usage.Add(a.used, -more))
+		c.Balance = a.sums.add(c.Balance, -more)
+		c.Paid = max(0, a.sums.add(c.Paid, more))
+		a.used = max(0, a.sums.add(a.used, -more))
 		newestVersion{}.addToPeriod(&a.period.Period, 0, more)
 	}
 }
@@ -283,7 +283,7 @@ func (a *account) unpaid() quota.Tokens {
 		return 0
 	}
 	excess := p.TotalCharged().Sub(p.TotalPaid()).Add(-a.includable())
-	return max(-p.Paid, min(excess.Tokens, balance))
+	return max(-p.Paid, min(a.sums.of(excess), balance))
 }
 
 // restated is restate for readers, who may come after an edit that has raised a limit without visiting its accounts.
@@ -307,7 +307,7 @@ func (a *account) withStatement(t *accountContext, p Period) Period {
 		p.Plan = plan.Name
 	}
 	p.Entitlement = a.highestEntitlement()
-	p.Included = max(0, min(p.TotalCharged().Sub(p.TotalPaid()).Tokens, a.includable()))
+	p.Included = max(0, min(a.sums.of(p.TotalCharged().Sub(p.TotalPaid())), a.includable()))
 	return p
 }
 
@@ -326,8 +326,8 @@ func (a *account) keepIncluded(t *accountContext) {
 	}
 	a.restate()
 	s := &a.statement
-	own := max(0, a.runningPeriod(t).Included-a.customerOrZero().coveredIn(a.period.Start))
-	s.Taken = usage.Add(s.Taken, max(0, own-s.Forgiven))
+	own := max(0, a.runningPeriod(t).Included-a.customerOrZero().coveredIn(a.sums, a.period.Start))
+	s.Taken = a.sums.add(s.Taken, max(0, own-s.Forgiven))
 	s.Forgiven = own
 	s.Tiers = nil
 }
@@ -335,7 +335,7 @@ func (a *account) keepIncluded(t *accountContext) {
 // take notes usage that counts against the limit, but is billed elsewhere.
 func (a *account) take(used quota.Tokens) {
 	if a.period.HasStatement {
-		a.statement.Taken = max(0, usage.Add(a.statement.Taken, used))
+		a.statement.Taken = max(0, a.sums.add(a.statement.Taken, used))
 	}
 }
 
@@ -368,11 +368,11 @@ func (s Statement) IsZero() bool {
 }
 
 func (s Statement) invalid() bool {
-	isInvalid := func(tier Tier) bool { return usage.IsOutside(0, tier.Limit, tier.Used) }
+	isInvalid := func(tier Tier) bool { return isNoSum(0, tier.Limit, tier.Used) }
 	if len(s.Tiers) > keptTiers || slices.ContainsFunc(s.Tiers, isInvalid) {
 		return true
 	}
-	return s.Newest.invalid() || s.Largest.invalid() || usage.IsOutside(0, s.Forgiven, s.Taken, s.Replaced)
+	return s.Newest.invalid() || s.Largest.invalid() || isNoSum(0, s.Forgiven, s.Taken) || usage.IsOutside(0, s.Replaced)
 }
 
 func (p *Plan) invalid() bool {

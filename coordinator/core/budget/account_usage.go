@@ -67,7 +67,17 @@ func (a *account) usedAt(t *accountContext) quota.Tokens {
 		}
 		return used
 	}
-	level, _ := quota.Capacity{Rate: a.capacity().Rate}.Refill(-a.used, t.now-a.at)
+	return afterRefill(a.used, a.capacity().Rate, t.now-a.at)
+}
+
+// afterRefill returns the usage of a token bucket after some time.
+func afterRefill(used quota.Tokens, rate quota.Rate, elapsed quota.Micros) quota.Tokens {
+	if used > quota.MaxTokens && rate.Tokens > 0 && rate.Per > 0 { // one Refill frees no more than that
+		periods := min(max(0, int64(elapsed/rate.Per)), int64(used/rate.Tokens))
+		used -= quota.Tokens(periods) * rate.Tokens
+		elapsed -= quota.Micros(periods) * rate.Per
+	}
+	level, _ := quota.Capacity{Rate: rate}.Refill(-used, elapsed)
 	return -level
 }
 
@@ -96,7 +106,7 @@ func (a *account) refill(t *accountContext) {
 
 // addUsage adds amount to the usage, which stops at 0, and returns the actual change. Call advance first.
 func (a *account) addUsage(t *accountContext, amount quota.Tokens) (change quota.Tokens) {
-	used := max(0, usage.Add(a.used, amount))
+	used := max(0, a.sums.add(a.used, amount))
 	change = used - a.used
 	a.used = used
 	if a.limit == nil || a.limit.Window == 0 {

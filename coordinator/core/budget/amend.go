@@ -38,7 +38,7 @@ func (newestVersion) amend(b *Books, m *Amendment) {
 	for _, c := range b.metersFirst(m.Changes) {
 		a := b.open(c.Key)
 		b.change(c.Key, a, a.restate) // the balance that revise reads must not change before it is stored
-		r := m.revise(c, a.customerOrZero())
+		r := m.revise(c, a.customerOrZero(), a.sums)
 		if !r.differs && !c.NamesPlan() {
 			continue
 		}

@@ -68,7 +68,9 @@ func (b *Books) view(k quota.Key) *account {
 	if a := b.account(k); a != nil {
 		return a
 	}
-	return &account{place: placeWithoutRow(k), limit: b.limitOf(k), at: b.now, edition: b.edition}
+	return &account{
+		place: placeWithoutRow(k), limit: b.limitOf(k), at: b.now, edition: b.edition, sums: b.behaviour.sumRange(),
+	}
 }
 
 // caughtUp applies a pending edit of the rules to a key, and returns its account, or nil.
@@ -100,6 +102,7 @@ func (b *Books) insert(k quota.Key, a *account) {
 func (b *Books) load(k quota.Key, a *account) {
 	b.keepForCopies(k, nil)
 	a.edition = b.edition
+	a.sums = b.behaviour.sumRange()
 	a.place = placeWithoutRow(k)
 	b.shards[a.shard].accounts.add(a)
 	b.shards[a.shard].directory.add(a.place)

@@ -11,3 +11,5 @@ func (version15) tellsHoldsApart() bool { return false }
 
 // hasLargerUnnamedPlan lets a period bear the name of its largest known plan, even with the limit of a larger one.
 func (version15) hasLargerUnnamedPlan(*account, *Plan) bool { return false }
+
+func (version15) sumRange() sumRange { return sumRange{isNarrow: true} }

@@ -77,7 +77,7 @@ func (a Account) invalid() bool {
 	if a.Running.invalid() || a.LowestPlan < 0 || a.LowestPlan > a.Chosen {
 		return true
 	}
-	if usage.IsOutside(0, a.Used, a.Chosen) || a.At < 0 || slices.ContainsFunc(a.Timeline, Stretch.invalid) {
+	if isNoSum(0, a.Used) || usage.IsOutside(0, a.Chosen) || a.At < 0 || slices.ContainsFunc(a.Timeline, Stretch.invalid) {
 		return true
 	}
 	sum := quota.Tokens(0)
@@ -86,7 +86,7 @@ func (a Account) invalid() bool {
 		if s.Tokens <= 0 || s.Tokens > a.Used || outOfOrder {
 			return true
 		}
-		sum = usage.Add(sum, s.Tokens)
+		sum = sumRange{}.add(sum, s.Tokens)
 	}
 	return len(a.Slots) > 0 && sum != a.Used
 }

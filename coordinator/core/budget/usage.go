@@ -58,13 +58,13 @@ func (u Usage) Period() Period {
 		return p
 	}
 	c := &u.Customer
-	return Period{Window: u.Window, Limit: u.Limit, Charged: usage.Add(usage.Add(u.Used, c.Paid), c.Waived), Paid: c.Paid}
+	return withCarry(Period{Window: u.Window, Limit: u.Limit, Charged: u.Used + c.Paid + c.Waived, Paid: c.Paid})
 }
 
-// TotalUsed returns what counts against the limit, including what is held. Used stops at quota.MaxTokens, so far beyond
-// any limit the period's sums take its place.
+// TotalUsed returns what counts against the limit, including what is held. Used can have stopped (sumRange), so far
+// beyond any limit the period's sums take its place.
 func (u Usage) TotalUsed() quota.Total {
-	if p := u.Period(); p.ChargedCarry > 0 && u.Used > usage.MaxLimit {
+	if p := u.Running.Period; p.ChargedCarry > 0 && u.Used > usage.MaxLimit {
 		return p.TotalCharged().Sub(p.TotalPaid())
 	}
 	return quota.TotalOf(u.Used).Add(u.Held - u.HeldOfBalance)

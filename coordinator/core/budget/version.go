@@ -138,6 +138,9 @@ func (b *Books) upgrade(was Config) (edited bool) {
 	if reaches(quota.DefaultsVersion) {
 		b.plans = b.behaviour.indexPlans(was.Rules)
 	}
+	if reaches(quota.SettlementVersion) {
+		b.setSumRanges()
+	}
 	if reaches(quota.OutageVersion) || reaches(quota.DefaultsVersion) {
 		b.meters = b.behaviour.indexFinalMeters(b.cfg.Rules)
 	}
@@ -156,6 +159,9 @@ func (b *Books) keepsVersion(was Config) bool { return was.Cluster == b.cfg.Clus
 // Needs returns the minimum cluster version that supports every field set in the command.
 func (p *Command) Needs() quota.ClusterVersion {
 	if len(p.Awaited) > 0 || slices.ContainsFunc(p.Accounts, Account.hasHoldsOfRegions) {
+		return quota.SettlementVersion
+	}
+	if slices.ContainsFunc(p.Accounts, Account.hasWideSums) {
 		return quota.SettlementVersion
 	}
 	if p.needsDefaults() {
