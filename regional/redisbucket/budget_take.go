@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 
-	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/coordinator/quota/usage"
 	"github.com/quorate/quorate/regional/core/allowance"
 	"github.com/quorate/quorate/regional/enforce"
@@ -36,8 +35,7 @@ func (b *budgetStore) refund(ctx context.Context, s allowance.Stray) error {
 	var refunds []usage.Check
 	for i, tokens := range net {
 		a := &s.Checks[i]
-		refunds = append(refunds,
-			usage.Check{Key: a.Key, Class: a.Class, Cost: -tokens, MaxUsed: quota.MaxTokens, Made: a.Made})
+		refunds = append(refunds, usage.Check{Key: a.Key, Class: a.Class, Cost: -tokens, Uncapped: true, Made: a.Made})
 	}
 	_, err = b.s.Take(ctx, enforce.Take{Budgets: refunds, Patient: true})
 	return err

@@ -2,6 +2,7 @@ package usage
 
 import (
 	"cmp"
+	"fmt"
 	"strconv"
 	"strings"
 
@@ -134,7 +135,13 @@ func LateKey(k quota.Key, reserved quota.Micros) quota.Key {
 	return k + lateMark + quota.Key(strconv.FormatInt(int64(reserved), 10))
 }
 
-// IsPseudoKey reports whether a key is a LateKey, or that of a store's holds.
+// SpillKey returns the pseudo-key under which a store keeps the amount of a full entry. name is that entry's key or
+// pseudo-key, and number is unique in its batch. It has the mark of a LateKey, so a batch lists it like the entry.
+func SpillKey(name quota.Key, number int) quota.Key {
+	return name + lateMark + quota.Key(fmt.Sprintf("+%06d", number))
+}
+
+// IsPseudoKey reports whether a key is a LateKey, a SpillKey, or that of a store's holds.
 func IsPseudoKey(k quota.Key) bool {
 	return strings.Contains(string(k), lateMark) || strings.Contains(string(k), HoldMark)
 }

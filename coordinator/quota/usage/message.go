@@ -66,7 +66,7 @@ type Batch struct {
 	First bool
 	// Entries has one entry per key for its charges, one per key and request time for the refunds not netted against
 	// those, and one per key and time of expiry for its holds. After a change of plan, the charges have one entry per
-	// plan: see OtherPlans.
+	// plan: see OtherPlans. An amount beyond quota.MaxTokens continues in further entries.
 	Entries []Entry
 	// Mark is that of the line's last answer.
 	Mark Mark
@@ -253,7 +253,8 @@ func IsOutside(minimum quota.Tokens, amounts ...quota.Tokens) bool {
 	return slices.Min(amounts) < minimum || slices.Max(amounts) > quota.MaxTokens
 }
 
-// Add returns a + b, saturating at ±quota.MaxTokens.
+// Add returns a + b, saturating at ±quota.MaxTokens. That is for comparisons with a limit, and never for an amount that
+// is billed.
 func Add(a, b quota.Tokens) quota.Tokens { return max(-quota.MaxTokens, min(a+b, quota.MaxTokens)) }
 
 // Mark is a sync marker from the leader, which lists the local-first budgets for which a line has received all hints.

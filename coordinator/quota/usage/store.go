@@ -58,6 +58,8 @@ type Check struct {
 	// MaxUsed caps the usage that an unchecked cost can reach: with MaxUsed 2,000 and 1,900 used, only 100 of 300 are
 	// charged. If the customer's terms change Limit, MaxUsed shifts by the same amount.
 	MaxUsed quota.Tokens
+	// Uncapped says that an unchecked cost is charged in full, whatever has been used. MaxUsed is then ignored.
+	Uncapped bool
 	// Limit is the limit that the rules give the request, before the customer's terms.
 	Limit quota.Tokens
 	// Chosen and Plan are as in Entry.

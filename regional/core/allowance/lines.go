@@ -41,6 +41,8 @@ type Entries struct {
 	ByKey map[quota.Key]entry
 	Keys  []quota.Key
 	Slots int // see MaxOpen
+	// spills counts the entries that full ones have spilled into: see lines_spill.go.
+	spills int
 	// refunds sums the unbooked refunds of charges that have left the open entry: see lines_refund.go.
 	refunds map[refundKey]quota.Tokens
 	// writeIDs are those of the writes that the entries include, sorted by series.
@@ -160,7 +162,7 @@ func (l *line) Read(now quota.Micros, a *usage.Check, parts quota.Tokens) (v usa
 	if !known {
 		allowance = l.defaults[a.Class]
 	}
-	_, entered := l.Open.ByKey[a.Key]
+	own, entered := l.Open.ByKey[a.Key]
 	unbooked := usage.Add(l.unbooked(now, a), a.Aside)
 	v.Unready = l.isUnready(a)
 	v.LocalFirst = a.LocalFirst && slices.Contains(l.mark.Classes, usage.ClassID(a.Class))
@@ -183,7 +185,7 @@ func (l *line) Read(now quota.Micros, a *usage.Check, parts quota.Tokens) (v usa
 		capacity = usage.MaxOpenKnown
 	}
 	needsSlot := a.Cost != 0 && !entered || a.IsRefund()
-	mayNeedFurtherSlot := a.Cost != 0 && a.Until != 0
+	mayNeedFurtherSlot := a.Cost != 0 && a.Until != 0 || a.Cost > 0 && own.overflows(a.Cost)
 	v.Crowded = needsSlot && l.Open.Slots >= capacity || mayNeedFurtherSlot && l.Open.Slots >= usage.MaxOpenKnown
 	return v
 }
@@ -209,7 +211,7 @@ func (ls *Lines) charge(
 		switch {
 		case v.Crowded, v.Unready && needsTable(a):
 			cost = 0
-		case a.IsUnchecked():
+		case a.IsUnchecked() && !a.Uncapped:
 			raise := v.Terms.Total(a.Limit) - a.Limit
 			headroom := usage.Add(a.MaxUsed, raise) - usage.Add(v.Used, change)
 			cost = min(cost, max(0, headroom))
@@ -260,8 +262,8 @@ func (es *Entries) putApart(now quota.Micros, e usage.Entry) {
 	es.put(now, e, 0)
 }
 
-// put adds to the entry named e.Key, and returns the change of its unbooked usage.
-func (es *Entries) put(now quota.Micros, e usage.Entry, expires quota.Micros) quota.Tokens {
+// putFitting is put for an amount that the entry has room for.
+func (es *Entries) putFitting(now quota.Micros, e usage.Entry, expires quota.Micros) quota.Tokens {
 	old, ok := es.ByKey[e.Key]
 	if !ok {
 		if es.ByKey == nil {
@@ -275,7 +277,7 @@ func (es *Entries) put(now quota.Micros, e usage.Entry, expires quota.Micros) qu
 		delete(es.predictions, e.Key)
 	}
 	was := old.unbookedAt(now, expires)
-	unbooked := max(0, usage.Add(was, e.Net))
+	unbooked := unbookedAfter(was, e.Net)
 	next := old
 	next.net = usage.Add(old.net, e.Net)
 	next.unbooked = unbooked

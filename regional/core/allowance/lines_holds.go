@@ -50,7 +50,7 @@ func (es *Entries) hold(now quota.Micros, e usage.Entry, expires quota.Micros) q
 	es.put(now, e, expires)
 	own := es.ByKey[e.Key]
 	was := own.unbooked
-	own.unbooked = max(0, usage.Add(was, change))
+	own.unbooked = unbookedAfter(was, change)
 	es.ByKey[e.Key] = own
 	return own.unbooked - was
 }
@@ -78,8 +78,9 @@ func (es *Entries) putHolds(now quota.Micros, name quota.Key, e usage.Entry, net
 	if net == 0 {
 		return
 	}
-	es.put(now, usage.Entry{Key: name, Net: net, Made: e.Made}, 0)
-	holds := es.ByKey[name]
-	holds.Netted = e.Until
-	es.ByKey[name] = holds
+	if holds, isReused := es.ByKey[name]; isReused {
+		holds.Netted = e.Until
+		es.ByKey[name] = holds
+	}
+	es.put(now, usage.Entry{Key: name, Net: net, Made: e.Made, Netted: e.Until}, 0)
 }

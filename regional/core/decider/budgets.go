@@ -99,6 +99,7 @@ func (ac *account) ask(a *bucket.Ask, policy bucket.Holding) usage.Check {
 		Made: ac.made, Settles: ac.settles, Reserved: ac.reserved, PeriodStart: ac.windowStart,
 		LocalFirst: l.IsLocalFirstBudget() && policy != bucket.Denied,
 	}
+	b.Uncapped = a.Uncapped
 	b.Fallback = ac.fallback
 	b.Plan = ac.plan
 	b.Until = ac.until
@@ -113,15 +114,15 @@ func (ac *account) ask(a *bucket.Ask, policy bucket.Holding) usage.Check {
 	// has more than that limit.
 	if policy == bucket.Allowed && b.Need <= l.Burst {
 		b.Need = 0
-		b.MaxUsed = quota.MaxTokens
+		b.Uncapped = true
 	}
-	// Most caps the usage up to which a late cost is charged. Shadow budgets and meters count all that is served.
+	// Shadow budgets and meters count all that is served.
 	if ac.shadow {
-		b.MaxUsed = quota.MaxTokens
+		b.Uncapped = true
 	}
 	if ac.meter || l.IsMeter() {
 		b.Need = 0
-		b.MaxUsed = quota.MaxTokens
+		b.Uncapped = true
 		b.Meter = !ac.isEnforced
 	}
 	b.Notify = !ac.shadow && len(l.NotifyAt()) > 0
@@ -270,7 +271,7 @@ func (ac *account) decideLocally(
 	ask.Meter = false           // in memory, a cost counts even before the allowances have arrived
 	if charge && ask.Need > 0 { // it has been admitted
 		ask.Need = 0
-		ask.MaxUsed = quota.MaxTokens
+		ask.Uncapped = true
 	}
 	return ac.recordOutcome(budgets.Alone(now, []usage.Check{ask}, charge)[0], holding)
 }

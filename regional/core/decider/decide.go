@@ -229,16 +229,22 @@ func (e *Enforcer) rules(req *enforce.Request) (*snapshot, error) {
 	case s == nil:
 		return nil, enforce.ErrNoConfig
 	}
+	var total uint64
 	for i := range req.Descriptors {
 		d := &req.Descriptors[i]
-		if d.Hits != nil && *d.Hits > enforce.MaxCost {
-			return nil, enforce.CheckCost(*d.Hits)
+		amount := largestAmount(req, d)
+		if amount > enforce.MaxCost {
+			return nil, enforce.CheckCost(amount)
 		}
+		total += amount
 		if !d.Override.IsZero() {
 			if err := rules.CheckEntries(d.Entries); err != nil {
 				return nil, err
 			}
 		}
 	}
-	return s, req.CheckAccounts()
+	if err := req.CheckAccounts(); err != nil || total <= enforce.MaxCost {
+		return s, err
+	}
+	return s, e.checkSums(s, req)
 }

@@ -321,7 +321,7 @@ func (m *matcher) prepare(c *claim, q *question) {
 // liftDebtCap lets a settlement charge its whole cost to a budget without max_debt.
 func (m *matcher) liftDebtCap(q *question) {
 	if m.req.Settle && q.budget && q.limit.MaxDebt == 0 {
-		q.ask.Debt = quota.MaxTokens
+		q.ask.Uncapped = true
 	}
 }
 

@@ -94,6 +94,7 @@ func (q question) owing(spent bool) question {
 	if q.after {
 		q.ask.Debt = q.limit.LateDebt()
 	}
+	q.ask.Uncapped = q.budget && !q.limit.CapsDebt(q.after)
 	if q.limit.Window > 0 && !spent {
 		q.ask.Debt = 1 // any, so that the look is denied if no slot is free
 	}

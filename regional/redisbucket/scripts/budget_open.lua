@@ -36,7 +36,7 @@ local function chargeListed(line, from, now)
     if plan ~= '0' or holdUntil ~= '0' then requireLayout(LAYOUT_4) end
     local entry = wholeEntryOf(line, key, KEYS[hint])
     local enter = holdUntil == '0' and charge or hold
-    enter(line, entry, net + 0, chosen + 0, plan + 0, requestTime + 0, latest + 0, now, 0, holdUntil + 0)
     entry.netted = max(entry.netted, netted + 0)
+    enter(line, entry, net + 0, chosen + 0, plan + 0, requestTime + 0, latest + 0, now, 0, holdUntil + 0)
   end
 end

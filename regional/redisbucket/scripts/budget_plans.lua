@@ -51,3 +51,9 @@ local function trackPlans(line, entry, added, isNewest)
   end
   call('HSET', line.open, field, text, '#plans', '1', '#places', int(line.slots))
 end
+
+-- Gives the other plans of one entry to another, which has none.
+local function movePlans(line, fromKey, toKey)
+  local text = call('HGET', line.open, '#plans ' .. fromKey)
+  if text then call('HSET', line.open, '#plans ' .. toKey, text, '#plans ' .. fromKey, '') end
+end
