@@ -69,6 +69,7 @@ func All() []Mutant {
 		debtMutants, windowMutants, slidingMutants, budgetMutants, stepMutants, invoiceMutants, adapterMutants,
 		localFirstMutants, localFullMutants, generationMutants, refundMutants, stallMutants, localBudgetMutants,
 		writeIDMutants, meterMutants, settlementMutants, statementMutants, chargeLogMutants,
+		amountMutants, hugePeriodMutants, amountAdapterMutants,
 		customerMutants, yearsMutants, remoteChargeMutants, outageMutants,
 	} {
 		all = append(all, some...)

@@ -17,6 +17,7 @@ var groupNeeds = map[*draw.Feature][]Mutant{
 	draw.Budgets: slices.Concat(budgetMutants, stepMutants, localBudgetMutants),
 	draw.Company: slices.Concat(
 		invoiceMutants, refundMutants, stallMutants, writeIDMutants, meterMutants, settlementMutants, statementMutants,
+		amountMutants, hugePeriodMutants,
 	),
 	draw.FinalMeter:     meterMutants,
 	draw.Stalls:         stallMutants,
@@ -30,6 +31,9 @@ var groupNeeds = map[*draw.Feature][]Mutant{
 	draw.SmallLimits:    remoteChargeMutants,
 
 	draw.LocalFirstBudgets: localBudgetMutants,
+
+	draw.Billions:    slices.Concat(amountMutants, hugePeriodMutants),
+	draw.HugePeriods: hugePeriodMutants,
 }
 
 // ownNeeds has what single mutants need besides, by the names that a sweep prints.

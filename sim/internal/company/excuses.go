@@ -32,6 +32,7 @@ func (c *Company) loseEntry(e usage.Entry, cause *tolerance.Tolerance) {
 	switch cust := c.ownerOf(e.Key); {
 	case e.Until == 0:
 		c.lose(cust, e.Net, cause)
+		c.loseWholesale(e)
 	case cust != nil:
 		cust.Revoke(int64(e.Net))
 		c.tolerances.Apply(cause, cust.key())
@@ -74,6 +75,7 @@ func (c *Company) MayReverse(key quota.Key) {
 // UndoneInDoubt records an in-doubt amount, which is resolved in the customer's favour. The fault is the call's own
 // timeout, however long a partition delayed the resolution.
 func (c *Company) UndoneInDoubt(e usage.Entry) {
+	c.loseWholesale(e)
 	cust := c.ownerOf(e.Key)
 	if cust == nil {
 		return

@@ -79,6 +79,8 @@ func (c *customer) take(step budgetmodel.Step) error {
 		return c.firstHits()
 	case budgetmodel.SwitchPlan:
 		return c.switchPlan(region)
+	case budgetmodel.Overrun:
+		return c.overrun(region, step.N)
 	default:
 		return c.change(step)
 	}

@@ -120,14 +120,20 @@ func (l *lines) withoutWriteIDs(b *usage.Batch) (rest []usage.Entry) {
 	if len(b.WriteIDs) == 0 {
 		return b.Entries
 	}
+	// A batch can have more micro-tokens than 64 bits hold, so each sum in rest has a number of full entries beside it.
+	const full = quota.MaxTokens / quota.Token * quota.Token
+	var carries []quota.Tokens
 	add := func(e usage.Entry, net quota.Tokens) {
 		e.Until = min(e.Until, usage.OldestHolds) // a store can move overdue holds to a later time
 		i := slices.IndexFunc(rest, func(sum usage.Entry) bool { return sum.Key == e.Key && sum.Until == e.Until })
 		if i < 0 {
 			i = len(rest)
 			rest = append(rest, usage.Entry{Key: e.Key, Until: e.Until})
+			carries = append(carries, 0)
 		}
-		rest[i].Net += net
+		sum := rest[i].Net + net
+		rest[i].Net = sum % full
+		carries[i] += sum / full
 	}
 	for _, e := range b.Entries {
 		add(e, e.Net)
@@ -136,6 +142,13 @@ func (l *lines) withoutWriteIDs(b *usage.Batch) (rest []usage.Entry) {
 		for _, e := range l.writes[writeID].entries {
 			add(e, -e.Net)
 		}
+	}
+	for i, carry := range carries {
+		const fits = 1000 // full entries in one amount
+		for ; carry > fits; carry -= fits {
+			rest = append(rest, usage.Entry{Key: rest[i].Key, Until: rest[i].Until, Net: fits * full})
+		}
+		rest[i].Net += carry * full
 	}
 	return rest
 }

@@ -32,6 +32,7 @@ func Draw(seed uint64, customers int) Scenario {
 		}
 		d.history(c, rules[c.Domain])
 	}
+	d.overruns(seed, rules)
 	slices.SortStableFunc(d.steps, func(a, b Step) int { return cmp.Compare(a.Round, b.Round) })
 	return Scenario{Rules: rules, Steps: d.steps}
 }

@@ -38,6 +38,7 @@ const (
 	Grab       Op = "grab"        // ask all regions at once for just over 1/N of what is left, and then for less
 	FirstHits  Op = "first hits"  // a new customer asks each region for 1
 	SwitchPlan Op = "switch plan" // with a request for 1
+	Overrun    Op = "overrun"     // ask for 1, and then report N costs of LargeCost that nothing has reserved
 )
 
 // What sellers and operators do to a customer.
