@@ -148,7 +148,8 @@ func TestSumsWidenWithTheUpgradeToVersion16(t *testing.T) {
 	w.upgradeTo(quota.SettlementVersion)
 	w.handMany(1, w.laterRequest(), 5*billion)
 	after := w.backup()
-	if have := w.books.Usage(heavyUser).Used; have != quota.MaxTokens+5*billion || after.Needs() != quota.SettlementVersion {
+	have := w.books.Usage(heavyUser).Used
+	if have != quota.MaxTokens+5*billion || after.Needs() != quota.SettlementVersion {
 		t.Errorf("at version 16, %v are used, and a backup needs version %d", have, after.Needs())
 	}
 }

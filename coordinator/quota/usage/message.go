@@ -253,8 +253,8 @@ func IsOutside(minimum quota.Tokens, amounts ...quota.Tokens) bool {
 	return slices.Min(amounts) < minimum || slices.Max(amounts) > quota.MaxTokens
 }
 
-// Add returns a + b, saturating at ±quota.MaxTokens. That is for comparisons with a limit, and never for an amount that
-// is billed.
+// Add returns a + b, saturating at ±quota.MaxTokens. That is for comparisons with a limit, and never for an amount
+// that is billed.
 func Add(a, b quota.Tokens) quota.Tokens { return max(-quota.MaxTokens, min(a+b, quota.MaxTokens)) }
 
 // Mark is a sync marker from the leader, which lists the local-first budgets for which a line has received all hints.

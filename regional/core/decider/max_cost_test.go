@@ -68,7 +68,7 @@ func TestDescriptorsOfOneKeyAreBoundedTogether(t *testing.T) {
 func TestServedUsageIsCountedBeyondTheLargestAmount(t *testing.T) {
 	const overage = `
   - {key: pro, rate_limit: {unit: month, requests_per_unit: 1000, quota: {overage: true}}}
-  - {key: localpro, rate_limit: {unit: month, requests_per_unit: 1000, quota: {overage: true, enforcement: local_first}}}
+  - {key: localpro, rate_limit: {unit: month, requests_per_unit: 1, quota: {overage: true, enforcement: local_first}}}
 `
 	settle := func(w *budgetWorld, kind string) {
 		req, _ := enforce.Settlement(enforce.Request{Domain: "api", Descriptors: []enforce.Descriptor{d(kind + "=a")}},
