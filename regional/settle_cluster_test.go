@@ -129,7 +129,8 @@ func (s *freezingStore) Mark(ctx context.Context, marks []enforce.Mark) ([]strin
 func TestARetryBillsWhatADeadAgentHasBegunOnACluster(t *testing.T) {
 	t.Parallel()
 	s := newBillingScene(t)
-	redis, err := redisbucket.New(redisbucket.Config{URL: s.cluster.URL(), Region: "eu", Budget: patience, Timeout: patience})
+	cfg := redisbucket.Config{URL: s.cluster.URL(), Region: "eu", Budget: patience, Timeout: patience}
+	redis, err := redisbucket.New(cfg)
 	if err != nil {
 		t.Fatal(err)
 	}

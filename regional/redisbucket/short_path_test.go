@@ -88,7 +88,10 @@ func TestTheShortPathReadsWhatAllScriptsWrite(t *testing.T) {
 	for i, step := range []struct {
 		ask  bucket.Ask
 		want int64
-	}{{ask("k", 1, share), formOnLease}, {ask("k", 1, share), formOnLease}, {owing, formGeneral}, {ask("k", 1, share), formOnLease}} {
+	}{
+		{ask("k", 1, share), formOnLease}, {ask("k", 1, share), formOnLease}, {owing, formGeneral},
+		{ask("k", 1, share), formOnLease},
+	} {
 		if have := formOf(t, s, st, step.ask); have != step.want {
 			t.Errorf("request %d: have the form %d, want %d", i+1, have, step.want)
 		}

@@ -18,7 +18,7 @@ local function findMark(k, name)
   return false, current, last
 end
 
--- Stores a mark that findMark has not found. A hash takes capacity marks, and lives for life milliseconds after its last.
+-- Stores a mark that findMark has not found. A hash takes capacity marks, and expires life ms after its last.
 local function writeMark(k, current, last, name, value, capacity, life)
   if last > 0 and last % capacity == 0 then
     current = 1 - current
