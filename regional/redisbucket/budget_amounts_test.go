@@ -132,3 +132,14 @@ func TestAChargeLogHasAllOfManyBillions(t *testing.T) {
 		t.Errorf("the batch has %v, want 28 billion", have)
 	}
 }
+
+func TestABudgetThatFailsClosedFitsNotEvenTheLargestAllowance(t *testing.T) {
+	t.Parallel()
+	lines := openAt(t, shared.URL(), nil).Budgets()
+	giveTables(t, lines, quota.MaxTokens)
+	a := spend("ann", 1)
+	a.Need = quota.MaxTokens
+	if v := mustTake(t, lines, a)[0]; v.Fits {
+		t.Errorf("have %+v", v)
+	}
+}

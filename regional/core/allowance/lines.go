@@ -140,7 +140,7 @@ func (ls *Lines) judge(
 		l := &ls.Lines[usage.ShardOf(a.Key)]
 		v := l.Read(now, a, parts)
 		hasHeadroom := !v.Crowded && usage.Add(earlier[a.Key], a.Need) <= v.Spendable(a.Limit)
-		v.Fits = a.IsUnchecked() || hasHeadroom
+		v.Fits = a.IsUnchecked() || hasHeadroom && !a.CanNeverFit()
 		if v.ShowsHolds(a) {
 			v.Held = l.held(a.Key, &v)
 		}
