@@ -19,7 +19,7 @@ func withBilledCustomer(t *testing.T) (*world, *account) {
 	w.mustAmend(Change{Key: k, ID: "order", TopUp: tokens(500)})
 	w.report(w.entryOf("ann", 1100))
 	w.passMonth()
-	w.report(w.entryOf("ann", 900), w.holdOf("ann", 10, began+w.now+hour))
+	w.report(w.entryOf("ann", 900), w.holdOf(10, began+w.now+hour))
 	return w, w.books.account(k)
 }
 

@@ -28,9 +28,9 @@ func (w *world) entryOf(name string, cost int) usage.Entry {
 	return new(w.check(cost, user(name))).Entry(tokens(cost))
 }
 
-// holdOf returns a hold of a user, or with a negative amount its release.
-func (w *world) holdOf(name string, amount int, until quota.Micros) usage.Entry {
-	e := w.entryOf(name, amount)
+// holdOf returns a hold of ann, or with a negative amount its release.
+func (w *world) holdOf(amount int, until quota.Micros) usage.Entry {
+	e := w.entryOf("ann", amount)
 	e.Until = until
 	return e
 }
@@ -61,7 +61,7 @@ func TestTheBooksSayWhichKeysHaveChanged(t *testing.T) {
 			finishEdit(t, w.books)
 		}
 	}
-	hold := func(w *world) { w.report(w.holdOf("ann", 5000, began+40*day)) }
+	hold := func(w *world) { w.report(w.holdOf(5000, began+40*day)) }
 	for reason, tc := range map[string]struct {
 		before, change func(w *world)
 		want           string
@@ -81,13 +81,13 @@ func TestTheBooksSayWhichKeysHaveChanged(t *testing.T) {
 		},
 		"a small call that is reserved and settled in one batch": {
 			change: func(w *world) {
-				w.report(w.holdOf("ann", 5000, began+hour), w.holdOf("ann", -5000, began+hour), w.entryOf("ann", 20))
+				w.report(w.holdOf(5000, began+hour), w.holdOf(-5000, began+hour), w.entryOf("ann", 20))
 			},
 			want: nothing,
 		},
 		"a hold that becomes a charge": {
 			before: hold, want: hint,
-			change: func(w *world) { w.report(w.holdOf("ann", -5000, began+40*day), w.entryOf("ann", 5000)) },
+			change: func(w *world) { w.report(w.holdOf(-5000, began+40*day), w.entryOf("ann", 5000)) },
 		},
 		"an eviction": {
 			change: func(w *world) { w.post(Command{Forget: []quota.Key{ann}, Close: []quota.Key{ann}}) }, want: urgentHint,

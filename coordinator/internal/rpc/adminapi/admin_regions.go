@@ -68,11 +68,12 @@ func (a adminService) ListRegions(
 				m.Session, m.Incarnation, m.Silent = uint64(s.ID), s.Incarnation, s.Silent
 			}
 			for _, c := range contacts {
-				if c.Region == r.Name {
-					m.Agents, m.WithoutRedis = c.Agents, c.StoreAway
-					if c.Silence < v.Now { // heard in this term
-						m.HeardUs = int64(c.Silence)
-					}
+				if c.Region != r.Name {
+					continue
+				}
+				m.Agents, m.WithoutRedis = c.Agents, c.StoreAway
+				if c.Silence < v.Now { // heard in this term
+					m.HeardUs = int64(c.Silence)
 				}
 			}
 			resp.Regions = append(resp.Regions, m)
