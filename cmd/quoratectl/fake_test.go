@@ -287,6 +287,17 @@ func (n *fakeNode) GetRules(ctx context.Context, q *quoratev1.GetRulesRequest) (
 	return a, nil
 }
 
+// CompleteRules adds no defaults, so that the transcripts show the documents as they were written.
+func (n *fakeNode) CompleteRules(
+	ctx context.Context, q *quoratev1.CompleteRulesRequest,
+) (*quoratev1.CompleteRulesResponse, error) {
+	if err := n.lead(ctx); err != nil {
+		return nil, err
+	}
+	defer n.cluster.mu.Unlock()
+	return &quoratev1.CompleteRulesResponse{Sources: q.GetSources()}, nil
+}
+
 func (n *fakeNode) PreviewRules(ctx context.Context, q *quoratev1.PreviewRulesRequest) (*quoratev1.ApplyRulesResponse, error) {
 	if err := n.lead(ctx); err != nil {
 		return nil, err
