@@ -14,9 +14,12 @@ import (
 )
 
 const (
-	// beatEvery is how often the detector shows that the process runs. A gap of minPause between two beats is a pause.
+	// beatEvery is how often the detector shows that the process runs. A beat that is late by minDelay shows a pause.
 	beatEvery = 100 * time.Millisecond
-	minPause  = 250 * time.Millisecond
+	minDelay  = 150 * time.Millisecond
+	// After idleAfter without a check, the detector beats rarely, so that an idle agent can sleep.
+	idleAfter     = 10 * time.Second
+	idleBeatEvery = time.Second
 	// The backlog grows with the pause, and so does the wait for a cancellation: by 250 ms for a pause of 2 s.
 	partsOfPause = 8
 	maxWait      = 250 * time.Millisecond
@@ -32,23 +35,24 @@ type Detector struct {
 	now func() time.Duration
 	// lastBeat is nil while Run does not run.
 	lastBeat atomic.Pointer[beat]
+	// checked says that a check has come since the last beat.
+	checked atomic.Bool
 }
 
-// beat is a moment at which the process ran, with the last pause before it.
+// beat says when the process should next show that it runs, and has the last pause.
 type beat struct {
-	at time.Duration
+	due time.Duration
 	// Checks that begin before backlogUntil wait for their cancellation, for so long.
 	backlogUntil, wait time.Duration
 }
 
-// next returns the beat of a later moment.
-func (b beat) next(now time.Duration) beat {
-	if gap := now - b.at; gap >= minPause {
-		wait := min(gap/partsOfPause, maxWait)
+// seenAt adds the pause that a later moment shows, if any.
+func (b beat) seenAt(now time.Duration) beat {
+	if delay := now - b.due; delay >= minDelay {
+		wait := min((beatEvery+delay)/partsOfPause, maxWait)
 		b.wait = max(wait, b.waitAt(now))
 		b.backlogUntil = max(b.backlogUntil, now+waitsPerBacklog*wait)
 	}
-	b.at = now
 	return b
 }
 
@@ -65,16 +69,27 @@ func NewDetector(now func() time.Duration) *Detector { return &Detector{now: now
 // Run beats until ctx ends.
 func (d *Detector) Run(ctx context.Context) {
 	defer d.lastBeat.Store(nil)
-	tick := time.NewTicker(beatEvery)
-	defer tick.Stop()
-	last := beat{at: d.now()}
+	began := d.now()
+	last := beat{due: began}
+	var busyUntil time.Duration
 	for {
+		now := d.now()
+		if d.checked.Swap(false) {
+			busyUntil = now + idleAfter
+		}
+		every := idleBeatEvery
+		if now < busyUntil {
+			every = beatEvery
+		}
+		// Beats keep their phase, and so share a wake-up with the agent's other timers.
+		sleep := every - (now-began)%every
+		last = last.seenAt(now)
+		last.due = now + sleep
 		d.lastBeat.Store(new(last))
 		select {
 		case <-ctx.Done():
 			return
-		case <-tick.C:
-			last = last.next(d.now())
+		case <-time.After(sleep):
 		}
 	}
 }
@@ -85,8 +100,11 @@ func (d *Detector) AwaitCancellation(ctx context.Context) {
 	if last == nil {
 		return
 	}
+	if !d.checked.Load() {
+		d.checked.Store(true)
+	}
 	now := d.now()
-	wait := last.next(now).waitAt(now) // after a pause, a request can come before the next beat
+	wait := last.seenAt(now).waitAt(now) // after a pause, a request can come before the next beat
 	if wait == 0 {
 		return
 	}

@@ -28,6 +28,8 @@ func TestOnlyChecksJustAfterAPauseWait(t *testing.T) {
 			var paused atomic.Int64
 			d := NewDetector(func() time.Duration { return time.Since(start) + time.Duration(paused.Load()) })
 			go d.Run(t.Context())
+			synctest.Wait()
+			d.AwaitCancellation(t.Context())
 			time.Sleep(time.Second + ms)
 			paused.Store(int64(tt.pause))
 			time.Sleep(tt.after)
@@ -41,4 +43,31 @@ func TestOnlyChecksJustAfterAPauseWait(t *testing.T) {
 			}
 		})
 	}
+}
+
+func TestAnIdleDetectorBeatsRarelyAndStillNoticesAPause(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		start := time.Now()
+		var paused, readings atomic.Int64
+		d := NewDetector(func() time.Duration {
+			readings.Add(1)
+			return time.Since(start) + time.Duration(paused.Load())
+		})
+		go d.Run(t.Context())
+		synctest.Wait()
+		d.AwaitCancellation(t.Context())
+		time.Sleep(time.Minute + time.Millisecond)
+		readings.Store(0)
+		time.Sleep(10 * time.Second)
+		if have := readings.Load(); have != 10 {
+			t.Errorf("have %d beats in 10 s, want 10", have)
+		}
+
+		paused.Store(int64(3 * time.Second))
+		began := time.Now()
+		d.AwaitCancellation(t.Context())
+		if have := time.Since(began); have != maxWait {
+			t.Errorf("the check waits for %v, want %v", have, maxWait)
+		}
+	})
 }
