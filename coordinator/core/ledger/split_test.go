@@ -89,6 +89,7 @@ func TestARolloutDoesNotDivideUnchangedLimitsAgain(t *testing.T) {
 		}
 		d := &driver{TB: t, Ledger: New()}
 		d.must(Found{Cluster: "c", Shares: shares, Version: quota.NewestVersion})
+		d.Books().Assert(nil) // assertions allocate
 		for _, s := range shares[:started] {
 			d.must(OpenSession{Region: s.Region, Incarnation: "i"})
 		}
