@@ -36,8 +36,8 @@ func TestScriptsNameTheirArgumentsInOrder(t *testing.T) {
 			"algorithm sliding, costs settle, debt 8, mode hold, rate 2, per 3, burst 4, base 5, since 6, began 7, start 19, earlierRate 17, earlierPer 18, lasts 9",
 		},
 		{
-			"take", " = match(text, '^%l*bucket admit 0 ", all[3:],
-			"mode hold, rate 2, per 3, burst 4, base 5, since 6, began 7",
+			"take", " =\n    match(text, '^%l*bucket ", append([]any{"settle 8"}, all[3:]...),
+			"costs settle 8, mode hold, rate 2, per 3, burst 4, base 5, since 6, began 7",
 		},
 		{
 			"apply", " = unpack(ARGV", applyArgs("inc", &bucket.ApplyAsk{Assignment: lease, Standing: st}),
