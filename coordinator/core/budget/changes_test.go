@@ -23,14 +23,14 @@ func (w *world) report(entries ...usage.Entry) {
 	w.post(Command{Now: began + w.now, Region: "eu", Bookings: []Booking{bk}})
 }
 
-// entryOf returns a charge of a user, or with a negative cost a refund.
-func (w *world) entryOf(name string, cost int) usage.Entry {
-	return new(w.check(cost, user(name))).Entry(tokens(cost))
+// entryOf returns a charge of ann, or with a negative cost a refund.
+func (w *world) entryOf(cost int) usage.Entry {
+	return new(w.check(cost, user("ann"))).Entry(tokens(cost))
 }
 
 // holdOf returns a hold of ann, or with a negative amount its release.
 func (w *world) holdOf(amount int, until quota.Micros) usage.Entry {
-	e := w.entryOf("ann", amount)
+	e := w.entryOf(amount)
 	e.Until = until
 	return e
 }
@@ -66,28 +66,28 @@ func TestTheBooksSayWhichKeysHaveChanged(t *testing.T) {
 		before, change func(w *world)
 		want           string
 	}{
-		"a charge within a step": {change: func(w *world) { w.report(w.entryOf("ann", 300)) }, want: nothing},
-		"a charge across a step": {change: func(w *world) { w.report(w.entryOf("ann", 400)) }, want: hint},
-		"a refund":               {change: func(w *world) { w.report(w.entryOf("ann", -1)) }, want: hint},
-		"a handover":             {change: func(w *world) { w.hand(w.entryOf("ann", 1)) }, want: urgentHint},
+		"a charge within a step": {change: func(w *world) { w.report(w.entryOf(300)) }, want: nothing},
+		"a charge across a step": {change: func(w *world) { w.report(w.entryOf(400)) }, want: hint},
+		"a refund":               {change: func(w *world) { w.report(w.entryOf(-1)) }, want: hint},
+		"a handover":             {change: func(w *world) { w.hand(w.entryOf(1)) }, want: urgentHint},
 		"a reset":                {change: func(w *world) { w.post(Command{Forgive: []quota.Key{ann}}) }, want: urgentHint},
 		"a temporary limit":      {change: temporary, want: urgentHint},
 		"a lower budget":         {change: edit(monthly(50_000)), want: nothing},
 		"the end of a period":    {change: (*world).passMonth, want: review},
 		"holds that outlast it":  {before: hold, change: (*world).passMonth, want: urgentHint},
 		"a charge in the last tenth": {
-			before: func(w *world) { w.report(w.entryOf("ann", 95_000)) },
-			change: func(w *world) { w.report(w.entryOf("ann", 1)) }, want: hint,
+			before: func(w *world) { w.report(w.entryOf(95_000)) },
+			change: func(w *world) { w.report(w.entryOf(1)) }, want: hint,
 		},
 		"a small call that is reserved and settled in one batch": {
 			change: func(w *world) {
-				w.report(w.holdOf(5000, began+hour), w.holdOf(-5000, began+hour), w.entryOf("ann", 20))
+				w.report(w.holdOf(5000, began+hour), w.holdOf(-5000, began+hour), w.entryOf(20))
 			},
 			want: nothing,
 		},
 		"a hold that becomes a charge": {
 			before: hold, want: hint,
-			change: func(w *world) { w.report(w.holdOf(-5000, began+40*day), w.entryOf("ann", 5000)) },
+			change: func(w *world) { w.report(w.holdOf(-5000, began+40*day), w.entryOf(5000)) },
 		},
 		"an eviction": {
 			change: func(w *world) { w.post(Command{Forget: []quota.Key{ann}, Close: []quota.Key{ann}}) }, want: urgentHint,
@@ -109,7 +109,7 @@ func TestTheBooksSayWhichKeysHaveChanged(t *testing.T) {
 	} {
 		w := newWorld(t, 1, monthly(100_000), "eu", "us")
 		w.pass(quota.Second)
-		w.report(w.entryOf("ann", 1100))
+		w.report(w.entryOf(1100))
 		if tc.before != nil {
 			tc.before(w)
 		}
@@ -145,7 +145,7 @@ func TestOtherRegionsHearOfABatchThatGetsNoAnswer(t *testing.T) {
 	w := newWorld(t, 1, monthly(1000), "eu", "us")
 	w.pass(2 * resendMargin)
 	w.site("eu").cut = true
-	e := w.entryOf("ann", 950)
+	e := w.entryOf(950)
 	w.report(e)
 	w.pass(backgroundEvery + 100*millisecond)
 	if have := w.usedIn("us", e.Key); have != e.Net {
@@ -157,7 +157,7 @@ func TestAPlannerThatMissesChangesScansForThem(t *testing.T) {
 	w := newWorld(t, 1, monthly(1000), "eu", "us")
 	w.pass(2 * resendMargin)
 	w.site("eu").cut = true
-	e := w.entryOf("ann", 950)
+	e := w.entryOf(950)
 	w.report(e)
 	for range 2 * keptChanges {
 		w.books.changes.add(keyChange{key: "shop|user=bob"})
