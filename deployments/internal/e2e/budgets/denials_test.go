@@ -32,7 +32,7 @@ func denialsOfACustomer(s *stall) {
 	}{
 		{"us-1", 50, entries{"org": "acme", "key_name": "k1"}, "us key_name=k1 global_exhausted"},
 		{"eu-1", 1, entries{"org": "acme", "route": "chat"}, "eu route=chat zero_limit"},
-		{"us-2", 9800, entries{"tokens": "free", "org": "acme"}, "us tokens=free global_exhausted"},
+		{"us-2", 9800, entries{"tokens": "free", "org": "acme"}, "us tokens=free quota_held"},
 		{"eu-1", 20_000, entries{"tokens": "free", "org": "acme"}, "eu tokens=free burst_exceeded"},
 		{"ap-1", 1, entries{"tokens": "Pro", "org": "acme"}, "ap tokens=Pro unmatched"},
 	} {

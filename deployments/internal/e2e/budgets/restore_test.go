@@ -14,8 +14,8 @@ import (
 )
 
 // TestABackupFromBeforeAnUpgradeRestores takes a backup at cluster version 15, and restores it while Redis and the
-// agents have unreported usage of the newest version. The invoices must have exactly what came before the backup and
-// after the restore, also through a second upgrade.
+// agents have unreported usage of the newest version. The invoices must have exactly all usage but that which the lost
+// cluster had booked after the backup, also through a second upgrade.
 func TestABackupFromBeforeAnUpgradeRestores(t *testing.T) {
 	t.Parallel()
 	held := []string{"--cluster-version", "15"}
@@ -28,10 +28,14 @@ func TestABackupFromBeforeAnUpgradeRestores(t *testing.T) {
 	lostFrom := time.Now()
 
 	upgrade()
-	node := s.Coordinators[0]
-	s.serveDuring(func() { node.Kill(t) })
-	must(t, os.RemoveAll(filepath.Join(s.Dir, "data")))
+	s.serveDuring(func() {})
+	s.awaitReports()
+	s.awaitReports() // the region has had the confirmations too
 	lostUntil := time.Now()
+	node := s.Coordinators[0]
+	node.Kill(t)
+	must(t, os.RemoveAll(filepath.Join(s.Dir, "data")))
+	unreported := s.serveDuring(func() {})
 	node.Start(t, "--restore", backup)
 	s.awaitReports()
 
@@ -41,7 +45,7 @@ func TestABackupFromBeforeAnUpgradeRestores(t *testing.T) {
 		s.awaitReports()
 		upgrade()
 	})
-	s.audit(slices.Concat(backedUp, restored), incident{})
+	s.audit(slices.Concat(backedUp, unreported, restored), incident{})
 	s.wantWarning("a backup was restored", lostFrom, lostUntil)
 }
 
