@@ -15,11 +15,11 @@ import (
 func withBilledCustomer(t *testing.T) (*world, *account) {
 	w := newWorld(t, 1, monthly(1000), "eu")
 	w.pass(quota.Second)
-	k := w.entryOf("ann", 0).Key
+	k := w.entryOf(0).Key
 	w.mustAmend(Change{Key: k, ID: "order", TopUp: tokens(500)})
-	w.report(w.entryOf("ann", 1100))
+	w.report(w.entryOf(1100))
 	w.passMonth()
-	w.report(w.entryOf("ann", 900), w.holdOf(10, began+w.now+hour))
+	w.report(w.entryOf(900), w.holdOf(10, began+w.now+hour))
 	return w, w.books.account(k)
 }
 
