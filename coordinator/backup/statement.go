@@ -19,6 +19,7 @@ import (
 //	tier=LIMIT,USED                         for each tier
 //	newest=ID,SIZE,LIMIT,OVERAGE,NAME       OVERAGE is 0 or 1, and NAME is escaped as in the query of a URL
 //	largest=ID,SIZE,LIMIT,OVERAGE,NAME
+//	plan=USED,EARLY,LAST,ID,SIZE,…          from version 16 on, for each plan of the period
 //	hold=FROM,UNTIL,TOKENS                  for each sum of holds
 //	hold=FROM,UNTIL,TOKENS,REGION           the same from version 16 on, with REGION escaped like NAME
 
@@ -36,8 +37,11 @@ func (a *Account) appendStatement(text []byte) []byte {
 	for _, t := range s.Tiers {
 		text = fmt.Appendf(text, "tier=%d,%d ", t.Limit, t.Used)
 	}
-	text = appendPlan(text, "newest", s.Newest)
-	text = appendPlan(text, "largest", s.Largest)
+	text = appendPlan(text, "newest=", s.Newest)
+	text = appendPlan(text, "largest=", s.Largest)
+	for _, u := range s.Plans {
+		text = appendPlan(text, fmt.Sprintf("plan=%d,%d,%d,", u.Used, u.Early, u.Last), u.Plan)
+	}
 	for _, h := range a.Holds {
 		text = appendHold(text, h)
 	}
@@ -52,7 +56,7 @@ func appendHold(text []byte, h budget.Hold) []byte {
 	return append(text, ' ')
 }
 
-func appendPlan(text []byte, field string, p *budget.Plan) []byte {
+func appendPlan(text []byte, prefix string, p *budget.Plan) []byte {
 	if p == nil {
 		return text
 	}
@@ -60,7 +64,7 @@ func appendPlan(text []byte, field string, p *budget.Plan) []byte {
 	if p.ServesOverage {
 		overage = 1
 	}
-	return fmt.Appendf(text, "%s=%d,%d,%d,%d,%s ", field, p.ID, p.Size, p.Limit, overage, url.QueryEscape(p.Name))
+	return fmt.Appendf(text, "%s%d,%d,%d,%d,%s ", prefix, p.ID, p.Size, p.Limit, overage, url.QueryEscape(p.Name))
 }
 
 func (a *Account) readStatementField(name, values string) (err error) {
@@ -80,6 +84,10 @@ func (a *Account) readStatementField(name, values string) (err error) {
 		s.Newest, err = readPlan(fields)
 	case "largest":
 		s.Largest, err = readPlan(fields)
+	case "plan":
+		var u budget.PlanUse
+		u, err = readPlanUse(fields)
+		s.Plans = append(s.Plans, u)
 	case "hold":
 		var h budget.Hold
 		h, err = readHold(fields)
@@ -99,6 +107,16 @@ func readHold(fields []string) (h budget.Hold, err error) {
 	}
 	err = readNumbers(fields, (*int64)(&h.From), (*int64)(&h.Until), (*int64)(&h.Tokens))
 	return h, errors.Join(err, regionErr)
+}
+
+func readPlanUse(fields []string) (u budget.PlanUse, err error) {
+	const numbers = 3
+	if len(fields) <= numbers {
+		return u, errField
+	}
+	numbersErr := readNumbers(fields[:numbers], (*int64)(&u.Used), (*int64)(&u.Early), (*int64)(&u.Last))
+	u.Plan, err = readPlan(fields[numbers:])
+	return u, errors.Join(numbersErr, err)
 }
 
 func readPlan(fields []string) (*budget.Plan, error) {
@@ -130,6 +148,9 @@ func (a *Account) statementBytes() int {
 		if p != nil {
 			n += perField + len(p.Name)
 		}
+	}
+	for _, u := range a.Statement.Plans {
+		n += 2*perField + len(u.Plan.Name)
 	}
 	return n
 }

@@ -13,9 +13,9 @@ var statementMutants = []Mutant{{
 	Name:   "last-plan-covers-the-period",
 	Breaks: "After a downgrade, the period has the smaller plan.",
 	Edits: []Edit{{
-		File: "coordinator/core/budget/account_statement.go",
-		Old:  "return largerPlan(a.statement.Largest, a.statement.Newest)",
-		New:  "return a.statement.Newest",
+		File: "coordinator/core/budget/account_statement_plan.go",
+		Old:  "if isExceeded || use.Last >= a.period.Start+firstHour {",
+		New:  "if isExceeded {",
 	}},
 }, {
 	Name:   "lowered-limit-is-invoiced",

@@ -283,6 +283,7 @@ type accountBehaviour interface {
 	leaveCalendar(t *accountContext, a *account)
 	endFreesUsage(a *account) bool
 	keepsStatements() bool
+	notePlan(t *accountContext, a *account, e usage.Entry, used quota.Tokens)
 	hasLargerUnnamedPlan(a *account, known *Plan) bool
 	tellsHoldsApart() bool
 	sumRange() sumRange

@@ -257,7 +257,7 @@ func (newestVersion) storePlan(t *accountContext, a *account, c *Change, p usage
 	a.customer.PlanImported = c.ImportsPlan
 	a.refreshPlans(t)
 	if !c.ImportsPlan {
-		a.notePlan(t, usage.Entry{Chosen: c.Chosen, Plan: c.Plan, Latest: t.now})
+		t.version.notePlan(t, a, usage.Entry{Chosen: c.Chosen, Plan: c.Plan, Latest: t.now}, 0)
 	}
 }
 

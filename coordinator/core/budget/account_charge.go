@@ -26,7 +26,7 @@ func (a *account) charge(t *accountContext, e usage.Entry, began quota.Micros) [
 	a.expireRefunds(t.now)
 
 	covered := a.coverLate(t, e, began)
-	a.notePlan(t, e)
+	t.version.notePlan(t, a, e, e.Net-covered)
 	a.noteUsage(t, e, e.Net-covered)
 	// Use the larger plan: the balance must not pay for usage that was included before a downgrade or an edit.
 	paid := a.bill(t, max(a.chosen, e.Chosen, e.Mapped.Highest), e.Net-covered)

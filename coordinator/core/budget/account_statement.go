@@ -6,7 +6,6 @@ import (
 
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/coordinator/quota/usage"
-	"github.com/quorate/quorate/coordinator/rules"
 )
 
 // A period's statement divides its final costs into three parts:
@@ -18,14 +17,17 @@ import (
 // It is computed again after each change, from sums and maxima, so the order of the reports does not matter. A top-up
 // pays for earlier excess of its period, and an upgrade returns what the balance has paid.
 //
-// The entitlement is the limit of the period's largest plan, or the custom limit. A higher limit that has ended adds at
+// The entitlement is the limit of the period's plan, or the custom limit. A higher limit that has ended adds at
 // most what was used under it. Otherwise a mistyped billion would make the whole month free.
 
 // Statement is what the statement of a running period is computed from, beside the period's sums.
 type Statement struct {
-	// Newest is the account's plan, and Largest the largest one that a request has named after the period's first hour.
-	// Either may be nil. Newest outlasts the period.
-	Newest, Largest *Plan
+	// Newest is the account's plan, or nil. It outlasts the period.
+	Newest *Plan
+	// Plans are those that the customer has had in the period, sorted by id.
+	Plans []PlanUse
+	// Largest takes the place of Plans before cluster version 16. It is the largest plan after the first hour, or nil.
+	Largest *Plan
 	// Replaced is the custom limit that was last lowered or removed, at ReplacedAt. It is 0 if a first one was set then.
 	// Usage from before that time counts under it or the plan, however late it is reported. Both outlast the period.
 	Replaced   quota.Tokens
@@ -38,23 +40,12 @@ type Statement struct {
 	Taken quota.Tokens
 }
 
-// Plan is what an account knows of a plan, even after its rule is gone. It is immutable. The fields are as in
-// rules.Plan.
-type Plan struct {
-	ID            rules.PlanID
-	Name          string
-	Size, Limit   quota.Tokens
-	ServesOverage bool
-}
-
 // Tier is the final costs that were made under one limit.
 type Tier struct{ Limit, Used quota.Tokens }
 
 const (
 	// keptTiers bounds them. Beyond it, the smallest limit joins the next one, which favours the customer.
 	keptTiers = 4
-	// firstHour is how long a plan may linger into a period without becoming the period's plan.
-	firstHour = 3600 * quota.Second
 	// keepReplaced is how long a replaced limit survives further changes, for the reports of a partitioned region.
 	keepReplaced = 24 * 3600 * quota.Second
 )
@@ -65,75 +56,6 @@ func (newestVersion) keepsStatements() bool { return true }
 // endPeriod drops what belongs to the running period.
 func (s *Statement) endPeriod() {
 	*s = Statement{Newest: s.Newest, Replaced: s.Replaced, ReplacedAt: s.ReplacedAt}
-}
-
-func (p *Plan) id() rules.PlanID {
-	if p == nil {
-		return 0
-	}
-	return p.ID
-}
-
-// largerPlan returns the larger of two plans, either of which may be nil. One that serves overage outranks any that
-// does not. The name decides between equal ones, so that their order does not.
-func largerPlan(x, y *Plan) *Plan {
-	switch {
-	case x == nil || y == nil:
-		return cmp.Or(x, y)
-	case x.ServesOverage != y.ServesOverage:
-		if x.ServesOverage {
-			return x
-		}
-		return y
-	case cmp.Or(cmp.Compare(x.Size, y.Size), cmp.Compare(x.Name, y.Name)) >= 0:
-		return x
-	}
-	return y
-}
-
-// lookUpPlan returns a plan as the rules have it now. If they lack it, it returns what the account knows of it, or else
-// a plan without a name that has the limit named.
-func (a *account) lookUpPlan(t *accountContext, id rules.PlanID, named quota.Tokens) *Plan {
-	var known *Plan
-	switch {
-	case id == 0:
-		return nil
-	case id == a.statement.Newest.id():
-		known = a.statement.Newest
-	case id == a.statement.Largest.id():
-		known = a.statement.Largest
-	}
-	p, inRules := t.relatives.planOf(a, id)
-	switch {
-	case known != nil && (!inRules || p == *known):
-		return known
-	case !inRules:
-		return &Plan{ID: id, Size: named, Limit: named}
-	}
-	return new(p)
-}
-
-// refreshPlans updates the plans of the statement, after a change of the account's plan or of the rules.
-func (a *account) refreshPlans(t *accountContext) {
-	s := &a.statement
-	newest := a.lookUpPlan(t, a.planID, a.chosen)
-	s.Largest = a.lookUpPlan(t, s.Largest.id(), 0)
-	s.Newest = newest
-}
-
-// hasStalePlans reports whether refreshPlans would change anything.
-func (a *account) hasStalePlans(t *accountContext) bool {
-	s := &a.statement
-	return a.lookUpPlan(t, a.planID, a.chosen) != s.Newest || a.lookUpPlan(t, s.Largest.id(), 0) != s.Largest
-}
-
-// notePlan records that the customer has had the plan of an entry.
-func (a *account) notePlan(t *accountContext, e usage.Entry) {
-	s := &a.statement
-	isInPeriod := max(e.Made, e.Latest) >= a.period.Start+firstHour
-	if a.period.HasStatement && isInPeriod && e.Plan != s.Largest.id() {
-		s.Largest = largerPlan(s.Largest, a.lookUpPlan(t, e.Plan, e.Chosen))
-	}
 }
 
 // noteUsage adds a part of an entry to the tier of the limit under which it was served.
@@ -218,9 +140,6 @@ func (a *account) ruleLimit() quota.Tokens {
 	}
 	return a.limit.Burst
 }
-
-// periodPlan returns the plan of the running period, or nil.
-func (a *account) periodPlan() *Plan { return largerPlan(a.statement.Largest, a.statement.Newest) }
 
 // periodLimit returns the limit that covers the whole running period.
 func (a *account) periodLimit() quota.Tokens {
@@ -311,13 +230,6 @@ func (a *account) withStatement(t *accountContext, p Period) Period {
 	return p
 }
 
-// hasLargerUnnamedPlan reports whether the newest request has named only its limit, and that outranks a known plan. The
-// period then has that limit (periodLimit), so it must not bear the name of the smaller plan. Such a request comes from
-// a region whose rules have no counter yet, or from before cluster version 15.
-func (newestVersion) hasLargerUnnamedPlan(a *account, known *Plan) bool {
-	return a.planID == 0 && a.chosen > known.Limit && !known.ServesOverage
-}
-
 // keepIncluded makes what the running period has included so far final, whatever becomes of its limit. That limit
 // counts as used up by as much.
 func (a *account) keepIncluded(t *accountContext) {
@@ -340,14 +252,10 @@ func (a *account) take(used quota.Tokens) {
 }
 
 func (s *Statement) digest(h uint64) uint64 {
-	for i, p := range []*Plan{s.Newest, s.Largest} {
-		if p == nil {
-			continue
-		}
-		h = digest(p.Name, int64(h), int64(i), int64(p.ID), int64(p.Size), int64(p.Limit))
-		if p.ServesOverage {
-			h = mix(h, 1)
-		}
+	h = s.Newest.digest(h, 0)
+	h = s.Largest.digest(h, 1)
+	for _, use := range s.Plans {
+		h = digest("plan", int64(use.Plan.digest(h, 2)), int64(use.Used), int64(use.Early), int64(use.Last))
 	}
 	for _, tier := range s.Tiers {
 		h = mix(mix(h, int64(tier.Limit)), int64(tier.Used))
@@ -363,7 +271,7 @@ func (s *Statement) digest(h uint64) uint64 {
 
 // IsZero reports whether the statement has nothing to store.
 func (s Statement) IsZero() bool {
-	hasPlans := s.Newest != nil || s.Largest != nil
+	hasPlans := s.Newest != nil || s.Largest != nil || len(s.Plans) > 0
 	return !hasPlans && len(s.Tiers) == 0 && s.Forgiven == 0 && s.Taken == 0 && s.ReplacedAt == 0
 }
 
@@ -372,14 +280,14 @@ func (s Statement) invalid() bool {
 	if len(s.Tiers) > keptTiers || slices.ContainsFunc(s.Tiers, isInvalid) {
 		return true
 	}
+	if slices.ContainsFunc(s.Plans, PlanUse.invalid) {
+		return true
+	}
 	return s.Newest.invalid() || s.Largest.invalid() || isNoSum(0, s.Forgiven, s.Taken) || usage.IsOutside(0, s.Replaced)
 }
 
-func (p *Plan) invalid() bool {
-	return p != nil && (p.ID == 0 || p.ID > rules.MaxPlanID || usage.IsOutside(0, p.Size, p.Limit))
-}
-
 func (s Statement) clone() Statement {
+	s.Plans = slices.Clone(s.Plans)
 	s.Tiers = slices.Clone(s.Tiers)
 	return s
 }

@@ -19,6 +19,7 @@ var soldPlans = []bookkeeper.Plan{
 	{Name: "pro", Limit: 40, ServesOverage: true},
 	{Name: "team", Limit: 40, ServesOverage: true},
 	{Name: "max", Limit: 90, ServesOverage: true},
+	{Name: "business", Limit: 90},
 }
 
 func soldPlanRules() string {

@@ -1,5 +1,12 @@
 package budget
 
+import (
+	"cmp"
+
+	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/usage"
+)
+
 // Frozen: logs of cluster version 15 and older must keep their meaning.
 
 // version15 is the behaviour of cluster version 15, as overrides of newestVersion (see version.go).
@@ -13,3 +20,29 @@ func (version15) tellsHoldsApart() bool { return false }
 func (version15) hasLargerUnnamedPlan(*account, *Plan) bool { return false }
 
 func (version15) sumRange() sumRange { return sumRange{isNarrow: true} }
+
+// notePlan keeps only the largest plan that the customer has had after the period's first hour.
+func (version15) notePlan(t *accountContext, a *account, e usage.Entry, _ quota.Tokens) {
+	s := &a.statement
+	isInPeriod := max(e.Made, e.Latest) >= a.period.Start+firstHour
+	if a.period.HasStatement && isInPeriod && e.Plan != s.Largest.id() {
+		s.Largest = largerPlan(s.Largest, a.lookUpPlan(t, e.Plan, e.Chosen))
+	}
+}
+
+// largerPlan returns the larger of two plans, either of which may be nil. One that serves overage outranks any that
+// does not. The name decides between equal ones, so that their order does not.
+func largerPlan(x, y *Plan) *Plan {
+	switch {
+	case x == nil || y == nil:
+		return cmp.Or(x, y)
+	case x.ServesOverage != y.ServesOverage:
+		if x.ServesOverage {
+			return x
+		}
+		return y
+	case cmp.Or(cmp.Compare(x.Size, y.Size), cmp.Compare(x.Name, y.Name)) >= 0:
+		return x
+	}
+	return y
+}

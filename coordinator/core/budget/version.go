@@ -158,10 +158,7 @@ func (b *Books) keepsVersion(was Config) bool { return was.Cluster == b.cfg.Clus
 
 // Needs returns the minimum cluster version that supports every field set in the command.
 func (p *Command) Needs() quota.ClusterVersion {
-	if len(p.Awaited) > 0 || slices.ContainsFunc(p.Accounts, Account.hasHoldsOfRegions) {
-		return quota.SettlementVersion
-	}
-	if slices.ContainsFunc(p.Accounts, Account.hasWideSums) {
+	if len(p.Awaited) > 0 || slices.ContainsFunc(p.Accounts, Account.needsSettlement) {
 		return quota.SettlementVersion
 	}
 	if p.needsDefaults() {
@@ -197,8 +194,9 @@ func (p *Command) Needs() quota.ClusterVersion {
 	return quota.BudgetVersion
 }
 
-func (a Account) hasHoldsOfRegions() bool {
-	return slices.ContainsFunc(a.Holds, func(h Hold) bool { return h.Region != "" })
+func (a Account) needsSettlement() bool {
+	hasHoldsOfRegions := slices.ContainsFunc(a.Holds, func(h Hold) bool { return h.Region != "" })
+	return hasHoldsOfRegions || len(a.Statement.Plans) > 0 || a.hasWideSums()
 }
 
 func (p *Command) needsDefaults() bool {

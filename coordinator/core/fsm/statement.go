@@ -15,7 +15,7 @@ func fromStatement(s budget.Statement) *ledgerv1.Statement {
 	}
 	return &ledgerv1.Statement{
 		Newest: fromPlan(s.Newest), Largest: fromPlan(s.Largest), Tiers: each(s.Tiers, fromTier),
-		Forgiven: int64(s.Forgiven), Taken: int64(s.Taken),
+		Plans: each(s.Plans, fromPlanUse), Forgiven: int64(s.Forgiven), Taken: int64(s.Taken),
 		Replaced: int64(s.Replaced), ReplacedAtUs: int64(s.ReplacedAt),
 	}
 }
@@ -23,6 +23,7 @@ func fromStatement(s budget.Statement) *ledgerv1.Statement {
 func toStatement(m *ledgerv1.Statement) budget.Statement {
 	return budget.Statement{
 		Newest: toPlan(m.GetNewest()), Largest: toPlan(m.GetLargest()), Tiers: each(m.GetTiers(), toTier),
+		Plans:    each(m.GetPlans(), toPlanUse),
 		Forgiven: quota.Tokens(m.GetForgiven()), Taken: quota.Tokens(m.GetTaken()),
 		Replaced: quota.Tokens(m.GetReplaced()), ReplacedAt: quota.Micros(m.GetReplacedAtUs()),
 	}
@@ -45,6 +46,17 @@ func toPlan(m *ledgerv1.Plan) *budget.Plan {
 	return &budget.Plan{
 		ID: rules.PlanID(m.GetId()), Name: unique.Make(m.GetName()).Value(),
 		Size: quota.Tokens(m.GetSize()), Limit: quota.Tokens(m.GetLimit()), ServesOverage: m.GetServesOverage(),
+	}
+}
+
+func fromPlanUse(u budget.PlanUse) *ledgerv1.PlanUse {
+	return &ledgerv1.PlanUse{Plan: fromPlan(u.Plan), Used: int64(u.Used), Early: int64(u.Early), LastUs: int64(u.Last)}
+}
+
+func toPlanUse(m *ledgerv1.PlanUse) budget.PlanUse {
+	return budget.PlanUse{
+		Plan: toPlan(m.GetPlan()), Used: quota.Tokens(m.GetUsed()), Early: quota.Tokens(m.GetEarly()),
+		Last: quota.Micros(m.GetLastUs()),
 	}
 }
 

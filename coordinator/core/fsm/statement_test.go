@@ -21,6 +21,7 @@ func TestStatementsAndHoldsSurviveTheSnapshot(t *testing.T) {
 		Statement: budget.Statement{
 			Newest:   &budget.Plan{ID: 5, Name: "payg", ServesOverage: true},
 			Largest:  &budget.Plan{ID: rules.MaxPlanID, Size: 100, Limit: 150},
+			Plans:    []budget.PlanUse{{Plan: &budget.Plan{ID: 6, Name: "a,b", Size: 7}, Used: 15, Early: 16, Last: 17}},
 			Replaced: 11, ReplacedAt: 12, Forgiven: 13, Taken: 14,
 			Tiers: []budget.Tier{{Limit: 0, Used: 3}, {Limit: 150, Used: 4}},
 		},

@@ -1,22 +1,5 @@
 package bookkeeper
 
-import "cmp"
-
-// Plan is one of the plans that share a counter.
-type Plan struct {
-	Name          string
-	Limit         int64
-	ServesOverage bool
-}
-
-// outranks reports whether p is the larger plan. One that serves overage is larger than any that does not.
-func (p Plan) outranks(other Plan) bool {
-	if p.ServesOverage != other.ServesOverage {
-		return p.ServesOverage
-	}
-	return cmp.Or(cmp.Compare(p.Limit, other.Limit), cmp.Compare(p.Name, other.Name)) > 0
-}
-
 // Line is the statement of a period.
 type Line struct {
 	Plan                                    string
@@ -35,18 +18,15 @@ type Customer struct {
 	// account is restated whenever it is read.
 	account Account
 	// plan is that of the last call. It outlasts the period.
-	plan    Plan
-	largest Plan
-	seats   Seats
+	plan  Plan
+	calls calls
+	seats Seats
 }
 
-// Call records a call with its final cost, which is 0 if it has crashed. A plan that the customer has had only in the
-// first hour of a period is not the period's plan.
+// Call records a call with its final cost, which is 0 if it has crashed.
 func (c *Customer) Call(plan Plan, cost int64, isInFirstHour bool) {
 	c.plan = plan
-	if !isInFirstHour && plan.outranks(c.largest) {
-		c.largest = plan
-	}
+	c.calls = append(c.calls, call{plan, cost, isInFirstHour})
 	c.account.Charge(cost, c.limitOf(plan))
 	c.seats.Serve(cost, c.limitOf(plan))
 }
@@ -73,10 +53,7 @@ func (c *Customer) Reset() { c.seats = Seats{Forgiven: c.Line().Included} }
 
 // Line returns the statement of the running period.
 func (c *Customer) Line() Line {
-	plan := c.plan
-	if c.largest.outranks(plan) {
-		plan = c.largest
-	}
+	plan := c.calls.planOfPeriod(c.plan, c.account.Charged)
 	a := c.account
 	included := min(a.Charged, c.seats.Entitlement(c.limitOf(plan)))
 	a.Restate(included)
@@ -91,7 +68,7 @@ func (c *Customer) Close() Line {
 	l := c.Line()
 	c.account.Restate(l.Included)
 	c.account.Close()
-	c.largest = Plan{}
+	c.calls = nil
 	c.seats = Seats{}
 	return l
 }

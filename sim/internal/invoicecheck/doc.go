@@ -14,7 +14,7 @@
 //	Keep    A closed period with an amount stays in the export for 100 days.
 //	Fund    A balance is top-ups, less what it has paid, plus what came back. An id counts once.
 //	Line    A period's charges are included as far as a book-keeper can seat them. The balance pays the rest while it
-//	        lasts, and only then is there overage. The period has the name of its largest plan.
+//	        lasts, and only then is there overage. The period has the name of its plan.
 //	Hold    An estimate is held until it is released or expires, and reaches no period. It waits for no region
 //	        but its own.
 //	Late    Late usage first uses, once, what its own periods had left. That part takes neither quota nor balance, and

@@ -12,7 +12,7 @@ import (
 // Statement says what to invoice for a period. With the part that the balance has paid, its amounts add up to the
 // period's charges. Scripts depend on the JSON names.
 type Statement struct {
-	// Plan is the period's largest plan. It is empty without a counter.
+	// Plan is the period's plan. It is empty without a counter.
 	Plan string `json:"plan"`
 	// Included and Overage are nil if the period has no statement.
 	Included *show.Tokens `json:"included,omitempty"`
