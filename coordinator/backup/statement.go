@@ -20,6 +20,7 @@ import (
 //	newest=ID,SIZE,LIMIT,OVERAGE,NAME       OVERAGE is 0 or 1, and NAME is escaped as in the query of a URL
 //	largest=ID,SIZE,LIMIT,OVERAGE,NAME
 //	plan=USED,EARLY,LAST,ID,SIZE,…          from version 16 on, for each plan of the period
+//	name=NAME                               from version 16 on, Period.LimitName, escaped like NAME
 //	hold=FROM,UNTIL,TOKENS                  for each sum of holds
 //	hold=FROM,UNTIL,TOKENS,REGION           the same from version 16 on, with REGION escaped like NAME
 
@@ -41,6 +42,9 @@ func (a *Account) appendStatement(text []byte) []byte {
 	text = appendPlan(text, "largest=", s.Largest)
 	for _, u := range s.Plans {
 		text = appendPlan(text, fmt.Sprintf("plan=%d,%d,%d,", u.Used, u.Early, u.Last), u.Plan)
+	}
+	if name := a.Running.LimitName; name != "" {
+		text = fmt.Appendf(text, "name=%s ", url.QueryEscape(name))
 	}
 	for _, h := range a.Holds {
 		text = appendHold(text, h)
@@ -88,6 +92,8 @@ func (a *Account) readStatementField(name, values string) (err error) {
 		var u budget.PlanUse
 		u, err = readPlanUse(fields)
 		s.Plans = append(s.Plans, u)
+	case "name":
+		a.Running.LimitName, err = url.QueryUnescape(values)
 	case "hold":
 		var h budget.Hold
 		h, err = readHold(fields)

@@ -12,8 +12,9 @@ import (
 func TestStatementsAndHoldsSurviveTheFile(t *testing.T) {
 	closed := budget.Period{
 		Window: rules.Window{Start: 1, End: 2}, Charged: 9, HasStatement: true, Plan: `"pro"`, Included: 7, Entitlement: 8,
+		LimitName: "texts",
 	}
-	running := budget.Period{Window: rules.Window{Start: 2, End: 3}, HasStatement: true}
+	running := budget.Period{Window: rules.Window{Start: 2, End: 3}, HasStatement: true, LimitName: "sms, it's"}
 	want := budget.Account{
 		Key: "shop|user=ann##counter+calls", Running: budget.Running{Period: running, Calendar: 3},
 		Customer: &budget.Customer{

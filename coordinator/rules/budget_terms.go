@@ -30,6 +30,18 @@ func (l *Limit) ServesOverage() bool { return l.overage }
 // NeverDenies reports whether the limit only records usage, because it is a meter or serves overage.
 func (l *Limit) NeverDenies() bool { return l.meter || l.overage }
 
+// SoleName returns the `name` of a budget that is its rule's only limit. Name and the keys lack it. It is empty if
+// a counter or an override names the budget, or if l is nil. It is for quorate's own use.
+func (l *Limit) SoleName() string {
+	if l == nil || l.Chosen() {
+		return ""
+	}
+	return l.soleName
+}
+
+// IsTemporary reports whether the limit is a temporary one that replaces its rule's. It is for quorate's own use.
+func (l *Limit) IsTemporary() bool { return l.temporary }
+
 // NotifyAt returns the usage percentages that trigger an event, in ascending order. The caller must not modify the
 // slice.
 func (l *Limit) NotifyAt() []uint32 { return l.notifyAt }

@@ -111,6 +111,7 @@ func (a *account) dropHistory(t *accountContext) []Event {
 func (a *account) switchLimit(t *accountContext, l *rules.Limit) (events []Event) {
 	if a.hasPeriod() && a.limit != nil {
 		a.period.Limit = a.capacity().Burst
+		a.period.Period = t.version.withLimitName(a, a.period.Period)
 	}
 	a.setLimit(t, l)
 	t.version.leaveCalendar(t, a)
@@ -277,6 +278,7 @@ type accountBehaviour interface {
 	awaitsInvoice(t *accountContext, a *account, p Period, now quota.Micros) bool
 	announcesEnd(t *accountContext, a *account) bool
 	withClosingBalance(a *account, p Period) Period
+	withLimitName(a *account, p Period) Period
 	coversLateUsage(a *account) bool
 	placeOrAwait(t *accountContext, a *account, refund Pending)
 	placeMergedRefunds(t *accountContext, a *account)

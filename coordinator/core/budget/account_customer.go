@@ -269,7 +269,7 @@ func (c *Customer) Bytes() (n int) {
 		}
 	}
 	for _, p := range c.Closed {
-		n += len(p.ClosedAs) + len(p.Plan)
+		n += len(p.ClosedAs) + len(p.LimitName) + len(p.Plan)
 	}
 	n += numbers * len(c.Late)
 	n += numbers / 2 * len(c.Payments)

@@ -50,6 +50,15 @@ func (a *account) withUnit(t *accountContext, e Event) Event {
 	return e
 }
 
+// withLimitName adds Period.LimitName, by which events and the export name a budget whose key has no name. An account
+// without a rule keeps the last one.
+func (newestVersion) withLimitName(a *account, p Period) Period {
+	if a.limit != nil {
+		p.LimitName = a.limit.SoleName()
+	}
+	return p
+}
+
 func (a *account) notifies() bool { return a.limit != nil && len(a.limit.NotifyAt()) > 0 }
 
 // gauge returns the period and the usage that thresholds compare with its Limit. For a prepaid budget, they measure how
@@ -99,7 +108,8 @@ func (a *account) checkThresholds(t *accountContext) (events []Event) {
 		}
 		reached = percent
 		if percent > c.Told {
-			e := Event{Percent: percent, Period: p, Balance: c.Balance, Occasion: a.thresholdDedupKey(t, p, percent)}
+			e := Event{Percent: percent, Balance: c.Balance, Occasion: a.thresholdDedupKey(t, p, percent)}
+			e.Period = t.version.withLimitName(a, p)
 			events = append(events, a.withUnit(t, e))
 		}
 	}
@@ -183,6 +193,6 @@ func (a *account) refuse(t *accountContext, denied usage.Entry) []Event {
 	p, _ := a.gauge(t)
 	c := a.ensureCustomer()
 	c.Refused = next
-	e := Event{Period: p, Balance: c.Balance, Needed: denied.Net, Occasion: next}
+	e := Event{Period: t.version.withLimitName(a, p), Balance: c.Balance, Needed: denied.Net, Occasion: next}
 	return append(events, a.withUnit(t, e))
 }

@@ -49,11 +49,13 @@ type Period struct {
 	HasBalance bool         `json:"has_balance,omitempty"`
 	// ClosedAs is the key under which the period closed, if its account has been renamed since.
 	ClosedAs FormerKey `json:"closed_as,omitempty"`
+	// LimitName is rules.Limit.SoleName at the end of the period. It is empty before cluster version 16.
+	LimitName string `json:"limit_name,omitempty"`
 
 	// HasStatement is false if the period began before cluster version 15, or its budget has become a token bucket or a
 	// sliding window. The next fields are then empty (account_statement.go).
 	HasStatement bool `json:"has_statement,omitempty"`
-	// Plan is the name of the period's largest plan. It is empty without a counter.
+	// Plan is the name of the period's plan. It is empty without a counter.
 	Plan string `json:"plan,omitempty"`
 	// Included is the part of Charged that costs nothing.
 	Included quota.Tokens `json:"included,omitempty"`
@@ -88,8 +90,8 @@ func (p Period) has(at quota.Micros) bool { return p.Start <= at && at < p.End }
 // because a charge can be booked late.
 func (p Period) mayHave(made quota.Micros) bool { return made < p.End || made <= p.Latest }
 
-// Running is the open period, which receives all charges. Its Limit is used only while no rule applies to the account.
-// An account stores it without the amounts of its statement, which runningPeriod derives.
+// Running is the open period, which receives all charges. Its Limit and LimitName are used only while no rule applies
+// to the account. An account stores it without the amounts of its statement, which runningPeriod derives.
 type Running struct {
 	Period
 	// Calendar is the digest of the calendar that End is a boundary of, or one of the marks below.
@@ -189,7 +191,7 @@ func (a *account) periodHasEnded(t *accountContext) bool {
 
 // runningPeriod returns the running period of an account that has rolled over.
 func (a *account) runningPeriod(t *accountContext) Period {
-	p := a.period.Period
+	p := t.version.withLimitName(a, a.period.Period)
 	if a.limit != nil {
 		p.Limit = a.capacity().Burst
 	}
@@ -412,6 +414,9 @@ func (p Period) digest(h uint64) uint64 {
 	if p.ClosedAs != "" {
 		h = digest(p.ClosedAs, int64(h))
 	}
+	if p.LimitName != "" {
+		h = digest(p.LimitName, int64(h), 1)
+	}
 	if p.HasStatement {
 		h = digest(p.Plan, int64(h), int64(p.Included), int64(p.Entitlement))
 	}
@@ -447,6 +452,7 @@ func (a *account) closeShared(t *accountContext, w rules.Window) (events []Event
 	a.used = 0
 	c := a.ensureCustomer()
 	p = t.version.withClosingBalance(a, p)
+	p = t.version.withLimitName(a, p)
 	c.keep(a.retained(t, p))
 	c.forgetEvents()
 	if c.Record != nil || p.Charged != 0 && t.version.announcesEnd(t, a) {

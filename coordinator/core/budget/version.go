@@ -161,6 +161,9 @@ func (p *Command) Needs() quota.ClusterVersion {
 	if len(p.Awaited) > 0 || slices.ContainsFunc(p.Accounts, Account.needsSettlement) {
 		return quota.SettlementVersion
 	}
+	if slices.ContainsFunc(p.Events, func(e Event) bool { return e.Period.LimitName != "" }) {
+		return quota.SettlementVersion
+	}
 	if p.needsDefaults() {
 		return quota.DefaultsVersion
 	}
@@ -196,7 +199,9 @@ func (p *Command) Needs() quota.ClusterVersion {
 
 func (a Account) needsSettlement() bool {
 	hasHoldsOfRegions := slices.ContainsFunc(a.Holds, func(h Hold) bool { return h.Region != "" })
-	return hasHoldsOfRegions || len(a.Statement.Plans) > 0 || a.hasWideSums()
+	isNamed := func(p Period) bool { return p.LimitName != "" }
+	hasLimitNames := isNamed(a.Running.Period) || a.Customer != nil && slices.ContainsFunc(a.Customer.Closed, isNamed)
+	return hasHoldsOfRegions || hasLimitNames || len(a.Statement.Plans) > 0 || a.hasWideSums()
 }
 
 func (p *Command) needsDefaults() bool {

@@ -125,7 +125,7 @@ func fromPeriod(p budget.Period) *ledgerv1.Period {
 		StartUs: int64(p.Start), EndUs: int64(p.End),
 		Limit: int64(p.Limit), Charged: int64(p.Charged), Paid: int64(p.Paid), Shortened: p.Shortened,
 		Unplaced: int64(p.Unplaced), LatestUs: int64(p.Latest), Overdrawn: int64(p.Overdrawn), Imported: int64(p.Imported),
-		ChargedCarry: p.ChargedCarry, PaidCarry: p.PaidCarry, ClosedAs: []byte(p.ClosedAs),
+		ChargedCarry: p.ChargedCarry, PaidCarry: p.PaidCarry, ClosedAs: []byte(p.ClosedAs), LimitName: p.LimitName,
 		HasStatement: p.HasStatement, Plan: p.Plan, Included: int64(p.Included), Entitlement: int64(p.Entitlement),
 	}
 	if p.HasBalance {
@@ -144,6 +144,7 @@ func toPeriod(m *ledgerv1.Period) budget.Period {
 		Balance: quota.Tokens(m.GetClosingBalance()), HasBalance: m != nil && m.ClosingBalance != nil,
 		ClosedAs: budget.FormerKey(m.GetClosedAs()), HasStatement: m.GetHasStatement(), Plan: m.GetPlan(),
 		Included: quota.Tokens(m.GetIncluded()), Entitlement: quota.Tokens(m.GetEntitlement()),
+		LimitName: m.GetLimitName(),
 	}
 }
 

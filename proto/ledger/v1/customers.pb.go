@@ -937,11 +937,13 @@ type Period struct {
 	PaidCarry      int64  `protobuf:"varint,12,opt,name=paid_carry,json=paidCarry,proto3" json:"paid_carry,omitempty"`
 	ClosingBalance *int64 `protobuf:"zigzag64,13,opt,name=closing_balance,json=closingBalance,proto3,oneof" json:"closing_balance,omitempty"`
 	// closed_as is the key under which the period closed, if its account has been renamed since.
-	ClosedAs      []byte `protobuf:"bytes,14,opt,name=closed_as,json=closedAs,proto3" json:"closed_as,omitempty"`
-	HasStatement  bool   `protobuf:"varint,15,opt,name=has_statement,json=hasStatement,proto3" json:"has_statement,omitempty"`
-	Plan          string `protobuf:"bytes,16,opt,name=plan,proto3" json:"plan,omitempty"`
-	Included      int64  `protobuf:"varint,17,opt,name=included,proto3" json:"included,omitempty"`
-	Entitlement   int64  `protobuf:"varint,18,opt,name=entitlement,proto3" json:"entitlement,omitempty"`
+	ClosedAs     []byte `protobuf:"bytes,14,opt,name=closed_as,json=closedAs,proto3" json:"closed_as,omitempty"`
+	HasStatement bool   `protobuf:"varint,15,opt,name=has_statement,json=hasStatement,proto3" json:"has_statement,omitempty"`
+	Plan         string `protobuf:"bytes,16,opt,name=plan,proto3" json:"plan,omitempty"`
+	Included     int64  `protobuf:"varint,17,opt,name=included,proto3" json:"included,omitempty"`
+	Entitlement  int64  `protobuf:"varint,18,opt,name=entitlement,proto3" json:"entitlement,omitempty"`
+	// limit_name is from cluster version 16 on.
+	LimitName     string `protobuf:"bytes,19,opt,name=limit_name,json=limitName,proto3" json:"limit_name,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1100,6 +1102,13 @@ func (x *Period) GetEntitlement() int64 {
 		return x.Entitlement
 	}
 	return 0
+}
+
+func (x *Period) GetLimitName() string {
+	if x != nil {
+		return x.LimitName
+	}
+	return ""
 }
 
 type Absence struct {
@@ -1374,7 +1383,7 @@ const file_ledger_v1_customers_proto_rawDesc = "" +
 	"\x02id\x18\x01 \x01(\x06R\x02id\x12\x16\n" +
 	"\x06tokens\x18\x02 \x01(\x12R\x06tokens\x12\x18\n" +
 	"\amissing\x18\x03 \x01(\x03R\amissing\x12\x14\n" +
-	"\x05terms\x18\x04 \x01(\x06R\x05terms\"\xa9\x04\n" +
+	"\x05terms\x18\x04 \x01(\x06R\x05terms\"\xc8\x04\n" +
 	"\x06Period\x12\x19\n" +
 	"\bstart_us\x18\x01 \x01(\x03R\astartUs\x12\x15\n" +
 	"\x06end_us\x18\x02 \x01(\x03R\x05endUs\x12\x14\n" +
@@ -1395,7 +1404,9 @@ const file_ledger_v1_customers_proto_rawDesc = "" +
 	"\rhas_statement\x18\x0f \x01(\bR\fhasStatement\x12\x12\n" +
 	"\x04plan\x18\x10 \x01(\tR\x04plan\x12\x1a\n" +
 	"\bincluded\x18\x11 \x01(\x03R\bincluded\x12 \n" +
-	"\ventitlement\x18\x12 \x01(\x03R\ventitlementB\x12\n" +
+	"\ventitlement\x18\x12 \x01(\x03R\ventitlement\x12\x1d\n" +
+	"\n" +
+	"limit_name\x18\x13 \x01(\tR\tlimitNameB\x12\n" +
 	"\x10_closing_balance\"k\n" +
 	"\aAbsence\x12\x13\n" +
 	"\x05at_us\x18\x01 \x01(\x03R\x04atUs\x12\x16\n" +
