@@ -44,19 +44,22 @@ func toBudgetCorrections(all []*quoratev1.BudgetCorrection) corrections {
 	return out
 }
 
-// correctionColumns are the CSV headers for corrections.cells.
-var correctionColumns = []string{"corrected", "corrected_to_balance", "corrects"}
+// total returns the sums of the amounts.
+func (all corrections) total() (sum correction) {
+	for _, x := range all {
+		sum.Refunded += x.Refunded
+		sum.ToBalance += x.ToBalance
+	}
+	return sum
+}
 
-// cells returns the CSV cells: the two totals, and the start times of the corrected periods.
-func (all corrections) cells() []string {
-	var refunded, toBalance show.Tokens
+// starts lists the start times of the corrected periods.
+func (all corrections) starts() string {
 	var starts []string
 	for _, x := range all {
-		refunded += x.Refunded
-		toBalance += x.ToBalance
 		starts = append(starts, show.TimeText(x.Start))
 	}
-	return []string{refunded.String(), toBalance.String(), strings.Join(starts, " ")}
+	return strings.Join(starts, " ")
 }
 
 // withRemarks appends a cell with notes about the period to a table row, if there are any.
