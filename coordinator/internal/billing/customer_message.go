@@ -32,47 +32,13 @@ func customLimit(n quota.Tokens) *uint32 {
 	return new(uint32(n / quota.Token))
 }
 
-// customerPeriod converts a billing period to its API message.
-func customerPeriod(p budget.Period, c *budget.Customer, absences budget.Absences) *quoratev1.CustomerPeriod {
-	m := &quoratev1.CustomerPeriod{
-		Start: Timestamp(p.Start), End: Timestamp(p.End),
-		Limit: requests(p.Limit), Charged: p.TotalCharged().Float(), FromBalance: p.TotalPaid().Float(),
-		AwayAtStart: absences.At(p.Start), AwayAtEnd: absences.At(p.End), Shortened: p.Shortened,
-		Unplaced: requests(p.Unplaced), Overdrawn: requests(p.Overdrawn), Imported: requests(p.Imported),
-	}
-	if p.HasBalance {
-		m.ClosingBalance = new(requests(p.Balance))
-	}
-	m.Plan = p.Plan
-	m.Included, m.Overage = statementOf(p)
-	for _, x := range c.CorrectionsIn(p) {
-		m.Corrections = append(m.Corrections, correction(x))
-	}
-	return m
-}
-
-// statementOf returns two amounts of a period for the API, or nil if it has no statement.
-func statementOf(p budget.Period) (included, overage *float64) {
-	if !p.HasStatement {
-		return nil, nil
-	}
-	return new(requests(p.Included)), new(p.TotalOverage().Float())
-}
-
-func correction(x budget.Correction) *quoratev1.Correction {
-	return &quoratev1.Correction{
-		PeriodStart: Timestamp(x.Of.Start), PeriodEnd: Timestamp(x.Of.End),
-		Refunded: requests(x.Refunded), ToBalance: requests(x.ToBalance),
-	}
-}
-
 func customerMessage(u budget.Usage, absences budget.Absences) *quoratev1.Customer {
 	account := decodeKey(u.Key)
 	limit, left := effectiveLimit(u)
 	m := &quoratev1.Customer{
 		Id: string(u.Key), Domain: account.domain, Keys: account.keys, Budget: account.budget, Per: periodName(u.Counted),
 		Balance: requests(u.Customer.Balance), Limit: requests(limit), Used: u.TotalUsed().Float(), Left: requests(left),
-		Held: requests(u.Held), ServesOverage: u.ServesOverage,
+		Held: requests(u.Held), ServesOverage: u.ServesOverage, TemporaryLimit: isLimitTemporary(u),
 	}
 	m.Meter = u.Counted != nil && u.Counted.IsMeter()
 	if !u.Window.IsZero() {
@@ -85,6 +51,23 @@ func customerMessage(u budget.Usage, absences budget.Absences) *quoratev1.Custom
 		m.NoEffect = noEffect(u.Counted, r)
 	}
 	return m
+}
+
+// isLimitTemporary reports whether the limit in effect is a temporary one.
+func isLimitTemporary(u budget.Usage) bool {
+	l := u.Counted
+	switch {
+	case l == nil:
+		return false
+	case IsBan(l):
+		return l.IsTemporary()
+	case u.HasOwnLimit():
+		return false
+	case l.IsTemporary() && l.Burst == u.Limit: // under a counter, l need not be the customer's plan
+		return true
+	}
+	plan := u.NamedPlan
+	return plan != nil && plan.Limit != plan.Size && plan.Limit == u.Limit
 }
 
 // noEffect explains why all or part of r has no effect under l, or returns "". l may be nil.

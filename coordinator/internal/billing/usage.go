@@ -173,7 +173,8 @@ func briefUsage(account accountID, u budget.Usage) *quoratev1.BudgetUsage {
 		BalanceMicrotokens: int64(u.Customer.Balance), ServesOverage: u.ServesOverage,
 		HeldMicrotokens: int64(u.Held),
 	}
-	setSums(m, u.TotalUsed(), u.Period())
+	setUsed(m, u.TotalUsed())
+	setStatement(m, u.Period())
 	l := u.Counted
 	if l == nil {
 		return m
@@ -187,19 +188,9 @@ func briefUsage(account accountID, u budget.Usage) *quoratev1.BudgetUsage {
 	return m
 }
 
-// setSums sets the usage of m, and the sums and the statement of its period.
-func setSums(m *quoratev1.BudgetUsage, used quota.Total, p budget.Period) {
+func setUsed(m *quoratev1.BudgetUsage, used quota.Total) {
 	m.UsedMicrotokens = int64(used.Tokens)
 	m.UsedCarry = used.Carry
-	m.ChargedMicrotokens = int64(p.Charged)
-	m.ChargedCarry = p.ChargedCarry
-	m.FromBalanceMicrotokens = int64(p.Paid)
-	m.FromBalanceCarry = p.PaidCarry
-	m.Plan = p.Plan
-	m.IncludedMicrotokens = nil
-	if p.HasStatement {
-		m.IncludedMicrotokens = new(int64(p.Included))
-	}
 }
 
 // Describe returns the entries of k, both formatted for display and as a map.

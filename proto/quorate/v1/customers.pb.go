@@ -1260,8 +1260,10 @@ type Customer struct {
 	Held float64 `protobuf:"fixed64,23,opt,name=held,proto3" json:"held,omitempty"`
 	// True if the customer's present plan denies nothing when its limit is used up.
 	ServesOverage bool `protobuf:"varint,24,opt,name=serves_overage,json=servesOverage,proto3" json:"serves_overage,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	// True if limit is temporary.
+	TemporaryLimit bool `protobuf:"varint,25,opt,name=temporary_limit,json=temporaryLimit,proto3" json:"temporary_limit,omitempty"`
+	unknownFields  protoimpl.UnknownFields
+	sizeCache      protoimpl.SizeCache
 }
 
 func (x *Customer) Reset() {
@@ -1427,6 +1429,13 @@ func (x *Customer) GetServesOverage() bool {
 	return false
 }
 
+func (x *Customer) GetTemporaryLimit() bool {
+	if x != nil {
+		return x.TemporaryLimit
+	}
+	return false
+}
+
 // What a customer was charged in one period.
 type CustomerPeriod struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -1455,7 +1464,7 @@ type CustomerPeriod struct {
 	Imported float64 `protobuf:"fixed64,12,opt,name=imported,proto3" json:"imported,omitempty"`
 	// The balance when the period closed. It is not set while it runs, or if it closed before cluster version 15.
 	ClosingBalance *float64 `protobuf:"fixed64,13,opt,name=closing_balance,json=closingBalance,proto3,oneof" json:"closing_balance,omitempty"`
-	// The largest plan that the customer has had in the period. It is empty without a counter.
+	// The period's plan. It is empty without a counter.
 	Plan string `protobuf:"bytes,14,opt,name=plan,proto3" json:"plan,omitempty"`
 	// The part of charged that the customer's limits include. It and overage are not set if the period has no statement:
 	// it began before cluster version 15, or its budget has become a token bucket or a sliding window.
@@ -2304,7 +2313,7 @@ type CustomerEvent struct {
 	Time   *timestamppb.Timestamp `protobuf:"bytes,3,opt,name=time,proto3" json:"time,omitempty"`
 	Domain string                 `protobuf:"bytes,4,opt,name=domain,proto3" json:"domain,omitempty"`
 	Keys   map[string]string      `protobuf:"bytes,5,rep,name=keys,proto3" json:"keys,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"bytes,2,opt,name=value"`
-	// The name of the limit or the counter, empty for the only limit of a rule.
+	// The name of the counter or the limit.
 	Budget string `protobuf:"bytes,6,opt,name=budget,proto3" json:"budget,omitempty"`
 	// The threshold in percent of limit, 0 for other types.
 	Threshold uint32 `protobuf:"varint,7,opt,name=threshold,proto3" json:"threshold,omitempty"`
@@ -2327,12 +2336,14 @@ type CustomerEvent struct {
 	CorrectedToBalance float64 `protobuf:"fixed64,17,opt,name=corrected_to_balance,json=correctedToBalance,proto3" json:"corrected_to_balance,omitempty"`
 	// The usage that an import has brought into the period. It counts against the limit, and is not in charged.
 	Imported float64 `protobuf:"fixed64,18,opt,name=imported,proto3" json:"imported,omitempty"`
-	// The largest plan that the customer has had in the period.
+	// The period's plan.
 	Plan string `protobuf:"bytes,19,opt,name=plan,proto3" json:"plan,omitempty"`
 	// The part of charged that the customer's limits include. It and overage are not set without a statement.
 	Included *float64 `protobuf:"fixed64,20,opt,name=included,proto3,oneof" json:"included,omitempty"`
 	// The part of charged that is neither included nor paid from the balance.
-	Overage       *float64 `protobuf:"fixed64,21,opt,name=overage,proto3,oneof" json:"overage,omitempty"`
+	Overage *float64 `protobuf:"fixed64,21,opt,name=overage,proto3,oneof" json:"overage,omitempty"`
+	// The account's id, as in the export.
+	Account       string `protobuf:"bytes,22,opt,name=account,proto3" json:"account,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2514,6 +2525,13 @@ func (x *CustomerEvent) GetOverage() float64 {
 	return 0
 }
 
+func (x *CustomerEvent) GetAccount() string {
+	if x != nil {
+		return x.Account
+	}
+	return ""
+}
+
 var File_quorate_v1_customers_proto protoreflect.FileDescriptor
 
 const file_quorate_v1_customers_proto_rawDesc = "" +
@@ -2654,7 +2672,7 @@ const file_quorate_v1_customers_proto_rawDesc = "" +
 	"\n" +
 	"RowProblem\x12\x10\n" +
 	"\x03row\x18\x01 \x01(\rR\x03row\x12\x18\n" +
-	"\amessage\x18\x02 \x01(\tR\amessage\"\xb7\x05\n" +
+	"\amessage\x18\x02 \x01(\tR\amessage\"\xe0\x05\n" +
 	"\bCustomer\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12\x16\n" +
 	"\x06domain\x18\x02 \x01(\tR\x06domain\x122\n" +
@@ -2675,7 +2693,8 @@ const file_quorate_v1_customers_proto_rawDesc = "" +
 	"\trate_keys\x18\x15 \x03(\v2\".quorate.v1.Customer.RateKeysEntryR\brateKeys\x12\x14\n" +
 	"\x05meter\x18\x16 \x01(\bR\x05meter\x12\x12\n" +
 	"\x04held\x18\x17 \x01(\x01R\x04held\x12%\n" +
-	"\x0eserves_overage\x18\x18 \x01(\bR\rservesOverage\x1a7\n" +
+	"\x0eserves_overage\x18\x18 \x01(\bR\rservesOverage\x12'\n" +
+	"\x0ftemporary_limit\x18\x19 \x01(\bR\x0etemporaryLimit\x1a7\n" +
 	"\tKeysEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
 	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01\x1a;\n" +
@@ -2776,7 +2795,7 @@ const file_quorate_v1_customers_proto_rawDesc = "" +
 	"\vnext_cursor\x18\x02 \x01(\tR\n" +
 	"nextCursor\x12\x12\n" +
 	"\x04more\x18\x03 \x01(\bR\x04more\x12\x16\n" +
-	"\x06missed\x18\x04 \x01(\bR\x06missed\"\x99\x06\n" +
+	"\x06missed\x18\x04 \x01(\bR\x06missed\"\xb3\x06\n" +
 	"\rCustomerEvent\x12\x12\n" +
 	"\x04type\x18\x01 \x01(\tR\x04type\x12\x0e\n" +
 	"\x02id\x18\x02 \x01(\tR\x02id\x12.\n" +
@@ -2800,7 +2819,8 @@ const file_quorate_v1_customers_proto_rawDesc = "" +
 	"\bimported\x18\x12 \x01(\x01R\bimported\x12\x12\n" +
 	"\x04plan\x18\x13 \x01(\tR\x04plan\x12\x1f\n" +
 	"\bincluded\x18\x14 \x01(\x01H\x00R\bincluded\x88\x01\x01\x12\x1d\n" +
-	"\aoverage\x18\x15 \x01(\x01H\x01R\aoverage\x88\x01\x01\x1a7\n" +
+	"\aoverage\x18\x15 \x01(\x01H\x01R\aoverage\x88\x01\x01\x12\x18\n" +
+	"\aaccount\x18\x16 \x01(\tR\aaccount\x1a7\n" +
 	"\tKeysEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
 	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01B\v\n" +

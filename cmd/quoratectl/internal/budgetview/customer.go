@@ -43,6 +43,8 @@ type Customer struct {
 	// Held and ServesOverage are as in BudgetUse.
 	Held          show.Tokens `json:"held"`
 	ServesOverage bool        `json:"serves_overage,omitempty"`
+	// TemporaryLimit is set if Limit is temporary.
+	TemporaryLimit bool `json:"temporary_limit,omitempty"`
 }
 
 type customerPeriod struct {
@@ -72,7 +74,7 @@ func ToCustomer(m *quoratev1.Customer) Customer {
 		Used: quota.TotalOfFloat(m.GetUsed()), Left: fromRequests(m.GetLeft()),
 		Per: m.GetPer(), Period: toCustomerPeriod(m.GetPeriod()), NoEffect: m.GetNoEffect(),
 		Rate: m.GetRate(), RateKeys: m.GetRateKeys(), Meter: m.GetMeter(),
-		Held: fromRequests(m.GetHeld()), ServesOverage: m.GetServesOverage(),
+		Held: fromRequests(m.GetHeld()), ServesOverage: m.GetServesOverage(), TemporaryLimit: m.GetTemporaryLimit(),
 	}
 	if m != nil {
 		c.OwnLimit = m.OwnLimit
@@ -134,6 +136,8 @@ func (c Customer) limit() string {
 		return "no rule"
 	case c.Per == Prepaid:
 		return Prepaid
+	case c.TemporaryLimit:
+		return fmt.Sprintf("%s per %s, temporary", c.Limit, c.Per)
 	case c.OwnLimit == nil:
 		return fmt.Sprintf("%s per %s, from the rule", c.Limit, c.Per)
 	}

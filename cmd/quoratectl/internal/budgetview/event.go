@@ -40,6 +40,8 @@ type Event struct {
 	// Imported is the usage that an import has brought into the period. It is not part of Charged.
 	Imported show.Tokens `json:"imported"`
 	Statement
+	// Account is as in the usage export.
+	Account string `json:"account"`
 }
 
 func ToEvent(m *quoratev1.CustomerEvent) Event {
@@ -50,7 +52,7 @@ func ToEvent(m *quoratev1.CustomerEvent) Event {
 		fromRequests(m.GetBalance()),
 		fromRequests(m.GetNeeded()), m.GetShortened(), fromRequests(m.GetCorrected()),
 		fromRequests(m.GetCorrectedToBalance()), fromRequests(m.GetImported()),
-		statementOf(m.GetPlan(), m.Included, m.Overage),
+		statementOf(m.GetPlan(), m.Included, m.Overage), m.GetAccount(),
 	}
 }
 

@@ -4,10 +4,12 @@ import (
 	"fmt"
 	"math"
 	"testing"
+	"time"
 
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
+	"google.golang.org/protobuf/types/known/timestamppb"
 
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
@@ -122,7 +124,7 @@ func statements(a answers) (lines []string) {
 	for _, row := range a.Books.Usage.m.GetRows() {
 		if p := row.GetPeriod(); p.Overage != nil {
 			lines = append(lines, fmt.Sprintf("statement of %s from %v: plan %q includes %v, overage %v, closing balance %v",
-				row.GetId(), p.GetStart().AsTime(), p.GetPlan(), p.GetIncluded(), p.GetOverage(), p.GetClosingBalance()))
+				row.GetId(), boundary(p.GetStart()), p.GetPlan(), p.GetIncluded(), p.GetOverage(), p.GetClosingBalance()))
 		}
 	}
 	return lines
@@ -166,10 +168,10 @@ func blocks(a answers) (lines []string) {
 
 func period(p *quoratev1.CustomerPeriod) string {
 	text := fmt.Sprintf("%v to %v, limit %v, charged %v, of which %v from the balance",
-		p.GetStart().AsTime(), p.GetEnd().AsTime(), p.GetLimit(), math.Ceil(p.GetCharged()), p.GetFromBalance())
+		boundary(p.GetStart()), boundary(p.GetEnd()), p.GetLimit(), math.Ceil(p.GetCharged()), p.GetFromBalance())
 	for _, c := range p.GetCorrections() {
 		text += fmt.Sprintf(", refunds %v for the period from %v, of which %v to the balance",
-			c.GetRefunded(), c.GetPeriodStart().AsTime(), c.GetToBalance())
+			c.GetRefunded(), boundary(c.GetPeriodStart()), c.GetToBalance())
 	}
 	return text
 }
@@ -180,3 +182,6 @@ func ownLimit(limit *uint32) string {
 	}
 	return fmt.Sprint(*limit)
 }
+
+// boundary returns the start or the end of a period in whole seconds. Samples up to 0.13.0 have microseconds.
+func boundary(at *timestamppb.Timestamp) time.Time { return at.AsTime().Truncate(time.Second) }

@@ -82,7 +82,6 @@ meanings:
   CustomerEvent.shortened: At the end of a period, true if a restore from a backup has lost a part of its usage.
   CustomerEvent.corrected: At the end of a period, the sum of `refunded` of its corrections.
   CustomerEvent.corrected_to_balance: At the end of a period, the sum of `to_balance` of its corrections.
-  CustomerEvent.plan: The period's largest plan.
   CustomerEvent.included: The part of `charged` that the limit covers. It is absent if the period has no statement.
   CustomerEvent.overage: The part of `charged` that you invoice. It is absent if the period has no statement.
   CustomerEvent.imported: &imported >-
@@ -149,7 +148,7 @@ meanings:
     In place of `amount`, one with decimals like 12.5. It can have as many as `hits_per_request` of the rule has zeros.
   UsageRow.id: Names the customer and the budget in the whole cluster.
   UsageRow.keys: The keys that name the customer.
-  UsageRow.budget: The name of the limit or the counter, empty for the only limit of a rule.
+  UsageRow.budget: The name of the counter or the limit.
   UsageRow.period: >-
     The period and its amounts. A prepaid budget has UTC months. Under a token bucket or a sliding window, it has no
     `start` and no `end`, and `charged` is what counts against the limit now.
