@@ -23,7 +23,11 @@ func responseStyle(kinds []string) (s headers.Style, err error) {
 	for _, k := range kinds {
 		switch strings.ToLower(strings.TrimSpace(k)) {
 		case "all":
-			s.Legacy, s.IETF, s.RetryAfter, s.Reason, s.Delay = true, true, true, true, true
+			s.Legacy = true
+			s.IETF = true
+			s.RetryAfter = true
+			s.Reason = true
+			s.Delay = true
 		case "x-ratelimit":
 			s.Legacy = true
 		case "ietf":
