@@ -55,10 +55,14 @@ func (l *Limit) ForCustomer(requests quota.Tokens) Limit {
 }
 
 // IsFinal reports whether a customer record cannot raise the budget's limit. This holds for an override, which has a
-// separate account, and for a limit of 0 that disables a plan or a single key.
+// separate account, and for a temporary limit of 0, which suspends a single key.
 func (l *Limit) IsFinal() bool {
-	return l.Override || l.Burst <= 0 && !l.NeverDenies() && (l.Counter != "" || l.temporary)
+	return l.Override || l.Burst <= 0 && !l.NeverDenies() && l.temporary
 }
+
+// IsEmptyPlan reports whether the limit is a plan that includes nothing and has no overage, so that its customers spend
+// only their balance or a custom limit. It is for quorate's own use.
+func (l *Limit) IsEmptyPlan() bool { return l.Counter != "" && l.Burst <= 0 && !l.NeverDenies() }
 
 // prepay finishes parsing a limit with `prepaid: true`. It rejects the unwanted fields, which would set a period.
 func (l *Limit) prepay(q strictyaml.Fields, unwanted ...field) {

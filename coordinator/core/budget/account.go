@@ -272,6 +272,7 @@ type accountBehaviour interface {
 	followsThresholds(a *account) bool
 	inUnit(a *account, name uint64) uint64
 	assumesPlan(t *accountContext, a *account) bool
+	isCustomer(a *account) bool
 	storePlan(t *accountContext, a *account, c *Change, p usage.PlanLimit)
 	noteImported(a *account, used quota.Tokens)
 	addToPeriod(p *Period, net, paid quota.Tokens)

@@ -153,6 +153,12 @@ func (a *account) thresholdDedupKey(t *accountContext, p Period, percent uint32)
 	return dedupKey("threshold", when, int64(percent), int64(p.Limit), int64(a.customerOrZero().Round))
 }
 
+// isCustomer reports whether an account has a record or a plan. Under a limit of 0, any other key is a stranger's, and
+// its refusal is no news to the billing system.
+func (newestVersion) isCustomer(a *account) bool {
+	return a.customerOrZero().Record != nil || a.planID != 0
+}
+
 // refusalDedupKey returns the deduplication key for a refusal now, or 0 if no event is due. A customer gets one such
 // event per period, and another after each top-up. For a token bucket or sliding window, a period is the limit's unit
 // of time.
@@ -161,7 +167,7 @@ func (a *account) refusalDedupKey(t *accountContext) uint64 {
 	if !a.notifies() {
 		return 0
 	}
-	if c.Record == nil && a.capacity().Burst == 0 { // anybody who is no customer
+	if a.capacity().Burst == 0 && !t.version.isCustomer(a) {
 		return 0
 	}
 	period := a.period.Start

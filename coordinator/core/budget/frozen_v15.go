@@ -21,6 +21,8 @@ func (version15) hasLargerUnnamedPlan(*account, *Plan) bool { return false }
 
 func (version15) sumRange() sumRange { return sumRange{isNarrow: true} }
 
+func (version15) isCustomer(a *account) bool { return a.customerOrZero().Record != nil }
+
 func (version15) withLimitName(_ *account, p Period) Period { return p }
 
 // notePlan keeps only the largest plan that the customer has had after the period's first hour.

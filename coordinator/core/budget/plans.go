@@ -88,13 +88,13 @@ func hasPlanOfLimit(plans []rules.Plan, limit quota.Tokens) bool {
 	return slices.ContainsFunc(plans, func(p rules.Plan) bool { return p.Limit.Burst == limit })
 }
 
-// hasSeveralPlans implements relatives. A plan of 0 does not count, because it has no usage.
+// hasSeveralPlans implements relatives. A plan of 0 does not count, because it has no thresholds.
 func (b *Books) hasSeveralPlans(a *account) bool {
 	isOther := func(p rules.Plan) bool { return p.Limit.Burst != 0 && p.Limit.Burst != a.limit.Burst }
 	return slices.ContainsFunc(b.plans.of(a.key, a.limit.Class()), isOther)
 }
 
-// smallestPlan returns the smallest limit above 0, or nil. A plan of 0 denies all requests without an allowance.
+// smallestPlan returns the smallest limit above 0, or nil. A plan of 0 would leave the others no default allowance.
 func smallestPlan(plans []rules.Plan) (smallest *rules.Limit) {
 	for _, p := range plans {
 		if p.Limit.Burst > 0 && (smallest == nil || p.Limit.Burst < smallest.Burst) {

@@ -60,7 +60,7 @@ func isLimitTemporary(u budget.Usage) bool {
 	case l == nil:
 		return false
 	case IsBan(l):
-		return l.IsTemporary()
+		return true
 	case u.HasOwnLimit():
 		return false
 	case l.IsTemporary() && l.Burst == u.Limit: // under a counter, l need not be the customer's plan
@@ -76,7 +76,7 @@ func noEffect(l *rules.Limit, r *budget.Record) string {
 	case l == nil:
 		return "no rule counts this budget; the record is kept in case the rule is restored"
 	case IsBan(l):
-		return "the rule or a temporary limit allows 0, which a record cannot override"
+		return "a temporary limit allows 0, which a record cannot override"
 	case r.Limit != usage.None && l.Prepaid():
 		return "the budget is prepaid, so the custom limit has no effect"
 	case r.Limit != usage.None && l.IsMeter():

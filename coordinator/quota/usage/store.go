@@ -100,6 +100,9 @@ type Check struct {
 	// LocalFirst says that Need must only fit what the customer has left, if the line's Mark has the class.
 	// Otherwise the key's hint, if it has one, caps the allowance.
 	LocalFirst bool
+	// EmptyPlan says that the check's plan includes nothing. The class's default allowance is a share of a larger plan,
+	// and so may a per-key one be. So the key's hint caps the allowance, and without a hint the default does not apply.
+	EmptyPlan bool
 	// MayLog marks a plain check, which a store may append to a charge log: see Prediction. Reporter.Prepare sets it.
 	// Stores may ignore it.
 	MayLog bool

@@ -159,7 +159,7 @@ func (l *line) Read(now quota.Micros, a *usage.Check, parts quota.Tokens) (v usa
 		return l.usageOnly().Read(now, a, parts)
 	}
 	allowance, known := l.PerKey[string(a.Key)]
-	if !known {
+	if !known && (!a.EmptyPlan || !l.Hints[a.Key].IsOver(now)) {
 		allowance = l.defaults[a.Class]
 	}
 	own, entered := l.Open.ByKey[a.Key]
@@ -171,7 +171,7 @@ func (l *line) Read(now quota.Micros, a *usage.Check, parts quota.Tokens) (v usa
 		known = true
 		h.AddTo(&v, now)
 		v.AbovePlan = v.Terms.AbovePlan(a.Limit, v.Used)
-		if a.LocalFirst && !v.LocalFirst { // other regions may have spent the allowance
+		if (a.LocalFirst || a.EmptyPlan) && !v.LocalFirst { // the allowance may exceed what the customer has left
 			left := max(0, v.Terms.Total(a.Limit)-v.Used+v.AbovePlan)
 			v.Allowance = min(v.Allowance, left)
 		}

@@ -133,7 +133,7 @@ func (c *Reporter) ReportPlan(now quota.Micros, a usage.Check) {
 
 // shouldReport reports whether to send the plan of a check to the leader, and if so records that.
 func (ps probes) shouldReport(now quota.Micros, a *usage.Check, v *usage.Verdict) bool {
-	isDeniedPlan := !v.Fits && a.Chosen > 0
+	isDeniedPlan := !v.Fits && (a.Chosen > 0 || a.EmptyPlan)
 	if a.Cost != 0 && !isDeniedPlan || a.Want().Made == 0 {
 		return false
 	}

@@ -106,7 +106,7 @@ func (ce *cacheEntry) remainder(a *usage.Check, l *line) quota.Tokens {
 	case ce.known:
 	case !hasPerKey:
 		left = min(left, a.Fallback.Standing)
-	case a.Chosen > 0: // the per-key allowance may be that of a larger plan
+	case a.Chosen > 0 || a.EmptyPlan: // the per-key allowance may be that of a larger plan
 		left = min(left, perKey)
 	default:
 		left = perKey

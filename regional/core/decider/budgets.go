@@ -102,6 +102,7 @@ func (ac *account) ask(a *bucket.Ask, policy bucket.Holding) usage.Check {
 	b.Uncapped = a.Uncapped
 	b.Fallback = ac.fallback
 	b.Plan = ac.plan
+	b.EmptyPlan = l.IsEmptyPlan()
 	b.Until = ac.until
 	b.Reserves = ac.reserves
 	b.Unprotected = ac.unprotected

@@ -82,7 +82,7 @@ func newBudgetWorldWith(t *testing.T, serve func(*budgetWorld, *Config)) *budget
 	w.reporter = allowance.NewReporter(allowance.ReporterConfig{
 		Store: linesOf{w}, Agents: func() int { return 1 }, Rand: rand.New(rand.NewPCG(1, 1)).Uint64, Wake: func() {}, Failed: func(error) {},
 	})
-	w.world = newWorld(t, countedRules, func(c *Config) { serve(w, c) })
+	w.world = newWorld(t, countedRules+emptyPlanRules, func(c *Config) { serve(w, c) })
 	w.books.Follow(budget.Config{
 		Version: 1, RulesVersion: 1, Rules: w.e.Adoption().Set, Shares: w.shares, Regions: []string{"eu"},
 		Cluster: quota.NewestVersion,

@@ -58,10 +58,8 @@ func (a *Account) IsSuspended() bool {
 	if a.blocked {
 		return true
 	}
-	if n, ok := a.temporary[a.plan]; ok {
-		return n == 0
-	}
-	return a.rule.Plans && a.rule.limitOf(a.plan) == 0
+	n, isTemporary := a.temporary[a.plan]
+	return isTemporary && n == 0
 }
 
 // Left returns what a patient customer must get.
@@ -76,7 +74,7 @@ func (a *Account) Left() int64 {
 func (a *Account) LeftOnSmallestPlan() int64 {
 	other := *a
 	other.SwitchPlan()
-	if !a.rule.Plans || other.IsSuspended() {
+	if !a.rule.Plans || other.IsSuspended() || other.limitOf(other.plan) == 0 {
 		return a.Left()
 	}
 	return min(a.Left(), other.Left())
