@@ -63,4 +63,8 @@ func TestATemporaryLimitIsCalledTemporary(t *testing.T) {
 	s.expect(cli.OK, "limits set plan=pro org=acme 1000/year --for 1d", "1000")
 	s.expect(cli.OK, "customers ls", "1000 per year, temporary")
 	s.expect(cli.OK, "customers set org=acme --limit 1000", "1000 per year, version")
+
+	s.expect(cli.OK, "limits set plan=pro org=acme 0/year --for 1d", "0 per year")
+	s.expect(cli.OK, "customers ls", " 0 per year, temporary")
+	s.expect(cli.OK, "customers ls -o json", `"left": 0,`)
 }

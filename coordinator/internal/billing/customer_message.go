@@ -1,6 +1,7 @@
 package billing
 
 import (
+	"cmp"
 	"fmt"
 	"time"
 
@@ -48,26 +49,24 @@ func customerMessage(u budget.Usage, absences budget.Absences) *quoratev1.Custom
 		m.Version = r.Version
 		m.OwnLimit = customLimit(r.Limit)
 		m.Anchor = r.Anchored().String()
-		m.NoEffect = noEffect(u.Counted, r)
+		m.NoEffect = noEffect(limitOfRequests(u), r)
 	}
 	return m
 }
 
+// limitOfRequests returns the limit of the rules that the customer's requests get, or nil. Under a counter, Counted is
+// the smallest plan, which need not be theirs.
+func limitOfRequests(u budget.Usage) *rules.Limit {
+	if u.Counted == nil {
+		return nil
+	}
+	return cmp.Or(u.PlanLimit, u.Counted)
+}
+
 // isLimitTemporary reports whether the limit in effect is a temporary one.
 func isLimitTemporary(u budget.Usage) bool {
-	l := u.Counted
-	switch {
-	case l == nil:
-		return false
-	case IsBan(l):
-		return true
-	case u.HasOwnLimit():
-		return false
-	case l.IsTemporary() && l.Burst == u.Limit: // under a counter, l need not be the customer's plan
-		return true
-	}
-	plan := u.NamedPlan
-	return plan != nil && plan.Limit != plan.Size && plan.Limit == u.Limit
+	l := limitOfRequests(u)
+	return l != nil && l.IsTemporary() && (IsBan(l) || !u.HasOwnLimit())
 }
 
 // noEffect explains why all or part of r has no effect under l, or returns "". l may be nil.
@@ -113,7 +112,7 @@ func IsBan(l *rules.Limit) bool { return l.IsFinal() && !l.Override }
 
 // effectiveLimit returns the limit that applies to a request, and the remaining quota.
 func effectiveLimit(u budget.Usage) (limit, left quota.Tokens) {
-	if u.Counted == nil || IsBan(u.Counted) {
+	if u.Counted == nil || IsBan(limitOfRequests(u)) {
 		return 0, 0
 	}
 	return u.Limit, u.Left()

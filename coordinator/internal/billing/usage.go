@@ -57,6 +57,7 @@ func (b Budget) Usage(v View) budget.Usage {
 		u.Limit = b.Limit.Burst
 	}
 	u.Counted = b.Limit
+	u.PlanLimit = nil
 	u.ServesOverage = b.Limit.ServesOverage() || b.Limit.Counter != "" && b.Rule != nil && b.Rule.Shadow
 	if u.Customer.Record != nil {
 		u.Counted = b.Limit.AnchoredAt(u.Customer.Record.Anchor)
@@ -152,7 +153,7 @@ func BudgetUsage(rule *rules.Rule, u budget.Usage) *quoratev1.BudgetUsage {
 	m.Counter = l.Counter
 	m.Override = l.Override
 	m.Algorithm = l.Algorithm.String()
-	m.OwnLimit = u.HasOwnLimit() && !IsBan(l)
+	m.OwnLimit = u.HasOwnLimit() && !IsBan(limitOfRequests(u))
 	if r := u.Customer.Record; r != nil && l.TakesAnchor() {
 		m.Anchor = r.Anchored().String()
 	}
