@@ -12,6 +12,7 @@ import (
 	"github.com/quorate/quorate/regional/core/settle"
 	"github.com/quorate/quorate/regional/enforce"
 	"github.com/quorate/quorate/sim/internal/draw"
+	"github.com/quorate/quorate/sim/internal/tolerance"
 )
 
 // wholesaler is a customer whose calls all cost billions, under a rule that never denies and is never edited. Their
@@ -25,6 +26,8 @@ type wholesaler struct {
 	// closed has the closed periods that the export has shown, by their end.
 	closed  map[quota.Micros]wholesaleInvoice
 	running wholesaleInvoice
+	// narrowRefunds sums their refunds that were booked before cluster version 16.
+	narrowRefunds int64
 	// firstCall is the Unix time of their first request.
 	firstCall quota.Micros
 	// isRestored is set once a restore has ended the checks.
@@ -139,6 +142,15 @@ func (c *Company) loseWholesale(e usage.Entry) {
 	}
 }
 
+// bookWholesale takes an entry that the books have booked, if it is a wholesaler's.
+func (c *Company) bookWholesale(key quota.Key, net quota.Tokens) {
+	for _, w := range c.wholesalers {
+		if w.key() == key && net < 0 && !c.hasWideSums() {
+			w.narrowRefunds += wholeTokens(quota.TotalOf(-net))
+		}
+	}
+}
+
 func wholeTokens(t quota.Total) int64 { return t.Tokens.Floor() + t.Carry }
 
 // exportWholesale reads the wholesalers' invoices.
@@ -173,10 +185,7 @@ func (c *Company) checkWholesale() {
 				c.report.Count("periods of 10^14 that are checked")
 			}
 		}
-		most := w.most
-		if c.clock.Wall()-w.firstCall > keepsInvoicesFor {
-			most += unplaced
-		}
+		most := w.most + c.excuseUnplaced(w, unplaced)
 		switch {
 		case net < w.least:
 			c.report.Violate("Underbilled", "%s is invoiced %d, but was served at least %d", w.key(), net, w.least)
@@ -186,4 +195,16 @@ func (c *Company) checkWholesale() {
 			c.report.Count("wholesalers who are checked to the token")
 		}
 	}
+}
+
+// excuseUnplaced returns how much of a wholesaler's unplaced refunds may be missing from their invoices.
+func (c *Company) excuseUnplaced(w *wholesaler, unplaced int64) int64 {
+	if c.clock.Wall()-w.firstCall > keepsInvoicesFor {
+		return unplaced
+	}
+	excused := min(unplaced, w.narrowRefunds)
+	if excused > 0 {
+		c.tolerances.Apply(tolerance.NarrowRefund, w.key())
+	}
+	return excused
 }
