@@ -77,21 +77,21 @@ func (t *task) settleHolds() {
 	}
 	accounts := t.req.Accounts
 	if accounts == nil && t.req.AfterReserve {
-		accounts = t.heldByRules()
+		accounts = t.accountsByRules()
 	}
 	for _, h := range sumHolds(&t.req, accounts) {
 		t.settleHold(h)
 	}
 }
 
-// heldByRules returns the accounts on which the descriptors of a settlement would hold their estimates now.
-func (t *task) heldByRules() (all []enforce.Account) {
+// accountsByRules returns the accounts that the descriptors of a settlement would have if they were reserved now.
+func (t *task) accountsByRules() (all []enforce.Account) {
 	note := func(descriptor int, k quota.Key, l *rules.Limit) {
+		a := t.accountOf(descriptor, k, l)
 		if takesHolds(l) {
-			a := t.accountOf(descriptor, k, l)
 			a.Until = usage.OldestHolds
-			all = append(all, a)
 		}
+		all = append(all, a)
 	}
 	for i := range t.plan.descriptors {
 		d := &t.plan.descriptors[i]

@@ -60,6 +60,7 @@ func (t *task) isFinalCost(it *item) bool {
 }
 
 // leaveFinalCostsToReporter keeps the final costs in abandoned calls from being charged again: see usage.Check.Final.
+// A settlement by descriptors keeps its accounts from then on, because newer rules may give the same cost another key.
 func (t *task) leaveFinalCostsToReporter(abandoned []allowance.Stray) {
 	for _, call := range abandoned {
 		for _, a := range call.Checks {
@@ -67,6 +68,9 @@ func (t *task) leaveFinalCostsToReporter(abandoned []allowance.Stray) {
 				t.leftToReporter = append(t.leftToReporter, a.Key)
 			}
 		}
+	}
+	if len(t.leftToReporter) > 0 && t.req.Accounts == nil {
+		t.req.Accounts = t.accountsByRules()
 	}
 	t.skipLeftToReporter()
 }

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"sync"
 	"testing"
 	"time"
 
@@ -119,6 +120,45 @@ func TestAFinalCostWithoutAnAnswerIsNeverBookedTwice(t *testing.T) {
 				}
 			}
 			w.wantCounted("api|org=a#billed", 100)
+		})
+	}
+}
+
+// editedStore calls edit before each reply.
+type editedStore struct {
+	enforce.Store
+	edit func()
+}
+
+func (s editedStore) Take(ctx context.Context, t enforce.Take) (enforce.TakeResult, error) {
+	defer s.edit()
+	return s.Store.Take(ctx, t)
+}
+
+func TestAnEditDuringAnUnansweredSettlementBillsNothingTwice(t *testing.T) {
+	for name, edited := range map[string]string{
+		"the budget gets another key": strings.Replace(finalRules, "name: plan", "name: other", 1),
+		"the meter gets another key":  strings.Replace(finalRules, "name: billed", "name: other", 1),
+		"the meter counts estimates":  strings.ReplaceAll(finalRules, ", counts: final", ""),
+	} {
+		t.Run(name, func(t *testing.T) {
+			w := newWorldOf(t, finalRules)
+			settlement := w.reserve(400, 100, d("org=a"))
+			settlement.Accounts = nil
+			settlement.AfterReserve = true
+			w.version = w.e.Adoption().Version
+			w.e.cfg.Store = editedStore{w.e.cfg.Store, sync.OnceFunc(func() { w.adopt(edited) })}
+			w.late = enforce.ErrStoreDown
+			w.mustAdmit(settlement)
+			w.book()
+			w.wantCounted("api|org=a#plan", 100)
+			w.wantCounted("api|org=a#billed", 100)
+			if have := w.books.Usage("api|org=a#other").Period().Charged; have != 0 {
+				t.Errorf("the new key is charged %v too", have)
+			}
+			if have := w.books.Usage("api|org=a#plan").Held; have != 0 {
+				t.Errorf("%v are still held", have)
+			}
 		})
 	}
 }
