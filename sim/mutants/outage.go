@@ -218,14 +218,18 @@ var outageMutants = []Mutant{{
 		File: "regional/core/decider/remote_risk.go",
 		Old:  "if kind == withSession || ",
 		New:  "if true || ",
+	}, {
+		File: "regional/core/decider/remote_risk.go",
+		Old:  "if !t.isOverbooked(threat) || ",
+		New:  "if ",
 	}},
 }, {
 	Name:   "nothing-is-at-stake",
 	Breaks: "Without Redis, a bot that hammers its own spent limit drains the one that it shares.",
 	Edits: []Edit{{
 		File: "regional/core/decider/remote_risk.go",
-		Old:  "return isOverbooked || wasDenied",
-		New:  "return (isOverbooked || wasDenied) && false",
+		Old:  "return t.isOverbooked(it) || wasDenied",
+		New:  "return (t.isOverbooked(it) || wasDenied) && false",
 	}},
 	Test: Test{Package: "regional/core/decider", Name: "TestWithoutTheStoreABotWastesLittleOfASharedLimit"},
 }, {

@@ -49,9 +49,13 @@ func (t *task) isThreat(it *item, kind chargeKind) bool {
 	fillTime, _ := limit.TimeTo(0, limit.Burst)
 	since, ok := r.threats.Since(t.now, it.ask.Key)
 	wasDenied := ok && since < max(minThreatTime, fillTime.Duration())
-	pending, _ := r.client.Pending(it.ask.Key)
-	isOverbooked := pending+it.ask.Cost > limit.Burst // a denial is on its way
-	return isOverbooked || wasDenied
+	return t.isOverbooked(it) || wasDenied
+}
+
+// isOverbooked reports whether a limit's open charges and an item's cost exceed its burst, so a denial is on its way.
+func (t *task) isOverbooked(it *item) bool {
+	pending, _ := t.e.remote.client.Pending(it.ask.Key)
+	return pending+it.ask.Cost > it.limit.Burst
 }
 
 // noteThreats records the limits that have denied a request after the leader has denied their charges without a
@@ -93,7 +97,7 @@ func (t *task) takeRisk(denied, others []*item, kind chargeKind) bool {
 				return false
 			}
 			stake := t.stakeOf(charged, threat)
-			if kind == withSession { // any empty limit is a threat then, so honest clients need stakes too
+			if !t.isOverbooked(threat) || kind == withSession { // else a bot's own charges would make room for more
 				stake.Max += t.paymentsInFlight(charged)
 			}
 			stakes = remotecharge.AppendStake(stakes, stake)

@@ -187,7 +187,7 @@ func TestWithoutTheStoreUsersDoNotQueueForTheLimitThatTheyShare(t *testing.T) {
 
 // That happens to honest users while a store repays the last outage.
 func TestADenialByTheStoreMakesNoUserAThreatInTheNextOutage(t *testing.T) {
-	const users = 30 // the team's stakes would hold 10
+	const users = 50 // the team's stakes would hold 10, and the refill of a round trip
 	w := newRemoteWorldOf(t, `{domain: api, descriptors: [
 		{key: user, rate_limit: {requests_per_unit: 10, unit: second}},
 		{key: team, rate_limit: {requests_per_unit: 200, unit: second, quota: {standing_share: 0}}}]}`)
@@ -207,10 +207,10 @@ func TestADenialByTheStoreMakesNoUserAThreatInTheNextOutage(t *testing.T) {
 
 // The leader denies a charge while the user's tokens are on their way to this region, whose store then admits them.
 func TestADeniedChargeOfAnAdmittedRequestMakesNoUserAThreat(t *testing.T) {
-	const users = 10 // the team's stakes would hold 2
+	const users = 10 // the team's stakes would hold 2, and 5 of a round trip
 	w := newRemoteWorldOf(t, `{domain: api, descriptors: [
 		{key: user, rate_limit: {requests_per_unit: 10, unit: second}},
-		{key: team, rate_limit: {requests_per_unit: 200, unit: second, quota: {standing_share: 0}}}]}`)
+		{key: team, rate_limit: {requests_per_unit: 32, unit: second, quota: {standing_share: 0}}}]}`)
 	for i := range users {
 		user := fmt.Sprint("user=", i)
 		w.sync(1)
@@ -226,6 +226,21 @@ func TestADeniedChargeOfAnAdmittedRequestMakesNoUserAThreat(t *testing.T) {
 	w.fail = enforce.ErrStoreDown
 	for i := range users {
 		w.wantCharges(fmt.Sprint("user ", i), 2, w.begin(d(fmt.Sprint("user=", i), 4), d("team=a")))
+	}
+}
+
+// Honest users are denied while their region's store stalls, and count as threats for ten seconds.
+func TestWithoutTheStoreUsersWhoWereDeniedOnceDoNotQueue(t *testing.T) {
+	const users = 10 // a page is 2, and the team refills more than 8 in a round trip
+	w := newOutageWorld(t)
+	for i := range users {
+		r := w.wantCharges("an empty limit", 1, w.begin(d(fmt.Sprint("user=", i), 2)))
+		r.answer(quota.ChargeDenied)
+		w.want("the leader has denied it", true, r.finish())
+	}
+	w.now += 2 * time.Second
+	for i := range users {
+		w.wantCharges(fmt.Sprint("user ", i), 2, w.begin(d(fmt.Sprint("user=", i)), d("team=a")))
 	}
 }
 
