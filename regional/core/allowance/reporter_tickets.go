@@ -277,6 +277,13 @@ func (c *Reporter) Unconfirmed() (all []usage.WriteID) {
 	return all
 }
 
+// BooksTime returns a lower bound of the Unix time by the books' clock, or 0 if no leader has told it.
+func (c *Reporter) BooksTime(now quota.Micros) quota.Micros {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return c.CopyBuffer.leaderTime.atLeast(now)
+}
+
 // leaderTime follows the clock of the books, so that an agent can date its copies even if its own wall clock is behind.
 // The books ignore copies from before a restore, and a refund that is dated too early would be lost with them.
 type leaderTime struct {

@@ -60,7 +60,17 @@ func (t *task) holdUntil(l *rules.Limit) quota.Micros {
 	}
 	lasts := quota.MicrosOf(cmp.Or(t.e.cfg.HoldFor, DefaultHoldFor))
 	step := max(1, lasts/holdSteps)
-	return (t.plan.plannedAt+lasts)/step*step + step
+	return (t.holdsBegin()+lasts)/step*step + step
+}
+
+// holdsBegin returns the time from which the request's holds last. The books let them expire by their own clock, which
+// may be ahead of the agent's. A hold must not be that much shorter, or its quota is spent again while the call runs.
+func (t *task) holdsBegin() quota.Micros {
+	if t.heldSince == 0 {
+		ahead := t.e.cfg.Clerk.BooksTime(quota.MicrosOf(t.now)) - t.plan.plannedAt
+		t.heldSince = t.plan.plannedAt + max(0, min(ahead, usage.ClockSlack))
+	}
+	return t.heldSince
 }
 
 // settledHold is what the descriptors of a settlement have held of one key, and what they have cost.

@@ -30,6 +30,8 @@ type outcome struct {
 	blocked  time.Duration // how long the store was waited for at most, without an answer
 	degraded bool          // the in-memory fallback has answered
 	resumed  bool          // the request has waited
+
+	heldSince quota.Micros // the result of holdsBegin, 0 until it is needed
 }
 
 // path says whether a request may still use tokens that the agent has prefetched. Their expiry is checked against the

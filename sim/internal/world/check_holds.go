@@ -63,7 +63,8 @@ func (w *World) checkHoldsExpire() {
 // outlastHolds lets the holds so far become overdue. It reports false if the books' clock is too far behind for that.
 func (w *World) outlastHolds() bool {
 	lasts := quota.MicrosOf(w.holdFor()) + holdExpiresWithin
-	overdueAt := w.wall() + max(0, slices.Max(skewsOf(w.regions))) + lasts
+	latestAgent := w.wall() + max(0, slices.Max(skewsOf(w.regions)))
+	overdueAt := max(latestAgent, w.truth.Books().Now()) + lasts
 	for deadline := w.loop.Now() + 2*lasts; w.loop.Now() < deadline; {
 		w.loop.Run(w.loop.Now() + quota.Second)
 		if w.truth.Books().Now() >= overdueAt {
