@@ -68,8 +68,12 @@ func isFrame(directive string) bool {
 	return (isChainCommand || frameLine.MatchString(directive)) && !hasAddress(directive)
 }
 
-// mayHaveFrame reports whether the lines may be a configuration. In a list of names, COMMIT is a value.
+// mayHaveFrame reports whether the lines may be a configuration. In a list of names, COMMIT is a value, and in
+// JSON, a brace ends an object.
 func mayHaveFrame(lines []string, key string) bool {
+	if sheet.IsJSON(strings.Join(lines, "\n")) {
+		return false
+	}
 	return normal.IsAddressKey(key) || slices.ContainsFunc(lines, func(line string) bool {
 		if !strings.ContainsAny(strings.TrimSpace(line), " \t") {
 			return false
