@@ -111,7 +111,7 @@ func toEntries(args []string) (all []*quoratev1.Entry, err error) {
 		if k, v, colon := strings.Cut(a, ":"); colon && !valued {
 			return nil, cli.Usagef("%q is not key=value: use %s=%s, or %s= for a key without a value", a, k, v, a)
 		}
-		all = append(all, &quoratev1.Entry{Key: key, Value: value})
+		all = append(all, &quoratev1.Entry{Key: key, Value: rules.ShortDigest(value)})
 	}
 	return all, nil
 }

@@ -231,7 +231,7 @@ func isCopyable(value string) bool {
 	if len(value) > maxValue || strings.ContainsFunc(value, unprintable) {
 		return false
 	}
-	return DigestIn(value) == "" && value == strings.TrimSpace(value)
+	return !IsTypedDigest(value) && !MayMarkDigest(value) && value == strings.TrimSpace(value)
 }
 
 func hashedPart(e Entry) Part { return Part{Key: e.Key, Digest: Digest(e.Value)} }

@@ -51,7 +51,8 @@ func (cfg *AdminConfig) explain(w http.ResponseWriter, r *http.Request) {
 	if err == nil && len(req.Descriptors) != 1 {
 		err = fmt.Errorf("%w: explain takes one descriptor, got %d", ErrBadRequest, len(req.Descriptors))
 	}
-	if err == nil && slices.ContainsFunc(req.Descriptors[0].Entries, func(e rules.Entry) bool { return rules.DigestIn(e.Value) != "" }) {
+	isDigest := func(e rules.Entry) bool { return rules.IsTypedDigest(e.Value) }
+	if err == nil && slices.ContainsFunc(req.Descriptors[0].Entries, isDigest) {
 		err = fmt.Errorf("%w: an agent needs the value itself, not its digest; use `quoratectl explain`, "+
 			"which accepts both", ErrBadRequest)
 	}

@@ -96,7 +96,7 @@ func (l *List) addressReader(key string, items []item) func(item) ([]string, err
 		case isGuarded(text):
 			value, err := parseValue(new(sheet.Keys), it.cell.With(text))
 			return []string{value}, err
-		case rules.DigestIn(text) != "":
+		case rules.IsTypedDigest(text):
 			return []string{text}, nil
 		case strings.HasPrefix(text, key+"="):
 			return nil, fmt.Errorf("the line starts with %s=, so omit --key", key)

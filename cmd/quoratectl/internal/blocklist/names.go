@@ -77,7 +77,7 @@ func (n *nameParser) read(it item) (string, error) {
 				strings.TrimSpace(separator))
 		}
 	}
-	if rules.DigestIn(c.Plain()) != "" {
+	if rules.IsTypedDigest(c.Plain()) {
 		return c.Plain(), nil
 	}
 	return parseValue(&n.keys, c)

@@ -49,7 +49,7 @@ func pairValue(key string, c sheet.Cell) (string, error) {
 	text := c.Raw()
 	_, isRange := normal.ParseRange(text)
 	switch {
-	case text == "", isRange, rules.DigestIn(text) != "":
+	case text == "", isRange, rules.IsTypedDigest(text):
 		return text, nil
 	case isGuarded(text):
 		return c.Value()

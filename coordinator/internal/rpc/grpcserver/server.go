@@ -129,7 +129,7 @@ func New(cfg Config, node rpc.Node) *Server {
 		options = append(options, grpc.Creds(credentials.NewTLS(cfg.TLS)))
 		options = append(options, s.roleCheck()...)
 	}
-	s.grpc = grpc.NewServer(append(options, grpc.ChainUnaryInterceptor(s.survive, refuseOversized))...)
+	s.grpc = grpc.NewServer(append(options, grpc.ChainUnaryInterceptor(s.survive, refuseOversized, readDigests(node)))...)
 	s.addServices(node)
 	healthv1.RegisterHealthServer(s.grpc, s.health)
 	if cfg.Reflection {
