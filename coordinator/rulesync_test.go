@@ -331,3 +331,22 @@ func TestApplyIsRefusedWhereADirectoryRules(t *testing.T) {
 		t.Errorf("preview: have %v, %v", resp, err)
 	}
 }
+
+func TestTheWarningsOfADirectoryAreLoggedOnceForEachVersion(t *testing.T) {
+	const doubtful = "dialect: envoyproxy\ndescriptors: [{key: user, shadow_mode: true}]\n"
+	const warning = "have no effect on a descriptor without a limit"
+	dir, log := t.TempDir(), &logBuffer{}
+	write(t, filepath.Join(dir, "a.yaml"), "domain: a\n"+doubtful)
+	c := newCluster(t, 1, func(cfg *Config) {
+		cfg.Rules, cfg.Logger = rulesIn(dir), slog.New(slog.NewTextHandler(log, nil))
+	})
+	n := c.members[0].node
+	eventually(t, "doctor gets the warning", func() bool { return len(n.rules.Warnings(1)) == 1 })
+	write(t, filepath.Join(dir, "b.yaml.txt"), domain("b")) // which is skipped, so the version stays
+	eventually(t, "doctor gets the skipped file, too", func() bool { return len(n.rules.Warnings(1)) == 2 })
+	write(t, filepath.Join(dir, "c.yaml"), domain("c"))
+	eventually(t, "the next version has them", func() bool { return len(n.rules.Warnings(2)) == 2 })
+	if have := log.count(warning); have != 2 {
+		t.Errorf("two versions have logged it %d times", have)
+	}
+}

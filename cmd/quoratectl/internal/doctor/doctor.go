@@ -121,6 +121,7 @@ func leaderChecks(f Facts) []check {
 	all = append(all, checkPartialPartitions(f.Status, regions.GetRegions())...)
 	all = append(all, checkLimits(f.Rules, regions.GetRegions(), nodes)...)
 	all = append(all, checkUnlikelyLimits(f.Rules, f.Limits)...)
+	all = append(all, checkSourceWarnings(f.Rules)...)
 	all = append(all, checkCredentials(f.Rules)...)
 	all = append(all, checkStranded(f.Rules)...)
 	return all

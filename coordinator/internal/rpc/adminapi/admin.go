@@ -60,6 +60,9 @@ func (a adminService) GetRules(ctx context.Context, req *quoratev1.GetRulesReque
 			resp.Stranded = billing.StrandedIn(v.Ledger.Books())
 		}
 	})
+	if err == nil && a.cfg.SourcedRules != nil && !req.GetOnlyDocuments() {
+		resp.SourceWarnings = a.cfg.SourcedRules.Warnings(resp.GetRulesVersion())
+	}
 	if scoped && err == nil {
 		resp.CallerDomain = caller.Scope
 		resp.Stranded = nil // it sums the balances of all domains

@@ -19,6 +19,8 @@ type SourcedRules interface {
 	Documents() (all []quota.Source, ok bool)
 	// Accepted says that these documents are now in effect.
 	Accepted()
+	// Warnings returns those about a version of the rules, if it is the latest that was loaded from the source.
+	Warnings(rulesVersion uint64) []string
 }
 
 // CheckStranding returns billing.ErrStrands if an edit from a directory or xDS would strand accounts, and must wait for
