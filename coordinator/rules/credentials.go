@@ -4,15 +4,14 @@ import (
 	"fmt"
 	"regexp"
 	"slices"
-	"strconv"
+	"strings"
 
-	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/coordinator/rules/strictyaml"
 )
 
 // A descriptor without `hash_value` is hashed if its key is named like a credential, or is hashed elsewhere in its
-// domain. But hashing changes the keys of counters and accounts, so a key that the cluster already counts in plain text
-// stays so until an operator sets `hash_value: true`.
+// domain. But hashing changes the keys of counters and accounts, so a descriptor that the cluster already counts in
+// plain text stays so until an operator sets `hash_value: true`. credentials_clear.go has the new rules of such a key.
 
 // credentialName matches keys like api_key, X-Api-Key and accessToken, but not api_key_id or tokens.
 var credentialName = regexp.MustCompile(`(^|[^A-Za-z])(?i:` + credentialWords + `)$|` +
@@ -21,22 +20,10 @@ var credentialName = regexp.MustCompile(`(^|[^A-Za-z])(?i:` + credentialWords + 
 const credentialWords = `(api|access|secret)[-_. ]?key|(access|auth)?token|secret|passw(or)?d|authorization|` +
 	`bearer|jwt|credentials?|cookie|session([-_. ]?id)?`
 
-// ClearKeys is a set of descriptor keys whose values are stored in plain text.
-type ClearKeys map[domainKey]bool
-
-type domainKey struct{ domain, key string }
-
-// Add adds the descriptor keys whose values can be read in the key of an account or a custom limit.
-func (c ClearKeys) Add(k quota.Key) {
-	id, err := DecodeBudgetKey(k)
-	if err != nil {
-		return
-	}
-	for _, p := range id.Parts {
-		if p.Digest == "" && !p.Pattern && p.Value != "" && p.Value != p.Key {
-			c[domainKey{id.Domain, p.Key}] = true
-		}
-	}
+// isFlag reports whether a value only says yes or no, as that of has_session does.
+func isFlag(value string) bool {
+	isValue := func(word string) bool { return strings.EqualFold(word, value) }
+	return slices.ContainsFunc([]string{"true", "false", "yes", "no", "on", "off", "1", "0"}, isValue)
 }
 
 // keepsValues reports whether keys have the values that match the descriptor, or their digests. A value that repeats
@@ -49,41 +36,24 @@ func (b *builder) chooseHashing(n *node, domain string, item field) {
 	if !d.appliesTo(domain) {
 		return
 	}
-	hashed := explicitSetting{domain: domain, hashedKey: n.key}
 	if n.hash {
-		d.noted[hashed] = true
+		d.noted[explicitSetting{domain: domain, hashedKey: n.key}] = true
 	}
-	if n.hashWritten || !n.keepsValues() {
-		return
-	}
-	// The digest of an address is easy to reverse, and cannot be compared with a network.
-	isAddress := n.key == remoteAddressKey || n.key == maskedAddressKey
-	isCredential := d.known[hashed] || d.HashAll && n.open() && !isAddress || credentialName.MatchString(n.key)
-	if isCredential && !d.staysClear(domain, n) {
+	if d.isCredential(domain, n) && !d.staysClear(domain, n) {
 		n.hash = true
 		b.add(addition{to: item.Value, settings: []Entry{{"hash_value", "true"}}})
 	}
 }
 
-// staysClear reports whether hashing a descriptor could move a counter or an account. The most similar descriptor in
-// effect decides, so that a domain can have a key both ways.
-func (d *defaulter) staysClear(domain string, n *node) bool {
-	if same := d.inForce.counterpart(domain, n); same != nil && same.keepsValues() {
-		return !same.hash
+// isCredential reports whether a descriptor has no `hash_value`, and would be hashed in a new cluster.
+func (d *defaulter) isCredential(domain string, n *node) bool {
+	if !d.appliesTo(domain) || n.hashWritten || !n.keepsValues() {
+		return false
 	}
-	if d.usage == nil {
-		d.usage = d.inForce.keyUsage()
-	}
-	if isClear, isUsed := d.usage.byPath[n.keyPath(domain)]; isUsed {
-		return isClear
-	}
-	if d.usage.clear[domainKey{domain, n.key}] {
-		return true
-	}
-	if d.StoredInClear != nil && d.stored == nil && d.err == nil {
-		d.stored, d.err = d.StoredInClear()
-	}
-	return d.stored[domainKey{domain, n.key}]
+	// The digest of an address is easy to reverse, and cannot be compared with a network.
+	isAddress := n.key == remoteAddressKey || n.key == maskedAddressKey
+	isHashedElsewhere := d.known[explicitSetting{domain: domain, hashedKey: n.key}]
+	return isHashedElsewhere || d.HashAll && n.open() && !isAddress || credentialName.MatchString(n.key)
 }
 
 // counterpart returns the descriptor with the same keys and values as n, which is of another set, or nil.
@@ -101,37 +71,14 @@ func (s *Set) counterpart(domain string, n *node) *node {
 	return same
 }
 
-// keyUsage says which keys a rule set counts in plain text.
-type keyUsage struct {
-	// byPath has an entry for each node.keyPath, which is true if any descriptor with that path is not hashed.
-	byPath map[string]bool
-	clear  ClearKeys
+// isNamedCredential reports whether the descriptor's key is named like a credential, or is hashed below root.
+func (n *node) isNamedCredential(root *node) bool {
+	return n.keepsValues() && (root.hides[n.key] || credentialName.MatchString(n.key))
 }
 
-func (s *Set) keyUsage() *keyUsage {
-	u := &keyUsage{byPath: map[string]bool{}, clear: ClearKeys{}}
-	for _, domain := range s.Domains() {
-		s.domains[domain].walk(func(n *node) {
-			if !n.keepsValues() {
-				return
-			}
-			path := n.keyPath(domain)
-			u.byPath[path] = u.byPath[path] || !n.hash
-			if !n.hash {
-				u.clear[domainKey{domain, n.key}] = true
-			}
-		})
-	}
-	return u
-}
-
-// keyPath identifies the descriptors that can take over each other's counters: those with the same sequence of keys.
-func (n *node) keyPath(domain string) string {
-	path := strconv.AppendQuote(nil, domain)
-	for _, step := range n.path() {
-		path = strconv.AppendQuote(path, step.key)
-	}
-	return string(path)
+// isClearCredential reports whether the descriptor is in plain text only because the cluster has counted it so.
+func (n *node) isClearCredential(root *node) bool {
+	return n.isClear() && !n.hashWritten && n.isNamedCredential(root)
 }
 
 // ClearCredentials returns a line for each key that is not hashed only because the cluster had counted it before.
@@ -140,10 +87,7 @@ func (s *Set) ClearCredentials() (lines []string) {
 		root := s.domains[domain]
 		seen := map[string]bool{}
 		root.walk(func(n *node) {
-			if n.hash || n.hashWritten || !n.keepsValues() || seen[n.key] {
-				return
-			}
-			if root.hides[n.key] || credentialName.MatchString(n.key) {
+			if !seen[n.key] && n.isClearCredential(root) {
 				seen[n.key] = true
 				lines = append(lines, fmt.Sprintf("%s:%d: %s in the domain %s", n.file, n.line, quoted(n.key), quoted(domain)))
 			}
@@ -154,7 +98,7 @@ func (s *Set) ClearCredentials() (lines []string) {
 
 // showsSecret reports whether the descriptor's `value` is one value of a key that its domain hashes.
 func (n *node) showsSecret(root *node) bool {
-	isPublic := n.hashWritten && !n.hash
+	isPublic := n.hashWritten && !n.hash || isFlag(n.value)
 	return root.hides[n.key] && n.keepsValues() && !n.open() && !isPublic
 }
 
@@ -184,7 +128,8 @@ func refuseSecrets(old, new *Set) error {
 					return
 				}
 			}
-			problems = append(problems, Problem{File: n.file, Line: n.line, Message: secretAdvice(domain, n.key)})
+			message := secretAdvice(domain, n.key) + toleratedAdvice
+			problems = append(problems, Problem{File: n.file, Line: n.line, Message: message})
 		})
 	}
 	if len(problems) > 0 {

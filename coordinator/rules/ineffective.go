@@ -65,9 +65,15 @@ func (s *Set) Ineffective(known ...*Set) Problems {
 	return problemsOf(slices.DeleteFunc(s.flaws(), func(f flaw) bool { return isKnown[f.flawID] }))
 }
 
+// toleratedAdvice ends each refusal that the dialect envoyproxy lifts.
+const toleratedAdvice = ". With `dialect: envoyproxy`, it loads as it is"
+
 // refusedFlaws returns the flaws of new that Vet refuses. old may be nil.
 func refusedFlaws(old, new *Set) []flaw {
 	all := slices.DeleteFunc(append(new.flaws(), new.replacesFlaws()...), flaw.isTolerated)
+	for i := range all {
+		all[i].message += toleratedAdvice
+	}
 	if len(all) == 0 || old == nil {
 		return all
 	}

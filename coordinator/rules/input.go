@@ -74,7 +74,7 @@ func (in Input) Parse(sources []quota.Source) (set *Set, stored []quota.Source, 
 
 func (in Input) vet(set *Set) error {
 	if in.Defaults != nil && !in.Defaults.AllowSecrets {
-		if err := refuseSecrets(in.InForce, set); err != nil {
+		if err := cmp.Or(refuseClearRules(in.InForce, set), refuseSecrets(in.InForce, set)); err != nil {
 			return err
 		}
 	}
