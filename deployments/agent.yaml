@@ -42,7 +42,7 @@ grpc_addr: ":8081"
 http_addr: ":8080"
 admin_addr: 127.0.0.1:6070
 
-# The bearer token that authorizes /v1/settle and refunds.
+# The bearer token that authorizes /v1/settle, refunds, and costs for budgets.
 # client_token_file: /etc/quorate/client-token
 
 # Proxies in front of the gateways that call /v1/check, so that client:ip skips their IP addresses.

@@ -79,6 +79,7 @@ type Config struct {
 	// ClientToken allows clients of these ports to settle costs and to give tokens back: over HTTP and
 	// gRPC they send it as "Authorization: Bearer TOKEN". Clients of a port that verifies certificates
 	// need no token. Without token and certificates nobody can, because it undoes every limit.
+	// With a token, costs above 1 and overrides for budgets need the same proof, except in the dialect envoyproxy.
 	// It can have several tokens, one on each line.
 	ClientToken string
 	// RereadClientToken, when set, returns the current ClientToken. It is called at most once a second. While it
@@ -89,7 +90,8 @@ type Config struct {
 	// Revoked lists the certificates of clients and coordinators that are refused, also on open connections.
 	Revoked *identity.Revocations
 	// TrustQuery accepts hits and override in the query of /v1/check. Without it only clients with the
-	// ClientToken can send them, because gateways may write text of their clients into the query.
+	// ClientToken can send them, because gateways may write text of their clients into the query. It also accepts
+	// anybody's costs and overrides for budgets, on every route.
 	TrustQuery bool
 	// TrustedProxies are the proxies before the gateways that ask /v1/check, as addresses or networks.
 	// The value client:ip is the last address of X-Forwarded-For that is none of them.

@@ -56,6 +56,9 @@ static_resources:
                         transport_api_version: V3
                         grpc_service:
                           envoy_grpc: {cluster_name: quorate_agent}
+                          # Put the agents' client token in the place of `test`, which is that of quorate-dev. Without
+                          # it they refuse the costs of budgets, and the answers are not billed.
+                          initial_metadata: [{key: authorization, value: "Bearer test"}]
                           # Until a health check notices that an agent is down, its checks are retried at the others.
                           retry_policy:
                             retry_on: connect-failure,refused-stream

@@ -137,6 +137,9 @@ func (g *Gate[T]) Ask(ctx context.Context, call T) (enforce.Decision, error) {
 	if ctx.Err() != nil {
 		return enforce.Decision{}, ctx.Err()
 	}
+	if errors.Is(err, enforce.ErrClearCredential) { // failing open would hide the mistake
+		return enforce.Decision{}, &RefusedError{Err: err}
+	}
 	admits := g.cfg.OnFailure == Admit
 	if g.undecided.CompareAndSwap(false, true) {
 		g.cfg.Logger.Warn("cannot check the rate limit", "domain", g.cfg.Domain, "calls_are_admitted", admits, "err", err)
@@ -191,6 +194,9 @@ func (g *Gate[T]) descriptor(call T, keys []Key[T]) (enforce.Descriptor, error) 
 		}
 		value = normal.Text(value) // as gateways are counted
 		d.Entries = append(d.Entries, rules.Entry{Key: k.Name, Value: value})
+		if k.Secret {
+			d.Secrets = append(d.Secrets, k.Name)
+		}
 		if form := k.form(call); form != 0 {
 			d.Sources = append(d.Sources, rules.Source{Key: k.Name, Form: form})
 		}

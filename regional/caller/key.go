@@ -37,6 +37,9 @@ type Key[T any] struct {
 	// Value reads the entry's value. If it returns an error, the call is refused, whatever Missing
 	// says. The client sees the error, so it must not contain a secret.
 	Value func(call T) (string, error)
+	// Secret says that the value is a credential. Calls are then refused if their rule would store it in plain text,
+	// unless the rule says `hash_value: false`.
+	Secret bool
 	// Form is the normal form of what Value returns, zero for none. With one, a rule also matches if it spells the value
 	// otherwise.
 	Form normal.Form
@@ -77,7 +80,7 @@ func BearerToken(authorization string) string {
 
 // RefusedError says why a call is refused as invalid.
 type RefusedError struct {
-	Name string // of the key, or empty if the cost is refused
+	Name string // of the key, or empty if Err says what is refused
 	Err  error
 }
 

@@ -17,12 +17,15 @@ func (r *Request) DropDuplicates() {
 	for _, d := range r.Descriptors {
 		isEqual := func(earlier Descriptor) bool { return r.sameEntries(earlier.Entries, d.Entries) }
 		i := slices.IndexFunc(distinct, isEqual)
-		switch {
-		case i < 0:
+		if i < 0 {
 			distinct = append(distinct, d)
-		case len(d.Sources) > len(distinct[i].Sources): // values from sources match more spellings of a rule
+			continue
+		}
+		secrets := slices.Concat(distinct[i].Secrets, d.Secrets)
+		if len(d.Sources) > len(distinct[i].Sources) { // values from sources match more spellings of a rule
 			distinct[i] = d
 		}
+		distinct[i].Secrets = secrets
 	}
 	r.Descriptors = distinct
 }

@@ -37,6 +37,12 @@ var (
 	// ErrGiveBack: a client wants to give tokens back, and has not proven who it is.
 	ErrGiveBack = errors.New("only clients with a certificate or this agent's token can settle costs and refund tokens: " +
 		"send it as Authorization: Bearer TOKEN. quorate-dev's token is `test`; quorate-agent needs client_token_file")
+	// ErrUntrustedCost: see Request.Untrusted.
+	ErrUntrustedCost = errors.New("a cost above 1, CONSUME or an override for a budget needs the client token " +
+		"or a client certificate; send Authorization: Bearer TOKEN, in Envoy as initial_metadata of its grpc_service")
+	// ErrClearCredential: see Descriptor.Secrets.
+	ErrClearCredential = errors.New("its rule would store a credential in plain text; " +
+		"give that key `hash_value: true` in the rules, or `hash_value: false` if it is no secret")
 )
 
 // MaxDescriptors is how many descriptors one request may have. The store handles all of them in one

@@ -9,6 +9,7 @@ import (
 	"google.golang.org/grpc/metadata"
 	"google.golang.org/grpc/peer"
 
+	"github.com/quorate/quorate/coordinator/rules"
 	"github.com/quorate/quorate/coordinator/rules/normal"
 	"github.com/quorate/quorate/regional/caller"
 )
@@ -29,16 +30,19 @@ func Value(name, value string) Key {
 }
 
 // Metadata is the value of a metadata key. The client chooses it freely: unless it is authenticated
-// in another way, it can send another value with each call. A repeated key is refused.
+// in another way, it can send another value with each call. A repeated key is refused. A key that is named like a
+// credential, as x-api-key is, is Secret.
 func Metadata(name, key string, missing caller.Missing) Key {
-	return Key{Name: name, Missing: missing, Value: func(c Call) (string, error) { return one(c, key) }}
+	return Key{
+		Name: name, Missing: missing, Secret: rules.IsCredentialName(key),
+		Value: func(c Call) (string, error) { return one(c, key) },
+	}
 }
 
 // Bearer is the bearer token in the metadata key authorization. Check the token before, because a client can invent
-// as many as it likes. With another scheme it is missing. Give the rule hash_value, or the token is in
-// the keys of Redis.
+// as many as it likes. With another scheme it is missing. It is Secret.
 func Bearer(name string, missing caller.Missing) Key {
-	return Key{Name: name, Missing: missing, Value: func(c Call) (string, error) {
+	return Key{Name: name, Missing: missing, Secret: true, Value: func(c Call) (string, error) {
 		value, err := one(c, "authorization")
 		return caller.BearerToken(value), err
 	}}

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"net/http"
 
+	"github.com/quorate/quorate/coordinator/rules"
 	"github.com/quorate/quorate/coordinator/rules/normal"
 	"github.com/quorate/quorate/regional/caller"
 )
@@ -19,16 +20,19 @@ func Value(name, value string) Key {
 }
 
 // Header is the value of a header field. The client chooses it freely: unless it is authenticated in
-// another way, it can send another value with each request. A repeated field is refused.
+// another way, it can send another value with each request. A repeated field is refused. A field that is named like a
+// credential, as X-Api-Key is, is Secret.
 func Header(name, header string, missing caller.Missing) Key {
-	return Key{Name: name, Missing: missing, Value: func(r *http.Request) (string, error) { return one(r, header) }}
+	return Key{
+		Name: name, Missing: missing, Secret: rules.IsCredentialName(header),
+		Value: func(r *http.Request) (string, error) { return one(r, header) },
+	}
 }
 
 // Bearer is the bearer token in the field Authorization. Check the token before, because a client can invent
-// as many as it likes. With another scheme it is missing. Give the rule hash_value, or the token is in
-// the keys of Redis.
+// as many as it likes. With another scheme it is missing. It is Secret.
 func Bearer(name string, missing caller.Missing) Key {
-	return Key{Name: name, Missing: missing, Value: func(r *http.Request) (string, error) {
+	return Key{Name: name, Missing: missing, Secret: true, Value: func(r *http.Request) (string, error) {
 		value, err := one(r, "Authorization")
 		return caller.BearerToken(value), err
 	}}

@@ -82,6 +82,12 @@ groups:
         annotations:
           summary: "Agent {{ $labels.instance }} has shed {{ $value | humanize }} requests that stated a cost. These costs are not billed."
           runbook_url: https://github.com/quorate/quorate/blob/main/coordinator/runbook.md#quoratecostsshed
+      - alert: QuorateClientsRefused
+        expr: increase(quorate_auth_refusals_total[15m]) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "Agent {{ $labels.instance }} refuses requests for their client token or certificate ({{ $labels.reason }}). Their costs are not billed, and gateways that fail open pass them unlimited."
+          runbook_url: https://github.com/quorate/quorate/blob/main/coordinator/runbook.md#quorateclientsrefused
       - alert: QuorateRedisNearlyFull
         expr: quorate_store_memory_used_ratio > 0.8
         for: 1m

@@ -104,6 +104,8 @@ func awaitsTokens(it *item) bool {
 // statusOf returns the status of a descriptor. settles says that a cost of the request is already spent.
 func (t *task) statusOf(d *planned, settles bool) enforce.Status {
 	switch {
+	case d.isSkipped:
+		return enforce.Status{Reason: enforce.NotAsked}
 	case d.rule == nil:
 		return enforce.Status{Reason: enforce.NoRule}
 	case d.replaced:

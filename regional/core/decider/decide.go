@@ -107,6 +107,9 @@ func (t *task) run(ctx context.Context, next stage, into *enforce.Decision) (*Wa
 		case stageFallBack:
 			next = t.fallBack(ctx)
 		case stageAnswer, stageAnswerTimedOut:
+			if t.plan.refusal != nil {
+				return nil, t.abort(into, t.plan.refusal)
+			}
 			t.chargeOwed(ctx)
 			t.chargeMeters(ctx)
 			t.bufferRefunds()
@@ -125,11 +128,16 @@ func (t *task) run(ctx context.Context, next stage, into *enforce.Decision) (*Wa
 		case stageSuspend:
 			return t.suspended, nil
 		case stageCancel:
-			t.endCharges()
-			*into = enforce.Decision{}
-			return nil, fmt.Errorf("decide: %w", ctx.Err())
+			return nil, t.abort(into, fmt.Errorf("decide: %w", ctx.Err()))
 		}
 	}
+}
+
+// abort ends the task without a decision, and returns why.
+func (t *task) abort(into *enforce.Decision, why error) error {
+	t.endCharges()
+	*into = enforce.Decision{}
+	return why
 }
 
 // task is the working state of one request: the limits that it matched, their verdicts so far, and its waits and
@@ -212,8 +220,11 @@ func (t *task) planBy(s *snapshot) {
 
 // Validate returns the error that Decide would return for req because it is invalid, or because no rules are loaded.
 func (e *Enforcer) Validate(req enforce.Request) error {
-	_, err := e.rules(&req)
-	return err
+	s, err := e.rules(&req)
+	if err != nil {
+		return err
+	}
+	return e.checkSecrets(s, &req)
 }
 
 // rules returns the snapshot that decides the request, or an error if the request is invalid.

@@ -63,6 +63,13 @@ func makePlan(e *Enforcer, s *snapshot, now time.Duration, req *enforce.Request,
 			m.add(d, i)
 		}
 	}
+	if req.Untrusted && m.changesBills() {
+		p.refusal = enforce.ErrUntrustedCost
+	}
+	if p.refusal != nil {
+		p.refuse(p.refusal)
+		return
+	}
 	if req.LooksFirst {
 		m.markSpent()
 	}
@@ -116,6 +123,9 @@ func (m *matcher) findRule(d *planned, from *enforce.Descriptor) {
 		m.keepOtherKinds(d, from.Override)
 	}
 	d.keyRule = d.rule
+	if len(from.Secrets) > 0 {
+		m.guardSecrets(d, from.Secrets)
+	}
 }
 
 // keepOtherKinds finds the rule's limits that still apply beside a request's override. An override replaces only its

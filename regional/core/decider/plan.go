@@ -33,6 +33,8 @@ type plan struct {
 	// same, however long the request waits and however often it is planned.
 	plannedAt quota.Micros
 
+	refusal error // why the request is invalid under these rules, or nil: see refusals.go
+
 	name []byte // memory for the key that is looked up
 }
 
@@ -44,6 +46,8 @@ type planned struct {
 	claim    int           // index in claims, and in the outcome's counts; -1 when nothing is counted
 	replaced bool
 	metered  bool // meters count it, by claims of their own
+	// isSkipped says that it has no rule, because that would have stored a secret.
+	isSkipped bool
 	// isAlternative says that its rule is in quota_mode, and is not replaced. Only then can it have a group.
 	isAlternative bool
 	group         groupNumber

@@ -26,7 +26,11 @@ func (e *Enforcer) Conceal(req enforce.Request) enforce.Request {
 		}
 		entries = current.Set.Resolve(req.Domain, entries, d.Sources)
 		entries = current.Set.Grouped(req.Domain, entries, d.Sources, e.cfg.IPv6Bits)
-		entries, d.Digests = current.Set.Conceal(req.Domain, entries, d.Override)
+		if current.Set.ExposedKey(req.Domain, entries, d.Secrets) != "" {
+			entries, d.Digests = digestAll(entries)
+		} else {
+			entries, d.Digests = current.Set.Conceal(req.Domain, entries, d.Override)
+		}
 		if d.Digests != nil {
 			d.Entries = entries
 			d.Sources = nil

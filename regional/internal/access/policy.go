@@ -1,8 +1,8 @@
 // Package access decides what the clients of an agent may do.
 //
 // Anybody who reaches a port may check. A refund can undo any limit, so settlements and negative hits need a client
-// token, a foreign certificate, or one with the role operator or client. A scoped certificate is good only in its
-// domain, and a revoked one nowhere.
+// token, a foreign certificate, or one with the role operator or client. If the agent has a token, costs and overrides
+// for budgets need the same proof. A scoped certificate is good only in its domain, and a revoked one nowhere.
 package access
 
 import (
@@ -78,7 +78,7 @@ func New(cfg Config) *Policy {
 		refusals: prometheus.NewCounterVec(prometheus.CounterOpts{
 			Name: "quorate_auth_refusals_total",
 			Help: "Requests refused because of their client token or certificate. " +
-				"A refused settlement leaves its call unbilled.",
+				"A refused settlement or cost leaves its call unbilled.",
 		}, []string{"reason"}),
 	}
 	for _, why := range []reason{noCredential, wrongToken, notPermitted, revoked, expired} {
@@ -148,6 +148,22 @@ func (p *Policy) Authorize(ctx context.Context, domain string, refunds bool) err
 		return forbidden{err}
 	}
 	return nil
+}
+
+// MayBill reports whether the client in ctx may send costs and overrides for the budgets of a domain.
+func (p *Policy) MayBill(ctx context.Context, domain string) bool {
+	if p.cfg.TrustQuery || !p.tokens.areConfigured() {
+		return true
+	}
+	c := clientOf(ctx)
+	return p.hasToken(ctx, c) || p.checkCertificate(c, domain, true) == nil
+}
+
+// Refuse counts and logs a refusal of the client in ctx, and returns the error for it.
+func (p *Policy) Refuse(ctx context.Context, why error) error {
+	c := clientOf(ctx)
+	p.record(reasonFor(ctx, c), c.address(ctx), why)
+	return forbidden{why}
 }
 
 func (p *Policy) hasToken(ctx context.Context, c client) bool {

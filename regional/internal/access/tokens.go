@@ -95,6 +95,10 @@ func (t *tokens) warnIfWeak(all []string) {
 	}
 }
 
+// areConfigured reports whether the agent has a token or a token file. Withdrawing all tokens of a file must not open
+// what they have guarded.
+func (t *tokens) areConfigured() bool { return t.reread != nil || t.configured() != "" }
+
 // accept reports whether the value of an Authorization header has one of the tokens.
 func (t *tokens) accept(authorization string) bool {
 	sent, ok := strings.CutPrefix(authorization, "Bearer ")

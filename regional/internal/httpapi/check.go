@@ -195,7 +195,7 @@ func parse(path, raw string, from *sources) (query, error) {
 	if err != nil {
 		return q, err
 	}
-	sourced, skipPlain := from.take()
+	first, skipPlain := from.take()
 	var (
 		plain   []rules.Entry
 		hits    *uint64
@@ -246,8 +246,9 @@ func parse(path, raw string, from *sources) (query, error) {
 				return q, fmt.Errorf("%w: descriptor is empty; use descriptor=KEY%%3DVALUE", ErrBadRequest)
 			}
 			entries += len(inner)
-			if used, skip := from.take(); !skip {
-				q.Descriptors = append(q.Descriptors, enforce.Descriptor{Entries: inner, Sources: used})
+			if d, skip := from.take(); !skip {
+				d.Entries = inner
+				q.Descriptors = append(q.Descriptors, d)
 			}
 		default:
 			plain = append(plain, p)
@@ -255,7 +256,8 @@ func parse(path, raw string, from *sources) (query, error) {
 		}
 	}
 	if len(plain) > 0 && !skipPlain {
-		q.Descriptors = append([]enforce.Descriptor{{Entries: plain, Sources: sourced}}, q.Descriptors...)
+		first.Entries = plain
+		q.Descriptors = append([]enforce.Descriptor{first}, q.Descriptors...)
 	}
 	for i := range q.Descriptors {
 		q.Descriptors[i].Hits, q.Descriptors[i].Override = hits, limit

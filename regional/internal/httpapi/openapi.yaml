@@ -48,6 +48,7 @@ paths:
               schema: {$ref: "#/components/schemas/Allowed"}
         "429": {$ref: "#/components/responses/Denied"}
         "400": {$ref: "#/components/responses/BadRequest"}
+        "403": {$ref: "#/components/responses/Forbidden"}
         "503": {$ref: "#/components/responses/Unavailable"}
         default: {$ref: "#/components/responses/Failed"}
     get:
@@ -85,6 +86,7 @@ paths:
           headers: *admitted
         "429": {$ref: "#/components/responses/Denied"}
         "400": {$ref: "#/components/responses/BadRequest"}
+        "403": {$ref: "#/components/responses/Forbidden"}
         "503": {$ref: "#/components/responses/Unavailable"}
         default: {$ref: "#/components/responses/Failed"}
 
@@ -248,7 +250,7 @@ components:
         application/problem+json:
           schema: {$ref: "#/components/schemas/Denial"}
     BadRequest: {description: Invalid request. Nothing was charged., content: *error}
-    Forbidden: {description: Only clients with the token or a certificate can settle and refund., content: *error}
+    Forbidden: {description: "Only clients with the token or a certificate can settle, refund, and send costs for budgets.", content: *error}
     Unavailable: {description: "The agent has no rules yet, or no room to defer a settlement. Nothing was charged.", content: *error}
     Failed: {description: "504 if the caller's deadline has passed or the check was shed, 500 for an internal error.", content: *error}
 

@@ -26,7 +26,8 @@ func fail(w http.ResponseWriter, err error) {
 	status := http.StatusInternalServerError
 	switch {
 	case errors.Is(err, ErrBadRequest), errors.Is(err, enforce.ErrEmptyDomain), errors.Is(err, enforce.ErrNoDescriptors),
-		errors.Is(err, enforce.ErrTooManyDescriptors), errors.Is(err, enforce.ErrCost), errors.Is(err, rules.ErrOverride):
+		errors.Is(err, enforce.ErrTooManyDescriptors), errors.Is(err, enforce.ErrCost), errors.Is(err, rules.ErrOverride),
+		errors.Is(err, enforce.ErrClearCredential):
 		status = http.StatusBadRequest
 	case errors.Is(err, enforce.ErrGiveBack):
 		status = http.StatusForbidden

@@ -11,6 +11,7 @@ import (
 	"github.com/quorate/quorate/coordinator/rules"
 	"github.com/quorate/quorate/coordinator/rules/normal"
 	"github.com/quorate/quorate/regional/caller"
+	"github.com/quorate/quorate/regional/enforce"
 )
 
 // sources reads the values that a query takes from its request, because some gateways can only send
@@ -40,7 +41,8 @@ type sources struct {
 
 	// Since the last take:
 	used    []rules.Source
-	lacking bool // a header field or the bearer token was missing
+	secrets []string // the keys whose values are credentials
+	lacking bool     // a header field or the bearer token was missing
 }
 
 // fallbackMark begins a fallback. A colon is not valid in the name of a header field, so it cannot be part of one.
@@ -54,6 +56,7 @@ func (s *sources) appendEntries(dst []rules.Entry, key, raw string) ([]rules.Ent
 	source, fallback, hasFallback := strings.Cut(raw, fallbackMark)
 	if !hasFallback || s == nil || !namesSource(source) {
 		value, err := s.value(key, raw)
+		s.noteSecret(key, raw)
 		return append(dst, newEntry(key, value)), err
 	}
 	pairs, err := s.splitFallback(source, fallback) // even if it is not needed, so that a mistake shows on every request
@@ -62,6 +65,7 @@ func (s *sources) appendEntries(dst []rules.Entry, key, raw string) ([]rules.Ent
 	}
 	value, err := s.value(key, source)
 	if err != nil || value != "" || s.preflight { // take skips the descriptor of a preflight that lacks the value
+		s.noteSecret(key, source)
 		return append(dst, newEntry(key, value)), err
 	}
 	for _, p := range pairs {
@@ -70,6 +74,14 @@ func (s *sources) appendEntries(dst []rules.Entry, key, raw string) ([]rules.Ent
 		}
 	}
 	return dst, nil
+}
+
+// noteSecret notes the key of an entry if raw is a source that reads a credential.
+func (s *sources) noteSecret(key, raw string) {
+	name, isHeader := strings.CutPrefix(raw, "header:")
+	if s != nil && (raw == "request:bearer" || isHeader && rules.IsCredentialName(name)) {
+		s.secrets = append(s.secrets, normal.Text(key))
+	}
 }
 
 // splitFallback checks the fallback of a source, like a=1,b=header:B,else:c=2, and returns its pairs. Their values stay
@@ -160,17 +172,18 @@ func (s *sources) inspect(key, raw string) error {
 	return checkSource(raw)
 }
 
-// take ends a descriptor. It returns the keys that have got a value in a normal form, and whether to skip the
-// descriptor: a browser sends no credentials with a preflight, so those of all customers would share one limit.
-func (s *sources) take() (used []rules.Source, skip bool) {
+// take ends a descriptor. It returns the descriptor's Sources and Secrets, and whether to skip
+// it: a browser sends no credentials with a preflight, so those of all customers would share one limit.
+func (s *sources) take() (d enforce.Descriptor, skip bool) {
 	if s == nil {
-		return nil, false
+		return d, false
 	}
-	used = s.used
+	d = enforce.Descriptor{Sources: s.used, Secrets: s.secrets}
 	skip = s.preflight && s.lacking
 	s.used = nil
+	s.secrets = nil
 	s.lacking = false
-	return used, skip
+	return d, skip
 }
 
 func (s *sources) path(key string) (string, error) {

@@ -110,6 +110,9 @@ func (o *Observer) Activity() uplink.Activity { return o.activity }
 // Decided counts a decision on req, or its error, and logs what is unusual about it. took is 0 if the time was not
 // measured. Every check comes through here, so a usual admission must take no lock and allocate nothing.
 func (o *Observer) Decided(req *enforce.Request, d *enforce.Decision, err error, took time.Duration) {
+	if req.HasSecrets() {
+		req = o.guardSecrets(req, d, err)
+	}
 	o.metrics.decided(req, d, err, took)
 	for i := range d.Statuses {
 		if r := d.Statuses[i].Reason; r != enforce.WithinLease && r != enforce.StandingShare {

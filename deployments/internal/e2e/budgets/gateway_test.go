@@ -113,7 +113,7 @@ func (g *gateway) askByGRPC(deadline time.Duration, hits int, entries []string) 
 	if deadline == 0 {
 		deadline = harness.Patience
 	}
-	ctx, cancel := context.WithTimeout(context.Background(), harness.Patience)
+	ctx, cancel := context.WithTimeout(harness.WithToken(context.Background()), harness.Patience)
 	defer cancel()
 	resp, err := g.rls.ShouldRateLimit(statedDeadline{ctx, time.Now().Add(deadline)}, req)
 	switch {

@@ -42,7 +42,7 @@ func TestGatewayEnvoyBillsLateCostsUnlessAnOperatorBlocks(t *testing.T) {
 	held := newHeldCalls()
 	envoy := samples[0]
 	envoy.files = []string{"envoy/models.yaml"}
-	envoy.edit = nil
+	envoy.edit = []string{"Bearer test", "Bearer " + harness.ClientToken}
 	url := envoy.start(t, agent.HTTPAddr, agent.GRPCAddr, application(t, held.before(t, storingModel)))
 
 	serveAcross := func(team string, n int, event func()) {

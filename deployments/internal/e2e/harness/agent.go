@@ -1,9 +1,12 @@
 package harness
 
 import (
+	"context"
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"google.golang.org/grpc/metadata"
 )
 
 // PatientRedis is a flag for the agents of tests that are not about Redis: a busy machine then causes no outage.
@@ -37,4 +40,9 @@ func (a *Agent) URL() string { return "http://" + a.HTTPAddr }
 func (a *Agent) Check(t testing.TB, query string) Response {
 	t.Helper()
 	return Get(t, a.URL()+"/v1/check?"+query, "Authorization", "Bearer "+ClientToken)
+}
+
+// WithToken returns a context whose gRPC calls have the ClientToken, as costs for budgets need it.
+func WithToken(ctx context.Context) context.Context {
+	return metadata.AppendToOutgoingContext(ctx, "authorization", "Bearer "+ClientToken)
 }

@@ -31,7 +31,7 @@ descriptors:
 	defer conn.Close()
 	overGRPC := func(ctx context.Context, key, value string, hits uint32) error {
 		entries := []*commonv3.RateLimitDescriptor_Entry{{Key: key, Value: value}}
-		_, err := rlsv3.NewRateLimitServiceClient(conn).ShouldRateLimit(ctx, &rlsv3.RateLimitRequest{
+		_, err := rlsv3.NewRateLimitServiceClient(conn).ShouldRateLimit(harness.WithToken(ctx), &rlsv3.RateLimitRequest{
 			Domain: "shop", Descriptors: []*commonv3.RateLimitDescriptor{{Entries: entries}}, HitsAddend: hits,
 		})
 		return err

@@ -19,7 +19,10 @@ descriptors:
 	isAdmitted := func(region, org string, hits int) bool {
 		const request = `{"domain": "api", "descriptors": [{"entries": [{"key": "org", "value": %q}], "hitsAddend": %d}]}`
 		body := strings.NewReader(fmt.Sprintf(request, org, hits))
-		resp, err := http.Post(agents[region].URL()+"/json", "application/json", body)
+		req, err := http.NewRequestWithContext(t.Context(), http.MethodPost, agents[region].URL()+"/json", body)
+		harness.Must(t, err)
+		req.Header.Set("Authorization", "Bearer "+harness.ClientToken)
+		resp, err := http.DefaultClient.Do(req)
 		harness.Must(t, err)
 		harness.Must(t, resp.Body.Close())
 		return resp.StatusCode == http.StatusOK

@@ -43,7 +43,7 @@ func askInMode(t *testing.T, conn *grpc.ClientConn, mode byte, org string, hits 
 		req.Descriptors = append(req.Descriptors, &common.RateLimitDescriptor{Entries: entries})
 	}
 	req.ProtoReflect().SetUnknown([]byte{4 << 3, mode})
-	resp, err := rls.NewRateLimitServiceClient(conn).ShouldRateLimit(t.Context(), req)
+	resp, err := rls.NewRateLimitServiceClient(conn).ShouldRateLimit(harness.WithToken(t.Context()), req)
 	harness.Must(t, err)
 	if have := resp.ProtoReflect().GetUnknown(); !bytes.Equal(have, []byte{8 << 3, mode}) {
 		t.Errorf("the answer to the mode %d ends in %v", mode, have)

@@ -1,6 +1,7 @@
 package operations
 
 import (
+	"crypto/sha256"
 	"encoding/base64"
 	"encoding/hex"
 	"encoding/json"
@@ -36,6 +37,13 @@ descriptors:
     unit: hour
     requests_per_unit: 50
     quota: {ban: {denials_per_second: 1, after: 1s, within: 1m, for: 1h}}
+- key: client
+  detailed_metric: true
+  rate_limit: {unit: year, requests_per_unit: 1000, quota: {enforcement: local_first}}
+- key: trial
+  shadow_mode: true
+  detailed_metric: true
+  rate_limit: {unit: year, requests_per_unit: 1000, quota: {enforcement: local_first}}
 `
 
 func TestAnAPIKeyIsKeptNowhere(t *testing.T) {
@@ -81,8 +89,32 @@ func TestAnAPIKeyIsKeptNowhere(t *testing.T) {
 	ctl("customers", "set", "--domain", "shop", key, "--rate", "500/minute")
 	ctl("customers", "set", "--domain", "plans", key, "--budget", "plan", "--limit", "2000")
 	ctl("limits", "set", "--domain", "shop", key, "900/minute", "--for", "1h")
-	ctl("block", "--domain", "shop", key)
+	ctl("block", "--domain", "shop", fmt.Sprintf("api_key==%X", sha256.Sum256([]byte(markedSecret))))
 	awaitBlocked("shop")
+	_, refusal, err := harness.Output(c.Command("block", "--domain", "shop", "api_key=="+markedSecret))
+	harness.Must(t, expect(err != nil && strings.Contains(refusal, "32 or 64"), refusal))
+	shown.WriteString(refusal)
+
+	// As a bearer token under harmless names, also where a block denies the request before any rule.
+	ctl("block", "--domain", "plans", "ip=192.0.2.1")
+	for query, want := range map[string]string{
+		"client=request:bearer":                           "hash_value",
+		"trial=request:bearer":                            `"allowed":true`,
+		"client=request:bearer&ip=192.0.2.1":              `"blocked"`,
+		"client=request:bearer&descriptor=ip%3D192.0.2.1": `"blocked"`,
+	} {
+		harness.Await(t, query, func() error {
+			target := agent.URL() + "/v1/check?domain=plans&body=true&" + query
+			resp := harness.Get(t, target, "Authorization", "Bearer "+markedSecret)
+			fmt.Fprint(&shown, resp)
+			return expect(strings.Contains(resp.Body, want), resp.Body)
+		})
+	}
+	harness.Await(t, "the leader knows the denial", func() error {
+		stdout, stderr, _ := harness.Output(c.Command("explain", "--domain", "plans", "ip=192.0.2.1"))
+		shown.WriteString(stdout + stderr)
+		return expect(strings.Contains(stdout, "client="), stdout+stderr)
+	})
 	for _, command := range []string{
 		"top", "leases ls", "limits ls", "blocks", "customers ls --domain shop", "customers ls --domain plans",
 		"usage --domain plans", "rules get", "rules history",

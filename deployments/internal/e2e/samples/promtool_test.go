@@ -121,6 +121,7 @@ func TestPromtoolAlertsFire(t *testing.T) {
 		{"QuorateRedisNearlyFull", `quorate_store_memory_used_ratio{instance="us-1"}`, "0.85x480"},
 		{"QuorateOverloaded", `quorate_shed_requests_total{bottleneck="agent",kind="check"}`, "0+900x480"},
 		{"QuorateCostsShed", `quorate_shed_requests_total{bottleneck="agent",kind="cost"}`, "0x300 1x179"},
+		{"QuorateClientsRefused", `quorate_auth_refusals_total{instance="us-1",reason="no_credential"}`, "0+1x480"},
 		{"QuorateSplitRedis", `quorate_split_regions{instance="c1"}`, "0x300 1x179"},
 		{"QuorateForeignRedis", `quorate_store_foreign{instance="us-1"}`, "0x300 1x179"},
 		{"QuorateChargesInDoubt", `quorate_budget_doubtful_total{instance="us-1"}`, "0x300 1x179"},
