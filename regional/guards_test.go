@@ -27,7 +27,7 @@ enforcement: local_first
 descriptors:
 - {key: rate, rate_limit: {unit: minute, requests_per_unit: 100000}}
 - key: org
-  rate_limit: &budget {unit: year, requests_per_unit: 100000, quota: {algorithm: fixed_window, enforcement: local_first}}
+  rate_limit: &budget {unit: year, requests_per_unit: 9000, quota: {algorithm: fixed_window, enforcement: local_first}}
 - {key: meter, rate_limit: {unit: year, quota: {algorithm: fixed_window, meter: true}}}
 - {key: gateway, dialect: envoyproxy, rate_limit: *budget}
 - {key: hashed, hash_value: true, rate_limit: *budget}

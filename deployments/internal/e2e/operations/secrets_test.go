@@ -92,8 +92,8 @@ func TestAnAPIKeyIsKeptNowhere(t *testing.T) {
 	ctl("block", "--domain", "shop", fmt.Sprintf("api_key==%X", sha256.Sum256([]byte(markedSecret))))
 	awaitBlocked("shop")
 	_, refusal, err := harness.Output(c.Command("block", "--domain", "shop", "api_key=="+markedSecret))
-	harness.Must(t, expect(err != nil && strings.Contains(refusal, "32 or 64"), refusal))
-	shown.WriteString(refusal)
+	harness.Must(t, expect(err != nil && strings.Contains(string(refusal), "32 or 64"), string(refusal)))
+	shown.Write(refusal)
 
 	// As a bearer token under harmless names, also where a block denies the request before any rule.
 	ctl("block", "--domain", "plans", "ip=192.0.2.1")
@@ -112,8 +112,9 @@ func TestAnAPIKeyIsKeptNowhere(t *testing.T) {
 	}
 	harness.Await(t, "the leader knows the denial", func() error {
 		stdout, stderr, _ := harness.Output(c.Command("explain", "--domain", "plans", "ip=192.0.2.1"))
-		shown.WriteString(stdout + stderr)
-		return expect(strings.Contains(stdout, "client="), stdout+stderr)
+		text := string(stdout) + string(stderr)
+		shown.WriteString(text)
+		return expect(strings.Contains(text, "client="), text)
 	})
 	for _, command := range []string{
 		"top", "leases ls", "limits ls", "blocks", "customers ls --domain shop", "customers ls --domain plans",

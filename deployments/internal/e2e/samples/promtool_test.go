@@ -56,6 +56,7 @@ quorate_customer_records{instance="c1"}                        500000x480
 quorate_store_memory_used_ratio{instance="us-1"}               0.7x480
 quorate_shed_requests_total{bottleneck="agent",kind="check"}   0+1x480
 quorate_shed_requests_total{bottleneck="agent",kind="cost"}    9x480
+quorate_auth_refusals_total{instance="us-1",reason="no_credential"} 9x480
 quorate_split_regions{instance="c1"}                           0x480
 quorate_store_foreign{instance="us-1"}                         0x480
 quorate_budget_doubtful_total{instance="us-1"}                 9x480
