@@ -74,10 +74,10 @@ func (s *Statement) findPlan(id rules.PlanID) (int, bool) {
 
 // knownPlan returns what the statement has of a plan, or nil.
 func (s *Statement) knownPlan(id rules.PlanID) *Plan {
-	switch id {
-	case s.Newest.id():
+	if id == s.Newest.id() {
 		return s.Newest
-	case s.Largest.id():
+	}
+	if id == s.Largest.id() {
 		return s.Largest
 	}
 	if i, has := s.findPlan(id); has {
