@@ -66,7 +66,7 @@ type part struct {
 
 func (c *counter) applyEdit(e edit) {
 	_, l := e.rules.LimitOf(c.key)
-	if l == nil {
+	if l == nil || e.expired != "" && !c.isRaisedByExpiry(e.expired, l) {
 		return
 	}
 	c.debt = max(c.debt, tolerance.PermittedDebt(l))

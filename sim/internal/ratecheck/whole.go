@@ -33,6 +33,15 @@ func (c *counter) raiseWhole() {
 	clear(c.memories)
 }
 
+// isRaisedByExpiry reports whether the end of a temporary limit raises this counter's limit to l, before the ledger
+// does. A lower l bounds nothing yet, because other agents' clocks may be behind.
+func (c *counter) isRaisedByExpiry(expired quota.Key, l *rules.Limit) bool {
+	if c.limit == nil || !l.Whole || rules.EntriesOf(expired) != rules.EntriesOf(c.key) {
+		return false
+	}
+	return Higher(c.limit.Capacity, l.Capacity) != c.limit.Capacity
+}
+
 // Ahead returns how much the regions may admit of a local_first limit beyond its refill.
 func Ahead(limit quota.Capacity, regions int) quota.Tokens {
 	return (limit.Burst + limit.Rate.In(tolerance.ReportsLate).Tokens) * quota.Tokens(regions)

@@ -1,0 +1,114 @@
+package world
+
+import (
+	"slices"
+
+	"github.com/quorate/quorate/coordinator/core/ledger"
+	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/rules"
+	"github.com/quorate/quorate/regional/enforce"
+	"github.com/quorate/quorate/sim/internal/draw"
+)
+
+// This file sets temporary rate limits that have an end, and checks the promise Expiry.
+
+var _ = activity(draw.ExpiringLimits, func(w *World) {
+	w.removeExpiredLimits()
+	w.often(6*quota.Second, func() {
+		k := draw.OneOf(w.rand, w.rateKeys()...)
+		usual := int64(k.first.RequestsPerUnit)
+		until := (w.wall() + w.between(quota.Second, 12*quota.Second)) / quota.Second
+		w.count("temporary limits with an end")
+		w.setLimit(k, int64(until), draw.OneOf(w.rand, 0, usual/2, 2*usual, 5*usual), false)
+	})
+})
+
+func hasExpired(l ledger.KeyLimit, wall quota.Micros) bool {
+	return l.Until > 0 && wall >= quota.Micros(l.Until)*quota.Second
+}
+
+// removeExpiredLimits does once a second what the leader does.
+func (w *World) removeExpiredLimits() {
+	config := w.truth.Current()
+	lasts := func(l ledger.KeyLimit) bool { return !hasExpired(l, w.wall()) }
+	if expired := slices.DeleteFunc(slices.Clone(config.Limits), lasts); len(expired) > 0 {
+		w.propose(ledger.SetLimits{Config: config.Version, Remove: expired}, func() {})
+	}
+	w.loop.After(quota.Second, w.removeExpiredLimits)
+}
+
+// expiringLimit is a temporary limit of a configuration, whose end no agent's clock has shown yet.
+type expiringLimit struct {
+	ledger.KeyLimit
+	config *ledger.Config
+}
+
+func (w *World) noteExpiringLimits(config *ledger.Config) {
+	for _, l := range config.Limits {
+		if l.Until > 0 {
+			w.expiring = append(w.expiring, expiringLimit{l, config})
+		}
+	}
+}
+
+// auditExpiries tells the rate checker of the limits that end when an agent's clock shows wall.
+func (w *World) auditExpiries(wall quota.Micros) {
+	w.expiring = slices.DeleteFunc(w.expiring, func(l expiringLimit) bool {
+		if !hasExpired(l.KeyLimit, wall) {
+			return false
+		}
+		w.rates.Expired(l.config.Version, l.Key, rulesAt(l.config, wall))
+		return true
+	})
+}
+
+// rulesAt returns the rules that a leader would make of a configuration by removing the expired limits.
+func rulesAt(config *ledger.Config, wall quota.Micros) *rules.Set {
+	var later ledger.Config
+	later.Limits = slices.DeleteFunc(slices.Clone(config.Limits), func(l ledger.KeyLimit) bool {
+		return hasExpired(l, wall)
+	})
+	return config.Rules().Documents().With(later.KeyLimits())
+}
+
+// checkExpiry checks that an agent decides a rate limit that is not strict by the number that applies at its own time.
+func (a *agent) checkExpiry(c *caller, d *enforce.Decision) {
+	w := a.region.w
+	config := w.onlyConfigOf(c.config)
+	if config == nil || !slices.ContainsFunc(config.Limits, func(l ledger.KeyLimit) bool { return l.Until > 0 }) {
+		return
+	}
+	if a.enforcer.InForce().Version != c.config || d.Degraded && w.truth.Current() != config {
+		return // other rules may have decided it
+	}
+	for i := range d.Statuses {
+		l := d.Statuses[i].Limit
+		if l == nil || !l.Whole || l.Override {
+			continue
+		}
+		entries := c.req.Descriptors[i].Entries
+		isRightAt := func(wall quota.Micros) bool {
+			rule := rulesAt(config, wall).Match(c.req.Domain, entries)
+			return rule != nil && slices.ContainsFunc(rule.Limits, func(want rules.Limit) bool {
+				return want.Name == l.Name && want.Capacity == l.Capacity
+			})
+		}
+		if !isRightAt(a.wall()) && (c.wall == 0 || !isRightAt(c.wall)) {
+			w.violate("Expiry", "%s decides %v by %v, which does not apply at its time", a.name, entries, l)
+		}
+	}
+}
+
+// onlyConfigOf returns the configuration with a version, or nil unless there has been exactly one.
+func (w *World) onlyConfigOf(version uint64) (found *ledger.Config) {
+	for _, config := range w.audit.configs {
+		if config.Version != version {
+			continue
+		}
+		if found != nil {
+			return nil
+		}
+		found = config
+	}
+	return found
+}

@@ -1,0 +1,61 @@
+package world
+
+import (
+	"testing"
+
+	"github.com/quorate/quorate/coordinator/core/ledger"
+	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/sim/internal/plan"
+)
+
+// The rule allows 100 an hour. A temporary limit lasts for 15 seconds, and the customer's region is partitioned from
+// the fifth. The customer sends 300 requests ten seconds after the end.
+func TestATemporaryLimitEndsInAPartition(t *testing.T) {
+	const localFirst, perRegion = "enforcement: local_first", "enforcement: per_region"
+	const window, log = "algorithm: fixed_window", "algorithm: sliding_window_log"
+	for _, c := range []struct {
+		reason, quota string
+		// custom is 0 for none. before is what the customer spends under the temporary limit.
+		custom, temporary, before, want int64
+	}{
+		{"a pause ends", localFirst, 0, 0, 0, 100},
+		{"a raise ends", localFirst, 0, 1000, 0, 100},
+		{"a custom rate returns after a pause", localFirst, 200, 0, 0, 200},
+		{"a custom rate returns after a raise", localFirst, 50, 1000, 0, 50},
+		{"a lowered window", perRegion + ", " + window, 0, 10, 10, 90},
+		{"a raised window", perRegion + ", " + window, 0, 1000, 30, 70},
+		{"a paused sliding window", perRegion + ", " + log, 0, 0, 0, 100},
+		{"a strict pause needs the leader", "", 0, 0, 0, 0},
+		{"a strict raise falls to the share", "", 0, 10_000, 200, 45},
+		{"a held lease ends", "on_disconnect: hold", 0, 10_000, 200, 45},
+		{"the lease of a window ends", window, 0, 10_000, 200, 0},
+	} {
+		t.Run(c.reason, func(t *testing.T) {
+			w := newShop(t, "unit: hour, requests_per_unit: 100, quota: {"+c.quota+"}", "eu", "us")
+			send := func(n int64) (admitted int64) {
+				was := w.audit.keys[0].admitted["eu"]
+				for range n {
+					w.request(w.region("eu"), 0, 1, "")
+					w.pass(quota.Second / 100)
+				}
+				w.pass(quota.Second)
+				return int64((w.audit.keys[0].admitted["eu"] - was).Floor())
+			}
+			if c.custom > 0 {
+				w.setLimit(w.keys[0], ledger.NoEnd, c.custom, false)
+			}
+			end := w.wall()/quota.Second + 15
+			w.setLimit(w.keys[0], int64(end), c.temporary, false)
+			w.pass(2 * quota.Second)
+			send(c.before)
+			w.happen(Event{Kind: plan.Cut, Region: "eu"})
+			w.pass((end+10)*quota.Second - w.wall())
+			if have := send(300); have > c.want || have < c.want && c.temporary < 10_000 {
+				t.Errorf("have %d requests admitted, want %d", have, c.want)
+			}
+			if len(w.audit.violations) > 0 {
+				t.Error(w.audit.violations[0])
+			}
+		})
+	}
+}
