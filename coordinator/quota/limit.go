@@ -60,4 +60,15 @@ type KeyLimit struct {
 	// Basis is the rule's number of requests when the key got a limit of its own, or 0 if the rule still has that. The
 	// key's standing shares follow from it. The coordinators set it, from StrictVersion on.
 	Basis uint32
+	// Expiry is set only in the temporary limits of a Config.
+	Expiry Expiry
+}
+
+// Expiry says when a temporary limit ends and what follows it, so that agents can end it without the leader.
+type Expiry struct {
+	// At is in seconds of Unix time, and 0 if the limit has no end.
+	At int64 `json:"at"`
+	// HasCustomRate says that the key then returns to CustomRequests, instead of its rule's number.
+	HasCustomRate  bool   `json:"has_custom_rate,omitempty"`
+	CustomRequests uint32 `json:"custom_requests,omitempty"`
 }

@@ -31,6 +31,7 @@ func (s *Set) With(limits []quota.KeyLimit) *Set {
 	}
 	next := *s
 	next.single = nil
+	next.expiries = nil
 	for _, kl := range limits {
 		rule, i, err := next.limitFor(kl)
 		if err != nil {
@@ -55,6 +56,7 @@ func (s *Set) With(limits []quota.KeyLimit) *Set {
 		} else {
 			*l = l.allowingFrom(cmp.Or(kl.Basis, l.RequestsPerUnit), uint32(kl.Requests))
 			l.temporary = true
+			next.noteExpiry(kl, own, i)
 		}
 	}
 	return &next

@@ -19,6 +19,8 @@ type Balance struct {
 	Held quota.Tokens
 	// Spent is what the region has spent of a fixed window. So much can be given back.
 	Spent quota.Tokens
+	// withheld is what ModeShareOnly hides of a fixed window's level. It stays in the record.
+	withheld quota.Tokens
 	// For a sliding window only. Reset is the time until all slots are free. Fresh is the same if
 	// something is admitted now, and is never 0. Wait is how long a denied request has to wait, 0
 	// if none was denied.

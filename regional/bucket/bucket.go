@@ -26,6 +26,9 @@ const (
 	ModeDeny
 	// ModeAllow admits everything and charges nothing.
 	ModeAllow
+	// ModeShareOnly is ModeStanding, except that a fixed window admits no more than the standing share in all. The rest
+	// of its lease is withheld until the region has a session again.
+	ModeShareOnly
 )
 
 // Standing is the standing share of one key, and the level of its bucket if it has no record.

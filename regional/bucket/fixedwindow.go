@@ -47,6 +47,10 @@ func (r Region) fixedBalance(time, high quota.Micros, rec Record, found bool, st
 		if !live {
 			b.Holding = OnHold
 		}
+		if !live && mode == ModeShareOnly {
+			b.withheld = max(0, b.Level-max(0, st.Burst-b.Spent))
+			b.Level -= b.withheld
+		}
 		if r.leased(rec) {
 			b.Epoch = rec.Epoch
 		}

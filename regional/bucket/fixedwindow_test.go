@@ -45,6 +45,31 @@ func TestARegionKeepsWhatItHasOfAWindow(t *testing.T) {
 	}
 }
 
+func TestALeaseIsWithheldBeyondTheShareUntilTheNextSession(t *testing.T) {
+	s, st := window(t)
+	lease := quota.Assignment{Key: "k", Session: 1, Epoch: 1, Credit: 45 * quota.Token}
+	lease.Lease.Burst = 50 * quota.Token
+	if _, err := s.Apply(1, "one", ApplyAsk{Assignment: lease, Standing: st}); err != nil {
+		t.Fatal(err)
+	}
+	take := func(now quota.Micros, cost quota.Tokens) Verdict {
+		_, v := s.Take(now, []Ask{{Key: "k", Cost: cost * quota.Token, Standing: st, Mode: ModeShareOnly}})
+		return v[0]
+	}
+	if v := take(2, 2); v.Level != 48*quota.Token {
+		t.Errorf("in the session: have %v, want 48", v.Level)
+	}
+	if take(10*minute, 4).Admitted || !take(10*minute, 3).Admitted {
+		t.Error("without a session, 3 of the share of 5 must be left")
+	}
+	if err := s.Renew(10*minute, "one", 2, 11*minute, 11*minute); err != nil {
+		t.Fatal(err)
+	}
+	if v := take(10*minute, 0); v.Level != 45*quota.Token {
+		t.Errorf("in the next session: have %v, want 45", v.Level)
+	}
+}
+
 // What was spent of an earlier window, or in another region, cannot be given back here: the others would have it, too.
 func TestRefundsOfAWindow(t *testing.T) {
 	s, st := window(t)

@@ -219,7 +219,7 @@ func (s *Store) takeRuns(now quota.Micros, asks []Ask, runs []Run, start []Balan
 				s.writeWindow(now, a.Key, rec, windows[i])
 				continue
 			}
-			rec.Level, rec.At, rec.Spent = b.Level, ats[i]-b.Unspent, b.Spent
+			rec.Level, rec.At, rec.Spent = b.Level+b.withheld, ats[i]-b.Unspent, b.Spent
 			rec.chargePeak(start[i].Level)
 			s.write(now, a.Key, rec, b.Capacity, a.Standing)
 		}

@@ -85,7 +85,7 @@ func (w *twins) cost(key quota.Key, burst quota.Tokens) quota.Tokens {
 // ask prefetches one without a cost.
 func (w *twins) ask(key quota.Key) bucket.Ask {
 	a := bucket.Ask{
-		Key: key, Standing: w.standing(key), Mode: bucket.Mode(rapid.IntRange(0, 3).Draw(w.t, "mode")),
+		Key: key, Standing: w.standing(key), Mode: bucket.Mode(rapid.IntRange(0, 4).Draw(w.t, "mode")),
 		Settle: rapid.IntRange(0, 4).Draw(w.t, "settle") == 0,
 	}
 	a.Prefetch = w.ahead(key, a.Standing)

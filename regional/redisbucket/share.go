@@ -56,6 +56,8 @@ func modeWord(mode bucket.Mode) string {
 		return "deny"
 	case bucket.ModeAllow:
 		return "allow"
+	case bucket.ModeShareOnly:
+		return "shareonly"
 	case bucket.ModeStanding:
 	}
 	return "standing"

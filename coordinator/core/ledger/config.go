@@ -59,13 +59,19 @@ func (c *Config) leasedLimitOf(k quota.Key) (*rules.Rule, *rules.Limit) {
 	return rule, limit
 }
 
-// KeyLimits returns the limits of single keys without what is only for people, and without the own rates for which a
-// temporary limit stands in.
+// KeyLimits returns the limits of single keys as agents get them. An own rate for which a temporary limit stands in is
+// only in the Expiry of that limit.
 func (c *Config) KeyLimits() (all []quota.KeyLimit) {
 	for i, l := range c.Limits {
-		if !c.isSuspended(i) {
-			all = append(all, l.KeyLimit)
+		if c.isSuspended(i) {
+			continue
 		}
+		l.Expiry.At = max(0, l.Until)
+		if i > 0 && c.isSuspended(i-1) {
+			l.Expiry.HasCustomRate = true
+			l.Expiry.CustomRequests = uint32(c.Limits[i-1].Requests)
+		}
+		all = append(all, l.KeyLimit)
 	}
 	return all
 }

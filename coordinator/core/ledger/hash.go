@@ -73,7 +73,17 @@ func appendSource(b []byte, s quota.Source) []byte { return appendText(appendTex
 func appendKeyLimit(b []byte, k KeyLimit) []byte {
 	b = appendUints(appendInts(appendText(b, string(k.Key)), k.Requests, int64(k.Per)), k.Reset)
 	b = appendOrigin(appendInts(b, k.Until), k.Origin)
-	return appendLater(b, "basis", int64(k.Basis))
+	b = appendLater(b, "basis", int64(k.Basis))
+	return appendExpiry(b, k.Expiry)
+}
+
+// appendExpiry appends nothing for a stored limit, because only Config.KeyLimits sets the field.
+func appendExpiry(b []byte, e quota.Expiry) []byte {
+	if e.HasCustomRate {
+		b = appendLater(b, "has custom rate", 1)
+	}
+	b = appendLater(b, "custom requests", int64(e.CustomRequests))
+	return appendLater(b, "expires at", e.At)
 }
 
 func appendGenerations(b []byte, all quota.Generations) []byte {

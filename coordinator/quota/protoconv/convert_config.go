@@ -54,9 +54,14 @@ func ToConfig(m *quoratev1.Config) (c quota.Config, err error) {
 
 // FromKeyLimit encodes l.
 func FromKeyLimit(l quota.KeyLimit) *quoratev1.KeyLimit {
-	return &quoratev1.KeyLimit{
+	m := &quoratev1.KeyLimit{
 		Key: []byte(l.Key), Requests: l.Requests, PerUs: int64(l.Per), ResetNumber: l.Reset, Basis: l.Basis,
+		ExpiresAtS: l.Expiry.At,
 	}
+	if l.Expiry.HasCustomRate {
+		m.CustomRequests = new(l.Expiry.CustomRequests)
+	}
+	return m
 }
 
 // ToKeyLimit decodes and validates m.
@@ -69,6 +74,9 @@ func ToKeyLimit(m *quoratev1.KeyLimit) (l quota.KeyLimit, err error) {
 	}
 	l.Requests, l.Per, l.Reset = m.GetRequests(), quota.Micros(m.GetPerUs()), m.GetResetNumber()
 	l.Basis = m.GetBasis()
+	l.Expiry = quota.Expiry{
+		At: m.GetExpiresAtS(), HasCustomRate: m.CustomRequests != nil, CustomRequests: m.GetCustomRequests(),
+	}
 	return l, nil
 }
 

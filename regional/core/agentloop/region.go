@@ -231,7 +231,7 @@ func (r *Region) Levels(ctx context.Context, keys []quota.Key) (all []quota.Leve
 		if l == nil {
 			continue
 		}
-		probe := bucket.Ask{Key: k, Standing: ad.StandingAt(k, s.Now, r.cfg.Wall()), Mode: decider.ModeOf(l.OnDisconnect)}
+		probe := bucket.Ask{Key: k, Standing: ad.StandingAt(k, s.Now, r.cfg.Wall()), Mode: decider.ModeOf(l)}
 		take := enforce.Take{Incarnation: ad.Incarnation, Config: ad.Version, Asks: []bucket.Ask{probe}}
 		res, err := r.cfg.Store.Take(ctx, take)
 		if err != nil {

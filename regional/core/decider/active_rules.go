@@ -1,6 +1,9 @@
 package decider
 
-import "github.com/quorate/quorate/regional/core/lease"
+import (
+	"github.com/quorate/quorate/coordinator/rules"
+	"github.com/quorate/quorate/regional/core/lease"
+)
 
 // An agent normally decides by the rules that its region has adopted in the store. This file handles two other cases.
 // During a store outage, the coordinators may send newer rules that the region cannot adopt yet (SetAhead). And an
@@ -13,6 +16,14 @@ func (e *Enforcer) newerRules() *lease.Adoption {
 		return a
 	}
 	return nil
+}
+
+// rulesNow returns the rules of an adoption without the temporary limits that have ended by the agent's clock.
+func (e *Enforcer) rulesNow(a *lease.Adoption) *rules.Set {
+	if !a.Set.HasExpiries() {
+		return a.Set
+	}
+	return a.Set.At(e.cfg.Wall())
 }
 
 // bypassesStore reports whether a request goes straight to the in-memory fallback, even if part of the store answers.

@@ -70,7 +70,7 @@ type Config struct {
 	// DefaultHoldFor.
 	HoldFor time.Duration
 	// Wall is the clock that chooses the fixed window of a request, in Unix time. It is needed only
-	// for rules with fixed windows.
+	// for rules with fixed windows, and for blocks and temporary limits that have an end.
 	Wall func() quota.Micros
 }
 

@@ -74,7 +74,7 @@ func (e *Enforcer) HearUse(ctx context.Context, now time.Duration, a *quota.UseA
 	}
 	var charges []bucket.Charge
 	for _, c := range ceilings {
-		_, l := adoption.Set.LimitOf(c.Key)
+		_, l := e.rulesNow(adoption).LimitOf(c.Key)
 		if l == nil || l.Enforcement != rules.EnforcementLocalFirst || l.Capacity != c.Limit {
 			continue // the key has another limit by now
 		}

@@ -31,6 +31,7 @@ type matcher struct {
 	*plan
 	e     *Enforcer
 	snap  *snapshot
+	set   *rules.Set // those of snap that apply now
 	req   *enforce.Request
 	now   time.Duration
 	wall  quota.Micros     // Config.Wall, 0 before it was read
@@ -52,7 +53,7 @@ func makePlan(e *Enforcer, s *snapshot, now time.Duration, req *enforce.Request,
 	clear(p.claims)
 	clear(p.questions)
 	*p = plan{descriptors: p.descriptors[:0], claims: p.claims[:0], questions: p.questions[:0], name: p.name, plannedAt: p.plannedAt}
-	m := matcher{plan: p, e: e, snap: s, req: req, now: now}
+	m := matcher{plan: p, e: e, snap: s, set: e.rulesNow(s.Adoption), req: req, now: now}
 	m.findRules()
 	for i := range p.descriptors {
 		switch d := &p.descriptors[i]; {
@@ -108,7 +109,7 @@ func (m *matcher) findRules() {
 
 // findRule sets the entries, the rule and the override of d.
 func (m *matcher) findRule(d *planned, from *enforce.Descriptor) {
-	set, domain := m.snap.Set, m.req.Domain
+	set, domain := m.set, m.req.Domain
 	if m.req.AnyOrder {
 		set.ArrangeFrom(domain, from.Entries, from.Sources)
 	}
@@ -132,7 +133,7 @@ func (m *matcher) findRule(d *planned, from *enforce.Descriptor) {
 // own kind: one of a rate limit leaves the rule's budget in effect. The rule is matched again, because the key may have
 // custom values for those limits.
 func (m *matcher) keepOtherKinds(d *planned, o rules.Override) {
-	matched := m.snap.Set.Match(m.req.Domain, d.entries)
+	matched := m.set.Match(m.req.Domain, d.entries)
 	d.kept = o.Kept(matched)
 	if len(d.kept) > 0 {
 		d.rule = matched
@@ -295,7 +296,7 @@ func (m *matcher) prepare(c *claim, q *question) {
 		return
 	}
 	mayBeRaised := q.budget && !l.IsFinal() // a customer's record can give more than the rule does
-	q.ask.Cost, q.ask.Debt, q.ask.Mode = l.Cost(c.cost), l.MaxDebt, ModeOf(l.OnDisconnect)
+	q.ask.Cost, q.ask.Debt, q.ask.Mode = l.Cost(c.cost), l.MaxDebt, ModeOf(l)
 	q.ask.Settle = m.req.Settle || l.Settle && c.cost > 0 && !c.isCheck
 	if q.after && m.req.Mode == enforce.ConsumeOnly { // even a limit of 0 must not keep the others from the store
 		q.ask.Settle = true
@@ -338,14 +339,16 @@ func (m *matcher) liftDebtCap(q *question) {
 // ModeOf returns the mode for a limit's on_disconnect: what the store does while the region is disconnected. A region that reaches no
 // coordinator loses its session after a few seconds, and its leases with it. From then on, the store decides by the standing share,
 // by the last lease, or gives the same answer to all.
-func ModeOf(o rules.OnDisconnect) bucket.Mode {
-	switch o {
-	case rules.OnDisconnectHold:
-		return bucket.ModeHold
-	case rules.OnDisconnectDeny:
+func ModeOf(l *rules.Limit) bucket.Mode {
+	switch {
+	case l.OnDisconnect == rules.OnDisconnectDeny:
 		return bucket.ModeDeny
-	case rules.OnDisconnectAllow:
+	case l.OnDisconnect == rules.OnDisconnectAllow:
 		return bucket.ModeAllow
+	case l.IsExpiredRaise() && l.InFixedWindows():
+		return bucket.ModeShareOnly
+	case l.OnDisconnect == rules.OnDisconnectHold && !l.IsExpiredRaise():
+		return bucket.ModeHold
 	default:
 		return bucket.ModeStanding
 	}

@@ -43,9 +43,9 @@ func (e *Enforcer) Conceal(req enforce.Request) enforce.Request {
 func (m *matcher) findConcealedRule(d *planned, from *enforce.Descriptor) {
 	var found rules.ConcealedMatch
 	if from.DryRun != nil {
-		found = m.snap.Set.MatchDryRun(from.DryRun)
+		found = m.set.MatchDryRun(from.DryRun)
 	} else {
-		found = m.snap.Set.MatchConcealed(m.req.Domain, from.Entries, from.Digests, from.Override)
+		found = m.set.MatchConcealed(m.req.Domain, from.Entries, from.Digests, from.Override)
 	}
 	d.entries = from.Entries
 	d.rule = found.Rule

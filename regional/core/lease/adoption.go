@@ -235,8 +235,14 @@ func (a *Adoption) Standing(key quota.Key, l *rules.Limit, now quota.Micros) buc
 // StandingOf returns the standing share of a key that an assignment names. It is empty if no rule
 // counts the key. For keys of fixed windows use StandingAt.
 func (a *Adoption) StandingOf(key quota.Key, now quota.Micros) bucket.Standing {
+	_, l := a.Set.LimitOf(key)
+	return a.standingOf(key, l, now)
+}
+
+// standingOf is StandingOf for a key whose limit is l, or nil.
+func (a *Adoption) standingOf(key quota.Key, l *rules.Limit, now quota.Micros) bucket.Standing {
 	var st bucket.Standing
-	if _, l := a.Set.LimitOf(key); l != nil {
+	if l != nil {
 		st = a.Standing(key, l, now)
 	} else {
 		st = Uncounted(key, max(a.since, a.emptyAt))

@@ -50,6 +50,7 @@ type blobLimit struct {
 	Per      quota.Micros `json:"per_us,omitempty"`
 	Reset    uint64       `json:"reset,omitempty"`
 	Basis    uint32       `json:"basis,omitempty"`
+	Expiry   quota.Expiry `json:"expiry,omitzero"`
 }
 
 type blobGeneration struct {

@@ -90,14 +90,16 @@ func lasts(w rules.Window, wall quota.Micros) quota.Micros {
 	return (left + lastsStep - 1) / lastsStep * lastsStep
 }
 
-// StandingAt is StandingOf for keys of any kind, fixed windows included. See StandingIn for now and
-// wall.
+// StandingAt is StandingOf for keys of any kind, fixed windows included, and without the temporary limits that have
+// ended. See StandingIn for now and wall.
 func (a *Adoption) StandingAt(key quota.Key, now, wall quota.Micros) bucket.Standing {
-	if w := rules.WindowOf(key); !w.IsZero() {
-		if _, l := a.Set.LimitOf(key); l != nil {
-			return a.StandingIn(w, key, l, now, wall)
-		}
+	_, l := a.Set.At(wall).LimitOf(key)
+	w := rules.WindowOf(key)
+	switch {
+	case w.IsZero():
+		return a.standingOf(key, l, now)
+	case l == nil:
 		return bucket.Standing{Since: a.since, Lasts: lasts(w, wall)}
 	}
-	return a.StandingOf(key, now)
+	return a.StandingIn(w, key, l, now, wall)
 }

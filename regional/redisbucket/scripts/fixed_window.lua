@@ -1,12 +1,13 @@
 -- The fixed window algorithm of rate limits, for algorithms.lua. It mirrors fixedBalance in package bucket. Each window
 -- is a bucket that never refills: its level is what the region has left of its standing share or lease. If the region
 -- has the whole limit (share.whole), the level is the limit less what is spent, so raising 10 to 15 with 8 spent leaves
--- 7. It adds one field to a bucket:
+-- 7. It adds two fields to a bucket:
 --
---   spent   what the region has spent in this window, which is also the most that can be refunded
+--   spent      what the region has spent in this window, which is also the most that can be refunded
+--   withheld   what the mode 'shareonly' hides of the level, or nil. It stays in the record
 --
 -- Amounts are micro-tokens, and times microseconds. Names from prepended files: prelude.lua (call, int), region.lua
--- (session, inc, HEAD), refill.lua (lifetime), record.lua (write, HELD, RELEASED) and bucket.lua (useShare, useLease,
+-- (session, live, inc, HEAD), refill.lua (lifetime), record.lua (write, HELD, RELEASED) and bucket.lua (useShare, useLease,
 -- ALLOWED, DENIED).
 local function fixedWindow()
   -- Whether a stored lease, held or released, is still valid. It outlasts its session, but not a new generation (life)
@@ -36,12 +37,16 @@ local function fixedWindow()
     end
     useShare(b, share)
     if kept and b.holding ~= DENIED and b.holding ~= ALLOWED then useLease(b, lease) end
+    if kept and not live and share.mode == 'shareonly' then
+      b.withheld = max(0, b.level - max(0, share.burst - b.spent))
+      b.level = b.level - b.withheld
+    end
   end
 
   -- The agent supplies the record's TTL: see regional/core/lease/fixedwindow.go.
   local function save(b)
     b.fields.spent = int(b.spent)
-    write(b.key, format(HEAD, b.level, b.at, inc), b.fields, 'PX', lifetime(b.share.lasts))
+    write(b.key, format(HEAD, b.level + (b.withheld or 0), b.at, inc), b.fields, 'PX', lifetime(b.share.lasts))
   end
 
   return { open = open, save = save }

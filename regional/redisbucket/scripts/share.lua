@@ -7,7 +7,7 @@
 --   costs        'settle' if they are post-paid, and so never denied; otherwise 'admit'
 --   debt         how far below zero the level may go
 --   mode         the failure policy without a live session: 'standing' (use the share), 'hold' (keep the last
---                lease), 'deny' or 'allow'
+--                lease), 'deny', 'allow' or 'shareonly' (a fixed window spends its lease only up to the share)
 --   rate, per    the share gains rate in every per,
 --   burst        up to this level
 --   base         the level of a bucket without a record, at the time began
