@@ -11,7 +11,7 @@ import (
 // Stored text keeps its meaning for ever (vet.go), so a default that a release changes cannot be the parser's. Instead,
 // it is written into the text of new documents before they are stored. Those are:
 //
-//	algorithm: fixed_window   in a limit of a day or more, unless an option implies a bucket
+//	algorithm: fixed_window   in a limit for a calendar period, unless an option implies a bucket
 //	counts: final             in a meter
 //	hash_value: true          in a descriptor that counts credentials (credentials.go)
 
@@ -42,7 +42,9 @@ func ParseNew(sources []quota.Source) (set *Set, stored []quota.Source, err erro
 // hashing, and nothing is vetted. set must be the result of Accepted for sources.
 func WithDefaults(set *Set, sources []quota.Source) (*Set, []quota.Source, error) {
 	reader := func() *builder {
-		return &builder{anywhere: true, defaults: newDefaulter(&Defaults{}, set)}
+		defaults := newDefaulter(&Defaults{}, set)
+		defaults.isMigration = true
+		return &builder{anywhere: true, defaults: defaults}
 	}
 	b := reader()
 	next, err := b.read(sources)
@@ -58,6 +60,8 @@ func WithDefaults(set *Set, sources []quota.Source) (*Set, []quota.Source, error
 type defaulter struct {
 	*Defaults
 	inForce *Set
+	// isMigration says that the documents are inForce itself, from a cluster version without these defaults.
+	isMigration bool
 	// noted is what the descriptors so far have set themselves. known is what an earlier reading has noted.
 	noted, known map[explicitSetting]bool
 	// usage is nil until a descriptor needs it. err is the error of StoredInClear.
@@ -91,7 +95,8 @@ func (d *defaulter) finishReading() (again bool) {
 }
 
 // defaultToWindow gives fixed windows to a limit of a day or more that names no algorithm. f is the limit's mapping,
-// block its `quota` field, and q the contents of that.
+// block its `quota` field, and q the contents of that. If its length is no calendar period, Vet accepts it only as it is
+// in effect: see defaults_algorithm.go.
 func (b *builder) defaultToWindow(rule *Rule, l *Limit, f, block field, q strictyaml.Fields) {
 	if !b.defaults.appliesTo(rule.Domain) || l.Rate.Per < quota.MicrosOf(day) || l.windowed() {
 		return
@@ -110,6 +115,12 @@ func (b *builder) defaultToWindow(rule *Rule, l *Limit, f, block field, q strict
 	if b.defaults.known[counter] { // the limits of a counter must agree
 		return
 	}
+	if !l.isCalendarPeriod() {
+		b.set.unnamed = append(b.set.unnamed, unnamedAlgorithm{rule, len(rule.Limits), f.Value.Line})
+		if b.defaults.keepsBucket(rule, l) {
+			return
+		}
+	}
 	l.Algorithm = FixedWindow
 	settings := []Entry{{"algorithm", FixedWindow.String()}}
 	if !q.Get("align").Exists() && !l.fitsCalendar() {
@@ -125,7 +136,7 @@ func (b *builder) defaultToWindow(rule *Rule, l *Limit, f, block field, q strict
 
 // fitsCalendar reports whether `align: calendar` can have the limit's period.
 func (l *Limit) fitsCalendar() bool {
-	return !l.byDate() || l.Multiplier == 1 || l.Unit == UnitMonth && 12%l.Multiplier == 0
+	return !l.byDate() || l.isCalendarPeriod()
 }
 
 // defaultToFinalCosts makes a meter count final costs. block is its `quota` field.

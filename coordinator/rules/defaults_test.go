@@ -25,15 +25,14 @@ func TestWhichLimitsBecomeWindows(t *testing.T) {
 		"unit: month": "fixed_window calendar",
 		"unit: day, quota: {enforcement: local_first, time_zone: Europe/Berlin}": "fixed_window calendar",
 		"unit: month, unit_multiplier: 3, quota: {}":                             "fixed_window calendar",
-		"unit: hour, unit_multiplier: 24":                                        "fixed_window calendar",
-		"unit: day, unit_multiplier: 3":                                          "fixed_window epoch",
-		"unit: hour":                                                             "token_bucket calendar",
-		"unit: day, quota: {algorithm: token_bucket}":                            "token_bucket calendar",
-		"unit: day, quota: {burst: 5}":                                           "token_bucket calendar",
-		"unit: day, quota: {max_debt: 5}":                                        "token_bucket calendar",
-		"unit: day, quota: {on_cold_start: admit}":                               "token_bucket calendar",
-		"unit: day, quota: {on_disconnect: hold}":                                "token_bucket calendar",
-		"unit: day, quota: {counter: bucket}":                                    "token_bucket calendar",
+		"unit: day, unit_multiplier: 3, quota: {burst: 5}":                       "token_bucket calendar",
+		"unit: hour": "token_bucket calendar",
+		"unit: day, quota: {algorithm: token_bucket}": "token_bucket calendar",
+		"unit: day, quota: {burst: 5}":                "token_bucket calendar",
+		"unit: day, quota: {max_debt: 5}":             "token_bucket calendar",
+		"unit: day, quota: {on_cold_start: admit}":    "token_bucket calendar",
+		"unit: day, quota: {on_disconnect: hold}":     "token_bucket calendar",
+		"unit: day, quota: {counter: bucket}":         "token_bucket calendar",
 	} {
 		sources := apiDocument("{key: user, rate_limit: {requests_per_unit: 9, " + limit + "}}, " +
 			"{key: user, value: a*, rate_limit: {unit: day, requests_per_unit: 9, quota: {counter: bucket, max_debt: 1}}}")

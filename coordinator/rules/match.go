@@ -14,6 +14,7 @@ type Set struct {
 	names   []string // of the domains, sorted
 	rules   []*Rule  // in document order
 	doubts  []Problem
+	unnamed []unnamedAlgorithm
 	needs   quota.ClusterVersion
 	budgets budgets
 	ranges  bool // some descriptor has a `range`

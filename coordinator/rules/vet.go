@@ -20,16 +20,19 @@ var stricter = []func(*Rule) (message string){longRuleNames}
 
 // Vet runs the checks that Parse performs and Accepted skips, but only on added or changed rules, so that an existing
 // rule never blocks an unrelated edit. The error is of type Problems.
-func Vet(old, new *Set) error { return vet(old, new, refusedFlaws(old, new)) }
+func Vet(old, new *Set) error {
+	return vet(old, new, append(problemsOf(refusedFlaws(old, new)), new.unnamedAlgorithms(old)...))
+}
 
 // VetParts is Vet without a cluster, whose other parts of a domain may have the names that `replaces` uses.
 func VetParts(given *Set) error {
 	mayBeElsewhere := func(f flaw) bool { return f.replaces != "" && given.domains[f.node.rule.Domain].hasParts }
-	return vet(nil, given, slices.DeleteFunc(refusedFlaws(nil, given), mayBeElsewhere))
+	refused := slices.DeleteFunc(refusedFlaws(nil, given), mayBeElsewhere)
+	return vet(nil, given, append(problemsOf(refused), given.unnamedAlgorithms(nil)...))
 }
 
-func vet(old, new *Set, refused []flaw) error {
-	problems := problemsOf(refused)
+// vet adds to some problems those that not even rules from xDS may have.
+func vet(old, new *Set, problems Problems) error {
 	for _, domain := range new.Domains() {
 		var oldRoot *node
 		if old != nil {

@@ -17,6 +17,8 @@ func TestLogsShorterThanABudgetsPeriodAreWarnedOf(t *testing.T) {
 	const monthly = "{unit: month, requests_per_unit: 1000, quota: {algorithm: fixed_window}}"
 	const daily = "{unit: day, requests_per_unit: 1000, quota: {algorithm: fixed_window}}"
 	// The days count from 15 December.
+	const fortnightly = "{unit: day, unit_multiplier: 14, requests_per_unit: 1000, " +
+		"quota: {algorithm: fixed_window, align: epoch}}"
 	for _, c := range []struct {
 		reason, limit string
 		days          []float64
@@ -28,7 +30,7 @@ func TestLogsShorterThanABudgetsPeriodAreWarnedOf(t *testing.T) {
 		{"January is a gap", monthly, []float64{16, 49}, true},
 		{"a week of a bucket", bucket, []float64{0, 7}, true},
 		{"a bucket's period", bucket, []float64{0, 15, 31}, false},
-		{"a week of 14 days", "{unit: day, unit_multiplier: 14, requests_per_unit: 1000}", []float64{0, 7}, true},
+		{"a week of 14 days", fortnightly, []float64{0, 7}, true},
 		{"a day, but for minutes", daily, []float64{0.001, 0.999}, false},
 		{"half a day", daily, []float64{0, 0.5}, true},
 		{"a meter denies nothing", "{unit: month, quota: {meter: true}}", []float64{0, 0.01}, false},
