@@ -279,3 +279,13 @@ func TestK97SecretsStayInTheProcess(t *testing.T) {
 		}
 	}
 }
+
+func TestARuleForOneIPv6AddressLeavesItsNeighboursLimited(t *testing.T) {
+	doc := fiveDoc + "- {key: ip, value: '2001:db8::10', rate_limit: {unlimited: true}}\n"
+	ask := overHTTP(t, inMemory(t, doc), caller.Deny, client(t))
+	for peer, want := range map[string]int{"[2001:db8::10]:1": 20, "[2001:db8::99]:1": 5} {
+		if have := admitted(ask, func(r *http.Request, _ int) { r.RemoteAddr = peer }); have != want {
+			t.Errorf("%s: want %d admitted, have %d", peer, want, have)
+		}
+	}
+}

@@ -93,7 +93,7 @@ func (a *arrangement) visit(n *node, f score) {
 		if i > 0 && e == rest[i-1] {
 			continue
 		}
-		child := n.child(n.respelled(a.folded.of(e), formOf(a.sources, e.Key, a.pathForm)))
+		child := n.child(n.respelled(a.folded.of(e), a.sources, a.pathForm))
 		if child == nil {
 			continue
 		}

@@ -17,7 +17,40 @@ func (s *Set) HasAliases(entries []Entry) bool {
 
 // Offender returns the entries for BanKey, given a request's arranged entries.
 func (s *Set) Offender(domain string, entries []Entry, sources []Source, ipv6Bits int) []Entry {
+	entries = s.WithNamedAddresses(domain, entries, sources)
 	return s.clientEntries(domain, s.recased(domain, entries, sources), sources, ipv6Bits)
+}
+
+// HasAddress reports whether a source has made a network of its client's address.
+func HasAddress(sources []Source) bool {
+	return slices.ContainsFunc(sources, func(s Source) bool { return s.Address != "" })
+}
+
+// WithNamedAddresses returns arranged entries with a client's own address in place of its network, if its rule names
+// that address. The client then neither causes nor shares a ban of its neighbours.
+func (s *Set) WithNamedAddresses(domain string, entries []Entry, sources []Source) []Entry {
+	if !HasAddress(sources) || !s.HasDomain(domain) {
+		return entries
+	}
+	named := slices.Clone(entries)
+	n := s.domains[domain]
+	for i, resolved := range s.Resolve(domain, entries, sources) {
+		if c := n.narrowerChild(entries[i], sources); c != nil && !c.groupsAddresses() {
+			address, _, _ := addressOf(sources, entries[i])
+			named[i].Value = address.Addr().String()
+		}
+		n = n.child(resolved)
+		if n == nil {
+			break
+		}
+	}
+	return named
+}
+
+// groupsAddresses reports whether the descriptor is a `range` of several addresses.
+func (n *node) groupsAddresses() bool {
+	network, _ := n.network()
+	return n.ranged && !network.IsSingleIP()
 }
 
 // recased returns arranged entries with their paths in the case of the rule, and all else unresolved.
@@ -36,7 +69,7 @@ func (s *Set) recased(domain string, entries []Entry, sources []Source) []Entry 
 	return recased
 }
 
-// EachOfAliases is EachUnder for the other spellings of a request's arranged entries. The network of an address finds
+// EachOfAliases is EachFrom for the other spellings of a request's arranged entries. The network of an address finds
 // only bans, because an operator's block of one address must not deny its neighbours.
 func (b *Blocks) EachOfAliases(
 	s *Set, domain string, entries []Entry, sources []Source, ipv6Bits int, found func(quota.Block) bool,
@@ -44,7 +77,7 @@ func (b *Blocks) EachOfAliases(
 	more := true
 	recased := s.recased(domain, entries, sources)
 	if !slices.Equal(recased, entries) {
-		b.EachUnder(s, domain, recased, func(block quota.Block) bool {
+		b.EachFrom(s, domain, recased, sources, func(block quota.Block) bool {
 			more = found(block)
 			return more
 		})

@@ -47,6 +47,11 @@ func CheckBlock(entries []Entry) error {
 // BlockKeys returns the block keys for an operator's entries: one with the literal values, and one with the normalized
 // values if the first would not match those. Values may be digests (see DigestIn). Errors wrap ErrBlock.
 func (s *Set) BlockKeys(domain string, entries []Entry) ([]quota.Key, error) {
+	return s.BlockKeysAt(quota.NewestVersion, domain, entries)
+}
+
+// BlockKeysAt is BlockKeys for a cluster of a version.
+func (s *Set) BlockKeysAt(cluster quota.ClusterVersion, domain string, entries []Entry) ([]quota.Key, error) {
 	if !s.HasDomain(domain) {
 		names := s.Domains()
 		return nil, fmt.Errorf("%w: no document defines the domain %s%s%s", ErrBlock, quoted(domain), listed("; loaded", names), didYouMean(domain, names))
@@ -55,7 +60,11 @@ func (s *Set) BlockKeys(domain string, entries []Entry) ([]quota.Key, error) {
 	if err := CheckBlock(entries); err != nil {
 		return nil, err
 	}
-	keys := blockKeys(domain, entries, func(i int) bool { return s.domains[domain].hides[entries[i].Key] })
+	mark := partlyBlocked
+	if cluster < quota.SettlementVersion { // older agents look up only the network of a client
+		mark = ""
+	}
+	keys := blockKeys(domain, entries, mark, func(i int) bool { return s.domains[domain].hides[entries[i].Key] })
 	if i := slices.IndexFunc(keys, func(k quota.Key) bool { return len(k) > maxBlockKey }); i >= 0 {
 		return nil, fmt.Errorf("%w: it is %d bytes long, but the maximum is %d; use fewer entries", ErrBlock, len(keys[i]),
 			maxBlockKey)
@@ -72,18 +81,29 @@ func UnblockKeys(domain string, entries []Entry) (keys []quota.Key, err error) {
 	// Releases up to 0.4.0 stored IPv4-mapped networks as typed.
 	for _, variant := range slices.CompactFunc([][]Entry{withUnmapped(entries), entries}, slices.Equal) {
 		for hashed := range 1 << len(variant) {
-			keys = append(keys, blockKeys(domain, variant, func(i int) bool { return hashed>>i&1 == 1 })...)
+			isHashed := func(i int) bool { return hashed>>i&1 == 1 }
+			keys = append(keys, blockKeys(domain, variant, partlyBlocked, isHashed)...)
+			for _, k := range blockKeys(domain, variant, "", isHashed) {
+				if !slices.Contains(keys, k) {
+					keys = append(keys, k)
+				}
+			}
 		}
 	}
 	return append(keys, candidateBanKeys(domain, entries)...), nil
 }
 
-func blockKeys(domain string, entries []Entry, hashed func(i int) bool) (keys []quota.Key) {
-	var variants [2][]Part
+// partlyBlocked marks the /64 of a blocked IPv6 address before it is hashed. That digest denies only requests which
+// lack the address itself, whereas the digest of the plain /64 denies all neighbours.
+const partlyBlocked = " in part"
+
+// blockKeys returns the distinct keys of entries in each form of blockParts. mark is appended to a hashed /64.
+func blockKeys(domain string, entries []Entry, mark string, hashed func(i int) bool) (keys []quota.Key) {
+	var variants [3][]Part
 	for i, e := range entries {
-		raw, normalized := blockParts(e, hashed(i))
-		variants[0] = append(variants[0], raw)
-		variants[1] = append(variants[1], normalized)
+		for form, part := range blockParts(e, hashed(i), mark) {
+			variants[form] = append(variants[form], part)
+		}
 	}
 	for _, parts := range variants {
 		slices.SortFunc(parts, func(a, b Part) int { return cmp.Compare(a.Key, b.Key) })
@@ -92,9 +112,10 @@ func blockKeys(domain string, entries []Entry, hashed func(i int) bool) (keys []
 	return slices.Compact(keys)
 }
 
-// blockParts returns the literal and normalized key parts for an entry. They are equal for an unhashed IP address,
-// because Blocks compares those as networks. Networks are not secret and are never hashed.
-func blockParts(e Entry, hashed bool) (raw, normalized Part) {
+// blockParts returns the key parts for an entry: literal, normalized, and normalized with the network of a hashed IPv6
+// address. They are equal for an unhashed IP address, because Blocks compares those as networks. Networks are not
+// secret and are never hashed.
+func blockParts(e Entry, hashed bool, mark string) [3]Part {
 	part := func(value string) Part {
 		if hashed || len(value) > maxValue {
 			return Part{Key: e.Key, Digest: Digest(value)}
@@ -102,18 +123,24 @@ func blockParts(e Entry, hashed bool) (raw, normalized Part) {
 		return Part{Key: e.Key, Value: value}
 	}
 	if digest := DigestIn(e.Value); digest != "" {
-		raw = Part{Key: e.Key, Digest: digest}
-		return raw, raw
+		raw := Part{Key: e.Key, Digest: digest}
+		return [3]Part{raw, raw, raw}
 	}
 	form := normal.Guess(e.Key, e.Value)
-	if form == normal.Address {
-		e.Value = form.Of(e.Value, 128)
-		if !hashed || strings.Contains(e.Value, "/") {
-			raw = Part{Key: e.Key, Value: e.Value}
-			return raw, raw
-		}
+	if form != normal.Address {
+		normalized := part(cmp.Or(form.Of(e.Value, 0), e.Value))
+		return [3]Part{part(e.Value), normalized, normalized}
 	}
-	return part(e.Value), part(cmp.Or(form.Of(e.Value, normal.IPv6Bits), e.Value))
+	address := form.Of(e.Value, 128)
+	if !hashed || strings.Contains(address, "/") {
+		raw := Part{Key: e.Key, Value: address}
+		return [3]Part{raw, raw, raw}
+	}
+	network := form.Of(address, normal.IPv6Bits)
+	if network != address {
+		network += mark
+	}
+	return [3]Part{part(address), part(address), part(network)}
 }
 
 // BlockedBy decodes a block key into its domain and entries. Hashed values use the format that DigestIn parses. Errors

@@ -5,6 +5,7 @@ import (
 	"iter"
 	"maps"
 	"slices"
+	"strings"
 	"sync"
 
 	"github.com/quorate/quorate/coordinator/quota"
@@ -13,8 +14,9 @@ import (
 )
 
 // Blocks is an index of blocks. A block denies any descriptor that contains all its entries, in any order. Blocking a
-// network denies every IP address in it. Blocking an IP address also denies a network that identifies that client, but
-// not one that selects many clients (see isSelector).
+// network denies every IP address in it. If a request has only its client's network, as with Envoy's
+// masked_remote_address, the block of any address in it denies the request, unless the network selects many clients
+// (see isSelector).
 //
 // Blocks is immutable and safe for concurrent use. A nil *Blocks is empty.
 type Blocks struct{ domains map[string]*blockedDomain }
@@ -151,7 +153,12 @@ func (b *Blocks) Each(domain string, entries []Entry, found func(quota.Block) bo
 
 // EachUnder is like Each, but honours the `ignore_case` settings of s. It takes the request's raw entries.
 func (b *Blocks) EachUnder(s *Set, domain string, entries []Entry, found func(quota.Block) bool) {
-	b.search(s, domain, blockSearch{entries: entries}, found)
+	b.EachFrom(s, domain, entries, nil, found)
+}
+
+// EachFrom is EachUnder for entries from sources, which know the address behind a client's network.
+func (b *Blocks) EachFrom(s *Set, domain string, entries []Entry, sources []Source, found func(quota.Block) bool) {
+	b.search(s, domain, blockSearch{entries: entries, sources: sources}, found)
 }
 
 // search completes a lookup with what the rules say, and runs it.
@@ -169,6 +176,7 @@ func (b *Blocks) search(s *Set, domain string, search blockSearch, found func(qu
 // blockSearch holds the inputs of one block lookup.
 type blockSearch struct {
 	entries, folded []Entry
+	sources         []Source
 	caseless        caselessKeys
 	root            *node // the root of the domain's rules, or nil
 	hasDigests      bool  // values can be digests, which is never so for a client's request
@@ -235,6 +243,12 @@ func (v *blockedValues) each(e Entry, s *blockSearch, found func(quota.Block) bo
 	if !v.plain[e.Value].each(s, found) || !v.eachHashed(e.Value, s, found) {
 		return false
 	}
+	if address, _, ok := addressOf(s.sources, e); ok {
+		return v.eachHashed(address.Addr().String(), s, found) && v.eachSupernet(address, s, found)
+	}
+	if v.digests != nil && strings.HasSuffix(e.Value, "/64") && !v.eachHashed(e.Value+partlyBlocked, s, found) {
+		return false
+	}
 	if v.networks == nil {
 		return true
 	}
@@ -291,7 +305,7 @@ func isSingleHost(network normal.Network) bool {
 // clientIn returns the client IP address that Envoy masked to produce network, if the descriptor contains it. Otherwise
 // it returns network.
 func (s *blockSearch) clientIn(e Entry, network normal.Network) normal.Network {
-	if e.Key != "masked_remote_address" || isSingleHost(network) {
+	if e.Key != "masked_remote_address" || network.IsSingleIP() {
 		return network
 	}
 	for _, other := range s.folded {

@@ -18,7 +18,7 @@ type DryRun struct {
 	Digests  []string
 	Override Override
 	// Aliases are further entries that only blocks match, such as the blocked network of a hashed IP address. Their
-	// values can be digests: see DigestIn.
+	// values can be digests: see DigestIn. An address in the network of an entry is the client's own.
 	Aliases []Entry
 }
 
@@ -165,7 +165,28 @@ func (s *Set) ResolveDryRun(run *DryRun) []Entry {
 
 // EachOfDryRun is EachUnder for a dry run.
 func (b *Blocks) EachOfDryRun(s *Set, run *DryRun, found func(quota.Block) bool) {
-	b.search(s, run.Domain, blockSearch{entries: append(run.Shown(), run.Aliases...), hasDigests: true}, found)
+	search := blockSearch{entries: append(run.Shown(), run.Aliases...), hasDigests: true}
+	for _, alias := range run.Aliases {
+		if _, ok := normal.ParseAddress(alias.Value); ok {
+			search.sources = append(search.sources, Source{Key: alias.Key, Address: alias.Value})
+		}
+	}
+	b.search(s, run.Domain, search, found)
+}
+
+// AddAddresses adds an alias for each typed IP address that the dry run has as its network, so that the blocks of its
+// neighbours do not deny it. A hashed address stays out, and so does one that Envoy would mask.
+func (run *DryRun) AddAddresses(typed []Entry) {
+	for _, e := range typed {
+		source, _ := sourceOfTyped(normal.Address, e)
+		isNetworkOf := func(shown Entry) bool {
+			_, _, ok := addressOf([]Source{source}, shown)
+			return ok
+		}
+		if e.Key != maskedAddressKey && slices.ContainsFunc(run.Shown(), isNetworkOf) {
+			run.Aliases = append(run.Aliases, Entry{e.Key, source.Address})
+		}
+	}
 }
 
 // IsIncomplete reports whether entries, in any order, are only a part of what some rule needs, like org=acme for a rule

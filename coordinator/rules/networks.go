@@ -96,8 +96,7 @@ func (t *networkIndex) longestPrefixMatch(client normal.Network) *node {
 	return nil
 }
 
-// respelled implements node.respelled for IP addresses. A source treats an IPv6 network as one client, so a rule for
-// one of its addresses applies to all of them. Patterns take precedence over enclosing networks.
+// respelled implements node.respelled for IP addresses. Patterns take precedence over enclosing networks.
 func (t *networkIndex) respelled(n *node, e Entry, fromSource bool) Entry {
 	if t == nil {
 		return e
@@ -108,43 +107,40 @@ func (t *networkIndex) respelled(n *node, e Entry, fromSource bool) Entry {
 	}
 	var c *node
 	if fromSource {
-		c = t.firstSubnet(client)
+		c = t.all[client]
 	}
 	if direct := n.child(e); c == nil && (direct == nil || direct.pieces == nil) {
 		c = t.longestPrefixMatch(client)
 	}
-	switch {
-	case c == nil:
+	if c == nil {
 		return e
-	case c.ranged:
-		return Entry{e.Key, e.Value + c.value[len("*"):]}
 	}
-	return Entry{e.Key, c.value}
+	return c.spellingOf(e)
 }
 
-// doubtNeighbours warns if two IPv6 addresses below n have different limits but normalize to the same client.
-func (b *builder) doubtNeighbours(n *node) {
-	var first map[Entry]*node
-	for _, c := range n.children {
-		if strings.Count(c.value, ":") < 2 || c.rule == nil || c.hash {
-			continue
-		}
-		addr, ok := normal.ParseAddress(c.value)
-		if !ok {
-			continue
-		}
-		if first == nil {
-			first = map[Entry]*node{}
-		}
-		client := Entry{c.key, normal.OfAddress(addr, 32, normal.IPv6Bits)}
-		if other := first[client]; other == nil {
-			first[client] = c
-		} else if other.rule.facts().summary() != c.rule.facts().summary() {
-			b.doubt(c, "%s and %s are one client to `client:ip`, %s, and only the rule of the lower address "+
-				"applies to it. To tell them apart, configure the agents with `ipv6_prefix_length: 128`",
-				quoted(other.value), quoted(c.value), client.Value)
-		}
+// spellingOf returns the entry under which a descriptor for a network counts a client in that network.
+func (n *node) spellingOf(e Entry) Entry {
+	if n.ranged {
+		return Entry{e.Key, e.Value + n.value[len("*"):]}
 	}
+	return Entry{e.Key, n.value}
+}
+
+// narrowerChild returns the child for a client's own address, or for a range around it, if that is only a part of the
+// network that a source has made of the address. Otherwise it returns nil.
+func (n *node) narrowerChild(e Entry, sources []Source) *node {
+	address, client, ok := addressOf(sources, e)
+	if !ok || n.spellings().networks[e.Key] == nil {
+		return nil
+	}
+	c := n.spellings().networks[e.Key].longestPrefixMatch(address)
+	if c == nil {
+		return nil
+	}
+	if network, _ := c.network(); network.Bits() <= client.Bits() {
+		return nil
+	}
+	return c
 }
 
 // maskedAddressKey is the key under which Envoy sends a client's network, always with its prefix length.

@@ -55,7 +55,7 @@ func TestAPathInAnotherCaseCountsUnderTheRulesSpelling(t *testing.T) {
 	} {
 		var sources []Source
 		if c.form != 0 {
-			sources = []Source{{"path", c.form}}
+			sources = []Source{{Key: "path", Form: c.form}}
 		}
 		if have := set.Resolve("shop", []Entry{{"path", c.sent}}, sources)[0].Value; have != c.want {
 			t.Errorf("%s in form %d: have %s, want %s", c.sent, c.form, have, c.want)

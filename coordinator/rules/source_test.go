@@ -35,7 +35,9 @@ func unnormalizedRules(t testing.TB) *Set {
 	return set
 }
 
-var testSources = []Source{{"path", normal.Path}, {"host", normal.Host}, {"ip", normal.Address}}
+var testSources = []Source{
+	{Key: "path", Form: normal.Path}, {Key: "host", Form: normal.Host}, {Key: "ip", Form: normal.Address},
+}
 
 func TestTheNormalFormOfARuleIsASecondTry(t *testing.T) {
 	set := unnormalizedRules(t)
@@ -51,7 +53,7 @@ func TestTheNormalFormOfARuleIsASecondTry(t *testing.T) {
 		{"a later pattern", "path=/last/edit", "path=/last/edit/", "path=/last/edit"},
 		{"capitals and a port", "host=www.books.test", "host=WWW.Books.test:8443", ""},
 		{"a pattern with capitals", "host=a.books.test", "host=a.Books.test", ""},
-		{"an address of the client's network", "ip=2001:db8:0:5::/64", "ip=2001:DB8:0:5::9", "ip=2001:db8:0:5::/64"},
+		{"a network without its address", "ip=2001:db8:0:5::/64", "ip=2001:db8:0:5::/64", "ip=2001:db8:0:5::/64"},
 		{"the next network", "ip=2001:db8:0:4::/64", "ip=2001:db8:0:4::/64", "ip=2001:db8:0:4::/64"},
 		{"a network as a value has one bucket", "ip=172.17.3.4", "ip=172.16.0.0/12", "ip=172.17.3.4"},
 		{"an address in it", "ip=172.20.0.1", "ip=172.20.0.1", "ip=172.20.0.1"},
@@ -158,17 +160,31 @@ func TestRangesAndSpellingsOfUnitsNeedANewerCluster(t *testing.T) {
 	}
 }
 
-func TestTwoRulesForOneIPv6ClientAreDoubted(t *testing.T) {
-	set, err := Parse(documentWithLimits("key: ip, value: '2001:db8::2'", "key: ip, value: '2001:db8::1'",
-		"key: ip, value: '2001:db8:1::1'"))
+func TestARuleCoversOnlyTheAddressesThatItNames(t *testing.T) {
+	set, err := Parse(documentWithLimits("key: ip", "key: ip, value: '2001:db8::2'", "key: ip, value: '2001:DB8::1'",
+		"key: ip, range: '2001:db8::100/120'", "key: ip, value: '2001:db8:1::/64'", "key: ip, value: '2001:db8:1::1'"))
 	if err != nil {
 		t.Fatal(err)
 	}
-	if d := LintDoubts(set); len(d) != 1 || !strings.Contains(d[0].Message, "one client to `client:ip`, 2001:db8::/64") {
-		t.Errorf("have %v", d)
+	if doubts := LintDoubts(set); len(doubts) > 0 {
+		t.Errorf("have %v", doubts)
 	}
-	if have := set.Resolve("d", []Entry{{"ip", "2001:db8::/64"}}, testSources); !slices.Equal(have, []Entry{{"ip", "2001:db8::1"}}) {
-		t.Errorf("the lower address: have %v", have)
+	for address, want := range map[string]string{
+		"2001:db8::1":   "2001:DB8::1",
+		"2001:db8::2":   "2001:db8::2",
+		"2001:db8::3":   "2001:db8::/64",
+		"2001:db8::1ff": "2001:db8::/64@2001:db8::100/120",
+		"2001:db8:1::1": "2001:db8:1::1",
+		"2001:db8:1::2": "2001:db8:1::/64",
+	} {
+		source, value := SourceOf("ip", normal.Address, address, normal.IPv6Bits)
+		if have := set.Resolve("d", []Entry{{"ip", value}}, []Source{source})[0].Value; have != want {
+			t.Errorf("%s: have %s, want %s", address, have, want)
+		}
+		readings := set.Readings("d", []Entry{{"ip", address}})
+		if !slices.ContainsFunc(readings, func(r []Entry) bool { return r[0].Value == want }) {
+			t.Errorf("%s: the readings %v lack %s", address, readings, want)
+		}
 	}
 }
 
@@ -225,7 +241,7 @@ func TestADirectoryPatternMatchesItsDirectory(t *testing.T) {
 			"/search": c.withoutSlash, "/search?q=/": c.withoutSlash,
 		} {
 			sent := []Entry{{"path", normal.Path.Of(target, 0)}}
-			entries := set.Resolve("d", sent, []Source{{"path", normal.Path.For(target)}})
+			entries := set.Resolve("d", sent, []Source{{Key: "path", Form: normal.Path.For(target)}})
 			have := ""
 			if rule := set.Match("d", entries); rule != nil {
 				k := rule.Key("d", entries, 0)
@@ -258,7 +274,7 @@ func TestAPathWithoutASlashKeepsARuleOfAnyOrderOrDepth(t *testing.T) {
 		{normal.Directory, "user", "shop/path=/search/*|user"},
 	} {
 		entries := []Entry{{c.other, "a"}, {"path", "/search"}}
-		sources := []Source{{"path", c.form}}
+		sources := []Source{{Key: "path", Form: c.form}}
 		set.ArrangeFrom("shop", entries, sources)
 		if have := set.Match("shop", set.Resolve("shop", entries, sources)); have == nil || have.ID != c.want {
 			t.Errorf("form %d with %s: have %+v, want %s", c.form, c.other, have, c.want)

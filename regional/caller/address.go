@@ -160,6 +160,38 @@ func (a *Addresses) behind(at netip.Addr, forwarded []string) (netip.Addr, error
 // address.
 func (a *Addresses) Value(addr netip.Addr) string { return normal.OfAddress(addr, a.v4, a.v6) }
 
+// Whole returns the address itself if Value is its network, and otherwise "". Rules and blocks match by it.
+func (a *Addresses) Whole(addr netip.Addr) string {
+	if addr.Is4() && a.v4 == addr.BitLen() {
+		return ""
+	}
+	whole := normal.OfAddress(addr, 32, 128)
+	if whole == a.Value(addr) {
+		return ""
+	}
+	return whole
+}
+
+// AddressKey returns the key for the address that client finds in a call. It is missing after ErrNoAddress. It is for
+// quorate's own use.
+func AddressKey[T any](name string, from *Addresses, missing Missing, client func(T) (netip.Addr, error)) Key[T] {
+	value := func(call T) (string, error) {
+		addr, err := client(call)
+		switch {
+		case errors.Is(err, ErrNoAddress):
+			return "", nil
+		case err != nil:
+			return "", err
+		}
+		return from.Value(addr), nil
+	}
+	address := func(call T) string {
+		addr, _ := client(call) // value has had the same result
+		return from.Whole(addr)
+	}
+	return Key[T]{Name: name, Missing: missing, Form: normal.Address, Value: value, Address: address}
+}
+
 func (a *Addresses) trusts(addr netip.Addr) bool {
 	for _, p := range a.trusted {
 		if p.Contains(addr) {

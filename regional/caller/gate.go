@@ -198,7 +198,7 @@ func (g *Gate[T]) descriptor(call T, keys []Key[T]) (enforce.Descriptor, error) 
 			d.Secrets = append(d.Secrets, k.Name)
 		}
 		if form := k.form(call); form != 0 {
-			d.Sources = append(d.Sources, rules.Source{Key: k.Name, Form: form})
+			d.Sources = append(d.Sources, rules.Source{Key: k.Name, Form: form, Address: k.address(call, value)})
 		}
 		if k.Missing == Else {
 			break

@@ -45,6 +45,16 @@ type Key[T any] struct {
 	Form normal.Form
 	// FormOf, if set, returns the form for one call in place of Form. A path needs it: see normal.Directory.
 	FormOf func(call T) normal.Form
+	// Address, if set, returns the client's IP address when Value is its network: see Addresses.Whole.
+	Address func(call T) string
+}
+
+// address returns rules.Source.Address for the key's value in a call.
+func (k *Key[T]) address(call T, value string) string {
+	if k.Address == nil || !strings.Contains(value, "/") {
+		return ""
+	}
+	return k.Address(call)
 }
 
 func (k *Key[T]) form(call T) normal.Form {

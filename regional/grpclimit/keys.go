@@ -2,15 +2,14 @@ package grpclimit
 
 import (
 	"context"
-	"errors"
 	"fmt"
+	"net/netip"
 	"strings"
 
 	"google.golang.org/grpc/metadata"
 	"google.golang.org/grpc/peer"
 
 	"github.com/quorate/quorate/coordinator/rules"
-	"github.com/quorate/quorate/coordinator/rules/normal"
 	"github.com/quorate/quorate/regional/caller"
 )
 
@@ -52,20 +51,13 @@ func Bearer(name string, missing caller.Missing) Key {
 // client of a Unix socket without an address. If a trusted proxy sends an invalid address, the call
 // is refused.
 func ClientIP(name string, from *caller.Addresses, missing caller.Missing) Key {
-	return Key{Name: name, Missing: missing, Form: normal.Address, Value: func(c Call) (string, error) {
+	return caller.AddressKey(name, from, missing, func(c Call) (netip.Addr, error) {
 		at := ""
 		if p, ok := peer.FromContext(c.Context); ok && p.Addr != nil {
 			at = p.Addr.String()
 		}
-		addr, err := from.Client(at, metadata.ValueFromIncomingContext(c.Context, from.Header()))
-		switch {
-		case errors.Is(err, caller.ErrNoAddress):
-			return "", nil
-		case err != nil:
-			return "", err
-		}
-		return from.Value(addr), nil
-	}}
+		return from.Client(at, metadata.ValueFromIncomingContext(c.Context, from.Header()))
+	})
 }
 
 // Method is the full name of the method, /package.Service/Method.

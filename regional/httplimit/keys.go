@@ -1,9 +1,9 @@
 package httplimit
 
 import (
-	"errors"
 	"fmt"
 	"net/http"
+	"net/netip"
 
 	"github.com/quorate/quorate/coordinator/rules"
 	"github.com/quorate/quorate/coordinator/rules/normal"
@@ -42,16 +42,9 @@ func Bearer(name string, missing caller.Missing) Key {
 // client of a Unix socket without an address. If a trusted proxy sends an invalid address, the
 // request is refused.
 func ClientIP(name string, from *caller.Addresses, missing caller.Missing) Key {
-	return Key{Name: name, Missing: missing, Form: normal.Address, Value: func(r *http.Request) (string, error) {
-		addr, err := from.Client(r.RemoteAddr, r.Header.Values(from.Header()))
-		switch {
-		case errors.Is(err, caller.ErrNoAddress):
-			return "", nil
-		case err != nil:
-			return "", err
-		}
-		return from.Value(addr), nil
-	}}
+	return caller.AddressKey(name, from, missing, func(r *http.Request) (netip.Addr, error) {
+		return from.Client(r.RemoteAddr, r.Header.Values(from.Header()))
+	})
 }
 
 // Method is the request's method.

@@ -78,18 +78,19 @@ func blockStatus(
 func (e *Enforcer) eachBlock(
 	blocks *rules.Blocks, set *rules.Set, req *enforce.Request, d *enforce.Descriptor, found func(quota.Block) bool,
 ) {
+	hasAliases := d.Digests == nil && set.HasAliases(d.Entries)
+	if req.AnyOrder && (hasAliases || rules.HasAddress(d.Sources)) {
+		set.ArrangeFrom(req.Domain, d.Entries, d.Sources)
+	}
+	entries := set.WithNamedAddresses(req.Domain, d.Entries, d.Sources)
 	more := true
-	blocks.EachUnder(set, req.Domain, d.Entries, func(b quota.Block) bool {
+	blocks.EachFrom(set, req.Domain, entries, d.Sources, func(b quota.Block) bool {
 		more = found(b)
 		return more
 	})
-	if !more || d.Digests != nil || !set.HasAliases(d.Entries) {
-		return
+	if more && hasAliases {
+		blocks.EachOfAliases(set, req.Domain, entries, d.Sources, e.cfg.IPv6Bits, found)
 	}
-	if req.AnyOrder {
-		set.ArrangeFrom(req.Domain, d.Entries, d.Sources)
-	}
-	blocks.EachOfAliases(set, req.Domain, d.Entries, d.Sources, e.cfg.IPv6Bits, found)
 }
 
 // isBlockedByOperator reports whether a block other than a ban denies a request.

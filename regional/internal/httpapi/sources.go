@@ -142,8 +142,7 @@ func (s *sources) value(key, raw string) (string, error) {
 	}
 	switch raw {
 	case "client:ip":
-		s.used = append(s.used, rules.Source{Key: key, Form: normal.Address})
-		return s.client()
+		return s.client(key)
 	case "request:method":
 		return s.forwarded("X-Forwarded-Method")
 	case "request:bearer":
@@ -201,7 +200,7 @@ func (s *sources) path(key string) (string, error) {
 
 // client returns the address of the client. The caller is a gateway, so its own address does not
 // count.
-func (s *sources) client() (string, error) {
+func (s *sources) client(key string) (string, error) {
 	addr, err := s.clients.Behind(s.header.Values(s.clients.Header()))
 	if errors.Is(err, caller.ErrNoAddress) {
 		return "", fmt.Errorf("client:ip: %w", missing(s.clients.Header()))
@@ -209,6 +208,7 @@ func (s *sources) client() (string, error) {
 	if err != nil {
 		return "", fmt.Errorf("client:ip: %w", err)
 	}
+	s.used = append(s.used, rules.Source{Key: key, Form: normal.Address, Address: s.clients.Whole(addr)})
 	return s.clients.Value(addr), nil
 }
 

@@ -38,6 +38,7 @@ func (x *explanation) addAliases(run *rules.DryRun, typed []rules.Entry) {
 		_, run.Aliases, _ = rules.BlockedBy(b.Key) // validated when it was stored
 		return false
 	})
+	run.AddAddresses(typed)
 }
 
 // matchedRules returns the rules that the readings of the descriptor match.

@@ -117,7 +117,8 @@ func readingNotes(set *rules.Set, domain string, typed []rules.Entry, readings [
 		network, ok := normal.ParseNetwork(e.Value)
 		return ok && network.IsSingleIP() && strings.Contains(normal.OfAddress(network.Addr(), 32, normal.IPv6Bits), "/")
 	}
-	if slices.ContainsFunc(typed, isGroupedAddress) {
+	isNetwork := func(e rules.Entry) bool { return strings.Contains(e.Value, fmt.Sprint("/", normal.IPv6Bits)) }
+	if slices.ContainsFunc(typed, isGroupedAddress) && slices.ContainsFunc(last, isNetwork) {
 		notes = append(notes, fmt.Sprintf("if the agents use an ipv6_prefix_length other than %d, "+
 			"specify the network with that length instead of the address", normal.IPv6Bits))
 	}
