@@ -12,13 +12,18 @@ import (
 
 // HasAliases reports whether a request's entries may be counted under another spelling. It allocates nothing.
 func (s *Set) HasAliases(entries []Entry) bool {
-	return s != nil && (s.mayRecase(entries) || slices.ContainsFunc(entries, isIPv6Client))
+	return s != nil && (s.mayRecaseOrFold(entries) || slices.ContainsFunc(entries, isIPv6Client))
+}
+
+func (s *Set) mayRecaseOrFold(entries []Entry) bool {
+	return s.mayRecase(entries) || slices.ContainsFunc(entries, hasPathWithCapitals)
 }
 
 // Offender returns the entries for BanKey, given a request's arranged entries.
 func (s *Set) Offender(domain string, entries []Entry, sources []Source, ipv6Bits int) []Entry {
 	entries = s.WithNamedAddresses(domain, entries, sources)
-	return s.clientEntries(domain, s.recased(domain, entries, sources), sources, ipv6Bits)
+	_, folded := s.recased(domain, entries, sources)
+	return s.clientEntries(domain, folded, sources, ipv6Bits)
 }
 
 // HasAddress reports whether a source has made a network of its client's address.
@@ -53,13 +58,20 @@ func (n *node) groupsAddresses() bool {
 	return n.ranged && !network.IsSingleIP()
 }
 
-// recased returns arranged entries with their paths in the case of the rule, and all else unresolved.
-func (s *Set) recased(domain string, entries []Entry, sources []Source) []Entry {
-	if s == nil || !s.mayRecase(entries) {
-		return entries
+// recased returns arranged entries with their paths in the case of the rule, and in the case in which its rate limits
+// count them. All else stays unresolved.
+func (s *Set) recased(domain string, entries []Entry, sources []Source) (recased, folded []Entry) {
+	if s == nil || !s.mayRecaseOrFold(entries) {
+		return entries, entries
 	}
+	resolved := s.Resolve(domain, entries, sources)
+	return inCaseOf(entries, resolved), inCaseOf(entries, s.Match(domain, resolved).FoldedPaths(resolved))
+}
+
+// inCaseOf returns a copy of entries whose paths have the case of the same paths in model.
+func inCaseOf(entries, model []Entry) []Entry {
 	recased := slices.Clone(entries)
-	for i, e := range s.Resolve(domain, entries, sources) {
+	for i, e := range model {
 		sent := entries[i].Value
 		counted := e.Value[:min(len(e.Value), len(sent))] // the rule may add a trailing slash
 		if isPath(sent) && caseless.Path(counted) == caseless.Path(sent) {
@@ -75,15 +87,19 @@ func (b *Blocks) EachOfAliases(
 	s *Set, domain string, entries []Entry, sources []Source, ipv6Bits int, found func(quota.Block) bool,
 ) {
 	more := true
-	recased := s.recased(domain, entries, sources)
-	if !slices.Equal(recased, entries) {
-		b.EachFrom(s, domain, recased, sources, func(block quota.Block) bool {
-			more = found(block)
-			return more
-		})
-	}
-	client := s.clientEntries(domain, recased, sources, ipv6Bits)
-	if more && !slices.Equal(client, recased) {
-		b.EachUnder(s, domain, client, func(block quota.Block) bool { return !IsBan(block.Key) || found(block) })
+	recased, folded := s.recased(domain, entries, sources)
+	for i, spelling := range slices.CompactFunc([][]Entry{entries, recased, folded}, slices.Equal) {
+		if more && i > 0 {
+			b.EachFrom(s, domain, spelling, sources, func(block quota.Block) bool {
+				more = found(block)
+				return more
+			})
+		}
+		if client := s.clientEntries(domain, spelling, sources, ipv6Bits); more && !slices.Equal(client, spelling) {
+			b.EachUnder(s, domain, client, func(block quota.Block) bool {
+				more = !IsBan(block.Key) || found(block)
+				return more
+			})
+		}
 	}
 }

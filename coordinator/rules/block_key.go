@@ -90,7 +90,11 @@ func UnblockKeys(domain string, entries []Entry) (keys []quota.Key, err error) {
 			}
 		}
 	}
-	return append(keys, candidateBanKeys(domain, entries)...), nil
+	keys = append(keys, candidateBanKeys(domain, entries)...)
+	if slices.ContainsFunc(entries, hasPathWithCapitals) { // a ban has the spelling of its counter
+		keys = append(keys, candidateBanKeys(domain, withLowerCasePaths(entries))...)
+	}
+	return keys, nil
 }
 
 // partlyBlocked marks the /64 of a blocked IPv6 address before it is hashed. That digest denies only requests which

@@ -166,6 +166,11 @@ func (s *Set) ResolveDryRun(run *DryRun) []Entry {
 // EachOfDryRun is EachUnder for a dry run.
 func (b *Blocks) EachOfDryRun(s *Set, run *DryRun, found func(quota.Block) bool) {
 	search := blockSearch{entries: append(run.Shown(), run.Aliases...), hasDigests: true}
+	for i, folded := range s.MatchDryRun(run).Rule.FoldedPaths(run.Entries) {
+		if folded != run.Entries[i] && run.Digests[i] == "" {
+			search.entries = append(search.entries, folded)
+		}
+	}
 	for _, alias := range run.Aliases {
 		if _, ok := normal.ParseAddress(alias.Value); ok {
 			search.sources = append(search.sources, Source{Key: alias.Key, Address: alias.Value})

@@ -23,6 +23,8 @@ type Set struct {
 	// single has the rules for single keys that have limits of their own, by the rule of the document and by
 	// EntriesOf. It is nil if there are none.
 	single map[*Rule]map[string]*Rule
+	// spellings has the descriptors with a path among those, by their folded key. It is nil if there are none.
+	spellings map[string][]storedSpelling
 	// expiries has the temporary rate limits among those that agents end. It is nil if there are none.
 	expiries *expiries
 	// strict has the result of Refusal for each domain with `strict: true`.

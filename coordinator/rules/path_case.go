@@ -11,7 +11,8 @@ import (
 
 // Express and ASP.NET route /Login to the handler of /login, so a limit on that path must count both. A value that
 // begins with a slash and matches nothing as written is matched again without regard to case. It is then rewritten to
-// the rule's spelling, like the values in source.go. What a wildcard matches keeps its case:
+// the rule's spelling, like the values in source.go. What a wildcard matches keeps its case here, and only rate
+// limits fold it (path_counter.go):
 //
 //	request      rules                      counted as
 //	/Login       /login                     /login

@@ -31,6 +31,7 @@ func (s *Set) With(limits []quota.KeyLimit) *Set {
 	}
 	next := *s
 	next.single = nil
+	next.spellings = nil
 	next.expiries = nil
 	for _, kl := range limits {
 		rule, i, err := next.limitFor(kl)
@@ -56,6 +57,7 @@ func (s *Set) With(limits []quota.KeyLimit) *Set {
 		} else {
 			*l = l.allowingFrom(cmp.Or(kl.Basis, l.RequestsPerUnit), uint32(kl.Requests))
 			l.temporary = true
+			next.noteSpelling(kl, rule, l)
 			next.noteExpiry(kl, own, i)
 		}
 	}

@@ -9,6 +9,7 @@ import (
 	"github.com/quorate/quorate/coordinator/core/strikes"
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/coordinator/rules"
+	"github.com/quorate/quorate/coordinator/rules/normal"
 	"github.com/quorate/quorate/regional/enforce"
 )
 
@@ -133,18 +134,22 @@ func (b *bans) begin(p pendingBan) {
 func (b *bans) deny(r *played) (d enforce.Decision, isBanned bool) {
 	b.advance(r.at)
 	var denying map[*rules.Rule]*BannedKey
-	for _, descriptor := range r.Descriptors {
-		b.index.EachUnder(b.set, r.Domain, descriptor.Entries, func(block quota.Block) bool {
-			if block.Over(r.at) {
-				return true
-			}
-			if denying == nil {
-				denying = map[*rules.Rule]*BannedKey{}
-			}
-			ban := b.active[block.Key]
-			denying[ban.rule] = ban.client
+	note := func(block quota.Block) bool {
+		if block.Over(r.at) {
 			return true
-		})
+		}
+		if denying == nil {
+			denying = map[*rules.Rule]*BannedKey{}
+		}
+		ban := b.active[block.Key]
+		denying[ban.rule] = ban.client
+		return true
+	}
+	for _, descriptor := range r.Descriptors {
+		b.index.EachUnder(b.set, r.Domain, descriptor.Entries, note)
+		if b.set.HasAliases(descriptor.Entries) {
+			b.index.EachOfAliases(b.set, r.Domain, descriptor.Entries, nil, normal.IPv6Bits, note)
+		}
 	}
 	if denying == nil {
 		return d, false

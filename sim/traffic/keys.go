@@ -14,7 +14,7 @@ import (
 // appendIdentity appends whose requests a rule counts: the key of its buckets, without the limit.
 func appendIdentity(dst []byte, r *rules.Rule, domain string, entries []rules.Entry) []byte {
 	noLimit := len(r.Limits)
-	return r.AppendKey(dst, domain, entries, noLimit, rules.Window{})
+	return r.AppendKey(dst, domain, r.FoldedPaths(entries), noLimit, rules.Window{})
 }
 
 // hit is a key with denied requests.

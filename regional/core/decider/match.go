@@ -198,7 +198,7 @@ func (m *matcher) add(d *planned, index int) {
 // claimOf groups m.questions[first:] into a new claim for a descriptor. If an earlier descriptor has the same rule and
 // key, it drops these questions, and adds the cost to that claim instead.
 func (m *matcher) claimOf(d *planned, key claimKey, first int, cost quota.Tokens) (index int, isNew bool) {
-	if at := m.same(d.rule, key); at >= 0 {
+	if at := m.same(d.rule, key); at >= 0 && m.hasKeysOf(&m.claims[at], m.questions[first:]) {
 		m.questions = m.questions[:first]
 		m.claims[at].cost = max(-quota.MaxTokens, min(m.claims[at].cost+cost, quota.MaxTokens))
 		return at, false
@@ -212,8 +212,15 @@ func (m *matcher) claimOf(d *planned, key claimKey, first int, cost quota.Tokens
 
 // addQuestion adds the question for limit i of a descriptor's rule, or for its override, and returns its key.
 func (m *matcher) addQuestion(d *planned, l *rules.Limit, i int) quota.Key {
-	if l.Override && m.isBudget(l) {
+	keyRule, entries := d.keyRule, d.entries
+	switch {
+	case !l.Override:
+		keyRule, entries = m.set.ForLimit(m.snap.Cluster, keyRule, entries, i)
+		l = &keyRule.Limits[i]
+	case m.isBudget(l):
 		l, d.key = d.rule.AsBudget(l, d.key)
+	default:
+		d.key = d.rule.ForOverride(m.snap.Cluster, l, d.key)
 	}
 	m.questions = append(m.questions, question{limit: l, budget: m.isBudget(l)})
 	q := &m.questions[len(m.questions)-1]
@@ -224,9 +231,9 @@ func (m *matcher) addQuestion(d *planned, l *rules.Limit, i int) quota.Key {
 	case l.Override:
 		m.name = append(m.name[:0], d.key...)
 	case q.budget:
-		m.name = d.keyRule.AppendBudgetKey(m.name[:0], m.req.Domain, d.entries, i)
+		m.name = keyRule.AppendBudgetKey(m.name[:0], m.req.Domain, entries, i)
 	default:
-		m.name = d.keyRule.AppendKey(m.name[:0], m.req.Domain, d.entries, i, q.window)
+		m.name = keyRule.AppendKey(m.name[:0], m.req.Domain, entries, i, q.window)
 	}
 	if q.budget {
 		q.ask.Key = quota.Key(m.name)
@@ -267,6 +274,12 @@ func (m *matcher) same(rule *rules.Rule, key claimKey) int {
 	}
 	m.byKey[key] = len(m.claims)
 	return -1
+}
+
+// hasKeysOf reports whether a claim has the keys of some questions. Two spellings of a path share only rate limits.
+func (p *plan) hasKeysOf(c *claim, questions []question) bool {
+	isSame := func(a, b question) bool { return a.ask.Key == b.ask.Key }
+	return slices.EqualFunc(p.questions[c.first:c.first+c.n], questions, isSame)
 }
 
 func (p *plan) keyOf(c *claim) claimKey { return claimKey{p.questions[c.first].ask.Key, c.group} }

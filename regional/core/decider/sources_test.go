@@ -29,3 +29,20 @@ descriptors:
 		t.Errorf("a settlement must find the same rule: have %+v, %v", settlement, err)
 	}
 }
+
+func TestSpellingsOfAPathShareARateLimit(t *testing.T) {
+	w := newWorld(t, `
+domain: api
+enforcement: per_region
+descriptors:
+  - {key: path, value: /auth/*, rate_limit: {unit: hour, requests_per_unit: 3}}
+`)
+	w.want("two in one request", false, w.decide(1, d("path=/auth/Token"), d("path=/auth/token")))
+	w.want("the third", false, w.decide(1, d("path=/auth/TOKEN")))
+	w.want("the fourth", true, w.decide(1, d("path=/auth/toKen")))
+	for i, path := range []string{"path=/auth/Code", "path=/auth/CODE"} {
+		overridden := d(path)
+		overridden.Override, _ = rules.ParseOverride("1/hour")
+		w.want("an override of "+path, i > 0, w.decide(1, overridden))
+	}
+}

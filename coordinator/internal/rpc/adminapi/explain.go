@@ -220,6 +220,7 @@ func (x *explanation) addRequest(v rpc.View, domain string, entries []rules.Entr
 		resp.Considered = append(resp.Considered, line)
 	}
 	addLimit := func(i int) {
+		rule, entries := set.ForLimit(v.Ledger.Version(), rule, entries, i)
 		if l := &rule.Limits[i]; counted(l) {
 			x.addBudget(billing.BudgetOfRule(rule, domain, entries, i), l)
 		} else {
@@ -231,7 +232,7 @@ func (x *explanation) addRequest(v rpc.View, domain string, entries []rules.Entr
 		own, key = whose.AsBudget(own, key)
 		x.addBudget(billing.Budget{Key: key, Rule: whose, Limit: own}, own)
 	case own != nil:
-		x.addRate(v, whose, own, key)
+		x.addRate(v, whose, own, whose.ForOverride(v.Ledger.Version(), own, key))
 	case rule == nil:
 	case rule.Unlimited:
 		resp.Limits = append(resp.Limits, &quoratev1.ExplainedLimit{Rule: rule.ID, Unlimited: true})

@@ -39,6 +39,7 @@ func (a adminService) setLimit(ctx context.Context, key *quoratev1.KeyName, req 
 		if err != nil {
 			return op, err
 		}
+		k = k.forLimit(i)
 		own := quota.KeyLimit{Key: k.rule.SingleKey(k.domain, k.entries, i), Per: k.rule.Limits[i].Rate.Per}
 		_, ofRule, err := k.config.Rules().Replaced(own) // k.rule may have an earlier temporary limit
 		if err != nil {
@@ -102,7 +103,7 @@ func (a adminService) resetRates(ctx context.Context, req *quoratev1.ResetLimitR
 			if butBudgets && k.rule.Limits[i].IsBudget() {
 				continue
 			}
-			key, err := k.countedNow(i)
+			key, err := k.forLimit(i).countedNow(i)
 			if err != nil {
 				return op, err
 			}
@@ -123,17 +124,15 @@ func (a adminService) RemoveLimit(ctx context.Context, req *quoratev1.RemoveLimi
 func (a adminService) removeLimit(ctx context.Context, req *quoratev1.RemoveLimitRequest) (*quoratev1.LimitChange, error) {
 	return a.changeLimits(ctx, req.GetKey(), "end the temporary limit", req.GetReason(), func(c ledger.Config) (shown string, op ledger.SetLimits, err error) {
 		var limits, resets []ledger.KeyLimit
-		counted := "" // the rules of today may not count the key
-		if k, err := findKey(c, req.GetKey()); err == nil && slices.ContainsFunc(c.Limits, func(l ledger.KeyLimit) bool { return rules.EntriesOf(l.Key) == k.name() }) {
-			counted = k.name()
-		}
+		k, err := findKey(c, req.GetKey())
+		isCounted := err == nil && slices.ContainsFunc(c.Limits, k.has) // the rules of today may not count the key
 		for _, l := range c.Limits {
-			if l.IsOwnRate() {
-				continue
-			}
 			d, err := rules.DecodeKey(l.Key)
-			name, one := req.GetKey().GetLimitName(), rules.EntriesOf(l.Key) == counted
-			if err != nil || !one && (counted != "" || !d.Names(req.GetKey().GetDomain(), entriesOf(req.GetKey()))) || name != "" && name != d.Limit {
+			name := req.GetKey().GetLimitName()
+			switch {
+			case l.IsOwnRate(), err != nil, name != "" && name != d.Limit:
+				continue
+			case isCounted && !k.has(l), !isCounted && !d.Names(req.GetKey().GetDomain(), entriesOf(req.GetKey())):
 				continue
 			}
 			shown = rules.EntriesOf(l.Key)
@@ -176,6 +175,29 @@ func findKey(c ledger.Config, key *quoratev1.KeyName) (foundKey, error) {
 
 // name returns the key without limit and window.
 func (k foundKey) name() string { return rules.EntriesOf(k.rule.Key(k.domain, k.entries, 0)) }
+
+// forLimit returns k in the spelling that the limit with an index counts.
+func (k foundKey) forLimit(i int) foundKey {
+	k.rule, k.entries = k.config.Rules().ForLimit(k.config.Cluster(), k.rule, k.entries, i)
+	return k
+}
+
+// has reports whether a stored limit is for this key, as it was typed or as that limit counts it.
+func (k foundKey) has(l ledger.KeyLimit) bool {
+	entries := rules.EntriesOf(l.Key)
+	if entries == k.name() {
+		return true
+	}
+	for i := range k.rule.Limits {
+		if entries == k.forLimit(i).name() {
+			d, err := rules.DecodeKey(l.Key)
+			if err == nil && d.Limit == k.rule.Limits[i].Name {
+				return true
+			}
+		}
+	}
+	return false
+}
 
 // limit returns the index of the limit with a name. It need not be named if there is only one.
 func (k foundKey) limit(name string) (int, error) {
