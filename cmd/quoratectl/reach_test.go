@@ -42,7 +42,7 @@ func (s shop) expectVerdict(key, value string, want int) {
 		return fmt.Sprint(resp.StatusCode)
 	})
 	_, out, _ := s.run("explain", "--domain", "shop", key+"="+value)
-	if strings.Contains(out, "denied") != (want == http.StatusTooManyRequests) {
+	if strings.HasPrefix(out, "Admitted") != (want == http.StatusOK) {
 		s.t.Errorf("%s=%s gets %d, but explain says\n%s", key, value, want, out)
 	}
 }

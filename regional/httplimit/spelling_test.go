@@ -38,7 +38,7 @@ func TestTheMiddlewareAndTheQueryHaveTheSameNormalForms(t *testing.T) {
 	q.Header = http.Header{"X-Forwarded-Uri": {"//a%20b/"}, "X-Forwarded-Host": {r.Host}, "X-Forwarded-For": {r.RemoteAddr}, "Authorization": {"BEARER k"}}
 	httpapi.Handler(httpapi.Config{Decide: decide, Clients: clients}).ServeHTTP(httptest.NewRecorder(), q)
 
-	const want = "[p=/a b h=books.test t=k] [{p 4} {h 2}][ip=192.0.2.3 p=/x/] [{ip 3}]"
+	const want = "[p=/a b h=books.test t=k] [{p 4 } {h 2 }][ip=192.0.2.3 p=/x/] [{ip 3 }]"
 	if len(have) != 2 || have[0] != want || have[1] != want {
 		t.Errorf("have %q, want twice %q", have, want)
 	}
@@ -54,13 +54,13 @@ func TestTheMiddlewareAndTheQueryHaveTheSameFallback(t *testing.T) {
 		{Value("all", "1")},
 	}
 	const query = "domain=api&p=request:path&user=header:X-User,else:anonymous=true,ip=client:ip&descriptor=all%3D1"
-	const anonymous = "[p=/a anonymous=true ip=192.0.2.1] [{p 1} {ip 3}][all=1] []"
+	const anonymous = "[p=/a anonymous=true ip=192.0.2.1] [{p 1 } {ip 3 }][all=1] []"
 	for _, c := range []struct {
 		reason, method string
 		header         http.Header
 		want           string
 	}{
-		{"logged in", "GET", http.Header{"X-User": {"ann"}}, "[p=/a user=ann] [{p 1}][all=1] []"},
+		{"logged in", "GET", http.Header{"X-User": {"ann"}}, "[p=/a user=ann] [{p 1 }][all=1] []"},
 		{"anonymous", "GET", http.Header{}, anonymous},
 		{"an empty header", "GET", http.Header{"X-User": {""}}, anonymous},
 		{"two headers", "GET", http.Header{"X-User": {"", "ann"}}, ""},

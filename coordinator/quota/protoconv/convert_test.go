@@ -51,7 +51,11 @@ var (
 		Config: &quota.Config{
 			Version: 9, Accounted: []uint64{7, 9}, Sources: []quota.Source{{Name: "a.yaml", Text: "domain: api"}},
 			Shares: quota.Shares{{Region: "eu", Weight: 0}, {Region: "us", Weight: quota.MaxWeight}},
-			Limits: []quota.KeyLimit{{Key: "api|user=1", Requests: 5, Per: 6}, {Key: "api|user=1", Reset: 7}},
+			Limits: []quota.KeyLimit{
+				{Key: "api|user=1", Requests: 5, Per: 6}, {Key: "api|user=1", Reset: 7},
+				{Key: "api|user=2", Expiry: quota.Expiry{At: 8, HasCustomRate: true}},
+				{Key: "api|user=3", Expiry: quota.Expiry{At: 8, HasCustomRate: true, CustomRequests: 9}},
+			},
 		},
 		Assignments: []quota.Assignment{{
 			Key: "api|user=1", Session: 3, Epoch: 5, Lease: capacity, Credit: 6, Release: true,
