@@ -25,7 +25,8 @@ func TestABlockCoversOnlyTheAddressesThatItNames(t *testing.T) {
 			blocks := newBlocks(t, set, []Entry{{key, c.block}, {"path", "/a/"}})
 			source, value := SourceOf(key, normal.Address, c.client, normal.IPv6Bits)
 			have := false
-			blocks.EachFrom(set, "shop", []Entry{{key, value}, {"path", "/a"}}, []Source{source}, func(quota.Block) bool {
+			request := []Entry{{key, value}, {"path", "/a"}}
+			blocks.EachFrom(set, "shop", request, []Source{source}, func(quota.Block) bool {
 				have = true
 				return false
 			})

@@ -95,8 +95,8 @@ func (d *defaulter) finishReading() (again bool) {
 }
 
 // defaultToWindow gives fixed windows to a limit of a day or more that names no algorithm. f is the limit's mapping,
-// block its `quota` field, and q the contents of that. If its length is no calendar period, Vet accepts it only as it is
-// in effect: see defaults_algorithm.go.
+// block its `quota` field, and q the contents of that. If its length is no calendar period, Vet accepts it only as it
+// is in effect: see defaults_algorithm.go.
 func (b *builder) defaultToWindow(rule *Rule, l *Limit, f, block field, q strictyaml.Fields) {
 	if !b.defaults.appliesTo(rule.Domain) || l.Rate.Per < quota.MicrosOf(day) || l.windowed() {
 		return

@@ -70,5 +70,6 @@ func (l *Limit) equals(other *Limit) bool {
 func (l *Limit) algorithmAdvice() string {
 	return fmt.Sprintf("the limit %s is not for a calendar period, so its `quota` must name an algorithm: "+
 		"`algorithm: token_bucket` refills steadily, like a cooldown; `algorithm: fixed_window, align: epoch` resets "+
-		"in blocks since 1970, and can admit twice the limit around a reset. `dialect: envoyproxy` chooses the window", l)
+		"in blocks since 1970, and can admit twice the limit around a reset. "+
+		"`dialect: envoyproxy` chooses the window", l)
 }

@@ -28,7 +28,8 @@ func TestOnlyACalendarPeriodHasADefaultAlgorithm(t *testing.T) {
 			}
 			storedWithDefaults(t, Input{}, oneLimit(limit+", quota: {"+choice+"}"))
 		}
-		for name, in := range map[string]Input{"envoyproxy": {Dialect: DialectEnvoyproxy}, "xDS": {AllowIneffective: true}} {
+		exempt := map[string]Input{"envoyproxy": {Dialect: DialectEnvoyproxy}, "xDS": {AllowIneffective: true}}
+		for name, in := range exempt {
 			if l := mustAccept(t, storedWithDefaults(t, in, oneLimit(limit))).Rules()[0].Limits[0]; !l.InFixedWindows() {
 				t.Errorf("%s in %s: have %v", length, name, l.Algorithm)
 			}
@@ -38,7 +39,8 @@ func TestOnlyACalendarPeriodHasADefaultAlgorithm(t *testing.T) {
 
 func TestALimitInEffectKeepsItsAlgorithmUntilItIsChanged(t *testing.T) {
 	document := func(weekly, perMinute, block string) []quota.Source {
-		return apiDocument("{key: user, rate_limits: [{name: fast, unit: minute, requests_per_unit: " + perMinute + "}, " +
+		return apiDocument("{key: user, rate_limits: [" +
+			"{name: fast, unit: minute, requests_per_unit: " + perMinute + "}, " +
 			"{name: slow, unit: day, unit_multiplier: 7, requests_per_unit: " + weekly + block + "}]}")
 	}
 	for block, want := range map[string]Algorithm{

@@ -63,7 +63,8 @@ func TestAStoredLimitAppliesToAllSpellingsOfItsPath(t *testing.T) {
 		entries := []Entry{{"path", path}}
 		rule := documents.Match(documents.Domains()[0], entries)
 		key := rule.SingleKey(rule.Domain, entries, index)
-		return quota.KeyLimit{Key: key, Requests: requests, Per: rule.Limits[index].Rate.Per, Expiry: quota.Expiry{At: end}}
+		per := rule.Limits[index].Rate.Per
+		return quota.KeyLimit{Key: key, Requests: requests, Per: per, Expiry: quota.Expiry{At: end}}
 	}
 	set := documents.With([]quota.KeyLimit{
 		limit("/auth/Ann", 0, 10, 0), limit("/auth/Bob", 0, 20, 0), limit("/auth/bob", 0, 30, 0),

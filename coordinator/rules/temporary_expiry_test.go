@@ -32,9 +32,10 @@ func TestWhatFollowsATemporaryLimit(t *testing.T) {
 		_, l := set.At(end * quota.Second).LimitOf("api|user=ann")
 		share := l.StandingShare("eu", quota.Shares{{Region: "eu", Weight: 1}, {Region: "us", Weight: 1}}).Burst
 		if int64(l.RequestsPerUnit) != c.want || share != quota.Whole(uint64(c.share)) || !l.IsReset() {
-			t.Errorf("%s: have %v with a share of %v, want %d with %d, and the reset", c.reason, l, share, c.want, c.share)
+			t.Errorf("%s: have %v and the share %v, want %d, %d and the reset", c.reason, l, share, c.want, c.share)
 		}
-		if _, l := set.At(end*quota.Second - 1).LimitOf("api|user=ann"); int64(l.RequestsPerUnit) != c.temporary.Requests {
+		_, l = set.At(end*quota.Second - 1).LimitOf("api|user=ann")
+		if int64(l.RequestsPerUnit) != c.temporary.Requests {
 			t.Errorf("%s: have %v after the clock has gone back", c.reason, l)
 		}
 	}

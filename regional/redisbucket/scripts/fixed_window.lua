@@ -7,8 +7,8 @@
 --   withheld   what the mode 'shareonly' hides of the level, or nil. It stays in the record
 --
 -- Amounts are micro-tokens, and times microseconds. Names from prepended files: prelude.lua (call, int), region.lua
--- (session, live, inc, HEAD), refill.lua (lifetime), record.lua (write, HELD, RELEASED) and bucket.lua (useShare, useLease,
--- ALLOWED, DENIED).
+-- (session, live, inc, HEAD), refill.lua (lifetime), record.lua (write, HELD, RELEASED) and bucket.lua (useShare,
+-- useLease, ALLOWED, DENIED).
 local function fixedWindow()
   -- Whether a stored lease, held or released, is still valid. It outlasts its session, but not a new generation (life)
   -- of the coordinators, which the high digits of a session id name. Between two sessions, the minimum id names it.
