@@ -1,8 +1,6 @@
 package verdict
 
 import (
-	"cmp"
-
 	"github.com/quorate/quorate/coordinator/quota"
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
@@ -44,8 +42,7 @@ func isLeftKnown(l *quoratev1.ExplainedLimit) bool { return l != nil && l.LeftMi
 
 // isUsedUp reports whether a limit is known to have too little left for one hit.
 func isUsedUp(l *quoratev1.ExplainedLimit) bool {
-	hit := cmp.Or(l.GetHitMicrotokens(), int64(quota.Token))
-	return isLeftKnown(l) && leftOf(l) == 0 && l.GetLeftMicrotokens() < hit
+	return isLeftKnown(l) && leftOf(l) == 0 && l.GetLeftMicrotokens() < hitOf(l)
 }
 
 func wholeTokens(microtokens int64) int64 { return max(0, microtokens/int64(quota.Token)) }

@@ -11,6 +11,8 @@ import (
 const (
 	reasonExhausted     = "global_exhausted"
 	reasonHeld          = "quota_held"
+	reasonLeaseEmpty    = "lease_empty"
+	reasonUnlimited     = "unlimited"
 	reasonZeroLimit     = "zero_limit"
 	reasonBlocked       = "blocked"
 	reasonUnmatched     = "unmatched"
@@ -50,8 +52,8 @@ var reasons = map[string]reason{
 		now: "a request costs more than the whole limit", then: "the request cost more than the whole limit",
 		advice: "send fewer hits in one request, or raise the limit", dependsOnRequest: true,
 	},
-	"lease_empty": {
-		now: "the region has used its share", then: "the region had used its share, and the caller could not wait for more",
+	reasonLeaseEmpty: {
+		now: "the region has used its share", then: "the region had used its share, and got no more in time",
 		advice: "give the caller a longer timeout, or use `enforcement: local_first`", dependsOnRequest: true,
 	},
 	"delay_too_long": {
@@ -91,7 +93,7 @@ var reasons = map[string]reason{
 // admissions words the reasons for an admission that say more than the remaining tokens do.
 var admissions = map[string]string{
 	reasonNoRule:        "no rule matches",
-	"unlimited":         "the rule is unlimited",
+	reasonUnlimited:     "the rule is unlimited",
 	reasonShadow:        "it would be denied without shadow mode",
 	"cold_start":        "its share is empty, but on_cold_start admits it",
 	reasonStoreDegraded: "Redis is unavailable, so on_store_failure decides",
@@ -109,7 +111,7 @@ func reasonOf(name string) reason {
 func adviceFor(name string, l *quoratev1.ExplainedLimit, v *quoratev1.Verdict) string {
 	temporary := temporaryOf(l)
 	switch {
-	case v.GetNoWait():
+	case v.GetNoWait() && name == reasonLeaseEmpty:
 		return "raise the limit's `cold_start_wait` above 0, or use `enforcement: local_first`"
 	case (name == reasonHeld || name == reasonExhausted) && len(l.GetHoldsAwait()) > 0:
 		return adviceDoctor

@@ -33,8 +33,11 @@ func (x explanation) row(v *quoratev1.Verdict) Row {
 		row.Verdict = "unknown"
 		row.Details = "the rules need more keys"
 	case v.GetOutcome() == outcomeWouldAsk:
-		row.Verdict = prospect(l)
+		row.Verdict = x.prospect(l)
 		row.Details = "its share is empty, so it would ask for more"
+		if x.isOverLimit(l) {
+			row.Details = "its share is empty, and the other regions have nothing to spare"
+		}
 	default:
 		row.Verdict = "admitted"
 		row.Details = describeAdmission(l, v)
@@ -50,11 +53,11 @@ func (x explanation) row(v *quoratev1.Verdict) Row {
 const probablyAdmitted = "probably admitted"
 
 // prospect says what becomes of a request that has to wait for a larger share of a limit.
-func prospect(l *quoratev1.ExplainedLimit) string {
+func (x explanation) prospect(l *quoratev1.ExplainedLimit) string {
 	switch {
 	case !isLeftKnown(l):
 		return "undecided"
-	case isUsedUp(l):
+	case x.isOverLimit(l):
 		return "probably denied"
 	}
 	return probablyAdmitted
@@ -68,7 +71,9 @@ func describeAdmission(l *quoratev1.ExplainedLimit, v *quoratev1.Verdict) string
 	if isInOverage(l) {
 		return "in overage"
 	}
-	if text, isSpecial := admissions[v.GetReason()]; isSpecial {
+	// Agents also call a rule unlimited if its budgets never deny.
+	deniesNothing := v.GetReason() == reasonUnlimited && l.GetBudget() != nil
+	if text, isSpecial := admissions[v.GetReason()]; isSpecial && !deniesNothing {
 		return text
 	}
 	d := demandIn(l, v.GetRegion())

@@ -10,9 +10,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-	"time"
 
-	"github.com/quorate/quorate/coordinator/quota"
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
 
@@ -89,6 +87,9 @@ func (x explanation) answer() Answer {
 	if denying := x.denying(); len(denying) > 0 {
 		return x.denied(denying)
 	}
+	if all := x.probablyDenying(); len(all) > 0 {
+		return x.probablyDenied(all)
+	}
 	if all := x.GetDenials(); len(all) > 0 && (IsRecent(all[0]) || x.GetIncomplete()) {
 		return x.deniedBefore(all[0])
 	}
@@ -148,6 +149,9 @@ func (x explanation) denied(all []*quoratev1.Verdict) Answer {
 	case reason == reasonExhausted:
 		head += exhaustedUntil(l, all)
 		cause = describeLimit(l, v) + " is used up"
+	case reason == reasonLeaseEmpty && x.isOverLimit(l):
+		cause = describeOverLimit(l, v)
+		advice = adviceFor(reasonExhausted, l, v)
 	case reason == reasonZeroLimit:
 		head += until(temporaryOf(l).GetUntilS())
 		cause = describeLimit(l, v) + " admits nothing"
@@ -161,13 +165,16 @@ func (x explanation) denied(all []*quoratev1.Verdict) Answer {
 		head = "Denied" + x.where(all)
 		cause = "in " + v.GetRegion() + ", " + cause
 	}
+	if others := x.probablyDenying(); len(others) > 0 {
+		head += ", and probably in " + regionsOf(others)
+	}
 	return newAnswer(l, head, cause, advice)
 }
 
 // hasBalanceForAHit reports whether the leader's books have enough of a balance for one hit. A region can still
 // deny, until it has heard of a top-up, or has reported its last usage. Advice to top up could then credit twice.
 func hasBalanceForAHit(l *quoratev1.ExplainedLimit) bool {
-	hit := cmp.Or(l.GetHitMicrotokens(), int64(quota.Token))
+	hit := hitOf(l)
 	hasBalance := l.GetBudget().GetPrepaid() || l.GetBudget().GetBalanceMicrotokens() >= hit
 	return hasBalance && l.GetLeftMicrotokens() >= hit
 }
@@ -191,9 +198,6 @@ func exhaustedUntil(l *quoratev1.ExplainedLimit, all []*quoratev1.Verdict) strin
 // deniedBefore words a recorded denial that no dry run repeats. The limit may have refilled since, and a real request
 // can cost more than one hit, bring an override, or have further keys.
 func (x explanation) deniedBefore(d *quoratev1.Denial) Answer {
-	// stillDenied is the age up to which a denial is probably not the last one.
-	const stillDenied = 10 * time.Second
-
 	l := x.limitOf(&quoratev1.Verdict{
 		Region: d.GetRegion(), Rule: d.GetRule(), LimitName: d.GetLimitName(), Position: x.positionOf(d.GetRule()),
 	})
@@ -202,14 +206,15 @@ func (x explanation) deniedBefore(d *quoratev1.Denial) Answer {
 	case x.GetIncomplete():
 	case len(admitting) > 0:
 		head = "Admitted now" + x.where(admitting) + ", but denied "
-	case len(asking) > 0 && prospect(x.limitOf(asking[0])) == probablyAdmitted:
+	case len(asking) > 0 && x.prospect(x.limitOf(asking[0])) == probablyAdmitted:
 		head = "Probably admitted now" + x.where(asking) + ", but denied "
 	}
 	head += ago(d) + " in " + d.GetRegion()
 	if d.GetDescriptor_() != l.GetAccount().GetDescriptor_() {
 		head += ", as " + d.GetDescriptor_()
 	}
-	r := reasonOf(d.GetReason())
+	reason := x.causeOf(d, l)
+	r := reasonOf(reason)
 	cause := r.then
 	if d.GetReason() != reasonBlocked && d.GetReason() != reasonUnmatched {
 		cause += ruleSuffix(d.GetRule(), d.GetLimitName())
@@ -223,7 +228,7 @@ func (x explanation) deniedBefore(d *quoratev1.Denial) Answer {
 	case d.GetReason() == reasonExhausted && hasBalanceForAHit(l) && ageOf(d) < stillDenied:
 		advice = fmt.Sprintf("%s are left now, so add credit only if a request costs more", leftOf(l))
 	case r.dependsOnRequest || ageOf(d) < stillDenied:
-		advice = adviceFor(d.GetReason(), l, nil)
+		advice = adviceFor(reason, l, nil)
 	}
 	return newAnswer(l, head, cause, advice)
 }
@@ -233,21 +238,22 @@ func (x explanation) isOfAnotherRule(d *quoratev1.Denial) bool {
 	return d.GetRule() != "" && len(x.GetLimits()) > 0 && !hasRule(x.ExplainResponse, d.GetRule())
 }
 
+// probablyDenied words the dry runs of probablyDenying.
+func (x explanation) probablyDenied(all []*quoratev1.Verdict) Answer {
+	v := all[0]
+	l := x.limitOf(v)
+	return newAnswer(l, "Probably denied"+x.where(all), describeOverLimit(l, v), adviceFor(reasonExhausted, l, v))
+}
+
 // undecided words the dry runs whose share is empty. A real request would wait for more, but a dry run never does.
 func (x explanation) undecided(all []*quoratev1.Verdict) Answer {
 	v := all[0]
 	l := x.limitOf(v)
-	head := capitalize(prospect(l)) + x.where(all)
 	cause := "the region's share of " + describeLimit(l, v) + " is empty, so a request waits for more"
-	advice := ""
-	switch left := leftOf(l); {
-	case isUsedUp(l):
-		cause = describeLimit(l, v) + " is used up"
-		advice = adviceFor(reasonExhausted, l, v)
-	case left > 0:
+	if left := leftOf(l); left > 0 {
 		cause += fmt.Sprintf(" of the %s left", left)
 	}
-	return newAnswer(l, head, cause, advice)
+	return newAnswer(l, capitalize(x.prospect(l))+x.where(all), cause, "")
 }
 
 // admitted words the dry runs that are admitted. The other regions gave no verdict.

@@ -49,6 +49,10 @@ func deniedInEU(descriptor, reason string, age time.Duration) func(*response) {
 	}
 }
 
+func withLeft(microtokens int64) func(*response) {
+	return func(x *response) { x.Limits[0].LeftMicrotokens = &microtokens }
+}
+
 // monthly makes the limit a quota of 900 a month, of which some microtokens are left.
 func monthly(left int64) func(*response) {
 	return func(x *response) {
@@ -80,6 +84,8 @@ func TestTheAnswerIsWhatTheRegionsSay(t *testing.T) {
 		quota     = "the quota of 900 per month (rule shop/user)"
 		exhausted = "the limit is used up (global_exhausted)"
 		share     = "admitted: 1 left in its share"
+
+		nothingToSpare = "probably denied: its share is empty, and the other regions have nothing to spare"
 	)
 	usedUp := func() *dryRun { return denies("global_exhausted", 11200*time.Millisecond) }
 	for name, tt := range map[string]struct {
@@ -215,9 +221,44 @@ func TestTheAnswerIsWhatTheRegionsSay(t *testing.T) {
 		},
 		"an empty share, and less than a token elsewhere": {
 			eu: &dryRun{Outcome: outcomeWouldAsk}, us: &dryRun{Outcome: outcomeWouldAsk},
-			changes:  []func(*response){func(x *response) { x.Limits[0].LeftMicrotokens = new(int64(117_416)) }},
+			changes:  []func(*response){withLeft(117_416)},
 			sentence: "Probably denied: " + limit + " is used up" + raise,
-			rowOfEU:  "probably denied: its share is empty, so it would ask for more",
+			rowOfEU:  nothingToSpare,
+		},
+		"the regions have fractions, and denials go on": {
+			eu: &dryRun{Outcome: outcomeWouldAsk}, us: admits(""),
+			changes:  []func(*response){withLeft(1_300_000), deniedInEU("user=ann", "lease_empty", time.Second)},
+			sentence: "Probably denied in eu: the client is over " + limit + raise,
+			rowOfEU:  nothingToSpare + "; last denied a moment ago (lease_empty)",
+		},
+		"only one region knows that the limit is used up": {
+			eu: &dryRun{Outcome: outcomeWouldAsk}, us: usedUp(), changes: []func(*response){withLeft(400_000)},
+			sentence: "Denied in us for another 12 seconds, and probably in eu: " + limit + " is used up" + raise,
+			rowOfEU:  nothingToSpare,
+		},
+		"over the limit, and no wait": {
+			eu: &dryRun{Outcome: outcomeWouldAsk, Reason: "lease_empty", NoWait: true}, us: admits(""),
+			changes:  []func(*response){withLeft(1_300_000), deniedInEU("user=ann", "lease_empty", time.Second)},
+			sentence: "Denied in eu: the client is over " + limit + raise,
+			rowOfEU:  "denied: the region has used its share (lease_empty)",
+		},
+		"over the limit, between two denials": {
+			eu: admits(""), us: admits(""),
+			changes:  []func(*response){withLeft(1_900_000), deniedInEU("user=ann", "lease_empty", time.Second)},
+			sentence: "Admitted now, but denied a moment ago in eu: too little of the limit was left (rule shop/user)" + raise,
+			rowOfEU:  share + "; last denied a moment ago (lease_empty)",
+		},
+		"a caller who cannot wait for what is left": {
+			eu: &dryRun{Outcome: outcomeWouldAsk}, us: admits(""),
+			changes: []func(*response){deniedInEU("user=ann", "lease_empty", time.Second)},
+			sentence: "Admitted now in us, but denied a moment ago in eu: the region had used its share, and got no more in " +
+				"time (rule shop/user); give the caller a longer timeout, or use `enforcement: local_first`.",
+			rowOfEU: "probably admitted: its share is empty, so it would ask for more; last denied a moment ago (lease_empty)",
+		},
+		"within a plan with overage": {
+			eu: admits("unlimited"), us: admits("unlimited"),
+			changes:  []func(*response){monthly(5e6), func(x *response) { x.Limits[0].Budget.ServesOverage = true }},
+			sentence: "Admitted: within " + quota + ", with 5 left.", rowOfEU: "admitted: within the limit",
 		},
 		"a region does not answer": {
 			eu: &dryRun{Unknown: "it is late"}, us: admits(""),
@@ -326,5 +367,27 @@ func TestADenialByOverdueHoldsNamesTheirRegion(t *testing.T) {
 	a := Of(x, nil)
 	if a.Sentence != denial+adviceDoctor+"." || len(a.Notes) != 1 || !strings.Contains(a.Notes[0], "a report from eu,") {
 		t.Errorf("have %+v", a)
+	}
+}
+
+func TestAnEmptyShareWasOverTheLimitBesideAnExhaustedOne(t *testing.T) {
+	denial := func(descriptor, reason string, firstS, lastS int64) *quoratev1.Denial {
+		bursts := []*quoratev1.DenialBurst{{FirstUs: firstS * 1e6, LastUs: lastS * 1e6}}
+		return &quoratev1.Denial{Descriptor_: descriptor, Rule: "shop/user", Reason: reason, Bursts: bursts}
+	}
+	d := denial("user=ann", "lease_empty", 100, 160)
+	for name, tt := range map[string]struct {
+		other *quoratev1.Denial
+		want  bool
+	}{
+		"at the same time": {denial("user=ann", "global_exhausted", 130, 131), true},
+		"just before":      {denial("user=ann", "global_exhausted", 90, 99), true},
+		"an hour later":    {denial("user=ann", "global_exhausted", 3700, 3800), false},
+		"another key":      {denial("user=bob", "global_exhausted", 100, 160), false},
+		"another reason":   {denial("user=ann", "store_degraded", 100, 160), false},
+	} {
+		if have := WasOverLimit(d, d.GetBursts()[0], []*quoratev1.Denial{d, tt.other}); have != tt.want {
+			t.Errorf("%s: have %t", name, have)
+		}
 	}
 }
