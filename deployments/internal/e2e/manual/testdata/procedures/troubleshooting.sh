@@ -11,5 +11,5 @@ set_eviction() {
 set_eviction allkeys-lru
 await says allkeys-lru quoratectl doctor
 
-#@ Each line that is not
+#@ If all of that is in order
 set_eviction noeviction
