@@ -26,4 +26,10 @@ func TestTheReportFollowsAppendonly(t *testing.T) {
 	if hidden.Report().NoPersistence {
 		t.Error("a server that hides the setting is reported")
 	}
+
+	elastiCache := openAt(t, hostedtest.Service{OS: "Amazon ElastiCache"}.Run(t, r.Addr()), nil)
+	state(t, elastiCache)
+	if elastiCache.Report().NoPersistence {
+		t.Error("ElastiCache is reported, where nobody can turn the setting on")
+	}
 }

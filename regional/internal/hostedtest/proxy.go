@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"io"
 	"net"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -20,6 +21,8 @@ import (
 type Service struct {
 	// Hides are fields of INFO.
 	Hides []string
+	// OS replaces the field os of INFO, if it is set.
+	OS string
 	// Refuses are commands in lower case, like "script".
 	Refuses []string
 	// Shards refuses scripts whose keys have different hash tags. A tag reaches from the first { to the last }.
@@ -114,8 +117,13 @@ func (s Service) answer(own net.Addr, server *upstream, command string, words []
 		field, _, _ := strings.Cut(line, ":")
 		return slices.Contains(s.Hides, field)
 	}), "\r\n")
+	if s.OS != "" {
+		shown = osField.ReplaceAllLiteralString(shown, "os:"+s.OS)
+	}
 	return fmt.Sprintf("$%d\r\n%s\r\n", len(shown), shown), err
 }
+
+var osField = regexp.MustCompile(`(?m)^os:[^\r]*`)
 
 func crossesSlots(words []string) bool {
 	n, _ := strconv.Atoi(words[2])
