@@ -195,7 +195,7 @@ func (s shop) explainDenials() {
 
 func (s shop) findNobody() {
 	s.Do(s.find("acmee"))
-	s.awaitText("problem", `No customer has the value "acmee"`)
+	s.awaitText("problem", "No customer has this value")
 	s.Do(s.find("customer=acme"))
 	s.awaitText("problem", `No rule has the key "customer"`)
 	s.Do(s.find("org=acmee"), chromedp.WaitVisible("#problem"))

@@ -165,7 +165,19 @@ func testLoss(t *testing.T, browser context.Context) {
 	s.set(func(s *story) { s.leaderless = true })
 	const old = `document.body.classList.contains('lost') && document.getElementById('happens').textContent.includes('s ago') && document.querySelector('#chart path')`
 	v.Await("it says that there is no leader", `document.getElementById('health-says').textContent === 'The coordinators have no leader' && `+old)
-	s.set(func(s *story) { s.leaderless = false })
+	v.Await("the election lasts for some seconds", `/from ([4-9]|\d\d) s ago/.test(`+text("happens")+`)`)
+	v.Is(`(window.states = [], new MutationObserver(() => document.body.classList.contains('lost') ||
+		states.push(document.body.dataset.state)).observe(document.body, {attributes: true}))`)
+	s.set(func(s *story) { // the next leader has heard of no request yet
+		s.leaderless = false
+		s.empty = true
+		s.elections++
+	})
+	v.Await("the leader answers", "states.length")
+	if v.Is(`states[0] === 'empty'`) {
+		t.Error("the chart gives way at a new leader's first answer")
+	}
+	s.set(func(s *story) { s.empty = false })
 	back := `document.getElementById('health-says').textContent === 'All regions connected' && !document.body.classList.contains('lost')`
 	v.Await("the leader is back", back)
 	s.set(func(s *story) { s.busy = true })
@@ -231,8 +243,9 @@ func testLongList(t *testing.T, browser context.Context) {
 	v.Await("the first page is shown", lists("1 to 10", 10))
 	v.Do(chromedp.Click("#keys-pages .next"))
 	v.Await("the second page is shown", lists("11 to 20", 20))
-	v.Do(chromedp.Click("#keys-pages .next"))
+	v.Do(chromedp.Focus("#keys-pages .next"), chromedp.KeyEvent(kb.Enter))
 	v.Await("the last page is shown", lists("21 to 23", 23)+` && document.querySelector('#keys-pages .next').disabled`)
+	v.Await("the focus stays in the pager", `document.activeElement.matches('#keys-pages .previous')`)
 	v.Do(chromedp.Click("#keys-pages .previous"))
 	v.Await("the second page is back", lists("11 to 20", 20))
 }

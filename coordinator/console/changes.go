@@ -6,6 +6,8 @@ import (
 	"slices"
 	"time"
 
+	"google.golang.org/protobuf/types/known/timestamppb"
+
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
 
@@ -81,3 +83,9 @@ const momentLayout = "2 Jan 2006, 15:04 UTC"
 
 // clock returns a Unix time for people, without the seconds.
 func clock(unix int64) string { return time.Unix(unix, 0).UTC().Format(momentLayout) }
+
+// setAt returns when a temporary limit was set.
+func setAt(l *quoratev1.TemporaryLimit) *timestamppb.Timestamp {
+	at, _ := time.Parse(time.RFC3339, l.GetTime()) // the leader writes it so
+	return timestamppb.New(at)
+}

@@ -78,7 +78,7 @@ func sayLimit(l *quoratev1.TemporaryLimit) string {
 	switch {
 	case l.GetUntilS() == 0:
 		return subject + " had its usage reset"
-	case strings.HasPrefix(l.GetLimit(), "0 "):
+	case isZeroLimit(l):
 		return subject + " is blocked until " + clock(l.GetUntilS())
 	case l.GetRuleLimit() == "":
 		return subject + " has " + l.GetLimit() + " until " + clock(l.GetUntilS())

@@ -111,8 +111,12 @@ func (s *Server) account(w http.ResponseWriter, r *http.Request) {
 		answer(w, troubleOf(err))
 		return
 	}
+	losses := make(chan []string, 1)
+	go func() { losses <- s.lossWarnings(r.Context(), c) }() // it can wait for a region, and ends with the request
 	org := s.organisationOf(r.Context(), c)
+	limits, limitsErr := s.temporaryLimits(r.Context(), c.domain)
 	blocks, blocksErr := s.blocks(r.Context(), c.domain, c.entries())
+	blocks = append(blocks, c.zeroLimitsAsBlocks(limits)...)
 	denials, denialsErr := s.denials(r.Context(), c)
 	seen := org.seen || len(blocks)+len(denials.GetDenials()) > 0
 	if err != nil && !seen {
@@ -121,12 +125,11 @@ func (s *Server) account(w http.ResponseWriter, r *http.Request) {
 	}
 	out := account{Text: c.String(), Where: c.domain, Doubts: []string{}}
 	set, _ := s.rules(r.Context()) // organisationOf has reported an error
+	if set != nil {
+		out.Text = shownCustomer(set, c.domain, s.concealed(r.Context(), set, c.domain, c.entries())).String()
+	}
 	if err == nil {
-		temporary, temporaryErr := s.temporaryLimit(r.Context(), set, c.domain, resp.GetCustomer())
-		out = describeAccount(resp, temporary)
-		if temporaryErr != nil {
-			out.Doubts = append(out.Doubts, "Temporary limits are unavailable. "+sayCause(temporaryErr))
-		}
+		out = describeAccount(resp, describeTemporaryLimit(set, limits, resp.GetCustomer()))
 		shown := customerOf(c.domain, usageOf(resp.GetCustomer())).query()
 		isShown := func(candidate row) bool { return candidate.Customer == shown }
 		if i := slices.IndexFunc(org.Budgets, isShown); i >= 0 {
@@ -134,6 +137,10 @@ func (s *Server) account(w http.ResponseWriter, r *http.Request) {
 		}
 		org.Budgets = slices.DeleteFunc(org.Budgets, isShown)
 		org.Meters = slices.DeleteFunc(org.Meters, isShown)
+	}
+	out.Doubts = append(out.Doubts, <-losses...)
+	if limitsErr != nil {
+		out.Doubts = append(out.Doubts, "Temporary limits are unavailable. "+sayCause(limitsErr))
 	}
 	markBlocked(org.Keys, blocks)
 	markBlocked(org.Rates, blocks)
@@ -154,6 +161,19 @@ func (s *Server) account(w http.ResponseWriter, r *http.Request) {
 			"A new customer would get this: " + out.Says
 	}
 	answer(w, out)
+}
+
+// lossWarnings returns what `quoratectl usage` says of usage that is missing from a customer's periods.
+func (s *Server) lossWarnings(ctx context.Context, c customer) (all []string) {
+	q := &quoratev1.ListUsageRequest{Domain: c.domain, Entries: c.entries(), Period: "all"}
+	usage, err := askService(ctx, s.cfg.Cluster, quoratev1.NewAccountsClient, quoratev1.AccountsClient.ListUsage, q)
+	if err != nil && !isRefusal(err) { // a customer without a budget has no usage
+		return []string{"It is unknown whether usage was lost. " + sayCause(err)}
+	}
+	for _, warning := range usage.GetWarnings() {
+		all = append(all, "Warning: "+warning+".")
+	}
+	return all
 }
 
 // isOnlyRate reports whether a customer has a custom rate limit, but neither a budget nor a budget record.

@@ -7,6 +7,8 @@ import (
 	"slices"
 	"strings"
 
+	"google.golang.org/protobuf/types/known/timestamppb"
+
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/coordinator/rules"
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
@@ -72,16 +74,41 @@ func (s *Server) addPlan(ctx context.Context, out *account, set *rules.Set, doma
 	}
 }
 
-// temporaryLimit words the end of a budget's temporary limit, like "until 6 Jan 2027, 15:04 UTC, instead of 20 a
-// month". It returns "" if there is none. set may be nil.
-func (s *Server) temporaryLimit(
-	ctx context.Context, set *rules.Set, domain string, c *quoratev1.Customer,
-) (string, error) {
-	if set == nil {
-		return "", nil
-	}
+// temporaryLimits returns the temporary limits and resets of a domain.
+func (s *Server) temporaryLimits(ctx context.Context, domain string) ([]*quoratev1.TemporaryLimit, error) {
 	all, err := ask(ctx, s.cfg.Cluster, quoratev1.AdminClient.ListLimits, &quoratev1.ListLimitsRequest{Domain: domain})
-	for _, t := range all.GetLimits() {
+	return all.GetLimits(), err
+}
+
+// isZeroLimit reports whether a temporary limit admits nothing. A reset has no limit.
+func isZeroLimit(t *quoratev1.TemporaryLimit) bool { return strings.HasPrefix(t.GetLimit(), "0 ") }
+
+// zeroLimitsAsBlocks returns the temporary limits of 0 on the customer or one of their keys, which deny like blocks.
+func (c customer) zeroLimitsAsBlocks(limits []*quoratev1.TemporaryLimit) (all []*quoratev1.Block) {
+	for _, t := range limits {
+		_, entries := descriptorOf(quota.Key(t.GetKeyLimit().GetKey()))
+		if !isZeroLimit(t) || t.GetNoEffect() != "" || !includes(keysIn(entries), c.keys) {
+			continue
+		}
+		reason := "a temporary limit of 0"
+		if t.GetReason() != "" {
+			reason += ": " + t.GetReason()
+		}
+		all = append(all, &quoratev1.Block{
+			Entries: entries, Descriptor_: t.GetDescriptor_(), Reason: reason, Who: t.GetWho(), Proven: t.GetProven(),
+			Time: setAt(t), Until: &timestamppb.Timestamp{Seconds: t.GetUntilS()},
+		})
+	}
+	return all
+}
+
+// describeTemporaryLimit words the end of a budget's temporary limit, like "until 6 Jan 2027, 15:04 UTC, instead of 20
+// a month". It returns "" if there is none. set may be nil.
+func describeTemporaryLimit(set *rules.Set, limits []*quoratev1.TemporaryLimit, c *quoratev1.Customer) string {
+	if set == nil {
+		return ""
+	}
+	for _, t := range limits {
 		isInEffect := t.GetLimit() != "" && t.GetNoEffect() == "" // a reset has no limit
 		if !isInEffect || float64(t.GetKeyLimit().GetRequests()) != c.GetLimit() {
 			continue
@@ -97,10 +124,10 @@ func (s *Server) temporaryLimit(
 		}
 		if slices.ContainsFunc(set.AccountsOf(rules.EntriesOf(key)), isOfCustomer) {
 			usual := formatLimit(float64(l.RequestsPerUnit), c.GetPer())
-			return "until " + clock(t.GetUntilS()) + ", instead of " + usual, nil
+			return "until " + clock(t.GetUntilS()) + ", instead of " + usual
 		}
 	}
-	return "", err
+	return ""
 }
 
 // isShadowed reports whether shadow mode admits a request in some region, and none denies it.

@@ -1,6 +1,7 @@
 package console
 
 import (
+	"context"
 	"fmt"
 	"net/url"
 	"reflect"
@@ -8,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"google.golang.org/grpc"
 	"google.golang.org/protobuf/types/known/timestamppb"
 
 	"github.com/quorate/quorate/coordinator/quota"
@@ -27,8 +29,8 @@ func TestCustomerQueryRoundTrips(t *testing.T) {
 	if have := (customer{keys: map[string]string{"user": "ann\u202e\n"}}).String(); have != `user=ann\u202e\n` {
 		t.Errorf("characters that do not print: have %q", have)
 	}
-	if name := "O\"Neil\u00a0\\"; !strings.Contains(nobodyHas(name), name) {
-		t.Errorf("a name is not as it was typed: have %s", nobodyHas(name))
+	if name := "O\"Neil\u00a0\\"; !strings.Contains(quoted(name), name) {
+		t.Errorf("a name is not as it was typed: have %s", quoted(name))
 	}
 	if have := customerOf("shop", &quoratev1.BudgetUsage{Keys: want.keys, Override: true}).query(); have != "" {
 		t.Errorf("a limit that requests bring has the page %s", have)
@@ -109,5 +111,28 @@ func TestAPeriodNamesTheRegionsThatWereAway(t *testing.T) {
 	}
 	if have != want {
 		t.Errorf("have %+v", have)
+	}
+}
+
+// leaderWithLosses has lost usage in a closed period.
+type leaderWithLosses struct {
+	quoratev1.UnimplementedAccountsServer
+}
+
+func (leaderWithLosses) ListUsage(
+	_ context.Context, q *quoratev1.ListUsageRequest,
+) (*quoratev1.ListUsageResponse, error) {
+	if q.GetPeriod() != "all" {
+		return &quoratev1.ListUsageResponse{}, nil
+	}
+	return &quoratev1.ListUsageResponse{Warnings: []string{"eu has dropped charges"}}, nil
+}
+
+func TestACustomersPageWarnsOfLostUsage(t *testing.T) {
+	cluster := startLeader(t, func(s *grpc.Server) { quoratev1.RegisterAccountsServer(s, leaderWithLosses{}) })
+	ann := customer{domain: "shop", keys: map[string]string{"user": "ann"}}
+	have := New(Config{Cluster: cluster}).lossWarnings(t.Context(), ann)
+	if !reflect.DeepEqual(have, []string{"Warning: eu has dropped charges."}) {
+		t.Errorf("have %q", have)
 	}
 }

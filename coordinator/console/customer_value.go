@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 	"sync"
 
 	"github.com/quorate/quorate/coordinator/rules"
@@ -36,8 +37,19 @@ func (s *Server) newKeySearch(ctx context.Context) keySearch {
 	}
 }
 
-// holdersOf returns the keys that have value in any of the domains.
+// holdersOf returns the keys that have value in any of the domains. The value can also be a digest, as a list shows it.
 func (s *Server) holdersOf(ctx context.Context, set *rules.Set, domains []string, value string) ([]holder, error) {
+	holders, err := s.holdersOfExactly(ctx, set, domains, value)
+	asDigest := "=" + strings.TrimLeft(value, "=")
+	if err != nil || len(holders) > 0 || asDigest == value || rules.DigestIn(asDigest) == "" {
+		return holders, err
+	}
+	return s.holdersOfExactly(ctx, set, domains, asDigest)
+}
+
+func (s *Server) holdersOfExactly(
+	ctx context.Context, set *rules.Set, domains []string, value string,
+) ([]holder, error) {
 	search := s.newKeySearch(ctx)
 	found, err := askEach(domains, func(domain string) ([]holder, error) {
 		for _, spelled := range spellingsOf(set, domain, value) {
@@ -169,8 +181,6 @@ func (h holder) listed() listed {
 	return out
 }
 
-// nobodyHas returns the message for a search without results.
-func nobodyHas(value string) string {
-	return "No customer has the value " + quoted(value) + ": there is no record, usage or block for it. " +
-		"The search needs the whole value, and is case-sensitive."
-}
+// nobodyHasTheValue is the message for a search without results. It does not repeat the value, which may be a secret.
+const nobodyHasTheValue = "No customer has this value: there is no record, usage or block for it. " +
+	"The search needs the whole value, and is case-sensitive."

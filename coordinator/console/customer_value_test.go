@@ -54,14 +54,21 @@ func (l *searchedLeader) Explain(_ context.Context, q *quoratev1.ExplainRequest)
 }
 
 func (l *searchedLeader) start(t *testing.T) *Cluster {
+	return startLeader(t, func(server *grpc.Server) {
+		quoratev1.RegisterAdminServer(server, l)
+		quoratev1.RegisterAccountsServer(server, l)
+		quoratev1.RegisterBlocksServer(server, l)
+	})
+}
+
+// startLeader serves some services until the test ends.
+func startLeader(t *testing.T, register func(*grpc.Server)) *Cluster {
 	listener, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)
 	}
 	server := grpc.NewServer()
-	quoratev1.RegisterAdminServer(server, l)
-	quoratev1.RegisterAccountsServer(server, l)
-	quoratev1.RegisterBlocksServer(server, l)
+	register(server)
 	var serving sync.WaitGroup
 	serving.Go(func() { _ = server.Serve(listener) }) // until Stop
 	cluster := NewCluster(nil, listener.Addr().String())

@@ -133,7 +133,7 @@ func describeAccount(resp *quoratev1.GetCustomerResponse, temporary string) acco
 	return out
 }
 
-// describePlan describes the customer's limit, and where it is defined. temporary is from Server.temporaryLimit.
+// describePlan describes the customer's limit, and where it is defined. temporary is from describeTemporaryLimit.
 func describePlan(c *quoratev1.Customer, temporary string) string {
 	b := usageOf(c)
 	text := formatLimit(c.GetLimit(), c.GetPer()) + ", set by the rules."
@@ -211,7 +211,8 @@ func periods(resp *quoratev1.GetCustomerResponse) (all []period, text string) {
 	case len(resp.GetClosedPeriods()) == 0:
 		return all, "No earlier period is known. Times are in UTC."
 	}
-	return all, "Up to three closed periods are kept, and one without usage may be missing. Times are in UTC."
+	return all, "The last three closed periods are kept, and billed ones for 100 days. One without usage may be " +
+		"missing. Times are in UTC."
 }
 
 func describePeriod(p *quoratev1.CustomerPeriod) period {

@@ -26,6 +26,7 @@ type story struct {
 	mu         sync.Mutex
 	second     int64 // now
 	leaderless bool
+	elections  uint64
 	busy       bool // the leader does not answer
 	empty      bool
 	drifts     bool // each answer has one more denial of the chart's key than the one before
@@ -209,6 +210,7 @@ func (s *story) status() *quoratev1.NodeStatusResponse {
 	out := &quoratev1.NodeStatusResponse{Node: "n1", Role: "leader", Leader: "n1", Term: 4, Version: "v0.4.0", Members: []*quoratev1.Member{
 		{Node: "n1", Voter: true, Answers: true}, {Node: "n2", Voter: true, Answers: true}, {Node: "n3", Voter: true, Answers: true},
 	}}
+	out.Term += s.elections
 	if s.leaderless {
 		out.Role, out.Leader = "follower", ""
 	}

@@ -1,9 +1,10 @@
 package console
 
 import (
+	"cmp"
 	"context"
+	"maps"
 	"slices"
-	"strings"
 
 	"github.com/quorate/quorate/coordinator/console/verdict"
 	"github.com/quorate/quorate/coordinator/quota"
@@ -19,6 +20,7 @@ type subject struct {
 	domain    string
 	entries   []*quoratev1.Entry
 	text      string // for people, without secrets
+	customer  string // the query of their page, if the explanation has no budget that leads there
 	explained *quoratev1.ExplainResponse
 	activity  *quoratev1.ActivityResponse // nil if it was not asked for yet
 }
@@ -40,10 +42,11 @@ func (s *Server) subjectOfKey(ctx context.Context, id []byte) (sub subject, err 
 // subjectOfText explains a text like "account=acme, path=/" in the domain before it, or else in the most relevant one.
 // set must have a domain.
 func (s *Server) subjectOfText(ctx context.Context, set *rules.Set, text string) (subject, error) {
-	domains, entries := readTyped(set, text)
+	domains, typed := readTyped(set, text)
 	var all []subject
-	for some := range slices.Chunk(domainsFor(set, domains, entries), domainsAtOnce) {
+	for some := range slices.Chunk(domainsFor(set, domains, typed), domainsAtOnce) {
 		found, err := askEach(some, func(domain string) (subject, error) {
+			entries := s.concealed(ctx, set, domain, typed)
 			q := &quoratev1.ExplainRequest{Domain: domain, Entries: entries}
 			x, err := ask(ctx, s.cfg.Cluster, quoratev1.AdminClient.Explain, q)
 			return subject{domain: domain, entries: entries, explained: x}, err
@@ -54,8 +57,29 @@ func (s *Server) subjectOfText(ctx context.Context, set *rules.Set, text string)
 		all = append(all, found...)
 	}
 	sub := slices.MaxFunc(all, func(a, b subject) int { return relevance(a.explained) - relevance(b.explained) })
-	sub.text = shownCustomer(set, sub.domain, entries).String()
+	shown := shownCustomer(set, sub.domain, sub.entries)
+	sub.text = shown.String()
+	if sub.explained.GetIncomplete() {
+		return s.completeSubject(ctx, sub, shown)
+	}
 	return sub, nil
+}
+
+// completeSubject handles keys that match no rule by themselves, like org=acme without a plan. If they name an account,
+// it explains that, as a click in the list does. Of several, it takes the one that is nearest to its limit.
+func (s *Server) completeSubject(ctx context.Context, sub subject, c customer) (subject, error) {
+	accounts, _, _ := s.accountsBelow(ctx, c.domain, c.entries()) // without them, the first answer stands
+	if len(accounts) > 0 {
+		sub.customer = c.query()
+	}
+	accounts = slices.DeleteFunc(accounts, func(b *quoratev1.BudgetUsage) bool {
+		return b.GetMeter() || b.GetOverride() || !maps.Equal(b.GetKeys(), c.keys)
+	})
+	if len(accounts) == 0 {
+		return sub, nil
+	}
+	byUse := func(a, b *quoratev1.BudgetUsage) int { return cmp.Compare(usedOf(a), usedOf(b)) }
+	return s.subjectOfKey(ctx, []byte(slices.MaxFunc(accounts, byUse).GetKey()))
 }
 
 // domainsFor returns the domains whose rules use a key of the entries, or all if none does.
@@ -93,11 +117,4 @@ func relevance(x *quoratev1.ExplainResponse) int {
 		}
 	}
 	return rank
-}
-
-// isBareValue reports whether a text is a value without its key. It may be a secret, so it gets no dry run.
-func isBareValue(set *rules.Set, text string) bool {
-	domains, entries := readTyped(set, text)
-	hasValue := strings.Contains(strings.TrimRight(text, "="), "=") // base64 can end in equals signs
-	return !hasValue && !isKeyIn(set, domains, entries[0].GetKey())
 }

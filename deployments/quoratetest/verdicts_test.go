@@ -5,8 +5,6 @@ import (
 	"encoding/json"
 	"fmt"
 	"net/http"
-	"net/http/httptest"
-	"net/url"
 	"os"
 	"regexp"
 	"slices"
@@ -15,9 +13,7 @@ import (
 	"time"
 
 	"google.golang.org/grpc"
-	"google.golang.org/grpc/credentials/insecure"
 
-	"github.com/quorate/quorate/coordinator/console"
 	"github.com/quorate/quorate/coordinator/rules"
 	"github.com/quorate/quorate/deployments/quoratetest"
 	v1 "github.com/quorate/quorate/proto/quorate/v1"
@@ -198,28 +194,18 @@ func (w verdicts) wantRecorded(p probe, reason enforce.Reason) {
 func (w verdicts) wantConsole(field, value, prefix string) {
 	w.t.Helper()
 	w.await(probe{descriptor: value}, func() string {
-		response := httptest.NewRecorder()
-		target := "http://localhost/console/why?" + url.Values{field: {value}}.Encode()
-		w.console.ServeHTTP(response, httptest.NewRequest(http.MethodGet, target, nil))
+		body := w.page("why", field, value)
 		var have struct{ Says []string }
-		err := json.Unmarshal(response.Body.Bytes(), &have)
-		if err != nil || !strings.HasPrefix(have.Says[0], prefix) || strings.Contains(response.Body.String(), "secret") {
-			return fmt.Sprintf("the console says %s, want %s", response.Body, prefix)
+		err := json.Unmarshal([]byte(body), &have)
+		if err != nil || !strings.HasPrefix(have.Says[0], prefix) || strings.Contains(body, "secret") {
+			return fmt.Sprintf("the console says %s, want %s", body, prefix)
 		}
 		return ""
 	})
 }
 
 func TestToolsGiveTheAgentsAnswerForEveryDenialReason(t *testing.T) {
-	c := start(t, quoratetest.Config{Rules: verdictRules})
-	conn, err := grpc.NewClient(c.CoordinatorAddr, grpc.WithTransportCredentials(insecure.NewCredentials()))
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer conn.Close()
-	cluster := console.NewCluster(nil, c.CoordinatorAddr)
-	defer cluster.Close()
-	w := verdicts{c, t, conn, console.New(console.Config{Cluster: cluster}), map[enforce.Reason]bool{}}
+	w := startVerdicts(t, quoratetest.Config{Rules: verdictRules})
 
 	w.checkThatNothingIsCharged()
 	w.checkLimits()

@@ -1,4 +1,4 @@
-import { $, failed, get, html, lines, linkTo, say, showError } from './dom.js'
+import { $, failed, fill, get, html, lines, linkTo, say, showError } from './dom.js'
 import { bar, drawOrganisation, labelled } from './organisation.js'
 import { pager } from './pager.js'
 import { allowInURL, currentView, keepView } from './view.js'
@@ -7,6 +7,8 @@ import { time } from './words.js'
 // The URL identifies a customer, or a search. Hashed values may appear in it only as digests.
 const params = new URLSearchParams(location.search)
 const keys = [...params].filter(([name]) => name.startsWith('key.')).map(([name, value]) => `${name.slice(4)}=${value}`)
+
+const refreshIntervalMs = 5000
 
 const ask = (path, query) => get(path, query).catch(failed)
 const sentence = text => text[0].toUpperCase() + text.slice(1).trim().replace(/\.?$/, '.')
@@ -18,6 +20,11 @@ function warn(text, response = {}) {
   $('waiting').hidden = true
   $('problem').hidden = !text
   say($('problem'), text)
+}
+
+function warnOfOldData(drawnAt, response) {
+  document.body.classList.add('lost')
+  warn(`Showing data from ${time((performance.now() - drawnAt) / 1000)} ago. ${response.cause || sentence(response.problem)}`, response)
 }
 
 const change = c => html('li', {}, html('div', {}, ...c.lines.map(line => html('div', {}, line))),
@@ -98,7 +105,7 @@ async function poll() {
     lastSuccessAt = performance.now()
     draw(response)
   } else if (lastSuccessAt !== null) {
-    warn(`Showing data from ${time((performance.now() - lastSuccessAt) / 1000)} ago. ${response.cause || sentence(response.problem)}`, response)
+    warnOfOldData(lastSuccessAt, response)
   } else if (response.refused && !params.has('budget')) {
     return search(keys.join(', '), params.get('domain') ?? '', { refusal: response })        // the URL may lack the domain or the budget
   } else {
@@ -115,7 +122,7 @@ document.onvisibilitychange = () => { if (!document.hidden) poll() }
 let searches = 0, turnPage
 const showPages = pager($('accounts-pages'), by => turnPage(by))
 async function search(find, domain, { refusal, isStep = false, pages = [{ page: '', first: 1 }] } = {}) {
-  const { page, first } = pages.at(-1)
+  const { page } = pages.at(-1)
   const searchId = ++searches
   const response = await ask('accounts', { find, domain, page })
   const accounts = response.accounts ?? []
@@ -123,9 +130,6 @@ async function search(find, domain, { refusal, isStep = false, pages = [{ page: 
   if (response.problem && !response.refused) { // for example during an election
     setTimeout(() => searchId === searches && search(find, domain, { refusal, pages }), 2000)
   }
-  const next = { page: response.next, first: first + accounts.length }
-  turnPage = by => search(find, domain, { refusal, isStep: true, pages: by > 0 ? [...pages, next] : pages.slice(0, -1) })
-  showPages({ first, last: next.first - 1, more: !!response.next })
   const only = find && accounts.length === 1 && !(refusal && domain)
   if (only) $('find').value = history.state?.find ?? '' // Back may show this page as it is now
   if (only) return location[isStep ? 'assign' : 'replace']('customer?' + accounts[0].customer)
@@ -133,16 +137,45 @@ async function search(find, domain, { refusal, isStep = false, pages = [{ page: 
   if (!refusal) keepView({ domain, find, pages: pages.length > 1 ? JSON.stringify(pages) : '' }, isStep)
   if (response.linkable) allowInURL(find)
   document.title = 'Customers · quorate'
-  document.body.classList.remove('lost')
   showDomains(response.domains ?? [], domain)
-  warn(response.problem ? unknown(response) : refusal && accounts.length < 2 ? unknown(refusal) : '', response)
   showAccount(false)
+  drawFound(response, { find, domain, refusal, pages })
+  if (!response.problem) refresh(searchId, { find, domain, refusal, pages })
+}
+
+// refresh keeps the results of a search up to date, until the next one. If that fails, they stay, and are marked as old.
+async function refresh(searchId, asked) {
+  let drawnAt = performance.now()
+  for (;;) {
+    await new Promise(resolve => setTimeout(resolve, refreshIntervalMs))
+    if (searchId !== searches) return
+    if (document.hidden) continue
+    const response = await ask('accounts', { find: asked.find, domain: asked.domain, page: asked.pages.at(-1).page })
+    if (searchId !== searches) return
+    if (response.problem && !response.refused) {
+      warnOfOldData(drawnAt, response)
+    } else {
+      drawnAt = performance.now()
+      drawFound(response, asked)
+    }
+  }
+}
+
+function drawFound(response, { find, domain, refusal, pages }) {
+  const accounts = response.accounts ?? [], { first } = pages.at(-1)
+  const next = { page: response.next, first: first + accounts.length }
+  turnPage = by => search(find, domain, { refusal, isStep: true, pages: by > 0 ? [...pages, next] : pages.slice(0, -1) })
+  showPages({ first, last: next.first - 1, more: !!response.next })
+  document.body.classList.remove('lost')
+  warn(response.problem ? unknown(response) : refusal && accounts.length < 2 ? unknown(refusal) : '', response)
   $('found').hidden = !!response.problem
-  lines('accounts', accounts, a => {
-    const link = html('a', {}, html('div', {}, html('b', {}, a.text), ' ', html('small', {}, a.where)), html('span', {}, a.terms))
-    if (a.left) link.append(labelled('Left', a.left))
-    linkTo(link, a.customer)
-    return html('li', {}, link)
+  // A row stays while its figures change, so that its link keeps the focus.
+  fill($('accounts'), accounts, a => a.customer + a.where + a.text, () => html('li', {}, html('a')), (row, a) => {
+    linkTo(row.firstChild, a.customer)
+    if (row.shows === JSON.stringify(a)) return
+    row.shows = JSON.stringify(a)
+    row.firstChild.replaceChildren(html('div', {}, html('b', {}, a.text), ' ', html('small', {}, a.where)),
+      html('span', {}, a.terms), ...a.left ? [labelled('Left', a.left)] : [])
   })
   say($('found-says'), response.says ?? '')
 }

@@ -33,9 +33,12 @@ export function fill(element, items, key, create, update = () => {}) {
 export const lines = (id, items, create) =>
   fill($(id), items.map((item, i) => ({ item, key: i + JSON.stringify(item) })), x => x.key, x => create(x.item))
 
-// get asks the server of the page, which also serves this file.
+// get asks the server of the page, which also serves this file. A search text may be a secret, so it stays out of the URL.
 export async function get(path, query = {}) {
-  const answer = await fetch(new URL(path + '?' + new URLSearchParams(query), import.meta.url), { signal: AbortSignal.timeout(8000) })
+  const form = new URLSearchParams(query), signal = AbortSignal.timeout(8000)
+  const answer = form.get('find')
+    ? await fetch(new URL(path, import.meta.url), { method: 'POST', body: form, signal })
+    : await fetch(new URL(path + '?' + form, import.meta.url), { signal })
   if (!answer.ok) throw new Error(await answer.text())
   return answer.json()
 }

@@ -17,7 +17,7 @@ let chosen = ''           // the key that the user has chosen, '' for the defaul
 let selected = ''         // the key that is shown, '' if the chart shows a rule or nothing
 let entered = null        // what the user has asked about with Enter
 let heard = performance.now() // when a leader answered last
-let charted = 0           // when an answer had a limit to show
+let charted = 0           // when an answer had a chart, or came from a new leader
 
 const kinds = { local_first: 'Local-first global limit', per_region: 'Per-region limit' }
 
@@ -35,6 +35,8 @@ async function poll() {
 }
 document.onvisibilitychange = () => { if (!document.hidden) poll() }
 
+const hasChart = answer => !!(answer?.limit || answer?.rule)
+
 function show(news, now) {
   if (news.asked.key !== chosen) return // the user has chosen another key meanwhile
   $('demo').hidden = !news.faults
@@ -43,9 +45,10 @@ function show(news, now) {
   heard = now
   document.body.classList.remove('lost')
   showError('')
-  if (news.limit) charted = now
-  // The key that was just chosen comes with one of the next answers.
-  state = news.limit || news.rule || !state?.limit || now - charted > 3000 ? news : { ...news, limit: state.limit, regions: state.regions }
+  // The key that was just chosen comes with one of the next answers, and so does the first chart of a new leader.
+  if (hasChart(news) || news.term !== state?.term) charted = now
+  const keepsChart = !hasChart(news) && hasChart(state) && now - charted <= 3000
+  state = keepsChart ? { ...news, limit: state.limit, rule: state.rule, regions: state.regions } : news
   tell(...health(state))
   showOutage(news, 0)
   crew(state)
@@ -237,7 +240,7 @@ let explaining = 0, answered = 0
 async function why(aloud) {
   const turn = ++explaining, query = entered ? { find: entered } : { key: selected }
   const reason = entered || selected
-    ? await get('why', query).catch(() => ({ text: entered ?? '', says: ['Unknown: no leader has answered.'] }))
+    ? await get('why', query).catch(() => ({ text: '', says: ['Unknown: no leader has answered.'] }))
     : { text: '', says: ['Select a key in the list, or type one in the search box and press Enter.'] }
   if (turn !== explaining) return
   answered = turn
@@ -246,7 +249,7 @@ async function why(aloud) {
   drawList(state, performance.now())
   drawReason(reason)
   if (entered && reason.chart && reason.chart !== chosen) chart(reason.chart, false)
-  if (aloud) say($('answered'), `${reason.text}: ${reason.says[0]}`)
+  if (aloud) say($('answered'), [reason.text, reason.says[0]].filter(Boolean).join(': '))
 }
 const again = aloud => { if (!document.hidden && state) why(aloud) }
 onChoice(id => {

@@ -12,9 +12,13 @@ export function pager(element, turn) {
   element.classList.add('pager')
   element.hidden = true
   return ({ first, last, more, total }) => {
+    const focused = document.activeElement
     element.hidden = first <= 1 && !more
     previous.disabled = first <= 1
     next.disabled = !more
+    // A disabled button loses the focus, and the keyboard would start again at the top of the page.
+    if (focused === next && next.disabled) previous.focus()
+    if (focused === previous && previous.disabled) next.focus()
     say(rows, last < first ? 'No more' : `${number(first)} to ${number(last)}${total ? ` of ${number(total)}` : ''}`)
   }
 }

@@ -1,26 +1,30 @@
 // A view is what the user has chosen on a page. It is in the URL, so that reload, Back and a copied link show the same.
-// Typed text may be a secret, so it enters the URL only once the server has allowed that. Until then, only this tab's
-// history entry has it.
+// Typed text may be a secret, so it enters the URL and the tab's history only once the server has allowed that.
 
 /** @typedef {Record<string, string>} View */
 
 const typedFields = ['find', 'ask']
 const allowed = new Set()
+/** @type {View | null} */
+let shown = null
 
 /** @type {() => View} */
 export function currentView() {
-  const inURL = Object.fromEntries(new URLSearchParams(location.search))
-  for (const name of typedFields) allowed.add(inURL[name])
-  return history.state ?? inURL
+  shown = history.state ?? Object.fromEntries(new URLSearchParams(location.search))
+  for (const name of typedFields) allowed.add(shown[name])
+  return shown
 }
+
+/** @type {(view: View) => View} */
+const withoutSecrets = view =>
+  Object.fromEntries(Object.entries(view).filter(([name, value]) => !typedFields.includes(name) || allowed.has(value)))
 
 /**
  * urlOf leaves out the cursors of pages, which mean nothing once the list has changed.
  * @type {(view: View) => string}
  */
 function urlOf(view) {
-  const isShared = ([name, value]) => value && name !== 'pages' && (!typedFields.includes(name) || allowed.has(value))
-  const query = String(new URLSearchParams(Object.entries(view).filter(isShared)))
+  const query = String(new URLSearchParams(Object.entries(view).filter(([name, value]) => value && name !== 'pages')))
   return location.pathname + (query && '?' + query)
 }
 
@@ -29,9 +33,10 @@ function urlOf(view) {
  * @type {(view: View, isStep: boolean) => void}
  */
 export function keepView(view, isStep) {
-  const isSame = JSON.stringify(view) === JSON.stringify(history.state)
-  if (isSame && urlOf(view) === location.pathname + location.search) return
-  history[isStep && !isSame ? 'pushState' : 'replaceState'](view, '', urlOf(view))
+  const isSame = JSON.stringify(view) === JSON.stringify(shown), kept = withoutSecrets(view)
+  shown = view
+  if (isSame && urlOf(kept) === location.pathname + location.search) return
+  history[isStep && !isSame ? 'pushState' : 'replaceState'](kept, '', urlOf(kept))
 }
 
 /**
@@ -41,5 +46,5 @@ export function keepView(view, isStep) {
 export function allowInURL(text) {
   if (!text || allowed.has(text)) return
   allowed.add(text)
-  if (history.state) keepView(history.state, false)
+  if (shown) keepView(shown, false)
 }

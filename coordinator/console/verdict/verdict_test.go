@@ -244,16 +244,18 @@ func TestTheAnswerIsWhatTheRegionsSay(t *testing.T) {
 		},
 		"over the limit, between two denials": {
 			eu: admits(""), us: admits(""),
-			changes:  []func(*response){withLeft(1_900_000), deniedInEU("user=ann", "lease_empty", time.Second)},
-			sentence: "Admitted now, but denied a moment ago in eu: too little of the limit was left (rule shop/user)" + raise,
-			rowOfEU:  share + "; last denied a moment ago (lease_empty)",
+			changes: []func(*response){withLeft(1_900_000), deniedInEU("user=ann", "lease_empty", time.Second)},
+			sentence: "Admitted now, but denied a moment ago in eu: too little of the limit was left " +
+				"(rule shop/user)" + raise,
+			rowOfEU: share + "; last denied a moment ago (lease_empty)",
 		},
 		"a caller who cannot wait for what is left": {
 			eu: &dryRun{Outcome: outcomeWouldAsk}, us: admits(""),
 			changes: []func(*response){deniedInEU("user=ann", "lease_empty", time.Second)},
-			sentence: "Admitted now in us, but denied a moment ago in eu: the region had used its share, and got no more in " +
-				"time (rule shop/user); give the caller a longer timeout, or use `enforcement: local_first`.",
-			rowOfEU: "probably admitted: its share is empty, so it would ask for more; last denied a moment ago (lease_empty)",
+			sentence: "Admitted now in us, but denied a moment ago in eu: the region had used its share, and got no " +
+				"more in time (rule shop/user); give the caller a longer timeout, or use `enforcement: local_first`.",
+			rowOfEU: "probably admitted: its share is empty, so it would ask for more; " +
+				"last denied a moment ago (lease_empty)",
 		},
 		"within a plan with overage": {
 			eu: admits("unlimited"), us: admits("unlimited"),

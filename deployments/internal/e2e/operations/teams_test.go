@@ -20,8 +20,8 @@ func teamRules(domain string) string {
   {unit: month, requests_per_unit: 1000, quota: {algorithm: fixed_window, enforcement: local_first}}}]}`
 }
 
-func TestTeamsShareACluster(t *testing.T) {
-	t.Parallel()
+// startTeams starts a cluster in which each team has rules, a customer with usage, a temporary limit and a block.
+func startTeams(t *testing.T) *sharedCluster {
 	c := startSharedCluster(t)
 	app := c.client(t, "client/app")
 	for _, team := range [][2]string{{"eg", "zoe"}, {"eg/http", "ann"}} {
@@ -38,8 +38,15 @@ func TestTeamsShareACluster(t *testing.T) {
 			return c.run("reader/all", "top", "")
 		}, "customer="+customer+" ")
 	}
+	return c
+}
+
+func TestTeamsShareACluster(t *testing.T) {
+	t.Parallel()
+	c := startTeams(t)
 	t.Run("quoratectl", c.testCommands)
 	t.Run("console", c.testConsole)
+	t.Run("console of all domains", c.testConsoleOfAllDomains)
 	t.Run("billing API", c.testBillingRoutes)
 	t.Run("agent", c.testAgentRoutes)
 	t.Run("thirty applies", c.testConcurrentApplies)
@@ -59,25 +66,6 @@ func (c *sharedCluster) testCommands(t *testing.T) {
 		"cluster backup " + filepath.Join(c.Dir, "backup.json"),
 	} {
 		wantText(t, c.run(teamCI, command, teamRules("eg")), "exit 5", "domain eg/http")
-	}
-}
-
-// The routes come from the console's source, so that a new one is tried too.
-func (c *sharedCluster) testConsole(t *testing.T) {
-	address := harness.Address(t)
-	harness.Background(t, nil, "quoratectl", append(c.tls("reader/eg/http/bob"),
-		"console", "--endpoints", c.Endpoints, "--listen", address, "--host", "Quorate.example.com")...)
-	get := func(path string) string { return roundTrip(http.DefaultTransport, "http://"+address+path, "") }
-	awaitText(t, func() string { return get("/console/accounts") }, "status 200", "ann")
-	awaitText(t, func() string { return get("/console/state?find=customer") }, "customer=ann")
-	awaitText(t, func() string { return get("/console/accounts?domain=eg") }, "may only use the domain eg/http")
-	wantText(t, get("/console/state"), "!eg/customer")
-	wantText(t, get("/console/"), "status 302 ../")
-	for _, text := range strings.Split(harness.Read(t, "../coordinator/console/server.go"), `"GET `)[1:] {
-		route, _, _ := strings.Cut(text, `"`)
-		for _, query := range []string{"", "?domain=eg", "?find=zo"} {
-			wantText(t, get(route+query), "status ", "!zoe")
-		}
 	}
 }
 
