@@ -249,6 +249,17 @@ func TestThePagesStayShort(t *testing.T) {
 	}
 }
 
+// A page describes the present release. Only those on upgrades and compatibility lead to its history.
+func TestOnlyUpgradesLeadToTheChangelog(t *testing.T) {
+	history := regexp.MustCompile(`\]\([./]*CHANGELOG\.md|before cluster version`)
+	onUpgrades := []string{"../CHANGELOG.md", "../docs/cluster.md", "../docs/reference/older-versions.md"}
+	for _, p := range pages(t) {
+		if found := history.FindString(p.text); found != "" && !slices.Contains(onUpgrades, p.path) {
+			t.Errorf("%s has %q; move that to the changelog, or to the page on older releases", p.path, found)
+		}
+	}
+}
+
 func TestOpenScenariosNameTheirKnownIssue(t *testing.T) {
 	sections := anchors(readPage(t, "../docs/guarantees.md").text)
 	issueLink := regexp.MustCompile(`docs/guarantees\.md#([\w-]+)`)
