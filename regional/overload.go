@@ -2,6 +2,7 @@ package regional
 
 import (
 	"context"
+	"errors"
 	"net"
 	"runtime"
 	"time"
@@ -10,6 +11,7 @@ import (
 	"google.golang.org/grpc/peer"
 
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/regional/core/decider"
 	"github.com/quorate/quorate/regional/enforce"
 	"github.com/quorate/quorate/regional/internal/shed"
 )
@@ -86,11 +88,22 @@ func (ad *admission) enter(ctx context.Context, req *enforce.Request, offered ti
 	if ad.gate == nil {
 		return nil
 	}
-	queue := ad.http
+	return ad.pass(ctx, ad.queueOf(ctx), req, shed.KindOf(req), offered)
+}
+
+func (ad *admission) queueOf(ctx context.Context) *shed.AdmissionQueue {
 	if _, overGRPC := peer.FromContext(ctx); overGRPC {
-		queue = ad.grpc
+		return ad.grpc
 	}
-	return ad.pass(ctx, queue, req, shed.KindOf(req), offered)
+	return ad.http
+}
+
+// sendBy is shed.AdmissionQueue.SendBy for a request that has just arrived.
+func (ad *admission) sendBy(ctx context.Context, req *enforce.Request) (at time.Time, ok bool) {
+	if ad.gate == nil || !ad.grpc.Shedding() { // no deadline is short for the HTTP queue, whose MinWait is long
+		return at, false
+	}
+	return ad.queueOf(ctx).SendBy(ctx, shed.KindOf(req))
 }
 
 // pass takes a request through the admission queue of a front end, and then through those of its congested shards.
@@ -117,11 +130,18 @@ func (ad *admission) enterAgain(ctx context.Context, req *enforce.Request) {
 // decideInTurn is decideFor behind admission control.
 func (a *Agent) decideInTurn(ctx context.Context, req enforce.Request, d *enforce.Decision) error {
 	isShort := a.observer.HasShortDeadline(ctx) // before the queue takes its part
+	sendBy, mayBeShed := a.admission.sendBy(ctx, &req)
 	if err := a.admission.enter(ctx, &req, 0); err != nil {
 		return err
 	}
 	a.pauses.AwaitCancellation(ctx)
+	if mayBeShed {
+		ctx = decider.WithSendBy(ctx, sendBy)
+	}
 	if err := a.decideFor(ctx, req, d); err != nil {
+		if mayBeShed && (errors.Is(err, enforce.ErrOutOfTime) || ctx.Err() != nil) {
+			return a.admission.queueOf(ctx).ShedLate()
+		}
 		return err
 	}
 	if !givesBack(&req) {

@@ -1,6 +1,8 @@
 package regional
 
 import (
+	"context"
+	"errors"
 	"io"
 	"net/http"
 	"slices"
@@ -11,9 +13,12 @@ import (
 
 	rls "github.com/envoyproxy/go-control-plane/envoy/service/ratelimit/v3"
 	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/peer"
 	"google.golang.org/grpc/status"
 
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/rules"
+	"github.com/quorate/quorate/regional/enforce"
 	"github.com/quorate/quorate/regional/internal/httpapi"
 	"github.com/quorate/quorate/regional/internal/shed"
 	"github.com/quorate/quorate/regional/redisbucket"
@@ -94,6 +99,40 @@ func TestASaturatedRedisShedsChecksAndSaysSo(t *testing.T) {
 	eventually(t, "the overload ends", func() bool { return a.admission.monitor.Bottleneck() == "" })
 	// That is all of the region's share, so no shed check was charged.
 	a.wantAnswer(t, check+"&hits=50", "", http.StatusOK, `"allowed":true`)
+}
+
+// lateStore is a saturatedStore that fails each take with a SendBy, as if it had queued for too long.
+type lateStore struct {
+	saturatedStore
+	late atomic.Int32
+}
+
+func (s *lateStore) Take(ctx context.Context, t enforce.Take) (enforce.TakeResult, error) {
+	if t.SendBy.IsZero() {
+		return s.Store.Take(ctx, t)
+	}
+	s.late.Add(1)
+	return enforce.TakeResult{}, errors.Join(enforce.ErrStoreDown, enforce.ErrOutOfTime)
+}
+
+func TestACheckThatIsLateInAnOverloadIsShedAndNotDenied(t *testing.T) {
+	t.Parallel()
+	store := &lateStore{saturatedStore: saturatedStore{Store: openRedis(t)}}
+	a, _ := startShedding(t, store, true)
+	check := func(user string) error {
+		ctx, cancel := context.WithTimeout(peer.NewContext(t.Context(), new(peer.Peer)), 45*time.Millisecond)
+		defer cancel()
+		entries := []rules.Entry{{Key: "user", Value: user}}
+		request := enforce.Request{Domain: "api", Descriptors: []enforce.Descriptor{{Entries: entries}}}
+		return a.decideInTurn(ctx, request, new(enforce.Decision))
+	}
+	eventually(t, "a check is shed after its admission", func() bool {
+		store.room.Store(0)
+		_ = check("bob") // so that the queue sheds
+		store.room.Store(100)
+		before := store.late.Load()
+		return errors.Is(check("ann"), shed.ErrOverloaded) && store.late.Load() > before
+	})
 }
 
 // saturatedShard is a Redis that poses as a cluster of two. The shard with the keys of ann has no headroom.

@@ -87,6 +87,9 @@ type Take struct {
 	// Patient says that the request is denied, or a settlement may count twice, if the store does not answer. So it is worth
 	// waiting longer for a slow store.
 	Patient bool
+	// SendBy is zero unless the agent is overloaded. A take that still queues at that time would hardly be answered before
+	// its deadline, so the store may fail it with ErrOutOfTime, and spare its server the work.
+	SendBy time.Time
 	// Mark is zero unless the take belongs to a settlement that counts once. The store then charges nothing if it has a
 	// mark of that name, and otherwise writes the mark in the same step as the charges. All keys must be in the mark's
 	// partition. Even without buckets, the store refuses such a take unless Incarnation is its own.

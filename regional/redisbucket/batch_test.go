@@ -162,6 +162,37 @@ func TestACallerThatGivesUpLeavesTheOthers(t *testing.T) {
 	}
 }
 
+func TestATakeThatMissesItsSendByIsNeverSent(t *testing.T) {
+	s, st, release := held(t, redistest.Run(t))
+	request := of(st, ask("k", 1, full(per(0, day, 10))))
+	request.SendBy = time.Now().Add(time.Millisecond)
+	if _, err := s.Take(t.Context(), request); !errors.Is(err, enforce.ErrOutOfTime) {
+		t.Errorf("want %v, have %v", enforce.ErrOutOfTime, err)
+	}
+	release()
+	request.SendBy = time.Now().Add(patient)
+	if res := take(t, s, request); !res.Admitted || res.Verdicts[0].Level != quota.Whole(9) {
+		t.Errorf("want admitted with 9 left, have %+v", res)
+	}
+}
+
+func TestATakeThatWasSentOutlastsItsSendBy(t *testing.T) {
+	s, st, release := held(t, redistest.Run(t))
+	request := of(st, ask("k", 1, full(per(0, day, 10))))
+	w, err := s.join(&request)
+	if err != nil {
+		t.Fatal(err)
+	}
+	release()
+	queued(t, s, 0)
+	if !w.isSentBy(t.Context(), time.Now()) {
+		t.Fatal("it counts as unsent")
+	}
+	if a := s.await(t.Context(), w, patient, 0); !a.admitted() {
+		t.Errorf("have %+v", a)
+	}
+}
+
 // A caller who cancels a request that was sent still learns whether tokens were taken.
 func TestACancelledRequestHasItsAnswerIfItWasSent(t *testing.T) {
 	r := redistest.Run(t)

@@ -105,11 +105,30 @@ func (s *Store) send(ctx context.Context, t *enforce.Take, timeout, more time.Du
 		return answer{err: err}
 	}
 	partition := w.partition
-	a := s.await(ctx, w, timeout, more)
+	var a answer
+	if t.SendBy.IsZero() || w.isSentBy(ctx, t.SendBy) {
+		a = s.await(ctx, w, timeout, more)
+	} else {
+		a = s.giveUp(w, enforce.ErrOutOfTime, timeout)
+	}
 	if a.err != nil {
 		a.unanswered = s.unanswered(ctx, partition)
 	}
 	return a
+}
+
+// isSentBy waits for a request's answer until at, and reports whether a flush has taken the request by then. If not,
+// none will.
+func (w *waiter) isSentBy(ctx context.Context, at time.Time) bool {
+	w.budget.Reset(time.Until(at))
+	select {
+	case <-w.done:
+		w.done <- struct{}{} // for await
+		return true
+	case <-w.budget.C:
+	case <-ctx.Done():
+	}
+	return w.queue.leave(w)
 }
 
 // await returns the answer to a request that has joined a batch queue. It waits for timeout, and for up to

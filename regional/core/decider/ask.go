@@ -92,6 +92,7 @@ func (t *task) askUntilDecided(ctx context.Context, g *group) (askResult, error)
 	}
 	for t.gather(g) {
 		t.last.patient = !g.shadow && t.needsStore()
+		t.last.sendBy = t.sendBy(ctx, g)
 		reserved, ok := t.reserveParts(g)
 		if !ok {
 			return decided, errNotAsked

@@ -1,6 +1,7 @@
 package decider
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"time"
@@ -128,7 +129,7 @@ func (t *task) run(ctx context.Context, next stage, into *enforce.Decision) (*Wa
 		case stageSuspend:
 			return t.suspended, nil
 		case stageCancel:
-			return nil, t.abort(into, fmt.Errorf("decide: %w", ctx.Err()))
+			return nil, t.abort(into, fmt.Errorf("decide: %w", cmp.Or(ctx.Err(), t.err)))
 		}
 	}
 }

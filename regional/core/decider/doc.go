@@ -26,7 +26,7 @@
 //   - overdraw admits a request before its first lease, if its limits allow that.
 //   - shadow asks for the shadow rules, which never change the decision. It may suspend the request, too, and then runs again.
 //   - diagnose says what follows an error of the store in ask or overdraw: new rules, a wait for a session, or the
-//     fallback.
+//     fallback. An overloaded agent may shed the request instead (overload.go).
 //   - fall back decides by each limit's on_store_failure. It may first suspend the request for a moment (first_moments.go).
 //     If the caller's deadline has ended the call, the cause of that timeout can overrule the policy (timeoutCause).
 //     If the agent's own buckets deny, it may make remote charges too, or admit an unpaid hit (store_down_remote.go).

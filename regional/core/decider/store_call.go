@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"time"
 
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/regional/bucket"
@@ -20,6 +21,7 @@ type step struct {
 	handles []cache.Handle // for each rate limit, or empty if only the store may answer
 	budgets []budgetCheck  // for each budget
 	patient bool           // Take.Patient
+	sendBy  time.Time      // Take.SendBy
 }
 
 // add adds an item, and what is asked of it.
@@ -63,7 +65,9 @@ func (t *task) send(ctx context.Context, s *step) (enforce.TakeResult, error) {
 		return enforce.TakeResult{Admitted: a == cache.Paid, Verdicts: t.mergeVerdicts(s, t.verdicts), Copied: true}, nil
 	}
 
-	take := enforce.Take{Incarnation: t.snap.Incarnation, Config: t.snap.Version, Asks: s.asks, Patient: s.patient}
+	take := enforce.Take{
+		Incarnation: t.snap.Incarnation, Config: t.snap.Version, Asks: s.asks, Patient: s.patient, SendBy: s.sendBy,
+	}
 	if isCheckOnly {
 		take.Asks = probesOf(s.asks)
 	}

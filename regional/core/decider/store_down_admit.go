@@ -53,6 +53,9 @@ func (t *task) diagnose(ctx context.Context) stage {
 		return stageSuspend
 	}
 	t.timeout = t.timeoutOf(ctx, t.err)
+	if t.isShed() {
+		return stageCancel
+	}
 	if !errors.Is(t.err, errNotAsked) && t.timeout != deadlineTooShort {
 		e.cfg.Failed(t.err)
 		e.outage.Begin(t.now, t.blocked, e.noneAsleep(t.now))

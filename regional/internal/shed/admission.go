@@ -32,6 +32,8 @@ type AdmissionQueue struct {
 	cfg  QueueConfig
 	// shedding says that one of the FIFOs sheds. It can be read without the gate's lock.
 	shedding atomic.Bool
+	// shedsLate is fifo.shedsLate of the checks, likewise.
+	shedsLate atomic.Bool
 
 	byKind [kinds]fifo
 	// rejected holds the requests that are shed, but whose callers have not been woken yet: see QueueConfig.PerRound.
@@ -55,7 +57,7 @@ func (g *Gate) NewQueue(cfg QueueConfig) *AdmissionQueue {
 func (p *permitPool) newQueue(cfg QueueConfig) *AdmissionQueue {
 	a := &AdmissionQueue{gate: p.gate, pool: p, cfg: cfg}
 	for kind := range kinds {
-		a.byKind[kind] = fifo{kind: kind, highWater: cfg.Capacity * 7 / 8}
+		a.byKind[kind] = fifo{kind: kind, highWater: cfg.Capacity * 7 / 8, minWait: cfg.MinWait}
 	}
 	p.queues = append(p.queues, a)
 	return a
@@ -195,6 +197,7 @@ func (a *AdmissionQueue) endRound(now time.Duration) {
 		shedding = shedding || q.shedding
 	}
 	a.shedding.Store(shedding)
+	a.shedsLate.Store(a.byKind[Check].shedsLate())
 }
 
 func (a *AdmissionQueue) notifyRejected(maximum int) {
@@ -209,6 +212,7 @@ func (a *AdmissionQueue) notifyRejected(maximum int) {
 func (a *AdmissionQueue) releaseAll() {
 	a.notifyRejected(len(a.rejected))
 	a.shedding.Store(false)
+	a.shedsLate.Store(false)
 	for kind := range kinds {
 		for q := &a.byKind[kind]; len(q.waiters) > 0; {
 			q.admitOldest()

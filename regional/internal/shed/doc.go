@@ -14,6 +14,7 @@
 //
 // A queue absorbs a burst, or a pause of Redis. It begins to shed when it is long and has not been empty for a second,
 // as in CoDel, or when a check has spent half of its timeout in it. It stops when it sheds less than about 5 %.
+// Meanwhile it also sheds the admitted checks that cannot meet a short deadline (late.go).
 //
 // VOCABULARY.md defines the project's own terms.
 package shed

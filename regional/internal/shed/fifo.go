@@ -28,6 +28,7 @@ type fifo struct {
 	kind Kind
 	// highWater is the most waiters that a shedding queue keeps. Half as many make it long, whatever their delay.
 	highWater int
+	minWait   time.Duration // QueueConfig.MinWait
 
 	waiters []waiter // oldest first
 	// maxWait is how long the newest waiter may queue. It is the estimate for requests that are not decoded yet.
@@ -44,7 +45,9 @@ type fifo struct {
 
 	periodBegan    time.Duration
 	admitted, shed int     // in this period
+	late           int     // of admitted: see ShedLate
 	rate           float64 // admissions a second in the last period
+	wasHopeless    bool    // isHopeless of the last period
 }
 
 // waiter is a request in a queue.
@@ -75,6 +78,9 @@ func (q *fifo) add(now, maxWait, offered time.Duration) <-chan error {
 	q.maxWait = maxWait
 	answer := make(chan error, 1)
 	stay := min(maxWait, max(longestWait, offered))
+	if maxWait < shortMaxWait {
+		stay = max(q.minWait, maxWait/2) // so that it can still be sent in time: see SendBy
+	}
 	w := waiter{answer: answer, arrived: now, softDeadline: now + stay, hardDeadline: now + maxWait}
 	q.waiters = append(q.waiters, w)
 	return answer
@@ -148,6 +154,7 @@ func (q *fifo) rollPeriod(now time.Duration) {
 	if wasIdle || q.shed*recoveryRatio <= q.admitted {
 		q.shedding = false
 	}
+	q.wasHopeless = q.isHopeless()
 	q.rate = float64(q.admitted) / took.Seconds()
 	q.beginPeriod(now)
 }
@@ -156,4 +163,5 @@ func (q *fifo) beginPeriod(now time.Duration) {
 	q.periodBegan = now
 	q.admitted = 0
 	q.shed = 0
+	q.late = 0
 }

@@ -1,0 +1,66 @@
+package shed
+
+import (
+	"context"
+	"testing"
+	"time"
+)
+
+// sendWithin returns how soon a request that arrives now must be sent, or 0 if it cannot be shed late.
+func sendWithin(a *AdmissionQueue, kind Kind, timeout time.Duration) time.Duration {
+	ctx, cancel := context.WithTimeout(context.Background(), timeout)
+	defer cancel()
+	if at, ok := a.SendBy(ctx, kind); ok {
+		return time.Until(at)
+	}
+	return 0
+}
+
+func TestOnlyChecksWithShortDeadlinesAreShedLateAndOnlyInAnOverload(t *testing.T) {
+	runRig(t, redis, func(t *testing.T, r *rig) {
+		r.grpc.cfg.MinWait = 5 * ms
+		if have := sendWithin(r.grpc, Check, 21*ms); have != 0 {
+			t.Errorf("before the overload: have %v", have)
+		}
+		r.offer(&traffic{queue: r.grpc, kind: Check, timeout: 20 * ms}, 2*capacity, time.Second)
+		r.offer(&traffic{queue: r.http, kind: Check, timeout: 20 * ms}, 2*capacity, time.Second)
+		time.Sleep(700 * ms)
+		for reason, tt := range map[string]struct {
+			queue         *AdmissionQueue
+			kind          Kind
+			timeout, want time.Duration
+		}{
+			"a short deadline":         {r.grpc, Check, 21 * ms, 7 * ms},
+			"a long one":               {r.grpc, Check, time.Second, 0},
+			"one below twice MinWait":  {r.grpc, Check, 9 * ms, 0},
+			"one that a client chose":  {r.http, Check, 21 * ms, 0},
+			"a cost must be billed":    {r.grpc, Cost, 21 * ms, 0},
+			"and so must a settlement": {r.grpc, Settlement, 21 * ms, 0},
+		} {
+			if have := sendWithin(tt.queue, tt.kind, tt.timeout); have != tt.want {
+				t.Errorf("%s: want %v, have %v", reason, tt.want, have)
+			}
+		}
+		r.callers.Wait()
+	})
+}
+
+func TestARedisThatIsAlwaysTooLateIsLeftToTheFallback(t *testing.T) {
+	for late, wantShedsLate := range map[int]bool{capacity / 2: true, capacity: false} {
+		runRig(t, redis, func(t *testing.T, r *rig) {
+			flood := traffic{queue: r.grpc, kind: Check, timeout: 20 * ms}
+			r.offer(&flood, 2*capacity, 2*time.Second)
+			for range late * 3 / 2 {
+				time.Sleep(time.Second / time.Duration(late))
+				_ = r.grpc.ShedLate()
+			}
+			if have := sendWithin(r.grpc, Check, 20*ms) > 0; have != wantShedsLate {
+				t.Errorf("with %d late checks a second: want %v, have %v", late, wantShedsLate, have)
+			}
+			r.callers.Wait()
+			if want, have := flood.shed()+late*3/2, r.gate.Report().Checks; have != want {
+				t.Errorf("%d were shed, and %d reported", want, have)
+			}
+		})
+	}
+}
