@@ -44,8 +44,8 @@ small local_first limit, and "strict visitors" to a strict one; both have a vari
 requests that wait, in the farthest region, with round trips of 80 to 240 ms.
 "latency at 300 a second", and the same at 1000 and 2000, measure the tail latency of
 the real job, while the coordinators yield the cores. "flood of addresses",
-"flood of customers" and "flood of strict customers" offer one agent half, once and twice its
-capacity.
+"flood of customers", "flood of strict customers" and "flood of customers at 20 ms"
+offer one agent half, once and twice its capacity.
 
 "modes" selects the jobs that compare strict with local_first and --peer, and ends with one
 table of them: "modes when idle", "modes at full load", "rate alone at full load",

@@ -17,16 +17,21 @@ type flood struct {
 	name        string
 	limits      limits
 	enforcement string
+	// timeout is that of its open loops.
+	timeout time.Duration
 }
 
 var floods = []flood{
-	{"flood of addresses", smallRate, localFirst},
-	{"flood of customers", rateAndBudget, localFirst},
-	{"flood of strict customers", rateAndBudget, strict},
+	{"flood of addresses", smallRate, localFirst, floodTimeout},
+	{"flood of customers", rateAndBudget, localFirst, floodTimeout},
+	{"flood of strict customers", rateAndBudget, strict, floodTimeout},
+	{"flood of customers at 20 ms", rateAndBudget, localFirst, envoyTimeout},
 }
 
 const (
 	floodTimeout = time.Second
+	// envoyTimeout is the default of Envoy's rate limit filter.
+	envoyTimeout = 20 * time.Millisecond
 	// capacityCallers is the size of the closed loop that finds the capacity.
 	capacityCallers = 200
 )
@@ -144,6 +149,9 @@ func (b *floodBench) next(d *deployment, rate float64, span time.Duration) load.
 		Addr: d.servers[0].server.grpc, Rate: rate, InFlight: capacityCallers, Time: span, Timeout: floodTimeout,
 		Draw: newAddress, Seed: b.seed,
 	}
+	if rate > 0 {
+		f.Timeout = b.timeout
+	}
 	if b.limits != smallRate {
 		f.Draw = func(r *rand.Rand) load.Request { return b.limits.request(d.system, r.IntN(max(1, b.cfg.Customers))) }
 	}
@@ -176,9 +184,9 @@ func peakMB(pid int) (int, error) {
 }
 
 const floodLegend = `
-A flood goes to one server with a core to itself, over gRPC in an open loop with a timeout of 1 s. Redis, coordinators
-and the load share the other cores. The load is a multiple of what the first system decides for 200 callers in a closed
-loop. Limits are local_first unless the name says strict, and nobody is over theirs. Each row is a single run.
+A flood goes to one server with a core to itself, over gRPC in an open loop. Redis, coordinators and the load share the
+other cores. The load is a multiple of what the first system decides for 200 callers in a closed loop. Unless the name
+says otherwise, the timeout is 1 s, and limits are local_first. Nobody is over theirs. Each row is a single run.
 `
 
 const floodColumns = "\toffered/s\tdecided/s\trefused/s\ttimed out/s\twrong denials\twithout Redis\tpeak MB\t\n"

@@ -40,7 +40,7 @@ func RunTraceFloods(ctx context.Context, cfg JobConfig) (results []TraceFloodRes
 		if cfg.Progress != nil {
 			cfg.Progress(traceFloodJob + ", " + result.System)
 		}
-		b := floodBench{flood: flood{traceFloodJob, smallRate, mode.enforcement}, cfg: cfg}
+		b := floodBench{flood: flood{traceFloodJob, smallRate, mode.enforcement, floodTimeout}, cfg: cfg}
 		measure := func(ctx context.Context, d *deployment) error { return b.measureTraceIDs(ctx, d, &result) }
 		if err := b.run(ctx, mode.system, measure); err != nil {
 			return nil, fmt.Errorf("measure %s with %s: %w", traceFloodJob, result.System, err)
