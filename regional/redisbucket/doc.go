@@ -4,8 +4,9 @@
 //
 // A decision on rates and budgets costs one script call, in a cluster one for each partition that its keys are
 // in. Decisions that arrive while the server works on others share the next call (see batchQueue). A
-// script is a row of files in scripts/, which scripts.go lists; begin with take.lua. The scripts compute
-// the same as package bucket, to the micro-token; a test compares the two on random histories.
+// script is a row of files in scripts/, which scripts.go lists, and the top of its last file too. Begin with take.lua,
+// which says which script serves which request. The scripts compute the same as package bucket, to the micro-token;
+// a test compares the two on random histories.
 //
 //	<prefix>state           hash: layout, incarnation, session, deadline, versions, and the claim (owner.go)
 //	<prefix>config          the adopted configuration, as its adopter encoded it
@@ -20,7 +21,7 @@
 //	                        |log=..., of a sliding window: see sliding_window.lua
 //	<prefix>leased          sorted set: the keys with leases, by session. Their records do not
 //	                        expire; when the session is over they get the lifetime in life
-//	<prefix>looks:<digest>  string: the looks at a rule and its charges, see tally.go
+//	<prefix>looks:<digest>  string: the looks at a rule and its charges, see probe_counts.go
 //	<prefix>settled:...     hashes with a lifetime: the marks of settlements, see mark.go
 //	<prefix>agents          sorted set with a lifetime: the region's agents, see roster.go
 //	<prefix>sweeps          string with a lifetime: the last sweeps of budgets, see sweep_log.go
@@ -59,7 +60,7 @@
 //
 // # Budgets
 //
-// Limits of a day or more are counted in 64 lines (package budget), by the scripts budget_*.lua. They
+// Limits of a day or more are counted in 64 lines (package usage), by the scripts budget_*.lua. They
 // compute the same as allowance.Lines. A line outlives its incarnation: it keeps its usage, and gets a
 // break from the coordinators if it is older than the books. Until that answer it admits nothing.
 //

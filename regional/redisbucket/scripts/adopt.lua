@@ -1,6 +1,8 @@
 -- Stores a newer configuration and keeps the one before it.
 -- KEYS: state, config, previous config
 -- Reply: {code}; 1 adopted (now or before), 0 other incarnation, -1 older version.
+--
+-- The script is prelude, layout, [node], [place], [here] and this file.
 local incarnation, version, blob = unpack(ARGV)
 local inc, current, since, hwm = unpack(call('HMGET', KEYS[1], 'inc', 'cfg', 'cfgsince', 'hwm'))
 if inc ~= incarnation then return { 0 } end

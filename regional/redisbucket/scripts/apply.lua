@@ -4,6 +4,9 @@
 --   share's configuration, and name is the key without prefix.
 -- Reply: {code, surrendered}, or of a sliding window {code, slots in use, how long until the first of
 --   them is free}. A refusal has only its code; {0} is another incarnation.
+--
+-- The script is prelude, [node], [place], region, refill, share, record, bucket, limit_change, token_bucket,
+-- fixed_window, sliding_window, algorithms and this file.
 local _, sender, epoch, rate, per, burst, credit, release, version, name, share = unpack(ARGV)
 
 local APPLIED = 1

@@ -3,6 +3,8 @@
 -- KEYS: the hash
 -- ARGV: field names
 -- Reply: their values, '' for a missing one.
+--
+-- The script is prelude and this file.
 local texts, reply = redis.pcall('HMGET', KEYS[1], unpack(ARGV)), {}
 for i = 1, #ARGV do reply[i] = texts[i] or '' end
 return reply

@@ -6,6 +6,7 @@
 -- Reply: an empty list, whether or not it has written.
 --
 -- Names from prepended files: prelude.lua (call).
+-- The script is prelude and this file.
 local was = redis.pcall('HGET', KEYS[1], ARGV[1])
 if type(was) == 'table' and was.err then
   call('PEXPIRE', KEYS[1], 0)

@@ -8,6 +8,8 @@
 --
 -- Names from prepended files: prelude.lua (clock), budget_line.lua (readLine, isUntrusted), budget_entry.lua
 -- (writeOpen, storeWriteIDs) and budget_open.lua (readOpen, chargeListed).
+-- The script is prelude, layout, [node], [arrived], budget_line, budget_total, budget_plans, budget_entry,
+-- frozen_v6_entry, budget_open and this file.
 local expected, field, number = ARGV[1], ARGV[2], ARGV[3]
 local line = readLine(readOpen, 2)
 if line.last == '0' or isUntrusted(call('HGET', KEYS[2], 'answered')) then return { '0', line.lost and 1 or 0 } end

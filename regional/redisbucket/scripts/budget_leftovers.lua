@@ -5,6 +5,7 @@
 --
 -- Names from prepended files: prelude.lua (call, match, LINE_KEYS), budget_line.lua (delete) and budget_total.lua
 -- (TOTAL, totalIn).
+-- The script is prelude, layout, budget_line, budget_total and this file.
 local era, serial, batch, leftovers = unpack(call('HMGET', KEYS[2], 'era', 'serial', 'sealed', 'leftovers'))
 if not era or leftovers ~= '1' then return { '0' } end
 

@@ -5,6 +5,7 @@
 -- Reply: {1 if it is set, else 0}.
 --
 -- Names from prepended files: prelude.lua (call).
+-- The script is prelude, layout and this file.
 if ARGV[1] == '0' then
   call('PEXPIRE', KEYS[2], '0')
 elseif ARGV[1] == '1' and call('HGET', KEYS[1], 'cfg') == ARGV[2] then -- a newer one may have budgets

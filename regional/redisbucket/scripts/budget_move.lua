@@ -8,8 +8,11 @@
 -- Amounts are micro-tokens. Names from prepended files: prelude.lua (call), region.lua (inc, now, the check of the
 -- incarnation), share.lua (readShare), record.lua (read), algorithms.lua (open), budget_line.lua (readLine, add,
 -- delete), budget_entry.lua (charge, writeOpen) and budget_open.lua (readOpen, wholeEntryOf).
+-- The script is prelude, [node], [place], region, refill, share, record, bucket, limit_change, token_bucket,
+-- fixed_window, sliding_window, algorithms, budget_line, budget_total, budget_plans, budget_entry, frozen_v6_entry,
+-- budget_open and this file.
 local NOTHING_LEFT, MOVED, LATER = 1, 2, 3
-local MAX_OPEN = 16384 -- as in package budget
+local MAX_OPEN = 16384 -- usage.MaxOpen
 local key, share = KEYS[9], readShare(ARGV[5])
 
 -- If the flag is gone, another agent has finished the migration, and this record belongs to a newer lease.

@@ -5,6 +5,7 @@
 -- Reply: {keys, entries}; {} if the batch has been answered meanwhile.
 --
 -- Names from prepended files: prelude.lua (call), budget_line.lua (entryHashes) and budget_list.lua (list).
+-- The script is prelude, layout, budget_line, budget_list and this file.
 local openIndex, batch = unpack(call('HMGET', KEYS[2], 'turn', 'sealed'))
 if batch ~= ARGV[1] then return {} end
 local _, sealed = entryHashes(2, openIndex)

@@ -9,7 +9,7 @@
 -- Notes a cost under another plan than the entry's, before it is added. added has the fields chosen, plan, net and
 -- latest. isNewest says that the entry will get its plan.
 local function trackPlans(line, entry, added, isNewest)
-  local MAX_OTHER_PLANS, MAX_OPEN_KNOWN = 3, 65536 -- as in package budget
+  local MAX_OTHER_PLANS, MAX_OPEN_KNOWN = 3, 65536 -- maxOtherPlans in package allowance, and usage.MaxOpenKnown
   local field = '#plans ' .. entry.key
   local parts, ownUsage = {}, max(0, entry.net)
   local function addPart(chosen, plan, net, latest)

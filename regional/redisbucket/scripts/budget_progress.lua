@@ -5,6 +5,7 @@
 --   last full resync. All are 0 if the line has no table, or if this is not the server that has voided the receipt.
 --
 -- Names from prepended files: prelude.lua (clock).
+-- The script is prelude, layout and this file.
 local now, reply = clock(), {}
 local isVoid = redis.pcall('GET', KEYS[2]) == 'void'
 for k = 3, #KEYS do

@@ -11,6 +11,7 @@
 --
 -- Names from prepended files: prelude.lua (call, clock, int, LAYOUT), layout.lua (layout), budget_line.lua (readLine,
 -- entryHashes, hasLostAllowances, serverLife, id, amount, delete) and budget_list.lua (list).
+-- The script is prelude, layout, budget_line, budget_list and this file.
 local new, forced, left = ARGV[1], ARGV[2], ARGV[3] + 0
 local life = serverLife()
 

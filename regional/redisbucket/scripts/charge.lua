@@ -3,6 +3,9 @@
 -- KEYS: state, bucket...
 -- ARGV: incarnation, then per bucket: tokens, the level and the time of a bucket.Ceiling, share.
 -- Reply: {1}; {0} other incarnation.
+--
+-- The script is prelude, [node], [place], region, refill, share, record, bucket, limit_change, token_bucket,
+-- fixed_window, sliding_window, algorithms and this file.
 for i = 2, #KEYS do
   local tokens, ceiling, ceilingAt, share = unpack(ARGV, 4 * i - 6, 4 * i - 3)
   local b = open(KEYS[i], readShare(share))

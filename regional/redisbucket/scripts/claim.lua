@@ -6,6 +6,7 @@
 -- Reply: {the time until the claim of another holder with an older wait expires, or 0 if there is none}
 --
 -- Names from prepended files: prelude.lua (call, clock, int).
+-- The script is prelude and this file.
 local text, now = redis.pcall('GET', KEYS[1]), clock()
 local holder, since, ends = match(type(text) == 'string' and text or '', '^(%w+) (%d+) (%d+)$')
 local began, life = now - ARGV[2], ARGV[3] + 0

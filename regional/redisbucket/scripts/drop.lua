@@ -1,6 +1,8 @@
 -- Ends a session in this region for ever, because its deadline is not trusted.
 -- KEYS: state
 -- Reply: {1}; {0} when the region has no incarnation.
+--
+-- The script is prelude, layout, [node], [place], [here] and this file.
 local session = ARGV[1] + 0
 local current, least, wake = unpack(call('HMGET', KEYS[1], 'session', 'min', 'wake'))
 if not current then return { 0 } end

@@ -1,6 +1,6 @@
 -- Compatibility with cluster versions up to 6, whose behaviour must not change. Their costs have no request time (it is
 -- 0), and a stored entry has only four numbers: "net unbooked chosen at". This file wraps functions of budget_entry.lua
--- to read and write that format, as frozen_v6_entry.go does in package budget.
+-- to read and write that format, as frozen_v6_entry.go does in package usage.
 --
 -- An entry that gets an undated cost loses its request times and its plan's id, and an undated refund is simply
 -- subtracted from it. Entries with only dated costs are not affected.

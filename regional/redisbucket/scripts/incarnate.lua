@@ -9,6 +9,8 @@
 --   created is 1 for a new one, 2 if it takes the place of data from before layout 1, and 4 if the data is recent.
 --   The last is 0 unless that is more than BEHIND. If the data belongs to
 --   another region, nothing changes, and the reply is {'', 0, that region, 0}.
+--
+-- The script is prelude, layout, [node], begin, [arrive] and this file.
 local new, run, replid, after, region, keeps, recent, lead = unpack(ARGV)
 local inc, ran, repl, hwm, owner = unpack(call('HMGET', KEYS[1], 'inc', 'run', 'repl', 'hwm', 'region'))
 if owner and owner ~= region then return { '', 0, owner, 0 } end

@@ -4,6 +4,7 @@
 -- Reply: for each mark the value that its name has now.
 --
 -- Names from prepended files: mark_shard.lua (findMark, writeMark).
+-- The script is prelude, mark_shard and this file.
 local reply = {}
 for k = 1, #KEYS, 2 do
   local name, value = ARGV[k + 2], ARGV[k + 3]

@@ -2,10 +2,10 @@
 -- servers. node returns this node's id, by which scripts notice that their data has come from another node, in a
 -- failover or a slot migration. If the server refuses CLUSTER MYID, it returns '' and the error.
 --
--- Names from prepended files: prelude.lua (apart).
+-- Names from prepended files: prelude.lua (the variables apart and node).
 apart = true
 local NOT_ARRIVED = 'ELSEWHERE the partition has not arrived' -- see cluster_moves.go
-local function node()
+function node()
   local id = redis.pcall('CLUSTER', 'MYID')
   if type(id) == 'string' then return id end
   return '', id.err

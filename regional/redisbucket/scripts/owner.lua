@@ -7,6 +7,7 @@
 -- Reply: {the cluster that has the claim now or '', 1 if that claim has not expired}.
 --
 -- Times are microseconds. Names from prepended files: prelude.lua (call, clock, int).
+-- The script is prelude, layout and this file.
 local cluster, region, ago, life, creates, replaces = unpack(ARGV)
 local owner, lastSeen, ofRegion, wake = unpack(call('HMGET', KEYS[1], 'cluster', 'heard', 'region', 'wake'))
 if ofRegion ~= region then return { '', 0 } end -- incarnate.lua comes first, and refuses another region

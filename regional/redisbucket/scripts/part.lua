@@ -4,6 +4,8 @@
 -- Reply: that of state.lua, and the incarnation of the region that the partition is sealed into.
 --   Empty if the partition began on another node, in another region, or never, or if the clock is
 --   behind it.
+--
+-- The script is prelude, layout, node and this file.
 local s = call('HMGET', KEYS[1], 'hwm', 'inc', 'session', 'min', 'deadline', 'cfg', 'since', 'first', 'cfgsince', 'prev', 'prevsince',
   'owns', 'trust', 'wake', 'woke', 'began', 'of', 'node', 'region', 'cluster')
 if not s[2] or s[18] ~= node() or s[19] ~= ARGV[1] then return {} end

@@ -7,6 +7,7 @@
 -- Reply: {1}, or an error that names the other number.
 --
 -- Names from prepended files: prelude.lua (call, refuse).
+-- The script is prelude and this file.
 local recorded, inc = unpack(call('HMGET', KEYS[1], 'layout', 'inc'))
 if inc then return refuse('64 partitions') end
 if recorded and recorded ~= ARGV[1] then return refuse(recorded) end

@@ -1,6 +1,5 @@
 -- Serves an ask of a token bucket on its standing share or a live lease, for plain_call.lua. A budget always follows.
--- The ask has the index of the bucket in KEYS; that in ARGV of the text which follows "level at" in a usual record
--- (record.lua); the cost; and the share's rate, per, burst, base, since and began (share.lua).
+-- planBucket in script_plain.go encodes the ask.
 -- Its result is the balance before the set, in one of the short forms of take.lua.
 --
 -- Names from prepended files: prelude.lua (call, MAX), region.lua (now, live, session, HEAD), refill.lua and
@@ -37,8 +36,15 @@ do
   local lastLevel, lastAt, lastSuffix, lastRecord, lastLife
 
   serve[BUCKET] = function(p, n, r)
-    local k, suffix, cost, rate, per, burst, level, since, at, nextKind, nextAsk = decode('<HHdddddddB', plan, p)
-    local record = values[k] -- a missing one has the level base at the time began
+    local
+      k,                 -- H    the index of the bucket in KEYS
+      suffix,            -- H    the index in ARGV of what follows "level at" in a usual record (record.lua)
+      cost,              -- d
+      rate, per, burst,  -- ddd  of the share (share.lua)
+      level, since, at,  -- ddd  its base, since and began: a missing record has the level base at the time began
+      nextKind, nextAsk  -- B    the kind of the next ask, and its position
+      = decode('<HHdddddddB', plan, p)
+    local record = values[k]
     if record then
       local rest
       level, at, rest = match(record, '^(%-?%d+) (%d+) (.*)')

@@ -1,5 +1,5 @@
 -- The script for plain checks: requests that just take tokens from token buckets, and from budgets with fixed
--- windows (Ask.MayLog). They are most of a region's load, so this script is built for speed: one MGET reads all that a
+-- windows (Check.MayLog). They are most of a region's load, so this script is built for speed: one MGET reads all that a
 -- call usually needs, the arguments are binary, and no table is made for a request. BenchmarkPlan measures it.
 --
 -- It decides as take.lua does, but only the usual case. It leaves any other set of identical requests untouched, and

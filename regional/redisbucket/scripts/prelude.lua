@@ -1,11 +1,14 @@
 -- Shared head of every script. All amounts are whole micro-tokens and
 -- microseconds below 2^53, so doubles hold them exactly.
+--
+-- A script is several files in a row (scripts.go), and each sees the locals of those before it. The last one lists them
+-- at its top. Brackets mark the files that only some variants have, as for a Redis Cluster or for calls with budgets.
 local floor, ceil, min, max = math.floor, math.ceil, math.min, math.max
 local format, match, gmatch = string.format, string.match, string.gmatch
 local call = redis.call
 local MAX = 9007199254740991
 local apart = false -- whether the keys of a request may be on different servers: see node.lua
-local misplaced = false -- a function in a cluster: see place.lua
+local node, misplaced -- functions in a cluster, and otherwise nil: see node.lua and place.lua
 
 -- The layouts that these scripts read and write, and their answer to data of another one: see layout.go.
 local LAYOUT, LAYOUT_2, LAYOUT_3, LAYOUT_4, LAYOUT_5 = '1', '2', '3', '4', '5'

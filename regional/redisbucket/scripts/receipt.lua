@@ -8,6 +8,7 @@
 --   receipt proves that nothing was charged only if the call is younger than that.
 --
 -- Names from prepended files: prelude.lua (call, clock, apart) and node.lua (node).
+-- The script is prelude, layout, [node] and this file.
 local OVERLAP = 60 * 1000000 -- for so long after a failover, other agents may still send calls to the old primary
 local incarnation, run, since, resumed, writtenOn =
   unpack(call('HMGET', KEYS[1], 'inc', 'run', 'since', 'resumed', 'node'))

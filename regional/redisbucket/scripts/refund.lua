@@ -11,6 +11,9 @@
 -- ARGV: incarnation, config version, then per bucket: tokens, the epoch of the lease, 0 for none, when
 --   it was charged, its level before, share.
 -- Reply: {number of buckets that took tokens back}.
+--
+-- The script is prelude, [node], [place], region, refill, share, record, bucket, limit_change, token_bucket,
+-- fixed_window, sliding_window, algorithms and this file.
 if config ~= ARGV[2] then return { 0 } end
 
 -- vacate frees slots of a sliding window that were used at a given time, if they are still in use.

@@ -4,6 +4,8 @@
 -- ARGV: what the first line names. after is how long from now until sleeping shares wake.
 -- Reply: {code}; 1 renewed, 0 other incarnation, -1 old session, -2 not renewed for too long, and
 --   the session is over.
+--
+-- The script is prelude, layout, [node], [place], [here] and this file.
 local incarnation, session, deadline, trust, after = unpack(ARGV)
 local inc, current, ends, least, hwm, trusted, wake, owns, kept =
   unpack(call('HMGET', KEYS[1], 'inc', 'session', 'deadline', 'min', 'hwm', 'trust', 'wake', 'owns', 'keep'))

@@ -5,6 +5,7 @@
 -- Reply: all entries
 --
 -- Names from prepended files: prelude.lua (call).
+-- The script is prelude and this file.
 for i = 3, #ARGV do call('ZREM', KEYS[1], ARGV[i]) end
 if ARGV[2] ~= '' then call('ZADD', KEYS[1], 0, ARGV[2]) end
 call('PEXPIRE', KEYS[1], ARGV[1])

@@ -3,6 +3,8 @@
 -- KEYS: state
 -- ARGV: incarnation of the partition, and the region's old and new incarnation.
 -- Reply: {code}; 1 sealed, 0 the partition is not what the caller has read.
+--
+-- The script is prelude, layout, node and this file.
 local incarnation, old, new = unpack(ARGV)
 local inc, of, ended, least, was, wake, first =
   unpack(call('HMGET', KEYS[1], 'inc', 'of', 'session', 'min', 'node', 'wake', 'first'))

@@ -5,6 +5,8 @@
 -- Reply: {now, incarnation, session, min session, deadline, config, since, first,
 --   config since, previous config, its since, from when it owns the standing shares, trust,
 --   wake, woke, when the session began, the cluster that has claimed it or ''}.
+--
+-- The script is prelude, layout and this file.
 local s = call('HMGET', KEYS[1], 'hwm', 'inc', 'session', 'min', 'deadline', 'cfg', 'since', 'first', 'cfgsince', 'prev', 'prevsince',
   'owns', 'trust', 'wake', 'woke', 'began', 'region', 'cluster')
 if not s[2] or s[17] ~= ARGV[1] then return {} end

@@ -7,6 +7,7 @@
 --
 -- Names from prepended files: prelude.lua (clock) and sweep_log.lua (begun, beganAt, finished, booked, and save, which
 -- stores these four).
+-- The script is prelude, layout, sweep_log and this file.
 local now = clock()
 local granted = begun == 0 or now < beganAt or now - beganAt >= tonumber(ARGV[1])
 if granted then

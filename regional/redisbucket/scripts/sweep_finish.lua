@@ -6,6 +6,7 @@
 -- Reply: {1}, also if it is ignored.
 --
 -- Names from prepended files: sweep_log.lua (begun, finished, booked, and save, which stores them).
+-- The script is prelude, layout, sweep_log and this file.
 local number = tonumber(ARGV[1])
 if finished < number and number <= begun then
   finished = number

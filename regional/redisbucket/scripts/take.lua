@@ -2,11 +2,18 @@
 -- their order. Each request takes from all buckets and budgets of its set or from none. A set with
 -- budgets has one run; budget_take.lua has their words and verdicts.
 --
--- This file is the short path, for a usual set: token buckets on their standing share or on a live
--- lease, and equal requests that just take tokens, or one settlement. It hands every other set, untouched, to
--- take_general.lua, which can serve all and decides the same. Redis runs a script from its first line
--- at each call, so the short path comes before the files that it does not need, and makes no table for
--- a bucket.
+-- A take has three paths. They decide alike, and each leaves a set that it cannot serve untouched for the next:
+--
+--   plain     plain_call.lua     Plain checks: budgets with fixed windows that are far from their limit, alone or
+--                                with token buckets. It has scripts of its own, take_plain.lua and
+--                                take_plain_budgets.lua. The agent sends what they leave again (detour.go).
+--   short     this file          Token buckets on their standing share or on a live lease, for equal requests that
+--                                just take tokens, or for one settlement.
+--   general   take_general.lua   All else, such as windows, debts, unequal costs and prefetching.
+--
+-- The last two are in one script, and leave budgets to budget_take.lua. Without rate limits, take_budgets.lua takes
+-- their place. Redis runs a script from its first line at each call, so the short path comes before the files that it
+-- does not need, and makes no table for a bucket.
 --
 -- KEYS: state, then the buckets of each set.
 -- ARGV: incarnation, config version, the number of shares, these shares (share.lua), then the sets:

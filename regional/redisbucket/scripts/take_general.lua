@@ -1,14 +1,20 @@
--- The general path of a take. It checks and charges what the fast path in take.lua cannot, such as windows, debts and
--- refunds, and mirrors TakeRuns of package bucket. take.lua describes the arguments and the reply.
+-- The general path of a take. It checks and charges what the short path in take.lua cannot, such as windows, debts and
+-- refunds, and mirrors TakeRuns of package bucket. take.lua says which path serves what, and has the arguments and
+-- the reply.
 --
 -- A set is the requests for the same buckets, and a run is consecutive requests of a set with equal costs. A request is
--- charged to all its buckets and budgets, or to none. After each set, serveWhileUsual resumes the fast path, and
+-- charged to all its buckets and budgets, or to none. After each set, serveWhileUsual resumes the short path, and
 -- returns true when no set is left.
 --
 -- Amounts are micro-tokens, and times microseconds. Names from prepended files: budget_take.lua or no_budgets.lua
 -- (judgeBudgets, chargeBudgets), take.lua (reply, replied, nextSet, lastKey, serveWhileUsual, GENERAL), share.lua
 -- (readShare), bucket.lua (held, epochInForce), algorithms.lua (open, save), cost.lua (admits, charge) and prefetch.lua
 -- (prefetch).
+--
+-- The script is prelude, [node], [place], region, refill, [budget_line], [budget_total], [budget_plans],
+-- [budget_entry], [frozen_v6_entry], [budget_hint], [budget_refund], [budget_take], [mark_shard], [take_marks],
+-- [no_budgets], take, share, record, bucket, limit_change, token_bucket, fixed_window, sliding_window, algorithms,
+-- cost, prefetch and this file.
 
 local parsed = {} -- shares and sets by their text
 

@@ -1,6 +1,6 @@
 -- Counts a rule's probes (checks of cost 0) and charges across a region's agents. If there is a probe for each charge,
--- package enforce concludes that the gateway probes before the work and charges afterwards, so that its costs are
--- post-paid. It mirrors Tally.Add there.
+-- package decider concludes that the gateway probes before the work and charges afterwards, so that its costs are
+-- post-paid. It mirrors enforce.ProbeCounts.Add.
 --
 -- Both counts are halved at 1,000 charges, so that recent traffic weighs most. Only a probe creates a tally or extends
 -- its life. A corrupt tally counts as missing. With nothing to add, the script only reads.
@@ -9,6 +9,7 @@
 -- Reply: {probes, charges, time since the last probe}, zeros without a tally.
 --
 -- Times are microseconds. Names from prepended files: prelude.lua (call, clock, int).
+-- The script is prelude and this file.
 local text, now = redis.pcall('GET', KEYS[1]), clock()
 local probes, charges, last = string.match(type(text) == 'string' and text or '', '^(%d+) (%d+) (%d+)$')
 local more, life = ARGV[1] + 0, ARGV[3] + 0

@@ -2,6 +2,8 @@
 -- KEYS: state, leased keys, bucket...
 -- ARGV: incarnation, then per bucket its key.
 -- Reply: {1}; {0} other incarnation.
+--
+-- The script is prelude, layout, [node], [place], [here], record and this file.
 local inc, session = unpack(call('HMGET', KEYS[1], 'inc', 'session'))
 if inc ~= ARGV[1] then return { 0 } end
 for i = 3, #KEYS do

@@ -4,4 +4,5 @@
 -- Reply: {the time}, followed in a Redis Cluster (apart) by the node's id, or by '' and why it is hidden.
 --
 -- Names from prepended files: prelude.lua (clock, apart) and node.lua (node).
+-- The script is prelude, [node] and this file.
 return apart and { clock(), node() } or { clock() }

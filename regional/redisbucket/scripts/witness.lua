@@ -12,6 +12,7 @@
 --
 -- Counters and after are microseconds. 'hwm' is the latest time that the region has recorded. Names from prepended
 -- files: prelude.lua (call, clock, int) and begin.lua (begin, MAX_SKEW).
+-- The script is prelude, layout, [node], begin and this file.
 local seen, new, after, region, life, lag = unpack(ARGV)
 local owner, since, hwm = unpack(call('HMGET', KEYS[1], 'region', 'since', 'hwm'))
 if owner ~= region then return { 0, 0 } end

@@ -16,7 +16,7 @@
 //     is decided here until the store is charged (bucket_local.go). Windows under bounded use these buckets, too.
 //
 // The first two share their type of bucket (bucket_optimistic.go). A request that a bounded bucket denies can still be
-// admitted by a remote charge, or as an unpaid hit: package enforce decides that. After a long outage, catch_up.go
+// admitted by a remote charge, or as an unpaid hit: package decider decides that. After a long outage, catch_up.go
 // keeps the store from handing out what other agents have not charged yet.
 //
 // All times are of the agent's monotonic clock, unless a comment says otherwise.
