@@ -246,7 +246,7 @@ func (c Calendar) At(unix quota.Micros) (Window, error) {
 	name, anchor, anchored := strings.Cut(string(c), anchorMark)
 	n, _ := fmt.Sscanf(name, "%d %s %s %d/%d/%d",
 		&l.Multiplier, &unit, &l.TimeZone, &l.phase.month, &l.phase.day, &l.phase.second)
-	anchorFields, _ := fmt.Sscanf(anchor, "%d/%d/%d", &l.phase.month, &l.phase.day, &l.phase.second)
+	anchorFields, _ := fmt.Sscanf(anchor, "%d/%d/%d %s", &l.phase.month, &l.phase.day, &l.phase.second, &l.TimeZone)
 	malformed := n != 3 && n != 6 || anchored && anchorFields < 2
 	if malformed || l.Multiplier == 0 || !slices.Contains(unitsByLength, unit) {
 		return Window{}, fmt.Errorf("%q is not a valid calendar", c)

@@ -15,7 +15,7 @@ var customerMutants = []Mutant{{
 	Breaks: "R8: only the planner caps the allowances of a changed record.",
 	Edits: []Edit{{
 		File: "coordinator/core/budget/amend.go",
-		Old:  "\t\tb.behaviour.requireFit(b, a)\n",
+		Old:  "\tb.behaviour.requireFit(b, a)\n",
 		New:  "",
 	}},
 	Test: Test{"coordinator/core/budget", "TestTheNextRoundCapsAnOvergrantedKeyWithoutThePlanner"},

@@ -43,6 +43,9 @@ type account struct {
 	slots    []Slot       // of a sliding window, the oldest first; their sum is used
 	// customer holds the billing state, and is nil for most accounts. What its balance pays is not included in used.
 	customer *Customer
+	// inherited is the billing date of the account's customer, which takes the place of its record's. It is nil if there
+	// is none, or the record holds it or has another (billing_date.go). What it points to never changes.
+	inherited *rules.Anchor
 	// period is the running billing period.
 	period Running
 	// statement is what the statement of that period is computed from.
@@ -205,6 +208,9 @@ func (a *account) digest(k quota.Key) uint64 {
 	h = a.statement.digest(h)
 	if a.customer != nil {
 		h = a.customer.digest(h)
+	}
+	if a.inherited != nil {
+		h = digestOfAnchor(h, *a.inherited)
 	}
 	if a.hasPeriod() {
 		h = mix(a.period.digest(h), int64(a.period.Calendar))

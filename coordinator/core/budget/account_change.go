@@ -58,6 +58,9 @@ type Change struct {
 	// ImportsPlan says that the plan comes from an import, whose file may be stale. It then replaces only a plan that is
 	// assumed, or that an earlier import has set.
 	ImportsPlan bool
+	// OwnAnchor confines Anchor and Renewal to this account. Without it, those of a monthly or yearly budget are the
+	// customer's (amend_dates.go).
+	OwnAnchor bool
 }
 
 // Brought is credit and usage imported from another account or system. An account accepts each of the two once.
@@ -150,7 +153,7 @@ func (c *Change) invalid() bool {
 		return true
 	case !c.AnchorTime.Valid(), c.AnchorTime != 0 && !hasDate:
 		return true
-	case c.Remove && c.needsInvoices(), c.ImportsPlan && !c.NamesPlan():
+	case c.Remove && c.needsInvoices(), c.ImportsPlan && !c.NamesPlan(), c.OwnAnchor && c.Anchor == nil:
 		return true
 	}
 	return (c.ID == "") != (c.TopUp == 0) // a top-up has both

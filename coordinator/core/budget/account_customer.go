@@ -67,6 +67,8 @@ type Record struct {
 	Anchor rules.Date   `json:"anchor,omitempty"`
 	// AnchorTime is 0 if Anchor is.
 	AnchorTime rules.TimeOfDay `json:"anchor_time,omitempty"`
+	// Shared has the billing dates that the record holds for its customer. It is nil if both are its own anchor.
+	Shared *SharedDates `json:"shared,omitempty"`
 	// Funded is the balance after the last top-up.
 	Funded quota.Tokens `json:"funded,omitempty"`
 	// Edits and TopUps are the last ones, the oldest first.
@@ -127,7 +129,15 @@ func (a *account) ownLimit() quota.Tokens {
 	return usage.None
 }
 
-func (a *account) anchor() rules.Anchor { return anchorOf(a.customerOrZero().Record) }
+func (a *account) anchor() rules.Anchor { return a.anchorWith(a.customerOrZero().Record) }
+
+// anchorWith returns the anchor that an account would have with a record, which may be nil.
+func (a *account) anchorWith(r *Record) rules.Anchor {
+	if a.inherited != nil {
+		return *a.inherited
+	}
+	return anchorOf(r)
+}
 
 // anchorOf returns the anchor of a record, which may be nil.
 func anchorOf(r *Record) rules.Anchor {
@@ -191,6 +201,9 @@ func (c *Customer) digest(h uint64) uint64 {
 		h = digest("record", int64(h), int64(r.Version), int64(r.Limit), int64(r.Anchor), int64(r.Funded),
 			int64(len(r.Edits)), int64(len(r.TopUps)))
 		h = mixUnlessZero(h, int64(r.AnchorTime))
+		if r.Shared != nil {
+			h = digestOfAnchor(digestOfAnchor(h, r.Shared.Monthly), r.Shared.Longer)
+		}
 	}
 	for _, p := range c.Closed {
 		h = p.digest(h)
@@ -250,7 +263,7 @@ func (c *Customer) invalid() bool {
 }
 
 func (r *Record) invalid() bool {
-	if r.Anchor != 0 && !r.Anchor.Valid() || !r.AnchorTime.Valid() {
+	if isInvalidAnchor(r.Anchored()) || r.Shared.invalid() {
 		return true
 	}
 	return r.Version == 0 || !validLimit(r.Limit) || isNoSum(-maxSum, r.Funded)

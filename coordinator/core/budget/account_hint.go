@@ -88,6 +88,9 @@ func (newestVersion) clipsHint(a *account) bool { return a.isPrepaid() }
 // terms returns the customer's settings that regions need. The period is left out where they can derive it from the
 // rule. Ended periods must have been closed first (rolledOver).
 func (a *account) terms(t *accountContext) (terms usage.Terms) {
+	if a.customerOrZero().Record == nil && a.inherited != nil && !a.hintsInheritedDate() {
+		return terms
+	}
 	_, balance := a.withHolds(t, a.chosen)
 	terms.Balance = max(0, min(balance, quota.MaxTokens))
 	if a.limit.TakesAnchor() {
@@ -98,7 +101,8 @@ func (a *account) terms(t *accountContext) (terms usage.Terms) {
 		terms.Limit = n
 		terms.Burst = a.capacity().Burst
 	}
-	if a.customerOrZero().Record == nil || !a.inFixedWindows() || a.period.End == 0 {
+	hasTerms := a.customerOrZero().Record != nil || a.inherited != nil
+	if !hasTerms || !a.inFixedWindows() || a.period.End == 0 {
 		return terms
 	}
 	storesNeedIt := terms.Anchor != 0 && a.limit.IsLocalFirstBudget() // to tell which refunds free quota

@@ -35,20 +35,29 @@ func (b *Books) Check(changes []Change) error {
 
 // amend applies an amendment that has passed Check.
 func (newestVersion) amend(b *Books, m *Amendment) {
+	dates := b.planDateChanges(m.Changes)
 	for _, c := range b.metersFirst(m.Changes) {
-		a := b.open(c.Key)
-		b.change(c.Key, a, a.restate) // the balance that revise reads must not change before it is stored
-		r := m.revise(c, a.customerOrZero(), a.sums)
-		if !r.differs && !c.NamesPlan() {
-			continue
-		}
-		if c.Remove {
-			b.behaviour.retire(b, c.Key)
-		}
-		r.plan = b.mapPlan(nil, c.entry()).PlanLimit()
-		limit := b.anchoredLimit(c.Key, anchorOf(r.record))
-		b.catchUpMeterOf(c.Key, a)
-		b.apply(c.Key, a, func() []Event { return a.amend(&b.accountContext, c, r, limit) })
-		b.behaviour.requireFit(b, a)
+		b.amendOne(m, c, dates)
 	}
+	for _, d := range dates.inOrder {
+		b.passOn(m, d)
+	}
+}
+
+func (b *Books) amendOne(m *Amendment, c *Change, dates dateChanges) {
+	a := b.open(c.Key)
+	b.change(c.Key, a, a.restate) // the balance that revise reads must not change before it is stored
+	r := m.revise(c, a.customerOrZero(), a.sums)
+	dates.share(c, a.customerOrZero().Record, &r)
+	if !r.differs && !c.NamesPlan() {
+		return
+	}
+	if c.Remove {
+		b.behaviour.retire(b, c.Key)
+	}
+	r.plan = b.mapPlan(nil, c.entry()).PlanLimit()
+	limit := b.anchoredLimit(c.Key, a.anchorWith(r.record))
+	b.catchUpMeterOf(c.Key, a)
+	b.apply(c.Key, a, func() []Event { return a.amend(&b.accountContext, c, r, limit) })
+	b.behaviour.requireFit(b, a)
 }

@@ -303,7 +303,7 @@ func (b *Books) close(k quota.Key) {
 	}
 	if !b.anyHasPerKey(b.oldKeysOf(k, a)) && !b.hasKeyLimit[k] && !b.hasPerKey(k) {
 		b.remove(k)
-		if a.limit == nil { // the hint of any other idle account has expired
+		if a.limit == nil || a.hintsInheritedDate() { // the hint of any other idle account has expired
 			b.behaviour.retire(b, k)
 		}
 	}

@@ -51,6 +51,7 @@ type Books struct {
 	classes   map[string]rules.Budget
 	plans     planIndex
 	meters    finalMeters
+	shapes    keyShapes
 	cells     cells
 	renames   renames
 	// hasKeyLimit has the keys for which an operator has set a limit. They always have accounts.
@@ -147,6 +148,7 @@ func (b *Books) index() {
 	}
 	b.plans = b.behaviour.indexPlans(b.cfg.Rules)
 	b.meters = b.behaviour.indexFinalMeters(b.cfg.Rules)
+	b.shapes = indexShapes(b.cfg.Rules)
 	for k := range b.plans.byKey {
 		b.hasKeyLimit[k] = true
 	}

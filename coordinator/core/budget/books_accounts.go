@@ -85,8 +85,11 @@ func (b *Books) open(k quota.Key) *account {
 	a := b.caughtUp(k)
 	if a == nil {
 		a = &account{at: b.now}
+		date := b.dateForNew(k)
+		a.inherited = date.inheritedBy(a)
 		a.limit = b.limitFor(k, a)
 		b.noteEvents(k, a.rollOver(&b.accountContext))
+		a.startWith(&b.accountContext, date.holder)
 		b.insert(k, a)
 	}
 	return a

@@ -74,6 +74,7 @@ func (b *Books) catchUp(k quota.Key) {
 		b.asOfEdit(a, func() { b.recount(k, a) })
 	}
 	b.asOfEdit(a, func() { b.followPlans(a, plans) })
+	b.asOfEdit(a, func() { b.followDate(a) })
 	if b.lag.Moves && b.account(k) == a && b.hasPerKeyAt(a.place) { // it had nothing to move
 		b.asOfEdit(nil, func() { b.openSuccessorOf(k) })
 	}

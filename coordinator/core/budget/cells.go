@@ -14,6 +14,7 @@ type cells struct {
 type cellKey struct {
 	class string
 	cycle uint32 // see rules.Limit.Cycle
+	zone  string // as in rules.Anchor
 }
 
 type cell struct {
@@ -30,7 +31,7 @@ func newCells() cells { return cells{map[cellKey]*cell{}, map[*rules.Limit]*cell
 // of returns the shared limit for the accounts of budget l with the given anchor. isNew reports whether it created the
 // cell.
 func (cs cells) of(l *rules.Limit, anchor rules.Anchor) (shared *rules.Limit, isNew bool) {
-	k := cellKey{l.Class(), l.Cycle(anchor)}
+	k := cellKey{l.Class(), l.Cycle(anchor), anchor.Zone}
 	if c := cs.byKey[k]; c != nil {
 		return &c.limit, false
 	}

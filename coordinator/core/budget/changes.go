@@ -73,7 +73,9 @@ type summary struct {
 	limit quota.Tokens
 	// record is replaced by each amendment.
 	record *Record
-	period rules.Window
+	// inherited is set only if the hint has it.
+	inherited *rules.Anchor
+	period    rules.Window
 	amounts
 }
 
@@ -83,11 +85,15 @@ type amounts struct{ used, balance, held quota.Tokens }
 func (b *Books) summaryOf(a *account) summary {
 	t := &b.accountContext
 	used, balance := a.withHolds(t, a.chosen)
-	return summary{
+	s := summary{
 		rule: a.limit, isBehind: b.isBehind(a), limit: a.capacity().Burst, record: a.customerOrZero().Record,
 		period:  a.period.Window,
 		amounts: amounts{used: used + a.claimedRefunds(t), balance: balance, held: a.heldAt(t)},
 	}
+	if a.hintsInheritedDate() {
+		s.inherited = a.inherited
+	}
+	return s
 }
 
 // touch must precede each change of an account, including one of its limit.
@@ -155,7 +161,8 @@ func (b *Books) recordChanges(c cause) {
 
 func (b *Books) recordChange(a *account, was *summary, c cause) {
 	now := b.summaryOf(a)
-	needsHint := was.record != now.record || was.hasOtherLimit(&now) || b.periodNeedsHint(a, was.period)
+	hasOtherTerms := was.record != now.record || was.inherited != now.inherited
+	needsHint := hasOtherTerms || was.hasOtherLimit(&now) || b.periodNeedsHint(a, was.period)
 	if needsHint || was.amounts != now.amounts {
 		a.changedAt = b.now
 		needsHint = needsHint || c != byBatch || mattersElsewhere(b, a, was.amounts, now.amounts)

@@ -81,6 +81,8 @@
 //	           its time, and waits for them if need be. The newest request chooses the plan, and an edit of that
 //	           plan reaches the account (plans.go).
 //	V9 Cover   Late usage of a fixed window first uses what its own periods had left (account_late.go).
+//	V10 Share  A customer's monthly and yearly accounts have one billing date, unless their records have another, and
+//	           the monthly ones renew in one entry (billing_date.go).
 //
 // # Size
 //

@@ -67,10 +67,11 @@ func (b *Books) followSingles() map[quota.Key]bool {
 }
 
 func (b *Books) recountSingles(single map[quota.Key]bool) {
-	for _, k := range slices.Sorted(maps.Keys(single)) {
+	sorted := slices.Sorted(maps.Keys(single)) // a new account can take the start of its period from another one
+	for _, k := range sorted {
 		b.catchUp(k)
 	}
-	for k := range single {
+	for _, k := range sorted {
 		if b.hasKeyLimit[k] && b.account(k) == nil {
 			b.behaviour.openSingle(b, k)
 		}
@@ -138,6 +139,9 @@ func (b *Books) cellsSuffice(old *rules.Set) bool {
 		return false
 	}
 	if b.totals.uncounted > 0 && !rules.KeepsClasses(b.cfg.Rules, old) { // a new budget may count them
+		return false
+	}
+	if b.behaviour.sharesPeriods() && b.totals.records > 0 && indexShapes(old).mayChangeDates(b.shapes) {
 		return false
 	}
 	for _, c := range old.Budgets() {

@@ -16,6 +16,9 @@ type version15 struct{ newestVersion }
 // held amount.
 func (version15) tellsHoldsApart() bool { return false }
 
+// sharesPeriods is false, so an anchor and a renewal concern only the account that has them.
+func (version15) sharesPeriods() bool { return false }
+
 // hasLargerUnnamedPlan lets a period bear the name of its largest known plan, even with the limit of a larger one.
 func (version15) hasLargerUnnamedPlan(*account, *Plan) bool { return false }
 

@@ -25,9 +25,9 @@ func (p *Planner) Amend(now, wall quota.Micros, b *Books, m *Amendment) Command 
 			continue
 		}
 		anchor := rules.Anchor{Date: *c.Anchor, Time: c.AnchorTime}
-		if cell := (cellKey{l.Class(), l.Cycle(anchor)}); !seen[cell] {
+		if cell := (cellKey{class: l.Class(), cycle: l.Cycle(anchor)}); !seen[cell] {
 			seen[cell] = true
-			calendars = append(calendars, l.AnchoredAtHour(anchor).Calendar())
+			calendars = append(calendars, b.calendarsFor(c.Key, l, anchor)...)
 		}
 	}
 	post, _ := p.clock.command(now, wall, b, calendars...)

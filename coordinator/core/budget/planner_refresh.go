@@ -23,7 +23,7 @@ func (s *sweeper) isRefreshDue(b *Books, shard int) bool {
 
 // hintMatters reports whether a region that lacks an account's hint would misjudge it by more than the usual lag.
 func hintMatters(b *Books, a *account) bool {
-	if a.customerOrZero().Record != nil {
+	if a.customerOrZero().Record != nil || a.hintsInheritedDate() {
 		return true
 	}
 	used, _ := a.withHolds(&b.accountContext, a.chosen)

@@ -134,13 +134,14 @@ func (b *Books) merge(from quota.Key, a *account, to quota.Key, successor *accou
 		used = 0
 	}
 	record := cmp.Or(bought.Record, successor.customerOrZero().Record)
-	limit := b.anchoredLimit(to, anchorOf(record))
+	limit := b.anchoredLimit(to, successor.anchorWith(record))
 	b.apply(to, successor, func() []Event {
 		for _, h := range holds {
 			successor.addHold(h.Region, h.Until, h.Tokens)
 		}
 		return successor.absorb(&b.accountContext, used, bought, limit)
 	})
+	b.followDate(successor)
 	b.behaviour.requireFitAfterEdit(b, successor)
 }
 

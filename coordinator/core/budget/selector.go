@@ -41,6 +41,15 @@ func Select(domain string, entries []rules.Entry) Selector {
 	return s
 }
 
+// SelectorOf returns the selector for the customer who has the keys of an account.
+func SelectorOf(k quota.Key) Selector {
+	s := Selector{Domain: domainOf(k)}
+	for key, value := range partsOf(k) {
+		s.Terms = append(s.Terms, Term{Key: key, Value: value, Hidden: value})
+	}
+	return s
+}
+
 // Includes reports whether the selector matches a key, of a budget or of a rate limit.
 func (s Selector) Includes(k quota.Key) bool {
 	lacksTerm := slices.ContainsFunc(s.Terms, func(t Term) bool { return !t.isIn(k) })

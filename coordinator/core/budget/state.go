@@ -63,11 +63,13 @@ type Account struct {
 	// Statement is that of Running. Its newest plan is the one whose limit Chosen is.
 	Statement Statement
 	Holds     []Hold
+	// Inherited is the billing date that the account has from its customer, or nil. What it points to never changes.
+	Inherited *rules.Anchor
 }
 
 // invalid reports whether a stored account is malformed.
 func (a Account) invalid() bool {
-	if a.Customer != nil && a.Customer.invalid() {
+	if a.Customer != nil && a.Customer.invalid() || a.Inherited != nil && isInvalidAnchor(*a.Inherited) {
 		return true
 	}
 	byUntil := func(x, y Hold) int { return cmp.Compare(x.Until, y.Until) }
@@ -321,6 +323,7 @@ func (a Account) opened() *account {
 		chosen: a.Chosen, lowestPlan: a.LowestPlan, used: a.Used, at: a.At, slots: slices.Clone(a.Slots),
 		customer: a.Customer.clone(), period: a.Running, chosenAt: a.ChosenAt, timeline: slices.Clone(a.Timeline),
 		planID: a.Statement.Newest.id(), statement: a.Statement.clone(), holds: slices.Clone(a.Holds),
+		inherited: a.Inherited,
 	}
 }
 
@@ -340,7 +343,7 @@ func (a *account) shared(k quota.Key, edition uint64) Account {
 	return Account{
 		Key: k, Chosen: a.chosen, LowestPlan: a.lowestPlan, Used: a.used, At: a.at, Slots: a.slots,
 		Customer: a.customer, Running: a.period, Behind: a.edition < edition,
-		ChosenAt: a.chosenAt, Timeline: a.timeline, Statement: a.statement, Holds: a.holds,
+		ChosenAt: a.chosenAt, Timeline: a.timeline, Statement: a.statement, Holds: a.holds, Inherited: a.inherited,
 	}
 }
 

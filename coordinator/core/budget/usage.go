@@ -25,6 +25,8 @@ type Usage struct {
 	Limit, Used quota.Tokens
 	// Window has the bounds of the current period. It is zero without fixed windows, and until a leader has posted one.
 	Window rules.Window
+	// Anchor is the billing date in effect: that of its record, or the one that it inherits from its customer.
+	Anchor rules.Anchor
 	// Changed is when the account has last changed, in Unix time.
 	Changed quota.Micros
 	// Customer has the record, the balance and the closed periods. Used is without what the balance has paid.
@@ -93,7 +95,19 @@ func (b *Books) Now() quota.Micros { return b.now }
 func (b *Books) Len() (n int) { return b.byKey.used }
 
 // Usage returns what is booked of a key, which need not have an account.
-func (b *Books) Usage(k quota.Key) Usage { return b.usage(k, b.view(k)) }
+func (b *Books) Usage(k quota.Key) Usage {
+	a := b.view(k)
+	if a.row != 0 {
+		return b.usage(k, a)
+	}
+	if date := b.dateForNew(k); date.holder != nil {
+		a.inherited = &date.anchor
+		a.limit = a.limit.AnchoredAtHour(date.anchor)
+		a.rollOver(&b.accountContext)
+		a.startWith(&b.accountContext, date.holder)
+	}
+	return b.usage(k, a)
+}
 
 // UsagesOf yields each entry with the Usage of its key. In large books, that is faster than one call for each.
 func (b *Books) UsagesOf(entries []usage.Entry) iter.Seq2[usage.Entry, Usage] {
@@ -143,7 +157,7 @@ func (b *Books) usage(k quota.Key, a *account) Usage {
 	u := Usage{
 		Key: k, Counted: b.cells.lasting(a.limit), Limit: a.capacity().Burst, Used: a.usedAt(&b.accountContext),
 		Window: a.presentWindow(&b.accountContext), Changed: a.at, Customer: *a.customerOrZero(), Plan: a.chosen,
-		NamedPlan: a.statement.Newest, ServesOverage: a.servesOverage(),
+		NamedPlan: a.statement.Newest, ServesOverage: a.servesOverage(), Anchor: a.anchor(),
 	}
 	if plan := planWithID(b.plans.byKey[k], a.planID); plan != nil {
 		u.PlanLimit = plan.Limit

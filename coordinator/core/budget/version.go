@@ -45,6 +45,7 @@ type commandBehaviour interface {
 	retire(b *Books, k quota.Key)
 	earlyRefunds(entries []usage.Entry) (early, rest []usage.Entry)
 	amend(b *Books, m *Amendment)
+	sharesPeriods() bool
 	openLoneKeys(b *Books, shard int)
 	largestDefault(b *Books, booked *bookedLine, class string, largest quota.Tokens) quota.Tokens
 	rechecks(booked *bookedLine, a *account) bool
@@ -148,9 +149,11 @@ func (b *Books) upgrade(was Config) (edited bool) {
 }
 
 // upgradeIsEdit reports whether the step to a version must visit all accounts, as an edit of the rules does. Before
-// version 12, any of them may be overgranted, or have a plan limit that an edit has changed.
+// version 12, any of them may be overgranted, or have a plan limit that an edit has changed. Before version 16,
+// none has inherited its customer's billing date.
 func (b *Books) upgradeIsEdit(to quota.ClusterVersion) bool {
-	return b.cfg.Cluster < quota.StrictVersion && quota.StrictVersion <= to && b.Len() > 0
+	reaches := func(v quota.ClusterVersion) bool { return b.cfg.Cluster < v && v <= to }
+	return reaches(quota.StrictVersion) && b.Len() > 0 || reaches(quota.SettlementVersion) && b.hasDatesToShare()
 }
 
 // keepsVersion reports whether the cluster version is the same as in the previous configuration.
@@ -162,6 +165,9 @@ func (p *Command) Needs() quota.ClusterVersion {
 		return quota.SettlementVersion
 	}
 	if slices.ContainsFunc(p.Events, func(e Event) bool { return e.Period.LimitName != "" }) {
+		return quota.SettlementVersion
+	}
+	if p.needsSharedDates() {
 		return quota.SettlementVersion
 	}
 	if p.needsDefaults() {
@@ -202,6 +208,15 @@ func (a Account) needsSettlement() bool {
 	isNamed := func(p Period) bool { return p.LimitName != "" }
 	hasLimitNames := isNamed(a.Running.Period) || a.Customer != nil && slices.ContainsFunc(a.Customer.Closed, isNamed)
 	return hasHoldsOfRegions || hasLimitNames || len(a.Statement.Plans) > 0 || a.hasWideSums()
+}
+
+func (p *Command) needsSharedDates() bool {
+	if p.Amendment != nil && slices.ContainsFunc(p.Amendment.Changes, func(c Change) bool { return c.OwnAnchor }) {
+		return true
+	}
+	return slices.ContainsFunc(p.Accounts, func(a Account) bool {
+		return a.Inherited != nil || a.Customer != nil && a.Customer.Record != nil && a.Customer.Record.Shared != nil
+	})
 }
 
 func (p *Command) needsDefaults() bool {

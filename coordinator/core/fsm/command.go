@@ -125,6 +125,9 @@ func fromBudgetAccount(a budget.Account) *ledgerv1.BudgetAccount {
 	m.Timeline = each(a.Timeline, fromStretch)
 	m.Statement = fromStatement(a.Statement)
 	m.Holds = each(a.Holds, fromHold)
+	if a.Inherited != nil {
+		m.Inherited = fromAnchor(*a.Inherited)
+	}
 	return m
 }
 
@@ -148,6 +151,9 @@ func toBudgetAccount(m *ledgerv1.BudgetAccount) budget.Account {
 	a.Timeline = each(m.GetTimeline(), toStretch)
 	a.Statement = toStatement(m.GetStatement())
 	a.Holds = each(m.GetHolds(), toHold)
+	if m.GetInherited() != nil {
+		a.Inherited = new(toAnchor(m.GetInherited()))
+	}
 	return a
 }
 

@@ -28,7 +28,7 @@ func fromAmendment(a *budget.Amendment) *ledgerv1.Amendment {
 			Id: c.ID, TopUp: int64(c.TopUp), Remove: c.Remove,
 			AnchorTime: uint32(c.AnchorTime), Renewal: c.Renewal, Chosen: int64(c.Chosen),
 			BroughtBalance: int64(c.Brought.Balance), BroughtUsed: int64(c.Brought.Used), Revises: c.Revises,
-			ImportsPlan: c.ImportsPlan, Plan: uint64(c.Plan),
+			ImportsPlan: c.ImportsPlan, Plan: uint64(c.Plan), OwnAnchor: c.OwnAnchor,
 		}
 	})}
 }
@@ -44,6 +44,7 @@ func toAmendment(m *ledgerv1.Amendment) *budget.Amendment {
 			AnchorTime: rules.TimeOfDay(c.GetAnchorTime()), Renewal: c.GetRenewal(), Chosen: quota.Tokens(c.GetChosen()),
 			Brought: budget.Brought{Balance: quota.Tokens(c.GetBroughtBalance()), Used: quota.Tokens(c.GetBroughtUsed())},
 			Revises: c.GetRevises(), ImportsPlan: c.GetImportsPlan(), Plan: rules.PlanID(c.GetPlan()),
+			OwnAnchor: c.GetOwnAnchor(),
 		}
 	})}
 }
@@ -63,7 +64,7 @@ func fromCustomer(c *budget.Customer) *ledgerv1.Customer {
 	if r := c.Record; r != nil {
 		m.Record = &ledgerv1.CustomerRecord{
 			Version: r.Version, Limit: int64(r.Limit), Anchor: uint32(r.Anchor), Funded: int64(r.Funded), Edits: each(r.Edits, fromRecordEdit),
-			TopUps: each(r.TopUps, fromTopUp), AnchorTime: uint32(r.AnchorTime),
+			TopUps: each(r.TopUps, fromTopUp), AnchorTime: uint32(r.AnchorTime), Shared: fromSharedDates(r.Shared),
 		}
 	}
 	return m
@@ -88,6 +89,7 @@ func toCustomer(m *ledgerv1.Customer) *budget.Customer {
 			Version: r.GetVersion(), Limit: quota.Tokens(r.GetLimit()), Anchor: rules.Date(r.GetAnchor()), Funded: quota.Tokens(r.GetFunded()),
 			Edits:  each(r.GetEdits(), toRecordEdit),
 			TopUps: each(r.GetTopUps(), toTopUp), AnchorTime: rules.TimeOfDay(r.GetAnchorTime()),
+			Shared: toSharedDates(r.GetShared()),
 		}
 	}
 	return c

@@ -113,7 +113,9 @@ type RecordChange struct {
 	// imports_plan is from cluster version 13 on.
 	ImportsPlan bool `protobuf:"varint,21,opt,name=imports_plan,json=importsPlan,proto3" json:"imports_plan,omitempty"`
 	// plan is from cluster version 15 on.
-	Plan          uint64 `protobuf:"fixed64,22,opt,name=plan,proto3" json:"plan,omitempty"`
+	Plan uint64 `protobuf:"fixed64,22,opt,name=plan,proto3" json:"plan,omitempty"`
+	// own_anchor is from cluster version 16 on.
+	OwnAnchor     bool `protobuf:"varint,23,opt,name=own_anchor,json=ownAnchor,proto3" json:"own_anchor,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -251,6 +253,13 @@ func (x *RecordChange) GetPlan() uint64 {
 		return x.Plan
 	}
 	return 0
+}
+
+func (x *RecordChange) GetOwnAnchor() bool {
+	if x != nil {
+		return x.OwnAnchor
+	}
+	return false
 }
 
 type Customer struct {
@@ -651,14 +660,16 @@ func (x *Correction) GetToBalance() int64 {
 }
 
 type CustomerRecord struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	Version       uint64                 `protobuf:"varint,1,opt,name=version,proto3" json:"version,omitempty"`
-	Limit         int64                  `protobuf:"zigzag64,2,opt,name=limit,proto3" json:"limit,omitempty"`
-	Anchor        uint32                 `protobuf:"varint,3,opt,name=anchor,proto3" json:"anchor,omitempty"`
-	Funded        int64                  `protobuf:"zigzag64,4,opt,name=funded,proto3" json:"funded,omitempty"`
-	Edits         []*RecordEdit          `protobuf:"bytes,5,rep,name=edits,proto3" json:"edits,omitempty"`
-	TopUps        []*TopUp               `protobuf:"bytes,6,rep,name=top_ups,json=topUps,proto3" json:"top_ups,omitempty"`
-	AnchorTime    uint32                 `protobuf:"varint,7,opt,name=anchor_time,json=anchorTime,proto3" json:"anchor_time,omitempty"`
+	state      protoimpl.MessageState `protogen:"open.v1"`
+	Version    uint64                 `protobuf:"varint,1,opt,name=version,proto3" json:"version,omitempty"`
+	Limit      int64                  `protobuf:"zigzag64,2,opt,name=limit,proto3" json:"limit,omitempty"`
+	Anchor     uint32                 `protobuf:"varint,3,opt,name=anchor,proto3" json:"anchor,omitempty"`
+	Funded     int64                  `protobuf:"zigzag64,4,opt,name=funded,proto3" json:"funded,omitempty"`
+	Edits      []*RecordEdit          `protobuf:"bytes,5,rep,name=edits,proto3" json:"edits,omitempty"`
+	TopUps     []*TopUp               `protobuf:"bytes,6,rep,name=top_ups,json=topUps,proto3" json:"top_ups,omitempty"`
+	AnchorTime uint32                 `protobuf:"varint,7,opt,name=anchor_time,json=anchorTime,proto3" json:"anchor_time,omitempty"`
+	// shared is from cluster version 16 on.
+	Shared        *SharedDates `protobuf:"bytes,8,opt,name=shared,proto3" json:"shared,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -742,6 +753,125 @@ func (x *CustomerRecord) GetAnchorTime() uint32 {
 	return 0
 }
 
+func (x *CustomerRecord) GetShared() *SharedDates {
+	if x != nil {
+		return x.Shared
+	}
+	return nil
+}
+
+type SharedDates struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Monthly       *Anchor                `protobuf:"bytes,1,opt,name=monthly,proto3" json:"monthly,omitempty"`
+	Longer        *Anchor                `protobuf:"bytes,2,opt,name=longer,proto3" json:"longer,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *SharedDates) Reset() {
+	*x = SharedDates{}
+	mi := &file_ledger_v1_customers_proto_msgTypes[7]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *SharedDates) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*SharedDates) ProtoMessage() {}
+
+func (x *SharedDates) ProtoReflect() protoreflect.Message {
+	mi := &file_ledger_v1_customers_proto_msgTypes[7]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use SharedDates.ProtoReflect.Descriptor instead.
+func (*SharedDates) Descriptor() ([]byte, []int) {
+	return file_ledger_v1_customers_proto_rawDescGZIP(), []int{7}
+}
+
+func (x *SharedDates) GetMonthly() *Anchor {
+	if x != nil {
+		return x.Monthly
+	}
+	return nil
+}
+
+func (x *SharedDates) GetLonger() *Anchor {
+	if x != nil {
+		return x.Longer
+	}
+	return nil
+}
+
+type Anchor struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Date          uint32                 `protobuf:"varint,1,opt,name=date,proto3" json:"date,omitempty"`
+	Time          uint32                 `protobuf:"varint,2,opt,name=time,proto3" json:"time,omitempty"`
+	Zone          string                 `protobuf:"bytes,3,opt,name=zone,proto3" json:"zone,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Anchor) Reset() {
+	*x = Anchor{}
+	mi := &file_ledger_v1_customers_proto_msgTypes[8]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Anchor) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Anchor) ProtoMessage() {}
+
+func (x *Anchor) ProtoReflect() protoreflect.Message {
+	mi := &file_ledger_v1_customers_proto_msgTypes[8]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Anchor.ProtoReflect.Descriptor instead.
+func (*Anchor) Descriptor() ([]byte, []int) {
+	return file_ledger_v1_customers_proto_rawDescGZIP(), []int{8}
+}
+
+func (x *Anchor) GetDate() uint32 {
+	if x != nil {
+		return x.Date
+	}
+	return 0
+}
+
+func (x *Anchor) GetTime() uint32 {
+	if x != nil {
+		return x.Time
+	}
+	return 0
+}
+
+func (x *Anchor) GetZone() string {
+	if x != nil {
+		return x.Zone
+	}
+	return ""
+}
+
 type RecordEdit struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	AtUs          int64                  `protobuf:"varint,1,opt,name=at_us,json=atUs,proto3" json:"at_us,omitempty"`
@@ -759,7 +889,7 @@ type RecordEdit struct {
 
 func (x *RecordEdit) Reset() {
 	*x = RecordEdit{}
-	mi := &file_ledger_v1_customers_proto_msgTypes[7]
+	mi := &file_ledger_v1_customers_proto_msgTypes[9]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -771,7 +901,7 @@ func (x *RecordEdit) String() string {
 func (*RecordEdit) ProtoMessage() {}
 
 func (x *RecordEdit) ProtoReflect() protoreflect.Message {
-	mi := &file_ledger_v1_customers_proto_msgTypes[7]
+	mi := &file_ledger_v1_customers_proto_msgTypes[9]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -784,7 +914,7 @@ func (x *RecordEdit) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RecordEdit.ProtoReflect.Descriptor instead.
 func (*RecordEdit) Descriptor() ([]byte, []int) {
-	return file_ledger_v1_customers_proto_rawDescGZIP(), []int{7}
+	return file_ledger_v1_customers_proto_rawDescGZIP(), []int{9}
 }
 
 func (x *RecordEdit) GetAtUs() int64 {
@@ -862,7 +992,7 @@ type TopUp struct {
 
 func (x *TopUp) Reset() {
 	*x = TopUp{}
-	mi := &file_ledger_v1_customers_proto_msgTypes[8]
+	mi := &file_ledger_v1_customers_proto_msgTypes[10]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -874,7 +1004,7 @@ func (x *TopUp) String() string {
 func (*TopUp) ProtoMessage() {}
 
 func (x *TopUp) ProtoReflect() protoreflect.Message {
-	mi := &file_ledger_v1_customers_proto_msgTypes[8]
+	mi := &file_ledger_v1_customers_proto_msgTypes[10]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -887,7 +1017,7 @@ func (x *TopUp) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TopUp.ProtoReflect.Descriptor instead.
 func (*TopUp) Descriptor() ([]byte, []int) {
-	return file_ledger_v1_customers_proto_rawDescGZIP(), []int{8}
+	return file_ledger_v1_customers_proto_rawDescGZIP(), []int{10}
 }
 
 func (x *TopUp) GetId() uint64 {
@@ -950,7 +1080,7 @@ type Period struct {
 
 func (x *Period) Reset() {
 	*x = Period{}
-	mi := &file_ledger_v1_customers_proto_msgTypes[9]
+	mi := &file_ledger_v1_customers_proto_msgTypes[11]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -962,7 +1092,7 @@ func (x *Period) String() string {
 func (*Period) ProtoMessage() {}
 
 func (x *Period) ProtoReflect() protoreflect.Message {
-	mi := &file_ledger_v1_customers_proto_msgTypes[9]
+	mi := &file_ledger_v1_customers_proto_msgTypes[11]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -975,7 +1105,7 @@ func (x *Period) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Period.ProtoReflect.Descriptor instead.
 func (*Period) Descriptor() ([]byte, []int) {
-	return file_ledger_v1_customers_proto_rawDescGZIP(), []int{9}
+	return file_ledger_v1_customers_proto_rawDescGZIP(), []int{11}
 }
 
 func (x *Period) GetStartUs() int64 {
@@ -1124,7 +1254,7 @@ type Absence struct {
 
 func (x *Absence) Reset() {
 	*x = Absence{}
-	mi := &file_ledger_v1_customers_proto_msgTypes[10]
+	mi := &file_ledger_v1_customers_proto_msgTypes[12]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1136,7 +1266,7 @@ func (x *Absence) String() string {
 func (*Absence) ProtoMessage() {}
 
 func (x *Absence) ProtoReflect() protoreflect.Message {
-	mi := &file_ledger_v1_customers_proto_msgTypes[10]
+	mi := &file_ledger_v1_customers_proto_msgTypes[12]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1149,7 +1279,7 @@ func (x *Absence) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Absence.ProtoReflect.Descriptor instead.
 func (*Absence) Descriptor() ([]byte, []int) {
-	return file_ledger_v1_customers_proto_rawDescGZIP(), []int{10}
+	return file_ledger_v1_customers_proto_rawDescGZIP(), []int{12}
 }
 
 func (x *Absence) GetAtUs() int64 {
@@ -1197,7 +1327,7 @@ type Event struct {
 
 func (x *Event) Reset() {
 	*x = Event{}
-	mi := &file_ledger_v1_customers_proto_msgTypes[11]
+	mi := &file_ledger_v1_customers_proto_msgTypes[13]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1209,7 +1339,7 @@ func (x *Event) String() string {
 func (*Event) ProtoMessage() {}
 
 func (x *Event) ProtoReflect() protoreflect.Message {
-	mi := &file_ledger_v1_customers_proto_msgTypes[11]
+	mi := &file_ledger_v1_customers_proto_msgTypes[13]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1222,7 +1352,7 @@ func (x *Event) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Event.ProtoReflect.Descriptor instead.
 func (*Event) Descriptor() ([]byte, []int) {
-	return file_ledger_v1_customers_proto_rawDescGZIP(), []int{11}
+	return file_ledger_v1_customers_proto_rawDescGZIP(), []int{13}
 }
 
 func (x *Event) GetId() uint64 {
@@ -1297,7 +1427,7 @@ const file_ledger_v1_customers_proto_rawDesc = "" +
 	"\x05at_us\x18\x01 \x01(\x03R\x04atUs\x12\x10\n" +
 	"\x03who\x18\x02 \x01(\tR\x03who\x12\x16\n" +
 	"\x06reason\x18\x03 \x01(\tR\x06reason\x121\n" +
-	"\achanges\x18\x04 \x03(\v2\x17.ledger.v1.RecordChangeR\achanges\"\xc7\x03\n" +
+	"\achanges\x18\x04 \x03(\v2\x17.ledger.v1.RecordChangeR\achanges\"\xe6\x03\n" +
 	"\fRecordChange\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\fR\x03key\x12\x1d\n" +
 	"\aversion\x18\x02 \x01(\x04H\x00R\aversion\x88\x01\x01\x12\x19\n" +
@@ -1315,7 +1445,9 @@ const file_ledger_v1_customers_proto_rawDesc = "" +
 	"\fbrought_used\x18\f \x01(\x03R\vbroughtUsed\x12\x18\n" +
 	"\arevises\x18\x14 \x01(\bR\arevises\x12!\n" +
 	"\fimports_plan\x18\x15 \x01(\bR\vimportsPlan\x12\x12\n" +
-	"\x04plan\x18\x16 \x01(\x06R\x04planB\n" +
+	"\x04plan\x18\x16 \x01(\x06R\x04plan\x12\x1d\n" +
+	"\n" +
+	"own_anchor\x18\x17 \x01(\bR\townAnchorB\n" +
 	"\n" +
 	"\b_versionB\b\n" +
 	"\x06_limitB\t\n" +
@@ -1357,7 +1489,7 @@ const file_ledger_v1_customers_proto_rawDesc = "" +
 	"\x05in_us\x18\x03 \x01(\x03R\x04inUs\x12\x1a\n" +
 	"\brefunded\x18\x04 \x01(\x03R\brefunded\x12\x1d\n" +
 	"\n" +
-	"to_balance\x18\x05 \x01(\x03R\ttoBalance\"\xe9\x01\n" +
+	"to_balance\x18\x05 \x01(\x03R\ttoBalance\"\x99\x02\n" +
 	"\x0eCustomerRecord\x12\x18\n" +
 	"\aversion\x18\x01 \x01(\x04R\aversion\x12\x14\n" +
 	"\x05limit\x18\x02 \x01(\x12R\x05limit\x12\x16\n" +
@@ -1366,7 +1498,15 @@ const file_ledger_v1_customers_proto_rawDesc = "" +
 	"\x05edits\x18\x05 \x03(\v2\x15.ledger.v1.RecordEditR\x05edits\x12)\n" +
 	"\atop_ups\x18\x06 \x03(\v2\x10.ledger.v1.TopUpR\x06topUps\x12\x1f\n" +
 	"\vanchor_time\x18\a \x01(\rR\n" +
-	"anchorTime\"\xdb\x01\n" +
+	"anchorTime\x12.\n" +
+	"\x06shared\x18\b \x01(\v2\x16.ledger.v1.SharedDatesR\x06shared\"e\n" +
+	"\vSharedDates\x12+\n" +
+	"\amonthly\x18\x01 \x01(\v2\x11.ledger.v1.AnchorR\amonthly\x12)\n" +
+	"\x06longer\x18\x02 \x01(\v2\x11.ledger.v1.AnchorR\x06longer\"D\n" +
+	"\x06Anchor\x12\x12\n" +
+	"\x04date\x18\x01 \x01(\rR\x04date\x12\x12\n" +
+	"\x04time\x18\x02 \x01(\rR\x04time\x12\x12\n" +
+	"\x04zone\x18\x03 \x01(\tR\x04zone\"\xdb\x01\n" +
 	"\n" +
 	"RecordEdit\x12\x13\n" +
 	"\x05at_us\x18\x01 \x01(\x03R\x04atUs\x12\x10\n" +
@@ -1436,7 +1576,7 @@ func file_ledger_v1_customers_proto_rawDescGZIP() []byte {
 	return file_ledger_v1_customers_proto_rawDescData
 }
 
-var file_ledger_v1_customers_proto_msgTypes = make([]protoimpl.MessageInfo, 12)
+var file_ledger_v1_customers_proto_msgTypes = make([]protoimpl.MessageInfo, 14)
 var file_ledger_v1_customers_proto_goTypes = []any{
 	(*Amendment)(nil),      // 0: ledger.v1.Amendment
 	(*RecordChange)(nil),   // 1: ledger.v1.RecordChange
@@ -1445,30 +1585,35 @@ var file_ledger_v1_customers_proto_goTypes = []any{
 	(*Pending)(nil),        // 4: ledger.v1.Pending
 	(*Correction)(nil),     // 5: ledger.v1.Correction
 	(*CustomerRecord)(nil), // 6: ledger.v1.CustomerRecord
-	(*RecordEdit)(nil),     // 7: ledger.v1.RecordEdit
-	(*TopUp)(nil),          // 8: ledger.v1.TopUp
-	(*Period)(nil),         // 9: ledger.v1.Period
-	(*Absence)(nil),        // 10: ledger.v1.Absence
-	(*Event)(nil),          // 11: ledger.v1.Event
+	(*SharedDates)(nil),    // 7: ledger.v1.SharedDates
+	(*Anchor)(nil),         // 8: ledger.v1.Anchor
+	(*RecordEdit)(nil),     // 9: ledger.v1.RecordEdit
+	(*TopUp)(nil),          // 10: ledger.v1.TopUp
+	(*Period)(nil),         // 11: ledger.v1.Period
+	(*Absence)(nil),        // 12: ledger.v1.Absence
+	(*Event)(nil),          // 13: ledger.v1.Event
 }
 var file_ledger_v1_customers_proto_depIdxs = []int32{
 	1,  // 0: ledger.v1.Amendment.changes:type_name -> ledger.v1.RecordChange
 	6,  // 1: ledger.v1.Customer.record:type_name -> ledger.v1.CustomerRecord
-	9,  // 2: ledger.v1.Customer.closed:type_name -> ledger.v1.Period
+	11, // 2: ledger.v1.Customer.closed:type_name -> ledger.v1.Period
 	5,  // 3: ledger.v1.Customer.corrections:type_name -> ledger.v1.Correction
-	8,  // 4: ledger.v1.Customer.former_top_ups:type_name -> ledger.v1.TopUp
+	10, // 4: ledger.v1.Customer.former_top_ups:type_name -> ledger.v1.TopUp
 	4,  // 5: ledger.v1.Customer.waiting:type_name -> ledger.v1.Pending
 	4,  // 6: ledger.v1.Customer.missing:type_name -> ledger.v1.Pending
 	3,  // 7: ledger.v1.Customer.late:type_name -> ledger.v1.LateUsage
 	4,  // 8: ledger.v1.Customer.payments:type_name -> ledger.v1.Pending
-	7,  // 9: ledger.v1.CustomerRecord.edits:type_name -> ledger.v1.RecordEdit
-	8,  // 10: ledger.v1.CustomerRecord.top_ups:type_name -> ledger.v1.TopUp
-	9,  // 11: ledger.v1.Event.period:type_name -> ledger.v1.Period
-	12, // [12:12] is the sub-list for method output_type
-	12, // [12:12] is the sub-list for method input_type
-	12, // [12:12] is the sub-list for extension type_name
-	12, // [12:12] is the sub-list for extension extendee
-	0,  // [0:12] is the sub-list for field type_name
+	9,  // 9: ledger.v1.CustomerRecord.edits:type_name -> ledger.v1.RecordEdit
+	10, // 10: ledger.v1.CustomerRecord.top_ups:type_name -> ledger.v1.TopUp
+	7,  // 11: ledger.v1.CustomerRecord.shared:type_name -> ledger.v1.SharedDates
+	8,  // 12: ledger.v1.SharedDates.monthly:type_name -> ledger.v1.Anchor
+	8,  // 13: ledger.v1.SharedDates.longer:type_name -> ledger.v1.Anchor
+	11, // 14: ledger.v1.Event.period:type_name -> ledger.v1.Period
+	15, // [15:15] is the sub-list for method output_type
+	15, // [15:15] is the sub-list for method input_type
+	15, // [15:15] is the sub-list for extension type_name
+	15, // [15:15] is the sub-list for extension extendee
+	0,  // [0:15] is the sub-list for field type_name
 }
 
 func init() { file_ledger_v1_customers_proto_init() }
@@ -1477,14 +1622,14 @@ func file_ledger_v1_customers_proto_init() {
 		return
 	}
 	file_ledger_v1_customers_proto_msgTypes[1].OneofWrappers = []any{}
-	file_ledger_v1_customers_proto_msgTypes[9].OneofWrappers = []any{}
+	file_ledger_v1_customers_proto_msgTypes[11].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_ledger_v1_customers_proto_rawDesc), len(file_ledger_v1_customers_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   12,
+			NumMessages:   14,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

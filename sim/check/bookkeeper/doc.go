@@ -8,6 +8,8 @@
 //	Seats     how much a period's limits include
 //	Customer  the invoices that follow from these, computed the slow way from all calls in their true order
 //
+// Subscription says when the periods of a customer's accounts end: which inherit a date, and which renew together.
+//
 // A limit of N is the seats 1 to N. Imported usage sits on the first ones. Every other token takes the highest free
 // seat of the limit under which it was served, or of the period's own limit. Seated tokens are included. The credit
 // pays for the others, and the rest is overage.

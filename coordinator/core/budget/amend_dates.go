@@ -1,0 +1,229 @@
+package budget
+
+import (
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/usage"
+	"github.com/quorate/quorate/coordinator/rules"
+)
+
+// This file passes a new billing date, and a renewal, from the records that an amendment names to the customer's other
+// accounts (billing_date.go). That happens in the same log entry, so all their periods end at the same moment.
+
+// dateChange is what an amendment does to the billing date of one customer.
+type dateChange struct {
+	// key is that of one of the accounts with exactly the customer's keys.
+	key quota.Key
+	// named has the accounts whose anchor the amendment itself sets or removes.
+	named keys
+	// setsDate says that the customer gets a date, and not only some account.
+	setsDate bool
+	// renewed is the length in months of the periods that the customer renews, or 0.
+	renewed int
+	// longer is the customer's date for longer periods before the amendment.
+	longer rules.Anchor
+	// accounts are the customer's monthly and yearly ones, sorted.
+	accounts []*account
+	// followers are those of them whose records repeat the customer's date before the amendment.
+	followers []*account
+}
+
+// dateChanges has those of an amendment.
+type dateChanges struct {
+	inOrder []*dateChange
+	// byKey has them by the keys of the changes.
+	byKey map[quota.Key]*dateChange
+}
+
+// planDateChanges looks up the customers whose date some changes may move. Call it before they are applied.
+func (b *Books) planDateChanges(changes []Change) (all dateChanges) {
+	if !b.behaviour.sharesPeriods() {
+		return all
+	}
+	all.byKey = map[quota.Key]*dateChange{}
+	byCustomer := map[string]*dateChange{}
+	for i := range changes {
+		c := &changes[i]
+		if c.Anchor == nil && !c.Remove {
+			continue
+		}
+		l := b.limitOf(c.Key)
+		if !l.SharesPeriods() {
+			continue
+		}
+		if c.Renewal != "" {
+			b.open(c.Key) // in the period that closes, so that each renewed budget has a row for it
+		}
+		customer := sortedEntriesOf(c.Key)
+		d := byCustomer[customer]
+		if d == nil {
+			d = b.newDateChange(c.Key)
+			byCustomer[customer] = d
+			all.inOrder = append(all.inOrder, d)
+		}
+		all.byKey[c.Key] = d
+		d.named.add(c.Key)
+		if c.setsCustomerDate() {
+			d.setsDate = true
+		}
+		if c.setsCustomerDate() && c.Renewal != "" {
+			d.renewed = l.Months()
+		}
+	}
+	return all
+}
+
+func (c *Change) setsCustomerDate() bool { return c.Anchor != nil && !c.OwnAnchor }
+
+// sortedEntriesOf returns a text that is the same for the accounts with the same keys, in any order.
+func sortedEntriesOf(k quota.Key) string {
+	parts := strings.Split(rules.EntriesOf(k), "|")
+	slices.Sort(parts[1:]) // after the domain
+	return strings.Join(parts, "|")
+}
+
+func (b *Books) newDateChange(k quota.Key) *dateChange {
+	if b.lag.Shards != 0 {
+		for _, a := range b.accountsSharing(k) {
+			b.catchUp(a.key)
+		}
+	}
+	d := &dateChange{key: k, accounts: b.accountsSharing(k)}
+	for _, a := range d.accounts {
+		r := a.customerOrZero().Record
+		if r == nil {
+			continue
+		}
+		if depthOf(a.key) == depthOf(k) && d.longer.Date == 0 {
+			d.longer = r.sharedDates().Longer
+		}
+		if holder := b.dateFollowedBy(a).holder; r.Anchor != 0 && holder != nil && depthOf(holder.key) <= depthOf(k) {
+			d.followers = append(d.followers, a)
+		}
+	}
+	return d
+}
+
+// accountsSharing returns the monthly and yearly accounts that have all the keys of k, in a fixed order.
+func (b *Books) accountsSharing(k quota.Key) (all []*account) {
+	found := []quota.Key{k}
+	if b.shapes.areRelated(domainOf(k)) {
+		found = nil
+		customer := SelectorOf(k)
+		for shard := range usage.Shards {
+			below, _ := b.Below(shard, customer)
+			found = append(found, below...)
+		}
+	}
+	for _, key := range found {
+		if a := b.account(key); a != nil && (a.limit.SharesPeriods() || b.isBehind(a)) {
+			all = append(all, a)
+		}
+	}
+	return all
+}
+
+// share gives the revision of a record the dates that it holds for its customer. had is the record before, or nil.
+func (all dateChanges) share(c *Change, had *Record, r *revision) {
+	if c.Anchor == nil || c.Remove {
+		return
+	}
+	d := all.byKey[c.Key]
+	anchor := r.record.Anchored()
+	shared := SharedDates{Monthly: anchor, Longer: anchor}
+	switch {
+	case c.OwnAnchor:
+		shared = had.sharedDates()
+	case d != nil && d.renewed == 1:
+		shared.Longer = d.longer
+	}
+	if shared == r.record.sharedDates() {
+		return
+	}
+	record := *r.record
+	record.setSharedDates(shared)
+	r.record = &record
+	r.differs = true
+}
+
+// passOn updates a customer's other accounts after the changes of their amendment m.
+func (b *Books) passOn(m *Amendment, d *dateChange) {
+	for _, a := range d.accounts {
+		if d.setsDate && !d.names(a) && depthOf(a.key) == depthOf(d.key) {
+			b.dropSharedDates(a)
+		}
+	}
+	for _, a := range d.followers {
+		l := b.limitOf(a.key)
+		date := b.billingDateOf(d.key, rules.Anchor{}, l)
+		if !d.names(a) && !date.equals(anchorOf(a.customer.Record), l) {
+			b.amendOne(m, &Change{Key: a.key, Anchor: new(rules.Date(0))}, dateChanges{}) // so that it inherits
+		}
+	}
+	for _, k := range slices.Sorted(maps.Keys(d.named)) {
+		b.followCustomer(d, b.account(k))
+	}
+	for _, a := range d.accounts {
+		if !d.names(a) {
+			b.followCustomer(d, a)
+		}
+	}
+}
+
+func (d *dateChange) names(a *account) bool {
+	_, isNamed := d.named[a.key]
+	return isNamed
+}
+
+// dropSharedDates makes a record hold no date for its customer, because other records now have a newer one.
+func (b *Books) dropSharedDates(a *account) {
+	r := a.customerOrZero().Record
+	if r.sharedDates() == (SharedDates{}) {
+		return
+	}
+	record := *r
+	record.setSharedDates(SharedDates{})
+	b.change(a.key, a, func() { a.customer.Record = &record })
+}
+
+// followCustomer renews an account if it follows a customer who renews, and gives it their date.
+func (b *Books) followCustomer(d *dateChange, a *account) {
+	t := &b.accountContext
+	holder := b.dateFollowedBy(a).holder
+	if holder != nil && d.names(holder) && !d.names(a) && d.renews(a.limit) {
+		b.apply(a.key, a, func() []Event {
+			events := a.advance(t)
+			events = append(events, a.renew(t, a.included(a.chosen))...)
+			return append(events, a.rollOver(t)...)
+		})
+	}
+	b.followDate(a)
+	if holder != nil && holder != a && a.isUnused() {
+		b.change(a.key, a, func() { a.startWith(t, holder) })
+	}
+}
+
+// renews reports whether the customer's renewal closes the periods of a budget that it does not name: the monthly ones,
+// and the meters of a longer budget that it closes.
+func (d *dateChange) renews(l *rules.Limit) bool {
+	return d.renewed != 0 && (l.Months() == 1 || l.IsMeter() && l.Months() == d.renewed)
+}
+
+// calendarsFor returns the calendars that a new anchor gives to the key k with the limit l, and to its customer's other
+// accounts.
+func (b *Books) calendarsFor(k quota.Key, l *rules.Limit, anchor rules.Anchor) []rules.Calendar {
+	all := []rules.Calendar{l.AnchoredAtHour(anchor).Calendar()}
+	if anchor.Date == 0 || !l.SharesPeriods() || !b.behaviour.sharesPeriods() {
+		return all
+	}
+	customer := namesOf(k)
+	for _, s := range b.shapes[domainOf(k)] {
+		if !slices.ContainsFunc(customer, func(name string) bool { return !slices.Contains(s.names, name) }) {
+			all = append(all, s.limit.AnchoredAtHour(s.limit.AnchorFrom(l, anchor)).Calendar())
+		}
+	}
+	return all
+}
