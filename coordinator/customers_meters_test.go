@@ -25,14 +25,18 @@ func newMeteredCluster(t *testing.T) *cluster {
 	t.Helper()
 	c := newCluster(t, 1)
 	c.rules(meteredPlan)
-	const meterKey = "api|user=ann#billed"
-	shard := usage.ShardOf(meterKey)
+	c.bookFromEU("api|user=ann#billed", quota.Whole(77))
+	return c
+}
+
+// bookFromEU books a charge, which also gives the books their time.
+func (c *cluster) bookFromEU(k quota.Key, net quota.Tokens) {
+	shard := usage.ShardOf(k)
 	last := c.book(&quoratev1.BookRequest{Sender: fromEU(), Read: uint64(usage.Only(shard))}).GetTables()[0].GetLast()
 	c.book(&quoratev1.BookRequest{Sender: fromEU(), WallUs: time.Now().UnixMicro(), Batches: []*quoratev1.Batch{{
 		Shard: uint32(shard), Id: last + 1, Prev: last,
-		Entries: []*quoratev1.Spent{{Key: []byte(meterKey), NetMicrotokens: int64(quota.Whole(77))}},
+		Entries: []*quoratev1.Spent{{Key: []byte(k), NetMicrotokens: int64(net)}},
 	}}})
-	return c
 }
 
 func TestAFinalMeterFollowsThePeriodsOfItsBudget(t *testing.T) {

@@ -152,6 +152,9 @@ func describePlan(c *quoratev1.Customer, temporary string) string {
 	if c.GetAnchor() != "" && c.GetNoEffect() == "" {
 		text += " Periods are counted from " + formatAnchor(c.GetAnchor()) + "."
 	}
+	if anchor := c.GetInheritedAnchor(); anchor != "" {
+		text += " Periods are counted from the customer's billing date, " + formatAnchor(anchor) + "."
+	}
 	return text
 }
 

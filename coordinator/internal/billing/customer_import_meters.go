@@ -89,13 +89,12 @@ func (m *meterRows) budgetWith(anchor rules.Anchor) *importRow {
 }
 
 // anchor requires a row that sets one.
-func (r *importRow) anchor() rules.Anchor {
-	return rules.Anchor{Date: *r.change.Anchor, Time: r.change.AnchorTime}
-}
+func (r *importRow) anchor() rules.Anchor { return anchorIn(r.change) }
 
 func (r *importRow) takeAnchor(from *importRow) {
 	r.change.Anchor = from.change.Anchor
 	r.change.AnchorTime = from.change.AnchorTime
+	r.change.OwnAnchor = from.change.OwnAnchor
 }
 
 func anchorText(a rules.Anchor) string { return cmp.Or(a.String(), "`rule`") }

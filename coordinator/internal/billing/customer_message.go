@@ -51,6 +51,9 @@ func customerMessage(u budget.Usage, absences budget.Absences) *quoratev1.Custom
 		m.Anchor = r.Anchored().String()
 		m.NoEffect = noEffect(limitOfRequests(u), r)
 	}
+	if m.GetAnchor() == "" {
+		m.InheritedAnchor = u.Anchor.String()
+	}
 	return m
 }
 

@@ -63,6 +63,7 @@ func meterChanges(books *budget.Books, meters []Budget, c budget.Change) (all []
 	for _, meter := range meters {
 		mirrored := budget.Change{
 			Key: meter.Key, Anchor: c.Anchor, AnchorTime: c.AnchorTime, Renewal: c.Renewal, Remove: c.Remove,
+			OwnAnchor: c.OwnAnchor,
 		}
 		if isNeeded(books, mirrored) {
 			all = append(all, mirrored)

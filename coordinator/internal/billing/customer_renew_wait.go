@@ -2,9 +2,9 @@ package billing
 
 import (
 	"context"
-	"slices"
 	"time"
 
+	"github.com/quorate/quorate/coordinator/core/budget"
 	"github.com/quorate/quorate/coordinator/quota"
 )
 
@@ -14,11 +14,11 @@ import (
 // commitMargin is how long before a period's regular end a renewal could be committed after it.
 const commitMargin = quota.Second / 10
 
-// lockRenewals waits until no other renewal of the account is in progress.
-func (s *Service) lockRenewals(ctx context.Context, account quota.Key) (unlock func(), err error) {
+// lockRenewals waits until no other renewal of the customer is in progress.
+func (s *Service) lockRenewals(ctx context.Context, customer quota.Key) (unlock func(), err error) {
 	done := make(chan struct{})
 	for {
-		other, busy := s.renewals.LoadOrStore(account, done)
+		other, busy := s.renewals.LoadOrStore(customer, done)
 		if !busy {
 			break
 		}
@@ -29,22 +29,21 @@ func (s *Service) lockRenewals(ctx context.Context, account quota.Key) (unlock f
 		}
 	}
 	return func() {
-		s.renewals.Delete(account)
+		s.renewals.Delete(customer)
 		close(done)
 	}, nil
 }
 
-// awaitFreeSecond waits out a second in which a period of the budget or its meters begins.
-func (s *Service) awaitFreeSecond(ctx context.Context, found foundCustomer) error {
+// awaitFreeSecond waits out a second in which a period of an account to renew begins.
+func (s *Service) awaitFreeSecond(ctx context.Context, sp *spread) error {
 	now, err := s.leader.Now(ctx)
 	if err != nil {
 		return err
 	}
 	var wait quota.Micros
 	err = s.leader.Peek(func(v View) {
-		for _, account := range slices.Concat([]Budget{found.Budget}, found.meters) {
-			period := account.Usage(v).Window
-			wait = max(wait, untilSecondAfter(period.Start, now), untilSecondAfter(period.End, now))
+		for _, u := range sp.renewable(v) {
+			wait = max(wait, untilSecondAfter(u.Window.Start, now), untilSecondAfter(u.Window.End, now))
 		}
 	})
 	if err != nil || wait == 0 {
@@ -56,6 +55,18 @@ func (s *Service) awaitFreeSecond(ctx context.Context, found foundCustomer) erro
 	case <-ctx.Done():
 		return ctx.Err()
 	}
+}
+
+// renewable returns the accounts whose periods a renewal may close.
+func (sp *spread) renewable(v View) []budget.Usage {
+	all := []budget.Usage{sp.found.Usage(v)}
+	if !sp.isNamed && sp.found.terms.SharesPeriods() {
+		all, _ = accountsOf(v, sp.found, sp.dated)
+	}
+	for _, meter := range sp.found.meters {
+		all = append(all, meter.Usage(v))
+	}
+	return all
 }
 
 // untilSecondAfter returns the time until the second of a boundary is over, or 0 if that second is not imminent.

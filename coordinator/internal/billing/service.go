@@ -66,7 +66,7 @@ type View struct {
 // Service implements the customer RPCs.
 type Service struct {
 	leader Leader
-	// renewals maps the key of each account that is being renewed to a channel that is closed afterwards.
+	// renewals maps the keys of each customer who is being renewed to a channel that is closed afterwards.
 	renewals sync.Map
 }
 

@@ -56,12 +56,9 @@ func (b Budget) Usage(v View) budget.Usage {
 	if !u.HasOwnLimit() {
 		u.Limit = b.Limit.Burst
 	}
-	u.Counted = b.Limit
 	u.PlanLimit = nil
 	u.ServesOverage = b.Limit.ServesOverage() || b.Limit.Counter != "" && b.Rule != nil && b.Rule.Shadow
-	if u.Customer.Record != nil {
-		u.Counted = b.Limit.AnchoredAt(u.Customer.Record.Anchor)
-	}
+	u.Counted = b.Limit.AnchoredAt(u.Anchor.Date)
 	return u
 }
 
@@ -154,8 +151,8 @@ func BudgetUsage(rule *rules.Rule, u budget.Usage) *quoratev1.BudgetUsage {
 	m.Override = l.Override
 	m.Algorithm = l.Algorithm.String()
 	m.OwnLimit = u.HasOwnLimit() && !IsBan(limitOfRequests(u))
-	if r := u.Customer.Record; r != nil && l.TakesAnchor() {
-		m.Anchor = r.Anchored().String()
+	if l.TakesAnchor() {
+		m.Anchor = u.Anchor.String()
 	}
 	if rule != nil {
 		m.Rule = rule.ID

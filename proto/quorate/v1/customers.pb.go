@@ -30,7 +30,7 @@ type RenewCustomerRequest struct {
 	Domain string `protobuf:"bytes,1,opt,name=domain,proto3" json:"domain,omitempty"`
 	// The keys of the descriptor, with the customer's values.
 	Keys map[string]string `protobuf:"bytes,2,rep,name=keys,proto3" json:"keys,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"bytes,2,opt,name=value"`
-	// The name of a limit or a counter. It is needed only if the customer has several budgets.
+	// The name of a limit or a counter. Without it, the whole customer is meant.
 	Budget string `protobuf:"bytes,3,opt,name=budget,proto3" json:"budget,omitempty"`
 	// Names the renewal, like the number of an invoice, in at most 128 bytes.
 	Id string `protobuf:"bytes,4,opt,name=id,proto3" json:"id,omitempty"`
@@ -129,7 +129,7 @@ type SetCustomerRequest struct {
 	Domain string `protobuf:"bytes,1,opt,name=domain,proto3" json:"domain,omitempty"`
 	// The keys of the descriptor, with the customer's values.
 	Keys map[string]string `protobuf:"bytes,2,rep,name=keys,proto3" json:"keys,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"bytes,2,opt,name=value"`
-	// The name of a limit or a counter. It is needed only if the customer has several budgets.
+	// The name of a limit or a counter. Without it, the whole customer is meant.
 	Budget string `protobuf:"bytes,3,opt,name=budget,proto3" json:"budget,omitempty"`
 	// The customer's custom quota per period. Absent, it stays as it is.
 	Limit *uint32 `protobuf:"varint,4,opt,name=limit,proto3,oneof" json:"limit,omitempty"`
@@ -251,7 +251,7 @@ type GetCustomerRequest struct {
 	Domain string `protobuf:"bytes,1,opt,name=domain,proto3" json:"domain,omitempty"`
 	// The keys of the descriptor, with the customer's values.
 	Keys map[string]string `protobuf:"bytes,2,rep,name=keys,proto3" json:"keys,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"bytes,2,opt,name=value"`
-	// The name of a limit or a counter. It is needed only if the customer has several budgets.
+	// The name of a limit or a counter. Without it, the whole customer is meant.
 	Budget        string `protobuf:"bytes,3,opt,name=budget,proto3" json:"budget,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -324,7 +324,11 @@ type GetCustomerResponse struct {
 	// Who set the custom rate limit, when and why. Absent if there is none, or if that was not recorded.
 	RateEdit *CustomerEdit `protobuf:"bytes,7,opt,name=rate_edit,json=rateEdit,proto3" json:"rate_edit,omitempty"`
 	// Why requests may not count as this customer, for example because a value is a network.
-	Warnings      []string `protobuf:"bytes,8,rep,name=warnings,proto3" json:"warnings,omitempty"`
+	Warnings []string `protobuf:"bytes,8,rep,name=warnings,proto3" json:"warnings,omitempty"`
+	// All accounts with the customer's keys, unless the request names a budget.
+	Accounts []*Customer `protobuf:"bytes,9,rep,name=accounts,proto3" json:"accounts,omitempty"`
+	// True if accounts was cut at 15,000.
+	MoreAccounts  bool `protobuf:"varint,10,opt,name=more_accounts,json=moreAccounts,proto3" json:"more_accounts,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -413,6 +417,20 @@ func (x *GetCustomerResponse) GetWarnings() []string {
 		return x.Warnings
 	}
 	return nil
+}
+
+func (x *GetCustomerResponse) GetAccounts() []*Customer {
+	if x != nil {
+		return x.Accounts
+	}
+	return nil
+}
+
+func (x *GetCustomerResponse) GetMoreAccounts() bool {
+	if x != nil {
+		return x.MoreAccounts
+	}
+	return false
 }
 
 type ListCustomersRequest struct {
@@ -1262,8 +1280,10 @@ type Customer struct {
 	ServesOverage bool `protobuf:"varint,24,opt,name=serves_overage,json=servesOverage,proto3" json:"serves_overage,omitempty"`
 	// True if limit is temporary.
 	TemporaryLimit bool `protobuf:"varint,25,opt,name=temporary_limit,json=temporaryLimit,proto3" json:"temporary_limit,omitempty"`
-	unknownFields  protoimpl.UnknownFields
-	sizeCache      protoimpl.SizeCache
+	// The customer's billing date, if the account follows it and has no anchor.
+	InheritedAnchor string `protobuf:"bytes,26,opt,name=inherited_anchor,json=inheritedAnchor,proto3" json:"inherited_anchor,omitempty"`
+	unknownFields   protoimpl.UnknownFields
+	sizeCache       protoimpl.SizeCache
 }
 
 func (x *Customer) Reset() {
@@ -1434,6 +1454,13 @@ func (x *Customer) GetTemporaryLimit() bool {
 		return x.TemporaryLimit
 	}
 	return false
+}
+
+func (x *Customer) GetInheritedAnchor() string {
+	if x != nil {
+		return x.InheritedAnchor
+	}
+	return ""
 }
 
 // What a customer was charged in one period.
@@ -2577,7 +2604,7 @@ const file_quorate_v1_customers_proto_rawDesc = "" +
 	"\x06budget\x18\x03 \x01(\tR\x06budget\x1a7\n" +
 	"\tKeysEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
-	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01\"\x95\x03\n" +
+	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01\"\xec\x03\n" +
 	"\x13GetCustomerResponse\x120\n" +
 	"\bcustomer\x18\x01 \x01(\v2\x14.quorate.v1.CustomerR\bcustomer\x12/\n" +
 	"\x05as_of\x18\x02 \x01(\v2\x1a.google.protobuf.TimestampR\x04asOf\x124\n" +
@@ -2587,7 +2614,10 @@ const file_quorate_v1_customers_proto_rawDesc = "" +
 	"\vlocal_first\x18\x06 \x01(\bR\n" +
 	"localFirst\x125\n" +
 	"\trate_edit\x18\a \x01(\v2\x18.quorate.v1.CustomerEditR\brateEdit\x12\x1a\n" +
-	"\bwarnings\x18\b \x03(\tR\bwarnings\"_\n" +
+	"\bwarnings\x18\b \x03(\tR\bwarnings\x120\n" +
+	"\baccounts\x18\t \x03(\v2\x14.quorate.v1.CustomerR\baccounts\x12#\n" +
+	"\rmore_accounts\x18\n" +
+	" \x01(\bR\fmoreAccounts\"_\n" +
 	"\x14ListCustomersRequest\x12\x16\n" +
 	"\x06domain\x18\x01 \x01(\tR\x06domain\x12\x12\n" +
 	"\x04page\x18\x02 \x01(\tR\x04page\x12\x1b\n" +
@@ -2672,7 +2702,7 @@ const file_quorate_v1_customers_proto_rawDesc = "" +
 	"\n" +
 	"RowProblem\x12\x10\n" +
 	"\x03row\x18\x01 \x01(\rR\x03row\x12\x18\n" +
-	"\amessage\x18\x02 \x01(\tR\amessage\"\xe0\x05\n" +
+	"\amessage\x18\x02 \x01(\tR\amessage\"\x8b\x06\n" +
 	"\bCustomer\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12\x16\n" +
 	"\x06domain\x18\x02 \x01(\tR\x06domain\x122\n" +
@@ -2694,7 +2724,8 @@ const file_quorate_v1_customers_proto_rawDesc = "" +
 	"\x05meter\x18\x16 \x01(\bR\x05meter\x12\x12\n" +
 	"\x04held\x18\x17 \x01(\x01R\x04held\x12%\n" +
 	"\x0eserves_overage\x18\x18 \x01(\bR\rservesOverage\x12'\n" +
-	"\x0ftemporary_limit\x18\x19 \x01(\bR\x0etemporaryLimit\x1a7\n" +
+	"\x0ftemporary_limit\x18\x19 \x01(\bR\x0etemporaryLimit\x12)\n" +
+	"\x10inherited_anchor\x18\x1a \x01(\tR\x0finheritedAnchor\x1a7\n" +
 	"\tKeysEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
 	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01\x1a;\n" +
@@ -2901,57 +2932,58 @@ var file_quorate_v1_customers_proto_depIdxs = []int32{
 	14, // 6: quorate.v1.GetCustomerResponse.closed_periods:type_name -> quorate.v1.CustomerPeriod
 	17, // 7: quorate.v1.GetCustomerResponse.edits:type_name -> quorate.v1.CustomerEdit
 	17, // 8: quorate.v1.GetCustomerResponse.rate_edit:type_name -> quorate.v1.CustomerEdit
-	13, // 9: quorate.v1.ListCustomersResponse.customers:type_name -> quorate.v1.Customer
-	27, // 10: quorate.v1.RemoveCustomerRequest.keys:type_name -> quorate.v1.RemoveCustomerRequest.KeysEntry
-	28, // 11: quorate.v1.TopUpCustomerRequest.keys:type_name -> quorate.v1.TopUpCustomerRequest.KeysEntry
-	13, // 12: quorate.v1.CustomerChange.customer:type_name -> quorate.v1.Customer
-	10, // 13: quorate.v1.ImportCustomersRequest.rows:type_name -> quorate.v1.CustomerRow
-	29, // 14: quorate.v1.CustomerRow.keys:type_name -> quorate.v1.CustomerRow.KeysEntry
-	12, // 15: quorate.v1.ImportCustomersResponse.problems:type_name -> quorate.v1.RowProblem
-	12, // 16: quorate.v1.ImportCustomersResponse.warnings:type_name -> quorate.v1.RowProblem
-	30, // 17: quorate.v1.Customer.keys:type_name -> quorate.v1.Customer.KeysEntry
-	14, // 18: quorate.v1.Customer.period:type_name -> quorate.v1.CustomerPeriod
-	31, // 19: quorate.v1.Customer.rate_keys:type_name -> quorate.v1.Customer.RateKeysEntry
-	35, // 20: quorate.v1.CustomerPeriod.start:type_name -> google.protobuf.Timestamp
-	35, // 21: quorate.v1.CustomerPeriod.end:type_name -> google.protobuf.Timestamp
-	15, // 22: quorate.v1.CustomerPeriod.corrections:type_name -> quorate.v1.Correction
-	35, // 23: quorate.v1.Correction.period_start:type_name -> google.protobuf.Timestamp
-	35, // 24: quorate.v1.Correction.period_end:type_name -> google.protobuf.Timestamp
-	35, // 25: quorate.v1.CustomerRegion.away_since:type_name -> google.protobuf.Timestamp
-	35, // 26: quorate.v1.CustomerEdit.time:type_name -> google.protobuf.Timestamp
-	32, // 27: quorate.v1.ExportUsageRequest.keys:type_name -> quorate.v1.ExportUsageRequest.KeysEntry
-	20, // 28: quorate.v1.ExportUsageResponse.rows:type_name -> quorate.v1.UsageRow
-	35, // 29: quorate.v1.ExportUsageResponse.as_of:type_name -> google.protobuf.Timestamp
-	33, // 30: quorate.v1.UsageRow.keys:type_name -> quorate.v1.UsageRow.KeysEntry
-	14, // 31: quorate.v1.UsageRow.period:type_name -> quorate.v1.CustomerPeriod
-	23, // 32: quorate.v1.ListEventsResponse.events:type_name -> quorate.v1.CustomerEvent
-	35, // 33: quorate.v1.CustomerEvent.time:type_name -> google.protobuf.Timestamp
-	34, // 34: quorate.v1.CustomerEvent.keys:type_name -> quorate.v1.CustomerEvent.KeysEntry
-	35, // 35: quorate.v1.CustomerEvent.period_start:type_name -> google.protobuf.Timestamp
-	35, // 36: quorate.v1.CustomerEvent.period_end:type_name -> google.protobuf.Timestamp
-	1,  // 37: quorate.v1.Customers.SetCustomer:input_type -> quorate.v1.SetCustomerRequest
-	2,  // 38: quorate.v1.Customers.GetCustomer:input_type -> quorate.v1.GetCustomerRequest
-	4,  // 39: quorate.v1.Customers.ListCustomers:input_type -> quorate.v1.ListCustomersRequest
-	6,  // 40: quorate.v1.Customers.RemoveCustomer:input_type -> quorate.v1.RemoveCustomerRequest
-	7,  // 41: quorate.v1.Customers.TopUpCustomer:input_type -> quorate.v1.TopUpCustomerRequest
-	9,  // 42: quorate.v1.Customers.ImportCustomers:input_type -> quorate.v1.ImportCustomersRequest
-	18, // 43: quorate.v1.Customers.ExportUsage:input_type -> quorate.v1.ExportUsageRequest
-	21, // 44: quorate.v1.Customers.ListEvents:input_type -> quorate.v1.ListEventsRequest
-	0,  // 45: quorate.v1.Periods.RenewCustomer:input_type -> quorate.v1.RenewCustomerRequest
-	8,  // 46: quorate.v1.Customers.SetCustomer:output_type -> quorate.v1.CustomerChange
-	3,  // 47: quorate.v1.Customers.GetCustomer:output_type -> quorate.v1.GetCustomerResponse
-	5,  // 48: quorate.v1.Customers.ListCustomers:output_type -> quorate.v1.ListCustomersResponse
-	8,  // 49: quorate.v1.Customers.RemoveCustomer:output_type -> quorate.v1.CustomerChange
-	8,  // 50: quorate.v1.Customers.TopUpCustomer:output_type -> quorate.v1.CustomerChange
-	11, // 51: quorate.v1.Customers.ImportCustomers:output_type -> quorate.v1.ImportCustomersResponse
-	19, // 52: quorate.v1.Customers.ExportUsage:output_type -> quorate.v1.ExportUsageResponse
-	22, // 53: quorate.v1.Customers.ListEvents:output_type -> quorate.v1.ListEventsResponse
-	8,  // 54: quorate.v1.Periods.RenewCustomer:output_type -> quorate.v1.CustomerChange
-	46, // [46:55] is the sub-list for method output_type
-	37, // [37:46] is the sub-list for method input_type
-	37, // [37:37] is the sub-list for extension type_name
-	37, // [37:37] is the sub-list for extension extendee
-	0,  // [0:37] is the sub-list for field type_name
+	13, // 9: quorate.v1.GetCustomerResponse.accounts:type_name -> quorate.v1.Customer
+	13, // 10: quorate.v1.ListCustomersResponse.customers:type_name -> quorate.v1.Customer
+	27, // 11: quorate.v1.RemoveCustomerRequest.keys:type_name -> quorate.v1.RemoveCustomerRequest.KeysEntry
+	28, // 12: quorate.v1.TopUpCustomerRequest.keys:type_name -> quorate.v1.TopUpCustomerRequest.KeysEntry
+	13, // 13: quorate.v1.CustomerChange.customer:type_name -> quorate.v1.Customer
+	10, // 14: quorate.v1.ImportCustomersRequest.rows:type_name -> quorate.v1.CustomerRow
+	29, // 15: quorate.v1.CustomerRow.keys:type_name -> quorate.v1.CustomerRow.KeysEntry
+	12, // 16: quorate.v1.ImportCustomersResponse.problems:type_name -> quorate.v1.RowProblem
+	12, // 17: quorate.v1.ImportCustomersResponse.warnings:type_name -> quorate.v1.RowProblem
+	30, // 18: quorate.v1.Customer.keys:type_name -> quorate.v1.Customer.KeysEntry
+	14, // 19: quorate.v1.Customer.period:type_name -> quorate.v1.CustomerPeriod
+	31, // 20: quorate.v1.Customer.rate_keys:type_name -> quorate.v1.Customer.RateKeysEntry
+	35, // 21: quorate.v1.CustomerPeriod.start:type_name -> google.protobuf.Timestamp
+	35, // 22: quorate.v1.CustomerPeriod.end:type_name -> google.protobuf.Timestamp
+	15, // 23: quorate.v1.CustomerPeriod.corrections:type_name -> quorate.v1.Correction
+	35, // 24: quorate.v1.Correction.period_start:type_name -> google.protobuf.Timestamp
+	35, // 25: quorate.v1.Correction.period_end:type_name -> google.protobuf.Timestamp
+	35, // 26: quorate.v1.CustomerRegion.away_since:type_name -> google.protobuf.Timestamp
+	35, // 27: quorate.v1.CustomerEdit.time:type_name -> google.protobuf.Timestamp
+	32, // 28: quorate.v1.ExportUsageRequest.keys:type_name -> quorate.v1.ExportUsageRequest.KeysEntry
+	20, // 29: quorate.v1.ExportUsageResponse.rows:type_name -> quorate.v1.UsageRow
+	35, // 30: quorate.v1.ExportUsageResponse.as_of:type_name -> google.protobuf.Timestamp
+	33, // 31: quorate.v1.UsageRow.keys:type_name -> quorate.v1.UsageRow.KeysEntry
+	14, // 32: quorate.v1.UsageRow.period:type_name -> quorate.v1.CustomerPeriod
+	23, // 33: quorate.v1.ListEventsResponse.events:type_name -> quorate.v1.CustomerEvent
+	35, // 34: quorate.v1.CustomerEvent.time:type_name -> google.protobuf.Timestamp
+	34, // 35: quorate.v1.CustomerEvent.keys:type_name -> quorate.v1.CustomerEvent.KeysEntry
+	35, // 36: quorate.v1.CustomerEvent.period_start:type_name -> google.protobuf.Timestamp
+	35, // 37: quorate.v1.CustomerEvent.period_end:type_name -> google.protobuf.Timestamp
+	1,  // 38: quorate.v1.Customers.SetCustomer:input_type -> quorate.v1.SetCustomerRequest
+	2,  // 39: quorate.v1.Customers.GetCustomer:input_type -> quorate.v1.GetCustomerRequest
+	4,  // 40: quorate.v1.Customers.ListCustomers:input_type -> quorate.v1.ListCustomersRequest
+	6,  // 41: quorate.v1.Customers.RemoveCustomer:input_type -> quorate.v1.RemoveCustomerRequest
+	7,  // 42: quorate.v1.Customers.TopUpCustomer:input_type -> quorate.v1.TopUpCustomerRequest
+	9,  // 43: quorate.v1.Customers.ImportCustomers:input_type -> quorate.v1.ImportCustomersRequest
+	18, // 44: quorate.v1.Customers.ExportUsage:input_type -> quorate.v1.ExportUsageRequest
+	21, // 45: quorate.v1.Customers.ListEvents:input_type -> quorate.v1.ListEventsRequest
+	0,  // 46: quorate.v1.Periods.RenewCustomer:input_type -> quorate.v1.RenewCustomerRequest
+	8,  // 47: quorate.v1.Customers.SetCustomer:output_type -> quorate.v1.CustomerChange
+	3,  // 48: quorate.v1.Customers.GetCustomer:output_type -> quorate.v1.GetCustomerResponse
+	5,  // 49: quorate.v1.Customers.ListCustomers:output_type -> quorate.v1.ListCustomersResponse
+	8,  // 50: quorate.v1.Customers.RemoveCustomer:output_type -> quorate.v1.CustomerChange
+	8,  // 51: quorate.v1.Customers.TopUpCustomer:output_type -> quorate.v1.CustomerChange
+	11, // 52: quorate.v1.Customers.ImportCustomers:output_type -> quorate.v1.ImportCustomersResponse
+	19, // 53: quorate.v1.Customers.ExportUsage:output_type -> quorate.v1.ExportUsageResponse
+	22, // 54: quorate.v1.Customers.ListEvents:output_type -> quorate.v1.ListEventsResponse
+	8,  // 55: quorate.v1.Periods.RenewCustomer:output_type -> quorate.v1.CustomerChange
+	47, // [47:56] is the sub-list for method output_type
+	38, // [38:47] is the sub-list for method input_type
+	38, // [38:38] is the sub-list for extension type_name
+	38, // [38:38] is the sub-list for extension extendee
+	0,  // [0:38] is the sub-list for field type_name
 }
 
 func init() { file_quorate_v1_customers_proto_init() }

@@ -434,7 +434,7 @@ const (
 //
 // Periods changes the periods of customers. It names them as Customers does.
 type PeriodsClient interface {
-	// Closes a customer's running period now and begins a new one, once for each id. The present moment becomes their anchor.
+	// Closes a customer's monthly periods now and begins new ones, once for each id. The present moment becomes their anchor.
 	RenewCustomer(ctx context.Context, in *RenewCustomerRequest, opts ...grpc.CallOption) (*CustomerChange, error)
 }
 
@@ -462,7 +462,7 @@ func (c *periodsClient) RenewCustomer(ctx context.Context, in *RenewCustomerRequ
 //
 // Periods changes the periods of customers. It names them as Customers does.
 type PeriodsServer interface {
-	// Closes a customer's running period now and begins a new one, once for each id. The present moment becomes their anchor.
+	// Closes a customer's monthly periods now and begins new ones, once for each id. The present moment becomes their anchor.
 	RenewCustomer(context.Context, *RenewCustomerRequest) (*CustomerChange, error)
 	mustEmbedUnimplementedPeriodsServer()
 }

@@ -45,6 +45,8 @@ type Customer struct {
 	ServesOverage bool        `json:"serves_overage,omitempty"`
 	// TemporaryLimit is set if Limit is temporary.
 	TemporaryLimit bool `json:"temporary_limit,omitempty"`
+	// InheritedAnchor is the customer's billing date, if the account follows it and has no Anchor.
+	InheritedAnchor string `json:"inherited_anchor,omitempty"`
 }
 
 type customerPeriod struct {
@@ -69,7 +71,7 @@ func fromRequests(n float64) show.Tokens { return show.Tokens(math.Round(n * flo
 func ToCustomer(m *quoratev1.Customer) Customer {
 	c := Customer{
 		Account: m.GetId(), Domain: m.GetDomain(), Keys: m.GetKeys(), Budget: m.GetBudget(), Version: m.GetVersion(),
-		Anchor:  m.GetAnchor(),
+		Anchor: m.GetAnchor(), InheritedAnchor: m.GetInheritedAnchor(),
 		Balance: fromRequests(m.GetBalance()), Limit: fromRequests(m.GetLimit()),
 		Used: quota.TotalOfFloat(m.GetUsed()), Left: fromRequests(m.GetLeft()),
 		Per: m.GetPer(), Period: toCustomerPeriod(m.GetPeriod()), NoEffect: m.GetNoEffect(),
@@ -144,6 +146,14 @@ func (c Customer) limit() string {
 	return fmt.Sprintf("%s per %s", c.Limit, c.Per)
 }
 
+// anchor describes the billing date in effect, or returns "".
+func (c Customer) anchor() string {
+	if c.InheritedAnchor != "" {
+		return c.InheritedAnchor + " (inherited)"
+	}
+	return c.Anchor
+}
+
 // Summary describes the record in one line.
 func (c Customer) Summary() string {
 	if c.hasNoBudget() {
@@ -153,8 +163,8 @@ func (c Customer) Summary() string {
 	if c.Rate != "" {
 		parts = append(parts, "rate "+c.rate())
 	}
-	if c.Anchor != "" {
-		parts = append(parts, "anchor "+c.Anchor)
+	if anchor := c.anchor(); anchor != "" {
+		parts = append(parts, "anchor "+anchor)
 	}
 	if c.Balance != 0 || c.Per == Prepaid {
 		parts = append(parts, "balance "+c.Balance.String())

@@ -34,6 +34,9 @@ type CustomerDetails struct {
 	Edits         []customerEdit    `json:"edits"`
 	// RateEdit is absent without a custom rate limit, or if its origin was not recorded.
 	RateEdit *rateEdit `json:"rate_edit,omitempty"`
+	// Accounts are all accounts of the customer. They are absent if a budget is named, or there is only this one.
+	Accounts     []Customer `json:"accounts,omitempty"`
+	MoreAccounts bool       `json:"more_accounts,omitempty"`
 }
 
 // rateEdit says who set a custom rate limit, when and why.
@@ -72,8 +75,15 @@ type customerEdit struct {
 }
 
 func ToCustomerDetails(a *quoratev1.GetCustomerResponse) CustomerDetails {
-	d := CustomerDetails{ToCustomer(a.GetCustomer()), show.ToTime(a.GetAsOf()), []customerRegion{}, []*customerPeriod{},
-		[]customerEdit{}, nil}
+	d := CustomerDetails{
+		Customer: ToCustomer(a.GetCustomer()), AsOf: show.ToTime(a.GetAsOf()), Regions: []customerRegion{},
+		ClosedPeriods: []*customerPeriod{}, Edits: []customerEdit{}, MoreAccounts: a.GetMoreAccounts(),
+	}
+	if len(a.GetAccounts()) > 1 {
+		for _, m := range a.GetAccounts() {
+			d.Accounts = append(d.Accounts, ToCustomer(m))
+		}
+	}
 	if m := a.GetRateEdit(); m != nil {
 		d.RateEdit = &rateEdit{show.ToTime(m.GetTime()), m.GetWho(), m.GetReason()}
 	}
@@ -121,7 +131,7 @@ func (d CustomerDetails) Draw(w io.Writer) error {
 	}
 	head := slices.DeleteFunc([][]string{
 		{"customer", d.Name()}, {"record", record}, {"no effect", d.NoEffect}, {"limit", d.limit()}, {"rate", d.rate()},
-		{"rate set", d.RateEdit.String()}, {"anchor", d.Anchor}, {"period", period}, {"statement", statement},
+		{"rate set", d.RateEdit.String()}, {"anchor", d.anchor()}, {"period", period}, {"statement", statement},
 		{"used", used}, {"estimates", heldText(d.Held)}, {"balance", d.Balance.String()}, {"left", left},
 		{"allowances", strings.Join(allowances, ", ")},
 	}, func(line []string) bool { return line[1] == "" })
@@ -147,11 +157,28 @@ func (d CustomerDetails) Draw(w io.Writer) error {
 		edits = append(edits, []string{show.TimeText(e.Time), e.Who, limitText(e.OwnLimit), e.Anchor, topUp, e.Reason})
 	}
 	err := output.Columns(w, nil, head)
-	for _, table := range [][][]string{periods, edits} {
+	for _, table := range [][][]string{periods, edits, d.accountTable()} {
 		if err == nil && len(table) > 1 {
 			fmt.Fprintln(w)
 			err = output.Columns(w, table[0], table[1:])
 		}
 	}
+	if d.MoreAccounts {
+		fmt.Fprintln(w, "the customer has more accounts; quoratectl usage --below lists them all")
+	}
 	return err
+}
+
+// accountTable returns a header, and a row for each of the customer's accounts.
+func (d CustomerDetails) accountTable() [][]string {
+	table := [][]string{{"ACCOUNT", "PLAN", "LIMIT", "USED", "LEFT", "PERIOD", "ANCHOR"}}
+	for _, c := range d.Accounts {
+		var plan, span string
+		if p := c.Period; p != nil {
+			plan = p.Plan
+			span = show.TimeText(p.Start) + " to " + cmp.Or(show.TimeText(p.End), "no end")
+		}
+		table = append(table, []string{c.Name(), plan, c.limit(), c.Used.String(), c.left(), span, c.anchor()})
+	}
+	return table
 }

@@ -50,7 +50,7 @@ func CustomerListing(w io.Writer, format output.Format, csv *listing.Guard, keys
 		Header: []string{"KEY", "BUDGET", "LIMIT", "ANCHOR", "USED", "BALANCE", "LEFT", "VERSION", "RATE"},
 		Cells: func(c Customer) []string {
 			cells := []string{
-				c.keysText(), c.Budget, c.limit(), c.Anchor, c.amount(c.Used), c.amount(c.Balance), c.left(),
+				c.keysText(), c.Budget, c.limit(), c.anchor(), c.amount(c.Used), c.amount(c.Balance), c.left(),
 				strconv.FormatUint(c.Version, 10), c.rate(),
 			}
 			if c.NoEffect != "" {

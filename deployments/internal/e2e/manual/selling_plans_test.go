@@ -105,7 +105,9 @@ func checkInvoices(t *testing.T, dir string) {
 	}
 	var have []string
 	for _, row := range closedRows(t, harness.Read(t, filepath.Join(dir, "usage.csv"))) {
-		have = append(have, row["org"]+" "+row["overage"])
+		if row["budget"] == "tokens" { // the meters have closed with it
+			have = append(have, row["org"]+" "+row["overage"])
+		}
 	}
 	if !slices.Equal(have, want) {
 		t.Errorf("the invoices have the overage %q, want %q", have, want)
