@@ -20,6 +20,7 @@
 //	imports.go      its imports of plans, balances and usage
 //	customers.go    the kinds of customers, and how they sign up; erasure.go has how they leave
 //	requests.go     reservations and checks; settlements.go has their actual costs, and holds.go their estimates
+//	subscribers.go  customers with several accounts, and the check of the periods that these share
 //	faults.go       the faults that are timed to hit its requests
 //
 // What it checks:
