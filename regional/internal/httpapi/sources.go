@@ -8,6 +8,8 @@ import (
 	"slices"
 	"strings"
 
+	lru "github.com/hashicorp/golang-lru/v2"
+
 	"github.com/quorate/quorate/coordinator/rules"
 	"github.com/quorate/quorate/coordinator/rules/normal"
 	"github.com/quorate/quorate/regional/caller"
@@ -79,9 +81,21 @@ func (s *sources) appendEntries(dst []rules.Entry, key, raw string) ([]rules.Ent
 // noteSecret notes the key of an entry if raw is a source that reads a credential.
 func (s *sources) noteSecret(key, raw string) {
 	name, isHeader := strings.CutPrefix(raw, "header:")
-	if s != nil && (raw == "request:bearer" || isHeader && rules.IsCredentialName(name)) {
+	if s != nil && (raw == "request:bearer" || isHeader && isCredentialHeader(name)) {
 		s.secrets = append(s.secrets, normal.Text(key))
 	}
+}
+
+// credentialHeaders remembers the verdicts on header names, because a regular expression costs a check too much.
+var credentialHeaders, _ = lru.New[string, bool](256) // fails only without a size
+
+func isCredentialHeader(name string) bool {
+	isCredential, isKnown := credentialHeaders.Peek(name)
+	if !isKnown {
+		isCredential = rules.IsCredentialName(name)
+		credentialHeaders.Add(strings.Clone(name), isCredential)
+	}
+	return isCredential
 }
 
 // splitFallback checks the fallback of a source, like a=1,b=header:B,else:c=2, and returns its pairs. Their values stay
