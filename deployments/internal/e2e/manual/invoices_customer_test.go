@@ -19,8 +19,8 @@ type plan struct {
 type reservation struct {
 	agent, id string
 	cost      int
-	// planLimit and customLimit are those at its start.
-	planLimit, customLimit int
+	// plan and customLimit are those at its start.
+	plan, customLimit int
 }
 
 // customer acts at random, and keeps the company's own books from what was served and paid.
@@ -31,6 +31,8 @@ type customer struct {
 	// plan is the index of the customer's plan. largestNamed is that of the largest one that a request or `set` has
 	// named in the running period. An import does not count, because it can be a mistake.
 	plan, largestNamed int
+	// settledPlans are those of the calls that were settled in the running period.
+	settledPlans []int
 	// customLimit is 0 if there is none. highestCustom is the highest that the customer has had.
 	customLimit, highestCustom int
 	running                    []reservation
@@ -57,7 +59,17 @@ func (c *customer) setPlan(t *testing.T, plan int) {
 // limit returns the limit of a request.
 func (c *customer) limit() int { return cmp.Or(c.customLimit, c.plans[c.plan].included) }
 
-func (c *customer) periodPlan() plan { return c.plans[max(c.largestNamed, c.plan)] }
+// periodPlan also counts the plan of a call from before a downgrade, if the costs exceed its size. Such a period is a
+// renewed one, and so is within its first hour.
+func (c *customer) periodPlan() plan {
+	largest := max(c.largestNamed, c.plan)
+	for _, settled := range c.settledPlans {
+		if c.books.charged > c.plans[settled].included {
+			largest = max(largest, settled)
+		}
+	}
+	return c.plans[largest]
+}
 
 func (c *customer) periodLimit() int { return cmp.Or(c.customLimit, c.periodPlan().included) }
 
@@ -153,7 +165,7 @@ func (c *customer) reserve(t *testing.T) {
 	cost := c.rng.IntN(estimate * 5 / 4)
 	fate := c.rng.IntN(6)
 	answer := c.post(t, agent+"/v1/check", c.request(fields{"hits": estimate, "reserve": true}))
-	call := reservation{agent, answer.Reservation, cost, c.plans[c.plan].included, c.customLimit}
+	call := reservation{agent, answer.Reservation, cost, c.plan, c.customLimit}
 	switch {
 	case !answer.Allowed:
 		c.count("denied")
@@ -169,10 +181,12 @@ func (c *customer) reserve(t *testing.T) {
 
 func (c *customer) settle(t *testing.T, call reservation) {
 	c.post(t, call.agent+"/v1/settle", fields{"reservation": call.id, "actual": call.cost})
-	least := tokens{call.cost, cmp.Or(c.customLimit, call.planLimit)}
+	c.settledPlans = append(c.settledPlans, call.plan)
+	planLimit := c.plans[call.plan].included
+	least := tokens{call.cost, cmp.Or(c.customLimit, planLimit)}
 	most := least
 	if c.customLimit != call.customLimit {
-		most.limit = max(call.planLimit, c.highestCustom)
+		most.limit = max(planLimit, c.highestCustom)
 	}
 	c.books.calls = append(c.books.calls, servedCall{least, most})
 	c.books.charged += call.cost
@@ -216,4 +230,5 @@ func (c *customer) beginPeriod(t *testing.T) {
 		c.count("downgraded")
 	}
 	c.largestNamed = c.plan
+	c.settledPlans = nil
 }
