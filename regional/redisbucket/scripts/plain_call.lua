@@ -1,6 +1,6 @@
 -- The script for plain checks: requests that just take tokens from token buckets, and from budgets with fixed
--- windows (Check.MayLog). They are most of a region's load, so this script is built for speed: one MGET reads all that a
--- call usually needs, the arguments are binary, and no table is made for a request. BenchmarkPlan measures it.
+-- windows (Check.MayLog). They are most of a region's load, so this script is built for speed: one MGET reads all that
+-- a call usually needs, the arguments are binary, and no table is made for a request. BenchmarkPlan measures it.
 --
 -- It decides as take.lua does, but only the usual case. It leaves any other set of identical requests untouched, and
 -- the agent sends that to take.lua (detour.go). This file has the main loop; plain_bucket.lua and plain_budget.lua
