@@ -35,6 +35,15 @@ var statementMutants = []Mutant{{
 	}},
 	Test: Test{"coordinator/core/budget", "TestEveryLineEqualsTheBookKeepers"},
 }, {
+	Name:   "merge-forgets-a-higher-limit",
+	Breaks: "After a merge, what was used under a higher limit uses up a lower one.",
+	Edits: []Edit{{
+		File: "coordinator/core/budget/account_merge.go",
+		Old:  "if tier.Limit-taken < displaced {",
+		New:  "if tier.Limit-taken < displaced || true {",
+	}},
+	Test: Test{"coordinator/core/budget", "TestWhatAPeriodIncludesAfterAMerge"},
+}, {
 	Name:   "estimate-is-charged",
 	Breaks: "The books charge a hold, so a crashed call reaches the invoice.",
 	Edits: []Edit{{

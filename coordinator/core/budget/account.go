@@ -288,6 +288,7 @@ type accountBehaviour interface {
 	withLimitName(a *account, p Period) Period
 	coversLateUsage(a *account) bool
 	placeOrAwait(t *accountContext, a *account, refund Pending)
+	protectIncluded(t *accountContext, a *account, merged quota.Tokens)
 	placeMergedRefunds(t *accountContext, a *account)
 	leaveCalendar(t *accountContext, a *account)
 	endFreesUsage(a *account) bool

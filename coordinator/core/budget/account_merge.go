@@ -54,7 +54,7 @@ func (a *account) absorb(t *accountContext, used quota.Tokens, bought Customer, 
 	a.ensureCustomer().addPurchases(a.sums, bought)
 	a.setLimit(t, limit)
 	events := a.rollOver(t)
-	a.keepIncluded(t) // the merged usage must not turn its own into overage
+	t.version.protectIncluded(t, a, used)
 	a.take(used)
 	a.addUsage(t, used)
 	for _, refund := range bought.Waiting {
@@ -62,6 +62,30 @@ func (a *account) absorb(t *accountContext, used quota.Tokens, bought Customer, 
 	}
 	t.version.placeMergedRefunds(t, a)
 	return events
+}
+
+// protectIncluded keeps merged usage from turning the successor's own into overage. What would no longer fit under its
+// limit becomes final, as in keepIncluded. The tiers that have room stay, so that what was used under a higher limit
+// still adds to a lower one.
+func (newestVersion) protectIncluded(t *accountContext, a *account, merged quota.Tokens) {
+	if !a.period.HasStatement || merged == 0 {
+		return
+	}
+	a.restate()
+	s := &a.statement
+	taken := a.sums.add(s.Taken, merged)
+	displaced := max(0, a.includedByOwnLimits(t)-s.Forgiven)
+	lowestKept := len(s.Tiers)
+	for i, tier := range slices.Backward(s.Tiers) {
+		if tier.Limit-taken < displaced {
+			break
+		}
+		displaced = max(0, displaced-tier.Used)
+		lowestKept = i
+	}
+	s.Tiers = s.Tiers[lowestKept:]
+	s.Taken = a.sums.add(s.Taken, displaced)
+	s.Forgiven = a.sums.add(s.Forgiven, displaced)
 }
 
 // placeMergedRefunds retries the refunds that have waited in the old account. If they came while the budget was

@@ -73,3 +73,40 @@ func TestALaterRenameLeavesThePeriodsOfAMergedAccount(t *testing.T) {
 		t.Errorf("%v of an earlier period are exported under the new counter", again)
 	}
 }
+
+// A region reports 30 under a former name while the budget is removed. They are merged when it returns.
+func TestWhatAPeriodIncludesAfterAMerge(t *testing.T) {
+	const former, present = "shop|user=ann#calls", "shop|user=ann#requests"
+	type use struct{ limit, cost int }
+	for name, tc := range map[string]struct {
+		cluster  quota.ClusterVersion
+		before   []use
+		after    use
+		included int
+	}{
+		"a higher limit adds to a lower one":  {quota.NewestVersion, []use{{300, 80}}, use{100, 90}, 150},
+		"it adds nothing in version 15":       {quota.DefaultsVersion, []use{{300, 80}}, use{100, 90}, 80},
+		"displaced usage stays included":      {quota.NewestVersion, []use{{100, 80}}, use{100, 10}, 80},
+		"displaced usage uses up a raise":     {quota.NewestVersion, []use{{100, 80}}, use{200, 150}, 170},
+		"only the lower limit is out of room": {quota.NewestVersion, []use{{100, 80}, {300, 10}}, use{150, 100}, 130},
+		"a raise has included the excess":     {quota.NewestVersion, []use{{100, 120}, {130, 0}}, use{130, 5}, 120},
+	} {
+		w := newShop(t, tc.cluster, namedLimit("calls"))
+		w.editAll(namedLimit("requests"))
+		play := func(u use) {
+			w.postChanges(Change{Key: present, Limit: new(tokens(u.limit))})
+			w.now += quota.Second
+			w.chargeNow(present, tokens(u.cost))
+		}
+		for _, u := range tc.before {
+			play(u)
+		}
+		w.editAll(withoutBudgets)
+		w.chargeNow(former, tokens(30))
+		w.editAll(namedLimit("requests"))
+		play(tc.after)
+		if have := w.books.Usage(present).Period(); have.Included != tokens(tc.included) {
+			t.Errorf("%s: have %+v, want %d included", name, have, tc.included)
+		}
+	}
+}

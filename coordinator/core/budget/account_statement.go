@@ -34,9 +34,9 @@ type Statement struct {
 	ReplacedAt quota.Micros
 	// Tiers are sorted by limit.
 	Tiers []Tier
-	// Forgiven is what had been included when the limit last started again.
+	// Forgiven is what had been included when the limit last started again, and what merged usage has displaced since.
 	Forgiven quota.Tokens
-	// Taken is what has used up the limit since then without being in the tiers, such as imported usage.
+	// Taken is what has used up the limit since that start without being in the tiers, such as imported usage.
 	Taken quota.Tokens
 }
 
@@ -238,10 +238,15 @@ func (a *account) keepIncluded(t *accountContext) {
 	}
 	a.restate()
 	s := &a.statement
-	own := max(0, a.runningPeriod(t).Included-a.customerOrZero().coveredIn(a.sums, a.period.Start))
+	own := a.includedByOwnLimits(t)
 	s.Taken = a.sums.add(s.Taken, max(0, own-s.Forgiven))
 	s.Forgiven = own
 	s.Tiers = nil
+}
+
+// includedByOwnLimits returns what the running period includes, without the late usage that earlier periods cover.
+func (a *account) includedByOwnLimits(t *accountContext) quota.Tokens {
+	return max(0, a.runningPeriod(t).Included-a.customerOrZero().coveredIn(a.sums, a.period.Start))
 }
 
 // take notes usage that counts against the limit, but is billed elsewhere.

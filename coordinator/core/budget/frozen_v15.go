@@ -28,6 +28,9 @@ func (version15) isCustomer(a *account) bool { return a.customerOrZero().Record 
 
 func (version15) withLimitName(_ *account, p Period) Period { return p }
 
+// protectIncluded makes all that is included final, so it no longer adds to a lower limit.
+func (version15) protectIncluded(t *accountContext, a *account, _ quota.Tokens) { a.keepIncluded(t) }
+
 // notePlan keeps only the largest plan that the customer has had after the period's first hour.
 func (version15) notePlan(t *accountContext, a *account, e usage.Entry, _ quota.Tokens) {
 	s := &a.statement
