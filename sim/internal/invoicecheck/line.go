@@ -35,8 +35,11 @@ type lineState struct {
 // runningLine is the part of lineState that ends with the period.
 type runningLine struct {
 	least, most bookkeeper.Seats
-	// largest is the limit of the largest plan that a request has named after the first hour.
-	largest bounds
+	// largestNamed is the limit of the largest plan that any entry has named.
+	largestNamed int64
+	// namedAt has the last time at which a request has named a plan after the first hour, by the plan's limit. The start
+	// of an unused period can still move past that time.
+	namedAt map[int64]int64
 	// limits are those under which some usage may have been served.
 	limits []int64
 	// excessAtReset is the overage that resets have taken out of the usage. A later payment of it lowers no usage.
@@ -51,6 +54,7 @@ type datedTerms struct {
 func (l lineState) clone() lineState {
 	l.terms = slices.Clone(l.terms)
 	l.entitlements = maps.Clone(l.entitlements)
+	l.namedAt = maps.Clone(l.namedAt)
 	l.limits = slices.Clone(l.limits)
 	return l
 }
@@ -101,7 +105,7 @@ func (c *customerState) beginLine(s *Step, ended []Period) {
 	}
 	if c.last.IsIdle() { // the account may have been deleted
 		l.least = bookkeeper.Seats{}
-		l.largest.least = 0
+		l.namedAt = nil
 	}
 	if s.Order.Resets {
 		covered := c.coveredIn(was.Start)
@@ -109,12 +113,21 @@ func (c *customerState) beginLine(s *Step, ended []Period) {
 		l.most = bookkeeper.Seats{Forgiven: max(0, was.Included-covered.least)}
 		l.excessAtReset += was.Overage
 	}
+	if len(s.Merged) > 0 && s.MergeForgetsLimits {
+		l.forgetLimits(max(0, was.Included-c.coveredIn(was.Start).most))
+	}
 	l.least.Imported += s.Order.Used
 	l.most.Imported += s.Order.Used
 	for _, charge := range s.Merged { // it counts against the limit, but turns nothing into overage
 		l.least.Imported += max(0, charge.Net)
 		l.most.Forgiven = max(l.most.Forgiven, was.Included)
 	}
+}
+
+// forgetLimits lets what has been included so far use up the limit, even if it was served under a higher one.
+func (l *lineState) forgetLimits(included int64) {
+	kept := min(included, l.least.Entitlement(0))
+	l.least = bookkeeper.Seats{Forgiven: kept, Imported: l.least.Imported + max(0, kept-l.least.Forgiven)}
 }
 
 // checkLine checks how the running period's charges are divided. Call it after checkAmounts.
@@ -160,10 +173,10 @@ func (c *customerState) seatCharges(s *Step) {
 	l := &c.line
 	start := s.After.Running.Start
 	for _, charge := range s.Charges {
-		l.largest.most = max(l.largest.most, charge.Plan)
-		isAfterFirstHour := max(charge.Made, charge.Latest) >= start+firstHour
-		if charge.Net >= 0 && isAfterFirstHour && !s.After.Uncounted {
-			l.largest.least = max(l.largest.least, charge.Plan)
+		l.largestNamed = max(l.largestNamed, charge.Plan)
+		at := max(charge.Made, charge.Latest)
+		if charge.Net >= 0 && at >= start+firstHour && !s.After.Uncounted {
+			l.notePlan(charge.Plan, at)
 		}
 		if charge.Net <= 0 {
 			continue
@@ -185,6 +198,23 @@ func (c *customerState) seatCharges(s *Step) {
 	l.limits = slices.Compact(l.limits)
 }
 
+func (l *lineState) notePlan(limit, at int64) {
+	if l.namedAt == nil {
+		l.namedAt = map[int64]int64{}
+	}
+	l.namedAt[limit] = max(l.namedAt[limit], at)
+}
+
+// largestSince returns the limit of the largest plan that a request has named since some time, or 0.
+func (l *lineState) largestSince(since int64) (largest int64) {
+	for limit, at := range l.namedAt {
+		if at >= since {
+			largest = max(largest, limit)
+		}
+	}
+	return largest
+}
+
 // planOf returns the range of the limit of the period's plan. Reconciler.checkPlan has verified the present one.
 func (l *lineState) planOf(s *Step) bounds {
 	if !s.HasPlans {
@@ -194,7 +224,8 @@ func (l *lineState) planOf(s *Step) bounds {
 	if s.After.ByPlan {
 		present = bounds{s.After.Running.Limit, s.After.Running.Limit}
 	}
-	plan := bounds{max(present.least, l.largest.least), max(present.most, l.largest.most)}
+	afterFirstHour := l.largestSince(s.After.Running.Start + firstHour)
+	plan := bounds{max(present.least, afterFirstHour), max(present.most, l.largestNamed)}
 	if s.SmallerPlanMayLead {
 		plan.least = s.Terms.Rule
 	}
