@@ -292,4 +292,22 @@ var outageMutants = []Mutant{{
 		New:  "case a == nil:",
 	}},
 	Test: Test{Package: "coordinator/core/planner", Name: "TestWhenATallyPaysForAnotherRegion"},
+}, {
+	Name:   "saved-tokens-are-a-debt",
+	Breaks: "After a full lease has moved, its region's tally does not refill in the next outage.",
+	Edits: []Edit{{
+		File: "coordinator/core/planner/internal/tally/tally.go",
+		Old:  "covered := min(surrendered, t.saved)",
+		New:  "covered := min(surrendered, 0)",
+	}},
+	Test: Test{Package: "coordinator/core/planner/internal/tally", Name: "TestSavedTokensAreSurrenderedWithoutADebt"},
+}, {
+	Name:   "approved-refill-is-surrendered",
+	Breaks: "With each flap, Redis passes on refill that the leader has approved already.",
+	Edits: []Edit{{
+		File: "coordinator/core/planner/internal/tally/tally.go",
+		Old:  "t.owe(now, surrendered-covered)",
+		New:  "t.owe(now, 0)",
+	}},
+	Test: Test{Package: "coordinator/core/planner/internal/tally", Name: "TestSavedTokensAreSurrenderedWithoutADebt"},
 }}

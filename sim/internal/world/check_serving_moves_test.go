@@ -51,6 +51,25 @@ func TestACustomerWhoMovesIsServedWhileBothStoresAreDown(t *testing.T) {
 	}
 }
 
+// After a brief outage, us surrenders a nearly full lease, which follows the customer to eu. The store of eu fails
+// for a while, and then that of us again.
+func TestACustomerWhoseLeaseHasFollowedThemIsServedInTheNextOutage(t *testing.T) {
+	for _, next := range []quota.Micros{54, 64} {
+		p := servingPlan("unit: second, requests_per_unit: 1, quota: {standing_share: 0, burst: 40}", 3, 2, 0)
+		p.Features = append(p.Features, draw.MovingCustomers.Name)
+		at := func(second quota.Micros) quota.Micros { return p.Start + second*quota.Second }
+		p.Events = []Event{
+			{At: at(30), Kind: plan.Outage, Region: "us"}, {At: at(34), Kind: plan.Back, Region: "us"},
+			{At: at(38), Kind: plan.Outage, Region: "eu"}, {At: at(next - 3), Kind: plan.Back, Region: "eu"},
+			{At: at(next), Kind: plan.Outage, Region: "us"},
+		}
+		p.Duration = at(next + 15)
+		if r := keeps(t, p, 1); r.Counts[servingRequests] < 15 {
+			t.Errorf("the promise has judged %d requests", r.Counts[servingRequests])
+		}
+	}
+}
+
 // The store of eu fails before the region has its first rules, so its agents are not ready.
 func TestNoCustomerMovesToARegionWithoutRules(t *testing.T) {
 	p := servingPlan(smallLimits["10 a second"], 3, 1, 15*quota.Second)

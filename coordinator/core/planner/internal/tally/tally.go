@@ -8,6 +8,9 @@
 // Say a region holds 10 a second. The tally starts with 20 tokens. If the agents admit 3 a second from memory, it
 // approves 7 a second more. If they admit a burst of 180, it approves no more than its 20 for 18 seconds.
 //
+// Tokens that the region surrenders are a debt too, because a store that flaps could otherwise pass on the refill that
+// the tally has approved. That excludes those which it has saved: see Tally.saved.
+//
 // A tally is not replicated, so a new leader begins anew. Nothing here is safe for concurrent use.
 package tally
 
@@ -64,6 +67,13 @@ type Tally struct {
 	began    quota.Micros
 	largest  quota.Tokens // the largest cost that it was asked for
 
+	// saved is how many tokens in the region's bucket no approval stands for: what it had when the tally began, its
+	// credits, and the refill that has overflowed the tally. The region can surrender these without a debt, which would
+	// otherwise deny a client who has never used their burst. It is at most maxSaved less the debt.
+	saved quota.Tokens
+	// maxSaved is the burst of the holding, and 0 for a window.
+	maxSaved quota.Tokens
+
 	// Some of a window's tokens were spent before the tally began. So in its first window, the bucket only sets the pace,
 	// and the tally gives no more than the rest.
 	rest rest
@@ -88,6 +98,7 @@ func usualBurst(h Holding) quota.Tokens {
 func newTally(now quota.Micros, h Holding) *Tally {
 	t := &Tally{
 		level: min(h.Rate.In(quota.TallyBurstTime).Tokens+h.Left, usualBurst(h)),
+		saved: h.Left,
 		at:    now, began: now, keepUntil: now + h.Window,
 		rest: rest{tokens: min(h.Left+usualBurst(h), h.Burst), until: now + h.Window, held: h.Burst, credited: h.Epoch},
 	}
@@ -101,9 +112,16 @@ func newTally(now quota.Micros, h Holding) *Tally {
 // Follow sizes the tally for the region's present holding. A new credit pays the debt, because the region spends it on
 // top of its rate. That of a sliding window does not, because its slots are the rate.
 func (t *Tally) Follow(now quota.Micros, h Holding) {
-	if credit := t.rest.follow(h); !h.IsSliding {
-		t.debt = max(0, t.debt-credit)
+	credit := t.rest.follow(h)
+	if h.IsSliding {
+		credit = 0
 	}
+	if h.Window == 0 {
+		t.maxSaved = h.Burst
+	}
+	repaid := min(credit, t.debt)
+	t.debt -= repaid
+	t.save(credit - repaid)
 	capacity := quota.Capacity{Rate: h.Rate, Burst: min(h.Burst, max(usualBurst(h), t.largest))}
 	if capacity != t.capacity {
 		t.refill(now)
@@ -111,15 +129,23 @@ func (t *Tally) Follow(now quota.Micros, h Holding) {
 	}
 }
 
-// refill pays the debt, and raises the level with what is left. A level above the burst is left of a lease that has
-// ended. It stays, to serve the client while the pool begins to refill.
+// refill pays the debt, then raises the level, and saves what is left. A level above the burst is left of a lease that
+// has ended. It stays, to serve the client while the pool begins to refill.
 func (t *Tally) refill(now quota.Micros) {
-	room := min(t.debt+max(0, t.capacity.Burst-t.level), quota.MaxTokens)
+	missing := max(0, t.capacity.Burst-t.level)
+	room := min(t.debt+missing+t.maxSaved, quota.MaxTokens)
 	gain, unspent := quota.Capacity{Rate: t.capacity.Rate, Burst: room}.Refill(0, now-t.at)
 	repaid := min(gain, t.debt)
+	raised := min(gain-repaid, missing)
 	t.debt -= repaid
-	t.level += gain - repaid
+	t.level += raised
+	t.save(gain - repaid - raised)
 	t.at = now - unspent
+}
+
+// save adds to the saved tokens, and drops those that the region's bucket cannot have.
+func (t *Tally) save(tokens quota.Tokens) {
+	t.saved = max(0, min(t.saved+tokens, t.maxSaved-t.debt))
 }
 
 // Level returns the tokens that the tally can give now.
@@ -165,7 +191,9 @@ func (t *Tally) Debit(now quota.Micros, tokens quota.Tokens, span quota.Micros) 
 // Applied takes the assignment in flight of a holding, after the region has applied it.
 func (t *Tally) Applied(now quota.Micros, h Holding, surrendered quota.Tokens) {
 	t.Follow(now, h)
-	t.owe(now, surrendered)
+	covered := min(surrendered, t.saved)
+	t.saved -= covered
+	t.owe(now, surrendered-covered)
 	t.rest.surrender(h, surrendered)
 	if h.IsSliding {
 		t.returnedAt = now

@@ -128,6 +128,88 @@ func TestALeaseRepaysADebtAndNoMore(t *testing.T) {
 	}
 }
 
+// The region holds 1 a second with a burst of 40. After 40 seconds it surrenders 35, and the tally is drained.
+func TestSavedTokensAreSurrenderedWithoutADebt(t *testing.T) {
+	const now = 40 * second
+	h := perSecond(1, 40)
+	approveAll := func(count *Tally) {
+		for at := quota.Micros(0); at <= now; at += second {
+			drain(count, at)
+		}
+	}
+	for reason, tt := range map[string]struct {
+		left    quota.Tokens
+		history func(count *Tally)
+		debt    int
+	}{
+		"they were there before the tally": {40, approveAll, 0},
+		"only some were":                   {30, approveAll, 5},
+		"they are refill that is approved": {0, approveAll, 35},
+		"they are refill that overflowed":  {0, func(count *Tally) { count.Level(now) }, 0},
+		"they are a credit": {0, func(count *Tally) {
+			approveAll(count)
+			inFlight := h
+			inFlight.Arriving = 35 * token
+			inFlight.Epoch = 7
+			count.Follow(now, inFlight)
+		}, 0},
+		"the client has spent those that were there": {40, func(count *Tally) {
+			count.Debit(0, 40*token, 0)
+			approveAll(count)
+		}, 35},
+		"those that were there have ended with their lease": {40, func(count *Tally) {
+			count.Follow(0, perSecond(1, 4))
+			approveAll(count)
+		}, 31},
+	} {
+		var all Table
+		first := h
+		first.Left = tt.left * token
+		count := all.Open(0, ann, first, token)
+		tt.history(count)
+		count.Applied(now, h, 35*token)
+		drain(count, now)
+		var have int
+		for !count.Approve(now+quota.Micros(have+1)*second, token) {
+			have++
+		}
+		if have != tt.debt {
+			t.Errorf("%s: approvals pause for %d seconds, want %d", reason, have, tt.debt)
+		}
+	}
+}
+
+// The store keeps all refill, although the tally approves it too, and surrenders tokens whenever it answers.
+func TestSurrendersAndApprovalsExceedTheRateByAConstant(t *testing.T) {
+	rapid.Check(t, func(t *rapid.T) {
+		h := perSecond(1, 10)
+		h.Left = quota.Tokens(rapid.IntRange(0, 10).Draw(t, "left")) * token
+		var all Table
+		count := all.Open(0, ann, h, token)
+		stored := h.Left
+		var now quota.Micros
+		var given quota.Tokens
+		for range rapid.IntRange(1, 300).Draw(t, "steps") {
+			now += second
+			stored = min(stored+token, h.Burst)
+			if rapid.Bool().Draw(t, "asks") {
+				given += quota.Tokens(drain(count, now)) * token
+			}
+			taken := min(stored, quota.Tokens(rapid.IntRange(0, 10).Draw(t, "taken"))*token)
+			stored -= taken
+			given += taken
+			if rapid.Bool().Draw(t, "surrenders") {
+				count.Applied(now, h, taken)
+			} else {
+				count.Debit(now, taken, 0)
+			}
+			if most := h.Left + h.Rate.In(now).Tokens + burstHits + h.Burst; given > most {
+				t.Fatalf("%v are given after %v, and %v may be", given, now.Duration(), most)
+			}
+		}
+	})
+}
+
 // However often a tally is forgotten and begun again, approvals fit one burst and the refill that other usage leaves.
 func TestApprovalsFitTheRateOfTheHolding(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
