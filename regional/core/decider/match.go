@@ -31,7 +31,6 @@ type matcher struct {
 	*plan
 	e     *Enforcer
 	snap  *snapshot
-	set   *rules.Set // those of snap that apply now
 	req   *enforce.Request
 	now   time.Duration
 	wall  quota.Micros     // Config.Wall, 0 before it was read
@@ -53,7 +52,8 @@ func makePlan(e *Enforcer, s *snapshot, now time.Duration, req *enforce.Request,
 	clear(p.claims)
 	clear(p.questions)
 	*p = plan{descriptors: p.descriptors[:0], claims: p.claims[:0], questions: p.questions[:0], name: p.name, plannedAt: p.plannedAt}
-	m := matcher{plan: p, e: e, snap: s, set: e.rulesNow(s.Adoption), req: req, now: now}
+	p.set = e.rulesNow(s.Adoption)
+	m := matcher{plan: p, e: e, snap: s, req: req, now: now}
 	m.findRules()
 	for i := range p.descriptors {
 		switch d := &p.descriptors[i]; {

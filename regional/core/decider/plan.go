@@ -21,6 +21,8 @@ type plan struct {
 	claims      []claim
 	questions   []question
 
+	set *rules.Set // the rules that applied when it was made: see Enforcer.rulesNow
+
 	// These are about rules in quota_mode: see alternatives.go.
 	groups          []plannedGroup
 	meterGroups     map[quota.Key][]groupNumber // of the alternatives that have each meter; nil without groups

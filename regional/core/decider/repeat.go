@@ -41,6 +41,7 @@ type repeat struct {
 	domain   string
 	entries  []rules.Entry
 	sources  []rules.Source
+	set      *rules.Set // the rules of its plan, which change when a temporary limit ends
 	rule     *rules.Rule
 	question question
 	place    demand.Place
@@ -80,7 +81,7 @@ func (rs *repeats) keep(t *task) {
 	}
 	r := &repeat{
 		until: t.now + repeatLife,
-		rule:  p.claims[0].rule, question: *q,
+		set:   p.set, rule: p.claims[0].rule, question: *q,
 		domain: strings.Clone(t.req.Domain), entries: slices.Clone(d.Entries), sources: slices.Clone(d.Sources),
 	}
 	for i := range r.entries {
@@ -112,7 +113,7 @@ func (rs *repeats) find(now time.Duration, req *enforce.Request) *repeat {
 // nothing is charged, and the request must be planned.
 func decideRepeat(e *Enforcer, now time.Duration, s *snapshot, req *enforce.Request, into *enforce.Decision) bool {
 	r := s.repeats.find(now, req)
-	if r == nil {
+	if r == nil || r.set != e.rulesNow(s.Adoption) {
 		return false
 	}
 	q := r.question

@@ -243,3 +243,38 @@ func BenchmarkRepeat(b *testing.B) {
 		})
 	}
 }
+
+func TestARememberedRequestFollowsTheEndOfATemporaryLimit(t *testing.T) {
+	w := newWorld(t, busyRules, copying)
+	end := w.wall()/quota.Second + 2
+	c := w.config(w.version+1, `
+domain: api
+descriptors:
+  - {key: client, rate_limit: {unit: second, requests_per_unit: 10000, quota: {enforcement: per_region}}}
+`)
+	raised := quota.KeyLimit{Key: "api|client=a", Requests: 20_000, Per: quota.Second}
+	raised.Expiry.At = int64(end)
+	c.Limits = []quota.KeyLimit{raised}
+	w.adoptConfig(c)
+
+	w.now += (end*quota.Second - w.wall()).Duration() - repeatLife/2
+	req := enforce.Request{Domain: "api", Descriptors: []enforce.Descriptor{d("client=a")}}
+	remembered := 0
+	for range 1000 {
+		w.now += time.Millisecond
+		want := uint32(20_000)
+		if w.wall() >= end*quota.Second {
+			want = 10_000
+		}
+		if w.repeats().find(w.now, &req) != nil {
+			remembered++
+		}
+		if have := w.decide(1, d("client=a")).Statuses[0].Limit.RequestsPerUnit; have != want {
+			since := w.wall() - end*quota.Second
+			t.Fatalf("%v after the end, have a limit of %d, want %d", since.Duration(), have, want)
+		}
+	}
+	if remembered == 0 {
+		t.Error("no request was remembered")
+	}
+}

@@ -107,8 +107,12 @@ func withLocalFallback(doc string) string {
 
 func (w *world) adopt(doc string) {
 	w.t.Helper()
-	w.version++
-	c := w.config(w.version, doc)
+	w.adoptConfig(w.config(w.version+1, doc))
+}
+
+func (w *world) adoptConfig(c quota.Config) {
+	w.t.Helper()
+	w.version = c.Version
 	blob, err := lease.Encode(c, "eu", w.e.Adoption())
 	if err != nil {
 		w.t.Fatal(err)
