@@ -52,15 +52,19 @@ func (s *fakeWorld) Overflow(quota.Key) quota.Tokens { return s.overflow }
 
 func (s *fakeWorld) Violate(promise string, _ quota.Key, _ string, _ ...any) { s.broken += promise }
 
-func (s *fakeWorld) edit(requests int) {
+func (s *fakeWorld) rulesOf(requests int) *rules.Set {
 	limit := fmt.Sprintf("{unit: minute, requests_per_unit: %d, quota: {%s}}", requests, s.quota)
 	text := fmt.Sprintf("{domain: api, descriptors: [{key: user, rate_limit: %s}]}", limit)
 	set, err := rules.Parse([]quota.Source{{Text: text}})
 	if err != nil {
 		s.t.Fatal(err)
 	}
+	return set
+}
+
+func (s *fakeWorld) edit(requests int) {
 	s.version++
-	s.Edited(s.version, set, 0)
+	s.Edited(s.version, s.rulesOf(requests), 0)
 }
 
 func (s *fakeWorld) admit(region int, tokens uint64) { s.Admit(region, ann, quota.Whole(tokens)) }

@@ -70,6 +70,10 @@ func (c *counter) applyEdit(e edit) {
 		return
 	}
 	c.debt = max(c.debt, tolerance.PermittedDebt(l))
+	if e.expired != "" && e.version < c.since {
+		c.raiseUnheard(l.Capacity)
+		return
+	}
 	was := c.limit
 	c.limit = l
 	if was != nil && was.Capacity == l.Capacity {
@@ -86,21 +90,27 @@ func (c *counter) applyEdit(e edit) {
 		}
 		return
 	}
-	highest := Higher(c.all.limit, l.Capacity)
-	if highest != c.all.limit {
-		early := c.all.gainBy(highest.Rate, e.took)
-		c.all.raise(c.World.Now(), highest)
-		c.all.central.GiveBack(c.World.Now(), early)
-		for _, p := range c.parts {
-			p.own.raise(c.World.Now(), highest)
-		}
-	}
+	c.raiseHighest(l.Capacity, e.took)
 	if l.Whole && Higher(was.Capacity, l.Capacity) != was.Capacity {
 		c.raiseWhole()
 	}
 	c.lowered = nil
-	if Higher(l.Capacity, highest) != l.Capacity {
+	if Higher(l.Capacity, c.all.limit) != l.Capacity {
 		c.lowered = c.newGauge()
+	}
+}
+
+// raiseHighest makes the gauges of the highest limit cover another one. took is as in edit.
+func (c *counter) raiseHighest(limit quota.Capacity, took quota.Micros) {
+	highest := Higher(c.all.limit, limit)
+	if highest == c.all.limit {
+		return
+	}
+	early := c.all.gainBy(highest.Rate, took)
+	c.all.raise(c.World.Now(), highest)
+	c.all.central.GiveBack(c.World.Now(), early)
+	for _, p := range c.parts {
+		p.own.raise(c.World.Now(), highest)
 	}
 }
 

@@ -42,6 +42,17 @@ func (c *counter) isRaisedByExpiry(expired quota.Key, l *rules.Limit) bool {
 	return Higher(c.limit.Capacity, l.Capacity) != c.limit.Capacity
 }
 
+// raiseUnheard handles the end of a temporary limit in a configuration from before the key's most recent limit. That
+// limit still binds the regions that have heard of it. The others have not heard any more than before.
+func (c *counter) raiseUnheard(limit quota.Capacity) {
+	c.raiseHighest(limit, 0)
+	c.raiseWhole()
+	if c.lowered == nil {
+		c.lowered = c.newGauge()
+		c.beginWhole()
+	}
+}
+
 // Ahead returns how much the regions may admit of a local_first limit beyond its refill.
 func Ahead(limit quota.Capacity, regions int) quota.Tokens {
 	return (limit.Burst + limit.Rate.In(tolerance.ReportsLate).Tokens) * quota.Tokens(regions)
