@@ -8,6 +8,7 @@ import (
 	"github.com/quorate/quorate/coordinator/rules"
 	"github.com/quorate/quorate/regional/enforce"
 	"github.com/quorate/quorate/sim/internal/draw"
+	"github.com/quorate/quorate/sim/internal/ratecheck"
 )
 
 // This file sets temporary rate limits that have an end, and checks the promise Expiry.
@@ -43,6 +44,12 @@ type expiringLimit struct {
 	config *ledger.Config
 }
 
+// expiredConfig is a configuration as an agent has had it after the end of a temporary limit.
+type expiredConfig struct {
+	rules  *rules.Set
+	shares quota.Shares
+}
+
 func (w *World) noteExpiringLimits(config *ledger.Config) {
 	for _, l := range config.Limits {
 		if l.Until > 0 {
@@ -57,9 +64,22 @@ func (w *World) auditExpiries(wall quota.Micros) {
 		if !hasExpired(l.KeyLimit, wall) {
 			return false
 		}
-		w.rates.Expired(l.config.Version, l.Key, rulesAt(l.config, wall))
+		after := rulesAt(l.config, wall)
+		w.afterExpiry = append(w.afterExpiry, expiredConfig{after, l.config.Shares})
+		w.rates.Expired(l.config.Version, l.Key, after)
 		return true
 	})
+}
+
+// largestPartAfterExpiry is largestPart for the limits that have followed temporary ones.
+func (r *region) largestPartAfterExpiry(k quota.Key, agents int) (most quota.Capacity) {
+	for _, config := range r.w.afterExpiry {
+		if _, l := config.rules.LimitOf(k); l != nil && l.Whole { // a strict share grows only by the leader
+			part := ratecheck.PartOf(l.Capacity, l.StandingShare(r.name, config.shares), agents)
+			most = ratecheck.Higher(part, most)
+		}
+	}
+	return most
 }
 
 // rulesAt returns the rules that a leader would make of a configuration by removing the expired limits.

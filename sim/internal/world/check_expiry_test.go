@@ -59,3 +59,27 @@ func TestATemporaryLimitEndsInAPartition(t *testing.T) {
 		})
 	}
 }
+
+// The region's store is down when a pause ends. The custom rate that follows was set during the pause, so that no
+// configuration has had it in effect.
+func TestAFallbackBucketFollowsTheEndOfATemporaryLimit(t *testing.T) {
+	w := newShop(t, "unit: hour, requests_per_unit: 100, quota: {enforcement: per_region}", "eu", "us")
+	end := w.wall()/quota.Second + 10
+	w.setLimit(w.keys[0], int64(end), 0, false)
+	w.pass(quota.Second)
+	w.setLimit(w.keys[0], ledger.NoEnd, 200, false)
+	w.pass(2 * quota.Second)
+	w.happen(Event{Kind: plan.Outage, Region: "eu"})
+	w.pass((end+1)*quota.Second - w.wall())
+	for range 300 {
+		w.request(w.region("eu"), 0, 1, "")
+		w.pass(quota.Second / 100)
+	}
+	w.pass(quota.Second)
+	if have := w.audit.keys[0].admitted["eu"].Floor(); have != 200 {
+		t.Errorf("have %d requests admitted, want 200", have)
+	}
+	if len(w.audit.violations) > 0 {
+		t.Error(w.audit.violations[0])
+	}
+}
