@@ -75,7 +75,7 @@ func (e *Enforcer) checkSecrets(s *snapshot, req *enforce.Request) error {
 	if !req.HasSecrets() {
 		return nil
 	}
-	m := matcher{plan: new(plan), e: e, snap: s, req: req}
+	m := matcher{plan: &plan{set: s.Set}, e: e, snap: s, req: req}
 	m.findRules()
 	return m.refusal
 }
