@@ -18,5 +18,5 @@ await spend eu-1 account initech 90
 #@ It reaches all connected regions
 await says 429 send eu-1 account=mallory 1
 
-#@ To stop a customer for a fixed time
+#@ END
 await says 200 send eu-1 account=mallory 1
