@@ -52,9 +52,9 @@ func keysIn(text string) map[string]string {
 	return keys
 }
 
-func (s *seller) set(keys, budget, anchor string) *quoratev1.CustomerChange {
+func (s *seller) set(keys, anchor string) *quoratev1.CustomerChange {
 	s.t.Helper()
-	req := &quoratev1.SetCustomerRequest{Domain: "api", Keys: keysIn(keys), Budget: budget}
+	req := &quoratev1.SetCustomerRequest{Domain: "api", Keys: keysIn(keys)}
 	if anchor != "" {
 		req.Anchor = &anchor
 	}
@@ -94,13 +94,13 @@ func (s *seller) want(step, org string, want map[string]string) {
 func TestOneCallSignsACustomerUp(t *testing.T) {
 	t.Parallel()
 	s := newSeller(t)
-	s.set("plan=pro org=acme", "", "2026-01-17")
+	s.set("plan=pro org=acme", "2026-01-17")
 	want := map[string]string{
 		"tokens": "1000 until 17", "sms": "20 until 17", "yearly": "9000 until 17", "total": "500 until 17",
 		"k": "0 until 17",
 	}
 	s.want("signed up", "org=acme", want)
-	if s.set("plan=pro org=acme", "", "2026-01-17").GetChanged() {
+	if s.set("plan=pro org=acme", "2026-01-17").GetChanged() {
 		t.Error("the same call has changed something")
 	}
 	s.cluster.leader().node.fsm.View(func(l *ledger.Ledger) {
@@ -109,17 +109,17 @@ func TestOneCallSignsACustomerUp(t *testing.T) {
 		}
 	})
 
-	s.set("plan=max org=acme", "", "")
+	s.set("plan=max org=acme", "")
 	want["sms"] = "2000 until 17"
 	s.want("a plan that only one counter has", "org=acme", want)
-	s.set("plan=free org=acme", "", "")
-	s.set("plan=pro org=acme product=sms", "", "2026-01-05")
+	s.set("plan=free org=acme", "")
+	s.set("plan=pro org=acme product=sms", "2026-01-05")
 	want["tokens"] = "10 until 17"
 	want["sms"] = "20 until 5"
 	s.want("the key of a product names its budget", "org=acme", want)
 
-	s.set("org=acme cap=total", "", "2026-02-17")
-	if warnings := s.set("org=acme", "", "2026-01-20").GetWarnings(); len(warnings) != 1 {
+	s.set("org=acme cap=total", "2026-02-17")
+	if warnings := s.set("org=acme", "2026-01-20").GetWarnings(); len(warnings) != 1 {
 		t.Errorf("have the warnings %q, want one about sms", warnings)
 	}
 	s.want("a new date", "org=acme", map[string]string{
@@ -169,8 +169,8 @@ func TestOneRowImportsACustomer(t *testing.T) {
 func TestARenewalClosesAllMonthlyBudgetsUnlessOneIsNamed(t *testing.T) {
 	t.Parallel()
 	s := newSeller(t)
-	s.set("plan=pro org=acme", "", "2026-01-17")
-	s.set("org=acme cap=total", "", "2026-01-17")
+	s.set("plan=pro org=acme", "2026-01-17")
+	s.set("org=acme cap=total", "2026-01-17")
 	renew := func(budget, id string, limit *uint32) error {
 		req := &quoratev1.RenewCustomerRequest{Domain: "api", Keys: keysIn("org=acme"), Budget: budget, Id: id, Limit: limit}
 		_, err := s.periods.RenewCustomer(t.Context(), req)

@@ -10,9 +10,9 @@ import (
 	"github.com/quorate/quorate/coordinator/rules"
 )
 
-// inheritedPrefix is followed by DATE,TIME,ZONE of budget.Account.Inherited, from cluster version 16 on. ZONE is
+// inheritedField has DATE,TIME,ZONE of budget.Account.Inherited, from cluster version 16 on. ZONE is
 // escaped as in the query of a URL.
-const inheritedPrefix = "inherited="
+const inheritedField = "inherited"
 
 // appendInherited appends that field with a space after it, if the account has inherited a date.
 func (a *Account) appendInherited(text []byte) []byte {
@@ -20,7 +20,7 @@ func (a *Account) appendInherited(text []byte) []byte {
 	if anchor == nil {
 		return text
 	}
-	return fmt.Appendf(text, "%s%d,%d,%s ", inheritedPrefix, anchor.Date, anchor.Time, url.QueryEscape(anchor.Zone))
+	return fmt.Appendf(text, "%s=%d,%d,%s ", inheritedField, anchor.Date, anchor.Time, url.QueryEscape(anchor.Zone))
 }
 
 func (a *Account) readInherited(values string) error {

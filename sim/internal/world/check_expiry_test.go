@@ -39,7 +39,7 @@ func TestATemporaryLimitEndsInAPartition(t *testing.T) {
 					w.pass(quota.Second / 100)
 				}
 				w.pass(quota.Second)
-				return int64((w.audit.keys[0].admitted["eu"] - was).Floor())
+				return (w.audit.keys[0].admitted["eu"] - was).Floor()
 			}
 			if c.custom > 0 {
 				w.setLimit(w.keys[0], ledger.NoEnd, c.custom, false)
