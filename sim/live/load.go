@@ -11,6 +11,7 @@ import (
 	ratelimitv3 "github.com/envoyproxy/go-control-plane/envoy/extensions/common/ratelimit/v3"
 	rls "github.com/envoyproxy/go-control-plane/envoy/service/ratelimit/v3"
 	"golang.org/x/sync/semaphore"
+	"google.golang.org/grpc/metadata"
 
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/sim/workload"
@@ -43,6 +44,8 @@ type LoadSpec struct {
 	Waiting int64
 	// Timeout of a request. Default 1 s.
 	Timeout time.Duration
+	// ClientToken, if set, goes with each request. Agents that have one require it for the costs of budgets.
+	ClientToken string
 }
 
 // ErrLoad means that a load cannot run as described.
@@ -169,6 +172,9 @@ func (l *Load) ask(r Request, region *Region) outcome {
 		return failed
 	}
 	defer agent.rotation.RUnlock()
+	if l.spec.ClientToken != "" {
+		ctx = metadata.AppendToOutgoingContext(ctx, "authorization", "Bearer "+l.spec.ClientToken)
+	}
 	answer, err := rls.NewRateLimitServiceClient(agent.conn).ShouldRateLimit(ctx, &rls.RateLimitRequest{
 		Domain: r.Track.Identity.Domain, HitsAddend: r.Cost,
 		Descriptors: []*ratelimitv3.RateLimitDescriptor{r.Track.descriptor},

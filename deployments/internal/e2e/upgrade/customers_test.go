@@ -96,6 +96,7 @@ func byTurns(track *live.Track, turn int) func() (live.Request, bool) {
 func (c *customers) load(t *testing.T, spec live.LoadSpec) *live.Load {
 	t.Helper()
 	spec.Timeout, spec.Waiting = harness.Patience, 100_000 // a busy machine makes answers late, and fails none
+	spec.ClientToken = clientToken
 	l, err := c.world.Load(spec)
 	must(t, err)
 	return l
