@@ -68,6 +68,18 @@ func (c *Company) tellsHoldsApart() bool {
 	return c.cluster.Ledger().Current().Cluster() >= quota.SettlementVersion
 }
 
+// withRequestsOfHolds adds an entry without costs for each hold that names a plan. A store reports the plan and the
+// time of a reservation in such an entry, but the copy that an agent sends after a loss has them in the hold itself.
+func withRequestsOfHolds(entries []usage.Entry) []usage.Entry {
+	all := slices.Clone(entries)
+	for _, e := range entries {
+		if e.IsHold() && e.NamesPlan() {
+			all = append(all, usage.Entry{Key: e.Key, Chosen: e.Chosen, Plan: e.Plan, Made: e.Made, Latest: e.Latest})
+		}
+	}
+	return all
+}
+
 // readHold adds a region's entry of holds and releases to steps.
 func (c *Company) readHold(region string, e usage.Entry, steps map[string]*invoicecheck.Step) {
 	owner := c.audit.owners[e.Key]
