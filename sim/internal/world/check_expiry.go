@@ -16,7 +16,11 @@ import (
 var _ = activity(draw.ExpiringLimits, func(w *World) {
 	w.removeExpiredLimits()
 	w.often(6*quota.Second, func() {
-		k := draw.OneOf(w.rand, w.rateKeys()...)
+		keys := w.rateKeys()
+		if len(keys) == 0 { // a scenario can have only budgets
+			return
+		}
+		k := draw.OneOf(w.rand, keys...)
 		usual := int64(k.first.RequestsPerUnit)
 		until := (w.wall() + w.between(quota.Second, 12*quota.Second)) / quota.Second
 		w.count("temporary limits with an end")
