@@ -24,11 +24,11 @@ type clusterTime struct {
 
 // ClusterTime returns the Unix time that agents follow: the median of the regions' times and own, the leader's clock.
 // A region's time is the median of its agents' clocks, so it has one vote however many agents it has. now counts from
-// the start of the term. The result is 0 if no agent has reported lately, because the leader's clock alone may be wrong.
+// the start of the term. The result is 0 if no agent has reported lately, as the leader's clock alone may be wrong.
 //
 // A tie between two votes goes to that which is nearer to the median of all clocks, so two agents correct the leader of
 // a single region. A tie between two clocks goes to that which is nearer to the cluster's time so far, so a region's
-// only agent and the leader do not follow each other's jumps. In a new cluster that is the earlier one, as in the books.
+// only agent and the leader do not follow each other's jumps. A new cluster takes the earlier one, as the books do.
 func (a *Agents) ClusterTime(now, own quota.Micros) quota.Micros {
 	t := &a.cluster
 	if now < t.recountAt {

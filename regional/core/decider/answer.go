@@ -162,7 +162,8 @@ func (t *task) binding(c *count) (bind enforce.Status) {
 // admitted: a rate limit that fails open then takes nothing, while a budget still counts. It is unrelated to Paid in
 // package budget, which is about prepaid credit.
 func paid(c *count) bool {
-	return c.charged && slices.ContainsFunc(c.items, func(it item) bool { return it.budget || it.v.Holding != bucket.Allowed })
+	isCounted := func(it item) bool { return it.budget || it.v.Holding != bucket.Allowed }
+	return c.charged && slices.ContainsFunc(c.items, isCounted)
 }
 
 // appendLimits builds Decision.Limits. A rule can have several limits, say 10 a second and 1,000 a day, and

@@ -11,9 +11,9 @@ import (
 // for free, it would keep its last 300 for ever: each probe would pass, and each cost of 700 would be denied. So the
 // denial uses up those 300, and the next probe is denied.
 //
-// That is a guess, which must not cost the customer money. So the rest is forfeited, and reaches no invoice. That admits
-// nothing, so it needs no allowance. A customer with a balance is spared, because their next requests would be paid
-// from it. The store must answer, because the in-memory fallback may not know the balance.
+// That is a guess, which must not cost the customer money. So the rest is forfeited, and reaches no invoice. That
+// admits nothing, so it needs no allowance. A customer with a balance is spared, because their next requests would be
+// paid from it. The store must answer, because the in-memory fallback may not know the balance.
 
 // useUpBudgets runs before the response. It forfeits what is left of each budget that was too small for a cost which
 // may be spent.

@@ -15,8 +15,8 @@ import (
 	"github.com/quorate/quorate/regional/redisbucket/redistest"
 )
 
-// slowScans is a proxy of a Redis that fails each search for the records of buckets, until the test ends that. It stands
-// for a region whose Redis has so many keys that the search takes long.
+// slowScans is a proxy of a Redis that fails each search for the records of buckets, until the test ends that. It
+// stands for a region whose Redis has so many keys that the search takes long.
 type slowScans struct {
 	listener net.Listener
 	failed   atomic.Bool
