@@ -104,10 +104,8 @@ func TestEditsWaitUntilTheRegionsHaveMovedTheirUsage(t *testing.T) {
 		withFirstRules := func(cfg *Config) { cfg.Restore.Rules[0].Text = firstRules }
 		c := newCluster(t, 3, withDataOf(quota.FirstVersion), withFirstRules)
 		eu, us, ap := newAgent(t, c, "eu", "e1"), newAgent(t, c, "us", "u1"), newAgent(t, c, "ap", "a1")
-		eventually(t, "the data is migrated", func() bool {
-			syncFor(time.Millisecond, eu, us)
-			return ap.answered()
-		})
+		syncFor(5*time.Second, eu, us) // without ap there is no migration, which eu could confirm
+		eventually(t, "the data is migrated", func() bool { return ap.answered() })
 		wantWait := func(obstacle string, agents ...*agent) {
 			t.Helper()
 			syncFor(20*time.Second, agents...)
@@ -120,7 +118,7 @@ func TestEditsWaitUntilTheRegionsHaveMovedTheirUsage(t *testing.T) {
 				t.Fatalf("the rules are\n%s", have)
 			}
 		}
-		wantWait("region eu", us, ap) // it has fallen silent just after the migration
+		wantWait("region eu", us, ap) // it has fallen silent just before the migration
 
 		eu.req.Obstacle = "is still moving usage"
 		c.kill(c.leader())
