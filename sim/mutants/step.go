@@ -31,7 +31,7 @@ var stepMutants = []Mutant{
 	if first.Admitted {
 		rest.Asks = nil
 	}
-	res, outcomes, err := t.e.callWithReporter(ctx, now, rest)
+	res, outcomes, err := call(ctx, now, rest)
 	if first.Admitted {
 		res.Verdicts = first.Verdicts
 	}
