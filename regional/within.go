@@ -5,6 +5,7 @@ import (
 	"errors"
 	"time"
 
+	"github.com/quorate/quorate/coordinator/rules"
 	"github.com/quorate/quorate/regional/core/waitqueue"
 	"github.com/quorate/quorate/regional/enforce"
 	"github.com/quorate/quorate/regional/internal/waiting"
@@ -33,7 +34,7 @@ func (a *Agent) decideWithin(ctx context.Context, req enforce.Request, most time
 	}
 	var name []byte
 	for i := range req.Descriptors {
-		name = appendIdentity(name, req.Domain, req.Descriptors[i].Entries, req.Descriptors[i].Override)
+		name = appendIdentity(name, req.Domain, a.queuedAs(&req, i), req.Descriptors[i].Override)
 	}
 	leave, full := a.room.Enter(string(name))
 	if full != nil {
@@ -61,6 +62,20 @@ func (a *Agent) decideWithin(ctx context.Context, req enforce.Request, most time
 	}
 	d.Delay = a.holdBack(within, d.Delay)
 	return d, ctx.Err()
+}
+
+// queuedAs returns the entries by which descriptor i joins a queue. The clients of an IPv6 network send equal entries,
+// but one whose address has a rule of its own must not wait behind the others, or get their denial.
+func (a *Agent) queuedAs(req *enforce.Request, i int) []rules.Entry {
+	d := &req.Descriptors[i]
+	current := a.enforcer.InForce()
+	if current == nil || !rules.HasAddress(d.Sources) {
+		return d.Entries
+	}
+	if req.AnyOrder {
+		current.Set.ArrangeFrom(req.Domain, d.Entries, d.Sources)
+	}
+	return current.Set.Resolve(req.Domain, d.Entries, d.Sources)
 }
 
 // answerTime is the most that a held request leaves of its caller's timeout, for the last attempt and the answer.

@@ -12,6 +12,8 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/quorate/quorate/coordinator/rules"
+	"github.com/quorate/quorate/coordinator/rules/normal"
 	"github.com/quorate/quorate/regional/enforce"
 	"github.com/quorate/quorate/regional/internal/waiting"
 )
@@ -277,4 +279,37 @@ descriptors:
 		postJSON(t, a, "/v1/check", checkBody("k", 1))
 	}
 	return a
+}
+
+func TestAnAddressWithItsOwnRuleDoesNotWaitBehindItsNeighbours(t *testing.T) {
+	const doc = `{domain: api, descriptors: [
+  {key: ip, rate_limit: {unit: second, requests_per_unit: 1, quota: {enforcement: per_region}}},
+  {key: ip, value: "2001:db8::5", rate_limit: {unlimited: true}}]}`
+	synctest.Test(t, func(t *testing.T) {
+		store, err := storeWithRules("here", doc)
+		if err != nil {
+			t.Fatal(err)
+		}
+		a := aloneOn(t, store)
+		time.Sleep(time.Minute)
+		wait := func(address string) time.Duration {
+			source, network := rules.SourceOf("ip", normal.Address, address, normal.IPv6Bits)
+			from := Descriptor{Entries: []Entry{{Key: "ip", Value: network}}, Sources: []rules.Source{source}}
+			req := enforce.Request{Domain: "api", AnyOrder: true, Descriptors: []Descriptor{from}}
+			began := time.Now()
+			if d, err := a.decideWithin(t.Context(), req, 2500*time.Millisecond); err != nil || d.Over {
+				t.Errorf("%s: have %+v, %v", address, d, err)
+			}
+			return time.Since(began)
+		}
+		var neighbours sync.WaitGroup
+		for _, address := range []string{"2001:db8::1", "2001:db8::2", "2001:db8::3"} {
+			neighbours.Go(func() { wait(address) })
+			synctest.Wait()
+		}
+		if waited := wait("2001:db8::5"); waited > 0 {
+			t.Errorf("the unlimited address has waited for %v", waited)
+		}
+		neighbours.Wait()
+	})
 }
