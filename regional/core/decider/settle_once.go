@@ -26,8 +26,9 @@ type Settlement struct {
 
 var errWaitsForStore = fmt.Errorf("%w: %w", enforce.ErrStoreDown, errNotAsked)
 
-// PlanSettlement plans a settlement for a store with some partitions. Call End afterwards. The error is that of
-// Validate, or ErrStoreDown if the agent may not ask the store yet. It is for quorate's own use.
+// PlanSettlement plans a settlement that has passed Validate, for a store with some partitions. Call End afterwards.
+// The error says that it is invalid, or is ErrStoreDown if the agent may not ask the store yet. It is for quorate's own
+// use.
 func (e *Enforcer) PlanSettlement(now time.Duration, req enforce.Request, partitions int) (*Settlement, error) {
 	s, err := e.rules(&req)
 	if err != nil {
@@ -35,6 +36,10 @@ func (e *Enforcer) PlanSettlement(now time.Duration, req enforce.Request, partit
 	}
 	t := e.newTask(now, s, &req)
 	t.planBy(s)
+	if t.plan.refusal != nil { // a rule that is newer than Validate would store a secret: charge the other descriptors
+		t.req = e.Conceal(req)
+		t.planBy(s)
+	}
 	if e.bypassesStore(&t.plan) || t.owesAny() {
 		e.tasks.Put(t)
 		return nil, errWaitsForStore

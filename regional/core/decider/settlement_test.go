@@ -402,3 +402,21 @@ func TestConcealingAcrossAnEditOfTheRules(t *testing.T) {
 		}
 	}
 }
+
+// The settlement was valid when it was deferred, and its caller has had the answer.
+func TestANewRuleThatExposesASecretCostsASettlementOnlyThatDescriptor(t *testing.T) {
+	w := newWorldOf(t, modeRules)
+	token := d("plan=secret", 30)
+	token.Secrets = []string{"plan"}
+	req := enforce.Request{Domain: "api", Settle: true, Descriptors: []enforce.Descriptor{token, d("meter=a", 30)}}
+	s, err := w.e.PlanSettlement(w.now, req, 1)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if _, err := s.Take(t.Context(), 0, enforce.Mark{}); err != nil {
+		t.Fatal(err)
+	}
+	s.End(t.Context(), nil)
+	w.wantCounted("api|plan=secret", 0)
+	w.wantCounted("api|meter=a", 30)
+}
