@@ -2,6 +2,7 @@ package decider
 
 import (
 	"context"
+	"errors"
 
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/coordinator/rules"
@@ -18,6 +19,7 @@ func (t *task) chargeOwed(ctx context.Context) {
 		switch it := &t.items[i]; {
 		case t.isOwedAtSettlement(it):
 			it.count.billed = t.serves(it)
+		case t.billsShadow(it) && it.needsCaller() && errors.Is(ctx.Err(), context.Canceled): // nothing is served
 		case t.isOwed(it):
 			late := it.owing(true).ask
 			s.add(it, &late)

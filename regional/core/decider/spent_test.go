@@ -322,6 +322,16 @@ func TestALateCostOutlivesItsCaller(t *testing.T) {
 	}
 }
 
+func TestNoAccountCountsACheckWhoseCallerIsGone(t *testing.T) {
+	for _, kind := range accountKinds {
+		t.Run(kind, func(t *testing.T) {
+			w := newAccountWorld(t, "costs: before")
+			_ = w.decideAfterHangUp(d(kind + "=a")) // nobody reads the answer
+			w.wantCounted(keyOfKind(kind), 0)
+		})
+	}
+}
+
 func TestAHangUpCancelsACheckButNotALateCost(t *testing.T) {
 	w := newAccountWorld(t, "costs: after")
 	if err := w.decideAfterHangUp(d("rate=a"), d("early=a", 700)); !errors.Is(err, context.Canceled) {
