@@ -184,7 +184,7 @@ func (st Standing) life(level quota.Tokens, inForce quota.Capacity, leased bool,
 	if st.Lasts > 0 {
 		return min(st.Lasts+slack, maxLife)
 	}
-	return Lifetime(level, inForce, st.Capacity, leased, asleep)
+	return min(Lifetime(level, inForce, st.Capacity, leased, asleep)+st.Linger, maxLife)
 }
 
 func toFull(level quota.Tokens, c quota.Capacity) quota.Micros {

@@ -48,6 +48,9 @@ type Standing struct {
 	// Lasts is how long a record of a fixed window is needed, counted from now. If it is 0, the
 	// record is needed until the bucket is full.
 	Lasts quota.Micros
+	// Linger is how long the record of a token bucket is kept after the bucket is full. It is set if the record may be
+	// read with a larger share, for which a missing record would stand for more tokens than the region has.
+	Linger quota.Micros
 	// Sliding says that the bucket is a sliding window. Its length is the period of Capacity. Only
 	// Base of its slots were free at Since. The others are free one window later. From is not used.
 	Sliding bool

@@ -53,6 +53,9 @@ func (s Standing) Valid() error {
 	if s.Base < 0 || s.Base > quota.MaxTokens || s.Since < 0 || s.Since > Forever || s.From < 0 || s.From > Forever || s.Lasts < 0 || s.Lasts > maxLife {
 		return fmt.Errorf("standing base %d since %d, from %d, lasts %d: %w", s.Base, s.Since, s.From, s.Lasts, ErrRange)
 	}
+	if s.Linger < 0 || s.Linger > Forever {
+		return fmt.Errorf("standing linger %d: %w", s.Linger, ErrRange)
+	}
 	if s.Sliding && (s.Rate.Per <= 0 || s.Rate.Tokens != 0 || s.Lasts != 0) {
 		return fmt.Errorf("sliding window of %d us with a rate of %d, lasts %d: %w", s.Rate.Per, s.Rate.Tokens, s.Lasts, ErrRange)
 	}

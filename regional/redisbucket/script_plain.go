@@ -38,7 +38,7 @@ func (g *group) hasOnlyPlainChecks() bool {
 func justTakesTokens(a *bucket.Ask) bool {
 	isTokenBucket := !a.Standing.Sliding && a.Standing.Lasts == 0 && a.Standing.Burst > 0
 	needsNoSession := a.Mode == bucket.ModeStanding || a.Mode == bucket.ModeHold
-	return isTokenBucket && needsNoSession && a.Cost > 0 && a.Debt == 0 && !a.Settle
+	return isTokenBucket && needsNoSession && a.Cost > 0 && a.Debt == 0 && !a.Settle && a.Standing.Linger == 0
 }
 
 // The kinds of asks in a plan.

@@ -1,6 +1,8 @@
 package redisbucket
 
 import (
+	"cmp"
+
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/regional/bucket"
 )
@@ -41,7 +43,7 @@ func (sh *share) append(w word, later quota.Micros) word {
 	for _, n := range [...]int64{
 		int64(st.Rate.Tokens), int64(st.Rate.Per), int64(st.Burst), int64(st.Base),
 		int64(st.Since + later), int64(st.Began() + later), int64(st.Start + later),
-		int64(st.Earlier.Tokens), int64(st.Earlier.Per), int64(st.Lasts),
+		int64(st.Earlier.Tokens), int64(st.Earlier.Per), int64(cmp.Or(st.Lasts, st.Linger)),
 	} {
 		w = w.number(n)
 	}

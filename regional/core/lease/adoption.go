@@ -199,12 +199,13 @@ func (a *Adoption) Standing(key quota.Key, l *rules.Limit, now quota.Micros) buc
 	if l.Window > 0 {
 		return a.standingSliding(key, l, share, now >= known.fullFrom)
 	}
-	full := bucket.Standing{Capacity: share, Base: share.Burst, Since: max(a.since, a.emptyAt)}
+	linger := a.linger(key, l, share)
+	full := bucket.Standing{Capacity: share, Base: share.Burst, Since: max(a.since, a.emptyAt), Linger: linger}
 	if share.Burst == 0 || now >= known.fullFrom {
 		return full
 	}
 	before, grown, counted := a.before(key)
-	st := bucket.Standing{Capacity: share, Since: a.since}
+	st := bucket.Standing{Capacity: share, Since: a.since, Linger: linger}
 	switch {
 	case a.prev == nil && a.emptyAt > 0:
 		// The region has lost its buckets, or it joined when others owned the whole limit. Either
@@ -230,6 +231,25 @@ func (a *Adoption) Standing(key quota.Key, l *rules.Limit, now quota.Micros) buc
 		st.Since, st.From, st.Base, st.Earlier = a.emptyAt, 0, 0, quota.Rate{}
 	}
 	return st
+}
+
+// linger returns how long the record of a token bucket must outlast the refill of its share. The share of an expired
+// raise can be below that of the configuration, which returns without a recorded growth if the raise is extended, or if
+// another agent's clock is behind. So the record stays until that share has refilled too.
+func (a *Adoption) linger(key quota.Key, l *rules.Limit, share quota.Capacity) quota.Micros {
+	if !l.IsExpiredRaise() {
+		return 0
+	}
+	_, raise := a.Set.LimitOf(key)
+	configured := a.limits[raise].share
+	if covers(share, configured) {
+		return 0
+	}
+	fill, ok := configured.TimeTo(0, configured.Burst)
+	if !ok {
+		return bucket.Forever
+	}
+	return min(fill, bucket.Forever)
 }
 
 // StandingOf returns the standing share of a key that an assignment names. It is empty if no rule

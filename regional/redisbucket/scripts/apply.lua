@@ -63,7 +63,7 @@ local function applyToTokens()
 
   -- The record drops the unspent time: at a higher rate it would give too many tokens.
   local head = format(HEAD, level, b.at, inc)
-  local life = lifetime(fixed and b.share.lasts or tofull(level, b.share) + LEASE_LIFE)
+  local life = lifetime(fixed and b.share.lasts or tofull(level, b.share) + b.share.lasts + LEASE_LIFE)
   if assignment.release or fixed then
     b.fields.life = nil
     write(b.key, head, b.fields, 'PX', life)

@@ -16,7 +16,7 @@
 --   start        from start to since, a record older than since refills up to base,
 --   earlierRate  at the lowest rate that the share had then: so much
 --   earlierPer   in so long
---   lasts        how much longer the record of a fixed window is needed
+--   lasts        how much longer the record of a fixed window is needed, or that of a token bucket once it is full
 --
 -- In the result, 'whole' becomes 'fixed' with whole set. 'wholebucket' becomes 'bucket' with whole false and limit set:
 -- the text "rate per burst", by which limit_change.lua notices an edit of the rule.

@@ -43,6 +43,7 @@ local nextSet, lastKey = 4 + ARGV[3], 1 -- in ARGV and KEYS: all before is serve
 -- A share, if it is of a token bucket without debts or for settlements, and its mode leaves the decision to the bucket.
 -- limit is the whole field that its records have, if any: see limit_change.lua.
 local function readUsualShare(text)
+  if string.sub(text, -2) ~= ' 0' then return false end -- its records outlast the refill: see lasts in share.lua
   local costs, mode, rate, per, burst, base, since, began =
     match(text, '^%l*bucket (%l+ %d+) (%S+) (%S+) (%S+) (%S+) (%S+) (%S+) (%S+)')
   local settles = costs ~= 'admit 0' and costs and match(costs, '^settle') or false

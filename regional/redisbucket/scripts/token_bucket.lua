@@ -97,11 +97,12 @@ local function tokenBucket()
     local peak = b.fields.peak and chargePeak(b)
     local head, atShare = format(HEAD, b.level, b.at - b.unspent, inc), tofull(b.level, b.share)
     if b.lease and b.lease.state == HELD then
-      b.fields.life = lifetime(atShare + LEASE_LIFE)
+      b.fields.life = lifetime(atShare + b.share.lasts + LEASE_LIFE)
       return write(b.key, head, b.fields, 'KEEPTTL')
     end
     local needed = b.asleep + atShare
     if b.asleep == 0 then needed = max(tofull(b.level, b.capacity), b.lease and atShare or 0) end
+    needed = needed + b.share.lasts
     if peak and not b.fields.lease then needed = max(needed, tofull(peak.level, peak)) end
     write(b.key, head, b.fields, 'PX', lifetime(b.lease and needed + LEASE_LIFE or needed))
   end

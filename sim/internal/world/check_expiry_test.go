@@ -1,6 +1,7 @@
 package world
 
 import (
+	"fmt"
 	"testing"
 
 	"github.com/quorate/quorate/coordinator/core/ledger"
@@ -81,5 +82,47 @@ func TestAFallbackBucketFollowsTheEndOfATemporaryLimit(t *testing.T) {
 	}
 	if len(w.audit.violations) > 0 {
 		t.Error(w.audit.violations[0])
+	}
+}
+
+// A raise keeps the standing share of 1,620 when its rule is halved, and falls to 810 at its end. The customer spends
+// 800 before that and 1 after it, so the smaller share is soon full. Then the raise is extended.
+func TestAnExtendedRaiseReturnsNoSpentTokens(t *testing.T) {
+	for _, algorithm := range []string{"token_bucket", "fixed_window", "sliding_window_log"} {
+		t.Run(algorithm, func(t *testing.T) {
+			const raised = 4000
+			const limit = "unit: hour, requests_per_unit: %d, quota: {standing_share: 0.9, algorithm: %s}"
+			w := newShop(t, fmt.Sprintf(limit, 3600, algorithm), "eu", "us")
+			began := w.wall()
+			end := began/quota.Second + 30
+			w.setLimit(w.keys[0], int64(end), raised, false)
+			w.pass(2 * quota.Second)
+			w.propose(ledger.SetRules{Sources: shopRules(fmt.Sprintf(limit, 1800, algorithm))}, func() {})
+			w.pass(2 * quota.Second)
+
+			w.happen(Event{Kind: plan.Cut, Region: "eu"})
+			w.request(w.region("eu"), 0, 800, "")
+			w.pass((end+1)*quota.Second - w.wall())
+			w.request(w.region("eu"), 0, 1, "")
+			w.pass(10 * quota.Second)
+			w.setLimit(w.keys[0], int64(end+3600), raised, false)
+			w.happen(Event{Kind: plan.Mend, Region: "eu"})
+			w.pass(20 * quota.Second)
+
+			for range 50 {
+				w.request(w.region("eu"), 0, 50, "")
+				w.request(w.region("us"), 0, 50, "")
+				w.pass(quota.Second / 10)
+			}
+			w.pass(quota.Second)
+			admitted := w.audit.keys[0].admitted
+			refilled := int64(raised * (w.wall() - began) / (3600 * quota.Second))
+			if have := (admitted["eu"] + admitted["us"]).Floor(); have > raised+refilled {
+				t.Errorf("have %d admitted, want at most %d", have, raised+refilled)
+			}
+			if len(w.audit.violations) > 0 {
+				t.Error(w.audit.violations[0])
+			}
+		})
 	}
 }
