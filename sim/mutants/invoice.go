@@ -46,8 +46,8 @@ var invoiceMutants = []Mutant{{
 	Breaks: "V2: a charge is booked before the period that has ended is closed.",
 	Edits: []Edit{{
 		File: "coordinator/core/budget/account_charge.go",
-		Old:  "	events := a.advance(t)\n	a.choosePlan(t, e)\n",
-		New:  "	var events []Event\n	a.refill(t)\n	a.choosePlan(t, e)\n",
+		Old:  "	events := a.advance(t)\n	t.version.dateLargestPlan(a)\n",
+		New:  "	var events []Event\n	a.refill(t)\n	t.version.dateLargestPlan(a)\n",
 	}},
 }, {
 	Name:   "removal-erases-charges",

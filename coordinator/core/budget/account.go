@@ -294,6 +294,7 @@ type accountBehaviour interface {
 	endFreesUsage(a *account) bool
 	keepsStatements() bool
 	notePlan(t *accountContext, a *account, e usage.Entry, used quota.Tokens)
+	dateLargestPlan(a *account)
 	hasLargerUnnamedPlan(a *account, known *Plan) bool
 	tellsHoldsApart() bool
 	sumRange() sumRange

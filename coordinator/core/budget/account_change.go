@@ -255,6 +255,7 @@ func (newestVersion) storePlan(t *accountContext, a *account, c *Change, p usage
 	if c.ImportsPlan && isNamed {
 		return
 	}
+	t.version.dateLargestPlan(a)
 	a.setPlan(p)
 	a.chosenAt = t.now
 	a.customer.PlanImported = c.ImportsPlan

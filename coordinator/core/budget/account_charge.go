@@ -61,6 +61,7 @@ func (a *account) prepare(t *accountContext, e usage.Entry) []Event {
 // advanceWithPlan brings an account to the present under its old plan, and then lets an entry choose the plan.
 func (a *account) advanceWithPlan(t *accountContext, e usage.Entry) []Event {
 	events := a.advance(t)
+	t.version.dateLargestPlan(a)
 	a.choosePlan(t, e)
 	if a.planID != a.statement.Newest.id() {
 		a.refreshPlans(t)

@@ -125,6 +125,17 @@ func (a *account) hasStalePlans(t *accountContext) bool {
 	return slices.ContainsFunc(s.Plans, func(use PlanUse) bool { return isStale(use.Plan) })
 }
 
+// dateLargestPlan moves Largest into Plans if the period is unused, because a billing date can still move its start.
+// The plan gets the latest time at which it can have been named, so this must be called before chosenAt changes.
+func (newestVersion) dateLargestPlan(a *account) {
+	s := &a.statement
+	if s.Largest == nil || !a.isUnused() {
+		return
+	}
+	s.Plans = []PlanUse{{Plan: s.Largest, Last: max(a.chosenAt, a.period.Start+firstHour)}}
+	s.Largest = nil
+}
+
 // notePlan records that the customer has had the plan of an entry, and has used an amount under it.
 func (newestVersion) notePlan(t *accountContext, a *account, e usage.Entry, used quota.Tokens) {
 	if !a.period.HasStatement || e.Plan == 0 {

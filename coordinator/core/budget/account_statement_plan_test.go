@@ -5,9 +5,11 @@ import (
 	"math/rand/v2"
 	"slices"
 	"testing"
+	"time"
 
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/coordinator/quota/usage"
+	"github.com/quorate/quorate/coordinator/rules"
 	"github.com/quorate/quorate/sim/check/bookkeeper"
 )
 
@@ -89,6 +91,30 @@ func TestAPeriodThatSpansTheUpgradeKeepsItsPlan(t *testing.T) {
 		s.play(stay{"business", 1, false})
 		if have, _ := s.end(); have.Plan != want {
 			t.Errorf("after %d under Pro: have %+v, want %s", cost, have, want)
+		}
+	}
+}
+
+// Ann has Pro on January 20 under version 15, and PAYG from the 25th under version 16. She has no charges yet, so her
+// new billing date moves the start of the period.
+func TestAPlanFromBeforeTheUpgradeCountsInAPeriodThatMoves(t *testing.T) {
+	for date, want := range map[int]string{17: "pro", 22: "payg"} {
+		s := &stays{&history{world: newShop(t, quota.DefaultsVersion, soldPlanRules()), limits: map[int64]bool{}}}
+		s.postChanges(Change{Key: annsCounter, Limit: new(usage.None)})
+		s.now += 8 * day
+		s.play(stay{"pro", 0, false})
+		s.reportInOrder()
+		s.upgradeTo(quota.NewestVersion)
+		s.now += 5 * day
+		s.play(stay{"payg", 0, false})
+		s.reportInOrder()
+		s.setDate(annsCounter, rules.DateOf(time.Date(2027, 1, date, 0, 0, 0, 0, time.UTC)))
+		s.play(stay{"payg", 30, false})
+		if start := utc(s.books.Usage(annsCounter).Window.Start); start.Day() != date {
+			t.Fatalf("the period starts at %v, want day %d", start, date)
+		}
+		if have, _ := s.end(); have.Plan != want {
+			t.Errorf("from day %d: have %+v, want %s", date, have, want)
 		}
 	}
 }

@@ -40,6 +40,9 @@ func (version15) notePlan(t *accountContext, a *account, e usage.Entry, _ quota.
 	}
 }
 
+// dateLargestPlan does nothing, because a statement has no times of plans.
+func (version15) dateLargestPlan(*account) {}
+
 // largerPlan returns the larger of two plans, either of which may be nil. One that serves overage outranks any that
 // does not. The name decides between equal ones, so that their order does not.
 func largerPlan(x, y *Plan) *Plan {
