@@ -124,7 +124,7 @@ func adviceFor(name string, l *quoratev1.ExplainedLimit, v *quoratev1.Verdict) s
 		return "change it with `quoratectl limits set`, or end it with `quoratectl limits rm`"
 	case l.GetBudget().GetPrepaid():
 		return "add credit with `quoratectl customers top-up`"
-	case l.GetBudget() != nil && name == reasonExhausted:
+	case l.GetBudget() != nil:
 		return "raise it with `quoratectl customers set --limit`, or add credit with `quoratectl customers top-up`"
 	}
 	return reasonOf(name).advice

@@ -169,6 +169,14 @@ func TestTheAnswerIsWhatTheRegionsSay(t *testing.T) {
 			sentence: "Denied until 1 Jan 2027, 00:00 UTC: the quota of 900 per month (rule shop/user) is used up; raise it " +
 				"with `quoratectl customers set --limit`, or add credit with `quoratectl customers top-up`.",
 		},
+		"a plan of 0 without a balance": {
+			eu: denies("zero_limit", 0), us: denies("zero_limit", 0), rowOfEU: "denied: the limit is 0 (zero_limit)",
+			changes: []func(*response){func(x *response) {
+				x.Limits[0].Budget = &quoratev1.BudgetUsage{Period: "month", Counter: "tokens"}
+			}},
+			sentence: "Denied: the quota of 0 per month (rule shop/user) admits nothing; raise it " +
+				"with `quoratectl customers set --limit`, or add credit with `quoratectl customers top-up`.",
+		},
 		"a balance below one hit": {
 			eu: usedUp(), us: usedUp(), changes: []func(*response){prepaid(9_999)}, rowOfEU: "denied: " + exhausted,
 			sentence: "Denied until the next top-up: the prepaid balance (rule shop/user) is used up; " +
