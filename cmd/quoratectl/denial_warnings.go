@@ -43,7 +43,8 @@ func limitsChangedBy(key *quoratev1.KeyName, a *quoratev1.LimitChange, isReset b
 // limitsChangedByRow returns what `customers set` has changed.
 func limitsChangedByRow(row *quoratev1.CustomerRow, customer *quoratev1.Customer) changedLimits {
 	changed := changedLimits{rates: row.Rate != nil}
-	if row.Limit != nil || row.GetClearLimit() || row.Anchor != nil {
+	changesRecord := row.Limit != nil || row.GetClearLimit() || row.Anchor != nil
+	if changesRecord || row.Rate == nil { // without any flag, the command sets the plan
 		changed.name = customer.GetBudget()
 		changed.budgets = changed.name == ""
 	}

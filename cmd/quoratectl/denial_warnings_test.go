@@ -72,6 +72,7 @@ func TestChangesNameAnotherLimitThatDenies(t *testing.T) {
 		{"limits reset plan=free org=acme --limit yearly", ""},
 		{"limits reset plan=pro org=acme", ""},
 		{"limits set plan=free org=acme 50/year --for 1h", ""},
+		{"customers set plan=pro org=acme", ""},
 		{"customers set org=acme --limit 50", ""},
 	} {
 		code, _, stderr := s.run(append(strings.Fields(c.command), "--domain", "shop")...)
